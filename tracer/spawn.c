@@ -142,6 +142,19 @@ static void default_signals(void)
 	sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
+/*
+ * Guests have no terminal, and the supervisor has none either unless gdb needs it. They share its session where they can: each
+ * session is a group of the host's scheduler (sched(7), "The autogroup feature"), and with two of them every call takes both groups
+ * off the run queue and puts them back.
+ */
+static void leave_terminal(const struct sim *s)
+{
+	if (s->cfg->gdb)
+		setsid();
+	else
+		setpgid(0, 0);
+}
+
 _Noreturn static void template_main(struct sim *s, int go, void *area)
 {
 	char c;
@@ -151,7 +164,7 @@ _Noreturn static void template_main(struct sim *s, int go, void *area)
 	if (read(go, &c, 1) != 1)
 		_exit(fail);
 	prctl(PR_SET_NAME, "template");
-	setsid();
+	leave_terminal(s);
 	default_signals();
 	set_limits();
 	fail = 2;
