@@ -483,6 +483,11 @@ run 129 'count: a name that is taken' -c bad.json true
 says err 'count: which' "bad.json:3: nodes\[1\]\.count: two programs are named 'n2'"
 rm -f ./*.json
 
+# ---- the dynamic linker's stopwatch, which runs only for who asks ----
+run 0 'statistics of the dynamic linker' -v -check -env LD_DEBUG=statistics /bin/true
+cat out err >both
+says both 'they are of the virtual clock' 'total startup time in dynamic loader: [1-9][0-9]{3,5} cycles'
+
 # ---- mounts ----
 # A chroot that somebody prepared: mounts below one that the view does not show.
 if [ "$(id -u)" = 0 ] && unshare -m true 2>/dev/null; then

@@ -164,7 +164,7 @@ static int near_str(struct call *c, struct pages *p, char *dst, size_t n, uint64
 static int read_strings(struct call *c, struct pages *pages, uint64_t addr, char ***v)
 {
 	size_t n = 0, cap = 16, bytes = 0, room;
-	char *s = xmalloc(ARG_BYTES_MAX / 16);
+	char *s = call_scratch(c, ARG_BYTES_MAX / 16);
 	const char *at;
 	int rc = 0;
 
@@ -193,7 +193,6 @@ static int read_strings(struct call *c, struct pages *pages, uint64_t addr, char
 		(*v)[n++] = xstrndup(s, (size_t)len);
 		(*v)[n] = NULL;
 	}
-	free(s);
 	return rc;
 }
 

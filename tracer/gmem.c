@@ -47,18 +47,29 @@ long gm_read_some(pid_t tid, void *dst, uint64_t src, size_t n)
 	return got > 0 ? got : -EFAULT;
 }
 
-int gm_poke(pid_t tid, int host_proc, uint64_t dst, const void *src, size_t n)
+int gm_poke_open(pid_t tid, int host_proc)
 {
 	char path[32];
-	int fd, rc = 0;
+	int fd;
 
 	snprintf(path, sizeof path, "%d/mem", tid);
 	fd = openat(host_proc, path, O_RDWR | O_CLOEXEC);
-	if (fd < 0)
-		return -errno;
-	if (pwrite(fd, src, n, (off_t)dst) != (ssize_t)n)
-		rc = -EIO;
-	close(fd);
+	return fd < 0 ? -errno : fd;
+}
+
+int gm_poke_fd(int mem, uint64_t dst, const void *src, size_t n)
+{
+	if (mem < 0)
+		return mem;
+	return pwrite(mem, src, n, (off_t)dst) == (ssize_t)n ? 0 : -EIO;
+}
+
+int gm_poke(pid_t tid, int host_proc, uint64_t dst, const void *src, size_t n)
+{
+	int mem = gm_poke_open(tid, host_proc), rc = gm_poke_fd(mem, dst, src, n);
+
+	if (mem >= 0)
+		close(mem);
 	return rc;
 }
 

@@ -16,6 +16,9 @@ int gm_write(pid_t tid, uint64_t dst, const void *src, size_t n); /* 0 or -EFAUL
 long gm_read_some(pid_t tid, void *dst, uint64_t src, size_t n);
 /* Writes through protections, in a ptrace stop only. 0 or -errno. */
 int gm_poke(pid_t tid, int host_proc, uint64_t dst, const void *src, size_t n);
+/* The same for many places: a descriptor, good until exec and to be closed, or -errno, which gm_poke_fd() hands on. */
+int gm_poke_open(pid_t tid, int host_proc);
+int gm_poke_fd(int mem, uint64_t dst, const void *src, size_t n);
 /* The mapping that an address lies in, as proc_pid_maps(5) has it. False: there is none. */
 struct gm_mapping {
 	uint64_t lo, hi, off, ino;

@@ -5,11 +5,13 @@
 #include "tracer/gmem.h"
 #include "tracer/insn.h"
 #include "tracer/maps.h"
+#include "tracer/node.h"
 #include "tracer/sim.h"
 #include "tracer/vdso.h"
 #include "tracer/vdso_image.h"
 
 #include <cpuid.h>
+#include <elf.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -75,12 +77,12 @@ enum hwrand_kind hwrand_kind_at(const struct hwrand_patches *p, uint64_t at)
 	return HW_NONE;
 }
 
-static void patch(struct sim *s, struct task *t, uint64_t at, enum hwrand_kind kind)
+static void patch(struct sim *s, struct task *t, int mem, uint64_t at, enum hwrand_kind kind)
 {
 	struct hwrand_patches *p = &proc_host(t->thread->proc)->hwrand;
 	const unsigned char ud2[2] = {0x0f, 0x0b};
 
-	if (gm_poke(t->tid, s->host_proc, at, ud2, sizeof ud2)) {
+	if (gm_poke_fd(mem, at, ud2, sizeof ud2)) {
 		sim_warn(s, "an instruction that reads the hardware could not be replaced");
 		return;
 	}
@@ -94,7 +96,7 @@ static void patch(struct sim *s, struct task *t, uint64_t at, enum hwrand_kind k
 }
 
 /* A call of our function, which is as long as the instruction; from code too far away it stays. */
-static void divert(struct sim *s, struct task *t, uint64_t at, const char *function)
+static void divert(struct sim *s, struct task *t, int mem, uint64_t at, const char *function)
 {
 	int64_t way = (int64_t)(proc_host(t->thread->proc)->vdso + vdso_image_symbol(function) - (at + 5));
 	unsigned char call[5] = {0xe8};
@@ -102,37 +104,55 @@ static void divert(struct sim *s, struct task *t, uint64_t at, const char *funct
 	if (way != (int32_t)way)
 		return;
 	memcpy(call + 1, &(int32_t){(int32_t)way}, 4);
-	if (gm_poke(t->tid, s->host_proc, at, call, sizeof call))
+	if (gm_poke_fd(mem, at, call, sizeof call))
 		sim_warn(s, "an XSAVE of the dynamic linker could not be replaced");
 }
 
 /* A jump to ours, from anywhere. A function may change rax. */
-static void replace(struct sim *s, struct task *t, uint64_t at, const char *function)
+static void replace(struct sim *s, struct task *t, int mem, uint64_t at, const char *function)
 {
 	uint64_t to = proc_host(t->thread->proc)->vdso + vdso_image_symbol(function);
 	unsigned char jump[EDGES_JUMP] = {0x48, 0xb8, [10] = 0xff, 0xe0}; /* movabs to, %rax; jmp *%rax */
 
 	memcpy(jump + 2, &to, sizeof to);
-	if (gm_poke(t->tid, s->host_proc, at, jump, sizeof jump))
+	if (gm_poke_fd(mem, at, jump, sizeof jump))
 		sim_warn(s, "a function that counts edges could not be replaced");
+}
+
+/* Only in the process's interpreter, mapped from `base` on, and if nobody has asked for its statistics. Where it stays, it traps. */
+static void drop_stopwatch(const struct task *t, int mem, uint64_t at, uint64_t base)
+{
+	const struct hostproc *h = proc_host(t->thread->proc);
+	const unsigned char nop[2] = {0x66, 0x90};
+
+	if (base == hostproc_aux(h, AT_BASE) && !launch_env(h->launch, "LD_DEBUG"))
+		gm_poke_fd(mem, at, nop, sizeof nop);
 }
 
 void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
 {
 	const struct hwrand_sites *sites = sites_of(s, host_fd);
+	int mem;
 
-	for (size_t i = 0; sites && i < sites->n; i++) {
+	if (!sites || !sites->n)
+		return;
+	mem = gm_poke_open(t->tid, s->host_proc);
+	for (size_t i = 0; i < sites->n; i++) {
 		const struct hwrand_site *site = sites->at + i;
 		uint64_t at = addr + (site->off - off);
 		if (site->off < off || site->off >= off + len)
 			continue;
 		if (site->kind == HW_TRAPS || site->kind == HW_CPUID || site->kind == HW_PAUSE)
-			patch(s, t, at, site->kind);
+			patch(s, t, mem, at, site->kind);
 		else if (site->kind == HW_EDGE || site->kind == HW_EDGES)
-			replace(s, t, at, site->kind == HW_EDGE ? "__simrun_edge" : "__simrun_edges");
+			replace(s, t, mem, at, site->kind == HW_EDGE ? "__simrun_edge" : "__simrun_edges");
+		else if (site->kind == HW_STOPWATCH)
+			drop_stopwatch(t, mem, at, addr - off);
 		else if (site->off + 5 <= off + len)
-			divert(s, t, at, site->kind == HW_XSAVE ? "__simrun_xsave" : "__simrun_xsavec");
+			divert(s, t, mem, at, site->kind == HW_XSAVE ? "__simrun_xsave" : "__simrun_xsavec");
 	}
+	if (mem >= 0)
+		close(mem);
 }
 
 void hwrand_xsave_layout(uint64_t *parts, uint64_t *size)

@@ -8,6 +8,10 @@
  * hit counts only if decoding from the start of the function that .eh_frame_hdr gives arrives exactly at it. Hits that
  * cannot be confirmed are left alone.
  *
+ * glibc's dynamic linker, known by those XSAVEs, times its own work with RDTSC in every process and shows the result only with
+ * LD_DEBUG=statistics (rtld_timer_start() in elf/rtld.c; ld.so(8)). Its eight traps were a tenth of what a short process costs, so without
+ * that variable they are replaced by NOPs.
+ *
  * On the same way the PAUSEs of loops that only pause are made to trap: pause.h. And the functions that count edges are replaced: edges.h.
  */
 #ifndef TRACER_HWRAND_H
@@ -22,9 +26,9 @@ struct task;
 struct hostproc;
 struct user_regs_struct;
 
-enum hwrand_kind { HW_NONE, HW_TRAPS, HW_CPUID, HW_PAUSE, HW_XSAVE, HW_XSAVEC, HW_EDGE, HW_EDGES };
+enum hwrand_kind { HW_NONE, HW_TRAPS, HW_CPUID, HW_PAUSE, HW_XSAVE, HW_XSAVEC, HW_STOPWATCH, HW_EDGE, HW_EDGES };
 
-/* The places in one file, as offsets of their 0f (of a PAUSE, its f3), sorted; then those of functions. */
+/* The places in one file, as offsets of their 0f (of a PAUSE, its f3), sorted; then the linker's RDTSCs, and functions. */
 struct hwrand_sites {
 	struct hwrand_site {
 		uint64_t off;

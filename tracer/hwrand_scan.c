@@ -9,18 +9,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What it is whose opcode bytes are at `hit`, if decoding from the function's start comes to it. */
-static enum hwrand_kind confirmed(const struct functions *e, const ZydisDecoder *dec, const Elf64_Phdr *p, uint64_t hit)
+/* What it is whose opcode bytes are at `hit`, if decoding from the function's start comes to it. *known is the start of an
+ * instruction before it, or 0, and moves on: a function with many hits is decoded once. */
+static enum hwrand_kind confirmed(const struct functions *e, const ZydisDecoder *dec, const Elf64_Phdr *p, uint64_t hit, uint64_t *known)
 {
 	uint64_t start = functions_of(e, p->p_vaddr + hit - p->p_offset), at;
 	ZydisDecodedInstruction ins;
 
 	if (!start || start < p->p_vaddr)
 		return HW_NONE;
-	at = p->p_offset + (start - p->p_vaddr);
+	at = MAX(p->p_offset + (start - p->p_vaddr), *known);
 	do {
 		if (at > hit || ZYAN_FAILED(ZydisDecoderDecodeInstruction(dec, NULL, e->data + at, e->size - at, &ins)))
 			return HW_NONE;
+		*known = at;
 		at += ins.length;
 	} while (at <= hit);
 	switch (ins.mnemonic) {
@@ -28,6 +30,7 @@ static enum hwrand_kind confirmed(const struct functions *e, const ZydisDecoder 
 	case ZYDIS_MNEMONIC_RDSEED:
 	case ZYDIS_MNEMONIC_RDPID: return at == hit + 3 ? HW_TRAPS : HW_NONE;
 	case ZYDIS_MNEMONIC_CPUID: return at == hit + 2 ? HW_CPUID : HW_NONE;
+	case ZYDIS_MNEMONIC_RDTSC: return *known == hit ? HW_STOPWATCH : HW_NONE;
 	case ZYDIS_MNEMONIC_PAUSE: return at == hit + DELAY_PAUSE_LEN ? HW_PAUSE : HW_NONE;
 	case ZYDIS_MNEMONIC_XSAVE: return at == hit + 5 ? HW_XSAVE : HW_NONE;
 	case ZYDIS_MNEMONIC_XSAVEC: return at == hit + 5 ? HW_XSAVEC : HW_NONE;
@@ -72,23 +75,42 @@ static bool likely(const unsigned char *from, const unsigned char *c, const unsi
 	return (c[1] == 0xc7 && c[2] >= 0xf0) || !memcmp(c + 2, linker, sizeof linker);
 }
 
+static void add(struct hwrand_sites *out, uint64_t hit, enum hwrand_kind kind)
+{
+	out->at = xrealloc(out->at, (out->n + 1) * sizeof *out->at);
+	out->at[out->n++] = (struct hwrand_site){hit, kind};
+}
+
+static void scan_stopwatches(const struct functions *e, const ZydisDecoder *dec, const Elf64_Phdr *p, struct hwrand_sites *out)
+{
+	const unsigned char *c = e->data + p->p_offset, *end = c + p->p_filesz;
+	uint64_t known = 0;
+
+	for (; (c = memmem(c, (size_t)(end - c), "\x0f\x31", 2)); c++)
+		if (confirmed(e, dec, p, (uint64_t)(c - e->data), &known) == HW_STOPWATCH)
+			add(out, (uint64_t)(c - e->data), HW_STOPWATCH);
+}
+
 static void scan_segment(const struct functions *e, const ZydisDecoder *dec, const Elf64_Phdr *p, struct hwrand_sites *out)
 {
 	const unsigned char *from = e->data + p->p_offset, *end = from + p->p_filesz, *c = from;
+	uint64_t known = 0;
+	bool linker = false;
 
 	for (; (c = next_opcode(c, end)); c++) {
 		uint64_t hit = (uint64_t)(c - e->data);
 		enum hwrand_kind kind;
 		if (!likely(from, c, end))
 			continue;
-		kind = confirmed(e, dec, p, hit);
-		if (kind == HW_NONE) {
+		kind = confirmed(e, dec, p, hit, &known);
+		if (kind == HW_NONE)
 			out->unconfirmed++;
-			continue;
-		}
-		out->at = xrealloc(out->at, (out->n + 1) * sizeof *out->at);
-		out->at[out->n++] = (struct hwrand_site){hit, kind};
+		else
+			add(out, hit, kind);
+		linker |= kind == HW_XSAVE && e->eh->e_type == ET_DYN;
 	}
+	if (linker)
+		scan_stopwatches(e, dec, p, out);
 }
 
 void hwrand_scan(const unsigned char *data, size_t size, struct hwrand_sites *out)

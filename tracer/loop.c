@@ -62,6 +62,14 @@ void sim_hold_signals(bool hold)
 	sigprocmask(hold ? SIG_BLOCK : SIG_UNBLOCK, &set, NULL);
 }
 
+/* While every stop is waited for, a SIGCHLD for it would only cost time (do_notify_parent_cldstop() in kernel/signal.c). */
+static void signal_stops(bool on)
+{
+	struct sigaction sa = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO | (on ? 0 : SA_NOCLDSTOP)};
+
+	sigaction(SIGCHLD, &sa, NULL);
+}
+
 static void take_signals(void)
 {
 	struct sigaction sa = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO};
@@ -256,7 +264,9 @@ static void on_seccomp_stop(struct sim *s, struct task *t)
 	t->call.arg[3] = r.r10;
 	t->call.arg[4] = r.r8;
 	t->call.arg[5] = r.r9;
+	signal_stops(false);
 	dispatch_call(s, t);
+	signal_stops(true);
 }
 
 static void on_unexpected_end(struct sim *s, struct task *t, int status)

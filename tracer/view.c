@@ -495,8 +495,7 @@ _Noreturn static void init_main(int ready)
 		ok = 'n';
 	if (write(ready, &ok, 1) != 1 || ok != 'y')
 		_exit(1);
-	for (int fd = 0; fd < 256; fd++)
-		close(fd);
+	close_range(0, ~0u, 0);
 	for (;;)
 		pause();
 }
