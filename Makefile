@@ -120,7 +120,7 @@ check: all units guests
 	tests/check.sh
 
 soak: all guests
-	tests/soak.sh
+	tests/soak.sh $(PARTS)
 
 bench: all
 	bench/run.sh

@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
 # make soak: what takes too long for make check. Hours are well spent here; SEEDS=20 makes it short.
+# soak.sh [PART...]: only these parts (redis steady real cpython gostd calls waits races clusters flaky campaign bugs disks power
+# checkers guests). What each test printed is in build/soak/PART.
 # Every comparison is of whole sweeps: the hashes of all seeds, one sweep against another.
 # shellcheck disable=SC2016 # what guests shall expand stands in single quotes
+# shellcheck disable=SC2317 # the parts are called by name
 set -u
 cd "$(dirname "$0")/.." || exit 1
 # shellcheck source=tests/tap.sh
@@ -9,8 +12,7 @@ cd "$(dirname "$0")/.." || exit 1
 simrun=${SIMRUN:-build/simrun}
 [[ $simrun = /* ]] || simrun=$PWD/$simrun
 seeds=${SEEDS:-200}
-out=build/soak
-mkdir -p $out
+export SIMRUN=$simrun
 
 # hashes FILE WRAPPER OPTIONS -- COMMAND...: a sweep's seeds, verdicts and hashes.
 hashes() {
@@ -20,41 +22,65 @@ hashes() {
 	python3 -c 'import json, sys
 for l in sorted(open(sys.argv[1]), key=lambda l: json.loads(l)["seed"]):
     o = json.loads(l)
-    print(o["seed"], o["verdict"], o["determinism_hash"], o["host_calls"])' $out/json >"$file"
+    print(o["seed"], o["verdict"], o["determinism_hash"], o["host_calls"])' "$out/json" >"$file"
 }
 
 same() { # NAME FILE FILE
 	if [ -s "$2" ] && cmp -s "$2" "$3"; then ok "$1"; else not_ok "$1" "$(diff "$2" "$3" | head -n 10)"; fi
 }
 
-# steady NAME OPTIONS -- COMMAND: five sweeps in different circumstances, the same hashes.
-steady() {
-	local name=$1 base=$out/$1
+long=LONG=$(printf '%4000s' x)
+
+# first NAME OPTIONS -- COMMAND: the sweep that again() compares with.
+first() {
+	name=$1
 	shift
-	hashes "$base.1" "$simrun" -q -faults none -json $out/json -seeds "1-$seeds" "$@"
-	if [ "$(awk '$2 == "error" || $2 == "timeout"' "$base.1" | wc -l)" != 0 ]; then
-		not_ok "$name: every seed runs" "$(grep -E 'error|timeout' "$base.1" | head -n 5)"
-	else
-		ok "$name: every seed runs"
-	fi
-	hashes "$base.2" "$simrun" -q -faults none -json $out/json -seeds "1-$seeds" "$@"
-	same "$name: again" "$base.1" "$base.2"
-	hashes "$base.2" "$simrun" -q -faults none -json $out/json -seeds "1-$seeds" -j 2 "$@"
-	same "$name: with -j 2" "$base.1" "$base.2"
-	hashes "$base.2" tests/load.sh "$simrun" -q -faults none -json $out/json -seeds "1-$seeds" "$@"
-	same "$name: under load" "$base.1" "$base.2"
-	hashes "$base.2" env "LONG=$(printf '%4000s' x)" "$simrun" -q -faults none -json $out/json -seeds "1-$seeds" "$@"
-	same "$name: with a longer environment outside" "$base.1" "$base.2"
-	hashes "$base.2" taskset -c "$(($(nproc) - 1))" "$simrun" -q -faults none -json $out/json -seeds "1-$seeds" "$@"
-	same "$name: on the last CPU" "$base.1" "$base.2"
+	sweep=(-q -faults none -json "$out/json" -seeds "1-$seeds" "$@")
+	hashes "$out/$name.1" "$simrun" -j 1 "${sweep[@]}"
+	clean "$name: $seeds seeds pass" "$(awk -v n="$seeds" '$2 != "pass"; END { if (NR != n) print NR " seeds" }' "$out/$name.1" | head -n 5)"
 }
 
-log=$out/waits-java.log
-if tests/waits.sh java python-count >"$log" 2>&1 && ! grep -q '^not ok' "$log"; then ok 'waits: compiled Java, Python that counts'; else not_ok 'waits: compiled Java, Python that counts' "$(tail -n 20 "$log")"; fi
+again() { # HOW COMMAND...: the command ends in simrun, or an option of it
+	local how=$1
+	shift
+	hashes "$out/$name.2" "$@" "${sweep[@]}"
+	same "$name: $how" "$out/$name.1" "$out/$name.2"
+}
 
-steady redis -faults crash -- examples/redis/cluster.sh
-steady shell -- bash -c 'for i in 1 2 3; do (sleep 0.$RANDOM; echo $i; od -An -N4 -tx1 /dev/urandom) & done; wait; date +%N'
-if command -v python3 >/dev/null; then
+# steady NAME OPTIONS -- COMMAND: five sweeps more in different circumstances, the same hashes.
+steady() {
+	first "$@"
+	again 'again' "$simrun"
+	again 'with -j 2' "$simrun" -j 2
+	again 'under load' tests/load.sh "$simrun"
+	again 'with a longer environment outside' env "$long" "$simrun"
+	again 'on the last CPU' taskset -c "$(($(nproc) - 1))" "$simrun"
+}
+
+# Every result of another test is one of the soak's.
+relay() { # NAME COMMAND...
+	local name=$1 log=$out/$1.log line status
+	shift
+	"$@" >"$log" 2>&1
+	status=$?
+	while IFS= read -r line; do
+		case $line in
+		'ok '*'# SKIP '*) skip "$name: $(sed 's/^ok [0-9]* - //; s/ # SKIP.*//' <<<"$line")" "${line#*# SKIP }" ;;
+		'ok '*) ok "$name: ${line#* - }" ;;
+		'not ok '*) not_ok "$name: ${line#* - }" "see $log" ;;
+		esac
+	done <"$log"
+	[ $status = 0 ] || grep -q '^not ok' "$log" || not_ok "$name ended with status $status" "$(tail -n 10 "$log")"
+}
+
+# A sweep takes half an hour, so the second one has all circumstances at once.
+part_redis() {
+	first redis -faults crash -- examples/redis/cluster.sh
+	again 'with -j 2, under load, with a longer environment outside' env "$long" tests/load.sh "$simrun" -j 2
+}
+
+part_steady() {
+	steady shell -- bash -c 'for i in 1 2 3; do (sleep 0.$RANDOM; echo $i; od -An -N4 -tx1 /dev/urandom) & done; wait; date +%N'
 	steady python -- python3 -c 'import random, subprocess, tempfile, threading, uuid
 def work(n):
     with tempfile.NamedTemporaryFile() as f:
@@ -62,45 +88,59 @@ def work(n):
 ts = [threading.Thread(target=work, args=(n,)) for n in range(4)]
 [t.start() for t in ts]
 [t.join() for t in ts]'
-fi
-# Stock programs, those too for which make check has no time.
-while IFS= read -r line; do
-	case $line in
-	'ok '*'# SKIP '*) skip "$(sed 's/^ok [0-9]* - //; s/ # SKIP.*//' <<<"$line")" "${line#*# SKIP }" ;;
-	'ok '*) ok "real: ${line#* - }" ;;
-	'not ok '*) not_ok "real: ${line#* - }" "see $out/real" ;;
-	esac
-done < <(tests/real.sh all 2>&1 | tee $out/real)
-# The tests of two language implementations, which know many corners; random system calls for some minutes.
-for t in 'env ALL=1 tests/disks.sh' tests/disks/native.sh 'tests/cpython.sh all' tests/gostd.sh "tests/calls.sh ${CALLS_SECONDS:-300}"; do
-	# shellcheck disable=SC2086 # words
-	if $t >$out/log 2>&1; then ok "$t"; else not_ok "$t" "$(grep -A 10 '^not ok' $out/log | head -n 40)"; fi
-done
-for t in examples/*/soak.sh; do
-	if [ -x "$t" ]; then
-		if SEEDS=$seeds "$t" >$out/log 2>&1; then ok "$t"; else not_ok "$t" "$(tail -n 10 $out/log)"; fi
-	fi
-done
+}
+
+part_real() { relay real tests/real.sh all; }
+part_cpython() { relay cpython tests/cpython.sh all; }
+part_gostd() { relay gostd tests/gostd.sh; }
+part_calls() { relay calls tests/calls.sh "${CALLS_SECONDS:-300}"; }
+part_waits() { relay waits tests/waits.sh java python-count; }
+part_races() { relay races tests/races.sh; }
+part_flaky() { relay flaky examples/flaky/soak.sh; }
+part_campaign() { relay campaign examples/campaign/soak.sh; }
+part_checkers() { relay checkers tests/checker_fuzz.sh soak; }
+
+part_clusters() {
+	local t
+	for t in examples/*/soak.sh; do
+		t=$(basename "${t%/*}")
+		[ "$t" = flaky ] || [ "$t" = campaign ] || relay "$t" "examples/$t/soak.sh"
+	done
+}
+
 # Examples with planted bugs: their correct builds pass many more seeds than in make check.
-for t in kvlog liveness raftkv lock batch; do
-	if SEEDS=${CORRECT_SEEDS:-500} TWICE=60 examples/$t/check.sh >$out/log 2>&1; then ok "$t: the correct build, ${CORRECT_SEEDS:-500} seeds"; else
-		not_ok "$t: the correct build, ${CORRECT_SEEDS:-500} seeds" "$(grep -A 10 '^not ok' $out/log | head -n 20)"
-	fi
-done
+part_bugs() {
+	local t
+	for t in kvlog liveness raftkv lock batch; do
+		relay $t env "SEEDS=${CORRECT_SEEDS:-500}" TWICE=60 examples/$t/check.sh
+	done
+}
+
+part_disks() {
+	relay disks env ALL=1 tests/disks.sh
+	relay native tests/disks/native.sh
+}
+
 # What is made durable by stock programs, with many more losses of power.
-for t in examples/*/check.sh; do
-	grep -q power_example "$t" || continue
-	if SEEDS=$seeds "$t" >$out/log 2>&1; then ok "$t: $seeds seeds"; else not_ok "$t: $seeds seeds" "$(grep -A 10 '^not ok' $out/log | head -n 20)"; fi
+part_power() {
+	local t
+	for t in examples/*/check.sh; do
+		! grep -q power_example "$t" || relay "$(basename "${t%/*}")" env "SEEDS=$seeds" "$t"
+	done
+}
+
+part_guests() {
+	local i
+	for ((i = 1; i <= ${ROUNDS:-5}; i++)); do relay "guests-under-load-$i" tests/load.sh tests/run.sh; done
+}
+
+[ $# != 0 ] || set -- redis steady real cpython gostd calls waits races clusters flaky campaign bugs disks power checkers guests
+for part; do
+	declare -F "part_$part" >/dev/null || { echo "soak.sh: there is no part '$part'; its first lines name them" >&2; exit 129; }
 done
-# Ten million random histories against the oracle; every result is one of the soak's.
-while IFS= read -r line; do
-	case $line in 'ok '*) ok "${line#* - }" ;; 'not ok '*) not_ok "${line#* - }" "see $out/checkers" ;; esac
-done < <(tests/checker_fuzz.sh soak 2>&1 | tee $out/checkers)
-for ((i = 0; i < ${ROUNDS:-5}; i++)); do
-	if [ -x tests/run.sh ]; then
-		if tests/load.sh tests/run.sh >$out/log 2>&1; then ok "guests under load, round $i"; else
-			not_ok "guests under load, round $i" "$(grep -A 5 '^not ok' $out/log | head -n 20)"
-		fi
-	fi
+for part; do
+	out=build/soak/$part
+	mkdir -p "$out"
+	"part_$part"
 done
 done_testing
