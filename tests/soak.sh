@@ -70,7 +70,7 @@ relay() { # NAME COMMAND...
 		'not ok '*) not_ok "$name: ${line#* - }" "see $log" ;;
 		esac
 	done <"$log"
-	[ $status = 0 ] || grep -q '^not ok' "$log" || not_ok "$name ended with status $status" "$(tail -n 10 "$log")"
+	[ "$status" = 0 ] || grep -q '^not ok' "$log" || not_ok "$name ended with status $status" "$(tail -n 10 "$log")"
 }
 
 # A sweep takes half an hour, so the second one has all circumstances at once.
@@ -112,7 +112,7 @@ part_clusters() {
 part_bugs() {
 	local t
 	for t in kvlog liveness raftkv lock batch; do
-		relay $t env "SEEDS=${CORRECT_SEEDS:-500}" TWICE=60 examples/$t/check.sh
+		relay "$t" env "SEEDS=${CORRECT_SEEDS:-500}" TWICE=60 "examples/$t/check.sh"
 	done
 }
 
