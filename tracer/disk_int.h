@@ -41,6 +41,7 @@ struct dnode {
 /* The change that is about to be made. */
 struct edit {
 	struct dnode *node; /* NULL: nobody asks */
+	struct disk *model; /* the first that is told; NULL: it is durable at once */
 	uint64_t off, len, old_len, old_size;
 	unsigned char *old; /* in disks.scratch, or */
 	bool sparse;        /* a mapping of its own */

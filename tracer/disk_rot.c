@@ -135,6 +135,7 @@ bool disks_rot(struct sim *s, struct disk_rot *r)
 
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return false;
+	disk_map_look(d, n); /* what was stored does not become durable by this */
 	dnode_path(d, n, path);
 	off = past ? past->off : r->offset >= 0 ? (uint64_t)r->offset : rng_below(r->rng, (uint64_t)st.st_size);
 	len = past ? MIN(len, past->len) : len;
@@ -148,7 +149,7 @@ bool disks_rot(struct sim *s, struct disk_rot *r)
 	} else {
 		spoil(fd, r, past, off, MIN(len, (uint64_t)st.st_size - MIN(off, (uint64_t)st.st_size)));
 	}
-	disk_map_settle_all(d);
+	disk_map_settle(d, n, 0, UINT64_MAX);
 	sim_event(s, NULL, "fault %s: %s of %s at %llu, %llu bytes differ", r->fault,
 		  r->how == ROT_FLIP ? "a bit" : r->how == ROT_TRUNCATE ? "the end" : "a block", path, (unsigned long long)off,
 		  (unsigned long long)r->spoiled);

@@ -240,13 +240,17 @@ static void begin_edit(struct disks *d, struct dnode *n, uint64_t off, uint64_t 
 	drop_edit(d);
 	if (!n)
 		return;
+	disk_map_look(d, n);
+	if (n->map && !is_asked(d, n)) {
+		*e = (struct edit){.node = n, .off = off, .len = len, .old_size = off}; /* or the next look would take it for a store */
+		return;
+	}
 	if (!S_ISREG(n->mode) || !is_asked(d, n) || (fd = dnode_rw(d, n)) < 0 || fstat(fd, &st) < 0) {
 		dnode_drop(d, n);
 		return;
 	}
-	disk_map_look(d, n);
 	disk_note_maker(d, n);
-	*e = (struct edit){.node = n, .off = off, .len = len, .old_size = (uint64_t)st.st_size};
+	*e = (struct edit){.node = n, .model = &d->disk, .off = off, .len = len, .old_size = (uint64_t)st.st_size};
 	if (off >= e->old_size) {
 		e->allocates = e->old_size && has_hole(fd, e->old_size - 1, e->old_size);
 		return;
@@ -291,7 +295,7 @@ void disks_wrote(struct sim *s, struct realfile *rf, uint64_t off, uint64_t len)
 	if (!e->node)
 		return;
 	ENSURE(off == e->off && len <= e->len);
-	for (struct disk *m = &d->disk; m; m = disk_next_model(d, m))
+	for (struct disk *m = e->model; m; m = disk_next_model(d, m))
 		disk_wrote(m, &who, disks_file_of(m, e->node), off, len, e->old, MIN(len, e->old_len), e->old_size)->allocates =
 			e->allocates;
 	end_edit(d, off, len);
@@ -314,7 +318,7 @@ void disks_resized(struct sim *s, uint64_t size)
 	if (!e->node)
 		return;
 	/* Truncation to the size that a file has is nothing that could be lost. */
-	for (struct disk *m = &d->disk; m && size != e->old_size; m = disk_next_model(d, m))
+	for (struct disk *m = e->model; m && size != e->old_size; m = disk_next_model(d, m))
 		disk_resized(m, &who, disks_file_of(m, e->node), e->old_size, size, e->old, e->old_len);
 	end_edit(d, MIN(size, e->old_size), UINT64_MAX);
 }
@@ -333,7 +337,7 @@ void disks_punched(struct sim *s)
 	if (!e->node)
 		return;
 	/* Behind the end is nothing that could come back. */
-	for (struct disk *m = &d->disk; m && e->off < e->old_size; m = disk_next_model(d, m))
+	for (struct disk *m = e->model; m && e->off < e->old_size; m = disk_next_model(d, m))
 		disk_punched(m, &who, disks_file_of(m, e->node), e->off, e->len, e->old, e->old_len, e->old_size);
 	end_edit(d, e->off, e->len);
 }
@@ -351,7 +355,7 @@ void disks_shifted(struct sim *s, uint64_t len, bool insert)
 
 	if (!e->node)
 		return;
-	for (struct disk *m = &d->disk; m; m = disk_next_model(d, m))
+	for (struct disk *m = e->model; m; m = disk_next_model(d, m))
 		disk_shifted(m, &who, disks_file_of(m, e->node), insert ? DISK_INSERT : DISK_COLLAPSE, e->off, len, e->old, e->old_size);
 	end_edit(d, e->off, UINT64_MAX);
 }
