@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -169,6 +170,22 @@ static void loop_dirty(long n)
 	}
 }
 
+/* A store to one page of a file that is full of data and mapped as a whole, and an msync of all of it, as LMDB makes. */
+static void loop_msync(long n)
+{
+	int fd = new_file();
+	char *p = mmap(NULL, LOG_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+
+	if (p == MAP_FAILED || ftruncate(fd, LOG_SIZE))
+		fail("mmap");
+	memset(p, 1, LOG_SIZE);
+	for (long i = 0; i < n; i++) {
+		p[i * 7 * 4096 % LOG_SIZE]++;
+		if (msync(p, LOG_SIZE, MS_SYNC))
+			fail("msync");
+	}
+}
+
 /* Properties that hold, in a hot loop: what news would be is told once. */
 static void loop_property(long n)
 {
@@ -218,6 +235,8 @@ int main(int argc, char **argv)
 		loop_op(n);
 	else if (!strcmp(argv[1], "dirty"))
 		loop_dirty(n);
+	else if (!strcmp(argv[1], "msync"))
+		loop_msync(n);
 	else
 		return 2;
 	return 0;

@@ -161,6 +161,16 @@ if wanted disklog; then
 	report disklog "$(per_loop disklog.with 10000)" "$(per_loop disklog.without 10000)" ns 2 \
 		'a record and its fdatasync in a log of 64 MiB, with the model of the disk against without'
 fi
+if wanted diskmap; then
+	for ((i = 0; i < ROUNDS; i++)); do
+		disk "${loses[@]}" -- $out/loops msync
+		sample diskmap.watched 2000 "${disk[@]}"
+		disk "${loses[@]}" -debug-stores compare -- $out/loops msync
+		sample diskmap.compared 30 "${disk[@]}"
+	done
+	report diskmap "$(per_loop diskmap.watched 2000)" "$(per_loop diskmap.compared 30)" ns '' \
+		'a store and its msync in a mapped file of 64 MiB, against comparing all of it, as before Linux 6.7'
+fi
 if wanted diskmem; then
 	disk "${loses[@]}" -- $out/loops dirty 256
 	read -r ns kb < <($out/timed 1 "${disk[@]}")

@@ -107,6 +107,7 @@ wanted examples && beside examples
 wanted guests && beside tap guests tests/run.sh
 wanted faults && beside tap faults tests/faults.sh
 wanted disks && beside tap disks tests/disks.sh
+wanted disks && beside tap mapped tests/mapped.sh
 wanted properties && beside tap properties tests/properties.sh
 if wanted checkers; then
 	beside tap checker-fuzz tests/checker_fuzz.sh

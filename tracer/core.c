@@ -1,6 +1,7 @@
 #include "tracer/core.h"
 
 #include "kernel/cred.h"
+#include "tracer/disks.h"
 #include "tracer/maps.h"
 #include "tracer/sim.h"
 #include "tracer/vfs.h"
@@ -289,6 +290,8 @@ bool core_dump(struct sim *s, struct proc *p)
 	c.fd = open_core(s, p);
 	if (c.fd < 0)
 		return false;
+	if (s->disks)
+		disks_changed_untold(s);
 	c.mem = open_proc(&c, "mem");
 	c.pagemap = open_proc(&c, "pagemap");
 	done = c.mem >= 0 && c.pagemap >= 0;

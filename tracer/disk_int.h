@@ -4,6 +4,7 @@
 
 #include "base/list.h"
 #include "base/map.h"
+#include "tracer/disk_watch.h"
 #include "tracer/disks.h"
 
 #include <sys/types.h>
@@ -70,6 +71,7 @@ struct disks {
 	size_t scratch_cap;
 	unsigned since_expiry;
 	struct list maps;    /* struct mapped */
+	struct disk_watches watches;
 	struct disk_error error; /* of any file, by error_owner's last: what syncfs tells */
 	unsigned error_owner;
 	struct past *past;   /* a ring of PASTS; NULL: nothing yet */

@@ -2,7 +2,7 @@
  * Shared writable mappings: what is stored to them changes the file without a call. No kernel that simrun runs on tells of a
  * page's contents before a store, so what each mapped page had is kept here (pages of zeros cost nothing) and compared when
  * it matters: at an fsync, at a write to the same file, at a loss of power. Stores between two looks are one operation for
- * each run of pages.
+ * each run of pages. Where the kernel knows that a page was not stored to, comparing it is left out (disk_watch.h).
  */
 #include "tracer/disk_int.h"
 
@@ -18,16 +18,22 @@
 #include <unistd.h>
 
 enum { LOOK_BYTES = 1 << 18 };
+/* A file with less data is compared faster than its mappings are found. */
+enum { WATCH_FROM_BYTES = 1 << 18, WATCH_AGAIN_LOOKS = 16 };
 
 struct mapped {
 	struct list link;    /* disks.maps */
 	struct dnode *node;
-	uint64_t dev, ino;   /* as /proc/PID/maps has them, which shows the file below overlayfs on some kernels */
+	struct maps_file file;
 	unsigned owner;
 	bool tracked;        /* some mapping is, or was, writable */
 	struct realfile *by; /* what it was mapped through last; NULL: that is closed, and had been told of errors up to */
 	uint64_t err_known;
 	struct map shadow;   /* page -> DISK_PAGE bytes, as of the last look; none: zeros */
+	uint64_t size;       /* at the last look for stores */
+	struct disk_watch watch;
+	bool was_watched;    /* or it was tried: some mapping may be registered */
+	unsigned watch_in;   /* so many looks, since it could not be watched */
 };
 
 static const unsigned char zeros[DISK_PAGE];
@@ -60,6 +66,8 @@ struct look {
 	int fd;
 	uint64_t size;
 	bool settle;         /* what is there is taken as it is */
+	bool only_stores;    /* nothing else has happened to it: no hole is where something was */
+	bool found;
 	uint64_t run, nrun;  /* pages that differ, in a row */
 	struct buf old;
 };
@@ -86,6 +94,7 @@ static void look_at_page(struct look *l, uint64_t page, const unsigned char *now
 		flush_run(l);
 		return;
 	}
+	l->found = true;
 	if (!l->settle) {
 		if (!l->nrun)
 			l->run = page;
@@ -124,7 +133,9 @@ static void look_at(struct look *l, uint64_t from, uint64_t to)
 		ssize_t n;
 		/* A hole reads as zeros; only where something was must it be looked at. */
 		if (data < 0 || (uint64_t)data >= at + LOOK_BYTES) {
-			uint64_t next = next_shadow(l->m, at, data < 0 ? to : (uint64_t)data / DISK_PAGE * DISK_PAGE);
+			uint64_t next = data < 0 ? to : (uint64_t)data / DISK_PAGE * DISK_PAGE;
+			if (!l->only_stores)
+				next = next_shadow(l->m, at, next);
 			if (next != at)
 				flush_run(l);
 			at = next;
@@ -135,6 +146,7 @@ static void look_at(struct look *l, uint64_t from, uint64_t to)
 		if (n <= 0)
 			break;
 		look_at_bytes(l, at, b, (size_t)n);
+		disk_watch_compared(&l->m->watch, at, at + (uint64_t)n);
 		at += (uint64_t)n;
 	}
 	flush_run(l);
@@ -149,6 +161,57 @@ static void forget_beyond(struct disks *d, struct mapped *m, uint64_t size)
 			memset(m->shadow.vals[i], 0, DISK_PAGE);
 }
 
+static void try_to_watch(struct disks *d, struct mapped *m)
+{
+	if (m->watch_in && --m->watch_in)
+		return;
+	m->watch_in = WATCH_AGAIN_LOOKS;
+	list_each(other, &d->maps, struct mapped, link)
+		if (other != m && other->file.dev == m->file.dev && other->file.ino == m->file.ino)
+			return; /* their mappings cannot be told apart for sure */
+	m->was_watched = true;
+	if (disk_watch_begin(&d->watches, &m->watch, m->file))
+		m->watch_in = 0;
+}
+
+/* For tests: what was left out has not changed. */
+static void verify(struct look *l)
+{
+	struct mapped unwatched = {.shadow = l->m->shadow};
+	struct look all = {.d = l->d, .m = &unwatched, .fd = l->fd, .size = l->size, .settle = true};
+
+	look_at(&all, 0, UINT64_MAX);
+	if (all.found)
+		BUG("a page of a mapped file has changed that was taken for clean");
+	sim_warn(l->d->s, "-debug-stores: pages were left out, and were clean");
+}
+
+static void look_for_stores(struct look *l, uint64_t data_bytes)
+{
+	struct mapped *m = l->m;
+	struct stretches suspects = {0};
+	uint64_t end_page = MIN(m->size, l->size) / DISK_PAGE * DISK_PAGE;
+
+	if (l->size < m->size)
+		forget_beyond(l->d, m, l->size);
+	if (l->size != m->size) /* what was stored behind the end may have become a part of the file */
+		stretches_add(&suspects, end_page, end_page + DISK_PAGE);
+	m->size = l->size;
+	l->only_stores = disk_watch_suspects(&l->d->watches, &m->watch, l->size, &suspects);
+	if (l->only_stores) {
+		for (size_t i = 0; i < suspects.n; i++)
+			look_at(l, suspects.v[i].from, suspects.v[i].to);
+		if (l->d->s->cfg->debug_stores == STORES_VERIFY)
+			verify(l);
+	} else {
+		if (data_bytes >= WATCH_FROM_BYTES)
+			try_to_watch(l->d, m);
+		look_at(l, 0, UINT64_MAX);
+	}
+	free(suspects.v);
+}
+
+/* [from, to) is what is settled; stores are looked for everywhere. */
 static void look(struct disks *d, struct mapped *m, uint64_t from, uint64_t to, bool settle)
 {
 	struct look l = {.d = d, .m = m, .fd = dnode_rw(d, m->node), .settle = settle};
@@ -157,7 +220,10 @@ static void look(struct disks *d, struct mapped *m, uint64_t from, uint64_t to, 
 	if (!m->tracked || l.fd < 0 || fstat(l.fd, &st) < 0)
 		return;
 	l.size = (uint64_t)st.st_size;
-	look_at(&l, from, to);
+	if (settle)
+		look_at(&l, from, to);
+	else
+		look_for_stores(&l, (uint64_t)st.st_blocks * 512);
 	if (settle && to > l.size)
 		forget_beyond(d, m, l.size);
 	buf_clear(&l.old);
@@ -195,6 +261,12 @@ void disk_map_settle(struct disks *d, struct dnode *n, uint64_t off, uint64_t le
 		look(d, n->map, off, len > UINT64_MAX - off ? UINT64_MAX : off + len, true);
 }
 
+void disks_changed_untold(struct sim *s)
+{
+	list_each(m, &s->disks->maps, struct mapped, link)
+		disk_watch_end(&m->watch);
+}
+
 void disk_map_settle_all(struct disks *d)
 {
 	list_each(m, &d->maps, struct mapped, link)
@@ -210,17 +282,13 @@ void disk_map_free(struct disks *d, struct dnode *n)
 	map_each(&m->shadow, i)
 		arena_release(d->arena, m->shadow.vals[i], DISK_PAGE);
 	map_clear(&m->shadow);
+	disk_watch_end(&m->watch);
 	list_del(&m->link);
 	free(m);
 	n->map = NULL;
 }
 
 /* ---- who has mapped what ---- */
-
-static uint64_t maps_dev(const struct mapping *m)
-{
-	return (uint64_t)m->major << 32 | m->minor;
-}
 
 /* The file of a line of /proc/PID/maps; NULL: none that is known. */
 static struct mapped *mapped_at(struct disks *d, const struct mapping *line)
@@ -231,7 +299,7 @@ static struct mapped *mapped_at(struct disks *d, const struct mapping *line)
 		return NULL;
 	list_each(m, &d->maps, struct mapped, link) {
 		char path[4096];
-		if (m->ino != line->ino || m->dev != maps_dev(line))
+		if (!maps_file_shared_by(m->file, line))
 			continue;
 		/* Files of the host and of the view may have one number. */
 		dnode_path(d, m->node, path);
@@ -247,7 +315,7 @@ struct span {
 };
 
 /*
- * What of files is mapped shared in [addr, addr + len) now. The kernel is asked: munmap, mremap and fork are not seen here.
+ * What of files is mapped shared in [addr, addr + len) now. The kernel is asked: munmap is not seen here.
  * The answer is the caller's to free.
  */
 static struct span *spans_in(struct disks *d, pid_t tid, uint64_t addr, uint64_t len, size_t *n)
@@ -288,11 +356,34 @@ static void name_as_in_maps(struct disks *d, struct mapped *m, pid_t tid, uint64
 
 	maps_open(&it, d->s->host_proc, tid);
 	while (maps_next(&it))
-		if (addr >= it.m.lo && addr < it.m.hi) {
-			m->dev = maps_dev(&it.m);
-			m->ino = it.m.ino;
-		}
+		if (addr >= it.m.lo && addr < it.m.hi)
+			m->file = maps_file_of(&it.m);
 	maps_close(&it);
+}
+
+static void release(struct disks *d, struct mapped *m, const struct task *t)
+{
+	if (m->was_watched)
+		disk_watch_release(&d->watches, &m->watch, m->file, t);
+}
+
+void disks_will_map(struct sim *s, struct task *t, struct realfile *rf)
+{
+	struct disks *d = s->disks;
+	struct dnode *n;
+
+	if (rf->memfd || !S_ISREG(rf->type))
+		return;
+	disk_watches_admit(&d->watches, t);
+	n = dnode_get(d, rf->fd);
+	if (n->map)
+		release(d, n->map, t);
+	dnode_drop(d, n);
+}
+
+void disks_forked(struct sim *s, const struct task *parent, struct task *child)
+{
+	disk_watches_forked(&s->disks->watches, parent, child);
 }
 
 void disks_mapped(struct sim *s, struct task *t, struct realfile *rf, uint64_t addr, bool writable)
@@ -315,13 +406,25 @@ void disks_mapped(struct sim *s, struct task *t, struct realfile *rf, uint64_t a
 	dnode_drop(d, n);
 }
 
-void disks_protected(struct sim *s, struct task *t, uint64_t addr, uint64_t len)
+static bool any_was_watched(struct disks *d)
+{
+	list_each(m, &d->maps, struct mapped, link)
+		if (m->was_watched)
+			return true;
+	return false;
+}
+
+void disks_will_remap(struct sim *s, struct task *t, uint64_t addr, uint64_t len, bool opens)
 {
 	size_t n;
-	struct span *v = list_empty(&s->disks->maps) ? NULL : spans_in(s->disks, t->tid, addr, len, &n);
+	bool matters = opens ? !list_empty(&s->disks->maps) : any_was_watched(s->disks);
+	struct span *v = matters ? spans_in(s->disks, t->tid, addr, len, &n) : NULL;
 
-	for (size_t i = 0; v && i < n; i++)
-		track(s->disks, v[i].m, t->thread->proc);
+	for (size_t i = 0; v && i < n; i++) {
+		if (opens)
+			track(s->disks, v[i].m, t->thread->proc);
+		release(s->disks, v[i].m, t);
+	}
 	free(v);
 }
 

@@ -86,6 +86,7 @@ void disks_begin(struct sim *s, enum disk_profile p, bool goes_back)
 	d->arena = arena_new(LOG_BYTES);
 	list_init(&d->nodes);
 	list_init(&d->maps);
+	disk_watches_init(&d->watches, s);
 	disk_init(&d->disk, d->arena, p, &host);
 	if (goes_back) {
 		d->history = xnew(struct disk);
@@ -108,6 +109,7 @@ void disks_clear(struct sim *s)
 		n->refs = 1;
 		dnode_drop(d, n);
 	}
+	disk_watches_clear(&d->watches);
 	map_clear(&d->by_key);
 	map_clear(&d->by_id);
 	free(d->scratch);

@@ -66,9 +66,16 @@ uint64_t disks_sync_fails(struct sim *s, struct realfile *rf, int error);
 
 /* ---- mappings (disk_map.c) ---- */
 
+/* In the entry stop of the mmap of which disks_mapped() tells. */
+void disks_will_map(struct sim *s, struct task *t, struct realfile *rf);
 /* The task has mapped some of it shared, at addr; if that may be written, stores change the file without a call. */
 void disks_mapped(struct sim *s, struct task *t, struct realfile *rf, uint64_t addr, bool writable);
-void disks_protected(struct sim *s, struct task *t, uint64_t addr, uint64_t len); /* it may be written from now on */
+/* Before mprotect, mremap, or advice that is more than a hint. opens: it may be written from now on. */
+void disks_will_remap(struct sim *s, struct task *t, uint64_t addr, uint64_t len, bool opens);
+/* The child, in its first stop, has a copy of the parent's address space. */
+void disks_forked(struct sim *s, const struct task *parent, struct task *child);
+/* Some file has been changed, and none of the functions above was told. */
+void disks_changed_untold(struct sim *s);
 /* What a node has stored until now is told apart from what it will. False: it has mapped nothing so that stores change it. */
 bool disks_stored(struct sim *s, const struct node *n);
 int disks_msync(struct sim *s, struct task *t, uint64_t addr, uint64_t len);      /* MS_SYNC; as disks_sync() */

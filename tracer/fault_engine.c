@@ -74,7 +74,7 @@ int faults_init(struct sim *s, struct err *e)
 	if (s->cfg->survey && callset_parse("%disk", &fs->survey, e) < 0)
 		return -1;
 	fault_decide(fs);
-	if (asks_what_is_durable(fs) && callset_parse("mprotect", &protect, e) < 0)
+	if (asks_what_is_durable(fs) && callset_parse("mprotect+mremap", &protect, e) < 0)
 		return -1;
 	add_notify(fs, &protect);
 	for (unsigned i = 0; i < fs->ngen; i++) {

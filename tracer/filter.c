@@ -54,10 +54,29 @@ static int add_mprotect(scmp_filter_ctx f)
 	return rc;
 }
 
-static int add_row(scmp_filter_ctx f, const struct sysrow *row, bool seen)
+enum { LAST_HINT = 24 }; /* MADV_DONTNEED_LOCKED of include/uapi/asm-generic/mman-common.h */
+
+bool filter_advice_is_hint(uint64_t advice)
 {
-	if (seen && (row->argf || row->cls == CLS_NATIVE))
+	return advice <= LAST_HINT && advice != MADV_REMOVE;
+}
+
+static int add_madvise(scmp_filter_ctx f)
+{
+	int rc = seccomp_rule_add(f, SCMP_ACT_TRACE(0), SCMP_SYS(madvise), 1, SCMP_A2(SCMP_CMP_GT, LAST_HINT));
+
+	for (unsigned advice = 0; !rc && advice <= LAST_HINT; advice++)
+		rc = seccomp_rule_add(f, filter_advice_is_hint(advice) ? SCMP_ACT_ALLOW : SCMP_ACT_TRACE(0), SCMP_SYS(madvise), 1,
+				      SCMP_A2(SCMP_CMP_EQ, advice));
+	return rc;
+}
+
+static int add_row(scmp_filter_ctx f, const struct sysrow *row, const struct callset *seen)
+{
+	if (seen && callset_has(seen, row->nr) && (row->argf || row->cls == CLS_NATIVE))
 		return seccomp_rule_add(f, SCMP_ACT_TRACE(0), row->nr, 0);
+	if (row->nr == SYS_madvise && seen && callset_has(seen, SYS_mremap))
+		return add_madvise(f);
 	if (row->argf == ARGF_MMAP)
 		return add_mmap(f);
 	if (row->argf == ARGF_MPROTECT)
@@ -82,7 +101,7 @@ int filter_build(struct sock_fprog *prog, const struct callset *seen, struct err
 	if (!rc)
 		rc = seccomp_attr_set(f, SCMP_FLTATR_CTL_OPTIMIZE, 2);
 	for (const struct sysrow *r = sysrow_next(NULL); !rc && r; r = sysrow_next(r))
-		rc = add_row(f, r, seen && callset_has(seen, r->nr));
+		rc = add_row(f, r, seen);
 	if (rc) {
 		seccomp_release(f);
 		return err_set(e, -rc, "cannot build the seccomp filter");

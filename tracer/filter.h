@@ -5,12 +5,16 @@
 #include "base/err.h"
 
 #include <linux/filter.h>
+#include <stdbool.h>
+#include <stdint.h>
 
 struct callset;
 
 /* Fills *prog (prog->filter on the heap). `seen`: calls that come to the supervisor even where the kernel could answer them
  * unseen; NULL: none. 0 or -1. */
 int filter_build(struct sock_fprog *prog, const struct callset *seen, struct err *e);
+/* Advice that changes no file, and does the same to pages that are watched (disk_watch.h). Where mremap is seen, all other is. */
+bool filter_advice_is_hint(uint64_t advice);
 /* In the child: loads it with a listener and returns the listener's descriptor, or -errno. */
 int filter_load(const struct sock_fprog *prog);
 

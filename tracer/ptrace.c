@@ -220,14 +220,16 @@ static int make_first(struct sim *s, pid_t tid, const struct user_regs_struct *s
 	return next_notification(s);
 }
 
-/* That one is answered: the thread is put back to the entry stop it was in. */
-static int enter_again(pid_t tid, const struct user_regs_struct *saved)
+/* That one is answered: the thread is put back to the entry stop it was in. result: of that one, if it is asked for. */
+static int enter_again(pid_t tid, const struct user_regs_struct *saved, int64_t *result)
 {
 	struct user_regs_struct r = *saved;
 	int status = pt_wait(tid);
 
 	if (status == -1 || !WIFSTOPPED(status))
 		return -ESRCH;
+	if (result)
+		*result = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rax), 0);
 	r.rip -= 2; /* the length of the syscall instruction */
 	r.rax = saved->orig_rax;
 	r.orig_rax = (unsigned long)-1;
@@ -254,24 +256,37 @@ int pt_install_fd(struct sim *s, struct task *t, int host_fd, int at)
 	rc = notify_addfd(s->listener, s->notif->id, host_fd, at);
 	ptrace(PTRACE_INTERRUPT, t->tid, 0, 0);
 	notify_reply(s->listener, s->notif->id, 0);
-	back = enter_again(t->tid, &saved);
+	back = enter_again(t->tid, &saved, NULL);
 	return back ? back : rc;
 }
 
-int pt_enter_dir(struct sim *s, struct task *t, int host_fd)
+static int perform_first(struct sim *s, struct task *t, long nr, uint64_t arg, int64_t *result)
 {
 	struct user_regs_struct saved;
-	int rc = pt_install_fd(s, t, host_fd, SPARE_FD);
+	int rc;
 
-	if (rc)
-		return rc;
 	pt_getregs(t->tid, &saved);
-	rc = make_first(s, t->tid, &saved, SYS_fchdir, SPARE_FD);
+	rc = make_first(s, t->tid, &saved, nr, arg);
 	if (rc)
 		return rc;
 	ptrace(PTRACE_INTERRUPT, t->tid, 0, 0);
 	notify_continue(s->listener, s->notif->id);
-	return enter_again(t->tid, &saved);
+	return enter_again(t->tid, &saved, result);
+}
+
+int pt_enter_dir(struct sim *s, struct task *t, int host_fd)
+{
+	int rc = pt_install_fd(s, t, host_fd, SPARE_FD);
+
+	return rc ? rc : perform_first(s, t, SYS_fchdir, SPARE_FD, NULL);
+}
+
+int64_t pt_call_first(struct sim *s, struct task *t, long nr, uint64_t arg)
+{
+	int64_t result = 0;
+	int rc = perform_first(s, t, nr, arg, &result);
+
+	return rc ? rc : result;
 }
 
 struct verdict observe_fail(struct call *c, int64_t result)

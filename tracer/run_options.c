@@ -279,6 +279,14 @@ static int set_quiet(void *to, const char *v, struct err *e)
 	return 0;
 }
 
+static int set_debug_stores(void *to, const char *v, struct err *e)
+{
+	if (strcmp(v, "compare") && strcmp(v, "verify"))
+		return err_set(e, 0, "'%s' is neither compare nor verify", v);
+	((struct run_options *)to)->cfg.debug_stores = strcmp(v, "compare") ? STORES_VERIFY : STORES_COMPARE;
+	return 0;
+}
+
 static int set_debug_leak(void *to, const char *v, struct err *e)
 {
 	uint64_t n;
@@ -414,6 +422,7 @@ const struct option run_option_table[] = {
 	{"v", NULL, OPTION_REPLAY | OPTION_SHRINK, "show what every node prints, with virtual times", set_verbose},
 	{"q", NULL, OPTION_REPLAY | OPTION_SHRINK, "show nothing that guests print", set_quiet},
 	{"debug-leak", "N", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_leak},
+	{"debug-stores", "compare|verify", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_stores},
 	OPTIONS_END,
 };
 

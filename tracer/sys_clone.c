@@ -1,5 +1,6 @@
 /* clone, clone3, fork, vfork: the kernel makes the thread or process, the simulator gives it its place. */
 #include "tracer/call.h"
+#include "tracer/disks.h"
 #include "tracer/node.h"
 #include "tracer/ptrace.h"
 #include "tracer/sim.h"
@@ -209,6 +210,8 @@ static struct verdict spawn(struct call *c, const struct spawn *sp)
 	s->next_pid++;
 	await_birth(s, (pid_t)tid, &saved);
 	child = child_task(s, c, sp, pid, (pid_t)tid);
+	if (s->disks && !(sp->flags & CLONE_VM))
+		disks_forked(s, t, child);
 	if (sp->flags & CLONE_PIDFD)
 		give_pidfd(c, child->thread->proc, sp->pidfd);
 	if (sp->flags & CLONE_THREAD)

@@ -92,6 +92,8 @@ static int shift(struct call *c, const struct range *r, bool insert)
 		rc = -errno;
 	if (!rc && c->sim->disks)
 		disks_shifted(c->sim, (uint64_t)r->len, insert);
+	else if (c->sim->disks)
+		disks_changed_untold(c->sim);
 	return rc;
 }
 

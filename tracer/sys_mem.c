@@ -3,6 +3,7 @@
 #include "tracer/call.h"
 #include "tracer/disks.h"
 #include "tracer/emulator.h"
+#include "tracer/filter.h"
 #include "tracer/mem.h"
 #include "tracer/ptrace.h"
 #include "tracer/realfile.h"
@@ -129,6 +130,7 @@ static struct verdict map_file(struct call *c)
 	struct hostproc *h = proc_host(c->proc);
 	struct file *f = fdtab_get(c->proc->fds, (int)c->arg[4]);
 	struct verdict v;
+	bool modelled;
 	int rc;
 
 	if (c->arg[5] % 4096)
@@ -152,8 +154,11 @@ static struct verdict map_file(struct call *c)
 		return code_mapped(c, f, perform(c));
 	if ((c->arg[3] & MAP_TYPE) != MAP_PRIVATE)
 		realfile_before_shared_map(c, f);
+	modelled = c->sim->disks && (c->arg[3] & MAP_TYPE) != MAP_PRIVATE && file_writable(f);
+	if (modelled)
+		disks_will_map(c->sim, c->task, realfile_io(f));
 	v = mem_map_fd(c, vfs_host_fd(f), c->arg);
-	if (c->sim->disks && (c->arg[3] & MAP_TYPE) != MAP_PRIVATE && file_writable(f) && v.kind == V_TRACED && v.value > 0)
+	if (modelled && v.kind == V_TRACED && v.value > 0)
 		disks_mapped(c->sim, c->task, realfile_io(f), (uint64_t)v.value, c->arg[2] & PROT_WRITE);
 	hostproc_note_installed(h, (unsigned)map_fd_number(), f);
 	return code_mapped(c, f, v);
@@ -205,6 +210,11 @@ struct verdict sys_mmap(struct call *c)
 
 struct verdict mem_native(struct call *c)
 {
+	bool remaps = c->nr == SYS_mremap || (c->nr == SYS_madvise && !filter_advice_is_hint(c->arg[2]));
+
+	/* With a length of 0 mremap(2) makes a second mapping of the same pages. */
+	if (remaps && c->sim->disks && c->proc->mm->has_shared)
+		disks_will_remap(c->sim, c->task, c->arg[0], c->arg[1] ? c->arg[1] : 1, false);
 	return perform(c);
 }
 
@@ -218,7 +228,7 @@ struct verdict mem_fail(struct call *c, int64_t result)
 struct verdict sys_mprotect(struct call *c)
 {
 	/* Before it is: there is no store yet that could be missed. */
-	if (c->sim->disks && (c->arg[2] & PROT_WRITE) && c->proc->mm->has_shared)
-		disks_protected(c->sim, c->task, c->arg[0], c->arg[1]);
+	if (c->sim->disks && c->proc->mm->has_shared)
+		disks_will_remap(c->sim, c->task, c->arg[0], c->arg[1], c->arg[2] & PROT_WRITE);
 	return perform(c);
 }
