@@ -106,7 +106,7 @@ static void print_failure(struct explorer *x, const struct variant *v, const str
 		verdict_status(out->res.cls) == STATUS_FAIL ? "FAIL" : "UNKNOWN", p->node,
 		strstr(p->where, ",after") ? "after" : "before", p->call, p->at_ns / 1000000000,
 		p->at_ns / 1000 % 1000000, verdict_class_name(out->res.cls), out->res.message);
-	report_disks(x->out, &out->res.disks, true);
+	report_disks(x->out, &out->res.disks, "the run folder that the command below leaves");
 	shell_quote(&b, program_invocation_name);
 	buf_addf(&b, " -seed %" PRIu64 " -fault ", x->seed);
 	shell_quote(&b, v->fault);

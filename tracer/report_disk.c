@@ -96,7 +96,7 @@ static void print_head(FILE *out, const json_t *j)
 		text_of(j, "policy"), number_of(j, "pending"), number_of(j, "lost"), number_of(j, "torn"));
 }
 
-static void print_loss(FILE *out, const json_t *j, bool list)
+static void print_loss(FILE *out, const json_t *j, const char *folder)
 {
 	const json_t *ops = json_object_get(j, "operations");
 	int64_t more = number_of(j, "more");
@@ -104,22 +104,22 @@ static void print_loss(FILE *out, const json_t *j, bool list)
 	size_t i = 0;
 
 	print_head(out, j);
-	for (; list && i < json_array_size(ops) && lines < LINES_MAX; lines++) {
+	for (; folder && i < json_array_size(ops) && lines < LINES_MAX; lines++) {
 		size_t n = row_from(ops, i);
 		print_row(out, ops, i, n);
 		i += n;
 	}
-	if (list && (i < json_array_size(ops) || more))
-		fprintf(out, "  … and %" PRId64 " more: %s in the run folder\n", (int64_t)(json_array_size(ops) - i) + more,
-			more ? "all are in power_losses.jsonl" : "\"power_losses\" of result.json");
+	if (folder && (i < json_array_size(ops) || more))
+		fprintf(out, "  … and %" PRId64 " more: %s in %s\n", (int64_t)(json_array_size(ops) - i) + more,
+			more ? "all are in power_losses.jsonl" : "\"power_losses\" of result.json", folder);
 }
 
-void report_disks(FILE *out, const struct buf *disks, bool list)
+void report_disks(FILE *out, const struct buf *disks, const char *folder)
 {
 	for (const char *s = disks->data, *nl; s && (nl = strchr(s, '\n')); s = nl + 1) {
 		json_t *j = json_loadb(s, (size_t)(nl - s), 0, NULL);
 		if (j)
-			print_loss(out, j, list);
+			print_loss(out, j, folder);
 		json_decref(j);
 	}
 }

@@ -7,7 +7,10 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* `disks` is run_result.disks. One line for each loss; with `list` also what was lost, torn or reordered. */
-void report_disks(FILE *out, const struct buf *disks, bool list);
+/*
+ * `disks` is run_result.disks. One line for each loss, and what was lost, torn or reordered. `folder` says in words where the rest of
+ * a long list is; NULL: no lists.
+ */
+void report_disks(FILE *out, const struct buf *disks, const char *folder);
 
 #endif

@@ -284,7 +284,7 @@ static void report_alone(struct reporter *r, const struct seed_outcome *o, const
 	print_verdict(o, r->out);
 	each_line(r, &o->res.details, print_detail);
 	report_history(r, &o->res);
-	report_disks(r->out, &o->res.disks, culprit || o->res.stopped);
+	report_disks(r->out, &o->res.disks, culprit || o->res.stopped ? "the run folder" : NULL);
 	report_links(r->out, &o->res.links);
 	each_line(r, &o->res.warnings, print_warning);
 	if ((culprit || o->res.stopped) && o->res.tail.len) {
