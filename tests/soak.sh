@@ -118,6 +118,7 @@ part_bugs() {
 
 part_disks() {
 	relay disks env ALL=1 tests/disks.sh
+	relay mapped env SEEDS=40 tests/mapped.sh
 	relay native tests/disks/native.sh
 }
 
