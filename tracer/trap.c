@@ -6,6 +6,7 @@
 #include "tracer/sim.h"
 #include "tracer/tsc.h"
 #include "tracer/vdso.h"
+#include "tracer/watchdog.h"
 
 #include <errno.h>
 #include <string.h>
@@ -24,6 +25,7 @@ void restore_forced(struct sim *s, struct task *t, int sig)
 	bool blocked = mask & K_SIGBIT(sig);
 	uint64_t page = proc_host(th->proc)->vdso - s->vvar_len;
 
+	watchdog_cancel(s, t);
 	if (blocked)
 		ptrace(PTRACE_SETSIGMASK, t->tid, sizeof mask, &mask);
 	if (act->handler == 1 || (blocked && act->handler)) {

@@ -173,6 +173,7 @@ bool watchdog_stop(struct sim *s, struct task *t, int *status)
 	switch (found) {
 	case SPIN_YES:
 		t->park = PARK_STOP;
+		t->steppable = true; /* as when a count finds the spin first */
 		dispatch_spin(s, t);
 		return true;
 	case SPIN_STOP:
@@ -198,6 +199,17 @@ void watchdog_tick(struct sim *s)
 	if ((s->watch.waits || (uint64_t)(ticks - s->watch.since) > spin_pause(s)) &&
 	    ptrace(PTRACE_INTERRUPT, s->current->tid, 0, 0) == 0)
 		s->watch.wanted = true;
+}
+
+/*
+ * An interrupt that finds the thread in a stop is kept until it goes on, one that comes just before is dropped (PTRACE_INTERRUPT
+ * in kernel/ptrace.c, ptrace_stop() in kernel/signal.c). After one more there is exactly one, before any instruction.
+ */
+void watchdog_cancel(struct sim *s, struct task *t)
+{
+	if (s->watch.wanted && ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) == 0 && !pt_cont(t->tid, 0))
+		pt_wait(t->tid);
+	s->watch.wanted = false;
 }
 
 void watchdog_begin(struct sim *s)

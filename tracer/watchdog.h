@@ -19,5 +19,7 @@ void watchdog_tick(struct sim *s);
  * parked. Else it goes on, or *status is another stop (as of pt_wait()) that came up meanwhile; 0: none.
  */
 bool watchdog_stop(struct sim *s, struct task *t, int *status);
+/* The thread is in the stop of a trap of ours. A stop that the watchdog has asked for meanwhile would end its next step: none comes. */
+void watchdog_cancel(struct sim *s, struct task *t);
 
 #endif
