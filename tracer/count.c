@@ -10,7 +10,6 @@
 #include "tracer/vdso.h"
 #include "tracer/wait_proof.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
@@ -136,6 +135,7 @@ void count_exec(struct sim *s, struct task *t)
 
 	h->count = (struct counting){.gen = h->count.gen + 1};
 	points_exec(s, t);
+	probes_exec(s, t);
 	count_reset(s, t);
 	if (!l || !l->n || (fd = open(h->exe, O_RDONLY | O_CLOEXEC)) < 0)
 		return;
@@ -148,34 +148,25 @@ void count_exec(struct sim *s, struct task *t)
 
 /* ---- debug registers ---- */
 
-static long poke_dr(pid_t tid, unsigned n, uint64_t v)
-{
-	return ptrace(PTRACE_POKEUSER, tid, offsetof(struct user, u_debugreg) + n * sizeof v, v);
-}
-
 bool count_arm(struct sim *s, struct task *t)
 {
 	const struct counting *c = &proc_host(t->thread->proc)->count;
-	uint64_t dr7 = 0;
+	bool any = false;
 
 	if (t->counted.armed == c->gen)
 		return true;
 	for (unsigned i = 0; i < DEBUG_REGS; i++)
-		if (c->breakpoint[i])
-			dr7 |= 1ull << 2 * i; /* local, on execution, one byte */
-	if (!dr7 && !t->counted.any) {
+		any |= c->breakpoint[i] != 0;
+	if (!any && !t->counted.any) {
 		t->counted.armed = c->gen;
 		return true;
 	}
 	if (t->park == PARK_NOTIFY)
 		return false;
-	poke_dr(t->tid, 7, 0);
-	for (unsigned i = 0; i < DEBUG_REGS; i++)
-		if (c->breakpoint[i] && poke_dr(t->tid, i, c->breakpoint[i]) < 0)
-			sim_warn(s, "no breakpoint of the processor is to be had: %s", strerror(errno));
-	if (poke_dr(t->tid, 7, dr7) < 0)
-		sim_warn(s, "no breakpoint of the processor is to be had: %s", strerror(errno));
-	t->counted.any = dr7 != 0;
+	t->probed = (struct probed){0}; /* sites come first: without them a wait does not end */
+	debugreg_set(s, t, c->breakpoint, 0);
+	memcpy(t->counted.breakpoint, c->breakpoint, sizeof c->breakpoint);
+	t->counted.any = any;
 	t->counted.armed = c->gen;
 	return true;
 }
@@ -355,7 +346,7 @@ bool count_pass(struct sim *s, struct task *t, int *status)
 	bool passed;
 
 	do {
-		if (!pt_step(t->tid, status))
+		if (!probes_step(t, status))
 			return false;
 		count_step(s, t, &passed);
 	} while (passed);
@@ -479,17 +470,10 @@ void count_turn(struct sim *s, struct task *t, int *status)
 	go_on(t);
 }
 
-static uint64_t hits(const struct task *t)
-{
-	uint64_t dr6 = (uint64_t)ptrace(PTRACE_PEEKUSER, t->tid, offsetof(struct user, u_debugreg) + 6 * sizeof dr6, 0);
-
-	return dr6 & ((1u << DEBUG_REGS) - 1);
-}
-
 static bool hit(struct sim *s, struct task *t)
 {
 	const struct counting *c = &proc_host(t->thread->proc)->count;
-	uint64_t which = hits(t);
+	uint64_t which = debugreg_hits(t);
 	bool due = false;
 
 	for (unsigned i = 0; i < DEBUG_REGS; i++)
@@ -537,7 +521,7 @@ bool count_trap(struct sim *s, struct task *t, int *status)
 
 bool count_step(struct sim *s, struct task *t, bool *passed)
 {
-	*passed = t->counted.any && hits(t);
+	*passed = t->counted.any && debugreg_hits(t);
 	return *passed && hit(s, t);
 }
 

@@ -6,6 +6,7 @@
 #ifndef TRACER_COUNT_H
 #define TRACER_COUNT_H
 
+#include "tracer/debugreg.h"
 #include "tracer/detour.h"
 #include "tracer/vdso.h"
 
@@ -15,8 +16,6 @@
 
 struct sim;
 struct task;
-
-enum { DEBUG_REGS = 4 };
 
 /* What hostproc carries. */
 struct counting {
@@ -39,7 +38,8 @@ struct counted {
 	unsigned turns;    /* times that it gave way */
 	bool read_clock;   /* and has read the clock before one of them */
 	unsigned armed;    /* the gen that its debug registers follow */
-	bool any;          /* some debug register is set */
+	uint64_t breakpoint[DEBUG_REGS]; /* as they were then */
+	bool any;          /* some of them is set */
 };
 
 /* `len` bytes of the file behind host_fd from `off` on have been mapped at addr, private and executable. In a stop. */
@@ -80,7 +80,7 @@ bool count_hold(struct sim *s, struct task *t, struct count_held *h, int *status
 void count_release(struct sim *s, struct task *t, const struct count_held *h, int *status);
 /* So many steps use up no count. A look whose moment real time has chosen takes no more: the count would be used up late. */
 unsigned count_room(const struct sim *s);
-/* Executes one instruction of a thread that is held; false: another stop came up, *status. */
+/* Executes one instruction of a thread that is held; false: another stop came up, *status, as at the hit of a probe. */
 bool count_pass(struct sim *s, struct task *t, int *status);
 /* A count that was used up while the thread was stepped for another reason: it is looked at by the next pass. */
 void count_defer(struct sim *s);

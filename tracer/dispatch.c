@@ -470,16 +470,9 @@ void dispatch_turn(struct sim *s, struct task *t)
 	switch_note(s, t, false, "gives way, time %u without a call,", t->counted.turns);
 }
 
-void dispatch_preempt(struct sim *s, struct task *t, int64_t points, unsigned accesses)
+void dispatch_preempt(struct sim *s, struct task *t, const char *far)
 {
-	char far[64] = "";
-
 	hash_event(s, t, UINT32_MAX - 2, absorb_reads(s, t));
 	give_way(s, t, preempt_hold_ns(s), "its turn (preempted between calls)");
-	if (points)
-		snprintf(far, sizeof far, "%" PRId64 " %s%s%s", points, s->passing.edges ? "edge" : "point", points == 1 ? "" : "s",
-			 accesses ? " and " : "");
-	if (accesses)
-		snprintf(far + strlen(far), sizeof far - strlen(far), "%u access%s", accesses, accesses == 1 ? "" : "es");
 	switch_note(s, t, false, "is preempted between calls, after %s,", far);
 }

@@ -148,7 +148,7 @@ static bool run_for_steps(struct sim *s, struct task *t)
 	case PREEMPT_SWITCH:
 		t->park = PARK_STOP;
 		t->steppable = true;
-		dispatch_preempt(s, t, 0, steps);
+		preempt_switch(s, t, 0, "", "", steps);
 		return true;
 	case PREEMPT_CALL:
 		t->park = PARK_STOP;
@@ -194,6 +194,17 @@ static bool put_points(struct sim *s, struct task *t)
 	return true;
 }
 
+static bool put_probes(struct sim *s, struct task *t)
+{
+	int status;
+
+	if (!s->preempt.probes || probes_turn(s, t, &status))
+		return true;
+	t->park = PARK_RUNNING;
+	on_stop(s, t->tid, status);
+	return false;
+}
+
 static void resume(struct sim *s, struct task *t)
 {
 	struct sigitem it;
@@ -205,7 +216,7 @@ static void resume(struct sim *s, struct task *t)
 			return;
 	if (t->thread->proc->doomed)
 		return;
-	if (!arm(s, t) || !put_points(s, t))
+	if (!arm(s, t) || !put_points(s, t) || !put_probes(s, t))
 		return;
 	if (run_for_steps(s, t))
 		return;
@@ -300,7 +311,7 @@ static bool on_stop(struct sim *s, pid_t tid, int status)
 		bool parked = watchdog_stop(s, t, &other);
 		return other ? on_stop(s, tid, other) : parked;
 	}
-	if (sig == SIGTRAP && count_trap(s, t, &other))
+	if (sig == SIGTRAP && (probes_trap(s, t, &other) || count_trap(s, t, &other)))
 		return other ? on_stop(s, tid, other) : t->park != PARK_RUNNING;
 	t->park = PARK_STOP;
 	guest_fault(s, t, sig);

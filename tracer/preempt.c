@@ -9,8 +9,10 @@
 #include "tracer/trap.h"
 #include "tracer/vdso.h"
 
+#include <inttypes.h>
 #include <limits.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
@@ -19,7 +21,8 @@
  * Swarm: each seed draws, between these, how often a resumption is cut short (one in 2^rarity) and how far it may go
  * (2^reach accesses to shared memory); so some seeds look closely at what follows a call and others far behind it. The same
  * of points: one resumption in 2^every is counted, for 2^passes of them. A budget of instructions, which grows with the
- * number of calls, and one of passes bound the cost: a step takes 3 to 20 µs, as long as a call.
+ * number of calls, and one of passes bound the cost: a step takes 3 to 20 µs, as long as a call. So does the hit of a probe,
+ * of which a thread may have 2^hits before it gives way.
  */
 static const struct level {
 	const char *name;
@@ -27,11 +30,13 @@ static const struct level {
 	uint64_t budget;
 	unsigned every[2], passes[2], around[2];
 	int64_t budget_passes;
+	unsigned hits[2];
+	uint64_t budget_hits;
 } levels[] = {
-	[PREEMPT_OFF] = {"off", {0, 0}, {0, 0}, 0, {0, 0}, {0, 0}, {0, 0}, 0},
-	[PREEMPT_LIGHT] = {"light", {2, 5}, {1, 8}, 1000, {0, 3}, {0, 12}, {2, 6}, 1 << 20},
-	[PREEMPT_DEFAULT] = {"default", {1, 5}, {1, 10}, 2000, {0, 2}, {0, 14}, {2, 8}, 1 << 22},
-	[PREEMPT_HEAVY] = {"heavy", {0, 3}, {1, 12}, 20000, {0, 2}, {2, 20}, {2, 9}, 1 << 24},
+	[PREEMPT_OFF] = {"off", {0, 0}, {0, 0}, 0, {0, 0}, {0, 0}, {0, 0}, 0, {0, 0}, 0},
+	[PREEMPT_LIGHT] = {"light", {2, 5}, {1, 8}, 1000, {0, 3}, {0, 12}, {2, 6}, 1 << 20, {1, 6}, 500},
+	[PREEMPT_DEFAULT] = {"default", {1, 5}, {1, 10}, 2000, {0, 2}, {0, 14}, {2, 8}, 1 << 22, {1, 8}, 1000},
+	[PREEMPT_HEAVY] = {"heavy", {0, 3}, {1, 12}, 20000, {0, 2}, {2, 20}, {2, 9}, 1 << 24, {2, 10}, 10000},
 };
 
 enum {
@@ -39,6 +44,7 @@ enum {
 	POINT_REACH = 6,     /* fewer than 2^5 accesses behind a point */
 	SWITCH_STEPS = 8,    /* what it costs to stop a thread and to let it go again, in steps */
 	CALLS_PER_STEP = 16, /* a long run has more steps, at a cost that is felt as little */
+	CALLS_PER_HIT = 32,  /* and more hits of probes */
 	SPIN_LOOK = 1024,    /* instructions, of a thread that has used up the passes of the run */
 };
 
@@ -68,6 +74,21 @@ static void draw_kinds(struct preempt_drawn *d, enum preempt_level level, struct
 	d->points = level != PREEMPT_OFF && kind != STEPS_ONLY;
 }
 
+/* Most seeds set probes often; some seldom, so that the budget outlasts the start of a large program. */
+static void draw_probes(struct preempt_drawn *d, const struct level *l, uint64_t seed)
+{
+	enum { SEEDS = 4 /* one of them has probes */, RAREST = 7 };
+	struct rng r;
+
+	rng_init(&r, seed, "preempt probes");
+	d->probes = l->budget_hits && !rng_below(&r, SEEDS);
+	d->probed = rng_below(&r, 2) ? 0 : (unsigned)rng_range(&r, 1, RAREST);
+	d->hits = (unsigned)rng_range(&r, l->hits[0], l->hits[1]);
+	d->budget_hits = l->budget_hits;
+	if (d->probes)
+		d->steps = d->points = d->meets = false;
+}
+
 struct preempt_drawn preempt_drawn(enum preempt_level level, uint64_t seed, struct rng *r)
 {
 	const struct level *l = &levels[level];
@@ -84,6 +105,7 @@ struct preempt_drawn preempt_drawn(enum preempt_level level, uint64_t seed, stru
 	d.accesses = rng_below(&of_points, 3) != 0;
 	d.around = 1u << rng_range(&of_points, l->around[0], l->around[1]);
 	d.meets = d.points && rng_below(&of_points, 2);
+	draw_probes(&d, l, seed);
 	return d;
 }
 
@@ -111,12 +133,28 @@ static int64_t until_others(const struct sim *s)
 	return next != VCLOCK_NEVER && in <= s->cfg->call_cost_ns << HOLD_LONGEST ? in : -1;
 }
 
+bool preempt_matters(const struct sim *s)
+{
+	return until_others(s) >= 0;
+}
+
 unsigned preempt_draw(struct sim *s, struct task *t)
 {
 	if (!s->preempt.steps || !s->preempt.budget || !preempt_could_race(s, t->thread->proc) ||
 	    rng_below(&s->preempt_rng, 1ull << s->preempt.rarity) || until_others(s) < 0)
 		return 0;
 	return 1 + (unsigned)rng_below(&s->preempt_rng, 1ull << s->preempt.reach);
+}
+
+void preempt_switch(struct sim *s, struct task *t, int64_t n, const char *unit, const char *of, unsigned accesses)
+{
+	char far[96] = "";
+
+	if (n)
+		snprintf(far, sizeof far, "%" PRId64 " %s%s%s%s", n, unit, n == 1 ? "" : "s", of, accesses ? " and " : "");
+	if (accesses)
+		snprintf(far + strlen(far), sizeof far - strlen(far), "%u access%s", accesses, accesses == 1 ? "" : "es");
+	dispatch_preempt(s, t, far);
 }
 
 int64_t preempt_hold_ns(struct sim *s)
@@ -135,8 +173,8 @@ enum {
 	OWN_STACK = 1 << 16,
 };
 
-/* Reads or writes memory that another thread could know: neither the stack nor thread-local. */
-static bool shared_access(const struct insn *i, const struct user_regs_struct *r)
+/* Reads or writes memory that another thread could know: neither the stack nor thread-local. Then it says where, and how. */
+static bool shared_access(const struct insn *i, const struct user_regs_struct *r, uint64_t *word, bool *stores)
 {
 	for (unsigned k = 0; k < i->ins.operand_count; k++) {
 		const ZydisDecodedOperand *o = &i->op[k];
@@ -144,8 +182,11 @@ static bool shared_access(const struct insn *i, const struct user_regs_struct *r
 		if (o->type != ZYDIS_OPERAND_TYPE_MEMORY || !o->actions || o->mem.type == ZYDIS_MEMOP_TYPE_AGEN ||
 		    o->mem.segment == ZYDIS_REGISTER_FS || !insn_address(i, o, r, &addr))
 			continue;
-		if (addr - (r->rsp - OWN_STACK) > 2 * OWN_STACK)
+		if (addr - (r->rsp - OWN_STACK) > 2 * OWN_STACK) {
+			*word = addr;
+			*stores = o->actions & ZYDIS_OPERAND_ACTION_MASK_WRITE;
 			return true;
+		}
 	}
 	return false;
 }
@@ -198,7 +239,11 @@ static enum preempt_end walk(struct sim *s, struct task *t, struct insns *x, uns
 		if (i->ends && !insn_unseen_call(i, &r))
 			return PREEMPT_CALL;
 		if (!ours || (d && r.rip == d->moved)) { /* what a stub does otherwise is nobody's business */
-			const bool touches = accesses && shared_access(i, &r);
+			uint64_t word = 0;
+			bool stores = false;
+			const bool touches = accesses && shared_access(i, &r, &word, &stores);
+			if (s->preempt.probes && !ours)
+				probes_meet(s, t, i, r.rip, word, stores);
 			if (touches && s->met.looks_on && !ours)
 				points_meet(s, r.rip, i->ins.length);
 			accesses -= touches;
@@ -247,6 +292,17 @@ enum preempt_end preempt_look(struct sim *s, struct task *t, unsigned instructio
 	return end;
 }
 
+enum preempt_end preempt_survey(struct sim *s, struct task *t, unsigned instructions, int *status)
+{
+	const uint64_t rest = s->preempt.budget - instructions;
+	enum preempt_end end;
+
+	s->preempt.budget = instructions;
+	end = preempt_step(s, t, UINT_MAX, status);
+	s->preempt.budget += rest;
+	return end;
+}
+
 /* ---- points ---- */
 
 /* Of all lengths, so that what lies near to the call and what lies far behind it are as likely. 0: none is drawn. */
@@ -289,6 +345,8 @@ void preempt_load(struct sim *s, const struct task *t)
 	c->passed = 0;
 	if (s->cfg->preempt != PREEMPT_OFF && ++c->turns % CALLS_PER_STEP == 0)
 		s->preempt.budget++;
+	if (s->preempt.probes && c->turns % CALLS_PER_HIT == 0)
+		s->preempt.budget_hits++;
 	s->page->point_left = c->given = preempt_could_race(s, t->thread->proc) ? passes_to_load(s, h) : UNCOUNTED;
 	c->counts = c->given != UNCOUNTED;
 }
@@ -358,7 +416,7 @@ void preempt_point(struct sim *s, struct task *t, int *status)
 	accesses = (unsigned)rng_below(&s->preempt_rng, 1ull << rng_below(&s->preempt_rng, POINT_REACH));
 	switch (preempt_step(s, t, accesses, status)) {
 	case PREEMPT_SWITCH:
-		dispatch_preempt(s, t, had.passed, accesses);
+		preempt_switch(s, t, had.passed, s->passing.edges ? "edge" : "point", "", accesses);
 		break;
 	case PREEMPT_STOP:
 		t->park = PARK_RUNNING;

@@ -1,5 +1,5 @@
 /*
- * Switches between calls: races in code that makes none. Each seed draws which of two kinds of places it uses, or both:
+ * Switches between calls: races in code that makes none. Each seed draws which kinds of places it uses:
  *
  * Steps: after a call that the seed draws, the thread is stepped up to a drawn number of accesses to memory that others could
  * know, and then gives way, right behind one: where a race can show.
@@ -7,6 +7,9 @@
  * Points (points.h): places in the program's code count down a word of the clock page, which costs next to nothing; when as
  * many were passed as the seed has drawn, the thread gives way there or some accesses later. So a switch falls far behind a
  * call as easily as near to it.
+ *
+ * Probes (probes.h): the same by the processor's debug registers, in any code, at the cost of a stop for each hit. A seed that
+ * has them has neither of the others.
  *
  * What is executed from the return of a call on is counted exactly, so the place is the same in every run of the seed, and no
  * performance counter is needed.
@@ -30,7 +33,7 @@ const char *preempt_name(enum preempt_level l);
 
 /* What a seed draws. */
 struct preempt_drawn {
-	bool steps, points;     /* which kinds of places */
+	bool steps, points, probes; /* which kinds of places */
 	unsigned rarity, reach; /* of so many (2^) resumptions one is cut short, after at most so many (2^) accesses */
 	uint64_t budget;        /* of instructions stepped in the run */
 	unsigned every, passes; /* of so many (2^) resumptions one is counted, for at most so many (2^) passes of points */
@@ -38,11 +41,15 @@ struct preempt_drawn {
 	bool accesses;          /* and at accesses to memory, too */
 	bool meets;             /* points are where threads were seen to go */
 	int64_t budget_passes;  /* of them in the run */
+	unsigned probed, hits;  /* of so many (2^) resumptions one gets probes, for at most so many (2^) hits */
+	uint64_t budget_hits;   /* of them in the run */
 };
 struct preempt_drawn preempt_drawn(enum preempt_level l, uint64_t seed, struct rng *r);
 void preempt_init(struct sim *s);
 /* Somebody else could meet the process's threads in memory. */
 bool preempt_could_race(const struct sim *s, const struct proc *p);
+/* Others can run, or one wakes up soon: else giving way changes nothing. */
+bool preempt_matters(const struct sim *s);
 /* How many accesses the thread, about to be let go, may make before it gives way; 0: it is let go as usual. */
 unsigned preempt_draw(struct sim *s, struct task *t);
 
@@ -65,6 +72,8 @@ void preempt_spun(struct sim *s);
 /* Its count is used up, in a stop at a point. It gives way there or some accesses later, or goes on; or *status is another stop. */
 void preempt_point(struct sim *s, struct task *t, int *status);
 
+/* It gives way where it stands: behind n of `unit` (a singular, which `of` follows), and then so many accesses. */
+void preempt_switch(struct sim *s, struct task *t, int64_t n, const char *unit, const char *of, unsigned accesses);
 /* For how long a preempted thread is kept from running: long enough, at times, for others to be born, work and end. */
 int64_t preempt_hold_ns(struct sim *s);
 
@@ -80,5 +89,7 @@ enum preempt_end {
 enum preempt_end preempt_step(struct sim *s, struct task *t, unsigned accesses, int *status);
 /* Lets it execute so many instructions, for points.h to see where it goes. It never ends at a switch point. */
 enum preempt_end preempt_look(struct sim *s, struct task *t, unsigned instructions, int *status);
+/* The same for probes.h, out of the run's budget, which must have so many. */
+enum preempt_end preempt_survey(struct sim *s, struct task *t, unsigned instructions, int *status);
 
 #endif

@@ -117,6 +117,7 @@ struct sim {
 	struct preempt_count passing;
 	struct points *points;       /* a list: see points.h */
 	struct points_met met;
+	struct probes_seen probes;
 	struct watch watch;
 	char lost_node[256];         /* the last node that ended by itself, and how; empty: none */
 	int64_t deadline_ms;         /* of real time, as real_ms() */
@@ -197,8 +198,8 @@ static inline int64_t sim_clock_reads(const struct sim *s)
 void dispatch_pause(struct sim *s, struct task *t, int64_t ns); /* a trapped loop of PAUSEs, that long */
 void dispatch_clock_insn(struct sim *s, struct task *t); /* a trapped TSC read: counts as a clock call */
 
-/* It stands at a switch point between calls, as many points and then accesses to memory behind the begin of its turn. */
-void dispatch_preempt(struct sim *s, struct task *t, int64_t points, unsigned accesses);
+/* It stands at a switch point between calls; `far` says how far it has come. */
+void dispatch_preempt(struct sim *s, struct task *t, const char *far);
 void dispatch_spin(struct sim *s, struct task *t);       /* it stands at its loop's least state */
 void dispatch_turn(struct sim *s, struct task *t);       /* it has passed counting sites often enough */
 

@@ -11,6 +11,7 @@
 #include "tracer/count.h"
 #include "tracer/hwrand.h"
 #include "tracer/points.h"
+#include "tracer/probes.h"
 #include "tracer/tsc.h"
 
 #include <stdbool.h>
@@ -55,6 +56,7 @@ struct task {
 	struct fs *fs;        /* the same */
 	struct proc *vfork_child; /* PARK_VFORK: the child it waits for */
 	struct counted counted; /* passes of counting sites */
+	struct probed probed;
 	bool exited;        /* the real thread has exited; a leader is reaped with the last of its process */
 };
 
