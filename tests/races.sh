@@ -68,6 +68,9 @@ for src in tests/races/*.{c,cc,go,py}; do
 			result $? "races/$name: the report has the switch, with its line"
 			grep -qE '"cut_short_one_in": [0-9]+' ".simrun/seed-$seed/run.json"
 			result $? "races/$name: what was drawn is in the run's header"
+		elif [ "$name" = generated ]; then
+			grep -qE "after [0-9]+ hits? of .*, no file's code" <<<"$got" && grep -q '"at_probes": true' ".simrun/seed-$seed/run.json"
+			result $? "races/$name: the report and the header say that a probe found it"
 		fi
 	fi
 	"$simrun" -q -seeds "1-$twin" "${options[@]}" "${correct[@]}" >"$out/log" 2>&1

@@ -102,6 +102,19 @@ traps() {
 	clean 'traps: none is lost when the watchdog looks all the time' "$(as_first ../stormy)"
 }
 
+# Hits of breakpoints and watchpoints are the same whether the thread runs or the watchdog steps it. These seeds draw many.
+probes() {
+	local run=("$simrun" -q -seeds '2,10,47,61,64,70,72,76' -preempt default)
+	if [ ${#want[@]} != 0 ] && [[ " ${want[*]} " != *" probes "* ]]; then return; fi
+	rm -rf .simrun
+	gcc -O2 -pthread -Wl,-z,now -o probes "$top/tests/waits/probes.c" && gcc -O2 -o ../alarms "$top/tests/alarms.c" || exit 1
+	clean 'probes: ends' "$("${run[@]}" -json ../quiet.json -trace events:../trace ./probes >../run 2>&1 || cat ../run)"
+	clean 'probes: both kinds switch, and threads spin' \
+		"$(for w in 'of a watchpoint on 0x' 'of breakpoints' spins; do grep -q "$w" ../trace || echo "no '$w'"; done)"
+	../alarms "${run[@]}" -json ../stormy.json ./probes >../run 2>&1
+	clean 'probes: the same hashes when the watchdog looks all the time' "$(diff <(hashes_of ../quiet.json) <(hashes_of ../stormy.json))"
+}
+
 # Whoever computes until the clock has moved comes to an end, after the same number of rounds whenever the watchdog looks.
 calibrates() {
 	local first
@@ -118,6 +131,7 @@ calibrates() {
 computes
 calibrates
 traps
+probes
 spins
 for c in flag pointer; do
 	gcc -O2 -pthread -o $c "$top/tests/waits/$c.c" || exit 1
