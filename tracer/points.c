@@ -241,14 +241,14 @@ static bool write_all(struct sim *s, struct task *t, const struct points *p, con
 }
 
 /* Those that the seed draws by what the file says of its functions. */
-static void scan(const struct sim *s, const char *path, struct point_places *out)
+static void scan(const struct sim *s, const char *path, const struct stat *st, struct point_places *out)
 {
 	struct symbols names;
 	struct rng r;
 
 	rng_init(&r, s->cfg->seed, "points");
-	symbols_open(&names, path);
-	points_scan(&names, s->preempt.around, s->preempt.accesses, &r, out);
+	symbols_map(&names, path);
+	points_scan(&names, memo_digest_file(path, st, names.map, names.len), s->preempt.around, s->preempt.accesses, &r, out);
 	symbols_close(&names);
 }
 
@@ -270,7 +270,7 @@ static struct points *find(struct sim *s, struct task *t, const char *path, cons
 	p = xnew(struct points);
 	*p = (struct points){.next = s->points, .file = file, .base = code.lo};
 	s->points = p;
-	scan(s, path, at);
+	scan(s, path, st, at);
 	if (at->n && (p->lo = detour_map_below(s, t, code.lo, sizeof p->stub))) {
 		p->hi = p->lo + sizeof p->stub;
 		build(p, s, t, &code, at);

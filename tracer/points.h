@@ -16,6 +16,7 @@
 
 #include "base/rng.h"
 #include "tracer/detour.h"
+#include "tracer/memo.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -47,9 +48,11 @@ struct points_met {
 
 /*
  * Those of the functions around one that is drawn, mostly of main: where they begin, heads of loops, and, if asked for, what
- * loads or stores memory other than the stack. They are added to what *out has. Pure.
+ * loads or stores memory other than the stack. They are added to what *out has. Which there are is kept for other runs
+ * under the file's digest; the names are read only if no run has needed them before.
  */
-void points_scan(const struct symbols *names, unsigned around, bool accesses, struct rng *r, struct point_places *out);
+void points_scan(struct symbols *names, struct memo_digest digest, unsigned around, bool accesses, struct rng *r,
+		 struct point_places *out);
 
 /* As they stand in processes that have mapped the program at the same place. */
 struct points {

@@ -121,72 +121,116 @@ static int by_value(const void *a, const void *b)
 	return *x < *y ? -1 : *x > *y;
 }
 
-/* Where functions begin, as offsets in the file, sorted. Go has names, and no unwind tables. */
-static size_t starts_of(const struct functions *f, const struct symbols *names, const Elf64_Phdr *code, uint64_t **out)
-{
-	size_t all = f->n ? f->n : names->n, n = 0;
-	uint64_t *v = xnewn(uint64_t, all + 1);
+/* Where the functions of a segment begin, as offsets in the file, sorted. */
+struct starts {
+	size_t n;
+	size_t main; /* the one nearest to main, about which a program's own code lies; n: there is none */
+	uint64_t at[];
+};
 
-	for (size_t i = 0; i < all; i++) {
-		uint64_t at = f->n ? functions_start(f, i) : names->v[i].at;
-		if (at >= code->p_vaddr && at < code->p_vaddr + code->p_filesz)
-			v[n++] = at - code->p_vaddr + code->p_offset;
-	}
-	*out = v;
-	return n;
-}
-
-/* The function nearest to main, about which a program's own code lies; or any. */
-static size_t middle_of(const struct symbols *names, const Elf64_Phdr *code, const uint64_t *start, size_t n, struct rng *r)
-{
-	size_t any = rng_below(r, n);
-	bool near_main = rng_below(r, 4) != 0;
-
-	for (size_t i = 0; near_main && i < names->n; i++)
-		if (!strcmp(names->v[i].name, "main") || !strcmp(names->v[i].name, "main.main")) {
-			uint64_t at = names->v[i].at - code->p_vaddr + code->p_offset;
-			for (size_t k = 0; k < n; k++)
-				if (start[k] >= at)
-					return k;
-		}
-	return any;
-}
-
-static void scan_code(const struct functions *f, const struct symbols *names, const Elf64_Phdr *code, unsigned around,
-		      bool accesses, struct rng *r, struct point_places *out)
-{
-	struct function *x = xnew(struct function);
-	size_t n, middle;
-	uint64_t *start;
-	ZydisDecoder dec;
-
-	ZydisDecoderInit(&dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
-	n = starts_of(f, names, code, &start);
-	middle = n ? middle_of(names, code, start, n, r) : 0;
-	/* Outwards: there may be more places than are kept. */
-	for (size_t k = 0; n && k <= 2 * (size_t)around && out->n < POINTS_MAX; k++) {
-		size_t i = k % 2 ? middle + (k + 1) / 2 : middle - k / 2;
-		if (i >= n || (i && start[i] == start[i - 1]))
-			continue;
-		scan_function(&dec, f->data, start[i], code->p_offset + code->p_filesz, accesses, x);
-		for (unsigned j = 0; j < x->n && out->n < POINTS_MAX; j++)
-			if (x->chosen[j])
-				out->at[out->n++] = x->fits[j];
-	}
-	free(start);
-	free(x);
-}
-
-void points_scan(const struct symbols *names, unsigned around, bool accesses, struct rng *r, struct point_places *out)
-{
+/* A segment of code that is looked through. */
+struct scan {
 	struct functions f;
+	struct symbols *names;
+	struct memo_digest digest;
+	const Elf64_Phdr *code;
+	ZydisDecoder dec;
+	bool accesses;
+};
+
+static size_t main_of(const struct scan *c, const struct starts *v)
+{
+	for (size_t i = 0; i < c->names->n; i++) {
+		const struct symbol *y = &c->names->v[i];
+		if (strcmp(y->name, "main") && strcmp(y->name, "main.main"))
+			continue;
+		for (size_t k = 0; k < v->n; k++)
+			if (v->at[k] >= y->at - c->code->p_vaddr + c->code->p_offset)
+				return k;
+	}
+	return v->n;
+}
+
+/* Heap. Go has names, and no unwind tables. */
+static struct starts *starts_of(const struct scan *c)
+{
+	const struct memo_key key = {c->digest, MEMO_FUNCTIONS, {(uint64_t)(c->code - c->f.ph)}};
+	size_t all, len;
+	const void *known = memo_get(&key, &len);
+	struct starts *v;
+
+	if (known)
+		return xmemdup(known, len);
+	symbols_read(c->names);
+	all = c->f.n ? c->f.n : c->names->n;
+	v = xmalloc(sizeof *v + all * sizeof *v->at);
+	v->n = 0;
+	for (size_t i = 0; i < all; i++) {
+		uint64_t at = c->f.n ? functions_start(&c->f, i) : c->names->v[i].at;
+		if (at >= c->code->p_vaddr && at < c->code->p_vaddr + c->code->p_filesz)
+			v->at[v->n++] = at - c->code->p_vaddr + c->code->p_offset;
+	}
+	v->main = main_of(c, v);
+	memo_put(&key, v, sizeof *v + v->n * sizeof *v->at);
+	return v;
+}
+
+/* Kept function by function: to decode all of a large program would take longer than most runs. */
+static void add_function(const struct scan *c, uint64_t start, struct point_places *out)
+{
+	const uint64_t end = c->code->p_offset + c->code->p_filesz;
+	const struct memo_key key = {c->digest, MEMO_POINTS, {start, end << 1 | c->accesses}};
+	size_t len, n = 0;
+	const uint64_t *at = memo_get(&key, &len);
+	struct function x;
+
+	if (!at) {
+		scan_function(&c->dec, c->f.data, start, end, c->accesses, &x);
+		for (unsigned i = 0; i < x.n; i++)
+			if (x.chosen[i])
+				x.fits[n++] = x.fits[i];
+		at = x.fits;
+		len = n * sizeof *at;
+		memo_put(&key, at, len);
+	}
+	for (size_t i = 0; i < len / sizeof *at && out->n < POINTS_MAX; i++)
+		out->at[out->n++] = at[i];
+}
+
+/* Mostly main; or any. */
+static size_t middle_of(const struct starts *v, struct rng *r)
+{
+	const size_t any = rng_below(r, v->n);
+
+	return rng_below(r, 4) && v->main < v->n ? v->main : any;
+}
+
+static void scan_code(const struct scan *c, unsigned around, struct rng *r, struct point_places *out)
+{
+	struct starts *v = starts_of(c);
+	const size_t middle = v->n ? middle_of(v, r) : 0;
+
+	/* Outwards: there may be more places than are kept. */
+	for (size_t k = 0; v->n && k <= 2 * (size_t)around && out->n < POINTS_MAX; k++) {
+		size_t i = k % 2 ? middle + (k + 1) / 2 : middle - k / 2;
+		if (i < v->n && (!i || v->at[i] != v->at[i - 1]))
+			add_function(c, v->at[i], out);
+	}
+	free(v);
+}
+
+void points_scan(struct symbols *names, struct memo_digest digest, unsigned around, bool accesses, struct rng *r,
+		 struct point_places *out)
+{
+	struct scan c = {.names = names, .digest = digest, .accesses = accesses};
 	size_t n = 0;
 
-	if (!names->map || !functions_open(&f, names->map, names->len))
+	if (!names->map || !functions_open(&c.f, names->map, names->len))
 		return;
-	for (unsigned i = 0; i < f.eh->e_phnum; i++)
-		if (functions_code(&f, f.ph + i))
-			scan_code(&f, names, f.ph + i, around, accesses, r, out);
+	ZydisDecoderInit(&c.dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
+	for (c.code = c.f.ph; c.code < c.f.ph + c.f.eh->e_phnum; c.code++)
+		if (functions_code(&c.f, c.code))
+			scan_code(&c, around, r, out);
 	qsort(out->at, out->n, sizeof *out->at, by_value);
 	for (size_t i = 0; i < out->n; i++)
 		if (!n || out->at[i] != out->at[n - 1])

@@ -4,6 +4,7 @@
 #include "tracer/demangle.h"
 #include "tracer/divergence.h"
 #include "tracer/lines.h"
+#include "tracer/memo.h"
 #include "tracer/result.h"
 
 #include <errno.h>
@@ -421,6 +422,8 @@ int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e)
 	st.jobs = xnewn(struct job, s->jobs);
 	st.polled = xnewn(struct pollfd, 1 + 2 * (size_t)s->jobs);
 	st.started_ms = st.shown_ms = now_ms();
+	if (stats->total != 1) /* a single run would pay for digests, and find nothing */
+		memo_open();
 	rc = sweep_begin(&st, e);
 	if (!rc)
 		rc = sweep_loop(&st, e);

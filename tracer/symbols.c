@@ -74,11 +74,9 @@ static void read_symbols(struct symbols *s, const Elf64_Ehdr *h, const Elf64_Shd
 	qsort(s->v, s->n, sizeof *s->v, by_address);
 }
 
-void symbols_open(struct symbols *s, const char *path)
+void symbols_map(struct symbols *s, const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	Elf64_Shdr table;
-	Elf64_Ehdr h;
 	struct stat st;
 	void *m;
 
@@ -93,8 +91,21 @@ void symbols_open(struct symbols *s, const char *path)
 		}
 	}
 	close(fd);
-	if (header(s, &h) && (find_section(s, &h, SHT_SYMTAB, &table) || find_section(s, &h, SHT_DYNSYM, &table)))
+}
+
+void symbols_read(struct symbols *s)
+{
+	Elf64_Shdr table;
+	Elf64_Ehdr h;
+
+	if (!s->v && header(s, &h) && (find_section(s, &h, SHT_SYMTAB, &table) || find_section(s, &h, SHT_DYNSYM, &table)))
 		read_symbols(s, &h, &table);
+}
+
+void symbols_open(struct symbols *s, const char *path)
+{
+	symbols_map(s, path);
+	symbols_read(s);
 }
 
 void symbols_close(struct symbols *s)

@@ -20,6 +20,9 @@ struct symbols {
 
 /* Never fails: a file without names has none. */
 void symbols_open(struct symbols *s, const char *path);
+/* The same in two parts, for who may not need the names: sorting them takes long. They are read once. */
+void symbols_map(struct symbols *s, const char *path);
+void symbols_read(struct symbols *s);
 void symbols_close(struct symbols *s);
 /* The address that the byte of the file has in the program headers, as addr2line(1) takes it; the offset itself if none. */
 uint64_t symbols_address(const struct symbols *s, uint64_t off);

@@ -1,5 +1,6 @@
 #include "tracer/worker.h"
 
+#include "tracer/memo.h"
 #include "tracer/result.h"
 
 #include <errno.h>
@@ -31,6 +32,7 @@ _Noreturn static void child_main(run_fn *run, const struct run_config *cfg, int 
 	signal(SIGPIPE, SIG_IGN);
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
+	memo_withhold();
 	if (run(cfg, &res, &e) < 0) {
 		res.cls = CLASS_HARNESS;
 		snprintf(res.message, sizeof res.message, "%.*s", (int)sizeof res.message - 1, e.msg);

@@ -37,7 +37,7 @@ static void scan(uint64_t seed, unsigned around, struct point_places *out)
 
 	rng_init(&r, seed, "points");
 	out->n = 0;
-	points_scan(&self, around, seed % 2, &r, out);
+	points_scan(&self, memo_digest(self.map, self.len), around, seed % 2, &r, out);
 }
 
 static void places_can_be_moved(void **state)
@@ -105,32 +105,49 @@ static void broken_files(void **state)
 	for (size_t len = 0; len < self.len; len += 1 + self.len / 100) {
 		cut.len = len;
 		at.n = 0;
-		points_scan(&cut, 64, true, &r, &at);
+		points_scan(&cut, memo_digest(self.map, len), 64, true, &r, &at);
 	}
 	cut.map = NULL;
 	at.n = 0;
-	points_scan(&cut, 64, true, &r, &at);
+	points_scan(&cut, memo_digest("", 0), 64, true, &r, &at);
 	assert_int_equal(at.n, 0);
 }
 
 static void kinds(void **state)
 {
-	unsigned steps = 0, points = 0, both = 0;
+	unsigned steps = 0, points = 0, both = 0, probes = 0;
 	struct rng r;
 
 	for (uint64_t seed = 1; seed <= 1000; seed++) {
 		struct preempt_drawn d = preempt_drawn(PREEMPT_DEFAULT, seed, &r), again = preempt_drawn(PREEMPT_DEFAULT, seed, &r);
 		assert_true(d.steps == again.steps && d.points == again.points && d.rarity == again.rarity && d.every == again.every);
-		assert_true(d.steps || d.points);
+		assert_true((d.steps || d.points) != d.probes);
+		probes += d.probes;
 		both += d.steps && d.points;
 		steps += d.steps && !d.points;
 		points += d.points && !d.steps;
 		d = preempt_drawn(PREEMPT_OFF, seed, &r);
-		assert_false(d.steps || d.points);
+		assert_false(d.steps || d.points || d.probes);
 	}
-	assert_in_range(steps, 150, 350);
-	assert_in_range(points, 400, 600);
-	assert_in_range(both, 150, 350);
+	assert_in_range(steps, 120, 260);
+	assert_in_range(points, 300, 450);
+	assert_in_range(both, 120, 260);
+	assert_in_range(probes, 180, 320);
+}
+
+static void kept_places_are_the_same(void **state)
+{
+	enum { SEEDS = 12 };
+	static struct point_places anew[SEEDS], at;
+
+	for (uint64_t seed = 0; seed < SEEDS; seed++)
+		scan(seed, 64, &anew[seed]);
+	memo_open();
+	for (uint64_t i = 0; i < 2 * SEEDS; i++) {
+		scan(i % SEEDS, 64, &at);
+		assert_int_equal(at.n, anew[i % SEEDS].n);
+		assert_memory_equal(at.at, anew[i % SEEDS].at, at.n * sizeof *at.at);
+	}
 }
 
 int main(void)
@@ -138,7 +155,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(places_can_be_moved), cmocka_unit_test(a_seed_has_its_places),
 		cmocka_unit_test(loops_have_one),      cmocka_unit_test(broken_files),
-		cmocka_unit_test(kinds),
+		cmocka_unit_test(kinds),               cmocka_unit_test(kept_places_are_the_same),
 	};
 
 	symbols_open(&self, "/proc/self/exe");
