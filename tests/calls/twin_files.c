@@ -338,6 +338,7 @@ static void op_file_fd(void)
 		return;
 	case 4:
 		m = (int)PICK(0, 1, 2, 3, 4, 5, 6);
+		off = off < 0 ? 0 : off; /* Linux 6.18 takes a negative one, 7.3 does not */
 		asked("fadvise(%d, %lld, %lld, %d)", fd, (long long)off, (long long)n, m);
 		result(syscall(SYS_fadvise64, fd, off, n, m));
 		return;
