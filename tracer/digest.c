@@ -1,6 +1,7 @@
 #include "tracer/digest.h"
 
 #include "base/mem.h"
+#include "tracer/memo.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -32,6 +33,17 @@ bool digest_note(struct executed *x, const char *path)
 	return true;
 }
 
+static uint64_t digest_of(const char *path, const struct stat *st, const void *data)
+{
+	const struct memo_key key = {.of = memo_digest_file(path, st, data, (size_t)st->st_size), .kind = MEMO_EXECUTED};
+	const uint64_t *known = memo_get(&key, &(size_t){0});
+	const uint64_t digest = known ? *known : XXH3_64bits(data, (size_t)st->st_size);
+
+	if (!known)
+		memo_put(&key, &digest, sizeof digest);
+	return digest;
+}
+
 static void one(const char *path, struct buf *out)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -43,7 +55,7 @@ static void one(const char *path, struct buf *out)
 	if (!fstat(fd, &st) && S_ISREG(st.st_mode) && st.st_size > 0) {
 		p = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
 		if (p != MAP_FAILED) {
-			buf_addf(out, "%s %016" PRIx64 "\n", path, XXH3_64bits(p, (size_t)st.st_size));
+			buf_addf(out, "%s %016" PRIx64 "\n", path, digest_of(path, &st, p));
 			munmap(p, (size_t)st.st_size);
 		}
 	}

@@ -5,14 +5,17 @@
 #include "tracer/gmem.h"
 #include "tracer/insn.h"
 #include "tracer/maps.h"
+#include "tracer/memo.h"
 #include "tracer/node.h"
 #include "tracer/sim.h"
 #include "tracer/vdso.h"
 #include "tracer/vdso_image.h"
+#include "tracer/vfs.h"
 
 #include <cpuid.h>
 #include <elf.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,17 +24,29 @@
 #include <sys/user.h>
 #include <unistd.h>
 
-/* ---- which places: once per file and run ---- */
+/* ---- which places: once per file and command ---- */
 
-static struct hwrand_sites *scan_fd(int fd, const struct stat *st)
+static struct hwrand_sites *scan_fd(struct sim *s, int fd, const struct stat *st)
 {
 	struct hwrand_sites *sites = xnew(struct hwrand_sites);
 	void *p = st->st_size ? mmap(NULL, (size_t)st->st_size, PROT_READ, MAP_PRIVATE, fd, 0) : MAP_FAILED;
+	struct memo_key key = {.kind = MEMO_PATCHES};
+	char path[PATH_MAX];
+	const void *known;
+	size_t len;
 
 	if (p == MAP_FAILED)
 		return sites;
-	hwrand_scan(p, (size_t)st->st_size, sites);
-	edges_scan(p, (size_t)st->st_size, sites);
+	key.of = vfs_fd_path(s, fd, path) > 0 ? memo_digest_file(path, st, p, (size_t)st->st_size) : memo_digest(p, (size_t)st->st_size);
+	known = memo_get(&key, &len);
+	if (known) {
+		sites->at = len ? xmemdup(known, len) : NULL;
+		sites->n = len / sizeof *sites->at;
+	} else {
+		hwrand_scan(p, (size_t)st->st_size, sites);
+		edges_scan(p, (size_t)st->st_size, sites);
+		memo_put(&key, sites->at, sites->n * sizeof *sites->at);
+	}
 	munmap(p, (size_t)st->st_size);
 	return sites;
 }
@@ -49,7 +64,7 @@ static const struct hwrand_sites *sites_of(struct sim *s, int fd)
 	      (uint64_t)st.st_mtim.tv_sec << 13;
 	sites = map_get(&s->hwrand_files, key);
 	if (!sites) {
-		sites = scan_fd(fd, &st);
+		sites = scan_fd(s, fd, &st);
 		map_put(&s->hwrand_files, key, sites);
 	}
 	return sites;

@@ -17,6 +17,8 @@ enum memo_kind {
 	MEMO_DIGEST,    /* of a file of the host */
 	MEMO_FUNCTIONS, /* points_scan.c: where they begin in a segment */
 	MEMO_POINTS,    /* and the places in one of them */
+	MEMO_PATCHES,   /* hwrand.c: the places that are replaced */
+	MEMO_EXECUTED,  /* digest.c: the digest that run folders have */
 };
 
 struct memo_digest {
