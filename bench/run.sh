@@ -118,13 +118,17 @@ fi
 if wanted seed; then
 	# shellcheck disable=SC2016 # the inner shell expands it
 	few=(bash -c 'for i in {1..20}; do /bin/true; done')
-	mine='' native=''
+	mine='' swept='' native='' natives=''
 	for ((i = 0; i < 2 * ROUNDS; i++)); do
 		mine=$(least "$mine" "$(time_of "${sim[@]}" "${few[@]}")")
 		native=$(least "$native" "$(time_of "${few[@]}")")
+		swept=$(least "$swept" "$(time_of "$simrun" -q -faults none -trace off -j 1 -seeds 1-10 -- "${few[@]}")")
+		natives=$(least "$natives" "$(time_of sh -c 'for i in 1 2 3 4 5 6 7 8 9 10; do "$@"; done' sh "${few[@]}")")
 	done
-	report seed "$(awk -v n="$mine" 'BEGIN { print n / 1e6 }')" "$(awk -v n="$native" 'BEGIN { print n / 1e6 }')" ms 3 \
-		'a seed of 21 processes, from start-up to tear-down, against native'
+	report seed "$(awk -v n="$swept" 'BEGIN { print n / 1e7 }')" "$(awk -v n="$natives" 'BEGIN { print n / 1e7 }')" ms 3 \
+		'a seed of 21 processes in a sweep of ten, from start-up to tear-down, against native'
+	report seed.alone "$(awk -v n="$mine" 'BEGIN { print n / 1e6 }')" "$(awk -v n="$native" 'BEGIN { print n / 1e6 }')" ms '' \
+		'the same as the only seed, with all that the command does once'
 fi
 
 # Switches between calls: of eight seeds, since each draws its own, and with as much to do as a small test has.

@@ -242,9 +242,7 @@ static bool perform(struct sim *s, struct task *t, int64_t *result)
 			replaced = true;
 			ptrace(PTRACE_SYSCALL, tid, 0, 0);
 		} else if (WIFSTOPPED(status) && WSTOPSIG(status) == PT_SYSCALL_STOP) {
-			struct user_regs_struct r;
-			pt_getregs(tid, &r);
-			*result = (int64_t)r.rax;
+			*result = pt_result(tid);
 			return replaced;
 		} else if ((o = map_get(&s->tasks, (uint64_t)tid)) && !WIFSTOPPED(status)) {
 			o->exited = true;

@@ -2,8 +2,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -63,20 +63,43 @@ static char *next_line(struct maps *it)
 	return line;
 }
 
+/* A number, and the character that must follow it. */
+static bool field(char **at, int base, char then, uint64_t *v)
+{
+	char *from = *at;
+
+	*v = strtoull(from, at, base);
+	return *at != from && *(*at)++ == then;
+}
+
+/* As proc_pid_maps(5) has it. Not by sscanf: every exec reads these lines. */
+static bool parse(char *at, struct mapping *m)
+{
+	enum { PERM = 4 };
+	uint64_t major, minor;
+
+	if (!field(&at, 16, '-', &m->lo) || !field(&at, 16, ' ', &m->hi) || strcspn(at, " ") != PERM)
+		return false;
+	memcpy(m->perm, at, PERM);
+	m->perm[PERM] = 0;
+	at += PERM;
+	if (!field(&at, 16, ' ', &m->off) || !field(&at, 16, ':', &major) || !field(&at, 16, ' ', &minor))
+		return false;
+	m->major = (unsigned)major;
+	m->minor = (unsigned)minor;
+	m->ino = strtoull(at, &at, 10);
+	m->path = at + strspn(at, " ");
+	m->path_len = (int)strlen(m->path);
+	return true;
+}
+
 bool maps_next(struct maps *it)
 {
-	struct mapping *m = &it->m;
 	char *line;
-	int at = 0;
 
-	while ((line = next_line(it))) {
-		if (sscanf(line, "%" SCNx64 "-%" SCNx64 " %7s %" SCNx64 " %x:%x %" SCNu64 "%n", &m->lo, &m->hi, m->perm, &m->off,
-			   &m->major, &m->minor, &m->ino, &at) < 7)
-			continue;
-		m->path = line + at + strspn(line + at, " ");
-		m->path_len = (int)strlen(m->path);
-		return true;
-	}
+	while ((line = next_line(it)))
+		if (parse(line, &it->m))
+			return true;
 	return false;
 }
 

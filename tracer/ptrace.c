@@ -40,6 +40,11 @@ void pt_getregs(pid_t tid, struct user_regs_struct *r)
 		BUG("cannot read the registers of %d: %s", tid, strerror(errno));
 }
 
+int64_t pt_result(pid_t tid)
+{
+	return ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rax), 0);
+}
+
 void pt_setregs(pid_t tid, const struct user_regs_struct *r)
 {
 	struct iovec v = {(void *)(uintptr_t)r, sizeof *r};
@@ -150,7 +155,7 @@ static void aim_remote(struct task *t, long nr, const uint64_t arg[6], const str
 
 static int64_t remote_result(struct sim *s, struct task *t, long nr, int status, const struct user_regs_struct *saved)
 {
-	struct user_regs_struct r;
+	int64_t result;
 
 	if (status == -1 || !WIFSTOPPED(status) ||
 	    (WSTOPSIG(status) != PT_SYSCALL_STOP && pt_event(status) != PTRACE_EVENT_STOP)) {
@@ -158,9 +163,9 @@ static int64_t remote_result(struct sim *s, struct task *t, long nr, int status,
 			    t->thread->tid, (unsigned)status);
 		return -ESRCH;
 	}
-	pt_getregs(t->tid, &r);
+	result = pt_result(t->tid);
 	pt_setregs(t->tid, saved);
-	return (int64_t)r.rax;
+	return result;
 }
 
 int64_t pt_remote_call(struct sim *s, struct task *t, long nr, const uint64_t arg[6])

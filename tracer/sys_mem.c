@@ -33,7 +33,6 @@ static int map_fd_number(void)
 /* The kernel performs the call and its result is fetched. */
 static struct verdict perform(struct call *c)
 {
-	struct user_regs_struct r;
 	int status = pt_to_exit(c->task->tid);
 
 	if (status == -1 || !WIFSTOPPED(status)) {
@@ -41,8 +40,7 @@ static struct verdict perform(struct call *c)
 		proc_doom(c->k, c->proc, SIGKILL);
 		return GONE();
 	}
-	pt_getregs(c->task->tid, &r);
-	return TRACED(r.rax);
+	return TRACED(pt_result(c->task->tid));
 }
 
 /* In the order of ksys_mmap_pgoff() and do_mmap(). */
