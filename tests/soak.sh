@@ -94,7 +94,7 @@ part_real() { relay real tests/real.sh all; }
 part_cpython() { relay cpython tests/cpython.sh all; }
 part_gostd() { relay gostd tests/gostd.sh; }
 part_calls() { relay calls tests/calls.sh "${CALLS_SECONDS:-300}"; }
-part_waits() { relay waits tests/waits.sh java python-count; }
+part_waits() { relay waits tests/waits.sh java python-count unproven; }
 part_races() { relay races tests/races.sh; }
 part_flaky() { relay flaky examples/flaky/soak.sh; }
 part_campaign() { relay campaign examples/campaign/soak.sh; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Waiting loops that count: each of tests/waits/ ends, a site in its loop having been found by the first start; later runs need
 # no second start, and have the same hash, under load, in -check and in replay as well. TAP; waits.sh [NAME...].
-# Compiled Java takes a minute or more, and Python that counts half of one: by their names only (make soak).
+# Compiled Java takes a minute or more, Python that counts and an unproven wait half of one: by their names only (make soak).
 set -u
 top=$(cd "$(dirname "$0")/.." && pwd)
 # shellcheck source=tests/tap.sh
@@ -128,15 +128,27 @@ calibrates() {
 	clean 'calibrate: the clock moves at the same place under load' "$(as_first ../load)"
 }
 
+# In generated code all depends on the proof: who computes is left alone, and who waits unproven is named.
+unproven() {
+	if [ ${#want[@]} != 0 ] && [[ " ${want[*]} " != *" unproven "* ]]; then return; fi
+	rm -rf .simrun
+	"$simrun" -timeout 4m ./generated computes >../run 2>&1
+	clean 'unproven: a count on the stack ends a loop' "$(ended ../run; grep 'starts again' ../run)"
+	[ ${#want[@]} != 0 ] || return
+	"$simrun" -timeout 4m -sched fifo ./generated unserved >../run 2>&1
+	clean 'unproven: a wait is not repeatable, and named' "$([ $? = 3 ] && grep -q 'thread 3 of process 3' ../run || cat ../run)"
+}
+
 computes
 calibrates
 traps
 probes
 spins
-for c in flag pointer; do
+for c in flag pointer generated; do
 	gcc -O2 -pthread -o $c "$top/tests/waits/$c.c" || exit 1
 	waits $c ./$c
 done
+unproven
 if command -v python3 >/dev/null; then
 	python=$(python3 -c 'import sys; print(sys.executable)')
 	cp "$top/tests/waits/wait.py" .

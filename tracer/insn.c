@@ -84,6 +84,13 @@ bool insn_address(const struct insn *i, const ZydisDecodedOperand *o, const stru
 		a += r->fs_base;
 	else if (o->mem.segment == ZYDIS_REGISTER_GS)
 		a += r->gs_base;
+	/* Zydis says [rsp] as it is before the instruction: what is pushed goes below, and POP stores when rsp has moved on. */
+	if (o->mem.base == ZYDIS_REGISTER_RSP && (o->actions & ZYDIS_OPERAND_ACTION_MASK_WRITE)) {
+		if (o->visibility == ZYDIS_OPERAND_VISIBILITY_HIDDEN)
+			a -= o->size / 8;
+		else if (i->ins.mnemonic == ZYDIS_MNEMONIC_POP)
+			a += o->size / 8;
+	}
 	*addr = a;
 	return true;
 }

@@ -289,7 +289,8 @@ static void to_register(struct differs *d, const struct insn *i, const ZydisDeco
 	enum room room = room_of(o->reg.value, &bit);
 	bool legacy = i->ins.encoding == ZYDIS_INSTRUCTION_ENCODING_LEGACY, whole;
 
-	if (room == ROOM_NONE)
+	/* The stack pointer moves by the size of what is pushed or popped, whatever its value. */
+	if (room == ROOM_NONE || (o->reg.value == ZYDIS_REGISTER_RSP && o->visibility == ZYDIS_OPERAND_VISIBILITY_HIDDEN))
 		return;
 	/* 32 bits clear the upper half; the old vector instructions keep the upper parts. */
 	whole = (o->actions & ZYDIS_OPERAND_ACTION_WRITE) && (room == ROOM_GPR ? o->size >= 32 : !legacy || room == ROOM_MASK);

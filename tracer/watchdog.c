@@ -59,13 +59,13 @@ static bool waits_long(struct sim *s, struct task *t)
 /* No place to count at is left: it gives way where it happens to stand, and the run cannot be repeated. */
 static void give_way_anywhere(struct sim *s, struct task *t)
 {
+	t->park = PARK_STOP; /* first: a backtrace of one that runs waits for it to stop */
 	if (!s->unrepeatable)
 		report_backtrace(s, t, &s->res->details);
 	s->unrepeatable = true;
 	sim_warn(s, "not repeatable: thread %d of process %d (%s) waits in a loop where nothing can be counted", t->thread->tid,
 		 t->thread->proc->pid, t->thread->comm);
 	t->counted.turns++;
-	t->park = PARK_STOP;
 	t->steppable = true;
 	dispatch_turn(s, t);
 }
