@@ -56,54 +56,58 @@ done < <(grep -v '^#' "$top/tests/disks/rows.tsv")
 all=$(run/rows)
 names=$(grep -v '^fail_' <<<"$all")
 systems=(posix ext4 xfs btrfs)
-policies=(prefix ext4-ordered posix-random adversary)
+# Each policy that draws on one file system; ALL=1: on all.
+declare -A drawn=([posix]=posix-random [ext4]=ext4-ordered [xfs]=adversary [btrfs]=prefix)
+policies=${drawn[*]}
+[ -z "${ALL:-}" ] || for fs in "${systems[@]}"; do drawn[$fs]=$policies; done
 rows=$names
-for fs in "${systems[@]}"; do rows "$fs" power:policy=all-lost -disk "$fs"; done
 rows seen ''
-rows none-lost power:policy=none-lost
 rows crash crash:
-# What is durable is so whatever else may be left; what is not is there or not. Each row with each policy on another file system
-# than the row before; ALL=1: on all.
-for p in 0 1 2 3; do
-	for f in 0 1 2 3; do
-		rows=$(awk -v n=$(((p + f) % 4)) -v all="${ALL:-}" 'all || NR % 4 == n' <<<"$names")
-		rows "${policies[p]},${systems[f]}" "power:policy=${policies[p]}" -disk "${systems[f]}"
-	done
+for fs in "${systems[@]}"; do
+	for policy in all-lost none-lost ${drawn[$fs]}; do rows "$policy,$fs" "power:policy=$policy" -disk "$fs"; done
 done
+rows=$(grep -E '^(collapse|insert)' <<<"$names") # btrfs refuses these, so the process sees something else
+rows seen,btrfs '' -disk btrfs
+
+# Of a policy that draws: a file that is the same when all is lost and when nothing is, is durable, and so it is there; and
+# where nothing at all could be lost, there is no other.
+drawn_outcome() { # GOT ALL-LOST NONE-LOST
+	local files file
+	read -ra files <<<"$2"
+	for file in "${files[@]}"; do
+		[[ " $3 " != *" $file "* || " $1 " = *" $file "* ]] || return
+	done
+	[ "$2" != "$3" ] || [ "$1" = "$2" ]
+}
+
 for name in $names; do
 	why=
-	seen=${left[seen $name]}
+	seen=${all_left[seen $name]}
 	for fs in "${systems[@]}"; do
-		[ "${left[$fs $name]:-none}" = "${expected[$fs $name]}" ] || why+="$fs: '${left[$fs $name]:-}', not '${expected[$fs $name]}'"$'\n'
-		[ "${all_left[$fs $name]:-}" = "${all_left[seen $name]}" ] || continue
-		for policy in "${policies[@]}"; do
-			got=${left[$policy,$fs $name]-$seen}
-			[ "$got" = "$seen" ] || why+="$policy, $fs: '$got', not '$seen'"$'\n'
+		got=${left[all-lost,$fs $name]:-}
+		[ "$got" = "${expected[$fs $name]}" ] || why+="$fs: '$got', not '${expected[$fs $name]}'"$'\n'
+		# What nothing was lost of is what the process saw.
+		kept=${all_left[none-lost,$fs $name]:-} want=${all_left[seen,$fs $name]:-$seen}
+		[ "$kept" = "$want" ] || why+="none-lost, $fs: '$kept', not '$want'"$'\n'
+		for policy in ${drawn[$fs]}; do
+			got=${all_left[$policy,$fs $name]:-}
+			drawn_outcome "$got" "${all_left[all-lost,$fs $name]:-}" "$kept" || why+="$policy, $fs: '$got' lacks what is durable"$'\n'
 		done
 	done
-	# What nothing was lost of is what the process saw; a crash of the process loses nothing.
-	for run in none-lost crash; do
-		[ "${left[$run $name]:-none}" = "$seen" ] || why+="$run: '${left[$run $name]:-}', not '$seen'"$'\n'
-	done
+	[ "${all_left[crash $name]:-}" = "$seen" ] || why+="a crash of the process: '${all_left[crash $name]:-}', not '$seen'"$'\n'
 	clean "row $name" "$why"
 done
-# Each row was there after each policy.
-why=
-for policy in "${policies[@]}"; do
-	for name in $names; do
-		[[ -n ${left[$policy,posix $name]:-}${left[$policy,ext4 $name]:-}${left[$policy,xfs $name]:-}${left[$policy,btrfs $name]:-} ]] || why+="$policy: nothing of $name"$'\n'
-	done
-done
-clean 'rows: something is left, whatever the policy' "$why"
-# Errors are told by file system, not by file: alone.
+# Errors are told by file system, not by file: alone. What a failed fsync has dropped no policy brings back.
 rows=$(grep '^fail_' <<<"$all")
 for name in $rows; do
 	why=
 	for fs in "${systems[@]}"; do
-		(cd run && timeout -k 5 60 "$simrun" -seed 1 -v -disk "$fs" -fault fsync-error:call=fsync+msync,when=1 \
-			-fault power:node=n1,call=getpriority,policy=all-lost,downtime=1ms -- bash ./row.sh "$name") >out 2>&1 </dev/null
-		got=$(sed -n 's/^[0-9.]*s n1 | //p' out | without_rest | tr '\n' ' ' | sed 's/ $//')
-		[ "$got" = "${expected[$fs $name]}" ] || why+="$fs: '$got', not '${expected[$fs $name]}'"$'\n'
+		for policy in all-lost none-lost ${drawn[$fs]}; do
+			(cd run && timeout -k 5 60 "$simrun" -seed 1 -v -disk "$fs" -fault fsync-error:call=fsync+msync,when=1 \
+				-fault "power:node=n1,call=getpriority,policy=$policy,downtime=1ms" -- bash ./row.sh "$name") >out 2>&1 </dev/null
+			got=$(sed -n 's/^[0-9.]*s n1 | //p' out | without_rest | tr '\n' ' ' | sed 's/ $//')
+			[ "$got" = "${expected[$fs $name]}" ] || why+="$policy, $fs: '$got', not '${expected[$fs $name]}'"$'\n'
+		done
 	done
 	clean "row $name" "$why"
 done

@@ -136,7 +136,7 @@ unproven() {
 	clean 'unproven: a count on the stack ends a loop' "$(ended ../run; grep 'starts again' ../run)"
 	[ ${#want[@]} != 0 ] || return
 	"$simrun" -timeout 4m -sched fifo ./generated unserved >../run 2>&1
-	clean 'unproven: a wait is not repeatable, and named' "$([ $? = 3 ] && grep -q 'thread 3 of process 3' ../run || cat ../run)"
+	clean 'unproven: a wait is not repeatable, and named' "$(if [ $? != 3 ] || ! grep -q 'thread 3 of process 3' ../run; then cat ../run; fi)"
 }
 
 computes
