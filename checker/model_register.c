@@ -66,7 +66,13 @@ static int compile_kv_cas(struct part *p, struct op *o, struct lop *l, struct er
 	return 0;
 }
 
-/* Jepsen's registers: nil at first. With another initial value a read of nil was not observed. */
+/* Knossos takes a read of nil for one that was not observed. In simrun's own formats that is said by "info". */
+static bool nil_is_unobserved(const struct part *p)
+{
+	return !p->h->native && !p->h->whole && p->initial != VAL_NONE && p->initial != VAL_NULL;
+}
+
+/* Jepsen's registers: nil at first. */
 static int compile_register(struct part *p, struct op *o, struct lop *l, struct err *e)
 {
 	if (is(p, o, "read")) {
@@ -77,7 +83,7 @@ static int compile_register(struct part *p, struct op *o, struct lop *l, struct 
 		l->code = C_READ;
 		l->readonly = true;
 		l->out = o->out;
-		return o->out == VAL_NULL && p->initial != VAL_NONE && p->initial != VAL_NULL;
+		return o->out == VAL_NULL && nil_is_unobserved(p);
 	}
 	l->code = C_WRITE;
 	l->blind = true;

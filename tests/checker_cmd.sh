@@ -717,6 +717,14 @@ whole=$check
 check="prlimit --as=2000000000 $check"
 t 0 '^ok .*60000 transactions' "a process that never waits, in little memory" -history "$tmp/busy.jsonl" -model list-append
 check=$whole
+echo '{"f":"write","value":1,"start":1,"end":2}
+{"f":"read","output":null,"start":3,"end":4}' >"$tmp/nil.jsonl"
+t 1 'returned nil' "a register that lost its value" -initial 0 "$tmp/nil.jsonl"
+echo '{"type":"invoke","f":"read","id":0}
+{"type":"ok","f":"read","value":null,"id":0}' >"$tmp/nil.jsonl"
+t 1 'returned nil' "the same in events" -model cas-register -initial 0 "$tmp/nil.jsonl"
+echo '[{:type :invoke :process 0 :f :read :value nil} {:type :ok :process 0 :f :read :value nil}]' >"$tmp/nil.edn"
+t 0 '^ok' "Knossos's read of nil says nothing" -model register -initial 0 "$tmp/nil.edn"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"

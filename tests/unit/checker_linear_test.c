@@ -158,7 +158,8 @@ static void registers(void **state)
 	expect_ops("register", NULL, "0 read x null = null [1 2]\n0 write x 1.0 = null [3 4]\n0 read x null = 1 [5 6]\n", ok);
 	expect_ops("register", NULL, "0 write x 9007199254740993 = null [1 2]\n0 read x null = 9007199254740992 [3 4]\n", bad);
 	expect_ops("register", NULL, "0 write x {\"a\":1,\"b\":2} = null [1 2]\n0 read x null = {\"b\":2,\"a\":1e0} [3 4]\n", ok);
-	expect_ops("cas-register", "0", "0 cas x [0,1] = null [1 2]\n0 read x null = 1 [3 4]\n0 read x null = null [5 6]\n", ok);
+	expect_ops("cas-register", "0", "0 cas x [0,1] = null [1 2]\n0 read x null = 1 [3 4]\n", ok);
+	expect_ops("cas-register", "0", "0 cas x [0,1] = null [1 2]\n0 read x null = 1 [3 4]\n0 read x null = null [5 6]\n", bad);
 	expect_ops("kv-append", NULL, "0 append x \"ab\" = null [1 2]\n0 append x \"c\" = null [3 4]\n0 get x null = \"abc\" [5 6]\n", ok);
 	expect_ops("kv-append", NULL, "0 append x \"ab\" = null [1 2]\n0 append x \"c\" = null [3 4]\n0 get x null = \"cab\" [5 6]\n", bad);
 	expect_ops("multi-register", "{\"x\":0,\"y\":0}",
