@@ -51,6 +51,8 @@ static int collect_log(struct analyst *x, struct table *t, struct writers *write
 	for (uint32_t i = 0; i < h->n; i++) {
 		const struct op *o = &h->ops[i];
 		if (val_named(h->v, o->f, "poll")) {
+			if (!takes_nothing(h, o->in)) /* it would count as one that returned nothing */
+				return analyst_bad(x, o, o->in, "value", "null: a poll takes nothing");
 			if (o->status == OP_OK && poll_entries(x, i, t, batch++))
 				return -1;
 			continue;

@@ -725,6 +725,8 @@ echo '{"type":"invoke","f":"read","id":0}
 t 1 'returned nil' "the same in events" -model cas-register -initial 0 "$tmp/nil.jsonl"
 echo '[{:type :invoke :process 0 :f :read :value nil} {:type :ok :process 0 :f :read :value nil}]' >"$tmp/nil.edn"
 t 0 '^ok' "Knossos's read of nil says nothing" -model register -initial 0 "$tmp/nil.edn"
+echo '{"f":"poll","value":[[0,"never sent"]],"start":1,"end":2}' >"$tmp/poll.jsonl"
+t 125 'poll.jsonl:1:21: .*is not null' "polls take nothing" -model log "$tmp/poll.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
