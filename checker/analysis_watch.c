@@ -202,12 +202,30 @@ static void watch_gaps(struct analyst *x, struct table *t)
 	buf_clear(&a);
 }
 
+/* A history must not pass in silence for what was not looked at. */
+static void note_unchecked(struct analyst *x, const struct table *t)
+{
+	struct buf *note = &x->a->note;
+	bool shown = false, gets = false;
+
+	for (size_t i = 0; i < t->n; i++)
+		shown |= t->e[i].batch != NIL;
+	for (uint32_t i = 0; i < x->h->n; i++)
+		gets |= val_named(x->h->v, x->h->ops[i].f, "get");
+	if (!shown)
+		buf_adds(note, "no watch showed any change");
+	if (gets)
+		buf_addf(note, "%swhat gets returned is not checked by this model", note->len ? "; " : "");
+}
+
 int analyse_watch(struct analyst *x)
 {
 	struct table t = {0};
 	struct writers writers = {0};
 	int r = collect_watch(x, &t, &writers);
 
+	if (!r)
+		note_unchecked(x, &t);
 	if (!r && t.n) {
 		log_repeats(x, &t, &writers, "revision");
 		watch_origins(x, &t, &writers);

@@ -727,6 +727,9 @@ echo '[{:type :invoke :process 0 :f :read :value nil} {:type :ok :process 0 :f :
 t 0 '^ok' "Knossos's read of nil says nothing" -model register -initial 0 "$tmp/nil.edn"
 echo '{"f":"poll","value":[[0,"never sent"]],"start":1,"end":2}' >"$tmp/poll.jsonl"
 t 125 'poll.jsonl:1:21: .*is not null' "polls take nothing" -model log "$tmp/poll.jsonl"
+echo '{"f":"get","key":"k","output":"never written","start":1,"end":2}
+{"f":"watch","value":1,"result":[[1,"k","z"]],"start":3,"end":4}' >"$tmp/unchecked.jsonl"
+t 0 '^no watch showed any change; what gets returned is not checked' "what watch left unchecked" "$tmp/unchecked.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
