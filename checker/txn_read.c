@@ -282,6 +282,19 @@ static int bad_mop(struct txns *t, const struct op *o, val mop)
 	return -1;
 }
 
+static int bad_list(struct txns *t, const struct op *o, val x)
+{
+	struct buf b = {0};
+
+	val_print(t->h->v, x, &b, 80);
+	err_set(t->e, 0, "history (model %s): operation \"%s\": a micro-operation read %s, which is not a list",
+	        t->m->name, val_is_name(t->h->v, o->f) ? val_bytes(t->h->v, o->f) : "txn", b.data);
+	hist_blame(t->h, o, "micro-operation", x);
+	*t->line = t->h->bad_line;
+	buf_clear(&b);
+	return -1;
+}
+
 /* What a micro-operation's name says; -1: nothing. */
 static int mop_kind(const struct txns *t, const char *f, size_t n)
 {
@@ -323,7 +336,7 @@ static int value_mop(struct txns *t, uint32_t txn, val mop)
 		else if (val_kind(v, x) == V_ARRAY)
 			read_list_value(t, txn, key, x);
 		else
-			return bad_mop(t, o, mop);
+			return bad_list(t, o, x);
 	}
 	return 0;
 }
@@ -383,7 +396,7 @@ static int text_mop(struct txns *t, struct scan *s, uint32_t txn, struct buf *tm
 		if (json_read(s, t->h->v, &x))
 			return -1;
 		if (t->list && x != VAL_NULL)
-			return bad_mop(t, &t->h->ops[txn], x);
+			return bad_list(t, &t->h->ops[txn], x);
 		add_mop(t, MOP_READ, key, t->list ? 0 : x);
 	}
 	return expect(s, ']', "']' at the end of the micro-operation");

@@ -730,6 +730,11 @@ t 125 'poll.jsonl:1:21: .*is not null' "polls take nothing" -model log "$tmp/pol
 echo '{"f":"get","key":"k","output":"never written","start":1,"end":2}
 {"f":"watch","value":1,"result":[[1,"k","z"]],"start":3,"end":4}' >"$tmp/unchecked.jsonl"
 t 0 '^no watch showed any change; what gets returned is not checked' "what watch left unchecked" "$tmp/unchecked.jsonl"
+echo '{"f":"txn","value":[["r","x",null]],"output":[["r","x",5]],"start":1,"end":2}' >"$tmp/five.jsonl"
+echo '{:type :ok :process 0 :f :txn :value [[:r :x 5]]}' >"$tmp/five.edn"
+for f in five.jsonl five.edn; do
+	t 125 "$f:1:.*read 5, which is not a list" "a read of no list in $f" -model list-append "$tmp/$f"
+done
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
