@@ -311,7 +311,9 @@ static void help(void)
 	       "A history has a line for each call and each answer (docs/checkers.md has the other formats):\n\n"
 	       "  {\"type\":\"invoke\",\"process\":1,\"f\":\"put\",\"key\":\"x\",\"value\":\"a\",\"time\":5,\"id\":0}\n"
 	       "  {\"type\":\"ok\",\"process\":1,\"f\":\"put\",\"key\":\"x\",\"value\":null,\"time\":9,\"id\":0}\n\n"
-	       "type: invoke, then ok (it happened; value is the output), fail (it did not), info (it may have).\n\n"
+	       "type: invoke, then ok (it happened; value is the output), fail (it did not), info (it may have).\n"
+	       "Or it has one line for each whole operation:\n\n"
+	       "  {\"process\":1,\"f\":\"get\",\"key\":\"x\",\"output\":\"\",\"start\":5,\"end\":9}\n\n"
 	       "usage: simrun check [options] [-history] FILE\n"
 	       "Exit status: 0 it is, 1 it is not, 2 unknown (a budget was spent), 125 the history cannot be read,\n"
 	       "129 bad command line.\n\n");

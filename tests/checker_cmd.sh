@@ -735,6 +735,8 @@ echo '{:type :ok :process 0 :f :txn :value [[:r :x 5]]}' >"$tmp/five.edn"
 for f in five.jsonl five.edn; do
 	t 125 "$f:1:.*read 5, which is not a list" "a read of no list in $f" -model list-append "$tmp/$f"
 done
+$check -h | grep '^  {.*"output"' >"$tmp/help.jsonl"
+t 0 'history of 1 operation is linearizable' "the one-line history of -h is one" "$tmp/help.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
