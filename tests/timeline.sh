@@ -81,7 +81,10 @@ saw big '"clock":true' "the scale shows times where the events are evenly spaced
 grep -q '"error"' $dir/big.result && sed 's/^/# /' $dir/big.result
 act txn '#graph .nd' '
 out.nodes=document.querySelectorAll("#graph .nd").length;out.label=simrun.D.ops[0][6];out.labels=document.querySelector("#graph svg").textContent;
-document.querySelector("#graph .nd").dispatchEvent(new MouseEvent("click",{bubbles:true}));out.selected=simrun.state.sel>=0;'
+document.querySelector("#graph .nd").dispatchEvent(new MouseEvent("click",{bubbles:true}));out.selected=simrun.state.sel>=0;
+const ticks=[];CanvasRenderingContext2D.prototype.fillText=(s,x,y)=>{if(y===11&&s)ticks.push(s)};simrun.fit();
+document.getElementById("c").dispatchEvent(new WheelEvent("wheel",{clientX:300,deltaY:480}));ticks.length=0;simrun.draw();out.once=ticks.length>2&&new Set(ticks).size===ticks.length;'
+saw txn '"once":true' "the scale repeats no label past the end"
 saw txn '"nodes":2' "a cycle is a graph of its transactions"
 saw txn '"label":"T0 .r x .., append y 1."' "bars are named as in the explanation"
 saw txn 'rw x' "its edges are labelled"
