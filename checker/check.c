@@ -73,6 +73,41 @@ static void warn_order(struct check *c)
 		         "as concurrent\n", h->name);
 }
 
+/* Where an output is optional (locks, a user's model), only a member of an unknown name gives a reason to miss it. */
+static bool lacks_output(const struct check *c, const struct op *o)
+{
+	const struct model *m = c->model;
+	int f;
+
+	if (o->told == OUT_TOLD || o->status != OP_OK)
+		return false;
+	f = m->with ? model_operation(m, c->h->v, o->f) : -1;
+	if (f >= 0 && m->with[f] == WITH_NOTHING)
+		return false;
+	return o->told == OUT_MAYBE_MISSPELT || (f >= 0 && (m->with[f] == WITH_VALUE || m->with[f] == WITH_RESULT));
+}
+
+/* No error: some encoders leave out members that are null. */
+static void warn_outputs(struct check *c)
+{
+	const struct history *h = c->h;
+	const struct op *first = NULL;
+	uint32_t n = 0;
+
+	for (uint32_t i = 0; i < h->n; i++)
+		if (lacks_output(c, &h->ops[i]) && !n++)
+			first = &h->ops[i];
+	if (!first)
+		return;
+	buf_addf(&c->warnings, "warning: %s:%u: operation ", h->name, first->ret_line);
+	val_print(h->v, first->f, &c->warnings, 40);
+	buf_addf(&c->warnings, " is ok but has no \"%s\"%s: it counts as having returned null",
+	         h->whole && !h->completions ? "output" : "value", first->told == OUT_MAYBE_MISSPELT ? " (misspelt?)" : "");
+	if (n > 1)
+		buf_addf(&c->warnings, " (and %u more)", n - 1);
+	buf_addc(&c->warnings, '\n');
+}
+
 static void warn(struct check *c)
 {
 	uint32_t most = 0, unknown = 0;
@@ -82,6 +117,7 @@ static void warn(struct check *c)
 	else if (!c->h->nok)
 		buf_addf(&c->warnings, "warning: no operation of '%s' completed: nothing was checked\n", c->h->name);
 	warn_order(c);
+	warn_outputs(c);
 	if (c->h->unsorted && c->order & ORDER_REALTIME)
 		buf_addf(&c->warnings, "warning: the events of '%s' are not sorted by their times: the order of its lines counts\n",
 		         c->h->name);

@@ -252,6 +252,7 @@ static int read_member(struct reader *r, struct raw_event *ev, const char *at, c
 	case STATUS:
 		return read_status(r, &ev->status);
 	default:
+		ev->stray |= !IS("index");
 		return json_skip(&r->scan, 0);
 	}
 }
@@ -296,6 +297,8 @@ static int read_event(struct reader *r)
 		return scan_fail(s, at, "an event with a \"type\" and an \"f\"");
 	if (ev.type != EV_NONE && ev.misplaced)
 		return scan_fail(s, s->text + ev.misplaced, ev.instead);
+	if (!(ev.members >> (ev.type == EV_NONE ? OUTPUT : VALUE) & 1))
+		ev.told = ev.stray ? OUT_MAYBE_MISSPELT : OUT_ABSENT;
 	return reader_event(r, &ev);
 }
 

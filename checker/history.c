@@ -182,6 +182,7 @@ static int complete(struct reader *r, const struct raw_event *ev)
 	++r->position;
 	if (o->status != OP_UNKNOWN)
 		o->ret = r->position;
+	o->told = ev->told;
 	o->out = ev->value;
 	o->out_at = ev->value_at;
 	o->out_len = ev->value_len;
@@ -208,6 +209,7 @@ static int whole(struct reader *r, const struct raw_event *ev)
 	o->ret_time = ev->end;
 	o->status = ev->status;
 	o->ret_line = ev->line;
+	o->told = ev->told;
 	o->out = ev->output;
 	o->out_at = ev->output_at;
 	o->out_len = ev->output_len;

@@ -17,6 +17,9 @@
 
 enum op_status { OP_PENDING, OP_OK, OP_UNKNOWN, OP_FAILED };
 
+/* JSON: was the member with the output there? If not, one of an unknown name may have been meant for it. */
+enum op_told { OUT_TOLD, OUT_ABSENT, OUT_MAYBE_MISSPELT };
+
 struct op {
 	val process, f, key; /* VAL_NULL when absent */
 	val in, out;         /* VAL_NONE until hist_in(), hist_out() */
@@ -27,6 +30,7 @@ struct op {
 	int64_t call_time, ret_time;
 	int64_t id; /* as in the file, else the operation's number */
 	uint8_t status;
+	uint8_t told; /* enum op_told */
 	bool has_key;
 	bool reads; /* by the model its output is what was read or taken, nil included */
 	int32_t f_from_in; /* where the name stands, counted from in_at; 0: not known */

@@ -15,6 +15,8 @@ struct raw_event {
 	uint64_t at, f_at; /* where the event stands, and its name (0: not known) */
 	val process, f, key;
 	bool has_key, has_id;
+	bool stray;   /* JSON: it has a member of an unknown name */
+	uint8_t told; /* enum op_told */
 	uint32_t members; /* JSON: those that were there, a bit each */
 	uint64_t misplaced; /* where one stands that only whole operations have; 0: nowhere */
 	const char *instead; /* what an event has for it */

@@ -737,6 +737,12 @@ for f in five.jsonl five.edn; do
 done
 $check -h | grep '^  {.*"output"' >"$tmp/help.jsonl"
 t 0 'history of 1 operation is linearizable' "the one-line history of -h is one" "$tmp/help.jsonl"
+lines '{"f":"add","value":"a","node":1}' '{"f":"read","output":null}' '{"f":"read","ouptut":["z"]}' '{"f":"read"}'
+t 0 '^warning: .*told.jsonl:3: operation "read" is ok but has no "output" \(misspelt.*and 1 more' "a misspelt output" -model set "$tmp/told.jsonl"
+lines '{"type":"invoke","process":0,"f":"read"}' '{"type":"ok","process":0,"f":"read","vaule":5}'
+t 0 '^warning: .*told.jsonl:2: .* has no "value"' "a misspelt value of a completion" -model register "$tmp/told.jsonl"
+lines '{"f":"acquire","index":0}' '{"f":"release","ouptut":false}'
+t 0 '^warning: .*told.jsonl:2: .* has no "output".*null$' "a misspelt output that is optional" -model mutex "$tmp/told.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
