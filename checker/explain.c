@@ -155,6 +155,47 @@ static void find_partial(struct part_result *r, const struct shrinker *s)
 	found_clear(&f);
 }
 
+static uint32_t completed_among(const struct part *p, const uint32_t *order, uint32_t n)
+{
+	uint32_t completed = 0;
+
+	for (uint32_t i = 0; i < n; i++)
+		completed += !p->ops[order[i]].unknown;
+	return completed;
+}
+
+/*
+ * Where there is no moment to cut at, a prefix is some operations with all that come before them. One search finds how long it can be,
+ * a second one stops there: remembering every order on the way would take their square.
+ */
+static void find_order_prefix(struct part_result *r, const struct linear_options *opt)
+{
+	struct part p = *r->part;
+	struct limits lim = {.configs = test_configs(r->visited) + 4ull * p.n, .memory = MAX(opt->memory / 16, 8u << 20),
+	                     .expired = opt->expired, .arg = opt->arg, .spare = 1};
+	struct found f;
+
+	p.ops = xmemdup(p.ops, p.n * sizeof *p.ops);
+	for (uint32_t i = 0; i < p.n && !p.realtime; i++)
+		p.ops[i].ret = p.ops[i].op; /* they are tried in the order of the file */
+	search(&p, &lim, &f);
+	r->partial_longest = f.verdict != UNDECIDED;
+	if (f.verdict != LINEARIZABLE) {
+		lim.spare += f.left;
+		found_clear(&f);
+		search(&p, &lim, &f);
+		r->partial_longest &= f.verdict == LINEARIZABLE;
+	}
+	if (completed_among(&p, f.order, f.norder) > completed_among(&p, r->partial, r->npartial)) {
+		free(r->partial);
+		r->partial = f.order;
+		r->npartial = f.norder;
+		f.order = NULL;
+	}
+	found_clear(&f);
+	free(p.ops);
+}
+
 /* The prefix that fails, as it was then, into *sub; where there is none, the whole part. Returns the operation with whose return it
  * fails, NEVER: not known. */
 static uint32_t find_prefix(struct part_result *r, struct shrinker *s, struct part *sub)
@@ -500,6 +541,8 @@ void explain(struct part_result *r, const struct linear_options *opt)
 				r->core[r->ncore++] = s.map[i];
 	}
 	tell_copies(r, s.thinned);
+	if (!r->prefix_line)
+		find_order_prefix(r, opt);
 	part_sub_clear(&sub);
 	free(few);
 	free(s.keep);

@@ -38,6 +38,7 @@ struct part_result {
 	bool prefix_unsure;      /* it may be shorter: some prefix could not be decided */
 	uint32_t prefix_line;    /* line of the event with which it fails; 0: not found */
 	uint32_t *partial, npartial; /* longest partial linearization: of the failing prefix, or that was found when undecided */
+	bool partial_longest;    /* without prefix_line `partial` is the prefix: it is certain that none is longer */
 };
 
 struct linear_result {

@@ -52,6 +52,8 @@ static void part(const struct check *c, const struct part_result *r, bool first,
 		ids(r->part, "partial", r->partial, r->npartial, b);
 		if (r->prefix_line)
 			buf_addf(b, ",\"prefix_line\":%u,\"prefix_operations\":%u", r->prefix_line, r->prefix);
+		else
+			buf_addf(b, ",\"prefix_operations\":%u,\"prefix_complete\":%s", r->npartial, r->partial_longest ? "true" : "false");
 	}
 	if (r->verdict == UNDECIDED) {
 		buf_addf(b, ",\"left\":%u,\"because\":\"%s\"", r->left, r->out_of_memory ? "memory" : r->out_of_time ?

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { WITNESS_SHOWN = 40, KEYS_SHOWN = 20 };
+enum { WITNESS_SHOWN = 40, KEYS_SHOWN = 20, PREFIX_SHOWN = 8 };
 
 const char *word_of_verdict(const struct check *c, enum verdict v)
 {
@@ -160,15 +160,33 @@ static void named_besides(const struct part_result *r, struct buf *b)
 	}
 }
 
+/* A prefix that no line is the end of. */
+static void order_prefix(const struct check *c, const struct part_result *r, struct buf *b)
+{
+	uint32_t from = c->opt->all_events || r->npartial <= PREFIX_SHOWN ? 0 : r->npartial - PREFIX_SHOWN;
+
+	buf_addf(b, "%s%u of %u operations%s%s\n", r->partial_longest ? "" : "at least ", r->npartial, r->part->n,
+	         r->partial_longest ? "" : " (the budget for that ended)", r->npartial ? ", in this order:" : "");
+	if (from)
+		buf_addf(b, "        … %u before (all with -v, or in -json)\n", from);
+	for (uint32_t i = from; i < r->npartial; i++) {
+		buf_addf(b, "  %4u. ", i + 1);
+		describe_lop(r->part, r->partial[i], b);
+		buf_addc(b, '\n');
+	}
+}
+
 static void longest_prefix(const struct check *c, const struct part_result *r, struct buf *b)
 {
 	const char *word = word_of_verdict(c, LINEARIZABLE);
 	bool behind = !strncmp(word, "consistent", 10); /* "prefix consistent with the given order", but "linearizable prefix" */
 
-	buf_addf(b, "  longest %s%s%s: %s %sline %u, %u of %u operations invoked\n", behind ? "prefix " : "", word,
-		 behind ? "" : " prefix",
-	         r->prefix_unsure ? "at most before" : "before", r->part->h->whole ? "the end of " : "", r->prefix_line, r->prefix,
-	         r->part->n);
+	buf_addf(b, "  longest %s%s%s: ", behind ? "prefix " : "", word, behind ? "" : " prefix");
+	if (r->prefix_line)
+		buf_addf(b, "%s %sline %u, %u of %u operations invoked\n", r->prefix_unsure ? "at most before" : "before",
+		         r->part->h->whole ? "the end of " : "", r->prefix_line, r->prefix, r->part->n);
+	else
+		order_prefix(c, r, b);
 }
 
 static void violation(const struct check *c, const struct part_result *r, struct buf *b)
@@ -193,9 +211,7 @@ static void violation(const struct check *c, const struct part_result *r, struct
 		}
 	}
 	named_besides(r, b);
-	if (!r->prefix_line && r->npartial)
-		buf_addf(b, "  longest order that fits: %u of %u operations\n", r->npartial, p->n);
-	if (r->prefix_line)
+	if (c->opt->limits.explain)
 		longest_prefix(c, r, b);
 }
 

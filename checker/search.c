@@ -131,7 +131,7 @@ static void add_cand(struct srch *s, struct frame *f, uint32_t id, state_t next,
 
 static bool doomed(struct srch *s, state_t state, const struct lop *l)
 {
-	return s->p->model->doomed && s->p->model->doomed(&s->m, state, l);
+	return s->p->model->doomed && !s->lim->spare && s->p->model->doomed(&s->m, state, l);
 }
 
 /* One operation as a candidate: where it is possible, and changes something or has to happen. */
@@ -371,6 +371,7 @@ static void narrow_part(struct machine *m, struct part *p, struct found *f)
 static void search_narrowed(struct srch *s)
 {
 	search_build(s);
+	s->nrequired -= s->lim->spare;
 	confcache_init(&s->cache, s->lim->memory / 2);
 	s->f->verdict = run(s);
 	if (s->f->verdict == LINEARIZABLE)
@@ -403,6 +404,11 @@ void search(const struct part *p, const struct limits *lim, struct found *f)
 
 	*f = (struct found){0};
 	machine_init(&s.m, &narrow);
+	if (lim->spare) { /* what follows for an order of all operations need not hold for one of some */
+		search_narrowed(&s);
+		machine_clear(&s.m);
+		return;
+	}
 	narrow_part(&s.m, &narrow, f);
 	if (f->verdict == UNDECIDED)
 		search_narrowed(&s);

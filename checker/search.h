@@ -41,6 +41,8 @@ struct limits {
 	bool (*expired)(void *arg); /* safety net, asked now and then; NULL: none */
 	void *arg;
 	bool deepest;     /* remember the longest partial linearization */
+	/* Of a history known to fail: an order of all but so many completed operations will do. No longer one may be within reach. */
+	uint32_t spare;
 };
 
 struct found {

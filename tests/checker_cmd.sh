@@ -586,7 +586,7 @@ lines '{"type":"invoke","process":0,"f":"enqueue","key":"k","value":"d","id":1}'
 t 1 'longest linearizable prefix: before line 6, 3 of 3' "it may have done anything until then" -timeline none "$tmp/told.jsonl"
 lines '{"process":0,"f":"get","key":"x","output":"a","start":1,"end":2}' '{"process":1,"f":"put","key":"x","value":"a","start":3,"end":4}' \
 	'{"process":1,"f":"get","key":"x","output":"","start":5,"end":6}'
-t 1 "reason: stale read: 1's get .*of these 2 operations" "without real time there are no prefixes" -order process -timeline none "$tmp/told.jsonl"
+t 1 "reason: stale read: 1's get .*of these 2 operations" "without real time nothing is cut off" -order process -timeline none "$tmp/told.jsonl"
 lines '{"process":0,"f":"put","key":"x","value":"a","start":1,"end":2}' '{"process":0,"f":"get","key":"x","output":"a","start":3,"end":4}' \
 	'{"process":0,"f":"get","key":"x","output":"","start":5,"end":6}'
 t 1 'smallest failing history, 2 of 3 operations' "what leads over an operation is kept without it" -order process -timeline none "$tmp/told.jsonl"
@@ -743,6 +743,15 @@ lines '{"type":"invoke","process":0,"f":"read"}' '{"type":"ok","process":0,"f":"
 t 0 '^warning: .*told.jsonl:2: .* has no "value"' "a misspelt value of a completion" -model register "$tmp/told.jsonl"
 lines '{"f":"acquire","index":0}' '{"f":"release","ouptut":false}'
 t 0 '^warning: .*told.jsonl:2: .* has no "output".*null$' "a misspelt output that is optional" -model mutex "$tmp/told.jsonl"
+lines '{"id":0,"process":0,"f":"put","key":"x","value":"a"}' '{"id":1,"process":0,"f":"put","key":"x","value":"b","after":[0]}' \
+	'{"id":2,"process":0,"f":"get","key":"x","output":"a","after":[1]}' '{"id":3,"process":0,"f":"get","key":"x","output":"z","after":[2]}'
+t 1 'longest prefix consistent with the given order: 2 of 4' "a prefix by edges" -timeline none "$tmp/told.jsonl"
+t 1 '"partial":\[0,1\],"prefix_operations":2,"prefix_complete":true' "in JSON, too" -json - -timeline none "$tmp/told.jsonl"
+t 1 'longest sequentially consistent prefix: 2 of 4' "a prefix by processes" -order process -timeline none "$tmp/told.jsonl"
+t 1 'longest prefix consistent with some order: 3 of 4' "a prefix without an order" -order none -timeline none "$tmp/told.jsonl"
+lines '{"process":0,"f":"put","key":"x","value":"a"}' '{"process":0,"f":"get","key":"y","output":""}' \
+	'{"process":1,"f":"put","key":"y","value":"a"}' '{"process":1,"f":"get","key":"x","output":""}'
+t 1 'longest sequentially consistent prefix: 3 of 4' "a prefix of all keys" -order process -timeline none "$tmp/told.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
