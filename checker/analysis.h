@@ -2,8 +2,7 @@
 #ifndef CHECKER_ANALYSIS_H
 #define CHECKER_ANALYSIS_H
 
-#include "checker/parts.h"
-#include "checker/search.h"
+#include "checker/linear.h"
 
 struct finding {
 	const char *kind;  /* "lost", "duplicate", … */
@@ -25,6 +24,7 @@ struct analysis_options {
 	val initial;
 	int64_t group; /* 0: any */
 	bool negative_balances;
+	const struct linear_options *limits; /* watch: for its gets */
 };
 
 /* Fails (e->msg, *line) when an operation is not one of the model's. */

@@ -40,6 +40,8 @@ struct places {
 };
 /* What is written later gets a later place than all that was told before. t is sorted by (key, if keyed, and) place. */
 void places_grow(struct analyst *x, const struct table *t, const struct writers *writers, const struct places *names);
+/* The gets of model watch, after all else. t is sorted by revision. -1: one is not the model's. */
+int watch_gets(struct analyst *x, const struct table *t, const struct writers *writers);
 /* A client's polls go on. t is sorted by place. */
 void consumers(struct analyst *x, const struct table *t);
 

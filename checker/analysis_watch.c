@@ -206,16 +206,12 @@ static void watch_gaps(struct analyst *x, struct table *t)
 static void note_unchecked(struct analyst *x, const struct table *t)
 {
 	struct buf *note = &x->a->note;
-	bool shown = false, gets = false;
+	bool shown = false;
 
 	for (size_t i = 0; i < t->n; i++)
 		shown |= t->e[i].batch != NIL;
-	for (uint32_t i = 0; i < x->h->n; i++)
-		gets |= val_named(x->h->v, x->h->ops[i].f, "get");
 	if (!shown)
 		buf_adds(note, "no watch showed any change");
-	if (gets)
-		buf_addf(note, "%swhat gets returned is not checked by this model", note->len ? "; " : "");
 }
 
 int analyse_watch(struct analyst *x)
@@ -232,6 +228,8 @@ int analyse_watch(struct analyst *x)
 		watch_gaps(x, &t);
 		places_grow(x, &t, &writers, &(struct places){"stale-revision", "revision", false});
 	}
+	if (!r)
+		r = watch_gets(x, &t, &writers);
 	writers_clear(&writers);
 	free(t.e);
 	return r;

@@ -232,7 +232,7 @@ static void summarise(struct check *c)
 
 int check_run(struct check *c, struct err *e, uint32_t *line)
 {
-	struct analysis_options ao = {.initial = c->initial, .group = c->opt->group,
+	struct analysis_options ao = {.initial = c->initial, .group = c->opt->group, .limits = &c->opt->limits,
 	                              .negative_balances = c->opt->negative_balances};
 
 	*line = 0;

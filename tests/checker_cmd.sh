@@ -602,7 +602,7 @@ t 125 'a cycle: operation [01]' "a cycle among transactions" -history "$tmp/roun
 # Logs and watches: MODEL|FINDING|operations, one a line: process f key value output start end
 while IFS='|' read -r model finding ops; do
 	echo "$ops" | tr ';' '\n' | awk '{ printf "{\"process\":%s,\"f\":\"%s\",\"key\":\"%s\",\"value\":%s,\"output\":%s,\"start\":%s,\"end\":%s}\n", $1, $2, $3, $4, $5, $6, $7 }' |
-		sed 's/"output":fail/"status":"fail"/' >"$tmp/log.jsonl"
+		sed -E 's/"output":(fail|info)/"status":"\1"/' >"$tmp/log.jsonl"
 	case $finding in valid) want=0 ;; *output*) want=125 ;; *) want=1 ;; esac
 	t $want "$finding" "$model: $finding" -history "$tmp/log.jsonl" -model "$model" -timeline none
 done <<'X'
@@ -619,6 +619,14 @@ watch|valid|0 put x "a" 5 0 1;0 delete x null 6 2 3;0 put x "a" 7 4 5;1 watch x 
 watch|phantom: .*shows nil at revision 6, but the delete on line 2 says that it changed nothing|0 put x "a" 5 0 1;0 delete x null null 2 3;1 watch x 1 [[5,"x","a"],[6,"x",null]] 6 7
 watch|valid|0 put x "a" 5 0 1;0 delete x null null 2 3;2 delete x null 6 2 3;1 watch x 1 [[5,"x","a"],[6,"x",null]] 6 7
 watch|phantom: .*which was written only afterwards|1 watch x 1 [[1,"x","a"]] 0 1;0 put x "a" 1 2 3
+watch|valid|1 get x null "" 0 1;0 put x "a" 1 2 5;1 get x null "a" 3 4;0 delete x null 2 6 7;1 get x null null 8 9
+watch|valid|0 put x "a" info 0 1;1 get x null "a" 2 3;1 put x "b" 2 4 5;2 put x "a" info 6 7;1 watch x 3 [[3,"x","a"]] 8 9
+watch|wrong-get: .*line 2|0 put x "a" fail 0 1;1 get x null "a" 2 3
+watch|wrong-get: .*line 3|0 put x "a" 1 0 1;0 delete x null 2 2 3;1 get x null "a" 4 5
+watch|wrong-get: .*order of their revisions|0 put x "a" 1 0 3;2 put x "b" 2 0 3;1 get x null "a" 4 5
+watch|wrong-get: .*a watch has shown|0 put x "a" info 0 1;1 watch x 1 [[1,"x","a"]] 2 3;1 get x null null 4 5
+watch|wrong-get: .*line 4|0 put x "a" info 0 1;2 put x "a" info 0 1;1 watch x 1 [[1,"x","a"]] 2 3;1 get x null null 4 5
+watch|wrong-get|0 put x "a" 1 0 9;2 put y "b" 2 0 9;1 get y null "b" 2 3;1 get x null null 4 5
 watch|output "1" is not an integer \(the revision\)|0 put x "a" "1" 0 1
 X
 
@@ -729,7 +737,7 @@ echo '{"f":"poll","value":[[0,"never sent"]],"start":1,"end":2}' >"$tmp/poll.jso
 t 125 'poll.jsonl:1:21: .*is not null' "polls take nothing" -model log "$tmp/poll.jsonl"
 echo '{"f":"get","key":"k","output":"never written","start":1,"end":2}
 {"f":"watch","value":1,"result":[[1,"k","z"]],"start":3,"end":4}' >"$tmp/unchecked.jsonl"
-t 0 '^no watch showed any change; what gets returned is not checked' "what watch left unchecked" "$tmp/unchecked.jsonl"
+t 1 '^no watch showed any change$' "what watch left unchecked" -timeline none "$tmp/unchecked.jsonl"
 echo '{"f":"txn","value":[["r","x",null]],"output":[["r","x",5]],"start":1,"end":2}' >"$tmp/five.jsonl"
 echo '{:type :ok :process 0 :f :txn :value [[:r :x 5]]}' >"$tmp/five.edn"
 for f in five.jsonl five.edn; do
