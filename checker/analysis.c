@@ -87,8 +87,12 @@ int analyse_ids(struct analyst *x)
 {
 	struct history *h = x->h;
 	uint32_t *by = xmalloc((h->v->len + 1) * sizeof *by), ops[2];
+	const uint32_t at_first = OP_NONE - 1;
+	val taken = x->opt->initial;
 
 	memset(by, 0xff, (h->v->len + 1) * sizeof *by);
+	for (uint32_t i = 0; taken != VAL_NONE && i < val_len(h->v, taken); i++)
+		by[val_items(h->v, taken)[i]] = at_first;
 	for (uint32_t i = 0; i < h->n; i++) {
 		struct op *o = &h->ops[i];
 		struct buf b = {0};
@@ -105,8 +109,12 @@ int analyse_ids(struct analyst *x)
 		ops[0] = by[o->out];
 		ops[1] = i;
 		val_print(h->v, o->out, &b, 60);
-		WRONG(x->a, "duplicate", ops, "id %s was given out twice, on lines %u and %u", b.data,
-			h->ops[ops[0]].ret_line, o->ret_line);
+		if (ops[0] == at_first)
+			found_wrong(x->a, "duplicate", 1, &i, "id %s was given out on line %u, but was taken from the start (-initial)",
+				b.data, o->ret_line);
+		else
+			WRONG(x->a, "duplicate", ops, "id %s was given out twice, on lines %u and %u", b.data,
+				h->ops[ops[0]].ret_line, o->ret_line);
 		buf_clear(&b);
 	}
 	free(by);
@@ -115,5 +123,5 @@ int analyse_ids(struct analyst *x)
 
 static const char *const ids_fs[] = {"generate", NULL};
 static const enum completes ids_with[] = {WITH_RESULT};
-const struct model model_ids = {.name = "ids", .about = "unique ids: generate",
-	.fs = ids_fs, .with = ids_with, .flags = M_ANALYSIS | M_NO_INITIAL};
+const struct model model_ids = {.name = "ids", .about = "unique ids: generate; -initial: a list of those already taken",
+	.fs = ids_fs, .with = ids_with, .flags = M_ANALYSIS};

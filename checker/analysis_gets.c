@@ -95,6 +95,27 @@ static void drop_unseen(struct history *copy)
 	map_clear(&seen);
 }
 
+static void set_initial(struct parts *ps, val initial)
+{
+	struct values *v = ps->h->v;
+	struct map of = {0}; /* by key: its value */
+	struct buf name = {0};
+
+	for (uint32_t i = 0; i < val_len(v, initial); i += 2)
+		map_put(&of, val_items(v, initial)[i], (void *)(uintptr_t)stored(val_items(v, initial)[i + 1]));
+	for (struct part *p = ps->part; p < ps->part + ps->n; p++) {
+		val key = p->key;
+		if (ps->h->format == FMT_JSON && val_kind(v, key) != V_STRING) { /* names of members are strings */
+			buf_reset(&name);
+			val_json(v, key, &name);
+			key = val_string(v, name.data);
+		}
+		p->initial = (val)(uintptr_t)map_get(&of, key); /* not there: VAL_NULL */
+	}
+	buf_clear(&name);
+	map_clear(&of);
+}
+
 static void judge(struct analyst *x, const struct parts *ps, const uint32_t *origin)
 {
 	struct linear_result res;
@@ -142,6 +163,8 @@ static int check_copy(struct analyst *x, const struct table *t, const struct wri
 	for (uint32_t i = 0; i < copy.n; i++)
 		copy.ops[i].f = h->ops[origin[i]].f; /* for the reason */
 	if (!r) {
+		if (x->opt->initial != VAL_NONE)
+			set_initial(&ps, x->opt->initial);
 		judge(x, &ps, origin);
 	} else if (!*x->line) { /* a cycle, and the history's own order has none */
 		found_wrong(x->a, "stale-revision", 0, NULL, "together with the revisions %s", x->e->msg);
@@ -174,5 +197,7 @@ int watch_gets(struct analyst *x, const struct table *t, const struct writers *w
 	}
 	if (get && keyed && keyless)
 		return analyst_bad(x, keyless, VAL_NULL, "key", "a key, which others have");
+	if (!get && x->opt->initial != VAL_NONE)
+		buf_addf(&x->a->note, "%s-initial says nothing where no get completed", x->a->note.len ? "; " : "");
 	return get ? check_copy(x, t, writers, get->key) : 0;
 }

@@ -239,4 +239,4 @@ static const char *const watch_fs[] = {"delete", "get", "put", "watch", NULL};
 static const enum completes watch_with[] = {WITH_RESULT, WITH_RESULT, WITH_RESULT, WITH_RESULT};
 const struct model model_watch = {
 	.name = "watch", .about = "changes with revisions: put, delete, get; watch(from) = [[revision, key, value], …]",
-	.fs = watch_fs, .with = watch_with, .flags = M_ANALYSIS | M_NO_INITIAL};
+	.fs = watch_fs, .with = watch_with, .flags = M_ANALYSIS};

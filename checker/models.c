@@ -185,14 +185,14 @@ int model_check_initial(const struct model *m, const struct history *h, val init
 
 	if (initial == VAL_NONE)
 		return 0;
-	if (m->flags & M_LIST && val_kind(v, initial) != V_ARRAY)
+	if ((m->flags & M_LIST || m == &model_ids) && val_kind(v, initial) != V_ARRAY)
 		return err_set(e, 0, "model %s: the initial value is not a list", m->name);
 	if ((m == &model_counter || m == &model_semaphore) && !val_is_int(v, initial))
 		return err_set(e, 0, "model %s: the initial value is not an integer", m->name);
 	if ((m == &model_counter || m == &model_semaphore) &&
 	    (v->nodes[initial].i > INT64_MAX / 2 || v->nodes[initial].i < -INT64_MAX / 2))
 		return err_set(e, 0, "model %s: the initial value is out of range: sums could leave 64 bits", m->name);
-	if (m == &model_multi_register && val_kind(v, initial) != V_MAP)
+	if ((m == &model_multi_register || m == &model_watch) && val_kind(v, initial) != V_MAP)
 		return err_set(e, 0, "model %s: the initial value is not an object", m->name);
 	if (m == &model_bank && !val_is_int(v, initial))
 		return err_set(e, 0, "model bank: the initial value is not an integer (the total of all balances)");

@@ -257,7 +257,10 @@ printf '{"process":0,"f":"acquire"}\n' >"$tmp/one.jsonl"
 t 1 'at first the state is held by 5' "a lock that is held at first" -model lock -initial 5 "$tmp/one.jsonl" -timeline none
 t 129 'the initial value is not true' "a mutex has no holder" -model mutex -initial 5 "$tmp/one.jsonl"
 printf '{"process":0,"f":"generate","output":7}\n' >"$tmp/ids.jsonl"
-t 0 '^note: -initial says nothing of model ids' "ids begin nowhere" -model ids -initial 5 "$tmp/ids.jsonl"
+t 129 'the initial value is not a list' "ids begin with a list" -model ids -initial 5 "$tmp/ids.jsonl"
+t 0 'is valid' "an id that was free" -model ids -initial '[5]' "$tmp/ids.jsonl"
+t 1 'duplicate: id 7 .*taken from the start' "an id that was taken" -model ids -initial '[5,7]' -timeline none "$tmp/ids.jsonl"
+t 0 '^note: -initial says nothing of model list-append' "lists begin empty" -initial 5 "$tmp/reads.edn"
 printf '{"process":0,"f":"put","key":"x","value":"1"}\n{"process":1,"f":"get","key":"x","output":"1"}\n' >"$tmp/timeless.jsonl"
 t 0 'warning: the operations of .*timeless.jsonl. have no times .*all of them are taken as concurrent' "operations without times are said to be concurrent" "$tmp/timeless.jsonl"
 printf '{"type":"invoke","process":0,"f":"put","key":"x","value":"1"}\n{"type":"info","process":0,"f":"put"}\n{"type":"invoke","process":1,"f":"get","key":"x"}\n' >"$tmp/open.jsonl"
@@ -760,6 +763,10 @@ t 1 'longest prefix consistent with some order: 3 of 4' "a prefix without an ord
 lines '{"process":0,"f":"put","key":"x","value":"a"}' '{"process":0,"f":"get","key":"y","output":""}' \
 	'{"process":1,"f":"put","key":"y","value":"a"}' '{"process":1,"f":"get","key":"x","output":""}'
 t 1 'longest sequentially consistent prefix: 3 of 4' "a prefix of all keys" -order process -timeline none "$tmp/told.jsonl"
+lines '{"f":"get","key":"x","output":"a"}' '{"f":"get","key":5,"output":1}' '{"f":"get","key":"y","output":null}'
+t 0 'is valid' "a watched store at first" -model watch -initial '{"x":"a","5":1}' "$tmp/told.jsonl"
+t 1 'wrong-get: .*line 3' "a key of it is lost" -model watch -initial '{"x":"a","5":1,"y":"b"}' -timeline none "$tmp/told.jsonl"
+t 129 'the initial value is not an object' "a store is an object" -model watch -initial 5 "$tmp/told.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
