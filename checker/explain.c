@@ -479,6 +479,7 @@ static bool thin_all(const struct part_result *r, struct shrinker *s, struct par
 	struct lop *before = n ? xmemdup(sub->ops, sub->n * sizeof *before) : NULL;
 	bool any = false;
 
+	s->copies_tried = false;
 	for (int told = 1; n && told >= 0 && !any; told--) {
 		if (told)
 			tell_results(r, s, sub);
@@ -499,7 +500,7 @@ static bool shrink_all(const struct part_result *r, struct shrinker *s, struct p
 	s->thinned |= again;
 	do {
 		minimal = shrink(s);
-		again = thin_all(r, s, sub, last);
+		again = thin_all(r, s, sub, last) || (!s->copies_tried && thin_out_first(s, sub));
 		s->thinned |= again;
 	} while (again);
 	return minimal && go_on(s, 0);
@@ -510,32 +511,33 @@ void explain(struct part_result *r, const struct linear_options *opt)
 	const struct part *p = r->part;
 	struct shrinker s = {.p = p, .opt = opt, .configs = test_configs(r->visited),
 	                     .keep = xcalloc(p->n + 1, 1), .map = xnewn(uint32_t, p->n + 1)};
-	bool *few = xmalloc(p->n + 1);
+	bool *few = xmalloc(p->n + 1), done;
 	struct part sub;
 	uint32_t last = find_prefix(r, &s, &sub);
 
 	r->core = xnewn(uint32_t, p->n + 1);
 	memset(few, true, p->n + 1);
 	if (last != NEVER && !r->by_monitor && plainly_stale(p, few, last, &r->why)) {
-		r->core_minimal = true;
 		put_in_words(p, &r->why, &r->words);
 		for (uint32_t i = 0; i < p->n; i++)
 			if (few[i])
 				r->core[r->ncore++] = i;
 	} else {
 		try_core(&s);
-		r->core_minimal = shrink_all(r, &s, &sub, last);
+		done = shrink_all(r, &s, &sub, last);
 		if (!s.thinned && tell_open(r, &s, &sub, false)) {
 			try_core(&s);
-			r->core_minimal = shrink_all(r, &s, &sub, last);
+			done = shrink_all(r, &s, &sub, last);
 		}
 		name_reason(r, &s);
 		if ((r->why.why == WHY_NOT_BOTH || r->why.why == WHY_DEAD_END) && !s.thinned && tell_open(r, &s, &sub, true)) {
 			buf_reset(&r->words);
 			try_core(&s);
-			r->core_minimal = shrink(&s);
+			done = shrink(&s);
+			s.copies_tried = false;
 			name_reason(r, &s);
 		}
+		r->core_doubt = done ? doubt_of_smallest(&s) : BUDGET_ENDED;
 		for (uint32_t i = 0; i < sub.n; i++)
 			if (s.keep[i])
 				r->core[r->ncore++] = s.map[i];

@@ -13,6 +13,7 @@ struct shrinker {
 	bool *keep;
 	bool undecided; /* some test was, so that the result may not be the smallest */
 	bool thinned;   /* of equal elements some are left out: a monitor's reason would not be true of all */
+	bool copies_tried; /* thin_out() could tell which of the equal elements that are left matter */
 	uint32_t tests;
 	uint64_t work;
 	uint64_t configs; /* what a test may visit: what fails like the whole takes about as long */
@@ -30,5 +31,11 @@ bool shrink(struct shrinker *s);
 /* thin_out.c: leave out elements of which there are equal ones. last: the operation with whose return it fails, NEVER: not known. Did
  * any go? */
 bool thin_out(struct shrinker *s, uint32_t last);
+/* The same where several results are wrong: the later ones become unknown in sub, which is s->p. */
+bool thin_out_first(struct shrinker *s, struct part *sub);
+/* Why what is kept may not be the smallest though no rule leaves out more; NULL: it is. */
+const char *doubt_of_smallest(struct shrinker *s);
+
+#define BUDGET_ENDED "the budget for that ended"
 
 #endif

@@ -201,6 +201,8 @@ static uint32_t keep_returned(struct thinning *t)
 
 	for (uint32_t i = 0; i < t->n; i++) {
 		const struct element *x = &t->of[i];
+		if (!p->realtime && best != NEVER && x->put > t->last) /* one from later on would say that there was none yet */
+			continue;
 		if (x->put != NEVER && p->ops[x->put].a == p->ops[t->last].out &&
 		    (best == NEVER || x->take == NEVER || t->of[best].take != NEVER))
 			best = i;
@@ -244,6 +246,7 @@ bool thin_out(struct shrinker *s, uint32_t last)
 
 	if (last != NEVER && !s->p->subs && lop_takes(&s->p->ops[last]) && find_results(&t) && find_elements(&t)) {
 		uint32_t n = keep_returned(&t);
+		s->copies_tried = true;
 		for (uint32_t chunk = (n + 1) / 2; chunk > 1; chunk = (chunk + 1) / 2)
 			any |= leave_chunks(&t, n, chunk);
 		while (again && go_on(s, 0))
@@ -251,4 +254,84 @@ bool thin_out(struct shrinker *s, uint32_t last)
 	}
 	free(t.of);
 	return any;
+}
+
+/* Is i one of several that are kept and put in the same value? */
+static bool is_copy(struct shrinker *s, uint32_t i)
+{
+	const struct part *p = s->p;
+
+	for (uint32_t k = 0; k < p->n && s->keep[i] && lop_puts(&p->ops[i]); k++, s->work++)
+		if (k != i && s->keep[k] && lop_puts(&p->ops[k]) && p->ops[k].a == p->ops[i].a && part_of_key(p, k) == part_of_key(p, i))
+			return true;
+	return false;
+}
+
+/* The operations are those of `told`, but takes are unknown from `from` on: what fails so, fails with their results. */
+static void forget_takes(struct part *sub, const struct lop *told, uint32_t from)
+{
+	memcpy(sub->ops, told, sub->n * sizeof *told);
+	for (struct lop *l = sub->ops + from; l < sub->ops + sub->n; l++)
+		if (lop_takes(l)) {
+			l->unknown = true;
+			l->readonly = false;
+			l->out = VAL_NONE;
+			l->ret = NEVER;
+		}
+}
+
+bool thin_out_first(struct shrinker *s, struct part *sub)
+{
+	uint32_t passes = 0, fails = sub->n;
+	bool copies = false, any;
+	struct lop *told;
+
+	for (uint32_t i = 0; i < sub->n && !sub->subs && !copies && go_on(s, 0); i++)
+		copies = is_copy(s, i);
+	if (!copies)
+		return false;
+	told = xmemdup(sub->ops, sub->n * sizeof *told);
+	while (passes + 1 < fails && go_on(s, 0)) {
+		uint32_t mid = (passes + fails) / 2;
+		forget_takes(sub, told, mid);
+		if (keep_fails(s))
+			fails = mid;
+		else
+			passes = mid;
+	}
+	forget_takes(sub, told, fails);
+	any = s->keep[fails - 1] && !told[fails - 1].unknown && thin_out(s, fails - 1);
+	if (!any)
+		forget_takes(sub, told, sub->n);
+	free(told);
+	return any;
+}
+
+static bool fails_without(struct shrinker *s, uint32_t a, uint32_t b)
+{
+	bool fails;
+
+	s->keep[a] = s->keep[b] = false;
+	fails = keep_fails(s);
+	s->keep[a] = s->keep[b] = true;
+	return fails;
+}
+
+/* Where no rule says whether an operation matters, it certainly does if the rest passes without it. */
+const char *doubt_of_smallest(struct shrinker *s)
+{
+	const struct part *p = s->p;
+
+	for (uint32_t i = 0; i < p->n && go_on(s, 0); i++) {
+		bool own = part_of_key(p, i)->model->user;
+		if (s->keep[i] && (own || (p->subs && p->ops[i].code > C_READ_SET)) && fails_without(s, i, i))
+			return own ? "fewer fail too, but of a model of your own it is not known whether for the same reason" :
+			             "fewer fail too, but across keys it is not known whether for the same reason";
+		if (s->copies_tried || !is_copy(s, i))
+			continue;
+		for (uint32_t k = 0; k < p->n && go_on(s, 0); k++)
+			if (s->keep[k] && (k == i || (lop_takes(&p->ops[k]) && p->ops[k].out == p->ops[i].a)) && fails_without(s, i, k))
+				return "fewer fail too, but among repeated values it is not known whether for the same reason";
+	}
+	return go_on(s, 0) && !s->undecided ? NULL : BUDGET_ENDED;
 }
