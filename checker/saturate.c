@@ -94,6 +94,14 @@ static bool close(struct saturation *s)
 	return done == n;
 }
 
+/* What a register holds at first without -initial: whoever writes that, writes it a second time. */
+static val default_value(const struct model *m)
+{
+	if (m == &model_kv || m == &model_cas)
+		return VAL_EMPTY_STRING;
+	return m == &model_register || m == &model_cas_register ? VAL_NULL : VAL_NONE;
+}
+
 /* Each key and value its group. unfit: keys with a value that was written twice, or with another first value. */
 static void find_writers(struct saturation *s, struct map *group, bool *unfit)
 {
@@ -106,6 +114,7 @@ static void find_writers(struct saturation *s, struct map *group, bool *unfit)
 		if (x == VAL_NONE)
 			continue;
 		unfit[key] |= map_get(group, (uint64_t)key << 32 | x) != NULL || part_of_key(p, i)->initial != VAL_NONE;
+		unfit[key] |= x == default_value(part_of_key(p, i)->model);
 		s->groups[s->ngroups] = (struct group){.put = i, .take = NIL, .first = NIL};
 		map_put(group, (uint64_t)key << 32 | x, (void *)(uintptr_t)(++s->ngroups));
 	}

@@ -601,6 +601,8 @@ sed 's/"process":0,//' "$tmp/told.jsonl" >"$tmp/nobody.jsonl"
 t 0 'sequentially consistent' "operations of nobody are not of one process" -order process -timeline none "$tmp/nobody.jsonl"
 lines '{"process":0,"f":"put","key":"x","value":"a"}' '{"process":0,"f":"get","kye":"x","output":""}'
 t 125 'told.jsonl:2:.*an operation has no "key", but others do' "a key that is misspelled" "$tmp/told.jsonl"
+lines '{"process":0,"f":"get","key":"x","output":""}' '{"process":0,"f":"put","key":"x","value":"a"}' '{"process":0,"f":"put","key":"x","value":""}'
+t 0 'is sequentially consistent' "the first value is written again" -order process "$tmp/told.jsonl"
 t 129 "'all' is not one of any, sequential, linearizable" "an unknown kind of keys" -keys all "$tmp/good.jsonl"
 t 0 'note: -consistency says nothing of model queue' "nor a level what is no transaction" -history "$tmp/good.jsonl" -consistency read-committed
 sed 's/"id":0/"id":0,"after":[1]/' "$tmp/after.jsonl" >"$tmp/round.jsonl"
