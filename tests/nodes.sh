@@ -133,7 +133,7 @@ sim 'kill of a group' '
 set -m
 SIMRUN_NODE=n1 bash -c "trap \"echo term in root; exit 5\" TERM; (trap \"echo term in child; exit\" TERM; while :; do sleep 0.1; done) &
 	while :; do sleep 0.1; done" & p=$!
-sleep 4; kill -TERM -- -$p; wait $p; echo "status $?"' "${crash[@]}"
+sleep 4; kill -TERM -- -$p; wait $p; echo "status $?"; sleep 1' "${crash[@]}" -grace 0
 says driver 'reaches the present incarnation' 'status 5'
 is 'reaches all of it' "$(said n1 | grep 'term in' | sort | xargs)" 'term in child term in root'
 
