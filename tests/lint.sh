@@ -112,6 +112,8 @@ codes_man() {
 codes_c() {
 	sed -n 's/^\tX(STATUS_[A-Z_]*, \([0-9]*\), "\(.*\)").*/\1 \2/p' tracer/exit_codes.h
 }
+clean 'docs/limits.md: names each test of CPython that passes natively only' \
+	"$(sed -n 's/.*\.\(.*\)\tnative$/\1/p' tests/cpython.tsv | while read -r t; do grep -qw "$t" docs/limits.md || echo "$t"; done)"
 clean 'manual: the exit statuses are those of exit_codes.h' "$(diff <(codes_c) <(codes_man))"
 if command -v mandoc >/dev/null; then
 	clean 'manual: mandoc has no complaint' "$(mandoc -Tlint -Wstyle docs/*.[1-9] 2>&1 | grep -vE 'outdated mandoc.db|referenced manual not found')"
