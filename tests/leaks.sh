@@ -118,4 +118,7 @@ clean 'every source of docs/determinism.md is in leaks/rows.tsv, and no other' "
 clean 'what leaks/rows.tsv names exists' "$(cut -f 2 "$top/tests/leaks/rows.tsv" | tr ' ' '\n' | while read -r g; do
 	compgen -G "$top/tests/guest/$g.c" >/dev/null || [ -e "$top/tests/$g" ] || echo "$g"
 done)"
+files=$(sed -n '/^## The files of/,/^## Left/p' "$top/docs/determinism.md")
+clean 'docs/determinism.md names every file of /proc' "$("$work/simrun" ls /proc /proc/self/ /proc/net/ 2>&1 | grep -x '[a-z][a-z0-9_-]*' |
+	while read -r f; do grep -qw "$f" <<<"$files" || echo "$f"; done)"
 done_testing
