@@ -28,6 +28,13 @@ mkdir "$work/run" "$work/out" "$work/built" # in run, and beside it, a program m
 cd "$work/run" || exit 1
 export BUILT=$work/built
 
+# What else differs for the sweep under load: the environment outside, the CPU, the host's name and clocks.
+changed=(env "LONG=$(printf '%4000s' x)" TZ=Asia/Tokyo taskset -c "$(($(nproc) - 1))")
+if unshare -u -T true 2>/dev/null; then
+	# shellcheck disable=SC2016 # the inner shell expands it
+	changed+=(unshare -u -T --monotonic 1000000 --boottime 3000000 sh -c 'hostname other; exec "$@"' -)
+fi
+
 header() { sed -n "1,8s,^\(#\|//\) $2: *,,p" "$1"; } # FILE WORD
 
 # What the file needs and is not here.
@@ -116,7 +123,7 @@ $(tail -n 5 .simrun/*/output/driver 2>/dev/null)"
 	if [ -n "$all" ]; then
 		first=$(hashes)
 		printed
-		out=$(sweep "$top/tests/load.sh" -- -timeout 5m)
+		out=$(sweep "$top/tests/load.sh" "${changed[@]}" -- -timeout 5m)
 		clean "$name: the same under load" "$(diff <(echo "$first") <(hashes))"
 		clean "$name: the same output under load" "$(mv ../out/printed ../out/before && printed && diff -r ../out/before ../out/printed)"
 		rm -rf ../out/before ../out/printed
