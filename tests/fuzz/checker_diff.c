@@ -124,6 +124,19 @@ static void compare_all(const struct parts *ps, const struct buf *text)
 	linear_clear(&res);
 }
 
+/* A register is set back to what it holds by default: that stands in the place of one of the values, padded to its length. */
+static void write_default(struct gen *g, struct buf *text)
+{
+	const char *value = strstr(g->model, "register") ? "null" : "\"\"  ";
+	char was[] = "\"v1\"";
+
+	if (!strstr(g->model, "register") && strcmp(g->model, "kv") && strcmp(g->model, "cas"))
+		return;
+	was[2] += (char)gen_below(g, 3);
+	for (char *at = text->data; (at = strstr(at, was));)
+		memcpy(at, value, strlen(was));
+}
+
 static void one(struct rng *r, struct buf *text, uint64_t i)
 {
 	size_t k = i % ARRAY_LEN(names);
@@ -150,6 +163,8 @@ static void one(struct rng *r, struct buf *text, uint64_t i)
 	if (g.first && !gen_initial(&g, initial, sizeof initial))
 		g.first = 0;
 	gen_history(&g, text);
+	if (!rng_below(r, 4))
+		write_default(&g, text);
 	if (hist_parse(&h, "fuzz", xstrndup(text->data, text->len), text->len, FMT_AUTO, &e))
 		disagree(e.msg, g.model, text);
 	if (g.first) {
