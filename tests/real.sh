@@ -24,11 +24,13 @@ fi
 PATH=$PATH:/usr/sbin:/usr/local/go/bin:$HOME/.cargo/bin
 work=$(mktemp -d /tmp/simrun-real-XXXXXX)
 trap 'cd /; rm -rf "$work"' EXIT
-mkdir "$work/run" "$work/out" "$work/built" # in run, and beside it, a program may look around
+chmod a+rx "$work"
+mkdir "$work/run" "$work/run elsewhere" "$work/user" "$work/out" "$work/built" # in run, and beside it, a program may look around
 cd "$work/run" || exit 1
 export BUILT=$work/built
 
-# What else differs for the sweep under load: the environment outside, the CPU, the host's name and clocks.
+# What else differs for the sweep under load, besides the directory and the page cache: the environment outside, the CPU, the host's
+# name and clocks.
 changed=(env "LONG=$(printf '%4000s' x)" TZ=Asia/Tokyo taskset -c "$(($(nproc) - 1))")
 if unshare -u -T true 2>/dev/null; then
 	# shellcheck disable=SC2016 # the inner shell expands it
@@ -91,7 +93,22 @@ sweep() {
 		shift
 	done
 	shift
-	"${wrapper[@]}" "$simrun" -faults none -env "BUILT=$BUILT" -seeds "1-$seeds" -keep -json ../out/j "$@" "${command[@]}" 2>&1 </dev/null
+	"${wrapper[@]}" "$simrun" -faults none ${all:+-at /run/here} -env "BUILT=$BUILT" -seeds "1-$seeds" -keep -json ../out/j "$@" "${command[@]}" 2>&1 </dev/null
+}
+
+# Stock programs ask who they are, or who owns a file: the hash is not root's, but it repeats.
+as_user() { # FILE NAME
+	local user=(setpriv --reuid=65534 --regid=65534 --clear-groups env -C "$work/user" "HOME=$work/user" USER=nobody
+		PATH=/usr/bin:/usr/sbin) out
+	[ "$(id -u)" = 0 ] && ! header "$1" needs | grep -qw root || return 0
+	chown 65534:65534 "$work/user"
+	if [ -n "$(PATH=/usr/bin:/usr/sbin missing "$1")" ] || ! "${user[@]}" test -x "$simrun" -a -r "$1"; then
+		skip "$2: twice as an ordinary user" 'not all that it needs is installed for everybody'
+	elif out=$("${user[@]}" "$simrun" -faults none -env "BUILT=$BUILT" -timeout 5m -check "${command[@]}" 2>&1 </dev/null); then
+		ok "$2: twice as an ordinary user"
+	else
+		not_ok "$2: twice as an ordinary user" "$(tail -n 20 <<<"$out")"
+	fi
 }
 
 real() { # FILE
@@ -123,10 +140,15 @@ $(tail -n 5 .simrun/*/output/driver 2>/dev/null)"
 	if [ -n "$all" ]; then
 		first=$(hashes)
 		printed
+		rm -rf .simrun
+		cd '../run elsewhere' || exit 1
+		[ ! -w /proc/sys/vm/drop_caches ] || echo 1 2>/dev/null >/proc/sys/vm/drop_caches
 		out=$(sweep "$top/tests/load.sh" "${changed[@]}" -- -timeout 5m)
 		clean "$name: the same under load" "$(diff <(echo "$first") <(hashes))"
 		clean "$name: the same output under load" "$(mv ../out/printed ../out/before && printed && diff -r ../out/before ../out/printed)"
-		rm -rf ../out/before ../out/printed
+		rm -rf ../out/before ../out/printed .simrun
+		cd ../run || exit 1
+		as_user "$1" "$name"
 	fi
 	rm -rf .simrun
 }
