@@ -279,6 +279,8 @@ static void tcp_option(struct sock *s, enum sock_opt opt)
 		tcp_push_all(t);
 	else if (opt == OPT_TCP_CORK && !s->opt[opt])
 		tcp_push(t, false);
+	else if (opt == OPT_TCP_NOTSENT_LOWAT)
+		tcp_room_changed(t);
 	else if (opt == OPT_TCP_USER_TIMEOUT)
 		tcp_watch_window(t);
 }

@@ -333,19 +333,30 @@ static uint64_t unacked(struct tcp *t)
 	return tcp_out(t)->written - tcp_out(t)->acked;
 }
 
+/* In a send buffer of this size. tcp_sendmsg_locked() begins no segment while TCP_NOTSENT_LOWAT bytes wait for the window. */
+static uint64_t room_in(struct tcp *t, uint64_t cap)
+{
+	const struct flow *f = tcp_out(t);
+	uint64_t lowat = (uint32_t)t->sock.opt[OPT_TCP_NOTSENT_LOWAT], end = f->acked + cap;
+
+	if (lowat) {
+		uint64_t mss = conn_mss(t->conn);
+		end = MIN(end, f->edge + (lowat + mss - 1) / mss * mss);
+	}
+	return end > f->written ? end - f->written : 0;
+}
+
 size_t tcp_room(struct tcp *t)
 {
-	uint64_t cap = send_limit(t, false), used = unacked(t);
-
-	return used < cap ? (size_t)(cap - used) : 0;
+	return (size_t)room_in(t, send_limit(t, false));
 }
 
 size_t tcp_take_room(struct tcp *t, size_t want)
 {
-	uint64_t room = tcp_room(t), own = send_capacity(t), used = unacked(t);
+	uint64_t room = tcp_room(t);
 
 	/* Of a fault's doing? */
-	if (room < want && room < (used < own ? own - used : 0))
+	if (room < want && room < room_in(t, send_capacity(t)))
 		(void)send_limit(t, true);
 	return MIN(want, (size_t)room);
 }
@@ -363,8 +374,8 @@ bool tcp_writeable(struct tcp *t)
 	uint64_t cap = send_limit(t, false), used = unacked(t);
 	uint64_t lowat = (uint32_t)t->sock.opt[OPT_TCP_NOTSENT_LOWAT];
 
-	/* sk_stream_is_writeable(): a third must be free. tcp_stream_memory_free(): TCP_NOTSENT_LOWAT. */
-	if (lowat && tcp_out(t)->written - tcp_out(t)->sent >= lowat)
+	/* sk_stream_is_writeable(): a third must be free. tcp_stream_memory_free(): half of TCP_NOTSENT_LOWAT. */
+	if (lowat && 2 * (tcp_out(t)->written - tcp_out(t)->sent) >= lowat)
 		return false;
 	return used < cap && cap - used >= used / 2;
 }
