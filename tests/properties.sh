@@ -351,6 +351,7 @@ JSON
 sim 1 'forbidden output' -c simrun.json sh -c 'echo fine; echo panic: now; sleep 1; simrun fail later'
 says 'forbidden output: verdict' 'output: driver printed what "^panic:" forbids: panic: now'
 silent 'forbidden output ends the run' assert
+sim 1 'forbidden output without the end of its line' -c simrun.json sh -c 'printf "panic: now"'
 sim 0 'output that is not forbidden' -c simrun.json sh -c 'echo no panic: now'
 
 # ---- the configuration: what is wrong with it ----

@@ -70,6 +70,8 @@ void sim_verdict(struct sim *s, enum verdict_class cls, const char *fmt, ...)
 {
 	va_list ap;
 
+	if (cls == CLASS_PASS && !s->finished)
+		output_finish(s); /* a last line without its end may be a forbidden one */
 	if (s->finished)
 		return;
 	s->finished = true;
