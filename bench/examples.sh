@@ -10,27 +10,12 @@ PATH=$PATH:/usr/sbin:/usr/local/go/bin
 top=$PWD
 cd "$work" || exit 1
 
-# The example's programs, where its script looks for them: beside itself, or in $BUILT.
-make_programs() { # FOLDER
-	local p
-	if [ -x "$1/build" ]; then
-		"$1/build" "$BUILT"
-	elif [ -e "$1/go.mod" ]; then
-		(cd "$1" && CGO_ENABLED=0 go build -o "$BUILT/$(basename "$1")" .)
-	else
-		for p in "$1"/*.c; do
-			[ ! -e "$p" ] || ${CC:-gcc} -std=gnu11 -D_GNU_SOURCE -O1 -I"$top/sdk/c" -I"$top/examples/lib" \
-				-o "$BUILT/$(basename "$p" .c)" "$p" "$top/sdk/c/simrun.c" || return
-		done
-	fi
-}
-
 measure() { # NAME PROGRAM...
 	local name=$1 options=(-env BUILT) folder=$top/examples/$1
 	shift
 	export BUILT=$work/$name
 	mkdir -p "$BUILT"
-	make_programs "$folder" >log 2>&1 || { echo "$name: skipped, it cannot be built"; return; }
+	"$top/examples/build.sh" "$name" "$BUILT" >log 2>&1 || { echo "$name: skipped, it cannot be built"; return; }
 	cd "$BUILT" || exit 1
 	[ ! -e "$folder/simrun.json" ] || options+=(-c "$folder/simrun.json")
 	taskset -c 0 "$simrun" -seeds 1-100000 -for "${BENCH_SECONDS:-3}s" -j 1 -q -trace off -json j -faults "${FAULTS:-default}" \

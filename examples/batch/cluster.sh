@@ -3,7 +3,7 @@
 #
 #     simrun -faults crash:rate=120/m,downtime=20ms..300ms -seeds 1-200 examples/batch/cluster.sh
 #
-# BIN: where the programs are (examples/batch/check.sh builds them); BUG=1 leaves out the stored claim.
+# BIN: where the programs are (examples/build.sh batch builds them); BUG=1 leaves out the stored claim.
 BIN=${BIN:-.}
 dir=$(mktemp -d)
 trap 'kill $servers 2>/dev/null; rm -rf "$dir"' EXIT

@@ -4,7 +4,7 @@
 #     simrun -model append -seeds 1-200 -faults crash,reset,buggify,driver examples/kvlog/cluster.sh
 #     simrun -model append -seeds 1-200 -disk posix -faults power:rate=8/s,downtime=20ms..100ms -faults driver examples/kvlog/cluster.sh
 #
-# BIN: where the programs are (examples/kvlog/check.sh builds them); BUG=n plants one of the bugs of server.c.
+# BIN: where the programs are (examples/build.sh kvlog builds them); BUG=n plants one of the bugs of server.c.
 BIN=${BIN:-.}
 dir=$(mktemp -d)
 trap 'kill $server 2>/dev/null; rm -rf "$dir"' EXIT

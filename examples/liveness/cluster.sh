@@ -1,7 +1,7 @@
 #!/bin/sh
 # The same programs natively. In a simulation simrun.json starts them:
 #
-#     simrun -c simrun.json -seeds 1-200            where the programs are (check.sh builds them)
+#     simrun -c simrun.json -seeds 1-200            where the programs are (examples/build.sh liveness builds them)
 #     simrun -c simrun.json -seeds 1-200 -env BUG=1
 BIN=${BIN:-.}
 dir=$(mktemp -d)

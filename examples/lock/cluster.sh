@@ -3,7 +3,7 @@
 #
 #     simrun -model lease -seeds 1-200 -faults crash,pause,clock-jump examples/lock/cluster.sh
 #
-# BIN: where the programs are (examples/lock/check.sh builds them); BUG=n plants one of the bugs.
+# BIN: where the programs are (examples/build.sh lock builds them); BUG=n plants one of the bugs.
 BIN=${BIN:-.}
 dir=$(mktemp -d)
 trap 'kill $servers 2>/dev/null; rm -rf "$dir"' EXIT

@@ -3,7 +3,7 @@
 #
 #     simrun -c examples/raftkv/simrun.json -seeds 1-200 examples/raftkv/cluster.sh
 #
-# BIN: where the program is (examples/raftkv/check.sh builds it); BUG=n plants one of the bugs of main.go.
+# BIN: where the program is (examples/build.sh raftkv builds it); BUG=n plants one of the bugs of main.go.
 BIN=${BIN:-.}
 dir=$(mktemp -d)
 trap 'kill $nodes 2>/dev/null; rm -rf "$dir"' EXIT
