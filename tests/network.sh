@@ -229,6 +229,11 @@ import (
 )
 
 func main() {
+	links, _ := net.Interfaces()
+	for _, link := range links {
+		addrs, _ := link.Addrs()
+		fmt.Println(link.Name, addrs)
+	}
 	for _, name := range os.Args[1:] {
 		addrs, err := net.LookupHost(name)
 		if err != nil {
@@ -262,7 +267,7 @@ E
 commands=() want='' # of those that are there
 if command -v go >/dev/null && CGO_ENABLED=0 GOFLAGS=-mod=mod go build -o resolve resolve.go 2>log; then
 	commands+=('./resolve n1 elsewhere.example')
-	want=$'n1 [10.0.0.1] n1 to 10.0.0.1 from 10.0.0.2\nelsewhere.example is not known'
+	want=$'lo [127.0.0.1/8 ::1/128]\neth0 [10.0.0.2/8]\nn1 [10.0.0.1] n1 to 10.0.0.1 from 10.0.0.2\nelsewhere.example is not known'
 else
 	skip 'names: Go' 'no go'
 fi
@@ -277,6 +282,13 @@ if [ ${#commands[@]} != 0 ]; then
 	sim names -env "PATH=$PATH" bash -c 'simrun start n1 -ip 10.0.0.1 -- probe serve n1 80 &
 		sleep 1; simrun start n2 -ip 10.0.0.2 -- bash ./resolve-all'
 	says n2 'found by resolvers that read the files themselves' "$want"
+fi
+
+if command -v ip >/dev/null; then
+	sim 'ip addr' -env "PATH=$PATH" bash -c 'simrun start n1 -ip 10.0.0.1 -- sh -c "ip addr | grep -o inet.[0-9./]*/8"; exit'
+	says n1 'ip addr shows the addresses' $'inet 127.0.0.1/8\ninet 10.0.0.1/8'
+else
+	skip 'ip addr' 'no ip'
 fi
 
 # Links: each direction has what the file says of it, and a lossy one only makes a stream slower.
