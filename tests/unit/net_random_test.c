@@ -61,8 +61,16 @@ static void saw(struct world *w, int64_t v)
 	w->trace = XXH3_64bits_withSeed(&v, sizeof v, w->trace);
 }
 
+/* Of tests/fuzz/netsim.c: these bytes make the small choices, as long as they last. */
+static const uint8_t *choices;
+static size_t nchoices;
+
 static uint64_t pick(struct world *w, uint64_t n)
 {
+	if (nchoices && n && n <= 256) {
+		nchoices--;
+		return *choices++ % n;
+	}
 	return rng_below(&w->rng, n);
 }
 
