@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 # For make check.
-exec "$(dirname "$0")/../../tests/example.sh" etcd 5 etcd etcdctl curl
+exec "$(dirname "$0")/../../tests/example.sh" etcd 5 etcd etcdctl python3

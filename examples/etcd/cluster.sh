@@ -29,10 +29,7 @@ for i in 6 7 8 9 10; do put "key$i" "value$i"; done
 echo "ten keys are written"
 start "$leader"
 
-# Over HTTP, too: the gateway takes and gives JSON with keys in base64.
-b64() { printf %s "$1" | base64; }
-until curl -sf -m 5 "$(url "$leader")/v3/kv/put" -d "{\"key\":\"$(b64 key11)\",\"value\":\"$(b64 value11)\"}" |
-	grep -q '"revision"'; do sleep 0.2; done
+until python3 -I "$(dirname "$0")/put.py" "$(url "$leader")" key11 value11; do sleep 0.2; done
 echo "an eleventh through the server that came back"
 
 for n in 1 2 3; do
