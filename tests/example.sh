@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # example.sh NAME SEEDS PROGRAM...: what is shown of examples/NAME/cluster.sh: it passes natively, and for SEEDS seeds, each
 # run twice and compared, while every CPU is busy. A PROGRAM may be a file. What examples/NAME/build makes is made once.
+# FAULTED: so many seeds more with faults (make soak).
 set -u
 cd "$(dirname "$0")/.." || exit 1
 # shellcheck source=tests/example_begin.bash
@@ -21,6 +22,12 @@ if "$OLDPWD/tests/load.sh" "$simrun" -faults none -seeds "1-$seeds" -j 2 -check 
 	ok "$seeds seeds, each twice, under load"
 else
 	not_ok "$seeds seeds, each twice, under load" < <(tail -n 40 log)
+fi
+# These scripts expect no faults: they may fail, or wait until the horizon, but twice alike.
+if [ -n "${FAULTED:-}" ]; then
+	echo '{"duration": "30s"}' >horizon.json
+	"$OLDPWD/tests/load.sh" "$simrun" -c horizon.json -faults default -seeds "1-$FAULTED" -j 2 -check "${built[@]}" "$cluster" >log 2>&1 </dev/null
+	clean "$FAULTED seeds with faults, each twice, under load" "$([ $? -le 1 ] || tail -n 40 log)"
 fi
 native_end natively
 done_testing

@@ -2,7 +2,7 @@
 # power_example.sh NAME BUDGET TEXT FAULTS PROGRAM...: what is shown of an examples/NAME/cluster.sh that is about losses of power:
 # it passes natively; with SAFE=1 it passes SEEDS seeds (default 4; make soak takes more) under FAULTS, words of simrun's command
 # line; else one of BUDGET seeds fails and says TEXT, with the operations that were lost, and comes again with the same hash.
-# BUDGET 0: there is nothing to find, the example is a control alone.
+# BUDGET 0: there is nothing to find, the example is a control alone. TWICE=1: each seed of the control is run twice and compared.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 # shellcheck source=tests/example_begin.bash
@@ -13,7 +13,7 @@ shift 4
 begin "$name" "$@"
 
 native_begin env SAFE=1 NAP=0 "$cluster"
-if "$simrun" -seeds "1-$seeds" -j 2 -env SAFE=1 "${faults[@]}" "$cluster" >log 2>&1 </dev/null; then
+if "$simrun" -seeds "1-$seeds" -j 2 ${TWICE:+-check} -env SAFE=1 "${faults[@]}" "$cluster" >log 2>&1 </dev/null; then
 	ok "what is made durable is there after a loss of power: $seeds seeds"
 else
 	not_ok "what is made durable is there after a loss of power: $seeds seeds" < <(tail -n 40 log)

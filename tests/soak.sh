@@ -104,7 +104,7 @@ part_clusters() {
 	local t
 	for t in examples/*/soak.sh; do
 		t=$(basename "${t%/*}")
-		[ "$t" = flaky ] || [ "$t" = campaign ] || relay "$t" "examples/$t/soak.sh"
+		[ "$t" = flaky ] || [ "$t" = campaign ] || relay "$t" env "FAULTED=${FAULTED:-4}" "examples/$t/soak.sh"
 	done
 }
 
@@ -126,7 +126,7 @@ part_disks() {
 part_power() {
 	local t
 	for t in examples/*/check.sh; do
-		! grep -q power_example "$t" || relay "$(basename "${t%/*}")" env "SEEDS=$seeds" "$t"
+		! grep -q power_example "$t" || relay "$(basename "${t%/*}")" env "SEEDS=$seeds" TWICE=1 "$t"
 	done
 }
 

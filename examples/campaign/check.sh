@@ -34,6 +34,7 @@ while read -r target program; do
 	clean "$target: $(grep ' operations: ' "$work/log"); $(grep '^partitions:' "$work/log")" "$([ $status = 0 ] || cat "$work/log")"
 	wait $!
 	clean "$target: natively" "$(grep -qE '^[1-9][0-9]* acknowledged' "$work/native" || cat "$work/native")"
+	[ "$seeds" -le 2 ] || clean "$target: 4 seeds, each twice" "$(campaign "$target" 4 -check || cat "$work/log")"
 done <<'X'
 etcd etcd
 nats nats-server
