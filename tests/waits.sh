@@ -102,6 +102,20 @@ traps() {
 	clean 'traps: none is lost when the watchdog looks all the time' "$(as_first ../stormy)"
 }
 
+# Or when it has just stopped for a call.
+late() {
+	local first
+	if [ ${#want[@]} != 0 ] && [[ " ${want[*]} " != *" late "* ]]; then return; fi
+	rm -rf .simrun
+	gcc -O2 -o late "$top/tests/waits/late.c" && gcc -O2 -shared -fPIC -DSUPERVISOR -o ../late.so "$top/tests/waits/late.c" || exit 1
+	"$simrun" ./late >../run 2>&1
+	clean 'late: ends' "$(ended ../run)"
+	first=$(hash_of ../run)
+	timeout -s KILL 40 env LD_PRELOAD="$work/late.so" ASAN_OPTIONS=verify_asan_link_order=0 "$simrun" ./late >../run 2>&1 ||
+		echo "status $?" >>../run
+	clean 'late: the same when the watchdog finds the thread in a call' "$(as_first ../run)"
+}
+
 # Hits of breakpoints and watchpoints are the same whether the thread runs or the watchdog steps it. These seeds draw many.
 probes() {
 	local run=("$simrun" -q -seeds '2,10,47,61,64,70,72,76' -preempt default)
@@ -142,6 +156,7 @@ unproven() {
 computes
 calibrates
 traps
+late
 probes
 spins
 for c in flag pointer generated; do

@@ -276,6 +276,7 @@ static void on_seccomp_stop(struct sim *s, struct task *t)
 	t->call.arg[4] = r.r8;
 	t->call.arg[5] = r.r9;
 	signal_stops(false);
+	watchdog_cancel_in_call(s, t);
 	dispatch_call(s, t);
 	signal_stops(true);
 }

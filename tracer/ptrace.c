@@ -244,6 +244,18 @@ static int enter_again(pid_t tid, const struct user_regs_struct *saved, int64_t 
 	return status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP ? -ESRCH : 0;
 }
 
+/* The call is skipped, as by observe_fail(), and made anew behind the interrupt's stop. */
+int pt_shed_interrupt(pid_t tid)
+{
+	struct user_regs_struct saved;
+
+	pt_getregs(tid, &saved);
+	ptrace(PTRACE_POKEUSER, tid, offsetof(struct user, regs.orig_rax), -1L);
+	ptrace(PTRACE_INTERRUPT, tid, 0, 0);
+	pt_cont(tid, 0);
+	return enter_again(tid, &saved, NULL);
+}
+
 /*
  * Gives the process a real descriptor for a file that it holds under a number at which nothing real stands. The thread is
  * in the entry stop of a call, where nothing can be installed; so it first makes a call that notifies, gets the

@@ -44,6 +44,8 @@ enum { SPARE_FD = 901 }; /* for descriptors that the simulator itself puts there
 int pt_enter_dir(struct sim *s, struct task *t, int host_fd);
 /* Likewise: as pt_remote_notified(), with one argument. */
 int64_t pt_call_first(struct sim *s, struct task *t, long nr, uint64_t arg);
+/* Likewise: no PTRACE_INTERRUPT is pending any more. */
+int pt_shed_interrupt(pid_t tid);
 /* An OBSERVE handler answers without letting the kernel perform the call: skips it, with this result. */
 struct verdict observe_fail(struct call *c, int64_t result);
 

@@ -212,6 +212,13 @@ void watchdog_cancel(struct sim *s, struct task *t)
 	s->watch.wanted = false;
 }
 
+void watchdog_cancel_in_call(struct sim *s, struct task *t)
+{
+	if (s->watch.wanted)
+		pt_shed_interrupt(t->tid);
+	s->watch.wanted = false;
+}
+
 void watchdog_begin(struct sim *s)
 {
 	s->watch = (struct watch){.since = sim_ticks(), .asked = sim_ticks()};
