@@ -63,11 +63,11 @@ bool filter_advice_is_hint(uint64_t advice)
 
 static int add_madvise(scmp_filter_ctx f)
 {
-	int rc = seccomp_rule_add(f, SCMP_ACT_TRACE(0), SCMP_SYS(madvise), 1, SCMP_A2(SCMP_CMP_GT, LAST_HINT));
+	int rc = seccomp_rule_add(f, SCMP_ACT_TRACE(0), SCMP_SYS(madvise), 1, SCMP_A2(SCMP_CMP_GT, LAST_HINT, 0));
 
 	for (unsigned advice = 0; !rc && advice <= LAST_HINT; advice++)
 		rc = seccomp_rule_add(f, filter_advice_is_hint(advice) ? SCMP_ACT_ALLOW : SCMP_ACT_TRACE(0), SCMP_SYS(madvise), 1,
-				      SCMP_A2(SCMP_CMP_EQ, advice));
+				      SCMP_A2(SCMP_CMP_EQ, advice, 0));
 	return rc;
 }
 
