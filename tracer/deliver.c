@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { UC_SIGMASK = 296 }; /* offset in struct ucontext of the x86-64 ABI */
+enum { UC_ERR_TRAPNO = 192, UC_SIGMASK = 296 }; /* offsets in struct ucontext of the x86-64 ABI */
 
 /* The mask that the kernel sets while the handler runs. */
 static void enter_handler(struct sim *s, struct task *t, int sig)
@@ -89,12 +89,24 @@ static int enter_temp_mask(struct sim *s, struct task *t)
 	return 0;
 }
 
-static void patch_frame(struct task *t, uint64_t own_mask)
+/*
+ * From the signal's stop to the first instruction of its handler; not by a step, which at a POPF would leave its flag in the frame.
+ * Returns where the frame's ucontext is. 0: the thread is gone, or goes on to the SIGSEGV for a frame that did not fit.
+ */
+static uint64_t build_frame(struct sim *s, struct task *t, int sig)
 {
-	struct user_regs_struct r;
+	struct user_regs_struct before, r;
 
+	pt_getregs(t->tid, &before);
+	ptrace(PTRACE_INTERRUPT, t->tid, 0, 0);
+	pt_cont(t->tid, sig);
+	if (wait_stop(s, t, "handler entry") < 0)
+		return 0;
 	pt_getregs(t->tid, &r);
-	gm_write(t->tid, r.rdx + UC_SIGMASK, &own_mask, sizeof own_mask);
+	if (r.rsp != before.rsp || r.rip != before.rip)
+		return r.rdx;
+	pt_cont(t->tid, 0);
+	return 0;
 }
 
 /* In the entry stop of rt_sigreturn(2), which the kernel has yet to perform. */
@@ -133,7 +145,7 @@ static bool frame_is_bad(struct sim *s, struct task *t, const struct sigitem *it
 bool deliver_signal(struct sim *s, struct task *t, const struct sigitem *it)
 {
 	bool temp = t->thread->has_restore_mask, more;
-	uint64_t own_mask = t->thread->restore_mask;
+	uint64_t own_mask = t->thread->restore_mask, context;
 	const char *name = sigabbrev_np(it->sig);
 	siginfo_t si;
 	int status;
@@ -163,15 +175,13 @@ bool deliver_signal(struct sim *s, struct task *t, const struct sigitem *it)
 	enter_handler(s, t, it->sig);
 	t->park = PARK_RUNNING;
 	more = sig_deliverable(&s->kern, t->thread);
-	if (!temp && !more) {
-		pt_cont(t->tid, it->sig);
+	context = build_frame(s, t, it->sig);
+	if (!context)
 		return false;
-	}
-	ptrace(PTRACE_SINGLESTEP, t->tid, 0, it->sig);
-	if (wait_stop(s, t, "handler entry") < 0)
-		return false;
+	/* Every frame tells of the thread's last trap (__unsafe_setup_sigcontext()), which may be a step of the watchdog. */
+	gm_write(t->tid, context + UC_ERR_TRAPNO, (const uint64_t[2]){0}, sizeof(uint64_t[2]));
 	if (temp)
-		patch_frame(t, own_mask);
+		gm_write(t->tid, context + UC_SIGMASK, &own_mask, sizeof own_mask);
 	if (more) {
 		t->park = PARK_STOP;
 		t->steppable = true;
