@@ -230,12 +230,13 @@ static bool returned_twice(const struct part *p, struct reason *w)
 	uint32_t puts = 0, n = 0, take[2];
 	val x = p->ops[w->op[w->why == WHY_ORDER ? 0 : 1]].a;
 
-	for (uint32_t i = 0; i < p->n; i++) {
-		puts += lop_puts(&p->ops[i]) && p->ops[i].a == x;
-		if (lop_takes(&p->ops[i]) && p->ops[i].out == x && n < 2)
+	for (uint32_t i = 0; i < p->n && n < 2; i++)
+		if (lop_takes(&p->ops[i]) && p->ops[i].out == x)
 			take[n++] = i;
-	}
-	if (puts != 1 || n < 2)
+	for (uint32_t i = 0; i < p->n && n == 2; i++) /* a copy that is put in when both have returned is of no use to them */
+		puts += lop_puts(&p->ops[i]) && p->ops[i].a == x &&
+			(!p->realtime || lop_start(p, i) <= MAX(lop_finish(p, take[0]), lop_finish(p, take[1])));
+	if (puts != 1)
 		return false;
 	*w = (struct reason){.why = WHY_TWICE, .op = {take[0], take[1]}, .nop = 2, .value = x};
 	return true;

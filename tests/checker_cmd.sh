@@ -779,6 +779,10 @@ awk 'function op(f, m, v) { printf "{\"process\":0,\"f\":\"%s\",\"key\":\"k\",\"
 t 1 'smallest failing history, 3 of 48' "several wrong results among repeated values" -order process -timeline none "$tmp/twice.jsonl"
 printf '{"process":%d,"f":"%s","key":"%s","%s":"%s"}\n' 0 push x value a 0 push x value a 0 pop y output '' 1 push y value a 1 pop x output '' >"$tmp/twice.jsonl"
 t 1 '"minimal_complete":false,"minimal_incomplete_because":"[^"]*repeated values' "repeated values across keys" -order process -json - -timeline none "$tmp/twice.jsonl"
+lines '{"f":"delete-min","output":"a","start":1,"end":9}' '{"f":"insert","value":"a","start":2,"end":3}' \
+	'{"f":"delete-min","output":"","start":4,"end":5}' '{"f":"delete-min","output":"a","start":6,"end":7}' \
+	'{"f":"insert","value":"a","start":10,"end":11}'
+t 1 'twice' "taken twice before it is put in again" "$tmp/told.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
