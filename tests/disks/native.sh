@@ -32,6 +32,7 @@ excused() { # ROW
 	case $fs-$1 in
 	*-direct | *-sync_file_range) echo 'a loop device has no write cache that could lose it' ;;
 	ext4-replace_unsynced | ext4-o_trunc_commit) echo 'data that are under way when the journal is committed may be zeros (dioread_nolock), which ext4(5) does not say' ;;
+	ext4-write_punch_commit) [[ $(uname -r) = [56].* ]] || echo 'the model is that of Linux 6.18; 7.3 does not write a block that is zeroed in part with the journal' ;;
 	xfs-write_fsync_other) echo 'what came after the change goes along only if the log was not written in between' ;;
 	xfs-write_punch_commit) echo 'xfs writes the pages of a hole first, and the zeros in them later' ;;
 	esac
