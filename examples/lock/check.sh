@@ -15,8 +15,8 @@ lock=(-model lease -faults "$faults" -faults "pause:rate=60/m,for=100ms..1s" -fa
 	./cluster.sh)
 correct "${lock[@]}"
 found 1 50 linearizability 'not linearizable (model lease)' "${lock[@]}"
-# The service must be back while a lease is still held: the faults above do that in one seed of a hundred, these far more often.
-quick=(-model lease -faults "crash:rate=120/m,downtime=1ms..20ms" -faults "pause:rate=60/m,for=100ms..1s" -faults "exempt=store" ./cluster.sh)
+# The service must be back while a lease is still held: the faults above do that in one seed of a hundred, these in one of four.
+quick=(-model lease -faults "crash:node=lock,rate=60/m,downtime=1ms..20ms" -faults "pause:rate=60/m,for=100ms..1s" -faults "exempt=store" ./cluster.sh)
 correct "${quick[@]}"
 found 2 50 linearizability 'not linearizable (model lease)' "${quick[@]}"
 found 3 100 linearizability 'not linearizable (model lease)' "${lock[@]}"
