@@ -164,36 +164,21 @@ static uint32_t completed_among(const struct part *p, const uint32_t *order, uin
 	return completed;
 }
 
-/*
- * Where there is no moment to cut at, a prefix is some operations with all that come before them. One search finds how long it can be,
- * a second one stops there: remembering every order on the way would take their square.
- */
+/* Where there is no moment to cut at, a prefix is some operations with all that come before them. */
 static void find_order_prefix(struct part_result *r, const struct linear_options *opt)
 {
-	struct part p = *r->part;
-	struct limits lim = {.configs = test_configs(r->visited) + 4ull * p.n, .memory = MAX(opt->memory / 16, 8u << 20),
-	                     .expired = opt->expired, .arg = opt->arg, .spare = 1};
+	const struct part *p = r->part;
+	struct shrinker s = {.opt = opt, .configs = test_configs(opt, r->visited)};
 	struct found f;
 
-	p.ops = xmemdup(p.ops, p.n * sizeof *p.ops);
-	for (uint32_t i = 0; i < p.n && !p.realtime; i++)
-		p.ops[i].ret = p.ops[i].op; /* they are tried in the order of the file */
-	search(&p, &lim, &f);
-	r->partial_longest = f.verdict != UNDECIDED;
-	if (f.verdict != LINEARIZABLE) {
-		lim.spare += f.left;
-		found_clear(&f);
-		search(&p, &lim, &f);
-		r->partial_longest &= f.verdict == LINEARIZABLE;
-	}
-	if (completed_among(&p, f.order, f.norder) > completed_among(&p, r->partial, r->npartial)) {
+	r->partial_longest = longest_order(&s, p, &f);
+	if (completed_among(p, f.order, f.norder) > completed_among(p, r->partial, r->npartial)) {
 		free(r->partial);
 		r->partial = f.order;
 		r->npartial = f.norder;
 		f.order = NULL;
 	}
 	found_clear(&f);
-	free(p.ops);
 }
 
 /* The prefix that fails, as it was then, into *sub; where there is none, the whole part. Returns the operation with whose return it
@@ -507,10 +492,68 @@ static bool shrink_all(const struct part_result *r, struct shrinker *s, struct p
 	return minimal && go_on(s, 0);
 }
 
+/* Is it said of the smallest history, not of the whole? */
+static bool is_about_core(const struct reason *w)
+{
+	return w->why == WHY_SEARCH || w->why == WHY_BLOCKED || w->why == WHY_NOT_BOTH || w->why == WHY_DEAD_END || w->why == WHY_COUNTED;
+}
+
+static bool names(const struct reason *w, uint32_t op)
+{
+	for (uint32_t i = 0; i < w->nop; i++)
+		if (w->op[i] == op)
+			return true;
+	return false;
+}
+
+/* What the rules leave proves by itself that the whole fails, so it stays if it is short or a plain sentence sums it up. Of a counter they
+ * leave every addition. */
+static bool wants_isolation(const struct part_result *r)
+{
+	return r->core_unsure || (r->ncore > FEW && (is_about_core(&r->why) || r->part->model == &model_counter));
+}
+
+/* Where the rules have come to an end. Has the reason become another one? */
+static bool isolate_core(struct part_result *r, const struct linear_options *opt)
+{
+	struct part core, left;
+	struct shrinker s = {.p = &core, .opt = opt, .configs = test_configs(opt, r->visited), .keep = xcalloc(r->part->n + 1, 1),
+	                     .map = xnewn(uint32_t, r->ncore + 1)};
+	struct buf words = {0};
+	struct reason why = {.value = VAL_NONE};
+	uint32_t misfit;
+	bool other, done;
+
+	for (uint32_t i = 0; i < r->ncore; i++)
+		s.keep[r->core[i]] = true;
+	part_sub(&core, r->part, s.keep, s.map);
+	memset(s.keep, true, core.n);
+	done = isolate(&s, &misfit);
+	part_sub(&left, &core, s.keep, r->core);
+	r->core_unsure = !done && (r->core_unsure || left.n < core.n);
+	r->ncore = left.n;
+	for (uint32_t i = 0; i < left.n; i++)
+		r->core[i] = s.map[r->core[i]];
+	other = left.n < core.n && (is_about_core(&r->why) || !names(&r->why, s.map[misfit])) && blocked_in_words(&left, &why, &words);
+	if (other) {
+		r->why = why;
+		for (uint32_t i = 0; i < why.nop; i++)
+			r->why.op[i] = r->core[why.op[i]];
+		buf_reset(&r->words);
+		buf_adds(&r->words, words.data);
+	}
+	buf_clear(&words);
+	part_sub_clear(&left);
+	part_sub_clear(&core);
+	free(s.keep);
+	free(s.map);
+	return other;
+}
+
 void explain(struct part_result *r, const struct linear_options *opt)
 {
 	const struct part *p = r->part;
-	struct shrinker s = {.p = p, .opt = opt, .configs = test_configs(r->visited),
+	struct shrinker s = {.p = p, .opt = opt, .configs = test_configs(opt, r->visited),
 	                     .keep = xcalloc(p->n + 1, 1), .map = xnewn(uint32_t, p->n + 1)};
 	bool *few = xmalloc(p->n + 1), done;
 	struct part sub;
@@ -538,12 +581,13 @@ void explain(struct part_result *r, const struct linear_options *opt)
 			s.copies_tried = false;
 			name_reason(r, &s);
 		}
-		r->core_doubt = done ? doubt_of_smallest(&s) : BUDGET_ENDED;
+		r->core_unsure = !done || rules_end(&s);
 		for (uint32_t i = 0; i < sub.n; i++)
 			if (s.keep[i])
 				r->core[r->ncore++] = s.map[i];
 	}
-	tell_copies(r, s.thinned);
+	if (!wants_isolation(r) || !isolate_core(r, opt))
+		tell_copies(r, s.thinned);
 	if (!r->prefix_line)
 		find_order_prefix(r, opt);
 	part_sub_clear(&sub);

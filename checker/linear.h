@@ -33,7 +33,7 @@ struct part_result {
 	struct reason why;
 	struct buf words;        /* the reason */
 	uint32_t *core, ncore;   /* a failing sub-history from which nothing can be left out */
-	const char *core_doubt;  /* why that is not certain; NULL: it is */
+	bool core_unsure;        /* the budget ended before that was certain */
 	uint32_t prefix;         /* operations invoked in the longest linearizable prefix */
 	bool prefix_unsure;      /* it may be shorter: some prefix could not be decided */
 	uint32_t prefix_line;    /* line of the event with which it fails; 0: not found */

@@ -117,11 +117,19 @@ static void print(struct machine *m, state_t s, struct buf *b)
 	buf_adds(b, text);
 }
 
+struct model *model_of_user(const struct simrun_model *u, const char *path)
+{
+	struct model *m = xnew(struct model);
+
+	*m = (struct model){.name = u->name, .about = path, .fs = u->operations, .compile = compile, .initial = initial,
+	                    .flags = u->whole_history ? 0 : M_KEYED, .step = step, .print = print, .user = u};
+	return m;
+}
+
 const struct model *model_load(const char *path, struct err *e)
 {
 	void *so = dlopen(path, RTLD_NOW | RTLD_LOCAL);
 	const struct simrun_model *u;
-	struct model *m;
 
 	if (!so) {
 		err_set(e, 0, "cannot load model '%s': %s", path, dlerror());
@@ -137,10 +145,7 @@ const struct model *model_load(const char *path, struct err *e)
 		err_set(e, 0, "'%s': a function of simrun_model is missing", path);
 		return NULL;
 	}
-	m = xnew(struct model);
-	*m = (struct model){.name = u->name, .about = path, .fs = u->operations, .compile = compile, .initial = initial,
-	                    .flags = u->whole_history ? 0 : M_KEYED, .step = step, .print = print, .user = u};
-	return m;
+	return model_of_user(u, path);
 }
 
 void user_ops_clear(struct part *p)

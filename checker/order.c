@@ -197,22 +197,29 @@ static int find_cycle(const struct graph *g, struct err *e)
 	return r;
 }
 
+static void find_successors(struct graph *g, const struct order_graph *og)
+{
+	uint32_t *fill;
+
+	g->succ_at = xnewn(uint32_t, g->nodes + 2);
+	g->succ = xnewn(uint32_t, og->n + 1);
+	for (size_t i = 0; i < og->n; i++)
+		g->succ_at[og->edges[i].from + 1]++;
+	for (uint32_t i = 0; i < g->nodes; i++)
+		g->succ_at[i + 1] += g->succ_at[i];
+	fill = xmemdup(g->succ_at, (g->nodes + 1) * sizeof *fill);
+	for (size_t i = 0; i < og->n; i++)
+		g->succ[fill[og->edges[i].from]++] = og->edges[i].to;
+	free(fill);
+}
+
 static int check_cycles(struct order_graph *og, struct history *h, bool realtime, uint32_t *finished, struct err *e)
 {
 	struct graph g = {.h = h, .nodes = h->n, .finished = finished};
-	uint32_t *fill, max = 0;
+	uint32_t max = 0;
 	int r;
 
-	g.succ_at = xnewn(uint32_t, h->n + 2);
-	g.succ = xnewn(uint32_t, og->n + 1);
-	for (size_t i = 0; i < og->n; i++)
-		g.succ_at[og->edges[i].from + 1]++;
-	for (uint32_t i = 0; i < h->n; i++)
-		g.succ_at[i + 1] += g.succ_at[i];
-	fill = xmemdup(g.succ_at, (h->n + 1) * sizeof *fill);
-	for (size_t i = 0; i < og->n; i++)
-		g.succ[fill[og->edges[i].from]++] = og->edges[i].to;
-	free(fill);
+	find_successors(&g, og);
 	for (uint32_t i = 0; realtime && i < h->n; i++)
 		max = MAX(max, MAX(h->ops[i].call, h->ops[i].ret == NEVER ? 0 : h->ops[i].ret));
 	if (realtime) {
@@ -294,6 +301,36 @@ int order_build(struct order_graph *g, struct history *h, unsigned order, struct
 	if (g->n && realtime && !r)
 		narrow(g, h, g->finished);
 	return r;
+}
+
+bool order_among(struct order_graph *left, const struct order_graph *og, const uint32_t *number, uint32_t n, size_t reach)
+{
+	struct graph g = {.nodes = n};
+	uint32_t *queue = xnewn(uint32_t, n + 1), *seen = xnewn(uint32_t, n + 1);
+	size_t cap = 0;
+	bool all = true;
+
+	find_successors(&g, og);
+	for (uint32_t from = 0; from < n; from++) {
+		uint32_t head = 0, tail = number[from] != OP_NONE;
+		for (queue[0] = from; head < tail && head <= reach; head++)
+			for (uint32_t k = g.succ_at[queue[head]]; k < g.succ_at[queue[head] + 1]; k++) {
+				uint32_t to = g.succ[k];
+				if (seen[to] == from + 1)
+					continue;
+				seen[to] = from + 1;
+				if (number[to] == OP_NONE)
+					queue[tail++] = to;
+				else
+					add_edge(left, &cap, from, to);
+			}
+		all &= head == tail;
+	}
+	free(g.succ_at);
+	free(g.succ);
+	free(queue);
+	free(seen);
+	return all;
 }
 
 void order_clear(struct order_graph *g)

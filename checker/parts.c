@@ -120,48 +120,15 @@ static void connect(struct builder *b, uint32_t from, uint32_t to, size_t *cap, 
 	ps->cross[ps->ncross++] = (struct edge){ps->base[k] + b->lop[from], ps->base[b->where[to]] + b->lop[to]};
 }
 
-/* Edges between kept operations, also those that lead through dropped ones. */
 static void edges(struct builder *b)
 {
-	struct history *h = b->ps->h;
-	uint32_t *at = xnewn(uint32_t, h->n + 2), *to = xnewn(uint32_t, b->g.n + 1), *stack = xnewn(uint32_t, b->g.n + 1);
-	uint32_t *seen = xnewn(uint32_t, h->n + 1), *fill;
+	struct order_graph left = {0};
 	size_t cap = 0, *caps = xnewn(size_t, b->ps->n + 1);
 
-	for (size_t i = 0; i < b->g.n; i++)
-		at[b->g.edges[i].from + 1]++;
-	for (uint32_t i = 0; i < h->n; i++)
-		at[i + 1] += at[i];
-	fill = xmemdup(at, (h->n + 1) * sizeof *fill);
-	for (size_t i = 0; i < b->g.n; i++)
-		to[fill[b->g.edges[i].from]++] = b->g.edges[i].to;
-	for (uint32_t i = 0; i < h->n; i++) {
-		uint32_t n = 0;
-		if (b->lop[i] == OP_NONE)
-			continue;
-		for (uint32_t k = at[i]; k < at[i + 1]; k++)
-			if (seen[to[k]] != i + 1) {
-				seen[to[k]] = i + 1;
-				stack[n++] = to[k];
-			}
-		while (n) {
-			uint32_t x = stack[--n];
-			if (b->lop[x] != OP_NONE) {
-				connect(b, i, x, &cap, caps);
-				continue;
-			}
-			for (uint32_t k = at[x]; k < at[x + 1]; k++)
-				if (seen[to[k]] != i + 1) {
-					seen[to[k]] = i + 1;
-					stack[n++] = to[k];
-				}
-		}
-	}
-	free(at);
-	free(to);
-	free(stack);
-	free(seen);
-	free(fill);
+	order_among(&left, &b->g, b->lop, b->ps->h->n, SIZE_MAX);
+	for (size_t i = 0; i < left.n; i++)
+		connect(b, left.edges[i].from, left.edges[i].to, &cap, caps);
+	order_clear(&left);
 	free(caps);
 }
 

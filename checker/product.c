@@ -47,6 +47,13 @@ static void print(struct machine *m, state_t s, struct buf *b)
 	}
 }
 
+state_t state_of_key(struct machine *m, state_t s, uint32_t i)
+{
+	const struct part *p = m->part;
+
+	return p->subs ? array_get(&m->st, s, p->nsubs, p->ops[i].list) : s;
+}
+
 static const char *const fs[] = {NULL};
 const struct model model_product = {
 	.name = "all keys", .about = "", .fs = fs, .initial = initial, .step = step, .print = print};

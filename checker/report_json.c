@@ -48,9 +48,7 @@ static void part(const struct check *c, const struct part_result *r, bool first,
 		buf_adds(b, ",\"reason\":");
 		string(b, r->words.data);
 		ids(r->part, "minimal", r->core, r->ncore, b);
-		buf_addf(b, ",\"minimal_complete\":%s", r->ncore && !r->core_doubt ? "true" : "false");
-		if (r->core_doubt)
-			buf_addf(b, ",\"minimal_incomplete_because\":\"%s\"", r->core_doubt);
+		buf_addf(b, ",\"minimal_complete\":%s", r->ncore && !r->core_unsure ? "true" : "false");
 		ids(r->part, "partial", r->partial, r->npartial, b);
 		if (r->prefix_line)
 			buf_addf(b, ",\"prefix_line\":%u,\"prefix_operations\":%u", r->prefix_line, r->prefix);

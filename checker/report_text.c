@@ -198,8 +198,8 @@ static void violation(const struct check *c, const struct part_result *r, struct
 	if (r->words.len)
 		buf_addf(b, "  reason: %s\n", r->words.data);
 	if (r->ncore) {
-		buf_addf(b, "  %s failing history, %u of %u operations%s%s (process: operation):\n", r->core_doubt ? "a small" : "smallest",
-		         r->ncore, p->n, r->core_doubt ? ", maybe not the smallest: " : "", r->core_doubt ? r->core_doubt : "");
+		buf_addf(b, "  %s failing history, %u of %u operations%s (process: operation):\n", r->core_unsure ? "a small" : "smallest",
+		         r->ncore, p->n, r->core_unsure ? "; a larger -budget may find a smaller one" : "");
 		for (uint32_t i = 0; i < r->ncore; i++) {
 			if (i == WITNESS_SHOWN && !c->opt->all_events) {
 				buf_addf(b, "    … %u more\n", r->ncore - i);

@@ -8,46 +8,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { PREFIX_CONFIGS = 1000000, MAX_TESTS = 3000, TEST_COST = 200, TEST_MEMORY = 1024 };
-#define MAX_WORK 1000000000ull /* operations looked at; a test costs TEST_COST for each, and for each configuration */
+enum { PREFIX_CONFIGS = 1000000, TEST_COST = 200, TEST_BEGIN = 100, TEST_MEMORY = 1024, MAX_PASSED = 1 << 25 };
+#define MAX_WORK 1000000000ull /* operations looked at; a test costs TEST_COST for each, for each configuration, and TEST_BEGIN times */
 
-/* Kept operations that come before a dropped one, the last few: they also come before what is behind it. */
-struct behind {
-	uint32_t op[4], n;
-};
-
-static void add_behind(struct behind *b, uint32_t op)
+/* The edges of what is kept; to: their new numbers. */
+static void sub_edges(struct part *sub, const struct part *p, const uint32_t *to)
 {
-	for (uint32_t i = 0; i < b->n && i < ARRAY_LEN(b->op); i++)
-		if (b->op[i] == op)
-			return;
-	b->op[b->n++ % ARRAY_LEN(b->op)] = op;
-}
+	struct order_graph all = {.edges = p->edges, .n = p->nedges}, left = {0};
 
-/* The edges of what is kept; to: their new numbers. Edges mostly lead forwards, in order of their heads. */
-static void sub_edges(struct part *sub, const struct part *p, const bool *keep, const uint32_t *to)
-{
-	struct behind *behind = p->nedges ? xnewn(struct behind, p->n + 1) : NULL;
-	size_t cap = p->nedges + 1;
-
-	sub->edges = xnewn(struct edge, cap);
-	sub->nedges = 0;
-	for (size_t i = 0; i < p->nedges; i++) {
-		uint32_t a = p->edges[i].from, b = p->edges[i].to;
-		struct behind one = {.op = {a}, .n = 1}, *from = keep[a] ? &one : &behind[a];
-		for (uint32_t k = 0; k < MIN(from->n, (uint32_t)ARRAY_LEN(from->op)); k++) {
-			if (!keep[b]) {
-				add_behind(&behind[b], from->op[k]);
-				continue;
-			}
-			if (sub->nedges == cap) {
-				cap *= 2;
-				sub->edges = xrealloc(sub->edges, cap * sizeof *sub->edges);
-			}
-			sub->edges[sub->nedges++] = (struct edge){to[from->op[k]], to[b]};
-		}
-	}
-	free(behind);
+	if (p->nedges)
+		sub->edges_lost |= !order_among(&left, &all, to, p->n, MAX_PASSED / (sub->n + 1));
+	for (size_t i = 0; i < left.n; i++)
+		left.edges[i] = (struct edge){to[left.edges[i].from], to[left.edges[i].to]};
+	sub->edges = left.edges;
+	sub->nedges = left.n;
 }
 
 void part_sub(struct part *sub, const struct part *p, const bool *keep, uint32_t *map)
@@ -58,7 +32,7 @@ void part_sub(struct part *sub, const struct part *p, const bool *keep, uint32_t
 	sub->ops = xnewn(struct lop, p->n + 1);
 	sub->n = 0;
 	for (uint32_t i = 0; i < p->n; i++) {
-		to[i] = NEVER;
+		to[i] = OP_NONE;
 		if (!keep[i])
 			continue;
 		to[i] = sub->n;
@@ -66,7 +40,7 @@ void part_sub(struct part *sub, const struct part *p, const bool *keep, uint32_t
 			map[sub->n] = i;
 		sub->ops[sub->n++] = p->ops[i];
 	}
-	sub_edges(sub, p, keep, to);
+	sub_edges(sub, p, to);
 	free(to);
 }
 
@@ -76,34 +50,69 @@ void part_sub_clear(struct part *sub)
 	free(sub->edges);
 }
 
-uint64_t test_configs(uint64_t visited)
+/* A larger budget for the verdict is one for the explanation. */
+static uint64_t generosity(const struct linear_options *opt)
 {
-	return MIN(MAX(2 * visited, (uint64_t)TEST_CONFIGS), (uint64_t)PREFIX_CONFIGS);
+	return MIN(MAX(opt->configs / DEFAULT_CONFIGS, 1ull), 1000000ull);
+}
+
+uint64_t test_configs(const struct linear_options *opt, uint64_t visited)
+{
+	return generosity(opt) * MIN(MAX(2 * visited, (uint64_t)TEST_CONFIGS), (uint64_t)PREFIX_CONFIGS);
 }
 
 bool go_on(const struct shrinker *s, uint64_t more)
 {
-	return s->tests < MAX_TESTS && s->work + more < MAX_WORK;
+	return s->work + more < generosity(s->opt) * MAX_WORK && !s->expired;
+}
+
+struct limits test_limits(const struct shrinker *s, const struct part *p)
+{
+	size_t memory = MIN(TEST_MEMORY * (size_t)p->n, s->opt->memory);
+
+	return (struct limits){.configs = s->configs + 4ull * p->n, .memory = MAX(memory, MAX(s->opt->memory / 16, 8u << 20)),
+	                       .expired = s->opt->expired, .arg = s->opt->arg};
+}
+
+bool longest_order(const struct shrinker *s, const struct part *failing, struct found *f)
+{
+	struct part p = *failing;
+	struct limits lim = test_limits(s, &p);
+	bool certain;
+
+	p.ops = xmemdup(p.ops, p.n * sizeof *p.ops);
+	for (uint32_t i = 0; i < p.n && !p.realtime; i++)
+		p.ops[i].ret = p.ops[i].op; /* they are tried in the order of the file */
+	/* One search finds how long it can be, a second one stops there: remembering every order on the way would take their square. */
+	lim.spare = 1;
+	search(&p, &lim, f);
+	certain = f->verdict != UNDECIDED;
+	if (f->verdict != LINEARIZABLE) {
+		lim.spare += f->left;
+		found_clear(f);
+		search(&p, &lim, f);
+	}
+	free(p.ops);
+	return certain && f->verdict == LINEARIZABLE;
 }
 
 enum verdict test_part(struct shrinker *s, const struct part *p)
 {
-	size_t memory = MIN(TEST_MEMORY * (size_t)p->n, s->opt->memory);
-	struct limits lim = {.configs = s->configs + 4ull * p->n, .memory = MAX(memory, MAX(s->opt->memory / 16, 8u << 20)),
-	                     .expired = s->opt->expired, .arg = s->opt->arg};
+	struct limits lim = test_limits(s, p);
 	struct found f;
 	struct reason why;
 	enum verdict v;
 	bool by_monitor;
 
-	s->tests++;
+	s->expired = lim.expired && lim.expired(lim.arg);
+	s->work += TEST_BEGIN * TEST_COST + s->p->n + 10 * (s->p->nedges + p->nedges);
 	s->work += (uint64_t)p->n * (TEST_COST + (p->realtime ? 0 : 4 * (uint64_t)p->n)); /* saturate() looks at pairs */
 	decide(p, &lim, &f, &why, &by_monitor);
 	s->work += f.visited * TEST_COST;
 	v = f.verdict;
 	if (v == NOT_LINEARIZABLE)
-		s->configs = test_configs(f.visited);
-	s->undecided |= v == UNDECIDED;
+		s->configs = test_configs(s->opt, f.visited);
+	s->undecided |= v == UNDECIDED || (v == LINEARIZABLE && p->edges_lost);
 	found_clear(&f);
 	return v;
 }

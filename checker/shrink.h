@@ -14,13 +14,16 @@ struct shrinker {
 	bool undecided; /* some test was, so that the result may not be the smallest */
 	bool thinned;   /* of equal elements some are left out: a monitor's reason would not be true of all */
 	bool copies_tried; /* thin_out() could tell which of the equal elements that are left matter */
-	uint32_t tests;
+	bool expired;   /* the safety net of real time */
 	uint64_t work;
 	uint64_t configs; /* what a test may visit: what fails like the whole takes about as long */
 };
 
 /* What a test may visit when the whole took so many configurations. */
-uint64_t test_configs(uint64_t visited);
+uint64_t test_configs(const struct linear_options *opt, uint64_t visited);
+struct limits test_limits(const struct shrinker *s, const struct part *p);
+/* An order of as many of its operations as can be, each with all that come before it. False: there may be a longer one. */
+bool longest_order(const struct shrinker *s, const struct part *failing, struct found *f);
 /* Is there budget for another test? more: operations looked at that are not counted yet. */
 bool go_on(const struct shrinker *s, uint64_t more);
 enum verdict test_part(struct shrinker *s, const struct part *p);
@@ -33,9 +36,10 @@ bool shrink(struct shrinker *s);
 bool thin_out(struct shrinker *s, uint32_t last);
 /* The same where several results are wrong: the later ones become unknown in sub, which is s->p. */
 bool thin_out_first(struct shrinker *s, struct part *sub);
-/* Why what is kept may not be the smallest though no rule leaves out more; NULL: it is. */
-const char *doubt_of_smallest(struct shrinker *s);
-
-#define BUDGET_ENDED "the budget for that ended"
+/* Is something kept that no rule knows about, and does the rest fail without it? */
+bool rules_end(struct shrinker *s);
+/* isolate.c: leave out what has no part in why one operation fits into no order, whatever the model. It sets all of `keep`.
+ * False: the budget ended; then *misfit, that operation, may be NEVER, and all is kept. */
+bool isolate(struct shrinker *s, uint32_t *misfit);
 
 #endif

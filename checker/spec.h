@@ -100,6 +100,7 @@ struct part {
 	size_t nwords, words_cap;
 	struct edge *edges; /* between lops, besides real time (positions) */
 	size_t nedges;
+	bool edges_lost;    /* of some operations of a part: it may have an order that they have not */
 	bool realtime;      /* positions order the operations */
 	const struct part *const *subs; /* several keys at once: lop.list is the part, lop.nlist the operation in it */
 	uint32_t nsubs;
@@ -199,6 +200,7 @@ static inline const struct lop *lop_of_key(const struct part *p, uint32_t i)
 {
 	return p->subs ? &p->subs[p->ops[i].list]->ops[p->ops[i].nlist] : &p->ops[i];
 }
+state_t state_of_key(struct machine *m, state_t s, uint32_t i);
 
 /* Helpers of model_*.c. */
 int unknown_operation(struct history *h, const struct model *m, const struct op *o, struct err *e);

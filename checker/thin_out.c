@@ -135,7 +135,7 @@ static int by_first(const void *a, const void *b)
 static bool find_elements(struct thinning *t)
 {
 	const struct part *p = t->s->p;
-	struct limits lim = {.configs = t->s->configs + 4ull * p->n, .memory = MAX(t->s->opt->memory / 16, 8u << 20)};
+	struct limits lim = test_limits(t->s, p);
 	uint32_t *map = xnewn(uint32_t, p->n + 1);
 	bool *in = xcalloc(p->n + 1, 1);
 	struct found f = {.verdict = UNDECIDED};
@@ -318,20 +318,19 @@ static bool fails_without(struct shrinker *s, uint32_t a, uint32_t b)
 }
 
 /* Where no rule says whether an operation matters, it certainly does if the rest passes without it. */
-const char *doubt_of_smallest(struct shrinker *s)
+bool rules_end(struct shrinker *s)
 {
 	const struct part *p = s->p;
 
 	for (uint32_t i = 0; i < p->n && go_on(s, 0); i++) {
 		bool own = part_of_key(p, i)->model->user;
 		if (s->keep[i] && (own || (p->subs && p->ops[i].code > C_READ_SET)) && fails_without(s, i, i))
-			return own ? "fewer fail too, but of a model of your own it is not known whether for the same reason" :
-			             "fewer fail too, but across keys it is not known whether for the same reason";
+			return true;
 		if (s->copies_tried || !is_copy(s, i))
 			continue;
 		for (uint32_t k = 0; k < p->n && go_on(s, 0); k++)
 			if (s->keep[k] && (k == i || (lop_takes(&p->ops[k]) && p->ops[k].out == p->ops[i].a)) && fails_without(s, i, k))
-				return "fewer fail too, but among repeated values it is not known whether for the same reason";
+				return true;
 	}
-	return go_on(s, 0) && !s->undecided ? NULL : BUDGET_ENDED;
+	return !go_on(s, 0) || s->undecided;
 }

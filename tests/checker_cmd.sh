@@ -412,9 +412,7 @@ if ${CC:-cc} -shared -fPIC -I. -o "$tmp/max.so" examples/model/max_register.c; t
 	printf '{"process":%d,"f":"%s","key":"m","value":%s,"output":%s,"start":%d,"end":%d}\n' 0 write 3 null 0 1 1 write 7 null 2 9 2 read null 7 3 4 2 read null 3 5 6 0 write 9 null 7 8 >"$tmp/open.jsonl"
 	t 1 'longest linearizable prefix: before (the end of )?line 4, 4 of 5 operations invoked' "and the prefix, a write of which has not returned" -history "$tmp/open.jsonl" -model "$tmp/max.so" -timeline none
 	printf '{"f":"%s","%s":%d,"start":%d,"end":%d}\n' write value 3 1 2 write value 7 3 4 read output 0 5 6 >"$tmp/own.jsonl"
-	t 1 'a small failing history, 3 of 3 .*a model of your own' "not called the smallest" -model "$tmp/max.so" -timeline none "$tmp/own.jsonl"
-	sed 1d "$tmp/own.jsonl" >"$tmp/own2.jsonl"
-	t 1 'smallest failing history, 2 of 2' "unless each operation is needed" -model "$tmp/max.so" -timeline none "$tmp/own2.jsonl"
+	t 1 'smallest failing history, 2 of 3' "one write is enough" -model "$tmp/max.so" -timeline none "$tmp/own.jsonl"
 	t 125 'operation "enqueue" is not one of read, write' "and has its operations" -history "$tmp/good.jsonl" -model "$tmp/max.so"
 	sed 's/"value":3,"time":20/"value":"x","time":20/' examples/model/good.jsonl >"$tmp/typed.jsonl"
 	t 125 'typed.jsonl:[0-9]+:[0-9]+: history \(model max-register\): operation "write": its value is not an integer' "and its own check" -history "$tmp/typed.jsonl" -model "$tmp/max.so"
@@ -778,7 +776,7 @@ awk 'function op(f, m, v) { printf "{\"process\":0,\"f\":\"%s\",\"key\":\"k\",\"
 		op("pop", "output", bad ? "a" : "b"); op("pop", "output", bad ? "b" : "a") } }' >"$tmp/twice.jsonl"
 t 1 'smallest failing history, 3 of 48' "several wrong results among repeated values" -order process -timeline none "$tmp/twice.jsonl"
 printf '{"process":%d,"f":"%s","key":"%s","%s":"%s"}\n' 0 push x value a 0 push x value a 0 pop y output '' 1 push y value a 1 pop x output '' >"$tmp/twice.jsonl"
-t 1 '"minimal_complete":false,"minimal_incomplete_because":"[^"]*repeated values' "repeated values across keys" -order process -json - -timeline none "$tmp/twice.jsonl"
+t 1 '"minimal":\[[0-9](,[0-9]){3}\],"minimal_complete":true' "repeated values across keys" -order process -json - -timeline none "$tmp/twice.jsonl"
 lines '{"f":"delete-min","output":"a","start":1,"end":9}' '{"f":"insert","value":"a","start":2,"end":3}' \
 	'{"f":"delete-min","output":"","start":4,"end":5}' '{"f":"delete-min","output":"a","start":6,"end":7}' \
 	'{"f":"insert","value":"a","start":10,"end":11}'

@@ -19,7 +19,7 @@ static const char *const names[] = {
 	"multi-register"};
 
 static struct { uint64_t total, ok, bad, monitored, monitored_bad, undecided; } count[ARRAY_LEN(names)];
-static uint64_t left_out, thinned, windows, reasons[WHY_BOTH + 1];
+static uint64_t left_out, thinned, isolated, windows, reasons[WHY_BOTH + 1];
 
 static void disagree(const char *what, const char *model, const struct buf *text)
 {
@@ -76,8 +76,31 @@ static void compare(const struct part *p, const struct buf *text, size_t k)
 		disagree("what may be left out was needed", p->model->name, text);
 	if (v == NOT_LINEARIZABLE && !p->subs && !thinned_well(p, (uint32_t)(count[k].total % p->n), brute_force, &thinned))
 		disagree("what is left among equal elements fails for another reason", p->model->name, text);
+	if (v == NOT_LINEARIZABLE && count[k].bad % 4 == 0 && !isolated_well(p, brute_force, &isolated))
+		disagree("what is left about one operation does not fail, or not for that alone", p->model->name, text);
 	found_clear(&mon);
 	found_clear(&sea);
+}
+
+static bool order_is_kept(const struct part *p, uint32_t kept)
+{
+	struct brute all, some;
+	struct part sub;
+	uint32_t map[32];
+	bool keep[32], same = true;
+
+	for (uint32_t i = 0; i < ARRAY_LEN(keep); i++)
+		keep[i] = kept >> i & 1;
+	part_sub(&sub, p, keep, map);
+	brute_init(&all, p);
+	brute_init(&some, &sub);
+	for (uint32_t i = 0; i < sub.n; i++)
+		for (uint32_t k = 0; k < sub.n; k++)
+			same &= (some.before[i] >> k & 1) == (all.before[map[i]] >> map[k] & 1);
+	machine_clear(&all.m);
+	machine_clear(&some.m);
+	part_sub_clear(&sub);
+	return same;
 }
 
 /* All keys: the verdict, and that what is given as a smallest failing history fails. */
@@ -93,6 +116,10 @@ static void compare_all(const struct parts *ps, const struct buf *text)
 	if (ps->global) {
 		parts_product(ps, &all);
 		v = brute_force(&all);
+		if (v == NOT_LINEARIZABLE && !isolated_well(&all, brute_force, &isolated))
+			disagree("what is left of all keys about one operation does not fail, or not for that alone", ps->model->name, text);
+		if (!order_is_kept(&all, (uint32_t)hash_bytes(text->data, text->len, 0)))
+			disagree("some operations are not ordered as they are among all", ps->model->name, text);
 		free((void *)(uintptr_t)all.subs);
 		part_clear(&all);
 	}
@@ -220,6 +247,7 @@ int main(int argc, char **argv)
 		printf(" %llu", (unsigned long long)reasons[i]);
 	printf("\n# %llu operations that may be left out of linearizable histories\n", (unsigned long long)left_out);
 	printf("# %llu left out among equal elements of others\n", (unsigned long long)thinned);
+	printf("# %llu left out by steps alone\n", (unsigned long long)isolated);
 	printf("# %llu windows without an order\n", (unsigned long long)windows);
 	printf("ok - %llu histories, monitor, search and oracle agree\n", (unsigned long long)total);
 	buf_clear(&text);

@@ -78,4 +78,33 @@ static inline bool thinned_well(const struct part *p, uint32_t op, enum verdict 
 	return ok;
 }
 
+static inline bool passes_without(const struct part *p, bool *keep, uint32_t op, enum verdict (*oracle)(const struct part *))
+{
+	bool passes;
+
+	keep[op] = false;
+	passes = fits_with(p, keep, NEVER, VAL_NONE, oracle);
+	keep[op] = true;
+	return passes;
+}
+
+/* A history that fails: what isolate() leaves fails, and passes without the misfit or without any read. */
+static inline bool isolated_well(const struct part *p, enum verdict (*oracle)(const struct part *), uint64_t *count)
+{
+	bool *keep = xmalloc(p->n + 1), ok;
+	struct linear_options opt = {.memory = 1 << 30};
+	struct shrinker s = {.p = p, .opt = &opt, .keep = keep, .configs = 100 * TEST_CONFIGS};
+	uint32_t misfit;
+	bool done = isolate(&s, &misfit);
+
+	ok = (done || s.undecided || !go_on(&s, 0)) && !fits_with(p, keep, NEVER, VAL_NONE, oracle);
+	for (uint32_t i = 0; i < p->n && ok && done; i++) {
+		*count += !keep[i];
+		if (i == misfit || (keep[i] && p->ops[i].readonly))
+			ok = passes_without(p, keep, i, oracle);
+	}
+	free(keep);
+	return ok;
+}
+
 #endif
