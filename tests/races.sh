@@ -44,6 +44,37 @@ if [ $# = 0 ]; then
 	E
 	"$simrun" -q -trace "events:$out/trace" -seeds 1-10 -preempt heavy "$out/alone" >"$out/log" 2>&1 && ! grep -h 'preempted' "$out/trace"
 	result $? 'races: a process alone is not preempted'
+	# Steps reset what is done about SIGTRAP. That is put right where they end, also before a call that only some runs see.
+	${CC:-gcc} -O2 -pthread -o "$out/seen" -x c - <<-'E'
+		#include <pthread.h>
+		#include <signal.h>
+		#include <sys/mman.h>
+		#include <unistd.h>
+		static void trapped(int sig) {}
+		static void *work(void *page)
+		{
+			for (int i = 0; i < 200; i++) {
+				access("/", F_OK);
+				mprotect(page, 4096, PROT_READ);
+			}
+			return NULL;
+		}
+		int main(void)
+		{
+			void *page = mmap(NULL, 4096, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+			pthread_t other;
+			sigset_t all;
+			signal(SIGTRAP, trapped);
+			sigfillset(&all);
+			sigprocmask(SIG_BLOCK, &all, NULL);
+			pthread_create(&other, NULL, work, page);
+			pthread_join(other, work(page));
+			sigprocmask(SIG_UNBLOCK, &all, NULL);
+			return raise(SIGTRAP);
+		}
+	E
+	"$simrun" -q -seeds 1-20 -preempt heavy -fault errno:call=mprotect,errno=ENOMEM,when=9999 "$out/seen" >"$out/log" 2>&1
+	result $? 'races: steps end before a call that a fault watches'
 fi
 
 for src in tests/races/*.{c,cc,go,py}; do

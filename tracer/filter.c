@@ -71,11 +71,30 @@ static int add_madvise(scmp_filter_ctx f)
 	return rc;
 }
 
+static bool is_seen(const struct callset *seen, long nr)
+{
+	return seen && callset_has(seen, nr);
+}
+
+bool filter_allows(const struct callset *seen, uint64_t nr, uint64_t arg2, uint64_t arg3)
+{
+	const struct sysrow *row = nr < SYSROW_MAX ? sysrow_get((long)nr) : NULL;
+
+	if (!row || is_seen(seen, row->nr))
+		return false;
+	if (row->nr == SYS_madvise && is_seen(seen, SYS_mremap))
+		return filter_advice_is_hint(arg2);
+	if (row->argf == ARGF_MMAP && (arg3 & (MAP_ANONYMOUS | MAP_SHARED | MAP_HUGETLB | MAP_LOCKED)) != MAP_ANONYMOUS)
+		return false;
+	return row->argf ? !(arg2 & PROT_EXEC) : row->cls == CLS_NATIVE;
+}
+
+/* What filter_allows() says, as rules. */
 static int add_row(scmp_filter_ctx f, const struct sysrow *row, const struct callset *seen)
 {
-	if (seen && callset_has(seen, row->nr) && (row->argf || row->cls == CLS_NATIVE))
+	if (is_seen(seen, row->nr) && (row->argf || row->cls == CLS_NATIVE))
 		return seccomp_rule_add(f, SCMP_ACT_TRACE(0), row->nr, 0);
-	if (row->nr == SYS_madvise && seen && callset_has(seen, SYS_mremap))
+	if (row->nr == SYS_madvise && is_seen(seen, SYS_mremap))
 		return add_madvise(f);
 	if (row->argf == ARGF_MMAP)
 		return add_mmap(f);

@@ -3,6 +3,7 @@
 #define TRACER_INSN_H
 
 #include "base/map.h"
+#include "tracer/filter.h"
 
 #include <Zydis/Zydis.h>
 #include <stdbool.h>
@@ -41,7 +42,7 @@ static inline uint64_t insn_reg_value(const struct user_regs_struct *r, unsigned
 	return *insn_reg((struct user_regs_struct *)(uintptr_t)r, n);
 }
 /* A call that the filter lets through (filter.c), as malloc makes them: stepped over like any instruction. */
-bool insn_unseen_call(const struct insn *i, const struct user_regs_struct *r);
+bool insn_unseen_call(const struct insn *i, const struct user_regs_struct *r, const struct callset *seen);
 /* The address of a memory operand, segment base included; false for what has no single one. */
 bool insn_address(const struct insn *i, const ZydisDecodedOperand *o, const struct user_regs_struct *r, uint64_t *addr);
 

@@ -481,7 +481,7 @@ static void step(struct sim *s)
 		return;
 	}
 	resume(s, t);
-	if (t->park == PARK_RUNNING)
+	if (t->park == PARK_RUNNING && !t->exited) /* the kernel may have ended it on the way */
 		wait_event(s);
 }
 

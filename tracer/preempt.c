@@ -1,6 +1,7 @@
 #include "tracer/preempt.h"
 
 #include "base/mem.h"
+#include "tracer/fault.h"
 #include "tracer/insn.h"
 #include "tracer/notify.h"
 #include "tracer/ptrace.h"
@@ -236,7 +237,7 @@ static enum preempt_end walk(struct sim *s, struct task *t, struct insns *x, uns
 		if (!ours && (!accesses || !left || !s->preempt.budget)) /* neither a stub nor a read of the clock is left in its middle */
 			break;
 		i = insns_get(x, t->tid, r.rip);
-		if (i->ends && !insn_unseen_call(i, &r))
+		if (i->ends && !insn_unseen_call(i, &r, faults_notify(s)))
 			return PREEMPT_CALL;
 		if (!ours || (d && r.rip == d->moved)) { /* what a stub does otherwise is nobody's business */
 			uint64_t word = 0;

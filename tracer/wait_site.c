@@ -1,6 +1,7 @@
 #include "tracer/wait_site.h"
 
 #include "base/mem.h"
+#include "tracer/fault.h"
 #include "tracer/gmem.h"
 #include "tracer/insn.h"
 #include "tracer/ptrace.h"
@@ -64,7 +65,7 @@ static bool one_step(struct walk *w, const struct user_regs_struct *r)
 {
 	const struct insn *i = insns_get(&w->insns, w->t->tid, r->rip);
 
-	return (!i->ends || insn_unseen_call(i, r)) && count_pass(w->t->sim, w->t, &w->status);
+	return (!i->ends || insn_unseen_call(i, r, faults_notify(w->t->sim))) && count_pass(w->t->sim, w->t, &w->status);
 }
 
 /* The file mapping that holds rip, private and executable; false: the code is no file's. */
