@@ -1,7 +1,7 @@
 #!/bin/sh
 # A lock service, what it protects, and three clients. Natively, or as
 #
-#     simrun -model lease -seeds 1-200 -faults crash,pause,clock-jump examples/lock/cluster.sh
+#     simrun -model lease -seeds 1-200 -faults crash,pause,clock-jump,exempt=store examples/lock/cluster.sh
 #
 # BIN: where the programs are (examples/build.sh lock builds them); BUG=n plants one of the bugs.
 BIN=${BIN:-.}
