@@ -514,21 +514,23 @@ static bool wants_isolation(const struct part_result *r)
 }
 
 /* Where the rules have come to an end. Has the reason become another one? */
-static bool isolate_core(struct part_result *r, const struct linear_options *opt)
+static bool isolate_core(struct part_result *r, const struct linear_options *opt, uint32_t last)
 {
 	struct part core, left;
 	struct shrinker s = {.p = &core, .opt = opt, .configs = test_configs(opt, r->visited), .keep = xcalloc(r->part->n + 1, 1),
 	                     .map = xnewn(uint32_t, r->ncore + 1)};
 	struct buf words = {0};
 	struct reason why = {.value = VAL_NONE};
-	uint32_t misfit;
+	uint32_t misfit = NEVER;
 	bool other, done;
 
 	for (uint32_t i = 0; i < r->ncore; i++)
 		s.keep[r->core[i]] = true;
 	part_sub(&core, r->part, s.keep, s.map);
 	memset(s.keep, true, core.n);
-	done = isolate(&s, &misfit);
+	for (uint32_t i = 0; i < core.n; i++)
+		misfit = s.map[i] == last ? i : misfit;
+	done = isolate(&s, misfit, &misfit);
 	part_sub(&left, &core, s.keep, r->core);
 	r->core_unsure = !done && (r->core_unsure || left.n < core.n);
 	r->ncore = left.n;
@@ -586,7 +588,7 @@ void explain(struct part_result *r, const struct linear_options *opt)
 			if (s.keep[i])
 				r->core[r->ncore++] = s.map[i];
 	}
-	if (!wants_isolation(r) || !isolate_core(r, opt))
+	if (!wants_isolation(r) || !isolate_core(r, opt, last))
 		tell_copies(r, s.thinned);
 	if (!r->prefix_line)
 		find_order_prefix(r, opt);

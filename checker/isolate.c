@@ -177,8 +177,8 @@ static void take_rest(struct isolation *t)
 	t->rest = old;
 }
 
-/* Others may only wait for the misfit: it is the one without which most have an order. False: none was found within the budget. */
-static bool find_misfit(struct isolation *t)
+/* Others may only wait for the misfit: it is `last`, or else the one without which most have an order. False: none was found within the budget. */
+static bool find_misfit(struct isolation *t, uint32_t last)
 {
 	struct shrinker *s = t->s;
 	uint32_t suspects[MAX_SUSPECTS], n, best = NEVER, most = 0;
@@ -189,6 +189,13 @@ static bool find_misfit(struct isolation *t)
 		t->order.op[t->order.n] = f.order[t->order.n];
 	found_clear(&f);
 	n = find_suspects(s->p, &t->order, suspects);
+	for (uint32_t i = 0; i < n && n > 1; i++) {
+		t->misfit = suspects[i];
+		if (t->misfit == last && fails_with(t, &t->order)) {
+			suspects[0] = last;
+			n = 1;
+		}
+	}
 	for (uint32_t i = 0; i < n; i++) {
 		uint32_t length = n > 1 ? order_without(s, suspects[i], &t->rest) : 0;
 		t->misfit = suspects[i];
@@ -386,11 +393,11 @@ static void leave_all(struct isolation *t)
 	} while (t->order.n < before);
 }
 
-bool isolate(struct shrinker *s, uint32_t *misfit)
+bool isolate(struct shrinker *s, uint32_t last, uint32_t *misfit)
 {
 	uint32_t n = s->p->n;
 	struct isolation t = {.s = s, .order.op = xnewn(uint32_t, n + 1), .rest.op = xnewn(uint32_t, n + 1), .out = xcalloc(n + 1, 1)};
-	bool found = find_misfit(&t);
+	bool found = find_misfit(&t, last);
 
 	memset(s->keep, true, n);
 	if (found) {

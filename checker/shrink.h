@@ -38,8 +38,8 @@ bool thin_out(struct shrinker *s, uint32_t last);
 bool thin_out_first(struct shrinker *s, struct part *sub);
 /* Is something kept that no rule knows about, and does the rest fail without it? */
 bool rules_end(struct shrinker *s);
-/* isolate.c: leave out what has no part in why one operation fits into no order, whatever the model. It sets all of `keep`.
+/* isolate.c: leave out what has no part in why one operation fits into no order, whatever the model. It sets all of `keep`. last: as above.
  * False: the budget ended; then *misfit, that operation, may be NEVER, and all is kept. */
-bool isolate(struct shrinker *s, uint32_t *misfit);
+bool isolate(struct shrinker *s, uint32_t last, uint32_t *misfit);
 
 #endif

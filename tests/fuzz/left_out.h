@@ -95,7 +95,7 @@ static inline bool isolated_well(const struct part *p, enum verdict (*oracle)(co
 	struct linear_options opt = {.memory = 1 << 30};
 	struct shrinker s = {.p = p, .opt = &opt, .keep = keep, .configs = 100 * TEST_CONFIGS};
 	uint32_t misfit;
-	bool done = isolate(&s, &misfit);
+	bool done = isolate(&s, NEVER, &misfit);
 
 	ok = (done || s.undecided || !go_on(&s, 0)) && !fits_with(p, keep, NEVER, VAL_NONE, oracle);
 	for (uint32_t i = 0; i < p->n && ok && done; i++) {

@@ -103,6 +103,20 @@ static void additions_that_undo_each_other_go_together(void **state)
 	expect("add 1 0, add 2 0, add -3 0", "*add 1000 0, *add 50 0", "add 4 0, read 0 1054, add -4 0", "*read 0 1000");
 }
 
+static void who_only_waits_for_a_wrong_result_is_not_blamed(void **state)
+{
+	struct story s = {0};
+
+	(void)state;
+	tell(&s, 1, "*enqueue 1 0, *enqueue 2 0");
+	buf_adds(&s.text, "{\"process\":1,\"f\":\"dequeue\",\"output\":99,\"start\":10,\"end\":20}\n"
+	                  "{\"process\":2,\"f\":\"dequeue\",\"output\":2,\"start\":11,\"end\":12}\n");
+	buf_adds(&s.wanted, " 2");
+	expect_in_order(&s, ORDER_REALTIME);
+	buf_clear(&s.text);
+	buf_clear(&s.wanted);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -112,6 +126,7 @@ int main(void)
 		cmocka_unit_test(an_element_overtakes_another),
 		cmocka_unit_test(an_acquire_that_was_released_is_not_blamed),
 		cmocka_unit_test(additions_that_undo_each_other_go_together),
+		cmocka_unit_test(who_only_waits_for_a_wrong_result_is_not_blamed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
