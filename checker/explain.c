@@ -269,31 +269,19 @@ static void whole_truth(const struct part *p, struct reason *w)
 }
 
 /* No monitor decides it: a plain sentence where there is one, else the operation that the search leaves out first. */
-static void name_without_monitor(struct part *sub, struct part_result *r, bool thinned, struct found *f, struct reason *why)
+static void name_without_monitor(struct part *sub, struct part_result *r, const struct shrinker *s, struct reason *why)
 {
-	struct limits lim = {.configs = TEST_CONFIGS, .memory = 64 << 20, .deepest = true};
-
 	*why = (struct reason){.value = VAL_NONE};
 	if (plainly_wrong_read(sub, why))
 		return;
-	if (taken_too_often(sub, r->part, thinned, &r->words)) {
+	if (taken_too_often(sub, r->part, s->thinned, &r->words)) {
 		why->why = WHY_COUNTED;
 		return;
 	}
 	if (blocked_in_words(sub, why, &r->words))
 		return;
-	found_clear(f);
-	search(sub, &lim, f);
-	*why = (struct reason){.why = WHY_SEARCH, .value = VAL_NONE};
-	for (uint32_t i = 0; i < sub->n && f->verdict == NOT_LINEARIZABLE; i++) {
-		bool in = sub->ops[i].unknown;
-		for (uint32_t k = 0; k < f->norder; k++)
-			in |= f->order[k] == i;
-		if (!in && (!why->nop || sub->ops[i].ret < sub->ops[why->op[0]].ret)) {
-			why->nop = 1;
-			why->op[0] = i;
-		}
-	}
+	*why = (struct reason){.why = WHY_SEARCH, .value = VAL_NONE, .op = {first_stuck(s, sub)}};
+	why->nop = why->op[0] != NEVER;
 }
 
 static void name_reason(struct part_result *r, struct shrinker *s)
@@ -306,7 +294,7 @@ static void name_reason(struct part_result *r, struct shrinker *s)
 	part_sub(&sub, s->p, s->keep, map);
 	monitor(&sub, &f, &why);
 	if (f.verdict != NOT_LINEARIZABLE || why.why == WHY_SEARCH || s->thinned)
-		name_without_monitor(&sub, r, s->thinned, &f, &why);
+		name_without_monitor(&sub, r, s, &why);
 	r->why = why;
 	for (uint32_t i = 0; i < why.nop; i++)
 		r->why.op[i] = s->map[map[why.op[i]]];
