@@ -35,6 +35,14 @@ struct isolation {
 	bool *out;             /* by operation: what an attempt leaves out */
 };
 
+/* A user's state may grow with each step and be copied by each. Nothing tells whether it does, so some hundred replays are always allowed. */
+static uint64_t growth_cost(const struct part *p, uint64_t steps)
+{
+	enum { MOST = 2000000 };
+
+	return part_of_key(p, 0)->model->user ? MIN(steps * steps / 4, (uint64_t)MOST) : 0;
+}
+
 /* The state after an order, without those that are `out` and those that are impossible then. What happened goes to `rest`, if there is one. */
 static state_t replay(struct shrinker *s, struct machine *m, const struct sequence *o, const bool *out, struct sequence *rest)
 {
@@ -42,15 +50,17 @@ static state_t replay(struct shrinker *s, struct machine *m, const struct sequen
 	state_t state = p->model->initial(m);
 	uint32_t n = 0;
 
-	s->work += STEP_COST * ((uint64_t)o->n + REPLAY_BEGIN) + p->n;
 	for (uint32_t i = 0; i < o->n; i++) {
 		state_t next = out && out[o->op[i]] ? STATE_BAD : p->model->step(m, state, &p->ops[o->op[i]]);
 		if (next == STATE_BAD)
 			continue;
 		state = next;
 		if (rest)
-			rest->op[n++] = o->op[i];
+			rest->op[n] = o->op[i];
+		n++;
 	}
+	s->work += STEP_COST * ((uint64_t)o->n + REPLAY_BEGIN) + p->n + growth_cost(p, n);
+	s->expired = s->opt->expired && s->opt->expired(s->opt->arg);
 	if (rest)
 		rest->n = n;
 	return state;

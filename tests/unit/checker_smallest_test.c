@@ -24,9 +24,19 @@ static void tell(struct story *s, int times, const char *ops)
 		}
 }
 
+static uint64_t steps;
+
+static void *counted_step(void *state, const struct simrun_op *op)
+{
+	steps++;
+	return own_step(state, op);
+}
+
+/* Where nothing is wanted, the budget must end. */
 static void expect_in_order(const struct story *s, unsigned order)
 {
-	struct model *m = model_of_user(&own_model, "own");
+	struct simrun_model counted = own_model;
+	struct model *m = model_of_user(&counted, "own");
 	struct linear_options opt = {.memory = DEFAULT_MEMORY, .explain = true};
 	struct linear_result r;
 	struct buf found = {0};
@@ -35,6 +45,8 @@ static void expect_in_order(const struct story *s, unsigned order)
 	struct err e = {0};
 	uint32_t line;
 
+	counted.step = counted_step;
+	steps = 0;
 	assert_int_equal(hist_parse(&h, "story", xstrdup(s->text.data), s->text.len, FMT_AUTO, &e), 0);
 	assert_int_equal(parts_build(&ps, &h, m, VAL_NONE, order, &e, &line), 0);
 	linear_check(&ps, &opt, &r);
@@ -42,8 +54,9 @@ static void expect_in_order(const struct story *s, unsigned order)
 	assert_int_equal(r.verdict, NOT_LINEARIZABLE);
 	for (uint32_t i = 0; i < r.part->ncore; i++)
 		buf_addf(&found, " %u", r.part->core[i]);
-	assert_string_equal(found.data, s->wanted.data);
-	assert_false(r.part->core_unsure);
+	if (s->wanted.len)
+		assert_string_equal(found.data, s->wanted.data);
+	assert_int_equal(r.part->core_unsure, !s->wanted.len);
 	buf_clear(&found);
 	linear_clear(&r);
 	parts_clear(&ps);
@@ -117,6 +130,18 @@ static void who_only_waits_for_a_wrong_result_is_not_blamed(void **state)
 	buf_clear(&s.wanted);
 }
 
+static void steps_that_may_be_slow_are_few(void **state)
+{
+	struct story s = {0};
+
+	(void)state;
+	tell(&s, 3000, "add 1 0");
+	tell(&s, 1, "read 0 -1");
+	expect_in_order(&s, ORDER_REALTIME);
+	assert_in_range(steps, 1, 2000000);
+	buf_clear(&s.text);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -127,6 +152,7 @@ int main(void)
 		cmocka_unit_test(an_acquire_that_was_released_is_not_blamed),
 		cmocka_unit_test(additions_that_undo_each_other_go_together),
 		cmocka_unit_test(who_only_waits_for_a_wrong_result_is_not_blamed),
+		cmocka_unit_test(steps_that_may_be_slow_are_few),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
