@@ -440,6 +440,15 @@ static void drop_real_time(struct part *p)
 	p->nedges = n;
 }
 
+uint64_t saturate_cost(const struct part *p)
+{
+	if (p->realtime || !p->n)
+		return 0;
+	if (part_of_key(p, 0)->model->user) /* no rule looks at pairs: there is only close() */
+		return p->n > MAX_OPS ? 0 : (p->n + p->nedges) * (p->n / 64ull);
+	return 4ull * p->n * p->n;
+}
+
 void saturate(struct part *p, struct found *f)
 {
 	struct saturation s = {.p = p, .words = p->n / 64 + 1, .edges = p->edges, .n = p->nedges, .cap = p->nedges};

@@ -59,6 +59,8 @@ void search(const struct part *p, const struct limits *lim, struct found *f);
 /* saturate.c: new edges for p: the old ones and what follows from the results; where they alone order it, also the order in which to try
  * the operations, as returns. The verdict, if that is enough to know it. */
 void saturate(struct part *p, struct found *f);
+/* About how many operations that looks at, where there is no real time. */
+uint64_t saturate_cost(const struct part *p);
 /* nested.c: the verdict for a stack whose values are unique. before: by operation, the set of those before it; topological: an order
  * that they allow. */
 void nested_order(const struct part *p, const uint64_t *before, const uint32_t *topological, struct found *f);

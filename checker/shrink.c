@@ -106,7 +106,7 @@ enum verdict test_part(struct shrinker *s, const struct part *p)
 
 	s->expired = lim.expired && lim.expired(lim.arg);
 	s->work += TEST_BEGIN * TEST_COST + s->p->n + 10 * (s->p->nedges + p->nedges);
-	s->work += (uint64_t)p->n * (TEST_COST + (p->realtime ? 0 : 4 * (uint64_t)p->n)); /* saturate() looks at pairs */
+	s->work += (uint64_t)p->n * TEST_COST + saturate_cost(p);
 	decide(p, &lim, &f, &why, &by_monitor);
 	s->work += f.visited * TEST_COST;
 	v = f.verdict;

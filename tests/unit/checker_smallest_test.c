@@ -142,6 +142,18 @@ static void steps_that_may_be_slow_are_few(void **state)
 	buf_clear(&s.text);
 }
 
+static void a_long_history_without_real_time(void **state)
+{
+	struct story s = {0};
+
+	(void)state;
+	tell(&s, 10000, "put 1 0, get 0 1");
+	tell(&s, 1, "*put 7 0, *put 3 0, *get 0 7");
+	expect_in_order(&s, ORDER_PROCESS);
+	buf_clear(&s.text);
+	buf_clear(&s.wanted);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -153,6 +165,7 @@ int main(void)
 		cmocka_unit_test(additions_that_undo_each_other_go_together),
 		cmocka_unit_test(who_only_waits_for_a_wrong_result_is_not_blamed),
 		cmocka_unit_test(steps_that_may_be_slow_are_few),
+		cmocka_unit_test(a_long_history_without_real_time),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
