@@ -520,7 +520,7 @@ static bool isolate_core(struct part_result *r, const struct linear_options *opt
 		misfit = s.map[i] == last ? i : misfit;
 	done = isolate(&s, misfit, &misfit);
 	part_sub(&left, &core, s.keep, r->core);
-	r->core_unsure = !done && (r->core_unsure || left.n < core.n);
+	r->core_unsure = !done;
 	r->ncore = left.n;
 	for (uint32_t i = 0; i < left.n; i++)
 		r->core[i] = s.map[r->core[i]];

@@ -781,6 +781,13 @@ lines '{"f":"delete-min","output":"a","start":1,"end":9}' '{"f":"insert","value"
 	'{"f":"delete-min","output":"","start":4,"end":5}' '{"f":"delete-min","output":"a","start":6,"end":7}' \
 	'{"f":"insert","value":"a","start":10,"end":11}'
 t 1 'twice' "taken twice before it is put in again" "$tmp/told.jsonl"
+# sums KEYS N: N additions to each key, and a read that misses one.
+sums() {
+	awk -v keys="$1" -v n="$2" 'BEGIN { for (k = 0; k < keys; k++) for (i = 0; i <= n; i++)
+		printf "{\"key\":%d,\"f\":%s,\"start\":%d,\"end\":%d}\n", k, i < n ? "\"add\",\"value\":1" : "\"read\",\"output\":" (n - 1), 2 * i, 2 * i + 1 }' >"$tmp/sums.jsonl"
+}
+sums 1 10000
+t 1 'a small failing history' "not called the smallest where the budget ended" -model counter -timeline none "$tmp/sums.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
