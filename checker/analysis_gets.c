@@ -127,7 +127,7 @@ static void judge(struct analyst *x, const struct parts *ps, const uint32_t *ori
 		for (uint32_t k = res.n; k-- > 0;)
 			if (res.part[k].verdict == NOT_LINEARIZABLE)
 				bad = &res.part[k];
-		explain(bad, x->opt->limits);
+		explain(bad, x->opt->limits, &(uint64_t){0});
 		for (uint32_t i = bad->ncore; i-- > 0 && n < ARRAY_LEN(ops);)
 			ops[n++] = origin[bad->part->ops[bad->core[i]].op];
 		found_wrong(x->a, "wrong-get", n, ops, "%s%s", bad->words.data, ps->h->nedges == x->h->nedges ? "" :

@@ -502,11 +502,11 @@ static bool wants_isolation(const struct part_result *r)
 }
 
 /* Where the rules have come to an end. Has the reason become another one? */
-static bool isolate_core(struct part_result *r, const struct linear_options *opt, uint32_t last)
+static bool isolate_core(struct part_result *r, const struct linear_options *opt, uint32_t last, uint64_t *spent)
 {
 	struct part core, left;
 	struct shrinker s = {.p = &core, .opt = opt, .configs = test_configs(opt, r->visited), .keep = xcalloc(r->part->n + 1, 1),
-	                     .map = xnewn(uint32_t, r->ncore + 1)};
+	                     .map = xnewn(uint32_t, r->ncore + 1), .spent = *spent};
 	struct buf words = {0};
 	struct reason why = {.value = VAL_NONE};
 	uint32_t misfit = NEVER;
@@ -519,6 +519,7 @@ static bool isolate_core(struct part_result *r, const struct linear_options *opt
 	for (uint32_t i = 0; i < core.n; i++)
 		misfit = s.map[i] == last ? i : misfit;
 	done = isolate(&s, misfit, &misfit);
+	*spent += s.work;
 	part_sub(&left, &core, s.keep, r->core);
 	r->core_unsure = !done;
 	r->ncore = left.n;
@@ -540,7 +541,7 @@ static bool isolate_core(struct part_result *r, const struct linear_options *opt
 	return other;
 }
 
-void explain(struct part_result *r, const struct linear_options *opt)
+void explain(struct part_result *r, const struct linear_options *opt, uint64_t *spent)
 {
 	const struct part *p = r->part;
 	struct shrinker s = {.p = p, .opt = opt, .configs = test_configs(opt, r->visited),
@@ -576,7 +577,7 @@ void explain(struct part_result *r, const struct linear_options *opt)
 			if (s.keep[i])
 				r->core[r->ncore++] = s.map[i];
 	}
-	if (!wants_isolation(r) || !isolate_core(r, opt, last))
+	if (!wants_isolation(r) || !isolate_core(r, opt, last, spent))
 		tell_copies(r, s.thinned);
 	if (!r->prefix_line)
 		find_order_prefix(r, opt);

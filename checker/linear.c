@@ -294,12 +294,14 @@ void linear_check(const struct parts *ps, const struct linear_options *given, st
 
 void linear_explain(const struct linear_options *opt, struct linear_result *res)
 {
+	uint64_t spent = 0;
+
 	if (opt->explain)
 		for (uint32_t i = 0; i < res->n; i++)
 			if (res->part[i].verdict == NOT_LINEARIZABLE)
-				explain(&res->part[i], opt);
+				explain(&res->part[i], opt, &spent);
 	if (opt->explain && res->global && res->whole.verdict == NOT_LINEARIZABLE)
-		explain(&res->whole, opt);
+		explain(&res->whole, opt, &spent);
 }
 
 static void result_clear(struct part_result *r)

@@ -60,8 +60,8 @@ void linear_clear(struct linear_result *r);
 /* One part: monitor, then search; a claimed order is verified, or it is a bug of ours. */
 void decide(const struct part *p, const struct limits *lim, struct found *f, struct reason *why, bool *by_monitor);
 
-/* explain.c */
-void explain(struct part_result *r, const struct linear_options *opt);
+/* explain.c; spent: of the budget that the keys share, 0 at first. */
+void explain(struct part_result *r, const struct linear_options *opt, uint64_t *spent);
 /* words.c */
 void put_in_words(const struct part *p, const struct reason *why, struct buf *b);
 /* "B's read (line 16)" */

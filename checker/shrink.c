@@ -61,9 +61,13 @@ uint64_t test_configs(const struct linear_options *opt, uint64_t visited)
 	return generosity(opt) * MIN(MAX(2 * visited, (uint64_t)TEST_CONFIGS), (uint64_t)PREFIX_CONFIGS);
 }
 
+/* Each key has half of what those before it have left of two budgets, and always enough for a short history. */
 bool go_on(const struct shrinker *s, uint64_t more)
 {
-	return s->work + more < generosity(s->opt) * MAX_WORK && !s->expired;
+	enum { LEAST_SHARE = 50 };
+	uint64_t all = generosity(s->opt) * MAX_WORK;
+
+	return s->work + more < all - MIN(s->spent / 2, all - all / LEAST_SHARE) && !s->expired;
 }
 
 struct limits test_limits(const struct shrinker *s, const struct part *p)

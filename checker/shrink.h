@@ -16,6 +16,7 @@ struct shrinker {
 	bool copies_tried; /* thin_out() could tell which of the equal elements that are left matter */
 	bool expired;   /* the safety net of real time */
 	uint64_t work;
+	uint64_t spent; /* the work for other keys before */
 	uint64_t configs; /* what a test may visit: what fails like the whole takes about as long */
 };
 

@@ -788,6 +788,8 @@ sums() {
 }
 sums 1 10000
 t 1 'a small failing history' "not called the smallest where the budget ended" -model counter -timeline none "$tmp/sums.jsonl"
+sums 20 1500
+t 1 '"minimal_complete":true.*"minimal_complete":false' "failing keys share a budget" -model counter -json - -timeline none "$tmp/sums.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
