@@ -495,10 +495,11 @@ static bool names(const struct reason *w, uint32_t op)
 }
 
 /* What the rules leave proves by itself that the whole fails, so it stays if it is short or a plain sentence sums it up. Of a counter they
- * leave every addition. */
+ * leave every addition, of a lease every renewal. */
 static bool wants_isolation(const struct part_result *r)
 {
-	return r->core_unsure || (r->ncore > FEW && (is_about_core(&r->why) || r->part->model == &model_counter));
+	return r->core_unsure || r->part->model == &model_lease ||
+	       (r->ncore > FEW && (is_about_core(&r->why) || r->part->model == &model_counter));
 }
 
 /* Where the rules have come to an end. Has the reason become another one? */

@@ -790,6 +790,8 @@ sums 1 10000
 t 1 'a small failing history' "not called the smallest where the budget ended" -model counter -timeline none "$tmp/sums.jsonl"
 sums 20 1500
 t 1 '"minimal_complete":true.*"minimal_complete":false' "failing keys share a budget" -model counter -json - -timeline none "$tmp/sums.jsonl"
+printf '{"process":%d,"f":"%s","value":100,"output":true,"start":%d,"end":%d}\n' 0 acquire 1 2 0 renew 3 4 0 renew 5 6 0 renew 7 8 1 acquire 9 10 >"$tmp/renewed.jsonl"
+t 1 'smallest failing history, 2 of 5' "renewals that make no difference" -model lease -timeline none "$tmp/renewed.jsonl"
 t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
