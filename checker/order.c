@@ -305,6 +305,7 @@ int order_build(struct order_graph *g, struct history *h, unsigned order, struct
 
 bool order_among(struct order_graph *left, const struct order_graph *og, const uint32_t *number, uint32_t n, size_t reach)
 {
+	enum { EDGE_COST = 8 }; /* without one that many come before and many after, there would be an edge for each pair */
 	struct graph g = {.nodes = n};
 	uint32_t *queue = xnewn(uint32_t, n + 1), *seen = xnewn(uint32_t, n + 1);
 	size_t cap = 0;
@@ -313,7 +314,8 @@ bool order_among(struct order_graph *left, const struct order_graph *og, const u
 	find_successors(&g, og);
 	for (uint32_t from = 0; from < n; from++) {
 		uint32_t head = 0, tail = number[from] != OP_NONE;
-		for (queue[0] = from; head < tail && head <= reach; head++)
+		size_t added = 0;
+		for (queue[0] = from; head < tail && head <= reach && added <= reach / EDGE_COST; head++)
 			for (uint32_t k = g.succ_at[queue[head]]; k < g.succ_at[queue[head] + 1]; k++) {
 				uint32_t to = g.succ[k];
 				if (seen[to] == from + 1)
@@ -321,10 +323,12 @@ bool order_among(struct order_graph *left, const struct order_graph *og, const u
 				seen[to] = from + 1;
 				if (number[to] == OP_NONE)
 					queue[tail++] = to;
-				else
+				else if (!head || ++added <= reach / EDGE_COST)
 					add_edge(left, &cap, from, to);
+				else
+					break;
 			}
-		all &= head == tail;
+		all &= head == tail && added <= reach / EDGE_COST;
 	}
 	free(g.succ_at);
 	free(g.succ);

@@ -154,6 +154,21 @@ static void a_long_history_without_real_time(void **state)
 	buf_clear(&s.wanted);
 }
 
+static void no_edge_for_each_pair_around_a_barrier(void **state)
+{
+	enum { N = 200, REACH = 40 };
+	struct edge edges[N];
+	struct order_graph all = {.edges = edges, .n = N}, left = {0};
+	uint32_t number[N + 1] = {[N] = OP_NONE};
+
+	(void)state;
+	for (uint32_t i = 0; i < N; i++)
+		edges[i] = i < N / 2 ? (struct edge){i, N} : (struct edge){N, i};
+	assert_false(order_among(&left, &all, number, N + 1, REACH));
+	assert_in_range(left.n, 1, N / 2 * REACH);
+	order_clear(&left);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -166,6 +181,7 @@ int main(void)
 		cmocka_unit_test(who_only_waits_for_a_wrong_result_is_not_blamed),
 		cmocka_unit_test(steps_that_may_be_slow_are_few),
 		cmocka_unit_test(a_long_history_without_real_time),
+		cmocka_unit_test(no_edge_for_each_pair_around_a_barrier),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
