@@ -278,10 +278,8 @@ static void name_without_monitor(struct part *sub, struct part_result *r, const 
 		why->why = WHY_COUNTED;
 		return;
 	}
-	if (blocked_in_words(sub, why, &r->words))
-		return;
-	*why = (struct reason){.why = WHY_SEARCH, .value = VAL_NONE, .op = {first_stuck(s, sub)}};
-	why->nop = why->op[0] != NEVER;
+	if (!blocked_in_words(sub, why, &r->words))
+		*why = first_stuck(s, sub);
 }
 
 static void name_reason(struct part_result *r, struct shrinker *s)
@@ -502,6 +500,16 @@ static bool wants_isolation(const struct part_result *r)
 	       (r->ncore > FEW && (is_about_core(&r->why) || r->part->model == &model_counter));
 }
 
+/* Where too many are left to try every order, a reason that tells their number is still said anew. */
+static bool core_in_words(const struct shrinker *s, const struct part *core, const struct part_result *r, struct reason *why, struct buf *b)
+{
+	if (!blocked_in_words(core, why, b) && r->why.why == WHY_SEARCH) {
+		*why = first_stuck(s, core);
+		put_in_words(core, why, b);
+	}
+	return b->len > 0;
+}
+
 /* Where the rules have come to an end. Has the reason become another one? */
 static bool isolate_core(struct part_result *r, const struct linear_options *opt, uint32_t last, uint64_t *spent)
 {
@@ -526,7 +534,7 @@ static bool isolate_core(struct part_result *r, const struct linear_options *opt
 	r->ncore = left.n;
 	for (uint32_t i = 0; i < left.n; i++)
 		r->core[i] = s.map[r->core[i]];
-	other = left.n < core.n && (is_about_core(&r->why) || !names(&r->why, s.map[misfit])) && blocked_in_words(&left, &why, &words);
+	other = left.n < core.n && (is_about_core(&r->why) || !names(&r->why, s.map[misfit])) && core_in_words(&s, &left, r, &why, &words);
 	if (other) {
 		r->why = why;
 		for (uint32_t i = 0; i < why.nop; i++)

@@ -179,14 +179,14 @@ static uint32_t find_suspects(const struct part *p, const struct sequence *o, ui
 	return n;
 }
 
-uint32_t first_stuck(const struct shrinker *s, const struct part *failing)
+struct reason first_stuck(const struct shrinker *s, const struct part *failing)
 {
 	uint32_t suspects[MAX_SUSPECTS];
 	struct found f;
 	bool any = longest_order(s, failing, &f) && find_suspects(failing, &(struct sequence){f.order, f.norder}, suspects);
 
 	found_clear(&f);
-	return any ? suspects[0] : NEVER;
+	return (struct reason){.why = WHY_SEARCH, .value = VAL_NONE, .op = {any ? suspects[0] : 0}, .nop = any};
 }
 
 static void take_rest(struct isolation *t)

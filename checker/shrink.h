@@ -42,7 +42,7 @@ bool rules_end(struct shrinker *s);
 /* isolate.c: leave out what has no part in why one operation fits into no order, whatever the model. It sets all of `keep`. last: as above.
  * False: the budget ended; then *misfit, that operation, may be NEVER, and all is kept. */
 bool isolate(struct shrinker *s, uint32_t last, uint32_t *misfit);
-/* Of the operations that cannot follow the longest order, the one that returned first; NEVER: not found within the budget. */
-uint32_t first_stuck(const struct shrinker *s, const struct part *failing);
+/* Of the operations that cannot follow the longest order, the one that returned first, if it is found within the budget. */
+struct reason first_stuck(const struct shrinker *s, const struct part *failing);
 
 #endif

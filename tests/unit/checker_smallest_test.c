@@ -54,6 +54,8 @@ static void expect_in_order(const struct story *s, unsigned order)
 	assert_int_equal(r.verdict, NOT_LINEARIZABLE);
 	for (uint32_t i = 0; i < r.part->ncore; i++)
 		buf_addf(&found, " %u", r.part->core[i]);
+	assert_non_null(strstr(r.part->words.data, "(line "));
+	assert_int_equal(atoi(strstr(r.part->words.data, "these ") + strlen("these ")), r.part->ncore);
 	if (s->wanted.len)
 		assert_string_equal(found.data, s->wanted.data);
 	assert_int_equal(r.part->core_unsure, !s->wanted.len);
@@ -135,10 +137,10 @@ static void steps_that_may_be_slow_are_few(void **state)
 	struct story s = {0};
 
 	(void)state;
-	tell(&s, 3000, "add 1 0");
+	tell(&s, 5000, "add 1 0, add 0 0");
 	tell(&s, 1, "read 0 -1");
 	expect_in_order(&s, ORDER_REALTIME);
-	assert_in_range(steps, 1, 2000000);
+	assert_in_range(steps, 1, 3000000);
 	buf_clear(&s.text);
 }
 
