@@ -35,7 +35,7 @@ struct isolation {
 	bool *out;             /* by operation: what an attempt leaves out */
 };
 
-/* A user's state may grow with each step and be copied by each. Nothing tells whether it does, so some hundred replays are always allowed. */
+/* A user's state may grow with each step and be copied by each. Nothing tells whether it does, so some hundred replays are allowed. */
 static uint64_t growth_cost(const struct part *p, uint64_t steps)
 {
 	enum { MOST = 2000000 };
@@ -197,7 +197,7 @@ static void take_rest(struct isolation *t)
 	t->rest = old;
 }
 
-/* Others may only wait for the misfit: it is `last`, or else the one without which most have an order. False: none was found within the budget. */
+/* Others may only wait for the misfit: it is `last`, or else the one without which most have an order. False: the budget ended. */
 static bool find_misfit(struct isolation *t, uint32_t last)
 {
 	struct shrinker *s = t->s;
