@@ -492,12 +492,11 @@ static bool names(const struct reason *w, uint32_t op)
 	return false;
 }
 
-/* What the rules leave proves by itself that the whole fails, so it stays if it is short or a plain sentence sums it up. Of a counter they
- * leave every addition, of a lease every renewal. */
+/* What the rules leave proves by itself that the whole fails, so it stays if a plain sentence sums it up. But of a counter they leave
+ * every addition. */
 static bool wants_isolation(const struct part_result *r)
 {
-	return r->core_unsure || r->part->model == &model_lease ||
-	       (r->ncore > FEW && (is_about_core(&r->why) || r->part->model == &model_counter));
+	return r->core_unsure || (r->ncore > 3 && is_about_core(&r->why)) || (r->ncore > FEW && r->part->model == &model_counter);
 }
 
 /* Where too many are left to try every order, a reason that tells their number is still said anew. */
@@ -540,7 +539,7 @@ static bool isolate_core(struct part_result *r, const struct linear_options *opt
 		for (uint32_t i = 0; i < why.nop; i++)
 			r->why.op[i] = r->core[why.op[i]];
 		buf_reset(&r->words);
-		buf_adds(&r->words, words.data);
+		buf_addf(&r->words, "%s%s", words.data, why.why == WHY_COUNTED ? "; others that make no difference are left out" : "");
 	}
 	buf_clear(&words);
 	part_sub_clear(&left);

@@ -10,11 +10,13 @@
  *   with those there is still no order at all.
  *
  * So what the misfit observed stays, and leaving out never makes a new obstacle, such as an acquire that has lost its release. Where no
- * obstacles are found, as for a value that nobody wrote, the state that the misfit meets stays the same instead.
+ * obstacles are found, as for a value that nobody wrote, what the misfit should have returned stays the same instead; if that is
+ * not known either, the state that it meets.
  */
 #include "checker/shrink.h"
 
 #include "base/mem.h"
+#include "checker/user.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,6 +33,7 @@ struct isolation {
 	struct sequence order; /* of all others that are kept */
 	struct sequence rest;  /* room for another one */
 	bool *obstacle;        /* by operation; NULL: none were found */
+	uint32_t source;       /* without obstacles: the operation whose input the misfit should have returned; NEVER: not known */
 	bool same_state;       /* the misfit must meet the state that it meets now */
 	bool *out;             /* by operation: what an attempt leaves out */
 };
@@ -43,7 +46,7 @@ static uint64_t growth_cost(const struct part *p, uint64_t steps)
 	return part_of_key(p, 0)->model->user ? MIN(steps * steps / 4, (uint64_t)MOST) : 0;
 }
 
-/* The state after an order, without those that are `out` and those that are impossible then. What happened goes to `rest`, if there is one. */
+/* The state after an order, without those that are `out` or impossible then. What happened goes to `rest`, if there is one. */
 static state_t replay(struct shrinker *s, struct machine *m, const struct sequence *o, const bool *out, struct sequence *rest)
 {
 	const struct part *p = s->p;
@@ -288,7 +291,9 @@ static bool leave(struct isolation *t, const uint32_t *op, uint32_t n)
 	state = replay(s, &m, &t->order, t->out, &t->rest);
 	mark(t->out, op, n, false);
 	same = !t->obstacle || fits(t, &m, replay(s, &m, &t->rest, t->obstacle, NULL));
-	if (same && t->same_state)
+	if (t->source != NEVER)
+		same = user_could_return(&m, state, t->misfit, t->source);
+	else if (same && t->same_state)
 		same = state_of_key(&m, state, t->misfit) == state_of_key(&m, replay(s, &m, &t->order, NULL, NULL), t->misfit);
 	machine_clear(&m);
 	if (!same || !fails_with(t, &t->rest))
@@ -373,6 +378,19 @@ static void leave_cycles(struct isolation *t, uint32_t least)
 	free(state);
 }
 
+static void find_source(struct isolation *t)
+{
+	struct machine m;
+	state_t state;
+
+	machine_init(&m, t->s->p);
+	state = replay(t->s, &m, &t->order, NULL, NULL);
+	for (uint32_t i = t->order.n; i-- > 0 && t->source == NEVER;)
+		if (user_could_return(&m, state, t->misfit, t->order.op[i]))
+			t->source = t->order.op[i];
+	machine_clear(&m);
+}
+
 static void find_obstacles(struct isolation *t)
 {
 	t->same_state = true;
@@ -380,6 +398,8 @@ static void find_obstacles(struct isolation *t)
 	if (!guess_obstacles(t)) {
 		free(t->obstacle);
 		t->obstacle = NULL;
+		if (part_of_key(t->s->p, t->misfit)->model->user)
+			find_source(t);
 		return;
 	}
 	leave_idle(t);
@@ -416,7 +436,8 @@ static void leave_all(struct isolation *t)
 bool isolate(struct shrinker *s, uint32_t last, uint32_t *misfit)
 {
 	uint32_t n = s->p->n;
-	struct isolation t = {.s = s, .order.op = xnewn(uint32_t, n + 1), .rest.op = xnewn(uint32_t, n + 1), .out = xcalloc(n + 1, 1)};
+	struct isolation t = {.s = s, .source = NEVER, .order.op = xnewn(uint32_t, n + 1), .rest.op = xnewn(uint32_t, n + 1),
+	                      .out = xcalloc(n + 1, 1)};
 	bool found = find_misfit(&t, last);
 
 	memset(s->keep, true, n);

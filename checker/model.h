@@ -37,7 +37,8 @@ struct simrun_model {
 	/* The first state. initial: JSON from -initial, or NULL. */
 	void *(*init)(const char *initial);
 	/* The state after op in `state`, or NULL when op cannot happen there with this output. May return `state`
-	 * itself. With status SIMRUN_UNKNOWN the state after op has taken effect. */
+	 * itself. With status SIMRUN_UNKNOWN the state after op has taken effect. To explain a violation it is also
+	 * asked in other orders, and with another integer or string of the history as the output. */
 	void *(*step)(void *state, const struct simrun_op *op);
 	bool (*equal)(const void *a, const void *b);
 	uint64_t (*hash)(const void *state);

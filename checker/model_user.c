@@ -108,6 +108,25 @@ static state_t step(struct machine *m, state_t s, const struct lop *l)
 	return next == m->user[s] ? s : intern(m, next);
 }
 
+bool user_could_return(struct machine *m, state_t s, uint32_t i, uint32_t other)
+{
+	const struct part *p = m->part, *own = part_of_key(p, i);
+	const struct simrun_model *u = own->model->user;
+	const struct simrun_op *from = part_of_key(p, other)->user_ops[lop_of_key(p, other)->list];
+	struct simrun_op op = *own->user_ops[lop_of_key(p, i)->list];
+	struct machine *key = p->subs ? &m->subs[p->ops[i].list] : m;
+	void *state = key->user[state_of_key(m, s, i)], *next;
+
+	if (op.output_is_int ? !from->input_is_int : *op.output != '"' || *from->input != '"')
+		return false;
+	op.output = from->input;
+	op.output_int = from->input_int;
+	next = u->check && u->check(&op) ? NULL : u->step(state, &op);
+	if (next && next != state)
+		intern(key, next);
+	return next != NULL;
+}
+
 static void print(struct machine *m, state_t s, struct buf *b)
 {
 	char text[256] = "";

@@ -658,7 +658,7 @@ fenced-mutex|fence of the past: 1.s acquire \(line 3\) .* fence 5|1 acquire null
 reentrant-fenced-mutex|another fence: 1.s acquire \(line 2\) .* held by 1, fence 5|1 acquire null 5 0 1;1 acquire null 6 2 3
 reentrant-fenced-mutex|two holders: 2.s acquire \(line 2\) .* held by 1, fence 5|1 acquire null 5 0 1;2 acquire null 6 2 3
 mutex|not the holder: it was given back 2 times, and taken only 1|1 acquire null true 0 4;2 release null true 1 6;1 release null true 5 7
-mutex|two holders: it was taken 3 times, and given back only 1|1 acquire null true 0 4;2 release null true 1 6;1 acquire null true 5 9;2 acquire null true 7 10
+mutex|two holders: 1.s acquire .line 3. .* .line 4. .*; others that make no difference are left out|1 acquire null true 0 4;2 release null true 1 6;1 acquire null true 5 9;2 acquire null true 7 10
 reentrant-mutex|two holders: 1.s acquire .line 1. succeeded and 2.s acquire .line 2. succeeded|1 acquire null true 0 4;2 acquire null true 1 6;1 acquire null true 5 9
 reentrant-fenced-mutex|not both: 1.s acquire .line 1. succeeded and 1.s acquire .line 2. succeeded|1 acquire null 5 0 4;1 acquire null 6 1 6
 semaphore|no permit left: these 3 took 3 permits and gave 1 back, and there was 1|1 acquire 1 null 0 5;2 acquire 2 null 1 6;1 release 1 null 0 7

@@ -94,6 +94,12 @@ static void a_value_that_nobody_wrote_keeps_the_state_that_it_met(void **state)
 	expect("put 1 0, get 0 1, put 2 0", "*put 7 0", "get 0 7", "*get 0 99");
 }
 
+static void an_element_that_nobody_put_in_keeps_the_one_that_was_next(void **state)
+{
+	(void)state;
+	expect("enqueue 1 0, dequeue 0 1", "*enqueue 7 0", "enqueue 2 0", "*dequeue 0 99");
+}
+
 static void an_element_that_came_out_is_not_blamed(void **state)
 {
 	(void)state;
@@ -123,7 +129,7 @@ static void who_only_waits_for_a_wrong_result_is_not_blamed(void **state)
 	struct story s = {0};
 
 	(void)state;
-	tell(&s, 1, "*enqueue 1 0, *enqueue 2 0");
+	tell(&s, 1, "*enqueue 1 0, enqueue 2 0");
 	buf_adds(&s.text, "{\"process\":1,\"f\":\"dequeue\",\"output\":99,\"start\":10,\"end\":20}\n"
 	                  "{\"process\":2,\"f\":\"dequeue\",\"output\":2,\"start\":11,\"end\":12}\n");
 	buf_adds(&s.wanted, " 2");
@@ -176,6 +182,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_stale_read_keeps_the_write_that_it_saw),
 		cmocka_unit_test(a_value_that_nobody_wrote_keeps_the_state_that_it_met),
+		cmocka_unit_test(an_element_that_nobody_put_in_keeps_the_one_that_was_next),
 		cmocka_unit_test(an_element_that_came_out_is_not_blamed),
 		cmocka_unit_test(an_element_overtakes_another),
 		cmocka_unit_test(an_acquire_that_was_released_is_not_blamed),
