@@ -448,6 +448,7 @@ static void step(struct sim *s)
 	if (fault_next(s) <= s->kern.clock.now_ns)
 		fault_fire(s);
 	vclock_fire_due(&s->kern.clock);
+	waiting_hold_idle(s);
 	sim_kill_doomed(s);
 	if (s->finished)
 		return;

@@ -57,6 +57,7 @@ struct task {
 	struct proc *vfork_child; /* PARK_VFORK: the child it waits for */
 	struct counted counted; /* passes of counting sites */
 	struct probed probed;
+	uint64_t waits_since; /* the turn in which it began to wait in a call; 0: it does not */
 	bool exited;        /* the real thread has exited; a leader is reaped with the last of its process */
 };
 

@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 
 /* To leave the list and to come back costs as much as walking over some hundred. */
-enum { LISTED_MAX = 64 };
+enum { LISTED_MAX = 64, LONG_TURNS = 8192 };
 
 static bool gone(struct sim *s, struct task *t)
 {
@@ -20,11 +20,11 @@ static bool gone(struct sim *s, struct task *t)
 	return false;
 }
 
-void waiting_hold(struct sim *s, struct task *t)
+static void hold(struct sim *s, struct task *t)
 {
 	int status;
 
-	if (t->park != PARK_NOTIFY || s->tasks.len - s->nheld <= LISTED_MAX || ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) < 0 ||
+	if (t->park != PARK_NOTIFY || ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) < 0 ||
 	    notify_reply(s->listener, t->notify_id, -K_ERESTARTNOINTR) < 0)
 		return;
 	status = pt_wait(t->tid);
@@ -35,11 +35,30 @@ void waiting_hold(struct sim *s, struct task *t)
 		gone(s, t);
 }
 
+void waiting_hold(struct sim *s, struct task *t)
+{
+	t->waits_since = s->turn;
+	if (s->tasks.len - s->nheld > LISTED_MAX)
+		hold(s, t);
+}
+
+void waiting_hold_idle(struct sim *s)
+{
+	if (s->turn % LONG_TURNS)
+		return;
+	map_each(&s->tasks, i) {
+		struct task *t = s->tasks.vals[i];
+		if (t->waits_since && s->turn - t->waits_since >= LONG_TURNS && !t->thread->proc->doomed)
+			hold(s, t);
+	}
+}
+
 bool waiting_return(struct sim *s, struct task *t)
 {
 	static const volatile int no_flag;
 	long rc;
 
+	t->waits_since = 0;
 	if (!t->held)
 		return true;
 	t->held = false;

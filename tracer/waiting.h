@@ -15,6 +15,8 @@ struct task;
 
 /* The thread, in a notification, begins to wait. */
 void waiting_hold(struct sim *s, struct task *t);
+/* Between two turns: those that have waited for thousands of them leave the list too, however few there are. */
+void waiting_hold_idle(struct sim *s);
 /* Before anything is done with a thread that was picked. False: it is gone. */
 bool waiting_return(struct sim *s, struct task *t);
 /* It is about to be freed. */
