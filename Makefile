@@ -37,9 +37,10 @@ simrun: $(B)/simrun
 # The table of calls refers to its handlers weakly, so a program that is to have them must name their objects.
 HANDLERS := $(filter $(B)/tracer/sys_%.o $(B)/tracer/exec.o,$(OBJS))
 
+# Symbols are bound at once: else every run, a fork of the command, would bind them again.
 $(B)/simrun: $(B)/tracer/main.o $(B)/libsimrun.a
 	$(call say,LD $@)
-	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic $(LDFLAGS) -o $@ $< $(HANDLERS) $(B)/libsimrun.a $(LIBS)
+	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now $(LDFLAGS) -o $@ $< $(HANDLERS) $(B)/libsimrun.a $(LIBS)
 
 $(B)/libsimrun.a: $(LIBOBJS)
 	@rm -f $@

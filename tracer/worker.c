@@ -89,6 +89,7 @@ void worker_read(struct worker *w)
 		ssize_t n = read(w->pipe, buf_reserve(&w->in, CHUNK), CHUNK);
 		if (n > 0) {
 			w->in.len += (size_t)n;
+			w->ended |= result_complete(&w->in);
 		} else if (n == 0) {
 			close(w->pipe);
 			w->pipe = -1;

@@ -19,8 +19,8 @@ struct worker {
 	int pidfd;     /* readable when it has ended */
 	int pipe;      /* its result arrives here */
 	struct buf in;
-	bool ended;    /* reaped; `status` is as wait(2) gives it */
-	int status;
+	bool ended;    /* reaped, or its result is complete: the next run need not wait for the kernel to take its namespaces apart */
+	int status;    /* as wait(2) gives it */
 };
 
 /* Starts run(cfg). 0, or -1 with *e. */
