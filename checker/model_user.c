@@ -4,8 +4,48 @@
 #include "base/mem.h"
 
 #include <dlfcn.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+/* The operation that the user's code is asked about, for the handler of signals. Only one thread calls that code. */
+static const struct simrun_op *volatile asked;
+
+/* Its crash shall not look like ours. */
+static void on_crash(int sig)
+{
+	enum { CANNOT_CHECK = 125 };
+	const struct simrun_op *op = asked;
+
+	if (op) {
+		const char *words[] = {"simrun: the model crashed at operation \"", op->f, "\" with input ", op->input, " and output ",
+		                       op->output ? op->output : "NULL, since its outcome is unknown", "; see simrun-model(5)\n"};
+		for (size_t i = 0; i < ARRAY_LEN(words) && write(STDERR_FILENO, words[i], strlen(words[i])) >= 0; i++)
+			;
+		_exit(CANNOT_CHECK);
+	}
+	signal(sig, SIG_DFL);
+	raise(sig);
+}
+
+static void *user_step(const struct simrun_model *u, void *state, const struct simrun_op *op)
+{
+	asked = op;
+	state = u->step(state, op);
+	asked = NULL;
+	return state;
+}
+
+static const char *user_check(const struct simrun_model *u, const struct simrun_op *op)
+{
+	const char *wrong;
+
+	asked = op;
+	wrong = u->check ? u->check(op) : NULL;
+	asked = NULL;
+	return wrong;
+}
 
 static char *text_of(struct part *p, val x)
 {
@@ -38,7 +78,7 @@ static int compile(struct part *p, struct op *o, struct lop *l, struct err *e)
 	p->user_ops = xrealloc(p->user_ops, (p->nuser_ops + 1) * sizeof *p->user_ops);
 	p->user_ops[p->nuser_ops] = xmemdup(&u, sizeof u);
 	p->nuser_ops++;
-	wrong = m->check ? m->check(&u) : NULL;
+	wrong = user_check(m, &u);
 	if (wrong)
 		return err_set(e, 0, "history (model %s): operation \"%s\": %s", m->name, u.f, wrong);
 	l->code = C_USER;
@@ -102,7 +142,7 @@ static state_t step(struct machine *m, state_t s, const struct lop *l)
 		open.output_int = 0;
 		op = &open;
 	}
-	next = m->part->model->user->step(m->user[s], op);
+	next = user_step(m->part->model->user, m->user[s], op);
 	if (!next)
 		return l->unknown ? s : STATE_BAD;
 	return next == m->user[s] ? s : intern(m, next);
@@ -121,7 +161,7 @@ bool user_could_return(struct machine *m, state_t s, uint32_t i, uint32_t other)
 		return false;
 	op.output = from->input;
 	op.output_int = from->input_int;
-	next = u->check && u->check(&op) ? NULL : u->step(state, &op);
+	next = user_check(u, &op) ? NULL : user_step(u, state, &op);
 	if (next && next != state)
 		intern(key, next);
 	return next != NULL;
@@ -164,6 +204,8 @@ const struct model *model_load(const char *path, struct err *e)
 		err_set(e, 0, "'%s': a function of simrun_model is missing", path);
 		return NULL;
 	}
+	for (const int *sig = (const int[]){SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, 0}; *sig; sig++)
+		signal(*sig, on_crash);
 	return model_of_user(u, path);
 }
 

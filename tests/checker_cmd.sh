@@ -413,6 +413,8 @@ if ${CC:-cc} -shared -fPIC -I. -o "$tmp/max.so" examples/model/max_register.c; t
 	t 1 'longest linearizable prefix: before (the end of )?line 4, 4 of 5 operations invoked' "and the prefix, a write of which has not returned" -history "$tmp/open.jsonl" -model "$tmp/max.so" -timeline none
 	printf '{"f":"%s","%s":%d,"start":%d,"end":%d}\n' write value 3 1 2 write value 7 3 4 read output 0 5 6 >"$tmp/own.jsonl"
 	t 1 'smallest failing history, 2 of 3' "one write is enough" -model "$tmp/max.so" -timeline none "$tmp/own.jsonl"
+	sed "s/if (op->f\[0\] == 'w') /if (*op->output \&\& op->f[0] == 'w')/" examples/model/max_register.c | ${CC:-cc} -shared -fPIC -I. -o "$tmp/crash.so" -x c -
+	t 125 'the model crashed at operation "write" with input [0-9] and output NULL' "whose crash is told as its own" -model "$tmp/crash.so" -timeline none "$tmp/open.jsonl"
 	t 125 'operation "enqueue" is not one of read, write' "and has its operations" -history "$tmp/good.jsonl" -model "$tmp/max.so"
 	sed 's/"value":3,"time":20/"value":"x","time":20/' examples/model/good.jsonl >"$tmp/typed.jsonl"
 	t 125 'typed.jsonl:[0-9]+:[0-9]+: history \(model max-register\): operation "write": its value is not an integer' "and its own check" -history "$tmp/typed.jsonl" -model "$tmp/max.so"
