@@ -387,6 +387,8 @@ done
 wrong 'a kind with settings is the last word' "'partition' is not NAME=VALUE" -faults crash:rate=6/m,partition
 # What came to nothing says why.
 script 'n n1 gap 120 10000; wait'
+run a -faults crash,exempt=n1+n6
+clean 'an exempt node that never was is named' "$([ "$(grep '^warning: exempt' a.out)" = "warning: exempt: there was no node 'n6'; the nodes were: n1" ] || cat a.out)"
 run a -fault crash:node=n7,at=1s -fault 'partition:at=1s,groups=n1|n8' -fault errno:on=n9,call=read,errno=EIO -fault crash:node=driver,at=10ms
 for w in "crash.1 (there was no node 'n7'; the nodes were: n1)" "partition.1 (there was no node 'n8'; the nodes were: n1)" "errno.1 (there was no node 'n9'; the nodes were: n1)" \
 	'crash.2 (suppressed: it cannot be done to the driver)'; do

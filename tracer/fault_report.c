@@ -132,6 +132,18 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 	}
 }
 
+void fault_exempts_nobody(const struct sim *s, struct buf *warnings)
+{
+	const char *name;
+
+	for (char **x = s->faults ? s->faults->cfg->exempt : NULL; x && *x; x++)
+		if (missing_node(s->faults, *x, &name)) {
+			buf_addf(warnings, "exempt: there was no node '%s'; the nodes were: ", name);
+			add_nodes(s, warnings);
+			buf_addc(warnings, '\n');
+		}
+}
+
 void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle)
 {
 	const struct faults *fs = s->faults;
