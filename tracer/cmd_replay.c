@@ -8,13 +8,17 @@
 #include "tracer/result.h"
 #include "tracer/rundir.h"
 #include "tracer/runner.h"
+#include "tracer/timespec.h"
 
+#include <dirent.h>
+#include <fcntl.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 struct replay {
@@ -63,6 +67,24 @@ static void name_host_changes(struct replay *rp, const struct buf *paths)
 	}
 }
 
+/* The view has a working directory of its own (view.c), whose times tell nothing of the host's. Python, for one, lists it. */
+static void name_new_files(struct replay *rp, struct timespec since)
+{
+	enum { SHOWN = 5 };
+	struct dirent **list = NULL;
+	int n = scandir(".", &list, NULL, alphasort), shown = 0;
+
+	for (int i = 0; i < n; i++) {
+		const char *name = list[i]->d_name;
+		struct statx st;
+		if (*name != '.' && !statx(AT_FDCWD, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &st) && st.stx_mask & STATX_BTIME &&
+		    timespec_before(since, (struct timespec){st.stx_btime.tv_sec, st.stx_btime.tv_nsec}) && shown++ < SHOWN)
+			buf_addf(&rp->notes, "'%s' is new in the working directory, which a program may list: move it away\n", name);
+		free(list[i]);
+	}
+	free(list);
+}
+
 static void compare(void *ctx, struct seed_outcome *o)
 {
 	struct replay *rp = ctx;
@@ -87,6 +109,8 @@ static void compare(void *ctx, struct seed_outcome *o)
 		 "the replay differs: the run had determinism hash %016" PRIx64 " over %" PRIu64 " host calls", rp->rec.hash,
 		 rp->rec.calls);
 	name_host_changes(rp, &res->host_changes);
+	if (!rp->notes.len)
+		name_new_files(rp, o->cfg.since);
 	buf_clear(&res->details);
 	buf_add(&res->details, rp->notes.data, rp->notes.len);
 }

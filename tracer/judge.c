@@ -157,10 +157,13 @@ static void judge(const struct judging *j, struct history *h, struct run_result 
 	struct check c = {0};
 	struct err e = {0};
 	uint32_t line = 0;
-	int rc = set_options(j, &opt, &e);
+	int rc;
 
-	if (!rc)
-		rc = check_prepare(&c, h, &opt, &e, &line);
+	if (set_options(j, &opt, &e) < 0) { /* not known sooner: the script may have built the model */
+		set_verdict(res, CLASS_HARNESS, e.msg, e.msg);
+		return;
+	}
+	rc = check_prepare(&c, h, &opt, &e, &line);
 	if (!rc)
 		rc = check_run(&c, &e, &line);
 	if (rc < 0) {
