@@ -190,7 +190,7 @@ static void become_node(struct sim *s, struct node *n, struct proc *root, struct
 	hosts_node(s, n, launch_env(l, "SIMRUN_IP"));
 	adopt_tree(root, n);
 	stage_node_new(s, n);
-	sim_event(s, root, "node %s is up, incarnation %u", n->name, n->incarnation);
+	sim_event(s, root, "node %s is up, incarnation %u", n->name, n->incarnation + 1);
 	fault_node_up(s, n);
 }
 
@@ -419,7 +419,7 @@ int node_restart(struct sim *s, struct node *n)
 	if (h->held)
 		proc_set_alias(&s->kern, p, proc_seen_pid(h->held));
 	h->held = NULL;
-	sim_event(s, p, "node %s is up again, incarnation %u", n->name, n->incarnation);
+	sim_event(s, p, "node %s is up again, incarnation %u", n->name, n->incarnation + 1);
 	return 0;
 }
 
