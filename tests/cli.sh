@@ -422,6 +422,10 @@ run 124 '-timeout' -timeout 1s -seed 1 sh -c 'while :; do :; done'
 says out '-timeout: verdict' '^TIMEOUT seed 1 '
 run 1 'deadlock' -seed 1 sh -c 'kill -STOP $$'
 says out 'deadlock: class' ' deadlock: '
+${CC:-gcc} -g -D_GNU_SOURCE -pthread -o idle "$top/tests/guest/thread_idle.c"
+run 1 'deadlock after a long wait' -seed 1 ./idle deadlock
+says out 'deadlock after a long wait: backtrace' '#[0-9].* forgotten'
+rm idle
 rm -rf .simrun
 
 left() { # what is left of a command: processes of its session, files, mounts

@@ -210,6 +210,23 @@ int64_t pt_remote_notified(struct sim *s, struct task *t, long nr, const uint64_
 	return remote_result(s, t, nr, rc ? -1 : pt_wait(t->tid), &saved);
 }
 
+int pt_restart_aside(struct task *t)
+{
+	struct user_regs_struct r;
+	int status;
+
+	pt_getregs(t->tid, &r);
+	aim_remote(t, t->call.nr, t->call.arg, &r);
+	status = pt_to_exit(t->tid); /* from outside of a call that is its entry, before the filter */
+	if (status == -1 || !WIFSTOPPED(status))
+		return -ESRCH;
+	r.rip = t->ip;
+	r.orig_rax = (unsigned long)t->call.nr;
+	r.eflags &= ~(unsigned long long)RESUME_FLAG; /* a fault sets it */
+	pt_setregs(t->tid, &r);
+	return pt_cont(t->tid, 0);
+}
+
 /* A call number without a row, for which the filter notifies: never made by guests with this meaning. */
 enum { NR_INSTALL = 511 };
 

@@ -20,6 +20,7 @@ static inline int pt_event(int status)
 	return status >> 16;
 }
 enum { PT_SYSCALL_STOP = SIGTRAP | 0x80 };
+enum { RESUME_FLAG = 0x10000 }; /* of eflags */
 
 int pt_seize(pid_t tid);
 /* Waits for the thread's next stop or end; the status, or -1 when it is gone already. */
@@ -46,6 +47,8 @@ int pt_enter_dir(struct sim *s, struct task *t, int host_fd);
 int64_t pt_call_first(struct sim *s, struct task *t, long nr, uint64_t arg);
 /* Likewise: no PTRACE_INTERRUPT is pending any more. */
 int pt_shed_interrupt(pid_t tid);
+/* Lets a thread that is about to restart its call make it from the vDSO; it returns to t->ip all the same. 0 or -errno. */
+int pt_restart_aside(struct task *t);
 /* An OBSERVE handler answers without letting the kernel perform the call: skips it, with this result. */
 struct verdict observe_fail(struct call *c, int64_t result);
 

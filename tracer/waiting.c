@@ -1,9 +1,11 @@
 #include "tracer/waiting.h"
 
 #include "kernel/abi.h"
+#include "tracer/gmem.h"
 #include "tracer/notify.h"
 #include "tracer/ptrace.h"
 #include "tracer/sim.h"
+#include "tracer/trap.h"
 
 #include <errno.h>
 #include <string.h>
@@ -53,6 +55,25 @@ void waiting_hold_idle(struct sim *s)
 	}
 }
 
+/* A restart executes the call's instruction again, which others may have unmapped or overwritten meanwhile. */
+static bool restart(struct task *t)
+{
+	unsigned char code[2];
+
+	if (gm_read(t->tid, code, t->ip - sizeof code, sizeof code) || code[0] != 0x0f || code[1] != 0x05)
+		return !pt_restart_aside(t);
+	return !pt_cont(t->tid, 0);
+}
+
+/* That it is no longer executable shows only when it is tried. */
+static bool restart_after_fault(struct sim *s, struct task *t, int status)
+{
+	if (!WIFSTOPPED(status) || WSTOPSIG(status) != SIGSEGV)
+		return false;
+	restore_forced(s, t, SIGSEGV);
+	return !pt_restart_aside(t);
+}
+
 bool waiting_return(struct sim *s, struct task *t)
 {
 	static const volatile int no_flag;
@@ -63,12 +84,12 @@ bool waiting_return(struct sim *s, struct task *t)
 		return true;
 	t->held = false;
 	s->nheld--;
-	if (t->thread->proc->doomed || pt_cont(t->tid, 0) < 0)
+	if (t->thread->proc->doomed || !restart(t))
 		return gone(s, t);
 	/* Signals interrupt this, the ticking clock at the latest; -ENOENT may be about an earlier one, see ptrace.c. */
 	while ((rc = notify_recv(s->listener, s->notif, &no_flag)) == -EINTR || rc == -ENOENT) {
 		int status;
-		if (waitpid(t->tid, &status, __WALL | WNOHANG) == t->tid)
+		if (waitpid(t->tid, &status, __WALL | WNOHANG) == t->tid && !restart_after_fault(s, t, status))
 			return gone(s, t);
 	}
 	if (rc < 0 || s->notif->pid != (uint32_t)t->tid)
