@@ -22,12 +22,13 @@ static bool gone(struct sim *s, struct task *t)
 	return false;
 }
 
+/* The answer is that of report_stop_thread(): a core file shows it. */
 static void hold(struct sim *s, struct task *t)
 {
 	int status;
 
 	if (t->park != PARK_NOTIFY || ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) < 0 ||
-	    notify_reply(s->listener, t->notify_id, -K_ERESTARTNOINTR) < 0)
+	    notify_reply(s->listener, t->notify_id, -K_ERESTARTSYS) < 0)
 		return;
 	status = pt_wait(t->tid);
 	t->park = PARK_STOP;
