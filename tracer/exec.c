@@ -10,7 +10,6 @@
 #include "tracer/vdso.h"
 #include "tracer/vdso_image.h"
 #include "tracer/vfs.h"
-#include "tracer/waiting.h"
 
 #include "base/mem.h"
 
@@ -262,15 +261,9 @@ static void become_leader(struct sim *s, struct task *t)
 {
 	struct proc *p = t->thread->proc;
 
-	list_each_safe(th, tmp, &p->threads, struct thread, in_proc) {
-		struct task *o = thread_task(th);
-		if (o == t)
-			continue;
-		waiting_forget(s, o);
-		map_del(&s->tasks, (uint64_t)o->tid);
-		thread_dead(&s->kern, th);
-		free(o);
-	}
+	list_each_safe(th, tmp, &p->threads, struct thread, in_proc)
+		if (th != t->thread)
+			task_forget(s, thread_task(th));
 	if (t->tid == t->tgid)
 		return;
 	map_del(&s->tasks, (uint64_t)t->tid);

@@ -38,7 +38,7 @@ void vfork_release(struct sim *s, struct proc *child)
 	thread_wake(&s->kern, parent->thread);
 }
 
-static void forget_task(struct sim *s, struct task *t)
+void task_forget(struct sim *s, struct task *t)
 {
 	if (t->vfork_child && proc_host(t->vfork_child))
 		proc_host(t->vfork_child)->vfork_parent = NULL;
@@ -90,7 +90,7 @@ void task_ended(struct sim *s, struct task *t)
 	else
 		pt_wait(t->tid);
 	sim_event_of(s, p, EVENT_DETAIL, "thread %d exited", t->thread->tid);
-	forget_task(s, t);
+	task_forget(s, t);
 }
 
 struct ending ending_of(int status)
@@ -163,7 +163,7 @@ void proc_kill_now(struct sim *s, struct proc *p)
 			lived = !t->exited;
 		else if (!t->exited)
 			reap(t->tid);
-		forget_task(s, t);
+		task_forget(s, t);
 	}
 	if (lived)
 		reap(h->tgid);

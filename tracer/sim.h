@@ -212,6 +212,7 @@ void sim_kill_doomed(struct sim *s);
 
 /* exit.c */
 void task_ended(struct sim *s, struct task *t);     /* the real thread is gone and reaped */
+void task_forget(struct sim *s, struct task *t);    /* frees it, and lets go of all that it holds */
 void proc_finish(struct sim *s, struct proc *p);    /* the last thread is gone */
 void proc_kill_now(struct sim *s, struct proc *p);   /* a doomed process: kills and reaps its real threads */
 void vfork_release(struct sim *s, struct proc *child); /* the child has called exec or ended */
