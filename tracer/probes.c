@@ -18,7 +18,6 @@ enum {
 	SET_HITS = 8,    /* what it costs to set them and to take them away, in hits */
 	FRESH = 32,      /* so much likelier is what the thread has just met: most of the rest it never comes to */
 	REACH = 4,       /* fewer than 2^3 accesses behind a hit */
-	/* Set, the next instruction passes its breakpoint: hw_breakpoint_handler() in arch/x86/kernel/hw_breakpoint.c. */
 };
 
 /* Beyond it no debug register may point (arch_check_bp_in_kernelspace()); an access that faults may. */

@@ -20,7 +20,8 @@ static inline int pt_event(int status)
 	return status >> 16;
 }
 enum { PT_SYSCALL_STOP = SIGTRAP | 0x80 };
-enum { RESUME_FLAG = 0x10000 }; /* of eflags */
+/* Set in eflags, the next instruction passes its breakpoint: hw_breakpoint_handler() in arch/x86/kernel/hw_breakpoint.c. */
+enum { RESUME_FLAG = 0x10000 };
 
 int pt_seize(pid_t tid);
 /* Waits for the thread's next stop or end; the status, or -1 when it is gone already. */
