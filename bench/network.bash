@@ -7,22 +7,23 @@ compare echo 1000 '' '64 bytes to a server and back over 100 connections, agains
 figure() { grep -oE "\"$1\": *[0-9.]+" "$2" | head -n 1 | grep -oE '[0-9.]+$'; }
 
 # Three etcd servers with nothing to do, for a short and a long while: what starting costs drops out.
+# A shared machine's speed changes from second to second, and the best of short samples beats any long one: so the floor is measured
+# for as long, just before and after, and the round with the median ratio counts.
 if wanted etcd && command -v etcd >/dev/null; then
-	idle() { # SECONDS KEY: adds its calls, and keeps the least time
+	idle() { # SECONDS: its nanoseconds
 		# shellcheck disable=SC2016 # the inner shell expands it
-		least_of[$2]=$(least "${least_of[$2]:-}" "$(time_of "$simrun" -q -faults none -trace off -seed 1 -json "$out/$2.json" bash -c \
-			'. "$1/examples/lib/etcd.bash"; for i in 1 2 3; do start $i; done; sleep "$2"' - "$PWD" "$1")")
+		time_of taskset -c "$cpu" "$simrun" -q -faults none -trace off -seed 1 -json "$out/idle$1.json" bash -c \
+			'. "$1/examples/lib/etcd.bash"; for i in 1 2 3; do start $i; done; sleep "$2"' - "$PWD" "$1"
 	}
-	for ((i = 0; i < ROUNDS; i++)); do
-		idle 10 idle10
-		idle 70 idle70
-		sample floor 20000 "$out/notify"
-	done
+	bare() { time_of taskset -c "$cpu" "$out/notify" 100000; }
+	cpu=$(taskset -cp $$ | grep -oE '[0-9]+$')
+	read -r _ ns bare_ns < <(for ((i = 0; i <= 2 * ROUNDS; i++)); do
+		echo "$(idle 10) $(bare) $(idle 70) $(bare)"
+	done | awk '{ printf "%f %.0f %.0f\n", ($3 - $1) / ($2 + $4), $3 - $1, ($2 + $4) / 200000 }' | sort -n | sed -n "$((ROUNDS + 1))p")
 	calls=$(($(figure host_calls "$out/idle70.json") - $(figure host_calls "$out/idle10.json")))
-	ns=$((least_of[idle70] - least_of[idle10]))
 	# Twice the floor would be half of its calls a second; the goal is 0.6 of them.
-	report etcd "$(awk -v ns=$ns -v c=$calls 'BEGIN { print ns / c }')" "$(per_loop floor 20000)" ns 1.67 \
-		"a call of three idle etcd servers, against a bare notification ($(awk -v ns=$ns 'BEGIN { printf "%.0f", 60e9 / ns }') virtual seconds a second)"
+	report etcd "$((ns / calls))" "$bare_ns" ns 1.67 \
+		"a call of three idle etcd servers, against a bare notification ($((60000000000 / ns)) virtual seconds a second)"
 fi
 
 # Nodes that gossip over UDP for ten seconds: what each of many costs, against each of a hundred.
