@@ -24,14 +24,17 @@ measure() { # NAME PROGRAM...
 	lock) options+=(-model lease) ;;
 	campaign) name+=" $2" ;;
 	esac
-	taskset -c 0 "$simrun" -seeds 1-100000 -for "${BENCH_SECONDS:-3}s" -j 1 -q -trace off -json j -faults "${FAULTS:-default}" \
+	taskset -c 0 "$simrun" -seeds 1-100000 -for "${BENCH_SECONDS:-3}s" -timeout 30 -j 1 -q -trace off -json j -faults "${FAULTS:-default}" \
 		"${options[@]}" -- "$@" >log 2>&1 </dev/null
 	python3 -I - "$name" "${json:-}" <<-'X'
 		import json, sys
 		runs = [json.loads(line) for line in open("j")]
+		endless = sum(r["verdict"] == "timeout" for r in runs)  # scripts that expect no faults may wait for ever
+		if endless:
+		    print(f"{sys.argv[1]}: {endless} of {len(runs)} seeds did not end, and are not counted")
 		runs = [r for r in runs if r["verdict"] == "pass" or r["verdict"] == "fail" and r["host_calls"] > 2000]
 		if not runs:
-		    print(f"{sys.argv[1]}: skipped, it does not run here")
+		    print(f"{sys.argv[1]}: skipped, no seed ran to its end")
 		    sys.exit()
 		cpu = {k: sum(r["cpu_us"][k] for r in runs) for k in ("supervisor", "guests", "checker")}
 		total = max(1, sum(cpu.values()))

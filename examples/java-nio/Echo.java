@@ -91,10 +91,11 @@ public class Echo {
 			new SplittableRandom(n).nextBytes(data);
 			tasks.add(n % 2 == 0 ? () -> blocking(address, data) : () -> asynchronous(address, data));
 		}
+		List<Future<Integer>> results = pool.invokeAll(tasks);
+		pool.shutdown(); // before a result can throw: its threads would keep the JVM alive
 		int sum = 0;
-		for (Future<Integer> f : pool.invokeAll(tasks))
+		for (Future<Integer> f : results)
 			sum += f.get();
-		pool.shutdown();
 		System.out.printf("%d clients, %d bytes came back as they were%n", clients, sum);
 	}
 
