@@ -109,8 +109,7 @@ static void compare(void *ctx, struct seed_outcome *o)
 		 "the replay differs: the run had determinism hash %016" PRIx64 " over %" PRIu64 " host calls", rp->rec.hash,
 		 rp->rec.calls);
 	name_host_changes(rp, &res->host_changes);
-	if (!rp->notes.len)
-		name_new_files(rp, o->cfg.since);
+	name_new_files(rp, o->cfg.since);
 	buf_clear(&res->details);
 	buf_add(&res->details, rp->notes.data, rp->notes.len);
 }
