@@ -84,9 +84,8 @@ units() {
 cli_user() {
 	local home
 	home=$(mktemp -d /tmp/simrun-user-XXXXXX)
-	cp "$simrun" tests/cli.sh tests/tap.sh "$home"
-	mkdir "$home/tests"
-	mv "$home"/*.sh "$home/tests"
+	cp "$simrun" "$home"
+	cp --parents tests/{cli,tap}.sh tests/guest/{thread_idle.c,guest.h} "$home"
 	chown -R 65534:65534 "$home"
 	tap cli-user setpriv --reuid=65534 --regid=65534 --clear-groups \
 		env "SIMRUN=$home/simrun" "HOME=$home" USER=nobody "$home/tests/cli.sh"
