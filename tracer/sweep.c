@@ -382,12 +382,17 @@ static int sweep_loop(struct state *st, struct err *e)
 static void wait_for_leftovers(void)
 {
 	int64_t end = now_ms() + LAST_WAIT_MS;
-	struct timespec tick = {.tv_nsec = 1000000};
+	struct timespec most = {.tv_nsec = PROGRESS_MS * 1000000L};
+	sigset_t child;
 	pid_t pid;
 
+	/* Blocked before the first look, so that no end is missed. The sweep's end restores the mask. */
+	sigemptyset(&child);
+	sigaddset(&child, SIGCHLD);
+	sigprocmask(SIG_BLOCK, &child, NULL);
 	while ((pid = waitpid(-1, NULL, WNOHANG)) >= 0 && now_ms() < end)
 		if (pid == 0)
-			nanosleep(&tick, NULL);
+			sigtimedwait(&child, NULL, &most);
 }
 
 static int sweep_begin(struct state *st, struct err *e)
@@ -402,6 +407,8 @@ static int sweep_begin(struct state *st, struct err *e)
 	st->signals = signalfd(-1, &mask, SFD_CLOEXEC | SFD_NONBLOCK);
 	if (st->signals < 0)
 		return err_set(e, errno, "cannot make a signal descriptor");
+	/* Ignored by who started us, the ends of children would be told neither by signal nor by status (wait(2), NOTES). */
+	signal(SIGCHLD, SIG_DFL);
 	/* Pid 1 of a run's namespace outlives its supervisor for a moment: it comes to us. */
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
 	if (st->s->cfg.preempt != PREEMPT_OFF || (st->s->sites && st->s->sites->n)) { /* for places.h */
