@@ -95,17 +95,12 @@ if [ -x "$simrun" ]; then
 			while read -r c; do
 				sed -n '/^\.Sh SYNOPSIS/,/^\.Sh DESCRIPTION/p' docs/simrun.1 | grep -qE "Cm $c\$" || echo "no $c"
 			done)"
+	clean 'docs/simrun-config.5: is what simrun init -manual prints' "$("$simrun" init -manual | diff - docs/simrun-config.5)"
 	clean 'docs/faults.md: its tables are those of simrun faults' \
 		"$(diff <("$simrun" faults -markdown) <(sed -n '/^<!-- simrun faults/,/^<!-- end/p' docs/faults.md | sed '1d;$d'))"
 else
 	skip 'manual: options and commands against -h' "no $simrun"
 fi
-clean 'manual: the members of simrun.json are those of the parser' \
-	"$(diff <(sed -n '/^static const struct field top_fields/,/};/p; /^static const struct field program_fields/,/};/p; /^#define LINK_FIELDS/,/reorder/p' \
-			tracer/scenario_parse.c tracer/scenario_network.c | grep -oE '(\{|FIELD\()"[a-z_]+"' | cut -d'"' -f2 | sort -u) \
-		<(grep '^\.It Cm' docs/simrun-config.5 | tr -d ',' | cut -d' ' -f3- | tr -s ' ' '\n' | sort -u))"
-clean 'manual: every member as simrun init writes it' \
-	"$(diff <("$simrun" init - | sed -n '/^{/,/^}/p') <(sed '1,/^\.Ss Every member/d' docs/simrun-config.5 | sed -n '/^{/,/^}/p'))"
 codes_man() {
 	awk '/^\.Sh / { on = ($0 == ".Sh EXIT STATUS") } !on { next }
 		/^\.El/ { exit } /^\.It / { if (text) print text; text = $2; next } /^[^.]/ { text = text " " $0 }

@@ -442,7 +442,7 @@ wrong() { # WHAT WANT NETWORK
 	printf '{"network": %s}\n' "$3" >wrong.json
 	refused "$1" "wrong.json:1: network$2" ./simrun -c wrong.json true
 }
-wrong 'a member that is none' '.latancy: there is no such member; there are latency, jitter, bandwidth, loss,' '{"latancy": "1ms"}'
+wrong 'a member that is none' '.latancy: there is no such member; there are links, latency, jitter, bandwidth, loss,' '{"latancy": "1ms"}'
 wrong 'a latency' ".latency: 'fast' is no duration; write one like 20s" '{"latency": "fast"}'
 wrong 'a mean below the least' '.latency: "mean" is less than "min"' '{"latency": {"min": "2ms", "mean": "1ms"}}'
 wrong 'a bandwidth' ".bandwidth: '100' is no bandwidth; write one like 100mbit" '{"bandwidth": "100"}'

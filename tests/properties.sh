@@ -367,12 +367,12 @@ wrong 'an unknown member' '3: node: there is no such member; there are nodes, wo
  "duration": "5s",
  "node": []}'
 wrong 'a member twice' '1: ' <<<'{"duration": "5s", "duration": "6s"}'
-wrong 'a wrong type' '3: nodes[1].cmd: expected a command line for the shell, or an array of words, found a number; write for example ["./server", "-port", "7001"]' <<<'{"nodes": [
+wrong 'a wrong type' '3: nodes[1].cmd: expected a command line for the shell, or an array of words, found a number; write for example ["./server", "7001"]' <<<'{"nodes": [
  {"name": "a", "cmd": "x"},
  {"name": "b", "cmd": 5}], "workload": {"name": "w", "cmd": "x"}}'
 wrong 'a member by both of its names' '2: workload.command: that is said already, by "cmd"' <<<'{"workload": {"name": "w", "cmd": "x",
  "command": "y"}}'
-wrong 'no name' '1: workload: it has no name; write for example {"name": "n1", "cmd": ["./server"]}' <<<'{"workload": {"cmd": "x"}}'
+wrong 'no name' '1: workload: it has no name; write for example {"name": "client", "cmd": "./client 7001"}' <<<'{"workload": {"cmd": "x"}}'
 wrong 'no command' '1: finally: it has no command' <<<'{"finally": {"name": "x"}}'
 wrong 'a bad name' "1: workload.name: 'a b' is no name for a program; use up to 63 letters" <<<'{"workload": {"name": "a b", "cmd": "x"}}'
 wrong 'a name twice' "2: workload.name: two programs are named 'x'" <<<'{"nodes": [{"name": "x"}],

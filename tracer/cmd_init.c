@@ -7,7 +7,16 @@
 #include <stdio.h>
 #include <string.h>
 
-static const struct option table[] = {OPTIONS_END};
+static int set_manual(void *to, const char *v, struct err *e)
+{
+	*(bool *)to = true;
+	return 0;
+}
+
+static const struct option table[] = {
+	{"manual", NULL, 0, "print simrun-config(5)", set_manual},
+	OPTIONS_END,
+};
 
 static int write_to(const char *path)
 {
@@ -32,19 +41,28 @@ static int write_to(const char *path)
 int cmd_init(int argc, char **argv)
 {
 	struct err e = {0};
-	int n = options_parse(table, NULL, argc - 1, argv + 1, NULL, &e);
+	bool manual = false;
+	int n = options_parse(table, &manual, argc - 1, argv + 1, NULL, &e);
 
 	if (n == OPTIONS_HELP) {
-		printf("usage: simrun init [FILE]\n"
+		printf("usage: simrun init [FILE | -manual]\n"
 		       "\n"
 		       "Writes a configuration to begin with into FILE, simrun.json if none is named. Its comments say\n"
-		       "what there is to be set. - is standard output.\n");
+		       "what there is to be set. - is standard output. To read all about it:\n"
+		       "\n"
+		       "  simrun init -manual | man -l -\n");
 		return STATUS_PASS;
 	}
 	if (n >= 0 && argc - 1 - n > 1)
 		n = err_set(&e, 0, "'%s' is one too many; init takes one file", argv[2 + n]);
+	if (n >= 0 && manual && argv[1 + n])
+		n = err_set(&e, 0, "-manual writes to standard output; leave '%s' out", argv[1 + n]);
 	if (n < 0)
 		return usage_error(&e);
+	if (manual) {
+		scenario_manual(stdout);
+		return STATUS_PASS;
+	}
 	argv += 1 + n;
 	if (*argv && !strcmp(*argv, "-")) {
 		scenario_example(stdout);

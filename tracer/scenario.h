@@ -74,6 +74,7 @@ json_t *scenario_json(const struct scenario *sc);
 void program_clear(struct program *p);
 /* A file to begin with: every member, with what it is for. */
 void scenario_example(FILE *to);
+void scenario_manual(FILE *to); /* simrun-config(5), in mdoc(7) */
 void scenario_clear(struct scenario *sc);
 
 /* "20s", "500ms", "1m30s", "1.5h": nanoseconds > 0; or -1 with what would be right. */

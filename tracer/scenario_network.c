@@ -72,7 +72,7 @@ static int latency_distribution(struct parser *p, const json_t *j, void *to)
 			return 0;
 		}
 	return s ? json_fail(p, "there is no distribution '%s'; there are pair, uniform, exponential, pareto, normal", s) :
-		   json_wrong_type(p, j, "a string", "\"exponential\"");
+		   json_wrong_type(p, j, "a string");
 }
 
 /* Bounds for pair and uniform, the least and the mean for the others. */
@@ -114,12 +114,24 @@ static int latency_text(struct parser *p, const json_t *j, struct latency *l)
 	return rc;
 }
 
+static const struct field latency_fields[] = {
+	{"min", latency_min, "\"1ms\"", .help = "the least; default 0"},
+	{"max", latency_max, "\"5ms\"", .help = "the most, of `pair` and `uniform`"},
+	{"mean", latency_mean, "\"3ms\"", .help = "the mean, of the other distributions"},
+	{"distribution", latency_distribution, "\"exponential\"",
+	 .help = "how it is drawn; default `pair`, or with a mean `exponential`",
+	 .more = "With `pair` each pair of nodes draws once. Each packet draws with `uniform`, `exponential`, `normal` and "
+		 "`pareto`, where one of 200 takes ten times the mean."},
+	{0},
+};
+
+static const struct schema latency_schema = {
+	.title = "Latency",
+	.fields = latency_fields,
+};
+
 static int link_latency(struct parser *p, const json_t *j, void *to)
 {
-	static const struct field fields[] = {
-		FIELD("min", latency_min), FIELD("max", latency_max), FIELD("mean", latency_mean),
-		FIELD("distribution", latency_distribution),
-	};
 	struct path_rule *r = to;
 	struct latency l = {-1, -1, -1, -1};
 
@@ -128,10 +140,10 @@ static int link_latency(struct parser *p, const json_t *j, void *to)
 		if (latency_text(p, j, &l) < 0)
 			return -1;
 	} else if (json_is_object(j)) {
-		if (json_take_object(p, j, fields, ARRAY_LEN(fields), &l, "") < 0)
+		if (json_take_object(p, j, &latency_schema, &l) < 0)
 			return -1;
 	} else {
-		return json_wrong_type(p, j, "a duration, a range or an object", "\"100us..1ms\"");
+		return json_wrong_type(p, j, "a duration, a range or an object");
 	}
 	return settle_latency(p, &l, &r->path);
 }
@@ -160,7 +172,7 @@ static int link_bandwidth(struct parser *p, const json_t *j, void *to)
 
 	r->set |= PATH_SET_BANDWIDTH;
 	if (!s)
-		return json_wrong_type(p, j, "a text", "\"100mbit\"");
+		return json_wrong_type(p, j, "a text");
 	v = *s >= '0' && *s <= '9' ? strtod(s, &end) : -1;
 	for (size_t i = 0; v > 0 && i < ARRAY_LEN(units); i++)
 		if (!strcmp(end, units[i].unit) && v * units[i].bytes >= 1 && v * units[i].bytes <= 1e12) {
@@ -175,9 +187,9 @@ static int take_chance(struct parser *p, const json_t *j, uint32_t *out)
 	double v = json_number_value(j);
 
 	if (!json_is_number(j))
-		return json_wrong_type(p, j, "a number from 0 to 1", "0.01");
+		return json_wrong_type(p, j, "a number from 0 to 1");
 	if (!(v >= 0 && v <= 1))
-		return json_fail(p, "a chance is from 0 to 1; write for example 0.01");
+		return json_fail_example(p, "a chance is from 0 to 1");
 	if (v > 0 && v < 1e-6)
 		return json_fail(p, "the least chance is 0.000001");
 	*out = (uint32_t)llround(v * 1e6);
@@ -208,13 +220,33 @@ static int link_reorder(struct parser *p, const json_t *j, void *to)
 	return take_chance(p, j, &r->path.reorder);
 }
 
+static const struct field quality_fields[] = {
+	{"latency", link_latency, "\"100us..1ms\"", .help = "how long a packet is under way; default 100us..1ms",
+	 .objects = &latency_schema,
+	 .more = "A duration, a range from which each pair of nodes draws its own, or an object."},
+	{"jitter", link_jitter, "\"2ms\"", .help = "up to so much more for each packet"},
+	{"bandwidth", link_bandwidth, "\"100mbit\"", .help = "how much passes in a second, in bit, kbit, mbit, gbit, B, kB, MB or GB",
+	 .more = "When more than a second's packets wait, datagrams are dropped."},
+	{"loss", link_loss, "0.01", .help = "the chance that a packet is lost"},
+	{"duplicate", link_duplicate, "0.01", .help = "the chance that a packet arrives twice"},
+	{"reorder", link_reorder, "0.01", .help = "the chance that a packet is overtaken"},
+	{0},
+};
+
+static const struct schema quality_schema = {
+	.title = "Link quality",
+	.intro = "Chances are from 0 to 1. By them connections only become slower: what is lost is sent again after a round trip "
+		 "or the retransmission timeout, and what comes too early waits.",
+	.fields = quality_fields,
+};
+
 /* ---- which links ---- */
 
 static int take_pattern(struct parser *p, const json_t *j, char out[64])
 {
 	char *text = NULL;
 
-	if (json_take_text(p, j, &text, "\"n1\"") < 0)
+	if (json_take_text(p, j, &text) < 0)
 		return -1;
 	if (strlen(text) > PATTERN_MAX) {
 		free(text);
@@ -235,35 +267,42 @@ static int link_to(struct parser *p, const json_t *j, void *to)
 	return take_pattern(p, j, ((struct path_rule *)to)->to);
 }
 
-#define LINK_FIELDS                                                                                       \
-	FIELD("latency", link_latency), FIELD("jitter", link_jitter), FIELD("bandwidth", link_bandwidth), \
-		FIELD("loss", link_loss), FIELD("duplicate", link_duplicate), FIELD("reorder", link_reorder)
-
 /* "between": both directions. A rule of its own for the way back. */
 static int link_between(struct parser *p, const json_t *j, void *to)
 {
 	struct path_rule *r = to;
 
 	if (!json_is_array(j) || json_array_size(j) != 2)
-		return json_fail(p, "expected the names of two nodes; write for example [\"n1\", \"n2\"]");
+		return json_fail_example(p, "expected the names of two nodes");
 	return take_pattern(p, json_array_get(j, 0), r->from) < 0 || take_pattern(p, json_array_get(j, 1), r->to) < 0 ? -1 : 0;
 }
 
+static const struct field link_fields[] = {
+	{"from", link_from, "\"n1\"", .help = "who sends, for one direction; default: all"},
+	{"to", link_to, "\"n2\"", .help = "who receives, for one direction; default: all"},
+	{"between", link_between, "[\"n1\", \"n2\"]", .help = "two names, for both directions"},
+	{0},
+};
+
+static const struct schema link_schema = {
+	.title = "Links",
+	.intro = "The names may be patterns with `*` and `?`, such as `eu-*`; the script is `driver`. Of several that speak of a "
+		 "link the last one counts, for each member by itself.",
+	.fields = link_fields,
+	.shared = &quality_schema,
+};
+
 static int take_link(struct parser *p, const json_t *j)
 {
-	static const struct field fields[] = {
-		FIELD("from", link_from), FIELD("to", link_to), FIELD("between", link_between), LINK_FIELDS,
-	};
-	static const char example[] = "{\"between\": [\"n1\", \"n2\"], \"latency\": \"20ms\"}";
 	bool both = json_object_get(j, "between"), one = json_object_get(j, "from") || json_object_get(j, "to");
 	struct path_rule *r = add_rule(p->sc, "*", "*"), *back;
 
-	if (json_take_object(p, j, fields, ARRAY_LEN(fields), r, example) < 0)
+	if (json_take_object(p, j, &link_schema, r) < 0)
 		return -1;
 	if (both == one)
-		return json_fail(p, "say which link it is: \"between\", or \"from\" and \"to\"; write for example %s", example);
+		return json_fail_example(p, "say which link it is: \"between\", or \"from\" and \"to\"");
 	if (!r->set)
-		return json_fail(p, "it says nothing about the link; write for example %s", example);
+		return json_fail_example(p, "it says nothing about the link");
 	if (both) {
 		back = add_rule(p->sc, "", "");
 		r = back - 1;
@@ -281,7 +320,7 @@ static int network_links(struct parser *p, const json_t *j, void *to)
 	json_t *v;
 
 	if (!json_is_array(j))
-		return json_wrong_type(p, j, "an array of links", "[{\"between\": [\"n1\", \"n2\"], \"latency\": \"20ms\"}]");
+		return json_wrong_type(p, j, "an array of links");
 	json_array_foreach((json_t *)(uintptr_t)j, i, v) {
 		json_enter_index(p, i);
 		if (take_link(p, v) < 0)
@@ -291,28 +330,26 @@ static int network_links(struct parser *p, const json_t *j, void *to)
 	return 0;
 }
 
-/* The same members for all links. They are taken first, so that rules of single links come behind them. */
+static const struct field network_fields[] = {
+	{"links", network_links, "[{\"between\": [\"n1\", \"n2\"], \"latency\": \"20ms\"}]",
+	 .help = "single links that differ from the others", .objects = &link_schema},
+	{0},
+};
+
+const struct schema network_schema = {
+	.title = "Network",
+	.intro = "What holds for all links between nodes. Within a node packets arrive at once.",
+	.fields = network_fields,
+	.shared = &quality_schema,
+};
+
 int scenario_take_network(struct parser *p, const json_t *j, void *to)
 {
-	static const struct field fields[] = {LINK_FIELDS, FIELD("links", network_links)};
-	json_t *all, *links;
-	int rc;
+	/* The rule for all links is the first, wherever "links" stands. Filled aside, since adding rules moves them. */
+	struct path_rule all = *add_rule(p->sc, "*", "*");
+	int rc = json_take_object(p, j, &network_schema, &all);
 
-	if (!json_is_object(j))
-		return json_wrong_type(p, j, "an object", "{\"latency\": \"100us..1ms\"}");
-	all = json_copy((json_t *)(uintptr_t)j);
-	links = json_incref(json_object_get(all, "links"));
-	json_object_del(all, "links");
-	add_rule(p->sc, "*", "*");
-	rc = json_take_object(p, all, fields, ARRAY_LEN(fields), &p->sc->link[0], "");
-	if (!rc && links) {
-		json_enter_key(p, "links");
-		rc = network_links(p, links, to);
-		if (!rc)
-			json_leave(p);
-	}
-	json_decref(links);
-	json_decref(all);
+	p->sc->link[0] = all;
 	json_decref(p->sc->network);
 	p->sc->network = json_incref((json_t *)(uintptr_t)j);
 	return rc;

@@ -6,7 +6,6 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "tracer/fault_kind.h"
 
 #include <errno.h>
 #include <regex.h>
@@ -16,190 +15,44 @@
 
 enum { FILE_MAX = 1 << 20 };
 
-/* ---- programs ---- */
-
-static int program_name(struct parser *p, const json_t *j, void *to)
-{
-	struct program *pr = to;
-
-	return json_take_text(p, j, &pr->name, "\"n1\"") < 0 ? -1 : scenario_check_name(p, pr->name);
-}
-
-static int program_count(struct parser *p, const json_t *j, void *to)
-{
-	enum { MOST = 10000 };
-	int64_t n = 0;
-
-	if (json_take_count(p, j, &n) < 0)
-		return -1;
-	if (n > MOST)
-		return json_fail(p, "the most is %d", MOST);
-	((struct program *)to)->count = (unsigned)n;
-	return 0;
-}
-
-static int program_stagger(struct parser *p, const json_t *j, void *to)
-{
-	return json_take_duration(p, j, &((struct program *)to)->stagger_ns);
-}
-
-static int program_command(struct parser *p, const json_t *j, void *to)
-{
-	static const char example[] = "[\"./server\", \"-port\", \"7001\"]";
-	struct program *pr = to;
-
-	if (json_is_string(j)) {
-		strvec_add(&pr->argv, "/bin/sh");
-		strvec_add(&pr->argv, "-c");
-		strvec_add(&pr->argv, json_string_value(j));
-		return *json_string_value(j) ? 0 : json_fail(p, "the command is empty; write for example %s", example);
-	}
-	if (!json_is_array(j))
-		return json_wrong_type(p, j, "a command line for the shell, or an array of words", example);
-	if (json_take_strings(p, j, &pr->argv, example) < 0)
-		return -1;
-	return pr->argv.n && *pr->argv.v[0] ? 0 : json_fail(p, "the command is empty; write for example %s", example);
-}
-
-static int program_env(struct parser *p, const json_t *j, void *to)
-{
-	struct program *pr = to;
-	const char *key;
-	json_t *v;
-
-	if (!json_is_object(j))
-		return json_wrong_type(p, j, "an object", "{\"NAME\": \"value\"}");
-	json_object_foreach((json_t *)(uintptr_t)j, key, v) {
-		char *kv;
-		json_enter_key(p, key);
-		if (!*key || strchr(key, '='))
-			return json_fail(p, "that cannot be the name of a variable");
-		if (!json_is_string(v) || strlen(json_string_value(v)) != json_string_length(v))
-			return json_wrong_type(p, v, "a string", "\"value\"");
-		kv = xasprintf("%s=%s", key, json_string_value(v));
-		strvec_add(&pr->env, kv);
-		free(kv);
-		json_leave(p);
-	}
-	return 0;
-}
-
-static int program_directory(struct parser *p, const json_t *j, void *to)
-{
-	return json_take_text(p, j, &((struct program *)to)->directory, "\"data\"");
-}
-
-static int program_ip(struct parser *p, const json_t *j, void *to)
-{
-	struct program *pr = to;
-
-	return json_take_text(p, j, &pr->ip, "\"10.0.0.1\"") < 0 ? -1 : scenario_check_ip(p, pr->ip);
-}
-
-static int program_faults(struct parser *p, const json_t *j, void *to)
-{
-	struct program *pr = to;
-	const char *key;
-	json_t *v;
-
-	if (!json_is_object(j))
-		return json_take_bool(p, j, &pr->faults);
-	json_object_foreach((json_t *)(uintptr_t)j, key, v) {
-		bool takes_part;
-		json_enter_key(p, key);
-		if (!fault_kind_find(key, strlen(key)))
-			return json_fail(p, "there is no such kind of fault; see simrun faults");
-		if (json_take_bool(p, v, &takes_part) < 0)
-			return -1;
-		if (takes_part != pr->faults)
-			strvec_add(&pr->unlike, key);
-		json_leave(p);
-	}
-	return 0;
-}
-
-/* The last member of each example is one that is on, so that commas are right whichever are. */
-static const struct field program_fields[] = {
-	{"name", program_name, "\"n1\"", "what the node is called in faults, links and reports; its host name", true, NULL},
-	{"count", program_count, "1", "so many of it, n11, n12 and so on, where {n} stands for the number", false, NULL},
-	{"stagger", program_stagger, "\"10ms\"", "how much later than the one before it is started", false, NULL},
-	{"env", program_env, "{\"PORT\": \"7001\"}", "variables of this program", false, NULL},
-	{"cwd", program_directory, "\".\"", "where it is started", false, "directory"},
-	{"ip", program_ip, "\"10.0.0.1\"", "an address makes it a machine of its own; others find it by its name, too", false, NULL},
-	{"faults", program_faults, "false", "whether it takes part, or an object of kinds; servers do if nothing is said", false, NULL},
-	{"cmd", program_command, "[\"./server\", \"7001\"]", "an array of words, or a text for the shell", true, "command"},
-};
-
-static int take_program(struct parser *p, const json_t *j, enum role role)
-{
-	static const char example[] = "{\"name\": \"n1\", \"cmd\": [\"./server\"]}";
-	struct scenario *sc = p->sc;
-	struct program *pr;
-
-	sc->program = xrealloc(sc->program, (sc->n + 1) * sizeof *sc->program);
-	pr = &sc->program[sc->n++];
-	/* Only servers take part in faults, unless it is said. */
-	*pr = (struct program){.role = role, .faults = role == ROLE_NODE};
-	if (json_take_object(p, j, program_fields, ARRAY_LEN(program_fields), pr, example) < 0)
-		return -1;
-	if (!pr->name)
-		return json_fail(p, "it has no name; write for example %s", example);
-	if (!pr->argv.n && role != ROLE_NODE)
-		return json_fail(p, "it has no command; write for example %s", example);
-	if (role == ROLE_FINALLY && (pr->faults || pr->unlike.n))
-		return json_fail(p, "what checks the end never takes part in faults; leave \"faults\" out");
-	return pr->count ? scenario_repeat(p) : 0;
-}
-
-static int take_programs(struct parser *p, const json_t *j, enum role role)
-{
-	size_t i;
-	json_t *v;
-
-	if (!json_is_array(j))
-		return take_program(p, j, role);
-	json_array_foreach((json_t *)(uintptr_t)j, i, v) {
-		json_enter_index(p, i);
-		if (take_program(p, v, role) < 0)
-			return -1;
-		json_leave(p);
-	}
-	return 0;
-}
-
 static int top_nodes(struct parser *p, const json_t *j, void *to)
 {
 	if (!json_is_array(j))
-		return json_wrong_type(p, j, "an array", "[{\"name\": \"n1\", \"cmd\": [\"./server\"]}]");
-	return take_programs(p, j, ROLE_NODE);
+		return json_wrong_type(p, j, "an array");
+	return scenario_take_programs(p, j, ROLE_NODE);
 }
 
 static int top_workload(struct parser *p, const json_t *j, void *to)
 {
-	return take_programs(p, j, ROLE_WORKLOAD);
+	return scenario_take_programs(p, j, ROLE_WORKLOAD);
 }
 
 static int top_finally(struct parser *p, const json_t *j, void *to)
 {
-	return take_programs(p, j, ROLE_FINALLY);
+	return scenario_take_programs(p, j, ROLE_FINALLY);
 }
-
-/* ---- the rest ---- */
 
 static int liveness_within(struct parser *p, const json_t *j, void *to)
 {
 	return json_take_duration(p, j, &p->sc->within_ns);
 }
 
+static const struct field liveness_fields[] = {
+	{"within", liveness_within, "\"20s\"", .help = "how long the workload and the final programs have from the end of faults on",
+	 .more = "Everything is healed then and every node is up. What does not finish fails the run with class liveness."},
+	{0},
+};
+
+static const struct schema liveness_schema = {
+	.title = "Liveness",
+	.fields = liveness_fields,
+};
+
 static int top_liveness(struct parser *p, const json_t *j, void *to)
 {
-	static const struct field fields[] = {FIELD("within", liveness_within)};
-
-	if (json_take_object(p, j, fields, ARRAY_LEN(fields), to, "{\"within\": \"10s\"}") < 0)
+	if (json_take_object(p, j, &liveness_schema, to) < 0)
 		return -1;
-	if (p->sc->within_ns)
-		return 0;
-	return json_fail(p, "it needs \"within\": the time for the workload after the faults; write for example {\"within\": \"10s\"}");
+	return p->sc->within_ns ? 0 : json_fail_example(p, "it needs \"within\": the time for the workload after the faults");
 }
 
 static int top_duration(struct parser *p, const json_t *j, void *to)
@@ -212,7 +65,7 @@ static int top_grace(struct parser *p, const json_t *j, void *to)
 	struct err why = {0};
 
 	if (!json_is_string(j))
-		return json_wrong_type(p, j, "a duration", "\"5s\"");
+		return json_wrong_type(p, j, "a duration");
 	return scenario_set_grace(p->sc, json_string_value(j), &why) < 0 ? json_fail(p, "%s", why.msg) : 0;
 }
 
@@ -223,7 +76,7 @@ static int top_after_setup(struct parser *p, const json_t *j, void *to)
 
 static int checker_model(struct parser *p, const json_t *j, void *to)
 {
-	return json_take_text(p, j, &p->sc->judging.model, "\"kv\"");
+	return json_take_text(p, j, &p->sc->judging.model);
 }
 
 static int checker_initial(struct parser *p, const json_t *j, void *to)
@@ -234,17 +87,17 @@ static int checker_initial(struct parser *p, const json_t *j, void *to)
 
 static int checker_order(struct parser *p, const json_t *j, void *to)
 {
-	return json_take_text(p, j, &p->sc->judging.order, "\"realtime\"");
+	return json_take_text(p, j, &p->sc->judging.order);
 }
 
 static int checker_consistency(struct parser *p, const json_t *j, void *to)
 {
-	return json_take_text(p, j, &p->sc->judging.consistency, "\"serializable\"");
+	return json_take_text(p, j, &p->sc->judging.consistency);
 }
 
 static int checker_keys(struct parser *p, const json_t *j, void *to)
 {
-	return json_take_text(p, j, &p->sc->judging.keys, "\"linearizable\"");
+	return json_take_text(p, j, &p->sc->judging.keys);
 }
 
 static int checker_budget(struct parser *p, const json_t *j, void *to)
@@ -269,20 +122,33 @@ int scenario_blame(const struct scenario *sc, const char *path, const char *memb
 	return err_wrap(e, "%s:%" JSON_INTEGER_FORMAT ": %s", path, json_integer_value(json_object_get(sc->lines, member)), member);
 }
 
+static const struct field checker_fields[] = {
+	{"model", checker_model, "\"queue\"",
+	 .help = "what the operations mean: a built-in model, or the shared library of your own; default `kv`"},
+	{"initial", checker_initial, "0", .help = "the value that the model begins with, any JSON"},
+	{"order", checker_order, "\"process\"", .help = "which order of operations must be kept; default `realtime`"},
+	{"consistency", checker_consistency, "\"snapshot-isolation\"",
+	 .help = "the isolation level of transactions; default `serializable`"},
+	{"keys", checker_keys, "\"linearizable\"", .help = "of the model `rw-register`: what each key on its own is; default `any`"},
+	{"budget", checker_budget, "1000000", .help = "how many configurations a search may visit before it is inconclusive"},
+	{0},
+};
+
+static const struct schema checker_schema = {
+	.title = "Checker",
+	.intro = "The members are the options of that name of `simrun check`, whose help lists the models, orders and levels.",
+	.fields = checker_fields,
+};
+
 static int top_checker(struct parser *p, const json_t *j, void *to)
 {
-	static const struct field fields[] = {
-		FIELD("model", checker_model), FIELD("initial", checker_initial), FIELD("order", checker_order),
-		FIELD("consistency", checker_consistency), FIELD("keys", checker_keys), FIELD("budget", checker_budget),
-	};
-
 	remember_line(p);
-	return json_take_object(p, j, fields, ARRAY_LEN(fields), to, "{\"model\": \"queue\"}");
+	return json_take_object(p, j, &checker_schema, to);
 }
 
 static int top_forbid(struct parser *p, const json_t *j, void *to)
 {
-	if (json_take_strings(p, j, &p->sc->forbid_output, "[\"panic:\"]") < 0)
+	if (json_take_strings(p, j, &p->sc->forbid_output) < 0)
 		return -1;
 	for (size_t i = 0; i < p->sc->forbid_output.n; i++) {
 		char msg[256];
@@ -300,7 +166,7 @@ static int top_forbid(struct parser *p, const json_t *j, void *to)
 
 static int top_catalog(struct parser *p, const json_t *j, void *to)
 {
-	return json_take_strings(p, j, &p->sc->catalog, "[\"./client\"]");
+	return json_take_strings(p, j, &p->sc->catalog);
 }
 
 static int top_ops(struct parser *p, const json_t *j, void *to)
@@ -324,7 +190,7 @@ static int take_option(struct parser *p, const json_t *j, void *to)
 
 	if (!json_is_string(text)) {
 		json_decref(text);
-		return json_wrong_type(p, j, "a string or a number", "as the option of the command");
+		return json_wrong_type(p, j, "a string or a number");
 	}
 	if (!p->sc->options)
 		p->sc->options = json_object();
@@ -335,72 +201,70 @@ static int take_option(struct parser *p, const json_t *j, void *to)
 
 static int top_env(struct parser *p, const json_t *j, void *to)
 {
-	struct program pr = {0};
-	int rc = program_env(p, j, &pr);
+	struct strvec env = {0};
+	int rc = scenario_take_env(p, j, &env);
 
 	if (!p->sc->options)
 		p->sc->options = json_object();
 	if (!rc) {
 		json_t *a = json_array();
-		for (size_t i = 0; i < pr.env.n; i++)
-			json_array_append_new(a, json_string(pr.env.v[i]));
+		for (size_t i = 0; i < env.n; i++)
+			json_array_append_new(a, json_string(env.v[i]));
 		json_object_set_new(p->sc->options, "env", a);
 	}
-	strvec_clear(&pr.env);
+	strvec_clear(&env);
 	return rc;
 }
 
-static const struct field top_fields[] = {
-	{"nodes", top_nodes, "", "the servers", true, NULL},
+/* The last member is in force, as that of a program is. */
+static const struct field scenario_fields[] = {
+	{"nodes", top_nodes, "[{\"name\": \"n1\", \"cmd\": [\"./server\"]}]", .help = "the servers", .objects = &program_schema,
+	 .init = INIT_SPREAD,
+	 .more = "They are started each a few hundred microseconds after the one before, so that they do not live in step. One "
+		 "that dies of a fault of its own, such as SIGSEGV or SIGABRT, fails the run. One that exits is named in the "
+		 "verdict, as a warning: servers may give up under faults, and the workload decides whether that matters."},
 	{"workload", top_workload, "{\"name\": \"client\", \"cmd\": \"./client 7001\"}",
-	 "one program or an array of them: the run passes when all have exited with 0", true, NULL},
+	 .help = "one program or an array of them: the run passes when all have exited with 0", .objects = &program_schema,
+	 .init = INIT_ON,
+	 .more = "They take no part in faults unless it is said."},
 	{"finally", top_finally, "{\"name\": \"check\", \"cmd\": [\"./check\", \"7001\"]}",
-	 "after the workload, without faults", false, NULL},
+	 .help = "one program or an array of them, run in turn after the workload, without faults", .objects = &program_schema},
 	{"network", scenario_take_network,
 	 "{\"latency\": \"1ms..5ms\", \"loss\": 0.01, \"links\": [{\"between\": [\"n1\", \"driver\"], \"latency\": \"20ms\"}]}",
-	 "what links between nodes are like, and single ones", false, NULL},
+	 .help = "what links between nodes are like, and single ones", .objects = &network_schema},
 	{"faults", top_faults, "{\"preset\": \"default\", \"crash\": {\"rate\": \"6/m\", \"downtime\": \"1s..5s\"}}",
-	 "what is injected (simrun faults lists the kinds)", false, NULL},
-	{"faults_after_setup", top_after_setup, "true", "no faults before a program says that setup is complete", false, NULL},
-	{"duration", top_duration, "\"30s\"", "how long faults last, in virtual time; without liveness the run ends then", true, NULL},
-	{"liveness", top_liveness, "{\"within\": \"20s\"}", "how long the workload has when the faults are over", false, NULL},
-	{"grace", top_grace, "\"5s\"", "how long nodes have to end when all is done, from SIGTERM to SIGKILL; default 5s", false, NULL},
-	{"checker", top_checker, "{\"model\": \"kv\"}", "how the recorded history is judged", false, NULL},
-	{"forbid_output", top_forbid, "[\"panic:\", \"data race\"]", "expressions: a line that matches one fails the run", false, NULL},
-	{"catalog", top_catalog, "[\".\"]", "sources whose properties are known before they are reached", false, NULL},
-	{"ops", top_ops, "1000", "the most operations that a workload is told to make", false, NULL},
-	{"env", top_env, "{\"LOG\": \"debug\"}", "variables of all programs", false, NULL},
-	{"sched", take_option, "\"random\"", "how threads are chosen", false, NULL},
-	{"cpus", take_option, "2", "how many each node is shown", false, NULL},
-	{"disk", take_option, "\"ext4\"", "the file system whose promises hold when power is lost", false, NULL},
-	{"epoch", take_option, "\"2027-01-01\"", "the date at which runs begin", false, NULL},
-	{"timeout", take_option, "\"60s\"", "real time after which a run is given up", true, NULL},
+	 .help = "what is injected; `simrun faults` lists the kinds and their settings",
+	 .more = "An object, or a text as for `-faults`."},
+	{"faults_after_setup", top_after_setup, "true", .help = "no faults before a program says that setup is complete"},
+	{"duration", top_duration, "\"30s\"", .help = "how long faults last, in virtual time; without `liveness` the run ends then",
+	 .init = INIT_ON,
+	 .more = "It counts from the end of setup. A run that ends so has passed, and is counted as one that hit the time horizon."},
+	{"liveness", top_liveness, "{\"within\": \"20s\"}", .help = "how long the workload has when the faults are over",
+	 .objects = &liveness_schema},
+	{"grace", top_grace, "\"5s\"", .help = "how long nodes have to end when all is done, from SIGTERM to SIGKILL; default 5s"},
+	{"checker", top_checker, "{\"model\": \"kv\"}", .help = "how the recorded history is judged", .objects = &checker_schema},
+	{"forbid_output", top_forbid, "[\"panic:\", \"data race\"]",
+	 .help = "extended regular expressions: a line that matches one fails the run",
+	 .more = "The class is output, whichever node prints it."},
+	{"catalog", top_catalog, "[\".\"]",
+	 .help = "files and directories of Go sources, whose properties are known before they are reached"},
+	{"ops", top_ops, "1000", .help = "the most operations that a workload is told to make, as `-ops`"},
+	{"env", top_env, "{\"LOG\": \"debug\"}", .help = "variables of all programs"},
+	{"sched", take_option, "\"random\"", .help = "how threads are chosen, as `-sched`"},
+	{"cpus", take_option, "2", .help = "how many each node is shown, as `-cpus`"},
+	{"disk", take_option, "\"ext4\"", .help = "the file system whose promises hold when power is lost, as `-disk`"},
+	{"epoch", take_option, "\"2027-01-01\"", .help = "the date at which runs begin, as `-epoch`"},
+	{"timeout", take_option, "\"60s\"", .help = "real time after which a run is given up", .init = INIT_ON},
+	{0},
 };
 
-/* ---- the example ---- */
-
-static void show_fields(FILE *to, const char *indent, const struct field *f, size_t n)
-{
-	for (size_t i = 0; i < n; i++) {
-		const char *comma = i + 1 < n ? "," : "";
-		fprintf(to, "%s// %s\n", indent, f[i].help);
-		if (*f[i].example) {
-			fprintf(to, "%s%s\"%s\": %s%s\n", indent, f[i].on ? "" : "// ", f[i].name, f[i].example, comma);
-			continue;
-		}
-		fprintf(to, "%s\"%s\": [\n%s  {\n", indent, f[i].name, indent);
-		show_fields(to, "      ", program_fields, ARRAY_LEN(program_fields));
-		fprintf(to, "%s  }\n%s]%s\n", indent, indent, comma);
-	}
-}
-
-void scenario_example(FILE *to)
-{
-	fprintf(to, "// What runs of simrun consist of: simrun -c simrun.json -seed 1. See simrun-config(5).\n"
-		    "// What follows // on a line is a comment; members in comments show what else there is.\n{\n");
-	show_fields(to, "  ", top_fields, ARRAY_LEN(top_fields));
-	fprintf(to, "}\n");
-}
+const struct schema scenario_schema = {
+	.title = "The file",
+	.intro = "Without a program on the command line, simrun starts the nodes and the workload of the file. With one, that "
+		 "program is the driver; it counts as a workload, and programs of the file are started besides it. A node without "
+		 "a command is one that the script starts, and whose settings are given here.",
+	.fields = scenario_fields,
+};
 
 /* Comments become spaces, so that every line and column stays where it is. */
 static char *without_comments(const char *text, size_t n)
@@ -457,7 +321,7 @@ int scenario_parse(struct scenario *sc, const char *name, const char *text, size
 		free(plain);
 		return err_set(e, 0, "%s:%d: %s", name, je.line < 0 ? 1 : je.line, je.text);
 	}
-	rc = json_take_object(&p, j, top_fields, ARRAY_LEN(top_fields), NULL, "{\"nodes\": []}");
+	rc = json_take_object(&p, j, &scenario_schema, NULL);
 	if (!rc)
 		rc = check_whole(&p);
 	json_decref(j);

@@ -121,19 +121,34 @@ static const char *type_name(const json_t *j)
 	return "?";
 }
 
-int json_wrong_type(struct parser *p, const json_t *j, const char *expected, const char *example)
+int json_fail_example(struct parser *p, const char *what)
 {
-	return json_fail(p, "expected %s, found %s; write for example %s", expected, type_name(j), example);
+	for (unsigned i = p->depth; i--;) {
+		const struct field *f = p->way[i].field;
+		if (f && i + 1 == p->depth)
+			return json_fail(p, "%s; write for example %s", what, f->example);
+		if (f)
+			return json_fail(p, "%s; write for example \"%s\": %s", what, f->name, f->example);
+	}
+	return json_fail(p, "%s; simrun init writes an example", what);
+}
+
+int json_wrong_type(struct parser *p, const json_t *j, const char *expected)
+{
+	char what[200];
+
+	snprintf(what, sizeof what, "expected %s, found %s", expected, type_name(j));
+	return json_fail_example(p, what);
 }
 
 /* ---- values ---- */
 
-int json_take_text(struct parser *p, const json_t *j, char **out, const char *example)
+int json_take_text(struct parser *p, const json_t *j, char **out)
 {
 	const char *s = json_string_value(j);
 
 	if (!s)
-		return json_wrong_type(p, j, "a string", example);
+		return json_wrong_type(p, j, "a string");
 	if (!*s || strlen(s) != json_string_length(j))
 		return json_fail(p, "a text that is empty or holds a NUL is of no use here");
 	free(*out);
@@ -144,7 +159,7 @@ int json_take_text(struct parser *p, const json_t *j, char **out, const char *ex
 int json_take_bool(struct parser *p, const json_t *j, bool *out)
 {
 	if (!json_is_boolean(j))
-		return json_wrong_type(p, j, "true or false", "true");
+		return json_wrong_type(p, j, "true or false");
 	*out = json_is_true(j);
 	return 0;
 }
@@ -152,7 +167,7 @@ int json_take_bool(struct parser *p, const json_t *j, bool *out)
 int json_take_count(struct parser *p, const json_t *j, int64_t *out)
 {
 	if (!json_is_integer(j))
-		return json_wrong_type(p, j, "a whole number", "100");
+		return json_wrong_type(p, j, "a whole number");
 	if (json_integer_value(j) < 1)
 		return json_fail(p, "the least that makes sense is 1");
 	*out = json_integer_value(j);
@@ -164,21 +179,21 @@ int json_take_duration(struct parser *p, const json_t *j, int64_t *out)
 	struct err why = {0};
 
 	if (!json_is_string(j))
-		return json_wrong_type(p, j, "a duration", "\"20s\"");
+		return json_wrong_type(p, j, "a duration");
 	return duration_parse(json_string_value(j), out, &why) < 0 ? json_fail(p, "%s", why.msg) : 0;
 }
 
-int json_take_strings(struct parser *p, const json_t *j, struct strvec *out, const char *example)
+int json_take_strings(struct parser *p, const json_t *j, struct strvec *out)
 {
 	size_t i;
 	json_t *v;
 
 	if (!json_is_array(j))
-		return json_wrong_type(p, j, "an array of strings", example);
+		return json_wrong_type(p, j, "an array of strings");
 	json_array_foreach((json_t *)(uintptr_t)j, i, v) {
 		json_enter_index(p, i);
 		if (!json_is_string(v) || strlen(json_string_value(v)) != json_string_length(v))
-			return json_wrong_type(p, v, "a string", example);
+			return json_wrong_type(p, v, "a string");
 		strvec_add(out, json_string_value(v));
 		json_leave(p);
 	}
@@ -187,42 +202,44 @@ int json_take_strings(struct parser *p, const json_t *j, struct strvec *out, con
 
 /* ---- members of objects, by table ---- */
 
-static int unknown_member(struct parser *p, const struct field *fields, size_t n)
+static int unknown_member(struct parser *p, const struct schema *s)
 {
 	struct buf all = {0};
 	int rc;
 
-	for (size_t i = 0; i < n; i++)
-		buf_addf(&all, "%s%s", i ? ", " : "", fields[i].name);
+	for (; s; s = s->shared)
+		for (const struct field *f = s->fields; f->name; f++)
+			buf_addf(&all, "%s%s", all.len ? ", " : "", f->name);
 	rc = json_fail(p, "there is no such member; there are %s", all.data);
 	buf_clear(&all);
 	return rc;
 }
 
-/* The member's row; n when there is none. */
-static size_t find_member(const struct field *fields, size_t n, const char *key)
+static const struct field *find_member(const struct schema *s, const char *key)
 {
-	for (size_t i = 0; i < n; i++)
-		if (!strcmp(fields[i].name, key) || (fields[i].also && !strcmp(fields[i].also, key)))
-			return i;
-	return n;
+	for (; s; s = s->shared)
+		for (const struct field *f = s->fields; f->name; f++)
+			if (!strcmp(f->name, key) || (f->also && !strcmp(f->also, key)))
+				return f;
+	return NULL;
 }
 
-int json_take_object(struct parser *p, const json_t *j, const struct field *fields, size_t n, void *to, const char *example)
+int json_take_object(struct parser *p, const json_t *j, const struct schema *s, void *to)
 {
 	const char *key;
 	json_t *v;
 
 	if (!json_is_object(j))
-		return json_wrong_type(p, j, "an object", example);
+		return json_wrong_type(p, j, "an object");
 	json_object_foreach((json_t *)(uintptr_t)j, key, v) {
-		size_t i = find_member(fields, n, key);
+		const struct field *f = find_member(s, key);
 		json_enter_key(p, key);
-		if (i == n)
-			return unknown_member(p, fields, n);
-		if (strcmp(fields[i].name, key) && json_object_get(j, fields[i].name))
-			return json_fail(p, "that is said already, by \"%s\"", fields[i].name);
-		if (fields[i].take(p, v, to) < 0)
+		if (!f)
+			return unknown_member(p, s);
+		p->way[p->depth - 1].field = f;
+		if (strcmp(f->name, key) && json_object_get(j, f->name))
+			return json_fail(p, "that is said already, by \"%s\"", f->name);
+		if (f->take(p, v, to) < 0)
 			return -1;
 		json_leave(p);
 	}
