@@ -90,7 +90,7 @@ $(B)/tracer/guest_files.o: tracer/guest_files.S $(B)/voidstar.so $(B)/stop_fault
 	$(call say,AS $<)
 	$(Q)$(CC) -DVOIDSTAR_SO='"$(B)/voidstar.so"' -DSTOP_FAULTS='"$(B)/stop_faults"' -c -o $@ $<
 
-$(B)/tests/unit/syscalls_test: tests/unit/syscalls_test.c $(B)/libsimrun.a
+$(B)/tests/unit/syscalls_test $(B)/tests/unit/filter_test: $(B)/%: %.c $(B)/libsimrun.a
 	@mkdir -p $(@D)
 	$(call say,CC $<)
 	$(Q)$(CC) $(ALLCFLAGS) -o $@ $< $(HANDLERS) $(B)/libsimrun.a $(LIBS) -lcmocka
