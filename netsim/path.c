@@ -213,6 +213,7 @@ bool path_is_full(struct net *n, const struct node *from, const struct node *to)
 	bool is = l->busy_until_ns > vclock_add(n->k->clock.now_ns, QUEUE_NS);
 
 	l->overflowed += is;
+	l->packets += is; /* the others are counted on their way */
 	return is;
 }
 

@@ -354,6 +354,53 @@ silent 'forbidden output ends the run' assert
 sim 1 'forbidden output without the end of its line' -c simrun.json sh -c 'printf "panic: now"'
 sim 0 'output that is not forbidden' -c simrun.json sh -c 'echo no panic: now'
 
+# ---- how a run ends ----
+calm=(-v -c simrun.json -faults none -timeout 20)
+config <<<'{"workload": {"name": "w", "cmd": "sleep 99"}, "finally": {"name": "f", "cmd": "false"}, "duration": "2s"}'
+sim 0 'the horizon before the final program' "${calm[@]}"
+says 'a single seed names the horizon' 'real  hit the time horizon'
+says 'a final program that did not run is named' 'warning: the time horizon came before f had checked the end'
+config <<<'{"workload": {"name": "w", "cmd": "true"}, "finally": {"name": "f", "cmd": "sleep 99"}, "duration": "2s"}'
+sim 0 'the horizon in the final program' "${calm[@]}"
+says 'the horizon ends a final program' 'PASS seed 1  2.000000s virtual'
+for more in '' ', "liveness": {"within": "5s"}'; do
+	config <<<'{"nodes": [{"name": "a", "cmd": "sleep 99"}], "finally": {"name": "f", "cmd": "false", "stagger": "1s"},
+	 "duration": "2s"'"$more}"
+	sim 1 "no workload$more" "${calm[@]}"
+	says "no workload$more: the final program follows the duration" 'FAIL seed 1  3.00'
+done
+config <<<'{"nodes": [{"name": "a", "cmd": "sleep 99"}], "duration": "2s", "liveness": {"within": "5s"}}'
+sim 0 'liveness of nodes alone' "${calm[@]}"
+says 'liveness of nodes alone ends with the recovery' 'PASS seed 1  7.000000s virtual'
+config <<<'{"nodes": [{"name": "a", "cmd": "sleep 99"}, {"name": "b"}]}'
+sim 129 'servers alone' "${calm[@]}"
+says 'servers alone: nothing ends the run' 'simrun.json:1: nodes: nothing ends the run'
+sim 0 'servers and a script' "${calm[@]}" true
+says 'a node that nobody started is named' 'warning: node b was never started'
+config <<<'{"workload": {"name": "w", "cwd": "nope", "cmd": "pwd"}}'
+sim 125 'a directory that is not there' "${calm[@]}"
+says 'a directory that is not there is named' "$PWD/nope, is no directory"
+config <<<'{"workload": {"name": "w", "cmd": "true", "stagger": "0s"}, "nodes": [{"name": "w", "count": 2, "cmd": "sleep 9"}],
+ "network": {"latency": "0ms..1ms", "jitter": 0}, "grace": "0s"}'
+sim 0 'no delays; w beside w1 and w2' -keep "${calm[@]}"
+sim 0 'a run without grace is replayed' replay seed-1
+
+printf '%s\n' 'trap "sleep $1; echo saved $1; exit" TERM' 'while sleep 0.1; do :; done' >saves
+config <<<'{"nodes": [{"name": "a", "cmd": "sh saves 1 & sh saves 2; sleep 99"}], "workload": {"name": "w", "cmd": "sleep 10"}}'
+sim 0 'servers below a shell' "${calm[@]}"
+is 'servers below a shell get SIGTERM and their grace' "$(grep -c '| saved [12]$' out)" 2
+says 'the shell ends when they have' 'PASS seed 1  12.'
+sim 0 'a graceful stop of servers below a shell' "${calm[@]}" -fault stop:node=a,at=1s,grace=5s,downtime=1s
+is 'a graceful stop reaches servers below a shell' "$(grep -c '| saved [12]$' out)" 4
+sim 0 'a node dies of a signal' -faults none sh -c 'SIMRUN_NODE=a sh -c "kill -PIPE \$\$" & SIMRUN_NODE=b sleep 9 & sleep 1; kill -9 $!; wait'
+says 'a node that a signal of its own ends is named' 'warning: node a ended by itself'
+silent 'one that the script kills is not' 'node b ended'
+echo 'import socket, time; s = socket.create_server(("", 0)); time.sleep(1)' >listens.py
+sim 0 'a test below the script' -faults none sh -c 'sh -c "for n in a b; do python3 listens.py & done; wait"; true'
+says 'servers that became one node are named' 'warning: node sh1 is several servers'
+sim 0 'a test that names its servers' -faults none sh -c 'sh -c "for n in a b; do SIMRUN_NODE=\$n python3 listens.py & done; wait"; true'
+silent 'named servers are nodes of their own' 'several servers'
+
 # ---- the configuration: what is wrong with it ----
 wrong() { # WHAT MESSAGE, the file on standard input
 	config
@@ -380,7 +427,10 @@ wrong 'a name twice' "2: workload.name: two programs are named 'x'" <<<'{"nodes"
 wrong 'a bad duration' "1: duration: 'soon' is no duration; write one like 20s, 500ms or 1m30s" <<<'{"duration": "soon"}'
 wrong 'no duration' '1: liveness: it begins when "duration" is over, which is not given; add for example "duration": "20s"' <<<'{"liveness": {"within": "5s"}}'
 wrong 'liveness without within' '1: liveness: it needs "within"' <<<'{"duration": "5s", "liveness": {}}'
-wrong 'nothing that ends the run' '1: nodes: nothing ends the run: add a "workload" or a "duration"' <<<'{"nodes": [{"name": "x", "cmd": "x"}]}'
+wrong 'settings that only the script can give' '1: nodes[0]: without "cmd" the script starts it' <<<'{"nodes": [{"name": "x", "cwd": "/"}]}'
+wrong 'a day that there is not' '1: epoch: not a time' <<<'{"epoch": "2027-02-31"}'
+wrong 'a catalog that is not there' "1: catalog: cannot read 'nope'" <<<'{"catalog": ["nope"]}'
+wrong 'a duration of nothing' '1: duration: it must be longer than nothing' <<<'{"duration": "0s"}'
 wrong 'a bad expression' '2: forbid_output[1]: not an extended regular expression:' <<<'{"forbid_output": ["x",
 "("]}'
 wrong 'a bad variable' '1: workload.env.A: expected a string, found a number' <<<'{"workload": {"name": "w", "cmd": "x", "env": {"A": 5}}}'

@@ -115,7 +115,7 @@ bool fault_stop_start(struct faults *fs, struct fault *f)
 	node_keep_files(fs->s, f->node);
 	h->stopping = true;
 	f->step = 0;
-	sig_send_simple(&fs->s->kern, h->root, NULL, SIGTERM, SI_USER, 0);
+	node_terminate(fs->s, f->node);
 	if (grace != VCLOCK_NEVER)
 		timer_arm(&fs->s->kern.clock, &f->timer, vclock_add(fault_now(fs), grace), on_grace_over);
 	return true;

@@ -141,7 +141,7 @@ struct node *sim_node_of(struct sim *s, const struct proc *p)
 	return p && p->node ? p->node : s->nodes[0];
 }
 
-static struct node *find_node(struct sim *s, const char *name)
+struct node *node_find(struct sim *s, const char *name)
 {
 	for (unsigned i = 0; i < s->nnodes; i++)
 		if (!strcmp(s->nodes[i]->name, name))
@@ -152,7 +152,7 @@ static struct node *find_node(struct sim *s, const char *name)
 /* A name that the script gave. It may start a node of the same name again once that has ended. */
 static struct node *named_node(struct sim *s, const char *name)
 {
-	struct node *n = find_node(s, name);
+	struct node *n = node_find(s, name);
 	char other[64];
 
 	if (!n)
@@ -164,7 +164,7 @@ static struct node *named_node(struct sim *s, const char *name)
 	}
 	for (unsigned i = 2;; i++) {
 		snprintf(other, sizeof other, "%.50s-%u", name, i);
-		if (!find_node(s, other))
+		if (!node_find(s, other))
 			break;
 	}
 	sim_warn(s, "two nodes are named %s: the second is %s", name, other);
@@ -185,6 +185,7 @@ static void become_node(struct sim *s, struct node *n, struct proc *root, struct
 	n->up = true;
 	h->root = root;
 	h->asked = 0;
+	h->sent = 0;
 	launch_unref(s, h->launch);
 	h->launch = launch_ref(l);
 	hosts_node(s, n, launch_env(l, "SIMRUN_IP"));
@@ -227,9 +228,24 @@ static void name_after_program(struct sim *s, const struct launch *l, char *name
 	dash = *base && isdigit((unsigned char)base[strlen(base) - 1]) ? "-" : "";
 	for (unsigned i = 1;; i++) {
 		snprintf(name, n, "%.50s%s%u", base, dash, i);
-		if (!find_node(s, name))
+		if (!node_find(s, name))
 			return;
 	}
+}
+
+/* A test that the driver has started, and that starts servers, has become one node with them: nobody means that. */
+static void warn_of_second_server(struct sim *s, const struct proc *p)
+{
+	const struct nodehost *h = node_host(p->node);
+	const struct proc *first = h->listener ? map_get(&s->kern.procs, (uint64_t)h->listener) : NULL;
+
+	if (!first || first->zombie || !proc_host(first) || proc_host(first)->launch == proc_host(p)->launch)
+		return;
+	for (const struct proc *q = p; q; q = q->parent)
+		if (q == first)
+			return;
+	sim_warn(s, "node %s is several servers and what started them, and faults strike all at once; give each server a SIMRUN_NODE",
+		 p->node->name);
 }
 
 void sim_listens(struct sim *s, struct proc *p)
@@ -238,8 +254,10 @@ void sim_listens(struct sim *s, struct proc *p)
 	struct node *n;
 	char name[64];
 
-	if (sim_node_of(s, p)->index)
+	if (sim_node_of(s, p)->index) {
+		warn_of_second_server(s, p);
 		return;
+	}
 	for (struct proc *q = p; q && q != s->driver; q = q->parent)
 		if (may_be_root(q))
 			root = q;
@@ -249,6 +267,7 @@ void sim_listens(struct sim *s, struct proc *p)
 	n = node_new(s, name);
 	/* It has been running under another name, which it may have written down. */
 	n->hostname = sim_node_of(s, root)->hostname;
+	node_host(n)->listener = p->pid;
 	become_node(s, n, root, proc_host(root)->launch);
 }
 
@@ -307,13 +326,61 @@ static struct proc *next_root(struct sim *s, const struct node *n, const struct 
 	return next;
 }
 
+/* It has a handler, or blocks the signal to read it (sigwait(3), signalfd(2)). */
+static bool handles_sigterm(const struct proc *p)
+{
+	if (p->sighand->act[SIGTERM].handler > 1)
+		return true;
+	list_each(t, &p->threads, struct thread, in_proc)
+		if (t->sigmask & K_SIGBIT(SIGTERM))
+			return true;
+	return false;
+}
+
+/* How many topmost processes below p handle SIGTERM, `gone` apart. They are sent sig, unless it is 0. */
+static unsigned servers_below(struct sim *s, struct proc *p, const struct proc *gone, int sig)
+{
+	unsigned n = 0;
+
+	list_each(c, &p->children, struct proc, sibling) {
+		if (c == gone || c->zombie || c->doomed || !c->nthreads)
+			continue;
+		if (!handles_sigterm(c)) {
+			n += servers_below(s, c, gone, sig);
+			continue;
+		}
+		n++;
+		if (sig)
+			sig_send_simple(&s->kern, c, NULL, sig, SI_USER, 0);
+	}
+	return n;
+}
+
+static void terminate_root(struct sim *s, struct nodehost *h)
+{
+	h->passing_on = false;
+	sig_send_simple(&s->kern, h->root, NULL, SIGTERM, SI_USER, 0);
+}
+
+void node_terminate(struct sim *s, struct node *n)
+{
+	struct nodehost *h = node_host(n);
+
+	h->passing_on = !handles_sigterm(h->root) && servers_below(s, h->root, NULL, SIGTERM);
+	if (!h->passing_on)
+		terminate_root(s, h);
+}
+
 void node_proc_ended(struct sim *s, struct proc *p)
 {
 	struct node *n = sim_node_of(s, p);
 	struct nodehost *h = node_host(n);
 
+	if (h->passing_on && h->root != p && !h->root->doomed && !servers_below(s, h->root, p, 0))
+		terminate_root(s, h);
 	if (!n->index || h->root != p)
 		return;
+	h->passing_on = false;
 	if (h->crashing || h->stopping) {
 		h->root = NULL;
 		h->held = p;
@@ -456,8 +523,9 @@ void node_signalled(struct sim *s, struct proc *sender, struct proc *p, int sig)
 {
 	struct node *n = sim_node_of(s, p);
 
-	if ((sig != SIGTERM && sig != SIGINT) || node_host(n)->root != p || sim_node_of(s, sender) == n)
+	if (sim_node_of(s, sender) == n)
 		return;
-	if (p->sighand->act[sig].handler != 1)
+	node_host(n)->sent |= K_SIGBIT(sig);
+	if ((sig == SIGTERM || sig == SIGINT) && node_host(n)->root == p && p->sighand->act[sig].handler != 1)
 		node_host(n)->asked = sig;
 }

@@ -54,6 +54,9 @@ struct nodehost {
 	bool over;          /* ended by itself or by the script: never started again */
 	bool stopping;      /* a fault asked it to end: it will be started again */
 	int asked;          /* the script asked it to end, by this signal: if it goes down before it has, it stays down; or 0 */
+	bool passing_on;    /* node_terminate(): the root gets its SIGTERM when the servers below it have ended */
+	uint64_t sent;      /* signals that other nodes have sent to its processes: bit sig - 1 */
+	int listener;       /* pid of the process that made it a node by listening; 0: it was named */
 	bool exempt;        /* faults leave it alone, */
 	const struct strvec *unlike; /* but for these kinds, of which it is the other way round; NULL: none */
 	struct fdtab *kept; /* while it is down, or is being stopped: what it will be started with; or NULL */
@@ -74,6 +77,7 @@ static inline struct nodehost *node_host(const struct node *n)
 }
 
 struct node *node_new(struct sim *s, const char *name);
+struct node *node_find(struct sim *s, const char *name); /* or NULL */
 void nodes_free(struct sim *s);
 /* The process has called exec with success; its hostproc.launch is set, `before` is what it was. */
 void node_on_exec(struct sim *s, struct proc *p, const struct launch *before);
@@ -81,6 +85,11 @@ void node_on_exec(struct sim *s, struct proc *p, const struct launch *before);
 void node_proc_ended(struct sim *s, struct proc *p);
 /* Kills the whole tree without the driver hearing of it. The number of processes. */
 unsigned node_crash(struct sim *s, struct node *n);
+/*
+ * SIGTERM for a node that is up. A root that would just die of it (sh -c, a start script) would take its servers along unasked:
+ * those below it that handle the signal get it first.
+ */
+void node_terminate(struct sim *s, struct node *n);
 /* Before it goes down: keeps what it is to be started with open. node_crash() does so itself. */
 void node_keep_files(struct sim *s, struct node *n);
 /* 0 or -errno. One that the script asked to end before it went down ends for good instead. */

@@ -205,7 +205,8 @@ int parse_epoch(const char *s, int64_t *seconds, struct err *e)
 	for (size_t i = 0; i < ARRAY_LEN(formats); i++) {
 		struct tm tm = {0};
 		const char *end = strptime(s, formats[i], &tm);
-		if (end && !*end && (*seconds = timegm(&tm)) >= 0) {
+		const int month = tm.tm_mon; /* timegm(3) makes March of February 31 */
+		if (end && !*end && (*seconds = timegm(&tm)) >= 0 && tm.tm_mon == month) {
 			if (*seconds > INT64_MAX / 2 / 1000000000)
 				return err_set(e, 0, "too late; the clock of Linux ends in the year 2262");
 			return 0;

@@ -16,7 +16,8 @@ struct phases {
 	enum fault_phase now;
 	bool setup_seen;
 	struct timer end;        /* of the fault phase; then of the time for recovery */
-	int64_t recovery_ns;     /* when it began */
+	int64_t horizon_ns;      /* when the duration is over; 0: never */
+	int64_t recovery_ns;     /* when recovery began */
 };
 
 static const struct scenario none;
@@ -65,6 +66,18 @@ static void clock_text(const struct sim *s, int64_t at_ns, char *out, size_t n)
 
 /* ---- the time that there is ---- */
 
+static void on_horizon(struct timer *t)
+{
+	struct sim *s = container_of(t, struct phases, end)->s;
+
+	if (stage_parting(s))
+		return;
+	s->res->horizon = true;
+	line(s, NULL, "the time horizon: the duration of the run is over");
+	stage_warn_of_undone(s);
+	sim_verdict(s, CLASS_PASS, "%s", "");
+}
+
 static void on_recovery_over(struct timer *t)
 {
 	struct phases *ph = container_of(t, struct phases, end);
@@ -72,8 +85,10 @@ static void on_recovery_over(struct timer *t)
 	const char *who = stage_waits_for(s);
 	char within[32], since[32];
 
-	if (!who)
+	if (!who) {
+		on_horizon(t);
 		return;
+	}
 	duration_print(scenario(s)->within_ns, within, sizeof within);
 	clock_text(s, ph->recovery_ns, since, sizeof since);
 	if (!s->finished) {
@@ -112,13 +127,10 @@ static void on_faults_over(struct timer *t)
 	struct phases *ph = container_of(t, struct phases, end);
 	struct sim *s = ph->s;
 
-	if (scenario(s)->within_ns) {
+	if (scenario(s)->within_ns)
 		begin_recovery(s, "the fault period ended");
-		return;
-	}
-	s->res->horizon = true;
-	line(s, NULL, "the time horizon: the duration of the run is over");
-	sim_verdict(s, CLASS_PASS, "%s", "");
+	if (!stage_faults_over(s) && !scenario(s)->within_ns)
+		on_horizon(t);
 }
 
 /* The duration counts from the end of setup, as no fault fires before. */
@@ -127,8 +139,10 @@ static void begin_faults(struct sim *s)
 	int64_t duration = scenario(s)->duration_ns;
 
 	enter(s, PHASE_FAULTS);
-	if (duration)
-		timer_arm(&s->kern.clock, &s->phases->end, s->kern.clock.now_ns + duration, on_faults_over);
+	if (!duration)
+		return;
+	s->phases->horizon_ns = s->kern.clock.now_ns + duration;
+	timer_arm(&s->kern.clock, &s->phases->end, s->phases->horizon_ns, on_faults_over);
 }
 
 /* Setup has no bound of its own, so the duration bounds it as well. */
@@ -196,7 +210,11 @@ void phase_recovery(struct sim *s, const char *why)
 
 void phase_finally(struct sim *s)
 {
+	struct phases *ph = s->phases;
+
 	enter(s, PHASE_FINALLY);
+	if (!scenario(s)->within_ns && ph->horizon_ns > s->kern.clock.now_ns)
+		timer_arm(&s->kern.clock, &ph->end, ph->horizon_ns, on_horizon);
 }
 
 void phase_result(struct sim *s)

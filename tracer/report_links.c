@@ -18,7 +18,7 @@ static const struct count {
 } counts[] = {
 	{"lost", "lost", offsetof(struct link, lost)},
 	{"duplicated", "doubled", offsetof(struct link, duplicated)},
-	{"reordered", "out of order", offsetof(struct link, reordered)},
+	{"reordered", "held back", offsetof(struct link, reordered)},
 	{"overflowed", "without room in its queue", offsetof(struct link, overflowed)},
 };
 

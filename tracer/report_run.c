@@ -184,6 +184,8 @@ static void print_verdict(const struct seed_outcome *o, FILE *out)
 		res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000);
 	print_duration(out, res->real_ms);
 	fputs(" real", out);
+	if (res->horizon && !*class)
+		fputs("  hit the time horizon", out);
 	if (*class)
 		fprintf(out, "  %s: %s", class, res->message);
 	else if (res->matched_output)

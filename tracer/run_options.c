@@ -328,6 +328,11 @@ static int set_config(void *to, const char *v, struct err *e)
 		return -1;
 	if (judging_check(&o->scenario.judging, e) < 0)
 		return scenario_blame(&o->scenario, v, "checker", e);
+	for (size_t i = 0; i < o->scenario.catalog.n; i++)
+		if (access(o->scenario.catalog.v[i], R_OK) < 0) {
+			err_set(e, errno, "cannot read '%s'", o->scenario.catalog.v[i]);
+			return scenario_blame(&o->scenario, v, "catalog", e);
+		}
 	o->scenario_path = v;
 	if (o->scenario.faults && fault_config_from_json(&o->faults, o->scenario.faults, e) < 0)
 		return scenario_blame(&o->scenario, v, "faults", e);
@@ -466,6 +471,10 @@ int run_options_parse(struct run_options *o, int argc, char **argv, struct err *
 		return n;
 	if (n == argc ? !scenario_runs(&o->scenario) : !*argv[n])
 		return err_set(e, 0, "no program to run; write simrun [OPTIONS] PROGRAM [ARGS]; simrun -h says more");
+	if (n == argc && !scenario_has(&o->scenario, ROLE_WORKLOAD) && !o->scenario.duration_ns) {
+		err_set(e, 0, "nothing ends the run: add a \"workload\" or a \"duration\", or give a script");
+		return scenario_blame(&o->scenario, o->scenario_path, scenario_has(&o->scenario, ROLE_NODE) ? "nodes" : "finally", e);
+	}
 	if (o->quiet && o->cfg.verbose)
 		return err_set(e, 0, "options '-v' and '-q' contradict each other; give one of them");
 	if (o->until_fail && o->cfg.until_output)

@@ -13,7 +13,12 @@ static const struct {
 	int64_t ns;
 } units[] = {{"h", 3600000000000}, {"ms", 1000000}, {"m", 60000000000}, {"s", 1000000000}, {"us", 1000}, {"ns", 1}};
 
-int duration_parse(const char *text, int64_t *ns, struct err *e)
+static int no_duration(const char *text, struct err *e)
+{
+	return err_set(e, 0, "'%s' is no duration; write one like 20s, 500ms or 1m30s", text);
+}
+
+int duration_parse_or_zero(const char *text, int64_t *ns, struct err *e)
 {
 	long double sum = 0;
 	const char *s = text;
@@ -31,13 +36,20 @@ int duration_parse(const char *text, int64_t *ns, struct err *e)
 		sum += v * (long double)units[i].ns;
 		s = end + strlen(units[i].name);
 	} while (*s);
-	if (*s || sum < 1)
-		return err_set(e, 0, "'%s' is no duration; write one like 20s, 500ms or 1m30s", text);
+	if ((*s && strcmp(text, "0")) || !*text)
+		return no_duration(text, e);
 	/* 100 years: later than any run, and far from the clock's end. */
 	if (sum > 3.2e18L)
 		return err_set(e, 0, "'%s' is too long", text);
 	*ns = (int64_t)sum;
 	return 0;
+}
+
+int duration_parse(const char *text, int64_t *ns, struct err *e)
+{
+	if (duration_parse_or_zero(text, ns, e) < 0)
+		return -1;
+	return *ns ? 0 : no_duration(text, e);
 }
 
 void duration_print(int64_t ns, char *out, size_t n)
@@ -173,11 +185,7 @@ static void set_programs(json_t *j, const struct scenario *sc, enum role role, c
 int scenario_set_grace(struct scenario *sc, const char *text, struct err *e)
 {
 	sc->has_grace = true;
-	if (!strcmp(text, "0") || !strcmp(text, "0s")) {
-		sc->grace_ns = 0;
-		return 0;
-	}
-	return duration_parse(text, &sc->grace_ns, e);
+	return duration_parse_or_zero(text, &sc->grace_ns, e);
 }
 
 int64_t scenario_grace_ns(const struct scenario *sc)

@@ -28,11 +28,7 @@ static struct path_rule *add_rule(struct scenario *sc, const char *from, const c
 
 static int take_time(struct parser *p, const json_t *j, int64_t *out)
 {
-	if (json_is_integer(j) && !json_integer_value(j)) {
-		*out = 0;
-		return 0;
-	}
-	if (json_take_duration(p, j, out) < 0)
+	if (json_take_delay(p, j, out) < 0)
 		return -1;
 	return *out > LATENCY_MAX_NS ? json_fail(p, "at most 1h") : 0;
 }
@@ -229,7 +225,8 @@ static const struct field quality_fields[] = {
 	 .more = "When more than a second's packets wait, datagrams are dropped."},
 	{"loss", link_loss, "0.01", .help = "the chance that a packet is lost"},
 	{"duplicate", link_duplicate, "0.01", .help = "the chance that a packet arrives twice"},
-	{"reorder", link_reorder, "0.01", .help = "the chance that a packet is overtaken"},
+	{"reorder", link_reorder, "0.01", .help = "the chance that a packet is held back",
+	 .more = "Those that follow within up to twice the latency and a millisecond overtake it."},
 	{0},
 };
 

@@ -15,10 +15,23 @@
 
 enum { FILE_MAX = 1 << 20 };
 
+static void remember_line(struct parser *p)
+{
+	if (!p->sc->lines)
+		p->sc->lines = json_object();
+	json_object_set_new(p->sc->lines, p->way[p->depth - 1].key, json_integer(json_line(p)));
+}
+
+int scenario_blame(const struct scenario *sc, const char *path, const char *member, struct err *e)
+{
+	return err_wrap(e, "%s:%" JSON_INTEGER_FORMAT ": %s", path, json_integer_value(json_object_get(sc->lines, member)), member);
+}
+
 static int top_nodes(struct parser *p, const json_t *j, void *to)
 {
 	if (!json_is_array(j))
 		return json_wrong_type(p, j, "an array");
+	remember_line(p);
 	return scenario_take_programs(p, j, ROLE_NODE);
 }
 
@@ -29,6 +42,7 @@ static int top_workload(struct parser *p, const json_t *j, void *to)
 
 static int top_finally(struct parser *p, const json_t *j, void *to)
 {
+	remember_line(p);
 	return scenario_take_programs(p, j, ROLE_FINALLY);
 }
 
@@ -62,11 +76,8 @@ static int top_duration(struct parser *p, const json_t *j, void *to)
 
 static int top_grace(struct parser *p, const json_t *j, void *to)
 {
-	struct err why = {0};
-
-	if (!json_is_string(j))
-		return json_wrong_type(p, j, "a duration");
-	return scenario_set_grace(p->sc, json_string_value(j), &why) < 0 ? json_fail(p, "%s", why.msg) : 0;
+	p->sc->has_grace = true;
+	return json_take_delay(p, j, &p->sc->grace_ns);
 }
 
 static int top_after_setup(struct parser *p, const json_t *j, void *to)
@@ -108,18 +119,6 @@ static int checker_budget(struct parser *p, const json_t *j, void *to)
 		return -1;
 	p->sc->judging.budget = (uint64_t)n;
 	return 0;
-}
-
-static void remember_line(struct parser *p)
-{
-	if (!p->sc->lines)
-		p->sc->lines = json_object();
-	json_object_set_new(p->sc->lines, p->way[p->depth - 1].key, json_integer(json_line(p)));
-}
-
-int scenario_blame(const struct scenario *sc, const char *path, const char *member, struct err *e)
-{
-	return err_wrap(e, "%s:%" JSON_INTEGER_FORMAT ": %s", path, json_integer_value(json_object_get(sc->lines, member)), member);
 }
 
 static const struct field checker_fields[] = {
@@ -166,6 +165,7 @@ static int top_forbid(struct parser *p, const json_t *j, void *to)
 
 static int top_catalog(struct parser *p, const json_t *j, void *to)
 {
+	remember_line(p);
 	return json_take_strings(p, j, &p->sc->catalog);
 }
 
@@ -190,7 +190,7 @@ static int take_option(struct parser *p, const json_t *j, void *to)
 
 	if (!json_is_string(text)) {
 		json_decref(text);
-		return json_wrong_type(p, j, "a string or a number");
+		return json_wrong_type(p, j, "a string or a whole number");
 	}
 	if (!p->sc->options)
 		p->sc->options = json_object();
@@ -228,20 +228,25 @@ static const struct field scenario_fields[] = {
 	 .init = INIT_ON,
 	 .more = "They take no part in faults unless it is said."},
 	{"finally", top_finally, "{\"name\": \"check\", \"cmd\": [\"./check\", \"7001\"]}",
-	 .help = "one program or an array of them, run in turn after the workload, without faults", .objects = &program_schema},
+	 .help = "one program or an array of them, run in turn after the workload, without faults", .objects = &program_schema,
+	 .more = "Without a workload or a driver they begin when `duration` is over. A run that hits the time horizon before "
+		 "they are done passes with a warning; with `liveness` they must finish."},
 	{"network", scenario_take_network,
-	 "{\"latency\": \"1ms..5ms\", \"loss\": 0.01, \"links\": [{\"between\": [\"n1\", \"driver\"], \"latency\": \"20ms\"}]}",
+	 "{\"latency\": \"1ms..5ms\", \"loss\": 0.01, \"links\": [{\"between\": [\"n1\", \"client\"], \"latency\": \"20ms\"}]}",
 	 .help = "what links between nodes are like, and single ones", .objects = &network_schema},
 	{"faults", top_faults, "{\"preset\": \"default\", \"crash\": {\"rate\": \"6/m\", \"downtime\": \"1s..5s\"}}",
-	 .help = "what is injected; `simrun faults` lists the kinds and their settings",
-	 .more = "An object, or a text as for `-faults`."},
-	{"faults_after_setup", top_after_setup, "true", .help = "no faults before a program says that setup is complete"},
+	 .help = "what is injected, the preset `default` if nothing is said; `simrun faults` lists the kinds",
+	 .more = "An object, or a text as for `-faults`, such as `none`."},
+	{"faults_after_setup", top_after_setup, "true", .help = "no faults before a program says that setup is complete",
+	 .more = "It says so by `simrun setup-complete`, or through the SDK. A run whose setup takes longer than `duration` is "
+		 "invalid."},
 	{"duration", top_duration, "\"30s\"", .help = "how long faults last, in virtual time; without `liveness` the run ends then",
 	 .init = INIT_ON,
 	 .more = "It counts from the end of setup. A run that ends so has passed, and is counted as one that hit the time horizon."},
 	{"liveness", top_liveness, "{\"within\": \"20s\"}", .help = "how long the workload has when the faults are over",
 	 .objects = &liveness_schema},
-	{"grace", top_grace, "\"5s\"", .help = "how long nodes have to end when all is done, from SIGTERM to SIGKILL; default 5s"},
+	{"grace", top_grace, "\"5s\"", .help = "how long nodes have to end when all is done, from SIGTERM to SIGKILL; default 5s",
+	 .more = "Where a node's first process has no handler for SIGTERM, as a shell, the servers below it get the signal first."},
 	{"checker", top_checker, "{\"model\": \"kv\"}", .help = "how the recorded history is judged", .objects = &checker_schema},
 	{"forbid_output", top_forbid, "[\"panic:\", \"data race\"]",
 	 .help = "extended regular expressions: a line that matches one fails the run",
@@ -262,7 +267,7 @@ const struct schema scenario_schema = {
 	.title = "The file",
 	.intro = "Without a program on the command line, simrun starts the nodes and the workload of the file. With one, that "
 		 "program is the driver; it counts as a workload, and programs of the file are started besides it. A node without "
-		 "a command is one that the script starts, and whose settings are given here.",
+		 "a command is one that the script starts, and whose `ip` and `faults` are given here.",
 	.fields = scenario_fields,
 };
 
@@ -296,10 +301,6 @@ static int check_whole(struct parser *p)
 	if (sc->within_ns && !sc->duration_ns) {
 		json_enter_key(p, "liveness");
 		return json_fail(p, "it begins when \"duration\" is over, which is not given; add for example \"duration\": \"20s\"");
-	}
-	if (scenario_has(sc, ROLE_NODE) && !scenario_has(sc, ROLE_WORKLOAD) && !scenario_has(sc, ROLE_FINALLY) && !sc->duration_ns) {
-		json_enter_key(p, "nodes");
-		return json_fail(p, "nothing ends the run: add a \"workload\" or a \"duration\"");
 	}
 	return 0;
 }

@@ -134,9 +134,7 @@ static int repeat(struct parser *p)
 
 static int program_name(struct parser *p, const json_t *j, void *to)
 {
-	struct program *pr = to;
-
-	return json_take_text(p, j, &pr->name) < 0 ? -1 : check_name(p, pr->name);
+	return json_take_text(p, j, &((struct program *)to)->name);
 }
 
 static int program_count(struct parser *p, const json_t *j, void *to)
@@ -154,7 +152,7 @@ static int program_count(struct parser *p, const json_t *j, void *to)
 
 static int program_stagger(struct parser *p, const json_t *j, void *to)
 {
-	return json_take_duration(p, j, &((struct program *)to)->stagger_ns);
+	return json_take_delay(p, j, &((struct program *)to)->stagger_ns);
 }
 
 static int program_command(struct parser *p, const json_t *j, void *to)
@@ -239,7 +237,7 @@ static int program_faults(struct parser *p, const json_t *j, void *to)
 static const struct field program_fields[] = {
 	{"name", program_name, "\"n1\"", .help = "what the node is called in faults, links and reports; its host name",
 	 .init = INIT_ON,
-	 .more = "Up to 63 letters, digits, and the characters `-_.`."},
+	 .more = "Every program needs one: up to 63 letters, digits, and the characters `-_.`."},
 	{"count", program_count, "1", .help = "so many of it, with the numbers from 1 on behind the name, and in place of `{n}`",
 	 .more = "That place may be in `cmd`, `env` and `cwd`. The first one has the address `ip`, the others those that follow."},
 	{"stagger", program_stagger, "\"10ms\"", .help = "how much later than the one before it is started"},
@@ -249,7 +247,8 @@ static const struct field program_fields[] = {
 	 .more = "An IPv4 address, an IPv6 one, or both with a comma between them. The machine has its own loopback and ports, and "
 		 "its name is known from the start of the run on. This holds also for a node that the script starts; see `simrun "
 		 "start`."},
-	{"faults", program_faults, "false", .help = "whether it takes part, or an object of kinds; servers do if nothing is said",
+	{"faults", program_faults, "{\"crash\": false}",
+	 .help = "whether it takes part: true, false, or an object of kinds; servers do if nothing is said",
 	 .more = "Of kinds that the object does not name it is as if nothing were said: a node with `{\"crash\": false}` suffers all "
 		 "but crashes. A fault that names the node, in `-fault`, strikes it all the same."},
 	{"cmd", program_command, "[\"./server\", \"7001\"]", .help = "an array of words, or a text for the shell", .also = "command",
@@ -277,9 +276,17 @@ static int take_program(struct parser *p, const json_t *j, enum role role)
 		return json_fail_example(p, "it has no name");
 	if (!pr->argv.n && role != ROLE_NODE)
 		return json_fail_example(p, "it has no command");
+	if (!pr->argv.n && (pr->env.n || pr->directory || pr->stagger_ns))
+		return json_fail(p, "without \"cmd\" the script starts it: leave \"env\", \"cwd\" and \"stagger\" to the script");
 	if (role == ROLE_FINALLY && (pr->faults || pr->unlike.n))
 		return json_fail(p, "what checks the end never takes part in faults; leave \"faults\" out");
-	return pr->count ? repeat(p) : 0;
+	if (pr->count)
+		return repeat(p);
+	json_enter_key(p, "name");
+	if (check_name(p, pr->name) < 0)
+		return -1;
+	json_leave(p);
+	return 0;
 }
 
 int scenario_take_programs(struct parser *p, const json_t *j, enum role role)

@@ -174,13 +174,21 @@ int json_take_count(struct parser *p, const json_t *j, int64_t *out)
 	return 0;
 }
 
-int json_take_duration(struct parser *p, const json_t *j, int64_t *out)
+int json_take_delay(struct parser *p, const json_t *j, int64_t *out)
 {
+	const char *text = json_is_integer(j) && !json_integer_value(j) ? "0" : json_string_value(j);
 	struct err why = {0};
 
-	if (!json_is_string(j))
+	if (!text)
 		return json_wrong_type(p, j, "a duration");
-	return duration_parse(json_string_value(j), out, &why) < 0 ? json_fail(p, "%s", why.msg) : 0;
+	return duration_parse_or_zero(text, out, &why) < 0 ? json_fail(p, "%s", why.msg) : 0;
+}
+
+int json_take_duration(struct parser *p, const json_t *j, int64_t *out)
+{
+	if (json_take_delay(p, j, out) < 0)
+		return -1;
+	return *out ? 0 : json_fail_example(p, "it must be longer than nothing");
 }
 
 int json_take_strings(struct parser *p, const json_t *j, struct strvec *out)

@@ -65,7 +65,8 @@ int json_wrong_type(struct parser *p, const json_t *j, const char *expected);
 int json_take_text(struct parser *p, const json_t *j, char **out);
 int json_take_bool(struct parser *p, const json_t *j, bool *out);
 int json_take_count(struct parser *p, const json_t *j, int64_t *out); /* at least 1 */
-int json_take_duration(struct parser *p, const json_t *j, int64_t *out);
+int json_take_duration(struct parser *p, const json_t *j, int64_t *out); /* nanoseconds, at least 1 */
+int json_take_delay(struct parser *p, const json_t *j, int64_t *out);    /* or 0 */
 int json_take_strings(struct parser *p, const json_t *j, struct strvec *out);
 int json_take_object(struct parser *p, const json_t *j, const struct schema *s, void *to);
 

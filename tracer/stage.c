@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -141,20 +142,36 @@ static char **environment(const struct sim *s, const struct program *p)
 	return env.v;
 }
 
+/* Where the program is started. False: that is no directory, in the view and by now. */
+static bool directory_of(const struct program *p, char *cwd, size_t n)
+{
+	struct stat st;
+
+	if (!getcwd(cwd, n))
+		strcpy(cwd, "/");
+	if (!p->directory)
+		return true;
+	if (p->directory[0] == '/')
+		snprintf(cwd, n, "%s", p->directory);
+	else
+		snprintf(cwd + strlen(cwd), n - strlen(cwd), "/%s", p->directory);
+	return !stat(cwd, &st) && S_ISDIR(st.st_mode);
+}
+
 static void start_actor(struct actor *a)
 {
 	struct sim *s = a->s;
 	const struct program *p = a->program;
-	char cwd[4096], **env = environment(s, p), *path = find_program(p->argv.v[0], env);
+	char cwd[4096], **env, *path;
 	struct launch *l;
 	int rc;
 
-	if (!getcwd(cwd, sizeof cwd))
-		strcpy(cwd, "/");
-	if (p->directory && p->directory[0] == '/')
-		snprintf(cwd, sizeof cwd, "%s", p->directory);
-	else if (p->directory)
-		snprintf(cwd + strlen(cwd), sizeof cwd - strlen(cwd), "/%s", p->directory);
+	if (!directory_of(p, cwd, sizeof cwd)) {
+		sim_verdict(s, CLASS_HARNESS, "cannot start %s: its \"cwd\", %s, is no directory; make it first", p->name, cwd);
+		return;
+	}
+	env = environment(s, p);
+	path = find_program(p->argv.v[0], env);
 	l = launch_new(path ? path : p->argv.v[0], cwd, p->argv.v, env);
 	for (char **v = env; *v; v++)
 		free(*v);
@@ -240,6 +257,7 @@ static void part(struct sim *s)
 	struct stage *st = s->stage;
 	const int64_t grace_ns = scenario_grace_ns(s->cfg->scenario);
 
+	stage_warn_of_undone(s);
 	if (!grace_ns || !any_node_up(s)) {
 		sim_verdict(s, CLASS_PASS, "%s", "");
 		return;
@@ -249,13 +267,14 @@ static void part(struct sim *s)
 	timer_arm(&s->kern.clock, &st->grace, vclock_add(s->kern.clock.now_ns, grace_ns), on_grace_over);
 	for (unsigned i = 1; i < s->nnodes; i++)
 		if (s->nodes[i]->up && node_host(s->nodes[i])->root)
-			sig_send_simple(&s->kern, node_host(s->nodes[i])->root, NULL, SIGTERM, SI_USER, 0);
+			node_terminate(s, s->nodes[i]);
 }
 
 /* The next program that checks the end; none left: the run has passed. */
 static void next_finally(struct sim *s)
 {
 	struct stage *st = s->stage;
+	struct actor *a;
 
 	for (; st->finally_at < st->n; st->finally_at++)
 		if (st->actor[st->finally_at].program->role == ROLE_FINALLY)
@@ -268,7 +287,8 @@ static void next_finally(struct sim *s)
 		phase_recovery(s, "the workload is done");
 		phase_finally(s);
 	}
-	start_at(s, &st->actor[st->finally_at++], s->kern.clock.now_ns);
+	a = &st->actor[st->finally_at++];
+	start_at(s, a, vclock_add(s->kern.clock.now_ns, a->program->stagger_ns));
 }
 
 static bool workload_done(const struct stage *st)
@@ -287,6 +307,31 @@ void stage_driver_done(struct sim *s)
 		next_finally(s);
 }
 
+bool stage_faults_over(struct sim *s)
+{
+	if (!workload_done(s->stage) || !scenario_has(s->cfg->scenario, ROLE_FINALLY))
+		return false;
+	next_finally(s);
+	return true;
+}
+
+bool stage_parting(const struct sim *s)
+{
+	return s->stage->parting;
+}
+
+void stage_warn_of_undone(struct sim *s)
+{
+	for (size_t i = 0; i < s->stage->n; i++) {
+		const struct actor *a = &s->stage->actor[i];
+		if (a->program->role == ROLE_FINALLY && !a->over)
+			sim_warn(s, "the time horizon came before %s had checked the end; with \"liveness\" it must finish",
+				 a->program->name);
+		if (!a->program->argv.n && !node_find(s, a->program->name))
+			sim_warn(s, "node %s was never started: it has no \"cmd\", and no script named it", a->program->name);
+	}
+}
+
 static void say_how_it_ended(struct sim *s, const struct node *n, int status)
 {
 	sim_blame(s, n, ending_of(status).text);
@@ -301,6 +346,12 @@ static void lost(struct sim *s, const struct node *n, const char *how)
 	sim_warn(s, "node %s ended by itself: it %s", n->name, how);
 	snprintf(s->lost_node, sizeof s->lost_node, "node %s ended by itself at %" PRId64 ".%06" PRId64 "s: it %s", n->name, us / 1000000,
 		 us % 1000000, how);
+}
+
+/* A script may start a node for one task, and end it. It cannot tell us that it did not expect its failure. */
+static bool unexpected(const struct nodehost *h, int status)
+{
+	return status && !h->asked && !(WIFSIGNALED(status) && (h->sent & K_SIGBIT(WTERMSIG(status))));
 }
 
 void stage_node_over(struct sim *s, struct node *n, int status)
@@ -318,8 +369,7 @@ void stage_node_over(struct sim *s, struct node *n, int status)
 	for (size_t i = 0; i < st->n && !a; i++)
 		if (st->actor[i].node == n)
 			a = &st->actor[i];
-	/* A script may start a node for one task, and end it. It cannot tell us that it did not expect its failure. */
-	if (a ? a->program->role == ROLE_NODE : WIFEXITED(status) && WEXITSTATUS(status) && !node_host(n)->asked)
+	if (a ? a->program->role == ROLE_NODE : unexpected(node_host(n), status))
 		lost(s, n, ending_of(status).text);
 	if (!a)
 		return;

@@ -4,6 +4,8 @@
 
 #include "base/err.h"
 
+#include <stdbool.h>
+
 struct sim;
 struct node;
 struct stage;
@@ -14,6 +16,12 @@ int stage_begin(struct sim *s, struct err *e);
 void stage_clear(struct sim *s);
 /* The driver has exited with 0. */
 void stage_driver_done(struct sim *s);
+/* The duration is over. True: there is no workload to wait for, and the programs that check the end begin. */
+bool stage_faults_over(struct sim *s);
+/* All is done, and nodes are in their grace. */
+bool stage_parting(const struct sim *s);
+/* The run is about to pass: names what the scenario has and the run did not come to. */
+void stage_warn_of_undone(struct sim *s);
 /* A node has ended for good. */
 void stage_node_over(struct sim *s, struct node *n, int status);
 /* A node comes into being (by the script, or by us), before faults may touch it. */
