@@ -394,5 +394,12 @@ for w in "crash.1 (there was no node 'n7'; the nodes were: n1)" "partition.1 (th
 	'crash.2 (suppressed: it cannot be done to the driver)'; do
 	clean "what came to nothing says why: $w" "$(grep '^faults without effect: ' a.out | grep -qF "$w" || grep faults a.out)"
 done
+"$simrun" -seeds 1-2 -fault crash:node=n7,at=1s -fault pause:node=n1,at=1s,for=2s sh -c 'SIMRUN_NODE=n1 sleep 2; exit' >a.out 2>&1
+clean 'a sweep names the written fault that came to nothing' \
+	"$([ "$(grep '^warning' a.out)" = "warning: -fault crash.1 had no effect (there was no node 'n7'; the nodes were: n1) (in 2 seeds)" ] || cat a.out)"
+"$simrun" -fault errno:call=openat,errno=EMFILE true >a.out 2>&1
+clean 'a fault that spared the driver says so' "$(grep -q 'errno.1 (only the driver ran' a.out || cat a.out)"
+"$simrun" -fault clock-strobe:node=n1,by=50s,period=2s,at=1s,for=9s sh -c 'SIMRUN_NODE=n1 sh -c "sleep 4; date"; exit' >a.out 2>&1
+clean 'a strobe that is read only while it is right has no effect' "$(grep -q 'without effect: clock-strobe.1' a.out || cat a.out)"
 
 done_testing

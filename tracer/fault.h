@@ -76,8 +76,8 @@ int64_t fault_slowness(struct sim *s, const struct proc *p);
 
 /* The plan as applied: a JSON object. */
 void fault_plan_json(const struct sim *s, struct buf *out);
-/* A line for each exempt name that no node had. */
-void fault_exempts_nobody(const struct sim *s, struct buf *warnings);
+/* A line for each exempt name that no node had, and for each fault that somebody wrote and that had no effect. */
+void fault_warnings(const struct sim *s, struct buf *warnings);
 /* "KIND applied effective" lines, one for each kind that was applied, and the names of those without effect. */
 void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle);
 

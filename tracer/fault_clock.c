@@ -108,6 +108,7 @@ static void on_strobe(struct timer *t)
 	int64_t by = fault_spec_number(&f->spec, "by");
 
 	st->ahead = !st->ahead;
+	count_reads(f, st->ahead);
 	set_by(f->fs, f, st->ahead ? by : -by);
 	timer_arm(&f->fs->s->kern.clock, t, vclock_add(fault_now(f->fs), fault_spec_number(&f->spec, "period")), on_strobe);
 }
@@ -118,7 +119,6 @@ bool fault_strobe_start(struct faults *fs, struct fault *f)
 
 	*st = (struct strobe){.f = f};
 	f->priv = st;
-	count_reads(f, true);
 	on_strobe(&st->timer);
 	return true;
 }

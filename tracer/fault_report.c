@@ -115,6 +115,14 @@ static void add_nodes(const struct sim *s, struct buf *out)
 		buf_adds(out, " …");
 }
 
+/* It is for any node's calls, and there was only the driver. */
+static bool spared_the_driver(const struct faults *fs, const struct fault *f)
+{
+	int node = fault_param_index(f->spec.kind, "node", 4);
+
+	return fs->s->nnodes == 1 && !fs->cfg->driver && f->spec.matches && !f->spec.on && node >= 0 && !f->spec.val[node].text;
+}
+
 /* Why nothing came of it, as far as that is known. */
 static void add_why(const struct faults *fs, const struct fault *f, struct buf *out)
 {
@@ -127,16 +135,38 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 		buf_addc(out, ')');
 	} else if (f->suppressed) {
 		buf_addf(out, " (suppressed: %s)", f->suppressed);
+	} else if (!f->applied && spared_the_driver(fs, f)) {
+		buf_adds(out, " (only the driver ran, which takes no part unless node=driver says so)");
 	} else if (!f->applied) {
 		buf_adds(out, " (never came to it)");
 	}
 }
 
-void fault_exempts_nobody(const struct sim *s, struct buf *warnings)
+/* Those of -fault are the first. A sweep's table is by kind, in which one that is mistyped would vanish. */
+static void warn_of_idle(const struct faults *fs, struct buf *warnings)
+{
+	unsigned written = fs->cfg->is_plan ? 0 : fs->cfg->nspecs;
+
+	list_each(f, &fs->all, struct fault, link) {
+		if (!written--)
+			return;
+		if (had_effect(f))
+			continue;
+		buf_addf(warnings, "-fault %s had no effect", f->spec.id);
+		add_why(fs, f, warnings);
+		buf_addc(warnings, '\n');
+	}
+}
+
+void fault_warnings(const struct sim *s, struct buf *warnings)
 {
 	const char *name;
 
-	for (char **x = s->faults ? s->faults->cfg->exempt : NULL; x && *x; x++)
+	if (!s->faults)
+		return;
+	if (s->res->cls == CLASS_PASS && !s->res->stopped) /* else it may just have ended before them */
+		warn_of_idle(s->faults, warnings);
+	for (char **x = s->faults->cfg->exempt; x && *x; x++)
 		if (missing_node(s->faults, *x, &name)) {
 			buf_addf(warnings, "exempt: there was no node '%s'; the nodes were: ", name);
 			add_nodes(s, warnings);

@@ -373,7 +373,7 @@ static void fill_result(struct sim *s)
 	if (s->cfg->survey && s->disks)
 		survey_end(s);
 	fault_summary(s, &r->faults, &r->idle_faults);
-	fault_exempts_nobody(s, &r->warnings);
+	fault_warnings(s, &r->warnings);
 	links_summary(s, &r->links);
 	links_of_nobody(s, &r->warnings);
 	digest_print(&s->executed, &r->digests);
