@@ -363,6 +363,12 @@ says 'a final program that did not run is named' 'warning: the time horizon came
 config <<<'{"workload": {"name": "w", "cmd": "true"}, "finally": {"name": "f", "cmd": "sleep 99"}, "duration": "2s"}'
 sim 0 'the horizon in the final program' "${calm[@]}"
 says 'the horizon ends a final program' 'PASS seed 1  2.000000s virtual'
+for cmd in '["./unreached"]' '"./unreached 1 2"'; do
+	config <<<'{"duration": "1s", "finally": {"name": "f", "cmd": '"$cmd}}"
+	sim 1 "$cmd is never started" -seeds 1-2 -c simrun.json sleep 9
+	says "$cmd is never started: its properties are known" 'invariant holds  <- never reached'
+done
+sim 1 '-catalog takes a program' -seeds 1-2 -catalog unreached true
 for more in '' ', "liveness": {"within": "5s"}'; do
 	config <<<'{"nodes": [{"name": "a", "cmd": "sleep 99"}], "finally": {"name": "f", "cmd": "false", "stagger": "1s"},
 	 "duration": "2s"'"$more}"
@@ -430,6 +436,8 @@ wrong 'liveness without within' '1: liveness: it needs "within"' <<<'{"duration"
 wrong 'settings that only the script can give' '1: nodes[0]: without "cmd" the script starts it' <<<'{"nodes": [{"name": "x", "cwd": "/"}]}'
 wrong 'a day that there is not' '1: epoch: not a time' <<<'{"epoch": "2027-02-31"}'
 wrong 'a catalog that is not there' "1: catalog: cannot read 'nope'" <<<'{"catalog": ["nope"]}'
+wrong 'a fault in its own line' '2: faults: crash: rate:' <<<'{"faults": {"preset": "light",
+ "crash": {"rate": "often"}}}'
 wrong 'a duration of nothing' '1: duration: it must be longer than nothing' <<<'{"duration": "0s"}'
 wrong 'a bad expression' '2: forbid_output[1]: not an extended regular expression:' <<<'{"forbid_output": ["x",
 "("]}'

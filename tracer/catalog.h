@@ -14,6 +14,8 @@
 void catalog_elf(struct properties *ps, const char *path);
 /* The calls in a Go source, or in all those below a directory (but tests, vendor, testdata and hidden ones). 0 or -1. */
 int catalog_go(struct properties *ps, const char *path, struct err *e);
+/* The one or the other, by what the path is. 0 or -1. */
+int catalog_path(struct properties *ps, const char *path, struct err *e);
 /* One file's text, as `path`. */
 int catalog_go_text(struct properties *ps, const char *path, const char *text, size_t n, struct err *e);
 

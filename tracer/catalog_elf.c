@@ -146,3 +146,22 @@ void catalog_elf(struct properties *ps, const char *path)
 	}
 	close(fd);
 }
+
+static bool is_elf(const char *path)
+{
+	char magic[4] = "";
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	bool yes = fd >= 0 && read(fd, magic, sizeof magic) == sizeof magic && !memcmp(magic, "\177ELF", 4);
+
+	if (fd >= 0)
+		close(fd);
+	return yes;
+}
+
+int catalog_path(struct properties *ps, const char *path, struct err *e)
+{
+	if (!is_elf(path))
+		return catalog_go(ps, path, e);
+	catalog_elf(ps, path);
+	return 0;
+}

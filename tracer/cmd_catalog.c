@@ -8,9 +8,6 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
-#include <fcntl.h>
 
 struct listing {
 	const char *json_path; /* NULL: none */
@@ -38,17 +35,6 @@ static void help(void)
 	options_help(table, stdout);
 }
 
-static bool is_elf(const char *path)
-{
-	char magic[4] = "";
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	bool yes = fd >= 0 && read(fd, magic, sizeof magic) == sizeof magic && !memcmp(magic, "\177ELF", 4);
-
-	if (fd >= 0)
-		close(fd);
-	return yes;
-}
-
 static int write_json(const struct properties *ps, const char *path, struct err *e)
 {
 	bool to_stdout = !strcmp(path, "-"), bad;
@@ -66,12 +52,9 @@ static int write_json(const struct properties *ps, const char *path, struct err 
 
 static int collect(struct properties *ps, int argc, char **argv, struct err *e)
 {
-	for (int i = 0; i < argc; i++) {
-		if (is_elf(argv[i]))
-			catalog_elf(ps, argv[i]);
-		else if (catalog_go(ps, argv[i], e) < 0)
+	for (int i = 0; i < argc; i++)
+		if (catalog_path(ps, argv[i], e) < 0)
 			return -1;
-	}
 	return 0;
 }
 

@@ -74,7 +74,7 @@ static void on_horizon(struct timer *t)
 		return;
 	s->res->horizon = true;
 	line(s, NULL, "the time horizon: the duration of the run is over");
-	stage_warn_of_undone(s);
+	stage_note_undone(s);
 	sim_verdict(s, CLASS_PASS, "%s", "");
 }
 

@@ -29,7 +29,7 @@ int reporter_init(struct reporter *r, const struct run_options *o, bool many, st
 	*r = (struct reporter){.o = o, .out = json_stdout ? stderr : stdout, .many = many};
 	for (size_t i = 0; i < o->scenario.catalog.n; i++) {
 		struct properties ps = {0};
-		if (catalog_go(&ps, o->scenario.catalog.v[i], e) < 0)
+		if (catalog_path(&ps, o->scenario.catalog.v[i], e) < 0)
 			return -1;
 		coverage_know(&r->coverage, &ps);
 		properties_clear(&ps);

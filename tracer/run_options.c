@@ -316,6 +316,27 @@ static int apply_file_options(struct run_options *o, struct err *e)
 	return 0;
 }
 
+/* Member by member, so that an error has the line of its own. */
+static int apply_file_faults(struct run_options *o, struct err *e)
+{
+	json_t *all = o->scenario.faults, *v;
+	const char *key;
+	int rc = 0;
+
+	o->cfg.faults = &o->faults;
+	if (!json_is_object(all) && fault_config_from_json(&o->faults, all, e) < 0)
+		return scenario_blame(&o->scenario, o->scenario_path, "faults", e);
+	json_object_foreach(all, key, v) {
+		json_t *one = json_pack("{s:O}", key, v);
+		char *name = xasprintf("faults.%s", key);
+		if (!rc && fault_config_from_json(&o->faults, one, e) < 0)
+			rc = scenario_blame(&o->scenario, o->scenario_path, name, e);
+		free(name);
+		json_decref(one);
+	}
+	return rc;
+}
+
 static int set_config(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;
@@ -334,10 +355,8 @@ static int set_config(void *to, const char *v, struct err *e)
 			return scenario_blame(&o->scenario, v, "catalog", e);
 		}
 	o->scenario_path = v;
-	if (o->scenario.faults && fault_config_from_json(&o->faults, o->scenario.faults, e) < 0)
-		return scenario_blame(&o->scenario, v, "faults", e);
-	if (o->scenario.faults)
-		o->cfg.faults = &o->faults;
+	if (o->scenario.faults && apply_file_faults(o, e) < 0)
+		return -1;
 	return apply_file_options(o, e);
 }
 
@@ -377,7 +396,7 @@ const struct option run_option_table[] = {
 	{"c", "FILE", OPTION_REPRO, "programs, faults, liveness … of simrun-config(5); options\nafter it say anew what it says",
 	 set_config},
 	{"model", "MODEL", OPTION_REPRO, "what the recorded history is checked against; default kv", set_model},
-	{"catalog", "PATH", 0, "Go sources whose properties are known beforehand", set_catalog},
+	{"catalog", "PATH", 0, "Go sources or an ELF file: properties known beforehand", set_catalog},
 	{"ops", "N", OPTION_REPRO, "the most that simrun_budget() gives", set_ops},
 	{"grace", "D", OPTION_REPRO,
 	 "nodes that still run at the end get SIGTERM, and SIGKILL after\nso much virtual time; default 5s, with 0 SIGKILL at once",

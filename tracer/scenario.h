@@ -48,7 +48,7 @@ struct scenario {
 	bool faults_after_setup;
 	struct judging judging;
 	struct strvec forbid_output; /* expressions */
-	struct strvec catalog;       /* files and directories of Go sources */
+	struct strvec catalog;       /* paths for catalog_path() */
 	int64_t ops;         /* the most that simrun_budget() gives; 0: no bound */
 	struct path_rule *link; /* how links are */
 	size_t nlinks;
@@ -63,7 +63,7 @@ bool scenario_runs(const struct scenario *sc); /* it starts something by itself 
 
 /* Reads the file. -1 with *e: `FILE:LINE: FIELD: what is wrong; what to do`. */
 int scenario_load(struct scenario *sc, const char *path, struct err *e);
-/* The same, of a member that was understood later: its place before what *e says. */
+/* The same, of a member that was understood later: its place before what *e says. Of "faults.crash", *e names the "crash". */
 int scenario_blame(const struct scenario *sc, const char *path, const char *member, struct err *e);
 int scenario_parse(struct scenario *sc, const char *name, const char *text, size_t n, struct err *e);
 int scenario_set_grace(struct scenario *sc, const char *text, struct err *e); /* a duration, or 0 */

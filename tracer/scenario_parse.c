@@ -15,16 +15,21 @@
 
 enum { FILE_MAX = 1 << 20 };
 
+/* Of a member of the file, or as "outer.inner" of one in that. */
 static void remember_line(struct parser *p)
 {
+	char *name = p->depth == 1 ? xstrdup(p->way[0].key) : xasprintf("%s.%s", p->way[0].key, p->way[1].key);
+
 	if (!p->sc->lines)
 		p->sc->lines = json_object();
-	json_object_set_new(p->sc->lines, p->way[p->depth - 1].key, json_integer(json_line(p)));
+	json_object_set_new(p->sc->lines, name, json_integer(json_line(p)));
+	free(name);
 }
 
 int scenario_blame(const struct scenario *sc, const char *path, const char *member, struct err *e)
 {
-	return err_wrap(e, "%s:%" JSON_INTEGER_FORMAT ": %s", path, json_integer_value(json_object_get(sc->lines, member)), member);
+	return err_wrap(e, "%s:%" JSON_INTEGER_FORMAT ": %.*s", path, json_integer_value(json_object_get(sc->lines, member)),
+			(int)strcspn(member, "."), member);
 }
 
 static int top_nodes(struct parser *p, const json_t *j, void *to)
@@ -176,7 +181,15 @@ static int top_ops(struct parser *p, const json_t *j, void *to)
 
 static int top_faults(struct parser *p, const json_t *j, void *to)
 {
+	const char *key;
+	json_t *v;
+
 	remember_line(p);
+	json_object_foreach((json_t *)(uintptr_t)j, key, v) {
+		json_enter_key(p, key);
+		remember_line(p);
+		json_leave(p);
+	}
 	json_decref(p->sc->faults);
 	p->sc->faults = json_incref((json_t *)(uintptr_t)j);
 	return 0;
@@ -252,7 +265,7 @@ static const struct field scenario_fields[] = {
 	 .help = "extended regular expressions: a line that matches one fails the run",
 	 .more = "The class is output, whichever node prints it."},
 	{"catalog", top_catalog, "[\".\"]",
-	 .help = "files and directories of Go sources, whose properties are known before they are reached"},
+	 .help = "Go sources, directories of them and ELF files, whose properties are known before they are reached"},
 	{"ops", top_ops, "1000", .help = "the most operations that a workload is told to make, as `-ops`"},
 	{"env", top_env, "{\"LOG\": \"debug\"}", .help = "variables of all programs"},
 	{"sched", take_option, "\"random\"", .help = "how threads are chosen, as `-sched`"},

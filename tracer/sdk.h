@@ -54,8 +54,6 @@ int64_t antithesis_take(struct sender *from, const struct message *m);
 
 /* A place in the source that guests or catalogues know of. */
 void sdk_catalog(struct sim *s, enum property_kind k, const char *message, const char *location);
-/* The properties that the program lists in its section (SIMRUN_SECTION). */
-void sdk_catalog_elf(struct sim *s, const char *path);
 
 /* One evaluation of a property. `details` is JSON; NULL: none. */
 struct evaluation {

@@ -1,11 +1,13 @@
 #include "tracer/stage.h"
 
 #include "base/mem.h"
+#include "tracer/catalog.h"
 #include "tracer/fault.h"
 #include "tracer/hosts.h"
 #include "tracer/node.h"
 #include "tracer/phase.h"
 #include "tracer/scenario.h"
+#include "tracer/sdk.h"
 #include "tracer/sim.h"
 
 #include <errno.h>
@@ -112,7 +114,7 @@ void stage_node_new(struct sim *s, struct node *n)
 /* ---- starting ---- */
 
 /* The guests' environment, the program's own, and its name. */
-static char **environment(const struct sim *s, const struct program *p)
+static struct strvec environment(const struct sim *s, const struct program *p)
 {
 	struct strvec env = {0}, own = {0};
 	struct err e = {0};
@@ -139,7 +141,7 @@ static char **environment(const struct sim *s, const struct program *p)
 	for (size_t i = 0; i < own.n; i++)
 		strvec_add(&env, own.v[i]);
 	strvec_clear(&own);
-	return env.v;
+	return env;
 }
 
 /* Where the program is started. False: that is no directory, in the view and by now. */
@@ -162,7 +164,8 @@ static void start_actor(struct actor *a)
 {
 	struct sim *s = a->s;
 	const struct program *p = a->program;
-	char cwd[4096], **env, *path;
+	char cwd[4096], *path;
+	struct strvec env;
 	struct launch *l;
 	int rc;
 
@@ -171,11 +174,9 @@ static void start_actor(struct actor *a)
 		return;
 	}
 	env = environment(s, p);
-	path = find_program(p->argv.v[0], env);
-	l = launch_new(path ? path : p->argv.v[0], cwd, p->argv.v, env);
-	for (char **v = env; *v; v++)
-		free(*v);
-	free(env);
+	path = find_program(p->argv.v[0], env.v);
+	l = launch_new(path ? path : p->argv.v[0], cwd, p->argv.v, env.v);
+	strvec_clear(&env);
 	free(path);
 	a->node = node_start(s, p->name, l, &rc);
 	launch_unref(s, l);
@@ -257,7 +258,7 @@ static void part(struct sim *s)
 	struct stage *st = s->stage;
 	const int64_t grace_ns = scenario_grace_ns(s->cfg->scenario);
 
-	stage_warn_of_undone(s);
+	stage_note_undone(s);
 	if (!grace_ns || !any_node_up(s)) {
 		sim_verdict(s, CLASS_PASS, "%s", "");
 		return;
@@ -320,13 +321,31 @@ bool stage_parting(const struct sim *s)
 	return s->stage->parting;
 }
 
-void stage_warn_of_undone(struct sim *s)
+/* Others' properties become known at their exec. Of a text for the shell, the first word is taken for the program. */
+static void catalog_unstarted(struct sim *s, const struct program *p)
+{
+	char *const *v = p->argv.v;
+	const bool shell = p->argv.n == 3 && !strcmp(v[0], "/bin/sh") && !strcmp(v[1], "-c");
+	char *name = shell ? xstrndup(v[2], strcspn(v[2], " \t\n;")) : xstrdup(v[0]);
+	struct strvec env = environment(s, p);
+	char *path = p->directory && *name != '/' && strchr(name, '/') ? xasprintf("%s/%s", p->directory, name) : find_program(name, env.v);
+
+	if (path)
+		catalog_elf(&s->sdk->props, path);
+	free(path);
+	strvec_clear(&env);
+	free(name);
+}
+
+void stage_note_undone(struct sim *s)
 {
 	for (size_t i = 0; i < s->stage->n; i++) {
 		const struct actor *a = &s->stage->actor[i];
 		if (a->program->role == ROLE_FINALLY && !a->over)
 			sim_warn(s, "the time horizon came before %s had checked the end; with \"liveness\" it must finish",
 				 a->program->name);
+		if (a->program->argv.n && !a->node)
+			catalog_unstarted(s, a->program);
 		if (!a->program->argv.n && !node_find(s, a->program->name))
 			sim_warn(s, "node %s was never started: it has no \"cmd\", and no script named it", a->program->name);
 	}

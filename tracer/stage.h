@@ -21,7 +21,7 @@ bool stage_faults_over(struct sim *s);
 /* All is done, and nodes are in their grace. */
 bool stage_parting(const struct sim *s);
 /* The run is about to pass: names what the scenario has and the run did not come to. */
-void stage_warn_of_undone(struct sim *s);
+void stage_note_undone(struct sim *s);
 /* A node has ended for good. */
 void stage_node_over(struct sim *s, struct node *n, int status);
 /* A node comes into being (by the script, or by us), before faults may touch it. */
