@@ -6,7 +6,8 @@
 # Each program must pass natively and with seeds 1 and 2. Seed 1 runs again with everything changed at once that must not
 # matter: environment outside, CPU, working directory, load on every CPU, signals for simrun (alarms.c). Output and hash must
 # be the same; if they are not, it runs with nothing changed, and with each change by itself, to name the one that matters.
-# tests/guest/skip.tsv (name, reason) is the visible list of programs that are left out.
+# tests/guest/skip.tsv (name, reason) is the visible list of programs that are left out. Status 77 natively means that the
+# host lacks something: the program must still pass under simrun, and counts as skipped.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 simrun=$(realpath "${SIMRUN:-./simrun}")
@@ -40,8 +41,13 @@ diagnose() { # WHAT LABEL
 
 # One run under simrun. The changes of what must not matter are words among env, cpu, cwd, load, alarms.
 sim() { # LABEL SEED CHANGE...
-	local label=$1 seed=$2 dir=$work/dir rc=0 busy=() prefix=()
+	local label=$1 seed=$2 dir=$work/dir rc=0 busy=() prefix=() faults=()
 	shift 2
+	# How tests/guest/lan.h silences its peer.
+	case $name in lan_*)
+		faults=(-fault 'partition:on=driver,call=access,path=/lan-partition,groups=driver|peer,for=1h'
+			-fault 'power:on=driver,call=access,path=/lan-power,node=peer,downtime=1h') ;;
+	esac
 	case " $* " in *" cwd "*) dir="$work/quite another/directory/with a longer name" ;; esac
 	fresh_dir "$dir" "$name"
 	case " $* " in *" env "*)
@@ -59,7 +65,7 @@ sim() { # LABEL SEED CHANGE...
 	(
 		cd "$dir" || exit 1
 		exec "${prefix[@]}" env -u SIMRUN_NATIVE timeout -k 5 "$limit" \
-			"$simrun" -faults none -seed "$seed" -at /sim -json "$work/$label.json" "./$name"
+			"$simrun" -faults none "${faults[@]}" -seed "$seed" -at /sim -json "$work/$label.json" "./$name"
 	) > "$work/$label.out" 2>&1 < /dev/null || rc=$?
 	if ((${#busy[@]})); then
 		kill "${busy[@]}"
@@ -114,7 +120,9 @@ run_one() { # NAME
 		*) SIMRUN_NATIVE=1 exec timeout -k 5 "$limit" "./$name" ;;
 		esac
 	) > "$work/natively.out" 2>&1 < /dev/null || rc=$?
-	if [ "$rc" -ne 0 ] || [ "$(tail -n 1 "$work/natively.out")" != ok ]; then
+	if [ "$rc" -eq 77 ]; then
+		tail -n 1 "$work/natively.out" > "$tmp/$name.skip"
+	elif [ "$rc" -ne 0 ] || [ "$(tail -n 1 "$work/natively.out")" != ok ]; then
 		diagnose "natively: status $rc" natively
 		return 1
 	fi
@@ -149,13 +157,16 @@ emit() { # the next result, in order
 	if [ "$pid" = skip ]; then
 		echo "ok $printed - $n # SKIP $(awk -F '\t' -v n="$n" '$1 == n { print $2 }' "$skips")"
 		skipped=$((skipped + 1))
-	elif wait "$pid"; then
-		echo "ok $printed - $n"
-		passed=$((passed + 1))
-	else
+	elif ! wait "$pid"; then
 		echo "not ok $printed - $n"
 		cat "$tmp/$n.tap"
 		failed=$((failed + 1))
+	elif [ -e "$tmp/$n.skip" ]; then
+		echo "ok $printed - $n # SKIP natively: $(cat "$tmp/$n.skip")"
+		skipped=$((skipped + 1))
+	else
+		echo "ok $printed - $n"
+		passed=$((passed + 1))
 	fi
 }
 

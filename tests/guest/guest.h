@@ -90,6 +90,13 @@ static inline int guest_ok(void)
 	return 0;
 }
 
+/* This host cannot be the oracle: tests/run.sh says so, and runs the program under simrun only. */
+static inline void guest_skip(const char *why)
+{
+	puts(why);
+	exit(77);
+}
+
 static inline bool native(void)
 {
 	const char *v = getenv("SIMRUN_NATIVE");
