@@ -27,22 +27,29 @@ static int64_t user_timeout_ns(const struct tcp *t)
 	return (int64_t)t->sock.opt[OPT_TCP_USER_TIMEOUT] * NS_PER_MS;
 }
 
-/* How long t goes on trying by TCP_USER_TIMEOUT, but never without a second try: tcp_clamp_rto_to_user_timeout(). */
-static int64_t user_deadline_ns(const struct flow *f, const struct tcp *t)
+/* The time of so many retries, and of the wait for an answer to the last: tcp_model_timeout(). */
+static int64_t retries_ns(unsigned retries)
 {
-	int64_t user_ns = user_timeout_ns(t);
+	int64_t sum = 0;
 
-	return user_ns ? vclock_add(f->lost_since_ns, MAX(user_ns, TCP_RTO_MIN_NS)) : VCLOCK_NEVER;
+	for (unsigned i = 0; i <= retries; i++)
+		sum += MIN(TCP_RTO_MIN_NS << i, TCP_RTO_MAX_NS);
+	return sum;
 }
 
-/* t has tried often enough, or for long enough: tcp_write_timeout() of net/ipv4/tcp_timer.c. */
-static bool gives_up(const struct flow *f, const struct tcp *t)
+/* How long t goes on trying. By TCP_USER_TIMEOUT never without a second try: tcp_clamp_rto_to_user_timeout(). */
+static int64_t end_deadline_ns(const struct flow *f, const struct tcp *t)
 {
 	unsigned most = t->sock.file || t->listener ? TCP_RETRIES2 : TCP_ORPHAN_RETRIES;
+	int64_t user_ns = user_timeout_ns(t);
 
-	if (user_timeout_ns(t))
-		return f->conn->net->k->clock.now_ns >= user_deadline_ns(f, t);
-	return f->lost > most;
+	return vclock_add(f->lost_since_ns, user_ns ? MAX(user_ns, TCP_RTO_MIN_NS) : retries_ns(most));
+}
+
+/* t has tried for long enough: tcp_write_timeout() of net/ipv4/tcp_timer.c. */
+static bool gives_up(const struct flow *f, const struct tcp *t)
+{
+	return f->conn->net->k->clock.now_ns >= end_deadline_ns(f, t);
 }
 
 /* It will send something before long: what is not acknowledged again, or a probe of the closed window. */
@@ -96,9 +103,9 @@ static int64_t deadline_ns(const struct flow *f)
 	struct conn *c = f->conn;
 	unsigned from = f == &c->flow[0] ? 0 : 1;
 	struct tcp *sender = c->end[from], *receiver = c->end[!from];
-	int64_t at = sender && has_data(f) ? user_deadline_ns(f, sender) : VCLOCK_NEVER;
+	int64_t at = sender && has_data(f) ? end_deadline_ns(f, sender) : VCLOCK_NEVER;
 
-	return receiver && tcp_awaits_ack(receiver) ? MIN(at, user_deadline_ns(f, receiver)) : at;
+	return receiver && tcp_awaits_ack(receiver) ? MIN(at, end_deadline_ns(f, receiver)) : at;
 }
 
 static int64_t one_way_ns(const struct flow *f)
