@@ -118,6 +118,7 @@ enum { TCP_SNDBUF_CONNECTED = 2626560, TCP_SNDBUF = 16384, TCP_RCVBUF = 131072 }
 #define TCP_TIME_WAIT_NS (60 * NS_PER_S)     /* TCP_TIMEWAIT_LEN */
 #define TCP_SYN_RTO_NS (1 * NS_PER_S)        /* TCP_TIMEOUT_INIT; doubles with every try */
 #define TCP_ARP_NS (3 * NS_PER_S)            /* three requests, a second each: mcast_solicit, retrans_time_ms of arp(7) */
+#define TCP_NEIGHBOUR_NS (38 * NS_PER_S)     /* a known one is missed: base_reachable_time, delay_first_probe_time, ucast_solicit */
 #define TCP_RTO_MIN_NS (200 * NS_PER_MS)     /* TCP_RTO_MIN; doubles with every try */
 #define TCP_CORK_NS TCP_RTO_MIN_NS           /* nothing is held back for longer: tcp_probe_timer() */
 #define TCP_RTO_MAX_NS (120 * NS_PER_S)
@@ -200,7 +201,7 @@ void tcp_send_fin(struct tcp *t);
 void tcp_on_fin(struct tcp *t);
 void tcp_on_fin_acked(struct tcp *t);
 void tcp_on_reset(struct tcp *t);
-void tcp_on_timeout(struct tcp *t);        /* what it sent was never acknowledged */
+void tcp_on_timeout(struct tcp *t, int err); /* what it sent was never acknowledged */
 void tcp_give_up(struct tcp *t);           /* the same, and it says so */
 void tcp_break(struct conn *c);            /* something between the ends resets both */
 bool tcp_end(struct tcp *t);               /* something tells t that the other end has ended; false: it knows */

@@ -2,6 +2,7 @@
 #include "netsim/tcp_flow.h"
 
 #include "base/mem.h"
+#include "netsim/machine.h"
 #include "netsim/path.h"
 
 enum { DUPLICATE_ACKS = 3 };
@@ -52,6 +53,15 @@ static bool gives_up(const struct flow *f, const struct tcp *t)
 	return f->conn->net->k->clock.now_ns >= end_deadline_ns(f, t);
 }
 
+/* That ARP has failed meanwhile ends no connection, but is told in place of the time-out: sk_err_soft in tcp_write_err(). */
+static int timeout_error(const struct flow *f, const struct tcp *t)
+{
+	const struct node *other = conn_node(f->conn, !t->side);
+	bool gone = other && other->machine && other->machine->dark;
+
+	return gone && f->conn->net->k->clock.now_ns - f->lost_since_ns >= TCP_NEIGHBOUR_NS ? EHOSTUNREACH : ETIMEDOUT;
+}
+
 /* It will send something before long: what is not acknowledged again, or a probe of the closed window. */
 bool tcp_awaits_ack(struct tcp *t)
 {
@@ -84,14 +94,14 @@ static bool time_out(struct flow *f)
 	if (has_data(f) && (!sender || gives_up(f, sender))) {
 		flow_drop_segments(f);
 		if (sender)
-			tcp_on_timeout(sender);
+			tcp_on_timeout(sender, timeout_error(f, sender));
 		if (c->end[!from] && tcp_awaits_ack(c->end[!from]))
 			send_to_nobody(c->end[!from]);
 		return true;
 	}
 	if (receiver && tcp_awaits_ack(receiver) && gives_up(f, receiver)) {
 		flow_drop_segments(f);
-		tcp_on_timeout(receiver);
+		tcp_on_timeout(receiver, timeout_error(f, receiver));
 		return true;
 	}
 	return false;
@@ -240,7 +250,7 @@ bool flow_first_arrives(struct flow *f, struct segment *g)
 
 static void closed_for_long(struct timer *timer)
 {
-	tcp_on_timeout(container_of(timer, struct tcp, closed));
+	tcp_on_timeout(container_of(timer, struct tcp, closed), ETIMEDOUT);
 }
 
 /* tcp_probe_timer(): TCP_USER_TIMEOUT counts from the first probe on, whether the other end answers or not. */

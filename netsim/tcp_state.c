@@ -256,9 +256,9 @@ void tcp_on_reset(struct tcp *t)
 }
 
 /* tcp_write_err() of net/ipv4/tcp_timer.c. */
-void tcp_on_timeout(struct tcp *t)
+void tcp_on_timeout(struct tcp *t, int err)
 {
-	t->sock.err = ETIMEDOUT;
+	t->sock.err = err;
 	count_end(t, NET_RESET);
 	tcp_finish(t);
 }
@@ -267,7 +267,7 @@ void tcp_on_timeout(struct tcp *t)
 void tcp_give_up(struct tcp *t)
 {
 	send_reset(t);
-	tcp_on_timeout(t);
+	tcp_on_timeout(t, ETIMEDOUT);
 }
 
 void tcp_break(struct conn *c)
@@ -436,7 +436,7 @@ static void tcp_timer(struct timer *timer)
 		tcp_syn_timeout(t);
 		break;
 	case TCP_SYN_RECV: /* nothing was heard that ends the handshake */
-		tcp_on_timeout(t);
+		tcp_on_timeout(t, ETIMEDOUT);
 		break;
 	case TCP_FIN_WAIT2:
 		tcp_finish(t);
