@@ -362,7 +362,9 @@ says 'a single seed names the horizon' 'real  hit the time horizon'
 says 'a final program that did not run is named' 'warning: the time horizon came before f had checked the end'
 config <<<'{"workload": {"name": "w", "cmd": "true"}, "finally": {"name": "f", "cmd": "sleep 99"}, "duration": "2s"}'
 sim 0 'the horizon in the final program' "${calm[@]}"
-says 'the horizon ends a final program' 'PASS seed 1  2.000000s virtual'
+says 'the horizon ends a final program' 'PASS seed 1  2.00'
+config <<<'{"workload": {"name": "w", "cmd": "sleep 1.9"}, "finally": {"name": "f", "cmd": "sleep 1; false"}, "duration": "2s"}'
+sim 1 'a slow workload leaves the final program its time' "${calm[@]}"
 for cmd in '["./unreached"]' '"./unreached 1 2"'; do
 	config <<<'{"duration": "1s", "finally": {"name": "f", "cmd": '"$cmd}}"
 	sim 1 "$cmd is never started" -seeds 1-2 -c simrun.json sleep 9
@@ -391,13 +393,18 @@ config <<<'{"workload": {"name": "w", "cmd": "true", "stagger": "0s"}, "nodes": 
 sim 0 'no delays; w beside w1 and w2' -keep "${calm[@]}"
 sim 0 'a run without grace is replayed' replay seed-1
 
-printf '%s\n' 'trap "sleep $1; echo saved $1; exit" TERM' 'while sleep 0.1; do :; done' >saves
-config <<<'{"nodes": [{"name": "a", "cmd": "sh saves 1 & sh saves 2; sleep 99"}], "workload": {"name": "w", "cmd": "sleep 10"}}'
+printf '%s\n' 'trap "trap \"\" TERM; sleep 0; sleep $1; echo saved $1; exit" TERM' 'while sleep 0.1; do :; done' >saves
+config <<<'{"nodes": [{"name": "a", "cmd": "(sh saves 1 &); sh saves 2; sleep 99"}], "workload": {"name": "w", "cmd": "sleep 10"}}'
 sim 0 'servers below a shell' "${calm[@]}"
 is 'servers below a shell get SIGTERM and their grace' "$(grep -c '| saved [12]$' out)" 2
 says 'the shell ends when they have' 'PASS seed 1  12.'
 sim 0 'a graceful stop of servers below a shell' "${calm[@]}" -fault stop:node=a,at=1s,grace=5s,downtime=1s
 is 'a graceful stop reaches servers below a shell' "$(grep -c '| saved [12]$' out)" 4
+sim 0 'a node that the script kills during a stop stays down' -timeout 10 -fault stop:node=a,at=1s,grace=5s,downtime=1s \
+	sh -c 'SIMRUN_NODE=a sh saves 3 & sleep 2; kill -9 $!; wait'
+sim 0 'a loss of power beside a stop' -fault stop:node=a,at=1s,downtime=5s -fault power:node=b,with=a,at=2s,downtime=1s \
+	sh -c 'SIMRUN_NODE=a sleep 99 & SIMRUN_NODE=b sleep 99 & sleep 9'
+silent 'a loss of power starts only what it took down' 'could not be started again'
 sim 0 'a node dies of a signal' -faults none sh -c 'SIMRUN_NODE=a sh -c "kill -PIPE \$\$" & SIMRUN_NODE=b sleep 9 & sleep 1; kill -9 $!; wait'
 says 'a node that a signal of its own ends is named' 'warning: node a ended by itself'
 silent 'one that the script kills is not' 'node b ended'

@@ -75,6 +75,7 @@ static void lose_power(struct faults *fs, struct fault *f, struct node *n)
 	fault_did(f, EFFECT_CONNECTIONS_LOST, net_count_node_connections(fs->s->net, n, NET_OPEN));
 	/* With a machine of its own it falls silent before its processes' descriptors are closed; else the machine closes them. */
 	net_power_lost(fs->s->net, n);
+	node_host(n)->unpowered_by = f;
 	fault_did(f, EFFECT_PROCESSES_KILLED, node_crash(fs->s, n));
 	disks_power_loss(fs->s, &p);
 	fault_did(f, EFFECT_OPERATIONS_LOST, p.lost + p.torn);
@@ -119,10 +120,15 @@ bool fault_power_start(struct faults *fs, struct fault *f)
 void fault_power_stop(struct faults *fs, struct fault *f)
 {
 	struct node **v = xnewn(struct node *, fs->s->nnodes + 1);
-	unsigned n = nodes_of(fs, f, v, fs->s->nnodes + 1);
+	unsigned named = nodes_of(fs, f, v, fs->s->nnodes + 1), n = 0;
 
-	for (unsigned i = 0; i < n; i++)
-		net_power_back(fs->s->net, v[i]);
+	/* One that was down already is another fault's to start. */
+	for (unsigned i = 0; i < named; i++)
+		if (node_host(v[i])->unpowered_by == f) {
+			node_host(v[i])->unpowered_by = NULL;
+			net_power_back(fs->s->net, v[i]);
+			v[n++] = v[i];
+		}
 	for (unsigned i = 0; i < n; i++)
 		if (!node_host(v[i])->root && !node_host(v[i])->over && node_host(v[i])->launch)
 			fault_restart_node(fs, v[i]);

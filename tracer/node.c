@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 /* ---- launches ---- */
@@ -132,6 +133,7 @@ void nodes_free(struct sim *s)
 		launch_unref(s, h->launch);
 		if (h->kept)
 			fdtab_unref(&s->kern, h->kept, NULL);
+		free(h->closing);
 		free(h);
 	}
 }
@@ -337,38 +339,48 @@ static bool handles_sigterm(const struct proc *p)
 	return false;
 }
 
-/* How many topmost processes below p handle SIGTERM, `gone` apart. They are sent sig, unless it is 0. */
-static unsigned servers_below(struct sim *s, struct proc *p, const struct proc *gone, int sig)
+/* The topmost of its node that handles SIGTERM: those below it are its own affair. */
+static bool is_server(const struct proc *p)
 {
-	unsigned n = 0;
-
-	list_each(c, &p->children, struct proc, sibling) {
-		if (c == gone || c->zombie || c->doomed || !c->nthreads)
-			continue;
-		if (!handles_sigterm(c)) {
-			n += servers_below(s, c, gone, sig);
-			continue;
-		}
-		n++;
-		if (sig)
-			sig_send_simple(&s->kern, c, NULL, sig, SI_USER, 0);
-	}
-	return n;
-}
-
-static void terminate_root(struct sim *s, struct nodehost *h)
-{
-	h->passing_on = false;
-	sig_send_simple(&s->kern, h->root, NULL, SIGTERM, SI_USER, 0);
+	for (const struct proc *q = p->parent; q && q->node == p->node; q = q->parent)
+		if (handles_sigterm(q))
+			return false;
+	return !p->doomed && handles_sigterm(p);
 }
 
 void node_terminate(struct sim *s, struct node *n)
 {
 	struct nodehost *h = node_host(n);
+	size_t count = 0;
+	struct proc **v = handles_sigterm(h->root) ? NULL : members(s, n, &count);
 
-	h->passing_on = !handles_sigterm(h->root) && servers_below(s, h->root, NULL, SIGTERM);
-	if (!h->passing_on)
-		terminate_root(s, h);
+	h->closing = xrealloc(h->closing, (count + 1) * sizeof *h->closing);
+	h->nclosing = 0;
+	for (size_t i = 0; i < count; i++)
+		if (is_server(v[i])) {
+			h->closing[h->nclosing++] = v[i]->pid;
+			sig_send_simple(&s->kern, v[i], NULL, SIGTERM, SI_USER, 0);
+		}
+	free(v);
+	if (!h->nclosing)
+		sig_send_simple(&s->kern, h->root, NULL, SIGTERM, SI_USER, 0);
+}
+
+/* If p was the last of the servers that node_terminate() asked, it is the root's turn. */
+static void note_closed(struct sim *s, struct nodehost *h, const struct proc *p)
+{
+	for (size_t i = 0; i < h->nclosing; i++)
+		if (h->closing[i] == p->pid) {
+			h->closing[i] = h->closing[--h->nclosing];
+			if (!h->nclosing && !h->root->doomed)
+				sig_send_simple(&s->kern, h->root, NULL, SIGTERM, SI_USER, 0);
+			return;
+		}
+}
+
+bool node_killed_by_others(const struct node *n, int status)
+{
+	return WIFSIGNALED(status) && (node_host(n)->sent & K_SIGBIT(WTERMSIG(status)));
 }
 
 void node_proc_ended(struct sim *s, struct proc *p)
@@ -376,11 +388,13 @@ void node_proc_ended(struct sim *s, struct proc *p)
 	struct node *n = sim_node_of(s, p);
 	struct nodehost *h = node_host(n);
 
-	if (h->passing_on && h->root != p && !h->root->doomed && !servers_below(s, h->root, p, 0))
-		terminate_root(s, h);
-	if (!n->index || h->root != p)
+	if (!n->index || h->root != p) {
+		note_closed(s, h, p);
 		return;
-	h->passing_on = false;
+	}
+	h->nclosing = 0;
+	if (h->stopping && !h->crashing && node_killed_by_others(n, p->exit_status))
+		h->asked = WTERMSIG(p->exit_status);
 	if (h->crashing || h->stopping) {
 		h->root = NULL;
 		h->held = p;
@@ -483,6 +497,7 @@ int node_restart(struct sim *s, struct node *n)
 	if (rc)
 		return rc;
 	h->root = p;
+	h->sent = 0;
 	if (h->held)
 		proc_set_alias(&s->kern, p, proc_seen_pid(h->held));
 	h->held = NULL;
@@ -523,7 +538,7 @@ void node_signalled(struct sim *s, struct proc *sender, struct proc *p, int sig)
 {
 	struct node *n = sim_node_of(s, p);
 
-	if (sim_node_of(s, sender) == n)
+	if (sim_node_of(s, sender) == n || (node_host(n)->root != p && node_host(n)->held != p))
 		return;
 	node_host(n)->sent |= K_SIGBIT(sig);
 	if ((sig == SIGTERM || sig == SIGINT) && node_host(n)->root == p && p->sighand->act[sig].handler != 1)

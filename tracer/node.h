@@ -54,8 +54,9 @@ struct nodehost {
 	bool over;          /* ended by itself or by the script: never started again */
 	bool stopping;      /* a fault asked it to end: it will be started again */
 	int asked;          /* the script asked it to end, by this signal: if it goes down before it has, it stays down; or 0 */
-	bool passing_on;    /* node_terminate(): the root gets its SIGTERM when the servers below it have ended */
-	uint64_t sent;      /* signals that other nodes have sent to its processes: bit sig - 1 */
+	int *closing;       /* pids of the servers that node_terminate() has asked to end; the root is asked when they have */
+	size_t nclosing;
+	uint64_t sent;      /* signals that other nodes have sent to its root: bit sig - 1 */
 	int listener;       /* pid of the process that made it a node by listening; 0: it was named */
 	bool exempt;        /* faults leave it alone, */
 	const struct strvec *unlike; /* but for these kinds, of which it is the other way round; NULL: none */
@@ -68,6 +69,7 @@ struct nodehost {
 		bool last_of_disk, stores;
 		bool told, told_listed; /* it has sent something since its disk is as it is */
 	} survey; /* survey.h */
+	const struct fault *unpowered_by; /* the loss of power that has taken it down, until that ends; or NULL */
 	struct fault *slow; /* the fault that makes its calls take longer; NULL: none */
 };
 
@@ -87,9 +89,11 @@ void node_proc_ended(struct sim *s, struct proc *p);
 unsigned node_crash(struct sim *s, struct node *n);
 /*
  * SIGTERM for a node that is up. A root that would just die of it (sh -c, a start script) would take its servers along unasked:
- * those below it that handle the signal get it first.
+ * the topmost processes that handle the signal get it first.
  */
 void node_terminate(struct sim *s, struct node *n);
+/* The wait status of its root is that of a signal which the script, or another node, has sent. */
+bool node_killed_by_others(const struct node *n, int status);
 /* Before it goes down: keeps what it is to be started with open. node_crash() does so itself. */
 void node_keep_files(struct sim *s, struct node *n);
 /* 0 or -errno. One that the script asked to end before it went down ends for good instead. */

@@ -16,7 +16,6 @@ struct phases {
 	enum fault_phase now;
 	bool setup_seen;
 	struct timer end;        /* of the fault phase; then of the time for recovery */
-	int64_t horizon_ns;      /* when the duration is over; 0: never */
 	int64_t recovery_ns;     /* when recovery began */
 };
 
@@ -139,10 +138,8 @@ static void begin_faults(struct sim *s)
 	int64_t duration = scenario(s)->duration_ns;
 
 	enter(s, PHASE_FAULTS);
-	if (!duration)
-		return;
-	s->phases->horizon_ns = s->kern.clock.now_ns + duration;
-	timer_arm(&s->kern.clock, &s->phases->end, s->phases->horizon_ns, on_faults_over);
+	if (duration)
+		timer_arm(&s->kern.clock, &s->phases->end, s->kern.clock.now_ns + duration, on_faults_over);
 }
 
 /* Setup has no bound of its own, so the duration bounds it as well. */
@@ -208,13 +205,12 @@ void phase_recovery(struct sim *s, const char *why)
 	begin_recovery(s, why);
 }
 
+/* The duration bounds it anew, as it does setup: with only what the workload has left, the slowest seeds would go unchecked. */
 void phase_finally(struct sim *s)
 {
-	struct phases *ph = s->phases;
-
 	enter(s, PHASE_FINALLY);
-	if (!scenario(s)->within_ns && ph->horizon_ns > s->kern.clock.now_ns)
-		timer_arm(&s->kern.clock, &ph->end, ph->horizon_ns, on_horizon);
+	if (!scenario(s)->within_ns && scenario(s)->duration_ns)
+		timer_arm(&s->kern.clock, &s->phases->end, vclock_add(s->kern.clock.now_ns, scenario(s)->duration_ns), on_horizon);
 }
 
 void phase_result(struct sim *s)

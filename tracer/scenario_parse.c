@@ -242,8 +242,9 @@ static const struct field scenario_fields[] = {
 	 .more = "They take no part in faults unless it is said."},
 	{"finally", top_finally, "{\"name\": \"check\", \"cmd\": [\"./check\", \"7001\"]}",
 	 .help = "one program or an array of them, run in turn after the workload, without faults", .objects = &program_schema,
-	 .more = "Without a workload or a driver they begin when `duration` is over. A run that hits the time horizon before "
-		 "they are done passes with a warning; with `liveness` they must finish."},
+	 .more = "Without a workload or a driver they begin when `duration` is over. From their start on they have that "
+		 "time anew. A run that hits the time horizon before they are done passes with a warning; with `liveness` they must "
+		 "finish."},
 	{"network", scenario_take_network,
 	 "{\"latency\": \"1ms..5ms\", \"loss\": 0.01, \"links\": [{\"between\": [\"n1\", \"client\"], \"latency\": \"20ms\"}]}",
 	 .help = "what links between nodes are like, and single ones", .objects = &network_schema},

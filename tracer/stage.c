@@ -367,12 +367,6 @@ static void lost(struct sim *s, const struct node *n, const char *how)
 		 us % 1000000, how);
 }
 
-/* A script may start a node for one task, and end it. It cannot tell us that it did not expect its failure. */
-static bool unexpected(const struct nodehost *h, int status)
-{
-	return status && !h->asked && !(WIFSIGNALED(status) && (h->sent & K_SIGBIT(WTERMSIG(status))));
-}
-
 void stage_node_over(struct sim *s, struct node *n, int status)
 {
 	struct stage *st = s->stage;
@@ -388,7 +382,8 @@ void stage_node_over(struct sim *s, struct node *n, int status)
 	for (size_t i = 0; i < st->n && !a; i++)
 		if (st->actor[i].node == n)
 			a = &st->actor[i];
-	if (a ? a->program->role == ROLE_NODE : unexpected(node_host(n), status))
+	/* A script may start a node for one task, and end it. It cannot tell us that it did not expect its failure. */
+	if (a ? a->program->role == ROLE_NODE : status && !node_host(n)->asked && !node_killed_by_others(n, status))
 		lost(s, n, ending_of(status).text);
 	if (!a)
 		return;
