@@ -104,6 +104,8 @@ examples() {
 wanted real && beside tap real tests/real.sh
 wanted examples && beside examples
 wanted guests && beside tap guests tests/run.sh
+wanted races && FIXED_SEEDS=10 beside tap races tests/races.sh
+wanted waits && beside tap waits tests/waits.sh
 wanted faults && beside tap faults tests/faults.sh
 wanted disks && beside tap disks tests/disks.sh
 wanted disks && beside tap mapped tests/mapped.sh
@@ -124,8 +126,6 @@ wanted replay && beside tap replay tests/replay.sh
 wanted antithesis && beside tap antithesis tests/antithesis.sh
 wanted edges && beside tap edges tests/edges.sh
 wanted nodes && beside tap nodes tests/nodes.sh
-wanted races && FIXED_SEEDS=10 beside tap races tests/races.sh
-wanted waits && beside tap waits tests/waits.sh
 wanted calls && beside tap calls tests/calls.sh
 wanted leaks && beside tap leaks tests/leaks.sh
 wanted network && beside tap network tests/network.sh
