@@ -1,5 +1,5 @@
 # simrun. Targets: all (default), check, soak, bench, lint, fuzz, install, clean. SAN=1: with ASan and UBSan.
-VERSION := 0.1.0
+VERSION := 0.2.0-dev
 PREFIX ?= /usr/local
 DESTDIR ?=
 CC ?= gcc
@@ -16,8 +16,13 @@ SIMCFLAGS := -std=gnu11 -I. -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DSIMRUN_VERSIO
 ALLCFLAGS = $(CFLAGS) $(SIMCFLAGS) $(CPPFLAGS)
 
 DIRS := base vclock kernel netsim fsfaults checker tracer
-SRCS := $(foreach d,$(DIRS),$(sort $(wildcard $(d)/*.c)))
-OBJS := $(SRCS:%.c=$(B)/%.o) $(B)/tracer/vdso_blob.o $(B)/tracer/guest_files.o $(B)/sdk/c/simrun.o
+# Sources that run inside guests have rules of their own, here or in the rules.mk of their folder.
+GUEST_SRCS := tracer/vdso/vdso.c
+EMBEDDED_OBJS := $(B)/tracer/vdso_blob.o $(B)/tracer/guest_files.o
+.DEFAULT_GOAL := all
+-include $(sort $(shell find $(DIRS) -name rules.mk))
+SRCS := $(filter-out $(GUEST_SRCS),$(foreach d,$(DIRS),$(sort $(shell find $(d) -name '*.c'))))
+OBJS := $(SRCS:%.c=$(B)/%.o) $(EMBEDDED_OBJS) $(B)/sdk/c/simrun.o
 LIBOBJS := $(filter-out $(B)/tracer/main.o,$(OBJS))
 UNITS := $(patsubst %.c,$(B)/%,$(wildcard tests/unit/*_test.c))
 GUESTS := $(patsubst %.c,build/%,$(wildcard tests/guest/*.c))
@@ -45,7 +50,7 @@ $(B)/simrun: $(B)/tracer/main.o $(B)/libsimrun.a
 $(B)/libsimrun.a: $(LIBOBJS)
 	@rm -f $@
 	$(call say,AR $@)
-	@ar rcs $@ $^
+	@ar qcs $@ $^
 
 $(B)/%.o: %.c $(B)/flags
 	@mkdir -p $(@D)

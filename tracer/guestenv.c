@@ -81,6 +81,19 @@ int guestenv_add(struct strvec *env, const char *arg, struct err *e)
 	return 0;
 }
 
+void guestenv_inherit(struct strvec *added, char *const *outside)
+{
+	struct strvec all = {0};
+
+	for (; outside && *outside; outside++)
+		if (strchr(*outside, '='))
+			put(&all, *outside);
+	for (size_t i = 0; i < added->n; i++)
+		put(&all, added->v[i]);
+	strvec_clear(added);
+	*added = all;
+}
+
 /* What a login would have set, for a caller (cron, a container) who has it not. */
 static const char *fallback(const char *name)
 {

@@ -19,6 +19,8 @@ void strvec_clear(struct strvec *l);
 
 /* Notes -env K or K=V: 0, or -1 with *e. The last one for a name counts. */
 int guestenv_add(struct strvec *env, const char *arg, struct err *e);
+/* -env-all: adds each variable of `outside` that `added` does not name. */
+void guestenv_inherit(struct strvec *added, char *const *outside);
 /* The whole environment, sorted: `added` (K=V) over what passes of `outside` (an environ) over the fixed values. */
 struct strvec guestenv_make(const struct strvec *added, char *const *outside);
 /* The value of `name` in a NULL-terminated K=V list, or NULL. */

@@ -70,7 +70,7 @@ struct head {
 	struct run_result r;
 };
 
-enum { NBUFS = 19 };
+enum { NBUFS = 21 };
 
 /* The buffers of a result, in the order of the message. */
 static void bufs_of(struct run_result *r, struct buf *b[NBUFS])
@@ -94,6 +94,8 @@ static void bufs_of(struct run_result *r, struct buf *b[NBUFS])
 	b[16] = &r->host_changes;
 	b[17] = &r->edges;
 	b[18] = &r->lost;
+	b[19] = &r->hints;
+	b[20] = &r->auto_nodes;
 }
 
 static void put(struct buf *out, const void *p, uint64_t n)
@@ -311,6 +313,10 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	if (r->budget_asked >= 0)
 		json_object_set_new(j, "budget", json_integer(r->budget_asked));
 	json_object_set_new(j, "warnings", json_lines(&r->warnings));
+	if (r->hints.len && r->cls != CLASS_PASS)
+		json_object_set_new(j, "hints", json_lines(&r->hints));
+	if (r->auto_nodes.len)
+		json_object_set_new(j, "auto_nodes", json_lines(&r->auto_nodes));
 	if (cfg->until_output)
 		json_object_set_new(j, "matched_output", json_boolean(r->matched_output));
 	return j;

@@ -23,6 +23,9 @@ struct fault_config;
 
 enum trace_level { TRACE_OFF, TRACE_EVENTS, TRACE_CALLS, TRACE_BYTES };
 
+/* Which unnamed process trees become nodes when one of their processes listens. */
+enum auto_nodes { AUTO_NODES_LISTENERS, AUTO_NODES_RESTARTABLE };
+
 struct run_config {
 	char **argv;             /* program and arguments, NULL-terminated */
 	uint64_t seed;
@@ -34,6 +37,8 @@ struct run_config {
 	const char *const *hidden; /* files that are not in the view, NULL-terminated; NULL: all are */
 	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
 	const char *const *env;  /* NULL-terminated K=V that -env named, already resolved */
+	enum auto_nodes auto_nodes;
+	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
 	unsigned cpus;           /* what guests see */
 	int64_t call_cost_ns;    /* virtual cost of a call, default 1000 */
 	int64_t clock_read_cost_ns; /* of a vDSO read, default 5 */
@@ -76,6 +81,8 @@ struct run_result {
 	size_t nwindows;
 	struct buf details;      /* further lines of the message: every thread of a deadlock, a backtrace; owned */
 	struct buf warnings;     /* one per line: "refused ioctl 0x5413 on tcp (12 times)" */
+	struct buf hints;        /* likely causes of a failure, one per line; shown only if the run fails; owned */
+	struct buf auto_nodes;   /* "NODE: COMMAND" of each process that became a node by listening, one per line; owned */
 	struct buf output;       /* everything the processes wrote, prefixed lines as with -v; owned */
 	struct buf plan;         /* JSON of the faults applied, with their effects; owned */
 	struct buf faults;       /* "KIND applied effective", one per line; owned */

@@ -29,6 +29,30 @@ bool trace_level_parse(const char *name, enum trace_level *out)
 	return false;
 }
 
+static const char *const auto_nodes_rules[] = {[AUTO_NODES_LISTENERS] = "listeners", [AUTO_NODES_RESTARTABLE] = "restartable"};
+
+const char *auto_nodes_name(enum auto_nodes rule)
+{
+	return auto_nodes_rules[rule];
+}
+
+bool auto_nodes_parse(const char *name, enum auto_nodes *out)
+{
+	for (size_t i = 0; i < ARRAY_LEN(auto_nodes_rules); i++)
+		if (!strcmp(name, auto_nodes_rules[i])) {
+			*out = (enum auto_nodes)i;
+			return true;
+		}
+	return false;
+}
+
+static int set_auto_nodes(void *to, const char *v, struct err *e)
+{
+	if (!auto_nodes_parse(v, &((struct run_options *)to)->cfg.auto_nodes))
+		return err_set(e, 0, "unknown rule; expected restartable or listeners");
+	return 0;
+}
+
 static int set_seed(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;
@@ -196,6 +220,12 @@ static int set_at(void *to, const char *v, struct err *e)
 static int set_env(void *to, const char *v, struct err *e)
 {
 	return guestenv_add(&((struct run_options *)to)->env_added, v, e);
+}
+
+static int set_env_all(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->env_all = true;
+	return 0;
 }
 
 static int set_cpus(void *to, const char *v, struct err *e)
@@ -433,6 +463,9 @@ const struct option run_option_table[] = {
 	{"at", "DIR", OPTION_REPRO, "where guests see the current directory; default: where\nit is", set_at},
 	{"hide", "PATH", OPTION_REPRO, "guests do not see this file or directory of the machine, as\none that changes meanwhile", set_hide},
 	{"env", "K[=V]", OPTION_REPRO, "pass a variable to the guests, as set here or as V", set_env},
+	{"env-all", NULL, OPTION_REPRO, "pass the whole environment to the guests; run.json records it", set_env_all},
+	{"auto-nodes", "restartable|listeners", OPTION_REPRO,
+	 "which unnamed processes become nodes when they listen: those\nthat can be restarted (default), or all", set_auto_nodes},
 	{"cpus", "N", OPTION_REPRO, "the number of CPUs that guests see; default 2", set_cpus},
 	{"timeout", "D", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK, "limit of real time for each run; default 10m", set_timeout},
 	{"json", "FILE", OPTION_REPLAY | OPTION_SHRINK, "write one JSON object a seed; - is standard output", set_json},
@@ -456,6 +489,8 @@ void run_options_init(struct run_options *o)
 		.cfg = {
 			.sched = SCHED_POLICY_AUTO,
 			.epoch_s = 1798761600, /* 2027-01-01T00:00:00Z: later than any file of a current host */
+			.auto_nodes = AUTO_NODES_RESTARTABLE,
+			.builtin_tool = 1,
 			.cpus = 2,
 			.call_cost_ns = 1000,
 			.clock_read_cost_ns = 5,
@@ -512,6 +547,8 @@ int run_options_parse(struct run_options *o, int argc, char **argv, struct err *
 	}
 	o->cfg.argv = argv + n;
 	o->cfg.scenario = &o->scenario;
+	if (o->env_all)
+		guestenv_inherit(&o->env_added, environ);
 	o->env = guestenv_make(&o->env_added, environ);
 	o->cfg.env = (const char *const *)o->env.v;
 	return 0;

@@ -35,6 +35,7 @@ struct run_options {
 	const char *pcap_dir;   /* of -pcap; NULL: none */
 	const char *trace_path; /* NULL: trace.jsonl in the run folder */
 	struct strvec env_added; /* of -env */
+	bool env_all;            /* -env-all */
 	struct strvec hidden;  /* what cfg.hidden points to */
 	struct strvec env;     /* the whole environment of the guests */
 	struct fault_config faults; /* cfg.faults, when there is something */
@@ -52,5 +53,7 @@ int run_options_parse(struct run_options *o, int argc, char **argv, struct err *
 
 const char *trace_level_name(enum trace_level l);
 bool trace_level_parse(const char *name, enum trace_level *out);
+const char *auto_nodes_name(enum auto_nodes rule);
+bool auto_nodes_parse(const char *name, enum auto_nodes *out);
 
 #endif

@@ -69,6 +69,10 @@ static json_t *config_json(const struct run_config *cfg)
 	json_object_set_new(j, "trace", json_string(trace_level_name(cfg->trace)));
 	if (cfg->scenario && (scenario = scenario_json(cfg->scenario)))
 		json_object_set_new(j, "scenario", scenario);
+	if (cfg->auto_nodes != AUTO_NODES_LISTENERS)
+		json_object_set_new(j, "auto_nodes", json_string(auto_nodes_name(cfg->auto_nodes)));
+	if (cfg->builtin_tool)
+		json_object_set_new(j, "builtin_tool", json_integer(cfg->builtin_tool));
 	if (cfg->at)
 		json_object_set_new(j, "at", json_bytes(cfg->at, strlen(cfg->at)));
 	if (cfg->until_output)

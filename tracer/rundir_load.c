@@ -158,6 +158,21 @@ static int get_scenario(const json_t *j, struct run_options *o, struct err *e)
 	return rc < 0 ? err_wrap(e, "run.json") : 0;
 }
 
+/* Options that format version 1 does not have. An absent one selects the behaviour of 0.1.0. */
+static int get_later_options(const json_t *j, struct run_config *cfg, struct err *e)
+{
+	const json_t *rule = json_object_get(j, "auto_nodes");
+	int64_t tool = 0;
+
+	cfg->auto_nodes = AUTO_NODES_LISTENERS;
+	if (rule && (!json_is_string(rule) || !auto_nodes_parse(json_string_value(rule), &cfg->auto_nodes)))
+		return missing("auto_nodes", "not a rule of this version", e);
+	if (json_object_get(j, "builtin_tool") && get_int(j, "builtin_tool", 0, 1, &tool, e) < 0)
+		return -1;
+	cfg->builtin_tool = (unsigned)tool;
+	return 0;
+}
+
 static int get_config(const json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e)
 {
 	struct run_config *cfg = &o->cfg;
@@ -166,6 +181,7 @@ static int get_config(const json_t *j, struct run_options *o, struct rundir_reco
 	if (!json_is_object(j))
 		return missing("config", j ? "not an object" : "missing", e);
 	if (get_choices(j, cfg, e) < 0 || get_faults(j, o, e) < 0 || get_scenario(j, o, e) < 0 ||
+	    get_later_options(j, cfg, e) < 0 ||
 	    get_int(j, "epoch_s", 0, INT64_MAX, &cfg->epoch_s, e) < 0 ||
 	    get_int(j, "cpus", 1, 1024, &cpus, e) < 0 ||
 	    get_int(j, "call_cost_ns", 0, INT64_MAX, &cfg->call_cost_ns, e) < 0 ||
