@@ -327,8 +327,8 @@ static int view_of_root(struct view *v, struct err *e)
 	int rc;
 
 	list_mounts(&l); /* before the scratch tmpfs hides /proc */
-	if (mount("scratch", SCRATCH, "tmpfs", 0, "mode=755") < 0)
-		return err_set(e, errno, "cannot mount a tmpfs");
+	if (space_mount("scratch", SCRATCH, 0, e) < 0)
+		return -1;
 	mkdir(ROOT, 0755);
 	rc = overlay(v, "/", ROOT, e);
 	for (size_t i = 0; !rc && i < l.n; i++) {
@@ -351,11 +351,11 @@ static int view_of_user(struct view *v, struct err *e)
 	DIR *d;
 	int rc = 0;
 
-	if (mount("scratch", SCRATCH, "tmpfs", 0, "mode=755") < 0)
-		return err_set(e, errno, "cannot mount a tmpfs");
+	if (space_mount("scratch", SCRATCH, 0, e) < 0)
+		return -1;
 	mkdir(ROOT, 0755);
-	if (mount("root", ROOT, "tmpfs", 0, "mode=755") < 0)
-		return err_set(e, errno, "cannot mount a tmpfs");
+	if (mount(ROOT, ROOT, NULL, MS_BIND, NULL) < 0)
+		return err_set(e, errno, "cannot mount the view's root");
 	d = opendir("/");
 	for (struct dirent *ent; d && (ent = readdir(d));) {
 		char from[300], to[320], link[4096];
@@ -397,8 +397,8 @@ static int make_dev(struct err *e)
 	char path[64];
 
 	mkdir(ROOT "/dev", 0755);
-	if (mount("dev", ROOT "/dev", "tmpfs", MS_NOSUID, "mode=755") < 0)
-		return err_set(e, errno, "cannot mount the view's /dev");
+	if (space_mount("dev", ROOT "/dev", MS_NOSUID, e) < 0)
+		return -1;
 	mkdir(ROOT SIMRUN_DEV, 0755);
 	if (write_bytes(ROOT STOP_FAULTS_PATH, stop_faults_start, stop_faults_end) < 0)
 		return err_set(e, errno, "cannot make %s", STOP_FAULTS_PATH);

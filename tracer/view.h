@@ -3,6 +3,7 @@
 #define TRACER_VIEW_H
 
 #include "base/err.h"
+#include "tracer/sandbox/space.h"
 #include "tracer/shared_dir.h"
 
 #include <stdbool.h>
