@@ -133,6 +133,11 @@ bench: all
 
 lint:
 	tests/lint.sh
+	tools/lint_new.sh
+
+# For scripts: make print-DIRS
+print-%:
+	@echo '$($*)'
 
 fuzz:
 	tests/fuzz.sh

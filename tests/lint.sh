@@ -19,29 +19,34 @@ declare -A allowed=(
 )
 # Outside of tracer: ISO C, and the headers of POSIX that kernel/abi.h takes its numbers from.
 posix='assert|ctype|dlfcn|errno|fcntl|inttypes|limits|math|poll|regex|signal|stdarg|stdbool|stddef|stdint|stdio|stdlib|string|strings|threads|time|unistd'
-for dir in base vclock kernel netsim fsfaults checker tracer; do
-	mapfile -t files < <(find $dir -maxdepth 1 -name "*.[ch]" 2>/dev/null | sort)
-	[ ${#files[@]} != 0 ] || continue
+make_variable() { MAKEFLAGS='' make -s --no-print-directory "print-$1"; }
+read -ra dirs <<<"$(make_variable DIRS)"
+guest_sources=" $(make_variable GUEST_SRCS) "
+all_c=() all_h=(sdk/c/*.h) host_c=() simulated=()
+[ ${#dirs[@]} != 0 ] || { not_ok 'sources: the Makefile names their folders' 'DIRS is empty'; done_testing; }
+for dir in "${dirs[@]}"; do
+	mapfile -t files < <(find "$dir" -name "*.[ch]" | sort)
+	[ ${#files[@]} != 0 ] || { not_ok "sources: $dir has some" 'no *.c or *.h file'; done_testing; }
+	for f in "${files[@]}"; do
+		if [[ $f = *.h ]]; then all_h+=("$f"); else all_c+=("$f"); fi
+		[[ $f = *.h || $guest_sources = *" $f "* ]] || host_c+=("$f")
+		[[ $dir != kernel && $dir != netsim ]] || simulated+=("$f")
+	done
 	clean "layers: $dir includes only what is below it" \
 		"$(grep -nHE '^#\s*include "' "${files[@]}" | grep -vE "include \"(${allowed[$dir]})/")"
-	[ $dir = tracer ] && continue
+	[ "$dir" = tracer ] && continue
 	# base/arena.c reserves address space, which POSIX has in sys/mman.h.
 	clean "headers: $dir includes no header of Linux or of a library for it" \
 		"$(grep -nHE '^#\s*include <' "${files[@]}" | grep -vE "<($posix)\.h>|<(xxhash|jansson)\.h>" |
 			grep -vE '^base/arena\.c:[0-9]+:#include <sys/mman\.h>')"
 done
 
-shopt -s nullglob
-all_c=({base,vclock,kernel,netsim,fsfaults,checker,tracer}/*.c)
-all_h=({base,vclock,kernel,netsim,fsfaults,checker,tracer}/*.h sdk/c/*.h)
-shopt -u nullglob
-
 # ---- state of a run lies in its arena, and nothing reads the host's clock ----
 clean 'memory: kernel and netsim take state from the arena, never from malloc' \
-	"$(grep -nHE '\b(x?malloc|x?calloc|x?realloc|x?strn?dup|xnewn?|xasprintf|xmemdup)\(' kernel/*.[ch] netsim/*.[ch] 2>/dev/null)"
+	"$(grep -nHE '\b(x?malloc|x?calloc|x?realloc|x?strn?dup|xnewn?|xasprintf|xmemdup)\(' "${simulated[@]}")"
 # sweep.c, cmd_*.c and checker/cmd.c are the command's side, which is no part of a run; real_ms() makes a raw call.
 clean 'clocks: nobody but the command reads a clock of the C library' \
-	"$(grep -nHE '(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\(' "${all_c[@]}" |
+	"$(grep -nHE '(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\(' "${host_c[@]}" |
 		grep -vE '^(tracer/(sweep|cmd_[a-z_]*|sys_[a-z_]*|syscalls)|checker/cmd)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
 
 # ---- form ----
@@ -52,7 +57,7 @@ clean 'form: no function of more than 80 lines' \
 clean 'form: no line wider than 140 columns' \
 	"$(for f in "${all_c[@]}" "${all_h[@]}"; do expand -t8 "$f" | awk -v f="$f" 'length($0) > 140 { print f ":" NR ": " length($0) " columns" }'; done)"
 clean 'form: a source file includes its own header first' \
-	"$(for c in "${all_c[@]}"; do
+	"$(for c in "${host_c[@]}"; do
 		h=${c%.c}.h
 		[ -f "$h" ] || continue
 		first=$(grep -m1 -E '^#\s*include' "$c")
@@ -125,7 +130,7 @@ plain() { # COMPILER STANDARD LANGUAGE
 clean 'the C library: C99 and C++11, gcc and clang' "$(plain gcc c99 c; plain clang c99 c; plain g++ c++11 c++; plain clang++ c++11 c++)"
 
 # ---- scripts ----
-mapfile -t scripts < <(find tests bench examples .ci -name '*.sh' -o -path .ci/run | sort)
+mapfile -t scripts < <(find tests tools bench examples .ci -name '*.sh' -o -path .ci/run | sort)
 if command -v shellcheck >/dev/null; then
 	# Those of tests/scripts and tests/real are written as people write them.
 	mapfile -t ours < <(printf '%s\n' "${scripts[@]}" | grep -vE '^tests/(scripts|real)/')

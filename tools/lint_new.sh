@@ -1,0 +1,125 @@
+#!/usr/bin/env bash
+# Runs the formatters and linters on every source file that tools/lint-exempt.txt does not list. Prints TAP.
+#
+#   tools/lint_new.sh                 all such files, tracked or not
+#   tools/lint_new.sh FILE...         only these files
+#   tools/lint_new.sh -fix [FILE...]  reformat the files first
+#
+# ruff and mypy are installed on first use, at the versions of tools/lint-requirements.txt, into $LINT_VENV.
+# shellcheck disable=SC2317 # lint() calls the functions by name
+set -u
+root=$(realpath "$(dirname "$0")/..")
+fix=
+[ "${1-}" != -fix ] || { fix=1 && shift; }
+files=()
+for file; do
+	[ -f "$file" ] || { echo "lint_new.sh: $file: no such file" >&2 && exit 2; }
+	files+=("$(realpath --relative-to="$root" "$file")")
+done
+cd "$root" || exit 1
+# shellcheck source=tests/tap.sh
+. tests/tap.sh
+list=tools/lint-exempt.txt
+venv=${LINT_VENV:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun/lint-venv}
+
+# Passes if the command succeeds; otherwise shows its output.
+lint() { # NAME COMMAND...
+	local name=$1 text
+	shift
+	if text=$("$@" 2>&1); then ok "$name"; else not_ok "$name" "$text"; fi
+}
+
+install_python_tools() {
+	mkdir -p "$venv" || return
+	{
+		flock 9 || return
+		cmp -s tools/lint-requirements.txt "$venv/installed.txt" && return
+		python3 -m venv "$venv" && "$venv/bin/pip" install -q -r tools/lint-requirements.txt &&
+			cp tools/lint-requirements.txt "$venv/installed.txt"
+	} 9>"$venv/lock"
+}
+
+clang_tidy() { # FILE...
+	printf '%s\0' "$@" | xargs -0 -P "${JOBS:-$(nproc)}" -I{} clang-tidy-14 --quiet {} -- \
+		-I. -Isdk/c -Itests/guest -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DSIMRUN_VERSION="lint"' |
+		sed "s|^$root/||"
+	return "${PIPESTATUS[1]}"
+}
+
+go_format() { # FILE...
+	local changes
+	changes=$(gofmt -d "$@") && [ -z "$changes" ] && return
+	echo "$changes"
+	return 1
+}
+
+# A file in a module is checked with its package; any other file is a program of its own.
+go_vet() { # FILE...
+	local file status=0
+	for file; do
+		(
+			cd "$(dirname "$file")" || exit
+			if [ "$(go env GOMOD)" = /dev/null ]; then go vet "${file##*/}"; else go vet .; fi
+		) || status=1
+	done
+	return "$status"
+}
+
+declare -A exempt
+stale=
+while IFS= read -r file; do
+	[[ -n $file && $file != '#'* ]] || continue
+	exempt[$file]=1
+	[ -f "$file" ] || stale+="$list: $file: no such file; update or remove the entry"$'\n'
+done <$list
+if [ -z "$stale" ]; then ok "every entry of $list names a file"; else not_ok "every entry of $list names a file" "$stale"; fi
+
+if [ $# = 0 ]; then
+	mapfile -d '' files < <(git ls-files -z --cached --others --exclude-standard)
+	[ ${#files[@]} != 0 ] || not_ok 'git lists the source files' 'outside a git checkout, name the files to check'
+fi
+
+c=() python=() typed=() shell=() go=()
+for file in "${files[@]}"; do
+	[[ -f $file && -z ${exempt[$file]-} ]] || continue
+	case $file in
+	*.c | *.h | *.cc | *.cpp) c+=("$file") ;;
+	*.py) python+=("$file") ;;
+	*.go) go+=("$file") ;;
+	*.sh | *.bash) shell+=("$file") ;;
+	*)
+		read -r -n 100 first <"$file"
+		case $first in
+		'#!'*python*) python+=("$file") ;;
+		'#!'*/sh* | '#!'*bash*) shell+=("$file") ;;
+		esac
+		;;
+	esac
+done
+for file in "${python[@]}"; do
+	[[ /$file = */tests/* || /$file = */test_*.py ]] || typed+=("$file")
+done
+
+if [ ${#c[@]} != 0 ]; then
+	[ -z "$fix" ] || clang-format-14 -i "${c[@]}"
+	lint "clang-format: ${#c[@]} files" clang-format-14 --dry-run --Werror "${c[@]}"
+	lint "clang-tidy: ${#c[@]} files" clang_tidy "${c[@]}"
+fi
+if [ ${#python[@]} != 0 ]; then
+	lint 'ruff and mypy are installed' install_python_tools
+	ruff=(--no-cache --config tools/ruff.toml "${python[@]}")
+	[ -z "$fix" ] || { "$venv/bin/ruff" check -q --select I --fix "${ruff[@]}" && "$venv/bin/ruff" format -q "${ruff[@]}"; }
+	lint "ruff format: ${#python[@]} files" "$venv/bin/ruff" format --diff "${ruff[@]}"
+	lint "ruff check: ${#python[@]} files" "$venv/bin/ruff" check "${ruff[@]}"
+fi
+# One at a time: scripts in different folders may have the same module name.
+for file in "${typed[@]}"; do
+	lint "mypy: $file" "$venv/bin/mypy" --strict --follow-imports=silent --cache-dir=build/mypy "$file"
+done
+[ ${#shell[@]} = 0 ] || lint "shellcheck: ${#shell[@]} files" shellcheck -x -f gcc "${shell[@]}"
+if [ ${#go[@]} != 0 ]; then
+	[ -z "$fix" ] || gofmt -w "${go[@]}"
+	lint "gofmt: ${#go[@]} files" go_format "${go[@]}"
+	lint "go vet: ${#go[@]} files" go_vet "${go[@]}"
+fi
+done_testing
