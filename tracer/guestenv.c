@@ -1,11 +1,13 @@
 #include "tracer/guestenv.h"
 
+#include "base/buf.h"
 #include "base/mem.h"
 #include "tracer/guest_files.h"
 
 #include <errno.h>
 #include <pwd.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -16,6 +18,37 @@ static const char *const fixed[] = {"TERM=dumb", "LANG=C.UTF-8", "TZ=UTC"};
 static const char *const ours[] = {"SIMRUN_OUTPUT=" OUTPUT_PATH, "ANTITHESIS_OUTPUT_DIR=" SIMRUN_DEV,
 				   "ANTITHESIS_STOP_FAULTS=" STOP_FAULTS_PATH};
 static const char *const passed[] = {"PATH", "HOME", "USER", "SHELL"};
+/* These describe the caller's shell. They differ between two invocations of one command, and PWD is wrong with -at. */
+static const char *const of_shell[] = {"_", "PWD", "OLDPWD", "SHLVL"};
+
+static char *stored_goflags(char *const *env);
+
+/* Settings that runtimes need under simrun. tests/runners/run.sh compares docs/test-runners.md with this table. */
+static const struct runtime_default {
+	const char *name, *option, *value;
+	char separator;                    /* between the options in the variable */
+	char *(*stored)(char *const *env); /* the user's value from a file that the variable would override */
+} runtime_defaults[] = {
+	/* go test would print a cached result and run nothing. */
+	{"GOFLAGS", "-count=", "1", ' ', stored_goflags},
+	/* LeakSanitizer needs ptrace. AddressSanitizer reads both variables, so a script may overwrite one. */
+	{"ASAN_OPTIONS", "detect_leaks=", "0", ':', NULL},
+	{"LSAN_OPTIONS", "detect_leaks=", "0", ':', NULL},
+};
+
+/* Variables without which a toolchain does not find its files, or builds something else. */
+static const char *const of_toolchains[] = {
+	"LD_LIBRARY_PATH", "LD_PRELOAD", "LIBRARY_PATH", "CPATH", "C_INCLUDE_PATH", "CPLUS_INCLUDE_PATH", "PKG_CONFIG_PATH",
+	"CC", "CXX", "CFLAGS", "CXXFLAGS", "CPPFLAGS", "LDFLAGS",
+	"ASAN_OPTIONS", "LSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS",
+	"GOROOT", "GOPATH", "GOCACHE", "GOMODCACHE", "GOFLAGS", "GOENV", "GOWORK", "GOTOOLCHAIN", "GOEXPERIMENT",
+	"CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS",
+	"RUSTUP_HOME", "RUSTUP_TOOLCHAIN", "CARGO_HOME", "CARGO_TARGET_DIR", "RUSTFLAGS",
+	"VIRTUAL_ENV", "CONDA_PREFIX", "PYTHONPATH", "PYTHONHOME", "PYENV_VERSION", "PYTEST_ADDOPTS",
+	"JAVA_HOME", "CLASSPATH", "JAVA_TOOL_OPTIONS", "MAVEN_OPTS", "MAVEN_ARGS", "GRADLE_USER_HOME",
+	"NODE_PATH", "NODE_OPTIONS", "GEM_HOME", "GEM_PATH", "BUNDLE_GEMFILE", "RUBYLIB", "PERL5LIB", "DOTNET_ROOT",
+	"XDG_CACHE_HOME", "XDG_CONFIG_HOME",
+};
 
 void strvec_add(struct strvec *l, const char *s)
 {
@@ -81,12 +114,39 @@ int guestenv_add(struct strvec *env, const char *arg, struct err *e)
 	return 0;
 }
 
+/* Whether K=V `kv` has the name of `other`, which is K or K=V. */
+static bool same_name(const char *kv, const char *other)
+{
+	size_t n = strcspn(other, "=");
+
+	return !strncmp(kv, other, n) && kv[n] == '=';
+}
+
+static bool is_inherited(const char *kv)
+{
+	const char *eq = strchr(kv, '=');
+
+	if (!eq || eq == kv)
+		return false;
+	for (size_t i = 0; i < ARRAY_LEN(of_shell); i++)
+		if (same_name(kv, of_shell[i]))
+			return false;
+	for (size_t i = 0; i < ARRAY_LEN(ours); i++)
+		if (same_name(kv, ours[i]))
+			return false;
+	/* Only -env turns a default off with an empty value. */
+	for (size_t i = 0; i < ARRAY_LEN(runtime_defaults); i++)
+		if (same_name(kv, runtime_defaults[i].name) && !eq[1])
+			return false;
+	return true;
+}
+
 void guestenv_inherit(struct strvec *added, char *const *outside)
 {
 	struct strvec all = {0};
 
 	for (; outside && *outside; outside++)
-		if (strchr(*outside, '='))
+		if (is_inherited(*outside))
 			put(&all, *outside);
 	for (size_t i = 0; i < added->n; i++)
 		put(&all, added->v[i]);
@@ -107,6 +167,72 @@ static const char *fallback(const char *name)
 	if (!strcmp(name, "HOME"))
 		return pw ? pw->pw_dir : "/";
 	return pw ? pw->pw_name : "nobody";
+}
+
+/* The file that `go env -w` writes: see `go help environment`. */
+static char *go_env_file(char *const *env)
+{
+	const char *file = env_get(env, "GOENV"), *config = env_get(env, "XDG_CONFIG_HOME");
+
+	if (file && *file)
+		return strcmp(file, "off") ? xstrdup(file) : NULL;
+	return config && *config ? xasprintf("%s/go/env", config) : xasprintf("%s/.config/go/env", env_get(env, "HOME"));
+}
+
+static char *stored_goflags(char *const *env)
+{
+	char *path = go_env_file(env), *line = NULL, *flags = NULL;
+	struct stat st;
+	FILE *f = path && !stat(path, &st) && S_ISREG(st.st_mode) ? fopen(path, "re") : NULL;
+	size_t cap = 0;
+
+	free(path);
+	if (!f)
+		return NULL;
+	while (getline(&line, &cap, f) > 0)
+		if (same_name(line, "GOFLAGS")) {
+			const char *value = strchr(line, '=') + 1;
+			free(flags);
+			flags = xstrndup(value, strcspn(value, "\n"));
+		}
+	free(line);
+	fclose(f);
+	return flags;
+}
+
+/* The user has set the option, in any of the variables that take it. */
+static bool is_overridden(char *const *env, const struct runtime_default *d)
+{
+	for (size_t i = 0; i < ARRAY_LEN(runtime_defaults); i++) {
+		const char *value = env_get(env, runtime_defaults[i].name);
+		if (value && !strcmp(runtime_defaults[i].option, d->option) && strstr(value, d->option))
+			return true;
+	}
+	return false;
+}
+
+/* A default goes before the user's own options, because the runtimes let the last one win. */
+static void put_runtime_defaults(struct strvec *env)
+{
+	bool overridden[ARRAY_LEN(runtime_defaults)];
+
+	for (size_t i = 0; i < ARRAY_LEN(runtime_defaults); i++)
+		overridden[i] = is_overridden(env->v, &runtime_defaults[i]);
+	for (size_t i = 0; i < ARRAY_LEN(runtime_defaults); i++) {
+		const struct runtime_default *d = &runtime_defaults[i];
+		const char *own = env_get(env->v, d->name);
+		char *stored = NULL, *kv;
+
+		if (overridden[i] || (own && !*own))
+			continue;
+		if (!own && d->stored)
+			own = stored = d->stored(env->v);
+		kv = own && *own ? xasprintf("%s=%s%s%c%s", d->name, d->option, d->value, d->separator, own)
+				 : xasprintf("%s=%s%s", d->name, d->option, d->value);
+		put(env, kv);
+		free(kv);
+		free(stored);
+	}
 }
 
 static int by_text(const void *a, const void *b)
@@ -131,8 +257,40 @@ struct strvec guestenv_make(const struct strvec *added, char *const *outside)
 		put(&env, ours[i]);
 	for (size_t i = 0; i < added->n; i++)
 		put(&env, added->v[i]);
+	put_runtime_defaults(&env);
 	qsort(env.v, env.n, sizeof *env.v, by_text);
 	return env;
+}
+
+/* A variable that holds only simrun's default has lost the caller's value too. */
+static bool was_dropped(const char *name, char *const *guest_env, char *const *outside)
+{
+	const char *theirs = env_get(outside, name), *value = env_get(guest_env, name);
+
+	if (!theirs || !*theirs)
+		return false;
+	for (size_t i = 0; value && i < ARRAY_LEN(runtime_defaults); i++) {
+		const struct runtime_default *d = &runtime_defaults[i];
+		size_t n = strlen(d->option);
+		if (!strcmp(name, d->name) && !strncmp(value, d->option, n) && !strcmp(value + n, d->value))
+			return strcmp(value, theirs) != 0;
+	}
+	return !value;
+}
+
+void guestenv_hint_dropped(struct buf *hints, char *const *guest_env, char *const *outside)
+{
+	const char *first = NULL;
+
+	for (size_t i = 0; i < ARRAY_LEN(of_toolchains); i++) {
+		if (!was_dropped(of_toolchains[i], guest_env, outside))
+			continue;
+		buf_addf(hints, "%s%s", first ? ", " : "guests did not get your ", of_toolchains[i]);
+		if (!first)
+			first = of_toolchains[i];
+	}
+	if (first)
+		buf_addf(hints, "; pass a variable with -env %s, or the whole environment with -env-all\n", first);
 }
 
 /* Whether execve could take this file: 0, ENOENT or EACCES. */

@@ -1,6 +1,7 @@
 /*
  * The environment of the guests: PATH, HOME, USER and SHELL of the caller, a fixed TERM, LANG and TZ, the SIMRUN_*
- * variables, and what -env names. Nothing else passes, so a run does not depend on who starts it from where.
+ * variables, defaults for runtimes, and what -env names. Nothing else passes without -env-all, so a run does not depend
+ * on who starts it from where.
  */
 #ifndef TRACER_GUESTENV_H
 #define TRACER_GUESTENV_H
@@ -8,6 +9,8 @@
 #include "base/err.h"
 
 #include <stddef.h>
+
+struct buf;
 
 struct strvec {
 	char **v; /* NULL-terminated once it holds anything; owned, as are the strings */
@@ -19,10 +22,12 @@ void strvec_clear(struct strvec *l);
 
 /* Notes -env K or K=V: 0, or -1 with *e. The last one for a name counts. */
 int guestenv_add(struct strvec *env, const char *arg, struct err *e);
-/* -env-all: adds each variable of `outside` that `added` does not name. */
+/* -env-all: adds each variable of `outside` that `added` does not name, except simrun's own and the shell's. */
 void guestenv_inherit(struct strvec *added, char *const *outside);
 /* The whole environment, sorted: `added` (K=V) over what passes of `outside` (an environ) over the fixed values. */
 struct strvec guestenv_make(const struct strvec *added, char *const *outside);
+/* Appends one line with the names of the toolchain variables of `outside` that guests did not get, if there are any. */
+void guestenv_hint_dropped(struct buf *hints, char *const *guest_env, char *const *outside);
 /* The value of `name` in a NULL-terminated K=V list, or NULL. */
 const char *env_get(char *const *env, const char *name);
 /*

@@ -267,7 +267,7 @@ static void test_environment(void **state)
 	assert_int_equal(guestenv_add(&added, "=x", &e), -1);
 	assert_int_equal(guestenv_add(&added, "", &e), -1);
 	env = guestenv_make(&added, outside);
-	assert_int_equal(env.n, 14);
+	assert_int_equal(env.n, 17);
 	assert_string_equal(env.v[0], "A=2=3");
 	/* Where programs made for other simulators look, and the SDK. */
 	assert_non_null(env_get(env.v, "SIMRUN_OUTPUT"));
@@ -287,6 +287,82 @@ static void test_environment(void **state)
 	assert_string_equal(env_get(env.v, "SHELL"), "/bin/sh");
 	strvec_clear(&env);
 	strvec_clear(&added);
+}
+
+/* The value of `name` for the guests, given the -env argument `arg` (or NULL) and perhaps -env-all. */
+static void expect_variable(const char *arg, bool all, char *const *outside, const char *name, const char *value)
+{
+	struct strvec added = {0}, env;
+	struct err e = {0};
+
+	if (arg)
+		assert_int_equal(guestenv_add(&added, arg, &e), 0);
+	if (all)
+		guestenv_inherit(&added, outside);
+	env = guestenv_make(&added, outside);
+	if (value)
+		assert_string_equal(env_get(env.v, name), value);
+	else
+		assert_null(env_get(env.v, name));
+	strvec_clear(&env);
+	strvec_clear(&added);
+}
+
+static void test_runtime_defaults(void **state)
+{
+	char *outside[] = {"HOME=/nonexistent", "GOFLAGS=-mod=vendor", "LSAN_OPTIONS=", NULL};
+	char file[] = "GOENV=/tmp/simrun-test-XXXXXX";
+	const char stored[] = "GOPROXY=off\nGOFLAGS=-tags=x -v\n";
+	int fd = mkstemp(file + 6);
+
+	expect_variable(NULL, false, outside, "GOFLAGS", "-count=1");
+	expect_variable(NULL, true, outside, "GOFLAGS", "-count=1 -mod=vendor");
+	expect_variable("GOFLAGS=-race", true, outside, "GOFLAGS", "-count=1 -race");
+	expect_variable("GOFLAGS=-count=3", false, outside, "GOFLAGS", "-count=3");
+	expect_variable("GOFLAGS=", false, outside, "GOFLAGS", "");
+	expect_variable(NULL, true, outside, "LSAN_OPTIONS", "detect_leaks=0");
+	expect_variable("ASAN_OPTIONS=verbosity=1", false, outside, "ASAN_OPTIONS", "detect_leaks=0:verbosity=1");
+	expect_variable("ASAN_OPTIONS=detect_leaks=1", false, outside, "ASAN_OPTIONS", "detect_leaks=1");
+	expect_variable("ASAN_OPTIONS=detect_leaks=1", false, outside, "LSAN_OPTIONS", NULL);
+	assert_int_equal(write(fd, stored, strlen(stored)), strlen(stored));
+	close(fd);
+	expect_variable(file, false, outside, "GOFLAGS", "-count=1 -tags=x -v");
+	expect_variable(file, true, outside, "GOFLAGS", "-count=1 -mod=vendor");
+	unlink(file + 6);
+}
+
+static void test_whole_environment(void **state)
+{
+	char *outside[] = {"A=1", "TZ=CET", "_=/bin/x", "PWD=/p", "OLDPWD=/o", "SHLVL=2", "PWDX=1",
+			   "ANTITHESIS_OUTPUT_DIR=/elsewhere", "no value", NULL};
+	const char *const dropped[] = {"_", "PWD", "OLDPWD", "SHLVL"};
+
+	expect_variable(NULL, true, outside, "A", "1");
+	expect_variable("A=2", true, outside, "A", "2");
+	expect_variable(NULL, true, outside, "TZ", "CET");
+	expect_variable(NULL, true, outside, "TERM", "dumb");
+	expect_variable(NULL, true, outside, "PWDX", "1");
+	expect_variable(NULL, true, outside, "ANTITHESIS_OUTPUT_DIR", "/dev/simrun");
+	expect_variable("PWD=/q", true, outside, "PWD", "/q");
+	for (size_t i = 0; i < ARRAY_LEN(dropped); i++)
+		expect_variable(NULL, true, outside, dropped[i], NULL);
+}
+
+static void test_hint_of_dropped_variables(void **state)
+{
+	char *outside[] = {"VIRTUAL_ENV=/secret", "LD_LIBRARY_PATH=/l", "GOFLAGS=-v", "GOPATH=", "EDITOR=vi", NULL};
+	char *none[] = {"GOFLAGS=-count=1", NULL};
+	char *all[] = {"GOFLAGS=-count=1 -v", "VIRTUAL_ENV=/other", "LD_LIBRARY_PATH=/l", NULL};
+	const char line[] = "guests did not get your LD_LIBRARY_PATH, GOFLAGS, VIRTUAL_ENV; pass a variable with "
+			    "-env LD_LIBRARY_PATH, or the whole environment with -env-all\n";
+	struct buf hints = {0};
+
+	guestenv_hint_dropped(&hints, all, outside);
+	assert_int_equal(hints.len, 0);
+	guestenv_hint_dropped(&hints, none, outside);
+	assert_int_equal(hints.len, strlen(line));
+	assert_memory_equal(hints.data, line, hints.len);
+	buf_clear(&hints);
 }
 
 static void test_find_program(void **state)
@@ -431,6 +507,9 @@ int main(void)
 		cmocka_unit_test(test_epoch),
 		cmocka_unit_test(test_seeds),
 		cmocka_unit_test(test_environment),
+		cmocka_unit_test(test_runtime_defaults),
+		cmocka_unit_test(test_whole_environment),
+		cmocka_unit_test(test_hint_of_dropped_variables),
 		cmocka_unit_test(test_find_program),
 		cmocka_unit_test(test_run_options),
 		cmocka_unit_test(test_run_options_without_end),
