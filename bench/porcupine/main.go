@@ -189,7 +189,9 @@ func main() {
 		for i := 0; i < 3; i++ {
 			start := time.Now()
 			verdict = porcupine.CheckEventsTimeout(model, events, limit)
-			best = min(best, time.Since(start))
+			if took := time.Since(start); took < best {
+				best = took
+			}
 			if best > time.Second {
 				break
 			}

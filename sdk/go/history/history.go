@@ -114,7 +114,12 @@ func add(ops *[]Op, open map[int64]int, text []byte, position int64) error {
 func PorcupineOperations(ops []Op) []porcupine.Operation {
 	var end int64
 	for _, op := range ops {
-		end = max(end, op.Call, op.Return)
+		if op.Call > end {
+			end = op.Call
+		}
+		if op.Return > end {
+			end = op.Return
+		}
 	}
 	var out []porcupine.Operation
 	for _, op := range ops {

@@ -19,7 +19,10 @@ var maxRegister = porcupine.Model{
 			if err := json.Unmarshal(op.Value, &v); err != nil {
 				return false, now
 			}
-			return true, max(now, v)
+			if v > now {
+				return true, v
+			}
+			return true, now
 		}
 		if op.Status != OK {
 			return true, now
