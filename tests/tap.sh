@@ -39,10 +39,52 @@ skip() { # NAME WHY
 	echo "ok $tap_n - $1 # SKIP $2"
 }
 
-# Passes when WHY is empty: for checks that collect complaints.
+# For checks that collect complaints: passes if there are none. In `clean NAME "$(COMMANDS)"` it is also a complaint if
+# COMMANDS write to standard error, or end with a status other than 0. Status 1 of grep, diff, test and the like is an
+# answer, not an error.
 clean() { # NAME COMPLAINTS
-	if [ -z "$2" ]; then ok "$1"; else not_ok "$1" "$2"; fi
+	local status=$? complaints=${2-no second argument}
+	if [ -n "$tap_watched" ]; then
+		exec 2>&"$tap_stderr" {tap_stderr}>&-
+		local dir=$tap_watched
+		tap_watched=
+		[ ! -s "$dir/stderr" ] || complaints+="${complaints:+$'\n'}on standard error: $(tr -d '\0' <"$dir/stderr")"
+		[ -n "$complaints" ] || tap_succeeded "$status" "$dir" || complaints="the command ended with status $status"
+		rm -rf "$dir"
+	fi
+	if [ -z "$complaints" ]; then ok "$1"; else not_ok "$1" "$complaints"; fi
 }
+
+# Tells whether STATUS means success for the commands that tap_watch recorded in DIR.
+tap_succeeded() { # STATUS DIR
+	local last answers='^([A-Z_]+=[^ ]* |git )*(p?grep|diff|cmp|test|read|\[\[?) |^\(\('
+	[ "$1" != 0 ] || return 0
+	# Without a command substitution, STATUS is that of the command before the check.
+	compgen -G "$2/last.*" >/dev/null || return 0
+	[ "$1" = 1 ] || return 1
+	for last in "$2"/last.*; do
+		! grep -qE "$answers" "$last" || return 0
+	done
+	return 1
+}
+
+# The shell expands the arguments of clean before it calls the function, so only a DEBUG trap can see their commands.
+# Before the expansion it redirects standard error; during the expansion it records the last command of each subshell.
+tap_watch() {
+	if [ -n "$tap_watched" ]; then
+		[ "$BASH_SUBSHELL" = "$tap_level" ] || printf '%s\n' "${BASH_COMMAND%%$'\n'*}" >"$tap_watched/last.$BASH_SUBSHELL"
+	elif [[ $BASH_COMMAND = 'clean '* && ${FUNCNAME[1]-} != clean ]]; then
+		tap_watched=$(mktemp -d /tmp/tap-XXXXXX) || exit 1
+		tap_level=$BASH_SUBSHELL
+		exec {tap_stderr}>&2 2>>"$tap_watched/stderr"
+	fi
+}
+tap_watched=
+set -o functrace
+trap 'tap_watch "$_"' DEBUG # the argument keeps $_ as it was
+
+# Runs a command in a network of its own, where it meets no server of the host or of another test.
+private_net=$(realpath "${BASH_SOURCE[0]%/*}")/private_net.sh
 
 # native_begin COMMAND...: runs it in a copy of this directory, beside the tests that follow: natively most of the time is spent
 # asleep. native_end waits for it and says how it went.
@@ -50,7 +92,7 @@ native_begin() {
 	native_dir=$(mktemp -d /tmp/simrun-native-XXXXXX)
 	cp -r . "$native_dir/cwd"
 	# What Python compiled and what was typed into shells would be found by later runs, and not by the first.
-	(cd "$native_dir/cwd" && PYTHONDONTWRITEBYTECODE=1 HISTFILE=/dev/null exec timeout -k 5 120 "$@" >"$native_dir/out" 2>&1 </dev/null) &
+	(cd "$native_dir/cwd" && PYTHONDONTWRITEBYTECODE=1 HISTFILE=/dev/null exec "$private_net" timeout -k 5 120 "$@" >"$native_dir/out" 2>&1 </dev/null) &
 	native_pid=$!
 }
 

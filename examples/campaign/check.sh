@@ -27,7 +27,7 @@ while read -r target program; do
 		skip "$target" "no $program"
 		continue
 	fi
-	LOAD=1 timeout -k 5 100 "$cluster" "$target" >"$work/native" 2>&1 </dev/null &
+	LOAD=1 "$private_net" timeout -k 5 100 "$cluster" "$target" >"$work/native" 2>&1 </dev/null &
 	campaign "$target" "$seeds"
 	status=$?
 	grep -q '^[1-9].* operations: [1-9]' "$work/log" || status=1

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # For make soak: as check.sh, with more seeds; and the writes that redis loses (README.md): found, replayed, the same twice,
 # and not lost by who waits for the replicas.
+# shellcheck disable=SC2181 # the status is read inside the check
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/tap.sh
@@ -10,7 +11,7 @@ simrun=${SIMRUN:-$here/../../build/simrun}
 work=$(mktemp -d /tmp/simrun-example-XXXXXX)
 trap 'cd /; rm -rf "$work"' EXIT
 "$here/../../tests/example.sh" redis-sentinel "${SEEDS:-100}" redis-server redis-cli >"$work/log" 2>&1
-clean 'the writes that both replicas acknowledged survive' "$(grep -A 10 '^not ok' "$work/log")"
+clean 'the writes that both replicas acknowledged survive' "$([ $? = 0 ] || cat "$work/log")"
 if ! command -v redis-server >/dev/null; then
 	skip 'acknowledged writes' 'no redis-server'
 	done_testing
@@ -24,7 +25,7 @@ clean 'acknowledged writes are lost within 20 seeds' "$([ -n "$seed" ] || tail -
 "$simrun" replay "seed-$seed" >log 2>&1 </dev/null
 clean 'and again by replay' "$(grep -q "^FAIL.*lost element" log || tail -n 20 log)"
 lossy -seeds "1-${SEEDS:-50}" -check -j 2
-clean 'every seed twice is the same run' "$(grep -E 'nondeterminism|^error|harness' log)"
+clean 'every seed twice is the same run' "$([ $? -le 1 ] || tail -n 20 log; grep -E 'nondeterminism|^error|harness' log)"
 WAIT=2 lossy -seeds "1-${SEEDS:-50}" -env WAIT -j 2
 clean 'who waits for both replicas loses nothing' "$(grep -qE "^${SEEDS:-50} seeds: ${SEEDS:-50} passed" log || tail -n 20 log)"
 done_testing

@@ -16,7 +16,7 @@ trap 'rm -f "$json"' EXIT
 
 hashes() { grep -oE '"seed":[0-9]+|"determinism_hash":"[0-9a-f]+"' "$json" | paste -d' ' - - | sort; }
 
-if out=$(NAP=0 timeout -k 5 120 examples/redis/cluster.sh 2>&1); then ok 'natively'; else not_ok 'natively' "$out"; fi
+if out=$(NAP=0 "$private_net" timeout -k 5 120 examples/redis/cluster.sh 2>&1); then ok 'natively'; else not_ok 'natively' "$out"; fi
 if out=$("$simrun" -check -faults crash examples/redis/cluster.sh 2>&1); then
 	ok 'a seed with crashes, twice'
 else
@@ -26,7 +26,7 @@ fi
 short=(-q -seeds 1-3 -faults crash -env NAP=60 -json "$json" examples/redis/cluster.sh)
 "$simrun" "${short[@]}" >/dev/null 2>&1
 first=$(hashes)
-clean 'three seeds with crashes pass' "$(grep -v '"verdict":"pass"' "$json")"
+clean 'three seeds with crashes pass' "$(grep -v '"verdict":"pass"' "$json"; [ "$(wc -l <"$json")" = 3 ] || echo 'not three seeds')"
 env "LONG=$(printf '%4000s' x)" tests/load.sh "$simrun" -j 2 "${short[@]}" >/dev/null 2>&1
 clean 'two at a time, under load, with a longer environment outside: the same hashes' "$(diff <(echo "$first") <(hashes))"
 done_testing
