@@ -9,14 +9,13 @@ int cmd_run(int argc, char **argv);
 int cmd_replay(int argc, char **argv);
 int cmd_shrink(int argc, char **argv);
 int cmd_init(int argc, char **argv);
-int cmd_start(int argc, char **argv);
 int cmd_doctor(int argc, char **argv);
 int cmd_syscalls(int argc, char **argv);
 int cmd_catalog(int argc, char **argv);
 int cmd_faults(int argc, char **argv);
 int cmd_mutate(int argc, char **argv);
 int cmd_mcp(int argc, char **argv);
-int cmd_sdk(int argc, char **argv); /* op, prop, event, fail, setup-complete, quiet, buggify, budget, random */
+int cmd_tool(int argc, char **argv); /* start, op, prop, event, fail, setup-complete, quiet, buggify, budget, random */
 
 /* Prints the message as a complaint about the command line; STATUS_USAGE. */
 int usage_error(const struct err *e);

@@ -2,22 +2,19 @@
  * The SDK for shell scripts: simrun op, prop, event, fail, setup-complete, quiet, buggify, budget, random. They speak to
  * the simulation that they run in. Anywhere else they do nothing and succeed, so that the same script runs natively.
  */
-#include "sdk/c/simrun.h"
 #include "tracer/cmd.h"
 #include "tracer/exit_codes.h"
 #include "tracer/message.h"
 #include "tracer/property.h"
 #include "tracer/scenario.h"
+#include "tracer/tool/tool.h"
 
 #include "base/mem.h"
 
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 struct words {
 	bool json;           /* values are JSON, not text */
@@ -75,74 +72,79 @@ static void value_member(struct buf *b, const struct words *w, const char *key, 
 		member(b, key, value);
 }
 
+static void int_member(struct buf *b, const char *key, int64_t n)
+{
+	buf_addf(b, "%s\"%s\":%" PRId64, b->len ? "," : "{", key, n);
+}
+
 /* Sends and empties it; the answer. */
-static int64_t send(struct buf *b)
+static int64_t send(struct tool *t)
 {
 	int64_t r;
 
-	buf_adds(b, "}");
-	r = simrun_send(b->data);
-	buf_clear(b);
+	buf_adds(&t->message, "}");
+	r = t->send(t, t->message.data);
+	buf_clear(&t->message);
 	return r;
 }
 
 /* ---- op ---- */
 
-static int op_invoke(const struct words *w, int argc, char **argv, struct err *e)
+static int op_invoke(struct tool *t, const struct words *w, int argc, char **argv, struct err *e)
 {
-	struct buf b = {0};
+	struct buf *b = &t->message;
 	int64_t id;
 
 	if (argc < 2 || argc > 4)
 		return err_set(e, 0, "write simrun op invoke PROCESS F [KEY [VALUE]]");
-	member(&b, "type", "invoke");
+	member(b, "type", "invoke");
 	if (argv[0][strspn(argv[0], "0123456789")] || !*argv[0])
-		member(&b, "process", argv[0]);
+		member(b, "process", argv[0]);
 	else
-		raw_member(&b, "process", argv[0]);
-	member(&b, "f", argv[1]);
+		raw_member(b, "process", argv[0]);
+	member(b, "f", argv[1]);
 	if (argc > 2)
-		member(&b, "key", argv[2]);
-	value_member(&b, w, "value", argc > 3 ? argv[3] : NULL);
+		member(b, "key", argv[2]);
+	value_member(b, w, "value", argc > 3 ? argv[3] : NULL);
 	if (w->after) {
 		char *ids = xasprintf("[%s]", w->after);
-		raw_member(&b, "after", ids);
+		raw_member(b, "after", ids);
 		free(ids);
 	}
-	id = send(&b);
-	printf("%" PRId64 "\n", MAX(id, (int64_t)0)); /* natively nobody counts: any number will do for what ends it */
+	id = send(t);
+	fprintf(t->out, "%" PRId64 "\n", MAX(id, (int64_t)0)); /* natively nobody counts: any number will do for what ends it */
 	return 0;
 }
 
-static int op_complete(const struct words *w, const char *type, int argc, char **argv, struct err *e)
+static int op_complete(struct tool *t, const struct words *w, const char *type, int argc, char **argv, struct err *e)
 {
 	bool ok = !strcmp(type, "ok");
-	struct buf b = {0};
+	struct buf *b = &t->message;
 
 	if (argc < 1 || argc > (ok ? 2 : 1))
 		return err_set(e, 0, "write simrun op %s ID%s", !strcmp(type, "info") ? "unknown" : type, ok ? " [OUTPUT]" : "");
-	if (!simrun_active())
+	if (!t->simulated)
 		return 0;
 	if (argv[0][strspn(argv[0], "0123456789")] || !*argv[0])
 		return err_set(e, 0, "'%s' is no operation; write the number that simrun op invoke printed", argv[0]);
-	member(&b, "type", type);
-	raw_member(&b, "id", argv[0]);
+	member(b, "type", type);
+	raw_member(b, "id", argv[0]);
 	if (ok)
-		value_member(&b, w, "value", argc > 1 ? argv[1] : NULL);
-	send(&b);
+		value_member(b, w, "value", argc > 1 ? argv[1] : NULL);
+	send(t);
 	return 0;
 }
 
-static int op(const struct words *w, int argc, char **argv, struct err *e)
+static int op(struct tool *t, const struct words *w, int argc, char **argv, struct err *e)
 {
 	const char *word = argc ? argv[0] : "";
 
 	if (!strcmp(word, "invoke"))
-		return op_invoke(w, argc - 1, argv + 1, e);
+		return op_invoke(t, w, argc - 1, argv + 1, e);
 	if (!strcmp(word, "ok") || !strcmp(word, "fail"))
-		return op_complete(w, word, argc - 1, argv + 1, e);
+		return op_complete(t, w, word, argc - 1, argv + 1, e);
 	if (!strcmp(word, "unknown"))
-		return op_complete(w, "info", argc - 1, argv + 1, e);
+		return op_complete(t, w, "info", argc - 1, argv + 1, e);
 	return err_set(e, 0, "write simrun op invoke, ok, unknown or fail; simrun op -h says more");
 }
 
@@ -181,105 +183,109 @@ static int compare(struct buf *b, char **argv, struct err *e)
 	return 0;
 }
 
-struct command_line {
-	char **argv;
-};
-
-static bool succeeds(void *arg)
+static void send_eventually(struct tool *t, const char *message, int64_t within, const char *condition)
 {
-	const struct command_line *c = arg;
-	int status;
-	pid_t pid;
+	struct buf *b = &t->message;
 
-	fflush(NULL);
-	pid = fork();
-	if (pid == 0) {
-		execvp(c->argv[0], c->argv);
-		_exit(127);
-	}
-	return pid > 0 && waitpid(pid, &status, 0) == pid && WIFEXITED(status) && WEXITSTATUS(status) == 0;
+	member(b, "simrun", "eventually");
+	member(b, "message", message);
+	if (condition)
+		raw_member(b, "condition", condition);
+	member(b, "location", "script");
+	member(b, "function", "");
+	int_member(b, "within", within);
+	send(t);
 }
 
-/* simrun prop eventually MESSAGE WITHIN COMMAND…: outside of a simulation it waits as well, and fails when it is in vain. */
-static int eventually(int argc, char **argv, int *status, struct err *e)
+/*
+ * simrun prop eventually MESSAGE WITHIN COMMAND…: outside of a simulation it waits as well, and fails when it is in vain.
+ * state.time_ns is the start time in a simulation. Outside it is the sum of the pauses: the command's own time is free.
+ */
+static int eventually(struct tool *t, int argc, char **argv, struct err *e)
 {
-	struct command_line c;
-	int64_t within, until, step;
-	bool done;
+	enum { MS = 1000000 };
+	struct tool_state *s = &t->state;
+	int64_t within, step;
 
 	if (argc < 3)
 		return err_set(e, 0, "write simrun prop eventually MESSAGE WITHIN COMMAND [ARGS]");
 	if (duration_parse(argv[1], &within, e) < 0)
 		return -1;
-	c.argv = argv + 2;
-	if (simrun_active()) {
-		done = simrun_eventually_("script", "", argv[0], succeeds, &c, within);
-	} else {
-		/* The SDK would abort; a script has its status. */
-		step = MAX(within / 100, 1);
-		for (until = 0; !(done = succeeds(&c)) && until < within; until += MAX(step, 1000000))
-			poll(NULL, 0, (int)MIN(MAX(step / 1000000, 1), 1000000));
+	step = MAX(within / 100, 1);
+	if (s->done == TOOL_BEGIN && t->simulated) {
+		s->time_ns = t->now_ns;
+		send_eventually(t, argv[0], within, NULL);
 	}
-	*status = done ? STATUS_PASS : STATUS_FAIL;
+	if (s->done != TOOL_RUN) {
+		t->action = TOOL_RUN;
+		t->argv = argv + 2;
+	} else if (s->result && (t->simulated ? t->now_ns - s->time_ns : s->time_ns) < within) {
+		t->action = TOOL_SLEEP;
+		t->sleep_ns = t->simulated ? step : MIN(MAX(step / MS, 1), 1000000) * MS;
+		s->time_ns += t->simulated ? 0 : MAX(step, MS);
+	} else {
+		send_eventually(t, argv[0], within, s->result ? "false" : "true");
+		t->status = s->result ? STATUS_FAIL : STATUS_PASS;
+	}
 	return 0;
 }
 
-static int prop(const struct words *w, int argc, char **argv, int *status, struct err *e)
+static int prop(struct tool *t, const struct words *w, int argc, char **argv, struct err *e)
 {
 	enum property_kind k;
-	struct buf b = {0};
+	struct buf *b = &t->message;
 	bool cond, bare;
 
 	if (argc < 2 || !property_kind_find(argv[0], &k))
 		return err_set(e, 0, "write simrun prop KIND MESSAGE [CONDITION]; simrun prop -h says more");
 	if (k == PROP_EVENTUALLY)
-		return eventually(argc - 1, argv + 1, status, e);
+		return eventually(t, argc - 1, argv + 1, e);
 	bare = k == PROP_REACHABLE || k == PROP_UNREACHABLE;
 	if (argc != (bare ? 2 : 3) && (bare || argc != 5))
 		return err_set(e, 0, bare ? "%s takes a message and no condition" : "%s takes a message and true, false or a comparison",
 			       argv[0]);
-	member(&b, "simrun", argv[0]);
-	member(&b, "message", argv[1]);
+	member(b, "simrun", argv[0]);
+	member(b, "message", argv[1]);
 	if (argc == 3 && !truth(argv[2], &cond))
 		return err_set(e, 0, "'%s' is no condition; write true or false", argv[2]);
 	if (argc == 3)
-		raw_member(&b, "condition", cond ? "true" : "false");
-	if (argc == 5 && compare(&b, argv + 2, e) < 0)
+		raw_member(b, "condition", cond ? "true" : "false");
+	if (argc == 5 && compare(b, argv + 2, e) < 0)
 		return -1;
 	if (w->details)
-		member(&b, "details", w->details);
-	send(&b);
+		member(b, "details", w->details);
+	send(t);
 	return 0;
 }
 
 /* ---- the others ---- */
 
-static int event(int argc, char **argv, struct err *e)
+static int event(struct tool *t, int argc, char **argv, struct err *e)
 {
-	struct buf b = {0};
+	struct buf *b = &t->message;
 
 	if (argc < 1 || argc > 2)
 		return err_set(e, 0, "write simrun event NAME [JSON]");
-	member(&b, "simrun", "event");
-	member(&b, "name", argv[0]);
-	raw_member(&b, "details", argc > 1 ? argv[1] : "null");
-	send(&b);
+	member(b, "simrun", "event");
+	member(b, "name", argv[0]);
+	raw_member(b, "details", argc > 1 ? argv[1] : "null");
+	send(t);
 	return 0;
 }
 
-static int fail(int argc, char **argv, struct err *e)
+static int fail(struct tool *t, int argc, char **argv, struct err *e)
 {
-	struct buf b = {0};
+	struct buf *b = &t->message;
 
 	if (argc != 1)
 		return err_set(e, 0, "write simrun fail MESSAGE");
-	member(&b, "simrun", "fail");
-	member(&b, "message", argv[0]);
-	send(&b);
+	member(b, "simrun", "fail");
+	member(b, "message", argv[0]);
+	send(t);
 	return 0;
 }
 
-static int quiet(int argc, char **argv, struct err *e)
+static int quiet(struct tool *t, int argc, char **argv, struct err *e)
 {
 	int64_t ns;
 
@@ -287,19 +293,26 @@ static int quiet(int argc, char **argv, struct err *e)
 		return err_set(e, 0, "write simrun quiet DURATION");
 	if (duration_parse(argv[0], &ns, e) < 0)
 		return -1;
-	simrun_quiet_for(ns);
+	member(&t->message, "simrun", "quiet");
+	int_member(&t->message, "for", ns);
+	send(t);
 	return 0;
 }
 
-static int budget(int argc, char **argv, struct err *e)
+static int budget(struct tool *t, int argc, char **argv, struct err *e)
 {
 	uint64_t n;
+	int64_t answer;
 
 	if (argc != 1)
 		return err_set(e, 0, "write simrun budget N");
 	if (parse_u64(argv[0], &n, e) < 0)
 		return -1;
-	printf("%" PRId64 "\n", simrun_budget((int64_t)MIN(n, (uint64_t)INT64_MAX)));
+	n = MIN(n, (uint64_t)INT64_MAX);
+	member(&t->message, "simrun", "budget");
+	int_member(&t->message, "n", (int64_t)n);
+	answer = send(t);
+	fprintf(t->out, "%" PRId64 "\n", answer < 0 ? (int64_t)n : answer);
 	return 0;
 }
 
@@ -325,55 +338,64 @@ static const struct subcommand {
 	{"random", "", "Prints a random number of 64 bits, from the seed.", no_options},
 };
 
-static int perform(const char *name, const struct words *w, int argc, char **argv, int *status, struct err *e)
+static int perform(struct tool *t, const char *name, const struct words *w, int argc, char **argv, struct err *e)
 {
 	if (!strcmp(name, "op"))
-		return op(w, argc, argv, e);
+		return op(t, w, argc, argv, e);
 	if (!strcmp(name, "prop"))
-		return prop(w, argc, argv, status, e);
+		return prop(t, w, argc, argv, e);
 	if (!strcmp(name, "event"))
-		return event(argc, argv, e);
+		return event(t, argc, argv, e);
 	if (!strcmp(name, "fail"))
-		return fail(argc, argv, e);
+		return fail(t, argc, argv, e);
 	if (!strcmp(name, "quiet"))
-		return quiet(argc, argv, e);
+		return quiet(t, argc, argv, e);
 	if (!strcmp(name, "budget"))
-		return budget(argc, argv, e);
+		return budget(t, argc, argv, e);
 	if (!strcmp(name, "buggify")) {
 		if (argc != 1)
 			return err_set(e, 0, "write simrun buggify SITE");
-		*status = simrun_buggify(argv[0]) ? STATUS_PASS : STATUS_FAIL;
+		member(&t->message, "simrun", "buggify");
+		member(&t->message, "site", argv[0]);
+		t->status = send(t) == 1 ? STATUS_PASS : STATUS_FAIL;
 		return 0;
 	}
 	if (argc)
 		return err_set(e, 0, "'%s' is one too many; simrun %s takes no arguments", argv[0], name);
+	member(&t->message, "simrun", !strcmp(name, "random") ? "random" : "setup_complete");
+	send(t);
 	if (!strcmp(name, "random"))
-		printf("%" PRIu64 "\n", simrun_random());
-	else
-		simrun_setup_complete();
+		fprintf(t->out, "%" PRIu64 "\n", t->random);
 	return 0;
 }
 
-int cmd_sdk(int argc, char **argv)
+static const struct subcommand *find_subcommand(const char *name)
 {
-	const struct subcommand *c = subcommands;
-	struct words w = {0};
-	struct err e = {0};
-	int n, status = STATUS_PASS;
+	for (size_t i = 0; i < ARRAY_LEN(subcommands); i++)
+		if (!strcmp(subcommands[i].name, name))
+			return &subcommands[i];
+	return NULL;
+}
 
-	while (strcmp(c->name, argv[0]))
-		c++;
-	n = options_parse(c->options, &w, argc - 1, argv + 1, NULL, &e);
+bool sdk_has_command(const char *name)
+{
+	return find_subcommand(name) != NULL;
+}
+
+int sdk_step(struct tool *t, int argc, char **argv, struct err *e)
+{
+	const struct subcommand *c = find_subcommand(argv[0]);
+	struct words w = {0};
+	int n = options_parse(c->options, &w, argc - 1, argv + 1, NULL, e);
+
 	if (n == OPTIONS_HELP) {
-		printf("usage: simrun %s%s %s\n\n%s\nOutside of a simulation it does nothing and succeeds.\n", c->name,
-		       c->options->name ? " [OPTIONS]" : "", c->usage, c->about);
+		fprintf(t->out, "usage: simrun %s%s %s\n\n%s\nOutside of a simulation it does nothing and succeeds.\n", c->name,
+			c->options->name ? " [OPTIONS]" : "", c->usage, c->about);
 		if (c->options->name) {
-			printf("\noptions:\n");
-			options_help(c->options, stdout);
+			fprintf(t->out, "\noptions:\n");
+			options_help(c->options, t->out);
 		}
-		return STATUS_PASS;
+		return 0;
 	}
-	if (n < 0 || perform(c->name, &w, argc - 1 - n, argv + 1 + n, &status, &e) < 0)
-		return usage_error(&e);
-	return fflush(stdout) ? STATUS_HARNESS : status;
+	return n < 0 ? -1 : perform(t, c->name, &w, argc - 1 - n, argv + 1 + n, e);
 }

@@ -5,12 +5,14 @@
 #include "tracer/cmd.h"
 #include "tracer/exit_codes.h"
 #include "tracer/hosts.h"
+#include "tracer/tool/program_search.h"
+#include "tracer/tool/tool.h"
 
-#include <errno.h>
+#include "base/mem.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 enum { NAME_LEN_MAX = 63 };
 
@@ -43,47 +45,59 @@ static int check_name(const char *name, struct err *e)
 	return 0;
 }
 
-static void start_help(void)
+static void start_help(FILE *out)
 {
-	printf("usage: simrun start NAME [OPTIONS] [--] PROGRAM [ARGS]\n"
+	fprintf(out, "usage: simrun start NAME [OPTIONS] [--] PROGRAM [ARGS]\n"
 	       "\n"
 	       "Runs PROGRAM as the node NAME. Outside the simulation it just runs PROGRAM.\n"
 	       "\n"
 	       "options:\n");
-	options_help(table, stdout);
+	options_help(table, out);
 }
 
-int cmd_start(int argc, char **argv)
+static void set_variable(struct tool *t, const char *name, const char *value)
+{
+	char *kv = xasprintf("%s=%s", name, value);
+
+	strvec_add(&t->set_env, kv);
+	free(kv);
+}
+
+int start_step(struct tool *t, int argc, char **argv, struct err *e)
 {
 	struct start s = {0};
-	struct err e = {0};
 	int n, at = 1;
 
 	/* Options may stand before the name as well. */
-	n = options_parse(table, &s, argc - at, argv + at, NULL, &e);
+	n = options_parse(table, &s, argc - at, argv + at, NULL, e);
 	if (n >= 0) {
 		at += n;
 		if (at == argc)
-			return err_set(&e, 0, "no name; write simrun start NAME -- PROGRAM [ARGS]"), usage_error(&e);
-		if (check_name(argv[at], &e) < 0)
-			return usage_error(&e);
-		n = options_parse(table, &s, argc - at - 1, argv + at + 1, NULL, &e);
+			return err_set(e, 0, "no name; write simrun start NAME -- PROGRAM [ARGS]");
+		if (check_name(argv[at], e) < 0)
+			return -1;
+		n = options_parse(table, &s, argc - at - 1, argv + at + 1, NULL, e);
 	}
 	if (n == OPTIONS_HELP) {
-		start_help();
-		return STATUS_PASS;
+		start_help(t->out);
+		return 0;
 	}
 	if (n < 0)
-		return usage_error(&e);
+		return -1;
 	if (at + 1 + n == argc)
-		return err_set(&e, 0, "no program; write simrun start %s -- PROGRAM [ARGS]", argv[at]), usage_error(&e);
-	setenv("SIMRUN_NODE", argv[at], 1);
+		return err_set(e, 0, "no program; write simrun start %s -- PROGRAM [ARGS]", argv[at]);
+	t->argv = argv + at + 1 + n;
+	if (t->state.done == TOOL_EXEC) {
+		fprintf(t->err, "simrun: %s: %s\n", t->argv[0], strerror((int)t->state.result));
+		t->status = STATUS_NOT_EXECUTABLE;
+		return 0;
+	}
+	t->status = program_check(t->guest, t->argv[0], env_get(t->env, "PATH"), t->err);
+	if (t->status)
+		return 0;
+	set_variable(t, "SIMRUN_NODE", argv[at]);
 	if (s.ip)
-		setenv("SIMRUN_IP", s.ip, 1);
-	at += 1 + n;
-	if (check_program(argv[at], environ, &n) < 0)
-		return n;
-	execvp(argv[at], argv + at);
-	fprintf(stderr, "simrun: %s: %s\n", argv[at], strerror(errno));
-	return STATUS_NOT_EXECUTABLE;
+		set_variable(t, "SIMRUN_IP", s.ip);
+	t->action = TOOL_EXEC;
+	return 0;
 }

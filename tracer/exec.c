@@ -7,6 +7,8 @@
 #include "tracer/sdk.h"
 #include "tracer/sim.h"
 #include "tracer/syscalls.h"
+#include "tracer/tool/tool_guest.h"
+#include "tracer/tool/tool_image.h"
 #include "tracer/vdso.h"
 #include "tracer/vdso_image.h"
 #include "tracer/vfs.h"
@@ -290,7 +292,8 @@ static char *real_exe(struct sim *s, struct task *t)
 	return n > 0 ? xstrndup(path, (size_t)n) : xstrdup("?");
 }
 
-static void replaced(struct call *c, struct launch *l)
+/* `simrun` is the path of the simrun binary if the built-in tool runs in its place, else NULL. */
+static void replaced(struct call *c, struct launch *l, const char *simrun)
 {
 	struct sim *s = c->sim;
 	struct task *t = c->task;
@@ -309,7 +312,7 @@ static void replaced(struct call *c, struct launch *l)
 	h->ninstalled = 0;
 	free(h->exe);
 	h->exe = real_exe(s, t);
-	if (digest_note(&s->executed, h->exe))
+	if (!simrun && digest_note(&s->executed, h->exe))
 		catalog_elf(&s->sdk->props, h->exe);
 	l->driver = p == s->driver;
 	l->uid = p->euid;
@@ -323,6 +326,10 @@ static void replaced(struct call *c, struct launch *l)
 	if (rc)
 		sim_verdict(s, CLASS_HARNESS, "cannot prepare %s for simulation: %s%s", l->path, strerror(-rc),
 			    rc == -ENOEXEC ? " (32-bit programs are not supported)" : "");
+	if (simrun) { /* only now, because exec_setup() inspects the file of this name */
+		free(h->exe);
+		h->exe = xstrdup(simrun);
+	}
 }
 
 /* Names a program that the real process cannot reach by the same words: a virtual descriptor. */
@@ -333,7 +340,7 @@ static bool by_descriptor(const struct fs *fs, int dirfd, const char *path)
 }
 
 /* Turns the call into execveat(SPARE_FD, "", argv, envp, AT_EMPTY_PATH). */
-static int aim_at_descriptor(struct call *c, int argi, int host_fd)
+static int aim_at_descriptor(struct call *c, int argi, const char *path, int host_fd)
 {
 	struct user_regs_struct r;
 	int rc = pt_install_fd(c->sim, c->task, host_fd, SPARE_FD);
@@ -343,12 +350,26 @@ static int aim_at_descriptor(struct call *c, int argi, int host_fd)
 	pt_getregs(c->task->tid, &r);
 	r.orig_rax = SYS_execveat;
 	r.rdi = SPARE_FD;
-	r.rsi = proc_host(c->proc)->vdso - c->sim->vvar_len + CLOCK_PAGE_SPARE; /* zero bytes: the empty string */
+	r.rsi = c->arg[argi] + strlen(path); /* the path's terminator: the empty string */
 	r.rdx = c->arg[argi + 1];
 	r.r10 = c->arg[argi + 2];
 	r.r8 = AT_EMPTY_PATH;
 	pt_setregs(c->task->tid, &r);
 	return 0;
+}
+
+static int aim_at_tool(struct call *c, int argi, const char *path)
+{
+	int fd = tool_image_open(), rc;
+
+	if (fd < 0) {
+		sim_verdict(c->sim, CLASS_HARNESS, "cannot run %s in the simulation: cannot create an executable memfd: %s%s", path,
+			    strerror(-fd), fd == -EACCES ? " (set the sysctl vm.memfd_noexec to 0 or 1)" : "");
+		return fd;
+	}
+	rc = aim_at_descriptor(c, argi, path, fd);
+	close(fd);
+	return rc;
 }
 
 /* The kernel looks for a relative path where the real process is, which could not follow every chdir. */
@@ -395,6 +416,7 @@ static struct verdict exec(struct call *c, int argi, int dirfd, int flags)
 	struct launch *l;
 	char *abs = NULL;
 	int64_t result;
+	bool tool, indirect;
 	int rc = collect(c, argi, &l), fd;
 
 	if (rc < 0)
@@ -403,25 +425,30 @@ static struct verdict exec(struct call *c, int argi, int dirfd, int flags)
 	rc = fd < 0 ? fd : bigfile_fill_fd(c->sim, fd, 0, UINT64_MAX);
 	if (!rc)
 		rc = catch_up(c, dirfd, l->path);
-	if (!rc && by_descriptor(call_fs(c), dirfd, l->path)) {
-		rc = aim_at_descriptor(c, argi, fd);
+	tool = !rc && tool_replaces(c->sim, fd, l->argv);
+	indirect = !rc && by_descriptor(call_fs(c), dirfd, l->path);
+	if (tool || indirect)
+		rc = tool ? aim_at_tool(c, argi, l->path) : aim_at_descriptor(c, argi, l->path, fd);
+	if (indirect) {
 		free(l->path);
 		l->path = xstrdup(abs);
 	}
-	free(abs);
 	if (fd >= 0)
 		close(fd);
 	if (rc) {
 		struct verdict v = not_executed(c, l, rc);
 		launch_unref(c->sim, l);
+		free(abs);
 		return v;
 	}
 	if (!perform(c->sim, c->task, &result)) {
 		launch_unref(c->sim, l);
+		free(abs);
 		restore_args(c);
 		return TRACED(result);
 	}
-	replaced(c, l);
+	replaced(c, l, tool ? abs : NULL);
+	free(abs);
 	return TRACED(0);
 }
 

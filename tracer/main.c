@@ -4,11 +4,14 @@
 #include "tracer/cmd.h"
 #include "tracer/exit_codes.h"
 #include "tracer/run_options.h"
+#include "tracer/tool/tool_image.h"
 
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+
+TOOL_DEFINE_NOTE();
 
 static int cmd_help(int argc, char **argv);
 
@@ -20,22 +23,22 @@ static const struct {
 	{"replay", "repeat the run of a run folder and compare", cmd_replay},
 	{"shrink", "find the fewest faults with which a run fails", cmd_shrink},
 	{"init", "write a configuration to begin with", cmd_init},
-	{"start", "run a program as a node of the simulation", cmd_start},
+	{"start", "run a program as a node of the simulation", cmd_tool},
 	{"check", "check a recorded history", check_main},
 	{"syscalls", "list the system calls and how each is served", cmd_syscalls},
 	{"faults", "list what can be injected", cmd_faults},
 	{"mutate", "does the workload notice when fsync does nothing?", cmd_mutate},
 	{"catalog", "list the properties that sources and programs name", cmd_catalog},
 	{"mcp", "serve assistants (Model Context Protocol)", cmd_mcp},
-	{"op", "for scripts: record an operation of a client", cmd_sdk},
-	{"prop", "for scripts: a property", cmd_sdk},
-	{"event", "for scripts: a moment of the run", cmd_sdk},
-	{"fail", "for scripts: end the run as failed", cmd_sdk},
-	{"setup-complete", "for scripts: faults may begin", cmd_sdk},
-	{"quiet", "for scripts: no faults for a while", cmd_sdk},
-	{"buggify", "for scripts: shall this site misbehave?", cmd_sdk},
-	{"budget", "for scripts: how many operations to make", cmd_sdk},
-	{"random", "for scripts: a number from the seed", cmd_sdk},
+	{"op", "for scripts: record an operation of a client", cmd_tool},
+	{"prop", "for scripts: a property", cmd_tool},
+	{"event", "for scripts: a moment of the run", cmd_tool},
+	{"fail", "for scripts: end the run as failed", cmd_tool},
+	{"setup-complete", "for scripts: faults may begin", cmd_tool},
+	{"quiet", "for scripts: no faults for a while", cmd_tool},
+	{"buggify", "for scripts: shall this site misbehave?", cmd_tool},
+	{"budget", "for scripts: how many operations to make", cmd_tool},
+	{"random", "for scripts: a number from the seed", cmd_tool},
 	{"doctor", "tell whether this machine can run simulations", cmd_doctor},
 	{"help", "explain a command", cmd_help},
 };

@@ -7,6 +7,8 @@
 #include "tracer/sdk.h"
 #include "tracer/sim.h"
 #include "tracer/syscalls.h"
+#include "tracer/tool/tool_guest.h"
+#include "tracer/tool/tool_image.h"
 
 #include "base/mem.h"
 
@@ -31,6 +33,8 @@ struct verdict sys_simrun(struct call *c)
 	char *text;
 	int64_t answer;
 
+	if (c->arg[0] == TOOL_WIRE && c->sim->cfg->builtin_tool)
+		return tool_next_syscall(c);
 	if (c->arg[0] != SIMRUN_WIRE && c->arg[0] != SIMRUN_WIRE_ANTITHESIS)
 		return call_refuse(c, EPROTO, "a message of version %llu of the protocol", (unsigned long long)c->arg[0]);
 	if (n > SIMRUN_MESSAGE_MAX)

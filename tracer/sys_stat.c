@@ -11,6 +11,8 @@
 #include "tracer/sim.h"
 #include "tracer/sys_tty.h"
 #include "tracer/syscalls.h"
+#include "tracer/tool/tool_guest.h"
+#include "tracer/tool/tool_image.h"
 #include "tracer/vfs.h"
 
 #include <errno.h>
@@ -25,6 +27,12 @@
 
 /* Minor numbers of the anonymous devices that objects without a path lie on, as on a typical machine. */
 enum { DEV_SOCKFS = 8, DEV_PIPEFS = 14, DEV_ANON = 15, DEV_DEVTMPFS = 5, DEV_MQUEUE = 19 };
+
+/*
+ * Index into call.s: the path names a simrun binary. A shell asks for its attributes when it searches the PATH. They
+ * differ between builds, so they stay out of the hash.
+ */
+enum { OF_SIMRUN };
 
 /* --- what is shown --- */
 
@@ -127,6 +135,7 @@ int vfs_stat_file(struct call *c, struct file *f, struct stat *st, struct timesp
 	if (fd >= 0) {
 		if (fstat(fd, st) < 0)
 			return -errno;
+		tool_mask_stat(c->sim, fd, st);
 		show_real(c, st, btime);
 		return 0;
 	}
@@ -147,6 +156,7 @@ static int stat_vpath(struct call *c, struct vpath *v, struct stat *st, struct t
 	if (v->kind == VPATH_FILE)
 		return vfs_stat_file(c, v->file, st, btime);
 	*st = v->st;
+	c->s[OF_SIMRUN] = tool_mask_stat(c->sim, v->fd, st);
 	show_real(c, st, btime);
 	return 0;
 }
@@ -177,7 +187,7 @@ static int stat_path(struct call *c, int dirfd, uint64_t path_addr, unsigned fla
 		return f ? vfs_stat_file(c, f, st, btime) : -EBADF;
 	}
 	vfs_enter_ids(c);
-	if (stat_at_once(c, dirfd, path, flags, st, &rc)) {
+	if (stat_at_once(c, dirfd, path, flags, st, &rc) && (rc || !c->sim->cfg->builtin_tool || !tool_may_be_simrun(st))) {
 		vfs_leave_ids(c);
 		if (!rc)
 			show_real(c, st, btime);
@@ -196,7 +206,7 @@ static struct verdict reply_stat(struct call *c, int rc, const struct stat *st, 
 {
 	if (rc < 0)
 		return FAIL(-rc);
-	return copy_out(c, addr, st, sizeof *st) ? FAIL(EFAULT) : REPLY(0);
+	return (c->s[OF_SIMRUN] ? copy_out_raw : copy_out)(c, addr, st, sizeof *st) ? FAIL(EFAULT) : REPLY(0);
 }
 
 struct verdict sys_stat(struct call *c)
@@ -279,7 +289,7 @@ struct verdict sys_statx(struct call *c)
 	x.stx_rdev_minor = minor(st.st_rdev);
 	x.stx_dev_major = major(st.st_dev);
 	x.stx_dev_minor = minor(st.st_dev);
-	return copy_out(c, c->arg[4], &x, sizeof x) ? FAIL(EFAULT) : REPLY(0);
+	return (c->s[OF_SIMRUN] ? copy_out_raw : copy_out)(c, c->arg[4], &x, sizeof x) ? FAIL(EFAULT) : REPLY(0);
 }
 
 /* --- access --- */

@@ -1,0 +1,103 @@
+#include "tracer/tool/program_search.h"
+
+#include "base/mem.h"
+#include "tracer/exit_codes.h"
+#include "tracer/resolve.h"
+#include "tracer/sim.h"
+#include "tracer/vfs.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+struct candidate {
+	int error; /* of the lookup; 0 if the file exists */
+	bool regular, executable;
+};
+
+static struct candidate inspect_for_guest(struct call *c, const char *file)
+{
+	struct candidate f = {0};
+	struct vpath v;
+
+	if (strlen(file) >= PATH_MAX)
+		return (struct candidate){.error = ENAMETOOLONG};
+	vfs_enter_ids(c);
+	f.error = -resolve_path(c, AT_FDCWD, file, 0, &v);
+	if (!f.error) {
+		f.regular = v.kind == VPATH_REAL && S_ISREG(v.st.st_mode) && !vfs_devnode(c->sim->vfs, &v.st);
+		f.executable = f.regular && !syscall(SYS_faccessat2, v.fd, "", X_OK, AT_EMPTY_PATH | AT_EACCESS);
+		vpath_release(&v);
+	}
+	vfs_leave_ids(c);
+	return f;
+}
+
+static struct candidate inspect(struct call *guest, const char *file)
+{
+	struct stat st;
+
+	if (guest)
+		return inspect_for_guest(guest, file);
+	if (stat(file, &st) < 0)
+		return (struct candidate){.error = errno};
+	return (struct candidate){.regular = S_ISREG(st.st_mode),
+				  .executable = S_ISREG(st.st_mode) && !access(file, X_OK)};
+}
+
+char *program_search(struct call *guest, const char *program, const char *path)
+{
+	int failure = ENOENT;
+
+	if (strchr(program, '/')) {
+		const struct candidate f = inspect(guest, program);
+		if (f.executable)
+			return xstrdup(program);
+		errno = !f.error || f.error == EACCES ? EACCES : ENOENT;
+		return NULL;
+	}
+	while (*program && path) {
+		const size_t n = strcspn(path, ":");
+		char *file = n ? xasprintf("%.*s/%s", (int)n, path, program) : xstrdup(program);
+		const struct candidate f = inspect(guest, file);
+		if (f.executable)
+			return file;
+		/* As in a shell, a directory without search permission counts as empty. */
+		if (!f.error)
+			failure = EACCES;
+		free(file);
+		path = path[n] ? path + n + 1 : NULL;
+	}
+	errno = failure;
+	return NULL;
+}
+
+int program_check(struct call *guest, const char *program, const char *path, FILE *err)
+{
+	char *found = program_search(guest, program, path);
+	const bool missing = !found && errno == ENOENT;
+	const char *reason, *hint = "";
+	struct candidate here;
+
+	if (found) {
+		free(found);
+		return 0;
+	}
+	here = inspect(guest, program);
+	if (!missing) {
+		reason = "not executable";
+		hint = here.regular ? "; give it to its interpreter, as in bash FILE, or chmod +x it" : "";
+	} else if (strchr(program, '/')) {
+		reason = "no such file";
+	} else if (here.error) {
+		reason = "not found in PATH";
+	} else {
+		fprintf(err, "simrun: %s: not found in PATH; write ./%s for the one here\n", program, program);
+		return STATUS_NOT_FOUND;
+	}
+	fprintf(err, "simrun: %s: %s%s\n", program, reason, hint);
+	return missing ? STATUS_NOT_FOUND : STATUS_NOT_EXECUTABLE;
+}

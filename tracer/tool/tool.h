@@ -1,0 +1,71 @@
+/*
+ * The subcommands that scripts call in a simulation: start, op, prop, event, fail and the others of cmd_sdk.c.
+ *
+ * A subcommand is a step function. It writes its output to two streams and names one action for its process. After
+ * the action it is called again with the result, until it asks to exit. Two executors perform the actions:
+ *
+ *   tool_native.c   in the simrun process itself
+ *   tool_guest.c    in the supervisor, for a guest that runs the built-in tool (tool_image.h) in place of simrun
+ */
+#ifndef TRACER_TOOL_TOOL_H
+#define TRACER_TOOL_TOOL_H
+
+#include "base/buf.h"
+#include "base/err.h"
+#include "tracer/guestenv.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+
+struct call;
+
+enum tool_action {
+	TOOL_BEGIN, /* no action yet */
+	TOOL_EXIT,  /* exit with `status` */
+	TOOL_EXEC,  /* execute `argv` with the variables of `set_env`; the result is an errno value */
+	TOOL_RUN,   /* run `argv` in a child and wait; the result is 0 if it exited with status 0 */
+	TOOL_SLEEP, /* sleep for `sleep_ns` */
+};
+
+/* All that a subcommand keeps from one step to the next. */
+struct tool_state {
+	int64_t done;	 /* the last action: an enum tool_action */
+	int64_t result;	 /* of that action */
+	int64_t time_ns; /* for the subcommand's own use */
+};
+
+struct tool {
+	/* Set by the executor. */
+	struct call *guest; /* the syscall that the supervisor is handling; NULL in the simrun process */
+	bool simulated;
+	char *const *env;
+	FILE *out, *err;
+	int64_t now_ns; /* CLOCK_MONOTONIC */
+	/* Sends a message of the SDK and returns the answer, negative on failure. Sets `random` if it is asked for. */
+	int64_t (*send)(struct tool *t, const char *json);
+	uint64_t random;
+	struct tool_state state;
+
+	/* Set by the step. */
+	enum tool_action action;
+	int status;
+	char **argv;
+	struct strvec set_env; /* NAME=VALUE */
+	int64_t sleep_ns;
+	struct buf message; /* under construction */
+};
+
+/* Whether `name` is one of these subcommands. NULL is allowed. */
+bool tool_has_command(const char *name);
+/* Runs one step. argv[0] names the subcommand. */
+void tool_step(struct tool *t, int argc, char **argv);
+/* Frees what the step has set. */
+void tool_clear(struct tool *t);
+
+/* The step functions return 0, or -1 with *e for a bad command line. */
+int start_step(struct tool *t, int argc, char **argv, struct err *e);
+int sdk_step(struct tool *t, int argc, char **argv, struct err *e);
+bool sdk_has_command(const char *name);
+
+#endif

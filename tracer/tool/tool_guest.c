@@ -1,0 +1,289 @@
+/*
+ * Performs the actions of tool.h in a guest, as a sequence of syscalls that the built-in tool makes one by one.
+ *
+ * The sequence enters the run's hash, and stored runs depend on it. A change to it needs a new value of
+ * run_config.builtin_tool. All state is in the guest's memory, so fork() copies it and a killed process leaves nothing.
+ */
+#include "tracer/tool/tool_guest.h"
+
+#include "base/mem.h"
+#include "kernel/wall.h"
+#include "sdk/c/simrun_wire.h"
+#include "tracer/exit_codes.h"
+#include "tracer/node.h"
+#include "tracer/sdk.h"
+#include "tracer/sim.h"
+#include "tracer/tool/program_search.h"
+#include "tracer/tool/tool.h"
+#include "tracer/tool/tool_image.h"
+#include "tracer/vfs.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { SECOND = 1000000000, SIMRUN_MTIME_S = 1577836800 /* 2020-01-01 */ };
+
+struct text {
+	uint64_t at, len;
+};
+
+/* At TOOL_DATA in the guest. The strings and vectors of the present step follow it. */
+struct mailbox {
+	struct tool_syscall last; /* nr 0: none yet */
+	struct tool_state state;
+	struct text out, err; /* not yet written */
+	uint64_t status;
+	uint64_t path, argv, envp; /* path 0: the search failed with search_error */
+	uint64_t shell, shell_argv;
+	int64_t search_error;
+	struct timespec sleep;
+	int32_t wait_status, in_child;
+};
+
+#define MAILBOX_AT(member) (TOOL_DATA + offsetof(struct mailbox, member))
+
+bool tool_replaces(const struct sim *s, int fd, char *const *argv)
+{
+	return s->cfg->builtin_tool && argv[0] && tool_has_command(argv[1]) && tool_is_simrun(fd);
+}
+
+bool tool_mask_stat(struct sim *s, int fd, struct stat *st)
+{
+	bool found;
+
+	if (!s->cfg->builtin_tool || !tool_may_be_simrun(st))
+		return false;
+	fd = vfs_reopen(s, fd, O_RDONLY);
+	if (fd < 0)
+		return false;
+	found = tool_is_simrun(fd);
+	close(fd);
+	if (found)
+		st->st_mtim = (struct timespec){.tv_sec = SIMRUN_MTIME_S};
+	return found;
+}
+
+/* ---- a step ---- */
+
+static int64_t send_to_run(struct tool *t, const char *json)
+{
+	struct sender from = {.s = t->guest->sim, .p = t->guest->proc};
+	const size_t n = strlen(json);
+	int64_t answer;
+
+	call_note(t->guest, "%.150s", json);
+	answer = n > SIMRUN_MESSAGE_MAX ? sdk_too_long(&from, json, n) : sdk_take(&from, json, n);
+	t->random = from.random;
+	return answer;
+}
+
+/* Appends to the data that follows the mailbox, and returns the address in the guest. */
+static uint64_t put(struct buf *data, const void *p, size_t n)
+{
+	const uint64_t at = TOOL_DATA + sizeof(struct mailbox) + data->len;
+
+	if (n)
+		buf_add(data, p, n);
+	return at;
+}
+
+static uint64_t put_string(struct buf *data, const char *s)
+{
+	return put(data, s, strlen(s) + 1);
+}
+
+static void point_to(struct buf *vector, uint64_t address)
+{
+	buf_add(vector, &address, sizeof address);
+}
+
+/* Terminates the vector, appends it and frees it. */
+static uint64_t put_vector(struct buf *data, struct buf *vector)
+{
+	uint64_t at;
+
+	point_to(vector, 0);
+	at = put(data, vector->data, vector->len);
+	buf_clear(vector);
+	return at;
+}
+
+/* As after setenv(3): a variable replaces the first one of its name, or is appended. */
+static uint64_t put_environment(struct buf *data, const struct tool *t)
+{
+	struct buf vector = {0};
+
+	for (char *const *kv = t->env; *kv; kv++)
+		point_to(&vector, put_string(data, *kv));
+	for (size_t i = 0; i < t->set_env.n; i++) {
+		const char *kv = t->set_env.v[i];
+		const uint64_t at = put_string(data, kv);
+		size_t k = 0;
+		while (t->env[k] && strncmp(t->env[k], kv, strcspn(kv, "=") + 1) != 0)
+			k++;
+		if (t->env[k] && vector.data)
+			memcpy(vector.data + k * sizeof at, &at, sizeof at);
+		else
+			point_to(&vector, at);
+	}
+	return put_vector(data, &vector);
+}
+
+/* Prepares what execvp(3) does: the search, and /bin/sh for a file that the kernel cannot execute. */
+static void put_program(struct mailbox *m, struct buf *data, const struct tool *t)
+{
+	const char *search = env_get(t->env, "PATH");
+	char *path = program_search(t->guest, t->argv[0], search ? search : "/bin:/usr/bin");
+	struct buf argv = {0}, shell_argv = {0};
+
+	m->search_error = path ? 0 : errno;
+	m->path = path ? put_string(data, path) : 0;
+	free(path);
+	m->shell = put_string(data, "/bin/sh");
+	point_to(&shell_argv, m->shell);
+	for (size_t i = 0; t->argv[i]; i++) {
+		const uint64_t at = put_string(data, t->argv[i]);
+		point_to(&argv, at);
+		point_to(&shell_argv, i ? at : m->path);
+	}
+	m->argv = put_vector(data, &argv);
+	m->shell_argv = put_vector(data, &shell_argv);
+	m->envp = put_environment(data, t);
+}
+
+/* Runs the subcommand's next step, given the result of the last action. False if the guest's memory is unusable. */
+static bool step(struct call *c, struct mailbox *m, int64_t result)
+{
+	const struct launch *l = proc_host(c->proc)->launch;
+	struct tool t = {.guest = c, .simulated = true, .env = l->envp, .send = send_to_run, .state = m->state};
+	char *out = NULL, *err = NULL;
+	size_t out_len = 0, err_len = 0;
+	struct buf data = {0};
+	int argc = 0;
+	bool ok;
+
+	t.state.result = result;
+	t.now_ns = mono_now(c->k, c->proc->node);
+	t.out = open_memstream(&out, &out_len);
+	t.err = open_memstream(&err, &err_len);
+	ENSURE(t.out && t.err);
+	while (l->argv[argc + 1])
+		argc++;
+	tool_step(&t, argc, l->argv + 1);
+	ENSURE(!fclose(t.out) && !fclose(t.err));
+	*m = (struct mailbox){.state = t.state, .status = (uint64_t)t.status};
+	m->out = (struct text){put(&data, out, out_len), out_len};
+	m->err = (struct text){put(&data, err, err_len), err_len};
+	m->sleep = (struct timespec){t.sleep_ns / SECOND, t.sleep_ns % SECOND};
+	if (t.action == TOOL_EXEC || t.action == TOOL_RUN)
+		put_program(m, &data, &t);
+	ok = !data.len || !copy_out_raw(c, TOOL_DATA + sizeof *m, data.data, data.len);
+	buf_clear(&data);
+	tool_clear(&t);
+	free(out);
+	free(err);
+	return ok;
+}
+
+/* ---- the syscalls of an action ---- */
+
+/* The functions below return true if they have chosen a syscall. Otherwise the action has ended with *result. */
+static bool choose(struct mailbox *m, long nr, uint64_t a, uint64_t b, uint64_t c, uint64_t d)
+{
+	m->last = (struct tool_syscall){.nr = (uint64_t)nr, .arg = {a, b, c, d}};
+	return true;
+}
+
+static bool exec_failed(struct mailbox *m, int64_t error, int64_t *result)
+{
+	*result = error;
+	return m->in_child && choose(m, SYS_exit_group, STATUS_NOT_FOUND, 0, 0, 0);
+}
+
+static bool begin_exec(struct mailbox *m, int64_t *result)
+{
+	if (!m->path)
+		return exec_failed(m, m->search_error, result);
+	return choose(m, SYS_execve, m->path, m->argv, m->envp, 0);
+}
+
+/* Writes the step's output, then begins its action. */
+static bool begin_action(struct mailbox *m, int64_t *result)
+{
+	if (m->err.len)
+		return choose(m, SYS_write, STDERR_FILENO, m->err.at, m->err.len, 0);
+	if (m->out.len)
+		return choose(m, SYS_write, STDOUT_FILENO, m->out.at, m->out.len, 0);
+	switch (m->state.done) {
+	case TOOL_EXEC:
+		return begin_exec(m, result);
+	case TOOL_RUN:
+		return choose(m, SYS_fork, 0, 0, 0, 0);
+	case TOOL_SLEEP:
+		return choose(m, SYS_clock_nanosleep, CLOCK_MONOTONIC, 0, MAILBOX_AT(sleep), MAILBOX_AT(sleep));
+	default:
+		return choose(m, SYS_exit_group, m->status, 0, 0, 0);
+	}
+}
+
+static bool after_write(struct mailbox *m, int64_t *result)
+{
+	struct text *text = m->last.arg[0] == STDOUT_FILENO ? &m->out : &m->err;
+	const uint64_t n = m->last.result > 0 ? (uint64_t)m->last.result : text->len;
+
+	if (m->last.result <= 0 && text == &m->out)
+		return choose(m, SYS_exit_group, STATUS_HARNESS, 0, 0, 0);
+	text->at += n;
+	text->len -= n;
+	return begin_action(m, result);
+}
+
+static bool continue_action(struct mailbox *m, int64_t *result)
+{
+	const int64_t rc = m->last.result;
+
+	if (rc == -EINTR)
+		return true; /* the same syscall again */
+	switch (m->last.nr) {
+	case SYS_write:
+		return after_write(m, result);
+	case SYS_execve:
+		if (rc == -ENOEXEC && m->last.arg[0] != m->shell)
+			return choose(m, SYS_execve, m->shell, m->shell_argv, m->envp, 0);
+		return exec_failed(m, -rc, result);
+	case SYS_fork:
+		m->in_child = rc == 0;
+		if (m->in_child)
+			return begin_exec(m, result);
+		*result = 1;
+		return rc > 0 && choose(m, SYS_wait4, (uint64_t)rc, MAILBOX_AT(wait_status), 0, 0);
+	case SYS_wait4:
+		*result = rc < 0 || m->wait_status;
+		return false;
+	default:
+		return false;
+	}
+}
+
+struct verdict tool_next_syscall(struct call *c)
+{
+	const struct launch *l = proc_host(c->proc)->launch;
+	struct mailbox m;
+	int64_t result = 0;
+	bool chosen;
+
+	if (!l || !l->argv[0] || !tool_has_command(l->argv[1]))
+		return FAIL(EINVAL);
+	if (copy_in_raw(c, &m, TOOL_DATA, sizeof m))
+		return FAIL(EFAULT);
+	for (chosen = continue_action(&m, &result); !chosen; chosen = begin_action(&m, &result))
+		if (!step(c, &m, result))
+			return FAIL(EFAULT);
+	return copy_out_raw(c, TOOL_DATA, &m, sizeof m) ? FAIL(EFAULT) : REPLY(0);
+}
