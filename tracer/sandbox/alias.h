@@ -1,0 +1,29 @@
+/*
+ * Keeps a file's identity and owner constant for guests while the sandbox replaces the inode behind it: with a copy,
+ * with a rebuilt directory, or with the same file in a new overlayfs instance. Most runs have no aliases.
+ */
+#ifndef TRACER_SANDBOX_ALIAS_H
+#define TRACER_SANDBOX_ALIAS_H
+
+#include <stdbool.h>
+#include <sys/stat.h>
+
+/* Replaces a real device and inode number with those under which the run knows the file. */
+void alias_resolve(dev_t *dev, ino_t *ino);
+/* The device that guests see for a real one. */
+dev_t alias_shown_dev(dev_t dev);
+/* Puts the device, owner and mode of the host's file into the stat of its substitute. */
+void alias_show(struct stat *st);
+/* True for the substitute of a file that another user owns. */
+bool alias_is_foreign(const struct stat *st);
+
+/* `now` is a new instance of the file system `before`, with the same inode numbers. */
+void alias_device(dev_t now, dev_t before);
+/* Guests see files of `dev` on `shown`. Their identity does not change. */
+void alias_show_device(dev_t dev, dev_t shown);
+/* `now` is the same file as `before`. With NULL it is a file that the run has not seen yet. */
+void alias_inode(const struct stat *now, const struct stat *before);
+/* `substitute` is shown with the device, owner and mode of `host`. */
+void alias_attributes(const struct stat *substitute, const struct stat *host, bool foreign);
+
+#endif
