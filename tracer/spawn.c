@@ -7,6 +7,7 @@
 #include "tracer/node.h"
 #include "tracer/ptrace.h"
 #include "tracer/sim.h"
+#include "tracer/spawn.h"
 #include "tracer/vfs.h"
 
 #include "base/mem.h"
@@ -68,22 +69,29 @@ __asm__(".text\n"
 	"	jmp spawn_rest\n");
 extern const char spawn_stub[], spawn_rest[], spawn_rest_syscall[];
 
-static const cap_value_t kept_caps[] = {CAP_CHOWN,  CAP_DAC_OVERRIDE, CAP_FOWNER, CAP_FSETID,           CAP_SETUID,
-					CAP_SETGID, CAP_SETPCAP,      CAP_KILL,   CAP_NET_BIND_SERVICE, CAP_SYS_CHROOT};
+#define KEPT_CAPS(X) X(CHOWN) X(DAC_OVERRIDE) X(FOWNER) X(FSETID) X(SETUID) X(SETGID) X(SETPCAP) X(KILL) X(NET_BIND_SERVICE) X(SYS_CHROOT)
+#define CAP_VALUE(name) CAP_##name,
+#define CAP_NAME(name) #name,
+static const cap_value_t kept_caps[] = {KEPT_CAPS(CAP_VALUE)};
 
 /* Out of the bounding set too, since exec of uid 0 would bring them back (capabilities(7)). */
-static int drop_caps(void)
+int spawn_drop_bounding_set(void)
 {
-	cap_t want = cap_init();
-	int rc = -1;
-
 	for (cap_value_t c = 0; c <= CAP_LAST_CAP; c++) {
 		bool keep = false;
 		for (size_t i = 0; i < ARRAY_LEN(kept_caps); i++)
 			keep |= kept_caps[i] == c;
-		if (!keep && cap_get_bound(c) == 1)
-			cap_drop_bound(c);
+		if (!keep && cap_get_bound(c) == 1 && cap_drop_bound(c) < 0)
+			return -1;
 	}
+	return 0;
+}
+
+int spawn_drop_capabilities(void)
+{
+	cap_t want = cap_init();
+	int rc = -1;
+
 	if (!want)
 		return -1;
 	if (!cap_set_flag(want, CAP_PERMITTED, ARRAY_LEN(kept_caps), kept_caps, CAP_SET) &&
@@ -91,6 +99,20 @@ static int drop_caps(void)
 		rc = cap_set_proc(want);
 	cap_free(want);
 	return rc;
+}
+
+const char *spawn_missing_capability(void)
+{
+	static const char *const names[] = {KEPT_CAPS(CAP_NAME)};
+	cap_t have = geteuid() == 0 ? cap_get_proc() : NULL;
+	const char *missing = NULL;
+	cap_flag_value_t value;
+
+	for (size_t i = 0; have && !missing && i < ARRAY_LEN(kept_caps); i++)
+		if (!cap_get_flag(have, kept_caps[i], CAP_PERMITTED, &value) && value == CAP_CLEAR)
+			missing = names[i];
+	cap_free(have);
+	return missing;
 }
 
 /* What decides addresses and limits of the real process is the same everywhere; what guests are told is in proc->rlim. */
@@ -155,34 +177,42 @@ static void leave_terminal(const struct sim *s)
 		setpgid(0, 0);
 }
 
+/* The template's exit status says which step failed. */
+enum template_step { STEP_START = 1, STEP_FDS, STEP_ADDRESSES, STEP_TSC, STEP_CAPS, STEP_PRIVS, STEP_FILTER, TEMPLATE_STEPS };
+static const char *const step_text[TEMPLATE_STEPS] = {
+	[STEP_START] = "start",
+	[STEP_FDS] = "set up its descriptors",
+	[STEP_ADDRESSES] = "turn off address randomization",
+	[STEP_TSC] = "trap the time stamp counter",
+	[STEP_CAPS] = "drop its capabilities",
+	[STEP_PRIVS] = "give up new privileges",
+	[STEP_FILTER] = "load its seccomp filter",
+};
+
 _Noreturn static void template_main(struct sim *s, int go, void *area)
 {
 	char c;
-	int fail = 1;
 
 	(void)area;
 	if (read(go, &c, 1) != 1)
-		_exit(fail);
+		_exit(STEP_START);
 	prctl(PR_SET_NAME, "template");
 	leave_terminal(s);
 	default_signals();
 	set_limits();
-	fail = 2;
 	if (place_fds(s) < 0)
-		_exit(fail);
-	fail = 3;
-	if (personality(ADDR_NO_RANDOMIZE) < 0 || prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0)
-		_exit(fail);
-	fail = 4;
-	if (geteuid() == 0 || getuid() != 0) /* in a user namespace as well: exec would drop them, but not at once */
-		if (drop_caps() < 0 && geteuid() == 0)
-			_exit(fail);
-	fail = 5;
+		_exit(STEP_FDS);
+	if (personality(ADDR_NO_RANDOMIZE) < 0)
+		_exit(STEP_ADDRESSES);
+	if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0)
+		_exit(STEP_TSC);
+	/* In a user namespace as well: exec would drop them, but not at once. */
+	if (spawn_drop_bounding_set() < 0 || spawn_drop_capabilities() < 0)
+		_exit(STEP_CAPS);
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 || prctl(PR_SET_DUMPABLE, 1) < 0)
-		_exit(fail);
-	fail = 6;
+		_exit(STEP_PRIVS);
 	if (filter_load(&s->filter) != 3)
-		_exit(fail);
+		_exit(STEP_FILTER);
 	__asm__ volatile("jmp spawn_rest");
 	__builtin_unreachable();
 }
@@ -214,11 +244,13 @@ int spawn_template(struct sim *s, struct err *e)
 	}
 	close(go[0]);
 	if (s->seed_tid < 0 || pt_seize(s->seed_tid) < 0)
-		return err_set(e, errno, "cannot trace the first process (simrun doctor says more)");
+		return err_set(e, errno, "cannot trace the first process");
 	if (write(go[1], "x", 1) != 1)
 		return err_set(e, errno, "cannot start the first process");
 	close(go[1]);
 	status = pt_wait(s->seed_tid);
+	if (status != -1 && WIFEXITED(status) && WEXITSTATUS(status) >= STEP_START && WEXITSTATUS(status) < TEMPLATE_STEPS)
+		return err_set(e, 0, "the first process could not %s", step_text[WEXITSTATUS(status)]);
 	if (status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP)
 		return err_set(e, 0, "the first process could not enter the simulation (status 0x%x; simrun doctor says more)",
 			       (unsigned)status);

@@ -54,7 +54,7 @@ make_disk() { # COMMAND...
 	cp -p /var/lib/dpkg/status "$root/var/lib/dpkg/"
 	tar -c --exclude=./.git --exclude=./.simrun --exclude=./build-san --exclude='./build/*.[od]' --exclude=./build/libsimrun.a . |
 		tar -xp --no-same-owner -C "$root$checkout"
-	cp "$(command -v busybox)" tests/vm/init.sh "$root/vm/"
+	cp "$(command -v busybox)" tests/vm/init.sh "$kernel/modules/overlay.ko" "$root/vm/"
 	write_command "$@" >"$root/vm/command"
 	chmod -R a+rX "$root"
 	# In the user namespace the caller's files belong to root, and so they do on the disk.

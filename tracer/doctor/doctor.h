@@ -1,0 +1,52 @@
+/* What simulations need of the host: the checks of `simrun doctor`, which also explain why a run did not start. */
+#ifndef TRACER_DOCTOR_DOCTOR_H
+#define TRACER_DOCTOR_DOCTOR_H
+
+#include "base/err.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* In the order in which doctor prints them. */
+enum host_check {
+	CHECK_KERNEL,
+	CHECK_CPUS,
+	CHECK_SECCOMP,
+	CHECK_PTRACE,
+	CHECK_TSC,
+	CHECK_VDSO,
+	CHECK_NAMESPACES,
+	CHECK_OVERLAYFS,
+	CHECK_MOUNTS,
+	CHECK_PROC,
+	CHECK_PROCESS,
+	CHECK_SYSCALLS,
+	HOST_CHECKS
+};
+
+struct finding {
+	const char *name;
+	bool ok;
+	char text[256];   /* what was checked, and the error */
+	char advice[320]; /* if not ok: what is missing, and the remedy */
+};
+
+/* What doctor_explain() puts between a message and the advice. */
+#define DOCTOR_ADVICE "; to do: "
+
+/* Runs a check, once per process. Not for a supervisor: it has left the host's namespaces. */
+const struct finding *doctor_check(enum host_check check);
+
+/*
+ * Before a command's first run: checks what a run would not notice at its start. Without these, guests would get wrong
+ * results, or the command would hang. 0, or -1 with *e.
+ */
+int doctor_preflight(struct err *e);
+
+/* Appends the cause and the remedy to the one-line message of a run that simrun could not make, if a check fails. */
+void doctor_explain(char *message, size_t size);
+
+/* Simulates a short shell script with default options, and writes no file. */
+void doctor_trial_run(struct finding *f);
+
+#endif

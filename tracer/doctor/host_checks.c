@@ -1,0 +1,154 @@
+#include "tracer/doctor/doctor.h"
+
+#include "base/mem.h"
+#include "tracer/doctor/diagnosis.h"
+#include "tracer/doctor/host_facts.h"
+#include "tracer/doctor/host_probes.h"
+#include "tracer/maps.h"
+
+#include <elf.h>
+#include <sched.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/auxv.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+static void check_kernel(struct finding *f)
+{
+	struct utsname u = {0};
+	long major, minor;
+	char *end;
+
+	uname(&u);
+	major = strtol(u.release, &end, 10);
+	minor = *end == '.' ? strtol(end + 1, NULL, 10) : 0;
+	snprintf(f->text, sizeof f->text, "Linux %s on %s", u.release, u.machine);
+	snprintf(f->advice, sizeof f->advice, "simrun needs Linux 5.19 or newer on x86_64; 6.6 and newer are faster");
+	f->ok = (major > 5 || (major == 5 && minor >= 19)) && !strcmp(u.machine, "x86_64");
+}
+
+static void check_cpus(struct finding *f)
+{
+	cpu_set_t set;
+	int n = sched_getaffinity(0, sizeof set, &set) < 0 ? 0 : CPU_COUNT(&set);
+
+	snprintf(f->text, sizeof f->text, "%d CPU%s to run on: -j %d is the most that makes sense", n,
+		 n == 1 ? "" : "s", MAX(n, 1));
+	snprintf(f->advice, sizeof f->advice, "sched_getaffinity says that no CPU may be used");
+	f->ok = n > 0;
+}
+
+/* The guests' vDSO replaces the host's, whose data pages must lie right below it. */
+static void check_vdso(struct finding *f)
+{
+	uint64_t vvar_len, vdso_len;
+	const char *state = "as expected", *advice = "";
+
+	if (!getauxval(AT_SYSINFO_EHDR)) {
+		state = "none";
+		advice = "the kernel maps no vDSO: boot without vdso=0";
+	} else if (access("/proc/self/maps", R_OK) < 0) {
+		state = "unknown";
+		advice = "/proc/self is missing: mount -t proc proc /proc";
+	} else if (!maps_vdso(&vvar_len, &vdso_len)) {
+		state = "its data pages lie elsewhere";
+		advice = "simrun does not know this layout of [vvar] and [vdso] in /proc/self/maps; please report it";
+	}
+	snprintf(f->text, sizeof f->text, "vDSO of the kernel: %s", state);
+	snprintf(f->advice, sizeof f->advice, "%s", advice);
+	f->ok = !*advice;
+}
+
+/* A check has either a function of its own, or a probe and a text. */
+static const struct {
+	const char *name;
+	void (*check)(struct finding *f);
+	host_probe *probe;
+	const char *text;
+} checks[HOST_CHECKS] = {
+	[CHECK_KERNEL] = {"kernel", check_kernel, NULL, NULL},
+	[CHECK_CPUS] = {"cpus", check_cpus, NULL, NULL},
+	[CHECK_SECCOMP] = {"seccomp", NULL, probe_seccomp, "seccomp user notification"},
+	[CHECK_PTRACE] = {"ptrace", NULL, probe_ptrace, "ptrace of own children"},
+	[CHECK_TSC] = {"tsc", NULL, probe_tsc, "trapping of the time stamp counter"},
+	[CHECK_VDSO] = {"vdso", check_vdso, NULL, NULL},
+	[CHECK_NAMESPACES] = {"namespaces", NULL, probe_namespaces, "namespaces"},
+	[CHECK_OVERLAYFS] = {"overlayfs", NULL, probe_overlayfs, "copy-on-write view (overlayfs on tmpfs)"},
+	[CHECK_MOUNTS] = {"mounts", NULL, probe_mounts, "a new root file system"},
+	[CHECK_PROC] = {"proc", NULL, probe_proc, "a /proc for the guests"},
+	[CHECK_PROCESS] = {"process", NULL, probe_process, "fixed addresses and fewer capabilities for guests"},
+	[CHECK_SYSCALLS] = {"syscalls", NULL, probe_syscalls, "other syscalls of the supervisor"},
+};
+
+static const char *step_failure(const struct probe_step *step)
+{
+	return step->signal ? strsignal(step->signal) : strerror(step->error);
+}
+
+static void check_by_probe(enum host_check check, struct finding *f)
+{
+	const char *user = check == CHECK_NAMESPACES && geteuid() != 0 ? "user " : "";
+	struct probe_step step;
+
+	f->ok = probe_in_child(checks[check].probe, &step);
+	snprintf(f->text, sizeof f->text, "%s%s%s%s", user, checks[check].text, f->ok ? "" : ": ",
+		 f->ok ? "" : step_failure(&step));
+	if (!f->ok)
+		diagnose_step(&step, f->advice, sizeof f->advice);
+}
+
+const struct finding *doctor_check(enum host_check check)
+{
+	static struct finding findings[HOST_CHECKS];
+	struct finding *f = &findings[check];
+
+	if (f->name)
+		return f;
+	f->name = checks[check].name;
+	if (checks[check].check)
+		checks[check].check(f);
+	else
+		check_by_probe(check, f);
+	return f;
+}
+
+static bool probe_preflight(struct probe_step *step)
+{
+	return probe_own_proc(step) && probe_syscalls(step);
+}
+
+int doctor_preflight(struct err *e)
+{
+	struct probe_step step = {0};
+	char advice[sizeof((struct finding *)NULL)->advice];
+
+	/* A filter may kill the caller. */
+	if (host_filters_syscalls() ? probe_in_child(probe_preflight, &step) : probe_preflight(&step))
+		return 0;
+	diagnose_step(&step, advice, sizeof advice);
+	return err_set(e, 0, "cannot start a run: %s: %s" DOCTOR_ADVICE "%s", step.name, step_failure(&step), advice);
+}
+
+void doctor_explain(char *message, size_t size)
+{
+	/* The order in which a run needs them. */
+	static const enum host_check order[] = {
+		CHECK_SYSCALLS, CHECK_VDSO,   CHECK_NAMESPACES, CHECK_OVERLAYFS, CHECK_MOUNTS,
+		CHECK_PROC,     CHECK_PTRACE, CHECK_TSC,        CHECK_PROCESS,   CHECK_SECCOMP,
+	};
+
+	if (strstr(message, DOCTOR_ADVICE))
+		return;
+	for (size_t i = 0; i < ARRAY_LEN(order); i++) {
+		const struct finding *f = doctor_check(order[i]);
+		size_t needed = sizeof DOCTOR_ADVICE + strlen(f->advice), at;
+
+		if (f->ok)
+			continue;
+		at = MIN(strlen(message), size > needed ? size - needed : 0);
+		snprintf(message + at, size - at, DOCTOR_ADVICE "%s", f->advice);
+		return;
+	}
+}

@@ -1,0 +1,79 @@
+#include "tracer/doctor/doctor.h"
+
+#include "base/mem.h"
+#include "tracer/doctor/host_facts.h"
+#include "tracer/run_options.h"
+#include "tracer/sweep.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+/* Needs exec, fork, a file and a signal handler, and no program but the shell. */
+#define SCRIPT "trap 'exit 0' USR1; (echo ok >/dev/shm/f) && read -r word </dev/shm/f && kill -USR1 $$; exit 1"
+
+static void set_failure(struct finding *f, const char *message)
+{
+	const char *advice = strstr(message, DOCTOR_ADVICE);
+	int length = (int)(advice ? (size_t)(advice - message) : strlen(message));
+
+	if (advice)
+		advice += strlen(DOCTOR_ADVICE);
+	else if (host_filters_syscalls())
+		advice =
+			"try without the seccomp filter that simrun runs under (Docker: --security-opt seccomp=unconfined)";
+	else
+		advice =
+			"try in another directory; if that fails too, report it with this output and /proc/self/mountinfo";
+	f->ok = false;
+	snprintf(f->text, sizeof f->text, "a simulation: %.*s", length, message);
+	snprintf(f->advice, sizeof f->advice, "%s", advice);
+}
+
+static void begin(void *ctx, struct run_config *cfg, void **user)
+{
+	cfg->trace = TRACE_OFF;
+	cfg->trace_fd = cfg->guest_out = cfg->guest_err = -1;
+}
+
+static void done(void *ctx, struct seed_outcome *o, const struct sweep_stats *stats)
+{
+	struct finding *f = ctx;
+
+	f->ok = true;
+	if (o->res.cls != CLASS_PASS)
+		set_failure(f, o->res.message);
+}
+
+static void dropped(void *ctx, struct run_config *cfg, void *user)
+{
+}
+
+void doctor_trial_run(struct finding *f)
+{
+	char timeout[] = "-timeout", seconds[] = "60", shell[] = "/bin/sh", c[] = "-c", script[] = SCRIPT;
+	char *argv[] = {timeout, seconds, shell, c, script, NULL};
+	struct sweep sweep = {.run = run_seed, .jobs = 1, .ctx = f, .begin = begin, .done = done, .dropped = dropped};
+	struct sweep_stats stats = {0};
+	struct run_options o;
+	struct err e = {0};
+
+	*f = (struct finding){.name = "run", .text = "a simulation"};
+	if (access(shell, X_OK) < 0) {
+		set_failure(f, "/bin/sh is missing" DOCTOR_ADVICE "install a shell; doctor needs one for its run");
+		return;
+	}
+	run_options_init(&o);
+	if (run_options_parse(&o, (int)ARRAY_LEN(argv) - 1, argv, &e) < 0)
+		BUG("the options of doctor's run: %s", e.msg);
+	sweep.cfg = o.cfg;
+	sweep.seeds = &o.seeds;
+	if (sweep_run(&sweep, &stats, &e) < 0)
+		set_failure(f, e.msg);
+	run_options_clear(&o);
+	if (stats.signal) {
+		signal(stats.signal, SIG_DFL);
+		raise(stats.signal);
+	}
+}
