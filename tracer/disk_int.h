@@ -30,6 +30,7 @@ struct dnode {
 	int rw_fd;           /* regular files, once they were written to; -1 */
 	unsigned refs;
 	bool unreadable;     /* rw_fd could not be had: what is written to it counts as durable */
+	bool released;       /* rw_fd is read-only for now: busy_text.h */
 	bool removed;        /* a directory without a name */
 	unsigned maker;      /* whose disk it is on: the first node that has made it or written to it in this run; 0: none has */
 	bool shared;         /* others have written to it since */
@@ -88,6 +89,8 @@ struct dnode *dnode_ref(struct dnode *n);
 struct dnode *dnode_of(const struct disks *d, uint64_t id); /* NULL: none */
 /* A descriptor for its contents, or -1. */
 int dnode_rw(struct disks *d, struct dnode *n);
+/* The same for reading only, which also works while the file is being executed. */
+int dnode_readable(struct disks *d, struct dnode *n);
 /* It has become another inode, behind this descriptor, which is taken over. */
 void dnode_become(struct disks *d, struct dnode *n, int path_fd);
 void dnode_drop(struct disks *d, struct dnode *n);

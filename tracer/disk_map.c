@@ -214,7 +214,7 @@ static void look_for_stores(struct look *l, uint64_t data_bytes)
 /* [from, to) is what is settled; stores are looked for everywhere. */
 static void look(struct disks *d, struct mapped *m, uint64_t from, uint64_t to, bool settle)
 {
-	struct look l = {.d = d, .m = m, .fd = dnode_rw(d, m->node), .settle = settle};
+	struct look l = {.d = d, .m = m, .fd = dnode_readable(d, m->node), .settle = settle};
 	struct stat st;
 
 	if (!m->tracked || l.fd < 0 || fstat(l.fd, &st) < 0)

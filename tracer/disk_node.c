@@ -2,6 +2,7 @@
 #include "tracer/disk_int.h"
 
 #include "base/mem.h"
+#include "tracer/files/busy_text.h"
 #include "tracer/sim.h"
 #include "tracer/vfs.h"
 
@@ -59,8 +60,29 @@ struct dnode *dnode_get(struct disks *d, int fd)
 	return n;
 }
 
+static int regain_write_access(struct disks *d, struct dnode *n)
+{
+	int rc = busy_text_regain(d->s, n->rw_fd, O_RDWR);
+	char path[4096];
+
+	if (!rc) {
+		n->released = false;
+		return n->rw_fd;
+	}
+	dnode_path(d, n, path);
+	sim_warn(d->s, "a disk fault leaves %s unchanged: %s", path, rc == -ETXTBSY ? "it is being executed" : strerror(-rc));
+	return -1;
+}
+
+int dnode_readable(struct disks *d, struct dnode *n)
+{
+	return n->rw_fd >= 0 ? n->rw_fd : dnode_rw(d, n);
+}
+
 int dnode_rw(struct disks *d, struct dnode *n)
 {
+	if (n->released)
+		return regain_write_access(d, n);
 	if (n->rw_fd >= 0 || n->unreadable)
 		return n->rw_fd;
 	n->rw_fd = vfs_reopen(d->s, n->path_fd, O_RDWR);
@@ -87,7 +109,7 @@ void dnode_become(struct disks *d, struct dnode *n, int path_fd)
 		close(n->rw_fd);
 	n->path_fd = path_fd;
 	n->rw_fd = -1;
-	n->unreadable = n->removed = false;
+	n->unreadable = n->released = n->removed = false;
 	n->dev = st.st_dev;
 	n->ino = st.st_ino;
 	n->key = inodes_key(st.st_dev, st.st_ino);

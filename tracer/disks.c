@@ -24,7 +24,7 @@ enum { EXPIRE_EVERY = 256, SCRATCH_MOST = 1 << 20 };
 
 static void host_read(void *ctx, struct disk_file *f, uint64_t off, void *buf, size_t n)
 {
-	int fd = dnode_rw(ctx, f->host);
+	int fd = dnode_readable(ctx, f->host);
 	char *at = buf;
 
 	while (n && fd >= 0) {
@@ -247,7 +247,7 @@ static void begin_edit(struct disks *d, struct dnode *n, uint64_t off, uint64_t 
 		*e = (struct edit){.node = n, .off = off, .len = len, .old_size = off}; /* or the next look would take it for a store */
 		return;
 	}
-	if (!S_ISREG(n->mode) || !is_asked(d, n) || (fd = dnode_rw(d, n)) < 0 || fstat(fd, &st) < 0) {
+	if (!S_ISREG(n->mode) || !is_asked(d, n) || (fd = dnode_readable(d, n)) < 0 || fstat(fd, &st) < 0) {
 		dnode_drop(d, n);
 		return;
 	}

@@ -17,5 +17,10 @@ struct verdict mem_native(struct call *c);
 struct verdict mem_fail(struct call *c, int64_t result);
 /* May the caller map this much locked memory? 0 or -errno. */
 int mem_lock_error(const struct call *c, uint64_t len);
+/*
+ * The descriptor that was installed for a mapping stays in the real process. A writable one would make execve of the file
+ * fail with ETXTBSY, so it is replaced at the next notification, before the guest's own descriptor can be closed.
+ */
+void mem_drop_writer(struct task *t);
 
 #endif

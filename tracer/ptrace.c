@@ -242,16 +242,11 @@ static int make_first(struct sim *s, pid_t tid, const struct user_regs_struct *s
 	return next_notification(s);
 }
 
-/* That one is answered: the thread is put back to the entry stop it was in. result: of that one, if it is asked for. */
-static int enter_again(pid_t tid, const struct user_regs_struct *saved, int64_t *result)
+static int rewind_to_entry(pid_t tid, const struct user_regs_struct *saved)
 {
 	struct user_regs_struct r = *saved;
-	int status = pt_wait(tid);
+	int status;
 
-	if (status == -1 || !WIFSTOPPED(status))
-		return -ESRCH;
-	if (result)
-		*result = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rax), 0);
 	r.rip -= 2; /* the length of the syscall instruction */
 	r.rax = saved->orig_rax;
 	r.orig_rax = (unsigned long)-1;
@@ -259,6 +254,26 @@ static int enter_again(pid_t tid, const struct user_regs_struct *saved, int64_t 
 	pt_cont(tid, 0);
 	status = pt_wait(tid);
 	return status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP ? -ESRCH : 0;
+}
+
+int pt_repeat_call(pid_t tid)
+{
+	struct user_regs_struct r;
+
+	pt_getregs(tid, &r);
+	return rewind_to_entry(tid, &r);
+}
+
+/* That one is answered: the thread is put back to the entry stop it was in. result: of that one, if it is asked for. */
+static int enter_again(pid_t tid, const struct user_regs_struct *saved, int64_t *result)
+{
+	int status = pt_wait(tid);
+
+	if (status == -1 || !WIFSTOPPED(status))
+		return -ESRCH;
+	if (result)
+		*result = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rax), 0);
+	return rewind_to_entry(tid, saved);
 }
 
 /* The call is skipped, as by observe_fail(), and made anew behind the interrupt's stop. */

@@ -48,6 +48,8 @@ int pt_enter_dir(struct sim *s, struct task *t, int host_fd);
 int64_t pt_call_first(struct sim *s, struct task *t, long nr, uint64_t arg);
 /* Likewise: no PTRACE_INTERRUPT is pending any more. */
 int pt_shed_interrupt(pid_t tid);
+/* From the exit stop of a traced syscall back to its entry stop. 0 or -errno. */
+int pt_repeat_call(pid_t tid);
 /* Lets a thread that is about to restart its call make it from the vDSO; it returns to t->ip all the same. 0 or -errno. */
 int pt_restart_aside(struct task *t);
 /* An OBSERVE handler answers without letting the kernel perform the call: skips it, with this result. */

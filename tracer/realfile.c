@@ -255,7 +255,8 @@ void realfile_install(struct call *c, struct file *f, int fd)
 {
 	struct realfile *rf = realfile_io(f);
 
-	if (!rf || !S_ISREG(rf->type) || fd < FIRST_INSTALL || (f->flags & O_ACCMODE) == O_WRONLY)
+	/* The real descriptor may outlive the guest's. A writable one would make execve of the file fail with ETXTBSY. */
+	if (!rf || !S_ISREG(rf->type) || fd < FIRST_INSTALL || (f->flags & O_ACCMODE) != O_RDONLY)
 		return;
 	if (task_install_fd(c->task, rf->fd, fd))
 		return; /* the slow way of mapping remains */

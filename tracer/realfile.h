@@ -40,7 +40,7 @@ struct realfile *realfile_of(const struct file *f);
 struct realfile *realfile_io(const struct file *f);
 /* The entries, read anew; 0 or -errno. */
 int realfile_list(struct call *c, struct realfile *rf);
-/* Installs f at number fd of the caller's real process, when it can be mapped (readable, regular). */
+/* Installs f at number fd of the caller's real process, when it can be mapped (read-only, regular). */
 void realfile_install(struct call *c, struct file *f, int fd);
 /*
  * A shared mapping must go on showing what is written to the file: overlayfs would leave a mapping made of the lower file at

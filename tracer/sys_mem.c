@@ -105,6 +105,18 @@ struct verdict mem_map_fd(struct call *c, int host_fd, const uint64_t arg[6])
 	return perform_other(c, SYS_mmap, a);
 }
 
+void mem_drop_writer(struct task *t)
+{
+	struct hostproc *h = proc_host(t->thread->proc);
+	int at = map_fd_number();
+
+	/* A notification can replace a descriptor but not close one. The process has the clock page's anyway. */
+	if (task_install_fd(t, t->sim->clock_fd, at))
+		return;
+	hostproc_forget_fd(h, (unsigned)at);
+	h->writer_installed = false;
+}
+
 struct verdict mem_unmap(struct call *c, uint64_t addr, uint64_t len)
 {
 	const uint64_t arg[6] = {addr, len};
@@ -159,6 +171,7 @@ static struct verdict map_file(struct call *c)
 	if (modelled && v.kind == V_TRACED && v.value > 0)
 		disks_mapped(c->sim, c->task, realfile_io(f), (uint64_t)v.value, c->arg[2] & PROT_WRITE);
 	hostproc_note_installed(h, (unsigned)map_fd_number(), f);
+	h->writer_installed = file_writable(f);
 	return code_mapped(c, f, v);
 }
 

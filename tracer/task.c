@@ -137,6 +137,7 @@ struct hostproc *hostproc_copy(struct sim *s, const struct hostproc *o, pid_t tg
 		h->installed = xmemdup(o->installed, o->ninstalled * sizeof *o->installed);
 		h->ninstalled = o->ninstalled;
 	}
+	h->writer_installed = o->writer_installed;
 	if (o->auxv_len)
 		h->auxv = xmemdup(o->auxv, o->auxv_len);
 	h->auxv_len = o->auxv_len;

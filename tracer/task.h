@@ -67,6 +67,7 @@ struct hostproc {
 	struct fs *fs;
 	struct file **installed; /* real descriptor number -> the file behind it, as far as known (for mmap) */
 	unsigned ninstalled;
+	bool writer_installed;   /* the descriptor installed for the last mapping is writable: mem_drop_writer() */
 	unsigned char *auxv;     /* what /proc/self/auxv shows */
 	size_t auxv_len;
 	char *exe;               /* path of the last exec */
