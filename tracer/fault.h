@@ -53,6 +53,8 @@ bool fault_buggify(struct sim *s, struct node *n, const char *site);
 /* ---- hooks ---- */
 
 void fault_node_up(struct sim *s, struct node *n);   /* for the first time, or anew by the script */
+/* A node that comes up next has listened since this time, so the first random faults count from then. VCLOCK_NEVER: none has. */
+void fault_draw_since(struct sim *s, int64_t since_ns);
 void fault_node_down(struct sim *s, struct node *n); /* its root ended, because a fault asked for it */
 void fault_node_over(struct sim *s, struct node *n); /* for good */
 /* A thread of it is about to run, though its machine sleeps: it was started meanwhile. The machine wakes. */

@@ -287,6 +287,7 @@ bool fault_config_complete(struct fault_config *c)
 	if (c->none_said || c->is_plan || !fault_config_empty(c))
 		return false;
 	c->preset = LEVEL_DEFAULT;
+	c->by_default = true;
 	return true;
 }
 

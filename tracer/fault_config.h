@@ -29,6 +29,7 @@ struct fault_setting {
 struct fault_config {
 	enum fault_level preset; /* LEVEL_NONE, LIGHT, DEFAULT, HEAVY */
 	bool none_said;          /* by name: not what fault_config_complete() adds */
+	bool by_default;         /* fault_config_complete() chose the preset: the user asked for nothing */
 	bool steady;             /* the preset's kinds are on in every seed (no swarm) */
 	struct fault_setting kind[FAULT_KINDS_MAX]; /* by place in the table */
 	struct fault_spec *specs; /* -fault, or the plan's */

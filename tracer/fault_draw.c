@@ -62,11 +62,19 @@ static void plan_next(struct faults *fs, struct generator *g)
 	g->next_ns = g->left ? vclock_add(fault_now(fs), 1 + rng_exp(&g->rng, g->interval_ns)) : VCLOCK_NEVER;
 }
 
+void fault_draw_since(struct sim *s, int64_t since_ns)
+{
+	if (s->faults)
+		s->faults->head_start_ns = since_ns == VCLOCK_NEVER ? 0 : fault_now(s->faults) - since_ns;
+}
+
 void fault_begin_drawing(struct faults *fs)
 {
 	fs->drawing = true;
 	for (unsigned i = 0; i < fs->ngen; i++) {
 		plan_next(fs, &fs->gen[i]);
+		if (fs->gen[i].next_ns != VCLOCK_NEVER && fs->gen[i].next_ns - fs->head_start_ns > fault_now(fs))
+			fs->gen[i].next_ns -= fs->head_start_ns;
 		if (fs->gen[i].kind->flags & KIND_FOR_RUN)
 			fs->gen[i].next_ns = fault_now(fs);
 	}

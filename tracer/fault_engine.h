@@ -71,6 +71,7 @@ struct faults {
 	struct callset notify;
 	struct callset survey; /* of cfg->survey: calls that change files; empty otherwise */
 	bool by_call;        /* some fault is so */
+	int64_t head_start_ns; /* fault_draw_since() */
 	int64_t origin_ns;   /* the run's start, on its clock */
 };
 

@@ -3,6 +3,7 @@
 #include "tracer/syscalls.h"
 
 #include "base/mem.h"
+#include "tracer/nodes/auto_node.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -166,6 +167,7 @@ void fault_warnings(const struct sim *s, struct buf *warnings)
 		return;
 	if (s->res->cls == CLASS_PASS && !s->res->stopped) /* else it may just have ended before them */
 		warn_of_idle(s->faults, warnings);
+	auto_node_warnings(s, warnings);
 	for (char **x = s->faults->cfg->exempt; x && *x; x++)
 		if (missing_node(s->faults, *x, &name)) {
 			buf_addf(warnings, "exempt: there was no node '%s'; the nodes were: ", name);

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "tracer/guestenv.h"
+#include "tracer/nodes/auto_node.h"
 
 #include <string.h>
 
@@ -28,9 +29,15 @@ static bool is_exempt(const struct node *n, const struct fault_kind *k)
 	return h->exempt;
 }
 
+/* Kills its node and starts it again: crash, stop and power. */
+static bool restarts(const struct fault_kind *k)
+{
+	return k && (k->flags & (KIND_DOWN | KIND_NODES_ONLY | KIND_WINDOW)) == (KIND_DOWN | KIND_NODES_ONLY);
+}
+
 bool fault_takes_part(const struct faults *fs, const struct node *n, const struct fault_kind *k)
 {
-	if (is_exempt(n, k))
+	if (is_exempt(n, k) || auto_node_is_spared(fs->s, n, restarts(k)))
 		return false;
 	if (!n->index)
 		return fs->cfg->driver;

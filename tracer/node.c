@@ -1,7 +1,9 @@
 #include "tracer/node.h"
 
 #include "tracer/fault.h"
+#include "tracer/files/busy_text.h"
 #include "tracer/hosts.h"
+#include "tracer/nodes/auto_node.h"
 #include "tracer/sim.h"
 #include "tracer/stage.h"
 #include "tracer/stdio_files.h"
@@ -85,6 +87,13 @@ const char *launch_env(const struct launch *l, const char *name)
 	return NULL;
 }
 
+const char *launch_program(const struct launch *l)
+{
+	const char *prog = l->argv[0] ? l->argv[0] : l->path, *base = strrchr(prog, '/');
+
+	return base ? base + 1 : prog;
+}
+
 static void save_files(struct launch *l, const struct fdtab *t)
 {
 	l->has_files = true;
@@ -128,6 +137,8 @@ struct node *node_new(struct sim *s, const char *name)
 
 void nodes_free(struct sim *s)
 {
+	if (s->nnodes)
+		auto_nodes_free(s);
 	for (unsigned i = 0; i < s->nnodes; i++) {
 		struct nodehost *h = node_host(s->nodes[i]);
 		launch_unref(s, h->launch);
@@ -205,6 +216,8 @@ void node_on_exec(struct sim *s, struct proc *p, const struct launch *before)
 
 	bool named = name && *name && p != s->driver && !now->index;
 
+	l->first_own_file = s->kern.next_file_id;
+	l->tree = before ? before->tree : NULL;
 	if (named || (before && before->driver && !now->index))
 		save_files(l, p->fds);
 	if (!named)
@@ -221,11 +234,20 @@ static bool may_be_root(const struct proc *p)
 	return h && h->launch && !h->launch->driver;
 }
 
+struct proc *node_root_of(struct sim *s, struct proc *p)
+{
+	struct proc *root = NULL;
+
+	for (struct proc *q = p; q && q != s->driver; q = q->parent)
+		if (may_be_root(q))
+			root = q;
+	return root;
+}
+
 static void name_after_program(struct sim *s, const struct launch *l, char *name, size_t n)
 {
-	const char *prog = l->argv[0] ? l->argv[0] : l->path, *base = strrchr(prog, '/'), *dash;
+	const char *base = launch_program(l), *dash;
 
-	base = base ? base + 1 : prog;
 	/* server1, but python3-1: "python31" would be read as a version. */
 	dash = *base && isdigit((unsigned char)base[strlen(base) - 1]) ? "-" : "";
 	for (unsigned i = 1;; i++) {
@@ -252,7 +274,7 @@ static void warn_of_second_server(struct sim *s, const struct proc *p)
 
 void sim_listens(struct sim *s, struct proc *p)
 {
-	struct proc *root = NULL;
+	struct proc *root;
 	struct node *n;
 	char name[64];
 
@@ -260,9 +282,7 @@ void sim_listens(struct sim *s, struct proc *p)
 		warn_of_second_server(s, p);
 		return;
 	}
-	for (struct proc *q = p; q && q != s->driver; q = q->parent)
-		if (may_be_root(q))
-			root = q;
+	root = node_root_of(s, p);
 	if (!root)
 		return;
 	name_after_program(s, proc_host(root)->launch, name, sizeof name);
@@ -469,6 +489,9 @@ static void give_files(struct sim *s, struct proc *p, struct nodehost *h)
 	}
 	fdtab_unref(&s->kern, p->fds, p);
 	p->fds = kept;
+	for (size_t i = 0; i < l->nfiles; i++)
+		if (l->files[i].counted)
+			busy_text_regain_file(s, l->files[i].file);
 	for (size_t i = 0; i < l->nfiles; i++)
 		if (l->files[i].fd < 3 && !fdtab_get(kept, l->files[i].fd))
 			stdio_file(s, p, l->files[i].fd);

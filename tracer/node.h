@@ -14,6 +14,7 @@ struct file;
 struct fdtab;
 struct kern;
 struct fault;
+struct listener_tree;
 
 /*
  * A descriptor that a program was started with. Of a file the launch holds a reference. Of anything whose last close somebody
@@ -38,12 +39,16 @@ struct launch {
 	bool has_files;      /* the topmost program below the driver, or one that the script named: */
 	struct saved_file *files; /* the descriptors that survived exec */
 	size_t nfiles;
+	uint64_t first_own_file;    /* files with a lower id existed before the exec */
+	bool took_input;            /* its tree has read from such a pipe or socket */
+	struct listener_tree *tree; /* auto_node.h; NULL: it has no socket that could listen */
 };
 
 struct launch *launch_new(const char *path, const char *cwd, char **argv, char **envp); /* copies; one reference */
 struct launch *launch_ref(struct launch *l);                                            /* NULL is allowed */
 void launch_unref(struct sim *s, struct launch *l);                                     /* NULL is allowed */
 const char *launch_env(const struct launch *l, const char *name); /* the value, or NULL */
+const char *launch_program(const struct launch *l);               /* the last component of argv[0] */
 
 /* How a node's tree hangs in the simulation: node->host. */
 struct nodehost {
@@ -58,6 +63,8 @@ struct nodehost {
 	size_t nclosing;
 	uint64_t sent;      /* signals that other nodes have sent to its root: bit sig - 1 */
 	int listener;       /* pid of the process that made it a node by listening; 0: it was named */
+	struct listener_tree *tree;  /* auto_node.h; NULL: it was named */
+	struct listener_tree *trees; /* of the driver: all of the run, as a list */
 	bool exempt;        /* faults leave it alone, */
 	const struct strvec *unlike; /* but for these kinds, of which it is the other way round; NULL: none */
 	struct fdtab *kept; /* while it is down, or is being stopped: what it will be started with; or NULL */
@@ -81,6 +88,8 @@ static inline struct nodehost *node_host(const struct node *n)
 struct node *node_new(struct sim *s, const char *name);
 struct node *node_find(struct sim *s, const char *name); /* or NULL */
 void nodes_free(struct sim *s);
+/* The topmost program below the driver that p is or descends from; NULL: p is the driver or a fork of it. */
+struct proc *node_root_of(struct sim *s, struct proc *p);
 /* The process has called exec with success; its hostproc.launch is set, `before` is what it was. */
 void node_on_exec(struct sim *s, struct proc *p, const struct launch *before);
 /* The process is about to end for the simulated kernel. */

@@ -5,6 +5,7 @@
 #include "kernel/cred.h"
 #include "netsim/net.h"
 #include "netsim/tcp.h"
+#include "tracer/nodes/auto_node.h"
 #include "tracer/sim.h"
 #include "tracer/syscalls.h"
 #include "tracer/vfs.h"
@@ -189,7 +190,10 @@ struct verdict sys_bind(struct call *c)
 		return REPLY(0); /* a name is asked for, and there is one: unix_autobind() */
 	if (port_denied(c, &a))
 		return FAIL(EACCES);
-	return REPLY(s->ops->bind ? s->ops->bind(s, &a) : -EOPNOTSUPP);
+	rc = s->ops->bind ? s->ops->bind(s, &a) : -EOPNOTSUPP;
+	if (!rc)
+		auto_node_bound(c->sim, c->proc, s);
+	return REPLY(rc);
 }
 
 static struct verdict name(struct call *c, bool peer)
@@ -235,8 +239,8 @@ struct verdict sys_listen(struct call *c)
 	if (rc)
 		return REPLY(rc);
 	call_note(c, "%s", netaddr_print(&s->local, text, sizeof text));
-	/* A process that listens makes its tree a node: what it has opened so far is that node's. */
-	sim_listens(c->sim, c->proc);
+	/* A process that listens may make its tree a node: what it has opened so far is that node's. */
+	auto_node_listens(c->sim, c->proc, s);
 	net_adopt(c->proc->fds, before, c->proc->node);
 	sock_set_node(s, c->proc->node);
 	return REPLY(0);
@@ -327,6 +331,8 @@ struct verdict sys_connect(struct call *c)
 		return REPLY(rc);
 	if (!s->ops->connect)
 		return FAIL(EOPNOTSUPP);
+	if (!c->tries && s->type != SOCK_DGRAM)
+		auto_node_connects(c->sim, c->proc, &a);
 	rc = s->ops->connect(s, &a);
 	if (!c->tries)
 		c->s[0] = (uint64_t)-rc;

@@ -1,0 +1,31 @@
+/*
+ * Which unnamed process trees become nodes (-auto-nodes). A tree is the topmost program below the driver with its
+ * descendants. docs/test-runners.md states the rule.
+ */
+#ifndef TRACER_NODES_AUTO_NODE_H
+#define TRACER_NODES_AUTO_NODE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct buf;
+struct call;
+struct netaddr;
+struct node;
+struct proc;
+struct sim;
+struct sock;
+
+/* Process p has bound the socket, or listens on it, or is about to connect to the address. */
+void auto_node_bound(struct sim *s, struct proc *p, const struct sock *sock);
+void auto_node_listens(struct sim *s, struct proc *p, const struct sock *sock);
+void auto_node_connects(struct sim *s, struct proc *p, const struct netaddr *to);
+/* A syscall has completed with a positive result. */
+void auto_node_after_call(struct call *c, int64_t result);
+/* Whether faults that name no node skip this one. `restarts`: the fault would restart it. */
+bool auto_node_is_spared(struct sim *s, const struct node *n, bool restarts);
+/* Appends a line for each listener that the rule kept from the faults that the user asked for. */
+void auto_node_warnings(const struct sim *s, struct buf *warnings);
+void auto_nodes_free(struct sim *s);
+
+#endif
