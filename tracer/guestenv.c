@@ -3,6 +3,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "tracer/guest_files.h"
+#include "tracer/tool/program_search.h"
 
 #include <errno.h>
 #include <pwd.h>
@@ -293,38 +294,7 @@ void guestenv_hint_dropped(struct buf *hints, char *const *guest_env, char *cons
 		buf_addf(hints, "; pass a variable with -env %s, or the whole environment with -env-all\n", first);
 }
 
-/* Whether execve could take this file: 0, ENOENT or EACCES. */
-static int executable(const char *path)
-{
-	struct stat st;
-
-	if (stat(path, &st) < 0)
-		return errno == EACCES ? EACCES : ENOENT;
-	/* A directory is EACCES to execve, and so is a file that nobody may execute, even to root. */
-	return S_ISREG(st.st_mode) && access(path, X_OK) == 0 ? 0 : EACCES;
-}
-
 char *find_program(const char *program, char *const *env)
 {
-	const char *path = env_get(env, "PATH");
-	int failure = ENOENT;
-
-	if (strchr(program, '/')) {
-		errno = executable(program);
-		return errno ? NULL : xstrdup(program);
-	}
-	while (*program && path) {
-		size_t n = strcspn(path, ":");
-		char *file = n ? xasprintf("%.*s/%s", (int)n, path, program) : xstrdup(program);
-		int rc = executable(file);
-		if (!rc)
-			return file;
-		/* A directory of PATH that may not be searched holds nothing for us, as for a shell. */
-		if (rc == EACCES && access(file, F_OK) == 0)
-			failure = EACCES;
-		free(file);
-		path = path[n] ? path + n + 1 : NULL;
-	}
-	errno = failure;
-	return NULL;
+	return program_search(NULL, program, env_get(env, "PATH"));
 }
