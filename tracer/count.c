@@ -11,7 +11,6 @@
 #include "tracer/wait_proof.h"
 
 #include <fcntl.h>
-#include <limits.h>
 #include <signal.h>
 #include <stddef.h>
 #include <string.h>
@@ -332,13 +331,30 @@ void count_release(struct sim *s, struct task *t, const struct count_held *h, in
 		s->page->site_left[i] = MAX(h->left[i] - (PLENTY - s->page->site_left[i]), (int64_t)1);
 }
 
-unsigned count_room(const struct sim *s)
+/* The site that a thread at `rip` is about to pass, or -1. */
+static int site_at(const struct task *t, uint64_t rip)
 {
-	int64_t room = UINT_MAX;
+	const struct counting *c = &proc_host(t->thread->proc)->count;
 
-	for (unsigned i = 0; i < nsites(s); i++)
-		room = MIN(room, MAX(s->page->site_left[i] - 1, (int64_t)0));
-	return (unsigned)room;
+	for (unsigned i = 0; i < DEBUG_REGS; i++)
+		if (c->breakpoint[i] && c->breakpoint[i] == rip)
+			return (int)c->site[i];
+	for (unsigned i = 0; i < c->detours.n; i++)
+		if (c->detours.v[i].at == rip || c->detours.v[i].stub == rip)
+			return (int)c->detours.v[i].site;
+	return -1;
+}
+
+bool count_ends_sample(const struct sim *s, const struct task *t, const struct count_held *h, uint64_t rip)
+{
+	const int site = site_at(t, rip);
+
+	if (site < 0)
+		return false;
+	/* The counter inspects a loop first: what it learns about the site decides later counts, so it must not be a race. */
+	if (count_matters(s, t) && !t->counted.at[site].passes)
+		return true;
+	return h->left[site] - (PLENTY - s->page->site_left[site]) <= 1;
 }
 
 bool count_pass(struct sim *s, struct task *t, int *status)

@@ -78,8 +78,11 @@ struct count_held {
 bool count_hold(struct sim *s, struct task *t, struct count_held *h, int *status);
 /* The thread can go on, unless *status says that it was stopped otherwise, or says so now. */
 void count_release(struct sim *s, struct task *t, const struct count_held *h, int *status);
-/* So many steps use up no count. A look whose moment real time has chosen takes no more: the count would be used up late. */
-unsigned count_room(const struct sim *s);
+/*
+ * True if an inspection that the watchdog started must end before the instruction at `rip`, because that is a site whose
+ * counter has to expire at an exact pass. Sites that the thread does not reach have no influence.
+ */
+bool count_ends_sample(const struct sim *s, const struct task *t, const struct count_held *h, uint64_t rip);
 /* Executes one instruction of a thread that is held; false: another stop came up, *status, as at the hit of a probe. */
 bool count_pass(struct sim *s, struct task *t, int *status);
 /* A count that was used up while the thread was stepped for another reason: it is looked at by the next pass. */

@@ -35,6 +35,7 @@ struct exam {
 	struct writes w;
 	struct user_regs_struct now, ref;
 	unsigned steps;
+	const struct count_held *sample; /* the counters, if wall-clock time chose the moment; else NULL */
 	unsigned char xref[XSTATE_MAX], xnow[XSTATE_MAX];
 	int status;
 };
@@ -101,6 +102,8 @@ static bool note_operands(struct exam *x, const struct insn *i)
 
 static bool go(struct exam *x)
 {
+	if (x->sample && count_ends_sample(x->t->sim, x->t, x->sample, x->now.rip))
+		return false;
 	x->steps++;
 	if (!count_pass(x->t->sim, x->t, &x->status))
 		return false;
@@ -213,7 +216,7 @@ static void note_progress(struct task *t, const struct user_regs_struct *now)
 	t->spin_state = state;
 }
 
-enum spin spin_examine(struct sim *s, struct task *t, unsigned steps, int *status)
+static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sample, int *status)
 {
 	const int64_t points = s->page->point_left;
 	struct count_held held;
@@ -225,6 +228,7 @@ enum spin spin_examine(struct sim *s, struct task *t, unsigned steps, int *statu
 		return SPIN_STOP;
 	x = xnew(struct exam);
 	x->t = t;
+	x->sample = sample ? &held : NULL;
 	insns_init(&x->insns);
 	pt_getregs(t->tid, &x->now);
 	period = leave_stub(x) ? find_period(x, steps) : 0;
@@ -243,4 +247,14 @@ enum spin spin_examine(struct sim *s, struct task *t, unsigned steps, int *statu
 	if (found && period > s->spin_period)
 		s->spin_period = period;
 	return found ? SPIN_YES : *status ? SPIN_STOP : SPIN_NO;
+}
+
+enum spin spin_examine(struct sim *s, struct task *t, unsigned steps, int *status)
+{
+	return examine(s, t, steps, false, status);
+}
+
+enum spin spin_sample(struct sim *s, struct task *t, unsigned steps, int *status)
+{
+	return examine(s, t, steps, true, status);
 }

@@ -24,5 +24,7 @@ enum spin {
 };
 
 enum spin spin_examine(struct sim *s, struct task *t, unsigned steps, int *status);
+/* The same at a moment that wall-clock time chose. It ends with SPIN_NO where a site's counter has priority (count.h). */
+enum spin spin_sample(struct sim *s, struct task *t, unsigned steps, int *status);
 
 #endif

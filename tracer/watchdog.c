@@ -51,7 +51,7 @@ static bool waits_long(struct sim *s, struct task *t)
 {
 	if (!s->watch.cpu_ms)
 		s->watch.cpu_ms = task_cpu_ms(t);
-	if (!s->watch.began_ms || count_moves(s, t)) /* one that is counted already has all the time */
+	if (count_moves(s, t) || !s->watch.began_ms) /* one that is counted already has all the time */
 		s->watch.began_ms = s->watch.cpu_ms = task_cpu_ms(t);
 	return s->cfg->find_sites && count_matters(s, t) && task_cpu_ms(t) - s->watch.cpu_ms >= WAIT_MS;
 }
@@ -148,8 +148,8 @@ static bool amid_trap(const struct task *t)
 
 bool watchdog_stop(struct sim *s, struct task *t, int *status)
 {
-	/* The way to the least state of a period comes on top of finding it. */
-	unsigned steps = MIN(spin_budget(s), count_room(s) / 2);
+	/* Before a site is sought: after a long computation inspections are rare, and a spin loop that follows needs no site. */
+	unsigned steps = s->watch.waits ? MIN(spin_budget(s), MAX((unsigned)SPIN_STEPS, 4 * s->spin_period)) : spin_budget(s);
 	int began = sim_ticks();
 	enum spin found;
 
@@ -160,15 +160,8 @@ bool watchdog_stop(struct sim *s, struct task *t, int *status)
 		return false;
 	}
 	s->watch.wanted = false;
-	if (s->watch.waits)
-		return long_wait(s, t, status);
-	if (steps < SPIN_STEPS_FIRST) { /* a count is nearly used up: soon */
-		s->watch.since = sim_ticks();
-		pt_cont(t->tid, 0);
-		return false;
-	}
-	s->watch.looks++;
-	found = spin_examine(s, t, steps, status);
+	s->watch.looks += !s->watch.waits;
+	found = spin_sample(s, t, steps, status);
 	s->spin_ticks += (uint64_t)(sim_ticks() - began);
 	switch (found) {
 	case SPIN_YES:
@@ -181,6 +174,8 @@ bool watchdog_stop(struct sim *s, struct task *t, int *status)
 	case SPIN_NO:
 		break;
 	}
+	if (s->watch.waits)
+		return long_wait(s, t, status);
 	s->watch.since = sim_ticks();
 	pt_cont(t->tid, 0);
 	return false;
