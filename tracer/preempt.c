@@ -9,6 +9,7 @@
 #include "tracer/spin.h"
 #include "tracer/trap.h"
 #include "tracer/vdso.h"
+#include "tracer/vdso_steps.h"
 
 #include <inttypes.h>
 #include <limits.h>
@@ -207,11 +208,13 @@ bool task_hold(struct sim *s, struct task *t, int *status)
 }
 
 /* Executes one instruction; PREEMPT_SWITCH means: go on. */
-static enum preempt_end one_step(struct sim *s, struct task *t, int *status)
+static enum preempt_end one_step(struct sim *s, struct task *t, uint64_t rip, int *status)
 {
+	/* Runs of 0.1.0, which have no built-in tool, pay for each instruction of the vDSO. */
+	const uint64_t cost = s->cfg->builtin_tool ? vdso_step_cost(rip - proc_host(t->thread->proc)->vdso) : 1;
 	bool passed;
 
-	s->preempt.budget -= s->preempt.budget > 0;
+	s->preempt.budget -= MIN(s->preempt.budget, cost);
 	do {
 		if (!pt_step(t->tid, status))
 			return PREEMPT_STOP;
@@ -250,7 +253,7 @@ static enum preempt_end walk(struct sim *s, struct task *t, struct insns *x, uns
 			accesses -= touches;
 			left -= left > 0;
 		}
-		end = one_step(s, t, status);
+		end = one_step(s, t, r.rip, status);
 	}
 	if (end != PREEMPT_SWITCH)
 		return end;

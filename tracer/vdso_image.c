@@ -27,15 +27,25 @@ static const Elf64_Shdr *section(const Elf64_Ehdr *eh, unsigned type)
 	BUG("the vDSO image has no section of type %u", type);
 }
 
-uint64_t vdso_image_symbol(const char *name)
+const Elf64_Sym *vdso_image_symbols(size_t *n, const char **names)
 {
 	const Elf64_Ehdr *eh = (const void *)vdso_image_start;
 	const Elf64_Shdr *dyn = section(eh, SHT_DYNSYM);
 	const Elf64_Shdr *str = (const Elf64_Shdr *)(const void *)(vdso_image_start + eh->e_shoff) + dyn->sh_link;
-	const Elf64_Sym *sym = (const void *)(vdso_image_start + dyn->sh_offset);
 
-	for (size_t i = 0; i < dyn->sh_size / sizeof *sym; i++)
-		if (!strcmp((const char *)vdso_image_start + str->sh_offset + sym[i].st_name, name))
+	*n = dyn->sh_size / sizeof(Elf64_Sym);
+	*names = (const char *)vdso_image_start + str->sh_offset;
+	return (const void *)(vdso_image_start + dyn->sh_offset);
+}
+
+uint64_t vdso_image_symbol(const char *name)
+{
+	const char *names;
+	size_t n;
+	const Elf64_Sym *sym = vdso_image_symbols(&n, &names);
+
+	for (size_t i = 0; i < n; i++)
+		if (!strcmp(names + sym[i].st_name, name))
 			return sym[i].st_value;
 	BUG("the vDSO image has no %s", name);
 }
