@@ -1,0 +1,174 @@
+# shellcheck shell=bash disable=SC2154
+# Programs and scripts that were written against release 0.1.0 keep working.
+# shellcheck source=tests/compat/programs.bash
+. "$here/programs.bash"
+enter interface
+cp -r "$programs"/{prop,history,max_register.so,kvlog/.} .
+report=$work/reports/report.json
+
+# Runs FUNCTION BINARY ARGS... for both versions. The outputs must be equal.
+alike() { # NAME FUNCTION ARGS...
+	same "$1" "$("$2" "$old" "${@:3}")" "$("$2" "$new" "${@:3}")"
+}
+
+# The same, but the present build may print more lines.
+superset() { # NAME FUNCTION ARGS...
+	local before
+	before=$("$2" "$old" "${@:3}" | sort -u)
+	same "$1" "$before" "$(comm -12 <(echo "$before") <("$2" "$new" "${@:3}" | sort -u))"
+}
+
+# ---- commands and options ----
+
+commands() { "$1" -h | sed -n '/^commands/,/^$/s/^  \([a-z-]*\) .*/\1/p'; }
+superset 'commands' commands
+exit_codes() { "$1" -h | sed -n '/^exit status/,$s/^  \([0-9]*\) .*/\1/p'; }
+superset 'exit statuses' exit_codes
+fault_kinds() { "$1" faults -markdown | grep -o '^| `[a-z-]*`'; }
+superset 'fault kinds' fault_kinds
+models() { "$1" check -h | sed -n '/^models:/,/^$/s/^  \([a-z-]*\) .*/\1/p; s/^levels: //p' | tr ' ' '\n'; }
+superset 'models and consistency levels' models
+
+# Prints what the parser makes of each option of the old help, with and without a value. No such command line runs
+# anything: it ends with an unknown option.
+option_answers() { # BINARY
+	local command option form
+	for command in $(commands "$old" | grep -vx -e -version -e help); do
+		for option in $("$old" "$command" -h | sed -n 's/^  \(-[a-zA-Z][a-z-]*\) .*/\1/p'); do
+			for form in "$option" "$option=?"; do
+				"$1" "$command" "$form" -no-such-option -no-such-option 2>&1 </dev/null |
+					grep -oE "unknown option '$option['=]|takes no value" | sed "s/^/$command $form: /"
+			done
+			echo "$command $option"
+		done
+	done
+}
+alike 'options are accepted, with a value or without' option_answers
+# The words of a list such as -preempt off|light|default|heavy.
+choices() { # BINARY
+	local option words word
+	while read -r option words; do
+		for word in ${words//|/ }; do
+			run "$1" "$option" "$word" -h
+			echo "$option $word: $status"
+		done
+	done < <("$old" run -h | sed -n 's/^  \(-[a-z]*\) \([a-z0-9]*|[a-z0-9|]*\).*/\1 \2/p')
+}
+alike 'values of options are accepted' choices
+
+subcommands() { # BINARY [PREFIX...]
+	enter interface-subcommands && rm -rf ./* && PATH=${1%/*}:$PATH run "${@:2}" "$here/subcommands.sh"
+	sed '/^property  *seeds/,$d' "$out"
+}
+alike 'subcommands for scripts, natively' subcommands
+alike 'subcommands for scripts, in a simulation' subcommands simrun -faults none
+
+# ---- reports ----
+
+sweep() { # BINARY
+	rm -rf .simrun
+	run "$1" -q -keep -json "$report" -seeds 1-12 -model append -env BUG=1 -faults crash,reset,buggify,driver ./cluster.sh
+}
+
+# Each path in the files, with its type.
+keys() { # FILE...
+	local file
+	for file; do
+		jq -r --arg file "${file##*/}" 'paths(. != null) as $p |
+			"\($file) \($p | map(if type == "number" then "[]" else . end) | join(".")) \(getpath($p) | type)"' "$file"
+	done
+}
+
+run_keys() { # BINARY
+	sweep "$1"
+	keys "$report" .simrun/seed-*/{run.json,result.json,plan.json,trace.jsonl,history.jsonl}
+	find .simrun -type f -printf 'file %f\n'
+}
+superset 'JSON keys and files of runs' run_keys
+
+other_keys() { # BINARY
+	local reports=$work/reports
+	rm -f "$reports"/{good,bad,syscalls,catalog}.json
+	run "$1" check -json "$reports/good.json" -model ./max_register.so "$release/examples/model/good.jsonl"
+	run "$1" check -json "$reports/bad.json" -timeline none -model ./max_register.so "$release/examples/model/bad.jsonl"
+	run "$1" syscalls -json "$reports/syscalls.json" read ptrace
+	run "$1" catalog -json "$reports/catalog.json" ./prop
+	keys "$reports"/{good,bad,syscalls,catalog}.json
+}
+superset 'JSON keys of check, syscalls and catalog' other_keys
+
+# Numbers become N. A FAIL line is cut after its class.
+line_forms() {
+	echo "status $status"
+	grep -E '^ *(PASS|FAIL|determinism hash|reproduce:|run folder:|[0-9]+ seeds:)' "$out" |
+		sed -E 's/hash [0-9a-f]{16} /hash H /; s/^(FAIL seed .* real  [a-z]+:).*/\1/; s|[^ ]*/simrun |simrun |
+			/^reproduce/!s/[0-9][0-9.]*/N/g; s/ -epoch [^ ]+//'
+}
+lines() { # BINARY ARGS...
+	run "$@"
+	line_forms
+}
+alike 'the lines of a passing run' lines -seed 3 true
+alike 'the lines of a failing run' lines -seed 3 -env 'A=b c' -preempt light sh -c 'exit 4'
+alike 'the lines of a sweep' lines -seeds 1-3 ./history kv bad
+alike 'the status of a missing program' lines no-such-program
+alike 'the status of a bad command line' lines -seeds x true
+
+# ---- seeds ----
+
+# The workload hardly makes syscalls, so its faults depend only on the seed.
+chosen() { # BINARY ARGS...
+	rm -rf .simrun
+	run "$1" -q -keep -seeds 1-12 "${@:2}" sh -c 'for n in a b c; do SIMRUN_NODE=$n sleep 90 & done; sleep 30'
+	jq -c '[.seed, .config.sched, .config.faults]' .simrun/seed-*/run.json
+	jq -c '.faults[] | del(.first_ns, .effect)' .simrun/seed-*/plan.json
+}
+alike 'seeds choose the same faults and policy: default' chosen
+alike 'seeds choose the same faults and policy: heavy' chosen -faults heavy -preempt default
+alike 'seeds choose the same faults and policy: named kinds' chosen -faults power,partition,pause -disk xfs
+
+# ---- SDKs and the model interface ----
+
+outcome() { # BINARY ARGS...
+	rm -f "$report"
+	run "$1" -json "$report" "${@:2}"
+	echo "${*:2}: status $status"
+	jq -c '[.verdict, .class, (.properties // [] | map([.kind, .message, .reached, .true])), .operations,
+		(.events // [] | map([.name, .details])), .budget]' "$report"
+}
+c_sdk() { # BINARY
+	local mode model
+	for mode in fail assert always unreachable always-some some-gt sometimes eventually; do
+		outcome "$1" ./prop "$mode" ok
+		outcome "$1" ./prop "$mode" bad
+	done
+	for model in kv append queue; do
+		outcome "$1" -model "$model" ./history "$model"
+		outcome "$1" -model "$model" ./history "$model" bad
+	done
+}
+alike 'programs of the C SDK' c_sdk
+
+mkdir go
+cp "$release/tests/sdk/gosdk.go" go/main.go
+printf 'module example\n\ngo 1.19\n\nrequire simrun v0.0.0\n\nreplace simrun => %s\n' "$release/sdk/go" >go/go.mod
+CGO_ENABLED=0 run sh -c 'cd go && go build -buildvcs=false -o ../gosdk .'
+expect 'a program of the Go SDK builds' 0
+go_sdk() { # BINARY
+	local mode
+	for mode in good bad stale; do outcome "$1" -catalog go ./gosdk "$mode"; done
+}
+alike 'a program of the Go SDK' go_sdk
+
+# Its source also builds against the present SDKs.
+sed -i "s|=> .*|=> $top/sdk/go|" go/go.mod
+CGO_ENABLED=0 run sh -c 'cd go && go build -buildvcs=false -o /dev/null .'
+expect 'old Go source builds with the present SDK' 0
+run gcc -D_GNU_SOURCE -fsyntax-only -Wall -Werror -I"$top/sdk/c" -I"$top" "$release"/tests/sdk/{prop,history}.c \
+	"$release/examples/model/max_register.c"
+expect 'old C source builds with the present headers' 0
+
+run "$new" check -model ./max_register.so "$release/examples/model/good.jsonl"
+expect 'a model of 0.1.0 accepts a good history' 0 'is linearizable'
+run "$new" check -timeline none -model ./max_register.so "$release/examples/model/bad.jsonl"
+expect 'a model of 0.1.0 rejects a bad history' 1 'not linearizable'

@@ -1,0 +1,30 @@
+# shellcheck shell=bash disable=SC2154
+# Builds release 0.1.0 as $old, and its examples and test programs, against its own SDKs, into $programs.
+build_release
+old=$work/old/simrun
+new=$work/new/simrun
+programs=$work/programs
+[ ! -d "$programs" ] || return 0
+# Copies, which an ordinary user can reach.
+install_as "$release/simrun" "$old"
+install_as "$simrun" "$new"
+
+compile() { # PROGRAM SOURCE
+	gcc -D_GNU_SOURCE -O1 -pthread -I"$release/sdk/c" -I"$release/examples/lib" -o "$1" "$release/$2" sdk.o || exit 1
+}
+
+enter programs
+mkdir kvlog liveness
+gcc -O1 -c -o sdk.o "$release/sdk/c/simrun.c" || exit 1
+for program in kvlog/{server,client} liveness/{server,client,finally}; do
+	compile "$program" "examples/$program.c"
+done
+compile prop tests/sdk/prop.c
+compile history tests/sdk/history.c
+compile spin tests/waits/spin.c
+compile counter tests/races/counter.c
+gcc -O1 -pthread -o clocks "$here/clocks.c" || exit 1
+gcc -shared -fPIC -I"$release" -o max_register.so "$release/examples/model/max_register.c" || exit 1
+cp "$release/examples/kvlog/cluster.sh" kvlog
+cp "$release/examples/liveness/simrun.json" liveness
+cp "$release/examples/sdk/workload.sh" .

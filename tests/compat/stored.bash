@@ -1,0 +1,110 @@
+# shellcheck shell=bash disable=SC2154
+# What release 0.1.0 stored opens in the present build, and its runs replay to their hashes.
+# shellcheck source=tests/compat/programs.bash
+. "$here/programs.bash"
+
+# Enters a new directory, which any user may write, with copies of these programs.
+enter_with() { # NAME FILE...
+	local file
+	enter "stored-$1"
+	for file in "${@:2}"; do cp -r "$programs/$file" . || exit 1; done
+	chmod 777 .
+}
+
+# 0.1.0 records the runs, and the present build replays them. FILTER is true of the results, or the runs test nothing.
+recorded() { # NAME FILTER ARGS...
+	rm -rf .simrun "$work/reports/runs.json"
+	run "$old" -q -keep -json "$work/reports/runs.json" "${@:3}"
+	if ((status > 1)) || ! jq -es "$2" "$work/reports/runs.json" >/dev/null; then
+		not_ok "$1: replays" "0.1.0 ended with status $status, and expected is $2"$'\n'"$(tail -n 20 "$out")"
+	else
+		clean "$1: replays" "$(replay_complaints "$new" .simrun/seed-*)"
+	fi
+}
+
+first_failure() {
+	jq -rs 'map(select(.verdict == "fail"))[0].seed' "$work/reports/runs.json"
+}
+
+shrinks() { # NAME SEED
+	local class
+	class=$(jq -r .class ".simrun/seed-$2/result.json")
+	run "$new" shrink -q "seed-$2"
+	same "$1: shrinks to a failure of the same class" "$class" "$(jq -r .class ".simrun/seed-$2.shrunk/result.json")"
+	clean "$1: the shrunk run replays" "$(replay_complaints "$new" ".simrun/seed-$2.shrunk")"
+}
+
+fails='any(.verdict == "fail")'
+crashes=(-model append -env BUG=1 -faults 'crash,reset,buggify,driver' ./cluster.sh)
+power=(-model append -disk posix -faults 'power:rate=8/s,downtime=20ms..100ms' -faults driver ./cluster.sh)
+
+enter_with faults kvlog/.
+recorded 'crashes and resets' "$fails and any(.faults.crash.effective > 0)" -R -seeds 1-12 "${crashes[@]}"
+seed=$(first_failure)
+run "$new" check -timeline none -model append -history ".simrun/seed-$seed/history.jsonl"
+expect 'the history of a failing run is rejected' 1 'not linearizable'
+passing=$(jq -rs 'map(select(.verdict == "pass"))[0].seed' "$work/reports/runs.json")
+run "$new" check -model append -history ".simrun/seed-$passing/history.jsonl"
+expect 'the history of a passing run is accepted' 0 'is linearizable'
+shrinks 'crashes and resets' "$seed"
+run "$old" shrink -q "seed-$seed"
+clean 'a run that 0.1.0 shrank replays' "$(replay_complaints "$new" ".simrun/seed-$seed.shrunk")"
+cp ".simrun/seed-$seed/plan.json" "$work/reports/plan.json"
+run "$new" -q -R -seeds 1-12 -until-fail -json "$work/reports/again.json" "${crashes[@]}"
+same '-R runs the seed of .simrun/failed first' "$seed" "$(jq -s '.[0].seed' "$work/reports/again.json")"
+run "$new" -q -model append -env BUG=1 -plan "$work/reports/plan.json" ./cluster.sh
+expect 'a plan reproduces its failure' 1 "FAIL seed $seed " 'not linearizable'
+recorded 'a run from a plan' "$fails" -model append -env BUG=1 -plan "$work/reports/plan.json" ./cluster.sh
+recorded 'power loss' 'any(.faults.power.effective > 0)' -seeds 1-4 "${power[@]}"
+recorded 'power loss with a shared mapping' 'any(.faults.power.effective > 0)' -seeds 1-2 -env MAPPED=1 "${power[@]}"
+recorded 'default options' 'any(.faults | length > 0)' -seeds 1-4 -model append ./cluster.sh
+
+enter_with configuration liveness/.
+recorded 'a configuration' "$fails" -c simrun.json -env BUG=1 -seeds 1-50 -until-fail
+shrinks 'a configuration' "$(first_failure)"
+run "$new" -q -c simrun.json -seed 1
+expect 'simrun.json is accepted' 0 'PASS seed 1 '
+
+enter_with initial
+"$old" init >/dev/null
+printf '#!/bin/sh\nexec sleep 1000\n' >server
+printf '#!/bin/sh\n' >client
+chmod +x server client
+run "$new" -q -c simrun.json
+expect 'the file of simrun init is accepted' 0 'PASS seed 1 '
+
+enter_with threads counter clocks spin
+recorded '-preempt' "$fails" -seeds 1-10 -preempt default ./counter
+recorded '-preempt with clock reads' 'length == 8' -seeds 1-8 -preempt default ./clocks
+recorded 'a busy-wait site' 'length == 1' ./spin count
+sites=$(jq -cS .config.counting_sites .simrun/seed-1/run.json)
+same '0.1.0 has stored the site' 1 "$(grep -c '"file": *"spin"' .simrun/sites.json)"
+run "$new" -keep -seed 2 ./spin
+same 'sites.json is used' "$sites" "$(jq -cS .config.counting_sites .simrun/seed-2/run.json)"
+
+# Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of 0.1.0.
+enter_with stock kvlog/.
+# shellcheck disable=SC2016
+recorded 'stock programs' 'all(.verdict == "pass")' -seeds 1-2 -at /srv/compat sh -ec 'date; env; id; ls -la . /dev /dev/simrun
+	stat / /usr /etc/passwd; cat /proc/self/status /proc/self/limits /proc/mounts /etc/hosts; df .
+	mkdir -p a/b; cp cluster.sh a/b; mv a c; ln -s c d; tar cf - c | cksum; rm -r c server; ls -li'
+recorded 'a listener without a name' 'any(.faults.crash.effective > 0)' -seeds 1-3 -model append \
+	-faults crash:rate=5/s sh -c './server 7100 . & ./client 7100 1 20'
+
+# Runs that executed the 0.1.0 binary need it.
+enter_with script workload.sh
+install_as "$old" "$work/on-path/simrun"
+PATH=$work/on-path:$PATH recorded 'a script with the 0.1.0 binary in place' "$fails" -env BUG=1 -seeds 1-2 ./workload.sh
+install_as "$new" "$work/on-path/simrun"
+run "$new" replay seed-1
+expect 'without that binary, replay asks for it' 3 "put the simrun 0.1.0 binary that it used at $work/on-path/simrun"
+
+enter_with user kvlog/.
+[ "$(id -u)" != 0 ] || as=(setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/nonexistent USER=nobody)
+recorded 'as an ordinary user: power loss' 'any(.faults.power.effective > 0)' -seeds 1-3 "${power[@]}"
+recorded 'as an ordinary user: stock programs' 'all(.verdict == "pass")' sh -ec 'id; ls -la . /dev/simrun
+	stat /usr /etc/passwd; mkdir a; cp cluster.sh a; mv a b; rm client; ls -li . b'
+recorded 'as an ordinary user: crashes and resets' "$fails" -seeds 1-12 -until-fail "${crashes[@]}"
+shrinks 'as an ordinary user' "$(first_failure)"
+# shellcheck disable=SC2034
+as=()
