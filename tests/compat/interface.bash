@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2154,SC2016
 # Programs and scripts that were written against release 0.1.0 keep working.
 # shellcheck source=tests/compat/programs.bash
 . "$here/programs.bash"
@@ -37,7 +37,7 @@ option_answers() { # BINARY
 		for option in $("$old" "$command" -h | sed -n 's/^  \(-[a-zA-Z][a-z-]*\) .*/\1/p'); do
 			for form in "$option" "$option=?"; do
 				"$1" "$command" "$form" -no-such-option -no-such-option 2>&1 </dev/null |
-					grep -oE "unknown option '$option['=]|takes no value" | sed "s/^/$command $form: /"
+					grep -oE "unknown option '${option}['=]|takes no value" | sed "s/^/$command $form: /"
 			done
 			echo "$command $option"
 		done

@@ -4,6 +4,7 @@
 #   run.sh                the built-in tool
 #   run.sh long           the present build against release 0.1.0 and against a build by clang
 #   run.sh PART...        any of: tool builds stored interface
+# shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 top=$(cd "$here/../.." && pwd)

@@ -30,8 +30,8 @@ enum tool_action {
 
 /* All that a subcommand keeps from one step to the next. */
 struct tool_state {
-	int64_t done;	 /* the last action: an enum tool_action */
-	int64_t result;	 /* of that action */
+	int64_t done;    /* the last action: an enum tool_action */
+	int64_t result;  /* of that action */
 	int64_t time_ns; /* for the subcommand's own use */
 };
 

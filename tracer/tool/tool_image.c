@@ -59,15 +59,15 @@ static void build(struct image *image)
 {
 	*image = (struct image){0};
 	image->header = (Elf64_Ehdr){
-	    .e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
-	    .e_type = ET_EXEC,
-	    .e_machine = EM_X86_64,
-	    .e_version = EV_CURRENT,
-	    .e_entry = TEXT + offsetof(struct image, code),
-	    .e_phoff = offsetof(struct image, segment),
-	    .e_ehsize = sizeof(Elf64_Ehdr),
-	    .e_phentsize = sizeof(Elf64_Phdr),
-	    .e_phnum = ARRAY_LEN(image->segment),
+		.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
+		.e_type = ET_EXEC,
+		.e_machine = EM_X86_64,
+		.e_version = EV_CURRENT,
+		.e_entry = TEXT + offsetof(struct image, code),
+		.e_phoff = offsetof(struct image, segment),
+		.e_ehsize = sizeof(Elf64_Ehdr),
+		.e_phentsize = sizeof(Elf64_Phdr),
+		.e_phnum = ARRAY_LEN(image->segment),
 	};
 	image->segment[0] = (Elf64_Phdr){PT_LOAD, PF_R | PF_X, 0, TEXT, TEXT, sizeof *image, sizeof *image, PAGE};
 	image->segment[1] = (Elf64_Phdr){PT_LOAD, PF_R | PF_W, 0, TOOL_DATA, TOOL_DATA, 0, TOOL_DATA_SIZE, PAGE};
