@@ -1,6 +1,7 @@
 /* execve: the kernel replaces the program; the simulator keeps up and puts its clock page and vDSO into the new one. */
 #include "tracer/call.h"
 #include "tracer/catalog.h"
+#include "tracer/files/busy_text.h"
 #include "tracer/gmem.h"
 #include "tracer/node.h"
 #include "tracer/ptrace.h"
@@ -441,7 +442,8 @@ static struct verdict exec(struct call *c, int argi, int dirfd, int flags)
 		free(abs);
 		return v;
 	}
-	if (!perform(c->sim, c->task, &result)) {
+	if (!perform(c->sim, c->task, &result) &&
+	    !(result == -ETXTBSY && busy_text_retry(c) && perform(c->sim, c->task, &result))) {
 		launch_unref(c->sim, l);
 		free(abs);
 		restore_args(c);
