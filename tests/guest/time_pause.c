@@ -116,8 +116,8 @@ int main(void)
 	for (volatile int n = 0; !rung; n++)
 		delay(100);
 
-	t = thread(sets_late, NULL);
 	start = mono_ns();
+	t = thread(sets_late, NULL);
 	while (!flag)
 		delay(30);
 	CHECK(mono_ns() - start > 10 * NS_PER_MS);
