@@ -1,4 +1,5 @@
-# simrun. Targets: all (default), check, soak, bench, lint, fuzz, install, clean. SAN=1: with ASan and UBSan.
+# simrun. Targets: all (default), check, check-long, check-san, soak, bench, lint, fuzz, install, clean.
+# SAN=1: with ASan and UBSan. PARTS="NAME...": only these suites of tests/suites.tsv.
 VERSION := 0.2.0-dev
 PREFIX ?= /usr/local
 DESTDIR ?=
@@ -33,7 +34,7 @@ say = @$(if $(V),:,echo '  $(1)')
 
 .DELETE_ON_ERROR:
 .SUFFIXES:
-.PHONY: all check soak bench lint fuzz install clean units guests FORCE
+.PHONY: all check check-long check-san soak bench lint fuzz install clean units guests FORCE
 all: $(if $(SAN),$(B)/simrun,simrun)
 
 simrun: $(B)/simrun
@@ -123,17 +124,20 @@ units: $(UNITS)
 guests: $(GUESTS)
 
 check: all units guests
-	tests/check.sh
+	tests/check.sh $(PARTS)
 
-soak: all guests
-	tests/soak.sh $(PARTS)
+check-long soak: all guests
+	tests/check.sh -tier $@ $(PARTS)
+
+check-san: guests
+	$(MAKE) --no-print-directory SAN=1 all units
+	SIMRUN=build-san/simrun tests/check.sh -tier $@ $(PARTS)
 
 bench: all
 	bench/run.sh
 
-lint:
-	tests/lint.sh
-	tools/lint_new.sh
+lint: all
+	tests/check.sh -tier $@ $(PARTS)
 
 # For scripts: make print-DIRS
 print-%:

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Programs made with the published SDKs of Antithesis run as they are: the Go module (from the module proxy or its cache), with
 # and without cgo, and the C++ header (tests/sdk/antithesis/antithesis_sdk.h, as published, under its own licence).
+# antithesis.sh: C++. antithesis.sh long: Go too; that SDK needs Go 1.24, which is taken from the module proxy if Go is older.
 set -u
 top=$(cd "$(dirname "$0")/.." && pwd)
 # shellcheck source=tests/tap.sh
@@ -73,10 +74,22 @@ else
 fi
 
 # ---- Go ----
+[ "${1:-}" = long ] || done_testing
 export GOFLAGS=-mod=mod
 if ! command -v go >/dev/null; then
 	skip 'Go' 'no go'
 	done_testing
+fi
+if ! printf 'go1.24\n%s\n' "$(go env GOVERSION)" | sort -CV; then
+	toolchain=golang.org/toolchain@v0.0.1-go1.24.9.linux-amd64
+	if ! timeout 200 go mod download $toolchain >out 2>&1; then
+		skip 'Go' "cannot download Go 1.24: $(tail -n 1 out)"
+		done_testing
+	fi
+	export GOROOT
+	GOROOT=$(go env GOMODCACHE)/$toolchain
+	chmod a+x "$GOROOT"/bin/* "$GOROOT"/pkg/tool/*/* # as Go 1.21 and later do with a toolchain module
+	PATH=$GOROOT/bin:$PATH
 fi
 cp -r "$top/tests/sdk/antithesis/go" gosrc
 if ! (cd gosrc && timeout 60 go mod download) >out 2>&1; then

@@ -1,138 +1,160 @@
 #!/usr/bin/env bash
-# make check: everything that must hold for every change. Prints what fails, and one last line with the counts.
-# check.sh [PART...]: only these parts (lint units cli properties replay antithesis edges checkers nodes faults guests calls
-# races waits leaks network disks real scripts examples). As many scripts run at once as there are CPUs, or as JOBS says.
+# Runs the suites of tests/suites.tsv. Prints what fails or is skipped, and ends with "N passed, N failed, N skipped".
+#
+#   tests/check.sh [-tier TIER] [SUITE...]   the suites of one tier (default: check), or only those named
+#   tests/check.sh -total TIER...            the sum of the last runs of these tiers
+#
+#   SIMRUN         the binary (default: build/simrun)
+#   JOBS           suites at a time (default: the number of CPUs; soak: 1)
+#   LIMIT          wall-clock seconds for one suite (default: 900; soak: no limit)
+#   FAIL_ON_SKIP   if set, a skipped test fails unless tests/allowed-skips.tsv lists it
+#
+# The output of each suite is in build/TIER/SUITE.log.
 set -u
 cd "$(dirname "$0")/.." || exit 1
-simrun=${SIMRUN:-build/simrun}
-[[ $simrun = /* ]] || simrun=$PWD/$simrun
-export SIMRUN=$simrun
-export LOAD_NICE=${LOAD_NICE:-19} # the parts are each other's load
-logs=build/check
-mkdir -p $logs
-rm -f $logs/*.counts
-TIMEFORMAT='%U %S'
-started=$SECONDS
-parts=("$@")
-jobs=${JOBS:-$(nproc)}
-running=0
-trap "trap - INT TERM; kill 0" INT TERM # background jobs of a script do not hear of ^C
+table=tests/suites.tsv
+passed=0 failed=0 skipped=0
 
-wanted() { # PART
-	[ ${#parts[@]} = 0 ] && return
-	local p
-	for p in "${parts[@]}"; do [ "$p" = "$1" ] && return; done
+die() {
+	echo "check.sh: $1" >&2
+	exit 2
+}
+
+# Prints the last line and exits.
+finish() {
+	echo "$passed passed, $failed failed, $skipped skipped"
+	exit $((failed != 0))
+}
+
+total() { # TIER...
+	local tier p f s
+	for tier; do
+		if [ -s "build/$tier/total" ]; then
+			read -r p f s <"build/$tier/total"
+			echo "# $tier: $p passed, $f failed, $s skipped"
+		else
+			p=0 f=1 s=0
+			echo "not ok - $tier did not run to its end"
+		fi
+		passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
+	done
+	finish
+}
+
+# A suite that no row calls would never run.
+check_table() {
+	local script rows
+	rows=$(grep -v '^#' "$table")
+	for script in tests/*/run.sh examples/*/check.sh; do
+		[[ -e $script && $rows != *"$script"* ]] || continue
+		echo "not ok - $script is in no row of $table"
+		failed=$((failed + 1))
+	done
+}
+
+skip_is_allowed() { # SUITE LINE
+	local suite pattern reason
+	while IFS=$'\t' read -r suite pattern reason; do
+		# shellcheck disable=SC2053 # the column is a glob
+		[[ $suite = "$1" && $2 = $pattern && -n $reason ]] && return
+	done <tests/allowed-skips.tsv
 	return 1
 }
 
-# Runs a function of this script beside the others. What it prints comes in one piece, when it is done.
-beside() { # FUNCTION ARGS...
-	if [ "$running" -ge "$jobs" ]; then
+# Counts the results in the log of a suite that has ended. A suite must also exit with 0 and keep to its plan.
+report() { # SUITE STATUS
+	local log=$logs/$1.log p f s=0 plan line problem='' notes='' times=''
+	p=$(grep -aE '^ok ' "$log" | grep -avc '# SKIP')
+	f=$(grep -acE '^not ok ' "$log")
+	plan=$(sed -nE 's/^1\.\.([0-9]+).*/\1/p' "$log" | tail -n 1)
+	if [ "$f" != 0 ]; then
+		:
+	elif [ "$2" != 0 ]; then
+		problem="ended with status $2"
+	elif [ "$plan" != "$(grep -acE '^ok ' "$log")" ]; then
+		problem="its results do not match its plan (${plan:-none})"
+	elif [ "$plan" = 0 ] && ! grep -aq '^1\.\.0 # SKIP' "$log"; then
+		problem='ran no test'
+	fi
+	while IFS= read -r line; do
+		if [ -z "${FAIL_ON_SKIP-}" ] || skip_is_allowed "$1" "$line"; then
+			s=$((s + 1)) notes+="# skipped: $line"$'\n'
+		else
+			f=$((f + 1)) notes+="not ok - $1: skipped, and not in tests/allowed-skips.tsv: $line"$'\n'
+		fi
+	done < <(sed -nE '/# SKIP/s/^(ok [0-9]* *- |ok [0-9]* *|1\.\.0 )//p' "$log")
+	if [ -n "$problem" ]; then
+		f=$((f + 1)) notes+="not ok - $1: $problem"$'\n'$(tail -n 12 "$log" | sed 's/^/# /')$'\n'
+	fi
+	[ ! -s "$logs/$1.time" ] || times=$(awk 'END { printf " (%.0f s, %.0f CPU s)", $1, $2 + $3 }' "$logs/$1.time")
+	echo "# $1: $p passed, $f failed, $s skipped$times"
+	grep -a -A 12 '^not ok ' "$log" | grep -av '^ok '
+	printf '%s' "$notes"
+	passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
+}
+
+start() { # SUITE COMMAND
+	rm -f "$logs/$1.time"
+	# shellcheck disable=SC2016 # the inner shell expands it
+	timeout -k 10 "$limit" bash -c 'TIMEFORMAT="%R %U %S"; { time bash -c "$1" 2>&1; } 2>"$2"' - "$2" "$logs/$1.time" \
+		>"$logs/$1.log" </dev/null &
+	running[$!]=$1
+}
+
+# Waits until at most COUNT suites are running.
+wait_for() { # COUNT
+	local pid
+	while [ ${#running[@]} -gt "$1" ]; do
 		wait -n
-		running=$((running - 1))
-	fi
-	{
-		text=$("$@")
-		printf '%s\n' "$text"
-	} &
-	running=$((running + 1))
-}
-
-counts() { # NAME PASSED FAILED SKIPPED
-	echo "$2 $3 $4" >"$logs/$1.counts"
-}
-
-# Counts what a script says in TAP; its status counts when it said nothing of a failure.
-tap() { # NAME COMMAND...
-	local name=$1 log=$logs/$1.log status p f s from=$SECONDS
-	shift
-	{ time timeout -k 10 "${LIMIT:-900}" "$@" >"$log" 2>&1; } 2>"$logs/$name.cpu"
-	status=$?
-	s=$(grep -cE '^ok .*# SKIP' "$log")
-	p=$(($(grep -cE '^ok ' "$log") - s))
-	s=$((s + $(grep -c '^1\.\.0 # SKIP' "$log")))
-	f=$(grep -cE '^not ok ' "$log")
-	if [ "$status" != 0 ] && [ "$f" = 0 ]; then
-		f=1
-		echo "not ok - $name ended with status $status" >>"$log"
-	fi
-	counts "$name" "$p" "$f" "$s"
-	echo "# $name: $p passed, $f failed, $s skipped ($((SECONDS - from)) s, $(awk '{ printf "%.0f", $1 + $2 }' "$logs/$name.cpu") of a CPU)"
-	[ "$f" = 0 ] || grep -A 12 -E '^not ok' "$log"
-	[ "$s" = 0 ] || grep -E '^(ok|1\.\.0) .*# SKIP' "$log" | sed -E 's/^(ok [0-9]* - |1..0 )/# skipped: /' | sort | uniq -c | sort -rn | head -n 5
-}
-
-# The programs of cmocka: their tests are their results.
-units() {
-	local src name log status p f all=0 bad=0 from=$SECONDS
-	for src in tests/unit/*_test.c; do
-		name=$(basename "$src" .c)
-		log=$logs/$name.log
-		timeout -k 10 120 "build/tests/unit/$name" >"$log" 2>&1
-		status=$?
-		p=$(grep -c '^\[       OK \]' "$log")
-		f=$(grep -E '^\[  FAILED  \] [a-z_0-9]+$' "$log" | sort -u | wc -l)
-		[ "$status" = 0 ] || [ "$f" != 0 ] || f=1
-		all=$((all + p)) bad=$((bad + f))
-		[ "$f" = 0 ] || { echo "not ok - $name (status $status)"; tail -n 20 "$log"; }
-	done
-	counts units $all $bad 0
-	echo "# units: $all passed, $bad failed ($((SECONDS - from)) s)"
-}
-
-# The same as an ordinary user, who may not see where we are.
-cli_user() {
-	local home
-	home=$(mktemp -d /tmp/simrun-user-XXXXXX)
-	cp "$simrun" "$home"
-	cp --parents tests/{cli,tap}.sh tests/guest/{thread_idle.c,guest.h} "$home"
-	chown -R 65534:65534 "$home"
-	tap cli-user setpriv --reuid=65534 --regid=65534 --clear-groups \
-		env "SIMRUN=$home/simrun" "HOME=$home" USER=nobody "$home/tests/cli.sh"
-	rm -rf "$home"
-}
-
-# One after the other: natively they use the same ports.
-examples() {
-	local t
-	for t in examples/*/check.sh; do
-		[ ! -x "$t" ] || tap "$(basename "$(dirname "$t")")" "$t"
+		for pid in "${!running[@]}"; do
+			! kill -0 "$pid" 2>/dev/null || continue
+			wait "$pid"
+			report "${running[$pid]}" $?
+			unset "running[$pid]"
+		done
 	done
 }
 
-# The long ones first, so that the short ones fill the gaps.
-wanted real && beside tap real tests/real.sh
-wanted examples && beside examples
-wanted guests && beside tap guests tests/run.sh
-wanted races && FIXED_SEEDS=10 beside tap races tests/races.sh
-wanted waits && beside tap waits tests/waits.sh
-wanted faults && beside tap faults tests/faults.sh
-wanted disks && beside tap disks tests/disks.sh
-wanted disks && beside tap mapped tests/mapped.sh
-wanted properties && beside tap properties tests/properties.sh
-if wanted checkers; then
-	beside tap checker-fuzz tests/checker_fuzz.sh
-	beside tap check tests/checker_cmd.sh
-	beside tap histories tests/histories.sh
-	beside tap timeline tests/timeline.sh
-	beside tap go-history tests/go_history.sh
+tier=check
+case ${1-} in
+-total) shift && total "${@:-check}" ;;
+-tier) tier=${2-} && shift $(($# < 2 ? 1 : 2)) ;;
+esac
+declare -A commands=() running=()
+suites=()
+while IFS=$'\t' read -r row_tier suite command; do
+	[[ -n $tier && $row_tier = "$tier" ]] || continue
+	[[ -n $command && -z ${commands[$suite]-} ]] || die "$table: $tier $suite: expected one row, with a command"
+	commands[$suite]=$command
+	suites+=("$suite")
+done <"$table"
+[ ${#suites[@]} != 0 ] || die "$table has no tier '$tier'"
+for suite; do
+	[[ -n $suite && -n ${commands[$suite]-} ]] || die "$tier has no suite '$suite'; it has: ${suites[*]}"
+done
+[ $# = 0 ] || suites=("$@")
+
+SIMRUN=$(realpath -m "${SIMRUN:-build/simrun}")
+export SIMRUN
+unset MAKEFLAGS MAKELEVEL MFLAGS # some tests run make themselves
+jobs=${JOBS:-$(nproc)} limit=${LIMIT:-900}
+if [ "$tier" = soak ]; then
+	jobs=${JOBS:-1} limit=${LIMIT:-0}
+else
+	export LOAD_NICE=${LOAD_NICE:-19} # the suites are each other's load
 fi
-wanted lint && beside tap lint tests/lint.sh
-wanted units && beside units
-wanted cli && beside tap cli tests/cli.sh
-if wanted cli && [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null; then beside cli_user; fi
-wanted cli && beside tap mcp tests/mcp.sh
-wanted replay && beside tap replay tests/replay.sh
-wanted antithesis && beside tap antithesis tests/antithesis.sh
-wanted edges && beside tap edges tests/edges.sh
-wanted nodes && beside tap nodes tests/nodes.sh
-wanted calls && beside tap calls tests/calls.sh
-wanted leaks && beside tap leaks tests/leaks.sh
-wanted network && beside tap network tests/network.sh
-wanted scripts && SEEDS=2 beside tap scripts tests/scripts.sh
-wait
+[[ $jobs =~ ^[1-9][0-9]*$ ]] || die "invalid JOBS '$jobs': expected a number greater than zero"
+logs=build/$tier
+mkdir -p "$logs" && rm -f "$logs/total" || exit 2
+# Each suite has its own process group, which ^C does not reach. timeout passes the signal on to the group.
+trap 'kill "${!running[@]}" 2>/dev/null; wait; exit 130' INT TERM HUP
 
-read -r passed failed skipped < <(cat $logs/*.counts | awk '{ p += $1; f += $2; s += $3 } END { print p + 0, f + 0, s + 0 }')
-echo "# $((SECONDS - started)) s"
-echo "$passed passed, $failed failed, $skipped skipped"
-[ "$failed" = 0 ]
+check_table
+for suite in "${suites[@]}"; do
+	wait_for $((jobs - 1))
+	start "$suite" "${commands[$suite]}"
+done
+wait_for 0
+echo "$passed $failed $skipped" >"$logs/total"
+echo "# $tier: $SECONDS s"
+finish

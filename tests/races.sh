@@ -80,7 +80,9 @@ fi
 for src in tests/races/*.{c,cc,go,py}; do
 	name=$(basename "${src%.*}")
 	if [ $# -gt 0 ] && [[ " $* " != *" $name "* ]]; then continue; fi
-	build_race "$src" || continue
+	case $src in *.go) tool=go ;; *.py) tool=python3 ;; *.cc) tool=g++ ;; *) tool=gcc ;; esac
+	command -v $tool >/dev/null || { result 0 "races/$name # SKIP no $tool"; continue; }
+	build_race "$src" || { result 1 "races/$name: builds"; continue; }
 	log=$("$simrun" -q -seeds "1-$seeds" -until-fail "${options[@]}" "${race[@]}" 2>&1)
 	seed=$(sed -n 's/^FAIL seed \([0-9]*\) .*/\1/p' <<<"$log" | head -n 1)
 	[ -n "$seed" ]
@@ -107,6 +109,7 @@ for src in tests/races/*.{c,cc,go,py}; do
 	"$simrun" -q -seeds "1-$twin" "${options[@]}" "${correct[@]}" >"$out/log" 2>&1
 	result $? "races/$name: the correct twin passes $twin seeds"
 done
+for name; do compgen -G "tests/races/$name.*" >/dev/null || result 1 "races/$name: exists"; done
 rm -rf .simrun
 echo "1..$n"
 exit $failed

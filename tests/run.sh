@@ -2,6 +2,7 @@
 # Runs the guest programs (tests/guest/*.c, built by `make guests`) natively and under simrun; TAP on standard output.
 #
 #   tests/run.sh [NAME...]        environment: SIMRUN=./simrun
+#   SAMPLE=K/N tests/run.sh       every Nth program, starting with the Kth; SAMPLE=!K/N: all the others
 #
 # Each program must pass natively and with seeds 1 and 2. Seed 1 runs again with everything changed at once that must not
 # matter: environment outside, CPU, working directory, load on every CPU, signals for simrun (alarms.c). Output and hash must
@@ -143,8 +144,13 @@ run_one() { # NAME
 passed=0 failed=0 skipped=0 printed=0
 names=("$@")
 if [ ${#names[@]} -eq 0 ]; then
+	if ! [[ ${SAMPLE:-1/1} =~ ^(!?)([1-9][0-9]*)/([1-9][0-9]*)$ ]]; then
+		echo "run.sh: invalid SAMPLE '$SAMPLE': expected K/N or !K/N" >&2
+		exit 2
+	fi
+	others=${#BASH_REMATCH[1]} start=${BASH_REMATCH[2]} stride=${BASH_REMATCH[3]} i=0
 	for f in tests/guest/*.c; do
-		names+=("$(basename "$f" .c)")
+		(((i++ % stride == start - 1) == others)) || names+=("$(basename "$f" .c)")
 	done
 fi
 echo "1..${#names[@]}"

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # make soak: what takes too long for make check. Hours are well spent here; SEEDS=20 makes it short.
-# soak.sh [PART...]: only these parts (redis steady real cpython gostd calls waits races clusters flaky campaign bugs disks power
-# checkers guests). What each test printed is in build/soak/PART.
+# soak.sh PART...: runs these parts, which tests/suites.tsv lists. What each test printed is in build/soak/PART.
 # Every comparison is of whole sweeps: the hashes of all seeds, one sweep against another.
 # shellcheck disable=SC2016 # what guests shall expand stands in single quotes
 # shellcheck disable=SC2317 # the parts are called by name
@@ -135,9 +134,9 @@ part_guests() {
 	for ((i = 1; i <= ${ROUNDS:-5}; i++)); do relay "guests-under-load-$i" tests/load.sh tests/run.sh; done
 }
 
-[ $# != 0 ] || set -- redis steady real cpython gostd calls waits races clusters flaky campaign bugs disks power checkers guests
+[ $# != 0 ] || { echo "usage: soak.sh PART...; make soak runs all parts" >&2; exit 129; }
 for part; do
-	declare -F "part_$part" >/dev/null || { echo "soak.sh: there is no part '$part'; its first lines name them" >&2; exit 129; }
+	declare -F "part_$part" >/dev/null || { echo "soak.sh: there is no part '$part'; tests/suites.tsv lists them" >&2; exit 129; }
 done
 for part; do
 	out=build/soak/$part

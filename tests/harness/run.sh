@@ -67,4 +67,67 @@ expect 'private_net.sh: the loopback interface is up' 0 'lo *LOOPBACK,UP*' "$pri
 expect 'private_net.sh: the network is not the network of the caller' 1 '' \
 	"$private_net" sh -c 'test "$(readlink /proc/self/ns/net)" = "$1"' sh "$(readlink /proc/self/ns/net)"
 
+# The runner, in a tree of its own.
+mkdir -p tree/tests tree/tools
+cp "$top"/tests/{check,tap,units}.sh tree/tests
+cp "$top"/tools/{lint_new,readme_command}.sh tree/tools
+printf 'a\tknown # SKIP*\tthe reason\n' >tree/tests/allowed-skips.tsv
+runner=(env -u FAIL_ON_SKIP -u LIMIT JOBS=2)
+suite() { # NAME STATUS COUNTS COMMAND [VARIABLE=VALUE]
+	printf 'check\ta\t%s\nsoak\tb\tfalse\n' "$4" >tree/tests/suites.tsv
+	expect "runner: $1" "$2" "*"$'\n'"$3" "${runner[@]}" "${@:5}" tree/tests/check.sh
+}
+suite 'counts results' 1 '2 passed, 1 failed, 1 skipped' 'printf "ok 1 - a\nnot ok 2 - b\nok 3 - c # SKIP why\nok 4 - d\n1..4\n"'
+suite 'a bad status fails' 1 '1 passed, 1 failed, 0 skipped' 'echo 1..1; echo ok 1 - a; exit 3'
+suite 'a silent suite fails' 1 '0 passed, 1 failed, 0 skipped' true
+suite 'an empty plan fails' 1 '0 passed, 1 failed, 0 skipped' 'echo 1..0'
+suite 'an early exit fails' 1 '1 passed, 1 failed, 0 skipped' 'echo 1..2; echo ok 1 - a'
+suite 'a missing script fails' 1 '0 passed, 1 failed, 0 skipped' tests/missing.sh
+suite 'a suite that hangs fails' 1 '1 passed, 1 failed, 0 skipped' 'echo 1..1; echo ok 1 - a; sleep 60' LIMIT=1
+suite 'a skipped suite is counted' 0 '0 passed, 0 failed, 1 skipped' 'echo "1..0 # SKIP why"'
+suite 'in CI a skipped suite fails' 1 '0 passed, 1 failed, 0 skipped' 'echo "1..0 # SKIP why"' FAIL_ON_SKIP=1
+suite 'in CI only listed skips pass' 1 '0 passed, 1 failed, 1 skipped' \
+	'printf "ok 1 - known # SKIP why\nok 2 - other # SKIP why\n1..2\n"' FAIL_ON_SKIP=1
+for name in a b c d e; do printf 'check\t%s\techo 1..1; echo ok 1\n' "$name"; done >tree/tests/suites.tsv
+expect 'runner: runs only the named suites' 0 '*2 passed, 0 failed, 0 skipped' "${runner[@]}" tree/tests/check.sh b d
+expect 'runner: runs more suites than jobs' 0 '*5 passed, 0 failed, 0 skipped' "${runner[@]}" tree/tests/check.sh
+expect 'runner: a tier that did not run fails the total' 1 '*5 passed, 1 failed, 0 skipped' tree/tests/check.sh -total check soak
+expect 'runner: refuses an unknown suite' 2 "*no suite 'f'*" "${runner[@]}" tree/tests/check.sh f
+expect 'runner: refuses an unknown tier' 2 "*no tier 'other'*" "${runner[@]}" tree/tests/check.sh -tier other
+mkdir tree/tests/new && touch tree/tests/new/run.sh
+expect 'runner: a suite in no row fails' 1 '*tests/new/run.sh is in no row*5 passed, 1 failed*' "${runner[@]}" tree/tests/check.sh
+expect 'every part of tests/soak.sh is in the table, and no other' 0 '' diff \
+	<(sed -n 's/^part_\([a-z]*\)().*/\1/p' "$top/tests/soak.sh" | sort) \
+	<(sed -n 's|^soak\t.*tests/soak.sh ||p' "$top/tests/suites.tsv" | sort)
+
+unit() { # NAME STATUS PATTERN CODE
+	mkdir -p tree/tests/unit tree/build/tests/unit
+	touch tree/tests/unit/a_test.c
+	printf '#!/bin/sh\n%s\n' "$4" >tree/build/tests/unit/a_test
+	chmod +x tree/build/tests/unit/a_test
+	expect "units.sh: $1" "$2" "$3" env -u BUILD tree/tests/units.sh
+}
+unit 'reports skipped tests' 0 $'ok 1 - a_test: x\nok 2 - a_test: y # SKIP*' 'echo "[       OK ] x"; echo "[  SKIPPED ] y"'
+unit 'a bad status after the last test fails' 1 '*not ok 2*' 'echo "[       OK ] x"; exit 23'
+unit 'a program without tests fails' 1 'not ok 1*' true
+rm -r tree/tests/unit
+
+printf '%s\n' 'You can make it:' '    simrun x' '    a && make -j2 && b' '```' 'c && make check' '```' >tree/README.md
+expect 'readme_command.sh: the first command' 0 'a && make -j2 && b' tree/tools/readme_command.sh 1
+expect 'readme_command.sh: the second command' 0 'c && make check' tree/tools/readme_command.sh 2
+: >tree/README.md
+expect 'readme_command.sh: a missing command is an error' 1 '*has no command 1' tree/tools/readme_command.sh 1
+
+if command -v shellcheck >/dev/null; then
+	printf '#!/bin/sh\necho $1\n' >tree/bad.sh
+	: >tree/tools/lint-exempt.txt
+	expect 'lint_new.sh: reports a new file' 1 '*not ok*SC2086*' tree/tools/lint_new.sh tree/bad.sh
+	echo bad.sh >tree/tools/lint-exempt.txt
+	expect 'lint_new.sh: ignores a listed file' 0 '*1..1' tree/tools/lint_new.sh tree/bad.sh
+	echo moved.c >>tree/tools/lint-exempt.txt
+	expect 'lint_new.sh: refuses a stale entry' 1 '*moved.c: no such file*' tree/tools/lint_new.sh tree/bad.sh
+else
+	skip 'lint_new.sh' 'no shellcheck'
+fi
+
 done_testing
