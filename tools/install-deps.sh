@@ -16,11 +16,11 @@ PATH=$PATH:/usr/sbin:/sbin
 build=(gcc make libc6-dev libseccomp-dev libunwind-dev libcap-dev libjansson-dev libxxhash-dev libzydis-dev libdw-dev
 	redis-server redis-tools)
 test=(libcmocka-dev ca-certificates git curl procps iproute2 bsdextrautils bsdutils netcat-openbsd openssl perl python3
-	g++ clang libclang-rt-14-dev gdb golang-go default-jdk-headless nodejs rustc sqlite3 tshark shellcheck mandoc)
+	g++ clang libclang-rt-14-dev gdb golang-go default-jdk-headless nodejs rustc sqlite3 tshark jq shellcheck mandoc)
 ci=(etcd-server etcd-client nats-server memcached nginx-light mosquitto mosquitto-clients postgresql postgresql-client
 	libzookeeper-java chromium expect tmux python3-numpy libopenblas0-pthread libpython3.11-testsuite
 	clang-format-14 clang-tidy-14 python3-venv)
-soak=(mariadb-server rsync xz-utils valgrind)
+soak=(mariadb-server rsync xz-utils valgrind qemu-system-x86 busybox-static cpio e2fsprogs debootstrap)
 services=(redis-server etcd nats-server memcached nginx mosquitto postgresql mariadb)
 
 die() { # STATUS MESSAGE
