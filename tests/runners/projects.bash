@@ -1,0 +1,50 @@
+# shellcheck shell=bash disable=SC2154 # variables of run.sh
+# Each project of projects/ has a test that listens on a socket. The test is flaky if the file `flaky` exists.
+
+# shellcheck disable=SC2034 # for sim
+limit=3000
+
+# RAN matches the line that the runner prints once if the tests ran and passed.
+project() { # NAME SEEDS RAN COMMAND...
+	local name=$1 seeds=$2 ran=$3
+	shift 3
+	if ! command -v "$1" >/dev/null; then
+		skip "$*" "no $1"
+		return
+	fi
+	cp -r "$here/projects/$name" "$work/$name"
+	cd "$work/$name" || exit 1
+	if [ "$name" = cargo ]; then
+		sim "$@"
+		is "$*: builds and runs in the simulation" "$status $(count "$ran")" '0 1'
+	fi
+	# As a user would have: this builds the project and fills the caches, go's cache of test results too.
+	if npm_config_update_notifier=false "$private_net" timeout -k 5 600 "$@" >"$log" 2>&1 </dev/null; then
+		ok "$*: passes natively"
+	else
+		not_ok "$*: passes natively" <"$log"
+	fi
+
+	sim -v -seeds "1-$seeds" "$@"
+	is "$*: passes $seeds seeds" "$status $(count '^PASS seed')" "0 $seeds"
+	is "$*: runs the tests in every seed" "$(count "$ran")" "$seeds"
+	sim -check "$@"
+	is "$*: is deterministic" "$status" 0
+
+	touch flaky
+	sim -v -seeds 1-20 -until-fail "$@"
+	is "$*: a flaky test is found" "$status $(grep -aom1 'unexpected order ba' "$log")" '1 unexpected order ba'
+	cd "$work" || exit 1
+}
+
+[ $# -gt 0 ] || set -- go pytest cargo npm maven
+for name; do
+	case $name in
+	go) project go 20 'ok .*runners/echo.*[0-9]s$' go test ./... ;;
+	pytest) project pytest 20 '= 2 passed' pytest -n 2 ;;
+	cargo) project cargo 20 'two_clients \.\.\. ok' cargo test ;;
+	npm) project npm 20 ' pass 1$' npm test ;;
+	maven) project maven "$([ "$mode" = soak ] && echo 20 || echo 2)" 'Tests run.*1.*Failures: 0.*ClientsTest' mvn -o test ;;
+	*) not_ok "$name" 'no such project' ;;
+	esac
+done

@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# Test runners under simrun with no options.
+#
+#   run.sh                  environment defaults, ETXTBSY and the node rule
+#   run.sh long [NAME...]   go, pytest, maven, cargo and npm: 20 seeds each, but 2 of maven
+#   run.sh soak [NAME...]   the same with 20 seeds of maven
+#
+# The runners are Debian's. RUNNERS_PATH puts other directories first.
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+top=$(cd "$here/../.." && pwd)
+# shellcheck source=tests/tap.sh
+. "$top/tests/tap.sh"
+simrun=$(realpath "${SIMRUN:-$top/build/simrun}")
+work=$(mktemp -d /tmp/simrun-runners-XXXXXX)
+trap 'cd /; rm -rf "$work"' EXIT
+cd "$work" || exit 1
+PATH=${RUNNERS_PATH:+$RUNNERS_PATH:}/usr/sbin:/usr/bin:/sbin:/bin
+# Guests get HOME but no variable that moves a cache, so the runners' caches need a home of their own.
+mkdir home
+[ ! -d "$HOME/.rustup" ] || ln -s "$HOME/.rustup" home/.rustup
+HOME=$work/home
+
+# Runs simrun with its output in $log and its exit status in $status.
+log=$work/log
+sim() { # ARG...
+	timeout -k 5 "${limit:-120}" "$simrun" "$@" >"$log" 2>&1 </dev/null
+	status=$?
+}
+
+is() { # NAME GOT EXPECTED
+	if [ "$2" = "$3" ]; then ok "$1"; else not_ok "$1" "got '$2', expected '$3'"$'\n'"$(tail -n 30 "$log")"; fi
+}
+
+count() { # REGEX
+	grep -acE -e "$1" "$log"
+}
+
+mode=${1:-quick}
+shift
+case $mode in
+quick)
+	# shellcheck source=tests/runners/environment.bash
+	. "$here/environment.bash"
+	# shellcheck source=tests/runners/busy_text.bash
+	. "$here/busy_text.bash"
+	# shellcheck source=tests/runners/node_rule.bash
+	. "$here/node_rule.bash"
+	;;
+long | soak)
+	# shellcheck source=tests/runners/projects.bash
+	. "$here/projects.bash"
+	;;
+*)
+	echo "usage: $0 [long|soak [NAME...]]" >&2
+	exit 2
+	;;
+esac
+done_testing
