@@ -3,7 +3,7 @@
 
 # The script runs as the node n. A power loss in its future turns the disk model on.
 as_node() { # AT SCRIPT
-	sim -v -fault "power:node=n,at=$1,downtime=1s,keep=none" sh -c 'SIMRUN_NODE=n sh -c "$0" & wait $!' "$2"
+	sim -v -fault "power:node=n,at=$1,downtime=1s,policy=all-lost" sh -c 'SIMRUN_NODE=n sh -c "$0" & wait $!' "$2"
 }
 
 as_node 1h 'cp /bin/true prog && ./prog && cat /bin/false >prog && { ./prog; [ $? = 1 ]; }'
@@ -11,7 +11,7 @@ is 'a node executes a file that it has written, with disks modelled' "$status" 0
 as_node 1h 'cp /bin/sh shell && printf "#!./shell\n" >script && chmod +x script && ./script'
 is 'and a script whose interpreter it has written' "$status" 0
 as_node 1h 'cp /bin/true prog && exec 3>>prog && ./prog'
-is 'but not while it has the file open' "$status $(count 'prog: Text file busy')" '1 1'
+is 'but not while it has the file open' "$status $(count 's n \| .*prog: Text file busy')" '1 1'
 as_node 5s 'if [ -e prog ]; then echo "size $(wc -c <prog)"; else
 	touch prog; chmod +x prog; sync; cat /bin/sleep >prog; ./prog 10; fi'
 is 'a power loss still undoes the writes to an executed file' "$status $(count 'size 0$')" '0 1'

@@ -37,10 +37,25 @@ project() { # NAME SEEDS RAN COMMAND...
 	cd "$work" || exit 1
 }
 
+# The default of GOFLAGS names a flag that only go test has.
+other_go_commands() {
+	command -v go >/dev/null || return 0
+	mkdir "$work/hello"
+	cd "$work/hello" || exit 1
+	echo 'module hello' >go.mod
+	printf 'package main\n\nfunc main() { println("hello") }\n' >main.go
+	sim sh -ec 'go build .; go vet .; go list .; go mod tidy; go run .'
+	is 'go build, vet, list, mod and run work' "$status $(count '^hello$')" '0 2'
+	cd "$work" || exit 1
+}
+
 [ $# -gt 0 ] || set -- go pytest cargo npm maven
 for name; do
 	case $name in
-	go) project go 20 'ok .*runners/echo.*[0-9]s$' go test ./... ;;
+	go)
+		project go 20 'ok .*runners/echo.*[0-9]s$' go test ./...
+		other_go_commands
+		;;
 	pytest) project pytest 20 '= 2 passed' pytest -n 2 ;;
 	cargo) project cargo 20 'two_clients \.\.\. ok' cargo test ;;
 	npm) project npm 20 ' pass 1$' npm test ;;
