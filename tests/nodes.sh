@@ -78,7 +78,7 @@ says driver 'the driver and others find each other' $'driver is 127.0.0.1, 127.0
 says n1 'a node finds itself, also after a restart' $'n1 is 127.0.0.1, 127.0.0.1 is localhost\nn1 is 127.0.0.1, 127.0.0.1 is localhost\nn1'
 
 sim 'host name of one that listens' '
-perl -MIO::Socket::INET -MPOSIX -e "\$a = (uname)[1]; \$l = IO::Socket::INET->new(LocalAddr => q(127.0.0.1), Listen => 1) or die;
+perl -MIO::Socket::INET -MPOSIX -e "\$a = (uname)[1]; \$l = IO::Socket::INET->new(LocalAddr => q(127.0.0.1:7001), Listen => 1) or die;
 	print \$a, q( ), (uname)[1]; sleep 1" & wait'
 is 'is what it was before' "$(grep -o '| .*' log)" '| driver driver'
 

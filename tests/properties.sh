@@ -408,7 +408,7 @@ silent 'a loss of power starts only what it took down' 'could not be started aga
 sim 0 'a node dies of a signal' -faults none sh -c 'SIMRUN_NODE=a sh -c "kill -PIPE \$\$" & SIMRUN_NODE=b sleep 9 & sleep 1; kill -9 $!; wait'
 says 'a node that a signal of its own ends is named' 'warning: node a ended by itself'
 silent 'one that the script kills is not' 'node b ended'
-echo 'import socket, time; s = socket.create_server(("", 0)); time.sleep(1)' >listens.py
+echo 'import os, socket, time; s = socket.create_server(("", 7000 + os.getpid())); time.sleep(1)' >listens.py
 sim 0 'a test below the script' -faults none sh -c 'sh -c "for n in a b; do python3 listens.py & done; wait"; true'
 says 'servers that became one node are named' 'warning: node sh1 is several servers'
 sim 0 'a test that names its servers' -faults none sh -c 'sh -c "for n in a b; do SIMRUN_NODE=\$n python3 listens.py & done; wait"; true'
