@@ -9,14 +9,22 @@
 
 /* Classes are powers of two from 16 bytes; 48 of them reach beyond any reservation. */
 enum { CLASSES = 48, MIN_SHIFT = 4, LARGE_SHIFT = 20 };
+/* Address space is mapped as it is needed, so that a run fits under RLIMIT_AS and RLIMIT_DATA. */
+enum { CHUNK_BYTES = 32 << 20 };
 
 struct free_block {
 	struct free_block *next;
 };
 
-struct arena {
+struct chunk {
+	struct chunk *older;
 	char *base;
-	size_t reserved, top, used;
+	size_t size, top;
+};
+
+struct arena {
+	struct chunk *chunk;
+	size_t reserved, mapped, used;
 	struct free_block *free[CLASSES];
 };
 
@@ -35,9 +43,6 @@ struct arena *arena_new(size_t reserve_bytes)
 
 	if (!a)
 		die(125, "out of memory");
-	a->base = mmap(NULL, reserve_bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-	if (a->base == MAP_FAILED)
-		die(125, "cannot reserve %zu bytes for the run's state", reserve_bytes);
 	a->reserved = reserve_bytes;
 	return a;
 }
@@ -46,8 +51,30 @@ void arena_free_all(struct arena *a)
 {
 	if (!a)
 		return;
-	munmap(a->base, a->reserved);
+	while (a->chunk) {
+		struct chunk *older = a->chunk->older;
+		munmap(a->chunk->base, a->chunk->size);
+		free(a->chunk);
+		a->chunk = older;
+	}
 	free(a);
+}
+
+static void add_chunk(struct arena *a, size_t least)
+{
+	size_t size = least > CHUNK_BYTES ? least : CHUNK_BYTES;
+	struct chunk *c = calloc(1, sizeof *c);
+
+	if (a->mapped + least > a->reserved)
+		die(125, "the run's state outgrew its reservation of %zu bytes", a->reserved);
+	if (c)
+		c->base = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	if (!c || c->base == MAP_FAILED)
+		die(125, "cannot map %zu more bytes for the run's state; raise ulimit -v or ulimit -d", size);
+	c->size = size;
+	c->older = a->chunk;
+	a->chunk = c;
+	a->mapped += size;
 }
 
 void *arena_alloc(struct arena *a, size_t n)
@@ -62,12 +89,12 @@ void *arena_alloc(struct arena *a, size_t n)
 		memset(b, 0, c >= LARGE_SHIFT ? sizeof *b : n);
 		return b;
 	}
-	if (c >= LARGE_SHIFT)
-		a->top = (a->top + 4095) & ~(size_t)4095;
-	if (a->top + size > a->reserved)
-		die(125, "the run's state outgrew its reservation of %zu bytes", a->reserved);
-	b = (void *)(a->base + a->top);
-	a->top += size;
+	if (a->chunk && c >= LARGE_SHIFT)
+		a->chunk->top = (a->chunk->top + 4095) & ~(size_t)4095;
+	if (!a->chunk || a->chunk->top + size > a->chunk->size)
+		add_chunk(a, size);
+	b = (void *)(a->chunk->base + a->chunk->top);
+	a->chunk->top += size;
 	return b;
 }
 

@@ -1,6 +1,6 @@
 /*
- * The memory of one run's simulated kernel: one reserved mapping, handed out by size class, so that a run's
- * state has one place, addresses repeat from run to run, and it can later lie in a mapping shared with guests.
+ * The memory of one run's simulated kernel: large mappings, made as needed and handed out by size class, so that a
+ * run's state has one place. `reserve_bytes` bounds their sum.
  * Memory is zeroed, and that of large blocks is not there before it is written to.
  * Freed blocks are reused in LIFO order per class. Never returns NULL.
  */

@@ -93,6 +93,16 @@ void printable_put(FILE *out, const char *text)
 	put(out, text, strlen(text));
 }
 
+void printable_error(const char *message)
+{
+	struct buf line = {0};
+
+	buf_adds(&line, "simrun: ");
+	printable_add(&line, message, strlen(message));
+	fprintf(stderr, "%.*s\n", (int)line.len, line.data);
+	buf_clear(&line);
+}
+
 struct filter {
 	FILE *out;
 	struct buf line; /* since the last newline */

@@ -14,6 +14,8 @@
 void printable_add(struct buf *out, const char *text, size_t n);
 /* Writes a string as printable_add() formats it. */
 void printable_put(FILE *out, const char *text);
+/* Writes "simrun: MESSAGE" as one line to standard error. */
+void printable_error(const char *message);
 /* A stream that escapes each line, keeps the newlines and writes to `out`. Closing it leaves `out` open. */
 FILE *printable_stream(FILE *out);
 

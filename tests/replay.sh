@@ -180,4 +180,23 @@ clean 'a model that is not there is no failure of the seed' "$([[ $? = 125 && $(
 "$simrun" -q -keep -seed 8 ls -l >listing 2>&1
 clean 'a run whose output lies where it was started' "$("$simrun" replay seed-8 >replayed 2>&1 || tail -n 5 replayed)"
 clean 'nothing is left' "$(pgrep -a -x frozen)"
+# A replay that is not the recorded run leaves that run's files alone.
+cat >stale.sh <<END
+"$simrun" op ok "\$("$simrun" op invoke 1 put k new)"
+"$simrun" op ok "\$("$simrun" op invoke 1 get k)" old
+END
+"$simrun" -faults none -seed 77 sh stale.sh >out 2>&1
+cp -r .simrun/seed-77 .simrun/evidence
+sed -i 's/ old$/ new/' stale.sh
+replay 3 'after a fix' seed-77 -trace calls </dev/null
+clean 'after a fix: the history, timeline and trace of the failure are kept' "$(diff -r -x replay .simrun/evidence .simrun/seed-77)"
+says "after a fix: it says where the replay's files are" 'the files of this replay are in .*seed-77/replay;'
+clean 'after a fix: they are there' "$(ls .simrun/seed-77/replay/{history,trace}.jsonl >/dev/null)"
+sed -i '2s/ new$/ old/' stale.sh
+replay 0 'stopped early' seed-77 -until 1us -trace calls </dev/null
+clean 'stopped early: the files are kept' "$(diff -r -x replay .simrun/evidence .simrun/seed-77)"
+replay 1 'as recorded' seed-77 -trace calls </dev/null
+clean 'as recorded: the trace is replaced, and nothing else is left' \
+	"$(grep -q '"type":"call"' .simrun/seed-77/trace.jsonl || echo 'no syscalls in the trace'; find .simrun/seed-77 -name replay)"
+
 done_testing

@@ -1,4 +1,5 @@
 /* simrun catalog PATH...: the properties that Go sources and programs name. */
+#include "base/printable.h"
 #include "tracer/catalog.h"
 #include "tracer/cmd.h"
 #include "tracer/exit_codes.h"
@@ -74,9 +75,13 @@ int cmd_catalog(int argc, char **argv)
 	if (n < 0)
 		return usage_error(&e);
 	rc = collect(&ps, argc - 1 - n, argv + 1 + n, &e);
-	for (size_t i = 0; !rc && i < ps.n && (!l.json_path || strcmp(l.json_path, "-")); i++)
-		printf("%-22s %s  (%s)\n", property_kind_name(ps.v[i].kind), ps.v[i].message,
-		       ps.v[i].location ? ps.v[i].location : "?");
+	for (size_t i = 0; !rc && i < ps.n && (!l.json_path || strcmp(l.json_path, "-")); i++) {
+		printf("%-22s ", property_kind_name(ps.v[i].kind));
+		printable_put(stdout, ps.v[i].message);
+		fputs("  (", stdout);
+		printable_put(stdout, ps.v[i].location ? ps.v[i].location : "?");
+		fputs(")\n", stdout);
+	}
 	if (!rc && l.json_path)
 		rc = write_json(&ps, l.json_path, &e);
 	properties_clear(&ps);

@@ -1,5 +1,6 @@
 /* simrun mutate [OPTIONS] PROGRAM: does the workload notice when making durable is weakened, one way at a time? */
 #include "base/mem.h"
+#include "base/printable.h"
 #include "tracer/cmd.h"
 #include "tracer/exit_codes.h"
 #include "tracer/fault_tally.h"
@@ -34,6 +35,7 @@ static void note(void *ctx, const struct variant *v, struct seed_outcome *out)
 	struct outcome *oc = ctx;
 	const char *line = out->res.faults.data ? strstr(out->res.faults.data, "fsync-lie ") : NULL;
 	unsigned applied, effective;
+	struct buf message = {0};
 
 	oc->runs++;
 	oc->used += line && sscanf(line, "fsync-lie %u %u", &applied, &effective) == 2 && effective;
@@ -41,7 +43,10 @@ static void note(void *ctx, const struct variant *v, struct seed_outcome *out)
 		return;
 	oc->noticed = true;
 	oc->seed = v->seed;
-	snprintf(oc->why, sizeof oc->why, "%s: %s", verdict_class_name(out->res.cls), out->res.message);
+	printable_add(&message, out->res.message, strlen(out->res.message));
+	buf_addc(&message, 0);
+	snprintf(oc->why, sizeof oc->why, "%s: %s", verdict_class_name(out->res.cls), message.data);
+	buf_clear(&message);
 }
 
 static int try(const struct run_options *o, struct variant *v, size_t n, const char *fault, struct outcome *oc, struct err *e)

@@ -1,5 +1,6 @@
 /* simrun replay [OPTIONS] seed-N|DIR: repeats the run of a run folder and compares the two. */
 #include "base/mem.h"
+#include "base/printable.h"
 #include "tracer/cmd.h"
 #include "tracer/cmd_folder.h"
 #include "tracer/exit_codes.h"
@@ -9,6 +10,7 @@
 #include "tracer/rundir.h"
 #include "tracer/runner.h"
 #include "tracer/timespec.h"
+#include "tracer/tool/tool_image.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -21,10 +23,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+/* In the run directory: the files of a replay that is not the recorded run, which must not replace the evidence. */
+#define REPLAY_DIR "replay"
+
 struct replay {
 	struct rundir_record rec;
 	char *dir;        /* the run folder, absolute */
 	bool differs;
+	bool own_trace;   /* the trace goes to REPLAY_DIR */
 	bool ended;       /* by itself, before a place of -until */
 	struct buf again; /* the command */
 	struct buf notes; /* what changed, a line each */
@@ -39,6 +45,17 @@ static const char *digest_of(const struct strvec *list, const char *path, size_t
 	return NULL;
 }
 
+/* Runs of 0.1.0 have no built-in tool, and later runs execute the real binary for commands such as `simrun check`. */
+static void name_replaced_simrun(struct replay *rp, const char *line, size_t n)
+{
+	char *path = xstrndup(line, n);
+
+	if (tool_path_is_simrun(path))
+		buf_addf(&rp->notes, "the run executed simrun itself: to replay it, put the simrun %s binary that it used at %s\n",
+			 rp->rec.version, path);
+	free(path);
+}
+
 /* Names the binaries that are not the same as then. */
 static void compare_binaries(struct replay *rp, const struct buf *now)
 {
@@ -51,9 +68,11 @@ static void compare_binaries(struct replay *rp, const struct buf *now)
 			continue;
 		then = digest_of(&rp->rec.binaries, line, (size_t)(space - line));
 		n -= (size_t)(space + 1 - line);
-		if (then && (strlen(then) != n || memcmp(then, space + 1, n)))
-			buf_addf(&rp->notes, "%.*s has changed: its digest was %s and is now %.*s\n", (int)(space - line), line,
-				 then, (int)n, space + 1);
+		if (!then || (strlen(then) == n && !memcmp(then, space + 1, n)))
+			continue;
+		buf_addf(&rp->notes, "%.*s has changed: its digest was %s and is now %.*s\n", (int)(space - line), line, then,
+			 (int)n, space + 1);
+		name_replaced_simrun(rp, line, (size_t)(space - line));
 	}
 }
 
@@ -85,20 +104,16 @@ static void name_new_files(struct replay *rp, struct timespec since)
 	free(list);
 }
 
-static void compare(void *ctx, struct seed_outcome *o)
+static void compare(struct replay *rp, struct seed_outcome *o)
 {
-	struct replay *rp = ctx;
 	struct run_result *res = &o->res;
-	struct err e = {0};
 
 	rp->ended = !res->stopped;
 	compare_binaries(rp, &res->digests);
 	judge_page(o->cfg.scenario, res);
-	if (rundir_add_history(rp->dir, res, &e) < 0)
-		buf_addf(&rp->notes, "no history: %s\n", e.msg);
 	if (strcmp(rp->rec.version, SIMRUN_VERSION))
 		buf_addf(&rp->notes, "the run was made by simrun %s, this is %s\n", rp->rec.version, SIMRUN_VERSION);
-	if (!rp->rec.has_result || res->stopped || res->cls == CLASS_HARNESS || res->cls == CLASS_TIMEOUT)
+	if (!rp->rec.has_result || res->stopped || verdict_by_host(res) || rp->rec.by_host)
 		return;
 	rp->differs = rp->rec.hash != res->hash || rp->rec.calls != res->calls;
 	o->as_recorded = !rp->differs;
@@ -110,8 +125,53 @@ static void compare(void *ctx, struct seed_outcome *o)
 		 rp->rec.calls);
 	name_host_changes(rp, &res->host_changes);
 	name_new_files(rp, o->cfg.since);
-	buf_clear(&res->details);
-	buf_add(&res->details, rp->notes.data, rp->notes.len);
+}
+
+/* Removes what an earlier replay left in REPLAY_DIR, but for the trace, which may be open. */
+static void clear_replay_dir(const char *path)
+{
+	int dir = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+
+	if (dir < 0)
+		return;
+	unlinkat(dir, "history.jsonl", 0);
+	unlinkat(dir, "timeline.html", 0);
+	close(dir);
+}
+
+static void store(struct replay *rp, struct seed_outcome *o)
+{
+	char *aside = xasprintf("%s/" REPLAY_DIR, rp->dir);
+	char *from = xasprintf("%s/trace.jsonl", aside), *to = xasprintf("%s/trace.jsonl", rp->dir);
+	bool in_place = o->as_recorded || !rp->rec.has_result;
+	struct err e = {0};
+
+	clear_replay_dir(aside);
+	if (!rp->own_trace)
+		unlink(from);
+	else if (in_place && rename(from, to) < 0)
+		buf_addf(&rp->notes, "cannot move %s to %s: %s\n", from, to, strerror(errno));
+	if (!in_place && o->res.history.len)
+		mkdir(aside, 0777);
+	if (o->res.history.len && rundir_add_history(in_place ? rp->dir : aside, &o->res, &e) < 0)
+		buf_addf(&rp->notes, "no history: %s\n", e.msg);
+	if (rmdir(aside) < 0 && errno == ENOTEMPTY && !in_place)
+		buf_addf(&rp->notes, "the files of this replay are in %s; those of the recorded run are unchanged\n", aside);
+	free(aside);
+	free(from);
+	free(to);
+}
+
+static void watch(void *ctx, struct seed_outcome *o)
+{
+	struct replay *rp = ctx;
+
+	compare(rp, o);
+	store(rp, o);
+	if (!rp->differs)
+		return;
+	buf_clear(&o->res.details);
+	buf_add(&o->res.details, rp->notes.data, rp->notes.len);
 }
 
 static int go(const char *dir, struct run_options *o, struct replay *rp)
@@ -125,7 +185,7 @@ static int go(const char *dir, struct run_options *o, struct replay *rp)
 		return STATUS_HARNESS;
 	}
 	r.folders = false; /* the folder stays as the first run wrote it */
-	r.watch = compare;
+	r.watch = watch;
 	rp->dir = realpath(dir, NULL);
 	folder_replay_command(&rp->again, dir);
 	r.reporter.again = rp->again.data;
@@ -140,8 +200,11 @@ static int go(const char *dir, struct run_options *o, struct replay *rp)
 		fprintf(stderr, "simrun: -until: no line of the trace or of output matches '%s'\n", o->cfg.until_event);
 	else if (rp->ended && o->cfg.until_ns)
 		fprintf(stderr, "simrun: -until: the run ended before that time\n");
-	if (rp->notes.len)
-		fprintf(stderr, "%s", rp->notes.data);
+	if (rp->notes.len) {
+		FILE *text = printable_stream(stderr);
+		fputs(rp->notes.data, text);
+		fclose(text);
+	}
 	if (!rp->rec.has_result)
 		fprintf(stderr, "simrun: %s holds no result: there is nothing to compare with\n", dir);
 	return status;
@@ -201,11 +264,16 @@ static int replay(const char *arg, struct run_options *o)
 		level = TRACE_EVENTS;
 		o->trace_path = "/dev/null";
 	} else if (!o->trace_path) {
-		o->trace_path = trace = xasprintf("%s/trace.jsonl", dir);
+		o->trace_path = trace = xasprintf("%s/" REPLAY_DIR "/trace.jsonl", dir);
+		rp.own_trace = true;
 	}
 	if (rundir_load(dir, o, &rp.rec, &e) < 0) {
 		fprintf(stderr, "simrun: %s\n", e.msg);
 	} else {
+		char *aside = xasprintf("%s/" REPLAY_DIR, dir);
+		if (rp.own_trace)
+			mkdir(aside, 0777); /* if this fails, so does opening the trace, with the reason */
+		free(aside);
 		o->cfg.trace = level;
 		if (o->cfg.gdb && !o->cfg.until_ns && !o->cfg.until_event)
 			o->cfg.until_ns = rp.rec.history_fails_ns; /* a history is judged when no process is left */

@@ -4,6 +4,7 @@
 #include "tracer/explore.h"
 #include "tracer/guestenv.h"
 #include "tracer/runner.h"
+#include "tracer/tool/program_search.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -20,22 +21,11 @@ int usage_error(const struct err *e)
 
 int check_program(const char *program, char *const *env, int *status)
 {
-	char *path = find_program(program, env);
-	bool found = path != NULL;
+	const int failure = program_check(NULL, program, env_get(env, "PATH"), stderr);
 
-	if (!found) {
-		bool by_path = strchr(program, '/') != NULL, missing = errno == ENOENT;
-		struct stat st = {0};
-		*status = missing ? STATUS_NOT_FOUND : STATUS_NOT_EXECUTABLE;
-		fprintf(stderr, "simrun: %s: %s", program, !missing ? "not executable" : by_path ? "no such file" : "not found in PATH");
-		if (missing && !by_path && access(program, F_OK) == 0)
-			fprintf(stderr, "; write ./%s for the one here", program);
-		else if (!missing && stat(program, &st) == 0 && S_ISREG(st.st_mode))
-			fputs("; give it to its interpreter, as in bash FILE, or chmod +x it", stderr);
-		fputc('\n', stderr);
-	}
-	free(path);
-	return found ? 0 : -1;
+	if (failure)
+		*status = failure;
+	return failure ? -1 : 0;
 }
 
 static void run_help(void)

@@ -1,5 +1,6 @@
 /* simrun shrink [OPTIONS] seed-N|DIR: the fewest faults and operations, and the plainest schedule, with which a run fails. */
 #include "base/mem.h"
+#include "base/printable.h"
 #include "tracer/cmd.h"
 #include "tracer/cmd_folder.h"
 #include "tracer/exit_codes.h"
@@ -343,7 +344,7 @@ static int shrink_folder(const char *word, struct run_options *o)
 	}
 out:
 	if (s.e.msg[0])
-		fprintf(stderr, "simrun: %s\n", s.e.msg);
+		printable_error(s.e.msg);
 	fault_config_clear(&s.plan);
 	groups_clear(&s.failure);
 	rundir_record_clear(&rec);

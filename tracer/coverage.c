@@ -1,6 +1,7 @@
 #include "tracer/coverage.h"
 
 #include "base/mem.h"
+#include "base/printable.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -81,34 +82,24 @@ size_t coverage_missing(const struct coverage *c)
 	return n;
 }
 
-/* On one line, whatever it holds. */
-static void print_message(FILE *out, const char *s)
-{
-	for (; *s; s++) {
-		if (*s == '\n')
-			fputs("\\n", out);
-		else if ((unsigned char)*s < 0x20 || *s == 0x7f)
-			fprintf(out, "\\x%02x", (unsigned char)*s);
-		else
-			fputc(*s, out);
-	}
-}
-
 static void print_one(const struct covered *v, int width, FILE *out)
 {
 	const char *what = coverage_missing_how(v);
 	struct buf margin = {0};
 
 	fprintf(out, "  %-*s %13" PRIu64 " %11" PRIu64 "  ", width, property_kind_name(v->p.kind), v->seeds_reached, v->seeds_true);
-	print_message(out, v->p.message);
+	printable_put(out, v->p.message);
 	if (v->p.has_margin) {
 		property_print_margin(&v->p, &margin);
 		fprintf(out, "  (%s margin %s)", v->p.kind == PROP_SOMETIMES ? "largest" : "smallest", margin.data);
 	}
 	if (what)
 		fprintf(out, "  <- %s", what);
-	if (what && v->p.location)
-		fprintf(out, " (%s)", short_location(v->p.location));
+	if (what && v->p.location) {
+		fputs(" (", out);
+		printable_put(out, short_location(v->p.location));
+		fputc(')', out);
+	}
 	fputc('\n', out);
 	buf_clear(&margin);
 }

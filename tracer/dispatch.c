@@ -280,10 +280,13 @@ static void run_handler(struct sim *s, struct task *t)
 	s->kern.current = t->thread;
 	if (t->fds || t->fs)
 		task_swap_tables(t);
+	errno = 0;
 	if (c->row && c->row->handler)
 		v = handle(c);
 	else
 		v = c->row && c->row->cls == CLS_NATIVE ? mem_native(c) : refused(s, c);
+	if (v.value == -ENOSPC)
+		limits_no_space(s, errno);
 	if (t->fds || t->fs)
 		task_swap_tables(t);
 	c->tries++;

@@ -1,9 +1,10 @@
 #include "tracer/explore.h"
 
 #include "base/mem.h"
+#include "base/printable.h"
 #include "fsfaults/crash.h"
 #include "tracer/report_disk.h"
-#include "tracer/report_run.h"
+#include "tracer/reproduce.h"
 #include "tracer/result.h"
 #include "tracer/variants.h"
 
@@ -51,6 +52,8 @@ static void surveyed(void *ctx, const struct variant *v, struct seed_outcome *ou
 	struct explorer *x = ctx;
 
 	buf_add(&x->survey, out->res.survey.data, out->res.survey.len);
+	x->o->cfg.epoch_s = out->cfg.epoch_s; /* the points are those of a run with this date */
+	x->o->cfg.epoch_follows = false;
 	x->survey_class = out->res.cls;
 	x->survey_ms = out->res.real_ms;
 	snprintf(x->survey_message, sizeof x->survey_message, "%s", out->res.message);
@@ -99,19 +102,20 @@ static void print_failure(struct explorer *x, const struct variant *v, const str
 {
 	struct point *p = &x->point[(uintptr_t)v->user];
 	struct buf b = {0};
+	FILE *text;
 
 	if (p->failed++ || x->shown++ >= SHOWN)
 		return;
-	fprintf(x->out, "%s %s loses power %s %s, %" PRId64 ".%06" PRId64 "s: %s: %s\n",
+	text = printable_stream(x->out);
+	fprintf(text, "%s %s loses power %s %s, %" PRId64 ".%06" PRId64 "s: %s: ",
 		verdict_status(out->res.cls) == STATUS_FAIL ? "FAIL" : "UNKNOWN", p->node,
 		strstr(p->where, ",after") ? "after" : "before", p->call, p->at_ns / 1000000000,
-		p->at_ns / 1000 % 1000000, verdict_class_name(out->res.cls), out->res.message);
-	report_disks(x->out, &out->res.disks, "the run folder that the command below leaves");
-	shell_quote(&b, program_invocation_name);
-	buf_addf(&b, " -seed %" PRIu64 " -fault ", x->seed);
-	shell_quote(&b, v->fault);
-	buf_addc(&b, ' ');
-	repro_arguments(&b, x->o);
+		p->at_ns / 1000 % 1000000, verdict_class_name(out->res.cls));
+	printable_put(text, out->res.message);
+	fputc('\n', text);
+	report_disks(text, &out->res.disks, "the run folder that the command below leaves");
+	fclose(text);
+	repro_command(&b, x->o, out, v->fault);
 	fprintf(x->out, "reproduce: %s\n", b.data);
 	fflush(x->out);
 	buf_clear(&b);
@@ -257,7 +261,7 @@ int explore_crashes(struct run_options *o)
 	else
 		status = explore(&x, &e);
 	if (e.msg[0])
-		fprintf(stderr, "simrun: %s\n", e.msg);
+		printable_error(e.msg);
 	if (x.json && !json_stdout && fclose(x.json))
 		status = STATUS_HARNESS;
 	clear(&x);

@@ -1,6 +1,7 @@
 #include "tracer/groups.h"
 
 #include "base/mem.h"
+#include "base/printable.h"
 #include "tracer/result.h"
 
 #include <ctype.h>
@@ -99,7 +100,9 @@ void groups_print(const struct groups *g, FILE *out)
 		fprintf(out, "  %5" PRIu64 "  %s", v->count, verdict_class_name(v->cls));
 		if (*v->node)
 			fprintf(out, " \xc2\xb7 %s", v->node);
-		fprintf(out, ": %s (seed%s", v->what, v->count == 1 ? "" : "s");
+		fputs(": ", out);
+		printable_put(out, v->what);
+		fprintf(out, " (seed%s", v->count == 1 ? "" : "s");
 		for (uint64_t k = 0; k < MIN(v->count, (uint64_t)ARRAY_LEN(v->seed)); k++)
 			fprintf(out, "%s %" PRIu64, k ? "," : "", v->seed[k]);
 		fprintf(out, "%s)\n", v->count > ARRAY_LEN(v->seed) ? " …" : "");

@@ -1,6 +1,7 @@
 #include "tracer/inode.h"
 
 #include "base/mem.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/timespec.h"
 
 #include <stdlib.h>
@@ -26,8 +27,10 @@ void inodes_clear(struct inodes *in)
 /* A map key has 64 bits, an inode's identity more: mixed, so that two never meet by accident. */
 uint64_t inodes_key(dev_t dev, ino_t ino)
 {
-	uint64_t h = (uint64_t)dev * 0xff51afd7ed558ccdu;
+	uint64_t h;
 
+	alias_resolve(&dev, &ino);
+	h = (uint64_t)dev * 0xff51afd7ed558ccdu;
 	return (uint64_t)ino ^ (h ^ (h >> 29));
 }
 
@@ -45,8 +48,10 @@ uint64_t inodes_number(struct inodes *in, dev_t dev, ino_t ino)
 
 dev_t inodes_dev(struct inodes *in, dev_t dev)
 {
-	void *v = map_get(&in->devs, dev);
+	void *v;
 
+	dev = alias_shown_dev(dev);
+	v = map_get(&in->devs, dev);
 	if (!v) {
 		v = (void *)(uintptr_t)++in->ndevs;
 		map_put(&in->devs, dev, v);
@@ -61,16 +66,22 @@ bool inodes_host_changed(const struct inodes *in, const struct stat *st, struct 
 	       timespec_before(st->st_mtim, in->started);
 }
 
+bool inodes_met(struct inodes *in, const struct stat *st)
+{
+	if (in->started.tv_sec && !timespec_before(st->st_mtim, in->started))
+		return false;
+	in->newest_s = MAX(in->newest_s, (int64_t)st->st_mtime);
+	return true;
+}
+
 /* A file that was made or changed since the run began, but by no call of a guest that the table of times knows (the view
  * itself, stores to a mapping), would show real time. */
-static struct timespec host_mtime(const struct inodes *in, const struct stat *st)
+static struct timespec host_mtime(struct inodes *in, const struct stat *st)
 {
-	struct timespec m = st->st_mtim, s = in->started;
-
 	/* A directory's time tells of every file made in it, by whomever: of temporary files, of an earlier run's report. */
 	if (S_ISDIR(st->st_mode))
 		return (struct timespec){.tv_sec = DIR_TIME_S};
-	return s.tv_sec && !timespec_before(m, s) ? in->boot : m;
+	return inodes_met(in, st) ? st->st_mtim : in->boot;
 }
 
 struct inode_times *inodes_find_times(const struct inodes *in, dev_t dev, ino_t ino)
@@ -163,8 +174,10 @@ void inodes_lost_name(struct inodes *in, dev_t dev, ino_t ino)
 void inodes_show(struct inodes *in, struct stat *st, struct timespec *btime)
 {
 	struct inode_times *t = inodes_find_times(in, st->st_dev, st->st_ino);
+	uint64_t number = inodes_number(in, st->st_dev, st->st_ino);
 
-	st->st_ino = inodes_number(in, st->st_dev, st->st_ino);
+	alias_show(st);
+	st->st_ino = number;
 	st->st_dev = inodes_dev(in, st->st_dev);
 	if (t) {
 		st->st_atim = t->atime;

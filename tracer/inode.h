@@ -24,6 +24,7 @@ struct inodes {
 	uint64_t next_number, ndevs;
 	struct timespec started; /* real time at which the run began, as file systems count it */
 	struct timespec boot;    /* what is shown instead of any later time of the host */
+	int64_t newest_s;        /* the latest modification time of the host that the run has met */
 };
 
 struct inode_times {
@@ -56,6 +57,8 @@ void inodes_unlinked(struct inodes *in, dev_t dev, ino_t ino);
 /* An inode whose times are kept here got one more name; it lost one that was not its last. */
 void inodes_linked(struct inodes *in, dev_t dev, ino_t ino);
 void inodes_lost_name(struct inodes *in, dev_t dev, ino_t ino);
+/* Notes a file's modification time in `newest_s`. False, and no note, if it is not earlier than the run. */
+bool inodes_met(struct inodes *in, const struct stat *st);
 /* Whether the host changed it after `since` and before the run. */
 bool inodes_host_changed(const struct inodes *in, const struct stat *st, struct timespec since);
 /* Turns the host's stat into what guests see; *btime gets the time of birth (may be NULL). */

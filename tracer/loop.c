@@ -322,13 +322,16 @@ static bool on_stop(struct sim *s, pid_t tid, int status)
 static bool wall_limit_hit(struct sim *s)
 {
 	struct buf where = {0};
+	int64_t now_ms;
 
 	if (told_to_stop)
 		sim_verdict(s, CLASS_HARNESS, "interrupted");
 	if (ticks == s->deadline_seen) /* the clock is a system call here, and most stops come in the same tick */
 		return s->finished;
 	s->deadline_seen = ticks;
-	if (real_ms() < s->deadline_ms)
+	now_ms = real_ms();
+	limits_check_memory(s, now_ms);
+	if (now_ms < s->deadline_ms)
 		return s->finished;
 	if (s->finished)
 		return true;
@@ -501,6 +504,8 @@ void sim_loop(struct sim *s)
 	take_signals();
 	while (!s->finished && !stop_reached(s)) {
 		step(s);
+		limits_check_processes(s);
+		epoch_step(s);
 		if (attention && !s->finished)
 			wall_limit_hit(s);
 	}

@@ -24,6 +24,8 @@ void markup_add(struct buf *out, const char *s, size_t n)
 			buf_adds(out, "&#10;");
 		else if (c < 0x20 && c != '\t')
 			buf_adds(out, "\xef\xbf\xbd");
+		else if (c >= 0xbe && i >= 2 && !memcmp(p + i - 2, "\xef\xbf", 2))
+			buf_addc(out, '\xbd'); /* XML has neither U+FFFE nor U+FFFF */
 		else
 			buf_addc(out, (char)c);
 	}

@@ -212,5 +212,5 @@ int parse_epoch(const char *s, int64_t *seconds, struct err *e)
 			return 0;
 		}
 	}
-	return err_set(e, 0, "not a time since 1970; write 2027-01-01, 2027-01-01T12:00:00Z or @1798761600");
+	return err_set(e, 0, "not a time since 1970; write 2027-01-01, 2027-01-01T12:00:00Z, @1798761600 or now");
 }

@@ -7,46 +7,37 @@
 
 #include "base/mem.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-static void put(int fd, const void *p, size_t n)
+void output_begin(struct sim *s)
 {
-	const char *b = p;
-
-	while (fd >= 0 && n) {
-		ssize_t k = write(fd, b, n);
-		if (k <= 0)
-			return;
-		b += k;
-		n -= (size_t)k;
-	}
+	s->spool.fd = s->cfg->output_fd;
+	echo_init(&s->echo[0], s->cfg->guest_out, s->cfg->echoed[0]);
+	echo_init(&s->echo[1], s->cfg->guest_err, s->cfg->echoed[1]);
 }
 
-static void whole_line(struct sim *s, struct node *nd, const struct proc *p, const char *line, size_t n)
+/* Passes on the line that `part` holds, and empties it. */
+static void whole_line(struct sim *s, struct node *nd, const struct proc *p, struct buf *part, bool continues)
 {
-	int64_t us = sim_elapsed_ns(s) / 1000;
+	struct spool_line line = {sim_elapsed_ns(s), nd->name, NULL, part->len, continues};
 	struct buf b = {0};
-	size_t text;
 
-	buf_addf(&b, "%" PRId64 ".%06" PRId64 "s %s | ", us / 1000000, us % 1000000, nd->name);
-	text = b.len;
-	buf_add(&b, line, n);
-	buf_addc(&b, '\n');
-	buf_add(&s->res->output, b.data, b.len);
-	if (s->cfg->verbose)
-		put(s->cfg->guest_err, b.data, b.len);
-	buf_addc(&b, 0);
-	b.data[b.len - 2] = 0;
-	if (s->has_until && !regexec(&s->until, b.data + text, 0, NULL, 0)) {
+	buf_addc(part, 0);
+	line.text = part->data;
+	part->len = 0;
+	spool_add(&s->spool, &line);
+	if (s->cfg->verbose) {
+		spool_format(&b, &line);
+		echo_write(&s->echo[1], b.data, b.len);
+		buf_clear(&b);
+	}
+	if (s->has_until && !regexec(&s->until, line.text, 0, NULL, 0)) {
 		s->res->matched_output = true;
 		sim_event(s, NULL, "output matched");
 	}
-	trace_output(s, nd, p, b.data + text);
-	stage_output(s, nd, b.data + text);
-	buf_clear(&b);
+	trace_output(s, nd, p, line.text);
+	stage_output(s, nd, line.text);
 }
 
 void output_emit(struct sim *s, struct proc *p, bool err, const void *data, size_t n)
@@ -55,15 +46,18 @@ void output_emit(struct sim *s, struct proc *p, bool err, const void *data, size
 	struct buf *part = &s->partial[nd->index][err];
 	const char *at = data, *end = at + n, *nl;
 
+	if (!limits_allow_output(s, nd, data, n))
+		return;
 	if (!s->cfg->verbose && nd->index == 0)
-		put(err ? s->cfg->guest_err : s->cfg->guest_out, data, n);
-	while ((nl = memchr(at, '\n', (size_t)(end - at)))) {
-		buf_add(part, at, (size_t)(nl - at));
-		whole_line(s, nd, p, part->data ? part->data : "", part->len);
-		buf_reset(part);
-		at = nl + 1;
+		echo_write(&s->echo[err], data, n);
+	while (at < end) {
+		size_t piece = MIN((size_t)(end - at), SPOOL_LINE_MAX - part->len);
+		nl = memchr(at, '\n', piece);
+		buf_add(part, at, nl ? (size_t)(nl - at) : piece);
+		at = nl ? nl + 1 : at + piece;
+		if (nl || part->len == SPOOL_LINE_MAX)
+			whole_line(s, nd, p, part, !nl);
 	}
-	buf_add(part, at, (size_t)(end - at));
 }
 
 void output_finish(struct sim *s)
@@ -72,7 +66,20 @@ void output_finish(struct sim *s)
 		for (int err = 0; err < 2; err++) {
 			struct buf *part = &s->partial[i][err];
 			if (part->len)
-				whole_line(s, s->nodes[i], NULL, part->data, part->len);
+				whole_line(s, s->nodes[i], NULL, part, false);
 			buf_clear(part);
 		}
+}
+
+void output_end(struct sim *s)
+{
+	output_finish(s);
+	spool_flush(&s->spool);
+	if (s->spool.error)
+		buf_addf(&s->res->warnings, "the stored output is incomplete: cannot write to $TMPDIR: %s\n",
+			 strerror(s->spool.error));
+	for (int err = 0; err < 2; err++) {
+		echo_finish(&s->echo[err]);
+		s->res->echoed[err] = s->echo[err].shown;
+	}
 }

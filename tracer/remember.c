@@ -1,7 +1,7 @@
 #include "tracer/remember.h"
 
 #include "base/mem.h"
-#include "tracer/report_run.h"
+#include "tracer/reproduce.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,7 @@
 #include "tracer/report_ci.h"
 
 #include "base/mem.h"
+#include "base/printable.h"
 #include "tracer/markup.h"
 #include "tracer/result.h"
 
@@ -121,17 +122,37 @@ bool junit_close(struct junit *j, int64_t elapsed_ms)
 	return ok;
 }
 
+/* Longer than any run of tildes in the text, which could otherwise close it (CommonMark, "Fenced code blocks"). */
+static void put_fence(FILE *f, const struct buf *text)
+{
+	size_t len = 8;
+
+	for (size_t i = 0, run = 0; i < text->len; i++) {
+		run = text->data[i] == '~' ? run + 1 : 0;
+		len = MAX(len, run + 1);
+	}
+	while (len--)
+		fputc('~', f);
+}
+
 void step_summary(const char *heading, const struct buf *report)
 {
 	const char *path = getenv("GITHUB_STEP_SUMMARY");
-	FILE *f = path && *path ? fopen(path, "ae") : NULL;
+	FILE *f = path && *path ? fopen(path, "ae") : NULL, *text;
 
 	if (!f)
 		return;
-	/* What guests printed may hold a fence of three. */
-	fprintf(f, "### %s\n\n~~~~~~~~text\n", heading);
+	text = printable_stream(f);
+	fputs("### ", text);
+	for (; *heading; heading++)
+		fprintf(text, strchr("\\`*_[]<>&~#$|!", *heading) ? "\\%c" : "%c", *heading == '\n' ? ' ' : *heading);
+	fputs("\n\n", text);
+	put_fence(text, report);
+	fputs("text\n", text);
 	if (report->len)
-		fwrite(report->data, 1, report->len, f);
-	fputs("~~~~~~~~\n\n", f);
+		fwrite(report->data, 1, report->len, text);
+	put_fence(text, report);
+	fputs("\n\n", text);
+	fclose(text);
 	fclose(f);
 }

@@ -1,9 +1,12 @@
 #include "tracer/report_run.h"
 
 #include "base/mem.h"
+#include "base/printable.h"
 #include "tracer/catalog.h"
+#include "tracer/output/report_output.h"
 #include "tracer/report_disk.h"
 #include "tracer/report_links.h"
+#include "tracer/reproduce.h"
 #include "tracer/result.h"
 
 #include <errno.h>
@@ -13,7 +16,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { VERDICT_LINES = 20 };
+enum { VERDICT_LINES = 20, AUTO_NODE_LINES = 10 };
 
 static const char *what_runs(const struct run_options *o)
 {
@@ -26,7 +29,8 @@ int reporter_init(struct reporter *r, const struct run_options *o, bool many, st
 	bool json_stdout = o->json_path && !strcmp(o->json_path, "-");
 
 	/* Standard output carries the JSON alone when it is asked for there. */
-	*r = (struct reporter){.o = o, .out = json_stdout ? stderr : stdout, .many = many};
+	*r = (struct reporter){.o = o, .raw = json_stdout ? stderr : stdout, .many = many};
+	r->out = printable_stream(r->raw);
 	for (size_t i = 0; i < o->scenario.catalog.n; i++) {
 		struct properties ps = {0};
 		if (catalog_path(&ps, o->scenario.catalog.v[i], e) < 0)
@@ -52,15 +56,17 @@ static void hide_progress(struct reporter *r)
 
 void reporter_message(struct reporter *r, const char *fmt, ...)
 {
+	FILE *out = printable_stream(stderr);
 	va_list ap;
 
 	hide_progress(r);
 	fflush(r->out);
-	fputs("simrun: ", stderr);
+	fputs("simrun: ", out);
 	va_start(ap, fmt);
-	vfprintf(stderr, fmt, ap);
+	vfprintf(out, fmt, ap);
 	va_end(ap);
-	fputc('\n', stderr);
+	fputc('\n', out);
+	fclose(out);
 }
 
 static void print_duration(FILE *out, int64_t ms)
@@ -151,6 +157,33 @@ static void print_detail(struct reporter *r, const char *line, size_t n)
 	fprintf(r->out, "  %.*s\n", (int)n, line);
 }
 
+static void print_hint(struct reporter *r, const char *line, size_t n)
+{
+	fprintf(r->out, "hint: %.*s\n", (int)n, line);
+}
+
+static void note_auto_node(struct reporter *r, const char *line, size_t n)
+{
+	char *text = xstrndup(line, n);
+	bool known = false;
+
+	for (size_t i = 0; i < r->auto_nodes.n; i++)
+		known |= !strcmp(r->auto_nodes.v[i], text);
+	if (!known && r->auto_nodes.n < AUTO_NODE_LINES)
+		strvec_add(&r->auto_nodes, text);
+	else if (!known)
+		r->more_auto_nodes = true;
+	free(text);
+}
+
+static void print_auto_nodes(struct reporter *r)
+{
+	for (size_t i = 0; i < r->auto_nodes.n; i++)
+		fprintf(r->out, "listening process became node %s\n", r->auto_nodes.v[i]);
+	if (r->more_auto_nodes)
+		fputs("more listening processes became nodes; -json lists them all\n", r->out);
+}
+
 /* ---- one seed ---- */
 
 static const char *verdict_word(const struct run_result *res)
@@ -187,7 +220,11 @@ static void print_verdict(const struct seed_outcome *o, FILE *out)
 	if (res->horizon && !*class)
 		fputs("  hit the time horizon", out);
 	if (*class)
-		fprintf(out, "  %s: %s", class, res->message);
+		fprintf(out, "  %s: ", class);
+	if (res->cls == CLASS_NONDETERMINISM) /* its message has several lines */
+		fputs(res->message, out);
+	else if (*class)
+		printable_put(out, res->message);
 	else if (res->matched_output)
 		fputs("  output matched", out);
 	else if (o->checked)
@@ -216,49 +253,20 @@ static void report_history(struct reporter *r, const struct run_result *res)
 	      r->out);
 }
 
-void repro_arguments(struct buf *out, const struct run_options *o)
-{
-	if (o->repro.len)
-		buf_add(out, o->repro.data, o->repro.len);
-	/* A program named like a subcommand, or like an option. */
-	if (o->cfg.argv[0] && strchr(o->cfg.argv[0], '/') == NULL)
-		buf_adds(out, "-- ");
-	for (char **a = o->cfg.argv; *a; a++) {
-		if (a != o->cfg.argv)
-			buf_addc(out, ' ');
-		shell_quote(out, *a);
-	}
-}
-
-void repro_command(struct buf *out, const struct run_options *o, uint64_t seed, bool check)
-{
-	shell_quote(out, program_invocation_name);
-	buf_addf(out, " -seed %" PRIu64 " ", seed);
-	if (check)
-		buf_adds(out, "-check ");
-	repro_arguments(out, o);
-	if (out->data[out->len - 1] == ' ') /* options alone: -c names the programs */
-		out->data[--out->len] = 0;
-}
-
-static void print_repro(struct reporter *r, uint64_t seed, enum verdict_class cls)
+static void print_repro(struct reporter *r)
 {
 	struct buf b = {0};
 
-	if (r->again) {
-		fprintf(r->out, "reproduce: %s\n", r->again);
-		return;
-	}
-	if (r->culprit_shrinks) {
+	each_line(r, &r->culprit_hints, print_hint);
+	if (r->culprit_shrinks && !r->again) {
 		shell_quote(&b, program_invocation_name);
-		fprintf(r->out, "which faults it takes: %s shrink seed-%" PRIu64 "%s\n", b.data, seed,
+		fprintf(r->out, "which faults it takes: %s shrink seed-%" PRIu64 "%s\n", b.data, r->culprit,
 			r->o->faults_by_default ? "; -faults none injects none" : "");
-		buf_reset(&b);
+		buf_clear(&b);
 	}
-	/* One run alone does not show that two differ. */
-	repro_command(&b, r->o, seed, r->o->check && cls == CLASS_NONDETERMINISM);
-	fprintf(r->out, "reproduce: %s\n", b.data);
-	buf_clear(&b);
+	/* The user's own words, which a shell must get back unchanged. */
+	fflush(r->out);
+	fprintf(r->raw, "reproduce: %s\n", r->again ? r->again : r->culprit_command.data);
 }
 
 static void note_culprit(struct reporter *r, const struct seed_outcome *o, bool folder)
@@ -268,7 +276,11 @@ static void note_culprit(struct reporter *r, const struct seed_outcome *o, bool 
 	r->has_culprit = true;
 	r->culprit_index = o->index;
 	r->culprit = o->seed;
-	r->culprit_class = o->res.cls;
+	buf_reset(&r->culprit_command);
+	repro_command(&r->culprit_command, r->o, o, NULL);
+	buf_reset(&r->culprit_hints);
+	if (o->res.cls != CLASS_PASS)
+		buf_add(&r->culprit_hints, o->res.hints.data, o->res.hints.len);
 	r->culprit_shrinks = folder && o->res.faults.len && verdict_status(o->res.cls) == STATUS_FAIL;
 }
 
@@ -288,6 +300,7 @@ static void report_alone(struct reporter *r, const struct seed_outcome *o, const
 	report_history(r, &o->res);
 	report_disks(r->out, &o->res.disks, culprit || o->res.stopped ? "the run folder" : NULL);
 	report_links(r->out, &o->res.links);
+	print_auto_nodes(r);
 	each_line(r, &o->res.warnings, print_warning);
 	if ((culprit || o->res.stopped) && o->res.tail.len) {
 		fputs("trace:\n", r->out);
@@ -298,29 +311,10 @@ static void report_alone(struct reporter *r, const struct seed_outcome *o, const
 	if (dir)
 		fprintf(r->out, "run folder: %s\n", dir);
 	if (culprit)
-		print_repro(r, o->seed, o->res.cls);
+		print_repro(r);
 	if (o->as_recorded)
 		fputs("the same run as recorded\n", r->out);
 	print_hash(r, &o->res);
-}
-
-/* A script that fails has most often said why: the last lines of it and its programs. */
-static void print_last_words(const struct run_result *res, FILE *out)
-{
-	enum { LINES = 2 };
-	char *mark = xasprintf("s %s | ", res->node[0] ? res->node : "driver");
-	const char *found[LINES] = {0}, *end = res->output.data + res->output.len;
-	unsigned n = 0;
-
-	for (const char *at = res->output.data, *nl; at && at < end; at = nl + 1) {
-		nl = memchr(at, '\n', (size_t)(end - at));
-		const char *space = memchr(at, ' ', (size_t)(nl - at));
-		if (space && !strncmp(space - 1, mark, strlen(mark)))
-			found[n++ % LINES] = at;
-	}
-	for (unsigned i = n - (n < LINES ? n : LINES); i < n; i++)
-		fprintf(out, "  %.*s\n", (int)strcspn(found[i % LINES], "\n"), found[i % LINES]);
-	free(mark);
 }
 
 /* alike: how many have failed like this one. */
@@ -330,8 +324,8 @@ static void report_among_many(struct reporter *r, const struct seed_outcome *o, 
 
 	each_line(r, &o->res.warnings, note_warning);
 	fault_tally_add(&r->faults, &o->res.faults);
-	if (r->o->cfg.verbose && o->res.output.len)
-		fwrite(o->res.output.data, 1, o->res.output.len, stderr);
+	if (r->o->cfg.verbose)
+		report_all_output(stderr, o->cfg.output_fd);
 	if (!culprit && !r->o->cfg.verbose)
 		return;
 	fflush(stderr);
@@ -341,7 +335,7 @@ static void report_among_many(struct reporter *r, const struct seed_outcome *o, 
 	if (alike > SHOWN_OF_A_GROUP && !r->o->cfg.verbose)
 		return;
 	if (o->res.cls == CLASS_EXIT && !r->o->cfg.verbose)
-		print_last_words(&o->res, r->out);
+		report_last_lines(r->out, o->cfg.output_fd, o->res.node[0] ? o->res.node : "driver");
 	if (dir)
 		fprintf(r->out, "  run folder: %s\n", dir);
 	fputs("  ", r->out);
@@ -386,7 +380,7 @@ static void note_for_others(struct reporter *r, const struct seed_outcome *o, co
 	size_t n = 0;
 	FILE *f;
 
-	repro_command(&command, r->o, o->seed, r->o->check && o->res.cls == CLASS_NONDETERMINISM);
+	repro_command(&command, r->o, o, NULL);
 	junit_seed(&r->junit, o, command.data);
 	page_seed(&r->page, o, dir, command.data, alike);
 	buf_clear(&command);
@@ -406,6 +400,7 @@ void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char 
 	hide_progress(r);
 	alike = note_coverage(r, o->seed, &o->res);
 	note_for_others(r, o, dir, alike);
+	each_line(r, &o->res.auto_nodes, note_auto_node);
 	if (culprit)
 		note_culprit(r, o, dir != NULL);
 	if (r->many) {
@@ -416,6 +411,7 @@ void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char 
 		report_alone(r, o, dir, culprit);
 	}
 	fflush(r->out);
+	fflush(r->raw);
 	if (r->json) {
 		json_t *j = result_json(&o->cfg, o->seed, &o->res);
 		if (dir)
@@ -482,6 +478,7 @@ static void judge_coverage(struct reporter *r, struct sweep_stats *stats)
 static void report_end(struct reporter *r, struct sweep_stats *stats)
 {
 	if (r->many) {
+		print_auto_nodes(r);
 		if (!fault_tally_print(&r->faults, r->out) && wants_faults(r) && stats->done)
 			fprintf(r->out, "no fault was injected in any seed%s\n", nobody_takes_part);
 		coverage_print(&r->coverage, r->out);
@@ -495,22 +492,23 @@ static void report_end(struct reporter *r, struct sweep_stats *stats)
 	if (r->coverage.seeds && r->inconclusive == r->coverage.seeds && stats->status == STATUS_PASS)
 		stats->status = STATUS_UNKNOWN;
 	if (r->many && r->has_culprit)
-		print_repro(r, r->culprit, r->culprit_class);
+		print_repro(r);
 }
 
 /* The same report once more, as text; on the heap, NULL when it could not be made. */
 static char *report_as_text(struct reporter *r, struct sweep_stats *stats)
 {
-	FILE *out = r->out;
+	FILE *out = r->out, *raw = r->raw;
 	char *text = NULL;
 	size_t n = 0;
 
-	r->out = open_memstream(&text, &n);
+	r->raw = r->out = open_memstream(&text, &n);
 	if (r->out) {
 		report_end(r, stats);
 		fclose(r->out);
 	}
 	r->out = out;
+	r->raw = raw;
 	return text;
 }
 
@@ -560,10 +558,14 @@ bool reporter_clear(struct reporter *r)
 	edges_seen_clear(&r->edges);
 	groups_clear(&r->groups);
 	buf_clear(&r->verdicts);
+	buf_clear(&r->culprit_command);
+	buf_clear(&r->culprit_hints);
+	strvec_clear(&r->auto_nodes);
 	ok = junit_close(&r->junit, r->elapsed_ms) && !r->page_lost;
 	if (r->json)
 		ok = ok && !ferror(r->json) && !(r->json == stdout ? fflush(r->json) : fclose(r->json));
-	ok = !fflush(r->out) && !ferror(r->out) && ok;
+	ok = !fclose(r->out) && ok;
+	ok = !fflush(r->raw) && !ferror(r->raw) && ok;
 	*r = (struct reporter){0};
 	return ok;
 }

@@ -23,7 +23,8 @@ struct warning {
 
 struct reporter {
 	const struct run_options *o;
-	FILE *out;             /* for people */
+	FILE *raw;             /* standard output or error */
+	FILE *out;             /* the same, with guests' text escaped: see printable.h */
 	FILE *json;            /* NULL: none */
 	bool many;             /* more than one seed */
 	bool progress;         /* a progress line is wanted */
@@ -43,10 +44,12 @@ struct reporter {
 	int64_t elapsed_ms;
 	struct warning *warnings;
 	size_t nwarnings;
+	struct strvec auto_nodes; /* the first that any seed had */
+	bool more_auto_nodes;
 	const char *again;     /* the command that reproduces, when it is not made from the options; NULL */
 	bool has_culprit;      /* a seed that did not pass, or was looked for; of the one that comes first: */
 	uint64_t culprit_index, culprit;
-	enum verdict_class culprit_class;
+	struct buf culprit_command, culprit_hints;
 	bool culprit_shrinks;  /* faults had a part in it, and it has a run folder */
 };
 
@@ -61,10 +64,5 @@ void reporter_end(struct reporter *r, struct sweep_stats *stats);
 void reporter_message(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Closes; false when output was lost (a full disk). */
 bool reporter_clear(struct reporter *r);
-
-/* "simrun -seed 7 -faults crash ./cluster.sh"; check: with -check. */
-void repro_command(struct buf *out, const struct run_options *o, uint64_t seed, bool check);
-/* What of it is the same for every seed: "-faults crash ./cluster.sh". */
-void repro_arguments(struct buf *out, const struct run_options *o);
 
 #endif

@@ -29,6 +29,7 @@ static const struct {
 	[CLASS_OUTPUT] = {"output", STATUS_FAIL},
 	/* The run says nothing about what it was to test: neither pass nor failure. */
 	[CLASS_SETUP] = {"harness", STATUS_UNKNOWN},
+	[CLASS_LIMIT] = {"limit", STATUS_FAIL},
 };
 
 const char *verdict_class_name(enum verdict_class c)
@@ -39,6 +40,13 @@ const char *verdict_class_name(enum verdict_class c)
 enum exit_status verdict_status(enum verdict_class c)
 {
 	return classes[c].status;
+}
+
+bool verdict_by_host(const struct run_result *r)
+{
+	bool by_size = r->cls == CLASS_LIMIT && (r->limit == LIMIT_MEMORY || r->limit == LIMIT_FILES);
+
+	return r->cls == CLASS_HARNESS || r->cls == CLASS_TIMEOUT || by_size;
 }
 
 const char *verdict_name(enum verdict_class c)
@@ -70,13 +78,13 @@ struct head {
 	struct run_result r;
 };
 
-enum { NBUFS = 21 };
+enum { NBUFS = 20 };
 
 /* The buffers of a result, in the order of the message. */
 static void bufs_of(struct run_result *r, struct buf *b[NBUFS])
 {
 	b[0] = &r->warnings;
-	b[1] = &r->output;
+	b[1] = &r->auto_nodes;
 	b[2] = &r->plan;
 	b[3] = &r->recorded;
 	b[4] = &r->digests;
@@ -95,7 +103,6 @@ static void bufs_of(struct run_result *r, struct buf *b[NBUFS])
 	b[17] = &r->edges;
 	b[18] = &r->lost;
 	b[19] = &r->hints;
-	b[20] = &r->auto_nodes;
 }
 
 static void put(struct buf *out, const void *p, uint64_t n)
@@ -290,6 +297,9 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	json_object_set_new(j, "host_calls", json_integer((json_int_t)r->calls));
 	json_object_set_new(j, "determinism_hash", json_hash(r->hash));
 	json_object_set_new(j, "sched", json_string(sched_policy_name(sched_policy_for(cfg->sched, seed))));
+	json_object_set_new(j, "epoch_s", json_integer(cfg->epoch_s));
+	if (r->cls == CLASS_LIMIT)
+		json_object_set_new(j, "limit", json_string(limit_name(r->limit)));
 	if (*r->node)
 		json_object_set_new(j, "node", json_bytes(r->node, strlen(r->node)));
 	if (*r->group)

@@ -13,6 +13,8 @@
 /* "deadlock"; empty for a run that passed. */
 const char *verdict_class_name(enum verdict_class c);
 enum exit_status verdict_status(enum verdict_class c);
+/* Whether the host decided where the run ended, so that its hash cannot be compared with another run's. */
+bool verdict_by_host(const struct run_result *r);
 /* "pass", "fail", "unknown", "unrepeatable", "timeout", "error". */
 const char *verdict_name(enum verdict_class c);
 

@@ -6,7 +6,9 @@
 #include "base/err.h"
 #include "base/map.h"
 #include "fsfaults/disk.h"
+#include "tracer/limits/limits.h"
 #include "tracer/oplog.h"
+#include "tracer/output/echo.h"
 #include "tracer/preempt.h"
 #include "tracer/sites.h"
 #include "vclock/sched.h"
@@ -33,6 +35,8 @@ struct run_config {
 	enum preempt_level preempt; /* switches between calls */
 	enum disk_profile disk;     /* the file system that nodes keep their files on */
 	int64_t epoch_s;         /* CLOCK_REALTIME at boot, seconds since 1970; the seeded fraction is added */
+	bool epoch_follows;      /* a newer file of the host ends the run with run_result.later_epoch_s */
+	struct run_limits limits;
 	const char *at;          /* -at DIR, NULL: real path */
 	const char *const *hidden; /* files that are not in the view, NULL-terminated; NULL: all are */
 	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
@@ -49,6 +53,8 @@ struct run_config {
 	const char *pcap;        /* folder of the captures, absolute; NULL: none */
 	int trace_fd;            /* where trace lines go, -1 with TRACE_OFF */
 	int guest_out, guest_err; /* where the driver's output is copied while it runs, -1: nowhere */
+	struct echoed echoed[2]; /* what they got from an earlier attempt at this seed */
+	int output_fd;           /* the spool of what all guests print, -1: none */
 	bool verbose;            /* -v: "12.345678s node | line" on guest_err for every node */
 	uint64_t record_from, record_to; /* call numbers to record as text (divergence search); 0,0: none */
 	const char *until_output; /* regex: stop when a line of output matches; NULL: none */
@@ -67,7 +73,7 @@ struct run_config {
 
 enum verdict_class { CLASS_PASS, CLASS_EXIT, CLASS_DEADLOCK, CLASS_CRASH, CLASS_TIMEOUT, CLASS_UNKNOWN, CLASS_HARNESS,
 	             CLASS_NONDETERMINISM, CLASS_UNREPEATABLE, CLASS_ASSERT, CLASS_PROPERTY, CLASS_LINEARIZABILITY,
-	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, VERDICT_CLASSES };
+	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, CLASS_LIMIT, VERDICT_CLASSES };
 
 struct run_result {
 	enum verdict_class cls;
@@ -83,7 +89,6 @@ struct run_result {
 	struct buf warnings;     /* one per line: "refused ioctl 0x5413 on tcp (12 times)" */
 	struct buf hints;        /* likely causes of a failure, one per line; shown only if the run fails; owned */
 	struct buf auto_nodes;   /* "NODE: COMMAND" of each process that became a node by listening, one per line; owned */
-	struct buf output;       /* everything the processes wrote, prefixed lines as with -v; owned */
 	struct buf plan;         /* JSON of the faults applied, with their effects; owned */
 	struct buf faults;       /* "KIND applied effective", one per line; owned */
 	struct buf idle_faults;  /* names of faults that did nothing, one per line; owned */
@@ -111,6 +116,9 @@ struct run_result {
 	struct buf tail;         /* the trace's last lines, for people; owned */
 	bool again;              /* the run was broken off, to be made again with one more site counted: */
 	struct site site;
+	int64_t later_epoch_s;   /* the run met a newer file and must be repeated with this date; 0: no */
+	struct echoed echoed[2];
+	enum limit_kind limit;   /* with CLASS_LIMIT: the one that was exceeded */
 	int64_t budget_asked;    /* the greatest number given to simrun_budget; -1: it was never called */
 };
 

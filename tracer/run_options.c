@@ -1,6 +1,7 @@
 #include "tracer/run_options.h"
 
 #include "base/mem.h"
+#include "tracer/epoch/epoch.h"
 #include "tracer/hidden.h"
 #include "tracer/judge.h"
 
@@ -197,8 +198,30 @@ static int set_disk(void *to, const char *v, struct err *e)
 
 static int set_epoch(void *to, const char *v, struct err *e)
 {
+	struct run_options *o = to;
+
+	o->epoch_given = true;
+	o->epoch_now = !strcmp(v, "now");
+	if (o->epoch_now)
+		o->cfg.epoch_s = epoch_now();
+	return o->epoch_now ? 0 : parse_epoch(v, &o->cfg.epoch_s, e);
+}
+
+/* For tests: the earliest default date, in place of 2027-01-01. */
+static int set_debug_epoch(void *to, const char *v, struct err *e)
+{
 	return parse_epoch(v, &((struct run_options *)to)->cfg.epoch_s, e);
 }
+
+#define LIMIT_SETTER(name, kind) \
+	static int name(void *to, const char *v, struct err *e) \
+	{ \
+		return limits_set(&((struct run_options *)to)->cfg.limits, kind, v, e); \
+	}
+LIMIT_SETTER(set_max_memory, LIMIT_MEMORY)
+LIMIT_SETTER(set_max_files, LIMIT_FILES)
+LIMIT_SETTER(set_max_output, LIMIT_OUTPUT)
+LIMIT_SETTER(set_max_processes, LIMIT_PROCESSES)
 
 static int set_at(void *to, const char *v, struct err *e)
 {
@@ -459,7 +482,8 @@ const struct option run_option_table[] = {
 	 "that the disk can be in then", set_explore},
 	{"disk", "ext4|xfs|btrfs|posix", OPTION_REPRO,
 	 "the file system that nodes have, which decides what a loss\nof power leaves (-faults power); default ext4", set_disk},
-	{"epoch", "T", OPTION_REPRO, "the date at which runs start; default 2027-01-01", set_epoch},
+	{"epoch", "T", OPTION_REPRO,
+	 "the date at which runs start, or now; default 2027-01-01, or\nthe first full hour after the newest file that the run reads", set_epoch},
 	{"at", "DIR", OPTION_REPRO, "where guests see the current directory; default: where\nit is", set_at},
 	{"hide", "PATH", OPTION_REPRO, "guests do not see this file or directory of the machine, as\none that changes meanwhile", set_hide},
 	{"env", "K[=V]", OPTION_REPRO, "pass a variable to the guests, as set here or as V", set_env},
@@ -468,6 +492,14 @@ const struct option run_option_table[] = {
 	 "which unnamed processes become nodes when they listen: those\nthat can be restarted (default), or all", set_auto_nodes},
 	{"cpus", "N", OPTION_REPRO, "the number of CPUs that guests see; default 2", set_cpus},
 	{"timeout", "D", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK, "limit of real time for each run; default 10m", set_timeout},
+	{"max-memory", "SIZE", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
+	 "limit on the memory of each run, or none; default: half of\nthe machine's, divided by -j", set_max_memory},
+	{"max-files", "SIZE", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
+	 "limit on the files that a run writes; default: a quarter of\nthe machine's memory, divided by -j", set_max_files},
+	{"max-output", "SIZE", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
+	 "limit on what a run prints; default: at most 512M", set_max_output},
+	{"max-processes", "N", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
+	 "limit on a run's processes and threads; default: at most 32768", set_max_processes},
 	{"json", "FILE", OPTION_REPLAY | OPTION_SHRINK, "write one JSON object a seed; - is standard output", set_json},
 	{"junit", "FILE", 0, "write the results as JUnit's XML", set_junit},
 	{"html", "FILE", 0, "write the report as a page for a browser", set_html},
@@ -478,6 +510,7 @@ const struct option run_option_table[] = {
 	{"keep", NULL, 0, "keep the run folder of passing runs too", set_keep},
 	{"v", NULL, OPTION_REPLAY | OPTION_SHRINK, "show what every node prints, with virtual times", set_verbose},
 	{"q", NULL, OPTION_REPLAY | OPTION_SHRINK, "show nothing that guests print", set_quiet},
+	{"debug-epoch", "T", OPTION_HIDDEN, "", set_debug_epoch},
 	{"debug-leak", "N", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_leak},
 	{"debug-stores", "compare|verify", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_stores},
 	OPTIONS_END,
@@ -488,7 +521,7 @@ void run_options_init(struct run_options *o)
 	*o = (struct run_options){
 		.cfg = {
 			.sched = SCHED_POLICY_AUTO,
-			.epoch_s = 1798761600, /* 2027-01-01T00:00:00Z: later than any file of a current host */
+			.epoch_s = EPOCH_EARLIEST_DEFAULT,
 			.auto_nodes = AUTO_NODES_RESTARTABLE,
 			.builtin_tool = 1,
 			.cpus = 2,
@@ -498,6 +531,7 @@ void run_options_init(struct run_options *o)
 			.pin_cpu = -1,
 			.trace = TRACE_EVENTS,
 			.trace_fd = -1,
+			.output_fd = -1,
 			.guest_out = -1,
 			.guest_err = -1,
 		},
@@ -551,5 +585,10 @@ int run_options_parse(struct run_options *o, int argc, char **argv, struct err *
 		guestenv_inherit(&o->env_added, environ);
 	o->env = guestenv_make(&o->env_added, environ);
 	o->cfg.env = (const char *const *)o->env.v;
+	o->env_from_caller = true;
+	o->cfg.epoch_follows = !o->epoch_given;
+	if (o->cfg.epoch_follows)
+		o->cfg.epoch_s = epoch_estimate(&o->cfg, (const char *const *)o->hidden.v, o->scenario_path);
+	limits_default(&o->cfg.limits, host_capacity(), o->explore ? o->jobs : MIN(o->jobs, seeds_count(&o->seeds)));
 	return 0;
 }

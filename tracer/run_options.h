@@ -41,6 +41,8 @@ struct run_options {
 	struct fault_config faults; /* cfg.faults, when there is something */
 	bool faults_said;      /* by -faults or -fault, not only by the file of -c */
 	bool timeout_given;
+	bool epoch_given, epoch_now; /* -epoch; with the value "now" */
+	bool env_from_caller;  /* `env` was made from this process's environment, not read from a run directory */
 	bool faults_by_default; /* nobody said which */
 	struct buf repro;      /* the options that change a run, but -seed; quoted, each followed by a space */
 };

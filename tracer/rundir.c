@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "tracer/fault_config.h"
+#include "tracer/output/spool.h"
 #include "tracer/result.h"
 #include "tracer/scenario.h"
 
@@ -53,7 +54,7 @@ static json_t *preempt_json(const struct run_config *cfg)
 
 static json_t *config_json(const struct run_config *cfg)
 {
-	json_t *j = json_object(), *scenario;
+	json_t *j = json_object(), *scenario, *limits = limits_json(&cfg->limits);
 
 	json_object_set_new(j, "preempt", json_string(preempt_name(cfg->preempt)));
 	if (cfg->preempt != PREEMPT_OFF)
@@ -71,6 +72,8 @@ static json_t *config_json(const struct run_config *cfg)
 		json_object_set_new(j, "scenario", scenario);
 	if (cfg->auto_nodes != AUTO_NODES_LISTENERS)
 		json_object_set_new(j, "auto_nodes", json_string(auto_nodes_name(cfg->auto_nodes)));
+	if (limits)
+		json_object_set_new(j, "limits", limits);
 	if (cfg->builtin_tool)
 		json_object_set_new(j, "builtin_tool", json_integer(cfg->builtin_tool));
 	if (cfg->at)
@@ -176,73 +179,70 @@ static int write_json_at(int dir, const char *name, const json_t *j, struct err 
 	return rc;
 }
 
-/*
- * The part of an output line behind its node, "12.345678s n1 | text"; NULL when it has none. Node names may hold
- * anything but a line's end, so what could leave the folder is replaced.
- */
-static const char *split_output(const char *line, const char *end, char *node, size_t size)
-{
-	const char *name = memchr(line, ' ', (size_t)(end - line)), *bar;
-	size_t n;
+/* The files of output/, one for each node. */
+struct node_files {
+	int dir;
+	FILE *file;
+	char name[128]; /* of the open one */
+	struct err *e;
+};
 
-	if (!name)
-		return NULL;
-	name++;
-	bar = memmem(name, (size_t)(end - name), " | ", 3);
-	if (!bar || bar == name)
-		return NULL;
-	n = MIN((size_t)(bar - name), size - 1);
-	for (size_t i = 0; i < n; i++)
-		node[i] = name[i] == '/' ? '_' : name[i];
-	node[n] = 0;
-	if (node[0] == '.')
-		node[0] = '_';
-	return bar + 3;
+static int close_node_file(struct node_files *to)
+{
+	bool failed = to->file && (ferror(to->file) | fclose(to->file));
+
+	to->file = NULL;
+	return failed ? err_set(to->e, errno, "cannot write output/%s", to->name) : 0;
 }
 
-/* The lines of each node into a file of its own; `out` is the folder of these files. */
-static int split_by_node(int out, const struct buf *output, struct err *e)
+/* Node names may hold anything but a line's end, so what could leave the folder is replaced. */
+static int add_node_line(void *ctx, const struct spool_line *line)
 {
-	char node[128], open_node[128] = "";
-	int fd = -1, rc = 0;
+	struct node_files *to = ctx;
+	char name[sizeof to->name];
 
-	for (size_t at = 0; !rc && at < output->len;) {
-		const char *line = output->data + at, *end = memchr(line, '\n', output->len - at), *text;
-		end = end ? end + 1 : output->data + output->len;
-		at = (size_t)(end - output->data);
-		text = split_output(line, end, node, sizeof node);
-		if (!text)
-			continue;
-		if (fd < 0 || strcmp(node, open_node)) {
-			if (fd >= 0)
-				close(fd);
-			fd = openat(out, node, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-			if (fd < 0)
-				return err_set(e, errno, "cannot create output/%s", node);
-			strcpy(open_node, node);
-		}
-		rc = write_all(fd, text, (size_t)(end - text), e);
+	snprintf(name, sizeof name, "%s", line->node);
+	for (char *slash = name; (slash = strchr(slash, '/'));)
+		*slash = '_';
+	if (name[0] == '.')
+		name[0] = '_';
+	if (!to->file || strcmp(name, to->name)) {
+		int fd;
+		if (close_node_file(to) < 0)
+			return -1;
+		strcpy(to->name, name);
+		fd = openat(to->dir, name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
+		if (fd < 0 || !(to->file = fdopen(fd, "a")))
+			return err_set(to->e, errno, "cannot create output/%s", name);
 	}
-	if (fd >= 0)
-		close(fd);
-	return rc;
+	fwrite(line->text, 1, line->len, to->file);
+	if (!line->continues)
+		fputc('\n', to->file);
+	return 0;
 }
 
-static int write_output(int dir, const struct buf *output, struct err *e)
+/* A sweep in which every seed exceeds the limit on output must not fill the disk with run directories. */
+static uint64_t bytes_kept(const struct run_result *res)
 {
-	int out, rc;
+	return res->cls == CLASS_LIMIT && res->limit == LIMIT_OUTPUT ? RUNDIR_RUNAWAY_BYTES : UINT64_MAX;
+}
 
-	if (mkdirat(dir, "output", 0777) < 0 || (out = openat(dir, "output", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
+static int write_output(int dir, int spool, uint64_t last_bytes, struct err *e)
+{
+	struct node_files to = {.e = e};
+	int rc;
+
+	if (mkdirat(dir, "output", 0777) < 0 || (to.dir = openat(dir, "output", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
 		return err_set(e, errno, "cannot create output");
-	rc = split_by_node(out, output, e);
-	close(out);
+	rc = spool_each(spool, last_bytes, add_node_line, &to);
+	rc |= close_node_file(&to);
+	close(to.dir);
 	return rc;
 }
 
-int copy_file(int from, int to, struct err *e)
+int copy_file(int from, off_t at, int to, struct err *e)
 {
 	char chunk[65536];
-	off_t at = 0;
 	ssize_t n;
 
 	while ((n = pread(from, chunk, sizeof chunk, at)) > 0) {
@@ -360,7 +360,23 @@ int rundir_begin(const char *path, const json_t *header, struct err *e)
 	return rc;
 }
 
-static int write_trace(int dir, int trace_fd, struct err *e)
+/* The offset of the first whole line within the last bytes of a file. */
+static off_t last_lines(int fd, uint64_t last_bytes)
+{
+	off_t size = lseek(fd, 0, SEEK_END), at = size - (off_t)last_bytes;
+	char chunk[4096];
+
+	if ((uint64_t)size <= last_bytes)
+		return 0;
+	for (ssize_t n; (n = pread(fd, chunk, sizeof chunk, at)) > 0; at += n) {
+		const char *nl = memchr(chunk, '\n', (size_t)n);
+		if (nl)
+			return at + (nl - chunk) + 1;
+	}
+	return size;
+}
+
+static int write_trace(int dir, int trace_fd, uint64_t last_bytes, struct err *e)
 {
 	int fd, rc;
 
@@ -369,7 +385,7 @@ static int write_trace(int dir, int trace_fd, struct err *e)
 	fd = openat(dir, "trace.jsonl", O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
 	if (fd < 0)
 		return err_set(e, errno, "cannot create trace.jsonl");
-	rc = copy_file(trace_fd, fd, e);
+	rc = copy_file(trace_fd, last_lines(trace_fd, last_bytes), fd, e);
 	close(fd);
 	return rc;
 }
@@ -423,7 +439,8 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 	if (dir >= 0) {
 		json_object_set_new(header, "binaries", binaries_json(&res->digests));
 		rc = write_json_at(dir, "run.json", header, e) < 0 || write_plan(dir, &res->plan, e) < 0 ||
-				     write_trace(dir, trace_fd, e) < 0 || write_output(dir, &res->output, e) < 0 ||
+				     write_trace(dir, trace_fd, bytes_kept(res), e) < 0 ||
+				     write_output(dir, cfg->output_fd, bytes_kept(res), e) < 0 ||
 				     write_history(dir, res, e) < 0 || write_lost(dir, &res->lost, e) < 0 ||
 				     write_result(dir, cfg, res, e) < 0
 			     ? -1

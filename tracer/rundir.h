@@ -17,6 +17,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* What a run directory keeps of the end of the output and of the trace when the limit on output was exceeded. */
+enum { RUNDIR_RUNAWAY_BYTES = 4 << 20 };
+
 /* The path of a seed's folder, relative to the launch directory. Heap. */
 char *rundir_path(uint64_t seed);
 /* What run.json says before the run. The caller releases it. */
@@ -38,6 +41,7 @@ struct rundir_record {
 	bool has_result;   /* result.json was there; then: */
 	uint64_t hash, calls;
 	char *cls;         /* the name of its class, "" when it passed */
+	bool by_host;      /* a limit on memory or files ended it, at a point that a replay need not hit again */
 	int64_t history_fails_ns; /* as in struct run_result */
 	struct strvec binaries; /* "path digest" */
 	struct sites sites;
@@ -51,7 +55,7 @@ void rundir_record_clear(struct rundir_record *rec);
 
 /* A file without a name, for a trace that may not be wanted in the end. -1 with *e. */
 int unnamed_file(struct err *e);
-/* Appends all of the file `from` to the descriptor `to`. */
-int copy_file(int from, int to, struct err *e);
+/* Appends the file `from`, from offset `at` on, to the descriptor `to`. */
+int copy_file(int from, off_t at, int to, struct err *e);
 
 #endif

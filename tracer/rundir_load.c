@@ -170,7 +170,7 @@ static int get_later_options(const json_t *j, struct run_config *cfg, struct err
 	if (json_object_get(j, "builtin_tool") && get_int(j, "builtin_tool", 0, 1, &tool, e) < 0)
 		return -1;
 	cfg->builtin_tool = (unsigned)tool;
-	return 0;
+	return limits_from_json(&cfg->limits, json_object_get(j, "limits"), e) < 0 ? err_wrap(e, "run.json: limits") : 0;
 }
 
 static int get_config(const json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e)
@@ -225,6 +225,7 @@ static void load_result(const char *dir, struct rundir_record *rec)
 	json_t *j = load_json(dir, "result.json", &ignored);
 	const char *hash = json_string_value(json_object_get(j, "determinism_hash"));
 	const char *class = json_string_value(json_object_get(j, "class"));
+	const char *limit = json_string_value(json_object_get(j, "limit"));
 	char *end;
 
 	if (hash) {
@@ -232,6 +233,7 @@ static void load_result(const char *dir, struct rundir_record *rec)
 		rec->calls = (uint64_t)json_integer_value(json_object_get(j, "host_calls"));
 		rec->has_result = !*end;
 		rec->cls = xstrdup(class ? class : "");
+		rec->by_host = limit && (!strcmp(limit, limit_name(LIMIT_MEMORY)) || !strcmp(limit, limit_name(LIMIT_FILES)));
 		rec->history_fails_ns = json_integer_value(json_object_get(j, "history_fails_ns"));
 	}
 	json_decref(j);

@@ -20,6 +20,7 @@ struct seed_files {
 	json_t *header; /* run.json, made up before the first guest starts */
 	char *pcap;     /* the folder of its captures, or NULL */
 	int trace_fd;   /* an unnamed file, or the runner's trace_file, or -1 */
+	int output_fd;  /* the spool, an unnamed file; or -1 */
 };
 
 static int open_trace(struct runner *r, struct err *e)
@@ -56,7 +57,7 @@ static void set_output(const struct runner *r, struct run_config *cfg)
 	/* Of several runs only what the report says is shown. */
 	if (r->many || r->o->quiet)
 		return;
-	cfg->guest_out = fileno(r->reporter.out);
+	cfg->guest_out = fileno(r->reporter.raw);
 	cfg->guest_err = STDERR_FILENO;
 }
 
@@ -84,6 +85,10 @@ static void begin(void *ctx, struct run_config *cfg, void **user)
 	else if (cfg->trace != TRACE_OFF && (r->folders || r->trace_file >= 0) && (f->trace_fd = unnamed_file(&e)) < 0)
 		reporter_message(&r->reporter, "no trace of seed %llu: %s", (unsigned long long)cfg->seed, e.msg);
 	cfg->trace_fd = f->trace_fd;
+	f->output_fd = -1;
+	if ((r->folders || r->many) && (f->output_fd = unnamed_file(&e)) < 0)
+		reporter_message(&r->reporter, "no output of seed %llu: %s", (unsigned long long)cfg->seed, e.msg);
+	cfg->output_fd = f->output_fd;
 	if (f->trace_fd < 0)
 		cfg->trace = TRACE_OFF;
 	if (cfg->pcap && r->many)
@@ -91,10 +96,8 @@ static void begin(void *ctx, struct run_config *cfg, void **user)
 	*user = f;
 }
 
-static void again(void *ctx, struct run_config *cfg, void *user, const struct site *site)
+static void note_site(struct runner *r, const struct run_config *cfg, const struct site *site)
 {
-	struct runner *r = ctx;
-	struct seed_files *f = user;
 	struct err e = {0};
 
 	sites_add(&r->sites, site);
@@ -102,6 +105,17 @@ static void again(void *ctx, struct run_config *cfg, void *user, const struct si
 		reporter_message(&r->reporter, "%s", e.msg);
 	reporter_message(&r->reporter, "seed %llu starts again: a thread goes round in a loop without a call, at %s+0x%llx, noted in "
 			 RUNDIR_PARENT "/sites.json", (unsigned long long)cfg->seed, site->file, (unsigned long long)site->offset);
+}
+
+static void again(void *ctx, struct run_config *cfg, void *user, const struct site *site)
+{
+	struct runner *r = ctx;
+	struct seed_files *f = user;
+
+	if (site)
+		note_site(r, cfg, site);
+	if (f->output_fd >= 0 && ftruncate(f->output_fd, 0) < 0)
+		reporter_message(&r->reporter, "cannot discard the output of the first attempt: %s", strerror(errno));
 	json_decref(f->header);
 	f->header = rundir_header(cfg);
 	if (f->trace_fd >= 0 && ftruncate(f->trace_fd, 0) < 0)
@@ -112,6 +126,8 @@ static void release(const struct runner *r, struct seed_files *f)
 {
 	if (f->trace_fd >= 0 && f->trace_fd != r->trace_file)
 		close(f->trace_fd);
+	if (f->output_fd >= 0)
+		close(f->output_fd);
 	json_decref(f->header);
 	free(f->pcap);
 	free(f);
@@ -149,8 +165,10 @@ static void done(void *ctx, struct seed_outcome *o, const struct sweep_stats *st
 	    remember_seed(r->o, o->seed, verdict_status(o->res.cls) != STATUS_PASS, &e) < 0)
 		reporter_message(&r->reporter, "%s", e.msg);
 	if (r->trace_file >= 0 && f->trace_fd >= 0 && f->trace_fd != r->trace_file &&
-	    copy_file(f->trace_fd, r->trace_file, &e) < 0)
+	    copy_file(f->trace_fd, 0, r->trace_file, &e) < 0)
 		reporter_message(&r->reporter, "%s: %s", r->o->trace_path, e.msg);
+	if (o->res.cls != CLASS_PASS && r->o->env_from_caller)
+		guestenv_hint_dropped(&o->res.hints, r->o->env.v, environ);
 	dir = keep_folder(r, o, f);
 	reporter_seed(&r->reporter, o, dir);
 	free(dir);

@@ -101,6 +101,8 @@ void sim_warn(struct sim *s, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof text, fmt, ap);
 	va_end(ap);
+	for (char *nl = text; (nl = strchr(nl, '\n'));) /* a file's name may hold one */
+		*nl = ' ';
 	for (size_t i = 0; i < s->nrefusals; i++)
 		if (!strcmp(s->refusals[i].text, text)) {
 			s->refusals[i].count++;
@@ -320,6 +322,7 @@ static int start(struct sim *s, struct err *e)
 	    filter_build(&s->filter, faults_notify(s), e) < 0)
 		return -1;
 	pin(s);
+	limits_begin(s);
 	init_kernel(s);
 	s->notif = xcalloc(1, sizeof *s->notif);
 	if (pcap_begin(s, e) < 0 || enter_view(s, e) < 0)
@@ -395,7 +398,7 @@ static void judge(struct sim *s)
 {
 	struct buf note = {0};
 
-	if (s->cfg->unjudged || s->res->cls != CLASS_PASS || s->res->stopped)
+	if (s->cfg->unjudged || s->res->cls != CLASS_PASS || s->res->stopped || s->res->later_epoch_s)
 		return;
 	judge_history(s->cfg->scenario, s->res, &note);
 	if (note.len)
@@ -421,10 +424,13 @@ int run_seed(const struct run_config *cfg, struct run_result *res, struct err *e
 	s->cfg = cfg;
 	s->res = res;
 	s->listener = -1;
+	output_begin(s);
 	rc = start(s, e);
 	if (!rc) {
 		sim_loop(s);
-		output_finish(s);
+		limits_end(s);
+		output_end(s);
+		epoch_end(s);
 		pcap_end(s);
 		fill_result(s);
 		if (res->cls == CLASS_HARNESS)

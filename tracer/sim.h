@@ -10,6 +10,9 @@
 #include "kernel/task.h"
 #include "tracer/digest.h"
 #include "tracer/edges.h"
+#include "tracer/epoch/follow.h"
+#include "tracer/limits/enforce.h"
+#include "tracer/output/spool.h"
 #include "tracer/run.h"
 #include "tracer/switches.h"
 #include "tracer/task.h"
@@ -131,6 +134,10 @@ struct sim {
 	bool event_seen;             /* until_event matched */
 	struct buf bytes;            /* bytes of the present call, for -trace bytes */
 	struct buf (*partial)[2];    /* unfinished line of each node's output and error */
+	struct echo echo[2];         /* the command's standard output and error */
+	struct spool_writer spool;
+	struct limit_usage usage;
+	struct epoch_watch epoch;
 	struct vfs *vfs;             /* files of the view: inode numbers, times, locks */
 	uint64_t files_changed;      /* counts calls that may have changed a file's data; files_shared: stores may at any time */
 	int64_t reads_before;        /* clock_page.reads when the thread was resumed */
@@ -174,7 +181,9 @@ int64_t real_ms(void); /* by a raw system call: the supervisor may not read the 
 
 /* output.c: what guests print. `ctx` of the sinks is the sim. */
 void output_emit(struct sim *s, struct proc *p, bool err, const void *buf, size_t n);
+void output_begin(struct sim *s);
 void output_finish(struct sim *s);
+void output_end(struct sim *s);
 
 /* trace.c */
 bool trace_wants(const struct sim *s, enum trace_level l);

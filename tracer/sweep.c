@@ -24,6 +24,7 @@
 enum {
 	PROGRESS_MS = 250,
 	AGAIN_MAX = 16,    /* how often a seed is started again for a thread that waits in a loop */
+	LATER_MAX = 32,    /* how often a seed is started again with a later date */
 	GRACE_S = 20,      /* that a supervisor gets to stop by itself when its limit of real time is reached */
 	LAST_WAIT_MS = 5000, /* for the processes of ended runs to be gone */
 };
@@ -45,6 +46,7 @@ struct job {
 	struct sites sites;    /* what cfg.sites points to */
 	int trace;             /* of RUN_AGAIN, a memfd; -1: none */
 	unsigned again;        /* times that the seed was started again with one more */
+	unsigned later;        /* and with a later date */
 };
 
 struct state {
@@ -89,7 +91,8 @@ static int start_phase(struct state *st, struct job *j, enum phase phase, struct
 	j->phase = phase;
 	if (phase != RUN_FIRST) {
 		/* Only the first run is seen. */
-		cfg.guest_out = cfg.guest_err = cfg.trace_fd = -1;
+		cfg.guest_out = cfg.guest_err = cfg.trace_fd = cfg.output_fd = -1;
+		cfg.epoch_follows = false;
 		cfg.trace = TRACE_OFF;
 		cfg.pcap = NULL;
 		cfg.verbose = false;
@@ -124,7 +127,7 @@ static int start_seed(struct state *st, struct job *j, struct err *e)
 	j->cfg.find_sites = true;
 	if (!j->cfg.since.tv_sec) /* else it is a replay's */
 		clock_gettime(CLOCK_REALTIME, &j->cfg.since);
-	j->again = 0;
+	j->again = j->later = 0;
 	j->trace = -1;
 	j->user = NULL;
 	st->s->begin(st->s->ctx, &j->cfg, &j->user);
@@ -222,10 +225,23 @@ static int start_again(struct state *st, struct job *j, struct err *e)
 	struct site site = j->res[j->phase].site;
 
 	sites_add(&j->sites, &site);
+	memset(j->cfg.echoed, 0, sizeof j->cfg.echoed);
 	clear_results(j);
 	j->cfg.find_sites = ++j->again < AGAIN_MAX && j->sites.n < SITES_MAX;
 	if (st->s->again)
 		st->s->again(st->s->ctx, &j->cfg, j->user, &site);
+	return start_phase(st, j, RUN_FIRST, e);
+}
+
+/* The run met a file that is newer than its date: the seed from its start, with a later one. */
+static int start_later(struct state *st, struct job *j, struct err *e)
+{
+	j->cfg.epoch_s = j->res[RUN_FIRST].later_epoch_s;
+	j->cfg.epoch_follows = ++j->later < LATER_MAX;
+	memcpy(j->cfg.echoed, j->res[RUN_FIRST].echoed, sizeof j->cfg.echoed);
+	clear_results(j);
+	if (st->s->again)
+		st->s->again(st->s->ctx, &j->cfg, j->user, NULL);
 	return start_phase(st, j, RUN_FIRST, e);
 }
 
@@ -242,9 +258,10 @@ static int next_phase(struct state *st, struct job *j, struct err *e)
 	}
 	if (res->again)
 		return start_again(st, j, e);
+	if (res->later_epoch_s)
+		return start_later(st, j, e);
 	/* Where real time or simrun itself ended a run, there is nothing to compare. */
-	if (!st->s->check || res->cls == CLASS_HARNESS || res->cls == CLASS_TIMEOUT ||
-	    recordings_differ(j) || j->phase == RECORD_LAST) {
+	if (!st->s->check || verdict_by_host(res) || recordings_differ(j) || j->phase == RECORD_LAST) {
 		finish_seed(st, j);
 		return 0;
 	}

@@ -51,7 +51,7 @@ struct sweep {
 	void *ctx;             /* for the functions below */
 	/* Before a seed's first run: fills in descriptors and *user. */
 	void (*begin)(void *ctx, struct run_config *cfg, void **user);
-	/* A seed is started again, with one more site counted: those of cfg. */
+	/* A seed is started again, with one more site counted: those of cfg. Without `site`, cfg has a later date. */
 	void (*again)(void *ctx, struct run_config *cfg, void *user, const struct site *site);
 	/* After its last one. The outcome is released afterwards, but for what `user` points to. */
 	void (*done)(void *ctx, struct seed_outcome *o, const struct sweep_stats *stats);

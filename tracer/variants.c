@@ -77,6 +77,8 @@ static void again(void *ctx, struct run_config *cfg, void *user, const struct si
 	struct variants *vs = ctx;
 	struct err e = {0};
 
+	if (!site)
+		return;
 	sites_add(&vs->sites, site);
 	sites_note(site, &e);
 }

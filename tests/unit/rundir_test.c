@@ -1,5 +1,6 @@
 /* Run folders: written whole, read back, replaced, cleaned up. */
 #include "base/mem.h"
+#include "tracer/output/spool.h"
 #include "tracer/result.h"
 #include "tracer/rundir.h"
 
@@ -77,11 +78,12 @@ static void same_faults(const struct fault_config *got)
 	json_decref(b);
 }
 
-static void write_folder(uint64_t seed, const char *output)
+static void write_folder(uint64_t seed, const struct spool_line *output)
 {
 	struct run_config cfg = config();
 	struct run_result res = {.cls = CLASS_EXIT, .message = "status 1", .hash = 0xfedcba9876543210u, .calls = 77};
 	struct err e = {0};
+	struct spool_writer spool = {.fd = unnamed_file(&e)};
 	char *path = rundir_path(seed);
 	int trace;
 
@@ -90,20 +92,26 @@ static void write_folder(uint64_t seed, const char *output)
 	trace = unnamed_file(&e);
 	assert_true(trace >= 0);
 	assert_int_equal(write(trace, "{\"t\":0}\n", 8), 8);
-	buf_adds(&res.output, output);
+	for (; output && output->node; output++)
+		spool_add(&spool, output);
+	spool_flush(&spool);
+	cfg.output_fd = spool.fd;
 	buf_adds(&res.digests, "/bin/a b 0011\n/bin/c 22\n");
 	if (rundir_write(path, header, &cfg, &res, trace, &e) < 0)
 		fail_msg("%s", e.msg);
 	free(path);
 	close(trace);
+	close(spool.fd);
+	buf_clear(&spool.pending);
 	json_decref(header);
 	run_result_clear(&res);
 }
 
 static void test_contents(void **state)
 {
-	write_folder(7, "1.000000s driver | hello\n1.000001s n/1 | a | b\n1.000002s driver | end\n2.0s .. | dots\n"
-			"no prefix\n3.0s driver | without end");
+	write_folder(7, (struct spool_line[]){{1, "driver", "hello", 5, false}, {2, "n/1", "a | b", 5, false}, {3, "driver", "end", 3, false},
+					      {4, "..", "dots", 4, false}, {5, "driver", "without ", 8, true},
+					      {6, "driver", "end", 3, true}, {0}});
 	assert_string_equal(slurp(".simrun/seed-7/output/driver"), "hello\nend\nwithout end");
 	assert_string_equal(slurp(".simrun/seed-7/output/n_1"), "a | b\n");
 	assert_string_equal(slurp(".simrun/seed-7/output/_."), "dots\n");
@@ -120,7 +128,7 @@ static void test_round_trip(void **state)
 	struct err e = {0};
 	uint64_t seed;
 
-	write_folder(UINT64_MAX, "");
+	write_folder(UINT64_MAX, NULL);
 	run_options_init(&o);
 	if (rundir_load(".simrun/seed-18446744073709551615", &o, &rec, &e) < 0)
 		fail_msg("%s", e.msg);
@@ -164,8 +172,8 @@ static void test_begin(void **state)
 
 static void test_replaces(void **state)
 {
-	write_folder(7, "1s old | x\n");
-	write_folder(7, "1s new | x\n");
+	write_folder(7, (struct spool_line[]){{1, "old", "x", 1, false}, {0}});
+	write_folder(7, (struct spool_line[]){{1, "new", "x", 1, false}, {0}});
 	assert_int_equal(access(".simrun/seed-7/output/old", F_OK), -1);
 	assert_int_equal(access(".simrun/seed-7/output/new", F_OK), 0);
 }
@@ -179,7 +187,7 @@ static void test_stale(void **state)
 	assert_int_equal(mkdir(".simrun/.new-99999999-1", 0777), 0);
 	assert_int_equal(mkdir(".simrun/.new-99999999-1/output", 0777), 0);
 	assert_int_equal(mkdir(mine, 0777), 0);
-	write_folder(1, "");
+	write_folder(1, NULL);
 	assert_int_equal(access(".simrun/.new-99999999-1", F_OK), -1);
 	assert_int_equal(access(mine, F_OK), 0);
 	free(mine);
@@ -195,7 +203,7 @@ static void damage(const char *from, const char *to, const char *message)
 	char *text, *at;
 	FILE *f;
 
-	write_folder(3, "");
+	write_folder(3, NULL);
 	text = slurp(".simrun/seed-3/run.json");
 	at = strstr(text, from);
 	assert_non_null(at);

@@ -62,7 +62,7 @@ static int run_plain(const struct run_config *cfg, struct run_result *res, struc
 static int run_big(const struct run_config *cfg, struct run_result *res, struct err *e)
 {
 	for (unsigned i = 0; i < 200000; i++)
-		buf_addf(&res->output, "line %u\n", i);
+		buf_addf(&res->details, "line %u\n", i);
 	res->nwindows = 1000;
 	res->windows = xnewn(uint64_t, res->nwindows);
 	for (size_t i = 0; i < res->nwindows; i++)
@@ -237,8 +237,8 @@ static void test_big_result(void **state)
 	struct sweep_stats st = sweep(&l, run_big, "1", (struct sweep){0});
 
 	assert_int_equal(st.status, STATUS_PASS);
-	assert_int_equal(l.last.output.len, 2288890);
-	assert_memory_equal(l.last.output.data + l.last.output.len - 12, "line 199999\n", 12);
+	assert_int_equal(l.last.details.len, 2288890);
+	assert_memory_equal(l.last.details.data + l.last.details.len - 12, "line 199999\n", 12);
 	assert_true(l.last.nwindows == 1000 && l.last.windows[999] == 999 * 999);
 	assert_string_equal(l.last.message, "a message");
 	assert_string_equal(l.last.details.data, "d");
@@ -401,7 +401,7 @@ static void test_unpack_refuses(void **state)
 	struct run_result r = {0}, out;
 	struct buf b = {0}, part;
 
-	buf_adds(&r.output, "some output");
+	buf_adds(&r.details, "some output");
 	result_pack(&b, &r);
 	assert_true(result_complete(&b));
 	for (size_t n = 0; n < b.len; n++) {

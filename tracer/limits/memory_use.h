@@ -1,0 +1,17 @@
+/* The memory of a run that the host cannot reclaim, as /proc reports it (proc_pid_status(5), proc_pid_smaps(5)). */
+#ifndef TRACER_LIMITS_MEMORY_USE_H
+#define TRACER_LIMITS_MEMORY_USE_H
+
+#include <stdint.h>
+
+struct sim;
+
+enum memory_measure {
+	MEMORY_UPPER_BOUND,  /* cheap; a page that several processes share counts for each of them */
+	MEMORY_PROPORTIONAL, /* walks the page tables; each page counts once */
+};
+
+/* Bytes in use by the guests and the supervisor. `by_node` gets the share of each node's processes. */
+uint64_t memory_use(struct sim *s, enum memory_measure measure, uint64_t *by_node);
+
+#endif

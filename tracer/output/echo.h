@@ -1,0 +1,30 @@
+/*
+ * Copies guest output to one of the command's descriptors while the run goes on. When a seed starts again with a
+ * later date, the output that the earlier attempt has shown is not shown twice, as long as it is the same.
+ */
+#ifndef TRACER_OUTPUT_ECHO_H
+#define TRACER_OUTPUT_ECHO_H
+
+#include "base/buf.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* What a descriptor has been given. */
+struct echoed {
+	uint64_t bytes, hash;
+};
+
+struct echo {
+	int fd;               /* -1: nothing is shown */
+	struct echoed shown;  /* by this attempt, or by the earlier one while `comparing` */
+	bool comparing;       /* output is held back until it is as long as the earlier attempt's */
+	struct buf held;
+};
+
+void echo_init(struct echo *e, int fd, struct echoed earlier);
+void echo_write(struct echo *e, const void *data, size_t n);
+/* Shows what is still held back. */
+void echo_finish(struct echo *e);
+
+#endif
