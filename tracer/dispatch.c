@@ -7,6 +7,7 @@
 #include "kernel/posix_timer.h"
 #include "tracer/fault.h"
 #include "tracer/mem.h"
+#include "tracer/nodes/auto_node.h"
 #include "tracer/preempt.h"
 #include "tracer/sim.h"
 #include "tracer/syscalls.h"
@@ -127,6 +128,8 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 	t->reply = v;
 	call_end(&t->call);
 	hash_call(s, &t->call, v.value);
+	if (v.value > 0)
+		auto_node_after_call(&t->call, v.value);
 	if (s->faults)
 		fault_after(&t->call, v.value);
 	t->thread->wait_what = NULL;
@@ -358,6 +361,8 @@ void dispatch_call(struct sim *s, struct task *t)
 	c->turn_over = c->row && (c->row->flags & SYSF_CLOCK) && may_not_read_on(s);
 	t->in_call = true;
 	t->spins = 0;
+	if (t->park == PARK_NOTIFY && proc_host(c->proc)->writer_installed)
+		mem_drop_writer(t);
 	count_reset(s, t);
 	t->thread->timed_out = false;
 	if (c->row && (c->row->flags & SYSF_CLOCK)) {

@@ -524,6 +524,7 @@ void run_options_init(struct run_options *o)
 			.epoch_s = EPOCH_EARLIEST_DEFAULT,
 			.auto_nodes = AUTO_NODES_RESTARTABLE,
 			.builtin_tool = 1,
+			.procfs_version = 1,
 			.cpus = 2,
 			.call_cost_ns = 1000,
 			.clock_read_cost_ns = 5,

@@ -76,6 +76,8 @@ static json_t *config_json(const struct run_config *cfg)
 		json_object_set_new(j, "limits", limits);
 	if (cfg->builtin_tool)
 		json_object_set_new(j, "builtin_tool", json_integer(cfg->builtin_tool));
+	if (cfg->procfs_version)
+		json_object_set_new(j, "procfs_version", json_integer(cfg->procfs_version));
 	if (cfg->at)
 		json_object_set_new(j, "at", json_bytes(cfg->at, strlen(cfg->at)));
 	if (cfg->until_output)

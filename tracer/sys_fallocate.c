@@ -168,8 +168,6 @@ struct verdict sys_fallocate(struct call *c)
 		return FAIL(EOPNOTSUPP); /* by the file system: nothing is shared on this one */
 	if (r.rf->memfd && (mode & (FALLOC_FL_ZERO_RANGE | FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE)))
 		return FAIL(EOPNOTSUPP); /* that one is tmpfs natively too */
-	if (r.rf->memfd && !(mode & FALLOC_FL_PUNCH_HOLE) && !limits_allow_allocation(c->sim, (uint64_t)r.len))
-		return FAIL(ENOMEM);
 	if (c->sim->cfg->disk == DISK_BTRFS && (mode & (FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE)))
 		return FAIL(EOPNOTSUPP); /* btrfs_fallocate() */
 	if (__builtin_add_overflow(r.off, r.len, &r.end))

@@ -17,7 +17,7 @@ exceeds() { # NAME LIMIT VALUE COMMAND [OPTION...]
 }
 as=()
 
-for how in heap populate shared memfd memfd-fallocate sysv; do
+for how in heap populate shared memfd sysv; do
 	exceeds "memory, $how" memory 64M "./runaway $how 400"
 done
 exits 1 'memory: a replay fails in the same way, wherever it ends' simrun replay -q seed-1
@@ -27,7 +27,7 @@ exits 0 'memory: none is no limit' simrun -max-memory none ./runaway heap 100
 
 exceeds 'files, one large' files 8M 'head -c 64M /dev/zero >big'
 exceeds 'files, in /dev/shm' files 8M 'head -c 64M /dev/zero >/dev/shm/big'
-exceeds 'files, by fallocate' files 8M 'fallocate -l 64M big'
+exits 0 'files: space that is only reserved does not count' simrun -max-files 8M fallocate -l 64M big
 exceeds 'files, by stores to a mapping' files 8M './runaway mapped-file 64'
 exceeds 'files, with a disk model' files 8M 'head -c 64M /dev/zero >big' -fault power:node=n1,at=100s
 exits 0 'files: deleted ones do not count' simrun -max-files 8M sh -c 'for i in 1 2 3 4; do head -c 5M /dev/zero >f && rm f || exit; done'
@@ -68,8 +68,8 @@ for limit in memory files output processes; do
 	exits 0 "$limit has a default" test "$(default_of $limit 1)" -gt 0
 done
 exits 0 'the default takes -j into account' test "$(default_of memory 2)" -lt "$(default_of memory 1)"
-exits 1 'a default limit' simrun -q fallocate -l 1T big
-says 'a default limit goes into the reproduce line' '^reproduce: simrun -seed 1 .*-max-files [0-9]+[MG] -- fallocate'
+exits 1 'a default limit' simrun -q -trace off sh -c 'yes | head -c 20M'
+says 'a default limit goes into the reproduce line' '^reproduce: simrun -seed 1 .*-max-output [0-9]+M -- sh'
 
 for value in '' 0 -1 12 1X 1.5G 99999999T; do
 	exits 129 "-max-memory '$value' is refused" simrun -max-memory "$value" true

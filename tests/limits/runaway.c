@@ -56,8 +56,6 @@ static int use(const char *how, size_t size)
 		return !touched(size, MAP_SHARED | MAP_ANONYMOUS, -1);
 	if (!strcmp(how, "memfd"))
 		return written(memfd_create("runaway", 0), size);
-	if (!strcmp(how, "memfd-fallocate"))
-		return fallocate(memfd_create("runaway", 0), 0, 0, (off_t)size);
 	if (!strcmp(how, "sysv")) {
 		for (size_t done = 0; done < size; done += MIB)
 			shmdt(memset(shmat(shmget(IPC_PRIVATE, MIB, 0600), NULL, 0), 1, MIB));

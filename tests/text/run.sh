@@ -14,9 +14,9 @@ case $1 in
 fail) simrun fail "$text" ;;
 exit) printf '\033[2J ##[error]x \377\n' && exit 1 ;;
 property) simrun prop always "$text" false ;;
-name) cp /bin/sh "$(printf 'x\033[2J\n::error::y')" && SIMRUN_NODE=n1 ./x?[[]* -c 'kill -SEGV $$' ;;
+name) name=$(printf 'x\033[2J\n::error::y') && cp /bin/sh "$name" && SIMRUN_NODE=n1 "./$name" -c 'kill -SEGV $$' ;;
 history) simrun op ok "$(simrun op invoke 1 get "$text")" "$text" ;;
-power) SIMRUN_NODE=n1 sh -c 'echo a >"$0"; sleep 1' "$text" && test -s "$text" ;;
+power) SIMRUN_NODE=n1 sh -c 'echo a >"$0"; sleep 1' "$text"; exit 1 ;;
 esac
 END
 chmod +x guest.sh
@@ -61,7 +61,7 @@ for how in fail exit property name history; do
 	clean "$how: shrink's report is plain text" "$(unsafe out)"
 done
 
-exits 1 'a power loss' simrun -q -disk posix -fault power:node=n1,at=0.5s,policy=none ./guest.sh power
+exits 1 'a power loss' simrun -q -disk posix -fault power:node=n1,at=0.5s,policy=all-lost ./guest.sh power
 clean 'a power loss: the names of files are plain text' "$(unsafe out)"
 exits 125 'explore' simrun -explore crashes ./guest.sh fail
 clean 'explore: its message is plain text' "$(unsafe out)"

@@ -102,16 +102,6 @@ void limits_check_memory(struct sim *s, int64_t now_ms)
 	free(by_node);
 }
 
-bool limits_allow_allocation(struct sim *s, uint64_t bytes)
-{
-	uint64_t max = s->cfg->limits.max[LIMIT_MEMORY];
-
-	if (!max || bytes <= max)
-		return true;
-	exceeded(s, LIMIT_MEMORY, running_node(s));
-	return false;
-}
-
 bool limits_allow_output(struct sim *s, const struct node *node, const void *data, uint64_t bytes)
 {
 	uint64_t max = s->cfg->limits.max[LIMIT_OUTPUT];

@@ -19,8 +19,6 @@ void limits_begin(struct sim *s);
 void limits_check_processes(struct sim *s);
 /* On each tick of wall-clock time: takes a sample if one is due. */
 void limits_check_memory(struct sim *s, int64_t now_ms);
-/* Whether the supervisor may allocate this much memory for a guest in one syscall. */
-bool limits_allow_allocation(struct sim *s, uint64_t bytes);
 /* Counts what a node prints. False once the limit is exceeded. */
 bool limits_allow_output(struct sim *s, const struct node *node, const void *data, uint64_t bytes);
 /* A handler returned ENOSPC; `host_errno` is what the host's last failed syscall reported. */
