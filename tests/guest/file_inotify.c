@@ -59,7 +59,9 @@ static void directory(void)
 	OK(close(OK(open("d/f", O_RDONLY))));
 	EXPECT("1:20 f\n1:10 f\n");
 	OK(close(OK(open("d/f", O_WRONLY | O_TRUNC))));
-	EXPECT("1:20 f\n1:2 f\n1:8 f\n");
+	/* Linux 6.1 reports the truncation before the open. */
+	const char *got = events();
+	CHECK(!strcmp(got, "1:20 f\n1:2 f\n1:8 f\n") || (native() && !strcmp(got, "1:2 f\n1:20 f\n1:8 f\n")));
 	OK(mkdir("d/sub", 0755));
 	OK(symlink("f", "d/link"));
 	OK(link("d/f", "d/hard"));

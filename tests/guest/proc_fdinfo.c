@@ -40,7 +40,8 @@ static void objects(void)
 	snprintf(line, sizeof line, "tfd: %8d events: 80000019 data:     123456789abc  pos:0 ino:", ev);
 	info(ep, line);
 	info(ev, "eventfd-count:                7\n");
-	has("eventfd-semaphore: 1\n");
+	if (!native() || strstr(text, "eventfd-semaphore:")) /* Linux 6.1 has no such line */
+		has("eventfd-semaphore: 1\n");
 	OK(timerfd_settime(tf, TFD_TIMER_ABSTIME, &never, NULL));
 	info(tf, "clockid: 1\nticks: 0\nsettime flags: 01\nit_value: (0, 0)\nit_interval: (1, 500)\n");
 	sigaddset(&set, SIGTERM);
