@@ -101,5 +101,18 @@ for kind in list-append contended; do
 	goal "check.$kind.growth" "$(awk -v a="$before" -v b="$total" 'BEGIN { print b / a }')" most 15 x 'the time of a tenth of that'
 	goal "check.$kind.memgrowth" "$(awk -v a="$beforemb" -v b="$mb" 'BEGIN { print b / a }')" most 11 x 'the memory of a tenth of that'
 done
+echo "rw-register transactions with blind writes, 100 keys (CPU time):"
+cc -std=gnu11 -O2 -I. -D_GNU_SOURCE -o "$tmp/txn_gen" bench/checker_txn_gen.c base/buf.c base/mem.c base/err.c base/rng.c -lxxhash -lm || exit 99
+for store in serial snapshot; do
+	level=serializable
+	[ $store = snapshot ] && level=snapshot-isolation
+	for layout in timed untimed; do
+		"$tmp/txn_gen" $store $layout 1000000 100 1 >"$tmp/txn"
+		total=9999 # a pass is part of the goal
+		/usr/bin/time -o "$tmp/err" -f '%U %S' $check -q -timeline none -consistency $level "$tmp/txn" >/dev/null &&
+			total=$(awk '{ print $1 + $2 }' "$tmp/err")
+		goal "check.rw.$store.$layout" "$total" most 15 s "a million transactions, proved $level"
+	done
+done
 [ $missed = 0 ] || echo "$missed goals missed"
 [ $missed = 0 ]

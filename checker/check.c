@@ -1,6 +1,7 @@
 #include "checker/check.h"
 
 #include "base/mem.h"
+#include "base/printable.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -67,10 +68,10 @@ static void warn_order(struct check *c)
 
 	if (h->completions && matters)
 		buf_addf(&c->warnings, "warning: '%s' has no invocations: which operation ended before another one began is not known\n",
-		         h->name);
+		         c->name.data);
 	else if (h->n > 1 && h->whole && !h->timed && !h->nedges && matters)
 		buf_addf(&c->warnings, "warning: the operations of '%s' have no times (start, end) and no \"after\": all of them are taken "
-		         "as concurrent\n", h->name);
+		         "as concurrent\n", c->name.data);
 }
 
 /* Where an output is optional (locks, a user's model), only a member of an unknown name gives a reason to miss it. */
@@ -99,7 +100,7 @@ static void warn_outputs(struct check *c)
 			first = &h->ops[i];
 	if (!first)
 		return;
-	buf_addf(&c->warnings, "warning: %s:%u: operation ", h->name, first->ret_line);
+	buf_addf(&c->warnings, "warning: %s:%u: operation ", c->name.data, first->ret_line);
 	val_print(h->v, first->f, &c->warnings, 40);
 	buf_addf(&c->warnings, " is ok but has no \"%s\"%s: it counts as having returned null",
 	         h->whole && !h->completions ? "output" : "value", first->told == OUT_MAYBE_MISSPELT ? " (misspelt?)" : "");
@@ -113,14 +114,14 @@ static void warn(struct check *c)
 	uint32_t most = 0, unknown = 0;
 
 	if (!c->h->n)
-		buf_addf(&c->warnings, "warning: '%s' has no operations: nothing was checked\n", c->h->name);
+		buf_addf(&c->warnings, "warning: '%s' has no operations: nothing was checked\n", c->name.data);
 	else if (!c->h->nok)
-		buf_addf(&c->warnings, "warning: no operation of '%s' completed: nothing was checked\n", c->h->name);
+		buf_addf(&c->warnings, "warning: no operation of '%s' completed: nothing was checked\n", c->name.data);
 	warn_order(c);
 	warn_outputs(c);
 	if (c->h->unsorted && c->order & ORDER_REALTIME)
 		buf_addf(&c->warnings, "warning: the events of '%s' are not sorted by their times: the order of its lines counts\n",
-		         c->h->name);
+		         c->name.data);
 	if (c->h->tuples)
 		buf_adds(&c->warnings, "note: all values are [key value], as jepsen.independent writes them: each key is checked "
 		         "on its own\n");
@@ -132,7 +133,7 @@ static void warn(struct check *c)
 	if (c->opt->keys != KEYS_ANY && c->model != &model_rw_register)
 		useless(c, "-keys");
 	else if (c->opt->keys == KEYS_LINEARIZABLE && !c->h->ordered)
-		buf_addf(&c->warnings, "warning: '%s' has no times: -keys linearizable says as much as sequential\n", c->h->name);
+		buf_addf(&c->warnings, "warning: '%s' has no times: -keys linearizable says as much as sequential\n", c->name.data);
 	if (c->opt->group && c->model != &model_long_fork)
 		useless(c, "-group");
 	if (c->opt->negative_balances && c->model != &model_bank)
@@ -162,6 +163,8 @@ static void warn(struct check *c)
 int check_prepare(struct check *c, struct history *h, const struct check_options *opt, struct err *e, uint32_t *line)
 {
 	*c = (struct check){.opt = opt, .h = h};
+	buf_adds(&c->name, "");
+	printable_add(&c->name, h->name, strlen(h->name));
 	*line = 0;
 	c->bad_option = true;
 	c->model = opt->own;
@@ -238,6 +241,9 @@ int check_run(struct check *c, struct err *e, uint32_t *line)
 	*line = 0;
 	if (c->model->flags & M_TXN) {
 		struct txn_options to = {.level = c->opt->consistency, .initial = c->initial, .keys = c->opt->keys};
+		const struct linear_options *l = &c->opt->limits;
+		to.limits = (struct limits){.configs = l->configs ? l->configs : DEFAULT_CONFIGS, .memory = l->memory,
+		                            .expired = l->expired, .arg = l->arg};
 		if (txn_check(c->model, c->h, &to, &c->txn, e, line))
 			return -1;
 		c->verdict = c->txn.verdict;
@@ -263,6 +269,7 @@ void check_clear(struct check *c)
 	txn_clear(&c->txn);
 	analysis_clear(&c->an);
 	buf_clear(&c->warnings);
+	buf_clear(&c->name);
 }
 
 uint32_t check_keys(const struct check *c)

@@ -39,6 +39,7 @@ struct check {
 	struct linear_result lin;
 	struct txn_result txn; /* transactions */
 	struct analysis an;    /* models with an analysis of their own */
+	struct buf name;       /* the history's, as one printable line */
 	struct buf warnings;   /* lines to show before checking */
 	char summary[1500];    /* "history of 8 operations is not linearizable (model cas): …" */
 };

@@ -2,6 +2,7 @@
 
 #include "checker/check.h"
 #include "checker/stream.h"
+#include "checker/terminal.h"
 #include "checker/user.h"
 
 #include "base/mem.h"
@@ -77,11 +78,9 @@ static int usage_error(const char *fmt, ...)
 {
 	va_list ap;
 
-	fputs("simrun check: ", stderr);
 	va_start(ap, fmt);
-	vfprintf(stderr, fmt, ap);
+	terminal_vline(stderr, "simrun check: ", fmt, ap, " (see simrun check -h)");
 	va_end(ap);
-	fputs(" (see simrun check -h)\n", stderr);
 	return -1;
 }
 
@@ -386,7 +385,7 @@ static int write_file(const char *path, const struct buf *b)
 	FILE *f = strcmp(path, "-") ? fopen(path, "wb") : stdout;
 
 	if (!f || (b->len && fwrite(b->data, 1, b->len, f) != b->len) || (f == stdout ? fflush(f) : fclose(f))) {
-		fprintf(stderr, "simrun: cannot write '%s': %s\n", path, strerror(errno));
+		terminal_line(stderr, "simrun: cannot write '%s': %s", path, strerror(errno));
 		return -1;
 	}
 	return 0;
@@ -394,7 +393,7 @@ static int write_file(const char *path, const struct buf *b)
 
 static int bad_input(const struct err *e)
 {
-	fprintf(stderr, "simrun: %s\n", e->msg);
+	terminal_line(stderr, "simrun: %s", e->msg);
 	return EXIT_INPUT;
 }
 
@@ -409,7 +408,7 @@ static int bad_operation(const struct check *c, const struct err *e)
 {
 	struct buf others = {0};
 
-	fprintf(stderr, "simrun: %s:%u:%u: %s\n", c->h->name, c->h->bad_line, c->h->bad_column, e->msg);
+	terminal_line(stderr, "simrun: %s:%u:%u: %s", c->h->name, c->h->bad_line, c->h->bad_column, e->msg);
 	if (!c->opt->model && !c->opt->own && !c->guessed) {
 		model_candidates(c->h, &others);
 		fprintf(stderr, "simrun: which model was not said, and %s%s\n",
@@ -443,13 +442,13 @@ static int write_timeline(const struct command *cmd, const struct check *c, stru
 			fwrite(html.data, 1, html.len, f);
 			fclose(f);
 		} else {
-			buf_addf(text, "timeline  not written: %s: %s\n", path, strerror(errno));
+			terminal_add_line(text, "timeline  not written: %s: %s", path, strerror(errno));
 			free(path);
 			path = NULL;
 		}
 	}
 	if (!r && path && !is_stdout(path))
-		buf_addf(text, "timeline  %s\n", path);
+		terminal_add_line(text, "timeline  %s", path);
 	buf_clear(&html);
 	free(path);
 	return r;
@@ -462,11 +461,11 @@ static int report(const struct command *cmd, const struct check *c, struct buf *
 	int r = write_timeline(cmd, c, &tl);
 
 	if (cmd->quiet) {
-		fprintf(out, "%s  %s\n", c->verdict == LINEARIZABLE ? "ok" : c->verdict == UNDECIDED ? "UNKNOWN" : "FAIL", c->summary);
+		terminal_line(out, "%s  %s", c->verdict == LINEARIZABLE ? "ok" : c->verdict == UNDECIDED ? "UNKNOWN" : "FAIL", c->summary);
 	} else {
 		buf_adds(text, tl.len ? tl.data : "");
 		report_text(c, text);
-		fwrite(text->data, 1, text->len, out);
+		terminal_text(out, text);
 	}
 	if (cmd->json && !r) {
 		report_json(c, &json);
@@ -515,8 +514,10 @@ static int check_stream(const struct command *cmd)
 		buf_clear(&r.text);
 		return r.bad_option ? bad_option(&e) : bad_input(&e);
 	}
-	printf("history   %s: larger than -memory, read as a stream: %" PRIu64 " events, %" PRIu64 " reads\nmodel     bank\n%s",
-	       cmd->history, r.events, r.reads, r.text.data ? r.text.data : "");
+	terminal_line(stdout, "history   %s: larger than -memory, read as a stream: %" PRIu64 " events, %" PRIu64 " reads",
+	              cmd->history, r.events, r.reads);
+	puts("model     bank");
+	terminal_text(stdout, &r.text);
 	printf("%s  history of %" PRIu64 " events is %s (model bank)\n", r.bad ? "FAIL " : "ok   ", r.events, r.bad ?
 		"not valid" : "valid");
 	buf_clear(&r.text);
@@ -548,7 +549,7 @@ static int check_history(struct command *cmd)
 	r = check_prepare(&c, &h, &cmd->opt, &e, &line);
 	if (!r) {
 		if (c.warnings.len) {
-			fputs(c.warnings.data, stderr);
+			terminal_text(stderr, &c.warnings);
 			fflush(stderr);
 		}
 		r = check_run(&c, &e, &line);

@@ -6,8 +6,10 @@
 
 static void print_name(const struct history *h, val x, struct buf *b)
 {
-	if (val_is_name(h->v, x) || x == VAL_NULL)
-		buf_adds(b, x == VAL_NULL ? "-" : val_bytes(h->v, x));
+	if (x == VAL_NULL)
+		buf_adds(b, "-");
+	else if (val_is_name(h->v, x))
+		val_print_name(h->v, x, b);
 	else
 		val_print(h->v, x, b, 30);
 }
@@ -69,7 +71,7 @@ void hist_describe_txn(const struct history *h, const struct op *o, struct buf *
 			val x = val_items(h->v, mop)[k];
 			buf_adds(b, k ? " " : "");
 			if (k < 2 && val_is_name(h->v, x))
-				buf_adds(b, val_bytes(h->v, x));
+				val_print_name(h->v, x, b);
 			else
 				val_print(h->v, x, b, 60);
 		}

@@ -2,6 +2,7 @@
 #include "checker/user.h"
 
 #include "base/mem.h"
+#include "base/printable.h"
 
 #include <dlfcn.h>
 #include <signal.h>
@@ -173,7 +174,7 @@ static void print(struct machine *m, state_t s, struct buf *b)
 
 	m->part->model->user->print(m->user[s], text, sizeof text);
 	text[sizeof text - 1] = 0;
-	buf_adds(b, text);
+	printable_add(b, text, strlen(text));
 }
 
 struct model *model_of_user(const struct simrun_model *u, const char *path)

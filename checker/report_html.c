@@ -23,7 +23,7 @@ static void name_of(const struct values *v, val x, struct buf *b)
 	if (x == VAL_NULL)
 		buf_adds(&t, "-");
 	else if (val_is_name(v, x))
-		buf_adds(&t, val_bytes(v, x));
+		val_print_name(v, x, &t);
 	else
 		val_print(v, x, &t, 40);
 	string(b, t.data);
@@ -210,7 +210,12 @@ static void cycle(const struct check *c, const struct anomaly *a, bool first, st
 	} else {
 		string(b, a->text);
 	}
-	buf_adds(b, ",\"nodes\":[");
+	buf_adds(b, ",\"forced\":[");
+	for (uint32_t i = 0; i < a->nforced; i++) {
+		buf_adds(b, i ? "," : "");
+		string(b, a->forced[i].text);
+	}
+	buf_adds(b, "],\"nodes\":[");
 	for (uint32_t i = 0; i < a->nop; i++)
 		buf_addf(b, "%s%u", i ? "," : "", a->op[i]);
 	buf_adds(b, "],\"names\":[");

@@ -82,6 +82,28 @@ static void levels(uint32_t set, struct buf *b)
 	buf_addc(b, ']');
 }
 
+static void forced_orders(const struct check *c, const struct anomaly *a, struct buf *b)
+{
+	const struct op *ops = c->h->ops;
+
+	if (!a->nforced)
+		return;
+	buf_addf(b, ",\"forced_complete\":%s,\"forced\":[", a->more_forced ? "false" : "true");
+	for (uint32_t i = 0; i < a->nforced; i++) {
+		const struct forced_order *f = &a->forced[i];
+		buf_addf(b, "%s{\"first\":%" PRId64 ",\"second\":%" PRId64 ",\"key\":", i ? "," : "", ops[f->first].id,
+		         ops[f->second].id);
+		val_json(c->h->v, f->key, b);
+		buf_adds(b, ",\"cycle\":[");
+		for (uint32_t k = 0; k < f->nop; k++)
+			buf_addf(b, "%s%" PRId64, k ? "," : "", ops[f->op[k]].id);
+		buf_adds(b, "],\"text\":");
+		string(b, f->text);
+		buf_addc(b, '}');
+	}
+	buf_addc(b, ']');
+}
+
 static void anomaly(const struct check *c, const struct anomaly *a, bool first, struct buf *b)
 {
 	buf_addf(b, "%s{\"name\":\"%s\"", first ? "" : ",", a->name);
@@ -107,6 +129,7 @@ static void anomaly(const struct check *c, const struct anomaly *a, bool first, 
 		}
 		buf_adds(b, "]");
 	}
+	forced_orders(c, a, b);
 	buf_addc(b, '}');
 }
 
@@ -116,6 +139,10 @@ static void transactions(const struct check *c, struct buf *b)
 
 	buf_addf(b, ",\"level\":\"%s\",\"ruled_out\":", level_name(c->opt->consistency));
 	levels(c->txn.ruled_out, b);
+	buf_adds(b, ",\"undecided\":");
+	levels(c->txn.undecided, b);
+	if (c->verdict == UNDECIDED)
+		buf_addf(b, ",\"because\":\"%s\"", c->txn.exhausted);
 	txn_strongest(&c->txn, &s);
 	buf_adds(b, ",\"strongest\":");
 	string(b, s.data);

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { WITNESS_SHOWN = 40, KEYS_SHOWN = 20, PREFIX_SHOWN = 8 };
+enum { WITNESS_SHOWN = 40, KEYS_SHOWN = 20, PREFIX_SHOWN = 8, FORCED_SHOWN = 12 };
 
 const char *word_of_verdict(const struct check *c, enum verdict v)
 {
@@ -57,7 +57,7 @@ void report_head(const struct check *c, struct buf *b)
 	const struct history *h = c->h;
 	bool first = true;
 
-	buf_addf(b, "history   %s: %s, ", h->name, hist_format_name(h));
+	buf_addf(b, "history   %s: %s, ", c->name.data, hist_format_name(h));
 	count_of(b, h->n, "operation");
 	buf_adds(b, " (");
 	count(b, h->nok, "ok", &first);
@@ -281,11 +281,41 @@ static void linear(const struct check *c, struct buf *b)
 		buf_addf(b, "%u more keys: %s (all with -v, or in -json)\n", l->n - shown, verdict_word(c));
 }
 
+static void forced_orders(const struct check *c, const struct anomaly *a, struct buf *b)
+{
+	uint32_t from = c->opt->all_events || a->nforced <= FORCED_SHOWN ? 0 : a->nforced - FORCED_SHOWN;
+
+	if (a->nforced)
+		buf_adds(b, "  because these orders of writes are forced:\n");
+	if (from || a->more_forced)
+		buf_addf(b, "        … earlier ones are omitted%s\n", from ? " (more with -v, or in -json)" : "");
+	for (uint32_t i = from; i < a->nforced; i++)
+		buf_addf(b, "  %4u. %s\n", i + 1, a->forced[i].text);
+}
+
+static void undecided_levels(const struct check *c, struct buf *b)
+{
+	const char *separator = "neither proved nor ruled out: ";
+
+	if (!c->txn.undecided)
+		return;
+	for (int l = 0; l < LEVELS; l++)
+		if (c->txn.undecided >> l & 1) {
+			buf_addf(b, "%s%s", separator, level_name((enum level)l));
+			separator = ", ";
+		}
+	if (c->verdict == UNDECIDED)
+		buf_addf(b, " (the search for an order of writes reached -%s)\n", c->txn.exhausted);
+	else
+		buf_adds(b, " (name one with -consistency for a longer search)\n");
+}
+
 static void transactions(const struct check *c, struct buf *b)
 {
 	for (uint32_t i = 0; i < c->txn.n; i++) {
 		const struct anomaly *a = &c->txn.anomaly[i];
 		buf_addf(b, "%s: %s\n", a->name, a->text);
+		forced_orders(c, a, b);
 		if (!(a->levels >> c->opt->consistency & 1))
 			buf_addf(b, "  (allowed by %s)\n", level_name(c->opt->consistency));
 		if (a->also)
@@ -295,6 +325,7 @@ static void transactions(const struct check *c, struct buf *b)
 	}
 	if (c->txn.note.len)
 		buf_addf(b, "%s\n", c->txn.note.data);
+	undecided_levels(c, b);
 	buf_adds(b, "strongest level compatible with the history: ");
 	txn_strongest(&c->txn, b);
 	buf_addc(b, '\n');

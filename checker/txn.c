@@ -1,5 +1,7 @@
 #include "checker/txn_int.h"
 
+#include "checker/txn/prove.h"
+
 #include "base/mem.h"
 
 #include <stdlib.h>
@@ -117,6 +119,7 @@ int txn_check(const struct model *m, struct history *h, const struct txn_options
 {
 	struct txns t = {.h = h, .m = m, .r = r, .e = e, .line = line, .list = m == &model_list_append,
 	                 .initial = opt->initial == VAL_NONE ? VAL_NULL : opt->initial, .keys_are = opt->keys};
+	struct prover *prover;
 
 	*r = (struct txn_result){.ntxns = h->n};
 	if (txns_read(&t)) {
@@ -125,8 +128,10 @@ int txn_check(const struct model *m, struct history *h, const struct txn_options
 	}
 	t.observed = xcalloc(h->n + 1, sizeof *t.observed);
 	analyse_all(&t);
-	if (!t.list)
+	prover = prover_new(&t, opt);
+	if (!prove_strongest(prover) && !t.list)
 		imply_orders(&t);
+	prove_remaining(prover);
 	r->nkeys = t.nkeys;
 	sort_anomalies(r, opt->level);
 	if (t.left_out)
@@ -134,19 +139,28 @@ int txn_check(const struct model *m, struct history *h, const struct txn_options
 	if (!h->ordered)
 		buf_adds(&r->note, h->nedges ? "the history has no times: the order that is given stands for real time" :
 		                               "the history has no times: real-time order was not checked");
-	r->verdict = r->ruled_out >> opt->level & 1 ? NOT_LINEARIZABLE : LINEARIZABLE;
+	r->verdict = r->ruled_out >> opt->level & 1 ? NOT_LINEARIZABLE : r->undecided >> opt->level & 1 ? UNDECIDED : LINEARIZABLE;
 	txns_clear(&t);
 	return 0;
 }
 
+void anomaly_clear(struct anomaly *a)
+{
+	for (uint32_t i = 0; i < a->nforced; i++) {
+		free(a->forced[i].text);
+		free(a->forced[i].op);
+	}
+	free(a->forced);
+	free(a->text);
+	free(a->op);
+	free(a->edge);
+	free(a->key);
+}
+
 void txn_clear(struct txn_result *r)
 {
-	for (uint32_t i = 0; i < r->n; i++) {
-		free(r->anomaly[i].text);
-		free(r->anomaly[i].op);
-		free(r->anomaly[i].edge);
-		free(r->anomaly[i].key);
-	}
+	for (uint32_t i = 0; i < r->n; i++)
+		anomaly_clear(&r->anomaly[i]);
 	free(r->anomaly);
 	buf_clear(&r->note);
 	*r = (struct txn_result){0};

@@ -4,7 +4,7 @@
  * The dependencies between transactions (ww, wr, rw, and process and real-time order) form a graph; every cycle in it is
  * an anomaly, named by the kinds of its edges as Adya, Elle and others do. All is linear in the size of the history: one
  * pass interns keys and values, edges go into one CSR array, one iterative Tarjan finds the components, and only inside of
- * components are cycles looked for, by breadth-first search.
+ * components are cycles looked for, by breadth-first search. A level without such a cycle still needs a proof: txn/prove.h.
  */
 #ifndef CHECKER_TXN_H
 #define CHECKER_TXN_H
@@ -39,6 +39,14 @@ uint32_t level_and_stronger(enum level weakest);
 /* Kinds of edges; 0: goes on from a node that stands for several (moments, readers of a last version). */
 enum edge_kind { EDGE_ON = 0, EDGE_WW = 1, EDGE_WR = 2, EDGE_RW = 4, EDGE_PROCESS = 8, EDGE_REALTIME = 16 };
 
+/* An order of two writes that an anomaly's cycle needs, and that holds because the opposite order has a cycle. */
+struct forced_order {
+	uint32_t first, second; /* operations */
+	val key;
+	char *text;
+	uint32_t *op, nop; /* the cycle of the opposite order; none if it took a search */
+};
+
 struct anomaly {
 	const char *name; /* "G-single", "internal", … */
 	const char *also; /* another name: of G2 "G2-item", of G-nonadjacent "G2"; or NULL */
@@ -50,6 +58,9 @@ struct anomaly {
 	val *key;         /* cycle: the edge's key, VAL_NONE: none */
 	uint32_t nop;
 	bool cycle;
+	struct forced_order *forced; /* each depends only on those before it */
+	uint32_t nforced;
+	bool more_forced; /* the earliest ones are omitted */
 };
 
 struct txn_result {
@@ -57,6 +68,8 @@ struct txn_result {
 	struct anomaly *anomaly;
 	uint32_t n;
 	uint32_t ruled_out; /* bit set of levels */
+	uint32_t undecided; /* levels that were neither proved nor ruled out */
+	const char *exhausted; /* verdict UNDECIDED: "budget", "memory" or "timeout" */
 	uint32_t ntxns, ncomponents, nkeys;
 	uint64_t nedges;
 	struct buf note;
@@ -71,12 +84,14 @@ struct txn_options {
 	enum level level;
 	val initial; /* of registers; VAL_NONE: nil */
 	enum keys_are keys;
+	struct limits limits; /* of the search for an order of writes */
 };
 
 int txn_check(const struct model *m, struct history *h, const struct txn_options *opt, struct txn_result *r, struct err *e,
               uint32_t *line);
 void txn_clear(struct txn_result *r);
-/* The strongest levels that nothing rules out, as text. */
+void anomaly_clear(struct anomaly *a);
+/* The strongest levels that were proved, as text. */
 void txn_strongest(const struct txn_result *r, struct buf *b);
 
 #endif

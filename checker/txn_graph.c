@@ -337,7 +337,7 @@ static const char *edge_name(uint8_t kind)
 }
 
 /* T4 -rw z-> T0 -wr z-> T6 -ww y-> T4; T4 (client 4, ok) […]; … */
-static char *cycle_words(struct txns *t, const struct anomaly *a)
+char *cycle_words(const struct txns *t, const struct anomaly *a)
 {
 	struct buf b = {0};
 
@@ -349,7 +349,7 @@ static char *cycle_words(struct txns *t, const struct anomaly *a)
 		if (a->key[i] != VAL_NONE) {
 			buf_addc(&b, ' ');
 			if (val_is_name(t->h->v, a->key[i]))
-				buf_adds(&b, val_bytes(t->h->v, a->key[i]));
+				val_print_name(t->h->v, a->key[i], &b);
 			else
 				val_print(t->h->v, a->key[i], &b, 40);
 		}

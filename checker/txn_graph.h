@@ -44,6 +44,8 @@ bool product_cycle(struct walker *w, const struct graph *g, uint32_t k, uint32_t
 bool walk_nonadjacent(const struct walker *w, const struct graph *g);
 /* The walker's cycle as an anomaly, with helper nodes left out. A shorter one takes the place of the example so far. */
 void cycle_anomaly(struct txns *t, const struct graph *g, const struct walker *w, const char *name, uint32_t levels);
+/* The cycle of an anomaly and its transactions, as one line to be freed. */
+char *cycle_words(const struct txns *t, const struct anomaly *a);
 /* The anomaly of this name; NULL: not seen. */
 struct anomaly *find_anomaly(struct txn_result *r, const char *name);
 

@@ -57,7 +57,7 @@ uint32_t level_and_stronger(enum level weakest)
 
 void txn_strongest(const struct txn_result *r, struct buf *b)
 {
-	uint32_t held = ~r->ruled_out & ((1u << LEVELS) - 1);
+	uint32_t held = ~(r->ruled_out | r->undecided) & ((1u << LEVELS) - 1);
 	bool first = true;
 
 	for (int l = LEVELS; l-- > 0;) {

@@ -15,7 +15,7 @@ void print_key_name(const struct txns *t, uint32_t key, struct buf *b)
 	val name = t->keys[key].name;
 
 	if (val_is_name(t->h->v, name))
-		buf_adds(b, val_bytes(t->h->v, name));
+		val_print_name(t->h->v, name, b);
 	else
 		val_print(t->h->v, name, b, 40);
 }

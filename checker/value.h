@@ -98,6 +98,8 @@ val val_member(const struct values *v, val map, const char *name);
 int val_compare(const struct values *v, val a, val b);
 /* As JSON; EDN values in a spelling close to EDN's. max bytes, 0: no limit; longer ones end in "…". */
 void val_print(const struct values *v, val x, struct buf *b, size_t max);
+/* A string, keyword or symbol without quotes, as one line of printable text. */
+void val_print_name(const struct values *v, val x, struct buf *b);
 /* As strict JSON (keywords and symbols as strings, sets as arrays). */
 void val_json(const struct values *v, val x, struct buf *b);
 /* A string as JSON that a page may embed: '<' is escaped, too; and for people. */

@@ -1,5 +1,7 @@
 #include "checker/value.h"
 
+#include "base/printable.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +34,24 @@ static size_t utf8_len(const unsigned char *s, size_t n)
 	return len;
 }
 
+/* A character of several bytes that a terminal acts on, as \uXXXX. base/printable.h decides which those are. */
+static void add_wide(struct buf *b, const unsigned char *s, size_t len)
+{
+	size_t at = b->len;
+	unsigned code = s[0] & 0xffu >> (len + 1);
+
+	printable_add(b, (const char *)s, len);
+	if (b->data[at] != '\\')
+		return;
+	b->len = at;
+	for (size_t i = 1; i < len; i++)
+		code = code << 6 | (s[i] & 0x3fu);
+	if (code > 0xffff)
+		buf_addf(b, "\\u%04x\\u%04x", 0xd7c0 + (code >> 10), 0xdc00 + (code & 0x3ff));
+	else
+		buf_addf(b, "\\u%04x", code);
+}
+
 static void quote(struct buf *b, const char *p, size_t n, bool page)
 {
 	const unsigned char *s = (const unsigned char *)p;
@@ -47,8 +67,10 @@ static void quote(struct buf *b, const char *p, size_t n, bool page)
 			buf_adds(b, "\\n");
 		} else if (s[i] == '\t') {
 			buf_adds(b, "\\t");
-		} else if (s[i] < 0x20 || s[i] == 0x7f || (page && s[i] == '<')) {
-			buf_addf(b, "\\u%04x", s[i]);
+		} else if (s[i] < 0x20 || s[i] == 0x7f || (page && s[i] == '<') || (s[i] == '#' && i && s[i - 1] == '#')) {
+			buf_addf(b, "\\u%04x", s[i]); /* "##[" starts a command in CI logs */
+		} else if (len > 1) {
+			add_wide(b, s + i, len);
 		} else {
 			buf_add(b, s + i, len);
 		}
@@ -165,7 +187,7 @@ static void print(struct printer *p, val x)
 	case V_SYMBOL:
 		if (!p->json) {
 			buf_adds(p->b, val_kind(v, x) == V_KEYWORD ? ":" : "");
-			buf_adds(p->b, val_bytes(v, x));
+			val_print_name(v, x, p->b);
 			break;
 		}
 		/* fall through */
@@ -199,6 +221,12 @@ void val_print(const struct values *v, val x, struct buf *b, size_t max)
 		b->len = cut;
 		buf_adds(b, "…");
 	}
+}
+
+void val_print_name(const struct values *v, val x, struct buf *b)
+{
+	buf_adds(b, "");
+	printable_add(b, val_bytes(v, x), val_len(v, x));
 }
 
 void val_json(const struct values *v, val x, struct buf *b)

@@ -26,12 +26,16 @@ static void op_name(const struct part *p, const struct op *o, struct buf *b)
 
 	if (o->process != VAL_NULL) {
 		if (val_is_name(v, o->process))
-			buf_adds(b, val_bytes(v, o->process));
+			val_print_name(v, o->process, b);
 		else
 			val_print(v, o->process, b, 20);
 		buf_adds(b, "'s ");
 	}
-	buf_addf(b, "%s (line %u)", val_is_name(v, o->f) ? val_bytes(v, o->f) : "txn", o->line);
+	if (val_is_name(v, o->f))
+		val_print_name(v, o->f, b);
+	else
+		buf_adds(b, "txn");
+	buf_addf(b, " (line %u)", o->line);
 }
 
 void lop_name(const struct part *p, uint32_t l, struct buf *b)

@@ -537,7 +537,8 @@ for last in '["r","k69",[]]' '["r","same",["b","a"]]'; do
 		for (i = 0; i < 70; i++) printf "[\"append\",\"k%d\",\"v\"],", i
 		for (i = 0; i < 40; i++) printf "[\"append\",\"many\",\"%d\"],", i
 		printf "[\"append\",\"same\",\"a\"],[\"append\",\"same\",\"b\"],%s]}\n", last }' >"$tmp/large.jsonl"
-	t 1 'serializable: internal$' "a large transaction: $last" -history "$tmp/large.jsonl" -model list-append -timeline none
+	case $last in *'["b","a"]'*) also=', reordered-appends' ;; *) also= ;; esac
+	t 1 "serializable: internal$also\$" "a large transaction: $last" -history "$tmp/large.jsonl" -model list-append -timeline none
 done
 
 echo '{"process":0,"f":"txn","value":[["append","x","1"]]}

@@ -11,9 +11,9 @@ n=0 passed=0 failed=0
 mkdir -p $out || exit 99
 
 if [ "$1" = soak ]; then
-	diff=10000000 lease=5000000 txn=5000000 plant=2000 parse=1000000
+	diff=10000000 lease=5000000 txn=5000000 levels=10000000 plant=2000 parse=1000000
 else
-	diff=450000 lease=40000 txn=120000 plant=50 parse=120000
+	diff=450000 lease=40000 txn=120000 levels=40000 plant=50 parse=120000
 fi
 seed=${SEED:-$(date +%j)} # a different part of the space every day; a failure prints the history
 
@@ -45,11 +45,12 @@ run() { # program arguments
 	result $status "$p $*: $(sed -n 's/^\(not \)*ok - //p' "$out/$p.out" | head -1)"
 }
 
-for p in checker_diff checker_lease checker_txn_diff checker_plant checker_plant_more checker_parse; do build $p; done
+for p in checker_diff checker_lease checker_txn_diff checker_levels checker_plant checker_plant_more checker_parse; do build $p; done
 ${CC:-cc} -std=gnu11 -I. -D_GNU_SOURCE -O2 -o $out/gen bench/checker_gen.c "$lib" -lxxhash -lm || exit 99
 run checker_diff $diff "$seed"
 run checker_lease $lease "$seed"
 run checker_txn_diff $txn "$seed"
+run checker_levels $levels "$seed"
 run checker_plant $plant "$seed"
 run checker_plant_more $((4 * plant)) "$seed"
 run checker_parse $parse "$seed"

@@ -1,7 +1,7 @@
 /*
  * list-append and rw-register against an oracle that tries every serial order of a few transactions. Whatever the checker
- * calls not serializable must have no serial order. The other way round only for lists where every append was seen: of
- * unseen ones, and of registers, the order is not known, and the checker does not guess it. Orders keep real time or each process's
+ * calls not serializable must have no serial order. Whatever it calls serializable must have one.
+ * Orders keep real time or each process's
  * own order where that is asked; what -keys claims of registers must not contradict a history that is so.
  *
  *     checker_txn_diff [histories [seed]]
@@ -323,7 +323,7 @@ static const char *not_shortest(const struct world *w, const struct txn_result *
 	return NULL;
 }
 
-static struct { uint64_t good, bad, missed; } count[2]; /* lists, registers */
+static struct { uint64_t good, bad; } count[2]; /* lists, registers */
 
 /* Could each key on its own, all else left out, have been so in the order asked for? */
 static bool keys_hold(const struct world *w)
@@ -380,7 +380,7 @@ static void one(struct rng *r, struct buf *text, bool registers)
 		printf("not ok - not serializable (%s: %s), but there is a serial order:\n%s", c.txn.anomaly[0].name, c.txn.anomaly[0].text, text->data);
 		exit(1);
 	}
-	if (!order && c.verdict == LINEARIZABLE && all_seen && !registers) {
+	if (!order && c.verdict != NOT_LINEARIZABLE) {
 		printf("not ok - serializable, but there is no serial order:\n%s", text->data);
 		exit(1);
 	}
@@ -396,7 +396,6 @@ static void one(struct rng *r, struct buf *text, bool registers)
 	}
 	count[registers].good += order;
 	count[registers].bad += !order;
-	count[registers].missed += !order && c.verdict == LINEARIZABLE;
 	check_clear(&c);
 	hist_clear(&h);
 }
@@ -424,8 +423,8 @@ int main(int argc, char **argv)
 	for (uint64_t i = 0; i < n; i++)
 		one(&r, &text, i % 3 == 2);
 	for (int k = 0; k < 2; k++)
-		printf("# %s: %llu serializable, %llu not; %llu of those %s were not told\n", k ? "rw-register" : "list-append", (unsigned long long)count[k].good,
-		       (unsigned long long)count[k].bad, (unsigned long long)count[k].missed, k ? "with versions in an unknown order" : "with unseen appends");
+		printf("# %s: %llu serializable, %llu not\n", k ? "rw-register" : "list-append", (unsigned long long)count[k].good,
+		       (unsigned long long)count[k].bad);
 	printf("ok - %llu transaction histories agree with the oracle\n", (unsigned long long)n);
 	buf_clear(&text);
 	return 0;
