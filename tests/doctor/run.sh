@@ -82,6 +82,7 @@ other_hosts() {
 	works 'an ordinary user' "${as_user[@]}"
 	fails 'Ubuntu 24.04' 'unshare.* sysctl kernel.apparmor_restrict_unprivileged_userns=0' \
 		./imitate.sh ubuntu-sysctl "${as_user[@]}" ./refuse EPERM 'unshare&0x20000'
+	fails 'a syscall that no check makes' 'simrun runs under a seccomp filter' ./refuse EPERM chown,fchown,lchown,fchownat
 	fails 'chroot' 'mount.* in a chroot: .*pivot_root' ./imitate.sh chroot
 	fails 'chroot, ordinary user' 'unshare.* in a chroot: .*pivot_root' ./imitate.sh chroot "${as_user[@]}"
 	fails 'no /proc' '/proc/self is missing: mount -t proc' ./imitate.sh no-proc

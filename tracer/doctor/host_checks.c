@@ -7,7 +7,9 @@
 #include "tracer/maps.h"
 
 #include <elf.h>
+#include <errno.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -131,7 +133,8 @@ int doctor_preflight(struct err *e)
 	return err_set(e, 0, "cannot start a run: %s: %s" DOCTOR_ADVICE "%s", step.name, step_failure(&step), advice);
 }
 
-void doctor_explain(char *message, size_t size)
+/* The advice of the first check that fails, or NULL. */
+static const char *first_advice(void)
 {
 	/* The order in which a run needs them. */
 	static const enum host_check order[] = {
@@ -139,16 +142,36 @@ void doctor_explain(char *message, size_t size)
 		CHECK_PROC,     CHECK_PTRACE, CHECK_TSC,        CHECK_PROCESS,   CHECK_SECCOMP,
 	};
 
+	for (size_t i = 0; i < ARRAY_LEN(order); i++)
+		if (!doctor_check(order[i])->ok)
+			return doctor_check(order[i])->advice;
+	return NULL;
+}
+
+/* For a syscall that no check makes. */
+static const char *filter_advice(const char *message)
+{
+	bool refused = strstr(message, strerror(EPERM)) || strstr(message, strerror(ENOSYS)) ||
+		       strstr(message, strsignal(SIGSYS));
+
+	if (!refused || !host_filters_syscalls())
+		return NULL;
+	return "simrun runs under a seccomp filter: try without it (Docker: --security-opt seccomp=unconfined)";
+}
+
+void doctor_explain(char *message, size_t size)
+{
+	const char *advice;
+	size_t needed, at;
+
 	if (strstr(message, DOCTOR_ADVICE))
 		return;
-	for (size_t i = 0; i < ARRAY_LEN(order); i++) {
-		const struct finding *f = doctor_check(order[i]);
-		size_t needed = sizeof DOCTOR_ADVICE + strlen(f->advice), at;
-
-		if (f->ok)
-			continue;
-		at = MIN(strlen(message), size > needed ? size - needed : 0);
-		snprintf(message + at, size - at, DOCTOR_ADVICE "%s", f->advice);
+	advice = first_advice();
+	if (!advice)
+		advice = filter_advice(message);
+	if (!advice)
 		return;
-	}
+	needed = sizeof DOCTOR_ADVICE + strlen(advice);
+	at = MIN(strlen(message), size > needed ? size - needed : 0);
+	snprintf(message + at, size - at, DOCTOR_ADVICE "%s", advice);
 }

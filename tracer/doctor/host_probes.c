@@ -143,9 +143,11 @@ bool probe_overlayfs(struct probe_step *step)
 
 bool probe_mounts(struct probe_step *step)
 {
+	struct mount_attr read_only = {.attr_set = MOUNT_ATTR_RDONLY};
 	int tree;
 
-	if (!probe_namespaces(step))
+	if (!probe_namespaces(step) ||
+	    !STEP("mount_setattr", mount_setattr(AT_FDCWD, "/", AT_RECURSIVE, &read_only, sizeof read_only)))
 		return false;
 	step->name = "open_tree";
 	tree = open_tree(AT_FDCWD, "/proc", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
@@ -299,7 +301,7 @@ static const struct {
 	NEEDED(nanosleep, 0),        NEEDED(getcwd, 0),
 	NEEDED(getppid, 0),          NEEDED(prctl, -1),
 	NEEDED(symlink, 0),          NEEDED(utimensat, -1),
-	NEEDED(lseek, -1),
+	NEEDED(lseek, -1),           NEEDED(fchdir, -1),
 #undef NEEDED
 };
 

@@ -1,7 +1,6 @@
 #include "tracer/doctor/doctor.h"
 
 #include "base/mem.h"
-#include "tracer/doctor/host_facts.h"
 #include "tracer/run_options.h"
 #include "tracer/sweep.h"
 
@@ -20,9 +19,6 @@ static void set_failure(struct finding *f, const char *message)
 
 	if (advice)
 		advice += strlen(DOCTOR_ADVICE);
-	else if (host_filters_syscalls())
-		advice =
-			"try without the seccomp filter that simrun runs under (Docker: --security-opt seccomp=unconfined)";
 	else
 		advice =
 			"try in another directory; if that fails too, report it with this output and /proc/self/mountinfo";
