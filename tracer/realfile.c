@@ -222,6 +222,7 @@ struct file *realfile_new(struct call *c, int host_fd, const struct stat *st, ui
 	rf->times = inodes_hold(&c->sim->vfs->inodes, rf->dev, rf->ino);
 	if (inodes_host_changed(&c->sim->vfs->inodes, st, c->sim->cfg->since))
 		note_host_change(c->sim, host_fd);
+	epoch_opened(c->sim, host_fd, st);
 	if (c->sim->disks)
 		disks_opened(c->sim, rf);
 	return file_new(c->k, flags & O_PATH ? &pathonly_ops : S_ISDIR(rf->type) ? &realdir_ops : &realfile_ops, rf,
