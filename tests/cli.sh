@@ -174,7 +174,7 @@ says out 'virtual sleep: takes virtual time' '^PASS seed 7  100[0-9]{3}\.'
 # ---- a failing run ----
 run 1 'a program that fails' -seed 9 sh -c 'echo hello; exit 3'
 says out 'a failing run: verdict, class' '^FAIL seed 9 .* exit: '
-says out 'a failing run: how to repeat it' '^reproduce: .*simrun -seed 9 -- sh -c '
+says out 'a failing run: how to repeat it' '^reproduce: .*simrun -seed 9 (-epoch [^ ]+ )?-- sh -c '
 says out 'a failing run: its folder' '\.simrun/seed-9$'
 for f in run.json plan.json trace.jsonl result.json output/driver; do
 	is "run folder: $f" "$([ -f .simrun/seed-9/$f ] && echo there)" there
@@ -405,7 +405,7 @@ says out '-check: says that it compared' 'two runs, no difference'
 leaker=$!
 sleep 0.1
 run 3 '-check with a leak' -seed 3 -check sh -c 'read x <leak; sleep 1; echo "$x" | wc'
-says out '-check with a leak: the command repeats the check' '^reproduce: .* -seed 3 -check -- '
+says out '-check with a leak: the command repeats the check' '^reproduce: .* -seed 3 -check (-epoch [^ ]+ )?-- '
 says out '-check with a leak: the class' '^FAIL seed 3 .* nondeterminism: '
 says out '-check with a leak: the call' 'host call [0-9]+: .*driver pid [0-9]+ .*read.* vs .*read.*, after .*'
 kill $leaker

@@ -1,4 +1,5 @@
-/* runaway HOW MIB: uses up to that much of a resource, so that the test ends by itself even if the limit does not work. */
+/* runaway HOW MIB: uses up to that much of a resource, so that the test ends by itself even if the limit does not work.
+ */
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdlib.h>

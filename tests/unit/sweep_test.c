@@ -62,7 +62,7 @@ static int run_plain(const struct run_config *cfg, struct run_result *res, struc
 static int run_big(const struct run_config *cfg, struct run_result *res, struct err *e)
 {
 	for (unsigned i = 0; i < 200000; i++)
-		buf_addf(&res->details, "line %u\n", i);
+		buf_addf(&res->history, "line %u\n", i);
 	res->nwindows = 1000;
 	res->windows = xnewn(uint64_t, res->nwindows);
 	for (size_t i = 0; i < res->nwindows; i++)
@@ -237,8 +237,8 @@ static void test_big_result(void **state)
 	struct sweep_stats st = sweep(&l, run_big, "1", (struct sweep){0});
 
 	assert_int_equal(st.status, STATUS_PASS);
-	assert_int_equal(l.last.details.len, 2288890);
-	assert_memory_equal(l.last.details.data + l.last.details.len - 12, "line 199999\n", 12);
+	assert_int_equal(l.last.history.len, 2288890);
+	assert_memory_equal(l.last.history.data + l.last.history.len - 12, "line 199999\n", 12);
 	assert_true(l.last.nwindows == 1000 && l.last.windows[999] == 999 * 999);
 	assert_string_equal(l.last.message, "a message");
 	assert_string_equal(l.last.details.data, "d");
@@ -427,7 +427,7 @@ static void test_json(void **state)
 	assert_string_equal(text, "{\"seed\":\"18446744073709551615\",\"verdict\":\"fail\",\"class\":\"deadlock\","
 				  "\"message\":\"stuck \xef\xbf\xbd\",\"virtual_ns\":7,\"real_ms\":8,"
 				  "\"cpu_us\":{\"supervisor\":0,\"guests\":0,\"checker\":0},\"host_calls\":9,"
-				  "\"determinism_hash\":\"00000000000000ab\",\"sched\":\"fifo\",\"time_horizon\":false,"
+				  "\"determinism_hash\":\"00000000000000ab\",\"sched\":\"fifo\",\"epoch_s\":0,\"time_horizon\":false,"
 				  "\"inconclusive\":false,\"faults\":{},\"faults_without_effect\":[],\"budget\":0,\"warnings\":[\"one\",\"two\"]}");
 	free(text);
 	json_decref(j);

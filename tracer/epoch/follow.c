@@ -12,8 +12,8 @@
 #include <unistd.h>
 
 enum {
-	/* An attempt goes on silently for twice its length and this many syscalls, so that a build that meets ever newer
-	 * files is not restarted for each of them. */
+	/* An attempt goes on silently for twice its length and this many syscalls, so that a build that meets ever
+	 * newer files is not restarted for each of them. */
 	LOOKAHEAD_CALLS = 2000,
 	FAR_S = 3600,
 	PEM_BYTES_MIN = 400,
@@ -68,8 +68,8 @@ void epoch_opened(struct sim *s, int fd, const struct stat *st)
 	if (!S_ISREG(st->st_mode) || inodes_find_times(inodes, st->st_dev, st->st_ino) || !inodes_met(inodes, st))
 		return;
 	future = !w->future_file && st->st_mtime >= s->cfg->epoch_s;
-	may_be_certificate = !w->certificate && st->st_size >= PEM_BYTES_MIN && st->st_size <= PEM_BYTES_MAX &&
-			     far_from_host(s);
+	may_be_certificate =
+		!w->certificate && st->st_size >= PEM_BYTES_MIN && st->st_size <= PEM_BYTES_MAX && far_from_host(s);
 	if (!future && !may_be_certificate)
 		return;
 	n = readlinkat(s->host_proc, vfs_fd_link(fd).path, path, sizeof path - 1);

@@ -12,9 +12,9 @@
 #include <unistd.h>
 
 enum {
-	LINE_OVERHEAD = 64,              /* about what a line's time and node take in the trace */
-	GROWTH_BYTES_PER_MS = 16 << 20,  /* faster than one CPU can touch new memory */
-	SAMPLE_COST_SHARE = 20,          /* sampling takes at most a twentieth of the time */
+	LINE_OVERHEAD = 64,             /* about what a line's time and node take in the trace */
+	GROWTH_BYTES_PER_MS = 16 << 20, /* faster than one CPU can touch new memory */
+	SAMPLE_COST_SHARE = 20,         /* sampling takes at most a twentieth of the time */
 };
 
 static void exceeded(struct sim *s, enum limit_kind kind, const struct node *node)
@@ -97,8 +97,8 @@ void limits_check_memory(struct sim *s, int64_t now_ms)
 	if (used > max)
 		exceeded(s, LIMIT_MEMORY, largest_user(s, by_node));
 	else
-		s->usage.memory_check_ms =
-			now_ms + MAX((int64_t)((max - used) / GROWTH_BYTES_PER_MS), (real_ms() - now_ms) * SAMPLE_COST_SHARE);
+		s->usage.memory_check_ms = now_ms + MAX((int64_t)((max - used) / GROWTH_BYTES_PER_MS),
+							(real_ms() - now_ms) * SAMPLE_COST_SHARE);
 	free(by_node);
 }
 
@@ -127,7 +127,8 @@ void limits_end(struct sim *s)
 {
 	const struct node *node = s->nodes[0];
 
-	if ((s->res->cls != CLASS_EXIT && s->res->cls != CLASS_CRASH) || !s->cfg->limits.max[LIMIT_FILES] || !view_full())
+	if ((s->res->cls != CLASS_EXIT && s->res->cls != CLASS_CRASH) || !s->cfg->limits.max[LIMIT_FILES] ||
+	    !view_full())
 		return;
 	for (unsigned i = 0; i < s->nnodes; i++)
 		if (!strcmp(s->nodes[i]->name, s->res->node))

@@ -16,9 +16,9 @@ struct echoed {
 };
 
 struct echo {
-	int fd;               /* -1: nothing is shown */
-	struct echoed shown;  /* by this attempt, or by the earlier one while `comparing` */
-	bool comparing;       /* output is held back until it is as long as the earlier attempt's */
+	int fd;              /* -1: nothing is shown */
+	struct echoed shown; /* by this attempt, or by the earlier one while `comparing` */
+	bool comparing;      /* output is held back until it is as long as the earlier attempt's */
 	struct buf held;
 };
 
