@@ -44,6 +44,7 @@ plain_host() {
 		diff - <(printf '%s\n' kernel cpus seccomp ptrace tsc vdso namespaces overlayfs))"
 	mkdir empty
 	clean 'doctor writes no file' "$(cd empty && GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary ../simrun doctor >/dev/null && ls -A)"
+	fails 'too few descriptors' '.*ulimit -n' prlimit --nofile=10
 	works 'SIGCHLD is ignored' env --ignore-signal=CHLD
 }
 

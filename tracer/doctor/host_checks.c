@@ -148,12 +148,14 @@ static const char *first_advice(void)
 	return NULL;
 }
 
-/* For a syscall that no check makes. */
-static const char *filter_advice(const char *message)
+/* For a failure that no check meets. */
+static const char *advice_by_error(const char *message)
 {
 	bool refused = strstr(message, strerror(EPERM)) || strstr(message, strerror(ENOSYS)) ||
 		       strstr(message, strsignal(SIGSYS));
 
+	if (strstr(message, strerror(EMFILE)))
+		return "raise the limit on open files with ulimit -n";
 	if (!refused || !host_filters_syscalls())
 		return NULL;
 	return "simrun runs under a seccomp filter: try without it (Docker: --security-opt seccomp=unconfined)";
@@ -168,7 +170,7 @@ void doctor_explain(char *message, size_t size)
 		return;
 	advice = first_advice();
 	if (!advice)
-		advice = filter_advice(message);
+		advice = advice_by_error(message);
 	if (!advice)
 		return;
 	needed = sizeof DOCTOR_ADVICE + strlen(advice);
