@@ -107,7 +107,7 @@ done
 setpriv --pdeathsig TERM timeout "${VM_TIMEOUT:-7200}" qemu-system-x86_64 -accel "$accel" -cpu "$cpu" -smp "${VM_CPUS:-2}" \
 	-m "${VM_MEMORY:-4G}" -nodefaults -nic none -display none -no-reboot -rtc "base=$clock" -serial "file:$tmp/console" \
 	-kernel "$kernel/vmlinux" -initrd "$tmp/initrd" "${devices[@]}" \
-	-append 'console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests init_on_alloc=0 tsc=reliable' </dev/null 2>"$tmp/qemu" &
+	-append 'console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests init_on_alloc=0 tsc=reliable no_timer_check' </dev/null 2>"$tmp/qemu" &
 qemu=$!
 tail -c +1 -s 0.2 -f --pid="$qemu" "$tmp/stdout" &
 tail -c +1 -s 0.2 -f --pid="$qemu" "$tmp/stderr" >&2 &
