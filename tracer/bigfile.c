@@ -45,6 +45,10 @@ static void came(struct bigfile *b, uint64_t block)
 {
 	b->away -= !is_here(b, block);
 	b->here[block / 64] |= 1ull << block % 64;
+	if (b->away || b->fd < 0)
+		return;
+	close(b->fd); /* it is writable, so execve of the file would fail with ETXTBSY */
+	b->fd = -1;
 }
 
 struct bigfile *bigfile_of(struct sim *s, dev_t dev, ino_t ino)
@@ -238,7 +242,8 @@ void bigfiles_clear(struct sim *s)
 	map_each(&s->vfs->big.all, i) {
 		struct bigfile *b = s->vfs->big.all.vals[i];
 		munmap((void *)(uintptr_t)b->data, b->size);
-		close(b->fd);
+		if (b->fd >= 0)
+			close(b->fd);
 		free(b->here);
 		free(b);
 	}
