@@ -3,6 +3,7 @@
 #include "kernel/cred.h"
 #include "tracer/disks.h"
 #include "tracer/maps.h"
+#include "tracer/sandbox/copy_up.h"
 #include "tracer/sim.h"
 #include "tracer/vfs.h"
 
@@ -269,7 +270,7 @@ static int open_core(struct sim *s, struct proc *p)
 		return -1;
 	vfs_enter_ids(&as);
 	sim_await_file_clock(s);
-	fd = openat(fs->cwd, "core", O_CREAT | O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
+	fd = (int)WITH_COPY_UP(s, fs->cwd, openat(fs->cwd, "core", O_CREAT | O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600));
 	vfs_leave_ids(&as);
 	if (fd >= 0 && (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode) || st.st_nlink != 1 || ftruncate(fd, 0) < 0)) {
 		close(fd);

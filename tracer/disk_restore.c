@@ -7,6 +7,7 @@
 #include "tracer/disk_int.h"
 
 #include "base/mem.h"
+#include "tracer/sandbox/entries.h"
 #include "tracer/sim.h"
 #include "tracer/vfs.h"
 
@@ -37,7 +38,7 @@ static bool stands_at(const struct dnode *n, const struct dnode *dir, const char
 {
 	struct stat st;
 
-	return !fstatat(dir->path_fd, name, &st, AT_SYMLINK_NOFOLLOW) && st.st_dev == n->dev && st.st_ino == n->ino;
+	return !fstatat(dir->path_fd, name, &st, AT_SYMLINK_NOFOLLOW) && inodes_key(st.st_dev, st.st_ino) == n->key;
 }
 
 static void put_aside(struct restoring *r, const struct disk_entry *e)
@@ -48,7 +49,7 @@ static void put_aside(struct restoring *r, const struct disk_entry *e)
 	if (!n || !dir || !stands_at(n, dir, e->name))
 		return; /* somebody else has changed it since */
 	snprintf(a->name, sizeof a->name, ".simrun-aside-%zu", r->naside);
-	if (renameat(dir->path_fd, e->name, dir->path_fd, a->name) < 0) {
+	if (sandbox_renameat(r->d->s, dir->path_fd, e->name, dir->path_fd, a->name, 0) < 0) {
 		sim_warn(r->d->s, "a name could not be taken back: %s", strerror(errno));
 		return;
 	}
@@ -117,7 +118,7 @@ static int make_dir_anew(struct sim *s, const struct dnode *n, int dir, const ch
 {
 	int from, to;
 
-	if (mkdirat(dir, name, mode & 07777) < 0)
+	if (sandbox_mkdirat(s, dir, name, mode & 07777) < 0)
 		return -1;
 	from = vfs_reopen(s, n->path_fd, O_RDONLY | O_DIRECTORY);
 	to = openat(dir, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -160,7 +161,8 @@ static int make_anew(struct restoring *r, const struct dnode *n, int dir, const 
 	fd = rc < 0 ? -1 : openat(dir, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
 	if (fd < 0)
 		return -1;
-	if (fchownat(dir, name, st.st_uid, st.st_gid, AT_SYMLINK_NOFOLLOW) < 0 ||
+	/* EINVAL: the owner or group is not mapped in an ordinary user's namespace. */
+	if ((fchownat(dir, name, st.st_uid, st.st_gid, AT_SYMLINK_NOFOLLOW) < 0 && errno != EINVAL) ||
 	    (!S_ISLNK(n->mode) && fchmodat(dir, name, st.st_mode & 07777, 0) < 0))
 		sim_warn(s, "owner or mode of a file that came back could not be set: %s", strerror(errno));
 	if (!fstat(fd, &st))
@@ -181,13 +183,13 @@ static bool directory_is_there(struct restoring *r, const struct dnode *dir)
 	return !dir->removed;
 }
 
-static bool from_aside(struct dnode *n, const struct dnode *dir, const char *name)
+static bool from_aside(struct sim *s, struct dnode *n, const struct dnode *dir, const char *name)
 {
 	if (!n->spot)
 		return false;
 	if (!S_ISDIR(n->mode))
 		return !linkat(n->spot->path_fd, n->spot_name, dir->path_fd, name, 0);
-	if (renameat(n->spot->path_fd, n->spot_name, dir->path_fd, name) < 0)
+	if (sandbox_renameat(s, n->spot->path_fd, n->spot_name, dir->path_fd, name, 0) < 0)
 		return false;
 	n->spot = NULL;
 	return true;
@@ -202,7 +204,7 @@ static void place(struct restoring *r, size_t i)
 	r->placed[i] = true;
 	if (!n || !dir || !directory_is_there(r, dir) || !faccessat(dir->path_fd, e->name, F_OK, AT_SYMLINK_NOFOLLOW))
 		return;
-	if (from_aside(n, dir, e->name))
+	if (from_aside(r->d->s, n, dir, e->name))
 		return;
 	if (!S_ISDIR(n->mode) && !linkat(r->d->s->host_proc, vfs_fd_link(n->path_fd).path, dir->path_fd, e->name, AT_SYMLINK_FOLLOW))
 		return;
@@ -234,7 +236,7 @@ static void remove_tree(struct disks *d, int parent, const char *name)
 		if (dir)
 			closedir(dir);
 	}
-	if (unlinkat(parent, name, S_ISDIR(st.st_mode) ? AT_REMOVEDIR : 0) < 0)
+	if (sandbox_unlinkat(d->s, parent, name, S_ISDIR(st.st_mode) ? AT_REMOVEDIR : 0) < 0)
 		sim_warn(d->s, "a name could not be taken back: %s", strerror(errno));
 	else if (S_ISDIR(st.st_mode) || st.st_nlink <= 1)
 		vfs_unlinked(d->s, &st);

@@ -1,11 +1,13 @@
 #include "tracer/disk_watch.h"
 
 #include "base/mem.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/sim.h"
 #include "tracer/wprotect.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sysmacros.h>
 
 enum { PAGE = 4096, SPACES_MAX = 128 /* each takes two of our descriptors */ };
 
@@ -28,12 +30,16 @@ static uint64_t page_up(uint64_t n)
 
 struct maps_file maps_file_of(const struct mapping *line)
 {
-	return (struct maps_file){(uint64_t)line->major << 32 | line->minor, line->ino};
+	dev_t dev = makedev(line->major, line->minor);
+	ino_t ino = line->ino;
+
+	alias_resolve(&dev, &ino);
+	return (struct maps_file){dev, ino};
 }
 
 bool maps_file_shared_by(struct maps_file f, const struct mapping *line)
 {
-	return line->perm[3] == 's' && line->ino == f.ino && maps_file_of(line).dev == f.dev;
+	return line->perm[3] == 's' && maps_file_of(line).ino == f.ino && maps_file_of(line).dev == f.dev;
 }
 
 /* ---- address spaces ---- */

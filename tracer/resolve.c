@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "tracer/procfs.h"
 #include "tracer/realfile.h"
+#include "tracer/sandbox/restriction.h"
 #include "tracer/sim.h"
 #include "tracer/vfs.h"
 
@@ -71,7 +72,7 @@ bool path_is_dots(const char *name)
 	return (n == 1 || n == 2) && (!name[n] || name[n] == '/');
 }
 
-int path_base(struct call *c, int dirfd, const char *path, int *fd, const char **synth)
+static int find_base(struct call *c, int dirfd, const char *path, int *fd, const char **synth)
 {
 	struct fs *fs = call_fs(c);
 	struct realfile *rf;
@@ -96,6 +97,15 @@ int path_base(struct call *c, int dirfd, const char *path, int *fd, const char *
 	}
 	*synth = procfs_dir_of(f) ? procfs_path_of(f) : NULL;
 	return *synth ? 0 : -ENOTDIR;
+}
+
+int path_base(struct call *c, int dirfd, const char *path, int *fd, const char **synth)
+{
+	int rc = find_base(c, dirfd, path, fd, synth);
+
+	if (!rc && !*synth)
+		restriction_check(c->sim, *fd, path);
+	return rc;
 }
 
 static bool on_special_fs(const struct vfs *v, const struct stat *st)

@@ -1,5 +1,8 @@
 #include "tracer/shared_dir.h"
 
+#include "tracer/inode.h"
+#include "tracer/sandbox/copy_up.h"
+
 #include <dirent.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -36,6 +39,7 @@ static uint64_t way_state(int dir, const char *name)
 	struct stat st;
 
 	return fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) < 0 ? 0 :
+	       copy_up_is_pending(dir, name) ? 1 : /* the host may write to it */
 	       (uint64_t)st.st_ino ^ (uint64_t)st.st_mtim.tv_sec << 30 ^ (uint64_t)st.st_mtim.tv_nsec;
 }
 
@@ -53,7 +57,7 @@ static void find_ways(struct shared_dir *d, const char *path)
 		const char *name = vdir_name(&all, i);
 		size_t len = strlen(name);
 		bool here = !strncmp(cwd, path, n) && cwd[n] == '/' && !strncmp(cwd + n + 1, name, len) && strchr("/", cwd[n + 1 + len]);
-		if (all.ent[i].type == DT_DIR && !vdir_is_dots(name) && !here)
+		if ((all.ent[i].type == DT_DIR || d->rebuilt) && !vdir_is_dots(name) && !here)
 			vdir_add(&d->ways, name, DT_DIR, way_state(d->made, name));
 	}
 	vdir_sort(&d->ways);
@@ -87,7 +91,8 @@ void shared_dirs_filter(const struct shared_dirs *d, dev_t dev, ino_t ino, struc
 	struct vdir made = {0}, ways = {0};
 
 	for (int i = 0; i < SHARED_DIRS; i++) {
-		if (d->dir[i].made < 0 || d->dir[i].dev != dev || d->dir[i].ino != ino || vdir_read(&made, d->dir[i].made) < 0)
+		if (d->dir[i].made < 0 || inodes_key(d->dir[i].dev, d->dir[i].ino) != inodes_key(dev, ino) ||
+		    vdir_read(&made, d->dir[i].made) < 0)
 			continue;
 		vdir_sort(&made);
 		vdir_match(list, &made, true);

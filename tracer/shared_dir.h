@@ -8,6 +8,7 @@
 
 #include "tracer/vdir.h"
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 enum { SHARED_DIRS = 2 };
@@ -16,6 +17,7 @@ extern const char *const shared_dir_path[SHARED_DIRS];
 struct shared_dirs {
 	struct shared_dir {
 		int made; /* the directory of the run's own entries; -1: nothing is left out */
+		bool rebuilt; /* `made` is the directory itself, with all that the host has there */
 		dev_t dev;
 		ino_t ino;
 		struct vdir ways; /* made before the run, as ways to what is hidden; `ino` is way_state() */

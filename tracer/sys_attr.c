@@ -6,6 +6,8 @@
 #include "tracer/procfs.h"
 #include "tracer/realfile.h"
 #include "tracer/resolve.h"
+#include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/copy_up.h"
 #include "tracer/sim.h"
 #include "tracer/sys_rw.h"
 #include "tracer/syscalls.h"
@@ -59,6 +61,15 @@ static int unreal(const struct vpath *v)
 	return v->kind == VPATH_SYNTH ? -EPERM : 0;
 }
 
+/* An ordinary user owns the sandbox's copy of another user's file, but must not have an owner's rights on it. */
+static bool not_owner(const struct vpath *v)
+{
+	if (!alias_is_foreign(&v->st))
+		return false;
+	errno = EPERM;
+	return true;
+}
+
 /* --- chmod, chown --- */
 
 static int64_t set_mode(struct call *c, struct vpath *v, void *arg)
@@ -67,7 +78,8 @@ static int64_t set_mode(struct call *c, struct vpath *v, void *arg)
 		return unreal(v);
 	if (S_ISLNK(v->st.st_mode))
 		return -EOPNOTSUPP;
-	if (fchmodat(c->sim->host_proc, vfs_fd_link(v->fd).path, *(mode_t *)arg & 07777, 0) < 0)
+	if (WITH_COPY_UP(c->sim, v->fd,
+			 not_owner(v) ? -1 : fchmodat(c->sim->host_proc, vfs_fd_link(v->fd).path, *(mode_t *)arg & 07777, 0)) < 0)
 		return -errno;
 	touch(c, v, TOUCH_CTIME);
 	return 0;
@@ -112,12 +124,14 @@ struct ids {
 static int64_t set_owner(struct call *c, struct vpath *v, void *arg)
 {
 	const struct ids *o = arg;
+	const bool changes = o->uid != (uid_t)-1 || o->gid != (gid_t)-1;
 
 	if (v->kind != VPATH_REAL)
 		return unreal(v);
 	/* In a user namespace other ids do not exist (EINVAL); to its user, the program just lacks the right. */
-	if (fchownat(v->fd, "", o->uid, o->gid, AT_EMPTY_PATH) < 0)
+	if (WITH_COPY_UP(c->sim, v->fd, changes && not_owner(v) ? -1 : fchownat(v->fd, "", o->uid, o->gid, AT_EMPTY_PATH)) < 0)
 		return errno == EINVAL && !c->sim->vfs->switch_ids ? -EPERM : -errno;
+	alias_chown(&v->st, o->uid, o->gid);
 	touch(c, v, TOUCH_CTIME);
 	return 0;
 }
@@ -165,6 +179,7 @@ static int64_t set_times(struct call *c, struct vpath *v, void *arg)
 {
 	const struct timespec *ts = arg;
 	struct timespec now = vfs_now(c->sim);
+	const bool to_now = ts[0].tv_nsec == UTIME_NOW && ts[1].tv_nsec == UTIME_NOW;
 	struct inode_times *t;
 
 	if (!nsec_ok(ts[0].tv_nsec) || !nsec_ok(ts[1].tv_nsec))
@@ -172,7 +187,7 @@ static int64_t set_times(struct call *c, struct vpath *v, void *arg)
 	if (v->kind != VPATH_REAL)
 		return unreal(v);
 	/* The host's file as well: that is where the right to do so is checked. */
-	if (syscall(SYS_utimensat, v->fd, "", ts, AT_EMPTY_PATH) < 0)
+	if (WITH_COPY_UP(c->sim, v->fd, !to_now && not_owner(v) ? -1 : syscall(SYS_utimensat, v->fd, "", ts, AT_EMPTY_PATH)) < 0)
 		return -errno;
 	t = inodes_times(&c->sim->vfs->inodes, &v->st);
 	if (ts[0].tv_nsec != UTIME_OMIT)

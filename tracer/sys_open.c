@@ -9,6 +9,7 @@
 #include "tracer/procfs.h"
 #include "tracer/realfile.h"
 #include "tracer/resolve.h"
+#include "tracer/sandbox/copy_up.h"
 #include "tracer/sdk_file.h"
 #include "tracer/sim.h"
 #include "tracer/sys_tty.h"
@@ -147,7 +148,8 @@ static int create_at(struct opening *o, int parent, const char *name, struct fil
 
 	if (name[strlen(name) - 1] == '/')
 		return (o->flags & O_EXCL) && path_is_dots(name) ? -EEXIST : -EISDIR;
-	fd = openat(parent, name, (host_flags(o) & ~O_TRUNC) | O_CREAT | O_EXCL | O_NOFOLLOW, new_mode(o));
+	fd = (int)WITH_COPY_UP(o->c->sim, parent,
+			       openat(parent, name, (host_flags(o) & ~O_TRUNC) | O_CREAT | O_EXCL | O_NOFOLLOW, new_mode(o)));
 	if (fd < 0)
 		return -errno;
 	vfs_touch_fd(o->c->sim, parent, TOUCH_MTIME | TOUCH_CTIME);
@@ -266,6 +268,41 @@ static void spare_big(struct opening *o, int base)
 	close(fd);
 }
 
+/* Opens the path with O_PATH, which has no effect on the file. */
+static int locate(const struct opening *o, int base)
+{
+	struct open_how how = {.flags = O_PATH | O_CLOEXEC | (o->flags & O_NOFOLLOW), .resolve = o->resolve | RESOLVE_NO_MAGICLINKS};
+
+	return (int)syscall(SYS_openat2, base, o->path, &how, sizeof how);
+}
+
+static bool is_fifo(const struct opening *o, int base)
+{
+	int fd = locate(o, base);
+	struct stat st;
+	bool fifo = fd >= 0 && !fstat(fd, &st) && S_ISFIFO(st.st_mode);
+
+	if (fd >= 0)
+		close(fd);
+	return fifo;
+}
+
+/* The open has failed with errno. True: the file has been copied, so the next one may succeed. */
+static bool copied_up(const struct opening *o, int base)
+{
+	int reason = errno, fd = reason == EROFS || reason == EOVERFLOW ? locate(o, base) : -1;
+	bool again;
+
+	errno = reason;
+	if (fd < 0)
+		return false;
+	again = copy_up_after_open(o->c->sim, fd, host_flags(o));
+	reason = errno;
+	close(fd);
+	errno = reason;
+	return again;
+}
+
 /* What is there cannot be opened. With O_CREAT another reason may come first (EISDIR, where a link leads to "file/" or to a
  * directory), and nothing can be made any more. */
 static int why_not_opened(const struct opening *o, int base, struct open_how how)
@@ -295,8 +332,12 @@ static int open_short(struct opening *o, struct file **out)
 	if (synth || call_fs(o->c)->root >= 0 || (path_is_special(o->path) && !(o->resolve & strict)))
 		return WALK;
 	how.mode = o->flags & TMPFILE_BIT ? new_mode(o) : 0;
+	if (sandbox_shows_host_fifos() && is_fifo(o, base))
+		return open_strictly(o, base, out);
 	spare_big(o, base);
-	fd = (int)syscall(SYS_openat2, base, o->path, &how, sizeof how);
+	do
+		fd = (int)syscall(SYS_openat2, base, o->path, &how, sizeof how);
+	while (fd < 0 && copied_up(o, base));
 	if (fd >= 0)
 		return take_real(o, fd, (o->flags & TMPFILE_BIT) != 0, out);
 	why = why_not_opened(o, base, how);

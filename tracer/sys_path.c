@@ -6,6 +6,8 @@
 #include "tracer/procfs.h"
 #include "tracer/realfile.h"
 #include "tracer/resolve.h"
+#include "tracer/sandbox/copy_up.h"
+#include "tracer/sandbox/entries.h"
 #include "tracer/sim.h"
 #include "tracer/syscalls.h"
 #include "tracer/vfs.h"
@@ -75,7 +77,8 @@ static int64_t make_node(struct call *c, struct vpath *v, void *arg)
 
 	if (rc < 0)
 		return rc;
-	rc = S_ISDIR(mode) ? mkdirat(v->parent, v->text, mode & 01777) : mknodat(v->parent, v->text, mode, 0);
+	rc = S_ISDIR(mode) ? sandbox_mkdirat(c->sim, v->parent, v->text, mode & 01777) :
+			     (int)WITH_COPY_UP(c->sim, v->parent, mknodat(v->parent, v->text, mode, 0));
 	if (rc < 0)
 		return -errno;
 	touch_created(c, v);
@@ -155,7 +158,7 @@ static int64_t remove_name(struct call *c, struct vpath *v, void *arg)
 		return -errno;
 	if (c->sim->disks)
 		was = disks_hold(c->sim, v->parent, v->text);
-	if (unlinkat(v->parent, v->text, flags) < 0) {
+	if (sandbox_unlinkat(c->sim, v->parent, v->text, flags) < 0) {
 		rc = -errno;
 		if (was)
 			disks_put(c->sim, was);
@@ -202,7 +205,7 @@ static int64_t make_symlink(struct call *c, struct vpath *v, void *arg)
 	if (rc < 0)
 		return rc;
 	c->sim->vfs->lookups.moved++;
-	if (symlinkat(arg, v->parent, v->text) < 0)
+	if (WITH_COPY_UP(c->sim, v->parent, symlinkat(arg, v->parent, v->text)) < 0)
 		return -errno;
 	touch_created(c, v);
 	return 0;
@@ -279,8 +282,7 @@ static int make_link(struct call *c, struct vpath *from, struct vpath *to)
 	if (from->kind != VPATH_REAL)
 		return -EXDEV; /* another file system */
 	c->sim->vfs->lookups.moved++;
-	/* Through the descriptor: AT_EMPTY_PATH would need a capability. */
-	if (linkat(c->sim->host_proc, vfs_fd_link(from->fd).path, to->parent, to->text, AT_SYMLINK_FOLLOW) < 0)
+	if (sandbox_link(c->sim, from->fd, to->parent, to->text) < 0)
 		return -errno;
 	if (c->sim->disks)
 		disks_made(c->sim, to->parent, to->text);
@@ -362,7 +364,7 @@ static int move_name(struct call *c, struct vpath *from, struct vpath *to, unsig
 		node[1] = disks_hold(c->sim, to->parent, to->text);
 	}
 	c->sim->vfs->lookups.moved++;
-	if (syscall(SYS_renameat2, from->parent, from->text, to->parent, to->text, flags) < 0) {
+	if (sandbox_renameat(c->sim, from->parent, from->text, to->parent, to->text, flags) < 0) {
 		rc = -errno;
 		if (c->sim->disks) {
 			disks_put(c->sim, node[0]);
@@ -484,7 +486,8 @@ static int bind_at(struct call *c, struct vpath *v, mode_t mode, uint64_t key[2]
 
 	if (rc < 0)
 		return rc;
-	if (mknodat(v->parent, v->text, S_IFSOCK | (mode & 0777 & ~(mode_t)call_fs(c)->umask), 0) < 0)
+	mode = S_IFSOCK | (mode & 0777 & ~(mode_t)call_fs(c)->umask);
+	if (WITH_COPY_UP(c->sim, v->parent, mknodat(v->parent, v->text, mode, 0)) < 0)
 		return errno == EEXIST ? -EADDRINUSE : -errno;
 	touch_created(c, v);
 	if (fstatat(v->parent, v->text, &st, AT_SYMLINK_NOFOLLOW) < 0)

@@ -1,4 +1,5 @@
 /* sendfile and copy_file_range: from file to file through a buffer of ours. */
+#include "tracer/inode.h"
 #include "tracer/realfile.h"
 #include "tracer/sys_rw.h"
 #include "tracer/syscalls.h"
@@ -121,7 +122,7 @@ static bool same_inode(const struct file *a, const struct file *b)
 {
 	const struct realfile *x = realfile_of(a), *y = realfile_of(b);
 
-	return x->dev == y->dev && x->ino == y->ino;
+	return inodes_key(x->dev, x->ino) == inodes_key(y->dev, y->ino);
 }
 
 /* generic_file_rw_checks() and generic_copy_checks() */

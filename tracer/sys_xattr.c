@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "tracer/realfile.h"
 #include "tracer/resolve.h"
+#include "tracer/sandbox/copy_up.h"
 #include "tracer/sim.h"
 #include "tracer/syscalls.h"
 #include "tracer/vfs.h"
@@ -58,7 +59,9 @@ static int64_t on_real(struct call *c, const struct stat *st, const struct xattr
 
 	if (opath && vfs_fd_path(c->sim, fd, path) < 0)
 		return -ENOENT;
-	n = perform(x, fd, opath ? path : NULL);
+	do
+		n = perform(x, fd, opath ? path : NULL);
+	while (n < 0 && copy_up_after_error(c->sim, fd));
 	if (n >= 0 && (x->op == XATTR_SET || x->op == XATTR_REMOVE)) {
 		inodes_touch(&c->sim->vfs->inodes, st, TOUCH_CTIME, vfs_now(c->sim));
 		watch_fd(c->sim, fd, IN_ATTRIB);

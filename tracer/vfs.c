@@ -5,6 +5,8 @@
 #include "kernel/pipe.h"
 #include "kernel/wall.h"
 #include "tracer/realfile.h"
+#include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/copy_up.h"
 #include "tracer/sdk_file.h"
 #include "tracer/sim.h"
 #include "tracer/sys_tty.h"
@@ -33,16 +35,17 @@ static bool still_waits(void *ctx, int tid)
 
 /* An ordinary user's view is a user namespace in which the supervisor has every capability: permissions are to be those
  * of the user all the same. */
-static void drop_file_caps(void)
+static int drop_file_caps(void)
 {
 	static const cap_value_t caps[] = {CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH, CAP_FOWNER, CAP_FSETID, CAP_CHOWN, CAP_MKNOD};
 	cap_t have = cap_get_proc();
+	int rc;
 
 	if (!have)
-		return;
-	if (!cap_set_flag(have, CAP_EFFECTIVE, ARRAY_LEN(caps), caps, CAP_CLEAR))
-		cap_set_proc(have);
+		return -1;
+	rc = cap_set_flag(have, CAP_EFFECTIVE, ARRAY_LEN(caps), caps, CAP_CLEAR) < 0 ? -1 : cap_set_proc(have);
 	cap_free(have);
+	return rc;
 }
 
 static void raise_limits(void)
@@ -107,8 +110,8 @@ int vfs_init(struct sim *s, const struct shared_dirs *shared, struct err *e)
 	find_devnodes(v);
 	v->switch_ids = geteuid() == 0;
 	v->ngroups = MAX(getgroups(ARRAY_LEN(v->groups), v->groups), 0);
-	if (!v->switch_ids)
-		drop_file_caps();
+	if (!v->switch_ids && drop_file_caps() < 0)
+		return err_set(e, errno, "cannot drop capabilities");
 	raise_limits();
 	umask(0);
 	return 0;
@@ -349,7 +352,11 @@ int vfs_fd_path(struct sim *s, int fd, char out[PATH_MAX])
 
 int vfs_reopen(struct sim *s, int fd, int flags)
 {
-	int n = openat(s->host_proc, vfs_fd_link(fd).path, flags | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	int n;
+
+	do
+		n = openat(s->host_proc, vfs_fd_link(fd).path, flags | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	while (n < 0 && copy_up_after_open(s, fd, flags));
 	return n < 0 ? -errno : n;
 }
 
@@ -365,8 +372,12 @@ const struct devnode *vfs_devnode(const struct vfs *v, const struct stat *st)
 
 void vfs_key(const struct stat *st, uint64_t key[2])
 {
-	key[0] = st->st_dev;
-	key[1] = st->st_ino;
+	dev_t dev = st->st_dev;
+	ino_t ino = st->st_ino;
+
+	alias_resolve(&dev, &ino);
+	key[0] = dev;
+	key[1] = ino;
 }
 
 struct pipe *vfs_fifo(struct sim *s, const struct stat *st)

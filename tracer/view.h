@@ -16,6 +16,8 @@
  * directory afterwards is the launch directory inside the view. /proc is mounted by view_init_process().
  */
 int view_enter(const char *at, const char *const *hidden, struct shared_dirs *shared, struct err *e);
+/* Call before view_enter(). Whether an ordinary user's guests see the files directly in "/"; in 0.1.0 they did not. */
+void view_show_root_files(bool on);
 /* Forks pid 1 of the new pid namespace, which mounts /proc and then only sleeps; it dies with the supervisor and takes
  * every guest with it. Its pid, or -1. */
 pid_t view_init_process(struct err *e);

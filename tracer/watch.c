@@ -74,7 +74,7 @@ static unsigned open_files(struct sim *s, const struct stat *st)
 	list_each(p, &s->kern.proc_list, struct proc, in_kern)
 		for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
 			const struct realfile *rf = p->fds->ent[fd].file ? realfile_of(p->fds->ent[fd].file) : NULL;
-			n += rf && rf->dev == st->st_dev && rf->ino == st->st_ino;
+			n += rf && inodes_key(rf->dev, rf->ino) == inodes_key(st->st_dev, st->st_ino);
 		}
 	return n;
 }

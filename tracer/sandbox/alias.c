@@ -73,7 +73,7 @@ dev_t alias_shown_dev(dev_t dev)
 	return mapped(&shown_devices, mapped(&devices, dev));
 }
 
-static const struct attributes *attributes_of(const struct stat *st)
+static struct attributes *attributes_of(const struct stat *st)
 {
 	return attributes.len ? map_get(&attributes, resolved_key(st)) : NULL;
 }
@@ -96,6 +96,16 @@ bool alias_is_foreign(const struct stat *st)
 	const struct attributes *a = attributes_of(st);
 
 	return a && a->foreign;
+}
+
+void alias_chown(const struct stat *st, uid_t uid, gid_t gid)
+{
+	struct attributes *a = attributes_of(st);
+
+	if (a && uid != (uid_t)-1)
+		a->uid = uid;
+	if (a && gid != (gid_t)-1)
+		a->gid = gid;
 }
 
 void alias_device(dev_t now, dev_t before)

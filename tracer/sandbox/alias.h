@@ -17,6 +17,8 @@ void alias_show(struct stat *st);
 /* True for the substitute of a file that another user owns. */
 bool alias_is_foreign(const struct stat *st);
 
+/* Records a chown of a substitute. As there, -1 leaves an id as it is. */
+void alias_chown(const struct stat *st, uid_t uid, gid_t gid);
 /* `now` is a new instance of the file system `before`, with the same inode numbers. */
 void alias_device(dev_t now, dev_t before);
 /* Guests see files of `dev` on `shown`. Their identity does not change. */

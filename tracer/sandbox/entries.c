@@ -1,0 +1,152 @@
+#include "tracer/sandbox/entries.h"
+
+#include "tracer/sandbox/copy_up.h"
+#include "tracer/sandbox/no_xattr.h"
+#include "tracer/sandbox/parts.h"
+#include "tracer/vdir.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/mount.h>
+#include <unistd.h>
+
+/* The sandbox's mount on dir/name, if the host has none there. Preserves errno. */
+static struct part *own_mount(int dir, const char *name, enum part_kind kind)
+{
+	const int error = errno;
+	struct part *p = part_at(dir, name);
+
+	if (p && (p->kind != kind || p->mount_point || p == part_at(dir, "")))
+		p = NULL;
+	errno = error;
+	return p;
+}
+
+/* Also the earlier instances of an overlay, which lie below the present one. */
+static bool unmount(struct part *p, int dir, const char *name)
+{
+	char parent[PATH_MAX], path[2 * PATH_MAX];
+
+	if (path_of_fd(dir, parent) < 0)
+		return false;
+	snprintf(path, sizeof path, "%s/%s", parent, name);
+	do
+		if (umount2(path, MNT_DETACH | UMOUNT_NOFOLLOW) < 0)
+			return false;
+	while (mount_id_at(dir, name) != mount_id_at(dir, ""));
+	part_remove(p);
+	return true;
+}
+
+/* After EBUSY: unmounts an overlay on an entry of a rebuilt directory, if it is empty. Otherwise false with errno. */
+static bool unmount_if_empty(int dir, const char *name)
+{
+	struct part *p = own_mount(dir, name, PART_OVERLAY);
+	struct vdir list = {0};
+	int fd, rc;
+
+	if (!p)
+		return false;
+	fd = openat(dir, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	rc = fd < 0 ? -errno : vdir_read(&list, fd);
+	close_quietly(fd);
+	if (!rc && list.n > 2)
+		rc = -ENOTEMPTY;
+	vdir_clear(&list);
+	errno = -rc;
+	return !rc && unmount(p, dir, name);
+}
+
+static bool copy_up_entry(struct sim *s, int dir, const char *name)
+{
+	const int error = errno;
+	int fd = open_below(dir, name);
+	bool again;
+
+	errno = error;
+	again = fd >= 0 && copy_up_after_error(s, fd);
+	close_quietly(fd);
+	return again;
+}
+
+/* After EBUSY: turns a bound file of a rebuilt directory into a plain one. */
+static bool unbind_file(struct sim *s, int dir, const char *name)
+{
+	if (errno != EBUSY || !own_mount(dir, name, PART_FILE))
+		return false;
+	errno = EROFS;
+	return copy_up_entry(s, dir, name);
+}
+
+int sandbox_mkdirat(struct sim *s, int dir, const char *name, mode_t mode)
+{
+	if (!WITH_COPY_UP(s, dir, mkdirat(dir, name, mode)))
+		return 0;
+	return errno == EIO ? no_xattr_mkdir(s, dir, name, mode) : -1;
+}
+
+int sandbox_unlinkat(struct sim *s, int dir, const char *name, int flags)
+{
+	struct part *file;
+
+	if (!WITH_COPY_UP(s, dir, unlinkat(dir, name, flags)))
+		return 0;
+	if (errno == EIO && (flags & AT_REMOVEDIR))
+		return no_xattr_rmdir(s, dir, name);
+	if (errno != EBUSY)
+		return -1;
+	file = own_mount(dir, name, PART_FILE);
+	return (file ? unmount(file, dir, name) : unmount_if_empty(dir, name)) ? unlinkat(dir, name, flags) : -1;
+}
+
+static bool repair_rename(struct sim *s, int from_dir, const char *from, int to_dir, const char *to, unsigned flags)
+{
+	const bool exchange = flags & RENAME_EXCHANGE;
+
+	if (errno == EROFS)
+		return copy_up_after_error(s, to_dir);
+	if (errno == EOVERFLOW)
+		return copy_up_entry(s, from_dir, from) || copy_up_after_error(s, to_dir) ||
+		       (exchange && copy_up_entry(s, to_dir, to));
+	if (errno == EIO) /* the directory that is to be replaced holds whiteouts */
+		return !exchange && !no_xattr_rmdir(s, to_dir, to);
+	if (errno != EBUSY)
+		return false;
+	if (own_mount(from_dir, from, PART_OVERLAY) || (exchange && own_mount(to_dir, to, PART_OVERLAY))) {
+		errno = EXDEV; /* as for every directory of the host: callers copy it */
+		return false;
+	}
+	if (unbind_file(s, from_dir, from))
+		return true;
+	/* The destination may be unmounted only if the source is no obstacle. */
+	if (errno != EBUSY || mount_id_at(from_dir, from) != mount_id_at(from_dir, ""))
+		return false;
+	return unbind_file(s, to_dir, to) || (errno == EBUSY && unmount_if_empty(to_dir, to));
+}
+
+int sandbox_renameat(struct sim *s, int from_dir, const char *from, int to_dir, const char *to, unsigned flags)
+{
+	while (renameat2(from_dir, from, to_dir, to, flags) < 0) {
+		if (errno == EXDEV && !(flags & RENAME_EXCHANGE))
+			return no_xattr_rename(s, from_dir, from, to_dir, to);
+		if (!repair_rename(s, from_dir, from, to_dir, to, flags))
+			return -1;
+	}
+	return 0;
+}
+
+int sandbox_link(struct sim *s, int fd, int dir, const char *name)
+{
+	/* Through /proc: AT_EMPTY_PATH would need a capability. */
+	while (linkat(sandbox.proc, proc_path(fd, "").text, dir, name, AT_SYMLINK_FOLLOW) < 0) {
+		const int error = errno;
+
+		if (error == EXDEV && copy_up_is_pending(fd, "") && !copy_up_bound_file(fd, true))
+			continue;
+		errno = error;
+		if (!copy_up_after_error(s, dir) && !(errno == EOVERFLOW && copy_up_after_error(s, fd)))
+			return -1;
+	}
+	return 0;
+}

@@ -1,0 +1,87 @@
+/*
+ * Internal to the sandbox: the mounts that it consists of. A supervisor process has one sandbox.
+ *
+ * The host's tree stays in the mount namespace, read-only and covered by /sys, because overlayfs accepts only attached
+ * lower directories. Mount calls name directories as "self/fd/N", relative to the host's /proc, so no path needs quoting.
+ */
+#ifndef TRACER_SANDBOX_PARTS_H
+#define TRACER_SANDBOX_PARTS_H
+
+#include "base/map.h"
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/stat.h>
+
+/* The tmpfs with upper and work directories is mounted on /proc, the one directory that surely exists and is replaced. */
+#define SCRATCH "/proc"
+#define SANDBOX_ROOT SCRATCH "/root"
+
+enum part_kind {
+	PART_OVERLAY,
+	PART_FILE,     /* a read-only bind mount of a file, which is copied at its first change */
+	PART_READ_ONLY /* a read-only bind mount of a directory */
+};
+
+struct restriction;
+
+struct part {
+	enum part_kind kind;
+	uint64_t mount_id;
+	bool mount_point; /* on the host too, so guests cannot remove it */
+	/* PART_OVERLAY */
+	char *lower;	     /* path on the host */
+	unsigned number;     /* of its upper directory */
+	unsigned long flags; /* of mount(2) */
+	ino_t mounted_at;    /* tmpfs inodes with a higher number are younger than this instance */
+	/* PART_READ_ONLY */
+	struct restriction *restriction;
+};
+
+struct sandbox {
+	bool privileged; /* root, with mounts that are not locked */
+	int proc;	 /* the host's /proc */
+	int host;	 /* the host's root directory */
+	int scratch;
+	unsigned names;		/* made in the scratch directory */
+	struct map parts;	/* mount id -> struct part */
+	struct map own_devices; /* see verify_mounts() */
+	struct map bound_files; /* inodes_key() of a host file -> number of its bind mounts */
+	bool host_fifos;	/* a bind mount may lead to a FIFO of the host */
+};
+
+extern struct sandbox sandbox;
+
+/* Registers a copy of `p` for the mount at dir/name. NULL with errno. */
+struct part *part_register(const struct part *p, int dir, const char *name);
+/* The part that holds dir/name ("" for `dir` itself), or NULL. */
+struct part *part_at(int dir, const char *name);
+void part_remove(struct part *p);
+/* 0 if it cannot be determined. */
+uint64_t mount_id_at(int dir, const char *name);
+/* Declares the file system at dir/name as created by the sandbox. */
+int own_device_at(int dir, const char *name);
+
+/* A path to dir/name ("" for `dir` itself), valid while the current directory is sandbox.proc. */
+struct proc_path {
+	char text[NAME_MAX + 32];
+};
+struct proc_path proc_path(int dir, const char *name);
+/* The absolute path of a descriptor. 0, or -1 with errno. */
+int path_of_fd(int fd, char out[PATH_MAX]);
+/* Opens a relative path of any length with O_PATH, following no symbolic link. "" is `dir`. -1 with errno. */
+int open_below(int dir, const char *path);
+/* Opens the directory that holds the last component of a relative path, and returns that component in *name. */
+int open_parent_below(int dir, const char *path, const char **name);
+/* Opens the file behind a descriptor again. */
+int reopen_fd(int fd, int flags);
+/* Ignores -1 and preserves errno. */
+void close_quietly(int fd);
+
+struct scratch_name {
+	char text[16];
+};
+struct scratch_name scratch_name(char kind, unsigned number);
+
+#endif
