@@ -32,9 +32,9 @@ void lock_key(const struct file *f, uint64_t key[2])
 	enum { ANONYMOUS, OBJECT, DEVICE, TERMINAL };
 	struct realfile *rf = realfile_io((struct file *)(uintptr_t)f);
 
-	key[0] = rf ? rf->dev : UINT64_MAX;
+	key[0] = UINT64_MAX;
 	if (rf)
-		key[1] = rf->ino;
+		vfs_key(&(struct stat){.st_dev = rf->dev, .st_ino = rf->ino}, key);
 	else if (f->ops->unmoved)
 		key[1] = ANONYMOUS;
 	else if (chardev_minor(f) >= 0)
@@ -212,17 +212,21 @@ struct verdict sys_flock(struct call *c)
 
 /* --- ends --- */
 
-void lock_closed(struct kern *k, const uint64_t key[2], const struct proc *p)
+void lock_closed(struct kern *k, const uint64_t inode[2], const struct proc *p)
 {
 	struct sim *s = k->host;
+	uint64_t key[2];
 
+	vfs_key(&(struct stat){.st_dev = inode[0], .st_ino = inode[1]}, key);
 	locks_release_owner(&s->vfs->locks, key, LOCK_KIND_POSIX, p);
 }
 
-void lock_released(struct kern *k, const uint64_t key[2], const struct file *f)
+void lock_released(struct kern *k, const uint64_t inode[2], const struct file *f)
 {
 	struct sim *s = k->host;
+	uint64_t key[2];
 
+	vfs_key(&(struct stat){.st_dev = inode[0], .st_ino = inode[1]}, key);
 	locks_release_owner(&s->vfs->locks, key, LOCK_KIND_FLOCK, f);
 	locks_release_owner(&s->vfs->locks, key, LOCK_KIND_OFD, f);
 }

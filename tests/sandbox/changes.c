@@ -68,6 +68,8 @@ static void held_across_write(void)
 	TRY(put("mapped", 0));
 	TRY(mkdir("full/made", 0755));
 	TRY(flock(open("held", O_RDONLY), LOCK_EX | LOCK_NB));
+	close(fd);
+	TRY(flock(open("held", O_RDONLY), LOCK_EX | LOCK_NB));
 	stat("held", &after);
 	printf("%s: same file %d, same owner %d, mapping '%.3s'\n", where,
 	       before.st_ino == after.st_ino && before.st_dev == after.st_dev,
@@ -88,8 +90,8 @@ static void files(void)
 	TRY(utimensat(AT_FDCWD, "times", times, 0));
 	TRY(unlink("unlink"));
 	TRY(rename("rename", "renamed"));
-	TRY(put("created", O_CREAT | O_EXCL));
-	TRY(rename("created", "replace"));
+	if (!TRY(put("created", O_CREAT | O_EXCL)))
+		TRY(rename("created", "replace"));
 	TRY(link("link", "linked"));
 	TRY(put("linked", O_APPEND));
 	TRY(renameat2(AT_FDCWD, "left", AT_FDCWD, "right", RENAME_EXCHANGE));
@@ -113,7 +115,8 @@ static void directories(void)
 	TRY(access("old/sub", F_OK));
 	TRY(mkdir("old/sub", 0755));
 	TRY(access("old/sub/file", F_OK));
-	TRY(mkdir("fresh", 0755));
+	if (TRY(mkdir("fresh", 0755)) < 0)
+		return;
 	dir = open("fresh", O_RDONLY);
 	TRY(rename("fresh", "empty"));
 	TRY(mkdirat(dir, "inner", 0755));
