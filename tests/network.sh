@@ -310,7 +310,7 @@ cat >links.json <<'E'
 	}
 }
 E
-sim links -c links.json -env "PATH=$PATH" -pcap captures
+sim links -c links.json -epoch 2027-01-01 -env "PATH=$PATH" -pcap captures
 says far 'each direction has its latency' '0.4'
 says near 'others have the common one' '0.0'
 says bad 'a lossy link keeps a stream whole' 's to 10.0.0.1 from 10.0.0.4'

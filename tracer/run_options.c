@@ -525,6 +525,7 @@ void run_options_init(struct run_options *o)
 			.auto_nodes = AUTO_NODES_RESTARTABLE,
 			.builtin_tool = 1,
 			.procfs_version = 1,
+			.root_files = true,
 			.cpus = 2,
 			.call_cost_ns = 1000,
 			.clock_read_cost_ns = 5,

@@ -231,6 +231,7 @@ static int enter_view(struct sim *s, struct err *e)
 	if (s->host_proc < 0)
 		return err_set(e, errno, "cannot open /proc");
 	shared_dirs_init(&shared, s->cfg->at, s->cfg->argv ? s->cfg->argv[0] : NULL);
+	view_show_root_files(s->cfg->root_files);
 	if (view_enter(s->cfg->at, s->cfg->hidden, &shared, e) < 0)
 		return -1;
 	s->init_pid = view_init_process(e);
