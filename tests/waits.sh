@@ -89,6 +89,40 @@ spins() {
 		[ "$(hashes_of ../quiet.json | wc -l)" = 6 ] || echo 'not 6 seeds')"
 }
 
+# Known sites, of another program or of the same one, neither hide plain spin loops nor change the hash.
+known_sites() {
+	local first plain passing run=("$simrun" -faults none -timeout 30s)
+	if [ ${#want[@]} != 0 ] && [[ " ${want[*]} " != *" known-sites "* ]]; then return; fi
+	rm -rf .simrun
+	gcc -O1 -pthread -o known "$top/tests/waits/known_sites.c" && gcc -O2 -o ../alarms "$top/tests/alarms.c" || exit 1
+	gcc -O2 -pthread -o other "$top/tests/waits/known_sites.c" || exit 1
+	"${run[@]}" ./known >../run 2>&1
+	"${run[@]}" ./known pass >../pass 2>&1
+	clean 'known-sites: spin loops need no site' "$(ended ../run; ended ../pass; [ ! -e .simrun/sites.json ] || cat .simrun/sites.json)"
+	plain=$(hash_of ../run)
+	passing=$(hash_of ../pass)
+	"${run[@]}" ./other long >../run 2>&1
+	clean 'known-sites: another program has a site' "$(ended ../run; grep -q '"file": *"other"' .simrun/sites.json || cat ../run)"
+	first=$plain
+	same_hash 'a site of another program' "${run[@]}" ./known
+	"${run[@]}" ./known long >../run 2>&1
+	"${run[@]}" ./known short >../short 2>&1
+	clean 'known-sites: the program has two sites' \
+		"$(ended ../run; ended ../short; [ "$(grep -o '"file": *"known"' .simrun/sites.json | wc -l)" = 2 ] || cat ../short)"
+	same_hash 'sites that it never passes' "${run[@]}" ./known
+	first=$passing
+	same_hash 'sites that it passes before it spins' "${run[@]}" ./known pass
+}
+
+same_hash() { # WHAT COMMAND...
+	local what=$1
+	shift
+	"$@" >../again 2>&1
+	clean "known-sites: the same hash with $what" "$(as_first ../again)"
+	../alarms "$@" >../stormy 2>&1
+	clean "known-sites: the same hash with $what, under a storm of alarms" "$(as_first ../stormy)"
+}
+
 # The watchdog stops a thread at any moment: also when the processor has just trapped it, which must not be lost.
 traps() {
 	local first
@@ -159,6 +193,7 @@ traps
 late
 probes
 spins
+known_sites
 for c in flag pointer generated; do
 	gcc -O2 -pthread -o $c "$top/tests/waits/$c.c" || exit 1
 	waits $c ./$c
