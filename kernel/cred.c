@@ -37,6 +37,7 @@ struct cred *cred_of(struct kern *k, struct proc *p)
 	c->fsuid = p->euid;
 	c->fsgid = p->egid;
 	c->dumpable = 1;
+	c->coredump_filter = DUMP_FILTER_DEFAULT;
 	c->bounding = ROOT_CAPS;
 	if (!p->uid || !p->euid || !p->suid)
 		c->permitted = ROOT_CAPS;

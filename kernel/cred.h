@@ -13,6 +13,17 @@ enum { CRED_CAP_SETGID = 6, CRED_CAP_SETUID = 7, CRED_CAP_SETPCAP = 8, CRED_CAP_
 
 enum { CRED_GROUPS_MAX = 65536 };
 
+/* Bits of coredump_filter: core(5). */
+enum {
+	DUMP_ANON_PRIVATE = 1,
+	DUMP_ANON_SHARED = 2,
+	DUMP_FILE_PRIVATE = 4,
+	DUMP_FILE_SHARED = 8,
+	DUMP_ELF_HEADERS = 16,
+	DUMP_FILTER_DEFAULT = 0x33,
+	DUMP_FILTER_ALL = 0x1ff,
+};
+
 struct cred {
 	uint32_t fsuid, fsgid;
 	uint32_t *groups; /* in the caller's order; NULL when none */
@@ -20,6 +31,8 @@ struct cred {
 	uint64_t permitted, effective, inheritable, bounding;
 	uint32_t personality;
 	int dumpable;
+	int oom_score_adj, oom_score_adj_min; /* only root may go below the minimum */
+	uint32_t coredump_filter;
 	bool keepcaps, no_new_privs, thp_disabled;
 };
 

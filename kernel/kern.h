@@ -51,6 +51,9 @@ struct kern {
 	/* Locks were set on objects that are no files: who keeps them is told when one is closed (p: by a process; NULL: for
 	 * the last time). NULL: there are none. */
 	void (*object_closed)(struct kern *k, struct file *f, struct proc *p);
+	struct sysctl_value *sysctls; /* values that guests wrote below /proc/sys */
+	struct autogroup *autogroups; /* nice values that guests gave to sessions */
+	uint32_t audit_sessions;      /* the last audit session ID */
 };
 
 void kern_init(struct kern *k, uint64_t seed, enum sched_policy policy);

@@ -54,6 +54,7 @@ struct thread_attrs {
 	uint64_t affinity;      /* CPUs 0..63; 0: all */
 	uint64_t timerslack_ns; /* 0: the default */
 	uint32_t mempolicy;     /* as set_mempolicy(2) got it */
+	uint32_t loginuid, audit_session; /* of /proc/PID/loginuid and sessionid; both are unset while the session is 0 */
 };
 
 enum thread_state {

@@ -150,6 +150,8 @@ int procfs_lookup(struct call *c, const char *path, struct synth *out)
 	out->kind = kind == 1 ? row->kind : SYNTH_DIR;
 	out->mode = kind == 1 ? row->mode : 0555;
 	out->row = kind == 1 ? row : NULL;
+	if (kind == 1 && row->store == procfs_store_slack && !c->sim->cfg->procfs_version)
+		out->mode = 0444;
 	out->proc = NULL;
 	out->file = NULL;
 	out->target[0] = 0;
@@ -351,7 +353,9 @@ static int64_t proc_pread(struct kern *k, struct file *f, void *buf, size_t len,
 			return rc;
 		if (node.row->pread)
 			return node.row->pread(&x, buf, len, pos);
-		if (node.row->text)
+		if (node.row->store == procfs_store_sysctl)
+			procfs_show_sysctl(&x, &pf->text);
+		else if (node.row->text)
 			buf_adds(&pf->text, node.row->text);
 		else
 			node.row->show(&x, &pf->text);
@@ -375,7 +379,12 @@ static int64_t proc_pwrite(struct kern *k, struct file *f, const void *buf, size
 		return rc;
 	if (node.row->pwrite)
 		return node.row->pwrite(&x, buf, len, pos);
-	return node.row->store ? node.row->store(&x, buf, len) : -EIO;
+	if (!node.row->store)
+		return -EIO;
+	if (!x.sim->cfg->procfs_version)
+		return procfs_store_version0(&x, buf, len);
+	x.pos = pos;
+	return node.row->store(&x, buf, len);
 }
 
 /* seq_lseek(): no SEEK_END. */
@@ -454,7 +463,7 @@ static int may_open(struct call *c, const struct synth *s, uint32_t flags)
 		return -ELOOP;
 	if (flags & O_DIRECTORY)
 		return -ENOTDIR;
-	if (writes && !s->row->store && !s->row->pwrite)
+	if (writes && !(s->mode & 0222))
 		return -EACCES;
 	if (cr->fsuid == 0)
 		return 0;
@@ -479,6 +488,8 @@ int procfs_open(struct call *c, const char *path, uint32_t flags, struct file **
 
 	if (!rc)
 		rc = may_open(c, &s, flags);
+	if (rc == -EACCES && (flags & O_ACCMODE) != O_RDONLY && !(s.mode & 0222))
+		procfs_write_refused(c, path, rc);
 	if (rc < 0)
 		return rc;
 	pf = xnew(struct procfile);

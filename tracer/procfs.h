@@ -46,6 +46,10 @@ int procfs_lookup(struct call *c, const char *path, struct synth *out);
 int procfs_list(struct call *c, const char *path, struct vdir *d);
 /* Gives a file with one reference; 0 or -errno. */
 int procfs_open(struct call *c, const char *path, uint32_t flags, struct file **out);
+/* Opening `path` for writing failed with `rc`. Warns if Linux has a writable file there and simrun has none. */
+void procfs_write_refused(struct call *c, const char *path, int rc);
+/* The NIS domain name of the caller's machine, followed by a newline. */
+const char *procfs_domainname(struct sim *s);
 /* The object's own stat (a link's, not its target's). */
 int procfs_stat(struct call *c, const char *path, struct stat *st, struct timespec *btime);
 /* The path when f is a synthetic file or directory, else NULL. */

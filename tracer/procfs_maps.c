@@ -200,6 +200,17 @@ static ssize_t read_statm(struct procctx *x, char *line, size_t size)
 	return h->statm < 0 ? -1 : pread(h->statm, line, size, 0);
 }
 
+/* Pages of trampolines that add to the real process's size. Which there are depends on the known busy-wait sites. */
+static unsigned trampoline_pages(const struct procctx *x)
+{
+	const struct hostproc *h = proc_host(x->proc);
+	unsigned n = 0;
+
+	for (unsigned i = 0; x->sim->cfg->procfs_version && i < h->count.detours.npages; i++)
+		n += h->count.detours.page[i] != h->vdso - 4096; /* that one replaces a page of the clock */
+	return n;
+}
+
 /* The kernel's own counts, without a walk over the maps. */
 void procfs_vm_counts(struct procctx *x, struct vm_sizes *v)
 {
@@ -211,7 +222,8 @@ void procfs_vm_counts(struct procctx *x, struct vm_sizes *v)
 	if (n > 0) {
 		line[n] = 0;
 		if (sscanf(line, "%lu %*u %*u %lu %*u %lu", &size, &text, &data) == 3)
-			*v = (struct vm_sizes){.total = size * 4096ull, .text = text * 4096ull, .data = data * 4096ull};
+			*v = (struct vm_sizes){.total = (size - trampoline_pages(x)) * 4096ull, .text = text * 4096ull,
+					       .data = data * 4096ull};
 	}
 	v->resident = MIN(v->total, MACHINE_RSS);
 }

@@ -15,13 +15,6 @@
 #include <string.h>
 #include <sys/resource.h>
 
-int64_t procfs_ignore(struct procctx *x, const char *data, size_t len)
-{
-	(void)x;
-	(void)data;
-	return (int64_t)len;
-}
-
 static bool of_thread(const struct procctx *x)
 {
 	return x->node->num[1] >= 0;
@@ -127,6 +120,19 @@ static void status_signals(struct procctx *x, struct buf *out)
 		 x->thread ? x->thread->sigmask : 0, ignored, caught);
 }
 
+/* proc_task_name() in fs/proc/array.c escapes newlines and backslashes. */
+static void status_name(struct procctx *x, struct buf *out)
+{
+	buf_adds(out, "Name:\t");
+	for (const char *p = comm_of(x); *p; p++) {
+		if (x->sim->cfg->procfs_version && (*p == '\n' || *p == '\\'))
+			buf_adds(out, *p == '\n' ? "\\n" : "\\\\");
+		else
+			buf_addc(out, *p);
+	}
+	buf_addc(out, '\n');
+}
+
 static void show_status(struct procctx *x, struct buf *out)
 {
 	struct proc *p = x->proc;
@@ -135,7 +141,8 @@ static void show_status(struct procctx *x, struct buf *out)
 	char st = state_letter(x);
 	unsigned cpus = sim_cpus(x->sim);
 
-	buf_addf(out, "Name:\t%s\nUmask:\t%04o\nState:\t%c (%s)\n", comm_of(x), proc_host(p) ? proc_host(p)->fs->umask : 022, st,
+	status_name(x, out);
+	buf_addf(out, "Umask:\t%04o\nState:\t%c (%s)\n", proc_host(p) ? proc_host(p)->fs->umask : 022, st,
 		 words[(unsigned char)st]);
 	buf_addf(out, "Tgid:\t%d\nNgid:\t0\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n", p->pid, shown_tid(x), parent_pid(x));
 	buf_addf(out, "Uid:\t%u\t%u\t%u\t%u\nGid:\t%u\t%u\t%u\t%u\n", p->uid, p->euid, p->suid, cr->fsuid, p->gid, p->egid, p->sgid,
@@ -175,24 +182,6 @@ static void show_auxv(struct procctx *x, struct buf *out)
 
 	if (h && !x->proc->zombie)
 		buf_add(out, h->auxv, h->auxv_len);
-}
-
-static void show_comm(struct procctx *x, struct buf *out)
-{
-	buf_addf(out, "%s\n", comm_of(x));
-}
-
-static int64_t store_comm(struct procctx *x, const char *data, size_t len)
-{
-	size_t n = MIN(len, sizeof x->thread->comm - 1);
-
-	if (!x->thread)
-		return -ESRCH;
-	memset(x->thread->comm, 0, sizeof x->thread->comm);
-	memcpy(x->thread->comm, data, n);
-	if (n && x->thread->comm[n - 1] == '\n')
-		x->thread->comm[n - 1] = 0;
-	return (int64_t)len;
 }
 
 static void link_exe(struct procctx *x, struct buf *out)
@@ -284,13 +273,9 @@ static void show_children(struct procctx *x, struct buf *out)
 		buf_addf(out, "%d ", p->pid);
 }
 
-static void show_slack(struct procctx *x, struct buf *out)
-{
-	uint64_t ns = x->thread ? x->thread->attrs.timerslack_ns : 0;
-
-	buf_addf(out, "%" PRIu64 "\n", ns ? ns : 50000);
-}
-
+/* A writable attribute of a process or thread: procfs_attrs.c. */
+#define ATTRIBUTE(p, m, name) \
+	{.pattern = p, .kind = SYNTH_FILE, .mode = m, .show = procfs_show_##name, .store = procfs_store_##name}
 #define NS_LINK(name, id) PROC_LINK("/proc/#/ns/" name, name ":[" id "]")
 #define NS_INIT(name, id) PROC_LINK("/proc/1/ns/" name, name ":[" id "]")
 #define NS_TASK(name, id) PROC_LINK("/proc/#/task/#/ns/" name, name ":[" id "]")
@@ -304,16 +289,17 @@ static void show_slack(struct procctx *x, struct buf *out)
 #define THREAD_ROWS(dir)                                                                                           \
 	PROC_FILE(dir "stat", show_stat), PROC_FILE(dir "status", show_status), PROC_FILE(dir "statm", show_statm),        \
 		PROC_FILE(dir "cmdline", show_cmdline), PROC_FILE(dir "limits", show_limits),                              \
-		{.pattern = dir "comm", .kind = SYNTH_FILE, .mode = 0644, .show = show_comm, .store = store_comm},         \
+		ATTRIBUTE(dir "comm", 0644, comm),                                                                         \
 		{.pattern = dir "mem", .kind = SYNTH_FILE, .mode = 0600, .pread = procfs_mem_pread, .pwrite = procfs_mem_pwrite}, \
 		{.pattern = dir "environ", .kind = SYNTH_FILE, .mode = 0400, .show = show_environ},                        \
 		{.pattern = dir "auxv", .kind = SYNTH_FILE, .mode = 0400, .show = show_auxv},                              \
 		PROC_FILE(dir "maps", procfs_show_maps), PROC_FILE(dir "smaps", procfs_show_smaps),                        \
 		PROC_FILE(dir "smaps_rollup", procfs_show_smaps_rollup), PROC_TEXT(dir "mounts", mounts),                  \
 		PROC_TEXT(dir "mountinfo", mountinfo), PROC_TEXT(dir "cgroup", "0::/\n"),                                  \
-		PROC_TEXT(dir "cpuset", "/\n"), PROC_KNOB(dir "loginuid", "4294967295"),                                   \
-		PROC_TEXT(dir "sessionid", "4294967295"), PROC_TEXT(dir "oom_score", "666\n"),                             \
-		PROC_KNOB(dir "oom_adj", "0\n"), PROC_KNOB(dir "oom_score_adj", "0\n"), PROC_TEXT(dir "wchan", "0"),       \
+		PROC_TEXT(dir "cpuset", "/\n"), ATTRIBUTE(dir "loginuid", 0644, loginuid),                                 \
+		PROC_FILE(dir "sessionid", procfs_show_sessionid), PROC_FILE(dir "oom_score", procfs_show_oom_score),      \
+		ATTRIBUTE(dir "oom_adj", 0644, oom_adj), ATTRIBUTE(dir "oom_score_adj", 0644, oom_score_adj),              \
+		PROC_TEXT(dir "wchan", "0"),                                                                               \
 		PROC_FILE(dir "schedstat", show_schedstat), PROC_TEXT(dir "personality", "00040000\n"),                    \
 		PROC_TEXT(dir "uid_map", "         0          0 4294967295\n"),                                            \
 		PROC_TEXT(dir "gid_map", "         0          0 4294967295\n"), PROC_TEXT(dir "setgroups", "allow\n"),     \
@@ -342,9 +328,9 @@ const struct procrow procfs_proc_rows[] = {
 	PROC_FILE("/proc/#/fdinfo/#", procfs_show_fdinfo),
 	PROC_DIR("/proc/#/fdinfo"),
 	PROC_TEXT("/proc/#/mountstats", mountstats),
-	PROC_FILE("/proc/#/timerslack_ns", show_slack),
-	PROC_KNOB("/proc/#/coredump_filter", "00000033\n"),
-	PROC_KNOB("/proc/#/autogroup", "/autogroup-1 nice 0\n"),
+	ATTRIBUTE("/proc/#/timerslack_ns", 0666, slack),
+	ATTRIBUTE("/proc/#/coredump_filter", 0644, coredump_filter),
+	ATTRIBUTE("/proc/#/autogroup", 0644, autogroup),
 	NAMESPACES(NS_LINK),
 	NAMESPACES(NS_TASK),
 	NAMESPACES(NS_FILE),

@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "tracer/procfs.h"
+#include "tracer/procfs_write.h"
 
 struct sim;
 
@@ -13,6 +14,7 @@ struct procctx {
 	struct proc *proc;     /* of /proc/PID; else NULL */
 	struct thread *thread; /* of /proc/PID/task/TID, or the process's first; may be NULL for one that has ended */
 	const struct synth *node;
+	int64_t pos;           /* of a write */
 };
 
 struct procrow {
@@ -31,10 +33,8 @@ struct procrow {
 #define PROC_TEXT(p, t) {.pattern = p, .kind = SYNTH_FILE, .mode = 0444, .text = t}
 #define PROC_LINK(p, t) {.pattern = p, .kind = SYNTH_LINK, .mode = 0777, .text = t}
 #define PROC_DIR(p) {.pattern = p, .kind = SYNTH_DIR, .mode = 0555}
-/* A setting that guests may write: accepted, without effect. */
-#define PROC_KNOB(p, t) {.pattern = p, .kind = SYNTH_FILE, .mode = 0644, .text = t, .store = procfs_ignore}
-
-int64_t procfs_ignore(struct procctx *x, const char *data, size_t len);
+/* A sysctl with the default value t: procfs_sysctl.c. */
+#define PROC_KNOB(p, t) {.pattern = p, .kind = SYNTH_FILE, .mode = 0644, .text = t, .store = procfs_store_sysctl}
 
 extern const struct procrow procfs_proc_rows[], procfs_sys_rows[], procfs_net_rows[];
 extern const size_t procfs_proc_nrows, procfs_sys_nrows, procfs_net_nrows;

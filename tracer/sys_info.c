@@ -2,6 +2,7 @@
 #include "base/mem.h"
 #include "kernel/wall.h"
 #include "tracer/machine.h"
+#include "tracer/procfs.h"
 #include "tracer/sim.h"
 #include "tracer/syscalls.h"
 
@@ -18,9 +19,10 @@ struct verdict sys_uname(struct call *c)
 	struct utsname u = {.sysname = "Linux",
 			    .release = MACHINE_RELEASE,
 			    .version = MACHINE_VERSION,
-			    .machine = "x86_64",
-			    .domainname = "(none)"};
+			    .machine = "x86_64"};
+	const char *domain = procfs_domainname(c->sim);
 
+	snprintf(u.domainname, sizeof u.domainname, "%.*s", (int)strcspn(domain, "\n"), domain);
 	snprintf(u.nodename, sizeof u.nodename, "%.64s", sim_node_of(c->sim, c->proc)->hostname);
 	return copy_out(c, c->arg[0], &u, sizeof u) ? FAIL(EFAULT) : REPLY(0);
 }

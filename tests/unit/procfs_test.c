@@ -36,6 +36,7 @@ static int setup(void **state)
 	kern_init(k, 7, SCHED_POLICY_FIFO);
 	k->host = &w->sim;
 	w->cfg.cpus = 3;
+	w->cfg.procfs_version = 1;
 	w->sim.cfg = &w->cfg;
 	w->sim.net = &w->net;
 	w->sim.vfs = &w->vfs;
@@ -275,7 +276,18 @@ static void opening(void **state)
 	assert_int_equal(procfs_open(&w->c, "/proc/12/comm", O_WRONLY, &f), 0);
 	assert_int_equal(f->ops->pwrite(k, f, "renamed\n", 8, 0), 8);
 	file_unref(k, f);
+	assert_string_equal(slurp(w, "/proc/12/comm", &b), "renamed\n\n");
+	/* Runs of 0.1.0 drop the newline and discard other writes. */
+	w->cfg.procfs_version = 0;
+	assert_int_equal(procfs_open(&w->c, "/proc/12/comm", O_WRONLY, &f), 0);
+	assert_int_equal(f->ops->pwrite(k, f, "renamed\n", 8, 0), 8);
+	file_unref(k, f);
 	assert_string_equal(slurp(w, "/proc/12/comm", &b), "renamed\n");
+	assert_int_equal(procfs_open(&w->c, "/proc/12/coredump_filter", O_WRONLY, &f), 0);
+	assert_int_equal(f->ops->pwrite(k, f, "0x37", 4, 0), 4);
+	file_unref(k, f);
+	assert_string_equal(slurp(w, "/proc/12/coredump_filter", &b), "00000033\n");
+	assert_int_equal(procfs_open(&w->c, "/proc/12/timerslack_ns", O_WRONLY, &f), -EACCES);
 	/* The process ends while its file is open. */
 	assert_int_equal(procfs_open(&w->c, "/proc/13/stat", O_RDONLY, &f), 0);
 	assert_ptr_equal(proc_find(k, 13), w->q);
