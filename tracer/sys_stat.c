@@ -7,6 +7,7 @@
 #include "tracer/procfs.h"
 #include "tracer/realfile.h"
 #include "tracer/resolve.h"
+#include "tracer/sandbox/copy_up.h"
 #include "tracer/sdk_file.h"
 #include "tracer/sim.h"
 #include "tracer/sys_tty.h"
@@ -319,7 +320,8 @@ static int access_vpath(struct call *c, struct vpath *v, unsigned mode, uint32_t
 	if (v->kind == VPATH_REAL && !vfs_devnode(c->sim->vfs, &v->st)) {
 		/* By the present file-system identity: the caller of this has put on the right one. */
 		long n = syscall(SYS_faccessat2, v->fd, "", mode, AT_EMPTY_PATH | AT_EACCESS);
-		return n < 0 ? -errno : 0;
+		rc = n < 0 ? -errno : 0;
+		return rc == -EROFS && copy_up_is_pending(v->fd, "") ? 0 : rc;
 	}
 	rc = stat_vpath(c, v, &st, &btime);
 	return rc < 0 ? rc : access_by_mode(c, &st, mode, uid, gid);
