@@ -1,7 +1,8 @@
 // The same with the C library, which gives answers as well: how many operations, random numbers, whether to misbehave.
 //     cc -c -I sdk/c sdk/c/simrun.c && ar rcs libsimrun.a simrun.o && rustc -L . library.rs
-use std::ffi::{c_char, CString};
+use std::ffi::CString;
 use std::fs;
+use std::os::raw::c_char;
 
 #[link(name = "simrun", kind = "static")]
 extern "C" {
