@@ -23,7 +23,7 @@ ci=(etcd-server etcd-client nats-server memcached nginx-light mosquitto mosquitt
 	libmaven-resources-plugin-java clang-format-14 clang-tidy-14 python3-venv)
 # Other builds of the nodejs package include npm, and conflict with Debian's npm package.
 [ -e /usr/bin/npm ] || ci+=(npm)
-soak=(mariadb-server rsync xz-utils valgrind qemu-system-x86 busybox-static cpio e2fsprogs debootstrap)
+soak=(mariadb-server rsync xz-utils valgrind qemu-system-x86 busybox-static cpio e2fsprogs dosfstools debootstrap)
 services=(redis-server etcd nats-server memcached nginx mosquitto postgresql mariadb)
 
 die() { # STATUS MESSAGE
