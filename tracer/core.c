@@ -169,19 +169,22 @@ static bool any_own_page(struct core *c, const struct mapping *m)
 }
 
 /*
- * How much of a mapping is written, as with the default coredump_filter of 0x33 (vma_dump_size() in fs/coredump.c): memory that
+ * How much of a mapping is written, by the process's coredump_filter (vma_dump_size() in fs/coredump.c). By default: memory that
  * no file has, and the first page of ELF files.
  */
 static uint64_t dumped_size(struct core *c, const struct mapping *m)
 {
+	const uint32_t filter = cred_of(&c->s->kern, c->p)->coredump_filter;
 	char magic[SELFMAG];
 
 	if (m->hi - m->lo > LONGEST || is_clock_page(m) || !strcmp(m->path, "[vsyscall]") || !strncmp(m->path, "[vvar", 5))
 		return 0;
 	if (m->perm[3] == 's')
-		return strstr(m->path, " (deleted)") ? m->hi - m->lo : 0;
-	if (any_own_page(c, m))
+		return filter & (strstr(m->path, " (deleted)") ? DUMP_ANON_SHARED : DUMP_FILE_SHARED) ? m->hi - m->lo : 0;
+	if (((filter & DUMP_ANON_PRIVATE) && any_own_page(c, m)) || ((filter & DUMP_FILE_PRIVATE) && m->path[0] == '/'))
 		return m->hi - m->lo;
+	if (!(filter & DUMP_ELF_HEADERS))
+		return 0;
 	if (!m->off && m->perm[0] == 'r' && pread(c->mem, magic, SELFMAG, (off_t)m->lo) == SELFMAG && !memcmp(magic, ELFMAG, SELFMAG))
 		return PAGE;
 	return 0;

@@ -220,6 +220,8 @@ static int open_walking(struct opening *o, struct file **out)
 	struct vpath v;
 	int rc = resolve_path(o->c, o->dirfd, o->path, flags, &v);
 
+	if (rc < 0 && (o->flags & O_ACCMODE) != O_RDONLY)
+		procfs_write_refused(o->c, o->path, rc);
 	if (rc < 0)
 		return rc;
 	if (v.kind == VPATH_MISSING)
