@@ -61,7 +61,7 @@ static int64_t on_real(struct call *c, const struct stat *st, const struct xattr
 		return -ENOENT;
 	do
 		n = perform(x, fd, opath ? path : NULL);
-	while (n < 0 && copy_up_after_error(c->sim, fd));
+	while (n < 0 && (x->op == XATTR_SET || x->op == XATTR_REMOVE) && copy_up_after_error(c->sim, fd));
 	if (n >= 0 && (x->op == XATTR_SET || x->op == XATTR_REMOVE)) {
 		inodes_touch(&c->sim->vfs->inodes, st, TOUCH_CTIME, vfs_now(c->sim));
 		watch_fd(c->sim, fd, IN_ATTRIB);

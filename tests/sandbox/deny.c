@@ -1,4 +1,5 @@
-/* deny SYSCALL_NUMBER ERRNO COMMAND...: runs a command in which one syscall does nothing. With errno 0 it reports success. */
+/* deny SYSCALL_NUMBER ERRNO COMMAND...: runs a command in which one syscall does nothing. With errno 0 it reports
+ * success. */
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <stddef.h>

@@ -20,8 +20,8 @@ struct attributes {
 };
 
 static struct map devices, shown_devices; /* dev_t -> dev_t */
-static struct map identities;		  /* key() -> struct identity */
-static struct map attributes;		  /* key() of the resolved identity -> struct attributes */
+static struct map identities;             /* key() -> struct identity */
+static struct map attributes;             /* key() of the resolved identity -> struct attributes */
 
 static uint64_t key(dev_t dev, ino_t ino)
 {

@@ -14,10 +14,10 @@ struct mount_entry {
 	const char *path, *type;
 	bool read_only; /* the mount or its superblock */
 	bool no_exec, no_dev;
-	bool shared;			 /* mount events propagate from it */
-	bool visible;			 /* its path leads to it; set by mount_table_link() */
+	bool shared;                     /* mount events propagate from it */
+	bool visible;                    /* its path leads to it; set by mount_table_link() */
 	const struct mount_entry *above; /* the visible mount that holds its mount point; likewise */
-	bool unresponsive;		 /* set by find_unresponsive_mounts() */
+	bool unresponsive;               /* set by find_unresponsive_mounts() */
 };
 
 struct mount_table {

@@ -118,9 +118,12 @@ int no_xattr_rmdir(struct sim *s, int dir, const char *name)
 {
 	struct upper_edit ed;
 	struct entry e;
+	struct stat st;
+	bool applies = !fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) && S_ISDIR(st.st_mode);
 	int rc;
 
-	if (!begin(&ed, s, dir))
+	errno = EIO;
+	if (!applies || !begin(&ed, s, dir))
 		return -1;
 	rc = entry_open(&ed, &e, dir, name);
 	ed.changed = !rc;
@@ -144,8 +147,8 @@ int no_xattr_mkdir(struct sim *s, int dir, const char *name, mode_t mode)
 		return -1;
 	rc = entry_open(&ed, &e, dir, name);
 	ed.changed = !rc;
-	if (!rc && (clear_upper(&e) < 0 || mkdirat(e.upper_dir, e.name, mode) < 0 ||
-		    mask(e.upper_dir, e.name, e.lower) < 0))
+	if (!rc &&
+	    (clear_upper(&e) < 0 || mkdirat(e.upper_dir, e.name, mode) < 0 || mask(e.upper_dir, e.name, e.lower) < 0))
 		rc = -1;
 	entry_close(&e);
 	upper_edit_end(&ed);

@@ -2,7 +2,8 @@
  * Internal to the sandbox: the mounts that it consists of. A supervisor process has one sandbox.
  *
  * The host's tree stays in the mount namespace, read-only and covered by /sys, because overlayfs accepts only attached
- * lower directories. Mount calls name directories as "self/fd/N", relative to the host's /proc, so no path needs quoting.
+ * lower directories. Mount calls name directories as "self/fd/N", relative to the host's /proc, so no path needs
+ * quoting.
  */
 #ifndef TRACER_SANDBOX_PARTS_H
 #define TRACER_SANDBOX_PARTS_H
@@ -14,7 +15,8 @@
 #include <stdint.h>
 #include <sys/stat.h>
 
-/* The tmpfs with upper and work directories is mounted on /proc, the one directory that surely exists and is replaced. */
+/* The tmpfs with upper and work directories is mounted on /proc, the one directory that surely exists and is replaced.
+ */
 #define SCRATCH "/proc"
 #define SANDBOX_ROOT SCRATCH "/root"
 
@@ -31,7 +33,7 @@ struct part {
 	uint64_t mount_id;
 	bool mount_point; /* on the host too, so guests cannot remove it */
 	/* PART_OVERLAY */
-	char *lower;	     /* path on the host */
+	char *lower;         /* path on the host */
 	unsigned number;     /* of its upper directory */
 	unsigned long flags; /* of mount(2) */
 	ino_t mounted_at;    /* tmpfs inodes with a higher number are younger than this instance */
@@ -41,14 +43,14 @@ struct part {
 
 struct sandbox {
 	bool privileged; /* root, with mounts that are not locked */
-	int proc;	 /* the host's /proc */
-	int host;	 /* the host's root directory */
+	int proc;        /* the host's /proc */
+	int host;        /* the host's root directory */
 	int scratch;
-	unsigned names;		/* made in the scratch directory */
-	struct map parts;	/* mount id -> struct part */
+	unsigned names;         /* made in the scratch directory */
+	struct map parts;       /* mount id -> struct part */
 	struct map own_devices; /* see verify_mounts() */
 	struct map bound_files; /* inodes_key() of a host file -> number of its bind mounts */
-	bool host_fifos;	/* a bind mount may lead to a FIFO of the host */
+	bool host_fifos;        /* a bind mount may lead to a FIFO of the host */
 };
 
 extern struct sandbox sandbox;

@@ -196,8 +196,7 @@ static int move_submounts(const struct upper_edit *ed, int fresh)
 /* Real processes are still in directories of the old instance. They catch up before an execve of a relative path. */
 static void forget_real_directories(struct sim *s)
 {
-	map_each(&s->kern.procs, i)
-	{
+	map_each(&s->kern.procs, i) {
 		struct hostproc *h = proc_host(s->kern.procs.vals[i]);
 
 		if (h && h->fs)

@@ -1,6 +1,7 @@
 /*
  * Internal to the sandbox: changes that overlayfs cannot make for an ordinary user are made in the upper directory
- * itself. A mounted overlay does not notice them, so a new instance on the same layers replaces it. No guest runs meanwhile.
+ * itself. A mounted overlay does not notice them, so a new instance on the same layers replaces it. No guest runs
+ * meanwhile.
  */
 #ifndef TRACER_SANDBOX_REMOUNT_H
 #define TRACER_SANDBOX_REMOUNT_H
@@ -30,7 +31,7 @@ struct upper_edit {
 	const char *where; /* the overlay's mount point */
 	int merged, upper, lower;
 	const char *moved_from, *moved_to; /* a directory that the edit renames, or NULL */
-	bool changed;			   /* set by the editor: a new instance is needed */
+	bool changed;                      /* set by the editor: a new instance is needed */
 	struct elevation elevation;
 };
 

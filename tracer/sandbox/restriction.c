@@ -18,7 +18,7 @@ struct restriction {
 };
 
 static struct restriction *all; /* the latest first; a later one is mounted over or below an earlier one */
-static struct map last_names;	/* hashes of their last components: most paths are dismissed by these */
+static struct map last_names;   /* hashes of their last components: most paths are dismissed by these */
 
 static uint64_t hash(const char *name, size_t n)
 {

@@ -227,7 +227,7 @@ static int place_file(struct builder *b, const struct item *it)
 static int try_overlay(struct builder *b, const struct item *it)
 {
 	struct part part = {.kind = PART_OVERLAY, .mount_point = it->mount_point || !it->nested};
-	struct stat covered, root;
+	struct stat covered, root, listed, parent;
 
 	part.lower = (char *)it->path;
 	part.number = sandbox.names++;
@@ -247,8 +247,14 @@ static int try_overlay(struct builder *b, const struct item *it)
 	/* To guests a rebuilt tree is one file system, as it is on the host. */
 	alias_show_device(root.st_dev, it->st.st_dev);
 	alias_attributes(&root, &it->st, original_is_foreign(it->fd, &it->st));
-	if (!it->mount_point)
-		alias_inode(&covered, &root);
+	if (it->mount_point)
+		return 1;
+	alias_inode(&covered, &root);
+	/* Listings give ".." the inode number of the upper directory's parent. */
+	if (fstat(sandbox.scratch, &listed) < 0 || fstat(it->dir, &parent) < 0)
+		return fail(b, it);
+	listed.st_dev = root.st_dev;
+	alias_inode(&listed, &parent);
 	return 1;
 }
 
@@ -298,7 +304,8 @@ static int place_entries(struct builder *b, const struct item *it, struct vdir *
 		struct item sub = {.path = path, .ground = ground, .dir = dir, .name = name, .nested = !is_root(b, it)};
 
 		if (!vdir_is_dots(name) && !left_out(b, path) && (!i || strcmp(name, vdir_name(names, i - 1)) != 0) &&
-		    (ground == ON_REBUILT || mount_id_at(dir, name)) && strcmp(path, VOIDSTAR_DIR "/" VOIDSTAR_NAME) != 0)
+		    (ground == ON_REBUILT || mount_id_at(dir, name)) &&
+		    strcmp(path, VOIDSTAR_DIR "/" VOIDSTAR_NAME) != 0)
 			rc = place(b, &sub);
 		free(path);
 	}
@@ -365,6 +372,20 @@ static int finish_dir(const struct builder *b, const struct item *it)
 	return 0;
 }
 
+/* Makes the target a mount of its own where guests expect one. In a listing of "/", ".." is "/" itself. */
+static int mount_empty(const struct builder *b, const struct item *it)
+{
+	struct stat parent, root;
+
+	if (!is_root(b, it))
+		return it->ground != ON_REBUILT || it->mount_point || !it->nested ? cover(it->dir, it->name, true) : 0;
+	if (mkdirat(sandbox.scratch, "top", 0755) < 0 || mkdirat(sandbox.scratch, "top/root", 0755) < 0 ||
+	    fstatat(sandbox.scratch, "top", &parent, 0) < 0 || fstatat(sandbox.scratch, "top/root", &root, 0) < 0)
+		return -1;
+	alias_inode(&parent, &root);
+	return bind_mount(sandbox.scratch, "top/root", it->dir, it->name, 0);
+}
+
 static int rebuild(struct builder *b, const struct item *it)
 {
 	int fd = reopen_fd(it->fd, O_RDONLY | O_DIRECTORY), rc;
@@ -377,7 +398,7 @@ static int rebuild(struct builder *b, const struct item *it)
 		rc = fail(b, it);
 	else if (rc < 0)
 		rc = rc == -EACCES ? place_unlistable(b, it) : hide_after_error(b, it, true);
-	else if ((it->ground != ON_REBUILT || it->mount_point || !it->nested) && cover(it->dir, it->name, true) < 0)
+	else if (mount_empty(b, it) < 0)
 		rc = fail(b, it);
 	else if (place_entries(b, it, &names, ON_REBUILT) < 0)
 		rc = -1;
@@ -454,7 +475,8 @@ int tree_build(struct builder *b)
 	struct item it = {.path = "/", .ground = ON_OVERLAY, .dir = sandbox.scratch, .name = "root", .top = true};
 	int rc = mkdir(SANDBOX_ROOT, 0755) < 0 ? fail(b, &it) : place(b, &it);
 
-	/* The root directory fails for a general reason, such as a kernel without overlayfs, if everything else does. */
+	/* The root directory fails for a general reason, such as a kernel without overlayfs, if everything else does.
+	 */
 	if (!rc && !b->overlays)
 		return err_set(b->e, b->overlay_error, "cannot mount the copy-on-write view of /");
 	return rc;

@@ -4,7 +4,8 @@
 
 #include "tracer/sandbox/mount_table.h"
 
-/* Sets `unresponsive` in a linked table. Forks if there are such mounts, so call it before unsharing the pid namespace. */
+/* Sets `unresponsive` in a linked table. Forks if there are such mounts, so call it before unsharing the pid namespace.
+ */
 int find_unresponsive_mounts(struct mount_table *t, struct err *e);
 
 #endif

@@ -18,7 +18,9 @@ int verify_mounts(const struct mount_table *t, const struct map *own, struct err
 {
 	for (const struct mount_entry *m = t->entry; m < t->entry + t->n; m++)
 		if (flaw(m, own))
-			return err_set(e, 0, "the sandbox does not protect the host, so no guest was started: the %s mount at %s %s",
-				       m->type, m->path, flaw(m, own));
+			return err_set(
+				e, 0,
+				"the sandbox does not protect the host, so no guest was started: the %s mount at %s %s",
+				m->type, m->path, flaw(m, own));
 	return 0;
 }
