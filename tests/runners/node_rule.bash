@@ -22,6 +22,7 @@ warns() { # NAME REGEX
 node='python3-1 - crash pause'
 rule 'a server on a fixed port is a node' "$node" "$peer bind=7001 listen sleep=99 & sleep 20"
 is 'the result has its command' "$(field 'r["auto_nodes"][0]')" "python3-1: $peer bind=7001 listen sleep=99"
+is 'and so has the report' "$(count "became node python3-1: $peer bind=7001")" 1
 rule 'also if it connects to itself' "$node" "$peer bind=7001 listen self sleep=99 & sleep 20"
 rule 'also with an input pipe that it has not read' "$node" "sleep 99 | $peer bind=7001 listen sleep=99 & sleep 20"
 rule 'also if it has taken a token from a job server' "$node" \
