@@ -9,9 +9,9 @@ cd "$(dirname "$0")/../.." || exit 1
 # shellcheck source=tests/doctor/agree.bash
 . tests/doctor/agree.bash
 
-needed=(unshare mount umount2 pivot_root open_tree move_mount personality ptrace seccomp pidfd_open pidfd_getfd
+needed=(unshare mount mount_setattr pivot_root open_tree move_mount personality ptrace seccomp pidfd_open pidfd_getfd
 	process_vm_readv process_vm_writev memfd_create prctl capset openat2 faccessat2 kill wait4 poll)
-also_needed=(clone close_range statx tgkill setitimer signalfd4 pipe2 mkdir chdir symlink utimensat getppid dup2 fcntl ioctl
+also_needed=(clone close_range statx tgkill setitimer signalfd4 pipe2 mkdir chdir fchdir symlink utimensat getppid dup2 fcntl ioctl
 	ftruncate pwrite64 getdents64 readlinkat rt_sigaction nanosleep clock_gettime)
 optional=(clone3 userfaultfd rseq sched_setaffinity sched_getaffinity)
 
@@ -45,6 +45,7 @@ plain_host() {
 	mkdir empty
 	clean 'doctor writes no file' "$(cd empty && GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary ../simrun doctor >/dev/null && ls -A)"
 	fails 'too few descriptors' '.*ulimit -n' prlimit --nofile=10
+	works 'root in a user namespace' unshare -r
 	works 'SIGCHLD is ignored' env --ignore-signal=CHLD
 }
 

@@ -153,7 +153,7 @@ bool probe_mounts(struct probe_step *step)
 	tree = open_tree(AT_FDCWD, "/proc", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
 	return succeeded(step, tree) && enter_scratch(step) && STEP("mkdir", mkdir("proc", 0755)) &&
 	       STEP("move_mount", move_mount(tree, "", AT_FDCWD, "proc", MOVE_MOUNT_F_EMPTY_PATH)) &&
-	       STEP("pivot_root", syscall(SYS_pivot_root, ".", ".")) && STEP("umount2", umount2(".", MNT_DETACH));
+	       STEP("pivot_root", syscall(SYS_pivot_root, ".", "."));
 }
 
 /* The supervisor writes to /proc/PID/mem. In the /proc of another PID namespace, PID would be some other process. */
