@@ -3,6 +3,7 @@
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/sandbox/no_xattr.h"
 #include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/substitute.h"
 #include "tracer/vdir.h"
 
 #include <errno.h>
@@ -136,14 +137,32 @@ int sandbox_renameat(struct sim *s, int from_dir, const char *from, int to_dir, 
 	return 0;
 }
 
+/* The kernel's check of fs.protected_hardlinks, which the user would pass as the owner of a copy. */
+static bool link_is_protected(int fd)
+{
+	int setting = openat(sandbox.proc, "sys/fs/protected_hardlinks", O_RDONLY | O_CLOEXEC);
+	char value = '1';
+	bool off = setting >= 0 && read(setting, &value, 1) == 1 && value == '0';
+	struct stat st;
+
+	close_quietly(setting);
+	return !off && !fstat(fd, &st) && original_is_foreign(fd, &st) && !original_permits(fd, R_OK | W_OK);
+}
+
 int sandbox_link(struct sim *s, int fd, int dir, const char *name)
 {
 	/* Through /proc: AT_EMPTY_PATH would need a capability. */
 	while (linkat(sandbox.proc, proc_path(fd, "").text, dir, name, AT_SYMLINK_FOLLOW) < 0) {
 		const int error = errno;
 
-		if (error == EXDEV && copy_up_is_pending(fd, "") && !copy_up_bound_file(fd, true))
-			continue;
+		if (error == EXDEV && copy_up_is_pending(fd, "")) {
+			if (link_is_protected(fd)) {
+				errno = EPERM;
+				return -1;
+			}
+			if (!copy_up_bound_file(fd, true))
+				continue;
+		}
 		errno = error;
 		if (!copy_up_after_error(s, dir) && !(errno == EOVERFLOW && copy_up_after_error(s, fd)))
 			return -1;
