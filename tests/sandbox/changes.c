@@ -117,6 +117,10 @@ static void directories(void)
 	TRY(access("old/sub/file", F_OK));
 	if (TRY(mkdir("fresh", 0755)) < 0)
 		return;
+	TRY(rename("old", "recreated"));
+	TRY(access("old", F_OK));
+	TRY(rmdir("recreated/sub"));
+	TRY(rename("recreated", "old"));
 	dir = open("fresh", O_RDONLY);
 	TRY(rename("fresh", "empty"));
 	TRY(mkdirat(dir, "inner", 0755));

@@ -114,6 +114,56 @@ static int mask(int parent, const char *name, int lower)
 	return rc;
 }
 
+/* True if no entry of `lower` shows through the upper directory parent/name. */
+static bool is_masked(int parent, const char *name, int lower)
+{
+	int upper = open_below(parent, name);
+	struct vdir names = {0};
+	bool masked = upper >= 0 && (!is_directory(upper) || !is_directory(lower) || !list(lower, &names));
+
+	for (size_t i = 0; masked && i < names.n; i++) {
+		const char *sub = vdir_name(&names, i);
+		int below = vdir_is_dots(sub) ? -1 : open_below(lower, sub);
+
+		masked = below < 0 || is_masked(upper, sub, below);
+		close_quietly(below);
+	}
+	vdir_clear(&names);
+	close_quietly(upper);
+	return masked;
+}
+
+/* Removes the whiteouts below parent/name. Without a lower directory, listings would show them. */
+static int unmask(int parent, const char *name)
+{
+	int upper = open_below(parent, name);
+	struct vdir names = {0};
+	int rc = upper < 0 ? -1 : list(upper, &names);
+
+	for (size_t i = 0; !rc && i < names.n; i++) {
+		const char *sub = vdir_name(&names, i);
+
+		if (names.ent[i].type == DT_CHR)
+			rc = unlinkat(upper, sub, 0);
+		else if (names.ent[i].type == DT_DIR && !vdir_is_dots(sub))
+			rc = unmask(upper, sub);
+	}
+	vdir_clear(&names);
+	close_quietly(upper);
+	return rc;
+}
+
+static bool is_absent_or_empty(int dir, const char *name)
+{
+	int fd = open_below(dir, name);
+	struct vdir names = {0};
+	bool empty = fd < 0 || (!list(fd, &names) && names.n <= 2);
+
+	vdir_clear(&names);
+	close_quietly(fd);
+	return empty;
+}
+
 int no_xattr_rmdir(struct sim *s, int dir, const char *name)
 {
 	struct upper_edit ed;
@@ -161,7 +211,7 @@ int no_xattr_mkdir(struct sim *s, int dir, const char *name, mode_t mode)
 static int move_upper(const struct entry *from, const struct entry *to)
 {
 	if (clear_upper(to) < 0 || renameat(from->upper_dir, from->name, to->upper_dir, to->name) < 0 ||
-	    mask(to->upper_dir, to->name, to->lower) < 0)
+	    unmask(to->upper_dir, to->name) < 0 || mask(to->upper_dir, to->name, to->lower) < 0)
 		return -1;
 	return from->lower >= 0 ? whiteout(from->upper_dir, from->name) : 0;
 }
@@ -177,9 +227,9 @@ int no_xattr_rename(struct sim *s, int from_dir, const char *from, int to_dir, c
 	if (!one_mount || !begin(&ed, s, from_dir))
 		return -1;
 	moved = open_below(from_dir, from); /* an open directory keeps its identity in the new instance */
-	/* A directory with a lower layer cannot be renamed on any kernel. */
+	/* A directory with entries of the host cannot be renamed on any kernel. */
 	if (!entry_open(&ed, &source, from_dir, from) && !entry_open(&ed, &target, to_dir, to) && is_directory(moved) &&
-	    !is_directory(source.lower)) {
+	    is_masked(source.upper_dir, source.name, source.lower) && is_absent_or_empty(to_dir, to)) {
 		ed.changed = true;
 		rc = move_upper(&source, &target);
 		ed.moved_from = rc < 0 ? NULL : source.path;
