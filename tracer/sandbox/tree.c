@@ -394,11 +394,9 @@ static int rebuild(struct builder *b, const struct item *it)
 	rc = fd < 0 ? -errno : vdir_read(&names, fd);
 	close_quietly(fd);
 	errno = -rc;
-	if (rc < 0 && is_root(b, it))
-		rc = fail(b, it);
-	else if (rc < 0)
+	if (rc < 0 && !is_root(b, it))
 		rc = rc == -EACCES ? place_unlistable(b, it) : hide_after_error(b, it, true);
-	else if (mount_empty(b, it) < 0)
+	else if (rc < 0 || mount_empty(b, it) < 0)
 		rc = fail(b, it);
 	else if (place_entries(b, it, &names, ON_REBUILT) < 0)
 		rc = -1;
