@@ -56,6 +56,7 @@ clean "random calls leave no process behind" "$left"
 clean "random calls change nothing outside" "$(touched | head)"
 
 # Natively as root, and in a tmpfs, which is what the view's upper layer is.
+# Guests start with the nice value 0, so the native run does too.
 twins() {
 	local dir=/dev/shm/twin$$ bad=0 runs=0 why='' end=$((SECONDS + seconds)) seed=$first
 	if [ "$(id -u)" != 0 ] || [ "$(stat -f -c %T /dev/shm)" != tmpfs ]; then
@@ -65,7 +66,7 @@ twins() {
 	cd "$tmp/sim" || return
 	while [ $SECONDS -lt $end ] && [ $bad -lt 5 ]; do
 		mkdir $dir
-		(cd $dir && exec timeout 60 "$tmp/twin" "$seed" 300) >"$tmp/native" 2>&1 </dev/null
+		(cd $dir && exec nice -n $((-$(nice))) timeout 60 "$tmp/twin" "$seed" 300) >"$tmp/native" 2>&1 </dev/null
 		chmod -R u+rwx $dir
 		rm -rf $dir
 		timeout 60 "$simrun" -faults none -seed "$seed" "$tmp/twin" "$seed" 300 2>/dev/null </dev/null | head -n 300 >"$tmp/twin.sim"
