@@ -14,7 +14,7 @@ cd "$(dirname "$0")/.." || exit 1
 simrun=$(realpath "${SIMRUN:-./simrun}")
 guests=$PWD/build/tests/guest
 skips=$PWD/tests/guest/skip.tsv
-limit=60 # seconds of real time for one run of one program
+limit=${GUEST_TIMEOUT:-60} # seconds of real time for one run of one program
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 130' INT TERM
