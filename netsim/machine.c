@@ -26,7 +26,7 @@ static bool same_network(const struct ip *a, const struct ip *b)
 
 static uint32_t mask_of(unsigned prefix)
 {
-	return prefix ? UINT32_MAX << (32 - prefix) : 0;
+	return prefix >= 32 ? UINT32_MAX : ~(UINT32_MAX >> prefix);
 }
 
 struct ip iface_netmask(const struct iface_addr *a)

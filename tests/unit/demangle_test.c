@@ -20,8 +20,11 @@ static void shows(const char *name, const char *want)
 
 static void names(void **state)
 {
-	if (!demangle("_Z1fv"))
+	char *probe = demangle("_Z1fv");
+
+	if (!probe)
 		skip(); /* no C++ library */
+	free(probe);
 	shows("_Z1fv", "f");
 	shows("_ZL4filli", "fill");
 	shows("_ZNK4shop5stock3getERKSs", "shop::stock::get");
