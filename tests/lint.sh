@@ -45,9 +45,11 @@ done
 clean 'memory: kernel and netsim take state from the arena, never from malloc' \
 	"$(grep -nHE '\b(x?malloc|x?calloc|x?realloc|x?strn?dup|xnewn?|xasprintf|xmemdup)\(' "${simulated[@]}")"
 # sweep.c, cmd_*.c and checker/cmd.c are the command's side, which is no part of a run; real_ms() makes a raw call.
+# tool_native.c runs outside simulations only.
+clock_call='(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\('
 clean 'clocks: nobody but the command reads a clock of the C library' \
-	"$(grep -nHE '(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\(' "${host_c[@]}" |
-		grep -vE '^(tracer/(sweep|cmd_[a-z_]*|sys_[a-z_]*|syscalls)|checker/cmd)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
+	"$(grep -nHE "$clock_call" "${host_c[@]}" | sed 's|/\*[^*]*\*/||g' | grep -E "$clock_call" |
+		grep -vE '^(tracer/(sweep|cmd_[a-z_]*|sys_[a-z_]*|syscalls|tool/tool_native)|checker/cmd)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
 
 # ---- form ----
 clean 'form: no file of more than 650 lines' \
@@ -139,6 +141,6 @@ else
 	skip 'scripts: shellcheck has no complaint' 'no shellcheck'
 fi
 clean 'scripts: all can be executed' \
-	"$(for s in "${scripts[@]}"; do [ -x "$s" ] || [ "$s" = tests/tap.sh ] || echo "$s"; done)"
+	"$(for s in "${scripts[@]}"; do [ -x "$s" ] || [ "$(head -n 1 "$s")" = '# shellcheck shell=bash' ] || echo "$s"; done)"
 
 done_testing
