@@ -42,9 +42,9 @@ if grep -q 'no effect' ../out; then not_ok 'writing the default is silent' <../o
 guest 'cd /proc/sys/vm && echo 65536 >dirty_bytes && echo "is $(cat dirty_bytes dirty_ratio | xargs)."'
 says 'a changed sysctl is kept and named' 'is 65536 0\.' '/proc/sys/vm/dirty_bytes can be read back but has no effect'
 
-guest 'for f in /proc/sys/kernel/hostname /sys/kernel/mm/transparent_hugepage/enabled \
-	/proc/self/uid_map; do if echo 1 >$f; then exit 1; fi; done'
-says 'writes to read-only files are named' 'refused a write to '{/proc/sys/kernel/hostname,/sys/kernel/mm/,/proc/PID/uid_map}
+guest 'for f in /proc/sys/vm/drop_caches /proc/sys/kernel/hostname /sys/kernel/mm/transparent_hugepage/enabled \
+	/proc/self/clear_refs /proc/self/uid_map; do if echo 1 >$f; then exit 1; fi; done'
+says 'writes to read-only and missing files are named' 'refused a write to '{/proc/sys/{vm/drop_caches,kernel/hostname},/sys/kernel/mm/,/proc/PID/{clear_refs,uid_map}}
 
 guest 'f=/proc/sys/net/core/somaxconn; echo 77 >$f
 SIMRUN_NODE=a sh -c "echo shared \$(cat $f)."
