@@ -16,15 +16,15 @@ SANFLAGS := $(if $(SAN),-fsanitize=address$(comma)undefined -fno-sanitize-recove
 SIMCFLAGS := -std=gnu11 -I. -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DSIMRUN_VERSION='"$(VERSION)"' $(WARN) $(SANFLAGS) -MMD -MP
 ALLCFLAGS = $(CFLAGS) $(SIMCFLAGS) $(CPPFLAGS)
 
-DIRS := base vclock kernel netsim fsfaults checker tracer
+DIRS := base vclock kernel netsim fsfaults checker binary abi config run tracer sweep report cli
 # Sources that run inside guests have rules of their own, here or in the rules.mk of their folder.
-GUEST_SRCS := tracer/vdso/vdso.c
-EMBEDDED_OBJS := $(B)/tracer/vdso_blob.o $(B)/tracer/guest_files.o
+GUEST_SRCS := tracer/guest/vdso/vdso.c
+EMBEDDED_OBJS := $(B)/tracer/guest/vdso_blob.o $(B)/tracer/guest/guest_files.o
 .DEFAULT_GOAL := all
 -include $(sort $(shell find $(DIRS) -name rules.mk))
 SRCS := $(filter-out $(GUEST_SRCS),$(foreach d,$(DIRS),$(sort $(shell find $(d) -name '*.c'))))
 OBJS := $(SRCS:%.c=$(B)/%.o) $(EMBEDDED_OBJS) $(B)/sdk/c/simrun.o
-LIBOBJS := $(filter-out $(B)/tracer/main.o,$(OBJS))
+LIBOBJS := $(filter-out $(B)/cli/main.o,$(OBJS))
 UNITS := $(patsubst %.c,$(B)/%,$(wildcard tests/unit/*_test.c))
 GUESTS := $(patsubst %.c,build/%,$(wildcard tests/guest/*.c))
 
@@ -41,10 +41,10 @@ simrun: $(B)/simrun
 	cp $< $@.tmp && mv $@.tmp $@
 
 # The table of calls refers to its handlers weakly, so a program that is to have them must name their objects.
-HANDLERS := $(filter $(B)/tracer/sys_%.o $(B)/tracer/exec.o,$(OBJS))
+HANDLERS := $(filter $(B)/tracer/sys/%.o $(B)/tracer/process/exec.o,$(OBJS))
 
 # Symbols are bound at once: else every run, a fork of the command, would bind them again.
-$(B)/simrun: $(B)/tracer/main.o $(B)/libsimrun.a
+$(B)/simrun: $(B)/cli/main.o $(B)/libsimrun.a
 	$(call say,LD $@)
 	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now $(LDFLAGS) -o $@ $< $(HANDLERS) $(B)/libsimrun.a $(LIBS)
 
@@ -63,17 +63,17 @@ $(B)/flags: FORCE
 	@mkdir -p $(B)
 	@echo '$(CC) $(ALLCFLAGS)' | cmp -s - $@ || echo '$(CC) $(ALLCFLAGS)' > $@
 
-# The vDSO that guests get: freestanding, one segment, no relocations (see tracer/vdso/vdso.lds).
+# The vDSO that guests get: freestanding, one segment, no relocations (see tracer/guest/vdso/vdso.lds).
 VDSO_CFLAGS := -O2 -fPIC -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables -fcf-protection=none \
 	-fno-builtin -mno-sse -I. -Wall -Wextra -Wno-unused-parameter
-$(B)/vdso.so: tracer/vdso/vdso.c tracer/vdso/vdso.map tracer/vdso/vdso.lds tracer/vdso.h sdk/c/simrun_wire.h
+$(B)/vdso.so: tracer/guest/vdso/vdso.c tracer/guest/vdso/vdso.map tracer/guest/vdso/vdso.lds tracer/guest/vdso.h sdk/c/simrun_wire.h
 	@mkdir -p $(B)
 	$(call say,CC $<)
-	$(Q)$(CC) $(VDSO_CFLAGS) -nostdlib -shared -Wl,-soname,linux-vdso.so.1 -Wl,--version-script=tracer/vdso/vdso.map \
+	$(Q)$(CC) $(VDSO_CFLAGS) -nostdlib -shared -Wl,-soname,linux-vdso.so.1 -Wl,--version-script=tracer/guest/vdso/vdso.map \
 		-Wl,--hash-style=both -Wl,-z,max-page-size=4096 -Wl,--build-id=none -Wl,-Bsymbolic \
-		-Wl,-T,tracer/vdso/vdso.lds -o $@ tracer/vdso/vdso.c
+		-Wl,-T,tracer/guest/vdso/vdso.lds -o $@ tracer/guest/vdso/vdso.c
 
-$(B)/tracer/vdso_blob.o: tracer/vdso_blob.S $(B)/vdso.so
+$(B)/tracer/guest/vdso_blob.o: tracer/guest/vdso_blob.S $(B)/vdso.so
 	@mkdir -p $(@D)
 	$(call say,AS $<)
 	$(Q)$(CC) -DVDSO_SO='"$(B)/vdso.so"' -c -o $@ $<
@@ -91,7 +91,7 @@ $(B)/stop_faults: sdk/antithesis/stop_faults.c sdk/c/simrun_wire.h
 	$(call say,CC $<)
 	$(Q)$(CC) $(GUESTFILE_CFLAGS) -fno-pie -nostdlib -static -Wl,-z,noexecstack -Wl,--build-id=none -s -o $@ $<
 
-$(B)/tracer/guest_files.o: tracer/guest_files.S $(B)/voidstar.so $(B)/stop_faults
+$(B)/tracer/guest/guest_files.o: tracer/guest/guest_files.S $(B)/voidstar.so $(B)/stop_faults
 	@mkdir -p $(@D)
 	$(call say,AS $<)
 	$(Q)$(CC) -DVOIDSTAR_SO='"$(B)/voidstar.so"' -DSTOP_FAULTS='"$(B)/stop_faults"' -c -o $@ $<
@@ -161,7 +161,7 @@ install: simrun $(B)/sdk/libsimrun.a
 	install -d '$(DESTDIR)$(PREFIX)/share/simrun/go/history'
 	install -m 644 sdk/go/history/go.mod sdk/go/history/go.sum sdk/go/history/history.go '$(DESTDIR)$(PREFIX)/share/simrun/go/history'
 	install -d '$(DESTDIR)$(PREFIX)/include/simrun'
-	install -m 644 checker/model.h '$(DESTDIR)$(PREFIX)/include/simrun'
+	install -m 644 checker/model/model.h '$(DESTDIR)$(PREFIX)/include/simrun'
 	install -d '$(DESTDIR)$(PREFIX)/bin' '$(DESTDIR)$(PREFIX)/share/man/man1'
 	install -m 755 simrun '$(DESTDIR)$(PREFIX)/bin/simrun'
 	install -m 644 docs/simrun.1 '$(DESTDIR)$(PREFIX)/share/man/man1/simrun.1'

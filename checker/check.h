@@ -4,9 +4,9 @@
 #ifndef CHECKER_CHECK_H
 #define CHECKER_CHECK_H
 
-#include "checker/analysis.h"
-#include "checker/linear.h"
-#include "checker/txn.h"
+#include "checker/analysis/analysis.h"
+#include "checker/linear/linear.h"
+#include "checker/txn/txn.h"
 
 struct check_options {
 	const char *model;       /* NULL: guessed from the operations */

@@ -1,6 +1,6 @@
 #include "checker/stream.h"
 
-#include "checker/reader.h"
+#include "checker/history/reader.h"
 
 #include "base/mem.h"
 

@@ -1,6 +1,6 @@
 /*
  * Futexes: who waits for which key, in order of arrival. The words themselves are in guests' memory, so the caller
- * (tracer/sys_futex.c) compares and writes them; since only one thread of the run does anything at a time, that needs no
+ * (tracer/sys/mem/sys_futex.c) compares and writes them; since only one thread of the run does anything at a time, that needs no
  * lock. See futex(2) and kernel/futex/ of Linux.
  */
 #ifndef KERNEL_FUTEX_H

@@ -1,5 +1,5 @@
 /*
- * inotify(7): queues of events about inodes. An inode is a key here; who looks at files (tracer/watch.c) says what happens to
+ * inotify(7): queues of events about inodes. An inode is a key here; who looks at files (tracer/vfs/watch.c) says what happens to
  * which. After fs/notify/ of Linux.
  */
 #ifndef KERNEL_INOTIFY_H

@@ -5,9 +5,9 @@
 #include "kernel/cred.h"
 #include "kernel/node.h"
 #include "kernel/posix_timer.h"
-#include "kernel/sysv_sem.h"
-#include "kernel/sysv_shm.h"
-#include "kernel/tty.h"
+#include "kernel/ipc/sysv_sem.h"
+#include "kernel/ipc/sysv_shm.h"
+#include "kernel/tty/tty.h"
 
 enum { LIM_STACK = 3, LIM_CORE = 4, LIM_NPROC = 6, LIM_NOFILE = 7, LIM_MEMLOCK = 8, LIM_SIGPENDING = 11, LIM_MSGQUEUE = 12,
        LIM_NICE = 13, LIM_RTPRIO = 14 };

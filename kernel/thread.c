@@ -3,7 +3,7 @@
 
 #include "base/err.h"
 #include "kernel/futex.h"
-#include "kernel/sysv_sem.h"
+#include "kernel/ipc/sysv_sem.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* Addresses of the simulated network, independent of the ABI's sockaddr layouts (tracer/sockaddr.h converts). */
+/* Addresses of the simulated network, independent of the ABI's sockaddr layouts (tracer/net/sockaddr.h converts). */
 #ifndef NETSIM_ADDR_H
 #define NETSIM_ADDR_H
 

@@ -4,7 +4,7 @@
 #include "netsim/frame.h"
 #include "netsim/group.h"
 #include "netsim/machine.h"
-#include "netsim/tcp.h"
+#include "netsim/tcp/tcp.h"
 
 #include <string.h>
 

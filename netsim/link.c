@@ -4,7 +4,7 @@
 #include "netsim/path.h"
 #include "netsim/port.h"
 #include "netsim/sock.h"
-#include "netsim/tcp.h"
+#include "netsim/tcp/tcp.h"
 
 /* One direction that packets are lost in by runs. */
 struct burst {

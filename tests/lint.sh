@@ -44,7 +44,7 @@ done
 # ---- state of a run lies in its arena, and nothing reads the host's clock ----
 clean 'memory: kernel and netsim take state from the arena, never from malloc' \
 	"$(grep -nHE '\b(x?malloc|x?calloc|x?realloc|x?strn?dup|xnewn?|xasprintf|xmemdup)\(' "${simulated[@]}")"
-# sweep.c, cmd_*.c and checker/cmd.c are the command's side, which is no part of a run; real_ms() makes a raw call.
+# sweep.c, cmd_*.c and cli/cmd_check.c are the command's side, which is no part of a run; real_ms() makes a raw call.
 # tool_native.c runs outside simulations only.
 clock_call='(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\('
 clean 'clocks: nobody but the command reads a clock of the C library' \
@@ -114,7 +114,7 @@ codes_man() {
 		END { print text }' docs/simrun.1
 }
 codes_c() {
-	sed -n 's/^\tX(STATUS_[A-Z_]*, \([0-9]*\), "\(.*\)").*/\1 \2/p' tracer/exit_codes.h
+	sed -n 's/^\tX(STATUS_[A-Z_]*, \([0-9]*\), "\(.*\)").*/\1 \2/p' run/exit_codes.h
 }
 clean 'docs/limits.md: names each test of CPython that passes natively only' \
 	"$(sed -n 's/.*\.\(.*\)\tnative$/\1/p' tests/cpython.tsv | while read -r t; do grep -qw "$t" docs/limits.md || echo "$t"; done)"

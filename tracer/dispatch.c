@@ -2,17 +2,17 @@
  * The life of one call: clock, handler, waiting and interruption, hash, trace, reply. What holds for every call is here
  * and nowhere else.
  */
-#include "tracer/call.h"
+#include "tracer/core/call.h"
 #include "base/mem.h"
 #include "kernel/posix_timer.h"
-#include "tracer/fault.h"
-#include "tracer/mem.h"
-#include "tracer/nodes/auto_node.h"
-#include "tracer/preempt.h"
-#include "tracer/sim.h"
-#include "tracer/syscalls.h"
-#include "tracer/vdso.h"
-#include "tracer/waiting.h"
+#include "tracer/fault/fault.h"
+#include "tracer/sys/mem/mem.h"
+#include "tracer/process/auto_node.h"
+#include "tracer/preempt/preempt.h"
+#include "tracer/core/sim.h"
+#include "abi/syscalls.h"
+#include "tracer/guest/vdso.h"
+#include "tracer/core/waiting.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
 #ifndef CHECKER_TXN_ACCESSES_H
 #define CHECKER_TXN_ACCESSES_H
 
-#include "checker/txn_int.h"
+#include "checker/txn/txn_int.h"
 
 #include "base/mem.h"
 

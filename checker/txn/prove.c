@@ -1,7 +1,7 @@
 #include "checker/txn/prove.h"
 
 #include "checker/txn/write_order.h"
-#include "checker/txn_graph.h"
+#include "checker/txn/txn_graph.h"
 
 #include <stdlib.h>
 

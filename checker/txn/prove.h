@@ -7,7 +7,7 @@
 #ifndef CHECKER_TXN_PROVE_H
 #define CHECKER_TXN_PROVE_H
 
-#include "checker/txn_int.h"
+#include "checker/txn/txn_int.h"
 
 struct prover;
 

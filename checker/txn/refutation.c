@@ -1,7 +1,7 @@
 /* Explains why no order of writes exists: a cycle, and for each order that it needs the cycle of the opposite order. */
 #include "checker/txn/write_order.h"
 
-#include "checker/txn_graph.h"
+#include "checker/txn/txn_graph.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -78,7 +78,7 @@ void fuzz_error_message(const char *message)
 }
 
 /*
- * Edges of instrumented programs. In a run these functions are replaced by simrun's own (tracer/edges.h), which for that looks for
+ * Edges of instrumented programs. In a run these functions are replaced by simrun's own (tracer/patch/edges.h), which for that looks for
  * weak ones in files that have guards, and needs some room.
  */
 static const uint32_t guard_of_nothing __attribute__((section("__sancov_guards"), used)) = 0;

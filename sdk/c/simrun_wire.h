@@ -16,10 +16,10 @@
 /*
  * The other such call, of instrumented programs: syscall(SIMRUN_NR_EDGES, n, place, name) says that there are n edges more, of
  * the file that has the address `place`, or with `name` (a string, else 0) of what is called so. The result is their number in
- * the run, less one: they are result + 1 to result + n, and a guard that holds such a number is counted (tracer/edges.h).
+ * the run, less one: they are result + 1 to result + n, and a guard that holds such a number is counted (tracer/patch/edges.h).
  */
 #define SIMRUN_NR_EDGES 0x7354
-/* The body of a function that simrun replaces in a run by its own: room for the jump there (EDGES_JUMP of tracer/edges.h). */
+/* The body of a function that simrun replaces in a run by its own: room for the jump there (EDGES_JUMP of tracer/patch/edges.h). */
 #define SIMRUN_REPLACED __asm__ volatile("jmp 1f\n.skip 12, 0xcc\n1:" ::: "memory")
 
 /* The section of a program in which C and C++ sources catalogue their properties: see simrun.h. */

@@ -1,6 +1,6 @@
 /*
  * Random system calls with random arguments, good and bad: wild SEED PROCESSES CALLS. For simrun only, where nothing of
- * the host can be hurt. What each argument is comes from the table (tracer/syscalls.def); where random numbers would
+ * the host can be hurt. What each argument is comes from the table (abi/syscalls.def); where random numbers would
  * always be refused, pools.h says which are known. Each of the processes, one after the other, has objects of every kind
  * open, sometimes a second thread and a child of its own, and ends after its calls, or dies of them. It fails only when a process cannot be ended.
  */
@@ -47,7 +47,7 @@ struct row {
 #define NATIVE(nr, name, args, reason) { nr, #name, args, false },
 #define REFUSE(nr, name, args, err, reason) { nr, #name, args, true },
 static const struct row rows[] = {
-#include "tracer/syscalls.def"
+#include "abi/syscalls.def"
 };
 
 enum { ARENA = 1 << 20, CALLS_MAX = 100000 };

@@ -5,7 +5,7 @@
 #ifndef TESTS_FUZZ_BRUTE_H
 #define TESTS_FUZZ_BRUTE_H
 
-#include "checker/search.h"
+#include "checker/search/search.h"
 
 #include "base/mem.h"
 

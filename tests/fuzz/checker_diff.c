@@ -11,7 +11,7 @@
 #include "tests/fuzz/left_out.h"
 #include "tests/fuzz/reasons.h"
 
-#include "checker/reader.h"
+#include "checker/history/reader.h"
 
 static const char *const names[] = {
 	"kv", "cas", "register", "cas-register", "kv-append", "append", "queue", "stack", "set", "counter", "deque",

@@ -8,8 +8,8 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/rng.h"
-#include "checker/parts.h"
-#include "checker/search.h"
+#include "checker/search/parts.h"
+#include "checker/search/search.h"
 #include "tests/fuzz/left_out.h"
 
 #include <inttypes.h>

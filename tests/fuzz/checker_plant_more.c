@@ -1,6 +1,6 @@
 /*
  * Planted violations for the models that tests/fuzz/generate.h does not know: leases, whole multi-registers and what
- * checker/analysis.c decides. A serial object answers overlapping clients, each at one random moment of its operation: the
+ * checker/analysis/analysis.c decides. A serial object answers overlapping clients, each at one random moment of its operation: the
  * history must pass. Then a few operations on a fresh key follow that break one rule each: that must be found.
  *
  *     checker_plant_more [rounds [seed]]

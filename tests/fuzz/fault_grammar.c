@@ -1,11 +1,11 @@
 /*
  * The grammar of faults: -fault, -faults, plans and the member "faults" of configurations. Whatever is read is printed and read
  * again as the same; nothing else may happen than an error of one line.
- * fuzz: tracer/fault_value.c tracer/fault_spec.c tracer/fault_config.c tracer/fault_kinds.c tracer/fault_match.c tracer/syscalls.c
- * fuzz: tracer/options.c
+ * fuzz: config/fault_value.c config/fault_spec.c config/fault_config.c config/fault_kinds.c config/fault_match.c abi/syscalls.c
+ * fuzz: cli/options.c
  */
-#include "tracer/fault_config.h"
-#include "tracer/fault_effects.h"
+#include "config/fault_config.h"
+#include "tracer/fault/fault_effects.h"
 
 #include <stdlib.h>
 #include <string.h>

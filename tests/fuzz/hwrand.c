@@ -1,6 +1,6 @@
 /* Programs of any shape: the scan for RDRAND reads nothing outside of them, and what it reports is there.
- * fuzz: tracer/hwrand_scan.c tracer/functions.c tracer/delay.c */
-#include "tracer/hwrand.h"
+ * fuzz: binary/hwrand_scan.c binary/functions.c binary/delay.c */
+#include "tracer/patch/hwrand.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
 #ifndef TESTS_FUZZ_LEFT_OUT_H
 #define TESTS_FUZZ_LEFT_OUT_H
 
-#include "checker/shrink.h"
+#include "checker/linear/shrink.h"
 
 #include "base/mem.h"
 

@@ -4,7 +4,7 @@
 #ifndef TESTS_FUZZ_REASONS_H
 #define TESTS_FUZZ_REASONS_H
 
-#include "checker/linear.h"
+#include "checker/linear/linear.h"
 
 #include "tests/fuzz/brute.h"
 

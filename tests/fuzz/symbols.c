@@ -1,5 +1,5 @@
-/* Names of functions from a file that may be anything: what it says is checked. fuzz: tracer/symbols.c */
-#include "tracer/symbols.h"
+/* Names of functions from a file that may be anything: what it says is checked. fuzz: binary/symbols.c */
+#include "binary/symbols.h"
 
 #include <assert.h>
 #include <stdio.h>

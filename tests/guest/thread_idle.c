@@ -5,7 +5,7 @@
 #include <sys/mman.h>
 
 enum { PLAIN, SIGNALLED, OVERWRITTEN, PROTECTED, UNMAPPED, N };
-enum { PAGE = 4096, CALLS = 17000 }; /* twice LONG_TURNS of tracer/waiting.c */
+enum { PAGE = 4096, CALLS = 17000 }; /* twice LONG_TURNS of tracer/core/waiting.c */
 
 static const unsigned char read_code[] = {0x31, 0xc0, 0x0f, 0x05, 0xc3}; /* xor %eax, %eax; syscall; ret */
 static char *code;

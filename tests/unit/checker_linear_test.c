@@ -1,5 +1,5 @@
 /* Linearizability: the textbook's figures, the partial orders, every model's rules, reasons, errors. */
-#include "checker/leave_out.h"
+#include "checker/linear/leave_out.h"
 #include "tests/unit/checker_help.h"
 
 /* Figure 10-4 of the textbook: B's last read returns 2 (or, as a control, 4). */

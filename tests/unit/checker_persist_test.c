@@ -1,5 +1,5 @@
 /* Shared states against plain ones: the same contents, and equal numbers for equal contents however they came about. */
-#include "checker/persist.h"
+#include "checker/model/persist.h"
 
 #include "tests/unit/checker_help.h"
 

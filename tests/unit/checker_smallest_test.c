@@ -2,7 +2,7 @@
 #include "tests/unit/checker_help.h"
 #include "tests/unit/own_model.h"
 
-#include "checker/linear.h"
+#include "checker/linear/linear.h"
 
 struct story {
 	struct buf text, wanted; /* wanted: the numbers of the operations that show it */

@@ -9,14 +9,14 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "tracer/catalog.h"
-#include "tracer/coverage.h"
-#include "tracer/edges_seen.h"
-#include "tracer/groups.h"
-#include "tracer/judge.h"
-#include "tracer/message.h"
-#include "tracer/oplog.h"
-#include "tracer/scenario.h"
+#include "run/catalog.h"
+#include "report/coverage.h"
+#include "run/edges_seen.h"
+#include "report/groups.h"
+#include "run/judge.h"
+#include "run/message.h"
+#include "run/oplog.h"
+#include "config/scenario.h"
 
 static void add_seed(struct coverage *c, const char *json)
 {

@@ -1,4 +1,4 @@
-#include "tracer/delay.h"
+#include "binary/delay.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

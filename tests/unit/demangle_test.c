@@ -1,5 +1,5 @@
 /* Names of functions as people write them. */
-#include "tracer/demangle.h"
+#include "binary/demangle.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* The grammar of faults, plans, configurations, and the table of kinds. What faults do is tested by tests/faults.sh. */
 #include "base/mem.h"
-#include "tracer/fault_config.h"
+#include "config/fault_config.h"
 #include "vclock/clock.h"
 
 #include <setjmp.h>

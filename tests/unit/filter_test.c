@@ -1,7 +1,7 @@
 /* filter_allows() decides where single steps may go into a call: it must say what the filter does. The filter is run here. */
 #include "base/mem.h"
-#include "tracer/fault_match.h"
-#include "tracer/filter.h"
+#include "config/fault_match.h"
+#include "tracer/core/filter.h"
 
 #include <linux/audit.h>
 #include <linux/seccomp.h>

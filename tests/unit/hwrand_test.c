@@ -1,4 +1,4 @@
-#include "tracer/hwrand.h"
+#include "tracer/patch/hwrand.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 #include "tests/unit/kern_fixture.h"
 
-#include "tracer/inode.h"
+#include "tracer/vfs/inode.h"
 
 #include <sys/sysmacros.h>
 

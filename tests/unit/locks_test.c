@@ -1,7 +1,7 @@
 #include "tests/unit/kern_fixture.h"
 
 #include "base/rng.h"
-#include "tracer/locks.h"
+#include "tracer/vfs/locks.h"
 
 #include <errno.h>
 #include <fcntl.h>

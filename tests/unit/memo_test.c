@@ -1,5 +1,5 @@
 /* What runs keep for each other. */
-#include "tracer/memo.h"
+#include "binary/memo.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 #include "tests/unit/kern_fixture.h"
 
-#include "kernel/mqueue.h"
+#include "kernel/ipc/mqueue.h"
 
 #include <string.h>
 

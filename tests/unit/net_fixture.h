@@ -9,7 +9,7 @@
 #include "netsim/path.h"
 #include "netsim/port.h"
 #include "netsim/sock.h"
-#include "netsim/tcp.h"
+#include "netsim/tcp/tcp.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
  *   - a stream's bytes arrive exactly once, in order, whatever closes, resets or waits meanwhile, and whatever links do;
  *   - when nobody reset a connection, everything that was written before the end arrives, and then the end;
  *   - every datagram arrives at most once, unchanged, and at least once, unless nobody was there or a link lost it;
- *   - the numbers of a flow keep their order (netsim/tcp.h);
+ *   - the numbers of a flow keep their order (netsim/tcp/tcp.h);
  *   - whatever the order of closing, nothing is left over: no memory, port, name or socket;
  *   - the same seed does the same, also when somebody looks on; and what is captured can be read.
  *
@@ -469,7 +469,7 @@ static void tear_down(struct world *w)
 		s_close(&w->x, w->listener[i]);
 	for (int i = 0; i < UDPS; i++)
 		s_close(&w->x, w->udp[i]);
-	s_close(&w->x, open_sock(&w->x, 0, K_AF_UNIX, K_SOCK_STREAM)); /* circles are found then: see netsim/unix_gc.c */
+	s_close(&w->x, open_sock(&w->x, 0, K_AF_UNIX, K_SOCK_STREAM)); /* circles are found then: see netsim/unix/unix_gc.c */
 	pass(&w->x, 1000 * NS_PER_S);
 	capture_end(&w->x.n);
 	for (unsigned i = 0; i < NET_NODES; i++)

@@ -1,8 +1,8 @@
 /* The command line: option tables, values, sets of seeds, the guests' environment, exit statuses. */
 #include "base/mem.h"
-#include "tracer/exit_codes.h"
-#include "tracer/guestenv.h"
-#include "tracer/run_options.h"
+#include "run/exit_codes.h"
+#include "config/guestenv.h"
+#include "cli/run_options.h"
 
 #include <errno.h>
 #include <fcntl.h>

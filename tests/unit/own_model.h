@@ -2,7 +2,7 @@
 #ifndef TESTS_UNIT_OWN_MODEL_H
 #define TESTS_UNIT_OWN_MODEL_H
 
-#include "checker/user.h"
+#include "checker/model/user.h"
 
 #include "base/mem.h"
 

@@ -1,9 +1,9 @@
 /* Counting points: which places are found in a program, and what seeds draw. */
-#include "tracer/detour.h"
-#include "tracer/functions.h"
-#include "tracer/points.h"
-#include "tracer/preempt.h"
-#include "tracer/symbols.h"
+#include "tracer/patch/detour.h"
+#include "binary/functions.h"
+#include "tracer/preempt/points.h"
+#include "tracer/preempt/preempt.h"
+#include "binary/symbols.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -4,10 +4,10 @@
 #include "kernel/chardev.h"
 #include "kernel/pipe.h"
 #include "netsim/net.h"
-#include "tracer/procfs.h"
-#include "tracer/procfs_rows.h"
-#include "tracer/sim.h"
-#include "tracer/vfs.h"
+#include "tracer/procfs/procfs.h"
+#include "tracer/procfs/procfs_rows.h"
+#include "tracer/core/sim.h"
+#include "tracer/vfs/vfs.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,8 +1,8 @@
 /* Run folders: written whole, read back, replaced, cleaned up. */
 #include "base/mem.h"
-#include "tracer/output/spool.h"
-#include "tracer/result.h"
-#include "tracer/rundir.h"
+#include "run/spool.h"
+#include "run/result.h"
+#include "sweep/rundir.h"
 
 #include <fcntl.h>
 #include <setjmp.h>

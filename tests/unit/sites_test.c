@@ -1,6 +1,6 @@
 /* Counting sites: the list, its JSON, and which instructions a detour can move. */
-#include "tracer/detour.h"
-#include "tracer/sites.h"
+#include "tracer/patch/detour.h"
+#include "config/sites.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,9 +1,9 @@
 /* Sweeps, results and the search of a divergence, with a made-up simulator in place of the real one. */
 #include "base/mem.h"
 #include "base/runhash.h"
-#include "tracer/divergence.h"
-#include "tracer/result.h"
-#include "tracer/sweep.h"
+#include "sweep/divergence.h"
+#include "run/result.h"
+#include "sweep/sweep.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "tracer/syscalls.h"
+#include "abi/syscalls.h"
 
 enum { LAST_CALL = 471 };
 

@@ -1,9 +1,9 @@
 #include "tests/unit/kern_fixture.h"
 
 #include "base/rng.h"
-#include "kernel/sysv_msg.h"
-#include "kernel/sysv_sem.h"
-#include "kernel/sysv_shm.h"
+#include "kernel/ipc/sysv_msg.h"
+#include "kernel/ipc/sysv_sem.h"
+#include "kernel/ipc/sysv_shm.h"
 
 #include <string.h>
 #include <sys/ipc.h>

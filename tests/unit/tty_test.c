@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/rng.h"
-#include "kernel/tty.h"
+#include "kernel/tty/tty.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,7 +1,7 @@
 #include "tracer/doctor/diagnosis.h"
 
 #include "tracer/doctor/host_facts.h"
-#include "tracer/spawn.h"
+#include "tracer/process/spawn.h"
 
 #include <errno.h>
 #include <signal.h>

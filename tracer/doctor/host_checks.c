@@ -4,7 +4,7 @@
 #include "tracer/doctor/diagnosis.h"
 #include "tracer/doctor/host_facts.h"
 #include "tracer/doctor/host_probes.h"
-#include "tracer/maps.h"
+#include "tracer/core/maps.h"
 
 #include <elf.h>
 #include <errno.h>

@@ -2,8 +2,8 @@
 
 #include "base/mem.h"
 #include "tracer/doctor/host_facts.h"
-#include "tracer/filter.h"
-#include "tracer/spawn.h"
+#include "tracer/core/filter.h"
+#include "tracer/process/spawn.h"
 
 #include <errno.h>
 #include <fcntl.h>

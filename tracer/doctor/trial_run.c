@@ -1,8 +1,8 @@
 #include "tracer/doctor/doctor.h"
 
 #include "base/mem.h"
-#include "tracer/run_options.h"
-#include "tracer/sweep.h"
+#include "cli/run_options.h"
+#include "sweep/sweep.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "tracer/limits/memory_use.h"
 #include "tracer/sandbox/space.h"
-#include "tracer/sim.h"
+#include "tracer/core/sim.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 #include "tracer/limits/memory_use.h"
 
 #include "base/mem.h"
-#include "tracer/sim.h"
+#include "tracer/core/sim.h"
 
 #include <dirent.h>
 #include <fcntl.h>

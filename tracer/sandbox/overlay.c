@@ -2,7 +2,7 @@
 #include "tracer/sandbox/builder.h"
 
 #include "base/mem.h"
-#include "tracer/guest_files.h"
+#include "tracer/guest/guest_files.h"
 #include "tracer/sandbox/substitute.h"
 
 #include <errno.h>

@@ -3,8 +3,8 @@
 #include "base/mem.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/builder.h"
-#include "tracer/sim.h"
-#include "tracer/vfs.h"
+#include "tracer/core/sim.h"
+#include "tracer/vfs/vfs.h"
 
 #include <dirent.h>
 #include <errno.h>

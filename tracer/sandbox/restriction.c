@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "tracer/sandbox/mount_table.h"
 #include "tracer/sandbox/parts.h"
-#include "tracer/sim.h"
+#include "tracer/core/sim.h"
 
 #include <string.h>
 

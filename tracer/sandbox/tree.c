@@ -12,8 +12,8 @@
 #include "tracer/sandbox/builder.h"
 
 #include "base/mem.h"
-#include "tracer/guest_files.h"
-#include "tracer/inode.h"
+#include "tracer/guest/guest_files.h"
+#include "tracer/vfs/inode.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/restriction.h"
 #include "tracer/sandbox/substitute.h"

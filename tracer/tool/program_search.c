@@ -1,10 +1,10 @@
 #include "tracer/tool/program_search.h"
 
 #include "base/mem.h"
-#include "tracer/exit_codes.h"
-#include "tracer/resolve.h"
-#include "tracer/sim.h"
-#include "tracer/vfs.h"
+#include "run/exit_codes.h"
+#include "tracer/vfs/resolve.h"
+#include "tracer/core/sim.h"
+#include "tracer/vfs/vfs.h"
 
 #include <errno.h>
 #include <fcntl.h>

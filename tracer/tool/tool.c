@@ -1,6 +1,6 @@
 #include "tracer/tool/tool.h"
 
-#include "tracer/exit_codes.h"
+#include "run/exit_codes.h"
 
 #include <string.h>
 

@@ -12,7 +12,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
-#include "tracer/guestenv.h"
+#include "config/guestenv.h"
 
 #include <stdbool.h>
 #include <stdint.h>

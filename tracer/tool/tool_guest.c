@@ -9,14 +9,14 @@
 #include "base/mem.h"
 #include "kernel/wall.h"
 #include "sdk/c/simrun_wire.h"
-#include "tracer/exit_codes.h"
-#include "tracer/node.h"
-#include "tracer/sdk.h"
-#include "tracer/sim.h"
+#include "run/exit_codes.h"
+#include "tracer/process/node.h"
+#include "tracer/workload/sdk.h"
+#include "tracer/core/sim.h"
 #include "tracer/tool/program_search.h"
 #include "tracer/tool/tool.h"
 #include "tracer/tool/tool_image.h"
-#include "tracer/vfs.h"
+#include "tracer/vfs/vfs.h"
 
 #include <errno.h>
 #include <fcntl.h>

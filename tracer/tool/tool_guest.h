@@ -2,7 +2,7 @@
 #ifndef TRACER_TOOL_TOOL_GUEST_H
 #define TRACER_TOOL_TOOL_GUEST_H
 
-#include "tracer/call.h"
+#include "tracer/core/call.h"
 
 #include <sys/stat.h>
 

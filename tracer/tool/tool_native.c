@@ -3,8 +3,8 @@
  * a run without the built-in tool, and when the kernel or the dynamic linker loads it as an interpreter or a library.
  */
 #include "sdk/c/simrun.h"
-#include "tracer/cmd.h"
-#include "tracer/exit_codes.h"
+#include "cli/cmd.h"
+#include "run/exit_codes.h"
 #include "tracer/tool/tool.h"
 
 #include <errno.h>

@@ -1,0 +1,109 @@
+#include "binary/memo.h"
+
+#include <stdatomic.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+enum { CHAINS = 1 << 12, WORDS = 4 << 20 /* 32 MiB, of which only what is used costs memory */ };
+
+/* Never changed once it is in its chain. Every process has the memory at the same address. */
+struct entry {
+	const struct entry *next;
+	struct memo_key key;
+	size_t len;
+	uint64_t data[];
+};
+
+typedef _Atomic(const struct entry *) chain;
+
+static struct {
+	chain chains[CHAINS];
+	struct timespec opened;
+	atomic_size_t used;
+	uint64_t words[WORDS];
+} *memo;
+
+void memo_open(void)
+{
+	void *m;
+
+	if (memo)
+		return;
+	m = mmap(NULL, sizeof *memo, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	memo = m == MAP_FAILED ? NULL : m;
+	if (memo)
+		syscall(SYS_clock_gettime, CLOCK_REALTIME, &memo->opened);
+}
+
+void memo_withhold(void)
+{
+	if (memo)
+		madvise(memo, sizeof *memo, MADV_DONTFORK);
+}
+
+struct memo_digest memo_digest(const void *data, size_t len)
+{
+	const XXH128_hash_t h = XXH3_128bits(data, memo ? len : 0);
+
+	return (struct memo_digest){h.low64, h.high64};
+}
+
+/*
+ * Every change of a file sets its ctime (inode(7)). What runs have written is never known so: two of them may give different files
+ * the same name, number and time. The device is that of each run's own overlay, and says nothing.
+ */
+struct memo_digest memo_digest_file(const char *path, const struct stat *st, const void *data, size_t len)
+{
+	enum { COARSEST_S = 2 }; /* of the times that file systems keep */
+	const struct timespec times[] = {st->st_ctim, st->st_mtim};
+	const struct memo_key key = {memo_digest(path, strlen(path)), MEMO_DIGEST,
+				     {st->st_ino, XXH3_64bits_withSeed(times, sizeof times, len)}};
+	const struct memo_digest *known;
+	struct memo_digest d;
+
+	if (!memo || st->st_ctim.tv_sec >= memo->opened.tv_sec - COARSEST_S)
+		return memo_digest(data, len);
+	known = memo_get(&key, &(size_t){0});
+	if (known)
+		return *known;
+	d = memo_digest(data, len);
+	memo_put(&key, &d, sizeof d);
+	return d;
+}
+
+static chain *chain_of(const struct memo_key *key)
+{
+	return &memo->chains[XXH3_64bits(key, sizeof *key) % CHAINS];
+}
+
+const void *memo_get(const struct memo_key *key, size_t *len)
+{
+	for (const struct entry *e = memo ? atomic_load(chain_of(key)) : NULL; e; e = e->next)
+		if (!memcmp(&e->key, key, sizeof *key)) {
+			*len = e->len;
+			return e->data;
+		}
+	return NULL;
+}
+
+/* Two runs may put the same at once: then it is there twice. */
+void memo_put(const struct memo_key *key, const void *data, size_t len)
+{
+	const size_t words = (sizeof(struct entry) + len + sizeof(uint64_t) - 1) / sizeof(uint64_t);
+	struct entry *e;
+	size_t at;
+
+	if (!memo || words > WORDS || (at = atomic_fetch_add(&memo->used, words)) > WORDS - words)
+		return;
+	e = (void *)(memo->words + at);
+	*e = (struct entry){.key = *key, .len = len};
+	if (len)
+		memcpy(e->data, data, len);
+	while (!atomic_compare_exchange_weak(chain_of(key), &e->next, e))
+		;
+}

@@ -1,0 +1,62 @@
+/*
+ * Logs (`log`, `watch`) come down to one table: which value is at which place, who wrote it, who saw it.
+ */
+#ifndef CHECKER_ANALYSIS_LOG_H
+#define CHECKER_ANALYSIS_LOG_H
+
+#include "checker/analysis/analysis.h"
+
+#include "base/map.h"
+
+enum { NIL = UINT32_MAX };
+
+/* One place of a log, as some operation told it. */
+struct entry {
+	int64_t offset;
+	val key, value; /* of a watch: what was changed; the key of a log */
+	uint32_t op;    /* who told it */
+	uint32_t batch; /* the poll's number, NIL: its writer told it */
+};
+
+struct table {
+	struct entry *e;
+	size_t n, cap;
+};
+
+/* By (key, value): the earliest operation that wrote it, else the earliest that failed or changed nothing, + 1; above it, how
+ * many wrote it. */
+struct writers {
+	struct map all, unknown; /* unknown: of those that were not told what became of them */
+};
+
+void log_tell(struct table *t, int64_t offset, val key, val value, uint32_t op, uint32_t batch);
+/* No value is at more places than it was written to. `place`: what they are called. Sorts t by value. */
+void log_repeats(struct analyst *x, struct table *t, const struct writers *writers, const char *place);
+
+/* How the model calls an operation whose place is not behind those that were told before it began. */
+struct places {
+	const char *kind, *place;
+	bool keyed; /* each key has its own */
+};
+/* What is written later gets a later place than all that was told before. t is sorted by (key, if keyed, and) place. */
+void places_grow(struct analyst *x, const struct table *t, const struct writers *writers, const struct places *names);
+/* The gets of model watch, after all else. t is sorted by revision. -1: one is not the model's. */
+int watch_gets(struct analyst *x, const struct table *t, const struct writers *writers);
+/* A client's polls go on. t is sorted by place. */
+void consumers(struct analyst *x, const struct table *t);
+
+static inline uint64_t pair(val a, val b)
+{
+	return (uint64_t)a << 32 | b;
+}
+
+/* OP_NONE: none. */
+static inline uint32_t writer_of(const struct writers *writers, val key, val value)
+{
+	return (uint32_t)((uintptr_t)map_get(&writers->all, pair(key, value)) - 1);
+}
+
+void add_writer(struct analyst *x, struct writers *writers, val key, val value, uint32_t op);
+void writers_clear(struct writers *w);
+
+#endif

@@ -1,0 +1,43 @@
+/* simrun doctor: makes a run, tries out one by one what it needs of the machine, and says what to do where it fails. */
+#include "cli/cmd.h"
+#include "tracer/doctor/doctor.h"
+#include "run/exit_codes.h"
+#include "cli/run_options.h"
+
+#include <stdio.h>
+
+/* The run decides: a check that fails where runs work is not needed on this machine. */
+static void print_finding(const struct finding *f, bool runs_work)
+{
+	bool ok = f->ok || runs_work;
+
+	printf("%-5s%-11s %s%s\n", ok ? "OK" : "FAIL", f->name, f->text, ok && !f->ok ? " (runs work nevertheless)" : "");
+	if (!ok)
+		printf("     %-11s to do: %s\n", "", f->advice);
+}
+
+static const struct option table[] = {OPTIONS_END};
+
+int cmd_doctor(int argc, char **argv)
+{
+	struct err e = {0};
+	struct finding run;
+	int n = options_parse(table, NULL, argc - 1, argv + 1, NULL, &e);
+
+	if (n == OPTIONS_HELP) {
+		printf("usage: simrun doctor\n"
+		       "\n"
+		       "Makes a short simulation, and tries out what it needs of this machine. A line each: OK, or FAIL and what to do.\n");
+		return STATUS_PASS;
+	}
+	if (n >= 0 && n < argc - 1)
+		n = err_set(&e, 0, "'%s' is one too many; doctor takes no arguments", argv[1 + n]);
+	if (n < 0)
+		return usage_error(&e);
+	doctor_trial_run(&run);
+	for (enum host_check c = 0; c < HOST_CHECKS; c++)
+		print_finding(doctor_check(c), run.ok);
+	print_finding(&run, run.ok);
+	printf(run.ok ? "this machine can run simulations\n" : "this machine cannot run simulations yet\n");
+	return run.ok ? STATUS_PASS : STATUS_HARNESS;
+}

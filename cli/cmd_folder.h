@@ -1,0 +1,20 @@
+/* Commands that take a run folder: `simrun replay` and `simrun shrink`. */
+#ifndef TRACER_CMD_FOLDER_H
+#define TRACER_CMD_FOLDER_H
+
+#include "sweep/rundir.h"
+
+struct folder_command {
+	unsigned flag;            /* enum option_flags: which options of run it takes, */
+	const struct option *own; /* besides these */
+	const char *help;         /* up to the options */
+	int (*run)(const char *word, struct run_options *o); /* word: seed-N or a path. The exit status */
+};
+
+int folder_command(const struct folder_command *cmd, int argc, char **argv);
+/* Goes to where the run was made. An exit status when that, or its program, is not there, having said so; 0. */
+int folder_enter(const char *dir, const struct run_options *o, const struct rundir_record *rec);
+/* Appends "simrun replay DIR". */
+void folder_replay_command(struct buf *out, const char *dir);
+
+#endif

@@ -1,0 +1,72 @@
+/* simrun init [FILE]: writes a configuration to begin with, every member of it with a comment. */
+#include "cli/cmd.h"
+#include "run/exit_codes.h"
+#include "config/scenario.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+static int set_manual(void *to, const char *v, struct err *e)
+{
+	*(bool *)to = true;
+	return 0;
+}
+
+static const struct option table[] = {
+	{"manual", NULL, 0, "print simrun-config(5)", set_manual},
+	OPTIONS_END,
+};
+
+static int write_to(const char *path)
+{
+	struct err e = {0};
+	FILE *f = fopen(path, "wxe");
+	int bad;
+
+	if (!f && errno == EEXIST)
+		return err_set(&e, 0, "'%s' is there already; remove it, or name another file", path), usage_error(&e);
+	if (!f)
+		return err_set(&e, errno, "cannot write '%s'", path), usage_error(&e);
+	scenario_example(f);
+	bad = ferror(f);
+	if (fclose(f) || bad) {
+		fprintf(stderr, "simrun: cannot write '%s'\n", path);
+		return STATUS_HARNESS;
+	}
+	printf("%s is written; change it, then: simrun -c %s -seed 1\n", path, path);
+	return STATUS_PASS;
+}
+
+int cmd_init(int argc, char **argv)
+{
+	struct err e = {0};
+	bool manual = false;
+	int n = options_parse(table, &manual, argc - 1, argv + 1, NULL, &e);
+
+	if (n == OPTIONS_HELP) {
+		printf("usage: simrun init [FILE | -manual]\n"
+		       "\n"
+		       "Writes a configuration to begin with into FILE, simrun.json if none is named. Its comments say\n"
+		       "what there is to be set. - is standard output. To read all about it:\n"
+		       "\n"
+		       "  simrun init -manual | man -l -\n");
+		return STATUS_PASS;
+	}
+	if (n >= 0 && argc - 1 - n > 1)
+		n = err_set(&e, 0, "'%s' is one too many; init takes one file", argv[2 + n]);
+	if (n >= 0 && manual && argv[1 + n])
+		n = err_set(&e, 0, "-manual writes to standard output; leave '%s' out", argv[1 + n]);
+	if (n < 0)
+		return usage_error(&e);
+	if (manual) {
+		scenario_manual(stdout);
+		return STATUS_PASS;
+	}
+	argv += 1 + n;
+	if (*argv && !strcmp(*argv, "-")) {
+		scenario_example(stdout);
+		return STATUS_PASS;
+	}
+	return write_to(*argv ? *argv : "simrun.json");
+}

@@ -1,0 +1,596 @@
+#include "cli/run_options.h"
+
+#include "base/mem.h"
+#include "run/epoch.h"
+#include "config/hidden.h"
+#include "run/judge.h"
+
+#include <regex.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { JOBS_MAX = 1024, CPUS_MAX = 64 };
+
+static const char *const trace_levels[] = {[TRACE_OFF] = "off", [TRACE_EVENTS] = "events", [TRACE_CALLS] = "calls",
+					   [TRACE_BYTES] = "bytes"};
+
+const char *trace_level_name(enum trace_level l)
+{
+	return trace_levels[l];
+}
+
+bool trace_level_parse(const char *name, enum trace_level *out)
+{
+	for (size_t i = 0; i < ARRAY_LEN(trace_levels); i++)
+		if (!strcmp(name, trace_levels[i])) {
+			*out = (enum trace_level)i;
+			return true;
+		}
+	return false;
+}
+
+static const char *const auto_nodes_rules[] = {[AUTO_NODES_LISTENERS] = "listeners", [AUTO_NODES_RESTARTABLE] = "restartable"};
+
+const char *auto_nodes_name(enum auto_nodes rule)
+{
+	return auto_nodes_rules[rule];
+}
+
+bool auto_nodes_parse(const char *name, enum auto_nodes *out)
+{
+	for (size_t i = 0; i < ARRAY_LEN(auto_nodes_rules); i++)
+		if (!strcmp(name, auto_nodes_rules[i])) {
+			*out = (enum auto_nodes)i;
+			return true;
+		}
+	return false;
+}
+
+static int set_auto_nodes(void *to, const char *v, struct err *e)
+{
+	if (!auto_nodes_parse(v, &((struct run_options *)to)->cfg.auto_nodes))
+		return err_set(e, 0, "unknown rule; expected restartable or listeners");
+	return 0;
+}
+
+static int set_seed(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+	uint64_t seed;
+
+	if (parse_u64(v, &seed, e) < 0)
+		return -1;
+	seeds_set(&o->seeds, seed, seed);
+	o->seeds_given = true;
+	return 0;
+}
+
+static int set_seeds(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	o->seeds_given = true;
+	return seeds_parse(&o->seeds, v, e);
+}
+
+static int set_jobs(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	if (parse_u64(v, &o->jobs, e) < 0)
+		return -1;
+	if (o->jobs < 1 || o->jobs > JOBS_MAX)
+		return err_set(e, 0, "runs at once are 1 to %d; as many as there are CPUs is best", JOBS_MAX);
+	return 0;
+}
+
+static int set_until_fail(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->until_fail = true;
+	return 0;
+}
+
+static int set_max_failures(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	if (parse_u64(v, &o->max_failures, e) < 0)
+		return -1;
+	return o->max_failures ? 0 : err_set(e, 0, "the least that makes sense is 1");
+}
+
+static int set_for(void *to, const char *v, struct err *e)
+{
+	return parse_duration(v, &((struct run_options *)to)->for_s, e);
+}
+
+static int set_remember(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->remember = true;
+	return 0;
+}
+
+static int set_until_output(void *to, const char *v, struct err *e)
+{
+	char msg[256];
+	regex_t re;
+	int rc = regcomp(&re, v, REG_EXTENDED | REG_NOSUB);
+
+	if (rc) {
+		regerror(rc, &re, msg, sizeof msg);
+		return err_set(e, 0, "not an extended regular expression: %s", msg);
+	}
+	regfree(&re);
+	((struct run_options *)to)->cfg.until_output = v;
+	return 0;
+}
+
+static int set_check(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->check = true;
+	return 0;
+}
+
+static int set_faults(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	o->cfg.faults = &o->faults;
+	if (fault_config_add(&o->faults, v, e) < 0)
+		return -1;
+	o->faults_said = !fault_config_empty(&o->faults);
+	return 0;
+}
+
+static int set_fault(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	o->cfg.faults = &o->faults;
+	o->faults_said = true;
+	return fault_config_add_spec(&o->faults, v, e);
+}
+
+static int set_plan(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	o->cfg.faults = &o->faults;
+	if (!o->faults_said) /* instead of what the file of -c says */
+		fault_config_clear(&o->faults);
+	return fault_config_load_plan(&o->faults, v, e);
+}
+
+static int set_preempt(void *to, const char *v, struct err *e)
+{
+	if (!preempt_parse(v, &((struct run_options *)to)->cfg.preempt))
+		return err_set(e, 0, "'%s' is no level: off, light, default or heavy", v);
+	return 0;
+}
+
+static int set_sched(void *to, const char *v, struct err *e)
+{
+	if (!sched_policy_parse(v, &((struct run_options *)to)->cfg.sched))
+		return err_set(e, 0, "unknown policy; write auto, random, sticky, pct or fifo");
+	return 0;
+}
+
+static int set_explore(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	o->explore = true;
+	o->explore_states = 32;
+	if (!strcmp(v, "crashes"))
+		return 0;
+	if (strncmp(v, "crashes:", 8) || parse_u64(v + 8, &o->explore_states, e) < 0 || !o->explore_states || o->explore_states > 10000)
+		return err_set(e, 0, "write crashes, or crashes:N for up to N states at every point");
+	return 0;
+}
+
+static int set_disk(void *to, const char *v, struct err *e)
+{
+	if (!disk_profile_parse(v, &((struct run_options *)to)->cfg.disk))
+		return err_set(e, 0, "'%s' is no file system: ext4, xfs, btrfs or posix (what the standard promises, no more)", v);
+	return 0;
+}
+
+static int set_epoch(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	o->epoch_given = true;
+	o->epoch_now = !strcmp(v, "now");
+	if (o->epoch_now)
+		o->cfg.epoch_s = epoch_now();
+	return o->epoch_now ? 0 : parse_epoch(v, &o->cfg.epoch_s, e);
+}
+
+/* For tests: the earliest default date, in place of 2027-01-01. */
+static int set_debug_epoch(void *to, const char *v, struct err *e)
+{
+	return parse_epoch(v, &((struct run_options *)to)->cfg.epoch_s, e);
+}
+
+#define LIMIT_SETTER(name, kind) \
+	static int name(void *to, const char *v, struct err *e) \
+	{ \
+		return limits_set(&((struct run_options *)to)->cfg.limits, kind, v, e); \
+	}
+LIMIT_SETTER(set_max_memory, LIMIT_MEMORY)
+LIMIT_SETTER(set_max_files, LIMIT_FILES)
+LIMIT_SETTER(set_max_output, LIMIT_OUTPUT)
+LIMIT_SETTER(set_max_processes, LIMIT_PROCESSES)
+
+static int set_at(void *to, const char *v, struct err *e)
+{
+	static const char *const taken[] = {"/proc", "/sys", "/dev"};
+
+	if (v[0] != '/')
+		return err_set(e, 0, "the directory in the view must be absolute; write /%s", v);
+	if (!v[strspn(v, "/.")])
+		return err_set(e, 0, "the view's root cannot be replaced; name a directory below it");
+	for (size_t i = 0; i < ARRAY_LEN(taken); i++) {
+		size_t n = strlen(taken[i]);
+		if (!strncmp(v, taken[i], n) && (v[n] == '/' || !v[n]))
+			return err_set(e, 0, "%s is the simulator's own; name a directory outside it", taken[i]);
+	}
+	((struct run_options *)to)->cfg.at = v;
+	return 0;
+}
+
+static int set_env(void *to, const char *v, struct err *e)
+{
+	return guestenv_add(&((struct run_options *)to)->env_added, v, e);
+}
+
+static int set_env_all(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->env_all = true;
+	return 0;
+}
+
+static int set_cpus(void *to, const char *v, struct err *e)
+{
+	uint64_t n;
+
+	if (parse_u64(v, &n, e) < 0)
+		return -1;
+	if (n < 1 || n > CPUS_MAX)
+		return err_set(e, 0, "guests can be shown 1 to %d CPUs", CPUS_MAX);
+	((struct run_options *)to)->cfg.cpus = (unsigned)n;
+	return 0;
+}
+
+static int set_json(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->json_path = v;
+	return 0;
+}
+
+static int set_junit(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->junit_path = v;
+	return 0;
+}
+
+static int set_html(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->html_path = v;
+	return 0;
+}
+
+static int set_trace(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+	size_t n = strcspn(v, ":");
+	char *level = xstrndup(v, n);
+	bool ok = trace_level_parse(level, &o->cfg.trace);
+
+	free(level);
+	if (!ok)
+		return err_set(e, 0, "unknown level; write off, events, calls or bytes, and :FILE behind it for a file");
+	o->trace_path = v[n] ? v + n + 1 : NULL;
+	if (o->trace_path && !*o->trace_path)
+		return err_set(e, 0, "no file after ':'");
+	return 0;
+}
+
+static int set_pcap(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->pcap_dir = v;
+	return *v ? 0 : err_set(e, 0, "it needs the name of a folder");
+}
+
+static int set_hide(void *to, const char *v, struct err *e)
+{
+	return hide_path(&((struct run_options *)to)->hidden, v, e) ? 0 : -1;
+}
+
+static int set_timeout(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->timeout_given = true;
+	return parse_duration(v, &((struct run_options *)to)->cfg.timeout_s, e);
+}
+
+static int set_keep(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->keep = true;
+	return 0;
+}
+
+static int set_verbose(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->cfg.verbose = true;
+	return 0;
+}
+
+static int set_quiet(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->quiet = true;
+	return 0;
+}
+
+static int set_debug_stores(void *to, const char *v, struct err *e)
+{
+	if (strcmp(v, "compare") && strcmp(v, "verify"))
+		return err_set(e, 0, "'%s' is neither compare nor verify", v);
+	((struct run_options *)to)->cfg.debug_stores = strcmp(v, "compare") ? STORES_VERIFY : STORES_COMPARE;
+	return 0;
+}
+
+static int set_debug_leak(void *to, const char *v, struct err *e)
+{
+	uint64_t n;
+
+	if (parse_u64(v, &n, e) < 0)
+		return -1;
+	((struct run_options *)to)->cfg.debug_leak = (unsigned)n;
+	return 0;
+}
+
+/* What the file says of options of the command: those that come after -c say it anew. */
+static int apply_file_options(struct run_options *o, struct err *e)
+{
+	const char *key;
+	json_t *v, *kv;
+	size_t i;
+
+	json_object_foreach(o->scenario.options, key, v) {
+		const struct option *opt = run_option_table;
+		while (strcmp(opt->name, key))
+			opt++;
+		if (json_is_string(v) && opt->set(o, json_string_value(v), e) < 0)
+			return scenario_blame(&o->scenario, o->scenario_path, key, e);
+		json_array_foreach(v, i, kv)
+			guestenv_add(&o->env_added, json_string_value(kv), e);
+	}
+	return 0;
+}
+
+/* Member by member, so that an error has the line of its own. */
+static int apply_file_faults(struct run_options *o, struct err *e)
+{
+	json_t *all = o->scenario.faults, *v;
+	const char *key;
+	int rc = 0;
+
+	o->cfg.faults = &o->faults;
+	if (!json_is_object(all) && fault_config_from_json(&o->faults, all, e) < 0)
+		return scenario_blame(&o->scenario, o->scenario_path, "faults", e);
+	json_object_foreach(all, key, v) {
+		json_t *one = json_pack("{s:O}", key, v);
+		char *name = xasprintf("faults.%s", key);
+		if (!rc && fault_config_from_json(&o->faults, one, e) < 0)
+			rc = scenario_blame(&o->scenario, o->scenario_path, name, e);
+		free(name);
+		json_decref(one);
+	}
+	return rc;
+}
+
+static int set_config(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	if (o->scenario_path)
+		return err_set(e, 0, "one file only");
+	if (o->scenario.judging.model || o->scenario.catalog.n || o->scenario.ops || o->scenario.has_grace)
+		return err_set(e, 0, "give it before the options that change what it says");
+	if (scenario_load(&o->scenario, v, e) < 0)
+		return -1;
+	if (judging_check(&o->scenario.judging, e) < 0)
+		return scenario_blame(&o->scenario, v, "checker", e);
+	for (size_t i = 0; i < o->scenario.catalog.n; i++)
+		if (access(o->scenario.catalog.v[i], R_OK) < 0) {
+			err_set(e, errno, "cannot read '%s'", o->scenario.catalog.v[i]);
+			return scenario_blame(&o->scenario, v, "catalog", e);
+		}
+	o->scenario_path = v;
+	if (o->scenario.faults && apply_file_faults(o, e) < 0)
+		return -1;
+	return apply_file_options(o, e);
+}
+
+static int set_model(void *to, const char *v, struct err *e)
+{
+	struct judging *j = &((struct run_options *)to)->scenario.judging;
+
+	free(j->model);
+	j->model = xstrdup(v);
+	return judging_check(j, e);
+}
+
+static int set_catalog(void *to, const char *v, struct err *e)
+{
+	strvec_add(&((struct run_options *)to)->scenario.catalog, v);
+	return 0;
+}
+
+static int set_ops(void *to, const char *v, struct err *e)
+{
+	uint64_t n;
+
+	if (parse_u64(v, &n, e) < 0)
+		return -1;
+	if (!n || n > INT64_MAX)
+		return err_set(e, 0, "the least that makes sense is 1");
+	((struct run_options *)to)->scenario.ops = (int64_t)n;
+	return 0;
+}
+
+static int set_grace(void *to, const char *v, struct err *e)
+{
+	return scenario_set_grace(&((struct run_options *)to)->scenario, v, e);
+}
+
+const struct option run_option_table[] = {
+	{"c", "FILE", OPTION_REPRO, "programs, faults, liveness … of simrun-config(5); options\nafter it say anew what it says",
+	 set_config},
+	{"model", "MODEL", OPTION_REPRO, "what the recorded history is checked against; default kv", set_model},
+	{"catalog", "PATH", 0, "Go sources or an ELF file: properties known beforehand", set_catalog},
+	{"ops", "N", OPTION_REPRO, "the most that simrun_budget() gives", set_ops},
+	{"grace", "D", OPTION_REPRO,
+	 "nodes that still run at the end get SIGTERM, and SIGKILL after\nso much virtual time; default 5s, with 0 SIGKILL at once",
+	 set_grace},
+	{"seed", "N", 0, "the run to make; a number, 1 if not given", set_seed},
+	{"seeds", "A-B,C", 0, "several runs, for example 1-500,7", set_seeds},
+	{"j", "N", OPTION_SHRINK, "this many runs at once, each on a CPU of its own", set_jobs},
+	{"until-fail", NULL, 0, "stop at the first run that does not pass; without -seeds\ntry seeds from 1 on without end",
+	 set_until_fail},
+	{"until-output", "REGEX", 0,
+	 "stop at the first run in which a process prints a line\nthat matches; without -seeds as above", set_until_output},
+	{"max-failures", "N", 0, "stop when so many have failed; without -seeds as above", set_max_failures},
+	{"for", "D", 0, "begin no run after so much real time, for example 10m;\nwithout -seeds as above", set_for},
+	{"R", NULL, 0, "remember the seeds that fail, and run those first that\nfailed with the same options before", set_remember},
+	{"check", NULL, 0, "run every seed twice and compare; show the first host\ncall that differs", set_check},
+	{"faults", "WORDS", OPTION_REPRO,
+	 "what a seed may inject into servers: none, light, default\n(if nothing is said), heavy, or kinds, as in crash,partition;\n"
+	 "simrun faults lists them. KIND:rate=R,SETTING=A..B says more of one",
+	 set_faults},
+	{"fault", "KIND:SETTINGS", OPTION_REPRO,
+	 "inject this, as in crash:node=n2,call=fdatasync,when=3,after\nor partition:at=2s,for=1s; may be given several times", set_fault},
+	{"plan", "FILE", OPTION_REPRO,
+	 "inject what the plan.json of a run folder says, and nothing\nelse; with its seed, if no other is given", set_plan},
+	{"preempt", "off|light|default|heavy", OPTION_REPRO,
+	 "how often threads also change places between calls; default off", set_preempt},
+	{"sched", "auto|random|sticky|pct|fifo", OPTION_REPRO,
+	 "how the thread to run next is chosen; default auto: as the\nseed draws", set_sched},
+	{"explore", "crashes[:N]", 0,
+	 "instead of drawing: cut the power at every point of one run\nwhere that makes a difference, and try up to N (32) states\n"
+	 "that the disk can be in then", set_explore},
+	{"disk", "ext4|xfs|btrfs|posix", OPTION_REPRO,
+	 "the file system that nodes have, which decides what a loss\nof power leaves (-faults power); default ext4", set_disk},
+	{"epoch", "T", OPTION_REPRO,
+	 "the date at which runs start, or now; default 2027-01-01, or\nthe first full hour after the newest file that the run reads", set_epoch},
+	{"at", "DIR", OPTION_REPRO, "where guests see the current directory; default: where\nit is", set_at},
+	{"hide", "PATH", OPTION_REPRO, "guests do not see this file or directory of the machine, as\none that changes meanwhile", set_hide},
+	{"env", "K[=V]", OPTION_REPRO, "pass a variable to the guests, as set here or as V", set_env},
+	{"env-all", NULL, OPTION_REPRO, "pass the whole environment to the guests; run.json records it", set_env_all},
+	{"auto-nodes", "restartable|listeners", OPTION_REPRO,
+	 "which unnamed processes become nodes when they listen: those\nthat can be restarted (default), or all", set_auto_nodes},
+	{"cpus", "N", OPTION_REPRO, "the number of CPUs that guests see; default 2", set_cpus},
+	{"timeout", "D", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK, "limit of real time for each run; default 10m", set_timeout},
+	{"max-memory", "SIZE", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
+	 "limit on the memory of each run, or none; default: half of\nthe machine's, divided by -j", set_max_memory},
+	{"max-files", "SIZE", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
+	 "limit on the files that a run writes; default: a quarter of\nthe machine's memory, divided by -j", set_max_files},
+	{"max-output", "SIZE", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
+	 "limit on what a run prints; default: at most 512M", set_max_output},
+	{"max-processes", "N", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
+	 "limit on a run's processes and threads; default: at most 32768", set_max_processes},
+	{"json", "FILE", OPTION_REPLAY | OPTION_SHRINK, "write one JSON object a seed; - is standard output", set_json},
+	{"junit", "FILE", 0, "write the results as JUnit's XML", set_junit},
+	{"html", "FILE", 0, "write the report as a page for a browser", set_html},
+	{"trace", "off|events|calls|bytes[:FILE]", OPTION_REPLAY,
+	 "what the trace holds, default events, and where it\ngoes; default trace.jsonl in the run folder", set_trace},
+	{"pcap", "DIR", OPTION_REPLAY,
+	 "write what each node sends and receives to DIR/NODE.pcap;\nwith several seeds below DIR/seed-N", set_pcap},
+	{"keep", NULL, 0, "keep the run folder of passing runs too", set_keep},
+	{"v", NULL, OPTION_REPLAY | OPTION_SHRINK, "show what every node prints, with virtual times", set_verbose},
+	{"q", NULL, OPTION_REPLAY | OPTION_SHRINK, "show nothing that guests print", set_quiet},
+	{"debug-epoch", "T", OPTION_HIDDEN, "", set_debug_epoch},
+	{"debug-leak", "N", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_leak},
+	{"debug-stores", "compare|verify", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_stores},
+	OPTIONS_END,
+};
+
+void run_options_init(struct run_options *o)
+{
+	*o = (struct run_options){
+		.cfg = {
+			.sched = SCHED_POLICY_AUTO,
+			.epoch_s = EPOCH_EARLIEST_DEFAULT,
+			.auto_nodes = AUTO_NODES_RESTARTABLE,
+			.builtin_tool = 1,
+			.procfs_version = 1,
+			.root_files = true,
+			.cpus = 2,
+			.call_cost_ns = 1000,
+			.clock_read_cost_ns = 5,
+			.timeout_s = 600,
+			.pin_cpu = -1,
+			.trace = TRACE_EVENTS,
+			.trace_fd = -1,
+			.output_fd = -1,
+			.guest_out = -1,
+			.guest_err = -1,
+		},
+		.jobs = 1,
+	};
+	seeds_set(&o->seeds, 1, 1);
+}
+
+void run_options_clear(struct run_options *o)
+{
+	seeds_clear(&o->seeds);
+	strvec_clear(&o->env_added);
+	strvec_clear(&o->hidden);
+	scenario_clear(&o->scenario);
+	strvec_clear(&o->env);
+	fault_config_clear(&o->faults);
+	buf_clear(&o->repro);
+}
+
+int run_options_parse(struct run_options *o, int argc, char **argv, struct err *e)
+{
+	int n = options_parse(run_option_table, o, argc, argv, &o->repro, e);
+
+	if (n < 0)
+		return n;
+	if (n == argc ? !scenario_runs(&o->scenario) : !*argv[n])
+		return err_set(e, 0, "no program to run; write simrun [OPTIONS] PROGRAM [ARGS]; simrun -h says more");
+	if (n == argc && !scenario_has(&o->scenario, ROLE_WORKLOAD) && !o->scenario.duration_ns) {
+		err_set(e, 0, "nothing ends the run: add a \"workload\" or a \"duration\", or give a script");
+		return scenario_blame(&o->scenario, o->scenario_path, scenario_has(&o->scenario, ROLE_NODE) ? "nodes" : "finally", e);
+	}
+	if (o->quiet && o->cfg.verbose)
+		return err_set(e, 0, "options '-v' and '-q' contradict each other; give one of them");
+	if (o->until_fail && o->cfg.until_output)
+		return err_set(e, 0, "options '-until-fail' and '-until-output' contradict each other; give one of them");
+	if (o->explore && o->pcap_dir)
+		return err_set(e, 0, "options '-explore' and '-pcap' contradict each other; capture one of its runs");
+	if (o->check && o->cfg.until_output)
+		return err_set(e, 0, "options '-check' and '-until-output' contradict each other; give one of them");
+	if ((o->until_fail || o->cfg.until_output || o->max_failures || o->for_s) && !o->seeds_given && !o->explore)
+		seeds_set(&o->seeds, 1, UINT64_MAX);
+	else if (o->faults.has_plan_seed && !o->seeds_given)
+		seeds_set(&o->seeds, o->faults.plan_seed, o->faults.plan_seed);
+	if (!o->explore && fault_config_complete(&o->faults)) {
+		o->cfg.faults = &o->faults;
+		o->faults_by_default = true;
+	}
+	o->cfg.argv = argv + n;
+	o->cfg.scenario = &o->scenario;
+	if (o->env_all)
+		guestenv_inherit(&o->env_added, environ);
+	o->env = guestenv_make(&o->env_added, environ);
+	o->cfg.env = (const char *const *)o->env.v;
+	o->env_from_caller = true;
+	o->cfg.epoch_follows = !o->epoch_given;
+	if (o->cfg.epoch_follows)
+		o->cfg.epoch_s = epoch_estimate(&o->cfg, (const char *const *)o->hidden.v, o->scenario_path);
+	limits_default(&o->cfg.limits, host_capacity(), o->explore ? o->jobs : MIN(o->jobs, seeds_count(&o->seeds)));
+	return 0;
+}

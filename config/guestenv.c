@@ -1,0 +1,300 @@
+#include "config/guestenv.h"
+
+#include "base/buf.h"
+#include "base/mem.h"
+#include "tracer/guest/guest_files.h"
+#include "tracer/tool/program_search.h"
+
+#include <errno.h>
+#include <pwd.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+static const char *const fixed[] = {"TERM=dumb", "LANG=C.UTF-8", "TZ=UTC"};
+/* Where programs write messages to the simulation, whatever is set outside. */
+static const char *const ours[] = {"SIMRUN_OUTPUT=" OUTPUT_PATH, "ANTITHESIS_OUTPUT_DIR=" SIMRUN_DEV,
+				   "ANTITHESIS_STOP_FAULTS=" STOP_FAULTS_PATH};
+static const char *const passed[] = {"PATH", "HOME", "USER", "SHELL"};
+/* These describe the caller's shell. They differ between two invocations of one command, and PWD is wrong with -at. */
+static const char *const of_shell[] = {"_", "PWD", "OLDPWD", "SHLVL"};
+
+static char *stored_goflags(char *const *env);
+
+/* Settings that runtimes need under simrun. tests/runners/run.sh compares docs/test-runners.md with this table. */
+static const struct runtime_default {
+	const char *name, *option, *value;
+	char separator;                    /* between the options in the variable */
+	char *(*stored)(char *const *env); /* the user's value from a file that the variable would override */
+} runtime_defaults[] = {
+	/* go test would print a cached result and run nothing. */
+	{"GOFLAGS", "-count=", "1", ' ', stored_goflags},
+	/* LeakSanitizer needs ptrace. AddressSanitizer reads both variables, so a script may overwrite one. */
+	{"ASAN_OPTIONS", "detect_leaks=", "0", ':', NULL},
+	{"LSAN_OPTIONS", "detect_leaks=", "0", ':', NULL},
+};
+
+/* Variables without which a toolchain does not find its files, or builds something else. */
+static const char *const of_toolchains[] = {
+	"LD_LIBRARY_PATH", "LD_PRELOAD", "LIBRARY_PATH", "CPATH", "C_INCLUDE_PATH", "CPLUS_INCLUDE_PATH", "PKG_CONFIG_PATH",
+	"CC", "CXX", "CFLAGS", "CXXFLAGS", "CPPFLAGS", "LDFLAGS",
+	"ASAN_OPTIONS", "LSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS",
+	"GOROOT", "GOPATH", "GOCACHE", "GOMODCACHE", "GOFLAGS", "GOENV", "GOWORK", "GOTOOLCHAIN", "GOEXPERIMENT",
+	"CGO_ENABLED", "CGO_CFLAGS", "CGO_LDFLAGS",
+	"RUSTUP_HOME", "RUSTUP_TOOLCHAIN", "CARGO_HOME", "CARGO_TARGET_DIR", "RUSTFLAGS",
+	"VIRTUAL_ENV", "CONDA_PREFIX", "PYTHONPATH", "PYTHONHOME", "PYENV_VERSION", "PYTEST_ADDOPTS",
+	"JAVA_HOME", "CLASSPATH", "JAVA_TOOL_OPTIONS", "MAVEN_OPTS", "MAVEN_ARGS", "GRADLE_USER_HOME",
+	"NODE_PATH", "NODE_OPTIONS", "GEM_HOME", "GEM_PATH", "BUNDLE_GEMFILE", "RUBYLIB", "PERL5LIB", "DOTNET_ROOT",
+	"XDG_CACHE_HOME", "XDG_CONFIG_HOME",
+};
+
+void strvec_add(struct strvec *l, const char *s)
+{
+	l->v = xrealloc(l->v, (l->n + 2) * sizeof *l->v);
+	l->v[l->n++] = xstrdup(s);
+	l->v[l->n] = NULL;
+}
+
+void strvec_clear(struct strvec *l)
+{
+	for (size_t i = 0; i < l->n; i++)
+		free(l->v[i]);
+	free(l->v);
+	*l = (struct strvec){0};
+}
+
+const char *env_get(char *const *env, const char *name)
+{
+	size_t n = strlen(name);
+
+	for (; env && *env; env++)
+		if (!strncmp(*env, name, n) && (*env)[n] == '=')
+			return *env + n + 1;
+	return NULL;
+}
+
+/* Adds K=V, in place of an earlier K. */
+static void put(struct strvec *l, const char *kv)
+{
+	size_t n = strcspn(kv, "=") + 1;
+
+	for (size_t i = 0; i < l->n; i++)
+		if (!strncmp(l->v[i], kv, n)) {
+			free(l->v[i]);
+			l->v[i] = xstrdup(kv);
+			return;
+		}
+	strvec_add(l, kv);
+}
+
+static void put_value(struct strvec *l, const char *name, const char *value)
+{
+	char *kv = xasprintf("%s=%s", name, value);
+
+	put(l, kv);
+	free(kv);
+}
+
+int guestenv_add(struct strvec *env, const char *arg, struct err *e)
+{
+	const char *value;
+
+	if (!*arg || *arg == '=')
+		return err_set(e, 0, "a variable has a name; write -env NAME or -env NAME=VALUE");
+	if (strchr(arg, '=')) {
+		put(env, arg);
+		return 0;
+	}
+	value = getenv(arg);
+	if (!value)
+		return err_set(e, 0, "%s is not set here; write -env %s=VALUE", arg, arg);
+	put_value(env, arg, value);
+	return 0;
+}
+
+/* Whether K=V `kv` has the name of `other`, which is K or K=V. */
+static bool same_name(const char *kv, const char *other)
+{
+	size_t n = strcspn(other, "=");
+
+	return !strncmp(kv, other, n) && kv[n] == '=';
+}
+
+static bool is_inherited(const char *kv)
+{
+	const char *eq = strchr(kv, '=');
+
+	if (!eq || eq == kv)
+		return false;
+	for (size_t i = 0; i < ARRAY_LEN(of_shell); i++)
+		if (same_name(kv, of_shell[i]))
+			return false;
+	for (size_t i = 0; i < ARRAY_LEN(ours); i++)
+		if (same_name(kv, ours[i]))
+			return false;
+	/* Only -env turns a default off with an empty value. */
+	for (size_t i = 0; i < ARRAY_LEN(runtime_defaults); i++)
+		if (same_name(kv, runtime_defaults[i].name) && !eq[1])
+			return false;
+	return true;
+}
+
+void guestenv_inherit(struct strvec *added, char *const *outside)
+{
+	struct strvec all = {0};
+
+	for (; outside && *outside; outside++)
+		if (is_inherited(*outside))
+			put(&all, *outside);
+	for (size_t i = 0; i < added->n; i++)
+		put(&all, added->v[i]);
+	strvec_clear(added);
+	*added = all;
+}
+
+/* What a login would have set, for a caller (cron, a container) who has it not. */
+static const char *fallback(const char *name)
+{
+	const struct passwd *pw;
+
+	if (!strcmp(name, "PATH"))
+		return "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+	if (!strcmp(name, "SHELL"))
+		return "/bin/sh";
+	pw = getpwuid(getuid());
+	if (!strcmp(name, "HOME"))
+		return pw ? pw->pw_dir : "/";
+	return pw ? pw->pw_name : "nobody";
+}
+
+/* The file that `go env -w` writes: see `go help environment`. */
+static char *go_env_file(char *const *env)
+{
+	const char *file = env_get(env, "GOENV"), *config = env_get(env, "XDG_CONFIG_HOME");
+
+	if (file && *file)
+		return strcmp(file, "off") ? xstrdup(file) : NULL;
+	return config && *config ? xasprintf("%s/go/env", config) : xasprintf("%s/.config/go/env", env_get(env, "HOME"));
+}
+
+static char *stored_goflags(char *const *env)
+{
+	char *path = go_env_file(env), *line = NULL, *flags = NULL;
+	struct stat st;
+	FILE *f = path && !stat(path, &st) && S_ISREG(st.st_mode) ? fopen(path, "re") : NULL;
+	size_t cap = 0;
+
+	free(path);
+	if (!f)
+		return NULL;
+	while (getline(&line, &cap, f) > 0)
+		if (same_name(line, "GOFLAGS")) {
+			const char *value = strchr(line, '=') + 1;
+			free(flags);
+			flags = xstrndup(value, strcspn(value, "\n"));
+		}
+	free(line);
+	fclose(f);
+	return flags;
+}
+
+/* The user has set the option, in any of the variables that take it. */
+static bool is_overridden(char *const *env, const struct runtime_default *d)
+{
+	for (size_t i = 0; i < ARRAY_LEN(runtime_defaults); i++) {
+		const char *value = env_get(env, runtime_defaults[i].name);
+		if (value && !strcmp(runtime_defaults[i].option, d->option) && strstr(value, d->option))
+			return true;
+	}
+	return false;
+}
+
+/* A default goes before the user's own options, because the runtimes let the last one win. */
+static void put_runtime_defaults(struct strvec *env)
+{
+	bool overridden[ARRAY_LEN(runtime_defaults)];
+
+	for (size_t i = 0; i < ARRAY_LEN(runtime_defaults); i++)
+		overridden[i] = is_overridden(env->v, &runtime_defaults[i]);
+	for (size_t i = 0; i < ARRAY_LEN(runtime_defaults); i++) {
+		const struct runtime_default *d = &runtime_defaults[i];
+		const char *own = env_get(env->v, d->name);
+		char *stored = NULL, *kv;
+
+		if (overridden[i] || (own && !*own))
+			continue;
+		if (!own && d->stored)
+			own = stored = d->stored(env->v);
+		kv = own && *own ? xasprintf("%s=%s%s%c%s", d->name, d->option, d->value, d->separator, own)
+				 : xasprintf("%s=%s%s", d->name, d->option, d->value);
+		put(env, kv);
+		free(kv);
+		free(stored);
+	}
+}
+
+static int by_text(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+struct strvec guestenv_make(const struct strvec *added, char *const *outside)
+{
+	struct strvec env = {0};
+
+	for (size_t i = 0; i < ARRAY_LEN(fixed); i++)
+		put(&env, fixed[i]);
+	for (size_t i = 0; i < ARRAY_LEN(passed); i++) {
+		const char *value = env_get(outside, passed[i]);
+		put_value(&env, passed[i], value ? value : fallback(passed[i]));
+	}
+	for (; outside && *outside; outside++)
+		if (!strncmp(*outside, "SIMRUN_", 7) && strchr(*outside, '='))
+			put(&env, *outside);
+	for (size_t i = 0; i < ARRAY_LEN(ours); i++)
+		put(&env, ours[i]);
+	for (size_t i = 0; i < added->n; i++)
+		put(&env, added->v[i]);
+	put_runtime_defaults(&env);
+	qsort(env.v, env.n, sizeof *env.v, by_text);
+	return env;
+}
+
+/* A variable that holds only simrun's default has lost the caller's value too. */
+static bool was_dropped(const char *name, char *const *guest_env, char *const *outside)
+{
+	const char *theirs = env_get(outside, name), *value = env_get(guest_env, name);
+
+	if (!theirs || !*theirs)
+		return false;
+	for (size_t i = 0; value && i < ARRAY_LEN(runtime_defaults); i++) {
+		const struct runtime_default *d = &runtime_defaults[i];
+		size_t n = strlen(d->option);
+		if (!strcmp(name, d->name) && !strncmp(value, d->option, n) && !strcmp(value + n, d->value))
+			return strcmp(value, theirs) != 0;
+	}
+	return !value;
+}
+
+void guestenv_hint_dropped(struct buf *hints, char *const *guest_env, char *const *outside)
+{
+	const char *first = NULL;
+
+	for (size_t i = 0; i < ARRAY_LEN(of_toolchains); i++) {
+		if (!was_dropped(of_toolchains[i], guest_env, outside))
+			continue;
+		buf_addf(hints, "%s%s", first ? ", " : "guests did not get your ", of_toolchains[i]);
+		if (!first)
+			first = of_toolchains[i];
+	}
+	if (first)
+		buf_addf(hints, "; pass a variable with -env %s, or the whole environment with -env-all\n", first);
+}
+
+char *find_program(const char *program, char *const *env)
+{
+	return program_search(NULL, program, env_get(env, "PATH"));
+}

@@ -1,0 +1,86 @@
+/*
+ * What a run consists of besides the driver: the programs that simrun.json names, how long faults last, what must have
+ * happened until when, how the history is judged. simrun-config(5) describes the file.
+ */
+#ifndef TRACER_SCENARIO_H
+#define TRACER_SCENARIO_H
+
+#include "base/err.h"
+#include "netsim/path.h"
+#include "config/guestenv.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+enum role { ROLE_NODE, ROLE_WORKLOAD, ROLE_FINALLY };
+
+struct program {
+	enum role role;
+	char *name;
+	struct strvec argv;  /* empty: a node that the script starts, of which only the settings are given */
+	struct strvec env;   /* K=V, besides those of all guests */
+	char *directory;     /* NULL: where simrun was started */
+	char *ip;            /* NULL: none given */
+	bool faults;         /* takes part in faults, */
+	struct strvec unlike; /* but for kinds of which it is the other way round */
+	int64_t stagger_ns;  /* how much later than the one before it is started */
+	unsigned count;      /* while the file is read: how many of it; 0: it was not said */
+};
+
+/* How the history is checked; see simrun check -h. */
+struct judging {
+	char *model;         /* NULL: kv */
+	char *initial;       /* JSON; NULL: the model's own */
+	char *order, *consistency, *keys; /* NULL: the default */
+	uint64_t budget;     /* configurations; 0: the default */
+};
+
+struct scenario {
+	struct program *program;
+	size_t n;
+	int64_t duration_ns; /* of the fault phase, or, without liveness, of the run; 0: no bound */
+	int64_t within_ns;   /* of the recovery phase; 0: liveness is not asked for */
+	bool has_grace;      /* else the default is meant: scenario_grace_ns() */
+	int64_t grace_ns;    /* that nodes have to end by themselves when all is done */
+	bool faults_after_setup;
+	struct judging judging;
+	struct strvec forbid_output; /* expressions */
+	struct strvec catalog;       /* paths for catalog_path() */
+	int64_t ops;         /* the most that simrun_budget() gives; 0: no bound */
+	struct path_rule *link; /* how links are */
+	size_t nlinks;
+	json_t *network;     /* the same as it was written; NULL: nothing was said */
+	json_t *faults;      /* the member "faults", for the fault engine; NULL: none */
+	json_t *options;     /* members that are options of the command as well (sched, cpus, …); NULL: none */
+	json_t *lines;       /* of members that are understood when the file has been read; NULL: none */
+};
+
+bool scenario_has(const struct scenario *sc, enum role role); /* one that simrun starts */
+bool scenario_runs(const struct scenario *sc); /* it starts something by itself */
+
+/* Reads the file. -1 with *e: `FILE:LINE: FIELD: what is wrong; what to do`. */
+int scenario_load(struct scenario *sc, const char *path, struct err *e);
+/* The same, of a member that was understood later: its place before what *e says. Of "faults.crash", *e names the "crash". */
+int scenario_blame(const struct scenario *sc, const char *path, const char *member, struct err *e);
+int scenario_parse(struct scenario *sc, const char *name, const char *text, size_t n, struct err *e);
+int scenario_set_grace(struct scenario *sc, const char *text, struct err *e); /* a duration, or 0 */
+/* NULL is one that says nothing. */
+int64_t scenario_grace_ns(const struct scenario *sc);
+/* What scenario_parse() reads back: for run.json. NULL: there is nothing to say. */
+json_t *scenario_json(const struct scenario *sc);
+void program_clear(struct program *p);
+/* A file to begin with: every member, with what it is for. */
+void scenario_example(FILE *to);
+void scenario_manual(FILE *to); /* simrun-config(5), in mdoc(7) */
+void scenario_clear(struct scenario *sc);
+
+/* "20s", "500ms", "1m30s", "1.5h": nanoseconds > 0; or -1 with what would be right. */
+int duration_parse(const char *text, int64_t *ns, struct err *e);
+int duration_parse_or_zero(const char *text, int64_t *ns, struct err *e); /* also "0", "0ms" */
+/* "20s", "1m30s", "1.5ms" */
+void duration_print(int64_t ns, char *out, size_t n);
+
+#endif

@@ -1,0 +1,371 @@
+/*
+ * simrun.json. Strict: an unknown member, a value of the wrong type or out of range is an error that names the line, the
+ * member and what would be right. jansson parses; where a member stands is looked up in the text when it is needed.
+ */
+#include "config/scenario_read.h"
+
+#include "base/buf.h"
+#include "base/mem.h"
+
+#include <errno.h>
+#include <regex.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { FILE_MAX = 1 << 20 };
+
+/* Of a member of the file, or as "outer.inner" of one in that. */
+static void remember_line(struct parser *p)
+{
+	char *name = p->depth == 1 ? xstrdup(p->way[0].key) : xasprintf("%s.%s", p->way[0].key, p->way[1].key);
+
+	if (!p->sc->lines)
+		p->sc->lines = json_object();
+	json_object_set_new(p->sc->lines, name, json_integer(json_line(p)));
+	free(name);
+}
+
+int scenario_blame(const struct scenario *sc, const char *path, const char *member, struct err *e)
+{
+	return err_wrap(e, "%s:%" JSON_INTEGER_FORMAT ": %.*s", path, json_integer_value(json_object_get(sc->lines, member)),
+			(int)strcspn(member, "."), member);
+}
+
+static int top_nodes(struct parser *p, const json_t *j, void *to)
+{
+	if (!json_is_array(j))
+		return json_wrong_type(p, j, "an array");
+	remember_line(p);
+	return scenario_take_programs(p, j, ROLE_NODE);
+}
+
+static int top_workload(struct parser *p, const json_t *j, void *to)
+{
+	return scenario_take_programs(p, j, ROLE_WORKLOAD);
+}
+
+static int top_finally(struct parser *p, const json_t *j, void *to)
+{
+	remember_line(p);
+	return scenario_take_programs(p, j, ROLE_FINALLY);
+}
+
+static int liveness_within(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_duration(p, j, &p->sc->within_ns);
+}
+
+static const struct field liveness_fields[] = {
+	{"within", liveness_within, "\"20s\"", .help = "how long the workload and the final programs have from the end of faults on",
+	 .more = "Everything is healed then and every node is up. What does not finish fails the run with class liveness."},
+	{0},
+};
+
+static const struct schema liveness_schema = {
+	.title = "Liveness",
+	.fields = liveness_fields,
+};
+
+static int top_liveness(struct parser *p, const json_t *j, void *to)
+{
+	if (json_take_object(p, j, &liveness_schema, to) < 0)
+		return -1;
+	return p->sc->within_ns ? 0 : json_fail_example(p, "it needs \"within\": the time for the workload after the faults");
+}
+
+static int top_duration(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_duration(p, j, &p->sc->duration_ns);
+}
+
+static int top_grace(struct parser *p, const json_t *j, void *to)
+{
+	p->sc->has_grace = true;
+	return json_take_delay(p, j, &p->sc->grace_ns);
+}
+
+static int top_after_setup(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_bool(p, j, &p->sc->faults_after_setup);
+}
+
+static int checker_model(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &p->sc->judging.model);
+}
+
+static int checker_initial(struct parser *p, const json_t *j, void *to)
+{
+	p->sc->judging.initial = json_dumps(j, JSON_ENCODE_ANY | JSON_COMPACT);
+	return 0;
+}
+
+static int checker_order(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &p->sc->judging.order);
+}
+
+static int checker_consistency(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &p->sc->judging.consistency);
+}
+
+static int checker_keys(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &p->sc->judging.keys);
+}
+
+static int checker_budget(struct parser *p, const json_t *j, void *to)
+{
+	int64_t n = 0;
+
+	if (json_take_count(p, j, &n) < 0)
+		return -1;
+	p->sc->judging.budget = (uint64_t)n;
+	return 0;
+}
+
+static const struct field checker_fields[] = {
+	{"model", checker_model, "\"queue\"",
+	 .help = "what the operations mean: a built-in model, or the shared library of your own; default `kv`"},
+	{"initial", checker_initial, "0", .help = "the value that the model begins with, any JSON"},
+	{"order", checker_order, "\"process\"", .help = "which order of operations must be kept; default `realtime`"},
+	{"consistency", checker_consistency, "\"snapshot-isolation\"",
+	 .help = "the isolation level of transactions; default `serializable`"},
+	{"keys", checker_keys, "\"linearizable\"", .help = "of the model `rw-register`: what each key on its own is; default `any`"},
+	{"budget", checker_budget, "1000000", .help = "how many configurations a search may visit before it is inconclusive"},
+	{0},
+};
+
+static const struct schema checker_schema = {
+	.title = "Checker",
+	.intro = "The members are the options of that name of `simrun check`, whose help lists the models, orders and levels.",
+	.fields = checker_fields,
+};
+
+static int top_checker(struct parser *p, const json_t *j, void *to)
+{
+	remember_line(p);
+	return json_take_object(p, j, &checker_schema, to);
+}
+
+static int top_forbid(struct parser *p, const json_t *j, void *to)
+{
+	if (json_take_strings(p, j, &p->sc->forbid_output) < 0)
+		return -1;
+	for (size_t i = 0; i < p->sc->forbid_output.n; i++) {
+		char msg[256];
+		regex_t re;
+		int rc = regcomp(&re, p->sc->forbid_output.v[i], REG_EXTENDED | REG_NOSUB);
+		if (rc) {
+			regerror(rc, &re, msg, sizeof msg);
+			json_enter_index(p, i);
+			return json_fail(p, "not an extended regular expression: %s", msg);
+		}
+		regfree(&re);
+	}
+	return 0;
+}
+
+static int top_catalog(struct parser *p, const json_t *j, void *to)
+{
+	remember_line(p);
+	return json_take_strings(p, j, &p->sc->catalog);
+}
+
+static int top_ops(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_count(p, j, &p->sc->ops);
+}
+
+static int top_faults(struct parser *p, const json_t *j, void *to)
+{
+	const char *key;
+	json_t *v;
+
+	remember_line(p);
+	json_object_foreach((json_t *)(uintptr_t)j, key, v) {
+		json_enter_key(p, key);
+		remember_line(p);
+		json_leave(p);
+	}
+	json_decref(p->sc->faults);
+	p->sc->faults = json_incref((json_t *)(uintptr_t)j);
+	return 0;
+}
+
+static int take_option(struct parser *p, const json_t *j, void *to)
+{
+	const char *key = p->way[p->depth - 1].key;
+	json_t *text = json_is_integer(j) ? json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(j)) :
+					    json_incref((json_t *)(uintptr_t)j);
+
+	if (!json_is_string(text)) {
+		json_decref(text);
+		return json_wrong_type(p, j, "a string or a whole number");
+	}
+	if (!p->sc->options)
+		p->sc->options = json_object();
+	remember_line(p);
+	json_object_set_new(p->sc->options, key, text);
+	return 0;
+}
+
+static int top_env(struct parser *p, const json_t *j, void *to)
+{
+	struct strvec env = {0};
+	int rc = scenario_take_env(p, j, &env);
+
+	if (!p->sc->options)
+		p->sc->options = json_object();
+	if (!rc) {
+		json_t *a = json_array();
+		for (size_t i = 0; i < env.n; i++)
+			json_array_append_new(a, json_string(env.v[i]));
+		json_object_set_new(p->sc->options, "env", a);
+	}
+	strvec_clear(&env);
+	return rc;
+}
+
+/* The last member is in force, as that of a program is. */
+static const struct field scenario_fields[] = {
+	{"nodes", top_nodes, "[{\"name\": \"n1\", \"cmd\": [\"./server\"]}]", .help = "the servers", .objects = &program_schema,
+	 .init = INIT_SPREAD,
+	 .more = "They are started each a few hundred microseconds after the one before, so that they do not live in step. One "
+		 "that dies of a fault of its own, such as SIGSEGV or SIGABRT, fails the run. One that exits is named in the "
+		 "verdict, as a warning: servers may give up under faults, and the workload decides whether that matters."},
+	{"workload", top_workload, "{\"name\": \"client\", \"cmd\": \"./client 7001\"}",
+	 .help = "one program or an array of them: the run passes when all have exited with 0", .objects = &program_schema,
+	 .init = INIT_ON,
+	 .more = "They take no part in faults unless it is said."},
+	{"finally", top_finally, "{\"name\": \"check\", \"cmd\": [\"./check\", \"7001\"]}",
+	 .help = "one program or an array of them, run in turn after the workload, without faults", .objects = &program_schema,
+	 .more = "Without a workload or a driver they begin when `duration` is over. From their start on they have that "
+		 "time anew. A run that hits the time horizon before they are done passes with a warning; with `liveness` they must "
+		 "finish."},
+	{"network", scenario_take_network,
+	 "{\"latency\": \"1ms..5ms\", \"loss\": 0.01, \"links\": [{\"between\": [\"n1\", \"client\"], \"latency\": \"20ms\"}]}",
+	 .help = "what links between nodes are like, and single ones", .objects = &network_schema},
+	{"faults", top_faults, "{\"preset\": \"default\", \"crash\": {\"rate\": \"6/m\", \"downtime\": \"1s..5s\"}}",
+	 .help = "what is injected, the preset `default` if nothing is said; `simrun faults` lists the kinds",
+	 .more = "An object, or a text as for `-faults`, such as `none`."},
+	{"faults_after_setup", top_after_setup, "true", .help = "no faults before a program says that setup is complete",
+	 .more = "It says so by `simrun setup-complete`, or through the SDK. A run whose setup takes longer than `duration` is "
+		 "invalid."},
+	{"duration", top_duration, "\"30s\"", .help = "how long faults last, in virtual time; without `liveness` the run ends then",
+	 .init = INIT_ON,
+	 .more = "It counts from the end of setup. A run that ends so has passed, and is counted as one that hit the time horizon."},
+	{"liveness", top_liveness, "{\"within\": \"20s\"}", .help = "how long the workload has when the faults are over",
+	 .objects = &liveness_schema},
+	{"grace", top_grace, "\"5s\"", .help = "how long nodes have to end when all is done, from SIGTERM to SIGKILL; default 5s",
+	 .more = "Where a node's first process has no handler for SIGTERM, as a shell, the servers below it get the signal first."},
+	{"checker", top_checker, "{\"model\": \"kv\"}", .help = "how the recorded history is judged", .objects = &checker_schema},
+	{"forbid_output", top_forbid, "[\"panic:\", \"data race\"]",
+	 .help = "extended regular expressions: a line that matches one fails the run",
+	 .more = "The class is output, whichever node prints it."},
+	{"catalog", top_catalog, "[\".\"]",
+	 .help = "Go sources, directories of them and ELF files, whose properties are known before they are reached"},
+	{"ops", top_ops, "1000", .help = "the most operations that a workload is told to make, as `-ops`"},
+	{"env", top_env, "{\"LOG\": \"debug\"}", .help = "variables of all programs"},
+	{"sched", take_option, "\"random\"", .help = "how threads are chosen, as `-sched`"},
+	{"cpus", take_option, "2", .help = "how many each node is shown, as `-cpus`"},
+	{"disk", take_option, "\"ext4\"", .help = "the file system whose promises hold when power is lost, as `-disk`"},
+	{"epoch", take_option, "\"2027-01-01\"", .help = "the date at which runs begin, as `-epoch`"},
+	{"timeout", take_option, "\"60s\"", .help = "real time after which a run is given up", .init = INIT_ON},
+	{0},
+};
+
+const struct schema scenario_schema = {
+	.title = "The file",
+	.intro = "Without a program on the command line, simrun starts the nodes and the workload of the file. With one, that "
+		 "program is the driver; it counts as a workload, and programs of the file are started besides it. A node without "
+		 "a command is one that the script starts, and whose `ip` and `faults` are given here.",
+	.fields = scenario_fields,
+};
+
+/* Comments become spaces, so that every line and column stays where it is. */
+static char *without_comments(const char *text, size_t n)
+{
+	char *out = xmalloc(n + 1);
+	bool quoted = false;
+
+	memcpy(out, text, n);
+	for (size_t i = 0; i < n; i++) {
+		if (quoted && out[i] == '\\') {
+			i++;
+		} else if (out[i] == '"') {
+			quoted = !quoted;
+		} else if (out[i] == '\n') {
+			quoted = false;
+		} else if (!quoted && out[i] == '/' && i + 1 < n && out[i + 1] == '/') {
+			for (; i < n && out[i] != '\n'; i++)
+				out[i] = ' ';
+		}
+	}
+	return out;
+}
+
+static int check_whole(struct parser *p)
+{
+	struct scenario *sc = p->sc;
+
+	p->depth = 0;
+	if (sc->within_ns && !sc->duration_ns) {
+		json_enter_key(p, "liveness");
+		return json_fail(p, "it begins when \"duration\" is over, which is not given; add for example \"duration\": \"20s\"");
+	}
+	return 0;
+}
+
+int scenario_parse(struct scenario *sc, const char *name, const char *text, size_t n, struct err *e)
+{
+	struct parser p = {.sc = sc, .name = name, .n = n, .e = e};
+	json_error_t je;
+	char *plain;
+	json_t *j;
+	int rc;
+
+	*sc = (struct scenario){0};
+	if (n > FILE_MAX)
+		return err_set(e, 0, "%s: more than 1 MiB cannot be a configuration", name);
+	p.text = plain = without_comments(text, n);
+	j = json_loadb(plain, n, JSON_REJECT_DUPLICATES, &je);
+	if (!j) {
+		free(plain);
+		return err_set(e, 0, "%s:%d: %s", name, je.line < 0 ? 1 : je.line, je.text);
+	}
+	rc = json_take_object(&p, j, &scenario_schema, NULL);
+	if (!rc)
+		rc = check_whole(&p);
+	json_decref(j);
+	free(plain);
+	if (rc < 0)
+		scenario_clear(sc);
+	return rc;
+}
+
+int scenario_load(struct scenario *sc, const char *path, struct err *e)
+{
+	struct buf text = {0};
+	FILE *f = fopen(path, "re");
+	int rc;
+
+	*sc = (struct scenario){0};
+	if (!f)
+		return err_set(e, errno, "cannot open '%s'", path);
+	for (;;) {
+		size_t n = fread(buf_reserve(&text, 65536), 1, 65536, f);
+		text.len += n;
+		if (n < 65536 || text.len > FILE_MAX)
+			break;
+	}
+	if (ferror(f))
+		rc = err_set(e, EIO, "cannot read '%s'", path);
+	else
+		rc = scenario_parse(sc, path, text.data ? text.data : "", text.len, e);
+	fclose(f);
+	buf_clear(&text);
+	return rc;
+}

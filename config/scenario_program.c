@@ -1,0 +1,306 @@
+/* The programs of simrun.json: nodes, workloads and what checks the end. */
+#include "config/scenario_read.h"
+
+#include "base/buf.h"
+#include "base/mem.h"
+#include "config/fault_kind.h"
+#include "tracer/net/hosts.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- what must hold of the program that is read last ---- */
+
+static int check_name(struct parser *p, const char *name)
+{
+	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
+	enum { NAME_MAX_LEN = 63 };
+
+	if (strlen(name) > NAME_MAX_LEN || name[strspn(name, plain)] || *name == '.')
+		return json_fail(p, "'%s' is no name for a program; use up to %d letters, digits, '-', '_', '.'", name, NAME_MAX_LEN);
+	if (!strcmp(name, "driver"))
+		return json_fail(p, "'driver' is the name of the script; use another one");
+	for (size_t i = 0; i + 1 < p->sc->n; i++)
+		if (p->sc->program[i].name && !strcmp(p->sc->program[i].name, name))
+			return json_fail(p, "two programs are named '%s'; give each a name of its own", name);
+	return 0;
+}
+
+static int check_ip(struct parser *p, const char *text)
+{
+	struct ip ip[HOST_IPS_MAX], other[HOST_IPS_MAX];
+	struct err why = {0};
+	int n = host_ips_parse(text, ip, &why), m;
+
+	if (n < 0)
+		return json_fail(p, "%s", why.msg);
+	for (size_t i = 0; i + 1 < p->sc->n; i++) {
+		m = p->sc->program[i].ip ? host_ips_parse(p->sc->program[i].ip, other, &why) : 0;
+		for (int k = 0; k < n * m; k++)
+			if (ip_equal(&ip[k / m], &other[k % m]))
+				return json_fail(p, "another program has an address of '%s'; give each its own", text);
+	}
+	return 0;
+}
+
+/* ---- "count": one description stands for several programs, told apart by their numbers ---- */
+
+#define PLACE "{n}"
+
+/* The text with the number in every place for it. */
+static char *numbered(const char *text, unsigned number)
+{
+	struct buf b = {0};
+	const char *at;
+
+	for (; (at = strstr(text, PLACE)); text = at + strlen(PLACE))
+		buf_addf(&b, "%.*s%u", (int)(at - text), text, number);
+	buf_addf(&b, "%s", text);
+	return b.data;
+}
+
+static void numbered_all(struct strvec *to, const struct strvec *from, unsigned number)
+{
+	for (size_t i = 0; i < from->n; i++) {
+		char *text = numbered(from->v[i], number);
+		strvec_add(to, text);
+		free(text);
+	}
+}
+
+/* Addresses so many behind those of the text, which are known to be right. */
+static char *later_ips(const char *text, unsigned by)
+{
+	struct buf out = {0};
+
+	for (;;) {
+		char one[INET6_ADDRSTRLEN];
+		uint8_t b[16];
+		size_t len = strcspn(text, ",");
+		int family, carry = (int)by;
+		snprintf(one, sizeof one, "%.*s", (int)MIN(len, sizeof one - 1), text);
+		family = strchr(one, ':') ? AF_INET6 : AF_INET;
+		inet_pton(family, one, b);
+		for (int i = family == AF_INET ? 3 : 15; i >= 0; i--) {
+			carry += b[i];
+			b[i] = (uint8_t)carry;
+			carry >>= 8;
+		}
+		inet_ntop(family, b, one, sizeof one);
+		buf_addf(&out, "%s%s", out.len ? "," : "", one);
+		if (!text[len])
+			return out.data;
+		text += len + 1;
+	}
+}
+
+static int add_one(struct parser *p, const struct program *of, unsigned number)
+{
+	struct scenario *sc = p->sc;
+	struct program *pr;
+
+	sc->program = xrealloc(sc->program, (sc->n + 1) * sizeof *sc->program);
+	pr = &sc->program[sc->n++];
+	*pr = (struct program){.role = of->role, .faults = of->faults, .stagger_ns = of->stagger_ns};
+	for (size_t i = 0; i < of->unlike.n; i++)
+		strvec_add(&pr->unlike, of->unlike.v[i]);
+	pr->name = xasprintf("%s%u", of->name, number);
+	numbered_all(&pr->argv, &of->argv, number);
+	numbered_all(&pr->env, &of->env, number);
+	pr->directory = of->directory ? numbered(of->directory, number) : NULL;
+	pr->ip = of->ip ? later_ips(of->ip, number - 1) : NULL;
+	if (check_name(p, pr->name) < 0)
+		return -1;
+	return pr->ip ? check_ip(p, pr->ip) : 0;
+}
+
+static int repeat(struct parser *p)
+{
+	struct program of = p->sc->program[--p->sc->n];
+	int rc = 0;
+
+	json_enter_key(p, "count");
+	for (unsigned i = 1; i <= of.count && !rc; i++)
+		rc = add_one(p, &of, i);
+	if (!rc)
+		json_leave(p);
+	program_clear(&of);
+	return rc;
+}
+
+/* ---- members ---- */
+
+static int program_name(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &((struct program *)to)->name);
+}
+
+static int program_count(struct parser *p, const json_t *j, void *to)
+{
+	enum { MOST = 10000 };
+	int64_t n = 0;
+
+	if (json_take_count(p, j, &n) < 0)
+		return -1;
+	if (n > MOST)
+		return json_fail(p, "the most is %d", MOST);
+	((struct program *)to)->count = (unsigned)n;
+	return 0;
+}
+
+static int program_stagger(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_delay(p, j, &((struct program *)to)->stagger_ns);
+}
+
+static int program_command(struct parser *p, const json_t *j, void *to)
+{
+	struct program *pr = to;
+
+	if (json_is_string(j)) {
+		strvec_add(&pr->argv, "/bin/sh");
+		strvec_add(&pr->argv, "-c");
+		strvec_add(&pr->argv, json_string_value(j));
+		return *json_string_value(j) ? 0 : json_fail_example(p, "the command is empty");
+	}
+	if (!json_is_array(j))
+		return json_wrong_type(p, j, "a command line for the shell, or an array of words");
+	if (json_take_strings(p, j, &pr->argv) < 0)
+		return -1;
+	return pr->argv.n && *pr->argv.v[0] ? 0 : json_fail_example(p, "the command is empty");
+}
+
+int scenario_take_env(struct parser *p, const json_t *j, struct strvec *out)
+{
+	const char *key;
+	json_t *v;
+
+	if (!json_is_object(j))
+		return json_wrong_type(p, j, "an object");
+	json_object_foreach((json_t *)(uintptr_t)j, key, v) {
+		char *kv;
+		json_enter_key(p, key);
+		if (!*key || strchr(key, '='))
+			return json_fail(p, "that cannot be the name of a variable");
+		if (!json_is_string(v) || strlen(json_string_value(v)) != json_string_length(v))
+			return json_wrong_type(p, v, "a string");
+		kv = xasprintf("%s=%s", key, json_string_value(v));
+		strvec_add(out, kv);
+		free(kv);
+		json_leave(p);
+	}
+	return 0;
+}
+
+static int program_env(struct parser *p, const json_t *j, void *to)
+{
+	return scenario_take_env(p, j, &((struct program *)to)->env);
+}
+
+static int program_directory(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &((struct program *)to)->directory);
+}
+
+static int program_ip(struct parser *p, const json_t *j, void *to)
+{
+	struct program *pr = to;
+
+	return json_take_text(p, j, &pr->ip) < 0 ? -1 : check_ip(p, pr->ip);
+}
+
+static int program_faults(struct parser *p, const json_t *j, void *to)
+{
+	struct program *pr = to;
+	const char *key;
+	json_t *v;
+
+	if (!json_is_object(j))
+		return json_take_bool(p, j, &pr->faults);
+	json_object_foreach((json_t *)(uintptr_t)j, key, v) {
+		bool takes_part;
+		json_enter_key(p, key);
+		if (!fault_kind_find(key, strlen(key)))
+			return json_fail(p, "there is no such kind of fault; see simrun faults");
+		if (json_take_bool(p, v, &takes_part) < 0)
+			return -1;
+		if (takes_part != pr->faults)
+			strvec_add(&pr->unlike, key);
+		json_leave(p);
+	}
+	return 0;
+}
+
+/* The last member is in force, so that the commas of simrun init are right whichever others are. */
+static const struct field program_fields[] = {
+	{"name", program_name, "\"n1\"", .help = "what the node is called in faults, links and reports; its host name",
+	 .init = INIT_ON,
+	 .more = "Every program needs one: up to 63 letters, digits, and the characters `-_.`."},
+	{"count", program_count, "1", .help = "so many of it, with the numbers from 1 on behind the name, and in place of `{n}`",
+	 .more = "That place may be in `cmd`, `env` and `cwd`. The first one has the address `ip`, the others those that follow."},
+	{"stagger", program_stagger, "\"10ms\"", .help = "how much later than the one before it is started"},
+	{"env", program_env, "{\"PORT\": \"7001\"}", .help = "variables of this program"},
+	{"cwd", program_directory, "\".\"", .help = "where it is started, relative to where simrun is", .also = "directory"},
+	{"ip", program_ip, "\"10.0.0.1\"", .help = "an address makes it a machine of its own; others find it by its name, too",
+	 .more = "An IPv4 address, an IPv6 one, or both with a comma between them. The machine has its own loopback and ports, and "
+		 "its name is known from the start of the run on. This holds also for a node that the script starts; see `simrun "
+		 "start`."},
+	{"faults", program_faults, "{\"crash\": false}",
+	 .help = "whether it takes part: true, false, or an object of kinds; servers do if nothing is said",
+	 .more = "Of kinds that the object does not name it is as if nothing were said: a node with `{\"crash\": false}` suffers all "
+		 "but crashes. A fault that names the node, in `-fault`, strikes it all the same."},
+	{"cmd", program_command, "[\"./server\", \"7001\"]", .help = "an array of words, or a text for the shell", .also = "command",
+	 .init = INIT_ON},
+	{0},
+};
+
+const struct schema program_schema = {
+	.title = "Programs",
+	.fields = program_fields,
+};
+
+static int take_program(struct parser *p, const json_t *j, enum role role)
+{
+	struct scenario *sc = p->sc;
+	struct program *pr;
+
+	sc->program = xrealloc(sc->program, (sc->n + 1) * sizeof *sc->program);
+	pr = &sc->program[sc->n++];
+	/* Only servers take part in faults, unless it is said. */
+	*pr = (struct program){.role = role, .faults = role == ROLE_NODE};
+	if (json_take_object(p, j, &program_schema, pr) < 0)
+		return -1;
+	if (!pr->name)
+		return json_fail_example(p, "it has no name");
+	if (!pr->argv.n && role != ROLE_NODE)
+		return json_fail_example(p, "it has no command");
+	if (!pr->argv.n && (pr->env.n || pr->directory || pr->stagger_ns))
+		return json_fail(p, "without \"cmd\" the script starts it: leave \"env\", \"cwd\" and \"stagger\" to the script");
+	if (role == ROLE_FINALLY && (pr->faults || pr->unlike.n))
+		return json_fail(p, "what checks the end never takes part in faults; leave \"faults\" out");
+	if (pr->count)
+		return repeat(p);
+	json_enter_key(p, "name");
+	if (check_name(p, pr->name) < 0)
+		return -1;
+	json_leave(p);
+	return 0;
+}
+
+int scenario_take_programs(struct parser *p, const json_t *j, enum role role)
+{
+	size_t i;
+	json_t *v;
+
+	if (!json_is_array(j))
+		return take_program(p, j, role);
+	json_array_foreach((json_t *)(uintptr_t)j, i, v) {
+		json_enter_index(p, i);
+		if (take_program(p, v, role) < 0)
+			return -1;
+		json_leave(p);
+	}
+	return 0;
+}

@@ -1,0 +1,18 @@
+/* What tcp_flow.c and tcp_loss.c share. */
+#ifndef NETSIM_TCP_FLOW_H
+#define NETSIM_TCP_FLOW_H
+
+#include "netsim/tcp/tcp.h"
+
+struct arena *flow_arena(const struct flow *f);
+void flow_drop_segments(struct flow *f);
+void flow_schedule(struct flow *f); /* the timer of the first segment */
+struct segment *flow_send(struct flow *f, enum segment_kind kind, size_t bytes);
+void flow_acknowledge(struct tcp *t, struct segment *g);
+void flow_send_ack(struct tcp *t, enum segment_kind kind);
+/* Does the first segment, which is due, arrive? If not it is gone, or comes later. */
+bool flow_first_arrives(struct flow *f, struct segment *g);
+void flow_hurry(struct flow *f);
+void flow_supersede(struct flow *f); /* data or a reset are sent: they tell what a lost end of the handshake would have told */
+
+#endif

@@ -1,0 +1,158 @@
+#include "report/report_ci.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+#include "report/markup.h"
+#include "run/result.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+int junit_open(struct junit *j, const char *path, const char *program, struct err *e)
+{
+	*j = (struct junit){0};
+	if (!path)
+		return 0;
+	j->file = fopen(path, "we");
+	if (!j->file)
+		return err_set(e, errno, "cannot write '%s'", path);
+	j->name = xstrdup(program);
+	return 0;
+}
+
+static void begin_case(struct junit *j, const char *name, int64_t ms)
+{
+	j->tests++;
+	buf_adds(&j->cases, "  <testcase classname=\"");
+	markup_adds(&j->cases, j->name);
+	buf_adds(&j->cases, "\" name=\"");
+	markup_adds(&j->cases, name);
+	buf_addf(&j->cases, "\" time=\"%" PRId64 ".%03" PRId64 "\"", ms / 1000, ms % 1000);
+}
+
+/* What JUnit calls it: a failure is the program's, an error ours, and what says nothing is skipped. */
+static const char *element_of(struct junit *j, const struct run_result *res)
+{
+	enum exit_status status = verdict_status(res->cls);
+
+	if (status == STATUS_HARNESS) {
+		j->errors++;
+		return "error";
+	}
+	if (status == STATUS_UNKNOWN || res->inconclusive) {
+		j->skipped++;
+		return "skipped";
+	}
+	j->failures++;
+	return "failure";
+}
+
+void junit_seed(struct junit *j, const struct seed_outcome *o, const char *command)
+{
+	const struct run_result *res = &o->res;
+	const char *element;
+	char name[32];
+
+	if (!j->file)
+		return;
+	snprintf(name, sizeof name, "seed %" PRIu64, o->seed);
+	begin_case(j, name, res->real_ms);
+	if (verdict_status(res->cls) == STATUS_PASS && !res->inconclusive) {
+		buf_adds(&j->cases, "/>\n");
+		return;
+	}
+	element = element_of(j, res);
+	buf_addf(&j->cases, ">\n    <%s type=\"%s\" message=\"", element, verdict_class_name(res->cls));
+	markup_adds(&j->cases, res->inconclusive && !*res->message ? "the check of the history ran out of its budget" : res->message);
+	buf_adds(&j->cases, "\">");
+	if (*res->node) {
+		buf_adds(&j->cases, "node: ");
+		markup_adds(&j->cases, res->node);
+		buf_adds(&j->cases, "&#10;");
+	}
+	markup_add(&j->cases, res->details.data, res->details.len);
+	markup_add(&j->cases, res->tail.data, res->tail.len);
+	buf_adds(&j->cases, "reproduce: ");
+	markup_adds(&j->cases, command);
+	buf_addf(&j->cases, "&#10;determinism hash: %016" PRIx64 "</%s>\n  </testcase>\n", res->hash, element);
+}
+
+void junit_missing(struct junit *j, const struct coverage *c)
+{
+	for (size_t i = 0; j->file && i < c->n; i++) {
+		const struct property *p = &c->v[i].p;
+		const char *what = coverage_missing_how(&c->v[i]);
+		char *name;
+		if (!what)
+			continue;
+		name = xasprintf("%s: %s", property_kind_name(p->kind), p->message);
+		begin_case(j, name, 0);
+		j->failures++;
+		buf_addf(&j->cases, ">\n    <failure type=\"property\" message=\"%s in %" PRIu64 " seeds\">", what, c->seeds);
+		markup_adds(&j->cases, p->location ? p->location : "");
+		buf_adds(&j->cases, "</failure>\n  </testcase>\n");
+		free(name);
+	}
+}
+
+bool junit_close(struct junit *j, int64_t elapsed_ms)
+{
+	struct buf head = {0};
+	bool ok;
+
+	if (!j->file)
+		return true;
+	buf_adds(&head, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"");
+	markup_adds(&head, j->name);
+	buf_addf(&head, "\" tests=\"%" PRIu64 "\" failures=\"%" PRIu64 "\" errors=\"%" PRIu64 "\" skipped=\"%" PRIu64 "\"", j->tests,
+		 j->failures, j->errors, j->skipped);
+	buf_addf(&head, " time=\"%" PRId64 ".%03" PRId64 "\">\n", elapsed_ms / 1000, elapsed_ms % 1000);
+	fwrite(head.data, 1, head.len, j->file);
+	if (j->cases.len)
+		fwrite(j->cases.data, 1, j->cases.len, j->file);
+	fputs("</testsuite>\n", j->file);
+	ok = !ferror(j->file);
+	ok = !fclose(j->file) && ok;
+	buf_clear(&head);
+	buf_clear(&j->cases);
+	free(j->name);
+	*j = (struct junit){0};
+	return ok;
+}
+
+/* Longer than any run of tildes in the text, which could otherwise close it (CommonMark, "Fenced code blocks"). */
+static void put_fence(FILE *f, const struct buf *text)
+{
+	size_t len = 8;
+
+	for (size_t i = 0, run = 0; i < text->len; i++) {
+		run = text->data[i] == '~' ? run + 1 : 0;
+		len = MAX(len, run + 1);
+	}
+	while (len--)
+		fputc('~', f);
+}
+
+void step_summary(const char *heading, const struct buf *report)
+{
+	const char *path = getenv("GITHUB_STEP_SUMMARY");
+	FILE *f = path && *path ? fopen(path, "ae") : NULL, *text;
+
+	if (!f)
+		return;
+	text = printable_stream(f);
+	fputs("### ", text);
+	for (; *heading; heading++)
+		fprintf(text, strchr("\\`*_[]<>&~#$|!", *heading) ? "\\%c" : "%c", *heading == '\n' ? ' ' : *heading);
+	fputs("\n\n", text);
+	put_fence(text, report);
+	fputs("text\n", text);
+	if (report->len)
+		fwrite(report->data, 1, report->len, text);
+	put_fence(text, report);
+	fputs("\n\n", text);
+	fclose(text);
+	fclose(f);
+}

@@ -1,0 +1,43 @@
+/* The report of a sweep as a page for a browser (-html): one file, without network and without scripts. */
+#ifndef TRACER_REPORT_PAGE_H
+#define TRACER_REPORT_PAGE_H
+
+#include "base/buf.h"
+#include "base/err.h"
+#include "report/coverage.h"
+#include "run/fault_tally.h"
+#include "report/groups.h"
+#include "sweep/sweep.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+
+struct page {
+	FILE *file;        /* NULL: not wanted */
+	bool elsewhere;    /* not in the current directory: run folders need their whole path */
+	struct page_cell {
+		uint64_t index; /* seeds are not finished in their order */
+		char *text;
+	} *cells;          /* a square for each seed */
+	size_t ncells, cells_cap;
+	struct buf stories; /* of those that did not pass */
+};
+
+/* What the page tells of all seeds together. */
+struct page_totals {
+	const char *program;
+	const struct sweep_stats *stats;
+	const struct groups *groups;
+	const struct coverage *coverage;
+	const struct fault_tally *faults;
+	const char *summary; /* the report as it stands on the terminal */
+};
+
+/* path NULL: nothing is written. */
+int page_open(struct page *p, const char *path, struct err *e);
+/* dir: its run folder, or NULL; command: what reproduces it; alike: how many have failed like this one. */
+void page_seed(struct page *p, const struct seed_outcome *o, const char *dir, const char *command, uint64_t alike);
+/* Writes it all; false when it could not. */
+bool page_close(struct page *p, const struct page_totals *t);
+
+#endif

@@ -1,0 +1,132 @@
+/* What one run of one seed is told, and what it answers: the boundary between the command line and the simulator. */
+#ifndef TRACER_RUN_H
+#define TRACER_RUN_H
+
+#include "base/buf.h"
+#include "base/err.h"
+#include "base/map.h"
+#include "fsfaults/disk.h"
+#include "config/limits.h"
+#include "run/oplog.h"
+#include "run/echo.h"
+#include "tracer/preempt/preempt.h"
+#include "config/sites.h"
+#include "vclock/sched.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <time.h>
+
+/* Where the command keeps run folders, in the launch directory. No guest sees it. */
+#define RUNDIR_PARENT ".simrun"
+
+struct scenario;
+struct fault_config;
+
+enum trace_level { TRACE_OFF, TRACE_EVENTS, TRACE_CALLS, TRACE_BYTES };
+
+/* Which unnamed process trees become nodes when one of their processes listens. */
+enum auto_nodes { AUTO_NODES_LISTENERS, AUTO_NODES_RESTARTABLE };
+
+struct run_config {
+	char **argv;             /* program and arguments, NULL-terminated */
+	uint64_t seed;
+	enum sched_policy sched;
+	enum preempt_level preempt; /* switches between calls */
+	enum disk_profile disk;     /* the file system that nodes keep their files on */
+	int64_t epoch_s;         /* CLOCK_REALTIME at boot, seconds since 1970; the seeded fraction is added */
+	bool epoch_follows;      /* a newer file of the host ends the run with run_result.later_epoch_s */
+	struct run_limits limits;
+	const char *at;          /* -at DIR, NULL: real path */
+	const char *const *hidden; /* files that are not in the view, NULL-terminated; NULL: all are */
+	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
+	const char *const *env;  /* NULL-terminated K=V that -env named, already resolved */
+	enum auto_nodes auto_nodes;
+	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
+	unsigned procfs_version; /* 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */
+	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */
+	unsigned cpus;           /* what guests see */
+	int64_t call_cost_ns;    /* virtual cost of a call, default 1000 */
+	int64_t clock_read_cost_ns; /* of a vDSO read, default 5 */
+	int64_t timeout_s;       /* real time; 124 */
+	const struct fault_config *faults; /* what is injected; NULL: nothing */
+	int pin_cpu;             /* the CPU of this run, -1: any one */
+	enum trace_level trace;
+	const char *pcap;        /* folder of the captures, absolute; NULL: none */
+	int trace_fd;            /* where trace lines go, -1 with TRACE_OFF */
+	int guest_out, guest_err; /* where the driver's output is copied while it runs, -1: nowhere */
+	struct echoed echoed[2]; /* what they got from an earlier attempt at this seed */
+	int output_fd;           /* the spool of what all guests print, -1: none */
+	bool verbose;            /* -v: "12.345678s node | line" on guest_err for every node */
+	uint64_t record_from, record_to; /* call numbers to record as text (divergence search); 0,0: none */
+	const char *until_output; /* regex: stop when a line of output matches; NULL: none */
+	const struct scenario *scenario; /* NULL: nothing but the driver */
+	const struct sites *sites; /* where threads that wait are counted; NULL: nowhere */
+	bool find_sites;         /* break off when there is one more to count: run_result.again */
+	unsigned survey;         /* points at which power could be lost are listed, with so many states: run_result.survey; 0: no */
+	bool unjudged;           /* the history is not checked: a second run of the same seed */
+	int64_t until_ns;        /* replay: stop there, in virtual time since the start; 0: no such stop */
+	const char *until_event; /* replay: stop at the first line of the trace that this regex matches; NULL: none */
+	const char *gdb;         /* replay: where it stops, or fails, gdb gets a process: "NODE" or "NODE:PID"; NULL: none */
+	/* Hidden test switch: mapped files are compared as a whole, as on older kernels; or so again after each look. */
+	enum { STORES_WATCH, STORES_COMPARE, STORES_VERIFY } debug_stores;
+	unsigned debug_leak;     /* hidden test switch: the Nth getrandom is answered by the host; 0: none */
+};
+
+enum verdict_class { CLASS_PASS, CLASS_EXIT, CLASS_DEADLOCK, CLASS_CRASH, CLASS_TIMEOUT, CLASS_UNKNOWN, CLASS_HARNESS,
+	             CLASS_NONDETERMINISM, CLASS_UNREPEATABLE, CLASS_ASSERT, CLASS_PROPERTY, CLASS_LINEARIZABILITY,
+	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, CLASS_LIMIT, VERDICT_CLASSES };
+
+struct run_result {
+	enum verdict_class cls;
+	char message[512];
+	int exit_status;         /* the driver's, as wait(2) encodes it */
+	int64_t virtual_ns, real_ms;
+	int64_t supervisor_us, guests_us, checker_us; /* of real processor time */
+	uint64_t calls, hash;
+	uint64_t trace_hash;     /* of the trace's lines, but for calls and the verdict on the history; 0: no trace */
+	uint64_t *windows;       /* hash after every RUNHASH_WINDOW calls; owned */
+	size_t nwindows;
+	struct buf details;      /* further lines of the message: every thread of a deadlock, a backtrace; owned */
+	struct buf warnings;     /* one per line: "refused ioctl 0x5413 on tcp (12 times)" */
+	struct buf hints;        /* likely causes of a failure, one per line; shown only if the run fails; owned */
+	struct buf auto_nodes;   /* "NODE: COMMAND" of each process that became a node by listening, one per line; owned */
+	struct buf plan;         /* JSON of the faults applied, with their effects; owned */
+	struct buf faults;       /* "KIND applied effective", one per line; owned */
+	struct buf idle_faults;  /* names of faults that did nothing, one per line; owned */
+	struct buf recorded;     /* text of the calls record_from..record_to, one per line; owned */
+	struct buf disks;        /* losses of power: one JSON object a line; owned */
+	struct buf lost;         /* what losses took, where it is too much for `disks`: one JSON object a line; owned */
+	struct buf links;        /* links that lost packets and the like by their nature: one JSON object a line; owned */
+	struct buf survey;       /* see survey.h; owned */
+	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */
+	struct buf digests;      /* "path xxh3" of every executed binary, one per line, sorted; owned */
+	bool matched_output;     /* until_output matched */
+	char node[64];           /* whose fault it is, where one node's it is */
+	char group[192];         /* what failures of one kind have in common, without what changes from run to run; or empty */
+	bool stopped;            /* at until_ns or until_event, before its end */
+	bool horizon;            /* it ended because its duration was over */
+	bool judged;             /* cls was "pass" before the history was checked */
+	bool inconclusive;       /* the check of the history ran out of its budget */
+	int64_t history_fails_ns; /* when the operations that show it had ended; 0: not known, or it does not fail */
+	struct buf edges;        /* of instrumented programs: see edges_seen.h; owned */
+	struct buf properties;   /* JSON array: see property.h; owned */
+	struct buf events;       /* JSON array of the events that guests reported; owned */
+	struct buf history;      /* the history file; owned */
+	struct op_counts ops;    /* in it */
+	struct buf timeline;     /* a page that shows it, where it was judged bad; owned */
+	struct buf tail;         /* the trace's last lines, for people; owned */
+	bool again;              /* the run was broken off, to be made again with one more site counted: */
+	struct site site;
+	int64_t later_epoch_s;   /* the run met a newer file and must be repeated with this date; 0: no */
+	struct echoed echoed[2];
+	enum limit_kind limit;   /* with CLASS_LIMIT: the one that was exceeded */
+	int64_t budget_asked;    /* the greatest number given to simrun_budget; -1: it was never called */
+};
+
+/* Runs the simulation in this process, which afterwards is fit for nothing but reporting (it has entered the run's
+ * namespaces). 0, or -1 when simrun could not do its job (exit 125). */
+int run_seed(const struct run_config *cfg, struct run_result *res, struct err *e);
+void run_result_clear(struct run_result *res);
+
+#endif

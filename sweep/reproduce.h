@@ -1,0 +1,17 @@
+/* The command line that repeats a run. */
+#ifndef TRACER_REPRODUCE_H
+#define TRACER_REPRODUCE_H
+
+#include "base/buf.h"
+#include "cli/run_options.h"
+#include "sweep/sweep.h"
+
+/* What is the same for every seed: "-faults crash ./cluster.sh". */
+void repro_arguments(struct buf *out, const struct run_options *o);
+/*
+ * "simrun -seed 7 -faults crash ./cluster.sh", with the date and the limit that the command had worked out, where they
+ * matter. `fault`: one more for -fault, or NULL.
+ */
+void repro_command(struct buf *out, const struct run_options *o, const struct seed_outcome *run, const char *fault);
+
+#endif

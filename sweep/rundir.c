@@ -1,0 +1,456 @@
+#include "sweep/rundir.h"
+
+#include "base/mem.h"
+#include "config/fault_config.h"
+#include "run/spool.h"
+#include "run/result.h"
+#include "config/scenario.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* Folders in the making are named after their process, so that what a killed one left is known for what it is. */
+#define NEW_PREFIX ".new-"
+
+char *rundir_path(uint64_t seed)
+{
+	return xasprintf(RUNDIR_PARENT "/seed-%" PRIu64, seed);
+}
+
+/* For who reads it: a replay draws them again. */
+static json_t *preempt_json(const struct run_config *cfg)
+{
+	struct rng r;
+	struct preempt_drawn d = preempt_drawn(cfg->preempt, cfg->seed, &r);
+	json_t *j = json_object();
+
+	json_object_set_new(j, "behind_calls", json_boolean(d.steps));
+	json_object_set_new(j, "at_points", json_boolean(d.points));
+	json_object_set_new(j, "at_probes", json_boolean(d.probes));
+	json_object_set_new(j, "cut_short_one_in", json_integer(1ll << d.rarity));
+	json_object_set_new(j, "accesses_at_most", json_integer(1ll << d.reach));
+	json_object_set_new(j, "instructions", json_integer((json_int_t)d.budget));
+	json_object_set_new(j, "count_one_in", json_integer(1ll << d.every));
+	json_object_set_new(j, "passes_at_most", json_integer(1ll << d.passes));
+	json_object_set_new(j, "functions_around", json_integer(d.around));
+	json_object_set_new(j, "points_at_accesses", json_boolean(d.accesses));
+	json_object_set_new(j, "points_where_threads_go", json_boolean(d.meets));
+	json_object_set_new(j, "passes", json_integer(d.budget_passes));
+	json_object_set_new(j, "probe_one_in", json_integer(1ll << d.probed));
+	json_object_set_new(j, "hits_at_most", json_integer(1ll << d.hits));
+	json_object_set_new(j, "hits", json_integer((json_int_t)d.budget_hits));
+	return j;
+}
+
+static json_t *config_json(const struct run_config *cfg)
+{
+	json_t *j = json_object(), *scenario, *limits = limits_json(&cfg->limits);
+
+	json_object_set_new(j, "preempt", json_string(preempt_name(cfg->preempt)));
+	if (cfg->preempt != PREEMPT_OFF)
+		json_object_set_new(j, "preempt_drawn", preempt_json(cfg));
+	json_object_set_new(j, "sched", json_string(sched_policy_name(sched_policy_for(cfg->sched, cfg->seed))));
+	json_object_set_new(j, "disk", json_string(disk_profile_name(cfg->disk)));
+	json_object_set_new(j, "faults", cfg->faults ? fault_config_json(cfg->faults) : json_object());
+	json_object_set_new(j, "epoch_s", json_integer(cfg->epoch_s));
+	json_object_set_new(j, "cpus", json_integer(cfg->cpus));
+	json_object_set_new(j, "call_cost_ns", json_integer(cfg->call_cost_ns));
+	json_object_set_new(j, "clock_read_cost_ns", json_integer(cfg->clock_read_cost_ns));
+	json_object_set_new(j, "timeout_s", json_integer(cfg->timeout_s));
+	json_object_set_new(j, "trace", json_string(trace_level_name(cfg->trace)));
+	if (cfg->scenario && (scenario = scenario_json(cfg->scenario)))
+		json_object_set_new(j, "scenario", scenario);
+	if (cfg->auto_nodes != AUTO_NODES_LISTENERS)
+		json_object_set_new(j, "auto_nodes", json_string(auto_nodes_name(cfg->auto_nodes)));
+	if (limits)
+		json_object_set_new(j, "limits", limits);
+	if (cfg->builtin_tool)
+		json_object_set_new(j, "builtin_tool", json_integer(cfg->builtin_tool));
+	if (cfg->root_files)
+		json_object_set_new(j, "root_files", json_true());
+	if (cfg->procfs_version)
+		json_object_set_new(j, "procfs_version", json_integer(cfg->procfs_version));
+	if (cfg->at)
+		json_object_set_new(j, "at", json_bytes(cfg->at, strlen(cfg->at)));
+	if (cfg->until_output)
+		json_object_set_new(j, "until_output", json_bytes(cfg->until_output, strlen(cfg->until_output)));
+	if (cfg->sites && cfg->sites->n)
+		json_object_set_new(j, "counting_sites", sites_json(cfg->sites));
+	if (cfg->debug_leak)
+		json_object_set_new(j, "debug_leak", json_integer(cfg->debug_leak));
+	return j;
+}
+
+/* An argument as it is. What is no UTF-8 cannot be a JSON text: {"hex": "61ff"}. */
+static json_t *exact_json(const char *s)
+{
+	json_t *j = json_string(s);
+	struct buf hex = {0};
+
+	if (j)
+		return j;
+	for (; *s; s++)
+		buf_addf(&hex, "%02x", (unsigned char)*s);
+	j = json_pack("{s:s}", "hex", hex.data);
+	buf_clear(&hex);
+	return j;
+}
+
+static json_t *strings_json(const char *const *v)
+{
+	json_t *list = json_array();
+
+	for (; v && *v; v++)
+		json_array_append_new(list, exact_json(*v));
+	return list;
+}
+
+json_t *rundir_header(const struct run_config *cfg)
+{
+	char *cwd = getcwd(NULL, 0);
+	json_t *j = json_object();
+
+	json_object_set_new(j, "version", json_string(SIMRUN_VERSION));
+	json_object_set_new(j, "seed", json_seed(cfg->seed));
+	json_object_set_new(j, "argv", strings_json((const char *const *)cfg->argv));
+	json_object_set_new(j, "directory", json_bytes(cwd, cwd ? strlen(cwd) : 0));
+	json_object_set_new(j, "config", config_json(cfg));
+	json_object_set_new(j, "environment", strings_json(cfg->env));
+	if (cfg->hidden)
+		json_object_set_new(j, "hidden", strings_json(cfg->hidden));
+	free(cwd);
+	return j;
+}
+
+/* "path digest" lines as objects; the digest is the last word. */
+static json_t *binaries_json(const struct buf *digests)
+{
+	json_t *list = json_array(), *lines = json_lines(digests), *line;
+	size_t i;
+
+	json_array_foreach(lines, i, line) {
+		const char *s = json_string_value(line), *space = strrchr(s, ' ');
+		if (space)
+			json_array_append_new(list, json_pack("{s:o, s:s}", "path", json_bytes(s, (size_t)(space - s)),
+							      "xxh3", space + 1));
+	}
+	json_decref(lines);
+	return list;
+}
+
+static int write_all(int fd, const void *p, size_t n, struct err *e)
+{
+	while (n) {
+		ssize_t done = write(fd, p, n);
+		if (done < 0 && errno == EINTR)
+			continue;
+		if (done < 0)
+			return err_set(e, errno, "cannot write");
+		p = (const char *)p + done;
+		n -= (size_t)done;
+	}
+	return 0;
+}
+
+static int write_file_at(int dir, const char *name, const void *p, size_t n, int flags, struct err *e)
+{
+	int fd = openat(dir, name, O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0666), rc;
+
+	if (fd < 0)
+		return err_set(e, errno, "cannot create %s", name);
+	rc = write_all(fd, p, n, e);
+	close(fd);
+	return rc;
+}
+
+static int write_json_at(int dir, const char *name, const json_t *j, struct err *e)
+{
+	char *text = json_dumps(j, JSON_INDENT(2) | JSON_PRESERVE_ORDER), *line = xasprintf("%s\n", text);
+	int rc = write_file_at(dir, name, line, strlen(line), O_TRUNC, e);
+
+	free(text);
+	free(line);
+	return rc;
+}
+
+/* The files of output/, one for each node. */
+struct node_files {
+	int dir;
+	FILE *file;
+	char name[128]; /* of the open one */
+	struct err *e;
+};
+
+static int close_node_file(struct node_files *to)
+{
+	bool failed = to->file && (ferror(to->file) | fclose(to->file));
+
+	to->file = NULL;
+	return failed ? err_set(to->e, errno, "cannot write output/%s", to->name) : 0;
+}
+
+/* Node names may hold anything but a line's end, so what could leave the folder is replaced. */
+static int add_node_line(void *ctx, const struct spool_line *line)
+{
+	struct node_files *to = ctx;
+	char name[sizeof to->name];
+
+	snprintf(name, sizeof name, "%s", line->node);
+	for (char *slash = name; (slash = strchr(slash, '/'));)
+		*slash = '_';
+	if (name[0] == '.')
+		name[0] = '_';
+	if (!to->file || strcmp(name, to->name)) {
+		int fd;
+		if (close_node_file(to) < 0)
+			return -1;
+		strcpy(to->name, name);
+		fd = openat(to->dir, name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
+		if (fd < 0 || !(to->file = fdopen(fd, "a")))
+			return err_set(to->e, errno, "cannot create output/%s", name);
+	}
+	fwrite(line->text, 1, line->len, to->file);
+	if (!line->continues)
+		fputc('\n', to->file);
+	return 0;
+}
+
+/* A sweep in which every seed exceeds the limit on output must not fill the disk with run directories. */
+static uint64_t bytes_kept(const struct run_result *res)
+{
+	return res->cls == CLASS_LIMIT && res->limit == LIMIT_OUTPUT ? RUNDIR_RUNAWAY_BYTES : UINT64_MAX;
+}
+
+static int write_output(int dir, int spool, uint64_t last_bytes, struct err *e)
+{
+	struct node_files to = {.e = e};
+	int rc;
+
+	if (mkdirat(dir, "output", 0777) < 0 || (to.dir = openat(dir, "output", O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0)
+		return err_set(e, errno, "cannot create output");
+	rc = spool_each(spool, last_bytes, add_node_line, &to);
+	rc |= close_node_file(&to);
+	close(to.dir);
+	return rc;
+}
+
+int copy_file(int from, off_t at, int to, struct err *e)
+{
+	char chunk[65536];
+	ssize_t n;
+
+	while ((n = pread(from, chunk, sizeof chunk, at)) > 0) {
+		if (write_all(to, chunk, (size_t)n, e) < 0)
+			return -1;
+		at += n;
+	}
+	return n < 0 ? err_set(e, errno, "cannot read the trace") : 0;
+}
+
+int unnamed_file(struct err *e)
+{
+	const char *tmp = getenv("TMPDIR");
+	int fd = open(tmp && *tmp ? tmp : "/tmp", O_TMPFILE | O_RDWR | O_APPEND | O_CLOEXEC, 0600);
+
+	if (fd < 0)
+		fd = memfd_create("simrun", MFD_CLOEXEC); /* a file system without unnamed files */
+	return fd < 0 ? err_set(e, errno, "cannot create a temporary file") : fd;
+}
+
+static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *ftw)
+{
+	(void)st, (void)type, (void)ftw;
+	return remove(path);
+}
+
+static void remove_tree(const char *path)
+{
+	enum { OPEN_DIRS = 16 };
+
+	nftw(path, remove_entry, OPEN_DIRS, FTW_DEPTH | FTW_PHYS);
+}
+
+/* Removes what killed processes left unfinished. */
+static void remove_stale(const char *parent)
+{
+	DIR *d = opendir(parent);
+	struct dirent *ent;
+
+	while (d && (ent = readdir(d))) {
+		int pid = 0;
+		if (sscanf(ent->d_name, NEW_PREFIX "%d-", &pid) == 1 && kill(pid, 0) < 0 && errno == ESRCH) {
+			char *path = xasprintf("%s/%s", parent, ent->d_name);
+			remove_tree(path);
+			free(path);
+		}
+	}
+	if (d)
+		closedir(d);
+}
+
+/* Makes an empty folder under its temporary name; its descriptor. */
+static int open_new(const char *tmp, struct err *e)
+{
+	char *parent = xstrndup(tmp, (size_t)(strrchr(tmp, '/') - tmp));
+	int dir, rc = mkdir(parent, 0777) < 0 && errno != EEXIST ? err_set(e, errno, "cannot create %s", parent) : 0;
+
+	if (!rc)
+		remove_stale(parent);
+	free(parent);
+	if (rc < 0)
+		return -1;
+	remove_tree(tmp);
+	if (mkdir(tmp, 0777) < 0)
+		return err_set(e, errno, "cannot create %s", tmp);
+	dir = open(tmp, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	return dir < 0 ? err_set(e, errno, "cannot open %s", tmp) : dir;
+}
+
+/* Gives the finished folder its name, in place of an older one. */
+static int publish(const char *tmp, const char *path, struct err *e)
+{
+	if (renameat2(AT_FDCWD, tmp, AT_FDCWD, path, RENAME_NOREPLACE) == 0)
+		return 0;
+	if (errno == EEXIST && renameat2(AT_FDCWD, tmp, AT_FDCWD, path, RENAME_EXCHANGE) == 0) {
+		remove_tree(tmp);
+		return 0;
+	}
+	/* A file system that knows neither flag. */
+	remove_tree(path);
+	if (rename(tmp, path) < 0)
+		return err_set(e, errno, "cannot rename %s to %s", tmp, path);
+	return 0;
+}
+
+/* Beside the folder that it will be. */
+static char *new_name(const char *path)
+{
+	const char *name = strrchr(path, '/') + 1;
+
+	return xasprintf("%.*s" NEW_PREFIX "%d-%s", (int)(name - path), path, getpid(), name);
+}
+
+/* Publishes a folder that was filled with result rc. */
+static int finish(int dir, int rc, const char *path, const char *tmp, struct err *e)
+{
+	close(dir);
+	if (!rc)
+		rc = publish(tmp, path, e);
+	if (rc < 0) {
+		remove_tree(tmp);
+		err_wrap(e, "%s", path);
+	}
+	return rc;
+}
+
+int rundir_begin(const char *path, const json_t *header, struct err *e)
+{
+	char *tmp = new_name(path);
+	int dir = open_new(tmp, e), rc = -1;
+
+	if (dir >= 0)
+		rc = finish(dir, write_json_at(dir, "run.json", header, e), path, tmp, e);
+	free(tmp);
+	return rc;
+}
+
+/* The offset of the first whole line within the last bytes of a file. */
+static off_t last_lines(int fd, uint64_t last_bytes)
+{
+	off_t size = lseek(fd, 0, SEEK_END), at = size - (off_t)last_bytes;
+	char chunk[4096];
+
+	if ((uint64_t)size <= last_bytes)
+		return 0;
+	for (ssize_t n; (n = pread(fd, chunk, sizeof chunk, at)) > 0; at += n) {
+		const char *nl = memchr(chunk, '\n', (size_t)n);
+		if (nl)
+			return at + (nl - chunk) + 1;
+	}
+	return size;
+}
+
+static int write_trace(int dir, int trace_fd, uint64_t last_bytes, struct err *e)
+{
+	int fd, rc;
+
+	if (trace_fd < 0)
+		return 0;
+	fd = openat(dir, "trace.jsonl", O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
+	if (fd < 0)
+		return err_set(e, errno, "cannot create trace.jsonl");
+	rc = copy_file(trace_fd, last_lines(trace_fd, last_bytes), fd, e);
+	close(fd);
+	return rc;
+}
+
+static int write_result(int dir, const struct run_config *cfg, const struct run_result *res, struct err *e)
+{
+	json_t *j = result_json(cfg, cfg->seed, res);
+	int rc = write_json_at(dir, "result.json", j, e);
+
+	json_decref(j);
+	return rc;
+}
+
+static int write_plan(int dir, const struct buf *plan, struct err *e)
+{
+	static const char empty[] = "[]\n";
+
+	return plan->len ? write_file_at(dir, "plan.json", plan->data, plan->len, O_TRUNC, e)
+			 : write_file_at(dir, "plan.json", empty, sizeof empty - 1, O_TRUNC, e);
+}
+
+static int write_lost(int dir, const struct buf *lost, struct err *e)
+{
+	return lost->len ? write_file_at(dir, "power_losses.jsonl", lost->data, lost->len, O_TRUNC, e) : 0;
+}
+
+static int write_history(int dir, const struct run_result *res, struct err *e)
+{
+	if (res->history.len && write_file_at(dir, "history.jsonl", res->history.data, res->history.len, O_TRUNC, e) < 0)
+		return -1;
+	return res->timeline.len ? write_file_at(dir, "timeline.html", res->timeline.data, res->timeline.len, O_TRUNC, e) : 0;
+}
+
+int rundir_add_history(const char *path, const struct run_result *res, struct err *e)
+{
+	int dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), rc;
+
+	if (dir < 0)
+		return err_set(e, errno, "cannot open %s", path);
+	rc = write_history(dir, res, e);
+	close(dir);
+	return rc < 0 ? err_wrap(e, "%s", path) : 0;
+}
+
+int rundir_write(const char *path, json_t *header, const struct run_config *cfg, const struct run_result *res, int trace_fd,
+		 struct err *e)
+{
+	char *tmp = new_name(path);
+	int dir = open_new(tmp, e), rc = -1;
+
+	if (dir >= 0) {
+		json_object_set_new(header, "binaries", binaries_json(&res->digests));
+		rc = write_json_at(dir, "run.json", header, e) < 0 || write_plan(dir, &res->plan, e) < 0 ||
+				     write_trace(dir, trace_fd, bytes_kept(res), e) < 0 ||
+				     write_output(dir, cfg->output_fd, bytes_kept(res), e) < 0 ||
+				     write_history(dir, res, e) < 0 || write_lost(dir, &res->lost, e) < 0 ||
+				     write_result(dir, cfg, res, e) < 0
+			     ? -1
+			     : 0;
+		rc = finish(dir, rc, path, tmp, e);
+	}
+	free(tmp);
+	return rc;
+}

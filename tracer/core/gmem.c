@@ -1,0 +1,102 @@
+#include "tracer/core/gmem.h"
+
+#include "base/mem.h"
+#include "tracer/core/maps.h"
+#include "tracer/core/sim.h"
+#include "tracer/core/task.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+int gm_read(pid_t tid, void *dst, uint64_t src, size_t n)
+{
+	struct iovec l = {dst, n}, r = {(void *)src, n}; /* NOLINT: a guest address */
+
+	if (!n)
+		return 0;
+	return process_vm_readv(tid, &l, 1, &r, 1, 0) == (ssize_t)n ? 0 : -EFAULT;
+}
+
+int gm_write(pid_t tid, uint64_t dst, const void *src, size_t n)
+{
+	struct iovec l = {(void *)(uintptr_t)src, n}, r = {(void *)dst, n};
+
+	if (!n)
+		return 0;
+	return process_vm_writev(tid, &l, 1, &r, 1, 0) == (ssize_t)n ? 0 : -EFAULT;
+}
+
+long gm_read_some(pid_t tid, void *dst, uint64_t src, size_t n)
+{
+	/* One remote vector per page: a partial transfer stops between vectors, never inside one (process_vm_readv(2)). */
+	struct iovec l = {dst, n}, r[32];
+	size_t k = 0, at = 0;
+	ssize_t got;
+
+	while (at < n && k < ARRAY_LEN(r)) {
+		size_t page = 4096 - ((src + at) & 4095), len = MIN(page, n - at);
+		r[k++] = (struct iovec){(void *)(src + at), len};
+		at += len;
+	}
+	l.iov_len = at;
+	got = process_vm_readv(tid, &l, 1, r, k, 0);
+	return got > 0 ? got : -EFAULT;
+}
+
+int gm_poke_open(pid_t tid, int host_proc)
+{
+	char path[32];
+	int fd;
+
+	snprintf(path, sizeof path, "%d/mem", tid);
+	fd = openat(host_proc, path, O_RDWR | O_CLOEXEC);
+	return fd < 0 ? -errno : fd;
+}
+
+int gm_poke_fd(int mem, uint64_t dst, const void *src, size_t n)
+{
+	if (mem < 0)
+		return mem;
+	return pwrite(mem, src, n, (off_t)dst) == (ssize_t)n ? 0 : -EIO;
+}
+
+int gm_poke(pid_t tid, int host_proc, uint64_t dst, const void *src, size_t n)
+{
+	int mem = gm_poke_open(tid, host_proc), rc = gm_poke_fd(mem, dst, src, n);
+
+	if (mem >= 0)
+		close(mem);
+	return rc;
+}
+
+bool gm_mapping_at(struct sim *s, pid_t tid, uint64_t addr, struct gm_mapping *m)
+{
+	struct maps it;
+	bool found = false;
+
+	maps_open(&it, s->host_proc, tid);
+	while (!found && maps_next(&it))
+		found = addr >= it.m.lo && addr < it.m.hi;
+	maps_close(&it);
+	if (!found)
+		return false;
+	*m = (struct gm_mapping){.lo = it.m.lo, .hi = it.m.hi, .off = it.m.off, .ino = it.m.ino, .major = it.m.major, .minor = it.m.minor};
+	memcpy(m->perm, it.m.perm, sizeof m->perm);
+	snprintf(m->file, sizeof m->file, "%s", it.m.path);
+	return true;
+}
+
+int gm_shared_key(struct task *t, uint64_t addr, uint64_t key[2])
+{
+	struct gm_mapping m;
+
+	if (!t->thread->proc->mm->has_shared || !gm_mapping_at(t->sim, t->tid, addr, &m) || m.perm[3] != 's')
+		return 0;
+	key[0] = ((uint64_t)m.major << 52) ^ ((uint64_t)m.minor << 40) ^ m.ino;
+	key[1] = m.off + (addr - m.lo);
+	return 1;
+}

@@ -1,0 +1,138 @@
+#include "tracer/core/maps.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+void maps_open(struct maps *it, int proc, pid_t pid)
+{
+	char path[32];
+
+	if (pid)
+		snprintf(path, sizeof path, "%d/maps", pid);
+	it->fd = openat(proc, pid ? path : "/proc/self/maps", O_RDONLY | O_CLOEXEC);
+	it->at = it->len = 0;
+}
+
+void maps_close(struct maps *it)
+{
+	if (it->fd >= 0)
+		close(it->fd);
+	it->fd = -1;
+}
+
+/* Moves what is left to the front and reads on. False at the end. */
+static bool more(struct maps *it)
+{
+	ssize_t n;
+
+	if (it->fd < 0)
+		return false;
+	it->len -= it->at;
+	memmove(it->text, it->text + it->at, it->len);
+	it->at = 0;
+	if (it->len == MAPS_CHUNK)
+		return false;
+	do
+		n = read(it->fd, it->text + it->len, MAPS_CHUNK - it->len);
+	while (n < 0 && errno == EINTR);
+	if (n <= 0)
+		return false;
+	it->len += (size_t)n;
+	return true;
+}
+
+/* The next line, without its end; NULL after the last. */
+static char *next_line(struct maps *it)
+{
+	char *line, *nl;
+
+	while (!(nl = memchr(it->text + it->at, '\n', it->len - it->at)))
+		if (!more(it)) {
+			if (it->at == it->len)
+				return NULL;
+			nl = it->text + it->len; /* a line that is too long: its rest makes a line that says nothing */
+			break;
+		}
+	line = it->text + it->at;
+	it->at = (size_t)(nl - it->text) + (nl < it->text + it->len);
+	*nl = 0;
+	return line;
+}
+
+/* A number, and the character that must follow it. */
+static bool field(char **at, int base, char then, uint64_t *v)
+{
+	char *from = *at;
+
+	*v = strtoull(from, at, base);
+	return *at != from && *(*at)++ == then;
+}
+
+/* As proc_pid_maps(5) has it. Not by sscanf: every exec reads these lines. */
+static bool parse(char *at, struct mapping *m)
+{
+	enum { PERM = 4 };
+	uint64_t major, minor;
+
+	if (!field(&at, 16, '-', &m->lo) || !field(&at, 16, ' ', &m->hi) || strcspn(at, " ") != PERM)
+		return false;
+	memcpy(m->perm, at, PERM);
+	m->perm[PERM] = 0;
+	at += PERM;
+	if (!field(&at, 16, ' ', &m->off) || !field(&at, 16, ':', &major) || !field(&at, 16, ' ', &minor))
+		return false;
+	m->major = (unsigned)major;
+	m->minor = (unsigned)minor;
+	m->ino = strtoull(at, &at, 10);
+	m->path = at + strspn(at, " ");
+	m->path_len = (int)strlen(m->path);
+	return true;
+}
+
+bool maps_next(struct maps *it)
+{
+	char *line;
+
+	while ((line = next_line(it)))
+		if (parse(line, &it->m))
+			return true;
+	return false;
+}
+
+bool maps_cover(int proc, pid_t pid, uint64_t lo, uint64_t hi)
+{
+	struct maps it;
+
+	maps_open(&it, proc, pid);
+	while (lo < hi && maps_next(&it))
+		if (it.m.lo <= lo && lo < it.m.hi)
+			lo = it.m.hi;
+	maps_close(&it);
+	return lo >= hi;
+}
+
+bool maps_vdso(uint64_t *vvar_len, uint64_t *vdso_len)
+{
+	uint64_t vvar = 0, vdso = 0, end = 0, vvar_end = 0;
+	struct maps it;
+
+	maps_open(&it, AT_FDCWD, 0);
+	while (maps_next(&it)) {
+		if (!strncmp(it.m.path, "[vvar", 5)) {
+			vvar = vvar ? vvar : it.m.lo;
+			vvar_end = it.m.hi;
+		}
+		if (!strcmp(it.m.path, "[vdso]")) {
+			vdso = it.m.lo;
+			end = it.m.hi;
+		}
+	}
+	maps_close(&it);
+	*vvar_len = vdso - vvar;
+	*vdso_len = end - vdso;
+	return vdso && vvar && vvar_end == vdso;
+}

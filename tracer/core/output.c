@@ -1,0 +1,85 @@
+/*
+ * What guests print. Each node's standard output and error are taken line by line; with -v every line is shown as
+ * "12.345678s node | line", else the driver's bytes pass through as they come.
+ */
+#include "tracer/core/sim.h"
+#include "tracer/workload/stage.h"
+
+#include "base/mem.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+void output_begin(struct sim *s)
+{
+	s->spool.fd = s->cfg->output_fd;
+	echo_init(&s->echo[0], s->cfg->guest_out, s->cfg->echoed[0]);
+	echo_init(&s->echo[1], s->cfg->guest_err, s->cfg->echoed[1]);
+}
+
+/* Passes on the line that `part` holds, and empties it. */
+static void whole_line(struct sim *s, struct node *nd, const struct proc *p, struct buf *part, bool continues)
+{
+	struct spool_line line = {sim_elapsed_ns(s), nd->name, NULL, part->len, continues};
+	struct buf b = {0};
+
+	buf_addc(part, 0);
+	line.text = part->data;
+	part->len = 0;
+	spool_add(&s->spool, &line);
+	if (s->cfg->verbose) {
+		spool_format(&b, &line);
+		echo_write(&s->echo[1], b.data, b.len);
+		buf_clear(&b);
+	}
+	if (s->has_until && !regexec(&s->until, line.text, 0, NULL, 0)) {
+		s->res->matched_output = true;
+		sim_event(s, NULL, "output matched");
+	}
+	trace_output(s, nd, p, line.text);
+	stage_output(s, nd, line.text);
+}
+
+void output_emit(struct sim *s, struct proc *p, bool err, const void *data, size_t n)
+{
+	struct node *nd = sim_node_of(s, p);
+	struct buf *part = &s->partial[nd->index][err];
+	const char *at = data, *end = at + n, *nl;
+
+	if (!limits_allow_output(s, nd, data, n))
+		return;
+	if (!s->cfg->verbose && nd->index == 0)
+		echo_write(&s->echo[err], data, n);
+	while (at < end) {
+		size_t piece = MIN((size_t)(end - at), SPOOL_LINE_MAX - part->len);
+		nl = memchr(at, '\n', piece);
+		buf_add(part, at, nl ? (size_t)(nl - at) : piece);
+		at = nl ? nl + 1 : at + piece;
+		if (nl || part->len == SPOOL_LINE_MAX)
+			whole_line(s, nd, p, part, !nl);
+	}
+}
+
+void output_finish(struct sim *s)
+{
+	for (unsigned i = 0; i < s->nnodes; i++)
+		for (int err = 0; err < 2; err++) {
+			struct buf *part = &s->partial[i][err];
+			if (part->len)
+				whole_line(s, s->nodes[i], NULL, part, false);
+			buf_clear(part);
+		}
+}
+
+void output_end(struct sim *s)
+{
+	output_finish(s);
+	spool_flush(&s->spool);
+	if (s->spool.error)
+		buf_addf(&s->res->warnings, "the stored output is incomplete: cannot write to $TMPDIR: %s\n",
+			 strerror(s->spool.error));
+	for (int err = 0; err < 2; err++) {
+		echo_finish(&s->echo[err]);
+		s->res->echoed[err] = s->echo[err].shown;
+	}
+}

@@ -1,0 +1,351 @@
+#include "tracer/core/ptrace.h"
+
+#include "base/err.h"
+#include "tracer/core/notify.h"
+#include "tracer/core/sim.h"
+#include "tracer/guest/vdso_image.h"
+
+#include <elf.h>
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+int pt_seize(pid_t tid)
+{
+	return ptrace(PTRACE_SEIZE, tid, 0, PT_OPTIONS) < 0 ? -errno : 0;
+}
+
+int pt_wait(pid_t tid)
+{
+	int status;
+	pid_t got;
+
+	do
+		got = waitpid(tid, &status, __WALL);
+	while (got < 0 && errno == EINTR);
+	return got == tid ? status : -1;
+}
+
+void pt_getregs(pid_t tid, struct user_regs_struct *r)
+{
+	struct iovec v = {r, sizeof *r};
+
+	memset(r, 0, sizeof *r);
+	if (ptrace(PTRACE_GETREGSET, tid, NT_PRSTATUS, &v) < 0 && errno != ESRCH)
+		BUG("cannot read the registers of %d: %s", tid, strerror(errno));
+}
+
+int64_t pt_result(pid_t tid)
+{
+	return ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rax), 0);
+}
+
+void pt_setregs(pid_t tid, const struct user_regs_struct *r)
+{
+	struct iovec v = {(void *)(uintptr_t)r, sizeof *r};
+
+	if (ptrace(PTRACE_SETREGSET, tid, NT_PRSTATUS, &v) < 0 && errno != ESRCH)
+		BUG("cannot set the registers of %d: %s", tid, strerror(errno));
+}
+
+int pt_cont(pid_t tid, int sig)
+{
+	return ptrace(PTRACE_CONT, tid, 0, sig) < 0 ? -errno : 0;
+}
+
+/* ---- one instruction ---- */
+
+enum { PUSHF = 0x9c, POPF = 0x9d, TRAP_FLAG = 0x100 };
+
+/* PUSHF or POPF when the next instruction is one, and how long it is; else 0. */
+static unsigned char flag_insn(pid_t tid, unsigned *len)
+{
+	long rip = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rip), 0);
+	long code = ptrace(PTRACE_PEEKTEXT, tid, rip, 0);
+	unsigned char b[sizeof code];
+
+	memcpy(b, &code, sizeof b);
+	*len = (b[0] & 0xf0) == 0x40 ? 2 : 1; /* a REX prefix changes nothing */
+	return b[*len - 1] == PUSHF || b[*len - 1] == POPF ? b[*len - 1] : 0;
+}
+
+/* The flag that a stepped PUSHF has pushed is the step's, not the guest's; the kernel hides it in registers only. */
+static void hide_trap_flag(pid_t tid)
+{
+	long rsp = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rsp), 0);
+	unsigned long flags = (unsigned long)ptrace(PTRACE_PEEKDATA, tid, rsp, 0);
+
+	ptrace(PTRACE_POKEDATA, tid, rsp, flags & ~(unsigned long)TRAP_FLAG);
+}
+
+/*
+ * A POPF that is stepped makes the kernel take the trap flag of all further steps for the guest's own, and leave it set
+ * (enable_single_step() in arch/x86/kernel/step.c). So it is done by hand, unless it changes a flag that this cannot.
+ */
+static bool pop_flags(pid_t tid, unsigned len)
+{
+	const unsigned long long by_hand = 0x44cd5; /* CF PF AF ZF SF DF OF NT AC */
+	struct user_regs_struct r;
+	unsigned long long v;
+
+	pt_getregs(tid, &r);
+	errno = 0;
+	v = (unsigned long long)ptrace(PTRACE_PEEKDATA, tid, r.rsp, 0);
+	if (errno || (v & TRAP_FLAG) || ((v ^ r.eflags) & 0x200000)) /* ID */
+		return false;
+	r.eflags = (r.eflags & ~by_hand) | (v & by_hand);
+	r.rsp += 8;
+	r.rip += len;
+	pt_setregs(tid, &r);
+	return true;
+}
+
+bool pt_step(pid_t tid, int *status)
+{
+	unsigned len;
+	unsigned char flags = flag_insn(tid, &len);
+
+	*status = 0;
+	if (flags == POPF && pop_flags(tid, len))
+		return true;
+	*status = ptrace(PTRACE_SINGLESTEP, tid, 0, 0) < 0 ? -1 : pt_wait(tid);
+	if (*status == -1 || !WIFSTOPPED(*status) || WSTOPSIG(*status) != SIGTRAP || pt_event(*status))
+		return false;
+	if (flags == PUSHF)
+		hide_trap_flag(tid);
+	*status = 0;
+	return true;
+}
+
+int pt_to_exit(pid_t tid)
+{
+	if (ptrace(PTRACE_SYSCALL, tid, 0, 0) < 0)
+		return -1;
+	return pt_wait(tid);
+}
+
+uint64_t pt_message(pid_t tid)
+{
+	unsigned long m = 0;
+
+	ptrace(PTRACE_GETEVENTMSG, tid, 0, &m);
+	return m;
+}
+
+static void aim_remote(struct task *t, long nr, const uint64_t arg[6], const struct user_regs_struct *saved)
+{
+	struct user_regs_struct r = *saved;
+
+	r.rip = proc_host(t->thread->proc)->vdso + vdso_image_symbol("__simrun_syscall");
+	r.orig_rax = (unsigned long)-1; /* no restart logic on the way */
+	r.rax = (unsigned long)nr;
+	r.rdi = arg[0];
+	r.rsi = arg[1];
+	r.rdx = arg[2];
+	r.r10 = arg[3];
+	r.r8 = arg[4];
+	r.r9 = arg[5];
+	pt_setregs(t->tid, &r);
+}
+
+static int64_t remote_result(struct sim *s, struct task *t, long nr, int status, const struct user_regs_struct *saved)
+{
+	int64_t result;
+
+	if (status == -1 || !WIFSTOPPED(status) ||
+	    (WSTOPSIG(status) != PT_SYSCALL_STOP && pt_event(status) != PTRACE_EVENT_STOP)) {
+		sim_verdict(s, CLASS_HARNESS, "a call (%ld) made inside process %d ended in status 0x%x", nr,
+			    t->thread->tid, (unsigned)status);
+		return -ESRCH;
+	}
+	result = pt_result(t->tid);
+	pt_setregs(t->tid, saved);
+	return result;
+}
+
+int64_t pt_remote_call(struct sim *s, struct task *t, long nr, const uint64_t arg[6])
+{
+	struct user_regs_struct saved;
+	int status;
+
+	pt_getregs(t->tid, &saved);
+	aim_remote(t, nr, arg, &saved);
+	ptrace(PTRACE_CONT, t->tid, 0, 0);
+	status = pt_wait(t->tid);
+	if (status != -1 && WIFSTOPPED(status) && pt_event(status) == PTRACE_EVENT_SECCOMP)
+		status = pt_to_exit(t->tid);
+	return remote_result(s, t, nr, status, &saved);
+}
+
+/* The only thread that runs makes one. The kernel counts those, too, that an interrupt has driven out unseen: -ENOENT. */
+static int next_notification(struct sim *s)
+{
+	long rc;
+
+	do
+		rc = notify_recv(s->listener, s->notif, &(const volatile int){0});
+	while (rc == -EINTR || rc == -ENOENT);
+	return (int)rc;
+}
+
+int64_t pt_remote_notified(struct sim *s, struct task *t, long nr, const uint64_t arg[6])
+{
+	struct user_regs_struct saved;
+	long rc;
+
+	pt_getregs(t->tid, &saved);
+	aim_remote(t, nr, arg, &saved);
+	ptrace(PTRACE_CONT, t->tid, 0, 0);
+	rc = next_notification(s);
+	if (!rc) {
+		/* The stop on the way out gives the registers back to us. */
+		ptrace(PTRACE_INTERRUPT, t->tid, 0, 0);
+		notify_continue(s->listener, s->notif->id);
+	}
+	return remote_result(s, t, nr, rc ? -1 : pt_wait(t->tid), &saved);
+}
+
+int pt_restart_aside(struct task *t)
+{
+	struct user_regs_struct r;
+	int status;
+
+	pt_getregs(t->tid, &r);
+	aim_remote(t, t->call.nr, t->call.arg, &r);
+	status = pt_to_exit(t->tid); /* from outside of a call that is its entry, before the filter */
+	if (status == -1 || !WIFSTOPPED(status))
+		return -ESRCH;
+	r.rip = t->ip;
+	r.orig_rax = (unsigned long)t->call.nr;
+	r.eflags &= ~(unsigned long long)RESUME_FLAG; /* a fault sets it */
+	pt_setregs(t->tid, &r);
+	return pt_cont(t->tid, 0);
+}
+
+/* A call number without a row, for which the filter notifies: never made by guests with this meaning. */
+enum { NR_INSTALL = 511 };
+
+/* Has the thread, in the entry stop of a call, make another one first, for which the filter notifies. 0: it waits for the answer. */
+static int make_first(struct sim *s, pid_t tid, const struct user_regs_struct *saved, long nr, uint64_t arg)
+{
+	struct user_regs_struct r = *saved;
+
+	r.orig_rax = (unsigned long)nr;
+	r.rdi = arg;
+	pt_setregs(tid, &r);
+	pt_cont(tid, 0);
+	return next_notification(s);
+}
+
+static int rewind_to_entry(pid_t tid, const struct user_regs_struct *saved)
+{
+	struct user_regs_struct r = *saved;
+	int status;
+
+	r.rip -= 2; /* the length of the syscall instruction */
+	r.rax = saved->orig_rax;
+	r.orig_rax = (unsigned long)-1;
+	pt_setregs(tid, &r);
+	pt_cont(tid, 0);
+	status = pt_wait(tid);
+	return status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP ? -ESRCH : 0;
+}
+
+int pt_repeat_call(pid_t tid)
+{
+	struct user_regs_struct r;
+
+	pt_getregs(tid, &r);
+	return rewind_to_entry(tid, &r);
+}
+
+/* That one is answered: the thread is put back to the entry stop it was in. result: of that one, if it is asked for. */
+static int enter_again(pid_t tid, const struct user_regs_struct *saved, int64_t *result)
+{
+	int status = pt_wait(tid);
+
+	if (status == -1 || !WIFSTOPPED(status))
+		return -ESRCH;
+	if (result)
+		*result = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rax), 0);
+	return rewind_to_entry(tid, saved);
+}
+
+/* The call is skipped, as by observe_fail(), and made anew behind the interrupt's stop. */
+int pt_shed_interrupt(pid_t tid)
+{
+	struct user_regs_struct saved;
+
+	pt_getregs(tid, &saved);
+	ptrace(PTRACE_POKEUSER, tid, offsetof(struct user, regs.orig_rax), -1L);
+	ptrace(PTRACE_INTERRUPT, tid, 0, 0);
+	pt_cont(tid, 0);
+	return enter_again(tid, &saved, NULL);
+}
+
+/*
+ * Gives the process a real descriptor for a file that it holds under a number at which nothing real stands. The thread is
+ * in the entry stop of a call, where nothing can be installed; so it first makes a call that notifies, gets the
+ * descriptor there, and is then put back to the same entry stop.
+ */
+int pt_install_fd(struct sim *s, struct task *t, int host_fd, int at)
+{
+	struct user_regs_struct saved;
+	int rc, back;
+
+	pt_getregs(t->tid, &saved);
+	rc = make_first(s, t->tid, &saved, NR_INSTALL, saved.rdi);
+	if (rc)
+		return rc;
+	rc = notify_addfd(s->listener, s->notif->id, host_fd, at);
+	ptrace(PTRACE_INTERRUPT, t->tid, 0, 0);
+	notify_reply(s->listener, s->notif->id, 0);
+	back = enter_again(t->tid, &saved, NULL);
+	return back ? back : rc;
+}
+
+static int perform_first(struct sim *s, struct task *t, long nr, uint64_t arg, int64_t *result)
+{
+	struct user_regs_struct saved;
+	int rc;
+
+	pt_getregs(t->tid, &saved);
+	rc = make_first(s, t->tid, &saved, nr, arg);
+	if (rc)
+		return rc;
+	ptrace(PTRACE_INTERRUPT, t->tid, 0, 0);
+	notify_continue(s->listener, s->notif->id);
+	return enter_again(t->tid, &saved, result);
+}
+
+int pt_enter_dir(struct sim *s, struct task *t, int host_fd)
+{
+	int rc = pt_install_fd(s, t, host_fd, SPARE_FD);
+
+	return rc ? rc : perform_first(s, t, SYS_fchdir, SPARE_FD, NULL);
+}
+
+int64_t pt_call_first(struct sim *s, struct task *t, long nr, uint64_t arg)
+{
+	int64_t result = 0;
+	int rc = perform_first(s, t, nr, arg, &result);
+
+	return rc ? rc : result;
+}
+
+struct verdict observe_fail(struct call *c, int64_t result)
+{
+	struct user_regs_struct r;
+
+	/* A call number of -1 is skipped, and rax is what the caller sees (seccomp(2), SECCOMP_RET_TRACE). */
+	pt_getregs(c->task->tid, &r);
+	r.orig_rax = (unsigned long)-1;
+	r.rax = (unsigned long)result;
+	pt_setregs(c->task->tid, &r);
+	return TRACED(result);
+}

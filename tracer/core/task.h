@@ -1,0 +1,116 @@
+/*
+ * The real side of guest threads and processes: what hangs on struct thread.host and struct proc.host.
+ *
+ * At any moment every real thread is parked: in an unanswered seccomp notification, or in a ptrace stop; only the one that
+ * the scheduler picked runs. That is the invariant everything else rests on.
+ */
+#ifndef TRACER_TASK_H
+#define TRACER_TASK_H
+
+#include "tracer/core/call.h"
+#include "tracer/preempt/count.h"
+#include "tracer/patch/hwrand.h"
+#include "tracer/preempt/points.h"
+#include "tracer/preempt/probes.h"
+#include "tracer/patch/tsc.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+struct fs;
+struct launch;
+
+enum park {
+	PARK_RUNNING, /* executes guest code now */
+	PARK_NOTIFY,  /* in a notification, to be answered with task.reply */
+	PARK_STOP,    /* in a ptrace stop, to be continued */
+	PARK_VFORK,   /* in the stop after its vfork, until the child lets it go */
+};
+
+struct task {
+	struct thread *thread;
+	struct sim *sim;
+	pid_t tid;          /* in the supervisor's pid namespace */
+	pid_t tgid;
+	enum park park;
+	uint64_t notify_id;
+	bool in_call;       /* call is valid: started and not completed */
+	struct verdict reply; /* of the completed call, to be sent when the thread is picked */
+	struct sigitem interrupt; /* the signal that ended its wait, to be delivered then; sig 0: none */
+	struct call call;
+	uint64_t clock_row_of;  /* which of the run's calls that are no clock reads it follows: a row of reads ends with the next */
+	int64_t clock_row_ns;   /* of the clock page: what its reads in a row have cost */
+	int64_t clock_row_reads; /* and how many they were */
+	int64_t clock_calls_ns; /* the same of clock calls and trapped reads */
+	int64_t polled_ns;      /* spent on clock reads since its own last other call */
+	int64_t clock_step_ns;  /* of the clock page, grown by many reads in a row; 0: the first */
+	unsigned spins;       /* pure spins found since the last call: each waits twice as long as the one before */
+	uint64_t spin_state;  /* digest of the registers at the last one */
+	bool steppable;       /* in a stop outside of any call: it can be stepped */
+	bool held;            /* its call waits outside of the list of notifications: waiting.h */
+	bool spinning;        /* waits for its next turn of a spin */
+	uint64_t looked;      /* the turn in which it last spun */
+	uint64_t ip, sp;      /* of the last notification or stop: for reports */
+	struct fdtab *fds;    /* its own, if it does not share its process's (task_swap_tables()); NULL */
+	struct fs *fs;        /* the same */
+	struct proc *vfork_child; /* PARK_VFORK: the child it waits for */
+	struct counted counted; /* passes of counting sites */
+	struct probed probed;
+	uint64_t waits_since; /* the turn in which it began to wait in a call; 0: it does not */
+	bool exited;        /* the real thread has exited; a leader is reaped with the last of its process */
+};
+
+/* struct proc.host */
+struct hostproc {
+	pid_t tgid;
+	struct fs *fs;
+	struct file **installed; /* real descriptor number -> the file behind it, as far as known (for mmap) */
+	unsigned ninstalled;
+	bool writer_installed;   /* the descriptor installed for the last mapping is writable: mem_drop_writer() */
+	unsigned char *auxv;     /* what /proc/self/auxv shows */
+	size_t auxv_len;
+	char *exe;               /* path of the last exec */
+	struct task *vfork_parent; /* waits until this process execs or ends; NULL */
+	struct launch *launch;   /* how to start it again, if it becomes a node; NULL */
+	int statm;               /* the real process's statm, once it was read; -1 */
+	uint64_t vdso;           /* where our vDSO image lies */
+	bool emulates;           /* what it maps it translates: emulator.h */
+	uint64_t edge_bytes;     /* where the bytes of edges.h are mapped; 0: nowhere */
+	struct detour edge;      /* and the function that counts them, which is one for all */
+	struct hwrand_patches hwrand;
+	struct tsc_sites tsc;    /* places that read the TSC */
+	struct counting count;   /* the counting sites of its code */
+	struct pointed points;   /* and the counting points */
+};
+
+static inline struct task *thread_task(const struct thread *t)
+{
+	return t->host;
+}
+static inline struct hostproc *proc_host(const struct proc *p)
+{
+	return p->host;
+}
+
+struct task *task_new(struct sim *s, struct thread *t, pid_t tid, pid_t tgid);
+/* A thread with tables of its own: they stand in its process's place while it makes a call, and back. */
+void task_swap_tables(struct task *t);
+/* Called in the thread's own call: it no longer shares descriptors, or directories and umask, with anybody. */
+void task_unshare_files(struct task *t);
+void task_unshare_fs(struct task *t);
+/* The tables of a new thread of the caller's process, as the flags of clone(2) say. */
+void task_inherit_tables(struct task *t, const struct task *from, uint64_t flags);
+/* Gives up what it has beside those of its process. */
+void task_drop_tables(struct task *t);
+struct hostproc *hostproc_new(struct sim *s, pid_t tgid);
+struct hostproc *hostproc_copy(struct sim *s, const struct hostproc *h, pid_t tgid, bool share_fs);
+void hostproc_free(struct sim *s, struct hostproc *h);
+uint64_t hostproc_aux(const struct hostproc *h, uint64_t type); /* of getauxval(3); 0: there is none */
+
+/* Puts a copy of host_fd at number guest_fd of the real process (for fchdir and mmap, which the real kernel performs).
+ * Only while the thread is parked in a notification. 0 or -errno. */
+int task_install_fd(struct task *t, int host_fd, int guest_fd);
+struct fs *call_fs(struct call *c);
+
+#endif

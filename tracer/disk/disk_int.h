@@ -1,0 +1,144 @@
+/* Inside of the tracer's side of disks: what disks.c and disk_*.c share. */
+#ifndef TRACER_DISK_INT_H
+#define TRACER_DISK_INT_H
+
+#include "base/list.h"
+#include "base/map.h"
+#include "tracer/disk/disk_watch.h"
+#include "tracer/disk/disks.h"
+
+#include <sys/types.h>
+
+/*
+ * Writing back has failed, and each open file description is told once (errseq_t, lib/errseq.c): those that were open then, and
+ * one that was opened before anybody had been told.
+ */
+struct disk_error {
+	uint64_t seq; /* counts; 0: never */
+	int error;
+	bool told;    /* somebody was */
+};
+
+/* An inode of the view that an operation is about, or an open file. */
+struct dnode {
+	struct list link;    /* disks.nodes */
+	uint64_t id, key;    /* the model's number; see inodes_key() */
+	dev_t dev;
+	ino_t ino;
+	mode_t mode;
+	int path_fd;         /* O_PATH */
+	int rw_fd;           /* regular files, once they were written to; -1 */
+	unsigned refs;
+	bool unreadable;     /* rw_fd could not be had: what is written to it counts as durable */
+	bool released;       /* rw_fd is read-only for now: busy_text.h */
+	bool removed;        /* a directory without a name */
+	unsigned maker;      /* whose disk it is on: the first node that has made it or written to it in this run; 0: none has */
+	bool shared;         /* others have written to it since */
+	struct disk_error error;
+	struct mapped *map;  /* stores without calls, see disk_map.c; NULL: none */
+	struct dnode *spot;  /* while names are set back: where it lies, out of the way; the directory, and */
+	char spot_name[32];
+};
+
+/* The change that is about to be made. */
+struct edit {
+	struct dnode *node; /* NULL: nobody asks */
+	struct disk *model; /* the first that is told; NULL: it is durable at once */
+	uint64_t off, len, old_len, old_size;
+	unsigned char *old; /* in disks.scratch, or */
+	bool sparse;        /* a mapping of its own */
+	bool allocates;     /* some of it is a hole, or was allocated and never written */
+};
+
+/* What stood where something was written: the last so many writes over other data, for blocks that go back in time. */
+struct past {
+	uint64_t node, off; /* dnode.id */
+	size_t len;
+	unsigned char bytes[4096];
+};
+enum { PASTS = 256 };
+
+struct disks {
+	struct sim *s;
+	struct arena *arena;
+	struct disk disk;
+	/* All that nodes have done since each lost its power, durable or not: for disks that are set back. NULL: nobody asks. */
+	struct disk *history;
+	struct list nodes;
+	struct map by_key, by_id;
+	uint64_t next_id;
+	struct edit edit;
+	unsigned char *scratch;
+	size_t scratch_cap;
+	unsigned since_expiry;
+	struct list maps;    /* struct mapped */
+	struct disk_watches watches;
+	struct disk_error error; /* of any file, by error_owner's last: what syncfs tells */
+	unsigned error_owner;
+	struct past *past;   /* a ring of PASTS; NULL: nothing yet */
+	uint64_t npast;
+};
+
+struct disk_who disks_who(const struct sim *s);
+
+/* ---- disk_node.c ---- */
+
+/* The inode behind a descriptor of ours, with one more reference; made if need be. */
+struct dnode *dnode_get(struct disks *d, int fd);
+struct dnode *dnode_ref(struct dnode *n);
+struct dnode *dnode_of(const struct disks *d, uint64_t id); /* NULL: none */
+/* A descriptor for its contents, or -1. */
+int dnode_rw(struct disks *d, struct dnode *n);
+/* The same for reading only, which also works while the file is being executed. */
+int dnode_readable(struct disks *d, struct dnode *n);
+/* It has become another inode, behind this descriptor, which is taken over. */
+void dnode_become(struct disks *d, struct dnode *n, int path_fd);
+void dnode_drop(struct disks *d, struct dnode *n);
+/* Absolute path, as far as it has one; for people. */
+void dnode_path(struct disks *d, const struct dnode *n, char out[4096]);
+
+/* ---- disks.c ---- */
+
+/* *known is what the failing call's open file description has been told of. */
+uint64_t disk_sync_fails_of(struct disks *d, struct dnode *n, int error, uint64_t *known);
+/* What somebody is told who has been told of errors up to *known: 0 or an errno. */
+int disk_tell_error(struct disk_error *e, uint64_t *known);
+/* What happens is told to &disks.disk, and then to this; NULL: there is no other. */
+struct disk *disk_next_model(const struct disks *d, const struct disk *m);
+struct disk_file *disks_file_of(struct disk *m, struct dnode *n);
+/* Old operations have been written back meanwhile. */
+void disk_expire_sometimes(struct disks *d);
+
+/* ---- disk_names.c ---- */
+
+void disk_names_done(void *ctx, const struct disk_op *op); /* of struct disk_host */
+/* What the operation holds is what it is about now. */
+void disks_hold_again(struct disks *d, struct disk_op *op);
+
+/* ---- disk_map.c ---- */
+
+/* Stores that were found since the last look become operations: of one file, of all. */
+void disk_map_look(struct disks *d, struct dnode *n);
+void disk_map_look_all(struct disks *d);
+/* The file is known to be so now: nothing that a later look finds there happened before. */
+void disk_map_settle(struct disks *d, struct dnode *n, uint64_t off, uint64_t len);
+void disk_map_settle_all(struct disks *d);
+void disk_map_closing(struct dnode *n, const struct realfile *rf);
+void disk_map_free(struct disks *d, struct dnode *n);
+
+/* ---- disk_rot.c ---- */
+
+void disk_note_maker(struct disks *d, struct dnode *n); /* the caller has made it, or written to it */
+void disk_forget_removed(struct disks *d);
+/* A regular file with a name, on this node's disk. */
+bool disk_is_file_of(const struct dnode *n, const struct node *of);
+/* What e->old holds is about to be written over. */
+void disk_remember(struct disks *d, const struct edit *e);
+/* What lies on the node's disk is gone. */
+void disk_wipe(struct disks *d, const struct node *of);
+
+/* ---- disk_restore.c ---- */
+
+void disk_restore_names(struct disks *d, struct disk_crash *c);
+
+#endif

@@ -1,0 +1,153 @@
+/* Names that are made, removed and moved: told to the model of disks, with what they are about held, so that it can come back. */
+#include "tracer/disk/disk_int.h"
+
+#include "base/mem.h"
+#include "tracer/core/sim.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* ---- what an operation holds ---- */
+
+enum { HELD_MAX = 6 };
+
+static struct dnode **hold_all(struct disks *d, const struct disk_op *op)
+{
+	struct dnode **held = xnewn(struct dnode *, HELD_MAX);
+
+	for (unsigned i = 0; i < op->nchanges; i++) {
+		const uint64_t id[3] = {op->change[i].dir, op->change[i].before, op->change[i].after};
+		for (unsigned k = 0; k < 3; k++) {
+			struct dnode *n = dnode_of(d, id[k]);
+			held[3 * i + k] = n ? dnode_ref(n) : NULL;
+		}
+	}
+	return held;
+}
+
+static void drop_all(struct disks *d, struct dnode **held)
+{
+	for (unsigned i = 0; held && i < HELD_MAX; i++)
+		dnode_drop(d, held[i]);
+	free(held);
+}
+
+void disk_names_done(void *ctx, const struct disk_op *op)
+{
+	drop_all(ctx, op->held);
+}
+
+void disks_hold_again(struct disks *d, struct disk_op *op)
+{
+	struct dnode **before = op->held;
+
+	op->held = hold_all(d, op);
+	drop_all(d, before);
+}
+
+/* ---- what happened ---- */
+
+struct dnode *disks_hold(struct sim *s, int parent, const char *name)
+{
+	int fd = openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	struct dnode *n;
+
+	if (fd < 0)
+		return NULL;
+	n = dnode_get(s->disks, fd);
+	close(fd);
+	return n;
+}
+
+void disks_put(struct sim *s, struct dnode *n)
+{
+	dnode_drop(s->disks, n);
+}
+
+struct naming {
+	struct disks *d;
+	struct disk_change ch[2];
+	unsigned n;
+	struct dnode *dir[2];
+	bool moved, whole, links;
+	struct buf text;
+};
+
+static void change(struct naming *m, int parent, const char *name, const struct dnode *before, const struct dnode *after)
+{
+	char path[4096];
+
+	m->dir[m->n] = dnode_get(m->d, parent);
+	m->ch[m->n] = (struct disk_change){.dir = m->dir[m->n]->id, .name = name, .before = before ? before->id : 0,
+					   .after = after ? after->id : 0};
+	dnode_path(m->d, m->dir[m->n], path);
+	buf_addf(&m->text, "%s%s/%s", m->n ? " -> " : "", strcmp(path, "/") ? path : "", name);
+	m->n++;
+}
+
+static void named(struct naming *m)
+{
+	const struct disk_who who = disks_who(m->d->s);
+
+	for (struct disk *model = &m->d->disk; model; model = disk_next_model(m->d, model)) {
+		struct disk_op *op;
+		if (!who.owner && !model->nnames)
+			continue; /* the driver's own are durable, unless they come on top of what is not */
+		op = disk_named(model, &who, m->ch, m->n, m->moved, m->text.data);
+		op->whole = m->whole;
+		op->links = m->links;
+		op->held = hold_all(m->d, op);
+	}
+	disk_expire_sometimes(m->d);
+	for (unsigned i = 0; i < m->n; i++)
+		dnode_drop(m->d, m->dir[i]);
+	buf_clear(&m->text);
+}
+
+void disks_made(struct sim *s, int parent, const char *name)
+{
+	struct naming m = {.d = s->disks};
+	struct dnode *n = disks_hold(s, parent, name);
+	struct stat st;
+
+	if (!n)
+		return;
+	m.links = !S_ISDIR(n->mode) && !fstat(n->path_fd, &st) && st.st_nlink > 1;
+	if (!m.links)
+		disk_note_maker(m.d, n);
+	change(&m, parent, name, NULL, n);
+	named(&m);
+	disks_put(s, n);
+}
+
+void disks_removed(struct sim *s, int parent, const char *name, struct dnode *was)
+{
+	struct naming m = {.d = s->disks};
+
+	if (!was)
+		return;
+	was->removed = S_ISDIR(was->mode);
+	change(&m, parent, name, was, NULL);
+	named(&m);
+	disks_put(s, was);
+}
+
+void disks_moved(struct sim *s, int from, const char *from_name, int to, const char *to_name, struct dnode *moved,
+		 struct dnode *replaced, bool exchange)
+{
+	/* What auto_da_alloc writes before a rename it does not write before an exchange: ext4_cross_rename() in fs/ext4/namei.c. */
+	struct naming m = {.d = s->disks, .moved = !exchange};
+
+	if (moved && moved != replaced) {
+		if (replaced && !exchange)
+			replaced->removed = S_ISDIR(replaced->mode);
+		m.whole = S_ISDIR(moved->mode);
+		change(&m, from, from_name, moved, exchange ? replaced : NULL);
+		change(&m, to, to_name, replaced, moved);
+		named(&m);
+	}
+	disks_put(s, moved);
+	disks_put(s, replaced);
+}

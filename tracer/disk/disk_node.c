@@ -1,0 +1,138 @@
+/* Inodes that operations of the model of disks are about. */
+#include "tracer/disk/disk_int.h"
+
+#include "base/mem.h"
+#include "tracer/vfs/busy_text.h"
+#include "tracer/core/sim.h"
+#include "tracer/vfs/vfs.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+struct dnode *dnode_of(const struct disks *d, uint64_t id)
+{
+	return id ? map_get(&d->by_id, id) : NULL;
+}
+
+struct dnode *dnode_ref(struct dnode *n)
+{
+	n->refs++;
+	return n;
+}
+
+struct dnode *dnode_get(struct disks *d, int fd)
+{
+	struct stat st;
+	struct dnode *n;
+	uint64_t key;
+	int own;
+
+	if (fstat(fd, &st) < 0)
+		return NULL;
+	key = inodes_key(st.st_dev, st.st_ino);
+	n = map_get(&d->by_key, key);
+	if (n)
+		return dnode_ref(n);
+	own = vfs_reopen(d->s, fd, O_PATH);
+	/* A symbolic link cannot be opened through its descriptor; the descriptor itself is one of O_PATH then. */
+	if (own < 0 || S_ISLNK(st.st_mode)) {
+		if (own >= 0)
+			close(own);
+		own = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	}
+	if (own < 0)
+		BUG("cannot hold a file: %s", strerror(errno));
+	n = xnew(struct dnode);
+	n->id = ++d->next_id;
+	n->key = key;
+	n->dev = st.st_dev;
+	n->ino = st.st_ino;
+	n->mode = st.st_mode;
+	n->path_fd = own;
+	n->rw_fd = -1;
+	n->refs = 1;
+	list_add_tail(&d->nodes, &n->link);
+	map_put(&d->by_key, key, n);
+	map_put(&d->by_id, n->id, n);
+	return n;
+}
+
+static int regain_write_access(struct disks *d, struct dnode *n)
+{
+	int rc = busy_text_regain(d->s, n->rw_fd, O_RDWR);
+	char path[4096];
+
+	if (!rc) {
+		n->released = false;
+		return n->rw_fd;
+	}
+	dnode_path(d, n, path);
+	sim_warn(d->s, "a disk fault leaves %s unchanged: %s", path, rc == -ETXTBSY ? "it is being executed" : strerror(-rc));
+	return -1;
+}
+
+int dnode_readable(struct disks *d, struct dnode *n)
+{
+	return n->rw_fd >= 0 ? n->rw_fd : dnode_rw(d, n);
+}
+
+int dnode_rw(struct disks *d, struct dnode *n)
+{
+	if (n->released)
+		return regain_write_access(d, n);
+	if (n->rw_fd >= 0 || n->unreadable)
+		return n->rw_fd;
+	n->rw_fd = vfs_reopen(d->s, n->path_fd, O_RDWR);
+	if (n->rw_fd < 0) {
+		char path[4096];
+		n->rw_fd = -1;
+		n->unreadable = true;
+		dnode_path(d, n, path);
+		sim_warn(d->s, "what is written to %s counts as durable: simrun itself may not read it", path);
+	}
+	return n->rw_fd;
+}
+
+void dnode_become(struct disks *d, struct dnode *n, int path_fd)
+{
+	struct stat st;
+
+	if (fstat(path_fd, &st) < 0)
+		BUG("cannot stat a file that was made anew: %s", strerror(errno));
+	if (map_get(&d->by_key, n->key) == n)
+		map_del(&d->by_key, n->key);
+	close(n->path_fd);
+	if (n->rw_fd >= 0)
+		close(n->rw_fd);
+	n->path_fd = path_fd;
+	n->rw_fd = -1;
+	n->unreadable = n->released = n->removed = false;
+	n->dev = st.st_dev;
+	n->ino = st.st_ino;
+	n->key = inodes_key(st.st_dev, st.st_ino);
+	map_put(&d->by_key, n->key, n);
+}
+
+void dnode_drop(struct disks *d, struct dnode *n)
+{
+	if (!n || --n->refs)
+		return;
+	if (map_get(&d->by_key, n->key) == n)
+		map_del(&d->by_key, n->key);
+	map_del(&d->by_id, n->id);
+	list_del(&n->link);
+	disk_map_free(d, n);
+	close(n->path_fd);
+	if (n->rw_fd >= 0)
+		close(n->rw_fd);
+	free(n);
+}
+
+void dnode_path(struct disks *d, const struct dnode *n, char out[4096])
+{
+	if (vfs_fd_path(d->s, n->path_fd, out) < 0)
+		strcpy(out, "?");
+}

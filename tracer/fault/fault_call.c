@@ -1,0 +1,444 @@
+/*
+ * Faults at calls. Matching happens once, before the call is performed for the first time; what it is to suffer is written
+ * into c->fault, and the dispatcher and the handlers go by that:
+ *
+ *     answered   it is not performed; answer is its result
+ *     cap        it moves no more bytes than this
+ *     interrupt  when it would have to wait, it ends as by a signal
+ *     until_ns   it is performed at that time
+ */
+#include "tracer/disk/disks.h"
+#include "tracer/fault/fault_effects.h"
+#include "tracer/fault/fault_engine.h"
+#include "tracer/fault/survey.h"
+#include "abi/syscalls.h"
+
+#include "base/mem.h"
+#include "netsim/sock.h"
+
+#include <sched.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { SHORT_MOST = 4096 };
+
+/* ---- matching ---- */
+
+/* Whose calls: a name makes a node take part that otherwise would not. */
+static bool of_its_node(const struct faults *fs, const struct fault *f, const struct node *n)
+{
+	int i = fault_param_index(f->spec.kind, "node", 4);
+	const char *name = f->spec.on ? f->spec.on : i >= 0 && !f->of_caller ? f->spec.val[i].text : NULL;
+
+	return name ? !strcmp(name, n->name) : fault_takes_part(fs, n, f->spec.kind);
+}
+
+static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
+{
+	const struct fault_spec *m = &f->spec;
+
+	return callset_has(&m->set, c->nr) && of_its_node(fs, f, sim_node_of(fs->s, c->proc)) &&
+	       (!m->path || fault_path_matches(c, m->path)) && (!m->peer || fault_peer_matches(c, m->peer)) &&
+	       (!m->kind->concerns || m->kind->concerns(c));
+}
+
+static bool is_lucky(struct fault *f)
+{
+	int i = fault_param_index(f->spec.kind, "p", 1);
+	int64_t p = i < 0 ? 1000000 : fault_spec_number(&f->spec, "p");
+
+	return p >= 1000000 || (int64_t)rng_below(&f->rng, 1000000) < p;
+}
+
+/* The call is the one for a fault that is no fault of calls: it starts before the call is performed, or after. */
+static void occasion(struct faults *fs, struct fault *f, struct call *c)
+{
+	if (f->state != FAULT_WAITING || !list_empty(&f->in_due))
+		return;
+	f->node = sim_node_of(fs->s, c->proc);
+	f->caller_tid = c->thread->tid;
+	if (f->spec.after || f->after_call) {
+		if (c->fault.nafter < CALL_FAULTS_AFTER)
+			c->fault.after[c->fault.nafter++] = f;
+		return;
+	}
+	list_add_tail(&fs->due, &f->in_due);
+	c->fault.aside = true;
+}
+
+static void consider(struct faults *fs, struct fault *f, struct call *c)
+{
+	if (!is_matched(fs, f, c) || !fault_when_is(&f->spec.when, ++f->seen))
+		return;
+	if (!(f->spec.kind->flags & KIND_CALL)) {
+		occasion(fs, f, c);
+		return;
+	}
+	/* One fault a call: which, would be hard to tell afterwards. */
+	if (c->fault.by || !is_lucky(f))
+		return;
+	f->spec.kind->act(fs, f, c);
+}
+
+static void acted(struct fault *f)
+{
+	if (f->spec.at_ns == VCLOCK_NEVER)
+		f->applied++;
+	if (f->first_ns < 0)
+		f->first_ns = fault_now(f->fs);
+}
+
+void fault_tell_call(struct fault *f, struct call *c, const char *fmt, ...)
+{
+	enum { LINES = 20 };
+	char text[128];
+	va_list ap;
+
+	if (f->told++ >= LINES)
+		return;
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof text, fmt, ap);
+	va_end(ap);
+	sim_event(f->fs->s, c->proc, "fault %s: %s %s%s", f->spec.id, c->row->name, text,
+		  f->told == LINES ? " (further ones are counted only)" : "");
+}
+
+/* The thread is tried again: at once, or when its time has come. */
+static enum fault_says put_aside(struct faults *fs, struct call *c)
+{
+	struct kern *k = &fs->s->kern;
+
+	if (!c->fault.until_ns) {
+		thread_wake(k, c->thread);
+		fault_reckon(fs);
+		return FAULT_PUT_ASIDE;
+	}
+	c->thread->wait_what = "an injected delay";
+	thread_wait_until(k, c->thread, c->fault.until_ns);
+	thread_block(k, c->thread);
+	fault_reckon(fs);
+	return FAULT_PUT_ASIDE;
+}
+
+/* A quiet period suppresses what goes on as well: said of each fault once in each. */
+static void suppressed(struct faults *fs, struct call *c)
+{
+	list_each(f, &fs->live, struct fault, in_live) {
+		if (!(f->spec.kind->flags & KIND_CALL) || f->quiet_told_ns == fs->quiet_until_ns || !is_matched(fs, f, c))
+			continue;
+		f->quiet_told_ns = fs->quiet_until_ns;
+		sim_event(fs->s, c->proc, "fault %s suppressed: a quiet period", f->spec.id);
+	}
+}
+
+static bool tells_stores_apart(const struct faults *fs)
+{
+	if (fs->by_call)
+		list_each(f, &fs->live, struct fault, in_live)
+			if (f->by_call && f->state == FAULT_WAITING)
+				return true;
+	return false;
+}
+
+enum fault_says fault_before(struct call *c)
+{
+	struct faults *fs = c->sim->faults;
+	bool stores;
+
+	c->fault = (struct call_fault){0};
+	if (!c->row || !callset_has(&fs->watched, c->nr))
+		return FAULT_GOES_ON;
+	if (fault_forbidden(fs)) {
+		if (fs->quiet_until_ns > fault_now(fs))
+			suppressed(fs, c);
+		return FAULT_GOES_ON;
+	}
+	stores = tells_stores_apart(fs) && disks_stored(fs->s, sim_node_of(fs->s, c->proc));
+	if (fs->survey.bits[0] && fault_takes_part(fs, sim_node_of(fs->s, c->proc), NULL))
+		survey_call(c, callset_has(&fs->survey, c->nr), stores);
+	list_each_safe(f, tmp, &fs->live, struct fault, in_live)
+		consider(fs, f, c);
+	if (c->fault.by)
+		acted(c->fault.by);
+	if (c->fault.aside || c->fault.until_ns)
+		return put_aside(fs, c);
+	return c->fault.answered ? FAULT_ANSWERED : FAULT_GOES_ON;
+}
+
+bool fault_interrupts(struct call *c, int64_t value)
+{
+	c->fault.interrupt = false;
+	if (value == -K_ERESTARTNOINTR)
+		return false;
+	fault_did(c->fault.by, EFFECT_CALLS_INTERRUPTED, 1);
+	fault_tell_call(c->fault.by, c, "ends with EINTR");
+	return true;
+}
+
+void fault_after(struct call *c, int64_t result)
+{
+	struct faults *fs = c->sim->faults;
+
+	if (c->fault.cap && result == (int64_t)c->fault.cap) {
+		fault_did(c->fault.by, EFFECT_CALLS_SHORTENED, 1);
+		fault_tell_call(c->fault.by, c, "moves %lld bytes only", (long long)result);
+	}
+	for (unsigned i = 0; i < c->fault.nafter; i++) {
+		struct fault *f = c->fault.after[i];
+		if (f->state != FAULT_WAITING || !list_empty(&f->in_due))
+			continue;
+		f->node = sim_node_of(fs->s, c->proc);
+		f->caller_tid = c->thread->tid;
+		list_add_tail(&fs->due, &f->in_due);
+	}
+	c->fault.nafter = 0;
+	fault_reckon(fs);
+}
+
+/* ---- windows ---- */
+
+bool fault_call_start(struct faults *fs, struct fault *f)
+{
+	fault_watch(fs, f, true);
+	return true;
+}
+
+void fault_call_stop(struct faults *fs, struct fault *f)
+{
+	fault_watch(fs, f, false);
+}
+
+/* ---- what happens to calls ---- */
+
+/* Drawn by a seed, and so nothing that a kernel would not do. */
+static bool is_drawn(const struct fault *f)
+{
+	return f->spec.at_ns != VCLOCK_NEVER;
+}
+
+void fault_answer_with(struct fault *f, struct call *c, int64_t value, enum fault_effect e, const char *what)
+{
+	c->fault.by = f;
+	c->fault.answered = true;
+	c->fault.answer = value;
+	fault_did(f, e, 1);
+	fault_tell_call(f, c, "%s", what);
+}
+
+void fault_answer(struct fault *f, struct call *c, int64_t value)
+{
+	const char *name = strerrorname_np((int)-value);
+	char text[64];
+
+	snprintf(text, sizeof text, "fails with %s", name ? name : "an error");
+	fault_answer_with(f, c, value, EFFECT_CALLS_FAILED, text);
+}
+
+void fault_errno_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	fault_answer(f, c, -fault_spec_number(&f->spec, "errno"));
+}
+
+bool fault_concerns_thread(struct call *c)
+{
+	uint64_t flags = c->arg[0];
+
+	if (!strcmp(c->row->name, "clone3"))
+		return !copy_in_raw(c, &flags, c->arg[0], sizeof flags) && (flags & CLONE_THREAD);
+	return !strcmp(c->row->name, "clone") && (flags & CLONE_THREAD);
+}
+
+bool fault_concerns_fork(struct call *c)
+{
+	return !fault_concerns_thread(c);
+}
+
+void fault_delay_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	c->fault.by = f;
+	c->fault.until_ns = vclock_add(fault_now(fs), fault_spec_number(&f->spec, "by"));
+	fault_did(f, EFFECT_CALLS_DELAYED, 1);
+	fault_tell_call(f, c, "begins %.6fs later", (double)fault_spec_number(&f->spec, "by") / 1e9);
+}
+
+static bool opens(const struct call *c)
+{
+	return !strncmp(c->row->name, "open", 4);
+}
+
+bool fault_concerns_names(struct call *c)
+{
+	return opens(c) ? fault_path_matches(c, "/etc/hosts") || fault_path_matches(c, "/etc/resolv.conf") : fault_peer_matches(c, ":53");
+}
+
+void fault_resolve_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	(void)fs;
+	fault_answer(f, c, opens(c) ? -ENOENT : -ENETUNREACH);
+}
+
+/* ---- fewer bytes ---- */
+
+static bool is_listed(const char *list, const char *name)
+{
+	const char *at = strstr(list, name);
+	size_t n = strlen(name);
+
+	while (at && ((at != list && at[-1] != ' ') || (at[n] && at[n] != ' ')))
+		at = strstr(at + 1, name);
+	return at != NULL;
+}
+
+uint64_t fault_asked_for(struct call *c)
+{
+	struct guest_iov iov[8];
+	uint64_t addr = c->arg[1], n = c->arg[2], hdr[7], total = 0;
+
+	if (is_listed("read write pread64 pwrite64 sendto recvfrom", c->row->name))
+		return c->arg[2];
+	if (is_listed("sendmsg recvmsg", c->row->name)) {
+		if (copy_in_raw(c, hdr, c->arg[1], sizeof hdr))
+			return 0;
+		addr = hdr[2]; /* msg_iov, msg_iovlen */
+		n = hdr[3];
+	} else if (!is_listed("readv writev preadv pwritev preadv2 pwritev2", c->row->name)) {
+		return 0;
+	}
+	n = MIN(n, (uint64_t)ARRAY_LEN(iov));
+	if (copy_in_raw(c, iov, addr, n * sizeof *iov))
+		return 0;
+	for (uint64_t i = 0; i < n; i++)
+		total += MIN(iov[i].len, (uint64_t)1 << 40);
+	return total;
+}
+
+static bool writes(const struct call *c)
+{
+	return !strncmp(c->row->name, "write", 5) || !strncmp(c->row->name, "pwrite", 6) || !strncmp(c->row->name, "send", 4);
+}
+
+/*
+ * What a seed draws is nothing that a kernel would not do. Only what comes over a network may be missing, or have no room, without a
+ * reason that the program knows. Pipes, eventfds and unix sockets carry what threads and processes wake each other with: small
+ * writes fit or do not, as a whole, and EAGAIN means that enough is under way. Go's runtime, asyncio and libuv rely on it. And
+ * a connection that carries nothing has room, as postgres knows, which sends one byte and gives up if that fails.
+ */
+static bool may_have_to_wait(const struct call *c, const struct file *file)
+{
+	struct sock *s = sock_of(file);
+
+	if (!s || (s->family != K_AF_INET && s->family != K_AF_INET6))
+		return false;
+	return !writes(c) || ((file->flags & O_NONBLOCK) && s->ops->outq && s->ops->outq(s) > 0);
+}
+
+/* A message is never cut, and a kernel moves all of it where the caller waits for that. */
+static bool may_be_short(const struct fault *f, struct call *c)
+{
+	const struct file *file = call_file(c, c->arg[0]);
+	const struct sock *s = file ? sock_of(file) : NULL;
+
+	if (!file || (s && s->type != K_SOCK_STREAM) || (!s && !strcmp(file->ops->kind, "eventfd")))
+		return false;
+	if (!s && (!strcmp(file->ops->kind, "timerfd") || !strcmp(file->ops->kind, "signalfd") || !strcmp(file->ops->kind, "inotify")))
+		return false;
+	if (!is_drawn(f))
+		return true;
+	if (file->ops->pread)
+		return f->spec.path; /* of regular files only a signal or a full disk makes it so: not unless somebody names them */
+	return may_have_to_wait(c, file);
+}
+
+void fault_short_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	uint64_t total = fault_asked_for(c), most = (uint64_t)fault_spec_number(&f->spec, "bytes");
+
+	if (total < 2 || !may_be_short(f, c))
+		return;
+	if (!most)
+		most = 1 + rng_below(&f->rng, MIN(total - 1, (uint64_t)SHORT_MOST));
+	if (most >= total)
+		return;
+	c->fault.by = f;
+	c->fault.cap = most;
+}
+
+/* ---- interruptions ---- */
+
+/* Calls that are restarted for a handler with SA_RESTART; the others of %wait end with EINTR in any case: signal(7). */
+static const char restarted[] = "read readv write writev sendto sendmsg sendmmsg recvfrom recvmsg recvmmsg connect accept accept4 "
+				"wait4 waitid flock fcntl futex open openat ioctl";
+
+/*
+ * A handler that has run before: no signal comes to those for crashes and requests to end, and processes that have no other,
+ * would take an interruption for their parent's word.
+ */
+static bool has_cause(const struct call *c)
+{
+	bool restarts = is_listed(restarted, c->row->name);
+
+	for (int sig = 1; sig <= K_NSIG; sig++) {
+		const struct k_sigaction *a = &c->proc->sighand->act[sig];
+		if ((c->proc->sighand->handled & K_SIGBIT(sig)) && a->handler > 1 && !(restarts && (a->flags & K_SA_RESTART)))
+			return true;
+	}
+	return false;
+}
+
+void fault_eintr_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	if (is_drawn(f) && !has_cause(c))
+		return;
+	c->fault.by = f;
+	c->fault.interrupt = true;
+}
+
+/* ---- not ready ---- */
+
+/*
+ * Until then poll says so, too, or who waits for a level would try again and again. Then the descriptor becomes ready anew, so
+ * that those who wait for an edge get one. It may be closed by then.
+ */
+struct wakeup {
+	struct timer timer;
+	struct kern *k;
+	uint64_t file_id;
+};
+
+static struct file *find_file(struct kern *k, uint64_t id)
+{
+	list_each(p, &k->proc_list, struct proc, in_kern)
+		for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++)
+			if (p->fds->ent[fd].file && p->fds->ent[fd].file->id == id)
+				return p->fds->ent[fd].file;
+	return NULL;
+}
+
+static void on_wakeup(struct timer *t)
+{
+	struct wakeup *w = container_of(t, struct wakeup, timer);
+	struct file *f = find_file(w->k, w->file_id);
+
+	if (f)
+		file_notify(f, file_poll(w->k, f));
+	arena_release_of(w->k->arena, w);
+}
+
+void fault_eagain_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	uint32_t events = writes(c) ? K_EPOLLOUT | K_EPOLLWRNORM : K_EPOLLIN | K_EPOLLRDNORM;
+	int64_t until_ns = vclock_add(fault_now(fs), fault_spec_number(&f->spec, "wait"));
+	struct file *file = call_file(c, c->arg[0]);
+	struct wakeup *w;
+
+	if (!file || !(file->flags & O_NONBLOCK) || file->ops->pread || (is_drawn(f) && !may_have_to_wait(c, file)))
+		return;
+	w = arena_new_of(c->k->arena, struct wakeup);
+	w->k = c->k;
+	w->file_id = file->id;
+	timer_arm(&c->k->clock, &w->timer, until_ns, on_wakeup);
+	file->unready = file->unready_until_ns > fault_now(fs) ? file->unready | events : events;
+	file->unready_until_ns = MAX(file->unready_until_ns, until_ns);
+	fault_answer(f, c, -EAGAIN);
+}

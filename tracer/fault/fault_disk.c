@@ -1,0 +1,402 @@
+/* Faults of disks: losses of power, errors, full and slow disks, what a disk does silently. */
+#include "tracer/disk/disks.h"
+#include "tracer/fault/fault_effects.h"
+#include "tracer/fault/fault_engine.h"
+#include "tracer/vfs/realfile.h"
+#include "tracer/sys/file/sys_rw.h"
+#include "abi/syscalls.h"
+
+#include "base/mem.h"
+#include "netsim/net.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+
+/* ---- loss of power ---- */
+
+/* The node, and those that lose power with it. */
+static unsigned nodes_of(struct faults *fs, const struct fault *f, struct node **out, unsigned max)
+{
+	const char *with = fault_spec_text(&f->spec, "with");
+	unsigned n = 1;
+
+	out[0] = f->node;
+	if (with)
+		n += fault_parse_nodes(fs, with, out + 1, max - 1);
+	return n;
+}
+
+enum { ONE, MOST, ALL };
+
+bool fault_choose_power(struct faults *fs, struct fault *f, struct rng *r)
+{
+	const struct node *first;
+	struct node **v;
+	unsigned n, k, others = 0;
+	int64_t spec = fault_spec_number(&f->spec, "spec");
+
+	if (!fault_choose_node(fs, f, r))
+		return false;
+	first = fault_find_node(fs, fault_spec_text(&f->spec, "node"));
+	if (fault_spec_text(&f->spec, "with") || spec == ONE)
+		return true;
+	v = xnewn(struct node *, fs->s->nnodes);
+	n = fault_nodes_up(fs, f->spec.kind, v, fs->s->nnodes, false);
+	fault_shuffle(r, v, n);
+	k = spec == MOST ? n / 2 + 1 : n;
+	for (unsigned i = 0; i < n && others + 1 < k; i++)
+		if (v[i] != first)
+			v[others++] = v[i];
+	fault_set_nodes(f, "with", v, others);
+	free(v);
+	return true;
+}
+
+static enum disk_policy policy_of(const struct fault *f)
+{
+	int64_t n = fault_spec_number(&f->spec, "policy");
+
+	return n ? (enum disk_policy)(n - 1) : DISK_POLICIES;
+}
+
+enum { KEEP, WIPE, SWAP };
+
+static void lose_power(struct faults *fs, struct fault *f, struct node *n)
+{
+	struct power_loss p = {.node = n, .fault = f->spec.id, .policy = policy_of(f), .rng = &f->rng,
+			       .pick = fault_spec_number(&f->spec, "state") - 1, .wipe = fault_spec_number(&f->spec, "disk") == WIPE,
+			       .back_ns = fault_spec_number(&f->spec, "back")};
+
+	fault_did(f, EFFECT_CONNECTIONS_LOST, net_count_node_connections(fs->s->net, n, NET_OPEN));
+	/* With a machine of its own it falls silent before its processes' descriptors are closed; else the machine closes them. */
+	net_power_lost(fs->s->net, n);
+	node_host(n)->unpowered_by = f;
+	fault_did(f, EFFECT_PROCESSES_KILLED, node_crash(fs->s, n));
+	disks_power_loss(fs->s, &p);
+	fault_did(f, EFFECT_OPERATIONS_LOST, p.lost + p.torn);
+}
+
+enum { NOW, BEFORE_SYNC, AFTER_SYNC, AT_CHANGE };
+
+static void wait_for_moment(struct faults *fs, struct fault *f, int64_t moment)
+{
+	if (moment == AT_CHANGE)
+		fault_arm(fs, f, "write+pwrite64+writev+pwritev+pwritev2+ftruncate+truncate+fallocate+rename+renameat+renameat2+"
+				 "link+linkat+unlink+unlinkat+mkdir+mkdirat+rmdir+fsync+fdatasync+msync", FAULT_ANY_MOMENT);
+	else
+		fault_arm(fs, f, "fsync+fdatasync+msync+sync+syncfs", moment == AFTER_SYNC ? FAULT_AFTER_NEXT : FAULT_BEFORE_NEXT);
+}
+
+bool fault_power_start(struct faults *fs, struct fault *f)
+{
+	struct node **v;
+	unsigned n, went = 0;
+
+	if (fault_waits(f)) {
+		wait_for_moment(fs, f, fault_spec_number(&f->spec, "moment"));
+		return true;
+	}
+	fault_strikes(fs, f);
+	v = xnewn(struct node *, fs->s->nnodes + 1);
+	n = nodes_of(fs, f, v, fs->s->nnodes + 1);
+	for (unsigned i = 0; i < n; i++)
+		if (fault_can_go_down(v[i])) {
+			lose_power(fs, f, v[i]);
+			v[went++] = v[i];
+		}
+	if (fault_spec_number(&f->spec, "disk") == SWAP && !disks_swap(fs->s, v, went))
+		sim_warn(fs->s, "%s: no disks were swapped; see the trace", f->spec.id);
+	free(v);
+	if (went)
+		fault_ends_in(fs, f, fault_spec_number(&f->spec, "downtime"));
+	return went;
+}
+
+void fault_power_stop(struct faults *fs, struct fault *f)
+{
+	struct node **v = xnewn(struct node *, fs->s->nnodes + 1);
+	unsigned named = nodes_of(fs, f, v, fs->s->nnodes + 1), n = 0;
+
+	/* One that was down already is another fault's to start. */
+	for (unsigned i = 0; i < named; i++)
+		if (node_host(v[i])->unpowered_by == f) {
+			node_host(v[i])->unpowered_by = NULL;
+			net_power_back(fs->s->net, v[i]);
+			v[n++] = v[i];
+		}
+	for (unsigned i = 0; i < n; i++)
+		if (!node_host(v[i])->root && !node_host(v[i])->over && node_host(v[i])->launch)
+			fault_restart_node(fs, v[i]);
+	free(v);
+}
+
+/* ---- calls on regular files ---- */
+
+static struct realfile *disk_file_at(struct call *c, uint64_t fd)
+{
+	struct file *f = call_file(c, fd);
+	struct realfile *rf = f ? realfile_io(f) : NULL;
+
+	return rf && !rf->memfd ? rf : NULL;
+}
+
+/* From one descriptor to another: which argument is the one that is written to, or 0. */
+static unsigned target_arg(const struct call *c)
+{
+	return !strcmp(c->row->name, "copy_file_range") || !strcmp(c->row->name, "splice") ? 2 : 0;
+}
+
+static unsigned source_arg(const struct call *c)
+{
+	return !strcmp(c->row->name, "sendfile") ? 1 : 0;
+}
+
+static bool moves(const struct call *c)
+{
+	return target_arg(c) || source_arg(c);
+}
+
+/* What the call writes to, or is about. */
+static struct realfile *disk_file_of(struct call *c)
+{
+	return disk_file_at(c, c->arg[target_arg(c)]);
+}
+
+static bool is_regular(const struct realfile *rf)
+{
+	return rf && S_ISREG(rf->type);
+}
+
+void fault_disk_error_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	if (is_regular(disk_file_of(c)) || (moves(c) && is_regular(disk_file_at(c, c->arg[source_arg(c)]))))
+		fault_answer(f, c, -fault_spec_number(&f->spec, "errno"));
+}
+
+void fault_disk_slow_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	const char *n = c->row->name;
+
+	if (!strcmp(n, "sync") || (!strcmp(n, "msync") ? c->arg[2] & MS_SYNC : disk_file_at(c, c->arg[source_arg(c)]) != NULL))
+		fault_delay_act(fs, f, c);
+}
+
+/* Only where something was to be written can writing fail: Linux tells of an error once. */
+void fault_fsync_error_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	bool mapped = !strcmp(c->row->name, "msync");
+	struct realfile *rf = mapped ? NULL : disk_file_of(c);
+	int error = (int)fault_spec_number(&f->spec, "errno");
+	uint64_t n;
+
+	if (mapped)
+		n = c->arg[2] & MS_SYNC ? disks_msync_fails(fs->s, c->task, c->arg[0], (c->arg[1] + 4095) & ~4095ull, error) : 0;
+	else if (rf)
+		n = disks_sync_fails(fs->s, rf, error);
+	else
+		return;
+	if (n || f->spec.at_ns == VCLOCK_NEVER)
+		fault_answer(f, c, -error);
+}
+
+enum { LIE_ALL, LIE_FILES, LIE_DIRECTORIES, LIE_DSYNC, LIE_MAPPINGS };
+
+static bool lies_about(int64_t what, int64_t kind)
+{
+	return what == LIE_ALL || what == kind;
+}
+
+/* Of a write through O_DSYNC the write is done. */
+static void lie_about_dsync(struct fault *f, struct call *c)
+{
+	const struct file *file = call_file(c, c->arg[target_arg(c)]);
+	bool flagged = !strcmp(c->row->name, "pwritev2") && (c->arg[5] & (RWF_DSYNC | RWF_SYNC));
+
+	if (!is_regular(disk_file_of(c)) || (!(file->flags & O_DSYNC) && !flagged))
+		return;
+	c->fault.by = f;
+	c->fault.no_dsync = true;
+	fault_did(f, EFFECT_SYNCS_IGNORED, 1);
+	fault_tell_call(f, c, "makes nothing durable");
+}
+
+void fault_fsync_lie_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	int64_t what = fault_spec_number(&f->spec, "what");
+	struct realfile *rf = strstr(c->row->name, "sync") ? disk_file_of(c) : NULL;
+	bool lies;
+
+	if (strstr(c->row->name, "write") || moves(c)) {
+		if (lies_about(what, LIE_DSYNC))
+			lie_about_dsync(f, c);
+		return;
+	}
+	if (!strcmp(c->row->name, "msync"))
+		lies = lies_about(what, LIE_MAPPINGS) && (c->arg[2] & MS_SYNC);
+	else if (!strcmp(c->row->name, "sync"))
+		lies = lies_about(what, LIE_FILES);
+	else
+		lies = rf && lies_about(what, S_ISDIR(rf->type) ? LIE_DIRECTORIES : LIE_FILES);
+	if (lies)
+		fault_answer_with(f, c, 0, EFFECT_SYNCS_IGNORED, "says that it is done, and is not");
+}
+
+/* ---- full and read-only ---- */
+
+#define O_TMPFILE_ALONE (O_TMPFILE & ~O_DIRECTORY)
+
+static bool makes_file(struct call *c)
+{
+	const char *n = c->row->name;
+	uint64_t flags = !strcmp(n, "open") ? c->arg[1] : !strcmp(n, "openat") ? c->arg[2] : 0;
+
+	return (flags & (O_CREAT | O_TMPFILE_ALONE)) || !strcmp(n, "creat") || !strncmp(n, "mkdir", 5) || !strncmp(n, "mknod", 5) ||
+	       !strncmp(n, "symlink", 7);
+}
+
+/* What is to be made is there already; of what has no name, or another path before it, that is not asked. */
+static bool path_exists(struct call *c)
+{
+	const char *n = c->row->name;
+	uint64_t flags = !strcmp(n, "open") ? c->arg[1] : !strcmp(n, "openat") ? c->arg[2] : 0;
+	char path[PATH_MAX];
+	struct stat st;
+
+	if ((flags & O_TMPFILE_ALONE) || !strncmp(n, "symlink", 7))
+		return false;
+	return !fault_call_path(c, path, sizeof path) || !lstat(path, &st);
+}
+
+/* What lies on no disk. */
+static bool is_special_path(struct call *c)
+{
+	char path[PATH_MAX];
+
+	return fault_call_path(c, path, sizeof path) &&
+	       (!strncmp(path, "/dev/", 5) || !strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5));
+}
+
+/* Bytes that a write would add to its file; *at: where it begins. */
+static uint64_t added_bytes(struct call *c, const struct file *f, uint64_t n)
+{
+	const struct realfile *rf = realfile_io(f);
+	int64_t pos = f->flags & O_APPEND ? INT64_MAX : f->pos;
+	struct stat st;
+
+	if (!strncmp(c->row->name, "pwrite", 6))
+		pos = (int64_t)c->arg[3];
+	if (fstat(rf->fd, &st) < 0)
+		return 0;
+	pos = MIN(pos, (int64_t)st.st_size);
+	return (uint64_t)pos + n > (uint64_t)st.st_size ? (uint64_t)pos + n - (uint64_t)st.st_size : 0;
+}
+
+/* How much sendfile, copy_file_range or splice can move, at most. */
+static uint64_t moved_most(struct call *c)
+{
+	struct file *in = call_file(c, c->arg[source_arg(c)]);
+	uint64_t n = c->arg[source_arg(c) ? 3 : 4];
+	struct realfile *rf = in ? realfile_io(in) : NULL;
+	struct stat st;
+
+	if (rf && !fstat(rf->fd, &st))
+		return MIN(n, (uint64_t)st.st_size);
+	return in && in->ops->bytes_readable ? MIN(n, (uint64_t)in->ops->bytes_readable(c->k, in)) : n;
+}
+
+void fault_disk_full_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	uint64_t room = (uint64_t)fault_spec_number(&f->spec, "free"), n, more;
+	struct file *file;
+
+	if (makes_file(c)) {
+		if (!room && !is_special_path(c) && !path_exists(c))
+			fault_answer(f, c, -fault_spec_number(&f->spec, "errno"));
+		return;
+	}
+	if (!is_regular(disk_file_of(c)))
+		return;
+	file = call_file(c, c->arg[target_arg(c)]);
+	if (!strcmp(c->row->name, "fallocate"))
+		n = more = c->arg[1] & 2 /* FALLOC_FL_PUNCH_HOLE */ ? 0 : c->arg[3];
+	else if (moves(c))
+		more = added_bytes(c, file, n = moved_most(c));
+	else
+		more = added_bytes(c, file, n = fault_asked_for(c));
+	if (!more)
+		return;
+	room -= MIN(room, f->used);
+	if (more <= room) {
+		f->used += more;
+		return;
+	}
+	/* What fits is written: a short count, and the error next time. */
+	if (n - (more - room) > 0 && n > more - room && strcmp(c->row->name, "fallocate") && !moves(c)) {
+		f->used += room;
+		c->fault.by = f;
+		c->fault.cap = n - (more - room);
+		return;
+	}
+	fault_answer(f, c, -fault_spec_number(&f->spec, "errno"));
+}
+
+void fault_disk_readonly_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	const char *n = c->row->name;
+	uint64_t flags = !strcmp(n, "open") ? c->arg[1] : !strcmp(n, "openat") ? c->arg[2] : 0;
+	bool opens = !strncmp(n, "open", 4);
+
+	if (opens && !(flags & (O_CREAT | O_TRUNC)) && (flags & O_ACCMODE) == O_RDONLY)
+		return;
+	if (!opens && (strstr(n, "write") || moves(c) || !strcmp(n, "ftruncate") || !strcmp(n, "fallocate")) &&
+	    !is_regular(disk_file_of(c)))
+		return;
+	if ((!strcmp(n, "fchmod") || !strcmp(n, "fchown") || !strncmp(n, "fset", 4) || !strncmp(n, "fremove", 7)) && !disk_file_of(c))
+		return;
+	if (is_special_path(c))
+		return;
+	fault_answer(f, c, -EROFS);
+}
+
+/* ---- what a disk does silently ---- */
+
+void fault_bad_write_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	static const char *const did[] = {"is lost, and says that it is done", "goes to another place", "has a bit flipped"};
+	int64_t how = fault_spec_number(&f->spec, "how");
+
+	if (!is_regular(disk_file_of(c)))
+		return;
+	c->fault.by = f;
+	c->fault.bad_write = (enum bad_write)(BAD_WRITE_LOST + how);
+	c->fault.distance = fault_spec_number(&f->spec, "distance");
+	fault_did(f, EFFECT_WRITES_SPOILED, 1);
+	fault_tell_call(f, c, "%s", did[how]);
+}
+
+void fault_bad_read_act(struct faults *fs, struct fault *f, struct call *c)
+{
+	if (!is_regular(disk_file_at(c, c->arg[source_arg(c)])))
+		return;
+	c->fault.by = f;
+	c->fault.bad_read = (enum bad_read)(BAD_READ_MISDIRECTED + fault_spec_number(&f->spec, "how"));
+	c->fault.distance = fault_spec_number(&f->spec, "distance");
+}
+
+bool fault_rot_start(struct faults *fs, struct fault *f)
+{
+	struct disk_rot rot = {.node = f->node, .fault = f->spec.id, .rng = &f->rng,
+			       .how = (enum disk_rot_how)fault_spec_number(&f->spec, "how"),
+			       .bytes = (uint64_t)fault_spec_number(&f->spec, "bytes"), .files = fault_spec_text(&f->spec, "files"),
+			       .offset = fault_spec_number(&f->spec, "offset")};
+
+	if (!f->node || !disks_rot(fs->s, &rot))
+		return false;
+	fault_did(f, EFFECT_BYTES_SPOILED, rot.spoiled);
+	return true;
+}

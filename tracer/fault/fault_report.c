@@ -1,0 +1,201 @@
+/* The plan as it was applied, and what came of each fault. */
+#include "tracer/fault/fault_engine.h"
+#include "abi/syscalls.h"
+
+#include "base/mem.h"
+#include "tracer/process/auto_node.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+static bool had_effect(const struct fault *f)
+{
+	for (int i = 0; i < EFFECTS; i++)
+		if (f->effect[i])
+			return true;
+	return false;
+}
+
+static json_t *fault_json(const struct faults *fs, const struct fault *f)
+{
+	json_t *j = fault_spec_json(&f->spec), *effect = json_object();
+
+	if (f->of_caller) { /* it would be the only one whose calls count */
+		json_object_del(j, fault_whom(f));
+		json_object_set_new(j, "caller", json_string(f->node->name));
+	}
+	json_object_set_new(j, "applied", json_integer(f->applied));
+	if (f->spec.matches && f->spec.at_ns == VCLOCK_NEVER)
+		json_object_set_new(j, "seen", json_integer((json_int_t)f->seen));
+	if (f->suppressed)
+		json_object_set_new(j, "suppressed", json_string(f->suppressed));
+	if (f->first_ns >= 0)
+		json_object_set_new(j, "first_ns", json_integer(f->first_ns - fs->origin_ns));
+	for (int i = 0; i < EFFECTS; i++)
+		if (f->effect[i])
+			json_object_set_new(effect, fault_effect_name((enum fault_effect)i), json_integer((json_int_t)f->effect[i]));
+	json_object_set_new(j, "effect", effect);
+	if (!had_effect(f))
+		json_object_set_new(j, "without_effect", json_true());
+	return j;
+}
+
+static json_t *notify_json(const struct faults *fs)
+{
+	json_t *list = json_array();
+
+	for (long nr = 0; nr < SYSROW_MAX; nr++) {
+		const struct sysrow *r = sysrow_get(nr);
+		if (r && callset_has(&fs->notify, nr) && (r->cls == CLS_NATIVE || r->argf))
+			json_array_append_new(list, json_string(r->name));
+	}
+	return list;
+}
+
+void fault_plan_json(const struct sim *s, struct buf *out)
+{
+	const struct faults *fs = s->faults;
+	json_t *j = json_object(), *list = json_array();
+	char *text;
+
+	json_object_set_new(j, "version", json_integer(1));
+	json_object_set_new(j, "seed", s->cfg->seed <= INT64_MAX ? json_integer((json_int_t)s->cfg->seed) :
+								   json_sprintf("%" PRIu64, s->cfg->seed));
+	if (fs) {
+		fault_config_scope_json(fs->cfg, j);
+		json_object_set_new(j, "notify", notify_json(fs));
+		list_each(f, &fs->all, struct fault, link)
+			json_array_append_new(list, fault_json(fs, f));
+	}
+	json_object_set_new(j, "faults", list);
+	text = json_dumps(j, JSON_INDENT(1) | JSON_PRESERVE_ORDER);
+	buf_adds(out, text ? text : "{}");
+	buf_addc(out, '\n');
+	free(text);
+	json_decref(j);
+}
+
+/* A node that it names and that never was: most likely a slip of the pen. Its length; 0: all were there. */
+static size_t missing_node(const struct faults *fs, const char *names, const char **out)
+{
+	for (const char *s = names; s && *s;) {
+		size_t n = strcspn(s, "+|");
+		struct node *v[1];
+		char *one = xstrndup(s, n);
+		bool there = fault_parse_nodes(fs, one, v, 1);
+		free(one);
+		*out = s;
+		if (!there)
+			return n;
+		s += n + !!s[n];
+	}
+	return 0;
+}
+
+static size_t names_nobody(const struct faults *fs, const struct fault *f, const char **out)
+{
+	size_t n = missing_node(fs, f->spec.on, out);
+
+	for (int i = 0; !n && f->spec.kind->params[i].name; i++) {
+		enum fault_type t = f->spec.kind->params[i].type;
+		if (t == FV_NODE || t == FV_NODES || t == FV_GROUPS)
+			n = missing_node(fs, f->spec.val[i].text, out);
+	}
+	return n;
+}
+
+static void add_nodes(const struct sim *s, struct buf *out)
+{
+	enum { SHOWN = 8 };
+
+	for (unsigned i = 1; i < s->nnodes && i <= SHOWN; i++)
+		buf_addf(out, "%s%s", i > 1 ? ", " : "", s->nodes[i]->name);
+	if (s->nnodes > SHOWN + 1)
+		buf_adds(out, " …");
+}
+
+/* It is for any node's calls, and there was only the driver. */
+static bool spared_the_driver(const struct faults *fs, const struct fault *f)
+{
+	int node = fault_param_index(f->spec.kind, "node", 4);
+
+	return fs->s->nnodes == 1 && !fs->cfg->driver && f->spec.matches && !f->spec.on && node >= 0 && !f->spec.val[node].text;
+}
+
+/* Why nothing came of it, as far as that is known. */
+static void add_why(const struct faults *fs, const struct fault *f, struct buf *out)
+{
+	const char *name;
+	size_t n = names_nobody(fs, f, &name);
+
+	if (n) {
+		buf_addf(out, " (there was no node '%.*s'; the nodes were: ", (int)n, name);
+		add_nodes(fs->s, out);
+		buf_addc(out, ')');
+	} else if (f->suppressed) {
+		buf_addf(out, " (suppressed: %s)", f->suppressed);
+	} else if (!f->applied && spared_the_driver(fs, f)) {
+		buf_adds(out, " (only the driver ran, which takes no part unless node=driver says so)");
+	} else if (!f->applied) {
+		buf_adds(out, " (never came to it)");
+	}
+}
+
+/* Those of -fault are the first. A sweep's table is by kind, in which one that is mistyped would vanish. */
+static void warn_of_idle(const struct faults *fs, struct buf *warnings)
+{
+	unsigned written = fs->cfg->is_plan ? 0 : fs->cfg->nspecs;
+
+	list_each(f, &fs->all, struct fault, link) {
+		if (!written--)
+			return;
+		if (had_effect(f))
+			continue;
+		buf_addf(warnings, "-fault %s had no effect", f->spec.id);
+		add_why(fs, f, warnings);
+		buf_addc(warnings, '\n');
+	}
+}
+
+void fault_warnings(const struct sim *s, struct buf *warnings)
+{
+	const char *name;
+
+	if (!s->faults)
+		return;
+	if (s->res->cls == CLASS_PASS && !s->res->stopped) /* else it may just have ended before them */
+		warn_of_idle(s->faults, warnings);
+	auto_node_warnings(s, warnings);
+	for (char **x = s->faults->cfg->exempt; x && *x; x++)
+		if (missing_node(s->faults, *x, &name)) {
+			buf_addf(warnings, "exempt: there was no node '%s'; the nodes were: ", name);
+			add_nodes(s, warnings);
+			buf_addc(warnings, '\n');
+		}
+}
+
+void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle)
+{
+	const struct faults *fs = s->faults;
+
+	if (!fs)
+		return;
+	for (unsigned i = 0; i < fault_nkinds(); i++) {
+		unsigned applied = 0, effective = 0;
+		list_each(f, &fs->all, struct fault, link)
+			if (f->spec.kind == &fault_kinds[i] && f->applied) {
+				applied++;
+				effective += had_effect(f);
+			}
+		if (applied)
+			buf_addf(kinds, "%s %u %u\n", fault_kinds[i].name, applied, effective);
+	}
+	list_each(f, &fs->all, struct fault, link)
+		if (!had_effect(f)) {
+			buf_adds(idle, f->spec.id);
+			add_why(fs, f, idle);
+			buf_addc(idle, '\n');
+		}
+}

@@ -1,0 +1,150 @@
+/* Which nodes a fault is about. */
+#include "tracer/fault/fault_effects.h"
+#include "tracer/fault/fault_engine.h"
+
+#include "base/mem.h"
+#include "config/guestenv.h"
+#include "tracer/process/auto_node.h"
+
+#include <string.h>
+
+struct node *fault_find_node(const struct faults *fs, const char *name)
+{
+	struct sim *s = fs->s;
+
+	for (unsigned i = 0; i < s->nnodes; i++)
+		if (!strcmp(s->nodes[i]->name, name))
+			return s->nodes[i];
+	return NULL;
+}
+
+/* Of kinds that its program names, it is the other way round than of all others. */
+static bool is_exempt(const struct node *n, const struct fault_kind *k)
+{
+	const struct nodehost *h = node_host(n);
+
+	for (size_t i = 0; k && h->unlike && i < h->unlike->n; i++)
+		if (!strcmp(h->unlike->v[i], k->name))
+			return !h->exempt;
+	return h->exempt;
+}
+
+/* Kills its node and starts it again: crash, stop and power. */
+static bool restarts(const struct fault_kind *k)
+{
+	return k && (k->flags & (KIND_DOWN | KIND_NODES_ONLY | KIND_WINDOW)) == (KIND_DOWN | KIND_NODES_ONLY);
+}
+
+bool fault_takes_part(const struct faults *fs, const struct node *n, const struct fault_kind *k)
+{
+	if (is_exempt(n, k) || auto_node_is_spared(fs->s, n, restarts(k)))
+		return false;
+	if (!n->index)
+		return fs->cfg->driver;
+	for (char **x = fs->cfg->exempt; x && *x; x++)
+		if (!strcmp(*x, n->name))
+			return false;
+	return true;
+}
+
+unsigned fault_nodes_up(const struct faults *fs, const struct fault_kind *k, struct node **out, unsigned max, bool driver)
+{
+	struct sim *s = fs->s;
+	unsigned n = 0;
+
+	for (unsigned i = driver ? 0 : 1; i < s->nnodes && n < max; i++)
+		if (s->nodes[i]->up && fault_takes_part(fs, s->nodes[i], k))
+			out[n++] = s->nodes[i];
+	return n;
+}
+
+bool fault_choose_node(struct faults *fs, struct fault *f, struct rng *r)
+{
+	struct node **v;
+	unsigned n;
+
+	if (fault_spec_text(&f->spec, "node"))
+		return true;
+	v = xnewn(struct node *, fs->s->nnodes);
+	n = fault_nodes_up(fs, f->spec.kind, v, fs->s->nnodes, !(f->spec.kind->flags & KIND_NODES_ONLY));
+	if (n)
+		fault_set_nodes(f, "node", &v[rng_below(r, n)], 1);
+	free(v);
+	return n;
+}
+
+static bool has(const struct fault *f, const char *setting)
+{
+	return fault_param_index(f->spec.kind, setting, strlen(setting)) >= 0;
+}
+
+const char *fault_whom(const struct fault *f)
+{
+	if (has(f, "node"))
+		return "node";
+	if (has(f, "from"))
+		return "nodes"; /* its links */
+	return has(f, "groups") && fault_spec_number(&f->spec, "spec") == PARTITION_ISOLATE ? "groups" : NULL;
+}
+
+void fault_about_caller(struct fault *f)
+{
+	static const char *const links[] = {"from", "to", "nodes", "groups"};
+	const char *whom = fault_whom(f);
+	bool said = whom && fault_spec_text(&f->spec, whom);
+
+	for (size_t i = 0; i < ARRAY_LEN(links) && !has(f, "node"); i++)
+		said |= has(f, links[i]) && fault_spec_text(&f->spec, links[i]);
+	if (!whom || (said && !f->of_caller))
+		return;
+	fault_set_nodes(f, whom, &f->node, 1);
+	f->of_caller = true;
+}
+
+void fault_shuffle(struct rng *r, struct node **v, unsigned n)
+{
+	for (unsigned i = n; i > 1; i--) {
+		unsigned j = (unsigned)rng_below(r, i);
+		struct node *t = v[i - 1];
+		v[i - 1] = v[j];
+		v[j] = t;
+	}
+}
+
+void fault_set_nodes(struct fault *f, const char *param, struct node *const *v, unsigned n)
+{
+	struct fault_value *val = fault_spec_value(&f->spec, param);
+	struct buf b = {0};
+
+	for (unsigned i = 0; i < n; i++)
+		buf_addf(&b, "%s%s", i ? "+" : "", v[i]->name);
+	fault_value_clear(val);
+	val->set = n > 0;
+	val->text = b.data;
+}
+
+unsigned fault_parse_nodes(const struct faults *fs, const char *text, struct node **out, unsigned max)
+{
+	unsigned n = 0;
+
+	while (*text && n < max) {
+		size_t len = strcspn(text, "+|");
+		for (unsigned i = 0; i < fs->s->nnodes; i++) {
+			struct node *nd = fs->s->nodes[i];
+			if (strlen(nd->name) == len && !strncmp(nd->name, text, len))
+				out[n++] = nd;
+		}
+		if (text[len] != '+')
+			break;
+		text += len + 1;
+	}
+	return n;
+}
+
+bool fault_is_active(const struct faults *fs, const char *kind, const struct node *n)
+{
+	list_each(f, &fs->all, struct fault, link)
+		if (f->state == FAULT_ACTIVE && f->node == n && !strcmp(f->spec.kind->name, kind))
+			return true;
+	return false;
+}

@@ -1,0 +1,260 @@
+#include "tracer/net/hosts.h"
+
+#include "base/buf.h"
+#include "base/mem.h"
+#include "netsim/machine.h"
+#include "tracer/guest/guest_files.h"
+#include "tracer/core/sim.h"
+#include "tracer/vfs/vfs.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <unistd.h>
+
+#define HOSTS "/etc/hosts"
+#define RESOLV "/etc/resolv.conf"
+#define BLOCK_BEGIN "# nodes of the simulation\n"
+#define BLOCK_END "# end of nodes\n"
+
+/* ---- as written ---- */
+
+static int parse_one(const char *text, struct ip *out, struct err *e)
+{
+	uint8_t v4[4];
+
+	if (inet_pton(AF_INET, text, v4) == 1)
+		*out = ip4((uint32_t)v4[0] << 24 | (uint32_t)v4[1] << 16 | (uint32_t)v4[2] << 8 | v4[3]);
+	else if (inet_pton(AF_INET6, text, out->b) != 1)
+		return err_set(e, 0, "'%s' is no address; write one like 10.0.0.1 or fd00::1", text);
+	if (!machine_may_have(out))
+		return err_set(e, 0, "'%s' cannot be a machine's own address; write one like 10.0.0.1 or fd00::1", text);
+	return 0;
+}
+
+int host_ips_parse(const char *text, struct ip out[HOST_IPS_MAX], struct err *e)
+{
+	char one[64];
+	int n = 0;
+
+	for (;;) {
+		size_t len = strcspn(text, ",");
+		if (n == HOST_IPS_MAX || (n && !text[len] && len == 0))
+			return err_set(e, 0, "at most one address of IPv4 and one of IPv6; write for example 10.0.0.1,fd00::1");
+		snprintf(one, sizeof one, "%.*s", (int)MIN(len, sizeof one - 1), text);
+		if (parse_one(one, &out[n++], e) < 0)
+			return -1;
+		if (!text[len])
+			break;
+		text += len + 1;
+	}
+	if (n == 2 && ip_is_v4(&out[0]) == ip_is_v4(&out[1]))
+		return err_set(e, 0, "two addresses of one family; write for example 10.0.0.1,fd00::1");
+	return n;
+}
+
+/* ---- files of the view ---- */
+
+static void read_all(const char *path, struct buf *out)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	ssize_t n = 1;
+
+	while (fd >= 0 && n > 0) {
+		n = read(fd, buf_reserve(out, 4096), 4096);
+		out->len += n > 0 ? (size_t)n : 0;
+	}
+	if (fd >= 0)
+		close(fd);
+	buf_addc(out, 0);
+	out->len--;
+}
+
+static bool write_all(struct sim *s, const char *path, const char *text, size_t len)
+{
+	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	bool ok = fd >= 0 && write(fd, text, len) == (ssize_t)len;
+
+	if (ok)
+		vfs_touch_fd(s, fd, TOUCH_MTIME | TOUCH_CTIME);
+	if (fd >= 0)
+		close(fd);
+	return ok;
+}
+
+/* In place where that is allowed. Where it is not (a container's own mount, a file of another user) a file of the view's /dev
+ * is put over it. */
+static bool replace(struct sim *s, const char *path, const char *text, size_t len)
+{
+	char *own = xasprintf(SIMRUN_DEV "/%s", strrchr(path, '/') + 1);
+	bool ok = write_all(s, path, text, len) ||
+		  (write_all(s, own, text, len) && !mount(own, path, NULL, MS_BIND, NULL));
+
+	free(own);
+	return ok;
+}
+
+static void add_line(struct buf *out, const struct ip *ip, const char *name)
+{
+	char text[INET6_ADDRSTRLEN];
+
+	inet_ntop(ip_is_v4(ip) ? AF_INET : AF_INET6, ip_is_v4(ip) ? ip->b + 12 : ip->b, text, sizeof text);
+	buf_addf(out, "%s\t%s\n", text, name);
+}
+
+/* The machine of a node that was given an address, for this node or by one of its name before. */
+static struct machine *own_machine(struct sim *s, const struct node *n)
+{
+	list_each(m, &s->net->machines, struct machine, in_net)
+		if (m != s->net->shared && !strcmp(m->name, n->name))
+			return m;
+	return NULL;
+}
+
+/* Nodes without an address have names of their own all the same, and programs look up what uname says (Java's getLocalHost). */
+static void add_nodes(struct sim *s, struct buf *out)
+{
+	const struct ip loopback = ip4(INADDR_LOOPBACK);
+	const struct machine *m = s->net->shared;
+
+	add_line(out, &loopback, "localhost"); /* first: servers ask for the name of 127.0.0.1, and trust this one */
+	for (unsigned i = 0; i < s->nnodes; i++) {
+		const struct node *n = s->nodes[i];
+		if (n->machine || own_machine(s, n) || n->hostname != n->name || (!i && m->has[true]) || strpbrk(n->name, " \t\n#"))
+			continue;
+		add_line(out, m->has[true] ? &m->ip[true] : &loopback, n->name);
+	}
+}
+
+/* A line of the host's. localhost has its address from our own lines already, and resolvers would give it twice. */
+static void add_old_line(struct buf *out, const char *line, size_t len)
+{
+	static const char address[] = "127.0.0.1", blank[] = " \t";
+	size_t at = sizeof address - 1, from = out->len;
+	bool names = false;
+
+	if (len <= at || memcmp(line, address, at) || !strchr(blank, line[at])) {
+		buf_add(out, line, len);
+		return;
+	}
+	buf_adds(out, address);
+	while (at < len && line[at] != '\n' && line[at] != '#') {
+		size_t gap = strspn(line + at, blank), word = strcspn(line + at + gap, " \t\n#");
+		if (word != strlen("localhost") || memcmp(line + at + gap, "localhost", word)) {
+			buf_add(out, line + at, gap + word);
+			names |= word > 0;
+		}
+		at += gap + word;
+	}
+	buf_add(out, line + at, len - at);
+	if (!names)
+		out->len = from;
+}
+
+static void add_old(struct buf *out, const char *text, size_t len)
+{
+	while (len) {
+		const char *end = memchr(text, '\n', len);
+		size_t n = end ? (size_t)(end - text) + 1 : len;
+		add_old_line(out, text, n);
+		text += n;
+		len -= n;
+	}
+}
+
+static void write_hosts(struct sim *s)
+{
+	static const char resolv[] = "# No name server can be reached: names are in " HOSTS ".\n";
+	struct buf old = {0}, text = {0};
+	char *begin, *end;
+
+	read_all(HOSTS, &old);
+	/* First, so that nothing of the host's hides them. What guests have written besides stays. */
+	buf_adds(&text, BLOCK_BEGIN);
+	list_each(m, &s->net->machines, struct machine, in_net)
+		for (int v4 = 1; v4 >= 0; v4--)
+			if (m->has[v4])
+				add_line(&text, &m->ip[v4], m->name);
+	add_nodes(s, &text);
+	buf_adds(&text, BLOCK_END);
+	begin = strstr(old.data, BLOCK_BEGIN);
+	end = begin ? strstr(begin, BLOCK_END) : NULL;
+	if (end) {
+		end += strlen(BLOCK_END);
+		add_old(&text, old.data, (size_t)(begin - old.data));
+		add_old(&text, end, strlen(end));
+	} else {
+		add_old(&text, old.data, strlen(old.data));
+	}
+	if (!replace(s, HOSTS, text.data, text.len))
+		sim_warn(s, "%s cannot be written: names of nodes are not found", HOSTS);
+	if (!s->resolv_written && !replace(s, RESOLV, resolv, sizeof resolv - 1))
+		sim_warn(s, "%s cannot be written: programs may wait for a name server", RESOLV);
+	s->resolv_written = true;
+	buf_clear(&old);
+	buf_clear(&text);
+}
+
+/* ---- nodes ---- */
+
+/* The machine that has these addresses from now on, NULL after an error. */
+static struct machine *give(struct sim *s, const char *name, const char *ips)
+{
+	struct machine *m = machine_get(s->net, name);
+	struct ip ip[HOST_IPS_MAX];
+	bool changed, any = false;
+	struct err e = {0};
+	int n = host_ips_parse(ips, ip, &e);
+
+	if (n < 0) {
+		sim_verdict(s, CLASS_HARNESS, "node %s: %s", name, e.msg);
+		return NULL;
+	}
+	for (int i = 0; i < n; i++) {
+		struct machine *other = machine_at(s->net, &ip[i]);
+		bool v4 = ip_is_v4(&ip[i]);
+		if (other == m)
+			continue;
+		if (other && other != s->net->shared) {
+			sim_warn(s, "node %s was given the address of %s: it runs on the same machine", name, other->name);
+			return other;
+		}
+		if (m->has[v4]) {
+			sim_warn(s, "node %s was given another address than before: it has the new one", name);
+		}
+		if (machine_set_ip(s->net, m, &ip[i], &changed) < 0)
+			BUG("address of %s", name);
+		any = true;
+	}
+	if (any)
+		write_hosts(s);
+	return m;
+}
+
+void hosts_begin(struct sim *s)
+{
+	write_hosts(s);
+}
+
+void hosts_give(struct sim *s, const char *name, const char *ips)
+{
+	give(s, name, ips);
+}
+
+void hosts_node(struct sim *s, struct node *n, const char *ips)
+{
+	struct machine *m = ips && *ips ? give(s, n->name, ips) : own_machine(s, n);
+
+	if (!m || m == s->net->shared) {
+		if (!n->incarnation && n->hostname == n->name)
+			write_hosts(s);
+		return;
+	}
+	n->machine = m;
+	if (!m->node || !strcmp(m->name, n->name))
+		m->node = n;
+}

@@ -1,0 +1,100 @@
+#include "tracer/net/report_links.h"
+
+#include "base/mem.h"
+#include "netsim/path.h"
+#include "tracer/core/sim.h"
+
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { LINES_MAX = 10 };
+
+/* Members of the object, and how they are said. */
+static const struct count {
+	const char *name, *said;
+	size_t at; /* in struct link */
+} counts[] = {
+	{"lost", "lost", offsetof(struct link, lost)},
+	{"duplicated", "doubled", offsetof(struct link, duplicated)},
+	{"reordered", "held back", offsetof(struct link, reordered)},
+	{"overflowed", "without room in its queue", offsetof(struct link, overflowed)},
+};
+
+static void add_link(const struct link *l, void *ctx)
+{
+	json_t *j = json_pack("{s:s, s:s, s:I}", "from", l->from, "to", l->to, "packets", (json_int_t)l->packets);
+	char *text;
+
+	for (size_t i = 0; i < ARRAY_LEN(counts); i++) {
+		uint64_t v;
+		memcpy(&v, (const char *)l + counts[i].at, sizeof v);
+		json_object_set_new(j, counts[i].name, json_integer((json_int_t)v));
+	}
+	text = json_dumps(j, JSON_COMPACT);
+	buf_addf(ctx, "%s\n", text);
+	free(text);
+	json_decref(j);
+}
+
+void links_summary(struct sim *s, struct buf *out)
+{
+	net_each_worn_link(s->net, add_link, out);
+}
+
+static bool somebody(const struct sim *s, const char *pattern)
+{
+	for (unsigned i = 0; i < s->nnodes; i++)
+		if (path_names(pattern, s->nodes[i]))
+			return true;
+	return false;
+}
+
+void links_of_nobody(struct sim *s, struct buf *warnings)
+{
+	const struct path_rule *r = s->net->rules;
+
+	for (size_t i = 0; i < 2 * s->net->nrules; i++) {
+		const char *name = i % 2 ? r[i / 2].to : r[i / 2].from;
+		size_t before = 0;
+		/* "between" makes two rules. */
+		while (before < i && strcmp(name, before % 2 ? r[before / 2].to : r[before / 2].from))
+			before++;
+		if (before == i && !somebody(s, name))
+			buf_addf(warnings, "network: there was no node '%s'\n", name);
+	}
+}
+
+static void print_link(FILE *out, const json_t *j)
+{
+	const char *comma = "";
+
+	fprintf(out, "link %s > %s: of %" JSON_INTEGER_FORMAT " packets ", json_string_value(json_object_get(j, "from")),
+		json_string_value(json_object_get(j, "to")), json_integer_value(json_object_get(j, "packets")));
+	for (size_t i = 0; i < ARRAY_LEN(counts); i++) {
+		json_int_t v = json_integer_value(json_object_get(j, counts[i].name));
+		if (!v)
+			continue;
+		fprintf(out, "%s%" JSON_INTEGER_FORMAT " %s", comma, v, counts[i].said);
+		comma = ", ";
+	}
+	fputc('\n', out);
+}
+
+void report_links(FILE *out, const struct buf *links)
+{
+	unsigned lines = 0, more = 0;
+
+	for (const char *s = links->data, *nl; links->len && s && (nl = memchr(s, '\n', (size_t)(links->data + links->len - s)));
+	     s = nl + 1) {
+		json_t *j = lines < LINES_MAX ? json_loadb(s, (size_t)(nl - s), 0, NULL) : NULL;
+		if (j)
+			print_link(out, j);
+		more += !j;
+		lines++;
+		json_decref(j);
+	}
+	if (more)
+		fprintf(out, "  … and %u links more: \"links\" with -json\n", more);
+}

@@ -1,0 +1,275 @@
+#include "tracer/patch/hwrand.h"
+
+#include "base/mem.h"
+#include "tracer/patch/edges.h"
+#include "tracer/core/gmem.h"
+#include "tracer/patch/insn.h"
+#include "tracer/core/maps.h"
+#include "binary/memo.h"
+#include "tracer/process/node.h"
+#include "tracer/core/sim.h"
+#include "tracer/guest/vdso.h"
+#include "tracer/guest/vdso_image.h"
+#include "tracer/vfs/vfs.h"
+
+#include <cpuid.h>
+#include <elf.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/user.h>
+#include <unistd.h>
+
+/* ---- which places: once per file and command ---- */
+
+static struct hwrand_sites *scan_fd(struct sim *s, int fd, const struct stat *st)
+{
+	struct hwrand_sites *sites = xnew(struct hwrand_sites);
+	void *p = st->st_size ? mmap(NULL, (size_t)st->st_size, PROT_READ, MAP_PRIVATE, fd, 0) : MAP_FAILED;
+	struct memo_key key = {.kind = MEMO_PATCHES};
+	char path[PATH_MAX];
+	const void *known;
+	size_t len;
+
+	if (p == MAP_FAILED)
+		return sites;
+	key.of = vfs_fd_path(s, fd, path) > 0 ? memo_digest_file(path, st, p, (size_t)st->st_size) : memo_digest(p, (size_t)st->st_size);
+	known = memo_get(&key, &len);
+	if (known) {
+		sites->at = len ? xmemdup(known, len) : NULL;
+		sites->n = len / sizeof *sites->at;
+	} else {
+		hwrand_scan(p, (size_t)st->st_size, sites);
+		edges_scan(p, (size_t)st->st_size, sites);
+		memo_put(&key, sites->at, sites->n * sizeof *sites->at);
+	}
+	munmap(p, (size_t)st->st_size);
+	return sites;
+}
+
+static const struct hwrand_sites *sites_of(struct sim *s, int fd)
+{
+	struct hwrand_sites *sites;
+	struct stat st;
+	uint64_t key;
+
+	if (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
+		return NULL;
+	/* A file that the run itself writes may change under the same inode: its size and time are part of the key. */
+	key = (uint64_t)st.st_ino ^ (uint64_t)st.st_dev << 40 ^ (uint64_t)st.st_size << 20 ^ (uint64_t)st.st_mtim.tv_nsec ^
+	      (uint64_t)st.st_mtim.tv_sec << 13;
+	sites = map_get(&s->hwrand_files, key);
+	if (!sites) {
+		sites = scan_fd(s, fd, &st);
+		map_put(&s->hwrand_files, key, sites);
+	}
+	return sites;
+}
+
+/* ---- patches ---- */
+
+void hwrand_patches_copy(struct hwrand_patches *to, const struct hwrand_patches *from)
+{
+	to->n = from->n;
+	to->at = from->n ? xmemdup(from->at, from->n * sizeof *from->at) : NULL;
+}
+
+void hwrand_patches_clear(struct hwrand_patches *p)
+{
+	free(p->at);
+	*p = (struct hwrand_patches){0};
+}
+
+enum hwrand_kind hwrand_kind_at(const struct hwrand_patches *p, uint64_t at)
+{
+	for (size_t i = 0; i < p->n; i++)
+		if (p->at[i].off == at)
+			return p->at[i].kind;
+	return HW_NONE;
+}
+
+static void patch(struct sim *s, struct task *t, int mem, uint64_t at, enum hwrand_kind kind)
+{
+	struct hwrand_patches *p = &proc_host(t->thread->proc)->hwrand;
+	const unsigned char ud2[2] = {0x0f, 0x0b};
+
+	if (gm_poke_fd(mem, at, ud2, sizeof ud2)) {
+		sim_warn(s, "an instruction that reads the hardware could not be replaced");
+		return;
+	}
+	for (size_t i = 0; i < p->n; i++)
+		if (p->at[i].off == at) { /* of a file that was unmapped since, perhaps */
+			p->at[i].kind = kind;
+			return;
+		}
+	p->at = xrealloc(p->at, (p->n + 1) * sizeof *p->at);
+	p->at[p->n++] = (struct hwrand_site){at, kind};
+}
+
+/* A call of our function, which is as long as the instruction; from code too far away it stays. */
+static void divert(struct sim *s, struct task *t, int mem, uint64_t at, const char *function)
+{
+	int64_t way = (int64_t)(proc_host(t->thread->proc)->vdso + vdso_image_symbol(function) - (at + 5));
+	unsigned char call[5] = {0xe8};
+
+	if (way != (int32_t)way)
+		return;
+	memcpy(call + 1, &(int32_t){(int32_t)way}, 4);
+	if (gm_poke_fd(mem, at, call, sizeof call))
+		sim_warn(s, "an XSAVE of the dynamic linker could not be replaced");
+}
+
+/* A jump to ours, from anywhere. A function may change rax. */
+static void replace(struct sim *s, struct task *t, int mem, uint64_t at, const char *function)
+{
+	uint64_t to = proc_host(t->thread->proc)->vdso + vdso_image_symbol(function);
+	unsigned char jump[EDGES_JUMP] = {0x48, 0xb8, [10] = 0xff, 0xe0}; /* movabs to, %rax; jmp *%rax */
+
+	memcpy(jump + 2, &to, sizeof to);
+	if (gm_poke_fd(mem, at, jump, sizeof jump))
+		sim_warn(s, "a function that counts edges could not be replaced");
+}
+
+/* Only in the process's interpreter, mapped from `base` on, and if nobody has asked for its statistics. Where it stays, it traps. */
+static void drop_stopwatch(const struct task *t, int mem, uint64_t at, uint64_t base)
+{
+	const struct hostproc *h = proc_host(t->thread->proc);
+	const unsigned char nop[2] = {0x66, 0x90};
+
+	if (base == hostproc_aux(h, AT_BASE) && !launch_env(h->launch, "LD_DEBUG"))
+		gm_poke_fd(mem, at, nop, sizeof nop);
+}
+
+void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
+{
+	const struct hwrand_sites *sites = sites_of(s, host_fd);
+	int mem;
+
+	if (!sites || !sites->n)
+		return;
+	mem = gm_poke_open(t->tid, s->host_proc);
+	for (size_t i = 0; i < sites->n; i++) {
+		const struct hwrand_site *site = sites->at + i;
+		uint64_t at = addr + (site->off - off);
+		if (site->off < off || site->off >= off + len)
+			continue;
+		if (site->kind == HW_TRAPS || site->kind == HW_CPUID || site->kind == HW_PAUSE)
+			patch(s, t, mem, at, site->kind);
+		else if (site->kind == HW_EDGE || site->kind == HW_EDGES)
+			replace(s, t, mem, at, site->kind == HW_EDGE ? "__simrun_edge" : "__simrun_edges");
+		else if (site->kind == HW_STOPWATCH)
+			drop_stopwatch(t, mem, at, addr - off);
+		else if (site->off + 5 <= off + len)
+			divert(s, t, mem, at, site->kind == HW_XSAVE ? "__simrun_xsave" : "__simrun_xsavec");
+	}
+	if (mem >= 0)
+		close(mem);
+}
+
+void hwrand_xsave_layout(uint64_t *parts, uint64_t *size)
+{
+	unsigned a, b, c, d, lo, hi;
+
+	*parts = 0;
+	*size = 576; /* the legacy region and the header */
+	if (!__get_cpuid(1, &a, &b, &c, &d) || !(c & bit_OSXSAVE))
+		return;
+	__asm__("xgetbv" : "=a"(lo), "=d"(hi) : "c"(0));
+	*parts = lo & XSAVE_PARTS;
+	for (unsigned i = 2; i < 8; i++) {
+		if (!(*parts & 1u << i) || !__get_cpuid_count(13, i, &a, &b, &c, &d))
+			continue;
+		if (c & 2)
+			*size = (*size + 63) & ~63ull;
+		*size += a;
+	}
+}
+
+/* The executable mappings of files that stand right after exec: the program and its interpreter. */
+void hwrand_exec(struct sim *s, struct task *t)
+{
+	struct maps it;
+	int fd;
+
+	hwrand_patches_clear(&proc_host(t->thread->proc)->hwrand);
+	proc_host(t->thread->proc)->tsc = (struct tsc_sites){0};
+	maps_open(&it, s->host_proc, t->tid);
+	while (maps_next(&it)) {
+		if (it.m.perm[2] != 'x' || it.m.path[0] != '/')
+			continue;
+		fd = open(it.m.path, O_RDONLY | O_CLOEXEC);
+		if (fd < 0)
+			continue;
+		hwrand_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
+		count_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
+		close(fd);
+	}
+	maps_close(&it);
+}
+
+/* ---- the trap ---- */
+
+/* What this processor says, but for the number of the CPU (Intel SDM, volume 2, CPUID). */
+static void emulate_cpuid(struct sim *s, struct user_regs_struct *r)
+{
+	const unsigned leaf = (unsigned)r->rax, cpu = (unsigned)s->page->cpu;
+	unsigned a, b, c, d;
+
+	__cpuid_count(leaf, (unsigned)r->rcx, a, b, c, d);
+	if (leaf == 1)
+		b = (b & 0xffffff) | cpu << 24;
+	r->rax = a;
+	r->rbx = b;
+	r->rcx = c;
+	r->rdx = d;
+	r->rip += 2;
+}
+
+bool hwrand_emulate(struct sim *s, struct task *t, struct user_regs_struct *r)
+{
+	enum { CF = 1, PF = 4, AF = 0x10, ZF = 0x40, SF = 0x80, OF = 0x800 };
+	const struct hwrand_patches *p = &proc_host(t->thread->proc)->hwrand;
+	unsigned char b[6] = {0};
+	unsigned i = 0, rex = 0;
+	bool word = false, cpu = false;
+	uint64_t v;
+
+	if (!p->n)
+		return false;
+	if (hwrand_kind_at(p, r->rip) == HW_CPUID) {
+		emulate_cpuid(s, r);
+		return true;
+	}
+	if (gm_read_some(t->tid, b, r->rip, sizeof b) < 3)
+		return false;
+	for (; b[i] == 0x66 || b[i] == 0xf3; i++) {
+		word |= b[i] == 0x66;
+		cpu |= b[i] == 0xf3;
+		if (i == 2)
+			return false;
+	}
+	if ((b[i] & 0xf0) == 0x40)
+		rex = b[i++];
+	if (b[i] != 0x0f || b[i + 1] != 0x0b || b[i + 2] < 0xf0 || hwrand_kind_at(p, r->rip + i) != HW_TRAPS)
+		return false;
+	unsigned long long *to = insn_reg(r, (b[i + 2] & 7u) | (rex & 1u) << 3);
+	if (cpu) { /* RDPID changes no flag */
+		*to = (uint64_t)s->page->cpu;
+		r->rip += i + 3;
+		return true;
+	}
+	v = rng_u64(&sim_node_of(s, t->thread->proc)->rng);
+	if (rex & 8)
+		*to = v;
+	else if (word)
+		*to = (*to & ~0xffffull) | (v & 0xffff);
+	else
+		*to = v & 0xffffffff;
+	r->eflags = (r->eflags & ~(unsigned long long)(PF | AF | ZF | SF | OF)) | CF; /* a value was there */
+	r->rip += i + 3;
+	return true;
+}

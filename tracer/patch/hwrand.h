@@ -1,0 +1,64 @@
+/*
+ * Instructions that tell of the host and that no setting makes trap. In code that is mapped from a file each one is replaced
+ * in the guest's private copy of the page: RDRAND, RDSEED, RDPID and the CPUID that names the CPU (leaf 1) by an undefined
+ * instruction of the same length, served when it traps from the node's stream, or with the CPU that the thread is shown on; XSAVE
+ * and XSAVEC of the dynamic linker by a call of a function of our vDSO (tracer/guest/vdso/vdso.c).
+ *
+ * A search for their bytes finds them in the middle of other instructions too (40 times in libLLVM, one of them real), so a
+ * hit counts only if decoding from the start of the function that .eh_frame_hdr gives arrives exactly at it. Hits that
+ * cannot be confirmed are left alone.
+ *
+ * glibc's dynamic linker, known by those XSAVEs, times its own work with RDTSC in every process and shows the result only with
+ * LD_DEBUG=statistics (rtld_timer_start() in elf/rtld.c; ld.so(8)). Its eight traps were a tenth of what a short process costs, so without
+ * that variable they are replaced by NOPs.
+ *
+ * On the same way the PAUSEs of loops that only pause are made to trap: pause.h. And the functions that count edges are replaced: edges.h.
+ */
+#ifndef TRACER_HWRAND_H
+#define TRACER_HWRAND_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct sim;
+struct task;
+struct hostproc;
+struct user_regs_struct;
+
+enum hwrand_kind { HW_NONE, HW_TRAPS, HW_CPUID, HW_PAUSE, HW_XSAVE, HW_XSAVEC, HW_STOPWATCH, HW_EDGE, HW_EDGES };
+
+/* The places in one file, as offsets of their 0f (of a PAUSE, its f3), sorted; then the linker's RDTSCs, and functions. */
+struct hwrand_sites {
+	struct hwrand_site {
+		uint64_t off;
+		enum hwrand_kind kind;
+	} *at;
+	size_t n;
+	size_t unconfirmed;
+};
+
+/* Scans an ELF file of `size` bytes. Pure. */
+void hwrand_scan(const unsigned char *elf, size_t size, struct hwrand_sites *out);
+void hwrand_sites_free(struct hwrand_sites *s);
+
+/* `len` bytes of the file behind host_fd from `off` on have been mapped at addr, executable and private. In a stop. */
+void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr);
+/* The program that exec has mapped. In a stop. */
+void hwrand_exec(struct sim *s, struct task *t);
+/* The thread trapped at r->rip: emulates when one of ours stands there (r is changed, not yet set). */
+bool hwrand_emulate(struct sim *s, struct task *t, struct user_regs_struct *r);
+
+/* For the clock page: of XSAVE_PARTS those that this processor has, and their size in compacted format (Intel SDM, volume 1, 13.4). */
+void hwrand_xsave_layout(uint64_t *parts, uint64_t *size);
+
+/* What hostproc carries: the places that were patched. */
+struct hwrand_patches {
+	struct hwrand_site *at; /* off: the address of the 0f 0b bytes */
+	size_t n;
+};
+enum hwrand_kind hwrand_kind_at(const struct hwrand_patches *p, uint64_t at);
+void hwrand_patches_copy(struct hwrand_patches *to, const struct hwrand_patches *from);
+void hwrand_patches_clear(struct hwrand_patches *p);
+
+#endif

@@ -1,0 +1,188 @@
+#include "tracer/patch/tsc.h"
+
+#include "base/mem.h"
+#include "tracer/patch/detour.h"
+#include "binary/functions.h"
+#include "tracer/core/gmem.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/core/sim.h"
+#include "tracer/process/trap.h"
+#include "tracer/guest/vdso_image.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* The simulated TSC runs at 2 GHz from boot; tracer/guest/vdso/vdso.c knows it, too. */
+enum { TSC_PER_NS = 2 };
+enum { OFTEN = 32, SHORT = 2, JMP = 5, RED_ZONE = 128 };
+enum { CALLED = 11 }; /* where the vDSO's function returns to, in the stub */
+
+/* ---- what is replaced ---- */
+
+/* The first padding from *from on, of JMP bytes and within reach of a short jump at `at`: addresses of the process. */
+static bool find_padding(const struct functions *f, const struct gm_mapping *m, uint64_t at, uint64_t from, uint64_t *lo, uint64_t *hi)
+{
+	const uint64_t off = m->off + (at - m->lo);
+
+	for (unsigned i = 0; i < f->eh->e_phnum; i++) {
+		const Elf64_Phdr *p = f->ph + i;
+		uint64_t shift;
+		if (!functions_code(f, p) || off < p->p_offset || off - p->p_offset >= p->p_filesz)
+			continue;
+		shift = at - (p->p_vaddr + (off - p->p_offset));
+		if (!functions_padding(f, p, from - shift, at - shift + SHORT + 128, JMP, lo, hi))
+			return false;
+		*lo += shift;
+		*hi += shift;
+		return true;
+	}
+	return false;
+}
+
+/* A place for a jump, where no jump of ours is yet; 0: none. */
+static uint64_t find_island(const struct task *t, const struct functions *f, const struct gm_mapping *m, uint64_t at)
+{
+	uint64_t lo, hi;
+
+	for (uint64_t from = at + SHORT - 128; find_padding(f, m, at, from, &lo, &hi); from = hi)
+		for (; lo + JMP <= hi; lo += JMP) {
+			unsigned char there;
+			if (!gm_read(t->tid, &there, lo, 1) && there != 0xe9)
+				return lo;
+		}
+	return 0;
+}
+
+static uint64_t island_for(const struct task *t, uint64_t at, const struct gm_mapping *m)
+{
+	int fd = open(m->file, O_RDONLY | O_CLOEXEC);
+	uint64_t island = 0;
+	void *p = MAP_FAILED;
+	struct functions f;
+	struct stat st;
+
+	if (fd >= 0 && fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && st.st_size)
+		p = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
+	if (fd >= 0)
+		close(fd);
+	if (p == MAP_FAILED)
+		return 0;
+	if (functions_open(&f, p, (size_t)st.st_size))
+		island = find_island(t, &f, m, at);
+	munmap(p, (size_t)st.st_size);
+	return island;
+}
+
+/* Out of the red zone, a call of the vDSO's function, and back. */
+static void make_stub(unsigned char stub[STUB_SIZE], uint64_t at, uint64_t function, uint64_t back)
+{
+	static const unsigned char code[] = {
+		0x48, 0x8d, 0x64, 0x24, 0x80,          /* lea -0x80(%rsp), %rsp */
+		0xff, 0x15, 13, 0, 0, 0,               /* call *function */
+		0x48, 0x8d, 0xa4, 0x24, 0x80, 0, 0, 0, /* lea 0x80(%rsp), %rsp */
+		0xe9, 0, 0, 0, 0,                      /* jmp back */
+	};
+	const int32_t way = (int32_t)(back - (at + sizeof code));
+
+	memset(stub, 0xcc, STUB_SIZE);
+	memcpy(stub, code, sizeof code);
+	memcpy(stub + sizeof code - sizeof way, &way, sizeof way);
+	memcpy(stub + sizeof code, &function, sizeof function);
+}
+
+static void replace(struct sim *s, struct task *t, struct tsc_site *x, unsigned len)
+{
+	const uint64_t function = vdso_image_symbol(len == SHORT ? "__simrun_tsc" : "__simrun_tscp");
+	unsigned char stub[STUB_SIZE], far[JMP] = {0xe9}, near[3] = {0xeb, 0, 0x90};
+	struct gm_mapping m;
+	uint64_t island, room;
+
+	/* What shares the memory, as a child of vfork does, has tables of its own. */
+	if (t->thread->proc->mm->refs > 1 || !gm_mapping_at(s, t->tid, x->at, &m) || m.file[0] != '/' ||
+	    !(island = island_for(t, x->at, &m)) || !(room = detour_room(s, t, x->at)))
+		return;
+	make_stub(stub, room, proc_host(t->thread->proc)->vdso + function, x->at + len);
+	memcpy(far + 1, &(int32_t){(int32_t)(room - (island + JMP))}, 4);
+	near[1] = (unsigned char)(island - (x->at + SHORT));
+	if (!gm_poke(t->tid, s->host_proc, room, stub, sizeof stub) && !gm_poke(t->tid, s->host_proc, island, far, sizeof far) &&
+	    !gm_poke(t->tid, s->host_proc, x->at, near, len))
+		x->stub = room;
+}
+
+static void passed(struct sim *s, struct task *t, uint64_t at, unsigned len)
+{
+	struct tsc_sites *ts = &proc_host(t->thread->proc)->tsc;
+	unsigned i = 0;
+
+	while (i < ts->n && ts->v[i].at != at)
+		i++;
+	if (i == TSC_SITES)
+		return;
+	if (i == ts->n)
+		ts->v[ts->n++] = (struct tsc_site){.at = at};
+	if (ts->v[i].stub) /* other code is there now */
+		ts->v[i] = (struct tsc_site){.at = at};
+	if (++ts->v[i].traps == OFTEN)
+		replace(s, t, &ts->v[i], len);
+}
+
+/* ---- the trap ---- */
+
+/*
+ * The vDSO's function has trapped, since it may not read on: the thread is put behind the place that it was called for. Signal
+ * handlers see an ordinary place, from which the stack can be unwound.
+ */
+static bool leave_function(const struct task *t, struct user_regs_struct *r, unsigned len)
+{
+	const struct tsc_sites *ts = &proc_host(t->thread->proc)->tsc;
+	uint64_t back;
+
+	if (r->rip - proc_host(t->thread->proc)->vdso >= vdso_image_size() || gm_read(t->tid, &back, r->rsp, sizeof back))
+		return false;
+	for (unsigned i = 0; i < ts->n; i++) {
+		if (!ts->v[i].stub || ts->v[i].stub + CALLED != back)
+			continue;
+		r->rip = ts->v[i].at + len;
+		r->rsp += sizeof back + RED_ZONE;
+		return true;
+	}
+	return false;
+}
+
+/* rdtsc: 0f 31; rdtscp: 0f 01 f9. Anything else is a fault. */
+bool tsc_emulate(struct sim *s, struct task *t)
+{
+	struct user_regs_struct r;
+	unsigned char op[3] = {0};
+	uint64_t tsc, at;
+	unsigned len;
+
+	pt_getregs(t->tid, &r);
+	if (gm_read(t->tid, op, r.rip, sizeof op) && gm_read(t->tid, op, r.rip, 2))
+		return false;
+	if (op[0] == 0x0f && op[1] == 0x31)
+		len = 2;
+	else if (op[0] == 0x0f && op[1] == 0x01 && op[2] == 0xf9)
+		len = 3;
+	else
+		return false;
+	dispatch_clock_insn(s, t);
+	tsc = (uint64_t)s->kern.clock.now_ns * TSC_PER_NS;
+	r.rax = tsc & 0xffffffff;
+	r.rdx = tsc >> 32;
+	if (len == 3)
+		r.rcx = (uint64_t)s->page->cpu; /* IA32_TSC_AUX: as getcpu says */
+	at = r.rip;
+	if (leave_function(t, &r, len))
+		at = 0;
+	else
+		r.rip += len;
+	pt_setregs(t->tid, &r);
+	restore_forced(s, t, SIGSEGV);
+	if (at)
+		passed(s, t, at, len);
+	return true;
+}

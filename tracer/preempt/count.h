@@ -1,0 +1,101 @@
+/*
+ * Threads that pass a counting site (sites.h) often enough without a call give way: by detours where the instruction can be
+ * moved (detour.h), else by breakpoints of the processor, whose every hit stops the thread (about 4 µs). Sites are armed
+ * from the moment the file is mapped, in every thread, so the count depends on nothing but what the guest executes.
+ */
+#ifndef TRACER_COUNT_H
+#define TRACER_COUNT_H
+
+#include "tracer/patch/debugreg.h"
+#include "tracer/patch/detour.h"
+#include "tracer/guest/vdso.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+struct sim;
+struct task;
+
+/* What hostproc carries. */
+struct counting {
+	struct detours detours;
+	uint64_t breakpoint[DEBUG_REGS]; /* 0: free */
+	unsigned site[DEBUG_REGS];       /* that each counts */
+	unsigned gen;                    /* grows with each change of breakpoint[] */
+};
+
+/* What a task carries: of each site, since its last call. */
+struct counted {
+	struct {
+		int64_t left;   /* passes until it is looked at */
+		int64_t round;  /* as many as those were at first */
+		uint64_t passes; /* that were used up without its being proven to wait */
+		unsigned each; /* instructions from one to the next, at least; 0: not known yet */
+	} at[SITE_COUNTERS];
+	uint64_t scratch;  /* of the stub that it stands in */
+	int64_t seen;      /* the sum of `left` when it was last asked for: count_moves() */
+	unsigned turns;    /* times that it gave way */
+	bool read_clock;   /* and has read the clock before one of them */
+	unsigned armed;    /* the gen that its debug registers follow */
+	uint64_t breakpoint[DEBUG_REGS]; /* as they were then */
+	bool any;          /* some of them is set */
+};
+
+/* `len` bytes of the file behind host_fd from `off` on have been mapped at addr, private and executable. In a stop. */
+void count_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr);
+/* exec has replaced the program: nothing of the old one is left. In a stop; before count_mapped() for the new one. */
+void count_exec(struct sim *s, struct task *t);
+/* The thread is about to run: its debug registers are made to follow. False: it is in a notification, and must be stopped
+ * first. */
+bool count_arm(struct sim *s, struct task *t);
+/* Its next turn begins: it has made a call. */
+void count_reset(struct sim *s, struct task *t);
+/* The clock page carries the count of the thread that runs. */
+void count_load(struct sim *s, const struct task *t);
+void count_save(struct sim *s, struct task *t);
+/*
+ * Some site's count is used up: if the thread waits it gives way, else it goes on. *status: 0, or another stop came up.
+ *
+ * Whether it waits is decided by facts that are the same on every machine: it is proven not to come out of its loop by
+ * itself (wait_proof.h); or it has executed so many instructions without a call that every machine would have noticed
+ * (watchdog.c), by a count of passes and the instructions between two of them, looked at where the counts are used up. So a
+ * site that is known changes nothing about a thread that computes, and a run is the same whether or not real time has
+ * once led to its being known.
+ */
+void count_turn(struct sim *s, struct task *t, int *status);
+/* A SIGTRAP: true when it was one of ours. The thread goes on, is parked, or *status is another stop. */
+bool count_trap(struct sim *s, struct task *t, int *status);
+/* *passed: stepping has come to a breakpoint instead of executing the instruction. Counted; true: some count is used up. */
+bool count_step(struct sim *s, struct task *t, bool *passed);
+/*
+ * No count is used up until the release: the thread is stepped to be looked at. What it passes meanwhile counts. False: another
+ * stop came up, *status, and nothing is held.
+ */
+struct count_held {
+	int64_t left[SITE_COUNTERS];
+};
+bool count_hold(struct sim *s, struct task *t, struct count_held *h, int *status);
+/* The thread can go on, unless *status says that it was stopped otherwise, or says so now. */
+void count_release(struct sim *s, struct task *t, const struct count_held *h, int *status);
+/*
+ * True if an inspection that the watchdog started must end before the instruction at `rip`, because that is a site whose
+ * counter has to expire at an exact pass. Sites that the thread does not reach have no influence.
+ */
+bool count_ends_sample(const struct sim *s, const struct task *t, const struct count_held *h, uint64_t rip);
+/* Executes one instruction of a thread that is held; false: another stop came up, *status, as at the hit of a probe. */
+bool count_pass(struct sim *s, struct task *t, int *status);
+/* A count that was used up while the thread was stepped for another reason: it is looked at by the next pass. */
+void count_defer(struct sim *s);
+/* It has passed some site since this was last asked. */
+bool count_moves(struct sim *s, struct task *t);
+/* What the instructions between two turns of a thread that gives way again and again take natively, roughly. */
+int64_t count_turn_ns(const struct task *t);
+/* Nobody else can run, and no time is waited for: it computes. */
+bool count_alone(const struct sim *s);
+/* Others could run, or time could pass for them or for a clock that the thread reads; else giving way changes nothing. */
+bool count_matters(const struct sim *s, const struct task *t);
+/* A fault inside a stub is shown at the instruction that it stands for. */
+void count_unmask(struct sim *s, struct task *t);
+
+#endif

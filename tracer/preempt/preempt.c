@@ -1,0 +1,433 @@
+#include "tracer/preempt/preempt.h"
+
+#include "base/mem.h"
+#include "tracer/fault/fault.h"
+#include "tracer/patch/insn.h"
+#include "tracer/core/notify.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/core/sim.h"
+#include "tracer/preempt/spin.h"
+#include "tracer/process/trap.h"
+#include "tracer/guest/vdso.h"
+#include "tracer/preempt/vdso_steps.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+/*
+ * Swarm: each seed draws, between these, how often a resumption is cut short (one in 2^rarity) and how far it may go
+ * (2^reach accesses to shared memory); so some seeds look closely at what follows a call and others far behind it. The same
+ * of points: one resumption in 2^every is counted, for 2^passes of them. A budget of instructions, which grows with the
+ * number of calls, and one of passes bound the cost: a step takes 3 to 20 µs, as long as a call. So does the hit of a probe,
+ * of which a thread may have 2^hits before it gives way.
+ */
+static const struct level {
+	const char *name;
+	unsigned rarity[2], reach[2];
+	uint64_t budget;
+	unsigned every[2], passes[2], around[2];
+	int64_t budget_passes;
+	unsigned hits[2];
+	uint64_t budget_hits;
+} levels[] = {
+	[PREEMPT_OFF] = {"off", {0, 0}, {0, 0}, 0, {0, 0}, {0, 0}, {0, 0}, 0, {0, 0}, 0},
+	[PREEMPT_LIGHT] = {"light", {2, 5}, {1, 8}, 1000, {0, 3}, {0, 12}, {2, 6}, 1 << 20, {1, 6}, 500},
+	[PREEMPT_DEFAULT] = {"default", {1, 5}, {1, 10}, 2000, {0, 2}, {0, 14}, {2, 8}, 1 << 22, {1, 8}, 1000},
+	[PREEMPT_HEAVY] = {"heavy", {0, 3}, {1, 12}, 20000, {0, 2}, {2, 20}, {2, 9}, 1 << 24, {2, 10}, 10000},
+};
+
+enum {
+	HOLD_LONGEST = 14,   /* a thread is held for 2^14 times what a call costs at most */
+	POINT_REACH = 6,     /* fewer than 2^5 accesses behind a point */
+	SWITCH_STEPS = 8,    /* what it costs to stop a thread and to let it go again, in steps */
+	CALLS_PER_STEP = 16, /* a long run has more steps, at a cost that is felt as little */
+	CALLS_PER_HIT = 32,  /* and more hits of probes */
+	SPIN_LOOK = 1024,    /* instructions, of a thread that has used up the passes of the run */
+};
+
+#define UNCOUNTED (INT64_MAX / 2)
+
+bool preempt_parse(const char *name, enum preempt_level *out)
+{
+	for (size_t i = 0; i < ARRAY_LEN(levels); i++)
+		if (!strcmp(name, levels[i].name)) {
+			*out = (enum preempt_level)i;
+			return true;
+		}
+	return false;
+}
+
+const char *preempt_name(enum preempt_level l)
+{
+	return levels[l].name;
+}
+
+/* Some seeds look behind calls only, so that what is found there best is not missed for what is found elsewhere. */
+static void draw_kinds(struct preempt_drawn *d, enum preempt_level level, struct rng *r)
+{
+	enum { STEPS_ONLY, BOTH, KINDS = 4 /* the others: points only */ } kind = rng_below(r, KINDS);
+
+	d->steps = level != PREEMPT_OFF && (kind == STEPS_ONLY || kind == BOTH);
+	d->points = level != PREEMPT_OFF && kind != STEPS_ONLY;
+}
+
+/* Most seeds set probes often; some seldom, so that the budget outlasts the start of a large program. */
+static void draw_probes(struct preempt_drawn *d, const struct level *l, uint64_t seed)
+{
+	enum { SEEDS = 4 /* one of them has probes */, RAREST = 7 };
+	struct rng r;
+
+	rng_init(&r, seed, "preempt probes");
+	d->probes = l->budget_hits && !rng_below(&r, SEEDS);
+	d->probed = rng_below(&r, 2) ? 0 : (unsigned)rng_range(&r, 1, RAREST);
+	d->hits = (unsigned)rng_range(&r, l->hits[0], l->hits[1]);
+	d->budget_hits = l->budget_hits;
+	if (d->probes)
+		d->steps = d->points = d->meets = false;
+}
+
+struct preempt_drawn preempt_drawn(enum preempt_level level, uint64_t seed, struct rng *r)
+{
+	const struct level *l = &levels[level];
+	struct preempt_drawn d = {.budget = l->budget, .budget_passes = l->budget_passes};
+	struct rng of_points;
+
+	rng_init(r, seed, "preempt");
+	d.rarity = (unsigned)rng_range(r, l->rarity[0], l->rarity[1]);
+	d.reach = (unsigned)rng_range(r, l->reach[0], l->reach[1]);
+	rng_init(&of_points, seed, "preempt points");
+	draw_kinds(&d, level, &of_points);
+	d.every = (unsigned)rng_range(&of_points, l->every[0], l->every[1]);
+	d.passes = (unsigned)rng_range(&of_points, l->passes[0], l->passes[1]);
+	d.accesses = rng_below(&of_points, 3) != 0;
+	d.around = 1u << rng_range(&of_points, l->around[0], l->around[1]);
+	d.meets = d.points && rng_below(&of_points, 2);
+	draw_probes(&d, l, seed);
+	return d;
+}
+
+void preempt_init(struct sim *s)
+{
+	s->preempt = preempt_drawn(s->cfg->preempt, s->cfg->seed, &s->preempt_rng);
+}
+
+bool preempt_could_race(const struct sim *s, const struct proc *p)
+{
+	/* Who waits for the end of a vfork does not run. */
+	return p->nthreads > 1 || (p->mm->has_shared && s->shared_stores) || (p->mm->refs > 1 && !proc_host(p)->vfork_parent);
+}
+
+/*
+ * While nobody else can run, giving way changes nothing unless somebody wakes up meanwhile. Who waits for Python's lock does so
+ * every 5 ms, to ask for it. Returns how long that takes; -1: too long.
+ */
+static int64_t until_others(const struct sim *s)
+{
+	const int64_t next = vclock_next(&s->kern.clock), in = next - s->kern.clock.now_ns;
+
+	if (s->kern.sched.len || in <= 0)
+		return 0;
+	return next != VCLOCK_NEVER && in <= s->cfg->call_cost_ns << HOLD_LONGEST ? in : -1;
+}
+
+bool preempt_matters(const struct sim *s)
+{
+	return until_others(s) >= 0;
+}
+
+unsigned preempt_draw(struct sim *s, struct task *t)
+{
+	if (!s->preempt.steps || !s->preempt.budget || !preempt_could_race(s, t->thread->proc) ||
+	    rng_below(&s->preempt_rng, 1ull << s->preempt.rarity) || until_others(s) < 0)
+		return 0;
+	return 1 + (unsigned)rng_below(&s->preempt_rng, 1ull << s->preempt.reach);
+}
+
+void preempt_switch(struct sim *s, struct task *t, int64_t n, const char *unit, const char *of, unsigned accesses)
+{
+	char far[96] = "";
+
+	if (n)
+		snprintf(far, sizeof far, "%" PRId64 " %s%s%s%s", n, unit, n == 1 ? "" : "s", of, accesses ? " and " : "");
+	if (accesses)
+		snprintf(far + strlen(far), sizeof far - strlen(far), "%u access%s", accesses, accesses == 1 ? "" : "es");
+	dispatch_preempt(s, t, far);
+}
+
+int64_t preempt_hold_ns(struct sim *s)
+{
+	const int64_t most = s->cfg->call_cost_ns << rng_below(&s->preempt_rng, HOLD_LONGEST + 1);
+	const int64_t hold = 1 + (int64_t)rng_below(&s->preempt_rng, (uint64_t)most + 1);
+
+	/* Not always until somebody wakes up: time would fly for who computes alone. */
+	return rng_below(&s->preempt_rng, 2) ? hold : hold + MAX(until_others(s), (int64_t)0);
+}
+
+enum {
+	/* Instructions executed in search of one access that counts. */
+	PATIENCE = 64,
+	/* What lies this near to the stack pointer is the thread's own. */
+	OWN_STACK = 1 << 16,
+};
+
+/* Reads or writes memory that another thread could know: neither the stack nor thread-local. Then it says where, and how. */
+static bool shared_access(const struct insn *i, const struct user_regs_struct *r, uint64_t *word, bool *stores)
+{
+	for (unsigned k = 0; k < i->ins.operand_count; k++) {
+		const ZydisDecodedOperand *o = &i->op[k];
+		uint64_t addr;
+		if (o->type != ZYDIS_OPERAND_TYPE_MEMORY || !o->actions || o->mem.type == ZYDIS_MEMOP_TYPE_AGEN ||
+		    o->mem.segment == ZYDIS_REGISTER_FS || !insn_address(i, o, r, &addr))
+			continue;
+		if (addr - (r->rsp - OWN_STACK) > 2 * OWN_STACK) {
+			*word = addr;
+			*stores = o->actions & ZYDIS_OPERAND_ACTION_MASK_WRITE;
+			return true;
+		}
+	}
+	return false;
+}
+
+bool task_hold(struct sim *s, struct task *t, int *status)
+{
+	if (t->park == PARK_STOP)
+		return true;
+	if (ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) < 0)
+		return false;
+	/* What the kernel performs as well never sleeps, so the pending interrupt does not change its result. */
+	if ((t->reply.kind == V_CONTINUE ? notify_continue(s->listener, t->notify_id) :
+					   notify_reply(s->listener, t->notify_id, t->reply.value)) < 0)
+		return false;
+	*status = pt_wait(t->tid);
+	return *status != -1 && WIFSTOPPED(*status) && pt_event(*status) == PTRACE_EVENT_STOP;
+}
+
+/* Executes one instruction; PREEMPT_SWITCH means: go on. */
+static enum preempt_end one_step(struct sim *s, struct task *t, uint64_t rip, int *status)
+{
+	/* Runs of 0.1.0, which have no built-in tool, pay for each instruction of the vDSO. */
+	const uint64_t cost = s->cfg->builtin_tool ? vdso_step_cost(rip - proc_host(t->thread->proc)->vdso) : 1;
+	bool passed;
+
+	s->preempt.budget -= MIN(s->preempt.budget, cost);
+	do {
+		if (!pt_step(t->tid, status))
+			return PREEMPT_STOP;
+		if (count_step(s, t, &passed))
+			count_defer(s);
+	} while (passed);
+	return PREEMPT_SWITCH;
+}
+
+static enum preempt_end walk(struct sim *s, struct task *t, struct insns *x, unsigned accesses, int *status)
+{
+	uint64_t left = (uint64_t)accesses * PATIENCE;
+	enum preempt_end end = PREEMPT_SWITCH;
+	struct user_regs_struct r;
+
+	while (end == PREEMPT_SWITCH) {
+		const struct detour *d;
+		const struct insn *i;
+		bool ours;
+		pt_getregs(t->tid, &r);
+		d = detour_of(t, r.rip);
+		ours = detour_is_ours(t, r.rip);
+		if (!ours && (!accesses || !left || !s->preempt.budget)) /* neither a stub nor a read of the clock is left in its middle */
+			break;
+		i = insns_get(x, t->tid, r.rip);
+		if (i->ends && !insn_unseen_call(i, &r, faults_notify(s)))
+			return PREEMPT_CALL;
+		if (!ours || (d && r.rip == d->moved)) { /* what a stub does otherwise is nobody's business */
+			uint64_t word = 0;
+			bool stores = false;
+			const bool touches = accesses && shared_access(i, &r, &word, &stores);
+			if (s->preempt.probes && !ours)
+				probes_meet(s, t, i, r.rip, word, stores);
+			if (touches && s->met.looks_on && !ours)
+				points_meet(s, r.rip, i->ins.length);
+			accesses -= touches;
+			left -= left > 0;
+		}
+		end = one_step(s, t, r.rip, status);
+	}
+	if (end != PREEMPT_SWITCH)
+		return end;
+	pt_getregs(t->tid, &r);
+	return accesses || insns_get(x, t->tid, r.rip)->ends ? PREEMPT_CALL : PREEMPT_SWITCH;
+}
+
+enum preempt_end preempt_step(struct sim *s, struct task *t, unsigned accesses, int *status)
+{
+	const int64_t left = s->page->point_left;
+	enum preempt_end end;
+	struct insns x;
+
+	*status = -1;
+	if (!task_hold(s, t, status))
+		return PREEMPT_STOP;
+	insns_init(&x);
+	sim_hold_signals(true); /* one for each step else, which takes a tenth of the time */
+	s->preempt.budget -= MIN(s->preempt.budget, (uint64_t)SWITCH_STEPS);
+	s->page->point_left = UNCOUNTED; /* what it is stepped past does not count */
+	end = walk(s, t, &x, accesses, status);
+	s->page->point_left = left;
+	sim_hold_signals(false);
+	if (end != PREEMPT_STOP)
+		restore_forced(s, t, SIGTRAP);
+	insns_clear(&x);
+	return end;
+}
+
+enum preempt_end preempt_look(struct sim *s, struct task *t, unsigned instructions, int *status)
+{
+	const uint64_t budget = s->preempt.budget;
+	enum preempt_end end;
+
+	s->preempt.budget = instructions + SWITCH_STEPS;
+	s->met.looks_on = true;
+	end = preempt_step(s, t, UINT_MAX, status);
+	s->met.looks_on = false;
+	s->preempt.budget = budget;
+	return end;
+}
+
+enum preempt_end preempt_survey(struct sim *s, struct task *t, unsigned instructions, int *status)
+{
+	const uint64_t rest = s->preempt.budget - instructions;
+	enum preempt_end end;
+
+	s->preempt.budget = instructions;
+	end = preempt_step(s, t, UINT_MAX, status);
+	s->preempt.budget += rest;
+	return end;
+}
+
+/* ---- points ---- */
+
+/* Of all lengths, so that what lies near to the call and what lies far behind it are as likely. 0: none is drawn. */
+static int64_t draw_passes(struct sim *s, unsigned every, unsigned reach)
+{
+	const struct preempt_drawn *d = &s->preempt;
+	uint64_t most;
+
+	if (!d->budget || rng_below(&s->preempt_rng, 1ull << every) || until_others(s) < 0)
+		return 0;
+	most = 1ull << rng_below(&s->preempt_rng, reach + 1);
+	return 1 + (int64_t)rng_below(&s->preempt_rng, most);
+}
+
+/* What a pass of a point costs is bounded for the run, so they are counted in any case. Edges are passed whoever counts. */
+static int64_t passes_to_load(struct sim *s, const struct hostproc *h)
+{
+	enum { EDGES_FARTHER = 4, FAR = 1 << 13 };
+	int64_t n;
+
+	s->passing.far = false;
+	if (h->points.count) {
+		n = draw_passes(s, s->preempt.every, s->preempt.passes);
+		s->passing.far = !n && s->preempt.budget && s->preempt.budget_passes > FAR && until_others(s) >= 0;
+		if (s->passing.far)
+			n = FAR;
+		return MAX(n ? MIN(n, s->preempt.budget_passes) : s->preempt.budget_passes, (int64_t)1);
+	}
+	n = h->edge_bytes && s->preempt.points ? draw_passes(s, 0, s->preempt.passes + EDGES_FARTHER) : 0;
+	return n ? n : UNCOUNTED;
+}
+
+void preempt_load(struct sim *s, const struct task *t)
+{
+	const struct hostproc *h = proc_host(t->thread->proc);
+	struct preempt_count *c = &s->passing;
+
+	c->edges = !h->points.count;
+	c->before = s->preempt.budget_passes;
+	c->passed = 0;
+	if (s->cfg->preempt != PREEMPT_OFF && ++c->turns % CALLS_PER_STEP == 0)
+		s->preempt.budget++;
+	if (s->preempt.probes && c->turns % CALLS_PER_HIT == 0)
+		s->preempt.budget_hits++;
+	s->page->point_left = c->given = preempt_could_race(s, t->thread->proc) ? passes_to_load(s, h) : UNCOUNTED;
+	c->counts = c->given != UNCOUNTED;
+}
+
+void preempt_passed(struct sim *s)
+{
+	struct preempt_count *c = &s->passing;
+
+	c->passed += c->counts ? c->given - s->page->point_left : 0;
+	if (c->counts && !c->edges)
+		s->preempt.budget_passes = MAX(s->preempt.budget_passes - (c->given - s->page->point_left), (int64_t)0);
+	c->given = s->page->point_left;
+}
+
+void preempt_spun(struct sim *s)
+{
+	s->preempt.budget_passes = s->passing.before;
+}
+
+static void go_on(struct task *t)
+{
+	t->park = PARK_RUNNING;
+	pt_cont(t->tid, 0);
+}
+
+/* A loop that waits would use up any number of passes: they are given back. Else the program goes on without points. */
+static void passes_over(struct sim *s, struct task *t, int *status)
+{
+	s->passing.counts = false;
+	s->page->point_left = s->passing.given = UNCOUNTED;
+	switch (spin_examine(s, t, SPIN_LOOK, status)) {
+	case SPIN_YES:
+		dispatch_spin(s, t);
+		break;
+	case SPIN_STOP:
+		t->park = PARK_RUNNING;
+		break;
+	case SPIN_NO:
+		points_remove(s, t);
+		go_on(t);
+		break;
+	}
+}
+
+void preempt_point(struct sim *s, struct task *t, int *status)
+{
+	struct preempt_count had;
+	unsigned accesses;
+
+	preempt_passed(s);
+	had = s->passing;
+	t->park = PARK_STOP;
+	t->steppable = true;
+	if (!s->preempt.budget_passes && !s->passing.edges) {
+		passes_over(s, t, status);
+		return;
+	}
+	if (had.far) {
+		preempt_load(s, t);
+		s->passing.before = had.before; /* should it turn out to spin */
+		s->passing.passed = had.passed;
+		go_on(t);
+		*status = 0;
+		return;
+	}
+	preempt_load(s, t);
+	accesses = (unsigned)rng_below(&s->preempt_rng, 1ull << rng_below(&s->preempt_rng, POINT_REACH));
+	switch (preempt_step(s, t, accesses, status)) {
+	case PREEMPT_SWITCH:
+		preempt_switch(s, t, had.passed, s->passing.edges ? "edge" : "point", "", accesses);
+		break;
+	case PREEMPT_STOP:
+		t->park = PARK_RUNNING;
+		return;
+	case PREEMPT_CALL:
+		go_on(t);
+		break;
+	}
+	*status = 0;
+}

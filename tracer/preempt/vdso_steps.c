@@ -1,0 +1,35 @@
+#include "tracer/preempt/vdso_steps.h"
+
+#include "tracer/guest/vdso_image.h"
+
+#include <elf.h>
+#include <stdbool.h>
+#include <string.h>
+
+enum { CALL_STEPS = 32 }; /* about the length of clock_gettime() */
+
+/* The functions named __simrun_* are written in assembly, with one exception. */
+static bool is_compiled(const char *name)
+{
+	return strncmp(name, "__simrun_", strlen("__simrun_")) != 0 || !strcmp(name, "__simrun_edges");
+}
+
+unsigned vdso_step_cost(uint64_t offset)
+{
+	const Elf64_Sym *symbols;
+	const char *names;
+	size_t n;
+
+	if (offset >= vdso_image_size())
+		return 1;
+	symbols = vdso_image_symbols(&n, &names);
+	for (const Elf64_Sym *s = symbols; s < symbols + n; s++) {
+		if (ELF64_ST_TYPE(s->st_info) != STT_FUNC || offset - s->st_value >= s->st_size)
+			continue;
+		if (!is_compiled(names + s->st_name))
+			return 1;
+		if (offset == s->st_value)
+			return CALL_STEPS;
+	}
+	return 0;
+}

@@ -1,0 +1,248 @@
+#include "tracer/preempt/wait_site.h"
+
+#include "base/mem.h"
+#include "tracer/fault/fault.h"
+#include "tracer/core/gmem.h"
+#include "tracer/patch/insn.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/core/sim.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+enum {
+	STEPS = 20000,
+	STEPS_FAR = 200000, /* of one that may compute, and has come by nothing that a detour could count */
+	OFTEN = 40,         /* a site is passed at least so many times meanwhile */
+	OFTEN_FAR = 4,
+	OFTEN_ENTRY = 2,    /* of what generated code calls: it goes round for long in between */
+	PLACES_MAX = 16384,
+};
+
+struct place {
+	uint64_t rip;
+	unsigned times;
+	bool fits; /* a detour can stand there */
+	bool entry; /* the first such place behind a call that generated code has made into a file's */
+};
+
+/* The mapping that the thread was in last. */
+struct region {
+	uint64_t lo, hi;
+	bool of_file;
+};
+
+struct walk {
+	struct task *t;
+	struct insns insns;
+	struct map at; /* rip -> 1 + index into place[] */
+	struct place place[PLACES_MAX];
+	size_t n;
+	struct region region;
+	bool entered; /* from generated code, and no place that fits has come yet */
+	int status;
+};
+
+int64_t task_cpu_ms(const struct task *t)
+{
+	/* Of a whole process only, others' threads have none: MAKE_PROCESS_CPUCLOCK(pid, CPUCLOCK_SCHED) of
+	 * linux/posix-timers.h. No other thread runs meanwhile. */
+	clockid_t clock = (clockid_t)(~(unsigned)t->tgid << 3 | 2);
+	struct timespec ts;
+
+	if (syscall(SYS_clock_gettime, clock, &ts) < 0)
+		return 0;
+	return ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
+}
+
+/* Executes one instruction; false: the walk is over. */
+static bool one_step(struct walk *w, const struct user_regs_struct *r)
+{
+	const struct insn *i = insns_get(&w->insns, w->t->tid, r->rip);
+
+	return (!i->ends || insn_unseen_call(i, r, faults_notify(w->t->sim))) && count_pass(w->t->sim, w->t, &w->status);
+}
+
+/* The file mapping that holds rip, private and executable; false: the code is no file's. */
+static bool file_of(struct sim *s, pid_t tid, uint64_t rip, struct gm_mapping *m)
+{
+	return gm_mapping_at(s, tid, rip, m) && m->file[0] == '/' && m->perm[3] == 'p';
+}
+
+/* Generated code is not touched. */
+static bool takes_detour(struct sim *s, const struct task *t, uint64_t rip)
+{
+	unsigned char code[15];
+	struct gm_mapping m;
+	long got = gm_read_some(t->tid, code, rip, sizeof code);
+
+	/* Where a point stands, a site can: it comes first in the next run. */
+	return got > 0 && (points_stand(t, rip) || detour_fits(code, (size_t)got)) && file_of(s, t->tid, rip, &m);
+}
+
+/* What generated code calls is the same whenever the walk begins; which way that takes changes as a JVM goes round. */
+static bool enters(struct walk *w, uint64_t rip)
+{
+	struct region *r = &w->region;
+	const bool was_file = r->of_file;
+	struct gm_mapping m;
+
+	if (detour_is_ours(w->t, rip))
+		return false;
+	if (rip < r->lo || rip >= r->hi) {
+		if (!gm_mapping_at(w->t->sim, w->t->tid, rip, &m))
+			m = (struct gm_mapping){.lo = rip, .hi = rip + 1};
+		*r = (struct region){m.lo, m.hi, m.file[0] == '/' && m.perm[3] == 'p'};
+		if (r->of_file && !was_file)
+			w->entered = true;
+		else if (!r->of_file)
+			w->entered = false;
+	}
+	if (!w->entered || !takes_detour(w->t->sim, w->t, rip))
+		return false;
+	w->entered = false;
+	return true;
+}
+
+static bool note(struct walk *w, uint64_t rip)
+{
+	uintptr_t i = (uintptr_t)map_get(&w->at, rip);
+
+	const bool entry = enters(w, rip);
+
+	if (i) {
+		w->place[i - 1].times++;
+		w->place[i - 1].entry |= entry;
+		return true;
+	}
+	if (w->n == PLACES_MAX)
+		return false;
+	w->place[w->n++] = (struct place){.rip = rip, .times = 1, .entry = entry};
+	map_put(&w->at, rip, (void *)w->n);
+	return true;
+}
+
+/* The way may take longer than the run has left: steps cost 40 us on some machines. */
+static bool go_round(struct walk *w, unsigned steps)
+{
+	enum { OFTEN_ENOUGH = 4096 };
+	struct user_regs_struct r;
+
+	for (unsigned i = 0; i < steps; i++) {
+		if (!(i % OFTEN_ENOUGH) && real_ms() >= w->t->sim->deadline_ms)
+			return false;
+		pt_getregs(w->t->tid, &r);
+		if (!note(w, r.rip) || !one_step(w, &r))
+			return false;
+	}
+	return true;
+}
+
+static void set_name(struct site *out, const char *path)
+{
+	const char *base = strrchr(path, '/');
+
+	base = base ? base + 1 : path;
+	snprintf(out->file, sizeof out->file, "%.*s", (int)sizeof out->file - 1, base);
+}
+
+static bool fill(struct sim *s, struct task *t, const struct place *p, struct site *out)
+{
+	struct gm_mapping m;
+	bool ok, of_file = file_of(s, t->tid, p->rip, &m);
+	const char *file = of_file ? m.file : proc_host(t->thread->proc)->exe;
+	int fd;
+
+	*out = (struct site){.offset = of_file ? p->rip - m.lo + m.off : p->rip, .generated = !of_file};
+	fd = open(file, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	set_name(out, file);
+	ok = site_file(fd, &out->digest, &out->size);
+	close(fd);
+	return ok && !(s->cfg->sites && sites_have(s->cfg->sites, out));
+}
+
+/*
+ * Those that a detour can serve come first: each hit of a breakpoint is felt. Among them the lowest address, so that the
+ * same place is found wherever in the loop the walk began. Far away, the one that is passed least: what is passed several
+ * times in a row says little of how far it is around the loop.
+ */
+static int by_worth(const void *a, const void *b)
+{
+	const struct place *x = a, *y = b;
+
+	if (x->entry != y->entry)
+		return x->entry ? -1 : 1;
+	if (x->fits != y->fits)
+		return x->fits ? -1 : 1;
+	return x->rip < y->rip ? -1 : 1;
+}
+
+static int by_rarity(const void *a, const void *b)
+{
+	const struct place *x = a, *y = b;
+
+	if (x->entry || y->entry || x->times == y->times)
+		return by_worth(a, b);
+	return x->times < y->times ? -1 : 1;
+}
+
+static bool choose(struct sim *s, const struct walk *w, unsigned often, bool waits, struct site *out)
+{
+	struct place *p = xcalloc(w->n + 1, sizeof *p);
+	bool found = false;
+	size_t n = 0;
+
+	for (size_t i = 0; i < w->n; i++) {
+		if (w->place[i].times < (w->place[i].entry ? OFTEN_ENTRY : often) || detour_of(w->t, w->place[i].rip))
+			continue;
+		p[n] = w->place[i];
+		p[n].fits = takes_detour(s, w->t, p[n].rip);
+		n += p[n].fits || waits;
+	}
+	qsort(p, n, sizeof *p, often == OFTEN_FAR ? by_rarity : by_worth);
+	for (size_t i = 0; i < n && !found; i++)
+		found = fill(s, w->t, &p[i], out);
+	free(p);
+	return found;
+}
+
+/* Until what generated code calls has been seen twice, if it has been seen at all: or it would depend on where the walk began. */
+static bool go_far(struct walk *w)
+{
+	unsigned most = 0;
+
+	if (!go_round(w, STEPS_FAR))
+		return false;
+	for (size_t i = 0; i < w->n; i++)
+		if (w->place[i].entry)
+			most = MAX(most, w->place[i].times);
+	return most != 1 || go_round(w, STEPS_FAR);
+}
+
+enum wait_site wait_site_find(struct sim *s, struct task *t, bool waits, bool far, struct site *out, int *status)
+{
+	struct walk *w = xnew(struct walk);
+	enum wait_site found = WAIT_SITE_NONE;
+
+	w->t = t;
+	w->region.of_file = true; /* it begins anywhere */
+	insns_init(&w->insns);
+	if (go_round(w, STEPS))
+		found = choose(s, w, OFTEN, waits, out) ? WAIT_SITE_FOUND : WAIT_SITE_FULL;
+	if (found == WAIT_SITE_FULL && !waits && far && go_far(w) && choose(s, w, OFTEN_FAR, false, out))
+		found = WAIT_SITE_FOUND;
+	*status = w->status;
+	if (w->status)
+		found = WAIT_SITE_STOP;
+	insns_clear(&w->insns);
+	map_clear(&w->at);
+	free(w);
+	return found;
+}

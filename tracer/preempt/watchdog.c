@@ -1,0 +1,220 @@
+#include "tracer/preempt/watchdog.h"
+
+#include "base/mem.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/core/sim.h"
+#include "tracer/preempt/spin.h"
+#include "tracer/preempt/wait_proof.h"
+#include "tracer/preempt/wait_site.h"
+
+#include <signal.h>
+#include <sys/ptrace.h>
+
+enum {
+	/* The first look at a thread that makes no call comes soon and is short; each next one comes and takes twice as long. */
+	SPIN_TICKS = 1,
+	SPIN_STEPS_FIRST = 64,
+	SPIN_STEPS = 512,
+	SPIN_STEPS_MAX = 1 << 16,
+	/* No look may take more than 1/8 of the time since the last: a step costs 3 us on some machines, 40 us on others. */
+	SPIN_SHARE = 8,
+	/* Processor time without a call after which a place is looked for at which a thread can be counted, if others could
+	 * run. Whether it waits is not decided by time: count.h. */
+	WAIT_MS = 400,
+	/* The same of one that is not known to wait. On no machine 2^34 instructions take less: count.h. */
+	MAY_COMPUTE_MS = 800,
+	WAIT_TICKS = 5, /* it is asked for this often */
+	/* The same of one that cannot be counted and is not known to wait: then it is taken to wait after all, and the run is
+	 * not repeatable. */
+	UNSERVED_MS = 10000,
+};
+
+/* How many instructions the next look may step. */
+static unsigned spin_budget(const struct sim *s)
+{
+	unsigned looks = s->watch.looks, steps = looks ? SPIN_STEPS << MIN(looks - 1, 7u) : SPIN_STEPS_FIRST;
+
+	return MIN(MAX(steps, 4 * s->spin_period), (unsigned)SPIN_STEPS_MAX);
+}
+
+/* How long after the last look the next one comes, in ticks. */
+static uint64_t spin_pause(const struct sim *s)
+{
+	uint64_t cost = s->spin_steps ? spin_budget(s) * s->spin_ticks / s->spin_steps : 0;
+	uint64_t pause = (uint64_t)SPIN_TICKS << MIN(s->watch.looks, 10u);
+
+	return s->watch.looks ? MAX(pause, SPIN_SHARE * cost) : pause;
+}
+
+/* It has used much time without a call while others could run. Processor time: other load on the machine does not count. */
+static bool waits_long(struct sim *s, struct task *t)
+{
+	if (!s->watch.cpu_ms)
+		s->watch.cpu_ms = task_cpu_ms(t);
+	if (count_moves(s, t) || !s->watch.began_ms) /* one that is counted already has all the time */
+		s->watch.began_ms = s->watch.cpu_ms = task_cpu_ms(t);
+	return s->cfg->find_sites && count_matters(s, t) && task_cpu_ms(t) - s->watch.cpu_ms >= WAIT_MS;
+}
+
+/* No place to count at is left: it gives way where it happens to stand, and the run cannot be repeated. */
+static void give_way_anywhere(struct sim *s, struct task *t)
+{
+	t->park = PARK_STOP; /* first: a backtrace of one that runs waits for it to stop */
+	if (!s->unrepeatable)
+		report_backtrace(s, t, &s->res->details);
+	s->unrepeatable = true;
+	sim_warn(s, "not repeatable: thread %d of process %d (%s) waits in a loop where nothing can be counted", t->thread->tid,
+		 t->thread->proc->pid, t->thread->comm);
+	t->counted.turns++;
+	t->steppable = true;
+	dispatch_turn(s, t);
+}
+
+/* Where the thread goes round, seen by stepping it; what it passes of the places that are counted already does count. */
+static enum wait_site find_site(struct sim *s, struct task *t, bool *waits, int *status)
+{
+	bool far = !(s->watch.sought & (s->watch.sought - 1));
+	enum wait_site found = WAIT_SITE_STOP;
+	struct count_held held;
+	struct wait_proof p;
+
+	if (!count_hold(s, t, &held, status))
+		return WAIT_SITE_STOP;
+	wait_proof(s, t, 0, false, &p);
+	*status = p.status;
+	*waits = p.waits;
+	if (!*status && !p.waits && task_cpu_ms(t) - s->watch.began_ms < MAY_COMPUTE_MS)
+		found = WAIT_SITE_NONE;
+	else if (!*status)
+		found = wait_site_find(s, t, p.waits, far, &s->res->site, status);
+	count_release(s, t, &held, status);
+	return *status ? WAIT_SITE_STOP : found;
+}
+
+/* The run ends, to be made again with the place counted where the thread goes round. True: the thread is parked. */
+static bool long_wait(struct sim *s, struct task *t, int *status)
+{
+	bool waits;
+
+	switch (find_site(s, t, &waits, status)) {
+	case WAIT_SITE_FOUND:
+		t->park = PARK_STOP;
+		s->res->again = true;
+		sim_verdict(s, CLASS_UNREPEATABLE, "thread %d (%s) goes round in a loop without a call, in %s", t->thread->tid,
+			    t->thread->comm, s->res->site.file);
+		return true;
+	case WAIT_SITE_STOP:
+		return false;
+	case WAIT_SITE_FULL:
+		if (!waits && s->watch.cpu_ms - s->watch.began_ms < UNSERVED_MS)
+			break;
+		give_way_anywhere(s, t);
+		return true;
+	case WAIT_SITE_NONE:
+		break;
+	}
+	s->watch.sought++;
+	s->watch.cpu_ms = task_cpu_ms(t); /* later again */
+	s->watch.waits = false;
+	s->watch.since = sim_ticks();
+	pt_cont(t->tid, 0);
+	return false;
+}
+
+/* The interrupt has driven it out of a notification that nobody had received yet: let go, it makes its call again. */
+static bool amid_call(const struct task *t)
+{
+	struct user_regs_struct r;
+
+	pt_getregs(t->tid, &r);
+	return (int64_t)r.orig_rax >= 0 && (int64_t)r.rax <= -K_ERESTARTSYS && (int64_t)r.rax >= -K_ERESTART_RESTARTBLOCK;
+}
+
+/*
+ * The processor has met something, and the kernel shows the watchdog's stop before the signal for it (get_signal() in
+ * kernel/signal.c, 6.1). A step would take that signal's stop for its own: a trap would be lost.
+ */
+static bool amid_trap(const struct task *t)
+{
+	struct __ptrace_peeksiginfo_args first = {.nr = 8};
+	siginfo_t si[8];
+	long n = ptrace(PTRACE_PEEKSIGINFO, t->tid, &first, si);
+
+	for (long i = 0; i < n; i++)
+		if (si[i].si_code > 0)
+			return true;
+	return false;
+}
+
+bool watchdog_stop(struct sim *s, struct task *t, int *status)
+{
+	/* Before a site is sought: after a long computation inspections are rare, and a spin loop that follows needs no site. */
+	unsigned steps = s->watch.waits ? MIN(spin_budget(s), MAX((unsigned)SPIN_STEPS, 4 * s->spin_period)) : spin_budget(s);
+	int began = sim_ticks();
+	enum spin found;
+
+	*status = 0;
+	if (!s->watch.wanted || amid_call(t) || amid_trap(t)) {
+		s->watch.wanted = false;
+		pt_cont(t->tid, 0);
+		return false;
+	}
+	s->watch.wanted = false;
+	s->watch.looks += !s->watch.waits;
+	found = spin_sample(s, t, steps, status);
+	s->spin_ticks += (uint64_t)(sim_ticks() - began);
+	switch (found) {
+	case SPIN_YES:
+		t->park = PARK_STOP;
+		t->steppable = true; /* as when a count finds the spin first */
+		dispatch_spin(s, t);
+		return true;
+	case SPIN_STOP:
+		return false;
+	case SPIN_NO:
+		break;
+	}
+	if (s->watch.waits)
+		return long_wait(s, t, status);
+	s->watch.since = sim_ticks();
+	pt_cont(t->tid, 0);
+	return false;
+}
+
+void watchdog_tick(struct sim *s)
+{
+	const int ticks = sim_ticks();
+
+	if (s->watch.wanted)
+		return;
+	if (ticks - s->watch.asked >= WAIT_TICKS) {
+		s->watch.asked = ticks;
+		s->watch.waits = waits_long(s, s->current);
+	}
+	if ((s->watch.waits || (uint64_t)(ticks - s->watch.since) > spin_pause(s)) &&
+	    ptrace(PTRACE_INTERRUPT, s->current->tid, 0, 0) == 0)
+		s->watch.wanted = true;
+}
+
+/*
+ * An interrupt that finds the thread in a stop is kept until it goes on, one that comes just before is dropped (PTRACE_INTERRUPT
+ * in kernel/ptrace.c, ptrace_stop() in kernel/signal.c). After one more there is exactly one, before any instruction.
+ */
+void watchdog_cancel(struct sim *s, struct task *t)
+{
+	if (s->watch.wanted && ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) == 0 && !pt_cont(t->tid, 0))
+		pt_wait(t->tid);
+	s->watch.wanted = false;
+}
+
+void watchdog_cancel_in_call(struct sim *s, struct task *t)
+{
+	if (s->watch.wanted)
+		pt_shed_interrupt(t->tid);
+	s->watch.wanted = false;
+}
+
+void watchdog_begin(struct sim *s)
+{
+	s->watch = (struct watch){.since = sim_ticks(), .asked = sim_ticks()};
+}

@@ -1,0 +1,240 @@
+#include "tracer/sandbox/view.h"
+
+#include "base/mem.h"
+#include "tracer/guest/guest_files.h"
+#include "run/run.h"
+#include "tracer/sandbox/builder.h"
+#include "tracer/sandbox/unresponsive.h"
+#include "tracer/sandbox/restriction.h"
+#include "tracer/sandbox/verify.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#define ROOT SANDBOX_ROOT
+
+static bool root_files;
+
+void view_show_root_files(bool on)
+{
+	root_files = on;
+}
+
+static int write_proc(const char *path, const char *text, struct err *e)
+{
+	int fd = open(path, O_WRONLY | O_CLOEXEC);
+	bool ok = fd >= 0 && write(fd, text, strlen(text)) == (ssize_t)strlen(text);
+
+	close_quietly(fd);
+	return ok ? 0 : err_set(e, errno, "cannot write %s", path);
+}
+
+/* An ordinary user becomes itself in a new user namespace, with full capabilities there until exec. */
+static int enter_user_ns(struct err *e)
+{
+	char uid_map[64], gid_map[64];
+
+	snprintf(uid_map, sizeof uid_map, "%u %u 1", getuid(), getuid());
+	snprintf(gid_map, sizeof gid_map, "%u %u 1", getgid(), getgid());
+	if (unshare(CLONE_NEWUSER) < 0)
+		return err_set(e, errno, "cannot make a user namespace (simrun doctor says more)");
+	if (write_proc("/proc/self/uid_map", uid_map, e) < 0 || write_proc("/proc/self/setgroups", "deny", e) < 0)
+		return -1;
+	return write_proc("/proc/self/gid_map", gid_map, e);
+}
+
+static const char *const dev_nodes[] = {"null", "zero", "full", "random", "urandom", "tty", "ptmx", "simrun/output",
+					"simrun/sdk.jsonl"};
+
+/* Device nodes are names only: the file layer serves them from the simulation. */
+static int make_dev(struct err *e)
+{
+	char path[64];
+
+	mkdir(ROOT "/dev", 0755);
+	if (space_mount("dev", ROOT "/dev", MS_NOSUID, e) < 0)
+		return -1;
+	if (own_device_at(AT_FDCWD, ROOT "/dev") < 0)
+		return err_set(e, errno, "cannot mount the view's /dev");
+	mkdir(ROOT SIMRUN_DEV, 0755);
+	if (put_file(AT_FDCWD, ROOT STOP_FAULTS_PATH, stop_faults_start, (size_t)(stop_faults_end - stop_faults_start), 0755) < 0)
+		return err_set(e, errno, "cannot make %s", STOP_FAULTS_PATH);
+	for (size_t i = 0; i < ARRAY_LEN(dev_nodes); i++) {
+		snprintf(path, sizeof path, ROOT "/dev/%s", dev_nodes[i]);
+		if (put_file(AT_FDCWD, path, "", 0, 0666) < 0)
+			return err_set(e, errno, "cannot make %s", path);
+	}
+	mkdir(ROOT "/dev/pts", 0755);
+	mkdir(ROOT "/dev/shm", 01777);
+	chmod(ROOT "/dev/shm", 01777);
+	if (put_link(AT_FDCWD, ROOT "/dev/fd", "/proc/self/fd") < 0 ||
+	    put_link(AT_FDCWD, ROOT "/dev/stdin", "/proc/self/fd/0") < 0 ||
+	    put_link(AT_FDCWD, ROOT "/dev/stdout", "/proc/self/fd/1") < 0 ||
+	    put_link(AT_FDCWD, ROOT "/dev/stderr", "/proc/self/fd/2") < 0)
+		return err_set(e, errno, "cannot fill the view's /dev");
+	return 0;
+}
+
+/* Reads the host's mounts, then makes every one of them read-only in the new namespace. */
+static int protect_host(struct builder *b)
+{
+	struct mount_attr attr = {.attr_set = MOUNT_ATTR_RDONLY | MOUNT_ATTR_NODEV};
+
+	if (!sandbox.privileged && enter_user_ns(b->e) < 0)
+		return -1;
+	if (unshare(CLONE_NEWNS) < 0)
+		return err_set(b->e, errno, "cannot make namespaces (simrun doctor says more)");
+	if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0)
+		return err_set(b->e, errno, "cannot make the mounts private%s",
+			       errno == EINVAL ? ": / is no mount point, as in a chroot, which simrun cannot run in; a container can" : "");
+	sandbox.host = open("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	if (sandbox.host < 0)
+		return err_set(b->e, errno, "cannot open /");
+	if (mount_table_read(&b->mounts, sandbox.proc, b->e) < 0)
+		return -1;
+	mount_table_link(&b->mounts, mount_id_at(sandbox.host, ""));
+	if (!mount_table_find(&b->mounts, "/"))
+		return err_set(b->e, 0, "cannot find / in /proc/self/mountinfo");
+	/* Unlike a remount, this reaches covered mounts too and keeps the flags that a user namespace has locked. */
+	if (mount_setattr(sandbox.host, "", AT_EMPTY_PATH | AT_RECURSIVE, &attr, sizeof attr) < 0)
+		return err_set(b->e, errno, "cannot make the host's mounts read-only with mount_setattr");
+	if (find_unresponsive_mounts(&b->mounts, b->e) < 0)
+		return -1;
+	if (unshare(CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS) < 0)
+		return err_set(b->e, errno, "cannot make namespaces (simrun doctor says more)");
+	return 0;
+}
+
+static int build_view(struct builder *b, const char *at)
+{
+	int host_proc = open_tree(AT_FDCWD, "/proc", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
+
+	if (host_proc < 0 || fchdir(sandbox.proc) < 0)
+		return err_set(b->e, errno, "cannot keep the host's /proc");
+	if (space_mount("scratch", SCRATCH, 0, b->e) < 0)
+		return -1;
+	sandbox.scratch = open(SCRATCH, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	if (sandbox.scratch < 0 || own_device_at(sandbox.scratch, "") < 0)
+		return err_set(b->e, errno, "cannot open the sandbox's tmpfs");
+	if (tree_build(b) < 0 || make_dev(b->e) < 0)
+		return -1;
+	mkdir(ROOT "/sys", 0755);
+	mkdir(ROOT "/proc", 0755);
+	/* Below the guests' own /proc, which covers it: see view_show_host_proc(). */
+	if (move_mount(host_proc, "", AT_FDCWD, ROOT "/proc", MOVE_MOUNT_F_EMPTY_PATH) < 0)
+		return err_set(b->e, errno, "cannot keep the host's /proc");
+	close(host_proc);
+	return at ? tree_add_launch_dir(b, at) : 0;
+}
+
+/* The host's tree goes to /sys, where the guests' empty one covers it: see sandbox/parts.h. */
+static int enter(const char *cwd, struct err *e)
+{
+	const char *hidden = restriction_hiding(cwd);
+
+	if (hidden)
+		return err_set(e, 0, "cannot run in this directory: %s", hidden);
+	if (chdir(ROOT) < 0 || syscall(SYS_pivot_root, ".", "sys") < 0)
+		return err_set(e, errno, "cannot enter the view");
+	if (mount("sys", "/sys", "tmpfs", MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") < 0)
+		return err_set(e, errno, "cannot mount the view's /sys");
+	if (chdir(cwd) < 0)
+		return err_set(e, errno, "cannot enter %s in the view", cwd);
+	return 0;
+}
+
+static int verify(struct err *e)
+{
+	struct mount_table now;
+	int rc = mount_table_read(&now, sandbox.proc, e) < 0 ? -1 : verify_mounts(&now, &sandbox.own_devices, e);
+
+	mount_table_clear(&now);
+	return rc;
+}
+
+int view_enter(const char *at, const char *const *hidden, struct shared_dirs *shared, struct err *e)
+{
+	struct builder b = {.shared = shared, .root_files = root_files, .e = e};
+	char *run_dirs;
+	size_t n = 0;
+	int rc = -1;
+
+	if (at && at[0] != '/')
+		return err_set(e, 0, "-at '%s': an absolute path is needed", at);
+	if (!getcwd(b.cwd, sizeof b.cwd))
+		return err_set(e, errno, "cannot tell the current directory");
+	sandbox.privileged = geteuid() == 0;
+	sandbox.proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	if (sandbox.proc < 0)
+		return err_set(e, errno, "cannot open /proc");
+	while (hidden && hidden[n])
+		n++;
+	/* Earlier run directories must not show in a listing, or a failure would not repeat where it was found. */
+	b.hidden = xnewn(const char *, n + 2);
+	b.hidden[0] = run_dirs = xasprintf("%s/" RUNDIR_PARENT, strcmp(b.cwd, "/") ? b.cwd : "");
+	for (size_t i = 0; i < n; i++)
+		b.hidden[i + 1] = hidden[i];
+	if (!protect_host(&b) && !build_view(&b, at) && !enter(at ? at : b.cwd, e))
+		rc = verify(e);
+	mount_table_clear(&b.mounts);
+	free(b.hidden);
+	free(run_dirs);
+	return rc;
+}
+
+void view_show_host_proc(bool on)
+{
+	static bool shown;
+
+	/* Nobody else looks meanwhile: every guest is parked. Without it a backtrace has no names. */
+	if (on)
+		shown = !mount("/proc", "/dev/shm", NULL, MS_MOVE, NULL);
+	else if (shown && mount("/dev/shm", "/proc", NULL, MS_MOVE, NULL) < 0)
+		BUG("cannot cover the host's /proc again: %s", strerror(errno));
+}
+
+/* Runs as pid 1 of the guests' namespace. It is no guest: nothing of the simulation depends on it. */
+_Noreturn static void init_main(int ready)
+{
+	char ok = 'y';
+
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	prctl(PR_SET_NAME, "init");
+	if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) < 0)
+		ok = 'n';
+	if (write(ready, &ok, 1) != 1 || ok != 'y')
+		_exit(1);
+	close_range(0, ~0u, 0);
+	for (;;)
+		pause();
+}
+
+pid_t view_init_process(struct err *e)
+{
+	int ready[2];
+	char ok = 0;
+	pid_t pid;
+
+	if (pipe2(ready, O_CLOEXEC) < 0)
+		return err_set(e, errno, "cannot make a pipe");
+	pid = fork();
+	if (pid == 0)
+		init_main(ready[1]);
+	close(ready[1]);
+	if (pid < 0 || read(ready[0], &ok, 1) != 1 || ok != 'y') {
+		close(ready[0]);
+		return err_set(e, pid < 0 ? errno : 0, "cannot start the first process of the pid namespace");
+	}
+	close(ready[0]);
+	return pid;
+}

@@ -1,0 +1,27 @@
+/* The private view of the host's file system in which a run lives (DESIGN: copy-on-write, nothing outside changes). */
+#ifndef TRACER_VIEW_H
+#define TRACER_VIEW_H
+
+#include "base/err.h"
+#include "tracer/sandbox/space.h"
+#include "tracer/vfs/shared_dir.h"
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+/*
+ * Moves this process into namespaces of its own: user (unless root), mount, network, IPC, UTS, and pid for its children.
+ * Builds the view and enters it; `at`: where the current directory is bound, or NULL; `hidden`: files that are not in it, by
+ * absolute paths, NULL-terminated, or NULL; `shared`: where what the run makes in these directories is found. The current
+ * directory afterwards is the launch directory inside the view. /proc is mounted by view_init_process().
+ */
+int view_enter(const char *at, const char *const *hidden, struct shared_dirs *shared, struct err *e);
+/* Call before view_enter(). Whether an ordinary user's guests see the files directly in "/"; in 0.1.0 they did not. */
+void view_show_root_files(bool on);
+/* Forks pid 1 of the new pid namespace, which mounts /proc and then only sleeps; it dies with the supervisor and takes
+ * every guest with it. Its pid, or -1. */
+pid_t view_init_process(struct err *e);
+/* Swaps the guests' /proc for the host's, and back: for libunwind, which looks up the supervisor's pids there. */
+void view_show_host_proc(bool on);
+
+#endif

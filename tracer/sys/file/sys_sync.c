@@ -1,0 +1,114 @@
+/* Calls about durability and caching. What is written to a real file is in the view at once; what survives a loss of power
+ * is the simulator's business (disks.h), so nothing is asked of the host. */
+#include "tracer/core/call.h"
+
+#include "base/buf.h"
+#include "kernel/pipe.h"
+#include "tracer/disk/disks.h"
+#include "tracer/core/maps.h"
+#include "tracer/procfs/procfs_rows.h"
+#include "tracer/vfs/realfile.h"
+#include "tracer/core/sim.h"
+#include "tracer/sys/file/sys_rw.h"
+#include "abi/syscalls.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+
+static struct verdict do_fsync(struct call *c, bool data_only)
+{
+	struct file *f = call_file(c, c->arg[0]);
+	struct realfile *rf;
+
+	if (!f || (f->flags & O_PATH))
+		return FAIL(EBADF);
+	rf = realfile_io(f);
+	if (!rf)
+		return FAIL(EINVAL); /* no ->fsync: vfs_fsync_range() */
+	return REPLY(c->sim->disks ? -disks_sync(c->sim, rf, data_only) : 0);
+}
+
+struct verdict sys_fsync(struct call *c)
+{
+	return do_fsync(c, false);
+}
+
+struct verdict sys_fdatasync(struct call *c)
+{
+	return do_fsync(c, true);
+}
+
+struct verdict sys_sync(struct call *c)
+{
+	if (c->sim->disks)
+		disks_sync_all(c->sim, NULL);
+	return REPLY(0);
+}
+
+struct verdict sys_syncfs(struct call *c)
+{
+	struct file *f = call_file(c, c->arg[0]);
+
+	if (!f || (f->flags & O_PATH))
+		return FAIL(EBADF);
+	return REPLY(c->sim->disks && realfile_io(f) ? -disks_sync_all(c->sim, realfile_io(f)) : 0);
+}
+
+struct verdict sys_sync_file_range(struct call *c)
+{
+	struct file *f = call_file(c, c->arg[0]);
+	int64_t off = (int64_t)c->arg[1], len = (int64_t)c->arg[2], end;
+	unsigned flags = (unsigned)c->arg[3];
+
+	if (!f || (f->flags & O_PATH))
+		return FAIL(EBADF);
+	if (flags & ~(unsigned)(SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER))
+		return FAIL(EINVAL);
+	if (off < 0 || len < 0 || __builtin_add_overflow(off, len, &end))
+		return FAIL(EINVAL);
+	return realfile_io(f) ? REPLY(0) : FAIL(ESPIPE);
+}
+
+struct verdict sys_fadvise64(struct call *c)
+{
+	struct file *f = call_file(c, c->arg[0]);
+	int advice = (int)c->arg[3];
+
+	if (!f || (f->flags & O_PATH))
+		return FAIL(EBADF);
+	if (file_pipe(f))
+		return FAIL(ESPIPE);
+	if ((int64_t)c->arg[2] < 0 || advice < 0 || advice > POSIX_FADV_NOREUSE)
+		return FAIL(EINVAL);
+	return REPLY(0);
+}
+
+struct verdict sys_readahead(struct call *c)
+{
+	struct file *f = call_file(c, c->arg[0]);
+	struct realfile *rf;
+
+	if (!f || !file_readable(f))
+		return FAIL(EBADF);
+	rf = realfile_io(f);
+	return rf && S_ISREG(rf->type) ? REPLY(0) : FAIL(EINVAL);
+}
+
+struct verdict sys_msync(struct call *c)
+{
+	uint64_t addr = c->arg[0], len = (c->arg[1] + 4095) & ~4095ull;
+	int flags = (int)c->arg[2];
+
+	if ((flags & ~(MS_ASYNC | MS_INVALIDATE | MS_SYNC)) || (addr & 4095) || (flags & (MS_ASYNC | MS_SYNC)) == (MS_ASYNC | MS_SYNC))
+		return FAIL(EINVAL);
+	if (addr + len < addr || len < c->arg[1])
+		return FAIL(ENOMEM);
+	if (!maps_cover(c->sim->host_proc, c->task->tid, addr, addr + len)) /* programs use it to find out */
+		return FAIL(ENOMEM);
+	if (c->sim->disks && (flags & MS_SYNC) && len)
+		return REPLY(-disks_msync(c->sim, c->task, addr, len));
+	return REPLY(0);
+}

@@ -1,0 +1,245 @@
+/* Memory that is more than private and anonymous: mappings of files, shared memory, executable pages. */
+#include "kernel/chardev.h"
+#include "tracer/core/call.h"
+#include "tracer/disk/disks.h"
+#include "tracer/patch/emulator.h"
+#include "tracer/core/filter.h"
+#include "tracer/sys/mem/mem.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/vfs/realfile.h"
+#include "tracer/sys/file/sys_rw.h"
+#include "tracer/core/sim.h"
+#include "abi/syscalls.h"
+#include "tracer/vfs/vfs.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/ptrace.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+enum { MINOR_ZERO = 5 };
+
+/* Where descriptors lie that are installed for one mapping only: out of the way, if the host's hard limit lets us. */
+static int map_fd_number(void)
+{
+	struct rlimit r;
+
+	return getrlimit(RLIMIT_NOFILE, &r) < 0 || r.rlim_cur > 900 ? 900 : (int)r.rlim_cur - 1;
+}
+
+/* The kernel performs the call and its result is fetched. */
+static struct verdict perform(struct call *c)
+{
+	int status = pt_to_exit(c->task->tid);
+
+	if (status == -1 || !WIFSTOPPED(status)) {
+		c->task->exited = true;
+		proc_doom(c->k, c->proc, SIGKILL);
+		return GONE();
+	}
+	return TRACED(pt_result(c->task->tid));
+}
+
+/* In the order of ksys_mmap_pgoff() and do_mmap(). */
+static int map_error(struct file *f, uint64_t len, uint64_t prot, uint64_t flags)
+{
+	unsigned acc = f->flags & O_ACCMODE, type = flags & MAP_TYPE;
+
+	if (f->flags & O_PATH)
+		return EBADF;
+	if (!len || !type || type > MAP_SHARED_VALIDATE)
+		return EINVAL;
+	if (acc == O_WRONLY)
+		return EACCES;
+	if ((flags & MAP_TYPE) != MAP_PRIVATE && (prot & PROT_WRITE) && acc != O_RDWR)
+		return EACCES;
+	return 0;
+}
+
+/* Another call than the one that was made; the registers of its arguments are put back. */
+static struct verdict perform_other(struct call *c, long nr, const uint64_t arg[6])
+{
+	pid_t tid = c->task->tid;
+	struct user_regs_struct saved, r;
+	struct verdict v;
+
+	pt_getregs(tid, &saved);
+	r = saved;
+	r.orig_rax = (unsigned long)nr;
+	r.rdi = arg[0];
+	r.rsi = arg[1];
+	r.rdx = arg[2];
+	r.r10 = arg[3];
+	r.r8 = arg[4];
+	r.r9 = arg[5];
+	pt_setregs(tid, &r);
+	v = perform(c);
+	if (v.kind != V_TRACED)
+		return v;
+	pt_getregs(tid, &r);
+	r.rdi = saved.rdi;
+	r.rsi = saved.rsi;
+	r.rdx = saved.rdx;
+	r.r10 = saved.r10;
+	r.r8 = saved.r8;
+	r.r9 = saved.r9;
+	pt_setregs(tid, &r);
+	return v;
+}
+
+struct verdict mem_map_fd(struct call *c, int host_fd, const uint64_t arg[6])
+{
+	uint64_t a[6] = {arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]};
+	int rc, at = map_fd_number();
+
+	if (host_fd < 0)
+		return perform_other(c, SYS_mmap, a);
+	rc = pt_install_fd(c->sim, c->task, host_fd, at);
+	if (rc)
+		return observe_fail(c, rc);
+	hostproc_forget_fd(proc_host(c->proc), (unsigned)at);
+	a[4] = (uint64_t)at;
+	return perform_other(c, SYS_mmap, a);
+}
+
+void mem_drop_writer(struct task *t)
+{
+	struct hostproc *h = proc_host(t->thread->proc);
+	int at = map_fd_number();
+
+	/* A notification can replace a descriptor but not close one. The process has the clock page's anyway. */
+	if (task_install_fd(t, t->sim->clock_fd, at))
+		return;
+	hostproc_forget_fd(h, (unsigned)at);
+	h->writer_installed = false;
+}
+
+struct verdict mem_unmap(struct call *c, uint64_t addr, uint64_t len)
+{
+	const uint64_t arg[6] = {addr, len};
+
+	return perform_other(c, SYS_munmap, arg);
+}
+
+static struct verdict code_mapped(struct call *c, struct file *f, struct verdict v)
+{
+	if (v.kind == V_TRACED && (c->arg[2] & PROT_EXEC) && (v.value > 0 || v.value < -4095) &&
+	    (c->arg[3] & MAP_TYPE) == MAP_PRIVATE && !emulator_maps(c->task, vfs_host_fd(f))) {
+		hwrand_mapped(c->sim, c->task, vfs_host_fd(f), c->arg[5], c->arg[1], (uint64_t)v.value);
+		count_mapped(c->sim, c->task, vfs_host_fd(f), c->arg[5], c->arg[1], (uint64_t)v.value);
+	}
+	return v;
+}
+
+/* A descriptor that the real process holds, whose file is the virtual one's; else it is installed for this mapping. */
+static struct verdict map_file(struct call *c)
+{
+	struct hostproc *h = proc_host(c->proc);
+	struct file *f = fdtab_get(c->proc->fds, (int)c->arg[4]);
+	struct verdict v;
+	bool modelled;
+	int rc;
+
+	if (c->arg[5] % 4096)
+		return observe_fail(c, -EINVAL);
+	if (!f)
+		return observe_fail(c, -EBADF);
+	if (chardev_minor(f) == MINOR_ZERO) {
+		/* /dev/zero: anonymous memory by another name. */
+		uint64_t arg[6] = {c->arg[0], c->arg[1], c->arg[2], c->arg[3] | MAP_ANONYMOUS, (uint64_t)-1, 0};
+		return mem_map_fd(c, -1, arg);
+	}
+	rc = map_error(f, c->arg[1], c->arg[2], c->arg[3]);
+	if (rc)
+		return observe_fail(c, -rc);
+	if (vfs_host_fd(f) < 0 || !f->ops->pread)
+		return observe_fail(c, -ENODEV);
+	/* All of it: mremap(2) may make the mapping longer. */
+	if (bigfile_fill_fd(c->sim, vfs_host_fd(f), 0, UINT64_MAX))
+		return observe_fail(c, -ENOMEM);
+	if (hostproc_installed(h, (unsigned)c->arg[4]) == f && (c->arg[3] & MAP_TYPE) == MAP_PRIVATE)
+		return code_mapped(c, f, perform(c));
+	if ((c->arg[3] & MAP_TYPE) != MAP_PRIVATE)
+		realfile_before_shared_map(c, f);
+	modelled = c->sim->disks && (c->arg[3] & MAP_TYPE) != MAP_PRIVATE && file_writable(f);
+	if (modelled)
+		disks_will_map(c->sim, c->task, realfile_io(f));
+	v = mem_map_fd(c, vfs_host_fd(f), c->arg);
+	if (modelled && v.kind == V_TRACED && v.value > 0)
+		disks_mapped(c->sim, c->task, realfile_io(f), (uint64_t)v.value, c->arg[2] & PROT_WRITE);
+	hostproc_note_installed(h, (unsigned)map_fd_number(), f);
+	h->writer_installed = file_writable(f);
+	return code_mapped(c, f, v);
+}
+
+static void set_flags(struct call *c, uint64_t flags)
+{
+	struct user_regs_struct r;
+
+	pt_getregs(c->task->tid, &r);
+	r.r10 = c->arg[3] = flags;
+	pt_setregs(c->task->tid, &r);
+}
+
+/* Nothing is locked for real; see sys_mlock.c. */
+static struct verdict map_locked(struct call *c)
+{
+	uint64_t flags = c->arg[3];
+	int rc = mem_lock_error(c, c->arg[1]);
+	struct verdict v;
+
+	if (rc)
+		return observe_fail(c, rc);
+	set_flags(c, flags & ~(uint64_t)MAP_LOCKED);
+	v = sys_mmap(c);
+	if (v.kind == V_TRACED)
+		set_flags(c, flags);
+	return v;
+}
+
+struct verdict sys_mmap(struct call *c)
+{
+	uint64_t flags = c->arg[3];
+
+	if (flags & MAP_LOCKED)
+		return map_locked(c);
+	if ((flags & MAP_TYPE) != MAP_PRIVATE)
+		c->proc->mm->has_shared = true;
+	if ((flags & MAP_TYPE) != MAP_PRIVATE && (c->arg[2] & PROT_WRITE))
+		c->sim->shared_stores = true;
+	if ((flags & MAP_TYPE) != MAP_PRIVATE && !(flags & MAP_ANONYMOUS))
+		c->sim->files_shared = true;
+	if (flags & MAP_HUGETLB)
+		return observe_fail(c, -ENOMEM); /* whether there are any is the host's affair */
+	if (flags & MAP_ANONYMOUS)
+		return perform(c);
+	return map_file(c);
+}
+
+struct verdict mem_native(struct call *c)
+{
+	bool remaps = c->nr == SYS_mremap || (c->nr == SYS_madvise && !filter_advice_is_hint(c->arg[2]));
+
+	/* With a length of 0 mremap(2) makes a second mapping of the same pages. */
+	if (remaps && c->sim->disks && c->proc->mm->has_shared)
+		disks_will_remap(c->sim, c->task, c->arg[0], c->arg[1] ? c->arg[1] : 1, false);
+	return perform(c);
+}
+
+struct verdict mem_fail(struct call *c, int64_t result)
+{
+	const uint64_t nothing[6] = {0};
+
+	return c->nr == SYS_brk ? perform_other(c, SYS_brk, nothing) : observe_fail(c, result);
+}
+
+struct verdict sys_mprotect(struct call *c)
+{
+	/* Before it is: there is no store yet that could be missed. */
+	if (c->sim->disks && c->proc->mm->has_shared)
+		disks_will_remap(c->sim, c->task, c->arg[0], c->arg[1], c->arg[2] & PROT_WRITE);
+	return perform(c);
+}

@@ -1,0 +1,67 @@
+#include "tracer/vfs/lookup.h"
+
+#include "tracer/core/sim.h"
+#include "tracer/vfs/vfs.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+
+/* How much of the path is its directory; 0: it is relative and names none. */
+static size_t dir_part(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash ? (size_t)(slash + 1 - path) : 0;
+}
+
+/* Where that directory is remembered; NULL: it is not, for what stands behind a descriptor's number changes. */
+static struct known_dir *place_of(struct call *c, int base, const char *path, size_t len, uint64_t *place)
+{
+	struct lookups *l = &c->sim->vfs->lookups;
+	uint64_t h = 14695981039346656037u; /* FNV-1a */
+
+	if (len > sizeof l->dir->text || (*path != '/' && base != call_fs(c)->cwd))
+		return NULL;
+	*place = *path == '/' ? 0 : call_fs(c)->place;
+	for (size_t i = 0; i < len; i++)
+		h = (h ^ (uint8_t)path[i]) * 1099511628211u;
+	return &l->dir[(h >> 32) % KNOWN_DIRS];
+}
+
+static bool is_known(struct call *c, int base, const char *path, size_t len)
+{
+	uint64_t place;
+	const struct known_dir *k = place_of(c, base, path, len, &place);
+
+	return k && k->len == len && k->time == c->sim->vfs->lookups.moved && k->place == place && !memcmp(k->text, path, len);
+}
+
+void lookup_walked(struct call *c, int base, const char *path)
+{
+	size_t len = dir_part(path);
+	struct known_dir *k;
+	uint64_t place;
+
+	if (!len || c->sim->disks) /* a loss of power brings names back */
+		return;
+	k = place_of(c, base, path, len, &place);
+	if (!k)
+		return;
+	k->len = len;
+	k->time = c->sim->vfs->lookups.moved;
+	k->place = place;
+	memcpy(k->text, path, len);
+}
+
+int lookup_stat(struct call *c, int base, const char *path, struct stat *st)
+{
+	const struct vfs *v = c->sim->vfs;
+	size_t len = dir_part(path);
+
+	if (!path[len] || (len && !is_known(c, base, path, len)))
+		return 1;
+	if (fstatat(base, path, st, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT) < 0)
+		return -errno;
+	return st->st_dev == v->proc_dev || st->st_dev == v->sys_dev;
+}

@@ -1,0 +1,408 @@
+#include "tracer/workload/stage.h"
+
+#include "base/mem.h"
+#include "run/catalog.h"
+#include "tracer/fault/fault.h"
+#include "tracer/net/hosts.h"
+#include "tracer/process/node.h"
+#include "tracer/workload/phase.h"
+#include "config/scenario.h"
+#include "tracer/workload/sdk.h"
+#include "tracer/core/sim.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <regex.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { STAGGER_US = 1000 };
+
+/* One program of the scenario in this run. */
+struct actor {
+	struct sim *s;
+	const struct program *program;
+	struct node *node; /* NULL: not started yet */
+	struct timer start;
+	bool over;
+};
+
+struct stage {
+	struct sim *sim;
+	struct actor *actor;
+	size_t n;
+	bool script_runs;  /* the driver is a workload, too */
+	size_t finally_at; /* actors before it have been started */
+	bool parting;           /* all is done; nodes have been asked to end */
+	struct timer grace;
+	regex_t *forbidden;
+	size_t nforbidden;
+};
+
+static const struct program *program_named(const struct sim *s, const char *name)
+{
+	const struct scenario *sc = s->cfg->scenario;
+
+	for (size_t i = 0; sc && i < sc->n; i++)
+		if (!strcmp(sc->program[i].name, name))
+			return &sc->program[i];
+	return NULL;
+}
+
+void stage_init(struct sim *s)
+{
+	const struct scenario *sc = s->cfg->scenario;
+	struct stage *st = xnew(struct stage);
+
+	s->stage = st;
+	st->sim = s;
+	if (sc)
+		net_set_paths(s->net, sc->link, sc->nlinks);
+	st->script_runs = s->cfg->argv && s->cfg->argv[0];
+	st->n = sc ? sc->n : 0;
+	st->actor = xnewn(struct actor, st->n + 1);
+	for (size_t i = 0; i < st->n; i++)
+		st->actor[i] = (struct actor){.s = s, .program = &sc->program[i], .over = !sc->program[i].argv.n};
+	st->forbidden = xnewn(regex_t, (sc ? sc->forbid_output.n : 0) + 1);
+	for (size_t i = 0; sc && i < sc->forbid_output.n; i++)
+		if (!regcomp(&st->forbidden[st->nforbidden], sc->forbid_output.v[i], REG_EXTENDED | REG_NOSUB))
+			st->nforbidden++;
+}
+
+void stage_output(struct sim *s, struct node *n, const char *line)
+{
+	struct stage *st = s->stage;
+
+	for (size_t i = 0; i < st->nforbidden && !s->finished; i++) {
+		if (regexec(&st->forbidden[i], line, 0, NULL, 0))
+			continue;
+		sim_blame(s, n, s->cfg->scenario->forbid_output.v[i]);
+		sim_verdict(s, CLASS_OUTPUT, "%s printed what \"%s\" forbids: %s", n->name, s->cfg->scenario->forbid_output.v[i],
+			    line);
+	}
+}
+
+void stage_clear(struct sim *s)
+{
+	struct stage *st = s->stage;
+
+	if (!st)
+		return;
+	for (size_t i = 0; i < st->n; i++)
+		timer_cancel(&s->kern.clock, &st->actor[i].start);
+	timer_cancel(&s->kern.clock, &st->grace);
+	for (size_t i = 0; i < st->nforbidden; i++)
+		regfree(&st->forbidden[i]);
+	free(st->forbidden);
+	free(st->actor);
+	free(st);
+	s->stage = NULL;
+}
+
+void stage_node_new(struct sim *s, struct node *n)
+{
+	const struct program *p = program_named(s, n->name);
+
+	if (p)
+		fault_exempt(s, n, !p->faults, &p->unlike);
+}
+
+/* ---- starting ---- */
+
+/* The guests' environment, the program's own, and its name. */
+static struct strvec environment(const struct sim *s, const struct program *p)
+{
+	struct strvec env = {0}, own = {0};
+	struct err e = {0};
+	char *kv;
+
+	for (size_t i = 0; i < p->env.n; i++)
+		guestenv_add(&own, p->env.v[i], &e);
+	kv = xasprintf("SIMRUN_NODE=%s", p->name);
+	guestenv_add(&own, kv, &e);
+	free(kv);
+	if (p->ip) {
+		kv = xasprintf("SIMRUN_IP=%s", p->ip);
+		guestenv_add(&own, kv, &e);
+		free(kv);
+	}
+	for (const char *const *v = s->cfg->env; v && *v; v++) {
+		size_t len = strcspn(*v, "=") + 1;
+		bool replaced = false;
+		for (size_t i = 0; i < own.n; i++)
+			replaced |= !strncmp(own.v[i], *v, len);
+		if (!replaced)
+			strvec_add(&env, *v);
+	}
+	for (size_t i = 0; i < own.n; i++)
+		strvec_add(&env, own.v[i]);
+	strvec_clear(&own);
+	return env;
+}
+
+/* Where the program is started. False: that is no directory, in the view and by now. */
+static bool directory_of(const struct program *p, char *cwd, size_t n)
+{
+	struct stat st;
+
+	if (!getcwd(cwd, n))
+		strcpy(cwd, "/");
+	if (!p->directory)
+		return true;
+	if (p->directory[0] == '/')
+		snprintf(cwd, n, "%s", p->directory);
+	else
+		snprintf(cwd + strlen(cwd), n - strlen(cwd), "/%s", p->directory);
+	return !stat(cwd, &st) && S_ISDIR(st.st_mode);
+}
+
+static void start_actor(struct actor *a)
+{
+	struct sim *s = a->s;
+	const struct program *p = a->program;
+	char cwd[4096], *path;
+	struct strvec env;
+	struct launch *l;
+	int rc;
+
+	if (!directory_of(p, cwd, sizeof cwd)) {
+		sim_verdict(s, CLASS_HARNESS, "cannot start %s: its \"cwd\", %s, is no directory; make it first", p->name, cwd);
+		return;
+	}
+	env = environment(s, p);
+	path = find_program(p->argv.v[0], env.v);
+	l = launch_new(path ? path : p->argv.v[0], cwd, p->argv.v, env.v);
+	strvec_clear(&env);
+	free(path);
+	a->node = node_start(s, p->name, l, &rc);
+	launch_unref(s, l);
+	if (rc)
+		sim_verdict(s, CLASS_HARNESS, "cannot start %s: %s", p->name, strerror(-rc));
+}
+
+static void on_start(struct timer *t)
+{
+	start_actor(container_of(t, struct actor, start));
+}
+
+static void start_at(struct sim *s, struct actor *a, int64_t at_ns)
+{
+	timer_arm(&s->kern.clock, &a->start, at_ns, on_start);
+}
+
+/* Servers that start in the same nanosecond live in step ever after (elections that never end): each a little later. */
+static void start_role(struct sim *s, enum role role, struct rng *r, int64_t *at_ns)
+{
+	for (size_t i = 0; i < s->stage->n; i++) {
+		struct actor *a = &s->stage->actor[i];
+		if (a->program->role != role || a->over)
+			continue;
+		*at_ns = vclock_add(*at_ns, a->program->stagger_ns);
+		start_at(s, a, *at_ns);
+		*at_ns += (1 + (int64_t)rng_below(r, STAGGER_US)) * NS_PER_US;
+	}
+}
+
+int stage_begin(struct sim *s, struct err *e)
+{
+	int64_t at = s->kern.clock.now_ns;
+	struct rng r;
+
+	hosts_begin(s);
+	/* All names are known before the first program runs: its peers may not be up yet, but they can be found. */
+	for (size_t i = 0; i < s->stage->n; i++)
+		if (s->stage->actor[i].program->ip)
+			hosts_give(s, s->stage->actor[i].program->name, s->stage->actor[i].program->ip);
+	rng_init(&r, s->cfg->seed, "stagger");
+	start_role(s, ROLE_NODE, &r, &at);
+	start_role(s, ROLE_WORKLOAD, &r, &at);
+	return 0;
+}
+
+/* ---- ending ---- */
+
+const char *stage_waits_for(struct sim *s)
+{
+	struct stage *st = s->stage;
+
+	for (int role = ROLE_WORKLOAD; role <= ROLE_FINALLY; role++) {
+		if (role == ROLE_WORKLOAD && st->script_runs)
+			return s->nodes[0]->name;
+		for (size_t i = 0; i < st->n; i++)
+			if ((int)st->actor[i].program->role == role && !st->actor[i].over)
+				return st->actor[i].program->name;
+	}
+	return NULL;
+}
+
+static bool any_node_up(const struct sim *s)
+{
+	for (unsigned i = 1; i < s->nnodes; i++)
+		if (s->nodes[i]->up)
+			return true;
+	return false;
+}
+
+static void on_grace_over(struct timer *t)
+{
+	sim_verdict(container_of(t, struct stage, grace)->sim, CLASS_PASS, "%s", ""); /* which kills what is left */
+}
+
+/* All is done. Nodes that still run may end as whoever stops a service lets it; how they do that counts as well. */
+static void part(struct sim *s)
+{
+	struct stage *st = s->stage;
+	const int64_t grace_ns = scenario_grace_ns(s->cfg->scenario);
+
+	stage_note_undone(s);
+	if (!grace_ns || !any_node_up(s)) {
+		sim_verdict(s, CLASS_PASS, "%s", "");
+		return;
+	}
+	phase_recovery(s, "the run is over");
+	st->parting = true;
+	timer_arm(&s->kern.clock, &st->grace, vclock_add(s->kern.clock.now_ns, grace_ns), on_grace_over);
+	for (unsigned i = 1; i < s->nnodes; i++)
+		if (s->nodes[i]->up && node_host(s->nodes[i])->root)
+			node_terminate(s, s->nodes[i]);
+}
+
+/* The next program that checks the end; none left: the run has passed. */
+static void next_finally(struct sim *s)
+{
+	struct stage *st = s->stage;
+	struct actor *a;
+
+	for (; st->finally_at < st->n; st->finally_at++)
+		if (st->actor[st->finally_at].program->role == ROLE_FINALLY)
+			break;
+	if (st->finally_at == st->n) {
+		part(s);
+		return;
+	}
+	if (phase_now(s) != PHASE_FINALLY) {
+		phase_recovery(s, "the workload is done");
+		phase_finally(s);
+	}
+	a = &st->actor[st->finally_at++];
+	start_at(s, a, vclock_add(s->kern.clock.now_ns, a->program->stagger_ns));
+}
+
+static bool workload_done(const struct stage *st)
+{
+	bool done = !st->script_runs;
+
+	for (size_t i = 0; i < st->n; i++)
+		done &= st->actor[i].program->role != ROLE_WORKLOAD || st->actor[i].over;
+	return done;
+}
+
+void stage_driver_done(struct sim *s)
+{
+	s->stage->script_runs = false;
+	if (workload_done(s->stage))
+		next_finally(s);
+}
+
+bool stage_faults_over(struct sim *s)
+{
+	if (!workload_done(s->stage) || !scenario_has(s->cfg->scenario, ROLE_FINALLY))
+		return false;
+	next_finally(s);
+	return true;
+}
+
+bool stage_parting(const struct sim *s)
+{
+	return s->stage->parting;
+}
+
+/* Others' properties become known at their exec. Of a text for the shell, the first word is taken for the program. */
+static void catalog_unstarted(struct sim *s, const struct program *p)
+{
+	char *const *v = p->argv.v;
+	const bool shell = p->argv.n == 3 && !strcmp(v[0], "/bin/sh") && !strcmp(v[1], "-c");
+	char *name = shell ? xstrndup(v[2], strcspn(v[2], " \t\n;")) : xstrdup(v[0]);
+	struct strvec env = environment(s, p);
+	char *path = p->directory && *name != '/' && strchr(name, '/') ? xasprintf("%s/%s", p->directory, name) : find_program(name, env.v);
+
+	if (path)
+		catalog_elf(&s->sdk->props, path);
+	free(path);
+	strvec_clear(&env);
+	free(name);
+}
+
+void stage_note_undone(struct sim *s)
+{
+	for (size_t i = 0; i < s->stage->n; i++) {
+		const struct actor *a = &s->stage->actor[i];
+		if (a->program->role == ROLE_FINALLY && !a->over)
+			sim_warn(s, "the time horizon came before %s had checked the end; with \"liveness\" it must finish",
+				 a->program->name);
+		if (a->program->argv.n && !a->node)
+			catalog_unstarted(s, a->program);
+		if (!a->program->argv.n && !node_find(s, a->program->name))
+			sim_warn(s, "node %s was never started: it has no \"cmd\", and no script named it", a->program->name);
+	}
+}
+
+static void say_how_it_ended(struct sim *s, const struct node *n, int status)
+{
+	sim_blame(s, n, ending_of(status).text);
+	s->res->exit_status = status;
+	sim_verdict(s, CLASS_EXIT, "%s %s", n->name, ending_of(status).text);
+}
+
+static void lost(struct sim *s, const struct node *n, const char *how)
+{
+	const int64_t us = sim_elapsed_ns(s) / 1000;
+
+	sim_warn(s, "node %s ended by itself: it %s", n->name, how);
+	snprintf(s->lost_node, sizeof s->lost_node, "node %s ended by itself at %" PRId64 ".%06" PRId64 "s: it %s", n->name, us / 1000000,
+		 us % 1000000, how);
+}
+
+void stage_node_over(struct sim *s, struct node *n, int status)
+{
+	struct stage *st = s->stage;
+	struct actor *a = NULL;
+
+	if (s->finished)
+		return;
+	if (st->parting) {
+		if (!any_node_up(s))
+			sim_verdict(s, CLASS_PASS, "%s", "");
+		return;
+	}
+	for (size_t i = 0; i < st->n && !a; i++)
+		if (st->actor[i].node == n)
+			a = &st->actor[i];
+	/* A script may start a node for one task, and end it. It cannot tell us that it did not expect its failure. */
+	if (a ? a->program->role == ROLE_NODE : status && !node_host(n)->asked && !node_killed_by_others(n, status))
+		lost(s, n, ending_of(status).text);
+	if (!a)
+		return;
+	a->over = true;
+	if (a->program->role == ROLE_NODE)
+		return;
+	if (status) {
+		say_how_it_ended(s, n, status);
+		return;
+	}
+	if (a->program->role == ROLE_FINALLY || workload_done(st))
+		next_finally(s);
+}
+
+unsigned stage_nodes_down(struct sim *s)
+{
+	unsigned n = 0;
+
+	for (unsigned i = 1; i < s->nnodes; i++)
+		n += !s->nodes[i]->up && !node_host(s->nodes[i])->over;
+	return n;
+}
