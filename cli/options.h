@@ -9,6 +9,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/text.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -42,11 +43,7 @@ enum { OPTIONS_HELP = -2 }; /* -h was given */
 int options_parse(const struct option *table, void *to, int argc, char **argv, struct buf *repro, struct err *e);
 void options_help(const struct option *table, FILE *out);
 
-/* Appends `word` so that a shell reads it back as one word. */
-void shell_quote(struct buf *out, const char *word);
-
 /* Values. Each takes the whole text or fails with a message that says what would be right. */
-int parse_u64(const char *s, uint64_t *out, struct err *e);           /* decimal or 0x… */
 int parse_duration(const char *s, int64_t *seconds, struct err *e);   /* 90, 90s, 10m, 1h30m: whole seconds > 0 */
 int parse_epoch(const char *s, int64_t *seconds, struct err *e);      /* 2027-01-01[T00:00:00Z] or @SECONDS */
 
