@@ -61,6 +61,8 @@ int main(void)
 		CHECK_EQ(expired(t), 1);
 		it.it_value = timespec_of(1); /* long past */
 		OK(timerfd_settime(t, TFD_TIMER_ABSTIME, &it, NULL));
+		if (native()) /* it expires in the next timer interrupt, which an emulated CPU takes later */
+			CHECK_EQ(poll(&pf, 1, 1000), 1);
 		CHECK_EQ(expired(t), 1);
 	}
 	CHECK_ERR(read(fd, &n, 4), EINVAL);
