@@ -3,11 +3,12 @@
  * and put under the filter, stands for ever in a stop; each new process is a copy of it that runs a few instructions
  * (change directory, execve) as an ordinary guest, so that exec has one way through the simulator.
  */
+#include "tracer/spawn.h"
+
 #include "tracer/filter.h"
 #include "tracer/node.h"
 #include "tracer/ptrace.h"
 #include "tracer/sim.h"
-#include "tracer/spawn.h"
 #include "tracer/vfs.h"
 
 #include "base/mem.h"
