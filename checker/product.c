@@ -12,9 +12,12 @@ static state_t initial(struct machine *m)
 	uint32_t *w = xnewn(uint32_t, p->nsubs + 1), *at = xnewn(uint32_t, p->nsubs + 1);
 	state_t s;
 
-	m->subs = xnewn(struct machine, p->nsubs);
+	if (!m->subs) { /* a caller may ask one machine for its initial state again */
+		m->subs = xnewn(struct machine, p->nsubs);
+		for (uint32_t i = 0; i < p->nsubs; i++)
+			machine_init(&m->subs[i], p->subs[i]);
+	}
 	for (uint32_t i = 0; i < p->nsubs; i++) {
-		machine_init(&m->subs[i], p->subs[i]);
 		w[i] = p->subs[i]->model->initial(&m->subs[i]);
 		at[i] = i;
 	}
