@@ -3,11 +3,12 @@
  * and put under the filter, stands for ever in a stop; each new process is a copy of it that runs a few instructions
  * (change directory, execve) as an ordinary guest, so that exec has one way through the simulator.
  */
+#include "tracer/process/spawn.h"
+
 #include "tracer/core/filter.h"
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "tracer/process/spawn.h"
 #include "tracer/vfs/vfs.h"
 
 #include "base/mem.h"
