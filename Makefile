@@ -25,8 +25,10 @@ EMBEDDED_OBJS := $(B)/tracer/guest/vdso_blob.o $(B)/tracer/guest/guest_files.o
 SRCS := $(filter-out $(GUEST_SRCS),$(foreach d,$(DIRS),$(sort $(shell find $(d) -name '*.c'))))
 OBJS := $(SRCS:%.c=$(B)/%.o) $(EMBEDDED_OBJS) $(B)/sdk/c/simrun.o
 LIBOBJS := $(filter-out $(B)/cli/main.o,$(OBJS))
-UNITS := $(patsubst %.c,$(B)/%,$(wildcard tests/unit/*_test.c))
-GUESTS := $(patsubst %.c,build/%,$(wildcard tests/guest/*.c))
+UNITS := $(patsubst %.c,$(B)/%,$(wildcard tests/unit/*/*_test.c))
+# Guest programs are named without their folder.
+GUEST_TESTS := $(wildcard tests/guest/*/*.c)
+GUESTS := $(patsubst %.c,build/tests/guest/%,$(notdir $(GUEST_TESTS)))
 
 # Short lines, unless V=1.
 Q := $(if $(V),,@)
@@ -96,7 +98,7 @@ $(B)/tracer/guest/guest_files.o: tracer/guest/guest_files.S $(B)/voidstar.so $(B
 	$(call say,AS $<)
 	$(Q)$(CC) -DVOIDSTAR_SO='"$(B)/voidstar.so"' -DSTOP_FAULTS='"$(B)/stop_faults"' -c -o $@ $<
 
-$(B)/tests/unit/syscalls_test $(B)/tests/unit/filter_test: $(B)/%: %.c $(B)/libsimrun.a
+$(B)/tests/unit/tracer/syscalls_test $(B)/tests/unit/tracer/filter_test: $(B)/%: %.c $(B)/libsimrun.a
 	@mkdir -p $(@D)
 	$(call say,CC $<)
 	$(Q)$(CC) $(ALLCFLAGS) -o $@ $< $(HANDLERS) $(B)/libsimrun.a $(LIBS) -lcmocka
@@ -107,11 +109,12 @@ $(B)/tests/unit/%_test: tests/unit/%_test.c $(B)/libsimrun.a
 	$(Q)$(CC) $(ALLCFLAGS) -o $@ $< $(B)/libsimrun.a $(LIBS) -lcmocka
 
 # Guests are plain programs of plain users: no flags of ours. NAME_static.c is linked statically.
-build/tests/guest/%: tests/guest/%.c $(wildcard tests/guest/*.h)
+$(foreach c,$(GUEST_TESTS),$(eval build/tests/guest/$(notdir $(c:.c=)): $(c)))
+$(GUESTS): build/tests/guest/%: $(wildcard tests/guest/*.h)
 	@mkdir -p $(@D)
-	$(call say,CC $<)
-	$(Q)$(CC) -O1 -g -std=gnu11 -D_GNU_SOURCE -Wall -Wextra -Wno-unused-parameter -pthread $(if $(filter %_static,$*),-static) \
-		-o $@ $< -lrt -lm
+	$(call say,CC $(filter %.c,$^))
+	$(Q)$(CC) -O1 -g -std=gnu11 -Itests/guest -D_GNU_SOURCE -Wall -Wextra -Wno-unused-parameter -pthread $(if $(filter %_static,$*),-static) \
+		-o $@ $(filter %.c,$^) -lrt -lm
 
 # The library for guests, as plain as they are.
 $(B)/sdk/libsimrun.a: sdk/c/simrun.c $(wildcard sdk/c/*.h)
@@ -144,10 +147,10 @@ print-%:
 	@echo '$($*)'
 
 fuzz:
-	tests/fuzz.sh
+	tests/fuzz/run.sh
 
 compile_commands.json: $(SRCS)
-	@tests/compile_commands.sh '$(CC) $(ALLCFLAGS)' $(SRCS) > $@
+	@tools/compile_commands.sh '$(CC) $(ALLCFLAGS)' $(SRCS) > $@
 
 install: simrun $(B)/sdk/libsimrun.a
 	install -d '$(DESTDIR)$(PREFIX)/include' '$(DESTDIR)$(PREFIX)/lib/pkgconfig' '$(DESTDIR)$(PREFIX)/share/simrun/go'

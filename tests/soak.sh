@@ -6,8 +6,8 @@
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 cd "$(dirname "$0")/.." || exit 1
-# shellcheck source=tests/tap.sh
-. tests/tap.sh
+# shellcheck source=tests/lib/tap.sh
+. tests/lib/tap.sh
 simrun=${SIMRUN:-build/simrun}
 [[ $simrun = /* ]] || simrun=$PWD/$simrun
 seeds=${SEEDS:-200}
@@ -51,7 +51,7 @@ steady() {
 	first "$@"
 	again 'again' "$simrun"
 	again 'with -j 2' "$simrun" -j 2
-	again 'under load' tests/load.sh "$simrun"
+	again 'under load' tests/lib/load.sh "$simrun"
 	again 'with a longer environment outside' env "$long" "$simrun"
 	again 'on the last CPU' taskset -c "$(($(nproc) - 1))" "$simrun"
 }
@@ -75,7 +75,7 @@ relay() { # NAME COMMAND...
 # A sweep takes half an hour, so the second one has all circumstances at once.
 part_redis() {
 	first redis -faults crash -- examples/redis/cluster.sh
-	again 'with -j 2, under load, with a longer environment outside' env "$long" tests/load.sh "$simrun" -j 2
+	again 'with -j 2, under load, with a longer environment outside' env "$long" tests/lib/load.sh "$simrun" -j 2
 }
 
 part_steady() {
@@ -89,15 +89,13 @@ ts = [threading.Thread(target=work, args=(n,)) for n in range(4)]
 [t.join() for t in ts]'
 }
 
-part_real() { relay real tests/real.sh all; }
-part_cpython() { relay cpython tests/cpython.sh all; }
-part_gostd() { relay gostd tests/gostd.sh; }
-part_calls() { relay calls tests/calls.sh "${CALLS_SECONDS:-300}"; }
-part_waits() { relay waits tests/waits.sh java python-count unproven; }
-part_races() { relay races tests/races.sh; }
+part_real() { relay real tests/real/run.sh all; }
+part_calls() { relay calls tests/calls/run.sh "${CALLS_SECONDS:-300}"; }
+part_waits() { relay waits tests/waits/run.sh java python-count unproven; }
+part_races() { relay races tests/races/run.sh; }
 part_flaky() { relay flaky examples/flaky/soak.sh; }
 part_campaign() { relay campaign examples/campaign/soak.sh; }
-part_checkers() { relay checkers tests/checker_fuzz.sh soak; }
+part_checkers() { relay checkers tests/checker/checker_fuzz.sh soak; }
 
 part_clusters() {
 	local t
@@ -116,8 +114,8 @@ part_bugs() {
 }
 
 part_disks() {
-	relay disks env ALL=1 tests/disks.sh
-	relay mapped env SEEDS=40 tests/mapped.sh
+	relay disks env ALL=1 tests/disks/run.sh
+	relay mapped env SEEDS=40 tests/disks/mapped.sh
 	relay native tests/disks/native.sh
 }
 
@@ -131,7 +129,7 @@ part_power() {
 
 part_guests() {
 	local i
-	for ((i = 1; i <= ${ROUNDS:-5}; i++)); do relay "guests-under-load-$i" tests/load.sh tests/run.sh; done
+	for ((i = 1; i <= ${ROUNDS:-5}; i++)); do relay "guests-under-load-$i" tests/lib/load.sh tests/guest/run.sh; done
 }
 
 [ $# != 0 ] || { echo "usage: soak.sh PART...; make soak runs all parts" >&2; exit 129; }

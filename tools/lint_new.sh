@@ -17,8 +17,8 @@ for file; do
 	files+=("$(realpath --relative-to="$root" "$file")")
 done
 cd "$root" || exit 1
-# shellcheck source=tests/tap.sh
-. tests/tap.sh
+# shellcheck source=tests/lib/tap.sh
+. tests/lib/tap.sh
 list=tools/lint-exempt.txt
 venv=${LINT_VENV:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun/lint-venv}
 

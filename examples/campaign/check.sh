@@ -5,8 +5,8 @@
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../.." || exit 1
-# shellcheck source=tests/example_begin.bash
-. tests/example_begin.bash
+# shellcheck source=tests/lib/example_begin.bash
+. tests/lib/example_begin.bash
 top=$PWD seeds=${SEEDS:-2}
 begin campaign python3
 export SIMRUN=$simrun

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 # For make check.
-exec "$(dirname "$0")/../../tests/example.sh" epoll 5 cc
+exec "$(dirname "$0")/../../tests/lib/example.sh" epoll 5 cc

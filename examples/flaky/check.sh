@@ -4,8 +4,8 @@
 # native ones.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/tap.sh
-. "$here/../../tests/tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$here/../../tests/lib/tap.sh"
 simrun=${SIMRUN:-$here/../../build/simrun}
 [[ $simrun = /* ]] || simrun=$PWD/$simrun
 seeds=${SEEDS:-20} runs=${RUNS:-5}

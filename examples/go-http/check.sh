@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 # For make check.
-exec "$(dirname "$0")/../../tests/example.sh" go-http 5 go
+exec "$(dirname "$0")/../../tests/lib/example.sh" go-http 5 go

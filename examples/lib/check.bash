@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Sourced by the check.sh of examples with planted bugs. SEEDS: how many the correct program must pass (default 50; make soak
 # takes 500). TWICE: how many are run twice and compared (default 4; make soak takes 60, under load).
-# shellcheck source=tests/tap.sh
-. "$here/../../tests/tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$here/../../tests/lib/tap.sh"
 simrun=${SIMRUN:-$here/../../build/simrun}
 [[ $simrun = /* ]] || simrun=$PWD/$simrun
 sdk=$(cd "$here/../../sdk" && pwd)
@@ -33,7 +33,7 @@ correct() {
 # twice ARGS...: with its faults, a seed is the same run each time. Properties that so few seeds do not reach are not the point.
 twice() {
 	local n=${TWICE:-4} load=()
-	[ "$n" -lt 10 ] || load=("$here/../../tests/load.sh")
+	[ "$n" -lt 10 ] || load=("$here/../../tests/lib/load.sh")
 	"${load[@]}" "$simrun" -seeds "1-$n" -j 2 -check -json "$logs/twice.json" "$@" >"$logs/twice.log" 2>&1
 	if [ "$(grep -c '"determinism_hash"' "$logs/twice.json")" = "$n" ] && ! grep -qE '"verdict":"(unrepeatable|error|harness)"|^FAIL.*nondeterminism' "$logs/twice.json" "$logs/twice.log"; then
 		ok "correct: $n seeds twice are the same runs"

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 # For make check.
-exec "$(dirname "$0")/../../tests/example.sh" memcached 5 memcached
+exec "$(dirname "$0")/../../tests/lib/example.sh" memcached 5 memcached

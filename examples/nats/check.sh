@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 # For make check.
-exec "$(dirname "$0")/../../tests/example.sh" nats 5 nats-server
+exec "$(dirname "$0")/../../tests/lib/example.sh" nats 5 nats-server

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 # For make check.
-exec "$(dirname "$0")/../../tests/example.sh" node-http 5 node
+exec "$(dirname "$0")/../../tests/lib/example.sh" node-http 5 node

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
 # For make soak: as check.sh, with more seeds.
-exec "$(dirname "$0")/../../tests/example.sh" raft-asyncio "${SEEDS:-100}" python3
+exec "$(dirname "$0")/../../tests/lib/example.sh" raft-asyncio "${SEEDS:-100}" python3

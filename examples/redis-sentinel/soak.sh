@@ -4,13 +4,13 @@
 # shellcheck disable=SC2181 # the status is read inside the check
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
-# shellcheck source=tests/tap.sh
-. "$here/../../tests/tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$here/../../tests/lib/tap.sh"
 simrun=${SIMRUN:-$here/../../build/simrun}
 [[ $simrun = /* ]] || simrun=$PWD/$simrun
 work=$(mktemp -d /tmp/simrun-example-XXXXXX)
 trap 'cd /; rm -rf "$work"' EXIT
-"$here/../../tests/example.sh" redis-sentinel "${SEEDS:-100}" redis-server redis-cli >"$work/log" 2>&1
+"$here/../../tests/lib/example.sh" redis-sentinel "${SEEDS:-100}" redis-server redis-cli >"$work/log" 2>&1
 clean 'the writes that both replicas acknowledged survive' "$([ $? = 0 ] || cat "$work/log")"
 if ! command -v redis-server >/dev/null; then
 	skip 'acknowledged writes' 'no redis-server'

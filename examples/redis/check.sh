@@ -4,8 +4,8 @@
 # make soak does it for 200.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-# shellcheck source=tests/tap.sh
-. tests/tap.sh
+# shellcheck source=tests/lib/tap.sh
+. tests/lib/tap.sh
 simrun=${SIMRUN:-build/simrun}
 if ! command -v redis-server >/dev/null; then
 	skip 'redis' 'no redis-server'
@@ -27,6 +27,6 @@ short=(-q -seeds 1-3 -faults crash -env NAP=60 -json "$json" examples/redis/clus
 "$simrun" "${short[@]}" >/dev/null 2>&1
 first=$(hashes)
 clean 'three seeds with crashes pass' "$(grep -v '"verdict":"pass"' "$json"; [ "$(wc -l <"$json")" = 3 ] || echo 'not three seeds')"
-env "LONG=$(printf '%4000s' x)" tests/load.sh "$simrun" -j 2 "${short[@]}" >/dev/null 2>&1
+env "LONG=$(printf '%4000s' x)" tests/lib/load.sh "$simrun" -j 2 "${short[@]}" >/dev/null 2>&1
 clean 'two at a time, under load, with a longer environment outside: the same hashes' "$(diff <(echo "$first") <(hashes))"
 done_testing

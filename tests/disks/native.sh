@@ -7,8 +7,8 @@ set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
 # A run of simrun that begins meanwhile would keep our mounts busy.
 [ -n "${ALONE:-}" ] || [ "$(id -u)" != 0 ] || ALONE=1 exec unshare -m --propagation private "$0" "$@"
-# shellcheck source=tests/tap.sh
-. "$top/tests/tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$top/tests/lib/tap.sh"
 HISTORIES=${HISTORIES:-0-0}
 work=$(mktemp -d /tmp/simrun-native-XXXXXX)
 trap 'umount "$work/mnt" 2>/dev/null; rm -rf "$work"' EXIT

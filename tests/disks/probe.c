@@ -1,4 +1,4 @@
-/* What tests/disks.sh runs as a node: probe FILE COUNT appends records and makes each durable; what every call said. */
+/* What tests/disks/run.sh runs as a node: probe FILE COUNT appends records and makes each durable; what every call said. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdint.h>

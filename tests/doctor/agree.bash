@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by the doctor tests, in the checkout: a work directory with simrun and refuse, and comparisons of doctor with a run.
-# shellcheck source=tests/tap.sh
-. tests/tap.sh
+# shellcheck source=tests/lib/tap.sh
+. tests/lib/tap.sh
 work=$(mktemp -d /tmp/simrun-doctor-XXXXXX)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM

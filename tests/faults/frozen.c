@@ -1,4 +1,4 @@
-/* What gdb finds in tests/replay.sh: a round every 100 ms in one thread, another that sleeps; it may crash in the fifth. */
+/* What gdb finds in tests/cli/replay.sh: a round every 100 ms in one thread, another that sleeps; it may crash in the fifth. */
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* What tests/faults.sh runs as nodes: small programs that say what they saw. */
+/* What tests/faults/run.sh runs as nodes: small programs that say what they saw. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>

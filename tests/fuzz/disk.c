@@ -1,8 +1,8 @@
-/* The model of a disk against its reference (tests/unit/disk_test.c): random histories, other ones each time, crashed under every policy.
+/* The model of a disk against its reference (tests/unit/fsfaults/disk_test.c): random histories, other ones each time, crashed under every policy.
  * fuzz: fsfaults/crash.c fsfaults/crash_decide.c fsfaults/crash_parts.c fsfaults/crash_states.c fsfaults/disk.c fsfaults/disk_sync.c
  * fuzz: fsfaults/disk_data.c fsfaults/disk_share.c fsfaults/disk_shift.c */
 #define DISK_FUZZ
-#include "tests/unit/disk_test.c" /* the reference, and what must hold */
+#include "tests/unit/fsfaults/disk_test.c" /* the reference, and what must hold */
 
 #include <stdio.h>
 #include <time.h>

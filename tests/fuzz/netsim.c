@@ -1,6 +1,6 @@
 /* The operations and invariants of net_random_test, with the fuzzer choosing: eight bytes of seed, then a byte for each choice. */
 #define main unit_tests
-#include "tests/unit/net_random_test.c"
+#include "tests/unit/netsim/net_random_test.c"
 #undef main
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

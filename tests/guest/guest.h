@@ -90,7 +90,7 @@ static inline int guest_ok(void)
 	return 0;
 }
 
-/* This host cannot be the oracle: tests/run.sh says so, and runs the program under simrun only. */
+/* This host cannot be the oracle: tests/guest/run.sh says so, and runs the program under simrun only. */
 static inline void guest_skip(const char *why)
 {
 	puts(why);

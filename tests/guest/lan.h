@@ -1,6 +1,6 @@
 /*
  * A second machine, for the programs lan_*.c. Natively it is a network namespace behind a pair of veth devices; under simrun it is
- * a node with an address, and tests/run.sh names the faults that silence it. Only the scene is set in two ways, not what is expected.
+ * a node with an address, and tests/guest/run.sh names the faults that silence it. Only the scene is set in two ways, not what is expected.
  */
 #ifndef TESTS_GUEST_LAN_H
 #define TESTS_GUEST_LAN_H

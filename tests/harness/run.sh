@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Tests of the test harness: tests/tap.sh, tests/private_net.sh, the suite runner and the scripts in tools/.
+# Tests of the test harness: tests/lib/tap.sh, tests/lib/private_net.sh, the suite runner and the scripts in tools/.
 # The checks here use ok and not_ok only, because clean is under test.
 # shellcheck disable=SC2016 # the scripts under test expand the quoted text
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
-# shellcheck source=tests/tap.sh
-. "$top/tests/tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$top/tests/lib/tap.sh"
 work=$(mktemp -d /tmp/simrun-harness-XXXXXX)
 trap 'cd /; rm -rf "$work"' EXIT
 cd "$work" || exit 1
@@ -20,7 +20,7 @@ expect() { # NAME STATUS PATTERN COMMAND...
 }
 
 tap_script() { # CODE
-	printf 'set -u\n. %q\n%s\ndone_testing\n' "$top/tests/tap.sh" "$1" >script.sh
+	printf 'set -u\n. %q\n%s\ndone_testing\n' "$top/tests/lib/tap.sh" "$1" >script.sh
 }
 passes() { tap_script "$1" && expect "passes: $1" 0 $'ok 1 - x\n1..1' bash script.sh; }
 fails() { tap_script "$1" && expect "fails: $1" 1 '*not ok 1 - x*1..1' bash script.sh; }
@@ -68,8 +68,9 @@ expect 'private_net.sh: the network is not the network of the caller' 1 '' \
 	"$private_net" sh -c 'test "$(readlink /proc/self/ns/net)" = "$1"' sh "$(readlink /proc/self/ns/net)"
 
 # The runner, in a tree of its own.
-mkdir -p tree/tests tree/tools
-cp "$top"/tests/{check,tap,units}.sh tree/tests
+mkdir -p tree/tests/lib tree/tools
+cp "$top/tests/check.sh" tree/tests
+cp "$top"/tests/lib/{tap,parts}.sh tree/tests/lib
 cp "$top"/tools/{lint_new,readme_command}.sh tree/tools
 printf 'a\tknown # SKIP*\tthe reason\n' >tree/tests/allowed-skips.tsv
 runner=(env -u FAIL_ON_SKIP -u LIMIT JOBS=2)
@@ -101,11 +102,12 @@ expect 'every part of tests/soak.sh is in the table, and no other' 0 '' diff \
 	<(sed -n 's|^soak\t.*tests/soak.sh ||p' "$top/tests/suites.tsv" | sort)
 
 unit() { # NAME STATUS PATTERN CODE
-	mkdir -p tree/tests/unit tree/build/tests/unit
-	touch tree/tests/unit/a_test.c
-	printf '#!/bin/sh\n%s\n' "$4" >tree/build/tests/unit/a_test
-	chmod +x tree/build/tests/unit/a_test
-	expect "units.sh: $1" "$2" "$3" env -u BUILD tree/tests/units.sh
+	mkdir -p tree/tests/unit/x tree/build/tests/unit/x
+	cp "$top/tests/unit/run.sh" tree/tests/unit
+	touch tree/tests/unit/x/a_test.c
+	printf '#!/bin/sh\n%s\n' "$4" >tree/build/tests/unit/x/a_test
+	chmod +x tree/build/tests/unit/x/a_test
+	expect "unit/run.sh: $1" "$2" "$3" env -u BUILD tree/tests/unit/run.sh
 }
 unit 'reports skipped tests' 0 $'ok 1 - a_test: x\nok 2 - a_test: y # SKIP*' 'echo "[       OK ] x"; echo "[  SKIPPED ] y"'
 unit 'a bad status after the last test fails' 1 '*not ok 2*' 'echo "[       OK ] x"; exit 23'

@@ -2,8 +2,8 @@
 # Sourced by suites that run the simrun command and read what it prints. It changes to a temporary directory, where
 # ./out holds the output of the last command, and puts simrun on the PATH.
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-# shellcheck source=tests/tap.sh
-. "$top/tests/tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$top/tests/lib/tap.sh"
 simrun=$(realpath "${SIMRUN:-$top/build/simrun}")
 work=$(mktemp -d /tmp/simrun-test-XXXXXX)
 trap 'cd /; rm -rf "$work"' EXIT

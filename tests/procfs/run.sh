@@ -3,8 +3,8 @@
 # shellcheck disable=SC2016 # the guest's shell expands the scripts
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
-# shellcheck source=tests/tap.sh
-. "$top/tests/tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$top/tests/lib/tap.sh"
 simrun=$(realpath "${SIMRUN:-$top/build/simrun}")
 work=$(mktemp -d /tmp/simrun-procfs-XXXXXX)
 trap 'cd /; rm -rf "$work"' EXIT

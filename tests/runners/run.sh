@@ -9,8 +9,8 @@
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 top=$(cd "$here/../.." && pwd)
-# shellcheck source=tests/tap.sh
-. "$top/tests/tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$top/tests/lib/tap.sh"
 simrun=$(realpath "${SIMRUN:-$top/build/simrun}")
 work=$(mktemp -d /tmp/simrun-runners-XXXXXX)
 trap 'cd /; rm -rf "$work"' EXIT

@@ -269,8 +269,8 @@ fi
 
 # ---- the suite ----
 
-# shellcheck source=tests/tap.sh
-. "$here/../tap.sh"
+# shellcheck source=tests/lib/tap.sh
+. "$here/../lib/tap.sh"
 pattern=${1-}
 work=$(mktemp -d /var/tmp/simrun-sandbox-XXXXXX)
 trap 'cd /; chmod -R u+rwX "$work"; rm -rf "$work"' EXIT

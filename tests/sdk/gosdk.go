@@ -1,4 +1,4 @@
-// A Go program that says something of everything: tests/properties.sh builds and runs it.
+// A Go program that says something of everything: tests/sdk/properties.sh builds and runs it.
 package main
 
 import (

@@ -1,4 +1,4 @@
-/* One property a run, by name: what tests/properties.sh asks for, in a simulation and outside of one. */
+/* One property a run, by name: what tests/sdk/properties.sh asks for, in a simulation and outside of one. */
 #include "simrun.h"
 
 #include <stdio.h>

@@ -126,8 +126,8 @@ flock 9
 [ -d "$base" ] || make_base
 exec 9>&-
 
-# shellcheck source=tests/tap.sh
-. tests/tap.sh
+# shellcheck source=tests/lib/tap.sh
+. tests/lib/tap.sh
 tmp=$(mktemp -d /var/tmp/simrun-readme-XXXXXX) || exit 1
 root=$tmp/root
 trap 'rm -rf --one-file-system "$tmp"' EXIT

@@ -5,8 +5,8 @@
 #   tests/vm/run.sh [PART...]        parts: sandbox doctor machine epoch guests guests-user
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-# shellcheck source=tests/tap.sh
-. tests/tap.sh
+# shellcheck source=tests/lib/tap.sh
+. tests/lib/tap.sh
 mkdir -p build/vm
 # Under emulation the programs with many syscalls take minutes.
 slow=(env GUEST_TIMEOUT=900)
@@ -29,8 +29,8 @@ for part; do
 	doctor) in_vm 'doctor' tests/doctor/run.sh ;;
 	machine) in_vm 'doctor under Yama and without user namespaces or overlayfs' tests/doctor/machine.sh ;;
 	epoch) in_vm 'the default date in 2028' -date 2028-03-01 tests/epoch/run.sh ;;
-	guests) in_vm 'the guest programs' "${slow[@]}" tests/run.sh ;;
-	guests-user) in_vm 'every tenth guest program, as an ordinary user' -user "${slow[@]}" SAMPLE=1/10 tests/run.sh ;;
+	guests) in_vm 'the guest programs' "${slow[@]}" tests/guest/run.sh ;;
+	guests-user) in_vm 'every tenth guest program, as an ordinary user' -user "${slow[@]}" SAMPLE=1/10 tests/guest/run.sh ;;
 	*) not_ok "$part" 'unknown part; expected sandbox, doctor, machine, epoch, guests or guests-user' ;;
 	esac
 done
