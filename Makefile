@@ -124,7 +124,9 @@ $(B)/sdk/libsimrun.a: sdk/c/simrun.c $(wildcard sdk/c/*.h)
 	@rm -f $@ && ar rcs $@ $(@D)/simrun.o
 
 units: $(UNITS)
+	$(if $^,,$(error tests/unit has no tests))
 guests: $(GUESTS)
+	$(if $^,,$(error tests/guest has no programs))
 
 check: all units guests
 	tests/check.sh $(PARTS)

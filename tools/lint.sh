@@ -7,18 +7,6 @@ cd "$(dirname "$0")/.." || exit 1
 simrun=${SIMRUN:-build/simrun}
 CC=${CC:-gcc}
 
-# ---- who may include whom (ARCHITECTURE.md) ----
-declare -A allowed=(
-	[base]='base'
-	[vclock]='base|vclock'
-	[kernel]='base|vclock|kernel'
-	[netsim]='base|vclock|kernel|netsim'
-	[fsfaults]='base|vclock|kernel|fsfaults'
-	[checker]='base|checker'
-	[tracer]='base|vclock|kernel|netsim|fsfaults|checker|tracer|sdk/c'
-)
-# Outside of tracer: ISO C, and the headers of POSIX that kernel/abi.h takes its numbers from.
-posix='assert|ctype|dlfcn|errno|fcntl|inttypes|limits|math|poll|regex|signal|stdarg|stdbool|stddef|stdint|stdio|stdlib|string|strings|threads|time|unistd'
 make_variable() { MAKEFLAGS='' make -s --no-print-directory "print-$1"; }
 read -ra dirs <<<"$(make_variable DIRS)"
 guest_sources=" $(make_variable GUEST_SRCS) "
@@ -32,24 +20,42 @@ for dir in "${dirs[@]}"; do
 		[[ $f = *.h || $guest_sources = *" $f "* ]] || host_c+=("$f")
 		[[ $dir != kernel && $dir != netsim ]] || simulated+=("$f")
 	done
-	clean "layers: $dir includes only what is below it" \
-		"$(grep -nHE '^#\s*include "' "${files[@]}" | grep -vE "include \"(${allowed[$dir]})/")"
-	[ "$dir" = tracer ] && continue
-	# base/arena.c reserves address space, which POSIX has in sys/mman.h.
-	clean "headers: $dir includes no header of Linux or of a library for it" \
-		"$(grep -nHE '^#\s*include <' "${files[@]}" | grep -vE "<($posix)\.h>|<(xxhash|jansson)\.h>" |
-			grep -vE '^base/arena\.c:[0-9]+:#include <sys/mman\.h>')"
 done
+
+# ---- who may use whom (tools/layers.txt) ----
+build=${BUILD:-build}
+if [ -f "$build/libsimrun.a" ]; then
+	clean 'layers: includes and symbols follow the order of the folders' "$(tools/layers.sh "$build")"
+else
+	clean 'layers: includes follow the order of the folders' "$(tools/layers.sh)"
+	skip 'layers: symbols follow the order of the folders' "nothing is built in $build"
+fi
+clean 'sources: the Makefile builds every folder of tools/layers.txt' \
+	"$(diff <(printf '%s\n' sdk "${dirs[@]}" | sort) <(awk '!/^#/ && NF { print $1 }' tools/layers.txt | tr , '\n' | cut -d/ -f1 | sort -u))"
+
+# ---- tests: one folder for each suite ----
+mapfile -t test_files < <(find tests -type f ! -name '*.pyc' | sort)
+clean 'tests: no folder has more than 42 files' \
+	"$(dirname "${test_files[@]}" | sort | uniq -c | awk '$1 > 42 { print $2 ": " $1 " files" }')"
+clean 'tests: only the runners and their tables are outside the folders' \
+	"$(find tests -maxdepth 1 -type f ! -name check.sh ! -name soak.sh ! -name '*.tsv')"
+clean 'tests: each suite has a run.sh' \
+	"$(for d in tests/*/; do [ "$d" = tests/lib/ ] || [ -x "${d}run.sh" ] || echo "$d"; done)"
+# The Makefile and the suites look exactly one folder deep, so a test anywhere else would never run.
+clean 'tests: guest programs, unit tests and stock programs are where their suites look' \
+	"$(printf '%s\n' "${test_files[@]}" | grep -E '^tests/(guest|unit|real)/' |
+		grep -vE '^tests/(guest/[^/]+/[^/]+\.c|unit/[^/]+/[^/]+_test\.c|real/[^/]+/[^/]+\.[^/]+|real/lang/cproject/.*|[^/]+/run\.sh|.*\.(h|tsv))$')"
+clean 'tests: no two guest programs have the same name' "$(basename -a tests/guest/*/*.c | sort | uniq -d)"
 
 # ---- state of a run lies in its arena, and nothing reads the host's clock ----
 clean 'memory: kernel and netsim take state from the arena, never from malloc' \
 	"$(grep -nHE '\b(x?malloc|x?calloc|x?realloc|x?strn?dup|xnewn?|xasprintf|xmemdup)\(' "${simulated[@]}")"
-# sweep.c, cmd_*.c and cli/cmd_check.c are the command's side, which is no part of a run; real_ms() makes a raw call.
+# sweep.c and cmd_*.c are the command's side, which is no part of a run; real_ms() makes a raw call.
 # tool_native.c runs outside simulations only.
 clock_call='(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\('
 clean 'clocks: nobody but the command reads a clock of the C library' \
 	"$(grep -nHE "$clock_call" "${host_c[@]}" | sed 's|/\*[^*]*\*/||g' | grep -E "$clock_call" |
-		grep -vE '^(tracer/(sweep|cmd_[a-z_]*|sys_[a-z_]*|syscalls|tool/tool_native)|checker/cmd)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
+		grep -vE '^(sweep/sweep|cli/cmd_[a-z_]*|tracer/tool/tool_native)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
 
 # ---- form ----
 clean 'form: no file of more than 650 lines' \
@@ -125,6 +131,8 @@ else
 	skip 'manual: mandoc has no complaint' 'no mandoc'
 fi
 
+clean 'docs: relative links and paths in backticks exist' "$(tools/doc_paths.py)"
+
 # ---- the library: users build it with their own compilers and warnings ----
 plain() { # COMPILER STANDARD LANGUAGE
 	! command -v "$1" >/dev/null || "$1" -x "$3" "-std=$2" -pedantic -Wall -Wextra -Werror -Isdk/c -c -o /dev/null sdk/c/simrun.c 2>&1
@@ -135,7 +143,7 @@ clean 'the C library: C99 and C++11, gcc and clang' "$(plain gcc c99 c; plain cl
 mapfile -t scripts < <(find tests tools bench examples .ci -name '*.sh' -o -path .ci/run | sort)
 if command -v shellcheck >/dev/null; then
 	# Those of tests/scripts and tests/real are written as people write them.
-	mapfile -t ours < <(printf '%s\n' "${scripts[@]}" | grep -vE '^tests/(scripts|real)/')
+	mapfile -t ours < <(printf '%s\n' "${scripts[@]}" | awk '!/^tests\/(scripts|real)\// || /\/run\.sh$/')
 	clean 'scripts: shellcheck has no complaint' "$(shellcheck -x -f gcc "${ours[@]}")"
 else
 	skip 'scripts: shellcheck has no complaint' 'no shellcheck'

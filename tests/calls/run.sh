@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Random system calls under simrun: calls.sh [SECONDS [FIRST SEED]]; default: as many as take 5 s.
+# Random system calls under simrun: run.sh [SECONDS [FIRST SEED]]; default: as many as take 5 s.
 # Of any kind (tests/calls/wild.c): every seed runs twice and must give the same hash; simrun must neither crash nor hang,
 # leave no process, and change nothing outside the view. Of the kinds whose outcome is the same everywhere (twin.c): what
 # they print natively, in a tmpfs, and under simrun must be the same.

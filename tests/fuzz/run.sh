@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make fuzz: every fuzzer in tests/fuzz/ for SECONDS (default 60) each, under the sanitizers. fuzz.sh [SECONDS [NAME...]]
+# make fuzz: every fuzzer in tests/fuzz/ for SECONDS (default 60) each, under the sanitizers. run.sh [SECONDS [NAME...]]
 # A file with LLVMFuzzerTestOneInput is a target of libFuzzer (clang) and keeps its corpus in build/fuzz/NAME/; any other
 # is a program that draws its own inputs and fails by its status. A comment "fuzz: FILE..." names sources beyond those of
 # base, vclock, kernel, netsim and checker. "calls" is the guest fuzzer, under simrun itself: tests/calls/run.sh.
@@ -9,7 +9,7 @@ seconds=${1:-60}
 [ $# -gt 0 ] && shift
 out=$PWD/build/fuzz
 passed=0 failed=0
-pure=("$PWD"/{base,vclock,kernel,netsim,checker}/*.c)
+mapfile -t pure < <(find base vclock kernel netsim checker -name '*.c' | sort)
 flags=(-g -O1 -std=gnu11 -I"$PWD" -D_GNU_SOURCE -DSIMRUN_SAN -fno-omit-frame-pointer -fno-sanitize-recover=undefined -w)
 libs=(-lcmocka -ljansson -lxxhash -lZydis -lm)
 
@@ -29,9 +29,12 @@ exempt=-fno-sanitize=pointer-overflow
 
 # The rooms that know nothing of Linux, once for all fuzzers of a compiler: library CC FLAG...
 library() {
-	local dir=$out/$1
+	local dir=$out/$1 c
 	[ -f "$dir/fresh" ] && return
-	rm -rf "$dir" && mkdir -p "$dir" && (cd "$dir" && "$1" "${flags[@]}" "${@:2}" -c "${pure[@]}" && ar rcs pure.a ./*.o) && touch "$dir/fresh"
+	rm -rf "$dir" && mkdir -p "$dir" || return
+	# Objects are named by their whole path: two folders may have a file of the same name.
+	for c in "${pure[@]}"; do "$1" "${flags[@]}" "${@:2}" -c -o "$dir/${c//\//-}.o" "$c" || return; done
+	ar rcs "$dir/pure.a" "$dir"/*.o && touch "$dir/fresh"
 }
 rm -f "$out"/{clang,gcc}/fresh
 
@@ -61,4 +64,4 @@ if [ $# = 0 ] || [[ " $* " = *" calls "* ]]; then
 	report calls $?
 fi
 echo "$passed passed, $failed failed, 0 skipped"
-[ "$failed" = 0 ]
+[ "$failed" = 0 ] && [ "$passed" != 0 ]

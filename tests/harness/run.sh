@@ -112,7 +112,36 @@ unit() { # NAME STATUS PATTERN CODE
 unit 'reports skipped tests' 0 $'ok 1 - a_test: x\nok 2 - a_test: y # SKIP*' 'echo "[       OK ] x"; echo "[  SKIPPED ] y"'
 unit 'a bad status after the last test fails' 1 '*not ok 2*' 'echo "[       OK ] x"; exit 23'
 unit 'a program without tests fails' 1 'not ok 1*' true
+rm -r tree/tests/unit/x
+expect 'unit/run.sh: no programs fail' 1 'not ok 1*' env -u BUILD tree/tests/unit/run.sh
 rm -r tree/tests/unit
+
+mkdir tree/tests/parts
+printf '#!/usr/bin/env bash\n. tree/tests/lib/parts.sh\nrun_parts "a b" "$@"\n' >tree/tests/parts/run.sh
+printf '#!/bin/sh\necho "ok 1 - first$*"; echo 1..1\n' >tree/tests/parts/a.sh
+part() { # NAME STATUS PATTERN CODE [ARG...]
+	printf '#!/bin/sh\n%s\n' "$4" >tree/tests/parts/b.sh
+	chmod +x tree/tests/parts/*.sh
+	expect "parts.sh: $1" "$2" "$3" tree/tests/parts/run.sh "${@:5}"
+}
+part 'runs all parts' 0 $'ok 1 - a: first\n*ok 2 - b: second\n*1..2' 'echo "ok 1 - second"; echo 1..1'
+part 'runs one part with its arguments' 0 $'ok 1 - firstx y\n1..1' false a x y
+part 'a failed test fails' 1 '*not ok 2 - b: second*' 'echo "not ok 1 - second"'
+part 'a bad status fails' 1 '*not ok 3 - b*' 'echo "ok 1 - second"; exit 3'
+part 'a silent part fails' 1 '*not ok 2 - b*' true
+part 'refuses an unknown part' 2 "*no part 'c'*" true c
+
+mkdir -p pages/src
+touch pages/src/{a.c,a.h}
+expect 'doc_paths.py: no pages fail' 1 '*no Markdown files' "$top/tools/doc_paths.py" pages
+page() { # NAME STATUS PATTERN TEXT
+	printf '# The `top`\n%s\n' "$4" >pages/a.md
+	expect "doc_paths.py: $1" "$2" "$3" "$top/tools/doc_paths.py" pages
+}
+page 'accepts what exists' 0 '' '[a](src/a.c) [b](#the-top) [c](https://example.org) `src/a.{c,h}` `cc src/NAME.c` `src/` `/src/b` `x/y`'
+page 'reports a link' 1 'a.md:2: broken link: b.md' '[b](b.md)'
+page 'reports an anchor' 1 'a.md:2: broken link: a.md#other' '[b](a.md#other)'
+page 'reports a path' 1 'a.md:2: no such path: src/a.o' '`ls src/a.{c,o}`'
 
 printf '%s\n' 'You can make it:' '    simrun x' '    a && make -j2 && b' '```' 'c && make check' '```' >tree/README.md
 expect 'readme_command.sh: the first command' 0 'a && make -j2 && b' tree/tools/readme_command.sh 1

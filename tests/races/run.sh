@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Races between calls: each program of tests/races/ must fail within SEEDS seeds, the same way ten times out of ten (under load,
-# in -check and in replay, too), and its correct twin must pass. TAP; races.sh [NAME...], with SEEDS (500), FIXED_SEEDS (40), LEVEL (default), POLICY (random).
+# in -check and in replay, too), and its correct twin must pass. TAP; run.sh [NAME...], with SEEDS (500), FIXED_SEEDS (40), LEVEL (default), POLICY (random).
 set -u
 cd "$(dirname "$0")/../.." || exit 1
 simrun=${SIMRUN:-build/simrun}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Properties, events, histories, phases and the configuration: every function, row and message of docs/reference-map.md,
+# Properties, events, histories, phases and the configuration: every function, row and message of reference_map.tsv,
 # with programs of tests/sdk/, in a simulation and outside of one.
 # shellcheck disable=SC2016 # what guests shall expand stands in single quotes
 set -u
@@ -594,7 +594,7 @@ GO
 	sim 1 'a Go program: a bad history' -seed 1 ./goprog stale
 	says 'a Go program: the history' 'linearizability: history of 2 operations'
 	sim 0 'a Go program twice' -check -seeds 1-2 ./goprog
-	is 'docs/reference-map.md names tests that there are' "$(python3 "$top/tests/sdk/reference_map.py" 2>&1 <<<"$tap_names")" ''
+	is 'reference_map.tsv names tests that there are' "$(python3 "$top/tests/sdk/reference_map.py" 2>&1 <<<"$tap_names")" ''
 else
 	skip 'the Go SDK' 'no go'
 fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Waiting loops that count: each of tests/waits/ ends, a site in its loop having been found by the first start; later runs need
-# no second start, and have the same hash, under load, in -check and in replay as well. TAP; waits.sh [NAME...].
+# no second start, and have the same hash, under load, in -check and in replay as well. TAP; run.sh [NAME...].
 # Compiled Java takes a minute or more, Python that counts and an unproven wait half of one: by their names only (make soak).
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
