@@ -2,7 +2,7 @@
 """Checks the links and paths in every Markdown file below a directory (default: the repository).
 
 Prints one line for each relative link, heading anchor or path in backticks that does not exist, and then exits with 1.
-A word in backticks is a path if it begins with a top-level folder. It may hold `*`, `{a,b}` and placeholders such as NAME.
+A word in backticks is a path if it begins with a top-level folder. It may hold `*`, `{a,b}` and NAME.
 """
 
 import os

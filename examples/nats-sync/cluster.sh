@@ -1,7 +1,7 @@
 #!/bin/bash
 # A nats server with JetStream makes its files durable every two minutes. What it acknowledged since may be lost with the power.
 #
-#     simrun -seeds 1-20 -faults power:node=nats,at=300s examples/nats-sync/cluster.sh
+#     simrun -seeds 1-20 -fault power:node=nats,at=300s examples/nats-sync/cluster.sh
 #
 # Messages are published right before that. With SAFE=1 they are published two minutes and more before it, and all are there.
 # NAP=0 leaves the long sleeps out, which change nothing while no power is lost.
