@@ -183,7 +183,8 @@ int check_prepare(struct check *c, struct history *h, const struct check_options
 		return err_set(e, 0, "a completion without an open invocation: histories of completions alone are read for "
 		               "transactions (-model list-append, rw-register)");
 	}
-	if (read_initial(c, e) || model_check_initial(c->model, h, c->initial, e))
+	if (read_initial(c, e) || model_check_initial(c->model, h, c->initial, e) ||
+	    analysis_check_initial(c->model, h, c->initial, e))
 		return -1;
 	c->bad_option = false;
 	c->order = opt->order ? opt->order : h->ordered ? ORDER_REALTIME | ORDER_EXPLICIT : ORDER_EXPLICIT;
@@ -201,6 +202,33 @@ int check_prepare(struct check *c, struct history *h, const struct check_options
 	}
 	warn(c);
 	return 0;
+}
+
+const char *word_of_verdict(const struct check *c, enum verdict v)
+{
+	bool yes = v == LINEARIZABLE, no = v == NOT_LINEARIZABLE;
+
+	if (v == UNDECIDED)
+		return "undecided";
+	if (c->model->flags & M_TXN) {
+		static char word[2][64];
+		snprintf(word[no], sizeof word[no], "%s%s", no ? "not " : "", level_name(c->opt->consistency));
+		return word[no];
+	}
+	if (c->model->flags & M_ANALYSIS)
+		return yes ? "valid" : "not valid";
+	if (c->order & ORDER_REALTIME)
+		return yes ? "linearizable" : "not linearizable";
+	if (c->order & ORDER_PROCESS)
+		return yes ? "sequentially consistent" : "not sequentially consistent";
+	if (c->order & ORDER_EXPLICIT && c->h->nedges)
+		return yes ? "consistent with the given order" : "not consistent with the given order";
+	return yes ? "consistent with some order" : "not consistent with any order";
+}
+
+const char *verdict_word(const struct check *c)
+{
+	return word_of_verdict(c, c->verdict);
 }
 
 static void summarise(struct check *c)

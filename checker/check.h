@@ -1,11 +1,12 @@
 /*
- * One check of one history: what to check, and what came out. Used by the command (cmd.c) and at the end of a run.
+ * One check of one history: what to check, and what came out. Used by the command (cli/cmd_check.c) and at the end of a run.
  */
 #ifndef CHECKER_CHECK_H
 #define CHECKER_CHECK_H
 
 #include "checker/analysis/analysis.h"
 #include "checker/linear/linear.h"
+#include "checker/registry.h"
 #include "checker/txn/txn.h"
 
 struct check_options {
@@ -57,12 +58,13 @@ const struct model *model_guess(struct history *h);
 /* The names of all models that have the operations of the history. */
 void model_candidates(struct history *h, struct buf *b);
 
+const char *word_of_verdict(const struct check *c, enum verdict v);
+const char *verdict_word(const struct check *c); /* of c->verdict */
+
 /* report_*.c */
 void report_head(const struct check *c, struct buf *b);
 void report_text(const struct check *c, struct buf *b);
 void report_json(const struct check *c, struct buf *b);
 void report_html(const struct check *c, struct buf *b);
-const char *word_of_verdict(const struct check *c, enum verdict v);
-const char *verdict_word(const struct check *c); /* of c->verdict */
 
 #endif

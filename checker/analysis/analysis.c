@@ -66,24 +66,8 @@ int analyst_read(struct analyst *x)
 	return 0;
 }
 
-int analyse(const struct model *m, struct history *h, const struct analysis_options *opt, struct analysis *a, struct err *e,
-            uint32_t *line)
-{
-	struct analyst x = {.h = h, .m = m, .opt = opt, .a = a, .e = e, .line = line};
-	int r;
-
-	*a = (struct analysis){.verdict = LINEARIZABLE};
-	*line = 0;
-	r = analyst_read(&x) || order_build(&x.order, h, ORDER_EXPLICIT | (h->ordered ? ORDER_REALTIME : 0), e) ? -1 : 0;
-	if (!r)
-		r = m == &model_bank ? analyse_bank(&x) : m == &model_long_fork ? analyse_long_fork(&x) :
-		    m == &model_log ? analyse_log(&x) : m == &model_watch ? analyse_watch(&x) : analyse_ids(&x);
-	order_clear(&x.order);
-	return r;
-}
-
 /* ids: no two operations get the same one. */
-int analyse_ids(struct analyst *x)
+static int analyse_ids(struct analyst *x)
 {
 	struct history *h = x->h;
 	uint32_t *by = xmalloc((h->v->len + 1) * sizeof *by), ops[2];
@@ -119,6 +103,39 @@ int analyse_ids(struct analyst *x)
 	}
 	free(by);
 	return 0;
+}
+
+int analysis_check_initial(const struct model *m, const struct history *h, val initial, struct err *e)
+{
+	const struct values *v = h->v;
+
+	if (initial == VAL_NONE)
+		return 0;
+	if (m == &model_ids && val_kind(v, initial) != V_ARRAY)
+		return err_set(e, 0, "model ids: the initial value is not a list");
+	if (m == &model_watch && val_kind(v, initial) != V_MAP)
+		return err_set(e, 0, "model watch: the initial value is not an object");
+	if (m == &model_bank && !val_is_int(v, initial))
+		return err_set(e, 0, "model bank: the initial value is not an integer (the total of all balances)");
+	if (m == &model_log && !val_is_int(v, initial))
+		return err_set(e, 0, "model log: the initial value is not an integer (the offset at which clients begin)");
+	return 0;
+}
+
+int analyse(const struct model *m, struct history *h, const struct analysis_options *opt, struct analysis *a, struct err *e,
+            uint32_t *line)
+{
+	struct analyst x = {.h = h, .m = m, .opt = opt, .a = a, .e = e, .line = line};
+	int r;
+
+	*a = (struct analysis){.verdict = LINEARIZABLE};
+	*line = 0;
+	r = analyst_read(&x) || order_build(&x.order, h, ORDER_EXPLICIT | (h->ordered ? ORDER_REALTIME : 0), e) ? -1 : 0;
+	if (!r)
+		r = m == &model_bank ? analyse_bank(&x) : m == &model_long_fork ? analyse_long_fork(&x) :
+		    m == &model_log ? analyse_log(&x) : m == &model_watch ? analyse_watch(&x) : analyse_ids(&x);
+	order_clear(&x.order);
+	return r;
 }
 
 static const char *const ids_fs[] = {"generate", NULL};

@@ -77,11 +77,14 @@ int analyse_bank(struct analyst *x);
 int analyse_long_fork(struct analyst *x);
 int analyse_log(struct analyst *x);
 int analyse_watch(struct analyst *x);
-int analyse_ids(struct analyst *x);
 
 /* A bad operation: fills the error in the wording of the models and returns -1. */
 int analyst_bad(struct analyst *x, const struct op *o, val v, const char *what, const char *expected);
 /* Checks names, reads inputs and outputs; -1 on failure. */
 int analyst_read(struct analyst *x);
+
+extern const struct model model_ids, model_log, model_watch, model_bank, model_long_fork;
+/* Like model_check_initial(), for these models. */
+int analysis_check_initial(const struct model *m, const struct history *h, val initial, struct err *e);
 
 #endif

@@ -3,6 +3,7 @@
  * revisions say: changes happen in their order, and before the end of a watch that shows them.
  */
 #include "checker/analysis/analysis_log.h"
+#include "checker/linear/explain.h"
 
 #include "base/mem.h"
 

@@ -1,6 +1,7 @@
 /* The order between operations: real time, process order, "after" edges; cycles in it are an error. */
-#include "checker/search/parts.h"
+#include "checker/history/order.h"
 
+#include "base/map.h"
 #include "base/mem.h"
 
 #include <stdlib.h>

@@ -3,7 +3,10 @@
  * none, it is told what was there whenever it could have taken effect; where each fits but some two never do together, those two are;
  * and else where the longest order ends, and why nothing can come next.
  */
-#include "checker/linear/linear.h"
+#include "checker/linear/blocked.h"
+
+#include "checker/linear/plain.h"
+#include "checker/linear/words.h"
 
 #include "checker/search/confcache.h"
 #include "checker/model/persist.h"

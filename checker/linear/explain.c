@@ -4,7 +4,12 @@
  * Prefixes: a history that is linearizable stays so when it is cut after any event, with the open operations unknown.
  * Leaving operations out is only allowed where it, too, keeps every linearizable history linearizable (leave_out.c).
  */
+#include "checker/linear/explain.h"
+
 #include "checker/linear/shrink.h"
+#include "checker/linear/blocked.h"
+#include "checker/linear/plain.h"
+#include "checker/linear/words.h"
 
 #include "base/mem.h"
 

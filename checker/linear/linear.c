@@ -1,5 +1,7 @@
 #include "checker/linear/linear.h"
 
+#include "checker/linear/explain.h"
+
 #include "base/mem.h"
 
 #include <stdlib.h>

@@ -60,34 +60,4 @@ void linear_clear(struct linear_result *r);
 /* One part: monitor, then search; a claimed order is verified, or it is a bug of ours. */
 void decide(const struct part *p, const struct limits *lim, struct found *f, struct reason *why, bool *by_monitor);
 
-/* explain.c; spent: of the budget that the keys share, 0 at first. */
-void explain(struct part_result *r, const struct linear_options *opt, uint64_t *spent);
-/* words.c */
-void put_in_words(const struct part *p, const struct reason *why, struct buf *b);
-/* "B's read (line 16)" */
-void lop_name(const struct part *p, uint32_t l, struct buf *b);
-/* op, what it did: "B's read (line 16) returned 2" */
-void lop_clause(const struct part *p, uint32_t l, struct buf *b);
-/* blocked.c: for the smallest failing history of a search: which operations no order lets happen, and what they met. False: it is
- * too large. */
-bool blocked_in_words(const struct part *p, struct reason *why, struct buf *b);
-/* plain.c: the read fails for a reason that takes no search: then `keep` has the few operations that show it. */
-bool plainly_stale(const struct part *p, bool *keep, uint32_t read, struct reason *why);
-/* The smallest failing history of a search, if it is one of the plain kinds. */
-/* all: what p is a part of; thinned: without some of equal elements, so that it says nothing how often one was put in */
-bool taken_too_often(const struct part *p, const struct part *all, bool thinned, struct buf *b);
-/* A counter's sum that no order gives, a set that lacks what had been added before. */
-bool plainly_wrong_read(const struct part *p, struct reason *why);
-/* What a counter can be at a read, by the additions alone. */
-void counter_bounds(const struct part *p, uint32_t read, int64_t *lo, int64_t *hi);
-bool held_by_many(const struct part *p, struct buf *b);
-/* A read that shows what `later` appended before what `earlier` had; NEVER: none. */
-uint32_t shown_reversed(const struct part *p, uint32_t earlier, uint32_t later);
-void describe_lop(const struct part *p, uint32_t l, struct buf *b);
-const struct op *op_of_lop(const struct part *p, uint32_t l);
-
-/* The operations for which keep[i] holds, as a part; words and history are shared. */
-void part_sub(struct part *sub, const struct part *p, const bool *keep, uint32_t *map);
-void part_sub_clear(struct part *sub);
-
 #endif

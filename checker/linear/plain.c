@@ -2,7 +2,9 @@
  * What can be seen without trying orders: reasons for violations that only a search finds, because values were written more than
  * once or outcomes are unknown.
  */
-#include "checker/linear/linear.h"
+#include "checker/linear/plain.h"
+
+#include "checker/linear/words.h"
 
 #include "base/mem.h"
 

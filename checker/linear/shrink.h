@@ -45,4 +45,8 @@ bool isolate(struct shrinker *s, uint32_t last, uint32_t *misfit);
 /* Of the operations that cannot follow the longest order, the one that returned first, if it is found within the budget. */
 struct reason first_stuck(const struct shrinker *s, const struct part *failing);
 
+/* The operations for which keep[i] holds, as a part; words and history are shared. */
+void part_sub(struct part *sub, const struct part *p, const bool *keep, uint32_t *map);
+void part_sub_clear(struct part *sub);
+
 #endif

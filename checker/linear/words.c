@@ -1,15 +1,12 @@
 /* Reasons in words. */
-#include "checker/linear/linear.h"
+#include "checker/linear/words.h"
+
+#include "checker/linear/plain.h"
 
 #include "base/mem.h"
 
 #include <inttypes.h>
 #include <string.h>
-
-const struct op *op_of_lop(const struct part *p, uint32_t l)
-{
-	return &p->h->ops[p->ops[l].op];
-}
 
 void describe_lop(const struct part *p, uint32_t l, struct buf *b)
 {

@@ -7,24 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-const struct model *const models[] = {
-	&model_kv, &model_cas, &model_kv_append, &model_register, &model_cas_register, &model_append, &model_queue,
-	&model_stack, &model_deque, &model_priority_queue, &model_set, &model_counter, &model_mutex, &model_owner_mutex,
-	&model_reentrant_mutex, &model_fenced_mutex, &model_reentrant_fenced_mutex, &model_semaphore,
-	&model_multi_register, &model_lease, &model_watch, &model_log, &model_ids, &model_list_append,
-	&model_rw_register, &model_bank, &model_long_fork, NULL,
-};
-
-const struct model *model_find(const char *name)
-{
-	if (!strcmp(name, "lock"))
-		name = "owner-mutex";
-	for (size_t i = 0; models[i]; i++)
-		if (!strcmp(models[i]->name, name))
-			return models[i];
-	return NULL;
-}
-
 int bad_value(struct part *p, const struct op *o, val x, const char *what, const char *expected, struct err *e)
 {
 	const struct values *v = p->h->v;
@@ -130,6 +112,11 @@ int part_add(struct part *p, struct op *o, struct err *e)
 	return 0;
 }
 
+const struct op *op_of_lop(const struct part *p, uint32_t l)
+{
+	return &p->h->ops[p->ops[l].op];
+}
+
 void machine_clear(struct machine *m)
 {
 	states_clear(&m->st);
@@ -185,19 +172,15 @@ int model_check_initial(const struct model *m, const struct history *h, val init
 
 	if (initial == VAL_NONE)
 		return 0;
-	if ((m->flags & M_LIST || m == &model_ids) && val_kind(v, initial) != V_ARRAY)
+	if (m->flags & M_LIST && val_kind(v, initial) != V_ARRAY)
 		return err_set(e, 0, "model %s: the initial value is not a list", m->name);
 	if ((m == &model_counter || m == &model_semaphore) && !val_is_int(v, initial))
 		return err_set(e, 0, "model %s: the initial value is not an integer", m->name);
 	if ((m == &model_counter || m == &model_semaphore) &&
 	    (v->nodes[initial].i > INT64_MAX / 2 || v->nodes[initial].i < -INT64_MAX / 2))
 		return err_set(e, 0, "model %s: the initial value is out of range: sums could leave 64 bits", m->name);
-	if ((m == &model_multi_register || m == &model_watch) && val_kind(v, initial) != V_MAP)
+	if (m == &model_multi_register && val_kind(v, initial) != V_MAP)
 		return err_set(e, 0, "model %s: the initial value is not an object", m->name);
-	if (m == &model_bank && !val_is_int(v, initial))
-		return err_set(e, 0, "model bank: the initial value is not an integer (the total of all balances)");
-	if (m == &model_log && !val_is_int(v, initial))
-		return err_set(e, 0, "model log: the initial value is not an integer (the offset at which clients begin)");
 	if ((m == &model_kv_append || (h->native && (m == &model_kv || m == &model_cas))) && val_kind(v, initial) != V_STRING)
 		return err_set(e, 0, "model %s: the initial value is not a string", m->name);
 	if (model_is_lock(m))

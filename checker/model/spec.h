@@ -166,8 +166,6 @@ struct model {
 	const struct simrun_model *user;
 };
 
-extern const struct model *const models[]; /* NULL-terminated */
-const struct model *model_find(const char *name);
 /* Which of m->fs f is; -1: none. */
 int model_operation(const struct model *m, const struct values *v, val f);
 /* Mutexes and leases. */
@@ -180,6 +178,7 @@ int model_check_initial(const struct model *m, const struct history *h, val init
 int part_add(struct part *p, struct op *o, struct err *e);
 uint32_t part_words(struct part *p, const val *items, uint32_t n);
 void part_clear(struct part *p);
+const struct op *op_of_lop(const struct part *p, uint32_t l);
 
 /* Several keys as one object (product.c): for orders that are not local to a key. */
 extern const struct model model_product;
@@ -188,8 +187,7 @@ extern const struct model model_product;
 extern const struct model model_kv, model_cas, model_kv_append, model_register, model_cas_register, model_append,
 	model_queue, model_stack, model_deque, model_priority_queue, model_set, model_counter, model_mutex,
 	model_owner_mutex, model_reentrant_mutex, model_fenced_mutex, model_reentrant_fenced_mutex, model_semaphore,
-	model_multi_register, model_lease, model_ids, model_log, model_watch, model_bank, model_long_fork,
-	model_list_append, model_rw_register;
+	model_multi_register, model_lease;
 
 /* Of several keys at once: the key's own part, and the operation as it is there. */
 static inline const struct part *part_of_key(const struct part *p, uint32_t i)

@@ -1,5 +1,5 @@
 /* The timeline: the history and what was found in it as data for the page. */
-#include "checker/check.h"
+#include "checker/report/report.h"
 
 #include "checker/report/timeline_page.h"
 

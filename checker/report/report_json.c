@@ -1,5 +1,5 @@
 /* The result as one JSON object. */
-#include "checker/check.h"
+#include "checker/report/report.h"
 
 #include "base/mem.h"
 

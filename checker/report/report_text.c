@@ -1,5 +1,6 @@
 /* The result for people. */
-#include "checker/check.h"
+#include "checker/report/report.h"
+#include "checker/linear/words.h"
 
 #include "base/mem.h"
 
@@ -9,33 +10,6 @@
 #include <string.h>
 
 enum { WITNESS_SHOWN = 40, KEYS_SHOWN = 20, PREFIX_SHOWN = 8, FORCED_SHOWN = 12 };
-
-const char *word_of_verdict(const struct check *c, enum verdict v)
-{
-	bool yes = v == LINEARIZABLE, no = v == NOT_LINEARIZABLE;
-
-	if (v == UNDECIDED)
-		return "undecided";
-	if (c->model->flags & M_TXN) {
-		static char word[2][64];
-		snprintf(word[no], sizeof word[no], "%s%s", no ? "not " : "", level_name(c->opt->consistency));
-		return word[no];
-	}
-	if (c->model->flags & M_ANALYSIS)
-		return yes ? "valid" : "not valid";
-	if (c->order & ORDER_REALTIME)
-		return yes ? "linearizable" : "not linearizable";
-	if (c->order & ORDER_PROCESS)
-		return yes ? "sequentially consistent" : "not sequentially consistent";
-	if (c->order & ORDER_EXPLICIT && c->h->nedges)
-		return yes ? "consistent with the given order" : "not consistent with the given order";
-	return yes ? "consistent with some order" : "not consistent with any order";
-}
-
-const char *verdict_word(const struct check *c)
-{
-	return word_of_verdict(c, c->verdict);
-}
 
 static void count(struct buf *b, uint32_t n, const char *what, bool *first)
 {

@@ -94,4 +94,6 @@ void anomaly_clear(struct anomaly *a);
 /* The strongest levels that were proved, as text. */
 void txn_strongest(const struct txn_result *r, struct buf *b);
 
+extern const struct model model_list_append, model_rw_register;
+
 #endif
