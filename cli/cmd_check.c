@@ -2,10 +2,13 @@
 
 #include "checker/check.h"
 #include "checker/stream.h"
+#include "checker/report/report.h"
 #include "checker/report/terminal.h"
 #include "checker/model/user.h"
 
 #include "base/mem.h"
+#include "cli/options.h"
+#include "run/exit_codes.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -13,8 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-
-enum { EXIT_PASS = 0, EXIT_FAIL = 1, EXIT_UNKNOWN = 2, EXIT_INPUT = 125, EXIT_USAGE = 129 };
 
 struct command {
 	struct check_options opt;
@@ -68,11 +69,6 @@ static void searching(void *arg, uint32_t keys)
 		        keys == 1 ? " takes" : "s take");
 }
 
-struct option {
-	const char *name, *arg, *help;
-	int (*set)(struct command *c, const char *arg);
-};
-
 static int usage_error(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 static int usage_error(const char *fmt, ...)
 {
@@ -84,20 +80,25 @@ static int usage_error(const char *fmt, ...)
 	return -1;
 }
 
-static int set_history(struct command *c, const char *arg)
+static int set_history(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->history = arg;
 	return 0;
 }
 
-static int set_model(struct command *c, const char *arg)
+static int set_model(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->model = arg;
 	return 0;
 }
 
-static int set_order(struct command *c, const char *arg)
+static int set_order(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
 	static const struct { const char *name; unsigned order; } names[] = {
 		{"realtime", ORDER_REALTIME | ORDER_EXPLICIT}, {"real-time", ORDER_REALTIME | ORDER_EXPLICIT},
 		{"process", ORDER_PROCESS | ORDER_EXPLICIT}, {"explicit", ORDER_EXPLICIT}, {"none", 0}};
@@ -109,7 +110,7 @@ static int set_order(struct command *c, const char *arg)
 		while (k < ARRAY_LEN(names) && (strlen(names[k].name) != n || strncmp(names[k].name, p, n)))
 			k++;
 		if (k == ARRAY_LEN(names))
-			return usage_error("-order: '%.*s' is not one of realtime, process, explicit, none", (int)n, p);
+			return err_set(e, 0, "'%.*s' is not one of realtime, process, explicit, none", (int)n, p);
 		none |= !names[k].order;
 		others |= names[k].order != 0;
 		c->opt.order |= names[k].order;
@@ -118,37 +119,42 @@ static int set_order(struct command *c, const char *arg)
 			break;
 	}
 	if (none && others)
-		return usage_error("-order: none goes with no other");
+		return err_set(e, 0, "none cannot be combined with another order");
 	if (none)
 		c->opt.order = 8; /* nothing at all, but given */
 	return 0;
 }
 
-static int set_consistency(struct command *c, const char *arg)
+static int set_consistency(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
 	int l = level_find(arg);
 
 	if (l < 0)
-		return usage_error("-consistency: there is no level '%s'", arg);
+		return err_set(e, 0, "unknown consistency level");
 	c->opt.consistency = (enum level)l;
 	return 0;
 }
 
-static int set_keys(struct command *c, const char *arg)
+static int set_keys(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	if (keys_find(arg, &c->opt.keys))
 		return 0;
-	return usage_error("-keys: '%s' is not one of any, sequential, linearizable", arg);
+	return err_set(e, 0, "expected any, sequential or linearizable");
 }
 
-static int set_initial(struct command *c, const char *arg)
+static int set_initial(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->opt.initial = arg;
 	return 0;
 }
 
 /* 100, 4k, 16M, 2G */
-static int number(const char *name, const char *arg, uint64_t *out)
+static int number(const char *arg, uint64_t *out, struct err *e)
 {
 	char *end;
 
@@ -162,168 +168,191 @@ static int number(const char *name, const char *arg, uint64_t *out)
 		end++;
 	}
 	if (errno || end == arg || *end || *arg == '-')
-		return usage_error("%s: '%s' is not a number", name, arg);
+		return err_set(e, 0, "invalid number; expected digits and an optional k, M or G");
 	return 0;
 }
 
-static int set_budget(struct command *c, const char *arg)
+static int set_budget(void *to, const char *arg, struct err *e)
 {
-	if (number("-budget", arg, &c->opt.limits.configs))
+	struct command *c = to;
+
+	if (number(arg, &c->opt.limits.configs, e))
 		return -1;
-	return c->opt.limits.configs ? 0 : usage_error("-budget: at least 1 is needed");
+	return c->opt.limits.configs ? 0 : err_set(e, 0, "must be greater than zero");
 }
 
-static int set_memory(struct command *c, const char *arg)
+static int set_memory(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
 	uint64_t n;
 
-	if (number("-memory", arg, &n))
+	if (number(arg, &n, e))
 		return -1;
 	if (n < 1 << 20)
-		return usage_error("-memory: at least 1M is needed");
+		return err_set(e, 0, "must be at least 1M");
 	c->opt.limits.memory = n;
 	return 0;
 }
 
-static int set_jobs(struct command *c, const char *arg)
+static int set_jobs(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
 	uint64_t n;
 
-	if (number("-j", arg, &n))
+	if (number(arg, &n, e))
 		return -1;
 	if (!n || n > MAX_JOBS)
-		return usage_error("-j: from 1 to %d", MAX_JOBS);
+		return err_set(e, 0, "must be from 1 to %d", MAX_JOBS);
 	c->opt.limits.jobs = (unsigned)n;
 	return 0;
 }
 
-static int set_timeout(struct command *c, const char *arg)
+static int set_timeout(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
 	char *end;
 	double t = strtod(arg, &end), unit = !strcmp(end, "ms") ? 1e-3 : !strcmp(end, "m") ? 60 : !*end || !strcmp(end, "s") ? 1 : 0;
 
 	if (end == arg || unit == 0 || t <= 0 || t > 1e9)
-		return usage_error("-timeout: '%s' is not a duration (30s, 5m)", arg);
+		return err_set(e, 0, "invalid duration; expected a value such as 500ms, 30s or 5m");
 	c->deadline_ns = now_ns() + (int64_t)(t * unit * 1e9);
 	c->opt.limits.expired = expired;
 	return 0;
 }
 
-static int set_json(struct command *c, const char *arg)
+static int set_json(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->json = arg;
 	return 0;
 }
 
-static int set_timeline(struct command *c, const char *arg)
+static int set_timeline(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->timeline = arg;
 	return 0;
 }
 
-static int set_format(struct command *c, const char *arg)
+static int set_format(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->format = !strcmp(arg, "json") ? FMT_JSON : !strcmp(arg, "edn") ? FMT_EDN : !strcmp(arg, "log") ? FMT_LOG : FMT_AUTO;
 	if (c->format == FMT_AUTO && strcmp(arg, "auto"))
-		return usage_error("-format: '%s' is not one of auto, json, edn, log", arg);
+		return err_set(e, 0, "expected auto, json, edn or log");
 	return 0;
 }
 
-static int set_group(struct command *c, const char *arg)
+static int set_group(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
 	uint64_t n;
 
-	if (number("-group", arg, &n))
+	if (number(arg, &n, e))
 		return -1;
 	if (n < 2 || n > MAX_GROUP)
-		return usage_error("-group: from 2 to %d", MAX_GROUP);
+		return err_set(e, 0, "must be from 2 to %d", MAX_GROUP);
 	c->opt.group = (int64_t)n;
 	return 0;
 }
 
-static int set_negative(struct command *c, const char *arg)
+static int set_negative(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->opt.negative_balances = true;
 	return 0;
 }
 
-static int set_stats(struct command *c, const char *arg)
+static int set_stats(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->stats = true;
 	return 0;
 }
 
-static int set_repeat(struct command *c, const char *arg)
+static int set_repeat(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
 	uint64_t n;
 
-	if (number("-repeat", arg, &n))
+	if (number(arg, &n, e))
 		return -1;
 	if (!n || n > 1000000)
-		return usage_error("-repeat: from 1 to 1000000");
+		return err_set(e, 0, "must be from 1 to 1000000");
 	c->repeat = (int)n;
 	return 0;
 }
 
-static int set_verbose(struct command *c, const char *arg)
+static int set_verbose(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->opt.all_events = true;
 	return 0;
 }
 
-static int set_quiet(struct command *c, const char *arg)
+static int set_quiet(void *to, const char *arg, struct err *e)
 {
+	struct command *c = to;
+
 	c->quiet = true;
 	return 0;
 }
 
 static const struct option options[] = {
-	{"history", "FILE", "the history; - is standard input", set_history},
-	{"model", "NAME|./SO", "a model of the list below, or your own; guessed when the operations tell", set_model},
-	{"order", "ORDER", "realtime (default), process, explicit (\"after\" edges only), none; several with commas", set_order},
-	{"consistency", "LEVEL", "of transactions; default serializable", set_consistency},
-	{"keys", "KIND", "rw-register: what each key on its own is: any (default), sequential, linearizable", set_keys},
-	{"initial", "VALUE", "the initial value, in the history's format", set_initial},
-	{"budget", "N", "configurations that a search may visit; default 40,000,000 (a third of it for deques and priority "
-	 "queues)", set_budget},
-	{"memory", "BYTES", "for the history's text, and for a search's cache and states; default 1G", set_memory},
-	{"timeout", "TIME", "safety net: give up after this much real time", set_timeout},
-	{"j", "N", "keys to check in parallel, at most 16; default 1", set_jobs},
-	{"json", "FILE", "the result as JSON; - is standard output", set_json},
-	{"timeline", "FILE", "an HTML timeline; default beside the history, on a violation; none; - is standard output", set_timeline},
-	{"format", "FORMAT", "auto (default), json, edn, log", set_format},
-	{"group", "N", "long-fork: keys in a group", set_group},
-	{"negative-balances", NULL, "bank: balances may be below zero", set_negative},
-	{"stats", NULL, "processor times of reading, checking and explaining, on standard error", set_stats},
-	{"repeat", "N", "with -stats: check N times and tell the shortest time", set_repeat},
-	{"v", NULL, "whole witness orders", set_verbose},
-	{"q", NULL, "the verdict's line only", set_quiet},
+	{"history", "FILE", 0, "the history to check; - is standard input", set_history},
+	{"model", "NAME|./SO", 0, "a model from the list below, or a shared object with your own\n"
+	 "(default: inferred from the operations)", set_model},
+	{"order", "ORDER", 0, "the order that a linearization must respect: realtime (default), process,\n"
+	 "explicit (\"after\" edges only) or none; separate several with commas", set_order},
+	{"consistency", "LEVEL", 0, "the consistency level for transactions (default serializable)", set_consistency},
+	{"keys", "KIND", 0, "rw-register: the guarantee assumed for each single key:\n"
+	 "any (default), sequential or linearizable", set_keys},
+	{"initial", "VALUE", 0, "the initial value, in the history's format", set_initial},
+	{"budget", "N", 0, "visit at most N configurations in searches\n"
+	 "(default 40,000,000; a third of that for deques and priority queues)", set_budget},
+	{"memory", "BYTES", 0, "memory limit for the history's text, and for a search's cache and states\n(default 1G)", set_memory},
+	{"timeout", "TIME", 0, "give up after this much wall-clock time", set_timeout},
+	{"j", "N", 0, "check N keys in parallel, at most 16 (default 1)", set_jobs},
+	{"json", "FILE", 0, "write the result as JSON; - is standard output", set_json},
+	{"timeline", "FILE", 0, "write an HTML timeline; - is standard output, none disables it\n"
+	 "(default: next to the history, if there is a violation)", set_timeline},
+	{"format", "FORMAT", 0, "the history's format: auto (default), json, edn or log", set_format},
+	{"group", "N", 0, "long-fork: the number of keys in a group", set_group},
+	{"negative-balances", NULL, 0, "bank: allow balances below zero", set_negative},
+	{"stats", NULL, 0, "print the CPU time for reading, checking and explaining to standard error", set_stats},
+	{"repeat", "N", 0, "with -stats: check N times and print the shortest time", set_repeat},
+	{"v", NULL, 0, "print witness orders and counterexamples in full", set_verbose},
+	{"q", NULL, 0, "print only the verdict line", set_quiet},
+	OPTIONS_END,
 };
 
 static void help(void)
 {
-	printf("Judges a recorded history: is it linearizable, serializable, …?\n\n"
-	       "  simrun check -history history.jsonl                        of a run, Jepsen or Porcupine; -: standard input\n"
-	       "  simrun check -history store.edn -model cas-register -v     with the order that explains it\n"
+	printf("Checks a recorded history for linearizability, serializability or another consistency model.\n"
+	       "The history can come from a run, from Jepsen or from Porcupine.\n\n"
+	       "  simrun check -history history.jsonl                        infer the model from the operations\n"
+	       "  simrun check -history store.edn -model cas-register -v     print the full witness order\n"
 	       "  simrun check -history txns.jsonl -consistency strict-serializable -json -\n"
-	       "  simrun check -history h.jsonl -model ./mine.so             a model of your own (docs/simrun-model.5)\n\n"
-	       "A history has a line for each call and each answer (docs/checkers.md has the other formats):\n\n"
+	       "  simrun check -history h.jsonl -model ./mine.so             use your own model (docs/simrun-model.5)\n\n"
+	       "A history has one line for each invocation and each completion (see docs/checkers.md for other formats):\n\n"
 	       "  {\"type\":\"invoke\",\"process\":1,\"f\":\"put\",\"key\":\"x\",\"value\":\"a\",\"time\":5,\"id\":0}\n"
 	       "  {\"type\":\"ok\",\"process\":1,\"f\":\"put\",\"key\":\"x\",\"value\":null,\"time\":9,\"id\":0}\n\n"
-	       "type: invoke, then ok (it happened; value is the output), fail (it did not), info (it may have).\n"
-	       "Or it has one line for each whole operation:\n\n"
+	       "The type of a completion is ok (the operation took effect; value is its output), fail (it did not)\n"
+	       "or info (the outcome is unknown). Alternatively, a history has one line for each whole operation:\n\n"
 	       "  {\"process\":1,\"f\":\"get\",\"key\":\"x\",\"output\":\"\",\"start\":5,\"end\":9}\n\n"
 	       "usage: simrun check [options] [-history] FILE\n"
-	       "Exit status: 0 it is, 1 it is not, 2 unknown (a budget was spent), 125 the history cannot be read,\n"
-	       "129 bad command line.\n\n");
-	for (size_t i = 0; i < ARRAY_LEN(options); i++) {
-		char left[64];
-		snprintf(left, sizeof left, "-%s %s", options[i].name, options[i].arg ? options[i].arg : "");
-		printf("  %-22s %s\n", left, options[i].help);
-	}
+	       "Exit status: 0 the history passes, 1 it fails, 2 unknown (a budget was exhausted),\n"
+	       "125 the history cannot be read, 129 bad command line.\n\n");
+	options_help(options, stdout);
 	printf("\nmodels:\n");
 	for (size_t i = 0; models[i]; i++)
-		printf("  %-22s %s\n", models[i]->name, models[i]->about);
+		printf("  %-23s %s\n", models[i]->name, models[i]->about);
 	printf("\nlevels:");
 	for (int l = 0; l < LEVELS; l++)
 		printf(" %s", level_name((enum level)l));
@@ -335,49 +364,23 @@ static bool is_stdout(const char *path)
 	return path && !strcmp(path, "-");
 }
 
-/* 0: go on; 1: help was printed; -1: a mistake. */
-static int parse(struct command *c, int argc, char **argv)
+static int set_operand(void *to, const char *word, struct err *e)
 {
-	bool ended = false; /* "--": no more options */
+	const struct command *c = to;
 
-	for (int i = 1; i < argc; i++) {
-		const char *a = argv[i], *value = NULL;
-		size_t k = 0, n;
-		if (!ended && !strcmp(a, "--")) {
-			ended = true;
-			continue;
-		}
-		if (ended || *a != '-' || !a[1]) {
-			if (c->history)
-				return usage_error("unexpected argument '%s'", a);
-			c->history = a;
-			continue;
-		}
-		a += a[1] == '-' ? 2 : 1;
-		if (!strcmp(a, "h") || !strcmp(a, "help")) {
-			help();
-			return 1;
-		}
-		n = strcspn(a, "=");
-		while (k < ARRAY_LEN(options) && (strlen(options[k].name) != n || strncmp(options[k].name, a, n)))
-			k++;
-		if (k == ARRAY_LEN(options))
-			return usage_error("unknown option '%s'", argv[i]);
-		if (a[n] == '=')
-			value = a + n + 1;
-		if (options[k].arg && !value) {
-			if (++i == argc)
-				return usage_error("option -%s needs a value", options[k].name);
-			value = argv[i];
-		}
-		if (!options[k].arg && value)
-			return usage_error("option -%s takes no value", options[k].name);
-		if (options[k].set(c, value))
-			return -1;
-	}
+	return c->history ? err_set(e, 0, "unexpected argument '%s'", word) : set_history(to, word, e);
+}
+
+/* 0, OPTIONS_HELP, or -1 with *e filled in. */
+static int parse(struct command *c, int argc, char **argv, struct err *e)
+{
+	int r = options_parse_mixed(options, c, argc - 1, argv + 1, set_operand, e);
+
+	if (r)
+		return r;
 	if (is_stdout(c->json) && is_stdout(c->timeline))
-		return usage_error("-json and -timeline: only one of them can be standard output");
-	return c->history ? 0 : usage_error("no -history given");
+		return err_set(e, 0, "-json and -timeline: only one of them can be standard output");
+	return c->history ? 0 : err_set(e, 0, "no -history given");
 }
 
 static int write_file(const char *path, const struct buf *b)
@@ -394,13 +397,13 @@ static int write_file(const char *path, const struct buf *b)
 static int bad_input(const struct err *e)
 {
 	terminal_line(stderr, "simrun: %s", e->msg);
-	return EXIT_INPUT;
+	return STATUS_HARNESS;
 }
 
 static int bad_option(const struct err *e)
 {
 	usage_error("%s", e->msg);
-	return EXIT_USAGE;
+	return STATUS_USAGE;
 }
 
 /* An operation that is not one of the model's, and where it stands. */
@@ -416,7 +419,7 @@ static int bad_operation(const struct check *c, const struct err *e)
 		                     "no model has all of these operations (simrun check -h)", others.len ? others.data : "");
 	}
 	buf_clear(&others);
-	return EXIT_INPUT;
+	return STATUS_HARNESS;
 }
 
 static int write_timeline(const struct command *cmd, const struct check *c, struct buf *text)
@@ -473,7 +476,7 @@ static int report(const struct command *cmd, const struct check *c, struct buf *
 	}
 	buf_clear(&json);
 	buf_clear(&tl);
-	return r ? EXIT_INPUT : c->verdict == LINEARIZABLE ? EXIT_PASS : c->verdict == UNDECIDED ? EXIT_UNKNOWN : EXIT_FAIL;
+	return r ? STATUS_HARNESS : c->verdict == LINEARIZABLE ? STATUS_PASS : c->verdict == UNDECIDED ? STATUS_UNKNOWN : STATUS_FAIL;
 }
 
 /* The shortest of -repeat checks: what a check costs when nothing has to be paged in first. */
@@ -521,7 +524,7 @@ static int check_stream(const struct command *cmd)
 	printf("%s  history of %" PRIu64 " events is %s (model bank)\n", r.bad ? "FAIL " : "ok   ", r.events, r.bad ?
 		"not valid" : "valid");
 	buf_clear(&r.text);
-	return r.bad ? EXIT_FAIL : EXIT_PASS;
+	return r.bad ? STATUS_FAIL : STATUS_PASS;
 }
 
 static int check_history(struct command *cmd)
@@ -574,27 +577,31 @@ int check_main(int argc, char **argv)
 {
 	struct command c = {.opt = CHECK_DEFAULTS};
 	struct err e = {0};
-	int r = parse(&c, argc, argv);
+	int r = parse(&c, argc, argv, &e);
 
+	if (r == OPTIONS_HELP) {
+		help();
+		return STATUS_PASS;
+	}
 	if (r)
-		return r > 0 ? EXIT_PASS : EXIT_USAGE;
+		return bad_option(&e);
 	if (c.model && strchr(c.model, '/')) {
 		c.opt.own = model_load(c.model, &e);
 		if (!c.opt.own) {
 			usage_error("-model: %s", e.msg);
-			return EXIT_USAGE;
+			return STATUS_USAGE;
 		}
 	} else if (c.model && !(c.opt.model = c.model, model_find(c.model))) {
 		if (strstr(c.model, ".so"))
 			usage_error("-model: there is no model '%s'; for the file say ./%s", c.model, c.model);
 		else
 			usage_error("-model: there is no model '%s'", c.model);
-		return EXIT_USAGE;
+		return STATUS_USAGE;
 	}
 	r = check_history(&c);
 	if (fflush(stdout) || ferror(stdout)) {
 		fprintf(stderr, "simrun: cannot write standard output: %s\n", strerror(errno));
-		r = EXIT_INPUT;
+		r = STATUS_HARNESS;
 	}
 	free((struct model *)(uintptr_t)c.opt.own);
 	return r;

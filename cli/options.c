@@ -29,7 +29,7 @@ static size_t distance(const char *a, size_t alen, const char *b)
 	return row[blen];
 }
 
-static int unknown_option(const struct option *table, const char *word, const char *name, size_t len, struct err *e)
+static int unknown_option(const struct option *table, const char *word, const char *name, size_t len, const char *hint, struct err *e)
 {
 	const struct option *best = NULL;
 	size_t best_distance = len < 4 ? 2 : 3; /* further away it is no slip of the finger */
@@ -43,7 +43,7 @@ static int unknown_option(const struct option *table, const char *word, const ch
 	}
 	if (best)
 		return err_set(e, 0, "unknown option '%s'; did you mean '-%s'?", word, best->name);
-	return err_set(e, 0, "unknown option '%s'; -h lists the options, and '--' before a program ends them", word);
+	return err_set(e, 0, "unknown option '%s'%s", word, hint);
 }
 
 static const struct option *find_option(const struct option *table, const char *name, size_t len)
@@ -70,35 +70,69 @@ static void add_repro(struct buf *repro, const struct option *o, const char *val
 	buf_addc(repro, ' ');
 }
 
+/* Parses the option at argv[*i] and leaves *i at its last word. `hint` ends the message for an unknown option. */
+static int parse_option(const struct option *table, void *to, int argc, char **argv, int *i, struct buf *repro, const char *hint,
+                        struct err *e)
+{
+	const char *word = argv[*i], *name = word + 1, *value;
+	const struct option *o;
+	size_t len;
+
+	if (*name == '-')
+		name++;
+	if (is_help(name))
+		return OPTIONS_HELP;
+	len = strcspn(name, "=");
+	value = name[len] ? name + len + 1 : NULL;
+	o = find_option(table, name, len);
+	if (!o)
+		return unknown_option(table, word, name, len, hint, e);
+	if (value && !o->arg)
+		return err_set(e, 0, "option '-%s' takes no value; remove '=%s'", o->name, value);
+	if (!value && o->arg && !(value = ++*i < argc ? argv[*i] : NULL))
+		return err_set(e, 0, "option '-%s' needs a value: -%s %s", o->name, o->name, o->arg);
+	if (o->set(to, value, e) < 0)
+		return value ? err_wrap(e, "option '-%s %s'", o->name, value) : err_wrap(e, "option '-%s'", o->name);
+	add_repro(repro, o, value);
+	return 0;
+}
+
+static bool is_operand(const char *word)
+{
+	return word[0] != '-' || !word[1]; /* "-" alone is a file name */
+}
+
 int options_parse(const struct option *table, void *to, int argc, char **argv, struct buf *repro, struct err *e)
 {
 	for (int i = 0; i < argc; i++) {
-		const char *word = argv[i], *name = word + 1, *value;
-		const struct option *o;
-		size_t len;
+		int r;
 
-		if (word[0] != '-' || !word[1]) /* "-" alone is a file name */
+		if (is_operand(argv[i]))
 			return i;
-		if (!strcmp(word, "--"))
+		if (!strcmp(argv[i], "--"))
 			return i + 1;
-		if (*name == '-')
-			name++;
-		if (is_help(name))
-			return OPTIONS_HELP;
-		len = strcspn(name, "=");
-		value = name[len] ? name + len + 1 : NULL;
-		o = find_option(table, name, len);
-		if (!o)
-			return unknown_option(table, word, name, len, e);
-		if (value && !o->arg)
-			return err_set(e, 0, "option '-%s' takes no value; remove '=%s'", o->name, value);
-		if (!value && o->arg && !(value = ++i < argc ? argv[i] : NULL))
-			return err_set(e, 0, "option '-%s' needs a value: -%s %s", o->name, o->name, o->arg);
-		if (o->set(to, value, e) < 0)
-			return value ? err_wrap(e, "option '-%s %s'", o->name, value) : err_wrap(e, "option '-%s'", o->name);
-		add_repro(repro, o, value);
+		r = parse_option(table, to, argc, argv, &i, repro, "; -h lists the options, and '--' before a program ends them", e);
+		if (r < 0)
+			return r;
 	}
 	return argc;
+}
+
+int options_parse_mixed(const struct option *table, void *to, int argc, char **argv,
+                        int (*operand)(void *to, const char *word, struct err *e), struct err *e)
+{
+	bool ended = false; /* "--": no more options */
+	int r = 0;
+
+	for (int i = 0; i < argc && r == 0; i++) {
+		if (ended || is_operand(argv[i]))
+			r = operand(to, argv[i], e);
+		else if (!strcmp(argv[i], "--"))
+			ended = true;
+		else
+			r = parse_option(table, to, argc, argv, &i, NULL, "", e);
+	}
+	return r;
 }
 
 void options_help(const struct option *table, FILE *out)

@@ -41,6 +41,12 @@ enum { OPTIONS_HELP = -2 }; /* -h was given */
  * Options marked OPTION_REPRO are appended to *repro (may be NULL), quoted for a shell, each followed by a space.
  */
 int options_parse(const struct option *table, void *to, int argc, char **argv, struct buf *repro, struct err *e);
+/*
+ * The same for a command whose options and operands come in any order. Calls `operand`, which returns 0 or -1, for each word that
+ * is not an option and for each word after "--". Returns 0, -1 with *e filled in, or OPTIONS_HELP.
+ */
+int options_parse_mixed(const struct option *table, void *to, int argc, char **argv,
+                        int (*operand)(void *to, const char *word, struct err *e), struct err *e);
 void options_help(const struct option *table, FILE *out);
 
 /* Values. Each takes the whole text or fails with a message that says what would be right. */
