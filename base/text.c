@@ -38,3 +38,12 @@ int parse_u64(const char *s, uint64_t *out, struct err *e)
 		return err_set(e, 0, "%s is too large; numbers have 64 bits", s);
 	return 0;
 }
+
+void template_copy_to(struct buf *out, const char **rest, const char *placeholder)
+{
+	const char *at = strstr(*rest, placeholder);
+
+	ENSURE(at);
+	buf_addf(out, "%.*s", (int)(at - *rest), *rest);
+	*rest = at + strlen(placeholder);
+}

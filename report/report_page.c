@@ -1,6 +1,7 @@
 #include "report/report_page.h"
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "report/markup.h"
 #include "run/result.h"
 
@@ -15,23 +16,8 @@ enum {
 	CELLS_MAX = 20000,
 };
 
-static const char head[] =
-	"<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">\n"
-	"<style>\n"
-	":root{--bg:#fff;--fg:#1c2127;--dim:#68727d;--line:#dfe3e8;--row:#f6f7f9;--good:#2b8a3e;--bad:#e0524d;--odd:#d19a2a}\n"
-	"@media(prefers-color-scheme:dark){:root{--bg:#15181c;--fg:#e4e8ec;--dim:#8b96a2;--line:#2e343b;--row:#1b1f24;--good:#51b365}}\n"
-	"body{margin:0 auto;max-width:1100px;padding:16px;background:var(--bg);color:var(--fg);font:14px/1.5 system-ui,sans-serif}\n"
-	"h1{font-size:19px;margin:0}h2{font-size:15px;margin:26px 0 "
-		"8px}.dim{color:var(--dim)}.bad{color:var(--bad)}.good{color:var(--good)}\n"
-	"table{border-collapse:collapse;width:100%}th{text-align:left;font-weight:600;color:var(--dim)}th,td{padding:4px 12px "
-		"4px 0;border-bottom:1px "
-	"solid var(--line);vertical-align:top}.n{text-align:right;font-variant-numeric:tabular-nums}td{overflow-wrap:anywhere}\n"
-	"pre,code{font:12px/1.5 ui-monospace,monospace}pre{background:var(--row);padding:10px;overflow:auto;margin:6px 0}\n"
-	".cells{display:flex;flex-wrap:wrap;gap:2px}.cells "
-		"a{width:11px;height:11px;border-radius:2px;background:var(--odd)}.cells .pass{background:"
-	"var(--good);opacity:.55}.cells .fail{background:var(--bad)}\n"
-	"details{border:1px solid var(--line);border-radius:5px;margin:6px 0;padding:6px 10px}summary{cursor:pointer}\n"
-	"</style>\n";
+/* The text of report_page.html and report_page.css; see report_page.S. */
+extern const char report_page_html[], report_page_css[];
 
 int page_open(struct page *p, const char *path, struct err *e)
 {
@@ -120,9 +106,9 @@ static void add_story(struct page *p, const struct seed_outcome *o, const char *
 	markup_adds(b, *verdict_class_name(res->cls) ? verdict_class_name(res->cls) : verdict_name(res->cls));
 	buf_adds(b, ": ");
 	markup_adds(b, res->inconclusive && !*res->message ? "the check of the history ran out of its budget" : res->message);
-	buf_addf(b, "</summary>\n<p class=\"dim\">%" PRId64 ".%06" PRId64 " s virtual, %" PRId64 " ms real, determinism hash %016" PRIx64
-		    " over %" PRIu64 " host calls</p>\n", res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000, res->real_ms,
-		 res->hash, res->calls);
+	buf_addf(b, "</summary>\n<p class=\"dim\">%" PRId64 ".%06" PRId64 " s virtual, %" PRId64 " ms wall-clock, "
+		 "determinism hash %016" PRIx64 " over %" PRIu64 " host calls</p>\n", res->virtual_ns / 1000000000,
+		 res->virtual_ns / 1000 % 1000000, res->real_ms, res->hash, res->calls);
 	add_text(b, &res->details);
 	add_text(b, &res->tail);
 	buf_adds(b, "<p>reproduce: <code>");
@@ -130,7 +116,7 @@ static void add_story(struct page *p, const struct seed_outcome *o, const char *
 	buf_adds(b, "</code></p>\n");
 	if (dir) {
 		buf_adds(b, "<p>");
-		add_link(p, dir, "", "run folder");
+		add_link(p, dir, "", "run directory");
 		add_link(p, dir, "trace.jsonl", "trace");
 		if (res->timeline.len)
 			add_link(p, dir, "timeline.html", "timeline of the history");
@@ -225,9 +211,7 @@ static void add_title(struct buf *b, const struct page_totals *t)
 	const struct sweep_stats *st = t->stats;
 	bool good = st->status == STATUS_PASS;
 
-	buf_adds(b, "<title>simrun: ");
-	markup_adds(b, t->program);
-	buf_adds(b, "</title></head><body>\n<h1>");
+	buf_adds(b, "<h1>");
 	markup_adds(b, t->program);
 	buf_addf(b, " <span class=\"%s\">%s</span></h1>\n", good ? "good" : "bad", good ? "passed" : st->failed ||
 		 st->status == STATUS_FAIL ? "failed" : "unknown");
@@ -240,12 +224,17 @@ static void add_title(struct buf *b, const struct page_totals *t)
 
 bool page_close(struct page *p, const struct page_totals *t)
 {
+	const char *rest = report_page_html;
 	struct buf b = {0};
 	bool ok;
 
 	if (!p->file)
 		return true;
-	buf_adds(&b, head);
+	template_copy_to(&b, &rest, "{{program}}");
+	markup_adds(&b, t->program);
+	template_copy_to(&b, &rest, "{{style}}");
+	buf_adds(&b, report_page_css);
+	template_copy_to(&b, &rest, "{{body}}");
 	add_title(&b, t);
 	add_cells(p, &b);
 	if (t->stats->done > CELLS_MAX)
@@ -259,7 +248,8 @@ bool page_close(struct page *p, const struct page_totals *t)
 	}
 	buf_adds(&b, "<h2>Report</h2>\n<pre>");
 	markup_adds(&b, t->summary);
-	buf_adds(&b, "</pre>\n</body></html>\n");
+	buf_adds(&b, "</pre>");
+	buf_adds(&b, rest);
 	fwrite(b.data, 1, b.len, p->file);
 	ok = !ferror(p->file);
 	ok = !fclose(p->file) && ok;

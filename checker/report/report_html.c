@@ -4,6 +4,7 @@
 #include "checker/report/timeline_page.h"
 
 #include "base/mem.h"
+#include "base/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -159,7 +160,7 @@ static void part(const struct check *c, const struct part_result *r, const uint3
 	}
 	buf_addf(b, "%s{\"key\":%d,\"name\":", first ? "" : ",\n", keyed ? (int)key[p->key] : -1);
 	string(b, name.data);
-	buf_addf(b, ",\"cls\":\"%s\",\"verdict\":\"%s\",\"reason\":", bad ? "" : r->verdict == UNDECIDED ? "un" : "ok",
+	buf_addf(b, ",\"cls\":\"%s\",\"verdict\":\"%s\",\"reason\":", bad ? "" : r->verdict == UNDECIDED ? "undecided" : "ok",
 	         word_of_verdict(c, r->verdict));
 	string(b, r->words.data);
 	if (bad) {
@@ -247,11 +248,14 @@ static void findings(const struct check *c, struct buf *b)
 
 void report_html(const struct check *c, struct buf *b)
 {
+	const char *rest = timeline_html;
 	uint32_t *proc, *key;
 	struct buf about = {0};
 
 	report_head(c, &about);
-	buf_adds(b, timeline_head);
+	template_copy_to(b, &rest, "{{style}}");
+	buf_adds(b, timeline_css);
+	template_copy_to(b, &rest, "{{data}}");
 	buf_adds(b, "{\"title\":");
 	string(b, c->h->name);
 	buf_adds(b, ",\"verdict\":");
@@ -267,7 +271,9 @@ void report_html(const struct check *c, struct buf *b)
 	parts(c, key, b);
 	findings(c, b);
 	buf_adds(b, "}\n");
-	buf_adds(b, timeline_tail);
+	template_copy_to(b, &rest, "{{script}}");
+	buf_adds(b, timeline_js);
+	buf_adds(b, rest);
 	free(proc);
 	free(key);
 	buf_clear(&about);

@@ -1,7 +1,7 @@
-/* The static text of the timeline's page. */
+/* The static text of the timeline's page; see timeline_files.S. */
 #ifndef CHECKER_TIMELINE_PAGE_H
 #define CHECKER_TIMELINE_PAGE_H
 
-extern const char timeline_head[], timeline_tail[];
+extern const char timeline_html[], timeline_css[], timeline_js[];
 
 #endif
