@@ -81,7 +81,9 @@ awk 'BEGIN { srand(3); for (i = 0; i < 600; i++) { p = int(rand() * 5); k = int(
 	last[p] = i } }' >"$tmp/keys.jsonl"
 t 0 'is consistent with the given order' "several keys in the given order" -budget 100k "$tmp/keys.jsonl"
 t 0 'is sequentially consistent' "and in that of the processes" -budget 100k -order process "$tmp/keys.jsonl"
-sed 's/"id":599,.*/"id":599,"process":9,"f":"get","key":"0","value":null,"output":"v1","after":[598,597,596,595,594,593,592]}/' "$tmp/keys.jsonl" >"$tmp/keys-bad.jsonl"
+# Each awk has its own random numbers, so the first value of key 0 is looked up.
+stale=$(grep -m 1 -oP '"put","key":"0","value":\K"v[0-9]+"' "$tmp/keys.jsonl")
+sed 's/"id":599,.*/"id":599,"process":9,"f":"get","key":"0","value":null,"output":'"$stale"',"after":[598,597,596,595,594,593,592]}/' "$tmp/keys.jsonl" >"$tmp/keys-bad.jsonl"
 t 1 'reason: .* in every order of these [0-9] operations' "a few operations of several keys tell why not" -timeline none "$tmp/keys-bad.jsonl"
 # The order of the lines says nothing where "after" gives the order: a thousand operations of sixteen processes, with and without times.
 for x in "queue enqueue dequeue" "stack push pop"; do

@@ -1,5 +1,7 @@
 #include "tracer/report_disk.h"
 
+#include "base/printable.h"
+
 #include <inttypes.h>
 #include <jansson.h>
 #include <string.h>
@@ -60,7 +62,7 @@ static void print_row(FILE *out, const json_t *list, size_t i, size_t n)
 	fprintf(out, "  %-9s %" PRId64 ".%06" PRId64 "s %s ", text_of(a, "fate"), at / 1000000000, at / 1000 % 1000000, text_of(a, "call"));
 	if (n > 1)
 		fprintf(out, "x%zu ", n);
-	fputs(text_of(a, "path"), out);
+	printable_put(out, text_of(a, "path"));
 	if (!strcmp(what, "resize"))
 		fprintf(out, " size %" PRId64 " -> %" PRId64, number_of(a, "from"), number_of(a, "to"));
 	else if (strcmp(what, "names"))
