@@ -12,6 +12,7 @@
 #include "tests/fuzz/reasons.h"
 
 #include "checker/history/reader.h"
+#include "checker/registry.h"
 
 static const char *const names[] = {
 	"kv", "cas", "register", "cas-register", "kv-append", "append", "queue", "stack", "set", "counter", "deque",

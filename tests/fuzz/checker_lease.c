@@ -8,6 +8,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/rng.h"
+#include "checker/registry.h"
 #include "checker/search/parts.h"
 #include "checker/search/search.h"
 #include "tests/fuzz/left_out.h"

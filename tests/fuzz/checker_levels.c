@@ -8,6 +8,7 @@
  *     checker_levels [histories [seed]]
  */
 #include "checker/check.h"
+#include "checker/report/report.h"
 
 #include "base/mem.h"
 #include "base/rng.h"

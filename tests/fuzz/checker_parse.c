@@ -5,6 +5,7 @@
  * With -DFUZZ_MAIN it is a program that mutates the given files, or built-in ones:  checker_parse ROUNDS SEED [FILE…]
  */
 #include "checker/check.h"
+#include "checker/report/report.h"
 
 #include "base/mem.h"
 #include "base/rng.h"

@@ -9,7 +9,7 @@ seconds=${1:-60}
 [ $# -gt 0 ] && shift
 out=$PWD/build/fuzz
 passed=0 failed=0
-mapfile -t pure < <(find base vclock kernel netsim checker -name '*.c' | sort)
+mapfile -t pure < <(find base vclock kernel netsim checker -name '*.[cS]' | sort)
 flags=(-g -O1 -std=gnu11 -I"$PWD" -D_GNU_SOURCE -DSIMRUN_SAN -fno-omit-frame-pointer -fno-sanitize-recover=undefined -w)
 libs=(-lcmocka -ljansson -lxxhash -lZydis -lm)
 

@@ -3,6 +3,7 @@
 #define TESTS_UNIT_CHECKER_HELP_H
 
 #include "checker/check.h"
+#include "checker/report/report.h"
 
 #include "base/mem.h"
 
