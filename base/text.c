@@ -33,9 +33,9 @@ int parse_u64(const char *s, uint64_t *out, struct err *e)
 	/* Not base 0: a seed written 010 is ten to everybody who reads it. */
 	*out = strtoull(s, &end, hex ? 16 : 10);
 	if (!isdigit((unsigned char)s[0]) || (hex && !isxdigit((unsigned char)s[2])) || *end)
-		return err_set(e, 0, "'%s' is not a number; write digits, or 0x and hexadecimal digits", s);
+		return err_set(e, 0, "invalid number '%s'; expected digits, or 0x and hexadecimal digits", s);
 	if (errno == ERANGE)
-		return err_set(e, 0, "%s is too large; numbers have 64 bits", s);
+		return err_set(e, 0, "%s is too large; numbers must fit in 64 bits", s);
 	return 0;
 }
 

@@ -56,7 +56,7 @@ static uint32_t part_concurrency(const struct part *p, uint32_t *unknown)
 
 static void useless(struct check *c, const char *option)
 {
-	buf_addf(&c->warnings, "note: %s says nothing of model %s\n", option, c->model->name);
+	buf_addf(&c->warnings, "note: %s has no effect with model %s\n", option, c->model->name);
 }
 
 /* Whole operations of which nothing says which came first, where that matters. */
@@ -67,11 +67,11 @@ static void warn_order(struct check *c)
 	               !c->opt->order && !(c->order & ORDER_PROCESS);
 
 	if (h->completions && matters)
-		buf_addf(&c->warnings, "warning: '%s' has no invocations: which operation ended before another one began is not known\n",
+		buf_addf(&c->warnings, "warning: '%s' has no invocations: the real-time order of its operations is unknown\n",
 		         c->name.data);
 	else if (h->n > 1 && h->whole && !h->timed && !h->nedges && matters)
-		buf_addf(&c->warnings, "warning: the operations of '%s' have no times (start, end) and no \"after\": all of them are taken "
-		         "as concurrent\n", c->name.data);
+		buf_addf(&c->warnings, "warning: the operations of '%s' have no times (start, end) and no \"after\": all of them are "
+		         "treated as concurrent\n", c->name.data);
 }
 
 /* Where an output is optional (locks, a user's model), only a member of an unknown name gives a reason to miss it. */
@@ -120,20 +120,20 @@ static void warn(struct check *c)
 	warn_order(c);
 	warn_outputs(c);
 	if (c->h->unsorted && c->order & ORDER_REALTIME)
-		buf_addf(&c->warnings, "warning: the events of '%s' are not sorted by their times: the order of its lines counts\n",
+		buf_addf(&c->warnings, "warning: the events of '%s' are not sorted by time: the order of its lines is used\n",
 		         c->name.data);
 	if (c->h->tuples)
 		buf_adds(&c->warnings, "note: all values are [key value], as jepsen.independent writes them: each key is checked "
 		         "on its own\n");
 	if (c->opt->order && c->model->flags & (M_TXN | M_ANALYSIS))
-		buf_addf(&c->warnings, "note: -order says nothing of model %s%s\n", c->model->name,
-		         c->model->flags & M_TXN ? ": its levels do (-consistency)" : "");
+		buf_addf(&c->warnings, "note: -order has no effect with model %s%s\n", c->model->name,
+		         c->model->flags & M_TXN ? "; use -consistency" : "");
 	if (c->opt->consistency != LEVEL_SERIALIZABLE && !(c->model->flags & M_TXN))
 		useless(c, "-consistency");
 	if (c->opt->keys != KEYS_ANY && c->model != &model_rw_register)
 		useless(c, "-keys");
 	else if (c->opt->keys == KEYS_LINEARIZABLE && !c->h->ordered)
-		buf_addf(&c->warnings, "warning: '%s' has no times: -keys linearizable says as much as sequential\n", c->name.data);
+		buf_addf(&c->warnings, "warning: '%s' has no times: -keys linearizable is the same as sequential\n", c->name.data);
 	if (c->opt->group && c->model != &model_long_fork)
 		useless(c, "-group");
 	if (c->opt->negative_balances && c->model != &model_bank)
@@ -153,7 +153,7 @@ static void warn(struct check *c)
 		buf_addf(&c->warnings, "warning: up to %u operations at once", most);
 		if (unknown)
 			buf_addf(&c->warnings, " and %u of unknown outcome", unknown);
-		buf_adds(&c->warnings, " on one key: if it takes a search, that may end without a verdict\n");
+		buf_adds(&c->warnings, " on one key: if a search is needed, it may end without a verdict\n");
 	}
 	if (c->order & ORDER_PROCESS && c->parts.n > 1)
 		buf_adds(&c->warnings, "note: process order is not local to a key: all keys are checked together\n");
@@ -169,7 +169,7 @@ int check_prepare(struct check *c, struct history *h, const struct check_options
 	c->bad_option = true;
 	c->model = opt->own;
 	if (!c->model && opt->model && !(c->model = model_find(opt->model)))
-		return err_set(e, 0, "there is no model '%s'", opt->model);
+		return err_set(e, 0, "unknown model '%s'", opt->model);
 	if (!c->model) {
 		c->model = model_guess(h);
 		c->guessed = c->model != NULL;

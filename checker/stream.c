@@ -80,7 +80,7 @@ static int piece(struct stream *s, char *text, size_t len, struct err *e)
 	if (reader_json(r))
 		return -1;
 	if (!first && s->h.native != native)
-		return err_set(e, 0, "%s: only later events have an \"id\" or a \"key\", which says how the first ones are to be read: "
+		return err_set(e, 0, "%s: only later events have an \"id\" or a \"key\", which changes how the earlier ones are read; "
 		               "raise -memory", s->h.name);
 	if (analyst_read(&x) || bank_reads(&x, &s->bank)) {
 		char *msg = line ? xstrdup(e->msg) : NULL;

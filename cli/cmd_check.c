@@ -64,9 +64,9 @@ static void searching(void *arg, uint32_t keys)
 	const struct command *c = arg;
 
 	if (!c->quiet)
-		fprintf(stderr, "warning: %u key%s a long search, for half a minute or as -budget says; it may end without a "
+		fprintf(stderr, "warning: %u key%s a long search (half a minute, or as set by -budget); it may end without a "
 			"verdict\n", keys,
-		        keys == 1 ? " takes" : "s take");
+		        keys == 1 ? " needs" : "s need");
 }
 
 static int usage_error(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
@@ -414,8 +414,8 @@ static int bad_operation(const struct check *c, const struct err *e)
 	terminal_line(stderr, "simrun: %s:%u:%u: %s", c->h->name, c->h->bad_line, c->h->bad_column, e->msg);
 	if (!c->opt->model && !c->opt->own && !c->guessed) {
 		model_candidates(c->h, &others);
-		fprintf(stderr, "simrun: which model was not said, and %s%s\n",
-		        others.len ? "the operations are those of several: -model " :
+		fprintf(stderr, "simrun: no -model was given, and %s%s\n",
+		        others.len ? "the operations fit several models: -model " :
 		                     "no model has all of these operations (simrun check -h)", others.len ? others.data : "");
 	}
 	buf_clear(&others);
@@ -511,7 +511,7 @@ static int check_stream(const struct command *cmd)
 	struct stream_result r;
 	struct err e = {0};
 
-	if (cmd->json && err_set(&e, 0, "'%s' is larger than -memory: read as a stream it has no -json result", cmd->history))
+	if (cmd->json && err_set(&e, 0, "'%s' is larger than -memory and is read as a stream, which has no -json result", cmd->history))
 		return bad_input(&e);
 	if (stream_bank(cmd->history, &cmd->opt, &r, &e)) {
 		buf_clear(&r.text);
@@ -593,9 +593,9 @@ int check_main(int argc, char **argv)
 		}
 	} else if (c.model && !(c.opt.model = c.model, model_find(c.model))) {
 		if (strstr(c.model, ".so"))
-			usage_error("-model: there is no model '%s'; for the file say ./%s", c.model, c.model);
+			usage_error("-model: unknown model '%s'; to load a file, use ./%s", c.model, c.model);
 		else
-			usage_error("-model: there is no model '%s'", c.model);
+			usage_error("-model: unknown model '%s'", c.model);
 		return STATUS_USAGE;
 	}
 	r = check_history(&c);

@@ -178,14 +178,14 @@ int parse_duration(const char *s, int64_t *seconds, struct err *e)
 			end++;
 		}
 		if (n > 100ul * 366 * 86400)
-			return err_set(e, 0, "that is more than a hundred years");
+			return err_set(e, 0, "must be at most 100 years");
 		*seconds += (int64_t)n * factor;
 		p = end;
 	}
 	if (*p || p == s)
-		return err_set(e, 0, "not a duration; write 90s, 10m or 1h30m");
+		return err_set(e, 0, "invalid duration; expected a value such as 90s, 10m or 1h30m");
 	if (*seconds == 0)
-		return err_set(e, 0, "must be longer than nothing");
+		return err_set(e, 0, "must be greater than zero");
 	return 0;
 }
 
@@ -198,7 +198,7 @@ int parse_epoch(const char *s, int64_t *seconds, struct err *e)
 		if (parse_u64(s + 1, &n, e) < 0)
 			return -1;
 		if (n > INT64_MAX / 2 / 1000000000)
-			return err_set(e, 0, "too late; the clock of Linux ends in the year 2262");
+			return err_set(e, 0, "too late; the Linux clock ends in the year 2262");
 		*seconds = (int64_t)n;
 		return 0;
 	}
@@ -208,9 +208,9 @@ int parse_epoch(const char *s, int64_t *seconds, struct err *e)
 		const int month = tm.tm_mon; /* timegm(3) makes March of February 31 */
 		if (end && !*end && (*seconds = timegm(&tm)) >= 0 && tm.tm_mon == month) {
 			if (*seconds > INT64_MAX / 2 / 1000000000)
-				return err_set(e, 0, "too late; the clock of Linux ends in the year 2262");
+				return err_set(e, 0, "too late; the Linux clock ends in the year 2262");
 			return 0;
 		}
 	}
-	return err_set(e, 0, "not a time since 1970; write 2027-01-01, 2027-01-01T12:00:00Z, @1798761600 or now");
+	return err_set(e, 0, "invalid time; expected a time since 1970 such as 2027-01-01, 2027-01-01T12:00:00Z, @1798761600 or now");
 }

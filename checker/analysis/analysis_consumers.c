@@ -190,7 +190,7 @@ static void goes_on(struct consumers *c, const struct poll *p)
 		val_print(h->v, lost->value, &a, 60);
 		if (before)
 			buf_addf(&from, " after %" PRId64 " (line %u)", before->offset, h->ops[before->op].ret_line);
-		WRONG(c->x->a, "lost", ops, "the poll on line %u goes on at offset %" PRId64 "%s, and nobody ever gets offset %" PRId64
+		WRONG(c->x->a, "lost", ops, "the poll on line %u continues at offset %" PRId64 "%s, and no poll returns offset %" PRId64
 		      ", which holds %s (line %u)", o->ret_line, first->offset, before ? from.data : "", lost->offset, a.data,
 		      h->ops[lost->op].ret_line);
 	} else if (lost) {
@@ -222,8 +222,8 @@ void consumers(struct analyst *x, const struct table *t)
 		if (c.poll[k].first)
 			goes_on(&c, &c.poll[k]);
 	if (c.skipped)
-		buf_addf(&x->a->note, "%snobody ever gets offset %" PRId64 " (line %u), which lies before the first one that a client got: "
-		         "it is lost, unless clients began behind it (-initial says where)", x->a->note.len ? "; " : "",
+		buf_addf(&x->a->note, "%sno poll returns offset %" PRId64 " (line %u), which lies before the first one that a client got: "
+		         "it is lost, unless clients began after it (set their first offset with -initial)", x->a->note.len ? "; " : "",
 		         c.skipped_first->offset, h->ops[c.skipped_first->op].ret_line);
 	free(c.poll);
 	free(c.poll_of);

@@ -100,7 +100,8 @@ static void read_value(struct analyst *x, const struct writers *writers, struct 
 	} else if (!writers->all.len) {
 		map_put(seen, key, (void *)((uintptr_t)value << 32 | (i + 1u)));
 	} else if (w == NIL) {
-		WRONG(x->a, "phantom", ops, "the read on line %u shows %s as the value of key %s, which nobody wrote", o->ret_line, b.data,
+		WRONG(x->a, "phantom", ops, "the read on line %u shows %s as the value of key %s, which no operation wrote",
+		      o->ret_line, b.data,
 		      a.data);
 	} else if (h->ops[w].status == OP_FAILED) {
 		WRONG(x->a, "aborted", ops, "the read on line %u shows %s as the value of key %s, whose write (line %u) failed",

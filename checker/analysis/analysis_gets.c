@@ -134,7 +134,8 @@ static void judge(struct analyst *x, const struct parts *ps, const uint32_t *ori
 		found_wrong(x->a, "wrong-get", n, ops, "%s%s", bad->words.data, ps->h->nedges == x->h->nedges ? "" :
 		            " (changes count in the order of their revisions, and as done once a watch has shown them)");
 	} else if (res.verdict == UNDECIDED) {
-		buf_addf(&x->a->note, "%sthe gets are undecided: -budget, -memory or -timeout ended", x->a->note.len ? "; " : "");
+		buf_addf(&x->a->note, "%sthe gets are undecided: the search reached -budget, -memory or -timeout",
+		         x->a->note.len ? "; " : "");
 		if (!x->a->n)
 			x->a->verdict = UNDECIDED;
 	}
@@ -199,6 +200,6 @@ int watch_gets(struct analyst *x, const struct table *t, const struct writers *w
 	if (get && keyed && keyless)
 		return analyst_bad(x, keyless, VAL_NULL, "key", "a key, which others have");
 	if (!get && x->opt->initial != VAL_NONE)
-		buf_addf(&x->a->note, "%s-initial says nothing where no get completed", x->a->note.len ? "; " : "");
+		buf_addf(&x->a->note, "%s-initial has no effect because no get completed", x->a->note.len ? "; " : "");
 	return get ? check_copy(x, t, writers, get->key) : 0;
 }

@@ -122,7 +122,8 @@ static void origins(struct analyst *x, const struct table *t, const struct write
 		buf_reset(&a);
 		val_print(h->v, p->value, &a, 60);
 		if (w == NIL)
-			WRONG(x->a, "phantom", ops, "the poll on line %u returned %s, which nobody sent", h->ops[p->op].ret_line, a.data);
+			WRONG(x->a, "phantom", ops, "the poll on line %u returned %s, which no operation sent",
+			      h->ops[p->op].ret_line, a.data);
 		else if (h->ops[w].status == OP_FAILED)
 			WRONG(x->a, "aborted", ops, "the poll on line %u returned %s, whose send (line %u) failed", h->ops[p->op].ret_line,
 			      a.data, h->ops[w].line);

@@ -92,7 +92,7 @@ void furthest_before(struct analyst *x, struct reached *m, size_t n,
 				pair(arg, &m[i + w.best[m[k].op] - 1], &m[k]);
 	}
 	if (w.steps >= MAX_STEPS)
-		buf_addf(&x->a->note, "%sthe order that \"after\" gives was too much to look through", x->a->note.len ? "; " : "");
+		buf_addf(&x->a->note, "%sthe order that \"after\" gives is too large to check completely", x->a->note.len ? "; " : "");
 	free(w.at);
 	free(w.topo);
 	free(w.rank);

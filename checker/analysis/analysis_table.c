@@ -95,7 +95,7 @@ static void not_behind(struct analyst *x, const struct places *names, const stru
 	uint32_t ops[2] = {told->op, late->op};
 	const struct op *a = &h->ops[told->op], *b = &h->ops[late->op];
 
-	WRONG(x->a, names->kind, ops, "the %s on line %u told of %s %" PRId64 " before the %s on line %u began, which got %" PRId64,
+	WRONG(x->a, names->kind, ops, "the %s on line %u reported %s %" PRId64 " before the %s on line %u began, which got %" PRId64,
 	      val_bytes(h->v, a->f), a->ret_line, names->place, told->place, val_bytes(h->v, b->f), b->line, late->place);
 }
 

@@ -102,7 +102,7 @@ static void watch_origins(struct analyst *x, const struct table *t, const struct
 		buf_reset(&a);
 		val_print(h->v, p->value, &a, 60);
 		if (w == NIL)
-			WRONG(x->a, "phantom", ops, "the watch on line %u shows %s at revision %" PRId64 ", which nobody wrote",
+			WRONG(x->a, "phantom", ops, "the watch on line %u shows %s at revision %" PRId64 ", which no operation wrote",
 			      h->ops[p->op].ret_line, a.data, p->offset);
 		else if (h->ops[w].status == OP_FAILED)
 			WRONG(x->a, "aborted", ops, "the watch on line %u shows %s, whose write (line %u) failed",

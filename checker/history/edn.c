@@ -85,7 +85,7 @@ static int read_list(struct reader *r, char close, enum val_kind kind, val *out,
 	val x;
 
 	if (depth >= SCAN_DEPTH)
-		return scan_fail(s, open, "a form that is not nested so deeply");
+		return scan_fail(s, open, "a less deeply nested form");
 	for (;;) {
 		edn_space(s);
 		if (s->p == s->end)
@@ -107,8 +107,8 @@ static int read_list(struct reader *r, char close, enum val_kind kind, val *out,
 	s->p++;
 	*out = val_list(r->v, kind, r->stack ? r->stack + mark : NULL, r->len - mark);
 	if (val_len(r->v, *out) != r->len - mark)
-		return scan_fail(s, open, kind == V_MAP ? "a map without a key that stands there twice" :
-		                                          "a set without an element that stands there twice");
+		return scan_fail(s, open, kind == V_MAP ? "a map without duplicate keys" :
+		                                          "a set without duplicate elements");
 	r->len = mark;
 	return 0;
 }
@@ -253,7 +253,7 @@ static int read_dispatch(struct reader *r, val *out, int depth)
 	if (s->p == s->end || !token_char(*s->p))
 		return scan_fail(s, s->p, "a set or a tag");
 	if (depth >= SCAN_DEPTH)
-		return scan_fail(s, s->p, "a form that is not nested so deeply");
+		return scan_fail(s, s->p, "a less deeply nested form");
 	if (read_token(r, &pair[0]) || read_form(r, &pair[1], depth + 1))
 		return -1;
 	*out = val_list(r->v, V_TAGGED, pair, 2);

@@ -137,7 +137,7 @@ static int read_key(struct reader *r, val *key)
 		return -1;
 	for (size_t i = 0; i < r->tmp.len; i += sizeof *key)
 		if (!memcmp(r->tmp.data + i, key, sizeof *key))
-			return scan_fail(s, at, "a map without a key that stands there twice");
+			return scan_fail(s, at, "a map without duplicate keys");
 	buf_add(&r->tmp, key, sizeof *key);
 	return 0;
 }

@@ -201,7 +201,7 @@ static int whole(struct reader *r, const struct raw_event *ev)
 		return event_fail(r, ev, "a whole operation (without \"type\") needs \"start\" and \"end\": "
 		                  "\"time\" does not say how long it took");
 	if ((ev->start == TIME_NONE) != (ev->end == TIME_NONE) && ev->status == OP_OK)
-		return event_fail(r, ev, "an operation with a start needs an end, and the other way round");
+		return event_fail(r, ev, "an operation needs both a start and an end, or neither");
 	if (ev->start != TIME_NONE && ev->end != TIME_NONE && ev->end < ev->start)
 		return event_fail(r, ev, "the operation ends before it starts");
 	o = add_op(r, ev);

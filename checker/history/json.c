@@ -149,7 +149,7 @@ int json_skip(struct scan *s, int depth)
 	if (c != '[' && c != '{')
 		return skip_number(s);
 	if (depth >= SCAN_DEPTH)
-		return scan_fail(s, s->p, "a value that is not nested so deeply");
+		return scan_fail(s, s->p, "a less deeply nested value");
 	s->p++;
 	if (next_is(s, c == '[' ? ']' : '}'))
 		return 0;
@@ -307,7 +307,7 @@ static int read_items(struct reader *r, char c, val *out, int depth)
 		}
 	*out = val_list(r->v, c == '[' ? V_ARRAY : V_MAP, r->stack ? r->stack + mark : NULL, r->len - mark);
 	if (val_len(r->v, *out) != r->len - mark)
-		return scan_fail(s, open, "an object without two members of one name");
+		return scan_fail(s, open, "an object without duplicate member names");
 	r->len = mark;
 	return 0;
 }
@@ -335,7 +335,7 @@ static int read_value(struct reader *r, val *out, int depth)
 	}
 	if (c == '[' || c == '{') {
 		if (depth >= SCAN_DEPTH)
-			return scan_fail(s, s->p, "a value that is not nested so deeply");
+			return scan_fail(s, s->p, "a less deeply nested value");
 		return read_items(r, c, out, depth);
 	}
 	text = s->p;

@@ -346,7 +346,7 @@ static void put_misfit(struct trial *t, uint32_t i, struct buf *b)
 	buf_addf(b, "%s: ", kind(t, i, state ? state + 4 : ""));
 	lop_clause(p, t->lop[i], b);
 	if (p->n == 1)
-		buf_addf(b, ", which no operation before it makes possible; at first %s", met.data);
+		buf_addf(b, ", which no earlier operation makes possible; initially %s", met.data);
 	else
 		buf_addf(b, ", but in every order of these %u operations %s", p->n, met.data);
 	buf_clear(&met);

@@ -149,12 +149,12 @@ bool held_by_many(const struct part *p, struct buf *b)
 		lop_clause(p, 0, b);
 		buf_adds(b, " and ");
 		lop_clause(p, other_holder(p), b);
-		buf_adds(b, ", and nobody gave it back between them");
+		buf_adds(b, ", and no operation released it between them");
 	} else if (t.given > t.most_taken) {
-		buf_addf(b, "not the holder: it was given back %" PRId64 " times, and taken only %" PRId64, t.given, t.most_taken);
+		buf_addf(b, "not the holder: it was released %" PRId64 " times, and acquired only %" PRId64, t.given, t.most_taken);
 	} else if (t.taken > t.most_given + 1 &&
 	           (p->model == &model_mutex || p->model == &model_owner_mutex || p->model == &model_fenced_mutex)) {
-		buf_addf(b, "two holders: it was taken %" PRId64 " times, and given back only %" PRId64, t.taken, t.most_given);
+		buf_addf(b, "two holders: it was acquired %" PRId64 " times, and released only %" PRId64, t.taken, t.most_given);
 	} else {
 		return false;
 	}
@@ -219,7 +219,7 @@ bool taken_too_often(const struct part *p, const struct part *all, bool thinned,
 			lop_clause(all, later, b);
 			buf_adds(b, " later");
 		} else if (!in)
-			buf_adds(b, ", which nobody had put in");
+			buf_adds(b, ", which no operation had put in");
 		else if (in == 1)
 			buf_addf(b, ", which was %s only once", first ? "there" : "put in");
 		else

@@ -183,7 +183,7 @@ static void stale(const struct part *p, const struct reason *w, struct buf *b)
 		return;
 	buf_adds(b, read ? "stale read: " : "out of order: ");
 	lop_clause(p, w->op[1], b);
-	buf_adds(b, timed ? ", but it started after " : ", but in the given order it is behind ");
+	buf_adds(b, timed ? ", but it started after " : ", but in the given order it comes after ");
 	lop_name(p, w->op[0], b);
 	buf_adds(b, timed ? " had ended, which " : ", which ");
 	deed(p, w->op[0], b);
@@ -233,16 +233,16 @@ static void not_empty(const struct part *p, const struct reason *w, struct buf *
 	lop_name(p, w->op[0], b);
 	buf_adds(b, " found nothing, but ");
 	value(p, w->value, b);
-	buf_adds(b, " was inside all that time: ");
+	buf_adds(b, " was present all that time: ");
 	lop_name(p, w->op[1], b);
-	buf_adds(b, " had put it there before, and nobody took it before the end");
+	buf_adds(b, " had put it there before, and no operation took it before the end");
 }
 
 static void smaller_inside(const struct part *p, const struct reason *w, struct buf *b)
 {
 	buf_adds(b, "out of order: ");
 	lop_clause(p, w->op[0], b);
-	buf_adds(b, ", but at each moment at which it could a smaller value was inside: ");
+	buf_adds(b, ", but a smaller value was present whenever it could take effect: ");
 	lop_name(p, w->op[1], b);
 	buf_adds(b, " had put ");
 	value(p, w->value, b);
@@ -267,7 +267,7 @@ static void fifo_order(const struct part *p, const struct reason *w, struct buf 
 		lop_name(p, w->op[3], b);
 		buf_adds(b, " took the first");
 	} else {
-		buf_adds(b, "and nobody took the first: it is lost");
+		buf_adds(b, "and no operation took the first: it is lost");
 	}
 }
 
@@ -277,7 +277,7 @@ static void by_search(const struct part *p, const struct reason *w, struct buf *
 
 	if (all && w->nop) {
 		lop_name(p, w->op[0], b);
-		buf_adds(b, " is impossible: nothing can come before it that makes its result right");
+		buf_adds(b, " is impossible: no sequence of earlier operations explains its result");
 		return;
 	}
 	buf_addf(b, "no order of these %u operations that respects the given order explains their results", p->n);
@@ -403,7 +403,7 @@ void put_in_words(const struct part *p, const struct reason *w, struct buf *b)
 	case WHY_TOO_EARLY: too_early(p, w, b); break;
 	case WHY_TWICE: twice(p, w, b); break;
 	case WHY_INCOMPATIBLE:
-		two_clauses(p, w, "incompatible order: neither is the beginning of the other: ", b);
+		two_clauses(p, w, "incompatible order: neither is a prefix of the other: ", b);
 		break;
 	case WHY_STALE: stale(p, w, b); break;
 	case WHY_INTERLEAVED: interleaved(p, w, b); break;

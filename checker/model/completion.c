@@ -172,7 +172,7 @@ static int reads_told(struct history *h, const char *model, struct op *o, struct
 		    (val_len(v, m) > 2 && val_items(v, m)[2] != VAL_NULL))
 			continue;
 		hist_blame(h, o, NULL, VAL_NONE);
-		return err_set(e, 0, "history (model %s): operation \"%s\": it completed without telling what it read", model,
+		return err_set(e, 0, "history (model %s): operation \"%s\": its completion lacks the value that was read", model,
 		               val_is_name(v, o->f) ? val_bytes(v, o->f) : "txn");
 	}
 	return 0;

@@ -37,7 +37,7 @@ static int count_total(struct part *p, const struct op *o, int64_t n, struct err
 	uint64_t abs = n < 0 ? 0 - (uint64_t)n : (uint64_t)n;
 
 	if (p->total > INT64_MAX / 2 || abs > INT64_MAX / 2 - p->total)
-		return bad_value(p, o, o->in, "value", "small enough: the sum leaves 63 bits", e);
+		return bad_value(p, o, o->in, "value", "small enough: the sum overflows 63 bits", e);
 	p->total += abs;
 	return 0;
 }
@@ -192,11 +192,12 @@ static const enum completes semaphore_with[] = {WITH_SUCCESS, WITH_SUCCESS};
 	const struct model ident = {.name = word, .about = what, .fs = mutex_fs, .with = w, .flags = M_KEYED, \
 	                            .compile = compile_mutex, .initial = mutex_initial, .step = mutex_step,        \
 	                            .print = mutex_print}
-MUTEX(model_mutex, "mutex", lock_with, "Jepsen's mutex: acquire, release, whoever does it");
+MUTEX(model_mutex, "mutex", lock_with, "Jepsen's mutex: acquire, release; any process may release it");
 MUTEX(model_owner_mutex, "owner-mutex", lock_with, "a lock that only its owner releases (the value, else the process); also: lock");
 MUTEX(model_reentrant_mutex, "reentrant-mutex", lock_with, "owner-mutex that its owner may acquire again");
-MUTEX(model_fenced_mutex, "fenced-mutex", fence_with, "owner-mutex whose acquire returns a growing fence");
-MUTEX(model_reentrant_fenced_mutex, "reentrant-fenced-mutex", fence_with, "both; acquired again it returns the same fence");
+MUTEX(model_fenced_mutex, "fenced-mutex", fence_with, "owner-mutex whose acquire returns an increasing fence");
+MUTEX(model_reentrant_fenced_mutex, "reentrant-fenced-mutex", fence_with,
+      "reentrant and fenced; a repeated acquire returns the same fence");
 
 static int compile_semaphore(struct part *p, struct op *o, struct lop *l, struct err *e)
 {
@@ -234,7 +235,7 @@ static state_t semaphore_step(struct machine *m, state_t s, const struct lop *l)
 }
 
 const struct model model_semaphore = {
-	.name = "semaphore", .about = "acquire and release permits (value: how many, 1); -initial: permits at first, 1",
+	.name = "semaphore", .about = "acquire and release permits (value: how many, default 1); -initial: the total, default 1",
 	.fs = mutex_fs, .with = semaphore_with, .flags = M_KEYED, .compile = compile_semaphore, .initial = semaphore_initial,
 	.step = semaphore_step, .print = int_print};
 

@@ -16,7 +16,7 @@ static int want_item(struct part *p, const struct op *o, struct err *e)
 	if (want_element(p, o, o->in, "value", e))
 		return -1;
 	if (o->in == VAL_NULL || (p->h->native && o->in == VAL_EMPTY_STRING))
-		return bad_value(p, o, o->in, "value", "an item: it is what an empty one returns", e);
+		return bad_value(p, o, o->in, "value", "an item: that value means that the container is empty", e);
 	return 0;
 }
 
@@ -230,7 +230,7 @@ static int compile_priority_queue(struct part *p, struct op *o, struct lop *l, s
 	l->code = C_INSERT;
 	l->a = o->in;
 	if (o->in == VAL_EMPTY_STRING || (!val_is_number(p->h->v, o->in) && !val_is_name(p->h->v, o->in)))
-		return bad_value(p, o, o->in, "value", "a number or a string with a character in it", e);
+		return bad_value(p, o, o->in, "value", "a number or a non-empty string", e);
 	return 0;
 }
 

@@ -152,7 +152,7 @@ const struct model model_cas = {
 static const char *const register_fs[] = {"read", "write", NULL};
 static const enum completes register_with[] = {WITH_VALUE, WITH_NOTHING};
 const struct model model_register = {
-	.name = "register", .about = "Jepsen's register: read, write; nil at first",
+	.name = "register", .about = "Jepsen's register: read, write; initially nil",
 	.fs = register_fs, .with = register_with, .flags = M_KEYED,
 	.compile = compile_register, .initial = initial_null, .step = step, .print = print};
 
@@ -221,6 +221,6 @@ static void string_print(struct machine *m, state_t s, struct buf *b)
 static const char *const kv_append_fs[] = {"append", "get", "put", NULL};
 static const enum completes kv_append_with[] = {WITH_NOTHING, WITH_VALUE, WITH_NOTHING};
 const struct model model_kv_append = {
-	.name = "kv-append", .about = "kv with append, which puts a string behind the old value",
+	.name = "kv-append", .about = "kv with append, which adds a string to the end of the value",
 	.fs = kv_append_fs, .with = kv_append_with, .flags = M_KEYED, .compile = compile_kv_append,
 	.initial = string_initial, .step = string_step, .print = string_print};

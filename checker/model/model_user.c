@@ -197,7 +197,7 @@ const struct model *model_load(const char *path, struct err *e)
 	}
 	u = dlsym(so, "simrun_model");
 	if (!u || u->abi != SIMRUN_MODEL_ABI) {
-		err_set(e, 0, "'%s' %s", path, u ? "is made for another version of the model interface" :
+		err_set(e, 0, "'%s' %s", path, u ? "was built for another version of the model interface" :
 		                                   "does not export simrun_model");
 		return NULL;
 	}

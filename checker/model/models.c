@@ -178,7 +178,7 @@ int model_check_initial(const struct model *m, const struct history *h, val init
 		return err_set(e, 0, "model %s: the initial value is not an integer", m->name);
 	if ((m == &model_counter || m == &model_semaphore) &&
 	    (v->nodes[initial].i > INT64_MAX / 2 || v->nodes[initial].i < -INT64_MAX / 2))
-		return err_set(e, 0, "model %s: the initial value is out of range: sums could leave 64 bits", m->name);
+		return err_set(e, 0, "model %s: the initial value is out of range: sums could overflow 64 bits", m->name);
 	if (m == &model_multi_register && val_kind(v, initial) != V_MAP)
 		return err_set(e, 0, "model %s: the initial value is not an object", m->name);
 	if ((m == &model_kv_append || (h->native && (m == &model_kv || m == &model_cas))) && val_kind(v, initial) != V_STRING)

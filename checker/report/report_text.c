@@ -45,7 +45,7 @@ void report_head(const struct check *c, struct buf *b)
 	}
 	buf_addf(b, ", at most %u at once\n", h->max_concurrency);
 	if (h->nskipped)
-		buf_addf(b, "          %u event%s of the nemesis left out\n", h->nskipped, h->nskipped == 1 ? "" : "s");
+		buf_addf(b, "          %u nemesis event%s ignored\n", h->nskipped, h->nskipped == 1 ? "" : "s");
 	buf_addf(b, "model     %s%s", c->model->name, c->guessed ? " (guessed from the operations)" : "");
 	if (c->initial != VAL_NONE) {
 		buf_adds(b, ", initial value ");
@@ -128,7 +128,7 @@ static void named_besides(const struct part_result *r, struct buf *b)
 			shown |= r->core[k] == r->why.op[i];
 		if (shown)
 			continue;
-		buf_adds(b, "    and, for the reason, ");
+		buf_adds(b, "    also named in the reason: ");
 		describe_lop(r->part, r->why.op[i], b);
 		buf_addc(b, '\n');
 	}
@@ -140,7 +140,7 @@ static void order_prefix(const struct check *c, const struct part_result *r, str
 	uint32_t from = c->opt->all_events || r->npartial <= PREFIX_SHOWN ? 0 : r->npartial - PREFIX_SHOWN;
 
 	buf_addf(b, "%s%u of %u operations%s%s\n", r->partial_longest ? "" : "at least ", r->npartial, r->part->n,
-	         r->partial_longest ? "" : " (the budget for that ended)", r->npartial ? ", in this order:" : "");
+	         r->partial_longest ? "" : " (the budget was exhausted)", r->npartial ? ", in this order:" : "");
 	if (from)
 		buf_addf(b, "        … %u before (all with -v, or in -json)\n", from);
 	for (uint32_t i = from; i < r->npartial; i++) {
@@ -168,11 +168,11 @@ static void violation(const struct check *c, const struct part_result *r, struct
 	const struct part *p = r->part;
 
 	head_of_part(r, b);
-	buf_addf(b, "%s%s\n", verdict_word(c), p->subs ? ": each key on its own is, but not all together" : "");
+	buf_addf(b, "%s%s\n", verdict_word(c), p->subs ? ": each key passes on its own, but not all keys together" : "");
 	if (r->words.len)
 		buf_addf(b, "  reason: %s\n", r->words.data);
 	if (r->ncore) {
-		buf_addf(b, "  %s failing history, %u of %u operations%s (process: operation):\n", r->core_unsure ? "a small" : "smallest",
+		buf_addf(b, "  %s counterexample, %u of %u operations%s (process: operation):\n", r->core_unsure ? "small" : "minimal",
 		         r->ncore, p->n, r->core_unsure ? "; a larger -budget may find a smaller one" : "");
 		for (uint32_t i = 0; i < r->ncore; i++) {
 			if (i == WITNESS_SHOWN && !c->opt->all_events) {
@@ -248,7 +248,7 @@ static void linear(const struct check *c, struct buf *b)
 	}
 	for (uint32_t i = 0; i < l->n && (shown < KEYS_SHOWN || c->opt->all_events); i++, shown++) {
 		head_of_part(&l->part[i], b);
-		buf_addf(b, "%s, %s\n", verdict_word(c), l->part[i].norder ? "witness order:" : "without any of them");
+		buf_addf(b, "%s, %s\n", verdict_word(c), l->part[i].norder ? "witness order:" : "with an empty witness order");
 		witness(c, &l->part[i], b);
 	}
 	if (shown < l->n)

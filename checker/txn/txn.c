@@ -135,9 +135,9 @@ int txn_check(const struct model *m, struct history *h, const struct txn_options
 	r->nkeys = t.nkeys;
 	sort_anomalies(r, opt->level);
 	if (t.left_out)
-		buf_adds(&r->note, "some keys have very many versions at once: not all that is known of their order was used\n");
+		buf_adds(&r->note, "some keys have too many concurrent versions: only part of their known order was used\n");
 	if (!h->ordered)
-		buf_adds(&r->note, h->nedges ? "the history has no times: the order that is given stands for real time" :
+		buf_adds(&r->note, h->nedges ? "the history has no times: the given order is used as real-time order" :
 		                               "the history has no times: real-time order was not checked");
 	r->verdict = r->ruled_out >> opt->level & 1 ? NOT_LINEARIZABLE : r->undecided >> opt->level & 1 ? UNDECIDED : LINEARIZABLE;
 	txns_clear(&t);

@@ -39,7 +39,7 @@ static void check_element(struct txns *t, uint32_t key, val x, uint32_t reader, 
 	print_value(t, x, &v);
 	if (w == NIL)
 		note_anomaly(t, "garbage-read", level_and_stronger(LEVEL_READ_UNCOMMITTED), ops, 1,
-		             "a read of %s returned %s, which nobody appended", name.data, v.data);
+		             "a read of %s returned %s, which no transaction appended", name.data, v.data);
 	else
 		note_anomaly(t, "G1a", level_and_stronger(LEVEL_READ_COMMITTED), ops, 2,
 		             "a read of %s returned %s, an append of a transaction that failed", name.data, v.data);
@@ -113,7 +113,7 @@ static void check_odd(struct txns *t, const struct odd *o)
 	print_value(t, x[i], &a);
 	print_value(t, k->order[i], &b);
 	note_anomaly(t, "incompatible-order", level_and_stronger(LEVEL_READ_COMMITTED), ops, 2,
-	             "two reads of %s, neither of which begins as the other does: one has %s where the other has %s", name.data, a.data,
+	             "two reads of %s, neither of which is a prefix of the other: one has %s where the other has %s", name.data, a.data,
 	             b.data);
 	buf_clear(&name);
 	buf_clear(&a);

@@ -262,7 +262,7 @@ static int read_list_text(struct txns *t, struct scan *s, uint32_t txn, uint32_t
 /* A read of a transaction that committed, but whose completion says nothing. */
 static int untold_read(struct txns *t, const struct op *o)
 {
-	err_set(t->e, 0, "history (model %s): operation \"%s\": it completed without telling what it read", t->m->name,
+	err_set(t->e, 0, "history (model %s): operation \"%s\": its completion lacks the value that was read", t->m->name,
 	        val_is_name(t->h->v, o->f) ? val_bytes(t->h->v, o->f) : "txn");
 	hist_blame(t->h, o, NULL, VAL_NONE);
 	*t->line = t->h->bad_line;

@@ -65,7 +65,7 @@ static uint32_t check_read(struct txns *t, uint32_t txn, uint32_t m)
 	if (w == NIL || w == UNTOLD) {
 		if (r->x != t->initial)
 			noted(t, "garbage-read", LEVEL_READ_UNCOMMITTED, r->key, txn, txn,
-				"a read of %s returned a value that nobody wrote");
+				"a read of %s returned a value that no transaction wrote");
 		return NIL;
 	}
 	if (!happened(t, w)) {
@@ -147,7 +147,7 @@ static void tell_cycles(struct registers *g, const struct neighbours *b)
 	struct txns *t = g->t;
 	uint32_t *ops = xnewn(uint32_t, t->nwrites + 1), n = 0, tries = 0;
 	const char *what = t->keys_are == KEYS_ANY ?
-	                   "the order of the versions of %s, as transactions that read and then wrote it tell, has a cycle" :
+	                   "the order of the versions of %s, inferred from transactions that read and then wrote it, has a cycle" :
 	                   t->keys_are == KEYS_LINEARIZABLE ? "%s is not linearizable: the order of its versions has a cycle" :
 	                   "%s is not sequentially consistent: the order of its versions has a cycle";
 

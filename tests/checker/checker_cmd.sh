@@ -112,7 +112,7 @@ while read -r m x ops; do
 			if (o ~ /push-front/) e[--first] = v; else if (o ~ /push/) e[last++] = v
 			else { out = first == last ? "" : o ~ /front/ ? e[first++] : e[--last]; if (i > 450 && out && !bad) { out = "v" (substr(out, 2) + 1) % 3; bad = 1 }; out = "\"" out "\"" }
 			printf "{\"process\":%d,\"f\":\"%s\",\"key\":\"k\",\"value\":%s,\"output\":%s,\"start\":%d,\"end\":%d}\n", i % 9, o, o ~ /push/ ? "\"" v "\"" : "null", out, 100 + 10 * i - r(25), 101 + 10 * i + r(25) } }' >"$tmp/three.jsonl"
-	t 1 'smallest failing history, [2-6] of 600 operations' "$m, three values: $x" -budget 100k -timeline none "$tmp/three.jsonl"
+	t 1 'minimal counterexample, [2-6] of 600 operations' "$m, three values: $x" -budget 100k -timeline none "$tmp/three.jsonl"
 done <<'X'
 stack 11 push pop
 stack 18 push pop
@@ -129,7 +129,7 @@ echo '{"process":0,"f":"cas","key":"x","value":["b","a"],"output":false,"start":
 {"process":1,"f":"get","key":"x","output":"a","start":1,"end":2}' >"$tmp/cas.jsonl"
 t 1 'never written: 1.s get \(line 2\) returned "a"' "a cas that failed writes nothing" -timeline none "$tmp/cas.jsonl"
 printf '{"type":"invoke","process":0,"f":"put","key":"x","value":"1","time":100}\n{"type":"ok","process":0,"f":"put","key":"x","time":110}\n{"type":"invoke","process":1,"f":"get","key":"x","time":1}\n{"type":"ok","process":1,"f":"get","key":"x","value":"1","time":2}\n' >"$tmp/unsorted.jsonl"
-t 0 '^warning: the events of .* are not sorted by their times' "lines in another order than their times" "$tmp/unsorted.jsonl"
+t 0 '^warning: the events of .* are not sorted by time' "lines in another order than their times" "$tmp/unsorted.jsonl"
 t 2 '57: delete-min\("p"\) = "13"' "what the longest attempt left out" -history "$tmp/hard.jsonl" -budget 3k
 t 0 '2 operations \(2 ok\), 2 processes, 1 key, at most 1 at once' "sizes are told first" "$tmp/good.jsonl"
 t 0 'dequeue\("q"\) = "1-0" +\["1-0"\] -> \[\]' "the witness shows states" --history="$tmp/good.jsonl"
@@ -161,7 +161,7 @@ printf '#_ {:type :none}\n{:type :invoke, :f :write, :value #{1 #_9 2}, :process
 t 0 '1 operation \(1 ok\)' "forms of EDN that do not count" -history "$tmp/discard.edn"
 printf '#jepsen.history.Op{:type :invoke, :f :write, :value 3, :process 0}\n#jepsen.history.Op{:type :ok, :f :write, :value 3, :process 0}\n#jepsen.history.Op{:type :info, :f :kill, :process :nemesis}\n' >"$tmp/record.edn"
 t 0 '1 operation \(1 ok\)' "records of EDN" -history "$tmp/record.edn"
-t 0 ' 1 event of the nemesis left out' "and one event of the nemesis" -history "$tmp/record.edn"
+t 0 ' 1 nemesis event ignored' "and one event of the nemesis" -history "$tmp/record.edn"
 cat >"$tmp/tuples.edn" <<'X'
 {:process 0, :type :invoke, :f :write, :value [1 3]}
 {:process 0, :type :ok, :f :write, :value [1 3]}
@@ -195,9 +195,9 @@ for x in '' '\n\n' '; nothing\n' '[]' '\357\273\277\r\n'; do
 done
 t 125 'README.md:1:1: expected a history' "a file that is none" -history README.md
 t 125 'LICENSE:1:1: expected a history' "a text that might be a log" -history LICENSE
-t 125 'which model was not said, and no model has all' "an operation that no guess fits" -history "$tmp/wrong.jsonl"
+t 125 'no -model was given, and no model has all' "an operation that no guess fits" -history "$tmp/wrong.jsonl"
 sed 's/enqueue/acquire/; s/dequeue/release/' "$tmp/good.jsonl" >"$tmp/locks.jsonl"
-t 125 'those of several: -model mutex, owner-mutex, .*, semaphore, lease$' "operations of several models" -history "$tmp/locks.jsonl"
+t 125 'fit several models: -model mutex, owner-mutex, .*, semaphore, lease$' "operations of several models" -history "$tmp/locks.jsonl"
 while IFS='|' read -r why text; do
 	printf '%b' "$text" >"$tmp/odd"
 	t 125 "odd:$why" "malformed: $why" -history "$tmp/odd"
@@ -218,23 +218,23 @@ t 0 '1 operation .1 ok' "records, and numbers that are none" -history "$tmp/reco
 t 125 'cannot open' "no such file" -history "$tmp/none.jsonl"
 t 129 'no -history given' "no history"
 t 129 "unknown option '-hist'" "an unknown option" -hist x
-t 129 'there is no model' "an unknown model" -history "$tmp/good.jsonl" -model quue
-t 129 "there is no level" "an unknown level" -history "$tmp/good.jsonl" -consistency strong
+t 129 'unknown model' "an unknown model" -history "$tmp/good.jsonl" -model quue
+t 129 "option '-consistency strong': unknown consistency level" "an unknown level" -history "$tmp/good.jsonl" -consistency strong
 t 129 "needs a value" "a missing value" -history
 t 129 "is not one of realtime, process" "an unknown order" -history "$tmp/good.jsonl" -order time
-t 129 "is not a number" "a bad number" -history "$tmp/good.jsonl" -budget many
+t 129 "option '-budget many': invalid number" "a bad number" -history "$tmp/good.jsonl" -budget many
 while IFS='|' read -r pattern options; do
 	# shellcheck disable=SC2086 # words
 	t 129 "$pattern" "a bad command line: $options" $options "$tmp/good.jsonl"
 done <<X
--order: none goes with no other|-order realtime,none
--order: '' is not one of|-order=
--order: '' is not one of|-order process,
--order: '' is not one of|-order ,process
--group: from 2 to 256|-group 0
--group: from 2 to 256|-group 1000
--j: from 1 to 16|-j 17
--j: from 1 to 16|-j 0
+option '-order realtime,none': none cannot be combined with another order|-order realtime,none
+option '-order ': '' is not one of|-order=
+option '-order process,': '' is not one of|-order process,
+option '-order ,process': '' is not one of|-order ,process
+option '-group 0': must be from 2 to 256|-group 0
+option '-group 1000': must be from 2 to 256|-group 1000
+option '-j 17': must be from 1 to 16|-j 17
+option '-j 0': must be from 1 to 16|-j 0
 -initial:1:1: expected a value|-initial x
 model log: the initial value is not an integer|-model log -initial null
 model queue: the initial value is not a list|-model queue -initial 5
@@ -245,26 +245,29 @@ model counter: the initial value is out of range|-model counter -initial 9223372
 only one of them can be standard output|-json - -timeline -
 unexpected argument|$tmp/bad.jsonl
 unexpected argument '-q'|-- $tmp/bad.jsonl -q
-there is no model 'lease2'|-model lease2
+unknown model 'lease2'|-model lease2
 X
 t 0 '^ok' "-- ends the options" -q -- "$tmp/good.jsonl"
+t 0 '^ok.*model queue' "options on both sides of the file, with two dashes and =" --model=queue "$tmp/good.jsonl" --q
+t 129 "option '-format --': expected" "-- as a value does not end the options" -format -- "$tmp/good.jsonl"
+t 129 "unknown option '-modle'; did you mean '-model'" "a misspelt option" -modle queue "$tmp/good.jsonl"
 cp "$tmp/good.jsonl" "$tmp/-q"
 t 125 "cannot open '-q'" "and what follows is a file" -- -q
 t 1 '<!doctype html>' "a timeline on standard output" -history "$tmp/bad.jsonl" -timeline -
 for x in '-group 3' -negative-balances '-consistency read-committed' '-keys linearizable'; do
 	# shellcheck disable=SC2086 # words
-	t 0 "^note: ${x% *} says nothing of model queue" "an option that says nothing: $x" $x "$tmp/good.jsonl"
+	t 0 "^note: ${x% *} has no effect with model queue" "an option that says nothing: $x" $x "$tmp/good.jsonl"
 done
 printf '{"process":0,"f":"acquire"}\n' >"$tmp/one.jsonl"
-t 1 'at first the state is held by 5' "a lock that is held at first" -model lock -initial 5 "$tmp/one.jsonl" -timeline none
+t 1 'initially the state is held by 5' "a lock that is held at first" -model lock -initial 5 "$tmp/one.jsonl" -timeline none
 t 129 'the initial value is not true' "a mutex has no holder" -model mutex -initial 5 "$tmp/one.jsonl"
 printf '{"process":0,"f":"generate","output":7}\n' >"$tmp/ids.jsonl"
 t 129 'the initial value is not a list' "ids begin with a list" -model ids -initial 5 "$tmp/ids.jsonl"
 t 0 'is valid' "an id that was free" -model ids -initial '[5]' "$tmp/ids.jsonl"
 t 1 'duplicate: id 7 .*taken from the start' "an id that was taken" -model ids -initial '[5,7]' -timeline none "$tmp/ids.jsonl"
-t 0 '^note: -initial says nothing of model list-append' "lists begin empty" -initial 5 "$tmp/reads.edn"
+t 0 '^note: -initial has no effect with model list-append' "lists begin empty" -initial 5 "$tmp/reads.edn"
 printf '{"process":0,"f":"put","key":"x","value":"1"}\n{"process":1,"f":"get","key":"x","output":"1"}\n' >"$tmp/timeless.jsonl"
-t 0 'warning: the operations of .*timeless.jsonl. have no times .*all of them are taken as concurrent' "operations without times are said to be concurrent" "$tmp/timeless.jsonl"
+t 0 'warning: the operations of .*timeless.jsonl. have no times .*all of them are treated as concurrent' "operations without times are said to be concurrent" "$tmp/timeless.jsonl"
 printf '{"type":"invoke","process":0,"f":"put","key":"x","value":"1"}\n{"type":"info","process":0,"f":"put"}\n{"type":"invoke","process":1,"f":"get","key":"x"}\n' >"$tmp/open.jsonl"
 t 0 'warning: no operation of .*open.jsonl. completed: nothing was checked' "a history in which nothing completed" "$tmp/open.jsonl"
 sed 's/}$/,"time":1}/' "$tmp/timeless.jsonl" >"$tmp/when.jsonl"
@@ -284,7 +287,7 @@ echo '{:type :invoke, :f :read, :process 0} {:type :ok, :f :read, :process 0, :o
 t 125 'member.edn:1:73: expected the :value of the completion for what was returned' "the same in EDN" "$tmp/member.edn"
 for m in multi-register list-append rw-register long-fork; do
 	printf '{"type":"invoke","process":0,"f":"txn","value":[["r","x",null]]}\n{"type":"ok","process":0,"f":"txn","value":null}\n' >"$tmp/untold.jsonl"
-	t 125 'untold.jsonl:1:34: .* completed without telling what it read' "reads of which nothing was told, of $m" -model $m "$tmp/untold.jsonl"
+	t 125 'untold.jsonl:1:34: .* its completion lacks the value that was read' "reads of which nothing was told, of $m" -model $m "$tmp/untold.jsonl"
 done
 printf '{"type":"invoke","process":0,"f":"acquire","value":10,"time":10}\n{"type":"ok","process":0,"f":"acquire","time":%d}\n' 2 >"$tmp/clock.jsonl"
 t 125 'clock.jsonl:2:1: .*"acquire": the clock runs backwards: it ended at 2, after an event at 10 .line 1' "a lease whose clock runs backwards" -model lease "$tmp/clock.jsonl"
@@ -414,7 +417,7 @@ if ${CC:-cc} -shared -fPIC -I. -o "$tmp/max.so" examples/model/max_register.c; t
 	printf '{"process":%d,"f":"%s","key":"m","value":%s,"output":%s,"start":%d,"end":%d}\n' 0 write 3 null 0 1 1 write 7 null 2 9 2 read null 7 3 4 2 read null 3 5 6 0 write 9 null 7 8 >"$tmp/open.jsonl"
 	t 1 'longest linearizable prefix: before (the end of )?line 4, 4 of 5 operations invoked' "and the prefix, a write of which has not returned" -history "$tmp/open.jsonl" -model "$tmp/max.so" -timeline none
 	printf '{"f":"%s","%s":%d,"start":%d,"end":%d}\n' write value 3 1 2 write value 7 3 4 read output 0 5 6 >"$tmp/own.jsonl"
-	t 1 'smallest failing history, 2 of 3' "one write is enough" -model "$tmp/max.so" -timeline none "$tmp/own.jsonl"
+	t 1 'minimal counterexample, 2 of 3' "one write is enough" -model "$tmp/max.so" -timeline none "$tmp/own.jsonl"
 	sed "s/if (op->f\[0\] == 'w') /if (*op->output \&\& op->f[0] == 'w')/" examples/model/max_register.c | ${CC:-cc} -shared -fPIC -I. -o "$tmp/crash.so" -x c -
 	t 125 'the model crashed at operation "write" with input [0-9] and output NULL' "whose crash is told as its own" -model "$tmp/crash.so" -timeline none "$tmp/open.jsonl"
 	t 125 'operation "enqueue" is not one of read, write' "and has its operations" -history "$tmp/good.jsonl" -model "$tmp/max.so"
@@ -440,7 +443,7 @@ t 1 'not sequentially consistent' "nor in a search" -model set -history "$tmp/se
 for x in 199 200; do
 	awk -v x=$x 'BEGIN { for (i = 0; i < 200; i++) printf "{\"type\":\"invoke\",\"process\":%d,\"f\":\"acquire\",\"id\":%d}\n", i, i
 		for (i = 0; i < 2; i++) printf "{\"type\":\"%s\",\"process\":%d,\"f\":\"release\",\"id\":900}\n", i ? "ok" : "invoke", x }' >"$tmp/next.jsonl"
-	t $((x - 199)) "$([ $x = 199 ] && echo 'is linearizable' || echo 'smallest failing history, 1 of 201')" "one of many operations, the last: client $x" -history "$tmp/next.jsonl" -model lock -timeline none
+	t $((x - 199)) "$([ $x = 199 ] && echo 'is linearizable' || echo 'minimal counterexample, 1 of 201')" "one of many operations, the last: client $x" -history "$tmp/next.jsonl" -model lock -timeline none
 done
 
 # A reason does not take longer than a verdict: a counter's wrong sum, behind 60,000 operations.
@@ -550,7 +553,7 @@ t 1 'T0 \(client 0, ok\) \[append x "1"\]; T1 \(client 1, ok\) \[append x "1"\]$
 echo '{"process":0,"f":"txn","output":[["append","x","1"]],"id":0}
 {"process":1,"f":"txn","value":[["r","x",null]],"output":[["r","x",[]]],"id":1,"after":[0]}' >"$tmp/after.jsonl"
 t 1 'not strict-serializable: G-single-realtime$' "transactions in an order that is given" -history "$tmp/after.jsonl" -model list-append -consistency strict-serializable -timeline none
-t 0 'note: -order says nothing of model list-append' "which -order does not change" -history "$tmp/after.jsonl" -model list-append -order process
+t 0 'note: -order has no effect with model list-append' "which -order does not change" -history "$tmp/after.jsonl" -model list-append -order process
 register() { # writes and reads of x, one after another: "PROCESS w|r VALUE" each
 	i=0
 	for step; do
@@ -599,15 +602,15 @@ lines '{"process":0,"f":"get","key":"x","output":"a","start":1,"end":2}' '{"proc
 t 1 "reason: stale read: 1's get .*of these 2 operations" "without real time nothing is cut off" -order process -timeline none "$tmp/told.jsonl"
 lines '{"process":0,"f":"put","key":"x","value":"a","start":1,"end":2}' '{"process":0,"f":"get","key":"x","output":"a","start":3,"end":4}' \
 	'{"process":0,"f":"get","key":"x","output":"","start":5,"end":6}'
-t 1 'smallest failing history, 2 of 3 operations' "what leads over an operation is kept without it" -order process -timeline none "$tmp/told.jsonl"
+t 1 'minimal counterexample, 2 of 3 operations' "what leads over an operation is kept without it" -order process -timeline none "$tmp/told.jsonl"
 sed 's/"process":0,//' "$tmp/told.jsonl" >"$tmp/nobody.jsonl"
 t 0 'sequentially consistent' "operations of nobody are not of one process" -order process -timeline none "$tmp/nobody.jsonl"
 lines '{"process":0,"f":"put","key":"x","value":"a"}' '{"process":0,"f":"get","kye":"x","output":""}'
 t 125 'told.jsonl:2:.*an operation has no "key", but others do' "a key that is misspelled" "$tmp/told.jsonl"
 lines '{"process":0,"f":"get","key":"x","output":""}' '{"process":0,"f":"put","key":"x","value":"a"}' '{"process":0,"f":"put","key":"x","value":""}'
 t 0 'is sequentially consistent' "the first value is written again" -order process "$tmp/told.jsonl"
-t 129 "'all' is not one of any, sequential, linearizable" "an unknown kind of keys" -keys all "$tmp/good.jsonl"
-t 0 'note: -consistency says nothing of model queue' "nor a level what is no transaction" -history "$tmp/good.jsonl" -consistency read-committed
+t 129 "option '-keys all': expected any, sequential or linearizable" "an unknown kind of keys" -keys all "$tmp/good.jsonl"
+t 0 'note: -consistency has no effect with model queue' "nor a level what is no transaction" -history "$tmp/good.jsonl" -consistency read-committed
 sed 's/"id":0/"id":0,"after":[1]/' "$tmp/after.jsonl" >"$tmp/round.jsonl"
 t 125 'a cycle: operation [01]' "a cycle among transactions" -history "$tmp/round.jsonl" -model list-append
 
@@ -618,9 +621,9 @@ while IFS='|' read -r model finding ops; do
 	case $finding in valid) want=0 ;; *output*) want=125 ;; *) want=1 ;; esac
 	t $want "$finding" "$model: $finding" -history "$tmp/log.jsonl" -model "$model" -timeline none
 done <<'X'
-log|lost: the poll on line 5 goes on at offset 2 after 0 .*, and nobody ever gets offset 1|0 send p "a" 0 0 1;0 send p "b" 1 2 3;0 send p "c" 2 4 5;1 poll p null [[0,"a"]] 6 7;1 poll p null [[2,"c"]] 8 9
+log|lost: the poll on line 5 continues at offset 2 after 0 .*, and no poll returns offset 1|0 send p "a" 0 0 1;0 send p "b" 1 2 3;0 send p "c" 2 4 5;1 poll p null [[0,"a"]] 6 7;1 poll p null [[2,"c"]] 8 9
 log|valid|0 send p "a" 0 0 1;0 send p "b" 1 2 3;0 send p "c" 2 4 5;1 poll p null [[0,"a"]] 6 7;1 poll p null [[2,"c"]] 8 9;2 poll p null [[1,"b"]] 8 9
-log|phantom: .*"a", which nobody sent|0 send q "a" 0 0 1;1 poll p null [[0,"a"]] 6 7
+log|phantom: .*"a", which no operation sent|0 send q "a" 0 0 1;1 poll p null [[0,"a"]] 6 7
 log|aborted: .*"a", whose send \(line 2\) failed|0 send q "a" 0 0 1;0 send p "a" fail 2 3;1 poll p null [[0,"a"]] 6 7
 log|phantom: .*which was sent only afterwards|1 poll p null [[0,"a"]] 0 1;0 send p "a" 0 2 3
 log|valid|0 send p "a" 0 0 1;0 send p "a" 1 2 3;1 poll p null [[0,"a"],[1,"a"]] 4 5
@@ -645,9 +648,9 @@ X
 # Where clients of a log begin is not known if nobody says it.
 printf '%s\n' '{"process":0,"f":"send","value":"a","output":0,"start":0,"end":1}' '{"process":0,"f":"send","value":"b","output":1,"start":2,"end":3}' \
 	'{"process":1,"f":"poll","output":[[1,"b"]],"start":4,"end":5}' >"$tmp/began.jsonl"
-t 0 'nobody ever gets offset 0 \(line 1\), .*unless clients began behind it' "the first entry of a log is not seen" -history "$tmp/began.jsonl"
-t 0 '"note":"nobody ever gets offset 0 \(line 1\)' "which JSON tells, too" -history "$tmp/began.jsonl" -json -
-t 1 'lost: the poll on line 3 goes on at offset 1, and nobody ever gets offset 0, which holds "a"' "and is lost" -history "$tmp/began.jsonl" -initial 0 -timeline none
+t 0 'no poll returns offset 0 \(line 1\), .*unless clients began after it' "the first entry of a log is not seen" -history "$tmp/began.jsonl"
+t 0 '"note":"no poll returns offset 0 \(line 1\)' "which JSON tells, too" -history "$tmp/began.jsonl" -json -
+t 1 'lost: the poll on line 3 continues at offset 1, and no poll returns offset 0, which holds "a"' "and is lost" -history "$tmp/began.jsonl" -initial 0 -timeline none
 
 # Reasons in words where no monitor knows a pattern: MODEL|REASON|operations, one a line: process f value output start end
 while IFS='|' read -r model reason ops; do
@@ -655,23 +658,23 @@ while IFS='|' read -r model reason ops; do
 	t 1 "reason: $reason" "a reason in words: $model, $reason" -history "$tmp/why.jsonl" -model "$model" -timeline none
 done <<'X'
 mutex|two holders: 2.s acquire \(line 2\) succeeded, .* is held|1 acquire null true 0 1;2 acquire null true 2 3;1 release null null 4 5
-owner-mutex|not the holder: 2.s release \(line 2\) .*no operation before it makes possible.* free|1 acquire null null 0 1;2 release null null 2 3
+owner-mutex|not the holder: 2.s release \(line 2\) .*no earlier operation makes possible.* free|1 acquire null null 0 1;2 release null null 2 3
 reentrant-mutex|two holders: 2.s acquire \(line 3\) .* held by 1|1 acquire null null 0 1;1 acquire null null 2 3;2 acquire null true 4 5
 fenced-mutex|fence of the past: 2.s acquire \(line 3\) .* free, fence 5|1 acquire null 5 0 1;1 release null null 2 3;2 acquire null 4 4 5
 fenced-mutex|fence of the past: 1.s acquire \(line 3\) .* fence 0|1 acquire null 0 0 1;1 release null null 2 3;1 acquire null 0 4 5
 fenced-mutex|fence of the past: 1.s acquire \(line 3\) .* fence 5|1 acquire null 5 0 1;1 release null null 2 3;1 acquire null 0 4 5
 reentrant-fenced-mutex|another fence: 1.s acquire \(line 2\) .* held by 1, fence 5|1 acquire null 5 0 1;1 acquire null 6 2 3
 reentrant-fenced-mutex|two holders: 2.s acquire \(line 2\) .* held by 1, fence 5|1 acquire null 5 0 1;2 acquire null 6 2 3
-mutex|not the holder: it was given back 2 times, and taken only 1|1 acquire null true 0 4;2 release null true 1 6;1 release null true 5 7
+mutex|not the holder: it was released 2 times, and acquired only 1|1 acquire null true 0 4;2 release null true 1 6;1 release null true 5 7
 mutex|two holders: 1.s acquire .line 3. .* .line 4. .*; others that make no difference are left out|1 acquire null true 0 4;2 release null true 1 6;1 acquire null true 5 9;2 acquire null true 7 10
 reentrant-mutex|two holders: 1.s acquire .line 1. succeeded and 2.s acquire .line 2. succeeded|1 acquire null true 0 4;2 acquire null true 1 6;1 acquire null true 5 9
 reentrant-fenced-mutex|not both: 1.s acquire .line 1. succeeded and 1.s acquire .line 2. succeeded|1 acquire null 5 0 4;1 acquire null 6 1 6
 semaphore|no permit left: these 3 took 3 permits and gave 1 back, and there was 1|1 acquire 1 null 0 5;2 acquire 2 null 1 6;1 release 1 null 0 7
 semaphore|no permit left: 2.s acquire \(line 2\)|1 acquire 1 null 0 1;2 acquire 1 null 2 3
 lease|two holders: 2.s acquire \(line 2\) succeeded, .* is held by 1 until 10|1 acquire 100 true 0 1;2 acquire 100 true 2 3
-priority-queue|out of order: 2.s delete-min \(line 3\) returned "b", but .* a smaller value was inside: 1.s insert \(line 1\)|1 insert "a" null 0 1;1 insert "b" null 2 3;2 delete-min null "b" 4 5
+priority-queue|out of order: 2.s delete-min \(line 3\) returned "b", but a smaller value was present whenever it could take effect: 1.s insert \(line 1\)|1 insert "a" null 0 1;1 insert "b" null 2 3;2 delete-min null "b" 4 5
 deque|lost element: 2.s pop-front \(line 2\) found nothing|1 push-front "a" null 0 1;2 pop-front null "" 2 3
-multi-register|impossible result: 2.s txn \(line 2\) .*no operation before it makes possible.* "x"=nil|1 txn [["write","x",1]] null 0 1;2 txn [["read","x",null]] [["read","x",0]] 2 3
+multi-register|impossible result: 2.s txn \(line 2\) .*no earlier operation makes possible.* "x"=nil|1 txn [["write","x",1]] null 0 1;2 txn [["read","x",null]] [["read","x",0]] 2 3
 register|value never written: 1.s read \(line 2\) returned 5|1 write 1 null 0 1;1 read null 5 2 3
 register|stale read: 2.s read \(line 3\) returned 1 although 1.s write \(line 2\) wrote 2 before it started|1 write 1 null 0 1;1 write 2 null 2 3;2 read null 1 4 5
 queue|delivered twice|1 enqueue "a" null 0 1;1 dequeue null "a" 2 3;2 dequeue null "a" 4 5
@@ -701,7 +704,7 @@ while IFS='|' read -r model reason first last; do
 	BEGIN { op(0, first, 0, 100); op(1, last, 1, 5, ",\"status\":\"fail\",\"after\":[0]"); op(2, last, 7, 8) }' >"$tmp/edges.jsonl"
 	t 1 "reason: $reason" "an order that only edges give: $model, $reason" -history "$tmp/edges.jsonl" -model "$model" -timeline none
 done <<'X'
-kv|stale read: 2.s get .* returned "", but in the given order it is behind 0.s put \(line 1\), which wrote|put "a" null|get null ""
+kv|stale read: 2.s get .* returned "", but in the given order it comes after 0.s put \(line 1\), which wrote|put "a" null|get null ""
 kv|value not written yet: 0.s get .* returned "a" before 2.s put \(line 3\), which wrote it, in the given order|get null "a"|put "a" null
 append|lost element: .* without "a", which 0.s append \(line 1\) had appended before it in the given order|append "a" null|read null []
 set|lost element: .* without "a", which 0.s add \(line 1\) had added before it in the given order|add "a" null|read null []
@@ -714,7 +717,7 @@ for m in mutex owner-mutex reentrant-mutex fenced-mutex semaphore lease; do
 	BEGIN { n = 400
 		for (i = 1; i <= n; i++) { op(i % 5, "acquire", got(i), 4 * i, 4 * i + 3); op(i % 5, "release", "true", 4 * i + 4, 4 * i + 6) }
 		op(6, "acquire", got(n + 1), 4 * n + 8, 4 * n + 9); op(7, "acquire", got(n + 2), 4 * n + 10, 4 * n + 11) }' >"$tmp/lock.jsonl"
-	t 1 'smallest failing history, 2 of 802 operations' "two holders after many: $m" -history "$tmp/lock.jsonl" -model $m -timeline none
+	t 1 'minimal counterexample, 2 of 802 operations' "two holders after many: $m" -history "$tmp/lock.jsonl" -model $m -timeline none
 done
 # Also where a search finds it among many orders (each value is written often), and where takes that are open may have taken anything.
 awk 'function r(n) { x = x * 16807 % 2147483647; return x % n }
@@ -726,11 +729,11 @@ awk 'function r(n) { x = x * 16807 % 2147483647; return x % n }
 			if (i == n - 20) { op(1, "get", "null", "\"w20\""); op(1, "get", "null", "\"w10\"") }
 			if (put) { op(p, "put", "\"" a "\"", "null"); v = a } else if (v) op(p, "get", "null", "\"" v "\"")
 		} }' >"$tmp/many.jsonl"
-t 1 'smallest failing history, 4 of ' "four operations among many orders" -history "$tmp/many.jsonl" -order process -timeline none
+t 1 'minimal counterexample, 4 of ' "four operations among many orders" -history "$tmp/many.jsonl" -order process -timeline none
 awk 'BEGIN { for (i = 0; i < 60; i++) printf "{\"process\":0,\"f\":\"enqueue\",\"key\":\"k\",\"value\":\"%d\",\"start\":%d,\"end\":%d}\n", i % 15, 2 * i, 2 * i + 1
 	for (i = 0; i < 30; i++) printf "{\"process\":1,\"f\":\"dequeue\",\"key\":\"k\",\"output\":\"%d\",\"start\":%d,\"end\":%d}\n", i % 15, 200 + 2 * i, 201 + 2 * i
 	printf "{\"process\":2,\"f\":\"dequeue\",\"key\":\"k\",\"output\":\"0\",\"start\":300,\"end\":400}\n{\"process\":3,\"f\":\"dequeue\",\"key\":\"k\",\"output\":\"z\",\"start\":310,\"end\":320}\n" }' >"$tmp/open.jsonl"
-t 1 'smallest failing history, 1 of 92' "one operation, while another was open" -history "$tmp/open.jsonl" -timeline none
+t 1 'minimal counterexample, 1 of 92' "one operation, while another was open" -history "$tmp/open.jsonl" -timeline none
 # A process that never waits for its answers: as many edges as operations, not their square.
 awk 'BEGIN { for (i = 0; i < 60000; i++) printf "{\"process\":0,\"f\":\"txn\",\"value\":[[\"append\",\"x%d\",1]],\"output\":[[\"append\",\"x%d\",1]],\"start\":%d,\"end\":%d}\n", i, i, 10 * i, 10 * i + 15 }' >"$tmp/busy.jsonl"
 whole=$check
@@ -779,7 +782,7 @@ t 129 'the initial value is not an object' "a store is an object" -model watch -
 awk 'function op(f, m, v) { printf "{\"process\":0,\"f\":\"%s\",\"key\":\"k\",\"%s\":\"%s\"}\n", f, m, v }
 	BEGIN { for (i = 0; i < 12; i++) { bad = i == 4 || i == 9; op("push", "value", "a"); op("push", "value", "b")
 		op("pop", "output", bad ? "a" : "b"); op("pop", "output", bad ? "b" : "a") } }' >"$tmp/twice.jsonl"
-t 1 'smallest failing history, 3 of 48' "several wrong results among repeated values" -order process -timeline none "$tmp/twice.jsonl"
+t 1 'minimal counterexample, 3 of 48' "several wrong results among repeated values" -order process -timeline none "$tmp/twice.jsonl"
 printf '{"process":%d,"f":"%s","key":"%s","%s":"%s"}\n' 0 push x value a 0 push x value a 0 pop y output '' 1 push y value a 1 pop x output '' >"$tmp/twice.jsonl"
 t 1 '"minimal":\[[0-9](,[0-9]){3}\],"minimal_complete":true' "repeated values across keys" -order process -json - -timeline none "$tmp/twice.jsonl"
 lines '{"f":"delete-min","output":"a","start":1,"end":9}' '{"f":"insert","value":"a","start":2,"end":3}' \
@@ -792,12 +795,12 @@ sums() {
 		printf "{\"key\":%d,\"f\":%s,\"start\":%d,\"end\":%d}\n", k, i < n ? "\"add\",\"value\":1" : "\"read\",\"output\":" (n - 1), 2 * i, 2 * i + 1 }' >"$tmp/sums.jsonl"
 }
 sums 1 10000
-t 1 'a small failing history' "not called the smallest where the budget ended" -model counter -timeline none "$tmp/sums.jsonl"
+t 1 '^  small counterexample' "not called the smallest where the budget ended" -model counter -timeline none "$tmp/sums.jsonl"
 sums 20 1500
 t 1 '"minimal_complete":true.*"minimal_complete":false' "failing keys share a budget" -model counter -json - -timeline none "$tmp/sums.jsonl"
 printf '{"process":%d,"f":"%s","value":100,"output":true,"start":%d,"end":%d}\n' 0 acquire 1 2 0 renew 3 4 0 renew 5 6 0 renew 7 8 1 acquire 9 10 >"$tmp/renewed.jsonl"
-t 1 'smallest failing history, 2 of 5' "renewals that make no difference" -model lease -timeline none "$tmp/renewed.jsonl"
-t 129 'for the file say ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
+t 1 'minimal counterexample, 2 of 5' "renewals that make no difference" -model lease -timeline none "$tmp/renewed.jsonl"
+t 129 'to load a file, use ./none.so' "a model file without a slash" -history "$tmp/good.jsonl" -model none.so
 t 129 'cannot load model' "no such model file" -history "$tmp/good.jsonl" -model ./none.so
 echo "1..$n"
 echo "$passed passed, $failed failed, 0 skipped"

@@ -41,7 +41,7 @@ $check -q -history $dir/txn.jsonl -timeline $dir/txn.html >/dev/null 2>&1
 
 # A script behind the page acts as a user and writes what it saw into the document.
 act() { # page, what is drawn when it is ready, script
-	awk -v needs="$2" -v s="$3" '{ sub(/<\/body><\/html>$/, ""); print } END { print "<script>{let tries=0;const wait=setInterval(()=>{if(!document.querySelector(\"" needs "\")&&tries++<60)return;clearInterval(wait);const out={};try{" s "}catch(e){out.error=String(e)}const p=document.createElement(\"pre\");p.id=\"result\";p.textContent=JSON.stringify(out);document.body.append(p)},400)}</script></body></html>" }' "$dir/$1.html" >"$dir/$1-act.html"
+	awk -v needs="$2" -v s="$3" '!/^ *<\/(body|html)>$/ { print } END { print "<script>{let tries=0;const wait=setInterval(()=>{if(!document.querySelector(\"" needs "\")&&tries++<60)return;clearInterval(wait);const out={};try{" s "}catch(e){out.error=String(e)}const p=document.createElement(\"pre\");p.id=\"result\";p.textContent=JSON.stringify(out);document.body.append(p)},400)}</script></body></html>" }' "$dir/$1.html" >"$dir/$1-act.html"
 	show --dump-dom "file://$PWD/$dir/$1-act.html" | grep -o '<pre id="result">[^<]*' | sed 's/<pre id="result">//; s/&lt;/</g; s/&gt;/>/g; s/&amp;/\&/g' >"$dir/$1.result"
 }
 saw() { # page pattern what
@@ -50,11 +50,11 @@ saw() { # page pattern what
 	[ $r = 0 ] || sed 's/^/# /' "$dir/$1.result" | cut -c1-600
 	result $r "$3"
 }
-act big '#c' '
+act big '#canvas' '
 out.alone=simrun.state.only&&simrun.state.rows===4;document.getElementById("only").click();out.all=!simrun.state.only&&simrun.state.rows===12;
-const c=document.getElementById("c"),r=c.getBoundingClientRect(),ev=(t,x,y,o)=>c.dispatchEvent(new (t==="wheel"?WheelEvent:MouseEvent)(t,Object.assign({bubbles:true,clientX:x,clientY:y},o||{})));
+const c=document.getElementById("canvas"),r=c.getBoundingClientRect(),ev=(t,x,y,o)=>c.dispatchEvent(new (t==="wheel"?WheelEvent:MouseEvent)(t,Object.assign({bubbles:true,clientX:x,clientY:y},o||{})));
 out.ops=simrun.D.ops.length;out.part=simrun.state.part;out.marks=simrun.state.marks>0;
-document.querySelector("[data-p]").click();document.getElementById("only").click();simrun.fit();const k0=simrun.state.k;
+document.querySelector("[data-part]").click();document.getElementById("only").click();simrun.fit();const k0=simrun.state.k;
 for(let i=0;i<4;i++)ev("wheel",r.left+600,r.top+60,{deltaY:-240});out.zoomed=simrun.state.k>k0*2;
 simrun.fit();out.drawn=0;for(let i=0;i<200;i++){simrun.draw();out.drawn++}
 const x0=simrun.state.x0;ev("mousedown",r.left+700,r.top+80);ev("mousemove",r.left+500,r.top+80);c.dispatchEvent(new MouseEvent("mouseup",{bubbles:true,clientX:r.left+500,clientY:r.top+80}));out.panned=simrun.state.x0>x0;
@@ -62,7 +62,7 @@ document.getElementById("core").click();let hit=null;for(let y=24;y<500&&!hit;y+
 ev("mousemove",hit[0],hit[1]);out.tip=document.getElementById("tip").style.display==="block"&&/line/.test(document.getElementById("tip").textContent);
 ev("mousedown",hit[0],hit[1]);c.dispatchEvent(new MouseEvent("mouseup",{bubbles:true,clientX:hit[0],clientY:hit[1]}));out.selected=simrun.state.sel>=0;
 const o=simrun.D.parts[0].order;out.state=/state then/.test(simrun.info(o[o.length-1]));out.reason=/stale read/.test(document.getElementById("why").textContent);
-document.getElementById("ls").click();out.listed=document.querySelectorAll("#list div").length>100;
+document.getElementById("toggle-list").click();out.listed=document.querySelectorAll("#list div").length>100;
 const s=document.getElementById("key");s.value="1";s.dispatchEvent(new Event("change"));out.filtered=simrun.state.key===1;
 let latest=0;const T=CanvasRenderingContext2D.prototype,text=T.fillText;T.fillText=function(s,x,y){if(y===11&&s>latest)latest=+s;text.call(this,s,x,y)};simrun.draw();out.clock=latest>2*simrun.D.ops.length;'
 saw big '"ops":10000' "10,000 operations are in the page"
@@ -79,11 +79,11 @@ saw big '"listed":true' "the linearization can be listed"
 saw big '"filtered":true' "a key can be picked"
 saw big '"clock":true' "the scale shows times where the events are evenly spaced, too"
 grep -q '"error"' $dir/big.result && sed 's/^/# /' $dir/big.result
-act txn '#graph .nd' '
-out.nodes=document.querySelectorAll("#graph .nd").length;out.label=simrun.D.ops[0][6];out.labels=document.querySelector("#graph svg").textContent;
-document.querySelector("#graph .nd").dispatchEvent(new MouseEvent("click",{bubbles:true}));out.selected=simrun.state.sel>=0;
+act txn '#graph .node' '
+out.nodes=document.querySelectorAll("#graph .node").length;out.label=simrun.D.ops[0][6];out.labels=document.querySelector("#graph svg").textContent;
+document.querySelector("#graph .node").dispatchEvent(new MouseEvent("click",{bubbles:true}));out.selected=simrun.state.sel>=0;
 const ticks=[];CanvasRenderingContext2D.prototype.fillText=(s,x,y)=>{if(y===11&&s)ticks.push(s)};simrun.fit();
-document.getElementById("c").dispatchEvent(new WheelEvent("wheel",{clientX:300,deltaY:480}));ticks.length=0;simrun.draw();out.once=ticks.length>2&&new Set(ticks).size===ticks.length;'
+document.getElementById("canvas").dispatchEvent(new WheelEvent("wheel",{clientX:300,deltaY:480}));ticks.length=0;simrun.draw();out.once=ticks.length>2&&new Set(ticks).size===ticks.length;'
 saw txn '"once":true' "the scale repeats no label past the end"
 saw txn '"nodes":2' "a cycle is a graph of its transactions"
 saw txn '"label":"T0 .r x .., append y 1."' "bars are named as in the explanation"
