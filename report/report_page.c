@@ -16,7 +16,7 @@ enum {
 	CELLS_MAX = 20000,
 };
 
-/* The text of report_page.html and report_page.css; see report_page.S. */
+/* The text of report_page.html and report_page.css; see report_page.embed.S. */
 extern const char report_page_html[], report_page_css[];
 
 int page_open(struct page *p, const char *path, struct err *e)

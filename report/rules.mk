@@ -1,7 +1,7 @@
 # The source files of the HTML report are embedded in the program.
-EMBEDDED_OBJS += $(B)/report/report_page_files.o
+EMBEDDED_OBJS += $(B)/report/report_page.embed.o
 
-$(B)/report/report_page_files.o: report/report_page.S \
+$(B)/report/report_page.embed.o: report/report_page.embed.S \
 		$(addprefix report/,report_page.html report_page.css)
 	@mkdir -p $(@D)
 	$(call say,AS $<)

@@ -7,7 +7,8 @@
 /* The read fails for a reason that takes no search: then `keep` has the few operations that show it. */
 bool plainly_stale(const struct part *p, bool *keep, uint32_t read, struct reason *why);
 /* The smallest failing history of a search, if it is one of the plain kinds. */
-/* all: what p is a part of; thinned: without some of equal elements, so that it says nothing how often one was put in */
+/* all: what p is a part of; thinned: without some of equal elements, so that it says nothing how often one was put in
+ */
 bool taken_too_often(const struct part *p, const struct part *all, bool thinned, struct buf *b);
 /* A counter's sum that no order gives, a set that lacks what had been added before. */
 bool plainly_wrong_read(const struct part *p, struct reason *why);

@@ -1,4 +1,4 @@
-/* The static text of the timeline's page; see timeline_files.S. */
+/* The static text of the timeline's page; see timeline.embed.S. */
 #ifndef CHECKER_TIMELINE_PAGE_H
 #define CHECKER_TIMELINE_PAGE_H
 
