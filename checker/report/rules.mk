@@ -1,7 +1,7 @@
 # The source files of the timeline page are embedded in the program.
 EMBEDDED_OBJS += $(B)/checker/report/timeline.embed.o
 
-$(B)/checker/report/timeline.embed.o: checker/report/timeline_files.S \
+$(B)/checker/report/timeline.embed.o: checker/report/timeline.embed.S \
 		$(addprefix checker/report/,timeline.html timeline.css timeline.js timeline_controls.js)
 	@mkdir -p $(@D)
 	$(call say,AS $<)
