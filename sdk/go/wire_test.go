@@ -28,7 +28,7 @@ func capture(t *testing.T, answer func(n int) int64) *[]string {
 
 var places = regexp.MustCompile(`"(location|function)":"[^"]*"`)
 
-// The same calls as in tests/unit/sdk_test.c, in the same order.
+// The same calls as in tests/unit/tracer/sdk_test.c, in the same order.
 func conversation(id int64) {
 	Always(true, "plain")
 	AlwaysOrUnreachable(true, "or \"never\"", "é\n\t\x01")
