@@ -45,7 +45,7 @@ struct row {
 #define SYS(nr, name, cls, args, flags, reason) { nr, #name, args, false },
 #define SYS_ARGF(nr, name, cls, args, flags, argf, reason) { nr, #name, args, false },
 #define NATIVE(nr, name, args, reason) { nr, #name, args, false },
-#define REFUSE(nr, name, args, err, reason) { nr, #name, args, true },
+#define REFUSE(nr, name, args, ...) { nr, #name, args, true },
 static const struct row rows[] = {
 #include "abi/syscalls.def"
 };

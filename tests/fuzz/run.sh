@@ -11,7 +11,7 @@ out=$PWD/build/fuzz
 passed=0 failed=0
 mapfile -t pure < <(find base vclock kernel netsim checker -name '*.[cS]' | sort)
 flags=(-g -O1 -std=gnu11 -I"$PWD" -D_GNU_SOURCE -DSIMRUN_SAN -fno-omit-frame-pointer -fno-sanitize-recover=undefined -w)
-libs=(-lcmocka -ljansson -lxxhash -lZydis -lm)
+libs=(-lcmocka -ljansson -lxxhash -lZydis -lelf -lm)
 
 report() { # NAME STATUS
 	if [ "$2" = 0 ]; then
