@@ -1,0 +1,31 @@
+# Splits docs/tutorial.md into files in the directory `out`, one set for each sh block:
+#   NN.sh the commands, NN.name the heading, NN.status the exit status, NN.expect the patterns,
+#   NN.gdb the standard input, NN.text the output that the page shows
+
+function file(suffix) {
+	return sprintf("%s/%02d.%s", out, step, suffix)
+}
+
+kind && /^```$/ { kind = ""; next }
+kind { print >file(kind); next }
+
+/^## / { heading = substr($0, 4) }
+/^<!-- exit [0-9]+ -->$/ { status = $3 }
+/^<!-- expect .* -->$/ { patterns = patterns substr($0, 13, length($0) - 16) "\n" }
+
+/^```/ {
+	kind = substr($0, 4)
+	if (kind !~ /^(sh|gdb|text)$/) {
+		print FILENAME ":" FNR ": expected a block of sh, gdb or text" >"/dev/stderr"
+		exit 1
+	}
+	if (kind != "sh")
+		next
+	step++
+	print heading " (line " FNR ")" >file("name")
+	print status + 0 >file("status")
+	printf "%s", patterns >file("expect")
+	printf "" >file("gdb")
+	printf "" >file("text")
+	status = patterns = ""
+}
