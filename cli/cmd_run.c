@@ -4,7 +4,7 @@
 #include "cli/explore.h"
 #include "config/guestenv.h"
 #include "cli/runner.h"
-#include "tracer/tool/program_search.h"
+#include "run/program_search.h"
 
 #include <errno.h>
 #include <stdio.h>

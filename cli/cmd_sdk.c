@@ -7,7 +7,7 @@
 #include "run/message.h"
 #include "run/property.h"
 #include "config/scenario.h"
-#include "tracer/tool/tool.h"
+#include "run/tool.h"
 
 #include "base/mem.h"
 

@@ -5,8 +5,8 @@
 #include "cli/cmd.h"
 #include "run/exit_codes.h"
 #include "tracer/net/hosts.h"
-#include "tracer/tool/program_search.h"
-#include "tracer/tool/tool.h"
+#include "run/program_search.h"
+#include "run/tool.h"
 
 #include "base/mem.h"
 

@@ -3,7 +3,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "tracer/guest/guest_files.h"
-#include "tracer/tool/program_search.h"
+#include "run/program_search.h"
 
 #include <errno.h>
 #include <pwd.h>

@@ -5,7 +5,7 @@
 #include "run/catalog.h"
 #include "report/report_output.h"
 #include "report/report_disk.h"
-#include "tracer/net/report_links.h"
+#include "tracer/net/link_stats.h"
 #include "sweep/reproduce.h"
 #include "run/result.h"
 

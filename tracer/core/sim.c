@@ -11,7 +11,7 @@
 #include "tracer/core/notify.h"
 #include "tracer/net/pcap.h"
 #include "tracer/debug/places.h"
-#include "tracer/net/report_links.h"
+#include "tracer/net/link_stats.h"
 #include "tracer/workload/phase.h"
 #include "run/result.h"
 #include "tracer/workload/sdk.h"

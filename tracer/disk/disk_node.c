@@ -2,7 +2,7 @@
 #include "tracer/disk/disk_int.h"
 
 #include "base/mem.h"
-#include "tracer/vfs/busy_text.h"
+#include "tracer/disk/busy_text.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/vfs.h"
 

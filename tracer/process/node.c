@@ -1,7 +1,7 @@
 #include "tracer/process/node.h"
 
 #include "tracer/fault/fault.h"
-#include "tracer/vfs/busy_text.h"
+#include "tracer/disk/busy_text.h"
 #include "tracer/net/hosts.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/core/sim.h"

@@ -7,7 +7,7 @@
 
 #include "kernel/file.h"
 #include "tracer/core/call.h"
-#include "tracer/vfs/vdir.h"
+#include "tracer/sandbox/vdir.h"
 
 #include <limits.h>
 #include <stdbool.h>

@@ -4,7 +4,7 @@
 
 #include "tracer/sandbox/mount_table.h"
 #include "tracer/sandbox/parts.h"
-#include "tracer/vfs/shared_dir.h"
+#include "tracer/sandbox/shared_dir.h"
 
 struct builder {
 	struct mount_table mounts; /* the host's, with their original flags */

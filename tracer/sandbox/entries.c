@@ -4,7 +4,7 @@
 #include "tracer/sandbox/no_xattr.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/substitute.h"
-#include "tracer/vfs/vdir.h"
+#include "tracer/sandbox/vdir.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -2,7 +2,7 @@
 
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/remount.h"
-#include "tracer/vfs/vdir.h"
+#include "tracer/sandbox/vdir.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -4,7 +4,7 @@
 
 #include "base/err.h"
 #include "tracer/sandbox/space.h"
-#include "tracer/vfs/shared_dir.h"
+#include "tracer/sandbox/shared_dir.h"
 
 #include <stdbool.h>
 #include <sys/types.h>

@@ -13,8 +13,8 @@
 #include "tracer/process/node.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
-#include "tracer/tool/program_search.h"
-#include "tracer/tool/tool.h"
+#include "run/program_search.h"
+#include "run/tool.h"
 #include "tracer/tool/tool_image.h"
 #include "tracer/vfs/vfs.h"
 

@@ -5,7 +5,7 @@
 #include "kernel/file.h"
 #include "tracer/core/call.h"
 #include "tracer/vfs/readcache.h"
-#include "tracer/vfs/vdir.h"
+#include "tracer/sandbox/vdir.h"
 
 #include <stdbool.h>
 #include <sys/stat.h>

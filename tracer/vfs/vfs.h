@@ -14,7 +14,7 @@
 #include "tracer/vfs/inode.h"
 #include "tracer/vfs/locks.h"
 #include "tracer/vfs/lookup.h"
-#include "tracer/vfs/shared_dir.h"
+#include "tracer/sandbox/shared_dir.h"
 
 #include <limits.h>
 #include <sys/stat.h>

@@ -1,4 +1,4 @@
-#include "tracer/vfs/vdir.h"
+#include "tracer/sandbox/vdir.h"
 
 #include "base/mem.h"
 

@@ -6,7 +6,7 @@
 #ifndef TRACER_SHARED_DIR_H
 #define TRACER_SHARED_DIR_H
 
-#include "tracer/vfs/vdir.h"
+#include "tracer/sandbox/vdir.h"
 
 #include <stdbool.h>
 #include <sys/types.h>

@@ -1,4 +1,4 @@
-#include "tracer/tool/program_search.h"
+#include "run/program_search.h"
 
 #include "base/mem.h"
 #include "run/exit_codes.h"

@@ -1,4 +1,4 @@
-#include "tracer/tool/tool.h"
+#include "run/tool.h"
 
 #include "run/exit_codes.h"
 

@@ -1,4 +1,4 @@
-#include "tracer/vfs/busy_text.h"
+#include "tracer/disk/busy_text.h"
 
 #include "tracer/disk/disk_int.h"
 #include "tracer/process/node.h"

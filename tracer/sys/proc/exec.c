@@ -1,7 +1,7 @@
 /* execve: the kernel replaces the program; the simulator keeps up and puts its clock page and vDSO into the new one. */
 #include "tracer/core/call.h"
 #include "run/catalog.h"
-#include "tracer/vfs/busy_text.h"
+#include "tracer/disk/busy_text.h"
 #include "tracer/core/gmem.h"
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"

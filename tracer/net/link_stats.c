@@ -1,4 +1,4 @@
-#include "tracer/net/report_links.h"
+#include "tracer/net/link_stats.h"
 
 #include "base/mem.h"
 #include "netsim/path.h"

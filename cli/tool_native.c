@@ -5,7 +5,7 @@
 #include "sdk/c/simrun.h"
 #include "cli/cmd.h"
 #include "run/exit_codes.h"
-#include "tracer/tool/tool.h"
+#include "run/tool.h"
 
 #include <errno.h>
 #include <stdlib.h>

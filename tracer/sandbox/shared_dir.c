@@ -1,4 +1,4 @@
-#include "tracer/vfs/shared_dir.h"
+#include "tracer/sandbox/shared_dir.h"
 
 #include "tracer/vfs/inode.h"
 #include "tracer/sandbox/copy_up.h"
