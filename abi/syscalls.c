@@ -6,22 +6,6 @@
 #include <fcntl.h>
 #include <string.h>
 
-/*
- * Handlers are weak references: where one is missing, its address is NULL and the row of the same number in not_yet[]
- * stands in for it. tests/unit/syscalls_test.c says that none is missing.
- */
-#define SYS(nr, name, cls, args, flags, reason) struct verdict sys_##name(struct call *c) __attribute__((weak));
-#define SYS_ARGF(nr, name, cls, args, flags, argf, reason) SYS(nr, name, cls, args, flags, reason)
-#define NATIVE(nr, name, args, reason)
-#define REFUSE(nr, name, args, err, reason)
-#define HYPER(nr, name, cls, args, flags, reason) SYS(nr, name, cls, args, flags, reason)
-#include "abi/syscalls.def"
-#undef HYPER
-#undef SYS
-#undef SYS_ARGF
-#undef NATIVE
-#undef REFUSE
-
 /* The words of the flags column. */
 enum {
 	HASH = SYSF_HASH_RESULT,
@@ -29,30 +13,24 @@ enum {
 	CTL = SYSF_HASH_RESULT | SYSF_NO_SIGNAL,
 	NOSIG = SYSF_NO_SIGNAL,
 	OWN = SYSF_HASH_RESULT | SYSF_STAY,
+	KEEPS = SYSF_KEEPS_FILES,
+	RW = SYSF_KEEPS_FILES | SYSF_UNDISTURBED,
+	HOLD = SYSF_DISTURBED,
+	OPEN1 = SYSF_OPEN_ARG1,
+	OPEN2 = SYSF_OPEN_ARG2,
+	LOOKS = SYSF_ONLY_LOOKS,
+	QUIET = SYSF_QUIET,
 };
 
-#define UNUSED "quiet: no call has this number"
+#define UNUSED "no call has this number"
 
 #define SYS(nr, name, cls, args, flags, reason)                                                                    \
-	[nr] = {nr, #name, CLS_##cls, sys_##name, args, flags, 0, reason, ARGF_NONE},
+	[nr] = {nr, #name, CLS_##cls, args, flags, 0, reason, ARGF_NONE},
 #define SYS_ARGF(nr, name, cls, args, flags, argf, reason)                                                         \
-	[nr] = {nr, #name, CLS_##cls, sys_##name, args, flags, 0, reason, argf},
-#define NATIVE(nr, name, args, reason) [nr] = {nr, #name, CLS_NATIVE, NULL, args, 0, 0, reason, ARGF_NONE},
-#define REFUSE(nr, name, args, err, reason) [nr] = {nr, #name, CLS_REFUSE, NULL, args, HASH, err, reason, ARGF_NONE},
+	[nr] = {nr, #name, CLS_##cls, args, flags, 0, reason, argf},
+#define NATIVE(nr, name, args, reason) [nr] = {nr, #name, CLS_NATIVE, args, 0, 0, reason, ARGF_NONE},
+#define REFUSE(nr, name, args, err, flags, reason) [nr] = {nr, #name, CLS_REFUSE, args, HASH | (flags), err, reason, ARGF_NONE},
 static const struct sysrow rows[SYSROW_MAX] = {
-#include "abi/syscalls.def"
-};
-#undef SYS
-#undef SYS_ARGF
-#undef NATIVE
-#undef REFUSE
-
-#define SYS(nr, name, cls, args, flags, reason)                                                                    \
-	[nr] = {nr, #name, CLS_REFUSE, NULL, args, HASH, ENOSYS, "not yet", ARGF_NONE},
-#define SYS_ARGF(nr, name, cls, args, flags, argf, reason) SYS(nr, name, cls, args, flags, reason)
-#define NATIVE(nr, name, args, reason)
-#define REFUSE(nr, name, args, err, reason)
-static const struct sysrow not_yet[SYSROW_MAX] = {
 #include "abi/syscalls.def"
 };
 #undef SYS
@@ -63,8 +41,8 @@ static const struct sysrow not_yet[SYSROW_MAX] = {
 #define SYS(nr, name, cls, args, flags, reason)
 #define SYS_ARGF(nr, name, cls, args, flags, argf, reason)
 #define NATIVE(nr, name, args, reason)
-#define REFUSE(nr, name, args, err, reason)
-#define HYPER(nr, name, cls, args, flags, reason) {nr, #name, CLS_##cls, sys_##name, args, flags, 0, reason, ARGF_NONE},
+#define REFUSE(nr, name, args, err, flags, reason)
+#define HYPER(nr, name, cls, args, flags, reason) {nr, #name, CLS_##cls, args, flags, 0, reason, ARGF_NONE},
 static const struct sysrow own_rows[] = {
 #include "abi/syscalls.def"
 };
@@ -77,7 +55,7 @@ static const struct sysrow own_rows[] = {
 static const struct sysrow *own_row(long nr)
 {
 	for (size_t i = 0; i < ARRAY_LEN(own_rows); i++)
-		if (own_rows[i].nr == nr && own_rows[i].handler)
+		if (own_rows[i].nr == nr)
 			return &own_rows[i];
 	return NULL;
 }
@@ -88,8 +66,6 @@ const struct sysrow *sysrow_get(long nr)
 		return own_row(nr);
 	if (nr < 0 || !rows[nr].name)
 		return NULL;
-	if (not_yet[nr].name && !rows[nr].handler)
-		return &not_yet[nr];
 	return &rows[nr];
 }
 
@@ -99,7 +75,7 @@ const struct sysrow *sysrow_next(const struct sysrow *r)
 		if (sysrow_get(nr))
 			return sysrow_get(nr);
 	for (size_t i = 0; i < ARRAY_LEN(own_rows); i++)
-		if (own_rows[i].handler && (!r || own_rows[i].nr > r->nr))
+		if (!r || own_rows[i].nr > r->nr)
 			return &own_rows[i];
 	return NULL;
 }

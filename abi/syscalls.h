@@ -7,7 +7,6 @@
 
 #include "base/buf.h"
 #include "sdk/c/simrun_wire.h"
-#include "tracer/core/call.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -30,13 +29,19 @@ enum {
 	SYSF_CLOCK = 1 << 1,       /* a clock read: consecutive ones cost more and more */
 	SYSF_NO_SIGNAL = 1 << 2,   /* no signal is delivered when it returns (exec, exit, sigreturn) */
 	SYSF_STAY = 1 << 3,        /* nobody else can notice it: threads do not change places */
+	SYSF_QUIET = 1 << 4,       /* REFUSE: without a warning */
+	SYSF_KEEPS_FILES = 1 << 5, /* cached reads stay valid */
+	SYSF_UNDISTURBED = 1 << 6, /* PROXY: the supervisor's signals need not be blocked */
+	SYSF_DISTURBED = 1 << 7,   /* not PROXY: they must be blocked all the same */
+	SYSF_OPEN_ARG1 = 1 << 8,   /* the open flags in argument 1 decide that */
+	SYSF_OPEN_ARG2 = 1 << 9,   /* the same in argument 2 */
+	SYSF_ONLY_LOOKS = 1 << 10, /* it changes no file */
 };
 
 struct sysrow {
 	long nr;
 	const char *name;
 	enum sys_class cls;
-	struct verdict (*handler)(struct call *c); /* NULL for NATIVE and REFUSE */
 	const char *args;   /* "fd,ptr,len": see sysarg_next() */
 	unsigned flags;
 	int refuse_errno;   /* REFUSE: positive errno */
@@ -69,17 +74,5 @@ enum sysarg_kind sysarg_next(const char **spec);
 uint64_t sysarg_hashed(enum sysarg_kind k, uint64_t v);
 /* "openat(AT_FDCWD, "/etc/passwd", 0x80000)" without the result. */
 void syscall_print(struct buf *out, const struct sysrow *row, const uint64_t arg[6], const char *note);
-
-#define SYS(nr, name, cls, args, flags, reason) struct verdict sys_##name(struct call *c);
-#define SYS_ARGF(nr, name, cls, args, flags, argf, reason) struct verdict sys_##name(struct call *c);
-#define NATIVE(nr, name, args, reason)
-#define REFUSE(nr, name, args, err, reason)
-#define HYPER(nr, name, cls, args, flags, reason) struct verdict sys_##name(struct call *c);
-#include "abi/syscalls.def"
-#undef HYPER
-#undef SYS
-#undef SYS_ARGF
-#undef NATIVE
-#undef REFUSE
 
 #endif

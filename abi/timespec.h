@@ -2,7 +2,7 @@
 #ifndef TRACER_TIMESPEC_H
 #define TRACER_TIMESPEC_H
 
-#include "tracer/core/call.h"
+#include "vclock/clock.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -18,7 +18,6 @@ struct runhash {
 };
 
 void runhash_init(struct runhash *r, uint64_t seed);
-void runhash_clear(struct runhash *r);
 void runhash_bytes(struct runhash *r, const void *p, size_t n);
 /* Ends one call: counts it, saves the state at a window's end. */
 void runhash_call_done(struct runhash *r);

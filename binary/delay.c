@@ -1,6 +1,6 @@
 #include "binary/delay.h"
 
-#include "tracer/patch/insn.h"
+#include "binary/x86.h"
 
 #include <string.h>
 

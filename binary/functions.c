@@ -15,8 +15,8 @@ static bool inside(const struct functions *f, uint64_t off, uint64_t n)
 
 static void find_table(struct functions *f)
 {
-	for (unsigned i = 0; i < f->eh->e_phnum; i++) {
-		const Elf64_Phdr *p = f->ph + i;
+	for (unsigned i = 0; i < f->file.nsegments; i++) {
+		const Elf64_Phdr *p = f->file.segments + i;
 		const unsigned char *h;
 		uint32_t count;
 		if (p->p_type != PT_GNU_EH_FRAME || p->p_filesz < 12 || p->p_offset % 4 || !inside(f, p->p_offset, p->p_filesz))
@@ -36,15 +36,17 @@ static void find_table(struct functions *f)
 bool functions_open(struct functions *f, const unsigned char *data, size_t size)
 {
 	*f = (struct functions){.data = data, .size = size};
-	if (size < sizeof *f->eh || memcmp(data, ELFMAG, SELFMAG) || data[EI_CLASS] != ELFCLASS64)
+	if (!elf_file_open_memory(&f->file, data, size) || f->file.header.e_machine != EM_X86_64 || !f->file.nsegments) {
+		functions_close(f);
 		return false;
-	f->eh = (const void *)data;
-	if (f->eh->e_machine != EM_X86_64 || f->eh->e_phentsize != sizeof *f->ph || f->eh->e_phoff % 8 ||
-	    !inside(f, f->eh->e_phoff, (uint64_t)f->eh->e_phnum * sizeof *f->ph))
-		return false;
-	f->ph = (const void *)(data + f->eh->e_phoff);
+	}
 	find_table(f);
 	return true;
+}
+
+void functions_close(struct functions *f)
+{
+	elf_file_close(&f->file);
 }
 
 uint64_t functions_start(const struct functions *f, size_t i)
@@ -62,8 +64,8 @@ static uint64_t length(const struct functions *f, size_t i)
 	int32_t start;
 	uint32_t n;
 
-	for (unsigned k = 0; k < f->eh->e_phnum; k++) {
-		const Elf64_Phdr *p = f->ph + k;
+	for (unsigned k = 0; k < f->file.nsegments; k++) {
+		const Elf64_Phdr *p = f->file.segments + k;
 		const unsigned char *fde;
 		if (p->p_type != PT_LOAD || at < p->p_vaddr || at - p->p_vaddr + 16 > p->p_filesz || !inside(f, p->p_offset, p->p_filesz))
 			continue;

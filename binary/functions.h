@@ -2,7 +2,8 @@
 #ifndef TRACER_FUNCTIONS_H
 #define TRACER_FUNCTIONS_H
 
-#include <elf.h>
+#include "binary/elf_file.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -10,8 +11,7 @@
 struct functions {
 	const unsigned char *data;
 	size_t size;
-	const Elf64_Ehdr *eh;
-	const Elf64_Phdr *ph;
+	struct elf_file file;
 	const int32_t (*table)[2]; /* function start and FDE, relative to hdr_vaddr; sorted */
 	size_t n;
 	uint64_t hdr_vaddr;
@@ -19,6 +19,7 @@ struct functions {
 
 /* False: it is no program for this machine. A file without tables has no functions. */
 bool functions_open(struct functions *f, const unsigned char *data, size_t size);
+void functions_close(struct functions *f);
 /* The address at which function i begins. */
 uint64_t functions_start(const struct functions *f, size_t i);
 /* The start of the function that holds vaddr, or 0. */

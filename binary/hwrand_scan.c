@@ -1,4 +1,4 @@
-#include "tracer/patch/hwrand.h"
+#include "binary/hwrand_scan.h"
 
 #include "base/mem.h"
 #include "binary/delay.h"
@@ -107,7 +107,7 @@ static void scan_segment(const struct functions *e, const ZydisDecoder *dec, con
 			out->unconfirmed++;
 		else
 			add(out, hit, kind);
-		linker |= kind == HW_XSAVE && e->eh->e_type == ET_DYN;
+		linker |= kind == HW_XSAVE && e->file.header.e_type == ET_DYN;
 	}
 	if (linker)
 		scan_stopwatches(e, dec, p, out);
@@ -122,9 +122,10 @@ void hwrand_scan(const unsigned char *data, size_t size, struct hwrand_sites *ou
 	if (!functions_open(&e, data, size))
 		return;
 	ZydisDecoderInit(&dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
-	for (unsigned i = 0; i < e.eh->e_phnum; i++)
-		if (functions_code(&e, e.ph + i))
-			scan_segment(&e, &dec, e.ph + i, out);
+	for (unsigned i = 0; i < e.file.nsegments; i++)
+		if (functions_code(&e, e.file.segments + i))
+			scan_segment(&e, &dec, e.file.segments + i, out);
+	functions_close(&e);
 }
 
 void hwrand_sites_free(struct hwrand_sites *s)

@@ -1,7 +1,7 @@
-#include "tracer/preempt/points.h"
+#include "binary/points_scan.h"
 
 #include "base/mem.h"
-#include "tracer/patch/detour.h"
+#include "binary/x86.h"
 #include "binary/functions.h"
 #include "binary/symbols.h"
 
@@ -154,7 +154,7 @@ static size_t main_of(const struct scan *c, const struct starts *v)
 /* Heap. Go has names, and no unwind tables. */
 static struct starts *starts_of(const struct scan *c)
 {
-	const struct memo_key key = {c->digest, MEMO_FUNCTIONS, {(uint64_t)(c->code - c->f.ph)}};
+	const struct memo_key key = {c->digest, MEMO_FUNCTIONS, {(uint64_t)(c->code - c->f.file.segments)}};
 	size_t all, len;
 	const void *known = memo_get(&key, &len);
 	struct starts *v;
@@ -228,7 +228,7 @@ void points_scan(struct symbols *names, struct memo_digest digest, unsigned arou
 	if (!names->map || !functions_open(&c.f, names->map, names->len))
 		return;
 	ZydisDecoderInit(&c.dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
-	for (c.code = c.f.ph; c.code < c.f.ph + c.f.eh->e_phnum; c.code++)
+	for (c.code = c.f.file.segments; c.code < c.f.file.segments + c.f.file.nsegments; c.code++)
 		if (functions_code(&c.f, c.code))
 			scan_code(&c, around, r, out);
 	qsort(out->at, out->n, sizeof *out->at, by_value);
@@ -236,4 +236,5 @@ void points_scan(struct symbols *names, struct memo_digest digest, unsigned arou
 		if (!n || out->at[i] != out->at[n - 1])
 			out->at[n++] = out->at[i];
 	out->n = n;
+	functions_close(&c.f);
 }

@@ -2,6 +2,8 @@
 #ifndef TRACER_SYMBOLS_H
 #define TRACER_SYMBOLS_H
 
+#include "binary/elf_file.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -14,6 +16,7 @@ struct symbol {
 struct symbols {
 	const unsigned char *map; /* the file; NULL: it could not be mapped */
 	size_t len;
+	struct elf_file file;
 	struct symbol *v; /* by address */
 	size_t n;
 };
@@ -28,11 +31,5 @@ void symbols_close(struct symbols *s);
 uint64_t symbols_address(const struct symbols *s, uint64_t off);
 /* The function that holds the address; NULL: none is known. */
 const struct symbol *symbols_find(const struct symbols *s, uint64_t addr);
-
-/* For these two map and len are enough. */
-bool symbols_has_section(const struct symbols *s, const char *name);
-/* Where in the file the function stands that is defined under this name weakly, to be replaced, and has `size` bytes or more; 0: there
- * is none. */
-uint64_t symbols_weak(const struct symbols *s, const char *name, uint64_t size);
 
 #endif

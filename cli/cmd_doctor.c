@@ -1,5 +1,6 @@
 /* simrun doctor: makes a run, tries out one by one what it needs of the machine, and says what to do where it fails. */
 #include "cli/cmd.h"
+#include "cli/simulator.h"
 #include "tracer/doctor/doctor.h"
 #include "run/exit_codes.h"
 #include "cli/run_options.h"

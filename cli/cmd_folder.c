@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "cli/cmd.h"
+#include "cli/run_options.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>

@@ -1,6 +1,7 @@
 /* simrun replay [OPTIONS] seed-N|DIR: repeats the run of a run folder and compares the two. */
 #include "base/mem.h"
 #include "base/printable.h"
+#include "binary/simrun_note.h"
 #include "cli/cmd.h"
 #include "cli/cmd_folder.h"
 #include "run/exit_codes.h"
@@ -10,7 +11,6 @@
 #include "sweep/rundir.h"
 #include "cli/runner.h"
 #include "abi/timespec.h"
-#include "tracer/tool/tool_image.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,5 +1,6 @@
 /* simrun [run] [OPTIONS] [--] PROGRAM [ARGS]: runs a program, or a whole cluster, in the simulation. */
 #include "cli/cmd.h"
+#include "cli/run_options.h"
 #include "run/exit_codes.h"
 #include "cli/explore.h"
 #include "config/guestenv.h"

@@ -7,7 +7,7 @@
 #include "run/message.h"
 #include "run/property.h"
 #include "config/scenario.h"
-#include "run/tool.h"
+#include "cli/tool_commands.h"
 
 #include "base/mem.h"
 

@@ -3,10 +3,10 @@
  * without the simulator too.
  */
 #include "cli/cmd.h"
+#include "config/host_ips.h"
 #include "run/exit_codes.h"
-#include "tracer/net/hosts.h"
 #include "run/program_search.h"
-#include "run/tool.h"
+#include "cli/tool_commands.h"
 
 #include "base/mem.h"
 

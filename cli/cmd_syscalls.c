@@ -55,28 +55,16 @@ static bool is_unused(const struct sysrow *r)
 	return !strncmp(r->name, "unused_", 7);
 }
 
-/* The reason without its mark; *warns: whether a refusal is named in the run's warnings. */
-static const char *plain_reason(const struct sysrow *r, bool *warns)
-{
-	static const char mark[] = "quiet: ";
-	bool quiet = !strncmp(r->reason, mark, sizeof mark - 1);
-
-	*warns = r->cls == CLS_REFUSE && !quiet;
-	return quiet ? r->reason + sizeof mark - 1 : r->reason;
-}
-
 static void print_row(const struct sysrow *r)
 {
 	char cls[32];
-	bool warns;
-	const char *reason = plain_reason(r, &warns);
 
 	if (r->cls == CLS_REFUSE)
 		snprintf(cls, sizeof cls, "REFUSE %s", strerrorname_np(r->refuse_errno));
 	else
 		snprintf(cls, sizeof cls, "%s", sys_class_name(r->cls));
 	printf("%4ld  %-23s %-17s %-28s %s%s\n", r->nr, r->name, cls, r->args[0] ? r->args : "none",
-	       r->cls == CLS_REFUSE && !warns ? "quiet: " : "", reason);
+	       r->flags & SYSF_QUIET ? "quiet: " : "", r->reason);
 }
 
 static void print_table(const struct listing *l)
@@ -105,10 +93,9 @@ static void print_table(const struct listing *l)
 static json_t *row_json(const struct sysrow *r)
 {
 	json_t *j = json_object(), *args = json_array();
-	const char *reason, *word = r->args, *spec = r->args;
-	bool warns;
+	const char *word = r->args, *spec = r->args;
+	const bool warns = r->cls == CLS_REFUSE && !(r->flags & SYSF_QUIET);
 
-	reason = plain_reason(r, &warns);
 	while (sysarg_next(&spec) != ARG_END) {
 		json_array_append_new(args, json_stringn(word, strcspn(word, ",")));
 		word = spec;
@@ -122,7 +109,7 @@ static json_t *row_json(const struct sysrow *r)
 		json_object_set_new(j, "errno", json_string(strerrorname_np(r->refuse_errno)));
 		json_object_set_new(j, "warns", json_boolean(warns));
 	}
-	json_object_set_new(j, "reason", json_string(reason));
+	json_object_set_new(j, "reason", json_string(r->reason));
 	return j;
 }
 

@@ -1,10 +1,10 @@
 /* simrun: the command. Chooses the subcommand; the first word that is none is a program to run. */
 #include "base/mem.h"
+#include "binary/simrun_note.h"
 #include "cli/cmd_check.h"
 #include "cli/cmd.h"
 #include "run/exit_codes.h"
 #include "cli/run_options.h"
-#include "tracer/tool/tool_image.h"
 
 #include <jansson.h>
 #include <stdbool.h>

@@ -1,9 +1,9 @@
 #include "cli/runner.h"
 
 #include "base/mem.h"
+#include "cli/simulator.h"
 #include "config/hidden.h"
 #include "run/judge.h"
-#include "tracer/net/pcap.h"
 #include "sweep/remember.h"
 #include "run/result.h"
 #include "sweep/rundir.h"
@@ -13,6 +13,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* What belongs to one seed while it runs. */
@@ -33,6 +34,18 @@ static int open_trace(struct runner *r, struct err *e)
 	if (r->trace_file < 0)
 		return err_set(e, errno, "cannot write '%s'", o->trace_path);
 	return 0;
+}
+
+/* The command's side: makes the folder, makes o->cfg.pcap absolute, and has it hidden from guests. */
+static int pcap_prepare(struct run_options *o, struct err *e)
+{
+	if (!o->pcap_dir)
+		return 0;
+	if (mkdir(o->pcap_dir, 0777) < 0 && errno != EEXIST)
+		return err_set(e, errno, "cannot make the folder '%s'", o->pcap_dir);
+	/* Guests do not see it, since it grows while they run. */
+	o->cfg.pcap = hide_path(&o->hidden, o->pcap_dir, e);
+	return o->cfg.pcap ? 0 : err_wrap(e, "captures need a folder of their own");
 }
 
 int runner_open(struct runner *r, struct run_options *o, struct err *e)
@@ -202,7 +215,6 @@ int runner_go(struct runner *r)
 {
 	struct run_options *o = r->o;
 	struct sweep sweep = {
-		.run = run_seed,
 		.cfg = o->cfg,
 		.seeds = &o->seeds,
 		.jobs = (unsigned)MIN(o->jobs, seeds_count(&o->seeds)),
@@ -223,6 +235,7 @@ int runner_go(struct runner *r)
 	int status;
 
 	load_sites(r);
+	simulator_attach(&sweep);
 	if (sweep_run(&sweep, &stats, &e) < 0)
 		reporter_message(&r->reporter, "%s", e.msg);
 	reporter_end(&r->reporter, &stats);

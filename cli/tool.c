@@ -1,4 +1,4 @@
-#include "run/tool.h"
+#include "cli/tool_commands.h"
 
 #include "run/exit_codes.h"
 

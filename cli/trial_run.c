@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "cli/run_options.h"
+#include "cli/simulator.h"
 #include "sweep/sweep.h"
 
 #include <signal.h>
@@ -50,7 +51,7 @@ void doctor_trial_run(struct finding *f)
 {
 	char timeout[] = "-timeout", seconds[] = "60", shell[] = "/bin/sh", c[] = "-c", script[] = SCRIPT;
 	char *argv[] = {timeout, seconds, shell, c, script, NULL};
-	struct sweep sweep = {.run = run_seed, .jobs = 1, .ctx = f, .begin = begin, .done = done, .dropped = dropped};
+	struct sweep sweep = {.jobs = 1, .ctx = f, .begin = begin, .done = done, .dropped = dropped};
 	struct sweep_stats stats = {0};
 	struct run_options o;
 	struct err e = {0};
@@ -65,6 +66,7 @@ void doctor_trial_run(struct finding *f)
 		BUG("the options of doctor's run: %s", e.msg);
 	sweep.cfg = o.cfg;
 	sweep.seeds = &o.seeds;
+	simulator_attach(&sweep);
 	if (sweep_run(&sweep, &stats, &e) < 0)
 		set_failure(f, e.msg);
 	run_options_clear(&o);

@@ -1,6 +1,7 @@
 #include "cli/variants.h"
 
 #include "base/mem.h"
+#include "cli/simulator.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -94,7 +95,7 @@ static void on_progress(void *ctx, const struct sweep_stats *stats)
 int variants_run(struct variants *vs, struct err *e)
 {
 	struct seeds seeds = {0};
-	struct sweep sweep = {.run = run_seed, .cfg = vs->o->cfg, .seeds = &seeds, .jobs = (unsigned)MIN(vs->o->jobs, vs->n),
+	struct sweep sweep = {.cfg = vs->o->cfg, .seeds = &seeds, .jobs = (unsigned)MIN(vs->o->jobs, vs->n),
 			      .until_fail = vs->until_fail, .for_ms = vs->o->for_s * 1000, .max_failures = vs->o->max_failures,
 			      .sites = &vs->sites, .ctx = vs, .begin = begin, .again = again, .done = done, .dropped = dropped,
 			      .progress = on_progress};
@@ -105,6 +106,7 @@ int variants_run(struct variants *vs, struct err *e)
 	else if (sites_load(&vs->sites, e) < 0)
 		return -1;
 	seeds_set(&seeds, 0, vs->n - 1);
+	simulator_attach(&sweep);
 	rc = sweep_run(&sweep, &vs->stats, e);
 	seeds_clear(&seeds);
 	return rc;

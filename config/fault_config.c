@@ -1,7 +1,7 @@
 #include "config/fault_config.h"
 
 #include "base/mem.h"
-#include "cli/options.h"
+#include "base/text.h"
 #include "abi/syscalls.h"
 
 #include <stdlib.h>

@@ -1,19 +1,16 @@
 /*
- * THE table of faults (fault_kinds.c): every kind that can be injected, its settings, what starts and ends it, and what it
- * counts. The grammar of -fault, what a seed draws, the plan, the documentation's table and `simrun faults` are read off it.
+ * THE table of faults (fault_kinds.c): every kind that can be injected, its settings, and what it counts. Its
+ * functions are in tracer/fault/ops.c.
+ * The grammar of -fault, what a seed draws, the plan, the documentation's table and `simrun faults` are read off it.
  */
 #ifndef TRACER_FAULT_KIND_H
 #define TRACER_FAULT_KIND_H
 
-#include "tracer/core/call.h"
 #include "config/fault_match.h"
 #include "config/fault_value.h"
 
 #include <stdbool.h>
 #include <stdint.h>
-
-struct faults;
-struct fault;
 
 enum fault_group { FAULT_NODES, FAULT_NETWORK, FAULT_CALLS, FAULT_DISKS, FAULT_CLOCKS };
 
@@ -73,15 +70,6 @@ struct fault_kind {
 	struct fault_param params[FAULT_PARAMS_MAX + 1]; /* the last one without a name */
 	enum fault_effect effects[KIND_EFFECTS_MAX + 1]; /* ended by EFFECTS */
 	const char *calls; /* KIND_CALL: what it watches when nothing else is said */
-	/* Chooses what a fault left open: nodes, groups. False: there is nothing to do it to now. NULL: nothing to choose. */
-	bool (*choose)(struct faults *fs, struct fault *f, struct rng *r);
-	/* False: not possible now. */
-	bool (*start)(struct faults *fs, struct fault *f);
-	void (*stop)(struct faults *fs, struct fault *f);
-	/* Which of the calls the kind is about, where their numbers do not say it: no others are counted. NULL: all. */
-	bool (*concerns)(struct call *c);
-	/* A call that matches is about to be performed. Sets what the call is to suffer, see fault_call.c. */
-	void (*act)(struct faults *fs, struct fault *f, struct call *c);
 };
 
 extern const struct fault_kind fault_kinds[];

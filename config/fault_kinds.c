@@ -1,9 +1,9 @@
 #include "config/fault_kind.h"
 
 #include "base/mem.h"
-#include "tracer/fault/fault_effects.h"
 #include "vclock/clock.h"
 
+#include <errno.h>
 #include <string.h>
 
 #define US NS_PER_US
@@ -46,28 +46,24 @@ const struct fault_kind fault_kinds[] = {
 		.help = "kills all processes of a node at once and starts it again; its files keep what was written",
 		.params = {NODE, DOWNTIME, MOMENT},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECTS},
-		.choose = fault_choose_node, .start = fault_crash_start, .stop = fault_crash_stop,
 	},
 	{
 		.name = "stop", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_DOWN | KIND_NODES_ONLY,
 		.help = "asks a node to end (SIGTERM), kills what is left after a grace, and starts it again",
 		.params = {NODE, TIME("grace", 0, VCLOCK_NEVER, 1 * MS, 2 * SEC, 1 * SEC, "from SIGTERM to SIGKILL"), DOWNTIME},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECTS},
-		.choose = fault_choose_node, .start = fault_stop_start, .stop = fault_stop_stop,
 	},
 	{
 		.name = "pause", .group = FAULT_NODES, .level = LEVEL_LIGHT, .flags = KIND_WINDOW | KIND_DOWN | KIND_NODES_ONLY,
 		.help = "no thread of a node runs, while time and its network go on (as after SIGSTOP, but nobody is told)",
 		.params = {NODE, FOR(5 * MS, 10 * SEC, 1 * SEC), MOMENT},
 		.effects = {EFFECT_TURNS_HELD, EFFECTS},
-		.choose = fault_choose_node, .start = fault_pause_start, .stop = fault_pause_stop,
 	},
 	{
 		.name = "pause-thread", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
 		.help = "one thread of a node does not run: the one that made the call, or any",
 		.params = {NODE, FOR(1 * MS, 2 * SEC, 100 * MS), MOMENT},
 		.effects = {EFFECT_TURNS_HELD, EFFECTS},
-		.choose = fault_choose_node, .start = fault_pause_thread_start, .stop = fault_pause_stop,
 	},
 	{
 		.name = "slow", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
@@ -75,7 +71,6 @@ const struct fault_kind fault_kinds[] = {
 		.params = {NODE, TIME("each", 1, 3600 * SEC, 5 * US, 2 * MS, 100 * US, "what each call takes more"),
 			   FOR(50 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CALLS_DELAYED, EFFECTS},
-		.choose = fault_choose_node, .start = fault_slow_start, .stop = fault_slow_stop,
 	},
 	{
 		.name = "unfair", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
@@ -84,7 +79,6 @@ const struct fault_kind fault_kinds[] = {
 			    .to = 80 * PERCENT, .def = 50 * PERCENT, .help = "how many of the threads"},
 			   FOR(10 * MS, 10 * SEC, 1 * SEC)},
 		.effects = {EFFECT_PICKS_PASSED, EFFECTS},
-		.start = fault_unfair_start, .stop = fault_unfair_stop,
 	},
 
 	{
@@ -94,7 +88,6 @@ const struct fault_kind fault_kinds[] = {
 			    .to = 60 * PERCENT, .def = 25 * PERCENT, .help = "how many of the sites"},
 			   CHANCE(5, 50, 25, "how likely each time"), FOR(0, 0, VCLOCK_NEVER)},
 		.effects = {EFFECT_SITES_FIRED, EFFECTS},
-		.start = fault_buggify_start, .stop = fault_buggify_stop,
 	},
 
 	/* ---- network ---- */
@@ -107,21 +100,18 @@ const struct fault_kind fault_kinds[] = {
 			   {.name = "nodes", .type = FV_NODES, .help = "among these, in this order; if none is named, all, shuffled"},
 			   FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
-		.choose = fault_choose_groups, .start = fault_partition_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "cut", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
 		.help = "nothing arrives in one direction",
 		.params = {FROM, TO, NODES, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "clog", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
 		.help = "packets are held, and all arrive when it ends",
 		.params = {FROM, TO, NODES, FOR(10 * MS, 5 * SEC, 1 * SEC)},
 		.effects = {EFFECT_PACKETS_HELD, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "swizzle", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
@@ -129,7 +119,6 @@ const struct fault_kind fault_kinds[] = {
 		.params = {{.name = "nodes", .type = FV_NODES, .help = "these, in this order; some, if none is named"},
 			   FOR(100 * MS, 10 * SEC, 2 * SEC)},
 		.effects = {EFFECT_PACKETS_HELD, EFFECTS},
-		.choose = fault_choose_some, .start = fault_swizzle_start, .stop = fault_swizzle_stop,
 	},
 	{
 		.name = "slow-link", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW,
@@ -140,14 +129,12 @@ const struct fault_kind fault_kinds[] = {
 			    .help = "bytes a second at most; 0: no bound"},
 			   FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DELAYED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "reset", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW,
 		.help = "TCP connections are reset: those that stand, or each when its data reach a byte",
 		.params = {FROM, TO, NODES, AT_BYTE, CONNECTIONS, FOR(10 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_RESET, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "half-close", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
@@ -155,21 +142,18 @@ const struct fault_kind fault_kinds[] = {
 			"and what it sends is lost",
 		.params = {FROM, TO, NODES, AT_BYTE, CONNECTIONS, FOR(10 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_ENDED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "syn-drop", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
 		.help = "new TCP connections cannot be made; those that stand go on",
 		.params = {FROM, TO, NODES, CHANCE(20, 100, 100, "how likely each"), FOR(100 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "refuse", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
 		.help = "new TCP connections are refused, as by a machine where nobody listens; those that stand go on",
 		.params = {FROM, TO, NODES, CHANCE(20, 100, 100, "how likely each"), FOR(100 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_REFUSED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "backlog", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_WINDOW,
@@ -177,7 +161,6 @@ const struct fault_kind fault_kinds[] = {
 		.params = {FROM, TO, NODES, {.name = "room", .type = FV_COUNT, .min = 0, .max = 1 << 20, .from = 1, .to = 8, .def = 1,
 					     .help = "how many may wait"}, FOR(100 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "full", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_WINDOW | KIND_DOWN,
@@ -186,21 +169,18 @@ const struct fault_kind fault_kinds[] = {
 					     .def = 0, .help = "how many may be under way; 0: nothing can be written"},
 			   FOR(10 * MS, 5 * SEC, 1 * SEC)},
 		.effects = {EFFECT_WRITES_HELD, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "loss", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
 		.help = "packets are lost; TCP sends them again, so that they are late",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "duplicate", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
 		.help = "datagrams arrive twice",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DUPLICATED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "reorder", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
@@ -209,29 +189,25 @@ const struct fault_kind fault_kinds[] = {
 			   TIME("delay", 1, 3600 * SEC, 1 * MS, 1 * SEC, 10 * MS, "how much later one may come"),
 			   FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_REORDERED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "corrupt", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_WINDOW,
 		.help = "a bit of a datagram is flipped (checksums find nearly all such, so no preset has it)",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_CORRUPTED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "corrupt-stream", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_WINDOW,
 		.help = "a bit of what arrives in a TCP connection is flipped, past its checksum (rare, so no preset has it)",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each segment"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_CORRUPTED, EFFECTS},
-		.choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop,
 	},
 	{
 		.name = "resolve", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
 		.help = "names of hosts are not found: /etc/hosts is not there, no name server answers",
 		.params = {WHOSE, CHANCE(50, 100, 100, "how likely each"), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.calls = "open+openat+openat2+connect+sendto", .choose = fault_choose_node, .start = fault_call_start,
-		.stop = fault_call_stop, .act = fault_resolve_act, .concerns = fault_concerns_names,
+		.calls = "open+openat+openat2+connect+sendto",
 	},
 
 	/* ---- calls ---- */
@@ -243,16 +219,14 @@ const struct fault_kind fault_kinds[] = {
 			    .help = "how many at most; drawn each time, if it is not said"},
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_SHORTENED, EFFECTS},
-		.calls = "%read+%write", .choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop,
-		.act = fault_short_act,
+		.calls = "%read+%write",
 	},
 	{
 		.name = "eintr", .group = FAULT_CALLS, .level = LEVEL_DEFAULT, .flags = KIND_CALL | KIND_WINDOW,
 		.help = "calls that have to wait end with EINTR; drawn: only where a handler that has run before could be the cause",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_INTERRUPTED, EFFECTS},
-		.calls = "%wait", .choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop,
-		.act = fault_eintr_act,
+		.calls = "%wait",
 	},
 	{
 		.name = "eagain", .group = FAULT_CALLS, .level = LEVEL_DEFAULT, .flags = KIND_CALL | KIND_WINDOW,
@@ -261,8 +235,7 @@ const struct fault_kind fault_kinds[] = {
 			   TIME("wait", 1, 3600 * SEC, 10 * US, 20 * MS, 1 * MS, "until it is ready anew"),
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.calls = "%read+%write+accept+accept4", .choose = fault_choose_node, .start = fault_call_start,
-		.stop = fault_call_stop, .act = fault_eagain_act,
+		.calls = "%read+%write+accept+accept4",
 	},
 	{
 		.name = "delay", .group = FAULT_CALLS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW,
@@ -271,8 +244,7 @@ const struct fault_kind fault_kinds[] = {
 			   TIME("by", 1, VCLOCK_NEVER, 100 * US, 2 * SEC, 100 * MS, "how much later"),
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_DELAYED, EFFECTS},
-		.calls = "%file+%net+%sync", .choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop,
-		.act = fault_delay_act,
+		.calls = "%file+%net+%sync",
 	},
 	{
 		.name = "errno", .group = FAULT_CALLS, .level = LEVEL_NONE, .flags = KIND_CALL | KIND_WINDOW,
@@ -281,39 +253,34 @@ const struct fault_kind fault_kinds[] = {
 			   {.name = "errno", .type = FV_ERRNO, .required = true, .help = "the error, for example errno=ENOSPC"},
 			   FOR(0, 0, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.start = fault_call_start, .stop = fault_call_stop, .act = fault_errno_act,
 	},
 	{
 		.name = "fork", .group = FAULT_CALLS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
 		.help = "no new process can be made",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"), ERRNO(EAGAIN), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.calls = "fork+vfork+clone+clone3", .choose = fault_choose_node, .start = fault_call_start,
-		.stop = fault_call_stop, .act = fault_errno_act, .concerns = fault_concerns_fork,
+		.calls = "fork+vfork+clone+clone3",
 	},
 	{
 		.name = "thread", .group = FAULT_CALLS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
 		.help = "no new thread can be made",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"), ERRNO(EAGAIN), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.calls = "clone+clone3", .choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop,
-		.act = fault_errno_act, .concerns = fault_concerns_thread,
+		.calls = "clone+clone3",
 	},
 	{
 		.name = "enomem", .group = FAULT_CALLS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
 		.help = "no more memory is to be had (mmap, mremap, brk)",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"), ERRNO(ENOMEM), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.calls = "%memory", .choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop,
-		.act = fault_errno_act,
+		.calls = "%memory",
 	},
 	{
 		.name = "emfile", .group = FAULT_CALLS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
 		.help = "no more descriptors are to be had",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"), ERRNO(EMFILE), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.calls = "%newfd", .choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop,
-		.act = fault_errno_act,
+		.calls = "%newfd",
 	},
 
 	/* ---- disks ---- */
@@ -339,15 +306,13 @@ const struct fault_kind fault_kinds[] = {
 			    .help = "those to one page of a shared mapping are one operation from one sync or write of the file to "
 				    "the next, or from one call of the node to the next (slow)"}},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_OPERATIONS_LOST, EFFECTS},
-		.choose = fault_choose_power, .start = fault_power_start, .stop = fault_power_stop,
 	},
 	{
 		.name = "fsync-error", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
 		.help = "writing back fails: fsync says so once, and what was dirty is clean from then on (btrfs: is gone)",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.calls = "fsync+fdatasync+msync", .choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop,
-		.act = fault_fsync_error_act,
+		.calls = "fsync+fdatasync+msync",
 	},
 	{
 		.name = "fsync-lie", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
@@ -358,7 +323,6 @@ const struct fault_kind fault_kinds[] = {
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_SYNCS_IGNORED, EFFECTS},
 		.calls = "fsync+fdatasync+sync+syncfs+msync+write+pwrite64+writev+pwritev+pwritev2+sendfile+splice+copy_file_range",
-		.choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop, .act = fault_fsync_lie_act,
 	},
 	{
 		.name = "disk-error", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
@@ -366,7 +330,6 @@ const struct fault_kind fault_kinds[] = {
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "read+pread64+readv+preadv+preadv2+write+pwrite64+writev+pwritev+pwritev2+sendfile+copy_file_range+splice",
-		.choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop, .act = fault_disk_error_act,
 	},
 	{
 		.name = "disk-full", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
@@ -377,7 +340,6 @@ const struct fault_kind fault_kinds[] = {
 		.effects = {EFFECT_CALLS_FAILED, EFFECT_CALLS_SHORTENED, EFFECTS},
 		.calls = "write+pwrite64+writev+pwritev+pwritev2+fallocate+open+openat+creat+mkdir+mkdirat+mknod+mknodat+symlink+"
 			 "symlinkat+sendfile+copy_file_range+splice",
-		.choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop, .act = fault_disk_full_act,
 	},
 	{
 		.name = "disk-readonly", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
@@ -388,7 +350,6 @@ const struct fault_kind fault_kinds[] = {
 			 "mknodat+symlink+symlinkat+link+linkat+unlink+unlinkat+rmdir+rename+renameat+renameat2+sendfile+"
 			 "copy_file_range+splice+chmod+fchmod+fchmodat+chown+fchown+lchown+fchownat+utime+utimes+futimesat+utimensat+"
 			 "setxattr+lsetxattr+fsetxattr+removexattr+lremovexattr+fremovexattr",
-		.choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop, .act = fault_disk_readonly_act,
 	},
 	{
 		.name = "disk-slow", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW,
@@ -398,7 +359,6 @@ const struct fault_kind fault_kinds[] = {
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_DELAYED, EFFECTS},
 		.calls = "fsync+fdatasync+sync+syncfs+msync+read+pread64+readv+preadv+preadv2+sendfile+copy_file_range+splice",
-		.choose = fault_choose_node, .start = fault_call_start, .stop = fault_call_stop, .act = fault_disk_slow_act,
 	},
 	{
 		.name = "bad-write", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
@@ -409,8 +369,7 @@ const struct fault_kind fault_kinds[] = {
 			    .help = "misdirected: so many bytes before where it should go, or behind at the file's beginning"},
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_WRITES_SPOILED, EFFECTS},
-		.calls = "write+pwrite64+writev+pwritev+pwritev2+sendfile+copy_file_range+splice", .choose = fault_choose_node,
-		.start = fault_call_start, .stop = fault_call_stop, .act = fault_bad_write_act,
+		.calls = "write+pwrite64+writev+pwritev+pwritev2+sendfile+copy_file_range+splice",
 	},
 	{
 		.name = "bad-read", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
@@ -422,8 +381,7 @@ const struct fault_kind fault_kinds[] = {
 			    .help = "misdirected: so many bytes before what was asked for, or behind at the file's beginning"},
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_READS_SPOILED, EFFECTS},
-		.calls = "read+pread64+readv+preadv+preadv2+sendfile+copy_file_range+splice", .choose = fault_choose_node,
-		.start = fault_call_start, .stop = fault_call_stop, .act = fault_bad_read_act,
+		.calls = "read+pread64+readv+preadv+preadv2+sendfile+copy_file_range+splice",
 	},
 	{
 		.name = "bit-rot", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_NODES_ONLY | KIND_DISK,
@@ -436,7 +394,6 @@ const struct fault_kind fault_kinds[] = {
 			   {.name = "bytes", .type = FV_BYTES, .min = 1, .max = 1 << 30, .from = 1, .to = 4096, .def = 4096,
 			    .help = "how many (flip: one bit)"}},
 		.effects = {EFFECT_BYTES_SPOILED, EFFECTS},
-		.choose = fault_choose_node, .start = fault_rot_start,
 	},
 
 	/* ---- clocks ---- */
@@ -447,7 +404,6 @@ const struct fault_kind fault_kinds[] = {
 				  .to = 300 * SEC, .help = "forwards, or, with a minus, backwards"},
 			   FOR(0, 0, VCLOCK_NEVER)},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
-		.choose = fault_choose_node, .start = fault_jump_start, .stop = fault_jump_stop,
 	},
 	{
 		.name = "clock-drift", .group = FAULT_CLOCKS, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_NODES_ONLY,
@@ -456,7 +412,6 @@ const struct fault_kind fault_kinds[] = {
 				  .to = 500000, .help = "as in 200ppm, -5%; 100% is twice as fast"},
 			   FOR(1 * SEC, 600 * SEC, 60 * SEC)},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
-		.choose = fault_choose_node, .start = fault_drift_start, .stop = fault_drift_stop,
 	},
 	{
 		.name = "clock-strobe", .group = FAULT_CLOCKS, .level = LEVEL_HEAVY, .flags = KIND_WINDOW | KIND_NODES_ONLY,
@@ -465,21 +420,18 @@ const struct fault_kind fault_kinds[] = {
 			   TIME("period", 1 * US, 3600 * SEC, 1 * MS, 1 * SEC, 10 * MS, "how long each time"),
 			   FOR(10 * MS, 32 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
-		.choose = fault_choose_node, .start = fault_strobe_start, .stop = fault_strobe_stop,
 	},
 	{
 		.name = "suspend", .group = FAULT_CLOCKS, .level = LEVEL_HEAVY, .flags = KIND_WINDOW | KIND_DOWN | KIND_NODES_ONLY,
 		.help = "a node's machine sleeps: nothing runs there or reaches it, and its CLOCK_MONOTONIC stands still",
 		.params = {NODE, TIME("for", 1, 10 * YEAR, 100 * MS, 60 * SEC, 5 * SEC, "how long")},
 		.effects = {EFFECT_TURNS_HELD, EFFECT_TIMERS_MOVED, EFFECT_PACKETS_DROPPED, EFFECTS},
-		.choose = fault_choose_node, .start = fault_suspend_start, .stop = fault_suspend_stop,
 	},
 	{
 		.name = "leap", .group = FAULT_CLOCKS, .level = LEVEL_DEFAULT, .flags = KIND_NODES_ONLY,
 		.help = "a leap second: a node's wall clock repeats a second, or leaves one out, and CLOCK_TAI goes on",
 		.params = {NODE, {.name = "second", .type = FV_WORD, .to = 1, .words = "insert|delete", .help = "insert repeats one"}},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
-		.choose = fault_choose_node, .start = fault_leap_start,
 	},
 };
 

@@ -4,6 +4,8 @@
 #include "abi/syscalls.h"
 
 #include <ctype.h>
+#include <errno.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -63,10 +65,10 @@ static bool has_kind(const struct sysrow *r, enum sysarg_kind want)
 	return false;
 }
 
-/* What is always refused cannot fail otherwise. ("not yet" alone: served, but by no handler that this program has.) */
+/* What is always refused cannot fail otherwise. */
 static bool is_served(const struct sysrow *r)
 {
-	return r && (r->cls != CLS_REFUSE || !strcmp(r->reason, "not yet"));
+	return r && r->cls != CLS_REFUSE;
 }
 
 static int add_call(const char *name, struct callset *out, struct err *e)
@@ -205,4 +207,13 @@ void fault_when_print(const struct fault_when *w, struct buf *out)
 		buf_addf(out, "+%" PRIu64, w->step);
 	else if (w->last == UINT64_MAX)
 		buf_addc(out, '+');
+}
+
+bool fault_path_fits(const char *pattern, const char *path)
+{
+	const char *base = strrchr(path, '/');
+
+	if (!strchr(pattern, '/') && base)
+		path = base + 1;
+	return !fnmatch(pattern, path, 0);
 }

@@ -1,9 +1,8 @@
 #include "config/guestenv.h"
 
+#include "abi/guest_paths.h"
 #include "base/buf.h"
 #include "base/mem.h"
-#include "tracer/guest/guest_files.h"
-#include "run/program_search.h"
 
 #include <errno.h>
 #include <pwd.h>
@@ -50,21 +49,6 @@ static const char *const of_toolchains[] = {
 	"NODE_PATH", "NODE_OPTIONS", "GEM_HOME", "GEM_PATH", "BUNDLE_GEMFILE", "RUBYLIB", "PERL5LIB", "DOTNET_ROOT",
 	"XDG_CACHE_HOME", "XDG_CONFIG_HOME",
 };
-
-void strvec_add(struct strvec *l, const char *s)
-{
-	l->v = xrealloc(l->v, (l->n + 2) * sizeof *l->v);
-	l->v[l->n++] = xstrdup(s);
-	l->v[l->n] = NULL;
-}
-
-void strvec_clear(struct strvec *l)
-{
-	for (size_t i = 0; i < l->n; i++)
-		free(l->v[i]);
-	free(l->v);
-	*l = (struct strvec){0};
-}
 
 const char *env_get(char *const *env, const char *name)
 {
@@ -292,9 +276,4 @@ void guestenv_hint_dropped(struct buf *hints, char *const *guest_env, char *cons
 	}
 	if (first)
 		buf_addf(hints, "; pass a variable with -env %s, or the whole environment with -env-all\n", first);
-}
-
-char *find_program(const char *program, char *const *env)
-{
-	return program_search(NULL, program, env_get(env, "PATH"));
 }

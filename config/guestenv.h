@@ -7,18 +7,11 @@
 #define TRACER_GUESTENV_H
 
 #include "base/err.h"
+#include "base/strvec.h"
 
 #include <stddef.h>
 
 struct buf;
-
-struct strvec {
-	char **v; /* NULL-terminated once it holds anything; owned, as are the strings */
-	size_t n;
-};
-
-void strvec_add(struct strvec *l, const char *s);
-void strvec_clear(struct strvec *l);
 
 /* Notes -env K or K=V: 0, or -1 with *e. The last one for a name counts. */
 int guestenv_add(struct strvec *env, const char *arg, struct err *e);
@@ -30,10 +23,5 @@ struct strvec guestenv_make(const struct strvec *added, char *const *outside);
 void guestenv_hint_dropped(struct buf *hints, char *const *guest_env, char *const *outside);
 /* The value of `name` in a NULL-terminated K=V list, or NULL. */
 const char *env_get(char *const *env, const char *name);
-/*
- * Where `program` is found as execvp(3) would: itself when it has a slash, else along PATH of `env`. A heap string, or NULL
- * with errno ENOENT or EACCES.
- */
-char *find_program(const char *program, char *const *env);
 
 #endif

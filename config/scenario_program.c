@@ -4,7 +4,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "config/fault_kind.h"
-#include "tracer/net/hosts.h"
+#include "config/host_ips.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -1,8 +1,9 @@
 #include "config/sites.h"
 
+#include "base/buf.h"
 #include "base/mem.h"
-#include "run/result.h"
-#include "run/run.h"
+#include "config/json_text.h"
+#include "config/paths.h"
 
 #include <errno.h>
 #include <fcntl.h>

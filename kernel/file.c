@@ -84,3 +84,17 @@ int64_t file_seek(struct kern *k, struct file *f, int64_t off, int whence)
 		return -EINVAL;
 	return f->pos = off;
 }
+
+bool file_readable(const struct file *f)
+{
+	unsigned mode = f->flags & O_ACCMODE;
+
+	return !(f->flags & O_PATH) && (mode == O_RDONLY || mode == O_RDWR);
+}
+
+bool file_writable(const struct file *f)
+{
+	unsigned mode = f->flags & O_ACCMODE;
+
+	return !(f->flags & O_PATH) && (mode == O_WRONLY || mode == O_RDWR);
+}

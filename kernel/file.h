@@ -49,6 +49,7 @@ struct file_ops {
 	int64_t (*timeout)(struct kern *k, struct file *f, bool write);
 	/* The object's own lines of /proc/PID/fdinfo; NULL: none. */
 	void (*fdinfo)(struct kern *k, struct file *f, struct buf *out);
+	unsigned dev_major, dev_minor; /* of a device that the tracer implements; 0: none */
 	bool messages; /* each write is one message: never to be split. -EPIPE comes without a signal */
 	bool unmoved;  /* lseek succeeds and does nothing: noop_llseek() in fs/read_write.c */
 	bool async;    /* O_ASYNC works: it has a fasync operation in the kernel */
@@ -112,5 +113,9 @@ void fdtab_set(struct kern *k, struct fdtab *t, struct proc *p, unsigned fd, str
 struct file *fdtab_get(const struct fdtab *t, int fd);
 int fdtab_close(struct kern *k, struct fdtab *t, struct proc *p, int fd); /* 0 or -EBADF */
 void fdtab_close_on_exec(struct kern *k, struct fdtab *t, struct proc *p);
+
+/* Opened so that it can be read or written; not O_PATH. */
+bool file_readable(const struct file *f);
+bool file_writable(const struct file *f);
 
 #endif

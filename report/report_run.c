@@ -2,10 +2,11 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
+#include "base/text.h"
+#include "report/report_links.h"
 #include "run/catalog.h"
 #include "report/report_output.h"
 #include "report/report_disk.h"
-#include "tracer/net/link_stats.h"
 #include "sweep/reproduce.h"
 #include "run/result.h"
 

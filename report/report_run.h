@@ -9,7 +9,7 @@
 #include "report/groups.h"
 #include "report/report_ci.h"
 #include "report/report_page.h"
-#include "cli/run_options.h"
+#include "sweep/settings.h"
 #include "sweep/sweep.h"
 
 #include <stdbool.h>

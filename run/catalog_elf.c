@@ -1,46 +1,14 @@
 #include "run/catalog.h"
 
 #include "base/mem.h"
+#include "binary/elf_file.h"
 #include "sdk/c/simrun_wire.h"
 
-#include <elf.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-struct image {
-	const unsigned char *p;
-	size_t n;
-};
-
-/* n bytes at offset `at`; NULL when the file is shorter. */
-static const void *piece(const struct image *m, uint64_t at, uint64_t n)
-{
-	return at <= m->n && n <= m->n - at ? m->p + at : NULL;
-}
-
-static const Elf64_Shdr *find_section(const struct image *m)
-{
-	const Elf64_Ehdr *eh = piece(m, 0, sizeof *eh);
-	const Elf64_Shdr *sh, *names;
-
-	if (!eh || memcmp(eh->e_ident, ELFMAG, SELFMAG) || eh->e_ident[EI_CLASS] != ELFCLASS64 || eh->e_shentsize != sizeof *sh ||
-	    (uintptr_t)(m->p + eh->e_shoff) % _Alignof(Elf64_Shdr))
-		return NULL;
-	sh = piece(m, eh->e_shoff, (uint64_t)eh->e_shnum * sizeof *sh);
-	if (!sh || eh->e_shstrndx >= eh->e_shnum)
-		return NULL;
-	names = &sh[eh->e_shstrndx];
-	for (unsigned i = 0; i < eh->e_shnum; i++) {
-		const char *name = piece(m, names->sh_offset + sh[i].sh_name, sizeof SIMRUN_SECTION);
-		if (name && !memcmp(name, SIMRUN_SECTION, sizeof SIMRUN_SECTION) && sh[i].sh_type == SHT_PROGBITS)
-			return &sh[i];
-	}
-	return NULL;
-}
 
 /* The value of one character or escape of a C literal. */
 static int unescape(const char **s)
@@ -128,21 +96,17 @@ static void read_entries(struct properties *ps, const char *at, const char *end)
 void catalog_elf(struct properties *ps, const char *path)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	const Elf64_Shdr *sh;
-	struct image m;
+	struct elf_file file;
 	struct stat st;
 
 	if (fd < 0)
 		return;
-	if (!fstat(fd, &st) && S_ISREG(st.st_mode) && st.st_size > 0) {
-		m.n = (size_t)st.st_size;
-		m.p = mmap(NULL, m.n, PROT_READ, MAP_PRIVATE, fd, 0);
-		if (m.p != MAP_FAILED) {
-			sh = find_section(&m);
-			if (sh && piece(&m, sh->sh_offset, sh->sh_size))
-				read_entries(ps, (const char *)m.p + sh->sh_offset, (const char *)m.p + sh->sh_offset + sh->sh_size);
-			munmap((void *)(uintptr_t)m.p, m.n);
-		}
+	if (!fstat(fd, &st) && S_ISREG(st.st_mode) && elf_file_open_fd(&file, fd)) {
+		size_t size;
+		const char *entries = elf_file_section(&file, SIMRUN_SECTION, &size);
+		if (entries)
+			read_entries(ps, entries, entries + size);
+		elf_file_close(&file);
 	}
 	close(fd);
 }
@@ -151,7 +115,7 @@ static bool is_elf(const char *path)
 {
 	char magic[4] = "";
 	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	bool yes = fd >= 0 && read(fd, magic, sizeof magic) == sizeof magic && !memcmp(magic, "\177ELF", 4);
+	bool yes = fd >= 0 && read(fd, magic, sizeof magic) == sizeof magic && elf_file_has_magic(magic, sizeof magic);
 
 	if (fd >= 0)
 		close(fd);

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "config/guestenv.h"
+#include "run/program_search.h"
 #include "run/run.h"
 
 #include <dirent.h>

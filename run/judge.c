@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "checker/check.h"
+#include "checker/report/report.h"
 #include "checker/model/user.h"
 #include "config/scenario.h"
 

@@ -1,54 +1,28 @@
 #include "run/program_search.h"
 
 #include "base/mem.h"
+#include "config/guestenv.h"
 #include "run/exit_codes.h"
-#include "tracer/vfs/resolve.h"
-#include "tracer/core/sim.h"
-#include "tracer/vfs/vfs.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
-struct candidate {
-	int error; /* of the lookup; 0 if the file exists */
-	bool regular, executable;
-};
-
-static struct candidate inspect_for_guest(struct call *c, const char *file)
-{
-	struct candidate f = {0};
-	struct vpath v;
-
-	if (strlen(file) >= PATH_MAX)
-		return (struct candidate){.error = ENAMETOOLONG};
-	vfs_enter_ids(c);
-	f.error = -resolve_path(c, AT_FDCWD, file, 0, &v);
-	if (!f.error) {
-		f.regular = v.kind == VPATH_REAL && S_ISREG(v.st.st_mode) && !vfs_devnode(c->sim->vfs, &v.st);
-		f.executable = f.regular && !syscall(SYS_faccessat2, v.fd, "", X_OK, AT_EMPTY_PATH | AT_EACCESS);
-		vpath_release(&v);
-	}
-	vfs_leave_ids(c);
-	return f;
-}
-
-static struct candidate inspect(struct call *guest, const char *file)
+static struct candidate inspect(const struct guest_view *guest, const char *file)
 {
 	struct stat st;
 
 	if (guest)
-		return inspect_for_guest(guest, file);
+		return guest->inspect(guest->call, file);
 	if (stat(file, &st) < 0)
 		return (struct candidate){.error = errno};
 	return (struct candidate){.regular = S_ISREG(st.st_mode),
 				  .executable = S_ISREG(st.st_mode) && !access(file, X_OK)};
 }
 
-char *program_search(struct call *guest, const char *program, const char *path)
+char *program_search(const struct guest_view *guest, const char *program, const char *path)
 {
 	int failure = ENOENT;
 
@@ -75,7 +49,7 @@ char *program_search(struct call *guest, const char *program, const char *path)
 	return NULL;
 }
 
-int program_check(struct call *guest, const char *program, const char *path, FILE *err)
+int program_check(const struct guest_view *guest, const char *program, const char *path, FILE *err)
 {
 	char *found = program_search(guest, program, path);
 	const bool missing = !found && errno == ENOENT;
@@ -100,4 +74,9 @@ int program_check(struct call *guest, const char *program, const char *path, FIL
 	}
 	fprintf(err, "simrun: %s: %s%s\n", program, reason, hint);
 	return missing ? STATUS_NOT_FOUND : STATUS_NOT_EXECUTABLE;
+}
+
+char *find_program(const char *program, char *const *env)
+{
+	return program_search(NULL, program, env_get(env, "PATH"));
 }

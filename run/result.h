@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "config/json_text.h"
 #include "run/exit_codes.h"
 #include "run/run.h"
 
@@ -31,9 +32,5 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 json_t *json_lines(const struct buf *text);
 /* Seeds beyond what a JSON reader's integers hold are written as text. */
 json_t *json_seed(uint64_t seed);
-/* Bytes as text; what is no UTF-8 becomes U+FFFD, because JSON has no other way. */
-json_t *json_bytes(const char *s, size_t n);
-/* 16 hexadecimal digits. */
-json_t *json_hash(uint64_t h);
 
 #endif

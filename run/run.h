@@ -5,11 +5,12 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/map.h"
+#include "config/paths.h"
+#include "config/preempt_level.h"
 #include "fsfaults/disk.h"
 #include "config/limits.h"
 #include "run/oplog.h"
 #include "run/echo.h"
-#include "tracer/preempt/preempt.h"
 #include "config/sites.h"
 #include "vclock/sched.h"
 
@@ -17,16 +18,19 @@
 #include <stdint.h>
 #include <time.h>
 
-/* Where the command keeps run folders, in the launch directory. No guest sees it. */
-#define RUNDIR_PARENT ".simrun"
-
 struct scenario;
 struct fault_config;
+struct tool_commands;
 
 enum trace_level { TRACE_OFF, TRACE_EVENTS, TRACE_CALLS, TRACE_BYTES };
 
 /* Which unnamed process trees become nodes when one of their processes listens. */
 enum auto_nodes { AUTO_NODES_LISTENERS, AUTO_NODES_RESTARTABLE };
+
+const char *trace_level_name(enum trace_level l);
+bool trace_level_parse(const char *name, enum trace_level *out);
+const char *auto_nodes_name(enum auto_nodes rule);
+bool auto_nodes_parse(const char *name, enum auto_nodes *out);
 
 struct run_config {
 	char **argv;             /* program and arguments, NULL-terminated */
@@ -126,7 +130,7 @@ struct run_result {
 
 /* Runs the simulation in this process, which afterwards is fit for nothing but reporting (it has entered the run's
  * namespaces). 0, or -1 when simrun could not do its job (exit 125). */
-int run_seed(const struct run_config *cfg, struct run_result *res, struct err *e);
+int run_seed(const struct run_config *cfg, const struct tool_commands *tool, struct run_result *res, struct err *e);
 void run_result_clear(struct run_result *res);
 
 #endif

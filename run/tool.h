@@ -4,11 +4,12 @@
  * A subcommand is a step function. It writes its output to two streams and names one action for its process. After
  * the action it is called again with the result, until it asks to exit. Two executors perform the actions:
  *
- *   tool_native.c   in the simrun process itself
- *   tool_guest.c    in the supervisor, for a guest that runs the built-in tool (tool_image.h) in place of simrun
+ *   cli/tool_native.c         in the simrun process itself
+ *   tracer/tool/tool_guest.c  in the supervisor, for a guest that runs the built-in tool (tool_image.h) in place of
+ * simrun
  */
-#ifndef TRACER_TOOL_TOOL_H
-#define TRACER_TOOL_TOOL_H
+#ifndef RUN_TOOL_H
+#define RUN_TOOL_H
 
 #include "base/buf.h"
 #include "base/err.h"
@@ -18,7 +19,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-struct call;
+struct guest_view;
 
 enum tool_action {
 	TOOL_BEGIN, /* no action yet */
@@ -37,7 +38,7 @@ struct tool_state {
 
 struct tool {
 	/* Set by the executor. */
-	struct call *guest; /* the syscall that the supervisor is handling; NULL in the simrun process */
+	const struct guest_view *guest; /* of the syscall that the supervisor is handling; NULL in the simrun process */
 	bool simulated;
 	char *const *env;
 	FILE *out, *err;
@@ -56,16 +57,11 @@ struct tool {
 	struct buf message; /* under construction */
 };
 
-/* Whether `name` is one of these subcommands. NULL is allowed. */
-bool tool_has_command(const char *name);
-/* Runs one step. argv[0] names the subcommand. */
-void tool_step(struct tool *t, int argc, char **argv);
-/* Frees what the step has set. */
-void tool_clear(struct tool *t);
-
-/* The step functions return 0, or -1 with *e for a bad command line. */
-int start_step(struct tool *t, int argc, char **argv, struct err *e);
-int sdk_step(struct tool *t, int argc, char **argv, struct err *e);
-bool sdk_has_command(const char *name);
+/* The supervisor's access to the subcommands: the functions of cli/tool_commands.h. */
+struct tool_commands {
+	bool (*has_command)(const char *name);
+	void (*step)(struct tool *t, int argc, char **argv);
+	void (*clear)(struct tool *t);
+};
 
 #endif

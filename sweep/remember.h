@@ -6,8 +6,8 @@
 #define TRACER_REMEMBER_H
 
 #include "base/err.h"
-#include "cli/run_options.h"
 #include "sweep/seeds.h"
+#include "sweep/settings.h"
 
 #include <stdbool.h>
 #include <stdint.h>

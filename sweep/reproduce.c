@@ -1,5 +1,6 @@
 #include "sweep/reproduce.h"
 
+#include "base/text.h"
 #include "run/epoch.h"
 
 #include <errno.h>

@@ -3,7 +3,7 @@
 #define TRACER_REPRODUCE_H
 
 #include "base/buf.h"
-#include "cli/run_options.h"
+#include "sweep/settings.h"
 #include "sweep/sweep.h"
 
 /* What is the same for every seed: "-faults crash ./cluster.sh". */

@@ -11,7 +11,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "run/run.h"
-#include "cli/run_options.h"
+#include "sweep/settings.h"
 
 #include <jansson.h>
 #include <stdbool.h>

@@ -2,6 +2,7 @@
 #include "sweep/rundir.h"
 
 #include "base/mem.h"
+#include "base/text.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -1,7 +1,7 @@
 #include "sweep/seeds.h"
 
 #include "base/mem.h"
-#include "cli/options.h"
+#include "base/text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,6 @@
 #include "base/mem.h"
 #include "binary/demangle.h"
 #include "sweep/divergence.h"
-#include "tracer/doctor/doctor.h"
 #include "binary/lines.h"
 #include "binary/memo.h"
 #include "run/result.h"
@@ -257,8 +256,8 @@ static int next_phase(struct state *st, struct job *j, struct err *e)
 		snprintf(res->message, sizeof res->message, "the supervisor did not stop at the limit of %lld s of real time",
 			 (long long)j->cfg.timeout_s);
 	}
-	if (res->cls == CLASS_HARNESS)
-		doctor_explain(res->message, sizeof res->message);
+	if (res->cls == CLASS_HARNESS && st->s->explain)
+		st->s->explain(res->message, sizeof res->message);
 	if (res->again)
 		return start_again(st, j, e);
 	if (res->later_epoch_s)
@@ -424,7 +423,7 @@ static int sweep_begin(struct state *st, struct err *e)
 	sigaddset(&mask, SIGTERM);
 	sigaddset(&mask, SIGHUP);
 	sigprocmask(SIG_BLOCK, &mask, &st->old_mask);
-	if (doctor_preflight(e) < 0)
+	if (st->s->preflight && st->s->preflight(e) < 0)
 		return -1;
 	st->signals = signalfd(-1, &mask, SFD_CLOEXEC | SFD_NONBLOCK);
 	if (st->signals < 0)
@@ -456,8 +455,8 @@ int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e)
 	rc = sweep_begin(&st, e);
 	if (!rc)
 		rc = sweep_loop(&st, e);
-	if (rc < 0)
-		doctor_explain(e->msg, sizeof e->msg);
+	if (rc < 0 && s->explain)
+		s->explain(e->msg, sizeof e->msg);
 	for (unsigned i = 0; i < s->jobs; i++)
 		if (st.jobs[i].busy)
 			drop_seed(&st, &st.jobs[i]);

@@ -41,6 +41,10 @@ struct sweep_stats {
 
 struct sweep {
 	run_fn *run;
+	/* Checks the host before the first run: 0, or -1 with *e. NULL: no check. */
+	int (*preflight)(struct err *e);
+	/* Appends the likely cause to the message of a run that could not be made; may be NULL. */
+	void (*explain)(char *message, size_t size);
 	struct run_config cfg; /* for every run */
 	struct seeds *seeds;
 	unsigned jobs;

@@ -20,14 +20,21 @@ BEGIN {
 
 $1 == "error" { print substr($0, 7) }
 
+$1 == "layer" && $3 == "private" {
+	owners[$2] = "," $4 ","
+	next
+}
+
 $1 == "layer" {
 	if (NF != 4 || ($3 != "posix" && $3 != "linux"))
 		print "tools/layers.txt: malformed row: " $2
 	n = split($2, own, ",")
 	m = $4 == "-" ? 0 : split($4, uses, ",")
-	for (j = 1; j <= m; j++)
+	for (j = 1; j <= m; j++) {
+		alone[j] = sub(/^=/, "", uses[j])
 		if (!(uses[j] in headers))
 			print "tools/layers.txt: " $2 " uses " uses[j] ", which has no earlier row"
+	}
 	for (i = 1; i <= n; i++) {
 		if (own[i] in headers)
 			print "tools/layers.txt: " own[i] " has two rows"
@@ -35,7 +42,7 @@ $1 == "layer" {
 			may[own[i], own[j]] = 1
 		for (j = 1; j <= m; j++)
 			for (f in headers)
-				if ((uses[j], f) in may)
+				if (alone[j] ? f == uses[j] : ((uses[j], f) in may))
 					may[own[i], f] = 1
 		headers[own[i]] = $3
 	}
@@ -56,6 +63,8 @@ $1 == "include" {
 	} else if ($4 in exists) {
 		if (against_order(from, folder($4)))
 			print $2 ": includes " $4 " against the order"
+		else if (($4 in owners) && !index(owners[$4], "," from ","))
+			print $2 ": includes " $4 ", which is private"
 	} else if ($4 ~ /\// || !((from "/" $4) in exists)) {
 		print $2 ": includes " $4 ", which is not the path of a source file"
 	}
@@ -85,6 +94,9 @@ END {
 	for (f in headers)
 		if (!(f in has_source))
 			print f ": tools/layers.txt names the folder, but it has no source files"
+	for (f in owners)
+		if (!(f in exists))
+			print f ": tools/layers.txt names the header, but it does not exist"
 	for (pair in referred) {
 		split(pair, part, SUBSEP)
 		if ((part[2] in home) && against_order(folder(part[1]), folder(home[part[2]])))

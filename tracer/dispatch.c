@@ -2,15 +2,23 @@
  * The life of one call: clock, handler, waiting and interruption, hash, trace, reply. What holds for every call is here
  * and nowhere else.
  */
+#include "tracer/dispatch.h"
+
 #include "tracer/core/call.h"
 #include "base/mem.h"
-#include "kernel/posix_timer.h"
+#include "tracer/core/host_signals.h"
+#include "tracer/core/trace.h"
+#include "tracer/core/vtime.h"
 #include "tracer/fault/fault.h"
+#include "tracer/limits/enforce.h"
+#include "tracer/preempt/life.h"
+#include "tracer/process/exit.h"
+#include "tracer/process/task_life.h"
 #include "tracer/sys/mem/mem.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/preempt/preempt.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/core/waiting.h"
 
@@ -19,83 +27,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/syscall.h>
-
-/* What enters the hash for one completed call, without padding. */
-struct call_record {
-	int64_t time_ns;
-	uint32_t node, pid, tid, nr;
-	uint64_t arg[6];
-	int64_t result;
-	uint64_t clock_reads;
-};
 
 enum { X32_BIT = 0x40000000 }; /* arch/x86/include/uapi/asm/unistd.h */
-enum { CLOCK_CALLS_SHIFT = 10, CLOCK_CALL_MAX_NS = 1000000, CLOCK_TRAP_MAX_NS = 20000 };
-
-void clock_row_check(const struct sim *s, struct task *t)
-{
-	if (t->clock_row_of != s->other_calls)
-		t->clock_calls_ns = t->clock_row_ns = t->clock_row_reads = t->clock_step_ns = 0;
-	t->clock_row_of = s->other_calls;
-}
-
-/* As of reads of the clock page (vdso.h), but these cost real time: the clock goes e times as far with as many calls again. */
-static int64_t row_cost(const struct sim *s, struct task *t, int64_t least, int64_t most)
-{
-	int64_t cost;
-
-	clock_row_check(s, t);
-	cost = MAX(least, MIN(t->clock_calls_ns >> CLOCK_CALLS_SHIFT, most));
-	t->clock_calls_ns += cost;
-	return cost;
-}
-
-static int64_t clock_cost(struct sim *s, struct task *t, int64_t most)
-{
-	/* A call and a read: who waits for more than a microsecond (vdso.h) has waited long enough then, too. */
-	const int64_t cost = row_cost(s, t, s->cfg->call_cost_ns + s->cfg->clock_read_cost_ns, most);
-
-	s->clock_only_ns += cost;
-	t->polled_ns += cost;
-	return cost;
-}
-
-static void charge(struct sim *s, struct task *t, int64_t ns)
-{
-	vclock_advance(&s->kern.clock, ns);
-	t->thread->cpu_ns += ns;
-	t->thread->proc->cpu_ns += ns;
-	ptimer_cpu_charged(&s->kern, t->thread);
-}
-
-/* Reads of the clock page since the thread was resumed moved its clock on; now it is the run's clock again. */
-static uint64_t absorb_reads(struct sim *s, struct task *t)
-{
-	struct clock_page *p = s->page;
-	uint64_t reads = (uint64_t)sim_clock_reads(s);
-
-	count_save(s, t);
-	if (reads) {
-		t->counted.read_clock = true;
-		s->clock_only_ns += p->boot_ns - s->kern.clock.now_ns;
-		t->polled_ns += p->boot_ns - s->kern.clock.now_ns;
-		charge(s, t, p->boot_ns - s->kern.clock.now_ns);
-		t->clock_step_ns = p->step_ns;
-		t->clock_row_ns = p->row_ns;
-		t->clock_row_reads = p->reads;
-		s->reads_before = p->reads;
-		if (p->wall_reads && t->thread->proc->node && t->thread->proc->node->wall_reads)
-			*t->thread->proc->node->wall_reads += (uint64_t)p->wall_reads;
-	}
-	return reads;
-}
-
-/* The vDSO asks the supervisor when it would come to the end of the thread's turn, or to a timer. */
-static bool may_not_read_on(const struct sim *s)
-{
-	return clock_page_next(s->page) > s->page->limit_ns;
-}
 
 static void hash_call(struct sim *s, struct call *c, int64_t result)
 {
@@ -162,7 +95,7 @@ static struct verdict refused(struct sim *s, struct call *c)
 		s->unlisted_call = true;
 		return call_refuse(c, ENOSYS, "system call %ld, which has no row in the table: the verdict is unknown", c->nr);
 	}
-	if (!strncmp(c->row->reason, "quiet", 5))
+	if (c->row->flags & SYSF_QUIET)
 		return FAIL(c->row->refuse_errno);
 	return call_refuse(c, c->row->refuse_errno, "%s: %s", c->row->name, c->row->reason);
 }
@@ -170,33 +103,6 @@ static struct verdict refused(struct sim *s, struct call *c)
 static bool opens_to_change(uint64_t flags)
 {
 	return flags & (O_ACCMODE | O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY));
-}
-
-/* What reads and writes by descriptor, looks up a name or asks for attributes. */
-static bool reads_or_writes(long nr)
-{
-	switch (nr) {
-	case SYS_read:
-	case SYS_write:
-	case SYS_pread64:
-	case SYS_pwrite64:
-	case SYS_readv:
-	case SYS_writev:
-	case SYS_lseek:
-	case SYS_stat:
-	case SYS_lstat:
-	case SYS_fstat:
-	case SYS_newfstatat:
-	case SYS_statx:
-	case SYS_access:
-	case SYS_faccessat:
-	case SYS_faccessat2:
-	case SYS_readlink:
-	case SYS_readlinkat:
-		return true;
-	default:
-		return false;
-	}
 }
 
 /*
@@ -207,69 +113,25 @@ static bool reads_or_writes(long nr)
  */
 static bool disturbed_by_signals(const struct call *c)
 {
-	switch (c->row->nr) {
-	case SYS_open:
-		return opens_to_change(c->arg[1]);
-	case SYS_openat:
-		return opens_to_change(c->arg[2]);
-	case SYS_bind: /* makes the name of a unix socket */
-		return true;
-	default:
-		return c->row->cls == CLS_PROXY && !reads_or_writes(c->row->nr);
-	}
+	const unsigned flags = c->row->flags;
+
+	if (flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2))
+		return opens_to_change(c->arg[flags & SYSF_OPEN_ARG1 ? 1 : 2]);
+	return (flags & SYSF_DISTURBED) || (c->row->cls == CLS_PROXY && !(flags & SYSF_UNDISTURBED));
 }
 
-static bool only_looks(long nr)
-{
-	return nr == SYS_chdir || nr == SYS_fchdir || nr == SYS_getcwd || nr == SYS_getdents || nr == SYS_getdents64 || nr == SYS_statfs ||
-	       nr == SYS_fstatfs;
-}
-
-/* Calls known not to change the data of any file, but for the file they write to, which says so itself: see readcache.h. */
-static bool leaves_files_alone(long nr)
-{
-	switch (nr) {
-	case SYS_poll:
-	case SYS_ppoll:
-	case SYS_select:
-	case SYS_pselect6:
-	case SYS_epoll_wait:
-	case SYS_epoll_pwait:
-	case SYS_epoll_ctl:
-	case SYS_futex:
-	case SYS_clock_gettime:
-	case SYS_gettimeofday:
-	case SYS_time:
-	case SYS_nanosleep:
-	case SYS_clock_nanosleep:
-	case SYS_sched_yield:
-	case SYS_getpid:
-	case SYS_gettid:
-	case SYS_getppid:
-	case SYS_rt_sigprocmask:
-	case SYS_rt_sigaction:
-	case SYS_sendto:
-	case SYS_recvfrom:
-	case SYS_sendmsg:
-	case SYS_recvmsg:
-		return true;
-	default:
-		return reads_or_writes(nr);
-	}
-}
-
-static struct verdict handle(struct call *c)
+static struct verdict handle(struct call *c, sys_handler *handler)
 {
 	struct verdict v;
 
-	if (!leaves_files_alone(c->nr))
+	if (!(c->row->flags & SYSF_KEEPS_FILES))
 		c->sim->files_changed++;
 	if (!disturbed_by_signals(c))
-		return c->row->handler(c);
-	if (!only_looks(c->nr))
+		return handler(c);
+	if (!(c->row->flags & SYSF_ONLY_LOOKS))
 		sim_await_file_clock(c->sim); /* the others change files */
 	sim_hold_signals(true);
-	v = c->row->handler(c);
+	v = handler(c);
 	sim_hold_signals(false);
 	return v;
 }
@@ -277,6 +139,7 @@ static struct verdict handle(struct call *c)
 static void run_handler(struct sim *s, struct task *t)
 {
 	struct call *c = &t->call;
+	sys_handler *handler = c->row ? sys_handler_of(c->row) : NULL;
 	struct verdict v;
 
 	s->current = t;
@@ -284,8 +147,8 @@ static void run_handler(struct sim *s, struct task *t)
 	if (t->fds || t->fs)
 		task_swap_tables(t);
 	errno = 0;
-	if (c->row && c->row->handler)
-		v = handle(c);
+	if (handler)
+		v = handle(c, handler);
 	else
 		v = c->row && c->row->cls == CLS_NATIVE ? mem_native(c) : refused(s, c);
 	if (v.value == -ENOSPC)
@@ -360,18 +223,11 @@ void dispatch_call(struct sim *s, struct task *t)
 	c->clock_reads = absorb_reads(s, t);
 	c->turn_over = c->row && (c->row->flags & SYSF_CLOCK) && may_not_read_on(s);
 	t->in_call = true;
-	t->spins = 0;
 	if (t->park == PARK_NOTIFY && proc_host(c->proc)->writer_installed)
 		mem_drop_writer(t);
-	count_reset(s, t);
+	preempt_call_begins(s, t);
 	t->thread->timed_out = false;
-	if (c->row && (c->row->flags & SYSF_CLOCK)) {
-		charge(s, t, clock_cost(s, t, CLOCK_CALL_MAX_NS));
-	} else {
-		s->other_calls++;
-		s->clock_only_ns = t->polled_ns = 0;
-		charge(s, t, s->cfg->call_cost_ns);
-	}
+	charge_call(s, t, c->row && (c->row->flags & SYSF_CLOCK));
 	if (s->bytes.len)
 		buf_reset(&s->bytes);
 	if (c->proc->doomed)
@@ -386,101 +242,4 @@ void dispatch_retry(struct sim *s, struct task *t)
 	if (!t->call.tries)
 		t->thread->timed_out = false; /* a fault had put it aside */
 	run_handler(s, t);
-}
-
-/* What is no call enters the hash like one, under a number that none has. */
-static void hash_event(struct sim *s, struct task *t, uint32_t nr, uint64_t reads)
-{
-	struct call_record r = {.node = sim_node_of(s, t->thread->proc)->index,
-				.pid = (uint32_t)t->thread->proc->pid,
-				.tid = (uint32_t)t->thread->tid,
-				.nr = nr,
-				.clock_reads = reads,
-				.time_ns = s->kern.clock.now_ns};
-
-	runhash_bytes(&s->hash, &r, sizeof r);
-}
-
-void dispatch_clock_insn(struct sim *s, struct task *t)
-{
-	uint64_t reads = absorb_reads(s, t);
-	const bool turn_over = may_not_read_on(s);
-
-	charge(s, t, clock_cost(s, t, CLOCK_TRAP_MAX_NS));
-	hash_event(s, t, UINT32_MAX, reads);
-	t->reply = TRACED(0);
-	if (turn_over)
-		thread_yield(&s->kern, t->thread);
-	else
-		thread_wake(&s->kern, t->thread);
-}
-
-/* The thread stands between two instructions, and others go. */
-static void give_way(struct sim *s, struct task *t, int64_t wait_ns, const char *why)
-{
-	t->reply = TRACED(0);
-	t->thread->wait_what = why;
-	thread_wait_until(&s->kern, t->thread, vclock_add(s->kern.clock.now_ns, wait_ns));
-	thread_block(&s->kern, t->thread);
-}
-
-/* The same, as if it had gone round in its loop meanwhile. */
-static void go_round(struct sim *s, struct task *t, int64_t wait_ns, const char *why)
-{
-	t->thread->cpu_ns += wait_ns;
-	t->thread->proc->cpu_ns += wait_ns;
-	give_way(s, t, wait_ns, why);
-	ptimer_cpu_charged(&s->kern, t->thread);
-}
-
-/*
- * It has paused for so long. Who does that again and again, and nothing else, waits ever longer, as one who polls the clock: a wait of
- * any length ends after few traps.
- */
-void dispatch_pause(struct sim *s, struct task *t, int64_t ns)
-{
-	const uint64_t reads = absorb_reads(s, t);
-
-	ns = row_cost(s, t, ns, CLOCK_TRAP_MAX_NS);
-	hash_event(s, t, UINT32_MAX - 4, reads);
-	go_round(s, t, ns, "a moment to be over (it pauses)");
-}
-
-/*
- * A pure spin: time passes for the thread as if it had gone round for a while, longer each time, so that a wait of any
- * length ends after few looks and at most twice too late.
- */
-void dispatch_spin(struct sim *s, struct task *t)
-{
-	int64_t wait_ns = s->cfg->call_cost_ns << MIN(t->spins, 40u);
-
-	hash_event(s, t, UINT32_MAX - 1, absorb_reads(s, t));
-	count_reset(s, t);
-	preempt_spun(s);
-	if (t->spins)
-		s->moved = s->moved_before;
-	t->looked = s->turn;
-	t->spins++;
-	t->spinning = true;
-	s->nspinning++;
-	go_round(s, t, wait_ns, "memory to change (it spins)");
-	switch_note(s, t, true, "spins");
-}
-
-/* Whether it waits or computes is not known: time passes for it, but never so much at once that timeouts would fire. */
-void dispatch_turn(struct sim *s, struct task *t)
-{
-	enum { TURN_NS_MAX = 10000000 };
-	int64_t wait_ns = count_alone(s) ? count_turn_ns(t) : MIN(s->cfg->call_cost_ns << MIN(t->counted.turns, 30u), (int64_t)TURN_NS_MAX);
-
-	hash_event(s, t, UINT32_MAX - 3, absorb_reads(s, t));
-	go_round(s, t, wait_ns, "its turn (it passed a counting site often)");
-	switch_note(s, t, false, "gives way, time %u without a call,", t->counted.turns);
-}
-
-void dispatch_preempt(struct sim *s, struct task *t, const char *far)
-{
-	hash_event(s, t, UINT32_MAX - 2, absorb_reads(s, t));
-	give_way(s, t, preempt_hold_ns(s), "its turn (preempted between calls)");
-	switch_note(s, t, false, "is preempted between calls, after %s,", far);
 }

@@ -1,21 +1,38 @@
 /*
  * The loop of one run: fire timers, pick a thread, let it run to its next event, serve that, again.
  */
+#include "tracer/loop.h"
+
 #include "kernel/posix_timer.h"
 #include "kernel/wall.h"
 #include "netsim/net.h"
+#include "tracer/core/forced_signal.h"
+#include "tracer/core/host_signals.h"
+#include "tracer/core/trace.h"
+#include "tracer/core/vtime.h"
+#include "tracer/debug/report.h"
+#include "tracer/dispatch.h"
 #include "tracer/fault/fault.h"
 #include "tracer/core/filter.h"
 #include "tracer/core/notify.h"
+#include "tracer/limits/enforce.h"
+#include "tracer/preempt/count.h"
+#include "tracer/preempt/points.h"
 #include "tracer/preempt/preempt.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/preempt/probes.h"
+#include "tracer/preempt/yield.h"
+#include "tracer/process/deliver.h"
+#include "tracer/process/exit.h"
+#include "tracer/process/trap.h"
 #include "tracer/sys/proc/sys_time.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/core/waiting.h"
 #include "tracer/preempt/watchdog.h"
 
 #include "base/mem.h"
+#include "tracer/vfs/epoch_follow.h"
 
 #include <errno.h>
 #include <linux/audit.h>
@@ -27,58 +44,6 @@
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-/* Set by signal handlers, so that no notification is waited for while there is something else to do. */
-static volatile int attention;
-static volatile sig_atomic_t ticks, told_to_stop;
-
-enum { TICK_MS = 10 };
-
-static void on_signal(int sig, siginfo_t *info, void *uc)
-{
-	(void)info;
-	if (sig == SIGALRM)
-		ticks++;
-	else if (sig != SIGCHLD)
-		told_to_stop = 1;
-	attention = 1;
-	notify_fixup(uc);
-}
-
-int sim_ticks(void)
-{
-	return ticks;
-}
-
-static const int sigs[] = {SIGCHLD, SIGALRM, SIGINT, SIGTERM, SIGHUP};
-
-void sim_hold_signals(bool hold)
-{
-	sigset_t set;
-
-	sigemptyset(&set);
-	for (size_t i = 0; i < ARRAY_LEN(sigs); i++)
-		sigaddset(&set, sigs[i]);
-	sigprocmask(hold ? SIG_BLOCK : SIG_UNBLOCK, &set, NULL);
-}
-
-/* While every stop is waited for, a SIGCHLD for it would only cost time (do_notify_parent_cldstop() in kernel/signal.c). */
-static void signal_stops(bool on)
-{
-	struct sigaction sa = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO | (on ? 0 : SA_NOCLDSTOP)};
-
-	sigaction(SIGCHLD, &sa, NULL);
-}
-
-static void take_signals(void)
-{
-	struct sigaction sa = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO};
-	struct itimerval it = {.it_value.tv_usec = TICK_MS * 1000, .it_interval.tv_usec = TICK_MS * 1000};
-
-	for (size_t i = 0; i < ARRAY_LEN(sigs); i++)
-		sigaction(sigs[i], &sa, NULL);
-	setitimer(ITIMER_REAL, &it, NULL);
-}
 
 /* ---- letting a thread go on ---- */
 
@@ -198,7 +163,7 @@ static bool put_probes(struct sim *s, struct task *t)
 {
 	int status;
 
-	if (!s->preempt.probes || probes_turn(s, t, &status))
+	if (!probes_drawn(s) || probes_turn(s, t, &status))
 		return true;
 	t->park = PARK_RUNNING;
 	on_stop(s, t->tid, status);
@@ -324,11 +289,11 @@ static bool wall_limit_hit(struct sim *s)
 	struct buf where = {0};
 	int64_t now_ms;
 
-	if (told_to_stop)
+	if (host_signals.told_to_stop)
 		sim_verdict(s, CLASS_HARNESS, "interrupted");
-	if (ticks == s->deadline_seen) /* the clock is a system call here, and most stops come in the same tick */
+	if (host_signals.ticks == s->deadline_seen) /* the clock is a system call here, and most stops come in the same tick */
 		return s->finished;
-	s->deadline_seen = ticks;
+	s->deadline_seen = host_signals.ticks;
 	now_ms = real_ms();
 	limits_check_memory(s, now_ms);
 	if (now_ms < s->deadline_ms)
@@ -357,9 +322,9 @@ static bool take_stops(struct sim *s)
 	/* It is the one that runs, unless somebody from outside meddles: for any other the kernel walks over all, so once a tick. */
 	if (s->current && waitpid(s->current->tid, &status, __WALL | WNOHANG) > 0)
 		return on_stop(s, s->current->tid, status);
-	if (s->current && ticks == s->others_seen)
+	if (s->current && host_signals.ticks == s->others_seen)
 		return false;
-	s->others_seen = ticks;
+	s->others_seen = host_signals.ticks;
 	while ((tid = waitpid(-1, &status, __WALL | WNOHANG)) > 0)
 		if (on_stop(s, tid, status)) {
 			s->others_seen--; /* there may be more */
@@ -374,14 +339,14 @@ static void wait_event(struct sim *s)
 {
 	watchdog_begin(s);
 	for (;;) {
-		long rc = notify_recv(s->listener, s->notif, &attention);
+		long rc = notify_recv(s->listener, s->notif, &host_signals.attention);
 		if (rc == 0) {
 			on_notification(s, s->notif);
 			return;
 		}
 		if (rc != -EINTR && rc != -ENOENT)
 			BUG("cannot receive a notification: %s", strerror((int)-rc));
-		attention = 0;
+		host_signals.attention = 0;
 		if (wall_limit_hit(s) || take_stops(s))
 			return;
 	}
@@ -389,35 +354,17 @@ static void wait_event(struct sim *s)
 
 /* ---- the loop ---- */
 
-void sim_kill_doomed(struct sim *s)
-{
-	while (s->ndoomed) {
-		struct proc *p = s->doomed[0];
-		memmove(s->doomed, s->doomed + 1, --s->ndoomed * sizeof *s->doomed);
-		proc_kill_now(s, p);
-	}
-}
-
-/* What the others did last, every thread that spins has seen. */
-static bool all_have_looked(struct sim *s)
-{
-	list_each(p, &s->kern.proc_list, struct proc, in_kern)
-		list_each(th, &p->threads, struct thread, in_proc)
-			if (thread_task(th)->spinning && thread_task(th)->looked < s->moved)
-				return false;
-	return true;
-}
-
 /* Threads that spin for another's store, and nobody left who could make one; connections that are kept alive, and nobody who
  * will use them. */
 static bool only_waits(struct sim *s)
 {
+	const unsigned nspinning = spin_waiters(s);
 	size_t len = s->kern.clock.len;
 
 	/* Most often there are other timers, too: no socket has to be asked then. */
-	if (!len || len > s->nspinning + s->net->nkeep || len != s->nspinning + net_idle_timers(s->net))
+	if (!len || len > nspinning + s->net->nkeep || len != nspinning + net_idle_timers(s->net))
 		return false;
-	return !s->nspinning || (vclock_next(&s->kern.clock) - s->kern.clock.now_ns > NS_PER_S && all_have_looked(s));
+	return !nspinning || (vclock_next(&s->kern.clock) - s->kern.clock.now_ns > NS_PER_S && all_have_looked(s));
 }
 
 /* Nobody can run. The next fault begins before the next timer fires; without one it could only hide that all is over. */
@@ -467,12 +414,8 @@ static void step(struct sim *s)
 	t->thread->state = THREAD_RUNNING;
 	s->current = t;
 	s->kern.current = t->thread;
-	s->moved_before = s->moved;
-	s->moved = ++s->turn;
-	if (t->spinning) {
-		t->spinning = false;
-		s->nspinning--;
-	}
+	s->turn++;
+	spin_picked(s, t);
 	if (!waiting_return(s, t))
 		return;
 	if (t->in_call) {
@@ -506,7 +449,7 @@ void sim_loop(struct sim *s)
 		step(s);
 		limits_check_processes(s);
 		epoch_step(s);
-		if (attention && !s->finished)
+		if (host_signals.attention && !s->finished)
 			wall_limit_hit(s);
 	}
 }

@@ -106,7 +106,7 @@ struct sysv_perm *sysv_by_id(const struct sysv_ids *ids, int id, int *e)
 	return *e ? NULL : obj;
 }
 
-struct sysv_perm *sysv_by_key(const struct sysv_ids *ids, int key)
+static struct sysv_perm *sysv_by_key(const struct sysv_ids *ids, int key)
 {
 	for (unsigned i = 0; i < ids->cap; i++)
 		if (ids->slot[i] && ids->slot[i]->key == key)

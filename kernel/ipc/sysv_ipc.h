@@ -42,7 +42,6 @@ struct sysv *sysv_of(struct kern *k);
 int sysv_add(struct kern *k, struct sysv_ids *ids, struct sysv_perm *obj, struct proc *p, int key, uint32_t mode,
 	     unsigned limit);
 void sysv_remove(struct sysv_ids *ids, struct sysv_perm *obj);
-struct sysv_perm *sysv_by_key(const struct sysv_ids *ids, int key); /* NULL: none */
 /* NULL and *e = EINVAL: never was there; EIDRM: its index has another one now. */
 struct sysv_perm *sysv_by_id(const struct sysv_ids *ids, int id, int *e);
 struct sysv_perm *sysv_by_index(const struct sysv_ids *ids, int id); /* for the STAT commands: only the index counts */

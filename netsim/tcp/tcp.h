@@ -209,7 +209,6 @@ bool tcp_refuses_data(const struct tcp *t); /* nobody will read what arrives */
 void tcp_reset_both(struct tcp *t);        /* answers with a reset and fails itself */
 void tcp_finish(struct tcp *t);            /* to CLOSE; frees when closed by the program */
 void tcp_disconnect(struct tcp *t);        /* to a fresh socket; a reset goes out where one is due */
-void tcp_stop_listening(struct tcp *t);
 bool tcp_lingers(struct sock *s);
 void tcp_close(struct sock *s);
 int tcp_shutdown(struct sock *s, int how);

@@ -165,7 +165,7 @@ void flow_acknowledge(struct tcp *t, struct segment *g)
 	g->edge = tell_edge(t);
 }
 
-void flow_send_ack(struct tcp *t, enum segment_kind kind)
+static void flow_send_ack(struct tcp *t, enum segment_kind kind)
 {
 	struct segment *g = flow_send(tcp_out(t), kind, 0);
 

@@ -9,7 +9,6 @@ void flow_drop_segments(struct flow *f);
 void flow_schedule(struct flow *f); /* the timer of the first segment */
 struct segment *flow_send(struct flow *f, enum segment_kind kind, size_t bytes);
 void flow_acknowledge(struct tcp *t, struct segment *g);
-void flow_send_ack(struct tcp *t, enum segment_kind kind);
 /* Does the first segment, which is due, arrive? If not it is gone, or comes later. */
 bool flow_first_arrives(struct flow *f, struct segment *g);
 void flow_hurry(struct flow *f);

@@ -131,7 +131,7 @@ void tcp_reset_both(struct tcp *t)
 	tcp_finish(t);
 }
 
-void tcp_stop_listening(struct tcp *t)
+static void tcp_stop_listening(struct tcp *t)
 {
 	t->sock.listening = false;
 	while (!list_empty(&t->queue)) {

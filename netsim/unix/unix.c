@@ -13,7 +13,7 @@ static bool connection_based(const struct unix_sock *u)
 }
 
 /* Of the process whose call this is: descriptors are passed on, credentials are the sender's. */
-struct sock_cred unix_current_cred(const struct unix_sock *u)
+static struct sock_cred unix_current_cred(const struct unix_sock *u)
 {
 	const struct thread *t = u->sock.net->k->current;
 
@@ -46,7 +46,8 @@ struct sock *unix_new(struct net *n, struct node *node, const struct sock_cred *
 	return &unix_alloc(n, node, cred, type)->sock;
 }
 
-void unix_set_peer(struct unix_sock *u, struct unix_sock *peer)
+/* peer: NULL for none. */
+static void unix_set_peer(struct unix_sock *u, struct unix_sock *peer)
 {
 	list_del(&u->of_peer);
 	u->peer = peer;

@@ -1,6 +1,6 @@
 /* Programs of any shape: the scan for RDRAND reads nothing outside of them, and what it reports is there.
- * fuzz: binary/hwrand_scan.c binary/functions.c binary/delay.c */
-#include "tracer/patch/hwrand.h"
+ * fuzz: binary/hwrand_scan.c binary/functions.c binary/delay.c binary/elf_file.c */
+#include "binary/hwrand_scan.h"
 
 #include <stdlib.h>
 

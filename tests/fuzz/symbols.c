@@ -1,4 +1,4 @@
-/* Names of functions from a file that may be anything: what it says is checked. fuzz: binary/symbols.c */
+/* Names of functions from a file that may be anything: what it says is checked. fuzz: binary/symbols.c binary/elf_file.c */
 #include "binary/symbols.h"
 
 #include <assert.h>
@@ -31,8 +31,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		const struct symbol *y = symbols_find(&s, s.v[i].at);
 		assert(!y || y->at == s.v[i].at);
 	}
-	if (symbols_has_section(&s, ".text"))
-		assert(symbols_weak(&s, "main", 1) < size);
+	if (elf_file_has_section(&s.file, ".text"))
+		assert(elf_file_weak_function(&s.file, "main", 1) < size);
+	elf_file_has_note(&s.file, "GNU", NT_GNU_BUILD_ID);
+	elf_file_dynamic(&s.file, DT_FLAGS_1);
 	symbols_close(&s);
 	return 0;
 }

@@ -176,3 +176,29 @@ void call_wait_rel(struct call *c, int64_t rel_ns)
 		c->s[7] = (uint64_t)vclock_add(mono_now(c->k, c->proc->node), rel_ns);
 	thread_wait_until(c->k, c->thread, mono_deadline(c->proc->node, (int64_t)c->s[7]));
 }
+
+struct file *call_hold(struct call *c, uint64_t fd)
+{
+	if (c->tries && c->held)
+		return c->held;
+	return call_file(c, fd);
+}
+
+void call_keep(struct call *c, struct file *f)
+{
+	if (c->held == f)
+		return;
+	file_ref(f);
+	if (c->held)
+		file_unref(c->k, c->held);
+	c->held = f;
+}
+
+void call_end(struct call *c)
+{
+	struct file *f = c->held;
+
+	c->held = NULL;
+	if (f)
+		file_unref(c->k, f);
+}

@@ -67,11 +67,3 @@ void digest_print(const struct executed *x, struct buf *out)
 	for (size_t i = 0; i < x->n; i++)
 		one(x->path[i], out);
 }
-
-void digest_clear(struct executed *x)
-{
-	for (size_t i = 0; i < x->n; i++)
-		free(x->path[i]);
-	free(x->path);
-	*x = (struct executed){0};
-}

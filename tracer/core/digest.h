@@ -16,6 +16,5 @@ struct executed {
 bool digest_note(struct executed *x, const char *path);
 /* "path xxh3" per line; in the run's view, at its end. */
 void digest_print(const struct executed *x, struct buf *out);
-void digest_clear(struct executed *x);
 
 #endif

@@ -14,20 +14,16 @@
 
 /* Arguments: rdi listener, rsi request, rdx notification, rcx flag. */
 __asm__(".text\n"
-	".globl notify_recv_asm\n"
 	".type notify_recv_asm,@function\n"
 	"notify_recv_asm:\n"
 	"	mov %rcx, %r8\n"
-	".globl notify_recv_window\n"
 	"notify_recv_window:\n"
 	"	cmpl $0, (%r8)\n"
 	"	jne notify_recv_cancel\n"
 	"	mov $16, %eax\n" /* __NR_ioctl */
-	".globl notify_recv_syscall\n"
 	"notify_recv_syscall:\n"
 	"	syscall\n"
 	"	ret\n"
-	".globl notify_recv_cancel\n"
 	"notify_recv_cancel:\n"
 	"	mov $-4, %rax\n" /* -EINTR */
 	"	ret\n"

@@ -2,10 +2,12 @@
  * What guests print. Each node's standard output and error are taken line by line; with -v every line is shown as
  * "12.345678s node | line", else the driver's bytes pass through as they come.
  */
+#include "tracer/core/output.h"
+
 #include "tracer/core/sim.h"
-#include "tracer/workload/stage.h"
 
 #include "base/mem.h"
+#include "tracer/core/trace.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -37,7 +39,7 @@ static void whole_line(struct sim *s, struct node *nd, const struct proc *p, str
 		sim_event(s, NULL, "output matched");
 	}
 	trace_output(s, nd, p, line.text);
-	stage_output(s, nd, line.text);
+	s->hooks->output_line(s, nd, line.text);
 }
 
 void output_emit(struct sim *s, struct proc *p, bool err, const void *data, size_t n)
@@ -46,7 +48,7 @@ void output_emit(struct sim *s, struct proc *p, bool err, const void *data, size
 	struct buf *part = &s->partial[nd->index][err];
 	const char *at = data, *end = at + n, *nl;
 
-	if (!limits_allow_output(s, nd, data, n))
+	if (!s->hooks->output_allowed(s, nd, data, n))
 		return;
 	if (!s->cfg->verbose && nd->index == 0)
 		echo_write(&s->echo[err], data, n);

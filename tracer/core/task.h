@@ -8,18 +8,28 @@
 #define TRACER_TASK_H
 
 #include "tracer/core/call.h"
-#include "tracer/preempt/count.h"
-#include "tracer/patch/hwrand.h"
-#include "tracer/preempt/points.h"
-#include "tracer/preempt/probes.h"
-#include "tracer/patch/tsc.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
-struct fs;
 struct launch;
+struct patch_proc;
+struct preempt_proc;
+struct preempt_task;
+
+/* What threads share with CLONE_FS. */
+struct fs {
+	unsigned refs;
+	int root;        /* of chroot(2): real directory (O_PATH); -1: the view's */
+	int cwd;         /* real directory (O_PATH), or -1 */
+	char *cwd_synth; /* "/proc/…" or "/sys/…" when cwd is -1 */
+	char *cwd_path;  /* absolute, as of the last change */
+	uint64_t place;  /* another number for every directory that it was changed to */
+	unsigned umask;
+	bool followed;   /* the real process's directory is the same: see sys_chdir() */
+	bool apart;      /* one thread's own, see task_swap_tables(): the real process does not follow */
+};
 
 enum park {
 	PARK_RUNNING, /* executes guest code now */
@@ -45,18 +55,13 @@ struct task {
 	int64_t clock_calls_ns; /* the same of clock calls and trapped reads */
 	int64_t polled_ns;      /* spent on clock reads since its own last other call */
 	int64_t clock_step_ns;  /* of the clock page, grown by many reads in a row; 0: the first */
-	unsigned spins;       /* pure spins found since the last call: each waits twice as long as the one before */
-	uint64_t spin_state;  /* digest of the registers at the last one */
 	bool steppable;       /* in a stop outside of any call: it can be stepped */
 	bool held;            /* its call waits outside of the list of notifications: waiting.h */
-	bool spinning;        /* waits for its next turn of a spin */
-	uint64_t looked;      /* the turn in which it last spun */
 	uint64_t ip, sp;      /* of the last notification or stop: for reports */
 	struct fdtab *fds;    /* its own, if it does not share its process's (task_swap_tables()); NULL */
 	struct fs *fs;        /* the same */
 	struct proc *vfork_child; /* PARK_VFORK: the child it waits for */
-	struct counted counted; /* passes of counting sites */
-	struct probed probed;
+	struct preempt_task *preempt; /* private to tracer/preempt */
 	uint64_t waits_since; /* the turn in which it began to wait in a call; 0: it does not */
 	bool exited;        /* the real thread has exited; a leader is reaped with the last of its process */
 };
@@ -75,13 +80,9 @@ struct hostproc {
 	struct launch *launch;   /* how to start it again, if it becomes a node; NULL */
 	int statm;               /* the real process's statm, once it was read; -1 */
 	uint64_t vdso;           /* where our vDSO image lies */
-	bool emulates;           /* what it maps it translates: emulator.h */
-	uint64_t edge_bytes;     /* where the bytes of edges.h are mapped; 0: nowhere */
-	struct detour edge;      /* and the function that counts them, which is one for all */
-	struct hwrand_patches hwrand;
-	struct tsc_sites tsc;    /* places that read the TSC */
-	struct counting count;   /* the counting sites of its code */
-	struct pointed points;   /* and the counting points */
+	unsigned execs;          /* grows with each execve */
+	struct patch_proc *patch;     /* private to tracer/patch */
+	struct preempt_proc *preempt; /* private to tracer/preempt */
 };
 
 static inline struct task *thread_task(const struct thread *t)
@@ -93,19 +94,6 @@ static inline struct hostproc *proc_host(const struct proc *p)
 	return p->host;
 }
 
-struct task *task_new(struct sim *s, struct thread *t, pid_t tid, pid_t tgid);
-/* A thread with tables of its own: they stand in its process's place while it makes a call, and back. */
-void task_swap_tables(struct task *t);
-/* Called in the thread's own call: it no longer shares descriptors, or directories and umask, with anybody. */
-void task_unshare_files(struct task *t);
-void task_unshare_fs(struct task *t);
-/* The tables of a new thread of the caller's process, as the flags of clone(2) say. */
-void task_inherit_tables(struct task *t, const struct task *from, uint64_t flags);
-/* Gives up what it has beside those of its process. */
-void task_drop_tables(struct task *t);
-struct hostproc *hostproc_new(struct sim *s, pid_t tgid);
-struct hostproc *hostproc_copy(struct sim *s, const struct hostproc *h, pid_t tgid, bool share_fs);
-void hostproc_free(struct sim *s, struct hostproc *h);
 uint64_t hostproc_aux(const struct hostproc *h, uint64_t type); /* of getauxval(3); 0: there is none */
 
 /* Puts a copy of host_fd at number guest_fd of the real process (for fchdir and mmap, which the real kernel performs).

@@ -1,4 +1,6 @@
 /* The trace, one JSON object per line, and the record of a window of calls for the search of a difference. */
+#include "tracer/core/trace.h"
+
 #include "base/mem.h"
 #include "netsim/link.h"
 #include "netsim/net.h"
@@ -16,7 +18,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-bool trace_wants(const struct sim *s, enum trace_level l)
+static bool trace_wants(const struct sim *s, enum trace_level l)
 {
 	return s->cfg->trace >= l && s->cfg->trace_fd >= 0;
 }

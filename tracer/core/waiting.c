@@ -1,11 +1,11 @@
 #include "tracer/core/waiting.h"
 
 #include "kernel/abi.h"
+#include "tracer/core/forced_signal.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "tracer/process/trap.h"
 
 #include <errno.h>
 #include <string.h>

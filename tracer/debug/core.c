@@ -1,6 +1,8 @@
 #include "tracer/debug/core.h"
 
 #include "kernel/cred.h"
+#include "tracer/core/trace.h"
+#include "tracer/debug/report.h"
 #include "tracer/disk/disks.h"
 #include "tracer/core/maps.h"
 #include "tracer/sandbox/copy_up.h"

@@ -4,10 +4,13 @@
  * SIGSTOP pending, which it takes before its next instruction. gdb runs in the guests' namespaces, with their numbers and
  * files. The simulation is over: a call that the process makes under gdb is answered with EINTR.
  */
+#include "tracer/debug/gdb.h"
+
 #include "base/mem.h"
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/debug/report.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -48,7 +48,7 @@ static int file_of(struct places *p, const char *path)
 static const struct range *range_of(struct sim *s, const struct task *t, uint64_t rip)
 {
 	struct places *p = s->places;
-	unsigned gen = proc_host(t->thread->proc)->count.gen;
+	unsigned gen = proc_host(t->thread->proc)->execs;
 	struct gm_mapping m;
 	struct range *r;
 

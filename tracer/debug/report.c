@@ -1,4 +1,6 @@
 /* What a failed run says about its threads: who waits for what, and where (libunwind-ptrace). */
+#include "tracer/debug/report.h"
+
 #include "tracer/core/notify.h"
 #include "tracer/debug/places.h"
 #include "tracer/core/ptrace.h"

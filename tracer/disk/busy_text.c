@@ -1,7 +1,7 @@
 #include "tracer/disk/busy_text.h"
 
+#include "tracer/core/nodehost.h"
 #include "tracer/disk/disk_int.h"
-#include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
@@ -28,7 +28,8 @@ static int access_of(int fd)
 	return fcntl(fd, F_GETFL) & O_ACCMODE;
 }
 
-bool busy_text_release(struct sim *s, int fd)
+/* Reopens `fd` read-only, in place, if it is a writable descriptor of an executable file. Returns whether it did. */
+static bool busy_text_release(struct sim *s, int fd)
 {
 	struct stat st;
 

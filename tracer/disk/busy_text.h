@@ -16,8 +16,6 @@ struct sim;
  * read-only. Returns true if there were any; the thread is then at the entry stop of its execve again.
  */
 bool busy_text_retry(struct call *c);
-/* Reopens `fd` read-only, in place, if it is a writable descriptor of an executable file. Returns whether it did. */
-bool busy_text_release(struct sim *s, int fd);
 /* Undoes busy_text_release(). Returns 0 or -errno: -ETXTBSY while the file is being executed. */
 int busy_text_regain(struct sim *s, int fd, int access);
 /* The same for a file that a restarted node inherits. */

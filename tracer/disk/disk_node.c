@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "tracer/disk/busy_text.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>

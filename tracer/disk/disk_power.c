@@ -3,9 +3,11 @@
 
 #include "base/mem.h"
 #include "kernel/node.h"
-#include "tracer/process/node.h"
+#include "tracer/core/host_signals.h"
+#include "tracer/core/nodehost.h"
 #include "run/result.h"
 #include "tracer/core/sim.h"
+#include "tracer/core/trace.h"
 #include "tracer/vfs/vfs.h"
 
 #include <inttypes.h>

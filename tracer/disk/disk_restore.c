@@ -7,6 +7,7 @@
 #include "tracer/disk/disk_int.h"
 
 #include "base/mem.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/entries.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/vfs.h"

@@ -3,10 +3,10 @@
 
 #include "base/mem.h"
 #include "kernel/node.h"
+#include "tracer/core/nodehost.h"
+#include "tracer/core/trace.h"
 #include "tracer/vfs/bigfile.h"
-#include "tracer/fault/fault_engine.h"
 #include "config/fault_match.h"
-#include "tracer/process/node.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 
@@ -176,7 +176,7 @@ static int grow_to(struct sim *s, int fd, int64_t size)
 	return 0;
 }
 
-int64_t disks_bad_pwrite(struct call *c, struct realfile *rf, const void *buf, size_t len, int64_t pos)
+int64_t disks_bad_pwrite(struct call *c, struct rng *r, struct realfile *rf, const void *buf, size_t len, int64_t pos)
 {
 	struct sim *s = c->sim;
 	int fd = rf->fd, rc;
@@ -197,7 +197,7 @@ int64_t disks_bad_pwrite(struct call *c, struct realfile *rf, const void *buf, s
 	b = xmalloc(len);
 	memcpy(b, buf, len);
 	if (c->fault.bad_write == BAD_WRITE_FLIPPED && len) {
-		uint64_t bit = rng_below(&c->fault.by->rng, 8 * (uint64_t)len);
+		uint64_t bit = rng_below(r, 8 * (uint64_t)len);
 		b[bit / 8] ^= (unsigned char)(1 << bit % 8);
 	}
 	if (s->disks)
@@ -211,13 +211,11 @@ int64_t disks_bad_pwrite(struct call *c, struct realfile *rf, const void *buf, s
 
 /* ---- reads ---- */
 
-void disks_spoil_read(struct call *c, struct realfile *rf, void *buf, size_t len, int64_t pos)
+bool disks_spoil_read(struct call *c, struct rng *r, struct realfile *rf, void *buf, size_t len, int64_t pos)
 {
-	static const char *const did[] = {[BAD_READ_MISDIRECTED] = "gives another block", [BAD_READ_FLIPPED] = "gives a bit flipped",
-					  [BAD_READ_ZERO] = "gives zeros", [BAD_READ_GARBAGE] = "gives garbage"};
-	struct rng *r = &c->fault.by->rng;
 	unsigned char *was = xmemdup(buf, len);
 	int64_t at = astray(c, pos);
+	bool changed;
 
 	if (c->fault.bad_read == BAD_READ_FLIPPED) {
 		((unsigned char *)buf)[rng_below(r, len)] ^= (unsigned char)(1 << rng_below(r, 8));
@@ -229,12 +227,9 @@ void disks_spoil_read(struct call *c, struct realfile *rf, void *buf, size_t len
 		    (bigfile_fill_fd(c->sim, rf->fd, (uint64_t)at, len) || pread(rf->fd, buf, len, at) < 0))
 			BUG("cannot read another block: %s", strerror(errno));
 	}
-	if (memcmp(buf, was, len) && !c->fault.spoiled) {
-		c->fault.spoiled = true;
-		fault_did(c->fault.by, EFFECT_READS_SPOILED, 1);
-		fault_tell_call(c->fault.by, c, "%s", did[c->fault.bad_read]);
-	}
+	changed = memcmp(buf, was, len) != 0;
 	free(was);
+	return changed;
 }
 
 /* ---- the whole disk ---- */

@@ -3,6 +3,7 @@
 
 #include "kernel/node.h"
 #include "tracer/core/sim.h"
+#include "tracer/core/trace.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -105,12 +105,6 @@ void disk_watches_init(struct disk_watches *all, struct sim *s)
 	list_init(&all->active);
 }
 
-void disk_watches_clear(struct disk_watches *all)
-{
-	list_each_safe(sp, tmp, &all->spaces, struct space, link)
-		drop_space(all, sp);
-}
-
 void disk_watches_admit(struct disk_watches *all, struct task *t)
 {
 	add_space(all, t, true);

@@ -48,7 +48,6 @@ struct maps_file maps_file_of(const struct mapping *line);
 bool maps_file_shared_by(struct maps_file f, const struct mapping *line);
 
 void disk_watches_init(struct disk_watches *all, struct sim *s);
-void disk_watches_clear(struct disk_watches *all);
 /* In the entry stop of an mmap: what the task maps can be watched from now on. */
 void disk_watches_admit(struct disk_watches *all, struct task *t);
 /* In the child's first stop. */

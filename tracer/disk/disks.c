@@ -3,6 +3,7 @@
 #include "base/arena.h"
 #include "base/mem.h"
 #include "tracer/disk/disk_int.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 #include "abi/syscalls.h"
@@ -93,30 +94,6 @@ void disks_begin(struct sim *s, enum disk_profile p, bool goes_back)
 		disk_init(d->history, d->arena, DISK_POSIX, &host);
 	}
 	s->disks = d;
-}
-
-void disks_clear(struct sim *s)
-{
-	struct disks *d = s->disks;
-
-	if (!d)
-		return;
-	disk_clear(&d->disk);
-	if (d->history)
-		disk_clear(d->history);
-	free(d->history);
-	list_each_safe(n, tmp, &d->nodes, struct dnode, link) {
-		n->refs = 1;
-		dnode_drop(d, n);
-	}
-	disk_watches_clear(&d->watches);
-	map_clear(&d->by_key);
-	map_clear(&d->by_id);
-	free(d->scratch);
-	free(d->past);
-	arena_free_all(d->arena);
-	free(d);
-	s->disks = NULL;
 }
 
 struct disk_who disks_who(const struct sim *s)

@@ -10,6 +10,7 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/rng.h"
 #include "fsfaults/crash.h"
 #include "tracer/core/call.h"
 
@@ -24,7 +25,6 @@ struct dnode;
 
 /* goes_back: some disk may be set back to what it was; see struct power_loss. */
 void disks_begin(struct sim *s, enum disk_profile p, bool goes_back);
-void disks_clear(struct sim *s);
 
 /* ---- contents: before a change, and after it; one change at a time ---- */
 
@@ -114,9 +114,9 @@ struct disk_rot {
 /* Of nodes that are down each but the last gets the disk of the next, and the last that of the first. How often two were swapped. */
 unsigned disks_swap(struct sim *s, struct node **v, unsigned n);
 bool disks_rot(struct sim *s, struct disk_rot *r); /* false: there is no such file */
-/* What a read has found becomes what the disk gives, as c->fault.bad_read says. */
-void disks_spoil_read(struct call *c, struct realfile *rf, void *buf, size_t len, int64_t pos);
+/* What a read has found becomes what the disk gives, as c->fault.bad_read says. True if that differs. */
+bool disks_spoil_read(struct call *c, struct rng *r, struct realfile *rf, void *buf, size_t len, int64_t pos);
 /* A write that the disk does as c->fault.bad_write says: what the caller is told. */
-int64_t disks_bad_pwrite(struct call *c, struct realfile *rf, const void *buf, size_t len, int64_t pos);
+int64_t disks_bad_pwrite(struct call *c, struct rng *r, struct realfile *rf, const void *buf, size_t len, int64_t pos);
 
 #endif

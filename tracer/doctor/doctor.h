@@ -46,7 +46,4 @@ int doctor_preflight(struct err *e);
 /* Appends the cause and the remedy to the one-line message of a run that simrun could not make, if a check fails. */
 void doctor_explain(char *message, size_t size);
 
-/* Simulates a short shell script with default options, and writes no file. */
-void doctor_trial_run(struct finding *f);
-
 #endif

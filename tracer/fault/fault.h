@@ -25,7 +25,6 @@ struct faults;
 int faults_init(struct sim *s, struct err *e);
 /* When the simulated kernel is there. */
 void faults_begin(struct sim *s);
-void faults_clear(struct sim *s);
 /* Calls that the filter must not leave to the kernel alone; NULL: none. */
 const struct callset *faults_notify(const struct sim *s);
 
@@ -40,10 +39,6 @@ enum fault_phase {
 void fault_phase(struct sim *s, enum fault_phase p);
 /* Nothing starts for so long, and what is under way ends; nodes that are down come back when they would have. */
 void fault_quiet(struct sim *s, int64_t for_ns);
-/* Ends partitions, clogs, slowness, pauses … The number of faults that were ended. */
-unsigned fault_heal_all(struct sim *s);
-/* Nodes that a fault keeps down come back now; how many. */
-unsigned fault_restart_all(struct sim *s);
 /* Takes part or not, whatever the configuration says: workloads and programs that check the end do not. Of the kinds in
  * `unlike` it is the other way round. */
 void fault_exempt(struct sim *s, struct node *n, bool exempt, const struct strvec *unlike);
@@ -82,5 +77,10 @@ void fault_plan_json(const struct sim *s, struct buf *out);
 void fault_warnings(const struct sim *s, struct buf *warnings);
 /* "KIND applied effective" lines, one for each kind that was applied, and the names of those without effect. */
 void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle);
+
+/* The transfer of a syscall for which a fault has set bad_write or bad_read: see disk_ops.h. */
+struct realfile;
+int64_t fault_bad_pwrite(struct call *c, struct realfile *rf, const void *buf, size_t len, int64_t pos);
+void fault_spoil_read(struct call *c, struct realfile *rf, void *buf, size_t len, int64_t pos);
 
 #endif

@@ -7,9 +7,11 @@
  *     interrupt  when it would have to wait, it ends as by a signal
  *     until_ns   it is performed at that time
  */
+#include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
+#include "tracer/fault/ops.h"
 #include "tracer/fault/survey.h"
 #include "abi/syscalls.h"
 
@@ -40,7 +42,7 @@ static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 
 	return callset_has(&m->set, c->nr) && of_its_node(fs, f, sim_node_of(fs->s, c->proc)) &&
 	       (!m->path || fault_path_matches(c, m->path)) && (!m->peer || fault_peer_matches(c, m->peer)) &&
-	       (!m->kind->concerns || m->kind->concerns(c));
+	       (!fault_ops_of(m->kind)->concerns || fault_ops_of(m->kind)->concerns(c));
 }
 
 static bool is_lucky(struct fault *f)
@@ -78,7 +80,7 @@ static void consider(struct faults *fs, struct fault *f, struct call *c)
 	/* One fault a call: which, would be hard to tell afterwards. */
 	if (c->fault.by || !is_lucky(f))
 		return;
-	f->spec.kind->act(fs, f, c);
+	fault_ops_of(f->spec.kind)->act(fs, f, c);
 }
 
 static void acted(struct fault *f)

@@ -9,6 +9,7 @@
 #include "kernel/posix_timer.h"
 #include "kernel/timerfd.h"
 #include "kernel/wall.h"
+#include "tracer/fault/ops.h"
 
 #include <stdlib.h>
 
@@ -204,6 +205,6 @@ void fault_suspend_stop(struct faults *fs, struct fault *f)
 void fault_node_woken(struct sim *s, struct node *n)
 {
 	list_each(f, &s->faults->all, struct fault, link)
-		if (f->state == FAULT_ACTIVE && f->node == n && f->spec.kind->start == fault_suspend_start)
+		if (f->state == FAULT_ACTIVE && f->node == n && fault_ops_of(f->spec.kind)->start == fault_suspend_start)
 			fault_end(s->faults, f);
 }

@@ -1,9 +1,9 @@
 /* Faults of disks: losses of power, errors, full and slow disks, what a disk does silently. */
 #include "tracer/disk/disks.h"
+#include "tracer/fault/fault.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/vfs/realfile.h"
-#include "tracer/sys/file/sys_rw.h"
 #include "abi/syscalls.h"
 
 #include "base/mem.h"
@@ -399,4 +399,21 @@ bool fault_rot_start(struct faults *fs, struct fault *f)
 		return false;
 	fault_did(f, EFFECT_BYTES_SPOILED, rot.spoiled);
 	return true;
+}
+
+int64_t fault_bad_pwrite(struct call *c, struct realfile *rf, const void *buf, size_t len, int64_t pos)
+{
+	return disks_bad_pwrite(c, &c->fault.by->rng, rf, buf, len, pos);
+}
+
+void fault_spoil_read(struct call *c, struct realfile *rf, void *buf, size_t len, int64_t pos)
+{
+	static const char *const did[] = {[BAD_READ_MISDIRECTED] = "gives another block", [BAD_READ_FLIPPED] = "gives a bit flipped",
+					  [BAD_READ_ZERO] = "gives zeros", [BAD_READ_GARBAGE] = "gives garbage"};
+
+	if (disks_spoil_read(c, &c->fault.by->rng, rf, buf, len, pos) && !c->fault.spoiled) {
+		c->fault.spoiled = true;
+		fault_did(c->fault.by, EFFECT_READS_SPOILED, 1);
+		fault_tell_call(c->fault.by, c, "%s", did[c->fault.bad_read]);
+	}
 }

@@ -6,6 +6,8 @@
 #include "tracer/fault/fault_engine.h"
 
 #include "base/mem.h"
+#include "tracer/core/trace.h"
+#include "tracer/fault/ops.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -153,7 +155,7 @@ void fault_draw(struct faults *fs, struct generator *g)
 	f = fault_new(fs, &spec);
 	fault_spec_clear(&spec);
 	/* Nobody to do it to, or too many that it was done to: it is as if it had not been drawn. */
-	if ((g->kind->choose && !g->kind->choose(fs, f, &g->rng)) || too_many_down(fs, f)) {
+	if ((fault_ops_of(g->kind)->choose && !fault_ops_of(g->kind)->choose(fs, f, &g->rng)) || too_many_down(fs, f)) {
 		fault_discard(f);
 		plan_next(fs, g);
 		return;

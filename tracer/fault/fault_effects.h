@@ -1,8 +1,8 @@
-/* What faults do: the functions behind the table in fault_kinds.c. */
+/* What faults do: the functions behind the table in ops.c. */
 #ifndef TRACER_FAULT_EFFECTS_H
 #define TRACER_FAULT_EFFECTS_H
 
-#include "config/fault_kind.h"
+#include "tracer/fault/ops.h"
 
 #define FAULT_START(name) bool name(struct faults *fs, struct fault *f)
 #define FAULT_STOP(name) void name(struct faults *fs, struct fault *f)

@@ -1,8 +1,10 @@
 #include "tracer/fault/fault_engine.h"
 
 #include "base/mem.h"
+#include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault_effects.h"
+#include "tracer/fault/ops.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -63,6 +65,7 @@ int faults_init(struct sim *s, struct err *e)
 
 	if (!cfg || (fault_config_empty(cfg) && !cfg->is_plan))
 		return 0;
+	ENSURE(fault_ops_complete());
 	fs = s->faults = xnew(struct faults);
 	fs->s = s;
 	fs->cfg = cfg;
@@ -164,19 +167,6 @@ void fault_discard(struct fault *f)
 	fault_spec_clear(&f->spec);
 	free(f->priv);
 	free(f);
-}
-
-void faults_clear(struct sim *s)
-{
-	struct faults *fs = s->faults;
-
-	if (!fs)
-		return;
-	list_each_safe(f, tmp, &fs->all, struct fault, link)
-		fault_discard(f);
-	free(fs->timed);
-	free(fs);
-	s->faults = NULL;
 }
 
 /* ---- when ---- */
@@ -294,11 +284,11 @@ static bool settle_target(struct faults *fs, struct fault *f)
 	if (f->spec.at_ns == VCLOCK_NEVER && f->node)
 		fault_about_caller(f);
 	/* Of links that somebody wrote and did not name, all are meant. */
-	if (k->choose && !(k->flags & KIND_CALL) && k->choose != fault_choose_ends) {
+	if (fault_ops_of(k)->choose && !(k->flags & KIND_CALL) && fault_ops_of(k)->choose != fault_choose_ends) {
 		/* A stream of its own: in a plan the choice is made already. */
 		snprintf(stream, sizeof stream, "choice of %s", f->spec.id);
 		rng_init(&r, fs->s->cfg->seed, stream);
-		if (!k->choose(fs, f, &r)) {
+		if (!fault_ops_of(k)->choose(fs, f, &r)) {
 			if (node < 0 || f->spec.at_ns == VCLOCK_NEVER)
 				return not_now(fs, f, "there is no node for it");
 			f->suppressed = "there is no node for it";
@@ -335,7 +325,7 @@ void fault_start(struct faults *fs, struct fault *f)
 		not_now(fs, f, "too many nodes would be down");
 		return;
 	}
-	if (!k->start(fs, f)) {
+	if (!fault_ops_of(k)->start(fs, f)) {
 		not_now(fs, f, "it is not possible now");
 		return;
 	}
@@ -351,7 +341,7 @@ void fault_start(struct faults *fs, struct fault *f)
 	tell(fs, f, "starts");
 	if (k->flags & KIND_WINDOW)
 		fault_ends_in(fs, f, fault_spec_number(&f->spec, "for"));
-	else if (!k->stop)
+	else if (!fault_ops_of(k)->stop)
 		f->state = FAULT_OVER;
 }
 
@@ -366,8 +356,8 @@ void fault_end(struct faults *fs, struct fault *f)
 	if (f->state != FAULT_ACTIVE)
 		return;
 	timer_cancel(&fs->s->kern.clock, &f->timer);
-	if (f->spec.kind->stop)
-		f->spec.kind->stop(fs, f);
+	if (fault_ops_of(f->spec.kind)->stop)
+		fault_ops_of(f->spec.kind)->stop(fs, f);
 	f->state = comes_again(f) ? FAULT_WAITING : FAULT_OVER;
 	sim_event_of(fs->s, NULL, EVENT_TURN, "fault %s ends", f->spec.id);
 }
@@ -406,7 +396,8 @@ static bool ends_with_healing(const struct fault *f)
 	       !((f->spec.kind->flags & KIND_CALL) && f->ends_ns == VCLOCK_NEVER);
 }
 
-unsigned fault_heal_all(struct sim *s)
+/* Ends partitions, clogs, slowness, pauses … The number of faults that were ended. */
+static unsigned fault_heal_all(struct sim *s)
 {
 	unsigned n = 0;
 
@@ -419,7 +410,8 @@ unsigned fault_heal_all(struct sim *s)
 	return n;
 }
 
-unsigned fault_restart_all(struct sim *s)
+/* Nodes that a fault keeps down come back now; how many. */
+static unsigned fault_restart_all(struct sim *s)
 {
 	unsigned n = 0;
 

@@ -3,6 +3,7 @@
 #define TRACER_FAULT_ENGINE_H
 
 #include "base/list.h"
+#include "tracer/core/call.h"
 #include "tracer/fault/fault.h"
 #include "tracer/process/node.h"
 #include "tracer/core/sim.h"
@@ -99,8 +100,6 @@ static inline int64_t fault_now(const struct faults *fs)
 {
 	return fs->s->kern.clock.now_ns;
 }
-/* Some fault of this kind is active on the node. */
-bool fault_is_active(const struct faults *fs, const char *kind, const struct node *n);
 
 /* ---- fault_node.c ---- */
 

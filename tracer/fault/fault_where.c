@@ -18,15 +18,6 @@
 
 /* ---- paths ---- */
 
-bool fault_path_fits(const char *pattern, const char *path)
-{
-	const char *base = strrchr(path, '/');
-
-	if (!strchr(pattern, '/') && base)
-		path = base + 1;
-	return !fnmatch(pattern, path, 0);
-}
-
 /* The path of an open file or directory; false: it has none. */
 static bool fd_path(struct call *c, uint64_t fd, char out[PATH_MAX])
 {

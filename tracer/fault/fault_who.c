@@ -140,11 +140,3 @@ unsigned fault_parse_nodes(const struct faults *fs, const char *text, struct nod
 	}
 	return n;
 }
-
-bool fault_is_active(const struct faults *fs, const char *kind, const struct node *n)
-{
-	list_each(f, &fs->all, struct fault, link)
-		if (f->state == FAULT_ACTIVE && f->node == n && !strcmp(f->spec.kind->name, kind))
-			return true;
-	return false;
-}

@@ -3,7 +3,6 @@
 #include "base/err.h"
 #include "tracer/guest/vdso.h"
 
-#include <elf.h>
 #include <string.h>
 
 uint64_t vdso_image_slot(void)
@@ -17,35 +16,23 @@ uint64_t vdso_image_slot(void)
 }
 
 /* The image's only segment starts at address 0, so an address is an offset. */
-static const Elf64_Shdr *section(const Elf64_Ehdr *eh, unsigned type)
+const struct elf_symbols *vdso_image_symbols(void)
 {
-	const Elf64_Shdr *sh = (const void *)(vdso_image_start + eh->e_shoff);
+	static struct elf_file image; /* stays open */
+	static struct elf_symbols table;
 
-	for (unsigned i = 0; i < eh->e_shnum; i++)
-		if (sh[i].sh_type == type)
-			return sh + i;
-	BUG("the vDSO image has no section of type %u", type);
-}
-
-const Elf64_Sym *vdso_image_symbols(size_t *n, const char **names)
-{
-	const Elf64_Ehdr *eh = (const void *)vdso_image_start;
-	const Elf64_Shdr *dyn = section(eh, SHT_DYNSYM);
-	const Elf64_Shdr *str = (const Elf64_Shdr *)(const void *)(vdso_image_start + eh->e_shoff) + dyn->sh_link;
-
-	*n = dyn->sh_size / sizeof(Elf64_Sym);
-	*names = (const char *)vdso_image_start + str->sh_offset;
-	return (const void *)(vdso_image_start + dyn->sh_offset);
+	if (!table.n && (!elf_file_open_memory(&image, vdso_image_start, vdso_image_size()) ||
+			 !elf_file_symbols(&image, SHT_DYNSYM, &table)))
+		BUG("the vDSO image has no dynamic symbols");
+	return &table;
 }
 
 uint64_t vdso_image_symbol(const char *name)
 {
-	const char *names;
-	size_t n;
-	const Elf64_Sym *sym = vdso_image_symbols(&n, &names);
+	const struct elf_symbols *table = vdso_image_symbols();
 
-	for (size_t i = 0; i < n; i++)
-		if (!strcmp(names + sym[i].st_name, name))
-			return sym[i].st_value;
+	for (size_t i = 0; i < table->n; i++)
+		if (!strcmp(elf_symbol_name(table, &table->v[i]), name))
+			return table->v[i].st_value;
 	BUG("the vDSO image has no %s", name);
 }

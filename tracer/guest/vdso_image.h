@@ -1,8 +1,9 @@
-/* The vDSO image as it is put into guests; made at build time from tracer/vdso/. */
+/* The vDSO image as it is put into guests; made at build time from tracer/guest/vdso/. */
 #ifndef TRACER_VDSO_IMAGE_H
 #define TRACER_VDSO_IMAGE_H
 
-#include <elf.h>
+#include "binary/elf_file.h"
+
 #include <stddef.h>
 #include <stdint.h>
 
@@ -15,7 +16,7 @@ static inline size_t vdso_image_size(void)
 /* Offsets in the image: of the word that holds the clock page's address, and of a function. */
 uint64_t vdso_image_slot(void);
 uint64_t vdso_image_symbol(const char *name);
-/* The dynamic symbol table: *n symbols, and the strings that their st_name indexes. */
-const Elf64_Sym *vdso_image_symbols(size_t *n, const char **names);
+/* The dynamic symbol table. */
+const struct elf_symbols *vdso_image_symbols(void);
 
 #endif

@@ -8,11 +8,6 @@
 struct node;
 struct sim;
 
-struct limit_usage {
-	uint64_t output;         /* bytes so far */
-	int64_t memory_check_ms; /* wall-clock time of the next sample */
-};
-
 /* Before the sandbox is built. */
 void limits_begin(struct sim *s);
 /* After each scheduling step. */

@@ -1,5 +1,5 @@
 /*
- * Addresses of nodes: as users write them, and the names by which guests find them. Nodes stand in the
+ * The names by which guests find the addresses of nodes. Nodes stand in the
  * view's /etc/hosts, which every resolver reads; /etc/resolv.conf then names no server, since none can be reached.
  */
 #ifndef TRACER_HOSTS_H
@@ -11,10 +11,6 @@
 struct sim;
 struct node;
 
-enum { HOST_IPS_MAX = 2 };
-
-/* "10.0.0.1", "fd00::1" or both, with a comma: how many, or -1 with what would be right. */
-int host_ips_parse(const char *text, struct ip out[HOST_IPS_MAX], struct err *e);
 /* The driver finds itself by its name; once, before any program runs. */
 void hosts_begin(struct sim *s);
 /* The machine `name` has these addresses, whether its node was started or not. A name is known from here on. */

@@ -2,25 +2,13 @@
 
 #include "base/mem.h"
 #include "netsim/path.h"
+#include "run/link_counts.h"
 #include "tracer/core/sim.h"
 
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-
-enum { LINES_MAX = 10 };
-
-/* Members of the object, and how they are said. */
-static const struct count {
-	const char *name, *said;
-	size_t at; /* in struct link */
-} counts[] = {
-	{"lost", "lost", offsetof(struct link, lost)},
-	{"duplicated", "doubled", offsetof(struct link, duplicated)},
-	{"reordered", "held back", offsetof(struct link, reordered)},
-	{"overflowed", "without room in its queue", offsetof(struct link, overflowed)},
-};
 
 static void add_link(const struct link *l, void *ctx)
 {
@@ -64,37 +52,4 @@ void links_of_nobody(struct sim *s, struct buf *warnings)
 		if (before == i && !somebody(s, name))
 			buf_addf(warnings, "network: there was no node '%s'\n", name);
 	}
-}
-
-static void print_link(FILE *out, const json_t *j)
-{
-	const char *comma = "";
-
-	fprintf(out, "link %s > %s: of %" JSON_INTEGER_FORMAT " packets ", json_string_value(json_object_get(j, "from")),
-		json_string_value(json_object_get(j, "to")), json_integer_value(json_object_get(j, "packets")));
-	for (size_t i = 0; i < ARRAY_LEN(counts); i++) {
-		json_int_t v = json_integer_value(json_object_get(j, counts[i].name));
-		if (!v)
-			continue;
-		fprintf(out, "%s%" JSON_INTEGER_FORMAT " %s", comma, v, counts[i].said);
-		comma = ", ";
-	}
-	fputc('\n', out);
-}
-
-void report_links(FILE *out, const struct buf *links)
-{
-	unsigned lines = 0, more = 0;
-
-	for (const char *s = links->data, *nl; links->len && s && (nl = memchr(s, '\n', (size_t)(links->data + links->len - s)));
-	     s = nl + 1) {
-		json_t *j = lines < LINES_MAX ? json_loadb(s, (size_t)(nl - s), 0, NULL) : NULL;
-		if (j)
-			print_link(out, j);
-		more += !j;
-		lines++;
-		json_decref(j);
-	}
-	if (more)
-		fprintf(out, "  … and %u links more: \"links\" with -json\n", more);
 }

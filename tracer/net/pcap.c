@@ -3,8 +3,6 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "netsim/capture.h"
-#include "config/hidden.h"
-#include "cli/run_options.h"
 #include "tracer/core/sim.h"
 
 #include <errno.h>
@@ -31,17 +29,6 @@ struct pcap {
 };
 
 /* ---- the command ---- */
-
-int pcap_prepare(struct run_options *o, struct err *e)
-{
-	if (!o->pcap_dir)
-		return 0;
-	if (mkdir(o->pcap_dir, 0777) < 0 && errno != EEXIST)
-		return err_set(e, errno, "cannot make the folder '%s'", o->pcap_dir);
-	/* Guests do not see it, since it grows while they run. */
-	o->cfg.pcap = hide_path(&o->hidden, o->pcap_dir, e);
-	return o->cfg.pcap ? 0 : err_wrap(e, "captures need a folder of their own");
-}
 
 /* ---- a run ---- */
 

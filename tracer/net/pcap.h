@@ -5,10 +5,7 @@
 #include "base/err.h"
 
 struct sim;
-struct run_options;
 
-/* The command's side: makes the folder, makes o->cfg.pcap absolute, and has it hidden from guests. */
-int pcap_prepare(struct run_options *o, struct err *e);
 /* A run's: as cfg->pcap says. Before the view is entered. */
 int pcap_begin(struct sim *s, struct err *e);
 /* Writes what is left. */

@@ -1,12 +1,13 @@
 #include "tracer/patch/detour.h"
 
 #include "base/mem.h"
+#include "binary/x86.h"
 #include "tracer/core/gmem.h"
-#include "tracer/preempt/points.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/guest/vdso_image.h"
+#include "tracer/patch/state.h"
 
 #include <Zydis/Zydis.h>
 #include <string.h>
@@ -17,42 +18,7 @@
 #define MAP_FIXED_NOREPLACE 0x100000
 #endif
 
-enum { JMP_LEN = 5, PAGE = 4096 };
-
-static bool decode(const unsigned char *code, size_t n, ZydisDecodedInstruction *i, ZydisDecodedOperand *op)
-{
-	ZydisDecoder dec;
-
-	ZydisDecoderInit(&dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
-	return ZYAN_SUCCESS(ZydisDecoderDecodeFull(&dec, code, n, i, op));
-}
-
-unsigned detour_fits(const unsigned char *code, size_t n)
-{
-	ZydisDecodedOperand op[ZYDIS_MAX_OPERAND_COUNT];
-	ZydisDecodedInstruction i;
-	/* glibc jumps over a lock prefix; a repeated instruction is interrupted in its middle. */
-	const ZydisInstructionAttributes no = ZYDIS_ATTRIB_HAS_LOCK | ZYDIS_ATTRIB_HAS_REP | ZYDIS_ATTRIB_HAS_REPE |
-					      ZYDIS_ATTRIB_HAS_REPNE;
-
-	if (!decode(code, n, &i, op) || i.length < JMP_LEN || (i.attributes & no))
-		return 0;
-	switch (i.meta.category) {
-	case ZYDIS_CATEGORY_CALL:
-	case ZYDIS_CATEGORY_COND_BR:
-	case ZYDIS_CATEGORY_UNCOND_BR:
-	case ZYDIS_CATEGORY_RET:
-	case ZYDIS_CATEGORY_SYSCALL:
-	case ZYDIS_CATEGORY_SYSRET:
-	case ZYDIS_CATEGORY_INTERRUPT:
-	case ZYDIS_CATEGORY_SYSTEM:
-	case ZYDIS_CATEGORY_RDRAND:
-	case ZYDIS_CATEGORY_RDSEED:
-		return 0;
-	default:
-		return i.length;
-	}
-}
+enum { PAGE = 4096 };
 
 /* Moves an operand relative to rip along. */
 static bool relocate(unsigned char *code, unsigned len, uint64_t from, uint64_t to)
@@ -62,7 +28,7 @@ static bool relocate(unsigned char *code, unsigned len, uint64_t from, uint64_t 
 	int64_t disp;
 	int32_t d;
 
-	if (!decode(code, len, &i, op))
+	if (!insn_decode(code, len, &i, op))
 		return false;
 	if (!(i.attributes & ZYDIS_ATTRIB_IS_RELATIVE))
 		return true;
@@ -206,7 +172,7 @@ static unsigned *used_of(struct detours *ds, uint64_t page)
 
 uint64_t detour_room(struct sim *s, struct task *t, uint64_t at)
 {
-	struct detours *ds = &proc_host(t->thread->proc)->count.detours;
+	struct detours *ds = &task_patch(t)->detours;
 	uint64_t page = near_page(s, t, ds, at), room;
 
 	if (!page)
@@ -231,7 +197,7 @@ bool detour_make(struct detour *d, const unsigned char *code, unsigned len, uint
 
 bool detour_put(struct sim *s, struct task *t, uint64_t at, unsigned site)
 {
-	struct detours *ds = &proc_host(t->thread->proc)->count.detours;
+	struct detours *ds = &task_patch(t)->detours;
 	struct detour d = {.at = at, .site = site};
 	unsigned char code[15], stub[STUB_SIZE], jmp[15];
 	long n = gm_read_some(t->tid, code, at, sizeof code);
@@ -252,13 +218,13 @@ bool detour_put(struct sim *s, struct task *t, uint64_t at, unsigned site)
 
 const struct detour *detour_of(const struct task *t, uint64_t rip)
 {
-	const struct detours *ds = &proc_host(t->thread->proc)->count.detours;
-	const struct detour *edge = &proc_host(t->thread->proc)->edge;
-	const struct points *p = proc_host(t->thread->proc)->points.at;
+	const struct detours *ds = &task_patch(t)->detours;
+	const struct detour *edge = &task_patch(t)->edge;
+	const struct stub_range *p = &task_patch(t)->point_stubs;
 
 	if (rip >= edge->stub && rip < edge->end)
 		return edge;
-	if (p && rip >= p->lo && rip < p->hi)
+	if (rip >= p->lo && rip < p->hi)
 		return &p->v[(rip - p->lo) / STUB_SIZE];
 	for (unsigned i = 0; i < ds->n; i++)
 		if (rip >= ds->v[i].stub && rip < ds->v[i].end)
@@ -269,7 +235,7 @@ const struct detour *detour_of(const struct task *t, uint64_t rip)
 bool detour_is_ours(const struct task *t, uint64_t rip)
 {
 	const struct hostproc *h = proc_host(t->thread->proc);
-	const struct detours *ds = &h->count.detours;
+	const struct detours *ds = &h->patch->detours;
 
 	if (rip - h->vdso < vdso_image_size() || detour_of(t, rip))
 		return true;

@@ -34,8 +34,6 @@ struct detours {
 	unsigned npages;
 };
 
-/* Whether the instruction of these n bytes (15 are enough) can be executed elsewhere; its length, or 0. */
-unsigned detour_fits(const unsigned char *code, size_t n);
 /* In a stop outside of any call. False: it does not fit here, nothing has changed. */
 bool detour_put(struct sim *s, struct task *t, uint64_t at, unsigned site);
 /* Its parts, for who writes them himself: d->at, stub and site are given; `jmp` takes the place of the len bytes of code. */

@@ -1,12 +1,13 @@
 #include "tracer/patch/edges.h"
 
 #include "base/mem.h"
+#include "binary/elf_file.h"
 #include "tracer/core/gmem.h"
+#include "tracer/core/observe.h"
 #include "tracer/patch/hwrand.h"
-#include "tracer/sys/mem/mem.h"
+#include "tracer/patch/state.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "binary/symbols.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/guest/vdso_image.h"
 
@@ -14,6 +15,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 void edges_scan(const unsigned char *elf, size_t size, struct hwrand_sites *out)
@@ -26,18 +28,18 @@ void edges_scan(const unsigned char *elf, size_t size, struct hwrand_sites *out)
 		{"__sanitizer_cov_trace_pc_guard_internal", HW_EDGE}, /* of libvoidstar.so: the guard, and where the edge is */
 		{"__sanitizer_cov_trace_pc_guard_init", HW_EDGES},
 	};
-	const struct symbols file = {.map = elf, .len = size};
+	struct elf_file file;
+	const bool instrumented = elf_file_open_memory(&file, elf, size) && elf_file_has_section(&file, "__sancov_guards");
 
 	/* What is not instrumented, nearly everything, is not looked at any further. */
-	if (!symbols_has_section(&file, "__sancov_guards"))
-		return;
-	for (size_t i = 0; i < ARRAY_LEN(functions); i++) {
-		uint64_t at = symbols_weak(&file, functions[i].name, EDGES_JUMP);
+	for (size_t i = 0; instrumented && i < ARRAY_LEN(functions); i++) {
+		uint64_t at = elf_file_weak_function(&file, functions[i].name, EDGES_JUMP);
 		if (!at)
 			continue;
 		out->at = xrealloc(out->at, (out->n + 1) * sizeof *out->at);
 		out->at[out->n++] = (struct hwrand_site){at, functions[i].kind};
 	}
+	elf_file_close(&file);
 }
 
 /* The bytes lie behind the clock page, in its file, which every guest holds as its real descriptor 0. */
@@ -45,15 +47,15 @@ static int make_bytes(struct sim *s)
 {
 	void *p;
 
-	if (s->edges.bytes)
+	if (s->patch->edges.bytes)
 		return 0;
 	if (ftruncate(s->clock_fd, (off_t)(s->vvar_len + EDGES_MAX)) < 0)
 		return -errno;
 	p = mmap(NULL, EDGES_MAX, PROT_READ | PROT_WRITE, MAP_SHARED, s->clock_fd, (off_t)s->vvar_len);
 	if (p == MAP_FAILED)
 		return -errno;
-	s->edges.bytes = p;
-	s->edges.used = 1; /* a guard of 0 is none */
+	s->patch->edges.bytes = p;
+	s->patch->edges.used = 1; /* a guard of 0 is none */
 	return 0;
 }
 
@@ -76,16 +78,16 @@ static struct verdict map_bytes(struct call *c)
 {
 	const uint64_t arg[6] = {0, EDGES_MAX, PROT_READ | PROT_WRITE, MAP_SHARED, 0, c->sim->vvar_len};
 	struct hostproc *h = proc_host(c->proc);
-	struct verdict v = mem_map_fd(c, -1, arg);
+	struct verdict v = observe_perform_other(c, SYS_mmap, arg);
 	uint64_t at = (uint64_t)v.value;
 
 	if (v.kind != V_TRACED || (v.value < 0 && v.value >= -4095))
 		return v;
 	if (gm_poke(c->task->tid, c->sim->host_proc, h->vdso + vdso_image_symbol("__simrun_edge_bytes"), &at, sizeof at))
 		return TRACED(-EFAULT);
-	h->edge_bytes = at;
+	h->patch->edge_bytes = at;
 	at = h->vdso + vdso_image_symbol("__simrun_edge_trap"); /* a nop and the return */
-	h->edge = (struct detour){.stub = h->vdso + vdso_image_symbol("__simrun_edge"), .trap = at, .at = at + 1, .end = at + 2,
+	h->patch->edge = (struct detour){.stub = h->vdso + vdso_image_symbol("__simrun_edge"), .trap = at, .at = at + 1, .end = at + 2,
 				  .site = SITE_COUNTERS};
 	return TRACED(0);
 }
@@ -97,10 +99,10 @@ struct verdict edges_add(struct call *c, const char *name, uint32_t n)
 
 	if (rc)
 		return observe_fail(c, rc);
-	f = find(&c->sim->edges, name, n);
+	f = find(&c->sim->patch->edges, name, n);
 	if (!f)
 		return observe_fail(c, call_refuse(c, ENOSPC, "more than %d edges of instrumented programs", EDGES_MAX).value);
-	if (!proc_host(c->proc)->edge_bytes) {
+	if (!proc_host(c->proc)->patch->edge_bytes) {
 		struct verdict v = map_bytes(c);
 		if (v.kind != V_TRACED || v.value < 0)
 			return v.kind == V_TRACED ? observe_fail(c, v.value) : v;
@@ -112,9 +114,9 @@ void edges_result(struct sim *s)
 {
 	struct buf *out = &s->res->edges;
 
-	for (size_t i = 0; i < s->edges.n; i++) {
-		const struct edge_file *f = &s->edges.v[i];
-		const unsigned char *b = s->edges.bytes + f->first;
+	for (size_t i = 0; i < s->patch->edges.n; i++) {
+		const struct edge_file *f = &s->patch->edges.v[i];
+		const unsigned char *b = s->patch->edges.bytes + f->first;
 		buf_addf(out, "%" PRIu32 " ", f->n);
 		for (uint32_t k = 0; k <= f->n; k += 4) {
 			unsigned digit = 0;

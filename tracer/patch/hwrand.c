@@ -1,15 +1,16 @@
 #include "tracer/patch/hwrand.h"
 
 #include "base/mem.h"
+#include "tracer/core/launch.h"
 #include "tracer/patch/edges.h"
 #include "tracer/core/gmem.h"
 #include "tracer/patch/insn.h"
 #include "tracer/core/maps.h"
 #include "binary/memo.h"
-#include "tracer/process/node.h"
 #include "tracer/core/sim.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/guest/vdso_image.h"
+#include "tracer/patch/state.h"
 #include "tracer/vfs/vfs.h"
 
 #include <cpuid.h>
@@ -62,10 +63,10 @@ static const struct hwrand_sites *sites_of(struct sim *s, int fd)
 	/* A file that the run itself writes may change under the same inode: its size and time are part of the key. */
 	key = (uint64_t)st.st_ino ^ (uint64_t)st.st_dev << 40 ^ (uint64_t)st.st_size << 20 ^ (uint64_t)st.st_mtim.tv_nsec ^
 	      (uint64_t)st.st_mtim.tv_sec << 13;
-	sites = map_get(&s->hwrand_files, key);
+	sites = map_get(&s->patch->hwrand_files, key);
 	if (!sites) {
 		sites = scan_fd(s, fd, &st);
-		map_put(&s->hwrand_files, key, sites);
+		map_put(&s->patch->hwrand_files, key, sites);
 	}
 	return sites;
 }
@@ -94,7 +95,7 @@ enum hwrand_kind hwrand_kind_at(const struct hwrand_patches *p, uint64_t at)
 
 static void patch(struct sim *s, struct task *t, int mem, uint64_t at, enum hwrand_kind kind)
 {
-	struct hwrand_patches *p = &proc_host(t->thread->proc)->hwrand;
+	struct hwrand_patches *p = &task_patch(t)->hwrand;
 	const unsigned char ud2[2] = {0x0f, 0x0b};
 
 	if (gm_poke_fd(mem, at, ud2, sizeof ud2)) {
@@ -189,28 +190,6 @@ void hwrand_xsave_layout(uint64_t *parts, uint64_t *size)
 	}
 }
 
-/* The executable mappings of files that stand right after exec: the program and its interpreter. */
-void hwrand_exec(struct sim *s, struct task *t)
-{
-	struct maps it;
-	int fd;
-
-	hwrand_patches_clear(&proc_host(t->thread->proc)->hwrand);
-	proc_host(t->thread->proc)->tsc = (struct tsc_sites){0};
-	maps_open(&it, s->host_proc, t->tid);
-	while (maps_next(&it)) {
-		if (it.m.perm[2] != 'x' || it.m.path[0] != '/')
-			continue;
-		fd = open(it.m.path, O_RDONLY | O_CLOEXEC);
-		if (fd < 0)
-			continue;
-		hwrand_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
-		count_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
-		close(fd);
-	}
-	maps_close(&it);
-}
-
 /* ---- the trap ---- */
 
 /* What this processor says, but for the number of the CPU (Intel SDM, volume 2, CPUID). */
@@ -232,7 +211,7 @@ static void emulate_cpuid(struct sim *s, struct user_regs_struct *r)
 bool hwrand_emulate(struct sim *s, struct task *t, struct user_regs_struct *r)
 {
 	enum { CF = 1, PF = 4, AF = 0x10, ZF = 0x40, SF = 0x80, OF = 0x800 };
-	const struct hwrand_patches *p = &proc_host(t->thread->proc)->hwrand;
+	const struct hwrand_patches *p = &task_patch(t)->hwrand;
 	unsigned char b[6] = {0};
 	unsigned i = 0, rex = 0;
 	bool word = false, cpu = false;

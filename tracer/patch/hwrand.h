@@ -17,6 +17,8 @@
 #ifndef TRACER_HWRAND_H
 #define TRACER_HWRAND_H
 
+#include "binary/hwrand_scan.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -26,26 +28,8 @@ struct task;
 struct hostproc;
 struct user_regs_struct;
 
-enum hwrand_kind { HW_NONE, HW_TRAPS, HW_CPUID, HW_PAUSE, HW_XSAVE, HW_XSAVEC, HW_STOPWATCH, HW_EDGE, HW_EDGES };
-
-/* The places in one file, as offsets of their 0f (of a PAUSE, its f3), sorted; then the linker's RDTSCs, and functions. */
-struct hwrand_sites {
-	struct hwrand_site {
-		uint64_t off;
-		enum hwrand_kind kind;
-	} *at;
-	size_t n;
-	size_t unconfirmed;
-};
-
-/* Scans an ELF file of `size` bytes. Pure. */
-void hwrand_scan(const unsigned char *elf, size_t size, struct hwrand_sites *out);
-void hwrand_sites_free(struct hwrand_sites *s);
-
 /* `len` bytes of the file behind host_fd from `off` on have been mapped at addr, executable and private. In a stop. */
 void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr);
-/* The program that exec has mapped. In a stop. */
-void hwrand_exec(struct sim *s, struct task *t);
 /* The thread trapped at r->rip: emulates when one of ours stands there (r is changed, not yet set). */
 bool hwrand_emulate(struct sim *s, struct task *t, struct user_regs_struct *r);
 

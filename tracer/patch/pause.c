@@ -1,10 +1,12 @@
 #include "tracer/patch/pause.h"
 
 #include "binary/delay.h"
+#include "tracer/core/forced_signal.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "tracer/process/trap.h"
+#include "tracer/core/vtime.h"
+#include "tracer/patch/state.h"
 
 #include <signal.h>
 #include <string.h>
@@ -15,7 +17,7 @@ enum { PASSES = 1 << 20 };
 /* The code as it was, a loop may have several PAUSEs, but for what lies beyond the mapping: nothing. */
 static bool read_around(const struct task *t, uint64_t rip, unsigned char code[2 * DELAY_REACH])
 {
-	const struct hwrand_patches *p = &proc_host(t->thread->proc)->hwrand;
+	const struct hwrand_patches *p = &task_patch(t)->hwrand;
 	const unsigned char pause[DELAY_PAUSE_LEN] = {DELAY_PAUSE}, ud2[DELAY_PAUSE_LEN] = {0x0f, 0x0b};
 
 	memset(code, 0, 2 * DELAY_REACH);
@@ -39,7 +41,7 @@ bool pause_trap(struct sim *s, struct task *t)
 	uint64_t pauses = 1;
 
 	pt_getregs(t->tid, &r);
-	if (hwrand_kind_at(&proc_host(t->thread->proc)->hwrand, r.rip) != HW_PAUSE)
+	if (hwrand_kind_at(&task_patch(t)->hwrand, r.rip) != HW_PAUSE)
 		return false;
 	if (read_around(t, r.rip, code) && delay_loop(code, sizeof code, DELAY_REACH, &l))
 		pauses = (delay_pass(&l, &r, PASSES) - 1) * l.pauses + 1;

@@ -1,13 +1,15 @@
 #include "tracer/patch/tsc.h"
 
 #include "base/mem.h"
+#include "tracer/core/forced_signal.h"
+#include "tracer/core/vtime.h"
 #include "tracer/patch/detour.h"
 #include "binary/functions.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "tracer/process/trap.h"
 #include "tracer/guest/vdso_image.h"
+#include "tracer/patch/state.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -27,8 +29,8 @@ static bool find_padding(const struct functions *f, const struct gm_mapping *m, 
 {
 	const uint64_t off = m->off + (at - m->lo);
 
-	for (unsigned i = 0; i < f->eh->e_phnum; i++) {
-		const Elf64_Phdr *p = f->ph + i;
+	for (unsigned i = 0; i < f->file.nsegments; i++) {
+		const Elf64_Phdr *p = f->file.segments + i;
 		uint64_t shift;
 		if (!functions_code(f, p) || off < p->p_offset || off - p->p_offset >= p->p_filesz)
 			continue;
@@ -72,6 +74,7 @@ static uint64_t island_for(const struct task *t, uint64_t at, const struct gm_ma
 		return 0;
 	if (functions_open(&f, p, (size_t)st.st_size))
 		island = find_island(t, &f, m, at);
+	functions_close(&f);
 	munmap(p, (size_t)st.st_size);
 	return island;
 }
@@ -114,7 +117,7 @@ static void replace(struct sim *s, struct task *t, struct tsc_site *x, unsigned 
 
 static void passed(struct sim *s, struct task *t, uint64_t at, unsigned len)
 {
-	struct tsc_sites *ts = &proc_host(t->thread->proc)->tsc;
+	struct tsc_sites *ts = &task_patch(t)->tsc;
 	unsigned i = 0;
 
 	while (i < ts->n && ts->v[i].at != at)
@@ -137,7 +140,7 @@ static void passed(struct sim *s, struct task *t, uint64_t at, unsigned len)
  */
 static bool leave_function(const struct task *t, struct user_regs_struct *r, unsigned len)
 {
-	const struct tsc_sites *ts = &proc_host(t->thread->proc)->tsc;
+	const struct tsc_sites *ts = &task_patch(t)->tsc;
 	uint64_t back;
 
 	if (r->rip - proc_host(t->thread->proc)->vdso >= vdso_image_size() || gm_read(t->tid, &back, r->rsp, sizeof back))

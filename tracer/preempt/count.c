@@ -1,14 +1,17 @@
 #include "tracer/preempt/count.h"
 
 #include "base/mem.h"
+#include "tracer/core/forced_signal.h"
+#include "tracer/core/vtime.h"
 #include "tracer/preempt/preempt.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "config/sites.h"
 #include "tracer/preempt/spin.h"
-#include "tracer/process/trap.h"
 #include "tracer/guest/vdso.h"
+#include "tracer/preempt/state.h"
 #include "tracer/preempt/wait_proof.h"
+#include "tracer/preempt/yield.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -65,13 +68,13 @@ static uint64_t digest_of(struct sim *s, int fd, const struct stat *st)
 {
 	uint64_t key = (uint64_t)st->st_ino ^ (uint64_t)st->st_dev << 40 ^ (uint64_t)st->st_size << 20 ^
 		       (uint64_t)st->st_mtim.tv_nsec ^ (uint64_t)st->st_mtim.tv_sec << 13;
-	uint64_t *known = map_get(&s->file_digests, key), size;
+	uint64_t *known = map_get(&s->preempt->file_digests, key), size;
 
 	if (!known) {
 		known = xnew(uint64_t);
 		if (!site_file(fd, known, &size))
 			*known = 0;
-		map_put(&s->file_digests, key, known);
+		map_put(&s->preempt->file_digests, key, known);
 	}
 	return *known;
 }
@@ -100,11 +103,11 @@ static void break_at(struct counting *c, uint64_t at, unsigned site)
 
 static void count_at(struct sim *s, struct task *t, uint64_t at, unsigned site)
 {
-	struct counting *c = &proc_host(t->thread->proc)->count;
+	struct counting *c = &proc_host(t->thread->proc)->preempt->count;
 
-	for (unsigned i = 0; i < c->detours.n; i++)
-		if (c->detours.v[i].at == at)
-			c->detours.v[i].at = 1; /* what stood there was unmapped: its detour went with it */
+	for (unsigned i = 0; i < task_patch(t)->detours.n; i++)
+		if (task_patch(t)->detours.v[i].at == at)
+			task_patch(t)->detours.v[i].at = 1; /* what stood there was unmapped: its detour went with it */
 	if (!detour_put(s, t, at, site))
 		break_at(c, at, site);
 }
@@ -132,7 +135,7 @@ void count_exec(struct sim *s, struct task *t)
 	struct stat st;
 	int fd;
 
-	h->count = (struct counting){.gen = h->count.gen + 1};
+	h->preempt->count = (struct counting){.gen = h->preempt->count.gen + 1};
 	points_exec(s, t);
 	probes_exec(s, t);
 	count_reset(s, t);
@@ -141,7 +144,7 @@ void count_exec(struct sim *s, struct task *t)
 	if (!fstat(fd, &st) && S_ISREG(st.st_mode) && size_known(l, (uint64_t)st.st_size))
 		for (size_t i = 0; i < l->n; i++)
 			if (l->v[i].generated && l->v[i].digest == digest_of(s, fd, &st))
-				break_at(&h->count, l->v[i].offset, (unsigned)i);
+				break_at(&h->preempt->count, l->v[i].offset, (unsigned)i);
 	close(fd);
 }
 
@@ -149,24 +152,24 @@ void count_exec(struct sim *s, struct task *t)
 
 bool count_arm(struct sim *s, struct task *t)
 {
-	const struct counting *c = &proc_host(t->thread->proc)->count;
+	const struct counting *c = &proc_host(t->thread->proc)->preempt->count;
 	bool any = false;
 
-	if (t->counted.armed == c->gen)
+	if (t->preempt->counted.armed == c->gen)
 		return true;
 	for (unsigned i = 0; i < DEBUG_REGS; i++)
 		any |= c->breakpoint[i] != 0;
-	if (!any && !t->counted.any) {
-		t->counted.armed = c->gen;
+	if (!any && !t->preempt->counted.any) {
+		t->preempt->counted.armed = c->gen;
 		return true;
 	}
 	if (t->park == PARK_NOTIFY)
 		return false;
-	t->probed = (struct probed){0}; /* sites come first: without them a wait does not end */
+	t->preempt->probed = (struct probed){0}; /* sites come first: without them a wait does not end */
 	debugreg_set(s, t, c->breakpoint, 0);
-	memcpy(t->counted.breakpoint, c->breakpoint, sizeof c->breakpoint);
-	t->counted.any = any;
-	t->counted.armed = c->gen;
+	memcpy(t->preempt->counted.breakpoint, c->breakpoint, sizeof c->breakpoint);
+	t->preempt->counted.any = any;
+	t->preempt->counted.armed = c->gen;
 	return true;
 }
 
@@ -180,7 +183,7 @@ static unsigned nsites(const struct sim *s)
 /* The breakpoint that counts for the site in this process; -1: a detour does. */
 static int breakpoint_of(const struct task *t, unsigned site)
 {
-	const struct counting *c = &proc_host(t->thread->proc)->count;
+	const struct counting *c = &proc_host(t->thread->proc)->preempt->count;
 
 	for (int i = 0; i < DEBUG_REGS; i++)
 		if (c->breakpoint[i] && c->site[i] == site)
@@ -191,21 +194,21 @@ static int breakpoint_of(const struct task *t, unsigned site)
 /* Found out by the run itself, at exact counts: what the watchdog saw when it found the place depends on when it came. */
 static unsigned each_pass(const struct sim *s, unsigned site)
 {
-	return s->site_each[site] ? s->site_each[site] : FAR;
+	return s->preempt->site_each[site] ? s->preempt->site_each[site] : FAR;
 }
 
 static int64_t first_round(const struct sim *s, const struct task *t, unsigned site)
 {
-	unsigned turns = MIN(t->counted.turns, (unsigned)TURN_DOUBLINGS);
+	unsigned turns = MIN(t->preempt->counted.turns, (unsigned)TURN_DOUBLINGS);
 
 	if (breakpoint_of(t, site) >= 0)
-		return turns ? (int64_t)TURN_HITS << turns : (int64_t)FIRST_HITS << s->site_patience[site];
-	return (turns ? (int64_t)TURN << turns : (int64_t)FIRST << s->site_patience[site]) / each_pass(s, site) + 1;
+		return turns ? (int64_t)TURN_HITS << turns : (int64_t)FIRST_HITS << s->preempt->site_patience[site];
+	return (turns ? (int64_t)TURN << turns : (int64_t)FIRST << s->preempt->site_patience[site]) / each_pass(s, site) + 1;
 }
 
 void count_reset(struct sim *s, struct task *t)
 {
-	struct counted *c = &t->counted;
+	struct counted *c = &t->preempt->counted;
 
 	c->turns = 0;
 	c->read_clock = false;
@@ -219,16 +222,16 @@ void count_reset(struct sim *s, struct task *t)
 void count_load(struct sim *s, const struct task *t)
 {
 	for (unsigned i = 0; i < nsites(s); i++)
-		s->page->site_left[i] = t->counted.at[i].left;
-	s->page->site_scratch = t->counted.scratch;
+		s->page->site_left[i] = t->preempt->counted.at[i].left;
+	s->page->site_scratch = t->preempt->counted.scratch;
 	preempt_load(s, t);
 }
 
 void count_save(struct sim *s, struct task *t)
 {
 	for (unsigned i = 0; i < nsites(s); i++)
-		t->counted.at[i].left = s->page->site_left[i];
-	t->counted.scratch = s->page->site_scratch;
+		t->preempt->counted.at[i].left = s->page->site_left[i];
+	t->preempt->counted.scratch = s->page->site_scratch;
 	preempt_passed(s);
 }
 
@@ -245,9 +248,9 @@ bool count_moves(struct sim *s, struct task *t)
 	bool moves;
 
 	for (unsigned i = 0; i < nsites(s); i++)
-		sum += s->page->site_left[i] + t->counted.at[i].round;
-	moves = sum != t->counted.seen;
-	t->counted.seen = sum;
+		sum += s->page->site_left[i] + t->preempt->counted.at[i].round;
+	moves = sum != t->preempt->counted.seen;
+	t->preempt->counted.seen = sum;
 	return moves && nsites(s);
 }
 
@@ -255,7 +258,7 @@ int64_t count_turn_ns(const struct task *t)
 {
 	enum { INSNS_PER_NS = 4 };
 
-	return ((int64_t)TURN << MIN(t->counted.turns, (unsigned)TURN_DOUBLINGS)) / INSNS_PER_NS;
+	return ((int64_t)TURN << MIN(t->preempt->counted.turns, (unsigned)TURN_DOUBLINGS)) / INSNS_PER_NS;
 }
 
 bool count_alone(const struct sim *s)
@@ -266,7 +269,7 @@ bool count_alone(const struct sim *s)
 /* Who reads the clock may do something ever more often until it has moved, as benchmarks do. */
 bool count_matters(const struct sim *s, const struct task *t)
 {
-	return !count_alone(s) || sim_clock_reads(s) || t->counted.read_clock;
+	return !count_alone(s) || sim_clock_reads(s) || t->preempt->counted.read_clock;
 }
 
 /* ---- a count is used up ---- */
@@ -279,14 +282,14 @@ static void go_on(struct task *t)
 
 static uint64_t address_of(const struct task *t, unsigned site)
 {
-	const struct counting *c = &proc_host(t->thread->proc)->count;
+	const struct counting *c = &proc_host(t->thread->proc)->preempt->count;
 	int b = breakpoint_of(t, site);
 
 	if (b >= 0)
 		return c->breakpoint[b];
-	for (unsigned i = 0; i < c->detours.n; i++)
-		if (c->detours.v[i].site == site && c->detours.v[i].at > 1)
-			return c->detours.v[i].at;
+	for (unsigned i = 0; i < task_patch(t)->detours.n; i++)
+		if (task_patch(t)->detours.v[i].site == site && task_patch(t)->detours.v[i].at > 1)
+			return task_patch(t)->detours.v[i].at;
 	return 0;
 }
 
@@ -334,14 +337,14 @@ void count_release(struct sim *s, struct task *t, const struct count_held *h, in
 /* The site that a thread at `rip` is about to pass, or -1. */
 static int site_at(const struct task *t, uint64_t rip)
 {
-	const struct counting *c = &proc_host(t->thread->proc)->count;
+	const struct counting *c = &proc_host(t->thread->proc)->preempt->count;
 
 	for (unsigned i = 0; i < DEBUG_REGS; i++)
 		if (c->breakpoint[i] && c->breakpoint[i] == rip)
 			return (int)c->site[i];
-	for (unsigned i = 0; i < c->detours.n; i++)
-		if (c->detours.v[i].at == rip || c->detours.v[i].stub == rip)
-			return (int)c->detours.v[i].site;
+	for (unsigned i = 0; i < task_patch(t)->detours.n; i++)
+		if (task_patch(t)->detours.v[i].at == rip || task_patch(t)->detours.v[i].stub == rip)
+			return (int)task_patch(t)->detours.v[i].site;
 	return -1;
 }
 
@@ -352,7 +355,7 @@ bool count_ends_sample(const struct sim *s, const struct task *t, const struct c
 	if (site < 0)
 		return false;
 	/* The counter inspects a loop first: what it learns about the site decides later counts, so it must not be a race. */
-	if (count_matters(s, t) && !t->counted.at[site].passes)
+	if (count_matters(s, t) && !t->preempt->counted.at[site].passes)
 		return true;
 	return h->left[site] - (PLENTY - s->page->site_left[site]) <= 1;
 }
@@ -375,9 +378,9 @@ bool count_pass(struct sim *s, struct task *t, int *status)
  */
 static bool may_be_long(const struct sim *s, const struct task *t, unsigned site)
 {
-	uint64_t passes = t->counted.at[site].passes + (uint64_t)t->counted.at[site].round;
+	uint64_t passes = t->preempt->counted.at[site].passes + (uint64_t)t->preempt->counted.at[site].round;
 
-	return !s->site_apart[site] || passes * s->site_apart[site] >= WAIT_INSNS / 4;
+	return !s->preempt->site_apart[site] || passes * s->preempt->site_apart[site] >= WAIT_INSNS / 4;
 }
 
 static void examine(struct sim *s, struct task *t, unsigned site, struct wait_proof *p)
@@ -388,19 +391,19 @@ static void examine(struct sim *s, struct task *t, unsigned site, struct wait_pr
 		return;
 	wait_proof(s, t, address_of(t, site), may_be_long(s, t, site), p);
 	count_release(s, t, &h, &p->status);
-	if (!p->status && !s->site_each[site])
-		s->site_each[site] = s->site_apart[site] = p->each ? p->each : FAR;
-	s->site_apart[site] = MAX(s->site_apart[site], p->each);
+	if (!p->status && !s->preempt->site_each[site])
+		s->preempt->site_each[site] = s->preempt->site_apart[site] = p->each ? p->each : FAR;
+	s->preempt->site_apart[site] = MAX(s->preempt->site_apart[site], p->each);
 }
 
 static void next_round(struct sim *s, struct task *t, unsigned site, int64_t passes)
 {
-	s->page->site_left[site] = t->counted.at[site].round = passes;
+	s->page->site_left[site] = t->preempt->counted.at[site].round = passes;
 }
 
 static void give_turn(struct sim *s, struct task *t, unsigned site)
 {
-	t->counted.turns++;
+	t->preempt->counted.turns++;
 	next_round(s, t, site, first_round(s, t, site));
 	t->park = PARK_STOP;
 	t->steppable = true;
@@ -414,19 +417,19 @@ static void give_turn(struct sim *s, struct task *t, unsigned site)
 static bool long_enough(struct sim *s, struct task *t, unsigned site, const struct wait_proof *p)
 {
 	bool stops = breakpoint_of(t, site) >= 0;
-	uint64_t round = (uint64_t)t->counted.at[site].round, insns;
-	unsigned each = t->counted.at[site].each;
+	uint64_t round = (uint64_t)t->preempt->counted.at[site].round, insns;
+	unsigned each = t->preempt->counted.at[site].each;
 	int64_t more;
 
 	if (p->each)
 		each = each ? MIN(each, p->each) : p->each;
-	t->counted.at[site].each = each;
+	t->preempt->counted.at[site].each = each;
 	if (!each)
 		each = each_pass(s, site);
-	insns = (t->counted.at[site].passes += round) * each;
+	insns = (t->preempt->counted.at[site].passes += round) * each;
 	if (insns >= WAIT_INSNS)
 		return true;
-	if (stops && t->counted.at[site].passes >= HITS_MAX) {
+	if (stops && t->preempt->counted.at[site].passes >= HITS_MAX) {
 		s->unrepeatable = true;
 		sim_warn(s, "not repeatable: thread %d of process %d (%s) goes round in a loop that may wait or compute, and can be "
 			 "counted by a breakpoint only", t->thread->tid, t->thread->proc->pid, t->thread->comm);
@@ -444,11 +447,11 @@ static void used_up(struct sim *s, struct task *t, unsigned site, int *status)
 	struct wait_proof p;
 
 	if (!count_matters(s, t)) {
-		next_round(s, t, site, 2 * t->counted.at[site].round);
+		next_round(s, t, site, 2 * t->preempt->counted.at[site].round);
 		go_on(t);
 		return;
 	}
-	if (s->site_waits[site]) {
+	if (s->preempt->site_waits[site]) {
 		give_turn(s, t, site);
 		return;
 	}
@@ -456,8 +459,8 @@ static void used_up(struct sim *s, struct task *t, unsigned site, int *status)
 	*status = p.status;
 	if (p.status)
 		return;
-	s->site_patience[site] = p.waits ? 0 : MIN(s->site_patience[site] + 1, (unsigned)PATIENCE_MAX);
-	if (p.waits && (p.pure || !t->counted.turns) &&
+	s->preempt->site_patience[site] = p.waits ? 0 : MIN(s->preempt->site_patience[site] + 1, (unsigned)PATIENCE_MAX);
+	if (p.waits && (p.pure || !t->preempt->counted.turns) &&
 	    spin_examine(s, t, p.pure ? 8 * p.period : SPIN_LOOK, status) == SPIN_YES) {
 		/* As the watchdog would have found it: a site on the way changes nothing. */
 		t->park = PARK_STOP;
@@ -468,14 +471,23 @@ static void used_up(struct sim *s, struct task *t, unsigned site, int *status)
 	} else if (p.waits) {
 		give_turn(s, t, site);
 	} else if (long_enough(s, t, site, &p)) {
-		s->site_waits[site] = true; /* whoever passes there may wait */
+		s->preempt->site_waits[site] = true; /* whoever passes there may wait */
 		give_turn(s, t, site);
 	} else {
 		go_on(t);
 	}
 }
 
-void count_turn(struct sim *s, struct task *t, int *status)
+/*
+ * Some site's count is used up: if the thread waits it gives way, else it goes on. *status: 0, or another stop came up.
+ *
+ * Whether it waits is decided by facts that are the same on every machine: it is proven not to come out of its loop by
+ * itself (wait_proof.h); or it has executed so many instructions without a call that every machine would have noticed
+ * (watchdog.c), by a count of passes and the instructions between two of them, looked at where the counts are used up. So a
+ * site that is known changes nothing about a thread that computes, and a run is the same whether or not real time has
+ * once led to its being known.
+ */
+static void count_turn(struct sim *s, struct task *t, int *status)
 {
 	*status = 0;
 	for (unsigned i = 0; i < nsites(s); i++)
@@ -488,7 +500,7 @@ void count_turn(struct sim *s, struct task *t, int *status)
 
 static bool hit(struct sim *s, struct task *t)
 {
-	const struct counting *c = &proc_host(t->thread->proc)->count;
+	const struct counting *c = &proc_host(t->thread->proc)->preempt->count;
 	uint64_t which = debugreg_hits(t);
 	bool due = false;
 
@@ -514,7 +526,7 @@ bool count_trap(struct sim *s, struct task *t, int *status)
 	*status = 0;
 	if (ptrace(PTRACE_GETSIGINFO, t->tid, 0, &si) < 0 || si.si_code <= 0)
 		return false;
-	if (si.si_code == HIT_CODE && t->counted.any) {
+	if (si.si_code == HIT_CODE && t->preempt->counted.any) {
 		restore_forced(s, t, SIGTRAP);
 		if (hit(s, t))
 			count_turn(s, t, status);
@@ -537,7 +549,7 @@ bool count_trap(struct sim *s, struct task *t, int *status)
 
 bool count_step(struct sim *s, struct task *t, bool *passed)
 {
-	*passed = t->counted.any && debugreg_hits(t);
+	*passed = t->preempt->counted.any && debugreg_hits(t);
 	return *passed && hit(s, t);
 }
 
@@ -546,7 +558,7 @@ void count_unmask(struct sim *s, struct task *t)
 	struct user_regs_struct r;
 	const struct detour *d;
 
-	if (!proc_host(t->thread->proc)->count.detours.n && !proc_host(t->thread->proc)->points.at)
+	if (!task_patch(t)->detours.n && !proc_host(t->thread->proc)->preempt->points.at)
 		return;
 	pt_getregs(t->tid, &r);
 	if (!(d = detour_of(t, r.rip)))

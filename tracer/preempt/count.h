@@ -19,7 +19,6 @@ struct task;
 
 /* What hostproc carries. */
 struct counting {
-	struct detours detours;
 	uint64_t breakpoint[DEBUG_REGS]; /* 0: free */
 	unsigned site[DEBUG_REGS];       /* that each counts */
 	unsigned gen;                    /* grows with each change of breakpoint[] */
@@ -54,16 +53,6 @@ void count_reset(struct sim *s, struct task *t);
 /* The clock page carries the count of the thread that runs. */
 void count_load(struct sim *s, const struct task *t);
 void count_save(struct sim *s, struct task *t);
-/*
- * Some site's count is used up: if the thread waits it gives way, else it goes on. *status: 0, or another stop came up.
- *
- * Whether it waits is decided by facts that are the same on every machine: it is proven not to come out of its loop by
- * itself (wait_proof.h); or it has executed so many instructions without a call that every machine would have noticed
- * (watchdog.c), by a count of passes and the instructions between two of them, looked at where the counts are used up. So a
- * site that is known changes nothing about a thread that computes, and a run is the same whether or not real time has
- * once led to its being known.
- */
-void count_turn(struct sim *s, struct task *t, int *status);
 /* A SIGTRAP: true when it was one of ours. The thread goes on, is parked, or *status is another stop. */
 bool count_trap(struct sim *s, struct task *t, int *status);
 /* *passed: stepping has come to a breakpoint instead of executing the instruction. Counted; true: some count is used up. */

@@ -1,11 +1,14 @@
 #include "tracer/preempt/points.h"
 
 #include "base/mem.h"
+#include "binary/x86.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/sim.h"
 #include "binary/symbols.h"
+#include "tracer/core/trace.h"
 #include "tracer/guest/vdso.h"
+#include "tracer/preempt/state.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -37,14 +40,15 @@ static bool of_system(const char *path)
 static bool without(const struct sim *s, const struct proc *p)
 {
 	/* Who shares the memory would not know of them; who is instrumented has edges. */
-	return s->preempt.points && !proc_host(p)->points.done && !proc_host(p)->edge_bytes && p->mm->refs == 1 && preempt_could_race(s, p);
+	return s->preempt->drawn.points && !proc_host(p)->preempt->points.done && !proc_host(p)->patch->edge_bytes &&
+	       p->mm->refs == 1 && preempt_could_race(s, p);
 }
 
 static bool unmet(const struct sim *s, const struct proc *p)
 {
 	enum { LOOKS = 4, ENOUGH = 64 };
 
-	return s->preempt.meets && s->met.pid == p->pid && s->met.looks < LOOKS && s->met.n < ENOUGH;
+	return s->preempt->drawn.meets && s->preempt->met.pid == p->pid && s->preempt->met.looks < LOOKS && s->preempt->met.n < ENOUGH;
 }
 
 /*
@@ -65,16 +69,16 @@ static void begin(struct sim *s, const struct task *t)
 	maps_close(&it);
 	if (code <= SMALL)
 		return;
-	s->met.pid = t->thread->proc->pid;
+	s->preempt->met.pid = t->thread->proc->pid;
 	rng_init(&r, s->cfg->seed, "points met");
-	s->met.skip = (unsigned)rng_below(&r, 1ull << rng_below(&r, LATE));
+	s->preempt->met.skip = (unsigned)rng_below(&r, 1ull << rng_below(&r, LATE));
 }
 
 bool points_wanted(struct sim *s, const struct task *t)
 {
 	if (!without(s, t->thread->proc))
 		return false;
-	if (s->preempt.meets && !s->met.pid)
+	if (s->preempt->drawn.meets && !s->preempt->met.pid)
 		begin(s, t);
 	return !unmet(s, t->thread->proc);
 }
@@ -82,7 +86,7 @@ bool points_wanted(struct sim *s, const struct task *t)
 unsigned points_look(struct sim *s, const struct task *t)
 {
 	enum { INSTRUCTIONS = 512 };
-	struct points_met *m = &s->met;
+	struct points_met *m = &s->preempt->met;
 
 	if (!m->pid || !without(s, t->thread->proc) || !unmet(s, t->thread->proc))
 		return 0;
@@ -96,14 +100,14 @@ unsigned points_look(struct sim *s, const struct task *t)
 
 void points_exec(struct sim *s, const struct task *t)
 {
-	proc_host(t->thread->proc)->points = (struct pointed){0};
-	if (s->met.pid == t->thread->proc->pid)
-		s->met = (struct points_met){0};
+	proc_host(t->thread->proc)->preempt->points = (struct pointed){0};
+	if (s->preempt->met.pid == t->thread->proc->pid)
+		s->preempt->met = (struct points_met){0};
 }
 
 void points_meet(struct sim *s, uint64_t at, unsigned len)
 {
-	struct points_met *m = &s->met;
+	struct points_met *m = &s->preempt->met;
 	size_t i = m->n;
 
 	if (len < JUMP || at % PAGE + INSN_MAX >= PAGE || m->n == MET_MAX)
@@ -167,7 +171,7 @@ static char *drawn_file(struct sim *s, const struct task *t, const char *exe)
  */
 static char *met_file(struct sim *s, const struct task *t, struct point_places *out)
 {
-	const struct points_met *m = &s->met;
+	const struct points_met *m = &s->preempt->met;
 	char *path = NULL;
 	struct stat st;
 	struct maps it;
@@ -248,7 +252,8 @@ static void scan(const struct sim *s, const char *path, const struct stat *st, s
 
 	rng_init(&r, s->cfg->seed, "points");
 	symbols_map(&names, path);
-	points_scan(&names, memo_digest_file(path, st, names.map, names.len), s->preempt.around, s->preempt.accesses, &r, out);
+	points_scan(&names, memo_digest_file(path, st, names.map, names.len), s->preempt->drawn.around,
+		    s->preempt->drawn.accesses, &r, out);
 	symbols_close(&names);
 }
 
@@ -264,12 +269,12 @@ static struct points *find(struct sim *s, struct task *t, const char *path, cons
 
 	if (st->st_size > FILE_MAX || !code_of(s, t, st, &code))
 		return NULL;
-	for (p = s->points; p; p = p->next)
+	for (p = s->preempt->points; p; p = p->next)
 		if (p->file == file && p->base == code.lo)
 			return p->n && detour_map(s, t, p->lo, sizeof p->stub, MAP_FIXED_NOREPLACE) ? p : NULL;
 	p = xnew(struct points);
-	*p = (struct points){.next = s->points, .file = file, .base = code.lo};
-	s->points = p;
+	*p = (struct points){.next = s->preempt->points, .file = file, .base = code.lo};
+	s->preempt->points = p;
 	scan(s, path, st, at);
 	if (at->n && (p->lo = detour_map_below(s, t, code.lo, sizeof p->stub))) {
 		p->hi = p->lo + sizeof p->stub;
@@ -286,7 +291,7 @@ void points_put(struct sim *s, struct task *t)
 	struct stat st;
 	char *path;
 
-	h->points.done = true;
+	h->preempt->points.done = true;
 	if (!h->exe)
 		return;
 	at = xnew(struct point_places);
@@ -301,14 +306,15 @@ void points_put(struct sim *s, struct task *t)
 		return;
 	if (gm_poke(t->tid, s->host_proc, p->lo, p->stub, p->n * STUB_SIZE) || !write_all(s, t, p, p->jmp))
 		return;
-	h->points.at = p;
-	h->points.count = true;
+	h->preempt->points.at = p;
+	h->patch->point_stubs = (struct stub_range){p->lo, p->hi, p->v};
+	h->preempt->points.count = true;
 	sim_event(s, t->thread->proc, "process %d is counted at %zu points of its code", t->thread->proc->pid, p->n);
 }
 
 void points_remove(struct sim *s, struct task *t)
 {
-	struct pointed *x = &proc_host(t->thread->proc)->points;
+	struct pointed *x = &proc_host(t->thread->proc)->preempt->points;
 
 	/* The stubs stay: nobody comes there any more, and they are still known for what they are. */
 	if (x->at && x->count)
@@ -325,7 +331,7 @@ static int by_place(const void *key, const void *elem)
 
 bool points_stand(const struct task *t, uint64_t at)
 {
-	const struct pointed *x = &proc_host(t->thread->proc)->points;
+	const struct pointed *x = &proc_host(t->thread->proc)->preempt->points;
 
 	return x->count && bsearch(&at, x->at->v, x->at->n, sizeof *x->at->v, by_place);
 }
@@ -334,9 +340,9 @@ void points_clear(struct sim *s)
 {
 	struct points *next;
 
-	for (struct points *p = s->points; p; p = next) {
+	for (struct points *p = s->preempt->points; p; p = next) {
 		next = p->next;
 		free(p);
 	}
-	s->points = NULL;
+	s->preempt->points = NULL;
 }

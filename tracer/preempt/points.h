@@ -14,9 +14,8 @@
 #ifndef TRACER_POINTS_H
 #define TRACER_POINTS_H
 
-#include "base/rng.h"
+#include "binary/points_scan.h"
 #include "tracer/patch/detour.h"
-#include "binary/memo.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -25,15 +24,6 @@
 struct proc;
 struct sim;
 struct task;
-struct symbols;
-
-enum { POINTS_MAX = 1024 };
-
-/* Places in a file, as offsets, sorted. */
-struct point_places {
-	uint64_t at[POINTS_MAX];
-	size_t n;
-};
 
 /* Where the threads of a process were seen to go. */
 enum { MET_MAX = 512 };
@@ -45,14 +35,6 @@ struct points_met {
 	uint64_t at[MET_MAX]; /* instructions, by address, that touched what others could know */
 	size_t n;
 };
-
-/*
- * Those of the functions around one that is drawn, mostly of main: where they begin, heads of loops, and, if asked for, what
- * loads or stores memory other than the stack. They are added to what *out has. Which there are is kept for other runs
- * under the file's digest; the names are read only if no run has needed them before.
- */
-void points_scan(struct symbols *names, struct memo_digest digest, unsigned around, bool accesses, struct rng *r,
-		 struct point_places *out);
 
 /* As they stand in processes that have mapped the program at the same place. */
 struct points {

@@ -1,15 +1,17 @@
 #include "tracer/preempt/preempt.h"
 
 #include "base/mem.h"
-#include "tracer/fault/fault.h"
+#include "tracer/core/forced_signal.h"
+#include "tracer/core/host_signals.h"
 #include "tracer/patch/insn.h"
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "tracer/preempt/spin.h"
-#include "tracer/process/trap.h"
 #include "tracer/guest/vdso.h"
+#include "tracer/preempt/state.h"
 #include "tracer/preempt/vdso_steps.h"
+#include "tracer/preempt/yield.h"
 
 #include <inttypes.h>
 #include <limits.h>
@@ -18,28 +20,6 @@
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
-
-/*
- * Swarm: each seed draws, between these, how often a resumption is cut short (one in 2^rarity) and how far it may go
- * (2^reach accesses to shared memory); so some seeds look closely at what follows a call and others far behind it. The same
- * of points: one resumption in 2^every is counted, for 2^passes of them. A budget of instructions, which grows with the
- * number of calls, and one of passes bound the cost: a step takes 3 to 20 µs, as long as a call. So does the hit of a probe,
- * of which a thread may have 2^hits before it gives way.
- */
-static const struct level {
-	const char *name;
-	unsigned rarity[2], reach[2];
-	uint64_t budget;
-	unsigned every[2], passes[2], around[2];
-	int64_t budget_passes;
-	unsigned hits[2];
-	uint64_t budget_hits;
-} levels[] = {
-	[PREEMPT_OFF] = {"off", {0, 0}, {0, 0}, 0, {0, 0}, {0, 0}, {0, 0}, 0, {0, 0}, 0},
-	[PREEMPT_LIGHT] = {"light", {2, 5}, {1, 8}, 1000, {0, 3}, {0, 12}, {2, 6}, 1 << 20, {1, 6}, 500},
-	[PREEMPT_DEFAULT] = {"default", {1, 5}, {1, 10}, 2000, {0, 2}, {0, 14}, {2, 8}, 1 << 22, {1, 8}, 1000},
-	[PREEMPT_HEAVY] = {"heavy", {0, 3}, {1, 12}, 20000, {0, 2}, {2, 20}, {2, 9}, 1 << 24, {2, 10}, 10000},
-};
 
 enum {
 	HOLD_LONGEST = 14,   /* a thread is held for 2^14 times what a call costs at most */
@@ -52,68 +32,10 @@ enum {
 
 #define UNCOUNTED (INT64_MAX / 2)
 
-bool preempt_parse(const char *name, enum preempt_level *out)
-{
-	for (size_t i = 0; i < ARRAY_LEN(levels); i++)
-		if (!strcmp(name, levels[i].name)) {
-			*out = (enum preempt_level)i;
-			return true;
-		}
-	return false;
-}
-
-const char *preempt_name(enum preempt_level l)
-{
-	return levels[l].name;
-}
-
-/* Some seeds look behind calls only, so that what is found there best is not missed for what is found elsewhere. */
-static void draw_kinds(struct preempt_drawn *d, enum preempt_level level, struct rng *r)
-{
-	enum { STEPS_ONLY, BOTH, KINDS = 4 /* the others: points only */ } kind = rng_below(r, KINDS);
-
-	d->steps = level != PREEMPT_OFF && (kind == STEPS_ONLY || kind == BOTH);
-	d->points = level != PREEMPT_OFF && kind != STEPS_ONLY;
-}
-
-/* Most seeds set probes often; some seldom, so that the budget outlasts the start of a large program. */
-static void draw_probes(struct preempt_drawn *d, const struct level *l, uint64_t seed)
-{
-	enum { SEEDS = 4 /* one of them has probes */, RAREST = 7 };
-	struct rng r;
-
-	rng_init(&r, seed, "preempt probes");
-	d->probes = l->budget_hits && !rng_below(&r, SEEDS);
-	d->probed = rng_below(&r, 2) ? 0 : (unsigned)rng_range(&r, 1, RAREST);
-	d->hits = (unsigned)rng_range(&r, l->hits[0], l->hits[1]);
-	d->budget_hits = l->budget_hits;
-	if (d->probes)
-		d->steps = d->points = d->meets = false;
-}
-
-struct preempt_drawn preempt_drawn(enum preempt_level level, uint64_t seed, struct rng *r)
-{
-	const struct level *l = &levels[level];
-	struct preempt_drawn d = {.budget = l->budget, .budget_passes = l->budget_passes};
-	struct rng of_points;
-
-	rng_init(r, seed, "preempt");
-	d.rarity = (unsigned)rng_range(r, l->rarity[0], l->rarity[1]);
-	d.reach = (unsigned)rng_range(r, l->reach[0], l->reach[1]);
-	rng_init(&of_points, seed, "preempt points");
-	draw_kinds(&d, level, &of_points);
-	d.every = (unsigned)rng_range(&of_points, l->every[0], l->every[1]);
-	d.passes = (unsigned)rng_range(&of_points, l->passes[0], l->passes[1]);
-	d.accesses = rng_below(&of_points, 3) != 0;
-	d.around = 1u << rng_range(&of_points, l->around[0], l->around[1]);
-	d.meets = d.points && rng_below(&of_points, 2);
-	draw_probes(&d, l, seed);
-	return d;
-}
-
 void preempt_init(struct sim *s)
 {
-	s->preempt = preempt_drawn(s->cfg->preempt, s->cfg->seed, &s->preempt_rng);
+	s->preempt = xnew(struct preempt_state);
+	s->preempt->drawn = preempt_drawn(s->cfg->preempt, s->cfg->seed, &s->preempt->preempt_rng);
 }
 
 bool preempt_could_race(const struct sim *s, const struct proc *p)
@@ -142,10 +64,10 @@ bool preempt_matters(const struct sim *s)
 
 unsigned preempt_draw(struct sim *s, struct task *t)
 {
-	if (!s->preempt.steps || !s->preempt.budget || !preempt_could_race(s, t->thread->proc) ||
-	    rng_below(&s->preempt_rng, 1ull << s->preempt.rarity) || until_others(s) < 0)
+	if (!s->preempt->drawn.steps || !s->preempt->drawn.budget || !preempt_could_race(s, t->thread->proc) ||
+	    rng_below(&s->preempt->preempt_rng, 1ull << s->preempt->drawn.rarity) || until_others(s) < 0)
 		return 0;
-	return 1 + (unsigned)rng_below(&s->preempt_rng, 1ull << s->preempt.reach);
+	return 1 + (unsigned)rng_below(&s->preempt->preempt_rng, 1ull << s->preempt->drawn.reach);
 }
 
 void preempt_switch(struct sim *s, struct task *t, int64_t n, const char *unit, const char *of, unsigned accesses)
@@ -161,11 +83,11 @@ void preempt_switch(struct sim *s, struct task *t, int64_t n, const char *unit, 
 
 int64_t preempt_hold_ns(struct sim *s)
 {
-	const int64_t most = s->cfg->call_cost_ns << rng_below(&s->preempt_rng, HOLD_LONGEST + 1);
-	const int64_t hold = 1 + (int64_t)rng_below(&s->preempt_rng, (uint64_t)most + 1);
+	const int64_t most = s->cfg->call_cost_ns << rng_below(&s->preempt->preempt_rng, HOLD_LONGEST + 1);
+	const int64_t hold = 1 + (int64_t)rng_below(&s->preempt->preempt_rng, (uint64_t)most + 1);
 
 	/* Not always until somebody wakes up: time would fly for who computes alone. */
-	return rng_below(&s->preempt_rng, 2) ? hold : hold + MAX(until_others(s), (int64_t)0);
+	return rng_below(&s->preempt->preempt_rng, 2) ? hold : hold + MAX(until_others(s), (int64_t)0);
 }
 
 enum {
@@ -214,7 +136,7 @@ static enum preempt_end one_step(struct sim *s, struct task *t, uint64_t rip, in
 	const uint64_t cost = s->cfg->builtin_tool ? vdso_step_cost(rip - proc_host(t->thread->proc)->vdso) : 1;
 	bool passed;
 
-	s->preempt.budget -= MIN(s->preempt.budget, cost);
+	s->preempt->drawn.budget -= MIN(s->preempt->drawn.budget, cost);
 	do {
 		if (!pt_step(t->tid, status))
 			return PREEMPT_STOP;
@@ -237,18 +159,19 @@ static enum preempt_end walk(struct sim *s, struct task *t, struct insns *x, uns
 		pt_getregs(t->tid, &r);
 		d = detour_of(t, r.rip);
 		ours = detour_is_ours(t, r.rip);
-		if (!ours && (!accesses || !left || !s->preempt.budget)) /* neither a stub nor a read of the clock is left in its middle */
+		/* neither a stub nor a read of the clock is left in its middle */
+		if (!ours && (!accesses || !left || !s->preempt->drawn.budget))
 			break;
 		i = insns_get(x, t->tid, r.rip);
-		if (i->ends && !insn_unseen_call(i, &r, faults_notify(s)))
+		if (i->ends && !insn_unseen_call(i, &r, s->intercepted))
 			return PREEMPT_CALL;
 		if (!ours || (d && r.rip == d->moved)) { /* what a stub does otherwise is nobody's business */
 			uint64_t word = 0;
 			bool stores = false;
 			const bool touches = accesses && shared_access(i, &r, &word, &stores);
-			if (s->preempt.probes && !ours)
+			if (s->preempt->drawn.probes && !ours)
 				probes_meet(s, t, i, r.rip, word, stores);
-			if (touches && s->met.looks_on && !ours)
+			if (touches && s->preempt->met.looks_on && !ours)
 				points_meet(s, r.rip, i->ins.length);
 			accesses -= touches;
 			left -= left > 0;
@@ -272,7 +195,7 @@ enum preempt_end preempt_step(struct sim *s, struct task *t, unsigned accesses, 
 		return PREEMPT_STOP;
 	insns_init(&x);
 	sim_hold_signals(true); /* one for each step else, which takes a tenth of the time */
-	s->preempt.budget -= MIN(s->preempt.budget, (uint64_t)SWITCH_STEPS);
+	s->preempt->drawn.budget -= MIN(s->preempt->drawn.budget, (uint64_t)SWITCH_STEPS);
 	s->page->point_left = UNCOUNTED; /* what it is stepped past does not count */
 	end = walk(s, t, &x, accesses, status);
 	s->page->point_left = left;
@@ -285,25 +208,25 @@ enum preempt_end preempt_step(struct sim *s, struct task *t, unsigned accesses, 
 
 enum preempt_end preempt_look(struct sim *s, struct task *t, unsigned instructions, int *status)
 {
-	const uint64_t budget = s->preempt.budget;
+	const uint64_t budget = s->preempt->drawn.budget;
 	enum preempt_end end;
 
-	s->preempt.budget = instructions + SWITCH_STEPS;
-	s->met.looks_on = true;
+	s->preempt->drawn.budget = instructions + SWITCH_STEPS;
+	s->preempt->met.looks_on = true;
 	end = preempt_step(s, t, UINT_MAX, status);
-	s->met.looks_on = false;
-	s->preempt.budget = budget;
+	s->preempt->met.looks_on = false;
+	s->preempt->drawn.budget = budget;
 	return end;
 }
 
 enum preempt_end preempt_survey(struct sim *s, struct task *t, unsigned instructions, int *status)
 {
-	const uint64_t rest = s->preempt.budget - instructions;
+	const uint64_t rest = s->preempt->drawn.budget - instructions;
 	enum preempt_end end;
 
-	s->preempt.budget = instructions;
+	s->preempt->drawn.budget = instructions;
 	end = preempt_step(s, t, UINT_MAX, status);
-	s->preempt.budget += rest;
+	s->preempt->drawn.budget += rest;
 	return end;
 }
 
@@ -312,13 +235,13 @@ enum preempt_end preempt_survey(struct sim *s, struct task *t, unsigned instruct
 /* Of all lengths, so that what lies near to the call and what lies far behind it are as likely. 0: none is drawn. */
 static int64_t draw_passes(struct sim *s, unsigned every, unsigned reach)
 {
-	const struct preempt_drawn *d = &s->preempt;
+	const struct preempt_drawn *d = &s->preempt->drawn;
 	uint64_t most;
 
-	if (!d->budget || rng_below(&s->preempt_rng, 1ull << every) || until_others(s) < 0)
+	if (!d->budget || rng_below(&s->preempt->preempt_rng, 1ull << every) || until_others(s) < 0)
 		return 0;
-	most = 1ull << rng_below(&s->preempt_rng, reach + 1);
-	return 1 + (int64_t)rng_below(&s->preempt_rng, most);
+	most = 1ull << rng_below(&s->preempt->preempt_rng, reach + 1);
+	return 1 + (int64_t)rng_below(&s->preempt->preempt_rng, most);
 }
 
 /* What a pass of a point costs is bounded for the run, so they are counted in any case. Edges are passed whoever counts. */
@@ -327,47 +250,47 @@ static int64_t passes_to_load(struct sim *s, const struct hostproc *h)
 	enum { EDGES_FARTHER = 4, FAR = 1 << 13 };
 	int64_t n;
 
-	s->passing.far = false;
-	if (h->points.count) {
-		n = draw_passes(s, s->preempt.every, s->preempt.passes);
-		s->passing.far = !n && s->preempt.budget && s->preempt.budget_passes > FAR && until_others(s) >= 0;
-		if (s->passing.far)
+	s->preempt->passing.far = false;
+	if (h->preempt->points.count) {
+		n = draw_passes(s, s->preempt->drawn.every, s->preempt->drawn.passes);
+		s->preempt->passing.far = !n && s->preempt->drawn.budget && s->preempt->drawn.budget_passes > FAR && until_others(s) >= 0;
+		if (s->preempt->passing.far)
 			n = FAR;
-		return MAX(n ? MIN(n, s->preempt.budget_passes) : s->preempt.budget_passes, (int64_t)1);
+		return MAX(n ? MIN(n, s->preempt->drawn.budget_passes) : s->preempt->drawn.budget_passes, (int64_t)1);
 	}
-	n = h->edge_bytes && s->preempt.points ? draw_passes(s, 0, s->preempt.passes + EDGES_FARTHER) : 0;
+	n = h->patch->edge_bytes && s->preempt->drawn.points ? draw_passes(s, 0, s->preempt->drawn.passes + EDGES_FARTHER) : 0;
 	return n ? n : UNCOUNTED;
 }
 
 void preempt_load(struct sim *s, const struct task *t)
 {
 	const struct hostproc *h = proc_host(t->thread->proc);
-	struct preempt_count *c = &s->passing;
+	struct preempt_count *c = &s->preempt->passing;
 
-	c->edges = !h->points.count;
-	c->before = s->preempt.budget_passes;
+	c->edges = !h->preempt->points.count;
+	c->before = s->preempt->drawn.budget_passes;
 	c->passed = 0;
 	if (s->cfg->preempt != PREEMPT_OFF && ++c->turns % CALLS_PER_STEP == 0)
-		s->preempt.budget++;
-	if (s->preempt.probes && c->turns % CALLS_PER_HIT == 0)
-		s->preempt.budget_hits++;
+		s->preempt->drawn.budget++;
+	if (s->preempt->drawn.probes && c->turns % CALLS_PER_HIT == 0)
+		s->preempt->drawn.budget_hits++;
 	s->page->point_left = c->given = preempt_could_race(s, t->thread->proc) ? passes_to_load(s, h) : UNCOUNTED;
 	c->counts = c->given != UNCOUNTED;
 }
 
 void preempt_passed(struct sim *s)
 {
-	struct preempt_count *c = &s->passing;
+	struct preempt_count *c = &s->preempt->passing;
 
 	c->passed += c->counts ? c->given - s->page->point_left : 0;
 	if (c->counts && !c->edges)
-		s->preempt.budget_passes = MAX(s->preempt.budget_passes - (c->given - s->page->point_left), (int64_t)0);
+		s->preempt->drawn.budget_passes = MAX(s->preempt->drawn.budget_passes - (c->given - s->page->point_left), (int64_t)0);
 	c->given = s->page->point_left;
 }
 
 void preempt_spun(struct sim *s)
 {
-	s->preempt.budget_passes = s->passing.before;
+	s->preempt->drawn.budget_passes = s->preempt->passing.before;
 }
 
 static void go_on(struct task *t)
@@ -379,8 +302,8 @@ static void go_on(struct task *t)
 /* A loop that waits would use up any number of passes: they are given back. Else the program goes on without points. */
 static void passes_over(struct sim *s, struct task *t, int *status)
 {
-	s->passing.counts = false;
-	s->page->point_left = s->passing.given = UNCOUNTED;
+	s->preempt->passing.counts = false;
+	s->page->point_left = s->preempt->passing.given = UNCOUNTED;
 	switch (spin_examine(s, t, SPIN_LOOK, status)) {
 	case SPIN_YES:
 		dispatch_spin(s, t);
@@ -401,26 +324,26 @@ void preempt_point(struct sim *s, struct task *t, int *status)
 	unsigned accesses;
 
 	preempt_passed(s);
-	had = s->passing;
+	had = s->preempt->passing;
 	t->park = PARK_STOP;
 	t->steppable = true;
-	if (!s->preempt.budget_passes && !s->passing.edges) {
+	if (!s->preempt->drawn.budget_passes && !s->preempt->passing.edges) {
 		passes_over(s, t, status);
 		return;
 	}
 	if (had.far) {
 		preempt_load(s, t);
-		s->passing.before = had.before; /* should it turn out to spin */
-		s->passing.passed = had.passed;
+		s->preempt->passing.before = had.before; /* should it turn out to spin */
+		s->preempt->passing.passed = had.passed;
 		go_on(t);
 		*status = 0;
 		return;
 	}
 	preempt_load(s, t);
-	accesses = (unsigned)rng_below(&s->preempt_rng, 1ull << rng_below(&s->preempt_rng, POINT_REACH));
+	accesses = (unsigned)rng_below(&s->preempt->preempt_rng, 1ull << rng_below(&s->preempt->preempt_rng, POINT_REACH));
 	switch (preempt_step(s, t, accesses, status)) {
 	case PREEMPT_SWITCH:
-		preempt_switch(s, t, had.passed, s->passing.edges ? "edge" : "point", "", accesses);
+		preempt_switch(s, t, had.passed, s->preempt->passing.edges ? "edge" : "point", "", accesses);
 		break;
 	case PREEMPT_STOP:
 		t->park = PARK_RUNNING;

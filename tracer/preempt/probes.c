@@ -1,10 +1,11 @@
 #include "tracer/preempt/probes.h"
 
 #include "base/mem.h"
+#include "tracer/core/forced_signal.h"
 #include "tracer/patch/insn.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "tracer/process/trap.h"
+#include "tracer/preempt/state.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -39,7 +40,7 @@ static struct probe_place *note(struct sim *s, struct probe_places *l, const str
 	struct probe_place *p = find(l, th->proc->pid, at);
 
 	if (!p) {
-		p = &l->v[l->n < PROBES_SEEN ? l->n++ : rng_below(&s->preempt_rng, PROBES_SEEN)];
+		p = &l->v[l->n < PROBES_SEEN ? l->n++ : rng_below(&s->preempt->preempt_rng, PROBES_SEEN)];
 		*p = (struct probe_place){.at = at, .pid = th->proc->pid, .tid = th->tid};
 	}
 	p->several |= p->tid != th->tid;
@@ -61,7 +62,7 @@ static bool hit_once(const struct insn *i)
 
 void probes_meet(struct sim *s, const struct task *t, const struct insn *i, uint64_t rip, uint64_t word, bool stores)
 {
-	struct probes_seen *m = &s->probes;
+	struct probes_seen *m = &s->preempt->probes;
 	const bool head = rip < m->head_below;
 	const bool locked = (i->ins.attributes & ZYDIS_ATTRIB_HAS_LOCK) || i->ins.mnemonic == ZYDIS_MNEMONIC_PAUSE ||
 			    (word && i->ins.mnemonic == ZYDIS_MNEMONIC_XCHG);
@@ -83,7 +84,7 @@ static unsigned word_weight(const struct probe_place *w)
 
 static unsigned site_weight(struct sim *s, const struct probe_place *p)
 {
-	return (1 + word_weight(find(&s->probes.words, p->pid, p->word))) << (p->several + p->locked);
+	return (1 + word_weight(find(&s->preempt->probes.words, p->pid, p->word))) << (p->several + p->locked);
 }
 
 /* One of the thread's process; 0: there is none. */
@@ -95,9 +96,9 @@ static uint64_t draw_place(struct sim *s, const struct task *t, const struct pro
 		unsigned weight;
 		if (p->pid != t->thread->proc->pid)
 			continue;
-		weight = l == &s->probes.words ? word_weight(p) : site_weight(s, p);
+		weight = l == &s->preempt->probes.words ? word_weight(p) : site_weight(s, p);
 		weight *= p->turn == s->turn ? FRESH : 1;
-		if (weight && rng_below(&s->preempt_rng, sum += weight) < weight)
+		if (weight && rng_below(&s->preempt->preempt_rng, sum += weight) < weight)
 			at = p->at;
 	}
 	return at;
@@ -112,16 +113,16 @@ static void forget(struct probe_places *l, int pid)
 
 void probes_exec(struct sim *s, struct task *t)
 {
-	t->probed = (struct probed){0};
-	forget(&s->probes.sites, t->thread->proc->pid);
-	forget(&s->probes.words, t->thread->proc->pid);
+	t->preempt->probed = (struct probed){0};
+	forget(&s->preempt->probes.sites, t->thread->proc->pid);
+	forget(&s->preempt->probes.words, t->thread->proc->pid);
 }
 
 /* ---- setting them ---- */
 
 static void spend(struct sim *s, uint64_t hits)
 {
-	s->preempt.budget_hits -= MIN(s->preempt.budget_hits, hits);
+	s->preempt->drawn.budget_hits -= MIN(s->preempt->drawn.budget_hits, hits);
 }
 
 static bool among(const uint64_t v[DEBUG_REGS], uint64_t at)
@@ -132,14 +133,14 @@ static bool among(const uint64_t v[DEBUG_REGS], uint64_t at)
 	return false;
 }
 
-/* The debug registers follow t->probed, beside the thread's counting sites. */
+/* The debug registers follow t->preempt->probed, beside the thread's counting sites. */
 static void load(struct sim *s, struct task *t)
 {
-	const struct probed *p = &t->probed;
+	const struct probed *p = &t->preempt->probed;
 	uint64_t at[DEBUG_REGS];
 	unsigned watches = 0;
 
-	memcpy(at, t->counted.breakpoint, sizeof at);
+	memcpy(at, t->preempt->counted.breakpoint, sizeof at);
 	for (unsigned i = 0; i < DEBUG_REGS; i++)
 		if (p->regs & 1u << i) {
 			at[i] = p->at[i] ? p->at[i] : p->word;
@@ -151,7 +152,7 @@ static void load(struct sim *s, struct task *t)
 
 static void take_away(struct sim *s, struct task *t)
 {
-	t->probed = (struct probed){0};
+	t->preempt->probed = (struct probed){0};
 	load(s, t);
 }
 
@@ -162,19 +163,19 @@ static void take_away(struct sim *s, struct task *t)
  */
 static void draw_probes(struct sim *s, struct task *t)
 {
-	struct probed *p = &t->probed;
-	struct rng *r = &s->preempt_rng;
+	struct probed *p = &t->preempt->probed;
+	struct rng *r = &s->preempt->preempt_rng;
 
-	p->word = !t->counted.any && rng_below(r, 2) ? draw_place(s, t, &s->probes.words) : 0;
+	p->word = !t->preempt->counted.any && rng_below(r, 2) ? draw_place(s, t, &s->preempt->probes.words) : 0;
 	p->regs = p->word != 0;
 	for (unsigned i = 0; !p->word && i < DEBUG_REGS; i++) {
-		const uint64_t at = t->counted.breakpoint[i] ? 0 : draw_place(s, t, &s->probes.sites);
-		if (at && !among(p->at, at) && !among(t->counted.breakpoint, at)) {
+		const uint64_t at = t->preempt->counted.breakpoint[i] ? 0 : draw_place(s, t, &s->preempt->probes.sites);
+		if (at && !among(p->at, at) && !among(t->preempt->counted.breakpoint, at)) {
 			p->at[i] = at;
 			p->regs |= 1u << i;
 		}
 	}
-	p->due = 1 + (unsigned)rng_below(r, 1ull << rng_below(r, s->preempt.hits + 1));
+	p->due = 1 + (unsigned)rng_below(r, 1ull << rng_below(r, s->preempt->drawn.hits + 1));
 	p->turns = TURNS;
 	spend(s, SET_HITS);
 	if (p->regs)
@@ -184,11 +185,11 @@ static void draw_probes(struct sim *s, struct task *t)
 /* Who has just given way at a probe is at work on something, far from a call maybe: it is followed. */
 static bool wanted(struct sim *s, struct task *t)
 {
-	const bool follows = t->probed.switched && rng_below(&s->preempt_rng, 4);
+	const bool follows = t->preempt->probed.switched && rng_below(&s->preempt->preempt_rng, 4);
 
-	t->probed.switched = false;
-	return s->preempt.budget_hits >= 2 * (SET_HITS + TURNS) && preempt_could_race(s, t->thread->proc) &&
-	       (follows || !rng_below(&s->preempt_rng, 1ull << s->preempt.probed)) && preempt_matters(s);
+	t->preempt->probed.switched = false;
+	return s->preempt->drawn.budget_hits >= 2 * (SET_HITS + TURNS) && preempt_could_race(s, t->thread->proc) &&
+	       (follows || !rng_below(&s->preempt->preempt_rng, 1ull << s->preempt->drawn.probed)) && preempt_matters(s);
 }
 
 static bool hold(struct sim *s, struct task *t, int *status)
@@ -206,18 +207,18 @@ bool probes_turn(struct sim *s, struct task *t, int *status)
 	unsigned look;
 
 	*status = -1;
-	spend(s, t->probed.regs != 0);
-	if (!anew && (!t->probed.regs || (--t->probed.turns && s->preempt.budget_hits)))
+	spend(s, t->preempt->probed.regs != 0);
+	if (!anew && (!t->preempt->probed.regs || (--t->preempt->probed.turns && s->preempt->drawn.budget_hits)))
 		return true;
 	if (!hold(s, t, status))
 		return false;
-	if (t->probed.regs)
+	if (t->preempt->probed.regs)
 		take_away(s, t);
 	if (!anew)
 		return true;
-	look = LOOK_LEAST << rng_below(&s->preempt_rng, LOOK_DOUBLINGS + 1);
-	s->probes.head_below = 0;
-	if (t->steppable && s->preempt.budget >= look && preempt_survey(s, t, look, status) == PREEMPT_STOP)
+	look = LOOK_LEAST << rng_below(&s->preempt->preempt_rng, LOOK_DOUBLINGS + 1);
+	s->preempt->probes.head_below = 0;
+	if (t->steppable && s->preempt->drawn.budget >= look && preempt_survey(s, t, look, status) == PREEMPT_STOP)
 		return false;
 	draw_probes(s, t);
 	return true;
@@ -233,7 +234,7 @@ static void set_resume_flag(const struct task *t, struct user_regs_struct *r, bo
 
 bool probes_step(struct task *t, int *status)
 {
-	struct probed *p = &t->probed;
+	struct probed *p = &t->preempt->probed;
 	struct user_regs_struct r;
 
 	if (!p->regs)
@@ -254,9 +255,9 @@ bool probes_step(struct task *t, int *status)
 /* False: it is to go on, for a call comes first. */
 static bool give_way(struct sim *s, struct task *t, struct user_regs_struct *r, int *status)
 {
-	const unsigned drawn = (unsigned)rng_below(&s->preempt_rng, 1ull << rng_below(&s->preempt_rng, REACH));
-	const unsigned accesses = s->preempt.budget >= LOOK_LEAST ? drawn : 0;
-	const struct probed had = t->probed;
+	const unsigned drawn = (unsigned)rng_below(&s->preempt->preempt_rng, 1ull << rng_below(&s->preempt->preempt_rng, REACH));
+	const unsigned accesses = s->preempt->drawn.budget >= LOOK_LEAST ? drawn : 0;
+	const struct probed had = t->preempt->probed;
 	enum preempt_end end;
 	char what[48] = " of breakpoints";
 
@@ -264,7 +265,7 @@ static bool give_way(struct sim *s, struct task *t, struct user_regs_struct *r, 
 	set_resume_flag(t, r, false); /* a signal's frame would show by which way it came behind a string instruction */
 	t->park = PARK_STOP;
 	t->steppable = true;
-	s->probes.head_below = USER_END; /* what a watchpoint has led to is a place for a breakpoint */
+	s->preempt->probes.head_below = USER_END; /* what a watchpoint has led to is a place for a breakpoint */
 	end = preempt_step(s, t, accesses, status);
 	if (end != PREEMPT_STOP)
 		*status = 0;
@@ -274,7 +275,7 @@ static bool give_way(struct sim *s, struct task *t, struct user_regs_struct *r, 
 	}
 	if (had.word)
 		snprintf(what, sizeof what, " of a watchpoint on 0x%" PRIx64, had.word);
-	t->probed.switched = true;
+	t->preempt->probed.switched = true;
 	preempt_switch(s, t, had.hits, "hit", what, accesses);
 	return true;
 }
@@ -282,13 +283,13 @@ static bool give_way(struct sim *s, struct task *t, struct user_regs_struct *r, 
 /* False: the thread is to go on. */
 static bool hit(struct sim *s, struct task *t, struct user_regs_struct *r, const struct insn *next, int *status)
 {
-	struct probed *p = &t->probed;
+	struct probed *p = &t->preempt->probed;
 
 	if (p->hits < p->due) {
 		p->hits++;
 		spend(s, 1);
 	}
-	if (!s->preempt.budget_hits || (!p->word && !hit_once(next))) /* other code may have been generated there */
+	if (!s->preempt->drawn.budget_hits || (!p->word && !hit_once(next))) /* other code may have been generated there */
 		p->due = p->hits;
 	if (p->hits < p->due)
 		return false;
@@ -305,7 +306,7 @@ static bool hit(struct sim *s, struct task *t, struct user_regs_struct *r, const
 
 bool probes_trap(struct sim *s, struct task *t, int *status)
 {
-	struct probed *p = &t->probed;
+	struct probed *p = &t->preempt->probed;
 	struct user_regs_struct r;
 	struct insns x;
 
@@ -323,4 +324,9 @@ bool probes_trap(struct sim *s, struct task *t, int *status)
 	}
 	insns_clear(&x);
 	return true;
+}
+
+bool probes_drawn(const struct sim *s)
+{
+	return s->preempt->drawn.probes;
 }

@@ -55,6 +55,8 @@ struct probed {
 
 /* The thread is about to be stepped over the instruction. word: what that touches and others could know; 0: nothing. */
 void probes_meet(struct sim *s, const struct task *t, const struct insn *i, uint64_t rip, uint64_t word, bool stores);
+/* Whether the seed uses probes. */
+bool probes_drawn(const struct sim *s);
 /* The thread is about to run: it gets probes, keeps or loses them. False: another stop came up, *status. */
 bool probes_turn(struct sim *s, struct task *t, int *status);
 /* As pt_step(), but a hit is another stop, for probes_trap(). */

@@ -6,6 +6,7 @@
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "tracer/guest/vdso.h"
+#include "tracer/preempt/state.h"
 
 #include <elf.h>
 #include <signal.h>
@@ -211,9 +212,9 @@ static void note_progress(struct task *t, const struct user_regs_struct *now)
 	r.orig_rax = 0;
 	r.eflags &= ~0x10100ull;
 	state = XXH3_64bits(&r, sizeof r);
-	if (state != t->spin_state)
-		t->spins = 0;
-	t->spin_state = state;
+	if (state != t->preempt->spin_state)
+		t->preempt->spins = 0;
+	t->preempt->spin_state = state;
 }
 
 static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sample, int *status)
@@ -234,18 +235,18 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	period = leave_stub(x) ? find_period(x, steps) : 0;
 	found = period && go_to_least(x, period);
 	/* It passes points whose count comes to its end by itself, exactly: then it gives way, however late the watchdog is. */
-	if (s->passing.counts && s->page->point_left != points)
+	if (s->preempt->passing.counts && s->page->point_left != points)
 		found = false;
 	*status = x->status;
 	count_release(s, t, &held, status);
-	s->spin_steps += x->steps;
+	s->preempt->spin_steps += x->steps;
 	insns_clear(&x->insns);
 	map_clear(&x->w.at);
 	if (found)
 		note_progress(t, &x->now);
 	free(x);
-	if (found && period > s->spin_period)
-		s->spin_period = period;
+	if (found && period > s->preempt->spin_period)
+		s->preempt->spin_period = period;
 	return found ? SPIN_YES : *status ? SPIN_STOP : SPIN_NO;
 }
 

@@ -1,9 +1,11 @@
 #include "tracer/preempt/switches.h"
 
 #include "base/mem.h"
+#include "tracer/core/trace.h"
 #include "tracer/debug/places.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/preempt/state.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -13,7 +15,7 @@
 
 static void keep(struct sim *s, const struct task *t, const char *text)
 {
-	struct switches *w = &s->switches;
+	struct switches *w = &s->preempt->switches;
 	char **last = &w->last[w->n++ % SWITCHES_SHOWN];
 	int64_t us = sim_elapsed_ns(s) / NS_PER_US;
 
@@ -44,7 +46,7 @@ void switch_note(struct sim *s, struct task *t, bool spin, const char *why, ...)
 
 void switches_report(const struct sim *s, struct buf *out)
 {
-	const struct switches *w = &s->switches;
+	const struct switches *w = &s->preempt->switches;
 
 	if (!w->n)
 		return;
@@ -57,6 +59,6 @@ void switches_report(const struct sim *s, struct buf *out)
 void switches_clear(struct sim *s)
 {
 	for (unsigned i = 0; i < SWITCHES_SHOWN; i++)
-		free(s->switches.last[i]);
-	s->switches = (struct switches){0};
+		free(s->preempt->switches.last[i]);
+	s->preempt->switches = (struct switches){0};
 }

@@ -16,17 +16,15 @@ static bool is_compiled(const char *name)
 
 unsigned vdso_step_cost(uint64_t offset)
 {
-	const Elf64_Sym *symbols;
-	const char *names;
-	size_t n;
+	const struct elf_symbols *table;
 
 	if (offset >= vdso_image_size())
 		return 1;
-	symbols = vdso_image_symbols(&n, &names);
-	for (const Elf64_Sym *s = symbols; s < symbols + n; s++) {
+	table = vdso_image_symbols();
+	for (const Elf64_Sym *s = table->v; s < table->v + table->n; s++) {
 		if (ELF64_ST_TYPE(s->st_info) != STT_FUNC || offset - s->st_value >= s->st_size)
 			continue;
-		if (!is_compiled(names + s->st_name))
+		if (!is_compiled(elf_symbol_name(table, s)))
 			return 1;
 		if (offset == s->st_value)
 			return CALL_STEPS;

@@ -2,9 +2,11 @@
 
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
+#include "tracer/patch/detour.h"
 #include "tracer/patch/insn.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/preempt/count.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -89,7 +91,7 @@ static bool step_on(struct walk *w, struct wait_proof *out)
 			return true;
 		if (out->status == -1 || !WIFSTOPPED(out->status) || pt_event(out->status) != PTRACE_EVENT_STOP)
 			return false;
-		w->t->sim->watch.wanted = false;
+		w->t->sim->interrupt_wanted = false;
 		out->status = 0;
 	}
 }

@@ -1,11 +1,14 @@
 #include "tracer/preempt/wait_site.h"
 
 #include "base/mem.h"
-#include "tracer/fault/fault.h"
+#include "binary/x86.h"
 #include "tracer/core/gmem.h"
+#include "tracer/patch/detour.h"
 #include "tracer/patch/insn.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/preempt/count.h"
+#include "tracer/preempt/points.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -65,7 +68,7 @@ static bool one_step(struct walk *w, const struct user_regs_struct *r)
 {
 	const struct insn *i = insns_get(&w->insns, w->t->tid, r->rip);
 
-	return (!i->ends || insn_unseen_call(i, r, faults_notify(w->t->sim))) && count_pass(w->t->sim, w->t, &w->status);
+	return (!i->ends || insn_unseen_call(i, r, w->t->sim->intercepted)) && count_pass(w->t->sim, w->t, &w->status);
 }
 
 /* The file mapping that holds rip, private and executable; false: the code is no file's. */

@@ -1,11 +1,15 @@
 #include "tracer/preempt/watchdog.h"
 
 #include "base/mem.h"
+#include "tracer/core/host_signals.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/debug/report.h"
 #include "tracer/preempt/spin.h"
+#include "tracer/preempt/state.h"
 #include "tracer/preempt/wait_proof.h"
 #include "tracer/preempt/wait_site.h"
+#include "tracer/preempt/yield.h"
 
 #include <signal.h>
 #include <sys/ptrace.h>
@@ -32,28 +36,28 @@ enum {
 /* How many instructions the next look may step. */
 static unsigned spin_budget(const struct sim *s)
 {
-	unsigned looks = s->watch.looks, steps = looks ? SPIN_STEPS << MIN(looks - 1, 7u) : SPIN_STEPS_FIRST;
+	unsigned looks = s->preempt->watch.looks, steps = looks ? SPIN_STEPS << MIN(looks - 1, 7u) : SPIN_STEPS_FIRST;
 
-	return MIN(MAX(steps, 4 * s->spin_period), (unsigned)SPIN_STEPS_MAX);
+	return MIN(MAX(steps, 4 * s->preempt->spin_period), (unsigned)SPIN_STEPS_MAX);
 }
 
 /* How long after the last look the next one comes, in ticks. */
 static uint64_t spin_pause(const struct sim *s)
 {
-	uint64_t cost = s->spin_steps ? spin_budget(s) * s->spin_ticks / s->spin_steps : 0;
-	uint64_t pause = (uint64_t)SPIN_TICKS << MIN(s->watch.looks, 10u);
+	uint64_t cost = s->preempt->spin_steps ? spin_budget(s) * s->preempt->spin_ticks / s->preempt->spin_steps : 0;
+	uint64_t pause = (uint64_t)SPIN_TICKS << MIN(s->preempt->watch.looks, 10u);
 
-	return s->watch.looks ? MAX(pause, SPIN_SHARE * cost) : pause;
+	return s->preempt->watch.looks ? MAX(pause, SPIN_SHARE * cost) : pause;
 }
 
 /* It has used much time without a call while others could run. Processor time: other load on the machine does not count. */
 static bool waits_long(struct sim *s, struct task *t)
 {
-	if (!s->watch.cpu_ms)
-		s->watch.cpu_ms = task_cpu_ms(t);
-	if (count_moves(s, t) || !s->watch.began_ms) /* one that is counted already has all the time */
-		s->watch.began_ms = s->watch.cpu_ms = task_cpu_ms(t);
-	return s->cfg->find_sites && count_matters(s, t) && task_cpu_ms(t) - s->watch.cpu_ms >= WAIT_MS;
+	if (!s->preempt->watch.cpu_ms)
+		s->preempt->watch.cpu_ms = task_cpu_ms(t);
+	if (count_moves(s, t) || !s->preempt->watch.began_ms) /* one that is counted already has all the time */
+		s->preempt->watch.began_ms = s->preempt->watch.cpu_ms = task_cpu_ms(t);
+	return s->cfg->find_sites && count_matters(s, t) && task_cpu_ms(t) - s->preempt->watch.cpu_ms >= WAIT_MS;
 }
 
 /* No place to count at is left: it gives way where it happens to stand, and the run cannot be repeated. */
@@ -65,7 +69,7 @@ static void give_way_anywhere(struct sim *s, struct task *t)
 	s->unrepeatable = true;
 	sim_warn(s, "not repeatable: thread %d of process %d (%s) waits in a loop where nothing can be counted", t->thread->tid,
 		 t->thread->proc->pid, t->thread->comm);
-	t->counted.turns++;
+	t->preempt->counted.turns++;
 	t->steppable = true;
 	dispatch_turn(s, t);
 }
@@ -73,7 +77,7 @@ static void give_way_anywhere(struct sim *s, struct task *t)
 /* Where the thread goes round, seen by stepping it; what it passes of the places that are counted already does count. */
 static enum wait_site find_site(struct sim *s, struct task *t, bool *waits, int *status)
 {
-	bool far = !(s->watch.sought & (s->watch.sought - 1));
+	bool far = !(s->preempt->watch.sought & (s->preempt->watch.sought - 1));
 	enum wait_site found = WAIT_SITE_STOP;
 	struct count_held held;
 	struct wait_proof p;
@@ -83,7 +87,7 @@ static enum wait_site find_site(struct sim *s, struct task *t, bool *waits, int 
 	wait_proof(s, t, 0, false, &p);
 	*status = p.status;
 	*waits = p.waits;
-	if (!*status && !p.waits && task_cpu_ms(t) - s->watch.began_ms < MAY_COMPUTE_MS)
+	if (!*status && !p.waits && task_cpu_ms(t) - s->preempt->watch.began_ms < MAY_COMPUTE_MS)
 		found = WAIT_SITE_NONE;
 	else if (!*status)
 		found = wait_site_find(s, t, p.waits, far, &s->res->site, status);
@@ -106,17 +110,17 @@ static bool long_wait(struct sim *s, struct task *t, int *status)
 	case WAIT_SITE_STOP:
 		return false;
 	case WAIT_SITE_FULL:
-		if (!waits && s->watch.cpu_ms - s->watch.began_ms < UNSERVED_MS)
+		if (!waits && s->preempt->watch.cpu_ms - s->preempt->watch.began_ms < UNSERVED_MS)
 			break;
 		give_way_anywhere(s, t);
 		return true;
 	case WAIT_SITE_NONE:
 		break;
 	}
-	s->watch.sought++;
-	s->watch.cpu_ms = task_cpu_ms(t); /* later again */
-	s->watch.waits = false;
-	s->watch.since = sim_ticks();
+	s->preempt->watch.sought++;
+	s->preempt->watch.cpu_ms = task_cpu_ms(t); /* later again */
+	s->preempt->watch.waits = false;
+	s->preempt->watch.since = sim_ticks();
 	pt_cont(t->tid, 0);
 	return false;
 }
@@ -149,20 +153,21 @@ static bool amid_trap(const struct task *t)
 bool watchdog_stop(struct sim *s, struct task *t, int *status)
 {
 	/* Before a site is sought: after a long computation inspections are rare, and a spin loop that follows needs no site. */
-	unsigned steps = s->watch.waits ? MIN(spin_budget(s), MAX((unsigned)SPIN_STEPS, 4 * s->spin_period)) : spin_budget(s);
+	unsigned steps = s->preempt->watch.waits ? MIN(spin_budget(s), MAX((unsigned)SPIN_STEPS, 4 * s->preempt->spin_period)) :
+						   spin_budget(s);
 	int began = sim_ticks();
 	enum spin found;
 
 	*status = 0;
-	if (!s->watch.wanted || amid_call(t) || amid_trap(t)) {
-		s->watch.wanted = false;
+	if (!s->interrupt_wanted || amid_call(t) || amid_trap(t)) {
+		s->interrupt_wanted = false;
 		pt_cont(t->tid, 0);
 		return false;
 	}
-	s->watch.wanted = false;
-	s->watch.looks += !s->watch.waits;
+	s->interrupt_wanted = false;
+	s->preempt->watch.looks += !s->preempt->watch.waits;
 	found = spin_sample(s, t, steps, status);
-	s->spin_ticks += (uint64_t)(sim_ticks() - began);
+	s->preempt->spin_ticks += (uint64_t)(sim_ticks() - began);
 	switch (found) {
 	case SPIN_YES:
 		t->park = PARK_STOP;
@@ -174,9 +179,9 @@ bool watchdog_stop(struct sim *s, struct task *t, int *status)
 	case SPIN_NO:
 		break;
 	}
-	if (s->watch.waits)
+	if (s->preempt->watch.waits)
 		return long_wait(s, t, status);
-	s->watch.since = sim_ticks();
+	s->preempt->watch.since = sim_ticks();
 	pt_cont(t->tid, 0);
 	return false;
 }
@@ -185,36 +190,19 @@ void watchdog_tick(struct sim *s)
 {
 	const int ticks = sim_ticks();
 
-	if (s->watch.wanted)
+	if (s->interrupt_wanted)
 		return;
-	if (ticks - s->watch.asked >= WAIT_TICKS) {
-		s->watch.asked = ticks;
-		s->watch.waits = waits_long(s, s->current);
+	if (ticks - s->preempt->watch.asked >= WAIT_TICKS) {
+		s->preempt->watch.asked = ticks;
+		s->preempt->watch.waits = waits_long(s, s->current);
 	}
-	if ((s->watch.waits || (uint64_t)(ticks - s->watch.since) > spin_pause(s)) &&
+	if ((s->preempt->watch.waits || (uint64_t)(ticks - s->preempt->watch.since) > spin_pause(s)) &&
 	    ptrace(PTRACE_INTERRUPT, s->current->tid, 0, 0) == 0)
-		s->watch.wanted = true;
-}
-
-/*
- * An interrupt that finds the thread in a stop is kept until it goes on, one that comes just before is dropped (PTRACE_INTERRUPT
- * in kernel/ptrace.c, ptrace_stop() in kernel/signal.c). After one more there is exactly one, before any instruction.
- */
-void watchdog_cancel(struct sim *s, struct task *t)
-{
-	if (s->watch.wanted && ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) == 0 && !pt_cont(t->tid, 0))
-		pt_wait(t->tid);
-	s->watch.wanted = false;
-}
-
-void watchdog_cancel_in_call(struct sim *s, struct task *t)
-{
-	if (s->watch.wanted)
-		pt_shed_interrupt(t->tid);
-	s->watch.wanted = false;
+		s->interrupt_wanted = true;
 }
 
 void watchdog_begin(struct sim *s)
 {
-	s->watch = (struct watch){.since = sim_ticks(), .asked = sim_ticks()};
+	s->preempt->watch = (struct watch){.since = sim_ticks(), .asked = sim_ticks()};
+	s->interrupt_wanted = false;
 }

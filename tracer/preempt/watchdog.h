@@ -19,12 +19,5 @@ void watchdog_tick(struct sim *s);
  * parked. Else it goes on, or *status is another stop (as of pt_wait()) that came up meanwhile; 0: none.
  */
 bool watchdog_stop(struct sim *s, struct task *t, int *status);
-/* The thread is in the stop of a trap of ours. A stop that the watchdog has asked for meanwhile would end its next step: none comes. */
-void watchdog_cancel(struct sim *s, struct task *t);
-/*
- * The same in the entry stop of a call. There it would act as a signal does: a call that we have the thread make first would
- * never notify, and clone would make nothing (copy_process() in kernel/fork.c).
- */
-void watchdog_cancel_in_call(struct sim *s, struct task *t);
 
 #endif

@@ -1,14 +1,13 @@
 #include "tracer/process/auto_node.h"
 
 #include "base/mem.h"
+#include "config/fault_config.h"
 #include "kernel/pidfd.h"
 #include "kernel/pipe.h"
 #include "netsim/sock.h"
-#include "tracer/fault/fault.h"
 #include "tracer/process/node.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
-#include "tracer/sys/file/sys_rw.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -166,9 +165,9 @@ static void make_node_late(struct sim *s, struct listener_tree *t, struct proc *
 	for (const struct listener_tree *o = *all_trees(s); o; o = o->next)
 		if (o->listens)
 			since = MIN(since, o->listens_since);
-	fault_draw_since(s, since);
+	s->hooks->draw_since(s, since);
 	make_node(s, t, p);
-	fault_draw_since(s, VCLOCK_NEVER);
+	s->hooks->draw_since(s, VCLOCK_NEVER);
 	if (t->listens_since == s->kern.clock.now_ns)
 		return; /* listen() itself hands the caller's sockets to the node */
 	map_each(&s->kern.procs, i) {
@@ -448,14 +447,5 @@ void auto_node_warnings(const struct sim *s, struct buf *warnings)
 		if (!warnings->len || !memmem(warnings->data, warnings->len, line, strlen(line)))
 			buf_adds(warnings, line);
 		free(line);
-	}
-}
-
-void auto_nodes_free(struct sim *s)
-{
-	for (struct listener_tree *t = *all_trees(s), *next; t; t = next) {
-		next = t->next;
-		free(t->program);
-		free(t);
 	}
 }

@@ -26,6 +26,5 @@ void auto_node_after_call(struct call *c, int64_t result);
 bool auto_node_is_spared(struct sim *s, const struct node *n, bool restarts);
 /* Appends a line for each listener that the rule kept from the faults that the user asked for. */
 void auto_node_warnings(const struct sim *s, struct buf *warnings);
-void auto_nodes_free(struct sim *s);
 
 #endif

@@ -2,11 +2,14 @@
  * Delivery of a signal to a guest's handler. The simulated kernel has decided which; the real kernel builds the frame,
  * because the guest's rt_sigaction, masks and alternate stacks were given to it as well. See arch/x86/kernel/signal.c.
  */
+#include "tracer/process/deliver.h"
+
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/gmem.h"
 #include "abi/siginfo.h"
 #include "tracer/core/sim.h"
+#include "tracer/core/trace.h"
 #include "tracer/process/trap.h"
 
 #include <errno.h>

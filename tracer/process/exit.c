@@ -1,11 +1,15 @@
 /* The end of threads and processes. */
+#include "tracer/process/exit.h"
+
+#include "tracer/core/trace.h"
 #include "tracer/debug/core.h"
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
+#include "tracer/preempt/life.h"
+#include "tracer/process/futex_exit.h"
 #include "tracer/process/node.h"
 #include "tracer/core/sim.h"
-#include "tracer/workload/stage.h"
-#include "tracer/sys/mem/sys_futex.h"
+#include "tracer/process/task_life.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/core/waiting.h"
 
@@ -42,8 +46,6 @@ void task_forget(struct sim *s, struct task *t)
 {
 	if (t->vfork_child && proc_host(t->vfork_child))
 		proc_host(t->vfork_child)->vfork_parent = NULL;
-	if (t->spinning)
-		s->nspinning--;
 	call_end(&t->call);
 	task_drop_tables(t);
 	waiting_forget(s, t);
@@ -53,6 +55,7 @@ void task_forget(struct sim *s, struct task *t)
 	if (s->kern.current == t->thread)
 		s->kern.current = NULL;
 	thread_dead(&s->kern, t->thread);
+	preempt_task_free(s, t);
 	free(t);
 }
 
@@ -111,14 +114,14 @@ static void driver_ended(struct sim *s, int status)
 {
 	s->res->exit_status = status;
 	if (!status) {
-		stage_driver_done(s);
+		s->hooks->driver_done(s);
 		return;
 	}
 	sim_blame(s, s->nodes[0], ending_of(status).text);
 	sim_verdict(s, CLASS_EXIT, "the driver %s", ending_of(status).text);
 }
 
-void proc_finish(struct sim *s, struct proc *p)
+static void proc_finish(struct sim *s, struct proc *p)
 {
 	struct hostproc *h = proc_host(p);
 
@@ -146,7 +149,7 @@ static void reap(pid_t tid)
 
 /* In the order of the threads' creation, each one awaited, so that what the kernel does at their end (clear_child_tid,
  * robust futexes in shared memory) happens in one order. */
-void proc_kill_now(struct sim *s, struct proc *p)
+static void proc_kill_now(struct sim *s, struct proc *p)
 {
 	struct hostproc *h = proc_host(p);
 	bool lived = true;
@@ -168,4 +171,13 @@ void proc_kill_now(struct sim *s, struct proc *p)
 	if (lived)
 		reap(h->tgid);
 	proc_finish(s, p);
+}
+
+void sim_kill_doomed(struct sim *s)
+{
+	while (s->ndoomed) {
+		struct proc *p = s->doomed[0];
+		memmove(s->doomed, s->doomed + 1, --s->ndoomed * sizeof *s->doomed);
+		proc_kill_now(s, p);
+	}
 }

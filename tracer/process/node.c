@@ -1,11 +1,12 @@
 #include "tracer/process/node.h"
 
-#include "tracer/fault/fault.h"
+#include "tracer/core/trace.h"
 #include "tracer/disk/busy_text.h"
 #include "tracer/net/hosts.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/core/sim.h"
-#include "tracer/workload/stage.h"
+#include "tracer/process/exit.h"
+#include "tracer/process/spawn.h"
 #include "tracer/vfs/stdio_files.h"
 #include "tracer/vfs/vfs.h"
 
@@ -21,78 +22,6 @@
 #include <unistd.h>
 
 /* ---- launches ---- */
-
-static char **copy_strings(char **v)
-{
-	size_t n = 0;
-	char **c;
-
-	while (v && v[n])
-		n++;
-	c = xcalloc(n + 1, sizeof *c);
-	for (size_t i = 0; i < n; i++)
-		c[i] = xstrdup(v[i]);
-	return c;
-}
-
-static void free_strings(char **v)
-{
-	for (size_t i = 0; v && v[i]; i++)
-		free(v[i]);
-	free(v);
-}
-
-struct launch *launch_new(const char *path, const char *cwd, char **argv, char **envp)
-{
-	struct launch *l = xnew(struct launch);
-
-	l->refs = 1;
-	l->path = xstrdup(path);
-	l->cwd = xstrdup(cwd);
-	l->argv = copy_strings(argv);
-	l->envp = copy_strings(envp);
-	return l;
-}
-
-struct launch *launch_ref(struct launch *l)
-{
-	if (l)
-		l->refs++;
-	return l;
-}
-
-void launch_unref(struct sim *s, struct launch *l)
-{
-	if (!l || --l->refs)
-		return;
-	for (size_t i = 0; i < l->nfiles; i++)
-		if (l->files[i].counted)
-			file_unref(&s->kern, l->files[i].file);
-	free(l->files);
-	free(l->path);
-	free(l->cwd);
-	free(l->root);
-	free_strings(l->argv);
-	free_strings(l->envp);
-	free(l);
-}
-
-const char *launch_env(const struct launch *l, const char *name)
-{
-	size_t n = strlen(name);
-
-	for (char **e = l->envp; *e; e++)
-		if (!strncmp(*e, name, n) && (*e)[n] == '=')
-			return *e + n + 1;
-	return NULL;
-}
-
-const char *launch_program(const struct launch *l)
-{
-	const char *prog = l->argv[0] ? l->argv[0] : l->path, *base = strrchr(prog, '/');
-
-	return base ? base + 1 : prog;
-}
 
 static void save_files(struct launch *l, const struct fdtab *t)
 {
@@ -133,25 +62,6 @@ struct node *node_new(struct sim *s, const char *name)
 	memset(&s->partial[s->nnodes], 0, sizeof *s->partial);
 	s->nodes[s->nnodes++] = n;
 	return n;
-}
-
-void nodes_free(struct sim *s)
-{
-	if (s->nnodes)
-		auto_nodes_free(s);
-	for (unsigned i = 0; i < s->nnodes; i++) {
-		struct nodehost *h = node_host(s->nodes[i]);
-		launch_unref(s, h->launch);
-		if (h->kept)
-			fdtab_unref(&s->kern, h->kept, NULL);
-		free(h->closing);
-		free(h);
-	}
-}
-
-struct node *sim_node_of(struct sim *s, const struct proc *p)
-{
-	return p && p->node ? p->node : s->nodes[0];
 }
 
 struct node *node_find(struct sim *s, const char *name)
@@ -203,9 +113,9 @@ static void become_node(struct sim *s, struct node *n, struct proc *root, struct
 	h->launch = launch_ref(l);
 	hosts_node(s, n, launch_env(l, "SIMRUN_IP"));
 	adopt_tree(root, n);
-	stage_node_new(s, n);
+	s->hooks->node_new(s, n);
 	sim_event(s, root, "node %s is up, incarnation %u", n->name, n->incarnation + 1);
-	fault_node_up(s, n);
+	s->hooks->node_up(s, n);
 }
 
 void node_on_exec(struct sim *s, struct proc *p, const struct launch *before)
@@ -330,9 +240,9 @@ static void end_for_good(struct sim *s, struct node *n, int status)
 	h->kept = NULL;
 	launch_unref(s, h->launch);
 	h->launch = NULL;
-	fault_node_over(s, n);
+	s->hooks->node_over(s, n);
 	sim_event(s, NULL, "node %s has ended: it %s", n->name, ending_of(status).text);
-	stage_node_over(s, n, status);
+	s->hooks->node_ended(s, n, status);
 }
 
 /* A root that exits while its tree goes on (a server that became a daemon) leaves the rest as the node. */
@@ -421,7 +331,7 @@ void node_proc_ended(struct sim *s, struct proc *p)
 		p->held = true;
 		n->up = false;
 		if (h->stopping)
-			fault_node_down(s, n);
+			s->hooks->node_down(s, n);
 		return;
 	}
 	/* One that exits may have left a daemon behind. One that is killed is gone for good, whatever it leaves. */

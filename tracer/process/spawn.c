@@ -9,6 +9,7 @@
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/process/task_life.h"
 #include "tracer/vfs/vfs.h"
 
 #include "base/mem.h"
@@ -35,7 +36,6 @@ enum { ARG_AREA = 4 << 20 };
 
 /* rdi path, rsi argv, rdx envp, r12 directory, r13 root or 0. */
 __asm__(".text\n"
-	".globl spawn_stub\n"
 	"spawn_stub:\n"
 	"	push %rdi\n"
 	"	mov %r13, %rdi\n"
@@ -60,11 +60,9 @@ __asm__(".text\n"
 	"	syscall\n"
 	"	hlt\n"
 	/* The template's own resting place: any call that the filter traces. */
-	".globl spawn_rest\n"
 	"spawn_rest:\n"
 	"	xor %edi, %edi\n"
 	"	mov $59, %eax\n"
-	".globl spawn_rest_syscall\n"
 	"spawn_rest_syscall:\n"
 	"	syscall\n"
 	"	jmp spawn_rest\n");

@@ -1,6 +1,15 @@
-/* The capabilities of guests. The rest of spawn.c is declared in sim.h. */
+/* Starts the processes that no guest forks, and sets the capabilities of guests. */
 #ifndef TRACER_SPAWN_H
 #define TRACER_SPAWN_H
+
+struct err;
+struct launch;
+struct proc;
+struct sim;
+
+int spawn_template(struct sim *s, struct err *e);
+/* Starts a process from the template; 0 or -errno. */
+int spawn_process(struct sim *s, struct proc *p, const struct launch *l);
 
 /* Each leaves this process only the capabilities that guests keep. 0, or -1 with errno. */
 int spawn_drop_bounding_set(void);

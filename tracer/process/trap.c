@@ -1,40 +1,23 @@
 #include "tracer/process/trap.h"
 
+#include "tracer/core/forced_signal.h"
 #include "tracer/core/gmem.h"
+#include "tracer/core/trace.h"
+#include "tracer/core/vtime.h"
+#include "tracer/debug/report.h"
+#include "tracer/patch/hwrand.h"
 #include "tracer/patch/pause.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "tracer/patch/tsc.h"
 #include "tracer/guest/vdso.h"
+#include "tracer/preempt/count.h"
 #include "tracer/preempt/watchdog.h"
 
 #include <errno.h>
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-
-/*
- * The kernel's forced signal has unblocked the signal, and reset its action if it was blocked or ignored, before we saw the
- * stop (force_sig_info_to_task() in kernel/signal.c). The action travels through the clock page, behind its fields.
- */
-void restore_forced(struct sim *s, struct task *t, int sig)
-{
-	struct thread *th = t->thread;
-	uint64_t mask = th->has_restore_mask ? th->restore_mask : th->sigmask;
-	const struct k_sigaction *act = &th->proc->sighand->act[sig];
-	bool blocked = mask & K_SIGBIT(sig);
-	uint64_t page = proc_host(th->proc)->vdso - s->vvar_len;
-
-	watchdog_cancel(s, t);
-	if (blocked)
-		ptrace(PTRACE_SETSIGMASK, t->tid, sizeof mask, &mask);
-	if (act->handler == 1 || (blocked && act->handler)) {
-		const uint64_t arg[6] = {(uint64_t)sig, page + CLOCK_PAGE_SPARE, 0, 8, 0, 0};
-		memcpy((char *)s->page + CLOCK_PAGE_SPARE, act, sizeof *act);
-		pt_remote_notified(s, t, SYS_rt_sigaction, arg);
-		memset((char *)s->page + CLOCK_PAGE_SPARE, 0, sizeof *act);
-	}
-}
 
 static bool emulate_random(struct sim *s, struct task *t)
 {

@@ -2,10 +2,14 @@
 #ifndef TRACER_TRAP_H
 #define TRACER_TRAP_H
 
+#include <stdint.h>
+
 struct sim;
 struct task;
 
-/* Undoes what the forcing of `sig` did to the thread's mask and the process's action, before anything else runs. */
-void restore_forced(struct sim *s, struct task *t, int sig);
+/* A signal that the processor raised. */
+void guest_fault(struct sim *s, struct task *t, int sig);
+/* Reports it; the thread is parked. */
+void guest_crashed(struct sim *s, struct task *t, int sig, uint64_t addr);
 
 #endif

@@ -6,10 +6,9 @@
 #include "kernel/ipc/mqueue.h"
 #include "kernel/pipe.h"
 #include "tracer/procfs/procfs_rows.h"
+#include "tracer/vfs/pts.h"
 #include "tracer/vfs/realfile.h"
-#include "tracer/workload/sdk_file.h"
 #include "tracer/core/sim.h"
-#include "tracer/sys/file/sys_tty.h"
 #include "tracer/vfs/vfs.h"
 
 #include <dirent.h>
@@ -112,6 +111,39 @@ static int check_numbers(struct call *c, const char *path, struct synth *s)
 		return thread_of(s->proc, s->num[1]) || s->num[1] == s->proc->pid ? 0 : -ENOENT;
 	s->file = s->proc->fds ? fdtab_get(s->proc->fds, s->num[1]) : NULL;
 	return s->file ? 0 : -ENOENT;
+}
+
+/* What /proc/PID/fd/N says about an open file. */
+static void procfs_link_text(struct call *c, const struct file *f, char out[PATH_MAX])
+{
+	struct realfile *rf = realfile_of(f);
+	const char *kind = f->ops->kind;
+
+	if (rf) {
+		if (vfs_fd_path(c->sim, rf->fd, out) < 0)
+			snprintf(out, PATH_MAX, "/");
+	} else if (procfs_path_of(f)) {
+		const char *path = procfs_path_of(f);
+		snprintf(out, PATH_MAX, "%s", path + (strncmp(path, NSFS, sizeof NSFS - 1) ? 0 : sizeof NSFS - 1));
+	} else if (chardev_minor(f) >= 0 || sdk_file_minor(f) >= 0) {
+		snprintf(out, PATH_MAX, "/dev/%s", kind);
+	} else if (mq_of(f)) {
+		snprintf(out, PATH_MAX, "/%s", mq_name(mq_of(f)));
+	} else if (tty_of(f)) {
+		pts_path(f, out, PATH_MAX);
+		if (tty_hung_up(f))
+			snprintf(out + strlen(out), PATH_MAX - strlen(out), " (deleted)");
+	} else if (file_pipe(f) || file_is_sink(f)) {
+		snprintf(out, PATH_MAX, "pipe:[%llu]", (unsigned long long)f->ino);
+	} else if (!strcmp(kind, "epoll")) {
+		snprintf(out, PATH_MAX, "anon_inode:[eventpoll]");
+	} else if (!strcmp(kind, "inotify")) {
+		snprintf(out, PATH_MAX, "anon_inode:inotify");
+	} else if (!strcmp(kind, "eventfd") || !strcmp(kind, "timerfd") || !strcmp(kind, "signalfd") || !strcmp(kind, "pidfd")) {
+		snprintf(out, PATH_MAX, "anon_inode:[%s]", kind);
+	} else {
+		snprintf(out, PATH_MAX, "socket:[%llu]", (unsigned long long)f->ino);
+	}
 }
 
 /* Where the special links lead. */
@@ -497,36 +529,4 @@ int procfs_open(struct call *c, const char *path, uint32_t flags, struct file **
 	pf->is_dir = s.kind == SYNTH_DIR;
 	*out = file_new(c->k, ops_of(path, pf->is_dir), pf, realfile_shown_flags(flags));
 	return 0;
-}
-
-void procfs_link_text(struct call *c, const struct file *f, char out[PATH_MAX])
-{
-	struct realfile *rf = realfile_of(f);
-	const char *kind = f->ops->kind;
-
-	if (rf) {
-		if (vfs_fd_path(c->sim, rf->fd, out) < 0)
-			snprintf(out, PATH_MAX, "/");
-	} else if (procfs_path_of(f)) {
-		const char *path = procfs_path_of(f);
-		snprintf(out, PATH_MAX, "%s", path + (strncmp(path, NSFS, sizeof NSFS - 1) ? 0 : sizeof NSFS - 1));
-	} else if (chardev_minor(f) >= 0 || sdk_file_minor(f) >= 0) {
-		snprintf(out, PATH_MAX, "/dev/%s", kind);
-	} else if (mq_of(f)) {
-		snprintf(out, PATH_MAX, "/%s", mq_name(mq_of(f)));
-	} else if (tty_of(f)) {
-		pts_path(f, out, PATH_MAX);
-		if (tty_hung_up(f))
-			snprintf(out + strlen(out), PATH_MAX - strlen(out), " (deleted)");
-	} else if (file_pipe(f) || file_is_sink(f)) {
-		snprintf(out, PATH_MAX, "pipe:[%llu]", (unsigned long long)f->ino);
-	} else if (!strcmp(kind, "epoll")) {
-		snprintf(out, PATH_MAX, "anon_inode:[eventpoll]");
-	} else if (!strcmp(kind, "inotify")) {
-		snprintf(out, PATH_MAX, "anon_inode:inotify");
-	} else if (!strcmp(kind, "eventfd") || !strcmp(kind, "timerfd") || !strcmp(kind, "signalfd") || !strcmp(kind, "pidfd")) {
-		snprintf(out, PATH_MAX, "anon_inode:[%s]", kind);
-	} else {
-		snprintf(out, PATH_MAX, "socket:[%llu]", (unsigned long long)f->ino);
-	}
 }

@@ -3,6 +3,7 @@
 
 #include "kernel/epoll.h"
 #include "tracer/core/sim.h"
+#include "tracer/procfs/stat_file.h"
 #include "tracer/vfs/vfs.h"
 
 #include <inttypes.h>

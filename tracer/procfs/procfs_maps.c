@@ -90,15 +90,7 @@ static void disguise(const struct procctx *x, struct mapping *m)
 /* What the guest would not have without us: a page of stubs (detour.h), the bytes of edges. */
 static bool is_ours(const struct procctx *x, const struct mapping *m)
 {
-	const struct detours *ds = &proc_host(x->proc)->count.detours;
-	const struct points *p = proc_host(x->proc)->points.at;
-
-	if (m->lo == proc_host(x->proc)->edge_bytes || (p && m->lo == p->lo))
-		return true;
-	for (unsigned i = 0; i < ds->npages; i++)
-		if (m->lo == ds->page[i])
-			return true;
-	return false;
+	return x->sim->hooks->owns_mapping(x->proc, m->lo);
 }
 
 typedef void (*mapping_fn)(struct procctx *x, const struct mapping *m, void *arg);
@@ -203,12 +195,7 @@ static ssize_t read_statm(struct procctx *x, char *line, size_t size)
 /* Pages of trampolines that add to the real process's size. Which there are depends on the known busy-wait sites. */
 static unsigned trampoline_pages(const struct procctx *x)
 {
-	const struct hostproc *h = proc_host(x->proc);
-	unsigned n = 0;
-
-	for (unsigned i = 0; x->sim->cfg->procfs_version && i < h->count.detours.npages; i++)
-		n += h->count.detours.page[i] != h->vdso - 4096; /* that one replaces a page of the clock */
-	return n;
+	return x->sim->cfg->procfs_version ? x->sim->hooks->trampoline_pages(x->proc) : 0;
 }
 
 /* The kernel's own counts, without a walk over the maps. */

@@ -145,3 +145,13 @@ void alias_attributes(const struct stat *substitute, const struct stat *host, bo
 				 .real_mode = substitute->st_mode,
 				 .foreign = foreign};
 }
+
+/* A map key has 64 bits, an inode's identity more: mixed, so that two never meet by accident. */
+uint64_t inodes_key(dev_t dev, ino_t ino)
+{
+	uint64_t h;
+
+	alias_resolve(&dev, &ino);
+	h = (uint64_t)dev * 0xff51afd7ed558ccdu;
+	return (uint64_t)ino ^ (h ^ (h >> 29));
+}

@@ -6,6 +6,7 @@
 #define TRACER_SANDBOX_ALIAS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/stat.h>
 
 /* Replaces a real device and inode number with those under which the run knows the file. */
@@ -27,5 +28,8 @@ void alias_show_device(dev_t dev, dev_t shown);
 void alias_inode(const struct stat *now, const struct stat *before);
 /* `substitute` is shown with the device, owner and mode of `host`. */
 void alias_attributes(const struct stat *substitute, const struct stat *host, bool foreign);
+
+/* Identity of a host inode as one map key. */
+uint64_t inodes_key(dev_t dev, ino_t ino);
 
 #endif

@@ -1,7 +1,6 @@
 #include "tracer/sandbox/copy_up.h"
 
 #include "base/mem.h"
-#include "tracer/vfs/inode.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/sandbox/restriction.h"

@@ -4,7 +4,6 @@
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/builder.h"
 #include "tracer/core/sim.h"
-#include "tracer/vfs/vfs.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,6 +1,6 @@
 #include "tracer/sandbox/shared_dir.h"
 
-#include "tracer/vfs/inode.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/copy_up.h"
 
 #include <dirent.h>
@@ -74,15 +74,6 @@ void shared_dirs_find(struct shared_dirs *d)
 		d->dir[i].dev = st.st_dev;
 		d->dir[i].ino = st.st_ino;
 		find_ways(&d->dir[i], shared_dir_path[i]);
-	}
-}
-
-void shared_dirs_clear(struct shared_dirs *d)
-{
-	for (int i = 0; i < SHARED_DIRS; i++) {
-		if (d->dir[i].made >= 0)
-			close(d->dir[i].made);
-		vdir_clear(&d->dir[i].ways);
 	}
 }
 

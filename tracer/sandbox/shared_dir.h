@@ -29,7 +29,6 @@ struct shared_dirs {
 void shared_dirs_init(struct shared_dirs *d, const char *at, const char *program);
 /* In the view, which has opened the directories of what the run makes. */
 void shared_dirs_find(struct shared_dirs *d);
-void shared_dirs_clear(struct shared_dirs *d);
 /* Leaves out of `list`, the sorted entries of this directory, what others put there. */
 void shared_dirs_filter(const struct shared_dirs *d, dev_t dev, ino_t ino, struct vdir *list);
 

@@ -52,14 +52,3 @@ bool view_full(void)
 			return true;
 	return false;
 }
-
-uint64_t view_used_bytes(void)
-{
-	uint64_t bytes = 0;
-	struct statfs s;
-
-	for (size_t i = 0; i < nroots; i++)
-		if (!fstatfs(roots[i], &s))
-			bytes += (s.f_blocks - s.f_bfree) * (uint64_t)s.f_bsize;
-	return bytes;
-}

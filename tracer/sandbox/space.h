@@ -11,8 +11,6 @@
 void view_set_limit(uint64_t max_bytes);
 /* True if a tmpfs has reached the limit in blocks or inodes. Call it right after an ENOSPC. */
 bool view_full(void);
-/* Bytes in use, in all of them together. */
-uint64_t view_used_bytes(void);
 
 /* Mounts one such tmpfs on `where`. */
 int space_mount(const char *name, const char *where, unsigned long flags, struct err *e);

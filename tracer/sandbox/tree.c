@@ -13,7 +13,6 @@
 
 #include "base/mem.h"
 #include "tracer/guest/guest_files.h"
-#include "tracer/vfs/inode.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/restriction.h"
 #include "tracer/sandbox/substitute.h"

@@ -7,10 +7,12 @@
 #include "tracer/tool/tool_guest.h"
 
 #include "base/mem.h"
+#include "binary/simrun_note.h"
 #include "kernel/wall.h"
 #include "sdk/c/simrun_wire.h"
 #include "run/exit_codes.h"
 #include "tracer/process/node.h"
+#include "tracer/vfs/resolve.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
 #include "run/program_search.h"
@@ -27,7 +29,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { SECOND = 1000000000, SIMRUN_MTIME_S = 1577836800 /* 2020-01-01 */ };
+enum { SECOND = 1000000000 };
 
 struct text {
 	uint64_t at, len;
@@ -50,34 +52,36 @@ struct mailbox {
 
 bool tool_replaces(const struct sim *s, int fd, char *const *argv)
 {
-	return s->cfg->builtin_tool && argv[0] && tool_has_command(argv[1]) && tool_is_simrun(fd);
-}
-
-bool tool_mask_stat(struct sim *s, int fd, struct stat *st)
-{
-	bool found;
-
-	if (!s->cfg->builtin_tool || !tool_may_be_simrun(st))
-		return false;
-	fd = vfs_reopen(s, fd, O_RDONLY);
-	if (fd < 0)
-		return false;
-	found = tool_is_simrun(fd);
-	close(fd);
-	if (found)
-		st->st_mtim = (struct timespec){.tv_sec = SIMRUN_MTIME_S};
-	return found;
+	return s->cfg->builtin_tool && argv[0] && s->tool->has_command(argv[1]) && tool_is_simrun(fd);
 }
 
 /* ---- a step ---- */
 
+static struct candidate inspect_for_guest(struct call *c, const char *file)
+{
+	struct candidate f = {0};
+	struct vpath v;
+
+	if (strlen(file) >= PATH_MAX)
+		return (struct candidate){.error = ENAMETOOLONG};
+	vfs_enter_ids(c);
+	f.error = -resolve_path(c, AT_FDCWD, file, 0, &v);
+	if (!f.error) {
+		f.regular = v.kind == VPATH_REAL && S_ISREG(v.st.st_mode) && !vfs_devnode(c->sim->vfs, &v.st);
+		f.executable = f.regular && !syscall(SYS_faccessat2, v.fd, "", X_OK, AT_EMPTY_PATH | AT_EACCESS);
+		vpath_release(&v);
+	}
+	vfs_leave_ids(c);
+	return f;
+}
+
 static int64_t send_to_run(struct tool *t, const char *json)
 {
-	struct sender from = {.s = t->guest->sim, .p = t->guest->proc};
+	struct sender from = {.s = t->guest->call->sim, .p = t->guest->call->proc};
 	const size_t n = strlen(json);
 	int64_t answer;
 
-	call_note(t->guest, "%.150s", json);
+	call_note(t->guest->call, "%.150s", json);
 	answer = n > SIMRUN_MESSAGE_MAX ? sdk_too_long(&from, json, n) : sdk_take(&from, json, n);
 	t->random = from.random;
 	return answer;
@@ -161,7 +165,8 @@ static void put_program(struct mailbox *m, struct buf *data, const struct tool *
 static bool step(struct call *c, struct mailbox *m, int64_t result)
 {
 	const struct launch *l = proc_host(c->proc)->launch;
-	struct tool t = {.guest = c, .simulated = true, .env = l->envp, .send = send_to_run, .state = m->state};
+	const struct guest_view view = {c, inspect_for_guest};
+	struct tool t = {.guest = &view, .simulated = true, .env = l->envp, .send = send_to_run, .state = m->state};
 	char *out = NULL, *err = NULL;
 	size_t out_len = 0, err_len = 0;
 	struct buf data = {0};
@@ -175,7 +180,7 @@ static bool step(struct call *c, struct mailbox *m, int64_t result)
 	ENSURE(t.out && t.err);
 	while (l->argv[argc + 1])
 		argc++;
-	tool_step(&t, argc, l->argv + 1);
+	c->sim->tool->step(&t, argc, l->argv + 1);
 	ENSURE(!fclose(t.out) && !fclose(t.err));
 	*m = (struct mailbox){.state = t.state, .status = (uint64_t)t.status};
 	m->out = (struct text){put(&data, out, out_len), out_len};
@@ -185,7 +190,7 @@ static bool step(struct call *c, struct mailbox *m, int64_t result)
 		put_program(m, &data, &t);
 	ok = !data.len || !copy_out_raw(c, TOOL_DATA + sizeof *m, data.data, data.len);
 	buf_clear(&data);
-	tool_clear(&t);
+	c->sim->tool->clear(&t);
 	free(out);
 	free(err);
 	return ok;
@@ -278,7 +283,7 @@ struct verdict tool_next_syscall(struct call *c)
 	int64_t result = 0;
 	bool chosen;
 
-	if (!l || !l->argv[0] || !tool_has_command(l->argv[1]))
+	if (!l || !l->argv[0] || !c->sim->tool->has_command(l->argv[1]))
 		return FAIL(EINVAL);
 	if (copy_in_raw(c, &m, TOOL_DATA, sizeof m))
 		return FAIL(EFAULT);

@@ -1,6 +1,7 @@
 #include "tracer/tool/tool_image.h"
 
 #include "base/mem.h"
+#include "binary/simrun_note.h"
 #include "sdk/c/simrun_wire.h"
 
 #include <elf.h>
@@ -15,7 +16,7 @@
 #define MFD_EXEC 0x10 /* since Linux 6.3 */
 #endif
 
-enum { PAGE = 4096, TEXT = TOOL_DATA - PAGE, SIMRUN_SIZE_MIN = 256 << 10 };
+enum { PAGE = 4096, TEXT = TOOL_DATA - PAGE };
 
 /* clang-format off */
 __asm__(".pushsection .rodata\n"
@@ -92,47 +93,4 @@ int tool_image_open(void)
 	n = n < 0 ? errno : ENOSPC;
 	close(fd);
 	return (int)-n;
-}
-
-bool tool_may_be_simrun(const struct stat *st)
-{
-	return S_ISREG(st->st_mode) && (st->st_mode & 0111) && st->st_size >= SIMRUN_SIZE_MIN;
-}
-
-static bool segment_has_note(int fd, const Elf64_Phdr *segment)
-{
-	static const struct {
-		Elf64_Nhdr header;
-		char name[8];
-	} note = {{sizeof TOOL_NOTE_NAME, 0, TOOL_NOTE_TYPE}, TOOL_NOTE_NAME};
-	char data[1024];
-	const ssize_t n = pread(fd, data, MIN(segment->p_filesz, sizeof data), (off_t)segment->p_offset);
-
-	return n > 0 && memmem(data, (size_t)n, &note, sizeof note);
-}
-
-bool tool_is_simrun(int fd)
-{
-	Elf64_Phdr segment[32];
-	Elf64_Ehdr header;
-	ssize_t n;
-
-	if (pread(fd, &header, sizeof header, 0) != sizeof header || memcmp(header.e_ident, ELFMAG, SELFMAG) != 0 ||
-	    header.e_ident[EI_CLASS] != ELFCLASS64)
-		return false;
-	n = pread(fd, segment, MIN(header.e_phnum * sizeof *segment, sizeof segment), (off_t)header.e_phoff);
-	for (ssize_t i = 0; i < n / (ssize_t)sizeof *segment; i++)
-		if (segment[i].p_type == PT_NOTE && segment_has_note(fd, &segment[i]))
-			return true;
-	return false;
-}
-
-bool tool_path_is_simrun(const char *path)
-{
-	const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	const bool found = fd >= 0 && tool_is_simrun(fd);
-
-	if (fd >= 0)
-		close(fd);
-	return found;
 }

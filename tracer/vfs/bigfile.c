@@ -1,6 +1,7 @@
 #include "tracer/vfs/bigfile.h"
 
 #include "base/mem.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/vfs/inode.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/vfs.h"
@@ -121,7 +122,8 @@ static uint64_t end_of(const struct bigfile *b, uint64_t off, uint64_t len)
 	return off >= b->size || len >= b->size - off ? b->size : off + len;
 }
 
-int bigfile_fill(struct bigfile *b, uint64_t off, uint64_t len)
+/* Brings a part into the view: it is read there. NULL is allowed; to the end: UINT64_MAX. 0 or -errno. */
+static int bigfile_fill(struct bigfile *b, uint64_t off, uint64_t len)
 {
 	int rc = 0;
 
@@ -235,18 +237,4 @@ void bigfile_before_open(struct sim *s, int path_fd, const struct stat *st)
 	if (fstat(b->fd, &now) < 0)
 		BUG("cannot stat an open file: %s", strerror(errno));
 	map_put(&s->vfs->big.all, inodes_key(now.st_dev, now.st_ino), b);
-}
-
-void bigfiles_clear(struct sim *s)
-{
-	map_each(&s->vfs->big.all, i) {
-		struct bigfile *b = s->vfs->big.all.vals[i];
-		munmap((void *)(uintptr_t)b->data, b->size);
-		if (b->fd >= 0)
-			close(b->fd);
-		free(b->here);
-		free(b);
-	}
-	map_clear(&s->vfs->big.all);
-	map_clear(&s->vfs->big.mapped);
 }

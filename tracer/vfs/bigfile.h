@@ -20,7 +20,6 @@ struct bigfiles {
 	struct map mapped; /* inode key: a process has mapped the host's file shared, and would not see what is written */
 };
 
-void bigfiles_clear(struct sim *s);
 /* The file behind an O_PATH descriptor is about to be opened for writing, with the caller's identity; its data is wanted. */
 void bigfile_before_open(struct sim *s, int path_fd, const struct stat *st);
 /* Too big to be copied for a reader's shared mapping: who writes to it later is told of. */
@@ -29,8 +28,6 @@ void bigfile_mapped(struct sim *s, int fd, const struct stat *st);
 struct bigfile *bigfile_of(struct sim *s, dev_t dev, ino_t ino);
 /* pread(2) of fd, a descriptor of it: the bytes or -errno. */
 int64_t bigfile_pread(struct bigfile *b, int fd, void *buf, size_t len, int64_t pos);
-/* Brings a part into the view: it is read there. NULL is allowed; to the end: UINT64_MAX. 0 or -errno. */
-int bigfile_fill(struct bigfile *b, uint64_t off, uint64_t len);
 /* All of a part is about to be written over, cut off or zeroed. 0 or -errno. */
 int bigfile_replace(struct bigfile *b, uint64_t off, uint64_t len);
 /* The same of the inode behind any descriptor. */

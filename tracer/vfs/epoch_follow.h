@@ -11,12 +11,6 @@
 struct sim;
 struct stat;
 
-struct epoch_watch {
-	uint64_t restart_at; /* the syscall count at which this attempt ends; 0: no newer file so far */
-	char *future_file;   /* the first of each kind that a guest opened, or NULL */
-	char *certificate;
-};
-
 /* A guest opened a file; `fd` and `st` are the supervisor's. */
 void epoch_opened(struct sim *s, int fd, const struct stat *st);
 /* After each scheduling step: ends an attempt that is to be repeated. */

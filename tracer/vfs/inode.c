@@ -24,16 +24,6 @@ void inodes_clear(struct inodes *in)
 	map_clear(&in->devs);
 }
 
-/* A map key has 64 bits, an inode's identity more: mixed, so that two never meet by accident. */
-uint64_t inodes_key(dev_t dev, ino_t ino)
-{
-	uint64_t h;
-
-	alias_resolve(&dev, &ino);
-	h = (uint64_t)dev * 0xff51afd7ed558ccdu;
-	return (uint64_t)ino ^ (h ^ (h >> 29));
-}
-
 uint64_t inodes_number(struct inodes *in, dev_t dev, ino_t ino)
 {
 	uint64_t key = inodes_key(dev, ino);

@@ -38,8 +38,6 @@ struct inode_times {
 
 enum { TOUCH_ATIME = 1, TOUCH_MTIME = 2, TOUCH_CTIME = 4, TOUCH_CREATED = 15 };
 
-/* Identity of a host inode as one map key. */
-uint64_t inodes_key(dev_t dev, ino_t ino);
 void inodes_init(struct inodes *in);
 void inodes_clear(struct inodes *in);
 uint64_t inodes_number(struct inodes *in, dev_t dev, ino_t ino);

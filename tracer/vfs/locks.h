@@ -67,10 +67,6 @@ void locks_wait_end(struct locks *l, int tid);
 
 /* What stands for a file's inode in this table. Of objects without a name key[0] is UINT64_MAX. */
 void lock_key(const struct file *f, uint64_t key[2]);
-/* fcntl(2): F_GETLK, F_SETLK, F_SETLKW and the F_OFD_ forms. */
-struct verdict lock_fcntl(struct call *c, struct file *f, int cmd, uint64_t arg);
-/* flock(2). */
-struct verdict lock_flock(struct call *c, struct file *f, int op);
 /* A process closed a descriptor of the inode; a file's last descriptor is gone. */
 void lock_closed(struct kern *k, const uint64_t key[2], const struct proc *p);
 void lock_released(struct kern *k, const uint64_t key[2], const struct file *f);

@@ -1,5 +1,6 @@
 /* /dev/pts: for each terminal an empty file of the view, whose inode stands for the slave. */
-#include "tracer/sys/file/sys_tty.h"
+
+#include "tracer/vfs/pts.h"
 
 #include "base/mem.h"
 #include "kernel/cred.h"
@@ -69,13 +70,6 @@ void pts_gone(struct kern *k, int index)
 	unlink(path);
 	free(map_del(&s->vfs->pts, st.st_ino));
 	vfs_unlinked(s, &st);
-}
-
-void pts_clear(struct vfs *v)
-{
-	map_each(&v->pts, i)
-		free(v->pts.vals[i]);
-	map_clear(&v->pts);
 }
 
 const struct devnode *pts_devnode(const struct vfs *v, const struct stat *st)

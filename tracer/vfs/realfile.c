@@ -1,9 +1,10 @@
 #include "tracer/vfs/realfile.h"
 
 #include "base/mem.h"
-#include "tracer/disk/disks.h"
+#include "tracer/core/host_signals.h"
 #include "tracer/core/sim.h"
-#include "tracer/sys/file/sys_rw.h"
+#include "tracer/vfs/disk_ops.h"
+#include "tracer/vfs/epoch_follow.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 
@@ -25,7 +26,7 @@ static int64_t file_pread(struct kern *k, struct file *f, void *buf, size_t len,
 	int64_t n = b ? bigfile_pread(b, rf->fd, buf, len, pos) : readcache_pread(s, rf, buf, len, pos);
 
 	if (n > 0 && s->current && s->current->call.fault.bad_read)
-		disks_spoil_read(&s->current->call, rf, buf, (size_t)n, pos);
+		s->vfs->disk->spoil_read(&s->current->call, rf, buf, (size_t)n, pos);
 	if (n > 0)
 		watch_fd(s, rf->fd, IN_ACCESS);
 	return n;
@@ -40,16 +41,16 @@ static int64_t file_pwrite(struct kern *k, struct file *f, const void *buf, size
 
 	s->files_changed++;
 	if (s->current && s->current->call.fault.bad_write)
-		return disks_bad_pwrite(&s->current->call, rf, buf, len, pos);
+		return s->vfs->disk->bad_pwrite(&s->current->call, rf, buf, len, pos);
 	if (s->disks)
-		disks_will_write(s, rf, (uint64_t)pos, len);
+		s->vfs->disk->will_write(s, rf, (uint64_t)pos, len);
 	if (bigfile_replace(bigfile_of(s, rf->dev, rf->ino), (uint64_t)pos, len))
 		return -EIO;
 	n = pwrite(rf->fd, buf, len, pos);
 	if (n < 0)
 		return -errno;
 	if (s->disks && n > 0)
-		disks_wrote(s, rf, (uint64_t)pos, (uint64_t)n);
+		s->vfs->disk->wrote(s, rf, (uint64_t)pos, (uint64_t)n);
 	if (n > 0) {
 		watch_fd(k->host, rf->fd, IN_MODIFY);
 		if (!rf->times) {
@@ -99,7 +100,7 @@ static void real_release(struct kern *k, struct file *f)
 	if (!(f->flags & O_PATH))
 		watch_closing(k->host, rf->fd, (f->flags & O_ACCMODE) != O_RDONLY);
 	if (((struct sim *)k->host)->disks)
-		disks_closing(k->host, rf);
+		((struct sim *)k->host)->vfs->disk->closing(k->host, rf);
 	if (rf->locked)
 		lock_released(k, key, f);
 	if (rf->noted)
@@ -224,7 +225,7 @@ struct file *realfile_new(struct call *c, int host_fd, const struct stat *st, ui
 		note_host_change(c->sim, host_fd);
 	epoch_opened(c->sim, host_fd, st);
 	if (c->sim->disks)
-		disks_opened(c->sim, rf);
+		c->sim->vfs->disk->opened(c->sim, rf);
 	return file_new(c->k, flags & O_PATH ? &pathonly_ops : S_ISDIR(rf->type) ? &realdir_ops : &realfile_ops, rf,
 			realfile_shown_flags(flags));
 }

@@ -2,10 +2,10 @@
 
 #include "base/err.h"
 #include "base/mem.h"
-#include "tracer/procfs/procfs.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/sandbox/restriction.h"
 #include "tracer/core/sim.h"
+#include "tracer/vfs/synth.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>
@@ -29,7 +29,8 @@ struct walk {
 	struct vpath *out;
 };
 
-int open_quietly(int base, const char *path, int flags, uint64_t resolve)
+/* openat2(2) that never follows magic links. A descriptor or -errno. */
+static int open_quietly(int base, const char *path, int flags, uint64_t resolve)
 {
 	struct open_how how = {.flags = (uint64_t)(unsigned)(flags | O_CLOEXEC), .resolve = resolve | RESOLVE_NO_MAGICLINKS};
 	long fd = syscall(SYS_openat2, base, path, &how, sizeof how);
@@ -72,6 +73,11 @@ bool path_is_dots(const char *name)
 	return (n == 1 || n == 2) && (!name[n] || name[n] == '/');
 }
 
+static const struct synth_ops *synth_ops(const struct call *c)
+{
+	return c->sim->vfs->synth;
+}
+
 static int find_base(struct call *c, int dirfd, const char *path, int *fd, const char **synth)
 {
 	struct fs *fs = call_fs(c);
@@ -95,7 +101,7 @@ static int find_base(struct call *c, int dirfd, const char *path, int *fd, const
 		*fd = rf->fd;
 		return S_ISDIR(rf->type) ? 0 : -ENOTDIR;
 	}
-	*synth = procfs_dir_of(f) ? procfs_path_of(f) : NULL;
+	*synth = synth_ops(c)->dir_of(f) ? synth_ops(c)->path_of(f) : NULL;
 	return *synth ? 0 : -ENOTDIR;
 }
 
@@ -248,10 +254,10 @@ static int walk_file(struct walk *w, struct file *f, bool last)
 	struct stat st;
 	int fd;
 
-	if (!rf && procfs_path_of(f)) {
+	if (!rf && synth_ops(w->c)->path_of(f)) {
 		if (last)
-			return found_synth(w, procfs_path_of(f));
-		walk_to_synth(w, procfs_path_of(f));
+			return found_synth(w, synth_ops(w->c)->path_of(f));
+		walk_to_synth(w, synth_ops(w->c)->path_of(f));
 		return 0;
 	}
 	if (!rf) {
@@ -289,7 +295,7 @@ static int step_synth(struct walk *w, const char *name, bool last, bool slash)
 	}
 	if ((size_t)snprintf(path, sizeof path, "%s/%s", w->synth, name) >= sizeof path)
 		return -ENAMETOOLONG;
-	rc = procfs_lookup(w->c, path, &s);
+	rc = synth_ops(w->c)->lookup(w->c, path, &s);
 	if (rc < 0)
 		return rc;
 	if (s.kind == SYNTH_DIR && !last) {
@@ -515,7 +521,7 @@ static bool resolve_proc_file(struct call *c, const char *path, struct vpath *ou
 		n = snprintf(out->text, sizeof out->text, "/proc/%d/%s", c->proc->pid, path + sizeof self - 1);
 	else
 		n = snprintf(out->text, sizeof out->text, "%s", path);
-	if (n < 0 || (size_t)n >= sizeof out->text || procfs_lookup(c, out->text, &s) < 0 || s.kind != SYNTH_FILE)
+	if (n < 0 || (size_t)n >= sizeof out->text || synth_ops(c)->lookup(c, out->text, &s) < 0 || s.kind != SYNTH_FILE)
 		return false;
 	out->kind = VPATH_SYNTH;
 	return true;
@@ -535,9 +541,9 @@ static int resolve_self(struct call *c, int dirfd, struct vpath *out)
 			return -EBADF;
 		rf = realfile_of(f);
 	}
-	if ((f && !rf && procfs_path_of(f)) || (!f && fs->cwd < 0)) {
+	if ((f && !rf && synth_ops(c)->path_of(f)) || (!f && fs->cwd < 0)) {
 		out->kind = VPATH_SYNTH;
-		snprintf(out->text, sizeof out->text, "%s", f ? procfs_path_of(f) : fs->cwd_synth);
+		snprintf(out->text, sizeof out->text, "%s", f ? synth_ops(c)->path_of(f) : fs->cwd_synth);
 		return 0;
 	}
 	if (f && !rf) {

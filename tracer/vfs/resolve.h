@@ -57,7 +57,5 @@ bool path_is_dots(const char *name);
 int path_base(struct call *c, int dirfd, const char *path, int *fd, const char **synth);
 /* A path was not found. Is that final, or does a link on it lead into /proc, where the supervisor is nobody? */
 bool path_missing(struct call *c, int base, const char *path);
-/* openat2(2) that never follows magic links. A descriptor or -errno. */
-int open_quietly(int base, const char *path, int flags, uint64_t resolve);
 
 #endif

@@ -1,6 +1,7 @@
 #include "tracer/vfs/stdio_files.h"
 
 #include "kernel/chardev.h"
+#include "tracer/core/output.h"
 #include "tracer/core/sim.h"
 
 static struct proc *writer(const struct sim *s)

@@ -4,12 +4,11 @@
 #include "kernel/cred.h"
 #include "kernel/pipe.h"
 #include "kernel/wall.h"
+#include "tracer/vfs/pts.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/copy_up.h"
-#include "tracer/workload/sdk_file.h"
 #include "tracer/core/sim.h"
-#include "tracer/sys/file/sys_tty.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -115,22 +114,6 @@ int vfs_init(struct sim *s, const struct shared_dirs *shared, struct err *e)
 	raise_limits();
 	umask(0);
 	return 0;
-}
-
-void vfs_clear(struct sim *s)
-{
-	if (!s->vfs)
-		return;
-	inodes_clear(&s->vfs->inodes);
-	bigfiles_clear(s);
-	map_clear(&s->vfs->fifos);
-	map_each(&s->vfs->fifo_nodes, i)
-		close((int)(intptr_t)s->vfs->fifo_nodes.vals[i] - 1);
-	map_clear(&s->vfs->fifo_nodes);
-	pts_clear(s->vfs);
-	shared_dirs_clear(&s->vfs->shared);
-	free(s->vfs);
-	s->vfs = NULL;
 }
 
 /* --- the caller's directory, umask and identity --- */

@@ -9,6 +9,7 @@
 #define TRACER_VFS_H
 
 #include "base/err.h"
+#include "tracer/core/task.h"
 #include "tracer/vfs/bigfile.h"
 #include "tracer/core/call.h"
 #include "tracer/vfs/inode.h"
@@ -30,8 +31,17 @@ struct devnode {
 	ino_t ino;        /* of the empty file; 0: not there */
 };
 enum { DEVNODES = 9 };
+enum { SDK_FILE_MAJOR = 60 }; /* for local use: Documentation/admin-guide/devices.txt */
+
+/* The minor number of a file of /dev/simrun, or -1: f is no such file. */
+static inline int sdk_file_minor(const struct file *f)
+{
+	return f->ops->dev_major == SDK_FILE_MAJOR ? (int)f->ops->dev_minor : -1;
+}
 
 struct vfs {
+	const struct synth_ops *synth; /* see synth.h */
+	const struct disk_ops *disk;   /* see disk_ops.h */
 	struct inodes inodes;
 	struct locks locks;
 	struct bigfiles big;
@@ -52,20 +62,6 @@ struct vfs {
 
 /* After view_enter() and view_init_process(). Raises the limit of descriptors, clears the umask. */
 int vfs_init(struct sim *s, const struct shared_dirs *shared, struct err *e);
-void vfs_clear(struct sim *s);
-
-/* What threads share with CLONE_FS. */
-struct fs {
-	unsigned refs;
-	int root;        /* of chroot(2): real directory (O_PATH); -1: the view's */
-	int cwd;         /* real directory (O_PATH), or -1 */
-	char *cwd_synth; /* "/proc/…" or "/sys/…" when cwd is -1 */
-	char *cwd_path;  /* absolute, as of the last change */
-	uint64_t place;  /* another number for every directory that it was changed to */
-	unsigned umask;
-	bool followed;   /* the real process's directory is the same: see sys_chdir() */
-	bool apart;      /* one thread's own, see task_swap_tables(): the real process does not follow */
-};
 
 struct fs *fs_new(struct sim *s, const char *cwd); /* cwd: an absolute path of the view; "/" when it is not there */
 struct fs *fs_copy(struct sim *s, const struct fs *fs);
@@ -113,9 +109,6 @@ struct pipe *vfs_fifo(struct sim *s, const struct stat *st); /* borrowed */
 /* The inode behind an open fifo, as a descriptor of the supervisor: noted when it was opened by `fd`. -1: f is none. */
 void vfs_fifo_opened(struct sim *s, const struct file *f, int fd);
 int vfs_fifo_node(const struct sim *s, const struct file *f);
-
-/* What stat shows of an open file, whatever it is. 0 or -errno. */
-int vfs_stat_file(struct call *c, struct file *f, struct stat *st, struct timespec *btime);
 
 /* The key under which an inode's locks, fifo or socket are known: never shown. */
 void vfs_key(const struct stat *st, uint64_t key[2]);

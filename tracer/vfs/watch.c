@@ -1,5 +1,6 @@
 #include "tracer/vfs/watch.h"
 
+#include "tracer/sandbox/alias.h"
 #include "tracer/vfs/inode.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "config/scenario.h"
+#include "tracer/core/trace.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
 #include "tracer/workload/stage.h"
@@ -29,11 +30,6 @@ static const struct scenario *scenario(const struct sim *s)
 enum fault_phase phase_now(const struct sim *s)
 {
 	return s->phases->now;
-}
-
-bool phase_setup_seen(const struct sim *s)
-{
-	return s->phases->setup_seen;
 }
 
 static void enter(struct sim *s, enum fault_phase p)
@@ -163,15 +159,6 @@ void phases_init(struct sim *s)
 	enter(s, PHASE_SETUP);
 	if (scenario(s)->duration_ns)
 		timer_arm(&s->kern.clock, &s->phases->end, s->kern.clock.now_ns + scenario(s)->duration_ns, on_setup_over);
-}
-
-void phases_clear(struct sim *s)
-{
-	if (!s->phases)
-		return;
-	timer_cancel(&s->kern.clock, &s->phases->end);
-	free(s->phases);
-	s->phases = NULL;
 }
 
 /* ---- what guests and their ends bring about ---- */

@@ -15,12 +15,10 @@ struct proc;
 struct phases;
 
 void phases_init(struct sim *s);
-void phases_clear(struct sim *s);
 enum fault_phase phase_now(const struct sim *s);
 
 /* A guest says that setup is complete; the first one counts. */
 void phase_setup_complete(struct sim *s, const struct proc *p);
-bool phase_setup_seen(const struct sim *s);
 /* A guest asks for a time without faults. */
 void phase_quiet(struct sim *s, const struct proc *p, int64_t for_ns);
 /* The workload is done: recovery begins, unless it has already, and then the programs that check the end. */

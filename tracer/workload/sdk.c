@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "sdk/c/simrun_wire.h"
+#include "tracer/core/trace.h"
 #include "tracer/workload/eventually.h"
 #include "tracer/fault/fault.h"
 #include "run/message.h"

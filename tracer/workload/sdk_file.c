@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "sdk/c/simrun_wire.h"
 #include "run/message.h"
+#include "tracer/vfs/vfs.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
 
@@ -87,9 +88,11 @@ static void release(struct kern *k, struct file *f)
 }
 
 static const struct file_ops output_ops = {
-	.kind = "simrun/output", .read = read_none, .write = write_lines, .seek = seek_start, .release = release};
+	.kind = "simrun/output", .dev_major = SDK_FILE_MAJOR, .dev_minor = 0,
+	.read = read_none, .write = write_lines, .seek = seek_start, .release = release};
 static const struct file_ops jsonl_ops = {
-	.kind = "simrun/sdk.jsonl", .read = read_none, .write = write_lines, .seek = seek_start, .release = release};
+	.kind = "simrun/sdk.jsonl", .dev_major = SDK_FILE_MAJOR, .dev_minor = 1,
+	.read = read_none, .write = write_lines, .seek = seek_start, .release = release};
 
 struct file *sdk_file_open(struct sim *s, bool antithesis, uint32_t flags)
 {
@@ -98,9 +101,4 @@ struct file *sdk_file_open(struct sim *s, bool antithesis, uint32_t flags)
 	l->s = s;
 	l->antithesis = antithesis;
 	return file_new(&s->kern, antithesis ? &jsonl_ops : &output_ops, l, flags);
-}
-
-int sdk_file_minor(const struct file *f)
-{
-	return f->ops == &output_ops ? 0 : f->ops == &jsonl_ops ? 1 : -1;
 }

@@ -2,8 +2,10 @@
 
 #include "base/mem.h"
 #include "run/catalog.h"
+#include "run/program_search.h"
 #include "tracer/fault/fault.h"
 #include "tracer/net/hosts.h"
+#include "tracer/process/exit.h"
 #include "tracer/process/node.h"
 #include "tracer/workload/phase.h"
 #include "config/scenario.h"
@@ -84,23 +86,6 @@ void stage_output(struct sim *s, struct node *n, const char *line)
 		sim_verdict(s, CLASS_OUTPUT, "%s printed what \"%s\" forbids: %s", n->name, s->cfg->scenario->forbid_output.v[i],
 			    line);
 	}
-}
-
-void stage_clear(struct sim *s)
-{
-	struct stage *st = s->stage;
-
-	if (!st)
-		return;
-	for (size_t i = 0; i < st->n; i++)
-		timer_cancel(&s->kern.clock, &st->actor[i].start);
-	timer_cancel(&s->kern.clock, &st->grace);
-	for (size_t i = 0; i < st->nforbidden; i++)
-		regfree(&st->forbidden[i]);
-	free(st->forbidden);
-	free(st->actor);
-	free(st);
-	s->stage = NULL;
 }
 
 void stage_node_new(struct sim *s, struct node *n)

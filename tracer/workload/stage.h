@@ -13,7 +13,6 @@ struct stage;
 void stage_init(struct sim *s);
 /* Starts what is to be started at the beginning. */
 int stage_begin(struct sim *s, struct err *e);
-void stage_clear(struct sim *s);
 /* The driver has exited with 0. */
 void stage_driver_done(struct sim *s);
 /* The duration is over. True: there is no workload to wait for, and the programs that check the end begin. */

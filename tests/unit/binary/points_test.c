@@ -1,8 +1,8 @@
 /* Counting points: which places are found in a program, and what seeds draw. */
-#include "tracer/patch/detour.h"
+#include "binary/points_scan.h"
+#include "binary/x86.h"
 #include "binary/functions.h"
-#include "tracer/preempt/points.h"
-#include "tracer/preempt/preempt.h"
+#include "config/preempt_level.h"
 #include "binary/symbols.h"
 
 #include <setjmp.h>
@@ -81,10 +81,11 @@ static void loops_have_one(void **state)
 
 	assert_non_null(f);
 	assert_true(functions_open(&e, self.map, self.len));
-	for (unsigned i = 0; i < e.eh->e_phnum; i++)
-		if (functions_code(&e, e.ph + i))
-			shift = e.ph[i].p_vaddr - e.ph[i].p_offset;
+	for (unsigned i = 0; i < e.file.nsegments; i++)
+		if (functions_code(&e, e.file.segments + i))
+			shift = e.file.segments[i].p_vaddr - e.file.segments[i].p_offset;
 	assert_int_equal(functions_of(&e, f->at + 1), f->at);
+	functions_close(&e);
 	for (uint64_t seed = 1; seed < 2000 && !found; seed++) {
 		struct point_places at;
 		scan(seed, 64, &at);

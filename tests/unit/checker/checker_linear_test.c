@@ -281,7 +281,7 @@ static void mistakes_are_errors(void **state)
 	expect_error("queue", text, "is not an item", 1);
 	free(text);
 	text = ops("0 add c 9223372036854775807 = null [1 2]\n");
-	expect_error("counter", text, "the sum leaves 63 bits", 1);
+	expect_error("counter", text, "the sum overflows 63 bits", 1);
 	free(text);
 }
 
@@ -303,11 +303,11 @@ static void reasons_in_words(void **state)
 		{"queue", "0 enqueue q \"1\" = null [1 2]\n1 dequeue q null = \"1\" [3 4]\n2 dequeue q null = \"1\" [5 6]\n",
 		 "delivered twice: 1's dequeue (line 2) and 2's dequeue (line 3) both returned \"1\"", 3},
 		{"queue", "0 enqueue q \"1\" = null [1 2]\n1 dequeue q null = \"\" [3 4]\n2 dequeue q null = \"1\" [5 6]\n",
-		 "lost element: 1's dequeue (line 2) found nothing, but \"1\" was inside all that time", 2},
+		 "lost element: 1's dequeue (line 2) found nothing, but \"1\" was present all that time", 2},
 		{"set", "0 add s \"a\" = null [1 2]\n0 add s \"b\" = null [3 4]\n1 read s null = [\"b\"] [5 6]\n",
 		 "lost element: 1's read (line 3) returned [\"b\"], without \"a\", which 0's add (line 1) had added before it started", 3},
 		{"append", "0 append l \"a\" = null [1 9]\n0 append l \"b\" = null [1 9]\n1 read l null = [\"a\",\"b\"] [2 3]\n2 read l null = [\"b\"] [4 5]\n",
-		 "incompatible order: neither is the beginning of the other", 4},
+		 "incompatible order: neither is a prefix of the other", 4},
 		{"counter", "0 add c 1 = null [1 2]\n0 add c 1 = null [3 4]\n1 read c null = 1 [5 6]\n",
 		 "wrong sum: 1's read (line 3) returned 1, but the additions that can have taken effect make at least 2 and at most 2", 3},
 		{"cas", "0 cas x [\"\",\"a\"] = true [1 9]\n1 cas x [\"\",\"b\"] = true [2 8]\n",

@@ -255,7 +255,7 @@ static void mistakes_are_errors(void **state)
 {
 	expect_error("list-append",
 	             "{\"type\":\"invoke\",\"f\":\"txn\",\"value\":[[\"r\",\"x\",null],[\"append\",\"x\",2]],\"id\":1}\n"
-	             "{\"type\":\"ok\",\"f\":\"txn\",\"value\":null,\"id\":1}", "it completed without telling what it read", 1);
+	             "{\"type\":\"ok\",\"f\":\"txn\",\"value\":null,\"id\":1}", "its completion lacks the value that was read", 1);
 	expect_error("list-append", "{\"type\":\"invoke\",\"f\":\"put\",\"value\":[],\"id\":0}", "history (model list-append): operation \"put\" is not one of txn", 1);
 	expect_error("list-append",
 	             "{\"type\":\"invoke\",\"f\":\"txn\",\"value\":[[\"append\",\"x\",1]],\"id\":0}\n"

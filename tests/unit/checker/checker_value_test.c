@@ -114,8 +114,8 @@ static void malformed_input_has_a_place(void **state)
 	refuse("{\"type\":\"invoked\",\"f\":\"get\"}", "f:1:9: expected one of \"invoke\", \"ok\", \"info\", \"fail\"");
 	refuse("{\"type\":\"invoke\",\"f\":\"get\",\"value\":01}", "f:1:36: expected a value, found '01'");
 	refuse("{\"type\":\"invoke\",\"f\":\"get\",\"value\":\"a\\q\"}", "expected an escape");
-	refuse("{:type :invoke :f :write :value {:a 1 :a 2}}", "f:1:33: expected a map without a key");
-	refuse("{:type :invoke :f :write :value #{1 2 1}}", "f:1:34: expected a set without an element");
+	refuse("{:type :invoke :f :write :value {:a 1 :a 2}}", "f:1:33: expected a map without duplicate keys");
+	refuse("{:type :invoke :f :write :value #{1 2 1}}", "f:1:34: expected a set without duplicate elements");
 	refuse("{:type :invoke :f :write :value \"a\\q\"}", "f:1:35: expected an escape");
 	refuse("{:type :invoke :f :write :value \"a\\u12\"}", "expected an escape");
 	refuse("{:type :invoke :f :write :value \"a\\400\"}", "expected an escape");
@@ -147,12 +147,12 @@ static void deep_nesting_is_refused(void **state)
 	buf_adds(&b, "{\"type\":\"invoke\",\"f\":\"get\",\"value\":");
 	for (int i = 0; i < 100000; i++)
 		buf_addc(&b, '[');
-	refuse(b.data, "not nested so deeply");
+	refuse(b.data, "less deeply nested");
 	buf_reset(&b);
 	buf_adds(&b, "[{:type :invoke :value ");
 	for (int i = 0; i < 100000; i++)
 		buf_addc(&b, '[');
-	refuse(b.data, "not nested so deeply");
+	refuse(b.data, "less deeply nested");
 	buf_clear(&b);
 }
 

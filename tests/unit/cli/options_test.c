@@ -3,6 +3,7 @@
 #include "run/exit_codes.h"
 #include "config/guestenv.h"
 #include "cli/run_options.h"
+#include "run/program_search.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -453,7 +454,7 @@ static void test_run_option_errors(void **state)
 		const char *part; /* of the message */
 	} bad[] = {
 		{{"-seed", "7"}, "no program to run"},
-		{{"-seed", "x", "prog"}, "option '-seed x': 'x' is not a number"},
+		{{"-seed", "x", "prog"}, "option '-seed x': invalid number 'x'"},
 		{{"-seeds", "9-1", "prog"}, "the range 9-1 is empty"},
 		{{"-j", "0", "prog"}, "option '-j 0'"},
 		{{"-faults", "fire", "prog"}, "unknown faults 'fire'; write none, light"},
@@ -462,7 +463,7 @@ static void test_run_option_errors(void **state)
 		{{"-at", "work", "prog"}, "write /work"},
 		{{"-trace", "all", "prog"}, "off, events, calls or bytes"},
 		{{"-trace", "calls:", "prog"}, "no file after ':'"},
-		{{"-timeout", "0", "prog"}, "longer than nothing"},
+		{{"-timeout", "0", "prog"}, "greater than zero"},
 		{{"-until-output", "(", "prog"}, "regular expression"},
 		{{"-v", "-q", "prog"}, "contradict"},
 		{{"-until-fail", "-until-output", "x", "prog"}, "contradict"},

@@ -1,4 +1,5 @@
 /* Counting sites: the list, its JSON, and which instructions a detour can move. */
+#include "binary/x86.h"
 #include "tracer/patch/detour.h"
 #include "config/sites.h"
 

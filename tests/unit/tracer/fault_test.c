@@ -1,8 +1,10 @@
 /* The grammar of faults, plans, configurations, and the table of kinds. What faults do is tested by tests/faults/run.sh. */
 #include "base/mem.h"
 #include "config/fault_config.h"
+#include "tracer/fault/ops.h"
 #include "vclock/clock.h"
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -390,6 +392,7 @@ static void check_param(const struct fault_kind *k, const struct fault_param *p)
 static void test_table(void **state)
 {
 	assert_true(fault_nkinds() <= FAULT_KINDS_MAX);
+	assert_true(fault_ops_complete());
 	for (unsigned i = 0; i < fault_nkinds(); i++) {
 		const struct fault_kind *k = &fault_kinds[i];
 		struct callset calls;
@@ -397,7 +400,7 @@ static void test_table(void **state)
 		bool has_for = false;
 		for (unsigned j = 0; j < i; j++)
 			assert_string_not_equal(k->name, fault_kinds[j].name);
-		assert_true(k->help && *k->help && k->start && k->effects[0] != EFFECTS);
+		assert_true(k->help && *k->help && fault_ops_of(k)->start && k->effects[0] != EFFECTS);
 		for (int e2 = 0; k->effects[e2] != EFFECTS; e2++)
 			assert_non_null(fault_effect_name(k->effects[e2]));
 		for (int p = 0; k->params[p].name; p++) {
@@ -406,8 +409,8 @@ static void test_table(void **state)
 			assert_true(p < FAULT_PARAMS_MAX);
 		}
 		assert_int_equal(has_for, (k->flags & KIND_WINDOW) != 0);
-		assert_int_equal(k->act != NULL, (k->flags & KIND_CALL) != 0);
-		assert_true(!(k->flags & KIND_WINDOW) || k->stop);
+		assert_int_equal(fault_ops_of(k)->act != NULL, (k->flags & KIND_CALL) != 0);
+		assert_true(!(k->flags & KIND_WINDOW) || fault_ops_of(k)->stop);
 		if (k->calls && callset_parse(k->calls, &calls, &e) < 0)
 			fail_msg("%s: %s", k->name, e.msg);
 		assert_true(fault_level_parse(k->name, strlen(k->name)) < 0);

@@ -72,7 +72,7 @@ static void compare(const struct callset *seen)
 
 static void agrees_without_faults(void **state)
 {
-	assert_true(filter_allows(NULL, SYS_mmap, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS)); /* else its handler is not linked */
+	assert_true(filter_allows(NULL, SYS_mmap, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS));
 	compare(NULL);
 }
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 enum { LAST_CALL = 471 };
 
@@ -58,7 +58,7 @@ static void handlers_go_with_classes(void **state)
 		bool served = r->cls != CLS_NATIVE && r->cls != CLS_REFUSE;
 
 		assert_true(r->reason && r->reason[0]);
-		assert_int_equal(served, r->handler != NULL);
+		assert_int_equal(served, sys_handler_of(r) != NULL);
 		if (r->cls == CLS_REFUSE)
 			assert_true(r->refuse_errno > 0);
 		else
@@ -69,17 +69,18 @@ static void handlers_go_with_classes(void **state)
 	}
 }
 
-/* A handler that the linker did not find leaves its row refused as "not yet", without a word about what it would be. */
-static void no_handler_is_missing(void **state)
+static void flags_go_with_classes(void **state)
 {
-	int missing = 0;
-
-	for (long nr = 0; nr <= LAST_CALL; nr++)
-		if (!strcmp(sysrow_get(nr)->reason, "not yet")) {
-			print_error("sys_%s is missing\n", sysrow_get(nr)->name);
-			missing++;
-		}
-	assert_int_equal(missing, 0);
+	for (const struct sysrow *r = sysrow_next(NULL); r; r = sysrow_next(r)) {
+		assert_int_equal(r->cls != CLS_NATIVE && r->cls != CLS_REFUSE, sys_handler_of(r) != NULL);
+		assert_true(strncmp(r->reason, "quiet", 5) != 0);
+		assert_true(!(r->flags & SYSF_QUIET) || r->cls == CLS_REFUSE);
+		assert_true(!(r->flags & SYSF_DISTURBED) || r->cls != CLS_PROXY);
+	}
+	assert_true(sysrow_find("rseq")->flags & SYSF_QUIET);
+	assert_false(sysrow_find("mount")->flags & SYSF_QUIET);
+	assert_true(sysrow_find("read")->flags & SYSF_KEEPS_FILES);
+	assert_false(sysrow_find("ftruncate")->flags & SYSF_KEEPS_FILES);
 }
 
 static const char *const words[] = {
@@ -158,7 +159,7 @@ int main(void)
 		cmocka_unit_test(every_number_has_a_row),
 		cmocka_unit_test(names_are_the_kernels),
 		cmocka_unit_test(handlers_go_with_classes),
-		cmocka_unit_test(no_handler_is_missing),
+		cmocka_unit_test(flags_go_with_classes),
 		cmocka_unit_test(argument_words_are_known),
 		cmocka_unit_test(only_what_counts_is_hashed),
 		cmocka_unit_test(calls_are_printed),

@@ -221,7 +221,7 @@ TSC_STUB("__simrun_tsc", "rdtsc", "");
 TSC_STUB("__simrun_tscp", "rdtscp", "mov page_slot(%rip), %rcx\n mov 48(%rcx), %rcx\n");
 
 /*
- * In the place of __sanitizer_cov_trace_pc_guard: an edge is passed. It counts down like a counting point (tracer/preempt/points.h), and traps
+ * In the place of __sanitizer_cov_trace_pc_guard: an edge is passed. It counts down like a counting point (points.h), and traps
  * when the count is used up; then it returns, by the last instruction.
  */
 #define POINT_LEFT_AT 608

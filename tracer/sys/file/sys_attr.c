@@ -10,7 +10,7 @@
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_rw.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 

@@ -7,7 +7,7 @@
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 

@@ -1,7 +1,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_poll.h"
 #include "tracer/sys/file/sys_rw.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "abi/timespec.h"
 
 #include "base/mem.h"

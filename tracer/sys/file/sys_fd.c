@@ -1,8 +1,10 @@
 /* Descriptors: close, dup, fcntl; and the file that a waiting call keeps. */
 #include "tracer/core/sim.h"
+#include "tracer/process/task_life.h"
+#include "tracer/sys/file/sys_lock.h"
 #include "tracer/sys/net/sys_net.h"
 #include "tracer/sys/file/sys_rw.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/core/task.h"
 
 #include "base/mem.h"
@@ -21,32 +23,6 @@ enum { K_CLOSE_RANGE_UNSHARE = 2, K_CLOSE_RANGE_CLOEXEC = 4 };
 enum { K_F_DUPFD_QUERY = 1027, K_F_CREATED_QUERY = 1028, K_F_SETOWN_EX = 15, K_F_GETOWN_EX = 16 };
 
 /* ---- a waiting call's file ---- */
-
-struct file *call_hold(struct call *c, uint64_t fd)
-{
-	if (c->tries && c->held)
-		return c->held;
-	return call_file(c, fd);
-}
-
-void call_keep(struct call *c, struct file *f)
-{
-	if (c->held == f)
-		return;
-	file_ref(f);
-	if (c->held)
-		file_unref(c->k, c->held);
-	c->held = f;
-}
-
-void call_end(struct call *c)
-{
-	struct file *f = c->held;
-
-	c->held = NULL;
-	if (f)
-		file_unref(c->k, f);
-}
 
 /* ---- close ---- */
 

@@ -1,9 +1,10 @@
 /* inotify_init(2), inotify_add_watch(2), inotify_rm_watch(2). */
 #include "tracer/vfs/watch.h"
 
+#include "tracer/sandbox/alias.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>

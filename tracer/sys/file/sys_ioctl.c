@@ -3,7 +3,7 @@
  * silence; the rest that is not served is named in the report.
  */
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include "kernel/chardev.h"
 #include "tracer/vfs/realfile.h"

@@ -1,4 +1,6 @@
 /* flock(2) and the record locks of fcntl(2). */
+#include "tracer/sys/file/sys_lock.h"
+
 #include "tracer/vfs/locks.h"
 
 #include "base/mem.h"
@@ -7,7 +9,7 @@
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_rw.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>
@@ -21,28 +23,6 @@ static struct verdict wait_for(struct call *c, struct file *f, const uint64_t ke
 	c->thread->wait_detail = f->id;
 	thread_wait_on(c->k, c->thread, locks_waitq(&c->sim->vfs->locks, key));
 	return BLOCK(-K_ERESTARTSYS);
-}
-
-/*
- * What stands for the inode. The ends of a pipe are one, so are all descriptors of a device; what has no inode of its own
- * (eventfd, timerfd …) shares the kernel's only one: fs/anon_inodes.c.
- */
-void lock_key(const struct file *f, uint64_t key[2])
-{
-	enum { ANONYMOUS, OBJECT, DEVICE, TERMINAL };
-	struct realfile *rf = realfile_io((struct file *)(uintptr_t)f);
-
-	key[0] = UINT64_MAX;
-	if (rf)
-		vfs_key(&(struct stat){.st_dev = rf->dev, .st_ino = rf->ino}, key);
-	else if (f->ops->unmoved)
-		key[1] = ANONYMOUS;
-	else if (chardev_minor(f) >= 0)
-		key[1] = (uint64_t)chardev_minor(f) << 2 | DEVICE;
-	else if (tty_of(f))
-		key[1] = (uint64_t)tty_of(f)->index << 3 | (uint64_t)tty_is_master(f) << 2 | TERMINAL;
-	else
-		key[1] = f->ino << 2 | OBJECT;
 }
 
 static void object_closed(struct kern *k, struct file *f, struct proc *p)
@@ -166,7 +146,7 @@ struct verdict lock_fcntl(struct call *c, struct file *f, int cmd, uint64_t arg)
 
 /* --- flock --- */
 
-struct verdict lock_flock(struct call *c, struct file *f, int op)
+static struct verdict lock_flock(struct call *c, struct file *f, int op)
 {
 	struct lock want = {.kind = LOCK_KIND_FLOCK, .owner = f, .file = f, .end = INT64_MAX, .pid = c->proc->pid};
 	struct locks *l = &c->sim->vfs->locks;
@@ -211,22 +191,3 @@ struct verdict sys_flock(struct call *c)
 }
 
 /* --- ends --- */
-
-void lock_closed(struct kern *k, const uint64_t inode[2], const struct proc *p)
-{
-	struct sim *s = k->host;
-	uint64_t key[2];
-
-	vfs_key(&(struct stat){.st_dev = inode[0], .st_ino = inode[1]}, key);
-	locks_release_owner(&s->vfs->locks, key, LOCK_KIND_POSIX, p);
-}
-
-void lock_released(struct kern *k, const uint64_t inode[2], const struct file *f)
-{
-	struct sim *s = k->host;
-	uint64_t key[2];
-
-	vfs_key(&(struct stat){.st_dev = inode[0], .st_ino = inode[1]}, key);
-	locks_release_owner(&s->vfs->locks, key, LOCK_KIND_FLOCK, f);
-	locks_release_owner(&s->vfs->locks, key, LOCK_KIND_OFD, f);
-}

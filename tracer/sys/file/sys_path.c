@@ -9,7 +9,7 @@
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/sandbox/entries.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 

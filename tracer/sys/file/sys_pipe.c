@@ -1,5 +1,5 @@
 /* Pipes and the descriptors that are made of one number: eventfd, timerfd, signalfd. */
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "abi/timespec.h"
 
 #include "kernel/eventfd.h"

@@ -1,7 +1,7 @@
 /* poll, ppoll, select, pselect6. */
 #include "tracer/sys/file/sys_poll.h"
 #include "kernel/wall.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "abi/timespec.h"
 
 #include "base/mem.h"

@@ -7,7 +7,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/sys/net/sys_net.h"
 #include "tracer/sys/file/sys_tty.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -26,20 +26,6 @@ struct io {
 	int64_t pos;
 	uint32_t rwf;
 };
-
-bool file_readable(const struct file *f)
-{
-	unsigned mode = f->flags & O_ACCMODE;
-
-	return !(f->flags & O_PATH) && (mode == O_RDONLY || mode == O_RDWR);
-}
-
-bool file_writable(const struct file *f)
-{
-	unsigned mode = f->flags & O_ACCMODE;
-
-	return !(f->flags & O_PATH) && (mode == O_WRONLY || mode == O_RDWR);
-}
 
 void rw_sigpipe(struct call *c, const struct file *f)
 {

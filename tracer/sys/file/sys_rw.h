@@ -8,9 +8,6 @@
 #define RW_COUNT_MAX 0x7ffff000u
 enum { RW_CHUNK = 1 << 20, RW_STREAM_CHUNK = 1 << 16 };
 
-/* Opened so that it can be read or written; not O_PATH. */
-bool file_readable(const struct file *f);
-bool file_writable(const struct file *f);
 /* Of sendfile(2): one transfer from whatever can be spliced into a pipe. in_var: where the position stands, 0: with the file. */
 struct verdict splice_to_pipe(struct call *c, struct file *in, struct file *out, uint64_t in_var, uint64_t len);
 /* The call's operation on f said EAGAIN: wait and try again, unless f (or the call) does not block or its time is over.

@@ -1,8 +1,9 @@
 /* sendfile and copy_file_range: from file to file through a buffer of ours. */
+#include "tracer/sandbox/alias.h"
 #include "tracer/vfs/inode.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/sys/file/sys_rw.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include "base/mem.h"
 #include "kernel/pipe.h"

@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "kernel/pipe.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <fcntl.h>

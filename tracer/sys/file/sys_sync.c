@@ -10,7 +10,7 @@
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_rw.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <fcntl.h>

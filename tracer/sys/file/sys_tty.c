@@ -2,7 +2,8 @@
 #include "tracer/sys/file/sys_tty.h"
 
 #include "base/mem.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
+#include "tracer/vfs/pts.h"
 #include "tracer/vfs/vfs.h"
 
 #include <asm/termbits.h>

@@ -6,7 +6,7 @@
 #include "tracer/vfs/resolve.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 

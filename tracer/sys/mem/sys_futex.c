@@ -9,16 +9,15 @@
 #include "kernel/wall.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
+#include "tracer/process/futex_exit.h"
 #include "tracer/sys/proc/sys_time.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "abi/timespec.h"
 
 #include <errno.h>
 #include <linux/futex.h>
 
 #define ADDRESS_END 0x7ffffffff000ull
-/* Shared futexes in private memory have keys of their own: a private waiter is not woken by a shared wake. */
-#define KEY_SHARED_FLAG (1ull << 62)
 
 /* A futex operation of one call. */
 struct op {
@@ -29,19 +28,6 @@ struct op {
 };
 
 /* ---- keys and words ---- */
-
-static struct futex_key key_of(struct task *t, uint64_t addr, bool shared)
-{
-	struct futex_key key = {FUTEX_KEY_PRIVATE | t->thread->proc->mm->id, addr};
-	uint64_t k[2];
-
-	if (!shared)
-		return key;
-	if (gm_shared_key(t, addr, k))
-		return (struct futex_key){k[0] & ~(FUTEX_KEY_PRIVATE | KEY_SHARED_FLAG), k[1]};
-	key.a |= KEY_SHARED_FLAG;
-	return key;
-}
 
 /* get_futex_key(). 0 or an errno. */
 int futex_get_key(struct call *c, uint64_t addr, bool shared, struct futex_key *key)
@@ -55,7 +41,7 @@ int futex_get_key(struct call *c, uint64_t addr, bool shared, struct futex_key *
 	/* A shared one must be mapped, a private one need not be. */
 	if (shared && gm_read(c->task->tid, &word, addr, sizeof word))
 		return EFAULT;
-	*key = key_of(c->task, addr, shared);
+	*key = futex_key_of(c->task, addr, shared);
 	return 0;
 }
 
@@ -263,20 +249,6 @@ static struct verdict futex_lock_pi(struct call *c, const struct op *o)
 	return pi_wait(c, o, key, word);
 }
 
-/* Hands the lock to its first waiter. 0 or -EFAULT. */
-static int pi_hand_over(struct kern *k, struct futex_key key, struct futex_waiter *w, uint32_t flags)
-{
-	struct thread *next = w->thread;
-	/* FUTEX_WAITERS stays: the new owner must come to the kernel to unlock (wake_futex_pi()). */
-	uint32_t word = FUTEX_WAITERS | flags | (uint32_t)next->tid;
-
-	if (gm_write(thread_task(next)->tid, w->addr, &word, sizeof word))
-		return -EFAULT;
-	futex_wake_one(k, w);
-	futex_pi_set_owner(k, key, next);
-	return 0;
-}
-
 static struct verdict futex_unlock_pi(struct call *c, const struct op *o)
 {
 	struct futex_key key;
@@ -294,7 +266,7 @@ static struct verdict futex_unlock_pi(struct call *c, const struct op *o)
 		return FAIL(e);
 	w = futex_pi_first(c->k, key, &n);
 	if (w)
-		return REPLY(pi_hand_over(c->k, key, w, 0));
+		return REPLY(futex_pi_hand_over(c->k, key, w, 0));
 	if (futex_has_plain(c->k, key))
 		return FAIL(EINVAL);
 	word = 0;
@@ -480,91 +452,4 @@ struct verdict sys_get_robust_list(struct call *c)
 	if (copy_out_raw(c, c->arg[2], &len, sizeof len) || copy_out_raw(c, c->arg[1], &t->robust_head, sizeof t->robust_head))
 		return FAIL(EFAULT);
 	return REPLY(0);
-}
-
-/* ---- the end of a thread ---- */
-
-/* handle_futex_death(). False: the memory cannot be read, or the entry makes no sense. */
-static bool abandon_lock(struct sim *s, struct task *t, uint64_t addr, bool pi, bool pending)
-{
-	uint32_t word;
-
-	if ((addr & 3) || gm_read(t->tid, &word, addr, sizeof word))
-		return false;
-	/* It had unlocked and died before waking the next one. */
-	if (pending && !pi && !(word & FUTEX_TID_MASK)) {
-		futex_wake(&s->kern, key_of(t, addr, true), 1, FUTEX_ANY);
-		return true;
-	}
-	if ((word & FUTEX_TID_MASK) != (uint32_t)t->thread->tid)
-		return true;
-	word = (word & FUTEX_WAITERS) | FUTEX_OWNER_DIED;
-	if (gm_write(t->tid, addr, &word, sizeof word))
-		return false;
-	if (!pi && (word & FUTEX_WAITERS))
-		futex_wake(&s->kern, key_of(t, addr, true), 1, FUTEX_ANY);
-	return true;
-}
-
-/* exit_robust_list(). The low bit of a pointer says that the lock has priority inheritance. */
-static void walk_robust_list(struct sim *s, struct task *t)
-{
-	struct {
-		uint64_t next;
-		int64_t offset;
-		uint64_t pending;
-	} head;
-	uint64_t at = t->thread->robust_head, entry;
-
-	if (!at || gm_read(t->tid, &head, at, sizeof head))
-		return;
-	entry = head.next;
-	for (unsigned n = 0; n < ROBUST_LIST_LIMIT && (entry & ~1ull) != at; n++) {
-		uint64_t lock = entry & ~1ull, next = 0;
-		bool readable = !gm_read(t->tid, &next, lock, sizeof next);
-		if (lock != (head.pending & ~1ull) && !abandon_lock(s, t, lock + (uint64_t)head.offset, entry & 1, false))
-			return;
-		if (!readable)
-			break;
-		entry = next;
-	}
-	if (head.pending & ~1ull)
-		abandon_lock(s, t, (head.pending & ~1ull) + (uint64_t)head.offset, head.pending & 1, true);
-}
-
-/* exit_pi_state_list(): locks with waiters go to these, marked. */
-static void hand_over_pi_locks(struct sim *s, struct thread *th)
-{
-	struct futex_key key;
-
-	while (futex_pi_owned(&s->kern, th, &key)) {
-		unsigned n;
-		struct futex_waiter *w = futex_pi_first(&s->kern, key, &n);
-		futex_pi_set_owner(&s->kern, key, NULL);
-		if (w)
-			pi_hand_over(&s->kern, key, w, FUTEX_OWNER_DIED);
-	}
-}
-
-/* mm_release(): nobody is told when the address space goes with the thread. */
-static void clear_tid(struct sim *s, struct task *t)
-{
-	struct thread *th = t->thread;
-	uint64_t addr = th->clear_tid_addr;
-	const uint32_t zero = 0;
-
-	th->clear_tid_addr = 0;
-	if (!addr || (th->proc->nthreads == 1 && th->proc->mm->refs == 1))
-		return;
-	gm_write(t->tid, addr, &zero, sizeof zero);
-	futex_wake(&s->kern, key_of(t, addr, true), 1, FUTEX_ANY);
-}
-
-void futex_thread_exit(struct sim *s, struct task *t)
-{
-	futex_finish(&s->kern, t->thread);
-	walk_robust_list(s, t);
-	t->thread->robust_head = 0;
-	hand_over_pi_locks(s, t->thread);
-	clear_tid(s, t);
 }

@@ -5,7 +5,7 @@
 #include "kernel/wall.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "abi/timespec.h"
 
 #include <errno.h>

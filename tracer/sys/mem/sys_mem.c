@@ -1,15 +1,18 @@
 /* Memory that is more than private and anonymous: mappings of files, shared memory, executable pages. */
 #include "kernel/chardev.h"
 #include "tracer/core/call.h"
+#include "tracer/core/observe.h"
 #include "tracer/disk/disks.h"
 #include "tracer/patch/emulator.h"
 #include "tracer/core/filter.h"
+#include "tracer/patch/hwrand.h"
+#include "tracer/preempt/count.h"
 #include "tracer/sys/mem/mem.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/sys/file/sys_rw.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>
@@ -30,19 +33,6 @@ static int map_fd_number(void)
 	return getrlimit(RLIMIT_NOFILE, &r) < 0 || r.rlim_cur > 900 ? 900 : (int)r.rlim_cur - 1;
 }
 
-/* The kernel performs the call and its result is fetched. */
-static struct verdict perform(struct call *c)
-{
-	int status = pt_to_exit(c->task->tid);
-
-	if (status == -1 || !WIFSTOPPED(status)) {
-		c->task->exited = true;
-		proc_doom(c->k, c->proc, SIGKILL);
-		return GONE();
-	}
-	return TRACED(pt_result(c->task->tid));
-}
-
 /* In the order of ksys_mmap_pgoff() and do_mmap(). */
 static int map_error(struct file *f, uint64_t len, uint64_t prot, uint64_t flags)
 {
@@ -59,50 +49,19 @@ static int map_error(struct file *f, uint64_t len, uint64_t prot, uint64_t flags
 	return 0;
 }
 
-/* Another call than the one that was made; the registers of its arguments are put back. */
-static struct verdict perform_other(struct call *c, long nr, const uint64_t arg[6])
-{
-	pid_t tid = c->task->tid;
-	struct user_regs_struct saved, r;
-	struct verdict v;
-
-	pt_getregs(tid, &saved);
-	r = saved;
-	r.orig_rax = (unsigned long)nr;
-	r.rdi = arg[0];
-	r.rsi = arg[1];
-	r.rdx = arg[2];
-	r.r10 = arg[3];
-	r.r8 = arg[4];
-	r.r9 = arg[5];
-	pt_setregs(tid, &r);
-	v = perform(c);
-	if (v.kind != V_TRACED)
-		return v;
-	pt_getregs(tid, &r);
-	r.rdi = saved.rdi;
-	r.rsi = saved.rsi;
-	r.rdx = saved.rdx;
-	r.r10 = saved.r10;
-	r.r8 = saved.r8;
-	r.r9 = saved.r9;
-	pt_setregs(tid, &r);
-	return v;
-}
-
 struct verdict mem_map_fd(struct call *c, int host_fd, const uint64_t arg[6])
 {
 	uint64_t a[6] = {arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]};
 	int rc, at = map_fd_number();
 
 	if (host_fd < 0)
-		return perform_other(c, SYS_mmap, a);
+		return observe_perform_other(c, SYS_mmap, a);
 	rc = pt_install_fd(c->sim, c->task, host_fd, at);
 	if (rc)
 		return observe_fail(c, rc);
 	hostproc_forget_fd(proc_host(c->proc), (unsigned)at);
 	a[4] = (uint64_t)at;
-	return perform_other(c, SYS_mmap, a);
+	return observe_perform_other(c, SYS_mmap, a);
 }
 
 void mem_drop_writer(struct task *t)
@@ -121,7 +80,7 @@ struct verdict mem_unmap(struct call *c, uint64_t addr, uint64_t len)
 {
 	const uint64_t arg[6] = {addr, len};
 
-	return perform_other(c, SYS_munmap, arg);
+	return observe_perform_other(c, SYS_munmap, arg);
 }
 
 static struct verdict code_mapped(struct call *c, struct file *f, struct verdict v)
@@ -161,7 +120,7 @@ static struct verdict map_file(struct call *c)
 	if (bigfile_fill_fd(c->sim, vfs_host_fd(f), 0, UINT64_MAX))
 		return observe_fail(c, -ENOMEM);
 	if (hostproc_installed(h, (unsigned)c->arg[4]) == f && (c->arg[3] & MAP_TYPE) == MAP_PRIVATE)
-		return code_mapped(c, f, perform(c));
+		return code_mapped(c, f, observe_perform(c));
 	if ((c->arg[3] & MAP_TYPE) != MAP_PRIVATE)
 		realfile_before_shared_map(c, f);
 	modelled = c->sim->disks && (c->arg[3] & MAP_TYPE) != MAP_PRIVATE && file_writable(f);
@@ -215,7 +174,7 @@ struct verdict sys_mmap(struct call *c)
 	if (flags & MAP_HUGETLB)
 		return observe_fail(c, -ENOMEM); /* whether there are any is the host's affair */
 	if (flags & MAP_ANONYMOUS)
-		return perform(c);
+		return observe_perform(c);
 	return map_file(c);
 }
 
@@ -226,14 +185,14 @@ struct verdict mem_native(struct call *c)
 	/* With a length of 0 mremap(2) makes a second mapping of the same pages. */
 	if (remaps && c->sim->disks && c->proc->mm->has_shared)
 		disks_will_remap(c->sim, c->task, c->arg[0], c->arg[1] ? c->arg[1] : 1, false);
-	return perform(c);
+	return observe_perform(c);
 }
 
 struct verdict mem_fail(struct call *c, int64_t result)
 {
 	const uint64_t nothing[6] = {0};
 
-	return c->nr == SYS_brk ? perform_other(c, SYS_brk, nothing) : observe_fail(c, result);
+	return c->nr == SYS_brk ? observe_perform_other(c, SYS_brk, nothing) : observe_fail(c, result);
 }
 
 struct verdict sys_mprotect(struct call *c)
@@ -241,5 +200,5 @@ struct verdict sys_mprotect(struct call *c)
 	/* Before it is: there is no store yet that could be missed. */
 	if (c->sim->disks && c->proc->mm->has_shared)
 		disks_will_remap(c->sim, c->task, c->arg[0], c->arg[1], c->arg[2] & PROT_WRITE);
-	return perform(c);
+	return observe_perform(c);
 }

@@ -10,7 +10,7 @@
 #include "tracer/core/maps.h"
 #include "tracer/sys/mem/mem.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <string.h>

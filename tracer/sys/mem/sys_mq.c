@@ -2,7 +2,7 @@
 #include "kernel/ipc/mqueue.h"
 
 #include "kernel/wall.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/core/task.h"
 #include "abi/timespec.h"
 #include "tracer/vfs/vfs.h"

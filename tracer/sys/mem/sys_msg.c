@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "kernel/ipc/sysv_msg.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <fcntl.h>

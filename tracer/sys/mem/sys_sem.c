@@ -2,7 +2,7 @@
 #include "abi/sysv.h"
 
 #include "kernel/ipc/sysv_sem.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "abi/timespec.h"
 
 #include <errno.h>

@@ -10,7 +10,7 @@
 #include "tracer/sys/mem/mem.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>

@@ -7,7 +7,7 @@
 #include "netsim/tcp/tcp.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 
 #include <sys/resource.h>
@@ -15,7 +15,7 @@
 
 enum { SOCKET_FLAGS = SOCK_CLOEXEC | SOCK_NONBLOCK };
 
-struct sock_cred net_cred(const struct call *c)
+static struct sock_cred net_cred(const struct call *c)
 {
 	return (struct sock_cred){c->proc->pid, c->proc->euid, c->proc->egid};
 }

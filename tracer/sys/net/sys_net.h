@@ -22,7 +22,6 @@ struct verdict fd_set_owner(struct call *c, struct file *f, int owner);
 
 /* The socket behind a descriptor; kept while the call waits. NULL: *v is the answer. */
 struct sock *net_sock(struct call *c, uint64_t fd, struct verdict *v);
-struct sock_cred net_cred(const struct call *c);
 /* An address as the socket's calls get it, unix paths looked up. 0 or -errno. */
 int net_address(struct call *c, const struct sock *s, uint64_t addr, uint32_t len, struct netaddr *out);
 /* Waits for s, or answers EAGAIN when it must not or its time is over. `err`: the answer then. moved: bytes so far. */

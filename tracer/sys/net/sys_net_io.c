@@ -6,7 +6,7 @@
 #include "netsim/udp.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_rw.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "abi/timespec.h"
 
 #include <string.h>

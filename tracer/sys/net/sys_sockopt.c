@@ -8,7 +8,7 @@
 #include "kernel/cred.h"
 #include "netsim/machine.h"
 #include "netsim/tcp/tcp.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <linux/netlink.h>
 #include <linux/tcp.h>

@@ -1,13 +1,20 @@
 /* execve: the kernel replaces the program; the simulator keeps up and puts its clock page and vDSO into the new one. */
 #include "tracer/core/call.h"
 #include "run/catalog.h"
+#include "tracer/core/maps.h"
+#include "tracer/core/trace.h"
 #include "tracer/disk/busy_text.h"
 #include "tracer/core/gmem.h"
+#include "tracer/patch/hwrand.h"
+#include "tracer/patch/patch.h"
+#include "tracer/preempt/count.h"
+#include "tracer/process/exit.h"
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
+#include "tracer/process/task_life.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/tool/tool_guest.h"
 #include "tracer/tool/tool_image.h"
 #include "tracer/guest/vdso.h"
@@ -76,7 +83,28 @@ static int put_clock_page(struct sim *s, struct task *t, uint64_t page)
 	return got == (int64_t)page ? 0 : got < 0 ? (int)got : -EINVAL;
 }
 
-int exec_setup(struct sim *s, struct task *t)
+/* The executable mappings of files that stand right after exec: the program and its interpreter. */
+static void patch_mappings(struct sim *s, struct task *t)
+{
+	struct maps it;
+	int fd;
+
+	maps_open(&it, s->host_proc, t->tid);
+	while (maps_next(&it)) {
+		if (it.m.perm[2] != 'x' || it.m.path[0] != '/')
+			continue;
+		fd = open(it.m.path, O_RDONLY | O_CLOEXEC);
+		if (fd < 0)
+			continue;
+		hwrand_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
+		count_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
+		close(fd);
+	}
+	maps_close(&it);
+}
+
+/* In the stop right after exec: clock page, vDSO, AT_RANDOM. */
+static int exec_setup(struct sim *s, struct task *t)
 {
 	struct hostproc *h = proc_host(t->thread->proc);
 	unsigned char random[16];
@@ -85,9 +113,8 @@ int exec_setup(struct sim *s, struct task *t)
 
 	if (rc)
 		return rc;
-	h->emulates = false;
-	h->edge_bytes = 0;
-	h->edge = (struct detour){0};
+	h->execs++;
+	patch_exec(t);
 	h->vdso = hostproc_aux(h, AT_SYSINFO_EHDR);
 	if (!h->vdso)
 		return -ENOEXEC; /* a 32-bit program, or a kernel without a vDSO */
@@ -100,7 +127,7 @@ int exec_setup(struct sim *s, struct task *t)
 		rc = gm_write(t->tid, at, random, sizeof random);
 	count_exec(s, t);
 	if (!rc)
-		hwrand_exec(s, t);
+		patch_mappings(s, t);
 	return rc;
 }
 

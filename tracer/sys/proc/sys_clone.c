@@ -1,11 +1,13 @@
 /* clone, clone3, fork, vfork: the kernel makes the thread or process, the simulator gives it its place. */
 #include "tracer/core/call.h"
+#include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/process/task_life.h"
 #include "tracer/sys/proc/sys_proc.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 
 #include "base/mem.h"

@@ -1,7 +1,7 @@
 /* User and group ids, groups, capabilities. The rules are kernel/cred.c. */
 #include "kernel/cred.h"
 #include "tracer/core/call.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <linux/capability.h>

@@ -4,7 +4,7 @@
 #include "abi/machine.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <stdio.h>

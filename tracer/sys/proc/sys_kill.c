@@ -3,7 +3,7 @@
 #include "tracer/procfs/procfs.h"
 #include "abi/siginfo.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include "kernel/cred.h"
 #include "kernel/pidfd.h"

@@ -9,7 +9,7 @@
 #include "kernel/cred.h"
 #include "kernel/pidfd.h"
 #include "tracer/core/gmem.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/core/task.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* prctl, arch_prctl, personality: each a family of its own behind one number, option by option. */
 #include "kernel/cred.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <linux/prctl.h>

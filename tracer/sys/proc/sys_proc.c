@@ -1,6 +1,6 @@
 /* Identity of processes, process groups and sessions; sched_yield. */
 #include "tracer/sys/proc/sys_proc.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include "kernel/pidfd.h"
 

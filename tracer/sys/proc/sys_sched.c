@@ -4,7 +4,7 @@
  */
 #include "base/mem.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <sys/resource.h>

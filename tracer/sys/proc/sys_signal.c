@@ -3,7 +3,7 @@
  * what is delivered when, and to the real one, which builds the frames: such calls are checked here, then performed there.
  */
 #include "abi/siginfo.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "abi/timespec.h"
 
 #include <errno.h>

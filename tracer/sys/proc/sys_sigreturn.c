@@ -1,6 +1,6 @@
 #include "tracer/core/call.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 /*
  * The kernel does the work; the simulator learns the mask that it restores. At the call, rsp points to the ucontext: the

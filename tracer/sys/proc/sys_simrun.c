@@ -6,7 +6,7 @@
 #include "tracer/core/ptrace.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 #include "tracer/tool/tool_guest.h"
 #include "tracer/tool/tool_image.h"
 

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "kernel/wall.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <sys/time.h>
@@ -33,7 +33,8 @@ static struct timespec to_timespec(int64_t ns)
 	return (struct timespec){.tv_sec = ns / NS_PER_S, .tv_nsec = ns % NS_PER_S};
 }
 
-int64_t time_wall_offset(const struct call *c)
+/* The wall clock of the caller's node minus the run's clock. */
+static int64_t time_wall_offset(const struct call *c)
 {
 	return wall_offset(c->k, c->proc->node);
 }

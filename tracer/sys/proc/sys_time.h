@@ -15,8 +15,6 @@ int64_t time_tai_offset(const struct node *n);
 
 /* Seconds and nanoseconds as ns; VCLOCK_NEVER when it does not fit, as timespec64_to_ktime() does. */
 int64_t time_ns(int64_t sec, int64_t nsec);
-/* The wall clock of the caller's node minus the run's clock. */
-int64_t time_wall_offset(const struct call *c);
 
 /* Whose CPU time a clock id means: exactly one is set. */
 struct cpu_clock {

@@ -2,7 +2,7 @@
 #include "kernel/posix_timer.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/proc/sys_time.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include <errno.h>
 #include <signal.h>

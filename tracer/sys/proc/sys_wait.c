@@ -1,6 +1,6 @@
 /* wait4(2) and waitid(2). */
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "tracer/sys/table.h"
 
 #include "kernel/pidfd.h"
 

@@ -1,0 +1,20 @@
+#include "base/strvec.h"
+
+#include "base/mem.h"
+
+#include <stdlib.h>
+
+void strvec_add(struct strvec *l, const char *s)
+{
+	l->v = xrealloc(l->v, (l->n + 2) * sizeof *l->v);
+	l->v[l->n++] = xstrdup(s);
+	l->v[l->n] = NULL;
+}
+
+void strvec_clear(struct strvec *l)
+{
+	for (size_t i = 0; i < l->n; i++)
+		free(l->v[i]);
+	free(l->v);
+	*l = (struct strvec){0};
+}

@@ -1,0 +1,15 @@
+/* A growing list of strings. */
+#ifndef BASE_STRVEC_H
+#define BASE_STRVEC_H
+
+#include <stddef.h>
+
+struct strvec {
+	char **v; /* NULL-terminated once it holds anything; owned, as are the strings */
+	size_t n;
+};
+
+void strvec_add(struct strvec *l, const char *s);
+void strvec_clear(struct strvec *l);
+
+#endif

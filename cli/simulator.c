@@ -1,0 +1,18 @@
+#include "cli/simulator.h"
+
+#include "cli/tool_commands.h"
+#include "tracer/doctor/doctor.h"
+
+static int run(const struct run_config *cfg, struct run_result *res, struct err *e)
+{
+	static const struct tool_commands tool = {tool_has_command, tool_step, tool_clear};
+
+	return run_seed(cfg, &tool, res, e);
+}
+
+void simulator_attach(struct sweep *sweep)
+{
+	sweep->run = run;
+	sweep->preflight = doctor_preflight;
+	sweep->explain = doctor_explain;
+}

@@ -1,0 +1,49 @@
+/* The settings of a sweep, from the command line or from a run directory. */
+#ifndef SWEEP_SETTINGS_H
+#define SWEEP_SETTINGS_H
+
+#include "base/buf.h"
+#include "base/err.h"
+#include "config/fault_config.h"
+#include "config/guestenv.h"
+#include "config/scenario.h"
+#include "run/run.h"
+#include "sweep/seeds.h"
+
+#include <stdbool.h>
+
+struct run_options {
+	struct run_config cfg; /* what is the same for every seed; cfg.seed and descriptors are filled in per run */
+	struct seeds seeds;
+	bool seeds_given;      /* by -seed or -seeds */
+	uint64_t jobs;         /* runs at once, >= 1 */
+	bool until_fail;
+	uint64_t max_failures; /* 0: no limit */
+	int64_t for_s;         /* 0: no limit */
+	bool remember;         /* seeds that fail are remembered, and run first the next time */
+	bool check;            /* every seed twice */
+	bool explore;          /* losses of power, see explore.h: */
+	uint64_t explore_states; /* at each point at most */
+	bool keep;             /* run folders of passing runs too */
+	bool quiet;
+	const char *scenario_path; /* of -c; NULL */
+	struct scenario scenario;  /* of -c, and of the options that say the same; cfg.scenario points to it */
+	const char *json_path; /* "-": standard output; NULL: none */
+	const char *junit_path; /* NULL: none */
+	const char *html_path;  /* NULL: none */
+	const char *pcap_dir;   /* of -pcap; NULL: none */
+	const char *trace_path; /* NULL: trace.jsonl in the run folder */
+	struct strvec env_added; /* of -env */
+	bool env_all;            /* -env-all */
+	struct strvec hidden;  /* what cfg.hidden points to */
+	struct strvec env;     /* the whole environment of the guests */
+	struct fault_config faults; /* cfg.faults, when there is something */
+	bool faults_said;      /* by -faults or -fault, not only by the file of -c */
+	bool timeout_given;
+	bool epoch_given, epoch_now; /* -epoch; with the value "now" */
+	bool env_from_caller;  /* `env` was made from this process's environment, not read from a run directory */
+	bool faults_by_default; /* nobody said which */
+	struct buf repro;      /* the options that change a run, but -seed; quoted, each followed by a space */
+};
+
+#endif

@@ -1,0 +1,35 @@
+/* Calls from lower folders of the tracer to higher ones. tracer/run.c names the functions. */
+#ifndef TRACER_CORE_HOOKS_H
+#define TRACER_CORE_HOOKS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct node;
+struct proc;
+struct sim;
+struct task;
+
+struct sim_hooks {
+	/* The life cycle of nodes, for the workload and the fault injector. */
+	void (*node_new)(struct sim *s, struct node *n);
+	void (*node_up)(struct sim *s, struct node *n);
+	void (*node_down)(struct sim *s, struct node *n);
+	void (*node_over)(struct sim *s, struct node *n);              /* before the trace reports the end */
+	void (*node_ended)(struct sim *s, struct node *n, int status); /* after that */
+	void (*draw_since)(struct sim *s, int64_t since_ns);
+	void (*driver_done)(struct sim *s);
+
+	/* The output of guests. */
+	bool (*output_allowed)(struct sim *s, const struct node *n, const void *data, uint64_t bytes);
+	void (*output_line)(struct sim *s, struct node *n, const char *line);
+
+	/* The running thread has entered the supervisor. */
+	void (*thread_stopped)(struct sim *s, struct task *t, bool read_clock);
+
+	/* The memory that binary patching adds to a process, which procfs hides. */
+	bool (*owns_mapping)(const struct proc *p, uint64_t start);
+	unsigned (*trampoline_pages)(const struct proc *p);
+};
+
+#endif

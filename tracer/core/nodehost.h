@@ -1,0 +1,48 @@
+/* The supervisor's state of a node. */
+#ifndef TRACER_CORE_NODEHOST_H
+#define TRACER_CORE_NODEHOST_H
+
+#include "kernel/node.h"
+#include "tracer/core/launch.h"
+
+struct fault;
+struct fdtab;
+struct proc;
+struct strvec;
+
+/* How a node's tree hangs in the simulation: node->host. */
+struct nodehost {
+	struct launch *launch;
+	struct proc *root;  /* of the present incarnation; NULL while it is down */
+	struct proc *held;  /* the root that was killed, kept as the driver's child until the restart; or NULL */
+	bool crashing;      /* the tree is being killed by the simulator */
+	bool over;          /* ended by itself or by the script: never started again */
+	bool stopping;      /* a fault asked it to end: it will be started again */
+	int asked;          /* the script asked it to end, by this signal: if it goes down before it has, it stays down; or 0 */
+	int *closing;       /* pids of the servers that node_terminate() has asked to end; the root is asked when they have */
+	size_t nclosing;
+	uint64_t sent;      /* signals that other nodes have sent to its root: bit sig - 1 */
+	int listener;       /* pid of the process that made it a node by listening; 0: it was named */
+	struct listener_tree *tree;  /* auto_node.h; NULL: it was named */
+	struct listener_tree *trees; /* of the driver: all of the run, as a list */
+	bool exempt;        /* faults leave it alone, */
+	const struct strvec *unlike; /* but for these kinds, of which it is the other way round; NULL: none */
+	struct fdtab *kept; /* while it is down, or is being stopped: what it will be started with; or NULL */
+	struct {
+		uint64_t calls, disk_calls;
+		uint64_t listed, state; /* of its disk, when a point was listed last, and now */
+		int64_t last_ns;
+		const char *last;   /* its last call */
+		bool last_of_disk, stores;
+		bool told, told_listed; /* it has sent something since its disk is as it is */
+	} survey; /* survey.h */
+	const struct fault *unpowered_by; /* the loss of power that has taken it down, until that ends; or NULL */
+	struct fault *slow; /* the fault that makes its calls take longer; NULL: none */
+};
+
+static inline struct nodehost *node_host(const struct node *n)
+{
+	return n->host;
+}
+
+#endif

@@ -1,0 +1,51 @@
+#include "tracer/core/observe.h"
+
+#include "tracer/core/ptrace.h"
+#include "tracer/core/task.h"
+
+#include <signal.h>
+#include <sys/wait.h>
+
+/* The kernel performs the call and its result is fetched. */
+struct verdict observe_perform(struct call *c)
+{
+	int status = pt_to_exit(c->task->tid);
+
+	if (status == -1 || !WIFSTOPPED(status)) {
+		c->task->exited = true;
+		proc_doom(c->k, c->proc, SIGKILL);
+		return GONE();
+	}
+	return TRACED(pt_result(c->task->tid));
+}
+
+/* Another call than the one that was made; the registers of its arguments are put back. */
+struct verdict observe_perform_other(struct call *c, long nr, const uint64_t arg[6])
+{
+	pid_t tid = c->task->tid;
+	struct user_regs_struct saved, r;
+	struct verdict v;
+
+	pt_getregs(tid, &saved);
+	r = saved;
+	r.orig_rax = (unsigned long)nr;
+	r.rdi = arg[0];
+	r.rsi = arg[1];
+	r.rdx = arg[2];
+	r.r10 = arg[3];
+	r.r8 = arg[4];
+	r.r9 = arg[5];
+	pt_setregs(tid, &r);
+	v = observe_perform(c);
+	if (v.kind != V_TRACED)
+		return v;
+	pt_getregs(tid, &r);
+	r.rdi = saved.rdi;
+	r.rsi = saved.rsi;
+	r.rdx = saved.rdx;
+	r.r10 = saved.r10;
+	r.r8 = saved.r8;
+	r.r9 = saved.r9;
+	pt_setregs(tid, &r);
+	return v;
+}

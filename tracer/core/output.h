@@ -1,0 +1,16 @@
+/* What guests print. `ctx` of the sinks is the sim. */
+#ifndef TRACER_CORE_OUTPUT_H
+#define TRACER_CORE_OUTPUT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct proc;
+struct sim;
+
+void output_emit(struct sim *s, struct proc *p, bool err, const void *buf, size_t n);
+void output_begin(struct sim *s);
+void output_finish(struct sim *s);
+void output_end(struct sim *s);
+
+#endif

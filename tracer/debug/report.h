@@ -1,0 +1,16 @@
+/* Backtraces and deadlock reports. */
+#ifndef TRACER_DEBUG_REPORT_H
+#define TRACER_DEBUG_REPORT_H
+
+#include <stdbool.h>
+
+struct buf;
+struct sim;
+struct task;
+
+void report_deadlock(struct sim *s);
+void report_backtrace(struct sim *s, struct task *t, struct buf *out);
+/* Into a ptrace stop, for looking at it only: the run is over. False when the thread is gone. */
+bool report_stop_thread(struct sim *s, struct task *t);
+
+#endif

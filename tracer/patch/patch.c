@@ -1,0 +1,58 @@
+#include "tracer/patch/patch.h"
+
+#include "base/mem.h"
+#include "tracer/patch/state.h"
+
+#include <stdlib.h>
+
+void patch_init(struct sim *s)
+{
+	s->patch = xnew(struct patch_state);
+}
+
+struct patch_proc *patch_proc_new(const struct patch_proc *parent)
+{
+	struct patch_proc *patch = xnew(struct patch_proc);
+
+	if (parent) {
+		*patch = *parent;
+		hwrand_patches_copy(&patch->hwrand, &parent->hwrand);
+	}
+	return patch;
+}
+
+void patch_proc_free(struct patch_proc *patch)
+{
+	hwrand_patches_clear(&patch->hwrand);
+	free(patch);
+}
+
+void patch_exec(struct task *t)
+{
+	struct patch_proc *patch = task_patch(t);
+
+	hwrand_patches_clear(&patch->hwrand);
+	*patch = (struct patch_proc){0};
+}
+
+bool patch_owns_mapping(const struct proc *p, uint64_t start)
+{
+	const struct patch_proc *patch = proc_host(p)->patch;
+
+	if (start == patch->edge_bytes || (patch->point_stubs.v && start == patch->point_stubs.lo))
+		return true;
+	for (unsigned i = 0; i < patch->detours.npages; i++)
+		if (start == patch->detours.page[i])
+			return true;
+	return false;
+}
+
+unsigned patch_trampoline_pages(const struct proc *p)
+{
+	const struct hostproc *h = proc_host(p);
+	unsigned n = 0;
+
+	for (unsigned i = 0; i < h->patch->detours.npages; i++)
+		n += h->patch->detours.page[i] != h->vdso - 4096; /* that one replaces a page of the clock */
+	return n;
+}

@@ -1,0 +1,71 @@
+#include "tracer/preempt/yield.h"
+
+#include "base/mem.h"
+#include "tracer/core/sim.h"
+#include "tracer/core/vtime.h"
+#include "tracer/preempt/state.h"
+
+/*
+ * A pure spin: time passes for the thread as if it had gone round for a while, longer each time, so that a wait of any
+ * length ends after few looks and at most twice too late.
+ */
+void dispatch_spin(struct sim *s, struct task *t)
+{
+	int64_t wait_ns = s->cfg->call_cost_ns << MIN(t->preempt->spins, 40u);
+
+	hash_event(s, t, UINT32_MAX - 1, absorb_reads(s, t));
+	count_reset(s, t);
+	preempt_spun(s);
+	if (t->preempt->spins)
+		s->preempt->moved = s->preempt->moved_before;
+	t->preempt->looked = s->turn;
+	t->preempt->spins++;
+	t->preempt->spinning = true;
+	s->preempt->nspinning++;
+	go_round(s, t, wait_ns, "memory to change (it spins)");
+	switch_note(s, t, true, "spins");
+}
+
+/* Whether it waits or computes is not known: time passes for it, but never so much at once that timeouts would fire. */
+void dispatch_turn(struct sim *s, struct task *t)
+{
+	enum { TURN_NS_MAX = 10000000 };
+	int64_t wait_ns = count_alone(s) ? count_turn_ns(t) :
+					   MIN(s->cfg->call_cost_ns << MIN(t->preempt->counted.turns, 30u), (int64_t)TURN_NS_MAX);
+
+	hash_event(s, t, UINT32_MAX - 3, absorb_reads(s, t));
+	go_round(s, t, wait_ns, "its turn (it passed a counting site often)");
+	switch_note(s, t, false, "gives way, time %u without a call,", t->preempt->counted.turns);
+}
+
+void dispatch_preempt(struct sim *s, struct task *t, const char *far)
+{
+	hash_event(s, t, UINT32_MAX - 2, absorb_reads(s, t));
+	give_way(s, t, preempt_hold_ns(s), "its turn (preempted between calls)");
+	switch_note(s, t, false, "is preempted between calls, after %s,", far);
+}
+
+/* What the others did last, every thread that spins has seen. */
+bool all_have_looked(struct sim *s)
+{
+	list_each(p, &s->kern.proc_list, struct proc, in_kern)
+		list_each(th, &p->threads, struct thread, in_proc)
+			if (thread_task(th)->preempt->spinning && thread_task(th)->preempt->looked < s->preempt->moved)
+				return false;
+	return true;
+}
+
+void spin_picked(struct sim *s, struct task *t)
+{
+	s->preempt->moved_before = s->preempt->moved;
+	s->preempt->moved = s->turn;
+	if (t->preempt->spinning) {
+		t->preempt->spinning = false;
+		s->preempt->nspinning--;
+	}
+}
+
+unsigned spin_waiters(const struct sim *s)
+{
+	return s->preempt->nspinning;
+}

@@ -1,0 +1,21 @@
+/* Takes the CPU from a thread between two syscalls. */
+#ifndef TRACER_PREEMPT_YIELD_H
+#define TRACER_PREEMPT_YIELD_H
+
+#include <stdbool.h>
+
+struct sim;
+struct task;
+
+/* It stands at a switch point between calls; `far` says how far it has come. */
+void dispatch_preempt(struct sim *s, struct task *t, const char *far);
+void dispatch_spin(struct sim *s, struct task *t);       /* it stands at its loop's least state */
+void dispatch_turn(struct sim *s, struct task *t);       /* it has passed counting sites often enough */
+
+/* The scheduler has picked the thread. */
+void spin_picked(struct sim *s, struct task *t);
+/* The number of threads that wait for the next turn of a busy wait. */
+unsigned spin_waiters(const struct sim *s);
+bool all_have_looked(struct sim *s);
+
+#endif

@@ -1,0 +1,430 @@
+/* The start and the end of a run. This file also fills the tables by which the lower folders call the higher ones. */
+#include "base/mem.h"
+#include "netsim/net.h"
+#include "tracer/core/digest.h"
+#include "tracer/core/output.h"
+#include "tracer/core/sim.h"
+#include "tracer/core/trace.h"
+#include "tracer/debug/gdb.h"
+#include "tracer/disk/disks.h"
+#include "tracer/fault/fault.h"
+#include "tracer/core/filter.h"
+#include "run/judge.h"
+#include "tracer/core/maps.h"
+#include "tracer/limits/enforce.h"
+#include "tracer/loop.h"
+#include "tracer/patch/edges.h"
+#include "tracer/patch/hwrand.h"
+#include "tracer/patch/patch.h"
+#include "tracer/preempt/life.h"
+#include "tracer/preempt/points.h"
+#include "tracer/preempt/preempt.h"
+#include "tracer/preempt/switches.h"
+#include "tracer/process/node.h"
+#include "tracer/core/notify.h"
+#include "tracer/net/pcap.h"
+#include "tracer/debug/places.h"
+#include "tracer/net/link_stats.h"
+#include "tracer/process/spawn.h"
+#include "tracer/process/trap.h"
+#include "tracer/procfs/procfs.h"
+#include "tracer/vfs/disk_ops.h"
+#include "tracer/vfs/epoch_follow.h"
+#include "tracer/vfs/pts.h"
+#include "tracer/workload/phase.h"
+#include "run/result.h"
+#include "tracer/workload/sdk.h"
+#include "tracer/workload/stage.h"
+#include "tracer/vfs/stdio_files.h"
+#include "tracer/fault/survey.h"
+#include "abi/sysv.h"
+#include "tracer/guest/vdso.h"
+#include "tracer/guest/vdso_image.h"
+#include "tracer/vfs/vfs.h"
+#include "tracer/sandbox/view.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <linux/seccomp.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/resource.h>
+#include <sys/rseq.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+static const struct sim_hooks hooks = {
+	.node_new = stage_node_new,
+	.node_up = fault_node_up,
+	.node_down = fault_node_down,
+	.node_over = fault_node_over,
+	.node_ended = stage_node_over,
+	.draw_since = fault_draw_since,
+	.driver_done = stage_driver_done,
+	.output_allowed = limits_allow_output,
+	.output_line = stage_output,
+	.thread_stopped = preempt_thread_stopped,
+	.owns_mapping = patch_owns_mapping,
+	.trampoline_pages = patch_trampoline_pages,
+};
+
+static const struct synth_ops synth_ops = {.lookup = procfs_lookup, .dir_of = procfs_dir_of, .path_of = procfs_path_of};
+
+static const struct disk_ops disk_ops = {
+	.opened = disks_opened,
+	.closing = disks_closing,
+	.will_write = disks_will_write,
+	.wrote = disks_wrote,
+	.bad_pwrite = fault_bad_pwrite,
+	.spoil_read = fault_spoil_read,
+};
+
+static void on_kern_event(struct kern *k, const char *fmt, ...)
+{
+	struct sim *s = k->host;
+	char text[512];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof text, fmt, ap);
+	va_end(ap);
+	trace_line(s, k->current ? k->current->proc : NULL, k->current, "event", text);
+}
+
+static bool is_crash(int status)
+{
+	int sig = status & 0x7f;
+
+	return sig == SIGABRT || sig == SIGSEGV || sig == SIGBUS || sig == SIGFPE || sig == SIGILL || sig == SIGTRAP || sig == SIGSYS;
+}
+
+static void on_doomed(struct kern *k, struct proc *p)
+{
+	struct sim *s = k->host;
+
+	if (s->ndoomed == s->doomed_cap) {
+		s->doomed_cap = s->doomed_cap ? s->doomed_cap * 2 : 16;
+		s->doomed = xrealloc(s->doomed, s->doomed_cap * sizeof *s->doomed);
+	}
+	s->doomed[s->ndoomed++] = p;
+	/* abort(3), raise of a fault's signal: a crash as well as the processor's own. */
+	if (k->current && k->current->proc == p && is_crash(p->exit_status) && thread_task(k->current)->park == PARK_NOTIFY)
+		guest_crashed(s, thread_task(k->current), p->exit_status & 0x7f, 0);
+}
+
+/* ---- the beginning ---- */
+
+/* The host's vDSO and the pages of data below it, as this process has them; guests get the same lengths. */
+static int look_at_vdso(struct sim *s, struct err *e)
+{
+	if (!maps_vdso(&s->vvar_len, &s->vdso_len))
+		return err_set(e, 0, "the kernel's vDSO does not lie as expected, right behind its data");
+	if (vdso_image_size() > s->vdso_len)
+		return err_set(e, 0, "the kernel's vDSO has no room for simrun's");
+	return 0;
+}
+
+static int make_clock_page(struct sim *s, struct err *e)
+{
+	s->clock_fd = memfd_create("clock", MFD_CLOEXEC);
+	if (s->clock_fd < 0 || ftruncate(s->clock_fd, (off_t)s->vvar_len) < 0)
+		return err_set(e, errno, "cannot make the clock page");
+	s->page = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, s->clock_fd, 0);
+	if (s->page == MAP_FAILED)
+		return err_set(e, errno, "cannot map the clock page");
+	s->page->step_ns = s->cfg->clock_read_cost_ns;
+	hwrand_xsave_layout(&s->page->xsave_parts, &s->page->xsave_size);
+	return 0;
+}
+
+/* One CPU for the supervisor and all its guests: 4 µs a call instead of 49. */
+static void pin(const struct sim *s)
+{
+	cpu_set_t set;
+
+	if (s->cfg->pin_cpu < 0)
+		return;
+	CPU_ZERO(&set);
+	CPU_SET(s->cfg->pin_cpu, &set);
+	sched_setaffinity(0, sizeof set, &set);
+}
+
+static void init_kernel(struct sim *s)
+{
+	struct rng epoch;
+
+	kern_init(&s->kern, s->cfg->seed, s->cfg->sched);
+	s->kern.host = s;
+	s->boot_ns = s->kern.clock.now_ns;
+	s->kern.proc_doomed = on_doomed;
+	s->kern.event = on_kern_event;
+	s->kern.held_killed = node_killed_down;
+	s->kern.tty_gone = pts_gone;
+	s->kern.shm_destroyed = shm_memory_gone;
+	rng_init(&epoch, s->cfg->seed, "epoch");
+	s->kern.wall_offset_ns = s->cfg->epoch_s * NS_PER_S + (int64_t)rng_below(&epoch, NS_PER_S) - s->kern.clock.now_ns;
+	runhash_init(&s->hash, s->cfg->seed);
+	s->net = xnew(struct net);
+	net_init(s->net, &s->kern, s->cfg->seed);
+	s->net->connection = trace_connection;
+	node_new(s, "driver");
+	s->nodes[0]->up = true;
+	faults_begin(s);
+	sdk_init(s);
+	stage_init(s);
+	phases_init(s);
+}
+
+static int enter_view(struct sim *s, struct err *e)
+{
+	struct shared_dirs shared;
+
+	s->host_proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	if (s->host_proc < 0)
+		return err_set(e, errno, "cannot open /proc");
+	shared_dirs_init(&shared, s->cfg->at, s->cfg->argv ? s->cfg->argv[0] : NULL);
+	view_show_root_files(s->cfg->root_files);
+	if (view_enter(s->cfg->at, s->cfg->hidden, &shared, e) < 0)
+		return -1;
+	s->init_pid = view_init_process(e);
+	if (s->init_pid < 0)
+		return -1;
+	if (vfs_init(s, &shared, e) < 0)
+		return -1;
+	s->vfs->synth = &synth_ops;
+	s->vfs->disk = &disk_ops;
+	return 0;
+}
+
+static const char *env_value(const struct sim *s, const char *name)
+{
+	size_t n = strlen(name);
+
+	for (const char *const *v = s->cfg->env; v && *v; v++)
+		if (!strncmp(*v, name, n) && (*v)[n] == '=')
+			return *v + n + 1;
+	return NULL;
+}
+
+/* The driver's program, by PATH as a shell finds it; a name with a slash stands for itself. */
+static char *find_program(const struct sim *s)
+{
+	const char *name = s->cfg->argv[0], *path = env_value(s, "PATH");
+	struct stat st;
+
+	if (strchr(name, '/') || !path)
+		return xstrdup(name);
+	while (*path) {
+		size_t n = strcspn(path, ":");
+		char *try = xasprintf("%.*s/%s", n ? (int)n : 1, n ? path : ".", name);
+		if (!access(try, X_OK) && !stat(try, &st) && S_ISREG(st.st_mode))
+			return try;
+		free(try);
+		path += n + (path[n] == ':');
+	}
+	return xstrdup(name);
+}
+
+static int start_driver(struct sim *s, struct err *e)
+{
+	char cwd[4096], *path = find_program(s);
+	struct launch *l;
+	int rc;
+
+	if (!getcwd(cwd, sizeof cwd))
+		strcpy(cwd, "/");
+	l = launch_new(path, cwd, s->cfg->argv, (char **)(uintptr_t)s->cfg->env);
+	l->driver = true;
+	free(path);
+	s->driver = proc_new(&s->kern, s->next_pid, NULL);
+	s->driver->uid = s->driver->euid = s->driver->suid = getuid();
+	s->driver->gid = s->driver->egid = s->driver->sgid = getgid();
+	stdio_files(s, s->driver);
+	rc = spawn_process(s, s->driver, l);
+	launch_unref(s, l);
+	return rc ? err_set(e, -rc, "cannot start the driver") : 0;
+}
+
+static int compile_until(struct sim *s, struct err *e)
+{
+	int rc;
+	char text[256];
+
+	if (s->cfg->until_event)
+		s->has_until_event = !regcomp(&s->until_event, s->cfg->until_event, REG_EXTENDED | REG_NOSUB);
+	if (!s->cfg->until_output)
+		return 0;
+	rc = regcomp(&s->until, s->cfg->until_output, REG_EXTENDED | REG_NOSUB);
+	if (!rc) {
+		s->has_until = true;
+		return 0;
+	}
+	regerror(rc, &s->until, text, sizeof text);
+	return err_set(e, 0, "the expression '%s': %s", s->cfg->until_output, text);
+}
+
+/* The kernel writes our CPU's number at each switch (rseq(2)), and nobody here asks for it: 0.1 µs a call. */
+static void unregister_rseq(void)
+{
+	char *area = (char *)__builtin_thread_pointer() + __rseq_offset;
+
+	if (__rseq_size)
+		syscall(SYS_rseq, area, MAX(__rseq_size, sizeof(struct rseq)), RSEQ_FLAG_UNREGISTER, RSEQ_SIG);
+}
+
+static int start(struct sim *s, struct err *e)
+{
+	syscall(SYS_clock_gettime, CLOCK_REALTIME, &s->host_start); /* first, for the clock of files to pass it meanwhile */
+	if (compile_until(s, e) < 0 || look_at_vdso(s, e) < 0 || make_clock_page(s, e) < 0 || faults_init(s, e) < 0)
+		return -1;
+	s->intercepted = faults_notify(s);
+	if (filter_build(&s->filter, s->intercepted, e) < 0)
+		return -1;
+	pin(s);
+	limits_begin(s);
+	init_kernel(s);
+	s->notif = xcalloc(1, sizeof *s->notif);
+	if (pcap_begin(s, e) < 0 || enter_view(s, e) < 0)
+		return -1;
+#ifndef SIMRUN_SAN
+	/* As the guests have it, or every switch between them and us rewrites CR4: 15 µs a call instead of 4.5. */
+	prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
+#endif
+	if (spawn_template(s, e) < 0)
+		return -1;
+	unregister_rseq();
+	s->next_pid = 3; /* after pid 1 and the template */
+	notify_sync_wakeup(s->listener);
+	if (s->cfg->argv && s->cfg->argv[0] && start_driver(s, e) < 0)
+		return -1;
+	return stage_begin(s, e);
+}
+
+/* ---- the end ---- */
+
+/* Everything that lives is in the pid namespace of init_pid: its end takes all with it. */
+static void kill_all(struct sim *s)
+{
+	int status;
+
+	if (s->init_pid > 0)
+		kill(s->init_pid, SIGKILL);
+	if (s->seed_tid > 0)
+		kill(s->seed_tid, SIGKILL);
+	map_each(&s->tasks, i)
+		kill(((struct task *)s->tasks.vals[i])->tgid, SIGKILL);
+	while (waitpid(-1, &status, __WALL) > 0 || errno == EINTR)
+		;
+}
+
+static void fill_result(struct sim *s)
+{
+	struct run_result *r = s->res;
+
+	edges_result(s);
+	r->virtual_ns = sim_elapsed_ns(s);
+	r->calls = s->hash.calls;
+	r->hash = s->hash.h;
+	r->windows = s->hash.window;
+	r->nwindows = s->hash.windows;
+	s->hash.window = NULL;
+	for (size_t i = 0; i < s->nrefusals; i++)
+		buf_addf(&r->warnings, "%s (%" PRIu64 " time%s)\n", s->refusals[i].text, s->refusals[i].count,
+			 s->refusals[i].count == 1 ? "" : "s");
+	fault_plan_json(s, &r->plan);
+	if (s->cfg->survey && s->disks)
+		survey_end(s);
+	fault_summary(s, &r->faults, &r->idle_faults);
+	fault_warnings(s, &r->warnings);
+	links_summary(s, &r->links);
+	links_of_nobody(s, &r->warnings);
+	digest_print(&s->executed, &r->digests);
+	sdk_result(s);
+	phase_result(s);
+	if (s->unrepeatable && r->cls == CLASS_PASS) {
+		r->cls = CLASS_UNREPEATABLE;
+		snprintf(r->message, sizeof r->message, "a thread waited in a loop where nothing can be counted");
+	}
+	if (s->unlisted_call && r->cls == CLASS_PASS) {
+		r->cls = CLASS_UNKNOWN;
+		snprintf(r->message, sizeof r->message, "a system call without a row in the table was made");
+	}
+	if (r->matched_output && r->cls == CLASS_PASS)
+		snprintf(r->message, sizeof r->message, "output matched");
+}
+
+static void judge(struct sim *s)
+{
+	struct buf note = {0};
+
+	if (s->cfg->unjudged || s->res->cls != CLASS_PASS || s->res->stopped || s->res->later_epoch_s)
+		return;
+	judge_history(s->cfg->scenario, s->res, &note);
+	if (note.len)
+		trace_line(s, NULL, NULL, "verdict", note.data);
+	buf_clear(&note);
+}
+
+static int64_t cpu_us(int who)
+{
+	struct rusage u;
+
+	getrusage(who, &u);
+	return (u.ru_utime.tv_sec + u.ru_stime.tv_sec) * 1000000 + u.ru_utime.tv_usec + u.ru_stime.tv_usec;
+}
+
+int run_seed(const struct run_config *cfg, const struct tool_commands *tool, struct run_result *res, struct err *e)
+{
+	struct sim *s = xnew(struct sim);
+	int64_t began = real_ms();
+	int rc;
+
+	*res = (struct run_result){0};
+	s->cfg = cfg;
+	s->res = res;
+	s->tool = tool;
+	s->hooks = &hooks;
+	s->listener = -1;
+	patch_init(s);
+	preempt_init(s);
+	output_begin(s);
+	rc = start(s, e);
+	if (!rc) {
+		sim_loop(s);
+		limits_end(s);
+		output_end(s);
+		epoch_end(s);
+		pcap_end(s);
+		fill_result(s);
+		if (res->cls == CLASS_HARNESS)
+			rc = err_set(e, 0, "%s", res->message);
+		else if (cfg->gdb)
+			rc = gdb_hand_over(s, e);
+	}
+	kill_all(s);
+	prctl(PR_SET_TSC, PR_TSC_ENABLE);
+	res->supervisor_us = cpu_us(RUSAGE_SELF);
+	res->guests_us = cpu_us(RUSAGE_CHILDREN);
+	if (!rc)
+		judge(s);
+	if (verdict_status(res->cls) == STATUS_FAIL)
+		switches_report(s, &res->details);
+	switches_clear(s);
+	places_clear(s);
+	points_clear(s);
+	res->checker_us = cpu_us(RUSAGE_SELF) - res->supervisor_us;
+	trace_tail(s, &res->tail);
+	res->real_ms = real_ms() - began;
+	/* The process ends after its report: what belongs to the run goes with it. */
+	return rc;
+}
