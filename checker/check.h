@@ -61,10 +61,4 @@ void model_candidates(struct history *h, struct buf *b);
 const char *word_of_verdict(const struct check *c, enum verdict v);
 const char *verdict_word(const struct check *c); /* of c->verdict */
 
-/* report_*.c */
-void report_head(const struct check *c, struct buf *b);
-void report_text(const struct check *c, struct buf *b);
-void report_json(const struct check *c, struct buf *b);
-void report_html(const struct check *c, struct buf *b);
-
 #endif
