@@ -42,13 +42,10 @@ all: $(if $(SAN),$(B)/simrun,simrun)
 simrun: $(B)/simrun
 	cp $< $@.tmp && mv $@.tmp $@
 
-# The table of calls refers to its handlers weakly, so a program that is to have them must name their objects.
-HANDLERS := $(filter $(B)/tracer/sys/%.o $(B)/tracer/process/exec.o,$(OBJS))
-
 # Symbols are bound at once: else every run, a fork of the command, would bind them again.
 $(B)/simrun: $(B)/cli/main.o $(B)/libsimrun.a
 	$(call say,LD $@)
-	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now $(LDFLAGS) -o $@ $< $(HANDLERS) $(B)/libsimrun.a $(LIBS)
+	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now $(LDFLAGS) -o $@ $< $(B)/libsimrun.a $(LIBS)
 
 $(B)/libsimrun.a: $(LIBOBJS)
 	@rm -f $@
@@ -97,11 +94,6 @@ $(B)/tracer/guest/guest_files.o: tracer/guest/guest_files.S $(B)/voidstar.so $(B
 	@mkdir -p $(@D)
 	$(call say,AS $<)
 	$(Q)$(CC) -DVOIDSTAR_SO='"$(B)/voidstar.so"' -DSTOP_FAULTS='"$(B)/stop_faults"' -c -o $@ $<
-
-$(B)/tests/unit/tracer/syscalls_test $(B)/tests/unit/tracer/filter_test: $(B)/%: %.c $(B)/libsimrun.a
-	@mkdir -p $(@D)
-	$(call say,CC $<)
-	$(Q)$(CC) $(ALLCFLAGS) -o $@ $< $(HANDLERS) $(B)/libsimrun.a $(LIBS) -lcmocka
 
 $(B)/tests/unit/%_test: tests/unit/%_test.c $(B)/libsimrun.a
 	@mkdir -p $(@D)
