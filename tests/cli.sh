@@ -503,4 +503,9 @@ else
 	skip 'mounts below a sysfs elsewhere' 'needs root and a mount namespace'
 fi
 
+run 1 '-env-all' -seed 81 -env-all false
+is '-env-all: only its owner can read run.json' "$(stat -c %a .simrun/seed-81/run.json)" 600
+run 1 'a rename between two mounts' perl -e 'open F, ">/dev/shm/a"; exit !rename "/dev/shm/a", "a"'
+says out 'EXDEV gets a hint' '^hint: a rename or link failed with EXDEV'
+
 done_testing

@@ -87,7 +87,7 @@ static void name_host_changes(struct replay *rp, const struct buf *paths)
 }
 
 /* The view has a working directory of its own (view.c), whose times tell nothing of the host's. Python, for one, lists it. */
-static void name_new_files(struct replay *rp, struct timespec since)
+static void name_new_files(struct replay *rp, struct timespec since, const struct buf *changed)
 {
 	enum { SHOWN = 5 };
 	struct dirent **list = NULL;
@@ -95,8 +95,12 @@ static void name_new_files(struct replay *rp, struct timespec since)
 
 	for (int i = 0; i < n; i++) {
 		const char *name = list[i]->d_name;
+		char *line_end = xasprintf("/%s\n", name);
+		/* An editor replaces a file with a new one. */
+		bool was_read = changed->len && memmem(changed->data, changed->len, line_end, strlen(line_end));
 		struct statx st;
-		if (*name != '.' && !statx(AT_FDCWD, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &st) && st.stx_mask & STATX_BTIME &&
+		free(line_end);
+		if (*name != '.' && !was_read && !statx(AT_FDCWD, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &st) && st.stx_mask & STATX_BTIME &&
 		    timespec_before(since, (struct timespec){st.stx_btime.tv_sec, st.stx_btime.tv_nsec}) && shown++ < SHOWN)
 			buf_addf(&rp->notes, "'%s' is new in the working directory, which a program may list: move it away\n", name);
 		free(list[i]);
@@ -113,18 +117,22 @@ static void compare(struct replay *rp, struct seed_outcome *o)
 	judge_page(o->cfg.scenario, res);
 	if (strcmp(rp->rec.version, SIMRUN_VERSION))
 		buf_addf(&rp->notes, "the run was made by simrun %s, this is %s\n", rp->rec.version, SIMRUN_VERSION);
-	if (!rp->rec.has_result || res->stopped || verdict_by_host(res) || rp->rec.by_host)
+	if (!rp->rec.has_result || res->stopped || res->cls == CLASS_HARNESS || res->cls == CLASS_TIMEOUT)
 		return;
-	rp->differs = rp->rec.hash != res->hash || rp->rec.calls != res->calls;
-	o->as_recorded = !rp->differs;
-	if (!rp->differs)
+	o->as_recorded = rp->rec.hash == res->hash && rp->rec.calls == res->calls;
+	if (o->as_recorded)
 		return;
+	if (res->cls == CLASS_LIMIT || !strcmp(rp->rec.cls, verdict_class_name(CLASS_LIMIT))) {
+		buf_adds(&rp->notes, "a limit ended one of the two runs at another point, so their hashes are not compared\n");
+		return;
+	}
+	rp->differs = true;
 	res->cls = CLASS_NONDETERMINISM;
 	snprintf(res->message, sizeof res->message,
 		 "the replay differs: the run had determinism hash %016" PRIx64 " over %" PRIu64 " host calls", rp->rec.hash,
 		 rp->rec.calls);
 	name_host_changes(rp, &res->host_changes);
-	name_new_files(rp, o->cfg.since);
+	name_new_files(rp, o->cfg.since, &res->host_changes);
 }
 
 /* Removes what an earlier replay left in REPLAY_DIR, but for the trace, which may be open. */

@@ -1,6 +1,7 @@
 #include "tracer/inode.h"
 
 #include "base/mem.h"
+#include "tracer/epoch/epoch.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/timespec.h"
 
@@ -68,7 +69,10 @@ bool inodes_host_changed(const struct inodes *in, const struct stat *st, struct 
 
 bool inodes_met(struct inodes *in, const struct stat *st)
 {
-	if (in->started.tv_sec && !timespec_before(st->st_mtim, in->started))
+	/* The host may have dated a file ahead. The sandbox dates its own files later still. */
+	bool dated_ahead = timespec_before(st->st_ctim, in->started) && st->st_mtime < EPOCH_LATEST_FILE;
+
+	if (in->started.tv_sec && !timespec_before(st->st_mtim, in->started) && !dated_ahead)
 		return false;
 	in->newest_s = MAX(in->newest_s, (int64_t)st->st_mtime);
 	return true;

@@ -57,7 +57,7 @@ void inodes_unlinked(struct inodes *in, dev_t dev, ino_t ino);
 /* An inode whose times are kept here got one more name; it lost one that was not its last. */
 void inodes_linked(struct inodes *in, dev_t dev, ino_t ino);
 void inodes_lost_name(struct inodes *in, dev_t dev, ino_t ino);
-/* Notes a file's modification time in `newest_s`. False, and no note, if it is not earlier than the run. */
+/* Notes a file's modification time in `newest_s`. False, and no note, if the file changed after the run began. */
 bool inodes_met(struct inodes *in, const struct stat *st);
 /* Whether the host changed it after `since` and before the run. */
 bool inodes_host_changed(const struct inodes *in, const struct stat *st, struct timespec since);

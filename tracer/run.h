@@ -41,6 +41,7 @@ struct run_config {
 	const char *const *hidden; /* files that are not in the view, NULL-terminated; NULL: all are */
 	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
 	const char *const *env;  /* NULL-terminated K=V that -env named, already resolved */
+	bool env_all;            /* `env` holds the caller's whole environment */
 	enum auto_nodes auto_nodes;
 	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
 	unsigned procfs_version; /* 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */

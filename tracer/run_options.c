@@ -247,7 +247,7 @@ static int set_env(void *to, const char *v, struct err *e)
 
 static int set_env_all(void *to, const char *v, struct err *e)
 {
-	((struct run_options *)to)->env_all = true;
+	((struct run_options *)to)->cfg.env_all = true;
 	return 0;
 }
 
@@ -584,7 +584,7 @@ int run_options_parse(struct run_options *o, int argc, char **argv, struct err *
 	}
 	o->cfg.argv = argv + n;
 	o->cfg.scenario = &o->scenario;
-	if (o->env_all)
+	if (o->cfg.env_all)
 		guestenv_inherit(&o->env_added, environ);
 	o->env = guestenv_make(&o->env_added, environ);
 	o->cfg.env = (const char *const *)o->env.v;

@@ -35,7 +35,6 @@ struct run_options {
 	const char *pcap_dir;   /* of -pcap; NULL: none */
 	const char *trace_path; /* NULL: trace.jsonl in the run folder */
 	struct strvec env_added; /* of -env */
-	bool env_all;            /* -env-all */
 	struct strvec hidden;  /* what cfg.hidden points to */
 	struct strvec env;     /* the whole environment of the guests */
 	struct fault_config faults; /* cfg.faults, when there is something */

@@ -126,6 +126,8 @@ json_t *rundir_header(const struct run_config *cfg)
 	json_object_set_new(j, "directory", json_bytes(cwd, cwd ? strlen(cwd) : 0));
 	json_object_set_new(j, "config", config_json(cfg));
 	json_object_set_new(j, "environment", strings_json(cfg->env));
+	if (cfg->env_all)
+		json_object_set_new(j, "env_all", json_true());
 	if (cfg->hidden)
 		json_object_set_new(j, "hidden", strings_json(cfg->hidden));
 	free(cwd);
@@ -162,9 +164,9 @@ static int write_all(int fd, const void *p, size_t n, struct err *e)
 	return 0;
 }
 
-static int write_file_at(int dir, const char *name, const void *p, size_t n, int flags, struct err *e)
+static int write_file_at(int dir, const char *name, const void *p, size_t n, mode_t mode, struct err *e)
 {
-	int fd = openat(dir, name, O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0666), rc;
+	int fd = openat(dir, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_TRUNC, mode), rc;
 
 	if (fd < 0)
 		return err_set(e, errno, "cannot create %s", name);
@@ -176,7 +178,8 @@ static int write_file_at(int dir, const char *name, const void *p, size_t n, int
 static int write_json_at(int dir, const char *name, const json_t *j, struct err *e)
 {
 	char *text = json_dumps(j, JSON_INDENT(2) | JSON_PRESERVE_ORDER), *line = xasprintf("%s\n", text);
-	int rc = write_file_at(dir, name, line, strlen(line), O_TRUNC, e);
+	/* The caller's whole environment may hold secrets. */
+	int rc = write_file_at(dir, name, line, strlen(line), json_is_true(json_object_get(j, "env_all")) ? 0600 : 0666, e);
 
 	free(text);
 	free(line);
@@ -311,7 +314,7 @@ static int open_new(const char *tmp, struct err *e)
 		return -1;
 	remove_tree(tmp);
 	if (mkdir(tmp, 0777) < 0)
-		return err_set(e, errno, "cannot create %s", tmp);
+		return err_set(e, errno, "cannot create %s%s", tmp, errno == EACCES ? " (remove or chown the directory above it)" : "");
 	dir = open(tmp, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	return dir < 0 ? err_set(e, errno, "cannot open %s", tmp) : dir;
 }
@@ -407,20 +410,20 @@ static int write_plan(int dir, const struct buf *plan, struct err *e)
 {
 	static const char empty[] = "[]\n";
 
-	return plan->len ? write_file_at(dir, "plan.json", plan->data, plan->len, O_TRUNC, e)
-			 : write_file_at(dir, "plan.json", empty, sizeof empty - 1, O_TRUNC, e);
+	return plan->len ? write_file_at(dir, "plan.json", plan->data, plan->len, 0666, e)
+			 : write_file_at(dir, "plan.json", empty, sizeof empty - 1, 0666, e);
 }
 
 static int write_lost(int dir, const struct buf *lost, struct err *e)
 {
-	return lost->len ? write_file_at(dir, "power_losses.jsonl", lost->data, lost->len, O_TRUNC, e) : 0;
+	return lost->len ? write_file_at(dir, "power_losses.jsonl", lost->data, lost->len, 0666, e) : 0;
 }
 
 static int write_history(int dir, const struct run_result *res, struct err *e)
 {
-	if (res->history.len && write_file_at(dir, "history.jsonl", res->history.data, res->history.len, O_TRUNC, e) < 0)
+	if (res->history.len && write_file_at(dir, "history.jsonl", res->history.data, res->history.len, 0666, e) < 0)
 		return -1;
-	return res->timeline.len ? write_file_at(dir, "timeline.html", res->timeline.data, res->timeline.len, O_TRUNC, e) : 0;
+	return res->timeline.len ? write_file_at(dir, "timeline.html", res->timeline.data, res->timeline.len, 0666, e) : 0;
 }
 
 int rundir_add_history(const char *path, const struct run_result *res, struct err *e)

@@ -41,7 +41,6 @@ struct rundir_record {
 	bool has_result;   /* result.json was there; then: */
 	uint64_t hash, calls;
 	char *cls;         /* the name of its class, "" when it passed */
-	bool by_host;      /* a limit on memory or files ended it, at a point that a replay need not hit again */
 	int64_t history_fails_ns; /* as in struct run_result */
 	struct strvec binaries; /* "path digest" */
 	struct sites sites;

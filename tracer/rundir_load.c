@@ -229,7 +229,6 @@ static void load_result(const char *dir, struct rundir_record *rec)
 	json_t *j = load_json(dir, "result.json", &ignored);
 	const char *hash = json_string_value(json_object_get(j, "determinism_hash"));
 	const char *class = json_string_value(json_object_get(j, "class"));
-	const char *limit = json_string_value(json_object_get(j, "limit"));
 	char *end;
 
 	if (hash) {
@@ -237,7 +236,6 @@ static void load_result(const char *dir, struct rundir_record *rec)
 		rec->calls = (uint64_t)json_integer_value(json_object_get(j, "host_calls"));
 		rec->has_result = !*end;
 		rec->cls = xstrdup(class ? class : "");
-		rec->by_host = limit && (!strcmp(limit, limit_name(LIMIT_MEMORY)) || !strcmp(limit, limit_name(LIMIT_FILES)));
 		rec->history_fails_ns = json_integer_value(json_object_get(j, "history_fails_ns"));
 	}
 	json_decref(j);
@@ -280,6 +278,7 @@ int rundir_load(const char *dir, struct run_options *o, struct rundir_record *re
 	} else {
 		get_binaries(j, &rec->binaries);
 		load_result(dir, rec);
+		o->cfg.env_all = json_is_true(json_object_get(j, "env_all"));
 		o->cfg.since = written_at(dir);
 		o->cfg.argv = rec->argv.n ? rec->argv.v : no_program;
 		o->cfg.env = (const char *const *)o->env.v;

@@ -76,6 +76,10 @@ exits 1 'a month later it is not' "${run[@]}" -epoch "@$((now + 720 * hour))" "$
 says 'that failure points to -epoch' '^hint: .* a certificate .*/src/cert\); -epoch now'
 exits 0 'it is valid with -epoch now' "${run[@]}" -epoch now "${verify[@]}"
 
+echo ahead >src/ahead && touch -d "@$((now + 9000 * hour))" src/ahead
+exits 0 "a file dated ahead of the host's clock" "${run[@]}" sh -c 'stat -c %Y src/ahead; test "$(date +%s)" -gt "$(stat -c %Y src/ahead)"'
+says 'it keeps its time' "^$((now + 9000 * hour))\$"
+
 before=$(date +%s)
 exits 1 '-epoch now' simrun -epoch now sh -c 'date +%s; exit 1'
 shown=$(head -n 1 out)

@@ -38,7 +38,8 @@ exceeds 'threads' processes 50 './runaway threads 200'
 exceeds 'processes' processes 50 'for i in $(seq 200); do sleep 100 & done'
 exits 1 'processes: a replay' simrun replay -q seed-1
 says 'processes: the replay ends at the same syscall' '^the same run as recorded$'
-exits 3 'processes: a replay with a higher limit goes further' simrun replay -q -max-processes 500 seed-1
+exits 0 'processes: a replay with a higher limit goes further' simrun replay -q -max-processes 500 seed-1
+says 'processes: it says why the hashes differ' '^a limit ended one of the two runs'
 
 exceeds 'output, in lines' output 16M 'yes | head -c 20M'
 equal 'output: the run directory keeps only its end' "$(find .simrun/seed-1 -type f -size +5M | wc -l)" 0

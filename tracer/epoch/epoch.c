@@ -16,7 +16,7 @@
 enum { HOUR_S = 3600 };
 
 struct estimate {
-	int64_t epoch_s, now_s;
+	int64_t epoch_s;
 	const char *const *hidden;
 };
 
@@ -70,13 +70,12 @@ static bool is_code(const char *path, const struct stat *st)
 	return st->st_mode & 0111;
 }
 
-/* Guests see a time in the host's future as the run's own start (inode.h), so such a file does not count. */
 static void consider(struct estimate *est, const char *path, bool only_code)
 {
 	struct stat st;
 
 	if (path && stat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_mtime >= est->epoch_s &&
-	    st.st_mtime < est->now_s && (!only_code || is_code(path, &st)) && !is_hidden(est, path))
+	    st.st_mtime < EPOCH_LATEST_FILE && (!only_code || is_code(path, &st)) && !is_hidden(est, path))
 		est->epoch_s = epoch_after(st.st_mtime);
 }
 
@@ -102,12 +101,10 @@ static void consider_code_in(struct estimate *est, const char *path)
 
 int64_t epoch_estimate(const struct run_config *cfg, const char *const *hidden, const char *config_file)
 {
-	struct estimate est = {.epoch_s = cfg->epoch_s, .now_s = epoch_now(), .hidden = hidden};
+	struct estimate est = {.epoch_s = cfg->epoch_s, .hidden = hidden};
 	char *program;
 	char *slash;
 
-	if (est.now_s <= est.epoch_s)
-		return est.epoch_s;
 	consider(&est, "/etc/ld.so.cache", false); /* every dynamically linked program reads it */
 	consider(&est, config_file, false);
 	consider_code_in(&est, ".");

@@ -12,6 +12,8 @@
 #include <stdint.h>
 
 #define EPOCH_EARLIEST_DEFAULT INT64_C(1798761600) /* 2027-01-01T00:00:00Z */
+/* A later modification time is not followed. */
+#define EPOCH_LATEST_FILE INT64_C(4102444800) /* 2100-01-01T00:00:00Z */
 
 struct run_config;
 
