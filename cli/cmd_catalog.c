@@ -21,7 +21,7 @@ static int set_json(void *to, const char *v, struct err *e)
 }
 
 static const struct option table[] = {
-	{"json", "FILE", 0, "write an array of objects; - is standard output", set_json},
+	{"json", "FILE", 0, "write a JSON array; - is standard output", set_json},
 	OPTIONS_END,
 };
 
@@ -29,8 +29,8 @@ static void help(void)
 {
 	printf("usage: simrun catalog [OPTIONS] PATH ...\n"
 	       "\n"
-	       "Lists the properties that Go sources (a file, or all below a directory) and\n"
-	       "programs built with the C interface name, whether or not they are ever reached.\n"
+	       "Lists the properties declared in Go sources (a file or a directory tree) and in\n"
+	       "programs built with the C SDK, whether or not a run reaches them.\n"
 	       "\n"
 	       "options:\n");
 	options_help(table, stdout);
@@ -71,7 +71,7 @@ int cmd_catalog(int argc, char **argv)
 		return STATUS_PASS;
 	}
 	if (n >= 0 && n == argc - 1)
-		n = err_set(&e, 0, "no source; write simrun catalog PATH ...");
+		n = err_set(&e, 0, "no source given; usage: simrun catalog PATH ...");
 	if (n < 0)
 		return usage_error(&e);
 	rc = collect(&ps, argc - 1 - n, argv + 1 + n, &e);

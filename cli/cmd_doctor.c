@@ -12,7 +12,7 @@ static void print_finding(const struct finding *f, bool runs_work)
 {
 	bool ok = f->ok || runs_work;
 
-	printf("%-5s%-11s %s%s\n", ok ? "OK" : "FAIL", f->name, f->text, ok && !f->ok ? " (runs work nevertheless)" : "");
+	printf("%-5s%-11s %s%s\n", ok ? "OK" : "FAIL", f->name, f->text, ok && !f->ok ? " (runs still work)" : "");
 	if (!ok)
 		printf("     %-11s to do: %s\n", "", f->advice);
 }
@@ -28,11 +28,11 @@ int cmd_doctor(int argc, char **argv)
 	if (n == OPTIONS_HELP) {
 		printf("usage: simrun doctor\n"
 		       "\n"
-		       "Makes a short simulation, and tries out what it needs of this machine. A line each: OK, or FAIL and what to do.\n");
+		       "Runs a short simulation and tests the host features it needs. Each line says OK, or FAIL and what to do.\n");
 		return STATUS_PASS;
 	}
 	if (n >= 0 && n < argc - 1)
-		n = err_set(&e, 0, "'%s' is one too many; doctor takes no arguments", argv[1 + n]);
+		n = err_set(&e, 0, "unexpected argument '%s'; doctor takes no arguments", argv[1 + n]);
 	if (n < 0)
 		return usage_error(&e);
 	doctor_trial_run(&run);

@@ -15,7 +15,7 @@ static int set_markdown(void *to, const char *v, struct err *e)
 }
 
 static const struct option table[] = {
-	{"markdown", NULL, 0, "as the tables of docs/faults.md", set_markdown},
+	{"markdown", NULL, 0, "print the tables of docs/faults.md", set_markdown},
 	OPTIONS_END,
 };
 
@@ -23,7 +23,7 @@ static void help(void)
 {
 	printf("usage: simrun faults [OPTIONS] [KIND ...]\n"
 	       "\n"
-	       "Lists the faults that can be injected: with -faults a seed draws them, with -fault you say when and where.\n"
+	       "Lists the fault kinds. -faults injects them at random; -fault injects one at a given time or syscall.\n"
 	       "\n"
 	       "options:\n");
 	options_help(table, stdout);
@@ -117,7 +117,7 @@ static void print_sets(void)
 {
 	const char *name, *text;
 
-	printf("\nsets of calls, for call=\n");
+	printf("\nsyscall sets, for call=\n");
 	for (unsigned i = 0; (name = callset_name(i, &text)); i++)
 		printf("    %-10s %s\n", name, text);
 }
@@ -187,7 +187,7 @@ int cmd_faults(int argc, char **argv)
 		return usage_error(&e);
 	for (int i = 1 + n; i < argc; i++)
 		if (!fault_kind_find(argv[i], strlen(argv[i])))
-			return err_set(&e, 0, "there is no fault '%s'; simrun faults lists all", argv[i]), usage_error(&e);
+			return err_set(&e, 0, "unknown fault '%s'; simrun faults lists them", argv[i]), usage_error(&e);
 	for (int i = 1 + n; i < argc; i++)
 		print_kind(fault_kind_find(argv[i], strlen(argv[i])));
 	if (argc > 1 + n)

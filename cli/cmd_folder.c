@@ -38,13 +38,13 @@ static int parse(const struct option *table, struct run_options *o, int argc, ch
 	if (n <= 0)
 		return n - 1;
 	if (n == argc)
-		return err_set(e, 0, "no run folder; write simrun %s seed-N, or the folder's path", argv[0]);
+		return err_set(e, 0, "no run directory given; expected simrun %s seed-N, or a path", argv[0]);
 	*dir = argv[n];
 	m = options_parse(table, o, argc - n - 1, argv + n + 1, NULL, e);
 	if (m < 0)
 		return m;
 	if (m < argc - n - 1)
-		return err_set(e, 0, "'%s' is one too many; %s takes one run folder", argv[n + 1 + m], argv[0]);
+		return err_set(e, 0, "unexpected argument '%s'; %s takes one run directory", argv[n + 1 + m], argv[0]);
 	return 0;
 }
 

@@ -25,7 +25,7 @@ static int write_to(const char *path)
 	int bad;
 
 	if (!f && errno == EEXIST)
-		return err_set(&e, 0, "'%s' is there already; remove it, or name another file", path), usage_error(&e);
+		return err_set(&e, 0, "'%s' already exists; remove it, or name another file", path), usage_error(&e);
 	if (!f)
 		return err_set(&e, errno, "cannot write '%s'", path), usage_error(&e);
 	scenario_example(f);
@@ -34,7 +34,7 @@ static int write_to(const char *path)
 		fprintf(stderr, "simrun: cannot write '%s'\n", path);
 		return STATUS_HARNESS;
 	}
-	printf("%s is written; change it, then: simrun -c %s -seed 1\n", path, path);
+	printf("wrote %s; edit it, then run: simrun -c %s -seed 1\n", path, path);
 	return STATUS_PASS;
 }
 
@@ -47,16 +47,16 @@ int cmd_init(int argc, char **argv)
 	if (n == OPTIONS_HELP) {
 		printf("usage: simrun init [FILE | -manual]\n"
 		       "\n"
-		       "Writes a configuration to begin with into FILE, simrun.json if none is named. Its comments say\n"
-		       "what there is to be set. - is standard output. To read all about it:\n"
+		       "Writes a starter configuration to FILE (default simrun.json; - is standard output).\n"
+		       "Its comments describe the settings. To read the full reference:\n"
 		       "\n"
 		       "  simrun init -manual | man -l -\n");
 		return STATUS_PASS;
 	}
 	if (n >= 0 && argc - 1 - n > 1)
-		n = err_set(&e, 0, "'%s' is one too many; init takes one file", argv[2 + n]);
+		n = err_set(&e, 0, "unexpected argument '%s'; init takes one file", argv[2 + n]);
 	if (n >= 0 && manual && argv[1 + n])
-		n = err_set(&e, 0, "-manual writes to standard output; leave '%s' out", argv[1 + n]);
+		n = err_set(&e, 0, "-manual writes to standard output; remove '%s'", argv[1 + n]);
 	if (n < 0)
 		return usage_error(&e);
 	if (manual) {

@@ -76,7 +76,7 @@ static void be_the_command(const struct child *c, const struct strvec *words, co
 	dup2(c->printed, STDERR_FILENO);
 	fcntl(c->objects, F_SETFD, 0);
 	if (directory && chdir(directory) < 0) {
-		dprintf(STDERR_FILENO, "simrun: cannot go to '%s': %s\n", directory, strerror(errno));
+		dprintf(STDERR_FILENO, "simrun: cannot change directory to '%s': %s\n", directory, strerror(errno));
 		_exit(STATUS_HARNESS);
 	}
 	execv("/proc/self/exe", argv);
@@ -108,9 +108,9 @@ static void initialize(const json_t *id, const json_t *params)
 	reply(id, json_pack("{s:s, s:{s:{}}, s:{s:s, s:s}, s:s}", "protocolVersion", version, "capabilities", "tools",
 			    "serverInfo", "name", "simrun",
 			    "version", SIMRUN_VERSION, "instructions",
-			    "simrun runs unmodified programs and clusters in a deterministic simulation: the same seed gives "
-				"the same run. Begin with "
-			    "simrun_run and a few seeds, replay a failing run with simrun_replay, and make it small with simrun_shrink."));
+			    "simrun runs unmodified programs and clusters in a deterministic simulation: the same seed gives the same run. "
+				"Begin with simrun_run and a few seeds, replay a failing run with simrun_replay, and minimize it with "
+				"simrun_shrink."));
 }
 
 /* What can be answered at once, whatever runs. */
@@ -120,7 +120,7 @@ static bool answered_at_once(struct server *s, const json_t *m)
 	const char *method = json_string_value(json_object_get(m, "method"));
 
 	if (!json_is_object(m) || (!method && !json_object_get(m, "result") && !json_object_get(m, "error"))) {
-		refuse(id, INVALID_REQUEST, "this is no request of JSON-RPC 2.0");
+		refuse(id, INVALID_REQUEST, "not a JSON-RPC 2.0 request");
 		return true;
 	}
 	if (!method)
@@ -136,7 +136,7 @@ static bool answered_at_once(struct server *s, const json_t *m)
 	else if (!strcmp(method, "tools/list"))
 		reply(id, json_pack("{s:o}", "tools", mcp_tools_list()));
 	else if (strcmp(method, "tools/call"))
-		refuse(id, NO_METHOD, "there is no such method here");
+		refuse(id, NO_METHOD, "unknown method");
 	else
 		return false;
 	return true;
@@ -155,7 +155,7 @@ static json_t *next_message(struct server *s)
 		if (m)
 			return m;
 		if (!blank)
-			refuse(NULL, PARSE_ERROR, "this line is no JSON");
+			refuse(NULL, PARSE_ERROR, "invalid JSON");
 	}
 	return NULL;
 }
@@ -204,7 +204,7 @@ static void run_tool(struct server *s, const json_t *id, const struct mcp_tool *
 		be_the_command(c, words, json_string_value(json_object_get(args, "directory")));
 	c->pidfd = s->child > 0 ? (int)syscall(SYS_pidfd_open, s->child, 0) : -1;
 	if (c->pidfd < 0) {
-		refuse(id, INVALID_REQUEST, "no process can be started for it");
+		refuse(id, INVALID_REQUEST, "cannot start a process for the tool");
 		return;
 	}
 	s->running = json_incref((json_t *)(uintptr_t)id);
@@ -232,7 +232,7 @@ static void call_tool(struct server *s, const json_t *m)
 
 	snprintf(path, sizeof path, "/proc/self/fd/%d", c.objects);
 	if (!t)
-		refuse(id, INVALID_PARAMS, "there is no such tool; tools/list names them");
+		refuse(id, INVALID_PARAMS, "unknown tool; tools/list lists them");
 	else if (mcp_tool_words(t, args, path, &words, &e) < 0)
 		refuse(id, INVALID_PARAMS, e.msg);
 	else
@@ -281,13 +281,13 @@ int cmd_mcp(int argc, char **argv)
 	if (n == OPTIONS_HELP) {
 		printf("usage: simrun mcp\n"
 		       "\n"
-		       "A server of the Model Context Protocol on standard input and output: assistants can run simulations with it,\n"
+		       "A Model Context Protocol server on standard input and output. With it, assistants can run simulations,\n"
 		       "replay and shrink failing runs, and check histories. For example:\n"
 		       "\n"
 		       "  claude mcp add simrun -- simrun mcp\n");
 		return STATUS_PASS;
 	}
 	if (n >= 0 && argc - 1 - n > 0)
-		n = err_set(&e, 0, "'%s' is one too many; mcp takes no arguments", argv[1 + n]);
+		n = err_set(&e, 0, "unexpected argument '%s'; mcp takes no arguments", argv[1 + n]);
 	return n < 0 ? usage_error(&e) : serve();
 }

@@ -79,12 +79,12 @@ static int mutate(const struct run_options *o, struct variant *v, size_t n, stru
 	struct outcome oc;
 	unsigned missed = 0;
 
-	printf("weakened:                     what becomes of the runs (file system %s)\n", disk_profile_name(o->cfg.disk));
+	printf("weakened:                     result of the runs (file system %s)\n", disk_profile_name(o->cfg.disk));
 	for (size_t i = 0; i < ARRAY_LEN(mutations); i++) {
 		if (try(o, v, n, mutations[i].fault, &oc, e) < 0)
 			return STATUS_HARNESS;
 		if (!i && oc.noticed) {
-			err_set(e, 0, "the run fails as it is, with seed %" PRIu64 ": %s", oc.seed, oc.why);
+			err_set(e, 0, "the run fails without any mutation, with seed %" PRIu64 ": %s", oc.seed, oc.why);
 			return STATUS_FAIL;
 		}
 		print(mutations[i].what, &oc, !i);
@@ -93,7 +93,7 @@ static int mutate(const struct run_options *o, struct variant *v, size_t n, stru
 	if (missed)
 		printf("FAIL  %u way%s of losing data that this workload would not notice\n", missed, missed == 1 ? "" : "s");
 	else
-		printf("PASS  whatever is called is needed, and its lack is noticed\n");
+		printf("PASS  the workload notices each sync operation that is disabled\n");
 	return missed ? STATUS_FAIL : STATUS_PASS;
 }
 
@@ -111,12 +111,12 @@ static void help(void)
 {
 	printf("usage: simrun mutate [OPTIONS] [--] PROGRAM [ARGS]\n"
 	       "\n"
-	       "Runs the seeds as they are, then with fsync of files doing nothing, then fsync of directories, O_DSYNC, msync, and\n"
-	       "says which of these the workload notices. One that it never notices is not tested.\n"
+	       "Runs the seeds unchanged, then disables in turn fsync of files, fsync of directories, O_DSYNC and msync, and\n"
+	       "reports which mutations the workload notices. The workload does not test those that it never notices.\n"
 	       "\n"
 	       "  simrun mutate -seeds 1-100 -j 2 -disk posix -faults power ./cluster.sh\n"
 	       "\n"
-	       "options: those of run\n");
+	       "options: the same as for run\n");
 }
 
 int cmd_mutate(int argc, char **argv)
@@ -136,7 +136,7 @@ int cmd_mutate(int argc, char **argv)
 		break;
 	case 0:
 		if (!loses_power(o.faults_by_default ? NULL : o.cfg.faults)) {
-			err_set(&e, 0, "without losses of power nothing can be noticed; add for example -faults power");
+			err_set(&e, 0, "mutations have no effect without power loss; add for example -faults power");
 			break;
 		}
 		if (o.cfg.argv[0] && check_program(o.cfg.argv[0], o.env.v, &status) < 0)

@@ -214,7 +214,7 @@ static int go(const char *dir, struct run_options *o, struct replay *rp)
 		fclose(text);
 	}
 	if (!rp->rec.has_result)
-		fprintf(stderr, "simrun: %s holds no result: there is nothing to compare with\n", dir);
+		fprintf(stderr, "simrun: %s has no recorded result to compare with\n", dir);
 	return status;
 }
 
@@ -226,7 +226,7 @@ static int set_until(void *to, const char *v, struct err *e)
 	int rc;
 
 	if (!*v)
-		return err_set(e, 0, "write a time, as in 1.204s, or what a line of the trace says");
+		return err_set(e, 0, "expected a time such as 1.204s, or a pattern for a trace line");
 	if (!time_parse(v, &cfg->until_ns, &(struct err){0})) {
 		if (cfg->until_ns <= 0)
 			return err_set(e, 0, "a run starts at 0s");
@@ -247,13 +247,13 @@ static int set_gdb(void *to, const char *v, struct err *e)
 	struct run_config *cfg = &((struct run_options *)to)->cfg;
 
 	cfg->gdb = v;
-	return *v ? 0 : err_set(e, 0, "write the name of a node");
+	return *v ? 0 : err_set(e, 0, "expected a node name");
 }
 
 static const struct option own_options[] = {
 	{"until", "TIME|EVENT", OPTION_REPLAY,
-	 "stop at this virtual time, or where a line of the trace or of\noutput matches this expression", set_until},
-	{"gdb", "NODE[:PID]", OPTION_REPLAY, "where it stops, or fails, debug that process with gdb", set_gdb},
+	 "stop at this virtual time, or at the first trace or output\nline that matches this regular expression", set_until},
+	{"gdb", "NODE[:PID]", OPTION_REPLAY, "attach gdb to this process when the replay stops or fails", set_gdb},
 	OPTIONS_END,
 };
 
@@ -304,7 +304,7 @@ int cmd_replay(int argc, char **argv)
 		.flag = OPTION_REPLAY, .own = own_options, .run = replay,
 		.help = "usage: simrun replay [OPTIONS] seed-N|DIR\n"
 			"\n"
-			"Repeats the run of a run folder (.simrun/seed-N, or any other) and compares the two.\n",
+			"Replays a run directory (.simrun/seed-N, or any path) and compares the result with the recording.\n",
 	};
 
 	return folder_command(&cmd, argc, argv);

@@ -224,9 +224,9 @@ static void print_found(const struct shrinking *s, FILE *out)
 	}
 	buf_clear(&b);
 	if (s->least.sched == SCHED_POLICY_FIFO && s->least.preempt == PREEMPT_OFF)
-		fputs("  whatever the order of threads: also with -sched fifo\n", out);
+		fputs("  independent of thread order: also fails with -sched fifo\n", out);
 	else if (!s->interrupted)
-		fputs("  only in this order of threads: not with -sched fifo\n", out);
+		fputs("  depends on thread order: does not fail with -sched fifo\n", out);
 	fflush(out);
 }
 
@@ -260,7 +260,7 @@ static void compare(void *ctx, struct seed_outcome *out)
 	if (!s->differs)
 		return;
 	out->res.cls = CLASS_NONDETERMINISM;
-	snprintf(out->res.message, sizeof out->res.message, "the same run did fail before; -check says more");
+	snprintf(out->res.message, sizeof out->res.message, "the same run failed before; use -check to find the difference");
 }
 
 /* Runs the smallest once more, for its folder and its report. */
@@ -309,8 +309,8 @@ static int whole_run(struct shrinking *s, const struct rundir_record *rec, struc
 	if (s->interrupted)
 		return err_set(e, 0, "interrupted before anything was found");
 	if (rec->cls && *rec->cls && !*s->message)
-		return err_set(e, 0, "it failed once (%s), and passes now; simrun replay says what has changed", rec->cls);
-	return err_set(e, 0, "there is no failure to make smaller%s%s", *s->message ? ": " : "", s->message);
+		return err_set(e, 0, "it failed once (%s), and passes now; simrun replay reports what has changed", rec->cls);
+	return err_set(e, 0, "there is no failure to shrink%s%s", *s->message ? ": " : "", s->message);
 }
 
 static int shrink_folder(const char *word, struct run_options *o)
@@ -362,8 +362,8 @@ int cmd_shrink(int argc, char **argv)
 		.flag = OPTION_SHRINK, .own = own, .run = shrink_folder,
 		.help = "usage: simrun shrink [OPTIONS] seed-N|DIR\n"
 			"\n"
-			"Finds the fewest faults and operations with which the run of a run folder still fails in the same way, and tells\n"
-			"whether the order of threads matters. The smallest run gets a folder of its own, seed-N.shrunk.\n"
+			"Finds the fewest faults and operations with which a recorded run still fails in the same way, and reports\n"
+			"whether thread order matters. The smallest run is saved in its own run directory, seed-N.shrunk.\n"
 			"\n"
 			"  simrun shrink -j 2 seed-17\n"
 			"  simrun replay seed-17.shrunk\n",

@@ -23,7 +23,7 @@ static int set_json(void *to, const char *v, struct err *e)
 }
 
 static const struct option table[] = {
-	{"json", "FILE", 0, "write one JSON object a call; - is standard output", set_json},
+	{"json", "FILE", 0, "write one JSON object per syscall; - is standard output", set_json},
 	OPTIONS_END,
 };
 
@@ -31,11 +31,11 @@ static void help(void)
 {
 	printf("usage: simrun syscalls [OPTIONS] [NAME ...]\n"
 	       "\n"
-	       "Lists the system calls of x86-64 Linux and how the simulation serves each:\n"
-	       "  EMULATE  the simulator answers, the kernel never runs the call\n"
-	       "  PROXY    the simulator makes it on the real file, in the caller's place\n"
-	       "  OBSERVE  the kernel runs it in the caller, and the simulator sees what happens\n"
-	       "  NATIVE   the kernel runs it, unseen\n"
+	       "Lists the x86-64 Linux syscalls and how simrun handles each:\n"
+	       "  EMULATE  the supervisor emulates it; the kernel never runs it\n"
+	       "  PROXY    the supervisor runs it on the real file, on behalf of the caller\n"
+	       "  OBSERVE  the kernel runs it in the caller, and the supervisor observes the result\n"
+	       "  NATIVE   the kernel runs it without interception\n"
 	       "  REFUSE   it fails with this error; the run's warnings name it, unless marked 'quiet'\n"
 	       "\n"
 	       "options:\n");
@@ -87,7 +87,7 @@ static void print_table(const struct listing *l)
 	printf("\n");
 	for (int cls = 0; cls <= CLS_REFUSE; cls++)
 		printf("%s%s %u", cls ? ", " : "", sys_class_name((enum sys_class)cls), count[cls]);
-	printf("; %u numbers belong to no call (ENOSYS)\n", unused);
+	printf("; %u numbers are unassigned (ENOSYS)\n", unused);
 }
 
 static json_t *row_json(const struct sysrow *r)
@@ -138,7 +138,7 @@ static int check_names(const struct listing *l, struct err *e)
 {
 	for (int i = 0; i < l->nnames; i++)
 		if (!sysrow_find(l->names[i]))
-			return err_set(e, 0, "there is no system call '%s'; simrun syscalls lists all", l->names[i]);
+			return err_set(e, 0, "unknown syscall '%s'; simrun syscalls lists them", l->names[i]);
 	return 0;
 }
 

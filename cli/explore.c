@@ -113,7 +113,7 @@ static void print_failure(struct explorer *x, const struct variant *v, const str
 		p->at_ns / 1000 % 1000000, verdict_class_name(out->res.cls));
 	printable_put(text, out->res.message);
 	fputc('\n', text);
-	report_disks(text, &out->res.disks, "the run folder that the command below leaves");
+	report_disks(text, &out->res.disks, "the run directory that the command below creates");
 	fclose(text);
 	repro_command(&b, x->o, out, v->fault);
 	fprintf(x->out, "reproduce: %s\n", b.data);
@@ -172,10 +172,10 @@ static int survey(struct explorer *x, struct err *e)
 	if (variants_run(&vs, e) < 0)
 		return -1;
 	if (verdict_status(x->survey_class) != STATUS_PASS)
-		return err_set(e, 0, "without a loss of power the run fails already: %s: %s", verdict_class_name(x->survey_class),
+		return err_set(e, 0, "the run fails even without power loss: %s: %s", verdict_class_name(x->survey_class),
 			       x->survey_message);
 	read_points(x);
-	return x->npoints ? 0 : err_set(e, 0, "no node changes a file in this run, so that no loss of power matters");
+	return x->npoints ? 0 : err_set(e, 0, "no node changes a file in this run, so power loss has no effect");
 }
 
 static void print_end(const struct explorer *x, const struct variants *vs)
@@ -250,7 +250,7 @@ int explore_crashes(struct run_options *o)
 	bool json_stdout = o->json_path && !strcmp(o->json_path, "-");
 
 	if (seeds_count(&o->seeds) != 1 || !seeds_next(&o->seeds, &x.seed)) {
-		err_set(&e, 0, "-explore is about one run; give one -seed");
+		err_set(&e, 0, "-explore takes a single run; give one -seed");
 		fprintf(stderr, "simrun: %s\n", e.msg);
 		return STATUS_USAGE;
 	}

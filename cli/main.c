@@ -20,26 +20,26 @@ static const struct {
 	int (*main)(int argc, char **argv);
 } commands[] = {
 	{"run", "run a program in the simulation (the default)", cmd_run},
-	{"replay", "repeat the run of a run folder and compare", cmd_replay},
-	{"shrink", "find the fewest faults with which a run fails", cmd_shrink},
-	{"init", "write a configuration to begin with", cmd_init},
+	{"replay", "replay a recorded run and compare the result", cmd_replay},
+	{"shrink", "find the fewest faults that still make a run fail", cmd_shrink},
+	{"init", "write a starter configuration", cmd_init},
 	{"start", "run a program as a node of the simulation", cmd_tool},
 	{"check", "check a recorded history", check_main},
-	{"syscalls", "list the system calls and how each is served", cmd_syscalls},
-	{"faults", "list what can be injected", cmd_faults},
-	{"mutate", "does the workload notice when fsync does nothing?", cmd_mutate},
-	{"catalog", "list the properties that sources and programs name", cmd_catalog},
-	{"mcp", "serve assistants (Model Context Protocol)", cmd_mcp},
-	{"op", "for scripts: record an operation of a client", cmd_tool},
-	{"prop", "for scripts: a property", cmd_tool},
-	{"event", "for scripts: a moment of the run", cmd_tool},
+	{"syscalls", "list the syscalls and how each is handled", cmd_syscalls},
+	{"faults", "list the fault kinds", cmd_faults},
+	{"mutate", "test whether the workload notices a disabled fsync", cmd_mutate},
+	{"catalog", "list the properties declared in sources and programs", cmd_catalog},
+	{"mcp", "run a Model Context Protocol server", cmd_mcp},
+	{"op", "for scripts: record a client operation", cmd_tool},
+	{"prop", "for scripts: assert a property", cmd_tool},
+	{"event", "for scripts: record an event in the trace", cmd_tool},
 	{"fail", "for scripts: end the run as failed", cmd_tool},
-	{"setup-complete", "for scripts: faults may begin", cmd_tool},
-	{"quiet", "for scripts: no faults for a while", cmd_tool},
-	{"buggify", "for scripts: shall this site misbehave?", cmd_tool},
-	{"budget", "for scripts: how many operations to make", cmd_tool},
-	{"random", "for scripts: a number from the seed", cmd_tool},
-	{"doctor", "tell whether this machine can run simulations", cmd_doctor},
+	{"setup-complete", "for scripts: allow faults to begin", cmd_tool},
+	{"quiet", "for scripts: suppress faults for a duration", cmd_tool},
+	{"buggify", "for scripts: test whether a buggify site fires", cmd_tool},
+	{"budget", "for scripts: print the operation budget", cmd_tool},
+	{"random", "for scripts: print a random number from the seed", cmd_tool},
+	{"doctor", "check whether this machine can run simulations", cmd_doctor},
 	{"help", "explain a command", cmd_help},
 };
 
@@ -59,15 +59,15 @@ static void overview(void)
 	       "Runs unmodified programs, and clusters of them, in a deterministic simulation:\n"
 	       "the same seed gives the same run.\n"
 	       "\n"
-	       "  simrun -seed 7 ./cluster.sh                 one run, with faults that the seed draws\n"
+	       "  simrun -seed 7 ./cluster.sh                 one run, with random faults\n"
 	       "  simrun -seeds 1-500 -j 2 -faults crash ./cluster.sh\n"
-	       "                                              many, with crashes alone; none: no faults\n"
+	       "                                              many runs, crash faults only (none: no faults)\n"
 	       "  simrun -seeds 1-500 -until-fail -preempt default ./program\n"
-	       "                                              races of threads, between calls too\n"
-	       "  simrun replay seed-17                       a failure once more\n"
-	       "  simrun shrink seed-17                       and with the fewest faults\n"
+	       "                                              find thread races, also between syscalls\n"
+	       "  simrun replay seed-17                       replay a failure\n"
+	       "  simrun shrink seed-17                       reduce it to the fewest faults\n"
 	       "\n"
-	       "commands (simrun COMMAND -h says more; -- in front of a program of that name):\n");
+	       "commands (simrun COMMAND -h for details; put -- before a program of the same name):\n");
 	for (size_t i = 0; i < ARRAY_LEN(commands); i++)
 		printf("  %-14s %s\n", commands[i].name, commands[i].help);
 	printf("  %-14s %s\n\noptions of run:\n", "-version", "print the version");
@@ -91,7 +91,7 @@ static int cmd_help(int argc, char **argv)
 	}
 	i = find_command(argv[1]);
 	if (i < 0)
-		return err_set(&e, 0, "no command '%s'; simrun help lists them", argv[1]), usage_error(&e);
+		return err_set(&e, 0, "unknown command '%s'; simrun help lists them", argv[1]), usage_error(&e);
 	if (commands[i].main == cmd_help) {
 		overview();
 		return STATUS_PASS;

@@ -142,16 +142,16 @@ static json_t *tell_check(const json_t *args, int status, json_t *results)
 
 /* ---- tools ---- */
 
-#define DIRECTORY {"directory", "where to run it; default: where this server was started", TEXT, NULL, false}
+#define DIRECTORY {"directory", "working directory; default: that of this server", TEXT, NULL, false}
 
 static const struct param run_params[] = {
 	{"config", "a simrun.json, see simrun-config(5)", TEXT, "-c", false},
-	{"seeds", "the runs to make, as in \"1-100\" or \"7\"; default 1", TEXT, "-seeds", false},
-	{"faults", "what to inject: none, light, default (if nothing is said), heavy, or kinds, as in \"crash,partition\"", TEXT,
+	{"seeds", "the seeds to run, as in \"1-100\" or \"7\"; default 1", TEXT, "-seeds", false},
+	{"faults", "random faults to inject: none, light, default (if omitted), heavy, or kinds, as in \"crash,partition\"", TEXT,
 	 "-faults", false},
-	{"fault", "single faults, as in \"crash:node=n2,call=fdatasync,when=3,after\"", TEXTS, "-fault", false},
-	{"model", "what the recorded history is checked against; default kv", TEXT, "-model", false},
-	{"jobs", "this many runs at once", NUMBER, "-j", false},
+	{"fault", "explicit faults, as in \"crash:node=n2,call=fdatasync,when=3,after\"", TEXTS, "-fault", false},
+	{"model", "the model for checking the recorded history; default kv", TEXT, "-model", false},
+	{"jobs", "number of parallel runs", NUMBER, "-j", false},
 	{"check", "run every seed twice and compare", FLAG, "-check", false},
 	{"until_fail", "stop at the first run that does not pass", FLAG, "-until-fail", false},
 	{"options", "further options, as on the command line (simrun run -h)", TEXTS, "", false},
@@ -161,7 +161,7 @@ static const struct param run_params[] = {
 };
 
 static const struct param folder_params[] = {
-	{"run", "a run folder, as in \"seed-7\"", TEXT, NULL, true},
+	{"run", "a run directory, as in \"seed-7\"", TEXT, NULL, true},
 	{"options", "further options, as on the command line", TEXTS, "", false},
 	DIRECTORY,
 	{0},
@@ -169,8 +169,8 @@ static const struct param folder_params[] = {
 
 static const struct param check_params[] = {
 	{"history", "the file: a run's history.jsonl, or one of Jepsen, Elle, Knossos or Porcupine", TEXT, "-history", true},
-	{"model", "guessed from the operations if not given", TEXT, "-model", false},
-	{"consistency", "the level that transactions must keep; default serializable", TEXT, "-consistency", false},
+	{"model", "inferred from the operations if omitted", TEXT, "-model", false},
+	{"consistency", "the isolation level of transactions; default serializable", TEXT, "-consistency", false},
 	{"order", "realtime (default), process, explicit or none", TEXT, "-order", false},
 	{"options", "further options, as on the command line (simrun check -h)", TEXTS, "", false},
 	DIRECTORY,
@@ -180,17 +180,16 @@ static const struct param check_params[] = {
 static const struct mcp_tool tools[] = {
 	{"simrun_run", "run",
 	 "Runs an unmodified program, or a script that starts a cluster, in a deterministic simulation, for one seed or many, with faults "
-	 "injected. Tells failures, properties, and the command that reproduces. Failing runs leave a run folder for "
-		"simrun_replay and simrun_shrink.",
+	 "injected. Reports failures, properties, and the command that reproduces each failure. Failing runs leave a run directory for "
+	 "simrun_replay and simrun_shrink.",
 	 run_params, tell_sweep},
 	{"simrun_replay", "replay",
-	 "Repeats the run of a run folder exactly, and tells its events, the end of its trace, and where its history and timeline are.",
+	 "Replays a recorded run exactly. Reports its events, the end of its trace, and the paths of its history and timeline.",
 	 folder_params, tell_folder},
-	{"simrun_shrink", "shrink", "Finds the fewest faults and operations with which the run of a run folder still fails in "
-	 "the same way.",
+	{"simrun_shrink", "shrink", "Finds the fewest faults and operations with which a recorded run still fails in the same way.",
 	 folder_params, tell_folder},
 	{"simrun_check", "check",
-	 "Judges a recorded history: is it linearizable, or serializable? Tells the reason and the smallest failing part.",
+	 "Checks a recorded history for linearizability or serializability. Reports the reason and a minimal counterexample.",
 		check_params, tell_check},
 };
 
@@ -237,7 +236,7 @@ static int add_texts(const struct param *p, const json_t *v, struct strvec *word
 
 	json_array_foreach(v, i, one) {
 		if (!json_is_string(one))
-			return err_set(e, 0, "\"%s\": an array of strings is needed", p->name);
+			return err_set(e, 0, "\"%s\": expected an array of strings", p->name);
 		if (p->option && *p->option)
 			strvec_add(words, p->option);
 		strvec_add(words, json_string_value(one));
@@ -250,16 +249,16 @@ static int add_param(const struct param *p, const json_t *v, struct strvec *word
 	char number[32];
 
 	if (p->kind == TEXTS)
-		return json_is_array(v) ? add_texts(p, v, words, e) : err_set(e, 0, "\"%s\": an array of strings is needed", p->name);
+		return json_is_array(v) ? add_texts(p, v, words, e) : err_set(e, 0, "\"%s\": expected an array of strings", p->name);
 	if (p->kind == FLAG) {
 		if (!json_is_boolean(v))
-			return err_set(e, 0, "\"%s\": true or false is needed", p->name);
+			return err_set(e, 0, "\"%s\": expected true or false", p->name);
 		if (json_is_true(v))
 			strvec_add(words, p->option);
 		return 0;
 	}
 	if (p->kind == TEXT ? !json_is_string(v) : !json_is_integer(v))
-		return err_set(e, 0, "\"%s\": %s is needed", p->name, p->kind == TEXT ? "a string" : "a number");
+		return err_set(e, 0, "\"%s\": expected %s", p->name, p->kind == TEXT ? "a string" : "a number");
 	if (p->option)
 		strvec_add(words, p->option);
 	snprintf(number, sizeof number, "%" JSON_INTEGER_FORMAT, json_integer_value(v));

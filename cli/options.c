@@ -212,5 +212,6 @@ int parse_epoch(const char *s, int64_t *seconds, struct err *e)
 			return 0;
 		}
 	}
-	return err_set(e, 0, "invalid time; expected a time since 1970 such as 2027-01-01, 2027-01-01T12:00:00Z, @1798761600 or now");
+	return err_set(e, 0, "invalid time; expected a valid date from 1970 on (2027-01-01, 2027-01-01T12:00:00Z), Unix seconds after '@' "
+			     "(@1798761600), or now");
 }

@@ -47,7 +47,7 @@ static int set_jobs(void *to, const char *v, struct err *e)
 	if (parse_u64(v, &o->jobs, e) < 0)
 		return -1;
 	if (o->jobs < 1 || o->jobs > JOBS_MAX)
-		return err_set(e, 0, "runs at once are 1 to %d; as many as there are CPUs is best", JOBS_MAX);
+		return err_set(e, 0, "must be 1 to %d; one run per CPU is best", JOBS_MAX);
 	return 0;
 }
 
@@ -63,7 +63,7 @@ static int set_max_failures(void *to, const char *v, struct err *e)
 
 	if (parse_u64(v, &o->max_failures, e) < 0)
 		return -1;
-	return o->max_failures ? 0 : err_set(e, 0, "the least that makes sense is 1");
+	return o->max_failures ? 0 : err_set(e, 0, "must be greater than zero");
 }
 
 static int set_for(void *to, const char *v, struct err *e)
@@ -131,14 +131,14 @@ static int set_plan(void *to, const char *v, struct err *e)
 static int set_preempt(void *to, const char *v, struct err *e)
 {
 	if (!preempt_parse(v, &((struct run_options *)to)->cfg.preempt))
-		return err_set(e, 0, "'%s' is no level: off, light, default or heavy", v);
+		return err_set(e, 0, "unknown level '%s'; expected off, light, default or heavy", v);
 	return 0;
 }
 
 static int set_sched(void *to, const char *v, struct err *e)
 {
 	if (!sched_policy_parse(v, &((struct run_options *)to)->cfg.sched))
-		return err_set(e, 0, "unknown policy; write auto, random, sticky, pct or fifo");
+		return err_set(e, 0, "unknown policy; expected auto, random, sticky, pct or fifo");
 	return 0;
 }
 
@@ -151,14 +151,14 @@ static int set_explore(void *to, const char *v, struct err *e)
 	if (!strcmp(v, "crashes"))
 		return 0;
 	if (strncmp(v, "crashes:", 8) || parse_u64(v + 8, &o->explore_states, e) < 0 || !o->explore_states || o->explore_states > 10000)
-		return err_set(e, 0, "write crashes, or crashes:N for up to N states at every point");
+		return err_set(e, 0, "expected crashes, or crashes:N for up to N disk states per crash point");
 	return 0;
 }
 
 static int set_disk(void *to, const char *v, struct err *e)
 {
 	if (!disk_profile_parse(v, &((struct run_options *)to)->cfg.disk))
-		return err_set(e, 0, "'%s' is no file system: ext4, xfs, btrfs or posix (what the standard promises, no more)", v);
+		return err_set(e, 0, "unknown file system '%s'; expected ext4, xfs, btrfs or posix (only the POSIX guarantees)", v);
 	return 0;
 }
 
@@ -194,13 +194,13 @@ static int set_at(void *to, const char *v, struct err *e)
 	static const char *const taken[] = {"/proc", "/sys", "/dev"};
 
 	if (v[0] != '/')
-		return err_set(e, 0, "the directory in the view must be absolute; write /%s", v);
+		return err_set(e, 0, "the directory in the sandbox must be absolute; use /%s", v);
 	if (!v[strspn(v, "/.")])
-		return err_set(e, 0, "the view's root cannot be replaced; name a directory below it");
+		return err_set(e, 0, "the sandbox's root cannot be replaced; name a directory below it");
 	for (size_t i = 0; i < ARRAY_LEN(taken); i++) {
 		size_t n = strlen(taken[i]);
 		if (!strncmp(v, taken[i], n) && (v[n] == '/' || !v[n]))
-			return err_set(e, 0, "%s is the simulator's own; name a directory outside it", taken[i]);
+			return err_set(e, 0, "%s is reserved by simrun; name a directory outside it", taken[i]);
 	}
 	((struct run_options *)to)->cfg.at = v;
 	return 0;
@@ -224,7 +224,7 @@ static int set_cpus(void *to, const char *v, struct err *e)
 	if (parse_u64(v, &n, e) < 0)
 		return -1;
 	if (n < 1 || n > CPUS_MAX)
-		return err_set(e, 0, "guests can be shown 1 to %d CPUs", CPUS_MAX);
+		return err_set(e, 0, "the number of CPUs must be 1 to %d", CPUS_MAX);
 	((struct run_options *)to)->cfg.cpus = (unsigned)n;
 	return 0;
 }
@@ -256,7 +256,7 @@ static int set_trace(void *to, const char *v, struct err *e)
 
 	free(level);
 	if (!ok)
-		return err_set(e, 0, "unknown level; write off, events, calls or bytes, and :FILE behind it for a file");
+		return err_set(e, 0, "unknown level; expected off, events, calls or bytes, optionally followed by :FILE");
 	o->trace_path = v[n] ? v + n + 1 : NULL;
 	if (o->trace_path && !*o->trace_path)
 		return err_set(e, 0, "no file after ':'");
@@ -266,7 +266,7 @@ static int set_trace(void *to, const char *v, struct err *e)
 static int set_pcap(void *to, const char *v, struct err *e)
 {
 	((struct run_options *)to)->pcap_dir = v;
-	return *v ? 0 : err_set(e, 0, "it needs the name of a folder");
+	return *v ? 0 : err_set(e, 0, "expected a directory name");
 }
 
 static int set_hide(void *to, const char *v, struct err *e)
@@ -301,7 +301,7 @@ static int set_quiet(void *to, const char *v, struct err *e)
 static int set_debug_stores(void *to, const char *v, struct err *e)
 {
 	if (strcmp(v, "compare") && strcmp(v, "verify"))
-		return err_set(e, 0, "'%s' is neither compare nor verify", v);
+		return err_set(e, 0, "invalid value '%s'; expected compare or verify", v);
 	((struct run_options *)to)->cfg.debug_stores = strcmp(v, "compare") ? STORES_VERIFY : STORES_COMPARE;
 	return 0;
 }
@@ -363,7 +363,7 @@ static int set_config(void *to, const char *v, struct err *e)
 	if (o->scenario_path)
 		return err_set(e, 0, "one file only");
 	if (o->scenario.judging.model || o->scenario.catalog.n || o->scenario.ops || o->scenario.has_grace)
-		return err_set(e, 0, "give it before the options that change what it says");
+		return err_set(e, 0, "must come before the options that override it");
 	if (scenario_load(&o->scenario, v, e) < 0)
 		return -1;
 	if (judging_check(&o->scenario.judging, e) < 0)
@@ -401,7 +401,7 @@ static int set_ops(void *to, const char *v, struct err *e)
 	if (parse_u64(v, &n, e) < 0)
 		return -1;
 	if (!n || n > INT64_MAX)
-		return err_set(e, 0, "the least that makes sense is 1");
+		return err_set(e, 0, "must be greater than zero");
 	((struct run_options *)to)->scenario.ops = (int64_t)n;
 	return 0;
 }
@@ -412,53 +412,54 @@ static int set_grace(void *to, const char *v, struct err *e)
 }
 
 const struct option run_option_table[] = {
-	{"c", "FILE", OPTION_REPRO, "programs, faults, liveness … of simrun-config(5); options\nafter it say anew what it says",
+	{"c", "FILE", OPTION_REPRO, "read the configuration from this file (simrun-config(5));\nlater options override the file",
 	 set_config},
-	{"model", "MODEL", OPTION_REPRO, "what the recorded history is checked against; default kv", set_model},
-	{"catalog", "PATH", 0, "Go sources or an ELF file: properties known beforehand", set_catalog},
-	{"ops", "N", OPTION_REPRO, "the most that simrun_budget() gives", set_ops},
+	{"model", "MODEL", OPTION_REPRO, "the model for checking the recorded history; default kv", set_model},
+	{"catalog", "PATH", 0, "declare the properties in these Go sources or this ELF file", set_catalog},
+	{"ops", "N", OPTION_REPRO, "upper limit on the result of simrun_budget()", set_ops},
 	{"grace", "D", OPTION_REPRO,
-	 "nodes that still run at the end get SIGTERM, and SIGKILL after\nso much virtual time; default 5s, with 0 SIGKILL at once",
+	 "virtual time from SIGTERM to SIGKILL for nodes that still run\nat the end; default 5s; 0 sends SIGKILL at once",
 	 set_grace},
-	{"seed", "N", 0, "the run to make; a number, 1 if not given", set_seed},
-	{"seeds", "A-B,C", 0, "several runs, for example 1-500,7", set_seeds},
-	{"j", "N", OPTION_SHRINK, "this many runs at once, each on a CPU of its own", set_jobs},
-	{"until-fail", NULL, 0, "stop at the first run that does not pass; without -seeds\ntry seeds from 1 on without end",
+	{"seed", "N", 0, "the seed to run; default 1", set_seed},
+	{"seeds", "A-B,C", 0, "run several seeds, for example 1-500,7", set_seeds},
+	{"j", "N", OPTION_SHRINK, "number of parallel runs, each on its own CPU", set_jobs},
+	{"until-fail", NULL, 0, "stop at the first run that does not pass; without -seeds,\ntry seeds from 1 upwards",
 	 set_until_fail},
 	{"until-output", "REGEX", 0,
-	 "stop at the first run in which a process prints a line\nthat matches; without -seeds as above", set_until_output},
-	{"max-failures", "N", 0, "stop when so many have failed; without -seeds as above", set_max_failures},
-	{"for", "D", 0, "begin no run after so much real time, for example 10m;\nwithout -seeds as above", set_for},
-	{"R", NULL, 0, "remember the seeds that fail, and run those first that\nfailed with the same options before", set_remember},
-	{"check", NULL, 0, "run every seed twice and compare; show the first host\ncall that differs", set_check},
+	 "stop at the first run in which a process prints a matching\nline; without -seeds as above", set_until_output},
+	{"max-failures", "N", 0, "stop after this many failures; without -seeds as above", set_max_failures},
+	{"for", "D", 0, "start no run after this wall-clock time, for example 10m;\nwithout -seeds as above", set_for},
+	{"R", NULL, 0, "record failing seeds, and first run those that failed\nearlier with the same options", set_remember},
+	{"check", NULL, 0, "run every seed twice and compare; show the first\nintercepted syscall that differs", set_check},
 	{"faults", "WORDS", OPTION_REPRO,
-	 "what a seed may inject into servers: none, light, default\n(if nothing is said), heavy, or kinds, as in crash,partition;\n"
-	 "simrun faults lists them. KIND:rate=R,SETTING=A..B says more of one",
+	 "random faults to inject into servers: none, light, default\n(if omitted), heavy, or kinds, as in crash,partition;\n"
+	 "simrun faults lists them. KIND:rate=R,SETTING=A..B tunes a kind",
 	 set_faults},
 	{"fault", "KIND:SETTINGS", OPTION_REPRO,
-	 "inject this, as in crash:node=n2,call=fdatasync,when=3,after\nor partition:at=2s,for=1s; may be given several times", set_fault},
+	 "inject one fault, as in crash:node=n2,call=fdatasync,when=3,after\nor partition:at=2s,for=1s; may be repeated", set_fault},
 	{"plan", "FILE", OPTION_REPRO,
-	 "inject what the plan.json of a run folder says, and nothing\nelse; with its seed, if no other is given", set_plan},
+	 "inject only the faults in a run directory's plan.json;\nuses the plan's seed unless another is given", set_plan},
 	{"preempt", "off|light|default|heavy", OPTION_REPRO,
-	 "how often threads also change places between calls; default off", set_preempt},
+	 "how often threads are preempted between syscalls; default off", set_preempt},
 	{"sched", "auto|random|sticky|pct|fifo", OPTION_REPRO,
-	 "how the thread to run next is chosen; default auto: as the\nseed draws", set_sched},
+	 "the scheduling policy; default auto: chosen at random by\nthe seed", set_sched},
 	{"explore", "crashes[:N]", 0,
-	 "instead of drawing: cut the power at every point of one run\nwhere that makes a difference, and try up to N (32) states\n"
-	 "that the disk can be in then", set_explore},
+	 "instead of random faults, simulate a power loss at every\ncrash point of one run, and try up to N (32) disk states\n"
+	 "at each", set_explore},
 	{"disk", "ext4|xfs|btrfs|posix", OPTION_REPRO,
-	 "the file system that nodes have, which decides what a loss\nof power leaves (-faults power); default ext4", set_disk},
+	 "the nodes' file system, which determines what survives a\npower loss (-faults power); default ext4", set_disk},
 	{"epoch", "T", OPTION_REPRO,
 	 "the date at which runs start, or now; default 2027-01-01, or\nthe first full hour after the newest file that the run reads",
 	 set_epoch},
-	{"at", "DIR", OPTION_REPRO, "where guests see the current directory; default: where\nit is", set_at},
-	{"hide", "PATH", OPTION_REPRO, "guests do not see this file or directory of the machine, as\none that changes meanwhile", set_hide},
-	{"env", "K[=V]", OPTION_REPRO, "pass a variable to the guests, as set here or as V", set_env},
+	{"at", "DIR", OPTION_REPRO, "the path at which guests see the current directory;\ndefault: its path on the host", set_at},
+	{"hide", "PATH", OPTION_REPRO, "hide this host file or directory from guests, for example\none that changes during runs", set_hide},
+	{"env", "K[=V]", OPTION_REPRO, "pass a variable to the guests, with its current value or V", set_env},
 	{"env-all", NULL, OPTION_REPRO, "pass the whole environment to the guests; run.json records it", set_env_all},
 	{"auto-nodes", "restartable|listeners", OPTION_REPRO,
-	 "which unnamed processes become nodes when they listen: those\nthat can be restarted (default), or all", set_auto_nodes},
+	 "which unnamed listening processes become nodes: restartable\n(default) for those that can be restarted, listeners for "
+	 "all", set_auto_nodes},
 	{"cpus", "N", OPTION_REPRO, "the number of CPUs that guests see; default 2", set_cpus},
-	{"timeout", "D", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK, "limit of real time for each run; default 10m", set_timeout},
+	{"timeout", "D", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK, "wall-clock time limit for each run; default 10m", set_timeout},
 	{"max-memory", "SIZE", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
 	 "limit on the memory of each run, or none; default: half of\nthe machine's, divided by -j", set_max_memory},
 	{"max-files", "SIZE", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
@@ -467,16 +468,16 @@ const struct option run_option_table[] = {
 	 "limit on what a run prints; default: at most 512M", set_max_output},
 	{"max-processes", "N", OPTION_REPRO | OPTION_REPLAY | OPTION_SHRINK,
 	 "limit on a run's processes and threads; default: at most 32768", set_max_processes},
-	{"json", "FILE", OPTION_REPLAY | OPTION_SHRINK, "write one JSON object a seed; - is standard output", set_json},
-	{"junit", "FILE", 0, "write the results as JUnit's XML", set_junit},
-	{"html", "FILE", 0, "write the report as a page for a browser", set_html},
+	{"json", "FILE", OPTION_REPLAY | OPTION_SHRINK, "write one JSON object per seed; - is standard output", set_json},
+	{"junit", "FILE", 0, "write the results as JUnit XML", set_junit},
+	{"html", "FILE", 0, "write the report as an HTML page", set_html},
 	{"trace", "off|events|calls|bytes[:FILE]", OPTION_REPLAY,
-	 "what the trace holds, default events, and where it\ngoes; default trace.jsonl in the run folder", set_trace},
+	 "trace level (default events) and trace file (default\ntrace.jsonl in the run directory)", set_trace},
 	{"pcap", "DIR", OPTION_REPLAY,
-	 "write what each node sends and receives to DIR/NODE.pcap;\nwith several seeds below DIR/seed-N", set_pcap},
-	{"keep", NULL, 0, "keep the run folder of passing runs too", set_keep},
-	{"v", NULL, OPTION_REPLAY | OPTION_SHRINK, "show what every node prints, with virtual times", set_verbose},
-	{"q", NULL, OPTION_REPLAY | OPTION_SHRINK, "show nothing that guests print", set_quiet},
+	 "write each node's packets to DIR/NODE.pcap;\nwith several seeds, under DIR/seed-N", set_pcap},
+	{"keep", NULL, 0, "keep the run directory of passing runs too", set_keep},
+	{"v", NULL, OPTION_REPLAY | OPTION_SHRINK, "show the output of every node, with virtual timestamps", set_verbose},
+	{"q", NULL, OPTION_REPLAY | OPTION_SHRINK, "do not show the output of guests", set_quiet},
 	{"debug-epoch", "T", OPTION_HIDDEN, "", set_debug_epoch},
 	{"debug-leak", "N", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_leak},
 	{"debug-stores", "compare|verify", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_stores},
@@ -527,7 +528,7 @@ int run_options_parse(struct run_options *o, int argc, char **argv, struct err *
 	if (n < 0)
 		return n;
 	if (n == argc ? !scenario_runs(&o->scenario) : !*argv[n])
-		return err_set(e, 0, "no program to run; write simrun [OPTIONS] PROGRAM [ARGS]; simrun -h says more");
+		return err_set(e, 0, "no program to run; usage: simrun [OPTIONS] PROGRAM [ARGS]; see simrun -h");
 	if (n == argc && !scenario_has(&o->scenario, ROLE_WORKLOAD) && !o->scenario.duration_ns) {
 		err_set(e, 0, "nothing ends the run: add a \"workload\" or a \"duration\", or give a script");
 		return scenario_blame(&o->scenario, o->scenario_path, scenario_has(&o->scenario, ROLE_NODE) ? "nodes" : "finally", e);

@@ -42,10 +42,10 @@ static int pcap_prepare(struct run_options *o, struct err *e)
 	if (!o->pcap_dir)
 		return 0;
 	if (mkdir(o->pcap_dir, 0777) < 0 && errno != EEXIST)
-		return err_set(e, errno, "cannot make the folder '%s'", o->pcap_dir);
+		return err_set(e, errno, "cannot create the directory '%s'", o->pcap_dir);
 	/* Guests do not see it, since it grows while they run. */
 	o->cfg.pcap = hide_path(&o->hidden, o->pcap_dir, e);
-	return o->cfg.pcap ? 0 : err_wrap(e, "captures need a folder of their own");
+	return o->cfg.pcap ? 0 : err_wrap(e, "captures need their own directory");
 }
 
 int runner_open(struct runner *r, struct run_options *o, struct err *e)
@@ -116,7 +116,7 @@ static void note_site(struct runner *r, const struct run_config *cfg, const stru
 	sites_add(&r->sites, site);
 	if (r->folders && sites_note(site, &e) < 0)
 		reporter_message(&r->reporter, "%s", e.msg);
-	reporter_message(&r->reporter, "seed %llu starts again: a thread goes round in a loop without a call, at %s+0x%llx, noted in "
+	reporter_message(&r->reporter, "seed %llu restarts: a thread spins without a syscall at %s+0x%llx, recorded in "
 			 RUNDIR_PARENT "/sites.json", (unsigned long long)cfg->seed, site->file, (unsigned long long)site->offset);
 }
 

@@ -77,7 +77,7 @@ static int set_of_kind(struct fault_setting *s, const struct fault_kind *k, cons
 		i = fault_param_index(k, "files", 5);
 	if (i >= 0)
 		return set_range(s, k, i, value, e);
-	return err_set(e, 0, "%s has no setting '%s' that could be drawn; see simrun faults", k->name, name);
+	return err_set(e, 0, "%s has no setting '%s' for random faults; see simrun faults", k->name, name);
 }
 
 static const struct fault_kind *drawable(const char *name, size_t len, struct err *e)
@@ -85,10 +85,10 @@ static const struct fault_kind *drawable(const char *name, size_t len, struct er
 	const struct fault_kind *k = fault_kind_find(name, len);
 
 	if (!k) {
-		err_set(e, 0, "unknown faults '%.*s'; write none, light, default, heavy, or kinds that simrun faults lists",
+		err_set(e, 0, "unknown faults '%.*s'; expected none, light, default, heavy, or kinds that simrun faults lists",
 			(int)MIN(len, (size_t)64), name);
 	} else if (k->level == LEVEL_NONE) {
-		err_set(e, 0, "%s cannot be drawn; write it with -fault", k->name);
+		err_set(e, 0, "%s cannot be injected at random; use -fault", k->name);
 		k = NULL;
 	}
 	return k;
@@ -216,7 +216,7 @@ static int add_word(struct fault_config *c, const char *word, size_t n, struct e
 int fault_config_add(struct fault_config *c, const char *text, struct err *e)
 {
 	if (c->is_plan)
-		return err_set(e, 0, "a plan says already what is injected");
+		return err_set(e, 0, "the plan already specifies the faults");
 	if (fault_text_check(text, e) < 0)
 		return -1;
 	for (const char *s = text;;) {
@@ -251,7 +251,7 @@ int fault_config_add_spec(struct fault_config *c, const char *text, struct err *
 	struct fault_spec f;
 
 	if (c->is_plan)
-		return err_set(e, 0, "a plan says already what is injected");
+		return err_set(e, 0, "the plan already specifies the faults");
 	return fault_spec_parse(&f, text, e) < 0 ? -1 : add_spec(c, &f, e);
 }
 
@@ -261,11 +261,11 @@ static int add_notify(struct fault_config *c, const json_t *list, struct err *e)
 	size_t i;
 
 	if (list && !json_is_array(list))
-		return err_set(e, 0, "'notify' is no list of calls");
+		return err_set(e, 0, "'notify' must be a list of syscalls");
 	json_array_foreach(list, i, v) {
 		struct callset one;
 		if (!json_is_string(v))
-			return err_set(e, 0, "'notify' is no list of calls");
+			return err_set(e, 0, "'notify' must be a list of syscalls");
 		if (fault_text_check(json_string_value(v), e) < 0 || callset_parse(json_string_value(v), &one, e) < 0)
 			return err_wrap(e, "notify");
 		for (unsigned w = 0; w < FAULT_CALL_WORDS; w++)
@@ -336,7 +336,7 @@ static int kind_from_json(struct fault_config *c, const char *name, const json_t
 		return 0;
 	}
 	if (!json_is_object(v))
-		return err_set(e, 0, "'%s' is neither an object nor true or false", name);
+		return err_set(e, 0, "'%s' must be an object, true or false", name);
 	s->on = true;
 	json_object_foreach((json_t *)(uintptr_t)v, key, member) {
 		char *text = value_text(member);
@@ -344,7 +344,7 @@ static int kind_from_json(struct fault_config *c, const char *name, const json_t
 		if (!rc && text)
 			rc = fault_text_check(text, e);
 		if (!rc)
-			rc = text ? set_of_kind(s, k, key, text, e) : err_set(e, 0, "%s: '%s' is neither text nor a number", name, key);
+			rc = text ? set_of_kind(s, k, key, text, e) : err_set(e, 0, "%s: '%s' must be a string or a number", name, key);
 		free(text);
 		if (rc < 0)
 			return rc;
@@ -359,10 +359,10 @@ static int texts_from_json(const json_t *v, const char *name, int (*add)(struct 
 	size_t i;
 
 	if (!json_is_array(v))
-		return err_set(e, 0, "'%s' is no list", name);
+		return err_set(e, 0, "'%s' must be a list", name);
 	json_array_foreach(v, i, one) {
 		if (!json_is_string(one))
-			return err_set(e, 0, "'%s' is no list of texts", name);
+			return err_set(e, 0, "'%s' must be a list of strings", name);
 		if (add(c, json_string_value(one), e) < 0)
 			return -1;
 	}
@@ -377,7 +377,7 @@ static int exempt_one(struct fault_config *c, const char *name, struct err *e)
 static int bool_from_json(const json_t *v, const char *name, bool *out, struct err *e)
 {
 	if (!json_is_boolean(v))
-		return err_set(e, 0, "'%s' is neither true nor false", name);
+		return err_set(e, 0, "'%s' must be true or false", name);
 	*out = json_is_true(v);
 	return 0;
 }
@@ -388,7 +388,7 @@ static int max_down_from_json(struct fault_config *c, const json_t *v, struct er
 	int rc;
 
 	if (!text)
-		return err_set(e, 0, "'max_down' is no number");
+		return err_set(e, 0, "'max_down' must be a number");
 	rc = fault_text_check(text, e) < 0 ? -1 : add_max_down(c, text, strlen(text), e);
 	free(text);
 	return rc;
@@ -410,7 +410,7 @@ static int scope_member(struct fault_config *c, const char *name, const json_t *
 static int plan_seed_from_json(struct fault_config *c, const json_t *v, struct err *e)
 {
 	char *text = value_text(v);
-	int rc = text ? parse_u64(text, &c->plan_seed, e) : err_set(e, 0, "it is no number");
+	int rc = text ? parse_u64(text, &c->plan_seed, e) : err_set(e, 0, "expected a number");
 
 	free(text);
 	c->has_plan_seed = !rc;
@@ -431,9 +431,10 @@ static int plan_member(struct fault_config *c, const char *name, const json_t *v
 	if (!strcmp(name, "seed"))
 		return plan_seed_from_json(c, v, e);
 	if (!strcmp(name, "version"))
-		return json_integer_value(v) == 1 ? 0 : err_set(e, 0, "its 'version' is not 1, the only one that is understood");
+		return json_integer_value(v) == 1 ? 0 : err_set(e, 0, "unsupported 'version'; expected 1");
 	rc = scope_member(c, name, v, e);
-	return rc > 0 ? err_set(e, 0, "a plan has no '%s'; it has version, seed, notify, driver, exempt, max_down, faults", name) : rc;
+	return rc > 0 ? err_set(e, 0, "unknown plan member '%s'; expected version, seed, notify, driver, exempt, max_down, "
+				      "faults", name) : rc;
 }
 
 static int set_plan(struct fault_config *c, const json_t *j, struct err *e)
@@ -444,7 +445,7 @@ static int set_plan(struct fault_config *c, const json_t *j, struct err *e)
 	size_t i;
 
 	if (c->is_plan || c->nspecs || !fault_config_empty(c))
-		return err_set(e, 0, "a plan holds all that is injected; -faults, -fault or another plan beside it say more");
+		return err_set(e, 0, "a plan specifies all faults; it cannot be combined with -faults, -fault or another plan");
 	if (!json_is_array(list))
 		return err_set(e, 0, "no list 'faults'");
 	json_array_foreach(list, i, v) {
@@ -469,7 +470,7 @@ static int member_from_json(struct fault_config *c, const char *name, const json
 	if (!strcmp(name, "preset")) {
 		level = json_is_string(v) ? fault_level_parse(json_string_value(v), json_string_length(v)) : -1;
 		if (level < 0)
-			return err_set(e, 0, "'preset' is none of none, light, default, heavy");
+			return err_set(e, 0, "'preset' must be none, light, default or heavy");
 		set_preset(c, (enum fault_level)level);
 		return 0;
 	}
@@ -495,7 +496,7 @@ int fault_config_from_json(struct fault_config *c, const json_t *j, struct err *
 	if (json_is_string(j))
 		return fault_config_add(c, json_string_value(j), e);
 	if (!json_is_object(j))
-		return err_set(e, 0, "'faults' is neither an object nor a text");
+		return err_set(e, 0, "'faults' must be an object or a string");
 	json_object_foreach((json_t *)(uintptr_t)j, name, v)
 		if (member_from_json(c, name, v, e) < 0)
 			return -1;

@@ -15,60 +15,60 @@
 /* Settings: TIME(name, allowed min, max, drawn from, to, default, help) and so on. */
 #define TIME(n, lo, hi, a, b, d, h) {.name = n, .type = FV_TIME, .min = lo, .max = hi, .from = a, .to = b, .def = d, .help = h}
 #define FOR(a, b, d) TIME("for", 1, VCLOCK_NEVER, a, b, d, "how long")
-#define NODE {.name = "node", .type = FV_NODE, .help = "the node; one of them, if none is named"}
-#define WHOSE {.name = "node", .type = FV_NODE, .help = "whose calls; any node's, if none is named"}
-#define FROM {.name = "from", .type = FV_NODES, .help = "the senders; all, if none is named"}
-#define TO {.name = "to", .type = FV_NODES, .help = "the receivers; all, if none is named"}
-#define NODES {.name = "nodes", .type = FV_NODES, .help = "of one: all its links; of several: those between them, both ways"}
+#define NODE {.name = "node", .type = FV_NODE, .help = "the target node; default: a random one"}
+#define WHOSE {.name = "node", .type = FV_NODE, .help = "the node whose syscalls are affected; default: any"}
+#define FROM {.name = "from", .type = FV_NODES, .help = "the senders; default: all"}
+#define TO {.name = "to", .type = FV_NODES, .help = "the receivers; default: all"}
+#define NODES {.name = "nodes", .type = FV_NODES, .help = "one node: all its links; several: the links between them, in both directions"}
 #define YEAR (365 * 86400 * NS_PER_S)
 #define CHANCE(a, b, d, h) \
 	{.name = "p", .type = FV_CHANCE, .min = 1, .max = ALL_OF_IT, .from = (a) * PERCENT, .to = (b) * PERCENT, \
 	 .def = (d) * PERCENT, .help = h}
 #define BURST {.name = "burst", .type = FV_COUNT, .min = 1, .max = 100000, .from = 1, .to = 32, .def = 1, \
-	       .help = "how many in a row, on average; 1: each by itself"}
+	       .help = "mean number of consecutive packets; 1: independent"}
 #define CONNECTIONS {.name = "count", .type = FV_COUNT, .min = 1, .max = 1 << 20, .from = 1, .to = 8, .def = 1 << 20, \
-		     .help = "how many connections at most"}
+		     .help = "maximum number of connections"}
 #define AT_BYTE {.name = "bytes", .type = FV_BYTES, .min = 0, .max = 1ll << 40, .from = 1, .to = 64 << 10, .def = 0, \
-		 .help = "after so many bytes in one direction; 0: at once"}
-#define ERRNO(d) {.name = "errno", .type = FV_ERRNO, .def = d, .help = "the error that it fails with"}
+		 .help = "after this many bytes in one direction; 0: at once"}
+#define ERRNO(d) {.name = "errno", .type = FV_ERRNO, .def = d, .help = "the errno that the syscall fails with"}
 
 /* As enum disk_policy has them, after the draw. */
 #define DISK_POLICY_WORDS "any|none-lost|all-lost|prefix|ext4-ordered|posix-random|adversary|each"
-#define DOWNTIME TIME("downtime", 0, VCLOCK_NEVER, 20 * MS, 5 * SEC, 1 * SEC, "until it is started again")
+#define DOWNTIME TIME("downtime", 0, VCLOCK_NEVER, 20 * MS, 5 * SEC, 1 * SEC, "time until the restart")
 
 #define MOMENT {.name = "moment", .type = FV_WORD, .to = 1, .words = "now|at-write", \
-		.help = "when its time has come: at once, or about one of the node's next calls that write, send or make durable"}
+		.help = "the trigger once the fault is due: at once, or around one of the node's next write, send or sync syscalls"}
 
 const struct fault_kind fault_kinds[] = {
 	/* ---- nodes ---- */
 	{
 		.name = "crash", .group = FAULT_NODES, .level = LEVEL_LIGHT, .flags = KIND_DOWN | KIND_NODES_ONLY,
-		.help = "kills all processes of a node at once and starts it again; its files keep what was written",
+		.help = "kills all processes of a node at once and restarts it; its files keep what was written",
 		.params = {NODE, DOWNTIME, MOMENT},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECTS},
 	},
 	{
 		.name = "stop", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_DOWN | KIND_NODES_ONLY,
-		.help = "asks a node to end (SIGTERM), kills what is left after a grace, and starts it again",
-		.params = {NODE, TIME("grace", 0, VCLOCK_NEVER, 1 * MS, 2 * SEC, 1 * SEC, "from SIGTERM to SIGKILL"), DOWNTIME},
+		.help = "sends SIGTERM to a node, kills what is left after a grace period, and restarts it",
+		.params = {NODE, TIME("grace", 0, VCLOCK_NEVER, 1 * MS, 2 * SEC, 1 * SEC, "time from SIGTERM to SIGKILL"), DOWNTIME},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECTS},
 	},
 	{
 		.name = "pause", .group = FAULT_NODES, .level = LEVEL_LIGHT, .flags = KIND_WINDOW | KIND_DOWN | KIND_NODES_ONLY,
-		.help = "no thread of a node runs, while time and its network go on (as after SIGSTOP, but nobody is told)",
+		.help = "suspends all threads of a node while time and its network continue (like SIGSTOP, but without notification)",
 		.params = {NODE, FOR(5 * MS, 10 * SEC, 1 * SEC), MOMENT},
 		.effects = {EFFECT_TURNS_HELD, EFFECTS},
 	},
 	{
 		.name = "pause-thread", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
-		.help = "one thread of a node does not run: the one that made the call, or any",
+		.help = "suspends one thread of a node: the one that made the syscall, or a random one",
 		.params = {NODE, FOR(1 * MS, 2 * SEC, 100 * MS), MOMENT},
 		.effects = {EFFECT_TURNS_HELD, EFFECTS},
 	},
 	{
 		.name = "slow", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
-		.help = "every call of a node takes so much longer",
-		.params = {NODE, TIME("each", 1, 3600 * SEC, 5 * US, 2 * MS, 100 * US, "what each call takes more"),
+		.help = "delays every syscall of a node",
+		.params = {NODE, TIME("each", 1, 3600 * SEC, 5 * US, 2 * MS, 100 * US, "the delay per syscall"),
 			   FOR(50 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CALLS_DELAYED, EFFECTS},
 	},
@@ -76,47 +76,47 @@ const struct fault_kind fault_kinds[] = {
 		.name = "unfair", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
 		.help = "some threads of all nodes run only when no other can",
 		.params = {{.name = "share", .type = FV_CHANCE, .min = 1, .max = ALL_OF_IT, .from = 10 * PERCENT,
-			    .to = 80 * PERCENT, .def = 50 * PERCENT, .help = "how many of the threads"},
+			    .to = 80 * PERCENT, .def = 50 * PERCENT, .help = "the fraction of threads"},
 			   FOR(10 * MS, 10 * SEC, 1 * SEC)},
 		.effects = {EFFECT_PICKS_PASSED, EFFECTS},
 	},
 
 	{
 		.name = "buggify", .group = FAULT_NODES, .level = LEVEL_LIGHT, .flags = KIND_WINDOW | KIND_FOR_RUN,
-		.help = "sites of the program's own code (simrun_buggify) misbehave: some sites, some of the times",
+		.help = "makes a random subset of the program's simrun_buggify sites fire some of the time",
 		.params = {{.name = "sites", .type = FV_CHANCE, .min = 1, .max = ALL_OF_IT, .from = 10 * PERCENT,
-			    .to = 60 * PERCENT, .def = 25 * PERCENT, .help = "how many of the sites"},
-			   CHANCE(5, 50, 25, "how likely each time"), FOR(0, 0, VCLOCK_NEVER)},
+			    .to = 60 * PERCENT, .def = 25 * PERCENT, .help = "the fraction of sites"},
+			   CHANCE(5, 50, 25, "the probability per evaluation"), FOR(0, 0, VCLOCK_NEVER)},
 		.effects = {EFFECT_SITES_FIRED, EFFECTS},
 	},
 
 	/* ---- network ---- */
 	{
 		.name = "partition", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW | KIND_DOWN,
-		.help = "groups of nodes do not reach each other; what would arrive is lost and, by TCP, sent again",
+		.help = "splits nodes into groups that cannot reach each other; packets are dropped, and TCP retransmits them",
 		.params = {{.name = "spec", .type = FV_WORD, .to = 3, .words = "halves|isolate|ring|bridge",
-			    .help = "halves; one against all; each sees another majority; two halves that share one node"},
-			   {.name = "groups", .type = FV_GROUPS, .help = "the groups themselves, as in n1+n2|n3"},
-			   {.name = "nodes", .type = FV_NODES, .help = "among these, in this order; if none is named, all, shuffled"},
+			    .help = "halves; one node isolated; each sees a different majority; two halves that share one node"},
+			   {.name = "groups", .type = FV_GROUPS, .help = "explicit groups, as in n1+n2|n3"},
+			   {.name = "nodes", .type = FV_NODES, .help = "the nodes to split, in this order; default: all, shuffled"},
 			   FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
 	},
 	{
 		.name = "cut", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
-		.help = "nothing arrives in one direction",
+		.help = "drops all packets in one direction",
 		.params = {FROM, TO, NODES, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
 	},
 	{
 		.name = "clog", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
-		.help = "packets are held, and all arrive when it ends",
+		.help = "queues packets and delivers them all when the fault ends",
 		.params = {FROM, TO, NODES, FOR(10 * MS, 5 * SEC, 1 * SEC)},
 		.effects = {EFFECT_PACKETS_HELD, EFFECTS},
 	},
 	{
 		.name = "swizzle", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
-		.help = "nodes are clogged one after the other, and set free one after the other in another order",
-		.params = {{.name = "nodes", .type = FV_NODES, .help = "these, in this order; some, if none is named"},
+		.help = "clogs nodes one by one, then unclogs them one by one in a different order",
+		.params = {{.name = "nodes", .type = FV_NODES, .help = "the nodes, in this order; default: a random subset"},
 			   FOR(100 * MS, 10 * SEC, 2 * SEC)},
 		.effects = {EFFECT_PACKETS_HELD, EFFECTS},
 	},
@@ -124,55 +124,54 @@ const struct fault_kind fault_kinds[] = {
 		.name = "slow-link", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW,
 		.help = "packets take longer",
 		.params = {FROM, TO, NODES, TIME("delay", 0, 3600 * SEC, 1 * MS, 1 * SEC, 100 * MS, "how much longer"),
-			   TIME("jitter", 0, 3600 * SEC, 1, 200 * MS, 0, "and up to so much more"),
+			   TIME("jitter", 0, 3600 * SEC, 1, 200 * MS, 0, "maximum additional random delay"),
 			   {.name = "bandwidth", .type = FV_BYTES, .min = 0, .max = 1ll << 40, .def = 0,
-			    .help = "bytes a second at most; 0: no bound"},
+			    .help = "maximum bytes per second; 0: no limit"},
 			   FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DELAYED, EFFECTS},
 	},
 	{
 		.name = "reset", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW,
-		.help = "TCP connections are reset: those that stand, or each when its data reach a byte",
+		.help = "resets TCP connections: the established ones, or each when it reaches a byte count",
 		.params = {FROM, TO, NODES, AT_BYTE, CONNECTIONS, FOR(10 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_RESET, EFFECTS},
 	},
 	{
 		.name = "half-close", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
-		.help = "TCP connections end in one direction: the receiver reads the end, the sender is told nothing, "
-			"and what it sends is lost",
+		.help = "ends TCP connections in one direction: the receiver reads EOF, the sender is not notified, and its data is lost",
 		.params = {FROM, TO, NODES, AT_BYTE, CONNECTIONS, FOR(10 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_ENDED, EFFECTS},
 	},
 	{
 		.name = "syn-drop", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
-		.help = "new TCP connections cannot be made; those that stand go on",
+		.help = "new TCP connections cannot be made; established ones continue",
 		.params = {FROM, TO, NODES, CHANCE(20, 100, 100, "how likely each"), FOR(100 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
 	},
 	{
 		.name = "refuse", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
-		.help = "new TCP connections are refused, as by a machine where nobody listens; those that stand go on",
+		.help = "refuses new TCP connections, as if no process listened; established ones continue",
 		.params = {FROM, TO, NODES, CHANCE(20, 100, 100, "how likely each"), FOR(100 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_REFUSED, EFFECTS},
 	},
 	{
 		.name = "backlog", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_WINDOW,
-		.help = "listeners have little room for connections that wait to be accepted; what finds none is not answered",
+		.help = "shrinks the accept queue of listeners; connection attempts that do not fit get no answer",
 		.params = {FROM, TO, NODES, {.name = "room", .type = FV_COUNT, .min = 0, .max = 1 << 20, .from = 1, .to = 8, .def = 1,
-					     .help = "how many may wait"}, FOR(100 * MS, 10 * SEC, 5 * SEC)},
+					     .help = "the queue length"}, FOR(100 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
 	},
 	{
 		.name = "full", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_WINDOW | KIND_DOWN,
-		.help = "send buffers of TCP connections are nearly full: writers wait, get EAGAIN or write a part",
+		.help = "TCP send buffers are nearly full: writers block, get EAGAIN or make short writes",
 		.params = {FROM, TO, NODES, {.name = "bytes", .type = FV_BYTES, .min = 0, .max = 1ll << 40, .from = 1, .to = 64 << 10,
-					     .def = 0, .help = "how many may be under way; 0: nothing can be written"},
+					     .def = 0, .help = "maximum bytes in flight; 0: nothing can be written"},
 			   FOR(10 * MS, 5 * SEC, 1 * SEC)},
 		.effects = {EFFECT_WRITES_HELD, EFFECTS},
 	},
 	{
 		.name = "loss", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
-		.help = "packets are lost; TCP sends them again, so that they are late",
+		.help = "drops packets; TCP retransmits them, so they arrive late",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
 	},
@@ -184,27 +183,27 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "reorder", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
-		.help = "datagrams overtake each other",
+		.help = "reorders datagrams",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST,
-			   TIME("delay", 1, 3600 * SEC, 1 * MS, 1 * SEC, 10 * MS, "how much later one may come"),
+			   TIME("delay", 1, 3600 * SEC, 1 * MS, 1 * SEC, 10 * MS, "maximum delay of a datagram"),
 			   FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_REORDERED, EFFECTS},
 	},
 	{
 		.name = "corrupt", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_WINDOW,
-		.help = "a bit of a datagram is flipped (checksums find nearly all such, so no preset has it)",
+		.help = "flips a bit in a datagram (in no preset, as checksums catch nearly all such errors)",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_CORRUPTED, EFFECTS},
 	},
 	{
 		.name = "corrupt-stream", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_WINDOW,
-		.help = "a bit of what arrives in a TCP connection is flipped, past its checksum (rare, so no preset has it)",
-		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "how likely each segment"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
+		.help = "flips a bit in TCP data, undetected by the checksum (in no preset, as this is rare)",
+		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "the probability per segment"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_CORRUPTED, EFFECTS},
 	},
 	{
 		.name = "resolve", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
-		.help = "names of hosts are not found: /etc/hosts is not there, no name server answers",
+		.help = "host name lookups fail: /etc/hosts is missing and no name server answers",
 		.params = {WHOSE, CHANCE(50, 100, 100, "how likely each"), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "open+openat+openat2+connect+sendto",
@@ -213,26 +212,28 @@ const struct fault_kind fault_kinds[] = {
 	/* ---- calls ---- */
 	{
 		.name = "short", .group = FAULT_CALLS, .level = LEVEL_DEFAULT, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "reads and writes move fewer bytes than they could; drawn: of TCP only, where a kernel would",
+		.help = "short reads and writes; as a random fault: on TCP only, where a kernel could cause them",
 		.params = {WHOSE, CHANCE(5, 50, 100, "how likely each"),
 			   {.name = "bytes", .type = FV_BYTES, .min = 1, .max = 1 << 30, .from = 0, .to = 0, .def = 0,
-			    .help = "how many at most; drawn each time, if it is not said"},
+			    .help = "maximum bytes; default: random each time"},
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_SHORTENED, EFFECTS},
 		.calls = "%read+%write",
 	},
 	{
 		.name = "eintr", .group = FAULT_CALLS, .level = LEVEL_DEFAULT, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "calls that have to wait end with EINTR; drawn: only where a handler that has run before could be the cause",
+		.help = "blocking syscalls fail with EINTR; as a random fault: only where a signal handler that has already run could "
+			"cause it",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_INTERRUPTED, EFFECTS},
 		.calls = "%wait",
 	},
 	{
 		.name = "eagain", .group = FAULT_CALLS, .level = LEVEL_DEFAULT, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "calls on descriptors that do not block say EAGAIN for a while; drawn: of TCP and UDP only, where a kernel would",
+		.help = "non-blocking descriptors return EAGAIN for a while; as a random fault: on TCP and UDP only, where a kernel could "
+			"do so",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"),
-			   TIME("wait", 1, 3600 * SEC, 10 * US, 20 * MS, 1 * MS, "until it is ready anew"),
+			   TIME("wait", 1, 3600 * SEC, 10 * US, 20 * MS, 1 * MS, "time until the descriptor is ready again"),
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "%read+%write+accept+accept4",
@@ -248,7 +249,7 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "errno", .group = FAULT_CALLS, .level = LEVEL_NONE, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "calls fail; only as somebody writes it",
+		.help = "syscalls fail with a given errno; explicit faults only",
 		.params = {WHOSE, CHANCE(0, 0, 100, "how likely each"),
 			   {.name = "errno", .type = FV_ERRNO, .required = true, .help = "the error, for example errno=ENOSPC"},
 			   FOR(0, 0, VCLOCK_NEVER)},
@@ -256,28 +257,28 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "fork", .group = FAULT_CALLS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
-		.help = "no new process can be made",
+		.help = "process creation fails",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"), ERRNO(EAGAIN), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "fork+vfork+clone+clone3",
 	},
 	{
 		.name = "thread", .group = FAULT_CALLS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
-		.help = "no new thread can be made",
+		.help = "thread creation fails",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"), ERRNO(EAGAIN), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "clone+clone3",
 	},
 	{
 		.name = "enomem", .group = FAULT_CALLS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
-		.help = "no more memory is to be had (mmap, mremap, brk)",
+		.help = "memory allocation fails (mmap, mremap, brk)",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"), ERRNO(ENOMEM), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "%memory",
 	},
 	{
 		.name = "emfile", .group = FAULT_CALLS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
-		.help = "no more descriptors are to be had",
+		.help = "file descriptor allocation fails",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"), ERRNO(EMFILE), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "%newfd",
@@ -286,37 +287,37 @@ const struct fault_kind fault_kinds[] = {
 	/* ---- disks ---- */
 	{
 		.name = "power", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_DOWN | KIND_NODES_ONLY | KIND_DISK,
-		.help = "nodes lose power: their processes end, and what they had not made durable is lost, torn or reordered",
-		.params = {NODE, {.name = "with", .type = FV_NODES, .help = "others that lose power at the same moment"},
+		.help = "power loss: the node's processes end, and writes that are not durable are lost, torn or reordered",
+		.params = {NODE, {.name = "with", .type = FV_NODES, .help = "other nodes that lose power at the same time"},
 			   {.name = "spec", .type = FV_WORD, .to = 2, .words = "one|most|all",
-			    .help = "that node; a majority of all; all of them (when `with` says nothing)"},
+			    .help = "that node; a majority; all nodes (unless `with` is given)"},
 			   {.name = "moment", .type = FV_WORD, .to = 3, .words = "now|before-sync|after-sync|at-change",
-			    .help = "when its time has come: at once, at the node's next call that makes durable, or at one that changes "
+			    .help = "the trigger once the fault is due: at once, at the node's next sync syscall, or at one that changes "
 				    "files"},
 			   DOWNTIME,
 			   {.name = "policy", .type = FV_WORD, .to = 0, .words = DISK_POLICY_WORDS,
-			    .help = "what is left of pending operations; any: one that the file system can lead to is drawn"},
+			    .help = "which pending operations survive; any: a random state that the file system allows"},
 			   {.name = "state", .type = FV_COUNT, .min = 0, .max = 1 << 30, .def = 0,
-			    .help = "prefix, adversary, each: which of the states, from 1 on; 0: drawn"},
+			    .help = "for prefix, adversary and each: the state's number, from 1; 0: random"},
 			   {.name = "disk", .type = FV_WORD, .to = 0, .words = "keep|wipe|swap",
-			    .help = "wipe: it comes back with an empty disk; swap: with that of the next that lost its power"},
-			   TIME("back", 0, VCLOCK_NEVER, 0, 0, 0, "its disk comes back as it was so long ago, as from a snapshot, whatever "
-				"was durable; 0s: no"),
+			    .help = "wipe: the node restarts with an empty disk; swap: with the disk of the next node that lost power"},
+			   TIME("back", 0, VCLOCK_NEVER, 0, 0, 0, "rolls the disk back by this much time, as from a snapshot, including "
+				"durable data; 0s: no rollback"),
 			   {.name = "stores", .type = FV_WORD, .to = 0, .words = "together|by-call",
-			    .help = "those to one page of a shared mapping are one operation from one sync or write of the file to "
-				    "the next, or from one call of the node to the next (slow)"}},
+			    .help = "stores to a page of a shared mapping form one operation between two syncs or writes of the file, or "
+				    "between two syscalls of the node (slow)"}},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_OPERATIONS_LOST, EFFECTS},
 	},
 	{
 		.name = "fsync-error", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
-		.help = "writing back fails: fsync says so once, and what was dirty is clean from then on (btrfs: is gone)",
+		.help = "writeback fails: fsync reports the error once, and the dirty pages are marked clean (btrfs: discarded)",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"), ERRNO(EIO), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "fsync+fdatasync+msync",
 	},
 	{
 		.name = "fsync-lie", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
-		.help = "fsync says that it is done, and nothing is durable",
+		.help = "fsync reports success but makes nothing durable",
 		.params = {WHOSE, CHANCE(10, 100, 100, "how likely each"),
 			   {.name = "what", .type = FV_WORD, .to = 0, .words = "all|files|directories|dsync|mappings",
 			    .help = "fsync of files or of directories, writes through O_DSYNC, msync"},
@@ -333,9 +334,9 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "disk-full", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "there is no more room: files cannot grow or be made, until it is freed again",
+		.help = "the disk is full: files cannot grow or be created until space is freed",
 		.params = {WHOSE, {.name = "free", .type = FV_BYTES, .min = 0, .max = 1ll << 50, .from = 1, .to = 64 << 10, .def = 0,
-				   .help = "so many bytes are left; the write that goes beyond is short, the next one fails"},
+				   .help = "bytes left; the write that exceeds them is short, and the next one fails"},
 			   ERRNO(ENOSPC), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECT_CALLS_SHORTENED, EFFECTS},
 		.calls = "write+pwrite64+writev+pwritev+pwritev2+fallocate+open+openat+creat+mkdir+mkdirat+mknod+mknodat+symlink+"
@@ -343,7 +344,7 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "disk-readonly", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "nothing can be changed (EROFS), as after errors=remount-ro",
+		.help = "the file system is read-only (EROFS), as after errors=remount-ro",
 		.params = {WHOSE, CHANCE(0, 0, 100, "how likely each"), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
 		.calls = "write+pwrite64+writev+pwritev+pwritev2+ftruncate+fallocate+open+openat+creat+truncate+mkdir+mkdirat+mknod+"
@@ -353,7 +354,7 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "disk-slow", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "reading and making durable take longer, or never end (by=forever)",
+		.help = "reads and syncs take longer, or never finish (by=forever)",
 		.params = {WHOSE, CHANCE(1, 100, 100, "how likely each"),
 			   TIME("by", 1, VCLOCK_NEVER, 100 * US, 2 * SEC, 100 * MS, "how much longer"),
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
@@ -362,46 +363,46 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "bad-write", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "a write is done wrongly, and nobody is told: old data stay (lost), it overwrites others, a bit differs",
+		.help = "silently corrupts a write: it is lost, overwrites other data, or has a bit flipped",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"),
-			   {.name = "how", .type = FV_WORD, .to = 2, .words = "lost|misdirected|flipped", .help = "what the disk does"},
+			   {.name = "how", .type = FV_WORD, .to = 2, .words = "lost|misdirected|flipped", .help = "the kind of corruption"},
 			   {.name = "distance", .type = FV_BYTES, .min = 0, .max = 1ll << 40, .from = 0, .to = 0, .def = 4096,
-			    .help = "misdirected: so many bytes before where it should go, or behind at the file's beginning"},
+			    .help = "misdirected: this many bytes before the intended offset, or after it at the start of the file"},
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_WRITES_SPOILED, EFFECTS},
 		.calls = "write+pwrite64+writev+pwritev+pwritev2+sendfile+copy_file_range+splice",
 	},
 	{
 		.name = "bad-read", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_CALL | KIND_WINDOW,
-		.help = "a read gives something else than what is there, and nobody is told; the next one may be right again",
+		.help = "a read silently returns wrong data; the next read may be correct",
 		.params = {WHOSE, CHANCE(1, 30, 100, "how likely each"),
 			   {.name = "how", .type = FV_WORD, .to = 3, .words = "misdirected|flipped|zero|garbage",
-			    .help = "another block of the file; a bit differs; zeros; anything"},
+			    .help = "another block of the file; a flipped bit; zeros; random bytes"},
 			   {.name = "distance", .type = FV_BYTES, .min = 1, .max = 1ll << 40, .from = 0, .to = 0, .def = 4096,
-			    .help = "misdirected: so many bytes before what was asked for, or behind at the file's beginning"},
+			    .help = "misdirected: this many bytes before the requested offset, or after it at the start of the file"},
 			   FOR(50 * MS, 20 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_READS_SPOILED, EFFECTS},
 		.calls = "read+pread64+readv+preadv+preadv2+sendfile+copy_file_range+splice",
 	},
 	{
 		.name = "bit-rot", .group = FAULT_DISKS, .level = LEVEL_NAMED, .flags = KIND_NODES_ONLY | KIND_DISK,
-		.help = "data at rest go bad, in a file that the node has written",
-		.params = {NODE, {.name = "files", .type = FV_TEXT, .help = "a pattern as of path=; any file, if nothing is said"},
+		.help = "corrupts data at rest in a file that the node has written",
+		.params = {NODE, {.name = "files", .type = FV_TEXT, .help = "a pattern as for path=; default: any file"},
 			   {.name = "how", .type = FV_WORD, .to = 4, .words = "flip|zero|garbage|truncate|stale",
-			    .help = "a bit; a block of zeros; of anything; the end is gone; a block as it was before it was written over"},
+			    .help = "a flipped bit; a block of zeros; a block of random bytes; truncation; a block's previous contents"},
 			   {.name = "offset", .type = FV_BYTES, .min = -1, .max = 1ll << 50, .def = -1,
-			    .help = "where; drawn, if it is not said"},
+			    .help = "the offset; default: random"},
 			   {.name = "bytes", .type = FV_BYTES, .min = 1, .max = 1 << 30, .from = 1, .to = 4096, .def = 4096,
-			    .help = "how many (flip: one bit)"}},
+			    .help = "number of bytes (flip: one bit)"}},
 		.effects = {EFFECT_BYTES_SPOILED, EFFECTS},
 	},
 
 	/* ---- clocks ---- */
 	{
 		.name = "clock-jump", .group = FAULT_CLOCKS, .level = LEVEL_LIGHT, .flags = KIND_WINDOW | KIND_NODES_ONLY,
-		.help = "a node's wall clock is set to another time",
+		.help = "steps a node's wall clock",
 		.params = {NODE, {.name = "by", .type = FV_TIME, .required = true, .min = -(10 * YEAR), .max = 10 * YEAR, .from = 10 * MS,
-				  .to = 300 * SEC, .help = "forwards, or, with a minus, backwards"},
+				  .to = 300 * SEC, .help = "the step; negative goes backwards"},
 			   FOR(0, 0, VCLOCK_NEVER)},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
 	},
@@ -415,21 +416,21 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "clock-strobe", .group = FAULT_CLOCKS, .level = LEVEL_HEAVY, .flags = KIND_WINDOW | KIND_NODES_ONLY,
-		.help = "a node's wall clock jumps to and fro",
+		.help = "a node's wall clock jumps back and forth",
 		.params = {NODE, TIME("by", 1, 10 * YEAR, 4 * MS, 262 * SEC, 200 * MS, "how far"),
-			   TIME("period", 1 * US, 3600 * SEC, 1 * MS, 1 * SEC, 10 * MS, "how long each time"),
+			   TIME("period", 1 * US, 3600 * SEC, 1 * MS, 1 * SEC, 10 * MS, "the duration of each jump"),
 			   FOR(10 * MS, 32 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
 	},
 	{
 		.name = "suspend", .group = FAULT_CLOCKS, .level = LEVEL_HEAVY, .flags = KIND_WINDOW | KIND_DOWN | KIND_NODES_ONLY,
-		.help = "a node's machine sleeps: nothing runs there or reaches it, and its CLOCK_MONOTONIC stands still",
+		.help = "suspends a node's machine: nothing runs on it or reaches it, and its CLOCK_MONOTONIC stops",
 		.params = {NODE, TIME("for", 1, 10 * YEAR, 100 * MS, 60 * SEC, 5 * SEC, "how long")},
 		.effects = {EFFECT_TURNS_HELD, EFFECT_TIMERS_MOVED, EFFECT_PACKETS_DROPPED, EFFECTS},
 	},
 	{
 		.name = "leap", .group = FAULT_CLOCKS, .level = LEVEL_DEFAULT, .flags = KIND_NODES_ONLY,
-		.help = "a leap second: a node's wall clock repeats a second, or leaves one out, and CLOCK_TAI goes on",
+		.help = "a leap second: a node's wall clock repeats or skips a second while CLOCK_TAI continues",
 		.params = {NODE, {.name = "second", .type = FV_WORD, .to = 1, .words = "insert|delete", .help = "insert repeats one"}},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
 	},

@@ -16,27 +16,27 @@ static const struct {
 	const char *name, *help;
 	const char *calls; /* NULL: every call with a path argument; "": see is_performed() */
 } sets[] = {
-	{"%file", "calls that take a path", NULL},
+	{"%file", "syscalls that take a path", NULL},
 	{"%net", "calls on sockets",
 	 "socket connect accept accept4 sendto recvfrom sendmsg recvmsg sendmmsg recvmmsg shutdown bind listen getsockname "
 	 "getpeername socketpair setsockopt getsockopt"},
 	{"%read", "calls that read", "read pread64 readv preadv preadv2 recvfrom recvmsg recvmmsg"},
 	{"%write", "calls that write", "write pwrite64 writev pwritev pwritev2 sendto sendmsg sendmmsg"},
-	{"%sync", "calls that make files durable", "fsync fdatasync sync syncfs sync_file_range msync"},
-	{"%disk", "calls that change files or make them durable",
+	{"%sync", "syscalls that make files durable", "fsync fdatasync sync syncfs sync_file_range msync"},
+	{"%disk", "syscalls that change files or make them durable",
 	 "write pwrite64 writev pwritev pwritev2 sendfile splice copy_file_range ftruncate truncate fallocate creat open openat mkdir "
 	 "mkdirat mknod mknodat symlink symlinkat link linkat unlink unlinkat rmdir rename renameat renameat2 fsync "
 	 "fdatasync sync syncfs msync"},
-	{"%wait", "calls that may wait and be interrupted by a signal",
+	{"%wait", "syscalls that may block and be interrupted by a signal",
 	 "read readv recvfrom recvmsg recvmmsg write writev sendto sendmsg sendmmsg connect accept accept4 poll ppoll select "
 	 "pselect6 epoll_wait epoll_pwait epoll_pwait2 nanosleep clock_nanosleep futex wait4 waitid flock fcntl "
 	 "rt_sigtimedwait semop semtimedop msgrcv msgsnd open openat"},
-	{"%newfd", "calls that make a descriptor",
+	{"%newfd", "syscalls that create a descriptor",
 	 "open openat openat2 creat socket accept accept4 socketpair pipe pipe2 dup dup2 dup3 epoll_create epoll_create1 eventfd "
 	 "eventfd2 timerfd_create signalfd signalfd4 memfd_create pidfd_open"},
-	{"%process", "calls that make a process or a thread", "fork vfork clone clone3"},
-	{"%memory", "calls that get memory", "mmap mremap brk"},
-	{"%any", "all calls but those that the kernel performs unseen", ""},
+	{"%process", "syscalls that create a process or a thread", "fork vfork clone clone3"},
+	{"%memory", "syscalls that allocate memory", "mmap mremap brk"},
+	{"%any", "all intercepted syscalls", ""},
 };
 
 const char *callset_name(unsigned i, const char **help)
@@ -76,11 +76,11 @@ static int add_call(const char *name, struct callset *out, struct err *e)
 	const struct sysrow *r = sysrow_find(name);
 
 	if (!r)
-		return err_set(e, 0, "no system call '%s'; simrun syscalls lists them", name);
+		return err_set(e, 0, "unknown syscall '%s'; simrun syscalls lists them", name);
 	if (!is_served(r))
-		return err_set(e, 0, "the call '%s' is always refused: %s", name, r->reason);
+		return err_set(e, 0, "the syscall '%s' is always refused: %s", name, r->reason);
 	if (r->nr >= SYSROW_MAX)
-		return err_set(e, 0, "the call '%s' is simrun's own", name);
+		return err_set(e, 0, "the syscall '%s' is internal to simrun", name);
 	callset_add(out, r->nr);
 	return 0;
 }
@@ -123,7 +123,7 @@ static int add_set(const char *name, struct callset *out, struct err *e)
 		}
 		return 0;
 	}
-	return err_set(e, 0, "no set of calls '%s'; simrun faults lists them", name);
+	return err_set(e, 0, "unknown syscall set '%s'; simrun faults lists them", name);
 }
 
 int callset_parse(const char *text, struct callset *out, struct err *e)
@@ -192,8 +192,8 @@ int fault_when_parse(const char *text, struct fault_when *w, struct err *e)
 	}
 	if (ok && !*s)
 		return 0;
-	return err_set(e, 0, "'%s' says no occurrence; write 3 (the third), 3+ (from the third on), 3..5, or 10+5 "
-			     "(the tenth and every fifth after it)", text);
+	return err_set(e, 0, "invalid occurrence '%s'; expected 3 (the third), 3+ (from the third on), 3..5, or 10+5 (the tenth and every "
+			     "fifth after it)", text);
 }
 
 void fault_when_print(const struct fault_when *w, struct buf *out)

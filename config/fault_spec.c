@@ -30,7 +30,7 @@ static int set_id(struct fault_spec *f, const char *value, struct err *e)
 {
 	for (const char *s = value; *s; s++)
 		if (!isalnum((unsigned char)*s) && !strchr("-_.", *s))
-			return err_set(e, 0, "'%s' is no id; letters, digits, '-', '_' and '.' can be in one", value);
+			return err_set(e, 0, "invalid id '%s'; expected letters, digits, '-', '_' and '.'", value);
 	if (!*value || strlen(value) >= sizeof f->id)
 		return err_set(e, 0, "the id '%s' is empty or too long", value);
 	strcpy(f->id, value);
@@ -42,13 +42,13 @@ static int set_at(struct fault_spec *f, const char *value, struct err *e)
 	if (time_parse(value, &f->at_ns, e) < 0)
 		return -1;
 	if (f->at_ns < 0 || f->at_ns == VCLOCK_NEVER)
-		return err_set(e, 0, "'%s' is no time since the run's start", value);
+		return err_set(e, 0, "invalid time '%s'; expected a time since the start of the run", value);
 	return 0;
 }
 
 static int twice(const struct fault_spec *f, const char *name, struct err *e)
 {
-	return err_set(e, 0, "%s: '%s' is said twice", f->kind->name, name);
+	return err_set(e, 0, "%s: '%s' is given twice", f->kind->name, name);
 }
 
 /* It has a value already. */
@@ -66,7 +66,7 @@ static int set_peer(struct fault_spec *f, const char *value, struct err *e)
 	long port = *value == ':' ? strtol(value + 1, NULL, 10) : 1;
 
 	if (*value == ':' && (value[1 + digits] || digits > 5 || port < 1 || port > 65535))
-		return err_set(e, 0, "'%s' is no port; write for example :53, 127.0.0.1:7001 or the name of a node", value);
+		return err_set(e, 0, "invalid port '%s'; expected for example :53, 127.0.0.1:7001 or the name of a node", value);
 	return set_text(&f->peer, "peer", value, e);
 }
 
@@ -103,7 +103,7 @@ static int unknown_field(const struct fault_spec *f, const char *name, struct er
 		buf_addf(&known, "%s, ", common_keys[i]);
 	buf_addf(&known, "before, after");
 	if (!strcmp(name, "rate"))
-		rc = err_set(e, 0, "%s: one fault has no rate; write at=TIME, or -faults %s:rate=6/m for many", f->kind->name,
+		rc = err_set(e, 0, "%s: a single fault has no rate; use at=TIME, or -faults %s:rate=6/m for many", f->kind->name,
 			     f->kind->name);
 	else
 		rc = err_set(e, 0, "%s has no setting '%s'; it has %s", f->kind->name, name, known.data);
@@ -136,9 +136,9 @@ static int set_order(struct fault_spec *f, const char *word, struct err *e)
 	bool after = !strcmp(word, "after");
 
 	if (!after && strcmp(word, "before"))
-		return err_set(e, 0, "%s: '%s' is no setting; write NAME=VALUE, before or after", f->kind->name, word);
+		return err_set(e, 0, "%s: invalid setting '%s'; expected NAME=VALUE, before or after", f->kind->name, word);
 	if (after && (f->kind->flags & KIND_CALL))
-		return err_set(e, 0, "%s: it is what happens to the call, neither before nor after it", f->kind->name);
+		return err_set(e, 0, "%s: this fault applies to the syscall itself and takes neither before nor after", f->kind->name);
 	if (f->has_order)
 		return f->after == after ? twice(f, word, e) : err_set(e, 0, "%s: either before or after, not both", f->kind->name);
 	f->has_order = true;
@@ -159,7 +159,7 @@ static int check_own_calls(const struct fault_spec *f, struct err *e)
 		BUG("the calls of %s: %s", f->kind->name, e->msg);
 	for (unsigned i = 0; i < FAULT_CALL_WORDS; i++)
 		if (f->set.bits[i] & ~own.bits[i])
-			return err_set(e, 0, "%s: it happens to %s alone; for other calls write errno:call=%s,errno=NAME", f->kind->name,
+			return err_set(e, 0, "%s: applies only to %s; for other syscalls use errno:call=%s,errno=NAME", f->kind->name,
 				       f->kind->calls, f->calls);
 	return 0;
 }
@@ -172,9 +172,9 @@ static int check_calls(struct fault_spec *f, struct err *e)
 		return -1;
 
 	if (f->path && !callset_has_path(&f->set))
-		return err_set(e, 0, "%s: no call of '%s' has a path", name, f->calls ? f->calls : f->kind->calls);
+		return err_set(e, 0, "%s: no syscall in '%s' has a path", name, f->calls ? f->calls : f->kind->calls);
 	if (f->peer && !callset_has_peer(&f->set))
-		return err_set(e, 0, "%s: no call of '%s' has a peer", name, f->calls ? f->calls : f->kind->calls);
+		return err_set(e, 0, "%s: no syscall in '%s' has a peer", name, f->calls ? f->calls : f->kind->calls);
 	return 0;
 }
 
@@ -205,13 +205,13 @@ static int check_when(struct fault_spec *f, struct err *e)
 
 	f->matches = on_call || f->calls || (f->path && !waits_for_path(f)) || f->peer;
 	if (!f->matches && (f->has_when || f->on || f->has_order))
-		return err_set(e, 0, "%s: 'when', 'on', 'before' and 'after' count calls; name them with call=", name);
+		return err_set(e, 0, "%s: 'when', 'on', 'before' and 'after' count syscalls; name them with call=", name);
 	if (f->matches && !f->calls && !f->kind->calls)
-		return err_set(e, 0, "%s: which calls? write for example call=%%net or call=fsync", name);
+		return err_set(e, 0, "%s: no syscalls given; expected for example call=%%net or call=fsync", name);
 	if (f->matches && !on_call && f->at_ns != VCLOCK_NEVER)
-		return err_set(e, 0, "%s: either at a time (at=) or at a call (call=), not both", name);
+		return err_set(e, 0, "%s: either at a time (at=) or at a syscall (call=), not both", name);
 	if (!f->matches && f->at_ns == VCLOCK_NEVER)
-		return err_set(e, 0, "%s: when? write at=TIME, or call=CALLS for the first such call", name);
+		return err_set(e, 0, "%s: no trigger given; expected at=TIME, or call=CALLS for the first such syscall", name);
 	if (!f->has_when) /* what happens to calls happens to all of them, anything else once */
 		f->when = (struct fault_when){.first = 1, .last = on_call ? UINT64_MAX : 1, .step = 1};
 	return f->matches ? check_calls(f, e) : 0;
@@ -231,7 +231,7 @@ static int check(struct fault_spec *f, struct err *e)
 static int begin(struct fault_spec *f, const char *kind, size_t len, struct err *e)
 {
 	*f = (struct fault_spec){.at_ns = VCLOCK_NEVER, .kind = fault_kind_find(kind, len)};
-	return f->kind ? 0 : err_set(e, 0, "no fault '%.*s'; simrun faults lists them", (int)MIN(len, (size_t)64), kind);
+	return f->kind ? 0 : err_set(e, 0, "unknown fault '%.*s'; simrun faults lists them", (int)MIN(len, (size_t)64), kind);
 }
 
 static int end(struct fault_spec *f, int rc, struct err *e)
@@ -390,7 +390,7 @@ static int set_member(struct fault_spec *f, const char *name, const json_t *v, s
 		return set_field(f, name, number, e);
 	}
 	if (!json_is_string(v))
-		return err_set(e, 0, "%s: '%s' is neither text nor a number", f->kind->name, name);
+		return err_set(e, 0, "%s: '%s' must be a string or a number", f->kind->name, name);
 	if (strcmp(name, "order"))
 		return set_field(f, name, json_string_value(v), e);
 	return fault_text_check(json_string_value(v), e) < 0 ? -1 : set_order(f, json_string_value(v), e);
@@ -403,7 +403,7 @@ int fault_spec_from_json(struct fault_spec *f, const json_t *j, struct err *e)
 	int rc;
 
 	if (!kind)
-		return err_set(e, 0, json_is_object(j) ? "a fault without a 'kind'" : "a fault that is no object");
+		return err_set(e, 0, json_is_object(j) ? "a fault needs a 'kind'" : "a fault must be an object");
 	if (fault_text_check(kind, e) < 0)
 		return -1;
 	rc = begin(f, kind, strlen(kind), e);

@@ -108,7 +108,7 @@ int time_parse(const char *text, int64_t *ns, struct err *e)
 		return 0;
 	}
 	if (scale(text, time_units, ARRAY_LEN(time_units), ns) < 0)
-		return err_set(e, 0, "'%s' is no time; write for example 20ms, 1.5s or 2m", text);
+		return err_set(e, 0, "invalid duration '%s'; expected for example 20ms, 1.5s or 2m", text);
 	return 0;
 }
 
@@ -124,7 +124,7 @@ int rate_parse(const char *text, int64_t *interval_ns, struct err *e)
 
 	free(number);
 	if (rc < 0 || n <= 0)
-		return err_set(e, 0, "'%s' is no rate; write for example 6 or 6/m for six a minute, 2/s, 0.5/h", text);
+		return err_set(e, 0, "invalid rate '%s'; expected for example 6 or 6/m for six a minute, 2/s, 0.5/h", text);
 	*interval_ns = MAX((int64_t)((__int128)u->factor * 1000000 / n), 1);
 	return 0;
 }
@@ -150,7 +150,7 @@ int fault_text_check(const char *text, struct err *e)
 {
 	for (const char *s = text; *s; s++)
 		if ((unsigned char)*s < ' ' || *s == 0x7f)
-			return err_set(e, 0, "a control character (0x%02x) is no part of a fault", (unsigned)*s);
+			return err_set(e, 0, "invalid control character (0x%02x) in a fault", (unsigned)*s);
 	return 0;
 }
 
@@ -188,7 +188,7 @@ static int parse_names(const char *text, const char *sep, const char *example, s
 	for (const char *s = text;;) {
 		size_t n = strcspn(s, sep);
 		if (!is_name(s, n))
-			return err_set(e, 0, "'%s' names no node; write %s", text, example);
+			return err_set(e, 0, "'%s' names no node; expected %s", text, example);
 		if (!s[n])
 			break;
 		s += n + 1;
@@ -204,7 +204,7 @@ static int parse_errno(const char *text, int64_t *n, struct err *e)
 			*n = i;
 			return 0;
 		}
-	return err_set(e, 0, "'%s' is no error; write its name, for example EMFILE", text);
+	return err_set(e, 0, "invalid errno '%s'; expected a name such as EMFILE", text);
 }
 
 /* The text has the name, of n bytes, before `end`. */
@@ -224,7 +224,7 @@ static int check_once(const char *text, struct err *e)
 	for (const char *s = text; *s;) {
 		size_t n = strcspn(s, "+|");
 		if (has_name(text, s, s, n))
-			return err_set(e, 0, "'%.*s' is in it twice", (int)n, s);
+			return err_set(e, 0, "'%.*s' is listed twice", (int)n, s);
 		s += n + !!s[n];
 	}
 	return 0;
@@ -234,7 +234,7 @@ static int check_once(const char *text, struct err *e)
 static int check_groups(const char *text, struct err *e)
 {
 	if (!strchr(text, '|'))
-		return err_set(e, 0, "'%s' is one group; write two or more, as in n1+n2|n3", text);
+		return err_set(e, 0, "'%s' is one group; expected two or more, as in n1+n2|n3", text);
 	return check_once(text, e);
 }
 
@@ -248,24 +248,24 @@ static int parse_number(const struct fault_param *p, const char *text, int64_t *
 	case FV_TIME:
 		return time_parse(text, n, e);
 	case FV_COUNT:
-		return scale(text, one, 1, n) < 0 ? err_set(e, 0, "'%s' is no number", text) : 0;
+		return scale(text, one, 1, n) < 0 ? err_set(e, 0, "invalid number '%s'", text) : 0;
 	case FV_BYTES:
 		return scale(text, byte_units, ARRAY_LEN(byte_units), n) < 0
-			       ? err_set(e, 0, "'%s' is no number of bytes; write for example 4096 or 64k", text)
+			       ? err_set(e, 0, "invalid size '%s'; expected for example 4096 or 64k", text)
 			       : 0;
 	case FV_CHANCE:
 		return scale(text, chance_units, ARRAY_LEN(chance_units), n) < 0
-			       ? err_set(e, 0, "'%s' is no chance; write for example 25%% or 0.25", text)
+			       ? err_set(e, 0, "invalid probability '%s'; expected for example 25%% or 0.25", text)
 			       : 0;
 	case FV_PPM:
 		return scale(text, ppm_units, ARRAY_LEN(ppm_units), n) < 0
-			       ? err_set(e, 0, "'%s' is no rate of a clock; write for example 200ppm, -200ppm or 5%%", text)
+			       ? err_set(e, 0, "invalid clock rate '%s'; expected for example 200ppm, -200ppm or 5%%", text)
 			       : 0;
 	case FV_ERRNO:
 		return parse_errno(text, n, e);
 	case FV_WORD:
 		*n = word_index(p->words, text, strlen(text));
-		return *n < 0 ? err_set(e, 0, "'%s' is none of %s", text, p->words) : 0;
+		return *n < 0 ? err_set(e, 0, "invalid value '%s'; expected one of %s", text, p->words) : 0;
 	default:
 		BUG("parameter %s is no number", p->name);
 	}
@@ -280,7 +280,7 @@ static int check_range(const struct fault_param *p, const char *text, int64_t n,
 		return 0;
 	fault_value_print(p, &(struct fault_value){.set = true, .n = p->min}, &lo);
 	fault_value_print(p, &(struct fault_value){.set = true, .n = p->max}, &hi);
-	rc = err_set(e, 0, "'%s' is out of range; it can be %s to %s", text, lo.data, hi.data);
+	rc = err_set(e, 0, "'%s' is out of range; expected %s to %s", text, lo.data, hi.data);
 	buf_clear(&lo);
 	buf_clear(&hi);
 	return rc;
@@ -296,7 +296,7 @@ int fault_value_parse(const struct fault_param *p, const char *text, struct faul
 		rc = parse_names(text, "", "one name", v, e);
 		break;
 	case FV_NODES:
-		rc = parse_names(text, "+", "names with + between them, as in n1+n2", v, e) < 0 ? -1 : check_once(text, e);
+		rc = parse_names(text, "+", "names joined by +, as in n1+n2", v, e) < 0 ? -1 : check_once(text, e);
 		break;
 	case FV_GROUPS:
 		rc = parse_names(text, "+|", "groups of names, as in n1+n2|n3", v, e) < 0 ? -1 : check_groups(text, e);

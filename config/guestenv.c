@@ -87,14 +87,14 @@ int guestenv_add(struct strvec *env, const char *arg, struct err *e)
 	const char *value;
 
 	if (!*arg || *arg == '=')
-		return err_set(e, 0, "a variable has a name; write -env NAME or -env NAME=VALUE");
+		return err_set(e, 0, "missing variable name; expected -env NAME or -env NAME=VALUE");
 	if (strchr(arg, '=')) {
 		put(env, arg);
 		return 0;
 	}
 	value = getenv(arg);
 	if (!value)
-		return err_set(e, 0, "%s is not set here; write -env %s=VALUE", arg, arg);
+		return err_set(e, 0, "%s is not set here; use -env %s=VALUE", arg, arg);
 	put_value(env, arg, value);
 	return 0;
 }
@@ -275,5 +275,6 @@ void guestenv_hint_dropped(struct buf *hints, char *const *guest_env, char *cons
 			first = of_toolchains[i];
 	}
 	if (first)
-		buf_addf(hints, "; pass a variable with -env %s, or the whole environment with -env-all\n", first);
+		buf_addf(hints, "; pass a variable with -env %s, or the whole environment with -env-all (run.json records the "
+				"values)\n", first);
 }

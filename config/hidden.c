@@ -109,7 +109,7 @@ const char *hide_path(struct strvec *list, const char *path, struct err *e)
 	if (!full || !getcwd(cwd, sizeof cwd))
 		err_set(e, errno, "cannot hide '%s'", path);
 	else if (is_above(full, cwd))
-		err_set(e, 0, "cannot hide '%s': the run takes place in '%s'", path, cwd);
+		err_set(e, 0, "cannot hide '%s': the run's working directory is '%s'", path, cwd);
 	else
 		kept = add(list, full);
 	free(full);

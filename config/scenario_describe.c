@@ -27,8 +27,8 @@ static void show_fields(FILE *to, int indent, const struct schema *s)
 
 void scenario_example(FILE *to)
 {
-	fprintf(to, "// What runs of simrun consist of: simrun -c simrun.json -seed 1. See simrun-config(5).\n"
-		    "// What follows // on a line is a comment; members in comments show what else there is.\n{\n");
+	fprintf(to, "// Configuration for simrun: simrun -c simrun.json -seed 1. See simrun-config(5).\n"
+		    "// Comments start with //. The commented-out members show the other settings.\n{\n");
 	show_fields(to, 2, &scenario_schema);
 	fprintf(to, "}\n");
 }
@@ -44,14 +44,14 @@ static const char head[] =
 	".Os\n"
 	".Sh NAME\n"
 	".Nm simrun-config\n"
-	".Nd what a run of simrun consists of\n"
+	".Nd configuration file for simrun\n"
 	".Sh DESCRIPTION\n";
 
 static const char description[] =
-	"A JSON object in a file that `simrun -c` names, usually `simrun.json`. From `//` to the end of a line is a comment. "
-	"All its members are optional; `simrun init` writes a file that shows them, and here each stands with an example. "
-	"Durations are texts such as `20s`, `500ms` or `1m30s`, of virtual time. "
-	"Mistakes are reported with file, line and member, and exit status 129.";
+	"A JSON object in the file that `simrun -c` names, usually `simrun.json`. A comment runs from `//` to the end of the line. All "
+	"members are optional. `simrun init` writes a file that shows them, and this page gives an example of each. Durations are strings "
+	"such as `20s`, `500ms` or `1m30s`, in virtual time. simrun reports an error with its file, line and member, and exits with status "
+	"129.";
 
 static const char tail[] =
 	".Sh EXAMPLES\n"
@@ -151,7 +151,7 @@ static void describe_field(struct manual *m, const struct field *f)
 	free(first);
 	sentences(m->to, f->more);
 	if (f->also)
-		fprintf(m->to, "It may be called\n.Cm %s .\n", f->also);
+		fprintf(m->to, "An alternative name is\n.Cm %s .\n", f->also);
 	refer(m, "See", f->objects);
 }
 
@@ -165,7 +165,7 @@ void scenario_manual(FILE *to)
 		const struct schema *s = m.section[i];
 		fprintf(to, ".Ss %s\n", s->title);
 		sentences(to, s->intro);
-		refer(&m, "Besides these it has the members of", s->shared);
+		refer(&m, "It also accepts the members of", s->shared);
 		fputs(".Bl -tag -width Ds\n", to);
 		for (const struct field *f = s->fields; f->name; f++)
 			describe_field(&m, f);

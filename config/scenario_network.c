@@ -67,7 +67,7 @@ static int latency_distribution(struct parser *p, const json_t *j, void *to)
 			((struct latency *)to)->distribution = (int)i;
 			return 0;
 		}
-	return s ? json_fail(p, "there is no distribution '%s'; there are pair, uniform, exponential, pareto, normal", s) :
+	return s ? json_fail(p, "unknown distribution '%s'; expected pair, uniform, exponential, pareto, normal", s) :
 		   json_wrong_type(p, j, "a string");
 }
 
@@ -83,11 +83,11 @@ static int settle_latency(struct parser *p, struct latency *l, struct path *path
 	path->distribution = (enum path_distribution)l->distribution;
 	if (path->distribution == PATH_PAIR || path->distribution == PATH_UNIFORM) {
 		if (mean || l->max_ns < 0)
-			return json_fail(p, "the distribution '%s' has a \"min\" and a \"max\"; write for example "
-					    "{\"min\": \"100us\", \"max\": \"1ms\"}", distributions[l->distribution]);
+			return json_fail(p, "the distribution '%s' needs a \"min\" and a \"max\"; for example {\"min\": \"100us\", "
+					    "\"max\": \"1ms\"}", distributions[l->distribution]);
 	} else if (!mean || l->max_ns >= 0) {
-		return json_fail(p, "the distribution '%s' has a \"min\" and a \"mean\"; write for example "
-				    "{\"min\": \"1ms\", \"mean\": \"3ms\"}", distributions[l->distribution]);
+		return json_fail(p, "the distribution '%s' needs a \"min\" and a \"mean\"; for example {\"min\": \"1ms\", \"mean\": "
+				    "\"3ms\"}", distributions[l->distribution]);
 	}
 	path->a_ns = l->min_ns;
 	path->b_ns = mean ? l->mean_ns : l->max_ns;
@@ -111,13 +111,13 @@ static int latency_text(struct parser *p, const json_t *j, struct latency *l)
 }
 
 static const struct field latency_fields[] = {
-	{"min", latency_min, "\"1ms\"", .help = "the least; default 0"},
-	{"max", latency_max, "\"5ms\"", .help = "the most, of `pair` and `uniform`"},
-	{"mean", latency_mean, "\"3ms\"", .help = "the mean, of the other distributions"},
+	{"min", latency_min, "\"1ms\"", .help = "the minimum; default 0"},
+	{"max", latency_max, "\"5ms\"", .help = "the maximum, for `pair` and `uniform`"},
+	{"mean", latency_mean, "\"3ms\"", .help = "the mean, for the other distributions"},
 	{"distribution", latency_distribution, "\"exponential\"",
-	 .help = "how it is drawn; default `pair`, or with a mean `exponential`",
-	 .more = "With `pair` each pair of nodes draws once. Each packet draws with `uniform`, `exponential`, `normal` and "
-		 "`pareto`, where one of 200 takes ten times the mean."},
+	 .help = "the distribution; default `pair`, or `exponential` if a mean is given",
+	 .more = "With `pair`, each pair of nodes gets one random latency. With `uniform`, `exponential`, `normal` and `pareto`, each "
+		 "packet gets its own. With `pareto`, one packet in 200 takes ten times the mean."},
 	{0},
 };
 
@@ -175,7 +175,7 @@ static int link_bandwidth(struct parser *p, const json_t *j, void *to)
 			r->path.bytes_per_s = (uint64_t)llround(v * units[i].bytes);
 			return 0;
 		}
-	return json_fail(p, "'%s' is no bandwidth; write one like 100mbit, 64kbit, 1gbit or 2MB, for each second", s);
+	return json_fail(p, "invalid bandwidth '%s'; expected a rate per second such as 100mbit, 64kbit, 1gbit or 2MB", s);
 }
 
 static int take_chance(struct parser *p, const json_t *j, uint32_t *out)
@@ -185,9 +185,9 @@ static int take_chance(struct parser *p, const json_t *j, uint32_t *out)
 	if (!json_is_number(j))
 		return json_wrong_type(p, j, "a number from 0 to 1");
 	if (!(v >= 0 && v <= 1))
-		return json_fail_example(p, "a chance is from 0 to 1");
+		return json_fail_example(p, "a probability must be from 0 to 1");
 	if (v > 0 && v < 1e-6)
-		return json_fail(p, "the least chance is 0.000001");
+		return json_fail(p, "the smallest probability is 0.000001");
 	*out = (uint32_t)llround(v * 1e6);
 	return 0;
 }
@@ -217,23 +217,23 @@ static int link_reorder(struct parser *p, const json_t *j, void *to)
 }
 
 static const struct field quality_fields[] = {
-	{"latency", link_latency, "\"100us..1ms\"", .help = "how long a packet is under way; default 100us..1ms",
+	{"latency", link_latency, "\"100us..1ms\"", .help = "the one-way delay of a packet; default 100us..1ms",
 	 .objects = &latency_schema,
-	 .more = "A duration, a range from which each pair of nodes draws its own, or an object."},
-	{"jitter", link_jitter, "\"2ms\"", .help = "up to so much more for each packet"},
-	{"bandwidth", link_bandwidth, "\"100mbit\"", .help = "how much passes in a second, in bit, kbit, mbit, gbit, B, kB, MB or GB",
-	 .more = "When more than a second's packets wait, datagrams are dropped."},
-	{"loss", link_loss, "0.01", .help = "the chance that a packet is lost"},
-	{"duplicate", link_duplicate, "0.01", .help = "the chance that a packet arrives twice"},
-	{"reorder", link_reorder, "0.01", .help = "the chance that a packet is held back",
-	 .more = "Those that follow within up to twice the latency and a millisecond overtake it."},
+	 .more = "A duration, a range from which each pair of nodes gets a random value, or an object."},
+	{"jitter", link_jitter, "\"2ms\"", .help = "maximum additional random delay per packet"},
+	{"bandwidth", link_bandwidth, "\"100mbit\"", .help = "throughput per second, in bit, kbit, mbit, gbit, B, kB, MB or GB",
+	 .more = "Datagrams are dropped when the queue holds more than one second of traffic."},
+	{"loss", link_loss, "0.01", .help = "the probability that a packet is lost"},
+	{"duplicate", link_duplicate, "0.01", .help = "the probability that a packet arrives twice"},
+	{"reorder", link_reorder, "0.01", .help = "the probability that a packet is reordered",
+	 .more = "Packets that follow within up to twice the latency plus one millisecond overtake it."},
 	{0},
 };
 
 static const struct schema quality_schema = {
 	.title = "Link quality",
-	.intro = "Chances are from 0 to 1. By them connections only become slower: what is lost is sent again after a round trip "
-		 "or the retransmission timeout, and what comes too early waits.",
+	.intro = "Probabilities are from 0 to 1. They only slow TCP connections down: lost segments are retransmitted after a round trip "
+		 "or the retransmission timeout, and out-of-order segments are buffered.",
 	.fields = quality_fields,
 };
 
@@ -247,7 +247,7 @@ static int take_pattern(struct parser *p, const json_t *j, char out[64])
 		return -1;
 	if (strlen(text) > PATTERN_MAX) {
 		free(text);
-		return json_fail(p, "longer than a node's name can be");
+		return json_fail(p, "too long for a node name");
 	}
 	snprintf(out, PATTERN_MAX + 1, "%s", text);
 	free(text);
@@ -275,16 +275,16 @@ static int link_between(struct parser *p, const json_t *j, void *to)
 }
 
 static const struct field link_fields[] = {
-	{"from", link_from, "\"n1\"", .help = "who sends, for one direction; default: all"},
-	{"to", link_to, "\"n2\"", .help = "who receives, for one direction; default: all"},
+	{"from", link_from, "\"n1\"", .help = "the sender, for one direction; default: all"},
+	{"to", link_to, "\"n2\"", .help = "the receiver, for one direction; default: all"},
 	{"between", link_between, "[\"n1\", \"n2\"]", .help = "two names, for both directions"},
 	{0},
 };
 
 static const struct schema link_schema = {
 	.title = "Links",
-	.intro = "The names may be patterns with `*` and `?`, such as `eu-*`; the script is `driver`. Of several that speak of a "
-		 "link the last one counts, for each member by itself.",
+	.intro = "The names may be patterns with `*` and `?`, such as `eu-*`; the script is `driver`. If several entries match a link, the "
+		 "last one wins, separately for each member.",
 	.fields = link_fields,
 	.shared = &quality_schema,
 };
@@ -297,9 +297,9 @@ static int take_link(struct parser *p, const json_t *j)
 	if (json_take_object(p, j, &link_schema, r) < 0)
 		return -1;
 	if (both == one)
-		return json_fail_example(p, "say which link it is: \"between\", or \"from\" and \"to\"");
+		return json_fail_example(p, "no link given; expected \"between\", or \"from\" and \"to\"");
 	if (!r->set)
-		return json_fail_example(p, "it says nothing about the link");
+		return json_fail_example(p, "the link has no settings");
 	if (both) {
 		back = add_rule(p->sc, "", "");
 		r = back - 1;
@@ -329,13 +329,13 @@ static int network_links(struct parser *p, const json_t *j, void *to)
 
 static const struct field network_fields[] = {
 	{"links", network_links, "[{\"between\": [\"n1\", \"n2\"], \"latency\": \"20ms\"}]",
-	 .help = "single links that differ from the others", .objects = &link_schema},
+	 .help = "overrides for individual links", .objects = &link_schema},
 	{0},
 };
 
 const struct schema network_schema = {
 	.title = "Network",
-	.intro = "What holds for all links between nodes. Within a node packets arrive at once.",
+	.intro = "Settings for all links between nodes. Within a node, packets arrive at once.",
 	.fields = network_fields,
 	.shared = &quality_schema,
 };

@@ -57,8 +57,9 @@ static int liveness_within(struct parser *p, const json_t *j, void *to)
 }
 
 static const struct field liveness_fields[] = {
-	{"within", liveness_within, "\"20s\"", .help = "how long the workload and the final programs have from the end of faults on",
-	 .more = "Everything is healed then and every node is up. What does not finish fails the run with class liveness."},
+	{"within", liveness_within, "\"20s\"", .help = "time limit for the workload and the final programs after faults end",
+	 .more = "At that point all faults are healed and every node is up. A program that does not finish in time fails the run with "
+		 "class liveness."},
 	{0},
 };
 
@@ -71,7 +72,7 @@ static int top_liveness(struct parser *p, const json_t *j, void *to)
 {
 	if (json_take_object(p, j, &liveness_schema, to) < 0)
 		return -1;
-	return p->sc->within_ns ? 0 : json_fail_example(p, "it needs \"within\": the time for the workload after the faults");
+	return p->sc->within_ns ? 0 : json_fail_example(p, "missing \"within\": the time limit for the workload after faults end");
 }
 
 static int top_duration(struct parser *p, const json_t *j, void *to)
@@ -128,19 +129,20 @@ static int checker_budget(struct parser *p, const json_t *j, void *to)
 
 static const struct field checker_fields[] = {
 	{"model", checker_model, "\"queue\"",
-	 .help = "what the operations mean: a built-in model, or the shared library of your own; default `kv`"},
-	{"initial", checker_initial, "0", .help = "the value that the model begins with, any JSON"},
-	{"order", checker_order, "\"process\"", .help = "which order of operations must be kept; default `realtime`"},
+	 .help = "the model: a built-in one, or your own shared library; default `kv`"},
+	{"initial", checker_initial, "0", .help = "the model's initial value, any JSON"},
+	{"order", checker_order, "\"process\"", .help = "the order of operations that must be preserved; default `realtime`"},
 	{"consistency", checker_consistency, "\"snapshot-isolation\"",
 	 .help = "the isolation level of transactions; default `serializable`"},
-	{"keys", checker_keys, "\"linearizable\"", .help = "of the model `rw-register`: what each key on its own is; default `any`"},
+	{"keys", checker_keys, "\"linearizable\"", .help = "for the model `rw-register`: the consistency of each single key; default "
+							   "`any`"},
 	{"budget", checker_budget, "1000000", .help = "how many configurations a search may visit before it is inconclusive"},
 	{0},
 };
 
 static const struct schema checker_schema = {
 	.title = "Checker",
-	.intro = "The members are the options of that name of `simrun check`, whose help lists the models, orders and levels.",
+	.intro = "The members match the options of `simrun check`, whose help lists the models, orders and levels.",
 	.fields = checker_fields,
 };
 
@@ -233,55 +235,55 @@ static int top_env(struct parser *p, const json_t *j, void *to)
 static const struct field scenario_fields[] = {
 	{"nodes", top_nodes, "[{\"name\": \"n1\", \"cmd\": [\"./server\"]}]", .help = "the servers", .objects = &program_schema,
 	 .init = INIT_SPREAD,
-	 .more = "They are started each a few hundred microseconds after the one before, so that they do not live in step. One "
-		 "that dies of a fault of its own, such as SIGSEGV or SIGABRT, fails the run. One that exits is named in the "
-		 "verdict, as a warning: servers may give up under faults, and the workload decides whether that matters."},
+	 .more = "Each starts a few hundred microseconds after the previous one, so that they do not run in lockstep. A node that crashes "
+		 "by itself, for example with SIGSEGV or SIGABRT, fails the run. A node that exits causes a warning in the verdict: "
+		 "servers may give up under faults, and the workload decides whether that matters."},
 	{"workload", top_workload, "{\"name\": \"client\", \"cmd\": \"./client 7001\"}",
 	 .help = "one program or an array of them: the run passes when all have exited with 0", .objects = &program_schema,
 	 .init = INIT_ON,
-	 .more = "They take no part in faults unless it is said."},
+	 .more = "By default they are not fault targets."},
 	{"finally", top_finally, "{\"name\": \"check\", \"cmd\": [\"./check\", \"7001\"]}",
-	 .help = "one program or an array of them, run in turn after the workload, without faults", .objects = &program_schema,
-	 .more = "Without a workload or a driver they begin when `duration` is over. From their start on they have that "
-		 "time anew. A run that hits the time horizon before they are done passes with a warning; with `liveness` they must "
-		 "finish."},
+	 .help = "one program or an array of them, run in sequence after the workload, without faults", .objects = &program_schema,
+	 .more = "Without a workload or a driver they begin when `duration` is over. They then have the same amount of time again. A run "
+		 "that reaches this virtual time limit before they finish passes with a warning; with `liveness` they must finish."},
 	{"network", scenario_take_network,
 	 "{\"latency\": \"1ms..5ms\", \"loss\": 0.01, \"links\": [{\"between\": [\"n1\", \"client\"], \"latency\": \"20ms\"}]}",
-	 .help = "what links between nodes are like, and single ones", .objects = &network_schema},
+	 .help = "settings for the links between nodes", .objects = &network_schema},
 	{"faults", top_faults, "{\"preset\": \"default\", \"crash\": {\"rate\": \"6/m\", \"downtime\": \"1s..5s\"}}",
-	 .help = "what is injected, the preset `default` if nothing is said; `simrun faults` lists the kinds",
-	 .more = "An object, or a text as for `-faults`, such as `none`."},
-	{"faults_after_setup", top_after_setup, "true", .help = "no faults before a program says that setup is complete",
-	 .more = "It says so by `simrun setup-complete`, or through the SDK. A run whose setup takes longer than `duration` is "
-		 "invalid."},
+	 .help = "the faults to inject; default: the preset `default`; `simrun faults` lists the kinds",
+	 .more = "An object, or a string as for `-faults`, such as `none`."},
+	{"faults_after_setup", top_after_setup, "true", .help = "inject no faults until a program reports that setup is complete",
+	 .more = "A program reports this with `simrun setup-complete`, or through the SDK. A run whose setup takes longer than `duration` "
+		 "is invalid."},
 	{"duration", top_duration, "\"30s\"", .help = "how long faults last, in virtual time; without `liveness` the run ends then",
 	 .init = INIT_ON,
-	 .more = "It counts from the end of setup. A run that ends so has passed, and is counted as one that hit the time horizon."},
-	{"liveness", top_liveness, "{\"within\": \"20s\"}", .help = "how long the workload has when the faults are over",
+	 .more = "It counts from the end of setup. A run that reaches this limit passes, and the report marks it with `hit the time "
+		 "horizon`."},
+	{"liveness", top_liveness, "{\"within\": \"20s\"}", .help = "time limit for the workload after faults end",
 	 .objects = &liveness_schema},
-	{"grace", top_grace, "\"5s\"", .help = "how long nodes have to end when all is done, from SIGTERM to SIGKILL; default 5s",
-	 .more = "Where a node's first process has no handler for SIGTERM, as a shell, the servers below it get the signal first."},
-	{"checker", top_checker, "{\"model\": \"kv\"}", .help = "how the recorded history is judged", .objects = &checker_schema},
+	{"grace", top_grace, "\"5s\"", .help = "time from SIGTERM to SIGKILL for nodes at the end of the run; default 5s",
+	 .more = "If a node's first process has no SIGTERM handler (a shell, for example), its descendant servers get the signal first."},
+	{"checker", top_checker, "{\"model\": \"kv\"}", .help = "how the recorded history is checked", .objects = &checker_schema},
 	{"forbid_output", top_forbid, "[\"panic:\", \"data race\"]",
 	 .help = "extended regular expressions: a line that matches one fails the run",
-	 .more = "The class is output, whichever node prints it."},
+	 .more = "The failure class is output, whichever node prints the line."},
 	{"catalog", top_catalog, "[\".\"]",
-	 .help = "Go sources, directories of them and ELF files, whose properties are known before they are reached"},
-	{"ops", top_ops, "1000", .help = "the most operations that a workload is told to make, as `-ops`"},
-	{"env", top_env, "{\"LOG\": \"debug\"}", .help = "variables of all programs"},
-	{"sched", take_option, "\"random\"", .help = "how threads are chosen, as `-sched`"},
-	{"cpus", take_option, "2", .help = "how many each node is shown, as `-cpus`"},
-	{"disk", take_option, "\"ext4\"", .help = "the file system whose promises hold when power is lost, as `-disk`"},
+	 .help = "Go sources, directories of them and ELF files that declare properties, so that unreached ones are reported"},
+	{"ops", top_ops, "1000", .help = "upper limit on a workload's operation budget, as `-ops`"},
+	{"env", top_env, "{\"LOG\": \"debug\"}", .help = "environment variables for all programs"},
+	{"sched", take_option, "\"random\"", .help = "the scheduling policy, as `-sched`"},
+	{"cpus", take_option, "2", .help = "the number of CPUs that each node sees, as `-cpus`"},
+	{"disk", take_option, "\"ext4\"", .help = "the file system whose guarantees apply on power loss, as `-disk`"},
 	{"epoch", take_option, "\"2027-01-01\"", .help = "the date at which runs begin, as `-epoch`"},
-	{"timeout", take_option, "\"60s\"", .help = "real time after which a run is given up", .init = INIT_ON},
+	{"timeout", take_option, "\"60s\"", .help = "wall-clock time limit for a run", .init = INIT_ON},
 	{0},
 };
 
 const struct schema scenario_schema = {
 	.title = "The file",
-	.intro = "Without a program on the command line, simrun starts the nodes and the workload of the file. With one, that "
-		 "program is the driver; it counts as a workload, and programs of the file are started besides it. A node without "
-		 "a command is one that the script starts, and whose `ip` and `faults` are given here.",
+	.intro = "Without a program on the command line, simrun starts the nodes and the workload of the file. With one, that program is "
+		 "the driver; it counts as a workload, and programs of the file are started alongside it. A node without a command is one "
+		 "that the script starts, and whose `ip` and `faults` are given here.",
 	.fields = scenario_fields,
 };
 
@@ -314,7 +316,7 @@ static int check_whole(struct parser *p)
 	p->depth = 0;
 	if (sc->within_ns && !sc->duration_ns) {
 		json_enter_key(p, "liveness");
-		return json_fail(p, "it begins when \"duration\" is over, which is not given; add for example \"duration\": \"20s\"");
+		return json_fail(p, "it starts after \"duration\", which is missing; add for example \"duration\": \"20s\"");
 	}
 	return 0;
 }
@@ -329,7 +331,7 @@ int scenario_parse(struct scenario *sc, const char *name, const char *text, size
 
 	*sc = (struct scenario){0};
 	if (n > FILE_MAX)
-		return err_set(e, 0, "%s: more than 1 MiB cannot be a configuration", name);
+		return err_set(e, 0, "%s: too large for a configuration (over 1 MiB)", name);
 	p.text = plain = without_comments(text, n);
 	j = json_loadb(plain, n, JSON_REJECT_DUPLICATES, &je);
 	if (!j) {

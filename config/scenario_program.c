@@ -19,7 +19,7 @@ static int check_name(struct parser *p, const char *name)
 	enum { NAME_MAX_LEN = 63 };
 
 	if (strlen(name) > NAME_MAX_LEN || name[strspn(name, plain)] || *name == '.')
-		return json_fail(p, "'%s' is no name for a program; use up to %d letters, digits, '-', '_', '.'", name, NAME_MAX_LEN);
+		return json_fail(p, "invalid program name '%s'; use up to %d letters, digits, '-', '_', '.'", name, NAME_MAX_LEN);
 	if (!strcmp(name, "driver"))
 		return json_fail(p, "'driver' is the name of the script; use another one");
 	for (size_t i = 0; i + 1 < p->sc->n; i++)
@@ -145,7 +145,7 @@ static int program_count(struct parser *p, const json_t *j, void *to)
 	if (json_take_count(p, j, &n) < 0)
 		return -1;
 	if (n > MOST)
-		return json_fail(p, "the most is %d", MOST);
+		return json_fail(p, "must be at most %d", MOST);
 	((struct program *)to)->count = (unsigned)n;
 	return 0;
 }
@@ -183,7 +183,7 @@ int scenario_take_env(struct parser *p, const json_t *j, struct strvec *out)
 		char *kv;
 		json_enter_key(p, key);
 		if (!*key || strchr(key, '='))
-			return json_fail(p, "that cannot be the name of a variable");
+			return json_fail(p, "invalid variable name");
 		if (!json_is_string(v) || strlen(json_string_value(v)) != json_string_length(v))
 			return json_wrong_type(p, v, "a string");
 		kv = xasprintf("%s=%s", key, json_string_value(v));
@@ -223,7 +223,7 @@ static int program_faults(struct parser *p, const json_t *j, void *to)
 		bool takes_part;
 		json_enter_key(p, key);
 		if (!fault_kind_find(key, strlen(key)))
-			return json_fail(p, "there is no such kind of fault; see simrun faults");
+			return json_fail(p, "unknown fault kind; see simrun faults");
 		if (json_take_bool(p, v, &takes_part) < 0)
 			return -1;
 		if (takes_part != pr->faults)
@@ -235,23 +235,25 @@ static int program_faults(struct parser *p, const json_t *j, void *to)
 
 /* The last member is in force, so that the commas of simrun init are right whichever others are. */
 static const struct field program_fields[] = {
-	{"name", program_name, "\"n1\"", .help = "what the node is called in faults, links and reports; its host name",
+	{"name", program_name, "\"n1\"", .help = "the node's name in faults, links and reports, and its host name",
 	 .init = INIT_ON,
 	 .more = "Every program needs one: up to 63 letters, digits, and the characters `-_.`."},
-	{"count", program_count, "1", .help = "so many of it, with the numbers from 1 on behind the name, and in place of `{n}`",
-	 .more = "That place may be in `cmd`, `env` and `cwd`. The first one has the address `ip`, the others those that follow."},
-	{"stagger", program_stagger, "\"10ms\"", .help = "how much later than the one before it is started"},
-	{"env", program_env, "{\"PORT\": \"7001\"}", .help = "variables of this program"},
-	{"cwd", program_directory, "\".\"", .help = "where it is started, relative to where simrun is", .also = "directory"},
-	{"ip", program_ip, "\"10.0.0.1\"", .help = "an address makes it a machine of its own; others find it by its name, too",
+	{"count", program_count, "1", .help = "number of replicas; each one's number, from 1, is appended to the name and replaces `{n}`",
+	 .more = "`{n}` may appear in `cmd`, `env` and `cwd`. The first replica has the address `ip`, and the others have the following "
+		 "addresses."},
+	{"stagger", program_stagger, "\"10ms\"", .help = "the delay between the previous program's start and this one's"},
+	{"env", program_env, "{\"PORT\": \"7001\"}", .help = "environment variables for this program"},
+	{"cwd", program_directory, "\".\"", .help = "the working directory, relative to that of simrun", .also = "directory"},
+	{"ip", program_ip, "\"10.0.0.1\"", .help = "gives the node its own machine with this address; other nodes can also resolve its "
+						   "name",
 	 .more = "An IPv4 address, an IPv6 one, or both with a comma between them. The machine has its own loopback and ports, and "
 		 "its name is known from the start of the run on. This holds also for a node that the script starts; see `simrun "
 		 "start`."},
 	{"faults", program_faults, "{\"crash\": false}",
-	 .help = "whether it takes part: true, false, or an object of kinds; servers do if nothing is said",
-	 .more = "Of kinds that the object does not name it is as if nothing were said: a node with `{\"crash\": false}` suffers all "
-		 "but crashes. A fault that names the node, in `-fault`, strikes it all the same."},
-	{"cmd", program_command, "[\"./server\", \"7001\"]", .help = "an array of words, or a text for the shell", .also = "command",
+	 .help = "whether it is a fault target: true, false, or an object of kinds; by default servers are",
+	 .more = "Kinds that the object omits keep their default: a node with `{\"crash\": false}` gets all faults except crashes. A "
+		 "`-fault` that names the node still applies."},
+	{"cmd", program_command, "[\"./server\", \"7001\"]", .help = "an array of words, or a string for the shell", .also = "command",
 	 .init = INIT_ON},
 	{0},
 };
@@ -273,13 +275,13 @@ static int take_program(struct parser *p, const json_t *j, enum role role)
 	if (json_take_object(p, j, &program_schema, pr) < 0)
 		return -1;
 	if (!pr->name)
-		return json_fail_example(p, "it has no name");
+		return json_fail_example(p, "missing name");
 	if (!pr->argv.n && role != ROLE_NODE)
-		return json_fail_example(p, "it has no command");
+		return json_fail_example(p, "missing command");
 	if (!pr->argv.n && (pr->env.n || pr->directory || pr->stagger_ns))
 		return json_fail(p, "without \"cmd\" the script starts it: leave \"env\", \"cwd\" and \"stagger\" to the script");
 	if (role == ROLE_FINALLY && (pr->faults || pr->unlike.n))
-		return json_fail(p, "what checks the end never takes part in faults; leave \"faults\" out");
+		return json_fail(p, "final programs are never fault targets; remove \"faults\"");
 	if (pr->count)
 		return repeat(p);
 	json_enter_key(p, "name");

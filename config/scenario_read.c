@@ -126,9 +126,9 @@ int json_fail_example(struct parser *p, const char *what)
 	for (unsigned i = p->depth; i--;) {
 		const struct field *f = p->way[i].field;
 		if (f && i + 1 == p->depth)
-			return json_fail(p, "%s; write for example %s", what, f->example);
+			return json_fail(p, "%s; for example %s", what, f->example);
 		if (f)
-			return json_fail(p, "%s; write for example \"%s\": %s", what, f->name, f->example);
+			return json_fail(p, "%s; for example \"%s\": %s", what, f->name, f->example);
 	}
 	return json_fail(p, "%s; simrun init writes an example", what);
 }
@@ -150,7 +150,7 @@ int json_take_text(struct parser *p, const json_t *j, char **out)
 	if (!s)
 		return json_wrong_type(p, j, "a string");
 	if (!*s || strlen(s) != json_string_length(j))
-		return json_fail(p, "a text that is empty or holds a NUL is of no use here");
+		return json_fail(p, "the string must not be empty or contain NUL");
 	free(*out);
 	*out = xstrdup(s);
 	return 0;
@@ -169,7 +169,7 @@ int json_take_count(struct parser *p, const json_t *j, int64_t *out)
 	if (!json_is_integer(j))
 		return json_wrong_type(p, j, "a whole number");
 	if (json_integer_value(j) < 1)
-		return json_fail(p, "the least that makes sense is 1");
+		return json_fail(p, "must be greater than zero");
 	*out = json_integer_value(j);
 	return 0;
 }
@@ -188,7 +188,7 @@ int json_take_duration(struct parser *p, const json_t *j, int64_t *out)
 {
 	if (json_take_delay(p, j, out) < 0)
 		return -1;
-	return *out ? 0 : json_fail_example(p, "it must be longer than nothing");
+	return *out ? 0 : json_fail_example(p, "must be greater than zero");
 }
 
 int json_take_strings(struct parser *p, const json_t *j, struct strvec *out)
@@ -218,7 +218,7 @@ static int unknown_member(struct parser *p, const struct schema *s)
 	for (; s; s = s->shared)
 		for (const struct field *f = s->fields; f->name; f++)
 			buf_addf(&all, "%s%s", all.len ? ", " : "", f->name);
-	rc = json_fail(p, "there is no such member; there are %s", all.data);
+	rc = json_fail(p, "unknown member; expected one of %s", all.data);
 	buf_clear(&all);
 	return rc;
 }
@@ -246,7 +246,7 @@ int json_take_object(struct parser *p, const json_t *j, const struct schema *s, 
 			return unknown_member(p, s);
 		p->way[p->depth - 1].field = f;
 		if (strcmp(f->name, key) && json_object_get(j, f->name))
-			return json_fail(p, "that is said already, by \"%s\"", f->name);
+			return json_fail(p, "already set by \"%s\"", f->name);
 		if (f->take(p, v, to) < 0)
 			return -1;
 		json_leave(p);

@@ -69,7 +69,7 @@ static int one_from_json(struct site *s, const json_t *j, struct err *e)
 	snprintf(s->file, sizeof s->file, "%.*s", (int)sizeof s->file - 1, file);
 	s->digest = strtoull(digest, &end, 16);
 	if (*end || end == digest)
-		return err_set(e, 0, "'%s' is no digest", digest);
+		return err_set(e, 0, "invalid digest '%s'", digest);
 	s->size = (uint64_t)json_integer_value(size);
 	s->offset = (uint64_t)json_integer_value(at);
 	return 0;
@@ -103,7 +103,7 @@ int sites_load(struct sites *l, struct err *e)
 		return 0;
 	j = json_load_file(SITES_FILE, 0, &je);
 	if (!j)
-		return err_set(e, 0, SITES_FILE ": %s; remove it, it will be made anew", je.text);
+		return err_set(e, 0, SITES_FILE ": %s; remove it, and simrun will recreate it", je.text);
 	rc = sites_from_json(l, j, e);
 	json_decref(j);
 	return rc < 0 ? err_wrap(e, SITES_FILE) : 0;

@@ -65,7 +65,7 @@ void junit_seed(struct junit *j, const struct seed_outcome *o, const char *comma
 	}
 	element = element_of(j, res);
 	buf_addf(&j->cases, ">\n    <%s type=\"%s\" message=\"", element, verdict_class_name(res->cls));
-	markup_adds(&j->cases, res->inconclusive && !*res->message ? "the check of the history ran out of its budget" : res->message);
+	markup_adds(&j->cases, res->inconclusive && !*res->message ? "the history check exceeded its budget" : res->message);
 	buf_adds(&j->cases, "\">");
 	if (*res->node) {
 		buf_adds(&j->cases, "node: ");

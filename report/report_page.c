@@ -105,7 +105,7 @@ static void add_story(struct page *p, const struct seed_outcome *o, const char *
 	buf_addf(b, "<details id=\"seed-%" PRIu64 "\"%s><summary><b>seed %" PRIu64 "</b> ", o->seed, b->len ? "" : " open", o->seed);
 	markup_adds(b, *verdict_class_name(res->cls) ? verdict_class_name(res->cls) : verdict_name(res->cls));
 	buf_adds(b, ": ");
-	markup_adds(b, res->inconclusive && !*res->message ? "the check of the history ran out of its budget" : res->message);
+	markup_adds(b, res->inconclusive && !*res->message ? "the history check exceeded its budget" : res->message);
 	buf_addf(b, "</summary>\n<p class=\"dim\">%" PRId64 ".%06" PRId64 " s virtual, %" PRId64 " ms wall-clock, "
 		 "determinism hash %016" PRIx64 " over %" PRIu64 " host calls</p>\n", res->virtual_ns / 1000000000,
 		 res->virtual_ns / 1000 % 1000000, res->real_ms, res->hash, res->calls);

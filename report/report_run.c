@@ -250,7 +250,7 @@ static void report_history(struct reporter *r, const struct run_result *res)
 	if (!res->ops.all || res->cls != CLASS_PASS || res->stopped)
 		return;
 	print_operations(r, &res->ops);
-	fputs(res->inconclusive ? "; inconclusive: the check of the history ran out of its budget\n" : "; the history is as it has to be\n",
+	fputs(res->inconclusive ? "; inconclusive: the history check exceeded its budget\n" : "; the history is as it has to be\n",
 	      r->out);
 }
 
@@ -286,7 +286,7 @@ static void note_culprit(struct reporter *r, const struct seed_outcome *o, bool 
 }
 
 /* Why that may be. */
-static const char nobody_takes_part[] = ": none was due, or only the driver ran, which takes no part unless -faults driver says so";
+static const char nobody_takes_part[] = ": none was due, or only the driver ran, which is a target only with -faults driver";
 
 static bool wants_faults(const struct reporter *r)
 {
@@ -455,7 +455,7 @@ static void print_summary(struct reporter *r, const struct sweep_stats *stats)
 		fputc('\n', r->out);
 	}
 	if (r->inconclusive)
-		fprintf(r->out, "%" PRIu64 " inconclusive: the check of the history ran out of its budget\n", r->inconclusive);
+		fprintf(r->out, "%" PRIu64 " inconclusive: the history check exceeded its budget\n", r->inconclusive);
 	if (r->o->cfg.until_output && !stats->found)
 		fputs("no seed printed a line that matches\n", r->out);
 }

@@ -3,12 +3,12 @@
 #define TRACER_EXIT_CODES_H
 
 #define EXIT_CODES(X)                                                                                              \
-	X(STATUS_PASS, 0, "every run finished and every check held")                                              \
+	X(STATUS_PASS, 0, "every run finished and every check passed")                                              \
 	X(STATUS_FAIL, 1, "a check failed")                                                                       \
-	X(STATUS_UNKNOWN, 2, "the verdict is unknown: a call number that simrun does not know, or a spent budget") \
-	X(STATUS_UNREPEATABLE, 3, "not repeatable: the same seed gave two different runs")                        \
-	X(STATUS_TIMEOUT, 124, "the limit of real time was reached")                                              \
-	X(STATUS_HARNESS, 125, "simrun could not do its job")                                                     \
+	X(STATUS_UNKNOWN, 2, "the verdict is unknown: an unknown syscall, or an exhausted budget") \
+	X(STATUS_UNREPEATABLE, 3, "nondeterministic: the same seed gave two different runs")                        \
+	X(STATUS_TIMEOUT, 124, "the wall-clock time limit was reached")                                              \
+	X(STATUS_HARNESS, 125, "simrun itself failed")                                                     \
 	X(STATUS_NOT_EXECUTABLE, 126, "the program cannot be executed")                                           \
 	X(STATUS_NOT_FOUND, 127, "the program was not found")                                                     \
 	X(STATUS_USAGE, 129, "bad command line")

@@ -151,7 +151,7 @@ void divergence_of_traces(struct buf *out, int fd_a, int fd_b)
 	}
 	buf_adds(out, "the same host calls, but ");
 	if (!differ) {
-		buf_adds(out, "other traces; give -trace a file of its own to see where");
+		buf_adds(out, "different traces; use -trace with a file to see where");
 	} else {
 		buf_addf(out, "trace line %" PRIu64 ": ", n);
 		buf_add(out, la.n ? la.s : "no further line", la.n ? la.n : 15);

@@ -96,7 +96,7 @@ static int get_strings(const json_t *j, const char *name, struct strvec *out, st
 	json_array_foreach(list, i, v) {
 		char *text = exact_text(v);
 		if (!text)
-			return missing(name, "not a list of texts", e);
+			return missing(name, "not a list of strings", e);
 		strvec_add(out, text);
 		free(text);
 	}
@@ -264,7 +264,8 @@ int rundir_load(const char *dir, struct run_options *o, struct rundir_record *re
 
 	*rec = (struct rundir_record){0};
 	if (stat(dir, &st) < 0)
-		return err_set(e, errno, "no run folder %s, here or in " RUNDIR_PARENT " (runs that pass leave none without -keep)", dir);
+		return err_set(e, errno, "no run directory %s, here or "
+					 "in " RUNDIR_PARENT " (runs that pass leave none without -keep)", dir);
 	j = load_json(dir, "run.json", e);
 	if (!j)
 		return -1;

@@ -39,7 +39,7 @@ int seeds_parse(struct seeds *s, const char *text, struct err *e)
 	while (!rc && (item = strsep(&rest, ",")))
 		rc = parse_range(s, item, e);
 	free(copy);
-	return rc < 0 ? err_wrap(e, "seeds are written 1-500,7") : 0;
+	return rc < 0 ? err_wrap(e, "expected seeds such as 1-500,7") : 0;
 }
 
 void seeds_set(struct seeds *s, uint64_t first, uint64_t last)

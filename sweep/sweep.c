@@ -253,7 +253,7 @@ static int next_phase(struct state *st, struct job *j, struct err *e)
 	worker_result(&j->w, res);
 	if (j->overdue && res->cls == CLASS_HARNESS) {
 		res->cls = CLASS_TIMEOUT;
-		snprintf(res->message, sizeof res->message, "the supervisor did not stop at the limit of %lld s of real time",
+		snprintf(res->message, sizeof res->message, "the supervisor did not stop at the wall-clock limit of %lld s",
 			 (long long)j->cfg.timeout_s);
 	}
 	if (res->cls == CLASS_HARNESS && st->s->explain)
@@ -427,7 +427,7 @@ static int sweep_begin(struct state *st, struct err *e)
 		return -1;
 	st->signals = signalfd(-1, &mask, SFD_CLOEXEC | SFD_NONBLOCK);
 	if (st->signals < 0)
-		return err_set(e, errno, "cannot make a signal descriptor");
+		return err_set(e, errno, "cannot create a signalfd");
 	/* Ignored by who started us, the ends of children would be told neither by signal nor by status (wait(2), NOTES). */
 	signal(SIGCHLD, SIG_DFL);
 	/* Pid 1 of a run's namespace outlives its supervisor for a moment: it comes to us. */

@@ -220,7 +220,7 @@ mkdir busy busy/below
 run 0 '-hide' -hide busy/below/ -hide busy/later -hide elsewhere sh -c 'ls -A busy; ls -d "$0" elsewhere; :' "$vm"
 is '-hide, and the state of Java VMs: nothing to be seen' "$(grep -vc '^PASS\|hash' out) $(grep -c 'No such file' err)" '0 2'
 run 129 '-hide: a directory that the run takes place in' -hide .. true
-says err '-hide: says why not' 'the run takes place in'
+says err '-hide: says why not' "the run's working directory is"
 rm -r "${vm:?}/$$" busy
 [ -z "$made" ] || rmdir "$vm"
 
@@ -469,7 +469,7 @@ says out 'a program named like a command, after -- alone' '^I am a program$'
 # ---- init ----
 run 0 'init' init
 run 129 'init: what is there stays' init
-says err 'init: says so' "'simrun.json' is there already"
+says err 'init: says so' "'simrun.json' already exists"
 run 0 'init: to a file of another name' init other.json
 is 'init: the same' "$(cmp simrun.json other.json && "$simrun" init - | cmp - other.json 2>&1)" ''
 # As it is, and with all comments taken as members, it is read; what fails is that there is no such program.

@@ -82,7 +82,7 @@ shrink() { # STATUS WHAT ARGS...
 shrink 1 'shrink' -j 2 seed-9
 says 'shrink: what it needs' '^seed 9 fails with 1 of its 5 faults and 7 of 50 operations \([0-9]+ runs\)$'
 says 'shrink: the fault' '^  crash:id=[^ ]*node=n2,[^ ]*at=1\.5s$'
-says 'shrink: the order of threads does not matter' '^  whatever the order of threads: also with -sched fifo$'
+says 'shrink: the order of threads does not matter' '^  independent of thread order: also fails with -sched fifo$'
 says 'shrink: how to repeat it' '^reproduce: .*simrun replay \.simrun/seed-9\.shrunk$'
 cp .simrun/seed-9.shrunk/run.json one
 shrink 1 'shrink of what is as small as can be' seed-9.shrunk
@@ -92,7 +92,7 @@ clean 'shrink: the same, however many runs at a time' "$(diff one .simrun/seed-9
 replay 1 'of the smallest run' seed-9.shrunk </dev/null
 says 'of the smallest run: fails as before' '^FAIL seed 9 .* exit: '
 shrink 125 'shrink of what passed' seed-5
-says 'shrink of what passed: said' '^simrun: there is no failure to make smaller$'
+says 'shrink of what passed: said' '^simrun: there is no failure to shrink$'
 shrink 129 'shrink of nothing'
 shrink 125 'shrink of no folder' seed-77
 

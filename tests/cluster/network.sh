@@ -442,17 +442,17 @@ wrong() { # WHAT WANT NETWORK
 	printf '{"network": %s}\n' "$3" >wrong.json
 	refused "$1" "wrong.json:1: network$2" ./simrun -c wrong.json true
 }
-wrong 'a member that is none' '.latancy: there is no such member; there are links, latency, jitter, bandwidth, loss,' '{"latancy": "1ms"}'
+wrong 'a member that is none' '.latancy: unknown member; expected one of links, latency, jitter, bandwidth, loss,' '{"latancy": "1ms"}'
 wrong 'a latency' ".latency: 'fast' is no duration; write one like 20s" '{"latency": "fast"}'
 wrong 'a mean below the least' '.latency: "mean" is less than "min"' '{"latency": {"min": "2ms", "mean": "1ms"}}'
-wrong 'a bandwidth' ".bandwidth: '100' is no bandwidth; write one like 100mbit" '{"bandwidth": "100"}'
-wrong 'a chance' '.loss: a chance is from 0 to 1' '{"loss": 2}'
-wrong 'a link of nobody' '.links[0]: say which link it is' '{"links": [{"loss": 0.5}]}'
+wrong 'a bandwidth' ".bandwidth: invalid bandwidth '100'; expected a rate per second such as 100mbit" '{"bandwidth": "100"}'
+wrong 'a chance' '.loss: a probability must be from 0 to 1' '{"loss": 2}'
+wrong 'a link of nobody' '.links[0]: no link given' '{"links": [{"loss": 0.5}]}'
 
 # Members that are understood when the whole file has been read know their line, too.
 printf '{\n"sched": "luck"}\n' >wrong.json
-refused 'a policy' 'wrong.json:2: sched: unknown policy; write auto, random' ./simrun -c wrong.json true
+refused 'a policy' 'wrong.json:2: sched: unknown policy; expected auto, random' ./simrun -c wrong.json true
 printf '{\n\n"checker": {"model": "luck"}}\n' >wrong.json
-refused 'a model' "wrong.json:3: checker: there is no model 'luck'; there are kv, cas," ./simrun -c wrong.json true
+refused 'a model' "wrong.json:3: checker: unknown model 'luck'; expected one of kv, cas," ./simrun -c wrong.json true
 
 done_testing

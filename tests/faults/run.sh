@@ -369,17 +369,17 @@ wrong() { # NAME REGEX OPTIONS...
 	got=$?
 	clean "$name" "$([ $got = 129 ] && [ "$(wc -l <err)" = 1 ] && grep -qE -- "$regex" err || echo "status $got: $(cat err)")"
 }
-wrong 'a call that no fault can be at' "the call 'simrun' is simrun's own" -fault crash:call=simrun
-wrong 'an unknown kind' "option '-fault krash:at=1s': no fault 'krash'; simrun faults lists them" -fault krash:at=1s
+wrong 'a call that no fault can be at' "the syscall 'simrun' is internal to simrun" -fault crash:call=simrun
+wrong 'an unknown kind' "option '-fault krash:at=1s': unknown fault 'krash'; simrun faults lists them" -fault krash:at=1s
 wrong 'an unknown setting' "crash has no setting 'color'; it has node, downtime" -fault crash:at=1s,color=red
-wrong 'no time and no call' 'crash: when\?' -fault crash:node=n1
-wrong 'an unknown call' "no system call 'reed'" -fault crash:call=reed
+wrong 'no time and no call' 'crash: no trigger given' -fault crash:node=n1
+wrong 'an unknown call' "unknown syscall 'reed'" -fault crash:call=reed
 wrong 'an unknown preset' "unknown faults 'fire'" -faults fire
 wrong 'a plan that is not there' 'nowhere.json' -plan nowhere.json
 echo '{"faults":[{"kind":"crash"}]}' >bad.json
-wrong 'a plan that says nothing' "fault 1: crash: when\?" -plan bad.json
-wrong 'a plan and more' 'a plan' -faults crash -plan less.json
-for text in '{"version":2,"faults":[]}=version' '{"faults":[],"max_down":0}=out of range' '{"faults":[],"swarm":true}=a plan has no .swarm.' '{"faults":[],"faults":[]}=duplicate' \
+wrong 'a plan that says nothing' "fault 1: crash: no trigger given" -plan bad.json
+wrong 'a plan and more' 'the plan already specifies the faults|a plan specifies all faults' -faults crash -plan less.json
+for text in '{"version":2,"faults":[]}=version' '{"faults":[],"max_down":0}=out of range' '{"faults":[],"swarm":true}=unknown plan member .swarm.' '{"faults":[],"faults":[]}=duplicate' \
 	'{"seed":-1,"faults":[]}=seed: '; do
 	echo "${text%=*}" >bad.json
 	wrong "a plan that is none: ${text%=*}" "${text##*=}" -plan bad.json

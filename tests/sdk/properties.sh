@@ -262,7 +262,7 @@ sim 2 'a check that gives up: a sweep of nothing else is unknown' -c budget.json
 	ids+=($(simrun op invoke $i push-front d $i)); done; for i in ${ids[@]}; do simrun op ok $i; done
 for i in 3 1 4; do a=$(simrun op invoke 1 pop-front d); simrun op ok $a $i; done'
 says 'a check that gives up: neither passed nor failed' '2 seeds: 0 passed, 0 failed, 2 unknown in '
-says 'a check that gives up: counted' '2 inconclusive: the check of the history ran out of its budget'
+says 'a check that gives up: counted' '2 inconclusive: the history check exceeded its budget'
 is 'a check that gives up: a line of the trace' "$(grep -c 'gave up checking 7 operations for linearizability' .simrun/seed-1/trace.jsonl)" 1
 rm budget.json
 sim 0 'a history is checked once with -check' -check -seed 1 ./history kv
@@ -423,40 +423,40 @@ wrong() { # WHAT MESSAGE, the file on standard input
 }
 wrong 'no JSON' '2: ' <<<'{"nodes": [],
 }'
-wrong 'an unknown member' '3: node: there is no such member; there are nodes, workload, finally, network,' <<<'{
+wrong 'an unknown member' '3: node: unknown member; expected one of nodes, workload, finally, network,' <<<'{
  "duration": "5s",
  "node": []}'
 wrong 'a member twice' '1: ' <<<'{"duration": "5s", "duration": "6s"}'
-wrong 'a wrong type' '3: nodes[1].cmd: expected a command line for the shell, or an array of words, found a number; write for example ["./server", "7001"]' <<<'{"nodes": [
+wrong 'a wrong type' '3: nodes[1].cmd: expected a command line for the shell, or an array of words, found a number; for example ["./server", "7001"]' <<<'{"nodes": [
  {"name": "a", "cmd": "x"},
  {"name": "b", "cmd": 5}], "workload": {"name": "w", "cmd": "x"}}'
-wrong 'a member by both of its names' '2: workload.command: that is said already, by "cmd"' <<<'{"workload": {"name": "w", "cmd": "x",
+wrong 'a member by both of its names' '2: workload.command: already set by "cmd"' <<<'{"workload": {"name": "w", "cmd": "x",
  "command": "y"}}'
-wrong 'no name' '1: workload: it has no name; write for example {"name": "client", "cmd": "./client 7001"}' <<<'{"workload": {"cmd": "x"}}'
-wrong 'no command' '1: finally: it has no command' <<<'{"finally": {"name": "x"}}'
-wrong 'a bad name' "1: workload.name: 'a b' is no name for a program; use up to 63 letters" <<<'{"workload": {"name": "a b", "cmd": "x"}}'
+wrong 'no name' '1: workload: missing name; for example {"name": "client", "cmd": "./client 7001"}' <<<'{"workload": {"cmd": "x"}}'
+wrong 'no command' '1: finally: missing command' <<<'{"finally": {"name": "x"}}'
+wrong 'a bad name' "1: workload.name: invalid program name 'a b'; use up to 63 letters" <<<'{"workload": {"name": "a b", "cmd": "x"}}'
 wrong 'a name twice' "2: workload.name: two programs are named 'x'" <<<'{"nodes": [{"name": "x"}],
 "workload": {"name": "x", "cmd": "x"}}'
 wrong 'a bad duration' "1: duration: 'soon' is no duration; write one like 20s, 500ms or 1m30s" <<<'{"duration": "soon"}'
-wrong 'no duration' '1: liveness: it begins when "duration" is over, which is not given; add for example "duration": "20s"' <<<'{"liveness": {"within": "5s"}}'
-wrong 'liveness without within' '1: liveness: it needs "within"' <<<'{"duration": "5s", "liveness": {}}'
+wrong 'no duration' '1: liveness: it starts after "duration", which is missing; add for example "duration": "20s"' <<<'{"liveness": {"within": "5s"}}'
+wrong 'liveness without within' '1: liveness: missing "within"' <<<'{"duration": "5s", "liveness": {}}'
 wrong 'settings that only the script can give' '1: nodes[0]: without "cmd" the script starts it' <<<'{"nodes": [{"name": "x", "cwd": "/"}]}'
 wrong 'a day that there is not' '1: epoch: not a time' <<<'{"epoch": "2027-02-31"}'
 wrong 'a catalog that is not there' "1: catalog: cannot read 'nope'" <<<'{"catalog": ["nope"]}'
 wrong 'a fault in its own line' '2: faults: crash: rate:' <<<'{"faults": {"preset": "light",
  "crash": {"rate": "often"}}}'
-wrong 'a duration of nothing' '1: duration: it must be longer than nothing' <<<'{"duration": "0s"}'
+wrong 'a duration of nothing' '1: duration: must be greater than zero' <<<'{"duration": "0s"}'
 wrong 'a bad expression' '2: forbid_output[1]: not an extended regular expression:' <<<'{"forbid_output": ["x",
 "("]}'
 wrong 'a bad variable' '1: workload.env.A: expected a string, found a number' <<<'{"workload": {"name": "w", "cmd": "x", "env": {"A": 5}}}'
-wrong 'a kind of fault' '1: workload.faults.crush: there is no such kind of fault' <<<'{"workload": {"name": "w", "cmd": "x", "faults": {"crush": true}}}'
+wrong 'a kind of fault' '1: workload.faults.crush: unknown fault kind' <<<'{"workload": {"name": "w", "cmd": "x", "faults": {"crush": true}}}'
 wrong 'a bad address' "1: workload.ip: '1.2.3' is no address" <<<'{"workload": {"name": "w", "cmd": "x", "ip": "1.2.3"}}'
-wrong 'a bad number' '1: ops: the least that makes sense is 1' <<<'{"ops": 0}'
+wrong 'a bad number' '1: ops: must be greater than zero' <<<'{"ops": 0}'
 wrong 'not an object' '1: expected an object, found an array' <<<'[]'
-wrong 'faults of a final program' '1: finally: what checks the end never takes part in faults' <<<'{"finally": {"name": "c", "cmd": "x", "faults": true}}'
+wrong 'faults of a final program' '1: finally: final programs are never fault targets' <<<'{"finally": {"name": "c", "cmd": "x", "faults": true}}'
 config <<<'{"checker": {"model": "kw"}}'
 sim 129 'configuration: an unknown model' -c simrun.json true
-says 'configuration: an unknown model: the models are named' "there is no model 'kw'; there are kv, cas,"
+says 'configuration: an unknown model: the models are named' "unknown model 'kw'; expected one of kv, cas,"
 sim 129 'configuration: no file' -c nowhere.json true
 says 'configuration: no file: says so' "cannot open 'nowhere.json': No such file or directory"
 sim 129 'an unknown model' -model kw true

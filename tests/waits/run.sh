@@ -21,7 +21,7 @@ hashes_of() { grep -o '"determinism_hash": *"[0-9a-f]*"' "$1" | sort; }
 
 # Prints what a later run said, unless it is as the first one and passed at once.
 as_first() { # FILE
-	if [ "$(hash_of "$1")" != "$first" ] || grep -q 'starts again' "$1" || ! grep -q '^PASS' "$1"; then cat "$1"; fi
+	if [ "$(hash_of "$1")" != "$first" ] || grep -q 'restarts: a thread spins' "$1" || ! grep -q '^PASS' "$1"; then cat "$1"; fi
 }
 
 ended() { # FILE
@@ -57,9 +57,9 @@ computes() {
 	first=$(hash_of ../run)
 	for millions in 500 1000 2000 4000; do # until it is noticed, which depends on the machine
 		"$simrun" -timeout 4m ./compute $millions >../long 2>&1
-		if grep -q 'starts again' ../long; then break; fi
+		if grep -q 'restarts: a thread spins' ../long; then break; fi
 	done
-	clean 'compute: for long' "$(ended ../long; grep -q 'starts again' ../long || cat ../long)"
+	clean 'compute: for long' "$(ended ../long; grep -q 'restarts: a thread spins' ../long || cat ../long)"
 	clean 'compute: never gives way' "$(grep 'gives way' ../long)"
 	"$simrun" -timeout 4m -check ./compute 20 >../again 2>&1
 	clean 'compute: the same hash with the place counted' "$(as_first ../again)"
@@ -181,7 +181,7 @@ unproven() {
 	if [ ${#want[@]} != 0 ] && [[ " ${want[*]} " != *" unproven "* ]]; then return; fi
 	rm -rf .simrun
 	"$simrun" -timeout 4m ./generated computes >../run 2>&1
-	clean 'unproven: a count on the stack ends a loop' "$(ended ../run; grep 'starts again' ../run)"
+	clean 'unproven: a count on the stack ends a loop' "$(ended ../run; grep 'restarts: a thread spins' ../run)"
 	[ ${#want[@]} != 0 ] || return
 	"$simrun" -timeout 4m -sched fifo ./generated unserved >../run 2>&1
 	clean 'unproven: a wait is not repeatable, and named' "$(if [ $? != 3 ] || ! grep -q 'thread 3 of process 3' ../run; then cat ../run; fi)"

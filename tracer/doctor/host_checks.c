@@ -36,9 +36,9 @@ static void check_cpus(struct finding *f)
 	cpu_set_t set;
 	int n = sched_getaffinity(0, sizeof set, &set) < 0 ? 0 : CPU_COUNT(&set);
 
-	snprintf(f->text, sizeof f->text, "%d CPU%s to run on: -j %d is the most that makes sense", n,
+	snprintf(f->text, sizeof f->text, "%d CPU%s available: use at most -j %d", n,
 		 n == 1 ? "" : "s", MAX(n, 1));
-	snprintf(f->advice, sizeof f->advice, "sched_getaffinity says that no CPU may be used");
+	snprintf(f->advice, sizeof f->advice, "sched_getaffinity reports no usable CPU");
 	f->ok = n > 0;
 }
 
@@ -55,7 +55,7 @@ static void check_vdso(struct finding *f)
 		state = "unknown";
 		advice = "/proc/self is missing: mount -t proc proc /proc";
 	} else if (!maps_vdso(&vvar_len, &vdso_len)) {
-		state = "its data pages lie elsewhere";
+		state = "its data pages are at an unexpected address";
 		advice = "simrun does not know this layout of [vvar] and [vdso] in /proc/self/maps; please report it";
 	}
 	snprintf(f->text, sizeof f->text, "vDSO of the kernel: %s", state);
@@ -77,7 +77,7 @@ static const struct {
 	[CHECK_TSC] = {"tsc", NULL, probe_tsc, "trapping of the time stamp counter"},
 	[CHECK_VDSO] = {"vdso", check_vdso, NULL, NULL},
 	[CHECK_NAMESPACES] = {"namespaces", NULL, probe_namespaces, "namespaces"},
-	[CHECK_OVERLAYFS] = {"overlayfs", NULL, probe_overlayfs, "copy-on-write view (overlayfs on tmpfs)"},
+	[CHECK_OVERLAYFS] = {"overlayfs", NULL, probe_overlayfs, "copy-on-write sandbox (overlayfs on tmpfs)"},
 	[CHECK_MOUNTS] = {"mounts", NULL, probe_mounts, "a new root file system"},
 	[CHECK_PROC] = {"proc", NULL, probe_proc, "a /proc for the guests"},
 	[CHECK_PROCESS] = {"process", NULL, probe_process, "fixed addresses and fewer capabilities for guests"},

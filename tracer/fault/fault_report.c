@@ -137,9 +137,9 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 	} else if (f->suppressed) {
 		buf_addf(out, " (suppressed: %s)", f->suppressed);
 	} else if (!f->applied && spared_the_driver(fs, f)) {
-		buf_adds(out, " (only the driver ran, which takes no part unless node=driver says so)");
+		buf_adds(out, " (only the driver ran, which is a target only with node=driver)");
 	} else if (!f->applied) {
-		buf_adds(out, " (never came to it)");
+		buf_adds(out, " (never triggered)");
 	}
 }
 

@@ -111,13 +111,13 @@ int pcap_begin(struct sim *s, struct err *e)
 	if (!s->cfg->pcap)
 		return 0;
 	if (mkdir(s->cfg->pcap, 0777) < 0 && errno != EEXIST)
-		return err_set(e, errno, "cannot make the folder '%s'", s->cfg->pcap);
+		return err_set(e, errno, "cannot create the directory '%s'", s->cfg->pcap);
 	p = xnew(struct pcap);
 	p->s = s;
 	p->dir = open(s->cfg->pcap, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (p->dir < 0) {
 		free(p);
-		return err_set(e, errno, "cannot open the folder '%s'", s->cfg->pcap);
+		return err_set(e, errno, "cannot open the directory '%s'", s->cfg->pcap);
 	}
 	for (unsigned i = 0; i < SIM_NODES_MAX; i++)
 		p->file[i].fd = -1;

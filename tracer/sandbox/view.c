@@ -65,7 +65,7 @@ static int make_dev(struct err *e)
 	if (space_mount("dev", ROOT "/dev", MS_NOSUID, e) < 0)
 		return -1;
 	if (own_device_at(AT_FDCWD, ROOT "/dev") < 0)
-		return err_set(e, errno, "cannot mount the view's /dev");
+		return err_set(e, errno, "cannot mount the sandbox's /dev");
 	mkdir(ROOT SIMRUN_DEV, 0755);
 	if (put_file(AT_FDCWD, ROOT STOP_FAULTS_PATH, stop_faults_start, (size_t)(stop_faults_end - stop_faults_start), 0755) < 0)
 		return err_set(e, errno, "cannot make %s", STOP_FAULTS_PATH);
@@ -81,7 +81,7 @@ static int make_dev(struct err *e)
 	    put_link(AT_FDCWD, ROOT "/dev/stdin", "/proc/self/fd/0") < 0 ||
 	    put_link(AT_FDCWD, ROOT "/dev/stdout", "/proc/self/fd/1") < 0 ||
 	    put_link(AT_FDCWD, ROOT "/dev/stderr", "/proc/self/fd/2") < 0)
-		return err_set(e, errno, "cannot fill the view's /dev");
+		return err_set(e, errno, "cannot fill the sandbox's /dev");
 	return 0;
 }
 
@@ -96,7 +96,8 @@ static int protect_host(struct builder *b)
 		return err_set(b->e, errno, "cannot make namespaces (simrun doctor says more)");
 	if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0)
 		return err_set(b->e, errno, "cannot make the mounts private%s",
-			       errno == EINVAL ? ": / is no mount point, as in a chroot, which simrun cannot run in; a container can" : "");
+			       errno == EINVAL ? ": / is not a mount point, as in a chroot; simrun cannot run in a chroot, but can in a "
+						 "container" : "");
 	sandbox.host = open("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	if (sandbox.host < 0)
 		return err_set(b->e, errno, "cannot open /");
@@ -145,11 +146,11 @@ static int enter(const char *cwd, struct err *e)
 	if (hidden)
 		return err_set(e, 0, "cannot run in this directory: %s", hidden);
 	if (chdir(ROOT) < 0 || syscall(SYS_pivot_root, ".", "sys") < 0)
-		return err_set(e, errno, "cannot enter the view");
+		return err_set(e, errno, "cannot enter the sandbox");
 	if (mount("sys", "/sys", "tmpfs", MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") < 0)
-		return err_set(e, errno, "cannot mount the view's /sys");
+		return err_set(e, errno, "cannot mount the sandbox's /sys");
 	if (chdir(cwd) < 0)
-		return err_set(e, errno, "cannot enter %s in the view", cwd);
+		return err_set(e, errno, "cannot enter %s in the sandbox", cwd);
 	return 0;
 }
 
@@ -170,9 +171,9 @@ int view_enter(const char *at, const char *const *hidden, struct shared_dirs *sh
 	int rc = -1;
 
 	if (at && at[0] != '/')
-		return err_set(e, 0, "-at '%s': an absolute path is needed", at);
+		return err_set(e, 0, "-at '%s': expected an absolute path", at);
 	if (!getcwd(b.cwd, sizeof b.cwd))
-		return err_set(e, errno, "cannot tell the current directory");
+		return err_set(e, errno, "cannot determine the current directory");
 	sandbox.privileged = geteuid() == 0;
 	sandbox.proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	if (sandbox.proc < 0)

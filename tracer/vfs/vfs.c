@@ -94,16 +94,16 @@ int vfs_init(struct sim *s, const struct shared_dirs *shared, struct err *e)
 	v->locks.still_waits = still_waits;
 	v->locks.ctx = s;
 	if (stat("/", &root) < 0 || stat("/dev", &st) < 0)
-		return err_set(e, errno, "cannot look at the view's root");
+		return err_set(e, errno, "cannot stat the sandbox's root");
 	inodes_dev(&v->inodes, root.st_dev); /* the first number, /dev the second: see mountinfo in procfs_proc.c */
 	v->dev_dev = st.st_dev;
 	inodes_dev(&v->inodes, st.st_dev);
 	if (stat("/proc", &st) < 0 || st.st_dev == root.st_dev)
-		return err_set(e, errno, "the view has no /proc of its own");
+		return err_set(e, errno, "the sandbox has no /proc of its own");
 	v->proc_dev = st.st_dev;
 	v->proc_ino = st.st_ino;
 	if (stat("/sys", &st) < 0 || st.st_dev == root.st_dev)
-		return err_set(e, errno, "the view has no /sys of its own");
+		return err_set(e, errno, "the sandbox has no /sys of its own");
 	v->sys_dev = st.st_dev;
 	v->sys_ino = st.st_ino;
 	find_devnodes(v);

@@ -307,11 +307,11 @@ static void judging_is_checked_beforehand(void **state)
 
 	assert_int_equal(judging_check(&(struct judging){.model = "queue", .order = "process,explicit", .consistency = "serializable"}, &e), 0);
 	assert_int_equal(judging_check(&(struct judging){.model = "kw"}, &e), -1);
-	assert_non_null(strstr(e.msg, "there is no model 'kw'"));
+	assert_non_null(strstr(e.msg, "unknown model 'kw'"));
 	assert_int_equal(judging_check(&(struct judging){.order = "time"}, &e), -1);
-	assert_non_null(strstr(e.msg, "'time' is no order"));
+	assert_non_null(strstr(e.msg, "invalid order 'time'"));
 	assert_int_equal(judging_check(&(struct judging){.consistency = "strong"}, &e), -1);
-	assert_non_null(strstr(e.msg, "there is no consistency 'strong'"));
+	assert_non_null(strstr(e.msg, "unknown consistency level 'strong'"));
 }
 
 /* ---- scenarios ---- */

@@ -264,7 +264,7 @@ static void test_environment(void **state)
 	assert_int_equal(guestenv_add(&added, "A=1", &e), 0);
 	assert_int_equal(guestenv_add(&added, "A=2=3", &e), 0);
 	assert_int_equal(guestenv_add(&added, "UNSET", &e), -1);
-	assert_string_equal(e.msg, "UNSET is not set here; write -env UNSET=VALUE");
+	assert_string_equal(e.msg, "UNSET is not set here; use -env UNSET=VALUE");
 	assert_int_equal(guestenv_add(&added, "=x", &e), -1);
 	assert_int_equal(guestenv_add(&added, "", &e), -1);
 	env = guestenv_make(&added, outside);
@@ -355,7 +355,7 @@ static void test_hint_of_dropped_variables(void **state)
 	char *none[] = {"GOFLAGS=-count=1", NULL};
 	char *all[] = {"GOFLAGS=-count=1 -v", "VIRTUAL_ENV=/other", "LD_LIBRARY_PATH=/l", NULL};
 	const char line[] = "guests did not get your LD_LIBRARY_PATH, GOFLAGS, VIRTUAL_ENV; pass a variable with "
-			    "-env LD_LIBRARY_PATH, or the whole environment with -env-all\n";
+			    "-env LD_LIBRARY_PATH, or the whole environment with -env-all (run.json records the values)\n";
 	struct buf hints = {0};
 
 	guestenv_hint_dropped(&hints, all, outside);
@@ -457,8 +457,8 @@ static void test_run_option_errors(void **state)
 		{{"-seed", "x", "prog"}, "option '-seed x': invalid number 'x'"},
 		{{"-seeds", "9-1", "prog"}, "the range 9-1 is empty"},
 		{{"-j", "0", "prog"}, "option '-j 0'"},
-		{{"-faults", "fire", "prog"}, "unknown faults 'fire'; write none, light"},
-		{{"-sched", "lifo", "prog"}, "write auto, random, sticky, pct or fifo"},
+		{{"-faults", "fire", "prog"}, "unknown faults 'fire'; expected none, light"},
+		{{"-sched", "lifo", "prog"}, "expected auto, random, sticky, pct or fifo"},
 		{{"-cpus", "0", "prog"}, "1 to 64"},
 		{{"-at", "work", "prog"}, "write /work"},
 		{{"-trace", "all", "prog"}, "off, events, calls or bytes"},

@@ -29,7 +29,7 @@ static void try_field(const char *file, const struct field *f)
 
 	snprintf(text, sizeof text, "{\"%s\": %s, \"behind\": 1}", f->name, f->example);
 	assert_int_equal(parse_at(file, text, &right), -1);
-	if (!strstr(right.msg, "behind: there is no such member") || !strstr(strstr(right.msg, "there are"), f->name))
+	if (!strstr(right.msg, "behind: unknown member") || !strstr(strstr(right.msg, "expected one of"), f->name))
 		fail_msg("%s: %s", text, right.msg);
 	snprintf(text, sizeof text, "{\"%s\": null, \"behind\": 1}", f->name);
 	assert_int_equal(parse_at(file, text, &wrong), -1);
