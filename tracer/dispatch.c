@@ -27,6 +27,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/syscall.h>
 
 enum { X32_BIT = 0x40000000 }; /* arch/x86/include/uapi/asm/unistd.h */
 
