@@ -441,7 +441,7 @@ wrong 'a bad duration' "1: duration: 'soon' is no duration; write one like 20s, 
 wrong 'no duration' '1: liveness: it starts after "duration", which is missing; add for example "duration": "20s"' <<<'{"liveness": {"within": "5s"}}'
 wrong 'liveness without within' '1: liveness: missing "within"' <<<'{"duration": "5s", "liveness": {}}'
 wrong 'settings that only the script can give' '1: nodes[0]: without "cmd" the script starts it' <<<'{"nodes": [{"name": "x", "cwd": "/"}]}'
-wrong 'a day that there is not' '1: epoch: not a time' <<<'{"epoch": "2027-02-31"}'
+wrong 'a day that there is not' '1: epoch: invalid time; expected a valid date' <<<'{"epoch": "2027-02-31"}'
 wrong 'a catalog that is not there' "1: catalog: cannot read 'nope'" <<<'{"catalog": ["nope"]}'
 wrong 'a fault in its own line' '2: faults: crash: rate:' <<<'{"faults": {"preset": "light",
  "crash": {"rate": "often"}}}'

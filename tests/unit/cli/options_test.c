@@ -460,7 +460,7 @@ static void test_run_option_errors(void **state)
 		{{"-faults", "fire", "prog"}, "unknown faults 'fire'; expected none, light"},
 		{{"-sched", "lifo", "prog"}, "expected auto, random, sticky, pct or fifo"},
 		{{"-cpus", "0", "prog"}, "1 to 64"},
-		{{"-at", "work", "prog"}, "write /work"},
+		{{"-at", "work", "prog"}, "use /work"},
 		{{"-trace", "all", "prog"}, "off, events, calls or bytes"},
 		{{"-trace", "calls:", "prog"}, "no file after ':'"},
 		{{"-timeout", "0", "prog"}, "greater than zero"},

@@ -239,7 +239,7 @@ static void test_damaged(void **state)
 	damage("{", "[", "run.json");
 	run_options_init(&o);
 	assert_int_equal(rundir_load("nowhere", &o, &rec, &e), -1);
-	assert_non_null(strstr(e.msg, "no run folder nowhere"));
+	assert_non_null(strstr(e.msg, "no run directory nowhere"));
 	run_options_clear(&o);
 }
 
