@@ -29,7 +29,10 @@ static void silent(int sv[2])
 	int64_t start = mono_ns();
 	char c;
 
-	OK(setsockopt(sv[1], SOL_SOCKET, SO_ATTACH_FILTER, &prog, sizeof prog));
+	if (setsockopt(sv[1], SOL_SOCKET, SO_ATTACH_FILTER, &prog, sizeof prog) < 0) {
+		CHECK_EQ(errno, EPERM);
+		guest_skip("this kernel lets only root attach a filter to a TCP socket");
+	}
 	CHECK_ERR(read(sv[0], &c, 1), ETIMEDOUT);
 	CHECK_EQ(read(sv[0], &c, 1), 0);
 	CHECK_ERR(send(sv[0], &c, 1, MSG_NOSIGNAL), EPIPE);
