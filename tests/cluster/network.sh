@@ -19,7 +19,7 @@ if ! command -v python3 >/dev/null; then
 fi
 
 # probe serve NAME PORT [ADDRESS]: answers every connection with its name and what it sees of the client.
-# probe ask HOST...: what is said at their port $PORT, or 80. probe connect, bind ADDRESS...: what becomes of that.
+# probe ask HOST...: what is said at their port $PORT, or 8080. probe connect, bind ADDRESS...: what becomes of that.
 cat >probe <<'PY'
 #!/usr/bin/env python3
 import errno, os, select, socket, sys, time
@@ -35,7 +35,7 @@ if cmd == 'serve':
         c.sendall(('%s to %s from %s' % (args[0], c.getsockname()[0], a[0])).encode())
         c.close()
 elif cmd == 'echo':
-    s = socket.create_server(('', 81))
+    s = socket.create_server(('', 8081))
     while True:
         c = s.accept()[0]
         while True:
@@ -43,10 +43,10 @@ elif cmd == 'echo':
             if not d: break
             c.sendall(d)
 elif cmd == 'through': # a loss of power from second 2 to second 12
-    c = socket.create_connection((args[0], 81), 10)
+    c = socket.create_connection((args[0], 8081), 10)
     c.sendall(b'x')
     said(c.recv(1).decode())
-    k = socket.create_connection((args[0], 81))
+    k = socket.create_connection((args[0], 8081))
     k.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     for o, v in (socket.TCP_KEEPIDLE, 1), (socket.TCP_KEEPINTVL, 1), (socket.TCP_KEEPCNT, 2): k.setsockopt(socket.IPPROTO_TCP, o, v)
     time.sleep(3)
@@ -56,23 +56,23 @@ elif cmd == 'through': # a loss of power from second 2 to second 12
     try: k.recv(1)
     except OSError as e: said(name(e), 'by keepalive')
     t = time.time()
-    try: socket.create_connection((args[0], 81))
+    try: socket.create_connection((args[0], 8081))
     except OSError as e: said(name(e), round(time.time() - t, 1))
     c.settimeout(60)
     c.sendall(b'y')
     try: said(c.recv(1))
     except OSError as e: said(name(e))
-    t = socket.create_connection((args[0], 81), 10)
+    t = socket.create_connection((args[0], 8081), 10)
     t.sendall(b'z')
     said(t.recv(1).decode())
 elif cmd == 'asleep': # a connection that is kept alive, and whose ends both wait
-    l = socket.create_server(('', 82))
-    c = [socket.create_connection(('127.0.0.1', 82)), l.accept()[0]]
+    l = socket.create_server(('', 8082))
+    c = [socket.create_connection(('127.0.0.1', 8082)), l.accept()[0]]
     for s in c: s.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     c[0].recv(1)
 elif cmd == 'ask':
     for a in args:
-        try: said(socket.create_connection((a, int(os.environ.get('PORT', 80))), 10).recv(100).decode())
+        try: said(socket.create_connection((a, int(os.environ.get('PORT', 8080))), 10).recv(100).decode())
         except OSError as e: said(a, name(e))
 elif cmd == 'group': # GROUP,... AFTER TO,...: what comes to groups (all: to everybody) within four seconds, and tells others meanwhile
     socks = []
@@ -102,36 +102,36 @@ elif cmd == 'took':
 elif cmd == 'connect':
     for a in args:
         t = time.time()
-        try: socket.create_connection((a, 80)); r = 'ok'
+        try: socket.create_connection((a, 8080)); r = 'ok'
         except OSError as e: r = name(e)
         said(a, r, round(time.time() - t, 1))
 elif cmd == 'bind':
     for a in args:
         try: socket.socket().bind((a, 0)); said(a, 'ok')
         except OSError as e: said(a, name(e))
-elif cmd == 'devices': # which interfaces hear port 79 of this node, and from where
+elif cmd == 'devices': # which interfaces hear port 8079 of this node, and from where
     for d in 'lo', 'eth0':
         s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         s.setsockopt(socket.SOL_SOCKET, socket.SO_BINDTODEVICE, d.encode())
-        s.bind(('', 79)) # each has the port for itself
+        s.bind(('', 8079)) # each has the port for itself
         s.settimeout(1)
-        if d == 'lo': socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b'x', (args[0], 79))
+        if d == 'lo': socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b'x', (args[0], 8079))
         try: said(d, s.recvfrom(9)[1][0])
         except OSError: said(d, 'nothing')
         globals()[d] = s
 elif cmd == 'mtu': # what goes there in one packet
     s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-    s.connect((args[0], 79))
+    s.connect((args[0], 8079))
     s.setsockopt(socket.IPPROTO_IP, 10, 2) # IP_MTU_DISCOVER, IP_PMTUDISC_DO
     try: said(s.getsockopt(socket.IPPROTO_IP, 14), s.send(bytes(1473)))
     except OSError as e: said(s.getsockopt(socket.IPPROTO_IP, 14), name(e))
 elif cmd == 'tell':
-    for i in range(20): socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b'y', (args[0], 79)); time.sleep(0.1)
+    for i in range(20): socket.socket(socket.AF_INET, socket.SOCK_DGRAM).sendto(b'y', (args[0], 8079)); time.sleep(0.1)
 elif cmd == 'who':
     said(socket.gethostname(), socket.gethostbyname(socket.gethostname()))
 elif cmd == 'names':
     for a in args:
-        try: said(a, *sorted({i[4][0] for i in socket.getaddrinfo(a, 80)}))
+        try: said(a, *sorted({i[4][0] for i in socket.getaddrinfo(a, 8080)}))
         except OSError as e: said(a, name(e))
 PY
 chmod +x probe
@@ -158,9 +158,9 @@ $(cat log)"; fi
 
 # ---- addresses and names ----
 cat >addresses <<'E'
-simrun start n1 -ip 10.0.0.1 -- probe serve n1 80 &
-simrun start n2 -ip 10.0.0.2,fd00::2 -- probe serve n2 80 10.0.0.2 &
-SIMRUN_NODE=plain probe serve plain 80 &
+simrun start n1 -ip 10.0.0.1 -- probe serve n1 8080 &
+simrun start n2 -ip 10.0.0.2,fd00::2 -- probe serve n2 8080 10.0.0.2 &
+SIMRUN_NODE=plain probe serve plain 8080 &
 sleep 1
 probe ask n1 n2 10.0.0.1 127.0.0.1 driver
 probe connect 10.0.0.9 8.8.8.8 fd00::9
@@ -202,14 +202,14 @@ n3 10.0.0.3
 cat >simrun.json <<'E'
 {
 	"nodes": [
-		{"name": "a", "ip": "192.168.1.1", "cmd": "probe names a b c; probe serve a 80"},
-		{"name": "b", "ip": "192.168.1.2", "cmd": "probe serve b 80"},
+		{"name": "a", "ip": "192.168.1.1", "cmd": "probe names a b c; probe serve a 8080"},
+		{"name": "b", "ip": "192.168.1.2", "cmd": "probe serve b 8080"},
 		{"name": "c", "ip": "192.168.1.3"}
 	],
 	"workload": {"name": "w", "ip": "192.168.1.9", "cmd": "sleep 1; probe ask a b c"}
 }
 E
-sim configured -c simrun.json -env "PATH=$PATH" bash -c 'SIMRUN_NODE=c probe serve c 80 & sleep 3'
+sim configured -c simrun.json -env "PATH=$PATH" bash -c 'SIMRUN_NODE=c probe serve c 8080 & sleep 3'
 says a 'all names are known from the start' 'a 192.168.1.1
 b 192.168.1.2
 c 192.168.1.3'
@@ -241,7 +241,7 @@ func main() {
 			continue
 		}
 		said := []byte{}
-		if c, err := net.Dial("tcp", name+":80"); err == nil {
+		if c, err := net.Dial("tcp", name+":8080"); err == nil {
 			said, _ = io.ReadAll(c)
 		}
 		fmt.Printf("%s %v %s\n", name, addrs, said)
@@ -256,7 +256,7 @@ class Resolve {
 		for (String name : names)
 			try (Socket s = new Socket()) {
 				InetAddress a = InetAddress.getByName(name);
-				s.connect(new InetSocketAddress(a, 80));
+				s.connect(new InetSocketAddress(a, 8080));
 				System.out.println(a + " " + new String(s.getInputStream().readAllBytes()));
 			} catch (UnknownHostException e) {
 				System.out.println(name + " is not known");
@@ -279,7 +279,7 @@ else
 fi
 if [ ${#commands[@]} != 0 ]; then
 	printf '%s\n' "${commands[@]}" >resolve-all
-	sim names -env "PATH=$PATH" bash -c 'simrun start n1 -ip 10.0.0.1 -- probe serve n1 80 &
+	sim names -env "PATH=$PATH" bash -c 'simrun start n1 -ip 10.0.0.1 -- probe serve n1 8080 &
 		sleep 1; simrun start n2 -ip 10.0.0.2 -- bash ./resolve-all'
 	says n2 'found by resolvers that read the files themselves' "$want"
 fi
@@ -294,10 +294,10 @@ fi
 # Links: each direction has what the file says of it, and a lossy one only makes a stream slower.
 cat >links.json <<'E'
 {
-	"nodes": [{"name": "s", "ip": "10.0.0.1", "cmd": "probe serve s 80"}],
+	"nodes": [{"name": "s", "ip": "10.0.0.1", "cmd": "probe serve s 8080"}],
 	"workload": [
-		{"name": "far", "ip": "10.0.0.2", "cmd": "sleep 1; probe took s 80"},
-		{"name": "near", "ip": "10.0.0.3", "cmd": "sleep 1; probe took s 80"},
+		{"name": "far", "ip": "10.0.0.2", "cmd": "sleep 1; probe took s 8080"},
+		{"name": "near", "ip": "10.0.0.3", "cmd": "sleep 1; probe took s 8080"},
 		{"name": "bad", "ip": "10.0.0.4", "cmd": "sleep 1; probe ask s"}
 	],
 	"network": {
@@ -364,7 +364,7 @@ if command -v tshark >/dev/null; then
 	fields=(-T fields -e frame.time_epoch -e tcp.dstport -e tcp.flags.syn -e tcp.flags.ack)
 	checked=(-o tcp.check_checksum:TRUE -o ip.check_checksum:TRUE)
 	is_text 'tshark reads them' "$(tshark -r captures/far.pcap "${fields[@]}" 2>/dev/null | head -n 2 |
-		awk '{ printf "%s %d %s %s\n", strftime("%F %H:%M", $1, 1), $2 == 80, $3, $4 }')" '2027-01-01 00:00 1 1 0
+		awk '{ printf "%s %d %s %s\n", strftime("%F %H:%M", $1, 1), $2 == 8080, $3, $4 }')" '2027-01-01 00:00 1 1 0
 2027-01-01 00:00 0 1 1'
 	is_text 'tshark finds nothing malformed and no wrong checksum' "$(for f in captures/*.pcap; do
 		tshark -r "$f" "${checked[@]}" -Y '_ws.malformed || tcp.checksum.status == 0 || ip.checksum.status == 0' 2>/dev/null
