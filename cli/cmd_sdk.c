@@ -37,17 +37,17 @@ static int set_details(void *to, const char *v, struct err *e)
 static int set_after(void *to, const char *v, struct err *e)
 {
 	((struct words *)to)->after = v;
-	return v[strspn(v, "0123456789,")] ? err_set(e, 0, "ids of operations, with commas between them") : 0;
+	return v[strspn(v, "0123456789,")] ? err_set(e, 0, "expected comma-separated operation ids") : 0;
 }
 
 static const struct option no_options[] = {OPTIONS_END};
 static const struct option op_options[] = {
-	{"json", NULL, 0, "the value, or what came out, is JSON; else it is a text", set_json},
-	{"after", "IDS", 0, "operations that surely happened before this one", set_after},
+	{"json", NULL, 0, "parse VALUE or OUTPUT as JSON (default: a string)", set_json},
+	{"after", "IDS", 0, "comma-separated ids of operations that happened before this one", set_after},
 	OPTIONS_END,
 };
 static const struct option prop_options[] = {
-	{"details", "TEXT", 0, "what changes from run to run, shown on failure", set_details},
+	{"details", "TEXT", 0, "run-specific details, shown on failure", set_details},
 	OPTIONS_END,
 };
 
@@ -96,7 +96,7 @@ static int op_invoke(struct tool *t, const struct words *w, int argc, char **arg
 	int64_t id;
 
 	if (argc < 2 || argc > 4)
-		return err_set(e, 0, "write simrun op invoke PROCESS F [KEY [VALUE]]");
+		return err_set(e, 0, "expected simrun op invoke PROCESS F [KEY [VALUE]]");
 	member(b, "type", "invoke");
 	if (argv[0][strspn(argv[0], "0123456789")] || !*argv[0])
 		member(b, "process", argv[0]);
@@ -122,11 +122,11 @@ static int op_complete(struct tool *t, const struct words *w, const char *type, 
 	struct buf *b = &t->message;
 
 	if (argc < 1 || argc > (ok ? 2 : 1))
-		return err_set(e, 0, "write simrun op %s ID%s", !strcmp(type, "info") ? "unknown" : type, ok ? " [OUTPUT]" : "");
+		return err_set(e, 0, "expected simrun op %s ID%s", !strcmp(type, "info") ? "unknown" : type, ok ? " [OUTPUT]" : "");
 	if (!t->simulated)
 		return 0;
 	if (argv[0][strspn(argv[0], "0123456789")] || !*argv[0])
-		return err_set(e, 0, "'%s' is no operation; write the number that simrun op invoke printed", argv[0]);
+		return err_set(e, 0, "'%s' is not an operation id; expected the number that simrun op invoke printed", argv[0]);
 	member(b, "type", type);
 	raw_member(b, "id", argv[0]);
 	if (ok)
@@ -145,7 +145,7 @@ static int op(struct tool *t, const struct words *w, int argc, char **argv, stru
 		return op_complete(t, w, word, argc - 1, argv + 1, e);
 	if (!strcmp(word, "unknown"))
 		return op_complete(t, w, "info", argc - 1, argv + 1, e);
-	return err_set(e, 0, "write simrun op invoke, ok, unknown or fail; simrun op -h says more");
+	return err_set(e, 0, "expected simrun op invoke, ok, unknown or fail; simrun op -h shows the usage");
 }
 
 /* ---- prop ---- */
@@ -208,7 +208,7 @@ static int eventually(struct tool *t, int argc, char **argv, struct err *e)
 	int64_t within, step;
 
 	if (argc < 3)
-		return err_set(e, 0, "write simrun prop eventually MESSAGE WITHIN COMMAND [ARGS]");
+		return err_set(e, 0, "expected simrun prop eventually MESSAGE WITHIN COMMAND [ARGS]");
 	if (duration_parse(argv[1], &within, e) < 0)
 		return -1;
 	step = MAX(within / 100, 1);
@@ -237,7 +237,7 @@ static int prop(struct tool *t, const struct words *w, int argc, char **argv, st
 	bool cond, bare;
 
 	if (argc < 2 || !property_kind_find(argv[0], &k))
-		return err_set(e, 0, "write simrun prop KIND MESSAGE [CONDITION]; simrun prop -h says more");
+		return err_set(e, 0, "expected simrun prop KIND MESSAGE [CONDITION]; simrun prop -h shows the usage");
 	if (k == PROP_EVENTUALLY)
 		return eventually(t, argc - 1, argv + 1, e);
 	bare = k == PROP_REACHABLE || k == PROP_UNREACHABLE;
@@ -247,7 +247,7 @@ static int prop(struct tool *t, const struct words *w, int argc, char **argv, st
 	member(b, "simrun", argv[0]);
 	member(b, "message", argv[1]);
 	if (argc == 3 && !truth(argv[2], &cond))
-		return err_set(e, 0, "'%s' is no condition; write true or false", argv[2]);
+		return err_set(e, 0, "'%s' is not a condition; expected true or false", argv[2]);
 	if (argc == 3)
 		raw_member(b, "condition", cond ? "true" : "false");
 	if (argc == 5 && compare(b, argv + 2, e) < 0)
@@ -265,7 +265,7 @@ static int event(struct tool *t, int argc, char **argv, struct err *e)
 	struct buf *b = &t->message;
 
 	if (argc < 1 || argc > 2)
-		return err_set(e, 0, "write simrun event NAME [JSON]");
+		return err_set(e, 0, "expected simrun event NAME [JSON]");
 	member(b, "simrun", "event");
 	member(b, "name", argv[0]);
 	raw_member(b, "details", argc > 1 ? argv[1] : "null");
@@ -278,7 +278,7 @@ static int fail(struct tool *t, int argc, char **argv, struct err *e)
 	struct buf *b = &t->message;
 
 	if (argc != 1)
-		return err_set(e, 0, "write simrun fail MESSAGE");
+		return err_set(e, 0, "expected simrun fail MESSAGE");
 	member(b, "simrun", "fail");
 	member(b, "message", argv[0]);
 	send(t);
@@ -290,7 +290,7 @@ static int quiet(struct tool *t, int argc, char **argv, struct err *e)
 	int64_t ns;
 
 	if (argc != 1)
-		return err_set(e, 0, "write simrun quiet DURATION");
+		return err_set(e, 0, "expected simrun quiet DURATION");
 	if (duration_parse(argv[0], &ns, e) < 0)
 		return -1;
 	member(&t->message, "simrun", "quiet");
@@ -305,7 +305,7 @@ static int budget(struct tool *t, int argc, char **argv, struct err *e)
 	int64_t answer;
 
 	if (argc != 1)
-		return err_set(e, 0, "write simrun budget N");
+		return err_set(e, 0, "expected simrun budget N");
 	if (parse_u64(argv[0], &n, e) < 0)
 		return -1;
 	n = MIN(n, (uint64_t)INT64_MAX);
@@ -321,21 +321,21 @@ static const struct subcommand {
 	const struct option *options;
 } subcommands[] = {
 	{"op", "invoke PROCESS F [KEY [VALUE]]\n       simrun op ok ID [OUTPUT]\n       simrun op unknown|fail ID",
-	 "Records an operation of a client. invoke prints its number, which the completion\n"
-	 "names: it took effect, it may have, or it surely did not.",
+	 "Records a client operation in the history. invoke prints the operation's ID.\n"
+	 "Complete it with ok (took effect), unknown (may have) or fail (did not).",
 	 op_options},
 	{"prop", "KIND MESSAGE [true|false|LEFT OP RIGHT]\n       simrun prop eventually MESSAGE WITHIN COMMAND [ARGS]",
-	 "A property: always, always_or_unreachable, sometimes with a condition or a\n"
-	 "comparison of two numbers (OP: > >= < <=); reachable, unreachable without.\n"
-	 "eventually runs COMMAND until it succeeds, for WITHIN at most.",
+	 "Checks a property. always, always_or_unreachable and sometimes take a condition or\n"
+	 "compare two numbers (OP: > >= < <=). reachable and unreachable take no condition.\n"
+	 "eventually runs COMMAND until it succeeds, for at most the duration WITHIN.",
 	 prop_options},
-	{"event", "NAME [JSON]", "Records a moment of the run in its trace.", no_options},
+	{"event", "NAME [JSON]", "Records a named event in the trace.", no_options},
 	{"fail", "MESSAGE", "Ends the run as failed.", no_options},
-	{"setup-complete", "", "Says that faults may begin.", no_options},
-	{"quiet", "DURATION", "Suppresses faults for so long.", no_options},
-	{"buggify", "SITE", "Succeeds where the script shall misbehave on purpose.", no_options},
-	{"budget", "N", "Prints N, or less in a run that is being made smaller.", no_options},
-	{"random", "", "Prints a random number of 64 bits, from the seed.", no_options},
+	{"setup-complete", "", "Reports that setup is complete, so that faults may begin.", no_options},
+	{"quiet", "DURATION", "Suppresses faults for DURATION.", no_options},
+	{"buggify", "SITE", "Exits with 0 if the script should inject its own fault at SITE, otherwise with 1.", no_options},
+	{"budget", "N", "Prints the number of operations to run: N, or fewer with -ops or during shrinking.", no_options},
+	{"random", "", "Prints a random 64-bit number derived from the seed.", no_options},
 };
 
 static int perform(struct tool *t, const char *name, const struct words *w, int argc, char **argv, struct err *e)
@@ -354,14 +354,14 @@ static int perform(struct tool *t, const char *name, const struct words *w, int 
 		return budget(t, argc, argv, e);
 	if (!strcmp(name, "buggify")) {
 		if (argc != 1)
-			return err_set(e, 0, "write simrun buggify SITE");
+			return err_set(e, 0, "expected simrun buggify SITE");
 		member(&t->message, "simrun", "buggify");
 		member(&t->message, "site", argv[0]);
 		t->status = send(t) == 1 ? STATUS_PASS : STATUS_FAIL;
 		return 0;
 	}
 	if (argc)
-		return err_set(e, 0, "'%s' is one too many; simrun %s takes no arguments", argv[0], name);
+		return err_set(e, 0, "unexpected argument '%s'; simrun %s takes no arguments", argv[0], name);
 	member(&t->message, "simrun", !strcmp(name, "random") ? "random" : "setup_complete");
 	send(t);
 	if (!strcmp(name, "random"))
@@ -389,7 +389,7 @@ int sdk_step(struct tool *t, int argc, char **argv, struct err *e)
 	int n = options_parse(c->options, &w, argc - 1, argv + 1, NULL, e);
 
 	if (n == OPTIONS_HELP) {
-		fprintf(t->out, "usage: simrun %s%s %s\n\n%s\nOutside of a simulation it does nothing and succeeds.\n", c->name,
+		fprintf(t->out, "usage: simrun %s%s %s\n\n%s\nOutside a simulation, the command has no effect.\n", c->name,
 			c->options->name ? " [OPTIONS]" : "", c->usage, c->about);
 		if (c->options->name) {
 			fprintf(t->out, "\noptions:\n");

@@ -31,7 +31,7 @@ static int set_ip(void *to, const char *v, struct err *e)
 }
 
 static const struct option table[] = {
-	{"ip", "A", 0, "the node's address: A.B.C.D, an IPv6 one, or both with a comma", set_ip},
+	{"ip", "A", 0, "the node's address: IPv4, IPv6, or both separated by a comma", set_ip},
 	OPTIONS_END,
 };
 
@@ -40,7 +40,7 @@ static int check_name(const char *name, struct err *e)
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
 
 	if (!*name || strlen(name) > NAME_LEN_MAX || name[strspn(name, plain)] || *name == '.')
-		return err_set(e, 0, "'%s' is no name for a node; use up to %d letters, digits, '-', '_', '.'", name,
+		return err_set(e, 0, "invalid node name '%s'; use up to %d letters, digits, '-', '_', '.'", name,
 			       NAME_LEN_MAX);
 	return 0;
 }
@@ -73,7 +73,7 @@ int start_step(struct tool *t, int argc, char **argv, struct err *e)
 	if (n >= 0) {
 		at += n;
 		if (at == argc)
-			return err_set(e, 0, "no name; write simrun start NAME -- PROGRAM [ARGS]");
+			return err_set(e, 0, "no name; expected simrun start NAME -- PROGRAM [ARGS]");
 		if (check_name(argv[at], e) < 0)
 			return -1;
 		n = options_parse(table, &s, argc - at - 1, argv + at + 1, NULL, e);
@@ -85,7 +85,7 @@ int start_step(struct tool *t, int argc, char **argv, struct err *e)
 	if (n < 0)
 		return -1;
 	if (at + 1 + n == argc)
-		return err_set(e, 0, "no program; write simrun start %s -- PROGRAM [ARGS]", argv[at]);
+		return err_set(e, 0, "no program; expected simrun start %s -- PROGRAM [ARGS]", argv[at]);
 	t->argv = argv + at + 1 + n;
 	if (t->state.done == TOOL_EXEC) {
 		fprintf(t->err, "simrun: %s: %s\n", t->argv[0], strerror((int)t->state.result));

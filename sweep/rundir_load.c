@@ -124,13 +124,13 @@ static int get_choices(const json_t *j, struct run_config *cfg, struct err *e)
 				 get_string(j, "disk", false, &disk, e) < 0 ? -1 : 0;
 
 	if (!rc && !sched_policy_parse(sched, &cfg->sched))
-		rc = missing("sched", "no policy of this version", e);
+		rc = missing("sched", "not a policy of this version", e);
 	if (!rc && !trace_level_parse(trace, &cfg->trace))
-		rc = missing("trace", "no level of this version", e);
+		rc = missing("trace", "not a level of this version", e);
 	if (!rc && !preempt_parse(preempt, &cfg->preempt))
-		rc = missing("preempt", "no level of this version", e);
+		rc = missing("preempt", "not a level of this version", e);
 	if (!rc && !disk_profile_parse(disk, &cfg->disk))
-		rc = missing("disk", "no file system of this version", e);
+		rc = missing("disk", "not a file system of this version", e);
 	free(disk);
 	free(sched);
 	free(trace);

@@ -89,12 +89,12 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 static struct verdict refused(struct sim *s, struct call *c)
 {
 	if (c->nr < 0)
-		return call_refuse(c, ENOSYS, "a call of the 32-bit ABI (int $0x80), number %ld", -1 - c->nr);
+		return call_refuse(c, ENOSYS, "a syscall of the 32-bit ABI (int $0x80), number %ld", -1 - c->nr);
 	if (c->nr & X32_BIT)
-		return call_refuse(c, ENOSYS, "a call of the x32 ABI, number %ld", c->nr & ~(long)X32_BIT);
+		return call_refuse(c, ENOSYS, "a syscall of the x32 ABI, number %ld", c->nr & ~(long)X32_BIT);
 	if (!c->row) {
 		s->unlisted_call = true;
-		return call_refuse(c, ENOSYS, "system call %ld, which has no row in the table: the verdict is unknown", c->nr);
+		return call_refuse(c, ENOSYS, "system call %ld, which is not in simrun's syscall table: the verdict is unknown", c->nr);
 	}
 	if (c->row->flags & SYSF_QUIET)
 		return FAIL(c->row->refuse_errno);

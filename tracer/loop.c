@@ -209,7 +209,7 @@ static void on_notification(struct sim *s, const struct seccomp_notif *n)
 	struct task *t = map_get(&s->tasks, n->pid);
 
 	if (!t)
-		BUG("a notification from %u, which is no guest", n->pid);
+		BUG("a notification from %u, which is not a guest", n->pid);
 	if (t != s->current)
 		BUG("thread %d ran although %d was picked", t->thread->tid, s->current->thread->tid);
 	t->park = PARK_NOTIFY;
@@ -301,11 +301,11 @@ static bool wall_limit_hit(struct sim *s)
 	if (s->finished)
 		return true;
 	if (!s->current) {
-		sim_verdict(s, CLASS_TIMEOUT, "the limit of %lld s of real time is over", (long long)s->cfg->timeout_s);
+		sim_verdict(s, CLASS_TIMEOUT, "the wall-clock limit of %lld s expired", (long long)s->cfg->timeout_s);
 		return true;
 	}
 	report_backtrace(s, s->current, &where);
-	sim_verdict(s, CLASS_TIMEOUT, "the limit of %lld s of real time is over; running was %s: process %d, thread %d (%s)%s%s",
+	sim_verdict(s, CLASS_TIMEOUT, "the wall-clock limit of %lld s expired while running %s: process %d, thread %d (%s)%s%s",
 		    (long long)s->cfg->timeout_s, sim_node_of(s, s->current->thread->proc)->name, s->current->thread->proc->pid,
 		    s->current->thread->tid, s->current->thread->comm, *s->lost_node ? "; before that " : "", s->lost_node);
 	buf_add(&s->res->details, where.data, where.len);

@@ -128,7 +128,7 @@ static void on_doomed(struct kern *k, struct proc *p)
 static int look_at_vdso(struct sim *s, struct err *e)
 {
 	if (!maps_vdso(&s->vvar_len, &s->vdso_len))
-		return err_set(e, 0, "the kernel's vDSO does not lie as expected, right behind its data");
+		return err_set(e, 0, "the kernel's vDSO is not directly after its data pages");
 	if (vdso_image_size() > s->vdso_len)
 		return err_set(e, 0, "the kernel's vDSO has no room for simrun's");
 	return 0;
@@ -353,11 +353,11 @@ static void fill_result(struct sim *s)
 	phase_result(s);
 	if (s->unrepeatable && r->cls == CLASS_PASS) {
 		r->cls = CLASS_UNREPEATABLE;
-		snprintf(r->message, sizeof r->message, "a thread waited in a loop where nothing can be counted");
+		snprintf(r->message, sizeof r->message, "a thread ran a spin loop that cannot be preempted deterministically");
 	}
 	if (s->unlisted_call && r->cls == CLASS_PASS) {
 		r->cls = CLASS_UNKNOWN;
-		snprintf(r->message, sizeof r->message, "a system call without a row in the table was made");
+		snprintf(r->message, sizeof r->message, "a guest made an unknown syscall");
 	}
 	if (r->matched_output && r->cls == CLASS_PASS)
 		snprintf(r->message, sizeof r->message, "output matched");

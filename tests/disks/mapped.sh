@@ -36,7 +36,7 @@ for a, b, c in zip(*runs):
     assert a["power_losses"] == b["power_losses"] == c["power_losses"], a["seed"]
 assert any(o["call"] == "store" for a in runs[0] for o in a["power_losses"][0]["operations"])' "$seeds" 2>&1 || tail -n 8 ../*.out)"
 	if [ "$able" ]; then
-		clean "$name: pages were left out" "$(grep -q 'pages were left out' ../verify.json || cat ../verify.out)"
+		clean "$name: pages were left out" "$(grep -q 'pages were skipped' ../verify.json || cat ../verify.out)"
 	else
 		skip "$name: pages were left out" 'no asynchronous userfaultfd here'
 	fi

@@ -260,7 +260,7 @@ SIMRUN_NODE=n2 sh -c 'sleep 0.1; echo 2 >>own/both; echo 2 >own/theirs; sleep 1'
 wait
 END
 try 'power: an empty disk, but for what another node has made' processes_killed '^there: \*;there: theirs;$' -fault power:node=n1,at=500ms,disk=wipe
-clean 'power: an empty disk: what another node has written to is named' "$(grep -q '^warning: the disk of n1 is replaced, and .*/own/both was on it' a.out || cat a.out)"
+clean 'power: an empty disk: what another node has written to is named' "$(grep -q '^warning: replacing the disk of n1 removed .*/own/both, which other nodes' a.out || cat a.out)"
 
 # ---- every point, every state; and whether the workload notices ----
 cat >run/s.sh <<'END'
@@ -342,7 +342,7 @@ SIMRUN_NODE=n2 ./probe log 3 &
 wait
 END
 (cd run && "$simrun" -seed 3 -fault fsync-lie:call=fsync -fault power:node=n1,at=150ms,policy=all-lost bash ./s.sh) >out 2>&1 </dev/null
-clean 'two nodes that write to one file are named' "$(grep -q '^warning: more than one node has written to .*/run/log' out || cat out)"
+clean 'two nodes that write to one file are named' "$(grep -q '^warning: several nodes have unsynced writes to .*/run/log' out || cat out)"
 # Whoever loses power last does not take back what the other one's disk kept.
 cat >run/both.sh <<'END'
 echo 0 >both
@@ -367,7 +367,7 @@ for fs in ext4=kept xfs=kept btrfs=kept posix=none; do
 	(cd run && "$simrun" -seed 1 -disk "${fs%=*}" -fault power:node=n1,at=300ms,policy=all-lost bash ./shared.sh) >out 2>&1 </dev/null
 	clean "two nodes in one directory, $fs" "$(grep -q "^${fs#*=}$" out || cat out)"
 done
-clean 'two nodes in one directory that is lost: it is named' "$(grep -q '^warning: n1 has made the directory .*/run/theirs, ' out || cat out)"
+clean 'two nodes in one directory that is lost: it is named' "$(grep -q '^warning: n1 lost the directory .*/run/theirs, ' out || cat out)"
 
 # ---- all that was lost can be read ----
 cat >run/many.sh <<'END'
@@ -444,7 +444,7 @@ else
 file = open("file", "rb")
 shown = mmap.mmap(file.fileno(), 0, mmap.MAP_SHARED, mmap.PROT_READ)
 open("file", "r+b").write(b"new")') >out 2>&1
-	clean 'a big file that is written while another maps it is warned of' "$(grep -q "^warning: $PWD/big/file was mapped shared before it is written" out || cat out)"
+	clean 'a big file that is written while another maps it is warned of' "$(grep -q "^warning: $PWD/big/file was mapped shared before its first write" out || cat out)"
 	rm -f big/native*
 	head -c 200000000 /dev/zero | tr '\0' x >big/file
 	(cd big && exec "$simrun" -q -seed 1 python3 -c 'import os

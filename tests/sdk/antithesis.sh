@@ -107,7 +107,7 @@ for cgo in 1 0; do
 		says 'Go: edges of the instrumentor' 'edges: 2 of 4 seen'
 	else
 		"$simrun" -seed 1 ./go0 >out 2>&1
-		says 'Go without cgo: what the SDK says of itself is no property of the program' 'the Antithesis SDK says of itself that this does not hold: '
+		says 'Go without cgo: what the SDK says of itself is no property of the program' 'the Antithesis SDK reports that an internal assertion failed: '
 		clean 'Go without cgo: nor does it fail the run' "$(grep '^FAIL' out)"
 	fi
 	random_is_seeded "Go, CGO_ENABLED=$cgo" "./go$cgo"

@@ -359,7 +359,7 @@ calm=(-v -c simrun.json -faults none -timeout 20)
 config <<<'{"workload": {"name": "w", "cmd": "sleep 99"}, "finally": {"name": "f", "cmd": "false"}, "duration": "2s"}'
 sim 0 'the horizon before the final program' "${calm[@]}"
 says 'a single seed names the horizon' 'real  hit the time horizon'
-says 'a final program that did not run is named' 'warning: the time horizon came before f had checked the end'
+says 'a final program that did not run is named' 'warning: the virtual time limit expired before f finished its final check'
 config <<<'{"workload": {"name": "w", "cmd": "true"}, "finally": {"name": "f", "cmd": "sleep 99"}, "duration": "2s"}'
 sim 0 'the horizon in the final program' "${calm[@]}"
 says 'the horizon ends a final program' 'PASS seed 1  2.00'
@@ -387,7 +387,7 @@ sim 0 'servers and a script' "${calm[@]}" true
 says 'a node that nobody started is named' 'warning: node b was never started'
 config <<<'{"workload": {"name": "w", "cwd": "nope", "cmd": "pwd"}}'
 sim 125 'a directory that is not there' "${calm[@]}"
-says 'a directory that is not there is named' "$PWD/nope, is no directory"
+says 'a directory that is not there is named' "$PWD/nope, is not a directory"
 config <<<'{"workload": {"name": "w", "cmd": "true", "stagger": "0s"}, "nodes": [{"name": "w", "count": 2, "cmd": "sleep 9"}],
  "network": {"latency": "0ms..1ms", "jitter": 0}, "grace": "0s"}'
 sim 0 'no delays; w beside w1 and w2' -keep "${calm[@]}"
@@ -410,7 +410,7 @@ says 'a node that a signal of its own ends is named' 'warning: node a ended by i
 silent 'one that the script kills is not' 'node b ended'
 echo 'import os, socket, time; s = socket.create_server(("", 7000 + os.getpid())); time.sleep(1)' >listens.py
 sim 0 'a test below the script' -faults none sh -c 'sh -c "for n in a b; do python3 listens.py & done; wait"; true'
-says 'servers that became one node are named' 'warning: node sh1 is several servers'
+says 'servers that became one node are named' 'warning: node sh1 holds several servers'
 sim 0 'a test that names its servers' -faults none sh -c 'sh -c "for n in a b; do SIMRUN_NODE=\$n python3 listens.py & done; wait"; true'
 silent 'named servers are nodes of their own' 'several servers'
 

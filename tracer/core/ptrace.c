@@ -159,7 +159,7 @@ static int64_t remote_result(struct sim *s, struct task *t, long nr, int status,
 
 	if (status == -1 || !WIFSTOPPED(status) ||
 	    (WSTOPSIG(status) != PT_SYSCALL_STOP && pt_event(status) != PTRACE_EVENT_STOP)) {
-		sim_verdict(s, CLASS_HARNESS, "a call (%ld) made inside process %d ended in status 0x%x", nr,
+		sim_verdict(s, CLASS_HARNESS, "syscall %ld, injected into process %d, ended with status 0x%x", nr,
 			    t->thread->tid, (unsigned)status);
 		return -ESRCH;
 	}

@@ -94,7 +94,7 @@ bool waiting_return(struct sim *s, struct task *t)
 			return gone(s, t);
 	}
 	if (rc < 0 || s->notif->pid != (uint32_t)t->tid)
-		BUG("thread %d did not come back to its call: %s", t->thread->tid, rc ? strerror((int)-rc) : "another came");
+		BUG("thread %d did not return to its syscall: %s", t->thread->tid, rc ? strerror((int)-rc) : "another came");
 	t->park = PARK_NOTIFY;
 	t->notify_id = s->notif->id;
 	return true;

@@ -183,7 +183,7 @@ static void verify(struct look *l)
 	look_at(&all, 0, UINT64_MAX);
 	if (all.found)
 		BUG("a page of a mapped file has changed that was taken for clean");
-	sim_warn(l->d->s, "-debug-stores: pages were left out, and were clean");
+	sim_warn(l->d->s, "-debug-stores: pages were skipped and verified clean");
 }
 
 static void look_for_stores(struct look *l, uint64_t data_bytes)

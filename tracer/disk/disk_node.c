@@ -92,7 +92,7 @@ int dnode_rw(struct disks *d, struct dnode *n)
 		n->rw_fd = -1;
 		n->unreadable = true;
 		dnode_path(d, n, path);
-		sim_warn(d->s, "what is written to %s counts as durable: simrun itself may not read it", path);
+		sim_warn(d->s, "writes to %s count as durable: simrun has no permission to read the file", path);
 	}
 	return n->rw_fd;
 }
@@ -102,7 +102,7 @@ void dnode_become(struct disks *d, struct dnode *n, int path_fd)
 	struct stat st;
 
 	if (fstat(path_fd, &st) < 0)
-		BUG("cannot stat a file that was made anew: %s", strerror(errno));
+		BUG("cannot stat a recreated file: %s", strerror(errno));
 	if (map_get(&d->by_key, n->key) == n)
 		map_del(&d->by_key, n->key);
 	close(n->path_fd);

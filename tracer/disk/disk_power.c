@@ -163,7 +163,7 @@ static void name_shared_files(struct disks *d, const struct node *n)
 		if (!own || !other)
 			continue;
 		dnode_path(d, f->host, path);
-		sim_warn(d->s, "more than one node has written to %s what is not durable: a loss of power of one leaves what no disk would",
+		sim_warn(d->s, "several nodes have unsynced writes to %s: power loss on one can leave a state that no real disk would",
 			 path);
 	}
 }
@@ -184,8 +184,8 @@ static void name_lost_directories(struct disks *d, const struct disk_crash *c, c
 			dnode_path(d, lost, dir);
 			len = strlen(dir);
 			if (!strncmp(path, dir, len) && path[len] == '/')
-				sim_warn(d->s, "%s has made the directory %s, not made it durable, and lost it, with what other nodes "
-					       "have there", n->name, dir);
+				sim_warn(d->s, "%s lost the directory %s, which it created but did not sync, including other "
+					       "nodes' files in it", n->name, dir);
 		}
 	}
 }

@@ -51,7 +51,7 @@ static void put_aside(struct restoring *r, const struct disk_entry *e)
 		return; /* somebody else has changed it since */
 	snprintf(a->name, sizeof a->name, ".simrun-aside-%zu", r->naside);
 	if (sandbox_renameat(r->d->s, dir->path_fd, e->name, dir->path_fd, a->name, 0) < 0) {
-		sim_warn(r->d->s, "a name could not be taken back: %s", strerror(errno));
+		sim_warn(r->d->s, "cannot roll back a directory entry: %s", strerror(errno));
 		return;
 	}
 	a->node = n;
@@ -104,7 +104,7 @@ static int copy_file_anew(struct sim *s, const struct dnode *n, int dir, const c
 
 	if (!rc) {
 		if (bigfile_fill_fd(s, from, 0, UINT64_MAX))
-			BUG("cannot make a file anew: its data is away");
+			BUG("cannot recreate a file: its data is unavailable");
 		copy_bytes(from, fd);
 		copy_xattrs(from, fd);
 	}
@@ -165,7 +165,7 @@ static int make_anew(struct restoring *r, const struct dnode *n, int dir, const 
 	/* EINVAL: the owner or group is not mapped in an ordinary user's namespace. */
 	if ((fchownat(dir, name, st.st_uid, st.st_gid, AT_SYMLINK_NOFOLLOW) < 0 && errno != EINVAL) ||
 	    (!S_ISLNK(n->mode) && fchmodat(dir, name, st.st_mode & 07777, 0) < 0))
-		sim_warn(s, "owner or mode of a file that came back could not be set: %s", strerror(errno));
+		sim_warn(s, "cannot set the owner or mode of a restored file: %s", strerror(errno));
 	if (!fstat(fd, &st))
 		inodes_touch(&s->vfs->inodes, &st, TOUCH_CREATED, vfs_now(s));
 	return fd;
@@ -213,7 +213,7 @@ static void place(struct restoring *r, size_t i)
 		return; /* it stands elsewhere; a directory has one name */
 	fd = make_anew(r, n, dir->path_fd, e->name);
 	if (fd < 0)
-		sim_warn(r->d->s, "a file could not be brought back: %s", strerror(errno));
+		sim_warn(r->d->s, "cannot restore a file: %s", strerror(errno));
 	else
 		dnode_become(r->d, n, fd);
 }
@@ -238,7 +238,7 @@ static void remove_tree(struct disks *d, int parent, const char *name)
 			closedir(dir);
 	}
 	if (sandbox_unlinkat(d->s, parent, name, S_ISDIR(st.st_mode) ? AT_REMOVEDIR : 0) < 0)
-		sim_warn(d->s, "a name could not be taken back: %s", strerror(errno));
+		sim_warn(d->s, "cannot roll back a directory entry: %s", strerror(errno));
 	else if (S_ISDIR(st.st_mode) || st.st_nlink <= 1)
 		vfs_unlinked(d->s, &st);
 	else

@@ -273,7 +273,7 @@ void disk_wipe(struct disks *d, const struct node *of)
 		}
 		n += !unlink(path);
 		if (f->shared)
-			sim_warn(d->s, "the disk of %s is replaced, and %s was on it, to which others have written too", of->name, path);
+			sim_warn(d->s, "replacing the disk of %s removed %s, which other nodes also wrote to", of->name, path);
 	}
 	n += remove_directories(dir, ndirs, node_host(of)->launch);
 	sim_event(d->s, NULL, "the disk of %s is replaced by an empty one: %u files and directories are gone", of->name, n);

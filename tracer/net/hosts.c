@@ -156,7 +156,7 @@ static void write_hosts(struct sim *s)
 		add_old(&text, old.data, strlen(old.data));
 	}
 	if (!replace(s, HOSTS, text.data, text.len))
-		sim_warn(s, "%s cannot be written: names of nodes are not found", HOSTS);
+		sim_warn(s, "%s cannot be written: node names will not resolve", HOSTS);
 	if (!s->resolv_written && !replace(s, RESOLV, resolv, sizeof resolv - 1))
 		sim_warn(s, "%s cannot be written: programs may wait for a name server", RESOLV);
 	s->resolv_written = true;
@@ -189,7 +189,7 @@ static struct machine *give(struct sim *s, const char *name, const char *ips)
 			return other;
 		}
 		if (m->has[v4]) {
-			sim_warn(s, "node %s was given another address than before: it has the new one", name);
+			sim_warn(s, "node %s was given a different address, which replaces its previous one", name);
 		}
 		if (machine_set_ip(s->net, m, &ip[i], &changed) < 0)
 			BUG("address of %s", name);

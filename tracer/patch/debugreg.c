@@ -32,7 +32,7 @@ void debugreg_set(struct sim *s, const struct task *t, const uint64_t at[DEBUG_R
 		control |= 1ull << DR_ENABLE_SIZE * i | kind << (DR_CONTROL_SHIFT + DR_CONTROL_SIZE * i);
 	}
 	if (control && (!poke(t, DR_CONTROL, control) || !ok))
-		sim_warn(s, "no breakpoint of the processor is to be had: %s", strerror(errno));
+		sim_warn(s, "no hardware breakpoint is available: %s", strerror(errno));
 }
 
 unsigned debugreg_hits(const struct task *t)

@@ -101,7 +101,7 @@ struct verdict edges_add(struct call *c, const char *name, uint32_t n)
 		return observe_fail(c, rc);
 	f = find(&c->sim->patch->edges, name, n);
 	if (!f)
-		return observe_fail(c, call_refuse(c, ENOSPC, "more than %d edges of instrumented programs", EDGES_MAX).value);
+		return observe_fail(c, call_refuse(c, ENOSPC, "more than %d coverage edges in instrumented programs", EDGES_MAX).value);
 	if (!proc_host(c->proc)->patch->edge_bytes) {
 		struct verdict v = map_bytes(c);
 		if (v.kind != V_TRACED || v.value < 0)

@@ -99,7 +99,7 @@ static void patch(struct sim *s, struct task *t, int mem, uint64_t at, enum hwra
 	const unsigned char ud2[2] = {0x0f, 0x0b};
 
 	if (gm_poke_fd(mem, at, ud2, sizeof ud2)) {
-		sim_warn(s, "an instruction that reads the hardware could not be replaced");
+		sim_warn(s, "cannot patch an instruction that reads hardware state");
 		return;
 	}
 	for (size_t i = 0; i < p->n; i++)
@@ -121,7 +121,7 @@ static void divert(struct sim *s, struct task *t, int mem, uint64_t at, const ch
 		return;
 	memcpy(call + 1, &(int32_t){(int32_t)way}, 4);
 	if (gm_poke_fd(mem, at, call, sizeof call))
-		sim_warn(s, "an XSAVE of the dynamic linker could not be replaced");
+		sim_warn(s, "cannot patch an XSAVE instruction in the dynamic linker");
 }
 
 /* A jump to ours, from anywhere. A function may change rax. */
@@ -132,7 +132,7 @@ static void replace(struct sim *s, struct task *t, int mem, uint64_t at, const c
 
 	memcpy(jump + 2, &to, sizeof to);
 	if (gm_poke_fd(mem, at, jump, sizeof jump))
-		sim_warn(s, "a function that counts edges could not be replaced");
+		sim_warn(s, "cannot patch a coverage callback");
 }
 
 /* Only in the process's interpreter, mapped from `base` on, and if nobody has asked for its statistics. Where it stays, it traps. */

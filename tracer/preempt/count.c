@@ -431,8 +431,8 @@ static bool long_enough(struct sim *s, struct task *t, unsigned site, const stru
 		return true;
 	if (stops && t->preempt->counted.at[site].passes >= HITS_MAX) {
 		s->unrepeatable = true;
-		sim_warn(s, "not repeatable: thread %d of process %d (%s) goes round in a loop that may wait or compute, and can be "
-			 "counted by a breakpoint only", t->thread->tid, t->thread->proc->pid, t->thread->comm);
+		sim_warn(s, "nondeterministic: thread %d of process %d (%s) is in a possible busy-wait loop whose iterations "
+			 "only a breakpoint can count", t->thread->tid, t->thread->proc->pid, t->thread->comm);
 		return true;
 	}
 	more = 2 * (int64_t)round;

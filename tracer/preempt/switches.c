@@ -50,7 +50,7 @@ void switches_report(const struct sim *s, struct buf *out)
 
 	if (!w->n)
 		return;
-	buf_addf(out, "%" PRIu64 " switch%s of threads between calls%s\n", w->n, w->n == 1 ? "" : "es",
+	buf_addf(out, "%" PRIu64 " context switch%s between syscalls%s\n", w->n, w->n == 1 ? "" : "es",
 		  w->n > SWITCHES_SHOWN ? ", the last of them:" : ":");
 	for (uint64_t i = w->n - MIN(w->n, (uint64_t)SWITCHES_SHOWN); i < w->n; i++)
 		buf_addf(out, "%s\n", w->last[i % SWITCHES_SHOWN]);

@@ -67,7 +67,7 @@ static void give_way_anywhere(struct sim *s, struct task *t)
 	if (!s->unrepeatable)
 		report_backtrace(s, t, &s->res->details);
 	s->unrepeatable = true;
-	sim_warn(s, "not repeatable: thread %d of process %d (%s) waits in a loop where nothing can be counted", t->thread->tid,
+	sim_warn(s, "nondeterministic: thread %d of process %d (%s) spins in a loop that cannot be counted", t->thread->tid,
 		 t->thread->proc->pid, t->thread->comm);
 	t->preempt->counted.turns++;
 	t->steppable = true;
@@ -104,7 +104,7 @@ static bool long_wait(struct sim *s, struct task *t, int *status)
 	case WAIT_SITE_FOUND:
 		t->park = PARK_STOP;
 		s->res->again = true;
-		sim_verdict(s, CLASS_UNREPEATABLE, "thread %d (%s) goes round in a loop without a call, in %s", t->thread->tid,
+		sim_verdict(s, CLASS_UNREPEATABLE, "thread %d (%s) spins without a syscall in %s", t->thread->tid,
 			    t->thread->comm, s->res->site.file);
 		return true;
 	case WAIT_SITE_STOP:

@@ -178,7 +178,7 @@ static void warn_of_second_server(struct sim *s, const struct proc *p)
 	for (const struct proc *q = p; q; q = q->parent)
 		if (q == first)
 			return;
-	sim_warn(s, "node %s is several servers and what started them, and faults strike all at once; give each server a SIMRUN_NODE",
+	sim_warn(s, "node %s holds several servers and their parent, so a fault hits all of them; give each server a SIMRUN_NODE",
 		 p->node->name);
 }
 

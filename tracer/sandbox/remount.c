@@ -283,7 +283,7 @@ void upper_edit_end(struct upper_edit *ed)
 	int saved = errno;
 
 	if (ed->changed && ed->where && remount(ed) < 0)
-		sim_verdict(ed->sim, CLASS_HARNESS, "cannot mount the copy-on-write view of %s again: %s",
+		sim_verdict(ed->sim, CLASS_HARNESS, "cannot remount the overlay of %s: %s",
 			    ed->part->lower, strerror(errno));
 	close_quietly(ed->merged);
 	close_quietly(ed->upper);

@@ -191,7 +191,7 @@ static struct bigfile *make_hole(struct sim *s, int path_fd, int host, const str
 		return NULL;
 	}
 	if (ftruncate(fd, st->st_size) < 0 || futimens(fd, times) < 0)
-		BUG("cannot give a file of the view its size: %s", strerror(errno));
+		BUG("cannot set the size of a sandbox file: %s", strerror(errno));
 	b = xnew(struct bigfile);
 	*b = (struct bigfile){.data = p, .size = (uint64_t)st->st_size, .fd = fd};
 	b->away = blocks(b);
@@ -213,7 +213,7 @@ static void warn_of_mapping(struct sim *s, int path_fd, const struct stat *st)
 		return;
 	if (vfs_fd_path(s, path_fd, path) < 0)
 		strcpy(path, "a big file");
-	sim_warn(s, "%s was mapped shared before it is written: that mapping keeps its old contents", path);
+	sim_warn(s, "%s was mapped shared before its first write: that mapping keeps its old contents", path);
 }
 
 void bigfile_before_open(struct sim *s, int path_fd, const struct stat *st)

@@ -115,7 +115,7 @@ static int64_t take_assert(struct sender *from, const struct message *m)
 		rc = -1;
 	} else if (is_about_sdk(m)) {
 		if (member_is(message_get(m, "hit"), "true") && !member_is(message_get(m, "condition"), "true"))
-			sim_warn(from->s, "the Antithesis SDK says of itself that this does not hold: %s", message);
+			sim_warn(from->s, "the Antithesis SDK reports that an internal assertion failed: %s", message);
 	} else if (!member_is(message_get(m, "hit"), "true")) {
 		sdk_catalog(from->s, ev.kind, message, location);
 	} else {

@@ -208,7 +208,7 @@ void phase_result(struct sim *s)
 	if (!scenario(s)->faults_after_setup || s->phases->setup_seen)
 		return;
 	if (r->cls == CLASS_PASS) {
-		buf_adds(&r->warnings, "faults_after_setup: nobody said that setup is complete, so nothing was injected\n");
+		buf_adds(&r->warnings, "faults_after_setup: no program reported setup-complete, so no faults were injected\n");
 		return;
 	}
 	/* What went wrong before there was anything to test says nothing about it. */

@@ -155,7 +155,7 @@ static void start_actor(struct actor *a)
 	int rc;
 
 	if (!directory_of(p, cwd, sizeof cwd)) {
-		sim_verdict(s, CLASS_HARNESS, "cannot start %s: its \"cwd\", %s, is no directory; make it first", p->name, cwd);
+		sim_verdict(s, CLASS_HARNESS, "cannot start %s: its \"cwd\", %s, is not a directory; create it first", p->name, cwd);
 		return;
 	}
 	env = environment(s, p);
@@ -327,7 +327,7 @@ void stage_note_undone(struct sim *s)
 	for (size_t i = 0; i < s->stage->n; i++) {
 		const struct actor *a = &s->stage->actor[i];
 		if (a->program->role == ROLE_FINALLY && !a->over)
-			sim_warn(s, "the time horizon came before %s had checked the end; with \"liveness\" it must finish",
+			sim_warn(s, "the virtual time limit expired before %s finished its final check; with \"liveness\" it must finish",
 				 a->program->name);
 		if (a->program->argv.n && !a->node)
 			catalog_unstarted(s, a->program);

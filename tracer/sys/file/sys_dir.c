@@ -233,7 +233,7 @@ struct verdict sys_chroot(struct call *c)
 		return FAIL(-rc);
 	if (!allowed || fs->apart || v.kind != VPATH_REAL || path_is_special(path) || (path[0] != '/' && !fs->followed)) {
 		vpath_release(&v);
-		return allowed ? call_refuse(c, EPERM, "chroot to %s, which the kernel would not find", path) : FAIL(EPERM);
+		return allowed ? call_refuse(c, EPERM, "chroot to %s, which the host kernel cannot resolve", path) : FAIL(EPERM);
 	}
 	if (!stat("/", &top) && top.st_ino == v.st.st_ino && top.st_dev == v.st.st_dev) {
 		fs_set_root(fs, -1);

@@ -245,7 +245,7 @@ struct verdict sys_unshare(struct call *c)
 	if ((flags & alone) && (c->proc->nthreads > 1 || c->proc->sighand->refs > 1 || c->proc->mm->refs > 1))
 		return FAIL(EINVAL);
 	if (flags & (REFUSED_FLAGS | CLONE_NEWTIME))
-		return call_refuse(c, EPERM, "unshare: namespaces belong to the run");
+		return call_refuse(c, EPERM, "unshare: guests cannot change namespaces");
 	if (flags & CLONE_FILES)
 		task_unshare_files(c->task);
 	if (flags & CLONE_FS)

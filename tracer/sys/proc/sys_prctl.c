@@ -205,7 +205,7 @@ static struct verdict machine_option(struct call *c)
 	case PR_SET_MM:
 		return call_refuse(c, EPERM, "prctl PR_SET_MM %llu", (unsigned long long)c->arg[1]);
 	case PR_SET_SECCOMP:
-		return call_refuse(c, EINVAL, "prctl PR_SET_SECCOMP: a guest's own filter would see calls before simrun does");
+		return call_refuse(c, EINVAL, "prctl PR_SET_SECCOMP: a guest's own filter would see syscalls before simrun does");
 	}
 	return call_refuse(c, EINVAL, "prctl option %d", (int)c->arg[0]);
 }

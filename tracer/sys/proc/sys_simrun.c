@@ -36,7 +36,7 @@ struct verdict sys_simrun(struct call *c)
 	if (c->arg[0] == TOOL_WIRE && c->sim->cfg->builtin_tool)
 		return tool_next_syscall(c);
 	if (c->arg[0] != SIMRUN_WIRE && c->arg[0] != SIMRUN_WIRE_ANTITHESIS)
-		return call_refuse(c, EPROTO, "a message of version %llu of the protocol", (unsigned long long)c->arg[0]);
+		return call_refuse(c, EPROTO, "an SDK message with protocol version %llu", (unsigned long long)c->arg[0]);
 	if (n > SIMRUN_MESSAGE_MAX)
 		return too_long(c, &from);
 	text = xmalloc(n + 1);

@@ -175,7 +175,7 @@ struct verdict sys_settimeofday(struct call *c)
 	}
 	if (c->arg[1] && copy_in(c, &tz, c->arg[1], sizeof tz))
 		return FAIL(EFAULT);
-	return call_refuse(c, EPERM, "settimeofday: the simulator sets clocks");
+	return call_refuse(c, EPERM, "settimeofday: guests cannot set the clock");
 }
 
 struct verdict sys_clock_settime(struct call *c)
@@ -188,7 +188,7 @@ struct verdict sys_clock_settime(struct call *c)
 		return FAIL(EFAULT);
 	if (!valid(&t))
 		return FAIL(EINVAL);
-	return call_refuse(c, EPERM, "clock_settime: the simulator sets clocks");
+	return call_refuse(c, EPERM, "clock_settime: guests cannot set the clock");
 }
 
 /* What an undisturbed, synchronised clock shows; see adjtimex(2). */
@@ -201,7 +201,7 @@ static struct verdict adjust(struct call *c, uint64_t at)
 	if (copy_in(c, &modes, at, sizeof modes))
 		return FAIL(EFAULT);
 	if (modes && modes != ADJ_OFFSET_SS_READ)
-		return call_refuse(c, EPERM, "adjtimex with modes 0x%x: the simulator sets clocks", modes);
+		return call_refuse(c, EPERM, "adjtimex with modes 0x%x: guests cannot set the clock", modes);
 	t = (struct timex){.modes = modes,
 			   .maxerror = 1000,
 			   .esterror = 100,
