@@ -14,7 +14,7 @@ static int parse_one(const char *text, struct ip *out, struct err *e)
 	if (inet_pton(AF_INET, text, v4) == 1)
 		*out = ip4((uint32_t)v4[0] << 24 | (uint32_t)v4[1] << 16 | (uint32_t)v4[2] << 8 | v4[3]);
 	else if (inet_pton(AF_INET6, text, out->b) != 1)
-		return err_set(e, 0, "'%s' is no address; write one like 10.0.0.1 or fd00::1", text);
+		return err_set(e, 0, "invalid address '%s'; expected one such as 10.0.0.1 or fd00::1", text);
 	if (!machine_may_have(out))
 		return err_set(e, 0, "'%s' cannot be a machine's own address; write one like 10.0.0.1 or fd00::1", text);
 	return 0;

@@ -15,7 +15,7 @@ static const struct {
 
 static int no_duration(const char *text, struct err *e)
 {
-	return err_set(e, 0, "'%s' is no duration; write one like 20s, 500ms or 1m30s", text);
+	return err_set(e, 0, "invalid duration '%s'; expected one such as 20s, 500ms or 1m30s", text);
 }
 
 int duration_parse_or_zero(const char *text, int64_t *ns, struct err *e)

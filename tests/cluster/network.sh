@@ -433,7 +433,7 @@ refused() { # WHAT WANT COMMAND...
 	got=$("$@" 2>&1 >/dev/null)
 	if [ $? = 129 ] && grep -qF -- "$want" <<<"$got"; then ok "$what"; else not_ok "$what" "$got"; fi
 }
-refused 'an address that is none' 'write one like 10.0.0.1' ./simrun start n1 -ip 10.0.0.300 -- true
+refused 'an address that is none' 'expected one such as 10.0.0.1' ./simrun start n1 -ip 10.0.0.300 -- true
 refused 'an address that means something else' "cannot be a machine's own" ./simrun start n1 -ip 127.0.0.1 -- true
 printf '{"nodes": [\n{"name": "a", "ip": "10.0.0.1"},\n{"name": "b", "ip": "10.0.0.1"}], "duration": "1s"}\n' >two.json
 refused 'an address given twice' 'two.json:3: nodes[1].ip: another program has' ./simrun -c two.json true
@@ -443,7 +443,7 @@ wrong() { # WHAT WANT NETWORK
 	refused "$1" "wrong.json:1: network$2" ./simrun -c wrong.json true
 }
 wrong 'a member that is none' '.latancy: unknown member; expected one of links, latency, jitter, bandwidth, loss,' '{"latancy": "1ms"}'
-wrong 'a latency' ".latency: 'fast' is no duration; write one like 20s" '{"latency": "fast"}'
+wrong 'a latency' ".latency: invalid duration 'fast'; expected one such as 20s" '{"latency": "fast"}'
 wrong 'a mean below the least' '.latency: "mean" is less than "min"' '{"latency": {"min": "2ms", "mean": "1ms"}}'
 wrong 'a bandwidth' ".bandwidth: invalid bandwidth '100'; expected a rate per second such as 100mbit" '{"bandwidth": "100"}'
 wrong 'a chance' '.loss: a probability must be from 0 to 1' '{"loss": 2}'

@@ -63,5 +63,6 @@ if [ $# = 0 ] || [[ " $* " = *" calls "* ]]; then
 		SIMRUN=build-san/simrun tests/calls/run.sh "$seconds" "$RANDOM" >>"$out/calls.log" 2>&1
 	report calls $?
 fi
+echo "1..$((passed + failed))"
 echo "$passed passed, $failed failed, 0 skipped"
 [ "$failed" = 0 ] && [ "$passed" != 0 ]
