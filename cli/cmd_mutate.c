@@ -9,6 +9,7 @@
 #include "cli/variants.h"
 
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -57,7 +58,14 @@ static int try(const struct run_options *o, struct variant *v, size_t n, const c
 	*oc = (struct outcome){0};
 	for (size_t i = 0; i < n; i++)
 		v[i].fault = fault;
-	return variants_run(&vs, e);
+	if (variants_run(&vs, e) < 0)
+		return -1;
+	if (vs.stats.signal) { /* seeds that did not run say nothing about a mutation */
+		fflush(NULL);
+		signal(vs.stats.signal, SIG_DFL);
+		raise(vs.stats.signal);
+	}
+	return 0;
 }
 
 static void print(const char *what, const struct outcome *oc, bool first)

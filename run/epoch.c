@@ -59,7 +59,7 @@ static bool is_hidden(const struct estimate *est, const char *path)
 }
 
 /* Logs and reports are not code: what one run prints must not change the date of the next. */
-static bool is_code(const char *path, const struct stat *st)
+static bool has_code_suffix(const char *path)
 {
 	static const char *const suffixes[] = {".c",  ".cc",  ".cjs", ".class", ".cpp", ".go", ".h",  ".jar", ".java",
 					       ".js", ".lua", ".mjs", ".pl",    ".py",  ".rb", ".rs", ".sh",  ".ts"};
@@ -68,15 +68,15 @@ static bool is_code(const char *path, const struct stat *st)
 	for (size_t i = 0; dot && i < ARRAY_LEN(suffixes); i++)
 		if (!strcmp(dot, suffixes[i]))
 			return true;
-	return st->st_mode & 0111;
+	return false;
 }
 
-static void consider(struct estimate *est, const char *path, bool only_code)
+static void consider(struct estimate *est, const char *path, bool only_executable)
 {
 	struct stat st;
 
 	if (path && stat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_mtime >= est->epoch_s &&
-	    st.st_mtime < EPOCH_LATEST_FILE && (!only_code || is_code(path, &st)) && !is_hidden(est, path))
+	    st.st_mtime < EPOCH_LATEST_FILE && (!only_executable || st.st_mode & 0111) && !is_hidden(est, path))
 		est->epoch_s = epoch_after(st.st_mtime);
 }
 
@@ -92,8 +92,9 @@ static void consider_code_in(struct estimate *est, const char *path)
 		for (const struct dirent *entry; (entry = readdir(dir));) {
 			char *file = xasprintf("%s/%s", path, entry->d_name);
 
-			if (entry->d_name[0] != '.')
-				consider(est, file, true);
+			/* A directory or a link may lead to a mount that does not answer. */
+			if (entry->d_name[0] != '.' && entry->d_type == DT_REG)
+				consider(est, file, !has_code_suffix(file));
 			free(file);
 		}
 	}
@@ -112,7 +113,8 @@ int64_t epoch_estimate(const struct run_config *cfg, const char *const *hidden, 
 	if (!cfg->argv[0])
 		return est.epoch_s;
 	for (char **arg = cfg->argv + 1; *arg; arg++)
-		consider(&est, *arg, true);
+		if (has_code_suffix(*arg))
+			consider(&est, *arg, false);
 	program = find_program(cfg->argv[0], (char *const *)cfg->env);
 	consider(&est, program, false);
 	slash = program && cfg->argv[0][0] != '/' && strchr(cfg->argv[0], '/') ? strrchr(program, '/') : NULL;

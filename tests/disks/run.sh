@@ -334,6 +334,10 @@ sed -i 's/grep -q one log/true/' run/s.sh
 # shellcheck disable=SC2086 # words
 (cd run && "$simrun" mutate -seeds 1-10 -j 2 $power bash ./s.sh) >out 2>&1 </dev/null
 clean 'mutate: a workload that notices nothing is told so' "$([ $? = 1 ] && grep -q 'fsync of files  *NOT NOTICED in 10 seeds' out && grep -q '^FAIL  2 ways' out || cat out)"
+# shellcheck disable=SC2086 # words
+(cd run && exec timeout --preserve-status -k 20 1 "$simrun" mutate -seeds 1-100000 $power bash ./s.sh) >out 2>&1 </dev/null
+status=$?
+clean 'mutate: a signal ends it without a verdict' "$([ $status = 143 ] && ! grep -E '^(PASS|FAIL)|never called' out || echo "status $status")"
 
 # ---- two nodes on one file are told ----
 cat >run/s.sh <<'END'
