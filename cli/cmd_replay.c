@@ -100,7 +100,8 @@ static void name_new_files(struct replay *rp, struct timespec since, const struc
 		bool was_read = changed->len && memmem(changed->data, changed->len, line_end, strlen(line_end));
 		struct statx st;
 		free(line_end);
-		if (*name != '.' && !was_read && !statx(AT_FDCWD, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &st) && st.stx_mask & STATX_BTIME &&
+		if (*name != '.' && !was_read && !statx(AT_FDCWD, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &st) &&
+		    st.stx_mask & STATX_BTIME &&
 		    timespec_before(since, (struct timespec){st.stx_btime.tv_sec, st.stx_btime.tv_nsec}) && shown++ < SHOWN)
 			buf_addf(&rp->notes, "'%s' is new in the working directory, or was replaced; "
 					     "a new file matters only if a program lists the directory\n", name);

@@ -61,7 +61,8 @@ int limits_set(struct run_limits *l, enum limit_kind kind, const char *text, str
 		n = strtoull(text, &end, 10);
 		shift = unit_shift(end);
 		if (!isdigit((unsigned char)*text) || shift < 0 || (count && shift))
-			return err_set(e, 0, "expected %s, or none", count ? "a number" : "a whole number with a unit, such as 512M or 8G");
+			return err_set(e, 0, "expected %s, or none",
+				       count ? "a number" : "a whole number with a unit, such as 512M or 8G");
 		if (!n)
 			return err_set(e, 0, "must be greater than zero; none turns the limit off");
 		if (n > (uint64_t)INT64_MAX >> shift)

@@ -108,10 +108,10 @@ static bool trace_cycle(struct refutation *r, struct gedge closing, uint32_t lim
 	return true;
 }
 
-/* The cycle that there is if run `first` precedes run `second`. */
-static bool trace_order(struct refutation *r, uint32_t first, uint32_t second, uint32_t limit, struct anomaly *cycle)
+/* The cycle that there is if run `earlier` precedes run `later`. */
+static bool trace_order(struct refutation *r, uint32_t earlier, uint32_t later, uint32_t limit, struct anomaly *cycle)
 {
-	const struct write_run *a = &r->p->runs.at[first], *b = &r->p->runs.at[second];
+	const struct write_run *a = &r->p->runs.at[earlier], *b = &r->p->runs.at[later];
 
 	return trace_cycle(r, ww_edge(r->p, a, b), limit, cycle) || trace_cycle(r, rw_edge(r->p, a, b), limit, cycle);
 }

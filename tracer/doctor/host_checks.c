@@ -36,8 +36,7 @@ static void check_cpus(struct finding *f)
 	cpu_set_t set;
 	int n = sched_getaffinity(0, sizeof set, &set) < 0 ? 0 : CPU_COUNT(&set);
 
-	snprintf(f->text, sizeof f->text, "%d CPU%s available: use at most -j %d", n,
-		 n == 1 ? "" : "s", MAX(n, 1));
+	snprintf(f->text, sizeof f->text, "%d CPU%s available: use at most -j %d", n, n == 1 ? "" : "s", MAX(n, 1));
 	snprintf(f->advice, sizeof f->advice, "sched_getaffinity reports no usable CPU");
 	f->ok = n > 0;
 }

@@ -283,8 +283,8 @@ void upper_edit_end(struct upper_edit *ed)
 	int saved = errno;
 
 	if (ed->changed && ed->where && remount(ed) < 0)
-		sim_verdict(ed->sim, CLASS_HARNESS, "cannot remount the overlay of %s: %s",
-			    ed->part->lower, strerror(errno));
+		sim_verdict(ed->sim, CLASS_HARNESS, "cannot remount the overlay of %s: %s", ed->part->lower,
+			    strerror(errno));
 	close_quietly(ed->merged);
 	close_quietly(ed->upper);
 	close_quietly(ed->lower);
