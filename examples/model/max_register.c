@@ -4,7 +4,7 @@
  *     cc -shared -fPIC -I. -o max_register.so examples/model/max_register.c
  *     simrun check -history examples/model/good.jsonl -model ./max_register.so
  */
-#include "checker/model/model.h"
+#include "checker/model.h"
 
 #include <stdio.h>
 #include <stdlib.h>

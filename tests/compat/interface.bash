@@ -56,9 +56,17 @@ choices() { # BINARY
 }
 alike 'values of options are accepted' choices
 
+# Help and usage errors are written for people, and may be reworded. Their first word and their status must stay.
+without_prose() {
+	awk '/^\$ simrun / { call = $0; text = ""; print; next }
+		call == "" { print; next }
+		!/^status [0-9]+$/ { text = text $0 "\n"; next }
+		call ~ / -h$/ || $2 == 129 { split(text, word, " "); text = word[1] "\n" }
+		{ printf "%s%s\n", text, $0; call = "" }'
+}
 subcommands() { # BINARY [PREFIX...]
 	enter interface-subcommands && rm -rf ./* && PATH=${1%/*}:$PATH run "${@:2}" "$here/subcommands.sh"
-	sed '/^property  *seeds/,$d' "$out"
+	sed '/^property  *seeds/,$d' "$out" | without_prose
 }
 alike 'subcommands for scripts, natively' subcommands
 alike 'subcommands for scripts, in a simulation' subcommands simrun -faults none
