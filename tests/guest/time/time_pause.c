@@ -99,9 +99,16 @@ int main(void)
 	join(t);
 	flag = 0;
 
-	start = mono_ns();
-	delay(10000);
-	once = mono_ns() - start;
+	/* Natively one measurement may include a preemption, so the shortest of several counts. */
+	once = INT64_MAX;
+	for (int i = 0; i < (native() ? 20 : 1); i++) {
+		int64_t took;
+
+		start = mono_ns();
+		delay(10000);
+		took = mono_ns() - start;
+		once = took < once ? took : once;
+	}
 	start = mono_ns();
 	delay(100000);
 	tenfold = mono_ns() - start;
