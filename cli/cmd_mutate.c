@@ -9,7 +9,6 @@
 #include "cli/variants.h"
 
 #include <inttypes.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,11 +59,7 @@ static int try(const struct run_options *o, struct variant *v, size_t n, const c
 		v[i].fault = fault;
 	if (variants_run(&vs, e) < 0)
 		return -1;
-	if (vs.stats.signal) { /* seeds that did not run say nothing about a mutation */
-		fflush(NULL);
-		signal(vs.stats.signal, SIG_DFL);
-		raise(vs.stats.signal);
-	}
+	sweep_reraise(vs.stats.signal); /* seeds that did not run say nothing about a mutation */
 	return 0;
 }
 

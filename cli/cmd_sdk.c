@@ -1,6 +1,7 @@
 /*
- * The SDK for shell scripts: simrun op, prop, event, fail, setup-complete, quiet, buggify, budget, random. They speak to
- * the simulation that they run in. Anywhere else they do nothing and succeed, so that the same script runs natively.
+ * The SDK for shell scripts: simrun op, prop, event, fail, inconclusive, setup-complete, quiet, buggify, budget, random.
+ * They speak to the simulation that they run in. Anywhere else they do nothing and succeed, so that the same script runs
+ * natively.
  */
 #include "cli/cmd.h"
 #include "run/exit_codes.h"
@@ -285,6 +286,17 @@ static int fail(struct tool *t, int argc, char **argv, struct err *e)
 	return 0;
 }
 
+static int inconclusive(struct tool *t, int argc, char **argv, struct err *e)
+{
+	if (argc > 1)
+		return err_set(e, 0, "expected simrun inconclusive [REASON]; put a reason of several words in quotes");
+	member(&t->message, "simrun", "inconclusive");
+	if (argc)
+		member(&t->message, "message", argv[0]);
+	send(t);
+	return 0;
+}
+
 static int quiet(struct tool *t, int argc, char **argv, struct err *e)
 {
 	int64_t ns;
@@ -331,6 +343,7 @@ static const struct subcommand {
 	 prop_options},
 	{"event", "NAME [JSON]", "Records a named event in the trace.", no_options},
 	{"fail", "MESSAGE", "Ends the run as failed.", no_options},
+	{"inconclusive", "[REASON]", "Ends the run as inconclusive: it neither passes nor fails.", no_options},
 	{"setup-complete", "", "Reports that setup is complete, so that faults may begin.", no_options},
 	{"quiet", "DURATION", "Suppresses faults for DURATION.", no_options},
 	{"buggify", "SITE", "Exits with 0 if the script should inject its own fault at SITE, otherwise with 1.", no_options},
@@ -348,6 +361,8 @@ static int perform(struct tool *t, const char *name, const struct words *w, int 
 		return event(t, argc, argv, e);
 	if (!strcmp(name, "fail"))
 		return fail(t, argc, argv, e);
+	if (!strcmp(name, "inconclusive"))
+		return inconclusive(t, argc, argv, e);
 	if (!strcmp(name, "quiet"))
 		return quiet(t, argc, argv, e);
 	if (!strcmp(name, "budget"))

@@ -11,7 +11,6 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -220,11 +219,7 @@ static int explore(struct explorer *x, struct err *e)
 	if (variants_run(&vs, e) < 0)
 		return STATUS_HARNESS;
 	print_end(x, &vs);
-	if (vs.stats.signal) {
-		fflush(NULL);
-		signal(vs.stats.signal, SIG_DFL);
-		raise(vs.stats.signal);
-	}
+	sweep_reraise(vs.stats.signal);
 	return x->failed ? STATUS_FAIL : x->other || x->passed < x->nv ? STATUS_UNKNOWN : STATUS_PASS;
 }
 

@@ -34,6 +34,7 @@ static const struct {
 	{"prop", "for scripts: assert a property", cmd_tool},
 	{"event", "for scripts: record an event in the trace", cmd_tool},
 	{"fail", "for scripts: end the run as failed", cmd_tool},
+	{"inconclusive", "for scripts: end the run as neither passed nor failed", cmd_tool},
 	{"setup-complete", "for scripts: allow faults to begin", cmd_tool},
 	{"quiet", "for scripts: suppress faults for a duration", cmd_tool},
 	{"buggify", "for scripts: test whether a buggify site fires", cmd_tool},

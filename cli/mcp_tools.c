@@ -83,7 +83,7 @@ static json_t *properties(const json_t *seeds)
 static json_t *tell_sweep(const json_t *args, int status, json_t *seeds)
 {
 	json_t *j = json_object(), *failures = json_array(), *seed;
-	json_int_t passed = 0;
+	json_int_t passed = 0, inconclusive = 0;
 	size_t i;
 
 	if (json_array_size(seeds) == 1) {
@@ -95,11 +95,15 @@ static json_t *tell_sweep(const json_t *args, int status, json_t *seeds)
 		const char *verdict = json_string_value(json_object_get(seed, "verdict"));
 		if (verdict && !strcmp(verdict, "pass"))
 			passed++;
+		else if (verdict && !strcmp(verdict, "inconclusive"))
+			inconclusive++;
 		else if (json_array_size(failures) < FAILURES_SHOWN)
 			json_array_append(failures, brief(seed));
 	}
 	json_object_set_new(j, "seeds", json_integer((json_int_t)json_array_size(seeds)));
 	json_object_set_new(j, "passed", json_integer(passed));
+	if (inconclusive)
+		json_object_set_new(j, "inconclusive", json_integer(inconclusive));
 	json_object_set_new(j, "first_failures", failures);
 	return j;
 }

@@ -362,7 +362,8 @@ static int set_config(void *to, const char *v, struct err *e)
 
 	if (o->scenario_path)
 		return err_set(e, 0, "one file only");
-	if (o->scenario.judging.model || o->scenario.catalog.n || o->scenario.ops || o->scenario.has_grace)
+	if (o->scenario.judging.model || o->scenario.catalog.n || o->scenario.ops || o->scenario.has_grace ||
+	    o->scenario.inconclusive_exit)
 		return err_set(e, 0, "must come before the options that override it");
 	if (scenario_load(&o->scenario, v, e) < 0)
 		return -1;
@@ -411,6 +412,15 @@ static int set_grace(void *to, const char *v, struct err *e)
 	return scenario_set_grace(&((struct run_options *)to)->scenario, v, e);
 }
 
+static int set_inconclusive_exit(void *to, const char *v, struct err *e)
+{
+	uint64_t n;
+
+	if (parse_u64(v, &n, e) < 0)
+		return -1;
+	return scenario_set_inconclusive_exit(&((struct run_options *)to)->scenario, (int64_t)MIN(n, (uint64_t)INT64_MAX), e);
+}
+
 const struct option run_option_table[] = {
 	{"c", "FILE", OPTION_REPRO, "read the configuration from this file (simrun-config(5));\nlater options override the file",
 	 set_config},
@@ -420,6 +430,8 @@ const struct option run_option_table[] = {
 	{"grace", "D", OPTION_REPRO,
 	 "virtual time from SIGTERM to SIGKILL for nodes that still run\nat the end; default 5s; 0 sends SIGKILL at once",
 	 set_grace},
+	{"inconclusive-exit", "STATUS", OPTION_REPRO,
+	 "a driver or workload that exits with this status makes the\nrun inconclusive: it neither passes nor fails", set_inconclusive_exit},
 	{"seed", "N", 0, "the seed to run; default 1", set_seed},
 	{"seeds", "A-B,C", 0, "run several seeds, for example 1-500,7", set_seeds},
 	{"j", "N", OPTION_SHRINK, "number of parallel runs, each on its own CPU", set_jobs},

@@ -10,7 +10,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -154,7 +153,7 @@ static char *keep_folder(struct runner *r, struct seed_outcome *o, struct seed_f
 	/* A pipe or terminal cannot be read back. */
 	bool readable = f->trace_fd >= 0 && lseek(f->trace_fd, 0, SEEK_CUR) >= 0;
 
-	if (!r->folders || (!r->o->keep && verdict_status(o->res.cls) == STATUS_PASS && !o->res.matched_output))
+	if (!r->folders || (!r->o->keep && !reporter_is_culprit(&r->reporter, &o->res)))
 		return NULL;
 	dir = folder_path(r, o->seed);
 	judge_page(o->cfg.scenario, &o->res);
@@ -174,7 +173,7 @@ static void done(void *ctx, struct seed_outcome *o, const struct sweep_stats *st
 
 	if (r->watch)
 		r->watch(r->ctx, o);
-	if (r->o->remember && o->res.cls != CLASS_HARNESS && o->res.cls != CLASS_SETUP &&
+	if (r->o->remember && o->res.cls != CLASS_HARNESS && !verdict_neutral(o->res.cls) &&
 	    remember_seed(r->o, o->seed, verdict_status(o->res.cls) != STATUS_PASS, &e) < 0)
 		reporter_message(&r->reporter, "%s", e.msg);
 	if (r->trace_file >= 0 && f->trace_fd >= 0 && f->trace_fd != r->trace_file &&
@@ -247,10 +246,6 @@ int runner_go(struct runner *r)
 		status = STATUS_HARNESS;
 	if (r->trace_file >= 0)
 		close(r->trace_file);
-	if (stats.signal) {
-		/* The caller shall see what it was. */
-		signal(stats.signal, SIG_DFL);
-		raise(stats.signal);
-	}
+	sweep_reraise(stats.signal);
 	return status;
 }

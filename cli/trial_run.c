@@ -5,7 +5,6 @@
 #include "cli/simulator.h"
 #include "sweep/sweep.h"
 
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -70,8 +69,5 @@ void doctor_trial_run(struct finding *f)
 	if (sweep_run(&sweep, &stats, &e) < 0)
 		set_failure(f, e.msg);
 	run_options_clear(&o);
-	if (stats.signal) {
-		signal(stats.signal, SIG_DFL);
-		raise(stats.signal);
-	}
+	sweep_reraise(stats.signal);
 }

@@ -188,6 +188,14 @@ int scenario_set_grace(struct scenario *sc, const char *text, struct err *e)
 	return duration_parse_or_zero(text, &sc->grace_ns, e);
 }
 
+int scenario_set_inconclusive_exit(struct scenario *sc, int64_t status, struct err *e)
+{
+	if (status < 1 || status > 255)
+		return err_set(e, 0, "expected an exit status from 1 to 255");
+	sc->inconclusive_exit = (int)status;
+	return 0;
+}
+
 int64_t scenario_grace_ns(const struct scenario *sc)
 {
 	return sc && sc->has_grace ? sc->grace_ns : 5 * NS_PER_S;
@@ -213,6 +221,8 @@ json_t *scenario_json(const struct scenario *sc)
 		set_duration(j, "grace", sc->grace_ns);
 	if (sc->faults_after_setup)
 		json_object_set_new(j, "faults_after_setup", json_true());
+	if (sc->inconclusive_exit)
+		json_object_set_new(j, "inconclusive_exit", json_integer(sc->inconclusive_exit));
 	set_text(checker, "model", sc->judging.model);
 	if (sc->judging.initial)
 		json_object_set_new(checker, "initial", json_loads(sc->judging.initial, JSON_DECODE_ANY, NULL));

@@ -46,6 +46,7 @@ struct scenario {
 	bool has_grace;      /* else the default is meant: scenario_grace_ns() */
 	int64_t grace_ns;    /* that nodes have to end by themselves when all is done */
 	bool faults_after_setup;
+	int inconclusive_exit; /* the exit status with which a workload says that the run is inconclusive; 0: none */
 	struct judging judging;
 	struct strvec forbid_output; /* expressions */
 	struct strvec catalog;       /* paths for catalog_path() */
@@ -67,6 +68,7 @@ int scenario_load(struct scenario *sc, const char *path, struct err *e);
 int scenario_blame(const struct scenario *sc, const char *path, const char *member, struct err *e);
 int scenario_parse(struct scenario *sc, const char *name, const char *text, size_t n, struct err *e);
 int scenario_set_grace(struct scenario *sc, const char *text, struct err *e); /* a duration, or 0 */
+int scenario_set_inconclusive_exit(struct scenario *sc, int64_t status, struct err *e);
 /* NULL is one that says nothing. */
 int64_t scenario_grace_ns(const struct scenario *sc);
 /* What scenario_parse() reads back: for run.json. NULL: there is nothing to say. */

@@ -91,6 +91,15 @@ static int top_after_setup(struct parser *p, const json_t *j, void *to)
 	return json_take_bool(p, j, &p->sc->faults_after_setup);
 }
 
+static int top_inconclusive_exit(struct parser *p, const json_t *j, void *to)
+{
+	struct err e = {0};
+
+	if (!json_is_integer(j))
+		return json_wrong_type(p, j, "a whole number");
+	return scenario_set_inconclusive_exit(p->sc, json_integer_value(j), &e) < 0 ? json_fail(p, "%s", e.msg) : 0;
+}
+
 static int checker_model(struct parser *p, const json_t *j, void *to)
 {
 	return json_take_text(p, j, &p->sc->judging.model);
@@ -263,6 +272,8 @@ static const struct field scenario_fields[] = {
 	 .objects = &liveness_schema},
 	{"grace", top_grace, "\"5s\"", .help = "time from SIGTERM to SIGKILL for nodes at the end of the run; default 5s",
 	 .more = "If a node's first process has no SIGTERM handler (a shell, for example), its descendant servers get the signal first."},
+	{"inconclusive_exit", top_inconclusive_exit, "2",
+	 .help = "the exit status with which a workload reports an inconclusive run, as `-inconclusive-exit`"},
 	{"checker", top_checker, "{\"model\": \"kv\"}", .help = "how the recorded history is checked", .objects = &checker_schema},
 	{"forbid_output", top_forbid, "[\"panic:\", \"data race\"]",
 	 .help = "extended regular expressions: a line that matches one fails the run",

@@ -88,13 +88,18 @@ static int most_first(const void *a, const void *b)
 
 void groups_print(const struct groups *g, FILE *out)
 {
+	groups_print_as(g, "failures", out);
+}
+
+void groups_print_as(const struct groups *g, const char *heading, FILE *out)
+{
 	const struct failure_group **order = xnewn(const struct failure_group *, g->n + 1);
 
 	for (size_t i = 0; i < g->n; i++)
 		order[i] = &g->v[i];
 	qsort(order, g->n, sizeof *order, most_first);
 	if (g->n)
-		fputs("failures:\n", out);
+		fprintf(out, "%s:\n", heading);
 	for (size_t i = 0; i < g->n; i++) {
 		const struct failure_group *v = order[i];
 		fprintf(out, "  %5" PRIu64 "  %s", v->count, verdict_class_name(v->cls));

@@ -216,9 +216,11 @@ static void add_title(struct buf *b, const struct page_totals *t)
 	buf_addf(b, " <span class=\"%s\">%s</span></h1>\n", good ? "good" : "bad", good ? "passed" : st->failed ||
 		 st->status == STATUS_FAIL ? "failed" : "unknown");
 	buf_addf(b, "<p class=\"dim\">%" PRIu64 " seed%s: %" PRIu64 " passed, %" PRIu64 " failed", st->done, st->done == 1 ? "" : "s",
-		 st->done - st->failed - st->invalid, st->failed);
+		 st->done - st->failed - st->invalid - st->inconclusive, st->failed);
 	if (st->invalid)
 		buf_addf(b, ", %" PRIu64 " invalid", st->invalid);
+	if (st->inconclusive)
+		buf_addf(b, ", %" PRIu64 " inconclusive", st->inconclusive);
 	buf_addf(b, " in %" PRId64 ".%" PRId64 " s</p>\n", st->elapsed_ms / 1000, st->elapsed_ms % 1000 / 100);
 }
 

@@ -99,6 +99,8 @@ void reporter_progress(struct reporter *r, const struct sweep_stats *stats)
 	else
 		fprintf(stderr, "%" PRIu64 "/%" PRIu64 " done", stats->done, stats->total);
 	fprintf(stderr, ", %" PRIu64 " failed, ", stats->failed);
+	if (stats->inconclusive)
+		fprintf(stderr, "%" PRIu64 " inconclusive, ", stats->inconclusive);
 	print_rate(stderr, stats);
 	if (stats->done && stats->total != UINT64_MAX) {
 		fputs(", ", stderr);
@@ -191,6 +193,8 @@ static const char *verdict_word(const struct run_result *res)
 {
 	if (res->cls == CLASS_SETUP)
 		return "INVALID";
+	if (res->cls == CLASS_INCONCLUSIVE)
+		return "INCONCLUSIVE";
 	if (res->stopped)
 		return "STOPPED";
 	if (res->inconclusive)
@@ -353,6 +357,8 @@ static uint64_t note_coverage(struct reporter *r, uint64_t seed, const struct ru
 	edges_seen_add(&r->edges, &res->edges);
 	if (res->cls != CLASS_HARNESS && res->cls != CLASS_SETUP)
 		coverage_add(&r->coverage, &res->properties);
+	if (res->cls == CLASS_INCONCLUSIVE)
+		return groups_add(&r->gave_up, seed, res);
 	return verdict_status(res->cls) == STATUS_PASS ? 0 : groups_add(&r->groups, seed, res);
 }
 
@@ -385,7 +391,7 @@ static void note_for_others(struct reporter *r, const struct seed_outcome *o, co
 	junit_seed(&r->junit, o, command.data);
 	page_seed(&r->page, o, dir, command.data, alike);
 	buf_clear(&command);
-	if ((r->many && verdict_status(o->res.cls) == STATUS_PASS) || r->nverdicts++ >= VERDICT_LINES || !(f = open_memstream(&text, &n)))
+	if ((r->many && !reporter_is_culprit(r, &o->res)) || r->nverdicts++ >= VERDICT_LINES || !(f = open_memstream(&text, &n)))
 		return;
 	print_verdict(o, f);
 	fclose(f);
@@ -393,9 +399,14 @@ static void note_for_others(struct reporter *r, const struct seed_outcome *o, co
 	free(text);
 }
 
+bool reporter_is_culprit(const struct reporter *r, const struct run_result *res)
+{
+	return res->matched_output || (verdict_status(res->cls) != STATUS_PASS && !(r->many && res->cls == CLASS_INCONCLUSIVE));
+}
+
 void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char *dir)
 {
-	bool culprit = verdict_status(o->res.cls) != STATUS_PASS || o->res.matched_output;
+	bool culprit = reporter_is_culprit(r, &o->res);
 	uint64_t alike;
 
 	hide_progress(r);
@@ -437,12 +448,14 @@ static void print_summary(struct reporter *r, const struct sweep_stats *stats)
 		fprintf(r->out, "%" PRIu64 " of %" PRIu64 " seeds: ", stats->done, stats->total);
 	else
 		fprintf(r->out, "%" PRIu64 " seed%s: ", stats->done, stats->done == 1 ? "" : "s");
-	fprintf(r->out, "%" PRIu64 " passed", stats->done - stats->failed - stats->invalid - r->inconclusive);
+	fprintf(r->out, "%" PRIu64 " passed", stats->done - stats->failed - stats->invalid - stats->inconclusive - r->inconclusive);
 	if (r->o->scenario.duration_ns)
 		fprintf(r->out, " (%" PRIu64 " hit the time horizon)", r->horizons);
 	fprintf(r->out, ", %" PRIu64 " failed", stats->failed);
 	if (stats->invalid)
 		fprintf(r->out, ", %" PRIu64 " invalid", stats->invalid);
+	if (stats->inconclusive)
+		fprintf(r->out, ", %" PRIu64 " inconclusive", stats->inconclusive);
 	if (r->inconclusive)
 		fprintf(r->out, ", %" PRIu64 " unknown", r->inconclusive);
 	fputs(" in ", r->out);
@@ -466,6 +479,8 @@ static void judge_coverage(struct reporter *r, struct sweep_stats *stats)
 	size_t missing = coverage_missing(&r->coverage);
 	bool whole = stats->time_over ? stats->done > 0 : stats->done == stats->total;
 
+	if (stats->inconclusive && stats->inconclusive == r->coverage.seeds)
+		return;
 	if (!r->many || !missing || stats->signal || stats->found || stats->enough || !whole)
 		return;
 	if (!r->missing_noted)
@@ -484,13 +499,14 @@ static void report_end(struct reporter *r, struct sweep_stats *stats)
 			fprintf(r->out, "no fault was injected in any seed%s\n", nobody_takes_part);
 		coverage_print(&r->coverage, r->out);
 		edges_seen_print(&r->edges, r->out);
+		groups_print_as(&r->gave_up, "inconclusive runs", r->out);
 		groups_print(&r->groups, r->out);
 	}
 	if (r->many || stats->signal)
 		print_summary(r, stats);
 	judge_coverage(r, stats);
 	/* A history that nobody could judge says nothing of its seed. */
-	if (r->coverage.seeds && r->inconclusive == r->coverage.seeds && stats->status == STATUS_PASS)
+	if (r->coverage.seeds && r->inconclusive + stats->inconclusive == r->coverage.seeds && stats->status == STATUS_PASS)
 		stats->status = STATUS_UNKNOWN;
 	if (r->many && r->has_culprit)
 		print_repro(r);
@@ -558,6 +574,7 @@ bool reporter_clear(struct reporter *r)
 	coverage_clear(&r->coverage);
 	edges_seen_clear(&r->edges);
 	groups_clear(&r->groups);
+	groups_clear(&r->gave_up);
 	buf_clear(&r->verdicts);
 	buf_clear(&r->culprit_command);
 	buf_clear(&r->culprit_hints);

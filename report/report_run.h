@@ -31,6 +31,7 @@ struct reporter {
 	bool progress_shown;   /* and stands on the terminal now */
 	struct coverage coverage;
 	struct groups groups;  /* of failures */
+	struct groups gave_up; /* of runs of the class inconclusive */
 	struct fault_tally faults;
 	struct edges_seen edges; /* of instrumented programs, in all seeds */
 	struct op_counts ops; /* of all histories */
@@ -55,6 +56,8 @@ struct reporter {
 
 /* Opens what has to be opened; -1 with *e. */
 int reporter_init(struct reporter *r, const struct run_options *o, bool many, struct err *e);
+/* Whether a run is reported at length, and keeps its run directory. */
+bool reporter_is_culprit(const struct reporter *r, const struct run_result *res);
 /* One seed is finished. dir: its run folder, or NULL. */
 void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char *dir);
 void reporter_progress(struct reporter *r, const struct sweep_stats *stats);

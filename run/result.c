@@ -30,6 +30,7 @@ static const struct {
 	/* The run says nothing about what it was to test: neither pass nor failure. */
 	[CLASS_SETUP] = {"harness", STATUS_UNKNOWN},
 	[CLASS_LIMIT] = {"limit", STATUS_FAIL},
+	[CLASS_INCONCLUSIVE] = {"inconclusive", STATUS_UNKNOWN},
 };
 
 const char *verdict_class_name(enum verdict_class c)
@@ -40,6 +41,11 @@ const char *verdict_class_name(enum verdict_class c)
 enum exit_status verdict_status(enum verdict_class c)
 {
 	return classes[c].status;
+}
+
+bool verdict_neutral(enum verdict_class c)
+{
+	return c == CLASS_SETUP || c == CLASS_INCONCLUSIVE;
 }
 
 bool verdict_by_host(const struct run_result *r)
@@ -53,6 +59,8 @@ const char *verdict_name(enum verdict_class c)
 {
 	if (c == CLASS_SETUP)
 		return "invalid";
+	if (c == CLASS_INCONCLUSIVE)
+		return "inconclusive";
 	switch (classes[c].status) {
 	case STATUS_PASS:
 		return "pass";
@@ -278,7 +286,7 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	if (*r->group)
 		json_object_set_new(j, "group", json_bytes(r->group, strlen(r->group)));
 	json_object_set_new(j, "time_horizon", json_boolean(r->horizon));
-	json_object_set_new(j, "inconclusive", json_boolean(r->inconclusive));
+	json_object_set_new(j, "inconclusive", json_boolean(r->inconclusive || r->cls == CLASS_INCONCLUSIVE));
 	if (r->ops.all)
 		json_object_set_new(j, "operations", json_ops(&r->ops));
 	if (r->history_fails_ns)

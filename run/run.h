@@ -80,7 +80,7 @@ struct run_config {
 
 enum verdict_class { CLASS_PASS, CLASS_EXIT, CLASS_DEADLOCK, CLASS_CRASH, CLASS_TIMEOUT, CLASS_UNKNOWN, CLASS_HARNESS,
 	             CLASS_NONDETERMINISM, CLASS_UNREPEATABLE, CLASS_ASSERT, CLASS_PROPERTY, CLASS_LINEARIZABILITY,
-	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, CLASS_LIMIT, VERDICT_CLASSES };
+	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, CLASS_LIMIT, CLASS_INCONCLUSIVE, VERDICT_CLASSES };
 
 struct run_result {
 	enum verdict_class cls;
@@ -111,7 +111,7 @@ struct run_result {
 	char group[192];         /* what failures of one kind have in common, without what changes from run to run; or empty */
 	bool stopped;            /* at until_ns or until_event, before its end */
 	bool horizon;            /* it ended because its duration was over */
-	bool judged;             /* cls was "pass" before the history was checked */
+	bool judged;             /* cls was "pass" or "inconclusive" before the history was checked */
 	bool inconclusive;       /* the check of the history ran out of its budget */
 	int64_t history_fails_ns; /* when the operations that show it had ended; 0: not known, or it does not fail */
 	struct buf edges;        /* of instrumented programs: see edges_seen.h; owned */

@@ -11,7 +11,7 @@
 /* Only the first run of a seed has its history checked. */
 static enum verdict_class class_as_run(const struct run_result *r)
 {
-	return r->judged ? CLASS_PASS : r->cls;
+	return r->judged || r->cls == CLASS_INCONCLUSIVE ? CLASS_PASS : r->cls;
 }
 
 bool runs_differ(const struct run_result *a, const struct run_result *b)

@@ -173,7 +173,7 @@ static void conclude_check(struct job *j)
 
 static void note_found(struct state *st, const struct seed_outcome *o)
 {
-	bool failed = verdict_status(o->res.cls) != STATUS_PASS && o->res.cls != CLASS_SETUP;
+	bool failed = verdict_status(o->res.cls) != STATUS_PASS && !verdict_neutral(o->res.cls);
 
 	if (!(st->s->until_fail && failed) && !(st->s->cfg.until_output && o->res.matched_output))
 		return;
@@ -198,6 +198,8 @@ static void finish_seed(struct state *st, struct job *j)
 	st->stats->done++;
 	if (o.res.cls == CLASS_SETUP) {
 		st->stats->invalid++;
+	} else if (o.res.cls == CLASS_INCONCLUSIVE) {
+		st->stats->inconclusive++;
 	} else {
 		st->stats->failed += status != STATUS_PASS;
 		st->stats->status = status_combine(st->stats->status, status);
@@ -441,6 +443,15 @@ static int sweep_begin(struct state *st, struct err *e)
 	return 0;
 }
 
+void sweep_reraise(int sig)
+{
+	if (!sig)
+		return;
+	fflush(NULL);
+	signal(sig, SIG_DFL);
+	raise(sig);
+}
+
 int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e)
 {
 	struct state st = {.s = s, .stats = stats, .signals = -1};
@@ -464,7 +475,7 @@ int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e)
 	stats->elapsed_ms = now_ms() - st.started_ms;
 	if (rc < 0)
 		stats->status = STATUS_HARNESS;
-	else if (stats->done && stats->invalid == stats->done)
+	else if (stats->done && stats->invalid + stats->inconclusive == stats->done)
 		stats->status = STATUS_UNKNOWN; /* nothing was tested at all */
 	if (st.signals >= 0)
 		close(st.signals);

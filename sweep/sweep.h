@@ -30,6 +30,7 @@ struct sweep_stats {
 	uint64_t total;  /* seeds to run; UINT64_MAX: without end */
 	uint64_t done, failed; /* failed: status other than 0 */
 	uint64_t invalid;      /* of those done: they broke off in their setup, and count neither way */
+	uint64_t inconclusive; /* likewise: their workload gave up */
 	int64_t elapsed_ms;
 	bool found;            /* a seed that until_fail or until_output looked for; the one with the lowest index: */
 	uint64_t found_index;
@@ -67,5 +68,7 @@ struct sweep {
 
 /* Runs all of it. -1 when the sweep itself could not go on. */
 int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e);
+/* Ends this process with the signal that ended a sweep, so that its parent sees the signal. Returns if `sig` is 0. */
+void sweep_reraise(int sig);
 
 #endif

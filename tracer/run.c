@@ -327,6 +327,12 @@ static void kill_all(struct sim *s)
 		;
 }
 
+/* Whether the run has shown no failure so far. */
+static bool nothing_failed(const struct run_result *r)
+{
+	return r->cls == CLASS_PASS || r->cls == CLASS_INCONCLUSIVE;
+}
+
 static void fill_result(struct sim *s)
 {
 	struct run_result *r = s->res;
@@ -351,11 +357,11 @@ static void fill_result(struct sim *s)
 	digest_print(&s->executed, &r->digests);
 	sdk_result(s);
 	phase_result(s);
-	if (s->unrepeatable && r->cls == CLASS_PASS) {
+	if (s->unrepeatable && nothing_failed(r)) {
 		r->cls = CLASS_UNREPEATABLE;
 		snprintf(r->message, sizeof r->message, "a thread ran a spin loop that cannot be preempted deterministically");
 	}
-	if (s->unlisted_call && r->cls == CLASS_PASS) {
+	if (s->unlisted_call && nothing_failed(r)) {
 		r->cls = CLASS_UNKNOWN;
 		snprintf(r->message, sizeof r->message, "a guest made an unknown syscall");
 	}
@@ -367,9 +373,13 @@ static void judge(struct sim *s)
 {
 	struct buf note = {0};
 
-	if (s->cfg->unjudged || s->res->cls != CLASS_PASS || s->res->stopped || s->res->later_epoch_s)
+	if (s->cfg->unjudged || !nothing_failed(s->res) || s->res->stopped || s->res->later_epoch_s)
 		return;
 	judge_history(s->cfg->scenario, s->res, &note);
+	if (s->res->judged)
+		*s->res->node = 0; /* of a workload that gave up */
+	if (s->res->cls == CLASS_INCONCLUSIVE)
+		s->res->inconclusive = false; /* or the run would be counted twice */
 	if (note.len)
 		trace_line(s, NULL, NULL, "verdict", note.data);
 	buf_clear(&note);

@@ -55,6 +55,19 @@ static void stop(const char *what, const char *msg, const char *where, const cha
 	abort();
 }
 
+static void end_run(const char *how, const char *msg, const char *where, const char *func)
+{
+	BEGIN(m);
+
+	if (!simrun_active())
+		return;
+	add_text(&m, "simrun", how);
+	add_text(&m, "message", msg);
+	add_text(&m, "location", where);
+	add_text(&m, "function", func);
+	tell(&m);
+}
+
 void simrun_fail_(const char *where, const char *func, const char *fmt, ...)
 {
 	char msg[1024];
@@ -63,16 +76,22 @@ void simrun_fail_(const char *where, const char *func, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(msg, sizeof msg, fmt, ap);
 	va_end(ap);
-	if (simrun_active()) {
-		BEGIN(m);
-		add_text(&m, "simrun", "fail");
-		add_text(&m, "message", msg);
-		add_text(&m, "location", where);
-		add_text(&m, "function", func);
-		tell(&m);
-	}
+	end_run("fail", msg, where, func);
 	stop("failed", msg, where, NULL);
 	abort();
+}
+
+void simrun_inconclusive_(const char *where, const char *func, const char *fmt, ...)
+{
+	char msg[1024];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(msg, sizeof msg, fmt, ap);
+	va_end(ap);
+	end_run("inconclusive", msg, where, func);
+	fprintf(stderr, "simrun: inconclusive: %s (%s)\n", msg, where);
+	exit(2);
 }
 
 /* ---- properties ---- */

@@ -36,6 +36,11 @@ bool simrun_active(void);
 #define SIMRUN_FAIL(...) simrun_fail_(SIMRUN_HERE_, __func__, __VA_ARGS__)
 /* SIMRUN_ASSERT(got == want, "acknowledged write lost: %s", key) */
 #define SIMRUN_ASSERT(cond, ...) ((cond) ? (void)0 : simrun_fail_(SIMRUN_HERE_, __func__, __VA_ARGS__))
+/*
+ * SIMRUN_INCONCLUSIVE("no leader after %d tries", n): ends the run as neither passed nor failed, because the workload could
+ * not test what it is meant to. Outside a simulation it prints the reason and exits with status 2.
+ */
+#define SIMRUN_INCONCLUSIVE(...) simrun_inconclusive_(SIMRUN_HERE_, __func__, __VA_ARGS__)
 
 /* ---- properties ---- */
 
@@ -169,6 +174,8 @@ struct simrun_names_ {
 extern int simrun_state_;
 
 void simrun_fail_(const char *where, const char *func, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4), noreturn));
+void simrun_inconclusive_(const char *where, const char *func, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4), noreturn));
 void simrun_tell_(struct simrun_site_ *site, bool cond, const char *details);
 void simrun_tell_numbers_(struct simrun_site_ *site, struct simrun_num_ left, const char *op, struct simrun_num_ right,

@@ -2,6 +2,7 @@ package simrun
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"runtime"
 	"strconv"
@@ -36,6 +37,19 @@ func fail(msg string) {
 		m.send()
 	}
 	panic("simrun: failed: " + msg)
+}
+
+// Inconclusive ends the run as neither passed nor failed, because the workload could not test what it is meant to.
+// Outside a simulation it prints the reason and exits with status 2.
+func Inconclusive(reason string) {
+	if active {
+		m := begin("simrun", "inconclusive")
+		m.text("message", reason)
+		m.place(2)
+		m.send()
+	}
+	fmt.Fprintln(os.Stderr, "simrun: inconclusive:", reason)
+	os.Exit(2)
 }
 
 // ---- properties ----

@@ -33,7 +33,7 @@ void sim_verdict(struct sim *s, enum verdict_class cls, const char *fmt, ...)
 {
 	va_list ap;
 
-	if (cls == CLASS_PASS && !s->finished)
+	if ((cls == CLASS_PASS || cls == CLASS_INCONCLUSIVE) && !s->finished)
 		output_finish(s); /* a last line without its end may be a forbidden one */
 	if (s->finished)
 		return;

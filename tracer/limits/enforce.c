@@ -127,8 +127,8 @@ void limits_end(struct sim *s)
 {
 	const struct node *node = s->nodes[0];
 
-	if ((s->res->cls != CLASS_EXIT && s->res->cls != CLASS_CRASH) || !s->cfg->limits.max[LIMIT_FILES] ||
-	    !view_full())
+	if ((s->res->cls != CLASS_EXIT && s->res->cls != CLASS_CRASH && s->res->cls != CLASS_INCONCLUSIVE) ||
+	    !s->cfg->limits.max[LIMIT_FILES] || !view_full())
 		return;
 	for (unsigned i = 0; i < s->nnodes; i++)
 		if (!strcmp(s->nodes[i]->name, s->res->node))

@@ -14,6 +14,7 @@
 #include "tracer/core/waiting.h"
 
 #include "base/mem.h"
+#include "config/scenario.h"
 
 #include <fcntl.h>
 #include <sched.h>
@@ -110,6 +111,13 @@ struct ending ending_of(int status)
 	return e;
 }
 
+enum verdict_class exit_class(const struct sim *s, int status)
+{
+	const struct scenario *sc = s->cfg->scenario;
+
+	return sc && WIFEXITED(status) && WEXITSTATUS(status) == sc->inconclusive_exit ? CLASS_INCONCLUSIVE : CLASS_EXIT;
+}
+
 static void driver_ended(struct sim *s, int status)
 {
 	s->res->exit_status = status;
@@ -118,7 +126,7 @@ static void driver_ended(struct sim *s, int status)
 		return;
 	}
 	sim_blame(s, s->nodes[0], ending_of(status).text);
-	sim_verdict(s, CLASS_EXIT, "the driver %s", ending_of(status).text);
+	sim_verdict(s, exit_class(s, status), "the driver %s", ending_of(status).text);
 }
 
 static void proc_finish(struct sim *s, struct proc *p)

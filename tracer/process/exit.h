@@ -2,6 +2,8 @@
 #ifndef TRACER_PROCESS_EXIT_H
 #define TRACER_PROCESS_EXIT_H
 
+#include "run/run.h"
+
 struct proc;
 struct sim;
 struct task;
@@ -16,5 +18,7 @@ struct ending {
 	char text[40];
 };
 struct ending ending_of(int status);
+/* The class of a run whose driver, workload or final program ended with this wait status, which is not 0. */
+enum verdict_class exit_class(const struct sim *s, int status);
 
 #endif

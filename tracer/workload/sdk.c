@@ -261,19 +261,29 @@ static int64_t take_eventually(struct sender *from, const struct message *m, str
 	return rc;
 }
 
-static int64_t take_fail(struct sender *from, const struct message *m, struct err *e)
+static int64_t end_run(struct sender *from, const struct message *m, enum verdict_class cls, const char *unsaid)
 {
 	char *message = message_text(m, "message"), *location = message_text(m, "location");
 	struct buf b = {0};
 
 	sdk_begin_text(from, &b);
-	buf_adds(&b, message ? message : "failed");
+	buf_adds(&b, message ? message : unsaid);
 	sdk_add_place(&b, location);
 	/* Messages of Fail are made at run time: what they have in common is the place. */
-	sdk_blame(from, CLASS_ASSERT, location ? location : "", &b);
+	sdk_blame(from, cls, location ? location : "", &b);
 	free(message);
 	free(location);
 	return 0;
+}
+
+static int64_t take_fail(struct sender *from, const struct message *m, struct err *e)
+{
+	return end_run(from, m, CLASS_ASSERT, "failed");
+}
+
+static int64_t take_inconclusive(struct sender *from, const struct message *m, struct err *e)
+{
+	return end_run(from, m, CLASS_INCONCLUSIVE, "no reason given");
 }
 
 /* ---- events ---- */
@@ -391,6 +401,7 @@ static const struct {
 	const char *members;
 } kinds[] = {
 	{"fail", take_fail, "simrun message location function details"},
+	{"inconclusive", take_inconclusive, "simrun message location function details"},
 	{"eventually", take_eventually, "simrun message within condition location function details hit"},
 	{"event", take_event, "simrun name details location function"},
 	{"buggify", take_buggify, "simrun site"},

@@ -340,7 +340,7 @@ static void say_how_it_ended(struct sim *s, const struct node *n, int status)
 {
 	sim_blame(s, n, ending_of(status).text);
 	s->res->exit_status = status;
-	sim_verdict(s, CLASS_EXIT, "%s %s", n->name, ending_of(status).text);
+	sim_verdict(s, exit_class(s, status), "%s %s", n->name, ending_of(status).text);
 }
 
 static void lost(struct sim *s, const struct node *n, const char *how)
