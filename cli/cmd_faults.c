@@ -23,7 +23,7 @@ static void help(void)
 {
 	printf("usage: simrun faults [OPTIONS] [KIND ...]\n"
 	       "\n"
-	       "Lists the fault kinds. -faults injects them at random; -fault injects one at a given time or syscall.\n"
+	       "Lists the fault kinds. -faults injects them at random; -fault injects one at a time, syscall, line or event.\n"
 	       "\n"
 	       "options:\n");
 	options_help(table, stdout);
@@ -34,7 +34,7 @@ static const char *type_name(enum fault_type t)
 	static const char *const names[] = {
 		[FV_TIME] = "TIME", [FV_COUNT] = "N", [FV_BYTES] = "BYTES", [FV_CHANCE] = "CHANCE", [FV_PPM] = "RATE",
 		[FV_ERRNO] = "ERRNO", [FV_WORD] = "WORD", [FV_NODE] = "NODE", [FV_NODES] = "NODES", [FV_GROUPS] = "GROUPS",
-		[FV_TEXT] = "TEXT"};
+		[FV_TEXT] = "TEXT", [FV_SEED] = "SEED"};
 
 	return names[t];
 }
@@ -192,7 +192,7 @@ int cmd_faults(int argc, char **argv)
 		print_kind(fault_kind_find(argv[i], strlen(argv[i])));
 	if (argc > 1 + n)
 		return STATUS_PASS;
-	for (int g = FAULT_NODES; g <= FAULT_CLOCKS; g++)
+	for (int g = FAULT_NODES; g <= FAULT_RUN; g++)
 		print_group((enum fault_group)g, markdown);
 	if (!markdown)
 		print_sets();

@@ -506,6 +506,7 @@ void run_options_init(struct run_options *o)
 			.builtin_tool = 1,
 			.procfs_version = 1,
 			.root_files = true,
+			.silent_intercepts = true,
 			.cpus = 2,
 			.call_cost_ns = 1000,
 			.clock_read_cost_ns = 5,

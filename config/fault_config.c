@@ -69,7 +69,7 @@ static int set_of_kind(struct fault_setting *s, const struct fault_kind *k, cons
 	int i = fault_param_index(k, name, strlen(name));
 	char **calls = call_setting(s, k, name);
 
-	if (!strcmp(name, "rate"))
+	if (!strcmp(name, "rate") && !(k->flags & KIND_AT_START))
 		return rate_parse(value, &s->interval_ns, e) < 0 ? err_wrap(e, "%s: rate", k->name) : 0;
 	if (calls)
 		return set_calls(s, calls, k, value, e);

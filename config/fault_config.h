@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { FAULT_KINDS_MAX = 48 };
+enum { FAULT_KINDS_MAX = 64 };
 
 /* What -faults or the configuration says of one kind. */
 struct fault_setting {
@@ -37,7 +37,7 @@ struct fault_config {
 	bool is_plan;            /* specs are a whole plan: nothing is drawn */
 	bool has_plan_seed;      /* it says which run it comes from */
 	uint64_t plan_seed;
-	struct callset notify;   /* of a plan: calls that the filter must not leave to the kernel */
+	struct callset notify;   /* of a plan of 0.1.0: native syscalls that count as intercepted ones */
 	bool driver;             /* the driver takes part */
 	char **exempt;           /* nodes that take no part; NULL-terminated, or NULL */
 	unsigned max_down;       /* never more nodes down or cut off than this; 0: no bound */

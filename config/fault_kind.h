@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum fault_group { FAULT_NODES, FAULT_NETWORK, FAULT_CALLS, FAULT_DISKS, FAULT_CLOCKS };
+enum fault_group { FAULT_NODES, FAULT_NETWORK, FAULT_CALLS, FAULT_DISKS, FAULT_CLOCKS, FAULT_RUN };
 
 /* From which preset on a seed may draw it. */
 enum fault_level { LEVEL_NONE, LEVEL_LIGHT, LEVEL_DEFAULT, LEVEL_HEAVY, LEVEL_NAMED };
@@ -25,6 +25,8 @@ enum fault_flags {
 	KIND_FOR_RUN = 1 << 4, /* drawn once, from the first node's start to the end */
 	KIND_OWN_CALLS = 1 << 6, /* of calls: happens to those of the table alone */
 	KIND_DISK = 1 << 5,    /* what is durable must be known: see disks.h */
+	KIND_AT_START = 1 << 7, /* takes no trigger: fires at its node's first start, also during setup */
+	KIND_NO_FAULT = 1 << 8, /* steers the run and harms nothing: fires in every phase, and is never without effect */
 };
 
 /* What was done, counted where it was done. */
@@ -55,6 +57,7 @@ enum fault_effect {
 	EFFECT_WRITES_SPOILED,
 	EFFECT_READS_SPOILED,
 	EFFECT_BYTES_SPOILED,
+	EFFECT_RESEEDS,
 	EFFECTS,
 };
 const char *fault_effect_name(enum fault_effect e); /* "processes_killed" */

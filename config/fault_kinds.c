@@ -434,6 +434,21 @@ const struct fault_kind fault_kinds[] = {
 		.params = {NODE, {.name = "second", .type = FV_WORD, .to = 1, .words = "insert|delete", .help = "insert repeats one"}},
 		.effects = {EFFECT_CLOCK_READS, EFFECT_TIMERS_MOVED, EFFECTS},
 	},
+
+	/* ---- the run ---- */
+	{
+		.name = "start-delay", .group = FAULT_RUN, .level = LEVEL_NAMED, .flags = KIND_WINDOW | KIND_NODES_ONLY | KIND_AT_START,
+		.help = "delays the first start of a node, also during setup; takes no trigger",
+		.params = {{.name = "node", .type = FV_NODE, .help = "the target node; default: one of the first to start"},
+			   FOR(1 * MS, 5 * SEC, 1 * SEC)},
+		.effects = {EFFECT_TURNS_HELD, EFFECTS},
+	},
+	{
+		.name = "reseed", .group = FAULT_RUN, .level = LEVEL_NONE, .flags = KIND_NO_FAULT,
+		.help = "all random streams of the run continue from another seed; fires in every phase",
+		.params = {{.name = "seed", .type = FV_SEED, .required = true, .help = "the new seed"}},
+		.effects = {EFFECT_RESEEDS, EFFECTS},
+	},
 };
 
 unsigned fault_nkinds(void)
@@ -486,6 +501,7 @@ const char *fault_effect_name(enum fault_effect e)
 		[EFFECT_WRITES_SPOILED] = "writes_spoiled",
 		[EFFECT_READS_SPOILED] = "reads_spoiled",
 		[EFFECT_BYTES_SPOILED] = "bytes_spoiled",
+		[EFFECT_RESEEDS] = "reseeds",
 	};
 
 	return names[e];
@@ -495,7 +511,7 @@ const char *fault_group_name(enum fault_group g)
 {
 	static const char *const names[] = {
 		[FAULT_NODES] = "nodes", [FAULT_NETWORK] = "network", [FAULT_CALLS] = "calls", [FAULT_DISKS] = "disks",
-		[FAULT_CLOCKS] = "clocks"};
+		[FAULT_CLOCKS] = "clocks", [FAULT_RUN] = "the run"};
 
 	return names[g];
 }

@@ -1,6 +1,7 @@
 #include "config/fault_spec.h"
 
 #include "base/mem.h"
+#include "config/fault_selector.h"
 #include "vclock/clock.h"
 
 #include <ctype.h>
@@ -88,8 +89,20 @@ static int set_common(struct fault_spec *f, const char *name, const char *value,
 	if (!strcmp(name, "peer"))
 		return set_peer(f, value, e);
 	if (!strcmp(name, "on"))
-		return set_text(&f->on, name, value, e);
-	return 1;
+		return selector_used(value) && selector_check(value, FV_NODES, e) < 0 ? -1 : set_text(&f->on, name, value, e);
+	return fault_trigger_set(&f->trigger, name, value, e);
+}
+
+static int set_param(struct fault_spec *f, int i, const char *value, struct err *e)
+{
+	const struct fault_param *p = &f->kind->params[i];
+
+	if (!fault_value_is_nodes(p->type) || !selector_used(value))
+		return fault_value_parse(p, value, &f->val[i], e);
+	if (f->kind->flags & KIND_AT_START)
+		return err_set(e, 0, "no node is known before the start; expected a name");
+	f->val[i].set = true;
+	return selector_check(value, p->type, e) < 0 ? -1 : set_text(&f->val[i].text, p->name, value, e);
 }
 
 static int unknown_field(const struct fault_spec *f, const char *name, struct err *e)
@@ -101,7 +114,7 @@ static int unknown_field(const struct fault_spec *f, const char *name, struct er
 		buf_addf(&known, "%s, ", p->name);
 	for (size_t i = 0; i < ARRAY_LEN(common_keys); i++)
 		buf_addf(&known, "%s, ", common_keys[i]);
-	buf_addf(&known, "before, after");
+	buf_addf(&known, "before, after, " FAULT_TRIGGER_KEYS);
 	if (!strcmp(name, "rate"))
 		rc = err_set(e, 0, "%s: a single fault has no rate; use at=TIME, or -faults %s:rate=6/m for many", f->kind->name,
 			     f->kind->name);
@@ -120,7 +133,7 @@ static int set_field(struct fault_spec *f, const char *name, const char *value, 
 	if (i >= 0 && f->val[i].set)
 		return twice(f, name, e);
 	if (i >= 0) {
-		rc = fault_value_parse(&f->kind->params[i], value, &f->val[i], e);
+		rc = set_param(f, i, value, e);
 	} else {
 		if (is_said(f, name))
 			return twice(f, name, e);
@@ -190,30 +203,36 @@ int fault_spec_set_calls(struct fault_spec *f, const char *calls, const char *pa
 	return of_kind ? check_calls(f, e) : 0;
 }
 
+bool fault_spec_by_call(const struct fault_spec *f)
+{
+	return f->at_ns == VCLOCK_NEVER && f->trigger.type == TRIGGER_NONE;
+}
+
 /* When its time has come it waits for a call, which the path is about. */
 static bool waits_for_path(const struct fault_spec *f)
 {
 	int i = fault_param_index(f->kind, "moment", 6);
 
-	return f->at_ns != VCLOCK_NEVER && f->path && !f->calls && !f->peer && i >= 0 && f->val[i].n;
+	return !fault_spec_by_call(f) && f->path && !f->calls && !f->peer && i >= 0 && f->val[i].n;
 }
 
 static int check_when(struct fault_spec *f, struct err *e)
 {
 	const char *name = f->kind->name;
-	bool on_call = f->kind->flags & KIND_CALL;
+	bool on_call = f->kind->flags & KIND_CALL, recurs = fault_trigger_recurs(&f->trigger);
 
 	f->matches = on_call || f->calls || (f->path && !waits_for_path(f)) || f->peer;
-	if (!f->matches && (f->has_when || f->on || f->has_order))
+	if (!f->matches && !recurs && (f->has_when || f->on || f->has_order))
 		return err_set(e, 0, "%s: 'when', 'on', 'before' and 'after' count syscalls; name them with call=", name);
 	if (f->matches && !f->calls && !f->kind->calls)
 		return err_set(e, 0, "%s: no syscalls given; expected for example call=%%net or call=fsync", name);
-	if (f->matches && !on_call && f->at_ns != VCLOCK_NEVER)
+	if (f->matches && !on_call && !fault_spec_by_call(f))
 		return err_set(e, 0, "%s: either at a time (at=) or at a syscall (call=), not both", name);
-	if (!f->matches && f->at_ns == VCLOCK_NEVER)
-		return err_set(e, 0, "%s: no trigger given; expected at=TIME, or call=CALLS for the first such syscall", name);
+	if (!f->matches && fault_spec_by_call(f))
+		return err_set(e, 0, "%s: no trigger given; expected at=TIME, or call=CALLS for the first such syscall, or event=, "
+				     "output=, start-of=, end-of= or syscall=", name);
 	if (!f->has_when) /* what happens to calls happens to all of them, anything else once */
-		f->when = (struct fault_when){.first = 1, .last = on_call ? UINT64_MAX : 1, .step = 1};
+		f->when = (struct fault_when){.first = 1, .last = on_call && !recurs ? UINT64_MAX : 1, .step = 1};
 	return f->matches ? check_calls(f, e) : 0;
 }
 
@@ -225,7 +244,7 @@ static int check(struct fault_spec *f, struct err *e)
 				       f->kind->params[i].help);
 	if (!f->calls && f->kind->calls && callset_parse(f->kind->calls, &f->set, e) < 0)
 		BUG("the calls of %s: %s", f->kind->name, e->msg);
-	return check_when(f, e);
+	return fault_trigger_check(f, e) < 0 ? -1 : check_when(f, e);
 }
 
 static int begin(struct fault_spec *f, const char *kind, size_t len, struct err *e)
@@ -245,14 +264,27 @@ static int end(struct fault_spec *f, int rc, struct err *e)
 
 /* ---- as text ---- */
 
+/* Where regular expressions begin in the value of this setting; NULL if it has none. They keep their backslashes. */
+static const char *regex_start(const char *name, size_t len, const char *value)
+{
+	if (word_index("output", name, len) >= 0)
+		return value;
+	return word_index("node|nodes|on|from|to|with|groups", name, len) >= 0 ? strchr(value, '(') : NULL;
+}
+
 /* The next word up to a comma; a backslash takes the next character as it is. *s moves on. */
 static char *next_word(const char **s)
 {
+	size_t len = strcspn(*s, "=,");
+	const char *regex = regex_start(*s, len, *s + len);
 	struct buf b = {0};
 
 	for (; **s && **s != ','; ++*s) {
-		if (**s == '\\' && (*s)[1])
+		if (**s == '\\' && (*s)[1]) {
+			if (regex && *s > regex && (*s)[1] != ',')
+				buf_addc(&b, '\\');
 			++*s;
+		}
 		buf_addc(&b, **s);
 	}
 	if (**s)
@@ -283,9 +315,13 @@ int fault_spec_parse(struct fault_spec *f, const char *text, struct err *e)
 
 static void print_field(struct buf *out, const char **sep, const char *name, const char *value)
 {
+	const char *regex = regex_start(name, strlen(name), value);
+
 	buf_addf(out, "%s%s=", *sep, name);
 	for (; *value; value++) {
-		if (*value == ',' || *value == '\\')
+		if (regex && value >= regex && *value == '\\' && value[1])
+			buf_addc(out, *value++);
+		else if (*value == ',' || *value == '\\')
 			buf_addc(out, '\\');
 		buf_addc(out, *value);
 	}
@@ -312,6 +348,7 @@ static void each_field(const struct fault_spec *f, field_fn *fn, void *ctx)
 		time_print(f->at_ns, &b);
 		fn(ctx, "at", b.data);
 	}
+	fault_trigger_each(&f->trigger, fn, ctx);
 	if (f->calls)
 		fn(ctx, "call", f->calls);
 	if (f->path)
@@ -374,7 +411,7 @@ json_t *fault_spec_json(const struct fault_spec *f)
 /* What fault_plan_json() adds to say what became of it; no part of what it is. */
 static bool is_outcome(const char *name)
 {
-	return word_index("applied|caller|effect|without_effect|suppressed|first_ns|seen", name, strlen(name)) >= 0;
+	return word_index("applied|caller|effect|without_effect|suppressed|first_ns|seen|resolved", name, strlen(name)) >= 0;
 }
 
 static int set_member(struct fault_spec *f, const char *name, const json_t *v, struct err *e)
@@ -424,6 +461,7 @@ void fault_spec_copy(struct fault_spec *to, const struct fault_spec *from)
 	*to = *from;
 	for (int i = 0; i < FAULT_PARAMS_MAX; i++)
 		fault_value_copy(&to->val[i], &from->val[i]);
+	fault_trigger_copy(&to->trigger, &from->trigger);
 	to->calls = from->calls ? xstrdup(from->calls) : NULL;
 	to->path = from->path ? xstrdup(from->path) : NULL;
 	to->peer = from->peer ? xstrdup(from->peer) : NULL;
@@ -434,6 +472,7 @@ void fault_spec_clear(struct fault_spec *f)
 {
 	for (int i = 0; i < FAULT_PARAMS_MAX; i++)
 		fault_value_clear(&f->val[i]);
+	fault_trigger_clear(&f->trigger);
 	free(f->calls);
 	free(f->path);
 	free(f->peer);

@@ -4,6 +4,7 @@
  *     KIND:setting=value,…,[at=TIME | call=CALLS,path=GLOB,peer=WHO,on=NODE,when=N,before|after],id=NAME
  *
  * When: at a virtual time, or by occurrence: the Nth call that matches, made by `on`, before or after it is performed.
+ * fault_trigger.h has the other triggers.
  */
 #ifndef TRACER_FAULT_SPEC_H
 #define TRACER_FAULT_SPEC_H
@@ -11,6 +12,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "config/fault_kind.h"
+#include "config/fault_trigger.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -20,7 +22,8 @@ struct fault_spec {
 	char id[64];
 	const struct fault_kind *kind;
 	struct fault_value val[FAULT_PARAMS_MAX];
-	int64_t at_ns;          /* since the run's start; VCLOCK_NEVER: by occurrence */
+	int64_t at_ns;          /* since the run's start; VCLOCK_NEVER: another trigger */
+	struct fault_trigger trigger;
 	bool matches;           /* something is said of calls */
 	char *calls, *path, *peer, *on; /* NULL: any */
 	struct callset set;     /* of calls, or the kind's own */
@@ -29,6 +32,9 @@ struct fault_spec {
 	bool has_order;         /* before or after is said */
 	bool after;
 };
+
+/* Its trigger is the syscall that call= selects. A kind that acts on syscalls is then active from the start. */
+bool fault_spec_by_call(const struct fault_spec *f);
 
 /* 0, or -1 with one line that says what is wrong. Checked wholly against the table. */
 int fault_spec_parse(struct fault_spec *f, const char *text, struct err *e);

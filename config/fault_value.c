@@ -1,6 +1,7 @@
 #include "config/fault_value.h"
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "vclock/clock.h"
 
 #include <ctype.h>
@@ -261,6 +262,8 @@ static int parse_number(const struct fault_param *p, const char *text, int64_t *
 		return scale(text, ppm_units, ARRAY_LEN(ppm_units), n) < 0
 			       ? err_set(e, 0, "invalid clock rate '%s'; expected for example 200ppm, -200ppm or 5%%", text)
 			       : 0;
+	case FV_SEED:
+		return parse_u64(text, (uint64_t *)n, e);
 	case FV_ERRNO:
 		return parse_errno(text, n, e);
 	case FV_WORD:
@@ -276,7 +279,7 @@ static int check_range(const struct fault_param *p, const char *text, int64_t n,
 	struct buf lo = {0}, hi = {0};
 	int rc = 0;
 
-	if (p->type == FV_WORD || p->type == FV_ERRNO || (n >= p->min && n <= p->max))
+	if (p->type == FV_WORD || p->type == FV_ERRNO || p->type == FV_SEED || (n >= p->min && n <= p->max))
 		return 0;
 	fault_value_print(p, &(struct fault_value){.set = true, .n = p->min}, &lo);
 	fault_value_print(p, &(struct fault_value){.set = true, .n = p->max}, &hi);
@@ -325,6 +328,9 @@ void fault_value_print(const struct fault_param *p, const struct fault_value *v,
 	case FV_COUNT:
 	case FV_BYTES:
 		buf_addf(out, "%" PRId64, v->n);
+		break;
+	case FV_SEED:
+		buf_addf(out, "%" PRIu64, (uint64_t)v->n);
 		break;
 	case FV_CHANCE:
 		print_decimal(v->n, 10000, "%", out);

@@ -24,6 +24,7 @@ enum fault_type {
 	FV_NODES,  /* "n1+n2" */
 	FV_GROUPS, /* "n1+n2|n3" */
 	FV_TEXT,   /* anything, as it is */
+	FV_SEED,   /* any unsigned 64-bit number */
 };
 
 /* One setting of a kind of fault. */

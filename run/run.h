@@ -50,6 +50,7 @@ struct run_config {
 	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
 	unsigned procfs_version; /* 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */
 	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */
+	bool silent_intercepts;  /* a fault that has not fired leaves the run unchanged; false: as in 0.1.0 */
 	unsigned cpus;           /* what guests see */
 	int64_t call_cost_ns;    /* virtual cost of a call, default 1000 */
 	int64_t clock_read_cost_ns; /* of a vDSO read, default 5 */

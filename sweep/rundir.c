@@ -78,6 +78,8 @@ static json_t *config_json(const struct run_config *cfg)
 		json_object_set_new(j, "builtin_tool", json_integer(cfg->builtin_tool));
 	if (cfg->root_files)
 		json_object_set_new(j, "root_files", json_true());
+	if (cfg->silent_intercepts)
+		json_object_set_new(j, "silent_intercepts", json_true());
 	if (cfg->procfs_version)
 		json_object_set_new(j, "procfs_version", json_integer(cfg->procfs_version));
 	if (cfg->at)

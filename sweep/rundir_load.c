@@ -174,6 +174,7 @@ static int get_later_options(const json_t *j, struct run_config *cfg, struct err
 	if (json_object_get(j, "procfs_version") && get_int(j, "procfs_version", 0, 1, &procfs, e) < 0)
 		return -1;
 	cfg->procfs_version = (unsigned)procfs;
+	cfg->silent_intercepts = json_is_true(json_object_get(j, "silent_intercepts"));
 	cfg->root_files = json_is_true(json_object_get(j, "root_files"));
 	return limits_from_json(&cfg->limits, json_object_get(j, "limits"), e) < 0 ? err_wrap(e, "run.json: limits") : 0;
 }

@@ -246,6 +246,16 @@ static void on_seccomp_stop(struct sim *s, struct task *t)
 	signal_stops(true);
 }
 
+/* Resumes a thread whose syscall is intercepted only for a fault that does not fire at it. */
+static bool pass_silently(struct sim *s, struct task *t)
+{
+	if (!s->hooks->silent_call(s, t))
+		return false;
+	watchdog_cancel_in_call(s, t);
+	pt_cont(t->tid, 0);
+	return true;
+}
+
 static void on_unexpected_end(struct sim *s, struct task *t, int status)
 {
 	struct proc *p = t->thread->proc;
@@ -270,6 +280,8 @@ static bool on_stop(struct sim *s, pid_t tid, int status)
 		return true;
 	}
 	if (pt_event(status) == PTRACE_EVENT_SECCOMP) {
+		if (pass_silently(s, t))
+			return false;
 		on_seccomp_stop(s, t);
 		return true;
 	}

@@ -63,6 +63,23 @@
 #include <time.h>
 #include <unistd.h>
 
+static void on_output_line(struct sim *s, struct node *n, const char *line)
+{
+	stage_output(s, n, line);
+	fault_line(s, n, NULL, line);
+}
+
+static void on_log_line(struct sim *s, struct node *n, const char *path, const char *line)
+{
+	fault_line(s, n, path, line);
+}
+
+static void on_reseed(struct sim *s)
+{
+	rng_init(&s->sdk->random, s->seed, "sdk");
+	preempt_reseed(s);
+}
+
 static const struct sim_hooks hooks = {
 	.node_new = stage_node_new,
 	.node_up = fault_node_up,
@@ -72,7 +89,10 @@ static const struct sim_hooks hooks = {
 	.draw_since = fault_draw_since,
 	.driver_done = stage_driver_done,
 	.output_allowed = limits_allow_output,
-	.output_line = stage_output,
+	.output_line = on_output_line,
+	.log_line = on_log_line,
+	.silent_call = fault_silent_call,
+	.reseed = on_reseed,
 	.thread_stopped = preempt_thread_stopped,
 	.owns_mapping = patch_owns_mapping,
 	.trampoline_pages = patch_trampoline_pages,
@@ -287,8 +307,8 @@ static int start(struct sim *s, struct err *e)
 	syscall(SYS_clock_gettime, CLOCK_REALTIME, &s->host_start); /* first, for the clock of files to pass it meanwhile */
 	if (compile_until(s, e) < 0 || look_at_vdso(s, e) < 0 || make_clock_page(s, e) < 0 || faults_init(s, e) < 0)
 		return -1;
-	s->intercepted = faults_notify(s);
-	if (filter_build(&s->filter, s->intercepted, e) < 0)
+	s->intercepted = faults_counted(s);
+	if (filter_build(&s->filter, faults_notify(s), e) < 0)
 		return -1;
 	pin(s);
 	limits_begin(s);
@@ -401,6 +421,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 
 	*res = (struct run_result){0};
 	s->cfg = cfg;
+	s->seed = cfg->seed;
 	s->res = res;
 	s->tool = tool;
 	s->hooks = &hooks;

@@ -23,6 +23,13 @@ struct sim_hooks {
 	/* The output of guests. */
 	bool (*output_allowed)(struct sim *s, const struct node *n, const void *data, uint64_t bytes);
 	void (*output_line)(struct sim *s, struct node *n, const char *line);
+	/* A line of text that a guest wrote to a regular file; only while sim.wants_log_lines is set. */
+	void (*log_line)(struct sim *s, struct node *n, const char *path, const char *line);
+
+	/* The thread is in a seccomp stop. True: the syscall is no event of the run, and the caller resumes the thread. */
+	bool (*silent_call)(struct sim *s, struct task *t);
+	/* sim.seed has changed: restarts the random streams that tracer/fault cannot reach. */
+	void (*reseed)(struct sim *s);
 
 	/* The running thread has entered the supervisor. */
 	void (*thread_stopped)(struct sim *s, struct task *t, bool read_clock);

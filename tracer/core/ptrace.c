@@ -122,6 +122,20 @@ bool pt_step(pid_t tid, int *status)
 	return true;
 }
 
+bool pt_step_task(struct task *t, int *status)
+{
+	if (pt_step(t->tid, status))
+		return true;
+	if (*status == -1 || !WIFSTOPPED(*status) || pt_event(*status) != PTRACE_EVENT_SECCOMP ||
+	    !t->sim->hooks->silent_call(t->sim, t))
+		return false;
+	*status = ptrace(PTRACE_SINGLESTEP, t->tid, 0, 0) < 0 ? -1 : pt_wait(t->tid);
+	if (*status == -1 || !WIFSTOPPED(*status) || WSTOPSIG(*status) != SIGTRAP || pt_event(*status))
+		return false;
+	*status = 0;
+	return true;
+}
+
 int pt_to_exit(pid_t tid)
 {
 	if (ptrace(PTRACE_SYSCALL, tid, 0, 0) < 0)

@@ -32,6 +32,8 @@ int64_t pt_result(pid_t tid); /* of a call, in its exit stop: cheaper than all r
 int pt_cont(pid_t tid, int sig);       /* 0 or -errno */
 /* Executes one instruction. False: something else came up, *status is as of pt_wait(); else *status is 0. */
 bool pt_step(pid_t tid, int *status);
+/* The same where the instruction may be a native syscall, which the filter may stop for a fault that does not fire. */
+bool pt_step_task(struct task *t, int *status);
 int pt_to_exit(pid_t tid);             /* from an entry stop to the next syscall-exit or event stop: the status */
 uint64_t pt_message(pid_t tid);
 /* Runs one call inside the guest, from a stop outside of any call; registers are put back. The result. */

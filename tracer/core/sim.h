@@ -86,7 +86,9 @@ struct sim {
 	void *spawn_area;            /* where the arguments of its copies are prepared; same address in them */
 	int next_pid;                /* the pid that the guests' namespace gives out next */
 	struct sock_fprog filter;
-	const struct callset *intercepted; /* native syscalls that the filter reports all the same; NULL: none */
+	const struct callset *intercepted; /* native syscalls that count as intercepted ones; NULL: none */
+	uint64_t seed;               /* of new random streams: cfg->seed, or that of the last reseed */
+	bool wants_log_lines;        /* hooks->log_line is called */
 	struct task *current;        /* whose call is being served, or who runs */
 	struct proc *driver;         /* NULL: it has ended */
 	struct proc **doomed;        /* processes to be really killed before anything else runs */

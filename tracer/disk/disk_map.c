@@ -8,6 +8,7 @@
 
 #include "base/arena.h"
 #include "base/mem.h"
+#include "tracer/core/filter.h"
 #include "tracer/core/maps.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
@@ -15,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 enum { LOOK_BYTES = 1 << 18 };
@@ -414,7 +416,7 @@ static bool any_was_watched(struct disks *d)
 	return false;
 }
 
-void disks_will_remap(struct sim *s, struct task *t, uint64_t addr, uint64_t len, bool opens)
+static void will_remap(struct sim *s, struct task *t, uint64_t addr, uint64_t len, bool opens)
 {
 	size_t n;
 	bool matters = opens ? !list_empty(&s->disks->maps) : any_was_watched(s->disks);
@@ -426,6 +428,17 @@ void disks_will_remap(struct sim *s, struct task *t, uint64_t addr, uint64_t len
 		release(s->disks, v[i].m, t);
 	}
 	free(v);
+}
+
+void disks_native_call(struct call *c)
+{
+	if (!c->sim->disks || !c->proc->mm->has_shared)
+		return;
+	/* With a length of 0 mremap(2) makes a second mapping of the same pages. */
+	if (c->nr == SYS_mremap || (c->nr == SYS_madvise && !filter_advice_is_hint(c->arg[2])))
+		will_remap(c->sim, c->task, c->arg[0], c->arg[1] ? c->arg[1] : 1, false);
+	else if (c->nr == SYS_mprotect)
+		will_remap(c->sim, c->task, c->arg[0], c->arg[1], c->arg[2] & PROT_WRITE);
 }
 
 static uint64_t *err_known_of(struct mapped *m)

@@ -70,8 +70,8 @@ uint64_t disks_sync_fails(struct sim *s, struct realfile *rf, int error);
 void disks_will_map(struct sim *s, struct task *t, struct realfile *rf);
 /* The task has mapped some of it shared, at addr; if that may be written, stores change the file without a call. */
 void disks_mapped(struct sim *s, struct task *t, struct realfile *rf, uint64_t addr, bool writable);
-/* Before mprotect, mremap, or advice that is more than a hint. opens: it may be written from now on. */
-void disks_will_remap(struct sim *s, struct task *t, uint64_t addr, uint64_t len, bool opens);
+/* Before a syscall that may move a shared mapping or make it writable. It may be called without sim.disks. */
+void disks_native_call(struct call *c);
 /* The child, in its first stop, has a copy of the parent's address space. */
 void disks_forked(struct sim *s, const struct task *parent, struct task *child);
 /* Some file has been changed, and none of the functions above was told. */

@@ -27,6 +27,10 @@ int faults_init(struct sim *s, struct err *e);
 void faults_begin(struct sim *s);
 /* Calls that the filter must not leave to the kernel alone; NULL: none. */
 const struct callset *faults_notify(const struct sim *s);
+/* Those of them that cost virtual time and enter the hash even if no fault fires: only in runs and plans of 0.1.0. */
+const struct callset *faults_counted(const struct sim *s);
+/* See sim_hooks.silent_call. It has no side effect if it returns false. */
+bool fault_silent_call(struct sim *s, struct task *t);
 
 /* ---- phases ---- */
 
@@ -54,6 +58,10 @@ void fault_node_down(struct sim *s, struct node *n); /* its root ended, because 
 void fault_node_over(struct sim *s, struct node *n); /* for good */
 /* A thread of it is about to run, though its machine sleeps: it was started meanwhile. The machine wakes. */
 void fault_node_woken(struct sim *s, struct node *n);
+/* A node has printed a line, or has written it to the file `path` (NULL for its output). */
+void fault_line(struct sim *s, struct node *n, const char *path, const char *line);
+/* A node has sent an SDK event. */
+void fault_event(struct sim *s, struct node *n, const char *name);
 /* The loop: when the next fault starts (VCLOCK_NEVER: none), and starting those that are due. */
 int64_t fault_next(const struct sim *s);
 void fault_fire(struct sim *s);

@@ -23,7 +23,7 @@ static bool is_live(const struct fault *f, const char *site)
 	struct rng r;
 
 	snprintf(stream, sizeof stream, "%s site %.200s", f->spec.id, site);
-	rng_init(&r, f->fs->s->cfg->seed, stream);
+	rng_init(&r, f->fs->s->seed, stream);
 	return (int64_t)rng_below(&r, 1000000) < fault_spec_number(&f->spec, "sites");
 }
 

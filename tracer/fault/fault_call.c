@@ -31,64 +31,86 @@ enum { SHORT_MOST = 4096 };
 static bool of_its_node(const struct faults *fs, const struct fault *f, const struct node *n)
 {
 	int i = fault_param_index(f->spec.kind, "node", 4);
-	const char *name = f->spec.on ? f->spec.on : i >= 0 && !f->of_caller ? f->spec.val[i].text : NULL;
+	const char *name = fault_trigger_recurs(&f->spec.trigger) ? NULL : f->spec.on;
 
-	return name ? !strcmp(name, n->name) : fault_takes_part(fs, n, f->spec.kind);
+	if (!name && i >= 0 && !fault_spec_by_call(&f->spec))
+		name = f->spec.val[i].text;
+	else if (!name && i >= 0)
+		name = f->dynamic ? f->written.val[i].text : f->of_caller ? NULL : f->spec.val[i].text;
+	return name ? fault_names_node(fs, f, name, n) : fault_takes_part(fs, n, f->spec.kind);
 }
 
 static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 {
 	const struct fault_spec *m = &f->spec;
 
+	if (f->state == FAULT_ACTIVE && !list_empty(&f->in_later) && f->later_ns < fault_now(fs))
+		return false; /* its window has ended */
 	return callset_has(&m->set, c->nr) && of_its_node(fs, f, sim_node_of(fs->s, c->proc)) &&
 	       (!m->path || fault_path_matches(c, m->path)) && (!m->peer || fault_peer_matches(c, m->peer)) &&
 	       (!fault_ops_of(m->kind)->concerns || fault_ops_of(m->kind)->concerns(c));
 }
 
-static bool is_lucky(struct fault *f)
+static bool is_lucky(const struct fault *f, struct rng *r)
 {
 	int i = fault_param_index(f->spec.kind, "p", 1);
 	int64_t p = i < 0 ? 1000000 : fault_spec_number(&f->spec, "p");
 
-	return p >= 1000000 || (int64_t)rng_below(&f->rng, 1000000) < p;
+	return p >= 1000000 || (int64_t)rng_below(r, 1000000) < p;
 }
 
 /* The call is the one for a fault that is no fault of calls: it starts before the call is performed, or after. */
 static void occasion(struct faults *fs, struct fault *f, struct call *c)
 {
-	if (f->state != FAULT_WAITING || !list_empty(&f->in_due))
+	if (!fault_is_idle(f))
 		return;
-	f->node = sim_node_of(fs->s, c->proc);
+	f->node = f->source = sim_node_of(fs->s, c->proc);
 	f->caller_tid = c->thread->tid;
 	if (f->spec.after || f->after_call) {
 		if (c->fault.nafter < CALL_FAULTS_AFTER)
 			c->fault.after[c->fault.nafter++] = f;
 		return;
 	}
-	list_add_tail(&fs->due, &f->in_due);
-	c->fault.aside = true;
+	c->fault.aside |= !fault_lags(f);
+	fault_triggered(fs, f);
 }
 
 static void consider(struct faults *fs, struct fault *f, struct call *c)
 {
-	if (!is_matched(fs, f, c) || !fault_when_is(&f->spec.when, ++f->seen))
+	if (fault_forbidden_for(fs, f) || !is_matched(fs, f, c) || !fault_when_is(&f->pick, ++f->seen))
 		return;
 	if (!(f->spec.kind->flags & KIND_CALL)) {
 		occasion(fs, f, c);
 		return;
 	}
 	/* One fault a call: which, would be hard to tell afterwards. */
-	if (c->fault.by || !is_lucky(f))
+	if (c->fault.by || !is_lucky(f, &f->rng))
 		return;
 	fault_ops_of(f->spec.kind)->act(fs, f, c);
 }
 
+bool fault_fires_at(struct call *c)
+{
+	struct faults *fs = c->sim->faults;
+
+	list_each(f, &fs->live, struct fault, in_live) {
+		struct rng peek = f->rng;
+		if (fault_forbidden_for(fs, f) || !is_matched(fs, f, c) || !fault_when_is(&f->pick, f->seen + 1))
+			continue;
+		if (f->spec.kind->flags & KIND_CALL ? is_lucky(f, &peek) : fault_is_idle(f) && !fault_lags(f))
+			return true;
+	}
+	return false;
+}
+
 static void acted(struct fault *f)
 {
-	if (f->spec.at_ns == VCLOCK_NEVER)
+	if (fault_spec_by_call(&f->spec))
 		f->applied++;
-	if (f->first_ns < 0)
-		f->first_ns = fault_now(f->fs);
+	if (f->first_ns >= 0)
+		return;
+	f->first_ns = fault_now(f->fs);
+	fault_announce(f->fs, f, TRIGGER_START_OF);
 }
 
 void fault_tell_call(struct fault *f, struct call *c, const char *fmt, ...)
@@ -146,7 +168,6 @@ static bool tells_stores_apart(const struct faults *fs)
 enum fault_says fault_before(struct call *c)
 {
 	struct faults *fs = c->sim->faults;
-	bool stores;
 
 	c->fault = (struct call_fault){0};
 	if (!c->row || !callset_has(&fs->watched, c->nr))
@@ -154,11 +175,11 @@ enum fault_says fault_before(struct call *c)
 	if (fault_forbidden(fs)) {
 		if (fs->quiet_until_ns > fault_now(fs))
 			suppressed(fs, c);
-		return FAULT_GOES_ON;
+	} else {
+		bool stores = tells_stores_apart(fs) && disks_stored(fs->s, sim_node_of(fs->s, c->proc));
+		if (fs->survey.bits[0] && fault_takes_part(fs, sim_node_of(fs->s, c->proc), NULL))
+			survey_call(c, callset_has(&fs->survey, c->nr), stores);
 	}
-	stores = tells_stores_apart(fs) && disks_stored(fs->s, sim_node_of(fs->s, c->proc));
-	if (fs->survey.bits[0] && fault_takes_part(fs, sim_node_of(fs->s, c->proc), NULL))
-		survey_call(c, callset_has(&fs->survey, c->nr), stores);
 	list_each_safe(f, tmp, &fs->live, struct fault, in_live)
 		consider(fs, f, c);
 	if (c->fault.by)
@@ -188,11 +209,11 @@ void fault_after(struct call *c, int64_t result)
 	}
 	for (unsigned i = 0; i < c->fault.nafter; i++) {
 		struct fault *f = c->fault.after[i];
-		if (f->state != FAULT_WAITING || !list_empty(&f->in_due))
+		if (!fault_is_idle(f))
 			continue;
-		f->node = sim_node_of(fs->s, c->proc);
+		f->node = f->source = sim_node_of(fs->s, c->proc);
 		f->caller_tid = c->thread->tid;
-		list_add_tail(&fs->due, &f->in_due);
+		fault_triggered(fs, f);
 	}
 	c->fault.nafter = 0;
 	fault_reckon(fs);
@@ -202,6 +223,7 @@ void fault_after(struct call *c, int64_t result)
 
 bool fault_call_start(struct faults *fs, struct fault *f)
 {
+	f->seen = f->used = 0;
 	fault_watch(fs, f, true);
 	return true;
 }
@@ -216,7 +238,7 @@ void fault_call_stop(struct faults *fs, struct fault *f)
 /* Drawn by a seed, and so nothing that a kernel would not do. */
 static bool is_drawn(const struct fault *f)
 {
-	return f->spec.at_ns != VCLOCK_NEVER;
+	return !fault_spec_by_call(&f->spec);
 }
 
 void fault_answer_with(struct fault *f, struct call *c, int64_t value, enum fault_effect e, const char *what)

@@ -200,7 +200,7 @@ void fault_fsync_error_act(struct faults *fs, struct fault *f, struct call *c)
 		n = disks_sync_fails(fs->s, rf, error);
 	else
 		return;
-	if (n || f->spec.at_ns == VCLOCK_NEVER)
+	if (n || fault_spec_by_call(&f->spec))
 		fault_answer(f, c, -error);
 }
 

@@ -61,7 +61,22 @@ void fault_decide(struct faults *fs)
 
 static void plan_next(struct faults *fs, struct generator *g)
 {
-	g->next_ns = g->left ? vclock_add(fault_now(fs), 1 + rng_exp(&g->rng, g->interval_ns)) : VCLOCK_NEVER;
+	bool more = g->left && !(g->kind->flags & KIND_AT_START);
+
+	g->next_ns = more ? vclock_add(fault_now(fs), 1 + rng_exp(&g->rng, g->interval_ns)) : VCLOCK_NEVER;
+}
+
+void fault_redraw(struct faults *fs)
+{
+	char stream[64];
+
+	for (unsigned i = 0; i < fs->ngen; i++) {
+		struct generator *g = &fs->gen[i];
+		snprintf(stream, sizeof stream, "faults:%s", g->kind->name);
+		rng_init(&g->rng, fs->s->seed, stream);
+		if (g->next_ns != VCLOCK_NEVER && !(g->kind->flags & KIND_FOR_RUN))
+			plan_next(fs, g);
+	}
 }
 
 void fault_draw_since(struct sim *s, int64_t since_ns)
@@ -138,6 +153,31 @@ static void draw_moment(struct generator *g, struct fault_spec *spec)
 
 	if (spec->path && i >= 0 && !spec->val[i].n)
 		spec->val[i].n = 1 + (int64_t)rng_below(&g->rng, (uint64_t)g->kind->params[i].to);
+}
+
+/* Every second node gets such a fault, or the one that the kind's settings name. */
+static void draw_at_start(struct faults *fs, struct generator *g, struct node *n)
+{
+	struct fault_spec spec = {.kind = g->kind};
+	const char *named;
+	struct fault *f;
+
+	draw_params(g, &spec);
+	named = fault_spec_text(&spec, "node");
+	if (named ? !strcmp(named, n->name) : fault_takes_part(fs, n, g->kind) && rng_below(&g->rng, 2)) {
+		snprintf(spec.id, sizeof spec.id, "%s-%u", g->kind->name, ++g->made);
+		f = fault_new(fs, &spec);
+		fault_set_nodes(f, "node", &n, 1);
+		list_add_tail(&fs->due, &f->in_due);
+	}
+	fault_spec_clear(&spec);
+}
+
+void fault_draw_at_start(struct faults *fs, struct node *n)
+{
+	for (unsigned i = 0; i < fs->ngen; i++)
+		if (fs->gen[i].kind->flags & KIND_AT_START)
+			draw_at_start(fs, &fs->gen[i], n);
 }
 
 void fault_draw(struct faults *fs, struct generator *g)

@@ -75,6 +75,9 @@ FAULT_START(fault_strobe_start);
 FAULT_STOP(fault_strobe_stop);
 FAULT_START(fault_leap_start);
 
+/* fault_reseed.c */
+FAULT_START(fault_reseed_start);
+
 /* fault_buggify.c */
 FAULT_START(fault_buggify_start);
 FAULT_STOP(fault_buggify_stop);

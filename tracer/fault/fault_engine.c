@@ -72,7 +72,11 @@ int faults_init(struct sim *s, struct err *e)
 	list_init(&fs->all);
 	list_init(&fs->due);
 	list_init(&fs->live);
+	list_init(&fs->later);
+	list_init(&fs->cued);
+	list_init(&fs->lasts);
 	fs->next_ns = VCLOCK_NEVER;
+	fs->next_syscall = UINT64_MAX;
 	fs->notify = cfg->notify;
 	if (s->cfg->survey && callset_parse("%disk", &fs->survey, e) < 0)
 		return -1;
@@ -98,6 +102,20 @@ const struct callset *faults_notify(const struct sim *s)
 	return s->faults ? &s->faults->notify : NULL;
 }
 
+/* A fault of syscalls without a trigger is active from the start, but has not fired: its end must not be a timer. */
+static void open_window(struct faults *fs, struct fault *f)
+{
+	int64_t for_ns = fault_spec_number(&f->spec, "for");
+
+	f->state = FAULT_ACTIVE;
+	if (!fs->s->cfg->silent_intercepts || for_ns == VCLOCK_NEVER) {
+		fault_ends_in(fs, f, for_ns);
+		return;
+	}
+	f->ends_ns = vclock_add(fault_now(fs), for_ns);
+	fault_postpone(fs, f, f->ends_ns);
+}
+
 static void add_spec(struct faults *fs, const struct fault_spec *spec, unsigned nth)
 {
 	struct fault *f = fault_new(fs, spec);
@@ -107,15 +125,20 @@ static void add_spec(struct faults *fs, const struct fault_spec *spec, unsigned 
 	rng_init(&f->rng, fs->s->cfg->seed, f->spec.id);
 	f->by_call = fault_param_index(spec->kind, "stores", 6) >= 0 && fault_spec_number(spec, "stores");
 	fs->by_call |= f->by_call;
-	if (spec->at_ns != VCLOCK_NEVER) {
+	f->dynamic = fault_track_selectors(fs, spec) || fault_trigger_recurs(&spec->trigger);
+	if (f->dynamic)
+		fault_spec_copy(&f->written, &f->spec);
+	if (spec->trigger.type != TRIGGER_NONE) {
+		fault_await_trigger(fs, f);
+	} else if (spec->at_ns != VCLOCK_NEVER && fault_lags(f)) {
+		fault_postpone(fs, f, vclock_add(vclock_add(fs->origin_ns, spec->at_ns), spec->trigger.lag_ns));
+	} else if (spec->at_ns != VCLOCK_NEVER) {
 		f->step = fs->ntimed;
 		fs->timed = xrealloc(fs->timed, (fs->ntimed + 1) * sizeof *fs->timed);
 		fs->timed[fs->ntimed++] = f;
 	} else {
-		if (spec->kind->flags & KIND_CALL) {
-			f->state = FAULT_ACTIVE;
-			fault_ends_in(fs, f, fault_spec_number(spec, "for"));
-		}
+		if (spec->kind->flags & KIND_CALL)
+			open_window(fs, f);
 		fault_watch(fs, f, true);
 	}
 }
@@ -140,6 +163,7 @@ void faults_begin(struct sim *s)
 		qsort(fs->timed, fs->ntimed, sizeof *fs->timed, by_time);
 	for (unsigned i = 0; i < fs->ntimed; i++)
 		fs->timed[i]->step = 0;
+	s->wants_log_lines |= fs->npatterns > 0;
 	fault_reckon(fs);
 }
 
@@ -153,7 +177,11 @@ struct fault *fault_new(struct faults *fs, const struct fault_spec *spec)
 	f->ends_ns = VCLOCK_NEVER;
 	list_init(&f->in_due);
 	list_init(&f->in_live);
-	rng_init(&f->rng, fs->s->cfg->seed, spec->id);
+	list_init(&f->in_later);
+	f->pick = spec->when;
+	if (fault_trigger_recurs(&spec->trigger))
+		f->pick = spec->trigger.has_nth ? spec->trigger.nth : (struct fault_when){1, UINT64_MAX, 1};
+	rng_init(&f->rng, fs->s->seed, spec->id);
 	list_add_tail(&fs->all, &f->link);
 	return f;
 }
@@ -173,7 +201,7 @@ void fault_discard(struct fault *f)
 
 void fault_reckon(struct faults *fs)
 {
-	int64_t next = VCLOCK_NEVER;
+	int64_t next = fault_reckon_later(fs);
 
 	if (!list_empty(&fs->due))
 		next = fault_now(fs);
@@ -186,7 +214,9 @@ void fault_reckon(struct faults *fs)
 
 int64_t fault_next(const struct sim *s)
 {
-	return s->faults ? s->faults->next_ns : VCLOCK_NEVER;
+	if (!s->faults)
+		return VCLOCK_NEVER;
+	return s->hash.calls >= s->faults->next_syscall ? s->kern.clock.now_ns : s->faults->next_ns;
 }
 
 static struct fault *take_timed(struct faults *fs)
@@ -217,6 +247,8 @@ static bool fire_one(struct faults *fs)
 	if (f) {
 		list_del(&f->in_due);
 		fault_start(fs, f);
+	} else if (fault_take_later(fs)) {
+		return true;
 	} else if (timed <= now && !(g && g->next_ns < timed)) {
 		fault_start(fs, take_timed(fs));
 	} else if (g && g->next_ns <= now) {
@@ -255,6 +287,31 @@ const char *fault_forbidden(const struct faults *fs)
 	return fs->quiet_until_ns > fault_now(fs) ? "a quiet period" : NULL;
 }
 
+const char *fault_forbidden_for(const struct faults *fs, const struct fault *f)
+{
+	unsigned flags = f->spec.kind->flags;
+
+	return (flags & KIND_NO_FAULT) || ((flags & KIND_AT_START) && fs->phase == PHASE_SETUP) ? NULL : fault_forbidden(fs);
+}
+
+/* More occurrences of its trigger may start it again. */
+static bool comes_again(const struct fault *f)
+{
+	if (fault_trigger_recurs(&f->spec.trigger))
+		return f->cues < f->spec.when.last;
+	return fault_spec_by_call(&f->spec) && f->seen < f->spec.when.last && !(f->spec.kind->flags & KIND_CALL);
+}
+
+/* It has ended, or could not start. */
+static void retire(struct faults *fs, struct fault *f)
+{
+	f->state = comes_again(f) ? FAULT_WAITING : FAULT_OVER;
+	if (f->armed && fault_trigger_recurs(&f->spec.trigger)) {
+		fault_watch(fs, f, false);
+		f->armed = false;
+	}
+}
+
 static void tell(struct faults *fs, const struct fault *f, const char *what)
 {
 	struct buf b = {0};
@@ -267,8 +324,8 @@ static void tell(struct faults *fs, const struct fault *f, const char *what)
 static bool not_now(struct faults *fs, struct fault *f, const char *why)
 {
 	f->suppressed = why;
-	if (f->spec.at_ns != VCLOCK_NEVER)
-		f->state = FAULT_OVER;
+	if (!fault_spec_by_call(&f->spec))
+		retire(fs, f);
 	sim_event_of(fs->s, NULL, EVENT_TURN, "fault %s suppressed: %s", f->spec.id, why);
 	return false;
 }
@@ -278,18 +335,23 @@ static bool settle_target(struct faults *fs, struct fault *f)
 {
 	const struct fault_kind *k = f->spec.kind;
 	int node = fault_param_index(k, "node", 4);
+	const char *why = f->dynamic && !f->armed ? fault_resolve(fs, f) : NULL;
 	char stream[96];
 	struct rng r;
 
-	if (f->spec.at_ns == VCLOCK_NEVER && f->node)
+	if (why)
+		return not_now(fs, f, why);
+	if (f->node && (fault_spec_by_call(&f->spec) || (f->dynamic && !f->armed)))
 		fault_about_caller(f);
 	/* Of links that somebody wrote and did not name, all are meant. */
 	if (fault_ops_of(k)->choose && !(k->flags & KIND_CALL) && fault_ops_of(k)->choose != fault_choose_ends) {
 		/* A stream of its own: in a plan the choice is made already. */
 		snprintf(stream, sizeof stream, "choice of %s", f->spec.id);
-		rng_init(&r, fs->s->cfg->seed, stream);
+		if (f->dynamic)
+			snprintf(stream, sizeof stream, "choice %u of %s", f->applied, f->spec.id);
+		rng_init(&r, fs->s->seed, stream);
 		if (!fault_ops_of(k)->choose(fs, f, &r)) {
-			if (node < 0 || f->spec.at_ns == VCLOCK_NEVER)
+			if (node < 0 || fault_spec_by_call(&f->spec))
 				return not_now(fs, f, "there is no node for it");
 			f->suppressed = "there is no node for it";
 			f->awaits_node = true; /* the first one that comes up */
@@ -311,7 +373,7 @@ static bool settle_target(struct faults *fs, struct fault *f)
 void fault_start(struct faults *fs, struct fault *f)
 {
 	const struct fault_kind *k = f->spec.kind;
-	const char *why = fault_forbidden(fs);
+	const char *why = fault_forbidden_for(fs, f);
 
 	if (f->state == FAULT_ACTIVE)
 		return; /* it came again before it was over */
@@ -339,16 +401,13 @@ void fault_start(struct faults *fs, struct fault *f)
 	if (f->first_ns < 0)
 		f->first_ns = fault_now(fs);
 	tell(fs, f, "starts");
-	if (k->flags & KIND_WINDOW)
+	fault_announce(fs, f, TRIGGER_START_OF);
+	if (k->flags & KIND_WINDOW) {
 		fault_ends_in(fs, f, fault_spec_number(&f->spec, "for"));
-	else if (!fault_ops_of(k)->stop)
-		f->state = FAULT_OVER;
-}
-
-/* More occurrences of its call may start it again. */
-static bool comes_again(const struct fault *f)
-{
-	return f->spec.at_ns == VCLOCK_NEVER && f->seen < f->spec.when.last && !(f->spec.kind->flags & KIND_CALL);
+	} else if (!fault_ops_of(k)->stop) {
+		f->state = f->dynamic && comes_again(f) ? FAULT_WAITING : FAULT_OVER;
+		fault_announce(fs, f, TRIGGER_END_OF);
+	}
 }
 
 void fault_end(struct faults *fs, struct fault *f)
@@ -358,8 +417,10 @@ void fault_end(struct faults *fs, struct fault *f)
 	timer_cancel(&fs->s->kern.clock, &f->timer);
 	if (fault_ops_of(f->spec.kind)->stop)
 		fault_ops_of(f->spec.kind)->stop(fs, f);
-	f->state = comes_again(f) ? FAULT_WAITING : FAULT_OVER;
+	list_del(&f->in_later);
+	retire(fs, f);
 	sim_event_of(fs->s, NULL, EVENT_TURN, "fault %s ends", f->spec.id);
+	fault_announce(fs, f, TRIGGER_END_OF);
 }
 
 static void on_end(struct timer *t)
@@ -367,6 +428,9 @@ static void on_end(struct timer *t)
 	struct fault *f = container_of(t, struct fault, timer);
 
 	fault_end(f->fs, f);
+	/* A fault with end-of= starts before any thread runs. */
+	if (!list_empty(&f->fs->cued) && !list_empty(&f->fs->due))
+		fault_fire(f->fs->s);
 }
 
 void fault_ends_in(struct faults *fs, struct fault *f, int64_t for_ns)
@@ -430,6 +494,7 @@ void fault_phase(struct sim *s, enum fault_phase p)
 					    [PHASE_FINALLY] = "final check"};
 	struct faults *fs = s->faults;
 	unsigned healed = 0, restarted = 0;
+	bool ends_setup = fs && fs->phase == PHASE_SETUP && p == PHASE_FAULTS;
 
 	if (!fs || fs->phase == p)
 		return;
@@ -443,6 +508,8 @@ void fault_phase(struct sim *s, enum fault_phase p)
 		fault_reckon(fs);
 	}
 	sim_event_of(s, NULL, EVENT_TURN, "phase %s: %u faults healed, %u nodes restarted", names[p], healed, restarted);
+	if (ends_setup)
+		fault_event(s, s->nodes[0], "setup_complete");
 	if (p == PHASE_FAULTS && !fs->drawing)
 		for (unsigned i = 1; i < s->nnodes; i++)
 			if (s->nodes[i]->up) {
@@ -482,6 +549,8 @@ void fault_node_up(struct sim *s, struct node *n)
 			list_add_tail(&fs->due, &f->in_due);
 		}
 	}
+	if (!n->incarnation)
+		fault_draw_at_start(fs, n);
 	if (!fs->drawing && fs->phase == PHASE_FAULTS)
 		fault_begin_drawing(fs);
 	fault_reckon(fs);

@@ -19,11 +19,20 @@ struct fault {
 	struct list link;    /* faults.all, in order of creation */
 	struct list in_due;  /* faults.due: starts before anything else runs */
 	struct list in_live; /* faults.live: looks at calls */
+	struct list in_later; /* faults.later: starts, or if active ends, at later_ns or at a syscall count */
+	struct list in_cued; /* faults.cued: its trigger recurs */
 	struct fault_spec spec;
+	bool dynamic;        /* each start chooses the nodes in `spec` again, from `written` */
+	struct fault_spec written; /* only if dynamic */
+	struct fault_when pick; /* among the matching syscalls */
+	int64_t later_ns;
+	uint64_t cues;       /* occurrences of spec.trigger */
+	regex_t regex;       /* of output= */
+	struct node *source; /* whose syscall, line or event was the trigger; or NULL */
 	enum fault_state state;
 	int64_t quiet_told_ns;  /* the end of the last quiet period that it was told of */
 	const char *suppressed; /* why it did not start; NULL */
-	bool armed;          /* its time has come; it strikes at a call: spec.set, spec.when, after_call */
+	bool armed;          /* its time has come; it strikes at a call: spec.set, pick, after_call */
 	bool struck;         /* and has */
 	bool after_call;
 	bool awaits_node;    /* its time has come, its node has not */
@@ -59,7 +68,10 @@ struct generator {
 struct faults {
 	struct sim *s;
 	const struct fault_config *cfg;
-	struct list all, due, live;
+	struct list all, due, live, later, cued;
+	struct list lasts;   /* the expressions of last() selectors */
+	unsigned npatterns;  /* those, and the ones of output= */
+	uint64_t next_syscall; /* the lowest syscall= that is still ahead */
 	struct fault **timed; /* those that wait for a time, earliest first */
 	unsigned ntimed;
 	struct generator gen[FAULT_KINDS_MAX];
@@ -84,6 +96,7 @@ void fault_discard(struct fault *f); /* it never was */
 void fault_watch(struct faults *fs, struct fault *f, bool on);
 /* NULL: faults may happen now; else why not. */
 const char *fault_forbidden(const struct faults *fs);
+const char *fault_forbidden_for(const struct faults *fs, const struct fault *f);
 /* Counted where it is done. */
 static inline void fault_did(struct fault *f, enum fault_effect e, uint64_t n)
 {
@@ -101,6 +114,34 @@ static inline int64_t fault_now(const struct faults *fs)
 	return fs->s->kern.clock.now_ns;
 }
 
+/* ---- fault_cue.c ---- */
+
+/* Registers a fault that has a spec.trigger. */
+void fault_await_trigger(struct faults *fs, struct fault *f);
+/* Whether a trigger can start it now. */
+bool fault_is_idle(const struct fault *f);
+/* Whether its trigger starts a lag, and not the fault itself. */
+bool fault_lags(const struct fault *f);
+/* Makes it due, now or after its lag. The caller calls fault_reckon(). */
+void fault_triggered(struct faults *fs, struct fault *f);
+void fault_postpone(struct faults *fs, struct fault *f, int64_t until_ns);
+/* Returns the earliest time in faults.later, and sets faults.next_syscall. */
+int64_t fault_reckon_later(struct faults *fs);
+/* Handles the first entry of faults.later that is due. False if there is none. */
+bool fault_take_later(struct faults *fs);
+/* Reports the start (TRIGGER_START_OF) or the end (TRIGGER_END_OF) of a fault to those that wait for it. */
+void fault_announce(struct faults *fs, const struct fault *of, enum trigger_type type);
+
+/* ---- fault_select.c ---- */
+
+/* Prepares the selectors of a fault. Returns whether it has any. */
+bool fault_track_selectors(struct faults *fs, const struct fault_spec *spec);
+void fault_note_line(struct faults *fs, const struct node *n, const char *line);
+/* Whether a name, or a list with selectors, includes the node now. */
+bool fault_names_node(const struct faults *fs, const struct fault *f, const char *list, const struct node *n);
+/* Sets the nodes in f->spec from f->written. Returns NULL, or why a selector stands for no node. */
+const char *fault_resolve(struct faults *fs, struct fault *f);
+
 /* ---- fault_node.c ---- */
 
 /*
@@ -117,6 +158,8 @@ void fault_restart_node(struct faults *fs, struct node *n);
 
 /* ---- fault_call.c ---- */
 
+/* Whether fault_before() would start a fault or apply one to this syscall. It has no side effect. */
+bool fault_fires_at(struct call *c);
 /* The call is not performed, this is its result; counted as e. */
 void fault_answer_with(struct fault *f, struct call *c, int64_t value, enum fault_effect e, const char *what);
 void fault_answer(struct fault *f, struct call *c, int64_t value); /* -errno */
@@ -130,6 +173,10 @@ void fault_tell_call(struct fault *f, struct call *c, const char *fmt, ...) __at
 void fault_decide(struct faults *fs); /* what this seed injects */
 void fault_begin_drawing(struct faults *fs);
 void fault_draw(struct faults *fs, struct generator *g);
+/* Chooses the random faults of a node's first start. */
+void fault_draw_at_start(struct faults *fs, struct node *n);
+/* After a reseed: chooses again when the next random faults fire. */
+void fault_redraw(struct faults *fs);
 
 /* ---- fault_who.c: nodes ---- */
 

@@ -47,6 +47,17 @@ static void set_groups(struct fault *f, struct node *const *v, unsigned n, unsig
 	val->text = b.data;
 }
 
+/* Appends all other targets to the one node in `v`, which has room for all nodes. Returns the new length. */
+static unsigned add_other_targets(struct faults *fs, const struct fault *f, struct node **v)
+{
+	unsigned n = 1;
+
+	for (unsigned i = 0; i < fs->s->nnodes; i++)
+		if (fs->s->nodes[i] != v[0] && fault_takes_part(fs, fs->s->nodes[i], f->spec.kind))
+			v[n++] = fs->s->nodes[i];
+	return n;
+}
+
 bool fault_choose_groups(struct faults *fs, struct fault *f, struct rng *r)
 {
 	struct node **v;
@@ -58,6 +69,8 @@ bool fault_choose_groups(struct faults *fs, struct fault *f, struct rng *r)
 	if (fault_spec_text(&f->spec, "nodes")) {
 		v = xnewn(struct node *, fs->s->nnodes);
 		n = fault_parse_nodes(fs, fault_spec_text(&f->spec, "nodes"), v, fs->s->nnodes);
+		if (n == 1 && fs->s->cfg->silent_intercepts && fault_spec_number(&f->spec, "spec") == PARTITION_ISOLATE)
+			n = add_other_targets(fs, f, v);
 		ok = n >= 2;
 	} else {
 		ok = shuffled(fs, f, r, &v, &n);

@@ -15,7 +15,7 @@ enum { NOW };
 
 bool fault_waits(const struct fault *f)
 {
-	return !f->armed && f->spec.at_ns != VCLOCK_NEVER && fault_param_index(f->spec.kind, "moment", 6) >= 0 &&
+	return !f->armed && !fault_spec_by_call(&f->spec) && fault_param_index(f->spec.kind, "moment", 6) >= 0 &&
 	       fault_spec_number(&f->spec, "moment") != NOW;
 }
 
@@ -28,8 +28,9 @@ void fault_arm(struct faults *fs, struct fault *f, const char *calls, enum fault
 	if (callset_parse(calls, &f->spec.set, &e) < 0)
 		BUG("%s", e.msg);
 	f->armed = true;
+	f->struck = false;
 	f->after_call = m == FAULT_AFTER_NEXT || (m == FAULT_ANY_MOMENT && rng_below(&f->rng, 2));
-	f->spec.when = (struct fault_when){.first = nth, .last = nth, .step = 1};
+	f->pick = (struct fault_when){.first = nth, .last = nth, .step = 1};
 	f->seen = 0;
 	fault_watch(fs, f, true);
 }

@@ -3,6 +3,7 @@
 #include "abi/syscalls.h"
 
 #include "base/mem.h"
+#include "config/fault_selector.h"
 #include "tracer/process/auto_node.h"
 
 #include <inttypes.h>
@@ -15,19 +16,35 @@ static bool had_effect(const struct fault *f)
 	for (int i = 0; i < EFFECTS; i++)
 		if (f->effect[i])
 			return true;
-	return false;
+	return f->spec.kind->flags & KIND_NO_FAULT;
+}
+
+/* The nodes of the last start of a fault that chooses them at each start. */
+static json_t *resolved_json(const struct fault *f)
+{
+	const struct fault_param *params = f->spec.kind->params;
+	json_t *j = json_object();
+
+	for (int i = 0; params[i].name; i++)
+		if (fault_value_is_nodes(params[i].type) && f->spec.val[i].text && !selector_used(f->spec.val[i].text))
+			json_object_set_new(j, params[i].name, json_string(f->spec.val[i].text));
+	return j;
 }
 
 static json_t *fault_json(const struct faults *fs, const struct fault *f)
 {
-	json_t *j = fault_spec_json(&f->spec), *effect = json_object();
+	json_t *j = fault_spec_json(f->dynamic ? &f->written : &f->spec), *effect = json_object();
 
-	if (f->of_caller) { /* it would be the only one whose calls count */
+	if (f->dynamic && f->applied)
+		json_object_set_new(j, "resolved", resolved_json(f));
+	if (f->of_caller && !f->dynamic) { /* it would be the only one whose calls count */
 		json_object_del(j, fault_whom(f));
 		json_object_set_new(j, "caller", json_string(f->node->name));
 	}
 	json_object_set_new(j, "applied", json_integer(f->applied));
-	if (f->spec.matches && f->spec.at_ns == VCLOCK_NEVER)
+	if (fault_trigger_recurs(&f->spec.trigger))
+		json_object_set_new(j, "seen", json_integer((json_int_t)f->cues));
+	else if (f->spec.matches && fault_spec_by_call(&f->spec))
 		json_object_set_new(j, "seen", json_integer((json_int_t)f->seen));
 	if (f->suppressed)
 		json_object_set_new(j, "suppressed", json_string(f->suppressed));
@@ -48,7 +65,7 @@ static json_t *notify_json(const struct faults *fs)
 
 	for (long nr = 0; nr < SYSROW_MAX; nr++) {
 		const struct sysrow *r = sysrow_get(nr);
-		if (r && callset_has(&fs->notify, nr) && (r->cls == CLS_NATIVE || r->argf))
+		if (r && callset_has(faults_counted(fs->s), nr) && (r->cls == CLS_NATIVE || r->argf))
 			json_array_append_new(list, json_string(r->name));
 	}
 	return list;
@@ -80,7 +97,7 @@ void fault_plan_json(const struct sim *s, struct buf *out)
 /* A node that it names and that never was: most likely a slip of the pen. Its length; 0: all were there. */
 static size_t missing_node(const struct faults *fs, const char *names, const char **out)
 {
-	for (const char *s = names; s && *s;) {
+	for (const char *s = selector_used(names) ? NULL : names; s && *s;) {
 		size_t n = strcspn(s, "+|");
 		struct node *v[1];
 		char *one = xstrndup(s, n);
@@ -124,6 +141,17 @@ static bool spared_the_driver(const struct faults *fs, const struct fault *f)
 	return fs->s->nnodes == 1 && !fs->cfg->driver && f->spec.matches && !f->spec.on && node >= 0 && !f->spec.val[node].text;
 }
 
+/* Whether start-of= or end-of= names a fault that the run did not have. */
+static bool awaits_unknown_fault(const struct faults *fs, const struct fault *f)
+{
+	if (f->spec.trigger.type != TRIGGER_START_OF && f->spec.trigger.type != TRIGGER_END_OF)
+		return false;
+	list_each(other, &fs->all, struct fault, link)
+		if (!strcmp(other->spec.id, f->spec.trigger.text))
+			return false;
+	return true;
+}
+
 /* Why nothing came of it, as far as that is known. */
 static void add_why(const struct faults *fs, const struct fault *f, struct buf *out)
 {
@@ -134,6 +162,8 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 		buf_addf(out, " (there was no node '%.*s'; the nodes were: ", (int)n, name);
 		add_nodes(fs->s, out);
 		buf_addc(out, ')');
+	} else if (awaits_unknown_fault(fs, f)) {
+		buf_addf(out, " (there was no fault '%s'; name one with id=)", f->spec.trigger.text);
 	} else if (f->suppressed) {
 		buf_addf(out, " (suppressed: %s)", f->suppressed);
 	} else if (!f->applied && spared_the_driver(fs, f)) {
@@ -189,7 +219,7 @@ void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle)
 				applied++;
 				effective += had_effect(f);
 			}
-		if (applied)
+		if (applied && !(fault_kinds[i].flags & KIND_NO_FAULT))
 			buf_addf(kinds, "%s %u %u\n", fault_kinds[i].name, applied, effective);
 	}
 	list_each(f, &fs->all, struct fault, link)

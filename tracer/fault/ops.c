@@ -72,6 +72,8 @@ static const struct fault_ops ops[] = {
 	{.name = "clock-strobe", .choose = fault_choose_node, .start = fault_strobe_start, .stop = fault_strobe_stop},
 	{.name = "suspend", .choose = fault_choose_node, .start = fault_suspend_start, .stop = fault_suspend_stop},
 	{.name = "leap", .choose = fault_choose_node, .start = fault_leap_start},
+	{.name = "start-delay", .choose = fault_choose_node, .start = fault_pause_start, .stop = fault_pause_stop},
+	{.name = "reseed", .start = fault_reseed_start},
 };
 
 const struct fault_ops *fault_ops_of(const struct fault_kind *k)

@@ -5,6 +5,11 @@
 
 #include <stdlib.h>
 
+void preempt_reseed(struct sim *s)
+{
+	rng_init(&s->preempt->preempt_rng, s->seed, "preempt");
+}
+
 void preempt_task_new(struct sim *s, struct task *t)
 {
 	t->preempt = xnew(struct preempt_task);

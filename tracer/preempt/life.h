@@ -8,6 +8,8 @@ struct preempt_proc;
 struct sim;
 struct task;
 
+/* Restarts the random stream of preemptions from sim.seed. */
+void preempt_reseed(struct sim *s);
 void preempt_task_new(struct sim *s, struct task *t);
 void preempt_task_free(struct sim *s, struct task *t);
 /* A copy of `parent`, or an empty state for NULL. Release it with free(). */

@@ -138,7 +138,7 @@ static enum preempt_end one_step(struct sim *s, struct task *t, uint64_t rip, in
 
 	s->preempt->drawn.budget -= MIN(s->preempt->drawn.budget, cost);
 	do {
-		if (!pt_step(t->tid, status))
+		if (!pt_step_task(t, status))
 			return PREEMPT_STOP;
 		if (count_step(s, t, &passed))
 			count_defer(s);

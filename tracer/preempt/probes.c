@@ -238,13 +238,13 @@ bool probes_step(struct task *t, int *status)
 	struct user_regs_struct r;
 
 	if (!p->regs)
-		return pt_step(t->tid, status);
+		return pt_step_task(t, status);
 	pt_getregs(t->tid, &r);
 	/* Not left to the processor, which does not see every instruction of pt_step(). */
 	p->reached = r.rip && among(p->at, r.rip) && !(r.eflags & RESUME_FLAG);
 	if (p->reached)
 		set_resume_flag(t, &r, true);
-	else if (!pt_step(t->tid, status))
+	else if (!pt_step_task(t, status))
 		return false;
 	else if (!(debugreg_hits(t) & p->regs))
 		return true;

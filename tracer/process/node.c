@@ -57,7 +57,7 @@ struct node *node_new(struct sim *s, const char *name)
 	n->index = s->nnodes;
 	n->host = xnew(struct nodehost);
 	snprintf(stream, sizeof stream, "guest:%s", name);
-	rng_init(&n->rng, s->cfg->seed, stream);
+	rng_init(&n->rng, s->seed, stream);
 	s->partial = xrealloc(s->partial, (s->nnodes + 1) * sizeof *s->partial);
 	memset(&s->partial[s->nnodes], 0, sizeof *s->partial);
 	s->nodes[s->nnodes++] = n;

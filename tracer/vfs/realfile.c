@@ -5,6 +5,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/vfs/disk_ops.h"
 #include "tracer/vfs/epoch_follow.h"
+#include "tracer/vfs/log_lines.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 
@@ -51,6 +52,8 @@ static int64_t file_pwrite(struct kern *k, struct file *f, const void *buf, size
 		return -errno;
 	if (s->disks && n > 0)
 		s->vfs->disk->wrote(s, rf, (uint64_t)pos, (uint64_t)n);
+	if (s->wants_log_lines && n > 0)
+		log_lines_wrote(s, rf, buf, (size_t)n);
 	if (n > 0) {
 		watch_fd(k->host, rf->fd, IN_MODIFY);
 		if (!rf->times) {
@@ -108,6 +111,7 @@ static void real_release(struct kern *k, struct file *f)
 	inodes_drop(&v->inodes, rf->times);
 	vdir_clear(&rf->dir);
 	readcache_clear(&rf->cache);
+	buf_clear(&rf->log_line);
 	close(rf->fd);
 	free(rf);
 }

@@ -2,6 +2,7 @@
 #ifndef TRACER_REALFILE_H
 #define TRACER_REALFILE_H
 
+#include "base/buf.h"
 #include "kernel/file.h"
 #include "tracer/core/call.h"
 #include "tracer/vfs/readcache.h"
@@ -28,6 +29,7 @@ struct realfile {
 	struct dnode *dnode; /* see disks.h; NULL: not asked for yet */
 	struct vdir dir;           /* of directories */
 	struct readcache cache;
+	struct buf log_line;       /* the unfinished line of text: see log_lines.h */
 };
 
 /* Takes over host_fd. `st` is the host's; `flags` as open(2) got them. */

@@ -301,6 +301,7 @@ void sdk_event(struct sender *from, const char *name, const struct member *detai
 		buf_addc(&b, 0);
 	}
 	sdk_trace(from, "sdk-event", &b);
+	fault_event(from->s, sim_node_of(from->s, from->p), name);
 	if (k->nevents++ >= EVENTS_MAX)
 		return;
 	buf_addf(&k->events, "%s{\"t\":%" PRId64 ",\"node\":", k->nevents > 1 ? "," : "", sim_elapsed_ns(from->s));

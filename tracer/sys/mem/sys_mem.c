@@ -4,7 +4,6 @@
 #include "tracer/core/observe.h"
 #include "tracer/disk/disks.h"
 #include "tracer/patch/emulator.h"
-#include "tracer/core/filter.h"
 #include "tracer/patch/hwrand.h"
 #include "tracer/preempt/count.h"
 #include "tracer/sys/mem/mem.h"
@@ -180,11 +179,7 @@ struct verdict sys_mmap(struct call *c)
 
 struct verdict mem_native(struct call *c)
 {
-	bool remaps = c->nr == SYS_mremap || (c->nr == SYS_madvise && !filter_advice_is_hint(c->arg[2]));
-
-	/* With a length of 0 mremap(2) makes a second mapping of the same pages. */
-	if (remaps && c->sim->disks && c->proc->mm->has_shared)
-		disks_will_remap(c->sim, c->task, c->arg[0], c->arg[1] ? c->arg[1] : 1, false);
+	disks_native_call(c);
 	return observe_perform(c);
 }
 
@@ -198,7 +193,6 @@ struct verdict mem_fail(struct call *c, int64_t result)
 struct verdict sys_mprotect(struct call *c)
 {
 	/* Before it is: there is no store yet that could be missed. */
-	if (c->sim->disks && c->proc->mm->has_shared)
-		disks_will_remap(c->sim, c->task, c->arg[0], c->arg[1], c->arg[2] & PROT_WRITE);
+	disks_native_call(c);
 	return observe_perform(c);
 }

@@ -1,0 +1,46 @@
+/*
+ * The filter stops some native syscalls only because a fault may fire at them, or because the disk model must see them.
+ * Such a stop costs no virtual time, is not hashed and is no scheduling point, unless a fault does fire. So a run is the
+ * same with and without a fault until that fault fires.
+ */
+#include "abi/syscalls.h"
+#include "tracer/core/filter.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/disk/disks.h"
+#include "tracer/fault/fault_engine.h"
+
+#include <sys/syscall.h>
+
+const struct callset *faults_counted(const struct sim *s)
+{
+	if (!s->faults)
+		return NULL;
+	return s->cfg->silent_intercepts ? &s->faults->cfg->notify : &s->faults->notify;
+}
+
+bool fault_silent_call(struct sim *s, struct task *t)
+{
+	struct user_regs_struct r;
+	struct call c;
+
+	if (!s->faults || !s->cfg->silent_intercepts)
+		return false;
+	pt_getregs(t->tid, &r);
+	if (!filter_allows(faults_counted(s), r.orig_rax, r.rdx, r.r10))
+		return false;
+	c = (struct call){.sim = s,
+			  .k = &s->kern,
+			  .task = t,
+			  .thread = t->thread,
+			  .proc = t->thread->proc,
+			  .row = sysrow_get((long)r.orig_rax),
+			  .nr = (long)r.orig_rax,
+			  .arg = {r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9}};
+	if (fault_fires_at(&c))
+		return false;
+	/* Counts the syscall for when=, and starts lags. */
+	fault_before(&c);
+	fault_after(&c, 0);
+	disks_native_call(&c);
+	return true;
+}
