@@ -247,6 +247,12 @@ static int set_html(void *to, const char *v, struct err *e)
 	return 0;
 }
 
+static int set_fault_counts(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->fault_counts = true;
+	return 0;
+}
+
 static int set_trace(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;
@@ -483,6 +489,7 @@ const struct option run_option_table[] = {
 	{"json", "FILE", OPTION_REPLAY | OPTION_SHRINK, "write one JSON object per seed; - is standard output", set_json},
 	{"junit", "FILE", 0, "write the results as JUnit XML", set_junit},
 	{"html", "FILE", 0, "write the report as an HTML page", set_html},
+	{"fault-counts", NULL, 0, "after a sweep, print a table of the injected faults", set_fault_counts},
 	{"trace", "off|events|calls|bytes[:FILE]", OPTION_REPLAY,
 	 "trace level (default events) and trace file (default\ntrace.jsonl in the run directory)", set_trace},
 	{"pcap", "DIR", OPTION_REPLAY,

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "report/markup.h"
+#include "report/report_cause.h"
 #include "run/result.h"
 
 #include <errno.h>
@@ -52,6 +53,7 @@ static const char *element_of(struct junit *j, const struct run_result *res)
 void junit_seed(struct junit *j, const struct seed_outcome *o, const char *command)
 {
 	const struct run_result *res = &o->res;
+	struct buf cause = {0};
 	const char *element;
 	char name[32];
 
@@ -67,6 +69,18 @@ void junit_seed(struct junit *j, const struct seed_outcome *o, const char *comma
 	buf_addf(&j->cases, ">\n    <%s type=\"%s\" message=\"", element, verdict_class_name(res->cls));
 	markup_adds(&j->cases, res->inconclusive && !*res->message ? "the history check exceeded its budget" : res->message);
 	buf_adds(&j->cases, "\">");
+	cause_add_faults(&cause, res);
+	if (cause.len) {
+		buf_adds(&j->cases, "faults: ");
+		markup_adds(&j->cases, cause.data);
+		buf_adds(&j->cases, "&#10;");
+	}
+	buf_clear(&cause);
+	if (cause_history(res)) {
+		buf_adds(&j->cases, "also: ");
+		markup_adds(&j->cases, cause_history(res));
+		buf_adds(&j->cases, "&#10;");
+	}
 	if (*res->node) {
 		buf_adds(&j->cases, "node: ");
 		markup_adds(&j->cases, res->node);

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
+#include "report/report_cause.h"
 #include "report/report_links.h"
 #include "run/catalog.h"
 #include "report/report_output.h"
@@ -234,6 +235,7 @@ static void print_verdict(const struct seed_outcome *o, FILE *out)
 		fputs("  output matched", out);
 	else if (o->checked)
 		fputs("  two runs, no difference", out);
+	cause_print(res, out);
 	fputc('\n', out);
 }
 
@@ -495,7 +497,7 @@ static void report_end(struct reporter *r, struct sweep_stats *stats)
 {
 	if (r->many) {
 		print_auto_nodes(r);
-		if (!fault_tally_print(&r->faults, r->out) && wants_faults(r) && stats->done)
+		if (!cause_print_tally(&r->faults, r->o->fault_counts, r->out) && wants_faults(r) && stats->done)
 			fprintf(r->out, "no fault was injected in any seed%s\n", nobody_takes_part);
 		coverage_print(&r->coverage, r->out);
 		edges_seen_print(&r->edges, r->out);

@@ -100,41 +100,58 @@ static bool about_isolation(const struct model *m)
 	return (m->flags & M_TXN) || !strcmp(m->name, "bank") || !strcmp(m->name, "long-fork");
 }
 
-/* When the last of the operations had ended, those without an end begun. */
-static void last_of(const struct op *o, int64_t *at)
+static void add_op(struct history_violation *v, const struct op *o)
 {
-	const int64_t t = o->ret == NEVER ? o->call_time : o->ret_time;
-
-	*at = MAX(*at, t);
+	for (uint32_t i = 0; i < v->nops; i++)
+		if (v->op[i] == o->id)
+			return;
+	if (v->nops == ARRAY_LEN(v->op))
+		memmove(v->op, v->op + 1, --v->nops * sizeof *v->op);
+	v->op[v->nops++] = o->id;
 }
 
-/* When the first violation that is told of was complete, in the run's time; 0: its operations are not known. */
-static int64_t complete_at(const struct check *c)
+/* The violation is complete when the last of these operations has ended, or begun if it has no end. */
+static void add_needed_op(struct history_violation *v, const struct op *o)
 {
-	int64_t first = INT64_MAX;
+	add_op(v, o);
+	v->at_ns = MAX(v->at_ns, o->ret == NEVER ? o->call_time : o->ret_time);
+}
+
+static void keep_earlier(struct history_violation *first, const struct history_violation *v)
+{
+	if (v->nops && (!first->nops || v->at_ns < first->at_ns))
+		*first = *v;
+}
+
+/* The reported violation that was complete first. It has no operations if they are not known. */
+static struct history_violation first_violation(const struct check *c)
+{
+	struct history_violation first = {0};
 
 	for (uint32_t i = 0; i <= c->lin.n; i++) {
 		const struct part_result *p = i < c->lin.n ? &c->lin.part[i] : &c->lin.whole;
-		int64_t at = -1;
+		struct history_violation v = {0};
 		for (uint32_t k = 0; k < p->ncore; k++)
-			last_of(op_of_lop(p->part, p->core[k]), &at);
-		first = p->ncore ? MIN(first, at) : first;
+			add_needed_op(&v, op_of_lop(p->part, p->core[k]));
+		for (uint32_t k = 0; p->ncore && p->why.why != WHY_SEARCH && k < p->why.nop; k++)
+			add_op(&v, op_of_lop(p->part, p->why.op[k])); /* the reason names them */
+		keep_earlier(&first, &v);
 	}
 	for (uint32_t i = 0; i < c->txn.n; i++) {
 		const struct anomaly *a = &c->txn.anomaly[i];
-		int64_t at = -1;
-		for (uint32_t k = 0; k < a->nop; k++)
-			last_of(&c->h->ops[a->op[k]], &at);
-		first = a->nop && a->levels >> c->opt->consistency & 1 ? MIN(first, at) : first;
+		struct history_violation v = {0};
+		for (uint32_t k = 0; k < a->nop && a->levels >> c->opt->consistency & 1; k++)
+			add_needed_op(&v, &c->h->ops[a->op[k]]);
+		keep_earlier(&first, &v);
 	}
 	for (uint32_t i = 0; i < c->an.n; i++) {
 		const struct finding *f = &c->an.finding[i];
-		int64_t at = -1;
+		struct history_violation v = {0};
 		for (uint32_t k = 0; k < f->nop; k++)
-			last_of(&c->h->ops[f->op[k]], &at);
-		first = f->nop ? MIN(first, at) : first;
+			add_needed_op(&v, &c->h->ops[f->op[k]]);
+		keep_earlier(&first, &v);
 	}
-	return first == INT64_MAX ? 0 : first;
+	return first;
 }
 
 static void failed(struct check *c, struct run_result *res)
@@ -148,7 +165,9 @@ static void failed(struct check *c, struct run_result *res)
 	buf_add(&res->details, text.data ? text.data : "", MIN(text.len, (size_t)DETAILS_MAX));
 	buf_clear(&text);
 	report_html(c, &res->timeline);
-	res->history_fails_ns = complete_at(c);
+	res->violation = first_violation(c);
+	snprintf(res->violation.summary, sizeof res->violation.summary, "%.*s", (int)sizeof res->violation.summary - 1, c->summary);
+	res->history_fails_ns = res->violation.at_ns;
 	free(group);
 }
 
@@ -184,7 +203,7 @@ static void judge(const struct judging *j, struct history *h, struct run_result 
 		check_clear(&c);
 }
 
-void judge_history(const struct scenario *sc, struct run_result *res, struct buf *note)
+static void parse_and_judge(const struct judging *j, struct run_result *res, struct buf *note)
 {
 	struct history h = {0};
 	struct err e = {0};
@@ -194,8 +213,33 @@ void judge_history(const struct scenario *sc, struct run_result *res, struct buf
 	if (hist_parse(&h, "history", xmemdup(res->history.data, res->history.len), res->history.len, FMT_JSON, &e) < 0)
 		set_verdict(res, CLASS_ASSERT, e.msg, e.msg);
 	else
-		judge(sc ? &sc->judging : &none, &h, res, note);
+		judge(j, &h, res, note);
 	hist_clear(&h);
+}
+
+void judge_history(const struct scenario *sc, struct run_result *res, struct buf *note)
+{
+	parse_and_judge(sc ? &sc->judging : &none, res, note);
+}
+
+void judge_failed_run(const struct scenario *sc, struct run_result *res)
+{
+	enum { CONFIGS = 5000000 }; /* the run has its verdict, and a long check must not turn that into a timeout */
+	struct judging j = sc ? sc->judging : none;
+	struct run_result own = {.history = res->history};
+	struct buf note = {0};
+
+	j.budget = j.budget ? j.budget : CONFIGS;
+	parse_and_judge(&j, &own, &note);
+	if (*own.violation.summary) {
+		res->violation = own.violation;
+		res->timeline = own.timeline;
+		buf_add(&res->details, own.details.data, own.details.len);
+	} else if (own.inconclusive) {
+		buf_adds(&res->details, "the history check exceeded its budget\n");
+	}
+	buf_clear(&own.details);
+	buf_clear(&note);
 }
 
 void judge_page(const struct scenario *sc, struct run_result *res)

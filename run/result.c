@@ -262,6 +262,16 @@ static json_t *json_cpu(const struct run_result *r)
 	return j;
 }
 
+static json_t *json_violation(const struct history_violation *v)
+{
+	json_t *ops = json_array();
+
+	for (uint32_t i = 0; i < v->nops; i++)
+		json_array_append_new(ops, json_integer(v->op[i]));
+	return json_pack("{s:o, s:I, s:o}", "message", json_bytes(v->summary, strlen(v->summary)), "at_ns", (json_int_t)v->at_ns,
+			 "operations", ops);
+}
+
 json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct run_result *r)
 {
 	json_t *j = json_object();
@@ -291,6 +301,11 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "operations", json_ops(&r->ops));
 	if (r->history_fails_ns)
 		json_object_set_new(j, "history_fails_ns", json_integer(r->history_fails_ns));
+	if (*r->violation.summary)
+		json_object_set_new(j, "violation", json_violation(&r->violation));
+	if (*r->recent_faults)
+		json_object_set_new(j, "recent_faults",
+				    json_lines(&(struct buf){.data = (char *)r->recent_faults, .len = strlen(r->recent_faults)}));
 	if (r->edges.len)
 		json_object_set_new(j, "edges", edges_seen_json(&r->edges));
 	set_json(j, "properties", &r->properties);

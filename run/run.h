@@ -83,6 +83,14 @@ enum verdict_class { CLASS_PASS, CLASS_EXIT, CLASS_DEADLOCK, CLASS_CRASH, CLASS_
 	             CLASS_NONDETERMINISM, CLASS_UNREPEATABLE, CLASS_ASSERT, CLASS_PROPERTY, CLASS_LINEARIZABILITY,
 	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, CLASS_LIMIT, CLASS_INCONCLUSIVE, VERDICT_CLASSES };
 
+/* The earliest violation that the checker found in a run's history. */
+struct history_violation {
+	char summary[512]; /* empty: there is none */
+	int64_t at_ns;     /* when its last operation had ended; 0: not known */
+	uint32_t nops;
+	int64_t op[64]; /* the ids of its operations; of more, the last ones */
+};
+
 struct run_result {
 	enum verdict_class cls;
 	char message[512];
@@ -115,13 +123,15 @@ struct run_result {
 	bool judged;             /* cls was "pass" or "inconclusive" before the history was checked */
 	bool inconclusive;       /* the check of the history ran out of its budget */
 	int64_t history_fails_ns; /* when the operations that show it had ended; 0: not known, or it does not fail */
+	struct history_violation violation; /* also if the run has failed for another reason */
+	char recent_faults[640]; /* those that were active or recent at the failure, one per line */
 	struct buf edges;        /* of instrumented programs: see edges_seen.h; owned */
 	struct buf properties;   /* JSON array: see property.h; owned */
 	struct buf events;       /* JSON array of the events that guests reported; owned */
 	struct buf history;      /* the history file; owned */
 	struct op_counts ops;    /* in it */
 	struct buf timeline;     /* a page that shows it, where it was judged bad; owned */
-	struct buf tail;         /* the trace's last lines, for people; owned */
+	struct buf tail;         /* the part of the trace around the failure; owned */
 	bool again;              /* the run was broken off, to be made again with one more site counted: */
 	struct site site;
 	int64_t later_epoch_s;   /* the run met a newer file and must be repeated with this date; 0: no */

@@ -26,6 +26,7 @@ struct run_options {
 	uint64_t explore_states; /* at each point at most */
 	bool keep;             /* run folders of passing runs too */
 	bool quiet;
+	bool fault_counts;     /* a sweep prints the table of faults */
 	const char *scenario_path; /* of -c; NULL */
 	struct scenario scenario;  /* of -c, and of the options that say the same; cfg.scenario points to it */
 	const char *json_path; /* "-": standard output; NULL: none */

@@ -393,7 +393,11 @@ static void judge(struct sim *s)
 {
 	struct buf note = {0};
 
-	if (s->cfg->unjudged || !nothing_failed(s->res) || s->res->stopped || s->res->later_epoch_s)
+	if (s->cfg->unjudged || s->res->stopped || s->res->later_epoch_s)
+		return;
+	if (verdict_status(s->res->cls) == STATUS_FAIL && s->res->cls != CLASS_LIMIT)
+		judge_failed_run(s->cfg->scenario, s->res);
+	if (!nothing_failed(s->res))
 		return;
 	judge_history(s->cfg->scenario, s->res, &note);
 	if (s->res->judged)
@@ -454,7 +458,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	places_clear(s);
 	points_clear(s);
 	res->checker_us = cpu_us(RUSAGE_SELF) - res->supervisor_us;
-	trace_tail(s, &res->tail);
+	trace_end(s);
 	res->real_ms = real_ms() - began;
 	/* The process ends after its report: what belongs to the run goes with it. */
 	return rc;

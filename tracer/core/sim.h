@@ -140,6 +140,7 @@ struct sim {
 	bool resolv_written;         /* hosts.c */
 	struct stage *stage;         /* the programs of the scenario */
 	struct tail_ring tail;       /* the trace's last lines */
+	struct fault_spans *fault_spans; /* of trace.c; NULL until the first fault */
 	struct tail_ring turns;      /* the last turns of the run before those */
 };
 

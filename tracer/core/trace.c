@@ -6,6 +6,8 @@
 #include "netsim/net.h"
 #include "netsim/sock.h"
 #include "run/message.h"
+#include "run/trace/excerpt.h"
+#include "run/trace/fault_spans.h"
 #include "tracer/core/sim.h"
 #include "abi/syscalls.h"
 
@@ -121,17 +123,15 @@ static void ring_add(struct tail_ring *r, unsigned room, struct tail_line line, 
 }
 
 /* The last lines for people: "    4.172s  n1  fault reset 1 connections". What is a turn of the run stays for longer. */
-static void tail_add(struct sim *s, const char *node, const char *mark, const char *text, enum event_weight w)
+static void tail_add(struct sim *s, const char *node, enum line_kind kind, const char *text, enum event_weight w)
 {
-	int64_t ms = sim_elapsed_ns(s) / 1000000;
+	struct traced_line line = {.time_ns = sim_elapsed_ns(s), .kind = kind, .node = node, .text = text};
 	struct tail_line old;
 	struct buf b = {0};
 
-	if (w == EVENT_DETAIL)
+	if (w == EVENT_DETAIL || excerpt_omits(kind))
 		return;
-	buf_addf(&b, "%6" PRId64 ".%03" PRId64 "s  %-8s  %s", ms / 1000, ms % 1000, node, mark);
-	for (; *text && b.len < 400; text++)
-		buf_addc(&b, *text == '\n' ? ' ' : *text);
+	traced_line_format(&b, &line, false);
 	buf_addc(&b, 0);
 	ring_add(&s->tail, TAIL_LINES, (struct tail_line){b.data, w == EVENT_TURN}, &old);
 	if (old.text && old.turn)
@@ -145,12 +145,49 @@ static void ring_print(const struct tail_ring *r, unsigned room, struct buf *out
 		buf_addf(out, "%s\n", r->line[i % room].text);
 }
 
-void trace_tail(const struct sim *s, struct buf *out)
+static void print_tail(const struct sim *s, struct buf *out)
 {
 	ring_print(&s->turns, TAIL_TURNS, out);
 	if (s->tail.n > TAIL_LINES)
 		buf_adds(out, "           …\n");
 	ring_print(&s->tail, TAIL_LINES, out);
+}
+
+/* Also without a trace, since the verdict line names the faults. */
+static void note_fault(struct sim *s, const char *node, const char *text)
+{
+	struct traced_line line = {.time_ns = sim_elapsed_ns(s), .kind = LINE_FAULT, .node = node, .text = text};
+
+	if (!s->fault_spans)
+		s->fault_spans = xnew(struct fault_spans);
+	fault_spans_take(s->fault_spans, &line);
+}
+
+static void name_recent_faults(struct fault_spans *spans, struct run_result *res)
+{
+	json_t *plan = res->plan.len ? json_loadb(res->plan.data, res->plan.len, 0, NULL) : NULL;
+	struct buf names = {0};
+
+	fault_spans_resolve(spans, plan);
+	fault_spans_recent(spans, res->violation.at_ns ? res->violation.at_ns : res->virtual_ns, &names);
+	snprintf(res->recent_faults, sizeof res->recent_faults, "%s", names.len ? names.data : "");
+	buf_clear(&names);
+	json_decref(plan);
+}
+
+void trace_end(struct sim *s)
+{
+	struct run_result *res = s->res;
+
+	if (!trace_wants(s, TRACE_EVENTS) || !excerpt_violation(s->cfg->trace_fd, res, &res->tail))
+		print_tail(s, &res->tail);
+	if (!s->fault_spans)
+		return;
+	if (res->cls != CLASS_PASS && res->cls != CLASS_HARNESS)
+		name_recent_faults(s->fault_spans, res);
+	fault_spans_clear(s->fault_spans);
+	free(s->fault_spans);
+	s->fault_spans = NULL;
 }
 
 /* The stop of `simrun replay -until EVENT`; the loop sees it at the next step. */
@@ -162,12 +199,16 @@ static void note_event(struct sim *s, const char *text)
 
 static void add_line(struct sim *s, const struct proc *p, const struct thread *t, const char *kind, const char *text, enum event_weight w)
 {
+	const char *node = p ? sim_node_of(s, p)->name : "";
+	enum line_kind what = line_kind_of(kind, text);
 	struct buf b = {0};
 
 	note_event(s, text);
+	if (what == LINE_FAULT)
+		note_fault(s, node, text);
 	if (!trace_wants(s, TRACE_EVENTS))
 		return;
-	tail_add(s, p ? sim_node_of(s, p)->name : "", "", text, w);
+	tail_add(s, node, what, text, w);
 	begin(s, &b, kind, p, t);
 	add_json(&b, "text", text, strlen(text));
 	if (strcmp(kind, "verdict"))
@@ -190,7 +231,7 @@ void trace_output(struct sim *s, const struct node *n, const struct proc *p, con
 	note_event(s, line);
 	if (!trace_wants(s, TRACE_EVENTS))
 		return;
-	tail_add(s, n->name, "| ", line, EVENT_USUAL);
+	tail_add(s, n->name, LINE_OUTPUT, line, EVENT_USUAL);
 	begin_of(s, &b, "output", n);
 	if (p)
 		buf_addf(&b, ",\"pid\":%d", p->pid);
@@ -224,7 +265,7 @@ void sim_event_of(struct sim *s, const struct proc *p, enum event_weight w, cons
 	char text[1024];
 	va_list ap;
 
-	if (!trace_wants(s, TRACE_EVENTS) && !s->has_until_event)
+	if (!trace_wants(s, TRACE_EVENTS) && !s->has_until_event && !text_after(fmt, "fault "))
 		return;
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof text, fmt, ap);

@@ -20,7 +20,8 @@ void sim_event_of(struct sim *s, const struct proc *p, enum event_weight w, cons
 void trace_output(struct sim *s, const struct node *n, const struct proc *p, const char *line);
 /* What became of a TCP connection: net.connection. */
 void trace_connection(struct sock *k, const char *what);
-void trace_tail(const struct sim *s, struct buf *out);
+/* After the verdict: fills in the result's `tail` and `recent_faults`. */
+void trace_end(struct sim *s);
 void trace_call(struct sim *s, const struct call *c, int64_t result);
 void trace_line(struct sim *s, const struct proc *p, const struct thread *t, const char *kind, const char *text);
 

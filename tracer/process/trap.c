@@ -78,7 +78,7 @@ static bool to_handler(struct sim *s, struct task *t, int sig)
 	if (a->flags & K_SA_RESETHAND)
 		a->handler = 0;
 	sig_set_mask(&s->kern, th, mask & ~(K_SIGBIT(SIGKILL) | K_SIGBIT(SIGSTOP)));
-	sim_event(s, th->proc, "fault %d in thread %d, to its handler", sig, th->tid);
+	sim_event(s, th->proc, "SIG%s in thread %d, handled by the program", signal_text(sig), th->tid);
 	t->park = PARK_RUNNING;
 	pt_cont(t->tid, sig);
 	return true;
