@@ -182,7 +182,9 @@ static void done(void *ctx, struct seed_outcome *o, const struct sweep_stats *st
 	if (o->res.cls != CLASS_PASS && r->o->env_from_caller)
 		guestenv_hint_dropped(&o->res.hints, r->o->env.v, environ);
 	dir = keep_folder(r, o, f);
-	reporter_seed(&r->reporter, o, dir);
+	r->saved |= dir != NULL;
+	if (!r->silent)
+		reporter_seed(&r->reporter, o, dir);
 	free(dir);
 	release(r, f);
 }
@@ -237,7 +239,8 @@ int runner_go(struct runner *r)
 	simulator_attach(&sweep);
 	if (sweep_run(&sweep, &stats, &e) < 0)
 		reporter_message(&r->reporter, "%s", e.msg);
-	reporter_end(&r->reporter, &stats);
+	if (!r->silent)
+		reporter_end(&r->reporter, &stats);
 	status = stats.status;
 	/* What was looked for may yet be found in other seeds. */
 	if (o->cfg.until_output && !stats.found && status == STATUS_PASS)
@@ -246,6 +249,8 @@ int runner_go(struct runner *r)
 		status = STATUS_HARNESS;
 	if (r->trace_file >= 0)
 		close(r->trace_file);
-	sweep_reraise(stats.signal);
+	r->signal = stats.signal;
+	if (!r->silent)
+		sweep_reraise(stats.signal);
 	return status;
 }

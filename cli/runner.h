@@ -20,6 +20,9 @@ struct runner {
 	/* Looks at an outcome before it is reported; NULL: nobody does. */
 	void (*watch)(void *ctx, struct seed_outcome *o);
 	void *ctx;
+	bool silent;      /* report nothing, and return after a signal too */
+	int signal;       /* answer: that ended the sweep, or 0 */
+	bool saved;       /* answer: a run directory was written */
 };
 
 /* Opens the files that *o names. 0, or -1 with *e. */

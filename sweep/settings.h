@@ -19,6 +19,7 @@ struct run_options {
 	uint64_t jobs;         /* runs at once, >= 1 */
 	bool until_fail;
 	uint64_t max_failures; /* 0: no limit */
+	uint64_t max_runs;     /* -runs; 0: not given */
 	int64_t for_s;         /* 0: no limit */
 	bool remember;         /* seeds that fail are remembered, and run first the next time */
 	bool check;            /* every seed twice */

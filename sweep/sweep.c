@@ -62,7 +62,7 @@ struct state {
 	int64_t started_ms, shown_ms;
 };
 
-static int64_t now_ms(void)
+int64_t sweep_now_ms(void)
 {
 	struct timespec ts;
 
@@ -108,7 +108,7 @@ static int start_phase(struct state *st, struct job *j, enum phase phase, struct
 		cfg.record_to = j->to;
 	}
 	j->overdue = false;
-	j->deadline_ms = now_ms() + (cfg.timeout_s + GRACE_S) * 1000;
+	j->deadline_ms = sweep_now_ms() + (cfg.timeout_s + GRACE_S) * 1000;
 	return worker_start(&j->w, st->s->run, &cfg, e);
 }
 
@@ -204,7 +204,7 @@ static void finish_seed(struct state *st, struct job *j)
 		st->stats->failed += status != STATUS_PASS;
 		st->stats->status = status_combine(st->stats->status, status);
 	}
-	st->stats->elapsed_ms = now_ms() - st->started_ms;
+	st->stats->elapsed_ms = sweep_now_ms() - st->started_ms;
 	if (st->s->max_failures && st->stats->failed >= st->s->max_failures)
 		st->no_more = st->stats->enough = true;
 	note_found(st, &o);
@@ -349,7 +349,7 @@ static void wait_for_news(struct state *st)
 		if (!j->busy)
 			continue;
 		worker_read(&j->w);
-		if (!j->overdue && now_ms() > j->deadline_ms) {
+		if (!j->overdue && sweep_now_ms() > j->deadline_ms) {
 			j->overdue = true;
 			worker_kill(&j->w);
 		}
@@ -359,7 +359,7 @@ static void wait_for_news(struct state *st)
 
 static void show_progress(struct state *st)
 {
-	int64_t now = now_ms();
+	int64_t now = sweep_now_ms();
 
 	st->stats->elapsed_ms = now - st->started_ms;
 	if (!st->s->progress || now - st->shown_ms < PROGRESS_MS)
@@ -379,7 +379,7 @@ static bool any_busy(const struct state *st)
 static int sweep_loop(struct state *st, struct err *e)
 {
 	for (;;) {
-		if (!st->no_more && st->s->for_ms && now_ms() - st->started_ms >= st->s->for_ms)
+		if (!st->no_more && st->s->for_ms && sweep_now_ms() - st->started_ms >= st->s->for_ms)
 			st->no_more = st->stats->time_over = true;
 		for (unsigned i = 0; i < st->s->jobs && !st->no_more; i++)
 			if (!st->jobs[i].busy && start_seed(st, &st->jobs[i], e) < 0)
@@ -402,7 +402,7 @@ static int sweep_loop(struct state *st, struct err *e)
 /* Nothing of the runs shall be left when the command ends: what they leave dies by itself, but not at once. */
 static void wait_for_leftovers(void)
 {
-	int64_t end = now_ms() + LAST_WAIT_MS;
+	int64_t end = sweep_now_ms() + LAST_WAIT_MS;
 	struct timespec most = {.tv_nsec = PROGRESS_MS * 1000000L};
 	sigset_t child;
 	pid_t pid;
@@ -411,7 +411,7 @@ static void wait_for_leftovers(void)
 	sigemptyset(&child);
 	sigaddset(&child, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &child, NULL);
-	while ((pid = waitpid(-1, NULL, WNOHANG)) >= 0 && now_ms() < end)
+	while ((pid = waitpid(-1, NULL, WNOHANG)) >= 0 && sweep_now_ms() < end)
 		if (pid == 0)
 			sigtimedwait(&child, NULL, &most);
 }
@@ -460,7 +460,7 @@ int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e)
 	*stats = (struct sweep_stats){.total = seeds_count(s->seeds)};
 	st.jobs = xnewn(struct job, s->jobs);
 	st.polled = xnewn(struct pollfd, 1 + 2 * (size_t)s->jobs);
-	st.started_ms = st.shown_ms = now_ms();
+	st.started_ms = st.shown_ms = sweep_now_ms();
 	if (stats->total != 1) /* a single run would pay for digests, and find nothing */
 		memo_open();
 	rc = sweep_begin(&st, e);
@@ -472,7 +472,7 @@ int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e)
 		if (st.jobs[i].busy)
 			drop_seed(&st, &st.jobs[i]);
 	wait_for_leftovers();
-	stats->elapsed_ms = now_ms() - st.started_ms;
+	stats->elapsed_ms = sweep_now_ms() - st.started_ms;
 	if (rc < 0)
 		stats->status = STATUS_HARNESS;
 	else if (stats->done && stats->invalid + stats->inconclusive == stats->done)

@@ -1,0 +1,35 @@
+/* Shrinks a failing run without printing anything, for commands that search for failures. */
+#ifndef CLI_SHRINK_SHRINK_RUN_H
+#define CLI_SHRINK_SHRINK_RUN_H
+
+#include "base/buf.h"
+#include "base/err.h"
+
+#include <stdint.h>
+
+struct shrink_request {
+	const char *from, *to; /* run directories; may be equal */
+	unsigned jobs;
+	/*
+	 * 0: no limit. Two runs are always made and count too: the recorded run, and the smallest once more for `to`.
+	 * With several jobs, runs that one job would not have made do not count.
+	 */
+	uint64_t max_runs;
+	int64_t max_ms; /* no further candidate starts after this wall-clock time; 0: no limit */
+};
+
+struct shrink_report {
+	struct buf lines; /* indented lines: the faults needed, etc. The caller clears it. */
+	uint64_t runs;
+	int signal; /* that ended the search early, or 0; the caller should pass it to sweep_reraise() */
+};
+
+/*
+ * The current directory must be the one in which the run was made. Without max_ms the result is deterministic, and does
+ * not depend on `jobs`. Returns 0 if `to` holds the smallest run found, which is also so after a signal during the
+ * search. Returns -1 with *e if the run does not fail again or a signal ends one of the two runs above; `to` is then
+ * unchanged.
+ */
+int shrink_run(const struct shrink_request *request, struct shrink_report *report, struct err *e);
+
+#endif
