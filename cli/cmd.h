@@ -6,6 +6,7 @@
 #include "cli/options.h"
 
 int cmd_run(int argc, char **argv);
+int cmd_hunt(int argc, char **argv);
 int cmd_replay(int argc, char **argv);
 int cmd_shrink(int argc, char **argv);
 int cmd_init(int argc, char **argv);

@@ -20,6 +20,7 @@ static const struct {
 	int (*main)(int argc, char **argv);
 } commands[] = {
 	{"run", "run a program in the simulation (the default)", cmd_run},
+	{"hunt", "search for bugs with faults and thread switches", cmd_hunt},
 	{"replay", "replay a recorded run and compare the result", cmd_replay},
 	{"shrink", "find the fewest faults that still make a run fail", cmd_shrink},
 	{"init", "write a starter configuration", cmd_init},
@@ -60,6 +61,7 @@ static void overview(void)
 	       "Runs unmodified programs, and clusters of them, in a deterministic simulation:\n"
 	       "the same seed gives the same run.\n"
 	       "\n"
+	       "  simrun hunt -j 2 ./cluster.sh               look for bugs for a minute\n"
 	       "  simrun -seed 7 ./cluster.sh                 one run, with random faults\n"
 	       "  simrun -seeds 1-500 -j 2 -faults crash ./cluster.sh\n"
 	       "                                              many runs, crash faults only (none: no faults)\n"

@@ -87,6 +87,8 @@ static int parse_option(const struct option *table, void *to, int argc, char **a
 	o = find_option(table, name, len);
 	if (!o)
 		return unknown_option(table, word, name, len, hint, e);
+	if (o->flags & OPTION_REFUSED)
+		return err_set(e, 0, "option '-%s' does not apply to this command: %s", o->name, o->help);
 	if (value && !o->arg)
 		return err_set(e, 0, "option '-%s' takes no value; remove '=%s'", o->name, value);
 	if (!value && o->arg && !(value = ++*i < argc ? argv[*i] : NULL))

@@ -20,6 +20,7 @@ enum option_flags {
 	OPTION_REPRO = 1 << 1,  /* changes the run, so it belongs into the command that reproduces one */
 	OPTION_REPLAY = 1 << 2, /* an option of `simrun replay` as well */
 	OPTION_SHRINK = 1 << 3, /* and of `simrun shrink` */
+	OPTION_REFUSED = 1 << 7, /* an option of another command; `help` says what to do instead */
 };
 
 struct option {

@@ -157,6 +157,7 @@ static int set_explore(void *to, const char *v, struct err *e)
 
 static int set_disk(void *to, const char *v, struct err *e)
 {
+	((struct run_options *)to)->disk_given = true;
 	if (!disk_profile_parse(v, &((struct run_options *)to)->cfg.disk))
 		return err_set(e, 0, "unknown file system '%s'; expected ext4, xfs, btrfs or posix (only the POSIX guarantees)", v);
 	return 0;
@@ -226,6 +227,7 @@ static int set_cpus(void *to, const char *v, struct err *e)
 	if (n < 1 || n > CPUS_MAX)
 		return err_set(e, 0, "the number of CPUs must be 1 to %d", CPUS_MAX);
 	((struct run_options *)to)->cfg.cpus = (unsigned)n;
+	((struct run_options *)to)->cpus_given = true;
 	return 0;
 }
 
@@ -543,7 +545,12 @@ void run_options_clear(struct run_options *o)
 
 int run_options_parse(struct run_options *o, int argc, char **argv, struct err *e)
 {
-	int n = options_parse(run_option_table, o, argc, argv, &o->repro, e);
+	return run_options_parse_with(run_option_table, o, argc, argv, e);
+}
+
+int run_options_parse_with(const struct option *table, struct run_options *o, int argc, char **argv, struct err *e)
+{
+	int n = options_parse(table, o, argc, argv, &o->repro, e);
 
 	if (n < 0)
 		return n;
@@ -579,6 +586,6 @@ int run_options_parse(struct run_options *o, int argc, char **argv, struct err *
 	o->cfg.epoch_follows = !o->epoch_given;
 	if (o->cfg.epoch_follows)
 		o->cfg.epoch_s = epoch_estimate(&o->cfg, (const char *const *)o->hidden.v, o->scenario_path);
-	limits_default(&o->cfg.limits, host_capacity(), o->explore ? o->jobs : MIN(o->jobs, seeds_count(&o->seeds)));
+	limits_default(&o->cfg.limits, host_capacity(), o->explore || o->parallel ? o->jobs : MIN(o->jobs, seeds_count(&o->seeds)));
 	return 0;
 }

@@ -17,6 +17,7 @@
 
 /* What belongs to one seed while it runs. */
 struct seed_files {
+	void *run;      /* of the source */
 	json_t *header; /* run.json, made up before the first guest starts */
 	char *pcap;     /* the folder of its captures, or NULL */
 	int trace_fd;   /* an unnamed file, or the runner's trace_file, or -1 */
@@ -51,7 +52,7 @@ int runner_open(struct runner *r, struct run_options *o, struct err *e)
 {
 	if (o->remember && remember_load(o, e) < 0)
 		return -1;
-	*r = (struct runner){.o = o, .trace_file = -1, .folders = true, .many = seeds_count(&o->seeds) > 1};
+	*r = (struct runner){.o = o, .trace_file = -1, .folders = true, .many = o->parallel || seeds_count(&o->seeds) > 1};
 	if (reporter_init(&r->reporter, o, r->many, e) < 0)
 		return -1;
 	if (o->trace_path && o->cfg.trace != TRACE_OFF && open_trace(r, e) < 0)
@@ -86,10 +87,12 @@ static void begin(void *ctx, struct run_config *cfg, void **user)
 	char *dir = folder_path(r, cfg->seed);
 	struct err e = {0};
 
+	if (r->source)
+		f->run = r->source->prepare(r->ctx, cfg);
 	set_output(r, cfg);
 	f->header = rundir_header(cfg);
 	f->trace_fd = -1;
-	if (r->folders && r->o->keep && rundir_begin(dir, f->header, &e) < 0)
+	if (r->folders && r->o->keep && !r->source && rundir_begin(dir, f->header, &e) < 0)
 		reporter_message(&r->reporter, "%s", e.msg);
 	free(dir);
 	if (cfg->trace != TRACE_OFF && r->trace_file >= 0 && !r->many)
@@ -140,22 +143,27 @@ static void release(const struct runner *r, struct seed_files *f)
 		close(f->trace_fd);
 	if (f->output_fd >= 0)
 		close(f->output_fd);
+	if (r->source)
+		r->source->release(r->ctx, f->run);
 	json_decref(f->header);
 	free(f->pcap);
 	free(f);
 }
 
 /* The path of the seed's folder, or NULL when none is to be kept or it could not be written. */
-static char *keep_folder(struct runner *r, struct seed_outcome *o, struct seed_files *f)
+static char *keep_folder(struct runner *r, struct seed_outcome *o, struct seed_files *f, const struct sweep_stats *stats)
 {
 	struct err e = {0};
 	char *dir;
 	/* A pipe or terminal cannot be read back. */
 	bool readable = f->trace_fd >= 0 && lseek(f->trace_fd, 0, SEEK_CUR) >= 0;
 
-	if (!r->folders || (!r->o->keep && !reporter_is_culprit(&r->reporter, &o->res)))
+	if (r->source)
+		dir = r->source->finish(r->ctx, f->run, o, stats);
+	else
+		dir = r->folders && (r->o->keep || reporter_is_culprit(&r->reporter, &o->res)) ? folder_path(r, o->seed) : NULL;
+	if (!dir)
 		return NULL;
-	dir = folder_path(r, o->seed);
 	judge_page(o->cfg.scenario, &o->res);
 	if (rundir_write(dir, f->header, &o->cfg, &o->res, readable ? f->trace_fd : -1, &e) == 0)
 		return dir;
@@ -181,7 +189,7 @@ static void done(void *ctx, struct seed_outcome *o, const struct sweep_stats *st
 		reporter_message(&r->reporter, "%s: %s", r->o->trace_path, e.msg);
 	if (o->res.cls != CLASS_PASS && r->o->env_from_caller)
 		guestenv_hint_dropped(&o->res.hints, r->o->env.v, environ);
-	dir = keep_folder(r, o, f);
+	dir = keep_folder(r, o, f, stats);
 	r->saved |= dir != NULL;
 	if (!r->silent)
 		reporter_seed(&r->reporter, o, dir);
@@ -198,7 +206,17 @@ static void progress(void *ctx, const struct sweep_stats *stats)
 {
 	struct runner *r = ctx;
 
-	reporter_progress(&r->reporter, stats);
+	if (r->source)
+		r->source->progress(r->ctx, stats);
+	else
+		reporter_progress(&r->reporter, stats);
+}
+
+static enum sweep_next next(void *ctx)
+{
+	struct runner *r = ctx;
+
+	return r->source ? r->source->next(r->ctx) : SWEEP_GO;
 }
 
 /* A replay has them from the run's header. */
@@ -225,6 +243,7 @@ int runner_go(struct runner *r)
 		.max_failures = o->max_failures,
 		.sites = &r->sites,
 		.ctx = r,
+		.next = next,
 		.begin = begin,
 		.again = again,
 		.done = done,
@@ -239,6 +258,8 @@ int runner_go(struct runner *r)
 	simulator_attach(&sweep);
 	if (sweep_run(&sweep, &stats, &e) < 0)
 		reporter_message(&r->reporter, "%s", e.msg);
+	if (r->source)
+		r->source->conclude(r->ctx, &stats);
 	if (!r->silent)
 		reporter_end(&r->reporter, &stats);
 	status = stats.status;

@@ -9,6 +9,19 @@
 
 #include <stdbool.h>
 
+/* A search that chooses each run, in place of a list of seeds. Its functions get runner.ctx. */
+struct run_source {
+	enum sweep_next (*next)(void *ctx);
+	/* Changes *cfg to the next run, and returns a handle for it. */
+	void *(*prepare)(void *ctx, struct run_config *cfg);
+	/* Sees the outcome before it is reported. Returns the run directory to write, on the heap, or NULL. */
+	char *(*finish)(void *ctx, void *run, struct seed_outcome *o, const struct sweep_stats *stats);
+	void (*release)(void *ctx, void *run);
+	void (*progress)(void *ctx, const struct sweep_stats *stats);
+	/* After the last run and before the summary. */
+	void (*conclude)(void *ctx, struct sweep_stats *stats);
+};
+
 struct runner {
 	struct run_options *o;
 	struct reporter reporter;
@@ -19,6 +32,7 @@ struct runner {
 	struct sites sites; /* counted; grows as seeds find more */
 	/* Looks at an outcome before it is reported; NULL: nobody does. */
 	void (*watch)(void *ctx, struct seed_outcome *o);
+	const struct run_source *source; /* NULL: the seeds of the options */
 	void *ctx;
 	bool silent;      /* report nothing, and return after a signal too */
 	int signal;       /* answer: that ended the sweep, or 0 */

@@ -1,5 +1,6 @@
 #include "report/groups.h"
 
+#include "base/line_template.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/result.h"
@@ -44,6 +45,39 @@ static char *common_part(const struct run_result *r)
 	return b.data;
 }
 
+/* Appends each word of the line's template once, so that lists of different lengths are alike. */
+static void add_distinct_words(struct buf *out, const char *line)
+{
+	char shape[256], *rest = NULL;
+	struct buf seen = {0};
+
+	line_template(shape, sizeof shape, line);
+	buf_adds(&seen, " ");
+	for (char *word = strtok_r(shape, " ,;[]", &rest); word; word = strtok_r(NULL, " ,;[]", &rest)) {
+		char *padded = xasprintf(" %s ", word);
+
+		if (!strstr(seen.data, padded))
+			buf_adds(&seen, padded + 1);
+		free(padded);
+	}
+	buf_addf(out, "%.*s", (int)seen.len - 1, seen.data);
+	buf_clear(&seen);
+}
+
+/* Scripts report many causes with one exit status, so their last line tells failures apart. */
+static char *cause_of(const struct run_result *r)
+{
+	char *common = common_part(r);
+	struct buf b = {0};
+
+	if (!*r->last_line)
+		return common;
+	buf_addf(&b, "%s:", common);
+	add_distinct_words(&b, r->last_line);
+	free(common);
+	return b.data;
+}
+
 static bool is_of(const struct failure_group *g, const struct run_result *r, const char *what)
 {
 	return g->cls == r->cls && !strcmp(g->node, r->node) && !strcmp(g->what, what);
@@ -51,7 +85,7 @@ static bool is_of(const struct failure_group *g, const struct run_result *r, con
 
 bool groups_belongs(const struct failure_group *g, const struct run_result *r)
 {
-	char *what = common_part(r);
+	char *what = cause_of(r);
 	bool is = is_of(g, r, what);
 
 	free(what);
@@ -60,7 +94,7 @@ bool groups_belongs(const struct failure_group *g, const struct run_result *r)
 
 uint64_t groups_add(struct groups *g, uint64_t seed, const struct run_result *r)
 {
-	char *what = common_part(r);
+	char *what = cause_of(r);
 	struct failure_group *v = NULL;
 
 	for (size_t i = 0; i < g->n && !v; i++)
@@ -70,6 +104,7 @@ uint64_t groups_add(struct groups *g, uint64_t seed, const struct run_result *r)
 		g->v = xrealloc(g->v, (g->n + 1) * sizeof *g->v);
 		v = &g->v[g->n++];
 		*v = (struct failure_group){.cls = r->cls, .node = xstrdup(r->node), .what = xstrdup(what)};
+		v->example = xasprintf("%s%s%s", r->message, *r->last_line ? ": " : "", r->last_line);
 	}
 	free(what);
 	if (v->count < ARRAY_LEN(v->seed))
@@ -120,6 +155,7 @@ void groups_clear(struct groups *g)
 	for (size_t i = 0; i < g->n; i++) {
 		free(g->v[i].node);
 		free(g->v[i].what);
+		free(g->v[i].example);
 	}
 	free(g->v);
 	*g = (struct groups){0};

@@ -11,6 +11,7 @@
 struct failure_group {
 	enum verdict_class cls;
 	char *node, *what;
+	char *example; /* the message of its first run, with the last line of output */
 	uint64_t count;
 	uint64_t seed[5]; /* the first ones, in the order in which they were finished */
 };

@@ -8,6 +8,7 @@
 #include "run/catalog.h"
 #include "report/report_output.h"
 #include "report/report_disk.h"
+#include "report/report_untested.h"
 #include "sweep/reproduce.h"
 #include "run/result.h"
 
@@ -83,11 +84,29 @@ static void print_duration(FILE *out, int64_t ms)
 		fprintf(out, "%" PRId64 "h%02" PRId64 "m", s / 3600, s / 60 % 60);
 }
 
-static void print_rate(FILE *out, const struct sweep_stats *stats)
+static const char *unit(const struct reporter *r)
+{
+	return r->hunt ? "run" : "seed";
+}
+
+static void print_rate(const struct reporter *r, FILE *out, const struct sweep_stats *stats)
 {
 	int64_t ms = MAX(stats->elapsed_ms, 1);
 
-	fprintf(out, "%.1f seeds/s", (double)stats->done * 1000 / (double)ms);
+	fprintf(out, "%.1f %ss/s", (double)stats->done * 1000 / (double)ms, unit(r));
+}
+
+void reporter_status(struct reporter *r, const char *fmt, ...)
+{
+	va_list ap;
+
+	if (!r->progress)
+		return;
+	fputs("\r\033[K", stderr);
+	va_start(ap, fmt);
+	vfprintf(stderr, fmt, ap);
+	va_end(ap);
+	r->progress_shown = true;
 }
 
 void reporter_progress(struct reporter *r, const struct sweep_stats *stats)
@@ -102,7 +121,7 @@ void reporter_progress(struct reporter *r, const struct sweep_stats *stats)
 	fprintf(stderr, ", %" PRIu64 " failed, ", stats->failed);
 	if (stats->inconclusive)
 		fprintf(stderr, "%" PRIu64 " inconclusive, ", stats->inconclusive);
-	print_rate(stderr, stats);
+	print_rate(r, stderr, stats);
 	if (stats->done && stats->total != UINT64_MAX) {
 		fputs(", ", stderr);
 		print_duration(stderr, (int64_t)((double)stats->elapsed_ms / (double)stats->done *
@@ -219,8 +238,8 @@ static void print_verdict(const struct seed_outcome *o, FILE *out)
 	const struct run_result *res = &o->res;
 	const char *class = verdict_class_name(res->cls);
 
-	fprintf(out, "%s seed %" PRIu64 "  %" PRId64 ".%06" PRId64 "s virtual, ", verdict_word(res), o->seed,
-		res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000);
+	fprintf(out, "%s %s %" PRIu64 "  %" PRId64 ".%06" PRId64 "s virtual, ", verdict_word(res), o->run ? "run" : "seed",
+		o->run ? o->run : o->seed, res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000);
 	print_duration(out, res->real_ms);
 	fputs(" real", out);
 	if (res->horizon && !*class)
@@ -333,7 +352,8 @@ static void report_among_many(struct reporter *r, const struct seed_outcome *o, 
 	fault_tally_add(&r->faults, &o->res.faults);
 	if (r->o->cfg.verbose)
 		report_all_output(stderr, o->cfg.output_fd);
-	if (!culprit && !r->o->cfg.verbose)
+	r->faultless += !o->res.faults.len;
+	if ((!culprit || (r->hunt && alike > 1)) && !r->o->cfg.verbose)
 		return;
 	fflush(stderr);
 	print_verdict(o, r->out);
@@ -345,6 +365,8 @@ static void report_among_many(struct reporter *r, const struct seed_outcome *o, 
 		report_last_lines(r->out, o->cfg.output_fd, o->res.node[0] ? o->res.node : "driver");
 	if (dir)
 		fprintf(r->out, "  run folder: %s\n", dir);
+	if (r->hunt) /* shrinking will change the hash */
+		return;
 	fputs("  ", r->out);
 	print_hash(r, &o->res);
 }
@@ -389,7 +411,10 @@ static void note_for_others(struct reporter *r, const struct seed_outcome *o, co
 	size_t n = 0;
 	FILE *f;
 
-	repro_command(&command, r->o, o, NULL);
+	if (r->hunt)
+		buf_adds(&command, o->command ? o->command : "");
+	else
+		repro_command(&command, r->o, o, NULL);
 	junit_seed(&r->junit, o, command.data);
 	page_seed(&r->page, o, dir, command.data, alike);
 	buf_clear(&command);
@@ -412,7 +437,7 @@ void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char 
 	uint64_t alike;
 
 	hide_progress(r);
-	alike = note_coverage(r, o->seed, &o->res);
+	alike = note_coverage(r, o->run ? o->run : o->seed, &o->res);
 	note_for_others(r, o, dir, alike);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
 	if (culprit)
@@ -428,6 +453,10 @@ void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char 
 	fflush(r->raw);
 	if (r->json) {
 		json_t *j = result_json(&o->cfg, o->seed, &o->res);
+		if (o->run)
+			json_object_set_new(j, "run", json_integer((json_int_t)o->run));
+		if (o->run)
+			json_object_set_new(j, "behaviours", json_integer((json_int_t)o->behaviours));
 		if (dir)
 			add_files(j, dir, &o->res);
 		json_dumpf(j, r->json, JSON_COMPACT | JSON_PRESERVE_ORDER);
@@ -442,14 +471,14 @@ void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char 
 static void print_summary(struct reporter *r, const struct sweep_stats *stats)
 {
 	for (size_t i = 0; i < r->nwarnings; i++)
-		fprintf(r->out, "warning: %s (in %" PRIu64 " seed%s)\n", r->warnings[i].text, r->warnings[i].seeds,
+		fprintf(r->out, "warning: %s (in %" PRIu64 " %s%s)\n", r->warnings[i].text, r->warnings[i].seeds, unit(r),
 			r->warnings[i].seeds == 1 ? "" : "s");
 	if (stats->signal)
 		fprintf(r->out, "interrupted: ");
 	if (stats->signal && stats->total != UINT64_MAX)
-		fprintf(r->out, "%" PRIu64 " of %" PRIu64 " seeds: ", stats->done, stats->total);
+		fprintf(r->out, "%" PRIu64 " of %" PRIu64 " %ss: ", stats->done, stats->total, unit(r));
 	else
-		fprintf(r->out, "%" PRIu64 " seed%s: ", stats->done, stats->done == 1 ? "" : "s");
+		fprintf(r->out, "%" PRIu64 " %s%s: ", stats->done, unit(r), stats->done == 1 ? "" : "s");
 	fprintf(r->out, "%" PRIu64 " passed", stats->done - stats->failed - stats->invalid - stats->inconclusive - r->inconclusive);
 	if (r->o->scenario.duration_ns)
 		fprintf(r->out, " (%" PRIu64 " hit the time horizon)", r->horizons);
@@ -463,7 +492,7 @@ static void print_summary(struct reporter *r, const struct sweep_stats *stats)
 	fputs(" in ", r->out);
 	print_duration(r->out, stats->elapsed_ms);
 	fputs(" (", r->out);
-	print_rate(r->out, stats);
+	print_rate(r, r->out, stats);
 	fputs(")\n", r->out);
 	if (r->ops.all) {
 		print_operations(r, &r->ops);
@@ -497,12 +526,15 @@ static void report_end(struct reporter *r, struct sweep_stats *stats)
 {
 	if (r->many) {
 		print_auto_nodes(r);
-		if (!cause_print_tally(&r->faults, r->o->fault_counts, r->out) && wants_faults(r) && stats->done)
+		if (!cause_print_tally(&r->faults, r->o->fault_counts, r->out) && wants_faults(r) && stats->done && !r->hunt)
 			fprintf(r->out, "no fault was injected in any seed%s\n", nobody_takes_part);
 		coverage_print(&r->coverage, r->out);
 		edges_seen_print(&r->edges, r->out);
 		groups_print_as(&r->gave_up, "inconclusive runs", r->out);
-		groups_print(&r->groups, r->out);
+		if (!r->hunt)
+			groups_print(&r->groups, r->out);
+		else if (r->hunt_scope.len)
+			fputs(r->hunt_scope.data, r->out);
 	}
 	if (r->many || stats->signal)
 		print_summary(r, stats);
@@ -510,8 +542,14 @@ static void report_end(struct reporter *r, struct sweep_stats *stats)
 	/* A history that nobody could judge says nothing of its seed. */
 	if (r->coverage.seeds && r->inconclusive + stats->inconclusive == r->coverage.seeds && stats->status == STATUS_PASS)
 		stats->status = STATUS_UNKNOWN;
-	if (r->many && r->has_culprit)
+	if (r->hunt) {
+		each_line(r, &r->culprit_hints, print_hint);
+		fputs(r->hunt_finds.len ? r->hunt_finds.data : "", r->out);
+	} else if (r->many && r->has_culprit) {
 		print_repro(r);
+	} else if (r->many && stats->status == STATUS_PASS && !stats->signal) {
+		report_untested(r->out, r->o, &r->faults, r->faultless, stats->done);
+	}
 }
 
 /* The same report once more, as text; on the heap, NULL when it could not be made. */
@@ -577,6 +615,8 @@ bool reporter_clear(struct reporter *r)
 	edges_seen_clear(&r->edges);
 	groups_clear(&r->groups);
 	groups_clear(&r->gave_up);
+	buf_clear(&r->hunt_scope);
+	buf_clear(&r->hunt_finds);
 	buf_clear(&r->verdicts);
 	buf_clear(&r->culprit_command);
 	buf_clear(&r->culprit_hints);

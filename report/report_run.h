@@ -27,6 +27,9 @@ struct reporter {
 	FILE *out;             /* the same, with guests' text escaped: see printable.h */
 	FILE *json;            /* NULL: none */
 	bool many;             /* more than one seed */
+	bool hunt;             /* the runs are those of a hunt, which supplies these parts of the summary: */
+	struct buf hunt_scope, hunt_finds;
+	uint64_t faultless;    /* seeds in which no fault was injected */
 	bool progress;         /* a progress line is wanted */
 	bool progress_shown;   /* and stands on the terminal now */
 	struct coverage coverage;
@@ -61,6 +64,8 @@ bool reporter_is_culprit(const struct reporter *r, const struct run_result *res)
 /* One seed is finished. dir: its run folder, or NULL. */
 void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char *dir);
 void reporter_progress(struct reporter *r, const struct sweep_stats *stats);
+/* Replaces the progress line, if there is one. */
+void reporter_status(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* After the last one: summary and the command that reproduces. */
 void reporter_end(struct reporter *r, struct sweep_stats *stats);
 /* A message about simrun's own work, on stderr. */

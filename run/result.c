@@ -86,31 +86,37 @@ struct head {
 	struct run_result r;
 };
 
-enum { NBUFS = 20 };
-
 /* The buffers of a result, in the order of the message. */
+static const size_t buf_offsets[] = {
+	offsetof(struct run_result, observed),
+	offsetof(struct run_result, warnings),
+	offsetof(struct run_result, auto_nodes),
+	offsetof(struct run_result, plan),
+	offsetof(struct run_result, recorded),
+	offsetof(struct run_result, digests),
+	offsetof(struct run_result, details),
+	offsetof(struct run_result, properties),
+	offsetof(struct run_result, events),
+	offsetof(struct run_result, history),
+	offsetof(struct run_result, timeline),
+	offsetof(struct run_result, tail),
+	offsetof(struct run_result, faults),
+	offsetof(struct run_result, idle_faults),
+	offsetof(struct run_result, disks),
+	offsetof(struct run_result, survey),
+	offsetof(struct run_result, links),
+	offsetof(struct run_result, host_changes),
+	offsetof(struct run_result, edges),
+	offsetof(struct run_result, lost),
+	offsetof(struct run_result, hints),
+};
+
+enum { NBUFS = ARRAY_LEN(buf_offsets) };
+
 static void bufs_of(struct run_result *r, struct buf *b[NBUFS])
 {
-	b[0] = &r->warnings;
-	b[1] = &r->auto_nodes;
-	b[2] = &r->plan;
-	b[3] = &r->recorded;
-	b[4] = &r->digests;
-	b[5] = &r->details;
-	b[6] = &r->properties;
-	b[7] = &r->events;
-	b[8] = &r->history;
-	b[9] = &r->timeline;
-	b[10] = &r->tail;
-	b[11] = &r->faults;
-	b[12] = &r->idle_faults;
-	b[13] = &r->disks;
-	b[14] = &r->survey;
-	b[15] = &r->links;
-	b[16] = &r->host_changes;
-	b[17] = &r->edges;
-	b[18] = &r->lost;
-	b[19] = &r->hints;
+	for (unsigned i = 0; i < NBUFS; i++)
+		b[i] = (struct buf *)((char *)r + buf_offsets[i]);
 }
 
 static void put(struct buf *out, const void *p, uint64_t n)
@@ -293,6 +299,8 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 		json_object_set_new(j, "limit", json_string(limit_name(r->limit)));
 	if (*r->node)
 		json_object_set_new(j, "node", json_bytes(r->node, strlen(r->node)));
+	if (*r->last_line)
+		json_object_set_new(j, "last_line", json_bytes(r->last_line, strlen(r->last_line)));
 	if (*r->group)
 		json_object_set_new(j, "group", json_bytes(r->group, strlen(r->group)));
 	json_object_set_new(j, "time_horizon", json_boolean(r->horizon));

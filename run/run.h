@@ -68,6 +68,7 @@ struct run_config {
 	const char *until_output; /* regex: stop when a line of output matches; NULL: none */
 	const struct scenario *scenario; /* NULL: nothing but the driver */
 	const struct sites *sites; /* where threads that wait are counted; NULL: nowhere */
+	bool observe;            /* fills run_result.observed */
 	bool find_sites;         /* break off when there is one more to count: run_result.again */
 	unsigned survey;         /* points at which power could be lost are listed, with so many states: run_result.survey; 0: no */
 	bool unjudged;           /* the history is not checked: a second run of the same seed */
@@ -118,6 +119,8 @@ struct run_result {
 	bool matched_output;     /* until_output matched */
 	char node[64];           /* whose fault it is, where one node's it is */
 	char group[192];         /* what failures of one kind have in common, without what changes from run to run; or empty */
+	char last_line[256];     /* of class exit: the last line that the node printed */
+	struct buf observed;     /* see observed.h; owned */
 	bool stopped;            /* at until_ns or until_event, before its end */
 	bool horizon;            /* it ended because its duration was over */
 	bool judged;             /* cls was "pass" or "inconclusive" before the history was checked */

@@ -40,7 +40,8 @@ struct run_options {
 	struct strvec env;     /* the whole environment of the guests */
 	struct fault_config faults; /* cfg.faults, when there is something */
 	bool faults_said;      /* by -faults or -fault, not only by the file of -c */
-	bool timeout_given;
+	bool timeout_given, disk_given, cpus_given;
+	bool parallel;         /* the command makes many runs, whatever `seeds` holds */
 	bool epoch_given, epoch_now; /* -epoch; with the value "now" */
 	bool env_from_caller;  /* `env` was made from this process's environment, not read from a run directory */
 	bool faults_by_default; /* nobody said which */

@@ -114,7 +114,11 @@ static int start_phase(struct state *st, struct job *j, enum phase phase, struct
 
 static int start_seed(struct state *st, struct job *j, struct err *e)
 {
-	if (!seeds_next(st->s->seeds, &j->seed)) {
+	const enum sweep_next next = st->s->next ? st->s->next(st->s->ctx) : SWEEP_GO;
+
+	if (next == SWEEP_WAIT)
+		return 0;
+	if (next == SWEEP_STOP || !seeds_next(st->s->seeds, &j->seed)) {
 		st->no_more = true;
 		return 0;
 	}

@@ -24,6 +24,9 @@ struct seed_outcome {
 	bool checked;           /* two runs were compared */
 	bool as_recorded;       /* a replay: it was the run of its folder */
 	void *user;             /* of begin() */
+	uint64_t run;           /* its number in a hunt, where seeds repeat; 0 in a sweep */
+	uint64_t behaviours;    /* that the hunt has seen so far */
+	const char *command;    /* that reproduces a hunt's failure; NULL */
 };
 
 struct sweep_stats {
@@ -40,6 +43,8 @@ struct sweep_stats {
 	enum exit_status status; /* of all runs together */
 };
 
+enum sweep_next { SWEEP_GO, SWEEP_WAIT, SWEEP_STOP };
+
 struct sweep {
 	run_fn *run;
 	/* Checks the host before the first run: 0, or -1 with *e. NULL: no check. */
@@ -54,6 +59,8 @@ struct sweep {
 	uint64_t max_failures; /* nor after so many have failed; 0: no limit */
 	const struct sites *sites; /* counted from the first run on; may grow meanwhile; NULL: none */
 	void *ctx;             /* for the functions below */
+	/* Whether another seed may begin now. It must not wait unless one is running. NULL: always. */
+	enum sweep_next (*next)(void *ctx);
 	/* Before a seed's first run: fills in descriptors and *user. */
 	void (*begin)(void *ctx, struct run_config *cfg, void **user);
 	/* A seed is started again, with one more site counted: those of cfg. Without `site`, cfg has a later date. */

@@ -11,6 +11,7 @@
 #include "tracer/core/vtime.h"
 #include "tracer/fault/fault.h"
 #include "tracer/limits/enforce.h"
+#include "tracer/observe/observe.h"
 #include "tracer/preempt/life.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/task_life.h"
@@ -196,6 +197,8 @@ static void run_handler(struct sim *s, struct task *t)
 		complete(s, t, REPLY(v.value));
 		return;
 	}
+	if (s->observer)
+		observe_wait(c);
 	if (t->thread->state == THREAD_RUNNING)
 		thread_block(&s->kern, t->thread);
 	waiting_hold(s, t);
@@ -247,6 +250,8 @@ void dispatch_call(struct sim *s, struct task *t)
 		buf_reset(&s->bytes);
 	if (c->proc->doomed)
 		return; /* a timer of the CPU clock ended it */
+	if (s->observer)
+		observe_call(c);
 	if (s->faults && faulted(s, t))
 		return;
 	run_handler(s, t);

@@ -13,6 +13,7 @@
 #include "tracer/core/maps.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/loop.h"
+#include "tracer/observe/observe.h"
 #include "tracer/patch/edges.h"
 #include "tracer/patch/hwrand.h"
 #include "tracer/patch/patch.h"
@@ -67,11 +68,15 @@ static void on_output_line(struct sim *s, struct node *n, const char *line)
 {
 	stage_output(s, n, line);
 	fault_line(s, n, NULL, line);
+	if (s->observer)
+		observe_line(s, n, line);
 }
 
 static void on_log_line(struct sim *s, struct node *n, const char *path, const char *line)
 {
 	fault_line(s, n, path, line);
+	if (s->observer)
+		observe_log_line(s, n, line);
 }
 
 static void on_reseed(struct sim *s)
@@ -200,6 +205,7 @@ static void init_kernel(struct sim *s)
 	node_new(s, "driver");
 	s->nodes[0]->up = true;
 	faults_begin(s);
+	observe_begin(s);
 	sdk_init(s);
 	stage_init(s);
 	phases_init(s);
@@ -372,6 +378,8 @@ static void fill_result(struct sim *s)
 		survey_end(s);
 	fault_summary(s, &r->faults, &r->idle_faults);
 	fault_warnings(s, &r->warnings);
+	if (s->observer)
+		observe_end(s);
 	links_summary(s, &r->links);
 	links_of_nobody(s, &r->warnings);
 	digest_print(&s->executed, &r->digests);

@@ -37,6 +37,7 @@ struct nodehost {
 		bool told, told_listed; /* it has sent something since its disk is as it is */
 	} survey; /* survey.h */
 	const struct fault *unpowered_by; /* the loss of power that has taken it down, until that ends; or NULL */
+	char last_line[256]; /* the last line of its output that is not blank */
 	struct fault *slow; /* the fault that makes its calls take longer; NULL: none */
 };
 

@@ -7,8 +7,10 @@
 #include "tracer/core/sim.h"
 
 #include "base/mem.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/core/trace.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -38,6 +40,8 @@ static void whole_line(struct sim *s, struct node *nd, const struct proc *p, str
 		s->res->matched_output = true;
 		sim_event(s, NULL, "output matched");
 	}
+	if (line.text[strspn(line.text, " \t\r")])
+		snprintf(node_host(nd)->last_line, sizeof node_host(nd)->last_line, "%.255s", line.text);
 	trace_output(s, nd, p, line.text);
 	s->hooks->output_line(s, nd, line.text);
 }
@@ -76,6 +80,9 @@ void output_finish(struct sim *s)
 void output_end(struct sim *s)
 {
 	output_finish(s);
+	for (unsigned i = 0; i < s->nnodes && (s->res->cls == CLASS_EXIT || s->res->cls == CLASS_INCONCLUSIVE); i++)
+		if (!strcmp(s->nodes[i]->name, s->res->node))
+			memcpy(s->res->last_line, node_host(s->nodes[i])->last_line, sizeof s->res->last_line);
 	spool_flush(&s->spool);
 	if (s->spool.error)
 		buf_addf(&s->res->warnings, "the stored output is incomplete: cannot write to $TMPDIR: %s\n",

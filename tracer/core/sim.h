@@ -98,6 +98,7 @@ struct sim {
 	size_t nrefusals;
 	struct buf scratch;          /* call_scratch() */
 	struct seccomp_notif *notif;
+	struct observer *observer;   /* NULL: none. See observe.h */
 	struct pcap *pcap;           /* captures; NULL: none. See pcap.h */
 	struct faults *faults;       /* what is injected; NULL: nothing. See fault.h */
 	struct disks *disks;         /* what is durable; NULL: nobody asks. See disks.h */

@@ -5,6 +5,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/workload/eventually.h"
 #include "tracer/fault/fault.h"
+#include "tracer/observe/observe.h"
 #include "run/message.h"
 #include "tracer/process/node.h"
 #include "tracer/workload/phase.h"
@@ -302,6 +303,8 @@ void sdk_event(struct sender *from, const char *name, const struct member *detai
 	}
 	sdk_trace(from, "sdk-event", &b);
 	fault_event(from->s, sim_node_of(from->s, from->p), name);
+	if (from->s->observer)
+		observe_sdk_event(from->s, sim_node_of(from->s, from->p), name);
 	if (k->nevents++ >= EVENTS_MAX)
 		return;
 	buf_addf(&k->events, "%s{\"t\":%" PRId64 ",\"node\":", k->nevents > 1 ? "," : "", sim_elapsed_ns(from->s));
@@ -336,6 +339,8 @@ static int64_t take_buggify(struct sender *from, const struct message *m, struct
 
 	if (!site)
 		return err_set(e, 0, "\"site\" is a string");
+	if (from->s->observer)
+		observe_buggify(from->s);
 	fires = fault_buggify(from->s, sim_node_of(from->s, from->p), site);
 	free(site);
 	return fires;

@@ -1,0 +1,13 @@
+/* What lines of the same print statement have in common. */
+#ifndef BASE_LINE_TEMPLATE_H
+#define BASE_LINE_TEMPLATE_H
+
+#include <stddef.h>
+
+/*
+ * Writes the line with N in place of each number, and of each word that looks generated, such as a hexadecimal or
+ * random identifier. Runs of blanks become one space. The result is cut to fit `size`; returns its length.
+ */
+size_t line_template(char *out, size_t size, const char *line);
+
+#endif

@@ -1,0 +1,30 @@
+/*
+ * What hunts keep for later hunts (-corpus). Each command line has a subdirectory, with one JSON file for each record.
+ * A file is named after its contents, appears complete, and never changes, so writers need no lock.
+ */
+#ifndef HUNT_CORPUS_H
+#define HUNT_CORPUS_H
+
+#include "base/err.h"
+
+#include <jansson.h>
+#include <stdint.h>
+
+struct corpus {
+	char *path; /* of the subdirectory */
+	int dir;
+	uint64_t loaded, added, damaged;
+	int error; /* errno of the first record that could not be written */
+};
+
+typedef void corpus_record_fn(void *ctx, const char *kind, json_t *record);
+
+/* Creates the directories. `command` identifies the program and the options that change its runs. */
+int corpus_open(struct corpus *c, const char *path, const char *command, struct err *e);
+/* Visits the records in the order of their names. Returns a digest of the directory; 0 if it is empty. */
+uint64_t corpus_load(struct corpus *c, corpus_record_fn *visit, void *ctx);
+/* Takes over the reference to `record`. */
+void corpus_add(struct corpus *c, const char *kind, json_t *record);
+void corpus_close(struct corpus *c);
+
+#endif

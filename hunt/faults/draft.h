@@ -1,0 +1,38 @@
+/* Adds faults to the plan of a trial: which kind, on which node, when, and for how long. */
+#ifndef HUNT_FAULTS_DRAFT_H
+#define HUNT_FAULTS_DRAFT_H
+
+#include "hunt/faults/arms.h"
+#include "hunt/faults/fault_entry.h"
+#include "hunt/trial.h"
+
+enum { DRAFT_FAULTS_MAX = 32, FAULT_ARMS = 3 };
+
+/* A fault that a trial added, for the credit after its run. */
+struct added_fault {
+	char id[64];
+	uint64_t arm[FAULT_ARMS];
+};
+
+struct draft {
+	const struct profile *profile;
+	const struct fault_config *options;
+	struct arms *arms;
+	struct rng *rng;
+	struct trial *trial;
+	bool exact;     /* the trial has the profile's seed, so the profile's times hold until its first fault */
+	uint64_t odd;   /* nodes with a role of their own; 0: none known */
+	uint64_t kinds; /* those of this trial */
+	int64_t each_ns; /* the longest duration of the next fault */
+	struct added_fault added[DRAFT_FAULTS_MAX];
+	unsigned nadded;
+};
+
+/* Chooses the kinds of this trial, and a number of episodes spread over the whole run. */
+void draft_from_scratch(struct draft *d);
+/* Adds one episode at or shortly after the event. An episode is a fault, and sometimes faults that follow it. */
+void draft_at_event(struct draft *d, const struct trigger *event);
+/* The trigger for an occurrence of a class of the profile, or of another run. */
+struct trigger trigger_of_event(const struct event_class *cls, int node, struct occurrence at);
+
+#endif

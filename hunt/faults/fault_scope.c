@@ -1,0 +1,91 @@
+#include "hunt/faults/fault_scope.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+void fault_scope_add(struct fault_scope *s, const struct trial *t, const struct run_result *res)
+{
+	fault_tally_add(&s->tally, &res->faults);
+	if (res->disks.len)
+		s->disks |= 1u << t->disk;
+}
+
+static void add_item(struct buf *list, const char *item)
+{
+	buf_addf(list, "%s%s", list->len ? ", " : "", item);
+}
+
+static void add_phrase(struct strvec *to, struct buf *list, const char *ending)
+{
+	if (list->len) {
+		buf_adds(list, ending);
+		strvec_add(to, list->data);
+	}
+	buf_clear(list);
+}
+
+static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
+{
+	struct buf list = {0};
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		const char *separator = " on ";
+
+		if (!s->tally.kind[kind].effective || !strcmp(fault_kinds[kind].name, "reseed"))
+			continue;
+		add_item(&list, fault_kinds[kind].name);
+		buf_addf(&list, " %" PRIu64, s->tally.kind[kind].effective);
+		for (unsigned left = strcmp(fault_kinds[kind].name, "power") ? 0 : s->disks; left; left &= left - 1) {
+			buf_addf(&list, "%s%s", separator, disk_profile_name((enum disk_profile)__builtin_ctz(left)));
+			separator = " and ";
+		}
+	}
+	add_phrase(&out->tested, &list, "");
+}
+
+static void describe_kinds(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
+{
+	struct buf missed = {0}, futile = {0};
+	bool network = false, errors = false;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		network |= fault_kinds[kind].group == FAULT_NETWORK && p->weight[kind] > 0;
+		errors |= fault_kinds[kind].group == FAULT_DISKS && (p->allowed >> kind & 1) &&
+			  strcmp(fault_kinds[kind].name, "power") != 0 && strcmp(fault_kinds[kind].name, "disk-slow") != 0;
+	}
+	for (unsigned kind = 0, said_network = 0; kind < fault_nkinds(); kind++) {
+		if (!(p->allowed >> kind & 1) || s->tally.kind[kind].effective)
+			continue;
+		if (p->weight[kind] > 0)
+			add_item(&missed, fault_kinds[kind].name);
+		else if (network || fault_kinds[kind].group != FAULT_NETWORK)
+			add_item(&futile, fault_kinds[kind].name);
+		else if (!said_network++)
+			add_item(&futile, "network faults");
+	}
+	add_phrase(&out->untested, &missed, " (not reached in this hunt)");
+	add_phrase(&out->untested, &futile, " (no target that they could affect)");
+	if (!errors)
+		strvec_add(&out->untested, "I/O errors and corruption (only if -faults names them)");
+}
+
+void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
+			  struct hunt_scope *out)
+{
+	describe_tested(s, out);
+	if (p->seen.run.nnodes <= 1 && !o->faults.driver) {
+		strvec_add(&out->untested, "faults (no process became a node; name servers with SIMRUN_NODE=NAME)");
+		return;
+	}
+	if (p->seen.run.last_ns == p->seen.run.first_ns) {
+		strvec_add(&out->untested, "faults (no program reported setup-complete)");
+		return;
+	}
+	describe_kinds(s, p, out);
+	if (!o->faults.by_default)
+		strvec_add(&out->untested, "the kinds of fault that the options leave out");
+	if (!o->faults.driver)
+		strvec_add(&out->untested, "faults of the driver (-faults driver)");
+	if (p->seen.run.nnodes == OBSERVED_NODES_MAX)
+		strvec_add(&out->untested, "nodes after the first 63");
+}

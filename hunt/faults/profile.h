@@ -1,0 +1,36 @@
+/* What the run without faults shows: which faults can have an effect, on which nodes, when, and for how long. */
+#ifndef HUNT_FAULTS_PROFILE_H
+#define HUNT_FAULTS_PROFILE_H
+
+#include "base/rng.h"
+#include "config/fault_config.h"
+#include "run/observed.h"
+
+struct profile {
+	struct buf bytes;
+	struct observed seen; /* points into bytes */
+	uint64_t seed;
+	uint64_t allowed;                  /* bit i: the options allow fault_kinds[i] */
+	double weight[FAULT_KINDS_MAX];    /* how often to choose each kind; 0: not allowed, or without effect */
+	uint64_t targets[FAULT_KINDS_MAX]; /* bit i: the kind can affect node i */
+	int64_t timeouts[OBSERVED_TIMEOUTS];
+	unsigned ntimeouts;
+	int64_t longest_ns; /* of a fault */
+};
+
+void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct fault_config *options);
+void profile_clear(struct profile *p);
+
+/* The index of the node, or -1. */
+int profile_node(const struct profile *p, const char *name);
+/* The targets of the kind that exchange packets with the node. */
+uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node);
+/* The length of a fault: near a timeout that some guest uses, a part of the workload, or very short. */
+int64_t profile_duration(const struct profile *p, struct rng *r, int64_t at_most_ns);
+/*
+ * The nodes that behave unlike the others with their program, such as leaders: a bit for each, by the profile's
+ * indices. `run` is any run's observation.
+ */
+uint64_t profile_odd_nodes(const struct profile *p, const struct observed *run);
+
+#endif

@@ -1,0 +1,21 @@
+/* A random choice among weighted alternatives that are offered one at a time. */
+#ifndef HUNT_WEIGHTED_H
+#define HUNT_WEIGHTED_H
+
+#include "base/rng.h"
+
+#include <stdbool.h>
+
+/* True if this alternative replaces the one chosen so far. *total starts at 0. */
+static inline bool weighted_offer(struct rng *r, double *total, double weight)
+{
+	*total += weight;
+	return weight > 0 && (double)(rng_u64(r) >> 11) * 0x1p-53 * *total < weight;
+}
+
+static inline bool percent_chance(struct rng *r, unsigned percent)
+{
+	return rng_below(r, 100) < percent;
+}
+
+#endif

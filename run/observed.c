@@ -1,0 +1,41 @@
+#include "run/observed.h"
+
+#include <string.h>
+#include <xxhash.h>
+
+static void add_array(struct buf *out, const void *array, size_t bytes)
+{
+	if (bytes)
+		buf_add(out, array, bytes);
+}
+
+void observed_pack(struct buf *out, const struct observed *o)
+{
+	buf_add(out, &o->run, sizeof o->run);
+	add_array(out, o->node, o->run.nnodes * sizeof *o->node);
+	add_array(out, o->cls, o->run.nclasses * sizeof *o->cls);
+	add_array(out, o->behaviour, o->run.nbehaviours * sizeof *o->behaviour);
+}
+
+void observed_view(const struct buf *in, struct observed *o)
+{
+	*o = (struct observed){0};
+	if (in->len < sizeof o->run)
+		return;
+	memcpy(&o->run, in->data, sizeof o->run);
+	o->node = (struct observed_node *)(in->data + sizeof o->run);
+	o->cls = (struct event_class *)(o->node + o->run.nnodes);
+	o->behaviour = (struct behaviour *)(o->cls + o->run.nclasses);
+	if ((char *)(o->behaviour + o->run.nbehaviours) != in->data + in->len)
+		*o = (struct observed){0};
+}
+
+uint64_t mix_word(uint64_t hash, uint64_t word)
+{
+	return XXH3_64bits_withSeed(&word, sizeof word, hash);
+}
+
+uint64_t mix_text(uint64_t hash, const char *text)
+{
+	return XXH3_64bits_withSeed(text, strlen(text), hash);
+}

@@ -1,0 +1,86 @@
+/*
+ * What the supervisor observed of a run, for `simrun hunt`: nodes, classes of events, timeouts and behaviours. The
+ * records travel in run_result.observed between two processes of one binary, and are never stored.
+ */
+#ifndef RUN_OBSERVED_H
+#define RUN_OBSERVED_H
+
+#include "base/buf.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	OBSERVED_NODES_MAX = 64, /* events of later nodes are ignored */
+	OBSERVED_SAMPLES = 6,
+	OBSERVED_TIMEOUTS = 64, /* one for each half octave, from 1 ms up */
+};
+
+struct observed_node {
+	char name[64];
+	uint64_t program; /* equal for nodes that run the same program */
+	uint64_t kinds;   /* bit i: the node is a target of fault_kinds[i] */
+	uint64_t peers;   /* bit i: it sent to node i over the network */
+	uint64_t sends, wall_reads;
+	int64_t first_ns; /* its first syscall */
+	bool changes_files, syncs, sends_datagrams;
+};
+
+enum event_kind {
+	EVENT_FILE,   /* a syscall that changes a file or a directory */
+	EVENT_SYNC,   /* one that makes it durable */
+	EVENT_SEND,   /* one that connects or sends to another node */
+	EVENT_PIPE,   /* a write to anything else, such as a pipe or a Unix socket */
+	EVENT_LINE,   /* a line of output or of a log file */
+	EVENT_SIGNAL, /* an event that a guest reported through an SDK */
+};
+
+struct occurrence {
+	int64_t time_ns; /* since the start of the run */
+	uint64_t nth;    /* as a fault's `when` counts */
+};
+
+/* The events of one node that differ only in numbers. */
+struct event_class {
+	uint64_t id;     /* equal for the same events of all nodes with that program */
+	uint64_t family; /* equal for classes that may differ only in a generated name */
+	enum event_kind kind;
+	unsigned node;
+	char call[24];    /* the name of the syscall */
+	char text[96];    /* a pattern for path=, a name for peer=, the line's template, or the event's name */
+	uint64_t count;   /* while faults could start */
+	uint64_t sampled; /* those of them from which the samples are drawn */
+	struct occurrence sample[OBSERVED_SAMPLES];
+};
+
+/* The first event of a class, overall or in some situation of faults and restarts. */
+struct behaviour {
+	uint64_t situation; /* 0: overall */
+	size_t cls;
+	struct occurrence at; /* nth is 0 if no fault could start then */
+};
+
+struct observed_summary {
+	int64_t first_ns, last_ns; /* the period in which faults could start; equal if there was none */
+	int64_t timeout_ns[OBSERVED_TIMEOUTS]; /* the longest wait that a guest asked for in each range, or 0 */
+	uint64_t buggify_calls;
+	size_t nnodes, nclasses, nbehaviours;
+};
+
+/* The arrays belong to whoever made the object. */
+struct observed {
+	struct observed_summary run;
+	struct observed_node *node;
+	struct event_class *cls;
+	struct behaviour *behaviour;
+};
+
+void observed_pack(struct buf *out, const struct observed *o);
+/* Points *o into `in`. An incomplete message gives an empty observation. */
+void observed_view(const struct buf *in, struct observed *o);
+/* Combines a word, or a string, with a hash. */
+uint64_t mix_word(uint64_t hash, uint64_t word);
+uint64_t mix_text(uint64_t hash, const char *text);
+
+#endif

@@ -1,0 +1,185 @@
+/* Classes of events, and the situations in which each occurs. */
+#include "tracer/observe/observe.h"
+
+#include "base/line_template.h"
+#include "base/mem.h"
+#include "tracer/fault/fault_engine.h"
+#include "tracer/observe/observer.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+enum { CLASSES_MAX = 4096, BEHAVIOURS_MAX = 16384, FAMILY_WORDS = 3 };
+
+void observe_begin(struct sim *s)
+{
+	struct observer *o;
+	struct err e;
+
+	if (!s->cfg->observe)
+		return;
+	o = s->observer = xnew(struct observer);
+	s->wants_log_lines = true;
+	rng_init(&o->rng, s->cfg->seed, "observer");
+	if (callset_parse("%disk", &o->files, &e) < 0 || callset_parse("%sync", &o->syncs, &e) < 0 ||
+	    callset_parse("%write+connect", &o->writes, &e) < 0)
+		BUG("%s", e.msg);
+}
+
+bool observer_faults_allowed(const struct sim *s)
+{
+	return s->faults && !fault_forbidden(s->faults);
+}
+
+static struct event_class *class_at(const struct observer *o, long index)
+{
+	return (struct event_class *)o->classes.data + index;
+}
+
+static uint64_t program_of(const struct node *n)
+{
+	const struct launch *l = node_host(n)->launch;
+
+	return n->index && l ? mix_text(1, l->path) : 0;
+}
+
+/* The first few words of a line's template that are not numbers. */
+static uint64_t family_of_line(uint64_t hash, const char *text)
+{
+	for (unsigned words = 0; *text && words < FAMILY_WORDS;) {
+		size_t n = 0;
+
+		while (isalpha((unsigned char)text[n]))
+			n++;
+		for (size_t i = 0; n > 2 && i < n; i++)
+			hash = mix_word(hash, (unsigned char)text[i]);
+		words += n > 2;
+		text += n ? n : 1;
+	}
+	return hash;
+}
+
+long observer_class(struct sim *s, const struct node *n, enum event_kind kind, const char *call, const char *text,
+		    const char *name)
+{
+	struct observer *o = s->observer;
+	const uint64_t key = mix_text(mix_text(n->index * 8 + kind, call), text);
+	const long known = (long)(intptr_t)map_get(&o->class_of_key, key) - 1;
+	struct event_class cls = {.kind = kind, .node = n->index};
+
+	if (known != NO_CLASS || o->run.nclasses == CLASSES_MAX || n->index >= OBSERVED_NODES_MAX)
+		return known;
+	cls.family = mix_text(mix_word(program_of(n), kind), call);
+	cls.id = mix_text(cls.family, name);
+	if (kind == EVENT_LINE)
+		cls.family = family_of_line(cls.family, text);
+	snprintf(cls.call, sizeof cls.call, "%s", call);
+	snprintf(cls.text, sizeof cls.text, "%s", text);
+	buf_add(&o->classes, &cls, sizeof cls);
+	map_put(&o->class_of_key, key, (void *)(intptr_t)++o->run.nclasses);
+	return (long)o->run.nclasses - 1;
+}
+
+/* Whether the node has restarted, and which groups of faults are active on it and elsewhere. Never 0. */
+static uint64_t situation_of(const struct sim *s, const struct node *n)
+{
+	uint64_t bits = 1 | (uint64_t)MIN(n->incarnation, 2u) << 1;
+
+	if (!s->faults)
+		return bits;
+	list_each(f, &s->faults->all, struct fault, link) {
+		const enum fault_group group = f->spec.kind->group;
+
+		if (f->state == FAULT_ACTIVE && f->applied && f->ends_ns != VCLOCK_NEVER && group <= FAULT_DISKS &&
+		    group != FAULT_CALLS)
+			bits |= 8ull << (2 * group + (f->node == n));
+	}
+	return bits;
+}
+
+static void note_behaviour(struct observer *o, long index, uint64_t situation, struct occurrence at)
+{
+	const uint64_t key = (uint64_t)index << 32 | situation;
+	const struct behaviour b = {situation, (size_t)index, at};
+
+	if (o->run.nbehaviours == BEHAVIOURS_MAX || map_get(&o->seen, key))
+		return;
+	map_put(&o->seen, key, o);
+	buf_add(&o->behaviours, &b, sizeof b);
+	o->run.nbehaviours++;
+}
+
+void observer_count(struct sim *s, long index, bool notable)
+{
+	struct observer *o = s->observer;
+	struct occurrence at = {.time_ns = sim_elapsed_ns(s)};
+	struct event_class *cls;
+
+	if (index == NO_CLASS)
+		return;
+	cls = class_at(o, index);
+	if (observer_faults_allowed(s))
+		at.nth = ++cls->count;
+	if (!notable)
+		return;
+	note_behaviour(o, index, 0, at);
+	note_behaviour(o, index, situation_of(s, s->nodes[cls->node]), at);
+	if (at.nth) { /* reservoir sampling */
+		const uint64_t slot = cls->sampled < OBSERVED_SAMPLES ? cls->sampled : rng_below(&o->rng, cls->sampled + 1);
+
+		cls->sampled++;
+		if (slot < OBSERVED_SAMPLES)
+			cls->sample[slot] = at;
+	}
+}
+
+void observe_line(struct sim *s, const struct node *n, const char *line)
+{
+	char text[sizeof class_at(s->observer, 0)->text];
+
+	if (line_template(text, sizeof text, line))
+		observer_count(s, observer_class(s, n, EVENT_LINE, "", text, text), true);
+}
+
+/* Data files are often text too. Their records have few words, and would flood the classes. */
+void observe_log_line(struct sim *s, const struct node *n, const char *line)
+{
+	unsigned words = 0;
+
+	for (const char *at = line; (at = strchr(at, ' ')); at++)
+		words += isalpha((unsigned char)at[1]) && isalpha((unsigned char)at[2]) && isalpha((unsigned char)at[3]);
+	if (words)
+		observe_line(s, n, line);
+}
+
+void observe_sdk_event(struct sim *s, const struct node *n, const char *name)
+{
+	char text[sizeof class_at(s->observer, 0)->text];
+
+	line_template(text, sizeof text, name);
+	observer_count(s, observer_class(s, n, EVENT_SIGNAL, "", text, text), true);
+}
+
+void observe_buggify(struct sim *s)
+{
+	s->observer->run.buggify_calls += observer_faults_allowed(s);
+}
+
+void observe_end(struct sim *s)
+{
+	struct observer *o = s->observer;
+
+	o->run.nnodes = MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX);
+	for (size_t i = 0; i < o->run.nnodes; i++) {
+		const struct node *n = s->nodes[i];
+
+		memcpy(o->node[i].name, n->name, sizeof n->name);
+		o->node[i].program = program_of(n);
+		for (unsigned k = 0; s->faults && k < fault_nkinds(); k++)
+			if (fault_takes_part(s->faults, n, &fault_kinds[k]) && (i || !(fault_kinds[k].flags & KIND_NODES_ONLY)))
+				o->node[i].kinds |= 1ull << k;
+	}
+	observed_pack(&s->res->observed, &(struct observed){o->run, o->node, (struct event_class *)o->classes.data,
+							    (struct behaviour *)o->behaviours.data});
+}

@@ -1,0 +1,23 @@
+/*
+ * The observer fills run_result.observed (run/observed.h) when run_config.observe is set. It only reads the state of the
+ * run, so the hash is the same with and without it. Callers test sim.observer first.
+ */
+#ifndef TRACER_OBSERVE_H
+#define TRACER_OBSERVE_H
+
+struct call;
+struct node;
+struct sim;
+
+void observe_begin(struct sim *s);
+/* A syscall is about to be handled for the first time. */
+void observe_call(struct call *c);
+/* Its handler has blocked the thread. */
+void observe_wait(const struct call *c);
+void observe_line(struct sim *s, const struct node *n, const char *line);
+void observe_log_line(struct sim *s, const struct node *n, const char *line);
+void observe_sdk_event(struct sim *s, const struct node *n, const char *name);
+void observe_buggify(struct sim *s);
+void observe_end(struct sim *s);
+
+#endif

@@ -1,0 +1,204 @@
+/* Sorts syscalls into classes that a fault's `call`, `path` and `peer` can name, and notes the timeouts of waits. */
+#include "tracer/observe/observe.h"
+
+#include "abi/syscalls.h"
+#include "base/line_template.h"
+#include "base/mem.h"
+#include "config/fault_config.h"
+#include "netsim/link.h"
+#include "netsim/sock.h"
+#include "tracer/core/gmem.h"
+#include "tracer/core/sim.h"
+#include "tracer/observe/observer.h"
+#include "tracer/vfs/realfile.h"
+
+#include <ctype.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <string.h>
+#include <sys/syscall.h>
+
+enum { PATTERN_MAX = 64 };
+
+/* ---- timeouts ---- */
+
+static void note_timeout(struct observer *o, int64_t ns)
+{
+	unsigned range = 0;
+
+	if (ns < NS_PER_MS)
+		return;
+	for (int64_t limit = NS_PER_MS * 99 / 70; limit <= ns; limit = limit * 99 / 70) /* the square root of two */
+		if (++range == OBSERVED_TIMEOUTS)
+			return;
+	o->run.timeout_ns[range] = MAX(o->run.timeout_ns[range], ns);
+}
+
+void observe_wait(const struct call *c)
+{
+	if (c->tries == 1 && timer_armed(&c->thread->deadline))
+		note_timeout(c->sim->observer, c->thread->deadline.at_ns - c->k->clock.now_ns);
+}
+
+/* `setting` points to a struct itimerspec or itimerval, whose second half is the time to the first expiry. */
+static void note_timer(struct call *c, uint64_t setting, int64_t unit_ns)
+{
+	int64_t v[4];
+
+	if (setting && !gm_read(c->task->tid, v, setting, sizeof v) && v[2] >= 0 && v[2] < INT_MAX && v[3] >= 0 &&
+	    v[3] < NS_PER_S)
+		note_timeout(c->sim->observer, v[2] * NS_PER_S + v[3] * unit_ns);
+}
+
+static void observe_timer(struct call *c)
+{
+	if (c->nr == SYS_alarm)
+		note_timeout(c->sim->observer, (int64_t)(unsigned)c->arg[0] * NS_PER_S);
+	else if (c->nr == SYS_setitimer)
+		note_timer(c, c->arg[1], NS_PER_US);
+	else if ((c->nr == SYS_timer_settime || c->nr == SYS_timerfd_settime) && !(c->arg[1] & TIMER_ABSTIME))
+		note_timer(c, c->arg[2], 1);
+}
+
+/* ---- files ---- */
+
+/* A pattern for path= that matches the file's name with any numbers in it. */
+static void name_pattern(char out[PATTERN_MAX], const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash && slash[1] ? slash + 1 : path;
+	size_t len = 0;
+
+	while (*name && len < PATTERN_MAX - sizeof "[0-9]*") {
+		size_t n = 0;
+		char word[PATTERN_MAX], shape[PATTERN_MAX];
+
+		while (isalnum((unsigned char)name[n]) && n < sizeof word - 1)
+			n++;
+		if (!n) {
+			out[len++] = strchr("._-", *name) ? *name : '?';
+			name++;
+			continue;
+		}
+		memcpy(word, name, n);
+		word[n] = 0;
+		line_template(shape, MIN(sizeof shape, PATTERN_MAX - sizeof "[0-9]*" - len + 1), word);
+		if (!strcmp(shape, word)) {
+			len = (size_t)(stpcpy(out + len, word) - out);
+		} else {
+			shape[strlen(shape) - 1] = 0;
+			len = (size_t)(stpcpy(stpcpy(out + len, !len && isdigit((unsigned char)*word) ? "[0-9]" : shape), "*") - out);
+		}
+		name += n;
+	}
+	if (*name)
+		out[len++] = '*';
+	out[len] = 0;
+}
+
+static long file_class(struct call *c, const struct node *n, enum event_kind kind)
+{
+	char path[2 * PATH_MAX], pattern[PATTERN_MAX] = "";
+
+	if (fault_any_path(c, path, sizeof path))
+		name_pattern(pattern, path);
+	return observer_class(c->sim, n, kind, c->row->name, pattern, pattern);
+}
+
+/* The path of a descriptor costs a syscall of the host, so its class is cached. */
+static long descriptor_class(struct call *c, const struct node *n, enum event_kind kind, const struct file *f)
+{
+	struct map *cache = &c->sim->observer->class_of_file;
+	const uint64_t key = (f->id * OBSERVED_NODES_MAX + n->index) * SYSROW_MAX + (uint64_t)c->nr;
+	long index = (long)(intptr_t)map_get(cache, key) - 1;
+
+	if (index == NO_CLASS && (index = file_class(c, n, kind)) != NO_CLASS)
+		map_put(cache, key, (void *)(intptr_t)(index + 1));
+	return index;
+}
+
+static void observe_file(struct call *c, const struct node *n, const struct file *f)
+{
+	struct observer *o = c->sim->observer;
+	const bool syncs = callset_has(&o->syncs, c->nr), opens = c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2);
+	const bool changes = !opens || c->arg[c->row->flags & SYSF_OPEN_ARG1 ? 1 : 2] & (O_CREAT | O_TRUNC);
+	const enum event_kind kind = syncs ? EVENT_SYNC : EVENT_FILE;
+
+	o->node[n->index].syncs |= syncs;
+	o->node[n->index].changes_files |= changes;
+	if (changes || observer_faults_allowed(c->sim))
+		observer_count(c->sim, f ? descriptor_class(c, n, kind, f) : file_class(c, n, kind), changes);
+	if (c->nr == SYS_rename || c->nr == SYS_renameat || c->nr == SYS_renameat2)
+		map_clear(&o->class_of_file);
+}
+
+/* ---- sockets and pipes ---- */
+
+static void observe_send(struct call *c, const struct node *n, struct file *f)
+{
+	struct observed_node *from = &c->sim->observer->node[n->index];
+	struct sock *s = sock_of(f);
+	const struct node *to;
+
+	if (!s || (s->family != K_AF_INET && s->family != K_AF_INET6)) {
+		if (n->index && (s || !strcmp(f->ops->kind, "pipe")))
+			observer_count(c->sim, observer_class(c->sim, n, EVENT_PIPE, c->row->name, "", ""), true);
+		return;
+	}
+	from->sends++;
+	if (s->type == K_SOCK_DGRAM) {
+		from->sends_datagrams = true;
+		from->peers = ~(1ull << n->index); /* each datagram names its own peer */
+	}
+	to = s->remote.family ? net_peer_node(s, NULL) : NULL;
+	if (to == n || (to && to->index >= OBSERVED_NODES_MAX) || (!to && s->type != K_SOCK_DGRAM))
+		return;
+	if (to)
+		from->peers |= 1ull << to->index;
+	observer_count(c->sim,
+		       observer_class(c->sim, n, EVENT_SEND, c->row->name, to ? to->name : "", to && to->index ? "node" : ""),
+		       true);
+}
+
+/* ---- all syscalls ---- */
+
+static void note_progress(struct sim *s, struct node *n)
+{
+	struct observer *o = s->observer;
+	struct observed_node *on = &o->node[n->index];
+	const int64_t now = sim_elapsed_ns(s);
+
+	if (!on->first_ns)
+		on->first_ns = now;
+	if (!n->wall_reads) /* a clock fault counts for itself meanwhile */
+		n->wall_reads = &on->wall_reads;
+	if (!observer_faults_allowed(s) || (s->nnodes == 1 && !s->cfg->faults->driver))
+		return;
+	if (!o->run.first_ns)
+		o->run.first_ns = now;
+	o->run.last_ns = now;
+}
+
+void observe_call(struct call *c)
+{
+	struct observer *o = c->sim->observer;
+	struct node *n = sim_node_of(c->sim, c->proc);
+	const bool files = callset_has(&o->files, c->nr) || callset_has(&o->syncs, c->nr);
+	const bool writes = callset_has(&o->writes, c->nr);
+	const char *args;
+	struct file *f;
+
+	if (!c->row || n->index >= OBSERVED_NODES_MAX)
+		return;
+	note_progress(c->sim, n);
+	observe_timer(c);
+	if (!files && !writes)
+		return;
+	args = c->row->args;
+	f = sysarg_next(&args) == ARG_FD ? call_file(c, c->arg[0]) : NULL;
+	if (f && !realfile_of(f)) {
+		if (writes)
+			observe_send(c, n, f);
+	} else if (files && (n->index || (c->sim->faults && c->sim->cfg->faults->driver))) {
+		observe_file(c, n, f);
+	}
+}

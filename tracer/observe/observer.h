@@ -1,0 +1,33 @@
+/* The observer's state, shared by the files of this folder. */
+#ifndef TRACER_OBSERVER_H
+#define TRACER_OBSERVER_H
+
+#include "base/map.h"
+#include "base/rng.h"
+#include "config/fault_match.h"
+#include "run/observed.h"
+
+struct node;
+struct sim;
+
+enum { NO_CLASS = -1 };
+
+struct observer {
+	struct observed_summary run;
+	struct observed_node node[OBSERVED_NODES_MAX];
+	struct buf classes, behaviours; /* arrays */
+	struct map class_of_key;        /* the values of these maps are indices plus one */
+	struct map class_of_file;       /* by node, syscall and open file; emptied by each rename */
+	struct map seen;                /* by class and situation */
+	struct callset files, syncs, writes;
+	struct rng rng; /* for samples */
+};
+
+/* Finds or adds the class. `name` is what identifies it across nodes. NO_CLASS if there are too many. */
+long observer_class(struct sim *s, const struct node *n, enum event_kind kind, const char *call, const char *text,
+		    const char *name);
+/* Counts an event of the class. One that is not `notable` only advances the count, as it does for a fault's `when`. */
+void observer_count(struct sim *s, long index, bool notable);
+bool observer_faults_allowed(const struct sim *s);
+
+#endif
