@@ -83,7 +83,8 @@ int fault_regex_check(const char *regex, struct err *e)
 
 static int malformed(const char *list, struct err *e)
 {
-	return err_set(e, 0, "invalid nodes '%s'; expected a name, last(REGEX), target(ID), other(NODES) or others(NODES)",
+	return err_set(e, 0,
+		       "invalid nodes '%s'; expected a name, last(REGEX), target(ID), other(NODES) or others(NODES)",
 		       list);
 }
 

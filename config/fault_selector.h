@@ -1,5 +1,6 @@
 /*
- * Selectors stand for nodes that are known only while the run is under way. They may replace a name in any list of nodes:
+ * Selectors stand for nodes that are known only while the run is under way. They may replace a name in any list of
+ * nodes:
  *
  *     last(REGEX)   the node that last printed or logged a matching line
  *     target(ID)    the nodes that this fault hit

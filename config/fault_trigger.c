@@ -10,7 +10,7 @@
 #include <string.h>
 
 static const char *const type_names[] = {
-	[TRIGGER_SYSCALL] = "syscall",	 [TRIGGER_EVENT] = "event",   [TRIGGER_OUTPUT] = "output",
+	[TRIGGER_SYSCALL] = "syscall",   [TRIGGER_EVENT] = "event",   [TRIGGER_OUTPUT] = "output",
 	[TRIGGER_START_OF] = "start-of", [TRIGGER_END_OF] = "end-of",
 };
 
@@ -30,7 +30,8 @@ static int set_text(char **to, const char *value, struct err *e)
 static int set_type(struct fault_trigger *t, enum trigger_type type, const char *value, struct err *e)
 {
 	if (t->type != TRIGGER_NONE)
-		return err_set(e, 0, "the fault already has the trigger %s=; expected one trigger", type_names[t->type]);
+		return err_set(e, 0, "the fault already has the trigger %s=; expected one trigger",
+			       type_names[t->type]);
 	t->type = type;
 	if (set_text(&t->text, value, e) < 0)
 		return -1;
@@ -88,17 +89,19 @@ int fault_trigger_check(struct fault_spec *f, struct err *e)
 	if ((f->kind->flags & KIND_AT_START) && check_at_start(f, e) < 0)
 		return -1;
 	if (t->type != TRIGGER_NONE && (f->at_ns != VCLOCK_NEVER || (f->calls && !acts_on_calls)))
-		return err_set(e, 0, "%s: both %s= and %s= are triggers; expected one trigger", kind, type_names[t->type],
-			       f->at_ns != VCLOCK_NEVER ? "at" : "call");
+		return err_set(e, 0, "%s: both %s= and %s= are triggers; expected one trigger", kind,
+			       type_names[t->type], f->at_ns != VCLOCK_NEVER ? "at" : "call");
 	if (t->log && t->type != TRIGGER_OUTPUT)
 		return err_set(e, 0, "%s: log= selects the files for output=REGEX, which is missing", kind);
 	if (t->has_nth && !(acts_on_calls && fault_trigger_recurs(t)))
-		return err_set(e, 0,
-			       "%s: nth= needs a kind that acts on syscalls, and event=, output=, start-of= or end-of=; "
-			       "otherwise use when=",
-			       kind);
+		return err_set(
+			e, 0,
+			"%s: nth= needs a kind that acts on syscalls, and event=, output=, start-of= or end-of=; "
+			"otherwise use when=",
+			kind);
 	if (t->has_lag && acts_on_calls && fault_spec_by_call(f))
-		return err_set(e, 0, "%s: lag= needs a trigger such as at= or output=; call= selects the affected syscalls",
+		return err_set(e, 0,
+			       "%s: lag= needs a trigger such as at= or output=; call= selects the affected syscalls",
 			       kind);
 	if (f->has_order && fault_trigger_recurs(t))
 		return err_set(e, 0, "%s: 'before' and 'after' apply only to the trigger call=", kind);

@@ -6,6 +6,7 @@ top=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/lib/tap.sh
 . "$top/tests/lib/tap.sh"
 simrun=${SIMRUN:-$top/build/simrun}
+PATH=$(dirname "$simrun"):$PATH # for the guests
 work=$(mktemp -d)
 trap 'cd /; rm -rf "$work"' EXIT
 mkdir "$work/run"
@@ -23,6 +24,10 @@ run() { # OPTIONS...
 hash_of() { # OPTIONS...
 	run "$@"
 	grep -o 'determinism hash.*' out || cat out - <<<"no hash $RANDOM"
+}
+
+replays() { # prints the report if the replay fails
+	(cd run && "$simrun" replay .simrun/seed-5 >../out 2>&1) || cat out
 }
 
 same() { [ "$1" = "$2" ] || echo "'$1' is not '$2'"; }
@@ -89,7 +94,7 @@ old=$(hash_of -plan ../old.json)
 clean 'the syscalls in the member notify of an old plan count' "$(differ "$old" "$base")"
 run -fault power:at=9999s
 sed -i '/"silent_intercepts"/d' "$dir/run.json"
-clean 'they also count in a run without silent_intercepts' "$(cd run && "$simrun" replay .simrun/seed-5 2>&1 | grep -qF "$(cut -d' ' -f3 <<<"$old")" || echo "no $old")"
+clean 'they also count in a run without silent_intercepts' "$(replays | grep -qF "$(cut -d' ' -f3 <<<"$old")" || echo "no $old")"
 echo 'SIMRUN_NODE=n1 sh -c "./memory; sleep 9" & sleep 1; head -c 1 mapped | od -c' >run/s.sh
 try 'the disk model sees an mprotect that is not counted' 'f[0]["effect"]["operations_lost"] == 1' \
 	-fault power:node=n1,at=500ms,policy=all-lost,downtime=forever
@@ -118,7 +123,7 @@ try 'when=, on= and log= select lines' 'all(near(x, 3) for x in t[:3]) and t[3] 
 try 'commas and backslashes in an expression; a line of two writes' 'near(t[0], 3) and f[0]["output"] == r"^leader \[2{1,2}\], t"' \
 	-fault "$jump"',output=^leader \[2{1\,2}\]\, t'
 run -fault "$jump"',output=\[2\]\, t,node=last(\[1\]\,)'
-clean 'such a run replays' "$(cd run && "$simrun" replay .simrun/seed-5 >../out 2>&1 || cat ../out)"
+clean 'such a run replays' "$(replays)"
 try 'binary data has no lines' 't == [None]' -fault $jump,output=binary
 try 'a trigger that recurs chooses its node again' 'f[0]["applied"] == 2 and n == ["n3"]' -fault $jump,output=leader,when=1+
 try 'event= of a node and of the driver' 'near(t[0], 4) and near(t[1], 2.5) and n == ["n1", "n2"]' \
@@ -182,7 +187,7 @@ late=$(line late)
 run -c setup.json -fault reseed:seed=2,at=500ms -fault reseed:seed=3,at=9999s
 clean 'another seed gives another rest' "$(differ "$(line late)" "$late")"
 clean 'it is never without effect' "$(grep -h 'no effect\|without.effect' out "$dir/plan.json")"
-clean 'it replays' "$(cd run && "$simrun" replay .simrun/seed-5 >../out 2>&1 || cat ../out)"
+clean 'it replays' "$(replays)"
 try 'reseed at a syscall count, with random faults' 'f[0]["applied"] == 1 and len(f) > 2' \
 	-faults pause:rate=5/s,for=1ms..5ms -faults start-delay -fault reseed:seed=9,syscall=20
 clean 'it changes what follows that syscall' "$(differ "$(line early)" "$early")"

@@ -1,6 +1,6 @@
 /*
- * The triggers of config/fault_trigger.h: lines, SDK events, the start and end of other faults, syscall counts, and lags.
- * A fault that waits here has no timer on the virtual clock, because guests and the scheduler can observe timers.
+ * The triggers of config/fault_trigger.h: lines, SDK events, the start and end of other faults, syscall counts, and
+ * lags. A fault that waits here has no timer on the virtual clock, because guests and the scheduler can observe timers.
  */
 #include "base/mem.h"
 #include "config/fault_selector.h"
@@ -44,7 +44,7 @@ int64_t fault_reckon_later(struct faults *fs)
 	int64_t next = VCLOCK_NEVER;
 
 	fs->next_syscall = UINT64_MAX;
-	list_each (f, &fs->later, struct fault, in_later) {
+	list_each(f, &fs->later, struct fault, in_later) {
 		next = MIN(next, f->later_ns);
 		if (counts_syscalls(f))
 			fs->next_syscall = MIN(fs->next_syscall, f->spec.trigger.syscall);
@@ -61,7 +61,7 @@ bool fault_take_later(struct faults *fs)
 {
 	struct fault *first = NULL;
 
-	list_each (f, &fs->later, struct fault, in_later)
+	list_each(f, &fs->later, struct fault, in_later)
 		if (is_ripe(fs, f) && (!first || f->later_ns < first->later_ns))
 			first = f;
 	if (!first)
@@ -89,7 +89,7 @@ static bool listens_to(const struct faults *fs, const struct fault *f, const str
 
 	if (spec->on)
 		return n && fault_names_node(fs, f, spec->on, n);
-	if (!name || selector_used(name) || spec->trigger.type == TRIGGER_START_OF ||
+	if (!n || !name || selector_used(name) || spec->trigger.type == TRIGGER_START_OF ||
 	    spec->trigger.type == TRIGGER_END_OF)
 		return true;
 	return !strcmp(name, n->name) || !n->index || !fault_takes_part(fs, n, spec->kind);
@@ -130,7 +130,7 @@ void fault_line(struct sim *s, struct node *n, const char *path, const char *lin
 	if (!fs || !fs->npatterns)
 		return;
 	fault_note_line(fs, n, line);
-	list_each (f, &fs->cued, struct fault, in_cued) {
+	list_each(f, &fs->cued, struct fault, in_cued) {
 		const char *glob = f->spec.trigger.log;
 
 		if (awaits(f, TRIGGER_OUTPUT) && (!glob || (path && fault_path_fits(glob, path))) &&
@@ -143,14 +143,14 @@ void fault_event(struct sim *s, struct node *n, const char *name)
 {
 	if (!s->faults)
 		return;
-	list_each (f, &s->faults->cued, struct fault, in_cued)
+	list_each(f, &s->faults->cued, struct fault, in_cued)
 		if (awaits(f, TRIGGER_EVENT) && !strcmp(f->spec.trigger.text, name) && listens_to(s->faults, f, n))
 			cue(s->faults, f, n);
 }
 
 void fault_announce(struct faults *fs, const struct fault *of, enum trigger_type type)
 {
-	list_each (f, &fs->cued, struct fault, in_cued)
+	list_each(f, &fs->cued, struct fault, in_cued)
 		if (awaits(f, type) && !strcmp(f->spec.trigger.text, of->spec.id) && listens_to(fs, f, of->node))
 			cue(fs, f, NULL);
 }

@@ -11,8 +11,8 @@ static void reseed_scheduler(struct sim *s)
 {
 	rng_init(&s->kern.sched.rng, s->seed, "schedule");
 	/* PCT chooses its priorities again. Otherwise they would fix the order of the existing threads. */
-	list_each (p, &s->kern.proc_list, struct proc, in_kern)
-		list_each (t, &p->threads, struct thread, in_proc)
+	list_each(p, &s->kern.proc_list, struct proc, in_kern)
+		list_each(t, &p->threads, struct thread, in_proc)
 			t->run.prio = 0;
 }
 
@@ -22,7 +22,7 @@ static void reseed_network(struct sim *s)
 
 	s->net->seed = s->seed;
 	rng_init(&s->net->port_rng, s->seed, "network ports");
-	map_each (&s->net->links, i) {
+	map_each(&s->net->links, i) {
 		struct link *link = s->net->links.vals[i];
 
 		snprintf(stream, sizeof stream, "network packets %" PRIu64, s->net->links.keys[i]);
@@ -49,7 +49,7 @@ bool fault_reseed_start(struct faults *fs, struct fault *f)
 	reseed_scheduler(s);
 	reseed_network(s);
 	reseed_guests(s);
-	list_each (other, &fs->all, struct fault, link)
+	list_each(other, &fs->all, struct fault, link)
 		rng_init(&other->rng, s->seed, other->spec.id);
 	fault_redraw(fs);
 	s->hooks->reseed(s);

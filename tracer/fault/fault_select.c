@@ -24,7 +24,7 @@ static bool arg_is(const struct selector *sel, const char *text)
 
 static const struct last_line *find_last(const struct faults *fs, const struct selector *sel)
 {
-	list_each (last, &fs->lasts, struct last_line, link)
+	list_each(last, &fs->lasts, struct last_line, link)
 		if (arg_is(sel, last->text))
 			return last;
 	return NULL;
@@ -75,7 +75,7 @@ void fault_note_line(struct faults *fs, const struct node *n, const char *line)
 {
 	if (!n->index && !fs->cfg->driver)
 		return; /* a script often repeats what its servers say */
-	list_each (last, &fs->lasts, struct last_line, link)
+	list_each(last, &fs->lasts, struct last_line, link)
 		if (last->node != n && !regexec(&last->regex, line, 0, NULL, 0))
 			last->node = n;
 }
@@ -117,7 +117,7 @@ static bool add_setting(const struct fault *f, const char *setting, struct buf *
 
 static bool add_targets(const struct faults *fs, const struct selector *sel, struct buf *names)
 {
-	list_each (f, &fs->all, struct fault, link) {
+	list_each(f, &fs->all, struct fault, link) {
 		if (!arg_is(sel, f->spec.id) || f->first_ns < 0)
 			continue;
 		if (add_setting(f, "node", names)) {

@@ -1,7 +1,7 @@
 /*
  * The filter stops some native syscalls only because a fault may fire at them, or because the disk model must see them.
- * Such a stop costs no virtual time, is not hashed and is no scheduling point, unless a fault does fire. So a run is the
- * same with and without a fault until that fault fires.
+ * Such a stop costs no virtual time, is not hashed and is no scheduling point, unless a fault does fire. So a run is
+ * the same with and without a fault until that fault fires.
  */
 #include "abi/syscalls.h"
 #include "tracer/core/filter.h"
