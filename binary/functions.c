@@ -58,7 +58,7 @@ uint64_t functions_start(const struct functions *f, size_t i)
  * The length of function i, as its FDE says: length, CIE, start relative to itself, length (LSB core, "The Common Frame Information
  * Format"), each of four bytes as linkers write them where the table looks as it does. UINT64_MAX: it says something else.
  */
-static uint64_t length(const struct functions *f, size_t i)
+uint64_t functions_length(const struct functions *f, size_t i)
 {
 	uint64_t at = f->hdr_vaddr + (uint64_t)(int64_t)f->table[i][1];
 	int32_t start;
@@ -77,8 +77,7 @@ static uint64_t length(const struct functions *f, size_t i)
 	return UINT64_MAX;
 }
 
-/* How many functions begin at vaddr or before. */
-static size_t functions_until(const struct functions *f, uint64_t vaddr)
+size_t functions_until(const struct functions *f, uint64_t vaddr)
 {
 	int64_t want = (int64_t)(vaddr - f->hdr_vaddr);
 	size_t lo = 0, hi = f->n;
@@ -98,7 +97,7 @@ uint64_t functions_of(const struct functions *f, uint64_t vaddr)
 	size_t lo = functions_until(f, vaddr);
 
 	/* The code of Go in a program with some C lies behind the last function of C, megabytes of it. */
-	return lo && vaddr - functions_start(f, lo - 1) < length(f, lo - 1) ? functions_start(f, lo - 1) : 0;
+	return lo && vaddr - functions_start(f, lo - 1) < functions_length(f, lo - 1) ? functions_start(f, lo - 1) : 0;
 }
 
 static bool is_padding(const unsigned char *code, const unsigned char *end)
@@ -117,7 +116,7 @@ static bool is_padding(const unsigned char *code, const unsigned char *end)
 bool functions_padding(const struct functions *f, const Elf64_Phdr *p, uint64_t from, uint64_t to, unsigned n, uint64_t *lo, uint64_t *hi)
 {
 	for (size_t i = MAX(functions_until(f, from), (size_t)1); i < f->n; i++) {
-		uint64_t start = functions_start(f, i - 1), end = start + length(f, i - 1), next = functions_start(f, i);
+		uint64_t start = functions_start(f, i - 1), end = start + functions_length(f, i - 1), next = functions_start(f, i);
 		if (start >= to)
 			return false;
 		if (start < p->p_vaddr || end < start || end >= next || next > p->p_vaddr + p->p_filesz)

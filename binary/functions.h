@@ -22,6 +22,10 @@ bool functions_open(struct functions *f, const unsigned char *data, size_t size)
 void functions_close(struct functions *f);
 /* The address at which function i begins. */
 uint64_t functions_start(const struct functions *f, size_t i);
+/* Its length; UINT64_MAX if that is not known. */
+uint64_t functions_length(const struct functions *f, size_t i);
+/* How many functions begin at vaddr or before. */
+size_t functions_until(const struct functions *f, uint64_t vaddr);
 /* The start of the function that holds vaddr, or 0. */
 uint64_t functions_of(const struct functions *f, uint64_t vaddr);
 /*

@@ -15,6 +15,7 @@ struct stat;
 
 enum memo_kind {
 	MEMO_DIGEST,    /* of a file of the host */
+	MEMO_FAR_TARGETS, /* code_scan.c: the targets of long branches */
 	MEMO_FUNCTIONS, /* points_scan.c: where they begin in a segment */
 	MEMO_POINTS,    /* and the places in one of them */
 	MEMO_PATCHES,   /* hwrand.c: the places that are replaced */

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "run/epoch.h"
 #include "config/hidden.h"
+#include "config/switch_spec.h"
 #include "run/judge.h"
 
 #include <errno.h>
@@ -133,6 +134,16 @@ static int set_preempt(void *to, const char *v, struct err *e)
 	if (!preempt_parse(v, &((struct run_options *)to)->cfg.preempt))
 		return err_set(e, 0, "unknown level '%s'; expected off, light, default or heavy", v);
 	return 0;
+}
+
+static int set_switch(void *to, const char *v, struct err *e)
+{
+	return switches_add(&((struct run_options *)to)->cfg.switches, v, e);
+}
+
+static int set_thread_profile(void *to, const char *v, struct err *e)
+{
+	return thread_profile_parse(&((struct run_options *)to)->cfg.thread_profile, v, e);
 }
 
 static int set_sched(void *to, const char *v, struct err *e)
@@ -461,6 +472,10 @@ const struct option run_option_table[] = {
 	 "inject only the faults in a run directory's plan.json;\nuses the plan's seed unless another is given", set_plan},
 	{"preempt", "off|light|default|heavy", OPTION_REPRO,
 	 "how often threads are preempted between syscalls; default off", set_preempt},
+	{"switch", "auto|SETTINGS", OPTION_REPRO,
+	 "preempt a thread at a location, as in at=bank.c:31,hold=5ms;\nmay be repeated; auto: each seed chooses from a profile", set_switch},
+	{"thread-profile", "own|deep", OPTION_REPRO,
+	 "write the accesses that threads share to threads.json in\nthe run directory", set_thread_profile},
 	{"sched", "auto|random|sticky|pct|fifo", OPTION_REPRO,
 	 "the scheduling policy; default auto: chosen at random by\nthe seed", set_sched},
 	{"explore", "crashes[:N]", 0,
@@ -535,6 +550,9 @@ void run_options_init(struct run_options *o)
 void run_options_clear(struct run_options *o)
 {
 	seeds_clear(&o->seeds);
+	json_decref(o->cfg.switches);
+	json_decref(o->cfg.thread_profile);
+	o->cfg.switches = o->cfg.thread_profile = NULL;
 	strvec_clear(&o->env_added);
 	strvec_clear(&o->hidden);
 	scenario_clear(&o->scenario);

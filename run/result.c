@@ -109,6 +109,7 @@ static const size_t buf_offsets[] = {
 	offsetof(struct run_result, edges),
 	offsetof(struct run_result, lost),
 	offsetof(struct run_result, hints),
+	offsetof(struct run_result, threads),
 };
 
 enum { NBUFS = ARRAY_LEN(buf_offsets) };

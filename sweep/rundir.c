@@ -59,6 +59,10 @@ static json_t *config_json(const struct run_config *cfg)
 	json_object_set_new(j, "preempt", json_string(preempt_name(cfg->preempt)));
 	if (cfg->preempt != PREEMPT_OFF)
 		json_object_set_new(j, "preempt_drawn", preempt_json(cfg));
+	if (json_array_size(cfg->switches))
+		json_object_set(j, "switches", cfg->switches);
+	if (cfg->thread_profile)
+		json_object_set(j, "thread_profile", cfg->thread_profile);
 	json_object_set_new(j, "sched", json_string(sched_policy_name(sched_policy_for(cfg->sched, cfg->seed))));
 	json_object_set_new(j, "disk", json_string(disk_profile_name(cfg->disk)));
 	json_object_set_new(j, "faults", cfg->faults ? fault_config_json(cfg->faults) : json_object());
@@ -421,6 +425,11 @@ static int write_lost(int dir, const struct buf *lost, struct err *e)
 	return lost->len ? write_file_at(dir, "power_losses.jsonl", lost->data, lost->len, 0666, e) : 0;
 }
 
+static int write_threads(int dir, const struct run_config *cfg, const struct buf *threads, struct err *e)
+{
+	return cfg->thread_profile && threads->len ? write_file_at(dir, "threads.json", threads->data, threads->len, 0666, e) : 0;
+}
+
 static int write_history(int dir, const struct run_result *res, struct err *e)
 {
 	if (res->history.len && write_file_at(dir, "history.jsonl", res->history.data, res->history.len, 0666, e) < 0)
@@ -451,7 +460,7 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 				     write_trace(dir, trace_fd, bytes_kept(res), e) < 0 ||
 				     write_output(dir, cfg->output_fd, bytes_kept(res), e) < 0 ||
 				     write_history(dir, res, e) < 0 || write_lost(dir, &res->lost, e) < 0 ||
-				     write_result(dir, cfg, res, e) < 0
+				     write_threads(dir, cfg, &res->threads, e) < 0 || write_result(dir, cfg, res, e) < 0
 			     ? -1
 			     : 0;
 		rc = finish(dir, rc, path, tmp, e);

@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "config/switch_spec.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -175,6 +176,12 @@ static int get_later_options(const json_t *j, struct run_config *cfg, struct err
 		return -1;
 	cfg->procfs_version = (unsigned)procfs;
 	cfg->silent_intercepts = json_is_true(json_object_get(j, "silent_intercepts"));
+	cfg->switches = json_incref(json_object_get(j, "switches"));
+	if (cfg->switches && switches_check(cfg->switches, e) < 0)
+		return err_wrap(e, "run.json: switches");
+	cfg->thread_profile = json_incref(json_object_get(j, "thread_profile"));
+	if (cfg->thread_profile && thread_profile_check(cfg->thread_profile, e) < 0)
+		return err_wrap(e, "run.json: thread_profile");
 	cfg->root_files = json_is_true(json_object_get(j, "root_files"));
 	return limits_from_json(&cfg->limits, json_object_get(j, "limits"), e) < 0 ? err_wrap(e, "run.json: limits") : 0;
 }

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "binary/demangle.h"
 #include "sweep/divergence.h"
+#include "sweep/switch_auto.h"
 #include "binary/lines.h"
 #include "binary/memo.h"
 #include "run/result.h"
@@ -44,6 +45,7 @@ struct job {
 	struct run_result res[PHASES];
 	uint64_t from, to;     /* the calls recorded */
 	struct sites sites;    /* what cfg.sites points to */
+	json_t *switches;      /* of -switch auto: what cfg.switches points to */
 	int trace;             /* of RUN_AGAIN, a memfd; -1: none */
 	unsigned again;        /* times that the seed was started again with one more */
 	unsigned later;        /* and with a later date */
@@ -59,6 +61,7 @@ struct state {
 	int signals;           /* signalfd */
 	sigset_t old_mask;
 	cpu_set_t cpus;
+	struct thread_knowledge known; /* of -switch auto */
 	int64_t started_ms, shown_ms;
 };
 
@@ -134,6 +137,7 @@ static int start_seed(struct state *st, struct job *j, struct err *e)
 	j->again = j->later = 0;
 	j->trace = -1;
 	j->user = NULL;
+	switch_auto_choose(&st->known, &j->cfg, &j->switches);
 	st->s->begin(st->s->ctx, &j->cfg, &j->user);
 	j->busy = true;
 	return start_phase(st, j, RUN_FIRST, e);
@@ -438,7 +442,8 @@ static int sweep_begin(struct state *st, struct err *e)
 	signal(SIGCHLD, SIG_DFL);
 	/* Pid 1 of a run's namespace outlives its supervisor for a moment: it comes to us. */
 	prctl(PR_SET_CHILD_SUBREAPER, 1);
-	if (st->s->cfg.preempt != PREEMPT_OFF || (st->s->sites && st->s->sites->n)) { /* for places.h */
+	if (st->s->cfg.preempt != PREEMPT_OFF || st->s->cfg.switches || st->s->cfg.thread_profile ||
+	    (st->s->sites && st->s->sites->n)) { /* for places.h */
 		lines_library();
 		demangle_library();
 	}
@@ -469,6 +474,8 @@ int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e)
 		memo_open();
 	rc = sweep_begin(&st, e);
 	if (!rc)
+		rc = switch_auto_profile(s, &st.known, stats, e);
+	if (!rc && !stats->signal)
 		rc = sweep_loop(&st, e);
 	if (rc < 0 && s->explain)
 		s->explain(e->msg, sizeof e->msg);
@@ -484,6 +491,9 @@ int sweep_run(const struct sweep *s, struct sweep_stats *stats, struct err *e)
 	if (st.signals >= 0)
 		close(st.signals);
 	sigprocmask(SIG_SETMASK, &st.old_mask, NULL);
+	for (unsigned i = 0; i < s->jobs; i++)
+		json_decref(st.jobs[i].switches);
+	knowledge_clear(&st.known);
 	free(st.jobs);
 	free(st.polled);
 	return rc;

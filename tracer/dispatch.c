@@ -19,6 +19,7 @@
 #include "tracer/process/auto_node.h"
 #include "tracer/preempt/preempt.h"
 #include "tracer/core/sim.h"
+#include "tracer/sync/sync.h"
 #include "tracer/sys/table.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/core/waiting.h"
@@ -252,7 +253,7 @@ void dispatch_call(struct sim *s, struct task *t)
 		return; /* a timer of the CPU clock ended it */
 	if (s->observer)
 		observe_call(c);
-	if (s->faults && faulted(s, t))
+	if ((s->faults && faulted(s, t)) || sync_holds_call(s, t))
 		return;
 	run_handler(s, t);
 }

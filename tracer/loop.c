@@ -26,6 +26,7 @@
 #include "tracer/process/deliver.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/trap.h"
+#include "tracer/sync/sync.h"
 #include "tracer/sys/proc/sys_time.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/core/waiting.h"
@@ -175,6 +176,8 @@ static void resume(struct sim *s, struct task *t)
 	struct sigitem it;
 	int rc = 0;
 
+	if (sync_holds_slice(s, t))
+		return;
 	load_page(s, t);
 	while (next_signal(s, t, &it))
 		if (!deliver_signal(s, t, &it))

@@ -21,6 +21,7 @@
 #include "tracer/preempt/points.h"
 #include "tracer/preempt/preempt.h"
 #include "tracer/preempt/switches.h"
+#include "tracer/sync/sync.h"
 #include "tracer/process/node.h"
 #include "tracer/core/notify.h"
 #include "tracer/net/pcap.h"
@@ -380,6 +381,7 @@ static void fill_result(struct sim *s)
 	fault_warnings(s, &r->warnings);
 	if (s->observer)
 		observe_end(s);
+	sync_end(s);
 	links_summary(s, &r->links);
 	links_of_nobody(s, &r->warnings);
 	digest_print(&s->executed, &r->digests);

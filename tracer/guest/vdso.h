@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-enum { SITE_COUNTERS = 64 };
+enum { SITE_COUNTERS = 64, SWITCH_COUNTERS = 64 };
 
 struct clock_page {
 	int64_t boot_ns;     /* CLOCK_BOOTTIME; every read advances it by step_ns, which grows with many reads in a row */
@@ -28,6 +28,7 @@ struct clock_page {
 	int64_t site_left[SITE_COUNTERS]; /* of each counting site, counted down by detours (tracer/patch/detour.h) */
 	int64_t point_left; /* of all counting points together (tracer/preempt/points.h): the counter behind those of sites */
 	int64_t row_ns;     /* what the clock reads in a row have cost so far */
+	int64_t switch_left[SWITCH_COUNTERS]; /* passes until a switch is due (tracer/sync/switch.c) */
 };
 
 /* The state that the dynamic linker keeps while it binds a function: vector registers, bounds and masks (STATE_SAVE_MASK). */

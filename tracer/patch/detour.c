@@ -68,14 +68,53 @@ static bool jump(struct emit *x, uint64_t here, uint64_t to)
 	return r == rel;
 }
 
+/* The callee gets the original return address, so that unwinders never see the stub. */
+static void push_return(struct emit *x, uint64_t address)
+{
+	bytes(x, &(unsigned char){0x68}, 1); /* push $low */
+	bytes(x, &(uint32_t){(uint32_t)address}, 4);
+	bytes(x, (unsigned char[]){0xc7, 0x44, 0x24, 0x04}, 4); /* movl $high, 4(%rsp) */
+	bytes(x, &(uint32_t){(uint32_t)(address >> 32)}, 4);
+}
+
+/* Emits the equivalent of the instruction at `from` into the stub at `stub`. Returns its length; 0: out of reach. */
+static unsigned move(struct emit *x, uint64_t stub, const unsigned char *code, unsigned n, uint64_t from)
+{
+	enum { CALL_TO_JUMP = 0x30 }; /* in the ModRM byte: FF /2 becomes FF /4 */
+	ZydisDecodedOperand op[ZYDIS_MAX_OPERAND_COUNT];
+	ZydisDecodedInstruction i;
+	unsigned char moved[15];
+
+	if (!insn_decode(code, n, &i, op))
+		return 0;
+	if (i.meta.category == ZYDIS_CATEGORY_CALL)
+		push_return(x, from + i.length);
+	if (i.raw.imm[0].is_relative) {
+		const bool conditional = i.meta.category == ZYDIS_CATEGORY_COND_BR;
+		if (conditional)
+			bytes(x, &(unsigned char){0x0f}, 1);
+		if (!jump(x, stub + x->n, from + i.length + (uint64_t)i.raw.imm[0].value.s))
+			return 0;
+		if (conditional)
+			x->b[x->n - JMP_LEN] = (unsigned char)(0x80 | (i.opcode & 0x0f));
+		return i.length;
+	}
+	memcpy(moved, code, i.length);
+	if (i.meta.category == ZYDIS_CATEGORY_CALL)
+		moved[i.raw.modrm.offset] ^= CALL_TO_JUMP;
+	if (!relocate(moved, i.length, from, stub + x->n))
+		return 0;
+	bytes(x, moved, i.length);
+	return i.length;
+}
+
 /* Neither flags nor stack are touched: the red zone and what follows may need them. */
 static bool build(struct emit *x, struct detour *d, const unsigned char *code, unsigned len, uint64_t page)
 {
 	const unsigned char lea_dec[] = {0x48, 0x8d, 0x40, 0xff}, xchg[] = {0x48, 0x91};
 	const uint64_t count = page + offsetof(struct clock_page, site_left) + d->site * sizeof(int64_t);
 	const uint64_t keep = page + offsetof(struct clock_page, site_scratch);
-	unsigned char moved[15];
-	unsigned jrcxz, back;
+	unsigned jrcxz;
 
 	moffs(x, 0xa3, keep);
 	moffs(x, 0xa1, count);
@@ -86,13 +125,12 @@ static bool build(struct emit *x, struct detour *d, const unsigned char *code, u
 	jrcxz = x->n;
 	bytes(x, xchg, sizeof xchg);
 	moffs(x, 0xa1, keep);
-	memcpy(moved, code, len);
 	d->moved = d->stub + x->n;
-	if (!relocate(moved, len, d->at, d->moved))
-		return false;
-	bytes(x, moved, len);
-	back = x->n;
-	if (!jump(x, d->stub + back, d->at + len))
+	for (unsigned done = 0, n; done < len; done += n)
+		if (!(n = move(x, d->stub, code + done, len - done, d->at + done)))
+			return false;
+	d->back = d->stub + x->n;
+	if (!jump(x, d->back, d->at + len))
 		return false;
 	x->b[jrcxz - 1] = (unsigned char)(x->n - jrcxz);
 	bytes(x, xchg, sizeof xchg);
@@ -197,14 +235,22 @@ bool detour_make(struct detour *d, const unsigned char *code, unsigned len, uint
 
 bool detour_put(struct sim *s, struct task *t, uint64_t at, unsigned site)
 {
-	struct detours *ds = &task_patch(t)->detours;
-	struct detour d = {.at = at, .site = site};
-	unsigned char code[15], stub[STUB_SIZE], jmp[15];
+	unsigned char code[15];
 	long n = gm_read_some(t->tid, code, at, sizeof code);
 	unsigned len = n > 0 ? detour_fits(code, (size_t)n) : 0;
+
+	return len && detour_put_window(s, t, at, len, site);
+}
+
+bool detour_put_window(struct sim *s, struct task *t, uint64_t at, unsigned len, unsigned site)
+{
+	enum { WINDOW_MAX = JMP_LEN - 1 + 15 };
+	struct detours *ds = &task_patch(t)->detours;
+	struct detour d = {.at = at, .site = site};
+	unsigned char code[WINDOW_MAX], stub[STUB_SIZE], jmp[WINDOW_MAX];
 	uint64_t page;
 
-	if (!len || ds->n == DETOURS_MAX || !(page = near_page(s, t, ds, at)))
+	if (gm_read(t->tid, code, at, len) || ds->n == DETOURS_MAX || !(page = near_page(s, t, ds, at)))
 		return false;
 	d.stub = page + *used_of(ds, page);
 	if (!detour_make(&d, code, len, proc_host(t->thread->proc)->vdso - s->vvar_len, stub, jmp))

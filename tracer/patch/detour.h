@@ -18,6 +18,7 @@ struct detour {
 	uint64_t at;    /* the instruction that was replaced */
 	uint64_t stub;  /* where it is now executed from: [stub, end) */
 	uint64_t moved; /* the instruction itself, in the stub */
+	uint64_t back;  /* the jump back, after it and any others of its window */
 	uint64_t trap;  /* the address behind the stub's int3 */
 	uint64_t end;
 	unsigned site;  /* whose count it counts down */
@@ -36,6 +37,8 @@ struct detours {
 
 /* In a stop outside of any call. False: it does not fit here, nothing has changed. */
 bool detour_put(struct sim *s, struct task *t, uint64_t at, unsigned site);
+/* The same for `len` bytes of whole instructions, of which code_window() has shown that a jump may replace them. */
+bool detour_put_window(struct sim *s, struct task *t, uint64_t at, unsigned len, unsigned site);
 /* Its parts, for who writes them himself: d->at, stub and site are given; `jmp` takes the place of the len bytes of code. */
 bool detour_make(struct detour *d, const unsigned char *code, unsigned len, uint64_t clock, unsigned char *stub, unsigned char *jmp);
 /* Memory for stubs at this place; flags: MAP_FIXED or MAP_FIXED_NOREPLACE. */
@@ -46,6 +49,11 @@ uint64_t detour_map_below(struct sim *s, struct task *t, uint64_t at, uint64_t l
 uint64_t detour_room(struct sim *s, struct task *t, uint64_t at);
 /* The detour whose stub holds the address; NULL: none. */
 const struct detour *detour_of(const struct task *t, uint64_t rip);
+/* Whether the instruction at `rip` in the stub is the guest's. */
+static inline bool detour_is_moved(const struct detour *d, uint64_t rip)
+{
+	return rip >= d->moved && rip < d->back;
+}
 /* Code that simrun has put there: a stub, or a function of the vDSO, which would set the clock back if another one had read it
  * meanwhile. No thread gives way in it. */
 bool detour_is_ours(const struct task *t, uint64_t rip);

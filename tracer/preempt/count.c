@@ -112,7 +112,7 @@ static void count_at(struct sim *s, struct task *t, uint64_t at, unsigned site)
 		break_at(c, at, site);
 }
 
-void count_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
+static void sites_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
 {
 	const struct sites *l = s->cfg->sites;
 	uint64_t digest;
@@ -128,6 +128,12 @@ void count_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint
 	}
 }
 
+void count_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
+{
+	sites_mapped(s, t, host_fd, off, len, addr);
+	sync_mapped(s, t, host_fd, off, len, addr);
+}
+
 void count_exec(struct sim *s, struct task *t)
 {
 	struct hostproc *h = proc_host(t->thread->proc);
@@ -136,6 +142,9 @@ void count_exec(struct sim *s, struct task *t)
 	int fd;
 
 	h->preempt->count = (struct counting){.gen = h->preempt->count.gen + 1};
+	sync_proc_free(h->preempt->sync);
+	h->preempt->sync = NULL;
+	t->preempt->sync.repass = 0;
 	points_exec(s, t);
 	probes_exec(s, t);
 	count_reset(s, t);
@@ -225,6 +234,7 @@ void count_load(struct sim *s, const struct task *t)
 		s->page->site_left[i] = t->preempt->counted.at[i].left;
 	s->page->site_scratch = t->preempt->counted.scratch;
 	preempt_load(s, t);
+	sync_load(s, t);
 }
 
 void count_save(struct sim *s, struct task *t)
@@ -343,7 +353,8 @@ static int site_at(const struct task *t, uint64_t rip)
 		if (c->breakpoint[i] && c->breakpoint[i] == rip)
 			return (int)c->site[i];
 	for (unsigned i = 0; i < task_patch(t)->detours.n; i++)
-		if (task_patch(t)->detours.v[i].at == rip || task_patch(t)->detours.v[i].stub == rip)
+		if ((task_patch(t)->detours.v[i].at == rip || task_patch(t)->detours.v[i].stub == rip) &&
+		    task_patch(t)->detours.v[i].site < SITE_COUNTERS)
 			return (int)task_patch(t)->detours.v[i].site;
 	return -1;
 }
@@ -535,8 +546,9 @@ bool count_trap(struct sim *s, struct task *t, int *status)
 		return true;
 	}
 	pt_getregs(t->tid, &r);
-	if (!(d = at_trap(t, r.rip)))
-		return false;
+	d = at_trap(t, r.rip);
+	if (!d || d->site > SITE_COUNTERS)
+		return si.si_code == SI_KERNEL && sync_trap(s, t, &r, d, status);
 	r.rip = d->at;
 	pt_setregs(t->tid, &r);
 	restore_forced(s, t, SIGTRAP);

@@ -14,19 +14,30 @@ void preempt_task_new(struct sim *s, struct task *t)
 {
 	t->preempt = xnew(struct preempt_task);
 	count_reset(s, t);
+	sync_task_new(s, t);
 }
 
 void preempt_task_free(struct sim *s, struct task *t)
 {
 	if (t->preempt->spinning)
 		s->preempt->nspinning--;
+	sync_task_free(t);
 	free(t->preempt);
 	t->preempt = NULL;
 }
 
 struct preempt_proc *preempt_proc_new(const struct preempt_proc *parent)
 {
-	return parent ? xmemdup(parent, sizeof *parent) : xnew(struct preempt_proc);
+	struct preempt_proc *p = parent ? xmemdup(parent, sizeof *parent) : xnew(struct preempt_proc);
+
+	p->sync = sync_proc_copy(p->sync);
+	return p;
+}
+
+void preempt_proc_free(struct preempt_proc *p)
+{
+	sync_proc_free(p->sync);
+	free(p);
 }
 
 void preempt_thread_stopped(struct sim *s, struct task *t, bool read_clock)

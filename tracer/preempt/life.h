@@ -12,8 +12,9 @@ struct task;
 void preempt_reseed(struct sim *s);
 void preempt_task_new(struct sim *s, struct task *t);
 void preempt_task_free(struct sim *s, struct task *t);
-/* A copy of `parent`, or an empty state for NULL. Release it with free(). */
+/* A copy of `parent`, or an empty state for NULL. */
 struct preempt_proc *preempt_proc_new(const struct preempt_proc *parent);
+void preempt_proc_free(struct preempt_proc *p);
 /* The running thread has entered the supervisor. */
 void preempt_thread_stopped(struct sim *s, struct task *t, bool read_clock);
 /* It has done so with a syscall. */

@@ -26,8 +26,7 @@ static bool next_code(struct maps *it, struct stat *st)
 	return false;
 }
 
-/* Libraries of the system are shared by all programs, and seldom where somebody looks for a race. */
-static bool of_system(const char *path)
+bool points_of_system(const char *path)
 {
 	static const char *const dirs[] = {"/lib/", "/lib64/", "/usr/lib/", "/usr/lib64/"};
 
@@ -65,7 +64,7 @@ static void begin(struct sim *s, const struct task *t)
 
 	maps_open(&it, s->host_proc, t->tid);
 	while (next_code(&it, &st))
-		code += of_system(it.m.path) ? 0 : it.m.hi - it.m.lo;
+		code += points_of_system(it.m.path) ? 0 : it.m.hi - it.m.lo;
 	maps_close(&it);
 	if (code <= SMALL)
 		return;
@@ -157,7 +156,7 @@ static char *drawn_file(struct sim *s, const struct task *t, const char *exe)
 		return xstrdup(exe);
 	maps_open(&it, s->host_proc, t->tid);
 	while (next_code(&it, &st))
-		if (!same_file(&st, &program) && !of_system(it.m.path) && !rng_below(&r, ++n)) {
+		if (!same_file(&st, &program) && !points_of_system(it.m.path) && !rng_below(&r, ++n)) {
 			free(out);
 			out = xstrdup(it.m.path);
 		}
@@ -186,7 +185,7 @@ static char *met_file(struct sim *s, const struct task *t, struct point_places *
 			from++;
 		for (to = from; to < m->n && m->at[to] < it.m.hi;)
 			to++;
-		if (to - from <= out->n || of_system(it.m.path))
+		if (to - from <= out->n || points_of_system(it.m.path))
 			continue;
 		free(path);
 		path = xstrdup(it.m.path);
@@ -208,7 +207,7 @@ static void build(struct points *p, struct sim *s, const struct task *t, const s
 	for (size_t i = 0; i < at->n; i++) {
 		struct detour d = {.at = code->lo + (at->at[i] - code->off), .site = SITE_COUNTERS, .stub = p->lo + p->n * STUB_SIZE};
 		unsigned len;
-		if (at->at[i] < code->off || d.at + sizeof jmp > code->hi)
+		if (at->at[i] < code->off || d.at + sizeof jmp > code->hi || sync_covers(t, d.at))
 			continue;
 		if (have != (d.at & ~(uint64_t)(PAGE - 1))) {
 			have = d.at & ~(uint64_t)(PAGE - 1);

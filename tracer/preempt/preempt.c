@@ -36,6 +36,7 @@ void preempt_init(struct sim *s)
 {
 	s->preempt = xnew(struct preempt_state);
 	s->preempt->drawn = preempt_drawn(s->cfg->preempt, s->cfg->seed, &s->preempt->preempt_rng);
+	sync_init(s);
 }
 
 bool preempt_could_race(const struct sim *s, const struct proc *p)
@@ -165,7 +166,7 @@ static enum preempt_end walk(struct sim *s, struct task *t, struct insns *x, uns
 		i = insns_get(x, t->tid, r.rip);
 		if (i->ends && !insn_unseen_call(i, &r, s->intercepted))
 			return PREEMPT_CALL;
-		if (!ours || (d && r.rip == d->moved)) { /* what a stub does otherwise is nobody's business */
+		if (!ours || (d && detour_is_moved(d, r.rip))) { /* what a stub does otherwise is nobody's business */
 			uint64_t word = 0;
 			bool stores = false;
 			const bool touches = accesses && shared_access(i, &r, &word, &stores);

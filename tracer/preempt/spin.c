@@ -122,7 +122,7 @@ static bool leave_stub(struct exam *x)
 
 	while ((d = detour_of(x->t, x->now.rip))) {
 		const struct insn *i = insns_get(&x->insns, x->t->tid, x->now.rip);
-		if (i->ends || (x->now.rip == d->moved && !note_operands(x, i)))
+		if (i->ends || (detour_is_moved(d, x->now.rip) && !note_operands(x, i)))
 			return false;
 		if (!go(x))
 			return false;
@@ -222,6 +222,7 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	const int64_t points = s->page->point_left;
 	struct count_held held;
 	struct exam *x;
+	int64_t countdown;
 	unsigned period;
 	bool found;
 
@@ -233,9 +234,10 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	insns_init(&x->insns);
 	pt_getregs(t->tid, &x->now);
 	period = leave_stub(x) ? find_period(x, steps) : 0;
+	countdown = sync_countdown(s);
 	found = period && go_to_least(x, period);
 	/* It passes points whose count comes to its end by itself, exactly: then it gives way, however late the watchdog is. */
-	if (s->preempt->passing.counts && s->page->point_left != points)
+	if ((s->preempt->passing.counts && s->page->point_left != points) || sync_countdown(s) != countdown)
 		found = false;
 	*status = x->status;
 	count_release(s, t, &held, status);

@@ -1,4 +1,4 @@
-/* The state of preemption and of the detection of busy waits. Only tracer/preempt includes this file. */
+/* The state of preemption and of the detection of busy waits. Only tracer/preempt and tracer/sync include this file. */
 #ifndef TRACER_PREEMPT_STATE_H
 #define TRACER_PREEMPT_STATE_H
 
@@ -8,6 +8,7 @@
 #include "tracer/preempt/preempt.h"
 #include "tracer/preempt/probes.h"
 #include "tracer/preempt/switches.h"
+#include "tracer/sync/sync.h"
 
 /* The watchdog over the thread that runs now. */
 struct watch {
@@ -39,12 +40,14 @@ struct preempt_state {
 	struct points_met met;
 	struct probes_seen probes;
 	struct watch watch;
+	struct sync_state *sync;     /* NULL: the run has no switches and no thread profile */
 };
 
 /* struct hostproc.preempt */
 struct preempt_proc {
 	struct counting count;   /* the counting sites of its code */
 	struct pointed points;   /* and the counting points */
+	struct sync_proc *sync;  /* NULL: nothing is patched for switches or a profile */
 };
 
 /* struct task.preempt */
@@ -55,6 +58,7 @@ struct preempt_task {
 	uint64_t looked;      /* the turn in which it last spun */
 	struct counted counted; /* passes of counting sites */
 	struct probed probed;
+	struct sync_task sync;
 };
 
 #endif

@@ -44,6 +44,12 @@ void switch_note(struct sim *s, struct task *t, bool spin, const char *why, ...)
 	buf_clear(&text);
 }
 
+void switch_note_text(struct sim *s, const struct task *t, const char *text)
+{
+	sim_event(s, t->thread->proc, "%s", text);
+	keep(s, t, text);
+}
+
 void switches_report(const struct sim *s, struct buf *out)
 {
 	const struct switches *w = &s->preempt->switches;

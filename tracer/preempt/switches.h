@@ -19,6 +19,8 @@ struct switches {
 
 /* The thread, in a stop, gives way between two instructions. `why` follows "thread N". A spin is none to be reported. */
 void switch_note(struct sim *s, struct task *t, bool spin, const char *why, ...) __attribute__((format(printf, 4, 5)));
+/* The same with the complete text of the line. */
+void switch_note_text(struct sim *s, const struct task *t, const char *text);
 /* The last of them, as details of a failed run. */
 void switches_report(const struct sim *s, struct buf *out);
 void switches_clear(struct sim *s);

@@ -120,7 +120,7 @@ static bool walk_one(struct walk *w, uint64_t site, struct wait_proof *out)
 	if (i->ends)
 		return false;
 	/* Of a stub, only the instruction that was moved there is the guest's. */
-	if (!d || w->now.rip == d->moved) {
+	if (!d || detour_is_moved(d, w->now.rip)) {
 		if (w->n < STEPS && !note_stores(w, i))
 			return false;
 		if (w->n < STEPS)

@@ -163,7 +163,7 @@ void hostproc_free(struct sim *s, struct hostproc *h)
 	if (h->statm >= 0)
 		close(h->statm);
 	patch_proc_free(h->patch);
-	free(h->preempt);
+	preempt_proc_free(h->preempt);
 	free(h->installed);
 	free(h->auxv);
 	free(h->exe);

@@ -1,0 +1,138 @@
+#include "binary/code/code_map.h"
+
+#include "base/mem.h"
+
+#include <stdlib.h>
+
+enum { FUNCTION_MAX = 4 << 20 };
+
+bool code_map_open(struct code_map *m, const char *path)
+{
+	*m = (struct code_map){.path = xstrdup(path)};
+	symbols_map(&m->symbols, path);
+	if (!m->symbols.map || !functions_open(&m->unwind, m->symbols.map, m->symbols.len)) {
+		code_map_close(m);
+		return false;
+	}
+	go_table_open(&m->go, &m->symbols.file);
+	return true;
+}
+
+void code_map_close(struct code_map *m)
+{
+	if (m->lines_opened)
+		lines_close(&m->lines);
+	functions_close(&m->unwind);
+	symbols_close(&m->symbols);
+	map_clear(&m->rust_units);
+	free(m->far_targets);
+	free(m->path);
+	*m = (struct code_map){0};
+}
+
+const Elf64_Phdr *code_map_segment(const struct code_map *m, uint64_t address)
+{
+	for (size_t i = 0; i < m->unwind.file.nsegments; i++) {
+		const Elf64_Phdr *p = &m->unwind.file.segments[i];
+		if (p->p_type == PT_LOAD && address - p->p_vaddr < p->p_memsz)
+			return p;
+	}
+	return NULL;
+}
+
+const unsigned char *code_map_bytes(const struct code_map *m, uint64_t address, uint64_t size)
+{
+	const Elf64_Phdr *p = code_map_segment(m, address);
+
+	if (!p || !functions_code(&m->unwind, p) || size > p->p_filesz || address - p->p_vaddr > p->p_filesz - size)
+		return NULL;
+	return m->symbols.map + p->p_offset + (address - p->p_vaddr);
+}
+
+static bool describe(const struct code_map *m, uint64_t address, uint64_t size, struct code_function *out)
+{
+	*out = (struct code_function){.address = address, .size = size};
+	out->bytes = size && size <= FUNCTION_MAX ? code_map_bytes(m, address, size) : NULL;
+	return out->bytes != NULL;
+}
+
+static bool describe_go(const struct code_map *m, size_t i, struct code_function *out)
+{
+	const uint64_t address = go_table_address(&m->go, i);
+	const bool found = describe(m, address, go_table_address(&m->go, i + 1) - address, out);
+
+	out->is_go = true;
+	out->go_index = i;
+	return found;
+}
+
+/* Static programs may lack the index of the unwind tables. */
+static bool needs_symbols(struct code_map *m)
+{
+	if (m->go.n || m->unwind.n)
+		return false;
+	symbols_read(&m->symbols);
+	return true;
+}
+
+size_t code_map_count(struct code_map *m)
+{
+	return needs_symbols(m) ? m->symbols.n : m->go.n + m->unwind.n;
+}
+
+bool code_map_nth(struct code_map *m, size_t i, struct code_function *out)
+{
+	if (needs_symbols(m))
+		return describe(m, m->symbols.v[i].at, m->symbols.v[i].size, out);
+	if (i < m->go.n)
+		return describe_go(m, i, out);
+	i -= m->go.n;
+	return describe(m, functions_start(&m->unwind, i), functions_length(&m->unwind, i), out);
+}
+
+bool code_map_find(struct code_map *m, uint64_t address, struct code_function *out)
+{
+	size_t i = go_table_find(&m->go, address);
+
+	if (i < m->go.n)
+		return describe_go(m, i, out);
+	if (needs_symbols(m)) {
+		const struct symbol *y = symbols_find(&m->symbols, address);
+		return y && describe(m, y->at, y->size, out);
+	}
+	i = functions_until(&m->unwind, address);
+	return i && code_map_nth(m, m->go.n + i - 1, out) && address - out->address < out->size;
+}
+
+const char *code_map_name(struct code_map *m, const struct code_function *f)
+{
+	const struct symbol *y;
+
+	if (f->is_go)
+		return go_table_name(&m->go, f->go_index);
+	symbols_read(&m->symbols);
+	y = symbols_find(&m->symbols, f->address);
+	return y && y->at == f->address ? y->name : NULL;
+}
+
+static struct lines *lines_of(struct code_map *m)
+{
+	if (!m->lines_opened)
+		lines_open(&m->lines, m->path);
+	m->lines_opened = true;
+	return &m->lines;
+}
+
+bool code_map_line(struct code_map *m, uint64_t address, const char **source, int *line)
+{
+	const size_t i = go_table_find(&m->go, address);
+
+	if (i < m->go.n)
+		return go_table_line(&m->go, i, address, source, line);
+	return lines_find(lines_of(m), address, source, line);
+}
+
+bool code_map_has_lines(struct code_map *m)
+{
+	return m->go.n || lines_of(m)->dwarf;
+}

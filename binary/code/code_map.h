@@ -1,0 +1,59 @@
+/*
+ * The functions of an ELF file, from Go's table, the unwind tables or the symbols. Addresses are those of the program
+ * headers, as addr2line takes them. Opening a file and finding a function's bounds is cheap; symbols and debug
+ * information are read on first use.
+ */
+#ifndef BINARY_CODE_CODE_MAP_H
+#define BINARY_CODE_CODE_MAP_H
+
+#include "base/map.h"
+#include "binary/code/go_table.h"
+#include "binary/functions.h"
+#include "binary/lines.h"
+#include "binary/symbols.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct code_map {
+	char *path;
+	struct symbols symbols; /* also holds the mapping of the file */
+	struct functions unwind;
+	struct go_table go;
+	struct lines lines;
+	bool lines_opened;
+	struct map rust_units; /* code_role.c */
+	bool rust_units_read;
+	unsigned char *far_targets; /* code_scan.c */
+	uint64_t far_base;
+};
+
+struct code_function {
+	uint64_t address, size;
+	const unsigned char *bytes;
+	bool is_go;
+	size_t go_index;
+};
+
+/* False, with *m empty, if the file is no x86-64 ELF file. */
+bool code_map_open(struct code_map *m, const char *path);
+void code_map_close(struct code_map *m);
+
+/* The segment that holds the address; NULL if there is none. */
+const Elf64_Phdr *code_map_segment(const struct code_map *m, uint64_t address);
+/* The file's bytes at [address, address + size); NULL unless all are in one executable segment. */
+const unsigned char *code_map_bytes(const struct code_map *m, uint64_t address, uint64_t size);
+
+size_t code_map_count(struct code_map *m);
+/* Both return false where the tables describe no code. */
+bool code_map_nth(struct code_map *m, size_t i, struct code_function *out);
+bool code_map_find(struct code_map *m, uint64_t address, struct code_function *out);
+
+/* The symbol as the file has it; NULL if there is none. */
+const char *code_map_name(struct code_map *m, const struct code_function *f);
+/* The source file, without its directory, and the line. Code that is not Go needs lines_library(). */
+bool code_map_line(struct code_map *m, uint64_t address, const char **source, int *line);
+bool code_map_has_lines(struct code_map *m);
+
+#endif

@@ -1,0 +1,121 @@
+#include "binary/code/code_role.h"
+
+#include "base/mem.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The lists are words, each followed by a space. */
+static const char go_packages[] =
+	"archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag "
+	"fmt go hash html image index internal io iter log maps math mime net os path plugin reflect regexp slices "
+	"sort strconv strings structs sync syscall text time unicode unique vendor weak ";
+static const char go_runtime[] = "runtime. runtime/ internal/runtime/ internal/abi. internal/cpu. internal/bytealg. "
+				 "testing. testing/ type: type. go: go. ";
+static const char go_runtime_support[] = "runtime.chan runtime.closechan runtime.select runtime.map runtime.newproc "
+					 "runtime.Gosched internal/runtime/maps. ";
+static const char rust_crates[] = "std core alloc test panic_unwind panic_abort getopts hashbrown std_detect "
+				  "compiler_builtins addr2line gimli object miniz_oxide rustc_demangle __rustc ";
+/* What C reserves for its library, and the parts of that library that a threaded program calls most. */
+static const char c_library[] = "__ _IO_ _dl_ _int_ _nl_ _Unwind_ pthread_ start_thread tcache_ sysmalloc arena_get ";
+
+static bool is_word(const char *list, const char *text, size_t length)
+{
+	for (const char *end; (end = strchr(list, ' ')); list = end + 1)
+		if ((size_t)(end - list) == length && !strncmp(list, text, length))
+			return true;
+	return false;
+}
+
+static bool has_prefix(const char *list, const char *text)
+{
+	for (const char *end; (end = strchr(list, ' ')); list = end + 1)
+		if (!strncmp(list, text, (size_t)(end - list)))
+			return true;
+	return false;
+}
+
+static enum code_role go_role(const struct code_map *m, const struct code_function *f, const char *name)
+{
+	size_t first = strcspn(name, "/[(");
+
+	if (go_table_is_assembly(&m->go, f->go_index))
+		return CODE_RUNTIME;
+	if (has_prefix(go_runtime_support, name))
+		return CODE_SUPPORT;
+	/* The first element of the import path. That of "go.etcd.io/raft.New" has dots, that of "sync.Do" ends at one.
+	 */
+	if (name[first] != '/')
+		first = strcspn(name, ".");
+	else if (memchr(name, '.', first))
+		return CODE_OWN;
+	if (has_prefix(go_runtime, name) || !name[first])
+		return CODE_RUNTIME;
+	return is_word(go_packages, name, first) ? CODE_SUPPORT : CODE_OWN;
+}
+
+/*
+ * Rust instantiates the generics of its library in the user's crate, and inlines the user's closures into them, so the
+ * name misleads. But local symbols follow an STT_FILE symbol that names their codegen unit: "CRATE.HASH-cgu.N".
+ */
+static void read_rust_units(struct code_map *m)
+{
+	static const enum code_role roles[] = {CODE_OWN, CODE_SUPPORT};
+	const enum code_role *role = NULL;
+	struct elf_symbols table;
+
+	m->rust_units_read = true;
+	elf_file_symbols(&m->symbols.file, SHT_SYMTAB, &table);
+	for (const Elf64_Sym *y = table.v; y && y < table.v + table.n && ELF64_ST_BIND(y->st_info) == STB_LOCAL; y++) {
+		const char *name = elf_symbol_name(&table, y);
+		if (ELF64_ST_TYPE(y->st_info) == STT_FILE)
+			role = name && strstr(name, "-cgu.") ? &roles[is_word(rust_crates, name, strcspn(name, "."))]
+							     : NULL;
+		else if (ELF64_ST_TYPE(y->st_info) == STT_FUNC && role)
+			map_put(&m->rust_units, y->st_value, (void *)role);
+	}
+}
+
+/* The first crate of a path in the legacy mangling, "_ZN3std…", or in version 0, "_R…CsHASH_3std…". */
+static bool in_rust_library(const char *name)
+{
+	const char *crate = name + strlen("_ZN");
+	unsigned long length;
+	char *end;
+
+	if (name[1] == 'R') {
+		crate = strstr(name, "Cs");
+		crate = crate ? strchr(crate, '_') : NULL;
+		if (!crate++)
+			return false;
+	}
+	length = isdigit((unsigned char)*crate) ? strtoul(crate, &end, 10) : 0;
+	return length && length <= strlen(end) && is_word(rust_crates, end, length);
+}
+
+enum code_role code_role_of(struct code_map *m, const struct code_function *f)
+{
+	const char *name = code_map_name(m, f);
+	const enum code_role *known;
+
+	if (!name)
+		return CODE_OWN;
+	if (f->is_go)
+		return go_role(m, f, name);
+	if (!m->rust_units_read)
+		read_rust_units(m);
+	known = map_get(&m->rust_units, f->address);
+	if (known)
+		return *known;
+	/* A legacy name of Rust ends with a hash. Templates of C++ count as own code, for the same reason as generics.
+	 */
+	if (!strncmp(name, "_R", 2) || (!strncmp(name, "_ZN", 3) && strstr(name, "17h")))
+		return in_rust_library(name) ? CODE_SUPPORT : CODE_OWN;
+	return has_prefix(c_library, name) ? CODE_SUPPORT : CODE_OWN;
+}
+
+bool code_starts_goroutine(struct code_map *m, const struct code_function *f)
+{
+	return f->is_go && !strcmp(code_map_name(m, f), "runtime.newproc");
+}

@@ -1,0 +1,34 @@
+/*
+ * The table of functions and source lines that every Go program carries, stripped or not (pcHeader and _func in
+ * runtime/symtab.go and runtime/runtime2.go). Reads the formats since Go 1.18. The file is untrusted.
+ */
+#ifndef BINARY_CODE_GO_TABLE_H
+#define BINARY_CODE_GO_TABLE_H
+
+#include "binary/elf_file.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct go_table {
+	const unsigned char *data;
+	size_t size;
+	size_t n;                                        /* functions; 0: the file has no table */
+	uint64_t text;                                   /* the address to which entries are relative */
+	uint64_t names, units, files, values, functions; /* offsets in `data` */
+	unsigned flag_offset;                            /* in a function's record */
+};
+
+void go_table_open(struct go_table *g, const struct elf_file *file);
+/* The address of function i. For i == n it is the end of the last function. */
+uint64_t go_table_address(const struct go_table *g, size_t i);
+/* The function that holds the address; n if there is none. */
+size_t go_table_find(const struct go_table *g, uint64_t address);
+/* Empty if the table is damaged. */
+const char *go_table_name(const struct go_table *g, size_t i);
+bool go_table_is_assembly(const struct go_table *g, size_t i);
+/* The source file, without its directory, and the line of an address in function i. */
+bool go_table_line(const struct go_table *g, size_t i, uint64_t address, const char **source, int *line);
+
+#endif

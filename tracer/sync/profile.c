@@ -1,0 +1,113 @@
+/* The profile's actors and counts. */
+#include "tracer/sync/profile.h"
+
+#include "base/mem.h"
+
+#include <stdlib.h>
+#include <sys/user.h>
+
+enum { COUNTS_MAX = 64, GOROUTINES_MAX = 1 << 16 };
+
+struct profile *profile_new(const json_t *options)
+{
+	struct profile *p = xnew(struct profile);
+
+	p->from_ns = json_integer_value(json_object_get(options, "from_ns"));
+	p->deep = json_is_true(json_object_get(options, "deep"));
+	return p;
+}
+
+void profile_free(struct profile *p)
+{
+	if (!p)
+		return;
+	for (size_t i = 0; i < p->nsites; i++) {
+		free(p->sites[i]->counts);
+		free(p->sites[i]);
+	}
+	while (p->actors) {
+		struct actor *a = p->actors;
+		p->actors = a->next;
+		free(a);
+	}
+	profile_races_clear(p);
+	map_clear(&p->goroutines);
+	free(p->sites);
+	free(p);
+}
+
+static struct actor *actor_new(struct profile *p, int thread, struct actor *parent, uint64_t born)
+{
+	struct actor *a = xnew(struct actor);
+
+	*a = (struct actor){.next = p->actors, .thread = thread, .parent = parent, .born = born};
+	p->actors = a;
+	return a;
+}
+
+struct actor *profile_thread_starts(struct profile *p, const struct task *t)
+{
+	const struct thread *creator = t->sim->kern.current;
+	const struct task *parent = creator ? thread_task(creator) : NULL;
+
+	return actor_new(p, t->thread->tid, parent && parent->preempt ? parent->preempt->sync.actor : NULL,
+			 ++p->events);
+}
+
+/* Go keeps the running goroutine in R14. Its parent is a guess: the actor that last executed a go statement. */
+struct actor *profile_actor(struct profile *p, const struct task *t, const struct profile_site *site,
+			    const struct user_regs_struct *r)
+{
+	const uint64_t key = r->r14 ^ (uint64_t)t->thread->proc->pid << 48;
+	struct actor *a = site->is_go ? map_get(&p->goroutines, key) : NULL;
+
+	if (!a && site->is_go && p->goroutines.len < GOROUTINES_MAX) {
+		a = actor_new(p, 0, p->spawner, p->spawned);
+		map_put(&p->goroutines, key, a);
+	}
+	return a ? a : t->preempt->sync.actor;
+}
+
+void profile_arrive(struct sim *s, enum switch_at at)
+{
+	struct profile *p = s->preempt->sync->profile;
+
+	p->arrivals[at] += sim_elapsed_ns(s) >= p->from_ns;
+}
+
+static struct site_count *count_of(const struct profile_site *site, const struct actor *actor)
+{
+	for (unsigned i = 0; i < site->ncounts; i++)
+		if (site->counts[i].actor == actor)
+			return &site->counts[i];
+	return NULL;
+}
+
+unsigned profile_hits_of(const struct profile_site *site, const struct actor *actor)
+{
+	const struct site_count *count = count_of(site, actor);
+
+	return count ? count->hits : 0;
+}
+
+unsigned profile_count(struct profile_site *site, struct actor *actor, bool racing, struct site_pass *out)
+{
+	struct site_count *count = count_of(site, actor);
+
+	if (!count && site->ncounts < COUNTS_MAX) {
+		site->counts = xrealloc(site->counts, (site->ncounts + 1) * sizeof *site->counts);
+		count = &site->counts[site->ncounts++];
+		*count = (struct site_count){.actor = actor};
+	}
+	site->hits++;
+	site->passes += racing;
+	*out = (struct site_pass){.site = site, .pass = site->passes};
+	if (!count)
+		return 1;
+	count->passes += racing;
+	if (actor->thread) {
+		out->thread = actor->thread;
+		out->pass = count->passes;
+	}
+	return ++count->hits;
+}

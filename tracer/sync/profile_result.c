@@ -1,0 +1,168 @@
+/* The profile as JSON. docs/scheduling.md describes the members. */
+#include "base/mem.h"
+#include "config/json_text.h"
+#include "tracer/sync/profile.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { LISTED_MAX = 4096, THREADS_LISTED = 16, CYCLES_MAX = 32 };
+
+/* From 0, the most promising, to RANKS, which is not listed. */
+enum { RANKS = 5 };
+static unsigned rank_of(const struct profile_site *site)
+{
+	if (!site->passes || !site->concurrent)
+		return RANKS;
+	if (site->sharing == SHARING_CONFLICT)
+		return site->own ? 0 : 2;
+	if (site->own)
+		return site->insn.kind == CODE_CALL || site->insn.kind == CODE_ATOMIC || site->sharing ? 1 : 3;
+	return site->insn.kind == CODE_ATOMIC ? 4 : RANKS;
+}
+
+static int by_address(const void *a, const void *b)
+{
+	const struct profile_site *x = *(struct profile_site *const *)a, *y = *(struct profile_site *const *)b;
+	const int files = strcmp(x->file->map.path, y->file->map.path);
+
+	if (files)
+		return files;
+	if (x->insn.address != y->insn.address)
+		return x->insn.address < y->insn.address ? -1 : 1;
+	return x->id < y->id ? -1 : x->id > y->id;
+}
+
+static void set_text(json_t *j, const char *name, const char *text)
+{
+	if (text && *text)
+		json_object_set_new(j, name, json_bytes(text, strlen(text)));
+}
+
+static void set_number(json_t *j, const char *name, int64_t number)
+{
+	if (number)
+		json_object_set_new(j, name, json_integer(number));
+}
+
+/* The members that a switch at this site needs. `b` is the function of the previous site. */
+static json_t *place_json(const struct profile_site *site, struct code_body *b)
+{
+	struct code_map *map = &site->file->map;
+	json_t *j = json_pack("{s:s}", "at", switch_at_name(SWITCH_AT_CODE));
+	char code[CODE_DIGEST_SIZE];
+	struct switch_place p;
+	struct code_function f;
+
+	ENSURE(code_map_find(map, site->insn.address, &f));
+	if (f.bytes != b->function.bytes) {
+		code_body_clear(b);
+		code_scan(map, &f, b);
+	}
+	if (code_body_find(b, site->insn.address))
+		locate_describe(site->file, b, code_body_find(b, site->insn.address), &p, code);
+	else /* the file's functions overlap */
+		p = (struct switch_place){.file = site->file->name, .address = (int64_t)site->insn.address};
+	set_text(j, "file", p.file);
+	set_number(j, "address", p.address);
+	set_text(j, "function", p.function);
+	set_number(j, "offset", p.offset);
+	set_text(j, "source", p.source);
+	set_number(j, "line", p.line);
+	set_text(j, "kind", p.kind);
+	set_number(j, "ordinal", p.ordinal);
+	set_number(j, "function_line", p.function_line);
+	set_number(j, "size", p.size);
+	set_text(j, "code", p.code);
+	return j;
+}
+
+static json_t *site_json(const struct profile_site *site, struct code_body *b)
+{
+	static const char *const sharing[] = {"none", "ordered", "conflict"};
+	json_t *threads = json_array(), *j;
+
+	for (const struct site_count *c = site->counts; c < site->counts + site->ncounts; c++)
+		if (c->actor->thread && c->passes && json_array_size(threads) < THREADS_LISTED)
+			json_array_append_new(threads, json_pack("[i,i]", c->actor->thread, (int)c->passes));
+	j = json_pack("{s:o,s:s,s:s,s:i,s:b,s:i,s:o}", "place", place_json(site, b), "role",
+		      site->own      ? "own"
+		      : site->driven ? "called"
+				     : "other",
+		      "sharing", sharing[site->sharing], "passes", (int)site->passes, "capped", site->capped, "actors",
+		      (int)site->ncounts, "threads", threads);
+	if (site->successor && site->successor->listed)
+		json_object_set_new(j, "successor", json_integer(site->successor->listed - 1));
+	return j;
+}
+
+static json_t *sites_json_of(struct profile *p)
+{
+	struct profile_site **listed = xnewn(struct profile_site *, LISTED_MAX);
+	json_t *list = json_array();
+	struct code_body body = {0};
+	size_t n = 0;
+
+	for (unsigned rank = 0; rank < RANKS; rank++)
+		for (size_t i = 0; i < p->nsites && n < LISTED_MAX; i++)
+			if (rank_of(p->sites[i]) == rank)
+				listed[n++] = p->sites[i];
+	qsort(listed, n, sizeof(struct profile_site *), by_address);
+	for (size_t i = 0; i < n; i++)
+		listed[i]->listed = (long)i + 1;
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(list, site_json(listed[i], &body));
+	code_body_clear(&body);
+	free(listed);
+	return list;
+}
+
+static json_t *pass_json(const struct site_pass *at)
+{
+	return json_pack("[I,i,i]", (json_int_t)at->site->listed - 1, at->thread, (int)at->pass);
+}
+
+static json_t *conflicts_json(const struct profile *p)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < p->nconflicts; i++) {
+		const struct conflict *c = &p->conflicts[i];
+		if (c->first.site->listed && c->second.site->listed)
+			json_array_append_new(list, json_pack("[o,o,I]", pass_json(&c->first), pass_json(&c->second),
+							      (json_int_t)c->gap_ns));
+	}
+	return list;
+}
+
+static void add_cycle(void *cycles, const struct lock_edge *const *edges, size_t n)
+{
+	json_t *cycle;
+
+	for (size_t i = 0; i < n; i++)
+		if (!edges[i]->at.site->listed)
+			return;
+	if (json_array_size(cycles) == CYCLES_MAX)
+		return;
+	cycle = json_array();
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(cycle, pass_json(&edges[i]->at));
+	json_array_append_new(cycles, cycle);
+}
+
+json_t *profile_result(struct profile *p)
+{
+	json_t *j = json_pack("{s:o}", "sites", sites_json_of(p)), *cycles = json_array();
+
+	profile_find_cycles(p, add_cycle, cycles);
+	json_object_set_new(j, "conflicts", conflicts_json(p));
+	json_object_set_new(j, "lock_cycles", cycles);
+	for (enum switch_at at = SWITCH_AT_START; at <= SWITCH_AT_STEP; at++)
+		set_number(j, switch_at_name(at), (int64_t)p->arrivals[at]);
+	set_number(j, "goroutines", (int64_t)p->goroutines.len);
+	set_number(j, "traps", (int64_t)p->traps);
+	set_number(j, "from_ns", p->from_ns);
+	set_number(j, "exhausted_ns", p->exhausted_ns);
+	json_object_set_new(j, "generated", json_boolean(p->generated));
+	return j;
+}

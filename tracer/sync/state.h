@@ -1,0 +1,106 @@
+/* The state of switches and profiles. Only tracer/sync includes this file. */
+#ifndef TRACER_SYNC_STATE_H
+#define TRACER_SYNC_STATE_H
+
+#include "binary/code/code_scan.h"
+#include "config/switch_spec.h"
+#include "tracer/preempt/state.h"
+#include "tracer/sync/sync.h"
+
+#include <sys/stat.h>
+
+enum { INT3 = 0xcc, INSN_LENGTH_MAX = 15 };
+
+/* An ELF file whose code some process has mapped. */
+struct sync_file {
+	struct sync_file *next;
+	struct stat st;
+	struct code_map map;
+	const char *name; /* without the directory */
+	bool is_elf;
+	bool located;     /* the switches have been looked up in it */
+	struct map sites; /* of the profile: address -> struct profile_site */
+};
+
+/* An instruction at which switches count. Point i has the counter clock_page.switch_left[i]. */
+struct point {
+	struct sync_file *file;
+	struct code_insn insn;
+	unsigned window; /* code_window() */
+	char *where;
+	bool counting;     /* for the running thread: its counter ends in a trap */
+	int64_t given;     /* the counter's value when it was loaded */
+	unsigned observed; /* passes that the profile has seen */
+};
+
+struct switch_state {
+	struct switch_spec spec;
+	uint64_t points; /* a bit for each; a source line may have several */
+	int64_t seen;    /* passes so far, up to the last that is held */
+	bool counting;   /* for the running thread */
+	bool file_seen;  /* a file with the name in the spec was mapped */
+};
+
+/* A point in one process. */
+struct point_patch {
+	uint64_t at;
+	unsigned point;
+	unsigned window;                      /* bytes that the jump to a trampoline replaces; 0: an int3 counts */
+	bool armed;                           /* the int3 is in place */
+	unsigned char bytes[INSN_LENGTH_MAX]; /* the instruction under the int3 */
+};
+
+/* struct preempt_proc.sync */
+struct sync_proc {
+	struct point_patch patch[SWITCH_COUNTERS];
+	unsigned npatches;
+	struct profile_proc *profile;
+};
+
+/* struct preempt_state.sync */
+struct sync_state {
+	struct switch_state *switches;
+	size_t nswitches;
+	struct point points[SWITCH_COUNTERS];
+	unsigned npoints;
+	unsigned repass; /* sync_task.repass of the thread whose counters are loaded */
+	struct sync_file *files;
+	int memory; /* /proc/PID/mem of the address space `memory_of`; -1: none is open */
+	uint64_t memory_of;
+	struct profile *profile; /* NULL: the run has none */
+};
+
+/* ---- sync.c ---- */
+
+struct sync_proc *sync_proc_of(const struct task *t);
+/* NULL if it is no ELF file. */
+struct sync_file *sync_file_open(struct sim *s, const char *path);
+/* Code of the thread's process. */
+bool sync_read(struct sim *s, const struct task *t, uint64_t at, void *bytes, size_t n);
+bool sync_write(struct sim *s, const struct task *t, uint64_t at, const void *bytes, size_t n);
+/* Puts an int3 on an instruction, unless other bytes are there now: munmap() is not intercepted. */
+bool sync_arm(struct sim *s, const struct task *t, uint64_t at, const unsigned char *bytes, size_t n);
+/* Undoes the int3 that the thread has executed at `at`. */
+void sync_rewind(struct sim *s, struct task *t, struct user_regs_struct *r, uint64_t at);
+void sync_continue(struct task *t);
+
+/* ---- locate.c ---- */
+
+/* Gives the switches their points in this file. */
+void locate_switches(struct sim *s, struct sync_file *file);
+/* Everything that is known of an instruction. place->code points to `code`. */
+enum { CODE_DIGEST_SIZE = 17 };
+void locate_describe(struct sync_file *file, const struct code_body *b, const struct code_insn *insn,
+		     struct switch_place *place, char code[CODE_DIGEST_SIZE]);
+
+/* ---- switch.c ---- */
+
+void switch_patch(struct sim *s, struct task *t, struct sync_file *file, uint64_t off, uint64_t len, uint64_t addr);
+void switch_load(struct sim *s, const struct task *t);
+bool switch_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status);
+/* Counts an arrival at a location that is no instruction. True: the thread is parked. */
+bool switch_arrive(struct sim *s, struct task *t, enum switch_at at);
+/* The passes of each switch, as a JSON array. It warns of switches that had no effect. */
+json_t *switch_result(struct sim *s);
+
+#endif

@@ -1,0 +1,362 @@
+/*
+ * Counts the passes of the switches' locations, and parks the thread whose pass is due.
+ *
+ * Each point has a counter in the clock page, which is loaded with the passes until the next switch of the thread that
+ * is about to run. A trampoline counts it down, and traps at zero. Where no jump fits, an int3 traps at every pass, and
+ * is in place only while the running thread counts. Both ways give the same run.
+ */
+#include "base/mem.h"
+#include "config/scenario.h"
+#include "tracer/core/forced_signal.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/core/vtime.h"
+#include "tracer/sync/profile.h"
+#include "tracer/sync/state.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define UNCOUNTED (INT64_MAX / 2)
+#define HASH_EVENT (UINT32_MAX - 16)
+
+enum {
+	OBSERVED_MAX = 128, /* passes of a point that a profile sees */
+	JUMPS_MAX = 24,     /* the other trampolines of a process are left to busy-wait sites */
+	/* The index of the first counter, as struct detour has it. */
+	FIRST_COUNTER =
+		(offsetof(struct clock_page, switch_left) - offsetof(struct clock_page, site_left)) / sizeof(int64_t),
+};
+
+_Static_assert(sizeof(struct clock_page) <= CLOCK_PAGE_SPARE, "the counters end before the spare bytes");
+
+/* ---- patches ---- */
+
+bool sync_covers(const struct task *t, uint64_t at)
+{
+	const struct sync_proc *p = proc_host(t->thread->proc)->preempt->sync;
+
+	for (unsigned i = 0; p && i < p->npatches; i++)
+		if (at - p->patch[i].at < MAX(p->patch[i].window, 1u))
+			return true;
+	return false;
+}
+
+static bool window_is_free(struct sim *s, struct task *t, const struct point *point, uint64_t at)
+{
+	const struct sync_state *y = s->preempt->sync;
+	unsigned char now[2 * INSN_LENGTH_MAX];
+
+	for (const struct point *other = y->points; other < y->points + y->npoints; other++)
+		if (other != point && other->file == point->file &&
+		    other->insn.address - point->insn.address < point->window)
+			return false;
+	return point->window && task_patch(t)->detours.n < JUMPS_MAX && sync_read(s, t, at, now, point->window) &&
+	       !memcmp(now, code_map_bytes(&point->file->map, point->insn.address, point->window), point->window);
+}
+
+static void patch_point(struct sim *s, struct task *t, unsigned index, uint64_t at)
+{
+	const struct point *point = &s->preempt->sync->points[index];
+	struct sync_proc *p = sync_proc_of(t);
+	struct point_patch patch = {.at = at, .point = index};
+
+	if (p->npatches == SWITCH_COUNTERS || !sync_read(s, t, at, patch.bytes, point->insn.length))
+		return;
+	if (window_is_free(s, t, point, at) && detour_put_window(s, t, at, point->window, FIRST_COUNTER + index))
+		patch.window = point->window;
+	p->patch[p->npatches++] = patch;
+}
+
+void switch_patch(struct sim *s, struct task *t, struct sync_file *file, uint64_t off, uint64_t len, uint64_t addr)
+{
+	const struct sync_state *y = s->preempt->sync;
+	struct sync_proc *p = sync_proc_of(t);
+	unsigned kept = 0;
+
+	for (unsigned i = 0; i < p->npatches; i++) /* the mapping has replaced what was there */
+		if (p->patch[i].at - addr >= len)
+			p->patch[kept++] = p->patch[i];
+	p->npatches = kept;
+	for (unsigned i = 0; i < y->npoints; i++) {
+		const uint64_t address = y->points[i].insn.address;
+		const Elf64_Phdr *segment = y->points[i].file == file ? code_map_segment(&file->map, address) : NULL;
+		const uint64_t offset = segment ? address - segment->p_vaddr + segment->p_offset - off : len;
+		if (offset < len)
+			patch_point(s, t, i, addr + offset);
+	}
+}
+
+static void set_armed(struct sim *s, const struct task *t, struct point_patch *patch, bool armed)
+{
+	unsigned char now;
+
+	if (patch->window || patch->armed == armed)
+		return;
+	if (armed)
+		sync_arm(s, t, patch->at, patch->bytes, s->preempt->sync->points[patch->point].insn.length);
+	else if (sync_read(s, t, patch->at, &now, 1) && now == INT3)
+		sync_write(s, t, patch->at, patch->bytes, 1);
+	patch->armed = armed;
+}
+
+/* ---- counting ---- */
+
+static bool counts_for(struct sim *s, const struct switch_state *w, const struct task *t)
+{
+	const struct switch_spec *spec = &w->spec;
+
+	return w->seen < spec->last_pass && (!spec->thread || spec->thread == t->thread->tid) &&
+	       sim_elapsed_ns(s) >= spec->from_ns &&
+	       (!spec->node || !strcmp(spec->node, sim_node_of(s, t->thread->proc)->name));
+}
+
+/* Adds the passes since the counters were loaded to the switches. */
+static void settle(struct sim *s)
+{
+	struct sync_state *y = s->preempt->sync;
+
+	for (unsigned i = 0; i < y->npoints; i++) {
+		struct point *point = &y->points[i];
+		const int64_t passes = point->given - s->page->switch_left[i];
+		point->given = s->page->switch_left[i];
+		if (!point->counting || passes <= 0 || y->repass == i + 1)
+			continue;
+		for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
+			if (w->counting && (w->points >> i & 1))
+				w->seen += passes;
+	}
+}
+
+static void count_down_from(struct point *point, int64_t passes)
+{
+	point->given = MIN(point->given, passes);
+	point->counting = true;
+}
+
+static void load_counters(struct sim *s, const struct task *t)
+{
+	struct sync_state *y = s->preempt->sync;
+	const bool racing = preempt_could_race(s, t->thread->proc);
+
+	y->repass = t->preempt->sync.repass;
+	for (unsigned i = 0; i < y->npoints; i++) {
+		y->points[i].given = UNCOUNTED;
+		y->points[i].counting = false;
+		if (y->repass == i + 1 || (y->profile && racing && y->points[i].observed < OBSERVED_MAX))
+			count_down_from(&y->points[i], 1);
+	}
+	for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++) {
+		/* Several points share the passes, so none of them can count on its own. */
+		const int64_t passes = w->points & (w->points - 1) ? 1 : MAX(w->spec.pass - w->seen, (int64_t)1);
+		w->counting = racing && w->points && counts_for(s, w, t);
+		for (uint64_t left = w->counting ? w->points : 0; left; left &= left - 1)
+			count_down_from(&y->points[__builtin_ctzll(left)], passes);
+	}
+	for (unsigned i = 0; i < y->npoints; i++)
+		s->page->switch_left[i] = y->points[i].given;
+}
+
+void switch_load(struct sim *s, const struct task *t)
+{
+	const struct hostproc *h = proc_host(t->thread->proc);
+	struct sync_proc *p = h->preempt->sync;
+
+	settle(s);
+	load_counters(s, t);
+	/* The child of a vfork would change its parent's code, unknown to the parent's list. */
+	for (unsigned i = 0; p && !h->vfork_parent && i < p->npatches; i++)
+		set_armed(s, t, &p->patch[i], s->preempt->sync->points[p->patch[i].point].counting);
+}
+
+int64_t sync_countdown(const struct sim *s)
+{
+	const struct sync_state *y = s->preempt->sync;
+	int64_t sum = 0;
+
+	for (unsigned i = 0; y && i < y->npoints; i++)
+		sum += y->points[i].counting ? s->page->switch_left[i] : 0;
+	return sum;
+}
+
+/* ---- holding ---- */
+
+static void note_hold(struct sim *s, struct task *t, int64_t hold_ns, const char *where)
+{
+	char duration[32];
+	char *text;
+
+	duration_print(hold_ns, duration, sizeof duration);
+	text = xasprintf("thread %d is preempted for %s %s", t->thread->tid, duration, where);
+	switch_note_text(s, t, text);
+	free(text);
+}
+
+void sync_hold(struct sim *s, struct task *t, int64_t hold_ns, const char *where)
+{
+	t->park = PARK_STOP;
+	t->steppable = true;
+	hash_event(s, t, HASH_EVENT, absorb_reads(s, t));
+	give_way(s, t, hold_ns, "the end of a switch's hold");
+	note_hold(s, t, hold_ns, where);
+}
+
+/* Of two switches that are due at one pass, the longer hold wins. */
+static const struct switch_state *longer_due(const struct switch_state *due, const struct switch_state *w)
+{
+	return w->seen >= w->spec.pass && (!due || w->spec.hold_ns > due->spec.hold_ns) ? w : due;
+}
+
+bool switch_arrive(struct sim *s, struct task *t, enum switch_at at)
+{
+	static const char *const texts[] = {[SWITCH_AT_START] = "its first instruction",
+					    [SWITCH_AT_EXIT] = "the exit of its process",
+					    [SWITCH_AT_STEP] = "its time slice"};
+	const struct sync_state *y = s->preempt->sync;
+	const struct switch_state *due = NULL;
+	char *where;
+
+	if (y->profile)
+		profile_arrive(s, at);
+	for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
+		if (w->spec.at == at && counts_for(s, w, t)) {
+			w->seen++;
+			due = longer_due(due, w);
+		}
+	if (!due)
+		return false;
+	/* Not give_way(): the thread keeps the result of its syscall. */
+	hash_event(s, t, HASH_EVENT, 0);
+	t->thread->wait_what = "the end of a switch's hold";
+	thread_wait_until(&s->kern, t->thread, vclock_add(s->kern.clock.now_ns, due->spec.hold_ns));
+	thread_block(&s->kern, t->thread);
+	where = xasprintf("before %s, pass %" PRId64, texts[at], due->seen);
+	note_hold(s, t, due->spec.hold_ns, where);
+	free(where);
+	return true;
+}
+
+/* ---- traps ---- */
+
+static struct point_patch *patch_at(const struct task *t, uint64_t at, bool jump)
+{
+	struct sync_proc *p = proc_host(t->thread->proc)->preempt->sync;
+
+	for (unsigned i = 0; p && i < p->npatches; i++)
+		if (p->patch[i].at == at && (p->patch[i].window != 0) == jump)
+			return &p->patch[i];
+	return NULL;
+}
+
+static const struct switch_state *due_at(const struct sync_state *y, unsigned point)
+{
+	const struct switch_state *due = NULL;
+
+	for (const struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
+		if (w->counting && (w->points >> point & 1))
+			due = longer_due(due, w);
+	return due;
+}
+
+/* Executes the instruction under an int3. False: another stop came up, *status. */
+static bool step_over(struct sim *s, struct task *t, struct point_patch *patch, int *status)
+{
+	const bool was_armed = patch->armed;
+	bool stepped;
+
+	if (!was_armed && !proc_host(t->thread->proc)->vfork_parent) { /* no further pass counts */
+		sync_write(s, t, patch->at, patch->bytes, 1);
+		return true;
+	}
+	sync_write(s, t, patch->at, patch->bytes, 1);
+	stepped = count_pass(s, t, status);
+	sync_write(s, t, patch->at, &(unsigned char){INT3}, 1);
+	if (stepped)
+		restore_forced(s, t, SIGTRAP);
+	return stepped;
+}
+
+static void pass(struct sim *s, struct task *t, struct point_patch *patch, struct user_regs_struct *r,
+		 const struct detour *d, int *status)
+{
+	struct sync_state *y = s->preempt->sync;
+	struct point *point = &y->points[patch->point];
+
+	if (y->profile && point->observed++ < OBSERVED_MAX)
+		profile_observe(s, t, r);
+	switch_load(s, t);
+	t->park = PARK_RUNNING;
+	if (d) {
+		r->rip = d->moved;
+		pt_setregs(t->tid, r);
+	}
+	if (d || step_over(s, t, patch, status))
+		sync_continue(t);
+}
+
+bool switch_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status)
+{
+	struct sync_state *y = s->preempt->sync;
+	struct point_patch *patch = d ? patch_at(t, d->at, true) : patch_at(t, r->rip - 1, false);
+	const struct switch_state *due = NULL;
+	char *where;
+
+	if (!patch)
+		return false;
+	sync_rewind(s, t, r, patch->at);
+	if (!d)
+		s->page->switch_left[patch->point]--;
+	settle(s);
+	if (y->repass == patch->point + 1)
+		t->preempt->sync.repass = 0;
+	else
+		due = due_at(y, patch->point);
+	if (!due) {
+		pass(s, t, patch, r, d, status);
+		return true;
+	}
+	/*
+	 * The thread waits at the original address, never in a trampoline: signal handlers, Go's preemption and
+	 * debuggers find code that they know.
+	 */
+	t->preempt->sync.repass = patch->point + 1;
+	where = xasprintf("before %s, pass %" PRId64, y->points[patch->point].where, due->seen);
+	sync_hold(s, t, due->spec.hold_ns, where);
+	free(where);
+	return true;
+}
+
+/* ---- the result ---- */
+
+static void warn_if_idle(struct sim *s, const struct switch_state *w, size_t number)
+{
+	const bool lost = w->spec.at == SWITCH_AT_CODE && !w->points;
+	struct buf where = {0};
+
+	if (w->seen >= w->spec.pass || (w->spec.quiet && !(lost && w->file_seen)) || s->res->stopped)
+		return;
+	if (w->spec.at == SWITCH_AT_CODE)
+		switch_place_describe(&w->spec.place, &where);
+	else
+		buf_adds(&where, switch_at_name(w->spec.at));
+	if (lost)
+		buf_addf(&s->res->warnings, "switch %zu had no effect: no mapped file has %s\n", number, where.data);
+	else
+		buf_addf(&s->res->warnings,
+			 "switch %zu had no effect: it waits for pass %" PRId64 " of %s, and the run had %" PRId64 "\n",
+			 number, w->spec.pass, where.data, w->seen);
+	buf_clear(&where);
+}
+
+json_t *switch_result(struct sim *s)
+{
+	const struct sync_state *y = s->preempt->sync;
+	json_t *passes = json_array();
+
+	settle(s);
+	for (size_t i = 0; i < y->nswitches; i++) {
+		json_array_append_new(passes, json_integer(y->switches[i].seen));
+		warn_if_idle(s, &y->switches[i], i + 1);
+	}
+	return passes;
+}

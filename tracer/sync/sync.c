@@ -1,0 +1,262 @@
+#include "tracer/sync/sync.h"
+
+#include "base/mem.h"
+#include "tracer/core/forced_signal.h"
+#include "tracer/core/gmem.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/preempt/watchdog.h"
+#include "tracer/sync/profile.h"
+#include "tracer/sync/state.h"
+#include "tracer/vfs/vfs.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+/* ---- life cycle ---- */
+
+void sync_init(struct sim *s)
+{
+	const size_t n = json_array_size(s->cfg->switches);
+	struct sync_state *y;
+	struct err e = {0};
+
+	if (!n && !s->cfg->thread_profile)
+		return;
+	s->preempt->sync = y = xnew(struct sync_state);
+	y->memory = -1;
+	y->switches = xnewn(struct switch_state, n + 1);
+	for (; y->nswitches < n; y->nswitches++)
+		if (switch_spec_read(json_array_get(s->cfg->switches, y->nswitches), &y->switches[y->nswitches].spec,
+				     &e) < 0)
+			BUG("switch %zu was not checked: %s", y->nswitches + 1, e.msg);
+	if (s->cfg->thread_profile)
+		y->profile = profile_new(s->cfg->thread_profile);
+}
+
+static void close_files(struct sync_state *y)
+{
+	while (y->files) {
+		struct sync_file *file = y->files;
+		y->files = file->next;
+		map_clear(&file->sites);
+		code_map_close(&file->map);
+		free(file);
+	}
+	if (y->memory >= 0)
+		close(y->memory);
+}
+
+void sync_end(struct sim *s)
+{
+	struct sync_state *y = s->preempt->sync;
+	json_t *result;
+	char *text;
+
+	if (!y)
+		return;
+	result = json_pack("{s:o}", "passes", switch_result(s));
+	if (y->profile)
+		json_object_set_new(result, "profile", profile_result(y->profile));
+	text = json_dumps(result, JSON_COMPACT);
+	if (text)
+		buf_adds(&s->res->threads, text);
+	free(text);
+	json_decref(result);
+	profile_free(y->profile);
+	close_files(y);
+	for (unsigned i = 0; i < y->npoints; i++)
+		free(y->points[i].where);
+	free(y->switches);
+	free(y);
+	s->preempt->sync = NULL;
+	map_each(&s->tasks, i)
+		((struct task *)s->tasks.vals[i])->preempt->sync.actor = NULL;
+}
+
+void sync_task_new(struct sim *s, struct task *t)
+{
+	const struct sync_state *y = s->preempt->sync;
+
+	t->preempt->sync.started = !s->turn; /* the run's first processes */
+	if (y && y->profile)
+		t->preempt->sync.actor = profile_thread_starts(y->profile, t);
+}
+
+void sync_task_free(struct task *t)
+{
+	if (t->preempt->sync.actor)
+		t->preempt->sync.actor->ended = true;
+}
+
+struct sync_proc *sync_proc_copy(const struct sync_proc *parent)
+{
+	struct sync_proc *p = parent ? xmemdup(parent, sizeof *parent) : NULL;
+
+	if (p)
+		p->profile = profile_proc_copy(parent->profile);
+	return p;
+}
+
+void sync_proc_free(struct sync_proc *p)
+{
+	if (p)
+		profile_proc_free(p->profile);
+	free(p);
+}
+
+struct sync_proc *sync_proc_of(const struct task *t)
+{
+	struct preempt_proc *p = proc_host(t->thread->proc)->preempt;
+
+	if (!p->sync)
+		p->sync = xnew(struct sync_proc);
+	return p->sync;
+}
+
+/* ---- files and code ---- */
+
+static bool same_file(const struct stat *a, const struct stat *b)
+{
+	return a->st_ino == b->st_ino && a->st_dev == b->st_dev && a->st_size == b->st_size &&
+	       a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
+}
+
+struct sync_file *sync_file_open(struct sim *s, const char *path)
+{
+	struct sync_state *y = s->preempt->sync;
+	struct sync_file *file = y->files;
+	struct stat st;
+
+	if (*path != '/' || stat(path, &st) < 0)
+		return NULL;
+	while (file && !same_file(&file->st, &st))
+		file = file->next;
+	if (!file) {
+		file = xnew(struct sync_file);
+		file->next = y->files;
+		file->st = st;
+		file->is_elf = code_map_open(&file->map, path);
+		file->name = file->is_elf ? strrchr(file->map.path, '/') + 1 : NULL;
+		y->files = file;
+	}
+	return file->is_elf ? file : NULL;
+}
+
+static int memory_of(struct sim *s, const struct task *t)
+{
+	struct sync_state *y = s->preempt->sync;
+	/* The code of a new program is patched before the simulated kernel replaces the address space. */
+	const uint64_t space = t->thread->proc->mm->id << 16 ^ proc_host(t->thread->proc)->execs;
+
+	if (y->memory >= 0 && y->memory_of == space)
+		return y->memory;
+	if (y->memory >= 0)
+		close(y->memory);
+	y->memory = gm_poke_open(t->tid, s->host_proc);
+	y->memory_of = space;
+	return y->memory;
+}
+
+bool sync_read(struct sim *s, const struct task *t, uint64_t at, void *bytes, size_t n)
+{
+	return pread(memory_of(s, t), bytes, n, (off_t)at) == (ssize_t)n;
+}
+
+bool sync_write(struct sim *s, const struct task *t, uint64_t at, const void *bytes, size_t n)
+{
+	return gm_poke_fd(memory_of(s, t), at, bytes, n) == 0;
+}
+
+bool sync_arm(struct sim *s, const struct task *t, uint64_t at, const unsigned char *bytes, size_t n)
+{
+	unsigned char now[INSN_LENGTH_MAX];
+
+	return sync_read(s, t, at, now, n) && !memcmp(now, bytes, n) && sync_write(s, t, at, &(unsigned char){INT3}, 1);
+}
+
+/* The switches' files are known by name, so other files are not opened. */
+static bool is_wanted(const struct sync_state *y, const char *path)
+{
+	for (const struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
+		if (w->spec.at == SWITCH_AT_CODE &&
+		    (!w->spec.place.file || !strcmp(w->spec.place.file, strrchr(path, '/') + 1)))
+			return true;
+	return false;
+}
+
+void sync_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
+{
+	const struct sync_state *y = s->preempt->sync;
+	struct sync_file *file;
+	char path[PATH_MAX];
+
+	if (!y || !y->nswitches || vfs_fd_path(s, host_fd, path) <= 0 || *path != '/' || !is_wanted(y, path))
+		return;
+	file = sync_file_open(s, path);
+	if (!file)
+		return;
+	if (!file->located)
+		locate_switches(s, file);
+	switch_patch(s, t, file, off, len, addr);
+}
+
+/* ---- the running thread ---- */
+
+bool sync_holds_slice(struct sim *s, struct task *t)
+{
+	struct sync_task *own = &t->preempt->sync;
+	const bool is_new = !own->started;
+
+	if (!s->preempt->sync)
+		return false;
+	own->started = true;
+	if (own->released)
+		own->released = false;
+	else
+		own->released = (is_new && switch_arrive(s, t, SWITCH_AT_START)) || switch_arrive(s, t, SWITCH_AT_STEP);
+	return own->released;
+}
+
+void sync_load(struct sim *s, const struct task *t)
+{
+	const struct sync_state *y = s->preempt->sync;
+
+	if (y && y->npoints)
+		switch_load(s, t);
+	if (y && y->profile)
+		profile_load(s, t);
+}
+
+bool sync_holds_call(struct sim *s, struct task *t)
+{
+	const struct sync_state *y = s->preempt->sync;
+
+	if (y && y->profile)
+		profile_syscall(s, t);
+	return y && t->call.nr == SYS_exit_group && t->thread->proc->nthreads > 1 &&
+	       switch_arrive(s, t, SWITCH_AT_EXIT);
+}
+
+void sync_rewind(struct sim *s, struct task *t, struct user_regs_struct *r, uint64_t at)
+{
+	r->rip = at;
+	pt_setregs(t->tid, r);
+	restore_forced(s, t, SIGTRAP);
+	watchdog_begin(s); /* the traps are finite, and their time says nothing about a busy wait */
+}
+
+void sync_continue(struct task *t)
+{
+	t->park = PARK_RUNNING;
+	pt_cont(t->tid, 0);
+}
+
+bool sync_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status)
+{
+	const struct sync_state *y = s->preempt->sync;
+
+	return y && (switch_trap(s, t, r, d, status) || (y->profile && profile_trap(s, t, r)));
+}

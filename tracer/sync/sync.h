@@ -1,0 +1,56 @@
+/*
+ * Context switches at chosen instructions (config/switch_spec.h), and the profile from which a search chooses them
+ * (profile.h). docs/design/preemption.md gives the reasons. Every function returns at once in a run that has neither.
+ */
+#ifndef TRACER_SYNC_SYNC_H
+#define TRACER_SYNC_SYNC_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct actor;
+struct detour;
+struct sim;
+struct sync_proc;
+struct task;
+struct user_regs_struct;
+
+struct sync_task {
+	unsigned repass;     /* 1 + the point at which it was held; that pass is already counted */
+	bool started;        /* it has been picked before */
+	bool released;       /* it was held before this time slice */
+	struct actor *actor; /* profile.h */
+};
+
+void sync_init(struct sim *s);
+/* Fills run_result.threads and adds warnings. Then it releases the run's state. */
+void sync_end(struct sim *s);
+void sync_task_new(struct sim *s, struct task *t);
+void sync_task_free(struct task *t);
+/* Both accept NULL. */
+struct sync_proc *sync_proc_copy(const struct sync_proc *parent);
+void sync_proc_free(struct sync_proc *p);
+
+/* Code of the file has been mapped at `addr`. The thread is in a ptrace stop. */
+void sync_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr);
+/* Whether a switch owns the code byte at this address. Nothing else may patch it. */
+bool sync_covers(const struct task *t, uint64_t at);
+
+/* The scheduler has picked the thread. True: a switch has parked it instead. */
+bool sync_holds_slice(struct sim *s, struct task *t);
+/* The thread is about to run. */
+void sync_load(struct sim *s, const struct task *t);
+/* It has entered a syscall. True: a switch has parked it, and dispatch_retry() performs the syscall later. */
+bool sync_holds_call(struct sim *s, struct task *t);
+/*
+ * It has executed an int3, in the trampoline `d` if that is not NULL. False: the trap is not ours. Otherwise the thread
+ * runs or is parked, or *status is another stop.
+ */
+bool sync_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status);
+/* Changes whenever the running thread passes a location whose count will end in a switch. */
+int64_t sync_countdown(const struct sim *s);
+
+/* Parks a thread that is in a ptrace stop between two instructions. `where` completes "is preempted for 5ms ". */
+void sync_hold(struct sim *s, struct task *t, int64_t hold_ns, const char *where);
+
+#endif
