@@ -256,6 +256,9 @@ static const struct option own_options[] = {
 	{"until", "TIME|EVENT", OPTION_REPLAY,
 	 "stop at this virtual time, or at the first trace or output\nline that matches this regular expression", set_until},
 	{"gdb", "NODE[:PID]", OPTION_REPLAY, "attach gdb to this process when the replay stops or fails", set_gdb},
+	{"exec", "COMMAND", OPTION_REPLAY,
+	 "run this shell command in the simulation when the replay\nstops or ends, and exit with its status", files_set_exec},
+	{"exec-node", "NODE", OPTION_REPLAY, "run the command of -exec on this node", files_set_exec_node},
 	OPTIONS_END,
 };
 

@@ -512,6 +512,12 @@ const struct option run_option_table[] = {
 	{"pcap", "DIR", OPTION_REPLAY,
 	 "write each node's packets to DIR/NODE.pcap;\nwith several seeds, under DIR/seed-N", set_pcap},
 	{"keep", NULL, 0, "keep the run directory of passing runs too", set_keep},
+	{"keep-files", "SIZE|all|off", OPTION_SHRINK,
+	 "how much of the files that a run wrote goes into its run\ndirectory; default 64M", files_set_keep},
+	{"copy-out", "PATTERN[:DIR]", OPTION_REPLAY,
+	 "copy the matching files that the run wrote to the host, in\nplace or into DIR; with several seeds into DIR/seed-N\n"
+	 "(default .simrun/copied); may be repeated", files_set_copy_out},
+	{"copy-args", NULL, OPTION_REPLAY, "like -copy-out for each file that the program's arguments name", files_set_copy_args},
 	{"v", NULL, OPTION_REPLAY | OPTION_SHRINK, "show the output of every node, with virtual timestamps", set_verbose},
 	{"q", NULL, OPTION_REPLAY | OPTION_SHRINK, "do not show the output of guests", set_quiet},
 	{"debug-epoch", "T", OPTION_HIDDEN, "", set_debug_epoch},
@@ -555,6 +561,7 @@ void run_options_clear(struct run_options *o)
 	o->cfg.switches = o->cfg.thread_profile = NULL;
 	strvec_clear(&o->env_added);
 	strvec_clear(&o->hidden);
+	files_options_clear(&o->files);
 	scenario_clear(&o->scenario);
 	strvec_clear(&o->env);
 	fault_config_clear(&o->faults);
@@ -584,6 +591,8 @@ int run_options_parse_with(const struct option *table, struct run_options *o, in
 		return err_set(e, 0, "options '-until-fail' and '-until-output' contradict each other; give one of them");
 	if (o->explore && o->pcap_dir)
 		return err_set(e, 0, "options '-explore' and '-pcap' contradict each other; capture one of its runs");
+	if (o->explore && (o->files.patterns.n || o->files.copy_args))
+		return err_set(e, 0, "option '-explore' copies no files; copy them from one of its runs");
 	if (o->check && o->cfg.until_output)
 		return err_set(e, 0, "options '-check' and '-until-output' contradict each other; give one of them");
 	if ((o->until_fail || o->cfg.until_output || o->max_failures || o->for_s) && !o->seeds_given && !o->explore)

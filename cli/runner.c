@@ -4,6 +4,7 @@
 #include "cli/simulator.h"
 #include "config/hidden.h"
 #include "run/judge.h"
+#include "sweep/copy_out.h"
 #include "sweep/remember.h"
 #include "run/result.h"
 #include "sweep/rundir.h"
@@ -22,6 +23,7 @@ struct seed_files {
 	char *pcap;     /* the folder of its captures, or NULL */
 	int trace_fd;   /* an unnamed file, or the runner's trace_file, or -1 */
 	int output_fd;  /* the spool, an unnamed file; or -1 */
+	struct files_request *request; /* or NULL */
 };
 
 static int open_trace(struct runner *r, struct err *e)
@@ -50,7 +52,7 @@ static int pcap_prepare(struct run_options *o, struct err *e)
 
 int runner_open(struct runner *r, struct run_options *o, struct err *e)
 {
-	if (o->remember && remember_load(o, e) < 0)
+	if (files_options_prepare(o, e) < 0 || (o->remember && remember_load(o, e) < 0))
 		return -1;
 	*r = (struct runner){.o = o, .trace_file = -1, .folders = true, .many = o->parallel || seeds_count(&o->seeds) > 1};
 	if (reporter_init(&r->reporter, o, r->many, e) < 0)
@@ -108,6 +110,10 @@ static void begin(void *ctx, struct run_config *cfg, void **user)
 		cfg->trace = TRACE_OFF;
 	if (cfg->pcap && r->many)
 		cfg->pcap = f->pcap = xasprintf("%s/seed-%llu", cfg->pcap, (unsigned long long)cfg->seed);
+	e = (struct err){0};
+	cfg->files = f->request = files_request_new(r->o, r->folders, &e);
+	if (*e.msg)
+		reporter_message(&r->reporter, "seed %llu: %s", (unsigned long long)cfg->seed, e.msg);
 	*user = f;
 }
 
@@ -146,6 +152,7 @@ static void release(const struct runner *r, struct seed_files *f)
 	if (r->source)
 		r->source->release(r->ctx, f->run);
 	json_decref(f->header);
+	files_request_free(&r->o->files, f->request);
 	free(f->pcap);
 	free(f);
 }
@@ -172,6 +179,19 @@ static char *keep_folder(struct runner *r, struct seed_outcome *o, struct seed_f
 	return NULL;
 }
 
+static void deliver_files(struct runner *r, const struct seed_outcome *o, struct seed_files *f)
+{
+	struct strvec messages = {0};
+
+	r->copy_failed |= !copy_out_files(r->o, &o->cfg, f->header, &messages);
+	if (r->o->files.exec.command && !o->res.exec_ran)
+		strvec_add(&messages, "-exec: the command was not run");
+	r->exec_status = o->res.exec_ran ? o->res.exec_status : STATUS_HARNESS;
+	for (size_t i = 0; i < messages.n; i++)
+		reporter_message(&r->reporter, "%s", messages.v[i]);
+	strvec_clear(&messages);
+}
+
 static void done(void *ctx, struct seed_outcome *o, const struct sweep_stats *stats)
 {
 	struct runner *r = ctx;
@@ -189,6 +209,7 @@ static void done(void *ctx, struct seed_outcome *o, const struct sweep_stats *st
 		reporter_message(&r->reporter, "%s: %s", r->o->trace_path, e.msg);
 	if (o->res.cls != CLASS_PASS && r->o->env_from_caller)
 		guestenv_hint_dropped(&o->res.hints, r->o->env.v, environ);
+	deliver_files(r, o, f);
 	dir = keep_folder(r, o, f, stats);
 	r->saved |= dir != NULL;
 	if (!r->silent)
@@ -266,7 +287,9 @@ int runner_go(struct runner *r)
 	/* What was looked for may yet be found in other seeds. */
 	if (o->cfg.until_output && !stats.found && status == STATUS_PASS)
 		status = STATUS_UNKNOWN;
-	if (!reporter_clear(&r->reporter))
+	if (o->files.exec.command && stats.done)
+		status = r->exec_status;
+	if (!reporter_clear(&r->reporter) || r->copy_failed)
 		status = STATUS_HARNESS;
 	if (r->trace_file >= 0)
 		close(r->trace_file);

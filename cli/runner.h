@@ -29,6 +29,8 @@ struct runner {
 	bool folders;     /* write run folders */
 	const char *folder; /* the only seed's, where it is not to be seed-N; NULL */
 	bool many;        /* more than one seed */
+	bool copy_failed; /* a file of -copy-out could not be written */
+	int exec_status;  /* of the command of -exec */
 	struct sites sites; /* counted; grows as seeds find more */
 	/* Looks at an outcome before it is reported; NULL: nobody does. */
 	void (*watch)(void *ctx, struct seed_outcome *o);

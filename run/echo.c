@@ -1,25 +1,11 @@
 #include "run/echo.h"
 
+#include "base/io.h"
 #include "base/mem.h"
 
-#include <errno.h>
 #include <unistd.h>
 
 enum { HELD_MAX = 8 << 20 };
-
-static void put(int fd, const char *data, size_t n)
-{
-	while (n) {
-		ssize_t done = write(fd, data, n);
-
-		if (done < 0 && errno == EINTR)
-			continue;
-		if (done <= 0)
-			return; /* a reader that went away must not end the run */
-		data += done;
-		n -= (size_t)done;
-	}
-}
 
 /* FNV-1a, which does not depend on how the bytes are divided into writes. */
 static void add(struct echoed *to, const char *data, size_t n)
@@ -31,7 +17,7 @@ static void add(struct echoed *to, const char *data, size_t n)
 
 static void show(struct echo *e, const char *data, size_t n)
 {
-	put(e->fd, data, n);
+	write_fully(e->fd, data, n); /* a reader that went away must not end the run */
 	add(&e->shown, data, n);
 }
 
@@ -43,7 +29,7 @@ static void stop_comparing(struct echo *e)
 
 	add(&same, e->held.data, MIN(e->held.len, e->shown.bytes));
 	if (same.bytes != e->shown.bytes || same.hash != e->shown.hash) {
-		put(STDERR_FILENO, notice, sizeof notice - 1);
+		write_fully(STDERR_FILENO, notice, sizeof notice - 1);
 		e->shown = (struct echoed){0};
 	}
 	e->comparing = false;

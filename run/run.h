@@ -21,6 +21,7 @@
 struct scenario;
 struct fault_config;
 struct json_t;
+struct files_request;
 struct tool_commands;
 
 enum trace_level { TRACE_OFF, TRACE_EVENTS, TRACE_CALLS, TRACE_BYTES };
@@ -66,6 +67,7 @@ struct run_config {
 	int guest_out, guest_err; /* where the driver's output is copied while it runs, -1: nowhere */
 	struct echoed echoed[2]; /* what they got from an earlier attempt at this seed */
 	int output_fd;           /* the spool of what all guests print, -1: none */
+	struct files_request *files; /* the files to hand over, and -exec; NULL: neither */
 	bool verbose;            /* -v: "12.345678s node | line" on guest_err for every node */
 	uint64_t record_from, record_to; /* call numbers to record as text (divergence search); 0,0: none */
 	const char *until_output; /* regex: stop when a line of output matches; NULL: none */
@@ -126,6 +128,8 @@ struct run_result {
 	char last_line[256];     /* of class exit: the last line that the node printed */
 	struct buf observed;     /* see observed.h; owned */
 	bool stopped;            /* at until_ns or until_event, before its end */
+	bool exec_ran;           /* the command of -exec was started; then: */
+	int exec_status;         /* its exit status, as a shell gives it */
 	bool horizon;            /* it ended because its duration was over */
 	bool judged;             /* cls was "pass" or "inconclusive" before the history was checked */
 	bool inconclusive;       /* the check of the history ran out of its budget */

@@ -1,5 +1,6 @@
 #include "run/spool.h"
 
+#include "base/io.h"
 #include "base/mem.h"
 #include "base/printable.h"
 
@@ -21,14 +22,8 @@ struct record {
 
 void spool_flush(struct spool_writer *w)
 {
-	for (size_t done = 0; done < w->pending.len && !w->error;) {
-		ssize_t n = write(w->fd, w->pending.data + done, w->pending.len - done);
-
-		if (n >= 0)
-			done += (size_t)n;
-		else if (errno != EINTR)
-			w->error = errno;
-	}
+	if (!w->error && write_fully(w->fd, w->pending.data, w->pending.len) < 0)
+		w->error = errno;
 	buf_reset(&w->pending);
 }
 

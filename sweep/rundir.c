@@ -1,10 +1,12 @@
 #include "sweep/rundir.h"
 
+#include "base/io.h"
 #include "base/mem.h"
 #include "config/fault_config.h"
 #include "run/spool.h"
 #include "run/result.h"
 #include "config/scenario.h"
+#include "sweep/rundir_files.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -156,27 +158,13 @@ static json_t *binaries_json(const struct buf *digests)
 	return list;
 }
 
-static int write_all(int fd, const void *p, size_t n, struct err *e)
-{
-	while (n) {
-		ssize_t done = write(fd, p, n);
-		if (done < 0 && errno == EINTR)
-			continue;
-		if (done < 0)
-			return err_set(e, errno, "cannot write");
-		p = (const char *)p + done;
-		n -= (size_t)done;
-	}
-	return 0;
-}
-
 static int write_file_at(int dir, const char *name, const void *p, size_t n, mode_t mode, struct err *e)
 {
 	int fd = openat(dir, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_TRUNC, mode), rc;
 
 	if (fd < 0)
 		return err_set(e, errno, "cannot create %s", name);
-	rc = write_all(fd, p, n, e);
+	rc = write_fully(fd, p, n) < 0 ? err_set(e, errno, "cannot write") : 0;
 	close(fd);
 	return rc;
 }
@@ -259,8 +247,8 @@ int copy_file(int from, off_t at, int to, struct err *e)
 	ssize_t n;
 
 	while ((n = pread(from, chunk, sizeof chunk, at)) > 0) {
-		if (write_all(to, chunk, (size_t)n, e) < 0)
-			return -1;
+		if (write_fully(to, chunk, (size_t)n) < 0)
+			return err_set(e, errno, "cannot write");
 		at += n;
 	}
 	return n < 0 ? err_set(e, errno, "cannot read the trace") : 0;
@@ -463,6 +451,8 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 				     write_threads(dir, cfg, &res->threads, e) < 0 || write_result(dir, cfg, res, e) < 0
 			     ? -1
 			     : 0;
+		if (!rc)
+			rundir_write_files(dir, cfg->files);
 		rc = finish(dir, rc, path, tmp, e);
 	}
 	free(tmp);

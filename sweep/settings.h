@@ -8,6 +8,7 @@
 #include "config/guestenv.h"
 #include "config/scenario.h"
 #include "run/run.h"
+#include "sweep/files_options.h"
 #include "sweep/seeds.h"
 
 #include <stdbool.h>
@@ -26,6 +27,7 @@ struct run_options {
 	bool explore;          /* losses of power, see explore.h: */
 	uint64_t explore_states; /* at each point at most */
 	bool keep;             /* run folders of passing runs too */
+	struct files_options files;
 	bool quiet;
 	bool fault_counts;     /* a sweep prints the table of faults */
 	const char *scenario_path; /* of -c; NULL */

@@ -139,18 +139,6 @@ static struct verdict handle(struct call *c, sys_handler *handler)
 	return v;
 }
 
-/* Overlays have boundaries where the host has none: docs/sandbox.md. */
-static void hint_cross_device(struct sim *s, const struct call *c)
-{
-	static const char hint[] = "a rename or link failed with EXDEV, which the sandbox can cause, mostly for an ordinary user; "
-				   "work on a copy that the run makes itself, or run as root\n";
-	struct buf *hints = &s->res->hints;
-	bool names = c->nr == SYS_rename || c->nr == SYS_renameat || c->nr == SYS_renameat2 || c->nr == SYS_link || c->nr == SYS_linkat;
-
-	if (names && !(hints->len && memmem(hints->data, hints->len, hint, sizeof hint - 1)))
-		buf_adds(hints, hint);
-}
-
 static void run_handler(struct sim *s, struct task *t)
 {
 	struct call *c = &t->call;
@@ -168,8 +156,6 @@ static void run_handler(struct sim *s, struct task *t)
 		v = c->row && c->row->cls == CLS_NATIVE ? mem_native(c) : refused(s, c);
 	if (v.value == -ENOSPC)
 		limits_no_space(s, errno);
-	if (v.value == -EXDEV)
-		hint_cross_device(s, c);
 	if (t->fds || t->fs)
 		task_swap_tables(t);
 	c->tries++;

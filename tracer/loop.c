@@ -415,7 +415,7 @@ static void step(struct sim *s)
 	vclock_fire_due(&s->kern.clock);
 	waiting_hold_idle(s);
 	sim_kill_doomed(s);
-	if (s->finished)
+	if (s->finished || s->event_seen) /* else the clock could jump before the replay stops */
 		return;
 	n = sched_pick(&s->kern.sched);
 	if (!n) {

@@ -8,6 +8,8 @@
 #include "tracer/debug/gdb.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault.h"
+#include "tracer/files/collect.h"
+#include "tracer/files/exec_command.h"
 #include "tracer/core/filter.h"
 #include "run/judge.h"
 #include "tracer/core/maps.h"
@@ -329,6 +331,7 @@ static int start(struct sim *s, struct err *e)
 #endif
 	if (spawn_template(s, e) < 0)
 		return -1;
+	files_begin(s);
 	unregister_rseq();
 	s->next_pid = 3; /* after pid 1 and the template */
 	notify_sync_wakeup(s->listener);
@@ -455,6 +458,9 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 			rc = err_set(e, 0, "%s", res->message);
 		else if (cfg->gdb)
 			rc = gdb_hand_over(s, e);
+		else
+			rc = exec_command(s, sim_loop, e);
+		files_dump_cores(s);
 	}
 	kill_all(s);
 	prctl(PR_SET_TSC, PR_TSC_ENABLE);
@@ -469,6 +475,10 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	points_clear(s);
 	res->checker_us = cpu_us(RUSAGE_SELF) - res->supervisor_us;
 	trace_end(s);
+	if (res->exec_ran) /* the trace would bury the command's output */
+		buf_clear(&res->tail);
+	if (!rc)
+		files_collect(s);
 	res->real_ms = real_ms() - began;
 	/* The process ends after its report: what belongs to the run goes with it. */
 	return rc;

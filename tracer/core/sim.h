@@ -30,6 +30,7 @@ struct seccomp_notif;
 struct disks;
 struct faults;
 struct vfs;
+struct run_files;
 struct sdk;
 struct pcap;
 struct sock;
@@ -101,6 +102,7 @@ struct sim {
 	struct observer *observer;   /* NULL: none. See observe.h */
 	struct pcap *pcap;           /* captures; NULL: none. See pcap.h */
 	struct faults *faults;       /* what is injected; NULL: nothing. See fault.h */
+	struct run_files *files;     /* private to tracer/files; NULL: none are wanted */
 	struct disks *disks;         /* what is durable; NULL: nobody asks. See disks.h */
 	struct executed executed;    /* programs, for the digests */
 	struct timespec host_start;  /* real time of the start: files with a later time are of this run */

@@ -200,6 +200,13 @@ void phase_finally(struct sim *s)
 		timer_arm(&s->kern.clock, &s->phases->end, vclock_add(s->kern.clock.now_ns, scenario(s)->duration_ns), on_horizon);
 }
 
+void phase_hold(struct sim *s)
+{
+	timer_cancel(&s->kern.clock, &s->phases->end);
+	s->phases->now = PHASE_FINALLY;
+	fault_phase(s, PHASE_SETUP); /* the only phase that neither injects nor heals */
+}
+
 void phase_result(struct sim *s)
 {
 	struct run_result *r = s->res;

@@ -296,6 +296,17 @@ static int make_link(struct call *c, struct vpath *from, struct vpath *to)
 	return 0;
 }
 
+/* Overlays have boundaries where the host has none: docs/sandbox.md. */
+static void hint_cross_device(struct call *c, int rc)
+{
+	static const char hint[] = "a rename or link failed with EXDEV, which the sandbox can cause, mostly for an ordinary user; "
+				   "work on a copy that the run makes itself, or run as root\n";
+	struct buf *hints = &c->sim->res->hints;
+
+	if (rc == -EXDEV && !(hints->len && memmem(hints->data, hints->len, hint, sizeof hint - 1)))
+		buf_adds(hints, hint);
+}
+
 static struct verdict do_link(struct call *c, int from, uint64_t old, int to, uint64_t new, uint64_t flags)
 {
 	struct pair p = {.dirfd = {from, to}, .path = {old, new}, .resolve = {RESOLVE_F_NOFOLLOW, RESOLVE_F_PARENT}};
@@ -312,6 +323,7 @@ static struct verdict do_link(struct call *c, int from, uint64_t old, int to, ui
 		return FAIL(-rc);
 	rc = make_link(c, &p.v[0], &p.v[1]);
 	release_pair(c, &p);
+	hint_cross_device(c, rc);
 	return REPLY(rc);
 }
 
@@ -410,6 +422,7 @@ static struct verdict do_rename(struct call *c, int from, uint64_t old, int to, 
 	else
 		rc = move_name(c, &p.v[0], &p.v[1], flags);
 	release_pair(c, &p);
+	hint_cross_device(c, rc);
 	return REPLY(rc);
 }
 

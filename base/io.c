@@ -1,0 +1,21 @@
+#include "base/io.h"
+
+#include <errno.h>
+#include <unistd.h>
+
+int write_fully(int fd, const void *data, size_t n)
+{
+	for (const char *at = data; n;) {
+		ssize_t done = write(fd, at, n);
+
+		if (done < 0 && errno == EINTR)
+			continue;
+		if (done == 0)
+			errno = EIO;
+		if (done <= 0)
+			return -1;
+		at += done;
+		n -= (size_t)done;
+	}
+	return 0;
+}
