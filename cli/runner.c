@@ -5,6 +5,7 @@
 #include "config/hidden.h"
 #include "run/judge.h"
 #include "sweep/copy_out.h"
+#include "sweep/inputs.h"
 #include "sweep/remember.h"
 #include "run/result.h"
 #include "sweep/rundir.h"
@@ -92,6 +93,7 @@ static void begin(void *ctx, struct run_config *cfg, void **user)
 	if (r->source)
 		f->run = r->source->prepare(r->ctx, cfg);
 	set_output(r, cfg);
+	cfg->log_accesses = r->folders;
 	f->header = rundir_header(cfg);
 	f->trace_fd = -1;
 	if (r->folders && r->o->keep && !r->source && rundir_begin(dir, f->header, &e) < 0)
@@ -172,6 +174,8 @@ static char *keep_folder(struct runner *r, struct seed_outcome *o, struct seed_f
 	if (!dir)
 		return NULL;
 	judge_page(o->cfg.scenario, &o->res);
+	if (inputs_take(simulator_run, &o->cfg, &o->res, &e) < 0)
+		reporter_message(&r->reporter, "%s has no " INPUTS_FILE ": %s", dir, e.msg);
 	if (rundir_write(dir, f->header, &o->cfg, &o->res, readable ? f->trace_fd : -1, &e) == 0)
 		return dir;
 	reporter_message(&r->reporter, "%s", e.msg);

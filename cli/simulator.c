@@ -3,7 +3,7 @@
 #include "cli/tool_commands.h"
 #include "tracer/doctor/doctor.h"
 
-static int run(const struct run_config *cfg, struct run_result *res, struct err *e)
+int simulator_run(const struct run_config *cfg, struct run_result *res, struct err *e)
 {
 	static const struct tool_commands tool = {tool_has_command, tool_step, tool_clear};
 
@@ -12,7 +12,7 @@ static int run(const struct run_config *cfg, struct run_result *res, struct err 
 
 void simulator_attach(struct sweep *sweep)
 {
-	sweep->run = run;
+	sweep->run = simulator_run;
 	sweep->preflight = doctor_preflight;
 	sweep->explain = doctor_explain;
 }

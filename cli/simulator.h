@@ -11,5 +11,7 @@ void simulator_attach(struct sweep *sweep);
 
 /* Simulates a short shell script with default options, and writes no file. */
 void doctor_trial_run(struct finding *f);
+/* The function that it puts into sweep->run. */
+run_fn simulator_run;
 
 #endif

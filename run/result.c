@@ -109,6 +109,8 @@ static const size_t buf_offsets[] = {
 	offsetof(struct run_result, edges),
 	offsetof(struct run_result, lost),
 	offsetof(struct run_result, hints),
+	offsetof(struct run_result, accesses),
+	offsetof(struct run_result, inputs),
 	offsetof(struct run_result, threads),
 };
 

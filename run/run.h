@@ -19,6 +19,7 @@
 #include <time.h>
 
 struct scenario;
+struct inputs;
 struct fault_config;
 struct json_t;
 struct files_request;
@@ -46,6 +47,9 @@ struct run_config {
 	bool epoch_follows;      /* a newer file of the host ends the run with run_result.later_epoch_s */
 	struct run_limits limits;
 	const char *at;          /* -at DIR, NULL: real path */
+	const struct inputs *snapshot; /* guests get these recorded files and this user instead of the host's; NULL: the host's */
+	bool log_accesses;       /* fill run_result.accesses */
+	const struct buf *inventory_of; /* no guest runs: these accesses are resolved into run_result.inputs; NULL: a run */
 	const char *const *hidden; /* files that are not in the view, NULL-terminated; NULL: all are */
 	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
 	const char *const *env;  /* NULL-terminated K=V that -env named, already resolved */
@@ -122,6 +126,8 @@ struct run_result {
 	struct buf survey;       /* see survey.h; owned */
 	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */
 	struct buf digests;      /* "path xxh3" of every executed binary, one per line, sorted; owned */
+	struct buf accesses;     /* the paths that it used: see tracer/inputs/access_log.h; owned */
+	struct buf inputs;       /* the text of inputs.json: see sweep/inputs.h; owned */
 	bool matched_output;     /* until_output matched */
 	char node[64];           /* whose fault it is, where one node's it is */
 	char group[192];         /* what failures of one kind have in common, without what changes from run to run; or empty */

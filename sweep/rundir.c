@@ -7,6 +7,7 @@
 #include "run/result.h"
 #include "config/scenario.h"
 #include "sweep/rundir_files.h"
+#include "sweep/inputs.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -99,27 +100,12 @@ static json_t *config_json(const struct run_config *cfg)
 	return j;
 }
 
-/* An argument as it is. What is no UTF-8 cannot be a JSON text: {"hex": "61ff"}. */
-static json_t *exact_json(const char *s)
-{
-	json_t *j = json_string(s);
-	struct buf hex = {0};
-
-	if (j)
-		return j;
-	for (; *s; s++)
-		buf_addf(&hex, "%02x", (unsigned char)*s);
-	j = json_pack("{s:s}", "hex", hex.data);
-	buf_clear(&hex);
-	return j;
-}
-
 static json_t *strings_json(const char *const *v)
 {
 	json_t *list = json_array();
 
 	for (; v && *v; v++)
-		json_array_append_new(list, exact_json(*v));
+		json_array_append_new(list, json_exact(*v));
 	return list;
 }
 
@@ -418,6 +404,11 @@ static int write_threads(int dir, const struct run_config *cfg, const struct buf
 	return cfg->thread_profile && threads->len ? write_file_at(dir, "threads.json", threads->data, threads->len, 0666, e) : 0;
 }
 
+static int write_inputs(int dir, const struct buf *inputs, struct err *e)
+{
+	return inputs->len ? write_file_at(dir, INPUTS_FILE, inputs->data, inputs->len, 0666, e) : 0;
+}
+
 static int write_history(int dir, const struct run_result *res, struct err *e)
 {
 	if (res->history.len && write_file_at(dir, "history.jsonl", res->history.data, res->history.len, 0666, e) < 0)
@@ -448,7 +439,8 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 				     write_trace(dir, trace_fd, bytes_kept(res), e) < 0 ||
 				     write_output(dir, cfg->output_fd, bytes_kept(res), e) < 0 ||
 				     write_history(dir, res, e) < 0 || write_lost(dir, &res->lost, e) < 0 ||
-				     write_threads(dir, cfg, &res->threads, e) < 0 || write_result(dir, cfg, res, e) < 0
+				     write_threads(dir, cfg, &res->threads, e) < 0 || write_inputs(dir, &res->inputs, e) < 0 ||
+				     write_result(dir, cfg, res, e) < 0
 			     ? -1
 			     : 0;
 		if (!rc)

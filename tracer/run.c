@@ -46,6 +46,8 @@
 #include "tracer/guest/vdso_image.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/sandbox/view.h"
+#include "tracer/snapshot/inventory.h"
+#include "tracer/snapshot/snapshot.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -218,12 +220,7 @@ static int enter_view(struct sim *s, struct err *e)
 {
 	struct shared_dirs shared;
 
-	s->host_proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
-	if (s->host_proc < 0)
-		return err_set(e, errno, "cannot open /proc");
-	shared_dirs_init(&shared, s->cfg->at, s->cfg->argv ? s->cfg->argv[0] : NULL);
-	view_show_root_files(s->cfg->root_files);
-	if (view_enter(s->cfg->at, s->cfg->hidden, &shared, e) < 0)
+	if (snapshot_or_host_enter(s, &shared, e) < 0)
 		return -1;
 	s->init_pid = view_init_process(e);
 	if (s->init_pid < 0)
@@ -443,6 +440,8 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	s->tool = tool;
 	s->hooks = &hooks;
 	s->listener = -1;
+	if (cfg->inventory_of)
+		return inventory_take(s, e);
 	patch_init(s);
 	preempt_init(s);
 	output_begin(s);
@@ -454,6 +453,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		epoch_end(s);
 		pcap_end(s);
 		fill_result(s);
+		snapshot_end(s);
 		if (res->cls == CLASS_HARNESS)
 			rc = err_set(e, 0, "%s", res->message);
 		else if (cfg->gdb)

@@ -15,6 +15,7 @@ struct builder {
 	bool root_files;            /* see view_show_root_files() */
 	unsigned overlays;          /* mounted so far */
 	int overlay_error;          /* errno of the first that failed */
+	const struct view_tree *tree; /* NULL: the host's */
 	struct err *e;
 };
 

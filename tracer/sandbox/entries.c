@@ -1,5 +1,6 @@
 #include "tracer/sandbox/entries.h"
 
+#include "tracer/sandbox/acting_root.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/sandbox/no_xattr.h"
 #include "tracer/sandbox/parts.h"
@@ -129,8 +130,13 @@ static bool repair_rename(struct sim *s, int from_dir, const char *from, int to_
 int sandbox_renameat(struct sim *s, int from_dir, const char *from, int to_dir, const char *to, unsigned flags)
 {
 	while (renameat2(from_dir, from, to_dir, to, flags) < 0) {
-		if (errno == EXDEV && !(flags & RENAME_EXCHANGE))
-			return no_xattr_rename(s, from_dir, from, to_dir, to);
+		if (errno == EXDEV && !(flags & RENAME_EXCHANGE)) {
+			const int rc = no_xattr_rename(s, from_dir, from, to_dir, to);
+
+			if (rc < 0 && errno == EXDEV)
+				acting_root_rename_failed(s, from_dir, to_dir);
+			return rc;
+		}
 		if (!repair_rename(s, from_dir, from, to_dir, to, flags))
 			return -1;
 	}

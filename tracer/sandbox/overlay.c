@@ -125,14 +125,14 @@ int upper_prepare(const struct builder *b, const struct part *p, int lower, cons
 	struct layers l = {.b = b, .path = p->lower, .lower = lower};
 	int dir, rc = 0;
 
-	l.writable = !mount_table_find(&b->mounts, p->lower)->read_only;
+	l.writable = b->tree || !mount_table_find(&b->mounts, p->lower)->read_only;
 	if (mkdirat(sandbox.scratch, name.text, 0755) < 0 ||
 	    imitate(sandbox.scratch, name.text, lower, st, l.writable) < 0)
 		return -1;
 	l.upper = open_below(sandbox.scratch, name.text);
 	if (l.upper < 0)
 		return -1;
-	dir = make_way(&l, VOIDSTAR_DIR);
+	dir = b->tree ? -1 : make_way(&l, VOIDSTAR_DIR);
 	if (dir >= 0)
 		put_voidstar(dir);
 	close_quietly(dir);

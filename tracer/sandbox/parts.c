@@ -55,6 +55,14 @@ int own_device_at(int dir, const char *name)
 	return 0;
 }
 
+bool in_initial_user_ns(void)
+{
+	const ino_t initial = 0xEFFFFFFDu; /* PROC_USER_INIT_INO */
+	struct stat st;
+
+	return fstatat(sandbox.proc, "self/ns/user", &st, 0) < 0 || st.st_ino == initial;
+}
+
 struct proc_path proc_path(int dir, const char *name)
 {
 	struct proc_path p;

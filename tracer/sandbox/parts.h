@@ -43,8 +43,9 @@ struct part {
 
 struct sandbox {
 	bool privileged; /* root, with mounts that are not locked */
+	bool acts_as_root; /* guests are root, in a user namespace that has no other user */
 	int proc;        /* the host's /proc */
-	int host;        /* the host's root directory */
+	int host;        /* the root of the lower layers: the host's, or a snapshot's */
 	int scratch;
 	unsigned names;         /* made in the scratch directory */
 	struct map parts;       /* mount id -> struct part */
@@ -64,6 +65,7 @@ void part_remove(struct part *p);
 uint64_t mount_id_at(int dir, const char *name);
 /* Declares the file system at dir/name as created by the sandbox. */
 int own_device_at(int dir, const char *name);
+bool in_initial_user_ns(void);
 
 /* A path to dir/name ("" for `dir` itself), valid while the current directory is sandbox.proc. */
 struct proc_path {

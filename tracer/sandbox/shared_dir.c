@@ -15,8 +15,6 @@
 
 const char *const shared_dir_path[SHARED_DIRS] = {"/tmp", "/var/tmp"};
 
-enum { ALL = -2 }; /* until the view is entered: this one is shown like others */
-
 void shared_dirs_init(struct shared_dirs *d, const char *at, const char *program)
 {
 	char cwd[PATH_MAX], copy[PATH_MAX], home[PATH_MAX] = "";
@@ -29,7 +27,7 @@ void shared_dirs_init(struct shared_dirs *d, const char *at, const char *program
 		home[0] = 0;
 	for (int i = 0; i < SHARED_DIRS; i++) {
 		const char *path = shared_dir_path[i];
-		d->dir[i] = (struct shared_dir){.made = !strcmp(cwd, path) || !strcmp(home, path) ? ALL : -1};
+		d->dir[i] = (struct shared_dir){.made = !strcmp(cwd, path) || !strcmp(home, path) ? SHARED_DIR_WHOLE : -1};
 	}
 }
 

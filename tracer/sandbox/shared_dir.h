@@ -12,6 +12,7 @@
 #include <sys/types.h>
 
 enum { SHARED_DIRS = 2 };
+enum { SHARED_DIR_WHOLE = -2 }; /* a value of `made`: this one is shown like others */
 extern const char *const shared_dir_path[SHARED_DIRS];
 
 struct shared_dirs {

@@ -20,6 +20,12 @@ bool original_permits(int host, int mode)
 	return !syscall(SYS_faccessat2, host, "", mode, AT_EMPTY_PATH) || errno == EROFS;
 }
 
+unsigned original_rights(int host)
+{
+	return (original_permits(host, R_OK) ? R_OK : 0) | (original_permits(host, W_OK) ? W_OK : 0) |
+	       (original_permits(host, X_OK) ? X_OK : 0);
+}
+
 bool original_is_foreign(int host, const struct stat *st)
 {
 	int fd;

@@ -21,5 +21,7 @@ int substitute_disguise(int dir, const char *name, int host, const struct stat *
 bool original_is_foreign(int host, const struct stat *st);
 /* access(2) with the real ids, as if the host's mounts had not been made read-only. */
 bool original_permits(int host, int mode);
+/* Those of R_OK, W_OK and X_OK that it permits. */
+unsigned original_rights(int host);
 
 #endif

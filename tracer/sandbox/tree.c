@@ -405,14 +405,6 @@ static int rebuild(struct builder *b, const struct item *it)
 	return rc;
 }
 
-static bool in_initial_user_ns(void)
-{
-	const ino_t initial = 0xEFFFFFFDu; /* PROC_USER_INIT_INO */
-	struct stat st;
-
-	return fstatat(sandbox.proc, "self/ns/user", &st, 0) < 0 || st.st_ino == initial;
-}
-
 static int place_dir(struct builder *b, const struct item *it)
 {
 	char reason[256];

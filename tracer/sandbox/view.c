@@ -39,18 +39,30 @@ static int write_proc(const char *path, const char *text, struct err *e)
 	return ok ? 0 : err_set(e, errno, "cannot write %s", path);
 }
 
-/* An ordinary user becomes itself in a new user namespace, with full capabilities there until exec. */
-static int enter_user_ns(struct err *e)
+/* The user gets these ids in a new user namespace, with full capabilities there until exec. */
+static int enter_user_ns(uid_t uid, gid_t gid, struct err *e)
 {
 	char uid_map[64], gid_map[64];
 
-	snprintf(uid_map, sizeof uid_map, "%u %u 1", getuid(), getuid());
-	snprintf(gid_map, sizeof gid_map, "%u %u 1", getgid(), getgid());
+	snprintf(uid_map, sizeof uid_map, "%u %u 1", uid, geteuid());
+	snprintf(gid_map, sizeof gid_map, "%u %u 1", gid, getegid());
 	if (unshare(CLONE_NEWUSER) < 0)
 		return err_set(e, errno, "cannot make a user namespace (simrun doctor says more)");
 	if (write_proc("/proc/self/uid_map", uid_map, e) < 0 || write_proc("/proc/self/setgroups", "deny", e) < 0)
 		return -1;
 	return write_proc("/proc/self/gid_map", gid_map, e);
+}
+
+static int take_identity(const struct builder *b)
+{
+	const uid_t uid = b->tree ? b->tree->uid : getuid();
+	const gid_t gid = b->tree ? b->tree->gid : getgid();
+
+	sandbox.privileged = geteuid() == 0 && (!b->tree || (uid == 0 && in_initial_user_ns()));
+	sandbox.acts_as_root = b->tree && uid == 0 && !sandbox.privileged;
+	if (!sandbox.privileged)
+		return enter_user_ns(uid, gid, b->e);
+	return gid != getgid() && setgid(gid) < 0 ? err_set(b->e, errno, "cannot change to the group %u", gid) : 0;
 }
 
 static const char *const dev_nodes[] = {"null", "zero", "full", "random", "urandom", "tty", "ptmx", "simrun/output",
@@ -90,7 +102,7 @@ static int protect_host(struct builder *b)
 {
 	struct mount_attr attr = {.attr_set = MOUNT_ATTR_RDONLY | MOUNT_ATTR_NODEV};
 
-	if (!sandbox.privileged && enter_user_ns(b->e) < 0)
+	if (take_identity(b) < 0)
 		return -1;
 	if (unshare(CLONE_NEWNS) < 0)
 		return err_set(b->e, errno, "cannot make namespaces (simrun doctor says more)");
@@ -127,7 +139,7 @@ static int build_view(struct builder *b, const char *at)
 	sandbox.scratch = open(SCRATCH, O_PATH | O_DIRECTORY | O_CLOEXEC);
 	if (sandbox.scratch < 0 || own_device_at(sandbox.scratch, "") < 0)
 		return err_set(b->e, errno, "cannot open the sandbox's tmpfs");
-	if (tree_build(b) < 0 || make_dev(b->e) < 0)
+	if ((b->tree ? b->tree->build(b) : tree_build(b)) < 0 || make_dev(b->e) < 0)
 		return -1;
 	mkdir(ROOT "/sys", 0755);
 	mkdir(ROOT "/proc", 0755);
@@ -163,34 +175,48 @@ static int verify(struct err *e)
 	return rc;
 }
 
-int view_enter(const char *at, const char *const *hidden, struct shared_dirs *shared, struct err *e)
+/* b->cwd is set. */
+static int build_and_enter(struct builder *b, const char *at, const char *const *hidden)
 {
-	struct builder b = {.shared = shared, .root_files = root_files, .e = e};
 	char *run_dirs;
 	size_t n = 0;
 	int rc = -1;
+
+	sandbox.proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	if (sandbox.proc < 0)
+		return err_set(b->e, errno, "cannot open /proc");
+	while (hidden && hidden[n])
+		n++;
+	/* Earlier run directories must not show in a listing, or a failure would not repeat where it was found. */
+	b->hidden = xnewn(const char *, n + 2);
+	b->hidden[0] = run_dirs = xasprintf("%s/" RUNDIR_PARENT, strcmp(b->cwd, "/") ? b->cwd : "");
+	for (size_t i = 0; i < n; i++)
+		b->hidden[i + 1] = hidden[i];
+	if (!protect_host(b) && !build_view(b, at) && !enter(at ? at : b->cwd, b->e))
+		rc = verify(b->e);
+	mount_table_clear(&b->mounts);
+	free(b->hidden);
+	free(run_dirs);
+	return rc;
+}
+
+int view_enter(const char *at, const char *const *hidden, struct shared_dirs *shared, struct err *e)
+{
+	struct builder b = {.shared = shared, .root_files = root_files, .e = e};
 
 	if (at && at[0] != '/')
 		return err_set(e, 0, "-at '%s': expected an absolute path", at);
 	if (!getcwd(b.cwd, sizeof b.cwd))
 		return err_set(e, errno, "cannot determine the current directory");
-	sandbox.privileged = geteuid() == 0;
-	sandbox.proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
-	if (sandbox.proc < 0)
-		return err_set(e, errno, "cannot open /proc");
-	while (hidden && hidden[n])
-		n++;
-	/* Earlier run directories must not show in a listing, or a failure would not repeat where it was found. */
-	b.hidden = xnewn(const char *, n + 2);
-	b.hidden[0] = run_dirs = xasprintf("%s/" RUNDIR_PARENT, strcmp(b.cwd, "/") ? b.cwd : "");
-	for (size_t i = 0; i < n; i++)
-		b.hidden[i + 1] = hidden[i];
-	if (!protect_host(&b) && !build_view(&b, at) && !enter(at ? at : b.cwd, e))
-		rc = verify(e);
-	mount_table_clear(&b.mounts);
-	free(b.hidden);
-	free(run_dirs);
-	return rc;
+	return build_and_enter(&b, at, hidden);
+}
+
+int view_enter_tree(const struct view_tree *tree, struct shared_dirs *shared, struct err *e)
+{
+	struct builder b = {.shared = shared, .tree = tree, .e = e};
+
+	snprintf(b.cwd, sizeof b.cwd, "%s", tree->cwd);
+	return build_and_enter(&b, NULL, NULL);
 }
 
 void view_show_host_proc(bool on)

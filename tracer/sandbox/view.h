@@ -16,6 +16,19 @@
  * directory afterwards is the launch directory inside the view. /proc is mounted by view_init_process().
  */
 int view_enter(const char *at, const char *const *hidden, struct shared_dirs *shared, struct err *e);
+
+struct builder;
+
+/* A tree that takes the place of the host's, and the user whom guests run as. */
+struct view_tree {
+	uid_t uid;
+	gid_t gid;
+	const char *cwd;
+	int (*build)(struct builder *b); /* in place of tree_build() */
+	void *ctx;
+};
+
+int view_enter_tree(const struct view_tree *tree, struct shared_dirs *shared, struct err *e);
 /* Call before view_enter(). Whether an ordinary user's guests see the files directly in "/"; in 0.1.0 they did not. */
 void view_show_root_files(bool on);
 /* Forks pid 1 of the new pid namespace, which mounts /proc and then only sleeps; it dies with the supervisor and takes

@@ -6,6 +6,7 @@
 #include "tracer/vfs/disk_ops.h"
 #include "tracer/vfs/epoch_follow.h"
 #include "tracer/vfs/log_lines.h"
+#include "tracer/vfs/input_use.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
 
@@ -227,6 +228,7 @@ struct file *realfile_new(struct call *c, int host_fd, const struct stat *st, ui
 	rf->times = inodes_hold(&c->sim->vfs->inodes, rf->dev, rf->ino);
 	if (inodes_host_changed(&c->sim->vfs->inodes, st, c->sim->cfg->since))
 		note_host_change(c->sim, host_fd);
+	use_opened(c, rf, flags);
 	epoch_opened(c->sim, host_fd, st);
 	if (c->sim->disks)
 		c->sim->vfs->disk->opened(c->sim, rf);
@@ -239,12 +241,14 @@ int realfile_list(struct call *c, struct realfile *rf)
 	struct inodes *in = &c->sim->vfs->inodes;
 	int rc;
 
+	use_listing(c, rf);
 	vdir_reset(&rf->dir);
 	rc = vdir_read(&rf->dir, rf->fd);
 	if (rc < 0)
 		return rc;
 	vdir_sort(&rf->dir);
 	shared_dirs_filter(&c->sim->vfs->shared, rf->dev, rf->ino, &rf->dir);
+	use_listed(c, rf);
 	/* Numbered in the order shown. */
 	for (size_t i = 0; i < rf->dir.n; i++) {
 		struct vdirent *e = &rf->dir.ent[i];

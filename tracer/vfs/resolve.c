@@ -2,6 +2,8 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "tracer/inputs/access_log.h"
+#include "tracer/vfs/input_use.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/sandbox/restriction.h"
 #include "tracer/core/sim.h"
@@ -109,8 +111,10 @@ int path_base(struct call *c, int dirfd, const char *path, int *fd, const char *
 {
 	int rc = find_base(c, dirfd, path, fd, synth);
 
-	if (!rc && !*synth)
+	if (!rc && !*synth) {
 		restriction_check(c->sim, *fd, path);
+		use_path(c, dirfd, *fd, path);
+	}
 	return rc;
 }
 
@@ -335,6 +339,7 @@ static int step_real(struct walk *w, const char *name, bool last, bool slash)
 
 	if (!strcmp(name, "..") && at_root(w))
 		return 0;
+	access_lookup_at(w->c->sim, w->cur, name);
 	fd = openat(w->cur, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
 	if (fd < 0) {
 		if (errno != ENOENT || !last || !(w->flags & RESOLVE_F_MISSING))
@@ -378,6 +383,7 @@ static int walk_steps(struct walk *w)
 		if (last && (w->flags & RESOLVE_F_PARENT)) {
 			if (w->cur < 0)
 				return found_synth(w, w->synth);
+			access_lookup_at(w->c->sim, w->cur, name);
 			return found_parent(w, VPATH_REAL, name, slash);
 		}
 		/* open_last_lookups(): no file is made under a name that ends like a directory's, nor one of that name opened. */

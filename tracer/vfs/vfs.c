@@ -6,6 +6,7 @@
 #include "kernel/wall.h"
 #include "tracer/vfs/pts.h"
 #include "tracer/vfs/realfile.h"
+#include "tracer/sandbox/acting_root.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/core/sim.h"
@@ -268,6 +269,7 @@ void vfs_enter_ids(struct call *c)
 {
 	const struct cred *cr = cred_of(c->k, c->proc);
 
+	acting_root_check_user(c->sim, cr->fsuid);
 	put_on(c->sim->vfs, cr->fsuid, cr->fsgid, cr->groups, cr->ngroups);
 }
 
@@ -306,6 +308,14 @@ void vfs_touch_fd(struct sim *s, int fd, unsigned what)
 
 	if (!fstat(fd, &st))
 		inodes_touch(&s->vfs->inodes, &st, what, vfs_now(s));
+}
+
+void vfs_created(struct call *c, const struct stat *st)
+{
+	const struct cred *cr = cred_of(c->k, c->proc);
+
+	inodes_touch(&c->sim->vfs->inodes, st, TOUCH_CREATED, vfs_now(c->sim));
+	acting_root_created(st, cr->fsuid, cr->fsgid);
 }
 
 int vfs_host_fd(const struct file *f)

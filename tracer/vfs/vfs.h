@@ -86,6 +86,8 @@ void vfs_leave_ids(struct call *c);
 struct timespec vfs_now(struct sim *s);
 /* Touches the inode behind a real descriptor of the supervisor. */
 void vfs_touch_fd(struct sim *s, int fd, unsigned what);
+/* The caller has just made this file, directory or other node. */
+void vfs_created(struct call *c, const struct stat *st);
 
 /* The supervisor's descriptor behind a guest's file; -1 when it is not a real one. */
 int vfs_host_fd(const struct file *f);

@@ -6,6 +6,7 @@
 #include "tracer/procfs/procfs.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
+#include "tracer/sandbox/acting_root.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/core/sim.h"
@@ -129,7 +130,7 @@ static int64_t set_owner(struct call *c, struct vpath *v, void *arg)
 	if (v->kind != VPATH_REAL)
 		return unreal(v);
 	/* In a user namespace other ids do not exist (EINVAL); to its user, the program just lacks the right. */
-	if (WITH_COPY_UP(c->sim, v->fd, changes && not_owner(v) ? -1 : fchownat(v->fd, "", o->uid, o->gid, AT_EMPTY_PATH)) < 0)
+	if (WITH_COPY_UP(c->sim, v->fd, changes && not_owner(v) ? -1 : sandbox_chown(v->fd, o->uid, o->gid)) < 0)
 		return errno == EINVAL && !c->sim->vfs->switch_ids ? -EPERM : -errno;
 	alias_chown(&v->st, o->uid, o->gid);
 	touch(c, v, TOUCH_CTIME);

@@ -123,7 +123,7 @@ static int take_real(struct opening *o, int fd, bool created, struct file **out)
 		if (!created && S_ISREG(st.st_mode) && (o->flags & O_TRUNC))
 			bigfile_replace(bigfile_of(s, st.st_dev, st.st_ino), 0, UINT64_MAX);
 		if (created)
-			inodes_touch(&s->vfs->inodes, &st, TOUCH_CREATED, vfs_now(s));
+			vfs_created(o->c, &st);
 		else if ((o->flags & O_TRUNC) && S_ISREG(st.st_mode))
 			inodes_touch(&s->vfs->inodes, &st, TOUCH_MTIME | TOUCH_CTIME, vfs_now(s));
 		if (!(o->flags & O_PATH))

@@ -4,6 +4,8 @@
 #include "base/mem.h"
 #include "tracer/disk/disks.h"
 #include "tracer/procfs/procfs.h"
+#include "tracer/inputs/access_log.h"
+#include "tracer/vfs/input_use.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/sandbox/copy_up.h"
@@ -39,7 +41,7 @@ static void touch_created(struct call *c, const struct vpath *v)
 	touch_parent(c, v);
 	if (fstatat(v->parent, v->text, &st, AT_SYMLINK_NOFOLLOW) < 0)
 		return;
-	touch_stat(c, &st, TOUCH_CREATED);
+	vfs_created(c, &st);
 	watch_entry(c->sim, v->parent, v->text, IN_CREATE, S_ISDIR(st.st_mode), 0);
 	if (c->sim->disks)
 		disks_made(c->sim, v->parent, v->text);
@@ -156,6 +158,7 @@ static int64_t remove_name(struct call *c, struct vpath *v, void *arg)
 	bare_name(v, name);
 	if (fstatat(v->parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
 		return -errno;
+	use_emptiness(c, v, &st);
 	if (c->sim->disks)
 		was = disks_hold(c->sim, v->parent, v->text);
 	if (sandbox_unlinkat(c->sim, v->parent, v->text, flags) < 0) {
@@ -207,6 +210,7 @@ static int64_t make_symlink(struct call *c, struct vpath *v, void *arg)
 	c->sim->vfs->lookups.moved++;
 	if (WITH_COPY_UP(c->sim, v->parent, symlinkat(arg, v->parent, v->text)) < 0)
 		return -errno;
+	access_alias(c->sim, v->parent, v->text, v->parent, arg);
 	touch_created(c, v);
 	return 0;
 }
@@ -284,6 +288,7 @@ static int make_link(struct call *c, struct vpath *from, struct vpath *to)
 	c->sim->vfs->lookups.moved++;
 	if (sandbox_link(c->sim, from->fd, to->parent, to->text) < 0)
 		return -errno;
+	access_alias(c->sim, to->parent, to->text, from->fd, "");
 	if (c->sim->disks)
 		disks_made(c->sim, to->parent, to->text);
 	touch_parent(c, to);
@@ -367,6 +372,8 @@ static int move_name(struct call *c, struct vpath *from, struct vpath *to, unsig
 	if (fstatat(from->parent, name, &moved, AT_SYMLINK_NOFOLLOW) < 0)
 		return -errno;
 	had = !fstatat(to->parent, to->text, &replaced, AT_SYMLINK_NOFOLLOW);
+	if (had)
+		use_emptiness(c, to, &replaced);
 	if ((flags & WHITEOUT) && had && (flags & NOREPLACE))
 		return -EEXIST;
 	if (flags & WHITEOUT) /* what it leaves behind means "removed" in an overlay, which the view is: ovl_rename() */
@@ -391,9 +398,11 @@ static int move_name(struct call *c, struct vpath *from, struct vpath *to, unsig
 	touch_parent(c, from);
 	touch_parent(c, to);
 	touch_stat(c, &moved, TOUCH_CTIME);
+	use_renamed(c, from, to, &moved);
 	tell_moved(c, from, to, &moved);
 	if (had && (flags & EXCHANGE)) {
 		touch_stat(c, &replaced, TOUCH_CTIME);
+		use_renamed(c, to, from, &replaced);
 		tell_moved(c, to, from, &replaced);
 	} else if (had) {
 		lost_name(c, &replaced);

@@ -19,6 +19,7 @@
 #include "tracer/tool/tool_image.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/guest/vdso_image.h"
+#include "tracer/vfs/input_use.h"
 #include "tracer/vfs/vfs.h"
 
 #include "base/mem.h"
@@ -454,6 +455,8 @@ static struct verdict exec(struct call *c, int argi, int dirfd, int flags)
 	if (!rc)
 		rc = catch_up(c, dirfd, l->path);
 	tool = !rc && tool_replaces(c->sim, fd, l->argv);
+	if (!rc && !tool)
+		use_program(c, fd);
 	indirect = !rc && by_descriptor(call_fs(c), dirfd, l->path);
 	if (tool || indirect)
 		rc = tool ? aim_at_tool(c, argi, l->path) : aim_at_descriptor(c, argi, l->path, fd);

@@ -1,0 +1,19 @@
+/* Finds a recorded path on this machine, where the checkout and the home directory may be elsewhere. */
+#ifndef RUN_INPUTS_SOURCE_H
+#define RUN_INPUTS_SOURCE_H
+
+#include "run/inputs/record.h"
+
+/* Adds the host paths that may hold what guests see at `path`, the likeliest first. */
+void input_sources(const struct inputs *in, const char *path, struct strvec *out);
+/*
+ * Opens the first of them that exists, with O_PATH and O_NOFOLLOW, and fills *st. `root` is a descriptor of the host's
+ * root directory. -1 with errno.
+ */
+int input_locate(const struct inputs *in, int root, const char *path, struct stat *st);
+/* Opens the host's regular file that has the recorded content of `f`. -1 if there is none. */
+int input_open_unchanged(const struct inputs *in, const struct input *f);
+/* The target of a link that was opened with O_PATH. Heap; NULL with errno. */
+char *input_link_target(int fd);
+
+#endif

@@ -1,0 +1,59 @@
+#include "tracer/sandbox/acting_root.h"
+
+#include "tracer/core/sim.h"
+#include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/parts.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+#define DIFFERENCE "root made this run and an ordinary user replays it: "
+
+int sandbox_chown(int fd, uid_t uid, gid_t gid)
+{
+	struct stat real, shown;
+
+	if (!sandbox.acts_as_root)
+		return fchownat(fd, "", uid, gid, AT_EMPTY_PATH);
+	/* This has the side effects of a chown: the copy-up, and the loss of set-id bits. */
+	if (fchownat(fd, "", 0, 0, AT_EMPTY_PATH) < 0 || fstat(fd, &real) < 0)
+		return -1;
+	shown = real;
+	alias_show(&shown);
+	alias_attributes(&real, &shown, false);
+	return 0;
+}
+
+void acting_root_created(const struct stat *st, uid_t uid, gid_t gid)
+{
+	struct stat shown = *st;
+
+	if (!sandbox.acts_as_root || (!uid && !gid))
+		return;
+	shown.st_uid = uid;
+	shown.st_gid = gid;
+	alias_attributes(st, &shown, false);
+}
+
+void acting_root_check_user(struct sim *s, uid_t uid)
+{
+	static bool warned;
+
+	if (!sandbox.acts_as_root || !uid || warned)
+		return;
+	warned = true;
+	sim_warn(s,
+		 DIFFERENCE
+		 "a guest that changed to user %u keeps root's access to files; replay as root if the hash differs",
+		 uid);
+}
+
+void acting_root_rename_failed(struct sim *s, int from_dir, int to_dir)
+{
+	const int error = errno;
+
+	if (sandbox.acts_as_root && mount_id_at(from_dir, "") == mount_id_at(to_dir, ""))
+		sim_warn(s, DIFFERENCE "renaming a directory of the host gives EXDEV; replay as root");
+	errno = error;
+}

@@ -1,0 +1,263 @@
+#include "tracer/snapshot/inventory.h"
+
+#include "abi/timespec.h"
+#include "base/mem.h"
+#include "binary/simrun_note.h"
+#include "config/guestenv.h"
+#include "run/inputs/format.h"
+#include "run/inputs/source.h"
+#include "tracer/core/sim.h"
+#include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/substitute.h"
+#include "tracer/snapshot/snapshot.h"
+#include "tracer/snapshot/walk.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/statvfs.h>
+#include <sys/syscall.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+/* The supervisor rewrites both files. It keeps the host's lines of the first, and nothing of the second. */
+#define HOSTS "/etc/hosts"
+#define RESOLV "/etc/resolv.conf"
+enum { HOSTS_TEXT_MAX = 64 << 10 };
+
+struct inventory {
+	struct sim *s;
+	struct inputs in;
+	struct input_walk walk;
+	struct shared_dirs shared;
+	const struct input *hosts;
+	struct map devices, inodes; /* real identity -> number in the record */
+};
+
+static uint32_t number_of(struct map *numbers, uint64_t key)
+{
+	if (!map_get(numbers, key))
+		map_put(numbers, key, (void *)(uintptr_t)(numbers->len + 1));
+	return (uint32_t)(uintptr_t)map_get(numbers, key);
+}
+
+static void describe(struct inventory *v, struct input *f, int fd, struct stat *st)
+{
+	const struct input *parent = inputs_parent(&v->in, f->path);
+	struct statvfs fs;
+
+	f->inode = number_of(&v->inodes, inodes_key(st->st_dev, st->st_ino));
+	if (v->in.uid) {
+		f->foreign = alias_is_foreign(st) || original_is_foreign(fd, st);
+		f->rights = original_rights(fd);
+	}
+	if (S_ISDIR(st->st_mode) && (!parent || mount_id_at(fd, "") != mount_id_at(AT_FDCWD, parent->path))) {
+		f->mount = true;
+		f->read_only = !fstatvfs(fd, &fs) && (fs.f_flag & ST_RDONLY);
+		f->no_exec = !fstatvfs(fd, &fs) && (fs.f_flag & ST_NOEXEC);
+	}
+	if (S_ISLNK(st->st_mode))
+		f->target = input_link_target(fd);
+	alias_show(st);
+	input_set_stat(f, st);
+	f->device = number_of(&v->devices, alias_shown_dev(st->st_dev));
+}
+
+/* A path in a directory that the user may not search gets no entry: the directory's rights explain the error. */
+static struct input *discover(void *ctx, const struct input *parent, const char *path)
+{
+	struct inventory *v = ctx;
+	const int fd = open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	struct input *f = NULL;
+	struct stat st;
+
+	if (fd < 0)
+		return errno == ENOENT ? inputs_add(&v->in, path) : NULL;
+	if (!fstat(fd, &st)) {
+		f = inputs_add(&v->in, path);
+		describe(v, f, fd, &st);
+	}
+	close(fd);
+	return f;
+}
+
+static void list(struct inventory *v, struct input *dir)
+{
+	const int fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct vdir names = {0};
+	struct stat st;
+
+	if (fd >= 0 && !fstat(fd, &st) && !vdir_read(&names, fd)) {
+		vdir_sort(&names);
+		shared_dirs_filter(&v->shared, st.st_dev, st.st_ino, &names);
+		snapshot_adjust_listing(v->s, st.st_dev, st.st_ino, &names);
+		for (size_t i = 0; i < names.n; i++) {
+			const char *name = vdir_name(&names, i);
+			const uint32_t inode = number_of(&v->inodes, inodes_key(st.st_dev, names.ent[i].ino));
+			char *path = input_path_join(dir->path, name);
+			struct input *f = inputs_find(&v->in, path);
+
+			if (vdir_is_dots(name))
+				*(name[1] ? &dir->dot_dot : &dir->dot) = inode;
+			else if (!f && !input_path_is_simulated(path))
+				f = discover(v, dir, path);
+			if (f)
+				f->entry_inode = inode;
+			free(path);
+		}
+	}
+	vdir_clear(&names);
+	close_quietly(fd);
+}
+
+static void note_read(void *ctx, struct input *f, enum input_use use)
+{
+	if (S_ISDIR(f->mode) && f->use < INPUT_READ)
+		list(ctx, f);
+	f->use = MAX(f->use, use);
+}
+
+static void keep_text(struct input *f, int fd)
+{
+	char *text = xcalloc(1, (size_t)f->size + 1);
+
+	if (pread(fd, text, (size_t)f->size, 0) == f->size && strlen(text) == (size_t)f->size)
+		f->text = text;
+	else
+		free(text);
+}
+
+static void take_content(const struct inventory *v, struct input *f)
+{
+	const int fd = open(f->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const struct run_config *cfg = v->s->cfg;
+	struct stat st;
+
+	if (fd < 0)
+		return;
+	f->has_digest = input_digest(fd, -1, &f->digest) == f->size;
+	/* The sandbox's own files are new in each run. */
+	f->unstable = !cfg->snapshot && !fstat(fd, &st) && timespec_before(cfg->since, st.st_ctim) &&
+		      timespec_before(st.st_ctim, v->s->host_start) && input_needs_content(f);
+	if (f == v->hosts) {
+		free(f->text);
+		f->text = NULL;
+		if (f->has_digest && f->size <= HOSTS_TEXT_MAX)
+			keep_text(f, fd);
+	}
+	close(fd);
+}
+
+static void take_contents(struct inventory *v)
+{
+	struct map read = {0};
+
+	/* The log has only one name of a file with several. */
+	for (size_t i = 0; i < v->in.n; i++)
+		if (S_ISREG(v->in.v[i]->mode) && v->in.v[i]->use >= INPUT_READ)
+			map_put(&read, v->in.v[i]->inode, v->in.v[i]);
+	for (size_t i = 0; i < v->in.n; i++) {
+		struct input *f = v->in.v[i];
+		const struct stat st = {.st_mode = f->mode, .st_size = f->size};
+
+		if (!S_ISREG(f->mode) || f->use < INPUT_STAT)
+			continue;
+		if (map_get(&read, f->inode) || f->text)
+			f->use = MAX(f->use, INPUT_READ);
+		if (f->use >= INPUT_READ)
+			take_content(v, f);
+		else
+			f->simrun = v->s->cfg->builtin_tool && tool_may_be_simrun(&st) && tool_path_is_simrun(f->path);
+	}
+	map_clear(&read);
+}
+
+static void resolve(struct inventory *v, enum access_kind kind, const char *path, const char *target)
+{
+	const struct access a = {kind, path, target};
+
+	snapshot_prepare(v->s, &a);
+	input_walk(&v->walk, &a);
+}
+
+/* Such a file is an input only if a guest looks it up. */
+static struct input *add_rewritten(struct inventory *v, const char *path)
+{
+	char *real;
+	struct input *f;
+
+	resolve(v, ACCESS_LOOKUP, path, "");
+	real = realpath(path, NULL);
+	f = real ? inputs_find(&v->in, real) : NULL;
+	free(real);
+	if (!f || !S_ISREG(f->mode))
+		return NULL;
+	f->use = INPUT_ENTRY;
+	f->text = xstrdup("");
+	return f;
+}
+
+static void resolve_all(struct inventory *v)
+{
+	const struct buf *log = v->s->cfg->inventory_of;
+	struct access a;
+
+	discover(v, NULL, "/")->use = INPUT_STAT;
+	resolve(v, ACCESS_LOOKUP, v->in.cwd, "");
+	v->hosts = add_rewritten(v, HOSTS);
+	add_rewritten(v, RESOLV);
+	for (size_t i = 0; i < SHARED_DIRS; i++)
+		resolve(v, ACCESS_LOOKUP, shared_dir_path[i], "");
+	/* A path is logged once, so it may have led through an alias that came later. */
+	for (size_t at = 0; access_next(log, &at, &a);)
+		if (a.kind == ACCESS_ALIAS)
+			resolve(v, a.kind, a.path, a.target);
+	for (size_t at = 0; access_next(log, &at, &a);) {
+		if (a.kind == ACCESS_OVERFLOW)
+			v->in.incomplete = true;
+		else if (a.kind != ACCESS_ALIAS)
+			resolve(v, a.kind, a.path, "");
+	}
+}
+
+static void describe_run(struct inventory *v)
+{
+	const struct run_config *cfg = v->s->cfg;
+	const char *home = env_get((char *const *)cfg->env, "HOME");
+	struct inputs *in = &v->in;
+	struct utsname host;
+
+	uname(&host);
+	in->kernel = xstrdup(host.release);
+	in->home = home ? xstrdup(home) : NULL;
+	in->uid = getuid();
+	in->gid = getgid();
+	for (const char *const *path = cfg->hidden; path && *path; path++)
+		strvec_add(&in->hidden, *path);
+	for (unsigned i = 0; i < SHARED_DIRS; i++)
+		in->whole_shared |= (uint32_t)(v->shared.dir[i].made == SHARED_DIR_WHOLE) << i;
+	if (cfg->snapshot && cfg->snapshot->archive)
+		in->archive = xstrdup(cfg->snapshot->archive);
+}
+
+int inventory_take(struct sim *s, struct err *e)
+{
+	struct inventory v = {.s = s, .walk = {.in = &v.in, .ctx = &v, .discover = discover, .read = note_read}};
+
+	syscall(SYS_clock_gettime, CLOCK_REALTIME_COARSE, &s->host_start);
+	v.in.cpu = *cpu_of_host();
+	v.in.directory = getcwd(NULL, 0);
+	if (snapshot_or_host_enter(s, &v.shared, e) < 0)
+		return -1;
+	v.in.cwd = getcwd(NULL, 0);
+	if (!v.in.directory || !v.in.cwd)
+		return err_set(e, errno, "cannot determine the current directory");
+	shared_dirs_find(&v.shared);
+	describe_run(&v);
+	resolve_all(&v);
+	take_contents(&v);
+	inputs_format(&v.in, &s->res->inputs);
+	return 0;
+}

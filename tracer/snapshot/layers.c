@@ -1,0 +1,150 @@
+/* The files and mounts of a snapshot. Its lower layer is a tmpfs that only this run has. */
+#include "tracer/snapshot/state.h"
+
+#include "base/mem.h"
+#include "tracer/guest/guest_files.h"
+#include "tracer/sandbox/builder.h"
+#include "tracer/sandbox/view.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/sendfile.h>
+#include <unistd.h>
+
+#define LOWER SCRATCH "/snapshot"
+
+/* Every directory on the way is one of the record, so no link can lead out of the layer. */
+static const char *in_layer(const struct input *f)
+{
+	return f->path[1] ? f->path + 1 : ".";
+}
+
+static int set_times(const struct input *f)
+{
+	return utimensat(sandbox.host, in_layer(f), (struct timespec[2]){f->mtime, f->mtime}, AT_SYMLINK_NOFOLLOW);
+}
+
+int snapshot_fill(const struct input *f, int from, int64_t offset)
+{
+	const int fd = openat(sandbox.host, in_layer(f), O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
+	const off_t end = offset + f->size;
+	off_t at = offset;
+	ssize_t n = fd < 0 ? -1 : 1;
+
+	while (n > 0 && at < end)
+		n = TEMP_FAILURE_RETRY(sendfile(fd, from, &at, (size_t)(end - at)));
+	close_quietly(fd);
+	return n < 0 ? -1 : set_times(f);
+}
+
+/* Any simrun binary will do where guests only ran the built-in tool. */
+static int fill_with_simrun(struct input *f)
+{
+	const int fd = openat(sandbox.proc, "self/exe", O_RDONLY | O_CLOEXEC);
+	struct input own = *f;
+	struct stat st;
+	int rc = fd < 0 ? -1 : fstat(fd, &st);
+
+	if (!rc) {
+		own.size = st.st_size;
+		rc = snapshot_fill(&own, fd, 0);
+	}
+	close_quietly(fd);
+	return rc;
+}
+
+static int create_file(const struct snapshot *snap, struct input *f)
+{
+	const bool stored = f->stored;
+	int fd, rc;
+
+	f->stored = true;
+	if (f->text)
+		return put_file(sandbox.host, in_layer(f), f->text, strlen(f->text), 0600);
+	if (!stored && !strcmp(f->path, VOIDSTAR_DIR "/" VOIDSTAR_NAME))
+		return put_file(sandbox.host, in_layer(f), voidstar_start, (size_t)(voidstar_end - voidstar_start),
+				0600);
+	f->stored = stored || f->simrun;
+	fd = openat(sandbox.host, in_layer(f), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	rc = fd < 0 ? -1 : ftruncate(fd, f->size);
+	close_quietly(fd);
+	if (rc < 0 || !f->stored)
+		return rc;
+	return stored ? snapshot_fill(f, snap->in->store, f->offset) : fill_with_simrun(f);
+}
+
+static int create_node(const struct snapshot *snap, struct input *f)
+{
+	switch (f->mode & S_IFMT) {
+	case S_IFREG:
+		return create_file(snap, f);
+	case S_IFDIR:
+		return f->path[1] ? mkdirat(sandbox.host, in_layer(f), 0700) : 0;
+	case S_IFLNK:
+		return symlinkat(f->target, sandbox.host, in_layer(f));
+	case S_IFIFO:
+	case S_IFSOCK:
+		return mknodat(sandbox.host, in_layer(f), (f->mode & S_IFMT) | 0600, 0);
+	default: /* a device is only a name here */
+		return mknodat(sandbox.host, in_layer(f), S_IFREG | 0600, 0);
+	}
+}
+
+int snapshot_create(const struct snapshot *snap, struct input *f)
+{
+	mode_t mode = f->mode & 07777;
+
+	if (create_node(snap, f) < 0 ||
+	    (sandbox.privileged && fchownat(sandbox.host, in_layer(f), f->uid, f->gid, AT_SYMLINK_NOFOLLOW) < 0))
+		return -1;
+	/* An ordinary user owns the whole layer, so the owner's bits are the rights that the recorded user had. */
+	if (snap->in->uid && f->foreign)
+		mode = (mode & ~(mode_t)S_IRWXU) | (f->rights & 7) << 6;
+	if (!S_ISLNK(f->mode) && fchmodat(sandbox.host, in_layer(f), mode, 0) < 0)
+		return -1;
+	return set_times(f);
+}
+
+static int mount_overlay(struct builder *b, const struct input *f)
+{
+	struct part part = {.kind = PART_OVERLAY, .mount_point = true, .lower = f->path, .number = sandbox.names++};
+	char *where = input_path_join("root", f->path);
+	const char *name;
+	const int dir = open_parent_below(sandbox.scratch, where, &name), lower = open_below(sandbox.host, f->path);
+	struct stat st;
+	int rc = -1;
+
+	part.flags = (f->read_only && f->path[1] ? MS_RDONLY : 0) | (f->no_exec ? MS_NOEXEC : 0);
+	if (dir >= 0 && lower >= 0 && !fstat(lower, &st) && !upper_prepare(b, &part, lower, &st) &&
+	    !overlay_mount(&part, dir, name) && part_register(&part, dir, name))
+		rc = own_device_at(dir, name);
+	close_quietly(dir);
+	close_quietly(lower);
+	free(where);
+	return rc;
+}
+
+int snapshot_build(struct builder *b)
+{
+	static const char *const simulated[] = {"dev", "proc", "sys"};
+	struct snapshot *snap = b->tree->ctx;
+	const struct inputs *in = snap->in;
+
+	snap->host = sandbox.host;
+	if (mkdir(SANDBOX_ROOT, 0755) < 0 || mkdir(LOWER, 0755) < 0 ||
+	    mount("snapshot", LOWER, "tmpfs", MS_NODEV | MS_NOSUID, "mode=755") < 0 ||
+	    own_device_at(AT_FDCWD, LOWER) < 0 || (sandbox.host = open(LOWER, O_PATH | O_DIRECTORY | O_CLOEXEC)) < 0)
+		return err_set(b->e, errno, "cannot mount a tmpfs for the recorded files");
+	for (size_t i = 0; i < ARRAY_LEN(simulated); i++)
+		mkdirat(sandbox.host, simulated[i], 0755);
+	for (size_t i = 0; i < in->n; i++)
+		if (in->v[i]->mode && snapshot_create(snap, in->v[i]) < 0)
+			return err_set(b->e, errno, "cannot add the recorded %s to the sandbox", in->v[i]->path);
+	for (size_t i = 0; i < in->n; i++)
+		if (S_ISDIR(in->v[i]->mode) && (in->v[i]->mount || !i) && mount_overlay(b, in->v[i]) < 0)
+			return err_set(b->e, errno, "cannot mount the recorded %s", in->v[i]->path);
+	return 0;
+}

@@ -1,0 +1,21 @@
+/* Resolves the accesses of a run against a record of inputs, and has the record extended where it has no answer. */
+#ifndef TRACER_SNAPSHOT_WALK_H
+#define TRACER_SNAPSHOT_WALK_H
+
+#include "run/inputs/record.h"
+#include "tracer/inputs/access_log.h"
+
+struct input_walk {
+	struct inputs *in;
+	void *ctx;
+	/* Adds the entry of `path`, which is in the directory `parent`. NULL: there is none. */
+	struct input *(*discover)(void *ctx, const struct input *parent, const char *path);
+	/* Gets the file or directory at the end of a path whose content is needed. */
+	void (*read)(void *ctx, struct input *f, enum input_use use);
+	struct map aliases; /* hash of a path -> struct strvec of its targets */
+};
+
+/* Every entry on the way gets at least INPUT_STAT. */
+void input_walk(struct input_walk *w, const struct access *a);
+
+#endif
