@@ -5,6 +5,7 @@
 #include "config/hidden.h"
 #include "config/switch_spec.h"
 #include "run/judge.h"
+#include "sweep/debug_coverage.h"
 
 #include <errno.h>
 #include <regex.h>
@@ -325,6 +326,12 @@ static int set_debug_stores(void *to, const char *v, struct err *e)
 	return 0;
 }
 
+static int set_debug_coverage(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->debug_coverage = v;
+	return debug_coverage_check(v, e);
+}
+
 static int set_debug_leak(void *to, const char *v, struct err *e)
 {
 	uint64_t n;
@@ -520,6 +527,7 @@ const struct option run_option_table[] = {
 	{"copy-args", NULL, OPTION_REPLAY, "like -copy-out for each file that the program's arguments name", files_set_copy_args},
 	{"v", NULL, OPTION_REPLAY | OPTION_SHRINK, "show the output of every node, with virtual timestamps", set_verbose},
 	{"q", NULL, OPTION_REPLAY | OPTION_SHRINK, "do not show the output of guests", set_quiet},
+	{"debug-coverage", "nodes|all[:FILE]", OPTION_HIDDEN, "", set_debug_coverage},
 	{"debug-epoch", "T", OPTION_HIDDEN, "", set_debug_epoch},
 	{"debug-leak", "N", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_leak},
 	{"debug-stores", "compare|verify", OPTION_HIDDEN | OPTION_REPRO, "", set_debug_stores},

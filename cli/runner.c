@@ -9,6 +9,7 @@
 #include "sweep/remember.h"
 #include "run/result.h"
 #include "sweep/rundir.h"
+#include "sweep/debug_coverage.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -281,7 +282,7 @@ int runner_go(struct runner *r)
 
 	load_sites(r);
 	simulator_attach(&sweep);
-	if (sweep_run(&sweep, &stats, &e) < 0)
+	if ((o->debug_coverage ? debug_coverage_sweep(o->debug_coverage, &sweep, &stats, &e) : sweep_run(&sweep, &stats, &e)) < 0)
 		reporter_message(&r->reporter, "%s", e.msg);
 	if (r->source)
 		r->source->conclude(r->ctx, &stats);

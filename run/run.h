@@ -78,6 +78,7 @@ struct run_config {
 	const struct scenario *scenario; /* NULL: nothing but the driver */
 	const struct sites *sites; /* where threads that wait are counted; NULL: nowhere */
 	bool observe;            /* fills run_result.observed */
+	const struct code_coverage *coverage; /* report the basic blocks that are not in this set; NULL: none */
 	bool find_sites;         /* break off when there is one more to count: run_result.again */
 	unsigned survey;         /* points at which power could be lost are listed, with so many states: run_result.survey; 0: no */
 	bool unjudged;           /* the history is not checked: a second run of the same seed */
@@ -143,6 +144,7 @@ struct run_result {
 	struct history_violation violation; /* also if the run has failed for another reason */
 	char recent_faults[640]; /* those that were active or recent at the failure, one per line */
 	struct buf edges;        /* of instrumented programs: see edges_seen.h; owned */
+	struct buf covered;      /* for code_coverage_add(); owned */
 	struct buf properties;   /* JSON array: see property.h; owned */
 	struct buf events;       /* JSON array of the events that guests reported; owned */
 	struct buf history;      /* the history file; owned */

@@ -42,6 +42,7 @@ struct run_options {
 	struct strvec env;     /* the whole environment of the guests */
 	struct fault_config faults; /* cfg.faults, when there is something */
 	bool faults_said;      /* by -faults or -fault, not only by the file of -c */
+	const char *debug_coverage; /* of -debug-coverage; NULL: none */
 	bool timeout_given, disk_given, cpus_given;
 	bool parallel;         /* the command makes many runs, whatever `seeds` holds */
 	bool epoch_given, epoch_now; /* -epoch; with the value "now" */

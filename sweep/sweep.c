@@ -98,6 +98,7 @@ static int start_phase(struct state *st, struct job *j, enum phase phase, struct
 		cfg.epoch_follows = false;
 		cfg.trace = TRACE_OFF;
 		cfg.pcap = NULL;
+		cfg.coverage = NULL; /* so a check also shows that coverage changed nothing */
 		cfg.verbose = false;
 		cfg.unjudged = true;
 	}

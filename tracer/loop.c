@@ -21,6 +21,7 @@
 #include "tracer/preempt/preempt.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/coverage/coverage.h"
 #include "tracer/preempt/probes.h"
 #include "tracer/preempt/yield.h"
 #include "tracer/process/deliver.h"
@@ -179,6 +180,7 @@ static void resume(struct sim *s, struct task *t)
 	if (sync_holds_slice(s, t))
 		return;
 	load_page(s, t);
+	coverage_resume(s, t);
 	while (next_signal(s, t, &it))
 		if (!deliver_signal(s, t, &it))
 			return;
@@ -292,6 +294,8 @@ static bool on_stop(struct sim *s, pid_t tid, int status)
 		bool parked = watchdog_stop(s, t, &other);
 		return other ? on_stop(s, tid, other) : parked;
 	}
+	if (sig == SIGTRAP && coverage_trap(s, t))
+		return false;
 	if (sig == SIGTRAP && (probes_trap(s, t, &other) || count_trap(s, t, &other)))
 		return other ? on_stop(s, tid, other) : t->park != PARK_RUNNING;
 	t->park = PARK_STOP;

@@ -4,6 +4,7 @@
 #include "tracer/core/digest.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
+#include "tracer/coverage/coverage.h"
 #include "tracer/core/trace.h"
 #include "tracer/debug/gdb.h"
 #include "tracer/disk/disks.h"
@@ -444,6 +445,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		return inventory_take(s, e);
 	patch_init(s);
 	preempt_init(s);
+	coverage_init(s);
 	output_begin(s);
 	rc = start(s, e);
 	if (!rc) {

@@ -12,7 +12,29 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+static struct gm_breakpoints hidden;
+static struct map poked; /* descriptor of gm_poke_open() -> thread */
+
+void gm_hide_breakpoints(const struct gm_breakpoints *b)
+{
+	hidden = *b;
+}
+
+bool gm_take_breakpoint(pid_t tid, uint64_t addr)
+{
+	return hidden.ctx && hidden.take(hidden.ctx, tid, addr);
+}
+
 int gm_read(pid_t tid, void *dst, uint64_t src, size_t n)
+{
+	const int rc = gm_read_raw(tid, dst, src, n);
+
+	if (!rc && hidden.ctx)
+		hidden.after_read(hidden.ctx, tid, src, dst, n);
+	return rc;
+}
+
+int gm_read_raw(pid_t tid, void *dst, uint64_t src, size_t n)
 {
 	struct iovec l = {dst, n}, r = {(void *)src, n}; /* NOLINT: a guest address */
 
@@ -44,6 +66,8 @@ long gm_read_some(pid_t tid, void *dst, uint64_t src, size_t n)
 	}
 	l.iov_len = at;
 	got = process_vm_readv(tid, &l, 1, r, k, 0);
+	if (got > 0 && hidden.ctx)
+		hidden.after_read(hidden.ctx, tid, src, dst, (size_t)got);
 	return got > 0 ? got : -EFAULT;
 }
 
@@ -54,10 +78,21 @@ int gm_poke_open(pid_t tid, int host_proc)
 
 	snprintf(path, sizeof path, "%d/mem", tid);
 	fd = openat(host_proc, path, O_RDWR | O_CLOEXEC);
+	if (fd >= 0 && hidden.ctx)
+		map_put(&poked, (uint64_t)fd, (void *)(uintptr_t)tid);
 	return fd < 0 ? -errno : fd;
 }
 
 int gm_poke_fd(int mem, uint64_t dst, const void *src, size_t n)
+{
+	const int rc = gm_poke_raw(mem, dst, src, n);
+
+	if (!rc && hidden.ctx)
+		hidden.after_poke(hidden.ctx, (pid_t)(uintptr_t)map_get(&poked, (uint64_t)mem), dst, src, n);
+	return rc;
+}
+
+int gm_poke_raw(int mem, uint64_t dst, const void *src, size_t n)
 {
 	if (mem < 0)
 		return mem;

@@ -115,6 +115,7 @@ struct sim {
 	bool interrupt_wanted;       /* the watchdog has interrupted the running thread: the next stop is for a look */
 	struct patch_state *patch;     /* private to tracer/patch */
 	struct preempt_state *preempt; /* private to tracer/preempt */
+	struct coverage *coverage;     /* private to tracer/coverage; NULL: off */
 	struct places *places;       /* what is known of programs: see places.h */
 	char lost_node[256];         /* the last node that ended by itself, and how; empty: none */
 	int64_t deadline_ms;         /* of real time, as real_ms() */

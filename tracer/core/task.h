@@ -83,6 +83,7 @@ struct hostproc {
 	unsigned execs;          /* grows with each execve */
 	struct patch_proc *patch;     /* private to tracer/patch */
 	struct preempt_proc *preempt; /* private to tracer/preempt */
+	struct coverage_proc *coverage; /* private to tracer/coverage; may be NULL */
 };
 
 static inline struct task *thread_task(const struct thread *t)

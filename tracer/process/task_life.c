@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "tracer/core/launch.h"
 #include "tracer/core/sim.h"
+#include "tracer/coverage/coverage.h"
 #include "tracer/patch/patch.h"
 #include "tracer/preempt/life.h"
 #include "tracer/vfs/vfs.h"
@@ -34,6 +35,7 @@ static struct hostproc *allocate(pid_t tgid, const struct hostproc *parent)
 	h->statm = -1;
 	h->patch = patch_proc_new(parent ? parent->patch : NULL);
 	h->preempt = preempt_proc_new(parent ? parent->preempt : NULL);
+	h->coverage = coverage_proc_copy(parent ? parent->coverage : NULL);
 	return h;
 }
 
@@ -163,6 +165,7 @@ void hostproc_free(struct sim *s, struct hostproc *h)
 	if (h->statm >= 0)
 		close(h->statm);
 	patch_proc_free(h->patch);
+	coverage_proc_free(h->coverage);
 	preempt_proc_free(h->preempt);
 	free(h->installed);
 	free(h->auxv);

@@ -14,6 +14,7 @@
 #include "tracer/process/task_life.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
+#include "tracer/coverage/coverage.h"
 #include "tracer/sys/table.h"
 #include "tracer/tool/tool_guest.h"
 #include "tracer/tool/tool_image.h"
@@ -99,6 +100,7 @@ static void patch_mappings(struct sim *s, struct task *t)
 			continue;
 		hwrand_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
 		count_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
+		coverage_mapped(s, t, fd, it.m.lo);
 		close(fd);
 	}
 	maps_close(&it);
@@ -116,6 +118,7 @@ static int exec_setup(struct sim *s, struct task *t)
 		return rc;
 	h->execs++;
 	patch_exec(t);
+	coverage_exec(t);
 	h->vdso = hostproc_aux(h, AT_SYSINFO_EHDR);
 	if (!h->vdso)
 		return -ENOEXEC; /* a 32-bit program, or a kernel without a vDSO */

@@ -1,0 +1,30 @@
+/*
+ * Coverage of native code by one-shot breakpoints (docs/design/coverage.md). The rest of the supervisor does not see
+ * them: gm_read() returns the original bytes, and pt_step() executes the original instruction.
+ *
+ * Every function does nothing if run_config.coverage is NULL, or in a run with a thread profile.
+ */
+#ifndef TRACER_COVERAGE_COVERAGE_H
+#define TRACER_COVERAGE_COVERAGE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct coverage_proc;
+struct sim;
+struct task;
+
+void coverage_init(struct sim *s);
+/* The state of a forked child. NULL stands for a process without any. */
+struct coverage_proc *coverage_proc_copy(const struct coverage_proc *parent);
+void coverage_proc_free(struct coverage_proc *p);
+/* execve has replaced the program, and with it every breakpoint. */
+void coverage_exec(struct task *t);
+/* The file of `host_fd` has been mapped at `address`, private and executable. */
+void coverage_mapped(struct sim *s, struct task *t, int host_fd, uint64_t address);
+/* The thread is about to run. Sets the breakpoints that its process lacks, if they are worth their cost. */
+void coverage_resume(struct sim *s, struct task *t);
+/* The thread has stopped with SIGTRAP. Returns true if a breakpoint was the cause; the thread then runs again. */
+bool coverage_trap(struct sim *s, struct task *t);
+
+#endif
