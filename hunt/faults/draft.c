@@ -9,6 +9,7 @@
 #include <string.h>
 
 enum { CANDIDATES = 4, EPISODES_MAX = 12, CHAIN_MAX = 4, REPEATS_MAX = 8, PLAN_MAX = 48 };
+enum { CRASH_POINT_CANDIDATES = 6, CRASH_POINT_NODES = 8 };
 
 struct candidate {
 	struct chosen_fault fault;
@@ -23,7 +24,7 @@ static bool is_kind(unsigned kind, const char *name)
 /* Kinds that last for the whole run, or concern its start, have no trigger to choose. */
 static bool is_background(unsigned kind)
 {
-	return (fault_kinds[kind].flags & KIND_FOR_RUN) || is_kind(kind, "start-delay");
+	return (fault_kinds[kind].flags & KIND_FOR_RUN) || (fault_kinds[kind].flags & KIND_AT_START);
 }
 
 static bool restarts_node(unsigned kind)
@@ -69,7 +70,9 @@ static double class_weight(const struct draft *d, unsigned kind, const struct ev
 		return 0.3;
 	if (cls->kind == EVENT_LINE)
 		return 0.5;
-	return cls->kind <= EVENT_SYNC && restarts_node(kind) ? 3 : 1.5;
+	if (cls->kind > EVENT_SYNC || !restarts_node(kind))
+		return 1.5;
+	return cls->kind == EVENT_FILE && !strstr(cls->call, "write") ? 5 : 2.5; /* these change what recovery will find */
 }
 
 /* Each class is as likely as the next, however rare its events are. */
@@ -128,6 +131,13 @@ static unsigned choose_node(const struct draft *d, unsigned kind, const struct t
 	return random_member(d->rng, (among & d->odd) && percent_chance(d->rng, 35) ? among & d->odd : among);
 }
 
+static int64_t brief_ns(const struct draft *d)
+{
+	const struct observed_summary *run = &d->profile->seen.run;
+
+	return draw_magnitude(d->rng, NS_PER_MS, MAX((run->last_ns - run->first_ns) / 100, 2 * NS_PER_MS));
+}
+
 static struct candidate make_candidate(const struct draft *d, unsigned kind, const struct trigger *given, int avoid)
 {
 	struct candidate c = {.fault = {.kind = kind, .when = given ? *given : choose_trigger(d, kind)}};
@@ -141,6 +151,9 @@ static struct candidate make_candidate(const struct draft *d, unsigned kind, con
 	if (f->when.node != (int)f->node && (fault_kinds[kind].flags & KIND_CALL))
 		f->when.call[0] = 0;
 	f->duration_ns = profile_duration(d->profile, d->rng, MAX(d->each_ns / (int64_t)repeats, 2 * NS_PER_MS));
+	/* After a quick restart, the workload reads the node's state before the other nodes or later writes replace it. */
+	if (restarts_node(kind) && percent_chance(d->rng, 35))
+		f->duration_ns = MIN(f->duration_ns, brief_ns(d));
 	role = mix_word(d->profile->seen.node[f->node].program, d->odd >> f->node & 1);
 	c.arm[0] = mix_word(mix_word(role, kind), (uint64_t)(63 - __builtin_clzll((uint64_t)f->duration_ns)) / 2);
 	c.arm[1] = mix_word(mix_text(mix_text(kind, f->when.call), *f->when.call ? f->when.text : ""), *f->when.call && f->when.after);
@@ -281,6 +294,69 @@ static void add_background(struct draft *d, unsigned kind)
 	add_fault(d, &c);
 }
 
+/* ---- crash points ---- */
+
+/* The least tried of a few crash points: a kind that restarts nodes, a class of syscalls, and before or after. */
+static const struct event_class *choose_crash_point(struct draft *d, struct candidate *best)
+{
+	const struct event_class *chosen = NULL;
+	uint64_t kinds = 0;
+	double top = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (restarts_node(kind) && !is_kind(kind, "stop") && !d->options->kind[kind].path)
+			kinds |= 1ull << kind;
+	for (unsigned i = 0; i < CRASH_POINT_CANDIDATES; i++) {
+		const int kind = choose_kind(d, kinds);
+		const struct event_class *cls = kind < 0 ? NULL : choose_class(d, (unsigned)kind);
+		struct candidate c = {.fault = {.kind = (unsigned)kind}};
+
+		if (!cls || cls->kind > EVENT_SEND || !*cls->text || !(d->profile->targets[kind] >> cls->node & 1))
+			continue;
+		c.fault.when.after = percent_chance(d->rng, cls->kind == EVENT_SEND ? 75 : 35);
+		c.arm[0] = c.arm[1] = mix_word(cls->id, c.fault.when.after);
+		c.arm[2] = mix_word((uint64_t)kind, 0);
+		if (arms_score(d->arms, c.arm[0]) > top) {
+			top = arms_score(d->arms, c.arm[0]);
+			*best = c;
+			chosen = cls;
+		}
+	}
+	return chosen;
+}
+
+/*
+ * Restarts nodes at many occurrences of one crash point. Most workloads notice a loss only now and then, so one run
+ * with ten tries is worth several with one.
+ */
+static bool add_crash_point(struct draft *d)
+{
+	const struct observed *seen = &d->profile->seen;
+	struct candidate c;
+	const struct event_class *point = choose_crash_point(d, &c);
+	const bool everywhere = percent_chance(d->rng, 75);
+
+	for (const struct event_class *cls = seen->cls; point && cls < seen->cls + seen->run.nclasses; cls++) {
+		const bool after = c.fault.when.after;
+		struct trigger *t = &c.fault.when;
+
+		if (cls != point && (!everywhere || cls->id != point->id || d->nadded >= CRASH_POINT_NODES ||
+				     !(d->profile->targets[c.fault.kind] >> cls->node & 1)))
+			continue;
+		*t = trigger_of_event(cls, (int)cls->node, (struct occurrence){.nth = 1});
+		t->after = after;
+		/* A step of one would never let a node get past a syscall that its start-up makes too. */
+		t->step = 2 + rng_below(d->rng, 1 + cls->count / REPEATS_MAX);
+		t->nth = 1 + rng_below(d->rng, t->step);
+		t->last = t->nth + t->step * (REPEATS_MAX - 1);
+		c.fault.node = cls->node;
+		c.fault.duration_ns = brief_ns(d);
+		add_fault(d, &c);
+		c.arm[0] = c.arm[1] = 0; /* the run counts as one try */
+	}
+	return point != NULL;
+}
+
 void draft_from_scratch(struct draft *d)
 {
 	const int64_t episodes = draw_magnitude(d->rng, 1, EPISODES_MAX);
@@ -295,6 +371,8 @@ void draft_from_scratch(struct draft *d)
 		if (is_background(kind) && d->profile->weight[kind] > 0 && percent_chance(d->rng, percent))
 			add_background(d, kind);
 	}
+	if (percent_chance(d->rng, 30) && add_crash_point(d))
+		return;
 	for (int64_t i = 0; i < episodes; i++)
 		add_episode(d, NULL);
 }

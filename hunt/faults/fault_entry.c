@@ -241,7 +241,7 @@ json_t *fault_entry(const struct profile *p, const struct fault_config *options,
 		set_stall(entry, p, f, r);
 	if (has_setting(k, "count") && percent_chance(r, 50))
 		json_object_del(entry, "bytes"); /* the connections end at once */
-	if (strcmp(k->name, "start-delay") != 0)
+	if (!(k->flags & KIND_AT_START))
 		set_trigger(entry, p, f);
 	set_from_options(entry, k, &options->kind[f->kind], r);
 	return entry;

@@ -31,7 +31,7 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		const char *separator = " on ";
 
-		if (!s->tally.kind[kind].effective || !strcmp(fault_kinds[kind].name, "reseed"))
+		if (!s->tally.kind[kind].effective || (fault_kinds[kind].flags & KIND_NO_FAULT))
 			continue;
 		add_item(&list, fault_kinds[kind].name);
 		buf_addf(&list, " %" PRIu64, s->tally.kind[kind].effective);
@@ -63,7 +63,7 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 		else if (!said_network++)
 			add_item(&futile, "network faults");
 	}
-	add_phrase(&out->untested, &missed, " (not reached in this hunt)");
+	add_phrase(&out->untested, &missed, " (none with an effect yet)");
 	add_phrase(&out->untested, &futile, " (no target that they could affect)");
 	if (!errors)
 		strvec_add(&out->untested, "I/O errors and corruption (only if -faults names them)");
