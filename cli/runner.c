@@ -238,6 +238,14 @@ static void progress(void *ctx, const struct sweep_stats *stats)
 		reporter_progress(&r->reporter, stats);
 }
 
+static void review(void *ctx, struct seed_outcome *o)
+{
+	struct runner *r = ctx;
+
+	if (r->source)
+		r->source->review(r->ctx, ((struct seed_files *)o->user)->run, o);
+}
+
 static enum sweep_next next(void *ctx)
 {
 	struct runner *r = ctx;
@@ -272,6 +280,7 @@ int runner_go(struct runner *r)
 		.next = next,
 		.begin = begin,
 		.again = again,
+		.review = review,
 		.done = done,
 		.dropped = dropped,
 		.progress = progress,

@@ -14,6 +14,8 @@ struct run_source {
 	enum sweep_next (*next)(void *ctx);
 	/* Changes *cfg to the next run, and returns a handle for it. */
 	void *(*prepare)(void *ctx, struct run_config *cfg);
+	/* Sets the outcome's seed and number, and may correct its verdict. */
+	void (*review)(void *ctx, void *run, struct seed_outcome *o);
 	/* Sees the outcome before it is reported. Returns the run directory to write, on the heap, or NULL. */
 	char *(*finish)(void *ctx, void *run, struct seed_outcome *o, const struct sweep_stats *stats);
 	void (*release)(void *ctx, void *run);

@@ -55,7 +55,7 @@ static void choose(struct search *s, struct trial *t)
 	t->chosen_by = strategies[chosen];
 	t->chosen_by->choose(s->self[chosen], t);
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
-		if (i != chosen && strategies[i]->amend)
+		if (i != chosen && !t->fixed && strategies[i]->amend)
 			strategies[i]->amend(s->self[i], t);
 }
 
@@ -114,6 +114,13 @@ static bool accept_profile(struct search *s, const struct run_result *res)
 	else
 		s->state = verdict_status(res->cls) == STATUS_UNKNOWN && s->trials < BASELINE_TRIES ? SEARCH_READY : SEARCH_BASELINE;
 	return res->cls == CLASS_PASS;
+}
+
+void search_review(struct search *s, const struct trial *t, struct run_result *res)
+{
+	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
+		if (strategies[i]->review)
+			strategies[i]->review(s->self[i], t, res);
 }
 
 size_t search_learn(struct search *s, const struct trial *t, const struct run_result *res, bool first_of_group)

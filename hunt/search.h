@@ -18,6 +18,8 @@ struct search *search_new(const struct run_options *o, uint64_t seed, unsigned f
 enum search_state search_state(const struct search *s);
 /* Chooses the next run and changes *cfg to it. The trial must outlive the run, until search_release(). */
 struct trial *search_next(struct search *s, struct run_config *cfg);
+/* Before the result is used in any other way. */
+void search_review(struct search *s, const struct trial *t, struct run_result *res);
 /* Returns the number of new behaviours. `first_of_group`: a failure that a later hunt should try again. */
 size_t search_learn(struct search *s, const struct trial *t, const struct run_result *res, bool first_of_group);
 void search_release(struct search *s, struct trial *t);

@@ -45,6 +45,8 @@ struct strategy {
 	void (*amend)(void *self, struct trial *t);
 	/* Applies its part of any trial to the run's configuration, also of the first run. */
 	void (*configure)(void *self, struct trial *t, struct run_config *cfg);
+	/* May correct the verdict of a run that the strategy's own instrumentation has changed. */
+	void (*review)(void *self, const struct trial *t, struct run_result *res);
 	/* Sees the result of every run. Returns the number of new behaviours. */
 	size_t (*learn)(void *self, const struct trial *t, const struct run_result *res);
 	/* The trial is over, with or without a result. */

@@ -19,6 +19,7 @@ struct trial {
 	unsigned cpus;
 	json_t *faults;  /* the list of a plan */
 	json_t *options; /* an object: what other strategies add. Each applies its own members in configure(). */
+	bool fixed;      /* other strategies must not amend it */
 	const struct strategy *chosen_by; /* NULL: the first run, or one from the corpus */
 	void *state[STRATEGIES_MAX];      /* of each strategy, by its index; strategy.release() frees it */
 	struct fault_config plan;         /* built by trial_configure() */

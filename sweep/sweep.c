@@ -203,6 +203,8 @@ static void finish_seed(struct state *st, struct job *j)
 		conclude_check(j);
 	o.res = j->res[RUN_FIRST];
 	j->res[RUN_FIRST] = (struct run_result){0};
+	if (st->s->review)
+		st->s->review(st->s->ctx, &o);
 	status = verdict_status(o.res.cls);
 	st->stats->done++;
 	if (o.res.cls == CLASS_SETUP) {

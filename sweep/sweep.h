@@ -65,6 +65,8 @@ struct sweep {
 	void (*begin)(void *ctx, struct run_config *cfg, void **user);
 	/* A seed is started again, with one more site counted: those of cfg. Without `site`, cfg has a later date. */
 	void (*again)(void *ctx, struct run_config *cfg, void *user, const struct site *site);
+	/* May change the result before it is counted; NULL: never. */
+	void (*review)(void *ctx, struct seed_outcome *o);
 	/* After its last one. The outcome is released afterwards, but for what `user` points to. */
 	void (*done)(void *ctx, struct seed_outcome *o, const struct sweep_stats *stats);
 	/* A seed that was begun and will not be finished, because the sweep ends. */

@@ -44,6 +44,15 @@ static void *prepare(void *ctx, struct run_config *cfg)
 	return search_next(h->search, cfg);
 }
 
+static void review(void *ctx, void *run, struct seed_outcome *o)
+{
+	const struct trial *t = run;
+
+	o->seed = t->seed;
+	o->run = t->number;
+	search_review(((struct hunt *)ctx)->search, t, &o->res);
+}
+
 static char *finish(void *ctx, void *run, struct seed_outcome *o, const struct sweep_stats *stats)
 {
 	struct hunt *h = ctx;
@@ -51,8 +60,6 @@ static char *finish(void *ctx, void *run, struct seed_outcome *o, const struct s
 	char *dir = xasprintf(RUNDIR_PARENT "/hunt-%" PRIu64 "-%" PRIu64, h->seed, t->number);
 	bool first = false;
 
-	o->seed = t->seed;
-	o->run = t->number;
 	if (verdict_status(o->res.cls) != STATUS_PASS && !verdict_neutral(o->res.cls))
 		o->command = finds_add(&h->finds, o, dir, &first)->command.data;
 	if (search_learn(h->search, t, &o->res, first)) {
@@ -157,7 +164,7 @@ static int open_corpus(struct hunt *h, struct err *e)
 
 int hunt_run(struct hunt_options *o)
 {
-	static const struct run_source source = {next, prepare, finish, release, progress, conclude};
+	static const struct run_source source = {next, prepare, review, finish, release, progress, conclude};
 	struct hunt h = {.o = o, .timeout_s = o->run.cfg.timeout_s};
 	struct err e = {0};
 	int status = STATUS_HARNESS;

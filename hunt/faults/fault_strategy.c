@@ -1,10 +1,12 @@
 #include "hunt/faults/fault_strategy.h"
 
 #include "base/mem.h"
+#include "hunt/faults/code_signal.h"
 #include "hunt/faults/draft.h"
 #include "hunt/faults/fault_scope.h"
 #include "hunt/faults/pool.h"
 #include "hunt/weighted.h"
+#include "run/code_coverage.h"
 #include "run/result.h"
 #include "vclock/clock.h"
 
@@ -24,6 +26,7 @@ struct fault_search {
 	uint64_t odd; /* in the profile's run */
 	struct arms arms;
 	struct novelty novelty;
+	struct code_signal code;
 	struct pool pool;
 	json_t *unsaved; /* the record of the last run, if it was kept */
 	struct fault_scope scope;
@@ -129,6 +132,8 @@ static void choose(void *self, struct trial *t)
 	struct draft *d = t->state[fs->slot] = xnew(struct draft);
 
 	*d = (struct draft){.profile = &fs->profile, .options = &o->faults, .arms = &fs->arms, .rng = r, .trial = t};
+	if (code_signal_claims(&fs->code, t, fs->profile.seed))
+		return;
 	if (fs->h->has_targets && fs->pool.n && t->number > FIRST_RUNS && percent_chance(r, EXTENDED)) {
 		extend(fs, d);
 		return;
@@ -157,6 +162,12 @@ static void configure(void *self, struct trial *t, struct run_config *cfg)
 	const struct fault_search *fs = self;
 
 	cfg->observe = !fs->has_profile || (fs->h->feedback & (FEEDBACK_LINES | FEEDBACK_SYSCALLS));
+	code_signal_configure(&fs->code, t, cfg);
+}
+
+static void review(void *self, const struct trial *t, struct run_result *res)
+{
+	code_signal_review(&((struct fault_search *)self)->code, t, res);
 }
 
 /* ---- learning ---- */
@@ -167,6 +178,8 @@ static void take_profile(struct fault_search *fs, const struct trial *t, const s
 	fs->odd = profile_odd_nodes(&fs->profile, &fs->profile.seen);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		fs->h->has_targets |= fs->profile.weight[kind] > 0;
+	if (fs->h->has_targets && (fs->h->feedback & FEEDBACK_CODE))
+		code_signal_begin(&fs->code, res->hash, false);
 	fs->has_profile = true;
 }
 
@@ -221,12 +234,14 @@ static size_t learn(void *self, const struct trial *t, const struct run_result *
 	if (first)
 		take_profile(fs, t, res);
 	fault_scope_add(&fs->scope, t, res);
-	if (passed)
+	if (passed) {
 		novelty_find(&fs->novelty, &fs->profile, res, &discoveries);
+		code_signal_find(&fs->code, &fs->profile, res, &discoveries);
+	}
 	if (t->state[fs->slot])
 		credit(fs, t->state[fs->slot], applied, &discoveries, passed);
 	observed_view(&res->observed, &run);
-	if (discoveries.len && !first && fs->h->has_targets) {
+	if (discoveries.len && !first && !t->fixed && fs->h->has_targets) {
 		json_decref(fs->unsaved);
 		fs->unsaved = pool_keep(&fs->pool, &fs->profile, t, applied, &run, &discoveries, &fs->h->rng);
 	}
@@ -247,6 +262,10 @@ static json_t *save(void *self, bool last)
 	json_t *record = fs->unsaved;
 
 	fs->unsaved = NULL;
+	if (!record && last && fs->code.unsaved) {
+		fs->code.unsaved = false;
+		record = json_pack("{s:o}", "code", code_coverage_json(fs->code.seen));
+	}
 	return record;
 }
 
@@ -254,6 +273,8 @@ static size_t load(void *self, const json_t *record)
 {
 	struct fault_search *fs = self;
 
+	if (fs->code.seen)
+		code_coverage_merge_json(fs->code.seen, json_object_get(record, "code"));
 	return pool_load(&fs->pool, &fs->profile, record, &fs->novelty);
 }
 
@@ -262,6 +283,9 @@ static void describe(void *self, struct hunt_scope *scope)
 	const struct fault_search *fs = self;
 
 	fault_scope_describe(&fs->scope, &fs->profile, fs->h->options, scope);
+	if (fs->code.state == CODE_INTRUSIVE)
+		strvec_add(&scope->untested, "feedback from native code (its breakpoints changed the run, or -check would "
+					     "find the run nondeterministic)");
 }
 
 static void destroy(void *self)
@@ -269,6 +293,7 @@ static void destroy(void *self)
 	struct fault_search *fs = self;
 
 	json_decref(fs->unsaved);
+	code_signal_clear(&fs->code);
 	pool_clear(&fs->pool);
 	novelty_clear(&fs->novelty);
 	arms_clear(&fs->arms);
@@ -283,6 +308,7 @@ const struct strategy fault_strategy = {
 	.choose = choose,
 	.amend = amend,
 	.configure = configure,
+	.review = review,
 	.learn = learn,
 	.release = release,
 	.save = save,
