@@ -139,12 +139,20 @@ static int set_preempt(void *to, const char *v, struct err *e)
 
 static int set_switch(void *to, const char *v, struct err *e)
 {
-	return switches_add(&((struct run_options *)to)->cfg.switches, v, e);
+	struct run_options *o = to;
+	const int rc = switches_add(&o->switches, v, e);
+
+	o->cfg.switches = o->switches;
+	return rc;
 }
 
 static int set_thread_profile(void *to, const char *v, struct err *e)
 {
-	return thread_profile_parse(&((struct run_options *)to)->cfg.thread_profile, v, e);
+	struct run_options *o = to;
+	const int rc = thread_profile_parse(&o->thread_profile, v, e);
+
+	o->cfg.thread_profile = o->thread_profile;
+	return rc;
 }
 
 static int set_sched(void *to, const char *v, struct err *e)
@@ -564,9 +572,9 @@ void run_options_init(struct run_options *o)
 void run_options_clear(struct run_options *o)
 {
 	seeds_clear(&o->seeds);
-	json_decref(o->cfg.switches);
-	json_decref(o->cfg.thread_profile);
-	o->cfg.switches = o->cfg.thread_profile = NULL;
+	json_decref(o->switches);
+	json_decref(o->thread_profile);
+	o->switches = o->thread_profile = NULL;
 	strvec_clear(&o->env_added);
 	strvec_clear(&o->hidden);
 	files_options_clear(&o->files);

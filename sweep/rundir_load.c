@@ -144,6 +144,17 @@ static int get_scenario(const json_t *j, struct run_options *o, struct err *e)
 	return rc < 0 ? err_wrap(e, "run.json") : 0;
 }
 
+static int get_switches(const json_t *j, struct run_options *o, struct err *e)
+{
+	o->cfg.switches = o->switches = json_incref(json_object_get(j, "switches"));
+	if (o->switches && switches_check(o->switches, e) < 0)
+		return err_wrap(e, "run.json: switches");
+	o->cfg.thread_profile = o->thread_profile = json_incref(json_object_get(j, "thread_profile"));
+	if (o->thread_profile && thread_profile_check(o->thread_profile, e) < 0)
+		return err_wrap(e, "run.json: thread_profile");
+	return 0;
+}
+
 /* Options that format version 1 does not have. An absent one selects the behaviour of 0.1.0. */
 static int get_later_options(const json_t *j, struct run_config *cfg, struct err *e)
 {
@@ -160,12 +171,6 @@ static int get_later_options(const json_t *j, struct run_config *cfg, struct err
 		return -1;
 	cfg->procfs_version = (unsigned)procfs;
 	cfg->silent_intercepts = json_is_true(json_object_get(j, "silent_intercepts"));
-	cfg->switches = json_incref(json_object_get(j, "switches"));
-	if (cfg->switches && switches_check(cfg->switches, e) < 0)
-		return err_wrap(e, "run.json: switches");
-	cfg->thread_profile = json_incref(json_object_get(j, "thread_profile"));
-	if (cfg->thread_profile && thread_profile_check(cfg->thread_profile, e) < 0)
-		return err_wrap(e, "run.json: thread_profile");
 	cfg->root_files = json_is_true(json_object_get(j, "root_files"));
 	return limits_from_json(&cfg->limits, json_object_get(j, "limits"), e) < 0 ? err_wrap(e, "run.json: limits") : 0;
 }
@@ -178,7 +183,7 @@ static int get_config(const json_t *j, struct run_options *o, struct rundir_reco
 	if (!json_is_object(j))
 		return missing("config", j ? "not an object" : "missing", e);
 	if (get_choices(j, cfg, e) < 0 || get_faults(j, o, e) < 0 || get_scenario(j, o, e) < 0 ||
-	    get_later_options(j, cfg, e) < 0 ||
+	    get_later_options(j, cfg, e) < 0 || get_switches(j, o, e) < 0 ||
 	    get_int(j, "epoch_s", 0, INT64_MAX, &cfg->epoch_s, e) < 0 ||
 	    get_int(j, "cpus", 1, 1024, &cpus, e) < 0 ||
 	    get_int(j, "call_cost_ns", 0, INT64_MAX, &cfg->call_cost_ns, e) < 0 ||

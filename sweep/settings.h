@@ -41,6 +41,7 @@ struct run_options {
 	struct strvec hidden;  /* what cfg.hidden points to */
 	struct strvec env;     /* the whole environment of the guests */
 	struct fault_config faults; /* cfg.faults, when there is something */
+	json_t *switches, *thread_profile; /* what cfg points to; owned */
 	bool faults_said;      /* by -faults or -fault, not only by the file of -c */
 	const char *debug_coverage; /* of -debug-coverage; NULL: none */
 	bool timeout_given, disk_given, cpus_given;

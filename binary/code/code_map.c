@@ -115,6 +115,14 @@ const char *code_map_name(struct code_map *m, const struct code_function *f)
 	return y && y->at == f->address ? y->name : NULL;
 }
 
+const char *code_map_alias(struct code_map *m, const struct code_function *f, size_t i)
+{
+	const struct symbol *y =
+		f->is_go || !code_map_name(m, f) ? NULL : symbols_find(&m->symbols, f->address) + 1 + i;
+
+	return y && y < m->symbols.v + m->symbols.n && y->at == f->address ? y->name : NULL;
+}
+
 static struct lines *lines_of(struct code_map *m)
 {
 	if (!m->lines_opened)

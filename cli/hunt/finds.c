@@ -5,6 +5,7 @@
 #include "cli/cmd_folder.h"
 #include "cli/shrink/shrink_run.h"
 #include "run/result.h"
+#include "run/threads/result.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -17,6 +18,7 @@ static void list_faults(struct buf *out, const struct seed_outcome *o)
 {
 	json_t *plan = o->res.plan.len ? json_loadb(o->res.plan.data, o->res.plan.len, 0, NULL) : NULL;
 	const json_t *faults = json_object_get(plan, "faults");
+	json_t *threads = threads_result(&o->res);
 
 	for (size_t i = 0; i < json_array_size(faults); i++) {
 		const json_t *entry = json_array_get(faults, i);
@@ -32,6 +34,8 @@ static void list_faults(struct buf *out, const struct seed_outcome *o)
 	}
 	if (o->cfg.disk == DISK_POSIX && o->res.disks.len)
 		buf_adds(out, "  found with -disk posix\n");
+	threads_describe_switches(threads, out);
+	json_decref(threads);
 	json_decref(plan);
 }
 

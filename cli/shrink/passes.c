@@ -1,6 +1,7 @@
 /* The order of the passes, the passes that only remove or simplify, and the description of the result. */
 #include "base/mem.h"
 #include "cli/shrink/shrinker.h"
+#include "run/threads/result.h"
 #include "sweep/shrink.h"
 
 #include <stdlib.h>
@@ -147,6 +148,7 @@ static const struct {
 	void (*run)(struct shrinker *s);
 	unsigned (*reserve)(const struct shrinker *s); /* runs that earlier passes must leave to it; may be NULL */
 } passes[] = {
+	{pass_switches, NULL},
 	{pass_idle_faults, NULL},   {pass_remove_faults, NULL},  {pass_merge, NULL},         {pass_operations, NULL},
 	{pass_remove_faults, NULL}, {pass_plainer_faults, NULL}, {pass_schedule, NULL},      {pass_earlier, NULL},
 	{pass_shorter, NULL},       {pass_remove_faults, NULL},  {pass_disk, runs_for_disk}, {pass_schedule, NULL},
@@ -180,8 +182,11 @@ void shrinker_describe(const struct shrinker *s, struct buf *out)
 		fault_spec_print(&s->o->faults.specs[i], out);
 		buf_adds(out, "\n");
 	}
+	threads_describe_switches(s->threads, out);
 	if (s->needs_posix)
 		buf_adds(out, "  needs -disk posix: does not fail with -disk ext4\n");
+	if (json_array_size(s->best.switches))
+		return;
 	if (s->best.sched == SCHED_POLICY_FIFO && s->best.preempt == PREEMPT_OFF)
 		buf_adds(out, "  independent of thread order: also fails with -sched fifo\n");
 	else if (s->fifo_rejected_at == s->accepted)

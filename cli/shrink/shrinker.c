@@ -4,6 +4,7 @@
 #include "cli/variants.h"
 #include "config/hidden.h"
 #include "run/result.h"
+#include "run/threads/result.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -69,6 +70,8 @@ static void set_options(const struct candidate *c, struct run_config *cfg, const
 	cfg->sched = c->sched;
 	cfg->preempt = c->preempt;
 	cfg->disk = c->disk;
+	cfg->switches = c->switches;
+	cfg->thread_profile = c->thread_profile;
 }
 
 int shrinker_configure(const struct shrinker *s, const struct candidate *c, struct run_config *cfg,
@@ -154,6 +157,8 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	json_decref(s->outcomes);
 	s->outcomes = json_incref(json_object_get(plan, "faults"));
 	json_decref(plan);
+	json_decref(s->threads);
+	s->threads = threads_result(&a->res);
 	return true;
 }
 
@@ -212,6 +217,8 @@ int shrinker_load(struct shrinker *s, const char *dir)
 				     .ops = o->scenario.ops,
 				     .sched = o->cfg.sched,
 				     .preempt = o->cfg.preempt,
+				     .switches = o->cfg.switches,
+				     .thread_profile = o->cfg.thread_profile,
 				     .disk = o->cfg.disk};
 	return 0;
 }
@@ -271,6 +278,7 @@ void shrinker_clear(struct shrinker *s)
 {
 	json_decref(s->plan);
 	json_decref(s->outcomes);
+	json_decref(s->threads);
 	json_decref(s->held);
 	groups_clear(&s->failure);
 	map_clear(&s->seen);

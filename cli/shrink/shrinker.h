@@ -15,6 +15,7 @@ struct candidate {
 	enum sched_policy sched;
 	enum preempt_level preempt;
 	enum disk_profile disk;
+	json_t *switches, *thread_profile; /* may be NULL */
 };
 
 struct shrinker {
@@ -31,6 +32,7 @@ struct shrinker {
 
 	struct candidate best; /* the smallest that fails in the same way; of its run: */
 	json_t *outcomes;
+	json_t *threads; /* threads_result() */
 	int64_t virtual_ns;
 	uint64_t accepted; /* candidates so far */
 
@@ -91,6 +93,7 @@ bool shrinker_spent(const struct shrinker *s);
 
 /* ---- the passes, in the order of passes.c ---- */
 
+void pass_switches(struct shrinker *s);
 void pass_merge(struct shrinker *s);
 void pass_plainer_faults(struct shrinker *s);
 void pass_earlier(struct shrinker *s);

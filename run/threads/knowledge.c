@@ -6,11 +6,6 @@
 #include <string.h>
 #include <xxhash.h>
 
-json_t *threads_result(const struct run_result *res)
-{
-	return res->threads.len ? json_loadb(res->threads.data, res->threads.len, 0, NULL) : NULL;
-}
-
 static const char *text_of(const json_t *j, const char *name)
 {
 	const char *text = json_string_value(json_object_get(j, name));

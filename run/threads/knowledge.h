@@ -4,7 +4,6 @@
 
 #include "base/map.h"
 #include "config/switch_spec.h"
-#include "run/run.h"
 
 #include <jansson.h>
 
@@ -72,9 +71,8 @@ struct thread_knowledge {
 	unsigned profiles;
 };
 
-/* The object in run_result.threads; NULL if there is none. The caller releases it. */
-json_t *threads_result(const struct run_result *res);
-/* Adds the member "profile" of that object. Returns the number of new orders of conflicting accesses and of locks. */
+/* Adds the member "profile" of threads_result(). Returns the number of new orders of conflicting accesses and of locks.
+ */
 size_t knowledge_add(struct thread_knowledge *k, const json_t *profile, struct sighting seen);
 void knowledge_clear(struct thread_knowledge *k);
 

@@ -115,10 +115,10 @@ static size_t stem_length(const char *name, bool is_go)
 	return is_go || *name == '_' || strstr(name, ".cold") ? strlen(name) : strcspn(name, ".");
 }
 
-static bool has_name(struct search *c, const struct code_function *f)
+static bool name_matches(const struct search *c, const struct code_function *f, const char *name)
 {
-	const char *name = code_map_name(&c->file->map, f), *wanted = c->place->function;
-	const size_t length = name ? stem_length(name, f->is_go) : 0;
+	const char *wanted = c->place->function;
+	const size_t length = stem_length(name, f->is_go);
 	char *plain;
 	bool same;
 
@@ -131,6 +131,15 @@ static bool has_name(struct search *c, const struct code_function *f)
 	       (!plain[strlen(wanted)] || !strncmp(plain + strlen(wanted), "::h", 3));
 	free(plain);
 	return same;
+}
+
+static bool has_name(struct search *c, const struct code_function *f)
+{
+	const char *name = code_map_name(&c->file->map, f);
+
+	for (size_t i = 0; name && !name_matches(c, f, name); i++)
+		name = code_map_alias(&c->file->map, f, i);
+	return name != NULL;
 }
 
 static bool has_kind(const struct search *c, const struct code_insn *insn)

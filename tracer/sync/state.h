@@ -38,7 +38,9 @@ struct switch_state {
 	uint64_t points; /* a bit for each; a source line may have several */
 	int64_t seen;    /* passes so far, up to the last that is held */
 	bool counting;   /* for the running thread */
-	bool file_seen;  /* a file with the name in the spec was mapped */
+	int64_t holds;
+	char *first_hold; /* its line in the trace */
+	bool file_seen;   /* a file with the name in the spec was mapped */
 };
 
 /* A point in one process. */
@@ -100,7 +102,7 @@ void switch_load(struct sim *s, const struct task *t);
 bool switch_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status);
 /* Counts an arrival at a location that is no instruction. True: the thread is parked. */
 bool switch_arrive(struct sim *s, struct task *t, enum switch_at at);
-/* The passes of each switch, as a JSON array. It warns of switches that had no effect. */
+/* What became of each switch (run/threads/result.h). It warns of switches that had no effect. */
 json_t *switch_result(struct sim *s);
 
 #endif

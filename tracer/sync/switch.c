@@ -6,6 +6,7 @@
  * is in place only while the running thread counts. Both ways give the same run.
  */
 #include "base/mem.h"
+#include "config/json_text.h"
 #include "config/scenario.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/ptrace.h"
@@ -181,28 +182,41 @@ int64_t sync_countdown(const struct sim *s)
 
 /* ---- holding ---- */
 
-static void note_hold(struct sim *s, struct task *t, int64_t hold_ns, const char *where)
+/* `due` is NULL for a hold that is none of the listed switches'. */
+static void note_hold(struct sim *s, struct task *t, struct switch_state *due, int64_t hold_ns, const char *where)
 {
 	char duration[32];
 	char *text;
 
 	duration_print(hold_ns, duration, sizeof duration);
-	text = xasprintf("thread %d is preempted for %s %s", t->thread->tid, duration, where);
+	if (due)
+		text = xasprintf("thread %d is preempted for %s before %s, pass %" PRId64, t->thread->tid, duration,
+				 where, due->seen);
+	else
+		text = xasprintf("thread %d is preempted for %s %s", t->thread->tid, duration, where);
 	switch_note_text(s, t, text);
+	if (due && !due->holds++)
+		due->first_hold =
+			t->thread->proc->node ? xasprintf("%s: %s", t->thread->proc->node->name, text) : xstrdup(text);
 	free(text);
 }
 
-void sync_hold(struct sim *s, struct task *t, int64_t hold_ns, const char *where)
+static void park(struct sim *s, struct task *t, int64_t hold_ns)
 {
 	t->park = PARK_STOP;
 	t->steppable = true;
 	hash_event(s, t, HASH_EVENT, absorb_reads(s, t));
 	give_way(s, t, hold_ns, "the end of a switch's hold");
-	note_hold(s, t, hold_ns, where);
+}
+
+void sync_hold(struct sim *s, struct task *t, int64_t hold_ns, const char *where)
+{
+	park(s, t, hold_ns);
+	note_hold(s, t, NULL, hold_ns, where);
 }
 
 /* Of two switches that are due at one pass, the longer hold wins. */
-static const struct switch_state *longer_due(const struct switch_state *due, const struct switch_state *w)
+static struct switch_state *longer_due(struct switch_state *due, struct switch_state *w)
 {
 	return w->seen >= w->spec.pass && (!due || w->spec.hold_ns > due->spec.hold_ns) ? w : due;
 }
@@ -213,8 +227,7 @@ bool switch_arrive(struct sim *s, struct task *t, enum switch_at at)
 					    [SWITCH_AT_EXIT] = "the exit of its process",
 					    [SWITCH_AT_STEP] = "its time slice"};
 	const struct sync_state *y = s->preempt->sync;
-	const struct switch_state *due = NULL;
-	char *where;
+	struct switch_state *due = NULL;
 
 	if (y->profile)
 		profile_arrive(s, at);
@@ -230,9 +243,7 @@ bool switch_arrive(struct sim *s, struct task *t, enum switch_at at)
 	t->thread->wait_what = "the end of a switch's hold";
 	thread_wait_until(&s->kern, t->thread, vclock_add(s->kern.clock.now_ns, due->spec.hold_ns));
 	thread_block(&s->kern, t->thread);
-	where = xasprintf("before %s, pass %" PRId64, texts[at], due->seen);
-	note_hold(s, t, due->spec.hold_ns, where);
-	free(where);
+	note_hold(s, t, due, due->spec.hold_ns, texts[at]);
 	return true;
 }
 
@@ -248,11 +259,11 @@ static struct point_patch *patch_at(const struct task *t, uint64_t at, bool jump
 	return NULL;
 }
 
-static const struct switch_state *due_at(const struct sync_state *y, unsigned point)
+static struct switch_state *due_at(const struct sync_state *y, unsigned point)
 {
-	const struct switch_state *due = NULL;
+	struct switch_state *due = NULL;
 
-	for (const struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
+	for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
 		if (w->counting && (w->points >> point & 1))
 			due = longer_due(due, w);
 	return due;
@@ -298,8 +309,7 @@ bool switch_trap(struct sim *s, struct task *t, struct user_regs_struct *r, cons
 {
 	struct sync_state *y = s->preempt->sync;
 	struct point_patch *patch = d ? patch_at(t, d->at, true) : patch_at(t, r->rip - 1, false);
-	const struct switch_state *due = NULL;
-	char *where;
+	struct switch_state *due = NULL;
 
 	if (!patch)
 		return false;
@@ -320,9 +330,8 @@ bool switch_trap(struct sim *s, struct task *t, struct user_regs_struct *r, cons
 	 * debuggers find code that they know.
 	 */
 	t->preempt->sync.repass = patch->point + 1;
-	where = xasprintf("before %s, pass %" PRId64, y->points[patch->point].where, due->seen);
-	sync_hold(s, t, due->spec.hold_ns, where);
-	free(where);
+	park(s, t, due->spec.hold_ns);
+	note_hold(s, t, due, due->spec.hold_ns, y->points[patch->point].where);
 	return true;
 }
 
@@ -351,12 +360,16 @@ static void warn_if_idle(struct sim *s, const struct switch_state *w, size_t num
 json_t *switch_result(struct sim *s)
 {
 	const struct sync_state *y = s->preempt->sync;
-	json_t *passes = json_array();
+	json_t *list = json_array();
 
 	settle(s);
 	for (size_t i = 0; i < y->nswitches; i++) {
-		json_array_append_new(passes, json_integer(y->switches[i].seen));
-		warn_if_idle(s, &y->switches[i], i + 1);
+		const struct switch_state *w = &y->switches[i];
+		json_t *j = json_pack("{s:I,s:I}", "passes", (json_int_t)w->seen, "holds", (json_int_t)w->holds);
+		if (w->first_hold)
+			json_object_set_new(j, "first", json_bytes(w->first_hold, strlen(w->first_hold)));
+		json_array_append_new(list, j);
+		warn_if_idle(s, w, i + 1);
 	}
-	return passes;
+	return list;
 }

@@ -57,7 +57,7 @@ void sync_end(struct sim *s)
 
 	if (!y)
 		return;
-	result = json_pack("{s:o}", "passes", switch_result(s));
+	result = json_pack("{s:o}", "switches", switch_result(s));
 	if (y->profile)
 		json_object_set_new(result, "profile", profile_result(y->profile));
 	text = json_dumps(result, JSON_COMPACT);
@@ -69,6 +69,8 @@ void sync_end(struct sim *s)
 	close_files(y);
 	for (unsigned i = 0; i < y->npoints; i++)
 		free(y->points[i].where);
+	for (size_t i = 0; i < y->nswitches; i++)
+		free(y->switches[i].first_hold);
 	free(y->switches);
 	free(y);
 	s->preempt->sync = NULL;
