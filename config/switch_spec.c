@@ -12,9 +12,10 @@
 #include <string.h>
 
 #define DEFAULT_HOLD_NS INT64_C(5000000)
+#define USER_ADDRESS_MAX INT64_C(0x7fffffffefff)
 #define HOLD_MAX_NS (INT64_C(86400) * 1000000000)
 
-static const char *const at_names[] = {"code", "start", "exit", "step"};
+static const char *const at_names[] = {"code", "start", "exit", "step", "access"};
 
 #define SPEC(member) offsetof(struct switch_spec, member)
 static const struct member {
@@ -34,6 +35,7 @@ static const struct member {
 	{"function_line", SPEC(place.function_line), false, 1, INT32_MAX},
 	{"kind", SPEC(place.kind), true, 0, 0},
 	{"ordinal", SPEC(place.ordinal), false, 0, INT32_MAX},
+	{"data", SPEC(data), false, 1, USER_ADDRESS_MAX},
 	{"node", SPEC(node), true, 0, 0},
 	{"thread", SPEC(thread), false, 1, INT32_MAX},
 	{"from_ns", SPEC(from_ns), false, 0, INT64_MAX},
@@ -89,7 +91,7 @@ int switch_spec_read(const json_t *j, struct switch_spec *out, struct err *e)
 
 	*out = (struct switch_spec){.at = (enum switch_at)at, .pass = 1, .hold_ns = DEFAULT_HOLD_NS};
 	if (at == ARRAY_LEN(at_names))
-		return err_set(e, 0, "'at' must be code, start, exit or step");
+		return err_set(e, 0, "'at' must be code, start, exit, step or access");
 	out->quiet = json_is_true(json_object_get(j, "quiet"));
 	json_object_foreach((json_t *)j, name, value) if (strcmp(name, "at") != 0 && strcmp(name, "quiet") != 0 &&
 							  read_member(name, value, out, e) < 0) return -1;
@@ -97,6 +99,8 @@ int switch_spec_read(const json_t *j, struct switch_spec *out, struct err *e)
 		out->last_pass = out->pass;
 	if (out->last_pass < out->pass)
 		return err_set(e, 0, "the last pass is before the first");
+	if ((out->at == SWITCH_AT_ACCESS) != (out->data != 0))
+		return err_set(e, 0, "at=access and data=ADDRESS must be given together");
 	if (out->at == SWITCH_AT_CODE && !p->function && !(p->source && p->line) && !(p->file && p->address))
 		return err_set(e, 0, "expected a function, a source line, or an address with a file");
 	return 0;
@@ -189,7 +193,7 @@ static int parse_setting(json_t *j, const char *name, char *value, struct err *e
 		return json_object_get(j, "at") ? err_set(e, 0, "given twice") : set_location(j, value, e);
 	if (!strcmp(name, "file") || !strcmp(name, "node"))
 		return set_text(j, name, value, e);
-	if (!strcmp(name, "thread"))
+	if (!strcmp(name, "thread") || !strcmp(name, "data"))
 		return set_number(j, name, value, e);
 	if (!strcmp(name, "pass"))
 		return set_passes(j, value, e);
@@ -197,7 +201,7 @@ static int parse_setting(json_t *j, const char *name, char *value, struct err *e
 		return set_duration(j, "hold_ns", value, e);
 	if (!strcmp(name, "from"))
 		return set_duration(j, "from_ns", value, e);
-	return err_set(e, 0, "unknown setting; expected at, file, node, thread, pass, hold or from");
+	return err_set(e, 0, "unknown setting; expected at, data, file, node, thread, pass, hold or from");
 }
 
 static int parse_settings(json_t *j, char *text, struct err *e)
@@ -213,7 +217,7 @@ static int parse_settings(json_t *j, char *text, struct err *e)
 			return err_wrap(e, "%s", name);
 	}
 	if (!json_object_get(j, "at"))
-		return err_set(e, 0, "'at' is missing; expected FUNCTION, SOURCE:LINE, 0xADDRESS, start, exit or step");
+		return err_set(e, 0, "'at' is missing; expected FUNCTION, SOURCE:LINE, 0xADDRESS, start, exit, step or access");
 	return switch_spec_read(j, &spec, e);
 }
 

@@ -19,6 +19,7 @@ enum switch_at {
 	SWITCH_AT_START, /* before the first instruction of a new thread or process */
 	SWITCH_AT_EXIT,  /* before exit_group() ends a process that has other threads */
 	SWITCH_AT_STEP,  /* before any time slice */
+	SWITCH_AT_ACCESS, /* after a read or write of the byte at `data` */
 };
 
 /*
@@ -43,6 +44,7 @@ struct switch_place {
 struct switch_spec {
 	enum switch_at at;
 	struct switch_place place;
+	int64_t data;            /* an address in the process */
 	const char *node;        /* only its threads count; NULL: all */
 	int64_t thread;          /* only this thread counts; 0: all */
 	int64_t from_ns;         /* time slices that begin earlier do not count */

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "hunt/faults/fault_strategy.h"
+#include "hunt/jit.h"
 #include "hunt/threads.h"
 #include "run/result.h"
 
@@ -10,7 +11,8 @@
 
 enum { SEED_LIMIT = 1000000000, BASELINE_TRIES = 3 };
 
-static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy};
+/* The last adds to the switches that the one before it has set. */
+static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy, &jit_strategy};
 _Static_assert(ARRAY_LEN(strategies) <= STRATEGIES_MAX, "trial.state is too short");
 
 static const char failure_record[] = "failure";

@@ -108,6 +108,7 @@ static const size_t buf_offsets[] = {
 	offsetof(struct run_result, host_changes),
 	offsetof(struct run_result, edges),
 	offsetof(struct run_result, covered),
+	offsetof(struct run_result, stores),
 	offsetof(struct run_result, lost),
 	offsetof(struct run_result, hints),
 	offsetof(struct run_result, accesses),

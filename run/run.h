@@ -42,6 +42,7 @@ struct run_config {
 	enum preempt_level preempt; /* switches between calls */
 	struct json_t *switches;    /* a list of config/switch_spec.h; NULL: none */
 	struct json_t *thread_profile; /* the options of a thread profile (tracer/sync/profile.h); NULL: none is taken */
+	const struct store_profile_options *store_profile; /* of run/store_profile.h; NULL: none is taken */
 	enum disk_profile disk;     /* the file system that nodes keep their files on */
 	int64_t epoch_s;         /* CLOCK_REALTIME at boot, seconds since 1970; the seeded fraction is added */
 	bool epoch_follows;      /* a newer file of the host ends the run with run_result.later_epoch_s */
@@ -124,6 +125,7 @@ struct run_result {
 	struct buf lost;         /* what losses took, where it is too much for `disks`: one JSON object a line; owned */
 	struct buf links;        /* links that lost packets and the like by their nature: one JSON object a line; owned */
 	struct buf threads;      /* JSON: the passes of each switch, and the thread profile; owned */
+	struct buf stores;       /* a struct store_profile, or empty; owned */
 	struct buf survey;       /* see survey.h; owned */
 	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */
 	struct buf digests;      /* "path xxh3" of every executed binary, one per line, sorted; owned */

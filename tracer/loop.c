@@ -15,6 +15,7 @@
 #include "tracer/fault/fault.h"
 #include "tracer/core/filter.h"
 #include "tracer/core/notify.h"
+#include "tracer/jit/jit.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/points.h"
@@ -165,7 +166,7 @@ static bool put_probes(struct sim *s, struct task *t)
 {
 	int status;
 
-	if (!probes_drawn(s) || probes_turn(s, t, &status))
+	if (jit_slice(s, t, &status) && (!probes_drawn(s) || probes_turn(s, t, &status)))
 		return true;
 	t->park = PARK_RUNNING;
 	on_stop(s, t->tid, status);
@@ -296,7 +297,7 @@ static bool on_stop(struct sim *s, pid_t tid, int status)
 	}
 	if (sig == SIGTRAP && coverage_trap(s, t))
 		return false;
-	if (sig == SIGTRAP && (probes_trap(s, t, &other) || count_trap(s, t, &other)))
+	if (sig == SIGTRAP && (jit_trap(s, t, &other) || probes_trap(s, t, &other) || count_trap(s, t, &other)))
 		return other ? on_stop(s, tid, other) : t->park != PARK_RUNNING;
 	t->park = PARK_STOP;
 	guest_fault(s, t, sig);

@@ -14,6 +14,7 @@
 #include "tracer/core/filter.h"
 #include "run/judge.h"
 #include "tracer/core/maps.h"
+#include "tracer/jit/jit.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/loop.h"
 #include "tracer/observe/observe.h"
@@ -382,6 +383,7 @@ static void fill_result(struct sim *s)
 	fault_warnings(s, &r->warnings);
 	if (s->observer)
 		observe_end(s);
+	jit_end(s);
 	sync_end(s);
 	links_summary(s, &r->links);
 	links_of_nobody(s, &r->warnings);

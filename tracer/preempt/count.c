@@ -376,7 +376,7 @@ bool count_pass(struct sim *s, struct task *t, int *status)
 	bool passed;
 
 	do {
-		if (!probes_step(t, status))
+		if (!probes_step(t, status) || jit_step_hit(t, status))
 			return false;
 		count_step(s, t, &passed);
 	} while (passed);

@@ -15,6 +15,7 @@ void preempt_task_new(struct sim *s, struct task *t)
 	t->preempt = xnew(struct preempt_task);
 	count_reset(s, t);
 	sync_task_new(s, t);
+	jit_task_new(s, t);
 }
 
 void preempt_task_free(struct sim *s, struct task *t)

@@ -37,6 +37,7 @@ void preempt_init(struct sim *s)
 	s->preempt = xnew(struct preempt_state);
 	s->preempt->drawn = preempt_drawn(s->cfg->preempt, s->cfg->seed, &s->preempt->preempt_rng);
 	sync_init(s);
+	jit_init(s);
 }
 
 bool preempt_could_race(const struct sim *s, const struct proc *p)

@@ -2,6 +2,7 @@
 #ifndef TRACER_PREEMPT_STATE_H
 #define TRACER_PREEMPT_STATE_H
 
+#include "tracer/jit/jit.h"
 #include "tracer/patch/state.h"
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/points.h"
@@ -41,6 +42,8 @@ struct preempt_state {
 	struct probes_seen probes;
 	struct watch watch;
 	struct sync_state *sync;     /* NULL: the run has no switches and no thread profile */
+	struct stores *stores;       /* NULL: the run has no store profile */
+	bool watches;                /* some switch has at=access */
 };
 
 /* struct hostproc.preempt */
@@ -59,6 +62,7 @@ struct preempt_task {
 	struct counted counted; /* passes of counting sites */
 	struct probed probed;
 	struct sync_task sync;
+	struct jit_task jit;
 };
 
 #endif

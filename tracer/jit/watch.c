@@ -1,0 +1,224 @@
+/*
+ * Switches with at=access: counts the reads and writes of a byte, and parks the thread after the one that is due.
+ *
+ * The count must not depend on whether the watchdog is single-stepping the thread. So a hit ends its inspection, and
+ * string instructions do not count: the CPU may report their accesses late, and several as one.
+ */
+#include "tracer/jit/jit.h"
+
+#include "base/mem.h"
+#include "tracer/core/forced_signal.h"
+#include "tracer/core/gmem.h"
+#include "tracer/core/ptrace.h"
+#include "tracer/jit/code_name.h"
+#include "tracer/jit/stores.h"
+#include "tracer/preempt/watchdog.h"
+#include "tracer/sync/state.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+static bool counts_for(struct sim *s, const struct switch_state *w, const struct task *t)
+{
+	const struct switch_spec *spec = &w->spec;
+
+	return spec->at == SWITCH_AT_ACCESS && w->seen < spec->last_pass &&
+	       (!spec->thread || spec->thread == t->thread->tid) && t->preempt->jit.since_ns >= spec->from_ns &&
+	       (!spec->node || !strcmp(spec->node, sim_node_of(s, t->thread->proc)->name));
+}
+
+/* Busy-wait sites need their breakpoints to make progress, and -preempt may have chosen to use all four. */
+static bool registers_are_taken(const struct sim *s, const struct task *t)
+{
+	return t->preempt->counted.any || probes_drawn(s);
+}
+
+/* Fills `address` for the switches that count for the thread, and returns a bit for each register. */
+static unsigned wanted_watches(struct sim *s, const struct task *t, uint64_t address[DEBUG_REGS])
+{
+	const struct sync_state *y = s->preempt->sync;
+	unsigned n = 0;
+
+	memset(address, 0, DEBUG_REGS * sizeof *address);
+	if (!preempt_could_race(s, t->thread->proc))
+		return 0;
+	for (const struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++) {
+		unsigned i = 0;
+
+		if (!counts_for(s, w, t))
+			continue;
+		while (i < n && address[i] != (uint64_t)w->spec.data)
+			i++;
+		if (i == DEBUG_REGS || registers_are_taken(s, t))
+			sim_warn(s, "switch %zu got no hardware watchpoint in a time slice: all are in use",
+				 (size_t)(w - y->switches) + 1);
+		else if (i == n)
+			address[n++] = (uint64_t)w->spec.data;
+	}
+	return (1u << n) - 1;
+}
+
+static void set_watches(struct sim *s, struct task *t, const uint64_t address[DEBUG_REGS], unsigned used)
+{
+	struct jit_task *own = &t->preempt->jit;
+
+	memcpy(own->address, address, sizeof own->address);
+	own->used = used;
+	own->execs = proc_host(t->thread->proc)->execs;
+	debugreg_watch_accesses(s, t, address);
+	debugreg_forget_hits(t);
+}
+
+bool jit_slice(struct sim *s, struct task *t, int *status)
+{
+	struct jit_task *own = &t->preempt->jit;
+	uint64_t address[DEBUG_REGS];
+	unsigned used;
+
+	*status = -1;
+	if (s->preempt->stores)
+		stores_slice(s, t);
+	if (!s->preempt->watches)
+		return true;
+	if (own->execs != proc_host(t->thread->proc)->execs || registers_are_taken(s, t))
+		*own = (struct jit_task){0};
+	own->since_ns = sim_elapsed_ns(s);
+	used = wanted_watches(s, t, address);
+	if (!memcmp(address, own->address, sizeof address))
+		return true;
+	if (!task_hold(s, t, status))
+		return false;
+	t->steppable |= t->park == PARK_NOTIFY;
+	t->park = PARK_STOP;
+	set_watches(s, t, address, used);
+	return true;
+}
+
+bool jit_step_hit(const struct task *t, int *status)
+{
+	if (!t->preempt->jit.used || !(debugreg_hits(t) & t->preempt->jit.used))
+		return false;
+	*status = W_STOPCODE(SIGTRAP);
+	return true;
+}
+
+/* Whether code[0] is the opcode of MOVS, CMPS, STOS, LODS or SCAS, with REP among the two bytes before it. */
+static bool is_repeated_string(const unsigned char *code)
+{
+	const unsigned char opcode = code[0];
+
+	return opcode >= 0xa4 && opcode <= 0xaf && opcode != 0xa8 && opcode != 0xa9 &&
+	       ((code[-1] & 0xfe) == 0xf2 || (code[-2] & 0xfe) == 0xf2);
+}
+
+/* The thread is in such an instruction, or just after it. A wrong "yes" is harmless, as it depends only on the code. */
+static bool near_string_instruction(const struct task *t, uint64_t rip)
+{
+	enum { LONGEST = 3 };
+	unsigned char before[LONGEST] = {0}, after[1 + LONGEST] = {0};
+
+	gm_read(t->tid, before, rip - LONGEST, LONGEST);
+	gm_read_some(t->tid, after + 1, rip, LONGEST);
+	return is_repeated_string(before + 2) || is_repeated_string(after + 2) || is_repeated_string(after + 3);
+}
+
+/* Counts one access for each register in `hits`. Returns the switch with the longest hold of those that are due. */
+static const struct switch_state *count_hits(struct sim *s, const struct task *t, unsigned hits)
+{
+	const struct sync_state *y = s->preempt->sync;
+	const struct switch_state *due = NULL;
+
+	for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
+		for (unsigned i = 0; i < DEBUG_REGS; i++) {
+			if (!(hits >> i & 1) || t->preempt->jit.address[i] != (uint64_t)w->spec.data ||
+			    !counts_for(s, w, t))
+				continue;
+			if (++w->seen >= w->spec.pass && (!due || w->spec.hold_ns > due->spec.hold_ns))
+				due = w;
+		}
+	return due;
+}
+
+static void hold(struct sim *s, struct task *t, const struct switch_state *due, struct user_regs_struct *r, int *status)
+{
+	struct buf where = {0};
+
+	r->eflags &= ~(unsigned long long)RESUME_FLAG; /* a signal's frame would show it */
+	pt_setregs(t->tid, r);
+	if (detour_is_ours(t, r->rip)) { /* no thread waits in a trampoline or in the vDSO */
+		enum preempt_end end;
+
+		t->park = PARK_STOP;
+		end = preempt_step(s, t, 0, status);
+		t->park = PARK_RUNNING;
+		if (end == PREEMPT_STOP)
+			return;
+		*status = 0;
+		debugreg_forget_hits(t);
+		if (end == PREEMPT_CALL) {
+			sync_continue(t);
+			return;
+		}
+		pt_getregs(t->tid, r);
+	}
+	buf_addf(&where, "after access %" PRId64 " to 0x%" PRIx64 ", at ", due->seen, (uint64_t)due->spec.data);
+	code_name(s, t, r, &where);
+	sync_hold(s, t, due->spec.hold_ns, where.data);
+	buf_clear(&where);
+}
+
+bool jit_trap(struct sim *s, struct task *t, int *status)
+{
+	const struct jit_task *own = &t->preempt->jit;
+	const unsigned hits = own->used ? debugreg_hits(t) & own->used : 0;
+	const struct switch_state *due = NULL;
+	uint64_t address[DEBUG_REGS];
+	struct user_regs_struct r;
+	siginfo_t info = {0};
+	unsigned used;
+
+	*status = 0;
+	/* An int3 leaves the status register as the last single step of -preempt has set it. */
+	if (!hits || ptrace(PTRACE_GETSIGINFO, t->tid, 0, &info) < 0 || info.si_code <= 0 || info.si_code == SI_KERNEL)
+		return false;
+	debugreg_forget_hits(t);
+	restore_forced(s, t, SIGTRAP);
+	watchdog_begin(s); /* the hits are finite, and their time says nothing about a busy wait */
+	pt_getregs(t->tid, &r);
+	if (!near_string_instruction(t, r.rip))
+		due = count_hits(s, t, hits);
+	if (!due) {
+		sync_continue(t);
+		return true;
+	}
+	used = wanted_watches(s, t, address);
+	if (memcmp(address, own->address, sizeof address) != 0)
+		set_watches(s, t, address, used);
+	hold(s, t, due, &r, status);
+	return true;
+}
+
+void jit_init(struct sim *s)
+{
+	const struct sync_state *y = s->preempt->sync;
+
+	for (size_t i = 0; y && i < y->nswitches; i++)
+		s->preempt->watches |= y->switches[i].spec.at == SWITCH_AT_ACCESS;
+	if (s->cfg->store_profile)
+		s->preempt->stores = stores_new();
+}
+
+void jit_task_new(struct sim *s, const struct task *t)
+{
+	if (s->preempt->stores)
+		stores_thread_starts(s, t);
+}
+
+void jit_end(struct sim *s)
+{
+	if (s->preempt->stores)
+		stores_end(s);
+	s->preempt->stores = NULL;
+}
