@@ -1,21 +1,17 @@
 /* simrun replay [OPTIONS] seed-N|DIR: repeats the run of a run folder and compares the two. */
 #include "base/mem.h"
 #include "base/printable.h"
-#include "binary/simrun_note.h"
 #include "cli/cmd.h"
 #include "cli/cmd_folder.h"
 #include "run/exit_codes.h"
 #include "config/fault_value.h"
 #include "run/judge.h"
-#include "run/result.h"
 #include "sweep/rundir.h"
 #include "cli/runner.h"
-#include "abi/timespec.h"
+#include "report/replay_compare.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,113 +25,13 @@
 struct replay {
 	struct rundir_record rec;
 	char *dir;        /* the run folder, absolute */
-	bool differs;
+	char *aside;      /* REPLAY_DIR in it */
+	struct replay_comparison compared;
+	struct reporter *reporter;
 	bool own_trace;   /* the trace goes to REPLAY_DIR */
 	bool ended;       /* by itself, before a place of -until */
 	struct buf again; /* the command */
-	struct buf notes; /* what changed, a line each */
 };
-
-/* The digest that a list of "path digest" lines has for a path; NULL: none. n: length of the path. */
-static const char *digest_of(const struct strvec *list, const char *path, size_t n)
-{
-	for (size_t i = 0; i < list->n; i++)
-		if (!strncmp(list->v[i], path, n) && list->v[i][n] == ' ' && !strchr(list->v[i] + n + 1, ' '))
-			return list->v[i] + n + 1;
-	return NULL;
-}
-
-/* Runs of 0.1.0 have no built-in tool, and later runs execute the real binary for commands such as `simrun check`. */
-static void name_replaced_simrun(struct replay *rp, const char *line, size_t n)
-{
-	char *path = xstrndup(line, n);
-
-	if (tool_path_is_simrun(path))
-		buf_addf(&rp->notes, "the run executed simrun itself: to replay it, put the simrun %s binary that it used at %s\n",
-			 rp->rec.version, path);
-	free(path);
-}
-
-/* Names the binaries that are not the same as then. */
-static void compare_binaries(struct replay *rp, const struct buf *now)
-{
-	for (size_t at = 0; at < now->len;) {
-		const char *line = now->data + at, *end = memchr(line, '\n', now->len - at), *space, *then;
-		size_t n = end ? (size_t)(end - line) : now->len - at;
-		at += n + 1;
-		space = memrchr(line, ' ', n);
-		if (!space)
-			continue;
-		then = digest_of(&rp->rec.binaries, line, (size_t)(space - line));
-		n -= (size_t)(space + 1 - line);
-		if (!then || (strlen(then) == n && !memcmp(then, space + 1, n)))
-			continue;
-		buf_addf(&rp->notes, "%.*s has changed: its digest was %s and is now %.*s\n", (int)(space - line), line, then,
-			 (int)n, space + 1);
-		name_replaced_simrun(rp, line, (size_t)(space - line));
-	}
-}
-
-static void name_host_changes(struct replay *rp, const struct buf *paths)
-{
-	for (size_t at = 0; at < paths->len;) {
-		const char *end = memchr(paths->data + at, '\n', paths->len - at);
-		buf_addf(&rp->notes, "the host has changed %.*s since the run was made\n", (int)(end - paths->data - at),
-			 paths->data + at);
-		at = (size_t)(end - paths->data) + 1;
-	}
-}
-
-/* The view has a working directory of its own (view.c), whose times tell nothing of the host's. Python, for one, lists it. */
-static void name_new_files(struct replay *rp, struct timespec since, const struct buf *changed)
-{
-	enum { SHOWN = 5 };
-	struct dirent **list = NULL;
-	int n = scandir(".", &list, NULL, alphasort), shown = 0;
-
-	for (int i = 0; i < n; i++) {
-		const char *name = list[i]->d_name;
-		char *line_end = xasprintf("/%s\n", name);
-		/* An editor replaces a file with a new one. */
-		bool was_read = changed->len && memmem(changed->data, changed->len, line_end, strlen(line_end));
-		struct statx st;
-		free(line_end);
-		if (*name != '.' && !was_read && !statx(AT_FDCWD, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &st) &&
-		    st.stx_mask & STATX_BTIME &&
-		    timespec_before(since, (struct timespec){st.stx_btime.tv_sec, st.stx_btime.tv_nsec}) && shown++ < SHOWN)
-			buf_addf(&rp->notes, "'%s' is new in the working directory, or was replaced; "
-					     "a new file matters only if a program lists the directory\n", name);
-		free(list[i]);
-	}
-	free(list);
-}
-
-static void compare(struct replay *rp, struct seed_outcome *o)
-{
-	struct run_result *res = &o->res;
-
-	rp->ended = !res->stopped;
-	compare_binaries(rp, &res->digests);
-	judge_page(o->cfg.scenario, res);
-	if (strcmp(rp->rec.version, SIMRUN_VERSION))
-		buf_addf(&rp->notes, "the run was made by simrun %s, this is %s\n", rp->rec.version, SIMRUN_VERSION);
-	if (!rp->rec.has_result || res->stopped || res->cls == CLASS_HARNESS || res->cls == CLASS_TIMEOUT)
-		return;
-	o->as_recorded = rp->rec.hash == res->hash && rp->rec.calls == res->calls;
-	if (o->as_recorded)
-		return;
-	if (res->cls == CLASS_LIMIT || !strcmp(rp->rec.cls, verdict_class_name(CLASS_LIMIT))) {
-		buf_adds(&rp->notes, "a limit ended one of the two runs at another point, so their hashes are not compared\n");
-		return;
-	}
-	rp->differs = true;
-	res->cls = CLASS_NONDETERMINISM;
-	snprintf(res->message, sizeof res->message,
-		 "the replay differs: the run had determinism hash %016" PRIx64 " over %" PRIu64 " host calls", rp->rec.hash,
-		 rp->rec.calls);
-	name_host_changes(rp, &res->host_changes);
-	name_new_files(rp, o->cfg.since, &res->host_changes);
-}
 
 /* Removes what an earlier replay left in REPLAY_DIR, but for the trace, which may be open. */
 static void clear_replay_dir(const char *path)
@@ -151,7 +47,8 @@ static void clear_replay_dir(const char *path)
 
 static void store(struct replay *rp, struct seed_outcome *o)
 {
-	char *aside = xasprintf("%s/" REPLAY_DIR, rp->dir);
+	const char *aside = rp->aside;
+	struct buf *notes = rp->compared.differs ? &o->res.details : &rp->compared.notes;
 	char *from = xasprintf("%s/trace.jsonl", aside), *to = xasprintf("%s/trace.jsonl", rp->dir);
 	bool in_place = o->as_recorded || !rp->rec.has_result;
 	struct err e = {0};
@@ -160,14 +57,13 @@ static void store(struct replay *rp, struct seed_outcome *o)
 	if (!rp->own_trace)
 		unlink(from);
 	else if (in_place && rename(from, to) < 0)
-		buf_addf(&rp->notes, "cannot move %s to %s: %s\n", from, to, strerror(errno));
+		buf_addf(notes, "cannot move %s to %s: %s\n", from, to, strerror(errno));
 	if (!in_place && o->res.history.len)
 		mkdir(aside, 0777);
 	if (o->res.history.len && rundir_add_history(in_place ? rp->dir : aside, &o->res, &e) < 0)
-		buf_addf(&rp->notes, "no history: %s\n", e.msg);
+		buf_addf(notes, "no history: %s\n", e.msg);
 	if (rmdir(aside) < 0 && errno == ENOTEMPTY && !in_place)
-		buf_addf(&rp->notes, "the files of this replay are in %s; those of the recorded run are unchanged\n", aside);
-	free(aside);
+		buf_addf(notes, "the files of this replay are in %s; those of the recorded run are unchanged\n", aside);
 	free(from);
 	free(to);
 }
@@ -176,12 +72,11 @@ static void watch(void *ctx, struct seed_outcome *o)
 {
 	struct replay *rp = ctx;
 
-	compare(rp, o);
+	rp->ended = !o->res.stopped;
+	judge_page(o->cfg.scenario, &o->res);
+	replay_compare(&rp->compared, rp->dir, &rp->rec, o);
+	rp->reporter->members = rp->compared.members;
 	store(rp, o);
-	if (!rp->differs)
-		return;
-	buf_clear(&o->res.details);
-	buf_add(&o->res.details, rp->notes.data, rp->notes.len);
 }
 
 static int go(const char *dir, struct run_options *o, struct replay *rp)
@@ -196,7 +91,7 @@ static int go(const char *dir, struct run_options *o, struct replay *rp)
 	}
 	r.folders = false; /* the folder stays as the first run wrote it */
 	r.watch = watch;
-	rp->dir = realpath(dir, NULL);
+	rp->reporter = &r.reporter;
 	folder_replay_command(&rp->again, dir);
 	r.reporter.again = rp->again.data;
 	r.ctx = rp;
@@ -204,15 +99,15 @@ static int go(const char *dir, struct run_options *o, struct replay *rp)
 	if (status)
 		return status;
 	status = runner_go(&r);
-	if (rp->differs)
+	if (rp->compared.differs)
 		return STATUS_UNREPEATABLE; /* whatever the run's own verdict */
 	if (rp->ended && o->cfg.until_event)
 		fprintf(stderr, "simrun: -until: no line of the trace or of output matches '%s'\n", o->cfg.until_event);
 	else if (rp->ended && o->cfg.until_ns)
 		fprintf(stderr, "simrun: -until: the run ended before that time\n");
-	if (rp->notes.len) {
+	if (rp->compared.notes.len) {
 		FILE *text = printable_stream(stderr);
-		fputs(rp->notes.data, text);
+		fwrite(rp->compared.notes.data, 1, rp->compared.notes.len, text);
 		fclose(text);
 	}
 	if (!rp->rec.has_result)
@@ -276,17 +171,17 @@ static int replay(const char *arg, struct run_options *o)
 	if (!wants_trace) { /* the last lines are shown all the same */
 		level = TRACE_EVENTS;
 		o->trace_path = "/dev/null";
-	} else if (!o->trace_path) {
-		o->trace_path = trace = xasprintf("%s/" REPLAY_DIR "/trace.jsonl", dir);
-		rp.own_trace = true;
 	}
+	rp.own_trace = !o->trace_path;
 	if (rundir_load(dir, o, &rp.rec, &e) < 0) {
 		fprintf(stderr, "simrun: %s\n", e.msg);
 	} else {
-		char *aside = xasprintf("%s/" REPLAY_DIR, dir);
-		if (rp.own_trace)
-			mkdir(aside, 0777); /* if this fails, so does opening the trace, with the reason */
-		free(aside);
+		rp.dir = realpath(dir, NULL);
+		rp.aside = xasprintf("%s/" REPLAY_DIR, rp.dir);
+		if (rp.own_trace) {
+			mkdir(rp.aside, 0777); /* if this fails, so does opening the trace, with the reason */
+			o->trace_path = trace = xasprintf("%s/trace.jsonl", rp.aside);
+		}
 		o->cfg.trace = level;
 		if (o->cfg.gdb && !o->cfg.until_ns && !o->cfg.until_event)
 			o->cfg.until_ns = rp.rec.history_fails_ns; /* a history is judged when no process is left */
@@ -295,8 +190,9 @@ static int replay(const char *arg, struct run_options *o)
 		status = go(dir, o, &rp);
 	}
 	rundir_record_clear(&rp.rec);
-	buf_clear(&rp.notes);
+	replay_comparison_clear(&rp.compared);
 	buf_clear(&rp.again);
+	free(rp.aside);
 	free(rp.dir);
 	free(trace);
 	free(dir);

@@ -23,6 +23,8 @@ static const struct {
 	{"hunt", "search for bugs with faults and thread switches", cmd_hunt},
 	{"replay", "replay a recorded run and compare the result", cmd_replay},
 	{"shrink", "find the fewest faults that still make a run fail", cmd_shrink},
+	{"retest", "test changed code against a stored failure and its neighbours", cmd_retest},
+	{"pin", "write a failure as one small file for retest", cmd_pin},
 	{"init", "write a starter configuration", cmd_init},
 	{"start", "run a program as a node of the simulation", cmd_tool},
 	{"check", "check a recorded history", check_main},

@@ -229,6 +229,7 @@ static int set_at(void *to, const char *v, struct err *e)
 
 static int set_env(void *to, const char *v, struct err *e)
 {
+	strvec_add(&((struct run_options *)to)->env_options, v);
 	return guestenv_add(&((struct run_options *)to)->env_added, v, e);
 }
 
@@ -364,7 +365,7 @@ static int apply_file_options(struct run_options *o, struct err *e)
 		if (json_is_string(v) && opt->set(o, json_string_value(v), e) < 0)
 			return scenario_blame(&o->scenario, o->scenario_path, key, e);
 		json_array_foreach(v, i, kv)
-			guestenv_add(&o->env_added, json_string_value(kv), e);
+			set_env(o, json_string_value(kv), e);
 	}
 	return 0;
 }
@@ -465,7 +466,8 @@ const struct option run_option_table[] = {
 	 "virtual time from SIGTERM to SIGKILL for nodes that still run\nat the end; default 5s; 0 sends SIGKILL at once",
 	 set_grace},
 	{"inconclusive-exit", "STATUS", OPTION_REPRO,
-	 "a driver or workload that exits with this status makes the\nrun inconclusive: it neither passes nor fails", set_inconclusive_exit},
+	 "a driver or workload that exits with this status makes the\nrun inconclusive: it neither passes nor fails",
+	 set_inconclusive_exit},
 	{"seed", "N", 0, "the seed to run; default 1", set_seed},
 	{"seeds", "A-B,C", 0, "run several seeds, for example 1-500,7", set_seeds},
 	{"j", "N", OPTION_SHRINK, "number of parallel runs, each on its own CPU", set_jobs},
@@ -576,6 +578,7 @@ void run_options_clear(struct run_options *o)
 	json_decref(o->thread_profile);
 	o->switches = o->thread_profile = NULL;
 	strvec_clear(&o->env_added);
+	strvec_clear(&o->env_options);
 	strvec_clear(&o->hidden);
 	files_options_clear(&o->files);
 	scenario_clear(&o->scenario);
@@ -625,6 +628,8 @@ int run_options_parse_with(const struct option *table, struct run_options *o, in
 		guestenv_inherit(&o->env_added, environ);
 	o->env = guestenv_make(&o->env_added, environ);
 	o->cfg.env = (const char *const *)o->env.v;
+	o->cfg.env_options = (const char *const *)o->env_options.v;
+	o->cfg.hidden_given = (unsigned)o->hidden.n;
 	o->env_from_caller = true;
 	o->cfg.epoch_follows = !o->epoch_given;
 	if (o->cfg.epoch_follows)

@@ -459,6 +459,7 @@ void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char 
 			json_object_set_new(j, "behaviours", json_integer((json_int_t)o->behaviours));
 		if (dir)
 			add_files(j, dir, &o->res);
+		json_object_update(j, r->members);
 		json_dumpf(j, r->json, JSON_COMPACT | JSON_PRESERVE_ORDER);
 		json_decref(j);
 		fputc('\n', r->json);

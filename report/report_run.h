@@ -51,6 +51,7 @@ struct reporter {
 	struct strvec auto_nodes; /* the first that any seed had */
 	bool more_auto_nodes;
 	const char *again;     /* the command that reproduces, when it is not made from the options; NULL */
+	json_t *members;       /* added to each run's JSON object; may be NULL */
 	bool has_culprit;      /* a seed that did not pass, or was looked for; of the one that comes first: */
 	uint64_t culprit_index, culprit;
 	struct buf culprit_command, culprit_hints;

@@ -54,6 +54,8 @@ struct run_config {
 	const char *const *hidden; /* files that are not in the view, NULL-terminated; NULL: all are */
 	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
 	const char *const *env;  /* NULL-terminated K=V that -env named, already resolved */
+	const char *const *env_options; /* the arguments of -env as they were given, for simrun pin; NULL: none */
+	unsigned hidden_given;   /* the first so many of `hidden` are from -hide */
 	bool env_all;            /* `env` holds the caller's whole environment */
 	enum auto_nodes auto_nodes;
 	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "config/fault_selector.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -28,7 +29,7 @@ bool kind_has_setting(const struct fault_kind *kind, const char *name)
 
 bool entry_is_fault(const json_t *fault)
 {
-	return strcmp(entry_text(fault, "kind"), "reseed") != 0;
+	return !(entry_kind(fault)->flags & KIND_NO_FAULT);
 }
 
 int64_t entry_time(const json_t *fault, const char *key)
@@ -101,14 +102,16 @@ static void copy_setting(json_t *to, const char *to_key, const json_t *from, con
 		json_object_set(to, to_key, value);
 }
 
-/* Which syscalls a fault acts on. With a trigger other than at=, when= and on= belong to that trigger. */
+/* Which syscalls a fault acts on. With a trigger that can recur, when= and on= belong to that trigger. */
 static void copy_syscall_filter(json_t *to, const json_t *fault)
 {
+	bool counts_syscalls = entry_text(fault, "at") || entry_text(fault, "syscall");
+
 	copy_setting(to, "call", fault, "call");
 	copy_setting(to, "path", fault, "path");
 	copy_setting(to, "peer", fault, "peer");
-	copy_setting(to, "when", fault, entry_text(fault, "at") ? "when" : "nth");
-	if (entry_text(fault, "at"))
+	copy_setting(to, "when", fault, counts_syscalls ? "when" : "nth");
+	if (counts_syscalls && !selector_used(entry_text(fault, "on")))
 		copy_setting(to, "on", fault, "on");
 }
 
@@ -123,6 +126,7 @@ json_t *entry_at_time(const json_t *fault, const json_t *outcome, int64_t at_ns)
 		copy_setting(to, p->name, fault, p->name);
 		if (fault_value_is_text(p->type))
 			copy_setting(to, p->name, outcome, p->name);
+		copy_setting(to, p->name, json_object_get(outcome, "resolved"), p->name);
 	}
 	json_object_del(to, "moment");
 	if (kind_has_setting(kind, "node"))
@@ -133,6 +137,15 @@ json_t *entry_at_time(const json_t *fault, const json_t *outcome, int64_t at_ns)
 		copy_syscall_filter(to, fault);
 	entry_set_time(to, "at", at_ns);
 	return to;
+}
+
+void entry_print(const json_t *fault, struct buf *out)
+{
+	struct fault_spec spec;
+
+	ENSURE(fault_spec_from_json(&spec, fault, &(struct err){0}) == 0);
+	fault_spec_print(&spec, out);
+	fault_spec_clear(&spec);
 }
 
 /* ---- lists ---- */
@@ -153,11 +166,37 @@ json_t *plan_edit(json_t *faults, size_t i)
 	return json_array_get(faults, i);
 }
 
-static bool refers_to_missing(const json_t *faults, const json_t *fault)
+bool entry_refers_to(const json_t *fault, const char *id)
 {
-	const char *id = entry_text(fault, entry_text(fault, "start-of") ? "start-of" : "end-of");
+	char *selector = xasprintf("target(%s)", id);
+	bool refers = false;
+	const char *key;
+	json_t *value;
 
-	return id && !plan_find(faults, id);
+	json_object_foreach((json_t *)(uintptr_t)fault, key, value)
+	{
+		const char *text = json_string_value(value);
+		if (text && (!strcmp(key, "start-of") || !strcmp(key, "end-of")))
+			refers |= !strcmp(text, id);
+		else if (text && selector_used(text))
+			refers |= strstr(text, selector) != NULL;
+	}
+	free(selector);
+	return refers;
+}
+
+static bool refers_to_removed(const json_t *all, const json_t *subset, const json_t *fault)
+{
+	const json_t *other;
+	size_t i;
+
+	json_array_foreach(all, i, other)
+	{
+		const char *id = entry_text(other, "id");
+		if (id && entry_refers_to(fault, id) && !plan_find(subset, id))
+			return true;
+	}
+	return false;
 }
 
 json_t *plan_subset(const json_t *faults, const bool *keep, const json_t *outcomes)
@@ -168,7 +207,7 @@ json_t *plan_subset(const json_t *faults, const bool *keep, const json_t *outcom
 	json_array_foreach(faults, i, fault) if (keep[i]) json_array_append(subset, fault);
 	for (i = 0; (fault = json_array_get(subset, i));) {
 		const json_t *outcome = plan_find(outcomes, entry_text(fault, "id"));
-		if (!refers_to_missing(subset, fault)) {
+		if (!refers_to_removed(faults, subset, fault)) {
 			i++;
 		} else if (entry_fired_at(outcome) >= 0) {
 			json_array_set_new(subset, i++, entry_at_time(fault, outcome, entry_fired_at(outcome)));

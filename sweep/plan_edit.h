@@ -30,6 +30,8 @@ json_t *plan_edit(json_t *faults, size_t i);
 /* A setting of a fault, or NULL. */
 const char *entry_text(const json_t *fault, const char *key);
 const struct fault_kind *entry_kind(const json_t *fault);
+/* Whether the fault's trigger or target depends on the fault `id`. */
+bool entry_refers_to(const json_t *fault, const char *id);
 /* False for entries that only steer the run, such as reseed. */
 bool entry_is_fault(const json_t *fault);
 /* A setting that is a time; -1 if it is absent. */
@@ -47,6 +49,8 @@ int64_t entry_fired_at(const json_t *outcome);
 bool entry_had_effect(const json_t *outcome);
 /* A new fault with the same settings and the target of `outcome`, whose only trigger is the time `at_ns`. */
 json_t *entry_at_time(const json_t *fault, const json_t *outcome, int64_t at_ns);
+/* Appends the fault as -fault takes it. */
+void entry_print(const json_t *fault, struct buf *out);
 bool kind_has_setting(const struct fault_kind *kind, const char *name);
 
 #endif

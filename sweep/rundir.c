@@ -120,6 +120,10 @@ json_t *rundir_header(const struct run_config *cfg)
 	json_object_set_new(j, "directory", json_bytes(cwd, cwd ? strlen(cwd) : 0));
 	json_object_set_new(j, "config", config_json(cfg));
 	json_object_set_new(j, "environment", strings_json(cfg->env));
+	if (cfg->env_options)
+		json_object_set_new(j, "env_options", strings_json(cfg->env_options));
+	if (cfg->hidden_given)
+		json_object_set_new(j, "hidden_given", json_integer(cfg->hidden_given));
 	if (cfg->env_all)
 		json_object_set_new(j, "env_all", json_true());
 	if (cfg->hidden)

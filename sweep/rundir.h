@@ -50,6 +50,8 @@ struct rundir_record {
 char *rundir_find(const char *word);
 /* Fills in o->cfg, o->env and o->seeds, and *rec, which must live as long as *o is used. */
 int rundir_load(const char *dir, struct run_options *o, struct rundir_record *rec, struct err *e);
+/* The same from the contents of run.json alone. *rec must be zero. */
+int rundir_load_header(const json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e);
 void rundir_record_clear(struct rundir_record *rec);
 
 /* A file without a name, for a trace that may not be wanted in the end. -1 with *e. */

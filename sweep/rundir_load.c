@@ -252,12 +252,34 @@ static struct timespec written_at(const char *dir)
 	return st.st_mtim;
 }
 
+int rundir_load_header(const json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e)
+{
+	uint64_t seed;
+
+	if (get_string(j, "version", false, &rec->version, e) < 0 || get_seed(j, &seed, e) < 0 ||
+	    get_strings(j, "argv", &rec->argv, e) < 0 || get_string(j, "directory", false, &rec->directory, e) < 0 ||
+	    get_strings(j, "environment", &o->env, e) < 0 ||
+	    (json_object_get(j, "env_options") && get_strings(j, "env_options", &o->env_options, e) < 0) ||
+	    (json_object_get(j, "hidden") && get_strings(j, "hidden", &o->hidden, e) < 0) ||
+	    get_config(json_object_get(j, "config"), o, rec, e) < 0)
+		return -1;
+	if (!rec->argv.n && !scenario_runs(&o->scenario))
+		return missing("argv", "empty", e);
+	get_binaries(j, &rec->binaries);
+	o->cfg.env_all = json_is_true(json_object_get(j, "env_all"));
+	o->cfg.argv = rec->argv.n ? rec->argv.v : no_program;
+	o->cfg.env = (const char *const *)o->env.v;
+	o->cfg.env_options = (const char *const *)o->env_options.v;
+	o->cfg.hidden_given = (unsigned)MIN((size_t)json_integer_value(json_object_get(j, "hidden_given")), o->hidden.n);
+	seeds_set(&o->seeds, seed, seed);
+	return 0;
+}
+
 int rundir_load(const char *dir, struct run_options *o, struct rundir_record *rec, struct err *e)
 {
 	struct stat st;
 	json_t *j;
-	uint64_t seed;
-	int rc = -1;
+	int rc;
 
 	*rec = (struct rundir_record){0};
 	if (stat(dir, &st) < 0)
@@ -266,25 +288,13 @@ int rundir_load(const char *dir, struct run_options *o, struct rundir_record *re
 	j = load_json(dir, "run.json", e);
 	if (!j)
 		return -1;
-	if (get_string(j, "version", false, &rec->version, e) == 0 && get_seed(j, &seed, e) == 0 &&
-	    get_strings(j, "argv", &rec->argv, e) == 0 && get_string(j, "directory", false, &rec->directory, e) == 0 &&
-	    get_strings(j, "environment", &o->env, e) == 0 &&
-	    (!json_object_get(j, "hidden") || get_strings(j, "hidden", &o->hidden, e) == 0) &&
-	    get_config(json_object_get(j, "config"), o, rec, e) == 0)
-		rc = rec->argv.n || scenario_runs(&o->scenario) ? 0 : missing("argv", "empty", e);
-	if (rc < 0) {
-		err_wrap(e, "%s", dir);
-	} else {
-		get_binaries(j, &rec->binaries);
-		load_result(dir, rec);
-		o->cfg.env_all = json_is_true(json_object_get(j, "env_all"));
-		o->cfg.since = written_at(dir);
-		o->cfg.argv = rec->argv.n ? rec->argv.v : no_program;
-		o->cfg.env = (const char *const *)o->env.v;
-		seeds_set(&o->seeds, seed, seed);
-	}
+	rc = rundir_load_header(j, o, rec, e);
 	json_decref(j);
-	return rc;
+	if (rc < 0)
+		return err_wrap(e, "%s", dir);
+	load_result(dir, rec);
+	o->cfg.since = written_at(dir);
+	return 0;
 }
 
 void rundir_record_clear(struct rundir_record *rec)

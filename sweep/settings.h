@@ -38,6 +38,7 @@ struct run_options {
 	const char *pcap_dir;   /* of -pcap; NULL: none */
 	const char *trace_path; /* NULL: trace.jsonl in the run folder */
 	struct strvec env_added; /* of -env */
+	struct strvec env_options; /* what cfg.env_options points to */
 	struct strvec hidden;  /* what cfg.hidden points to */
 	struct strvec env;     /* the whole environment of the guests */
 	struct fault_config faults; /* cfg.faults, when there is something */

@@ -1,6 +1,7 @@
 /* The passes that replace faults: several by one that lasts longer, and one by a plainer kind. */
 #include "base/mem.h"
 #include "cli/shrink/shrinker.h"
+#include "config/fault_selector.h"
 #include "vclock/clock.h"
 
 #include <stdlib.h>
@@ -21,18 +22,25 @@ static bool has_name(const struct strvec *names, const char *name)
 	return false;
 }
 
+static void add_names(const char *list, struct strvec *names)
+{
+	struct selector one;
+
+	while (list && selector_next(&list, &one)) {
+		char *name = xstrndup(one.arg, one.len);
+		if (one.type == SELECT_NAME && !has_name(names, name))
+			strvec_add(names, name);
+		free(name);
+	}
+}
+
 /* Adds the nodes that an outcome names. */
 static void add_targets(const json_t *outcome, struct strvec *names)
 {
-	for (size_t k = 0; k < ARRAY_LEN(target_keys); k++)
-		for (const char *at = entry_text(outcome, target_keys[k]); at && *at;) {
-			size_t len = strcspn(at, "+|");
-			char *name = xstrndup(at, len);
-			if (!has_name(names, name))
-				strvec_add(names, name);
-			free(name);
-			at += len + (at[len] != 0);
-		}
+	for (size_t k = 0; k < ARRAY_LEN(target_keys); k++) {
+		add_names(entry_text(outcome, target_keys[k]), names);
+		add_names(entry_text(json_object_get(outcome, "resolved"), target_keys[k]), names);
+	}
 }
 
 /* A fault that names its node overrides exemptions, so a replacement has to respect them itself. */
@@ -250,8 +258,9 @@ static json_t *as_kind(const struct shrinker *s, const json_t *fault, const stru
 {
 	const struct fault_kind *old = entry_kind(fault);
 	const json_t *outcome = shrinker_outcome(s, fault);
+	const char *moment = entry_text(fault, "moment");
 	/* These triggers mean something else for the other kind. */
-	bool by_time = old->flags & KIND_CALL || (entry_text(fault, "moment") && entry_text(fault, "at"));
+	bool by_time = old->flags & KIND_CALL || (moment && strcmp(moment, "now") != 0);
 	json_t *to = by_time ? entry_at_time(fault, outcome, entry_fired_at(outcome)) : json_deep_copy(fault);
 
 	for (const struct fault_param *p = old->params; p->name; p++)
@@ -264,24 +273,20 @@ static json_t *as_kind(const struct shrinker *s, const json_t *fault, const stru
 		entry_set_time(to, "for", MIN(MAX(entry_time(fault, "for"), entry_time(fault, "by")), s->virtual_ns));
 	}
 	json_object_set_new(to, "kind", json_string(kind->name));
-	name_fault(s->best.faults, to);
 	return to;
 }
 
 static void try_kind(struct shrinker *s, size_t i, const struct fault_kind *kind)
 {
 	struct candidate c = shrinker_copy(s);
-	const char *old_id = entry_text(json_array_get(s->best.faults, i), "id");
 	json_t *fault = as_kind(s, json_array_get(c.faults, i), kind);
+	bool referred_to = false;
 
-	json_array_set_new(c.faults, i, fault);
 	for (size_t k = 0; k < json_array_size(c.faults); k++)
-		for (int end = 0; end < 2; end++) {
-			const char *key = end ? "end-of" : "start-of",
-				   *id = entry_text(json_array_get(c.faults, k), key);
-			if (id && !strcmp(id, old_id))
-				json_object_set(plan_edit(c.faults, k), key, json_object_get(fault, "id"));
-		}
+		referred_to |= entry_refers_to(json_array_get(c.faults, k), entry_text(fault, "id"));
+	if (!referred_to)
+		name_fault(c.faults, fault);
+	json_array_set_new(c.faults, i, fault);
 	if (may_inject(s, kind, entry_text(fault, "node")))
 		shrinker_try(s, &c);
 }

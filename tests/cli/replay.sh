@@ -165,13 +165,13 @@ echo 1 >other
 "$simrun" -q -keep -seed 10 sh -c 'cat input other' >out 2>&1
 echo 2 >input
 replay 3 'of a run that read what has changed' seed-10 </dev/null
-says 'of a run that read what has changed: what it was' "^  the host has changed $work/input since the run was made\$"
-silent 'of a run that read what has changed: nothing else' 'the host has changed .*other'
+says 'of a run that read what has changed: what it was' "^  $work/input has changed\$"
+silent 'of a run that read what has changed: nothing else' 'changed .*other|other .*changed'
 "$simrun" -q -keep -seed 10 ls >out 2>&1
 sleep 0.02 # files are stamped by a coarse clock
 touch newcomer
 replay 3 'of a run that listed its directory' seed-10 </dev/null
-[ "$(stat -c %W newcomer)" = 0 ] || says 'of a run that listed its directory: what is new' "^  'newcomer' is new in the working directory"
+says 'of a run that listed its directory: what is new' "^  $work/newcomer is new in a directory that the run listed"
 
 "$simrun" -q -seed 11 -model ./none.so "$simrun" op invoke 1 put k v >out 2>&1
 clean 'a model that is not there is no failure of the seed' "$([[ $? = 125 && $(<out) == *'cannot load model'* ]] || cat out)"

@@ -50,6 +50,13 @@ exits 1 'a lost directory entry' simrun -disk posix -fault power:node=n1,at=1.5s
 exits 1 'a lost directory entry: shrink' simrun shrink -q -runs 8 seed-1
 says 'a lost directory entry: needs posix, also on a small budget' '^  needs -disk posix'
 
+# The crash depends on the pause for its trigger and its target.
+exits 1 'a chain' simrun -fault pause:id=first,node=n1,at=1s,for=10ms \
+	-fault 'crash:id=second,node=target(first),end-of=first,lag=5ms' sh twice.sh
+exits 1 'a chain: shrink' simrun shrink -q seed-1
+says 'a chain: loses its first fault' '^seed 1 fails with 1 of its 2 faults'
+says 'a chain: the second gets a node and a time' '^  crash:id=second,node=n1,downtime=1ms,at=300ms$'
+
 # A replacement must not pause a node that is exempt from pauses.
 echo '{"nodes": [{"name": "n1", "faults": {"pause": false}}]}' >exempt.json
 exits 1 'an exempt node' simrun -c exempt.json -fault suspend:node=n1,at=0.5s,for=2s sh late.sh

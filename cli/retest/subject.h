@@ -1,0 +1,22 @@
+/* A stored run that is to be tested again: a run directory, or the pin file that was made from one. */
+#ifndef CLI_RETEST_SUBJECT_H
+#define CLI_RETEST_SUBJECT_H
+
+#include "sweep/rundir.h"
+
+struct subject {
+	struct run_options o;
+	struct rundir_record rec;
+	uint64_t seed;
+	json_t *plan;    /* as in plan.json */
+	json_t *failure; /* see recorded_failure.h; NULL: it passed */
+};
+
+/*
+ * Loads a run directory, or else a pin file, and changes to the directory in which it runs. Returns 0, or an exit
+ * status with *e. Call subject_clear() in both cases.
+ */
+int subject_enter(struct subject *s, const char *path, struct err *e);
+void subject_clear(struct subject *s);
+
+#endif

@@ -1,0 +1,19 @@
+/* How a stored run failed, and whether another run fails in the same way. */
+#ifndef REPORT_RECORDED_FAILURE_H
+#define REPORT_RECORDED_FAILURE_H
+
+#include "run/run.h"
+
+#include <jansson.h>
+
+/* The members of result.json that identify a failure, as for word_index(). All are strings. */
+#define RECORDED_FAILURE_KEYS "class|node|message|group|last_line"
+
+/* A new object with those members of DIR/result.json. NULL if the run passed or has no result. */
+json_t *recorded_failure_read(const char *dir);
+/* Whether a sweep would put both into one group. `failure` may be NULL. */
+bool recorded_failure_matches(const json_t *failure, const struct run_result *res);
+/* Appends "CLASS: MESSAGE" as one printable line without its end. */
+void recorded_failure_describe(const json_t *failure, struct buf *out);
+
+#endif
