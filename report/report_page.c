@@ -3,8 +3,11 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "report/markup.h"
+#include "report/page/run_page.h"
+#include "report/report_cause.h"
 #include "run/result.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -13,6 +16,7 @@
 
 enum {
 	STORIES_OF_A_GROUP = 3, /* failures that are told at length */
+	OTHER_STORIES = 10,
 	CELLS_MAX = 20000,
 };
 
@@ -24,6 +28,7 @@ int page_open(struct page *p, const char *path, struct err *e)
 	*p = (struct page){0};
 	if (!path)
 		return 0;
+	p->start_ms = sweep_now_ms();
 	p->elsewhere = strchr(path, '/') != NULL;
 	p->file = fopen(path, "we");
 	return p->file ? 0 : err_set(e, errno, "cannot write '%s'", path);
@@ -37,14 +42,24 @@ static const char *colour(const struct run_result *res)
 	return res->inconclusive ? "" : s == STATUS_PASS ? "pass" : s == STATUS_FAIL || s == STATUS_UNREPEATABLE ? "fail" : "";
 }
 
+static const char *unit(const struct page *p)
+{
+	return p->hunt ? "run" : "seed";
+}
+
+static uint64_t number_of(const struct seed_outcome *o)
+{
+	return o->run ? o->run : o->seed;
+}
+
 static void add_cell(struct page *p, const struct seed_outcome *o, bool told)
 {
 	struct buf b = {0};
 
 	buf_addf(&b, "<a class=\"%s\"", colour(&o->res));
 	if (told)
-		buf_addf(&b, " href=\"#seed-%" PRIu64 "\"", o->seed);
-	buf_addf(&b, " title=\"seed %" PRIu64 ": %s%s", o->seed, verdict_name(o->res.cls), *o->res.message ? ", " : "");
+		buf_addf(&b, " href=\"#%s-%" PRIu64 "\"", unit(p), number_of(o));
+	buf_addf(&b, " title=\"%s %" PRIu64 ": %s%s", unit(p), number_of(o), verdict_name(o->res.cls), *o->res.message ? ", " : "");
 	markup_adds(&b, o->res.message);
 	buf_adds(&b, "\"></a>\n");
 	if (p->ncells == p->cells_cap) {
@@ -74,18 +89,53 @@ static void add_cells(struct page *p, struct buf *b)
 	free(p->cells);
 }
 
-static void add_link(struct page *p, const char *dir, const char *name, const char *words)
+static void add_url_path(struct buf *b, const char *path)
+{
+	for (const unsigned char *s = (const unsigned char *)path; *s; s++)
+		buf_addf(b, isalnum(*s) || strchr("/._-", *s) ? "%c" : "%%%02X", *s);
+	buf_addc(b, '/');
+}
+
+static void add_link(const struct page *p, struct buf *b, const char *dir, const char *name, const char *words)
 {
 	char *cwd = p->elsewhere && dir[0] != '/' ? getcwd(NULL, 0) : NULL;
 
-	buf_adds(&p->stories, "<a href=\"");
-	if (cwd) {
-		markup_adds(&p->stories, cwd);
-		buf_addc(&p->stories, '/');
-	}
-	markup_adds(&p->stories, dir);
-	buf_addf(&p->stories, "/%s\">%s</a> ", name, words);
+	buf_adds(b, "<a href=\"");
+	if (cwd)
+		add_url_path(b, cwd);
+	add_url_path(b, dir);
+	buf_addf(b, "%s\">%s</a> ", name, words);
 	free(cwd);
+}
+
+static void add_field(struct buf *b, const char *name, const char *tag, const char *text)
+{
+	if (!text || !*text)
+		return;
+	buf_addf(b, "<dt>%s<dd><%s>", name, tag);
+	markup_adds(b, text);
+	buf_addf(b, "</%s>\n", tag);
+}
+
+/* What a reader needs first about a run: its faults, how to repeat it, and its page. */
+static void add_lead(const struct page *p, struct buf *b, const struct seed_outcome *o, const char *dir, const char *command)
+{
+	struct buf faults = {0};
+
+	cause_add_faults(&faults, &o->res);
+	buf_adds(b, "<dl>\n");
+	add_field(b, "also", "span", cause_history(&o->res));
+	add_field(b, p->hunt ? "found with" : "faults", "span", faults.data);
+	add_field(b, "reproduce", "code", command);
+	if (dir) {
+		buf_adds(b, "<dt>open<dd class=\"links\">");
+		add_link(p, b, dir, RUN_PAGE_NAME, "page of the run");
+		if (o->res.timeline.len)
+			add_link(p, b, dir, "timeline.html", "timeline of the history");
+		add_link(p, b, dir, "", "run directory");
+	}
+	buf_adds(b, "</dl>\n");
+	buf_clear(&faults);
 }
 
 static void add_text(struct buf *out, const struct buf *text)
@@ -97,77 +147,131 @@ static void add_text(struct buf *out, const struct buf *text)
 	buf_adds(out, "</pre>\n");
 }
 
-static void add_story(struct page *p, const struct seed_outcome *o, const char *dir, const char *command)
+static void add_story(const struct page *p, struct buf *b, const struct seed_outcome *o, const struct buf *lead)
 {
 	const struct run_result *res = &o->res;
-	struct buf *b = &p->stories;
 
-	buf_addf(b, "<details id=\"seed-%" PRIu64 "\"%s><summary><b>seed %" PRIu64 "</b> ", o->seed, b->len ? "" : " open", o->seed);
+	buf_addf(b, "<details id=\"%s-%" PRIu64 "\"><summary><b>%s %" PRIu64 "</b> ", unit(p), number_of(o), unit(p), number_of(o));
 	markup_adds(b, *verdict_class_name(res->cls) ? verdict_class_name(res->cls) : verdict_name(res->cls));
 	buf_adds(b, ": ");
 	markup_adds(b, res->inconclusive && !*res->message ? "the history check exceeded its budget" : res->message);
 	buf_addf(b, "</summary>\n<p class=\"dim\">%" PRId64 ".%06" PRId64 " s virtual, %" PRId64 " ms wall-clock, "
 		 "determinism hash %016" PRIx64 " over %" PRIu64 " host calls</p>\n", res->virtual_ns / 1000000000,
 		 res->virtual_ns / 1000 % 1000000, res->real_ms, res->hash, res->calls);
+	if (lead)
+		buf_add(b, lead->data, lead->len);
 	add_text(b, &res->details);
 	add_text(b, &res->tail);
-	buf_adds(b, "<p>reproduce: <code>");
-	markup_adds(b, command);
-	buf_adds(b, "</code></p>\n");
-	if (dir) {
-		buf_adds(b, "<p>");
-		add_link(p, dir, "", "run directory");
-		add_link(p, dir, "trace.jsonl", "trace");
-		if (res->timeline.len)
-			add_link(p, dir, "timeline.html", "timeline of the history");
-		buf_adds(b, "</p>\n");
-	}
 	buf_adds(b, "</details>\n");
 }
 
-void page_seed(struct page *p, const struct seed_outcome *o, const char *dir, const char *command, uint64_t alike)
+/* Returns whether the run got a story. */
+static bool add_failure(struct page *p, const struct groups *g, size_t i, const struct seed_outcome *o, const struct buf *lead)
 {
-	bool told = (verdict_status(o->res.cls) != STATUS_PASS || o->res.inconclusive || o->res.matched_output) &&
-		alike <= STORIES_OF_A_GROUP;
+	bool first = g->v[i].count == 1;
+
+	if (g->n > p->ngroups) {
+		p->groups = xrealloc(p->groups, g->n * sizeof *p->groups);
+		memset(p->groups + p->ngroups, 0, (g->n - p->ngroups) * sizeof *p->groups);
+		p->ngroups = g->n;
+	}
+	if (g->v[i].count > STORIES_OF_A_GROUP)
+		return false;
+	if (first)
+		buf_add(&p->groups[i].lead, lead->data, lead->len);
+	add_story(p, &p->groups[i].stories, o, first ? NULL : lead);
+	return true;
+}
+
+static bool tell(struct page *p, const struct groups *groups, const struct seed_outcome *o, const struct buf *lead)
+{
+	for (size_t i = 0; i < groups->n; i++)
+		if (groups_belongs(&groups->v[i], &o->res))
+			return add_failure(p, groups, i, o, lead);
+	if (p->nothers == OTHER_STORIES && !o->res.matched_output)
+		return false;
+	p->nothers += !o->res.matched_output;
+	add_story(p, &p->others, o, lead);
+	return true;
+}
+
+void page_seed(struct page *p, const struct groups *groups, const struct seed_outcome *o, const char *dir, const char *command)
+{
+	bool passed = verdict_status(o->res.cls) == STATUS_PASS, told = false;
+	struct buf lead = {0};
 
 	if (!p->file)
 		return;
+	p->hunt = o->run;
+	progress_add(&p->progress, sweep_now_ms() - p->start_ms, !passed && !verdict_neutral(o->res.cls), o->behaviours);
+	if (!passed || o->res.inconclusive || o->res.matched_output) {
+		/* A hunt's command replays the first run of the group, and only that run has a directory. */
+		add_lead(p, &lead, o, dir, p->hunt && !dir ? NULL : command);
+		told = tell(p, groups, o, &lead);
+		buf_clear(&lead);
+	}
 	if (o->index < CELLS_MAX)
 		add_cell(p, o, told);
-	if (told)
-		add_story(p, o, dir, command);
 }
 
-static void add_groups(struct buf *b, const struct groups *g)
+static void add_group(const struct page *p, struct buf *b, const struct failure_group *g, const struct page_group *text)
 {
-	if (!g->n)
-		return;
-	buf_adds(b, "<h2>Failures</h2>\n<table><tr><th class=\"n\">seeds<th>class<th>node<th>what<th>first seeds</tr>\n");
-	for (size_t i = 0; i < g->n; i++) {
-		const struct failure_group *v = &g->v[i];
-		buf_addf(b, "<tr><td class=\"n\">%" PRIu64 "<td>%s<td>", v->count, verdict_class_name(v->cls));
-		markup_adds(b, v->node);
-		buf_adds(b, "<td>");
-		markup_adds(b, v->what);
-		buf_adds(b, "<td>");
-		for (uint64_t k = 0; k < MIN(v->count, (uint64_t)ARRAY_LEN(v->seed)); k++) {
-			if (k < STORIES_OF_A_GROUP)
-				buf_addf(b, "<a href=\"#seed-%" PRIu64 "\">%" PRIu64 "</a> ", v->seed[k], v->seed[k]);
-			else
-				buf_addf(b, "%" PRIu64 " ", v->seed[k]);
-		}
-		buf_adds(b, "</tr>\n");
+	buf_addf(b, "<article class=\"panel\">\n<h3><span class=\"count\">%" PRIu64 " %s%s</span> %s%s", g->count, unit(p),
+		 g->count == 1 ? "" : "s", verdict_class_name(g->cls), *g->node ? " · " : "");
+	markup_adds(b, g->node);
+	buf_adds(b, "</h3>\n<p class=\"message\">");
+	markup_adds(b, g->example);
+	buf_adds(b, "</p>\n");
+	buf_add(b, text->lead.data, text->lead.len);
+	buf_add(b, text->stories.data, text->stories.len);
+	if (g->count > STORIES_OF_A_GROUP) {
+		buf_addf(b, "<p class=\"dim\">also %s", unit(p));
+		for (uint64_t k = STORIES_OF_A_GROUP; k < MIN(g->count, (uint64_t)ARRAY_LEN(g->seed)); k++)
+			buf_addf(b, "%s %" PRIu64, k > STORIES_OF_A_GROUP ? "," : "", g->seed[k]);
+		if (g->count > ARRAY_LEN(g->seed))
+			buf_addf(b, " and %" PRIu64 " more", g->count - ARRAY_LEN(g->seed));
+		buf_adds(b, "</p>\n");
 	}
-	buf_adds(b, "</table>\n");
+	buf_adds(b, "</article>\n");
 }
 
-static void add_properties(struct buf *b, const struct coverage *c)
+static int most_first(const void *a, const void *b, void *groups)
+{
+	const struct failure_group *v = groups;
+	size_t x = *(const size_t *)a, y = *(const size_t *)b;
+
+	if (v[x].count != v[y].count)
+		return v[x].count > v[y].count ? -1 : 1;
+	return x < y ? -1 : x > y;
+}
+
+static void add_groups(struct page *p, struct buf *b, const struct groups *g)
+{
+	size_t *order = xnewn(size_t, p->ngroups + 1);
+
+	for (size_t i = 0; i < p->ngroups; i++)
+		order[i] = i;
+	if (!p->hunt) /* a hunt numbers its failures in the order in which it found them */
+		qsort_r(order, p->ngroups, sizeof *order, most_first, g->v);
+	if (p->ngroups)
+		buf_adds(b, "<h2>Failures</h2>\n");
+	for (size_t i = 0; i < p->ngroups; i++) {
+		struct page_group *text = &p->groups[order[i]];
+
+		add_group(p, b, &g->v[order[i]], text);
+		buf_clear(&text->lead);
+		buf_clear(&text->stories);
+	}
+	free(order);
+	free(p->groups);
+}
+
+static void add_properties(const struct page *p, struct buf *b, const struct coverage *c)
 {
 	if (!c->n)
 		return;
-	buf_adds(b, "<h2>Properties</h2>\n<table><tr><th>property<th class=\"n\">seeds reached<th class=\"n\">seeds true<th "
-		 "class=\"n\">margin"
-		    "<th>message<th>where</tr>\n");
+	buf_addf(b, "<h2>Properties</h2>\n<div class=\"panel\"><table><tr><th>property<th class=\"n\">%ss reached"
+		 "<th class=\"n\">%ss true<th class=\"n\">margin<th>message<th>where</tr>\n", unit(p), unit(p));
 	for (size_t i = 0; i < c->n; i++) {
 		const struct covered *v = &c->v[i];
 		const char *missing = coverage_missing_how(v);
@@ -184,10 +288,10 @@ static void add_properties(struct buf *b, const struct coverage *c)
 		markup_adds(b, v->p.location ? short_location(v->p.location) : "");
 		buf_adds(b, "</tr>\n");
 	}
-	buf_adds(b, "</table>\n");
+	buf_adds(b, "</table></div>\n");
 }
 
-static void add_faults(struct buf *b, const struct fault_tally *t)
+static void add_faults(const struct page *p, struct buf *b, const struct fault_tally *t)
 {
 	bool any = false;
 
@@ -195,18 +299,18 @@ static void add_faults(struct buf *b, const struct fault_tally *t)
 		if (!t->kind[i].applied)
 			continue;
 		if (!any)
-			buf_adds(b, "<h2>Faults</h2>\n<table><tr><th>fault<th class=\"n\">seeds<th class=\"n\">applied<th "
-				 "class=\"n\">with effect</tr>\n");
+			buf_addf(b, "<h2>Fault counts</h2>\n<div class=\"panel narrow\"><table><tr><th>fault<th class=\"n\">%ss"
+				 "<th class=\"n\">applied<th class=\"n\">with effect</tr>\n", unit(p));
 		any = true;
 		buf_addf(b, "<tr><td>%s<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "<td "
 			 "class=\"n\">%" PRIu64 "</tr>\n", fault_kinds[i].name,
 			 t->kind[i].seeds, t->kind[i].applied, t->kind[i].effective);
 	}
 	if (any)
-		buf_adds(b, "</table>\n");
+		buf_adds(b, "</table></div>\n");
 }
 
-static void add_title(struct buf *b, const struct page_totals *t)
+static void add_title(const struct page *p, struct buf *b, const struct page_totals *t)
 {
 	const struct sweep_stats *st = t->stats;
 	bool good = st->status == STATUS_PASS;
@@ -215,8 +319,8 @@ static void add_title(struct buf *b, const struct page_totals *t)
 	markup_adds(b, t->program);
 	buf_addf(b, " <span class=\"%s\">%s</span></h1>\n", good ? "good" : "bad", good ? "passed" : st->failed ||
 		 st->status == STATUS_FAIL ? "failed" : "unknown");
-	buf_addf(b, "<p class=\"dim\">%" PRIu64 " seed%s: %" PRIu64 " passed, %" PRIu64 " failed", st->done, st->done == 1 ? "" : "s",
-		 st->done - st->failed - st->invalid - st->inconclusive, st->failed);
+	buf_addf(b, "<p class=\"dim\">%" PRIu64 " %s%s: %" PRIu64 " passed, %" PRIu64 " failed", st->done, unit(p),
+		 st->done == 1 ? "" : "s", st->done - st->failed - st->invalid - st->inconclusive, st->failed);
 	if (st->invalid)
 		buf_addf(b, ", %" PRIu64 " invalid", st->invalid);
 	if (st->inconclusive)
@@ -237,26 +341,26 @@ bool page_close(struct page *p, const struct page_totals *t)
 	template_copy_to(&b, &rest, "{{style}}");
 	buf_adds(&b, report_page_css);
 	template_copy_to(&b, &rest, "{{body}}");
-	add_title(&b, t);
+	add_title(p, &b, t);
+	add_groups(p, &b, t->groups);
+	if (p->others.len)
+		buf_addf(&b, "<h2>Other %ss</h2>\n<article class=\"panel\">\n%s</article>\n", unit(p), p->others.data);
+	add_properties(p, &b, t->coverage);
+	buf_adds(&b, "<h2>Progress</h2>\n");
+	progress_html(&p->progress, p->hunt ? "runs" : "seeds", &b);
 	add_cells(p, &b);
 	if (t->stats->done > CELLS_MAX)
-		buf_addf(&b, "<p class=\"dim\">the first %d seeds</p>\n", CELLS_MAX);
-	add_groups(&b, t->groups);
-	add_properties(&b, t->coverage);
-	add_faults(&b, t->faults);
-	if (p->stories.len) {
-		buf_adds(&b, "<h2>Seeds</h2>\n");
-		buf_add(&b, p->stories.data, p->stories.len);
-	}
-	buf_adds(&b, "<h2>Report</h2>\n<pre>");
+		buf_addf(&b, "<p class=\"dim\">the first %d %ss</p>\n", CELLS_MAX, unit(p));
+	buf_adds(&b, "<h2>Report</h2>\n<pre class=\"panel\">");
 	markup_adds(&b, t->summary);
-	buf_adds(&b, "</pre>");
+	buf_adds(&b, "</pre>\n");
+	add_faults(p, &b, t->faults);
 	buf_adds(&b, rest);
 	fwrite(b.data, 1, b.len, p->file);
 	ok = !ferror(p->file);
 	ok = !fclose(p->file) && ok;
 	buf_clear(&b);
-	buf_clear(&p->stories);
+	buf_clear(&p->others);
 	*p = (struct page){0};
 	return ok;
 }

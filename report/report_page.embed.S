@@ -5,6 +5,7 @@ report_page_html:
 	.incbin "report/report_page.html"
 	.byte 0
 report_page_css:
+	.incbin "report/page/theme.css"
 	.incbin "report/report_page.css"
 	.byte 0
 	.section .note.GNU-stack,"",@progbits

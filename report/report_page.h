@@ -1,4 +1,4 @@
-/* The report of a sweep as a page for a browser (-html): one file, without network and without scripts. */
+/* The report of a sweep or a hunt as a page for a browser (-html): one file, without network and without scripts. */
 #ifndef TRACER_REPORT_PAGE_H
 #define TRACER_REPORT_PAGE_H
 
@@ -7,6 +7,7 @@
 #include "report/coverage.h"
 #include "run/fault_tally.h"
 #include "report/groups.h"
+#include "report/report_progress.h"
 #include "sweep/sweep.h"
 
 #include <stdbool.h>
@@ -20,7 +21,16 @@ struct page {
 		char *text;
 	} *cells;          /* a square for each seed */
 	size_t ncells, cells_cap;
-	struct buf stories; /* of those that did not pass */
+	struct page_group {
+		struct buf lead;    /* the faults, the command and the link of its first run */
+		struct buf stories; /* of its first runs */
+	} *groups;          /* in the order of struct groups */
+	size_t ngroups;
+	struct buf others;  /* stories of runs that neither passed nor failed, or that were looked for */
+	unsigned nothers;
+	bool hunt;
+	int64_t start_ms;
+	struct progress progress;
 };
 
 /* What the page tells of all seeds together. */
@@ -35,8 +45,8 @@ struct page_totals {
 
 /* path NULL: nothing is written. */
 int page_open(struct page *p, const char *path, struct err *e);
-/* dir: its run folder, or NULL; command: what reproduces it; alike: how many have failed like this one. */
-void page_seed(struct page *p, const struct seed_outcome *o, const char *dir, const char *command, uint64_t alike);
+/* groups: the failures, this one included; dir: its run folder, or NULL; command: what reproduces it, or empty. */
+void page_seed(struct page *p, const struct groups *groups, const struct seed_outcome *o, const char *dir, const char *command);
 /* Writes it all; false when it could not. */
 bool page_close(struct page *p, const struct page_totals *t);
 

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
+#include "report/page/run_page.h"
 #include "report/report_cause.h"
 #include "report/report_links.h"
 #include "run/catalog.h"
@@ -335,7 +336,7 @@ static void report_alone(struct reporter *r, const struct seed_outcome *o, const
 	if (!fault_tally_line(&o->res.faults, &o->res.idle_faults, r->out) && wants_faults(r) && !o->res.stopped)
 		fprintf(r->out, "faults: none was injected%s\n", nobody_takes_part);
 	if (dir)
-		fprintf(r->out, "run folder: %s\n", dir);
+		fprintf(r->out, "run folder: %s\npage: %s/" RUN_PAGE_NAME "\n", dir, dir);
 	if (culprit)
 		print_repro(r);
 	if (o->as_recorded)
@@ -364,7 +365,7 @@ static void report_among_many(struct reporter *r, const struct seed_outcome *o, 
 	if (o->res.cls == CLASS_EXIT && !r->o->cfg.verbose)
 		report_last_lines(r->out, o->cfg.output_fd, o->res.node[0] ? o->res.node : "driver");
 	if (dir)
-		fprintf(r->out, "  run folder: %s\n", dir);
+		fprintf(r->out, "  run folder: %s\n  page: %s/" RUN_PAGE_NAME "\n", dir, dir);
 	if (r->hunt) /* shrinking will change the hash */
 		return;
 	fputs("  ", r->out);
@@ -397,6 +398,7 @@ static void add_file(json_t *j, const char *key, const char *dir, const char *na
 static void add_files(json_t *j, const char *dir, const struct run_result *res)
 {
 	json_object_set_new(j, "run_folder", json_bytes(dir, strlen(dir)));
+	add_file(j, "page_file", dir, RUN_PAGE_NAME);
 	if (res->history.len)
 		add_file(j, "history_file", dir, "history.jsonl");
 	if (res->timeline.len)
@@ -404,7 +406,7 @@ static void add_files(json_t *j, const char *dir, const struct run_result *res)
 }
 
 /* For those who read no terminal. */
-static void note_for_others(struct reporter *r, const struct seed_outcome *o, const char *dir, uint64_t alike)
+static void note_for_others(struct reporter *r, const struct seed_outcome *o, const char *dir)
 {
 	struct buf command = {0};
 	char *text = NULL;
@@ -416,7 +418,7 @@ static void note_for_others(struct reporter *r, const struct seed_outcome *o, co
 	else
 		repro_command(&command, r->o, o, NULL);
 	junit_seed(&r->junit, o, command.data);
-	page_seed(&r->page, o, dir, command.data, alike);
+	page_seed(&r->page, &r->groups, o, dir, command.data);
 	buf_clear(&command);
 	if ((r->many && !reporter_is_culprit(r, &o->res)) || r->nverdicts++ >= VERDICT_LINES || !(f = open_memstream(&text, &n)))
 		return;
@@ -438,7 +440,7 @@ void reporter_seed(struct reporter *r, const struct seed_outcome *o, const char 
 
 	hide_progress(r);
 	alike = note_coverage(r, o->run ? o->run : o->seed, &o->res);
-	note_for_others(r, o, dir, alike);
+	note_for_others(r, o, dir);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
 	if (culprit)
 		note_culprit(r, o, dir != NULL);

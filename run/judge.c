@@ -117,6 +117,17 @@ static void add_needed_op(struct history_violation *v, const struct op *o)
 	v->at_ns = MAX(v->at_ns, o->ret == NEVER ? o->call_time : o->ret_time);
 }
 
+/* Those that the reason names. They replace a large counterexample, in which they would be lost. */
+static void add_named_ops(struct history_violation *v, const struct part_result *p)
+{
+	enum { SMALL = 8 };
+
+	if (v->nops > SMALL)
+		v->nops = 0;
+	for (uint32_t k = 0; k < p->why.nop; k++)
+		add_op(v, op_of_lop(p->part, p->why.op[k]));
+}
+
 static void keep_earlier(struct history_violation *first, const struct history_violation *v)
 {
 	if (v->nops && (!first->nops || v->at_ns < first->at_ns))
@@ -133,8 +144,8 @@ static struct history_violation first_violation(const struct check *c)
 		struct history_violation v = {0};
 		for (uint32_t k = 0; k < p->ncore; k++)
 			add_needed_op(&v, op_of_lop(p->part, p->core[k]));
-		for (uint32_t k = 0; p->ncore && p->why.why != WHY_SEARCH && k < p->why.nop; k++)
-			add_op(&v, op_of_lop(p->part, p->why.op[k])); /* the reason names them */
+		if (p->ncore && p->why.why != WHY_SEARCH && p->why.nop)
+			add_named_ops(&v, p);
 		keep_earlier(&first, &v);
 	}
 	for (uint32_t i = 0; i < c->txn.n; i++) {

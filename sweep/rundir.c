@@ -3,6 +3,7 @@
 #include "base/io.h"
 #include "base/mem.h"
 #include "config/fault_config.h"
+#include "report/page/run_page.h"
 #include "run/spool.h"
 #include "run/result.h"
 #include "config/scenario.h"
@@ -420,6 +421,16 @@ static int write_history(int dir, const struct run_result *res, struct err *e)
 	return res->timeline.len ? write_file_at(dir, "timeline.html", res->timeline.data, res->timeline.len, 0666, e) : 0;
 }
 
+/* Made from the other files, so it comes last. */
+static int write_page(int dir, const char *path, int output_fd, struct err *e)
+{
+	struct buf page = {0};
+	int rc = run_page_build(&page, dir, path, output_fd, e) < 0 ? -1 : write_file_at(dir, RUN_PAGE_NAME, page.data, page.len, 0666, e);
+
+	buf_clear(&page);
+	return rc;
+}
+
 int rundir_add_history(const char *path, const struct run_result *res, struct err *e)
 {
 	int dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), rc;
@@ -447,6 +458,8 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 				     write_result(dir, cfg, res, e) < 0
 			     ? -1
 			     : 0;
+		if (!rc)
+			rc = write_page(dir, path, cfg->output_fd, e);
 		if (!rc)
 			rundir_write_files(dir, cfg->files);
 		rc = finish(dir, rc, path, tmp, e);

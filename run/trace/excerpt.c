@@ -9,9 +9,9 @@
 enum {
 	BEFORE = 12, /* around the line that completes the violation */
 	AFTER = 3,
-	MARKED = 16,      /* of the violation's operations, the last ones */
-	FAULTS = 12,      /* faults and phases before the violation */
-	END_OF_RUN = 12,  /* if the run also failed for another reason */
+	MARKED = 16,     /* of the violation's operations, the last ones */
+	FAULTS = 12,     /* faults and phases before the violation */
+	END_OF_RUN = 12, /* if the run also failed for another reason */
 };
 
 enum { IS_MARKED = 1, IS_FAULT = 2, IS_SHOWN = 4 };
@@ -21,6 +21,7 @@ struct excerpt {
 	const struct history_violation *violation;
 	struct buf flags;
 	size_t next; /* the second pass: the number of the line */
+	bool after_fault;
 	struct buf *out;
 };
 
@@ -85,8 +86,10 @@ static void print(void *ctx, const struct traced_line *line)
 	x->next++;
 	if (!(x->flags.data[i] & IS_SHOWN))
 		return;
-	if (i && !(x->flags.data[i - 1] & IS_SHOWN))
+	/* A list of faults is easier to read without a mark for each gap. */
+	if (i && !(x->flags.data[i - 1] & IS_SHOWN) && !(x->after_fault && x->flags.data[i] & IS_FAULT))
 		buf_adds(x->out, "           …\n");
+	x->after_fault = x->flags.data[i] & IS_FAULT;
 	traced_line_format(x->out, line, x->flags.data[i] & IS_MARKED);
 	buf_adds(x->out, "\n");
 }

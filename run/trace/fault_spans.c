@@ -29,7 +29,9 @@ static char *target_of(const char *spec)
 		if (!add_setting(&b, ">", spec, "to"))
 			buf_adds(&b, ">*");
 	} else if (!add_setting(&b, "*>", spec, "to") && !add_setting(&b, "", spec, "groups")) {
-		add_setting(&b, "", spec, "nodes");
+		/* The kind of a partition without groups: "n1+n2+n3 (ring)". */
+		if (add_setting(&b, "", spec, "nodes") && add_setting(&b, " (", spec, "spec"))
+			buf_adds(&b, ")");
 	}
 	return b.data ? b.data : xstrdup("");
 }
@@ -113,6 +115,11 @@ struct named {
 	size_t n;
 };
 
+static bool did_harm(const struct fault_span *span)
+{
+	return !span->idle && !(span->kind && span->kind->flags & KIND_NO_FAULT);
+}
+
 static bool is_named(const struct named *named, const struct fault_span *span)
 {
 	for (size_t i = 0; i < named->n; i++)
@@ -128,7 +135,8 @@ static const struct fault_span *ended_last(const struct fault_spans *spans, int6
 	for (size_t i = 0; i < spans->n; i++) {
 		const struct fault_span *span = &spans->v[i];
 
-		if (!span->idle && span->to_ns <= at_ns && (!last || span->to_ns >= last->to_ns) && !is_named(named, span))
+		if (did_harm(span) && span->to_ns <= at_ns && (!last || span->to_ns >= last->to_ns) &&
+		    !is_named(named, span))
 			last = span;
 	}
 	return last;
@@ -141,7 +149,8 @@ static void add_name(struct named *named, const struct fault_span *span, struct 
 	if (span->kind && !text_after(span->id, span->kind->name))
 		buf_addf(out, " (%s)", span->kind->name);
 	if (*span->target)
-		buf_addf(out, " on %.*s%s", TARGET_WIDTH, span->target, strlen(span->target) > TARGET_WIDTH ? "..." : "");
+		buf_addf(out, " on %.*s%s", TARGET_WIDTH, span->target,
+			 strlen(span->target) > TARGET_WIDTH ? "..." : "");
 }
 
 static void add_interval(struct buf *out, int64_t ns)
@@ -162,7 +171,7 @@ void fault_spans_recent(const struct fault_spans *spans, int64_t at_ns, struct b
 
 	for (size_t i = spans->n; i--;) {
 		span = &spans->v[i];
-		if (span->idle || span->from_ns > at_ns || span->to_ns <= at_ns)
+		if (!did_harm(span) || span->from_ns > at_ns || span->to_ns <= at_ns)
 			continue;
 		if (named.n == ACTIVE_NAMED) {
 			more++;

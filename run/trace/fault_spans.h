@@ -24,7 +24,8 @@ struct fault_spans {
 	size_t n, cap;
 };
 
-/* Takes a line of kind LINE_FAULT. Returns the span that the line starts or ends, valid until the next call, or NULL. */
+/* Takes a line of kind LINE_FAULT. Returns the span that the line starts or ends, valid until the next call, or NULL.
+ */
 const struct fault_span *fault_spans_take(struct fault_spans *spans, const struct traced_line *line);
 /* Adds what only plan.json says. The plan may be NULL, and must outlive the members `effect`. */
 void fault_spans_resolve(struct fault_spans *spans, const json_t *plan);

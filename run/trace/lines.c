@@ -12,9 +12,9 @@
 const char *line_kind_name(enum line_kind kind)
 {
 	static const char *const names[] = {
-		[LINE_OUTPUT] = "output",	[LINE_FAULT] = "fault",	    [LINE_NODE] = "node",
-		[LINE_PHASE] = "phase",		[LINE_EVENT] = "event",	    [LINE_VERDICT] = "verdict",
-		[LINE_SWITCH] = "switch",	[LINE_PROCESS] = "process", [LINE_CONNECTION] = "connection",
+		[LINE_OUTPUT] = "output",       [LINE_FAULT] = "fault",     [LINE_NODE] = "node",
+		[LINE_PHASE] = "phase",         [LINE_EVENT] = "event",     [LINE_VERDICT] = "verdict",
+		[LINE_SWITCH] = "switch",       [LINE_PROCESS] = "process", [LINE_CONNECTION] = "connection",
 		[LINE_OPERATION] = "operation", [LINE_SYSCALL] = "syscall",
 	};
 

@@ -47,6 +47,9 @@ passing=$(jq -rs 'map(select(.verdict == "pass"))[0].seed' "$work/reports/runs.j
 run "$new" check -model append -history ".simrun/seed-$passing/history.jsonl"
 expect 'the history of a passing run is accepted' 0 'is linearizable'
 shrinks 'crashes and resets' "$seed"
+run "$new" export -perfetto -o - "seed-$seed"
+same 'a run of 0.1.0 is exported with its operations' "$(jq .operations.all ".simrun/seed-$seed/result.json")" \
+	"$(jq '[.traceEvents[] | select(.cat == "operation")] | length' "$out")"
 run "$old" shrink -q "seed-$seed"
 clean 'a run that 0.1.0 shrank replays' "$(replay_complaints "$new" ".simrun/seed-$seed.shrunk")"
 cp ".simrun/seed-$seed/plan.json" "$work/reports/plan.json"

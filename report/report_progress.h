@@ -1,0 +1,30 @@
+/* The progress of a sweep or a hunt over wall-clock time, as SVG plots. */
+#ifndef REPORT_REPORT_PROGRESS_H
+#define REPORT_REPORT_PROGRESS_H
+
+#include "base/buf.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum progress_series { SERIES_RUNS, SERIES_FAILURES, SERIES_BEHAVIOURS, PROGRESS_SERIES };
+enum { PROGRESS_SAMPLES = 512 };
+
+struct progress_sample {
+	int64_t ms; /* since the start */
+	uint64_t total[PROGRESS_SERIES];
+};
+
+/* Has a fixed size: when it is full, every other sample is dropped. */
+struct progress {
+	struct progress_sample now, sample[PROGRESS_SAMPLES];
+	size_t n;
+	uint64_t stride; /* runs between two samples; 0 means 1 */
+};
+
+/* A run has ended. `behaviours` is the number seen so far, or 0. */
+void progress_add(struct progress *p, int64_t ms, bool failed, uint64_t behaviours);
+/* Appends one plot for each series. `unit` is "seeds" or "runs". */
+void progress_html(const struct progress *p, const char *unit, struct buf *out);
+
+#endif
