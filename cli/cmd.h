@@ -12,6 +12,7 @@ int cmd_shrink(int argc, char **argv);
 int cmd_retest(int argc, char **argv);
 int cmd_pin(int argc, char **argv);
 int cmd_export(int argc, char **argv);
+int cmd_pack(int argc, char **argv);
 int cmd_init(int argc, char **argv);
 int cmd_doctor(int argc, char **argv);
 int cmd_syscalls(int argc, char **argv);

@@ -12,8 +12,13 @@ struct folder_command {
 };
 
 int folder_command(const struct folder_command *cmd, int argc, char **argv);
-/* Goes to where the run was made. An exit status when that, or its program, is not there, having said so; 0. */
-int folder_enter(const char *dir, const struct run_options *o, const struct rundir_record *rec);
+/* The path by which the user knows a run directory: its archive, or `dir` itself. */
+const char *folder_origin(const char *dir);
+/*
+ * Changes to the run's checkout, wherever that is now, and adapts o->cfg so that guests see the recorded paths, user and
+ * files. Returns 0, or an exit status after printing why the run cannot be made here.
+ */
+int folder_enter(const char *dir, struct run_options *o, const struct rundir_record *rec);
 /* Appends "simrun replay DIR". */
 void folder_replay_command(struct buf *out, const char *dir);
 

@@ -90,7 +90,7 @@ static int shrink_folder(const char *word, struct run_options *o)
 		goto out;
 	if (timeout)
 		o->cfg.timeout_s = timeout;
-	folder = beside(dir, rec.directory);
+	folder = beside(folder_origin(dir), rec.directory);
 	status = folder_enter(dir, o, &rec);
 	if (!status)
 		status = shrinker_search(&s, &rec) < 0 ? STATUS_HARNESS : show(&s, folder);

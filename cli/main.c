@@ -26,6 +26,7 @@ static const struct {
 	{"retest", "test changed code against a stored failure and its neighbours", cmd_retest},
 	{"pin", "write a failure as one small file for retest", cmd_pin},
 	{"export", "convert a recorded run for Perfetto, or to a web page", cmd_export},
+	{"pack", "write one archive with a run and every file that it read", cmd_pack},
 	{"init", "write a starter configuration", cmd_init},
 	{"start", "run a program as a node of the simulation", cmd_tool},
 	{"check", "check a recorded history", check_main},

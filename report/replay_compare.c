@@ -227,7 +227,7 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 	if (strcmp(rec->version, SIMRUN_VERSION) != 0)
 		buf_addf(&c->notes, "the run was made by simrun %s, this is %s\n", rec->version, SIMRUN_VERSION);
 	c->differs = hashes_differ(rec, out, &c->notes);
-	if (c->differs && !out->cfg.snapshot && !(changes.complete && changes.paths.n))
+	if (c->differs && !out->cfg.mirror && !(changes.complete && changes.paths.n))
 		find_newer_files(&changes, &out->res.host_changes);
 	for (size_t i = 0; i < changes.paths.n; i++)
 		json_array_append_new(paths, json_bytes(changes.paths.v[i], strlen(changes.paths.v[i])));

@@ -48,7 +48,7 @@ struct run_config {
 	bool epoch_follows;      /* a newer file of the host ends the run with run_result.later_epoch_s */
 	struct run_limits limits;
 	const char *at;          /* -at DIR, NULL: real path */
-	const struct inputs *snapshot; /* guests get these recorded files and this user instead of the host's; NULL: the host's */
+	const struct inputs *mirror; /* guests get these recorded files and this user instead of the host's; NULL: the host's */
 	bool log_accesses;       /* fill run_result.accesses */
 	const struct buf *inventory_of; /* no guest runs: these accesses are resolved into run_result.inputs; NULL: a run */
 	const char *const *hidden; /* files that are not in the view, NULL-terminated; NULL: all are */

@@ -213,15 +213,17 @@ int inputs_changed(const char *run_dir, const struct run_config *cfg, struct inp
 	int rc;
 
 	*out = (struct input_changes){0};
-	if (cfg->snapshot) {
-		for (size_t i = 0; i < cfg->snapshot->changes.n; i++)
-			input_changes_add(out, cfg->snapshot->changes.v[i].kind, cfg->snapshot->changes.v[i].path);
+	if (cfg->mirror) {
+		for (size_t i = 0; i < cfg->mirror->changes.n; i++)
+			input_changes_add(out, cfg->mirror->changes.v[i].kind, cfg->mirror->changes.v[i].path);
 		return 1;
 	}
 	rc = inputs_load(run_dir, &in, e);
 	if (rc <= 0)
 		return rc;
 	in.checkout = getcwd(NULL, 0);
+	for (const char *const *path = cfg->hidden; path && *path; path++)
+		strvec_add(&in.hidden, *path);
 	inputs_compare(&in);
 	*out = in.changes;
 	in.changes = (struct input_changes){0};

@@ -14,9 +14,9 @@ set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 
 build=(gcc make libc6-dev libseccomp-dev libunwind-dev libcap-dev libjansson-dev libxxhash-dev libzydis-dev libdw-dev
-	libelf-dev redis-server redis-tools)
+	libelf-dev libarchive-dev redis-server redis-tools)
 test=(libcmocka-dev ca-certificates git curl procps iproute2 bsdextrautils bsdutils netcat-openbsd openssl perl python3
-	python3-numpy libopenblas0-pthread
+	zstd musl python3-numpy libopenblas0-pthread
 	g++ clang libclang-rt-14-dev gdb golang-go default-jdk-headless nodejs rustc sqlite3 tshark jq shellcheck mandoc)
 ci=(etcd-server etcd-client nats-server memcached nginx-light mosquitto mosquitto-clients postgresql postgresql-client
 	libzookeeper-java chromium expect tmux libpython3.11-testsuite

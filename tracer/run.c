@@ -48,8 +48,8 @@
 #include "tracer/guest/vdso_image.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/sandbox/view.h"
-#include "tracer/snapshot/inventory.h"
-#include "tracer/snapshot/snapshot.h"
+#include "tracer/mirror/inventory.h"
+#include "tracer/mirror/mirror.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -222,7 +222,7 @@ static int enter_view(struct sim *s, struct err *e)
 {
 	struct shared_dirs shared;
 
-	if (snapshot_or_host_enter(s, &shared, e) < 0)
+	if (mirror_or_host_enter(s, &shared, e) < 0)
 		return -1;
 	s->init_pid = view_init_process(e);
 	if (s->init_pid < 0)
@@ -457,7 +457,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		epoch_end(s);
 		pcap_end(s);
 		fill_result(s);
-		snapshot_end(s);
+		mirror_end(s);
 		if (res->cls == CLASS_HARNESS)
 			rc = err_set(e, 0, "%s", res->message);
 		else if (cfg->gdb)

@@ -192,7 +192,7 @@ static void configure(struct retest *r)
 	o->cfg.hidden = (const char *const *)o->hidden.v;
 	if (o->cfg.epoch_follows)
 		o->cfg.epoch_s = epoch_estimate(&o->cfg, o->cfg.hidden, NULL);
-	o->cfg.snapshot = NULL; /* today's files are under test */
+	o->cfg.mirror = NULL; /* today's files are under test */
 	r->around = (struct neighbourhood){.subject = &r->subject, .seed = r->seed, .length_ns = NS_PER_MS};
 	r->hits = xnewn(uint64_t, json_array_size(json_object_get(r->subject.plan, "faults")) + 1);
 	r->objects = json_array();

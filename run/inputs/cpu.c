@@ -3,12 +3,16 @@
 
 #include "base/mem.h"
 
+#include <asm/prctl.h>
 #include <cpuid.h>
 #include <elf.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 enum { EAX, EBX, ECX, EDX };
+enum { RANGE = 0x30, XSAVE_LAYOUT = 13 }; /* XSAVE writes the host's layout, whatever CPUID says */
 #define EXTENDED 0x80000000u
 
 /* Each list names the bits of a register from bit 0 on. "-" is a bit that does not concern user code. */
@@ -38,7 +42,7 @@ static const struct {
 /* 0: the leaf ignores ECX. */
 static uint32_t subleaves(uint32_t leaf)
 {
-	if (leaf == 13)
+	if (leaf == XSAVE_LAYOUT)
 		return 20;
 	return leaf == 4 || leaf == 7 || leaf == 11 || leaf == 0x1f || leaf == 0x24 || leaf == EXTENDED + 0x1d ? 6 : 0;
 }
@@ -63,7 +67,6 @@ static void add_leaf(struct cpu_record *cpu, uint32_t leaf, uint32_t subleaf)
 
 static void add_range(struct cpu_record *cpu, uint32_t first)
 {
-	enum { RANGE = 0x30 };
 	const uint32_t last = MIN(__get_cpuid_max(first, NULL), first + RANGE);
 
 	for (uint32_t leaf = first; leaf <= last; leaf++)
@@ -135,6 +138,40 @@ unsigned cpu_features_beyond(const struct cpu_record *a, const struct cpu_record
 		}
 	}
 	return count;
+}
+
+static bool has_more(const struct cpu_record *a, const struct cpu_record *b)
+{
+	struct buf names = {0};
+	const unsigned n = cpu_features_beyond(a, b, &names);
+
+	buf_clear(&names);
+	return n > 0;
+}
+
+bool cpu_features_differ(const struct cpu_record *a, const struct cpu_record *b)
+{
+	return has_more(a, b) || has_more(b, a);
+}
+
+bool cpu_records_leaf(uint32_t leaf)
+{
+	return (leaf & ~EXTENDED) <= RANGE && leaf != XSAVE_LAYOUT;
+}
+
+bool cpu_presented(const struct cpu_record *recorded, struct cpu_record *shown)
+{
+	const struct cpu_record *host = cpu_of_host();
+	/* Enabling CPUID changes nothing, and fails without CPUID faulting. */
+	const bool cpuid =
+		has_more(host, recorded) && !has_more(recorded, host) && !syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1);
+
+	*shown = cpuid ? *recorded : *host;
+	shown->hwcap = recorded->hwcap;
+	shown->hwcap2 = recorded->hwcap2 & host->hwcap2;
+	if (recorded->min_signal_stack)
+		shown->min_signal_stack = recorded->min_signal_stack;
+	return cpuid;
 }
 
 void cpu_name(const struct cpu_record *cpu, struct buf *out)

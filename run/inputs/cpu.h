@@ -27,6 +27,14 @@ const struct cpu_record *cpu_of_host(void);
 void cpu_query(const struct cpu_record *cpu, uint32_t leaf, uint32_t subleaf, uint32_t reg[4]);
 /* Appends the names of the instruction set extensions that `a` has and `b` lacks. Returns their number. */
 unsigned cpu_features_beyond(const struct cpu_record *a, const struct cpu_record *b, struct buf *names);
+bool cpu_features_differ(const struct cpu_record *a, const struct cpu_record *b);
+/* False for leaves that a record never has, such as a hypervisor's. */
+bool cpu_records_leaf(uint32_t leaf);
+/*
+ * Fills *shown with what a replay on this host presents of `recorded`. True if that includes CPUID, which needs CPUID
+ * faulting and every recorded feature; it is also left alone if the features are the same.
+ */
+bool cpu_presented(const struct cpu_record *recorded, struct cpu_record *shown);
 /* Appends the brand string. */
 void cpu_name(const struct cpu_record *cpu, struct buf *out);
 

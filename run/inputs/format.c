@@ -114,6 +114,8 @@ void inputs_format(const struct inputs *in, struct buf *out)
 	set_text(head, "archive", in->archive);
 	if (in->incomplete)
 		json_object_set_new(head, "incomplete", json_true());
+	if (in->of_mirror)
+		json_object_set_new(head, "of_mirror", json_true());
 	for (size_t i = 0; i < in->hidden.n; i++)
 		json_array_append_new(hidden, json_exact(in->hidden.v[i]));
 	json_object_set_new(head, "hidden", hidden);
@@ -292,6 +294,7 @@ static int get_head(struct inputs *in, json_t *j, struct err *e)
 	in->home = json_exact_text(json_object_get(j, "home"));
 	in->kernel = json_exact_text(json_object_get(j, "kernel"));
 	in->archive = json_exact_text(json_object_get(j, "archive"));
+	in->of_mirror = json_is_true(json_object_get(j, "of_mirror"));
 	in->incomplete = json_is_true(json_object_get(j, "incomplete"));
 	if (!is_normal(in->directory) || !is_normal(in->cwd) || !in->kernel)
 		return invalid(!in->kernel ? "kernel" : is_normal(in->cwd) ? "directory" : "cwd", e);

@@ -55,7 +55,7 @@ enum input_change_kind {
 	INPUT_GONE,
 	INPUT_UNREADABLE,
 	INPUT_UNSTABLE,
-	INPUT_VANISHED, /* not a file that was read. From here on, a snapshot can present the recorded state */
+	INPUT_VANISHED, /* not a file that was read. From here on, a mirror can present the recorded state */
 	INPUT_ATTRIBUTES,
 	INPUT_APPEARED, /* the run looked for it in vain */
 	INPUT_LISTED    /* a new entry of a directory that the run listed */
@@ -78,6 +78,7 @@ struct inputs {
 	uint32_t uid, gid;
 	uint32_t whole_shared; /* bit i: listings of shared_dir_path[i] show the host's entries */
 	bool incomplete;       /* the run used too many paths to record them all */
+	bool of_mirror;        /* the run itself had a mirror, whose mounts the host's tree does not have */
 	struct strvec hidden;
 	struct cpu_record cpu;
 	struct input **v; /* a directory comes before its entries */

@@ -48,7 +48,8 @@ static void add_relatives(const struct inputs *in, const char *path, struct strv
 	free(now);
 }
 
-void input_sources(const struct inputs *in, const char *path, struct strvec *out)
+/* Adds the host paths that may hold what guests see at `path`, the likeliest first. */
+static void input_sources(const struct inputs *in, const char *path, struct strvec *out)
 {
 	const char *home = getenv("HOME"), *rest = input_path_below(path, in->cwd);
 

@@ -4,11 +4,9 @@
 
 #include "run/inputs/record.h"
 
-/* Adds the host paths that may hold what guests see at `path`, the likeliest first. */
-void input_sources(const struct inputs *in, const char *path, struct strvec *out);
 /*
- * Opens the first of them that exists, with O_PATH and O_NOFOLLOW, and fills *st. `root` is a descriptor of the host's
- * root directory. -1 with errno.
+ * Opens the host's file for a guest's `path`, with O_PATH and O_NOFOLLOW, and fills *st. `root` is a descriptor of the
+ * host's root directory. -1 with errno.
  */
 int input_locate(const struct inputs *in, int root, const char *path, struct stat *st);
 /* Opens the host's regular file that has the recorded content of `f`. -1 if there is none. */

@@ -32,11 +32,13 @@ add_module() { # NAME
 
 # Under emulation, decompressing a bzImage takes longer than the rest of the boot. The offsets are those of the x86 boot protocol.
 extract_vmlinux() { # BZIMAGE
-	local sectors offset length
+	local sectors offset length unpack=(xz -dc --single-stream)
 	sectors=$(od -An -tu1 -j $((0x1f1)) -N1 "$1")
 	read -r offset length < <(od -An -tu4 -j $((0x248)) -N8 "$1")
-	dd if="$1" iflag=skip_bytes,count_bytes skip=$(((sectors + 1) * 512 + offset)) count="$length" bs=1M status=none |
-		xz -dc --single-stream
+	offset=$(((sectors + 1) * 512 + offset))
+	[ "$(od -An -tx1 -j "$offset" -N2 "$1")" != ' 28 b5' ] || unpack=(zstd -dc)
+	# The last four bytes are the unpacked size.
+	dd if="$1" iflag=skip_bytes,count_bytes skip="$offset" count=$((length - 4)) bs=1M status=none | "${unpack[@]}"
 }
 
 package=${VM_KERNEL:-$(apt-cache depends linux-image-amd64 2>/dev/null | awk '/Depends:/ { print $2; exit }' || true)}

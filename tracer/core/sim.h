@@ -105,7 +105,7 @@ struct sim {
 	struct run_files *files;     /* private to tracer/files; NULL: none are wanted */
 	struct disks *disks;         /* what is durable; NULL: nobody asks. See disks.h */
 	struct access_log *accesses; /* NULL: nobody asks. See tracer/inputs/access_log.h */
-	struct snapshot *snapshot;   /* private to tracer/snapshot; NULL: guests see the host's files */
+	struct mirror *mirror;   /* private to tracer/mirror; NULL: guests see the host's files */
 	struct executed executed;    /* programs, for the digests */
 	struct timespec host_start;  /* real time of the start: files with a later time are of this run */
 	bool file_clock_passed;      /* see sim_await_file_clock() */

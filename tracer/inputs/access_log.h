@@ -1,6 +1,6 @@
 /*
  * Notes the paths that a run uses, each once. A repeated lookup costs a hash and no syscall. The log is resolved
- * against the host's files only if the run is kept (tracer/snapshot/inventory.h). Every function does nothing without a
+ * against the host's files only if the run is kept (tracer/mirror/inventory.h). Every function does nothing without a
  * log.
  */
 #ifndef TRACER_INPUTS_ACCESS_LOG_H
@@ -33,7 +33,7 @@ struct access {
 struct access_log {
 	struct map seen;
 	bool full;
-	/* For a snapshot; NULL otherwise. The first is called before the access takes place. */
+	/* For a mirror; NULL otherwise. The first is called before the access takes place. */
 	void (*prepare)(struct sim *s, const struct access *a);
 	void (*adjust_listing)(struct sim *s, dev_t dev, ino_t ino, struct vdir *list);
 };

@@ -6,6 +6,7 @@
 #include "netsim/machine.h"
 #include "tracer/guest/guest_files.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/builder.h"
 #include "tracer/vfs/vfs.h"
 
 #include <arpa/inet.h>
@@ -44,6 +45,9 @@ static bool write_all(struct sim *s, const char *path, const char *text, size_t 
 	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 	bool ok = fd >= 0 && write(fd, text, len) == (ssize_t)len;
 
+	/* The clock of file systems may not have passed the run's start yet, and guests would see its time. */
+	if (ok && !strncmp(path, SIMRUN_DEV "/", sizeof SIMRUN_DEV))
+		stamp_as_new(AT_FDCWD, path);
 	if (ok)
 		vfs_touch_fd(s, fd, TOUCH_MTIME | TOUCH_CTIME);
 	if (fd >= 0)

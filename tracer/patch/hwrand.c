@@ -12,6 +12,7 @@
 #include "tracer/guest/vdso_image.h"
 #include "tracer/patch/state.h"
 #include "tracer/vfs/vfs.h"
+#include "tracer/mirror/processor.h"
 
 #include <cpuid.h>
 #include <elf.h>
@@ -196,15 +197,13 @@ void hwrand_xsave_layout(uint64_t *parts, uint64_t *size)
 static void emulate_cpuid(struct sim *s, struct user_regs_struct *r)
 {
 	const unsigned leaf = (unsigned)r->rax, cpu = (unsigned)s->page->cpu;
-	unsigned a, b, c, d;
+	uint32_t reg[4];
 
-	__cpuid_count(leaf, (unsigned)r->rcx, a, b, c, d);
-	if (leaf == 1)
-		b = (b & 0xffffff) | cpu << 24;
-	r->rax = a;
-	r->rbx = b;
-	r->rcx = c;
-	r->rdx = d;
+	processor_cpuid(s, leaf, (unsigned)r->rcx, reg);
+	r->rax = reg[0];
+	r->rbx = leaf == 1 ? (reg[1] & 0xffffff) | cpu << 24 : reg[1];
+	r->rcx = reg[2];
+	r->rdx = reg[3];
 	r->rip += 2;
 }
 

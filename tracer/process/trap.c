@@ -13,6 +13,7 @@
 #include "tracer/guest/vdso.h"
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/watchdog.h"
+#include "tracer/mirror/processor.h"
 
 #include <errno.h>
 #include <string.h>
@@ -88,7 +89,8 @@ void guest_fault(struct sim *s, struct task *t, int sig)
 {
 	siginfo_t si = {0};
 
-	if ((sig == SIGSEGV && tsc_emulate(s, t)) || (sig == SIGILL && (pause_trap(s, t) || emulate_random(s, t))))
+	if ((sig == SIGSEGV && (processor_trap(s, t) || tsc_emulate(s, t))) ||
+	    (sig == SIGILL && (pause_trap(s, t) || emulate_random(s, t))))
 		return;
 	ptrace(PTRACE_GETSIGINFO, t->tid, 0, &si);
 	if (si.si_code <= 0) {

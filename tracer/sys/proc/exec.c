@@ -15,6 +15,7 @@
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
 #include "tracer/coverage/coverage.h"
+#include "tracer/mirror/processor.h"
 #include "tracer/sys/table.h"
 #include "tracer/tool/tool_guest.h"
 #include "tracer/tool/tool_image.h"
@@ -129,6 +130,8 @@ static int exec_setup(struct sim *s, struct task *t)
 	rng_bytes(&sim_node_of(s, t->thread->proc)->rng, random, sizeof random);
 	if (!rc && at)
 		rc = gm_write(t->tid, at, random, sizeof random);
+	if (!rc)
+		rc = processor_exec(s, t);
 	count_exec(s, t);
 	if (!rc)
 		patch_mappings(s, t);

@@ -1,7 +1,9 @@
-/* The files and mounts of a snapshot. Its lower layer is a tmpfs that only this run has. */
-#include "tracer/snapshot/state.h"
+/* The files and mounts of a mirror. Its lower layer is a tmpfs that only this run has. */
+#include "tracer/mirror/state.h"
 
 #include "base/mem.h"
+#include "binary/simrun_note.h"
+#include "tracer/core/maps.h"
 #include "tracer/guest/guest_files.h"
 #include "tracer/sandbox/builder.h"
 #include "tracer/sandbox/view.h"
@@ -14,7 +16,7 @@
 #include <sys/sendfile.h>
 #include <unistd.h>
 
-#define LOWER SCRATCH "/snapshot"
+#define LOWER SCRATCH "/mirror"
 
 /* Every directory on the way is one of the record, so no link can lead out of the layer. */
 static const char *in_layer(const struct input *f)
@@ -27,7 +29,7 @@ static int set_times(const struct input *f)
 	return utimensat(sandbox.host, in_layer(f), (struct timespec[2]){f->mtime, f->mtime}, AT_SYMLINK_NOFOLLOW);
 }
 
-int snapshot_fill(const struct input *f, int from, int64_t offset)
+int mirror_fill(const struct input *f, int from, int64_t offset)
 {
 	const int fd = openat(sandbox.host, in_layer(f), O_WRONLY | O_NOFOLLOW | O_CLOEXEC);
 	const off_t end = offset + f->size;
@@ -40,23 +42,41 @@ int snapshot_fill(const struct input *f, int from, int64_t offset)
 	return n < 0 ? -1 : set_times(f);
 }
 
-/* Any simrun binary will do where guests only ran the built-in tool. */
-static int fill_with_simrun(struct input *f)
+/* Not /proc/self/exe: that is the dynamic linker if simrun was started through it, as under another libc. */
+static int open_simrun(const struct mirror *mirror)
 {
-	const int fd = openat(sandbox.proc, "self/exe", O_RDONLY | O_CLOEXEC);
+	int fd = openat(sandbox.proc, "self/exe", O_RDONLY | O_CLOEXEC);
+	struct maps it;
+
+	if (fd >= 0 && tool_is_simrun(fd))
+		return fd;
+	close_quietly(fd);
+	fd = -1;
+	maps_open(&it, sandbox.proc, getpid());
+	while (maps_next(&it))
+		if (it.m.lo <= (uintptr_t)open_simrun && (uintptr_t)open_simrun < it.m.hi)
+			fd = openat(mirror->host, it.m.path + 1, O_RDONLY | O_CLOEXEC);
+	maps_close(&it);
+	return fd;
+}
+
+/* Any simrun binary will do where guests only ran the built-in tool. */
+static int fill_with_simrun(const struct mirror *mirror, const struct input *f)
+{
+	const int fd = open_simrun(mirror);
 	struct input own = *f;
 	struct stat st;
 	int rc = fd < 0 ? -1 : fstat(fd, &st);
 
 	if (!rc) {
 		own.size = st.st_size;
-		rc = snapshot_fill(&own, fd, 0);
+		rc = mirror_fill(&own, fd, 0);
 	}
 	close_quietly(fd);
 	return rc;
 }
 
-static int create_file(const struct snapshot *snap, struct input *f)
+static int create_file(const struct mirror *mirror, struct input *f)
 {
 	const bool stored = f->stored;
 	int fd, rc;
@@ -73,14 +93,14 @@ static int create_file(const struct snapshot *snap, struct input *f)
 	close_quietly(fd);
 	if (rc < 0 || !f->stored)
 		return rc;
-	return stored ? snapshot_fill(f, snap->in->store, f->offset) : fill_with_simrun(f);
+	return stored ? mirror_fill(f, mirror->in->store, f->offset) : fill_with_simrun(mirror, f);
 }
 
-static int create_node(const struct snapshot *snap, struct input *f)
+static int create_node(const struct mirror *mirror, struct input *f)
 {
 	switch (f->mode & S_IFMT) {
 	case S_IFREG:
-		return create_file(snap, f);
+		return create_file(mirror, f);
 	case S_IFDIR:
 		return f->path[1] ? mkdirat(sandbox.host, in_layer(f), 0700) : 0;
 	case S_IFLNK:
@@ -93,15 +113,15 @@ static int create_node(const struct snapshot *snap, struct input *f)
 	}
 }
 
-int snapshot_create(const struct snapshot *snap, struct input *f)
+int mirror_create(const struct mirror *mirror, struct input *f)
 {
 	mode_t mode = f->mode & 07777;
 
-	if (create_node(snap, f) < 0 ||
+	if (create_node(mirror, f) < 0 ||
 	    (sandbox.privileged && fchownat(sandbox.host, in_layer(f), f->uid, f->gid, AT_SYMLINK_NOFOLLOW) < 0))
 		return -1;
 	/* An ordinary user owns the whole layer, so the owner's bits are the rights that the recorded user had. */
-	if (snap->in->uid && f->foreign)
+	if (mirror->in->uid && (f->foreign || S_ISDIR(f->mode)))
 		mode = (mode & ~(mode_t)S_IRWXU) | (f->rights & 7) << 6;
 	if (!S_ISLNK(f->mode) && fchmodat(sandbox.host, in_layer(f), mode, 0) < 0)
 		return -1;
@@ -127,21 +147,21 @@ static int mount_overlay(struct builder *b, const struct input *f)
 	return rc;
 }
 
-int snapshot_build(struct builder *b)
+int mirror_build(struct builder *b)
 {
 	static const char *const simulated[] = {"dev", "proc", "sys"};
-	struct snapshot *snap = b->tree->ctx;
-	const struct inputs *in = snap->in;
+	struct mirror *mirror = b->tree->ctx;
+	const struct inputs *in = mirror->in;
 
-	snap->host = sandbox.host;
+	mirror->host = sandbox.host;
 	if (mkdir(SANDBOX_ROOT, 0755) < 0 || mkdir(LOWER, 0755) < 0 ||
-	    mount("snapshot", LOWER, "tmpfs", MS_NODEV | MS_NOSUID, "mode=755") < 0 ||
+	    mount("mirror", LOWER, "tmpfs", MS_NODEV | MS_NOSUID, "mode=755") < 0 ||
 	    own_device_at(AT_FDCWD, LOWER) < 0 || (sandbox.host = open(LOWER, O_PATH | O_DIRECTORY | O_CLOEXEC)) < 0)
 		return err_set(b->e, errno, "cannot mount a tmpfs for the recorded files");
 	for (size_t i = 0; i < ARRAY_LEN(simulated); i++)
 		mkdirat(sandbox.host, simulated[i], 0755);
 	for (size_t i = 0; i < in->n; i++)
-		if (in->v[i]->mode && snapshot_create(snap, in->v[i]) < 0)
+		if (in->v[i]->mode && mirror_create(mirror, in->v[i]) < 0)
 			return err_set(b->e, errno, "cannot add the recorded %s to the sandbox", in->v[i]->path);
 	for (size_t i = 0; i < in->n; i++)
 		if (S_ISDIR(in->v[i]->mode) && (in->v[i]->mount || !i) && mount_overlay(b, in->v[i]) < 0)

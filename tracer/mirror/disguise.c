@@ -1,14 +1,14 @@
 /*
- * Guests see devices and inodes numbered in the order in which they meet them. A snapshot therefore has to repeat which
+ * Guests see devices and inodes numbered in the order in which they meet them. A mirror therefore has to repeat which
  * files shared a device or an inode in the recorded sandbox, and where a listing disagreed with stat().
  */
-#include "tracer/snapshot/state.h"
+#include "tracer/mirror/state.h"
 
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/parts.h"
-#include "tracer/snapshot/snapshot.h"
+#include "tracer/mirror/mirror.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,7 +19,7 @@
 enum { UNUSED_MAJOR = 1 << 20 }; /* the kernel's have 12 bits */
 #define UNUSED_INODES (UINT64_C(1) << 50)
 
-int snapshot_disguise_file(const struct input *f, struct stat *real)
+int mirror_disguise_file(const struct input *f, struct stat *real)
 {
 	const struct stat shown = {
 		.st_dev = makedev(UNUSED_MAJOR, f->device), .st_uid = f->uid, .st_gid = f->gid, .st_mode = f->mode};
@@ -39,10 +39,10 @@ static uint64_t entry_key(dev_t dev, ino_t ino, const struct vdir *list, size_t 
 	return XXH3_64bits_withSeed(name, strlen(name), inodes_key(dev, ino)) ^ list->ent[i].ino;
 }
 
-void snapshot_adjust_listing(struct sim *s, dev_t dev, ino_t ino, struct vdir *list)
+void mirror_adjust_listing(struct sim *s, dev_t dev, ino_t ino, struct vdir *list)
 {
-	for (size_t i = 0; s->snapshot && i < list->n; i++) {
-		const void *shown = map_get(&s->snapshot->entry_inodes, entry_key(dev, ino, list, i));
+	for (size_t i = 0; s->mirror && i < list->n; i++) {
+		const void *shown = map_get(&s->mirror->entry_inodes, entry_key(dev, ino, list, i));
 
 		if (shown)
 			list->ent[i].ino = (uintptr_t)shown;
@@ -63,7 +63,7 @@ static uint32_t recorded_entry_inode(const struct inputs *in, const struct input
 }
 
 /* `inodes`: number in the record -> struct stat of a real file. */
-static void disguise_listing(struct snapshot *snap, const struct input *dir, struct map *inodes)
+static void disguise_listing(struct mirror *mirror, const struct input *dir, struct map *inodes)
 {
 	const int fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	struct vdir list = {0};
@@ -72,7 +72,7 @@ static void disguise_listing(struct snapshot *snap, const struct input *dir, str
 	if (fd >= 0 && !fstat(fd, &st))
 		vdir_read(&list, fd);
 	for (size_t i = 0; i < list.n; i++) {
-		const uint32_t number = recorded_entry_inode(snap->in, dir, vdir_name(&list, i));
+		const uint32_t number = recorded_entry_inode(mirror->in, dir, vdir_name(&list, i));
 		const struct stat shown = {.st_dev = st.st_dev, .st_ino = UNUSED_INODES + number};
 		const struct stat *same = map_get(inodes, number);
 
@@ -83,16 +83,16 @@ static void disguise_listing(struct snapshot *snap, const struct input *dir, str
 			alias_inode(&shown, same);
 		else
 			map_put(inodes, number, xmemdup(&shown, sizeof shown));
-		map_put(&snap->entry_inodes, entry_key(st.st_dev, st.st_ino, &list, i),
+		map_put(&mirror->entry_inodes, entry_key(st.st_dev, st.st_ino, &list, i),
 			(void *)(uintptr_t)shown.st_ino);
 	}
 	vdir_clear(&list);
 	close_quietly(fd);
 }
 
-int snapshot_disguise(struct snapshot *snap, struct err *e)
+int mirror_disguise(struct mirror *mirror, struct err *e)
 {
-	const struct inputs *in = snap->in;
+	const struct inputs *in = mirror->in;
 	struct map inodes = {0};
 	int rc = 0;
 
@@ -103,7 +103,7 @@ int snapshot_disguise(struct snapshot *snap, struct err *e)
 
 		if (!f->mode)
 			continue;
-		if (snapshot_disguise_file(f, &st) < 0)
+		if (mirror_disguise_file(f, &st) < 0)
 			rc = err_set(e, errno, "cannot find the recorded %s in the sandbox", f->path);
 		else if (same)
 			alias_inode(&st, same);
@@ -112,7 +112,7 @@ int snapshot_disguise(struct snapshot *snap, struct err *e)
 	}
 	for (size_t i = 0; !rc && i < in->n; i++)
 		if (S_ISDIR(in->v[i]->mode) && in->v[i]->use >= INPUT_READ)
-			disguise_listing(snap, in->v[i], &inodes);
+			disguise_listing(mirror, in->v[i], &inodes);
 	map_each(&inodes, i)
 		free(inodes.vals[i]);
 	map_clear(&inodes);

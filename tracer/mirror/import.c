@@ -1,4 +1,4 @@
-#include "tracer/snapshot/import.h"
+#include "tracer/mirror/import.h"
 
 #include "base/mem.h"
 #include "binary/simrun_note.h"
@@ -14,15 +14,15 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-static void note_lacking(struct snapshot *snap, const char *path)
+static void note_lacking(struct mirror *mirror, const char *path)
 {
-	if (!snap->lacking)
-		snap->lacking = xstrdup(path);
+	if (!mirror->lacking)
+		mirror->lacking = xstrdup(path);
 }
 
-static void cannot_copy(struct snapshot *snap, const char *path)
+static void cannot_copy(struct mirror *mirror, const char *path)
 {
-	sim_verdict(snap->sim, CLASS_HARNESS, "cannot copy %s into the sandbox: %s", path, strerror(errno));
+	sim_verdict(mirror->sim, CLASS_HARNESS, "cannot copy %s into the sandbox: %s", path, strerror(errno));
 }
 
 static bool is_shared(const char *path)
@@ -42,7 +42,7 @@ static bool is_simrun(int fd, const struct stat *st)
 	return found;
 }
 
-static void copy_content(struct snapshot *snap, struct input *f, int host)
+static void copy_content(struct mirror *mirror, struct input *f, int host)
 {
 	const int from = reopen_fd(host, O_RDONLY | O_NONBLOCK);
 	struct elevation el;
@@ -50,20 +50,20 @@ static void copy_content(struct snapshot *snap, struct input *f, int host)
 	if (from < 0)
 		return;
 	if (!elevation_begin(&el)) {
-		f->stored = !snapshot_fill(f, from, 0);
+		f->stored = !mirror_fill(f, from, 0);
 		elevation_end(&el);
 	}
 	if (!f->stored)
-		cannot_copy(snap, f->path);
+		cannot_copy(mirror, f->path);
 	close(from);
 }
 
-static struct input *copy_entry(struct snapshot *snap, const struct input *parent, const char *path)
+static struct input *copy_entry(struct mirror *mirror, const struct input *parent, const char *path)
 {
-	struct input *f = inputs_add(snap->in, path);
+	struct input *f = inputs_add(mirror->in, path);
 	struct elevation el;
 	struct stat st;
-	const int fd = inputs_hides(snap->in, path) ? -1 : input_locate(snap->in, snap->host, path, &st);
+	const int fd = inputs_hides(mirror->in, path) ? -1 : input_locate(mirror->in, mirror->host, path, &st);
 	int rc;
 
 	if (fd < 0 || (S_ISLNK(st.st_mode) && !(f->target = input_link_target(fd)))) {
@@ -76,38 +76,38 @@ static struct input *copy_entry(struct snapshot *snap, const struct input *paren
 	f->rights = original_rights(fd);
 	rc = elevation_begin(&el);
 	if (!rc) {
-		rc = snapshot_create(snap, f);
+		rc = mirror_create(mirror, f);
 		elevation_end(&el);
 	}
 	if (rc < 0)
-		cannot_copy(snap, path);
+		cannot_copy(mirror, path);
 	/* The built-in tool replaces a simrun binary without a guest reading it. */
 	else if (is_simrun(fd, &st))
-		copy_content(snap, f, fd);
+		copy_content(mirror, f, fd);
 	/* This fails if the run has removed or renamed a directory on the way. */
-	snapshot_disguise_file(f, &st);
+	mirror_disguise_file(f, &st);
 	close(fd);
 	return f;
 }
 
 struct input *import_entry(void *ctx, const struct input *parent, const char *path)
 {
-	struct snapshot *snap = ctx;
-	const bool scratch = is_shared(parent->path) || !strcmp(parent->path, snap->in->cwd);
+	struct mirror *mirror = ctx;
+	const bool scratch = is_shared(parent->path) || !strcmp(parent->path, mirror->in->cwd);
 	struct input *f;
 
-	if (parent->use >= INPUT_READ && !is_shared(parent->path))
+	if ((parent->use >= INPUT_READ && !is_shared(parent->path)) || (mirror->in->uid && !(parent->rights & X_OK)))
 		return NULL;
-	if (snap->in->archive && is_shared(parent->path))
+	if (mirror->in->archive && is_shared(parent->path))
 		return NULL;
-	f = copy_entry(snap, parent, path);
+	f = copy_entry(mirror, parent, path);
 	/* Programs create their files in these directories, under names that vary. */
-	if (snap->in->archive && !f->mode && !scratch && !inputs_hides(snap->in, path))
-		note_lacking(snap, path);
+	if (mirror->in->archive && !f->mode && !scratch && !inputs_hides(mirror->in, path))
+		note_lacking(mirror, path);
 	return f;
 }
 
-static void copy_entries(struct snapshot *snap, const struct input *dir, int host)
+static void copy_entries(struct mirror *mirror, const struct input *dir, int host)
 {
 	const int fd = reopen_fd(host, O_RDONLY | O_DIRECTORY);
 	struct vdir names = {0};
@@ -117,9 +117,9 @@ static void copy_entries(struct snapshot *snap, const struct input *dir, int hos
 	for (size_t i = 0; i < names.n; i++) {
 		char *path = input_path_join(dir->path, vdir_name(&names, i));
 
-		if (!vdir_is_dots(vdir_name(&names, i)) && !inputs_find(snap->in, path) &&
+		if (!vdir_is_dots(vdir_name(&names, i)) && !inputs_find(mirror->in, path) &&
 		    !input_path_is_simulated(path))
-			copy_entry(snap, dir, path);
+			copy_entry(mirror, dir, path);
 		free(path);
 	}
 	vdir_clear(&names);
@@ -130,10 +130,10 @@ static void copy_entries(struct snapshot *snap, const struct input *dir, int hos
  * overlayfs may have copied the file up while it was a hole. Its zeros then get the host's bytes; anything else in it
  * is what guests have written since.
  */
-static void repair_copy(struct snapshot *snap, const struct input *f, int host)
+static void repair_copy(struct mirror *mirror, const struct input *f, int host)
 {
 	const int from = reopen_fd(host, O_RDONLY | O_NONBLOCK);
-	const int seen = open(snap->access->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const int seen = open(mirror->access->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	char want[16384], have[sizeof want];
 	struct stat st = {0};
 	int to = -1;
@@ -152,7 +152,7 @@ static void repair_copy(struct snapshot *snap, const struct input *f, int host)
 		if (to < 0)
 			to = reopen_fd(seen, O_WRONLY);
 		if (pwrite(to, have, (size_t)n, at) != n)
-			cannot_copy(snap, f->path);
+			cannot_copy(mirror, f->path);
 	}
 	if (to >= 0)
 		futimens(to, (struct timespec[2]){st.st_atim, st.st_mtim});
@@ -163,27 +163,27 @@ static void repair_copy(struct snapshot *snap, const struct input *f, int host)
 
 void import_content(void *ctx, struct input *f, enum input_use use)
 {
-	struct snapshot *snap = ctx;
+	struct mirror *mirror = ctx;
 	struct elevation el;
 	struct stat st;
 	int fd;
 
 	if (S_ISDIR(f->mode) ? f->use >= INPUT_READ || is_shared(f->path) : f->stored)
 		return;
-	fd = input_locate(snap->in, snap->host, f->path, &st);
+	fd = input_locate(mirror->in, mirror->host, f->path, &st);
 	if (fd >= 0 && S_ISDIR(f->mode) && S_ISDIR(st.st_mode)) {
-		copy_entries(snap, f, fd);
+		copy_entries(mirror, f, fd);
 		f->use = INPUT_READ;
 	} else if (fd >= 0 && S_ISREG(f->mode) && S_ISREG(st.st_mode) && st.st_size == f->size) {
-		copy_content(snap, f, fd);
+		copy_content(mirror, f, fd);
 		if (f->stored && !elevation_begin(&el)) {
-			repair_copy(snap, f, fd);
+			repair_copy(mirror, f, fd);
 			elevation_end(&el);
 		}
 	}
-	if (S_ISDIR(f->mode) ? f->use < INPUT_READ && snap->in->archive : !f->stored)
-		note_lacking(snap, f->path);
-	else if (snap->in->archive)
-		sim_warn(snap->sim, "files that are not in the archive were read from this machine");
+	if (S_ISDIR(f->mode) ? f->use < INPUT_READ && mirror->in->archive : !f->stored)
+		note_lacking(mirror, f->path);
+	else if (mirror->in->archive)
+		sim_warn(mirror->sim, "files that are not in the archive were read from this machine");
 	close_quietly(fd);
 }

@@ -1,4 +1,4 @@
-#include "tracer/snapshot/inventory.h"
+#include "tracer/mirror/inventory.h"
 
 #include "abi/timespec.h"
 #include "base/mem.h"
@@ -10,8 +10,8 @@
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/substitute.h"
-#include "tracer/snapshot/snapshot.h"
-#include "tracer/snapshot/walk.h"
+#include "tracer/mirror/mirror.h"
+#include "tracer/mirror/walk.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -65,7 +65,10 @@ static void describe(struct inventory *v, struct input *f, int fd, struct stat *
 	f->device = number_of(&v->devices, alias_shown_dev(st->st_dev));
 }
 
-/* A path in a directory that the user may not search gets no entry: the directory's rights explain the error. */
+/*
+ * A path in a directory that the user may not search gets no entry: the directory's rights explain the error. The root
+ * of an overlay can claim rights that the host's directory denies.
+ */
 static struct input *discover(void *ctx, const struct input *parent, const char *path)
 {
 	struct inventory *v = ctx;
@@ -73,6 +76,8 @@ static struct input *discover(void *ctx, const struct input *parent, const char 
 	struct input *f = NULL;
 	struct stat st;
 
+	if (fd < 0 && errno == EACCES && parent)
+		inputs_find(&v->in, parent->path)->rights &= ~(uint32_t)X_OK;
 	if (fd < 0)
 		return errno == ENOENT ? inputs_add(&v->in, path) : NULL;
 	if (!fstat(fd, &st)) {
@@ -89,10 +94,12 @@ static void list(struct inventory *v, struct input *dir)
 	struct vdir names = {0};
 	struct stat st;
 
+	if (fd < 0 && errno == EACCES)
+		dir->rights &= ~(uint32_t)R_OK;
 	if (fd >= 0 && !fstat(fd, &st) && !vdir_read(&names, fd)) {
 		vdir_sort(&names);
 		shared_dirs_filter(&v->shared, st.st_dev, st.st_ino, &names);
-		snapshot_adjust_listing(v->s, st.st_dev, st.st_ino, &names);
+		mirror_adjust_listing(v->s, st.st_dev, st.st_ino, &names);
 		for (size_t i = 0; i < names.n; i++) {
 			const char *name = vdir_name(&names, i);
 			const uint32_t inode = number_of(&v->inodes, inodes_key(st.st_dev, names.ent[i].ino));
@@ -139,7 +146,7 @@ static void take_content(const struct inventory *v, struct input *f)
 		return;
 	f->has_digest = input_digest(fd, -1, &f->digest) == f->size;
 	/* The sandbox's own files are new in each run. */
-	f->unstable = !cfg->snapshot && !fstat(fd, &st) && timespec_before(cfg->since, st.st_ctim) &&
+	f->unstable = !cfg->mirror && !fstat(fd, &st) && timespec_before(cfg->since, st.st_ctim) &&
 		      timespec_before(st.st_ctim, v->s->host_start) && input_needs_content(f);
 	if (f == v->hosts) {
 		free(f->text);
@@ -178,7 +185,7 @@ static void resolve(struct inventory *v, enum access_kind kind, const char *path
 {
 	const struct access a = {kind, path, target};
 
-	snapshot_prepare(v->s, &a);
+	mirror_prepare(v->s, &a);
 	input_walk(&v->walk, &a);
 }
 
@@ -238,8 +245,11 @@ static void describe_run(struct inventory *v)
 		strvec_add(&in->hidden, *path);
 	for (unsigned i = 0; i < SHARED_DIRS; i++)
 		in->whole_shared |= (uint32_t)(v->shared.dir[i].made == SHARED_DIR_WHOLE) << i;
-	if (cfg->snapshot && cfg->snapshot->archive)
-		in->archive = xstrdup(cfg->snapshot->archive);
+	in->of_mirror = cfg->mirror != NULL;
+	if (cfg->mirror)
+		cpu_presented(&cfg->mirror->cpu, &in->cpu);
+	if (cfg->mirror && cfg->mirror->archive)
+		in->archive = xstrdup(cfg->mirror->archive);
 }
 
 int inventory_take(struct sim *s, struct err *e)
@@ -249,7 +259,7 @@ int inventory_take(struct sim *s, struct err *e)
 	syscall(SYS_clock_gettime, CLOCK_REALTIME_COARSE, &s->host_start);
 	v.in.cpu = *cpu_of_host();
 	v.in.directory = getcwd(NULL, 0);
-	if (snapshot_or_host_enter(s, &v.shared, e) < 0)
+	if (mirror_or_host_enter(s, &v.shared, e) < 0)
 		return -1;
 	v.in.cwd = getcwd(NULL, 0);
 	if (!v.in.directory || !v.in.cwd)

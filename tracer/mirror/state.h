@@ -1,30 +1,32 @@
-/* Internal to tracer/snapshot. */
-#ifndef TRACER_SNAPSHOT_STATE_H
-#define TRACER_SNAPSHOT_STATE_H
+/* Internal to tracer/mirror. */
+#ifndef TRACER_MIRROR_STATE_H
+#define TRACER_MIRROR_STATE_H
 
-#include "tracer/snapshot/walk.h"
+#include "tracer/mirror/walk.h"
 
 struct builder;
 
-struct snapshot {
+struct mirror {
 	struct sim *sim;
 	struct inputs *in; /* this process's copy of the record; it grows with what is taken from the host */
 	int host;          /* the host's root directory */
 	struct input_walk walk;
 	const struct access *access; /* that is being prepared */
 	struct map entry_inodes;     /* directory, name and real d_ino -> the d_ino to show */
-	char *lacking;               /* the first path that an archive had no answer for */
+	struct cpu_record cpu;       /* what guests see */
+	bool cpuid_faults;
+	char *lacking; /* the first path that an archive had no answer for */
 };
 
 /* The function `build` of struct view_tree: writes the lower layer, and mounts the recorded overlays. */
-int snapshot_build(struct builder *b);
+int mirror_build(struct builder *b);
 /* In the sandbox: gives every file its recorded identity and attributes. */
-int snapshot_disguise(struct snapshot *snap, struct err *e);
+int mirror_disguise(struct mirror *mirror, struct err *e);
 /* Makes the entry in the lower layer. A file whose content is not at hand gets a hole of its size. -1 with errno. */
-int snapshot_create(const struct snapshot *snap, struct input *f);
+int mirror_create(const struct mirror *mirror, struct input *f);
 /* Writes the content of an entry from `from`, starting at `offset`. -1 with errno. */
-int snapshot_fill(const struct input *f, int from, int64_t offset);
+int mirror_fill(const struct input *f, int from, int64_t offset);
 /* Gives one file of the sandbox its recorded attributes, and returns its real ones. -1 with errno. */
-int snapshot_disguise_file(const struct input *f, struct stat *real);
+int mirror_disguise_file(const struct input *f, struct stat *real);
 
 #endif

@@ -3,7 +3,7 @@
  * on through them by their text, because ".." or an alias can lead back to the host's files. A name may have been
  * several aliases in turn, and the walk follows all of them.
  */
-#include "tracer/snapshot/walk.h"
+#include "tracer/mirror/walk.h"
 
 #include "base/mem.h"
 

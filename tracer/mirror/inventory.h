@@ -2,8 +2,8 @@
  * Makes the record of a run's inputs from its access log. It inspects a fresh sandbox rather than the host, because
  * guests see other owners, devices and entries than the host has.
  */
-#ifndef TRACER_SNAPSHOT_INVENTORY_H
-#define TRACER_SNAPSHOT_INVENTORY_H
+#ifndef TRACER_MIRROR_INVENTORY_H
+#define TRACER_MIRROR_INVENTORY_H
 
 #include "base/err.h"
 

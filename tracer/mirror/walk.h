@@ -1,6 +1,6 @@
 /* Resolves the accesses of a run against a record of inputs, and has the record extended where it has no answer. */
-#ifndef TRACER_SNAPSHOT_WALK_H
-#define TRACER_SNAPSHOT_WALK_H
+#ifndef TRACER_MIRROR_WALK_H
+#define TRACER_MIRROR_WALK_H
 
 #include "run/inputs/record.h"
 #include "tracer/inputs/access_log.h"

@@ -1,0 +1,24 @@
+/*
+ * A mirror is a sandbox whose files come from the record of a run's inputs instead of the host's tree. It has the
+ * recorded paths, mounts, owners, rights and times, and guests run as the recorded user.
+ */
+#ifndef TRACER_MIRROR_MIRROR_H
+#define TRACER_MIRROR_MIRROR_H
+
+#include "base/err.h"
+#include "tracer/inputs/access_log.h"
+#include "tracer/sandbox/shared_dir.h"
+
+/* Enters the sandbox that s->cfg describes, and starts the access log if the run needs one. */
+int mirror_or_host_enter(struct sim *s, struct shared_dirs *shared, struct err *e);
+
+/* These do nothing without a mirror. */
+/* Takes from the host what an access needs and the record lacks. A replay of the recorded run lacks nothing. */
+void mirror_prepare(struct sim *s, const struct access *a);
+/* Gives the entries of a directory the recorded inode numbers. */
+void mirror_adjust_listing(struct sim *s, dev_t dev, ino_t ino, struct vdir *list);
+
+/* After the result is filled in: completes the access log, and reports what a mirror could not provide. */
+void mirror_end(struct sim *s);
+
+#endif
