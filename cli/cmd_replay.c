@@ -72,7 +72,7 @@ static void watch(void *ctx, struct seed_outcome *o)
 {
 	struct replay *rp = ctx;
 
-	rp->ended = !o->res.stopped;
+	rp->ended = !o->res.stopped && !o->cfg.gdb; /* gdb may run on from there */
 	judge_page(o->cfg.scenario, &o->res);
 	replay_compare(&rp->compared, rp->dir, &rp->rec, o);
 	rp->reporter->members = rp->compared.members;
@@ -147,10 +147,17 @@ static int set_gdb(void *to, const char *v, struct err *e)
 	return *v ? 0 : err_set(e, 0, "expected a node name");
 }
 
+static int set_gdb_start(void *to, const char *v, struct err *e)
+{
+	((struct run_options *)to)->cfg.gdb_start = true;
+	return 0;
+}
+
 static const struct option own_options[] = {
 	{"until", "TIME|EVENT", OPTION_REPLAY,
 	 "stop at this virtual time, or at the first trace or output\nline that matches this regular expression", set_until},
-	{"gdb", "NODE[:PID]", OPTION_REPLAY, "attach gdb to this process when the replay stops or fails", set_gdb},
+	{"gdb", "NODE[:PID]", OPTION_REPLAY, "debug this process in gdb, from where the replay stops or fails", set_gdb},
+	{"gdb-start", NULL, OPTION_REPLAY, "with -gdb: start at the first instruction of the program", set_gdb_start},
 	{"exec", "COMMAND", OPTION_REPLAY,
 	 "run this shell command in the simulation when the replay\nstops or ends, and exit with its status", files_set_exec},
 	{"exec-node", "NODE", OPTION_REPLAY, "run the command of -exec on this node", files_set_exec_node},
@@ -168,6 +175,11 @@ static int replay(const char *arg, struct run_options *o)
 	enum trace_level level = o->cfg.trace;
 	int status = STATUS_HARNESS;
 
+	if (o->cfg.gdb_start && !o->cfg.gdb) {
+		free(dir);
+		err_set(&e, 0, "-gdb-start needs -gdb NODE");
+		return usage_error(&e);
+	}
 	if (!wants_trace) { /* the last lines are shown all the same */
 		level = TRACE_EVENTS;
 		o->trace_path = "/dev/null";

@@ -1,5 +1,6 @@
 #include "cli/simulator.h"
 
+#include "cli/gdb/session.h"
 #include "cli/tool_commands.h"
 #include "tracer/doctor/doctor.h"
 
@@ -7,6 +8,8 @@ int simulator_run(const struct run_config *cfg, struct run_result *res, struct e
 {
 	static const struct tool_commands tool = {tool_has_command, tool_step, tool_clear};
 
+	if (cfg->gdb && !cfg->debug)
+		return gdb_session(simulator_run, cfg, res, e);
 	return run_seed(cfg, &tool, res, e);
 }
 

@@ -20,6 +20,7 @@
 
 struct scenario;
 struct inputs;
+struct debug_target;
 struct fault_config;
 struct json_t;
 struct files_request;
@@ -88,6 +89,8 @@ struct run_config {
 	int64_t until_ns;        /* replay: stop there, in virtual time since the start; 0: no such stop */
 	const char *until_event; /* replay: stop at the first line of the trace that this regex matches; NULL: none */
 	const char *gdb;         /* replay: where it stops, or fails, gdb gets a process: "NODE" or "NODE:PID"; NULL: none */
+	bool gdb_start;          /* gdb starts at the first instruction of that process's program */
+	const struct debug_target *debug; /* set by the gdb session for its supervisors: debug_link.h */
 	/* Hidden test switch: mapped files are compared as a whole, as on older kernels; or so again after each look. */
 	enum { STORES_WATCH, STORES_COMPARE, STORES_VERIFY } debug_stores;
 	unsigned debug_leak;     /* hidden test switch: the Nth getrandom is answered by the host; 0: none */

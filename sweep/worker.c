@@ -25,8 +25,8 @@ _Noreturn static void child_main(run_fn *run, const struct run_config *cfg, int 
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)
 		_exit(1); /* it died before the prctl */
-	/* Ctrl-C is the command's to handle; guests have no terminal. gdb needs it. */
-	if (!cfg->gdb)
+	/* Ctrl-C is the command's to handle; guests have no terminal. A gdb session needs it, but not its supervisors. */
+	if (!cfg->gdb || cfg->debug)
 		setsid();
 	/* A reader of our output that went away must not end the run. */
 	signal(SIGPIPE, SIG_IGN);

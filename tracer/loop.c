@@ -16,6 +16,7 @@
 #include "tracer/core/filter.h"
 #include "tracer/core/notify.h"
 #include "tracer/jit/jit.h"
+#include "tracer/gdb/gdb.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/points.h"
@@ -182,14 +183,18 @@ static void resume(struct sim *s, struct task *t)
 		return;
 	load_page(s, t);
 	coverage_resume(s, t);
+	if (s->gdb && !gdb_slice_begins(s, t))
+		return;
 	while (next_signal(s, t, &it))
-		if (!deliver_signal(s, t, &it))
+		if ((s->gdb && !gdb_signal(s, t, it.sig)) || !deliver_signal(s, t, &it))
 			return;
 	if (t->thread->proc->doomed)
 		return;
 	if (!arm(s, t) || !put_points(s, t) || !put_probes(s, t))
 		return;
 	if (run_for_steps(s, t))
+		return;
+	if (s->gdb && !gdb_hold(s, t))
 		return;
 	switch (t->park) {
 	case PARK_NOTIFY:
@@ -234,6 +239,8 @@ static void on_seccomp_stop(struct sim *s, struct task *t)
 {
 	struct user_regs_struct r;
 
+	if (s->gdb)
+		gdb_slice_ends(s);
 	pt_getregs(t->tid, &r);
 	t->park = PARK_STOP;
 	t->steppable = false;
@@ -277,10 +284,13 @@ static void on_unexpected_end(struct sim *s, struct task *t, int status)
 static bool on_stop(struct sim *s, pid_t tid, int status)
 {
 	struct task *t = map_get(&s->tasks, (uint64_t)tid);
-	int sig = WSTOPSIG(status), other;
+	int sig, other;
 
 	if (!t || status == -1)
 		return false; /* pid 1 of the namespace, or the template; or it is gone already */
+	if (s->gdb && gdb_claims_stop(s, t, &status))
+		return false;
+	sig = WSTOPSIG(status);
 	if (!WIFSTOPPED(status)) {
 		on_unexpected_end(s, t, status);
 		return true;
@@ -359,8 +369,14 @@ static void wait_event(struct sim *s)
 {
 	watchdog_begin(s);
 	for (;;) {
-		long rc = notify_recv(s->listener, s->notif, &host_signals.attention);
+		long rc;
+		for (int status; s->gdb && (status = gdb_resume(s));)
+			if (on_stop(s, s->current->tid, status))
+				return;
+		rc = notify_recv(s->listener, s->notif, &host_signals.attention);
 		if (rc == 0) {
+			if (s->gdb)
+				gdb_notified(s);
 			on_notification(s, s->notif);
 			return;
 		}
@@ -455,7 +471,13 @@ static void step(struct sim *s)
 /* Of a replay that shall not go on to its end. */
 static bool stop_reached(struct sim *s)
 {
-	if (!s->event_seen && (!s->cfg->until_ns || sim_elapsed_ns(s) < s->cfg->until_ns))
+	const bool reached = s->event_seen || (s->cfg->until_ns && sim_elapsed_ns(s) >= s->cfg->until_ns);
+
+	if (s->gdb) {
+		gdb_between_steps(s, reached);
+		return s->finished;
+	}
+	if (!reached)
 		return false;
 	s->finished = s->res->stopped = true;
 	return true;

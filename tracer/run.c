@@ -6,7 +6,6 @@
 #include "tracer/core/sim.h"
 #include "tracer/coverage/coverage.h"
 #include "tracer/core/trace.h"
-#include "tracer/debug/gdb.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault.h"
 #include "tracer/files/collect.h"
@@ -15,6 +14,7 @@
 #include "run/judge.h"
 #include "tracer/core/maps.h"
 #include "tracer/jit/jit.h"
+#include "tracer/gdb/gdb.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/loop.h"
 #include "tracer/observe/observe.h"
@@ -451,6 +451,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	output_begin(s);
 	rc = start(s, e);
 	if (!rc) {
+		gdb_begin(s);
 		sim_loop(s);
 		limits_end(s);
 		output_end(s);
@@ -460,8 +461,8 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		mirror_end(s);
 		if (res->cls == CLASS_HARNESS)
 			rc = err_set(e, 0, "%s", res->message);
-		else if (cfg->gdb)
-			rc = gdb_hand_over(s, e);
+		else if (s->gdb)
+			gdb_run_ends(s);
 		else
 			rc = exec_command(s, sim_loop, e);
 		files_dump_cores(s);

@@ -16,6 +16,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+struct pt_observer pt_observer;
+
+static void continue_deferred(void)
+{
+	if (pt_observer.tid && pt_observer.deferred)
+		ptrace(PTRACE_CONT, pt_observer.tid, 0, pt_observer.signal);
+	pt_observer.deferred = false;
+}
+
 int pt_seize(pid_t tid)
 {
 	return ptrace(PTRACE_SEIZE, tid, 0, PT_OPTIONS) < 0 ? -errno : 0;
@@ -26,6 +35,7 @@ int pt_wait(pid_t tid)
 	int status;
 	pid_t got;
 
+	continue_deferred();
 	do
 		got = waitpid(tid, &status, __WALL);
 	while (got < 0 && errno == EINTR);
@@ -56,6 +66,11 @@ void pt_setregs(pid_t tid, const struct user_regs_struct *r)
 
 int pt_cont(pid_t tid, int sig)
 {
+	if (tid == pt_observer.tid) {
+		pt_observer.deferred = true;
+		pt_observer.signal = sig;
+		return 0;
+	}
 	return ptrace(PTRACE_CONT, tid, 0, sig) < 0 ? -errno : 0;
 }
 
@@ -108,7 +123,7 @@ static bool pop_flags(pid_t tid, unsigned len)
 	return true;
 }
 
-bool pt_step(pid_t tid, int *status)
+static bool step(pid_t tid, int *status)
 {
 	unsigned len;
 	unsigned char flags = flag_insn(tid, &len);
@@ -123,6 +138,20 @@ bool pt_step(pid_t tid, int *status)
 		hide_trap_flag(tid);
 	*status = 0;
 	return true;
+}
+
+bool pt_step(pid_t tid, int *status)
+{
+	if (tid != pt_observer.tid)
+		return step(tid, status);
+	if (pt_observer.before_step(pt_observer.context)) {
+		if (!step(tid, status))
+			return false;
+		if (pt_observer.after_step(pt_observer.context))
+			return true;
+	}
+	*status = -1;
+	return false;
 }
 
 bool pt_step_task(struct task *t, int *status)
@@ -204,6 +233,7 @@ static int next_notification(struct sim *s)
 {
 	long rc;
 
+	continue_deferred();
 	do
 		rc = notify_recv(s->listener, s->notif, &(const volatile int){0});
 	while (rc == -EINTR || rc == -ENOENT);

@@ -23,6 +23,18 @@ enum { PT_SYSCALL_STOP = SIGTRAP | 0x80 };
 /* Set in eflags, the next instruction passes its breakpoint: hw_breakpoint_handler() in arch/x86/kernel/hw_breakpoint.c. */
 enum { RESUME_FLAG = 0x10000 };
 
+/*
+ * The debugger (tracer/gdb) controls every instruction of one thread. pt_cont() of that thread is deferred: it happens when the
+ * caller waits with pt_wait(), or else the event loop leaves it to the debugger.
+ */
+extern struct pt_observer {
+	pid_t tid; /* 0: none */
+	bool deferred;
+	int signal;
+	bool (*before_step)(void *context), (*after_step)(void *context); /* around pt_step(); false: the run is over */
+	void *context;
+} pt_observer;
+
 int pt_seize(pid_t tid);
 /* Waits for the thread's next stop or end; the status, or -1 when it is gone already. */
 int pt_wait(pid_t tid);

@@ -29,6 +29,7 @@ struct preempt_state;
 struct seccomp_notif;
 struct disks;
 struct faults;
+struct gdb;
 struct vfs;
 struct run_files;
 struct sdk;
@@ -116,6 +117,7 @@ struct sim {
 	struct patch_state *patch;     /* private to tracer/patch */
 	struct preempt_state *preempt; /* private to tracer/preempt */
 	struct coverage *coverage;     /* private to tracer/coverage; NULL: off */
+	struct gdb *gdb;             /* private to tracer/gdb; NULL: the run is not debugged */
 	struct places *places;       /* what is known of programs: see places.h */
 	char lost_node[256];         /* the last node that ended by itself, and how; empty: none */
 	int64_t deadline_ms;         /* of real time, as real_ms() */

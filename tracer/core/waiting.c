@@ -23,7 +23,7 @@ static bool gone(struct sim *s, struct task *t)
 }
 
 /* The answer is that of report_stop_thread(): a core file shows it. */
-static void hold(struct sim *s, struct task *t)
+void waiting_hold_now(struct sim *s, struct task *t)
 {
 	int status;
 
@@ -42,7 +42,7 @@ void waiting_hold(struct sim *s, struct task *t)
 {
 	t->waits_since = s->turn;
 	if (s->tasks.len - s->nheld > LISTED_MAX)
-		hold(s, t);
+		waiting_hold_now(s, t);
 }
 
 void waiting_hold_idle(struct sim *s)
@@ -52,7 +52,7 @@ void waiting_hold_idle(struct sim *s)
 	map_each(&s->tasks, i) {
 		struct task *t = s->tasks.vals[i];
 		if (t->waits_since && s->turn - t->waits_since >= LONG_TURNS && !t->thread->proc->doomed)
-			hold(s, t);
+			waiting_hold_now(s, t);
 	}
 }
 

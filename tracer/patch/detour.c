@@ -126,9 +126,12 @@ static bool build(struct emit *x, struct detour *d, const unsigned char *code, u
 	bytes(x, xchg, sizeof xchg);
 	moffs(x, 0xa1, keep);
 	d->moved = d->stub + x->n;
-	for (unsigned done = 0, n; done < len; done += n)
+	for (unsigned done = 0, n; done < len; done += n) {
+		if (done < sizeof d->copy)
+			d->copy[done] = (unsigned char)(d->stub + x->n - d->moved);
 		if (!(n = move(x, d->stub, code + done, len - done, d->at + done)))
 			return false;
+	}
 	d->back = d->stub + x->n;
 	if (!jump(x, d->back, d->at + len))
 		return false;

@@ -21,6 +21,7 @@ struct detour {
 	uint64_t back;  /* the jump back, after it and any others of its window */
 	uint64_t trap;  /* the address behind the stub's int3 */
 	uint64_t end;
+	unsigned char copy[5]; /* for gdb: the instruction at `at` + i is at `moved` + copy[i]; 0 if none begins there */
 	unsigned site;  /* whose count it counts down */
 };
 

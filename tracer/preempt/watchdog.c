@@ -126,7 +126,7 @@ static bool long_wait(struct sim *s, struct task *t, int *status)
 }
 
 /* The interrupt has driven it out of a notification that nobody had received yet: let go, it makes its call again. */
-static bool amid_call(const struct task *t)
+bool watchdog_amid_call(const struct task *t)
 {
 	struct user_regs_struct r;
 
@@ -138,7 +138,7 @@ static bool amid_call(const struct task *t)
  * The processor has met something, and the kernel shows the watchdog's stop before the signal for it (get_signal() in
  * kernel/signal.c, 6.1). A step would take that signal's stop for its own: a trap would be lost.
  */
-static bool amid_trap(const struct task *t)
+bool watchdog_amid_trap(const struct task *t)
 {
 	struct __ptrace_peeksiginfo_args first = {.nr = 8};
 	siginfo_t si[8];
@@ -159,7 +159,7 @@ bool watchdog_stop(struct sim *s, struct task *t, int *status)
 	enum spin found;
 
 	*status = 0;
-	if (!s->interrupt_wanted || amid_call(t) || amid_trap(t)) {
+	if (!s->interrupt_wanted || watchdog_amid_call(t) || watchdog_amid_trap(t)) {
 		s->interrupt_wanted = false;
 		pt_cont(t->tid, 0);
 		return false;

@@ -19,5 +19,8 @@ void watchdog_tick(struct sim *s);
  * parked. Else it goes on, or *status is another stop (as of pt_wait()) that came up meanwhile; 0: none.
  */
 bool watchdog_stop(struct sim *s, struct task *t, int *status);
+/* In that stop: the thread will make its syscall again; a trap of the thread is still to be reported. */
+bool watchdog_amid_call(const struct task *t);
+bool watchdog_amid_trap(const struct task *t);
 
 #endif

@@ -5,6 +5,7 @@
 #include "tracer/debug/core.h"
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
+#include "tracer/gdb/gdb.h"
 #include "tracer/preempt/life.h"
 #include "tracer/process/futex_exit.h"
 #include "tracer/process/node.h"
@@ -162,6 +163,8 @@ static void proc_kill_now(struct sim *s, struct proc *p)
 	struct hostproc *h = proc_host(p);
 	bool lived = true;
 
+	if (s->gdb)
+		gdb_process_ends(s, p);
 	if (core_dump(s, p))
 		p->exit_status |= WCOREFLAG;
 	list_each(th, &p->threads, struct thread, in_proc)

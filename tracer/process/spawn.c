@@ -164,16 +164,13 @@ static void default_signals(void)
 }
 
 /*
- * Guests have no terminal, and the supervisor has none either unless gdb needs it. They share its session where they can: each
+ * Guests have no terminal, and the supervisor has none either. They share its session where they can: each
  * session is a group of the host's scheduler (sched(7), "The autogroup feature"), and with two of them every call takes both groups
  * off the run queue and puts them back.
  */
-static void leave_terminal(const struct sim *s)
+static void leave_terminal(void)
 {
-	if (s->cfg->gdb)
-		setsid();
-	else
-		setpgid(0, 0);
+	setpgid(0, 0);
 }
 
 /* The template's exit status says which step failed. */
@@ -196,7 +193,7 @@ _Noreturn static void template_main(struct sim *s, int go, void *area)
 	if (read(go, &c, 1) != 1)
 		_exit(STEP_START);
 	prctl(PR_SET_NAME, "template");
-	leave_terminal(s);
+	leave_terminal();
 	default_signals();
 	set_limits();
 	if (place_fds(s) < 0)

@@ -5,6 +5,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/core/vtime.h"
 #include "tracer/debug/report.h"
+#include "tracer/gdb/gdb.h"
 #include "tracer/patch/hwrand.h"
 #include "tracer/patch/pause.h"
 #include "tracer/core/ptrace.h"
@@ -74,6 +75,8 @@ static bool to_handler(struct sim *s, struct task *t, int sig)
 
 	if (a->handler < 2 || (th->sigmask & K_SIGBIT(sig)))
 		return false;
+	if (s->gdb && !gdb_signal(s, t, sig))
+		return true;
 	if (!(a->flags & K_SA_NODEFER))
 		mask |= K_SIGBIT(sig);
 	if (a->flags & K_SA_RESETHAND)
