@@ -101,6 +101,7 @@ static int start_phase(struct state *st, struct job *j, enum phase phase, struct
 		cfg.coverage = NULL; /* so a check also shows that coverage changed nothing */
 		cfg.verbose = false;
 		cfg.unjudged = true;
+		cfg.observe = false;
 	}
 	if (phase == RUN_AGAIN && j->cfg.trace_fd >= 0 && (j->trace = memfd_create("trace", MFD_CLOEXEC)) >= 0) {
 		cfg.trace = TRACE_EVENTS;

@@ -79,6 +79,8 @@ static const struct {
 	{"R", NULL, "use -corpus DIR, which also remembers failures"},
 	{"explore", NULL, "it is a search of its own; use simrun -explore"},
 	{"until-output", NULL, "use \"forbid_output\" in the file of -c, which makes such a line a failure"},
+	{"copy-out", NULL, "a find keeps its files; or use simrun replay -copy-out"},
+	{"copy-args", NULL, "a find keeps its files; or use simrun replay -copy-args"},
 	{"pcap", NULL, "capture a find with simrun replay -pcap DIR"},
 };
 

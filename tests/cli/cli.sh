@@ -476,7 +476,7 @@ is 'init: the same' "$(cmp simrun.json other.json && "$simrun" init - | cmp - ot
 run 1 'init: is a configuration' -c simrun.json -seed 1
 says out 'init: its workload is started' 'client exited with status 127'
 sed 's,^\( *\)// ",\1",' simrun.json >full.json
-is 'init: every member is there' "$(grep -c '^ *"' full.json)" 27
+is 'init: every member is there' "$(grep -c '^ *"' full.json)" 28
 run 2 'init: its comments are members' -c full.json -seed 1 true
 says out 'init: that a setup is waited for' 'setup was not complete'
 printf '{ // "one": "two"\n"env": {"A": "http://x\\"//y"}, // and\n"ops": 0}\n' >bad.json
