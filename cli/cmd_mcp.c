@@ -56,13 +56,14 @@ static void refuse(const json_t *id, int code, const char *what)
 /* ---- a tool's command ---- */
 
 struct child {
-	int printed, objects; /* unnamed files */
+	int printed, output, objects; /* unnamed files */
 	int pidfd;
 	int status;
 };
 
-static void be_the_command(const struct child *c, const struct strvec *words, const char *directory)
+static void be_the_command(const struct child *c, const struct mcp_tool *t, const json_t *args, const struct strvec *words)
 {
+	const char *directory = json_string_value(json_object_get(args, "directory"));
 	char **argv = xnewn(char *, words->n + 2), *whole = strchr(program_invocation_name, '/') ?
 		realpath(program_invocation_name, NULL) : NULL;
 	int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
@@ -72,13 +73,15 @@ static void be_the_command(const struct child *c, const struct strvec *words, co
 	for (size_t i = 0; i < words->n; i++)
 		argv[i + 1] = words->v[i];
 	dup2(null, STDIN_FILENO);
-	dup2(c->printed, STDOUT_FILENO);
+	dup2(mcp_tool_executes(t) ? c->output : c->printed, STDOUT_FILENO);
 	dup2(c->printed, STDERR_FILENO);
 	fcntl(c->objects, F_SETFD, 0);
 	if (directory && chdir(directory) < 0) {
 		dprintf(STDERR_FILENO, "simrun: cannot change directory to '%s': %s\n", directory, strerror(errno));
 		_exit(STATUS_HARNESS);
 	}
+	if (mcp_tool_builtin(t))
+		_exit(mcp_tool_builtin(t)(args, c->objects));
 	execv("/proc/self/exe", argv);
 	_exit(STATUS_HARNESS);
 }
@@ -109,8 +112,9 @@ static void initialize(const json_t *id, const json_t *params)
 			    "serverInfo", "name", "simrun",
 			    "version", SIMRUN_VERSION, "instructions",
 			    "simrun runs unmodified programs and clusters in a deterministic simulation: the same seed gives the same run. "
-				"Begin with simrun_run and a few seeds, replay a failing run with simrun_replay, and minimize it with "
-				"simrun_shrink."));
+				"Check a new test with simrun_run and faults \"none\", then look for bugs with simrun_hunt. Inspect a "
+				"failure with simrun_read, simrun_replay and simrun_exec. After a fix, use simrun_retest, and keep the "
+				"failure as a regression test with simrun_pin."));
 }
 
 /* What can be answered at once, whatever runs. */
@@ -197,11 +201,11 @@ static void attend(struct server *s, struct child *c)
 static void run_tool(struct server *s, const json_t *id, const struct mcp_tool *t, const json_t *args, struct strvec *words,
 		     struct child *c)
 {
-	struct buf printed = {0}, objects = {0};
+	struct mcp_outcome o = {0};
 
 	s->child = fork();
 	if (!s->child)
-		be_the_command(c, words, json_string_value(json_object_get(args, "directory")));
+		be_the_command(c, t, args, words);
 	c->pidfd = s->child > 0 ? (int)syscall(SYS_pidfd_open, s->child, 0) : -1;
 	if (c->pidfd < 0) {
 		refuse(id, INVALID_REQUEST, "cannot start a process for the tool");
@@ -211,13 +215,15 @@ static void run_tool(struct server *s, const json_t *id, const struct mcp_tool *
 	attend(s, c);
 	json_decref(s->running);
 	s->running = NULL;
-	read_back(c->printed, &printed);
-	read_back(c->objects, &objects);
+	o.status = WIFEXITED(c->status) ? WEXITSTATUS(c->status) : 128 + WTERMSIG(c->status);
+	read_back(c->printed, &o.printed);
+	read_back(c->output, &o.output);
+	read_back(c->objects, &o.objects);
 	if (!s->ended)
-		reply(id, mcp_tool_result(t, args, WIFEXITED(c->status) ? WEXITSTATUS(c->status) : 128 + WTERMSIG(c->status),
-					  &printed, &objects));
-	buf_clear(&printed);
-	buf_clear(&objects);
+		reply(id, mcp_tool_result(t, args, &o));
+	buf_clear(&o.printed);
+	buf_clear(&o.output);
+	buf_clear(&o.objects);
 }
 
 static void call_tool(struct server *s, const json_t *m)
@@ -225,7 +231,8 @@ static void call_tool(struct server *s, const json_t *m)
 	const json_t *id = json_object_get(m, "id"), *params = json_object_get(m, "params"), *args = json_object_get(params, "arguments");
 	const char *name = json_string_value(json_object_get(params, "name"));
 	const struct mcp_tool *t = name ? mcp_tool_find(name) : NULL;
-	struct child c = {.printed = memfd_create("printed", MFD_CLOEXEC), .objects = memfd_create("objects", MFD_CLOEXEC)};
+	struct child c = {.printed = memfd_create("printed", MFD_CLOEXEC), .output = memfd_create("output", MFD_CLOEXEC),
+			  .objects = memfd_create("objects", MFD_CLOEXEC)};
 	struct strvec words = {0};
 	struct err e = {0};
 	char path[32];
@@ -238,6 +245,7 @@ static void call_tool(struct server *s, const json_t *m)
 	else
 		run_tool(s, id, t, args, &words, &c);
 	close(c.printed);
+	close(c.output);
 	close(c.objects);
 	strvec_clear(&words);
 }
@@ -281,8 +289,8 @@ int cmd_mcp(int argc, char **argv)
 	if (n == OPTIONS_HELP) {
 		printf("usage: simrun mcp\n"
 		       "\n"
-		       "A Model Context Protocol server on standard input and output. With it, assistants can run simulations,\n"
-		       "replay and shrink failing runs, and check histories. For example:\n"
+		       "A Model Context Protocol server on standard input and output. With it, assistants can run simulations and\n"
+		       "hunts, check histories, and inspect, shrink, retest, pin, pack and export failing runs. For example:\n"
 		       "\n"
 		       "  claude mcp add simrun -- simrun mcp\n");
 		return STATUS_PASS;

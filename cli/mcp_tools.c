@@ -1,6 +1,7 @@
 #include "cli/mcp_tools.h"
 
 #include "base/mem.h"
+#include "cli/mcp/run_file.h"
 #include "report/coverage.h"
 #include "run/exit_codes.h"
 #include "run/result.h"
@@ -13,8 +14,11 @@
 
 enum {
 	FAILURES_SHOWN = 5,  /* of a sweep; all of them are in the run folders */
+	FINDS_SHOWN = 20,    /* of a hunt or a retest */
 	PRINTED_MAX = 24000, /* bytes of what the command printed */
 };
+
+_Static_assert((int)MCP_READ_MAX <= (int)PRINTED_MAX, "a part of a file is never shortened");
 
 enum kind { TEXT, NUMBER, FLAG, TEXTS };
 
@@ -26,10 +30,19 @@ struct param {
 	bool required;
 };
 
+enum style {
+	CHECKS,   /* takes -json; the exit status is a verdict */
+	UTILITY,  /* makes no run, and has no -json */
+	EXECUTES, /* takes -json; standard output and the exit status are those of the caller's command */
+};
+
 struct mcp_tool {
 	const char *name, *command, *about;
 	const struct param *params;
 	json_t *(*tell)(const json_t *args, int status, json_t *objects);
+	enum style style;
+	const char *printed_key; /* the member of the result that repeats the text, or NULL */
+	mcp_builtin *builtin;
 };
 
 /* ---- results ---- */
@@ -144,6 +157,68 @@ static json_t *tell_check(const json_t *args, int status, json_t *results)
 	return j;
 }
 
+static bool has_verdict(const json_t *run, const char *verdict)
+{
+	const char *own = json_string_value(json_object_get(run, "verdict"));
+
+	return own && !strcmp(own, verdict);
+}
+
+/* A JSON file in a run directory that the tool's command named. NULL if it cannot be read. */
+static json_t *load_stored(const json_t *args, const char *dir, const char *name)
+{
+	const char *base = json_string_value(json_object_get(args, "directory"));
+	char *path = base && *dir != '/' ? xasprintf("%s/%s/%s", base, dir, name) : xasprintf("%s/%s", dir, name);
+	json_t *j = json_load_file(path, 0, NULL);
+
+	free(path);
+	return j;
+}
+
+/* A failure as its run directory has it: a hunt shrinks the run after it has written the run's object. */
+static json_t *stored_failure(const json_t *args, json_t *run, const char *dir)
+{
+	static const char *const of_run[] = {"run_folder", "run", "retest", "neighbour", "same_failure"};
+	static const char *const of_result[] = {"verdict", "class", "node", "message", "last_line", "seed", "determinism_hash"};
+	json_t *j = json_object(), *result = load_stored(args, dir, "result.json"), *plan = load_stored(args, dir, "plan.json");
+
+	/* json_object_set() skips a member that is absent. */
+	for (size_t i = 0; i < ARRAY_LEN(of_run); i++)
+		json_object_set(j, of_run[i], json_object_get(run, of_run[i]));
+	for (size_t i = 0; i < ARRAY_LEN(of_result); i++)
+		json_object_set(j, of_result[i], json_object_get(result ? result : run, of_result[i]));
+	json_object_set(j, "faults", json_object_get(plan, "faults"));
+	json_decref(result);
+	json_decref(plan);
+	return j;
+}
+
+/* The counts of a hunt or a retest, and the failures that have a run directory. */
+static json_t *tell_search(const json_t *args, int status, json_t *runs)
+{
+	json_t *failures = json_array(), *run;
+	json_int_t all = (json_int_t)json_array_size(runs), passed = 0, inconclusive = 0;
+	size_t i;
+
+	json_array_foreach(runs, i, run) {
+		const char *dir = json_string_value(json_object_get(run, "run_folder"));
+		if (has_verdict(run, "pass"))
+			passed++;
+		else if (has_verdict(run, "inconclusive"))
+			inconclusive++;
+		else if (dir && json_array_size(failures) < FINDS_SHOWN)
+			json_array_append_new(failures, stored_failure(args, run, dir));
+	}
+	return json_pack("{s:I, s:I, s:I, s:o, s:o}", "runs", all, "passed", passed, "inconclusive", inconclusive, "failures", failures,
+			 "properties", properties(runs));
+}
+
+/* The report says all. */
+static json_t *tell_nothing(const json_t *args, int status, json_t *objects)
+{
+	return json_object();
+}
+
 /* ---- tools ---- */
 
 #define DIRECTORY {"directory", "working directory; default: that of this server", TEXT, NULL, false}
@@ -181,20 +256,121 @@ static const struct param check_params[] = {
 	{0},
 };
 
+#define RUN_DIRECTORY {"run", "a run directory, as in \"hunt-1-7\" or \"seed-7\"", TEXT, NULL, true}
+#define OPTIONS_OF(command) {"options", "further options, as on the command line (simrun " command " -h)", TEXTS, "", false}
+
+static const struct param hunt_params[] = {
+	{"config", "a simrun.json, see simrun-config(5)", TEXT, "-c", false},
+	{"for", "the wall-clock budget, as in \"30s\"; default 1m, unless runs is given", TEXT, "-for", false},
+	{"runs", "stop after this many runs", NUMBER, "-runs", false},
+	{"seed", "the seed of the hunt; default 1", NUMBER, "-seed", false},
+	{"faults", "narrows or widens the kinds of fault, as in \"crash,partition\" or \"default,fsync-error\"", TEXT, "-faults", false},
+	{"model", "the model for checking the recorded history; default kv", TEXT, "-model", false},
+	{"corpus", "a directory that keeps what was learnt for the next hunt", TEXT, "-corpus", false},
+	{"jobs", "number of parallel runs", NUMBER, "-j", false},
+	{"until_fail", "stop at the first failure", FLAG, "-until-fail", false},
+	OPTIONS_OF("hunt"),
+	DIRECTORY,
+	{"command", "the program and its arguments; it may start a whole cluster; not needed with config", TEXTS, NULL, false},
+	{0},
+};
+
+static const struct param exec_params[] = {
+	RUN_DIRECTORY,
+	{"exec", "the shell command, as in \"redis-cli -p 7001 get k\"", TEXT, "-exec", true},
+	{"until", "a virtual time such as \"2.5s\", or a regular expression for a line of output or trace; default: the end of the run",
+	 TEXT, "-until", false},
+	{"node", "the node on which the command runs; default: the driver", TEXT, "-exec-node", false},
+	OPTIONS_OF("replay"),
+	DIRECTORY,
+	{0},
+};
+
+static const struct param read_params[] = {
+	RUN_DIRECTORY,
+	{"path", "relative to the run directory, as in \"output/n1\" or \"files/tmp/server.log\"; default: the run directory itself",
+	 TEXT, NULL, false},
+	{"offset", "the first byte; a negative value counts from the end; default 0", NUMBER, NULL, false},
+	DIRECTORY,
+	{0},
+};
+
+static const struct param retest_params[] = {
+	{"targets", "run directories and pin files", TEXTS, "", true},
+	{"runs", "runs for each target; default 100", NUMBER, "-runs", false},
+	{"seed", "chooses other neighbours; default 1", NUMBER, "-seed", false},
+	{"jobs", "number of parallel runs", NUMBER, "-j", false},
+	{"until_fail", "go on to the next target at the first failure", FLAG, "-until-fail", false},
+	OPTIONS_OF("retest"),
+	DIRECTORY,
+	{0},
+};
+
+static const struct param pin_params[] = {
+	RUN_DIRECTORY,
+	{"file", "the file to write; default: the run's name and .pin.json", TEXT, NULL, false},
+	{"replace", "replace the file if it exists", FLAG, "-f", false},
+	OPTIONS_OF("pin"),
+	DIRECTORY,
+	{0},
+};
+
+static const struct param pack_params[] = {
+	RUN_DIRECTORY,
+	{"file", "the archive to write; default: the run directory's path and .tar.zst", TEXT, "-o", false},
+	{"list", "name every file whose content is in the archive", FLAG, "-list", false},
+	DIRECTORY,
+	{0},
+};
+
+static const struct param export_params[] = {
+	RUN_DIRECTORY,
+	{"perfetto", "write the trace as JSON for Perfetto; give either this or html", FLAG, "-perfetto", false},
+	{"html", "write the run's page", FLAG, "-html", false},
+	{"file", "the file to write; default: perfetto.json or report.html in the run directory", TEXT, "-o", false},
+	DIRECTORY,
+	{0},
+};
+
 static const struct mcp_tool tools[] = {
 	{"simrun_run", "run",
 	 "Runs an unmodified program, or a script that starts a cluster, in a deterministic simulation, for one seed or many, with faults "
 	 "injected. Reports failures, properties, and the command that reproduces each failure. Failing runs leave a run directory for "
 	 "simrun_replay and simrun_shrink.",
-	 run_params, tell_sweep},
+	 run_params, tell_sweep, CHECKS, NULL, NULL},
 	{"simrun_replay", "replay",
 	 "Replays a recorded run exactly. Reports its events, the end of its trace, and the paths of its history and timeline.",
-	 folder_params, tell_folder},
+	 folder_params, tell_folder, CHECKS, NULL, NULL},
 	{"simrun_shrink", "shrink", "Finds the fewest faults and operations with which a recorded run still fails in the same way.",
-	 folder_params, tell_folder},
+	 folder_params, tell_folder, CHECKS, NULL, NULL},
 	{"simrun_check", "check",
 	 "Checks a recorded history for linearizability or serializability. Reports the reason and a minimal counterexample.",
-		check_params, tell_check},
+		check_params, tell_check, CHECKS, NULL, NULL},
+	{"simrun_hunt", "hunt",
+	 "Looks for bugs in an unmodified program, or a script that starts a cluster. Chooses faults and thread switches by itself, and "
+	 "learns from each run. Reports each distinct failure, shrunk, with its run directory, and says what was and was not tested.",
+	 hunt_params, tell_search, CHECKS, "report", NULL},
+	{"simrun_exec", "replay",
+	 "Replays a recorded run up to a time or an event, and runs a shell command inside the simulation, with the run's files and "
+	 "network. Returns the command's output and exit status; 124 means that it did not end, and 125 that it was not run.",
+	 exec_params, tell_nothing, EXECUTES, "report", NULL},
+	{"simrun_read", "read",
+	 "Reads a file of a run directory, or lists a directory in it. output/NODE is what a node printed, trace.jsonl has the events, "
+	 "files.jsonl lists the files that the run wrote, and files/ holds them under their absolute paths. A long file comes in "
+	 "parts: pass next_offset as offset.",
+	 read_params, tell_check, UTILITY, "text", mcp_read_run_file},
+	{"simrun_retest", "retest",
+	 "Tests changed code against recorded failures. Runs each stored plan and many neighbours of it, because a change shifts the "
+	 "timing. The exit status is 0 only if none fails.",
+	 retest_params, tell_search, CHECKS, "report", NULL},
+	{"simrun_pin", "pin", "Writes a recorded run as one small JSON file to commit as a regression test, for simrun_retest.",
+	 pin_params, tell_nothing, UTILITY, "report", NULL},
+	{"simrun_pack", "pack",
+	 "Writes one archive with a recorded run and every file that it read, which simrun_replay accepts on another machine. Reports "
+	 "what the archive holds, which can include secrets.",
+	 pack_params, tell_nothing, UTILITY, "report", NULL},
+	{"simrun_export", "export", "Writes a recorded run as a trace for Perfetto or as a web page. Reports the file's path.",
+	 export_params, tell_nothing, UTILITY, "report", NULL},
 };
 
 const struct mcp_tool *mcp_tool_find(const char *name)
@@ -203,6 +379,16 @@ const struct mcp_tool *mcp_tool_find(const char *name)
 		if (!strcmp(tools[i].name, name))
 			return &tools[i];
 	return NULL;
+}
+
+mcp_builtin *mcp_tool_builtin(const struct mcp_tool *t)
+{
+	return t->builtin;
+}
+
+bool mcp_tool_executes(const struct mcp_tool *t)
+{
+	return t->style == EXECUTES;
 }
 
 static json_t *schema(const struct param *p)
@@ -287,6 +473,8 @@ static int unknown_argument(const struct mcp_tool *t, const json_t *args, struct
 
 int mcp_tool_words(const struct mcp_tool *t, const json_t *args, const char *json_path, struct strvec *words, struct err *e)
 {
+	bool needs_json = t->style != UTILITY;
+
 	if (unknown_argument(t, args, e) < 0)
 		return -1;
 	strvec_add(words, t->command);
@@ -296,6 +484,7 @@ int mcp_tool_words(const struct mcp_tool *t, const json_t *args, const char *jso
 		if (!v && p->required)
 			return err_set(e, 0, "%s needs \"%s\": %s", t->name, p->name, p->about);
 		if (last) {
+			needs_json = false;
 			strvec_add(words, "-json");
 			strvec_add(words, json_path);
 			if (v)
@@ -304,7 +493,7 @@ int mcp_tool_words(const struct mcp_tool *t, const json_t *args, const char *jso
 		if (v && strcmp(p->name, "directory") && add_param(p, v, words, e) < 0)
 			return -1;
 	}
-	if (t->params != run_params) {
+	if (needs_json) {
 		strvec_add(words, "-json");
 		strvec_add(words, json_path);
 	}
@@ -342,22 +531,31 @@ static json_t *parse_lines(const struct buf *objects)
 	return list;
 }
 
-json_t *mcp_tool_result(const struct mcp_tool *t, const json_t *args, int status, const struct buf *printed, const struct buf *objects)
+json_t *mcp_tool_result(const struct mcp_tool *t, const json_t *args, const struct mcp_outcome *o)
 {
 	static const struct { int code; const char *meaning; } meanings[] = {
 #define X(name, code, meaning) {code, meaning},
 		EXIT_CODES(X)
 #undef X
 	};
-	json_t *list = parse_lines(objects), *j = t->tell(args, status, list);
+	const int status = o->status;
+	json_t *list = parse_lines(&o->objects), *j = t->tell(args, status, list), *text = shortened(&o->printed);
+	json_t *content = json_pack("[{s:s, s:o}]", "type", "text", "text", text);
 	/* A run that fails is what was asked for; that nothing was run at all is an error. */
 	bool failed = status >= STATUS_HARNESS && !json_array_size(list);
 
 	json_object_set_new(j, "exit_status", json_integer(status));
 	for (size_t i = 0; i < ARRAY_LEN(meanings); i++)
-		if (meanings[i].code == status)
+		if (meanings[i].code == status && (t->style == CHECKS || failed))
 			json_object_set_new(j, "meaning", json_string(meanings[i].meaning));
+	if (t->printed_key) /* some clients show only the structured result */
+		json_object_set(j, t->printed_key, text);
+	if (t->style == EXECUTES) {
+		json_t *output = shortened(&o->output);
+		json_object_set(j, "output", output);
+		json_array_insert_new(content, 0, json_pack("{s:s, s:o}", "type", "text", "text", output));
+		failed = failed || status == STATUS_HARNESS;
+	}
 	json_decref(list);
-	return json_pack("{s:[{s:s, s:o}], s:o, s:b}", "content", "type", "text", "text", shortened(printed), "structuredContent", j,
-			 "isError", failed);
+	return json_pack("{s:o, s:o, s:b}", "content", content, "structuredContent", j, "isError", failed);
 }

@@ -7,8 +7,20 @@
 #include "config/guestenv.h"
 
 #include <jansson.h>
+#include <stdbool.h>
 
 struct mcp_tool;
+
+/* What a tool's command left. */
+struct mcp_outcome {
+	int status;
+	struct buf printed; /* standard error, and standard output unless the tool keeps it apart */
+	struct buf output;  /* standard output, if the tool keeps it apart */
+	struct buf objects; /* JSON lines */
+};
+
+/* Does a tool's work in place of a command of simrun. Returns an exit status. */
+typedef int mcp_builtin(const json_t *args, int json_fd);
 
 /* All of them, as tools/list gives them. The caller releases it. */
 json_t *mcp_tools_list(void);
@@ -19,10 +31,11 @@ const struct mcp_tool *mcp_tool_find(const char *name);
  * arguments are not the tool's.
  */
 int mcp_tool_words(const struct mcp_tool *t, const json_t *args, const char *json_path, struct strvec *words, struct err *e);
-/*
- * The result of tools/call, from the command's exit status, what it printed, and the JSON lines that it wrote. The caller
- * releases it.
- */
-json_t *mcp_tool_result(const struct mcp_tool *t, const json_t *args, int status, const struct buf *printed, const struct buf *objects);
+/* NULL if the tool is a command of simrun. */
+mcp_builtin *mcp_tool_builtin(const struct mcp_tool *t);
+/* Whether the standard output and the exit status are those of a command that the caller gave. */
+bool mcp_tool_executes(const struct mcp_tool *t);
+/* The result of tools/call. The caller releases it. */
+json_t *mcp_tool_result(const struct mcp_tool *t, const json_t *args, const struct mcp_outcome *o);
 
 #endif

@@ -30,7 +30,7 @@ def ask(method, **params):
     i = send(method, **params)
     answer = hear()
     assert answer['id'] == i and answer['jsonrpc'] == '2.0', answer
-    return answer.get('result') or answer.get('error')
+    return answer['result'] if 'result' in answer else answer['error']
 
 def call(tool, **arguments):
     return ask('tools/call', name=tool, arguments=arguments)
@@ -44,9 +44,10 @@ r = ask('initialize', protocolVersion='1999-01-01', capabilities={})
 test('a version that is not known', r['protocolVersion'] == '2025-06-18', r)
 say(json.dumps(dict(jsonrpc='2.0', method='notifications/initialized')))
 tools = {t['name']: t for t in ask('tools/list')['tools']}
-test('the tools', set(tools) == {'simrun_run', 'simrun_replay', 'simrun_shrink', 'simrun_check'} and
+test('the tools', set(tools) == {'simrun_run', 'simrun_replay', 'simrun_shrink', 'simrun_check', 'simrun_hunt', 'simrun_exec',
+                                 'simrun_read', 'simrun_retest', 'simrun_pin', 'simrun_pack', 'simrun_export'} and
      all(t['inputSchema']['type'] == 'object' and t['description'] for t in tools.values()), tools)
-test('ping', ask('ping') == {} or True)
+test('ping', ask('ping') == {})
 
 script = '''simrun prop sometimes luck "$([ $((RANDOM % 3)) = 0 ] && echo true || echo false)"
 simrun event here '{"a":1}'
@@ -73,6 +74,77 @@ open('sub/h.jsonl', 'w').write('''{"process":0,"f":"put","key":"x","value":"1","
 r = call('simrun_check', history='h.jsonl', model='kv', directory='sub', options=['-timeline', 'none'])
 test('check, in another directory', r['structuredContent']['verdict'] == 'not linearizable' and r['structuredContent']['exit_status'] == 1, r)
 
+# From a hunt to a fix, in another directory. The node cannot start a second time.
+def in_sub(tool, **arguments):
+    r = call(tool, directory='sub', **arguments)
+    return dict(r['structuredContent'], error=r['isError'], content=[c['text'] for c in r['content']])
+
+def write_test(flag):
+    open('sub/test.sh', 'w').write('''echo early >state
+SIMRUN_NODE=db sh -c 'mkdir %s lock || echo >stuck; exec sleep 1000' &
+sleep 60
+echo late >state
+[ ! -e stuck ]
+''' % flag)
+
+write_test('')
+s = in_sub('simrun_hunt', command=['sh', 'test.sh'], runs=100, seed=2, faults='crash', until_fail=True)
+test('hunt', s['exit_status'] == 1 and not s['error'] and len(s['failures']) == 1 and s['runs'] == s['passed'] + 1 > 1, s)
+find = s['failures'][0]
+run = os.path.basename(find['run_folder'])
+test('hunt: the find is shrunk', run.startswith('hunt-2-') and [f['kind'] for f in find['faults']] == ['crash'] and 'tested:' in s['report'], s)
+s = in_sub('simrun_replay', run=run)
+test('hunt: the find replays', s['determinism_hash'] == find['determinism_hash'] and s['class'] == find['class'], s, find)
+
+s = in_sub('simrun_exec', run=run, until='30s', exec='cat state; exit 7')
+test('exec at a time', (s['output'], s['exit_status'], s['error']) == ('early\n', 7, False) and s['content'][0] == 'early\n', s)
+s = in_sub('simrun_exec', run=run, exec='cat state; no-such-program 2>/dev/null')
+test('exec at the end', (s['output'], s['exit_status'], s['error']) == ('late\n', 127, False) and 'meaning' not in s, s)
+s = in_sub('simrun_exec', run=run, until='30s', node='nobody', exec='true')
+test('exec on an unknown node', s['error'] and s['exit_status'] == 125 and 'nobody' in s['report'], s)
+
+s = in_sub('simrun_read', run=run)
+test('read lists a directory', s['type'] == 'directory' and {'files/', 'run.json'} <= set(s['text'].split()), s)
+state = 'files' + os.path.realpath('sub/state')
+s = in_sub('simrun_read', run=run, path=state)
+test('read a file of the run', (s['text'], s['size'], s['content']) == ('late\n', 5, ['late\n']) and 'next_offset' not in s, s)
+test('read from the end', in_sub('simrun_read', run=run, path=state, offset=-3)['text'] == 'te\n')
+test('read after the end', in_sub('simrun_read', run=run, path=state, offset=99)['text'] == '')
+stored = 'sub/.simrun/%s/' % run
+whole = '\u20ac' * 10000 + '\0end'
+open(stored + 'long', 'wb').write(whole.encode())
+a = in_sub('simrun_read', run=run, path='long')
+b = in_sub('simrun_read', run=run, path='long', offset=a['next_offset'])
+test('read in parts, which split no character', a['text'] + b['text'] == whole and 'next_offset' not in b, a['next_offset'])
+os.symlink('../../test.sh', stored + 'link')
+os.mkfifo(stored + 'fifo')
+for name, word in [('../../test.sh', 'outside'), (os.path.abspath('sub/test.sh'), 'outside'), ('link', 'outside'),
+                   ('fifo', 'not a regular file'), ('absent', 'cannot open')]:
+    s = in_sub('simrun_read', run=run, path=name)
+    test('read refuses ' + ('an absolute path' if name[0] == '/' else name), s['error'] and word in s['text'], s)
+for name in 'long', 'link', 'fifo':
+    os.unlink(stored + name)
+s = in_sub('simrun_read', run='.', path='test.sh')
+test('read refuses another directory', s['error'] and 'not a run directory' in s['text'], s)
+
+s = in_sub('simrun_export', run=run, perfetto=True, file='trace.json')
+test('export', s['report'] == 'trace.json\n' and json.load(open('sub/trace.json'))['traceEvents'], s)
+s = in_sub('simrun_export', run=run)
+test('export without a format', s['error'] and s['exit_status'] == 129, s)
+s = in_sub('simrun_pack', run=run, file='bug.tar.zst')
+test('pack', s['exit_status'] == 0 and 'test.sh' in s['report'] and 'secrets' in s['report'], s)
+s = in_sub('simrun_pin', run=run, file='bug.json')
+test('pin', s['exit_status'] == 0 and json.load(open('sub/bug.json'))['argv'] == ['sh', 'test.sh'], s)
+test('pin replaces a file only on request', in_sub('simrun_pin', run=run, file='bug.json')['error'] and
+     not in_sub('simrun_pin', run=run, file='bug.json', replace=True)['error'])
+s = in_sub('simrun_retest', targets=['bug.json'], runs=4)
+test('retest before the fix', s['exit_status'] == 1 and s['runs'] == 4 and s['failures'][0]['same_failure'], s)
+write_test('-p')
+s = in_sub('simrun_retest', targets=['bug.json', run], runs=4)
+test('retest after the fix', (s['exit_status'], s['runs'], s['passed'], s['failures']) == (0, 8, 8, []), s)
+s = in_sub('simrun_replay', run='bug.tar.zst')
+test('the archive still has the bug', s['determinism_hash'] == find['determinism_hash'] and s['exit_status'] == 1, s)
+
 r = call('simrun_run', command=['./nothing'])
 test('a program that is not there', r['isError'] and r['structuredContent']['exit_status'] == 127 and 'no such file' in r['content'][0]['text'], r)
 r = call('simrun_run', command=['true'], directory='/no/such')
@@ -91,7 +163,7 @@ test('no request', hear()['error']['code'] == -32600)
 
 # While a tool runs: a ping is answered, a second call waits, and the first can be cancelled.
 i = send('tools/call', name='simrun_run', arguments=dict(command=['true'], seeds='1-1000000'))
-test('a ping meanwhile', ask('ping') == {} or True)
+test('a ping meanwhile', ask('ping') == {})
 j = send('tools/call', name='simrun_run', arguments=dict(command=['true']))
 time.sleep(.5)
 say(json.dumps(dict(jsonrpc='2.0', method='notifications/cancelled', params=dict(requestId=i))))
