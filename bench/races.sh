@@ -1,54 +1,22 @@
 #!/usr/bin/env bash
-# How many seeds it takes to find each race of tests/races/, by level of -preempt and by policy, and how often the program fails
-# natively in as much time. One sweep of SEEDS (100) serves 20 starts, which begin at different seeds of it and go round.
+# Runs and CPU seconds to each thread bug, for simrun hunt, for -preempt default and for native repetition.
+# Each cell is the median of STARTS (5) searches. A search ends after RUNS (300) runs, or natively after NATIVE_SECONDS (2).
 # bench/races.sh [NAME...]: prints the table of docs/performance.md.
 set -eu
 cd "$(dirname "$0")/.."
-simrun=${SIMRUN:-build/simrun}
-seeds=${SEEDS:-100}
-columns=(off:random light:random default:random default:sticky default:pct heavy:random)
-out=build/races
-shopt -s nullglob
-# shellcheck source=tests/races/build.sh
-. tests/races/build.sh
+top=$PWD
+simrun=$(realpath "${SIMRUN:-build/simrun}")
+out=$top/build/races
+# shellcheck source=tests/threads/build.sh
+. tests/threads/build.sh
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
 
-# The median distance from 20 starts to the next seed that failed; with "more than" if none did.
-median() { # FILE
-	python3 -I - "$1" <<'P'
-import json, statistics, sys
-rows = sorted((json.loads(line) for line in open(sys.argv[1])), key=lambda run: run["seed"])
-n = len(rows)
-bad = [i for i, run in enumerate(rows) if run["verdict"] == "fail"]
-starts = [k * n // 20 for k in range(20)]
-print(round(statistics.median(min((b - s) % n for b in bad) + 1 for s in starts)) if bad else f"> {n}")
-P
-}
-
-natively() { # SECONDS: "FAILED of RUNS"
-	local until=$((SECONDS + $1)) runs=0 failed=0
-	while [ $SECONDS -lt "$until" ]; do
-		timeout 2 "${race[@]}" >/dev/null 2>&1 || failed=$((failed + 1))
-		runs=$((runs + 1))
-	done
-	echo "$failed of $runs"
-}
-
-row() { # CELL...
-	printf '| %s ' "$@"
-	echo '|'
-}
-
-row race "${columns[@]/:/, }" natively
-row "${columns[@]/*/---}" --- ---
-for src in tests/races/*.{c,cc,go,py}; do
-	name=$(basename "${src%.*}")
+echo '| bug | hunt, runs | CPU s | -preempt default, runs | CPU s | natively, runs | CPU s |'
+echo '| --- | --- | --- | --- | --- | --- | --- |'
+for src in $(bug_sources); do
+	name=$(bug_name "$src")
 	if [ $# -gt 0 ] && [[ " $* " != *" $name "* ]]; then continue; fi
-	build_race "$src" || continue
-	cells=() from=$SECONDS
-	for c in "${columns[@]}"; do
-		rm -f "$out/json"
-		"$simrun" -q -trace off -json "$out/json" -seeds "1-$seeds" -preempt "${c%:*}" -sched "${c#*:}" "${race[@]}" >/dev/null 2>&1 || :
-		cells+=("$(median "$out/json")")
-	done
-	row "$name" "${cells[@]}" "$(natively $(((SECONDS - from) / ${#columns[@]} + 1)))"
+	build_bug "$src" || continue
+	(cd "$work" && python3 -I "$top/bench/races.py" "$simrun" "$name" "${race[@]}")
 done

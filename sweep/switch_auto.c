@@ -39,7 +39,7 @@ int switch_auto_profile(const struct sweep *s, struct thread_knowledge *known, s
 	struct sweep_stats made;
 	int rc;
 
-	if (!json_is_string(s->cfg.switches) || s->next) /* a hunt takes its own */
+	if (!json_is_string(s->cfg.switches))
 		return 0;
 	seeds_set(&seeds, 1, PROFILES);
 	profiles.cfg.switches = NULL;

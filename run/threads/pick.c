@@ -197,7 +197,7 @@ static void every(struct pick *p)
 
 static unsigned dense_weight(const struct pick *p)
 {
-	return if_sites(p, 20);
+	return if_sites(p, 15);
 }
 
 /* A random delay at each of many events. Like partial order sampling, it gives each of them a priority of its own. */
@@ -214,6 +214,39 @@ static void dense(struct pick *p)
 	for (events = log_uniform(p, 4, MIN(events, (int64_t)48)); events > 0; events--) {
 		const struct known_pass at = choose_pass(p, pool[rng_below(p->rng, n)]);
 		add_at(p, &at, 0, log_uniform(p, 4, 2000) * US);
+	}
+}
+
+static unsigned lockstep_weight(const struct pick *p)
+{
+	return p->known->nconflicts ? 35 : 0;
+}
+
+/*
+ * Without switches a short thread ends before the next begins. This makes threads overlap: the sites of some conflicts
+ * delay their first passes, each by a time of its own, so that the threads overtake each other again and again.
+ */
+static void lockstep(struct pick *p)
+{
+	enum { HOLDS = 240, CONFLICTS_MAX = SITES_PER_RUN / 3 };
+	struct known_site *sites[SITES_PER_RUN];
+	size_t n = 0;
+
+	for (int64_t left = log_uniform(p, 2, CONFLICTS_MAX); left > 0; left--) {
+		const struct known_conflict *c = p->known->conflicts[rng_below(p->rng, p->known->nconflicts)];
+		struct known_site *const ends[] = {c->first.site, c->second.site, c->second.site->successor};
+		for (size_t k = 0; k < ARRAY_LEN(ends); k++) {
+			size_t i = 0;
+			while (i < n && sites[i] != ends[k])
+				i++;
+			if (ends[k] && i == n && (!n || !one_in(p, 3)))
+				sites[n++] = ends[k];
+		}
+	}
+	for (size_t i = 0; i < n; i++) {
+		const int64_t passes = MIN((int64_t)sites[i]->passes + sites[i]->actors, (int64_t)(HOLDS / n));
+		const int64_t most_us = MIN(DELAY_MAX_NS / US / (int64_t)n / passes, (int64_t)2000);
+		add_at(p, &(struct known_pass){.site = sites[i], .pass = 1}, passes, log_uniform(p, 16, most_us) * US);
 	}
 }
 
@@ -363,8 +396,9 @@ static const struct method {
 	unsigned (*weight)(const struct pick *p);
 	void (*apply)(struct pick *p);
 } methods[] = {
-	{few_weight, few},     {every_weight, every},    {dense_weight, dense},      {reverse_weight, reverse},
-	{cycle_weight, cycle}, {exit_weight, late_exit}, {start_weight, late_start}, {pct_weight, pct},
+	{few_weight, few},        {lockstep_weight, lockstep}, {every_weight, every},
+	{dense_weight, dense},    {reverse_weight, reverse},   {cycle_weight, cycle},
+	{exit_weight, late_exit}, {start_weight, late_start},  {pct_weight, pct},
 };
 
 void pick_switches(struct pick *p)

@@ -1,0 +1,71 @@
+"""Prints one row of the table of bench/races.sh: races.py SIMRUN NAME COMMAND..."""
+
+import os
+import re
+import resource
+import statistics
+import subprocess
+import sys
+from collections.abc import Callable
+
+STARTS = int(os.environ.get("STARTS", "5"))
+RUNS = int(os.environ.get("RUNS", "300"))
+NATIVE_SECONDS = float(os.environ.get("NATIVE_SECONDS", "2"))
+NATIVE_TIMEOUT = 3  # a run that hangs has shown its bug
+
+# The runs until the first failure and their CPU seconds. The flag is false if the limit came first.
+Sample = tuple[bool, int, float]
+
+
+def cpu_seconds() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def search(command: list[str]) -> Sample:
+    before = cpu_seconds()
+    done = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    total = re.search(r"^(\d+) (?:run|seed)s?: ", done.stdout + done.stderr, re.MULTILINE)
+    if done.returncode not in (0, 1) or not total:
+        sys.exit(f"{' '.join(command)}: status {done.returncode}\n{done.stderr}")
+    return done.returncode == 1, int(total.group(1)), cpu_seconds() - before
+
+
+def natively(command: list[str]) -> Sample:
+    before = cpu_seconds()
+    runs = 0
+    failed = False
+    while not failed and cpu_seconds() - before < NATIVE_SECONDS:
+        runs += 1
+        try:
+            failed = subprocess.run(command, capture_output=True, timeout=NATIVE_TIMEOUT, check=False).returncode != 0
+        except subprocess.TimeoutExpired:
+            failed = True
+    return failed, runs, cpu_seconds() - before
+
+
+def median_cells(sample: Callable[[int], Sample]) -> str:
+    """Stops once more than half of the starts have reached the limit, which is then the median."""
+    samples: list[Sample] = []
+    while len(samples) < STARTS and 2 * sum(not found for found, _, _ in samples) <= STARTS:
+        samples.append(sample(len(samples)))
+    samples.sort(key=lambda s: (not s[0], s[1]))
+    found, runs, _ = samples[min(STARTS // 2, len(samples) - 1)]
+    seconds = statistics.median(s[2] for s in samples if found or not s[0])
+    bound = "" if found else "> "
+    return f"{bound}{runs} | {bound}{seconds:.2f}"
+
+
+def main() -> None:
+    simrun, name, *command = sys.argv[1:]
+    hunt = [simrun, "hunt", "-q", "-until-fail", "-shrink", "0", "-runs", str(RUNS)]
+    sweep = [simrun, "-q", "-until-fail", "-preempt", "default"]
+    cells = [
+        median_cells(lambda k: search([*hunt, "-seed", str(k + 1), *command])),
+        median_cells(lambda k: search([*sweep, "-seeds", f"{k * RUNS + 1}-{(k + 1) * RUNS}", *command])),
+        median_cells(lambda _: natively(command)),
+    ]
+    print(f"| {name} | {' | '.join(cells)} |", flush=True)
+
+
+main()
