@@ -217,7 +217,9 @@ static int parse_settings(json_t *j, char *text, struct err *e)
 			return err_wrap(e, "%s", name);
 	}
 	if (!json_object_get(j, "at"))
-		return err_set(e, 0, "'at' is missing; expected FUNCTION, SOURCE:LINE, 0xADDRESS, start, exit, step or access");
+		return err_set(
+			e, 0,
+			"'at' is missing; expected FUNCTION, SOURCE:LINE, 0xADDRESS, start, exit, step or access");
 	return switch_spec_read(j, &spec, e);
 }
 

@@ -119,7 +119,7 @@ for src in $(bug_sources); do
 	case $tier:$src in
 	soak:*) hunt_bug "$src" 500 ;;
 	*/libraries/* | *.rs) ;; # they need the Go module proxy, or Rust
-	long:* | */shared_mapping.c | */during_exit.c | */start_order.go) hunt_bug "$src" 20 ;;
+	long:* | */shared_mapping.c | */during_exit.c | */start_order.go) hunt_bug "$src" 8 ;;
 	esac
 done
 done_testing

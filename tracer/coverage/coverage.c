@@ -19,7 +19,8 @@ enum { EAGER_STARTS = 2, LONG_LIVED_SLICES = 2000 };
 
 void coverage_init(struct sim *s)
 {
-	if (!s->cfg->coverage || s->cfg->thread_profile) /* that has breakpoints of its own on the same code */
+	/* Profiles and switches set and remove breakpoints of their own on the same code. */
+	if (!s->cfg->coverage || s->cfg->thread_profile || json_array_size(s->cfg->switches))
 		return;
 	s->coverage = xnew(struct coverage);
 	breakpoints_hide(s);
