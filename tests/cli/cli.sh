@@ -456,6 +456,17 @@ sleep 1
 kill -KILL $pid
 wait $pid 2>/dev/null
 clean 'SIGKILL: nothing is left' "$(left $pid)"
+if [ "$(id -u)" = 0 ]; then
+	"$simrun" -faults none setpriv --reuid 65534 --regid 65534 --clear-groups \
+		sh -c 'echo up; while :; do cat /etc/passwd >/dev/null; done' >other-user 2>&1 &
+	pid=$!
+	until grep -q up other-user || ! kill -0 $pid; do sleep 0.1; done
+	supervisor=$(pgrep -P $pid)
+	kill -KILL $pid
+	wait $pid 2>/dev/null
+	for _ in $(seq 100); do ps -o stat= -p "$supervisor" | grep -q '^[^Z]' || break; sleep 0.1; done
+	clean 'SIGKILL after a guest changed its user: the supervisor ends' "$(ps -o stat= -p "$supervisor" | grep '^[^Z]')"
+fi
 
 # ---- names ----
 mkdir bin

@@ -15,6 +15,7 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,6 +24,7 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 static bool still_waits(void *ctx, int tid)
@@ -109,6 +111,7 @@ int vfs_init(struct sim *s, const struct shared_dirs *shared, struct err *e)
 	v->sys_ino = st.st_ino;
 	find_devnodes(v);
 	v->switch_ids = geteuid() == 0;
+	v->command = getppid();
 	v->ngroups = MAX(getgroups(ARRAY_LEN(v->groups), v->groups), 0);
 	if (!v->switch_ids && drop_file_caps() < 0)
 		return err_set(e, errno, "cannot drop capabilities");
@@ -290,6 +293,10 @@ void vfs_leave_ids(struct call *c)
 	setfsgid(0);
 	setgroups((size_t)v->ngroups, v->groups);
 	v->switched = false;
+	/* A change of the file system ids clears the parent-death signal (commit_creds() in kernel/cred.c). */
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	if (getppid() != v->command)
+		raise(SIGKILL);
 }
 
 /* --- times, descriptors --- */

@@ -54,6 +54,7 @@ struct vfs {
 	struct map fifo_nodes; /* pipe_ino() -> the fifo's inode, 1 + a descriptor of O_PATH */
 	struct devnode node[DEVNODES];
 	struct map pts; /* inode number of /dev/pts/N -> struct devnode */
+	pid_t command;   /* the supervisor's parent */
 	bool switch_ids; /* the supervisor is root: it takes on the caller's identity */
 	bool switched;   /* and has just now */
 	gid_t groups[64];
