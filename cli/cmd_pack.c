@@ -174,7 +174,7 @@ static int check_inputs(struct stored_run *r, const char *dir, struct err *e)
 	if (missing)
 		return err_set(
 			e, 0,
-			"%s cannot be packed: %zu of its inputs %s not as recorded; restore them, or run the seed again",
+			"%s cannot be packed: %zu of its inputs %s not as recorded; restore them, or repeat the search",
 			dir, missing, missing == 1 ? "is" : "are");
 	return 0;
 }

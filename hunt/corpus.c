@@ -111,7 +111,8 @@ static int write_record(const struct corpus *c, const char *name, const char *te
 
 void corpus_add(struct corpus *c, const char *kind, json_t *record)
 {
-	char *text = json_dumps(record, JSON_COMPACT | JSON_PRESERVE_ORDER), *name = text ? record_name(kind, text) : NULL;
+	char *text = json_dumps(record, JSON_COMPACT | JSON_PRESERVE_ORDER),
+	     *name = text ? record_name(kind, text) : NULL;
 	const int error = name ? write_record(c, name, text) : EINVAL;
 
 	c->added += !error;

@@ -115,7 +115,8 @@ static bool accept_profile(struct search *s, const struct run_result *res)
 	if (res->cls == CLASS_PASS)
 		s->state = SEARCH_READY;
 	else
-		s->state = verdict_status(res->cls) == STATUS_UNKNOWN && s->trials < BASELINE_TRIES ? SEARCH_READY : SEARCH_BASELINE;
+		s->state = verdict_status(res->cls) == STATUS_UNKNOWN && s->trials < BASELINE_TRIES ? SEARCH_READY
+												    : SEARCH_BASELINE;
 	return res->cls == CLASS_PASS;
 }
 

@@ -53,8 +53,8 @@ struct strategy {
 	void (*release)(void *self, struct trial *t);
 	/* The next record to add to the corpus, or NULL. Called after each run, and with `last` at the end. */
 	json_t *(*save)(void *self, bool last);
-	/* A record of an earlier hunt with the same options, after the first run. It may be stale or damaged. Returns the
-	 * number of behaviours that it adds. */
+	/* A record of an earlier hunt with the same options, after the first run. It may be stale or damaged. Returns
+	 * the number of behaviours that it adds. */
 	size_t (*load)(void *self, const json_t *record);
 	void (*describe)(void *self, struct hunt_scope *scope);
 	void (*destroy)(void *self);

@@ -34,7 +34,8 @@ void trial_inherit(struct trial *t, const struct trial *parent)
 /* The plan with the first n faults, and the targets of the command's options. */
 static bool load_plan(struct trial *t, const struct fault_config *scope, size_t n)
 {
-	json_t *list = json_array(), *plan = json_pack("{s:o}", "faults", list), *all = json_pack("{s:o}", "plan", plan);
+	json_t *list = json_array(), *plan = json_pack("{s:o}", "faults", list),
+	       *all = json_pack("{s:o}", "plan", plan);
 	struct err e = {0};
 	bool ok;
 
@@ -68,8 +69,8 @@ void trial_configure(struct trial *t, struct run_config *cfg)
 json_t *trial_json(const struct trial *t)
 {
 	return json_pack("{s:o, s:s, s:s, s:i, s:O, s:O}", "seed", json_sprintf("%" PRIu64, t->seed), "sched",
-			 sched_policy_name(t->sched), "disk", disk_profile_name(t->disk), "cpus", (int)t->cpus, "faults",
-			 t->faults, "options", t->options);
+			 sched_policy_name(t->sched), "disk", disk_profile_name(t->disk), "cpus", (int)t->cpus,
+			 "faults", t->faults, "options", t->options);
 }
 
 bool trial_from_json(struct trial *t, const json_t *j)
@@ -79,8 +80,8 @@ bool trial_from_json(struct trial *t, const json_t *j)
 	struct err e = {0};
 	int cpus;
 
-	if (json_unpack((json_t *)(uintptr_t)j, "{s:s, s:s, s:s, s:i, s:o, s:o}", "seed", &seed, "sched", &sched, "disk",
-			&disk, "cpus", &cpus, "faults", &faults, "options", &options) < 0 ||
+	if (json_unpack((json_t *)(uintptr_t)j, "{s:s, s:s, s:s, s:i, s:o, s:o}", "seed", &seed, "sched", &sched,
+			"disk", &disk, "cpus", &cpus, "faults", &faults, "options", &options) < 0 ||
 	    parse_u64(seed, &t->seed, &e) < 0 || !sched_policy_parse(sched, &t->sched) ||
 	    !disk_profile_parse(disk, &t->disk) || cpus < 1 || cpus > CPUS_MAX || !json_is_array(faults) ||
 	    !json_is_object(options))

@@ -62,7 +62,7 @@ struct behaviour {
 };
 
 struct observed_summary {
-	int64_t first_ns, last_ns; /* the period in which faults could start; equal if there was none */
+	int64_t first_ns, last_ns;             /* the period in which faults could start; equal if there was none */
 	int64_t timeout_ns[OBSERVED_TIMEOUTS]; /* the longest wait that a guest asked for in each range, or 0 */
 	uint64_t buggify_calls;
 	size_t nnodes, nclasses, nbehaviours;

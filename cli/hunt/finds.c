@@ -63,9 +63,12 @@ int finds_shrink(struct finds *f, const struct hunt_options *o, struct reporter 
 
 	for (size_t i = 0; i < f->groups.n && o->shrink_runs; i++) {
 		struct find *find = &f->v[i];
-		const struct shrink_request request = {.from = find->dir, .to = find->dir, .jobs = (unsigned)o->run.jobs,
+		const struct shrink_request request = {.from = find->dir,
+						       .to = find->dir,
+						       .jobs = (unsigned)o->run.jobs,
 						       .max_runs = o->shrink_runs,
-						       .max_ms = total_ms ? MAX(total_ms / (int64_t)f->groups.n, 1) : 0};
+						       .max_ms =
+							       total_ms ? MAX(total_ms / (int64_t)f->groups.n, 1) : 0};
 		struct shrink_report report = {0};
 		struct err e = {0};
 
@@ -92,8 +95,8 @@ void finds_print(const struct finds *f, struct buf *out)
 		const struct failure_group *g = &f->groups.v[i];
 		const struct find *find = &f->v[i];
 
-		buf_addf(out, "\nfailure %zu of %zu, in %" PRIu64 " run%s, first in run %" PRIu64 ": %s", i + 1, f->groups.n,
-			 g->count, g->count == 1 ? "" : "s", find->run, verdict_class_name(g->cls));
+		buf_addf(out, "\nfailure %zu of %zu, in %" PRIu64 " run%s, first in run %" PRIu64 ": %s", i + 1,
+			 f->groups.n, g->count, g->count == 1 ? "" : "s", find->run, verdict_class_name(g->cls));
 		if (*g->node)
 			buf_addf(out, " of %s", g->node);
 		buf_adds(out, "\n  ");

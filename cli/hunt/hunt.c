@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* A run that takes this much longer than the one without faults will hardly end. */
 enum { TIMEOUT_FACTOR = 20, TIMEOUT_EXTRA_S = 30 };
@@ -44,6 +45,18 @@ static void *prepare(void *ctx, struct run_config *cfg)
 	return search_next(h->search, cfg);
 }
 
+/* The finds of earlier hunts with the same seed stay. The caller frees the result. */
+static char *unused_path(const struct hunt *h, const struct trial *t)
+{
+	char *path = xasprintf(RUNDIR_PARENT "/hunt-%" PRIu64 "-%" PRIu64, h->seed, t->number);
+
+	for (unsigned n = 2; !access(path, F_OK); n++) {
+		free(path);
+		path = xasprintf(RUNDIR_PARENT "/hunt-%" PRIu64 "-%" PRIu64 "-%u", h->seed, t->number, n);
+	}
+	return path;
+}
+
 static void review(void *ctx, void *run, struct seed_outcome *o)
 {
 	const struct trial *t = run;
@@ -57,7 +70,7 @@ static char *finish(void *ctx, void *run, struct seed_outcome *o, const struct s
 {
 	struct hunt *h = ctx;
 	const struct trial *t = run;
-	char *dir = xasprintf(RUNDIR_PARENT "/hunt-%" PRIu64 "-%" PRIu64, h->seed, t->number);
+	char *dir = unused_path(h, t);
 	bool first = false;
 
 	if (verdict_status(o->res.cls) != STATUS_PASS && !verdict_neutral(o->res.cls))
@@ -89,10 +102,10 @@ static void progress(void *ctx, const struct sweep_stats *stats)
 		return;
 	}
 	reporter_status(&h->runner.reporter,
-			"%" PRIu64 " runs, %.1f/s, %" PRIu64 " behaviours, last new %" PRId64 "s ago, %zu failure%s in %" PRIu64 " runs",
+			"%" PRIu64 " runs, %.1f/s, %" PRIu64 " behaviours, last new %" PRId64 "s ago, %zu failure%s",
 			stats->done, (double)stats->done * 1000 / (double)MAX(stats->elapsed_ms, 1),
 			search_behaviours(h->search), (stats->elapsed_ms - h->last_new_ms) / 1000, h->finds.groups.n,
-			h->finds.groups.n == 1 ? "" : "s", stats->failed);
+			h->finds.groups.n == 1 ? "" : "s");
 }
 
 /* ---- the summary ---- */
@@ -118,11 +131,14 @@ static void describe_search(const struct hunt *h, const struct sweep_stats *stat
 	if (h->last_new_run)
 		buf_addf(out, "%" PRIu64 " behaviours seen, the last new one in run %" PRIu64 "%s\n",
 			 search_behaviours(h->search), h->last_new_run,
-			 !stats->failed && h->last_new_run * 10 > stats->done * 9 ? "; a longer hunt would see more" : "");
+			 !stats->failed && h->last_new_run * 10 > stats->done * 9 ? "; a longer hunt would see more"
+										  : "");
 	if (c->path)
 		buf_addf(out, "corpus %s: %" PRIu64 " records read, %" PRIu64 " added\n", c->path, c->loaded, c->added);
 	if (c->damaged)
-		buf_addf(out, "warning: %" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored\n", c->damaged);
+		buf_addf(out,
+			 "warning: %" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored\n",
+			 c->damaged);
 	if (c->error)
 		buf_addf(out, "warning: cannot write to the corpus: %s\n", strerror(c->error));
 }

@@ -1,4 +1,5 @@
-/* `simrun hunt`: runs what the search (hunt/search.h) chooses, and keeps one run directory for each group of failures. */
+/* `simrun hunt`: runs what the search (hunt/search.h) chooses, and keeps one run directory for each group of failures.
+ */
 #ifndef CLI_HUNT_H
 #define CLI_HUNT_H
 

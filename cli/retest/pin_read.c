@@ -51,7 +51,8 @@ static int read_text(const char *path, struct buf *text, struct err *e)
 	if (!rc && text->len > PIN_MAX_BYTES)
 		return err_set(e, 0, "%s: too large for a pin file", path);
 	if (!rc && memchr(text->data, 0, text->len))
-		return err_set(e, 0, "%s: not UTF-8 text; expected a pin file, saved as UTF-8", path);
+		return err_set(e, 0, "%s: not UTF-8 text; expected a pin file, saved as UTF-8, or a run directory",
+			       path);
 	return rc;
 }
 

@@ -21,6 +21,7 @@ enum { KEPT_MAX = 5 }; /* run directories of one retest */
 struct batch {
 	struct retest *r;
 	uint64_t first;
+	bool fresh_switches; /* -switch auto chooses them */
 	struct variant *v;
 	struct neighbour **made; /* while they run */
 };
@@ -86,6 +87,8 @@ static void note_failure(struct retest *r, uint64_t number, struct seed_outcome 
 	if (number > r->failures[i].number)
 		return;
 	r->failures[i].number = number;
+	json_decref(r->failures[i].switches);
+	r->failures[i].switches = json_deep_copy(out->cfg.switches);
 	r->failures[i].same = recorded_failure_matches(r->subject.failure, &out->res);
 	keep_outcome(&r->failures[i].outcome, out);
 }
@@ -134,6 +137,12 @@ static void done(void *ctx, const struct variant *v, struct seed_outcome *out)
 
 /* ---- runs ---- */
 
+static void replace_switches(struct neighbour *n, const json_t *switches)
+{
+	json_decref(n->switches);
+	n->switches = json_deep_copy(switches);
+}
+
 static void alter(void *ctx, const struct variant *v, struct run_config *cfg)
 {
 	struct batch *b = ctx;
@@ -141,6 +150,8 @@ static void alter(void *ctx, const struct variant *v, struct run_config *cfg)
 
 	b->made[i] = xnew(struct neighbour);
 	neighbour_make(&b->r->around, b->first + i, b->made[i]);
+	if (b->fresh_switches)
+		replace_switches(b->made[i], cfg->switches);
 	neighbour_apply(b->made[i], cfg);
 }
 
@@ -153,10 +164,11 @@ static void show_progress(void *ctx, const struct sweep_stats *stats)
 			r->options->max_runs, r->failed);
 }
 
-static void run_neighbours(struct retest *r, uint64_t first, size_t n)
+static void run_neighbours(struct retest *r, uint64_t first, size_t n, bool fresh_switches)
 {
+	struct run_options o = r->subject.o;
 	struct batch b = {.r = r, .first = first, .v = xnewn(struct variant, n), .made = xnewn(struct neighbour *, n)};
-	struct variants vs = {.o = &r->subject.o,
+	struct variants vs = {.o = &o,
 			      .v = b.v,
 			      .n = n,
 			      .until_fail = r->options->until_fail,
@@ -165,14 +177,22 @@ static void run_neighbours(struct retest *r, uint64_t first, size_t n)
 			      .done = done,
 			      .progress = show_progress};
 
+	if (!n || r->signal || r->status == STATUS_HARNESS || (r->failed && r->options->until_fail))
+		goto out;
+	b.fresh_switches = fresh_switches;
+	if (fresh_switches)
+		o.cfg.switches = json_string("auto");
 	if (variants_run(&vs, &r->e) < 0)
 		r->status = STATUS_HARNESS;
+	if (fresh_switches)
+		json_decref(o.cfg.switches);
 	r->signal = vs.stats.signal;
 	for (size_t i = 0; i < n; i++) {
 		if (b.made[i])
 			neighbour_clear(b.made[i]);
 		free(b.made[i]);
 	}
+out:
 	free(b.made);
 	free(b.v);
 }
@@ -217,6 +237,7 @@ static void keep_run(struct retest *r, size_t group, const char *from)
 	struct neighbour n;
 
 	neighbour_make(&r->around, f->number, &n);
+	replace_switches(&n, f->switches);
 	neighbour_apply(&n, &o->cfg);
 	seeds_set(&o->seeds, n.seed, n.seed);
 	if (save_run(o, dir, confirm, &r->groups.v[group], &r->signal, &r->e) == 0) {
@@ -261,11 +282,14 @@ void retest_run(struct retest *r)
 
 	r->status = subject_enter(&r->subject, r->name, &r->e);
 	if (r->status == STATUS_PASS) {
+		const uint64_t first = MIN(runs, (uint64_t)NEIGHBOUR_VARIED);
+		/* A change of the code can move a race away from the stored switches. */
+		const uint64_t fresh = json_array_size(r->subject.o.cfg.switches) ? (runs - first) / 2 : 0;
+
 		configure(r);
-		run_neighbours(r, NEIGHBOUR_STORED, MIN(runs, (uint64_t)NEIGHBOUR_VARIED));
-		if (runs > NEIGHBOUR_VARIED && !r->signal && r->status != STATUS_HARNESS &&
-		    !(r->failed && r->options->until_fail))
-			run_neighbours(r, NEIGHBOUR_VARIED, runs - NEIGHBOUR_VARIED);
+		run_neighbours(r, NEIGHBOUR_STORED, first, false);
+		run_neighbours(r, first, runs - first - fresh, false);
+		run_neighbours(r, runs - fresh, fresh, true);
 		keep_runs(r, from);
 		if (r->status == STATUS_PASS && !r->passed)
 			r->status = STATUS_UNKNOWN;
@@ -281,6 +305,7 @@ void retest_clear(struct retest *r)
 	for (size_t i = 0; i < r->groups.n; i++) {
 		run_result_clear(&r->failures[i].outcome.res);
 		free(r->failures[i].dir);
+		json_decref(r->failures[i].switches);
 	}
 	free(r->failures);
 	free(r->hits);

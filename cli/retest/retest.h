@@ -10,8 +10,9 @@
 
 /* The runs that did not pass, of one group. */
 struct retest_failure {
-	uint64_t number; /* the lowest neighbour; the members below describe it */
-	bool same;       /* as the recorded failure */
+	json_t *switches; /* of that run */
+	uint64_t number;  /* the lowest neighbour; the members below describe it */
+	bool same;        /* as the recorded failure */
 	struct seed_outcome outcome;
 	char *dir; /* its run directory, as the user can name it; NULL: none was kept */
 };

@@ -56,7 +56,8 @@ struct bursts {
 static void end_burst(struct bursts *b)
 {
 	const struct observed_summary *run = &b->profile->seen.run;
-	const struct discovery d = {.weight = log2((double)b->blocks + 1) / 4, .at = b->start,
+	const struct discovery d = {.weight = log2((double)b->blocks + 1) / 4,
+				    .at = b->start,
 				    .reachable = b->start.time_ns >= run->first_ns};
 
 	if (b->blocks >= BURST_BLOCKS)
@@ -71,7 +72,8 @@ static void add_block(void *ctx, const char *name, int64_t time_ns)
 	if (time_ns - b->last_ns > burst_gap_ns)
 		end_burst(b);
 	if (!b->blocks++)
-		b->start = (struct trigger){.time_ns = time_ns, .node = profile_node(b->profile, name), .event = EVENT_LINE};
+		b->start = (struct trigger){
+			.time_ns = time_ns, .node = profile_node(b->profile, name), .event = EVENT_LINE};
 	b->last_ns = time_ns;
 }
 

@@ -38,7 +38,8 @@ static int choose_kind(const struct draft *d, uint64_t among)
 	int chosen = -1;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if ((among >> kind & 1) && !is_background(kind) && weighted_offer(d->rng, &total, d->profile->weight[kind]))
+		if ((among >> kind & 1) && !is_background(kind) &&
+		    weighted_offer(d->rng, &total, d->profile->weight[kind]))
 			chosen = (int)kind;
 	return chosen;
 }
@@ -65,14 +66,18 @@ static double class_weight(const struct draft *d, unsigned kind, const struct ev
 	if (!cls->sampled || (!named && !d->exact))
 		return 0;
 	if (is_kind(kind, "disk-slow"))
-		return !on_target || !named ? 0 : cls->kind == EVENT_SYNC ? 1 : cls->kind == EVENT_FILE && strstr(cls->call, "write") ? 0.1 : 0;
+		return !on_target || !named                                    ? 0
+		       : cls->kind == EVENT_SYNC                               ? 1
+		       : cls->kind == EVENT_FILE && strstr(cls->call, "write") ? 0.1
+									       : 0;
 	if (!on_target)
 		return 0.3;
 	if (cls->kind == EVENT_LINE)
 		return 0.5;
 	if (cls->kind > EVENT_SYNC || !restarts_node(kind))
 		return 1.5;
-	return cls->kind == EVENT_FILE && !strstr(cls->call, "write") ? 5 : 2.5; /* these change what recovery will find */
+	return cls->kind == EVENT_FILE && !strstr(cls->call, "write") ? 5
+								      : 2.5; /* these change what recovery will find */
 }
 
 /* Each class is as likely as the next, however rare its events are. */
@@ -99,7 +104,8 @@ static struct trigger choose_trigger(const struct draft *d, unsigned kind)
 		t.time_ns = MAX(rng_range(d->rng, run->first_ns, run->last_ns) / NS_PER_US * NS_PER_US, run->first_ns);
 		return t;
 	}
-	t = trigger_of_event(cls, (int)cls->node, cls->sample[rng_below(d->rng, MIN(cls->sampled, (uint64_t)OBSERVED_SAMPLES))]);
+	t = trigger_of_event(cls, (int)cls->node,
+			     cls->sample[rng_below(d->rng, MIN(cls->sampled, (uint64_t)OBSERVED_SAMPLES))]);
 	if (*t.call && precise && cls->count > 1 && percent_chance(d->rng, 25)) {
 		t.step = 1 + rng_below(d->rng, MAX(cls->count / REPEATS_MAX, 2u));
 		t.last = t.nth + t.step * (1 + rng_below(d->rng, REPEATS_MAX - 1));
@@ -110,7 +116,8 @@ static struct trigger choose_trigger(const struct draft *d, unsigned kind)
 /* A trigger at a syscall turns a kind that acts on syscalls into one that a kernel could not cause. */
 static void fit_trigger(struct trigger *t, unsigned kind, const struct fault_setting *set)
 {
-	const bool stalls = is_kind(kind, "disk-slow") && !t->lag_ns && (t->event == EVENT_SYNC || (t->event == EVENT_FILE && strstr(t->call, "write")));
+	const bool stalls = is_kind(kind, "disk-slow") && !t->lag_ns &&
+			    (t->event == EVENT_SYNC || (t->event == EVENT_FILE && strstr(t->call, "write")));
 
 	if (set->path || set->calls || set->peer || ((fault_kinds[kind].flags & KIND_CALL) && !stalls))
 		t->call[0] = 0;
@@ -124,7 +131,8 @@ static unsigned choose_node(const struct draft *d, unsigned kind, const struct t
 {
 	uint64_t among = d->profile->targets[kind];
 
-	if (t->node >= 0 && (among >> t->node & 1) && ((*t->call && (fault_kinds[kind].flags & KIND_CALL)) || percent_chance(d->rng, 80)))
+	if (t->node >= 0 && (among >> t->node & 1) &&
+	    ((*t->call && (fault_kinds[kind].flags & KIND_CALL)) || percent_chance(d->rng, 80)))
 		return (unsigned)t->node;
 	if (avoid >= 0 && (among & ~(1ull << avoid)))
 		among &= ~(1ull << avoid);
@@ -151,12 +159,14 @@ static struct candidate make_candidate(const struct draft *d, unsigned kind, con
 	if (f->when.node != (int)f->node && (fault_kinds[kind].flags & KIND_CALL))
 		f->when.call[0] = 0;
 	f->duration_ns = profile_duration(d->profile, d->rng, MAX(d->each_ns / (int64_t)repeats, 2 * NS_PER_MS));
-	/* After a quick restart, the workload reads the node's state before the other nodes or later writes replace it. */
+	/* After a quick restart, the workload reads the node's state before the other nodes or later writes replace it.
+	 */
 	if (restarts_node(kind) && percent_chance(d->rng, 35))
 		f->duration_ns = MIN(f->duration_ns, brief_ns(d));
 	role = mix_word(d->profile->seen.node[f->node].program, d->odd >> f->node & 1);
 	c.arm[0] = mix_word(mix_word(role, kind), (uint64_t)(63 - __builtin_clzll((uint64_t)f->duration_ns)) / 2);
-	c.arm[1] = mix_word(mix_text(mix_text(kind, f->when.call), *f->when.call ? f->when.text : ""), *f->when.call && f->when.after);
+	c.arm[1] = mix_word(mix_text(mix_text(kind, f->when.call), *f->when.call ? f->when.text : ""),
+			    *f->when.call && f->when.after);
 	c.arm[2] = mix_word(kind, 0);
 	return c;
 }
@@ -187,7 +197,8 @@ static const char *add_fault(struct draft *d, const struct candidate *c)
 	unsigned n = d->nadded;
 
 	do
-		snprintf(added->id, sizeof added->id, "%s-%" PRIu64 ".%u", fault_kinds[c->fault.kind].name, d->trial->number, n++);
+		snprintf(added->id, sizeof added->id, "%s-%" PRIu64 ".%u", fault_kinds[c->fault.kind].name,
+			 d->trial->number, n++);
 	while (has_id(d->trial->faults, added->id));
 	memcpy(added->arm, c->arm, sizeof added->arm);
 	for (unsigned i = 0; i < FAULT_ARMS - 1; i++)
@@ -366,7 +377,10 @@ void draft_from_scratch(struct draft *d)
 	/* The workload must get through between the faults. */
 	d->each_ns = MIN(d->profile->longest_ns, d->profile->longest_ns * 3 / 2 / episodes);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		const unsigned percent = only_background ? 100 : fault_kinds[kind].flags & KIND_FOR_RUN ? 50 : d->exact ? 0 : 25;
+		const unsigned percent = only_background                          ? 100
+					 : fault_kinds[kind].flags & KIND_FOR_RUN ? 50
+					 : d->exact                               ? 0
+										  : 25;
 
 		if (is_background(kind) && d->profile->weight[kind] > 0 && percent_chance(d->rng, percent))
 			add_background(d, kind);
@@ -384,7 +398,8 @@ static int64_t planned_ns(const json_t *faults)
 	for (size_t i = 0; i < json_array_size(faults); i++) {
 		const json_t *entry = json_array_get(faults, i);
 
-		if ((json_object_get(entry, "downtime") || json_object_get(entry, "for")) && fault_entry_duration(entry, &ns))
+		if ((json_object_get(entry, "downtime") || json_object_get(entry, "for")) &&
+		    fault_entry_duration(entry, &ns))
 			sum = vclock_add(sum, ns);
 	}
 	return sum;

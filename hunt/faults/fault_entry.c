@@ -103,7 +103,8 @@ static void set_from_options(json_t *entry, const struct fault_kind *k, const st
 		set_text(entry, "peer", set->peer);
 	if (set->path)
 		set_text(entry, "path", set->path);
-	if (set->path && has_setting(k, "moment") && !json_object_get(entry, "call") && !json_object_get(entry, "moment"))
+	if (set->path && has_setting(k, "moment") && !json_object_get(entry, "call") &&
+	    !json_object_get(entry, "moment"))
 		set_text(entry, "moment", strrchr(k->params[fault_param_index(k, "moment", 6)].words, '|') + 1);
 }
 
@@ -193,8 +194,9 @@ static void set_syscall(json_t *entry, const struct profile *p, const struct cho
 	if ((unsigned)t->node != f->node || !json_object_get(entry, "node"))
 		set_text(entry, "on", p->seen.node[t->node].name);
 	json_object_set_new(entry, "when",
-			    t->last > t->nth ? json_sprintf("%" PRIu64 "..%" PRIu64 "+%" PRIu64, t->nth, t->last, t->step)
-					     : json_sprintf("%" PRIu64, t->nth));
+			    t->last > t->nth
+				    ? json_sprintf("%" PRIu64 "..%" PRIu64 "+%" PRIu64, t->nth, t->last, t->step)
+				    : json_sprintf("%" PRIu64, t->nth));
 	if (t->after && !(fault_kinds[f->kind].flags & KIND_CALL))
 		set_text(entry, "order", "after");
 }
@@ -221,7 +223,9 @@ static void set_stall(json_t *entry, const struct profile *p, const struct chose
 	if (*f->when.call)
 		json_object_del(entry, "for");
 	else
-		set_text(entry, "call", p->seen.node[f->node].syncs && percent_chance(r, 85) ? "fsync+fdatasync+msync" : "write+pwrite64+writev");
+		set_text(entry, "call",
+			 p->seen.node[f->node].syncs && percent_chance(r, 85) ? "fsync+fdatasync+msync"
+									      : "write+pwrite64+writev");
 }
 
 json_t *fault_entry(const struct profile *p, const struct fault_config *options, const struct chosen_fault *f,

@@ -6,8 +6,10 @@
 void fault_scope_add(struct fault_scope *s, const struct trial *t, const struct run_result *res)
 {
 	fault_tally_add(&s->tally, &res->faults);
-	if (res->disks.len)
-		s->disks |= 1u << t->disk;
+	if (!res->disks.len)
+		return;
+	s->disks |= 1u << t->disk;
+	s->lossy_runs += res->plan.len && strstr(res->plan.data, fault_effect_name(EFFECT_OPERATIONS_LOST));
 }
 
 static void add_item(struct buf *list, const char *item)
@@ -41,30 +43,37 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 		}
 	}
 	add_phrase(&out->tested, &list, "");
+	if (s->disks)
+		buf_addf(&list, "runs in which a power loss discarded file operations: %" PRIu64, s->lossy_runs);
+	add_phrase(&out->tested, &list, "");
 }
 
 static void describe_kinds(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
 {
 	struct buf missed = {0}, futile = {0};
-	bool network = false, errors = false;
+	bool network = false, no_links = false, errors = false;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		network |= fault_kinds[kind].group == FAULT_NETWORK && p->weight[kind] > 0;
 		errors |= fault_kinds[kind].group == FAULT_DISKS && (p->allowed >> kind & 1) &&
-			  strcmp(fault_kinds[kind].name, "power") != 0 && strcmp(fault_kinds[kind].name, "disk-slow") != 0;
+			  strcmp(fault_kinds[kind].name, "power") != 0 &&
+			  strcmp(fault_kinds[kind].name, "disk-slow") != 0;
 	}
-	for (unsigned kind = 0, said_network = 0; kind < fault_nkinds(); kind++) {
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		if (!(p->allowed >> kind & 1) || s->tally.kind[kind].effective)
 			continue;
 		if (p->weight[kind] > 0)
 			add_item(&missed, fault_kinds[kind].name);
 		else if (network || fault_kinds[kind].group != FAULT_NETWORK)
 			add_item(&futile, fault_kinds[kind].name);
-		else if (!said_network++)
-			add_item(&futile, "network faults");
+		else
+			no_links = true;
 	}
 	add_phrase(&out->untested, &missed, " (none with an effect yet)");
 	add_phrase(&out->untested, &futile, " (no target that they could affect)");
+	if (no_links)
+		strvec_add(&out->untested,
+			   "network faults (no target exchanges packets with another; -faults driver adds the driver)");
 	if (!errors)
 		strvec_add(&out->untested, "I/O errors and corruption (only if -faults names them)");
 }

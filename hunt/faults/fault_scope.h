@@ -8,7 +8,8 @@
 
 struct fault_scope {
 	struct fault_tally tally;
-	unsigned disks; /* a bit for each file system that had a power loss */
+	uint64_t lossy_runs; /* in which a power loss lost or tore an operation */
+	unsigned disks;      /* a bit for each file system that had a power loss */
 };
 
 void fault_scope_add(struct fault_scope *s, const struct trial *t, const struct run_result *res);

@@ -81,7 +81,8 @@ static bool lengthen(struct fault_search *fs, struct trial *t)
 	int64_t ns;
 
 	if (!k || !(k->flags & KIND_DOWN || k->group == FAULT_DISKS) || !(key = fault_entry_duration(entry, &ns)) ||
-	    ns > fs->profile.longest_ns / 2 || fs->h->options->faults.kind[k - fault_kinds].on || fs->h->options->faults.nspecs)
+	    ns > fs->profile.longest_ns / 2 || fs->h->options->faults.kind[k - fault_kinds].on ||
+	    fs->h->options->faults.nspecs)
 		return false;
 	entry = json_copy(entry);
 	ns = MIN(ns * rng_range(&fs->h->rng, 2, 5), fs->profile.longest_ns);
@@ -93,8 +94,8 @@ static bool lengthen(struct fault_search *fs, struct trial *t)
 
 static void add_reseed(struct fault_search *fs, struct trial *t, int64_t at_ns)
 {
-	json_t *entry = json_pack("{s:o, s:s, s:I}", "id", json_sprintf("reseed-%" PRIu64, t->number), "kind", "reseed", "seed",
-				  (json_int_t)rng_below(&fs->h->rng, 1000000));
+	json_t *entry = json_pack("{s:o, s:s, s:I}", "id", json_sprintf("reseed-%" PRIu64, t->number), "kind", "reseed",
+				  "seed", (json_int_t)rng_below(&fs->h->rng, 1000000));
 
 	fault_entry_set_time(entry, "at", at_ns);
 	json_array_append_new(t->faults, entry);
@@ -215,7 +216,8 @@ static void credit(struct fault_search *fs, const struct draft *d, const json_t 
 		const bool fired = json_object_get(entry, "first_ns") != NULL;
 		const bool useless = fired && json_object_get(entry, "without_effect");
 
-		arms_add(&fs->arms, f->arm[0], passed ? 0 : 1.0 / d->nadded, fired && passed ? gain_of(entry, discoveries) : 0);
+		arms_add(&fs->arms, f->arm[0], passed ? 0 : 1.0 / d->nadded,
+			 fired && passed ? gain_of(entry, discoveries) : 0);
 		if (fired)
 			arms_add(&fs->arms, f->arm[2], 1, !useless);
 	}
@@ -284,8 +286,9 @@ static void describe(void *self, struct hunt_scope *scope)
 
 	fault_scope_describe(&fs->scope, &fs->profile, fs->h->options, scope);
 	if (fs->code.state == CODE_INTRUSIVE)
-		strvec_add(&scope->untested, "feedback from native code (its breakpoints changed the run, or -check would "
-					     "find the run nondeterministic)");
+		strvec_add(&scope->untested,
+			   "feedback from native code (its breakpoints changed the run, or -check would "
+			   "find the run nondeterministic)");
 }
 
 static void destroy(void *self)

@@ -31,7 +31,8 @@ static void find_events(struct novelty *n, const struct profile *p, const struct
 	for (const struct behaviour *b = run->behaviour; b < run->behaviour + run->run.nbehaviours; b++) {
 		const struct event_class *cls = &run->cls[b->cls];
 		const unsigned signal = cls->kind >= EVENT_LINE ? FEEDBACK_LINES : FEEDBACK_SYSCALLS;
-		struct discovery d = {.id = b->situation ? mix_word(cls->id, b->situation) : cls->id, .reachable = b->at.nth > 0};
+		struct discovery d = {.id = b->situation ? mix_word(cls->id, b->situation) : cls->id,
+				      .reachable = b->at.nth > 0};
 
 		if (!(n->feedback & signal) || (b->situation && !(n->feedback & FEEDBACK_SITUATIONS)))
 			continue;
@@ -66,7 +67,9 @@ static void find_properties(struct novelty *n, const struct buf *properties, str
 		if (margin) {
 			const double fraction = frexp(json_number_value(margin), &magnitude);
 
-			add_untimed(n, mix_word(mix_word(id, 2 + (fraction > 0) + (fraction >= 0)), (uint64_t)magnitude), out);
+			add_untimed(n,
+				    mix_word(mix_word(id, 2 + (fraction > 0) + (fraction >= 0)), (uint64_t)magnitude),
+				    out);
 		}
 	}
 	json_decref(list);

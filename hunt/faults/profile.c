@@ -105,8 +105,9 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 	p->allowed |= 1ull << kind;
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++) {
 		const struct observed_node *n = &p->seen.node[i];
-		const bool is_target = pinned >= 0 && set->param[pinned].set ? !strcmp(set->param[pinned].lo.text, n->name)
-									     : n->kinds >> kind & 1;
+		const bool is_target = pinned >= 0 && set->param[pinned].set
+					       ? !strcmp(set->param[pinned].lo.text, n->name)
+					       : n->kinds >> kind & 1;
 
 		if (is_target && is_met(p, need, kind, i))
 			p->targets[kind] |= 1ull << i;

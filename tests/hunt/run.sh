@@ -34,6 +34,9 @@ equal 'one object for each run' "$(jq -s '[.[].run] == [range(1; length + 1)]' a
 exits 1 'the find replays' simrun replay "$dir"
 says 'to its hash' '^the same run as recorded'
 
+exits 1 'the same hunt again' simrun hunt -until-fail -runs 200 -shrink 0 -env SYNC=nothing sh store.sh
+equal 'leaves the first find in place' "$(find_dir) $(jq '.faults | length' "$dir/plan.json")" "$dir-2 1"
+
 exits 1 'unsynced directory: found' simrun hunt -until-fail -runs 300 -env SYNC=file sh store.sh
 says 'it needs posix' 'needs -disk posix'
 exits 0 'and passes on ext4' simrun hunt -runs 20 -disk ext4 -env SYNC=file sh store.sh

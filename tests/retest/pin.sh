@@ -92,4 +92,7 @@ exits 1 'a thread switch' simrun -seed 5 -switch at=race.c:6 ./race
 exits 0 'a thread switch: pin' simrun pin seed-5
 exits 1 'a thread switch: travels' simrun retest -runs 8 seed-5.pin.json
 says 'a thread switch: the same failure' 'in the same way \(the stored plan too\)'
+sed -E 's/"pass": *[0-9]+/"pass": 999999/; s/"last_pass": *[0-9]+/"last_pass": 999999/' seed-5.pin.json >stale.pin.json
+exits 1 'a switch that no longer fires: new ones find the race' simrun retest -until-fail -runs 120 stale.pin.json
+silent 'a switch that no longer fires: the stored plan passes' 'the stored plan too'
 done_testing

@@ -126,7 +126,8 @@ void observer_count(struct sim *s, long index, bool notable)
 	note_behaviour(o, index, 0, at);
 	note_behaviour(o, index, situation_of(s, s->nodes[cls->node]), at);
 	if (at.nth) { /* reservoir sampling */
-		const uint64_t slot = cls->sampled < OBSERVED_SAMPLES ? cls->sampled : rng_below(&o->rng, cls->sampled + 1);
+		const uint64_t slot =
+			cls->sampled < OBSERVED_SAMPLES ? cls->sampled : rng_below(&o->rng, cls->sampled + 1);
 
 		cls->sampled++;
 		if (slot < OBSERVED_SAMPLES)
@@ -148,7 +149,8 @@ void observe_log_line(struct sim *s, const struct node *n, const char *line)
 	unsigned words = 0;
 
 	for (const char *at = line; (at = strchr(at, ' ')); at++)
-		words += isalpha((unsigned char)at[1]) && isalpha((unsigned char)at[2]) && isalpha((unsigned char)at[3]);
+		words +=
+			isalpha((unsigned char)at[1]) && isalpha((unsigned char)at[2]) && isalpha((unsigned char)at[3]);
 	if (words)
 		observe_line(s, n, line);
 }
@@ -177,7 +179,8 @@ void observe_end(struct sim *s)
 		memcpy(o->node[i].name, n->name, sizeof n->name);
 		o->node[i].program = program_of(n);
 		for (unsigned k = 0; s->faults && k < fault_nkinds(); k++)
-			if (fault_takes_part(s->faults, n, &fault_kinds[k]) && (i || !(fault_kinds[k].flags & KIND_NODES_ONLY)))
+			if (fault_takes_part(s->faults, n, &fault_kinds[k]) &&
+			    (i || !(fault_kinds[k].flags & KIND_NODES_ONLY)))
 				o->node[i].kinds |= 1ull << k;
 	}
 	observed_pack(&s->res->observed, &(struct observed){o->run, o->node, (struct event_class *)o->classes.data,

@@ -1,6 +1,6 @@
 /*
- * The observer fills run_result.observed (run/observed.h) when run_config.observe is set. It only reads the state of the
- * run, so the hash is the same with and without it. Callers test sim.observer first.
+ * The observer fills run_result.observed (run/observed.h) when run_config.observe is set. It only reads the state of
+ * the run, so the hash is the same with and without it. Callers test sim.observer first.
  */
 #ifndef TRACER_OBSERVE_H
 #define TRACER_OBSERVE_H

@@ -86,7 +86,10 @@ static void name_pattern(char out[PATTERN_MAX], const char *path)
 			len = (size_t)(stpcpy(out + len, word) - out);
 		} else {
 			shape[strlen(shape) - 1] = 0;
-			len = (size_t)(stpcpy(stpcpy(out + len, !len && isdigit((unsigned char)*word) ? "[0-9]" : shape), "*") - out);
+			len = (size_t)(stpcpy(stpcpy(out + len,
+						     !len && isdigit((unsigned char)*word) ? "[0-9]" : shape),
+					      "*") -
+				       out);
 		}
 		name += n;
 	}
@@ -154,9 +157,10 @@ static void observe_send(struct call *c, const struct node *n, struct file *f)
 		return;
 	if (to)
 		from->peers |= 1ull << to->index;
-	observer_count(c->sim,
-		       observer_class(c->sim, n, EVENT_SEND, c->row->name, to ? to->name : "", to && to->index ? "node" : ""),
-		       true);
+	observer_count(
+		c->sim,
+		observer_class(c->sim, n, EVENT_SEND, c->row->name, to ? to->name : "", to && to->index ? "node" : ""),
+		true);
 }
 
 /* ---- all syscalls ---- */
