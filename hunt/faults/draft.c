@@ -163,6 +163,9 @@ static struct candidate make_candidate(const struct draft *d, unsigned kind, con
 	 */
 	if (restarts_node(kind) && percent_chance(d->rng, 35))
 		f->duration_ns = MIN(f->duration_ns, brief_ns(d));
+	/* Some bugs show only if the workload gives up, or ends, while the fault is still active. */
+	if ((fault_kinds[kind].flags & KIND_WINDOW) && repeats == 1 && !d->has_long_fault && percent_chance(d->rng, 20))
+		f->duration_ns = rng_range(d->rng, d->profile->longest_ns / 10 * 7, d->profile->longest_ns);
 	role = mix_word(d->profile->seen.node[f->node].program, d->odd >> f->node & 1);
 	c.arm[0] = mix_word(mix_word(role, kind), (uint64_t)(63 - __builtin_clzll((uint64_t)f->duration_ns)) / 2);
 	c.arm[1] = mix_word(mix_text(mix_text(kind, f->when.call), *f->when.call ? f->when.text : ""),
@@ -200,6 +203,7 @@ static const char *add_fault(struct draft *d, const struct candidate *c)
 		snprintf(added->id, sizeof added->id, "%s-%" PRIu64 ".%u", fault_kinds[c->fault.kind].name,
 			 d->trial->number, n++);
 	while (has_id(d->trial->faults, added->id));
+	d->has_long_fault |= c->fault.duration_ns > d->profile->longest_ns / 2;
 	memcpy(added->arm, c->arm, sizeof added->arm);
 	for (unsigned i = 0; i < FAULT_ARMS - 1; i++)
 		arms_add(d->arms, c->arm[i], 1, 0);
@@ -411,6 +415,7 @@ void draft_at_event(struct draft *d, const struct trigger *event)
 	struct trigger t = *event;
 
 	d->kinds = UINT64_MAX;
+	d->has_long_fault = planned_ns(d->trial->faults) > longest_ns / 2;
 	d->each_ns = MAX(MIN(longest_ns, 2 * longest_ns - planned_ns(d->trial->faults)), longest_ns / 50);
 	if (percent_chance(d->rng, *t.call ? 20 : 50)) {
 		t.lag_ns = draw_magnitude(d->rng, 10 * NS_PER_US, profile_duration(d->profile, d->rng, longest_ns / 8));

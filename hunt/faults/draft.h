@@ -20,10 +20,11 @@ struct draft {
 	struct arms *arms;
 	struct rng *rng;
 	struct trial *trial;
-	bool exact;      /* the trial has the profile's seed, so the profile's times hold until its first fault */
-	uint64_t odd;    /* nodes with a role of their own; 0: none known */
-	uint64_t kinds;  /* those of this trial */
-	int64_t each_ns; /* the longest duration of the next fault */
+	bool exact;          /* the trial has the profile's seed, so the profile's times hold until its first fault */
+	uint64_t odd;        /* nodes with a role of their own; 0: none known */
+	uint64_t kinds;      /* those of this trial */
+	int64_t each_ns;     /* the longest duration of the next fault */
+	bool has_long_fault; /* one for each trial may exceed that */
 	struct added_fault added[DRAFT_FAULTS_MAX];
 	unsigned nadded;
 };
