@@ -7,6 +7,7 @@
  *
  * BUG=1  claims are not kept: every attempt mints new ids
  */
+#include "durable.h"
 #include "net.h"
 #include "simrun.h"
 
@@ -108,11 +109,12 @@ static void claim(const char *key, struct op *ops, int n)
 	FILE *f;
 
 	enter("claim");
+	claim_name(name, sizeof name, key);
 	if (bug != 1 && read_claim(key, ops, n)) {
+		sync_parent(name); /* that attempt may have crashed right after its rename */
 		SIMRUN_REACHABLE("an attempt found the claim of an earlier one");
 		return;
 	}
-	claim_name(name, sizeof name, key);
 	snprintf(other, sizeof other, "%s.new", name);
 	f = fopen(other, "w");
 	for (int i = 0; i < n; i++)
@@ -121,8 +123,7 @@ static void claim(const char *key, struct op *ops, int n)
 			if (!f || fprintf(f, "%s\n", ops[i].id) < 0)
 				die(other);
 		}
-	if (!f || fclose(f) || rename(other, name) < 0)
-		die(name);
+	replace_file(f, other, name);
 }
 
 /* ---- commit ---- */

@@ -5,9 +5,8 @@
  *     apply OP OP ... -> ok          (c:ID:SRC creates, unless the id is there already; d:ID deletes)
  *     dump -> ID/SRC ID/SRC ...
  */
+#include "durable.h"
 #include "net.h"
-
-#include <fcntl.h>
 
 enum { RECORDS_MAX = 1024 };
 
@@ -53,9 +52,7 @@ static void handle(int fd, char *line)
 
 	if (!strncmp(line, "apply ", 6)) {
 		/* In one write, before anything of it is seen. */
-		snprintf(reply, sizeof reply, "%s\n", line + 6);
-		if (write(logfd, reply, strlen(reply)) != (ssize_t)strlen(reply) || fdatasync(logfd) < 0)
-			die("log");
+		log_append(logfd, line + 6);
 		apply(line + 6);
 		answer(fd, "ok");
 		return;
@@ -67,20 +64,8 @@ static void handle(int fd, char *line)
 
 int main(int argc, char **argv)
 {
-	char line[LINE_MAX_LEN];
-	FILE *f;
-
 	if (argc != 3)
 		return fprintf(stderr, "usage: shard PORT LOG\n"), 2;
-	f = fopen(argv[2], "r");
-	while (f && fgets(line, sizeof line, f)) {
-		line[strcspn(line, "\n")] = 0;
-		apply(line);
-	}
-	if (f)
-		fclose(f);
-	logfd = open(argv[2], O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-	if (logfd < 0)
-		die(argv[2]);
+	logfd = log_open(argv[2], apply);
 	serve(atoi(argv[1]), handle, NULL, 0);
 }

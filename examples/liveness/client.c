@@ -2,6 +2,7 @@
  * Adds, one after the other, each until it is acknowledged. How far it is lies in a file, so that it goes on after a crash,
  * with the same id for what it does not know the fate of.
  */
+#include "durable.h"
 #include "net.h"
 #include "simrun.h"
 
@@ -29,8 +30,9 @@ static void save(const char *name, int n)
 
 	snprintf(other, sizeof other, "%s.new", name);
 	f = fopen(other, "w");
-	if (!f || fprintf(f, "%d\n", n) < 0 || fclose(f) || rename(other, name) < 0)
+	if (!f || fprintf(f, "%d\n", n) < 0)
 		die(name);
+	replace_file(f, other, name);
 }
 
 int main(int argc, char **argv)

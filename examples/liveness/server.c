@@ -5,10 +5,9 @@
  *
  * BUG=1  the primary never connects to its backup again         BUG=2  does not look for requests done before
  */
+#include "durable.h"
 #include "net.h"
 #include "simrun.h"
-
-#include <fcntl.h>
 
 enum { ADDS_MAX = 4096 };
 
@@ -29,8 +28,7 @@ static bool seen(const char *id)
 static void note(const char *id)
 {
 	snprintf(ids[nids++], sizeof ids[0], "%s", id);
-	if (dprintf(logfd, "%s\n", id) < 0)
-		die("log");
+	log_append(logfd, id);
 }
 
 /* Whether the backup has it. */
@@ -73,18 +71,10 @@ static void handle(int fd, char *line)
 	}
 }
 
-static void recover(const char *name)
+static void recover(char *id)
 {
-	char id[32];
-	FILE *f = fopen(name, "r");
-
-	while (f && nids < ADDS_MAX && fscanf(f, "%31s", id) == 1)
-		strcpy(ids[nids++], id);
-	if (f)
-		fclose(f);
-	logfd = open(name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-	if (logfd < 0)
-		die(name);
+	if (nids < ADDS_MAX)
+		snprintf(ids[nids++], sizeof ids[0], "%s", id);
 }
 
 int main(int argc, char **argv)
@@ -93,6 +83,6 @@ int main(int argc, char **argv)
 		return fprintf(stderr, "usage: server PORT LOG [PORT OF THE BACKUP]\n"), 2;
 	bug = planted();
 	backup.port = argc > 3 ? atoi(argv[3]) : 0;
-	recover(argv[2]);
+	logfd = log_open(argv[2], recover);
 	serve(atoi(argv[1]), handle, NULL, 0);
 }

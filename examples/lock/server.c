@@ -6,6 +6,7 @@
  * BUG=1  measures leases with the wall clock, which jumps       BUG=2  grants at once after a restart
  * BUG=3  takes a release from anybody
  */
+#include "durable.h"
 #include "net.h"
 #include "simrun.h"
 
@@ -32,8 +33,9 @@ static void save(void)
 
 	snprintf(other, sizeof other, "%s.new", state_name);
 	f = fopen(other, "w");
-	if (!f || fprintf(f, "%lld\n", (long long)token) < 0 || fclose(f) || rename(other, state_name) < 0)
+	if (!f || fprintf(f, "%lld\n", (long long)token) < 0)
 		die(state_name);
+	replace_file(f, other, state_name);
 }
 
 static void recover(void)

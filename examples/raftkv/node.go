@@ -79,6 +79,7 @@ func (n *node) recover() {
 		sim.Fail("the state of a node cannot be read: " + err.Error())
 	}
 	sim.Sometimes(len(n.Log) > 0, "a node was restarted with a log")
+	n.save() // after a crash, the last rename may not be durable yet
 }
 
 func (n *node) save() {
@@ -89,12 +90,28 @@ func (n *node) save() {
 	b, _ := json.Marshal(s)
 	err := os.WriteFile(n.file+".new", b, 0o666)
 	if err == nil {
+		err = fsync(n.file + ".new")
+	}
+	if err == nil {
 		err = os.Rename(n.file+".new", n.file)
+	}
+	if err == nil {
+		err = fsync(filepath.Dir(n.file))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
+}
+
+// fsync makes a file or a directory durable.
+func fsync(name string) error {
+	f, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return f.Sync()
 }
 
 // A time until the next election that is not the others'.
