@@ -34,7 +34,7 @@ X
 node dev bash "$dir/work"
 wait "$pid"
 sleep 0.1 # until what it has said is read
-broken=$(git fsck --full --no-dangling 2>&1) || { echo "the repository is broken: $(head -n 2 <<<"$broken")"; exit 1; }
+broken=$(git fsck --full --no-dangling 2>&1) || { head -n 2 <<<"$broken"; echo "the repository is broken"; exit 1; }
 # A loss may take the commit that it came on the heels of; whatever came before must be there.
 lost=$(comm -23 <(said) <(git rev-list --all | sort) | tr '\n' ' ')
 echo "$(said | wc -l) acknowledged commits; lost: ${lost:-none}"

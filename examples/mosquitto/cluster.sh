@@ -18,9 +18,9 @@ printf '%s\n' 'listener 7883 127.0.0.1' 'allow_anonymous true' 'persistence true
 # The machine: the broker, and with SAFE=1 somebody who makes its directory durable.
 cat >"$dir/machine" <<X
 trap 'kill \$broker; exit' TERM
-echo "ok \$(date +%s%N)" # this start has a name
+echo start
 mosquitto -c "$dir/conf" 9>&- >/dev/null & broker=\$!
-while sleep 0.1; do [ -z "${SAFE:-}" ] || sync "$dir/data"; done
+while sleep 0.1; do [ -z "${SAFE:-}" ] || sync "$dir/data" || continue; echo round; done
 X
 PATH=$PATH:/usr/sbin
 sync # what was there before the machine's first day is durable
@@ -30,26 +30,37 @@ publish() { # topic message...: until it is acknowledged
 	until timeout 2 mosquitto_pub -p 7883 -q 1 -t "$@" 2>/dev/null; do sleep 0.1; done
 }
 
+# Waits until the node has run its loop three more times. A fixed sleep is too short if the node is paused or its disk is slow.
+await_sync() {
+	local lines goal
+	mapfile lines <"$acked"
+	goal=$((${#lines[@]} + 3))
+	while [ "${#lines[@]}" -lt "$goal" ]; do
+		sleep 0.1
+		mapfile lines <"$acked"
+	done
+}
+
 for i in $(seq 8); do
 	before=none after=
 	while [ "$before" != "$after" ]; do # again, if the broker was started again before it can have saved the message
 		publish ping -m ping
-		before=$(said | tail -n 1)
+		before=$(grep -c start "$acked")
 		publish "kept/$i" -r -m "value$i"
-		sleep 0.3 # saved, and synced
-		publish ping -m ping
-		after=$(said | tail -n 1)
+		publish ping -m ping # the broker has one thread, so it has saved the message when it answers
+		await_sync
+		after=$(grep -c start "$acked")
 	done
 done
-# The retained ones come right after the subscription; again, if the power went meanwhile.
-for _ in 1 2 3; do
-	got=$(mosquitto_sub -p 7883 -v -W 3 -t 'kept/#' 2>/dev/null)
-	lost=
-	for i in $(seq 8); do
-		grep -qx "kept/$i value$i" <<<"$got" || lost+=" kept/$i"
-	done
-	[ -n "$lost" ] || break
-	sleep 6
+# The broker sends retained messages in the order of the subscriptions, so its version marks the end of a complete answer.
+got=
+until [[ $got = *SYS/broker/version* ]]; do
+	sleep 0.1
+	got=$(mosquitto_sub -p 7883 -v -C 9 -W 3 -t 'kept/#' -t "\$SYS/broker/version" 2>/dev/null)
+done
+lost=
+for i in $(seq 8); do
+	grep -qx "kept/$i value$i" <<<"$got" || lost+=" kept/$i"
 done
 [ -z "$lost" ] || { echo "saved and lost:$lost"; exit 1; }
 echo "8 retained messages are there"

@@ -3,7 +3,8 @@
 #
 #     simrun -seeds 1-20 -fault power:node=nats,at=300s examples/nats-sync/cluster.sh
 #
-# Messages are published right before that. With SAFE=1 they are published two minutes and more before it, and all are there.
+# Messages are published right before that. With SAFE=1 they are published two minutes and more before it, and all are there:
+# the client publishes them again if the server restarts before its periodic fsync.
 # NAP=0 leaves the long sleeps out, which change nothing while no power is lost.
 # shellcheck disable=SC2016 # subjects begin with a dollar sign
 set -u
@@ -17,21 +18,61 @@ servers=1
 printf '%s\n' 'listen: 127.0.0.1:14221' "jetstream { store_dir: \"$dir/js\", max_mem: 16MB, max_file: 64MB }" >"$dir/conf"
 SIMRUN_NODE=nats nats-server -c "$dir/conf" >"$dir/log" 2>&1 &
 server=$!
-ask '"name":"ORDERS"' '$JS.API.STREAM.CREATE.ORDERS' '{"name":"ORDERS","subjects":["orders.*"],"storage":"file","retention":"limits"}'
 
-if [ "${SAFE:-}" = 1 ]; then before=10 after=300; else before=295 after=10; fi
-sleep $((NAP * before))
-for i in $(seq 20); do
-	ask '"seq":' orders.new "order $i"
-	sleep 0.2
-done
-sleep $((NAP * after))
+create() {
+	ask '"name":"ORDERS"' '$JS.API.STREAM.CREATE.ORDERS' '{"name":"ORDERS","subjects":["orders.*"],"storage":"file","retention":"limits"}'
+}
+
+publish() {
+	local i
+	for i in $(seq 20); do
+		# A power loss can take the stream itself.
+		until answer=$(request 1 orders.new "order $i") && [[ $answer = *'"seq":'[1-9]* ]]; do create; done
+		sleep 0.2
+	done
+}
+
+# Prints the ID of the server, which changes at every start.
+server_id() {
+	local info
+	until { read -r -t 1 info </dev/tcp/127.0.0.1/14221; } 2>/dev/null && [[ $info =~ '"server_id":"'([^\"]*) ]]; do sleep 0.2; done
+	echo "${BASH_REMATCH[1]}"
+}
+
+# Prints the messages of the stream. Only an answer of the server shows that a message is missing; a timeout does not.
+messages() {
+	local i last
+	ask '"last_seq":([0-9]+)|stream not found' '$JS.API.STREAM.INFO.ORDERS' ''
+	last=${BASH_REMATCH[1]:-0}
+	for i in $(seq "$last"); do
+		ask '"data":"([^"]*)|no message found|stream not found' '$JS.API.STREAM.MSG.GET.ORDERS' "{\"seq\":$i}"
+		base64 -d <<<"${BASH_REMATCH[1]}" && echo
+	done
+}
+
+create
+if [ "${SAFE:-}" = 1 ]; then
+	sleep $((NAP * 10))
+	before=none after=
+	while [ "$before" != "$after" ]; do
+		before=$(server_id)
+		create
+		publish
+		sleep $((NAP * 125))
+		messages >/dev/null # returns after a pause of the server, or a slow fsync, has ended
+		sleep $((NAP * 5))
+		messages >/dev/null
+		after=$(server_id)
+	done
+	sleep $((NAP * 170))
+else
+	sleep $((NAP * 295))
+	publish
+	sleep $((NAP * 10))
+fi
 
 # Every order is there; one whose acknowledgement was lost may be there twice.
-for i in $(seq 25); do
-	answer=$(request 1 '$JS.API.STREAM.MSG.GET.ORDERS' "{\"seq\":$i}")
-	[[ $answer =~ '"data":"'([^\"]*) ]] && base64 -d <<<"${BASH_REMATCH[1]}" && echo
-done >"$dir/got"
+messages >"$dir/got"
 lost=
 for i in $(seq 20); do
 	grep -qx "order $i" "$dir/got" || lost+=" $i"
