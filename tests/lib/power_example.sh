@@ -13,7 +13,7 @@ shift 4
 begin "$name" "$@"
 
 native_begin env SAFE=1 NAP=0 "$cluster"
-if "$simrun" -seeds "1-$seeds" -j 2 ${TWICE:+-check} -env SAFE=1 "${faults[@]}" "$cluster" >log 2>&1 </dev/null; then
+if "$simrun" -seeds "1-$seeds" -j 2 -fault-counts ${TWICE:+-check} -env SAFE=1 "${faults[@]}" "$cluster" >log 2>&1 </dev/null; then
 	ok "what is made durable is there after a loss of power: $seeds seeds"
 else
 	not_ok "what is made durable is there after a loss of power: $seeds seeds" < <(tail -n 40 log)
