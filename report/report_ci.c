@@ -59,7 +59,7 @@ void junit_seed(struct junit *j, const struct seed_outcome *o, const char *comma
 
 	if (!j->file)
 		return;
-	snprintf(name, sizeof name, "seed %" PRIu64, o->seed);
+	snprintf(name, sizeof name, "%s %" PRIu64, o->run ? "run" : "seed", o->run ? o->run : o->seed);
 	begin_case(j, name, res->real_ms);
 	if (verdict_status(res->cls) == STATUS_PASS && !res->inconclusive) {
 		buf_adds(&j->cases, "/>\n");

@@ -5,10 +5,11 @@ set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../lib/command.sh"
 
-# The node acknowledges each of six records. SYNC names what it syncs first: nothing, the file, or its directory too.
+# The node acknowledges each of six records, and of six new ones after each restart.
+# SYNC names what it syncs first: nothing, the file, or its directory too.
 cat >store.sh <<'EOF'
 mkdir data && sync
-SIMRUN_NODE=n1 bash -c 'for i in 1 2 3 4 5 6; do
+SIMRUN_NODE=n1 bash -c 'for i in $$-{1..6}; do
 	echo "$i" >>"data/$i"
 	[ "$SYNC" = nothing ] || sync "data/$i"
 	[ "$SYNC" != directory ] || sync data
@@ -21,7 +22,7 @@ hashes() { jq -r .determinism_hash "$1" | tr '\n' ' '; }
 find_dir() { sed -n 's/^reproduce: simrun replay //p' out | head -n 1; }
 
 exits 1 'unsynced data: found' simrun hunt -until-fail -runs 200 -env SYNC=nothing -json a.json -junit a.xml -html a.html sh store.sh
-says 'unsynced data: the cause' '^  the driver exited with status 1: record [0-9] is lost'
+says 'unsynced data: the cause' '^  the driver exited with status 1: record [0-9-]+ is lost'
 says 'unsynced data: the fault' '^  power:.*node=n1'
 says 'the summary names what was tested' '^tested:'
 says 'and what was not' '^  I/O errors and corruption'
