@@ -148,10 +148,10 @@ static const struct {
 	void (*run)(struct shrinker *s);
 	unsigned (*reserve)(const struct shrinker *s); /* runs that earlier passes must leave to it; may be NULL */
 } passes[] = {
-	{pass_switches, NULL},
-	{pass_idle_faults, NULL},   {pass_remove_faults, NULL},  {pass_merge, NULL},         {pass_operations, NULL},
-	{pass_remove_faults, NULL}, {pass_plainer_faults, NULL}, {pass_schedule, NULL},      {pass_earlier, NULL},
-	{pass_shorter, NULL},       {pass_remove_faults, NULL},  {pass_disk, runs_for_disk}, {pass_schedule, NULL},
+	{pass_switches, NULL},   {pass_idle_faults, NULL},   {pass_remove_faults, NULL},  {pass_merge, NULL},
+	{pass_operations, NULL}, {pass_remove_faults, NULL}, {pass_plainer_faults, NULL}, {pass_schedule, NULL},
+	{pass_earlier, NULL},    {pass_shorter, NULL},       {pass_remove_faults, NULL},  {pass_disk, runs_for_disk},
+	{pass_schedule, NULL},
 };
 
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec)

@@ -94,6 +94,12 @@ ordinary_user() {
 	clean 'an ordinary user finds the deadlock' "$(grep -q '^failure 1 .*deadlock' "$log" || cat "$log")"
 }
 
+cluster() {
+	expect 'a race inside a node is found among faults' 1 'in first_writer.c:[0-9]+' hunt -q -until-fail -runs 1500 -shrink 10 \
+		sh -c 'SIMRUN_NODE=n1 ./first_writer & SIMRUN_NODE=n2 sleep 1 & wait'
+	expect 'and replays' 1 'the same run as recorded' replay "$(found_in)"
+}
+
 hunt_bug() { # SOURCE RUNS_OF_THE_TWIN
 	local name
 	name=$(bug_name "$1")
@@ -115,6 +121,7 @@ switches
 profiles
 finds
 ordinary_user
+[ "$tier" = quick ] || cluster
 for src in $(bug_sources); do
 	case $tier:$src in
 	soak:*) hunt_bug "$src" 500 ;;

@@ -26,7 +26,8 @@ struct sim_hooks {
 	/* A line of text that a guest wrote to a regular file; only while sim.wants_log_lines is set. */
 	void (*log_line)(struct sim *s, struct node *n, const char *path, const char *line);
 
-	/* The thread is in a seccomp stop. True: the syscall is no event of the run, and the caller resumes the thread. */
+	/* The thread is in a seccomp stop. True: the syscall is no event of the run, and the caller resumes the thread.
+	 */
 	bool (*silent_call)(struct sim *s, struct task *t);
 	/* sim.seed has changed: restarts the random streams that tracer/fault cannot reach. */
 	void (*reseed)(struct sim *s);

@@ -9,12 +9,12 @@
 struct builder {
 	struct mount_table mounts; /* the host's, with their original flags */
 	char cwd[PATH_MAX];
-	const char **hidden;        /* host paths that guests must not see; ends with NULL */
-	struct shared_dirs *shared; /* NULL while the tree of -at is built */
-	const char *at;             /* set while the tree of -at is built */
-	bool root_files;            /* see view_show_root_files() */
-	unsigned overlays;          /* mounted so far */
-	int overlay_error;          /* errno of the first that failed */
+	const char **hidden;          /* host paths that guests must not see; ends with NULL */
+	struct shared_dirs *shared;   /* NULL while the tree of -at is built */
+	const char *at;               /* set while the tree of -at is built */
+	bool root_files;              /* see view_show_root_files() */
+	unsigned overlays;            /* mounted so far */
+	int overlay_error;            /* errno of the first that failed */
 	const struct view_tree *tree; /* NULL: the host's */
 	struct err *e;
 };

@@ -42,10 +42,10 @@ struct part {
 };
 
 struct sandbox {
-	bool privileged; /* root, with mounts that are not locked */
+	bool privileged;   /* root, with mounts that are not locked */
 	bool acts_as_root; /* guests are root, in a user namespace that has no other user */
-	int proc;        /* the host's /proc */
-	int host;        /* the root of the lower layers: the host's, or a mirror's */
+	int proc;          /* the host's /proc */
+	int host;          /* the root of the lower layers: the host's, or a mirror's */
 	int scratch;
 	unsigned names;         /* made in the scratch directory */
 	struct map parts;       /* mount id -> struct part */
