@@ -58,7 +58,9 @@ def search_once(bug: Bug, options: list[str]) -> Cost:
     """Other failures do not count, so this reads the results until the right one comes."""
     command = bug.command
     if command[0] == "-c":  # the file comes before the options that add to it
-        options, command = [*options[: options[0] == "hunt"], *command[:2], *options[options[0] == "hunt" :]], command[2:]
+        start = 1 if options[0] == "hunt" else 0
+        options = [*options[:start], *command[:2], *options[start:]]
+        command = command[2:]
     process = subprocess.Popen(
         [SIMRUN, *options, "-json", "-", *command],
         cwd=bug.directory,
@@ -108,11 +110,15 @@ def stock_bugs(work: Path, folder: Path, wanted: re.Pattern[str]) -> list[Bug]:
 def measure(bug: Bug, search: str, attempts: int, cap: int) -> Cost:
     costs = [search_once(bug, search_options(search, attempt, cap)) for attempt in range(attempts)]
     median = Cost(
-        statistics.median(c.runs for c in costs), statistics.median(c.seconds for c in costs), sum(c.found for c in costs)
+        statistics.median(c.runs for c in costs),
+        statistics.median(c.seconds for c in costs),
+        sum(c.found for c in costs),
     )
     mark = "" if median.found * 2 > attempts else ">"
     each = " ".join(f"{'' if c.found else '>'}{c.runs:.0f}" for c in costs)
-    print(f"{bug.name:24} {search:8} {mark + f'{median.runs:.0f}':>6} runs {median.seconds:8.2f} s  ({each})", flush=True)
+    print(
+        f"{bug.name:24} {search:8} {mark + f'{median.runs:.0f}':>6} runs {median.seconds:8.2f} s  ({each})", flush=True
+    )
     return median
 
 

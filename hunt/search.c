@@ -49,12 +49,13 @@ enum search_state search_state(const struct search *s)
 static void choose(struct search *s, struct trial *t)
 {
 	unsigned weight[ARRAY_LEN(strategies)], chosen = 0;
-	uint64_t total = 0;
+	uint64_t total = 0, at;
 
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
 		total += weight[i] = strategies[i]->weight(s->self[i]);
-	for (uint64_t at = total ? rng_below(&s->context.rng, total) : 0; total && at >= weight[chosen]; chosen++)
-		at -= weight[chosen];
+	at = rng_below(&s->context.rng, total); /* the fault strategy's weight is never 0 */
+	while (chosen + 1 < ARRAY_LEN(strategies) && at >= weight[chosen])
+		at -= weight[chosen++];
 	t->chosen_by = strategies[chosen];
 	t->chosen_by->choose(s->self[chosen], t);
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)

@@ -16,7 +16,7 @@
 extern const char run_page_html[], run_page_css[], run_page_js[];
 
 /* A page keeps the operations and lines nearest to the failure, so that a browser can open it. */
-enum { OPS_MAX = 200000, OPS_BYTES_MAX = 24 << 20, LINE_BYTES_MAX = 2000, BYTES_PER_LINE = 128 };
+enum { OPS_MAX = 200000, OPS_BYTES_MAX = 24 << 20, LINE_BYTES_MAX = 2000, WINDOW_BYTES_MAX = 3 << 20 };
 
 /* Each class has its own limit, so that routine lines do not displace output. */
 enum { WINDOW_OUTPUT, WINDOW_EVENTS, WINDOW_SWITCHES, WINDOW_ROUTINE, WINDOWS };
@@ -59,16 +59,16 @@ static void close_list(struct buf *b, const char *end)
 	buf_adds(b, end);
 }
 
-static bool is_full(const struct window *w, size_t lines)
+static bool is_full(const struct window *w, size_t lines, size_t quarters)
 {
-	return w->lines >= lines || w->text.len - w->start >= lines * BYTES_PER_LINE;
+	return w->lines >= lines / 4 * quarters || w->text.len - w->start >= WINDOW_BYTES_MAX / 4 * quarters;
 }
 
 static void drop_oldest(struct window *w)
 {
 	w->start = (size_t)(strchr(w->text.data + w->start, '\n') + 1 - w->text.data);
 	w->lines--;
-	if (w->start > w->text.len / 2) {
+	if (w->start > w->text.len / 4) {
 		buf_drop(&w->text, w->start);
 		w->start = 0;
 	}
@@ -90,9 +90,9 @@ static void take_line(void *ctx, const struct traced_line *line)
 	if (line->kind == LINE_OPERATION) /* the history has them */
 		return;
 	/* A quarter of the room is for what follows the failure. */
-	for (; line->time_ns <= p->run.failure_ns && is_full(w, limit - limit / 4); p->lines_omitted++)
+	for (; line->time_ns <= p->run.failure_ns && is_full(w, limit, 3); p->lines_omitted++)
 		drop_oldest(w);
-	if (is_full(w, limit)) {
+	if (is_full(w, limit, 4)) {
 		p->lines_omitted++;
 		return;
 	}
@@ -115,12 +115,24 @@ static int take_spool_line(void *ctx, const struct spool_line *line)
 	return 0;
 }
 
+/* JSON has '<' only in strings. Without it, no text can end the script element or open a comment. */
+static void add_escaped(struct buf *out, const char *json, size_t n)
+{
+	const char *end = json + n;
+
+	for (const char *tag; (tag = memchr(json, '<', (size_t)(end - json))); json = tag + 1) {
+		buf_add(out, json, (size_t)(tag - json));
+		buf_adds(out, "\\u003c");
+	}
+	buf_add(out, json, (size_t)(end - json));
+}
+
 static void add_lines(struct buf *b, const struct builder *p)
 {
 	buf_addf(b, "\"linesOmitted\":%" PRIu64 ",\"lines\":[", p->lines_omitted);
 	for (const struct window *w = p->window; w < p->window + WINDOWS; w++)
 		if (w->lines)
-			buf_add(b, w->text.data + w->start, w->text.len - w->start);
+			add_escaped(b, w->text.data + w->start, w->text.len - w->start);
 	close_list(b, "]");
 }
 
@@ -216,16 +228,6 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 		add_json(b, keys[i], json_object_get(r->result, keys[i]));
 }
 
-/* JSON has '<' only in strings. Without it, no text can end the script element or open a comment. */
-static void add_escaped(struct buf *out, const char *json)
-{
-	for (const char *tag; (tag = strchr(json, '<')); json = tag + 1) {
-		buf_add(out, json, (size_t)(tag - json));
-		buf_adds(out, "\\u003c");
-	}
-	buf_adds(out, json);
-}
-
 static void add_page(struct buf *out, const struct builder *p, int dir, const char *path)
 {
 	const char *rest = run_page_html;
@@ -236,12 +238,12 @@ static void add_page(struct buf *out, const struct builder *p, int dir, const ch
 	add_nodes(&data, &p->run);
 	add_faults(&data, &p->run);
 	add_ops(&data, &p->run);
-	add_lines(&data, p);
-	buf_adds(&data, "}");
 	template_copy_to(out, &rest, "{{style}}");
 	buf_adds(out, run_page_css);
 	template_copy_to(out, &rest, "{{data}}");
-	add_escaped(out, data.data);
+	add_escaped(out, data.data, data.len);
+	add_lines(out, p);
+	buf_adds(out, "}");
 	template_copy_to(out, &rest, "{{script}}");
 	buf_adds(out, run_page_js);
 	buf_adds(out, rest);

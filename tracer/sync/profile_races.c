@@ -37,10 +37,12 @@ static bool first_time(struct map *seen, uint64_t a, uint64_t b, uint64_t c)
  */
 static bool is_ordered(const struct access *earlier, const struct access *later)
 {
+	if (earlier->actor->ended && earlier->actor->parent == later->actor)
+		return true;
 	for (const struct actor *a = later->actor; a; a = a->parent)
 		if (a->parent == earlier->actor && earlier->event < a->born)
 			return true;
-	return earlier->actor->ended && earlier->actor->parent == later->actor;
+	return false;
 }
 
 static void mark(const struct access *a, enum sharing sharing)
@@ -145,12 +147,10 @@ void profile_find_cycles(const struct profile *p, void (*found)(void *ctx, const
 		while (n && steps++ < CYCLE_STEPS) {
 			if (e == end) {
 				e = path[--n] + 1;
-			} else if (!extends(path, n, e)) {
-				e++;
-			} else if (e->inner == path[0]->outer) {
+			} else if (e->inner == path[0]->outer && extends(path, n, e)) {
 				path[n] = e++;
 				found(ctx, path, n + 1);
-			} else if (n + 1 < CYCLE_MAX) {
+			} else if (n + 1 < CYCLE_MAX && extends(path, n, e)) {
 				path[n++] = e;
 				e = path[0] + 1;
 			} else {
