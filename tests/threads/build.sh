@@ -4,10 +4,10 @@
 # shellcheck source=tests/races/build.sh
 . tests/races/build.sh
 
-# The sources of all native programs with a bug. Those of tests/threads/libraries need the Go module proxy.
+# The sources of all programs with a bug. Those of tests/threads/libraries need the Go module proxy.
 bug_sources() {
 	printf '%s\n' tests/races/*.{c,cc,go} examples/flaky/{c/bank.c,go} tests/threads/programs/*_*.{c,go} \
-		tests/threads/programs/*.rs tests/threads/libraries/*
+		tests/threads/programs/*.rs tests/threads/libraries/* tests/races/*.py examples/flaky/python/test_batch.py
 }
 
 bug_name() { # SOURCE
@@ -24,6 +24,7 @@ build_bug() { # SOURCE; status 1: it cannot be built here
 	tests/threads/*.go) command -v go >/dev/null && go build -o "$to" "$src" ;;
 	*.rs) command -v rustc >/dev/null && rustc -O -o "$to" "$src" ;;
 	*.c | *.cc | *.go) build_race "$src" ;;
+	*.py) build_race "$PWD/$src" ;;
 	*)
 		correct=("$to-fixed")
 		[ -f "$src/fixed.mod" ] || fixed=-tags=fixed

@@ -126,6 +126,7 @@ for src in $(bug_sources); do
 	case $tier:$src in
 	soak:*) hunt_bug "$src" 500 ;;
 	*/libraries/* | *.rs) ;; # they need the Go module proxy, or Rust
+	*.py) ;;                 # tests/jit/run.sh has a sample
 	long:* | */shared_mapping.c | */during_exit.c | */start_order.go) hunt_bug "$src" 8 ;;
 	esac
 done
