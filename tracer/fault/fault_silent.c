@@ -15,7 +15,9 @@ const struct callset *faults_counted(const struct sim *s)
 {
 	if (!s->faults)
 		return NULL;
-	return s->cfg->silent_intercepts ? &s->faults->cfg->notify : &s->faults->notify;
+	/* Random faults are timed from the start of the first node. Their times stay those of 0.1.0 only if its start
+	 * does. */
+	return s->cfg->silent_intercepts && !s->faults->ngen ? &s->faults->cfg->notify : &s->faults->notify;
 }
 
 bool fault_silent_call(struct sim *s, struct task *t)
