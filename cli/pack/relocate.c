@@ -150,11 +150,13 @@ static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *
 static bool needs_mirror(const struct stored_run *r)
 {
 	const struct inputs *in = &r->inputs;
+	const struct auxv_layout auxv = auxv_layout_of_host();
 
 	if (in->archive || in->of_mirror || is_moved(in) || is_other_user(in))
 		return true;
 	/* With changed contents the hash is lost anyway, and the host's tree has the right paths and user. */
-	return !stored_run_missing(r) && (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()));
+	return !stored_run_missing(r) &&
+	       (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()) || auxv_layouts_differ(&in->auxv, &auxv));
 }
 
 /* A user's model is native code that runs in simrun's own processes, where no sandbox confines it. */

@@ -120,6 +120,8 @@ void inputs_format(const struct inputs *in, struct buf *out)
 		json_array_append_new(hidden, json_exact(in->hidden.v[i]));
 	json_object_set_new(head, "hidden", hidden);
 	json_object_set_new(head, "cpu", cpu_json(&in->cpu));
+	if (in->auxv.n)
+		json_object_set_new(head, "auxv", auxv_layout_json(&in->auxv));
 	buf_adds(out, "{\n");
 	json_object_foreach(head, name, value)
 	{
@@ -310,6 +312,8 @@ static int get_head(struct inputs *in, json_t *j, struct err *e)
 	if (get_number(j, "uid", &in->uid, e) < 0 || get_number(j, "gid", &in->gid, e) < 0 ||
 	    get_number(j, "whole_shared", &in->whole_shared, e) < 0)
 		return -1;
+	if (!auxv_layout_from_json(&in->auxv, json_object_get(j, "auxv")))
+		return invalid("auxv", e);
 	return get_cpu(&in->cpu, json_object_get(j, "cpu"), e);
 }
 

@@ -10,6 +10,7 @@
 #include "base/err.h"
 #include "base/map.h"
 #include "base/strvec.h"
+#include "run/inputs/auxv.h"
 #include "run/inputs/cpu.h"
 
 #include <stdbool.h>
@@ -81,6 +82,7 @@ struct inputs {
 	bool of_mirror;        /* the run itself had a mirror, whose mounts the host's tree does not have */
 	struct strvec hidden;
 	struct cpu_record cpu;
+	struct auxv_layout auxv;
 	struct input **v; /* a directory comes before its entries */
 	size_t n;
 	struct map by_path;

@@ -204,6 +204,39 @@ test_processor() {
 		"$(said 'lacks: fma4; this one adds: lahf_lm' && said 'AT_HWCAP: +(0x)?1234' && said 'AT_MINSIGSTKSZ: +4321')"
 }
 
+# Replays ci/stack with a record that a sed script has edited as if another kernel had made the run.
+replay_edited() { # SCRIPT
+	sed -E "/^  \"auxv\"/ { $1 }" stack.json >ci/stack/.simrun/seed-1/inputs.json
+	as "$me" simrun replay ci/stack/.simrun/seed-1 >out 2>&1
+}
+
+test_stack() {
+	local argv
+	checkout "$me" ci/stack
+	"${CC:-cc}" -o ci/stack/stack "$here/stack.c"
+	record "$me" ci/stack -faults none ./stack one two
+	cp ci/stack/.simrun/seed-1/inputs.json stack.json
+	replay_edited ''
+	argv=$(awk '$1 == "argv" { print $2 }' out)
+	clean 'a shorter auxiliary vector raises the stack pointer' "$(
+		replay_edited 's/ 17,//; s/ 8,//;'
+		said "^argv $((argv + 32))\$" && said 'argument two' && said '/proc agrees' && grep -E '^entry (8|17) ' out
+	)"
+	clean 'a longer auxiliary vector lowers it, and has the recorded values' "$(
+		replay_edited 's/ 17,/ 17, 27, 28, 1000,/; s/(size": )[0-9]+/\120/; s/(align": )[0-9]+/\164/;'
+		said "^argv $((argv - 48))\$" && said 'argument two' && said '/proc agrees'
+		said '^entry 27 20$' && said '^entry 28 64$' && said '^entry 1 0$'
+	)"
+	clean "a record without the vector gives the host's" "$(
+		replay_edited 'd;'
+		said "^argv $argv\$" && said "^$(cat ci/stack.hash)" && grep '^simrun:' out
+	)"
+	clean 'a vector without AT_PHDR is refused' "$(
+		replay_edited 's/ 3,//;'
+		said "'auxv' is missing or invalid"
+	)"
+}
+
 test_stock_programs() {
 	local recorder=$me
 	[ "$me" != 0 ] || recorder=4001
@@ -253,6 +286,7 @@ quick)
 	test_archives
 	test_hostile
 	test_processor
+	test_stack
 	;;
 long) test_stock_programs ;;
 soak) test_kernels ;;

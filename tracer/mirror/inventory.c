@@ -248,6 +248,8 @@ static void describe_run(struct inventory *v)
 	in->of_mirror = cfg->mirror != NULL;
 	if (cfg->mirror)
 		cpu_presented(&cfg->mirror->cpu, &in->cpu);
+	if (cfg->mirror && cfg->mirror->auxv.n)
+		in->auxv = cfg->mirror->auxv;
 	if (cfg->mirror && cfg->mirror->archive)
 		in->archive = xstrdup(cfg->mirror->archive);
 }
@@ -258,6 +260,7 @@ int inventory_take(struct sim *s, struct err *e)
 
 	syscall(SYS_clock_gettime, CLOCK_REALTIME_COARSE, &s->host_start);
 	v.in.cpu = *cpu_of_host();
+	v.in.auxv = auxv_layout_of_host();
 	v.in.directory = getcwd(NULL, 0);
 	if (mirror_or_host_enter(s, &v.shared, e) < 0)
 		return -1;

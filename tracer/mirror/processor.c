@@ -5,6 +5,7 @@
 #include "tracer/core/gmem.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/mirror/stack.h"
 #include "tracer/mirror/state.h"
 
 #include <asm/prctl.h>
@@ -12,34 +13,12 @@
 #include <elf.h>
 #include <errno.h>
 #include <signal.h>
-#include <stdlib.h>
-#include <string.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 
 static bool presents_cpuid(const struct sim *s)
 {
 	return s->mirror && s->mirror->cpuid_faults;
-}
-
-/* On the new stack the vector follows the arguments and the environment, and precedes the bytes of AT_RANDOM. */
-static uint64_t find_auxv(const struct task *t, const struct hostproc *h)
-{
-	const uint64_t end = hostproc_aux(h, AT_RANDOM);
-	struct user_regs_struct r;
-	const char *found = NULL;
-	char *stack;
-	uint64_t at;
-
-	pt_getregs(t->tid, &r);
-	if (end <= r.rsp)
-		return 0;
-	stack = xmalloc(end - r.rsp);
-	if (!gm_read(t->tid, stack, r.rsp, end - r.rsp))
-		found = memmem(stack, end - r.rsp, h->auxv, MIN(h->auxv_len, 4 * sizeof(Elf64_auxv_t)));
-	at = found ? r.rsp + (uint64_t)(found - stack) : 0;
-	free(stack);
-	return at;
 }
 
 static int present_auxv(const struct cpu_record *cpu, const struct task *t, struct hostproc *h)
@@ -53,7 +32,7 @@ static int present_auxv(const struct cpu_record *cpu, const struct task *t, stru
 		for (size_t k = 0; k < ARRAY_LEN(shown); k++) {
 			if (auxv[i].a_type != shown[k].a_type || auxv[i].a_un.a_val == shown[k].a_un.a_val)
 				continue;
-			at = at ? at : find_auxv(t, h);
+			at = at ? at : stack_find_auxv(t);
 			auxv[i] = shown[k];
 			if (!at || gm_write(t->tid, at + i * sizeof *auxv, &auxv[i], sizeof *auxv))
 				return -EFAULT;
@@ -65,8 +44,13 @@ static int present_auxv(const struct cpu_record *cpu, const struct task *t, stru
 int processor_exec(struct sim *s, struct task *t)
 {
 	const uint64_t disable[6] = {ARCH_SET_CPUID, 0};
-	const int rc = s->mirror ? present_auxv(&s->mirror->cpu, t, proc_host(t->thread->proc)) : 0;
+	int rc;
 
+	if (!s->mirror)
+		return 0;
+	rc = stack_present_layout(s, t);
+	if (!rc)
+		rc = present_auxv(&s->mirror->cpu, t, proc_host(t->thread->proc));
 	/* Threads and children inherit the setting, and an exec resets it. */
 	return !rc && presents_cpuid(s) ? (int)pt_remote_call(s, t, SYS_arch_prctl, disable) : rc;
 }
