@@ -219,7 +219,7 @@ static void set_trigger(json_t *entry, const struct profile *p, const struct cho
 static void set_stall(json_t *entry, const struct profile *p, const struct chosen_fault *f, struct rng *r)
 {
 	json_object_del(entry, "p");
-	fault_entry_set_time(entry, "by", rounded(f->duration_ns));
+	fault_entry_set_time(entry, "by", rounded(MIN(f->duration_ns, p->longest_stall_ns)));
 	if (*f->when.call)
 		json_object_del(entry, "for");
 	else

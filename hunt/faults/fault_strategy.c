@@ -88,7 +88,7 @@ static bool lengthen(struct fault_search *fs, struct trial *t)
 	ns = MIN(ns * rng_range(&fs->h->rng, 2, 5), fs->profile.longest_ns);
 	fault_entry_set_time(entry, key, ns);
 	if (k->flags & KIND_CALL && json_object_get(entry, "by"))
-		fault_entry_set_time(entry, "by", ns);
+		fault_entry_set_time(entry, "by", MIN(ns, fs->profile.longest_stall_ns));
 	return json_array_set_new(t->faults, i, entry) == 0;
 }
 
@@ -175,7 +175,7 @@ static void review(void *self, const struct trial *t, struct run_result *res)
 
 static void take_profile(struct fault_search *fs, const struct trial *t, const struct run_result *res)
 {
-	profile_init(&fs->profile, &res->observed, t->seed, &fs->h->options->faults);
+	profile_init(&fs->profile, &res->observed, t->seed, fs->h->options);
 	fs->odd = profile_odd_nodes(&fs->profile, &fs->profile.seen);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		fs->h->has_targets |= fs->profile.weight[kind] > 0;

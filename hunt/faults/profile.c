@@ -116,17 +116,19 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 		p->weight[kind] = weight;
 }
 
-void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct fault_config *options)
+void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct run_options *o)
 {
 	*p = (struct profile){.seed = seed};
 	buf_add(&p->bytes, observed->data, observed->len);
 	observed_view(&p->bytes, &p->seen);
 	p->longest_ns = MAX(p->seen.run.last_ns - p->seen.run.first_ns, longest_at_least_ns);
+	/* Recovery does not end a stall that has begun, so one must leave most of the liveness bound to the system. */
+	p->longest_stall_ns = o->scenario.within_ns ? MAX(o->scenario.within_ns / 10, 1) : p->longest_ns;
 	for (unsigned i = 0; i < OBSERVED_TIMEOUTS; i++)
 		if (p->seen.run.timeout_ns[i] && p->seen.run.timeout_ns[i] <= p->longest_ns)
 			p->timeouts[p->ntimeouts++] = p->seen.run.timeout_ns[i];
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		consider_kind(p, kind, options);
+		consider_kind(p, kind, &o->faults);
 }
 
 void profile_clear(struct profile *p)

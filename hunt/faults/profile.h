@@ -5,6 +5,7 @@
 #include "base/rng.h"
 #include "config/fault_config.h"
 #include "run/observed.h"
+#include "sweep/settings.h"
 
 struct profile {
 	struct buf bytes;
@@ -15,10 +16,11 @@ struct profile {
 	uint64_t targets[FAULT_KINDS_MAX]; /* bit i: the kind can affect node i */
 	int64_t timeouts[OBSERVED_TIMEOUTS];
 	unsigned ntimeouts;
-	int64_t longest_ns; /* of a fault */
+	int64_t longest_ns;       /* of a fault */
+	int64_t longest_stall_ns; /* of one syscall */
 };
 
-void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct fault_config *options);
+void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct run_options *o);
 void profile_clear(struct profile *p);
 
 /* The index of the node, or -1. */
