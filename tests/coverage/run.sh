@@ -59,7 +59,10 @@ transparency() {
 	clean 'that run has a busy-wait site' "$(grep -q paths .simrun/sites.json || cat ../out)"
 	unchanged 'a busy-wait site is known' ./paths counts
 	rm -rf .simrun
-	unchanged 'switches at instructions' -switch at=branches,pass=3,hold=1ms ./symbols threads
+	# Switches set breakpoints of their own.
+	rm -f "$stored"
+	cover all -check -switch at=main,hold=1ms ./symbols threads
+	expect 'a run with switches has no coverage breakpoints' 'new == 0 && total == 0'
 	# A command for each seed, so that every run meets all breakpoints.
 	clean 'the same run: -preempt' "$(for ((seed = 1; seed <= $1; seed++)); do
 		rm -f "$stored"
