@@ -468,7 +468,7 @@ void run_options_init(struct run_options *o)
 			.epoch_s = EPOCH_EARLIEST_DEFAULT,
 			.auto_nodes = AUTO_NODES_RESTARTABLE,
 			.builtin_tool = 1,
-			.procfs_version = 1,
+			.procfs_version = PROCFS_JOINS_MAPPINGS,
 			.abi_version = 1,
 			.root_files = true,
 			.name_server = true,

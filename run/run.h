@@ -37,6 +37,9 @@ bool trace_level_parse(const char *name, enum trace_level *out);
 const char *auto_nodes_name(enum auto_nodes rule);
 bool auto_nodes_parse(const char *name, enum auto_nodes *out);
 
+/* From this procfs_version on, /proc/PID/maps shows adjacent, like mappings as one. */
+enum { PROCFS_JOINS_MAPPINGS = 2 };
+
 struct run_config {
 	char **argv;             /* program and arguments, NULL-terminated */
 	uint64_t seed;
@@ -61,7 +64,7 @@ struct run_config {
 	bool env_all;            /* `env` holds the caller's whole environment */
 	enum auto_nodes auto_nodes;
 	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
-	unsigned procfs_version; /* 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */
+	unsigned procfs_version; /* from 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */
 	unsigned abi_version;    /* 1: guests see more of Linux (docs/compatibility.md); 0: as in 0.1.0 */
 	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */
 	bool name_server;        /* guests can resolve node names by DNS (docs/names.md); false: as in 0.1.0 */

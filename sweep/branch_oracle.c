@@ -11,7 +11,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -19,6 +18,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -58,8 +58,11 @@ __attribute__((format(printf, 3, 4))) static void find(struct oracle *o, enum fi
 
 static bool read_from(int fd, off_t at, struct buf *out)
 {
+	struct stat st;
 	ssize_t n;
 
+	if (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
+		return false;
 	while ((n = pread(fd, buf_reserve(out, BUFSIZ), BUFSIZ, at + (off_t)out->len)) > 0)
 		out->len += (size_t)n;
 	return !n;
@@ -251,16 +254,9 @@ struct subject {
 	unsigned n;
 };
 
-/* It leaves out the snapshots that the run has replaced by later ones. */
 static void collect(struct oracle *o, struct subject *s)
 {
 	while (s->n < SNAPSHOT_POINTS_MAX && family_next_snapshot(&s->family, &s->snapshots[s->n])) {
-		struct pollfd ended = {.fd = s->snapshots[s->n].socket};
-
-		if (poll(&ended, 1, 0) > 0) {
-			snapshot_drop(&s->snapshots[s->n]);
-			continue;
-		}
 		s->n++;
 		o->snapshots++;
 	}

@@ -156,11 +156,11 @@ static int get_switches(const json_t *j, struct run_options *o, struct err *e)
 }
 
 /* The version of a behaviour; 0 if the member is absent. */
-static int get_version(const json_t *j, const char *key, unsigned *out, struct err *e)
+static int get_version(const json_t *j, const char *key, unsigned newest, unsigned *out, struct err *e)
 {
 	int64_t version = 0;
 
-	if (json_object_get(j, key) && get_int(j, key, 0, 1, &version, e) < 0)
+	if (json_object_get(j, key) && get_int(j, key, 0, newest, &version, e) < 0)
 		return -1;
 	*out = (unsigned)version;
 	return 0;
@@ -174,9 +174,9 @@ static int get_later_options(const json_t *j, struct run_config *cfg, struct err
 	cfg->auto_nodes = AUTO_NODES_LISTENERS;
 	if (rule && (!json_is_string(rule) || !auto_nodes_parse(json_string_value(rule), &cfg->auto_nodes)))
 		return missing("auto_nodes", "not a rule of this version", e);
-	if (get_version(j, "builtin_tool", &cfg->builtin_tool, e) < 0 ||
-	    get_version(j, "procfs_version", &cfg->procfs_version, e) < 0 ||
-	    get_version(j, "abi_version", &cfg->abi_version, e) < 0 || get_version(j, "time_model", &cfg->time_model, e) < 0)
+	if (get_version(j, "builtin_tool", 1, &cfg->builtin_tool, e) < 0 ||
+	    get_version(j, "procfs_version", PROCFS_JOINS_MAPPINGS, &cfg->procfs_version, e) < 0 ||
+	    get_version(j, "abi_version", 1, &cfg->abi_version, e) < 0 || get_version(j, "time_model", 1, &cfg->time_model, e) < 0)
 		return -1;
 	cfg->disk_cost_ns = 0;
 	if (json_object_get(j, "disk_cost_ns") && get_int(j, "disk_cost_ns", 0, INT64_MAX, &cfg->disk_cost_ns, e) < 0)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Every branch of a snapshot equals the straight run (docs/design/snapshots.md); TAP on standard output.
 #
-#     tests/snapshots/run.sh [long|soak] [PART...]      parts: files plans kill guests stock examples
+#     tests/snapshots/run.sh [long|soak] [PART...]      parts: files maps plans kill guests stock examples
 #
 # SALT chooses other syscalls for the snapshots. ONLY is a regular expression that selects among the stock programs. As
 # root, the parts run as an ordinary user too.
@@ -54,6 +54,17 @@ part_files() { # USER
 		exec 3<>a/b/open; echo 1 >&3; echo >link; ln link second; ln -s link symlink; cd a; rm -r b; echo 2 >&3; cd ..
 		truncate -s 1M link; chmod 600 link; stat -c "%n %i %h %a %s %Y" link dir/*; cat dir/* /etc/hosts; rmdir a'
 	all_same "changed, removed and open files ($1)"
+}
+
+part_maps() { # USER
+	begin "$1"
+	cp "$work/maps" .
+	oracle 2 -faults none -seed 1 -keep ./maps
+	all_same "/proc/PID/maps after a copy has changed its mappings ($1)"
+	sed -i 's/"procfs_version": 2/"procfs_version": 1/' .simrun/seed-1/run.json
+	rm "$log"
+	oracle 2 replay seed-1
+	clean "the same with procfs_version 1 falls back ($1)" "$(grep -q '^fallback.*/proc/PID/maps' "$log" || cat "$log")"
 }
 
 part_plans() { # USER
@@ -165,7 +176,6 @@ part_stock() { # USER
 	example "$1" etcd etcd
 	[ "$tier" = soak ] || return 0
 	example "$1" zookeeper /usr/share/java/zookeeper.jar
-	[ "$1" = self ] && [ "$(id -u)" = 0 ] || return 0 # these scripts change their user
 	stock "$1" PostgreSQL pg_createcluster real/postgres.sh
 	stock "$1" MariaDB mariadbd real/mariadb.sh
 }
@@ -189,11 +199,13 @@ part_examples() { # USER
 mkdir "$work/real"
 [ "$tier" = quick ] || cp -r "$top/examples" "$work"
 cp "$top"/tests/real/server/{redis,postgres,mariadb}.sh "$top"/tests/real/lang/{python3.py,node.js} "$work/real"
-gcc -O1 -g -pthread -o "$work/race" "$top/tests/snapshots/race.c" || exit 1
+for program in race maps; do
+	gcc -O1 -g -pthread -o "$work/$program" "$top/tests/snapshots/$program.c" || exit 1
+done
 if [ "$tier" != quick ] && [[ "Go nobody" =~ ${ONLY:-} || "Go self" =~ ${ONLY:-} ]] && command -v go >/dev/null; then
 	CGO_ENABLED=0 GOFLAGS=-buildvcs=false go build -o "$work/real/go" "$top/tests/real/lang/go.go" || exit 1
 fi
-[ $# -gt 0 ] || set -- files plans kill guests stock examples
+[ $# -gt 0 ] || set -- files maps plans kill guests stock examples
 for part; do
 	for user in "${users[@]}"; do
 		"part_$part" "$user"

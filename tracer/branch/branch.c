@@ -60,7 +60,7 @@ static void stop_unless_wanted(struct sim *s)
 {
 	struct branching *b = s->branching;
 
-	b->wants_more = b->due || b->recent.len || b->next_syscall != UINT64_MAX || b->next_ns != INT64_MAX ||
+	b->wants_more = b->due || b->next_syscall != UINT64_MAX || b->next_ns != INT64_MAX ||
 			(b->points.after_setup && (b->was_in_setup || !b->from.syscall));
 	if (b->wants_more)
 		return;
@@ -178,13 +178,12 @@ static void start_holder(struct sim *s, struct run_snapshot *snap, uint64_t byte
 	pid = family_fork(s);
 	if (!pid) {
 		close(ends[0]);
-		recent_expire(s, true);
 		holder_serve(s, snap, ends[1]);
 		return;
 	}
 	if (pid < 0 || branch_send(s->cfg->family->run_channel, &news, sizeof news, ends, 1) < 0)
 		branch_abandon(s, "cannot start the process that holds a snapshot");
-	recent_add(s, snap, ends[0]);
+	close(ends[0]);
 	close(ends[1]);
 	tree_close(&snap->tree);
 	b->last = snap;
@@ -268,7 +267,6 @@ bool branch_step(struct sim *s)
 		reached = true;
 	}
 	b->from.syscall = s->hash.calls + 1;
-	reached |= recent_expire(s, false);
 	b->step_turn = s->turn;
 	b->step_ns = sim_elapsed_ns(s);
 	if (reached) {
@@ -339,7 +337,6 @@ bool branch_kill_guests(struct sim *s)
 {
 	if (!s->branching || !s->branching->has_snapshots)
 		return false;
-	recent_expire(s, true);
 	setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL);
 	map_each(&s->tasks, i)
 		kill(((struct task *)s->tasks.vals[i])->tgid, SIGKILL);

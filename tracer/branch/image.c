@@ -146,10 +146,7 @@ void branch_maps_shown(struct sim *s, const struct proc *p)
 	struct mapping last = {0};
 	struct smaps it;
 
-	if (!s->branching || !p || !proc_host(p))
-		return;
-	recent_replace(s, p);
-	if (proc_host(p)->copied_in != proc_host(p)->execs + 1)
+	if (s->cfg->procfs_version >= PROCFS_JOINS_MAPPINGS || proc_host(p)->copied_in != proc_host(p)->execs + 1)
 		return;
 	if (!smaps_open(&it, s->host_proc, proc_host(p)->tgid))
 		for (; smaps_next(&it); last = it.m)

@@ -185,14 +185,6 @@ struct held_fd {
 	struct task *task; /* of a file in /proc/PID, whose name is `path`; else NULL */
 };
 
-/* A process of a snapshot that this run has taken a short while ago. */
-struct recent_image {
-	int pid;
-	unsigned execs;
-	uint64_t syscalls; /* the count at the snapshot */
-	int socket;        /* the command's end; all processes of the snapshot have the same, and the first owns it */
-};
-
 struct run_snapshot {
 	struct tree tree;
 	struct buf images;
@@ -218,7 +210,6 @@ struct branching {
 	bool has_snapshots;          /* this run or an ancestor has taken one */
 	struct store store;
 	struct run_snapshot *last;
-	struct buf recent; /* struct recent_image, oldest first */
 	struct process_image template;
 	struct buf shared_files;
 	size_t shared_files_limit; /* at which those that nothing maps are closed */
@@ -233,14 +224,6 @@ struct branching {
 void branch_abandon(struct sim *s, const char *why);
 /* Makes `points` those of the run. Points up to the present are ignored. */
 void branch_set_points(struct sim *s, const struct snapshot_points *points);
-
-/* recent.c */
-/* Takes over the socket. */
-void recent_add(struct sim *s, const struct run_snapshot *snap, int socket);
-/* Forgets the snapshots that are no longer recent, or with `all` every one. True if that has left none. */
-bool recent_expire(struct sim *s, bool all);
-/* Ends the recent snapshots that have this program of this process, and asks for a new one. */
-void recent_replace(struct sim *s, const struct proc *p);
 
 /* image.c */
 /* Why the processes cannot be saved now, or NULL. */

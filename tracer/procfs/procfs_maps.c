@@ -100,8 +100,36 @@ static bool is_ours(const struct procctx *x, const struct mapping *m)
 
 typedef void (*mapping_fn)(struct procctx *x, const struct mapping *m, void *arg);
 
+static bool path_is(const struct mapping *m, const char *s)
+{
+	return (size_t)m->path_len == strlen(s) && !memcmp(m->path, s, (size_t)m->path_len);
+}
+
+/* The kernel names anonymous memory after what it overlaps, so one part of a split mapping may lack the name. */
+static bool is_anonymous(const struct mapping *m)
+{
+	return !m->ino && (!m->path_len || path_is(m, "[heap]") || path_is(m, "[stack]"));
+}
+
+/*
+ * Whether b is shown as a part of a. The kernel's own choice depends on its version, and on whether the process is a
+ * snapshot's copy: it does not join mappings that a fork has inherited (is_mergeable_anon_vma(), mm/vma.c).
+ */
+static bool continues(const struct mapping *a, const struct mapping *b)
+{
+	if (a->hi != b->lo || strcmp(a->perm, b->perm) != 0)
+		return false;
+	if (is_anonymous(a) && is_anonymous(b))
+		return !a->path_len || !b->path_len || path_is(a, b->path);
+	return a->ino && a->ino == b->ino && a->major == b->major && a->minor == b->minor &&
+	       a->off + (a->hi - a->lo) == b->off && path_is(a, b->path);
+}
+
 static void each_mapping(struct procctx *x, mapping_fn fn, void *arg)
 {
+	const bool joins = x->sim->cfg->procfs_version >= PROCFS_JOINS_MAPPINGS;
+	struct mapping line = {0};
+	char path[MAPS_CHUNK + 1];
 	struct maps it;
 
 	if (!x->proc || !proc_host(x->proc) || x->proc->zombie)
@@ -111,8 +139,21 @@ static void each_mapping(struct procctx *x, mapping_fn fn, void *arg)
 		if (is_ours(x, &it.m))
 			continue;
 		disguise(x, &it.m);
-		fn(x, &it.m, arg);
+		if (joins && continues(&line, &it.m)) {
+			line.hi = it.m.hi;
+		} else {
+			if (line.hi)
+				fn(x, &line, arg);
+			line = it.m;
+			line.path_len = 0;
+		}
+		if (!line.path_len) {
+			line.path = strcpy(path, it.m.path);
+			line.path_len = it.m.path_len;
+		}
 	}
+	if (line.hi)
+		fn(x, &line, arg);
 	maps_close(&it);
 }
 
@@ -151,11 +192,6 @@ void procfs_show_maps(struct procctx *x, struct buf *out)
 }
 
 /* --- sizes --- */
-
-static bool path_is(const struct mapping *m, const char *s)
-{
-	return (size_t)m->path_len == strlen(s) && !memcmp(m->path, s, (size_t)m->path_len);
-}
 
 static void add_sizes(struct procctx *x, const struct mapping *m, void *arg)
 {

@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
 # A server of a fresh data directory, clients on its Unix socket, a lock that is waited for, a clean stop.
 # soak: half a minute
-# needs: root mariadbd mariadb-install-db setpriv
+# needs: mariadbd mariadb-install-db setpriv
 set -e
 d=$(mktemp -d)
 chmod 755 "$d"
 cd "$d"
-install -d -o mysql tmp # the server lists its directory for temporary files, and /tmp is everybody's
+user=()
+[ "$(id -u)" != 0 ] || user=(--user=mysql)
+install -d ${user:+-o mysql} tmp # the server lists its directory for temporary files, and /tmp is everybody's
 export TMPDIR=$d/tmp
-mariadb-install-db --no-defaults --user=mysql --datadir="$d/db" --auth-root-authentication-method=normal --skip-test-db \
+mariadb-install-db --no-defaults "${user[@]}" --datadir="$d/db" --auth-root-authentication-method=normal --skip-test-db \
 	>install.log 2>&1 || { tail install.log; exit 1; }
-mariadbd --no-defaults --user=mysql --datadir="$d/db" --socket="$d/db/sock" --skip-networking --pid-file="$d/db/pid" \
+mariadbd --no-defaults "${user[@]}" --datadir="$d/db" --socket="$d/db/sock" --skip-networking --pid-file="$d/db/pid" \
 	--innodb-buffer-pool-size=16M >log 2>&1 &
 sql() { mariadb --no-defaults -u root -S "$d/db/sock" -BN -e "$1" "${2:-mysql}"; }
 for ((i = 0; i < 100; i++)); do sql 'select 1' >/dev/null 2>&1 && break; sleep 0.3; done

@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
 # A server of one database, its clients on a Unix socket, a lock that is waited for, pgbench with four clients.
-# needs: root postgresql setpriv
+# needs: postgresql setpriv
 # soak: examples/postgres is one in make check
 set -e
 for B in /usr/lib/postgresql/*/bin; do :; done # the newest
-d=$(mktemp -d); cd $d; chown postgres $d
-as() { setpriv --reuid postgres --regid postgres --clear-groups "$@"; }
+d=$(mktemp -d); cd $d
+as() { "$@"; }
+if [ "$(id -u)" = 0 ]; then # the server refuses to run as root
+	chown postgres $d
+	as() { setpriv --reuid postgres --regid postgres --clear-groups "$@"; }
+fi
 sql() { psql -qAt -h $d -U postgres "$@"; }
-as $B/initdb -D $d/db >init.log 2>&1 || { tail init.log; exit 1; }
+as $B/initdb -U postgres -D $d/db >init.log 2>&1 || { tail init.log; exit 1; }
 as $B/postgres -D $d/db -k $d -c listen_addresses= >log 2>&1 &
 until sql -c "select 1" >/dev/null 2>&1; do sleep 0.2; done
 sql -c "create table t(a int primary key, b float); insert into t select n, random() from generate_series(1, 500) n"
