@@ -2,6 +2,7 @@
 """Runs and CPU seconds until a bug is found, for `-seeds`, hunt without feedback, and hunt.
 
 The bugs are those of tests/hunt/targets.tsv, and with --bugs those of a folder of stock servers (see STOCK below).
+With --sequences, they are the variants of tests/hunt/sequence.c instead, which measure the signals of feedback.
 Each figure is the median of several searches. A search that reaches a cap counts with its cost, and is marked >.
 Each search is reported on stderr as it ends. With --log, a later call makes only the searches that the file lacks.
 """
@@ -22,6 +23,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 SIMRUN = str(Path(os.environ.get("SIMRUN", ROOT / "build/simrun")).resolve())
+SIGNALS = ["lines", "syscalls", "properties", "code", "threads"]
 
 # Folder, and the line with which its workload reports the bug.
 STOCK = {
@@ -52,6 +54,8 @@ def search_options(search: str, attempt: int, cap: int) -> list[str]:
     if search == "seeds":  # the default preset has hunt's kinds, except those for disks
         first = attempt * max(cap, 200) + 1
         return ["-seeds", f"{first}-{first + cap - 1}", "-faults", "default,power,disk-slow", "-disk", "posix"]
+    if search.startswith("no-"):
+        search = "+".join(name for name in SIGNALS if f"no-{name}" != search)
     feedback = [] if search == "hunt" else ["-feedback", search.replace("+", ",")]
     return ["hunt", "-seed", str(attempt + 1), "-runs", str(cap), "-shrink", "0", *feedback]
 
@@ -106,6 +110,16 @@ def example_bugs(work: Path, wanted: re.Pattern[str]) -> list[Bug]:
     return bugs
 
 
+def sequence_bugs(work: Path, wanted: re.Pattern[str]) -> list[Bug]:
+    sources = [ROOT / "tests/hunt/sequence.c", ROOT / "sdk/c/simrun.c"]
+    subprocess.check_call(["cc", "-D_GNU_SOURCE", "-O1", "-I", ROOT / "sdk/c", "-o", work / "sequence", *sources])
+    return [
+        Bug(f"sequence-{shown}", "status 1", work, ["./sequence", shown])
+        for shown in ("lines", "syscalls", "properties", "code")
+        if wanted.search(shown)
+    ]
+
+
 def stock_bugs(work: Path, folder: Path, wanted: re.Pattern[str]) -> list[Bug]:
     shutil.copytree(folder, work / "stock")
     subprocess.check_call(["chmod", "-R", "u+w,a+rX", work])
@@ -142,7 +156,8 @@ def measure(bug: Bug, search: str, args: argparse.Namespace) -> Cost:
     mark = "" if median.found * 2 > args.attempts else ">"
     each = " ".join(f"{'' if c.found else '>'}{c.runs:.0f}" for c in costs)
     print(
-        f"{bug.name:24} {search:8} {mark + f'{median.runs:.0f}':>6} runs {median.seconds:8.2f} s  ({each})", flush=True
+        f"{bug.name:24} {search:13} {mark + f'{median.runs:.0f}':>6} runs {median.seconds:8.2f} s  ({each})",
+        flush=True,
     )
     return median
 
@@ -151,7 +166,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="?", default="", help="a regular expression for the bugs to measure")
     parser.add_argument("--bugs", type=Path, help="the folder with the workloads of stock servers")
-    parser.add_argument("--searches", default="seeds,none,hunt", help="seeds, hunt, none, or signals joined by +")
+    parser.add_argument("--sequences", action="store_true", help="measure the bugs that need four faults in order")
+    searches_help = "seeds, hunt, none, signals joined by +, or no-SIGNAL for all but one"
+    parser.add_argument("--searches", default="seeds,none,hunt", help=searches_help)
     parser.add_argument("--attempts", type=int, default=3)
     parser.add_argument("--cap", type=int, default=200, help="runs of one search")
     parser.add_argument("--cpu-cap", type=float, default=math.inf, help="CPU seconds after which a search ends")
@@ -160,14 +177,14 @@ def main() -> None:
     searches = args.searches.split(",")
     with tempfile.TemporaryDirectory() as directory:
         wanted = re.compile(args.names)
-        bugs = example_bugs(Path(directory), wanted)
+        bugs = (sequence_bugs if args.sequences else example_bugs)(Path(directory), wanted)
         if args.bugs:
             bugs += stock_bugs(Path(directory), args.bugs, wanted)
         rows = [[measure(bug, search, args) for search in searches] for bug in bugs]
     for i, search in enumerate(searches if rows else []):
         runs = math.exp(statistics.mean(math.log(row[i].runs) for row in rows))
         seconds = math.exp(statistics.mean(math.log(row[i].seconds) for row in rows))
-        print(f"{'geometric mean':24} {search:8} {runs:6.1f} runs {seconds:8.2f} s")
+        print(f"{'geometric mean':24} {search:13} {runs:6.1f} runs {seconds:8.2f} s")
 
 
 if __name__ == "__main__":

@@ -326,7 +326,11 @@ static void describe(void *self, struct hunt_scope *scope)
 		shared += conflicts;
 		tried += conflicts && ts->known.sites[i]->used;
 	}
-	if (ts->runs_with_switches)
+	if (ts->runs_with_switches && !shared)
+		add_phrase(&scope->tested,
+			   xasprintf("thread switches in %" PRIu64 " run%s; no conflicting accesses were seen",
+				     ts->runs_with_switches, ts->runs_with_switches == 1 ? "" : "s"));
+	else if (ts->runs_with_switches)
 		add_phrase(&scope->tested,
 			   xasprintf("thread switches in %" PRIu64
 				     " run%s, aimed at %zu of the %zu instructions with conflicting accesses",

@@ -14,7 +14,6 @@ void observed_pack(struct buf *out, const struct observed *o)
 	buf_add(out, &o->run, sizeof o->run);
 	add_array(out, o->node, o->run.nnodes * sizeof *o->node);
 	add_array(out, o->cls, o->run.nclasses * sizeof *o->cls);
-	add_array(out, o->behaviour, o->run.nbehaviours * sizeof *o->behaviour);
 }
 
 void observed_view(const struct buf *in, struct observed *o)
@@ -25,8 +24,7 @@ void observed_view(const struct buf *in, struct observed *o)
 	memcpy(&o->run, in->data, sizeof o->run);
 	o->node = (struct observed_node *)(in->data + sizeof o->run);
 	o->cls = (struct event_class *)(o->node + o->run.nnodes);
-	o->behaviour = (struct behaviour *)(o->cls + o->run.nclasses);
-	if ((char *)(o->behaviour + o->run.nbehaviours) != in->data + in->len)
+	if ((char *)(o->cls + o->run.nclasses) != in->data + in->len)
 		*o = (struct observed){0};
 }
 

@@ -1,6 +1,6 @@
 /*
- * What the supervisor observed of a run, for `simrun hunt`: nodes, classes of events, timeouts and behaviours. The
- * records travel in run_result.observed between two processes of one binary, and are never stored.
+ * What the supervisor observed of a run, for `simrun hunt`: nodes, classes of events and timeouts. The records
+ * travel in run_result.observed between two processes of one binary, and are never stored.
  */
 #ifndef RUN_OBSERVED_H
 #define RUN_OBSERVED_H
@@ -28,12 +28,13 @@ struct observed_node {
 };
 
 enum event_kind {
-	EVENT_FILE,   /* a syscall that changes a file or a directory */
-	EVENT_SYNC,   /* one that makes it durable */
-	EVENT_SEND,   /* one that connects or sends to another node */
-	EVENT_PIPE,   /* a write to anything else, such as a pipe or a Unix socket */
-	EVENT_LINE,   /* a line of output or of a log file */
-	EVENT_SIGNAL, /* an event that a guest reported through an SDK */
+	EVENT_FILE,     /* a syscall that changes a file or a directory */
+	EVENT_SYNC,     /* one that makes it durable */
+	EVENT_SEND,     /* one that connects or sends to another node */
+	EVENT_PIPE,     /* a write to anything else, such as a pipe or a Unix socket */
+	EVENT_LINE,     /* a line of output or of a log file */
+	EVENT_SIGNAL,   /* an event that a guest reported through an SDK */
+	EVENT_PROPERTY, /* a property is reached or true for the first time, or has a closer margin */
 };
 
 struct occurrence {
@@ -52,13 +53,8 @@ struct event_class {
 	uint64_t count;   /* while faults could start */
 	uint64_t sampled; /* those of them from which the samples are drawn */
 	struct occurrence sample[OBSERVED_SAMPLES];
-};
-
-/* The first event of a class, overall or in some situation of faults and restarts. */
-struct behaviour {
-	uint64_t situation; /* 0: overall */
-	size_t cls;
-	struct occurrence at; /* nth is 0 if no fault could start then */
+	bool occurred;
+	struct occurrence first; /* nth is 0 if no fault could start then */
 };
 
 struct startup_end {
@@ -73,7 +69,7 @@ struct observed_summary {
 	int64_t first_ns, last_ns;             /* the period in which faults could start; equal if there was none */
 	int64_t timeout_ns[OBSERVED_TIMEOUTS]; /* the longest wait that a guest asked for in each range, or 0 */
 	uint64_t buggify_calls;
-	size_t nnodes, nclasses, nbehaviours;
+	size_t nnodes, nclasses;
 };
 
 /* The arrays belong to whoever made the object. */
@@ -81,7 +77,6 @@ struct observed {
 	struct observed_summary run;
 	struct observed_node *node;
 	struct event_class *cls;
-	struct behaviour *behaviour;
 };
 
 void observed_pack(struct buf *out, const struct observed *o);

@@ -12,7 +12,7 @@
 enum { DEFAULT_SECONDS = 60, DEFAULT_SHRINK_RUNS = 40 };
 
 /* In the order of enum feedback. */
-#define SIGNALS "lines|syscalls|situations|properties|code|threads"
+#define SIGNALS "lines|syscalls|properties|code|threads"
 
 static int set_runs(void *to, const char *v, struct err *e)
 {
@@ -59,7 +59,7 @@ static const struct option own_options[] = {
 	{"shrink", "N", 0, "the most runs to spend on shrinking each find; default 40;\n0 keeps finds as they are",
 	 set_shrink},
 	{"feedback", "SIGNALS", 0,
-	 "what makes a run new: none, or a list of lines, syscalls,\nsituations, properties, code and threads; default: all",
+	 "what makes a run new: none, or a list of lines, syscalls,\nproperties, code and threads; default: all",
 	 set_feedback},
 };
 

@@ -142,8 +142,7 @@ static bool feedback_is_due(const struct fault_search *fs, const struct trial *t
 /* Breakpoints cost time in every run, so they wait until the cheap signals find nothing more. */
 static bool code_is_due(const struct fault_search *fs, const struct trial *t)
 {
-	return (fs->stale >= STALE_RUNS && feedback_is_due(fs, t)) ||
-	       !(fs->h->feedback & (FEEDBACK_LINES | FEEDBACK_SYSCALLS));
+	return (fs->stale >= STALE_RUNS && feedback_is_due(fs, t)) || !(fs->h->feedback & FEEDBACK_OBSERVED);
 }
 
 static void choose(void *self, struct trial *t)
@@ -188,7 +187,7 @@ static void configure(void *self, struct trial *t, struct run_config *cfg)
 {
 	const struct fault_search *fs = self;
 
-	cfg->observe = !fs->has_profile || (fs->h->feedback & (FEEDBACK_LINES | FEEDBACK_SYSCALLS));
+	cfg->observe = !fs->has_profile || (fs->h->feedback & FEEDBACK_OBSERVED);
 	code_signal_configure(&fs->code, t, cfg);
 }
 
@@ -248,15 +247,15 @@ static size_t learn(void *self, const struct trial *t, const struct run_result *
 	if (first)
 		take_profile(fs, t, res);
 	fault_scope_add(&fs->scope, t, res);
+	observed_view(&res->observed, &run);
 	if (passed) {
-		novelty_find(&fs->novelty, &fs->profile, res, &discoveries);
+		novelty_find(&fs->novelty, &fs->profile, &run, &discoveries);
 		code_signal_find(&fs->code, &fs->profile, res, &discoveries);
 	}
 	if (d) {
 		credit(fs, d, applied, passed);
 		mix_settle(&fs->mix, d->shape, res->calls, fs->calls, d->untried);
 	}
-	observed_view(&res->observed, &run);
 	if (discoveries.len && !first && !t->fixed && fs->h->has_targets) {
 		json_decref(fs->unsaved);
 		fs->unsaved = pool_keep(&fs->pool, &fs->profile, t, applied, &run, &discoveries, &fs->pool_rng);

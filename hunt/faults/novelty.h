@@ -21,7 +21,7 @@ struct discovery {
 };
 
 /* Appends a struct discovery to *out for each behaviour of the run that is new, and remembers them. */
-void novelty_find(struct novelty *n, const struct profile *p, const struct run_result *res, struct buf *out);
+void novelty_find(struct novelty *n, const struct profile *p, const struct observed *run, struct buf *out);
 /* Remembers a behaviour. False if it was known. */
 bool novelty_add(struct novelty *n, uint64_t id);
 void novelty_clear(struct novelty *n);

@@ -97,7 +97,7 @@ static bool load_event(struct trigger *t, const struct profile *p, json_t *j)
 	int event;
 
 	if (json_unpack(j, "[I, s, i, s, s, I]", &time_ns, &node, &event, &call, &text, &nth) < 0 || time_ns < 0 ||
-	    time_ns > INT64_MAX / 4 || nth < 0 || event < 0 || event > EVENT_SIGNAL)
+	    time_ns > INT64_MAX / 4 || nth < 0 || event < 0 || event > EVENT_PROPERTY)
 		return false;
 	*t = (struct trigger){.time_ns = time_ns, .node = profile_node(p, node), .event = event, .nth = (uint64_t)nth};
 	snprintf(t->call, sizeof t->call, "%s", t->node < 0 ? "" : call);

@@ -168,13 +168,13 @@ int64_t profile_duration(const struct profile *p, struct rng *r, int64_t at_most
 	return ns > at_most_ns ? rng_range(r, at_most_ns / 2, at_most_ns) : ns;
 }
 
-/* How many of the node's classes no other node has. */
+/* How many of the node's classes no other node has. Margins differ by chance, so properties do not count. */
 static unsigned count_own_classes(const struct observed *run, unsigned node)
 {
 	unsigned own = 0;
 
 	for (size_t i = 0; i < run->run.nclasses; i++) {
-		bool shared = run->cls[i].node != node;
+		bool shared = run->cls[i].node != node || run->cls[i].kind == EVENT_PROPERTY;
 
 		for (size_t k = 0; k < run->run.nclasses && !shared; k++)
 			shared = run->cls[k].id == run->cls[i].id && run->cls[k].node != node;

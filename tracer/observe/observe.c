@@ -1,16 +1,18 @@
-/* Classes of events, and the situations in which each occurs. */
+/* Classes of events, with samples of their occurrences. */
 #include "tracer/observe/observe.h"
 
 #include "base/line_template.h"
 #include "base/mem.h"
+#include "run/property.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
 
 #include <ctype.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
-enum { CLASSES_MAX = 4096, BEHAVIOURS_MAX = 16384, FAMILY_WORDS = 3 };
+enum { CLASSES_MAX = 4096, FAMILY_WORDS = 3, EXACT_MARGIN = 8 };
 
 void observe_begin(struct sim *s)
 {
@@ -81,33 +83,11 @@ long observer_class(struct sim *s, const struct node *n, enum event_kind kind, c
 	return (long)o->run.nclasses - 1;
 }
 
-/* Whether the node has restarted, and which groups of faults are active on it and elsewhere. Never 0. */
-static uint64_t situation_of(const struct sim *s, const struct node *n)
+static void note_first(struct event_class *cls, struct occurrence at)
 {
-	uint64_t bits = 1 | (uint64_t)MIN(n->incarnation, 2u) << 1;
-
-	if (!s->faults)
-		return bits;
-	list_each(f, &s->faults->all, struct fault, link) {
-		const enum fault_group group = f->spec.kind->group;
-
-		if (f->state == FAULT_ACTIVE && f->applied && f->ends_ns != VCLOCK_NEVER && group <= FAULT_DISKS &&
-		    group != FAULT_CALLS)
-			bits |= 8ull << (2 * group + (f->node == n));
-	}
-	return bits;
-}
-
-static void note_behaviour(struct observer *o, long index, uint64_t situation, struct occurrence at)
-{
-	const uint64_t key = (uint64_t)index << 32 | situation;
-	const struct behaviour b = {situation, (size_t)index, at};
-
-	if (o->run.nbehaviours == BEHAVIOURS_MAX || map_get(&o->seen, key))
-		return;
-	map_put(&o->seen, key, o);
-	buf_add(&o->behaviours, &b, sizeof b);
-	o->run.nbehaviours++;
+	if (!cls->occurred)
+		cls->first = at;
+	cls->occurred = true;
 }
 
 void observer_count(struct sim *s, long index, bool notable)
@@ -123,8 +103,7 @@ void observer_count(struct sim *s, long index, bool notable)
 		at.nth = ++cls->count;
 	if (!notable)
 		return;
-	note_behaviour(o, index, 0, at);
-	note_behaviour(o, index, situation_of(s, s->nodes[cls->node]), at);
+	note_first(cls, at);
 	if (at.nth) { /* reservoir sampling */
 		const uint64_t slot =
 			cls->sampled < OBSERVED_SAMPLES ? cls->sampled : rng_below(&o->rng, cls->sampled + 1);
@@ -163,6 +142,31 @@ void observe_sdk_event(struct sim *s, const struct node *n, const char *name)
 	observer_count(s, observer_class(s, n, EVENT_SIGNAL, "", text, text), true);
 }
 
+/* Small whole margins are told apart exactly, and the others by their sign and order of magnitude. */
+static long double margin_step(const struct property *p)
+{
+	int exponent;
+
+	if (!p->has_margin || !isfinite(p->margin) || p->margin == 0)
+		return 0;
+	if (p->integer && fabsl(p->margin) <= EXACT_MARGIN)
+		return p->margin;
+	return frexpl(p->margin, &exponent) < 0 ? ldexpl(-1, exponent) : ldexpl(1, exponent);
+}
+
+/* The message takes the place of a syscall's name, so the states of one property form a family. */
+void observe_property(struct sim *s, const struct node *n, const struct property *p)
+{
+	const struct occurrence at = {.time_ns = sim_elapsed_ns(s), .nth = observer_faults_allowed(s)};
+	char state[32];
+	long index;
+
+	snprintf(state, sizeof state, "%d %La", p->was_true, margin_step(p));
+	index = observer_class(s, n, EVENT_PROPERTY, p->message, state, state);
+	if (index != NO_CLASS)
+		note_first(class_at(s->observer, index), at);
+}
+
 void observe_setup_end(struct sim *s)
 {
 	startup_setup_ends(&s->observer->startup, s);
@@ -189,6 +193,5 @@ void observe_end(struct sim *s)
 			    (i || !(fault_kinds[k].flags & KIND_NODES_ONLY)))
 				o->node[i].kinds |= 1ull << k;
 	}
-	observed_pack(&s->res->observed, &(struct observed){o->run, o->node, (struct event_class *)o->classes.data,
-							    (struct behaviour *)o->behaviours.data});
+	observed_pack(&s->res->observed, &(struct observed){o->run, o->node, (struct event_class *)o->classes.data});
 }

@@ -7,6 +7,7 @@
 
 struct call;
 struct node;
+struct property;
 struct sim;
 
 void observe_begin(struct sim *s);
@@ -17,6 +18,8 @@ void observe_wait(const struct call *c);
 void observe_line(struct sim *s, const struct node *n, const char *line);
 void observe_log_line(struct sim *s, const struct node *n, const char *line);
 void observe_sdk_event(struct sim *s, const struct node *n, const char *name);
+/* The node has reached the property or made it true for the first time, or has changed its margin. */
+void observe_property(struct sim *s, const struct node *n, const struct property *p);
 void observe_setup_end(struct sim *s);
 void observe_buggify(struct sim *s);
 void observe_end(struct sim *s);

@@ -16,10 +16,9 @@ enum { NO_CLASS = -1 };
 struct observer {
 	struct observed_summary run;
 	struct observed_node node[OBSERVED_NODES_MAX];
-	struct buf classes, behaviours; /* arrays */
-	struct map class_of_key;        /* the values of these maps are indices plus one */
-	struct map class_of_file;       /* by node, syscall and open file; emptied by each rename */
-	struct map seen;                /* by class and situation */
+	struct buf classes;       /* an array */
+	struct map class_of_key;  /* the values of these maps are indices plus one */
+	struct map class_of_file; /* by node, syscall and open file; emptied by each rename */
 	struct callset files, syncs, writes;
 	struct startup_watch startup;
 	struct rng rng; /* for samples */

@@ -3,6 +3,7 @@
  * published SDKs (antithesis-sdk-go, antithesis-sdk-cpp): one JSON object a message.
  */
 #include "run/message.h"
+#include "tracer/observe/observe.h"
 #include "tracer/workload/phase.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
@@ -148,6 +149,7 @@ static int64_t take_guidance(struct sender *from, const struct message *m)
 	char *message = message_text(m, "message");
 	struct property *p = message ? find(&from->s->sdk->props, message) : NULL;
 	struct message data;
+	const long double margin = p ? p->margin : 0;
 	long double left, right;
 	bool maximize, li, ri;
 
@@ -156,6 +158,8 @@ static int64_t take_guidance(struct sender *from, const struct message *m)
 	    object(m, "guidance_data", &data)) {
 		if (message_number(&data, "left", &left, &li) && message_number(&data, "right", &right, &ri))
 			property_margin(p, (p->kind == PROP_SOMETIMES) == maximize ? left - right : right - left, li && ri);
+		if (from->s->observer && p->margin != margin)
+			observe_property(from->s, sim_node_of(from->s, from->p), p);
 		message_clear(&data);
 	}
 	free(message);

@@ -121,12 +121,15 @@ void sdk_evaluate(struct sender *from, const struct evaluation *ev)
 {
 	struct property *p = property_note(&from->s->sdk->props, ev->kind, ev->message, ev->location);
 	bool first = !p->reached || (ev->condition && !p->was_true);
+	const long double margin = p->margin;
 	struct buf b = {0};
 
 	p->reached = true;
 	p->was_true |= ev->condition;
 	if (ev->has_margin)
 		property_margin(p, ev->margin, ev->integer);
+	if (from->s->observer && (first || p->margin != margin))
+		observe_property(from->s, sim_node_of(from->s, from->p), p);
 	if (first || !ev->condition) {
 		sdk_begin_text(from, &b);
 		buf_addf(&b, "%s \"%s\"", property_kind_name(ev->kind), ev->message);
