@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Every branch of a snapshot equals the straight run (docs/design/snapshots.md); TAP on standard output.
 #
-#     tests/snapshots/run.sh [long|soak] [PART...]      parts: files maps plans kill guests stock examples
+#     tests/snapshots/run.sh [long|soak] [PART...]      parts: files maps plans kill guests stock examples patches roots
 #
-# SALT chooses other syscalls for the snapshots. ONLY is a regular expression that selects among the stock programs. As
-# root, the parts run as an ordinary user too.
+# SALT chooses other syscalls for the snapshots, and SEED other faults for the examples. ONLY is a regular expression that
+# selects among the stock programs and examples. As root, the parts run as an ordinary user too.
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
@@ -12,8 +12,8 @@ top=$(cd "$(dirname "$0")/../.." && pwd)
 . "$top/tests/lib/tap.sh"
 tier=quick
 case ${1:-} in long | soak) tier=$1 && shift ;; esac
-PATH=$PATH:/usr/sbin
 work=$(mktemp -d)
+PATH=$work:$PATH:/usr/sbin
 trap 'cd /; rm -rf "$work"' EXIT
 chmod 755 "$work"
 simrun=$work/simrun # where an ordinary user can execute it
@@ -54,6 +54,10 @@ part_files() { # USER
 		exec 3<>a/b/open; echo 1 >&3; echo >link; ln link second; ln -s link symlink; cd a; rm -r b; echo 2 >&3; cd ..
 		truncate -s 1M link; chmod 600 link; stat -c "%n %i %h %a %s %Y" link dir/*; cat dir/* /etc/hosts; rmdir a'
 	all_same "changed, removed and open files ($1)"
+	begin "$1"
+	oracle 3 -faults none -seed 1 bash -ec 'mkdir d; exec 3>d/first; ln d/first second; rm d/first
+		for ((i = 0; i < 500; i++)); do echo $i >&3; done; readlink /proc/self/fd/3; stat -c "%h %s %y" d second; rm second'
+	all_same "an open file that has only another name ($1)"
 }
 
 part_maps() { # USER
@@ -79,6 +83,10 @@ part_plans() { # USER
 	END
 	oracle 2 -plan plan.json -seed 1 bash cluster.sh
 	all_same "a branch gets a reseed and a power loss, or loses them ($1)" 2
+	begin "$1"
+	echo '{"faults_after_setup": true}' >setup.json
+	oracle 2 -c setup.json -seed 1 sh -c 'SIMRUN_NODE=n1 sleep 1 & simrun setup-complete; wait'
+	all_same "a run with a setup phase ($1)"
 	begin "$1"
 	cp "$work/race" .
 	oracle 2 -faults none -seed 1 -switch at=add,pass=3,hold=1ms ./race
@@ -180,24 +188,104 @@ part_stock() { # USER
 	stock "$1" MariaDB mariadbd real/mariadb.sh
 }
 
-# Every run that an example's own check makes.
+# Prints those of the programs and files that are not installed.
+missing() { # NEED...
+	local need
+	for need; do
+		[ -e "$need" ] || command -v "$need" >/dev/null || printf '%s ' "$need"
+	done
+}
+
+# Puts the programs of an example into the current directory.
+build_example() { # FOLDER
+	local from=$top/examples/$1
+	case $1 in
+	flaky) # one pass is over before a fault is due
+		printf '%s\n' '#!/bin/sh' 'for i in 1 2 3 4 5; do sleep 0.1; ./bank; done' >again.sh &&
+			chmod +x again.sh && gcc -O2 -pthread -o bank "$from/c/bank.c"
+		;;
+	model) gcc -shared -fPIC -I"$top" -o max_register.so "$from/max_register.c" && cp "$top/tests/snapshots/registers.sh" . ;;
+	tutorial)
+		sed -n '/^cat >cluster.sh/,/^EOF/{/^EOF/q;/^cat >/!p}' "$top/docs/tutorial.md" >tutorial.sh &&
+			chmod +x tutorial.sh && gcc -g -o kv "$from/kv.c"
+		;;
+	*) GOFLAGS=-buildvcs=false "$top/examples/build.sh" "$1" && { [ ! -e "$from/simrun.json" ] || cp "$from/simrun.json" .; } ;;
+	esac
+}
+
+# Starts a directory with the programs of an example, which are built only once.
+begin_example() { # USER FOLDER
+	local built=$work/built/$2
+	begin "$1"
+	[ -d "$built" ] || (mkdir -p "$built" && cd "$built" && build_example "$2") >"$work/out" 2>&1 || return 1
+	cp -r "$built/." . && echo '{"duration": "20s"}' >horizon.json && chown -R --reference=. .
+}
+
+# As oracle, for a script that faults may make fail.
+faulted_oracle() { # SNAPSHOTS ARGUMENT...
+	oracle "$@"
+	[ $? -le 1 ]
+}
+
+# One run of each row of examples.tsv, in which random faults have an effect.
 part_examples() { # USER
-	local check
+	local folder needs arguments args
+	clean 'every folder of examples/ has a run' "$(
+		diff <(find "$top/examples" -mindepth 1 -maxdepth 1 -type d ! -name lib -printf '%f\n' | sort) \
+			<(grep -v '^#' "$top/tests/snapshots/examples.tsv" | cut -f 1 | sort -u)
+	)"
 	[ "$tier" = soak ] || return 0
-	for check in "$top"/examples/*/check.sh; do
-		begin "$1"
-		SIMRUN=$simrun SIMRUN_DEBUG_SNAPSHOTS=1,${SALT:-1},$log "${as[@]}" "$check" >"$work/out" 2>&1 </dev/null
-		if [ -s "$log" ]; then
-			grep '^fallback' "$log" | sed 's/^/# /'
-			clean "the runs of ${check#"$top"/} ($1)" "$(grep '^differs' "$log")"
-		else
-			skip "the runs of ${check#"$top"/} ($1)" 'it made no run'
+	while IFS=$'\t' read -r folder needs arguments; do
+		[[ "$folder $1" =~ ${ONLY:-} ]] || continue
+		read -ra args <<<"$needs"
+		if [ -n "$(missing "${args[@]}")" ]; then
+			skip "$folder with random faults ($1)" "no $(missing "${args[@]}")"
+			continue
 		fi
+		read -ra args <<<"${arguments//@/$work/examples/$folder}"
+		[ "${args[0]}" = -c ] || args=(-c horizon.json "${args[@]}")
+		begin_example "$1" "$folder" &&
+			faulted_oracle 1 "${args[@]:0:2}" -faults default,steady -seed "${SEED:-1}" -timeout 20m -json result.json \
+				-env "BUILT=$PWD" "${args[@]:2}" &&
+			jq -e 'any(.faults[]; .effective > 0)' result.json >/dev/null
+		all_same "$folder with random faults ($1)"
+	done < <(grep -v '^#' "$top/tests/snapshots/examples.tsv")
+}
+
+# Preemption, thread switches and coverage change the guests' code, and keep state of their own.
+part_patches() { # USER
+	[ "$tier" = soak ] || return 0
+	begin_example "$1" flaky && faulted_oracle 3 -faults none -seeds 1-5 -preempt heavy ./bank
+	all_same "-preempt ($1)"
+	begin_example "$1" flaky && faulted_oracle 3 -faults none -seeds 1-5 -switch auto ./bank
+	all_same "-switch auto ($1)"
+	begin_example "$1" flaky && faulted_oracle 2 hunt -snapshots off -runs 12 -shrink 0 ./bank
+	all_same "the runs of a hunt for a race ($1)"
+	begin_example "$1" liveness && faulted_oracle 2 -c simrun.json -seeds 1-2 -debug-coverage all
+	all_same "coverage ($1)"
+	begin_example "$1" liveness && faulted_oracle 1 hunt -c simrun.json -snapshots off -runs 12 -shrink 0
+	all_same "the runs of a hunt with faults ($1)" 1
+}
+
+part_roots() { # USER
+	local root
+	[ "$tier" = soak ] || return 0
+	if [ -n "$(missing redis-server python3)" ]; then
+		skip "nodes in images ($1)" "no $(missing redis-server python3)"
+		return
+	fi
+	[ -d "$work/images" ] || (mkdir "$work/images" && cd "$work/images" && python3 -B "$top/tests/images/redis_image.py" ../race)
+	for root in oci 'rootfs -user redis -cwd /data redis-server --protected-mode no --appendonly yes --appendfsync always'; do
+		begin "$1"
+		cp "$top/tests/images/durable.sh" .
+		# shellcheck disable=SC2086 # several words
+		oracle 4 -seed 1 -fault power:node=db,at=500ms,policy=all-lost ./durable.sh -root "$work/images/"$root
+		all_same "a node in ${root%% *}, with a power loss ($1)"
 	done
 }
 
 mkdir "$work/real"
-[ "$tier" = quick ] || cp -r "$top/examples" "$work"
+[ "$tier" = quick ] || cp -r "$top/examples" "$top/sdk" "$work"
 cp "$top"/tests/real/server/{redis,postgres,mariadb}.sh "$top"/tests/real/lang/{python3.py,node.js} "$work/real"
 for program in race maps; do
 	gcc -O1 -g -pthread -o "$work/$program" "$top/tests/snapshots/$program.c" || exit 1
@@ -205,7 +293,7 @@ done
 if [ "$tier" != quick ] && [[ "Go nobody" =~ ${ONLY:-} || "Go self" =~ ${ONLY:-} ]] && command -v go >/dev/null; then
 	CGO_ENABLED=0 GOFLAGS=-buildvcs=false go build -o "$work/real/go" "$top/tests/real/lang/go.go" || exit 1
 fi
-[ $# -gt 0 ] || set -- files maps plans kill guests stock examples
+[ $# -gt 0 ] || set -- files maps plans kill guests stock examples patches roots
 for part; do
 	for user in "${users[@]}"; do
 		"part_$part" "$user"

@@ -85,10 +85,14 @@ void branch_set_points(struct sim *s, const struct snapshot_points *points)
 
 void branch_init(struct sim *s)
 {
+	struct branching *b;
+
 	if (!s->cfg->family)
 		return;
-	s->branching = xnew(struct branching);
-	descriptors_note_inherited(s->branching);
+	b = s->branching = xnew(struct branching);
+	descriptors_note_inherited(b);
+	b->trace_start = s->cfg->trace_fd < 0 ? 0 : lseek(s->cfg->trace_fd, 0, SEEK_END);
+	b->output_start = s->cfg->output_fd < 0 ? 0 : lseek(s->cfg->output_fd, 0, SEEK_END);
 }
 
 void branch_begin(struct sim *s)
@@ -98,8 +102,6 @@ void branch_begin(struct sim *s)
 	files_hash_begin(s);
 	if (!b)
 		return;
-	b->trace_start = s->cfg->trace_fd < 0 ? 0 : lseek(s->cfg->trace_fd, 0, SEEK_END);
-	b->output_start = s->cfg->output_fd < 0 ? 0 : lseek(s->cfg->output_fd, 0, SEEK_END);
 	b->step_ns = -1;
 	b->step_turn = UINT64_MAX;
 	memo_bequeath();

@@ -13,9 +13,9 @@ struct proc;
 struct sim;
 struct task;
 
-/* Before the run opens any file. */
+/* Before the run opens any file, and before anything is traced or printed. */
 void branch_init(struct sim *s);
-/* After the template has started, and before anything is traced or printed. */
+/* After the template has started. */
 void branch_begin(struct sim *s);
 /*
  * Between two steps, if sim.branching is set: takes the snapshot that is due. It then returns once more for each branch

@@ -225,6 +225,36 @@ static int open_again(int fd, int dir, const char *path)
 	return rc < 0 ? -1 : 0;
 }
 
+/*
+ * A file that was opened by a name that is gone, and that has another. /proc/PID/fd shows the old name, so that one is
+ * linked again for a moment. Its directory keeps its modification time.
+ */
+static int open_by_removed_name(const struct held_fd *held, const struct saved_inode *n)
+{
+	static const char mark[] = " (deleted)";
+	const char *name = strrchr(held->path, '/') + 1;
+	const size_t length = strlen(name);
+	char *parent, *old;
+	struct stat st;
+	int dir, rc = -1;
+
+	if (!n || length < sizeof mark || strcmp(name + length - strlen(mark), mark) != 0)
+		return -1;
+	parent = xstrndup(held->path, (size_t)(name - held->path));
+	old = xstrndup(name, length - strlen(mark));
+	dir = open(parent, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	if (dir >= 0 && !fstat(dir, &st) && !linkat(AT_FDCWD, n->path, dir, old, 0)) {
+		rc = open_again(held->fd, dir, old);
+		if (unlinkat(dir, old, 0) < 0 ||
+		    utimensat(dir, ".", (struct timespec[2]){{.tv_nsec = UTIME_OMIT}, st.st_mtim}, 0) < 0)
+			rc = -1;
+	}
+	close_quietly(dir);
+	free(parent);
+	free(old);
+	return rc;
+}
+
 /* The real processes hold copies of some descriptors, and have current directories. False: one has it as its root. */
 static bool forget_in_guests(struct sim *s, int fd)
 {
@@ -294,7 +324,9 @@ int descriptors_follow_files(struct sim *s, const struct run_snapshot *snap, str
 	each_in(held, &snap->held, const struct held_fd) {
 		if (held->task || !is_stale(snap, held))
 			continue;
-		if (!forget_in_guests(s, held->fd) || open_again(held->fd, AT_FDCWD, held->path) < 0)
+		if (!forget_in_guests(s, held->fd) ||
+		    (open_again(held->fd, AT_FDCWD, held->path) < 0 &&
+		     open_by_removed_name(held, map_get(&snap->tree.inodes, held->key)) < 0))
 			return err_set(e, 0, "cannot open %s again after a run has removed it", held->path);
 	}
 	return 0;
