@@ -33,6 +33,16 @@ static int set_name_server(void *to, const char *v, struct err *e)
 	return 0;
 }
 
+static int set_fast_path(void *to, const char *v, struct err *e)
+{
+	struct run_config *cfg = &((struct run_options *)to)->cfg;
+
+	if (strcmp(v, "on") && strcmp(v, "off") && strcmp(v, "stats"))
+		return err_set(e, 0, "invalid value '%s'; expected on, off or stats", v);
+	cfg->fast_path = !strcmp(v, "on") ? FAST_PATH_ON : !strcmp(v, "off") ? FAST_PATH_OFF : FAST_PATH_STATS;
+	return 0;
+}
+
 static int set_seed(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;
@@ -390,6 +400,8 @@ const struct option run_option_table[] = {
 	{"R", NULL, 0, "record failing seeds, and first run those that failed\nearlier with the same options", set_remember},
 	{"snapshots", "on|off|stats", OPTION_REPLAY | OPTION_SHRINK,
 	 "whether runs with a common start continue from a snapshot of it;\ndefault on. stats also counts them", snapshots_option},
+	{"fast-path", "on|off|stats", OPTION_REPLAY | OPTION_SHRINK,
+	 "whether guests answer some frequent syscalls themselves;\ndefault on. stats also counts them in -json", set_fast_path},
 	{"check", NULL, 0, "run every seed twice and compare; show the first\nintercepted syscall that differs", set_check},
 	{"faults", "WORDS", OPTION_REPRO,
 	 "random faults to inject into servers: none, light, default\n(if omitted), heavy, or kinds, as in crash,partition;\n"

@@ -101,6 +101,7 @@ struct run_config {
 	const struct debug_target *debug; /* set by the gdb session for its supervisors: debug_link.h */
 	struct family *family;   /* the run is the first of this family (branch.h); NULL: it takes no snapshots */
 	const struct snapshot_points *snapshot_points; /* where a run of a family takes snapshots; NULL: nowhere */
+	enum { FAST_PATH_ON, FAST_PATH_OFF, FAST_PATH_STATS } fast_path; /* tracer/fast/fast.h; it changes no result */
 	bool hash_files;         /* fills run_result.branch.files_hash */
 	/* Hidden test switch: mapped files are compared as a whole, as on older kernels; or so again after each look. */
 	enum { STORES_WATCH, STORES_COMPARE, STORES_VERIFY } debug_stores;
@@ -126,6 +127,7 @@ struct run_result {
 	int64_t virtual_ns, real_ms;
 	int64_t supervisor_us, guests_us, checker_us; /* of real processor time */
 	uint64_t calls, hash;
+	uint64_t fast_calls;     /* of calls, those that guests answered themselves; depends on the host's timing */
 	uint64_t trace_hash;     /* of the trace's lines, but for calls and the verdict on the history; 0: no trace */
 	uint64_t *windows;       /* hash after every RUNHASH_WINDOW calls; owned */
 	size_t nwindows;
