@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The commands that continue runs from snapshots: each really branches, and has the result of -snapshots off.
-# run.sh long: the rest: finds, retest, -explore, memory, gdb,
+# run.sh long: the rest: finds, retest, -explore, memory, abandoned branches, gdb,
 # a scenario with a setup phase, pytest, an ordinary user, and signals.
 set -u
 # shellcheck source=tests/lib/expect.sh
@@ -84,6 +84,46 @@ memory() {
 	same 'a snapshot that does not fit: is reported once' 1 "$(grep -c 'runs start from the beginning: .*-max-memory' "$work/out")"
 }
 
+# The peak, in KiB, of the memory that the snapshots of ./troubled really have while this command runs. Their processes
+# are those that are stopped and not traced.
+peak_of_images() { # COMMAND...
+	local pid image sum peak=0
+	"$@" >"$work/out" 2>&1 </dev/null &
+	pid=$!
+	while kill -0 "$pid" 2>/dev/null; do
+		sum=$(for image in $(pgrep -r T -f "^$work/cwd/troubled"); do cat "/proc/$image/smaps_rollup"; done 2>/dev/null |
+			awk '$1 == "Pss_Anon:" { kib += $2 } END { print kib + 0 }')
+		((sum <= peak)) || peak=$sum
+		sleep 0.02
+	done
+	echo "$peak"
+}
+
+# `why` goes through the run and then returns to its start. There is room for two snapshots, and only the first one
+# saves many syscalls. So a second run from the beginning means that the wrong one was dropped.
+eviction() {
+	local run peak
+	exits 1 'a large program' simrun -q -seeds 101-200 -until-fail "$work/cwd/troubled" large
+	run=seed-$(awk '/^FAIL seed/ { print $3 }' "$work/out")
+	peak=$(peak_of_images simrun why -snapshots stats -samples 4 -moments 12 -from 0.05s "$run")
+	same 'without a limit, its snapshots take more than 48 MiB' 1 $((peak > 48 << 10))
+	read_stats
+	same 'a moment has at most one snapshot' 1 $((taken <= 12))
+	grep '%$' "$work/out" >"$work/curve"
+	peak=$(peak_of_images simrun why -snapshots stats -samples 4 -moments 12 -from 0.05s -max-memory 48M "$run")
+	same 'with that limit they do not' 1 $((peak > 0 && peak <= 48 << 10))
+	read_stats
+	same 'the most useful one stays' "$((runs - 1)) 1" "$branches $((kib <= 24 << 10 && taken >= 8))"
+	same 'the result is the same' "$(cat "$work/curve")" "$(grep '%$' "$work/out" || echo none)"
+}
+
+abandoned() { # MODE REASON
+	both 0 "an abandoned branch ($1)" hunt OPTIONS -runs 30 ./troubled "$1"
+	read_stats
+	same "an abandoned branch ($1): is repeated, and others go on" 1 $((repeated >= 1 && branches >= 5))
+	same "an abandoned branch ($1): is reported once" 1 "$(grep -c "a run is repeated without snapshots: .*$2" "$work/out")"
+}
+
 gdb_session() { # MODE
 	GDB="gdb -nx -batch -iex 'set debug-file-directory /nonexistent' -x $work/script" \
 		exits 0 "gdb, -snapshots $1" simrun replay -snapshots "$1" -until 1.15ms -gdb driver seed-3
@@ -147,6 +187,10 @@ fi
 finds
 retest_and_explore
 memory
+"${CC:-cc}" -O1 -o troubled "$top/tests/pool/troubled.c"
+eviction
+abandoned busy ETXTBSY
+abandoned seal sealed
 if command -v gdb >/dev/null; then debugger; else skip gdb 'no gdb'; fi
 setup_phase
 if command -v pytest-3 >/dev/null; then unit_test; else skip pytest 'no pytest-3'; fi

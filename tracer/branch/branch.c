@@ -38,6 +38,15 @@ void branch_abandon(struct sim *s, const char *why)
 
 /* ---- when ---- */
 
+/* The time that the run has reached, or that its next step will jump to. */
+static int64_t horizon_ns(struct sim *s)
+{
+	const int64_t next = MIN(vclock_next(&s->kern.clock), fault_next(s));
+
+	return s->kern.sched.len || next == VCLOCK_NEVER ? sim_elapsed_ns(s)
+							 : MAX(next - s->boot_ns, sim_elapsed_ns(s));
+}
+
 /* Finds the next points after the present ones. */
 static void plan_next(struct sim *s)
 {
@@ -78,7 +87,7 @@ void branch_set_points(struct sim *s, const struct snapshot_points *points)
 	b->due = false;
 	b->retry_at = b->refusals = 0;
 	b->from.syscall = s->is_branch ? s->hash.calls + 1 : 0;
-	b->covered_ns = s->is_branch ? sim_elapsed_ns(s) : -1;
+	b->covered_ns = s->is_branch ? horizon_ns(s) : -1; /* the branch's own snapshot serves the earlier times */
 	plan_next(s);
 	stop_unless_wanted(s);
 }
@@ -107,15 +116,6 @@ void branch_begin(struct sim *s)
 	memo_bequeath();
 	fault_journal_begin(s);
 	branch_set_points(s, s->cfg->snapshot_points);
-}
-
-/* The time that the run has reached, or that its next step will jump to. */
-static int64_t horizon_ns(struct sim *s)
-{
-	const int64_t next = MIN(vclock_next(&s->kern.clock), fault_next(s));
-
-	return s->kern.sched.len || next == VCLOCK_NEVER ? sim_elapsed_ns(s)
-							 : MAX(next - s->boot_ns, sim_elapsed_ns(s));
 }
 
 static bool reaches_point(struct sim *s)
