@@ -264,6 +264,7 @@ void disk_restore_names(struct disks *d, struct disk_crash *c)
 {
 	struct restoring r = {.d = d, .c = c};
 
+	d->s->vfs->lookups.moved++;
 	r.aside = xcalloc(c->nentries + 1, sizeof *r.aside);
 	r.placed = xcalloc(c->nentries + 1, sizeof *r.placed);
 	for (size_t i = 0; i < c->nentries; i++)

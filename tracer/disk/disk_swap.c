@@ -1,5 +1,6 @@
 /* Machines that come back with each other's disk. */
 #include "tracer/disk/disk_int.h"
+#include "tracer/vfs/vfs.h"
 
 #include "kernel/node.h"
 #include "tracer/core/sim.h"
@@ -59,6 +60,7 @@ static bool swap(struct disks *d, const struct node *a, const struct node *b)
 
 	disk_dir(d, a, one);
 	disk_dir(d, b, two);
+	d->s->vfs->lookups.moved++;
 	if (!one[0] || !two[0])
 		why = "one has none of its own";
 	else if (holds(one, two) || holds(two, one))

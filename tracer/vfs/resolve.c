@@ -463,8 +463,7 @@ static const char *split_path(const char *path, char dir[PATH_MAX])
 	return path + n;
 }
 
-/* Opens the directory that holds the last component, when nothing on the way is special. A descriptor or -errno. */
-static int open_parent(struct call *c, int base, const char *path, const char **name)
+int open_parent(struct call *c, int base, const char *path, const char **name)
 {
 	char dir[PATH_MAX];
 	struct stat st;
@@ -477,25 +476,6 @@ static int open_parent(struct call *c, int base, const char *path, const char **
 		return -ELOOP;
 	}
 	return fd;
-}
-
-bool path_missing(struct call *c, int base, const char *path)
-{
-	const char *name;
-	struct stat st;
-	int fd, found = lookup_stat(c, base, path, &st);
-	bool missing;
-
-	if (found <= 0)
-		return found < 0;
-	fd = open_parent(c, base, path, &name);
-	if (fd < 0)
-		return false;
-	if (!strchr(name, '/'))
-		lookup_walked(c, base, path);
-	missing = fstatat(fd, *name ? name : ".", &st, AT_SYMLINK_NOFOLLOW) < 0;
-	close(fd);
-	return missing;
 }
 
 static int resolve_parent(struct call *c, int base, const char *path, struct vpath *out)

@@ -55,7 +55,7 @@ bool path_is_special(const char *path);
 bool path_is_dots(const char *name);
 /* Where a path starts: a real directory (borrowed) in *fd, or *synth set. 0 or -errno. */
 int path_base(struct call *c, int dirfd, const char *path, int *fd, const char **synth);
-/* A path was not found. Is that final, or does a link on it lead into /proc, where the supervisor is nobody? */
-bool path_missing(struct call *c, int base, const char *path);
+/* Opens the directory that holds the last component, when nothing on the way is special. A descriptor or -errno. */
+int open_parent(struct call *c, int base, const char *path, const char **name);
 
 #endif

@@ -18,6 +18,46 @@ static void missing(const char *path)
 	CHECK_ERR(open(path, O_RDONLY), ENOENT);
 }
 
+/* Several components are missing, and appear later. */
+static void missing_directories(void)
+{
+	struct stat st;
+
+	close(file_with("plain", "1"));
+	OK(symlink("/proc/self/cwd", "here"));
+	OK(symlink("/proc/self/cwd/a/b", "ahead"));
+	for (int i = 0; i < 2; i++) {
+		missing("a/b/c/f");
+		missing("a//b/c//");
+		missing("a/../here/plain");
+		missing("here/a/b/c/f");
+		missing("ahead/c/f");
+		missing("/no-such-directory/b/f");
+		CHECK_ERR(stat("plain/b/c/f", &st), ENOTDIR);
+	}
+	OK(mkdir("a", 0755));
+	CHECK_EQ(size_of("a/../here/plain"), 1);
+	OK(mkdir("a/b", 0755));
+	OK(mkdir("a/b/c", 0755));
+	close(file_with("a/b/c/f", "22"));
+	CHECK_EQ(size_of("a/b/c/f"), 2);
+	CHECK_EQ(size_of("here/a/b/c/f"), 2);
+	CHECK_EQ(size_of("ahead/c/f"), 2);
+
+	/* A link arrives by link(2), inside a renamed directory, and in exchange for a regular file. */
+	missing("hard/a/b/c/f");
+	OK(link("here", "hard"));
+	CHECK_EQ(size_of("hard/a/b/c/f"), 2);
+	OK(rename("hard", "a/inner"));
+	missing("later/inner/plain");
+	OK(rename("a", "later"));
+	CHECK_EQ(size_of("later/inner/plain"), 1);
+	missing("swapped/plain");
+	close(file_with("swapped", ""));
+	OK(renameat2(AT_FDCWD, "swapped", AT_FDCWD, "here", RENAME_EXCHANGE));
+	CHECK_EQ(size_of("swapped/plain"), 1);
+}
+
 int main(void)
 {
 	char text[PATH_MAX + 8];
@@ -75,5 +115,6 @@ int main(void)
 	CHECK_EQ(size_of(text), 1);
 	OK(chdir(guest_dir));
 	CHECK_EQ(size_of("was/f"), 1);
+	missing_directories();
 	return guest_ok();
 }

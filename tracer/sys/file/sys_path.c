@@ -307,7 +307,7 @@ static int make_link(struct call *c, struct vpath *from, struct vpath *to)
 		return -EXDEV; /* another file system */
 	if (iflags_of(c->sim, &from->st) & IFLAGS_PROTECTED)
 		return -EPERM;
-	c->sim->vfs->lookups.moved++;
+	c->sim->vfs->lookups.moved += !S_ISREG(from->st.st_mode);
 	if (sandbox_link(c->sim, from->fd, to->parent, to->text) < 0)
 		return -errno;
 	access_alias(c->sim, to->parent, to->text, from->fd, "");
@@ -407,7 +407,7 @@ static int move_name(struct call *c, struct vpath *from, struct vpath *to, unsig
 		node[0] = disks_hold(c->sim, from->parent, from->text);
 		node[1] = disks_hold(c->sim, to->parent, to->text);
 	}
-	c->sim->vfs->lookups.moved++;
+	c->sim->vfs->lookups.moved += !S_ISREG(moved.st_mode) || (flags & EXCHANGE);
 	if (sandbox_renameat(c->sim, from->parent, from->text, to->parent, to->text, flags) < 0) {
 		rc = -errno;
 		if (c->sim->disks) {
