@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/vfs/disk_ops.h"
 #include "tracer/vfs/epoch_follow.h"
@@ -293,6 +294,19 @@ void realfile_install(struct call *c, struct file *f, int fd)
 	if (task_install_fd(c->task, rf->fd, fd))
 		return; /* the slow way of mapping remains */
 	hostproc_note_installed(proc_host(c->proc), (unsigned)fd, f);
+}
+
+void realfile_note_mapped(struct sim *s, const struct file *f)
+{
+	const struct realfile *rf = realfile_io(f);
+
+	if (rf)
+		map_put(&s->vfs->mapped, inodes_key(rf->dev, rf->ino), s);
+}
+
+bool realfile_was_mapped(const struct sim *s, const struct realfile *rf)
+{
+	return map_get(&s->vfs->mapped, inodes_key(rf->dev, rf->ino));
 }
 
 int64_t realfile_seals(struct file *f, int cmd, uint64_t arg)

@@ -45,6 +45,9 @@ struct realfile *realfile_io(const struct file *f);
 int realfile_list(struct call *c, struct realfile *rf);
 /* Installs f at number fd of the caller's real process, when it can be mapped (read-only, regular). */
 void realfile_install(struct call *c, struct file *f, int fd);
+/* Records that a guest has mapped this file privately. Only a hint: the inode number may be used again. */
+void realfile_note_mapped(struct sim *s, const struct file *f);
+bool realfile_was_mapped(const struct sim *s, const struct realfile *rf);
 /*
  * A shared mapping must go on showing what is written to the file: overlayfs would leave a mapping made of the lower file at
  * that one for ever (Documentation/filesystems/overlayfs.rst, non-standard behavior), so the file is copied up before.

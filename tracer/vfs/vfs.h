@@ -55,6 +55,7 @@ struct vfs {
 	struct devnode node[DEVNODES];
 	struct map pts; /* inode number of /dev/pts/N -> struct devnode */
 	struct map mappers; /* pid -> struct timespec, when it ended or zero; see mapped_times.h */
+	struct map mapped;  /* inode keys: see realfile_note_mapped() */
 	pid_t command;   /* the supervisor's parent */
 	bool switch_ids; /* the supervisor is root: it takes on the caller's identity */
 	bool switched;   /* and has just now */

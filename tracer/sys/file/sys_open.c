@@ -402,12 +402,14 @@ static int open_file(struct opening *o, struct file **out)
 /*
  * Installing costs two switches, mapping a file that is not installed several: worth it for what the dynamic linker opens,
  * in order to map its parts one by one, and for programs, which fexecve(3) has the kernel find as /proc/self/fd/N.
+ * It also pays for a file that was mapped before, such as a locale. With several threads the real descriptor would outlive the
+ * guest's (sys_close()), and keep a deleted file's space in use.
  */
-static bool likely_mapped(const char *path, const struct file *f)
+static bool likely_mapped(const struct call *c, const struct file *f)
 {
 	const struct realfile *rf = realfile_io(f);
 
-	return rf && (rf->executable || strstr(path, ".so"));
+	return rf && (rf->executable || strstr(c->note, ".so") || (c->proc->nthreads == 1 && realfile_was_mapped(c->sim, rf)));
 }
 
 /* A fifo waits for its other end (fifo(7)); everything else gets its descriptor. f is taken over. */
@@ -425,7 +427,7 @@ static struct verdict finish_open(struct call *c, struct file *f, bool cloexec)
 		return BLOCK(-K_ERESTARTSYS);
 	}
 	fd = call_install(c, f, cloexec);
-	if (fd >= 0 && likely_mapped(c->note, f))
+	if (fd >= 0 && likely_mapped(c, f))
 		realfile_install(c, f, fd);
 	return REPLY(fd);
 }

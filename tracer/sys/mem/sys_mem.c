@@ -182,7 +182,8 @@ static struct verdict map_file(struct call *c)
 	v = mem_map_fd(c, vfs_host_fd(f), c->arg);
 	if (modelled && v.kind == V_TRACED && v.value > 0)
 		disks_mapped(c->sim, c->task, realfile_io(f), (uint64_t)v.value, c->arg[2] & PROT_WRITE);
-	hostproc_note_installed(h, (unsigned)map_fd_number(), f);
+	if ((c->arg[3] & MAP_TYPE) == MAP_PRIVATE)
+		realfile_note_mapped(c->sim, f);
 	h->writer_installed = file_writable(f);
 	return code_mapped(c, f, v);
 }
