@@ -13,6 +13,7 @@
 #include <elf.h>
 #include <errno.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 
@@ -55,10 +56,22 @@ int processor_exec(struct sim *s, struct task *t)
 	return !rc && presents_cpuid(s) ? (int)pt_remote_call(s, t, SYS_arch_prctl, disable) : rc;
 }
 
+/* Every new program asks for leaf 1, and in a virtual machine CPUID exits to the hypervisor. */
+static void host_leaf_1(uint32_t reg[4])
+{
+	static uint32_t known[4];
+
+	if (!known[0])
+		__cpuid(1, known[0], known[1], known[2], known[3]);
+	memcpy(reg, known, sizeof known);
+}
+
 void processor_cpuid(const struct sim *s, uint32_t leaf, uint32_t subleaf, uint32_t reg[4])
 {
 	if (presents_cpuid(s) && cpu_records_leaf(leaf))
 		cpu_query(&s->mirror->cpu, leaf, subleaf, reg);
+	else if (leaf == 1)
+		host_leaf_1(reg);
 	else
 		__cpuid_count(leaf, subleaf, reg[0], reg[1], reg[2], reg[3]);
 }

@@ -5,6 +5,7 @@
 #include "tracer/patch/edges.h"
 #include "tracer/core/gmem.h"
 #include "tracer/patch/insn.h"
+#include "tracer/patch/linker_cpuid.h"
 #include "tracer/core/maps.h"
 #include "binary/memo.h"
 #include "tracer/core/sim.h"
@@ -28,9 +29,13 @@
 
 /* ---- which places: once per file and command ---- */
 
-static struct hwrand_sites *scan_fd(struct sim *s, int fd, const struct stat *st)
+struct scanned_file {
+	struct hwrand_sites sites;
+	struct linker_cpuid cpuid;
+};
+
+static void scan_fd(struct sim *s, int fd, const struct stat *st, struct hwrand_sites *sites)
 {
-	struct hwrand_sites *sites = xnew(struct hwrand_sites);
 	void *p = st->st_size ? mmap(NULL, (size_t)st->st_size, PROT_READ, MAP_PRIVATE, fd, 0) : MAP_FAILED;
 	struct memo_key key = {.kind = MEMO_PATCHES};
 	char path[PATH_MAX];
@@ -38,7 +43,7 @@ static struct hwrand_sites *scan_fd(struct sim *s, int fd, const struct stat *st
 	size_t len;
 
 	if (p == MAP_FAILED)
-		return sites;
+		return;
 	key.of = vfs_fd_path(s, fd, path) > 0 ? memo_digest_file(path, st, p, (size_t)st->st_size) : memo_digest(p, (size_t)st->st_size);
 	known = memo_get(&key, &len);
 	if (known) {
@@ -50,12 +55,11 @@ static struct hwrand_sites *scan_fd(struct sim *s, int fd, const struct stat *st
 		memo_put(&key, sites->at, sites->n * sizeof *sites->at);
 	}
 	munmap(p, (size_t)st->st_size);
-	return sites;
 }
 
-static const struct hwrand_sites *sites_of(struct sim *s, int fd)
+static struct scanned_file *file_of(struct sim *s, int fd)
 {
-	struct hwrand_sites *sites;
+	struct scanned_file *file;
 	struct stat st;
 	uint64_t key;
 
@@ -64,12 +68,13 @@ static const struct hwrand_sites *sites_of(struct sim *s, int fd)
 	/* A file that the run itself writes may change under the same inode: its size and time are part of the key. */
 	key = (uint64_t)st.st_ino ^ (uint64_t)st.st_dev << 40 ^ (uint64_t)st.st_size << 20 ^ (uint64_t)st.st_mtim.tv_nsec ^
 	      (uint64_t)st.st_mtim.tv_sec << 13;
-	sites = map_get(&s->patch->hwrand_files, key);
-	if (!sites) {
-		sites = scan_fd(s, fd, &st);
-		map_put(&s->patch->hwrand_files, key, sites);
+	file = map_get(&s->patch->hwrand_files, key);
+	if (!file) {
+		file = xnew(struct scanned_file);
+		scan_fd(s, fd, &st, &file->sites);
+		map_put(&s->patch->hwrand_files, key, file);
 	}
-	return sites;
+	return file;
 }
 
 /* ---- patches ---- */
@@ -148,12 +153,15 @@ static void drop_stopwatch(const struct task *t, int mem, uint64_t at, uint64_t 
 
 void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
 {
-	const struct hwrand_sites *sites = sites_of(s, host_fd);
+	struct scanned_file *file = file_of(s, host_fd);
+	const struct hwrand_sites *sites = file ? &file->sites : NULL;
 	int mem;
 
 	if (!sites || !sites->n)
 		return;
 	mem = gm_poke_open(t->tid, s->host_proc);
+	if (addr - off == hostproc_aux(proc_host(t->thread->proc), AT_BASE))
+		linker_cpuid_patch(s, &file->cpuid, sites, &(struct linker_mapping){host_fd, mem, off, len, addr});
 	for (size_t i = 0; i < sites->n; i++) {
 		const struct hwrand_site *site = sites->at + i;
 		uint64_t at = addr + (site->off - off);

@@ -1,0 +1,70 @@
+#include "tracer/patch/linker_cpuid.h"
+
+#include "base/mem.h"
+#include "tracer/core/gmem.h"
+#include "tracer/core/sim.h"
+#include "tracer/mirror/processor.h"
+#include "tracer/vfs/vfs.h"
+
+enum { STARTS_UNPATCHED = 6 }; /* making the patch costs as much as the CPUIDs of a few starts */
+
+/* Leaves 1 and 0xb are absent, because they name the CPU. The most frequent ones come first. */
+static size_t ask_processor(const struct sim *s, struct cpuid_answer *out)
+{
+	static const struct {
+		uint32_t leaf;
+		int8_t subleaves; /* 0: the leaf ignores ecx */
+	} leaves[] = {
+		{4, 5}, {2, 0}, {0x80000000, 0}, {0x80000006, 0}, {0x80000005, 0}, {0xd, 8},
+		{7, 2}, {0, 0}, {0x14, 1},       {0x80000001, 0}, {0x80000007, 0}, {0x80000008, 0},
+	};
+	size_t n = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(leaves); i++) {
+		for (int8_t subleaf = 0; !subleaf || subleaf < leaves[i].subleaves; subleaf++, n++) {
+			out[n] = (struct cpuid_answer){.leaf = leaves[i].leaf, .subleaf = CPUID_ANY_SUBLEAF};
+			if (leaves[i].subleaves)
+				out[n].subleaf = subleaf;
+			processor_cpuid(s, leaves[i].leaf, (uint32_t)subleaf, out[n].reg);
+		}
+	}
+	return n;
+}
+
+static bool has_hypervisor(const struct sim *s)
+{
+	uint32_t reg[4];
+
+	processor_cpuid(s, 1, 0, reg);
+	return reg[2] >> 31;
+}
+
+static void make_patch(struct sim *s, struct cpuid_patch *out, const struct hwrand_sites *others, int file)
+{
+	enum { ANSWERS_MAX = 32 };
+	struct cpuid_answer answers[ANSWERS_MAX];
+	char path[PATH_MAX];
+	struct code_map map;
+
+	if (!others->n || !has_hypervisor(s) || vfs_fd_path(s, file, path) <= 0 || !code_map_open(&map, path))
+		return;
+	cpuid_patch_make(out, &map, others->at[0].off, others, answers, ask_processor(s, answers));
+	code_map_close(&map);
+}
+
+static bool put(const struct linker_mapping *m, uint64_t offset, const struct buf *bytes)
+{
+	return offset >= m->offset && offset + bytes->len <= m->offset + m->length &&
+	       !gm_poke_fd(m->memory, m->address + (offset - m->offset), bytes->data, bytes->len);
+}
+
+void linker_cpuid_patch(struct sim *s, struct linker_cpuid *l, const struct hwrand_sites *others,
+			const struct linker_mapping *m)
+{
+	if (s->gdb) /* it shows the linker's own instructions */
+		return;
+	if (l->starts++ == STARTS_UNPATCHED)
+		make_patch(s, &l->patch, others, m->file);
+	if (l->patch.sites && put(m, l->patch.trampolines_offset, &l->patch.trampolines))
+		put(m, l->patch.code_offset, &l->patch.code);
+}
