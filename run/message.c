@@ -41,7 +41,10 @@ static void add_utf8(struct buf *out, const char *s, size_t n)
 	const unsigned char *p = (const unsigned char *)s, *end = p + n;
 
 	while (p < end) {
-		size_t k = utf8_len(p, end);
+		size_t k = 0;
+		while (p + k < end && p[k] < 0x80)
+			k++;
+		k = k ? k : utf8_len(p, end);
 		if (k)
 			buf_add(out, p, k);
 		else

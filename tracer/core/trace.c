@@ -27,7 +27,9 @@ static bool trace_wants(const struct sim *s, enum trace_level l)
 
 static void add_json(struct buf *b, const char *key, const char *text, size_t n)
 {
-	buf_addf(b, ",\"%s\":", key);
+	buf_adds(b, ",\"");
+	buf_adds(b, key);
+	buf_adds(b, "\":");
 	json_add_string(b, text, n);
 }
 
