@@ -43,6 +43,7 @@ both() {
 hunts() {
 	both 0 hunt hunt OPTIONS -runs 40 ./slow_start safe
 	branched hunt 70 70
+	same "hunt: every run has its guests' CPU time" true "$(jq -s 'all(.cpu_us.guests > 0)' "$work/stats.json")"
 	says 'hunt: finds the end of start-up' '^  start-up \(the first 12[0-9][0-9] of [0-9]+ syscalls\) in [0-9]+ runs; [0-9]+ others'
 }
 

@@ -25,6 +25,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 void vfork_release(struct sim *s, struct proc *child)
@@ -161,6 +162,16 @@ static void reap(pid_t tid)
 	while (status != -1 && WIFSTOPPED(status));
 }
 
+/* The guests of a branch are children of the family's first supervisor, so RUSAGE_CHILDREN does not have them. */
+static void count_cpu_time(struct sim *s, pid_t tgid)
+{
+	struct timespec used;
+	clockid_t clock;
+
+	if (s->is_branch && !clock_getcpuclockid(tgid, &clock) && !clock_gettime(clock, &used))
+		s->res->guests_us += used.tv_sec * 1000000 + used.tv_nsec / 1000;
+}
+
 /* In the order of the threads' creation, each one awaited, so that what the kernel does at their end (clear_child_tid,
  * robust futexes in shared memory) happens in one order. */
 static void proc_kill_now(struct sim *s, struct proc *p)
@@ -175,6 +186,7 @@ static void proc_kill_now(struct sim *s, struct proc *p)
 	list_each(th, &p->threads, struct thread, in_proc)
 		if (thread_task(th) && !thread_task(th)->exited)
 			futex_thread_exit(s, thread_task(th));
+	count_cpu_time(s, h->tgid);
 	kill(h->tgid, SIGKILL);
 	list_each_safe(th, tmp, &p->threads, struct thread, in_proc) {
 		struct task *t = thread_task(th);
