@@ -20,6 +20,7 @@ enum memo_kind {
 	MEMO_POINTS,    /* and the places in one of them */
 	MEMO_PATCHES,   /* hwrand.c: the places that are replaced */
 	MEMO_EXECUTED,  /* digest.c: the digest that run folders have */
+	MEMO_CPUID,     /* cpuid_patch.c: the patch for one table of results */
 };
 
 struct memo_digest {

@@ -2,9 +2,11 @@
 
 #include "base/mem.h"
 #include "binary/code/code_scan.h"
+#include "binary/memo.h"
 #include "binary/x86.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 #define CPUID "\x0f\xa2"
 #define EMIT(b, bytes) buf_add(b, bytes, sizeof(bytes) - 1)
@@ -173,20 +175,15 @@ static size_t unused_end(const struct code_map *m, const Elf64_Phdr *s)
 	return s->p_memsz == s->p_filesz ? room : 0;
 }
 
-void cpuid_patch_make(struct cpuid_patch *out, struct code_map *m, uint64_t offset, const struct hwrand_sites *others,
-		      const struct cpuid_answer *answers, size_t n)
+/* out->trampolines holds the shared routine. */
+static void patch_segment(struct cpuid_patch *out, struct code_map *m, const Elf64_Phdr *s,
+			  const struct hwrand_sites *others)
 {
-	const Elf64_Phdr *s = segment_at(m, offset);
 	struct patcher p = {.out = out, .map = m, .segment = s, .others = others};
-	const unsigned char *code, *hit;
+	const unsigned char *code = m->symbols.map + s->p_offset, *hit;
 
-	*out = (struct cpuid_patch){0};
-	if (!s)
-		return;
-	code = m->symbols.map + s->p_offset;
 	p.trampolines = s->p_vaddr + s->p_filesz;
 	p.room = unused_end(m, s);
-	emit_lookup(&out->trampolines, answers, n);
 	for (uint64_t at = 0; at < s->p_filesz && (hit = memmem(code + at, s->p_filesz - at, CPUID, CPUID_LEN));) {
 		struct code_function f;
 
@@ -200,4 +197,52 @@ void cpuid_patch_make(struct cpuid_patch *out, struct code_map *m, uint64_t offs
 		buf_clear(&out->trampolines);
 	out->code_offset = p.code - s->p_vaddr + s->p_offset;
 	out->trampolines_offset = s->p_offset + s->p_filesz;
+}
+
+/* An entry of the analysis cache is the struct, followed by the bytes of its two buffers. */
+static void store(const struct memo_key *key, const struct cpuid_patch *patch)
+{
+	struct buf entry = {0};
+
+	buf_add(&entry, patch, sizeof *patch);
+	buf_add(&entry, patch->code.data, patch->code.len);
+	buf_add(&entry, patch->trampolines.data, patch->trampolines.len);
+	memo_put(key, entry.data, entry.len);
+	buf_clear(&entry);
+}
+
+static bool recall(const struct memo_key *key, struct cpuid_patch *out)
+{
+	const struct cpuid_patch *known = memo_get(key, &(size_t){0});
+
+	if (!known)
+		return false;
+	buf_clear(&out->trampolines);
+	*out = *known;
+	out->code = out->trampolines = (struct buf){0};
+	buf_add(&out->code, known + 1, known->code.len);
+	buf_add(&out->trampolines, (const char *)(known + 1) + known->code.len, known->trampolines.len);
+	return true;
+}
+
+void cpuid_patch_make(struct cpuid_patch *out, struct code_map *m, const struct hwrand_sites *others,
+		      const struct cpuid_answer *answers, size_t n)
+{
+	const Elf64_Phdr *s = others->n ? segment_at(m, others->at[0].off) : NULL;
+	struct memo_key key = {.kind = MEMO_CPUID};
+	struct memo_digest table;
+	struct stat st;
+
+	*out = (struct cpuid_patch){0};
+	if (!s || stat(m->path, &st) < 0)
+		return;
+	emit_lookup(&out->trampolines, answers, n);
+	table = memo_digest(out->trampolines.data, out->trampolines.len);
+	key.of = memo_digest_file(m->path, &st, m->symbols.map, m->symbols.len);
+	key.part[0] = table.lo;
+	key.part[1] = table.hi;
+	if (recall(&key, out))
+		return;
+	patch_segment(out, m, s, others);
+	store(&key, out);
 }

@@ -26,8 +26,8 @@ struct cpuid_patch {
 	unsigned sites;
 };
 
-/* Patches the segment that holds the file offset. It leaves alone the instructions of `others`. */
-void cpuid_patch_make(struct cpuid_patch *out, struct code_map *m, uint64_t offset, const struct hwrand_sites *others,
+/* `others` is the file's hwrand_scan(). Patches the segment of its first site, and leaves all its sites alone. */
+void cpuid_patch_make(struct cpuid_patch *out, struct code_map *m, const struct hwrand_sites *others,
 		      const struct cpuid_answer *answers, size_t n);
 
 #endif

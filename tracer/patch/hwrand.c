@@ -191,8 +191,9 @@ void hwrand_xsave_layout(uint64_t *parts, uint64_t *size)
 	__asm__("xgetbv" : "=a"(lo), "=d"(hi) : "c"(0));
 	*parts = lo & XSAVE_PARTS;
 	for (unsigned i = 2; i < 8; i++) {
-		if (!(*parts & 1u << i) || !__get_cpuid_count(13, i, &a, &b, &c, &d))
+		if (!(*parts & 1u << i))
 			continue;
+		__cpuid_count(13, i, a, b, c, d); /* OSXSAVE implies this leaf */
 		if (c & 2)
 			*size = (*size + 63) & ~63ull;
 		*size += a;

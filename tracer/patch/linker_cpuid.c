@@ -46,9 +46,9 @@ static void make_patch(struct sim *s, struct cpuid_patch *out, const struct hwra
 	char path[PATH_MAX];
 	struct code_map map;
 
-	if (!others->n || !has_hypervisor(s) || vfs_fd_path(s, file, path) <= 0 || !code_map_open(&map, path))
+	if (!has_hypervisor(s) || vfs_fd_path(s, file, path) <= 0 || !code_map_open(&map, path))
 		return;
-	cpuid_patch_make(out, &map, others->at[0].off, others, answers, ask_processor(s, answers));
+	cpuid_patch_make(out, &map, others, answers, ask_processor(s, answers));
 	code_map_close(&map);
 }
 
