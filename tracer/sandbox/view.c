@@ -239,11 +239,19 @@ void view_show_host_proc(bool on)
 		BUG("cannot cover the host's /proc again: %s", strerror(errno));
 }
 
-/* Runs as pid 1 of the guests' namespace. It is no guest: nothing of the simulation depends on it. */
-_Noreturn static void init_main(int ready)
+/*
+ * Runs as pid 1 of the guests' namespace. It is no guest: nothing of the simulation depends on it. It shares the supervisor's
+ * memory, which saves a copy of the address space in each run. So it runs no signal handler, and after its report it makes no
+ * syscall that sets errno.
+ */
+static int init_main(void *pipe_end)
 {
+	const int ready = *(int *)pipe_end;
 	char ok = 'y';
+	sigset_t all;
 
+	sigfillset(&all);
+	sigprocmask(SIG_SETMASK, &all, NULL);
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	prctl(PR_SET_NAME, "init");
 	if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) < 0)
@@ -253,19 +261,19 @@ _Noreturn static void init_main(int ready)
 	close_range(0, ~0u, 0);
 	for (;;)
 		pause();
+	return 0;
 }
 
 pid_t view_init_process(struct err *e)
 {
+	static _Alignas(16) char stack[1 << 16];
 	int ready[2];
 	char ok = 0;
 	pid_t pid;
 
 	if (pipe2(ready, O_CLOEXEC) < 0)
 		return err_set(e, errno, "cannot make a pipe");
-	pid = fork();
-	if (pid == 0)
-		init_main(ready[1]);
+	pid = clone(init_main, stack + sizeof stack, CLONE_VM | SIGCHLD, &ready[1]);
 	close(ready[1]);
 	if (pid < 0 || read(ready[0], &ok, 1) != 1 || ok != 'y') {
 		close(ready[0]);
