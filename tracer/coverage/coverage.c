@@ -83,12 +83,17 @@ static bool is_system_library(const char *path)
 	return false;
 }
 
+bool coverage_applies_to(const struct sim *s, const char *path)
+{
+	return s->coverage && !is_system_library(path);
+}
+
 void coverage_mapped(struct sim *s, struct task *t, int host_fd, uint64_t address)
 {
 	struct coverage_proc *p = proc_host(t->thread->proc)->coverage;
 	char path[PATH_MAX];
 
-	if (p && vfs_fd_path(s, host_fd, path) > 0 && !is_system_library(path))
+	if (p && vfs_fd_path(s, host_fd, path) > 0 && coverage_applies_to(s, path))
 		buf_add(&p->pending, &(struct pending){address, .permanent = !p->slices}, sizeof(struct pending));
 }
 
@@ -134,6 +139,18 @@ static void cover_pending(struct sim *s, struct task *t, struct coverage_proc *p
 	buf_clear(&p->pending);
 }
 
+static bool is_covered(const struct sim *s, const struct node *node)
+{
+	return node->index || s->cfg->coverage->with_driver;
+}
+
+bool coverage_is_settled(struct sim *s, const struct task *t)
+{
+	const struct coverage_proc *p = proc_host(t->thread->proc)->coverage;
+
+	return !p || !p->pending.len || !is_covered(s, sim_node_of(s, t->thread->proc));
+}
+
 void coverage_resume(struct sim *s, struct task *t)
 {
 	const struct proc *proc = t->thread->proc;
@@ -147,7 +164,7 @@ void coverage_resume(struct sim *s, struct task *t)
 	if (!p->pending.len || proc->mm->refs > 1)
 		return;
 	node = sim_node_of(s, proc);
-	if (!node->index && !s->cfg->coverage->with_driver)
+	if (!is_covered(s, node))
 		return;
 	if (!p->counted)
 		p->eager = is_early_start(s, proc, node);
