@@ -264,6 +264,7 @@ fast zookeeper /usr/share/java/zookeeper.jar examples/zookeeper/cluster.sh
 if wanted busy; then SIMRUN=$simrun bench/busy.sh || missed=$((missed + 1)); fi
 if wanted races; then SIMRUN=$simrun bench/races.sh; fi
 if wanted snapshots; then SIMRUN=$simrun bench/snapshots.py; fi
+if wanted straight; then SIMRUN=$simrun bench/straight.py; fi
 if wanted examples; then SIMRUN=$simrun bench/examples.sh ${json:+"$json"}; fi
 if wanted checkers; then
 	SIMRUN=$simrun bench/checker.sh ${json:+-json "$json"} || missed=$((missed + 1))
