@@ -158,8 +158,8 @@ static void run_handler(struct sim *s, struct task *t)
 		v = handle(c, handler);
 	else
 		v = c->row && c->row->cls == CLS_NATIVE ? mem_native(c) : refused(s, c);
-	if (v.value == -ETXTBSY)
-		branch_text_busy(s);
+	if (v.value < 0 && s->branching)
+		branch_call_failed(c, v.value);
 	if (v.value == -ENOSPC)
 		limits_no_space(s, errno);
 	if (t->fds || t->fs)

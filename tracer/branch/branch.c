@@ -19,6 +19,7 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -285,11 +286,20 @@ bool branch_step(struct sim *s)
 
 /* ---- what a straight run could do differently ---- */
 
-/* Holders keep files open for writing, and images keep them executing. */
-void branch_text_busy(struct sim *s)
+void branch_call_failed(const struct call *c, int64_t result)
 {
-	if (s->branching && s->branching->has_snapshots)
-		branch_abandon(s, "a syscall failed with ETXTBSY, which a snapshot can cause");
+	const struct branching *b = c->sim->branching;
+
+	if (!b->has_snapshots)
+		return;
+	/* Holders keep files open for writing, and images keep them executing or mapped. */
+	if (result == -ETXTBSY)
+		branch_abandon(c->sim, "a syscall failed with ETXTBSY, which a snapshot can cause");
+	if (result == -EBUSY && c->nr == SYS_fcntl && (int)c->arg[1] == F_ADD_SEALS)
+		branch_abandon(c->sim, "F_ADD_SEALS failed with EBUSY, which a snapshot can cause");
+	/* Only the real process can resolve the relative path of a chroot. */
+	if (result == -EPERM && c->nr == SYS_chroot && b->lost_directories)
+		branch_abandon(c->sim, "chroot failed in a directory that was created again for the branch");
 }
 
 /* The kernel releases robust mutexes at execve, and does not know the lists or the guests' thread ids here. */

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct call;
 struct err;
 struct proc;
 struct sim;
@@ -38,7 +39,7 @@ void branch_mapped_shared(struct task *t, int fd, uint64_t address);
 void branch_copy_template(struct sim *s);
 
 /* Each of these abandons the run if the event could have another outcome in a straight run. */
-void branch_text_busy(struct sim *s);
+void branch_call_failed(const struct call *c, int64_t result); /* only if sim.branching is set */
 void branch_before_exec(struct sim *s, const struct proc *p);
 void branch_maps_shown(struct sim *s, const struct proc *p);
 

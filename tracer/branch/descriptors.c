@@ -265,6 +265,7 @@ static bool forget_in_guests(struct sim *s, int fd)
 			continue;
 		if (h->fs->root == fd)
 			return false;
+		s->branching->lost_directories |= h->fs->followed && h->fs->cwd == fd;
 		h->fs->followed &= h->fs->cwd != fd;
 		for (unsigned i = 0; i < h->ninstalled; i++)
 			if (hostproc_installed(h, i) && vfs_host_fd(hostproc_installed(h, i)) == fd)

@@ -208,6 +208,7 @@ struct branching {
 	bool wants_more;             /* some point is still ahead */
 	uint64_t retry_at, refusals; /* the syscall count at which a refused snapshot is tried again */
 	bool has_snapshots;          /* this run or an ancestor has taken one */
+	bool lost_directories;       /* some copy was left in a current directory that a run had removed */
 	struct store store;
 	struct run_snapshot *last;
 	struct process_image template;
