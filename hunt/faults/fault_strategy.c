@@ -172,7 +172,8 @@ static void choose(void *self, struct trial *t)
 		t->seed = fs->profile.seed;
 		d->odd = fs->odd;
 	}
-	if (!o->disk_given && percent_chance(r, 50))
+	/* posix allows every state that ext4 does, and more. */
+	if (!o->disk_given && percent_chance(r, 80))
 		t->disk = DISK_POSIX;
 	draft_from_scratch(d);
 }
