@@ -1,6 +1,7 @@
 #include "binary/memo.h"
 
 #include <stdatomic.h>
+#include <stdbool.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -63,16 +64,30 @@ struct memo_digest memo_digest(const void *data, size_t len)
  * Every change of a file sets its ctime (inode(7)). What runs have written is never known so: two of them may give different files
  * the same name, number and time. The device is that of each run's own overlay, and says nothing.
  */
-struct memo_digest memo_digest_file(const char *path, const struct stat *st, const void *data, size_t len)
+static bool key_of_old_file(const char *path, const struct stat *st, size_t len, struct memo_key *key)
 {
 	enum { COARSEST_S = 2 }; /* of the times that file systems keep */
 	const struct timespec times[] = {st->st_ctim, st->st_mtim};
-	const struct memo_key key = {memo_digest(path, strlen(path)), MEMO_DIGEST,
-				     {st->st_ino, XXH3_64bits_withSeed(times, sizeof times, len)}};
+
+	*key = (struct memo_key){memo_digest(path, strlen(path)), MEMO_DIGEST,
+				 {st->st_ino, XXH3_64bits_withSeed(times, sizeof times, len)}};
+	return memo && st->st_ctim.tv_sec < memo->opened.tv_sec - COARSEST_S;
+}
+
+struct memo_digest memo_identify_file(const char *path, const struct stat *st, const void *data, size_t len)
+{
+	struct memo_key key;
+
+	return key_of_old_file(path, st, len, &key) ? memo_digest(&key, sizeof key) : memo_digest(data, len);
+}
+
+struct memo_digest memo_digest_file(const char *path, const struct stat *st, const void *data, size_t len)
+{
 	const struct memo_digest *known;
 	struct memo_digest d;
+	struct memo_key key;
 
-	if (!memo || st->st_ctim.tv_sec >= memo->opened.tv_sec - COARSEST_S)
+	if (!key_of_old_file(path, st, len, &key))
 		return memo_digest(data, len);
 	known = memo_get(&key, &(size_t){0});
 	if (known)

@@ -47,6 +47,8 @@ struct memo_digest memo_digest(const void *data, size_t len);
  * older than the command is read once, and then known by its path, inode and times.
  */
 struct memo_digest memo_digest_file(const char *path, const struct stat *st, const void *data, size_t len);
+/* The same, but an old file is never read. Equal files under two paths then have different results. */
+struct memo_digest memo_identify_file(const char *path, const struct stat *st, const void *data, size_t len);
 /* The bytes, aligned for uint64_t and valid for ever; NULL: none are kept. */
 const void *memo_get(const struct memo_key *key, size_t *len);
 /* Keeps a copy, if there is room. */

@@ -35,7 +35,7 @@ bool digest_note(struct executed *x, const char *path)
 
 static uint64_t digest_of(const char *path, const struct stat *st, const void *data)
 {
-	const struct memo_key key = {.of = memo_digest_file(path, st, data, (size_t)st->st_size), .kind = MEMO_EXECUTED};
+	const struct memo_key key = {.of = memo_identify_file(path, st, data, (size_t)st->st_size), .kind = MEMO_EXECUTED};
 	const uint64_t *known = memo_get(&key, &(size_t){0});
 	const uint64_t digest = known ? *known : XXH3_64bits(data, (size_t)st->st_size);
 

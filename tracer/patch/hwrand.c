@@ -44,7 +44,8 @@ static void scan_fd(struct sim *s, int fd, const struct stat *st, struct hwrand_
 
 	if (p == MAP_FAILED)
 		return;
-	key.of = vfs_fd_path(s, fd, path) > 0 ? memo_digest_file(path, st, p, (size_t)st->st_size) : memo_digest(p, (size_t)st->st_size);
+	key.of = vfs_fd_path(s, fd, path) > 0 ? memo_identify_file(path, st, p, (size_t)st->st_size) :
+						memo_digest(p, (size_t)st->st_size);
 	known = memo_get(&key, &len);
 	if (known) {
 		sites->at = len ? xmemdup(known, len) : NULL;

@@ -59,6 +59,21 @@ static void only_old_files_are_known_by_name(void **state)
 	assert_int_equal(memo_digest_file("/a", &st, "two", 4).lo, two);
 }
 
+static void an_old_file_is_identified_unread(void **state)
+{
+	struct stat st = {.st_ctim.tv_sec = time(NULL)};
+	uint64_t old;
+
+	assert_int_equal(memo_identify_file("/c", &st, "one", 4).lo, memo_digest("one", 4).lo);
+	st.st_ctim.tv_sec -= 3600;
+	old = memo_identify_file("/c", &st, NULL, 4).lo;
+	assert_int_equal(memo_identify_file("/c", &st, NULL, 4).lo, old);
+	assert_int_not_equal(memo_identify_file("/d", &st, NULL, 4).lo, old);
+	assert_int_not_equal(memo_identify_file("/c", &st, NULL, 5).lo, old);
+	st.st_ctim.tv_nsec++;
+	assert_int_not_equal(memo_identify_file("/c", &st, NULL, 4).lo, old);
+}
+
 static void guests_do_not_inherit_it(void **state)
 {
 	const struct memo_key key = key_of("nil", 0);
@@ -96,6 +111,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(runs_share_it),
 		cmocka_unit_test(only_old_files_are_known_by_name),
+		cmocka_unit_test(an_old_file_is_identified_unread),
 		cmocka_unit_test(guests_do_not_inherit_it),
 		cmocka_unit_test(full_it_keeps_what_it_has),
 	};
