@@ -69,6 +69,8 @@ times_out() { # NAME CAUSE|none OPTION...
 quick() {
 	# A piece is about half a millisecond of work, and the first second of work is free.
 	prints 'computation between clock reads takes time' 1500 4000 ./busy compute 100
+	repeats 'a sample by blocks finds the meter of single steps' \
+		"$simrun" -faults none -seed 1 -timeout 5m -fast-path off ./busy compute 100
 	prints 'a loop of syscalls reaches its deadline' 30000 60000 ./busy ping-pong 300
 	prints 'reads of the CPU clock do not race' 20000 170000 ./costs cpu-clock-reads 20000
 	prints 'a burst of syscalls does not race' 30000 30010 -env ALARM=1 ./costs syscalls 30000

@@ -1,0 +1,36 @@
+/*
+ * Executes several instructions for the cost of one stop, and reports the addresses that single-stepping would have
+ * seen. A block is the next instruction and those that must follow it: the registers decide a branch at its start, and
+ * any later branch that is conditional or indirect ends it. The thread runs to a temporary int3 after the block.
+ */
+#ifndef TRACER_PREEMPT_BLOCK_H
+#define TRACER_PREEMPT_BLOCK_H
+
+#include "tracer/patch/insn.h"
+
+struct task;
+
+enum { BLOCK_INSNS_MAX = 64, BLOCK_RANGES = 8 };
+
+/* Valid for one thread, until it makes a syscall. */
+struct block_runner {
+	struct task *task;
+	struct insns *insns;
+	int memory; /* negative: the thread must be single-stepped */
+	struct code_range {
+		uint64_t lo, hi;
+		bool constant; /* private, executable and not writable */
+	} range[BLOCK_RANGES];
+	unsigned ranges;
+	uint64_t at[BLOCK_INSNS_MAX + 1]; /* the instructions of the last block, and the one after them */
+};
+
+void block_begin(struct block_runner *b, struct task *t, struct insns *insns);
+void block_end(struct block_runner *b);
+/*
+ * Executes at most `max` instructions from r->rip on, none of which is simrun's own or has insn.ends set. Returns their
+ * number; 0: the next one must be single-stepped. *status is 0, or another stop that came up.
+ */
+unsigned block_run(struct block_runner *b, const struct user_regs_struct *r, unsigned max, int *status);
+
+#endif
