@@ -114,8 +114,7 @@ needs() { # PROGRAM NAME ARGUMENT...
 
 part_runtimes() {
 	needs /usr/bin/python3 Python 1000 '' /usr/bin/python3 "$here/calls.py"
-	! command -v javac >/dev/null || javac -d . "$top/tests/jit/SharedList.java"
-	needs javac Java 100 '' java -XX:+UseSerialGC -XX:-UsePerfData -Xmx32m -cp . SharedList fixed
+	needs javac Java 100 '' javac -J-XX:+UseSerialGC -J-XX:-UsePerfData -d . "$top/tests/jit/SharedList.java"
 	! command -v go >/dev/null || go build -o calls-go "$here/calls.go"
 	needs go 'Go, which calls libc through cgo' 500 '' ./calls-go
 }
