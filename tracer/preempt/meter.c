@@ -3,11 +3,13 @@
 #include "base/mem.h"
 #include "binary/x86.h"
 #include "tracer/core/gmem.h"
+#include "tracer/core/host_signals.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/vtime.h"
 #include "tracer/guest/fast_page.h"
 #include "tracer/guest/vdso_image.h"
 #include "tracer/patch/insn.h"
+#include "tracer/preempt/block.h"
 #include "tracer/preempt/state.h"
 #include "tracer/preempt/watchdog.h"
 
@@ -254,6 +256,7 @@ struct visit {
 
 struct sample {
 	struct insns insns;
+	struct block_runner block;
 	struct map index; /* address -> 1 + index into visit[] */
 	struct visit visit[SAMPLE_STEPS];
 	size_t n;
@@ -281,9 +284,19 @@ static enum sample_end walk(struct task *t, struct sample *x, int *status)
 	struct user_regs_struct r;
 
 	for (unsigned steps = 0;;) {
+		unsigned n;
+
 		pt_getregs(t->tid, &r);
 		if (steps && in_vdso(t, r.rip))
 			return SAMPLE_CLOCK_READ;
+		n = block_run(&x->block, &r, lead_in + SAMPLE_STEPS - steps, status);
+		if (*status)
+			return SAMPLE_STOP;
+		for (unsigned i = 0; i < n; i++)
+			if (steps++ >= lead_in)
+				note_visit(x, x->block.at[i], steps);
+		if (n)
+			continue;
 		if (!detour_is_ours(t, r.rip)) {
 			if (steps == lead_in + SAMPLE_STEPS)
 				return SAMPLE_FULL;
@@ -355,7 +368,11 @@ static void take_sample(struct sim *s, struct task *t, int *status)
 		return;
 	x = xnew(struct sample);
 	insns_init(&x->insns);
+	block_begin(&x->block, t, &x->insns);
+	sim_hold_signals(true); /* every stop is waited for */
 	end = walk(t, x, status);
+	sim_hold_signals(false);
+	block_end(&x->block);
 	count_release(s, t, &held, status);
 	m->slices_due = end == SAMPLE_SYSCALL ? m->slices_due - 1 : 0;
 	if (end == SAMPLE_FULL && !*status) {
