@@ -5,7 +5,7 @@
 #
 # SALT chooses other syscalls for the snapshots, and SEED other faults for the examples. ONLY is a regular expression that
 # selects among the stock programs and examples. As root, the parts run as an ordinary user too.
-# shellcheck disable=SC2317 # the parts are called by name
+# shellcheck disable=SC2016,SC2317 # guests expand their scripts; the parts are called by name
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/lib/tap.sh
