@@ -38,6 +38,7 @@ struct oracle {
 	unsigned count;
 	unsigned snapshots, branches, replanned;
 	enum finding finding;
+	bool broken; /* the command would end the family */
 	char detail[400];
 };
 
@@ -231,6 +232,7 @@ static void compare(struct oracle *o, const struct outcome *expected, const stru
 	struct buf text = {0};
 
 	if (r->branch.abandoned) {
+		o->broken |= r->branch.family_broken || !r->branch.is_branch;
 		find(o, FALLBACK, "%s from syscall %" PRIu64 ": %s", what, r->branch.from_syscall, r->branch.problem);
 		return;
 	}
@@ -288,7 +290,7 @@ static bool check_branch(struct oracle *o, const struct snapshot *from, const st
 	struct outcome got;
 	bool started;
 
-	if (o->finding >= FALLBACK)
+	if (o->finding == DIFFERS || o->broken)
 		return true;
 	started = execute_aside(o, *cfg, from, &got) == 0;
 	o->branches += started;

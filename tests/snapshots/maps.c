@@ -39,8 +39,31 @@ static void protect(char *const parts[3], int prot)
 			abort();
 }
 
+/* A branch has to map the file that is created again for it. */
+static void change_and_remove(const char *name, const char *mapped)
+{
+	const int fd = open(name, O_WRONLY);
+
+	printf("%s, ", mapped);
+	if (pwrite(fd, "new", 3, 0) != 3)
+		abort();
+	printf("%s\n", mapped);
+	if (pwrite(fd, "old", 3, 0) != 3 || unlink(name) < 0)
+		abort();
+}
+
+static const char *create_and_map(const char *name)
+{
+	const int fd = open(name, O_RDWR | O_CREAT, 0666);
+
+	if (write(fd, "old", 3) != 3)
+		abort();
+	return mmap(NULL, page, PROT_READ, MAP_PRIVATE, fd, 0);
+}
+
 int main(void)
 {
+	const char *data = create_and_map("data");
 	const int fd = open("/proc/self/exe", O_RDONLY);
 	char frame[4 * 4096] = {1}, *heap = sbrk(page), *anonymous = map(NULL, 4, -1, 0), *file = map(NULL, 3, fd, 0);
 	char *const parts[] = {frame + 2 * page - (uintptr_t)frame % page, anonymous + page, file + page};
@@ -56,5 +79,6 @@ int main(void)
 	show("/proc/self/maps");
 	show("/proc/self/smaps");
 	show("/proc/self/status");
+	change_and_remove("data", data);
 	return 0;
 }

@@ -1,10 +1,13 @@
 #!/usr/bin/env bash
 # Every branch of a snapshot equals the straight run (docs/design/snapshots.md); TAP on standard output.
 #
-#     tests/snapshots/run.sh [long|soak] [PART...]      parts: files maps plans kill guests stock examples patches roots
+#     tests/snapshots/run.sh [long|soak] [PART...]
+#
+# Parts: files maps plans kill abandon guests stock examples patches roots
 #
 # SALT chooses other syscalls for the snapshots, and SEED other faults for the examples. ONLY is a regular expression that
-# selects among the stock programs and examples. As root, the parts run as an ordinary user too.
+# selects among the guest tests, stock programs and examples. SNAPSHOTS is their number in a guest test.
+# As root, the parts run as an ordinary user too.
 # shellcheck disable=SC2016,SC2317 # guests expand their scripts; the parts are called by name
 set -u
 top=$(cd "$(dirname "$0")/../.." && pwd)
@@ -121,6 +124,30 @@ part_kill() { # USER
 	)"
 }
 
+never_differs() { # NAME
+	clean "$1" "$(grep -qE '^(same|fallback)' "$log" || cat "$log" "$work/out")"
+}
+
+# States that a branch does not get back.
+part_abandon() { # USER
+	begin "$1"
+	cp "$top/build/tests/guest/file_tmpfile" .
+	oracle 31 -faults none -seed 1 ./file_tmpfile
+	never_differs "a seal on a memfd that an image has mapped ($1)"
+	begin "$1"
+	oracle 3 -faults none -seed 1 bash -c 'mkdir -p d/jail; cd d; for ((i = 0; i < 500; i++)); do : >file; done
+		/usr/sbin/chroot jail /none; cd ..; rm -r d'
+	never_differs "a relative chroot in a directory that is created again ($1)"
+	begin "$1"
+	oracle 3 -faults none -seed 1 bash -c 'mkdir -p a/b; cd a/b; rmdir ../b; for ((i = 0; i < 500; i++)); do : >/dev/null; done
+		ls -a ..; cd /; rmdir "$0/a"' "$PWD"
+	never_differs "a deleted directory whose parent is removed later ($1)"
+	begin "$1"
+	oracle 3 -faults none -seed 1 bash -c 'mkdir a; exec 3>a/file; rm a/file; for ((i = 0; i < 500; i++)); do : >&3; done
+		readlink /proc/self/fd/3; mv a b'
+	never_differs "a deleted file whose directory is renamed later ($1)"
+}
+
 # No guest test may differ, and few may fall back.
 part_guests() { # USER
 	local name faults names complaints
@@ -131,6 +158,7 @@ part_guests() { # USER
 	esac
 	: >"$work/all"
 	for name in $names; do
+		[[ "$name $1" =~ ${ONLY:-} ]] || continue
 		! grep -qP "^$name\t" "$top/tests/guest/skip.tsv" || continue
 		begin "$1"
 		cp -p "$top/build/tests/guest/$name" . && echo 'lower content' >lower.txt && touch -d @1000000000 lower.txt
@@ -139,7 +167,7 @@ part_guests() { # USER
 		[[ $name != lan_* ]] ||
 			faults=(-fault 'partition:on=driver,call=access,path=/lan-partition,groups=driver|peer,for=1h'
 				-fault 'power:on=driver,call=access,path=/lan-power,node=peer,downtime=1h')
-		oracle 2 -faults none "${faults[@]}" -seed 1 -timeout 20m -at /sim "./$name"
+		oracle "${SNAPSHOTS:-2}" -faults none "${faults[@]}" -seed 1 -timeout 20m -at /sim "./$name"
 		tail -n 1 "$log" >>"$work/all" 2>/dev/null || echo "differs 0 0 0 $name: $(tail -n 1 "$work/out")" >>"$work/all"
 	done
 	grep -v '^same' "$work/all" | sed 's/^/# /'
@@ -293,7 +321,7 @@ done
 if [ "$tier" != quick ] && [[ "Go nobody" =~ ${ONLY:-} || "Go self" =~ ${ONLY:-} ]] && command -v go >/dev/null; then
 	CGO_ENABLED=0 GOFLAGS=-buildvcs=false go build -o "$work/real/go" "$top/tests/real/lang/go.go" || exit 1
 fi
-[ $# -gt 0 ] || set -- files maps plans kill guests stock examples patches roots
+[ $# -gt 0 ] || set -- files maps plans kill abandon guests stock examples patches roots
 for part; do
 	for user in "${users[@]}"; do
 		"part_$part" "$user"

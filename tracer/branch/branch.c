@@ -297,6 +297,8 @@ void branch_call_failed(const struct call *c, int64_t result)
 		branch_abandon(c->sim, "a syscall failed with ETXTBSY, which a snapshot can cause");
 	if (result == -EBUSY && c->nr == SYS_fcntl && (int)c->arg[1] == F_ADD_SEALS)
 		branch_abandon(c->sim, "F_ADD_SEALS failed with EBUSY, which a snapshot can cause");
+	if (result == -ENOENT && c->nr == SYS_linkat && b->lost_tmpfiles)
+		branch_abandon(c->sim, "linkat failed, and an earlier run may have linked the same file of O_TMPFILE");
 	/* Only the real process can resolve the relative path of a chroot. */
 	if (result == -EPERM && c->nr == SYS_chroot && b->lost_directories)
 		branch_abandon(c->sim, "chroot failed in a directory that was created again for the branch");

@@ -1,4 +1,5 @@
 /* Makes running processes of a snapshot's images. */
+#include "base/mem.h"
 #include "tracer/branch/branch.h"
 #include "tracer/branch/state.h"
 #include "tracer/core/gmem.h"
@@ -20,6 +21,7 @@
 #include <sys/sysmacros.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 static const struct saved_thread *leader_of(const struct process_image *image)
 {
@@ -52,12 +54,13 @@ static int64_t fork_copy(struct sim *s, const struct process_image *image)
 	return pid;
 }
 
-/* ---- shared mappings of files that were created again ---- */
+/* ---- mappings of files that were created again ---- */
 
-static int map_again(const struct remote *r, const struct saved_mapping *m, const struct shared_file *f)
+/* It closes `fd`, which may be -1 with errno. */
+static int map_again(const struct remote *r, const struct saved_mapping *m, int fd)
 {
-	const uint64_t arg[6] = {m->lo, m->hi - m->lo, (uint64_t)m->prot, MAP_SHARED | MAP_FIXED, SPARE_FD, m->offset};
-	const int fd = reopen_fd(f->fd, m->may_write ? O_RDWR : O_RDONLY);
+	const uint64_t flags = (m->shared ? MAP_SHARED : MAP_PRIVATE | MAP_NORESERVE) | MAP_FIXED;
+	const uint64_t arg[6] = {m->lo, m->hi - m->lo, (uint64_t)m->prot, flags, SPARE_FD, m->offset};
 	int rc = fd < 0 ? -errno : remote_install_fd(r, fd);
 	struct gm_mapping before, now;
 
@@ -73,6 +76,32 @@ static int map_again(const struct remote *r, const struct saved_mapping *m, cons
 	return (int)remote_call(r, SYS_close, (uint64_t[6]){SPARE_FD});
 }
 
+/* A mapping from before a copy-up shows the host's file, whatever has been written since. */
+static bool shows_file(const struct remote *r, const struct saved_mapping *m, int fd)
+{
+	static char mapped[1 << 16], saved[sizeof mapped];
+	ssize_t n = 0;
+
+	for (uint64_t at = 0; at < m->hi - m->lo; at += (uint64_t)n) {
+		n = pread(fd, saved, MIN(sizeof saved, m->hi - m->lo - at), (off_t)(m->offset + at));
+		if (n <= 0)
+			break;
+		if (gm_read(r->tid, mapped, m->lo + at, (size_t)n) || memcmp(mapped, saved, (size_t)n) != 0)
+			return false;
+	}
+	return n >= 0;
+}
+
+static int map_privately_again(const struct remote *r, const struct saved_mapping *m, const struct saved_inode *n)
+{
+	const int fd = open(n->path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+
+	if (fd < 0 || shows_file(r, m, fd))
+		return map_again(r, m, fd);
+	close(fd);
+	return -ESTALE;
+}
+
 static int follow_mappings(const struct remote *r, const struct run_snapshot *snap, const struct process_image *image)
 {
 	int rc = 0;
@@ -82,7 +111,10 @@ static int follow_mappings(const struct remote *r, const struct run_snapshot *sn
 		const struct saved_inode *n = f ? map_get(&snap->tree.inodes, f->key) : NULL;
 
 		if (!rc && n && n->ino != n->st.st_ino)
-			rc = map_again(r, m, f);
+			rc = map_again(r, m, reopen_fd(f->fd, m->may_write ? O_RDWR : O_RDONLY));
+		n = m->path ? map_get(&snap->replaced_files, m->path) : NULL;
+		if (!rc && n)
+			rc = map_privately_again(r, m, n);
 	}
 	return rc < 0 ? rc : remote_fork_advice(r, image, true);
 }
@@ -170,6 +202,10 @@ int images_copy(struct sim *s, const struct run_snapshot *snap, struct err *e)
 	each_in(image, &snap->images, const struct process_image) {
 		const int rc = copy_process(s, snap, image);
 
+		if (rc == -ESTALE)
+			return err_set(e, 0,
+				       "a run has changed and removed a file that process %d has mapped privately",
+				       image->proc->pid);
 		if (rc < 0)
 			return err_set(e, -rc, "cannot copy process %d", image->proc->pid);
 	}

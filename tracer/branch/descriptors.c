@@ -177,6 +177,11 @@ static struct task *task_of_proc_file(const struct sim *s, int fd, char *path, c
 	return number ? map_get(&s->tasks, strtoull(number + 1, NULL, 10)) : NULL;
 }
 
+static bool is_memfd(const char *path)
+{
+	return !strncmp(path, "/memfd:", strlen("/memfd:"));
+}
+
 static int save_descriptor(struct sim *s, struct run_snapshot *snap, struct tree_walk *w, int fd)
 {
 	struct held_fd held = {.fd = fd};
@@ -191,9 +196,14 @@ static int save_descriptor(struct sim *s, struct run_snapshot *snap, struct tree
 		held.task = task_of_proc_file(s, fd, path, &name);
 	if (name != path && !held.task)
 		return 0;
-	if (S_ISREG(st.st_mode) && !st.st_nlink)
-		return tree_save_nameless(w, fd, &st);
+	held.deleted = !st.st_nlink;
+	if (held.deleted && S_ISREG(st.st_mode) && tree_save_nameless(w, fd, &st) < 0)
+		return -1;
+	if (held.deleted && is_memfd(path))
+		return 0;
 	held.key = inodes_key(st.st_dev, st.st_ino);
+	if (held.deleted && S_ISDIR(st.st_mode) && !fstatat(fd, "..", &st, 0))
+		held.parent = inodes_key(st.st_dev, st.st_ino);
 	held.mount_id = mount_id_at(fd, "");
 	held.path = xstrdup(name);
 	buf_add(&snap->held, &held, sizeof held);
@@ -288,13 +298,31 @@ static void follow_device(struct vfs *v, ino_t before, ino_t now)
 			v->node[i].ino = now;
 }
 
-static int follow_inode(struct sim *s, const struct run_snapshot *snap, const struct saved_inode *n, struct err *e)
+/*
+ * Whether the images' private mappings of a changed file are lost. A truncation discards their own pages. A mapping
+ * without such pages shows the restored contents, or moves to the file that was created again.
+ */
+static bool spoils_mappings(struct run_snapshot *snap, const struct saved_inode *n)
+{
+	const uint64_t path = path_hash(n->path), key = inodes_key(n->st.st_dev, n->st.st_ino);
+	const bool by_path = map_get(&snap->private_files, path), replaced = n->ino != n->st.st_ino;
+
+	if (!by_path && !map_get(&snap->private_files, key))
+		return false;
+	if (n->of_host) /* the mapping is of the lower layer */
+		return replaced;
+	if (replaced)
+		map_put(&snap->replaced_files, path, (void *)n);
+	return map_get(&snap->pinned_files, path) || map_get(&snap->pinned_files, key) || (replaced && !by_path);
+}
+
+static int follow_inode(struct sim *s, struct run_snapshot *snap, const struct saved_inode *n, struct err *e)
 {
 	const bool replaced = n->ino != n->st.st_ino;
 	struct stat now = n->st;
 
-	/* A truncation discards the image's private pages too, and a replaced file shows as deleted. */
-	if ((n->of_host ? replaced : n->touched) && map_get(&snap->private_files, path_hash(n->path)))
+	s->branching->lost_tmpfiles |= n->touched && !n->st.st_nlink && !is_memfd(n->path);
+	if (n->touched && spoils_mappings(snap, n))
 		return err_set(e, 0, "a run has changed %s, which the snapshot has mapped privately", n->path);
 	if (!replaced)
 		return 0;
@@ -305,25 +333,56 @@ static int follow_inode(struct sim *s, const struct run_snapshot *snap, const st
 	return 0;
 }
 
+static bool has_moved(const struct held_fd *held)
+{
+	char path[PATH_MAX];
+
+	return path_of_fd(held->fd, path) < 0 || strcmp(path, held->path) != 0;
+}
+
+/* A deleted file stays below its old directory, which a run may have renamed or removed. */
+static bool is_orphaned(const struct run_snapshot *snap, const struct held_fd *held)
+{
+	const struct saved_inode *parent = held->parent ? map_get(&snap->tree.inodes, held->parent) : NULL;
+
+	return has_moved(held) || (parent && parent->ino != parent->st.st_ino);
+}
+
+/* The disk model also holds deleted files, and never asks where they are. */
+static bool is_of_a_guest(struct sim *s, int fd)
+{
+	list_each(p, &s->kern.proc_list, struct proc, in_kern) {
+		if (proc_host(p) && proc_host(p)->fs->cwd == fd)
+			return true;
+		for (unsigned i = 0; p->fds && i < p->fds->cap; i++) {
+			const struct realfile *rf = p->fds->ent[i].file ? realfile_of(p->fds->ent[i].file) : NULL;
+
+			if (rf && rf->fd == fd)
+				return true;
+		}
+	}
+	return false;
+}
+
 static bool is_stale(const struct run_snapshot *snap, const struct held_fd *held)
 {
 	const struct saved_inode *n = map_get(&snap->tree.inodes, held->key);
-	char path[PATH_MAX];
 
 	each_in(root, &snap->tree.roots, const struct saved_root)
 		if (root->upper >= 0 && root->first_mount_id == held->mount_id && root->mount_id != held->mount_id)
 			return true;
-	return n && n->touched &&
-	       (n->ino != n->st.st_ino || path_of_fd(held->fd, path) < 0 || strcmp(path, held->path) != 0);
+	return n && n->touched && (n->ino != n->st.st_ino || has_moved(held));
 }
 
-int descriptors_follow_files(struct sim *s, const struct run_snapshot *snap, struct err *e)
+int descriptors_follow_files(struct sim *s, struct run_snapshot *snap, struct err *e)
 {
 	map_each(&snap->tree.inodes, i)
 		if (follow_inode(s, snap, snap->tree.inodes.vals[i], e) < 0)
 			return -1;
 	each_in(held, &snap->held, const struct held_fd) {
-		if (held->task || !is_stale(snap, held))
+		if (held->deleted && is_orphaned(snap, held) && is_of_a_guest(s, held->fd))
+			return err_set(e, 0, "a run has renamed or removed the directory of %s", held->path);
+		if (held->task || (held->deleted && !held->parent) || !is_stale(snap, held))
 			continue;
 		if (!forget_in_guests(s, held->fd) ||
 		    (open_again(held->fd, AT_FDCWD, held->path) < 0 &&

@@ -178,7 +178,7 @@ static int write_prefix(const struct contents *prefix, int fd, off_t *start, str
 	return contents_append(prefix, fd) < 0 ? err_set(e, errno, "cannot write the start of the trace or output") : 0;
 }
 
-static int revive(struct sim *s, const struct run_snapshot *snap, const struct run_config *before, struct err *e)
+static int revive(struct sim *s, struct run_snapshot *snap, const struct run_config *before, struct err *e)
 {
 	struct branching *b = s->branching;
 	struct elevation elevation;

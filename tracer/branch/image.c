@@ -74,14 +74,24 @@ static int inspect_shared(struct sim *s, const struct mapping *line, const struc
 	return err_set(e, 0, "a process has shared memory that cannot be saved: %s", line->path);
 }
 
+/* The path misses other hard links, and before Linux 6.8 the inode may be that of a layer below the overlay. */
+static void note_file(struct map *files, const struct mapping *line, uint64_t key)
+{
+	map_put(files, path_hash(line->path), files);
+	map_put(files, key, files);
+}
+
 static int inspect_mapping(struct sim *s, struct run_snapshot *snap, struct process_image *image,
 			   const struct mapping *line, struct err *e)
 {
+	const bool private_file = line->ino && line->perm[3] == 'p';
+	const bool pinned = line->has_own_pages || line->perm[2] == 'x';
 	const struct saved_mapping m = {
 		.lo = line->lo,
 		.hi = line->hi,
 		.offset = line->off,
 		.file = inodes_key(makedev(line->major, line->minor), line->ino),
+		.path = private_file && !pinned ? path_hash(line->path) : 0,
 		.prot = (line->perm[0] == 'r' ? PROT_READ : 0) | (line->perm[1] == 'w' ? PROT_WRITE : 0) |
 			(line->perm[2] == 'x' ? PROT_EXEC : 0),
 		.shared = line->perm[3] == 's',
@@ -94,13 +104,15 @@ static int inspect_mapping(struct sim *s, struct run_snapshot *snap, struct proc
 		return err_set(e, 0, "a process has memory that is mapped with MAP_DROPPABLE");
 	if (m.shared && inspect_shared(s, line, &m, e) < 0)
 		return -1;
-	if (m.shared || m.dont_fork || m.wipe_on_fork)
+	if (m.shared || m.path || m.dont_fork || m.wipe_on_fork)
 		buf_add(&image->mappings, &m, sizeof m);
 	if (m.shared)
 		return 0;
 	snap->process_bytes += line->private_dirty;
-	if (line->ino)
-		map_put(&snap->private_files, path_hash(line->path), snap);
+	if (private_file)
+		note_file(&snap->private_files, line, m.file);
+	if (private_file && pinned)
+		note_file(&snap->pinned_files, line, m.file);
 	return 0;
 }
 

@@ -137,6 +137,7 @@ struct saved_thread {
 
 struct saved_mapping {
 	uint64_t lo, hi, offset, file; /* file: inodes_key() of what /proc/PID/maps shows */
+	uint64_t path;                 /* path_hash() for a private mapping that a branch can make again; else 0 */
 	int prot;
 	bool shared, may_write, dont_fork, wipe_on_fork;
 };
@@ -147,7 +148,7 @@ struct process_image {
 	pid_t pid;
 	uint64_t gadget;     /* the address of a syscall instruction */
 	struct buf threads;  /* the leader first */
-	struct buf mappings; /* only those that are shared, or that fork treats specially */
+	struct buf mappings; /* only those that a copy may have to make again, or that fork treats specially */
 };
 
 /* A thread in a ptrace stop, in which the supervisor executes syscalls. */
@@ -180,7 +181,9 @@ struct shared_file {
 struct held_fd {
 	int fd;
 	char *path;
-	uint64_t key; /* of a file in the sandbox */
+	uint64_t key;    /* of a file in the sandbox */
+	uint64_t parent; /* likewise of a deleted directory's parent; else 0 */
+	bool deleted;    /* it has no name left, and cannot be opened again */
 	uint64_t mount_id;
 	struct task *task; /* of a file in /proc/PID, whose name is `path`; else NULL */
 };
@@ -189,7 +192,10 @@ struct run_snapshot {
 	struct tree tree;
 	struct buf images;
 	struct buf held;
-	struct map private_files; /* hashes of the paths that are mapped privately */
+	/* The files that are mapped privately, by path_hash() and by inodes_key(). */
+	struct map private_files;
+	struct map pinned_files;   /* those of them with a mapping that is executable or has pages of its own */
+	struct map replaced_files; /* in a branch: path_hash() -> struct saved_inode, of those created again */
 	struct contents trace, output;
 	char *cwd; /* the supervisor's; may be NULL */
 	uint64_t process_bytes;
@@ -209,6 +215,7 @@ struct branching {
 	uint64_t retry_at, refusals; /* the syscall count at which a refused snapshot is tried again */
 	bool has_snapshots;          /* this run or an ancestor has taken one */
 	bool lost_directories;       /* some copy was left in a current directory that a run had removed */
+	bool lost_tmpfiles;          /* a run may have linked a file of O_TMPFILE, which is possible only once */
 	struct store store;
 	struct run_snapshot *last;
 	struct process_image template;
@@ -250,7 +257,7 @@ void shared_files_touch(const struct branching *b);
 /* `own` is a descriptor of the caller, which is left out. */
 int descriptors_save(struct sim *s, struct run_snapshot *snap, struct tree_walk *w, int own);
 /* In a branch: makes the supervisor's tables and descriptors refer to the files that were created again. */
-int descriptors_follow_files(struct sim *s, const struct run_snapshot *snap, struct err *e);
+int descriptors_follow_files(struct sim *s, struct run_snapshot *snap, struct err *e);
 void descriptors_follow_processes(struct sim *s, const struct run_snapshot *snap);
 uint64_t path_hash(const char *path);
 
