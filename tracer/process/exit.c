@@ -24,6 +24,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -168,7 +169,7 @@ static void count_cpu_time(struct sim *s, pid_t tgid)
 	struct timespec used;
 	clockid_t clock;
 
-	if (s->is_branch && !clock_getcpuclockid(tgid, &clock) && !clock_gettime(clock, &used))
+	if (s->is_branch && !clock_getcpuclockid(tgid, &clock) && !syscall(SYS_clock_gettime, clock, &used))
 		s->res->guests_us += used.tv_sec * 1000000 + used.tv_nsec / 1000;
 }
 
