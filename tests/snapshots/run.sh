@@ -307,9 +307,15 @@ part_roots() { # USER
 		begin "$1"
 		cp "$top/tests/images/durable.sh" .
 		# shellcheck disable=SC2086 # several words
-		oracle 4 -seed 1 -fault power:node=db,at=500ms,policy=all-lost ./durable.sh -root "$work/images/"$root
+		oracle 4 -seed 1 -fault power:node=db,at=500ms,policy=all-lost ./durable.sh -root "$work/images/"$root &&
+			sed -i '/a run has mounted the root of a node/s/^fallback/early/' "$log" # a snapshot preceded the node
 		all_same "a node in ${root%% *}, with a power loss ($1)"
 	done
+	begin "$1"
+	oracle 3 -faults none -seed 1 bash -c 'for ((i = 0; i < 2000; i++)); do : >/dev/null; done
+		simrun start late -root "$0" sh -c "echo >/tmp/file"' "$work/images/rootfs"
+	clean "a node whose root is mounted after the snapshot falls back ($1)" \
+		"$(grep -q '^fallback.*mounted the root of a node' "$log" || cat "$log" "$work/out")"
 }
 
 mkdir "$work/real"
