@@ -146,6 +146,10 @@ part_abandon() { # USER
 	oracle 3 -faults none -seed 1 bash -c 'mkdir a; exec 3>a/file; rm a/file; for ((i = 0; i < 500; i++)); do : >&3; done
 		readlink /proc/self/fd/3; mv a b'
 	never_differs "a deleted file whose directory is renamed later ($1)"
+	begin "$1"
+	oracle 3 -faults none -seed 1 bash -c '(ulimit -c unlimited; for ((i = 0; i < 500; i++)); do : >/dev/null; done
+		printf -v heap %500000s; kill -ABRT $BASHPID); stat -c %s core; rm core'
+	clean "a core file of a copy falls back ($1)" "$(grep -q '^fallback.*a core file' "$log" || cat "$log" "$work/out")"
 }
 
 # No guest test may differ, and few may fall back.

@@ -145,28 +145,11 @@ int images_inspect(struct sim *s, struct run_snapshot *snap, struct err *e)
 	return 0;
 }
 
-/* Whether the kernel could have joined the two, had the process not been forked: is_mergeable_anon_vma() in mm/vma.c.
- */
-static bool could_be_joined(const struct mapping *a, const struct mapping *b)
-{
-	return a->hi == b->lo && a->ino == b->ino && b->perm[3] == 'p' && !strcmp(a->flags, b->flags) &&
-	       (!a->ino || a->off + (a->hi - a->lo) == b->off);
-}
-
+/* The kernel does not join mappings that a fork has inherited: is_mergeable_anon_vma() in mm/vma.c. */
 void branch_maps_shown(struct sim *s, const struct proc *p)
 {
-	struct mapping last = {0};
-	struct smaps it;
-
-	if (s->cfg->procfs_version >= PROCFS_JOINS_MAPPINGS || proc_host(p)->copied_in != proc_host(p)->execs + 1)
-		return;
-	if (!smaps_open(&it, s->host_proc, proc_host(p)->tgid))
-		for (; smaps_next(&it); last = it.m)
-			if (last.hi && could_be_joined(&last, &it.m))
-				branch_abandon(
-					s,
-					"a guest reads /proc/PID/maps, where the copy of a process may have more lines");
-	smaps_close(&it);
+	if (proc_host(p)->copied_in == proc_host(p)->execs + 1)
+		branch_abandon(s, "a core file or /proc/PID/maps shows the mappings of a copy, which may have more");
 }
 
 /* ---- threads ---- */

@@ -33,7 +33,7 @@ struct sim_hooks {
 	/* sim.seed has changed: restarts the random streams that tracer/fault cannot reach. */
 	void (*reseed)(struct sim *s);
 
-	/* In a branch: creates sim.seed_tid; a guest is about to read the mappings of a process. */
+	/* In a branch: creates sim.seed_tid; guests are about to see a process's mappings as the kernel splits them. */
 	void (*template_needed)(struct sim *s);
 	void (*maps_shown)(struct sim *s, const struct proc *p);
 

@@ -297,6 +297,7 @@ bool core_dump(struct sim *s, struct proc *p)
 	c.fd = open_core(s, p);
 	if (c.fd < 0)
 		return false;
+	s->hooks->maps_shown(s, p);
 	if (s->disks)
 		disks_changed_untold(s);
 	c.mem = open_proc(&c, "mem");

@@ -186,7 +186,7 @@ static void show_line(struct procctx *x, const struct mapping *m, void *arg)
 
 void procfs_show_maps(struct procctx *x, struct buf *out)
 {
-	if (x->proc && proc_host(x->proc))
+	if (x->proc && proc_host(x->proc) && x->sim->cfg->procfs_version < PROCFS_JOINS_MAPPINGS)
 		x->sim->hooks->maps_shown(x->sim, x->proc);
 	each_mapping(x, show_line, out);
 }
@@ -307,7 +307,7 @@ static void show_smap(struct procctx *x, const struct mapping *m, void *arg)
 
 void procfs_show_smaps(struct procctx *x, struct buf *out)
 {
-	if (x->proc && proc_host(x->proc))
+	if (x->proc && proc_host(x->proc) && x->sim->cfg->procfs_version < PROCFS_JOINS_MAPPINGS)
 		x->sim->hooks->maps_shown(x->sim, x->proc);
 	each_mapping(x, show_smap, out);
 }
