@@ -133,8 +133,8 @@ def part_tests(bench: Bench, wanted: re.Pattern[str]) -> None:
 def part_stock(bench: Bench, wanted: re.Pattern[str]) -> None:
     for bug in bench.bugs:
         if wanted.search(f"rate-{bug.name}"):
-            runs = bench.runs(60)
-            rates(bench, bug.name, bug.directory, bug.command, runs, max(runs // 6, 2))
+            runs = bench.runs(60)  # the same for all three, because the cost of a run depends on its faults
+            rates(bench, bug.name, bug.directory, bug.command, runs, runs)
 
 
 def part_bugs(bench: Bench, wanted: re.Pattern[str]) -> None:
