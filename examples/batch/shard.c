@@ -4,6 +4,8 @@
  *
  *     apply OP OP ... -> ok          (c:ID:SRC creates, unless the id is there already; d:ID deletes)
  *     dump -> ID/SRC ID/SRC ...
+ *
+ * A deleted id stays as a tombstone. Otherwise an attempt that was delayed past the delete would create its record again.
  */
 #include "durable.h"
 #include "net.h"
@@ -12,6 +14,7 @@ enum { RECORDS_MAX = 1024 };
 
 static struct record {
 	char id[24], src[24];
+	bool deleted;
 } records[RECORDS_MAX];
 static size_t nrecords;
 static int logfd;
@@ -35,7 +38,7 @@ static void one_op(char *op)
 		strcpy(records[nrecords].id, id);
 		strcpy(records[nrecords++].src, src);
 	} else if (sscanf(op, "d:%23s", id) == 1 && (r = find(id))) {
-		*r = records[--nrecords];
+		r->deleted = true;
 	}
 }
 
@@ -58,7 +61,8 @@ static void handle(int fd, char *line)
 		return;
 	}
 	for (size_t i = 0; i < nrecords; i++)
-		n += (size_t)snprintf(reply + n, sizeof reply - n, "%s%s/%s", i ? " " : "", records[i].id, records[i].src);
+		if (!records[i].deleted)
+			n += (size_t)snprintf(reply + n, sizeof reply - n, "%s%s/%s", n ? " " : "", records[i].id, records[i].src);
 	answer(fd, reply);
 }
 
