@@ -49,8 +49,8 @@ struct starts {
 	int64_t costs_credit; /* as in struct start, for runs with other virtual costs */
 	struct start *start;
 	size_t n;
-	json_t *by_seed; /* the starts of trials whose seed a strategy may choose again */
-	uint64_t shared_runs, own_runs;
+	json_t *by_seed;                      /* the starts of trials whose seed a strategy may choose again */
+	uint64_t runs, shared_runs, own_runs; /* own: with a start-up that no earlier run had */
 };
 
 struct starts *starts_new(const struct run_options *o)
@@ -299,7 +299,8 @@ void starts_configure(struct starts *st, struct trial *t, bool own_seed, struct 
 		cfg->snapshot_points = &t->start.points;
 	if (cfg->seed != t->seed && (cfg->thread_profile || cfg->store_profile))
 		json_object_set(st->by_seed, seed, json_object_get(t->options, "start"));
-	st->own_runs += cfg->seed == t->seed;
+	st->own_runs += cfg->seed == t->seed && (own_seed || !st->has_profile);
+	st->runs++;
 	st->had_thread_profile |= cfg->thread_profile != NULL;
 	cfg->observe |= st->pays; /* for the end of start-up; and all runs of a family must agree */
 }
@@ -345,9 +346,9 @@ void starts_describe(const struct starts *st, struct hunt_scope *scope)
 	char text[200];
 
 	snprintf(text, sizeof text,
-		 "start-up (the first %" PRIu64 " of %" PRIu64 " syscalls) in %" PRIu64 " run%s; %" PRIu64
-		 " others share one and differ after it",
-		 st->first.calls, st->calls, st->own_runs, st->own_runs == 1 ? "" : "s", st->shared_runs);
+		 "start-up (the first %" PRIu64 " of %" PRIu64 " syscalls) under new seeds in %" PRIu64 " of %" PRIu64
+		 " runs; the others repeat an earlier one",
+		 st->first.calls, st->calls, st->own_runs, st->runs);
 	if (st->shared_runs)
 		strvec_add(&scope->tested, text);
 }

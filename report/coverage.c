@@ -112,7 +112,7 @@ void coverage_print(const struct coverage *c, FILE *out)
 		return;
 	for (size_t i = 0; i < c->n; i++)
 		width = MAX(width, (int)strlen(property_kind_name(c->v[i].p.kind)));
-	fprintf(out, "%-*s seeds reached  seeds true\n", width + 2, "property");
+	fprintf(out, "%-*s %s\n", width + 2, "property", c->counts_runs ? " runs reached   runs true" : "seeds reached  seeds true");
 	for (size_t i = 0; i < c->n; i++)
 		print_one(&c->v[i], width, out);
 }

@@ -18,6 +18,7 @@ struct coverage {
 	struct covered *v;
 	size_t n, cap;
 	uint64_t seeds; /* that count: those that were carried out */
+	bool counts_runs; /* as in a hunt, where runs share seeds */
 };
 
 /* What is known before any run. */

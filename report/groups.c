@@ -123,10 +123,10 @@ static int most_first(const void *a, const void *b)
 
 void groups_print(const struct groups *g, FILE *out)
 {
-	groups_print_as(g, "failures", out);
+	groups_print_as(g, "failures", "seed", out);
 }
 
-void groups_print_as(const struct groups *g, const char *heading, FILE *out)
+void groups_print_as(const struct groups *g, const char *heading, const char *unit, FILE *out)
 {
 	const struct failure_group **order = xnewn(const struct failure_group *, g->n + 1);
 
@@ -142,7 +142,7 @@ void groups_print_as(const struct groups *g, const char *heading, FILE *out)
 			fprintf(out, " \xc2\xb7 %s", v->node);
 		fputs(": ", out);
 		printable_put(out, v->what);
-		fprintf(out, " (seed%s", v->count == 1 ? "" : "s");
+		fprintf(out, " (%s%s", unit, v->count == 1 ? "" : "s");
 		for (uint64_t k = 0; k < MIN(v->count, (uint64_t)ARRAY_LEN(v->seed)); k++)
 			fprintf(out, "%s %" PRIu64, k ? "," : "", v->seed[k]);
 		fprintf(out, "%s)\n", v->count > ARRAY_LEN(v->seed) ? " …" : "");

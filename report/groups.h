@@ -27,8 +27,8 @@ bool groups_belongs(const struct failure_group *g, const struct run_result *r);
 uint64_t groups_add(struct groups *g, uint64_t seed, const struct run_result *r);
 /* "  3  liveness · client: did not finish after recovery (seeds 1, 5, 9)", the most frequent first. */
 void groups_print(const struct groups *g, FILE *out);
-/* The same under another heading. */
-void groups_print_as(const struct groups *g, const char *heading, FILE *out);
+/* The same under another heading. `unit` is "seed" or "run". */
+void groups_print_as(const struct groups *g, const char *heading, const char *unit, FILE *out);
 void groups_clear(struct groups *g);
 
 #endif

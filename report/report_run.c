@@ -520,8 +520,8 @@ static void judge_coverage(struct reporter *r, struct sweep_stats *stats)
 	if (!r->missing_noted)
 		junit_missing(&r->junit, &r->coverage);
 	r->missing_noted = true;
-	fprintf(r->out, "FAIL %zu propert%s never reached or never true in %" PRIu64 " seeds\n", missing,
-		missing == 1 ? "y was" : "ies were", r->coverage.seeds);
+	fprintf(r->out, "FAIL %zu propert%s never reached or never true in %" PRIu64 " %ss\n", missing,
+		missing == 1 ? "y was" : "ies were", r->coverage.seeds, unit(r));
 	stats->status = status_combine(stats->status, STATUS_FAIL);
 }
 
@@ -531,9 +531,10 @@ static void report_end(struct reporter *r, struct sweep_stats *stats)
 		print_auto_nodes(r);
 		if (!cause_print_tally(&r->faults, r->o->fault_counts, r->out) && wants_faults(r) && stats->done && !r->hunt)
 			fprintf(r->out, "no fault was injected in any seed%s\n", nobody_takes_part);
+		r->coverage.counts_runs = r->hunt;
 		coverage_print(&r->coverage, r->out);
 		edges_seen_print(&r->edges, r->out);
-		groups_print_as(&r->gave_up, "inconclusive runs", r->out);
+		groups_print_as(&r->gave_up, "inconclusive runs", unit(r), r->out);
 		if (!r->hunt)
 			groups_print(&r->groups, r->out);
 		else if (r->hunt_scope.len)
@@ -546,6 +547,12 @@ static void report_end(struct reporter *r, struct sweep_stats *stats)
 	/* A history that nobody could judge says nothing of its seed. */
 	if (r->coverage.seeds && r->inconclusive + stats->inconclusive == r->coverage.seeds && stats->status == STATUS_PASS)
 		stats->status = STATUS_UNKNOWN;
+	/* The first run of a hunt has no faults, so its pass says nothing of them. */
+	if (r->hunt && r->coverage.seeds > 1 && r->inconclusive + stats->inconclusive == r->coverage.seeds - 1 &&
+	    stats->status == STATUS_PASS && !stats->enough) {
+		fputs("every run after the first is inconclusive, so no fault was tested\n", r->out);
+		stats->status = STATUS_UNKNOWN;
+	}
 	if (r->hunt) {
 		each_line(r, &r->culprit_hints, print_hint);
 		fputs(r->hunt_finds.len ? r->hunt_finds.data : "", r->out);

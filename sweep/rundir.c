@@ -290,7 +290,8 @@ static int open_new(const char *tmp, struct err *e)
 		return -1;
 	remove_tree(tmp);
 	if (mkdir(tmp, 0777) < 0)
-		return err_set(e, errno, "cannot create %s%s", tmp, errno == EACCES ? " (remove or chown the directory above it)" : "");
+		return err_set(e, errno, "cannot create a run directory in %.*s%s", (int)(strrchr(tmp, '/') - tmp), tmp,
+			       errno == EACCES ? " (remove or chown it)" : "");
 	dir = open(tmp, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	return dir < 0 ? err_set(e, errno, "cannot open %s", tmp) : dir;
 }

@@ -38,15 +38,18 @@ static int set_feedback(void *to, const char *v, struct err *e)
 {
 	struct hunt_options *o = to;
 
-	o->feedback = 0;
-	if (!strcmp(v, "none"))
+	o->feedback = strcmp(v, "all") != 0 ? 0 : ~0u;
+	if (o->feedback || !strcmp(v, "none"))
 		return 0;
 	do {
 		const size_t n = strcspn(v, ",");
 		const int signal = word_index(SIGNALS, v, n);
 
 		if (signal < 0)
-			return err_set(e, 0, "unknown signal '%.*s'; expected none, or a list of " SIGNALS, (int)n, v);
+			return err_set(
+				e, 0,
+				"unknown signal '%.*s'; expected only all or none, or a list such as lines,code (see hunt -h)",
+				(int)n, v);
 		o->feedback |= 1u << signal;
 		v += n;
 	} while (*v++);
@@ -59,7 +62,7 @@ static const struct option own_options[] = {
 	{"shrink", "N", 0, "the most runs to spend on shrinking each find; default 40;\n0 keeps finds as they are",
 	 set_shrink},
 	{"feedback", "SIGNALS", 0,
-	 "what makes a run new: none, or a list of lines, syscalls,\nproperties, code and threads; default: all",
+	 "what makes a run new: all, none, or a list of lines, syscalls,\nproperties, code and threads; default: all",
 	 set_feedback},
 };
 

@@ -10,6 +10,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { SHRINK_SECONDS_AT_LEAST = 10 };
 
@@ -56,6 +57,11 @@ const struct find *finds_add(struct finds *f, const struct seed_outcome *o, cons
 	return find;
 }
 
+static bool is_stored(const struct find *find)
+{
+	return !access(find->dir, F_OK);
+}
+
 int finds_shrink(struct finds *f, const struct hunt_options *o, struct reporter *r)
 {
 	/* A hunt with a time limit takes about a quarter longer; one without is deterministic. */
@@ -72,7 +78,7 @@ int finds_shrink(struct finds *f, const struct hunt_options *o, struct reporter 
 		struct shrink_report report = {0};
 		struct err e = {0};
 
-		if (!find->shrinkable)
+		if (!find->shrinkable || !is_stored(find))
 			continue;
 		reporter_status(r, "shrinking find %zu of %zu", i + 1, f->groups.n);
 		if (shrink_run(&request, &report, &e) < 0 && !report.signal)
@@ -101,7 +107,11 @@ void finds_print(const struct finds *f, struct buf *out)
 			buf_addf(out, " of %s", g->node);
 		buf_adds(out, "\n  ");
 		printable_add(out, g->example, strlen(g->example));
-		buf_addf(out, "\n%sreproduce: %s\n", find->needs.len ? find->needs.data : "", find->command.data);
+		buf_addf(out, "\n%s", find->needs.len ? find->needs.data : "");
+		if (is_stored(find))
+			buf_addf(out, "reproduce: %s\n", find->command.data);
+		else
+			buf_addf(out, "%s could not be written, so this run cannot be replayed\n", find->dir);
 	}
 }
 

@@ -145,8 +145,8 @@ static void describe_search(const struct hunt *h, const struct sweep_stats *stat
 	strvec_clear(&scope.tested);
 	strvec_clear(&scope.untested);
 	if (h->last_new_run)
-		buf_addf(out, "%" PRIu64 " behaviours seen, the last new one in run %" PRIu64 "%s\n",
-			 search_behaviours(h->search), h->last_new_run,
+		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
+			 search_behaviours(h->search), search_behaviours(h->search) == 1 ? "" : "s", h->last_new_run,
 			 !stats->failed && h->last_new_run * 10 > stats->done * 9 ? "; a longer hunt would see more"
 										  : "");
 	if (c->path)

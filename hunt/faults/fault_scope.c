@@ -12,6 +12,19 @@ void fault_scope_add(struct fault_scope *s, const struct trial *t, const struct 
 	s->lossy_runs += res->plan.len && strstr(res->plan.data, fault_effect_name(EFFECT_OPERATIONS_LOST));
 }
 
+void fault_scope_add_given(struct fault_scope *s, const char *id, bool had_effect)
+{
+	if (!s->given)
+		s->given = json_object();
+	if (!json_is_true(json_object_get(s->given, id)))
+		json_object_set_new(s->given, id, json_boolean(had_effect));
+}
+
+void fault_scope_clear(struct fault_scope *s)
+{
+	json_decref(s->given);
+}
+
 static void add_item(struct buf *list, const char *item)
 {
 	buf_addf(list, "%s%s", list->len ? ", " : "", item);
@@ -78,10 +91,22 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 		strvec_add(&out->untested, "I/O errors and corruption (only if -faults names them)");
 }
 
+static void describe_given(const struct fault_scope *s, struct hunt_scope *out)
+{
+	struct buf list = {0};
+	const json_t *had_effect;
+	const char *id;
+
+	json_object_foreach(s->given, id, had_effect) if (json_is_false(had_effect)) add_item(&list, id);
+	add_phrase(&out->untested, &list,
+		   " of -fault or -plan (no effect in any run; check the trigger and the target)");
+}
+
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
 			  struct hunt_scope *out)
 {
 	describe_tested(s, out);
+	describe_given(s, out);
 	if (p->seen.run.nnodes <= 1 && !o->faults.driver) {
 		strvec_add(&out->untested, "faults (no process became a node; name servers with SIMRUN_NODE=NAME)");
 		return;

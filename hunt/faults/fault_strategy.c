@@ -63,6 +63,13 @@ static int64_t fired_ns(const json_t *entry)
 	return json_integer_value(json_object_get(entry, "first_ns"));
 }
 
+static json_t *given_id(const struct fault_config *given, unsigned i)
+{
+	const struct fault_spec *spec = &given->specs[i];
+
+	return *spec->id ? json_string(spec->id) : json_sprintf("%s.%u", spec->kind->name, i + 1);
+}
+
 /* Those of -fault and -plan are in every run but the first. */
 static void add_given_faults(const struct fault_search *fs, struct trial *t)
 {
@@ -71,8 +78,7 @@ static void add_given_faults(const struct fault_search *fs, struct trial *t)
 	for (unsigned i = 0; i < given->nspecs; i++) {
 		json_t *entry = fault_spec_json(&given->specs[i]);
 
-		if (!*given->specs[i].id)
-			json_object_set_new(entry, "id", json_sprintf("%s.%u", given->specs[i].kind->name, i + 1));
+		json_object_set_new(entry, "id", given_id(given, i));
 		json_array_append_new(t->faults, entry);
 	}
 }
@@ -234,6 +240,22 @@ static void credit(struct fault_search *fs, const struct draft *d, const json_t 
 	}
 }
 
+static void note_given_faults(struct fault_search *fs, const json_t *applied)
+{
+	const struct fault_config *given = &fs->h->options->faults;
+
+	for (unsigned i = 0; i < given->nspecs; i++) {
+		json_t *id = given_id(given, i);
+		const json_t *entry = entry_with_id(applied, json_string_value(id));
+
+		if (!(given->specs[i].kind->flags & KIND_NO_FAULT))
+			fault_scope_add_given(&fs->scope, json_string_value(id),
+					      json_object_get(entry, "first_ns") &&
+						      !json_object_get(entry, "without_effect"));
+		json_decref(id);
+	}
+}
+
 static size_t learn(void *self, const struct trial *t, const struct run_result *res)
 {
 	struct fault_search *fs = self;
@@ -248,6 +270,8 @@ static size_t learn(void *self, const struct trial *t, const struct run_result *
 	if (first)
 		take_profile(fs, t, res);
 	fault_scope_add(&fs->scope, t, res);
+	if (!first)
+		note_given_faults(fs, applied);
 	observed_view(&res->observed, &run);
 	if (passed) {
 		novelty_find(&fs->novelty, &fs->profile, &run, &discoveries);
@@ -313,6 +337,7 @@ static void destroy(void *self)
 
 	json_decref(fs->unsaved);
 	code_signal_clear(&fs->code);
+	fault_scope_clear(&fs->scope);
 	pool_clear(&fs->pool);
 	novelty_clear(&fs->novelty);
 	arms_clear(&fs->arms);

@@ -43,6 +43,7 @@ static struct {
 	struct strvec warned;
 	struct pool_counts {
 		uint64_t runs, branches, repeated, taken, syscalls, skipped, peak_bytes;
+		uint64_t others; /* runs without snapshot points */
 	} counts;
 } pool;
 
@@ -294,8 +295,10 @@ bool snapshots_finish(unsigned index, const struct run_result *res)
 	struct kept_family *family;
 	bool valid;
 
-	if (!lane || !lane->counts)
+	if (!lane || !lane->counts) {
+		pool.counts.others++;
 		return true;
+	}
 	snapshots_collect(index);
 	valid = !lane->shelf.busy || (!res->branch.abandoned && res->cls != CLASS_HARNESS);
 	if (valid)
@@ -323,9 +326,9 @@ static void print_counts(const struct pool_counts *c)
 	fprintf(stderr,
 		"simrun: snapshots: %" PRIu64 " of %" PRIu64 " runs were branches, %" PRIu64
 		"%% of the syscalls skipped, %" PRIu64 " runs repeated; %" PRIu64 " taken, at most %" PRIu64
-		" KiB in one job\n",
+		" KiB in one job; runs that could not branch: %" PRIu64 "\n",
 		c->branches, c->runs, c->skipped * 100 / MAX(c->syscalls, (uint64_t)1), c->repeated, c->taken,
-		c->peak_bytes >> 10);
+		c->peak_bytes >> 10, c->others);
 }
 
 static void end_family(struct shelf *s, struct kept_family *f)

@@ -5,11 +5,12 @@ set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../lib/command.sh"
 
-# The node acknowledges each of six records, and of six new ones after each restart.
+# The node acknowledges each of six records, and of six new ones after each restart, which it notes in a file.
 # SYNC names what it syncs first: nothing, the file, or its directory too.
 cat >store.sh <<'EOF'
 mkdir data && sync
-SIMRUN_NODE=n1 bash -c 'for i in $$-{1..6}; do
+SIMRUN_NODE=n1 bash -c 'set -- data/*; [ ! -e "$1" ] || echo >restarted
+for i in $$-{1..6}; do
 	echo "$i" >>"data/$i"
 	[ "$SYNC" = nothing ] || sync "data/$i"
 	[ "$SYNC" != directory ] || sync data
@@ -39,7 +40,7 @@ exits 1 'the same hunt again' simrun hunt -until-fail -runs 200 -shrink 0 -env S
 equal 'leaves the first find in place' "$(find_dir) $(jq '.faults | length' "$dir/plan.json")" "$dir-2 1"
 
 exits 0 'a hunt of three runs' simrun hunt -j 1 -runs 3 sh -c 'sleep 1 & wait'
-says 'one run is singular' ' in 1 run(,|$)'
+says 'one run is singular' ' in 1 run([,;]|$)'
 
 exits 1 'unsynced directory: found' simrun hunt -until-fail -runs 300 -env SYNC=file sh store.sh
 says 'it needs posix' 'needs -disk posix'
@@ -60,6 +61,17 @@ exits 1 'a program that fails without faults' simrun hunt -runs 50 sh -c 'exit 3
 says 'is reported as such' '^the run without faults does not pass'
 says 'after one run' '^1 run: 0 passed, 1 failed'
 exits 2 'a program that is always inconclusive' simrun hunt -runs 50 -inconclusive-exit 3 sh -c 'exit 3'
+exits 2 'a program that is inconclusive under every fault' simrun hunt -runs 4 -inconclusive-exit 3 -fault pause:node=n1,at=10ms,for=9s \
+	bash -c 'SIMRUN_NODE=n1 sleep 1; [ $SECONDS -lt 5 ] || exit 3'
+says 'is not reported as tested' '^every run after the first is inconclusive'
+says 'its runs are named by their numbers' 'inconclusive .*\(runs 2, 3, 4\)'
+exits 0 'a hunt with two faults of the user' simrun hunt -runs 3 -feedback all -fault 'crash:node=n1,output=no such line' \
+	-fault pause:node=n1,at=10ms,for=2s sh -c 'SIMRUN_NODE=n1 sleep 1'
+says 'names only the one that never fired' '^  crash\.1 of -fault or -plan \(no effect in any run'
+mv .simrun stored && touch .simrun
+exits 1 'a find that cannot be stored' simrun hunt -runs 1 sh -c 'exit 3'
+silent 'has no command that would not work' '^reproduce:'
+rm .simrun && mv stored .simrun
 
 # One restart of the node is inconclusive; two and more fail in one of two ways.
 cat >starts.sh <<'EOF'
@@ -88,6 +100,7 @@ until [ "$(wc -l 2>/dev/null <killed.json)" -ge 4 ] 2>/dev/null || ! kill -0 $! 
 kill -9 $!
 wait $! 2>/dev/null
 exits 0 'corpus: after kill -9' simrun hunt -runs 3 -corpus corpus "${safe[@]}"
+says 'corpus: the records of those hunts are read' '^corpus .*: [1-9][0-9]* records read'
 silent 'corpus: no record is damaged' 'damaged'
 for record in corpus/*/*.json; do truncate -s 20 "$record"; done
 exits 0 'corpus: truncated records' simrun hunt -runs 3 -corpus corpus "${safe[@]}"

@@ -12,7 +12,7 @@ as_user=()
 
 # The first line of -snapshots stats, as the variables branches, runs, skipped, repeated, taken and kib.
 read_stats() {
-	read -r branches runs skipped repeated taken kib < <(grep -m 1 '^simrun: snapshots: ' "$work/out" | tr -c '0-9\n' ' ')
+	read -r branches runs skipped repeated taken kib _ < <(grep -m 1 '^simrun: snapshots: ' "$work/out" | tr -c '0-9\n' ' ')
 }
 
 branched() { # NAME PERCENT_OF_RUNS PERCENT_OF_SYSCALLS: at least
@@ -44,7 +44,7 @@ hunts() {
 	both 0 hunt hunt OPTIONS -runs 40 ./slow_start safe
 	branched hunt 70 70
 	same "hunt: every run has its guests' CPU time" true "$(jq -s 'all(.cpu_us.guests > 0)' "$work/stats.json")"
-	says 'hunt: finds the end of start-up' '^  start-up \(the first 12[0-9][0-9] of [0-9]+ syscalls\) in [0-9]+ runs; [0-9]+ others'
+	says 'hunt: finds the end of start-up' '^  start-up \(the first 12[0-9][0-9] of [0-9]+ syscalls\) under new seeds in [0-9]+ of 40 runs; the others'
 }
 
 finds() {
