@@ -25,7 +25,8 @@ sync # what was there before the machine's first day is durable
 cat >"$dir/work" <<'X'
 cd "$repo" || exit
 find .git -name '*.lock' -delete
-while n=$(($(git rev-list --count HEAD 2>/dev/null || echo 0) + 1)) && [ "$n" -le 20 ]; do
+made=0 # a damaged history cannot be counted, and must not make this loop endless
+while n=$(($(git rev-list --count HEAD 2>/dev/null || echo 0) + 1)) && [ "$n" -le 20 ] && [ $((made += 1)) -le 20 ]; do
 	echo "line $n" >>file
 	git add file && git commit -q -m "commit $n" && echo "ok $(git rev-parse HEAD)" || exit
 	sleep 0.05

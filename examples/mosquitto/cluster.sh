@@ -17,7 +17,7 @@ printf '%s\n' 'listener 7883 127.0.0.1' 'allow_anonymous true' 'persistence true
 	'autosave_on_changes true' 'autosave_interval 1' 'log_type error' >"$dir/conf"
 # The machine: the broker, and with SAFE=1 somebody who makes its directory durable.
 cat >"$dir/machine" <<X
-trap 'kill \$broker; exit' TERM
+trap 'kill \$broker; wait; exit' TERM # mosquitto aborts if its directory is removed while it saves
 echo start
 mosquitto -c "$dir/conf" 9>&- >/dev/null & broker=\$!
 while sleep 0.1; do [ -z "${SAFE:-}" ] || sync "$dir/data" || continue; echo round; done
