@@ -10,6 +10,7 @@ from collections.abc import Callable
 
 STARTS = int(os.environ.get("STARTS", "5"))
 RUNS = int(os.environ.get("RUNS", "300"))
+FEEDBACK = os.environ.get("FEEDBACK", "all")
 NATIVE_SECONDS = float(os.environ.get("NATIVE_SECONDS", "2"))
 NATIVE_TIMEOUT = 3  # a run that hangs has shown its bug
 
@@ -58,7 +59,7 @@ def median_cells(sample: Callable[[int], Sample]) -> str:
 
 def main() -> None:
     simrun, name, *command = sys.argv[1:]
-    hunt = [simrun, "hunt", "-q", "-until-fail", "-shrink", "0", "-runs", str(RUNS)]
+    hunt = [simrun, "hunt", "-q", "-until-fail", "-shrink", "0", "-runs", str(RUNS), "-feedback", FEEDBACK]
     sweep = [simrun, "-q", "-until-fail", "-preempt", "default"]
     cells = [
         median_cells(lambda k: search([*hunt, "-seed", str(k + 1), *command])),
