@@ -48,7 +48,8 @@ runtimes() { # TWIN_RUNS
 	if command -v javac >/dev/null; then javac -d . "$here/SharedList.java"; fi
 	race Java 100 "$1" java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx32m -cp . SharedList
 	race Node.js 200 "$1" node "$here/counter.js"
-	race Python 200 "$1" python3 "$top/tests/races/tally.py"
+	# The mean is about 65 runs, and the tree's path selects the sample. One path in twenty needs more than 200.
+	race Python 600 "$1" python3 "$top/tests/races/tally.py"
 }
 
 case ${1-} in

@@ -87,6 +87,8 @@ static void sequences(void **unused)
 			}
 		}
 	}
+	for (uint32_t i = 0; i <= MOST; i++)
+		plain[i] = (uint32_t)rng_below(&r, 9);
 	for (uint32_t n = 0; n < MOST; n = n * 2 + 1) { /* at once, one after the other, and over what has gone again */
 		state_t a = seq_from(&st, plain + 1, n), b = seq_from(&st, NULL, 0);
 		for (uint32_t i = 0; i < n; i++) {
