@@ -74,9 +74,9 @@ echo "a client made four nodes at a follower"
 until second=$(leader 2) && [ "$second" != "$first" ]; do sleep 0.5; done
 echo "the leader died, another was elected"
 for _ in 1 2 3; do # on a busy host, the client can quit without an answer
-	zk "$second" 'get /demo/a' 'get /demo/b' 'ls /demo' 'create /demo/more 4'
+	zk "$second" 'get /demo/a' 'get /demo/b' 'ls /demo' 'create /demo/more 4' >"$dir/client"
 	! grep -q '^Created' "$dir/client" || break
-done >"$dir/client"
+done
 for want in '^3$' '^2$' '^\[a, b, seq-0000000002\]$' '^Created /demo/more$'; do
 	if ! grep -q "$want" "$dir/client"; then
 		echo "LOST: no line like $want"
