@@ -35,11 +35,11 @@ static int set_name_server(void *to, const char *v, struct err *e)
 
 static int set_fast_path(void *to, const char *v, struct err *e)
 {
-	struct run_config *cfg = &((struct run_options *)to)->cfg;
+	const int mode = word_index("on|off|stats", v, strlen(v)); /* in the order of the enum */
 
-	if (strcmp(v, "on") && strcmp(v, "off") && strcmp(v, "stats"))
+	if (mode < 0)
 		return err_set(e, 0, "invalid value '%s'; expected on, off or stats", v);
-	cfg->fast_path = !strcmp(v, "on") ? FAST_PATH_ON : !strcmp(v, "off") ? FAST_PATH_OFF : FAST_PATH_STATS;
+	((struct run_options *)to)->cfg.fast_path = mode;
 	return 0;
 }
 

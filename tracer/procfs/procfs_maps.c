@@ -184,11 +184,16 @@ static void show_line(struct procctx *x, const struct mapping *m, void *arg)
 	buf_addc(out, '\n');
 }
 
-void procfs_show_maps(struct procctx *x, struct buf *out)
+static void show_mappings(struct procctx *x, mapping_fn show, struct buf *out)
 {
 	if (x->proc && proc_host(x->proc) && x->sim->cfg->procfs_version < PROCFS_JOINS_MAPPINGS)
 		x->sim->hooks->maps_shown(x->sim, x->proc);
-	each_mapping(x, show_line, out);
+	each_mapping(x, show, out);
+}
+
+void procfs_show_maps(struct procctx *x, struct buf *out)
+{
+	show_mappings(x, show_line, out);
 }
 
 /* --- sizes --- */
@@ -307,9 +312,7 @@ static void show_smap(struct procctx *x, const struct mapping *m, void *arg)
 
 void procfs_show_smaps(struct procctx *x, struct buf *out)
 {
-	if (x->proc && proc_host(x->proc) && x->sim->cfg->procfs_version < PROCFS_JOINS_MAPPINGS)
-		x->sim->hooks->maps_shown(x->sim, x->proc);
-	each_mapping(x, show_smap, out);
+	show_mappings(x, show_smap, out);
 }
 
 static void sum_smap(struct procctx *x, const struct mapping *m, void *arg)
