@@ -49,6 +49,14 @@ const char *plan_nodes(const struct plan_entry *entry, int index)
 	return entry->outcome.resolved[index] ? entry->outcome.resolved[index] : entry->spec.val[index].text;
 }
 
+const char *plan_target(const struct plan_entry *entry)
+{
+	const int index = fault_param_index(entry->spec.kind, "node", 4);
+	const char *node = index < 0 ? NULL : plan_nodes(entry, index);
+
+	return node ? node : entry->outcome.caller;
+}
+
 void plan_take_outcomes(struct plan *p, const struct plan *applied)
 {
 	plan_each(entry, p) {

@@ -85,6 +85,8 @@ int64_t plan_fired_at(const struct plan_entry *entry);
 bool plan_had_effect(const struct plan_entry *entry);
 /* The nodes that setting `index` stood for in the run, or else its text. NULL if it has neither. */
 const char *plan_nodes(const struct plan_entry *entry, int index);
+/* The same for `node=`, or else the node whose syscall fired the fault. NULL if there is neither. */
+const char *plan_target(const struct plan_entry *entry);
 /* Gives each fault the outcome of the one with its id in `applied`, the plan that a run reported. */
 void plan_take_outcomes(struct plan *p, const struct plan *applied);
 void fault_outcome_clear(struct fault_outcome *o);

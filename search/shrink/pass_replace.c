@@ -271,12 +271,10 @@ static void change_kind(const struct shrinker *s, struct plan_entry *entry, cons
 
 static void try_kind(struct shrinker *s, size_t i, const struct fault_kind *kind)
 {
-	const int node = fault_param_index(entry_at(s, i)->spec.kind, "node", 4);
-	const char *target = node < 0 ? NULL : plan_nodes(entry_at(s, i), node);
 	bool referred_to = false;
 	struct candidate c;
 
-	if (!may_inject(s, kind, target ? target : entry_at(s, i)->outcome.caller))
+	if (!may_inject(s, kind, plan_target(entry_at(s, i))))
 		return;
 	c = shrinker_copy(s);
 	change_kind(s, &c.plan->v[i], kind);

@@ -244,9 +244,8 @@ static void try_file_systems(struct explanation *x)
 static void retry_file_systems(struct explanation *x)
 {
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
-		if (x->on[profile] == FAILS_OTHERWISE && json_array_size(x->s->o->cfg.durable) &&
-		    on_file_system(x->s, profile, false) == FAILS_ALIKE)
-			x->on[profile] = FAILS_ALIKE;
+		if (x->on[profile] == FAILS_OTHERWISE && json_array_size(x->s->o->cfg.durable))
+			x->on[profile] = on_file_system(x->s, profile, false);
 }
 
 static void take_stacks(struct explanation *x)
@@ -293,11 +292,19 @@ static void say_operation(struct cause *cause, const char *prefix, const json_t 
 	buf_clear(&text);
 }
 
+static bool has_several_culprits(const struct shrinker *s)
+{
+	size_t next = 0;
+
+	power_culprit(s, &next);
+	return power_culprit(s, &next) != NULL;
+}
+
 static void say_operations(const struct explanation *x, struct cause *cause, bool sync_helps)
 {
 	const char *class;
 	json_t *op;
-	size_t shown = 0, untested = 0, next = 0;
+	size_t shown = 0, untested = 0;
 
 	/* The first few of many are mostly harmless, and a reader would take them for the cause. */
 	if (json_object_size(x->culprits) > CLASSES_SHOWN && (x->is_random || !x->s->fewest_losses)) {
@@ -324,8 +331,7 @@ static void say_operations(const struct explanation *x, struct cause *cause, boo
 	if (untested)
 		cause_say(cause, "%zu of the rules below may not be needed; shrink the run again to find out",
 			  untested);
-	power_culprit(x->s, &next);
-	if (!power_culprit(x->s, &next)) /* there is no second one */
+	if (!has_several_culprits(x->s))
 		return;
 	if (!x->s->fewest_losses)
 		cause_say(cause, "not all of these operations may matter; shrink the run again to find the fewest");
@@ -396,8 +402,7 @@ static bool has_restart_after(const struct shrinker *s, const json_t *op)
 			return true;
 	}
 	plan_each(entry, s->best.plan) {
-		const int index = fault_param_index(entry->spec.kind, "node", 4);
-		const char *target = index < 0 ? NULL : plan_nodes(entry, index);
+		const char *target = plan_target(entry);
 
 		if (fault_kind_has(entry->spec.kind, "downtime") && plan_fired_at(entry) > lost_ns &&
 		    (!target || !strcmp(target, node)))
@@ -504,7 +509,7 @@ static void explain_missing_sync(struct explanation *x)
 	if (torn)
 		cause_say(cause,
 			  "no sync helps: the power can fail before the sync, so recovery must expect this state");
-	if (torn && x->is_random && json_object_size(x->culprits) > 1)
+	if (torn && x->is_random && has_several_culprits(x->s))
 		cause_say(cause, "that is shown only for the torn operation; a sync of another lost one may help");
 	say_proof(x, cause);
 	say_file_systems(x, cause);

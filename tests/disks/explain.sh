@@ -211,6 +211,28 @@ echo 'SIMRUN_NODE=db sh -c "[ -e done ] || { echo x >file; echo; sleep 2; }" | {
 shrink_of 'a run with a remedy' -durable write:./file -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh remedied.sh
 says 'a run with a remedy: the file systems are compared without it' '^  possible on ext4, xfs, btrfs and posix'
 
+# Without the remedy, the earlier find ends the run. Ten runs are too few to try each file system with it too.
+cat >earlier.sh <<'END'
+: >log1; : >log2
+SIMRUN_NODE=db sh -c '[ -e done ] || { echo x >>log1; echo x >>log2; echo; sleep 2; }' | { read -r l && : >done; cat; }
+[ -e done ] || exit 0
+[ -s log2 ] || kill -ABRT $$
+[ -s log1 ]
+END
+capture simrun -q -sched fifo -disk posix -durable write:./log2 -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh earlier.sh
+answers 1 'a small budget: the tried file systems are named' '^  possible on ext4' simrun shrink -q -j 1 -runs 10 seed-1
+silent 'a small budget: nothing is claimed of the others' 'does not cause it'
+
+cat >other.sh <<'END'
+SIMRUN_NODE=web sh -c 'echo up; sleep 3; nice' >web.out &
+SIMRUN_NODE=db sh -c '[ -e done ] || { echo x >file; sync file; echo; sleep 2; }' | { read -r l && : >done; cat; }
+wait
+[ ! -e done ] || [ -e file ] || [ $(grep -c up web.out) -lt 2 ]
+END
+shrink_of 'another node crashes at a syscall' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost \
+	-fault crash:call=getpriority,when=1,downtime=1ms sh other.sh
+says 'another node crashes at a syscall: that is no restart after the loss' '^  needs -disk posix'
+
 # shellcheck disable=SC2016 # the guest expands it
 sed -i 's/: >$0\/restarted/[ $0 = n1 ] || [ -s n2\/log ] || kill -ABRT $$/' nodes.sh
 capture simrun -q -sched fifo -fault power:node=n1,with=n2,at=1s,downtime=1ms,policy=all-lost sh nodes.sh
@@ -266,6 +288,14 @@ silent 'garbage before a sync: none is recommended' ': fsync |may help'
 sed -i '$s/$/ || [ ! -e other ]/' synced.sh
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
 answers 1 'garbage and another loss: a sync of that may help' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
+cat >segments.sh <<'END'
+: >t1
+: >t2
+SIMRUN_NODE=db sh -c '[ ! -s t2 ] || exit 0; echo y >>t1; echo xxxxxxxx >>t2; sync t2'
+[ -z "$(tr -d 'x\n\0' <t2)" ] || [ -s t1 ]
+END
+capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh segments.sh
+answers 1 'garbage and a loss of the same class: likewise' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
 
 # Every restart fails: in one way if the name was lost, and otherwise in another. Some hunt finds the former first.
 cat >both.sh <<'END'
