@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # How many seeds it takes to find each race of tests/races/, by level of -preempt and by policy, and how often the program fails
 # natively in as much time. One sweep of SEEDS (100) serves 20 starts, which begin at different seeds of it and go round.
-# bench/preempt_levels.sh [NAME...]: prints the table of docs/performance.md.
+# bench/preempt_levels.sh [NAME...]: prints a Markdown table.
 set -eu
 cd "$(dirname "$0")/.."
 simrun=${SIMRUN:-build/simrun}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The stalls that break healthy tests, from which the default of -max-stall is chosen (docs/performance.md).
+# The stalls that break healthy tests, from which the default of -max-stall is chosen (docs/design/hunt.md).
 #   bench/stalls.sh [TEST...]     tests of CPython's own suite; PYTHON and SIMRUN select the programs
 # Prints the least stall that a hunt found for each test.
 set -u
