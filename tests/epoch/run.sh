@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# The default date follows the host's files, and nothing else. Before 2027 the host's files cannot be newer than the
-# earliest default date, so the hidden option -debug-epoch moves that; tests/vm/run.sh runs this suite in 2028 without it.
+# The default date follows the host's files, and nothing else. The hidden option -debug-epoch puts the earliest default date
+# between the system's files and those of this suite; tests/vm/run.sh runs the suite in 2028 without it.
 # shellcheck disable=SC2016 # the guests' shells expand these
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -11,7 +11,7 @@ now=$(date +%s)
 base=$((now / hour * hour - 8 * hour))
 # The machine may have been set up a moment ago.
 run=(simrun -faults none -hide /etc/ld.so.cache)
-((now > 1798761600 + 24 * hour)) || run+=(-debug-epoch "@$base")
+[[ -n ${SIMRUN_VM:-} && $now -gt $((1798761600 + 24 * hour)) ]] || run+=(-debug-epoch "@$base")
 
 aged() { # HOURS_AFTER_BASE FILE...
 	touch -d "@$((base + $1 * hour + 600))" "${@:2}"

@@ -125,7 +125,7 @@ static void await_result(int pipe, struct run_result *res)
 /* A branch of `from`, or else a run in a new process. Returns that process, 0 for a branch, or -1 if it is refused. */
 static pid_t execute(struct oracle *o, const struct run_config *cfg, const struct snapshot *from, struct outcome *out)
 {
-	const off_t trace_start = lseek(cfg->trace_fd, 0, SEEK_CUR), output_start = lseek(cfg->output_fd, 0, SEEK_CUR);
+	const off_t trace_start = lseek(cfg->trace_fd, 0, SEEK_END), output_start = lseek(cfg->output_fd, 0, SEEK_END);
 	const pid_t self = getpid();
 	int ends[2];
 	pid_t pid;
