@@ -89,7 +89,7 @@ struct run_config {
 	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
 	unsigned procfs_version; /* from 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */
 	unsigned abi_version;    /* from 1: guests see more of Linux (docs/compatibility.md); 0: as in 0.1.0 */
-	unsigned time_model;     /* from 1: a starved node's work takes time; 2: one rule for busy loops, and patches cooperate */
+	unsigned time_model;     /* from 1: a starved node's work takes time; docs/compatibility.md lists the versions */
 	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */
 	bool container_view;     /* a node in an image sees what it would in Docker (docs/reference/images.md); false: as in f92f6d7 */
 	bool name_server;        /* guests can resolve node names by DNS (docs/reference/names.md); false: as in 0.1.0 */

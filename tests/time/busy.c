@@ -68,6 +68,18 @@ static void compute(void)
 		piece();
 }
 
+/* The first loop outlasts a meter's first sample, but is a hundredth of the work. */
+static void prepare_and_compute(void)
+{
+	static volatile unsigned prepared;
+
+	for (; in_time(); rounds++) {
+		for (int i = 0; i < 2000; i++)
+			prepared++;
+		piece();
+	}
+}
+
 static void compute_and_call(void)
 {
 	for (; in_time(); rounds++) {
@@ -209,11 +221,17 @@ int main(int argc, char **argv)
 		const char *name;
 		void (*run)(void);
 	} modes[] = {
-		{"compute", compute},       {"compute-and-call", compute_and_call},
-		{"blind", compute_blindly}, {"ping-pong", ping_pong},
-		{"forks", forks},           {"cpu-clock", cpu_clock},
-		{"signals", signals},       {"barriers", barriers},
-		{"timestamps", timestamps}, {"generated", compute_in_generated_code},
+		{"compute", compute},
+		{"compute-and-call", compute_and_call},
+		{"blind", compute_blindly},
+		{"ping-pong", ping_pong},
+		{"forks", forks},
+		{"cpu-clock", cpu_clock},
+		{"signals", signals},
+		{"barriers", barriers},
+		{"timestamps", timestamps},
+		{"generated", compute_in_generated_code},
+		{"prepare-and-compute", prepare_and_compute},
 	};
 
 	for (size_t i = 0; argc == 3 && i < sizeof modes / sizeof *modes; i++) {

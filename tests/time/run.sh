@@ -32,8 +32,8 @@ repeats() { # NAME COMMAND...
 
 # shellcheck disable=SC2317 # repeats calls it
 replay_without_model() {
-	grep -q '"time_model": 2' .simrun/seed-1/run.json &&
-		sed -i 's/"time_model": 2/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
+	grep -q '"time_model": 3' .simrun/seed-1/run.json &&
+		sed -i 's/"time_model": 3/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
 }
 
 refuses() { # OPTION VALUE
@@ -63,6 +63,7 @@ quick() {
 	repeats 'a sample by blocks finds the meter of single steps' \
 		"$simrun" -faults none -seed 1 -timeout 5m -fast-path off ./busy compute 100
 	prints 'meters work beside -preempt and a profile' 1500 4000 -preempt default -thread-profile own ./busy compute 100
+	prints 'a short loop before the computation does not hide it' 1500 4000 ./busy prepare-and-compute 100
 	prints 'a loop of syscalls reaches its deadline' 30000 60000 ./busy ping-pong 300
 	prints 'reads of the CPU clock do not race' 20000 170000 ./costs cpu-clock-reads 20000
 	prints 'a burst of syscalls does not race' 30000 30010 -env ALARM=1 ./costs syscalls 30000

@@ -213,8 +213,10 @@ bool meter_answers_read(struct sim *s, struct task *t)
 	meter_save(s, t);
 	m->stride = t->time.computed_ns ? 0 : MIN(2 * m->stride + 1, (int64_t)INT32_MAX);
 	if (t->time.computed_ns) {
+		/* The first sample is short, so its meter may count only the beginning of each round. */
+		if (s->cfg->time_model < 3 || meters_of(t)->samples > 1)
+			m->reads = m->earlier_reads = 0;
 		/* The meter will move the clock, so the thread needs no busy-wait site. */
-		m->reads = m->earlier_reads = 0;
 		count_reset(s, t);
 		count_load_sites(s, t);
 		watchdog_begin(s);
