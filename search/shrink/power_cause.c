@@ -498,6 +498,7 @@ static void explain_missing_sync(struct explanation *x)
 	x->has_budget = !shrinker_spent(x->s);
 	prove_remedy(x);
 	try_file_systems(x);
+	x->s->needs_posix &= x->on[DISK_EXT4] == NOT_RUN; /* otherwise the cause says it */
 	take_stacks(x);
 	if (!torn && is_avoided(x->with_remedy))
 		complete_remedy(x);
@@ -513,7 +514,6 @@ static void explain_missing_sync(struct explanation *x)
 		cause_say(cause, "that is shown only for the torn operation; a sync of another lost one may help");
 	say_proof(x, cause);
 	say_file_systems(x, cause);
-	x->s->needs_posix &= x->on[DISK_EXT4] == NOT_RUN; /* otherwise the cause says it */
 }
 
 static void explain_crash(struct shrinker *s)
