@@ -28,8 +28,7 @@ struct meters {
 
 /* The state of a thread. */
 struct metered {
-	/* Its clock reads since it last blocked, was sampled, or was found to compute: in this time slice, and before.
-	 */
+	/* The clock reads that count towards its next sample: in this time slice, and before. */
 	int64_t reads, earlier_reads;
 	int64_t stride;      /* reads between two readings of the meters, less one */
 	int64_t reads_seen;  /* clock_page.reads at the last reading */
