@@ -75,8 +75,9 @@ END
 	answers 0 'such a run replays by itself' '^the same run as recorded$' simrun replay .simrun/hunt-*second*-2
 }
 
+# With the default date, a newer module would restart runs, and the attempts would be counted.
 shared_module() {
-	exits 0 'unittest: two tests of a module' simrun flaky -runs 2 -timeout 5m -v -snapshots stats \
+	exits 0 'unittest: two tests of a module' simrun flaky -runs 2 -timeout 5m -epoch 2027-01-13 -v -snapshots stats \
 		python3 -m unittest discover -s tests -k healthy -k skipped
 	equal 'unittest: they share a snapshot' "$(grep -o '[0-9]* of [0-9]* runs were branches' "$out_file" | paste -sd,)" \
 		'1 of 2 runs were branches,1 of 1 runs were branches'
