@@ -92,6 +92,9 @@ spins() {
 	"$top/tests/lib/load.sh" "$simrun" -q -seeds 1-6 -preempt default -json ../load.json ./spin >>../run 2>&1
 	clean 'spin: the same hashes with -preempt under load' "$(diff <(hashes_of ../quiet.json) <(hashes_of ../load.json) || show ../run
 		[ "$(hashes_of ../quiet.json | wc -l)" = 6 ] || echo 'not 6 seeds')"
+	gcc -O2 -pthread -DSLOW -o slow "$top/tests/waits/spin.c" || exit 1
+	clean 'spin: a slow loop through points gets no site' \
+		"$("$simrun" -seeds 1-6 -preempt default ./slow >../run 2>&1 && [ ! -e .simrun/sites.json ] || show ../run)"
 }
 
 # Known sites, of another program or of the same one, neither hide plain spin loops nor change the hash.

@@ -12,6 +12,9 @@ static atomic_int flag;
 
 __attribute__((noinline)) static int set(void)
 {
+#ifdef SLOW /* as on a slower machine */
+	__asm__ volatile("mfence; mfence; mfence; mfence; mfence; mfence");
+#endif
 	return flag;
 }
 

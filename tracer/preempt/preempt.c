@@ -294,6 +294,11 @@ void preempt_passed(struct sim *s)
 	c->given = s->page->point_left;
 }
 
+bool preempt_counts_down(const struct sim *s, int64_t left)
+{
+	return s->preempt->passing.counts && s->page->point_left != left;
+}
+
 void preempt_spun(struct sim *s)
 {
 	s->preempt->drawn.budget_passes = s->preempt->passing.before;

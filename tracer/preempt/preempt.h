@@ -48,6 +48,8 @@ struct preempt_count {
 void preempt_load(struct sim *s, const struct task *t);
 /* It has run: what it has passed is used up. */
 void preempt_passed(struct sim *s);
+/* Since the count was `left`, the thread has passed points whose count will stop it. */
+bool preempt_counts_down(const struct sim *s, int64_t left);
 /* It spun: how much it has passed meanwhile depends on when that was noticed, so it does not matter. */
 void preempt_spun(struct sim *s);
 /* Its count is used up, in a stop at a point. It gives way there or some accesses later, or goes on; or *status is another stop. */

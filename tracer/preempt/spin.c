@@ -219,6 +219,25 @@ static bool go_to_atomic(struct exam *x)
 	return true;
 }
 
+/*
+ * Takes whole periods off the count of points, which could last for seconds. The state recurs, so only another counter could
+ * tell that they were not executed.
+ */
+static void skip_periods(struct sim *s, struct exam *x, unsigned period)
+{
+	struct clock_page *p = s->page;
+	const struct clock_page before = *p;
+
+	if (s->preempt->sync || s->gdb)
+		return;
+	for (unsigned i = 0; i < period; i++)
+		if (!step(x))
+			return;
+	if (p->point_left < before.point_left && !memcmp(p->site_left, before.site_left, sizeof p->site_left) &&
+	    !memcmp(p->meter_left, before.meter_left, sizeof p->meter_left))
+		p->point_left = 1 + (p->point_left - 1) % (before.point_left - p->point_left);
+}
+
 /* A thread that now spins elsewhere, or with other values, has got on since its last spin: it waits for something new. */
 static void note_progress(struct task *t, const struct user_regs_struct *now)
 {
@@ -257,8 +276,10 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	least = x->now;
 	if (found && x->atomics && busy_has_one_rule(s))
 		found = go_to_atomic(x);
+	if (found && sample && preempt_counts_down(s, points))
+		skip_periods(s, x, period);
 	/* It passes points whose count comes to its end by itself, exactly: then it gives way, however late the watchdog is. */
-	if ((s->preempt->passing.counts && s->page->point_left != points) || sync_countdown(s) != countdown)
+	if (preempt_counts_down(s, points) || sync_countdown(s) != countdown)
 		found = false;
 	*status = x->status;
 	count_release(s, t, &held, status);

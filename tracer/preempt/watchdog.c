@@ -113,6 +113,7 @@ static int64_t time_left_ms(struct sim *s, const struct task *t, const struct wa
 static enum wait_site find_site(struct sim *s, struct task *t, bool *waits, int *status)
 {
 	struct watch *w = &s->preempt->watch;
+	const int64_t points = s->page->point_left;
 	enum wait_site found = WAIT_SITE_NONE;
 	struct count_held held;
 	const struct wait_question q = {
@@ -126,7 +127,10 @@ static enum wait_site find_site(struct sim *s, struct task *t, bool *waits, int 
 	*status = p.status;
 	*waits = p.waits;
 	w->patience_ms = time_left_ms(s, t, &p);
-	if (!*status && w->patience_ms <= 0) {
+	if (p.waits && preempt_counts_down(s, points)) {
+		/* The count will end this wait. A site would race with it, and only a slow machine would find one. */
+		w->patience_ms = 0; /* waits_long() begins anew */
+	} else if (!*status && w->patience_ms <= 0) {
 		found = wait_site_find(s, t, &held, p.waits, !(w->sought & (w->sought - 1)), &s->res->site, status);
 		w->patience_ms = WAIT_MS;
 		w->sought++;
