@@ -80,6 +80,19 @@ static void prepare_and_compute(void)
 	}
 }
 
+/* The first loop outlasts all samples. */
+static void compute_late(void)
+{
+	static volatile unsigned prepared;
+
+	for (; in_time(); rounds++) {
+		for (int i = 0; i < 30000; i++)
+			prepared++;
+		for (int i = 0; i < 20; i++)
+			piece();
+	}
+}
+
 static void compute_and_call(void)
 {
 	for (; in_time(); rounds++) {
@@ -223,6 +236,7 @@ int main(int argc, char **argv)
 	} modes[] = {
 		{"compute", compute},
 		{"compute-and-call", compute_and_call},
+		{"compute-late", compute_late},
 		{"blind", compute_blindly},
 		{"ping-pong", ping_pong},
 		{"forks", forks},

@@ -128,6 +128,7 @@ long() {
 	hunts
 
 	times_out 'a hint at a timeout: generated code' 'in generated code' ./busy generated 3600000
+	times_out 'a hint at a timeout: a loop that the samples miss' 'in a loop that has no meter' ./busy compute-late 3600000
 	times_out 'no hint for a metered loop' none ./busy compute 3600000
 	times_out 'no hint without a clock read' none -preempt default sh -c 'while :; do :; done'
 

@@ -145,8 +145,10 @@ void meter_save(struct sim *s, struct task *t)
 	m->limit_ns = 0;
 	work = work_ns(s, t);
 	m->reads += s->page->reads - m->reads_seen;
-	if (work >= WORK_MIN_NS)
-		t->time.computed_ns += work;
+	if (work < WORK_MIN_NS)
+		return;
+	t->time.computed_ns += work;
+	meters_of(t)->counted_ns += work;
 }
 
 void meter_undo_pass(struct sim *s, const struct task *t, uint64_t at)
@@ -469,6 +471,16 @@ bool meter_sample(struct sim *s, struct task *t, int *status)
 
 /* ---- the wall-clock limit ---- */
 
+/* The process has computed far more than its meters have measured, and the rule for busy loops has not moved the clock.
+ */
+static bool outruns_clock(const struct sim *s, const struct task *t)
+{
+	enum { TIMES_VIRTUAL = 10 }; /* a loop of syscalls uses less CPU time for each virtual second */
+
+	return !t->preempt->counted.turns &&
+	       task_cpu_ms(t) / TIMES_VIRTUAL > MAX(sim_elapsed_ns(s), meters_of(t)->counted_ns) / 1000000;
+}
+
 /* Why no meter counts the code in which the limit has found the thread; NULL if one could, or it is in a syscall. */
 static const char *why_uncounted_here(struct sim *s, struct task *t)
 {
@@ -483,13 +495,11 @@ static const char *why_uncounted_here(struct sim *s, struct task *t)
 	return why || detour_is_ours(t, r.rip) || is_file_code(s, t, r.rip) ? why : "in generated code";
 }
 
-/* A timer is armed, and the process has computed while neither a meter nor the rule for busy loops moved the clock. */
-static bool holds_up_timer(const struct sim *s, const struct task *t)
+static const char *why_outrunning(const struct sim *s, const struct task *t)
 {
-	enum { TIMES_VIRTUAL = 10 }; /* a loop of syscalls uses less CPU time for each virtual second */
-
-	return !meters_of(t)->n && !t->preempt->counted.turns && vclock_next(&s->kern.clock) != VCLOCK_NEVER &&
-	       task_cpu_ms(t) / TIMES_VIRTUAL > sim_elapsed_ns(s) / 1000000;
+	if (!meters_of(t)->n && vclock_next(&s->kern.clock) != VCLOCK_NEVER)
+		return "between syscalls, unless the thread reads the clock often without blocking";
+	return meters_of(t)->samples ? "in a loop that has no meter" : NULL;
 }
 
 void meter_hint_timeout(struct sim *s, struct task *t)
@@ -499,8 +509,8 @@ void meter_hint_timeout(struct sim *s, struct task *t)
 	if (!s->cfg->time_model || t->exited || !(sim_clock_reads(s) || t->preempt->metered.has_read))
 		return;
 	why = why_uncounted_here(s, t);
-	if (!why && holds_up_timer(s, t))
-		why = "between syscalls, unless the thread reads the clock often without blocking";
+	if (!why && outruns_clock(s, t))
+		why = why_outrunning(s, t);
 	if (why)
 		buf_addf(&s->res->hints,
 			 "thread %d was computing, and simrun does not count computation as virtual time %s; if the "

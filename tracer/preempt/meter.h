@@ -23,7 +23,8 @@ struct meters {
 		unsigned distance; /* instructions from one pass to the next */
 	} v[METER_COUNTERS];
 	unsigned n;
-	unsigned samples; /* each doubles the number of clock reads before the next */
+	unsigned samples;   /* each doubles the number of clock reads before the next */
+	int64_t counted_ns; /* all the work that they have measured */
 };
 
 /* The state of a thread. */
