@@ -135,3 +135,12 @@ unsigned block_run(struct block_runner *b, const struct user_regs_struct *r, uns
 	*status = 0;
 	return n && patch_run_to(b->task, b->at[n], status) ? n : 0;
 }
+
+bool block_run_function(struct block_runner *b, const struct user_regs_struct *r, int *status)
+{
+	const uint64_t caller = word_at(b, r->rsp);
+
+	*status = 0;
+	return b->enabled && !(r->eflags & TRAP_FLAG) && is_guest_code(b, caller) &&
+	       patch_run_to(b->task, caller, status);
+}

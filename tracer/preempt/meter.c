@@ -284,6 +284,18 @@ static uint64_t counted_address(const struct task *t, uint64_t rip)
 	return detour_is_ours(t, rip) ? 0 : rip;
 }
 
+/* The thread is entering a clock_gettime() that the vDSO will answer without a syscall. */
+static bool begins_quick_read(const struct task *t, const struct user_regs_struct *r)
+{
+	const struct clock_page *p = t->sim->page;
+	const struct call c = {.nr = SYS_clock_gettime, .arg = {r->rdi}};
+	int64_t offset_ns;
+	bool is_wall;
+
+	return r->rip == proc_host(t->thread->proc)->vdso + vdso_image_symbol("__vdso_clock_gettime") &&
+	       offset_of(p, &c, &offset_ns, &is_wall) && clock_page_next(p) <= p->limit_ns;
+}
+
 static enum sample_end walk(struct task *t, struct sample *x, int *status)
 {
 	const unsigned lead_in = t->preempt->metered.lead_in;
@@ -298,6 +310,11 @@ static enum sample_end walk(struct task *t, struct sample *x, int *status)
 		if (steps && in_vdso(t, r.rip)) {
 			x->skipped += steps;
 			return SAMPLE_CLOCK_READ;
+		}
+		if (!steps && begins_quick_read(t, &r) && block_run_function(&x->block, &r, status)) {
+			if (*status)
+				return SAMPLE_STOP;
+			continue;
 		}
 		n = block_run(&x->block, &r, lead_in + SAMPLE_STEPS - steps, status);
 		if (*status)
