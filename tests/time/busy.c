@@ -80,15 +80,15 @@ static void prepare_and_compute(void)
 	}
 }
 
-/* The first loop outlasts all samples. */
+/* The computation begins after the last sample. */
 static void compute_late(void)
 {
 	static volatile unsigned prepared;
 
 	for (; in_time(); rounds++) {
-		for (int i = 0; i < 30000; i++)
+		for (int i = 0; i < 2000; i++)
 			prepared++;
-		for (int i = 0; i < 20; i++)
+		for (int i = 0; rounds > 500 && i < 10; i++)
 			piece();
 	}
 }

@@ -492,10 +492,12 @@ bool meter_sample(struct sim *s, struct task *t, int *status)
  */
 static bool outruns_clock(const struct sim *s, const struct task *t)
 {
-	enum { TIMES_VIRTUAL = 10 }; /* a loop of syscalls uses less CPU time for each virtual second */
+	/* A loop of syscalls uses less CPU time for each virtual second, and a metered loop for each counted one. */
+	enum { TIMES_VIRTUAL = 10, TIMES_COUNTED = 50 };
+	const int64_t cpu_ns = task_cpu_ms(t) * 1000000;
 
-	return !t->preempt->counted.turns &&
-	       task_cpu_ms(t) / TIMES_VIRTUAL > MAX(sim_elapsed_ns(s), meters_of(t)->counted_ns) / 1000000;
+	return !t->preempt->counted.turns && cpu_ns / TIMES_VIRTUAL > sim_elapsed_ns(s) &&
+	       cpu_ns / TIMES_COUNTED > meters_of(t)->counted_ns;
 }
 
 /* Why no meter counts the code in which the limit has found the thread; NULL if one could, or it is in a syscall. */
