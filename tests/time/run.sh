@@ -64,6 +64,8 @@ quick() {
 		"$simrun" -faults none -seed 1 -timeout 5m -fast-path off ./busy compute 100
 	prints 'meters work beside -preempt and a profile' 1500 4000 -preempt default -thread-profile own ./busy compute 100
 	prints 'a short loop before the computation does not hide it' 1500 4000 ./busy prepare-and-compute 100
+	repeats 'blocks through a meter find the next meter of single steps' \
+		"$simrun" -faults none -seed 1 -timeout 5m -fast-path off ./busy prepare-and-compute 100
 	prints 'a loop of syscalls reaches its deadline' 30000 60000 ./busy ping-pong 300
 	prints 'reads of the CPU clock do not race' 20000 170000 ./costs cpu-clock-reads 20000
 	prints 'a burst of syscalls does not race' 30000 30010 -env ALARM=1 ./costs syscalls 30000

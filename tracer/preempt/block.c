@@ -97,6 +97,26 @@ static uint64_t successor(const struct block_runner *b, uint64_t at, const struc
 	return condition_holds(i->ins.opcode, r->eflags) ? target : next;
 }
 
+/*
+ * Where a jump to `at` leads, if that is the trampoline of one instruction and cannot trap; else `at`. A meter's may
+ * lead to a site's.
+ */
+static uint64_t past_trampolines(const struct block_runner *b, uint64_t at)
+{
+	for (unsigned chained = 0; chained < 2; chained++) {
+		const struct detour *d = detour_of(b->task, at);
+
+		if (!d || at != d->stub || (detour_owner(d) != PATCH_METER && detour_owner(d) != PATCH_SITE) ||
+		    patch_breakpoints_at(b->task, d->moved) ||
+		    d->moved + insns_get(b->insns, b->task->tid, d->moved)->ins.length != d->back)
+			break;
+		at = successor(b, d->moved, NULL);
+		if (at == d->back)
+			return successor(b, d->back, NULL);
+	}
+	return at;
+}
+
 /* Whether an int3 after `n` instructions would lie in one of them. */
 static bool overlaps(const struct block_runner *b, unsigned n)
 {
@@ -119,7 +139,7 @@ static unsigned plan(struct block_runner *b, const struct user_regs_struct *r, u
 	if ((r->eflags & TRAP_FLAG) || !is_guest_code(b, r->rip))
 		return 0;
 	for (; n < max && !patch_breakpoints_at(b->task, b->at[n]); n++) {
-		b->at[n + 1] = successor(b, b->at[n], n ? NULL : r);
+		b->at[n + 1] = past_trampolines(b, successor(b, b->at[n], n ? NULL : r));
 		if (!is_guest_code(b, b->at[n + 1]) || overlaps(b, n + 1))
 			break;
 	}

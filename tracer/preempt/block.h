@@ -2,6 +2,7 @@
  * Executes several instructions for the cost of one stop, and reports the addresses that single-stepping would have
  * seen. A block is the next instruction and those that must follow it: the registers decide a branch at its start, and
  * any later branch that is conditional or indirect ends it. The thread runs to a temporary int3 after the block.
+ * The trampoline of a meter or a busy-wait site counts as the instruction that it replaces.
  */
 #ifndef TRACER_PREEMPT_BLOCK_H
 #define TRACER_PREEMPT_BLOCK_H
@@ -12,7 +13,7 @@ struct task;
 
 enum { BLOCK_INSNS_MAX = 64, BLOCK_RANGES = 8 };
 
-/* Valid for one thread, until it makes a syscall. */
+/* Valid for one thread whose counters are held (count_hold()), until it makes a syscall. */
 struct block_runner {
 	struct task *task;
 	struct insns *insns;
