@@ -37,7 +37,7 @@ static void result(void *ctx, struct trial *t)
 	json_t *threads = threads_result(&t->res);
 
 	knowledge_add(&p->en->known, json_object_get(threads, "profile"), (struct sighting){t->cfg.seed, t->cfg.cpus});
-	p->busy = json_is_true(json_object_get(threads, "busy"));
+	p->busy = t->res.busy_loop;
 	json_decref(threads);
 	p->done++;
 }

@@ -59,6 +59,7 @@ struct reporter {
 	size_t nwarnings;
 	struct strvec auto_nodes; /* the first that any seed had */
 	bool more_auto_nodes;
+	bool said_why_slow;
 	bool has_culprit;      /* a seed that did not pass, or was looked for; of the one that comes first: */
 	uint64_t culprit_index, culprit;
 	struct buf culprit_command, culprit_hints;

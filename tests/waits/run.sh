@@ -94,7 +94,7 @@ spins() {
 		[ "$(hashes_of ../quiet.json | wc -l)" = 6 ] || echo 'not 6 seeds')"
 	gcc -O2 -pthread -DSLOW -o slow "$top/tests/waits/spin.c" || exit 1
 	clean 'spin: a slow loop through points gets no site' \
-		"$("$simrun" -seeds 1-6 -preempt default ./slow >../run 2>&1 && [ ! -e .simrun/sites.json ] || show ../run)"
+		"$(if ! "$simrun" -seeds 1-6 -preempt default ./slow >../run 2>&1 || [ -e .simrun/sites.json ]; then show ../run; fi)"
 }
 
 # Known sites, of another program or of the same one, neither hide plain spin loops nor change the hash.

@@ -148,6 +148,7 @@ static int64_t row_cost(const struct sim *s, struct task *t, int64_t least, int6
 
 static void charge_polling(struct sim *s, struct task *t, int64_t ns)
 {
+	s->res->polled_ns += ns;
 	s->clock_only_ns += ns;
 	t->time.polled_ns += ns;
 	host_of(s, t)->watched_calls = WATCHED_CALLS;

@@ -39,14 +39,6 @@ bool busy_has_one_rule(const struct sim *s)
 	return s->cfg->time_model >= 2;
 }
 
-bool busy_work_was_done(const struct sim *s)
-{
-	for (size_t i = 0; i < ARRAY_LEN(s->preempt->sites); i++)
-		if (s->preempt->sites[i].busy)
-			return true;
-	return false;
-}
-
 unsigned busy_work_of(const struct insn *i, const struct user_regs_struct *r, bool least)
 {
 	/* An atomic instruction takes at least eight cycles, a syscall 50 ns, and a ptrace stop 0.8 µs. */
@@ -263,6 +255,7 @@ static bool decide(struct sim *s, struct task *t, unsigned site, const struct wa
 				.atomic = p->atomics,
 				.work = work,
 				.period = p->period};
+	s->res->busy_loop |= b->busy;
 	return preempt(s, t, site, work_ns(s, t, site, p->steps), status);
 }
 

@@ -50,8 +50,6 @@ struct busy_site {
 
 /* False for the runs of earlier time models, which busy_v1.h handles. */
 bool busy_has_one_rule(const struct sim *s);
-/* Whether a loop of this run has done BUSY_WORK. */
-bool busy_work_was_done(const struct sim *s);
 /* The work of an instruction; 1 for a plain one. `least`: on the fastest machine, and not on a typical one. */
 unsigned busy_work_of(const struct insn *i, const struct user_regs_struct *r, bool least);
 /* BUSY_SPIN_STEPS, or more after a long spin loop was found. */

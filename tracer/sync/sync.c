@@ -3,7 +3,6 @@
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
 #include "tracer/hooks/state.h"
-#include "tracer/preempt/busy.h"
 #include "tracer/sync/explain.h"
 #include "tracer/sync/profile.h"
 #include "tracer/sync/state.h"
@@ -79,8 +78,6 @@ void sync_end(struct sim *s)
 		json_object_set_new(result, "holds", explain_end(s));
 	else if (y->profile)
 		json_object_set_new(result, "profile", profile_result(y->profile));
-	if (y->profile && busy_work_was_done(s))
-		json_object_set_new(result, "busy", json_true());
 	text = json_dumps(result, JSON_COMPACT);
 	if (text)
 		buf_adds(&s->res->threads, text);
