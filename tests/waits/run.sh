@@ -92,9 +92,13 @@ spins() {
 	"$top/tests/lib/load.sh" "$simrun" -q -seeds 1-6 -preempt default -json ../load.json ./spin >>../run 2>&1
 	clean 'spin: the same hashes with -preempt under load' "$(diff <(hashes_of ../quiet.json) <(hashes_of ../load.json) || show ../run
 		[ "$(hashes_of ../quiet.json | wc -l)" = 6 ] || echo 'not 6 seeds')"
+	# Without the fast path every cycle is executed, so the watchdog has time to seek a site.
 	gcc -O2 -pthread -DSLOW -o slow "$top/tests/waits/spin.c" || exit 1
-	clean 'spin: a slow loop through points gets no site' \
-		"$(if ! "$simrun" -seeds 1-6 -preempt default ./slow >../run 2>&1 || [ -e .simrun/sites.json ]; then show ../run; fi)"
+	"$simrun" -seed 1 -preempt default ./slow >../run 2>&1
+	first=$(last_hash ../run)
+	"$simrun" -seed 1 -preempt default -timeout 4m -fast-path off ./slow >../again 2>&1
+	clean 'spin: a slow loop through preemption points gets no site, and skipped cycles change nothing' \
+		"$(as_first ../run; as_first ../again)"
 }
 
 # Known sites, of another program or of the same one, neither hide plain spin loops nor change the hash.

@@ -98,8 +98,8 @@ static uint64_t successor(const struct block_runner *b, uint64_t at, const struc
 }
 
 /*
- * Where a jump to `at` leads, if that is the trampoline of one instruction and cannot trap; else `at`. A meter's may
- * lead to a site's.
+ * Where a jump to `at` leads, if that is the trampoline of one instruction and cannot trap; else `at`. A meter's
+ * trampoline may lead to that of a site.
  */
 static uint64_t past_trampolines(const struct block_runner *b, uint64_t at)
 {

@@ -488,8 +488,7 @@ bool meter_sample(struct sim *s, struct task *t, int *status)
 
 /* ---- the wall-clock limit ---- */
 
-/* The process has computed far more than its meters have measured, and the rule for busy loops has not moved the clock.
- */
+/* The process has computed far more than its meters have measured, and was not preempted as a busy loop. */
 static bool outruns_clock(const struct sim *s, const struct task *t)
 {
 	/* A loop of syscalls uses less CPU time for each virtual second, and a metered loop for each counted one. */

@@ -48,7 +48,7 @@ struct preempt_count {
 void preempt_load(struct sim *s, const struct task *t);
 /* It has run: what it has passed is used up. */
 void preempt_passed(struct sim *s);
-/* Since the count was `left`, the thread has passed points whose count will stop it. */
+/* Whether the thread has passed preemption points since their count was `left`, and that count will stop it. */
 bool preempt_counts_down(const struct sim *s, int64_t left);
 /* It spun: how much it has passed meanwhile depends on when that was noticed, so it does not matter. */
 void preempt_spun(struct sim *s);

@@ -7,6 +7,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/preempt/state.h"
+#include "tracer/preempt/watchdog.h"
 
 #include <elf.h>
 #include <signal.h>
@@ -220,20 +221,21 @@ static bool go_to_atomic(struct exam *x)
 }
 
 /*
- * Takes whole periods off the count of points, which could last for seconds. The state recurs, so only another counter could
- * tell that they were not executed.
+ * Takes whole periods off the count of preemption points, which could last for seconds. The state recurs, so only another
+ * counter could show that they were not executed.
  */
 static void skip_periods(struct sim *s, struct exam *x, unsigned period)
 {
 	struct clock_page *p = s->page;
 	const struct clock_page before = *p;
 
-	if (s->preempt->sync || s->gdb)
+	if (s->cfg->fast_path == FAST_PATH_OFF || s->gdb)
 		return;
 	for (unsigned i = 0; i < period; i++)
 		if (!step(x))
 			return;
 	if (p->point_left < before.point_left && !memcmp(p->site_left, before.site_left, sizeof p->site_left) &&
+	    !memcmp(p->switch_left, before.switch_left, sizeof p->switch_left) &&
 	    !memcmp(p->meter_left, before.meter_left, sizeof p->meter_left))
 		p->point_left = 1 + (p->point_left - 1) % (before.point_left - p->point_left);
 }
@@ -276,8 +278,10 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	least = x->now;
 	if (found && x->atomics && busy_has_one_rule(s))
 		found = go_to_atomic(x);
-	if (found && sample && preempt_counts_down(s, points))
+	if (found && sample && preempt_counts_down(s, points)) {
+		watchdog_postpone_site(s);
 		skip_periods(s, x, period);
+	}
 	/* It passes points whose count comes to its end by itself, exactly: then it gives way, however late the watchdog is. */
 	if (preempt_counts_down(s, points) || sync_countdown(s) != countdown)
 		found = false;

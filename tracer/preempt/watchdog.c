@@ -128,8 +128,7 @@ static enum wait_site find_site(struct sim *s, struct task *t, bool *waits, int 
 	*waits = p.waits;
 	w->patience_ms = time_left_ms(s, t, &p);
 	if (p.waits && preempt_counts_down(s, points)) {
-		/* The count will end this wait. A site would race with it, and only a slow machine would find one. */
-		w->patience_ms = 0; /* waits_long() begins anew */
+		watchdog_postpone_site(s);
 	} else if (!*status && w->patience_ms <= 0) {
 		found = wait_site_find(s, t, &held, p.waits, !(w->sought & (w->sought - 1)), &s->res->site, status);
 		w->patience_ms = WAIT_MS;
@@ -160,6 +159,8 @@ static bool long_wait(struct sim *s, struct task *t, int *status)
 		}
 		if (*status)
 			return false;
+		if (!s->preempt->watch.waits) /* that sample has postponed the site */
+			break;
 		t->park = PARK_STOP;
 		s->res->again = true;
 		sim_verdict(s, CLASS_UNREPEATABLE, "thread %d (%s) spins without a syscall in %s", t->thread->tid,
@@ -254,6 +255,12 @@ void watchdog_tick(struct sim *s)
 	if ((s->preempt->watch.waits || (uint64_t)(ticks - s->preempt->watch.since) > spin_pause(s)) &&
 	    ptrace(PTRACE_INTERRUPT, s->current->tid, 0, 0) == 0)
 		s->interrupt_wanted = true;
+}
+
+void watchdog_postpone_site(struct sim *s)
+{
+	s->preempt->watch.patience_ms = 0; /* waits_long() begins again */
+	s->preempt->watch.waits = false;
 }
 
 void watchdog_begin(struct sim *s)

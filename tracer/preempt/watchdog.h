@@ -22,5 +22,7 @@ bool watchdog_stop(struct sim *s, struct task *t, int *status);
 /* In that stop: the thread will make its syscall again; a trap of the thread is still to be reported. */
 bool watchdog_amid_call(const struct task *t);
 bool watchdog_amid_trap(const struct task *t);
+/* The count of preemption points will end the thread's wait. Only a slow machine would find a site before that. */
+void watchdog_postpone_site(struct sim *s);
 
 #endif
