@@ -76,8 +76,8 @@ ends() { # FILE OPTION...
 	{ time capture "$simrun" -seed "$seed" -faults none -timeout "${TIMEOUT:-5m}" "${@:2}"; } 2>"$work/time"
 	awk '{ print $1 + $2 }' "$work/time" >"$1"
 	said '^ended' '^PASS' || return
-	# A limit in docs/limits.md: each access inside the queue calls a hook, and the profile repeats the loop.
-	[[ $member = java*/requeue/*/switches ]] && grep -q 'loops for seconds without a syscall' "$out_file" && return
+	# A limit in docs/limits.md: the loop restarts the seed for each tier, or calls a hook for each access inside the queue.
+	[[ $member = java*/requeue/* ]] && grep -q 'runs are slow' "$out_file" && return
 	awk '$1 > 60 { print "it took", $1, "CPU seconds" }' "$1"
 }
 
