@@ -333,6 +333,7 @@ static void end_at_wall_limit(struct sim *s)
 	position_describe(s, &where);
 	if (t)
 		meter_hint_timeout(s, s->current ? s->current : t);
+	yield_hint_timeout(s);
 	sim_verdict(s, CLASS_TIMEOUT, "the wall-clock limit of %lld s expired%s", (long long)s->cfg->timeout_s, t ? running.data : "");
 	buf_add(&s->res->details, where.data, where.len);
 	buf_clear(&where);

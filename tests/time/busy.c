@@ -197,6 +197,25 @@ static void signals(void)
 	sleep_and_stop();
 }
 
+/* Two threads alternate, as under a ticket lock. */
+static void *alternate(void *odd)
+{
+	for (; !stop; rounds++)
+		while (!stop && rounds % 2 != (odd != NULL))
+			;
+	return NULL;
+}
+
+static void handovers(void)
+{
+	pthread_t t;
+
+	spawn(alternate);
+	if (pthread_create(&t, NULL, alternate, &t))
+		exit(2);
+	sleep_and_stop();
+}
+
 static void *make_barriers(void *arg)
 {
 	for (; !stop; rounds++)
@@ -242,6 +261,7 @@ int main(int argc, char **argv)
 		{"forks", forks},
 		{"cpu-clock", cpu_clock},
 		{"signals", signals},
+		{"handovers", handovers},
 		{"barriers", barriers},
 		{"timestamps", timestamps},
 		{"generated", compute_in_generated_code},

@@ -133,6 +133,7 @@ long() {
 	times_out 'a hint at a timeout: a loop that the samples miss' 'in a loop that has no meter' ./busy compute-late 3600000
 	times_out 'no hint for a metered loop' none ./busy compute 3600000
 	times_out 'no hint without a clock read' none -preempt default sh -c 'while :; do :; done'
+	answers 124 'a hint at a timeout: busy waits' '^hint: thread [0-9]+ is in a busy loop' simrun -timeout 2s ./busy handovers 3600000
 
 	rm -rf .simrun
 	sim -keep ./busy compute 50
