@@ -54,6 +54,7 @@ void switch_auto_profile(struct engine *en)
 	if (p.busy)
 		reporter_message(&en->reporter, "a thread loops for seconds without a syscall, so runs are slow and "
 						"-switch auto takes no further profile (docs/limits.md)");
+	en->reporter.said_why_slow |= p.busy;
 	json_decref(p.options);
 }
 

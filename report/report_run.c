@@ -332,14 +332,14 @@ static void report_among_many(struct reporter *r, const struct trial *o, const c
 	print_hash(r, &o->res);
 }
 
-/* Once for a command. It depends on the host's speed, so it is no warning of the run. */
+/* Once for a command. It depends on the host's speed, so it is not stored as a warning. */
 static void say_why_slow(struct reporter *r, const struct run_result *res)
 {
-	enum { SLOW_US = 5000000, TIMES_VIRTUAL = 10 };
+	enum { SLOW_US = 5000000, TIMES_VIRTUAL = 10, CALIBRATION_NS = 2000000 };
 	const int64_t cpu_us = res->supervisor_us + res->guests_us;
 
 	if (r->said_why_slow || cpu_us < SLOW_US || cpu_us / TIMES_VIRTUAL < res->virtual_ns / 1000 ||
-	    !(res->busy_loop || res->polled_ns > res->virtual_ns / 2))
+	    !(res->busy_loop || res->polled_ns > MAX(res->virtual_ns / 2, (int64_t)CALIBRATION_NS)))
 		return;
 	r->said_why_slow = true;
 	reporter_message(r, "runs are slow because a thread %s; if it waits, let it sleep (docs/limits.md)",

@@ -331,9 +331,8 @@ static void end_at_wall_limit(struct sim *s)
 		buf_addf(&running, " while running %s: process %d, thread %d (%s)%s%s", sim_node_of(s, t->thread->proc)->name,
 			 t->thread->proc->pid, t->thread->tid, t->thread->comm, *s->lost_node ? "; before that " : "", s->lost_node);
 	position_describe(s, &where);
-	if (t)
+	if (t && !yield_hint_timeout(s, t))
 		meter_hint_timeout(s, s->current ? s->current : t);
-	yield_hint_timeout(s);
 	sim_verdict(s, CLASS_TIMEOUT, "the wall-clock limit of %lld s expired%s", (long long)s->cfg->timeout_s, t ? running.data : "");
 	buf_add(&s->res->details, where.data, where.len);
 	buf_clear(&where);

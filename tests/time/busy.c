@@ -93,6 +93,14 @@ static void compute_late(void)
 	}
 }
 
+/* A round takes some ten microseconds, but has too few instructions to count as work. */
+static void poll_slowly(void)
+{
+	for (; in_time(); rounds++)
+		for (int i = 0; i < 1000; i++)
+			__builtin_ia32_mfence();
+}
+
 static void compute_and_call(void)
 {
 	for (; in_time(); rounds++) {
@@ -200,8 +208,8 @@ static void signals(void)
 /* Two threads alternate, as under a ticket lock. */
 static void *alternate(void *odd)
 {
-	for (; !stop; rounds++)
-		while (!stop && rounds % 2 != (odd != NULL))
+	for (long mine = odd != NULL; !stop; rounds++, mine += 2)
+		while (!stop && rounds != mine)
 			;
 	return NULL;
 }
@@ -256,6 +264,7 @@ int main(int argc, char **argv)
 		{"compute", compute},
 		{"compute-and-call", compute_and_call},
 		{"compute-late", compute_late},
+		{"poll", poll_slowly},
 		{"blind", compute_blindly},
 		{"ping-pong", ping_pong},
 		{"forks", forks},

@@ -119,7 +119,7 @@ hunts() {
 }
 
 long() {
-	local first
+	local first ms
 
 	prints 'a spin loop that is signalled again and again' 50 400 ./busy signals 200
 	prints 'a loop of membarrier' 1 100000000 ./busy barriers 10
@@ -133,7 +133,14 @@ long() {
 	times_out 'a hint at a timeout: a loop that the samples miss' 'in a loop that has no meter' ./busy compute-late 3600000
 	times_out 'no hint for a metered loop' none ./busy compute 3600000
 	times_out 'no hint without a clock read' none -preempt default sh -c 'while :; do :; done'
-	answers 124 'a hint at a timeout: busy waits' '^hint: thread [0-9]+ is in a busy loop' simrun -timeout 2s ./busy handovers 3600000
+	answers 124 'a hint at a timeout: busy waits' '^hint: thread [0-9]+ loops without a syscall' simrun -timeout 2s ./busy handovers 3600000
+	for ms in 10 300; do # until it takes five CPU seconds, which depends on the machine
+		sim ./busy poll $ms
+		! grep -q 'runs are slow' "$out_file" || break
+	done
+	says 'a slow run names its cause' 'runs are slow because a thread keeps reading the clock'
+	sim ./busy cpu-clock 10
+	silent 'a short one does not' 'runs are slow'
 
 	rm -rf .simrun
 	sim -keep ./busy compute 50

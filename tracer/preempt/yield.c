@@ -77,16 +77,11 @@ unsigned spin_waiters(const struct sim *s)
 	return s->preempt->nspinning;
 }
 
-void yield_hint_timeout(struct sim *s)
+bool yield_hint_timeout(struct sim *s, const struct task *t)
 {
-	list_each(p, &s->kern.proc_list, struct proc, in_kern)
-		list_each(th, &p->threads, struct thread, in_proc) {
-			const struct preempt_task *t = thread_task(th)->preempt;
-
-			if (t->spins || t->counted.turns) {
-				sim_hint(s, "thread %d is in a busy loop, and each wait in one is slow; "
-					    "let it sleep or call sched_yield(), or raise -timeout", th->tid);
-				return;
-			}
-		}
+	if (t->exited || count_alone(s) || !(t->preempt->spins || t->preempt->counted.turns))
+		return false;
+	sim_hint(s, "thread %d loops without a syscall, which is slow under simrun; if it waits, make it sleep or call "
+		    "sched_yield(), or raise -timeout", t->thread->tid);
+	return true;
 }

@@ -72,13 +72,13 @@ prepare() { # MEMBER
 
 # Complains unless the program ends in time. Writes the CPU seconds of the whole command to FILE.
 ends() { # FILE OPTION...
-	local TIMEFORMAT='%U %S'
+	local TIMEFORMAT='%U %S' most=60
 	{ time capture "$simrun" -seed "$seed" -faults none -timeout "${TIMEOUT:-5m}" "${@:2}"; } 2>"$work/time"
 	awk '{ print $1 + $2 }' "$work/time" >"$1"
 	said '^ended' '^PASS' || return
 	# A limit in docs/limits.md: the loop restarts the seed for each tier, or calls a hook for each access inside the queue.
-	[[ $member = java*/requeue/* ]] && grep -q 'runs are slow' "$out_file" && return
-	awk '$1 > 60 { print "it took", $1, "CPU seconds" }' "$1"
+	[[ $member = java*/requeue/* ]] && grep -q 'runs are slow' "$out_file" && most=180
+	awk -v most=$most '$1 > most { print "it took", $1, "CPU seconds" }' "$1"
 }
 
 try() { # MEMBER
