@@ -96,9 +96,10 @@ static void compute_late(void)
 /* A round takes some ten microseconds, but has too few instructions to count as work. */
 static void poll_slowly(void)
 {
+	double x = 2;
+
 	for (; in_time(); rounds++)
-		for (int i = 0; i < 1000; i++)
-			__builtin_ia32_mfence();
+		__asm__ volatile(".rept 6000; sqrtsd %0, %0; .endr" : "+x"(x));
 }
 
 static void compute_and_call(void)
