@@ -23,6 +23,7 @@ struct site {
 	uint64_t window; /* the bytes that a trampoline replaces; 0: one instruction of a file, or else a breakpoint counts */
 	uint64_t from_turn; /* of generated code: the scheduling step of this run from which on it is counted */
 	bool generated;
+	bool of_period;  /* not stored: it was just chosen from a path that repeats exactly */
 	char file[64];   /* its name, for people */
 };
 

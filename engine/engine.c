@@ -132,6 +132,18 @@ static void note_site(struct engine *en, const struct trial *t, bool announce)
 				 t->cfg.seed, site->file, (uint64_t)site->offset);
 }
 
+/* Another sample of an irregular loop may give another site. The site of a later tier may also be in an earlier one. */
+static void warn_of_site(struct engine *en, const struct job *job)
+{
+	const struct site *site = &job->trial.res.site;
+
+	if (en->warned_of_site || (site->of_period && !(site->generated && job->site_restarts)))
+		return;
+	en->warned_of_site = true;
+	reporter_message(&en->reporter, "a busy loop changes its path, so a seed's hash may depend on " RUNDIR_PARENT
+					"/sites.json; use simrun replay to repeat a run exactly");
+}
+
 /* A run can end with the request to be made again in another way. Returns whether it did, and prepares for that. */
 static bool needs_restart(const struct round *r, struct job *job)
 {
@@ -142,6 +154,7 @@ static bool needs_restart(const struct round *r, struct job *job)
 		cfg->snapshot_points = NULL;
 	} else if (res->again) { /* a thread spins in a loop that has to be counted */
 		note_site(r->en, &job->trial, !r->source->aside);
+		warn_of_site(r->en, job);
 		sites_add(&job->sites, &res->site);
 		cfg->find_sites = ++job->site_restarts < SITE_RESTARTS_MAX && job->sites.n < SITES_MAX;
 		memset(cfg->echoed, 0, sizeof cfg->echoed);

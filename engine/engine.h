@@ -52,12 +52,13 @@ struct engine {
 
 	/* Private. */
 	struct journal *journal;
-	uint64_t started;              /* trials so far */
-	bool profiled;                 /* `known` is complete */
-	int trace_file;                /* of -trace LEVEL:FILE, or -1 */
-	bool copy_failed;              /* a file of -copy-out could not be written */
-	int exec_status;               /* of the command of -exec */
-	struct sites sites;            /* busy-wait sites; grows as runs find more */
+	uint64_t started;   /* trials so far */
+	bool profiled;      /* `known` is complete */
+	int trace_file;     /* of -trace LEVEL:FILE, or -1 */
+	bool copy_failed;   /* a file of -copy-out could not be written */
+	int exec_status;    /* of the command of -exec */
+	struct sites sites; /* busy-wait sites; grows as runs find more */
+	bool warned_of_site;
 	struct thread_knowledge known; /* for -switch auto */
 	struct groups confirmed;       /* failures that a plain run has shown */
 	unsigned banned;               /* instruments that have disturbed the program */

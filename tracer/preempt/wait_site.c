@@ -27,12 +27,17 @@ enum {
 	OFTEN_FAR = 4,
 	OFTEN_ENTRY = 2,    /* of what generated code calls: it goes round for long in between */
 	PLACES_MAX = 16384,
+	STEPS_NEAR = 8192,
+	PATH_STEPS = 8 * STEPS_NEAR,
+	DISTANCE_NEAR = 1024, /* steps between two passes */
+	OFTEN_NEAR = PATH_STEPS / DISTANCE_NEAR,
 };
 
 struct place {
 	uint64_t rip;
 	unsigned times;
-	unsigned parts; /* of the walk in which it was passed, a bit for each */
+	unsigned last;    /* 1 + its latest index in the path */
+	unsigned covered; /* steps between passes that follow each other closely */
 	bool fits; /* a detour can stand there */
 	bool entry; /* the first such place behind a call that generated code has made into a file's */
 };
@@ -50,7 +55,7 @@ struct walk {
 	struct map at; /* rip -> 1 + index into place[] */
 	struct place place[PLACES_MAX];
 	size_t n;
-	unsigned part; /* the bit of the present part */
+	unsigned path[PATH_STEPS], steps; /* the program's own instructions, as indexes into place[] */
 	struct region region;
 	bool entered; /* from generated code, and no place that fits has come yet */
 	int status;
@@ -132,16 +137,17 @@ static bool note(struct walk *w, uint64_t rip)
 
 	const bool entry = !busy_has_one_rule(w->t->sim) && enters(w, rip);
 
-	if (i) {
-		w->place[i - 1].times++;
-		w->place[i - 1].parts |= w->part;
-		w->place[i - 1].entry |= entry;
-		return true;
+	if (!i) {
+		if (w->n == PLACES_MAX)
+			return false;
+		w->place[w->n] = (struct place){.rip = rip};
+		i = ++w->n;
+		map_put(&w->at, rip, (void *)i);
 	}
-	if (w->n == PLACES_MAX)
-		return false;
-	w->place[w->n++] = (struct place){.rip = rip, .times = 1, .parts = w->part, .entry = entry};
-	map_put(&w->at, rip, (void *)w->n);
+	w->place[i - 1].times++;
+	w->place[i - 1].entry |= entry;
+	if (w->steps < PATH_STEPS && !detour_is_ours(w->t, rip))
+		w->path[w->steps++] = (unsigned)i - 1;
 	return true;
 }
 
@@ -311,8 +317,29 @@ static int by_times(const void *a, const void *b)
 }
 
 /*
+ * The fewest passes that count as equal to those of p[0]. The counts of an irregular loop vary from walk to walk, so the line is
+ * drawn in a wide gap between them, and preferably in an early one.
+ */
+static unsigned least_as_frequent(const struct place *p, size_t n)
+{
+	const unsigned bottom = p[0].times - p[0].times / 4 - 1;
+	unsigned least = p[0].times;
+	uint64_t best = 0;
+
+	for (size_t i = 0; i < n && p[i].times > bottom; i++) {
+		const uint64_t gap = p[i].times - (i + 1 < n ? p[i + 1].times : 0), score = gap * (p[i].times - bottom);
+
+		if (score > best) {
+			best = score;
+			least = p[i].times;
+		}
+	}
+	return least;
+}
+
+/*
  * The lowest address among the most frequent instructions that can be counted in this way. They are on every path through the
- * loop, so the choice does not depend on where the walk began.
+ * loop.
  */
 static bool choose_frequent(struct sim *s, const struct walk *w, const struct place *p, size_t n, enum way way, struct site *out)
 {
@@ -326,7 +353,7 @@ static bool choose_frequent(struct sim *s, const struct walk *w, const struct pl
 		tried++;
 		if (!can_count(s, w->t, p[i].rip, way, &window))
 			continue;
-		least = best ? least : p[i].times - p[i].times / 8 - 1;
+		least = best ? least : least_as_frequent(p + i, n - i);
 		best = &p[i];
 		best_window = window;
 	}
@@ -336,7 +363,7 @@ static bool choose_frequent(struct sim *s, const struct walk *w, const struct pl
 	return true;
 }
 
-static enum wait_site choose_any_way(struct sim *s, const struct walk *w, unsigned often, unsigned parts, bool waits,
+static enum wait_site choose_any_way(struct sim *s, const struct walk *w, unsigned often, unsigned covered, bool waits,
 				     struct site *out)
 {
 	struct place *p = xcalloc(w->n + 1, sizeof *p);
@@ -344,7 +371,7 @@ static enum wait_site choose_any_way(struct sim *s, const struct walk *w, unsign
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
-		if (w->place[i].times < often || (w->place[i].parts & parts) != parts || detour_is_ours(w->t, w->place[i].rip))
+		if (w->place[i].times < often || w->place[i].covered < covered || detour_is_ours(w->t, w->place[i].rip))
 			continue;
 		p[n++] = w->place[i];
 		if (count_site_at(w->t, w->place[i].rip) >= 0)
@@ -358,29 +385,60 @@ static enum wait_site choose_any_way(struct sim *s, const struct walk *w, unsign
 	return found;
 }
 
+/* The shortest period that the path repeats at least twice, by the prefix function of Knuth, Morris and Pratt; 0: none. */
+static unsigned path_period(const struct walk *w)
+{
+	unsigned *border = xcalloc(w->steps + 1, sizeof *border), k = 0;
+
+	for (unsigned i = 1; i < w->steps; i++) {
+		while (k && w->path[i] != w->path[k])
+			k = border[k - 1];
+		k += w->path[i] == w->path[k];
+		border[i] = k;
+	}
+	free(border);
+	return 2 * k >= w->steps ? w->steps - k : 0;
+}
+
+/* Counts only the last `span` steps of the path, and scales the passes to PATH_STEPS. */
+static void count_span(struct walk *w, unsigned span)
+{
+	for (size_t i = 0; i < w->n; i++)
+		w->place[i].times = 0;
+	for (unsigned i = 1; i <= w->steps; i++) {
+		struct place *p = &w->place[w->path[i - 1]];
+
+		if (i > w->steps - span) {
+			p->times++;
+			p->covered += i - p->last <= DISTANCE_NEAR ? i - p->last : 0;
+		}
+		p->last = i;
+	}
+	for (size_t i = 0; i < w->n; i++)
+		w->place[i].times = (unsigned)((uint64_t)w->place[i].times * PATH_STEPS / span);
+}
+
 /*
- * A loop may call its runtime once in many rounds, and the passes of an instruction there would say little of the loop's work.
- * So a walk that has found a site is repeated unless some site was passed in each of its parts.
+ * The counts of one whole period are the same wherever the walk began. A loop may call its runtime once in many rounds, and the
+ * passes of an instruction there would say little of the loop's work. So one that covers most of the path comes first.
  */
 static enum wait_site find_near(struct sim *s, struct walk *w, bool waits, struct site *out)
 {
-	enum { STEPS_NEAR = 8192, OFTEN_NEAR = 8, PARTS = 4, WALKS = 4 };
+	unsigned period = 0, span;
+	enum wait_site found;
 
-	for (unsigned walks = 1;; walks++) {
-		enum wait_site found;
-
-		for (w->part = 1; w->part < 1u << PARTS; w->part <<= 1)
-			if (!go_round(w, STEPS_NEAR / PARTS))
-				return WAIT_SITE_NONE;
-		found = choose_any_way(s, w, OFTEN_NEAR, w->part - 1, waits, out);
-		if (found != WAIT_SITE_FULL)
-			return found;
-		found = choose_any_way(s, w, OFTEN_NEAR, 0, waits, out);
-		if (found != WAIT_SITE_FOUND || walks == WALKS)
-			return found;
-		map_clear(&w->at);
-		w->n = 0;
+	for (unsigned steps = 0; !period && steps < PATH_STEPS && w->n <= PLACES_MAX - STEPS_NEAR; steps += STEPS_NEAR) {
+		if (!go_round(w, STEPS_NEAR))
+			return WAIT_SITE_NONE;
+		period = path_period(w);
 	}
+	span = period ? period : MAX(w->steps, 1u);
+	count_span(w, span);
+	found = choose_any_way(s, w, OFTEN_NEAR, span / 2, waits, out);
+	if (found == WAIT_SITE_FULL)
+		found = choose_any_way(s, w, OFTEN_NEAR, 0, waits, out);
+	out->of_period = period;
+	return found;
 }
 
 static enum wait_site find(struct sim *s, struct walk *w, bool waits, bool far, struct site *out)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A family of busy programs. Each must end within 60 CPU seconds, and have the same hash once its sites are known. TAP.
+# A family of busy programs. Each must end within 60 CPU seconds, and keep its hash when its sites are known, and when
+# they are found again. TAP.
 #
 #   run.sh all | pairs | sample COUNT [REGEX] | MEMBER...
 #
@@ -81,6 +82,12 @@ ends() { # FILE OPTION...
 	awk -v most=$most '$1 > most { print "it took", $1, "CPU seconds" }' "$1"
 }
 
+same_hash() { # WHEN
+	# A limit in docs/limits.md: the choice of a site in an irregular loop.
+	[[ $member = java/requeue/* || $member = python/paths/* ]] && grep -q 'hash may depend' "$work/first" && return
+	[ "$(last_hash)" = "$first" ] || echo "the hash differs $1: $(show "$work/first") $(show "$out_file")"
+}
+
 try() { # MEMBER
 	local member=$1 loop ending signals switches first options=()
 	IFS=/ read -r _ loop ending signals switches <<<"$1"
@@ -98,8 +105,13 @@ try() { # MEMBER
 		ends "$work/fresh" "${options[@]}" || exit
 		first=$(last_hash)
 		[[ $1 != python/count/thread/*/switches ]] || said 'switch auto takes no further profile'
+		cp "$out_file" "$work/first"
 		ends "$work/known" "${options[@]}" || exit
-		[ "$(last_hash)" = "$first" ] || echo "the hash was $first before its sites were known: $(show "$out_file")"
+		same_hash 'with known sites'
+		[ -e .simrun/sites.json ] || exit 0
+		rm -rf .simrun
+		ends "$work/again" "${options[@]}" || exit
+		same_hash 'when its sites are found again'
 	)"
 	echo "# $1: $(cat "$work/fresh") CPU seconds, and $(cat "$work/known") with known sites"
 }
