@@ -342,7 +342,7 @@ static void say_why_slow(struct reporter *r, const struct run_result *res)
 	    !(res->busy_loop || res->polled_ns > MAX(res->virtual_ns / 2, (int64_t)CALIBRATION_NS)))
 		return;
 	r->said_why_slow = true;
-	reporter_message(r, "runs are slow because a thread %s; if it waits, let it sleep (docs/limits.md)",
+	reporter_message(r, "runs are slow because a thread %s; if it waits, make it sleep (docs/limits.md)",
 			 res->busy_loop ? "loops for seconds without a syscall" : "keeps reading the clock");
 }
 

@@ -24,6 +24,7 @@ probe() {
 	sed -i 's/, [0-9.]*m\{0,1\}s real//' "$work/out/$name"
 	# A slow host takes the probe's computation for a busy wait, and starts the run again. The last start counts.
 	sed -i -z 's/.*simrun: seed 7 restarts: a thread spins[^\n]*\n//' "$work/out/$name"
+	sed -i '/^simrun: a busy loop changes/d; /^simrun: runs are slow/d' "$work/out/$name"
 	rm -rf .simrun
 }
 

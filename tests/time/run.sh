@@ -134,7 +134,7 @@ long() {
 	times_out 'no hint for a metered loop' none ./busy compute 3600000
 	times_out 'no hint without a clock read' none -preempt default sh -c 'while :; do :; done'
 	answers 124 'a hint at a timeout: busy waits' '^hint: thread [0-9]+ loops without a syscall' simrun -timeout 2s ./busy handovers 3600000
-	for ms in 10 300; do # until it takes five CPU seconds, which depends on the machine
+	for ms in 10 100 300; do # until it takes five CPU seconds, which depends on the machine
 		sim ./busy poll $ms
 		! grep -q 'runs are slow' "$out_file" || break
 	done

@@ -81,6 +81,7 @@ spins() {
 	first=$(last_hash ../run)
 	"$simrun" ./spin count >../counts 2>&1
 	clean 'spin: a place is found' "$(ended ../counts; grep -q '"file": *"spin"' .simrun/sites.json || show ../counts)"
+	silent 'spin: no warning for a path that repeats' 'hash may depend' ../counts
 	"$simrun" -trace events:../trace -check ./spin >../again 2>&1
 	clean 'spin: the same hash with the place counted' "$(as_first ../again)"
 	clean 'spin: never gives way' "$(grep 'gives way' ../trace; grep -q spins ../trace || echo 'it does not spin')"

@@ -437,6 +437,8 @@ static enum wait_site find_near(struct sim *s, struct walk *w, bool waits, struc
 	found = choose_any_way(s, w, OFTEN_NEAR, span / 2, waits, out);
 	if (found == WAIT_SITE_FULL)
 		found = choose_any_way(s, w, OFTEN_NEAR, 0, waits, out);
+	if (found == WAIT_SITE_FULL && period)
+		found = choose_any_way(s, w, 1, 0, waits, out);
 	out->of_period = period;
 	return found;
 }
@@ -445,6 +447,8 @@ static enum wait_site find(struct sim *s, struct walk *w, bool waits, bool far, 
 {
 	enum wait_site found = find_near(s, w, waits, out);
 
+	for (size_t i = 0; i < w->n; i++) /* they are scaled */
+		w->place[i].times = 0;
 	if (found == WAIT_SITE_FULL && far && go_round(w, STEPS_FAR))
 		found = choose_any_way(s, w, OFTEN_FAR, 0, waits, out);
 	return found;
