@@ -99,7 +99,8 @@ static void poll_slowly(void)
 	double x = 2;
 
 	for (; in_time(); rounds++)
-		__asm__ volatile(".rept 6000; sqrtsd %0, %0; .endr" : "+x"(x));
+		for (int i = 0; i < 400; i++) /* a trampoline fits at the MOV */
+			__asm__ volatile(".rept 16; sqrtsd %0, %0; .endr; mov $1, %%ecx" : "+x"(x) : : "ecx");
 }
 
 static void compute_and_call(void)
