@@ -14,6 +14,7 @@
 #include "report/report_untested.h"
 #include "report/text/status_line.h"
 #include "report/text/terminal.h"
+#include "report/slow_run.h"
 #include "sweep/reproduce.h"
 #include "run/result.h"
 
@@ -332,20 +333,6 @@ static void report_among_many(struct reporter *r, const struct trial *o, const c
 	print_hash(r, &o->res);
 }
 
-/* Once for a command. It depends on the host's speed, so it is not stored as a warning. */
-static void say_why_slow(struct reporter *r, const struct run_result *res)
-{
-	enum { SLOW_US = 5000000, TIMES_VIRTUAL = 10, CALIBRATION_NS = 2000000 };
-	const int64_t cpu_us = res->supervisor_us + res->guests_us;
-
-	if (r->said_why_slow || cpu_us < SLOW_US || cpu_us / TIMES_VIRTUAL < res->virtual_ns / 1000 ||
-	    !(res->busy_loop || res->polled_ns > MAX(res->virtual_ns / 2, (int64_t)CALIBRATION_NS)))
-		return;
-	r->said_why_slow = true;
-	reporter_message(r, "runs are slow because a thread %s; if it waits, make it sleep (docs/limits.md)",
-			 res->busy_loop ? "loops for seconds without a syscall" : "keeps reading the clock");
-}
-
 static uint64_t note_coverage(struct reporter *r, uint64_t seed, const struct run_result *res)
 {
 	r->ops.all += res->ops.all;
@@ -425,7 +412,7 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 	status_line_hide();
 	alike = note_coverage(r, o->run ? o->run : o->cfg.seed, &o->res);
 	note_for_others(r, o, dir);
-	say_why_slow(r, &o->res);
+	report_slow_run(r, &o->res);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
 	if (culprit)
 		note_culprit(r, o, dir != NULL);
