@@ -91,7 +91,7 @@ static uint64_t next_target(const struct function *f, uint64_t at)
 	return next;
 }
 
-static void scan_function(const ZydisDecoder *dec, const unsigned char *data, uint64_t at, uint64_t end, bool accesses,
+static void scan_function(const ZydisDecoder *dec, const unsigned char *data, uint64_t at, uint64_t end, unsigned flags,
 			  struct function *f)
 {
 	const uint64_t start = at;
@@ -99,11 +99,13 @@ static void scan_function(const ZydisDecoder *dec, const unsigned char *data, ui
 
 	f->n = f->ntargets = 0;
 	for (unsigned k = 0; k < INSNS_MAX && at && at + INSN_MAX < end; k++) {
+		if (!data[at] && (flags & POINTS_END_AT_ZERO))
+			return;
 		if (ZYAN_FAILED(ZydisDecoderDecodeInstruction(dec, NULL, data + at, end - at, &i)))
 			return;
 		/* What is replaced lies within one page, so that pages can be written as a whole. */
 		if (i.length >= 5 && at % PAGE + INSN_MAX < PAGE && detour_fits(data + at, INSN_MAX)) {
-			f->chosen[f->n] = accesses && touches(&i);
+			f->chosen[f->n] = (flags & POINTS_AT_ACCESSES) && touches(&i);
 			f->fits[f->n++] = at;
 			if (f->n == 1 && k < ENTRY)
 				choose(f, at);
@@ -135,7 +137,7 @@ struct scan {
 	struct memo_digest digest;
 	const Elf64_Phdr *code;
 	ZydisDecoder dec;
-	bool accesses;
+	unsigned flags;
 };
 
 static size_t main_of(const struct scan *c, const struct starts *v)
@@ -179,13 +181,13 @@ static struct starts *starts_of(const struct scan *c)
 static void add_function(const struct scan *c, uint64_t start, struct point_places *out)
 {
 	const uint64_t end = c->code->p_offset + c->code->p_filesz;
-	const struct memo_key key = {c->digest, MEMO_POINTS, {start, end << 1 | c->accesses}};
+	const struct memo_key key = {c->digest, MEMO_POINTS, {start, end << 2 | c->flags}};
 	size_t len, n = 0;
 	const uint64_t *at = memo_get(&key, &len);
 	struct function x;
 
 	if (!at) {
-		scan_function(&c->dec, c->f.data, start, end, c->accesses, &x);
+		scan_function(&c->dec, c->f.data, start, end, c->flags, &x);
 		for (unsigned i = 0; i < x.n; i++)
 			if (x.chosen[i])
 				x.fits[n++] = x.fits[i];
@@ -219,10 +221,10 @@ static void scan_code(const struct scan *c, unsigned around, struct rng *r, stru
 	free(v);
 }
 
-void points_scan(struct symbols *names, struct memo_digest digest, unsigned around, bool accesses, struct rng *r,
+void points_scan(struct symbols *names, struct memo_digest digest, unsigned around, unsigned flags, struct rng *r,
 		 struct point_places *out)
 {
-	struct scan c = {.names = names, .digest = digest, .accesses = accesses};
+	struct scan c = {.names = names, .digest = digest, .flags = flags};
 	size_t n = 0;
 
 	if (!names->image.data || !functions_open(&c.f, names->image.data, names->image.size))

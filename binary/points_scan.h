@@ -13,6 +13,12 @@ struct symbols;
 
 enum { POINTS_MAX = 1024 };
 
+enum {
+	POINTS_AT_ACCESSES = 1,
+	/* Zeros pad a section, and decode as instructions that can reach into the next one. Old runs decode them. */
+	POINTS_END_AT_ZERO = 2,
+};
+
 /* Places in a file, as offsets, sorted. */
 struct point_places {
 	uint64_t at[POINTS_MAX];
@@ -24,7 +30,7 @@ struct point_places {
  * loads or stores memory other than the stack. They are added to what *out has. Which there are is kept for other runs
  * under the file's digest; the names are read only if no run has needed them before.
  */
-void points_scan(struct symbols *names, struct memo_digest digest, unsigned around, bool accesses, struct rng *r,
+void points_scan(struct symbols *names, struct memo_digest digest, unsigned around, unsigned flags, struct rng *r,
 		 struct point_places *out);
 
 #endif

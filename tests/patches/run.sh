@@ -88,9 +88,14 @@ watchpoints() {
 		capture "$simrun" replay "seed-$seed"
 		equal 'that run replays' "$(last_hash)" "$first"
 	done
-	sed -i 's/"time_model": 3/"time_model": 1/' ".simrun/seed-$seed/run.json"
+	sed -i 's/"time_model": 4/"time_model": 1/' ".simrun/seed-$seed/run.json"
 	capture "$simrun" replay "seed-$seed"
 	says 'a run of an earlier release says that it has none' 'switch 1 got no hardware watchpoint'
+}
+
+padding() {
+	gcc -O2 -pthread -o padded "$top/tests/patches/padded.c" || exit 1
+	succeeds '-preempt does not take padding for code' "$simrun" "${options[@]}" -seeds 1-12 -preempt default ./padded
 }
 
 # It comes last, because the site stays in .simrun.
@@ -109,5 +114,6 @@ branches
 debugger
 profiles
 watchpoints
+padding
 sites
 done_testing

@@ -68,6 +68,20 @@ static void compute(void)
 		piece();
 }
 
+/* Several reads lie between two pieces. `rounds` counts the pieces whose time passed between those reads. */
+static void compute_between_reads(void)
+{
+	for (int64_t last = began_ns; last - began_ns < duration_ns;) {
+		int64_t first;
+
+		piece();
+		first = now_ns();
+		for (int i = 0; i < 5; i++)
+			last = now_ns();
+		rounds += last - first > 100000;
+	}
+}
+
 /* The first loop outlasts a meter's first sample, but is a hundredth of the work. */
 static void prepare_and_compute(void)
 {
@@ -226,6 +240,25 @@ static void handovers(void)
 	sleep_and_stop();
 }
 
+static volatile int turn;
+
+/* Each wait has the registers of the one before. */
+static void *return_turns(void *arg)
+{
+	for (;; turn = 0)
+		while (!turn)
+			;
+	return arg;
+}
+
+static void flag_handovers(void)
+{
+	spawn(return_turns);
+	for (; in_time(); rounds++)
+		for (turn = 1; turn;)
+			usleep(100);
+}
+
 static void *make_barriers(void *arg)
 {
 	for (; !stop; rounds++)
@@ -265,6 +298,7 @@ int main(int argc, char **argv)
 	} modes[] = {
 		{"compute", compute},
 		{"compute-and-call", compute_and_call},
+		{"compute-between-reads", compute_between_reads},
 		{"compute-late", compute_late},
 		{"poll", poll_slowly},
 		{"blind", compute_blindly},
@@ -273,6 +307,7 @@ int main(int argc, char **argv)
 		{"cpu-clock", cpu_clock},
 		{"signals", signals},
 		{"handovers", handovers},
+		{"flag-handovers", flag_handovers},
 		{"barriers", barriers},
 		{"timestamps", timestamps},
 		{"generated", compute_in_generated_code},

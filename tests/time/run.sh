@@ -32,8 +32,8 @@ repeats() { # NAME COMMAND...
 
 # shellcheck disable=SC2317 # repeats calls it
 replay_without_model() {
-	grep -q '"time_model": 3' .simrun/seed-1/run.json &&
-		sed -i 's/"time_model": 3/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
+	grep -q '"time_model": 4' .simrun/seed-1/run.json &&
+		sed -i 's/"time_model": 4/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
 }
 
 refuses() { # OPTION VALUE
@@ -66,6 +66,8 @@ quick() {
 	prints 'a short loop before the computation does not hide it' 1500 4000 ./busy prepare-and-compute 100
 	repeats 'blocks through a meter find the next meter of single steps' \
 		"$simrun" -faults none -seed 1 -timeout 5m -fast-path off ./busy prepare-and-compute 100
+	prints 'the time of a computation passes before the next read' 0 0 ./busy compute-between-reads 100
+	prints 'handovers on a flag do not take ever longer' 20 40 ./busy flag-handovers 4
 	prints 'a loop of syscalls reaches its deadline' 30000 60000 ./busy ping-pong 300
 	prints 'reads of the CPU clock do not race' 20000 170000 ./costs cpu-clock-reads 20000
 	prints 'a burst of syscalls does not race' 30000 30010 -env ALARM=1 ./costs syscalls 30000

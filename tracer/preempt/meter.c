@@ -39,6 +39,7 @@ enum {
 	/* The instruction may also be part of a tighter loop, so a long distance is not trusted. */
 	DISTANCE_MAX = 128,
 	WORK_MIN_NS = 20000, /* less between two readings is the handling of a request, not a computation */
+	EXACT_READS_MAX = 1024,
 	FIRST_COUNTER =
 		(offsetof(struct clock_page, meter_left) - offsetof(struct clock_page, site_left)) / sizeof(int64_t),
 };
@@ -202,6 +203,21 @@ static bool put_time(struct task *t, int64_t ns)
 	return !gm_write(t->tid, c->arg[c->nr == SYS_clock_gettime], value, sizeof value);
 }
 
+/*
+ * Work takes its time at the next reading, so with a stride the program sees it between the wrong two reads. Go's
+ * runtime would blame its collector. A reading costs less than WORK_MIN_NS, so work pays for the exact readings that
+ * follow it.
+ */
+static void set_stride(const struct sim *s, struct task *t)
+{
+	struct metered *m = &t->preempt->metered;
+
+	if (s->cfg->time_model >= 4)
+		m->exact_reads = MIN(m->exact_reads + t->time.computed_ns / WORK_MIN_NS, (int64_t)EXACT_READS_MAX);
+	m->stride = t->time.computed_ns || m->exact_reads ? 0 : MIN(2 * m->stride + 1, (int64_t)INT32_MAX);
+	m->exact_reads -= m->exact_reads != 0;
+}
+
 bool meter_answers_read(struct sim *s, struct task *t)
 {
 	struct metered *m = &t->preempt->metered;
@@ -213,7 +229,7 @@ bool meter_answers_read(struct sim *s, struct task *t)
 	    !offset_of(p, &t->call, &offset_ns, &is_wall))
 		return false;
 	meter_save(s, t);
-	m->stride = t->time.computed_ns ? 0 : MIN(2 * m->stride + 1, (int64_t)INT32_MAX);
+	set_stride(s, t);
 	if (t->time.computed_ns) {
 		/* The first sample is short, so its meter may count only the beginning of each round. */
 		if (s->cfg->time_model < 3 || meters_of(t)->samples > 1)

@@ -32,6 +32,7 @@ struct metered {
 	/* The clock reads that count towards its next sample: in this time slice, and before. */
 	int64_t reads, earlier_reads;
 	int64_t stride;      /* reads between two readings of the meters, less one */
+	int64_t exact_reads; /* the stride stays 0 for so many more readings without work */
 	int64_t reads_seen;  /* clock_page.reads at the last reading */
 	int64_t limit_ns;    /* the value that clock_page.limit_ns has without meters; 0: no reading is due */
 	unsigned lead_in;    /* instructions that the next sample skips */

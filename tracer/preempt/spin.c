@@ -255,6 +255,24 @@ static void note_progress(struct task *t, const struct user_regs_struct *now)
 	t->preempt->spin_state = state;
 }
 
+static struct exam *exam_new(struct task *t, const struct count_held *sample)
+{
+	struct exam *x = xnew(struct exam);
+
+	x->t = t;
+	x->sample = sample;
+	insns_init(&x->insns);
+	pt_getregs(t->tid, &x->now);
+	return x;
+}
+
+static void exam_free(struct exam *x)
+{
+	insns_clear(&x->insns);
+	map_clear(&x->w.at);
+	free(x);
+}
+
 static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sample, int *status)
 {
 	const int64_t points = s->page->point_left;
@@ -267,11 +285,7 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 
 	if (!count_hold(s, t, &held, status))
 		return SPIN_STOP;
-	x = xnew(struct exam);
-	x->t = t;
-	x->sample = sample ? &held : NULL;
-	insns_init(&x->insns);
-	pt_getregs(t->tid, &x->now);
+	x = exam_new(t, sample ? &held : NULL);
 	period = leave_stub(x) ? find_period(x, steps) : 0;
 	countdown = sync_countdown(s);
 	found = period && go_to_least(x, period);
@@ -288,14 +302,12 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	*status = x->status;
 	count_release(s, t, &held, status);
 	s->preempt->spin_steps += x->steps;
-	insns_clear(&x->insns);
-	map_clear(&x->w.at);
 	if (found) {
 		note_progress(t, &least);
 		t->preempt->spin_period = period;
 		t->preempt->atomic_stops += x->atomics != 0;
 	}
-	free(x);
+	exam_free(x);
 	if (found && period > s->preempt->spin_period)
 		s->preempt->spin_period = period;
 	return found ? SPIN_YES : *status ? SPIN_STOP : SPIN_NO;
@@ -309,4 +321,34 @@ enum spin spin_examine(struct sim *s, struct task *t, unsigned steps, int *statu
 enum spin spin_sample(struct sim *s, struct task *t, unsigned steps, int *status)
 {
 	return examine(s, t, steps, true, status);
+}
+
+/* The first period may still use a value that the thread loaded before its wait. */
+static bool leaves_loop(struct exam *x, unsigned period)
+{
+	const uint64_t start = x->now.rip;
+
+	for (unsigned i = 1; i <= 2 * period && step(x); i++)
+		if (i % period == 0 && x->now.rip != start)
+			return true;
+	return false;
+}
+
+bool spin_resume(struct sim *s, struct task *t, int *status)
+{
+	enum { SPINS_LONG = 8 }; /* together a quarter of a millisecond */
+	struct count_held held;
+	struct exam *x;
+
+	if (s->cfg->time_model < 4 || t->preempt->spins < SPINS_LONG || t->park != PARK_STOP || !t->steppable)
+		return true;
+	if (!count_hold(s, t, &held, status))
+		return false;
+	x = exam_new(t, NULL);
+	if (leaves_loop(x, t->preempt->spin_period))
+		t->preempt->spins = 0;
+	*status = x->status;
+	count_release(s, t, &held, status);
+	exam_free(x);
+	return !*status;
 }

@@ -37,7 +37,7 @@ static void scan(uint64_t seed, unsigned around, struct point_places *out)
 
 	rng_init(&r, seed, "points");
 	out->n = 0;
-	points_scan(&self, memo_digest(self.image.data, self.image.size), around, seed % 2, &r, out);
+	points_scan(&self, memo_digest(self.image.data, self.image.size), around, seed % 4, &r, out);
 }
 
 static void places_can_be_moved(void **state)
@@ -106,11 +106,11 @@ static void broken_files(void **state)
 	for (size_t len = 0; len < self.image.size; len += 1 + self.image.size / 100) {
 		cut.image.size = len;
 		at.n = 0;
-		points_scan(&cut, memo_digest(self.image.data, len), 64, true, &r, &at);
+		points_scan(&cut, memo_digest(self.image.data, len), 64, POINTS_AT_ACCESSES, &r, &at);
 	}
 	cut.image.data = NULL;
 	at.n = 0;
-	points_scan(&cut, memo_digest("", 0), 64, true, &r, &at);
+	points_scan(&cut, memo_digest("", 0), 64, POINTS_AT_ACCESSES, &r, &at);
 	assert_int_equal(at.n, 0);
 }
 
