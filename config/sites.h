@@ -23,8 +23,16 @@ struct site {
 	uint64_t window; /* the bytes that a trampoline replaces; 0: one instruction of a file, or else a breakpoint counts */
 	uint64_t from_turn; /* of generated code: the scheduling step of this run from which on it is counted */
 	bool generated;
-	bool of_period;  /* not stored: it was just chosen from a path that repeats exactly */
 	char file[64];   /* its name, for people */
+};
+
+/* The sample of a loop from which a site was just chosen. It is not stored. */
+struct loop_sample {
+	uint64_t turn;    /* the scheduling step; 0: there is no sample */
+	uint64_t address; /* of the site */
+	unsigned passes;  /* of the site */
+	bool waits;       /* the loop is proved to wait */
+	bool exact;       /* the choice does not depend on when the watchdog fired */
 };
 
 enum { SITES_MAX = 64 };

@@ -11,7 +11,6 @@
 #include "sweep/rundir.h"
 #include "sweep/snapshots/pool.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,8 +19,6 @@
 
 enum {
 	PROGRESS_MS = 250,
-	SITE_RESTARTS_MAX = 16,
-	DATE_RESTARTS_MAX = 32,
 	/* A run that takes this much longer than a normal one will hardly end. Load alone must not look like that. */
 	TIMEOUT_FACTOR = 20,
 	TIMEOUT_EXTRA_S = 30,
@@ -114,62 +111,6 @@ static void fill_lanes(struct round *r)
 	}
 }
 
-/* ---- restarts ---- */
-
-static void note_site(struct engine *en, const struct trial *t, bool announce)
-{
-	const struct site *site = &t->res.site;
-	struct err e = {0};
-
-	if (!sites_remember(&en->sites, site)) /* a run on another lane has found it, too */
-		return;
-	if (!en->o->cfg.sites && sites_note(site, &e) < 0 && announce)
-		reporter_message(&en->reporter, "%s", e.msg);
-	if (announce)
-		reporter_message(&en->reporter,
-				 "seed %" PRIu64 " restarts: a thread spins without a syscall at %s+0x%" PRIx64
-				 ", recorded in " RUNDIR_PARENT "/sites.json",
-				 t->cfg.seed, site->file, (uint64_t)site->offset);
-}
-
-/* Another sample of an irregular loop may give another site. The site of a later tier may also be in an earlier one. */
-static void warn_of_site(struct engine *en, const struct job *job)
-{
-	const struct site *site = &job->trial.res.site;
-
-	if (en->warned_of_site || (site->of_period && !(site->generated && job->site_restarts)))
-		return;
-	en->warned_of_site = true;
-	reporter_message(&en->reporter, "a busy loop changes its path, so a seed's hash may depend on " RUNDIR_PARENT
-					"/sites.json; use simrun replay to repeat a run exactly");
-}
-
-/* A run can end with the request to be made again in another way. Returns whether it did, and prepares for that. */
-static bool needs_restart(const struct round *r, struct job *job)
-{
-	struct run_config *cfg = &job->trial.cfg;
-	struct run_result *res = &job->trial.res;
-
-	if (res->branch.abandoned) {
-		cfg->snapshot_points = NULL;
-	} else if (res->again) { /* a thread spins in a loop that has to be counted */
-		note_site(r->en, &job->trial, !r->source->aside);
-		warn_of_site(r->en, job);
-		sites_add(&job->sites, &res->site);
-		cfg->find_sites = ++job->site_restarts < SITE_RESTARTS_MAX && job->sites.n < SITES_MAX;
-		memset(cfg->echoed, 0, sizeof cfg->echoed);
-	} else if (res->later_epoch_s) { /* it met a file that is newer than its date */
-		cfg->epoch_s = res->later_epoch_s;
-		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
-		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
-	} else {
-		return false;
-	}
-	run_result_clear(res);
-	job_files_rewind(r->en, job);
-	return true;
-}
-
 /* ---- the end of a trial ---- */
 
 static void release(const struct round *r, struct job *job)
@@ -245,7 +186,7 @@ void engine_settle(struct engine *en, const struct source *source, struct trial 
 
 static void run_ended(struct round *r, struct job *job)
 {
-	if (needs_restart(r, job)) {
+	if (restart_prepare(r->en, r->source, job)) {
 		lanes_start(r->lanes, &job->trial, &r->en->e);
 	} else if (confirm_begin(r->en, job)) {
 		job_files_attach(r->en, r->source, job);

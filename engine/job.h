@@ -6,7 +6,8 @@
 
 struct job {
 	struct trial trial;
-	struct sites sites; /* what cfg.sites points to */
+	struct sites sites;       /* what cfg.sites points to */
+	struct site first_choice; /* the site that cfg.resample chose */
 	unsigned site_restarts, date_restarts;
 	int own_trace;       /* cfg.trace_fd, if it is a file of this job alone; or -1 */
 	json_t *header;      /* the contents of run.json, once the run has ended; may be NULL */
@@ -29,6 +30,11 @@ void job_files_deliver(struct engine *en, struct job *job);
 /* Writes the run directory trial.dir. If it cannot, it says why and clears trial.dir. */
 void job_files_store(struct engine *en, struct job *job);
 void job_files_release(struct engine *en, struct job *job);
+
+/* ---- restart.c ---- */
+
+/* Whether the run that has ended asks to be made again. If so, the job is ready for that. */
+bool restart_prepare(struct engine *en, const struct source *source, struct job *job);
 
 /* ---- confirm.c ---- */
 

@@ -114,6 +114,7 @@ struct run_config {
 	const struct snapshot_points *snapshot_points; /* where a run of a family takes snapshots; NULL: nowhere */
 	int pin_cpu;             /* the CPU of this run, -1: any one */
 	bool find_sites;         /* break off when there is one more to count: run_result.again */
+	struct loop_sample resample; /* break off at the start of this sample's time slice, and choose its site again */
 	bool epoch_follows;      /* a newer file of the host ends the run with run_result.later_epoch_s */
 	int64_t until_ns;        /* replay: stop there, in virtual time since the start; 0: no such stop */
 	const char *until_event; /* replay: stop at the first line of the trace that this regex matches; NULL: none */
@@ -217,6 +218,7 @@ struct run_result {
 	struct buf tail;         /* the part of the trace around the failure; owned */
 	bool again;              /* the run was broken off, to be made again with one more site counted: */
 	struct site site;
+	struct loop_sample sample; /* that chose it; none if run_config.resample did not find its loop */
 	int64_t later_epoch_s;   /* the run met a newer file and must be repeated with this date; 0: no */
 	struct echoed echoed[2];
 	struct branch_report branch;

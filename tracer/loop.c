@@ -186,7 +186,7 @@ static void release(struct sim *s, struct task *t)
 		on_stop(s, t->tid, status);
 		return;
 	}
-	if (s->gdb && !gdb_hold(s, t))
+	if (watchdog_resamples(s, t) || (s->gdb && !gdb_hold(s, t)))
 		return;
 	switch (t->park) {
 	case PARK_NOTIFY:

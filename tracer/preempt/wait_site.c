@@ -8,6 +8,7 @@
 #include "tracer/patch/insn.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/preempt/block.h"
 #include "tracer/preempt/busy.h"
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/generated.h"
@@ -29,6 +30,8 @@ enum {
 	PLACES_MAX = 16384,
 	STEPS_NEAR = 8192,
 	PATH_STEPS = 8 * STEPS_NEAR,
+	PATH_STEPS_MAX = 2 * PATH_STEPS, /* of a path that has begun to repeat by then */
+	LEAD_IN_STEPS = PATH_STEPS, /* an interpreter needs them to get from a syscall into its loop */
 	DISTANCE_NEAR = 1024, /* steps between two passes */
 	OFTEN_NEAR = PATH_STEPS / DISTANCE_NEAR,
 };
@@ -55,7 +58,7 @@ struct walk {
 	struct map at; /* rip -> 1 + index into place[] */
 	struct place place[PLACES_MAX];
 	size_t n;
-	unsigned path[PATH_STEPS], steps; /* the program's own instructions, as indexes into place[] */
+	unsigned path[PATH_STEPS_MAX], steps; /* the program's own instructions, as indexes into place[] */
 	struct region region;
 	bool entered; /* from generated code, and no place that fits has come yet */
 	int status;
@@ -146,7 +149,7 @@ static bool note(struct walk *w, uint64_t rip)
 	}
 	w->place[i - 1].times++;
 	w->place[i - 1].entry |= entry;
-	if (w->steps < PATH_STEPS && !detour_is_ours(w->t, rip))
+	if (w->steps < PATH_STEPS_MAX && !detour_is_ours(w->t, rip))
 		w->path[w->steps++] = (unsigned)i - 1;
 	return true;
 }
@@ -360,6 +363,7 @@ static bool choose_frequent(struct sim *s, const struct walk *w, const struct pl
 	if (!best || !fill(s, w->t, best, out))
 		return false;
 	out->window = best_window;
+	s->res->sample = (struct loop_sample){.turn = s->turn, .address = best->rip, .passes = best->times};
 	return true;
 }
 
@@ -385,8 +389,8 @@ static enum wait_site choose_any_way(struct sim *s, const struct walk *w, unsign
 	return found;
 }
 
-/* The shortest period that the path repeats at least twice, by the prefix function of Knuth, Morris and Pratt; 0: none. */
-static unsigned path_period(const struct walk *w)
+/* The steps at the path's end that repeat its beginning, by the prefix function of Knuth, Morris and Pratt. */
+static unsigned repeated_steps(const struct walk *w)
 {
 	unsigned *border = xcalloc(w->steps + 1, sizeof *border), k = 0;
 
@@ -397,14 +401,19 @@ static unsigned path_period(const struct walk *w)
 		border[i] = k;
 	}
 	free(border);
-	return 2 * k >= w->steps ? w->steps - k : 0;
+	return k;
+}
+
+static void forget_passes(struct walk *w)
+{
+	for (size_t i = 0; i < w->n; i++)
+		w->place[i].times = 0;
 }
 
 /* Counts only the last `span` steps of the path, and scales the passes to PATH_STEPS. */
 static void count_span(struct walk *w, unsigned span)
 {
-	for (size_t i = 0; i < w->n; i++)
-		w->place[i].times = 0;
+	forget_passes(w);
 	for (unsigned i = 1; i <= w->steps; i++) {
 		struct place *p = &w->place[w->path[i - 1]];
 
@@ -424,13 +433,17 @@ static void count_span(struct walk *w, unsigned span)
  */
 static enum wait_site find_near(struct sim *s, struct walk *w, bool waits, struct site *out)
 {
-	unsigned period = 0, span;
+	unsigned period = 0, most = PATH_STEPS, span;
 	enum wait_site found;
 
-	for (unsigned steps = 0; !period && steps < PATH_STEPS && w->n <= PLACES_MAX - STEPS_NEAR; steps += STEPS_NEAR) {
+	for (unsigned steps = 0; !period && steps < most && w->n <= PLACES_MAX - STEPS_NEAR; steps += STEPS_NEAR) {
+		unsigned repeated;
+
 		if (!go_round(w, STEPS_NEAR))
 			return WAIT_SITE_NONE;
-		period = path_period(w);
+		repeated = repeated_steps(w);
+		period = 2 * repeated >= w->steps ? w->steps - repeated : 0;
+		most = repeated >= STEPS_NEAR ? PATH_STEPS_MAX : PATH_STEPS;
 	}
 	span = period ? period : MAX(w->steps, 1u);
 	count_span(w, span);
@@ -439,7 +452,7 @@ static enum wait_site find_near(struct sim *s, struct walk *w, bool waits, struc
 		found = choose_any_way(s, w, OFTEN_NEAR, 0, waits, out);
 	if (found == WAIT_SITE_FULL && period)
 		found = choose_any_way(s, w, 1, 0, waits, out);
-	out->of_period = period;
+	s->res->sample.exact = period;
 	return found;
 }
 
@@ -447,29 +460,77 @@ static enum wait_site find(struct sim *s, struct walk *w, bool waits, bool far, 
 {
 	enum wait_site found = find_near(s, w, waits, out);
 
-	for (size_t i = 0; i < w->n; i++) /* they are scaled */
-		w->place[i].times = 0;
-	if (found == WAIT_SITE_FULL && far && go_round(w, STEPS_FAR))
-		found = choose_any_way(s, w, OFTEN_FAR, 0, waits, out);
+	if (found == WAIT_SITE_FULL && far) {
+		forget_passes(w); /* they are scaled */
+		if (go_round(w, STEPS_FAR))
+			found = choose_any_way(s, w, OFTEN_FAR, 0, waits, out);
+	}
+	s->res->sample.waits = waits;
 	return found;
 }
 
-enum wait_site wait_site_find(struct sim *s, struct task *t, const struct count_held *held, bool waits, bool far, struct site *out,
-			      int *status)
+static struct walk *walk_new(struct task *t, const struct count_held *held)
 {
 	struct walk *w = xnew(struct walk);
-	enum wait_site found;
 
 	w->t = t;
 	w->held = held;
 	w->region.of_file = true; /* it begins anywhere */
 	insns_init(&w->insns);
-	found = busy_has_one_rule(s) ? find(s, w, waits, far, out) : find_v1(s, w, waits, far, out);
-	*status = w->status;
-	if (w->status)
-		found = WAIT_SITE_STOP;
+	return w;
+}
+
+static void walk_free(struct walk *w)
+{
 	insns_clear(&w->insns);
 	map_clear(&w->at);
 	free(w);
-	return found;
+}
+
+enum wait_site wait_site_find(struct sim *s, struct task *t, const struct count_held *held, bool waits, bool far, int *status)
+{
+	struct walk *w = walk_new(t, held);
+	const enum wait_site found = (busy_has_one_rule(s) ? find : find_v1)(s, w, waits, far, &s->res->site);
+
+	*status = w->status;
+	walk_free(w);
+	return *status ? WAIT_SITE_STOP : found;
+}
+
+static bool lead_in(struct walk *w)
+{
+	struct block_runner block;
+	struct user_regs_struct r;
+
+	block_begin(&block, w->t, &w->insns);
+	for (unsigned left = LEAD_IN_STEPS; left;) {
+		unsigned n;
+
+		pt_getregs(w->t->tid, &r);
+		n = block_run(&block, &r, left, &w->status);
+		if (w->status || (!n && !one_step(w, &r)))
+			return false;
+		left -= n ? n : !detour_is_ours(w->t, r.rip);
+	}
+	return true;
+}
+
+/* Each site that the first sample could have chosen is frequent in its loop, so the answer does not depend on that choice. */
+static bool is_same_loop(const struct walk *w, const struct loop_sample *first)
+{
+	const uintptr_t i = (uintptr_t)map_get(&w->at, first->address);
+
+	return i && w->place[i - 1].times >= first->passes / 2 && w->place[i - 1].times <= first->passes * 2;
+}
+
+void wait_site_resample(struct sim *s, struct task *t, const struct count_held *held)
+{
+	const struct loop_sample *first = &s->cfg->resample;
+	struct walk *w = walk_new(t, held);
+
+	if (lead_in(w) && find(s, w, first->waits, true, &s->res->site) == WAIT_SITE_FOUND && is_same_loop(w, first))
+		s->res->sample.exact = true;
+	else
+		s->res->sample = (struct loop_sample){0};
+	walk_free(w);
 }

@@ -23,9 +23,10 @@ enum wait_site {
 	WAIT_SITE_STOP, /* another stop came up: *status */
 };
 
-/* `far`: of a thread that is not known to wait, look as far as it takes. */
-enum wait_site wait_site_find(struct sim *s, struct task *t, const struct count_held *held, bool waits, bool far, struct site *out,
-			      int *status);
+/* `far`: of a thread that is not known to wait, look as far as it takes. Sets run_result.site and .sample. */
+enum wait_site wait_site_find(struct sim *s, struct task *t, const struct count_held *held, bool waits, bool far, int *status);
+/* The same for run_config.resample, after a fixed number of instructions. The thread cannot go on afterwards. */
+void wait_site_resample(struct sim *s, struct task *t, const struct count_held *held);
 /* The stopped thread is in the code of a file, and not in generated code. */
 bool task_in_file_code(struct sim *s, const struct task *t);
 /* The processor time that the thread's process has used. */

@@ -130,7 +130,7 @@ static enum wait_site find_site(struct sim *s, struct task *t, bool *waits, int 
 	if (p.waits && preempt_counts_down(s, points)) {
 		watchdog_postpone_site(s);
 	} else if (!*status && w->patience_ms <= 0) {
-		found = wait_site_find(s, t, &held, p.waits, !(w->sought & (w->sought - 1)), &s->res->site, status);
+		found = wait_site_find(s, t, &held, p.waits, !(w->sought & (w->sought - 1)), status);
 		w->patience_ms = WAIT_MS;
 		w->sought++;
 	}
@@ -143,6 +143,30 @@ static void park_spinning(struct sim *s, struct task *t)
 	t->park = PARK_STOP;
 	t->steppable = true; /* as when a count finds the spin first */
 	dispatch_spin(s, t);
+}
+
+static void break_off(struct sim *s, struct task *t)
+{
+	t->park = PARK_STOP;
+	s->res->again = true;
+	sim_verdict(s, CLASS_UNREPEATABLE, "thread %d (%s) spins without a syscall in %s", t->thread->tid, t->thread->comm,
+		    s->res->site.file);
+}
+
+bool watchdog_resamples(struct sim *s, struct task *t)
+{
+	struct count_held held;
+	int status;
+
+	if (s->turn != s->cfg->resample.turn || !s->cfg->find_sites)
+		return false;
+	s->res->sample = (struct loop_sample){0};
+	if (task_hold(s, t, &status) && count_hold(s, t, &held, &status)) {
+		held.seeks_site = true;
+		wait_site_resample(s, t, &held);
+	}
+	break_off(s, t);
+	return true;
 }
 
 /* The run ends, to be made again with the place counted where the thread goes round. True: the thread is parked. */
@@ -161,10 +185,7 @@ static bool long_wait(struct sim *s, struct task *t, int *status)
 			return false;
 		if (!s->preempt->watch.waits) /* that sample has postponed the site */
 			break;
-		t->park = PARK_STOP;
-		s->res->again = true;
-		sim_verdict(s, CLASS_UNREPEATABLE, "thread %d (%s) spins without a syscall in %s", t->thread->tid,
-			    t->thread->comm, s->res->site.file);
+		break_off(s, t);
 		return true;
 	case WAIT_SITE_STOP:
 		return false;

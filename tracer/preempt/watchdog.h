@@ -12,6 +12,8 @@ struct task;
 
 /* The thread that was picked runs from now on. */
 void watchdog_begin(struct sim *s);
+/* The parked thread is about to run. True: this is the time slice of run_config.resample, and the run has ended. */
+bool watchdog_resamples(struct sim *s, struct task *t);
 /* Some time has passed, and it still runs. */
 void watchdog_tick(struct sim *s);
 /*

@@ -464,6 +464,34 @@ static void test_restarts(void **state)
 	log_clear(&l);
 }
 
+/* An irregular loop. The second sample finds it with seed 1, and misses it with seed 2. */
+static int run_irregular(const struct run_config *cfg, struct run_result *res, struct err *e)
+{
+	shared->runs++;
+	if (cfg->sites->n) {
+		if (cfg->resample.turn || cfg->sites->v[0].offset != (cfg->seed == 1 ? 8 : 7))
+			res->cls = CLASS_TIMEOUT;
+		return 0;
+	}
+	res->again = true;
+	res->site = (struct site){.file = "/bin/x", .offset = cfg->resample.turn == 5 ? 8 : 7};
+	if (!cfg->resample.turn || cfg->seed == 1)
+		res->sample = (struct loop_sample){.turn = 5, .exact = cfg->resample.turn};
+	return 0;
+}
+
+static void test_second_sample(void **state)
+{
+	for (int missed = 0; missed < 2; missed++) {
+		struct log l;
+		struct tally st = sweep(&l, run_irregular, missed ? "2" : "1", (struct how){0});
+
+		assert_true(shared->runs == 3 && st.done == 1 && tally_status(&st) == STATUS_PASS);
+		assert_int_equal(unlink(".simrun/sites.json"), 0);
+		log_clear(&l);
+	}
+}
+
 /* Seeds 10 and 20 fail in the same way, and only the first is repeated. */
 static void test_failure_is_confirmed(void **state)
 {
@@ -636,6 +664,7 @@ int main(void)
 		T(test_source_waits),
 		T(test_aside),
 		T(test_restarts),
+		T(test_second_sample),
 		T(test_failure_is_confirmed),
 		T(test_disturbance),
 		T(test_borderline_timeout),

@@ -83,8 +83,8 @@ ends() { # FILE OPTION...
 }
 
 same_hash() { # WHEN
-	# A limit in docs/limits.md: the choice of a site in an irregular loop, and a site that several tiers pass.
-	[[ $member = java/requeue/* || "$member $1" = python/paths/*again ]] && grep -q 'hash may depend' "$work/first" && return
+	# A limit in docs/limits.md: a site that several tiers pass.
+	[[ $member = java/requeue/* ]] && grep -q 'hash may depend' "$work/first" && return
 	[ "$(last_hash)" = "$first" ] || echo "the hash differs $1: $(show "$work/first") $(show "$out_file")"
 }
 
@@ -105,7 +105,8 @@ try() { # MEMBER
 		ends "$work/fresh" "${options[@]}" || exit
 		first=$(last_hash)
 		[[ $1 != python/count/thread/*/switches ]] || said 'switch auto takes no further profile'
-		[[ $1 != c/paths/thread/quiet/plain ]] || said 'hash may depend'
+		[[ $1 != @(c|go|python)/*/plain ]] || grep 'hash may depend' "$out_file"
+		[[ $1 != java-interpreted/paths/thread/quiet/plain ]] || said 'hash may depend'
 		cp "$out_file" "$work/first"
 		ends "$work/known" "${options[@]}" || exit
 		same_hash 'with known sites'

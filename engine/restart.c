@@ -1,0 +1,87 @@
+/* A run can end with the request to be made again in another way. */
+#include "engine/job.h"
+
+#include "config/paths.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { SITE_RESTARTS_MAX = 16, DATE_RESTARTS_MAX = 32 };
+
+static void note_site(struct engine *en, const struct trial *t, bool announce)
+{
+	const struct site *site = &t->res.site;
+	struct err e = {0};
+
+	if (!sites_remember(&en->sites, site)) /* a run on another lane has found it, too */
+		return;
+	if (!en->o->cfg.sites && sites_note(site, &e) < 0 && announce)
+		reporter_message(&en->reporter, "%s", e.msg);
+	if (announce)
+		reporter_message(&en->reporter,
+				 "seed %" PRIu64 " restarts: a thread spins without a syscall at %s+0x%" PRIx64
+				 ", recorded in " RUNDIR_PARENT "/sites.json",
+				 t->cfg.seed, site->file, (uint64_t)site->offset);
+}
+
+/*
+ * A loop that a compiler has moved to its next tier. An earlier tier may pass the new site too, and a restart repeats
+ * the work of all earlier tiers.
+ */
+static bool is_later_tier(const struct job *job)
+{
+	return job->trial.res.site.generated && job->site_restarts;
+}
+
+static void warn_of_site(struct engine *en, const struct job *job)
+{
+	if (en->warned_of_site || (job->trial.res.sample.exact && !is_later_tier(job)))
+		return;
+	en->warned_of_site = true;
+	reporter_message(&en->reporter, "a busy loop changes its path, so a seed's hash may depend on " RUNDIR_PARENT
+					"/sites.json; use simrun replay to repeat a run exactly");
+}
+
+/* A thread spins in a loop that has to be counted. `resampled`: the attempt had run_config.resample. */
+static void learn_site(struct engine *en, struct job *job, bool resampled, bool announce)
+{
+	struct run_config *cfg = &job->trial.cfg;
+	struct run_result *res = &job->trial.res;
+
+	if (!resampled && res->sample.turn && !res->sample.exact && !is_later_tier(job)) {
+		job->first_choice = res->site;
+		cfg->resample = res->sample;
+		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
+		return;
+	}
+	if (resampled && !res->sample.turn)
+		res->site = job->first_choice;
+	note_site(en, &job->trial, announce);
+	warn_of_site(en, job);
+	sites_add(&job->sites, &res->site);
+	cfg->find_sites = ++job->site_restarts < SITE_RESTARTS_MAX && job->sites.n < SITES_MAX;
+	memset(cfg->echoed, 0, sizeof cfg->echoed);
+}
+
+bool restart_prepare(struct engine *en, const struct source *source, struct job *job)
+{
+	struct run_config *cfg = &job->trial.cfg;
+	struct run_result *res = &job->trial.res;
+	const bool resampled = cfg->resample.turn;
+
+	memset(&cfg->resample, 0, sizeof cfg->resample); /* family_key() hashes the padding too */
+	if (res->branch.abandoned) {
+		cfg->snapshot_points = NULL;
+	} else if (res->again) {
+		learn_site(en, job, resampled, !source->aside);
+	} else if (res->later_epoch_s) { /* it met a file that is newer than its date */
+		cfg->epoch_s = res->later_epoch_s;
+		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
+		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
+	} else {
+		return false;
+	}
+	run_result_clear(res);
+	job_files_rewind(en, job);
+	return true;
+}
