@@ -99,8 +99,10 @@ static void scan_function(const ZydisDecoder *dec, const unsigned char *data, ui
 
 	f->n = f->ntargets = 0;
 	for (unsigned k = 0; k < INSNS_MAX && at && at + INSN_MAX < end; k++) {
-		if (!data[at] && (flags & POINTS_END_AT_ZERO))
-			return;
+		if (!data[at] && (flags & POINTS_END_AT_ZERO)) {
+			at = next_target(f, at + 1);
+			continue;
+		}
 		if (ZYAN_FAILED(ZydisDecoderDecodeInstruction(dec, NULL, data + at, end - at, &i)))
 			return;
 		/* What is replaced lies within one page, so that pages can be written as a whole. */

@@ -37,7 +37,6 @@
 #include "tracer/sys/proc/sys_time.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/core/waiting.h"
-#include "tracer/preempt/spin.h"
 #include "tracer/preempt/watchdog.h"
 
 #include "base/mem.h"
@@ -143,17 +142,6 @@ static bool arm(struct sim *s, struct task *t)
 	return count_arm(s, t) || (hold(s, t) && count_arm(s, t));
 }
 
-static bool follow_spin(struct sim *s, struct task *t)
-{
-	int status;
-
-	if (spin_resume(s, t, &status))
-		return true;
-	t->park = PARK_RUNNING;
-	on_stop(s, t->tid, status);
-	return false;
-}
-
 static bool put_points(struct sim *s, struct task *t)
 {
 	if (!points_wanted(s, t) || (t->park == PARK_STOP && !t->steppable))
@@ -221,7 +209,7 @@ static void resume(struct sim *s, struct task *t)
 		return;
 	if (!arm(s, t) || !put_points(s, t) || !put_probes(s, t))
 		return;
-	if (run_for_steps(s, t) || !follow_spin(s, t))
+	if (run_for_steps(s, t))
 		return;
 	release(s, t);
 }

@@ -68,17 +68,14 @@ static void compute(void)
 		piece();
 }
 
-/* Several reads lie between two pieces. `rounds` counts the pieces whose time passed between those reads. */
+/* Several reads lie between two pieces. `rounds` counts the pieces whose time passed before the first. */
 static void compute_between_reads(void)
 {
 	for (int64_t last = began_ns; last - began_ns < duration_ns;) {
-		int64_t first;
-
 		piece();
-		first = now_ns();
+		rounds += now_ns() - last > 100000;
 		for (int i = 0; i < 5; i++)
 			last = now_ns();
-		rounds += last - first > 100000;
 	}
 }
 
@@ -242,21 +239,21 @@ static void handovers(void)
 
 static volatile int turn;
 
-/* Each wait has the registers of the one before. */
+/* Each wait has the registers of the one before. This loop even takes the same path at a handover. */
 static void *return_turns(void *arg)
 {
-	for (;; turn = 0)
-		while (!turn)
-			;
+	for (;;)
+		__sync_val_compare_and_swap(&turn, 1, 0);
 	return arg;
 }
 
 static void flag_handovers(void)
 {
 	spawn(return_turns);
-	for (; in_time(); rounds++)
-		for (turn = 1; turn;)
-			usleep(100);
+	__asm__ volatile("1: movl $1, %0; 2: cmpl $0, %0; jne 2b; incq %1; cmpq $25, %1; jne 1b"
+			 : "+m"(turn), "+m"(rounds));
+	if (!in_time())
+		exit(1);
 }
 
 static void *make_barriers(void *arg)

@@ -66,8 +66,9 @@ quick() {
 	prints 'a short loop before the computation does not hide it' 1500 4000 ./busy prepare-and-compute 100
 	repeats 'blocks through a meter find the next meter of single steps' \
 		"$simrun" -faults none -seed 1 -timeout 5m -fast-path off ./busy prepare-and-compute 100
-	prints 'the time of a computation passes before the next read' 0 0 ./busy compute-between-reads 100
-	prints 'handovers on a flag do not take ever longer' 20 40 ./busy flag-handovers 4
+	prints 'the time of a computation passes before the next read' 100 400 ./busy compute-between-reads 100
+	prints 'handovers on a flag are no deadlock, and do not take ever longer' 25 25 ./busy flag-handovers 4
+	repeats 'a profile does not change them' "$simrun" -faults none -seed 1 -timeout 5m -thread-profile own ./busy flag-handovers 4
 	prints 'a loop of syscalls reaches its deadline' 30000 60000 ./busy ping-pong 300
 	prints 'reads of the CPU clock do not race' 20000 170000 ./costs cpu-clock-reads 20000
 	prints 'a burst of syscalls does not race' 30000 30010 -env ALARM=1 ./costs syscalls 30000

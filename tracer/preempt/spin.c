@@ -35,6 +35,8 @@ struct exam {
 	struct task *t;
 	struct insns insns;
 	struct writes w;
+	struct map reads; /* the words that a period reads, if notes_reads is set */
+	bool notes_reads;
 	struct user_regs_struct now, ref;
 	unsigned steps;
 	unsigned atomics; /* atomic instructions of one period */
@@ -94,8 +96,20 @@ static bool note_operand(struct exam *x, const struct insn *i, const ZydisDecode
 	return note_write(x, addr, o->size ? (o->size + 7) / 8 : 4096);
 }
 
+static void note_reads(struct exam *x, const struct insn *i)
+{
+	uint64_t addr;
+
+	for (const ZydisDecodedOperand *o = i->op; o < i->op + i->ins.operand_count; o++)
+		if (o->type == ZYDIS_OPERAND_TYPE_MEMORY && (o->actions & ZYDIS_OPERAND_ACTION_MASK_READ) &&
+		    insn_address(i, o, &x->now, &addr))
+			handover_add_read(&x->reads, addr, o->size / 8);
+}
+
 static bool note_operands(struct exam *x, const struct insn *i)
 {
+	if (x->notes_reads)
+		note_reads(x, i);
 	for (unsigned k = 0; k < i->ins.operand_count; k++)
 		if (i->op[k].type == ZYDIS_OPERAND_TYPE_MEMORY && (i->op[k].actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) &&
 		    !note_operand(x, i, &i->op[k]))
@@ -255,24 +269,6 @@ static void note_progress(struct task *t, const struct user_regs_struct *now)
 	t->preempt->spin_state = state;
 }
 
-static struct exam *exam_new(struct task *t, const struct count_held *sample)
-{
-	struct exam *x = xnew(struct exam);
-
-	x->t = t;
-	x->sample = sample;
-	insns_init(&x->insns);
-	pt_getregs(t->tid, &x->now);
-	return x;
-}
-
-static void exam_free(struct exam *x)
-{
-	insns_clear(&x->insns);
-	map_clear(&x->w.at);
-	free(x);
-}
-
 static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sample, int *status)
 {
 	const int64_t points = s->page->point_left;
@@ -285,9 +281,14 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 
 	if (!count_hold(s, t, &held, status))
 		return SPIN_STOP;
-	x = exam_new(t, sample ? &held : NULL);
+	x = xnew(struct exam);
+	x->t = t;
+	x->sample = sample ? &held : NULL;
+	insns_init(&x->insns);
+	pt_getregs(t->tid, &x->now);
 	period = leave_stub(x) ? find_period(x, steps) : 0;
 	countdown = sync_countdown(s);
+	x->notes_reads = s->cfg->time_model >= 4;
 	found = period && go_to_least(x, period);
 	least = x->now;
 	if (found && x->atomics && busy_has_one_rule(s))
@@ -302,12 +303,17 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	*status = x->status;
 	count_release(s, t, &held, status);
 	s->preempt->spin_steps += x->steps;
+	insns_clear(&x->insns);
+	map_clear(&x->w.at);
 	if (found) {
 		note_progress(t, &least);
+		if (handover_wait_begins(&t->preempt->handover, t->tid, &x->reads))
+			t->preempt->spins = 0;
 		t->preempt->spin_period = period;
 		t->preempt->atomic_stops += x->atomics != 0;
 	}
-	exam_free(x);
+	map_clear(&x->reads);
+	free(x);
 	if (found && period > s->preempt->spin_period)
 		s->preempt->spin_period = period;
 	return found ? SPIN_YES : *status ? SPIN_STOP : SPIN_NO;
@@ -321,34 +327,4 @@ enum spin spin_examine(struct sim *s, struct task *t, unsigned steps, int *statu
 enum spin spin_sample(struct sim *s, struct task *t, unsigned steps, int *status)
 {
 	return examine(s, t, steps, true, status);
-}
-
-/* The first period may still use a value that the thread loaded before its wait. */
-static bool leaves_loop(struct exam *x, unsigned period)
-{
-	const uint64_t start = x->now.rip;
-
-	for (unsigned i = 1; i <= 2 * period && step(x); i++)
-		if (i % period == 0 && x->now.rip != start)
-			return true;
-	return false;
-}
-
-bool spin_resume(struct sim *s, struct task *t, int *status)
-{
-	enum { SPINS_LONG = 8 }; /* together a quarter of a millisecond */
-	struct count_held held;
-	struct exam *x;
-
-	if (s->cfg->time_model < 4 || t->preempt->spins < SPINS_LONG || t->park != PARK_STOP || !t->steppable)
-		return true;
-	if (!count_hold(s, t, &held, status))
-		return false;
-	x = exam_new(t, NULL);
-	if (leaves_loop(x, t->preempt->spin_period))
-		t->preempt->spins = 0;
-	*status = x->status;
-	count_release(s, t, &held, status);
-	exam_free(x);
-	return !*status;
 }

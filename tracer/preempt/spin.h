@@ -14,8 +14,6 @@
 #ifndef TRACER_SPIN_H
 #define TRACER_SPIN_H
 
-#include <stdbool.h>
-
 struct sim;
 struct task;
 
@@ -28,10 +26,5 @@ enum spin {
 enum spin spin_examine(struct sim *s, struct task *t, unsigned steps, int *status);
 /* The same at a moment that wall-clock time chose. It ends with SPIN_NO where a site's counter has priority (count.h). */
 enum spin spin_sample(struct sim *s, struct task *t, unsigned steps, int *status);
-/*
- * The parked thread is about to run. If it has long been in a spin loop and now leaves it, its next wait is a new one,
- * even with the same registers. False: another stop came up, *status.
- */
-bool spin_resume(struct sim *s, struct task *t, int *status);
 
 #endif

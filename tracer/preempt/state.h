@@ -8,6 +8,7 @@
 #include "tracer/preempt/busy_v1.h"
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/generated.h"
+#include "tracer/preempt/handover.h"
 #include "tracer/preempt/meter.h"
 #include "tracer/preempt/points.h"
 #include "tracer/preempt/preempt.h"
@@ -74,6 +75,7 @@ struct preempt_task {
 	uint64_t looked;      /* the turn in which it last spun */
 	unsigned atomic_stops; /* times that it was preempted before an atomic instruction */
 	struct counted counted; /* passes of counting sites */
+	struct handover handover;
 	struct metered metered;
 	struct probed probed;
 	struct sync_task sync;
