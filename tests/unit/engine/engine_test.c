@@ -489,6 +489,7 @@ static void test_second_sample(void **state)
 		assert_true(shared->runs == 3 && st.done == 1 && tally_status(&st) == STATUS_PASS);
 		assert_int_equal(unlink(".simrun/sites.json"), 0);
 		log_clear(&l);
+		shared->runs = 0;
 	}
 }
 
