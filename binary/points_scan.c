@@ -99,7 +99,7 @@ static void scan_function(const ZydisDecoder *dec, const unsigned char *data, ui
 
 	f->n = f->ntargets = 0;
 	for (unsigned k = 0; k < INSNS_MAX && at && at + INSN_MAX < end; k++) {
-		if (!data[at] && (flags & POINTS_END_AT_ZERO)) {
+		if (!data[at] && (flags & POINTS_SKIP_ZEROS)) {
 			at = next_target(f, at + 1);
 			continue;
 		}

@@ -16,7 +16,7 @@ enum { POINTS_MAX = 1024 };
 enum {
 	POINTS_AT_ACCESSES = 1,
 	/* Zeros pad a section, and decode as instructions that can reach into the next one. Old runs decode them. */
-	POINTS_END_AT_ZERO = 2,
+	POINTS_SKIP_ZEROS = 2,
 };
 
 /* Places in a file, as offsets, sorted. */

@@ -102,6 +102,14 @@ spins() {
 		"$(as_first ../run; as_first ../again)"
 }
 
+stores() {
+	begin stores || return 0
+	gcc -O2 -pthread -o stores "$top/tests/waits/stores.c" || exit 1
+	equal 'stores: a spin loop is stopped with its least memory' \
+		"$(for _ in 1 2 3 4; do "$simrun" ./stores toggle 2>&1; done | grep -c '^byte 2$')" 4
+	answers 1 'stores: writes beside a flag are no handover' 'deadlock' "$simrun" -timeout 1m ./stores neighbour
+}
+
 # Known sites, of another program or of the same one, neither hide plain spin loops nor change the hash.
 known_sites() {
 	local first plain passing run=("$simrun" -faults none -timeout 30s)
@@ -200,6 +208,7 @@ traps
 late
 probes
 spins
+stores
 rings
 known_sites
 for c in flag pointer own_lock generated; do

@@ -93,7 +93,7 @@ void output_end(struct sim *s)
 		buf_addf(&s->res->warnings, "the stored output is incomplete: cannot write to $TMPDIR: %s\n",
 			 strerror(s->spool.error));
 	for (int err = 0; err < 2; err++) {
-		if (!s->cfg->resample.turn) /* it prints a prefix of what was shown */
+		if (!s->cfg->resample.turn) /* an attempt for a second sample prints only what was shown */
 			echo_finish(&s->echo[err]);
 		s->res->echoed[err] = s->echo[err].shown;
 	}

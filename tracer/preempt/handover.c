@@ -1,42 +1,64 @@
 #include "tracer/preempt/handover.h"
 
+#include "base/mem.h"
 #include "tracer/core/gmem.h"
 
-#include <xxhash.h>
+enum {
+	VALUE = 0xff,
+	SEEN = 1 << 8,
+	READ = 1 << 9,
+	VARIES = 1 << 10,  /* within the period */
+	CHANGED = 1 << 11, /* during the wait; VALUE is the new one */
+	OPERAND_MAX = 1024,
+};
 
-void handover_add_read(struct map *words, uint64_t address, uint64_t bytes)
+static void note_byte(struct spin_bytes *b, uint64_t address, unsigned value, bool reads)
 {
-	static char present;
+	uintptr_t byte = (uintptr_t)map_get(&b->at, address);
 
-	for (uint64_t word = address / 8; word < (address + bytes + 7) / 8; word++)
-		map_put(words, word, &present);
+	if (!byte)
+		byte = SEEN | value;
+	map_put(&b->at, address, (void *)(byte | (reads ? READ : 0) | ((byte & VALUE) != value ? VARIES : 0)));
 }
 
-/* A sum, because the order of the words depends on where the watchdog stopped the loop. */
-static uint64_t digest_of(const struct map *words, pid_t tid)
+void handover_note(struct spin_bytes *b, pid_t tid, const struct insn *i, const struct user_regs_struct *r)
 {
-	uint64_t sum = 0, value;
+	for (const ZydisDecodedOperand *o = i->op; o < i->op + i->ins.operand_count; o++) {
+		const unsigned size = MIN(o->size / 8u, (unsigned)OPERAND_MAX);
+		unsigned char value[OPERAND_MAX];
+		uint64_t address;
 
-	map_each(words, i)
-		if (!gm_read(tid, &value, words->keys[i] * 8, sizeof value))
-			sum += XXH3_64bits_withSeed(&value, sizeof value, words->keys[i]);
-	return sum;
+		if (o->type != ZYDIS_OPERAND_TYPE_MEMORY || !o->actions || !insn_address(i, o, r, &address) ||
+		    gm_read(tid, value, address, size))
+			continue;
+		for (unsigned k = 0; k < size; k++)
+			note_byte(b, address + k, value[k], o->actions & ZYDIS_OPERAND_ACTION_MASK_READ);
+	}
 }
 
-bool handover_wait_begins(struct handover *h, pid_t tid, struct map *words)
+static bool is_awaited(uintptr_t byte)
 {
-	const bool taken = h->offered && digest_of(&h->words, tid) != h->digest;
-
-	map_clear(&h->words);
-	*h = (struct handover){.words = *words, .digest = digest_of(words, tid)};
-	*words = (struct map){0};
-	return taken;
+	return (byte & (READ | VARIES)) == READ;
 }
 
-void handover_wait_ends(struct handover *h, pid_t tid)
+void handover_wait_ends(struct spin_bytes *b, pid_t tid)
 {
-	const uint64_t before = h->digest;
+	map_each(&b->at, i) {
+		const uintptr_t byte = (uintptr_t)b->at.vals[i];
+		unsigned char value;
 
-	h->digest = digest_of(&h->words, tid);
-	h->offered = h->digest != before;
+		if (is_awaited(byte) && !gm_read(tid, &value, b->at.keys[i], 1) && value != (byte & VALUE))
+			b->at.vals[i] = (void *)(uintptr_t)(CHANGED | value);
+	}
+}
+
+bool handover_between(const struct spin_bytes *last, const struct spin_bytes *now)
+{
+	map_each(&last->at, i) {
+		const uintptr_t was = (uintptr_t)last->at.vals[i], is = (uintptr_t)map_get(&now->at, last->at.keys[i]);
+
+		if ((was & CHANGED) && is_awaited(is) && (is & VALUE) != (was & VALUE))
+			return true;
+	}
+	return false;
 }

@@ -1,26 +1,24 @@
 /*
- * A thread can leave a spin loop and return to it with the same registers, as when two threads alternate on a flag. The
- * memory that the loop reads shows such a handover: it changes while the thread waits, and again while the thread runs.
+ * A thread can leave a spin loop and return to it with the same registers, as when two threads alternate on a flag. A
+ * byte that the loop reads shows such a handover: it changes while the thread waits, and again while the thread runs.
+ * Bytes that change within the loop's period do not count.
  */
 #ifndef TRACER_PREEMPT_HANDOVER_H
 #define TRACER_PREEMPT_HANDOVER_H
 
 #include "base/map.h"
+#include "tracer/patch/insn.h"
 
-#include <stdbool.h>
-#include <sys/types.h>
-
-/* Zero-initialised: the thread has not waited yet. */
-struct handover {
-	struct map words; /* those that the thread's last spin loop reads; the key is address / 8 */
-	uint64_t digest;  /* of their contents at the start or end of the wait, whichever came last */
-	bool offered;     /* they changed during the wait */
+/* The bytes that a spin loop accesses. Zero-initialised: none. */
+struct spin_bytes {
+	struct map at; /* address -> its value and flags */
 };
 
-/* Adds a read of the loop to a set of words. */
-void handover_add_read(struct map *words, uint64_t address, uint64_t bytes);
-/* The thread spins in a loop that reads `words`, which this empties. True: there was a handover since its last spin. */
-bool handover_wait_begins(struct handover *h, pid_t tid, struct map *words);
-void handover_wait_ends(struct handover *h, pid_t tid);
+/* The thread is about to execute this instruction of the loop. */
+void handover_note(struct spin_bytes *b, pid_t tid, const struct insn *i, const struct user_regs_struct *r);
+/* The thread's wait in the loop ends. */
+void handover_wait_ends(struct spin_bytes *b, pid_t tid);
+/* Whether there was a handover between two consecutive spins of a thread. */
+bool handover_between(const struct spin_bytes *last, const struct spin_bytes *now);
 
 #endif

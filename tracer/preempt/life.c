@@ -24,7 +24,7 @@ void preempt_task_free(struct sim *s, struct task *t)
 	if (t->preempt->spinning)
 		s->preempt->nspinning--;
 	sync_task_free(t);
-	map_clear(&t->preempt->handover.words);
+	map_clear(&t->preempt->spin_bytes.at);
 	free(t->preempt);
 	t->preempt = NULL;
 }

@@ -219,7 +219,7 @@ static void build(struct points *p, struct sim *s, const struct task *t, const s
 static void scan(struct sim *s, const char *path, struct point_places *out)
 {
 	struct code_map *file = code_cache_open(&s->code_cache, path);
-	const unsigned flags = (s->preempt->drawn.accesses ? POINTS_AT_ACCESSES : 0) | (s->cfg->time_model >= 4 ? POINTS_END_AT_ZERO : 0);
+	const unsigned flags = (s->preempt->drawn.accesses ? POINTS_AT_ACCESSES : 0) | (s->cfg->time_model >= 4 ? POINTS_SKIP_ZEROS : 0);
 	struct rng r;
 
 	rng_init(&r, s->cfg->seed, "points");

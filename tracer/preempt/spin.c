@@ -35,8 +35,8 @@ struct exam {
 	struct task *t;
 	struct insns insns;
 	struct writes w;
-	struct map reads; /* the words that a period reads, if notes_reads is set */
-	bool notes_reads;
+	struct spin_bytes bytes;
+	bool knows_memory; /* the period is found, and the time model looks at what it accesses */
 	struct user_regs_struct now, ref;
 	unsigned steps;
 	unsigned atomics; /* atomic instructions of one period */
@@ -96,20 +96,10 @@ static bool note_operand(struct exam *x, const struct insn *i, const ZydisDecode
 	return note_write(x, addr, o->size ? (o->size + 7) / 8 : 4096);
 }
 
-static void note_reads(struct exam *x, const struct insn *i)
-{
-	uint64_t addr;
-
-	for (const ZydisDecodedOperand *o = i->op; o < i->op + i->ins.operand_count; o++)
-		if (o->type == ZYDIS_OPERAND_TYPE_MEMORY && (o->actions & ZYDIS_OPERAND_ACTION_MASK_READ) &&
-		    insn_address(i, o, &x->now, &addr))
-			handover_add_read(&x->reads, addr, o->size / 8);
-}
-
 static bool note_operands(struct exam *x, const struct insn *i)
 {
-	if (x->notes_reads)
-		note_reads(x, i);
+	if (x->knows_memory)
+		handover_note(&x->bytes, x->t->tid, i, &x->now);
 	for (unsigned k = 0; k < i->ins.operand_count; k++)
 		if (i->op[k].type == ZYDIS_OPERAND_TYPE_MEMORY && (i->op[k].actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) &&
 		    !note_operand(x, i, &i->op[k]))
@@ -208,21 +198,41 @@ static bool at_atomic(struct exam *x)
 	return insns_atomic_at(&x->insns, x->t->tid, x->now.rip);
 }
 
+/* Whether the lowest word that differs from the reference state is less now. */
+static bool memory_is_less(const struct exam *x)
+{
+	uint64_t lowest = UINT64_MAX, v;
+	bool less = false;
+
+	for (size_t i = 0; i < x->w.n; i++)
+		if (x->w.addr[i] < lowest && !gm_read(x->t->tid, &v, x->w.addr[i], 8) && v != x->w.was[i]) {
+			lowest = x->w.addr[i];
+			less = v < x->w.was[i];
+		}
+	return less;
+}
+
+/* The thread is in the reference state. */
 static bool go_to_least(struct exam *x, unsigned period)
 {
-	struct user_regs_struct least = x->now;
+	unsigned distance = 0;
 
-	for (unsigned i = 0; i < period; i++) {
+	for (unsigned i = 1; i <= period; i++) {
+		int order;
+
 		x->atomics += at_atomic(x);
 		if (!step(x))
 			return false;
-		if (compare(&x->now, &least) < 0)
-			least = x->now;
+		order = compare(&x->now, &x->ref);
+		if (order < 0 || (!order && x->knows_memory && memory_is_less(x))) {
+			take_reference(x);
+			distance = i;
+		}
 	}
-	for (unsigned i = 0; i < period && compare(&x->now, &least); i++)
+	while (distance--)
 		if (!step(x))
 			return false;
-	return compare(&x->now, &least) == 0;
+	return compare(&x->now, &x->ref) == 0;
 }
 
 /* The least state may lie inside a lock that the awaited thread needs: see busy.h. */
@@ -255,8 +265,9 @@ static void skip_periods(struct sim *s, struct exam *x, unsigned period)
 }
 
 /* A thread that now spins elsewhere, or with other values, has got on since its last spin: it waits for something new. */
-static void note_progress(struct task *t, const struct user_regs_struct *now)
+static void note_progress(struct task *t, const struct user_regs_struct *now, struct spin_bytes *bytes)
 {
+	const struct spin_bytes last = t->preempt->spin_bytes;
 	struct user_regs_struct r = *now;
 	uint64_t state;
 
@@ -264,8 +275,10 @@ static void note_progress(struct task *t, const struct user_regs_struct *now)
 	r.eflags &= ~0x10100ull;
 	state = XXH3_64bits(&r, sizeof r);
 	t->preempt->spins_as_before = state == t->preempt->spin_state;
-	if (!t->preempt->spins_as_before)
+	if (!t->preempt->spins_as_before || handover_between(&last, bytes))
 		t->preempt->spins = 0;
+	t->preempt->spin_bytes = *bytes;
+	*bytes = last; /* the caller frees it */
 	t->preempt->spin_state = state;
 }
 
@@ -288,7 +301,7 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	pt_getregs(t->tid, &x->now);
 	period = leave_stub(x) ? find_period(x, steps) : 0;
 	countdown = sync_countdown(s);
-	x->notes_reads = s->cfg->time_model >= 4;
+	x->knows_memory = s->cfg->time_model >= 4;
 	found = period && go_to_least(x, period);
 	least = x->now;
 	if (found && x->atomics && busy_has_one_rule(s))
@@ -306,13 +319,11 @@ static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sam
 	insns_clear(&x->insns);
 	map_clear(&x->w.at);
 	if (found) {
-		note_progress(t, &least);
-		if (handover_wait_begins(&t->preempt->handover, t->tid, &x->reads))
-			t->preempt->spins = 0;
+		note_progress(t, &least, &x->bytes);
 		t->preempt->spin_period = period;
 		t->preempt->atomic_stops += x->atomics != 0;
 	}
-	map_clear(&x->reads);
+	map_clear(&x->bytes.at);
 	free(x);
 	if (found && period > s->preempt->spin_period)
 		s->preempt->spin_period = period;

@@ -75,7 +75,7 @@ struct preempt_task {
 	uint64_t looked;      /* the turn in which it last spun */
 	unsigned atomic_stops; /* times that it was preempted before an atomic instruction */
 	struct counted counted; /* passes of counting sites */
-	struct handover handover;
+	struct spin_bytes spin_bytes; /* of its last spin */
 	struct metered metered;
 	struct probed probed;
 	struct sync_task sync;

@@ -69,7 +69,7 @@ void spin_picked(struct sim *s, struct task *t)
 	if (t->preempt->spinning) {
 		t->preempt->spinning = false;
 		s->preempt->nspinning--;
-		handover_wait_ends(&t->preempt->handover, t->tid);
+		handover_wait_ends(&t->preempt->spin_bytes, t->tid);
 	}
 }
 
