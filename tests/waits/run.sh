@@ -103,10 +103,14 @@ spins() {
 }
 
 stores() {
+	local mode
 	begin stores || return 0
 	gcc -O2 -pthread -o stores "$top/tests/waits/stores.c" || exit 1
-	equal 'stores: a spin loop is stopped with its least memory' \
-		"$(for _ in 1 2 3 4; do "$simrun" ./stores toggle 2>&1; done | grep -c '^byte 2$')" 4
+	for mode in byte vector; do
+		equal "stores: a $mode is part of the canonical state" \
+			"$(for _ in 1 2 3 4; do "$simrun" ./stores $mode 2>&1; done | grep -c '^state 2$')" 4
+	done
+	succeeds 'stores: handovers on a semaphore are no deadlock' "$simrun" -timeout 1m ./stores semaphore
 	answers 1 'stores: writes beside a flag are no handover' 'deadlock' "$simrun" -timeout 1m ./stores neighbour
 }
 

@@ -3,22 +3,28 @@
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 
-enum {
-	VALUE = 0xff,
-	SEEN = 1 << 8,
-	READ = 1 << 9,
-	VARIES = 1 << 10,  /* within the period */
-	CHANGED = 1 << 11, /* during the wait; VALUE is the new one */
-	OPERAND_MAX = 1024,
+enum { OPERAND_MAX = 1024 };
+
+union byte {
+	void *in_map;
+	struct {
+		unsigned char least, most; /* of its values in the loop's period */
+		unsigned char value;       /* at the start of the wait, and then at its end */
+		bool seen, read;
+		bool changed; /* during the wait */
+	};
 };
 
-static void note_byte(struct spin_bytes *b, uint64_t address, unsigned value, bool reads)
+static void note_byte(struct spin_bytes *b, uint64_t address, unsigned char value, bool reads)
 {
-	uintptr_t byte = (uintptr_t)map_get(&b->at, address);
+	union byte x = {map_get(&b->at, address)};
 
-	if (!byte)
-		byte = SEEN | value;
-	map_put(&b->at, address, (void *)(byte | (reads ? READ : 0) | ((byte & VALUE) != value ? VARIES : 0)));
+	x.least = x.seen ? MIN(x.least, value) : value;
+	x.most = MAX(x.most, value);
+	x.value = value;
+	x.seen = true;
+	x.read |= reads;
+	map_put(&b->at, address, x.in_map);
 }
 
 void handover_note(struct spin_bytes *b, pid_t tid, const struct insn *i, const struct user_regs_struct *r)
@@ -36,29 +42,40 @@ void handover_note(struct spin_bytes *b, pid_t tid, const struct insn *i, const 
 	}
 }
 
-static bool is_awaited(uintptr_t byte)
+void handover_wait_begins(struct spin_bytes *b, pid_t tid)
 {
-	return (byte & (READ | VARIES)) == READ;
+	map_each(&b->at, i) {
+		union byte x = {b->at.vals[i]};
+
+		if (x.read && x.least != x.most && !gm_read(tid, &x.value, b->at.keys[i], 1))
+			b->at.vals[i] = x.in_map;
+	}
 }
 
 void handover_wait_ends(struct spin_bytes *b, pid_t tid)
 {
 	map_each(&b->at, i) {
-		const uintptr_t byte = (uintptr_t)b->at.vals[i];
-		unsigned char value;
+		union byte x = {b->at.vals[i]};
+		const unsigned char before = x.value;
 
-		if (is_awaited(byte) && !gm_read(tid, &value, b->at.keys[i], 1) && value != (byte & VALUE))
-			b->at.vals[i] = (void *)(uintptr_t)(CHANGED | value);
+		x.changed = x.read && !gm_read(tid, &x.value, b->at.keys[i], 1) && x.value != before;
+		b->at.vals[i] = x.in_map;
 	}
+}
+
+/* A loop may itself change a byte and restore it, as on a semaphore. Then the same values show that the thread has
+ * taken it. */
+static bool is_taken(union byte was, union byte is)
+{
+	if (!was.changed || !is.read)
+		return false;
+	return is.least == is.most ? is.least != was.value : is.least == was.least && is.most == was.most;
 }
 
 bool handover_between(const struct spin_bytes *last, const struct spin_bytes *now)
 {
-	map_each(&last->at, i) {
-		const uintptr_t was = (uintptr_t)last->at.vals[i], is = (uintptr_t)map_get(&now->at, last->at.keys[i]);
-
-		if ((was & CHANGED) && is_awaited(is) && (is & VALUE) != (was & VALUE))
+	map_each(&last->at, i)
+		if (is_taken((union byte){last->at.vals[i]}, (union byte){map_get(&now->at, last->at.keys[i])}))
 			return true;
-	}
 	return false;
 }

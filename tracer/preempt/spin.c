@@ -198,8 +198,8 @@ static bool at_atomic(struct exam *x)
 	return insns_atomic_at(&x->insns, x->t->tid, x->now.rip);
 }
 
-/* Whether the lowest word that differs from the reference state is less now. */
-static bool memory_is_less(const struct exam *x)
+/* The general registers are those of the reference state. The lowest word that differs decides, or else the other registers. */
+static bool rest_is_less(struct exam *x)
 {
 	uint64_t lowest = UINT64_MAX, v;
 	bool less = false;
@@ -209,7 +209,10 @@ static bool memory_is_less(const struct exam *x)
 			lowest = x->w.addr[i];
 			less = v < x->w.was[i];
 		}
-	return less;
+	if (lowest != UINT64_MAX)
+		return less;
+	get_xstate(x->t->tid, x->xnow);
+	return memcmp(x->xnow, x->xref, XSTATE_MAX) < 0;
 }
 
 /* The thread is in the reference state. */
@@ -224,7 +227,7 @@ static bool go_to_least(struct exam *x, unsigned period)
 		if (!step(x))
 			return false;
 		order = compare(&x->now, &x->ref);
-		if (order < 0 || (!order && x->knows_memory && memory_is_less(x))) {
+		if (order < 0 || (!order && x->knows_memory && rest_is_less(x))) {
 			take_reference(x);
 			distance = i;
 		}

@@ -25,6 +25,7 @@ void dispatch_spin(struct sim *s, struct task *t)
 	t->preempt->spins++;
 	t->preempt->spinning = true;
 	s->preempt->nspinning++;
+	handover_wait_begins(&t->preempt->spin_bytes, t->tid);
 	go_round(s, t, wait_ns, work_ns, "memory to change (it spins)");
 	switch_note(s, t, true, "spins");
 }
