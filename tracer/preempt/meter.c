@@ -508,7 +508,7 @@ bool meter_sample(struct sim *s, struct task *t, int *status)
 static bool outruns_clock(const struct sim *s, const struct task *t)
 {
 	/* A loop of syscalls uses less CPU time for each virtual second, and a metered loop for each counted one. */
-	enum { TIMES_VIRTUAL = 10, TIMES_COUNTED = 50 };
+	enum { TIMES_VIRTUAL = 10, TIMES_COUNTED = 10 };
 	const int64_t cpu_ns = task_cpu_ms(t) * 1000000;
 
 	return !t->preempt->counted.turns && cpu_ns / TIMES_VIRTUAL > sim_elapsed_ns(s) &&

@@ -79,9 +79,18 @@ unsigned spin_waiters(const struct sim *s)
 	return s->preempt->nspinning;
 }
 
+/* Since its last syscall. */
+static bool has_looped(const struct task *t)
+{
+	for (unsigned i = 0; i < SITE_COUNTERS; i++)
+		if (t->preempt->counted.at[i].passes)
+			return true;
+	return t->preempt->spins || t->preempt->counted.turns;
+}
+
 bool yield_hint_timeout(struct sim *s, const struct task *t)
 {
-	if (t->exited || count_alone(s) || !(t->preempt->spins || t->preempt->counted.turns))
+	if (t->exited || count_alone(s) || !has_looped(t))
 		return false;
 	sim_hint(s, "thread %d loops without a syscall, which is slow under simrun; if it waits, make it sleep or call "
 		    "sched_yield(), or raise -timeout", t->thread->tid);

@@ -209,6 +209,10 @@ static void arm_entries(struct sim *s, const struct task *t, const struct module
 	struct buf patched = {0};
 	struct code_function f;
 
+	if (!code_map_count(map) && !code_of_system(map->path))
+		sim_warn(s,
+			 "races in %s are not searched for: it has neither symbols nor .eh_frame_hdr; do not strip it",
+			 map->path);
 	patch_batch_begin();
 	for (size_t i = 0; i < code_map_count(map); i++)
 		if (code_map_nth(map, i, &f) && wants_entry(m, &f) && !profile_arm(t, f.address + m->bias, f.bytes, 1))
