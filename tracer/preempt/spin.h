@@ -4,8 +4,8 @@
  * Nothing in such a loop enters the supervisor, so a watchdog of real time stops a thread that has run for long and steps
  * it. It is called a pure spin only if its full state recurs: every register, and every byte that it stored to. Then
  * nothing but another thread can end the loop, and the thread is left at the state of the loop that is least in the order
- * of (address, registers, memory): the same one, however late the watchdog came. So real time decides when a spin is noticed,
- * but nothing that a guest can see.
+ * of (address, general registers, memory, other registers): the same one, however late the watchdog came. So real time
+ * decides when a spin is noticed, but nothing that a guest can see.
  *
  * Detours (detour.h) are no part of that state, so that it is the same whether or not there are any. What the thread has
  * passed of counting sites is forgotten at the loop's least state, for it depends on when the watchdog came. A loop that

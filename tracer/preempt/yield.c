@@ -79,11 +79,11 @@ unsigned spin_waiters(const struct sim *s)
 	return s->preempt->nspinning;
 }
 
-/* Since its last syscall. */
+/* Since its last syscall, the thread was preempted in a loop or has done much of the work that leads to that. */
 static bool has_looped(const struct task *t)
 {
 	for (unsigned i = 0; i < SITE_COUNTERS; i++)
-		if (t->preempt->counted.at[i].passes)
+		if (t->preempt->counted.at[i].passes * t->preempt->counted.at[i].each > BUSY_WORK / 8)
 			return true;
 	return t->preempt->spins || t->preempt->counted.turns;
 }

@@ -209,10 +209,6 @@ static void arm_entries(struct sim *s, const struct task *t, const struct module
 	struct buf patched = {0};
 	struct code_function f;
 
-	if (!code_map_count(map) && !code_of_system(map->path))
-		sim_warn(s,
-			 "races in %s are not searched for: it has neither symbols nor .eh_frame_hdr; do not strip it",
-			 map->path);
 	patch_batch_begin();
 	for (size_t i = 0; i < code_map_count(map); i++)
 		if (code_map_nth(map, i, &f) && wants_entry(m, &f) && !profile_arm(t, f.address + m->bias, f.bytes, 1))
@@ -261,6 +257,7 @@ static bool describe_module(struct sim *s, const struct task *t, const struct ma
 	const struct sync_state *y = s->preempt->sync;
 	struct sync_file *file = sync_file_open(s, map->path);
 	const uint64_t entry = hostproc_aux(h, AT_ENTRY);
+	const bool is_program = entry >= map->lo && entry < map->hi;
 
 	for (size_t i = 0; file && i < file->map->unwind.file.nsegments; i++) {
 		const Elf64_Phdr *p = &file->map->unwind.file.segments[i];
@@ -269,7 +266,12 @@ static bool describe_module(struct sim *s, const struct task *t, const struct ma
 			continue;
 		*out = (struct module){file,  map->lo, map->hi, map->lo - map->off + p->p_offset - p->p_vaddr,
 				       false, false};
-		out->is_system = code_of_system(map->path) && (entry < map->lo || entry >= map->hi);
+		out->is_system = code_of_system(map->path) && !is_program;
+		if (is_program && !code_map_count(file->map))
+			sim_warn(
+				s,
+				"races in %s are not searched for: it has neither symbols nor .eh_frame_hdr; do not strip it",
+				map->path);
 		out->deep = y->profile->deep || (out->is_system && explains_access_in(y, file));
 		return !out->bias || out->bias != hostproc_aux(h, AT_BASE); /* not the dynamic linker */
 	}
