@@ -183,14 +183,21 @@ static void inspect(struct sim *s, struct task *t, unsigned site, struct wait_pr
 	count_release(s, t, &held, &p->status);
 }
 
-/* The least of the inspections since the last syscall: a loop that computes must not be preempted early. */
-static unsigned work_of_pass(struct task *t, unsigned site, const struct wait_proof *p)
+/*
+ * The least of the inspections since the last syscall: a loop that computes must not be preempted early. But an
+ * interpreter passes a site in bursts, so an inspection that saw few passes is replaced by one that sees many more.
+ */
+static unsigned work_of_pass(const struct sim *s, struct task *t, unsigned site, const struct wait_proof *p)
 {
+	enum { FEW_PASSES = 16 };
 	const unsigned work = (unsigned)MAX(p->work / MAX(p->passes, 1u), (uint64_t)1);
-	unsigned *least = &t->preempt->counted.at[site].each;
+	unsigned *least = &t->preempt->counted.at[site].each, *seen = &t->preempt->counted.at[site].each_passes;
+	const bool sees_more = s->cfg->time_model >= 4 && *seen < FEW_PASSES && p->passes >= 2 * *seen;
 
-	if (p->passes > 1 && (!*least || work < *least))
+	if (p->passes > 1 && (!*least || work < *least || sees_more)) {
 		*least = work;
+		*seen = p->passes;
+	}
 	return *least ? *least : work;
 }
 
@@ -238,7 +245,7 @@ bool busy_parks_spin(struct sim *s, struct task *t, unsigned steps, int *status)
 static bool decide(struct sim *s, struct task *t, unsigned site, const struct wait_proof *p, int *status)
 {
 	struct busy_site *b = &s->preempt->sites[site];
-	const unsigned work = work_of_pass(t, site, p);
+	const unsigned work = work_of_pass(s, t, site, p);
 	const uint64_t left = p->waits ? 0 : passes_left(s, t, site, undisturbed_work(s, t, site, p) / work);
 
 	if (left) {
