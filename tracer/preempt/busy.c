@@ -185,7 +185,7 @@ static void inspect(struct sim *s, struct task *t, unsigned site, struct wait_pr
 
 /*
  * The least of the inspections since the last syscall: a loop that computes must not be preempted early. But an
- * interpreter passes a site in bursts, so an inspection that saw few passes is replaced by one that sees many more.
+ * interpreter passes a site in bursts, so an inspection that saw few passes is replaced by one that sees twice as many.
  */
 static unsigned work_of_pass(const struct sim *s, struct task *t, unsigned site, const struct wait_proof *p)
 {

@@ -31,8 +31,8 @@ struct counted {
 		int64_t left;   /* passes until it is looked at */
 		int64_t round;  /* as many as those were at first */
 		uint64_t passes; /* that were used up without its being proven to wait */
-		unsigned each; /* instructions from one to the next, at least; 0: not known yet */
-		unsigned each_passes; /* that the inspection which gave `each` has seen */
+		unsigned each; /* instructions from one to the next, estimated; 0: not known yet */
+		unsigned each_passes; /* passes seen by the inspection that set `each` */
 	} at[SITE_COUNTERS];
 	uint64_t scratch;  /* of the stub that it stands in */
 	int64_t seen;      /* its passes when they were last asked for: count_moves() */
