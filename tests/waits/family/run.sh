@@ -77,8 +77,10 @@ ends() { # FILE OPTION...
 	{ time capture "$simrun" -seed "$seed" -faults none -timeout "${TIMEOUT:-5m}" "${@:2}"; } 2>"$work/time"
 	awk '{ print $1 + $2 }' "$work/time" >"$1"
 	said '^ended' '^PASS' || return
-	# A limit in docs/limits.md: the loop restarts the seed for each tier, or calls a hook for each access inside the queue.
-	[[ $member = java*/requeue/* ]] && grep -q 'runs are slow' "$out_file" && most=180
+	# A limit in docs/limits.md: the loop restarts the seed for each tier, or calls a hook for each access inside the queue,
+	# or is irregular and runs once more for its profile.
+	[[ $member = java*/requeue/* || $member = @(go|node)/paths/@(thread|signal)/*/switches ]] &&
+		grep -q 'runs are slow' "$out_file" && most=180
 	awk -v most=$most '$1 > most { print "it took", $1, "CPU seconds" }' "$1"
 }
 
