@@ -13,7 +13,7 @@ struct task;
 
 enum { BLOCK_INSNS_MAX = 64, BLOCK_RANGES = 8 };
 
-/* Valid for one thread whose counters are held (count_hold()), until it makes a syscall. */
+/* Valid for one thread whose counters are held (count_hold()), until it makes an intercepted syscall. */
 struct block_runner {
 	struct task *task;
 	struct insns *insns;

@@ -507,7 +507,7 @@ static bool lead_in(struct walk *w)
 		unsigned n;
 
 		pt_getregs(w->t->tid, &r);
-		/* The thread may still be in a syscall that changes its registers, such as rt_sigreturn. */
+		/* At the first step, the thread may still be in a syscall that changes its registers, such as rt_sigreturn. */
 		n = left < LEAD_IN_STEPS ? block_run(&block, &r, left, &w->status) : 0;
 		if (w->status || (!n && !one_step(w, &r)))
 			return false;
