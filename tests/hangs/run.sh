@@ -21,9 +21,12 @@ part_go() {
 	answers 124 "Go: a timeout names a stuck server's goroutine" 'a lock is wanted by .*goroutine' \
 		simrun -faults none -timeout 4s sh -c './stuck locks & while :; do sleep 1; done'
 	answers 1 'Go: a reply that never comes' "$hung" "${run[@]}" ./stuck reply
+	answers 1 'Go: a datagram that never comes' "$hung" "${run[@]}" ./stuck udp-reply
 	answers 1 'Go: the verdict waits for a planned fault' '^FAIL seed [0-9]+ +[67][0-9]\.[0-9]+s virtual' \
 		"${run[@]}" -fault reset:at=1m ./stuck reply
 	answers 124 'Go: an idle server is no deadlock' "$idle" "${run[@]}" ./stuck idle
+	says 'its blocked goroutines are shown' 'main.awaitJob'
+	answers 124 'Go: nor is an idle UDP server' "$idle" "${run[@]}" ./stuck udp
 	answers 0 'Go: nor is a long timer' '^PASS' "${run[@]}" ./stuck timer
 	answers 0 'Go: nor a deadlock that the driver outlives' '^PASS' "${run[@]}" sh -c './stuck locks & sleep 600'
 }
@@ -35,11 +38,16 @@ part_java() {
 	answers 1 'Java: two monitors' "$hung" "${run[@]}" "${java[@]}" monitors
 	says 'it names one thread' '\(add-route\): waits'
 	says 'and the other' '\(drop-peer\): waits'
-	silent "the JVM's threads are left out" 'VM Periodic'
+	silent "the JVM's threads are left out" 'VM Periodic|JLI_Launch'
 	answers 1 'Java: a latch that nobody opens' "$hung" "${run[@]}" "${java[@]}" latch
 	answers 124 'Java: an idle server is no deadlock' "$idle" "${run[@]}" "${java[@]}" idle
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
+}
+
+part_no_timer() {
+	have 'an idle server without a timer' nc || return 0
+	answers 1 'an idle server without a timer gets a hint' '^hint: .*may be merely idle' "${run[@]}" nc -l 127.0.0.1 7000
 }
 
 shows_position() { # NAME
@@ -64,7 +72,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java positions
+(($#)) || set -- go java no_timer positions
 for part; do
 	"part_$part"
 done

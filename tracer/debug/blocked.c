@@ -11,6 +11,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { GOROUTINES_MAX = 2000 };
 
@@ -27,9 +28,18 @@ static bool is_in_go(const struct blocked_thread *b)
 	return b->stack.n && b->stack.v[0].is_go;
 }
 
+/* The first thread of `java` only waits for the thread that runs main(). */
+static bool is_jvm_launcher(const struct blocked_thread *b)
+{
+	for (size_t i = 0; i < b->stack.n; i++)
+		if (b->stack.v[i].function && !strcmp(b->stack.v[i].function, "JLI_Launch"))
+			return hang_is_jvm(b->thread->proc);
+	return false;
+}
+
 static bool is_idle(struct sim *s, const struct blocked_thread *b)
 {
-	if (hang_is_service_thread(b->thread))
+	if (hang_is_service_thread(b->thread) || is_jvm_launcher(b))
 		return true;
 	if (!b->stack.n || stack_first_own(&b->stack))
 		return false;

@@ -6,7 +6,6 @@
 #include "netsim/sock.h"
 #include "tracer/core/notify.h"
 #include "tracer/debug/deadlock.h"
-#include "tracer/debug/position.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
@@ -17,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -110,17 +110,25 @@ static void list_blocked(struct sim *s, const struct blocked *all, struct buf *o
 		buf_addf(out, "%zu idle thread%s of runtimes not shown\n", idle, idle == 1 ? "" : "s");
 }
 
-/* Some socket listens, and none is connected. */
+/*
+ * No socket is connected, and one listens or is a UDP server's. With a second UDP port, its owner may be waiting for a lost
+ * datagram.
+ */
 static bool only_listens(const struct net *net)
 {
-	bool listens = false;
+	const struct port *udp_server = NULL;
+	bool listens = false, udp_peer = false;
 
 	list_each(sock, &net->socks, struct sock, in_net) {
 		if (sock->has_peer && sock->file)
 			return false;
 		listens |= sock->listening;
+		if (sock->type == SOCK_DGRAM && sock->port) {
+			udp_peer |= !sock->port_locked || sock->remote.port || (udp_server && udp_server != sock->port);
+			udp_server = sock->port;
+		}
 	}
-	return listens;
+	return listens || (udp_server && !udp_peer);
 }
 
 static bool any_wants_lock(struct sim *s, const struct blocked *all)
@@ -136,13 +144,16 @@ void report_deadlock(struct sim *s, bool timers_fire)
 	const size_t n = s->kern.threads.len;
 	struct buf out = {0};
 	struct blocked all;
+	bool idle;
 
 	blocked_collect(s, NULL, &all);
-	if (timers_fire && only_listens(s->net) && !any_wants_lock(s, &all)) {
-		position_describe(s, &out);
+	list_blocked(s, &all, &out);
+	idle = only_listens(s->net) && !any_wants_lock(s, &all);
+	if (idle && timers_fire) {
 		sim_verdict(s, CLASS_TIMEOUT, "the run cannot end: a server is idle, and nothing is left that could connect to it");
 	} else {
-		list_blocked(s, &all, &out);
+		if (idle) /* scripts rely on this case's exit status */
+			sim_hint(s, "a server has no client, and may be merely idle; start servers with &, and do not wait for them");
 		s->deadlock = deadlock_symptom(s, all.v, all.n);
 		sim_verdict(s, CLASS_DEADLOCK, "no thread can run and %s, %zu thread%s left",
 			    timers_fire ? "only periodic timers of a runtime fire" : "no timer is armed", n, n == 1 ? "" : "s");

@@ -52,6 +52,14 @@ func main() {
 		<-jobs
 	case "idle":
 		l.Accept()
+	case "udp", "udp-reply":
+		l.Close()
+		server, _ := net.ListenPacket("udp", "127.0.0.1:7000")
+		if os.Args[1] == "udp-reply" {
+			c, _ := net.Dial("udp", "127.0.0.1:7000")
+			c.Read(make([]byte, 1))
+		}
+		server.ReadFrom(make([]byte, 1))
 	case "timer":
 		time.Sleep(10 * time.Minute)
 	case "reply":
