@@ -252,10 +252,18 @@ int64_t ptimer_cpu_left(const struct thread *th)
 	return MAX(left, (int64_t)0);
 }
 
+enum { LIM_CPU = 0 };
+
+int64_t ptimer_cpu_limit_left(const struct proc *p)
+{
+	const uint64_t seconds = MAX(p->rlim[LIM_CPU][0], (uint64_t)1);
+
+	return seconds >= VCLOCK_NEVER / NS_PER_S ? VCLOCK_NEVER : MAX((int64_t)seconds * NS_PER_S - p->cpu_ns, (int64_t)0);
+}
+
 /* check_process_timers(): a signal at the soft limit and with every second after it, death at the hard one. */
 static void check_limit(struct kern *k, struct thread *th)
 {
-	enum { LIM_CPU = 0 };
 	uint64_t *lim = th->proc->rlim[LIM_CPU], used = (uint64_t)(th->proc->cpu_ns / NS_PER_S);
 
 	if (!used || (used < lim[0] && used < lim[1]) || th->proc->doomed)

@@ -417,7 +417,7 @@ static bool only_waits(struct sim *s)
 	/* Most often there are other timers, too: no socket has to be asked then. */
 	if (!len || len > nspinning + s->net->nkeep || len != nspinning + net_idle_timers(s->net))
 		return false;
-	return !nspinning || (vclock_next(&s->kern.clock) - s->kern.clock.now_ns > NS_PER_S && all_have_looked(s));
+	return !nspinning || (vclock_next(&s->kern.clock) - s->kern.clock.now_ns > NS_PER_S && spinners_are_stuck(s));
 }
 
 /* Nobody can run. The next fault begins before the next timer fires; without one it could only hide that all is over. */

@@ -32,8 +32,8 @@ repeats() { # NAME COMMAND...
 
 # shellcheck disable=SC2317 # repeats calls it
 replay_without_model() {
-	grep -q '"time_model": 4' .simrun/seed-1/run.json &&
-		sed -i 's/"time_model": 4/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
+	grep -q '"time_model": 5' .simrun/seed-1/run.json &&
+		sed -i 's/"time_model": 5/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
 }
 
 refuses() { # OPTION VALUE

@@ -114,6 +114,18 @@ stores() {
 	answers 1 'stores: writes beside a flag are no handover' 'deadlock' "$simrun" -timeout 1m ./stores neighbour
 }
 
+# A timer of CPU time ends the loop of a thread that is alone, and does so on time.
+cpu_timers() {
+	local kind
+	begin cpu-timer || return 0
+	gcc -O2 -o cpu-timer "$top/tests/waits/cpu_timer.c" || exit 1
+	for kind in prof thread limit; do
+		answers 0 "cpu-timer: $kind ends a spin loop" '^ok after 500[0-9] ms' "$simrun" -timeout 1m ./cpu-timer spin $kind 5000
+	done
+	answers 0 'cpu-timer: it ends a loop that counts' '^ok after 10[0-9] ms' "$simrun" -timeout 4m ./cpu-timer count prof 100
+	waits cpu-timer-hash ./cpu-timer count thread 100
+}
+
 # Known sites, of another program or of the same one, neither hide plain spin loops nor change the hash.
 known_sites() {
 	local first plain passing run=("$simrun" -faults none -timeout 30s)
@@ -213,6 +225,7 @@ late
 probes
 spins
 stores
+cpu_timers
 rings
 known_sites
 for c in flag pointer own_lock generated; do

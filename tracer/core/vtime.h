@@ -44,6 +44,8 @@ uint64_t absorb_reads(struct sim *s, struct task *t);
 
 /* ---- costs ---- */
 
+/* The CPU time that the thread may use until a timer or RLIMIT_CPU expires. VCLOCK_NEVER: nothing waits for it. */
+int64_t cpu_time_left(const struct sim *s, const struct task *t);
 /* The syscall in task.call. */
 void charge_call(struct sim *s, struct task *t);
 /* Adds task.time.computed_ns to the node's backlog. True: the work takes time, so the thread is busy. */

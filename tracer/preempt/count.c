@@ -262,7 +262,7 @@ bool count_alone(const struct sim *s)
 /* Who reads the clock may do something ever more often until it has moved, as benchmarks do. */
 bool count_matters(const struct sim *s, const struct task *t)
 {
-	return !count_alone(s) || sim_clock_reads(s) || t->preempt->counted.read_clock;
+	return !count_alone(s) || sim_clock_reads(s) || t->preempt->counted.read_clock || cpu_time_left(s, t) != VCLOCK_NEVER;
 }
 
 /* ---- a count is used up ---- */

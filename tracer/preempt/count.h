@@ -96,7 +96,8 @@ bool count_by_breakpoint(const struct sim *s, const struct task *t, unsigned sit
 void count_next_round(struct sim *s, struct task *t, unsigned site, int64_t passes);
 /* Nobody else can run, and no time is waited for: it computes. */
 bool count_alone(const struct sim *s);
-/* Others could run, or time could pass for them or for a clock that the thread reads; else giving way changes nothing. */
+/* Others could run, or time could pass for them, for a CPU timer or for a clock that the thread reads. Otherwise a
+ * preemption changes nothing. */
 bool count_matters(const struct sim *s, const struct task *t);
 /* A fault inside a stub is shown at the instruction that it stands for. */
 void count_unmask(struct sim *s, struct task *t);

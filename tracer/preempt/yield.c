@@ -15,6 +15,7 @@ void dispatch_spin(struct sim *s, struct task *t)
 	/* The later inspections of one wait are little work: their waits double, so they cannot starve the clock. */
 	int64_t work_ns = t->preempt->spins ? 0 : t->preempt->spins_as_before ? WORK_REPEATED_WAIT_NS : WORK_NEW_WAIT_NS;
 
+	wait_ns = MIN(wait_ns, MAX(cpu_time_left(s, t), (int64_t)WAIT_UNIT_NS));
 	work_ns = MAX(work_ns, busy_spin_work_ns(s, t->preempt->spin_period));
 	hash_event(s, t, UINT32_MAX - 1, absorb_reads(s, t));
 	count_reset(s, t);
@@ -53,12 +54,17 @@ void dispatch_preempt(struct sim *s, struct task *t, const char *far)
 	switch_note(s, t, false, "is preempted between calls, after %s,", far);
 }
 
-/* What the others did last, every thread that spins has seen. */
-bool all_have_looked(struct sim *s)
+/* It has yet to see what the others did last, or its CPU time will make a timer expire. */
+static bool may_stop_spinning(const struct sim *s, const struct task *t)
+{
+	return t->preempt->looked < s->preempt->moved || cpu_time_left(s, t) != VCLOCK_NEVER;
+}
+
+bool spinners_are_stuck(struct sim *s)
 {
 	list_each(p, &s->kern.proc_list, struct proc, in_kern)
 		list_each(th, &p->threads, struct thread, in_proc)
-			if (thread_task(th)->preempt->spinning && thread_task(th)->preempt->looked < s->preempt->moved)
+			if (thread_task(th)->preempt->spinning && may_stop_spinning(s, thread_task(th)))
 				return false;
 	return true;
 }
@@ -90,7 +96,7 @@ static bool has_looped(const struct task *t)
 
 bool yield_hint_timeout(struct sim *s, const struct task *t)
 {
-	if (t->exited || count_alone(s) || !has_looped(t))
+	if (t->exited || (count_alone(s) && cpu_time_left(s, t) == VCLOCK_NEVER) || !has_looped(t))
 		return false;
 	sim_hint(s, "thread %d loops without a syscall, which is slow under simrun; if it waits, make it sleep or call "
 		    "sched_yield(), or raise -timeout", t->thread->tid);

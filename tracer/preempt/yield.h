@@ -18,7 +18,8 @@ void dispatch_turn(struct sim *s, struct task *t, int64_t work_ns);
 void spin_picked(struct sim *s, struct task *t);
 /* The number of threads that wait for the next turn of a busy wait. */
 unsigned spin_waiters(const struct sim *s);
-bool all_have_looked(struct sim *s);
+/* No spin loop can end unless another thread runs. */
+bool spinners_are_stuck(struct sim *s);
 /* The wall-clock limit has expired. True, with a hint: the thread has yielded in a loop or looped for long. */
 bool yield_hint_timeout(struct sim *s, const struct task *t);
 

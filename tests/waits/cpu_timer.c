@@ -1,0 +1,46 @@
+/* A lone thread loops until a signal says that it has used so much CPU time: spin|count prof|thread|limit MILLISECONDS
+ */
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <sys/time.h>
+#include <time.h>
+
+static volatile sig_atomic_t done;
+
+static void on_signal(int sig)
+{
+	done = sig;
+}
+
+static int arm(const char *kind, long ms)
+{
+	timer_t timer;
+
+	if (!strcmp(kind, "prof"))
+		return setitimer(ITIMER_PROF, &(struct itimerval){.it_value = {ms / 1000, ms % 1000 * 1000}}, NULL);
+	if (!strcmp(kind, "limit"))
+		return setrlimit(RLIMIT_CPU, &(struct rlimit){ms / 1000, ms / 1000 + 1});
+	return timer_create(CLOCK_THREAD_CPUTIME_ID, NULL, &timer) ||
+	       timer_settime(timer, 0, &(struct itimerspec){.it_value = {ms / 1000, ms % 1000 * 1000000}}, NULL);
+}
+
+int main(int argc, char **argv)
+{
+	unsigned long rounds = 0;
+
+	signal(SIGPROF, on_signal);
+	signal(SIGALRM, on_signal);
+	signal(SIGXCPU, on_signal);
+	if (argc != 4 || arm(argv[2], strtol(argv[3], NULL, 10)))
+		return 2;
+	if (!strcmp(argv[1], "count"))
+		while (!done)
+			rounds++;
+	while (!done)
+		continue;
+	printf("ok after %ld ms and %lu rounds\n", clock() / (CLOCKS_PER_SEC / 1000), rounds);
+	return 0;
+}
