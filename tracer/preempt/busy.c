@@ -249,7 +249,8 @@ static bool decide(struct sim *s, struct task *t, unsigned site, const struct wa
 	const uint64_t left = p->waits ? 0 : passes_left(s, t, site, undisturbed_work(s, t, site, p) / work);
 
 	if (left) {
-		b->waits = false;
+		/* No proof succeeds until the log is full, so the next inspection keeps its steps. */
+		b->waits &= p->logged && s->cfg->time_model >= 5;
 		count_next_round(s, t, site, (int64_t)MIN(3 * t->preempt->counted.at[site].passes, left));
 		return true;
 	}

@@ -41,7 +41,7 @@ enum {
 /* What a run has learnt of a site. Only a loop that would be noticed on every machine changes it. */
 struct busy_site {
 	unsigned needed; /* 0 until a thread is preempted there; higher for a site where that began later */
-	bool waits;      /* the last inspection proved that the loop does not end by itself */
+	bool waits;      /* the last conclusive inspection proved that the loop does not end by itself */
 	bool busy;       /* a loop has done BUSY_WORK there, so there are no more inspections */
 	bool atomic;     /* the loop has atomic instructions */
 	unsigned work;   /* from one pass to the next */

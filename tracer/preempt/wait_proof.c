@@ -561,6 +561,7 @@ void wait_proof(struct sim *s, struct task *t, const struct wait_question *q, st
 {
 	const uint64_t site = q->site;
 	const bool far = q->far;
+	const int64_t events = s->page->hook_events;
 	struct walk *w = xnew(struct walk);
 	bool on = true;
 
@@ -582,6 +583,7 @@ void wait_proof(struct sim *s, struct task *t, const struct wait_question *q, st
 	if (w->npass < NEAR && far && on)
 		out->each = out->steps / MAX(w->npass, 1u);
 	out->passes = w->npass;
+	out->logged = s->page->hook_events != events;
 	if (out->waits) {
 		const struct wait_proof measured = *out;
 		on = go_to_least(w, out);

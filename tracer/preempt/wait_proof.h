@@ -21,6 +21,7 @@ struct task;
 struct wait_proof {
 	bool waits;
 	bool pure;       /* nothing differs between two rounds, as far as looked at: see spin.h */
+	bool logged;     /* a runtime's hooks have added to the log of a profile */
 	unsigned period; /* instructions of one round, of one that waits */
 	unsigned steps;  /* instructions executed */
 	unsigned each;   /* instructions from one pass at `site` to the next, where passes are nearest to each other; 0: unknown */
