@@ -186,6 +186,7 @@ struct sock {
 	struct netaddr local, remote;
 	struct list groups;   /* struct membership.in_sock */
 	struct list refused;               /* with IP_RECVERR: the answers of udp.c, until the program asks for them */
+	int64_t unanswered;                /* UDP: datagrams sent, less those read */
 	uint32_t zerocopy_next;            /* number of the next send with MSG_ZEROCOPY; */
 	uint32_t zerocopy_told;            /* the program has heard of all before this one */
 	struct waitq room_wq;  /* others that wait until this one can take more */

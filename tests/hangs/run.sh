@@ -46,8 +46,15 @@ part_java() {
 }
 
 part_no_timer() {
-	have 'an idle server without a timer' nc || return 0
-	answers 1 'an idle server without a timer gets a hint' '^hint: .*may be merely idle' "${run[@]}" nc -l 127.0.0.1 7000
+	local python=("${run[@]}" /usr/bin/python3 -c)
+	local listens='import socket, signal; s = socket.socket(socket.AF_UNIX); s.bind("s"); s.listen()'
+	have 'a server without a timer' /usr/bin/python3 || return 0
+	answers 1 'an idle server without a timer gets a hint' '^hint: .*merely idle' "${python[@]}" "$listens; s.accept()"
+	answers 1 'a server that does not accept' deadlock "${python[@]}" "$listens; signal.pause()"
+	silent 'it is not idle' 'merely idle'
+	answers 1 'a server with a client' deadlock "${python[@]}" \
+		"$listens; c = socket.socket(s.family); c.connect('s'); a = s.accept(); s.accept()"
+	silent 'that is not idle either' 'merely idle'
 }
 
 shows_position() { # NAME

@@ -9,6 +9,7 @@
 #include "tracer/debug/thread_stack.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/preempt/yield.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -110,25 +111,27 @@ static void list_blocked(struct sim *s, const struct blocked *all, struct buf *o
 		buf_addf(out, "%zu idle thread%s of runtimes not shown\n", idle, idle == 1 ? "" : "s");
 }
 
-/*
- * No socket is connected, and one listens or is a UDP server's. With a second UDP port, its owner may be waiting for a lost
- * datagram.
- */
+/* Runtimes keep unnamed pairs of Unix sockets for themselves. */
+static bool is_connection(const struct sock *sock)
+{
+	return sock->has_peer || (sock->family == AF_UNIX && sock->type != SOCK_DGRAM && sock->remote.pathlen);
+}
+
+/* A server waits for a client, and no client for a server. */
 static bool only_listens(const struct net *net)
 {
-	const struct port *udp_server = NULL;
-	bool listens = false, udp_peer = false;
+	bool listens = false, receives = false, asks = false;
 
 	list_each(sock, &net->socks, struct sock, in_net) {
-		if (sock->has_peer && sock->file)
+		const bool awaited = sock->file && (!list_empty(&sock->file->wq.waiters) || !list_empty(&sock->file->epitems));
+
+		if (sock->file && is_connection(sock))
 			return false;
-		listens |= sock->listening;
-		if (sock->type == SOCK_DGRAM && sock->port) {
-			udp_peer |= !sock->port_locked || sock->remote.port || (udp_server && udp_server != sock->port);
-			udp_server = sock->port;
-		}
+		listens |= awaited && sock->listening;
+		receives |= awaited && sock->type == SOCK_DGRAM && sock->port && !sock->remote.port;
+		asks |= sock->unanswered > 0;
 	}
-	return listens || (udp_server && !udp_peer);
+	return listens || (receives && !asks);
 }
 
 static bool any_wants_lock(struct sim *s, const struct blocked *all)
@@ -148,7 +151,7 @@ void report_deadlock(struct sim *s, bool timers_fire)
 
 	blocked_collect(s, NULL, &all);
 	list_blocked(s, &all, &out);
-	idle = only_listens(s->net) && !any_wants_lock(s, &all);
+	idle = only_listens(s->net) && !spin_waiters(s) && !any_wants_lock(s, &all);
 	if (idle && timers_fire) {
 		sim_verdict(s, CLASS_TIMEOUT, "the run cannot end: a server is idle, and nothing is left that could connect to it");
 	} else {

@@ -55,10 +55,12 @@ func main() {
 	case "udp", "udp-reply":
 		l.Close()
 		server, _ := net.ListenPacket("udp", "127.0.0.1:7000")
+		peer := &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 7000}
 		if os.Args[1] == "udp-reply" {
-			c, _ := net.Dial("udp", "127.0.0.1:7000")
-			c.Read(make([]byte, 1))
+			peer.Port++
 		}
+		server.WriteTo([]byte{1}, peer)
+		server.ReadFrom(make([]byte, 1))
 		server.ReadFrom(make([]byte, 1))
 	case "timer":
 		time.Sleep(10 * time.Minute)
