@@ -32,7 +32,7 @@ enum {
 struct step {
 	const struct insn *insn;
 	struct user_regs_struct r;
-	uint64_t at; /* address_now() */
+	uint64_t at, next; /* address_now() before and after it */
 };
 
 /* A word that was about to be stored to. */
@@ -174,6 +174,7 @@ static bool walk_one(struct walk *w, uint64_t site, struct wait_proof *out)
 {
 	const struct detour *d = detour_of(w->t, w->now.rip);
 	const struct insn *i = insns_get(&w->insns, w->t->tid, w->now.rip);
+	const unsigned n = w->n;
 
 	if (w->sample && count_ends_sample(w->t->sim, w->t, w->sample, w->now.rip))
 		return false;
@@ -191,12 +192,16 @@ static bool walk_one(struct walk *w, uint64_t site, struct wait_proof *out)
 		if (w->n < STEPS && !note_stores(w, i))
 			return false;
 		if (w->n < STEPS)
-			w->step[w->n++] = (struct step){i, w->now, address_now(w)};
+			w->step[w->n++] = (struct step){.insn = i, .r = w->now, .at = address_now(w)};
 	}
 	if (w->now.rip == site)
 		pass(w, out);
 	out->steps++;
-	return execute(w, i, out);
+	if (!execute(w, i, out))
+		return false;
+	if (w->n > n)
+		w->step[n].next = address_now(w);
+	return true;
 }
 
 /* ---- what differs ---- */
@@ -505,9 +510,18 @@ static bool proven(const struct walk *w, unsigned period, bool with_strides, boo
 	return ok;
 }
 
+/* Whether the thread was at the same address so many steps ago. That may be in a trampoline's own code, which has no steps. */
+static bool was_here(const struct walk *w, unsigned ago)
+{
+	const unsigned then = w->n - ago;
+
+	return w->step[then].at == address_now(w) ||
+	       (w->t->sim->cfg->time_model >= 5 && then && w->step[then - 1].next == address_now(w));
+}
+
 static bool repeats(const struct walk *w, unsigned period)
 {
-	if (w->step[w->n - period].at != address_now(w))
+	if (!was_here(w, period))
 		return false;
 	for (unsigned i = w->n - period; i < w->n; i++)
 		if (w->step[i].at != w->step[i - period].at)
@@ -518,7 +532,7 @@ static bool repeats(const struct walk *w, unsigned period)
 /* The addresses of a ring buffer recur only after as many rounds as it has slots. */
 static bool look_for_ring(const struct walk *w, unsigned round, struct wait_proof *out)
 {
-	for (unsigned p = round; p <= w->n && w->step[w->n - p].at == address_now(w); p *= 2)
+	for (unsigned p = round; p <= w->n && was_here(w, p); p *= 2)
 		if (proven(w, p, true, &out->pure)) {
 			out->period = p;
 			return true;
