@@ -234,31 +234,44 @@ static void check_cpu(struct ptimer *t, const struct thread *charged)
 		expired(t);
 }
 
-int64_t ptimer_cpu_left(const struct thread *th)
+static int64_t cpu_left(const struct thread *th, bool (*counts)(const struct ptimer *, const struct thread *))
 {
 	const struct ptimers *ts = th->proc->timers;
 	int64_t left = th->proc->cpu_wake_ns == VCLOCK_NEVER ? VCLOCK_NEVER : th->proc->cpu_wake_ns - th->proc->cpu_ns;
 
 	for (int i = 1; ts && i < ITIMERS; i++)
-		if (runs_by(ts->interval[i], th))
+		if (counts(ts->interval[i], th))
 			left = MIN(left, ts->interval[i]->at - clock_now(ts->interval[i]));
 	if (ts)
 		list_each(t, &ts->list, struct ptimer, link)
-			if (runs_by(t, th))
+			if (counts(t, th))
 				left = MIN(left, t->at - clock_now(t));
 	list_each(t, &th->kern->foreign_cpu, struct ptimer, in_foreign)
-		if (runs_by(t, th))
+		if (counts(t, th))
 			left = MIN(left, t->at - clock_now(t));
 	return MAX(left, (int64_t)0);
 }
 
+int64_t ptimer_cpu_left(const struct thread *th)
+{
+	return cpu_left(th, runs_by);
+}
+
+static bool signals_by(const struct ptimer *t, const struct thread *th)
+{
+	return runs_by(t, th) && t->n.notify != PTIMER_SILENT && !sig_is_futile(t->proc, t->n.sig);
+}
+
 enum { LIM_CPU = 0 };
 
-int64_t ptimer_cpu_limit_left(const struct proc *p)
+int64_t ptimer_cpu_until_signal(const struct thread *th)
 {
-	const uint64_t seconds = MAX(p->rlim[LIM_CPU][0], (uint64_t)1);
+	const uint64_t limit = MAX(th->proc->rlim[LIM_CPU][0], (uint64_t)1);
+	const int64_t left = cpu_left(th, signals_by);
 
-	return seconds >= VCLOCK_NEVER / NS_PER_S ? VCLOCK_NEVER : MAX((int64_t)seconds * NS_PER_S - p->cpu_ns, (int64_t)0);
+	if (limit >= VCLOCK_NEVER / NS_PER_S)
+		return left;
+	return MIN(left, MAX((int64_t)limit * NS_PER_S - th->proc->cpu_ns, (int64_t)0));
 }
 
 /* check_process_timers(): a signal at the soft limit and with every second after it, death at the hard one. */

@@ -64,8 +64,8 @@ void ptimer_signal_discarded(struct proc *p, const struct sigitem *it);
 void ptimer_cpu_charged(struct kern *k, struct thread *t);
 /* How much more CPU time the thread may use until one of these expires; VCLOCK_NEVER: none does. */
 int64_t ptimer_cpu_left(const struct thread *t);
-/* The same until RLIMIT_CPU sends its next signal. */
-int64_t ptimer_cpu_limit_left(const struct proc *p);
+/* The same for RLIMIT_CPU and for the timers whose expiry a thread can notice. */
+int64_t ptimer_cpu_until_signal(const struct thread *t);
 /* The wall clock of p's node was set: absolute timers follow it; how many. */
 unsigned ptimer_wall_changed(struct kern *k, struct proc *p);
 /* Its machine falls asleep or wakes: timers of CLOCK_MONOTONIC wait on; how many. */

@@ -207,6 +207,17 @@ static bool ignored(const struct proc *p, const struct thread *t, int sig)
 	return effect_of(p, sig) == EFFECT_IGNORE;
 }
 
+bool sig_is_futile(const struct proc *p, int sig)
+{
+	bool all_ignore = true, all_block = true;
+
+	list_each(t, &p->threads, struct thread, in_proc) {
+		all_ignore &= ignored(p, t, sig);
+		all_block &= (t->sigmask & K_SIGBIT(sig)) != 0;
+	}
+	return all_ignore || (all_block && (p->pending.set & K_SIGBIT(sig)));
+}
+
 static unsigned queued(const struct proc *p)
 {
 	unsigned n = p->pending.n;

@@ -1,4 +1,6 @@
-/* A lone thread loops until a signal says that it has used so much CPU time: spin|count prof|thread|limit MILLISECONDS
+/*
+ * A lone thread loops until a signal says that it has used so much CPU time.
+ * Arguments: spin|count|ignore|block prof|thread|limit MILLISECONDS
  */
 #include <signal.h>
 #include <stdio.h>
@@ -6,6 +8,7 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/time.h>
+#include <sys/times.h>
 #include <time.h>
 
 static volatile sig_atomic_t done;
@@ -17,10 +20,11 @@ static void on_signal(int sig)
 
 static int arm(const char *kind, long ms)
 {
+	const struct timeval period = {ms / 1000, ms % 1000 * 1000};
 	timer_t timer;
 
 	if (!strcmp(kind, "prof"))
-		return setitimer(ITIMER_PROF, &(struct itimerval){.it_value = {ms / 1000, ms % 1000 * 1000}}, NULL);
+		return setitimer(ITIMER_PROF, &(struct itimerval){period, period}, NULL);
 	if (!strcmp(kind, "limit"))
 		return setrlimit(RLIMIT_CPU, &(struct rlimit){ms / 1000, ms / 1000 + 1});
 	return timer_create(CLOCK_THREAD_CPUTIME_ID, NULL, &timer) ||
@@ -29,18 +33,26 @@ static int arm(const char *kind, long ms)
 
 int main(int argc, char **argv)
 {
+	const clock_t began = times(NULL);
 	unsigned long rounds = 0;
+	sigset_t all;
 
 	signal(SIGPROF, on_signal);
 	signal(SIGALRM, on_signal);
 	signal(SIGXCPU, on_signal);
 	if (argc != 4 || arm(argv[2], strtol(argv[3], NULL, 10)))
 		return 2;
+	sigfillset(&all);
+	if (!strcmp(argv[1], "block"))
+		sigprocmask(SIG_BLOCK, &all, NULL);
+	if (!strcmp(argv[1], "ignore"))
+		signal(SIGPROF, SIG_IGN);
 	if (!strcmp(argv[1], "count"))
 		while (!done)
 			rounds++;
 	while (!done)
 		continue;
-	printf("ok after %ld ms and %lu rounds\n", clock() / (CLOCKS_PER_SEC / 1000), rounds);
+	printf("ok after %ld ms of CPU time, %ld ticks and %lu rounds\n", clock() / (CLOCKS_PER_SEC / 1000),
+	       times(NULL) - began, rounds);
 	return 0;
 }

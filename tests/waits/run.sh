@@ -120,7 +120,11 @@ cpu_timers() {
 	begin cpu-timer || return 0
 	gcc -O2 -o cpu-timer "$top/tests/waits/cpu_timer.c" || exit 1
 	for kind in prof thread limit; do
-		answers 0 "cpu-timer: $kind ends a spin loop" '^ok after 500[0-9] ms' "$simrun" -timeout 1m ./cpu-timer spin $kind 5000
+		answers 0 "cpu-timer: $kind ends a spin loop" '^ok after 500[0-9] ms of CPU time, (499|500|501) ticks' \
+			"$simrun" -timeout 1m ./cpu-timer spin $kind 5000
+	done
+	for kind in ignore block; do
+		answers 1 "cpu-timer: to $kind its signal is a deadlock" deadlock "$simrun" -timeout 1m ./cpu-timer $kind prof 10
 	done
 	answers 0 'cpu-timer: it ends a loop that counts' '^ok after 10[0-9] ms' "$simrun" -timeout 4m ./cpu-timer count prof 100
 	waits cpu-timer-hash ./cpu-timer count thread 100

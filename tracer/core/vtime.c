@@ -30,9 +30,7 @@ static void charge(struct sim *s, struct task *t, int64_t ns)
 
 int64_t cpu_time_left(const struct sim *s, const struct task *t)
 {
-	if (s->cfg->time_model < 5)
-		return VCLOCK_NEVER;
-	return MIN(ptimer_cpu_left(t->thread), ptimer_cpu_limit_left(t->thread->proc));
+	return s->cfg->time_model >= 5 ? ptimer_cpu_until_signal(t->thread) : VCLOCK_NEVER;
 }
 
 /* ---- work ---- */
@@ -47,9 +45,7 @@ static int64_t add_work(struct sim *s, const struct task *t, int64_t work_ns)
 {
 	struct nodehost *h = host_of(s, t);
 
-	if (!s->cfg->time_model || !work_ns)
-		return 0;
-	if (!h->watched_calls && vclock_next(&s->kern.clock) == VCLOCK_NEVER && cpu_time_left(s, t) == VCLOCK_NEVER)
+	if (!s->cfg->time_model || !work_ns || (!h->watched_calls && vclock_next(&s->kern.clock) == VCLOCK_NEVER))
 		return 0;
 	return backlog_add(&h->backlog, s->kern.clock.now_ns, work_ns);
 }

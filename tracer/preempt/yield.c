@@ -15,7 +15,8 @@ void dispatch_spin(struct sim *s, struct task *t)
 	/* The later inspections of one wait are little work: their waits double, so they cannot starve the clock. */
 	int64_t work_ns = t->preempt->spins ? 0 : t->preempt->spins_as_before ? WORK_REPEATED_WAIT_NS : WORK_NEW_WAIT_NS;
 
-	wait_ns = MIN(wait_ns, MAX(cpu_time_left(s, t), (int64_t)WAIT_UNIT_NS));
+	/* CPU time is charged when a wait begins, so only the shortest wait may make a timer expire. */
+	wait_ns = MIN(wait_ns, MAX(cpu_time_left(s, t) - WAIT_UNIT_NS, (int64_t)WAIT_UNIT_NS));
 	work_ns = MAX(work_ns, busy_spin_work_ns(s, t->preempt->spin_period));
 	hash_event(s, t, UINT32_MAX - 1, absorb_reads(s, t));
 	count_reset(s, t);
