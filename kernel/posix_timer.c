@@ -266,7 +266,8 @@ enum { LIM_CPU = 0 };
 
 int64_t ptimer_cpu_until_signal(const struct thread *th)
 {
-	const uint64_t limit = MAX(th->proc->rlim[LIM_CPU][0], (uint64_t)1);
+	const bool only_hard = sig_is_futile(th->proc, SIGXCPU);
+	const uint64_t limit = MAX(th->proc->rlim[LIM_CPU][only_hard], (uint64_t)1);
 	const int64_t left = cpu_left(th, signals_by);
 
 	if (limit >= VCLOCK_NEVER / NS_PER_S)

@@ -209,13 +209,12 @@ static bool ignored(const struct proc *p, const struct thread *t, int sig)
 
 bool sig_is_futile(const struct proc *p, int sig)
 {
-	bool all_ignore = true, all_block = true;
-
-	list_each(t, &p->threads, struct thread, in_proc) {
-		all_ignore &= ignored(p, t, sig);
-		all_block &= (t->sigmask & K_SIGBIT(sig)) != 0;
-	}
-	return all_ignore || (all_block && (p->pending.set & K_SIGBIT(sig)));
+	if (ignored(p, proc_main_thread(p), sig))
+		return true;
+	list_each(t, &p->threads, struct thread, in_proc)
+		if (!(t->sigmask & K_SIGBIT(sig)))
+			return false;
+	return p->pending.set & K_SIGBIT(sig);
 }
 
 static unsigned queued(const struct proc *p)

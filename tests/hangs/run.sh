@@ -22,6 +22,7 @@ part_go() {
 		simrun -faults none -timeout 4s sh -c './stuck locks & while :; do sleep 1; done'
 	answers 1 'Go: a reply that never comes' "$hung" "${run[@]}" ./stuck reply
 	answers 1 'Go: a datagram that never comes' "$hung" "${run[@]}" ./stuck udp-reply
+	answers 1 'Go: a UDP client that waits beside its server' "$hung" "${run[@]}" ./stuck udp-client
 	answers 1 'Go: the verdict waits for a planned fault' '^FAIL seed [0-9]+ +[67][0-9]\.[0-9]+s virtual' \
 		"${run[@]}" -fault reset:at=1m ./stuck reply
 	answers 124 'Go: an idle server is no deadlock' "$idle" "${run[@]}" ./stuck idle

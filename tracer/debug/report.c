@@ -128,8 +128,10 @@ static bool only_listens(const struct net *net)
 		if (sock->file && is_connection(sock))
 			return false;
 		listens |= awaited && sock->listening;
-		receives |= awaited && sock->type == SOCK_DGRAM && sock->port && !sock->remote.port;
-		asks |= sock->unanswered > 0;
+		if (awaited && sock->type == SOCK_DGRAM && sock->port) {
+			receives = true;
+			asks |= !sock->port_locked || sock->remote.port || sock->unanswered > 0;
+		}
 	}
 	return listens || (receives && !asks);
 }

@@ -52,12 +52,16 @@ func main() {
 		<-jobs
 	case "idle":
 		l.Accept()
-	case "udp", "udp-reply":
+	case "udp", "udp-reply", "udp-client":
 		l.Close()
 		server, _ := net.ListenPacket("udp", "127.0.0.1:7000")
 		peer := &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 7000}
 		if os.Args[1] == "udp-reply" {
 			peer.Port++
+		}
+		if os.Args[1] == "udp-client" {
+			c, _ := net.DialUDP("udp", nil, peer)
+			c.Read(make([]byte, 1))
 		}
 		server.WriteTo([]byte{1}, peer)
 		server.ReadFrom(make([]byte, 1))
