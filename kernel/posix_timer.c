@@ -259,7 +259,9 @@ int64_t ptimer_cpu_left(const struct thread *th)
 
 static bool signals_by(const struct ptimer *t, const struct thread *th)
 {
-	return runs_by(t, th) && t->n.notify != PTIMER_SILENT && !sig_is_futile(t->proc, t->n.sig);
+	if (!runs_by(t, th) || t->n.notify == PTIMER_SILENT)
+		return false;
+	return t->n.notify == PTIMER_TO_THREAD || !sig_is_futile(t->proc, t->n.sig);
 }
 
 enum { LIM_CPU = 0 };

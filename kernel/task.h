@@ -203,7 +203,7 @@ bool sig_take(struct kern *k, struct thread *t, struct sigitem *out);
 /* Removes one of `set` (sigwait, signalfd); false: none pending. */
 bool sig_take_from_set(struct kern *k, struct thread *t, uint64_t set, struct sigitem *out);
 uint64_t sig_pending_set(const struct thread *t);
-/* Sending it would wake no thread: it is ignored, or blocked and already pending. */
+/* Sending it to the process would wake no thread: it is ignored, or blocked and already pending. */
 bool sig_is_futile(const struct proc *p, int sig);
 /* The mask changed: signals may have become deliverable. */
 void sig_set_mask(struct kern *k, struct thread *t, uint64_t mask);

@@ -1,7 +1,9 @@
 /*
  * A lone thread loops until a signal says that it has used so much CPU time.
- * Arguments: spin|count|ignore|block prof|thread|limit MILLISECONDS
+ * Arguments: spin|count|ignore|block prof|thread|worker|limit MILLISECONDS
  */
+#define _GNU_SOURCE
+#include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +12,7 @@
 #include <sys/time.h>
 #include <sys/times.h>
 #include <time.h>
+#include <unistd.h>
 
 static volatile sig_atomic_t done;
 
@@ -18,17 +21,42 @@ static void on_signal(int sig)
 	done = sig;
 }
 
+static int start_timer(clockid_t clock, struct sigevent *event, long ms)
+{
+	timer_t timer;
+
+	return timer_create(clock, event, &timer) ||
+	       timer_settime(timer, 0, &(struct itimerspec){.it_value = {ms / 1000, ms % 1000 * 1000000}}, NULL);
+}
+
+static long worker_ms;
+
+/* The main thread would ignore this signal. */
+static void *await_timer(void *unused)
+{
+	struct sigevent event = {.sigev_notify = SIGEV_THREAD_ID, .sigev_signo = SIGURG, ._sigev_un._tid = gettid()};
+	sigset_t all;
+
+	sigfillset(&all);
+	pthread_sigmask(SIG_BLOCK, &all, NULL);
+	if (!start_timer(CLOCK_PROCESS_CPUTIME_ID, &event, worker_ms))
+		done = sigwaitinfo(&all, NULL);
+	return unused;
+}
+
 static int arm(const char *kind, long ms)
 {
 	const struct timeval period = {ms / 1000, ms % 1000 * 1000};
-	timer_t timer;
+	pthread_t worker;
 
+	worker_ms = ms;
+	if (!strcmp(kind, "worker"))
+		return pthread_create(&worker, NULL, await_timer, NULL);
 	if (!strcmp(kind, "prof"))
 		return setitimer(ITIMER_PROF, &(struct itimerval){period, period}, NULL);
 	if (!strcmp(kind, "limit"))
 		return setrlimit(RLIMIT_CPU, &(struct rlimit){ms / 1000, ms / 1000 + 1});
-	return timer_create(CLOCK_THREAD_CPUTIME_ID, NULL, &timer) ||
-	       timer_settime(timer, 0, &(struct itimerspec){.it_value = {ms / 1000, ms % 1000 * 1000000}}, NULL);
+	return start_timer(CLOCK_THREAD_CPUTIME_ID, NULL, ms);
 }
 
 int main(int argc, char **argv)

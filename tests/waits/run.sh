@@ -118,8 +118,8 @@ stores() {
 cpu_timers() {
 	local kind
 	begin cpu-timer || return 0
-	gcc -O2 -o cpu-timer "$top/tests/waits/cpu_timer.c" || exit 1
-	for kind in prof thread limit; do
+	gcc -O2 -pthread -o cpu-timer "$top/tests/waits/cpu_timer.c" || exit 1
+	for kind in prof thread worker limit; do
 		answers 0 "cpu-timer: $kind ends a spin loop" '^ok after 500[0-9] ms of CPU time, (499|500|501) ticks' \
 			"$simrun" -timeout 1m ./cpu-timer spin $kind 5000
 	done
