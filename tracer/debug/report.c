@@ -9,7 +9,6 @@
 #include "tracer/debug/thread_stack.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "tracer/preempt/yield.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -153,7 +152,7 @@ void report_deadlock(struct sim *s, bool timers_fire)
 
 	blocked_collect(s, NULL, &all);
 	list_blocked(s, &all, &out);
-	idle = only_listens(s->net) && !spin_waiters(s) && !any_wants_lock(s, &all);
+	idle = only_listens(s->net) && !any_wants_lock(s, &all);
 	if (idle && timers_fire) {
 		sim_verdict(s, CLASS_TIMEOUT, "the run cannot end: a server is idle, and nothing is left that could connect to it");
 	} else {
