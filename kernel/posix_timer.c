@@ -139,6 +139,13 @@ static bool in_queue(const struct ptimer *t, const struct sigpending *p)
 	return false;
 }
 
+static struct thread *target_of(const struct ptimer *t)
+{
+	struct thread *target = map_get(&t->k->threads, (uint64_t)t->n.tid);
+
+	return target && target->proc == t->proc ? target : NULL;
+}
+
 static void send(struct ptimer *t)
 {
 	struct thread *target = NULL;
@@ -147,8 +154,8 @@ static void send(struct ptimer *t)
 	if (t->id == ITIMER_ID) {
 		it = (struct sigitem){.sig = t->n.sig, .code = SI_KERNEL};
 	} else if (t->n.notify == PTIMER_TO_THREAD) {
-		target = map_get(&t->k->threads, (uint64_t)t->n.tid);
-		if (!target || target->proc != t->proc)
+		target = target_of(t);
+		if (!target)
 			return; /* the thread has ended: nobody is told, see timer_create(2) */
 	}
 	sig_send(t->k, t->proc, target, &it);
@@ -261,14 +268,16 @@ static bool signals_by(const struct ptimer *t, const struct thread *th)
 {
 	if (!runs_by(t, th) || t->n.notify == PTIMER_SILENT)
 		return false;
-	return t->n.notify == PTIMER_TO_THREAD || !sig_is_futile(t->proc, t->n.sig);
+	if (t->n.notify != PTIMER_TO_THREAD)
+		return !sig_is_futile(t->proc, NULL, t->n.sig);
+	return target_of(t) && !sig_is_futile(t->proc, target_of(t), t->n.sig);
 }
 
 enum { LIM_CPU = 0 };
 
 int64_t ptimer_cpu_until_signal(const struct thread *th)
 {
-	const bool only_hard = sig_is_futile(th->proc, SIGXCPU);
+	const bool only_hard = sig_is_futile(th->proc, NULL, SIGXCPU);
 	const uint64_t limit = MAX(th->proc->rlim[LIM_CPU][only_hard], (uint64_t)1);
 	const int64_t left = cpu_left(th, signals_by);
 

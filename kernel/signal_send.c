@@ -207,8 +207,10 @@ static bool ignored(const struct proc *p, const struct thread *t, int sig)
 	return effect_of(p, sig) == EFFECT_IGNORE;
 }
 
-bool sig_is_futile(const struct proc *p, int sig)
+bool sig_is_futile(const struct proc *p, const struct thread *target, int sig)
 {
+	if (target)
+		return ignored(p, target, sig) || (target->sigmask & target->pending.set & K_SIGBIT(sig));
 	if (ignored(p, proc_main_thread(p), sig))
 		return true;
 	list_each(t, &p->threads, struct thread, in_proc)

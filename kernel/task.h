@@ -203,8 +203,8 @@ bool sig_take(struct kern *k, struct thread *t, struct sigitem *out);
 /* Removes one of `set` (sigwait, signalfd); false: none pending. */
 bool sig_take_from_set(struct kern *k, struct thread *t, uint64_t set, struct sigitem *out);
 uint64_t sig_pending_set(const struct thread *t);
-/* Sending it to the process would wake no thread: it is ignored, or blocked and already pending. */
-bool sig_is_futile(const struct proc *p, int sig);
+/* Sending it to the target, or to the process if that is NULL, would wake no thread: it is ignored, or blocked and pending. */
+bool sig_is_futile(const struct proc *p, const struct thread *target, int sig);
 /* The mask changed: signals may have become deliverable. */
 void sig_set_mask(struct kern *k, struct thread *t, uint64_t mask);
 /* After exec: handlers become default, as execve(2) says. */

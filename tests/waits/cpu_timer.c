@@ -23,10 +23,11 @@ static void on_signal(int sig)
 
 static int start_timer(clockid_t clock, struct sigevent *event, long ms)
 {
+	const struct timespec period = {ms / 1000, ms % 1000 * 1000000};
 	timer_t timer;
 
 	return timer_create(clock, event, &timer) ||
-	       timer_settime(timer, 0, &(struct itimerspec){.it_value = {ms / 1000, ms % 1000 * 1000000}}, NULL);
+	       timer_settime(timer, 0, &(struct itimerspec){period, period}, NULL);
 }
 
 static long worker_ms;
@@ -47,6 +48,7 @@ static void *await_timer(void *unused)
 static int arm(const char *kind, long ms)
 {
 	const struct timeval period = {ms / 1000, ms % 1000 * 1000};
+	struct sigevent event = {.sigev_notify = SIGEV_THREAD_ID, .sigev_signo = SIGPROF, ._sigev_un._tid = gettid()};
 	pthread_t worker;
 
 	worker_ms = ms;
@@ -56,7 +58,7 @@ static int arm(const char *kind, long ms)
 		return setitimer(ITIMER_PROF, &(struct itimerval){period, period}, NULL);
 	if (!strcmp(kind, "limit"))
 		return setrlimit(RLIMIT_CPU, &(struct rlimit){ms / 1000, ms / 1000 + 1});
-	return start_timer(CLOCK_THREAD_CPUTIME_ID, NULL, ms);
+	return start_timer(CLOCK_THREAD_CPUTIME_ID, &event, ms);
 }
 
 int main(int argc, char **argv)
@@ -66,7 +68,6 @@ int main(int argc, char **argv)
 	sigset_t all;
 
 	signal(SIGPROF, on_signal);
-	signal(SIGALRM, on_signal);
 	signal(SIGXCPU, on_signal);
 	if (argc != 4 || arm(argv[2], strtol(argv[3], NULL, 10)))
 		return 2;

@@ -125,6 +125,7 @@ cpu_timers() {
 	done
 	for kind in ignore block; do
 		answers 1 "cpu-timer: to $kind its signal is a deadlock" deadlock "$simrun" -timeout 1m ./cpu-timer $kind prof 10
+		answers 1 "cpu-timer: so is to $kind a thread's" deadlock "$simrun" -timeout 1m ./cpu-timer $kind thread 10
 	done
 	answers 0 'cpu-timer: it ends a loop that counts' '^ok after 10[0-9] ms' "$simrun" -timeout 4m ./cpu-timer count prof 100
 	waits cpu-timer-hash ./cpu-timer count thread 100
