@@ -2,8 +2,7 @@
 #include "tracer/debug/report.h"
 
 #include "base/mem.h"
-#include "netsim/net.h"
-#include "netsim/sock.h"
+#include "netsim/serving.h"
 #include "tracer/core/notify.h"
 #include "tracer/debug/deadlock.h"
 #include "tracer/debug/thread_stack.h"
@@ -16,7 +15,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -110,31 +108,6 @@ static void list_blocked(struct sim *s, const struct blocked *all, struct buf *o
 		buf_addf(out, "%zu idle thread%s of runtimes not shown\n", idle, idle == 1 ? "" : "s");
 }
 
-/* Runtimes keep unnamed pairs of Unix sockets for themselves. */
-static bool is_connection(const struct sock *sock)
-{
-	return sock->has_peer || (sock->family == AF_UNIX && sock->type != SOCK_DGRAM && sock->remote.pathlen);
-}
-
-/* A server waits for a client, and no client for a server. */
-static bool only_listens(const struct net *net)
-{
-	bool listens = false, receives = false, asks = false;
-
-	list_each(sock, &net->socks, struct sock, in_net) {
-		const bool awaited = sock->file && (!list_empty(&sock->file->wq.waiters) || !list_empty(&sock->file->epitems));
-
-		if (sock->file && is_connection(sock))
-			return false;
-		listens |= awaited && sock->listening;
-		if (awaited && sock->type == SOCK_DGRAM && sock->port) {
-			receives = true;
-			asks |= !sock->port_locked || sock->remote.port || sock->unanswered > 0;
-		}
-	}
-	return listens || (receives && !asks);
-}
-
 static bool any_wants_lock(struct sim *s, const struct blocked *all)
 {
 	for (size_t i = 0; i < all->n; i++)
@@ -152,7 +125,7 @@ void report_deadlock(struct sim *s, bool timers_fire)
 
 	blocked_collect(s, NULL, &all);
 	list_blocked(s, &all, &out);
-	idle = only_listens(s->net) && !any_wants_lock(s, &all);
+	idle = net_only_listens(s->net) && !any_wants_lock(s, &all);
 	if (idle && timers_fire) {
 		sim_verdict(s, CLASS_TIMEOUT, "the run cannot end: a server is idle, and nothing is left that could connect to it");
 	} else {

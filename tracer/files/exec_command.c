@@ -7,6 +7,7 @@
 #include "base/io.h"
 #include "base/mem.h"
 #include "kernel/chardev.h"
+#include "netsim/serving.h"
 #include "netsim/sock.h"
 #include "run/files_request.h"
 #include "run/result.h"
@@ -19,7 +20,6 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -32,7 +32,7 @@ static bool has_server_socket(const struct proc *p)
 	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
 		const struct sock *k = p->fds->ent[fd].file ? sock_of(p->fds->ent[fd].file) : NULL;
 
-		if (k && (k->listening || (k->type == SOCK_DGRAM && k->port_locked)))
+		if (k && sock_serves(k))
 			return true;
 	}
 	return false;
