@@ -141,7 +141,7 @@ static bool in_queue(const struct ptimer *t, const struct sigpending *p)
 
 static struct thread *target_of(const struct ptimer *t)
 {
-	struct thread *target = map_get(&t->k->threads, (uint64_t)t->n.tid);
+	struct thread *target = thread_find(t->k, t->n.tid);
 
 	return target && target->proc == t->proc ? target : NULL;
 }
@@ -266,19 +266,23 @@ int64_t ptimer_cpu_left(const struct thread *th)
 
 static bool signals_by(const struct ptimer *t, const struct thread *th)
 {
+	const struct thread *target;
+
 	if (!runs_by(t, th) || t->n.notify == PTIMER_SILENT)
 		return false;
 	if (t->n.notify != PTIMER_TO_THREAD)
 		return !sig_is_futile(t->proc, NULL, t->n.sig);
-	return target_of(t) && !sig_is_futile(t->proc, target_of(t), t->n.sig);
+	target = target_of(t);
+	return target && !sig_is_futile(t->proc, target, t->n.sig);
 }
 
 enum { LIM_CPU = 0 };
 
 int64_t ptimer_cpu_until_signal(const struct thread *th)
 {
-	const bool only_hard = sig_is_futile(th->proc, NULL, SIGXCPU);
-	const uint64_t limit = MAX(th->proc->rlim[LIM_CPU][only_hard], (uint64_t)1);
+	const uint64_t *lim = th->proc->rlim[LIM_CPU];
+	const bool only_hard = lim[0] != lim[1] && sig_is_futile(th->proc, NULL, SIGXCPU);
+	const uint64_t limit = MAX(lim[only_hard], (uint64_t)1);
 	const int64_t left = cpu_left(th, signals_by);
 
 	if (limit >= VCLOCK_NEVER / NS_PER_S)

@@ -1,10 +1,11 @@
 /*
  * A lone thread loops until a signal says that it has used so much CPU time.
- * Arguments: spin|count|ignore|block prof|thread|worker|limit MILLISECONDS
+ * Arguments: spin|count|ignore|block prof|process|once|thread|worker|exited|pending|limit MILLISECONDS
  */
 #define _GNU_SOURCE
 #include <pthread.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,44 +22,51 @@ static void on_signal(int sig)
 	done = sig;
 }
 
-static int start_timer(clockid_t clock, struct sigevent *event, long ms)
+static int start_timer(clockid_t clock, struct sigevent *event, long ms, bool repeats)
 {
 	const struct timespec period = {ms / 1000, ms % 1000 * 1000000};
 	timer_t timer;
 
 	return timer_create(clock, event, &timer) ||
-	       timer_settime(timer, 0, &(struct itimerspec){period, period}, NULL);
+	       timer_settime(timer, 0, &(struct itimerspec){repeats ? period : (struct timespec){0}, period}, NULL);
 }
 
 static long worker_ms;
 
 /* The main thread would ignore this signal. */
-static void *await_timer(void *unused)
+static void *await_timer(void *kind)
 {
 	struct sigevent event = {.sigev_notify = SIGEV_THREAD_ID, .sigev_signo = SIGURG, ._sigev_un._tid = gettid()};
 	sigset_t all;
 
 	sigfillset(&all);
 	pthread_sigmask(SIG_BLOCK, &all, NULL);
-	if (!start_timer(CLOCK_PROCESS_CPUTIME_ID, &event, worker_ms))
+	if (start_timer(CLOCK_PROCESS_CPUTIME_ID, &event, worker_ms, true))
+		exit(2);
+	if (!strcmp(kind, "pending") && !raise(SIGURG))
+		pause();
+	if (!strcmp(kind, "worker"))
 		done = sigwaitinfo(&all, NULL);
-	return unused;
+	return NULL;
 }
 
-static int arm(const char *kind, long ms)
+static int arm(char *kind, long ms)
 {
 	const struct timeval period = {ms / 1000, ms % 1000 * 1000};
 	struct sigevent event = {.sigev_notify = SIGEV_THREAD_ID, .sigev_signo = SIGPROF, ._sigev_un._tid = gettid()};
 	pthread_t worker;
 
 	worker_ms = ms;
-	if (!strcmp(kind, "worker"))
-		return pthread_create(&worker, NULL, await_timer, NULL);
+	if (!strcmp(kind, "worker") || !strcmp(kind, "exited") || !strcmp(kind, "pending"))
+		return pthread_create(&worker, NULL, await_timer, kind);
 	if (!strcmp(kind, "prof"))
 		return setitimer(ITIMER_PROF, &(struct itimerval){period, period}, NULL);
 	if (!strcmp(kind, "limit"))
 		return setrlimit(RLIMIT_CPU, &(struct rlimit){ms / 1000, ms / 1000 + 1});
-	return start_timer(CLOCK_THREAD_CPUTIME_ID, &event, ms);
+	if (!strcmp(kind, "thread"))
+		return start_timer(CLOCK_THREAD_CPUTIME_ID, &event, ms, true);
+	event.sigev_notify = SIGEV_SIGNAL;
+	return start_timer(CLOCK_PROCESS_CPUTIME_ID, &event, ms, !strcmp(kind, "process"));
 }
 
 int main(int argc, char **argv)

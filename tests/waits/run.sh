@@ -119,16 +119,16 @@ cpu_timers() {
 	local kind
 	begin cpu-timer || return 0
 	gcc -O2 -pthread -o cpu-timer "$top/tests/waits/cpu_timer.c" || exit 1
-	for kind in prof thread worker limit; do
+	for kind in prof process once thread worker limit; do
 		answers 0 "cpu-timer: $kind ends a spin loop" '^ok after 500[0-9] ms of CPU time, (499|500|501) ticks' \
 			"$simrun" -timeout 1m ./cpu-timer spin $kind 5000
 	done
-	for kind in ignore block; do
-		answers 1 "cpu-timer: to $kind its signal is a deadlock" deadlock "$simrun" -timeout 1m ./cpu-timer $kind prof 10
-		answers 1 "cpu-timer: so is to $kind a thread's" deadlock "$simrun" -timeout 1m ./cpu-timer $kind thread 10
+	for kind in {ignore,block}/{prof,process,once,thread} spin/{exited,pending}; do
+		answers 1 "cpu-timer: a signal that reaches no thread leaves a deadlock ($kind)" deadlock \
+			"$simrun" -timeout 1m ./cpu-timer "${kind%/*}" "${kind#*/}" 10
 	done
 	answers 0 'cpu-timer: it ends a loop that counts' '^ok after 10[0-9] ms' "$simrun" -timeout 4m ./cpu-timer count prof 100
-	waits cpu-timer-hash ./cpu-timer count thread 100
+	waits cpu-timer ./cpu-timer count thread 100
 }
 
 # Known sites, of another program or of the same one, neither hide plain spin loops nor change the hash.
