@@ -61,6 +61,7 @@ struct walk {
 	unsigned path[PATH_STEPS_MAX], steps; /* the program's own instructions, as indexes into place[] */
 	struct region region;
 	bool entered; /* from generated code, and no place that fits has come yet */
+	bool close_call; /* slightly different counts would have given another site than the last one chosen */
 	int status;
 };
 
@@ -323,20 +324,23 @@ static int by_times(const void *a, const void *b)
  * The fewest passes that count as equal to those of p[0]. The counts of an irregular loop vary from walk to walk, so the line is
  * drawn in a wide gap between them, and preferably in an early one.
  */
-static unsigned least_as_frequent(const struct place *p, size_t n)
+static unsigned least_as_frequent(const struct place *p, size_t n, bool *close_call)
 {
+	enum { CLEAR_LEAD = 16 };
 	const unsigned bottom = p[0].times - p[0].times / 4 - 1;
 	unsigned least = p[0].times;
-	uint64_t best = 0;
+	uint64_t best = 0, second = 0;
 
 	for (size_t i = 0; i < n && p[i].times > bottom; i++) {
 		const uint64_t gap = p[i].times - (i + 1 < n ? p[i + 1].times : 0), score = gap * (p[i].times - bottom);
 
+		second = MAX(second, MIN(score, best));
 		if (score > best) {
 			best = score;
 			least = p[i].times;
 		}
 	}
+	*close_call = second * CLEAR_LEAD > best;
 	return least;
 }
 
@@ -344,7 +348,7 @@ static unsigned least_as_frequent(const struct place *p, size_t n)
  * The lowest address among the most frequent instructions that can be counted in this way. They are on every path through the
  * loop.
  */
-static bool choose_frequent(struct sim *s, const struct walk *w, const struct place *p, size_t n, enum way way, struct site *out)
+static bool choose_frequent(struct sim *s, struct walk *w, const struct place *p, size_t n, enum way way, struct site *out)
 {
 	enum { WINDOWS_MAX = 32 }; /* each takes an analysis of its function */
 	const struct place *best = NULL;
@@ -356,7 +360,7 @@ static bool choose_frequent(struct sim *s, const struct walk *w, const struct pl
 		tried++;
 		if (!can_count(s, w->t, p[i].rip, way, &window))
 			continue;
-		least = best ? least : least_as_frequent(p + i, n - i);
+		least = best ? least : least_as_frequent(p + i, n - i, &w->close_call);
 		best = &p[i];
 		best_window = window;
 	}
@@ -367,8 +371,7 @@ static bool choose_frequent(struct sim *s, const struct walk *w, const struct pl
 	return true;
 }
 
-static enum wait_site choose_any_way(struct sim *s, const struct walk *w, unsigned often, unsigned covered, bool waits,
-				     struct site *out)
+static enum wait_site choose_any_way(struct sim *s, struct walk *w, unsigned often, unsigned covered, bool waits, struct site *out)
 {
 	struct place *p = xcalloc(w->n + 1, sizeof *p);
 	enum wait_site found = WAIT_SITE_FULL;
@@ -428,9 +431,31 @@ static void count_span(struct walk *w, unsigned span)
 }
 
 /*
- * The counts of one whole period are the same wherever the walk began. A loop may call its runtime once in many rounds, and the
- * passes of an instruction there would say little of the loop's work. So one that covers most of the path comes first.
+ * A loop may call its runtime once in many rounds, and the passes of an instruction there would say little of the loop's work.
+ * So one that covers most of the path comes first.
  */
+static enum wait_site choose_near(struct sim *s, struct walk *w, unsigned span, bool waits, struct site *out)
+{
+	const enum wait_site found = choose_any_way(s, w, OFTEN_NEAR, span / 2, waits, out);
+
+	return found == WAIT_SITE_FULL ? choose_any_way(s, w, OFTEN_NEAR, 0, waits, out) : found;
+}
+
+/* A sample of four times the length halves the error of its counts. If it fails, the choice in *out stays. */
+static void choose_from_longer_sample(struct sim *s, struct walk *w, unsigned span, bool waits, struct site *out)
+{
+	enum { FACTOR = 4 };
+	struct site site;
+
+	if (!go_round(w, (FACTOR - 1) * PATH_STEPS))
+		return;
+	for (size_t i = 0; i < w->n; i++)
+		w->place[i].times /= FACTOR;
+	if (choose_near(s, w, span, waits, &site) == WAIT_SITE_FOUND)
+		*out = site;
+}
+
+/* The counts of one whole period are the same wherever the walk began. */
 static enum wait_site find_near(struct sim *s, struct walk *w, bool waits, struct site *out)
 {
 	unsigned period = 0, most = PATH_STEPS, span;
@@ -447,9 +472,10 @@ static enum wait_site find_near(struct sim *s, struct walk *w, bool waits, struc
 	}
 	span = period ? period : MAX(w->steps, 1u);
 	count_span(w, span);
-	found = choose_any_way(s, w, OFTEN_NEAR, span / 2, waits, out);
-	if (found == WAIT_SITE_FULL)
-		found = choose_any_way(s, w, OFTEN_NEAR, 0, waits, out);
+	found = choose_near(s, w, span, waits, out);
+	/* A second sample seldom reaches a loop in generated code, so there the first one decides. */
+	if (found == WAIT_SITE_FOUND && !period && w->close_call && out->generated && !s->cfg->resample.turn)
+		choose_from_longer_sample(s, w, span, waits, out);
 	if (found == WAIT_SITE_FULL && period)
 		found = choose_any_way(s, w, 1, 0, waits, out);
 	s->res->sample.exact = period;
