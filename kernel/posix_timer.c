@@ -71,7 +71,7 @@ static int64_t clock_now(const struct ptimer *t)
 		of = t->n.cpu_pid ? proc_find(t->k, t->n.cpu_pid) : t->proc;
 		return of ? of->cpu_ns : 0; /* it has ended: the timer never expires */
 	case PTIMER_THREAD_CPU:
-		th = map_get(&t->k->threads, (uint64_t)t->n.cpu_tid);
+		th = thread_find(t->k, t->n.cpu_tid);
 		return th && th->proc == t->proc ? th->cpu_ns : 0;
 	case PTIMER_BOOT:
 		return t->k->clock.now_ns;
@@ -281,7 +281,7 @@ enum { LIM_CPU = 0 };
 int64_t ptimer_cpu_until_signal(const struct thread *th)
 {
 	const uint64_t *lim = th->proc->rlim[LIM_CPU];
-	const bool only_hard = lim[0] != lim[1] && sig_is_futile(th->proc, NULL, SIGXCPU);
+	const bool only_hard = lim[0] != lim[1] && sig_is_futile(th->proc, NULL, SIGXCPU); /* that may visit every thread */
 	const uint64_t limit = MAX(lim[only_hard], (uint64_t)1);
 	const int64_t left = cpu_left(th, signals_by);
 

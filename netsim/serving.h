@@ -7,7 +7,7 @@
 struct net;
 struct sock;
 
-/* It listens, or receives datagrams on a port that its program chose. */
+/* It listens, or is a datagram socket on a port that its program chose. */
 bool sock_serves(const struct sock *sock);
 /* A server waits for a client, and no client for a server. */
 bool net_only_listens(const struct net *net);

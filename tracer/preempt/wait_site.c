@@ -61,7 +61,7 @@ struct walk {
 	unsigned path[PATH_STEPS_MAX], steps; /* the program's own instructions, as indexes into place[] */
 	struct region region;
 	bool entered; /* from generated code, and no place that fits has come yet */
-	bool close_call; /* slightly different counts would have given another site than the last one chosen */
+	bool close_call; /* slightly different counts could have given another site than the last one chosen */
 	int status;
 };
 
@@ -322,26 +322,38 @@ static int by_times(const void *a, const void *b)
 
 /*
  * The fewest passes that count as equal to those of p[0]. The counts of an irregular loop vary from walk to walk, so the line is
- * drawn in a wide gap between them, and preferably in an early one.
+ * drawn in a wide gap between them, and preferably in an early one. *rival is the next best line, or the same if none is close.
  */
-static unsigned least_as_frequent(const struct place *p, size_t n, bool *close_call)
+static unsigned least_as_frequent(const struct place *p, size_t n, unsigned *rival)
 {
 	enum { CLEAR_LEAD = 16 };
 	const unsigned bottom = p[0].times - p[0].times / 4 - 1;
-	unsigned least = p[0].times;
+	unsigned least = p[0].times, second_least = least;
 	uint64_t best = 0, second = 0;
 
 	for (size_t i = 0; i < n && p[i].times > bottom; i++) {
 		const uint64_t gap = p[i].times - (i + 1 < n ? p[i + 1].times : 0), score = gap * (p[i].times - bottom);
 
-		second = MAX(second, MIN(score, best));
+		if (score > second) {
+			second = MIN(score, best);
+			second_least = score > best ? least : p[i].times;
+		}
 		if (score > best) {
 			best = score;
 			least = p[i].times;
 		}
 	}
-	*close_call = second * CLEAR_LEAD > best;
+	*rival = second * CLEAR_LEAD > best ? second_least : least;
 	return least;
+}
+
+/* Whether an instruction between the two lines could change which address is the lowest. */
+static bool line_matters(const struct place *p, size_t n, unsigned least, unsigned rival, uint64_t lowest)
+{
+	for (size_t i = 0; i < n; i++)
+		if ((p[i].times >= least) != (p[i].times >= rival) && p[i].rip <= lowest)
+			return true;
+	return false;
 }
 
 /*
@@ -352,7 +364,7 @@ static bool choose_frequent(struct sim *s, struct walk *w, const struct place *p
 {
 	enum { WINDOWS_MAX = 32 }; /* each takes an analysis of its function */
 	const struct place *best = NULL;
-	unsigned least = 0, best_window = 0, window, tried = 0;
+	unsigned least = 0, rival = 0, best_window = 0, window, tried = 0;
 
 	for (size_t i = 0; i < n && p[i].times >= least && (way != WAY_WINDOW || tried < WINDOWS_MAX); i++) {
 		if (best && p[i].rip > best->rip)
@@ -360,13 +372,14 @@ static bool choose_frequent(struct sim *s, struct walk *w, const struct place *p
 		tried++;
 		if (!can_count(s, w->t, p[i].rip, way, &window))
 			continue;
-		least = best ? least : least_as_frequent(p + i, n - i, &w->close_call);
+		least = best ? least : least_as_frequent(p + i, n - i, &rival);
 		best = &p[i];
 		best_window = window;
 	}
 	if (!best || !fill(s, w->t, best, out))
 		return false;
 	out->window = best_window;
+	w->close_call = line_matters(p, n, least, rival, best->rip);
 	s->res->sample = (struct loop_sample){.turn = s->turn, .address = best->rip, .passes = best->times};
 	return true;
 }
@@ -441,7 +454,7 @@ static enum wait_site choose_near(struct sim *s, struct walk *w, unsigned span, 
 	return found == WAIT_SITE_FULL ? choose_any_way(s, w, OFTEN_NEAR, 0, waits, out) : found;
 }
 
-/* A sample of four times the length halves the error of its counts. If it fails, the choice in *out stays. */
+/* A sample of four times the length halves the error of its counts. A trap ends the whole search, as in any sample. */
 static void choose_from_longer_sample(struct sim *s, struct walk *w, unsigned span, bool waits, struct site *out)
 {
 	enum { FACTOR = 4 };
