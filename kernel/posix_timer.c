@@ -281,7 +281,7 @@ enum { LIM_CPU = 0 };
 int64_t ptimer_cpu_until_signal(const struct thread *th)
 {
 	const uint64_t *lim = th->proc->rlim[LIM_CPU];
-	const bool only_hard = lim[0] != lim[1] && sig_is_futile(th->proc, NULL, SIGXCPU); /* that may visit every thread */
+	const bool only_hard = lim[0] != lim[1] && sig_is_futile(th->proc, NULL, SIGXCPU); /* the call is slow with many threads */
 	const uint64_t limit = MAX(lim[only_hard], (uint64_t)1);
 	const int64_t left = cpu_left(th, signals_by);
 

@@ -91,7 +91,7 @@ ts = [threading.Thread(target=work, args=(n,)) for n in range(4)]
 
 part_real() { relay real tests/real/run.sh all; }
 part_calls() { relay calls tests/calls/run.sh "${CALLS_SECONDS:-300}"; }
-part_waits() { relay waits tests/waits/run.sh java python-count unproven; }
+part_waits() { relay waits tests/waits/run.sh java java-sorts python-count unproven; }
 part_races() { relay races tests/races/run.sh; }
 part_flaky() { relay flaky examples/flaky/soak.sh; }
 part_campaign() { relay campaign examples/campaign/soak.sh; }

@@ -269,5 +269,11 @@ if have java javac; then
 	javac -d . "$top/tests/waits/Wait.java" || exit 1
 	if [ ${#want[@]} != 0 ]; then waits java java -cp . Wait; fi
 	waits java-interpreted java -Xint -cp . Wait
+	if [ ${#want[@]} != 0 ] && begin java-sorts; then
+		javac -d . "$top/tests/waits/Sorts.java" || exit 1
+		answers 0 'java-sorts: an irregular loop in generated code gets a warning' 'hash may depend' \
+			"$simrun" -timeout 4m java -cp . Sorts
+		silent 'java-sorts: no site in the code that links the loop' libjvm .simrun/sites.json
+	fi
 fi
 done_testing

@@ -62,6 +62,7 @@ struct walk {
 	struct region region;
 	bool entered; /* from generated code, and no place that fits has come yet */
 	bool close_call; /* slightly different counts could have given another site than the last one chosen */
+	bool steady;     /* that site is passed throughout the sample */
 	int status;
 };
 
@@ -320,38 +321,43 @@ static int by_times(const void *a, const void *b)
 	return x->rip < y->rip ? -1 : 1;
 }
 
-/*
- * The fewest passes that count as equal to those of p[0]. The counts of an irregular loop vary from walk to walk, so the line is
- * drawn in a wide gap between them, and preferably in an early one. *rival is the next best line, or the same if none is close.
- */
-static unsigned least_as_frequent(const struct place *p, size_t n, unsigned *rival)
+/* How well a line below p[i] separates the most frequent instructions from the rest: a wide gap is best, and an early one. */
+static uint64_t line_score(const struct place *p, size_t n, size_t i)
 {
-	enum { CLEAR_LEAD = 16 };
 	const unsigned bottom = p[0].times - p[0].times / 4 - 1;
-	unsigned least = p[0].times, second_least = least;
-	uint64_t best = 0, second = 0;
+	const uint64_t gap = p[i].times - (i + 1 < n ? p[i + 1].times : 0);
 
-	for (size_t i = 0; i < n && p[i].times > bottom; i++) {
-		const uint64_t gap = p[i].times - (i + 1 < n ? p[i + 1].times : 0), score = gap * (p[i].times - bottom);
-
-		if (score > second) {
-			second = MIN(score, best);
-			second_least = score > best ? least : p[i].times;
-		}
-		if (score > best) {
-			best = score;
-			least = p[i].times;
-		}
-	}
-	*rival = second * CLEAR_LEAD > best ? second_least : least;
-	return least;
+	return p[i].times > bottom ? gap * (p[i].times - bottom) : 0;
 }
 
-/* Whether an instruction between the two lines could change which address is the lowest. */
-static bool line_matters(const struct place *p, size_t n, unsigned least, unsigned rival, uint64_t lowest)
+struct line {
+	unsigned least;     /* the fewest passes that count as equal to those of p[0] */
+	unsigned low, high; /* the counts of an irregular loop vary, so another walk could give any value in this range */
+};
+
+static struct line draw_line(const struct place *p, size_t n)
+{
+	enum { CLEAR_LEAD = 16 };
+	struct line line;
+	size_t best = 0;
+
+	for (size_t i = 0; i < n; i++)
+		if (line_score(p, n, i) > line_score(p, n, best))
+			best = i;
+	line.least = line.low = line.high = p[best].times;
+	for (size_t i = 0; i < n; i++)
+		if (line_score(p, n, i) * CLEAR_LEAD > line_score(p, n, best)) {
+			line.low = MIN(line.low, p[i].times);
+			line.high = MAX(line.high, p[i].times);
+		}
+	return line;
+}
+
+/* Whether an instruction in the line's range could change which address is the lowest. */
+static bool line_matters(const struct place *p, size_t n, const struct line *line, uint64_t lowest)
 {
 	for (size_t i = 0; i < n; i++)
-		if ((p[i].times >= least) != (p[i].times >= rival) && p[i].rip <= lowest)
+		if (p[i].times >= line->low && p[i].times < line->high && p[i].rip <= lowest)
 			return true;
 	return false;
 }
@@ -364,22 +370,23 @@ static bool choose_frequent(struct sim *s, struct walk *w, const struct place *p
 {
 	enum { WINDOWS_MAX = 32 }; /* each takes an analysis of its function */
 	const struct place *best = NULL;
-	unsigned least = 0, rival = 0, best_window = 0, window, tried = 0;
+	struct line line = {0};
+	unsigned best_window = 0, window, tried = 0;
 
-	for (size_t i = 0; i < n && p[i].times >= least && (way != WAY_WINDOW || tried < WINDOWS_MAX); i++) {
+	for (size_t i = 0; i < n && p[i].times >= line.least && (way != WAY_WINDOW || tried < WINDOWS_MAX); i++) {
 		if (best && p[i].rip > best->rip)
 			continue;
 		tried++;
 		if (!can_count(s, w->t, p[i].rip, way, &window))
 			continue;
-		least = best ? least : least_as_frequent(p + i, n - i, &rival);
+		line = best ? line : draw_line(p + i, n - i);
 		best = &p[i];
 		best_window = window;
 	}
 	if (!best || !fill(s, w->t, best, out))
 		return false;
 	out->window = best_window;
-	w->close_call = line_matters(p, n, least, rival, best->rip);
+	w->close_call = line_matters(p, n, &line, best->rip);
 	s->res->sample = (struct loop_sample){.turn = s->turn, .address = best->rip, .passes = best->times};
 	return true;
 }
@@ -451,6 +458,7 @@ static enum wait_site choose_near(struct sim *s, struct walk *w, unsigned span, 
 {
 	const enum wait_site found = choose_any_way(s, w, OFTEN_NEAR, span / 2, waits, out);
 
+	w->steady = found == WAIT_SITE_FOUND;
 	return found == WAIT_SITE_FULL ? choose_any_way(s, w, OFTEN_NEAR, 0, waits, out) : found;
 }
 
@@ -555,7 +563,7 @@ static bool lead_in(struct walk *w)
 	return true;
 }
 
-/* Each site that the first sample could have chosen is frequent in its loop, so the answer does not depend on that choice. */
+/* Each site that the first sample could have chosen is frequent in its loop, so the answer seldom depends on that choice. */
 static bool is_same_loop(const struct walk *w, const struct loop_sample *first)
 {
 	const uintptr_t i = (uintptr_t)map_get(&w->at, first->address);
@@ -563,13 +571,20 @@ static bool is_same_loop(const struct walk *w, const struct loop_sample *first)
 	return i && w->place[i - 1].times >= first->passes / 2 && w->place[i - 1].times <= first->passes * 2;
 }
 
+/*
+ * All loops in a generated interpreter share its instructions, so is_same_loop() proves nothing there. A sample whose site is
+ * only passed in bursts, in a file, has seen the runtime prepare the loop.
+ */
 void wait_site_resample(struct sim *s, struct task *t, const struct count_held *held)
 {
 	const struct loop_sample *first = &s->cfg->resample;
 	struct walk *w = walk_new(t, held);
+	struct gm_mapping m;
+	const bool found = lead_in(w) && find(s, w, first->waits, true, &s->res->site) == WAIT_SITE_FOUND;
+	const bool first_in_file = found && file_of(s, t->tid, first->address, &m);
 
-	if (lead_in(w) && find(s, w, first->waits, true, &s->res->site) == WAIT_SITE_FOUND && is_same_loop(w, first))
-		s->res->sample.exact = true;
+	if (found && is_same_loop(w, first) && (first_in_file || s->res->site.generated || w->steady))
+		s->res->sample.exact = first_in_file;
 	else
 		s->res->sample = (struct loop_sample){0};
 	walk_free(w);
