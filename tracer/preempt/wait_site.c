@@ -572,8 +572,9 @@ static bool is_same_loop(const struct walk *w, const struct loop_sample *first)
 }
 
 /*
- * All loops in a generated interpreter share its instructions, so is_same_loop() proves nothing there. A sample whose site is
- * only passed in bursts, in a file, has seen the runtime prepare the loop.
+ * All loops in a generated interpreter share its instructions, so is_same_loop() proves nothing there, and another run may
+ * reject this sample. If it moves the site from there to a file that runs only in bursts, it has probably seen the runtime
+ * prepare the loop.
  */
 void wait_site_resample(struct sim *s, struct task *t, const struct count_held *held)
 {
@@ -584,7 +585,7 @@ void wait_site_resample(struct sim *s, struct task *t, const struct count_held *
 	const bool first_in_file = found && file_of(s, t->tid, first->address, &m);
 
 	if (found && is_same_loop(w, first) && (first_in_file || s->res->site.generated || w->steady))
-		s->res->sample.exact = first_in_file;
+		s->res->sample.exact = first_in_file && !s->res->site.generated;
 	else
 		s->res->sample = (struct loop_sample){0};
 	walk_free(w);
