@@ -573,7 +573,7 @@ static bool is_same_loop(const struct walk *w, const struct loop_sample *first)
 
 /*
  * All loops in a generated interpreter share its instructions, so is_same_loop() proves nothing there, and another run may
- * reject this sample. If it moves the site from there to a file that runs only in bursts, it has probably seen the runtime
+ * reject this sample. If the sample's site is in a file and is passed only in bursts, it has probably seen the runtime
  * prepare the loop.
  */
 void wait_site_resample(struct sim *s, struct task *t, const struct count_held *held)
