@@ -61,6 +61,14 @@ static int64_t ahead_of_wall(const struct ptimer *t)
 	return t->n.clock == PTIMER_TAI ? t->n.tai_ns + (t->proc->node ? t->proc->node->leap_ns : 0) : 0;
 }
 
+/* NULL if the timer's process has no such thread. */
+static struct thread *own_thread(const struct ptimer *t, int tid)
+{
+	struct thread *th = thread_find(t->k, tid);
+
+	return th && th->proc == t->proc ? th : NULL;
+}
+
 static int64_t clock_now(const struct ptimer *t)
 {
 	const struct thread *th;
@@ -71,8 +79,8 @@ static int64_t clock_now(const struct ptimer *t)
 		of = t->n.cpu_pid ? proc_find(t->k, t->n.cpu_pid) : t->proc;
 		return of ? of->cpu_ns : 0; /* it has ended: the timer never expires */
 	case PTIMER_THREAD_CPU:
-		th = thread_find(t->k, t->n.cpu_tid);
-		return th && th->proc == t->proc ? th->cpu_ns : 0;
+		th = own_thread(t, t->n.cpu_tid);
+		return th ? th->cpu_ns : 0;
 	case PTIMER_BOOT:
 		return t->k->clock.now_ns;
 	case PTIMER_MONO:
@@ -139,13 +147,6 @@ static bool in_queue(const struct ptimer *t, const struct sigpending *p)
 	return false;
 }
 
-static struct thread *target_of(const struct ptimer *t)
-{
-	struct thread *target = thread_find(t->k, t->n.tid);
-
-	return target && target->proc == t->proc ? target : NULL;
-}
-
 static void send(struct ptimer *t)
 {
 	struct thread *target = NULL;
@@ -154,7 +155,7 @@ static void send(struct ptimer *t)
 	if (t->id == ITIMER_ID) {
 		it = (struct sigitem){.sig = t->n.sig, .code = SI_KERNEL};
 	} else if (t->n.notify == PTIMER_TO_THREAD) {
-		target = target_of(t);
+		target = own_thread(t, t->n.tid);
 		if (!target)
 			return; /* the thread has ended: nobody is told, see timer_create(2) */
 	}
@@ -272,7 +273,7 @@ static bool signals_by(const struct ptimer *t, const struct thread *th)
 		return false;
 	if (t->n.notify != PTIMER_TO_THREAD)
 		return !sig_is_futile(t->proc, NULL, t->n.sig);
-	target = target_of(t);
+	target = own_thread(t, t->n.tid);
 	return target && !sig_is_futile(t->proc, target, t->n.sig);
 }
 
