@@ -146,6 +146,7 @@ struct proc {
 	struct list in_kern;       /* kern.proc_list, in order of creation */
 	struct list refs;          /* struct procref */
 	bool outside_parent;       /* the driver: its parent is no process of the simulation, but there is one */
+	bool used_own_server;      /* it has connected to a listener that it made, or that a descendant made */
 	char comm[16];             /* of the leader, kept when it has exited */
 	struct ptimers *timers;    /* see posix_timer.h; NULL: none */
 	struct cred *cred;         /* see cred.h; NULL: as uid and gid say */
@@ -164,6 +165,7 @@ static inline unsigned thread_cpu(const struct thread *t)
 struct thread *thread_new(struct kern *k, struct proc *p, int tid);
 /* Registers interest: the thread's call is tried again once q is woken. Only while deciding to block. */
 void thread_wait_on(struct kern *k, struct thread *t, struct waitq *q);
+struct thread *waiter_thread(struct waiter *w); /* NULL: the waiter is not a thread's */
 void thread_wait_until(struct kern *k, struct thread *t, int64_t at_ns); /* absolute; VCLOCK_NEVER: no deadline */
 bool thread_put_off(struct kern *k, struct thread *t, int64_t by_ns); /* its deadline, if it has one */
 void thread_block(struct kern *k, struct thread *t);  /* after the registrations */

@@ -62,6 +62,11 @@ static void thread_waiter_fn(struct waiter *w, uint32_t events)
 	thread_wake(t->kern, t); /* frees w */
 }
 
+struct thread *waiter_thread(struct waiter *w)
+{
+	return w->fn == thread_waiter_fn ? container_of(w, struct thread_wait, w)->thread : NULL;
+}
+
 static void deadline_passed(struct timer *timer)
 {
 	struct thread *t = container_of(timer, struct thread, deadline);

@@ -1,34 +1,78 @@
 #include "netsim/serving.h"
 
-#include "netsim/net.h"
+#include "kernel/task.h"
 #include "netsim/sock.h"
 
-bool sock_serves(const struct sock *sock)
+#include <string.h>
+
+void serving_note_connection(const struct sock *client, struct sock *accepted)
+{
+	accepted->dialogue.accepted = true;
+	for (struct proc *p = proc_find(client->net->k, accepted->cred.pid); p; p = p->parent)
+		p->used_own_server |= p->pid == client->cred.pid;
+}
+
+static bool same_peer(const struct netaddr *a, const struct netaddr *b)
+{
+	return a->port == b->port && ip_equal(&a->ip, &b->ip) && a->pathlen == b->pathlen &&
+	       !memcmp(a->path, b->path, a->pathlen);
+}
+
+/* Once a datagram socket has read something, it replies to everybody but the peer that it had asked first. */
+void serving_note_sent(struct sock *sock, const struct sock_msg *m)
+{
+	struct dialogue *d = &sock->dialogue;
+
+	if (sock->type == K_SOCK_DGRAM) {
+		const struct netaddr *to = m->has_name ? &m->name : &sock->remote;
+
+		if (d->has_read && !(d->has_asked && same_peer(&d->asked, to)))
+			return;
+		if (!d->has_asked)
+			d->asked = *to;
+	}
+	d->has_asked = d->unanswered = !d->accepted;
+}
+
+void serving_note_read(struct sock *sock)
+{
+	sock->dialogue.has_read = true;
+	sock->dialogue.unanswered = false;
+}
+
+static bool sock_serves(const struct sock *sock)
 {
 	return sock->listening || (sock->type == K_SOCK_DGRAM && sock->port_locked);
 }
 
-/* Runtimes keep unnamed pairs of Unix sockets for themselves. */
-static bool is_connection(const struct sock *sock)
+bool proc_has_server_socket(const struct proc *p)
 {
-	return sock->has_peer || (sock->family == K_AF_UNIX && sock->type != K_SOCK_DGRAM && sock->remote.pathlen);
+	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
+		const struct sock *k = p->fds->ent[fd].file ? sock_of(p->fds->ent[fd].file) : NULL;
+
+		if (k && sock_serves(k))
+			return true;
+	}
+	return false;
 }
 
-bool net_only_listens(const struct net *net)
+enum sock_input sock_expects(const struct sock *sock)
 {
-	bool listens = false, receives = false, asks = false;
+	const struct dialogue *d = &sock->dialogue;
+	const bool bound = sock->port || sock->local.pathlen, connected = sock->remote.port || sock->remote.pathlen;
 
-	list_each(sock, &net->socks, struct sock, in_net) {
-		const bool awaited =
-			sock->file && (!list_empty(&sock->file->wq.waiters) || !list_empty(&sock->file->epitems));
-
-		if (sock->file && is_connection(sock))
-			return false;
-		listens |= awaited && sock->listening;
-		if (awaited && sock->type == K_SOCK_DGRAM && sock->port) {
-			receives = true;
-			asks |= !sock_serves(sock) || sock->remote.port || sock->unanswered > 0;
-		}
-	}
-	return listens || (receives && !asks);
+	if (sock->listening)
+		return INPUT_CLIENT;
+	/* Runtimes keep unnamed pairs of Unix sockets for themselves. */
+	if (sock->family == K_AF_NETLINK || (!bound && !connected))
+		return INPUT_OTHER;
+	if (d->accepted)
+		return INPUT_REQUEST;
+	if (d->unanswered)
+		return INPUT_REPLY;
+	if (sock->type != K_SOCK_DGRAM)
+		return INPUT_OTHER;
+	if (connected)
+		return d->has_read ? INPUT_OTHER : INPUT_REPLY;
+	return sock_serves(sock) || !d->has_asked ? INPUT_CLIENT : INPUT_OTHER;
 }

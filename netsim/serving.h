@@ -1,15 +1,37 @@
-/* Tells the sockets of servers from those of clients. */
+/* Tells the sockets of servers from those of clients. Guests cannot observe any of it. */
 #ifndef NETSIM_SERVING_H
 #define NETSIM_SERVING_H
 
-#include <stdbool.h>
+#include "netsim/addr.h"
 
-struct net;
+struct proc;
 struct sock;
+struct sock_msg;
 
-/* It listens, or is a datagram socket on a port that its program chose. */
-bool sock_serves(const struct sock *sock);
-/* A server waits for a client, and no client for a server. */
-bool net_only_listens(const struct net *net);
+/* Who has spoken on a socket, and in which order. */
+struct dialogue {
+	bool accepted;        /* the server's end of a connection */
+	bool has_read;        /* a message, or a byte of a stream */
+	bool has_asked;       /* it has sent a request */
+	bool unanswered;      /* it has read nothing since its last request */
+	struct netaddr asked; /* of the first datagram, if that was a request */
+};
+
+/* What a program expects when it waits for input on a socket. */
+enum sock_input {
+	INPUT_OTHER,
+	INPUT_CLIENT,  /* a new connection, or anybody's datagram */
+	INPUT_REQUEST, /* on a connection that it has accepted */
+	INPUT_REPLY,
+};
+
+/* `accepted` is the new socket that a listener has made for `client`. */
+void serving_note_connection(const struct sock *client, struct sock *accepted);
+void serving_note_sent(struct sock *sock, const struct sock_msg *m);
+void serving_note_read(struct sock *sock);
+
+/* A listener, or a datagram socket on a port that its program chose. */
+bool proc_has_server_socket(const struct proc *p);
+enum sock_input sock_expects(const struct sock *sock);
 
 #endif

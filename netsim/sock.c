@@ -18,8 +18,19 @@ void sock_note_shown(struct sock *s, int64_t n)
 
 void sock_note_taken(struct sock *s, int64_t n)
 {
+	if (n < 0)
+		return;
+	s->shown -= s->type == K_SOCK_STREAM ? MIN(s->shown, (uint64_t)n) : s->shown;
+	serving_note_read(s);
+}
+
+int64_t sock_send(struct sock *s, struct sock_msg *m)
+{
+	const int64_t n = s->ops->send(s, m);
+
 	if (n >= 0)
-		s->shown -= s->type == K_SOCK_STREAM ? MIN(s->shown, (uint64_t)n) : s->shown;
+		serving_note_sent(s, m);
+	return n;
 }
 
 /* Descriptors that came along are closed, also when a part of their message stays. */
@@ -59,7 +70,7 @@ static int64_t sock_write(struct kern *k, struct file *f, const void *buf, size_
 	struct sock_msg m = {.data = (void *)(uintptr_t)buf, .len = len};
 
 	(void)k;
-	return s->ops->send ? s->ops->send(s, &m) : -EOPNOTSUPP;
+	return s->ops->send ? sock_send(s, &m) : -EOPNOTSUPP;
 }
 
 static uint32_t sock_poll(struct kern *k, struct file *f)

@@ -13,6 +13,7 @@
 #include "kernel/file.h"
 #include "netsim/addr.h"
 #include "netsim/net.h"
+#include "netsim/serving.h"
 
 /* Integer options; the tracer's table (sys_sockopt.c) maps levels and names to them. Those that no protocol looks at are
  * only stored, as their effect cannot be seen in the simulation. */
@@ -186,7 +187,7 @@ struct sock {
 	struct netaddr local, remote;
 	struct list groups;   /* struct membership.in_sock */
 	struct list refused;               /* with IP_RECVERR: the answers of udp.c, until the program asks for them */
-	int64_t unanswered;                /* UDP: datagrams sent, less those read */
+	struct dialogue dialogue;
 	uint32_t zerocopy_next;            /* number of the next send with MSG_ZEROCOPY; */
 	uint32_t zerocopy_told;            /* the program has heard of all before this one */
 	struct waitq room_wq;  /* others that wait until this one can take more */
@@ -210,6 +211,8 @@ int sock_create(struct net *n, struct node *node, const struct sock_cred *cred, 
 struct file *sock_make_file(struct sock *s, uint32_t flags);
 struct sock *sock_of(const struct file *f); /* NULL: not a socket */
 
+/* A program's send: as ops->send(), which must exist. */
+int64_t sock_send(struct sock *s, struct sock_msg *m);
 /* The program has learned that n bytes are queued, or has taken n of them. A fault may not deny what it knows. */
 void sock_note_shown(struct sock *s, int64_t n);
 void sock_note_taken(struct sock *s, int64_t n);

@@ -384,7 +384,6 @@ static int64_t udp_recv(struct sock *s, struct sock_msg *m)
 	note_stamp(u, d);
 	if (!(m->flags & K_MSG_PEEK)) {
 		u->queued -= len + UDP_OVERHEAD;
-		s->unanswered--;
 		dgram_free(d);
 	}
 	return (int64_t)(m->flags & K_MSG_TRUNC ? len : n);

@@ -149,7 +149,6 @@ static void transmit(struct sock *s, const struct sock_msg *m, const struct dgra
 	struct dgram *d = dgram_new(s, m, like);
 	struct sock *receiver;
 
-	s->unanswered++;
 	if (d->group) {
 		send_to_group(s, d);
 		return;

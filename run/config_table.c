@@ -255,6 +255,7 @@ const struct config_row config_table[] = {
 		    CHOICE_IN(CFG, panics, "value", "warn|fail"), .group = GROUP_MACHINE}},
 	{BEHAVIOUR(awaits_stack_trace)},
 	{BEHAVIOUR(ends_hangs)},
+	{BEHAVIOUR(idle_verdict)},
 	{"limits", ROW_LOCAL, .option = {OTHER_IN(CFG, limits)}, .write = write_limits, .read = read_limits},
 	{VERSION(builtin_tool, TOOL_ON_EVERY_PATH)},
 	{VERSION(abi_version, 2)},

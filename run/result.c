@@ -32,6 +32,7 @@ static const struct {
 	[CLASS_SETUP] = {"harness", STATUS_UNKNOWN},
 	[CLASS_LIMIT] = {"limit", STATUS_FAIL},
 	[CLASS_INCONCLUSIVE] = {"inconclusive", STATUS_UNKNOWN},
+	[CLASS_IDLE] = {"idle", STATUS_FAIL},
 };
 
 const char *verdict_class_name(enum verdict_class c)

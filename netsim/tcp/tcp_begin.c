@@ -174,6 +174,7 @@ static struct tcp *new_embryo(struct tcp *l, struct conn *c)
 	t->side = 1;
 	c->end[1] = t;
 	t->state = TCP_SYN_RECV;
+	serving_note_connection(&c->end[0]->sock, s);
 	t->listener = l;
 	list_add_tail(&l->embryos, &t->in_listener);
 	l->nembryos++;

@@ -139,6 +139,7 @@ static struct unix_sock *new_embryo(struct unix_sock *l, struct unix_sock *clien
 	e->sock.local = l->sock.local;
 	e->sock.opt[OPT_PASSCRED] = l->sock.opt[OPT_PASSCRED];
 	e->sock.peercred = unix_current_cred(client);
+	serving_note_connection(&client->sock, &e->sock);
 	e->listener = l;
 	list_add_tail(&l->embryos, &e->in_listener);
 	l->nembryos++;

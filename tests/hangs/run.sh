@@ -21,6 +21,7 @@ part_go() {
 	answers 124 "Go: a timeout names a stuck server's goroutine" 'a lock is wanted by .*goroutine' \
 		simrun -faults none -timeout 4s sh -c './stuck locks & while :; do sleep 1; done'
 	answers 1 'Go: a reply that never comes' "$hung" "${run[@]}" ./stuck reply
+	answers 1 'Go: a test that is stuck beside its server' "$hung" "${run[@]}" ./stuck test
 	answers 1 'Go: a datagram that never comes' "$hung" "${run[@]}" ./stuck udp-reply
 	answers 1 'Go: a UDP client that waits beside its server' "$hung" "${run[@]}" ./stuck udp-client
 	answers 1 'Go: the verdict waits for a planned fault' '^FAIL seed [0-9]+ +[67][0-9]\.[0-9]+s virtual' \
@@ -28,6 +29,7 @@ part_go() {
 	answers 124 'Go: an idle server is no deadlock' "$idle" "${run[@]}" ./stuck idle
 	says 'its blocked goroutines are shown' 'main.awaitJob'
 	answers 124 'Go: nor is an idle UDP server' "$idle" "${run[@]}" ./stuck udp
+	answers 124 'Go: nor one that has checked itself' "$idle" "${run[@]}" ./stuck checked
 	answers 0 'Go: nor is a long timer' '^PASS' "${run[@]}" ./stuck timer
 	answers 0 'Go: nor a deadlock that the driver outlives' '^PASS' "${run[@]}" sh -c './stuck locks & sleep 600'
 }
@@ -42,20 +44,70 @@ part_java() {
 	silent "the JVM's threads are left out" 'VM Periodic|JLI_Launch'
 	answers 1 'Java: a latch that nobody opens' "$hung" "${run[@]}" "${java[@]}" latch
 	answers 124 'Java: an idle server is no deadlock' "$idle" "${run[@]}" "${java[@]}" idle
+	answers 124 'Java: nor is one on any UDP port' "$idle" "${run[@]}" "${java[@]}" udp
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
 }
 
-part_no_timer() {
-	local python=("${run[@]}" /usr/bin/python3 -c)
-	local listens='import socket, signal; s = socket.socket(socket.AF_UNIX); s.bind("s"); s.listen()'
-	have 'a server without a timer' /usr/bin/python3 || return 0
-	answers 1 'an idle server without a timer gets a hint' '^hint: .*merely idle' "${python[@]}" "$listens; s.accept()"
-	answers 1 'a server that does not accept' deadlock "${python[@]}" "$listens; signal.pause()"
-	silent 'it is not idle' 'merely idle'
-	answers 1 'a server with a client' deadlock "${python[@]}" \
-		"$listens; c = socket.socket(s.family); c.connect('s'); a = s.accept(); s.accept()"
-	silent 'that is not idle either' 'merely idle'
+is_idle() { # NAME SCRIPT
+	answers 1 "idle: $1" "^FAIL .* idle: .*$idle" "${run[@]}" bash -c "$2"
+}
+
+is_stuck() { # NAME SCRIPT
+	answers 1 "deadlock: $1" '^FAIL .* deadlock: ' "${run[@]}" bash -c "$2"
+}
+
+part_servers() {
+	local py='/usr/bin/python3 -B servers.py' kind
+	have 'servers in Python' /usr/bin/python3 || return 0
+	cp "$programs/servers.py" .
+	for kind in tcp event_loop on_thread prefork unix udp_any_port unix_datagrams after_self_check wrapper; do
+		is_idle "$kind" "$py $kind"
+	done
+	silent 'no line calls it a deadlock' deadlock
+	answers 1 'it replays' "^FAIL .* idle: " simrun replay .simrun/seed-1
+	answers 124 '-exec names its limit' 'stop earlier with -until' simrun replay -exec "$py ask" .simrun/seed-1
+	answers 0 'and that advice works' '^ping' simrun replay -until 2s -exec "$py ask" .simrun/seed-1
+	sed -i '/"idle_verdict"/d' .simrun/seed-1/run.json
+	answers 1 'a run without idle_verdict keeps its verdict' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
+	is_idle 'after a request' "$py tcp & $py ask; wait"
+	is_idle 'behind filters' "$py tcp | cat | tee log"
+	is_idle 'beside an endless sleep' "$py tcp & sleep infinity"
+	is_idle 'as a node' "simrun start db -- $py tcp & wait"
+	is_idle 'with an open connection' "$py tcp & sleep 1; exec 3<>/dev/tcp/127.0.0.1/7000; wait"
+	is_idle 'with a pooled connection' "$py tcp & $py pooled & wait"
+	is_idle 'after more replies than requests' "$py udp & sleep 1; echo >/dev/udp/127.0.0.1/7000; wait"
+	is_idle 'after it has registered' "$py udp & $py udp_registered & sleep 2; echo >/dev/udp/127.0.0.1/7001; wait"
+
+	for kind in never_accepts own_client full_pipe stuck_command; do
+		is_stuck "$kind" "$py $kind"
+	done
+	is_stuck 'a test beside an idle server' "$py tcp & $py forever; :"
+	silent 'it gets no hint' 'merely idle'
+	is_stuck 'a handler in an event loop' "$py stuck_handler & $py ask; :"
+	is_stuck 'a server that waits for a reply' "$py stuck_handler & $py pooled & wait"
+	says 'it gets a hint' '^hint: .*merely idle'
+	is_stuck 'a UDP client beside a listener' "$py tcp & $py udp_registered; :"
+	is_stuck 'a server that misses its stop' "$py misses_stop & sleep 1; kill \$!; wait"
+	is_stuck 'a stopped server' "$py tcp & sleep 1; kill -STOP \$!; wait"
+}
+
+part_pools() {
+	local strip
+	for strip in -g -s; do
+		cc "$strip" -pthread -o pool "$programs/pool.c"
+		is_idle "workers that take turns at a lock ($strip)" ./pool
+		is_stuck "a lock that is taken twice beside them ($strip)" './pool twice'
+	done
+}
+
+part_node() {
+	local server='net.createServer(() => {}).listen(7000)'
+	have 'servers in Node.js' node || return 0
+	is_idle 'Node.js' "node -e '$server'"
+	is_idle 'Node.js with UDP' "node -e 'dgram.createSocket(\"udp4\").bind(0)'"
+	is_idle 'Node.js that has sent a metric' "node -e '$server; dgram.createSocket(\"udp4\").send(\"x\", 8125)'"
+	is_stuck 'Node.js without a reply' "node -e '$server; net.connect(7000).write(\"x\")'"
 }
 
 shows_position() { # NAME
@@ -80,7 +132,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java no_timer positions
+(($#)) || set -- go java servers pools node positions
 for part; do
 	"part_$part"
 done

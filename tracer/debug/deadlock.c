@@ -102,6 +102,39 @@ bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b)
 	return frame_of(&b->stack) && wants_lock(s, b);
 }
 
+static bool has_reached(const struct stack *stack, const struct stack_frame *at)
+{
+	for (const struct stack_frame *f = stack->v; f < stack->v + stack->n; f++)
+		if (f->function && !strcmp(f->function, at->function) && f->line >= at->line)
+			return true;
+	return false;
+}
+
+/* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */
+static bool is_follower(struct sim *s, const struct blocked *all, size_t at, size_t holder)
+{
+	const struct stack_frame *frame = frame_of(&all->v[at].stack);
+
+	for (size_t i = 0; i < all->n; i++) {
+		const struct blocked_thread *leader = &all->v[i];
+
+		if (holder < all->n ? i != holder : !frame || leader->thread->proc != all->v[at].thread->proc)
+			continue;
+		if ((!frame || has_reached(&leader->stack, frame)) && !wants_lock(s, leader))
+			return true;
+	}
+	return false;
+}
+
+bool deadlock_of_locks(struct sim *s, const struct blocked *all)
+{
+	for (size_t i = 0; i < all->n; i++)
+		if (all->v[i].stack.n && !all->v[i].is_idle && wants_lock(s, &all->v[i]) &&
+		    !is_follower(s, all, i, holder_of(s, all->v, all->n, i)))
+			return true;
+	return false;
+}
+
 static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_cycle, bool is_joining)
 {
 	if (!frame_of(&b->stack))

@@ -10,5 +10,7 @@ struct symptom;
 struct symptom *deadlock_symptom(struct sim *s, const struct blocked_thread *blocked, size_t n);
 /* Whether it waits for a lock in a program's own code, which an idle thread does not. */
 bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b);
+/* Whether some thread waits for a lock, other than as an idle worker of a pool. */
+bool deadlock_of_locks(struct sim *s, const struct blocked *all);
 
 #endif

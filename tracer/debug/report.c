@@ -2,9 +2,9 @@
 #include "tracer/debug/report.h"
 
 #include "base/mem.h"
-#include "netsim/serving.h"
 #include "tracer/core/notify.h"
 #include "tracer/debug/deadlock.h"
+#include "tracer/debug/idle.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
@@ -108,29 +108,24 @@ static void list_blocked(struct sim *s, const struct blocked *all, struct buf *o
 		buf_addf(out, "%zu idle thread%s of runtimes not shown\n", idle, idle == 1 ? "" : "s");
 }
 
-static bool any_wants_lock(struct sim *s, const struct blocked *all)
-{
-	for (size_t i = 0; i < all->n; i++)
-		if (deadlock_wants_lock(s, &all->v[i]))
-			return true;
-	return false;
-}
-
 void report_deadlock(struct sim *s, bool timers_fire)
 {
 	const size_t n = s->kern.threads.len;
 	struct buf out = {0};
 	struct blocked all;
-	bool idle;
+	enum idleness idle;
 
 	blocked_collect(s, NULL, &all);
 	list_blocked(s, &all, &out);
-	idle = net_only_listens(s->net) && !any_wants_lock(s, &all);
-	if (idle && timers_fire) {
-		sim_verdict(s, CLASS_TIMEOUT, "the run cannot end: a server is idle, and nothing is left that could connect to it");
+	idle = idleness_of(s, &all);
+	if (idle == MERELY_IDLE && (timers_fire || s->cfg->idle_verdict)) {
+		sim_hint(s, "a run ends when its driver does; start servers with &, and do not wait for them");
+		/* Scripts rely on both exit statuses: a runtime's timers would fire until the wall-clock limit. */
+		sim_verdict(s, timers_fire ? CLASS_TIMEOUT : CLASS_IDLE,
+			    "the run cannot end: a server is idle, and nothing is left that could connect to it");
 	} else {
-		if (idle) /* scripts rely on this case's exit status */
-			sim_hint(s, "a server has no client, and may be merely idle; start servers with &, and do not wait for them");
+		if (idle != NOT_IDLE)
+			sim_hint(s, "the driver waits for a server, which may be merely idle; check the stacks");
 		s->deadlock = deadlock_symptom(s, all.v, all.n);
 		sim_verdict(s, CLASS_DEADLOCK, "no thread can run and %s, %zu thread%s left",
 			    timers_fire ? "only periodic timers of a runtime fire" : "no timer is armed", n, n == 1 ? "" : "s");

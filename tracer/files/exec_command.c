@@ -8,7 +8,6 @@
 #include "base/mem.h"
 #include "kernel/chardev.h"
 #include "netsim/serving.h"
-#include "netsim/sock.h"
 #include "run/files_request.h"
 #include "run/result.h"
 #include "tracer/core/sim.h"
@@ -27,24 +26,13 @@ enum { LIMIT_MINUTES = 10 /* of virtual time */ };
 
 /* ---- who goes on ---- */
 
-static bool has_server_socket(const struct proc *p)
-{
-	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
-		const struct sock *k = p->fds->ent[fd].file ? sock_of(p->fds->ent[fd].file) : NULL;
-
-		if (k && sock_serves(k))
-			return true;
-	}
-	return false;
-}
-
 /* `serving` has an entry for each node. The driver's processes are considered one by one, with their ancestors. */
 static bool is_server(struct sim *s, const struct proc *p, const bool *serving)
 {
 	if (sim_node_of(s, p)->index)
 		return serving[sim_node_of(s, p)->index];
 	for (; p; p = p->parent)
-		if (has_server_socket(p))
+		if (proc_has_server_socket(p))
 			return true;
 	return false;
 }
@@ -55,7 +43,7 @@ static void suspend_clients(struct sim *s)
 	bool *serving = xnewn(bool, s->nnodes);
 
 	list_each(p, &s->kern.proc_list, struct proc, in_kern)
-		serving[sim_node_of(s, p)->index] |= has_server_socket(p);
+		serving[sim_node_of(s, p)->index] |= proc_has_server_socket(p);
 	list_each(p, &s->kern.proc_list, struct proc, in_kern) {
 		if (p->doomed || is_server(s, p, serving))
 			continue;
@@ -142,7 +130,7 @@ static int await_command(struct sim *s, void (*loop)(struct sim *s), struct buf 
 		if (!s->driver)
 			return WIFSIGNALED(r->exit_status) ? 128 + WTERMSIG(r->exit_status)
 							   : WEXITSTATUS(r->exit_status);
-		if (r->stopped || r->cls == CLASS_DEADLOCK) {
+		if (r->stopped || r->cls == CLASS_DEADLOCK || r->cls == CLASS_IDLE) {
 			buf_addf(warnings, "-exec: the command did not end within %d minutes of virtual time\n",
 				 LIMIT_MINUTES);
 			return STATUS_TIMEOUT;
@@ -182,6 +170,8 @@ static int run_command(struct sim *s, struct node *n, void (*loop)(struct sim *s
 		res->exec_status = await_command(s, loop, &res->warnings);
 		res->exec_ran = true;
 	}
+	if (res->exec_status && (res->cls == CLASS_DEADLOCK || res->cls == CLASS_IDLE))
+		buf_adds(&res->warnings, "-exec: servers cannot answer after this verdict; stop earlier with -until\n");
 	for (size_t i = known_refusals; i < s->nrefusals; i++)
 		buf_addf(&res->warnings, "-exec: %s\n", s->refusals[i].text);
 	run_result_clear(&later);

@@ -277,7 +277,7 @@ void phase_result(struct sim *s)
 		return;
 	}
 	/* What went wrong before there was anything to test says nothing about it. */
-	if (r->cls != CLASS_EXIT && r->cls != CLASS_DEADLOCK && r->cls != CLASS_LIVENESS)
+	if (r->cls != CLASS_EXIT && r->cls != CLASS_DEADLOCK && r->cls != CLASS_IDLE && r->cls != CLASS_LIVENESS)
 		return;
 	r->cls = CLASS_SETUP;
 	memcpy(was, r->message, sizeof was);

@@ -195,6 +195,7 @@ static bool add_specific(struct choice *c)
 		if (c->sim->deadlock)
 			add(c, c->sim->deadlock);
 		return c->sim->deadlock != NULL;
+	case CLASS_IDLE:
 	case CLASS_LIVENESS:
 		return add_dead_node(c);
 	default:

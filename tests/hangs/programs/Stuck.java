@@ -1,3 +1,5 @@
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.CountDownLatch;
@@ -33,6 +35,11 @@ public class Stuck {
             case "idle":
                 try (ServerSocket server = new ServerSocket(7000, 1, InetAddress.getLoopbackAddress())) {
                     server.accept();
+                }
+                break;
+            case "udp":
+                try (DatagramSocket server = new DatagramSocket()) {
+                    server.receive(new DatagramPacket(new byte[1], 1));
                 }
                 break;
             case "polls":

@@ -66,6 +66,15 @@ func main() {
 		server.WriteTo([]byte{1}, peer)
 		server.ReadFrom(make([]byte, 1))
 		server.ReadFrom(make([]byte, 1))
+	case "checked", "test":
+		c, _ := net.Dial("tcp", "127.0.0.1:7000")
+		c.Close()
+		l.Accept()
+		if os.Args[1] == "test" {
+			go l.Accept()
+			<-jobs
+		}
+		l.Accept()
 	case "timer":
 		time.Sleep(10 * time.Minute)
 	case "reply":

@@ -72,7 +72,7 @@ static int64_t send_some(struct call *c, struct transfer *t)
 	for (;;) {
 		int64_t n = fetch(c, t);
 		if (!n)
-			n = t->s->ops->send(t->s, &t->m);
+			n = sock_send(t->s, &t->m);
 		if (n < 0)
 			return n;
 		c->s[S_MOVED] += (uint64_t)n;

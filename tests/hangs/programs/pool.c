@@ -1,0 +1,27 @@
+/* Workers take turns at accept(). With an argument, the main thread deadlocks beside them. */
+#include <pthread.h>
+#include <sys/socket.h>
+
+static pthread_mutex_t turn = PTHREAD_MUTEX_INITIALIZER, config = PTHREAD_MUTEX_INITIALIZER;
+static int listener;
+
+static void *work(void *arg)
+{
+	pthread_mutex_lock(&turn);
+	accept(listener, NULL, NULL);
+	pthread_mutex_unlock(&turn);
+	return arg;
+}
+
+int main(int argc, char **argv)
+{
+	pthread_t worker;
+
+	listener = socket(AF_INET, SOCK_STREAM, 0);
+	listen(listener, 1);
+	for (int i = 0; i < 3; i++)
+		pthread_create(&worker, NULL, work, argv);
+	for (int i = 0; i < argc; i++)
+		pthread_mutex_lock(&config);
+	return pthread_join(worker, NULL);
+}

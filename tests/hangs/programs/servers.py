@@ -1,0 +1,153 @@
+"""Runs the function that its argument names. Only `ask` returns."""
+
+import asyncio
+import os
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+
+FIRST, SECOND = ("127.0.0.1", 7000), ("127.0.0.1", 7001)
+
+
+def background(function, *args):
+    threading.Thread(target=function, args=args).start()
+
+
+def forever():
+    threading.Event().wait()
+
+
+def echo(listener):
+    while True:
+        with listener.accept()[0] as client:
+            while data := client.recv(9):
+                client.send(data)
+
+
+def echo_twice(server):
+    while True:
+        data, client = server.recvfrom(9)
+        server.sendto(data, client)
+        server.sendto(data, client)
+
+
+def bound(address, family=socket.AF_INET):
+    server = socket.socket(family, socket.SOCK_DGRAM)
+    server.bind(address)
+    return server
+
+
+def ask():
+    time.sleep(1)
+    client = socket.create_connection(FIRST)
+    client.send(b"ping")
+    print(client.recv(9).decode())
+    return client
+
+
+def tcp():
+    echo(socket.create_server(FIRST))
+
+
+def unix():
+    echo(socket.create_server("socket", family=socket.AF_UNIX))
+
+
+def udp():
+    echo_twice(bound(FIRST))
+
+
+def udp_any_port():
+    echo_twice(bound(("", 0)))
+
+
+def unix_datagrams():
+    echo_twice(bound("socket", socket.AF_UNIX))
+
+
+def udp_registered():
+    time.sleep(1)
+    server = bound(SECOND)
+    server.sendto(b"hello", FIRST)
+    server.recv(9)
+    server.recv(9)
+    echo_twice(server)
+
+
+def event_loop(handler=print):
+    async def main():
+        await (await asyncio.start_server(handler, *FIRST)).serve_forever()
+
+    asyncio.run(main())
+
+
+def on_thread():
+    background(tcp)
+    forever()
+
+
+def prefork():
+    listener = socket.create_server(FIRST)
+    for _ in range(2):
+        if not os.fork():
+            echo(listener)
+    os.wait()
+
+
+def after_self_check():
+    listener = socket.create_server(FIRST)
+    socket.create_connection(FIRST).close()
+    echo(listener)
+
+
+def wrapper():
+    server = subprocess.Popen([sys.executable, __file__, "tcp"])
+    ask().close()
+    server.wait()
+
+
+def pooled():
+    background(echo, socket.create_server(SECOND))
+    ask().recv(9)
+
+
+def never_accepts():
+    with socket.create_server(FIRST):
+        signal.pause()
+
+
+def own_client():
+    background(tcp)
+    ask().close()
+    forever()
+
+
+def full_pipe():
+    background(os.write, os.pipe()[1], bytes(1 << 20))
+    tcp()
+
+
+def stuck_command():
+    background(tcp)
+    subprocess.run([sys.executable, __file__, "forever"], check=True)
+
+
+def stuck_handler():
+    lock = asyncio.Lock()
+
+    async def handle(_reader, _writer):
+        async with lock, lock:
+            pass
+
+    event_loop(handle)
+
+
+def misses_stop():
+    signal.signal(signal.SIGTERM, print)
+    tcp()
+
+
+globals()[sys.argv[1]]()

@@ -1,0 +1,46 @@
+#include "tracer/debug/awaited.h"
+
+#include "base/array.h"
+#include "kernel/epoll.h"
+#include "kernel/task.h"
+
+struct collector {
+	struct awaited found;
+	const struct thread *thread;
+};
+
+static void add_watched(void *ctx, const struct epoll_watched *w);
+
+static void add(struct collector *c, const struct file *f, bool in_epoll)
+{
+	const struct awaited_file a = {f, c->thread, in_epoll};
+
+	if (file_is_epoll(f))
+		epoll_each(f, add_watched, c);
+	else
+		ARRAY_APPEND(c->found.v, c->found.n, a);
+}
+
+static void add_watched(void *ctx, const struct epoll_watched *w)
+{
+	if (w->events & (K_EPOLLIN | K_EPOLLRDNORM))
+		add(ctx, w->file, true);
+}
+
+struct awaited awaited_files(const struct proc *p)
+{
+	struct collector c = {0};
+
+	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
+		const struct file *f = p->fds->ent[fd].file;
+
+		if (!f)
+			continue;
+		list_each(w, &f->wq.waiters, struct waiter, link) {
+			c.thread = waiter_thread(w);
+			if (c.thread && c.thread->proc == p)
+				add(&c, f, false);
+		}
+	}
+	return c.found;
+}

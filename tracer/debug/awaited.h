@@ -1,0 +1,26 @@
+/* The files for which the threads of a process are blocked. */
+#ifndef TRACER_DEBUG_AWAITED_H
+#define TRACER_DEBUG_AWAITED_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct file;
+struct proc;
+struct thread;
+
+struct awaited_file {
+	const struct file *file;
+	const struct thread *thread;
+	bool in_epoll; /* the thread waits for an epoll instance, which watches the file for input */
+};
+
+struct awaited {
+	struct awaited_file *v;
+	size_t n;
+};
+
+/* A file can occur several times. The caller frees `v`. */
+struct awaited awaited_files(const struct proc *p);
+
+#endif

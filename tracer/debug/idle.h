@@ -1,0 +1,15 @@
+/* Tells idle servers from a deadlock, in a run that cannot end (docs/reference/symptoms.md). */
+#ifndef TRACER_DEBUG_IDLE_H
+#define TRACER_DEBUG_IDLE_H
+
+#include "tracer/debug/blocked.h"
+
+enum idleness {
+	NOT_IDLE,
+	MAYBE_IDLE, /* it would be idle, but a process behaves like a test or a client too */
+	MERELY_IDLE,
+};
+
+enum idleness idleness_of(struct sim *s, const struct blocked *all);
+
+#endif
