@@ -40,17 +40,17 @@ void serving_note_read(struct sock *sock)
 	sock->dialogue.unanswered = false;
 }
 
-static bool sock_serves(const struct sock *sock)
+bool sock_serves(const struct sock *sock)
 {
 	return sock->listening || (sock->type == K_SOCK_DGRAM && sock->port_locked);
 }
 
-bool proc_has_server_socket(const struct proc *p)
+bool proc_has_socket(const struct proc *p, bool (*matches)(const struct sock *sock))
 {
 	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
 		const struct sock *k = p->fds->ent[fd].file ? sock_of(p->fds->ent[fd].file) : NULL;
 
-		if (k && sock_serves(k))
+		if (k && matches(k))
 			return true;
 	}
 	return false;

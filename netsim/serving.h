@@ -31,7 +31,8 @@ void serving_note_sent(struct sock *sock, const struct sock_msg *m);
 void serving_note_read(struct sock *sock);
 
 /* A listener, or a datagram socket on a port that its program chose. */
-bool proc_has_server_socket(const struct proc *p);
+bool sock_serves(const struct sock *sock);
+bool proc_has_socket(const struct proc *p, bool (*matches)(const struct sock *sock));
 enum sock_input sock_expects(const struct sock *sock);
 
 #endif

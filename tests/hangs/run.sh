@@ -22,6 +22,7 @@ part_go() {
 		simrun -faults none -timeout 4s sh -c './stuck locks & while :; do sleep 1; done'
 	answers 1 'Go: a reply that never comes' "$hung" "${run[@]}" ./stuck reply
 	answers 1 'Go: a test that is stuck beside its server' "$hung" "${run[@]}" ./stuck test
+	answers 1 'Go: a send beside a server' "$hung" "${run[@]}" ./stuck send
 	answers 1 'Go: a datagram that never comes' "$hung" "${run[@]}" ./stuck udp-reply
 	answers 1 'Go: a UDP client that waits beside its server' "$hung" "${run[@]}" ./stuck udp-client
 	answers 1 'Go: the verdict waits for a planned fault' '^FAIL seed [0-9]+ +[67][0-9]\.[0-9]+s virtual' \
@@ -61,7 +62,7 @@ part_servers() {
 	local py='/usr/bin/python3 -B servers.py' kind
 	have 'servers in Python' /usr/bin/python3 || return 0
 	cp "$programs/servers.py" .
-	for kind in tcp event_loop on_thread prefork unix udp_any_port unix_datagrams after_self_check wrapper; do
+	for kind in tcp event_loop on_thread simple_queue prefork unix udp_any_port unix_datagrams after_self_check wrapper; do
 		is_idle "$kind" "$py $kind"
 	done
 	silent 'no line calls it a deadlock' deadlock
@@ -73,17 +74,21 @@ part_servers() {
 	is_idle 'after a request' "$py tcp & $py ask; wait"
 	is_idle 'behind filters' "$py tcp | cat | tee log"
 	is_idle 'beside an endless sleep' "$py tcp & sleep infinity"
+	is_idle 'beside tail -f' ": >log; $py tcp >log & tail -f log"
 	is_idle 'as a node' "simrun start db -- $py tcp & wait"
 	is_idle 'with an open connection' "$py tcp & sleep 1; exec 3<>/dev/tcp/127.0.0.1/7000; wait"
 	is_idle 'with a pooled connection' "$py tcp & $py pooled & wait"
 	is_idle 'after more replies than requests' "$py udp & sleep 1; echo >/dev/udp/127.0.0.1/7000; wait"
 	is_idle 'after it has registered' "$py udp & $py udp_registered & sleep 2; echo >/dev/udp/127.0.0.1/7001; wait"
 
-	for kind in never_accepts own_client full_pipe stuck_command; do
+	for kind in never_accepts own_client full_pipe stuck_command captured_command full_queue unfinished_job file_lock; do
 		is_stuck "$kind" "$py $kind"
 	done
 	is_stuck 'a test beside an idle server' "$py tcp & $py forever; :"
 	silent 'it gets no hint' 'merely idle'
+	is_stuck 'a reader beside an idle server' "mkfifo fifo; $py tcp & cat fifo; :"
+	silent 'the symptom does not name the server' '^symptom: .*servers.py'
+	is_stuck 'half a reply' "$py tcp & $py half_a_reply; :"
 	is_stuck 'a handler in an event loop' "$py stuck_handler & $py ask; :"
 	is_stuck 'a server that waits for a reply' "$py stuck_handler & $py pooled & wait"
 	says 'it gets a hint' '^hint: .*merely idle'
@@ -98,7 +103,12 @@ part_pools() {
 		cc "$strip" -pthread -o pool "$programs/pool.c"
 		is_idle "workers that take turns at a lock ($strip)" ./pool
 		is_stuck "a lock that is taken twice beside them ($strip)" './pool twice'
+		is_stuck "a join under a lock ($strip)" './pool joins'
 	done
+	have 'a pool in Rust' rustc || return 0
+	rustc -O -o pool "$programs/pool.rs"
+	is_idle 'inlined workers that share a receiver' ./pool
+	is_stuck 'another thread that wants their lock' './pool other'
 }
 
 part_node() {

@@ -23,7 +23,7 @@ static int by_tid(const void *a, const void *b)
 	return x->tid < y->tid ? -1 : x->tid > y->tid;
 }
 
-static bool is_in_go(const struct blocked_thread *b)
+bool blocked_is_in_go(const struct blocked_thread *b)
 {
 	return b->stack.n && b->stack.v[0].is_go;
 }
@@ -43,7 +43,8 @@ static bool is_idle(struct sim *s, const struct blocked_thread *b)
 		return true;
 	if (!b->stack.n || stack_first_own(&b->stack))
 		return false;
-	return is_in_go(b) || (hang_is_jvm(b->thread->proc) && !hotspot_wants_monitor(s, thread_task(b->thread)));
+	return blocked_is_in_go(b) ||
+	       (hang_is_jvm(b->thread->proc) && !hotspot_wants_monitor(s, thread_task(b->thread)));
 }
 
 static void add_goroutines(struct sim *s, struct thread *th, struct blocked *out)
@@ -67,9 +68,9 @@ static void add_goroutines(struct sim *s, struct thread *th, struct blocked *out
 static bool is_first_in_go(const struct blocked *all, size_t at)
 {
 	for (size_t i = 0; i < at; i++)
-		if (all->v[i].thread->proc == all->v[at].thread->proc && is_in_go(&all->v[i]))
+		if (all->v[i].thread->proc == all->v[at].thread->proc && blocked_is_in_go(&all->v[i]))
 			return false;
-	return is_in_go(&all->v[at]);
+	return blocked_is_in_go(&all->v[at]);
 }
 
 void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out)

@@ -12,7 +12,8 @@ struct blocked_thread {
 	struct thread *thread; /* of a goroutine that is on no thread: some thread of its process */
 	struct stack stack;
 	bool off_thread;
-	bool is_idle; /* a thread of a JVM or of Go that is not in the program's own code */
+	bool is_idle;      /* a thread of a JVM or of Go that is not in the program's own code */
+	bool is_bystander; /* of an idle server beside a deadlock: see idleness_of() */
 };
 
 struct blocked {
@@ -23,6 +24,7 @@ struct blocked {
 /* Stops the threads of one process, or of all if it is NULL. */
 void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out);
 void blocked_clear(struct blocked *all);
+bool blocked_is_in_go(const struct blocked_thread *b);
 /* Appends "db: process 7, thread 9 (worker)" or "db: process 7, goroutine 21". */
 void blocked_name(struct sim *s, const struct blocked_thread *b, struct buf *out);
 /* Appends "waits for futex", with the details of the syscall. */

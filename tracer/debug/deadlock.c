@@ -110,17 +110,38 @@ static bool has_reached(const struct stack *stack, const struct stack_frame *at)
 	return false;
 }
 
-/* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */
-static bool is_follower(struct sim *s, const struct blocked *all, size_t at, size_t holder)
+/* Rust inlines a worker into a generic function of its library, of which each closure has its own copy. */
+static bool shares_caller_of_lock(const struct stack *waiter, const struct stack *other)
 {
-	const struct stack_frame *frame = frame_of(&all->v[at].stack);
+	const struct stack_frame *caller = waiter->v, *end = waiter->v + waiter->n;
+
+	while (caller < end &&
+	       (caller->inlined || !caller->function || text_matches(caller->function, "syscall|futex|lock", NULL)))
+		caller++;
+	for (size_t i = 0; caller < end && i < other->n; i++)
+		if (other->v[i].pc - other->v[i].offset == caller->pc - caller->offset)
+			return true;
+	return false;
+}
+
+static bool waits_for_work(const struct stack *stack)
+{
+	return is_inside(stack, "[Aa]ccept|(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
+				"Queue\\.(get|take)$|FD\\)\\.ReadFrom");
+}
+
+/* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */
+static bool is_follower(const struct blocked *all, const struct blocked_thread *b, size_t holder)
+{
+	const struct stack_frame *frame = frame_of(&b->stack);
+	const bool known = holder < all->n;
 
 	for (size_t i = 0; i < all->n; i++) {
-		const struct blocked_thread *leader = &all->v[i];
+		const struct stack *leader = &all->v[i].stack;
 
-		if (holder < all->n ? i != holder : !frame || leader->thread->proc != all->v[at].thread->proc)
+		if ((known ? i != holder : all->v[i].thread->proc != b->thread->proc) || !waits_for_work(leader))
 			continue;
-		if ((!frame || has_reached(&leader->stack, frame)) && !wants_lock(s, leader))
+		if (frame ? has_reached(leader, frame) : known || shares_caller_of_lock(&b->stack, leader))
 			return true;
 	}
 	return false;
@@ -130,14 +151,14 @@ bool deadlock_of_locks(struct sim *s, const struct blocked *all)
 {
 	for (size_t i = 0; i < all->n; i++)
 		if (all->v[i].stack.n && !all->v[i].is_idle && wants_lock(s, &all->v[i]) &&
-		    !is_follower(s, all, i, holder_of(s, all->v, all->n, i)))
+		    !is_follower(all, &all->v[i], holder_of(s, all->v, all->n, i)))
 			return true;
 	return false;
 }
 
 static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_cycle, bool is_joining)
 {
-	if (!frame_of(&b->stack))
+	if (b->is_bystander || !frame_of(&b->stack))
 		return UNNAMED;
 	if (in_cycle)
 		return IN_CYCLE;

@@ -6,24 +6,26 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "kernel/inotify.h"
 #include "kernel/pipe.h"
 #include "netsim/sock.h"
 #include "record/symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/awaited.h"
 #include "tracer/debug/deadlock.h"
+#include "tracer/debug/hang.h"
 
 #include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
 
-enum wait { WAIT_OTHER, WAIT_STUCK, WAIT_CHILD, WAIT_SIGNAL, WAIT_EVENTS, WAIT_FOREVER };
+enum wait { WAIT_OTHER, WAIT_STUCK, WAIT_FILE_LOCK, WAIT_CHILD, WAIT_SIGNAL, WAIT_EVENTS, WAIT_FOREVER };
 
 struct vertex {
 	const struct proc *proc;
-	const struct thread *main;
-	enum wait wait; /* of the main thread */
+	const struct thread *main; /* NULL: a goroutine that is on no thread */
+	enum wait wait;            /* of the main thread */
 	struct awaited awaited;
 	bool serves;
 	bool leads_to_server;
@@ -64,8 +66,12 @@ static enum wait wait_of(const struct thread *th)
 	case SYS_sendmsg:
 	case SYS_sendmmsg:
 	case SYS_sendfile:
+	case SYS_msgsnd:
 	case SYS_connect:
 		return WAIT_STUCK;
+	case SYS_flock:
+	case SYS_fcntl:
+		return WAIT_FILE_LOCK;
 	case SYS_wait4:
 	case SYS_waitid:
 		return WAIT_CHILD;
@@ -89,15 +95,10 @@ static enum wait wait_of(const struct thread *th)
 	}
 }
 
-static bool is_input(const struct awaited_file *a, enum sock_input input)
-{
-	return sock_of(a->file) && sock_expects(sock_of(a->file)) == input;
-}
-
 static bool awaits(const struct vertex *v, enum sock_input input)
 {
-	for (size_t i = 0; i < v->awaited.n; i++)
-		if (is_input(&v->awaited.v[i], input))
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
+		if (sock_of(a->file) && sock_expects(sock_of(a->file)) == input)
 			return true;
 	return false;
 }
@@ -105,7 +106,62 @@ static bool awaits(const struct vertex *v, enum sock_input input)
 /* A server that handles one connection at a time does not wait for its listener meanwhile. */
 static bool serves(const struct vertex *v)
 {
-	return awaits(v, INPUT_CLIENT) || (awaits(v, INPUT_REQUEST) && proc_has_server_socket(v->proc));
+	return awaits(v, INPUT_CLIENT) || (awaits(v, INPUT_REQUEST) && proc_has_socket(v->proc, sock_serves));
+}
+
+static bool has_function(const struct stack *stack, const char *pattern)
+{
+	for (size_t i = 0; i < stack->n; i++)
+		if (stack->v[i].function && text_matches(stack->v[i].function, pattern, NULL))
+			return true;
+	return false;
+}
+
+static bool runs_main(const struct blocked_thread *b)
+{
+	return has_function(&b->stack, "\\.main$|^testing\\.tRunner$");
+}
+
+/* Go and Java do not run main() on the first thread. */
+static const struct thread *main_thread(const struct proc *p, const struct blocked *all)
+{
+	const struct thread *first = list_first(&p->threads, struct thread, in_proc);
+	const bool is_jvm = hang_is_jvm(p);
+
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		if (b->thread->proc != p || !(is_jvm || blocked_is_in_go(b)) || !runs_main(b))
+			continue;
+		if (!b->off_thread)
+			return b->thread;
+		first = NULL;
+	}
+	return first;
+}
+
+/* In a blocking call or in poll(). An epoll set also holds files that nothing waits for. */
+static bool main_awaits(const struct vertex *v, bool (*matches)(const struct file *f))
+{
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
+		if (a->thread == v->main && !a->in_epoll && matches(a->file))
+			return true;
+	return false;
+}
+
+static bool expects_client(const struct file *f)
+{
+	return sock_of(f) && sock_expects(sock_of(f)) == INPUT_CLIENT;
+}
+
+static bool is_pipe(const struct file *f)
+{
+	return file_pipe(f) != NULL;
+}
+
+static bool is_outgoing(const struct file *f)
+{
+	const struct sock *sock = sock_of(f);
+
+	return sock && !sock->dialogue.accepted && (sock->remote.port || sock->remote.pathlen);
 }
 
 /* ---- edges ---- */
@@ -161,18 +217,35 @@ static bool waits_for(const struct vertex *v, const struct vertex *other)
 		return false;
 	if (is_server(other) && (v->wait == WAIT_FOREVER || is_descendant(v->proc, other->proc)))
 		return true;
+	if (is_server(other) && v->wait == WAIT_FILE_LOCK && other->proc->parent == v->proc->parent)
+		return proc_has_socket(v->proc, sock_serves); /* forked workers take turns */
 	return (other->proc->parent == v->proc && waits_for_child(v, other->proc)) || reads_from(v, other->proc);
 }
 
-static void graph_build(struct sim *s, struct graph *g)
+static enum wait main_wait(const struct vertex *v)
+{
+	const bool reads_pipe = main_awaits(v, is_pipe) && !main_awaits(v, expects_client);
+
+	if (!v->main)
+		return WAIT_OTHER;
+	if (main_awaits(v, file_is_inotify)) /* as `tail -f` does */
+		return WAIT_FOREVER;
+	list_each(child, &v->proc->children, struct proc, sibling)
+		if (reads_pipe && reads_from(v, child))
+			return WAIT_CHILD;
+	return wait_of(v->main);
+}
+
+static void graph_build(struct sim *s, const struct blocked *all, struct graph *g)
 {
 	list_each(p, &s->kern.proc_list, struct proc, in_kern) {
-		struct vertex v = {.proc = p, .main = list_first(&p->threads, struct thread, in_proc)};
+		struct vertex v = {.proc = p};
 
-		if (!v.main)
+		if (list_empty(&p->threads))
 			continue;
-		v.wait = wait_of(v.main);
+		v.main = main_thread(p, all);
 		v.awaited = awaited_files(p);
+		v.wait = main_wait(&v);
 		v.serves = serves(&v);
 		v.leads_to_server = is_server(&v);
 		v.reached = !s->driver || p == s->driver;
@@ -199,25 +272,24 @@ static void graph_propagate(const struct graph *g)
 
 /* ---- the verdict ---- */
 
-static bool has_function(const struct stack *stack, const char *pattern)
+static bool main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern)
 {
-	for (size_t i = 0; i < stack->n; i++)
-		if (stack->v[i].function && text_matches(stack->v[i].function, pattern, NULL))
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		if (b->thread->proc == v->proc && (b->off_thread ? runs_main(b) : b->thread == v->main) &&
+		    has_function(&b->stack, pattern))
 			return true;
 	return false;
 }
 
-/* Go and Java do not run main() on the first thread. */
 static bool main_accepts(const struct vertex *v, const struct blocked *all)
 {
-	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
-		if (a->thread == v->main && !a->in_epoll && is_input(a, INPUT_CLIENT))
-			return true;
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		if (b->thread->proc == v->proc && has_function(&b->stack, "\\.main$") &&
-		    has_function(&b->stack, "\\.[Aa]ccept$"))
-			return true;
-	return false;
+	return main_awaits(v, expects_client) || main_is_in(v, all, "\\.[Aa]ccept$");
+}
+
+/* An idle server has no work that is waiting to be done. */
+static bool main_has_work(const struct vertex *v, const struct blocked *all)
+{
+	return main_is_in(v, all, "^runtime\\.chansend|Queue\\.(put|join)$");
 }
 
 /* It was a client of its own server, and its main thread now waits for something that is not known. */
@@ -252,22 +324,46 @@ static bool was_told_to_stop(const struct proc *p)
 static enum idleness idleness_of_vertex(const struct vertex *v, const struct blocked *all)
 {
 	list_each(th, &v->proc->threads, struct thread, in_proc)
-		if (wait_of(th) == WAIT_STUCK)
+		if (wait_of(th) == WAIT_STUCK || (wait_of(th) == WAIT_FILE_LOCK && v->serves))
 			return NOT_IDLE;
-	if (v->reached && (!v->leads_to_server || was_told_to_stop(v->proc)))
+	if (v->reached && (!v->leads_to_server || was_told_to_stop(v->proc) || main_has_work(v, all)))
 		return NOT_IDLE;
-	return v->reached && (awaits_reply(v) || is_test(v, all)) ? MAYBE_IDLE : MERELY_IDLE;
+	if (awaits_reply(v) || (v->wait == WAIT_OTHER && main_awaits(v, is_outgoing)))
+		return MAYBE_IDLE;
+	return v->reached && is_test(v, all) ? MAYBE_IDLE : MERELY_IDLE;
 }
 
-enum idleness idleness_of(struct sim *s, const struct blocked *all)
+static bool is_connection(const struct sock *sock)
+{
+	return sock->dialogue.accepted;
+}
+
+static void mark_bystanders(const struct graph *g, struct blocked *all)
+{
+	bool other_is_stuck = false;
+
+	for (size_t i = 0; i < g->n; i++)
+		other_is_stuck |= g->v[i].reached && !g->v[i].leads_to_server;
+	for (const struct vertex *v = g->v; other_is_stuck && v < g->v + g->n; v++) {
+		if (!is_server(v) || proc_has_socket(v->proc, is_connection) ||
+		    idleness_of_vertex(v, all) != MERELY_IDLE)
+			continue;
+		for (size_t i = 0; i < all->n; i++)
+			all->v[i].is_bystander |= all->v[i].thread->proc == v->proc;
+	}
+}
+
+enum idleness idleness_of(struct sim *s, struct blocked *all)
 {
 	enum idleness least = NOT_IDLE;
 	struct graph g = {0};
 
 	if (deadlock_of_locks(s, all))
 		return NOT_IDLE;
-	graph_build(s, &g);
+	graph_build(s, all, &g);
 	graph_propagate(&g);
+	if (s->cfg->idle_verdict) /* stored runs and pin files are compared by their symptoms */
+		mark_bystanders(&g, all);
 	for (size_t i = 0; i < g.n; i++)
 		if (g.v[i].reached && is_server(&g.v[i]))
 			least = MERELY_IDLE;

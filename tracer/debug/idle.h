@@ -10,6 +10,7 @@ enum idleness {
 	MERELY_IDLE,
 };
 
-enum idleness idleness_of(struct sim *s, const struct blocked *all);
+/* If another process is stuck, the threads of servers without a connection become bystanders. */
+enum idleness idleness_of(struct sim *s, struct blocked *all);
 
 #endif

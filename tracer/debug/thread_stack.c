@@ -16,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/user.h>
 
 enum { RED_ZONE = 128, MEMORY_BYTES = 2048, NAMING_FRAMES = 6 };
@@ -232,6 +233,17 @@ static void add_java_frames(struct sim *s, const struct task *t, const struct ra
 		out->n = shows_native ? native : 0;
 }
 
+/* SimpleQueue.get() has no Python frame, and would look like a lock that its caller takes. */
+static bool is_in_simple_queue(const struct raw_stack *stack, const struct cpython *py)
+{
+	enum { LOCK_FRAMES = 12 };
+
+	for (size_t i = 1; i < MIN(stack->n, (size_t)LOCK_FRAMES); i++)
+		if (stack->v[i - 1].file == py->file && stack->v[i].file != py->file)
+			return stack->v[i].file && strstr(stack->v[i].file->path, "/_queue.cpython-");
+	return false;
+}
+
 /*
  * Python's frames replace those of the interpreter. The native frames that Python code has called stay if the thread
  * has crashed there, or if they are the program's own. False: the thread has no Python frames.
@@ -243,7 +255,11 @@ static bool add_python_frames(struct sim *s, const struct task *t, uint64_t pthr
 	struct cpython py;
 	size_t native = 0;
 
-	if (!cpython_find(s, t, &py) || !cpython_stack(&py, t, pthread, &out->managed))
+	if (!cpython_find(s, t, &py))
+		return false;
+	if (t->in_call && t->call.nr == SYS_futex && is_in_simple_queue(out, &py))
+		stack_add_source(&out->managed, "SimpleQueue.get", NULL, 0, false);
+	if (!cpython_stack(&py, t, pthread, &out->managed))
 		return false;
 	out->interpreter = py.file;
 	for (; native < out->n && out->v[native].file != py.file; native++)

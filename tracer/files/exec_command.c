@@ -32,7 +32,7 @@ static bool is_server(struct sim *s, const struct proc *p, const bool *serving)
 	if (sim_node_of(s, p)->index)
 		return serving[sim_node_of(s, p)->index];
 	for (; p; p = p->parent)
-		if (proc_has_server_socket(p))
+		if (proc_has_socket(p, sock_serves))
 			return true;
 	return false;
 }
@@ -43,7 +43,7 @@ static void suspend_clients(struct sim *s)
 	bool *serving = xnewn(bool, s->nnodes);
 
 	list_each(p, &s->kern.proc_list, struct proc, in_kern)
-		serving[sim_node_of(s, p)->index] |= proc_has_server_socket(p);
+		serving[sim_node_of(s, p)->index] |= proc_has_socket(p, sock_serves);
 	list_each(p, &s->kern.proc_list, struct proc, in_kern) {
 		if (p->doomed || is_server(s, p, serving))
 			continue;
@@ -170,7 +170,7 @@ static int run_command(struct sim *s, struct node *n, void (*loop)(struct sim *s
 		res->exec_status = await_command(s, loop, &res->warnings);
 		res->exec_ran = true;
 	}
-	if (res->exec_status && (res->cls == CLASS_DEADLOCK || res->cls == CLASS_IDLE))
+	if (res->exec_status == STATUS_TIMEOUT && (res->cls == CLASS_DEADLOCK || res->cls == CLASS_IDLE))
 		buf_adds(&res->warnings, "-exec: servers cannot answer after this verdict; stop earlier with -until\n");
 	for (size_t i = known_refusals; i < s->nrefusals; i++)
 		buf_addf(&res->warnings, "-exec: %s\n", s->refusals[i].text);

@@ -1,5 +1,6 @@
 /* Workers take turns at accept(). With an argument, the main thread deadlocks beside them. */
 #include <pthread.h>
+#include <string.h>
 #include <sys/socket.h>
 
 static pthread_mutex_t turn = PTHREAD_MUTEX_INITIALIZER, config = PTHREAD_MUTEX_INITIALIZER;
@@ -13,6 +14,12 @@ static void *work(void *arg)
 	return arg;
 }
 
+static void *configure(void *arg)
+{
+	pthread_mutex_lock(&config);
+	return arg;
+}
+
 int main(int argc, char **argv)
 {
 	pthread_t worker;
@@ -21,7 +28,10 @@ int main(int argc, char **argv)
 	listen(listener, 1);
 	for (int i = 0; i < 3; i++)
 		pthread_create(&worker, NULL, work, argv);
-	for (int i = 0; i < argc; i++)
-		pthread_mutex_lock(&config);
+	configure(NULL);
+	if (argc > 1 && !strcmp(argv[1], "twice"))
+		configure(NULL);
+	else if (argc > 1)
+		pthread_create(&worker, NULL, configure, NULL);
 	return pthread_join(worker, NULL);
 }

@@ -1,7 +1,9 @@
 """Runs the function that its argument names. Only `ask` returns."""
 
 import asyncio
+import fcntl
 import os
+import queue
 import signal
 import socket
 import subprocess
@@ -89,10 +91,16 @@ def on_thread():
     forever()
 
 
+def simple_queue():
+    background(tcp)
+    queue.SimpleQueue().get()
+
+
 def prefork():
     listener = socket.create_server(FIRST)
     for _ in range(2):
         if not os.fork():
+            lock_file()
             echo(listener)
     os.wait()
 
@@ -111,7 +119,7 @@ def wrapper():
 
 def pooled():
     background(echo, socket.create_server(SECOND))
-    ask().recv(9)
+    background(ask().recv, 9)
 
 
 def never_accepts():
@@ -133,6 +141,45 @@ def full_pipe():
 def stuck_command():
     background(tcp)
     subprocess.run([sys.executable, __file__, "forever"], check=True)
+
+
+def captured_command():
+    background(tcp)
+    subprocess.check_output([sys.executable, __file__, "forever"])
+
+
+def half_a_reply():
+    background(echo, socket.create_server(SECOND))
+    ask().recv(9)
+
+
+def full_queue():
+    lock, jobs = threading.Lock(), queue.Queue(1)
+
+    def publish():
+        with lock:
+            jobs.put(1)
+
+    for _ in range(3):
+        background(publish)
+    tcp()
+
+
+def unfinished_job():
+    background(tcp)
+    jobs = queue.Queue()
+    jobs.put(1)
+    jobs.join()
+
+
+def lock_file():
+    fcntl.flock(os.open("lock", os.O_CREAT), fcntl.LOCK_EX)
+
+
+def file_lock():
+    background(tcp)
+    lock_file()
+    lock_file()
 
 
 def stuck_handler():

@@ -75,6 +75,9 @@ func main() {
 			<-jobs
 		}
 		l.Accept()
+	case "send":
+		go l.Accept()
+		make(chan int) <- 1
 	case "timer":
 		time.Sleep(10 * time.Minute)
 	case "reply":
