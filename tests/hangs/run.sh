@@ -44,6 +44,8 @@ part_java() {
 	says 'and the other' '\(drop-peer\): waits'
 	silent "the JVM's threads are left out" 'VM Periodic|JLI_Launch'
 	answers 1 'Java: a latch that nobody opens' "$hung" "${run[@]}" "${java[@]}" latch
+	answers 1 'Java: a stuck command beside a server' "$hung" "${run[@]}" "${java[@]}" command
+	answers 1 'Java: a full queue beside a server' "$hung" "${run[@]}" "${java[@]}" put
 	answers 124 'Java: an idle server is no deadlock' "$idle" "${run[@]}" "${java[@]}" idle
 	answers 124 'Java: nor is one on any UDP port' "$idle" "${run[@]}" "${java[@]}" udp
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
@@ -88,6 +90,7 @@ part_servers() {
 	silent 'it gets no hint' 'merely idle'
 	is_stuck 'a reader beside an idle server' "mkfifo fifo; $py tcp & cat fifo; :"
 	silent 'the symptom does not name the server' '^symptom: .*servers.py'
+	is_stuck 'a line that never comes' ": >log; $py tcp >log & tail -f log | grep -m1 ready"
 	is_stuck 'half a reply' "$py tcp & $py half_a_reply; :"
 	is_stuck 'a handler in an event loop' "$py stuck_handler & $py ask; :"
 	is_stuck 'a server that waits for a reply' "$py stuck_handler & $py pooled & wait"

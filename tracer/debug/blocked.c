@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "record/symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/goroutines.h"
 #include "tracer/debug/hang.h"
@@ -21,6 +22,14 @@ static int by_tid(const void *a, const void *b)
 			    *y = ((const struct blocked_thread *)b)->thread;
 
 	return x->tid < y->tid ? -1 : x->tid > y->tid;
+}
+
+bool blocked_is_inside(const struct blocked_thread *b, const char *pattern)
+{
+	for (size_t i = 0; i < b->stack.n && !b->stack.v[i].own; i++)
+		if (b->stack.v[i].function && text_matches(b->stack.v[i].function, pattern, NULL))
+			return true;
+	return false;
 }
 
 bool blocked_is_in_go(const struct blocked_thread *b)

@@ -24,6 +24,8 @@ struct blocked {
 /* Stops the threads of one process, or of all if it is NULL. */
 void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out);
 void blocked_clear(struct blocked *all);
+/* Whether a function of a library, inside the innermost frame of the program's own code, matches. */
+bool blocked_is_inside(const struct blocked_thread *b, const char *pattern);
 bool blocked_is_in_go(const struct blocked_thread *b);
 /* Appends "db: process 7, thread 9 (worker)" or "db: process 7, goroutine 21". */
 void blocked_name(struct sim *s, const struct blocked_thread *b, struct buf *out);

@@ -16,15 +16,6 @@ enum rank { UNNAMED, JOINS, WAITS, DRIVER_WAITS, WANTS_LOCK, IN_CYCLE };
 
 enum { MUTEX_OWNER_OFFSET = 8, FRAMES_SHOWN = 3 }; /* __owner in glibc's pthread_mutex_t, from its futex word */
 
-/* Whether a function of a library, inside the innermost frame of the program's own code, matches. */
-static bool is_inside(const struct stack *stack, const char *pattern)
-{
-	for (size_t i = 0; i < stack->n && !stack->v[i].own; i++)
-		if (stack->v[i].function && text_matches(stack->v[i].function, pattern, NULL))
-			return true;
-	return false;
-}
-
 /* The index of the thread that holds the mutex or the monitor for which thread `i` waits, or n. */
 static size_t holder_of(struct sim *s, const struct blocked_thread *blocked, size_t n, size_t i)
 {
@@ -33,7 +24,7 @@ static size_t holder_of(struct sim *s, const struct blocked_thread *blocked, siz
 
 	if (!t || !t->in_call || t->call.nr != SYS_futex)
 		return n;
-	if (!is_inside(&blocked[i].stack, "pthread_mutex_lock") ||
+	if (!blocked_is_inside(&blocked[i], "pthread_mutex_lock") ||
 	    gm_read(t->tid, &owner, t->call.arg[0] + MUTEX_OWNER_OFFSET, sizeof owner))
 		owner = hotspot_monitor_holder(s, t);
 	for (i = 0; i < n && blocked[i].thread->tid != owner;)
@@ -91,8 +82,8 @@ static bool wants_python_lock(const struct blocked_thread *b)
 
 static bool wants_lock(struct sim *s, const struct blocked_thread *b)
 {
-	return is_inside(
-		       &b->stack,
+	return blocked_is_inside(
+		       b,
 		       "mutex_lock|rwlock_(rd|wr)lock|(lock|read|write)_contended|Mutex\\)\\.R?Lock$|^java.*Lock\\.lock") ||
 	       (!b->off_thread && (hotspot_wants_monitor(s, thread_task(b->thread)) || wants_python_lock(b)));
 }
@@ -124,14 +115,14 @@ static bool shares_caller_of_lock(const struct stack *waiter, const struct stack
 	return false;
 }
 
-static bool waits_for_work(const struct stack *stack)
+static bool waits_for_work(const struct blocked_thread *b)
 {
-	return is_inside(stack, "[Aa]ccept|(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
-				"Queue\\.(get|take)$|FD\\)\\.ReadFrom");
+	return blocked_is_inside(b, "[Aa]ccept|(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
+				    "^(__libc_|__)?read$|(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom");
 }
 
 /* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */
-static bool is_follower(const struct blocked *all, const struct blocked_thread *b, size_t holder)
+static bool is_follower(struct sim *s, const struct blocked *all, const struct blocked_thread *b, size_t holder)
 {
 	const struct stack_frame *frame = frame_of(&b->stack);
 	const bool known = holder < all->n;
@@ -139,7 +130,8 @@ static bool is_follower(const struct blocked *all, const struct blocked_thread *
 	for (size_t i = 0; i < all->n; i++) {
 		const struct stack *leader = &all->v[i].stack;
 
-		if ((known ? i != holder : all->v[i].thread->proc != b->thread->proc) || !waits_for_work(leader))
+		if ((known ? i != holder : all->v[i].thread->proc != b->thread->proc) || !waits_for_work(&all->v[i]) ||
+		    wants_lock(s, &all->v[i]))
 			continue;
 		if (frame ? has_reached(leader, frame) : known || shares_caller_of_lock(&b->stack, leader))
 			return true;
@@ -151,7 +143,7 @@ bool deadlock_of_locks(struct sim *s, const struct blocked *all)
 {
 	for (size_t i = 0; i < all->n; i++)
 		if (all->v[i].stack.n && !all->v[i].is_idle && wants_lock(s, &all->v[i]) &&
-		    !is_follower(all, &all->v[i], holder_of(s, all->v, all->n, i)))
+		    !is_follower(s, all, &all->v[i], holder_of(s, all->v, all->n, i)))
 			return true;
 	return false;
 }
@@ -165,7 +157,7 @@ static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_
 	if (wants_lock(s, b))
 		return WANTS_LOCK;
 	if (is_joining ||
-	    is_inside(&b->stack, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$"))
+	    blocked_is_inside(b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$"))
 		return JOINS;
 	return sim_node_of(s, b->thread->proc)->index ? WAITS : DRIVER_WAITS;
 }

@@ -109,17 +109,22 @@ static bool serves(const struct vertex *v)
 	return awaits(v, INPUT_CLIENT) || (awaits(v, INPUT_REQUEST) && proc_has_socket(v->proc, sock_serves));
 }
 
-static bool has_function(const struct stack *stack, const char *pattern)
+static bool runs_main(const struct blocked_thread *b)
 {
-	for (size_t i = 0; i < stack->n; i++)
-		if (stack->v[i].function && text_matches(stack->v[i].function, pattern, NULL))
+	for (size_t i = 0; i < b->stack.n; i++)
+		if (b->stack.v[i].function &&
+		    text_matches(b->stack.v[i].function, "\\.main$|^testing\\.tRunner$", NULL))
 			return true;
 	return false;
 }
 
-static bool runs_main(const struct blocked_thread *b)
+static bool main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern)
 {
-	return has_function(&b->stack, "\\.main$|^testing\\.tRunner$");
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		if (b->thread->proc == v->proc && (b->off_thread ? runs_main(b) : b->thread == v->main) &&
+		    blocked_is_inside(b, pattern))
+			return true;
+	return false;
 }
 
 /* Go and Java do not run main() on the first thread. */
@@ -210,6 +215,12 @@ static bool is_descendant(const struct proc *p, const struct proc *of)
 	return p != NULL;
 }
 
+/* Forked workers wait for a file lock while one of them accepts. */
+static bool takes_turns(const struct vertex *v)
+{
+	return !v->serves && proc_has_socket(v->proc, sock_serves);
+}
+
 /* A server's workers wait for it, in whatever way. `sleep infinity` only keeps the servers alive. */
 static bool waits_for(const struct vertex *v, const struct vertex *other)
 {
@@ -218,18 +229,28 @@ static bool waits_for(const struct vertex *v, const struct vertex *other)
 	if (is_server(other) && (v->wait == WAIT_FOREVER || is_descendant(v->proc, other->proc)))
 		return true;
 	if (is_server(other) && v->wait == WAIT_FILE_LOCK && other->proc->parent == v->proc->parent)
-		return proc_has_socket(v->proc, sock_serves); /* forked workers take turns */
+		return takes_turns(v);
 	return (other->proc->parent == v->proc && waits_for_child(v, other->proc)) || reads_from(v, other->proc);
 }
 
-static enum wait main_wait(const struct vertex *v)
+static bool prints_to_pipe(const struct proc *p)
+{
+	const struct file *out = p->fds && p->fds->cap > 1 ? p->fds->ent[1].file : NULL;
+
+	return out && is_pipe(out);
+}
+
+static enum wait main_wait(const struct vertex *v, const struct blocked *all)
 {
 	const bool reads_pipe = main_awaits(v, is_pipe) && !main_awaits(v, expects_client);
 
 	if (!v->main)
 		return WAIT_OTHER;
-	if (main_awaits(v, file_is_inotify)) /* as `tail -f` does */
+	/* `tail -f` keeps servers alive, but `tail -f | grep` waits for a line. */
+	if (main_awaits(v, file_is_inotify) && !prints_to_pipe(v->proc))
 		return WAIT_FOREVER;
+	if (main_is_in(v, all, "ProcessImpl\\.waitFor$"))
+		return WAIT_CHILD;
 	list_each(child, &v->proc->children, struct proc, sibling)
 		if (reads_pipe && reads_from(v, child))
 			return WAIT_CHILD;
@@ -245,7 +266,7 @@ static void graph_build(struct sim *s, const struct blocked *all, struct graph *
 			continue;
 		v.main = main_thread(p, all);
 		v.awaited = awaited_files(p);
-		v.wait = main_wait(&v);
+		v.wait = main_wait(&v, all);
 		v.serves = serves(&v);
 		v.leads_to_server = is_server(&v);
 		v.reached = !s->driver || p == s->driver;
@@ -272,24 +293,15 @@ static void graph_propagate(const struct graph *g)
 
 /* ---- the verdict ---- */
 
-static bool main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern)
-{
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		if (b->thread->proc == v->proc && (b->off_thread ? runs_main(b) : b->thread == v->main) &&
-		    has_function(&b->stack, pattern))
-			return true;
-	return false;
-}
-
 static bool main_accepts(const struct vertex *v, const struct blocked *all)
 {
 	return main_awaits(v, expects_client) || main_is_in(v, all, "\\.[Aa]ccept$");
 }
 
-/* An idle server has no work that is waiting to be done. */
+/* An idle server rarely has work that is waiting to be done. */
 static bool main_has_work(const struct vertex *v, const struct blocked *all)
 {
-	return main_is_in(v, all, "^runtime\\.chansend|Queue\\.(put|join)$");
+	return main_is_in(v, all, "^runtime\\.chansend|(Queue|Deque)\\.(put|join)$");
 }
 
 /* It was a client of its own server, and its main thread now waits for something that is not known. */
@@ -324,13 +336,13 @@ static bool was_told_to_stop(const struct proc *p)
 static enum idleness idleness_of_vertex(const struct vertex *v, const struct blocked *all)
 {
 	list_each(th, &v->proc->threads, struct thread, in_proc)
-		if (wait_of(th) == WAIT_STUCK || (wait_of(th) == WAIT_FILE_LOCK && v->serves))
+		if (wait_of(th) == WAIT_STUCK || (wait_of(th) == WAIT_FILE_LOCK && !takes_turns(v)))
 			return NOT_IDLE;
-	if (v->reached && (!v->leads_to_server || was_told_to_stop(v->proc) || main_has_work(v, all)))
+	if (v->reached && (!v->leads_to_server || was_told_to_stop(v->proc)))
 		return NOT_IDLE;
 	if (awaits_reply(v) || (v->wait == WAIT_OTHER && main_awaits(v, is_outgoing)))
 		return MAYBE_IDLE;
-	return v->reached && is_test(v, all) ? MAYBE_IDLE : MERELY_IDLE;
+	return v->reached && (is_test(v, all) || main_has_work(v, all)) ? MAYBE_IDLE : MERELY_IDLE;
 }
 
 static bool is_connection(const struct sock *sock)

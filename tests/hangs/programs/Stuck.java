@@ -3,6 +3,8 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -23,6 +25,12 @@ public class Stuck {
         }
     }
 
+    static Object serve() throws Exception {
+        try (ServerSocket server = new ServerSocket(7000, 1, InetAddress.getLoopbackAddress())) {
+            return server.accept();
+        }
+    }
+
     public static void main(String[] args) throws Exception {
         switch (args[0]) {
             case "monitors":
@@ -32,10 +40,16 @@ public class Stuck {
             case "latch":
                 bothHold.await();
                 break;
+            case "command":
+                Executors.newSingleThreadExecutor().submit(Stuck::serve);
+                new ProcessBuilder("cat").start().waitFor();
+                break;
+            case "put":
+                Executors.newSingleThreadExecutor().submit(Stuck::serve);
+                new SynchronousQueue<String>().put("job");
+                break;
             case "idle":
-                try (ServerSocket server = new ServerSocket(7000, 1, InetAddress.getLoopbackAddress())) {
-                    server.accept();
-                }
+                serve();
                 break;
             case "udp":
                 try (DatagramSocket server = new DatagramSocket()) {
