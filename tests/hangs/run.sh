@@ -107,6 +107,7 @@ part_pools() {
 		is_idle "workers that take turns at a lock ($strip)" ./pool
 		is_stuck "a lock that is taken twice beside them ($strip)" './pool twice'
 		is_stuck "a join under a lock ($strip)" './pool joins'
+		is_stuck "a read under a lock ($strip)" './pool reads'
 	done
 	have 'a pool in Rust' rustc || return 0
 	rustc -O -o pool "$programs/pool.rs"

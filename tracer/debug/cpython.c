@@ -204,7 +204,6 @@ static int line_of(const struct cpython_layout *l, const struct task *t, uint64_
 
 bool cpython_stack(const struct cpython *py, const struct task *t, uint64_t pthread, struct stack *out)
 {
-	const size_t before = out->n;
 	const struct cpython_layout *l = py->layout;
 	uint64_t frame = current_frame(py, t, pthread);
 	struct buf name = {0}, path = {0};
@@ -229,5 +228,5 @@ bool cpython_stack(const struct cpython *py, const struct task *t, uint64_t pthr
 	}
 	buf_clear(&name);
 	buf_clear(&path);
-	return out->n > before;
+	return out->n > 0;
 }

@@ -117,8 +117,10 @@ static bool shares_caller_of_lock(const struct stack *waiter, const struct stack
 
 static bool waits_for_work(const struct blocked_thread *b)
 {
+	if (blocked_is_inside(b, "^(__libc_|__)?read$")) /* too common to count without the name of the worker */
+		return frame_of(&b->stack) != NULL;
 	return blocked_is_inside(b, "[Aa]ccept|(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
-				    "^(__libc_|__)?read$|(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom");
+				    "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom");
 }
 
 /* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */

@@ -235,7 +235,7 @@ static bool waits_for(const struct vertex *v, const struct vertex *other)
 
 static bool prints_to_pipe(const struct proc *p)
 {
-	const struct file *out = p->fds && p->fds->cap > 1 ? p->fds->ent[1].file : NULL;
+	const struct file *out = p->fds ? fdtab_get(p->fds, 1) : NULL;
 
 	return out && is_pipe(out);
 }

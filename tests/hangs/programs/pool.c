@@ -2,6 +2,7 @@
 #include <pthread.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 static pthread_mutex_t turn = PTHREAD_MUTEX_INITIALIZER, config = PTHREAD_MUTEX_INITIALIZER;
 static int listener;
@@ -23,6 +24,7 @@ static void *configure(void *arg)
 int main(int argc, char **argv)
 {
 	pthread_t worker;
+	int ends[2];
 
 	listener = socket(AF_INET, SOCK_STREAM, 0);
 	listen(listener, 1);
@@ -33,5 +35,7 @@ int main(int argc, char **argv)
 		configure(NULL);
 	else if (argc > 1)
 		pthread_create(&worker, NULL, configure, NULL);
+	if (argc > 1 && !strcmp(argv[1], "reads") && !pipe(ends))
+		return (int)read(ends[0], &(char){0}, 1);
 	return pthread_join(worker, NULL);
 }
