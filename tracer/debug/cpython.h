@@ -30,7 +30,7 @@ struct cpython {
 bool cpython_find(struct sim *s, const struct task *t, struct cpython *out);
 /* The address of what the interpreter exports under this name; 0 if there is nothing. */
 uint64_t cpython_symbol(const struct cpython *py, const char *name);
-/* Appends the Python frames of the thread with this pthread_self(). False: it has none. */
+/* Appends the Python frames of the thread with this pthread_self(). False: `out` is still empty. */
 bool cpython_stack(const struct cpython *py, const struct task *t, uint64_t pthread, struct stack *out);
 
 #endif
