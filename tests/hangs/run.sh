@@ -79,11 +79,14 @@ part_servers() {
 	is_idle 'beside tail -f' ": >log; $py tcp >log & tail -f log"
 	is_idle 'as a node' "simrun start db -- $py tcp & wait"
 	is_idle 'with an open connection' "$py tcp & sleep 1; exec 3<>/dev/tcp/127.0.0.1/7000; wait"
+	is_idle 'with a connection that nothing waits for' "$py unused_connection"
 	is_idle 'with a pooled connection' "$py tcp & $py pooled & wait"
 	is_idle 'after more replies than requests' "$py udp & sleep 1; echo >/dev/udp/127.0.0.1/7000; wait"
 	is_idle 'after it has registered' "$py udp & $py udp_registered & sleep 2; echo >/dev/udp/127.0.0.1/7001; wait"
 
-	for kind in never_accepts own_client full_pipe stuck_command captured_command full_queue unfinished_job file_lock; do
+	is_stuck 'a server that does not accept' "$py never_accepts"
+	silent 'it is not idle' 'merely idle'
+	for kind in own_client full_pipe stuck_command captured_command full_queue unfinished_job file_lock; do
 		is_stuck "$kind" "$py $kind"
 	done
 	is_stuck 'a test beside an idle server' "$py tcp & $py forever; :"

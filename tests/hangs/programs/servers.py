@@ -111,6 +111,14 @@ def after_self_check():
     echo(listener)
 
 
+def unused_connection():
+    listener = socket.create_server("socket", family=socket.AF_UNIX)
+    client = socket.socket(socket.AF_UNIX)
+    client.connect("socket")
+    with listener.accept()[0]:
+        listener.accept()
+
+
 def wrapper():
     server = subprocess.Popen([sys.executable, __file__, "tcp"])
     ask().close()
