@@ -256,6 +256,7 @@ const struct config_row config_table[] = {
 	{BEHAVIOUR(awaits_stack_trace)},
 	{BEHAVIOUR(ends_hangs)},
 	{BEHAVIOUR(idle_verdict)},
+	{BEHAVIOUR(checks_horizon)},
 	{"limits", ROW_LOCAL, .option = {OTHER_IN(CFG, limits)}, .write = write_limits, .read = read_limits},
 	{VERSION(builtin_tool, TOOL_ON_EVERY_PATH)},
 	{VERSION(abi_version, 2)},

@@ -33,7 +33,13 @@ static const struct {
 	[CLASS_LIMIT] = {"limit", STATUS_FAIL},
 	[CLASS_INCONCLUSIVE] = {"inconclusive", STATUS_UNKNOWN},
 	[CLASS_IDLE] = {"idle", STATUS_FAIL},
+	[CLASS_HANG] = {"hang", STATUS_FAIL},
 };
+
+bool verdict_is_blocked(enum verdict_class c)
+{
+	return c == CLASS_DEADLOCK || c == CLASS_IDLE || c == CLASS_HANG;
+}
 
 const char *verdict_class_name(enum verdict_class c)
 {

@@ -11,6 +11,8 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+/* Whether it says that threads are blocked for good. */
+bool verdict_is_blocked(enum verdict_class c);
 /* "deadlock"; empty for a run that passed. */
 const char *verdict_class_name(enum verdict_class c);
 enum exit_status verdict_status(enum verdict_class c);

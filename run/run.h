@@ -79,7 +79,8 @@ struct run_config {
 	enum auto_nodes auto_nodes;
 	enum { PANICS_WARN, PANICS_FAIL } panics; /* what a node's uncaught panic or exception causes */
 	bool ends_hangs;         /* a run ends when only periodic timers of runtimes fire; false: at the wall-clock limit */
-	bool idle_verdict;       /* a run that waits for idle servers without timers has the class `idle`; false: `deadlock` */
+	bool idle_verdict;       /* a run that cannot end can have the class `idle` or `hang`; false: `deadlock` */
+	bool checks_horizon;     /* a run is checked for deadlocks when its duration is over */
 	bool awaits_stack_trace; /* a forbidden line ends the run after the lines that follow it; false: at once */
 	struct run_limits limits;
 	int64_t timeout_s;       /* real time; 124 */
@@ -150,7 +151,7 @@ static inline bool is_run_of_first_release(const struct run_config *cfg)
 
 enum verdict_class { CLASS_PASS, CLASS_EXIT, CLASS_DEADLOCK, CLASS_CRASH, CLASS_TIMEOUT, CLASS_UNKNOWN, CLASS_HARNESS,
 	             CLASS_NONDETERMINISM, CLASS_UNREPEATABLE, CLASS_ASSERT, CLASS_PROPERTY, CLASS_LINEARIZABILITY,
-	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, CLASS_LIMIT, CLASS_INCONCLUSIVE, CLASS_IDLE,
+	             CLASS_ISOLATION, CLASS_LIVENESS, CLASS_OUTPUT, CLASS_SETUP, CLASS_LIMIT, CLASS_INCONCLUSIVE, CLASS_IDLE, CLASS_HANG,
 	             VERDICT_CLASSES };
 
 /* The earliest violation that the checker found in a run's history. */

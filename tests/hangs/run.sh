@@ -5,8 +5,52 @@
 . "$(dirname "$0")/../lib/command.sh"
 programs=$top/tests/hangs/programs
 run=(simrun -faults none -timeout 1m)
-hung='^FAIL .*only periodic timers of a runtime fire'
+hung='^FAIL .* deadlock: .*only periodic timers of a runtime fire'
 idle='a server is idle, and nothing is left that could connect'
+ticker='while sleep 1; do :; done'
+
+is_idle() { # NAME SCRIPT
+	answers 1 "idle: $1" "^FAIL .* idle: .*$idle" "${run[@]}" bash -c "$2"
+}
+
+is_stuck() { # NAME SCRIPT
+	answers 1 "deadlock: $1" '^FAIL .* deadlock: ' "${run[@]}" bash -c "$2"
+}
+
+is_undecided() { # NAME SCRIPT
+	answers 1 "hang: $1" '^FAIL .* hang: ' "${run[@]}" bash -c "$2"
+}
+
+# Writes timed.json: a scenario with a duration. An argument is a node's command, or after -w the workload's.
+timed() {
+	local nodes='' workload=''
+	while (($#)); do
+		if [[ $1 = -w ]]; then
+			shift
+			workload=', "workload": {"name": "w", "cmd": "'$1'"}'
+		else
+			nodes+=${nodes:+,}'{"name": "n'$#'", "cmd": "'$1'"}'
+		fi
+		shift
+	done
+	echo '{"duration": "20s", "nodes": ['"$nodes]$workload}" >timed.json
+}
+
+ends_stuck() { # NAME COMMAND...
+	timed "${@:2}"
+	answers 1 "duration: $1" '^FAIL .* deadlock: .* is stuck at the end of the duration' "${run[@]}" -c timed.json
+}
+
+ends_well() { # NAME COMMAND...
+	timed "${@:2}"
+	answers 0 "duration: $1" '^PASS' "${run[@]}" -c timed.json
+	silent 'it gets no warning' stuck
+}
+
+ends_warned() { # NAME COMMAND...
+	timed "${@:2}"
+	answers 0 "duration: $1" 'a thread may be stuck at the end' "${run[@]}" -c timed.json
+}
 
 part_go() {
 	have 'hangs in Go' go || return 0
@@ -21,8 +65,14 @@ part_go() {
 	answers 124 "Go: a timeout names a stuck server's goroutine" 'a lock is wanted by .*goroutine' \
 		simrun -faults none -timeout 4s sh -c './stuck locks & while :; do sleep 1; done'
 	answers 1 'Go: a reply that never comes' "$hung" "${run[@]}" ./stuck reply
-	answers 1 'Go: a test that is stuck beside its server' "$hung" "${run[@]}" ./stuck test
-	answers 1 'Go: a send beside a server' "$hung" "${run[@]}" ./stuck send
+	is_undecided 'Go: a wait after a request to its own server' './stuck test'
+	is_undecided 'Go: a send beside a server' './stuck send'
+	is_undecided 'Go: a channel as a semaphore' './stuck semaphore'
+	silent 'no line calls it a deadlock' deadlock
+	says 'its symptom names the line' '^symptom: no thread can run: blocked in .*stuck.go:[0-9]+'
+	is_undecided 'Go: workers that receive under a lock' './stuck turns'
+	CGO_ENABLED=0 go test -c -o stuck.test "$programs"/stuck{,_test}.go
+	answers 1 'Go: a test that is stuck beside its server' "$hung" "${run[@]}" ./stuck.test
 	answers 1 'Go: a datagram that never comes' "$hung" "${run[@]}" ./stuck udp-reply
 	answers 1 'Go: a UDP client that waits beside its server' "$hung" "${run[@]}" ./stuck udp-client
 	answers 1 'Go: the verdict waits for a planned fault' '^FAIL seed [0-9]+ +[67][0-9]\.[0-9]+s virtual' \
@@ -33,6 +83,13 @@ part_go() {
 	answers 124 'Go: nor one that has checked itself' "$idle" "${run[@]}" ./stuck checked
 	answers 0 'Go: nor is a long timer' '^PASS' "${run[@]}" ./stuck timer
 	answers 0 'Go: nor a deadlock that the driver outlives' '^PASS' "${run[@]}" sh -c './stuck locks & sleep 600'
+	ends_stuck 'Go: two locks' './stuck locks'
+	says 'the symptom names both' '^symptom: .*deadlock in main.dropPeer .* and in main.addRoute '
+	ends_stuck 'Go: two locks beside an endless sleep' './stuck locks' 'sleep infinity'
+	ends_warned 'Go: two locks and idle workers, while a timer runs' './stuck locks' "$ticker"
+	ends_warned 'Go: workers that receive under a lock' './stuck turns'
+	ends_well 'Go: an idle server' './stuck idle'
+	ends_well 'Go: a long timer' './stuck timer'
 }
 
 part_java() {
@@ -50,14 +107,9 @@ part_java() {
 	answers 124 'Java: nor is one on any UDP port' "$idle" "${run[@]}" "${java[@]}" udp
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
-}
-
-is_idle() { # NAME SCRIPT
-	answers 1 "idle: $1" "^FAIL .* idle: .*$idle" "${run[@]}" bash -c "$2"
-}
-
-is_stuck() { # NAME SCRIPT
-	answers 1 "deadlock: $1" '^FAIL .* deadlock: ' "${run[@]}" bash -c "$2"
+	ends_stuck 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
+	ends_stuck 'Java: a latch' "${java[*]} latch"
+	ends_well 'Java: an idle server' "${java[*]} idle"
 }
 
 part_servers() {
@@ -69,8 +121,7 @@ part_servers() {
 	done
 	silent 'no line calls it a deadlock' deadlock
 	answers 1 'it replays' "^FAIL .* idle: " simrun replay .simrun/seed-1
-	answers 124 '-exec names its limit' 'stop earlier with -until' simrun replay -exec "$py ask" .simrun/seed-1
-	answers 0 'and that advice works' '^ping' simrun replay -until 2s -exec "$py ask" .simrun/seed-1
+	answers 0 'the server answers -exec' '^ping' simrun replay -exec "$py ask" .simrun/seed-1
 	sed -i '/"idle_verdict"/d' .simrun/seed-1/run.json
 	answers 1 'a run without idle_verdict keeps its verdict' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
 	is_idle 'after a request' "$py tcp & $py ask; wait"
@@ -85,22 +136,54 @@ part_servers() {
 	is_idle 'after it has registered' "$py udp & $py udp_registered & sleep 2; echo >/dev/udp/127.0.0.1/7001; wait"
 
 	is_stuck 'a server that does not accept' "$py never_accepts"
-	silent 'it is not idle' 'merely idle'
-	for kind in own_client full_pipe stuck_command captured_command full_queue unfinished_job file_lock; do
+	silent 'it is not idle' 'idle server'
+	for kind in in_test full_pipe stuck_command captured_command full_queue unfinished_job file_lock; do
 		is_stuck "$kind" "$py $kind"
 	done
 	is_stuck 'a test beside an idle server' "$py tcp & $py forever; :"
-	silent 'it gets no hint' 'merely idle'
+	silent 'it gets no hint' 'idle server'
 	is_stuck 'a reader beside an idle server' "mkfifo fifo; $py tcp & cat fifo; :"
 	silent 'the symptom does not name the server' '^symptom: .*servers.py'
-	is_stuck 'a line that never comes' ": >log; $py tcp >log & tail -f log | grep -m1 ready"
-	is_stuck 'half a reply' "$py tcp & $py half_a_reply; :"
 	is_stuck 'a handler in an event loop' "$py stuck_handler & $py ask; :"
-	is_stuck 'a server that waits for a reply' "$py stuck_handler & $py pooled & wait"
-	says 'it gets a hint' '^hint: .*merely idle'
 	is_stuck 'a UDP client beside a listener' "$py tcp & $py udp_registered; :"
 	is_stuck 'a server that misses its stop' "$py misses_stop & sleep 1; kill \$!; wait"
 	is_stuck 'a stopped server' "$py tcp & sleep 1; kill -STOP \$!; wait"
+	is_stuck 'a client that waits for a message' "$py tcp & $py subscriber; :"
+	is_stuck 'a background job that the driver waits for' "$py tcp & $py forever & wait \$!"
+
+	is_undecided 'a wait after a request to its own server' "$py own_client"
+	is_undecided 'a line that never comes' ": >log; $py tcp >log & tail -f log | grep -m1 ready"
+	is_undecided 'a filtered log' ": >log; $py tcp >log & tail -f log | sed s/^/db:/"
+	is_undecided 'half a reply, or a subscription' "$py tcp & $py half_a_reply; :"
+	is_undecided 'a subscriber in the background' "$py tcp & $py subscriber & wait"
+	is_undecided 'a standby' "$py standby & $py standby & wait"
+	is_undecided 'a blocked job behind a server' "$py forever & $py tcp; :"
+	is_undecided 'a server that waits for a reply' "$py stuck_handler & $py pooled & wait"
+	says 'it gets a hint' '^hint: .*idle server'
+	sed -i '/"idle_verdict"/d' .simrun/seed-1/run.json
+	answers 1 'without idle_verdict it is a deadlock' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
+}
+
+part_durations() {
+	local py='/usr/bin/python3 -B servers.py' kind
+	have 'durations in Python' /usr/bin/python3 || return 0
+	cp "$programs/servers.py" .
+	for kind in prefork simple_queue own_client event_loop tcp; do
+		ends_well "$kind" "$py $kind"
+	done
+	ends_well 'an endless sleep' 'sleep infinity'
+	ends_well 'a subscriber' "$py tcp" "$py subscriber"
+	ends_warned 'a node that blocks beside a server' "$py tcp" "$py forever"
+	ends_warned 'a lock that is held until a late reply' "$py late_reply" "$py shared_client"
+	ends_stuck 'a workload that blocks beside a server' "$py tcp" -w "$py forever"
+	ends_stuck 'a lock that is taken twice, while a timer runs' "$py locks_twice" "$ticker"
+	ends_stuck 'a reply that never comes' "$py stuck_handler" -w "$py ask"
+	answers 1 'it replays' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
+	ends_stuck 'a lock that is held until a reply that never comes' "$py stuck_handler" "$py shared_client"
+	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" -fault pause:node=n1,at=500ms,for=1s -c timed.json
+	ends_stuck 'the only node blocks' "$py forever"
+	sed -i '/"checks_horizon"/d' .simrun/seed-1/run.json
+	answers 0 'a run without checks_horizon passes' '^PASS' simrun replay .simrun/seed-1
 }
 
 part_pools() {
@@ -110,12 +193,19 @@ part_pools() {
 		is_idle "workers that take turns at a lock ($strip)" ./pool
 		is_stuck "a lock that is taken twice beside them ($strip)" './pool twice'
 		is_stuck "a join under a lock ($strip)" './pool joins'
-		is_stuck "a read under a lock ($strip)" './pool reads'
+		ends_well "workers that take turns ($strip)" ./pool
+		ends_stuck "a lock that is taken twice ($strip)" './pool twice'
+		ends_stuck "a cycle beside a thread with a timer ($strip)" './pool cycle'
+		[[ $strip = -s ]] || is_stuck 'a read under a lock' './pool reads'
 	done
+	is_undecided 'a read under a lock, in a stripped server' './pool reads'
+	ends_warned 'a spin lock that is taken twice' './pool spins'
 	have 'a pool in Rust' rustc || return 0
 	rustc -O -o pool "$programs/pool.rs"
 	is_idle 'inlined workers that share a receiver' ./pool
 	is_stuck 'another thread that wants their lock' './pool other'
+	ends_well 'Rust: idle workers' ./pool
+	ends_stuck 'Rust: another thread wants their lock' './pool other'
 }
 
 part_node() {
@@ -124,6 +214,7 @@ part_node() {
 	is_idle 'Node.js' "node -e '$server'"
 	is_idle 'Node.js with UDP' "node -e 'dgram.createSocket(\"udp4\").bind(0)'"
 	is_idle 'Node.js that has sent a metric' "node -e '$server; dgram.createSocket(\"udp4\").send(\"x\", 8125)'"
+	is_undecided 'Node.js that has checked itself' "node -e '$server; net.connect(7000).end()'"
 	is_stuck 'Node.js without a reply' "node -e '$server; net.connect(7000).write(\"x\")'"
 }
 
@@ -149,7 +240,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java servers pools node positions
+(($#)) || set -- go java servers durations pools node positions
 for part; do
 	"part_$part"
 done

@@ -22,7 +22,7 @@ static bool gone(struct sim *s, struct task *t)
 	return false;
 }
 
-/* The answer is that of report_stop_thread(): a core file shows it. */
+/* A core file shows this answer. */
 void waiting_hold_now(struct sim *s, struct task *t)
 {
 	int status;
@@ -41,6 +41,7 @@ void waiting_hold_now(struct sim *s, struct task *t)
 void waiting_hold(struct sim *s, struct task *t)
 {
 	t->waits_since = s->turn;
+	t->waits_since_ns = s->kern.clock.now_ns;
 	if (s->tasks.len - s->nheld > LISTED_MAX)
 		waiting_hold_now(s, t);
 }

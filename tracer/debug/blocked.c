@@ -37,6 +37,21 @@ bool blocked_is_in_go(const struct blocked_thread *b)
 	return b->stack.n && b->stack.v[0].is_go;
 }
 
+bool blocked_takes_clients(const struct blocked_thread *b)
+{
+	return blocked_is_inside(b, "FD\\)\\.(Accept|ReadFrom|ReadMsg|RawRead)");
+}
+
+bool blocked_are_alike(const struct blocked_thread *a, const struct blocked_thread *b)
+{
+	if (!a->off_thread || !b->off_thread || a->thread != b->thread || a->stack.n != b->stack.n)
+		return false;
+	for (size_t i = 0; i < a->stack.n; i++)
+		if (a->stack.v[i].pc != b->stack.v[i].pc)
+			return false;
+	return true;
+}
+
 /* The first thread of `java` only waits for the thread that runs main(). */
 static bool is_jvm_launcher(const struct blocked_thread *b)
 {
@@ -66,7 +81,8 @@ static void add_goroutines(struct sim *s, struct thread *th, struct blocked *out
 
 		if (!all[i].is_runnable)
 			goroutine_stack(s, thread_task(th), &all[i], &b.stack);
-		if (stack_first_own(&b.stack))
+		b.is_idle = !stack_first_own(&b.stack);
+		if (!b.is_idle || blocked_takes_clients(&b))
 			ARRAY_APPEND(out->v, out->n, b);
 		else
 			stack_clear(&b.stack);

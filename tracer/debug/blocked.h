@@ -17,7 +17,7 @@ struct blocked_thread {
 };
 
 struct blocked {
-	struct blocked_thread *v; /* threads by their ids, then the goroutines that wait in a program's own code */
+	struct blocked_thread *v; /* threads by their ids, then goroutines that are in own code or take clients */
 	size_t n;
 };
 
@@ -27,6 +27,10 @@ void blocked_clear(struct blocked *all);
 /* Whether a function of a library, inside the innermost frame of the program's own code, matches. */
 bool blocked_is_inside(const struct blocked_thread *b, const char *pattern);
 bool blocked_is_in_go(const struct blocked_thread *b);
+/* Whether it is a goroutine that waits for a connection, or for a datagram from anybody. */
+bool blocked_takes_clients(const struct blocked_thread *b);
+/* Whether they are goroutines of one process with the same stack. */
+bool blocked_are_alike(const struct blocked_thread *a, const struct blocked_thread *b);
 /* Appends "db: process 7, thread 9 (worker)" or "db: process 7, goroutine 21". */
 void blocked_name(struct sim *s, const struct blocked_thread *b, struct buf *out);
 /* Appends "waits for futex", with the details of the syscall. */

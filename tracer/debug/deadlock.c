@@ -1,12 +1,15 @@
 #include "tracer/debug/deadlock.h"
 
+#include "base/array.h"
 #include "base/mem.h"
 #include "record/symptom/printed.h"
 #include "record/symptom/symptom.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
+#include "tracer/debug/hang.h"
 #include "tracer/debug/hotspot.h"
 
+#include <linux/futex.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
@@ -16,6 +19,15 @@ enum rank { UNNAMED, JOINS, WAITS, DRIVER_WAITS, WANTS_LOCK, IN_CYCLE };
 
 enum { MUTEX_OWNER_OFFSET = 8, FRAMES_SHOWN = 3 }; /* __owner in glibc's pthread_mutex_t, from its futex word */
 
+/* Of a thread in futex(). Without a stack, this is a guess from the value that glibc gives a contended mutex. */
+static bool wants_mutex(const struct blocked_thread *b)
+{
+	enum { CONTENDED = 2 };
+
+	return b->stack.n ? blocked_is_inside(b, "pthread_mutex_lock")
+			  : (uint32_t)thread_task(b->thread)->call.arg[2] == CONTENDED;
+}
+
 /* The index of the thread that holds the mutex or the monitor for which thread `i` waits, or n. */
 static size_t holder_of(struct sim *s, const struct blocked_thread *blocked, size_t n, size_t i)
 {
@@ -24,9 +36,8 @@ static size_t holder_of(struct sim *s, const struct blocked_thread *blocked, siz
 
 	if (!t || !t->in_call || t->call.nr != SYS_futex)
 		return n;
-	if (!blocked_is_inside(&blocked[i], "pthread_mutex_lock") ||
-	    gm_read(t->tid, &owner, t->call.arg[0] + MUTEX_OWNER_OFFSET, sizeof owner))
-		owner = hotspot_monitor_holder(s, t);
+	if (!wants_mutex(&blocked[i]) || gm_read(t->tid, &owner, t->call.arg[0] + MUTEX_OWNER_OFFSET, sizeof owner))
+		owner = hang_is_jvm(blocked[i].thread->proc) ? hotspot_monitor_holder(s, t) : 0;
 	for (i = 0; i < n && blocked[i].thread->tid != owner;)
 		i++;
 	return i;
@@ -115,39 +126,115 @@ static bool shares_caller_of_lock(const struct stack *waiter, const struct stack
 	return false;
 }
 
-static bool waits_for_work(const struct blocked_thread *b)
+/* Whether a thread that holds a lock waits for work. */
+static enum idleness idleness_of_leader(const struct blocked_thread *b)
 {
 	if (blocked_is_inside(b, "^(__libc_|__)?read$")) /* too common to count without the name of the worker */
-		return frame_of(&b->stack) != NULL;
-	return blocked_is_inside(b, "[Aa]ccept|(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
-				    "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom");
+		return frame_of(&b->stack) ? MERELY_IDLE : MAYBE_IDLE;
+	if (blocked_is_inside(b, "[Aa]ccept|(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
+				 "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom"))
+		return MERELY_IDLE;
+	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
 }
 
 /* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */
-static bool is_follower(struct sim *s, const struct blocked *all, const struct blocked_thread *b, size_t holder)
+static enum idleness idleness_of_follower(struct sim *s, const struct blocked *all, const struct blocked_thread *b)
 {
+	const size_t holder = holder_of(s, all->v, all->n, (size_t)(b - all->v));
 	const struct stack_frame *frame = frame_of(&b->stack);
 	const bool known = holder < all->n;
+	enum idleness most = NOT_IDLE;
 
-	for (size_t i = 0; i < all->n; i++) {
+	for (size_t i = 0; i < all->n && most != MERELY_IDLE; i++) {
 		const struct stack *leader = &all->v[i].stack;
 
-		if ((known ? i != holder : all->v[i].thread->proc != b->thread->proc) || !waits_for_work(&all->v[i]) ||
-		    wants_lock(s, &all->v[i]))
+		if (known ? i != holder : all->v[i].thread->proc != b->thread->proc)
 			continue;
-		if (frame ? has_reached(leader, frame) : known || shares_caller_of_lock(&b->stack, leader))
-			return true;
+		if ((frame ? has_reached(leader, frame) : known || shares_caller_of_lock(&b->stack, leader)) &&
+		    idleness_of_leader(&all->v[i]) > most && !wants_lock(s, &all->v[i]))
+			most = idleness_of_leader(&all->v[i]);
 	}
-	return false;
+	return most;
 }
 
-bool deadlock_of_locks(struct sim *s, const struct blocked *all)
+static bool is_lock_waiter(struct sim *s, const struct blocked_thread *b)
 {
+	return b->stack.n && !b->is_idle && wants_lock(s, b);
+}
+
+enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const struct blocked_thread **waiter)
+{
+	enum idleness least = MERELY_IDLE;
+
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n && least != NOT_IDLE; b++) {
+		const bool repeats = b > all->v && blocked_are_alike(b, b - 1);
+		const enum idleness own =
+			!repeats && is_lock_waiter(s, b) ? idleness_of_follower(s, all, b) : MERELY_IDLE;
+
+		if (own < least && waiter)
+			*waiter = b;
+		least = MIN(least, own);
+	}
+	return least;
+}
+
+static bool joins_in_library(const struct blocked_thread *b)
+{
+	return blocked_is_inside(b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$");
+}
+
+bool deadlock_is_private(const struct blocked_thread *b)
+{
+	const struct call *c = &thread_task(b->thread)->call;
+
+	return b->off_thread || (c->nr == SYS_futex && (c->arg[1] & FUTEX_PRIVATE_FLAG));
+}
+
+bool deadlock_is_closed(struct sim *s, const struct blocked *all)
+{
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		const struct call *c = &thread_task(b->thread)->call;
+
+		if (b->is_idle || joins_in_library(b) ||
+		    blocked_is_inside(b, "[Aa]ccept|^_shutdown$|^runtime\\.block$"))
+			continue;
+		if (!(deadlock_is_private(b) && is_lock_waiter(s, b)) &&
+		    !(!b->off_thread && c->nr == SYS_futex && joins(b->thread, all->v, all->n)))
+			return false;
+	}
+	return true;
+}
+
+/* A thread that waits for itself does not count: some programs let another thread unlock a mutex. */
+static bool has_cycle(struct sim *s, const struct blocked *all)
+{
+	size_t *holder = xnewn(size_t, all->n + 1);
+	bool found = false;
+
 	for (size_t i = 0; i < all->n; i++)
-		if (all->v[i].stack.n && !all->v[i].is_idle && wants_lock(s, &all->v[i]) &&
-		    !is_follower(s, all, &all->v[i], holder_of(s, all->v, all->n, i)))
-			return true;
-	return false;
+		holder[i] = all->v[i].thread->state == THREAD_BLOCKED ? holder_of(s, all->v, all->n, i) : all->n;
+	for (size_t i = 0; i < all->n && !found; i++)
+		found = holder[i] != i && is_in_cycle(holder, all->n, i);
+	free(holder);
+	return found;
+}
+
+bool deadlock_has_cycle(struct sim *s, const struct proc *p)
+{
+	struct blocked all = {0};
+	bool found;
+
+	/* Stacks are expensive, so they only confirm what the futex words suggest. */
+	list_each(th, &p->threads, struct thread, in_proc)
+		ARRAY_APPEND(all.v, all.n, (struct blocked_thread){.thread = th});
+	found = has_cycle(s, &all);
+	blocked_clear(&all);
+	if (!found)
+		return false;
+	blocked_collect(s, p, &all);
+	found = has_cycle(s, &all);
+	blocked_clear(&all);
+	return found;
 }
 
 static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_cycle, bool is_joining)
@@ -158,8 +245,7 @@ static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_
 		return IN_CYCLE;
 	if (wants_lock(s, b))
 		return WANTS_LOCK;
-	if (is_joining ||
-	    blocked_is_inside(b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$"))
+	if (is_joining || joins_in_library(b))
 		return JOINS;
 	return sim_node_of(s, b->thread->proc)->index ? WAITS : DRIVER_WAITS;
 }
@@ -173,14 +259,14 @@ static int by_function(const void *a, const void *b)
 }
 
 /* The first frame becomes the symptom's own, which symptom_text() appends to the message. */
-static struct symptom *describe(struct stack_frame *frames, size_t n)
+static struct symptom *describe(const char *lead, struct stack_frame *frames, size_t n)
 {
 	struct symptom *symptom = xnew(struct symptom);
 	struct buf message = {0}, key = {0}, name = {0};
 	unsigned shown = 1;
 
 	qsort(frames, n, sizeof *frames, by_function);
-	buf_adds(&message, "no thread can run: deadlock");
+	buf_adds(&message, lead);
 	buf_adds(&key, "blocked");
 	for (size_t i = n - 1; i > 0; i--) {
 		if (!strcmp(frames[i].function, frames[i - 1].function))
@@ -205,7 +291,7 @@ static struct symptom *describe(struct stack_frame *frames, size_t n)
 	return symptom;
 }
 
-struct symptom *deadlock_symptom(struct sim *s, const struct blocked_thread *blocked, size_t n)
+struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked_thread *blocked, size_t n)
 {
 	struct stack_frame *frames = xnewn(struct stack_frame, n + 1);
 	size_t *holder = xnewn(size_t, n + 1), count = 0;
@@ -225,7 +311,7 @@ struct symptom *deadlock_symptom(struct sim *s, const struct blocked_thread *blo
 		if (rank == highest)
 			frames[count++] = *frame_of(&blocked[i].stack);
 	}
-	symptom = count ? describe(frames, count) : NULL;
+	symptom = count ? describe(lead, frames, count) : NULL;
 	free(holder);
 	free(frames);
 	return symptom;

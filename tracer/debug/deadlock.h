@@ -3,14 +3,23 @@
 #define TRACER_DEBUG_DEADLOCK_H
 
 #include "tracer/debug/blocked.h"
+#include "tracer/debug/idle.h"
 
 struct symptom;
 
-/* A new symptom, or NULL if no thread is blocked in a named function of a program's own code. */
-struct symptom *deadlock_symptom(struct sim *s, const struct blocked_thread *blocked, size_t n);
+/* A new symptom whose message begins with `lead`, or NULL if no thread is blocked in a named function of a program's
+ * own code. */
+struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked_thread *blocked, size_t n);
 /* Whether it waits for a lock in a program's own code, which an idle thread does not. */
 bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b);
-/* Whether some thread waits for a lock, other than as an idle worker of a pool. */
-bool deadlock_of_locks(struct sim *s, const struct blocked *all);
+/* NOT_IDLE if some thread waits for a lock, other than as an idle worker of a pool. Sets *waiter, unless it is NULL. */
+enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const struct blocked_thread **waiter);
+/* Whether only a thread of the same process can end this wait for a lock. */
+bool deadlock_is_private(const struct blocked_thread *b);
+/* Whether each thread of one process waits for one of its locks or threads, or accepts. Then no message frees a lock.
+ */
+bool deadlock_is_closed(struct sim *s, const struct blocked *all);
+/* Whether threads of the process wait for each other's mutexes or monitors. Its other threads may be runnable. */
+bool deadlock_has_cycle(struct sim *s, const struct proc *p);
 
 #endif

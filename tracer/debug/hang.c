@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+enum { RUNTIME_THREADS_MIN = 3 };
+
 /* A runtime may keep the program waiting for a moment, for example until a garbage collection ends. */
 static const int64_t look_every_ns = 5 * NS_PER_S, patience_ns = 10 * NS_PER_S;
 
@@ -77,7 +79,6 @@ static bool has_periodic_timer(struct sim *s, const struct thread *th)
  */
 static bool may_be_hung(struct sim *s, uint64_t *last_turn)
 {
-	enum { RUNTIME_THREADS_MIN = 3 };
 	size_t timed = 0;
 
 	map_each(&s->kern.threads, i) {
@@ -130,4 +131,28 @@ bool hang_is_final(struct sim *s, bool fault_planned)
 	w->quiet_turn = s->turn;
 	w->quiet_ns = now_ns;
 	return false;
+}
+
+bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
+{
+	const int64_t settled_ns = s->kern.clock.now_ns - NS_PER_S / 2;
+
+	list_each(th, &p->threads, struct thread, in_proc) {
+		const struct task *t = thread_task(th);
+
+		if (!t || !thread_may_run(th))
+			return false;
+		if (timer_armed(&th->deadline) || hang_is_service_thread(th))
+			continue;
+		if (th->state != THREAD_BLOCKED || !t->in_call || t->waits_since_ns > settled_ns)
+			return false;
+	}
+	list_each(th, &p->threads, struct thread, in_proc) {
+		if (!timer_armed(&th->deadline))
+			continue;
+		if (p->nthreads < RUNTIME_THREADS_MIN || !has_periodic_timer(s, th))
+			return false;
+		++*timers;
+	}
+	return true;
 }

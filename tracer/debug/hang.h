@@ -3,6 +3,7 @@
 #define TRACER_DEBUG_HANG_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 struct proc;
 struct sim;
@@ -13,6 +14,9 @@ struct thread;
  * that is planned for later can still wake one.
  */
 bool hang_is_final(struct sim *s, bool fault_planned);
+/* Whether the program's threads have all waited for a while, without time limits. If so, *timers grows by its
+ * runtime's. */
+bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers);
 bool hang_is_jvm(const struct proc *p);
 /* Whether the thread is one of a JVM's own, which never run the program's code. */
 bool hang_is_service_thread(const struct thread *th);

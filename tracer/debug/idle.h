@@ -6,7 +6,7 @@
 
 enum idleness {
 	NOT_IDLE,
-	MAYBE_IDLE, /* it would be idle, but a process behaves like a test or a client too */
+	MAYBE_IDLE, /* a deadlock and an idle server can both look like this */
 	MERELY_IDLE,
 };
 

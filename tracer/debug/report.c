@@ -8,6 +8,7 @@
 #include "tracer/debug/thread_stack.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/core/waiting.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -38,16 +39,15 @@ static bool await_interrupt(struct sim *s, struct task *t)
 	}
 }
 
-/* A parked thread cannot be looked at before its call is answered; the run is over, so any answer will do. */
 bool report_stop_thread(struct sim *s, struct task *t)
 {
+	if (!t->exited)
+		waiting_hold_now(s, t);
 	if (t->exited)
 		return false;
 	if (t->park == PARK_STOP || t->park == PARK_VFORK)
 		return true;
-	if (ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) < 0)
-		return false;
-	if (t->park == PARK_NOTIFY && notify_reply(s->listener, t->notify_id, -K_ERESTARTSYS) < 0)
+	if (t->park == PARK_NOTIFY || ptrace(PTRACE_INTERRUPT, t->tid, 0, 0) < 0)
 		return false;
 	if (!await_interrupt(s, t)) {
 		t->exited = true;
@@ -69,31 +69,24 @@ void report_backtrace(struct sim *s, struct task *t, struct buf *out)
 	stack_clear(&stack);
 }
 
-static bool same_stack(const struct stack *a, const struct stack *b)
-{
-	for (size_t i = 0; i < a->n && a->n == b->n; i++)
-		if (a->v[i].pc != b->v[i].pc)
-			return false;
-	return a->n == b->n;
-}
-
 /* The number of goroutines in [from, to) of the list that stand where `b` does. */
 static size_t count_alike(const struct blocked_thread *b, const struct blocked_thread *from, const struct blocked_thread *to)
 {
 	size_t n = 0;
 
 	for (; b->off_thread && from < to; from++)
-		n += from->off_thread && from->thread == b->thread && same_stack(&from->stack, &b->stack);
+		n += blocked_are_alike(from, b);
 	return n;
 }
 
-static void list_blocked(struct sim *s, const struct blocked *all, struct buf *out)
+void report_blocked(struct sim *s, const struct blocked *all)
 {
+	struct buf *out = &s->res->details;
 	const struct blocked_thread *end = all->v + all->n;
 	size_t idle = 0, alike;
 
 	for (const struct blocked_thread *b = all->v; b < end; b++) {
-		idle += b->is_idle;
+		idle += b->is_idle && !b->off_thread;
 		if (b->is_idle || count_alike(b, all->v, b))
 			continue;
 		blocked_name(s, b, out);
@@ -111,26 +104,25 @@ static void list_blocked(struct sim *s, const struct blocked *all, struct buf *o
 void report_deadlock(struct sim *s, bool timers_fire)
 {
 	const size_t n = s->kern.threads.len;
-	struct buf out = {0};
+	const char *timers = timers_fire ? "only periodic timers of a runtime fire" : "no timer is armed";
 	struct blocked all;
 	enum idleness idle;
 
 	blocked_collect(s, NULL, &all);
-	list_blocked(s, &all, &out);
+	report_blocked(s, &all);
 	idle = idleness_of(s, &all);
 	if (idle == MERELY_IDLE && (timers_fire || s->cfg->idle_verdict)) {
 		sim_hint(s, "start servers with &, and do not wait for them; if this one should have ended, check its stacks");
 		/* Scripts rely on both exit statuses: a runtime's timers would fire until the wall-clock limit. */
 		sim_verdict(s, timers_fire ? CLASS_TIMEOUT : CLASS_IDLE,
 			    "the run cannot end: a server is idle, and nothing is left that could connect to it");
+	} else if (idle == MAYBE_IDLE && s->cfg->idle_verdict) {
+		sim_hint(s, "either a thread is stuck, or the driver waits for an idle server; check the stacks");
+		s->deadlock = deadlock_symptom(s, "no thread can run: blocked", all.v, all.n);
+		sim_verdict(s, CLASS_HANG, "no thread can run and %s, %zu thread%s left", timers, n, n == 1 ? "" : "s");
 	} else {
-		if (idle != NOT_IDLE)
-			sim_hint(s, "the driver waits for a server, which may be merely idle; check the stacks");
-		s->deadlock = deadlock_symptom(s, all.v, all.n);
-		sim_verdict(s, CLASS_DEADLOCK, "no thread can run and %s, %zu thread%s left",
-			    timers_fire ? "only periodic timers of a runtime fire" : "no timer is armed", n, n == 1 ? "" : "s");
+		s->deadlock = deadlock_symptom(s, "no thread can run: deadlock", all.v, all.n);
+		sim_verdict(s, CLASS_DEADLOCK, "no thread can run and %s, %zu thread%s left", timers, n, n == 1 ? "" : "s");
 	}
 	blocked_clear(&all);
-	buf_add(&s->res->details, out.data, out.len);
-	buf_clear(&out);
 }

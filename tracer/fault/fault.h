@@ -67,6 +67,7 @@ int64_t fault_next(const struct sim *s);
 void fault_fire(struct sim *s);
 /* Whether the plan has a fault that starts at a known time. Random faults do not count: they never end. */
 bool fault_is_planned(const struct sim *s);
+bool fault_any_applied(const struct sim *s);
 
 /* A call is about to be performed for the first time. */
 enum fault_says { FAULT_GOES_ON, FAULT_ANSWERED /* by c->fault.answer */, FAULT_PUT_ASIDE /* to be tried again */ };

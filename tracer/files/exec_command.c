@@ -130,7 +130,7 @@ static int await_command(struct sim *s, void (*loop)(struct sim *s), struct buf 
 		if (!s->driver)
 			return WIFSIGNALED(r->exit_status) ? 128 + WTERMSIG(r->exit_status)
 							   : WEXITSTATUS(r->exit_status);
-		if (r->stopped || r->cls == CLASS_DEADLOCK || r->cls == CLASS_IDLE) {
+		if (r->stopped || verdict_is_blocked(r->cls)) {
 			buf_addf(warnings, "-exec: the command did not end within %d minutes of virtual time\n",
 				 LIMIT_MINUTES);
 			return STATUS_TIMEOUT;
@@ -170,8 +170,6 @@ static int run_command(struct sim *s, struct node *n, void (*loop)(struct sim *s
 		res->exec_status = await_command(s, loop, &res->warnings);
 		res->exec_ran = true;
 	}
-	if (res->exec_status == STATUS_TIMEOUT && (res->cls == CLASS_DEADLOCK || res->cls == CLASS_IDLE))
-		buf_adds(&res->warnings, "-exec: servers cannot answer after this verdict; stop earlier with -until\n");
 	for (size_t i = known_refusals; i < s->nrefusals; i++)
 		buf_addf(&res->warnings, "-exec: %s\n", s->refusals[i].text);
 	run_result_clear(&later);

@@ -3,8 +3,10 @@
 #include "record/evidence.h"
 #include "base/mem.h"
 #include "config/scenario.h"
+#include "run/result.h"
 #include "tracer/core/trace.h"
 #include "tracer/observe/observe.h"
+#include "tracer/workload/horizon.h"
 #include "tracer/workload/readiness.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/core/sim.h"
@@ -75,6 +77,7 @@ static void on_horizon(struct timer *t)
 	s->res->horizon = true;
 	line(s, NULL, "the time horizon: the duration of the run is over");
 	stage_note_undone(s);
+	horizon_check(s);
 	sim_verdict(s, CLASS_PASS, "%s", "");
 }
 
@@ -277,7 +280,7 @@ void phase_result(struct sim *s)
 		return;
 	}
 	/* What went wrong before there was anything to test says nothing about it. */
-	if (r->cls != CLASS_EXIT && r->cls != CLASS_DEADLOCK && r->cls != CLASS_IDLE && r->cls != CLASS_LIVENESS)
+	if (r->cls != CLASS_EXIT && !verdict_is_blocked(r->cls) && r->cls != CLASS_LIVENESS)
 		return;
 	r->cls = CLASS_SETUP;
 	memcpy(was, r->message, sizeof was);

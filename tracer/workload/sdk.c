@@ -505,3 +505,11 @@ void sdk_result(struct sim *s)
 	r->ops = k->ops.counts;
 	r->budget_asked = k->budget_asked;
 }
+
+bool sdk_evaluated_property(const struct sim *s)
+{
+	for (size_t i = 0; i < s->sdk->props.n; i++)
+		if (s->sdk->props.v[i].reached)
+			return true;
+	return false;
+}

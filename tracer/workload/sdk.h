@@ -83,5 +83,6 @@ void sdk_blame(struct sender *from, enum verdict_class cls, const char *group, s
 
 /* At the end of the run: properties, events and history into the result. */
 void sdk_result(struct sim *s);
+bool sdk_evaluated_property(const struct sim *s);
 
 #endif

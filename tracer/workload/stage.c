@@ -213,6 +213,16 @@ const char *stage_waits_for(struct sim *s)
 	return NULL;
 }
 
+bool stage_awaits_end(const struct sim *s, const struct node *n)
+{
+	const struct stage *st = s->stage;
+
+	for (size_t i = 0; i < st->n; i++)
+		if (st->actor[i].node == n)
+			return st->actor[i].program->role >= ROLE_WORKLOAD && !st->actor[i].over;
+	return st->script_runs && !n->index;
+}
+
 static bool any_node_up(const struct sim *s)
 {
 	for (unsigned i = 1; i < s->nnodes; i++)
@@ -551,8 +561,7 @@ void stage_result(struct sim *s)
 			     .ok_operations = r->ops.ok};
 	const char *missing;
 
-	for (size_t i = 0; i < s->sdk->props.n; i++)
-		e.evaluated_property |= s->sdk->props.v[i].reached;
+	e.evaluated_property = sdk_evaluated_property(s);
 	missing = evidence_missing(&e);
 	/* A run that was stopped on purpose was not meant to get that far. */
 	if (r->stopped || r->matched_output)

@@ -190,6 +190,7 @@ static bool add_specific(struct choice *c)
 	case CLASS_EXIT:
 		return c->blamed && add_reason_of_exit(c);
 	case CLASS_DEADLOCK:
+	case CLASS_HANG:
 		if (add_dead_node(c))
 			return true;
 		if (c->sim->deadlock)
@@ -211,7 +212,7 @@ static void add_last_resort(struct choice *c)
 
 	SYMPTOM_SET(symptom.message, *r->last_line ? text : result_message_past_node(r));
 	free(text);
-	if (r->cls == CLASS_DEADLOCK)
+	if (r->cls == CLASS_DEADLOCK || r->cls == CLASS_HANG)
 		SYMPTOM_SET(symptom.key, "deadlock");
 	else if (!*r->last_line && *r->group)
 		key_by_program(&symptom, c->blamed, r->group);

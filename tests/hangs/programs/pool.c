@@ -21,6 +21,16 @@ static void *configure(void *arg)
 	return arg;
 }
 
+static void *transfer(void *arg)
+{
+	static pthread_mutex_t accounts[] = {PTHREAD_MUTEX_INITIALIZER, PTHREAD_MUTEX_INITIALIZER};
+
+	pthread_mutex_lock(&accounts[arg != NULL]);
+	sleep(1);
+	pthread_mutex_lock(&accounts[arg == NULL]);
+	return arg;
+}
+
 int main(int argc, char **argv)
 {
 	pthread_t worker;
@@ -30,6 +40,19 @@ int main(int argc, char **argv)
 	listen(listener, 1);
 	for (int i = 0; i < 3; i++)
 		pthread_create(&worker, NULL, work, argv);
+	if (argc > 1 && !strcmp(argv[1], "cycle")) {
+		pthread_create(&worker, NULL, transfer, argv);
+		pthread_create(&worker, NULL, transfer, NULL);
+		for (;;)
+			sleep(1);
+	}
+	if (argc > 1 && !strcmp(argv[1], "spins")) {
+		pthread_spinlock_t lock;
+
+		pthread_spin_init(&lock, 0);
+		for (;;)
+			pthread_spin_lock(&lock);
+	}
 	configure(NULL);
 	if (argc > 1 && !strcmp(argv[1], "twice"))
 		configure(NULL);

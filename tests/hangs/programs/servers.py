@@ -10,6 +10,7 @@ import subprocess
 import sys
 import threading
 import time
+import unittest
 
 FIRST, SECOND = ("127.0.0.1", 7000), ("127.0.0.1", 7001)
 
@@ -198,6 +199,43 @@ def stuck_handler():
             pass
 
     event_loop(handle)
+
+
+def in_test():
+    unittest.FunctionTestCase(on_thread).run()
+
+
+def subscriber():
+    ask().recv(9)
+
+
+def standby():
+    lock_file()
+    tcp()
+
+
+def late_reply():
+    listener = socket.create_server(FIRST)
+    time.sleep(3600)
+    echo(listener)
+
+
+def shared_client():
+    lock = threading.Lock()
+
+    def request():
+        with lock:
+            ask()
+
+    background(request)
+    time.sleep(2)
+    lock.acquire()
+
+
+def locks_twice():
+    background(tcp)
+    with (lock := threading.Lock()), lock:
+        pass
 
 
 def misses_stop():

@@ -78,6 +78,23 @@ func main() {
 	case "send":
 		go l.Accept()
 		make(chan int) <- 1
+	case "semaphore":
+		for slots := make(chan int, 4); ; {
+			slots <- 1
+			go func() {
+				l.Accept()
+				<-slots
+			}()
+		}
+	case "turns":
+		for i := 0; i < 3; i++ {
+			go func() {
+				routes.Lock()
+				awaitJob(jobs)
+				routes.Unlock()
+			}()
+		}
+		l.Accept()
 	case "timer":
 		time.Sleep(10 * time.Minute)
 	case "reply":

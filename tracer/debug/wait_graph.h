@@ -1,0 +1,46 @@
+/* Which process waits for which, in a run where no thread can run. */
+#ifndef TRACER_DEBUG_WAIT_GRAPH_H
+#define TRACER_DEBUG_WAIT_GRAPH_H
+
+#include "tracer/debug/awaited.h"
+#include "tracer/debug/blocked.h"
+
+enum wait { WAIT_OTHER, WAIT_STUCK, WAIT_FILE_LOCK, WAIT_CHILD, WAIT_SIGNAL, WAIT_EVENTS, WAIT_FOREVER };
+
+struct vertex {
+	const struct proc *proc;
+	const struct thread *main; /* NULL: a goroutine that is on no thread */
+	enum wait wait;            /* of the main thread */
+	struct awaited awaited;
+	bool serves;
+	bool leads_to_server;
+	bool reached;           /* from the driver */
+	bool in_foreground;     /* reached, but not through a shell's background job while that shell runs a command */
+	bool follows_into_pipe; /* as `tail -f |` does, to show a log or to wait for a line */
+};
+
+struct edge {
+	struct vertex *from, *to;
+};
+
+struct wait_graph {
+	struct vertex *v;
+	struct edge *edges;
+	size_t n, nedges;
+};
+
+void wait_graph_build(struct sim *s, const struct blocked *all, struct wait_graph *g);
+void wait_graph_clear(struct wait_graph *g);
+
+enum wait thread_wait_kind(const struct thread *th);
+bool vertex_is_server(const struct vertex *v);
+/* Whether some thread waits for input on a socket that the process has connected. */
+bool vertex_awaits_connection(const struct vertex *v);
+/* Whether some thread waits for the reply to a request. */
+bool vertex_awaits_reply(const struct vertex *v);
+/* These are about the main thread. The pattern is that of blocked_is_inside(). */
+bool vertex_main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern);
+bool vertex_accepts(const struct vertex *v, const struct blocked *all);
+bool vertex_reads_as_client(const struct vertex *v);
+
+#endif

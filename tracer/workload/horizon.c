@@ -1,0 +1,211 @@
+/* Programs may wait for the end of a duration on purpose, so a deadlock needs more proof than in a run that cannot end.
+ */
+#include "tracer/workload/horizon.h"
+
+#include "base/array.h"
+#include "netsim/net.h"
+#include "netsim/sock.h"
+#include "tracer/core/sim.h"
+#include "tracer/debug/deadlock.h"
+#include "tracer/debug/hang.h"
+#include "tracer/debug/report.h"
+#include "tracer/debug/wait_graph.h"
+#include "tracer/fault/fault.h"
+#include "tracer/preempt/yield.h"
+#include "tracer/workload/sdk.h"
+#include "tracer/workload/stage.h"
+
+#include <stdlib.h>
+#include <sys/syscall.h>
+
+enum { WARNINGS_MAX = 3, FRAMES_SHOWN = 2 };
+
+struct survey {
+	struct sim *sim;
+	const struct proc **dormant;
+	size_t ndormant;
+	bool is_still; /* no program will run again */
+	struct buf warnings;
+	unsigned nwarnings;
+};
+
+static void survey_take(struct survey *y)
+{
+	struct sim *s = y->sim;
+	size_t timers = 0;
+
+	y->is_still = true;
+	list_each(p, &s->kern.proc_list, struct proc, in_kern) {
+		if (hang_is_dormant(s, p, &timers))
+			ARRAY_APPEND(y->dormant, y->ndormant, p);
+		else
+			y->is_still = false;
+	}
+	y->is_still = y->is_still && s->kern.clock.len == timers + net_idle_timers(s->net);
+}
+
+static void warn(struct survey *y, const struct blocked_thread *b)
+{
+	if (y->nwarnings++ >= WARNINGS_MAX)
+		return;
+	buf_adds(&y->warnings, "a thread may be stuck at the end of the duration: ");
+	blocked_name(y->sim, b, &y->warnings);
+	if (stack_first_own(&b->stack) && stack_first_own(&b->stack)->function) {
+		buf_adds(&y->warnings, " waits in ");
+		stack_short(&b->stack, FRAMES_SHOWN, &y->warnings);
+	}
+	buf_addc(&y->warnings, '\n');
+}
+
+static bool has_peer(const struct sock *sock)
+{
+	return sock->port && !sock->listening;
+}
+
+/* A wait for a message that a fault took away is a matter of "liveness", which the scenario must ask for. */
+static bool waits_in_vain(const struct survey *y, const struct proc *p)
+{
+	return y->is_still && !(fault_any_applied(y->sim) && proc_has_socket(p, has_peer));
+}
+
+static bool waits_for_futex(const struct proc *p)
+{
+	list_each(th, &p->threads, struct thread, in_proc)
+		if (thread_task(th)->call.nr == SYS_futex)
+			return true;
+	return false;
+}
+
+static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
+{
+	const struct blocked_thread *waiter = NULL;
+	struct blocked all;
+	bool is_stuck;
+
+	if (!waits_for_futex(p))
+		return false;
+	blocked_collect(y->sim, p, &all);
+	is_stuck = deadlock_of_locks(y->sim, &all, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
+		   (waits_in_vain(y, p) || deadlock_is_closed(y->sim, &all));
+	if (waiter)
+		warn(y, waiter);
+	blocked_clear(&all);
+	return is_stuck;
+}
+
+static const struct proc *stuck_at_lock(struct survey *y)
+{
+	list_each(p, &y->sim->kern.proc_list, struct proc, in_kern)
+		if (p->nthreads > 1 && deadlock_has_cycle(y->sim, p))
+			return p;
+	for (size_t i = 0; i < y->ndormant; i++)
+		if (is_stuck_at_lock(y, y->dormant[i]))
+			return y->dormant[i];
+	return NULL;
+}
+
+/* A subscriber or a reader of a FIFO waits for input as a server does. A runtime's epoll set has files of its own. */
+static bool waits_on_purpose(const struct vertex *v)
+{
+	if (v->wait == WAIT_STUCK)
+		return false;
+	if (v->leads_to_server)
+		return true;
+	if (vertex_awaits_reply(v))
+		return false;
+	for (size_t i = 0; i < v->awaited.n; i++)
+		if (!v->awaited.v[i].in_epoll)
+			return true;
+	return vertex_awaits_connection(v) || (v->wait != WAIT_OTHER && v->wait != WAIT_FILE_LOCK);
+}
+
+/* The first thread often only joins the others, or is parked in Go's `select {}`. NULL: there is no other. */
+static const struct blocked_thread *last_waiter(const struct blocked *all, const struct proc *p)
+{
+	for (size_t i = all->n; i--;)
+		if (all->v[i].thread->proc == p && !all->v[i].is_idle &&
+		    !blocked_is_inside(&all->v[i], "^runtime\\.block$"))
+			return &all->v[i];
+	return NULL;
+}
+
+/* A program that has done its part may block for good, in order not to exit. Then the run has a server or evidence. */
+static const struct proc *stuck_in_still_run(struct survey *y)
+{
+	struct sim *s = y->sim;
+	const bool has_evidence = s->sdk->ops.counts.ok || sdk_evaluated_property(s);
+	const bool has_warned = y->nwarnings;
+	const struct proc *found = NULL;
+	bool has_server = false;
+	struct wait_graph g;
+	struct blocked all;
+
+	blocked_collect(s, NULL, &all);
+	wait_graph_build(s, &all, &g);
+	for (size_t i = 0; i < g.n; i++)
+		has_server |= g.v[i].serves;
+	for (const struct vertex *v = g.v; v < g.v + g.n && !found; v++) {
+		const struct blocked_thread *last = last_waiter(&all, v->proc);
+
+		if (waits_on_purpose(v) || !last)
+			continue;
+		if (waits_in_vain(y, v->proc) && !has_evidence &&
+		    (!has_server || stage_awaits_end(s, sim_node_of(s, v->proc))))
+			found = v->proc;
+		else if (!has_warned)
+			warn(y, last);
+	}
+	wait_graph_clear(&g);
+	blocked_clear(&all);
+	return found;
+}
+
+/* Idle workers that poll memory look the same, so this is no verdict. */
+static void warn_of_spinners(struct survey *y)
+{
+	struct sim *s = y->sim;
+	struct blocked all;
+
+	if (!spin_waiters(s) || s->kern.clock.len != spin_waiters(s) + net_idle_timers(s->net) ||
+	    !spinners_are_stuck(s))
+		return;
+	blocked_collect(s, NULL, &all);
+	for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++)
+		if (!b->off_thread && timer_armed(&b->thread->deadline))
+			warn(y, b);
+	blocked_clear(&all);
+}
+
+static void fail(const struct survey *y, const struct proc *p)
+{
+	struct sim *s = y->sim;
+	struct blocked all;
+
+	blocked_collect(s, y->is_still ? NULL : p, &all);
+	report_blocked(s, &all);
+	for (size_t i = 0; i < all.n; i++)
+		all.v[i].is_bystander = all.v[i].thread->proc != p;
+	s->deadlock = deadlock_symptom(s, "deadlock", all.v, all.n);
+	sim_verdict(s, CLASS_DEADLOCK, "%s is stuck at the end of the duration", sim_node_of(s, p)->name);
+	blocked_clear(&all);
+}
+
+void horizon_check(struct sim *s)
+{
+	struct survey y = {.sim = s};
+	const struct proc *stuck;
+
+	if (!s->cfg->checks_horizon || s->finished || s->decided)
+		return;
+	survey_take(&y);
+	warn_of_spinners(&y);
+	stuck = stuck_at_lock(&y);
+	if (!stuck && y.is_still)
+		stuck = stuck_in_still_run(&y);
+	if (stuck)
+		fail(&y, stuck);
+	else if (y.nwarnings)
+		buf_adds(&s->res->warnings, y.warnings.data);
+	buf_clear(&y.warnings);
+	free(y.dormant);
+}
