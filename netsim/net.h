@@ -76,6 +76,8 @@ void net_power_back(struct net *n, const struct node *node);
 uint64_t net_count_node_connections(const struct net *n, const struct node *node, enum net_count what);
 /* How many timers only ask whether the other end of a connection is there, when all that happens is that it says so. */
 size_t net_idle_timers(const struct net *n);
+/* How many timers only free a socket that its program has closed. */
+size_t net_closing_timers(const struct net *n);
 /* A tree of processes became a node: sockets in this table that belonged to `from` are `to`'s from now on. */
 void net_adopt(struct fdtab *t, const struct node *from, struct node *to);
 

@@ -448,3 +448,15 @@ static void tcp_timer(struct timer *timer)
 		BUG("timer of a TCP socket in state %d", t->state);
 	}
 }
+
+size_t net_closing_timers(const struct net *n)
+{
+	size_t count = 0;
+
+	list_each(s, &n->socks, struct sock, in_net) {
+		const struct tcp *t = tcp_from_sock(s);
+
+		count += t && timer_armed(&t->timer) && (t->state == TCP_TIME_WAIT || t->state == TCP_FIN_WAIT2);
+	}
+	return count;
+}

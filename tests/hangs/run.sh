@@ -41,6 +41,11 @@ ends_stuck() { # NAME COMMAND...
 	answers 1 "duration: $1" '^FAIL .* deadlock: .* is stuck at the end of the duration' "${run[@]}" -c timed.json
 }
 
+ends_hung() { # NAME COMMAND...
+	timed "${@:2}"
+	answers 1 "duration: $1" '^FAIL .* hang: w is stuck at the end of the duration' "${run[@]}" -c timed.json
+}
+
 ends_well() { # NAME COMMAND...
 	timed "${@:2}"
 	answers 0 "duration: $1" '^PASS' "${run[@]}" -c timed.json
@@ -108,7 +113,7 @@ part_java() {
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
 	ends_stuck 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
-	ends_stuck 'Java: a latch' "${java[*]} latch"
+	ends_warned 'Java: a node that waits for a latch' "${java[*]} latch"
 	ends_well 'Java: an idle server' "${java[*]} idle"
 }
 
@@ -116,7 +121,7 @@ part_servers() {
 	local py='/usr/bin/python3 -B servers.py' kind
 	have 'servers in Python' /usr/bin/python3 || return 0
 	cp "$programs/servers.py" .
-	for kind in tcp event_loop on_thread simple_queue prefork unix udp_any_port unix_datagrams after_self_check wrapper; do
+	for kind in udp_turns tcp event_loop on_thread simple_queue prefork unix udp_any_port unix_datagrams after_self_check wrapper; do
 		is_idle "$kind" "$py $kind"
 	done
 	silent 'no line calls it a deadlock' deadlock
@@ -168,20 +173,21 @@ part_durations() {
 	local py='/usr/bin/python3 -B servers.py' kind
 	have 'durations in Python' /usr/bin/python3 || return 0
 	cp "$programs/servers.py" .
-	for kind in prefork simple_queue own_client event_loop tcp; do
+	for kind in udp_turns prefork simple_queue own_client event_loop tcp; do
 		ends_well "$kind" "$py $kind"
 	done
 	ends_well 'an endless sleep' 'sleep infinity'
 	ends_well 'a subscriber' "$py tcp" "$py subscriber"
 	ends_warned 'a node that blocks beside a server' "$py tcp" "$py forever"
 	ends_warned 'a lock that is held until a late reply' "$py late_reply" "$py shared_client"
-	ends_stuck 'a workload that blocks beside a server' "$py tcp" -w "$py forever"
-	ends_stuck 'a lock that is taken twice, while a timer runs' "$py locks_twice" "$ticker"
-	ends_stuck 'a reply that never comes' "$py stuck_handler" -w "$py ask"
-	answers 1 'it replays' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
+	ends_hung 'a workload that blocks beside a server' "$py tcp" -w "$py forever"
+	ends_warned 'a lock that is taken twice, while a timer runs' "$py locks_twice" "$ticker"
+	ends_hung 'a reply that never comes' "$py stuck_handler" -w "$py ask"
+	answers 1 'it replays' '^FAIL .* hang: ' simrun replay .simrun/seed-1
 	ends_stuck 'a lock that is held until a reply that never comes' "$py stuck_handler" "$py shared_client"
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" -fault pause:node=n1,at=500ms,for=1s -c timed.json
-	ends_stuck 'the only node blocks' "$py forever"
+	ends_warned 'the only node blocks' "$py forever"
+	ends_stuck 'a lock that is taken twice, after a closed connection' "$py locks_twice" "$py ask; sleep infinity"
 	sed -i '/"checks_horizon"/d' .simrun/seed-1/run.json
 	answers 0 'a run without checks_horizon passes' '^PASS' simrun replay .simrun/seed-1
 }

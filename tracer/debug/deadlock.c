@@ -129,9 +129,15 @@ static bool shares_caller_of_lock(const struct stack *waiter, const struct stack
 /* Whether a thread that holds a lock waits for work. */
 static enum idleness idleness_of_leader(const struct blocked_thread *b)
 {
+	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
+
+	if (t && t->in_call &&
+	    (t->call.nr == SYS_recvfrom || t->call.nr == SYS_recvmsg)) /* Python has no frame for it */
+		return MERELY_IDLE;
 	if (blocked_is_inside(b, "^(__libc_|__)?read$")) /* too common to count without the name of the worker */
 		return frame_of(&b->stack) ? MERELY_IDLE : MAYBE_IDLE;
-	if (blocked_is_inside(b, "[Aa]ccept|(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
+	if (blocked_is_inside(b, "^(__libc_|__)?accept4?$|([Ss]ocket|Listener|FD|Net).*[Aa]ccept|"
+				 "(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
 				 "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom"))
 		return MERELY_IDLE;
 	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
@@ -188,21 +194,6 @@ bool deadlock_is_private(const struct blocked_thread *b)
 	const struct call *c = &thread_task(b->thread)->call;
 
 	return b->off_thread || (c->nr == SYS_futex && (c->arg[1] & FUTEX_PRIVATE_FLAG));
-}
-
-bool deadlock_is_closed(struct sim *s, const struct blocked *all)
-{
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
-		const struct call *c = &thread_task(b->thread)->call;
-
-		if (b->is_idle || joins_in_library(b) ||
-		    blocked_is_inside(b, "[Aa]ccept|^_shutdown$|^runtime\\.block$"))
-			continue;
-		if (!(deadlock_is_private(b) && is_lock_waiter(s, b)) &&
-		    !(!b->off_thread && c->nr == SYS_futex && joins(b->thread, all->v, all->n)))
-			return false;
-	}
-	return true;
 }
 
 /* A thread that waits for itself does not count: some programs let another thread unlock a mutex. */

@@ -16,9 +16,6 @@ bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b);
 enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const struct blocked_thread **waiter);
 /* Whether only a thread of the same process can end this wait for a lock. */
 bool deadlock_is_private(const struct blocked_thread *b);
-/* Whether each thread of one process waits for one of its locks or threads, or accepts. Then no message frees a lock.
- */
-bool deadlock_is_closed(struct sim *s, const struct blocked *all);
 /* Whether threads of the process wait for each other's mutexes or monitors. Its other threads may be runnable. */
 bool deadlock_has_cycle(struct sim *s, const struct proc *p);
 

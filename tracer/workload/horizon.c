@@ -18,13 +18,14 @@
 #include <stdlib.h>
 #include <sys/syscall.h>
 
-enum { WARNINGS_MAX = 3, FRAMES_SHOWN = 2 };
+enum { WARNINGS_MAX = 3, FRAMES_SHOWN = 2, CHEAP_THREADS_MAX = 32 };
 
 struct survey {
 	struct sim *sim;
 	const struct proc **dormant;
 	size_t ndormant;
-	bool is_still; /* no program will run again */
+	bool is_still;      /* no program will run again */
+	struct blocked all; /* the stacks that were taken so far */
 	struct buf warnings;
 	unsigned nwarnings;
 };
@@ -41,7 +42,7 @@ static void survey_take(struct survey *y)
 		else
 			y->is_still = false;
 	}
-	y->is_still = y->is_still && s->kern.clock.len == timers + net_idle_timers(s->net);
+	y->is_still = y->is_still && s->kern.clock.len == timers + net_idle_timers(s->net) + net_closing_timers(s->net);
 }
 
 static void warn(struct survey *y, const struct blocked_thread *b)
@@ -49,7 +50,7 @@ static void warn(struct survey *y, const struct blocked_thread *b)
 	if (y->nwarnings++ >= WARNINGS_MAX)
 		return;
 	buf_adds(&y->warnings, "a thread may be stuck at the end of the duration: ");
-	blocked_name(y->sim, b, &y->warnings);
+	buf_adds(&y->warnings, sim_node_of(y->sim, b->thread->proc)->name);
 	if (stack_first_own(&b->stack) && stack_first_own(&b->stack)->function) {
 		buf_adds(&y->warnings, " waits in ");
 		stack_short(&b->stack, FRAMES_SHOWN, &y->warnings);
@@ -68,28 +69,31 @@ static bool waits_in_vain(const struct survey *y, const struct proc *p)
 	return y->is_still && !(fault_any_applied(y->sim) && proc_has_socket(p, has_peer));
 }
 
-static bool waits_for_futex(const struct proc *p)
+/* While other programs run, stacks can only give a warning, so they must be cheap. */
+static bool is_worth_stacks(const struct proc *p)
 {
 	list_each(th, &p->threads, struct thread, in_proc)
 		if (thread_task(th)->call.nr == SYS_futex)
-			return true;
+			return p->nthreads <= CHEAP_THREADS_MAX;
 	return false;
 }
 
 static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 {
 	const struct blocked_thread *waiter = NULL;
-	struct blocked all;
+	struct blocked own;
 	bool is_stuck;
 
-	if (!waits_for_futex(p))
+	if (!y->is_still && !is_worth_stacks(p))
 		return false;
-	blocked_collect(y->sim, p, &all);
-	is_stuck = deadlock_of_locks(y->sim, &all, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
-		   (waits_in_vain(y, p) || deadlock_is_closed(y->sim, &all));
+	blocked_collect(y->sim, p, &own);
+	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
+		   waits_in_vain(y, p);
 	if (waiter)
 		warn(y, waiter);
-	blocked_clear(&all);
+	for (size_t i = 0; i < own.n; i++)
+		ARRAY_APPEND(y->all.v, y->all.n, own.v[i]);
+	free(own.v);
 	return is_stuck;
 }
 
@@ -104,7 +108,7 @@ static const struct proc *stuck_at_lock(struct survey *y)
 	return NULL;
 }
 
-/* A subscriber or a reader of a FIFO waits for input as a server does. A runtime's epoll set has files of its own. */
+/* A subscriber or a reader of a pipe waits for input as a server does. A runtime's epoll set has files of its own. */
 static bool waits_on_purpose(const struct vertex *v)
 {
 	if (v->wait == WAIT_STUCK)
@@ -129,34 +133,27 @@ static const struct blocked_thread *last_waiter(const struct blocked *all, const
 	return NULL;
 }
 
-/* A program that has done its part may block for good, in order not to exit. Then the run has a server or evidence. */
-static const struct proc *stuck_in_still_run(struct survey *y)
+/* A node, or a workload that has reported, may block for good in order not to exit. */
+static const struct proc *blocked_workload(struct survey *y)
 {
 	struct sim *s = y->sim;
 	const bool has_evidence = s->sdk->ops.counts.ok || sdk_evaluated_property(s);
 	const bool has_warned = y->nwarnings;
 	const struct proc *found = NULL;
-	bool has_server = false;
 	struct wait_graph g;
-	struct blocked all;
 
-	blocked_collect(s, NULL, &all);
-	wait_graph_build(s, &all, &g);
-	for (size_t i = 0; i < g.n; i++)
-		has_server |= g.v[i].serves;
+	wait_graph_build(s, &y->all, &g);
 	for (const struct vertex *v = g.v; v < g.v + g.n && !found; v++) {
-		const struct blocked_thread *last = last_waiter(&all, v->proc);
+		const struct blocked_thread *last = last_waiter(&y->all, v->proc);
 
 		if (waits_on_purpose(v) || !last)
 			continue;
-		if (waits_in_vain(y, v->proc) && !has_evidence &&
-		    (!has_server || stage_awaits_end(s, sim_node_of(s, v->proc))))
+		if (waits_in_vain(y, v->proc) && !has_evidence && stage_awaits_end(s, sim_node_of(s, v->proc)))
 			found = v->proc;
 		else if (!has_warned)
 			warn(y, last);
 	}
 	wait_graph_clear(&g);
-	blocked_clear(&all);
 	return found;
 }
 
@@ -166,7 +163,8 @@ static void warn_of_spinners(struct survey *y)
 	struct sim *s = y->sim;
 	struct blocked all;
 
-	if (!spin_waiters(s) || s->kern.clock.len != spin_waiters(s) + net_idle_timers(s->net) ||
+	if (!spin_waiters(s) ||
+	    s->kern.clock.len != spin_waiters(s) + net_idle_timers(s->net) + net_closing_timers(s->net) ||
 	    !spinners_are_stuck(s))
 		return;
 	blocked_collect(s, NULL, &all);
@@ -176,7 +174,7 @@ static void warn_of_spinners(struct survey *y)
 	blocked_clear(&all);
 }
 
-static void fail(const struct survey *y, const struct proc *p)
+static void fail(const struct survey *y, const struct proc *p, enum verdict_class cls)
 {
 	struct sim *s = y->sim;
 	struct blocked all;
@@ -185,8 +183,8 @@ static void fail(const struct survey *y, const struct proc *p)
 	report_blocked(s, &all);
 	for (size_t i = 0; i < all.n; i++)
 		all.v[i].is_bystander = all.v[i].thread->proc != p;
-	s->deadlock = deadlock_symptom(s, "deadlock", all.v, all.n);
-	sim_verdict(s, CLASS_DEADLOCK, "%s is stuck at the end of the duration", sim_node_of(s, p)->name);
+	s->deadlock = deadlock_symptom(s, cls == CLASS_HANG ? "blocked" : "deadlock", all.v, all.n);
+	sim_verdict(s, cls, "%s is stuck at the end of the duration", sim_node_of(s, p)->name);
 	blocked_clear(&all);
 }
 
@@ -200,12 +198,13 @@ void horizon_check(struct sim *s)
 	survey_take(&y);
 	warn_of_spinners(&y);
 	stuck = stuck_at_lock(&y);
-	if (!stuck && y.is_still)
-		stuck = stuck_in_still_run(&y);
 	if (stuck)
-		fail(&y, stuck);
+		fail(&y, stuck, CLASS_DEADLOCK);
+	else if (y.is_still && (stuck = blocked_workload(&y)))
+		fail(&y, stuck, CLASS_HANG);
 	else if (y.nwarnings)
 		buf_adds(&s->res->warnings, y.warnings.data);
 	buf_clear(&y.warnings);
+	blocked_clear(&y.all);
 	free(y.dormant);
 }

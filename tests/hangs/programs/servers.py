@@ -63,6 +63,17 @@ def udp():
     echo_twice(bound(FIRST))
 
 
+def udp_turns():
+    lock, server = threading.Lock(), bound(FIRST)
+
+    def work():
+        with lock:
+            server.recvfrom(9)
+
+    for _ in range(3):
+        background(work)
+
+
 def udp_any_port():
     echo_twice(bound(("", 0)))
 
