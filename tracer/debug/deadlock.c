@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "netsim/sock.h"
 #include "record/symptom/printed.h"
 #include "record/symptom/symptom.h"
 #include "tracer/core/gmem.h"
@@ -126,14 +127,24 @@ static bool shares_caller_of_lock(const struct stack *waiter, const struct stack
 	return false;
 }
 
+static const struct sock *receives_on(const struct blocked_thread *b)
+{
+	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
+	const struct file *f;
+
+	if (!t || !t->in_call || (t->call.nr != SYS_recvfrom && t->call.nr != SYS_recvmsg))
+		return NULL;
+	f = fdtab_get(b->thread->proc->fds, (int)t->call.arg[0]);
+	return f ? sock_of(f) : NULL;
+}
+
 /* Whether a thread that holds a lock waits for work. */
 static enum idleness idleness_of_leader(const struct blocked_thread *b)
 {
-	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
+	const struct sock *sock = receives_on(b); /* Python has no frame for that */
 
-	if (t && t->in_call &&
-	    (t->call.nr == SYS_recvfrom || t->call.nr == SYS_recvmsg)) /* Python has no frame for it */
-		return MERELY_IDLE;
+	if (sock)
+		return sock_expects(sock) == INPUT_REPLY ? NOT_IDLE : MERELY_IDLE;
 	if (blocked_is_inside(b, "^(__libc_|__)?read$")) /* too common to count without the name of the worker */
 		return frame_of(&b->stack) ? MERELY_IDLE : MAYBE_IDLE;
 	if (blocked_is_inside(b, "^(__libc_|__)?accept4?$|([Ss]ocket|Listener|FD|Net).*[Aa]ccept|"

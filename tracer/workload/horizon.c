@@ -54,6 +54,9 @@ static void warn(struct survey *y, const struct blocked_thread *b)
 	if (stack_first_own(&b->stack) && stack_first_own(&b->stack)->function) {
 		buf_adds(&y->warnings, " waits in ");
 		stack_short(&b->stack, FRAMES_SHOWN, &y->warnings);
+	} else {
+		buf_addf(&y->warnings, " (%s) ", b->thread->comm);
+		blocked_wait(b, &y->warnings);
 	}
 	buf_addc(&y->warnings, '\n');
 }
@@ -183,6 +186,8 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 	report_blocked(s, &all);
 	for (size_t i = 0; i < all.n; i++)
 		all.v[i].is_bystander = all.v[i].thread->proc != p;
+	if (cls == CLASS_HANG)
+		sim_hint(s, "if the workload is done, let it exit, or report an operation or a property");
 	s->deadlock = deadlock_symptom(s, cls == CLASS_HANG ? "blocked" : "deadlock", all.v, all.n);
 	sim_verdict(s, cls, "%s is stuck at the end of the duration", sim_node_of(s, p)->name);
 	blocked_clear(&all);

@@ -239,8 +239,7 @@ def shared_client():
             ask()
 
     background(request)
-    time.sleep(2)
-    lock.acquire()
+    request()
 
 
 def locks_twice():
