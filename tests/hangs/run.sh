@@ -76,7 +76,7 @@ part_go() {
 	silent 'no line calls it a deadlock' deadlock
 	says 'its symptom names the line' '^symptom: no thread can run: blocked in .*stuck.go:[0-9]+'
 	is_undecided 'Go: workers that receive under a lock' './stuck turns'
-	CGO_ENABLED=0 go test -c -o stuck.test "$programs"/stuck{,_test}.go
+	CGO_ENABLED=0 go test -c -o stuck.test "$programs/stuck_test.go"
 	answers 1 'Go: a test that is stuck beside its server' "$hung" "${run[@]}" ./stuck.test
 	answers 1 'Go: a datagram that never comes' "$hung" "${run[@]}" ./stuck udp-reply
 	answers 1 'Go: a UDP client that waits beside its server' "$hung" "${run[@]}" ./stuck udp-client

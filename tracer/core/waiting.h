@@ -15,8 +15,6 @@ struct task;
 
 /* The thread, in a notification, begins to wait. */
 void waiting_hold(struct sim *s, struct task *t);
-/* Takes the thread out of its notification, if it is in one, so that ptrace can reach it. */
-void waiting_hold_now(struct sim *s, struct task *t);
 /* Between two turns: those that have waited for thousands of them leave the list too, however few there are. */
 void waiting_hold_idle(struct sim *s);
 /* Moves a thread from its notification into a ptrace stop, whether or not its syscall waits. */

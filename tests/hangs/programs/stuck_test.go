@@ -1,8 +1,15 @@
 package main
 
-import "testing"
+import (
+	"net"
+	"testing"
+)
 
 func TestWaitsBesideServer(t *testing.T) {
-	go listen().Accept()
-	awaitJob(make(chan int))
+	l, err := net.Listen("tcp", "127.0.0.1:7000")
+	if err != nil {
+		t.Fatal(err)
+	}
+	go l.Accept()
+	<-make(chan int)
 }
