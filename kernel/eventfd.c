@@ -83,3 +83,8 @@ struct file *eventfd_new(struct kern *k, uint64_t count, bool semaphore, uint32_
 	e->semaphore = semaphore;
 	return file_new(k, &eventfd_ops, e, O_RDWR | flags);
 }
+
+bool file_is_eventfd(const struct file *f)
+{
+	return f->ops == &eventfd_ops;
+}

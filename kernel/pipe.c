@@ -235,6 +235,11 @@ uint64_t pipe_ino(const struct pipe *p)
 	return p->ino;
 }
 
+bool pipe_is_fifo(const struct pipe *p)
+{
+	return p->fifo;
+}
+
 bool pipe_unref(struct kern *k, struct pipe *p)
 {
 	if (--p->refs)

@@ -18,6 +18,7 @@ void pipe_new(struct kern *k, uint32_t flags, struct file **rd, struct file **wr
 struct pipe *pipe_new_fifo(struct kern *k);
 bool pipe_unref(struct kern *k, struct pipe *p); /* true: it is gone */
 uint64_t pipe_ino(const struct pipe *p);         /* of the files that are its ends; 0: it never was open */
+bool pipe_is_fifo(const struct pipe *p);
 /* The pipe that f is an end of; NULL: f is something else. */
 struct pipe *file_pipe(const struct file *f);
 

@@ -146,6 +146,7 @@ struct proc {
 	struct list in_kern;       /* kern.proc_list, in order of creation */
 	struct list refs;          /* struct procref */
 	bool outside_parent;       /* the driver: its parent is no process of the simulation, but there is one */
+	bool had_threads;          /* more than one, at some time */
 	bool used_own_server;      /* it has connected to a listener that it made, or that a descendant made */
 	char comm[16];             /* of the leader, kept when it has exited */
 	struct ptimers *timers;    /* see posix_timer.h; NULL: none */

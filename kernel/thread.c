@@ -45,6 +45,7 @@ struct thread *thread_new(struct kern *k, struct proc *p, int tid)
 		inherit_attrs(t, k->current);
 	list_add_tail(&p->threads, &t->in_proc);
 	p->nthreads++;
+	p->had_threads |= p->nthreads > 1;
 	map_put(&k->threads, (uint64_t)tid, t);
 	return t;
 }

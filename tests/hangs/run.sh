@@ -7,6 +7,7 @@ programs=$top/tests/hangs/programs
 run=(simrun -faults none -timeout 1m)
 hung='^FAIL .* deadlock: .*only periodic timers of a runtime fire'
 idle='a server is idle, and nothing is left that could connect'
+fault=(-fault 'pause:node=n1,at=500ms,for=1s')
 ticker='while sleep 1; do :; done'
 
 is_idle() { # NAME SCRIPT
@@ -43,7 +44,7 @@ ends_stuck() { # NAME COMMAND...
 
 ends_hung() { # NAME COMMAND...
 	timed "${@:2}"
-	answers 1 "duration: $1" '^FAIL .* hang: w is stuck at the end of the duration' "${run[@]}" -c timed.json
+	answers 1 "duration: $1" '^FAIL .* hang: (w|n1) is stuck at the end of the duration' "${run[@]}" -c timed.json
 }
 
 ends_well() { # NAME COMMAND...
@@ -61,7 +62,7 @@ part_go() {
 	have 'hangs in Go' go || return 0
 	CGO_ENABLED=0 go build -ldflags '-s -w' -o stuck "$programs/stuck.go"
 	answers 1 'Go: two locks in a stripped server' "$hung" "${run[@]}" ./stuck locks
-	says 'the symptom names both' '^symptom: .*deadlock in main.dropPeer \(stuck.go:22\) and in main.addRoute \(stuck.go:16\)$'
+	says 'the symptom names both' '^symptom: .*deadlock in main.dropPeer \(stuck.go:23\) and in main.addRoute \(stuck.go:17\)$'
 	says 'a goroutine has its number' ', goroutine [0-9]+: waits in sync.\(\*Mutex\).Lock$'
 	says 'goroutines that stand at one line are shown once' ', goroutine [0-9]+ and 49 more: waits in runtime.chanrecv1$'
 	silent "the runtime's threads are left out" 'sysmon'
@@ -93,6 +94,14 @@ part_go() {
 	ends_stuck 'Go: two locks beside an endless sleep' './stuck locks' 'sleep infinity'
 	ends_warned 'Go: two locks and idle workers, while a timer runs' './stuck locks' "$ticker"
 	ends_warned 'Go: workers that receive under a lock' './stuck turns'
+	ends_stuck 'Go: a wait before a channel is drained' './stuck undrained'
+	ends_warned 'Go: a daemon that waits for a signal' './stuck daemon'
+	ends_well 'Go: a generator in a server' './stuck generator'
+	ends_stuck 'Go: a lock that is held until a peer connects' './stuck barrier' 'sleep 1; sleep infinity'
+	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
+	timed './stuck locks' 'sleep 1; sleep infinity'
+	answers 1 'but two locks remain a deadlock' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	answers 1 'a hunt reports them' 'deadlock in main.dropPeer' simrun hunt -faults none -until-fail -c timed.json
 	ends_well 'Go: an idle server' './stuck idle'
 	ends_well 'Go: a long timer' './stuck timer'
 }
@@ -113,7 +122,10 @@ part_java() {
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
 	ends_stuck 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
-	ends_warned 'Java: a node that waits for a latch' "${java[*]} latch"
+	ends_hung 'Java: a node that waits for a latch' "${java[*]} latch"
+	ends_warned 'Java: a latch that a shutdown hook opens' "${java[*]} hook"
+	ends_warned 'Java: a thread that joins itself' "${java[*]} parks"
+	ends_stuck 'Java: a task that waits for its own pool' "${java[*]} nested"
 	ends_well 'Java: an idle server' "${java[*]} idle"
 }
 
@@ -185,7 +197,19 @@ part_durations() {
 	ends_hung 'a reply that never comes' "$py stuck_handler" -w "$py ask"
 	answers 1 'it replays' '^FAIL .* hang: ' simrun replay .simrun/seed-1
 	ends_stuck 'a lock that is held until a reply that never comes' "$py stuck_handler" "$py shared_client"
-	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" -fault pause:node=n1,at=500ms,for=1s -c timed.json
+	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
+	for kind in unread_child nested_future lost_wakeup; do
+		ends_stuck "$kind" "$py tcp" "$py $kind"
+		says 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
+	done
+	ends_stuck 'a stuck process beside a server of its node' "$py tcp & $py lost_wakeup"
+	for kind in dead_worker stuck_task mutual_read unfinished_job; do
+		ends_hung "$kind" "$py $kind"
+	done
+	ends_warned 'dead_worker, in a run with a result' "simrun prop reachable started; $py dead_worker"
+	ends_warned 'a daemon that waits for a signal' "$py daemon"
+	ends_well 'a reader of a FIFO' 'mkfifo fifo; cat fifo'
+	ends_well 'a server behind filters' "$py tcp | cat | tee log"
 	ends_warned 'the only node blocks' "$py forever"
 	ends_stuck 'a lock that is taken twice, after a closed connection' "$py locks_twice" "$py ask; sleep infinity"
 	sed -i '/"checks_horizon"/d' .simrun/seed-1/run.json

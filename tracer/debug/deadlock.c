@@ -200,6 +200,30 @@ static bool joins_in_library(const struct blocked_thread *b)
 	return blocked_is_inside(b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$");
 }
 
+bool deadlock_joins(const struct blocked *all, const struct blocked_thread *b)
+{
+	return (!b->off_thread && joins(b->thread, all->v, all->n)) || joins_in_library(b) ||
+	       blocked_is_inside(b, "^_shutdown$");
+}
+
+bool deadlock_may_await_peer(struct sim *s, const struct blocked *all, const struct blocked_thread *waiter)
+{
+	const size_t holder = holder_of(s, all->v, all->n, (size_t)(waiter - all->v));
+	const struct stack_frame *frame = frame_of(&waiter->stack);
+	bool found = false;
+
+	if (holder < all->n)
+		return !is_lock_waiter(s, &all->v[holder]);
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		if (!is_lock_waiter(s, b))
+			found |= !b->is_idle && idleness_of_leader(b) != MERELY_IDLE &&
+				 !blocked_is_inside(b, "^runtime\\.block$");
+		else if (frame && !has_reached(&b->stack, frame)) /* waits in different functions suggest a cycle */
+			return false;
+	}
+	return found;
+}
+
 bool deadlock_is_private(const struct blocked_thread *b)
 {
 	const struct call *c = &thread_task(b->thread)->call;

@@ -14,7 +14,11 @@ struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct b
 bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b);
 /* NOT_IDLE if some thread waits for a lock, other than as an idle worker of a pool. Sets *waiter, unless it is NULL. */
 enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const struct blocked_thread **waiter);
-/* Whether only a thread of the same process can end this wait for a lock. */
+/* Whether the lock's holder may be a thread that waits for an event, as at a start-up barrier. */
+bool deadlock_may_await_peer(struct sim *s, const struct blocked *all, const struct blocked_thread *waiter);
+/* Whether it waits for the end of a thread or a child. */
+bool deadlock_joins(const struct blocked *all, const struct blocked_thread *b);
+/* Whether only a thread of the same process can end this wait for a futex. */
 bool deadlock_is_private(const struct blocked_thread *b);
 /* Whether threads of the process wait for each other's mutexes or monitors. Its other threads may be runnable. */
 bool deadlock_has_cycle(struct sim *s, const struct proc *p);

@@ -13,6 +13,7 @@
 enum { WORD = 8, SYMBOL_BYTES = 256 };
 /* A guest's memory may hold anything, so every loop has a bound. */
 enum { HEAPS_MAX = 8, SEGMENT_HOPS_MAX = 1 << 16, THREADS_MAX = 1 << 16, DEPTH = 128, ROWS_MAX = 1 << 16 };
+enum { CLASSES_MAX = 1 << 18 };
 /* From the frame pointer of the interpreter. The last is in the frame by which the JVM calls Java code. */
 enum { FRAME_SENDER_SP = -1 * WORD, FRAME_METHOD = -3 * WORD, FRAME_BYTECODE = -8 * WORD, FRAME_WRAPPER = -6 * WORD };
 enum { NO_OFFSET = -1 }; /* in a method's bytecode */
@@ -166,6 +167,27 @@ static bool add_symbol(const struct vm *vm, uint64_t symbol, struct buf *out)
 		return false;
 	buf_add(out, text, length);
 	return true;
+}
+
+bool hotspot_has_class(struct sim *s, const struct task *t, const char *name)
+{
+	const struct vm *vm = vm_of(s, t);
+	uint64_t loader = vm ? vm_field(vm, 0, "ClassLoaderDataGraph::_head") : 0;
+	bool found = false;
+
+	for (unsigned steps = 0; loader && !found && steps < CLASSES_MAX; steps++) {
+		uint64_t class = vm_field(vm, loader, "ClassLoaderData::_klasses");
+
+		for (; class && !found && steps < CLASSES_MAX; steps++) {
+			struct buf text = {0};
+
+			found = add_symbol(vm, vm_field(vm, class, "Klass::_name"), &text) && !strcmp(text.data, name);
+			buf_clear(&text);
+			class = vm_field(vm, class, "Klass::_next_link");
+		}
+		loader = vm_field(vm, loader, "ClassLoaderData::_next");
+	}
+	return found;
 }
 
 static bool add_constant(const struct vm *vm, uint64_t pool, uint64_t index, struct buf *out)

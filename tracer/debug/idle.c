@@ -6,37 +6,9 @@
 
 #include "base/mem.h"
 #include "netsim/sock.h"
-#include "record/symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/deadlock.h"
 #include "tracer/debug/wait_graph.h"
-
-#include <signal.h>
-
-/* The functions from which Go, JUnit, TestNG, pytest and unittest call a test. */
-static const char test_callers[] = "^testing\\.tRunner$|^org\\.(junit|testng)\\.|^pytest_pyfunc_call$|_callTestMethod$";
-
-static bool runs_test(const struct proc *p, const struct blocked *all)
-{
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		for (size_t i = 0; b->thread->proc == p && i < b->stack.n; i++)
-			if (b->stack.v[i].function && text_matches(b->stack.v[i].function, test_callers, NULL))
-				return true;
-	return false;
-}
-
-static bool was_told_to_stop(const struct proc *p)
-{
-	return p->sighand->handled & (K_SIGBIT(SIGTERM) | K_SIGBIT(SIGINT));
-}
-
-/* An idle server has no test to finish, and no work that is waiting to be done. */
-static bool should_go_on(const struct vertex *v, const struct blocked *all)
-{
-	return was_told_to_stop(v->proc) || runs_test(v->proc, all) ||
-	       vertex_main_is_in(v, all, "(Queue|Deque)\\.(put|join)$") ||
-	       (v->proc->used_own_server && vertex_awaits_reply(v));
-}
 
 /* Forked workers wait for a file lock while one of them accepts. A standby waits for it before it listens. */
 static enum idleness idleness_of_file_lock(const struct vertex *v)
@@ -59,18 +31,10 @@ static enum idleness idleness_of_threads(const struct vertex *v)
 	return least;
 }
 
-static bool waits_for_process(const struct wait_graph *g, const struct vertex *v)
-{
-	for (size_t i = 0; i < g->nedges; i++)
-		if (g->edges[i].from == v && g->edges[i].to->proc->parent == v->proc)
-			return true;
-	return false;
-}
-
 /* A subscriber, a daemon that waits for a signal, or a wrapper, whose child decides. */
 static bool may_be_sidecar(const struct wait_graph *g, const struct vertex *v)
 {
-	if (v->wait == WAIT_SIGNAL || (v->wait == WAIT_CHILD && waits_for_process(g, v)))
+	if (v->wait == WAIT_SIGNAL || (v->wait == WAIT_CHILD && vertex_awaits_child(g, v)))
 		return true;
 	return vertex_awaits_connection(v) && !vertex_awaits_reply(v);
 }
@@ -91,7 +55,7 @@ static enum idleness idleness_of_vertex(const struct wait_graph *g, const struct
 {
 	const enum idleness threads = idleness_of_threads(v);
 
-	if (threads == NOT_IDLE || (v->reached && should_go_on(v, all)))
+	if (threads == NOT_IDLE || (v->reached && vertex_should_go_on(v, all)))
 		return NOT_IDLE;
 	if (v->reached && !v->leads_to_server)
 		return !v->in_foreground || may_be_sidecar(g, v) ? MAYBE_IDLE : NOT_IDLE;

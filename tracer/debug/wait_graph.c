@@ -116,11 +116,15 @@ static bool runs_main(const struct blocked_thread *b)
 	return false;
 }
 
+bool vertex_is_main(const struct vertex *v, const struct blocked_thread *b)
+{
+	return b->thread->proc == v->proc && (b->off_thread ? runs_main(b) : b->thread == v->main);
+}
+
 bool vertex_main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern)
 {
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		if (b->thread->proc == v->proc && (b->off_thread ? runs_main(b) : b->thread == v->main) &&
-		    blocked_is_inside(b, pattern))
+		if (vertex_is_main(v, b) && blocked_is_inside(b, pattern))
 			return true;
 	return false;
 }
@@ -203,7 +207,39 @@ bool vertex_awaits_reply(const struct vertex *v)
 	return only_sends && !listens;
 }
 
+/* The functions from which Go, JUnit, TestNG, pytest and unittest call a test. */
+static const char test_callers[] = "^testing\\.tRunner$|^org\\.(junit|testng)\\.|^pytest_pyfunc_call$|_callTestMethod$";
+
+static bool runs_test(const struct proc *p, const struct blocked *all)
+{
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		for (size_t i = 0; b->thread->proc == p && i < b->stack.n; i++)
+			if (b->stack.v[i].function && text_matches(b->stack.v[i].function, test_callers, NULL))
+				return true;
+	return false;
+}
+
+static bool was_told_to_stop(const struct proc *p)
+{
+	return p->sighand->handled & (K_SIGBIT(SIGTERM) | K_SIGBIT(SIGINT));
+}
+
+bool vertex_should_go_on(const struct vertex *v, const struct blocked *all)
+{
+	return was_told_to_stop(v->proc) || runs_test(v->proc, all) ||
+	       vertex_main_is_in(v, all, "(Queue|Deque)\\.(put|join)$") ||
+	       (v->proc->used_own_server && vertex_awaits_reply(v));
+}
+
 /* ---- edges ---- */
+
+bool vertex_awaits_child(const struct wait_graph *g, const struct vertex *v)
+{
+	for (size_t i = 0; i < g->nedges; i++)
+		if (g->edges[i].from == v && g->edges[i].to->proc->parent == v->proc)
+			return true;
+	return false;
+}
 
 static bool waits_for_child(const struct vertex *v, const struct proc *child)
 {

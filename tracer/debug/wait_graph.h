@@ -38,6 +38,10 @@ bool vertex_is_server(const struct vertex *v);
 bool vertex_awaits_connection(const struct vertex *v);
 /* Whether some thread waits for the reply to a request. */
 bool vertex_awaits_reply(const struct vertex *v);
+bool vertex_awaits_child(const struct wait_graph *g, const struct vertex *v);
+/* Whether it has a test to finish, or work that is waiting to be done. An idle server has neither. */
+bool vertex_should_go_on(const struct vertex *v, const struct blocked *all);
+bool vertex_is_main(const struct vertex *v, const struct blocked_thread *b);
 /* These are about the main thread. The pattern is that of blocked_is_inside(). */
 bool vertex_main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern);
 bool vertex_accepts(const struct vertex *v, const struct blocked *all);

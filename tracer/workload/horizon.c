@@ -3,13 +3,14 @@
 #include "tracer/workload/horizon.h"
 
 #include "base/array.h"
+#include "base/mem.h"
 #include "netsim/net.h"
 #include "netsim/sock.h"
 #include "tracer/core/sim.h"
+#include "tracer/debug/dead_end.h"
 #include "tracer/debug/deadlock.h"
 #include "tracer/debug/hang.h"
 #include "tracer/debug/report.h"
-#include "tracer/debug/wait_graph.h"
 #include "tracer/fault/fault.h"
 #include "tracer/preempt/yield.h"
 #include "tracer/workload/sdk.h"
@@ -92,6 +93,8 @@ static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 	blocked_collect(y->sim, p, &own);
 	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
 		   waits_in_vain(y, p);
+	if (is_stuck && fault_any_applied(y->sim) && proc_has_socket(p, sock_serves))
+		is_stuck = !deadlock_may_await_peer(y->sim, &own, waiter);
 	if (waiter)
 		warn(y, waiter);
 	for (size_t i = 0; i < own.n; i++)
@@ -111,21 +114,6 @@ static const struct proc *stuck_at_lock(struct survey *y)
 	return NULL;
 }
 
-/* A subscriber or a reader of a pipe waits for input as a server does. A runtime's epoll set has files of its own. */
-static bool waits_on_purpose(const struct vertex *v)
-{
-	if (v->wait == WAIT_STUCK)
-		return false;
-	if (v->leads_to_server)
-		return true;
-	if (vertex_awaits_reply(v))
-		return false;
-	for (size_t i = 0; i < v->awaited.n; i++)
-		if (!v->awaited.v[i].in_epoll)
-			return true;
-	return vertex_awaits_connection(v) || (v->wait != WAIT_OTHER && v->wait != WAIT_FILE_LOCK);
-}
-
 /* The first thread often only joins the others, or is parked in Go's `select {}`. NULL: there is no other. */
 static const struct blocked_thread *last_waiter(const struct blocked *all, const struct proc *p)
 {
@@ -136,27 +124,42 @@ static const struct blocked_thread *last_waiter(const struct blocked *all, const
 	return NULL;
 }
 
-/* A node, or a workload that has reported, may block for good in order not to exit. */
-static const struct proc *blocked_workload(struct survey *y)
+/* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */
+static enum dead_end weigh(const struct survey *y, const struct vertex *v, enum dead_end end)
 {
 	struct sim *s = y->sim;
-	const bool has_evidence = s->sdk->ops.counts.ok || sdk_evaluated_property(s);
+	const bool has_results = s->sdk->ops.counts.ok || sdk_evaluated_property(s) || stage_any_passed(s);
+
+	if (end == DEAD_END_POSSIBLE && stage_awaits_end(s, sim_node_of(s, v->proc)))
+		end = DEAD_END_LIKELY;
+	if (!waits_in_vain(y, v->proc) || (end == DEAD_END_LIKELY && has_results))
+		return MIN(end, DEAD_END_POSSIBLE);
+	return end;
+}
+
+static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class *cls)
+{
 	const bool has_warned = y->nwarnings;
+	enum dead_end worst = DEAD_END_POSSIBLE, *ends;
 	const struct proc *found = NULL;
 	struct wait_graph g;
 
-	wait_graph_build(s, &y->all, &g);
-	for (const struct vertex *v = g.v; v < g.v + g.n && !found; v++) {
-		const struct blocked_thread *last = last_waiter(&y->all, v->proc);
+	wait_graph_build(y->sim, &y->all, &g);
+	ends = dead_ends(y->sim, &g, &y->all);
+	for (size_t i = 0; i < g.n; i++) {
+		const struct blocked_thread *last = last_waiter(&y->all, g.v[i].proc);
+		const enum dead_end end = last ? weigh(y, &g.v[i], ends[i]) : DEAD_END_NONE;
 
-		if (waits_on_purpose(v) || !last)
-			continue;
-		if (waits_in_vain(y, v->proc) && !has_evidence && stage_awaits_end(s, sim_node_of(s, v->proc)))
-			found = v->proc;
-		else if (!has_warned)
+		if (end > worst) {
+			worst = end;
+			found = g.v[i].proc;
+		} else if (end == DEAD_END_POSSIBLE && !has_warned) {
 			warn(y, last);
+		}
 	}
+	free(ends);
 	wait_graph_clear(&g);
+	*cls = worst == DEAD_END_CERTAIN ? CLASS_DEADLOCK : CLASS_HANG;
 	return found;
 }
 
@@ -185,9 +188,10 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 	blocked_collect(s, y->is_still ? NULL : p, &all);
 	report_blocked(s, &all);
 	for (size_t i = 0; i < all.n; i++)
-		all.v[i].is_bystander = all.v[i].thread->proc != p;
+		all.v[i].is_bystander = all.v[i].thread->proc != p && (all.v[i].thread->proc != p->parent ||
+								       thread_wait_kind(all.v[i].thread) != WAIT_CHILD);
 	if (cls == CLASS_HANG)
-		sim_hint(s, "if the workload is done, let it exit, or report an operation or a property");
+		sim_hint(s, "if the program is done, let it exit or sleep, or report an operation or a property");
 	s->deadlock = deadlock_symptom(s, cls == CLASS_HANG ? "blocked" : "deadlock", all.v, all.n);
 	sim_verdict(s, cls, "%s is stuck at the end of the duration", sim_node_of(s, p)->name);
 	blocked_clear(&all);
@@ -196,6 +200,7 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 void horizon_check(struct sim *s)
 {
 	struct survey y = {.sim = s};
+	enum verdict_class cls = CLASS_DEADLOCK;
 	const struct proc *stuck;
 
 	if (!s->cfg->checks_horizon || s->finished || s->decided)
@@ -203,10 +208,10 @@ void horizon_check(struct sim *s)
 	survey_take(&y);
 	warn_of_spinners(&y);
 	stuck = stuck_at_lock(&y);
+	if (!stuck && y.is_still)
+		stuck = stuck_in_dead_end(&y, &cls);
 	if (stuck)
-		fail(&y, stuck, CLASS_DEADLOCK);
-	else if (y.is_still && (stuck = blocked_workload(&y)))
-		fail(&y, stuck, CLASS_HANG);
+		fail(&y, stuck, cls);
 	else if (y.nwarnings)
 		buf_adds(&s->res->warnings, y.warnings.data);
 	buf_clear(&y.warnings);

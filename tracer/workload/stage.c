@@ -213,12 +213,15 @@ const char *stage_waits_for(struct sim *s)
 	return NULL;
 }
 
+bool stage_any_passed(const struct sim *s)
+{
+	return s->stage->any_passed;
+}
+
 bool stage_awaits_end(const struct sim *s, const struct node *n)
 {
 	const struct stage *st = s->stage;
 
-	if (st->any_passed)
-		return false;
 	for (size_t i = 0; i < st->n; i++)
 		if (st->actor[i].node == n)
 			return st->actor[i].program->role >= ROLE_WORKLOAD && !st->actor[i].over;

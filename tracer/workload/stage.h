@@ -30,7 +30,9 @@ void stage_driver_done(struct sim *s);
 bool stage_faults_over(struct sim *s);
 /* The last command of the test template has ended. The script and the workloads are not waited for. */
 void stage_templates_done(struct sim *s);
-/* Whether the node is an unfinished driver, workload or final program, and no workload has passed. */
+/* Whether the driver, a workload, a test command or a final program has ended with status 0. */
+bool stage_any_passed(const struct sim *s);
+/* Whether the node is an unfinished driver, workload or final program. */
 bool stage_awaits_end(const struct sim *s, const struct node *n);
 /* All is done, and nodes are in their grace. */
 bool stage_parting(const struct sim *s);

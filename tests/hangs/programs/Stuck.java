@@ -40,6 +40,18 @@ public class Stuck {
             case "latch":
                 bothHold.await();
                 break;
+            case "hook":
+                CountDownLatch stop = new CountDownLatch(1);
+                Runtime.getRuntime().addShutdownHook(new Thread(stop::countDown));
+                stop.await();
+                break;
+            case "parks":
+                Thread.currentThread().join();
+                break;
+            case "nested":
+                var pool = Executors.newFixedThreadPool(1);
+                pool.submit(() -> pool.submit(() -> 1).get()).get();
+                break;
             case "command":
                 Executors.newSingleThreadExecutor().submit(Stuck::serve);
                 new ProcessBuilder("cat").start().waitFor();

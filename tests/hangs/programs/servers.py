@@ -11,6 +11,7 @@ import sys
 import threading
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 FIRST, SECOND = ("127.0.0.1", 7000), ("127.0.0.1", 7001)
 
@@ -251,6 +252,47 @@ def locks_twice():
 def misses_stop():
     signal.signal(signal.SIGTERM, print)
     tcp()
+
+
+def unread_child():
+    subprocess.Popen(["seq", "100000"], stdout=subprocess.PIPE).wait()
+
+
+def mutual_read():
+    child = subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    child.stdout.read()
+
+
+def nested_future():
+    pool = ThreadPoolExecutor(1)
+    pool.submit(lambda: pool.submit(int).result()).result()
+
+
+def lost_wakeup():
+    ready = threading.Condition()
+
+    def wait():
+        with ready:
+            ready.wait()
+
+    with ready:
+        ready.notify()
+    background(wait)
+
+
+def dead_worker():
+    background(int)
+    forever()
+
+
+def stuck_task():
+    asyncio.run(asyncio.Queue().get())
+
+
+def daemon():
+    stop = threading.Event()
+    signal.signal(signal.SIGTERM, lambda *_: stop.set())
+    background(stop.wait)
 
 
 globals()[sys.argv[1]]()

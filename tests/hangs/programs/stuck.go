@@ -4,6 +4,7 @@ package main
 import (
 	"net"
 	"os"
+	"os/signal"
 	"sync"
 	"time"
 )
@@ -95,6 +96,34 @@ func main() {
 			}()
 		}
 		l.Accept()
+	case "undrained":
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+		var senders sync.WaitGroup
+		results := make(chan int)
+		senders.Add(1)
+		go func() {
+			results <- 1
+			senders.Done()
+		}()
+		senders.Wait()
+		<-results
+	case "daemon":
+		stop := make(chan os.Signal, 1)
+		signal.Notify(stop, os.Interrupt)
+		<-stop
+	case "generator":
+		go func() { make(chan int) <- 1 }()
+		l.Accept()
+	case "barrier":
+		joined := make(chan int)
+		go func() {
+			l.Accept()
+			close(joined)
+		}()
+		routes.Lock()
+		go addRoute()
+		<-joined
+		routes.Unlock()
 	case "timer":
 		time.Sleep(10 * time.Minute)
 	case "reply":

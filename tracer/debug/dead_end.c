@@ -1,0 +1,198 @@
+#include "tracer/debug/dead_end.h"
+
+#include "base/mem.h"
+#include "kernel/eventfd.h"
+#include "kernel/pidfd.h"
+#include "kernel/pipe.h"
+#include "kernel/timerfd.h"
+#include "netsim/sock.h"
+#include "tracer/core/sim.h"
+#include "tracer/debug/deadlock.h"
+#include "tracer/debug/hang.h"
+#include "tracer/debug/hotspot.h"
+
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+
+/* What a process's threads wait for. */
+enum sign {
+	SERVES = 1 << 0,
+	READS_OUTSIDE = 1 << 1, /* a FIFO, a message queue or anything unknown */
+	READS_CONNECTION = 1 << 2,
+	WANTS_REPLY = 1 << 3,
+	RESTS = 1 << 4,         /* it sleeps for good, or waits for a signal */
+	NEEDS_OTHERS = 1 << 5,  /* another process could end one of its waits */
+	HAS_WORK = 1 << 6,      /* a thread cannot deliver something, or a worker waits for a future */
+	MAIN_EXPECTS = 1 << 7,  /* the main thread has such work, or joins others */
+	MAIN_WAITS = 1 << 8,    /* for something other than a child */
+	WORKER_WAITS = 1 << 9,  /* another thread is in the program's own code */
+	WORKER_STUCK = 1 << 10, /* and does not wait for its next job */
+};
+
+static const char delivers[] = "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|join|transfer)";
+static const char awaits_future[] = "(Future|Task)\\.(get|join|result)$|\\.invokeAll$";
+static const char takes_job[] = "(Queue|Deque)\\.(get|take)|^runtime\\.chanrecv2$|^_worker$";
+
+static unsigned signs_of_file(const struct file *f)
+{
+	const struct sock *sock = sock_of(f);
+
+	if (sock && (sock->remote.port || sock->remote.pathlen || sock->dialogue.accepted))
+		return READS_CONNECTION;
+	if (sock) /* for the sockets of servers, see vertex.serves */
+		return sock->family == K_AF_NETLINK ? READS_OUTSIDE : 0;
+	if (file_pipe(f))
+		return pipe_is_fifo(file_pipe(f)) ? READS_OUTSIDE : 0;
+	return file_is_eventfd(f) || file_is_timerfd(f) || file_is_pidfd(f) ? 0 : READS_OUTSIDE;
+}
+
+static bool awaits_file(const struct vertex *v, const struct thread *th)
+{
+	for (size_t i = 0; i < v->awaited.n; i++)
+		if (v->awaited.v[i].thread == th)
+			return true;
+	return false;
+}
+
+static unsigned signs_of_syscall(const struct vertex *v, const struct blocked_thread *b, bool joins)
+{
+	const long nr = thread_task(b->thread)->call.nr;
+
+	if (nr == SYS_futex)
+		return joins || deadlock_is_private(b) ? 0 : NEEDS_OTHERS;
+	switch (thread_wait_kind(b->thread)) {
+	case WAIT_STUCK:
+		return NEEDS_OTHERS | HAS_WORK;
+	case WAIT_SIGNAL:
+	case WAIT_FOREVER:
+		return b->is_idle ? 0 : RESTS;
+	case WAIT_EVENTS:
+		if (b->is_idle)
+			return 0;
+		return awaits_file(v, b->thread) ? NEEDS_OTHERS : RESTS;
+	case WAIT_OTHER:
+		return awaits_file(v, b->thread) || nr == SYS_semop || nr == SYS_semtimedop ? NEEDS_OTHERS
+											    : READS_OUTSIDE;
+	default:
+		return NEEDS_OTHERS;
+	}
+}
+
+static unsigned signs_of_thread(const struct vertex *v, const struct blocked *all, const struct blocked_thread *b)
+{
+	const bool joins = deadlock_joins(all, b);
+	unsigned signs = b->off_thread ? 0 : signs_of_syscall(v, b, joins);
+
+	if ((signs & RESTS) || blocked_is_inside(b, "^os/signal\\.|^runtime\\.block$"))
+		return RESTS;
+	if (b->is_idle)
+		return signs | (vertex_is_main(v, b) && joins ? MAIN_EXPECTS : 0);
+	if (blocked_is_inside(b, delivers))
+		signs |= HAS_WORK;
+	if (blocked_is_inside(b, "^internal/poll\\."))
+		signs |= NEEDS_OTHERS;
+	if (vertex_is_main(v, b))
+		return signs | MAIN_WAITS |
+		       (joins || (signs & HAS_WORK) || blocked_is_inside(b, awaits_future) ? MAIN_EXPECTS : 0);
+	if (blocked_is_inside(b, awaits_future))
+		signs |= HAS_WORK;
+	return signs | WORKER_WAITS | (blocked_is_inside(b, takes_job) ? 0 : WORKER_STUCK);
+}
+
+/* A JVM and Go handle every signal. In Go, a thread in os/signal shows that the program has asked for one. */
+static bool has_handler(struct sim *s, const struct proc *p, bool is_go)
+{
+	static const int requests[] = {SIGTERM, SIGHUP, SIGUSR1, SIGUSR2};
+
+	if (hang_is_jvm(p))
+		return hotspot_has_class(s, thread_task(list_first(&p->threads, struct thread, in_proc)),
+					 "java/lang/ApplicationShutdownHooks");
+	for (size_t i = 0; !is_go && i < ARRAY_LEN(requests); i++)
+		if (p->sighand->act[requests[i]].handler > (uintptr_t)SIG_IGN)
+			return true;
+	return false;
+}
+
+/* No other thread was ever meant to end these waits. */
+static bool parks_itself(const struct vertex *v, const struct blocked *all)
+{
+	return vertex_main_is_in(v, all, "^java\\.lang\\.Thread\\.join") ||
+	       (!v->proc->had_threads && vertex_main_is_in(v, all, "^Event\\.wait$|^std::thread::park"));
+}
+
+static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct vertex *v, const struct blocked *all)
+{
+	unsigned signs = (v->serves ? SERVES : 0) | (vertex_awaits_reply(v) ? WANTS_REPLY : 0);
+	bool is_go = false;
+
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
+		if (thread_wait_kind(a->thread) != WAIT_STUCK)
+			signs |= signs_of_file(a->file);
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		if (b->thread->proc != v->proc || (b > all->v && blocked_are_alike(b, b - 1)))
+			continue;
+		signs |= signs_of_thread(v, all, b);
+		is_go |= blocked_is_in_go(b);
+	}
+	/* A wrapper is as stuck as its child. */
+	if (v->wait == WAIT_CHILD || (v->wait == WAIT_SIGNAL && vertex_awaits_child(g, v)))
+		return signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY);
+	if (!(signs & WORKER_WAITS) && parks_itself(v, all))
+		return signs | RESTS;
+	return signs | (!v->serves && has_handler(s, v->proc, is_go) ? RESTS : 0);
+}
+
+/* While input can arrive, a blocked producer may only be ahead of the demand, and a request may be a long poll. */
+static enum dead_end judge_with_input(unsigned own, unsigned run)
+{
+	if ((own & HAS_WORK) && (run & WANTS_REPLY))
+		return DEAD_END_LIKELY;
+	return !(own & SERVES) && (own & (HAS_WORK | WANTS_REPLY)) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
+}
+
+/* `near` has the signs of the processes that could wake this one, and its own. `run` has those of all. */
+static enum dead_end judge(unsigned own, unsigned near, unsigned run)
+{
+	const bool has_peer = near & (READS_CONNECTION | WANTS_REPLY);
+	const enum dead_end most = has_peer ? DEAD_END_LIKELY : DEAD_END_CERTAIN;
+
+	if (near & (SERVES | READS_OUTSIDE))
+		return judge_with_input(own, run);
+	if ((own & MAIN_EXPECTS) && (own & HAS_WORK))
+		return most;
+	if (has_peer && (run & (SERVES | READS_OUTSIDE | RESTS)))
+		return judge_with_input(own, run);
+	if (own & HAS_WORK)
+		return DEAD_END_LIKELY;
+	if (!(own & (MAIN_WAITS | WORKER_WAITS)))
+		return DEAD_END_NONE;
+	if (near & RESTS)
+		return (own & RESTS) && (own & (MAIN_WAITS | WORKER_STUCK)) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
+	if ((own & MAIN_EXPECTS) && (own & WORKER_STUCK))
+		return most;
+	return (own & (MAIN_EXPECTS | WORKER_STUCK)) || !(run & SERVES) ? DEAD_END_LIKELY : DEAD_END_POSSIBLE;
+}
+
+enum dead_end *dead_ends(struct sim *s, const struct wait_graph *g, const struct blocked *all)
+{
+	enum dead_end *ends = xnewn(enum dead_end, g->n + 1);
+	unsigned *signs = xnewn(unsigned, g->n + 1), run = 0;
+
+	for (size_t i = 0; i < g->n; i++) {
+		signs[i] = signs_of(s, g, &g->v[i], all);
+		run |= signs[i];
+	}
+	for (size_t i = 0; i < g->n; i++) {
+		unsigned near = signs[i];
+
+		for (size_t k = 0; (signs[i] & NEEDS_OTHERS) && k < g->n; k++)
+			if (sim_node_of(s, g->v[k].proc) == sim_node_of(s, g->v[i].proc))
+				near |= signs[k] | (g->v[k].leads_to_server ? SERVES : 0);
+		ends[i] = judge(signs[i], near, run);
+		if ((near & SERVES) && vertex_should_go_on(&g->v[i], all))
+			ends[i] = DEAD_END_LIKELY;
+	}
+	free(signs);
+	return ends;
+}
