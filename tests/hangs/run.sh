@@ -43,8 +43,10 @@ ends_stuck() { # NAME COMMAND...
 }
 
 ends_hung() { # NAME COMMAND...
+	local last=n1
+	[[ ${*: -2:1} != -w ]] || last=w
 	timed "${@:2}"
-	answers 1 "duration: $1" '^FAIL .* hang: (w|n1) is stuck at the end of the duration' "${run[@]}" -c timed.json
+	answers 1 "duration: $1" "^FAIL .* hang: $last is stuck at the end of the duration" "${run[@]}" -c timed.json
 }
 
 ends_well() { # NAME COMMAND...
@@ -94,9 +96,10 @@ part_go() {
 	ends_stuck 'Go: two locks beside an endless sleep' './stuck locks' 'sleep infinity'
 	ends_warned 'Go: two locks and idle workers, while a timer runs' './stuck locks' "$ticker"
 	ends_warned 'Go: workers that receive under a lock' './stuck turns'
-	ends_stuck 'Go: a wait before a channel is drained' './stuck undrained'
+	ends_hung 'Go: a wait before a channel is drained' './stuck undrained'
 	ends_warned 'Go: a daemon that waits for a signal' './stuck daemon'
 	ends_well 'Go: a generator in a server' './stuck generator'
+	ends_warned 'Go: a generator and a long poll' "./stuck generator & sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
 	ends_stuck 'Go: a lock that is held until a peer connects' './stuck barrier' 'sleep 1; sleep infinity'
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	timed './stuck locks' 'sleep 1; sleep infinity'
@@ -126,6 +129,8 @@ part_java() {
 	ends_warned 'Java: a latch that a shutdown hook opens' "${java[*]} hook"
 	ends_warned 'Java: a thread that joins itself' "${java[*]} parks"
 	ends_stuck 'Java: a task that waits for its own pool' "${java[*]} nested"
+	ends_stuck 'Java: a lock beside an idle worker with a time limit' "${java[*]} cached"
+	ends_well 'Java: a scheduled task' "${java[*]} scheduled"
 	ends_well 'Java: an idle server' "${java[*]} idle"
 }
 
@@ -173,6 +178,9 @@ part_servers() {
 	is_undecided 'a filtered log' ": >log; $py tcp >log & tail -f log | sed s/^/db:/"
 	is_undecided 'half a reply, or a subscription' "$py tcp & $py half_a_reply; :"
 	is_undecided 'a subscriber in the background' "$py tcp & $py subscriber & wait"
+	is_undecided 'a file watcher' ': >log; tail -f log'
+	is_undecided 'a daemon on a FIFO' 'mkfifo fifo; cat <>fifo'
+	is_undecided 'a daemon on a message queue' "perl -e 'msgrcv(msgget(0, 0600), my \$m, 9, 0, 0)'"
 	is_undecided 'a standby' "$py standby & $py standby & wait"
 	is_undecided 'a blocked job behind a server' "$py forever & $py tcp; :"
 	is_undecided 'a server that waits for a reply' "$py stuck_handler & $py pooled & wait"
@@ -203,6 +211,11 @@ part_durations() {
 		says 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
 	done
 	ends_stuck 'a stuck process beside a server of its node' "$py tcp & $py lost_wakeup"
+	ends_stuck 'a full pipe beside a server of its node' "$py tcp & $py unread_child"
+	ends_hung 'an input that is never closed' "$py tcp" "sleep infinity & $py unclosed_input"
+	says 'its symptom names the parent' '^symptom: blocked in unclosed_input'
+	timed "$py transfers" 'sleep 1; sleep infinity'
+	answers 1 'a cycle in one function, after a fault' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	for kind in dead_worker stuck_task mutual_read unfinished_job; do
 		ends_hung "$kind" "$py $kind"
 	done

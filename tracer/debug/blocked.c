@@ -37,6 +37,11 @@ bool blocked_is_in_go(const struct blocked_thread *b)
 	return b->stack.n && b->stack.v[0].is_go;
 }
 
+bool blocked_is_in_python(const struct blocked_thread *b)
+{
+	return b->stack.n && b->stack.v[0].source && text_matches(b->stack.v[0].source, "\\.py$", NULL);
+}
+
 bool blocked_takes_clients(const struct blocked_thread *b)
 {
 	return blocked_is_inside(b, "FD\\)\\.(Accept|ReadFrom|ReadMsg|RawRead)");

@@ -22,35 +22,50 @@ enum sign {
 	READS_CONNECTION = 1 << 2,
 	WANTS_REPLY = 1 << 3,
 	RESTS = 1 << 4,         /* it sleeps for good, or waits for a signal */
-	NEEDS_OTHERS = 1 << 5,  /* another process could end one of its waits */
+	NEEDS_OTHERS = 1 << 5,  /* any process of its node could end one of its waits */
 	HAS_WORK = 1 << 6,      /* a thread cannot deliver something, or a worker waits for a future */
 	MAIN_EXPECTS = 1 << 7,  /* the main thread has such work, or joins others */
 	MAIN_WAITS = 1 << 8,    /* for something other than a child */
 	WORKER_WAITS = 1 << 9,  /* another thread is in the program's own code */
 	WORKER_STUCK = 1 << 10, /* and does not wait for its next job */
+	NEEDS_CHILD = 1 << 11,
 };
 
 static const char delivers[] = "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|join|transfer)";
 static const char awaits_future[] = "(Future|Task)\\.(get|join|result)$|\\.invokeAll$";
 static const char takes_job[] = "(Queue|Deque)\\.(get|take)|^runtime\\.chanrecv2$|^_worker$";
 
-static unsigned signs_of_file(const struct file *f)
+static unsigned signs_of_file(const struct awaited_file *a)
 {
+	const struct file *f = a->file;
 	const struct sock *sock = sock_of(f);
 
 	if (sock && (sock->remote.port || sock->remote.pathlen || sock->dialogue.accepted))
 		return READS_CONNECTION;
-	if (sock) /* for the sockets of servers, see vertex.serves */
-		return sock->family == K_AF_NETLINK ? READS_OUTSIDE : 0;
+	if (sock && sock_expects(sock) != INPUT_OTHER) /* the vertex has these */
+		return 0;
+	if (sock)
+		return sock->family == K_AF_UNIX ? NEEDS_OTHERS : READS_OUTSIDE;
 	if (file_pipe(f))
 		return pipe_is_fifo(file_pipe(f)) ? READS_OUTSIDE : 0;
-	return file_is_eventfd(f) || file_is_timerfd(f) || file_is_pidfd(f) ? 0 : READS_OUTSIDE;
+	if (file_is_eventfd(f) || file_is_timerfd(f))
+		return a->in_epoll ? 0 : NEEDS_OTHERS;
+	return file_is_pidfd(f) ? NEEDS_OTHERS : READS_OUTSIDE;
 }
 
 static bool awaits_file(const struct vertex *v, const struct thread *th)
 {
 	for (size_t i = 0; i < v->awaited.n; i++)
 		if (v->awaited.v[i].thread == th)
+			return true;
+	return false;
+}
+
+/* It expects the end of its input. Its signal handlers only clean up, as those of `sort` do. */
+static bool is_filter(const struct vertex *v)
+{
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
+		if (a->file == fdtab_get(v->proc->fds, 0) || a->file == fdtab_get(v->proc->fds, 1))
 			return true;
 	return false;
 }
@@ -63,17 +78,18 @@ static unsigned signs_of_syscall(const struct vertex *v, const struct blocked_th
 		return joins || deadlock_is_private(b) ? 0 : NEEDS_OTHERS;
 	switch (thread_wait_kind(b->thread)) {
 	case WAIT_STUCK:
-		return NEEDS_OTHERS | HAS_WORK;
+		return HAS_WORK | (awaits_file(v, b->thread) ? 0 : NEEDS_OTHERS);
 	case WAIT_SIGNAL:
 	case WAIT_FOREVER:
 		return b->is_idle ? 0 : RESTS;
 	case WAIT_EVENTS:
-		if (b->is_idle)
-			return 0;
-		return awaits_file(v, b->thread) ? NEEDS_OTHERS : RESTS;
+		return b->is_idle || awaits_file(v, b->thread) ? 0 : RESTS;
+	case WAIT_CHILD:
+		return NEEDS_CHILD;
 	case WAIT_OTHER:
-		return awaits_file(v, b->thread) || nr == SYS_semop || nr == SYS_semtimedop ? NEEDS_OTHERS
-											    : READS_OUTSIDE;
+		if (nr == SYS_semop || nr == SYS_semtimedop)
+			return NEEDS_OTHERS;
+		return awaits_file(v, b->thread) ? 0 : READS_OUTSIDE;
 	default:
 		return NEEDS_OTHERS;
 	}
@@ -90,28 +106,43 @@ static unsigned signs_of_thread(const struct vertex *v, const struct blocked *al
 		return signs | (vertex_is_main(v, b) && joins ? MAIN_EXPECTS : 0);
 	if (blocked_is_inside(b, delivers))
 		signs |= HAS_WORK;
-	if (blocked_is_inside(b, "^internal/poll\\."))
-		signs |= NEEDS_OTHERS;
 	if (vertex_is_main(v, b))
 		return signs | MAIN_WAITS |
-		       (joins || (signs & HAS_WORK) || blocked_is_inside(b, awaits_future) ? MAIN_EXPECTS : 0);
+		       (joins || is_filter(v) || (signs & HAS_WORK) || blocked_is_inside(b, awaits_future)
+				? MAIN_EXPECTS
+				: 0);
 	if (blocked_is_inside(b, awaits_future))
 		signs |= HAS_WORK;
 	return signs | WORKER_WAITS | (blocked_is_inside(b, takes_job) ? 0 : WORKER_STUCK);
 }
 
-/* A JVM and Go handle every signal. In Go, a thread in os/signal shows that the program has asked for one. */
-static bool has_handler(struct sim *s, const struct proc *p, bool is_go)
+static bool uses_go_connection(const struct blocked_thread *b)
 {
-	static const int requests[] = {SIGTERM, SIGHUP, SIGUSR1, SIGUSR2};
+	return blocked_is_inside(b, "^(internal/poll|net)[./]");
+}
 
-	if (hang_is_jvm(p))
-		return hotspot_has_class(s, thread_task(list_first(&p->threads, struct thread, in_proc)),
-					 "java/lang/ApplicationShutdownHooks");
-	for (size_t i = 0; !is_go && i < ARRAY_LEN(requests); i++)
-		if (p->sighand->act[requests[i]].handler > (uintptr_t)SIG_IGN)
+static bool has_thread(const struct vertex *v, const struct blocked *all,
+		       bool (*matches)(const struct blocked_thread *b))
+{
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		if (b->thread->proc == v->proc && matches(b))
 			return true;
 	return false;
+}
+
+/* A JVM and Go handle every signal. In Go, a thread in os/signal shows that the program has asked for one. */
+static bool has_handler(struct sim *s, const struct vertex *v, const struct blocked *all)
+{
+	const struct proc *p = v->proc;
+	const struct task *t = thread_task(list_first(&p->threads, struct thread, in_proc));
+
+	if (hang_is_jvm(p))
+		return hotspot_has_class(s, t, "java/lang/ApplicationShutdownHooks") ||
+		       hotspot_has_class(s, t, "sun/misc/Signal");
+	if (has_thread(v, all, blocked_is_in_go) || is_filter(v))
+		return false;
+	return proc_expects_signal(p) ||
+	       (p->sighand->act[SIGINT].handler > (uintptr_t)SIG_IGN && !has_thread(v, all, blocked_is_in_python));
 }
 
 /* No other thread was ever meant to end these waits. */
@@ -124,47 +155,43 @@ static bool parks_itself(const struct vertex *v, const struct blocked *all)
 static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct vertex *v, const struct blocked *all)
 {
 	unsigned signs = (v->serves ? SERVES : 0) | (vertex_awaits_reply(v) ? WANTS_REPLY : 0);
-	bool is_go = false;
 
-	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
-		if (thread_wait_kind(a->thread) != WAIT_STUCK)
-			signs |= signs_of_file(a->file);
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
-		if (b->thread->proc != v->proc || (b > all->v && blocked_are_alike(b, b - 1)))
-			continue;
-		signs |= signs_of_thread(v, all, b);
-		is_go |= blocked_is_in_go(b);
-	}
-	/* A wrapper is as stuck as its child. */
+	for (size_t i = 0; i < v->awaited.n; i++)
+		signs |= signs_of_file(&v->awaited.v[i]);
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		if (b->thread->proc == v->proc && !(b > all->v && blocked_are_alike(b, b - 1)))
+			signs |= signs_of_thread(v, all, b);
+	/* Go's poller also watches the idle connections of a pool. */
+	if (has_thread(v, all, blocked_is_in_go) && !has_thread(v, all, uses_go_connection))
+		signs &= ~(unsigned)READS_CONNECTION;
+	/* A wrapper is as stuck as its child, unless another thread could wake that. */
 	if (v->wait == WAIT_CHILD || (v->wait == WAIT_SIGNAL && vertex_awaits_child(g, v)))
-		return signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY);
+		return NEEDS_CHILD | (signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY));
 	if (!(signs & WORKER_WAITS) && parks_itself(v, all))
 		return signs | RESTS;
-	return signs | (!v->serves && has_handler(s, v->proc, is_go) ? RESTS : 0);
+	return signs | (!v->serves && has_handler(s, v, all) ? RESTS : 0);
 }
 
 /* While input can arrive, a blocked producer may only be ahead of the demand, and a request may be a long poll. */
-static enum dead_end judge_with_input(unsigned own, unsigned run)
+static enum dead_end classify_with_input(unsigned own)
 {
-	if ((own & HAS_WORK) && (run & WANTS_REPLY))
-		return DEAD_END_LIKELY;
-	return !(own & SERVES) && (own & (HAS_WORK | WANTS_REPLY)) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
+	if (own & SERVES)
+		return (own & MAIN_EXPECTS) && (own & HAS_WORK) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
+	return own & (HAS_WORK | WANTS_REPLY) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
 }
 
 /* `near` has the signs of the processes that could wake this one, and its own. `run` has those of all. */
-static enum dead_end judge(unsigned own, unsigned near, unsigned run)
+static enum dead_end classify(unsigned own, unsigned near, unsigned run)
 {
 	const bool has_peer = near & (READS_CONNECTION | WANTS_REPLY);
-	const enum dead_end most = has_peer ? DEAD_END_LIKELY : DEAD_END_CERTAIN;
+	const enum dead_end most = has_peer || (near & RESTS) ? DEAD_END_LIKELY : DEAD_END_CERTAIN;
 
-	if (near & (SERVES | READS_OUTSIDE))
-		return judge_with_input(own, run);
+	if ((near & (SERVES | READS_OUTSIDE)) || (has_peer && (run & SERVES)))
+		return classify_with_input(own);
 	if ((own & MAIN_EXPECTS) && (own & HAS_WORK))
 		return most;
-	if (has_peer && (run & (SERVES | READS_OUTSIDE | RESTS)))
-		return judge_with_input(own, run);
-	if (own & HAS_WORK)
-		return DEAD_END_LIKELY;
+	if (has_peer && (run & (READS_OUTSIDE | RESTS)))
+		return classify_with_input(own);
 	if (!(own & (MAIN_WAITS | WORKER_WAITS)))
 		return DEAD_END_NONE;
 	if (near & RESTS)
@@ -174,25 +201,45 @@ static enum dead_end judge(unsigned own, unsigned near, unsigned run)
 	return (own & (MAIN_EXPECTS | WORKER_STUCK)) || !(run & SERVES) ? DEAD_END_LIKELY : DEAD_END_POSSIBLE;
 }
 
+static bool could_wake(struct sim *s, const struct proc *p, const struct vertex *v, unsigned signs)
+{
+	return ((signs & NEEDS_OTHERS) && sim_node_of(s, p) == sim_node_of(s, v->proc)) ||
+	       ((signs & NEEDS_CHILD) && p->parent == v->proc) || vertex_awaits_pipe_of(v, p);
+}
+
+static void spread(struct sim *s, const struct wait_graph *g, const unsigned *own, unsigned *near)
+{
+	for (bool changed = true; changed;) {
+		changed = false;
+		for (size_t i = 0; i < g->n; i++) {
+			for (size_t k = 0; k < g->n; k++) {
+				if (!(near[k] & ~near[i]) || !could_wake(s, g->v[k].proc, &g->v[i], own[i]))
+					continue;
+				near[i] |= near[k];
+				changed = true;
+			}
+		}
+	}
+}
+
 enum dead_end *dead_ends(struct sim *s, const struct wait_graph *g, const struct blocked *all)
 {
 	enum dead_end *ends = xnewn(enum dead_end, g->n + 1);
-	unsigned *signs = xnewn(unsigned, g->n + 1), run = 0;
+	unsigned *own = xnewn(unsigned, g->n + 1), *near = xnewn(unsigned, g->n + 1), run = 0;
 
 	for (size_t i = 0; i < g->n; i++) {
-		signs[i] = signs_of(s, g, &g->v[i], all);
-		run |= signs[i];
+		own[i] = signs_of(s, g, &g->v[i], all);
+		near[i] = own[i] | (g->v[i].leads_to_server ? SERVES : 0);
+		run |= own[i];
 	}
+	spread(s, g, own, near);
 	for (size_t i = 0; i < g->n; i++) {
-		unsigned near = signs[i];
-
-		for (size_t k = 0; (signs[i] & NEEDS_OTHERS) && k < g->n; k++)
-			if (sim_node_of(s, g->v[k].proc) == sim_node_of(s, g->v[i].proc))
-				near |= signs[k] | (g->v[k].leads_to_server ? SERVES : 0);
-		ends[i] = judge(signs[i], near, run);
-		if ((near & SERVES) && vertex_should_go_on(&g->v[i], all))
-			ends[i] = DEAD_END_LIKELY;
+		ends[i] = classify(own[i], near[i], run);
+		if ((near[i] & SERVES) && vertex_should_go_on(&g->v[i], all))
+			ends[i] =
+				vertex_main_is_in(&g->v[i], all, "Queue\\.join$") ? DEAD_END_LIKELY : DEAD_END_POSSIBLE;
 	}
-	free(signs);
+	free(own);
+	free(near);
 	return ends;
 }

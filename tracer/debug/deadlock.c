@@ -88,7 +88,7 @@ static bool wants_python_lock(const struct blocked_thread *b)
 	const struct task *t = thread_task(b->thread);
 	const struct stack_frame *f = b->stack.v;
 
-	return t->in_call && t->call.nr == SYS_futex && f->source && text_matches(f->source, "\\.py$", NULL) &&
+	return t->in_call && t->call.nr == SYS_futex && blocked_is_in_python(b) &&
 	       (f->own || !strcmp(f->function, "Condition.__enter__"));
 }
 
@@ -209,17 +209,17 @@ bool deadlock_joins(const struct blocked *all, const struct blocked_thread *b)
 bool deadlock_may_await_peer(struct sim *s, const struct blocked *all, const struct blocked_thread *waiter)
 {
 	const size_t holder = holder_of(s, all->v, all->n, (size_t)(waiter - all->v));
-	const struct stack_frame *frame = frame_of(&waiter->stack);
 	bool found = false;
 
-	if (holder < all->n)
-		return !is_lock_waiter(s, &all->v[holder]);
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
-		if (!is_lock_waiter(s, b))
-			found |= !b->is_idle && idleness_of_leader(b) != MERELY_IDLE &&
-				 !blocked_is_inside(b, "^runtime\\.block$");
-		else if (frame && !has_reached(&b->stack, frame)) /* waits in different functions suggest a cycle */
+	for (size_t i = 0; i < all->n; i++) {
+		const struct blocked_thread *b = &all->v[i];
+
+		if (b == waiter || (holder < all->n && i != holder))
+			continue;
+		if (is_lock_waiter(s, b)) /* there may be a cycle */
 			return false;
+		found |= !b->is_idle && idleness_of_leader(b) != MERELY_IDLE &&
+			 !blocked_is_inside(b, "^runtime\\.block$|Thread\\.join|^_shutdown$");
 	}
 	return found;
 }

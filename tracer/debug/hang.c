@@ -4,6 +4,7 @@
 #include "binary/code/code_map.h"
 #include "netsim/net.h"
 #include "tracer/core/sim.h"
+#include "tracer/debug/blocked.h"
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/places.h"
 #include "tracer/debug/thread_stack.h"
@@ -133,6 +134,19 @@ bool hang_is_final(struct sim *s, bool fault_planned)
 	return false;
 }
 
+/* An idle worker of a Java pool only exits when its time limit expires. */
+static bool has_keep_alive_timer(struct sim *s, const struct thread *th)
+{
+	struct blocked_thread b = {0};
+	const bool found = hang_is_jvm(th->proc) &&
+			   hotspot_stack(s, thread_task(th), (struct hotspot_frame){0}, &b.stack) &&
+			   blocked_is_inside(&b, "ThreadPoolExecutor\\.getTask$|ForkJoinPool\\.awaitWork$") &&
+			   !blocked_is_inside(&b, "Delay");
+
+	stack_clear(&b.stack);
+	return found;
+}
+
 bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 {
 	const int64_t settled_ns = s->kern.clock.now_ns - NS_PER_S / 2;
@@ -150,7 +164,7 @@ bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 	list_each(th, &p->threads, struct thread, in_proc) {
 		if (!timer_armed(&th->deadline))
 			continue;
-		if (p->nthreads < RUNTIME_THREADS_MIN || !has_periodic_timer(s, th))
+		if (p->nthreads < RUNTIME_THREADS_MIN || !(has_periodic_timer(s, th) || has_keep_alive_timer(s, th)))
 			return false;
 		++*timers;
 	}

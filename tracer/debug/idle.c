@@ -5,10 +5,15 @@
 #include "tracer/debug/idle.h"
 
 #include "base/mem.h"
+#include "kernel/inotify.h"
+#include "kernel/pipe.h"
 #include "netsim/sock.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/deadlock.h"
 #include "tracer/debug/wait_graph.h"
+
+#include <fcntl.h>
+#include <sys/syscall.h>
 
 /* Forked workers wait for a file lock while one of them accepts. A standby waits for it before it listens. */
 static enum idleness idleness_of_file_lock(const struct vertex *v)
@@ -82,6 +87,37 @@ static void mark_bystanders(const struct wait_graph *g, struct blocked *all)
 	}
 }
 
+/* Nothing tells whether the input was due. A FIFO that is open for writing too is meant to outlast its clients. */
+static bool may_serve_without_socket(const struct vertex *v)
+{
+	list_each(th, &v->proc->threads, struct thread, in_proc)
+		if (thread_wait_kind(th) == WAIT_OTHER &&
+		    (thread_task(th)->call.nr == SYS_msgrcv || thread_task(th)->call.nr == SYS_mq_timedreceive))
+			return true;
+	for (size_t i = 0; i < v->awaited.n; i++) {
+		const struct file *f = v->awaited.v[i].file;
+
+		if (file_is_inotify(f) || (file_pipe(f) && (f->flags & O_ACCMODE) == O_RDWR))
+			return true;
+	}
+	return false;
+}
+
+static enum idleness idleness_without_server(const struct wait_graph *g, const struct blocked *all)
+{
+	enum idleness found = NOT_IDLE;
+
+	for (const struct vertex *v = g->v; v < g->v + g->n; v++) {
+		if (!v->in_foreground)
+			continue;
+		if (idleness_of_threads(v) == NOT_IDLE || vertex_should_go_on(v, all))
+			return NOT_IDLE;
+		if (may_serve_without_socket(v))
+			found = MAYBE_IDLE;
+	}
+	return found;
+}
+
 enum idleness idleness_of(struct sim *s, struct blocked *all)
 {
 	enum idleness least = deadlock_of_locks(s, all, NULL);
@@ -99,6 +135,8 @@ enum idleness idleness_of(struct sim *s, struct blocked *all)
 		least = MIN(least, own);
 		waits_for_server |= v->in_foreground && vertex_is_server(v);
 	}
+	if (!waits_for_server)
+		least = idleness_without_server(&g, all);
 	wait_graph_clear(&g);
-	return waits_for_server ? least : NOT_IDLE;
+	return least;
 }

@@ -16,13 +16,13 @@
 #include <string.h>
 #include <sys/syscall.h>
 
-/* Interpreters handle SIGINT without being asked, and glibc has real-time signals of its own. */
-static bool expects_signal(const struct proc *p)
+/* A runtime handles the signals of crashes without being asked. */
+bool proc_expects_signal(const struct proc *p)
 {
-	enum { STANDARD_SIGNALS = 31 };
+	static const int requests[] = {SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM, SIGCHLD, SIGIO};
 
-	for (int sig = 1; sig <= STANDARD_SIGNALS; sig++)
-		if (sig != SIGINT && p->sighand->act[sig].handler > (uintptr_t)SIG_IGN)
+	for (size_t i = 0; i < ARRAY_LEN(requests); i++)
+		if (p->sighand->act[requests[i]].handler > (uintptr_t)SIG_IGN)
 			return true;
 	return false;
 }
@@ -52,7 +52,7 @@ enum wait thread_wait_kind(const struct thread *th)
 	case SYS_pause:
 	case SYS_nanosleep:
 	case SYS_clock_nanosleep:
-		return expects_signal(th->proc) ? WAIT_SIGNAL : WAIT_FOREVER;
+		return proc_expects_signal(th->proc) ? WAIT_SIGNAL : WAIT_FOREVER;
 	case SYS_rt_sigsuspend:
 	case SYS_rt_sigtimedwait:
 		return WAIT_SIGNAL;
@@ -253,12 +253,12 @@ static bool waits_for_child(const struct vertex *v, const struct proc *child)
 	return v->wait == WAIT_SIGNAL || v->wait == WAIT_EVENTS;
 }
 
-static bool can_write(const struct proc *p, const struct pipe *pipe)
+static bool has_other_end(const struct proc *p, const struct pipe *pipe, unsigned own_mode)
 {
 	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
 		const struct file *f = p->fds->ent[fd].file;
 
-		if (f && file_pipe(f) == pipe && (f->flags & O_ACCMODE) != O_RDONLY)
+		if (f && file_pipe(f) == pipe && (f->flags & O_ACCMODE) != own_mode)
 			return true;
 	}
 	return false;
@@ -267,7 +267,15 @@ static bool can_write(const struct proc *p, const struct pipe *pipe)
 static bool reads_from(const struct vertex *v, const struct proc *writer)
 {
 	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
-		if (a->thread == v->main && file_pipe(a->file) && can_write(writer, file_pipe(a->file)))
+		if (a->thread == v->main && file_pipe(a->file) && has_other_end(writer, file_pipe(a->file), O_RDONLY))
+			return true;
+	return false;
+}
+
+bool vertex_awaits_pipe_of(const struct vertex *v, const struct proc *other)
+{
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
+		if (file_pipe(a->file) && has_other_end(other, file_pipe(a->file), a->file->flags & O_ACCMODE))
 			return true;
 	return false;
 }

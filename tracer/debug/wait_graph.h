@@ -33,11 +33,15 @@ void wait_graph_build(struct sim *s, const struct blocked *all, struct wait_grap
 void wait_graph_clear(struct wait_graph *g);
 
 enum wait thread_wait_kind(const struct thread *th);
+/* SIGINT does not count, because interpreters handle it without being asked. */
+bool proc_expects_signal(const struct proc *p);
 bool vertex_is_server(const struct vertex *v);
 /* Whether some thread waits for input on a socket that the process has connected. */
 bool vertex_awaits_connection(const struct vertex *v);
 /* Whether some thread waits for the reply to a request. */
 bool vertex_awaits_reply(const struct vertex *v);
+/* Whether some thread waits for a pipe whose other end that process has. */
+bool vertex_awaits_pipe_of(const struct vertex *v, const struct proc *other);
 bool vertex_awaits_child(const struct wait_graph *g, const struct vertex *v);
 /* Whether it has a test to finish, or work that is waiting to be done. An idle server has neither. */
 bool vertex_should_go_on(const struct vertex *v, const struct blocked *all);

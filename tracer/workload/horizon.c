@@ -191,7 +191,9 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 		all.v[i].is_bystander = all.v[i].thread->proc != p && (all.v[i].thread->proc != p->parent ||
 								       thread_wait_kind(all.v[i].thread) != WAIT_CHILD);
 	if (cls == CLASS_HANG)
-		sim_hint(s, "if the program is done, let it exit or sleep, or report an operation or a property");
+		sim_hint(
+			s,
+			"nothing is left to end this wait; if the program waits on purpose, let it exit or sleep instead");
 	s->deadlock = deadlock_symptom(s, cls == CLASS_HANG ? "blocked" : "deadlock", all.v, all.n);
 	sim_verdict(s, cls, "%s is stuck at the end of the duration", sim_node_of(s, p)->name);
 	blocked_clear(&all);

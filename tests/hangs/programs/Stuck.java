@@ -7,6 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Blocks in the way that its argument names. */
 public class Stuck {
@@ -51,6 +52,14 @@ public class Stuck {
             case "nested":
                 var pool = Executors.newFixedThreadPool(1);
                 pool.submit(() -> pool.submit(() -> 1).get()).get();
+                break;
+            case "cached":
+                var lock = new ReentrantLock();
+                Executors.newCachedThreadPool().submit(lock::lock).get();
+                lock.lock();
+                break;
+            case "scheduled":
+                Executors.newScheduledThreadPool(1).schedule(() -> 1, 1, TimeUnit.HOURS).get();
                 break;
             case "command":
                 Executors.newSingleThreadExecutor().submit(Stuck::serve);

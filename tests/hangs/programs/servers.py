@@ -263,6 +263,22 @@ def mutual_read():
     child.stdout.read()
 
 
+def unclosed_input():
+    subprocess.Popen(["sort"], stdin=subprocess.PIPE).wait()
+
+
+def transfers():
+    def transfer(source, target):
+        with source:
+            time.sleep(1)
+            target.acquire()
+
+    accounts = threading.Lock(), threading.Lock()
+    background(transfer, *accounts)
+    background(transfer, *reversed(accounts))
+    on_thread()
+
+
 def nested_future():
     pool = ThreadPoolExecutor(1)
     pool.submit(lambda: pool.submit(int).result()).result()

@@ -110,10 +110,13 @@ func main() {
 	case "daemon":
 		stop := make(chan os.Signal, 1)
 		signal.Notify(stop, os.Interrupt)
+		go func() { make(chan int) <- 1 }()
 		<-stop
 	case "generator":
 		go func() { make(chan int) <- 1 }()
+		c, _ := l.Accept()
 		l.Accept()
+		c.Close()
 	case "barrier":
 		joined := make(chan int)
 		go func() {
