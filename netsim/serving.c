@@ -45,6 +45,11 @@ bool sock_serves(const struct sock *sock)
 	return sock->listening || (sock->type == K_SOCK_DGRAM && sock->port_locked);
 }
 
+bool sock_is_accepted(const struct sock *sock)
+{
+	return sock->dialogue.accepted;
+}
+
 bool proc_has_socket(const struct proc *p, bool (*matches)(const struct sock *sock))
 {
 	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {

@@ -32,6 +32,7 @@ void serving_note_read(struct sock *sock);
 
 /* A listener, or a datagram socket on a port that its program chose. */
 bool sock_serves(const struct sock *sock);
+bool sock_is_accepted(const struct sock *sock);
 bool proc_has_socket(const struct proc *p, bool (*matches)(const struct sock *sock));
 enum sock_input sock_expects(const struct sock *sock);
 

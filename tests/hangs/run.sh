@@ -130,6 +130,7 @@ part_java() {
 	ends_warned 'Java: a thread that joins itself' "${java[*]} parks"
 	ends_stuck 'Java: a task that waits for its own pool' "${java[*]} nested"
 	ends_stuck 'Java: a lock beside an idle worker with a time limit' "${java[*]} cached"
+	ends_well 'Java: an idle worker that delays the exit' "${java[*]} exits"
 	ends_well 'Java: a scheduled task' "${java[*]} scheduled"
 	ends_well 'Java: an idle server' "${java[*]} idle"
 }
@@ -169,6 +170,7 @@ part_servers() {
 	is_stuck 'a handler in an event loop' "$py stuck_handler & $py ask; :"
 	is_stuck 'a UDP client beside a listener' "$py tcp & $py udp_registered; :"
 	is_stuck 'a server that misses its stop' "$py misses_stop & sleep 1; kill \$!; wait"
+	is_stuck 'a job beside a file watcher' ": >log; tail -f log & $py forever & wait"
 	is_stuck 'a stopped server' "$py tcp & sleep 1; kill -STOP \$!; wait"
 	is_stuck 'a client that waits for a message' "$py tcp & $py subscriber; :"
 	is_stuck 'a background job that the driver waits for' "$py tcp & $py forever & wait \$!"
@@ -214,13 +216,19 @@ part_durations() {
 	ends_stuck 'a full pipe beside a server of its node' "$py tcp & $py unread_child"
 	ends_hung 'an input that is never closed' "$py tcp" "sleep infinity & $py unclosed_input"
 	says 'its symptom names the parent' '^symptom: blocked in unclosed_input'
-	timed "$py transfers" 'sleep 1; sleep infinity'
-	answers 1 'a cycle in one function, after a fault' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
-	for kind in dead_worker stuck_task mutual_read unfinished_job; do
+	for kind in transfers locks_after_self_check; do
+		timed "$py $kind" 'sleep 1; sleep infinity'
+		answers 1 "$kind, after a fault" '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	done
+	for kind in dead_worker stuck_task mutual_read unfinished_job in_test flood; do
 		ends_hung "$kind" "$py $kind"
 	done
 	ends_warned 'dead_worker, in a run with a result' "simrun prop reachable started; $py dead_worker"
 	ends_warned 'a daemon that waits for a signal' "$py daemon"
+	ends_warned 'a daemon that watches its standard input' "sleep infinity | $py supervised"
+	ends_stuck 'handlers of signals that cannot come' "$py unused_handlers"
+	ends_stuck 'a full FIFO' 'mkfifo fifo; seq 100000 >fifo & exec <fifo; wait'
+	ends_hung 'FIFOs that are opened in the wrong order' 'mkfifo a b; cat <a >b & exec <b >a'
 	ends_well 'a reader of a FIFO' 'mkfifo fifo; cat fifo'
 	ends_well 'a server behind filters' "$py tcp | cat | tee log"
 	ends_warned 'the only node blocks' "$py forever"

@@ -29,6 +29,7 @@ enum sign {
 	WORKER_WAITS = 1 << 9,  /* another thread is in the program's own code */
 	WORKER_STUCK = 1 << 10, /* and does not wait for its next job */
 	NEEDS_CHILD = 1 << 11,
+	OPENS_FIFO = 1 << 12,
 };
 
 static const char delivers[] = "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|join|transfer)";
@@ -47,7 +48,8 @@ static unsigned signs_of_file(const struct awaited_file *a)
 	if (sock)
 		return sock->family == K_AF_UNIX ? NEEDS_OTHERS : READS_OUTSIDE;
 	if (file_pipe(f))
-		return pipe_is_fifo(file_pipe(f)) ? READS_OUTSIDE : 0;
+		return proc_serves_fifo(a->thread->proc, f) && thread_wait_kind(a->thread) != WAIT_STUCK ? READS_OUTSIDE
+													 : 0;
 	if (file_is_eventfd(f) || file_is_timerfd(f))
 		return a->in_epoll ? 0 : NEEDS_OTHERS;
 	return file_is_pidfd(f) ? NEEDS_OTHERS : READS_OUTSIDE;
@@ -65,7 +67,8 @@ static bool awaits_file(const struct vertex *v, const struct thread *th)
 static bool is_filter(const struct vertex *v)
 {
 	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
-		if (a->file == fdtab_get(v->proc->fds, 0) || a->file == fdtab_get(v->proc->fds, 1))
+		if (a->thread == v->main && !a->in_epoll &&
+		    (a->file == fdtab_get(v->proc->fds, 0) || a->file == fdtab_get(v->proc->fds, 1)))
 			return true;
 	return false;
 }
@@ -87,6 +90,8 @@ static unsigned signs_of_syscall(const struct vertex *v, const struct blocked_th
 	case WAIT_CHILD:
 		return NEEDS_CHILD;
 	case WAIT_OTHER:
+		if (nr == SYS_open || nr == SYS_openat)
+			return OPENS_FIFO | NEEDS_OTHERS;
 		if (nr == SYS_semop || nr == SYS_semtimedop)
 			return NEEDS_OTHERS;
 		return awaits_file(v, b->thread) ? 0 : READS_OUTSIDE;
@@ -118,7 +123,14 @@ static unsigned signs_of_thread(const struct vertex *v, const struct blocked *al
 
 static bool uses_go_connection(const struct blocked_thread *b)
 {
-	return blocked_is_inside(b, "^(internal/poll|net)[./]");
+	if (b->off_thread || b->is_idle)
+		return blocked_is_inside(b, "^(internal/poll|net)[./]");
+	return thread_task(b->thread)->call.nr != SYS_futex;
+}
+
+static bool is_expiring_worker(const struct blocked_thread *b)
+{
+	return b->is_idle && timer_armed(&b->thread->deadline) && !hang_is_service_thread(b->thread);
 }
 
 static bool has_thread(const struct vertex *v, const struct blocked *all,
@@ -164,19 +176,23 @@ static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct
 	/* Go's poller also watches the idle connections of a pool. */
 	if (has_thread(v, all, blocked_is_in_go) && !has_thread(v, all, uses_go_connection))
 		signs &= ~(unsigned)READS_CONNECTION;
+	/* After main() has returned, the end of an idle worker may end the JVM. */
+	if (!(signs & MAIN_WAITS) && hang_is_jvm(v->proc) && has_thread(v, all, is_expiring_worker))
+		signs |= READS_OUTSIDE;
 	/* A wrapper is as stuck as its child, unless another thread could wake that. */
 	if (v->wait == WAIT_CHILD || (v->wait == WAIT_SIGNAL && vertex_awaits_child(g, v)))
-		return NEEDS_CHILD | (signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY));
+		return NEEDS_CHILD | (signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY | OPENS_FIFO));
 	if (!(signs & WORKER_WAITS) && parks_itself(v, all))
 		return signs | RESTS;
-	return signs | (!v->serves && has_handler(s, v, all) ? RESTS : 0);
+	return signs | (!(signs & (SERVES | OPENS_FIFO)) && has_handler(s, v, all) ? RESTS : 0);
 }
 
 /* While input can arrive, a blocked producer may only be ahead of the demand, and a request may be a long poll. */
-static enum dead_end classify_with_input(unsigned own)
+static enum dead_end classify_with_input(unsigned own, unsigned run)
 {
 	if (own & SERVES)
-		return (own & MAIN_EXPECTS) && (own & HAS_WORK) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
+		return (own & HAS_WORK) && ((own & MAIN_EXPECTS) || (run & WANTS_REPLY)) ? DEAD_END_POSSIBLE
+											 : DEAD_END_NONE;
 	return own & (HAS_WORK | WANTS_REPLY) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
 }
 
@@ -187,11 +203,11 @@ static enum dead_end classify(unsigned own, unsigned near, unsigned run)
 	const enum dead_end most = has_peer || (near & RESTS) ? DEAD_END_LIKELY : DEAD_END_CERTAIN;
 
 	if ((near & (SERVES | READS_OUTSIDE)) || (has_peer && (run & SERVES)))
-		return classify_with_input(own);
+		return classify_with_input(own, run);
 	if ((own & MAIN_EXPECTS) && (own & HAS_WORK))
 		return most;
 	if (has_peer && (run & (READS_OUTSIDE | RESTS)))
-		return classify_with_input(own);
+		return classify_with_input(own, run);
 	if (!(own & (MAIN_WAITS | WORKER_WAITS)))
 		return DEAD_END_NONE;
 	if (near & RESTS)
@@ -222,22 +238,54 @@ static void spread(struct sim *s, const struct wait_graph *g, const unsigned *ow
 	}
 }
 
+/* A daemon waits like this for a client. Two processes have more likely opened their FIFOs in the wrong order. */
+static bool opens_fifo_alone(struct sim *s, const struct wait_graph *g, const unsigned *own, size_t i)
+{
+	for (size_t k = 0; k < g->n; k++)
+		if (k != i && (own[k] & OPENS_FIFO) && sim_node_of(s, g->v[k].proc) == sim_node_of(s, g->v[i].proc))
+			return false;
+	return own[i] & OPENS_FIFO;
+}
+
+/* A client that can send no more, and does not read the replies that hold up its server. */
+static bool floods_server(struct sim *s, const struct vertex *v)
+{
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++) {
+		const struct sock *sock = sock_of(a->file);
+
+		if (sock && sock_expects(sock) == INPUT_REPLY &&
+		    (file_poll(&s->kern, sock->file) & (K_EPOLLIN | K_EPOLLOUT)) == K_EPOLLIN)
+			return true;
+	}
+	return false;
+}
+
+/* Signs that count even beside a server. */
+static enum dead_end classify_unfinished(struct sim *s, const struct vertex *v, const struct blocked *all)
+{
+	if (proc_runs_test(v->proc, all) || vertex_main_is_in(v, all, "Queue\\.join$") || floods_server(s, v))
+		return DEAD_END_LIKELY;
+	return vertex_should_go_on(v, all) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
+}
+
 enum dead_end *dead_ends(struct sim *s, const struct wait_graph *g, const struct blocked *all)
 {
 	enum dead_end *ends = xnewn(enum dead_end, g->n + 1);
 	unsigned *own = xnewn(unsigned, g->n + 1), *near = xnewn(unsigned, g->n + 1), run = 0;
 
-	for (size_t i = 0; i < g->n; i++) {
+	for (size_t i = 0; i < g->n; i++)
 		own[i] = signs_of(s, g, &g->v[i], all);
-		near[i] = own[i] | (g->v[i].leads_to_server ? SERVES : 0);
-		run |= own[i];
+	for (size_t i = 0; i < g->n; i++) {
+		near[i] = own[i] | (g->v[i].leads_to_server ? SERVES : 0) |
+			  (opens_fifo_alone(s, g, own, i) ? READS_OUTSIDE : 0);
+		run |= near[i];
 	}
 	spread(s, g, own, near);
 	for (size_t i = 0; i < g->n; i++) {
-		ends[i] = classify(own[i], near[i], run);
-		if ((near[i] & SERVES) && vertex_should_go_on(&g->v[i], all))
-			ends[i] =
-				vertex_main_is_in(&g->v[i], all, "Queue\\.join$") ? DEAD_END_LIKELY : DEAD_END_POSSIBLE;
+		const enum dead_end by_signs = classify(own[i], near[i], run);
+		const enum dead_end by_work = classify_unfinished(s, &g->v[i], all);
+
+		ends[i] = MAX(by_signs, by_work);
 	}
 	free(own);
 	free(near);

@@ -6,13 +6,11 @@
 
 #include "base/mem.h"
 #include "kernel/inotify.h"
-#include "kernel/pipe.h"
 #include "netsim/sock.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/deadlock.h"
 #include "tracer/debug/wait_graph.h"
 
-#include <fcntl.h>
 #include <sys/syscall.h>
 
 /* Forked workers wait for a file lock while one of them accepts. A standby waits for it before it listens. */
@@ -67,11 +65,6 @@ static enum idleness idleness_of_vertex(const struct wait_graph *g, const struct
 	return is_doubtful(v, all) ? MAYBE_IDLE : threads;
 }
 
-static bool is_connection(const struct sock *sock)
-{
-	return sock->dialogue.accepted;
-}
-
 static void mark_bystanders(const struct wait_graph *g, struct blocked *all)
 {
 	bool other_is_stuck = false;
@@ -79,7 +72,7 @@ static void mark_bystanders(const struct wait_graph *g, struct blocked *all)
 	for (size_t i = 0; i < g->n; i++)
 		other_is_stuck |= g->v[i].reached && !g->v[i].leads_to_server;
 	for (const struct vertex *v = g->v; other_is_stuck && v < g->v + g->n; v++) {
-		if (!vertex_is_server(v) || proc_has_socket(v->proc, is_connection) ||
+		if (!vertex_is_server(v) || proc_has_socket(v->proc, sock_is_accepted) ||
 		    idleness_of_vertex(g, v, all) != MERELY_IDLE)
 			continue;
 		for (size_t i = 0; i < all->n; i++)
@@ -87,7 +80,7 @@ static void mark_bystanders(const struct wait_graph *g, struct blocked *all)
 	}
 }
 
-/* Nothing tells whether the input was due. A FIFO that is open for writing too is meant to outlast its clients. */
+/* Nothing tells whether the input was due. */
 static bool may_serve_without_socket(const struct vertex *v)
 {
 	list_each(th, &v->proc->threads, struct thread, in_proc)
@@ -97,7 +90,7 @@ static bool may_serve_without_socket(const struct vertex *v)
 	for (size_t i = 0; i < v->awaited.n; i++) {
 		const struct file *f = v->awaited.v[i].file;
 
-		if (file_is_inotify(f) || (file_pipe(f) && (f->flags & O_ACCMODE) == O_RDWR))
+		if (file_is_inotify(f) || proc_serves_fifo(v->proc, f))
 			return true;
 	}
 	return false;
@@ -114,6 +107,8 @@ static enum idleness idleness_without_server(const struct wait_graph *g, const s
 			return NOT_IDLE;
 		if (may_serve_without_socket(v))
 			found = MAYBE_IDLE;
+		else if (v->wait == WAIT_OTHER && !v->awaited.n)
+			return NOT_IDLE;
 	}
 	return found;
 }

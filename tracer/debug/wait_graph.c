@@ -19,12 +19,12 @@
 /* A runtime handles the signals of crashes without being asked. */
 bool proc_expects_signal(const struct proc *p)
 {
-	static const int requests[] = {SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM, SIGCHLD, SIGIO};
+	static const int requests[] = {SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGTERM, SIGIO};
 
 	for (size_t i = 0; i < ARRAY_LEN(requests); i++)
 		if (p->sighand->act[requests[i]].handler > (uintptr_t)SIG_IGN)
 			return true;
-	return false;
+	return !list_empty(&p->children) && p->sighand->act[SIGCHLD].handler > (uintptr_t)SIG_IGN;
 }
 
 enum wait thread_wait_kind(const struct thread *th)
@@ -210,7 +210,7 @@ bool vertex_awaits_reply(const struct vertex *v)
 /* The functions from which Go, JUnit, TestNG, pytest and unittest call a test. */
 static const char test_callers[] = "^testing\\.tRunner$|^org\\.(junit|testng)\\.|^pytest_pyfunc_call$|_callTestMethod$";
 
-static bool runs_test(const struct proc *p, const struct blocked *all)
+bool proc_runs_test(const struct proc *p, const struct blocked *all)
 {
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
 		for (size_t i = 0; b->thread->proc == p && i < b->stack.n; i++)
@@ -226,7 +226,7 @@ static bool was_told_to_stop(const struct proc *p)
 
 bool vertex_should_go_on(const struct vertex *v, const struct blocked *all)
 {
-	return was_told_to_stop(v->proc) || runs_test(v->proc, all) ||
+	return was_told_to_stop(v->proc) || proc_runs_test(v->proc, all) ||
 	       vertex_main_is_in(v, all, "(Queue|Deque)\\.(put|join)$") ||
 	       (v->proc->used_own_server && vertex_awaits_reply(v));
 }
@@ -270,6 +270,13 @@ static bool reads_from(const struct vertex *v, const struct proc *writer)
 		if (a->thread == v->main && file_pipe(a->file) && has_other_end(writer, file_pipe(a->file), O_RDONLY))
 			return true;
 	return false;
+}
+
+bool proc_serves_fifo(const struct proc *p, const struct file *f)
+{
+	const struct pipe *pipe = file_pipe(f);
+
+	return pipe && pipe_is_fifo(pipe) && (f->flags & O_ACCMODE) != O_WRONLY && has_other_end(p, pipe, O_RDONLY);
 }
 
 bool vertex_awaits_pipe_of(const struct vertex *v, const struct proc *other)

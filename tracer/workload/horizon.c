@@ -62,15 +62,37 @@ static void warn(struct survey *y, const struct blocked_thread *b)
 	buf_addc(&y->warnings, '\n');
 }
 
-static bool has_peer(const struct sock *sock)
+static const struct sock *connection_at(const struct proc *p, unsigned fd)
 {
-	return sock->port && !sock->listening;
+	const struct sock *sock = p->fds->ent[fd].file ? sock_of(p->fds->ent[fd].file) : NULL;
+
+	return sock && sock->port && !sock->listening ? sock : NULL;
+}
+
+static bool has_both_ends(const struct proc *p, const struct sock *sock)
+{
+	for (unsigned fd = 0; fd < p->fds->cap; fd++) {
+		const struct sock *other = connection_at(p, fd);
+
+		if (other && other != sock && other->local.port == sock->remote.port &&
+		    other->remote.port == sock->local.port)
+			return true;
+	}
+	return false;
+}
+
+static bool has_peer(const struct proc *p)
+{
+	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++)
+		if (connection_at(p, fd) && !(p->used_own_server && has_both_ends(p, connection_at(p, fd))))
+			return true;
+	return false;
 }
 
 /* A wait for a message that a fault took away is a matter of "liveness", which the scenario must ask for. */
 static bool waits_in_vain(const struct survey *y, const struct proc *p)
 {
-	return y->is_still && !(fault_any_applied(y->sim) && proc_has_socket(p, has_peer));
+	return y->is_still && !(fault_any_applied(y->sim) && has_peer(p));
 }
 
 /* While other programs run, stacks can only give a warning, so they must be cheap. */
@@ -93,7 +115,8 @@ static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 	blocked_collect(y->sim, p, &own);
 	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
 		   waits_in_vain(y, p);
-	if (is_stuck && fault_any_applied(y->sim) && proc_has_socket(p, sock_serves))
+	if (is_stuck && fault_any_applied(y->sim) && proc_has_socket(p, sock_serves) &&
+	    !proc_has_socket(p, sock_is_accepted))
 		is_stuck = !deadlock_may_await_peer(y->sim, &own, waiter);
 	if (waiter)
 		warn(y, waiter);
@@ -117,11 +140,15 @@ static const struct proc *stuck_at_lock(struct survey *y)
 /* The first thread often only joins the others, or is parked in Go's `select {}`. NULL: there is no other. */
 static const struct blocked_thread *last_waiter(const struct blocked *all, const struct proc *p)
 {
-	for (size_t i = all->n; i--;)
-		if (all->v[i].thread->proc == p && !all->v[i].is_idle &&
-		    !blocked_is_inside(&all->v[i], "^runtime\\.block$"))
-			return &all->v[i];
-	return NULL;
+	const struct blocked_thread *found = NULL;
+
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		if (b->thread->proc != p || b->is_idle || blocked_is_inside(b, "^runtime\\.block$"))
+			continue;
+		if (!found || !blocked_is_inside(b, "[Aa]ccept4?$"))
+			found = b;
+	}
+	return found;
 }
 
 /* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */
@@ -180,6 +207,12 @@ static void warn_of_spinners(struct survey *y)
 	blocked_clear(&all);
 }
 
+static bool waits_for_end_of(const struct blocked_thread *b, const struct proc *child)
+{
+	return b->thread->proc == child->parent &&
+	       (thread_wait_kind(b->thread) == WAIT_CHILD || blocked_is_inside(b, "ProcessImpl\\.waitFor$"));
+}
+
 static void fail(const struct survey *y, const struct proc *p, enum verdict_class cls)
 {
 	struct sim *s = y->sim;
@@ -188,8 +221,7 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 	blocked_collect(s, y->is_still ? NULL : p, &all);
 	report_blocked(s, &all);
 	for (size_t i = 0; i < all.n; i++)
-		all.v[i].is_bystander = all.v[i].thread->proc != p && (all.v[i].thread->proc != p->parent ||
-								       thread_wait_kind(all.v[i].thread) != WAIT_CHILD);
+		all.v[i].is_bystander = all.v[i].thread->proc != p && !waits_for_end_of(&all.v[i], p);
 	if (cls == CLASS_HANG)
 		sim_hint(
 			s,

@@ -58,6 +58,12 @@ public class Stuck {
                 Executors.newCachedThreadPool().submit(lock::lock).get();
                 lock.lock();
                 break;
+            case "exits":
+                Thread daemon = new Thread(() -> LockSupport.park());
+                daemon.setDaemon(true);
+                daemon.start();
+                Executors.newCachedThreadPool().submit(() -> 1).get();
+                break;
             case "scheduled":
                 Executors.newScheduledThreadPool(1).schedule(() -> 1, 1, TimeUnit.HOURS).get();
                 break;

@@ -267,6 +267,34 @@ def unclosed_input():
     subprocess.Popen(["sort"], stdin=subprocess.PIPE).wait()
 
 
+def flood():
+    def copy(listener):
+        client = listener.accept()[0]
+        while True:
+            client.sendall(client.recv(1 << 20))
+
+    background(copy, socket.create_server(FIRST))
+    socket.create_connection(FIRST).sendall(bytes(30 << 20))
+
+
+def supervised():
+    background(os.read, 0, 1)
+    daemon()
+
+
+def unused_handlers():
+    signal.signal(signal.SIGALRM, print)
+    signal.signal(signal.SIGCHLD, print)
+    lost_wakeup()
+
+
+def locks_after_self_check():
+    listener = socket.create_server(SECOND)
+    with socket.create_connection(SECOND), listener.accept()[0]:
+        background(forever)
+        locks_twice()
+
+
 def transfers():
     def transfer(source, target):
         with source:
