@@ -130,7 +130,7 @@ part_java() {
 	ends_warned 'Java: a thread that joins itself' "${java[*]} parks"
 	ends_stuck 'Java: a task that waits for its own pool' "${java[*]} nested"
 	ends_stuck 'Java: a lock beside an idle worker with a time limit' "${java[*]} cached"
-	ends_well 'Java: an idle worker that delays the exit' "${java[*]} exits"
+	ends_warned 'Java: an idle worker that delays the exit' "${java[*]} exits"
 	ends_well 'Java: a scheduled task' "${java[*]} scheduled"
 	ends_well 'Java: an idle server' "${java[*]} idle"
 }
@@ -195,7 +195,7 @@ part_durations() {
 	local py='/usr/bin/python3 -B servers.py' kind
 	have 'durations in Python' /usr/bin/python3 || return 0
 	cp "$programs/servers.py" .
-	for kind in udp_turns prefork simple_queue own_client event_loop tcp; do
+	for kind in udp_turns prefork simple_queue own_client event_loop polls_fifo sleeping_test tcp; do
 		ends_well "$kind" "$py $kind"
 	done
 	ends_well 'an endless sleep' 'sleep infinity'
@@ -229,6 +229,7 @@ part_durations() {
 	ends_stuck 'handlers of signals that cannot come' "$py unused_handlers"
 	ends_stuck 'a full FIFO' 'mkfifo fifo; seq 100000 >fifo & exec <fifo; wait'
 	ends_hung 'FIFOs that are opened in the wrong order' 'mkfifo a b; cat <a >b & exec <b >a'
+	ends_well 'two readers of FIFOs' 'mkfifo a b; cat a & cat b & wait'
 	ends_well 'a reader of a FIFO' 'mkfifo fifo; cat fifo'
 	ends_well 'a server behind filters' "$py tcp | cat | tee log"
 	ends_warned 'the only node blocks' "$py forever"

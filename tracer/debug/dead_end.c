@@ -11,8 +11,10 @@
 #include "tracer/debug/hang.h"
 #include "tracer/debug/hotspot.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/syscall.h>
 
 /* What a process's threads wait for. */
@@ -67,7 +69,7 @@ static bool awaits_file(const struct vertex *v, const struct thread *th)
 static bool is_filter(const struct vertex *v)
 {
 	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
-		if (a->thread == v->main && !a->in_epoll &&
+		if (a->thread == v->main &&
 		    (a->file == fdtab_get(v->proc->fds, 0) || a->file == fdtab_get(v->proc->fds, 1)))
 			return true;
 	return false;
@@ -123,14 +125,18 @@ static unsigned signs_of_thread(const struct vertex *v, const struct blocked *al
 
 static bool uses_go_connection(const struct blocked_thread *b)
 {
-	if (b->off_thread || b->is_idle)
-		return blocked_is_inside(b, "^(internal/poll|net)[./]");
-	return thread_task(b->thread)->call.nr != SYS_futex;
+	return blocked_is_inside(b, "^(internal/poll|net)[./]");
 }
 
 static bool is_expiring_worker(const struct blocked_thread *b)
 {
 	return b->is_idle && timer_armed(&b->thread->deadline) && !hang_is_service_thread(b->thread);
+}
+
+/* Java's default factory gives its threads this name, and they are not daemons. */
+static bool keeps_jvm_alive(const struct blocked_thread *b)
+{
+	return !b->is_idle && !strncmp(b->thread->comm, "pool-", strlen("pool-"));
 }
 
 static bool has_thread(const struct vertex *v, const struct blocked *all,
@@ -148,11 +154,11 @@ static bool has_handler(struct sim *s, const struct vertex *v, const struct bloc
 	const struct proc *p = v->proc;
 	const struct task *t = thread_task(list_first(&p->threads, struct thread, in_proc));
 
+	if (has_thread(v, all, blocked_is_in_go) || is_filter(v))
+		return false;
 	if (hang_is_jvm(p))
 		return hotspot_has_class(s, t, "java/lang/ApplicationShutdownHooks") ||
 		       hotspot_has_class(s, t, "sun/misc/Signal");
-	if (has_thread(v, all, blocked_is_in_go) || is_filter(v))
-		return false;
 	return proc_expects_signal(p) ||
 	       (p->sighand->act[SIGINT].handler > (uintptr_t)SIG_IGN && !has_thread(v, all, blocked_is_in_python));
 }
@@ -167,18 +173,19 @@ static bool parks_itself(const struct vertex *v, const struct blocked *all)
 static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct vertex *v, const struct blocked *all)
 {
 	unsigned signs = (v->serves ? SERVES : 0) | (vertex_awaits_reply(v) ? WANTS_REPLY : 0);
+	/* Go's poller also watches the idle connections of a pool. */
+	const bool only_pools = has_thread(v, all, blocked_is_in_go) && !has_thread(v, all, uses_go_connection);
 
-	for (size_t i = 0; i < v->awaited.n; i++)
-		signs |= signs_of_file(&v->awaited.v[i]);
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
+		if (!(only_pools && a->in_epoll && signs_of_file(a) == READS_CONNECTION))
+			signs |= signs_of_file(a);
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
 		if (b->thread->proc == v->proc && !(b > all->v && blocked_are_alike(b, b - 1)))
 			signs |= signs_of_thread(v, all, b);
-	/* Go's poller also watches the idle connections of a pool. */
-	if (has_thread(v, all, blocked_is_in_go) && !has_thread(v, all, uses_go_connection))
-		signs &= ~(unsigned)READS_CONNECTION;
 	/* After main() has returned, the end of an idle worker may end the JVM. */
-	if (!(signs & MAIN_WAITS) && hang_is_jvm(v->proc) && has_thread(v, all, is_expiring_worker))
-		signs |= READS_OUTSIDE;
+	if (!(signs & MAIN_WAITS) && hang_is_jvm(v->proc) && has_thread(v, all, is_expiring_worker) &&
+	    !has_thread(v, all, keeps_jvm_alive))
+		signs = (signs & ~(unsigned)MAIN_EXPECTS) | RESTS;
 	/* A wrapper is as stuck as its child, unless another thread could wake that. */
 	if (v->wait == WAIT_CHILD || (v->wait == WAIT_SIGNAL && vertex_awaits_child(g, v)))
 		return NEEDS_CHILD | (signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY | OPENS_FIFO));
@@ -238,34 +245,60 @@ static void spread(struct sim *s, const struct wait_graph *g, const unsigned *ow
 	}
 }
 
-/* A daemon waits like this for a client. Two processes have more likely opened their FIFOs in the wrong order. */
-static bool opens_fifo_alone(struct sim *s, const struct wait_graph *g, const unsigned *own, size_t i)
+static bool opens_for_writing(const struct blocked_thread *b)
 {
-	for (size_t k = 0; k < g->n; k++)
-		if (k != i && (own[k] & OPENS_FIFO) && sim_node_of(s, g->v[k].proc) == sim_node_of(s, g->v[i].proc))
+	const struct call *c = &thread_task(b->thread)->call;
+
+	return (c->nr == SYS_open || c->nr == SYS_openat) &&
+	       (c->arg[c->nr == SYS_open ? 1 : 2] & O_ACCMODE) == O_WRONLY;
+}
+
+/* Daemons wait like this for clients. A parent and its child, or a writer and another, have chosen the wrong order. */
+static bool opens_fifo_as_daemon(struct sim *s, const struct wait_graph *g, const struct blocked *all,
+				 const unsigned *own, size_t i)
+{
+	const struct proc *p = g->v[i].proc;
+
+	if (!(own[i] & OPENS_FIFO))
+		return false;
+	for (size_t k = 0; k < g->n; k++) {
+		const struct proc *other = g->v[k].proc;
+
+		if (k == i || !(own[k] & OPENS_FIFO) || sim_node_of(s, other) != sim_node_of(s, p))
+			continue;
+		if (p->parent == other || other->parent == p || has_thread(&g->v[i], all, opens_for_writing) ||
+		    has_thread(&g->v[k], all, opens_for_writing))
 			return false;
-	return own[i] & OPENS_FIFO;
+	}
+	return true;
 }
 
 /* A client that can send no more, and does not read the replies that hold up its server. */
 static bool floods_server(struct sim *s, const struct vertex *v)
 {
+	enum { GREETING_BYTES_MAX = 4096 };
+
 	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++) {
 		const struct sock *sock = sock_of(a->file);
 
-		if (sock && sock_expects(sock) == INPUT_REPLY &&
-		    (file_poll(&s->kern, sock->file) & (K_EPOLLIN | K_EPOLLOUT)) == K_EPOLLIN)
+		if (sock && sock_expects(sock) == INPUT_REPLY && !(file_poll(&s->kern, sock->file) & K_EPOLLOUT) &&
+		    sock->file->ops->bytes_readable(&s->kern, sock->file) > GREETING_BYTES_MAX)
 			return true;
 	}
 	return false;
 }
 
 /* Signs that count even beside a server. */
-static enum dead_end classify_unfinished(struct sim *s, const struct vertex *v, const struct blocked *all)
+static enum dead_end classify_unfinished(struct sim *s, const struct vertex *v, const struct blocked *all,
+					 unsigned near)
 {
-	if (proc_runs_test(v->proc, all) || vertex_main_is_in(v, all, "Queue\\.join$") || floods_server(s, v))
+	const bool stays = vertex_accepts(v, all) || v->wait == WAIT_FOREVER || v->wait == WAIT_SIGNAL ||
+			   vertex_main_is_in(v, all, "^runtime\\.block$");
+
+	if ((!stays && proc_runs_test(v->proc, all)) || vertex_main_is_in(v, all, "Queue\\.join$") ||
+	    floods_server(s, v))
 		return DEAD_END_LIKELY;
-	return vertex_should_go_on(v, all) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
+	return (near & SERVES) && vertex_should_go_on(v, all) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
 }
 
 enum dead_end *dead_ends(struct sim *s, const struct wait_graph *g, const struct blocked *all)
@@ -277,13 +310,13 @@ enum dead_end *dead_ends(struct sim *s, const struct wait_graph *g, const struct
 		own[i] = signs_of(s, g, &g->v[i], all);
 	for (size_t i = 0; i < g->n; i++) {
 		near[i] = own[i] | (g->v[i].leads_to_server ? SERVES : 0) |
-			  (opens_fifo_alone(s, g, own, i) ? READS_OUTSIDE : 0);
+			  (opens_fifo_as_daemon(s, g, all, own, i) ? READS_OUTSIDE : 0);
 		run |= near[i];
 	}
 	spread(s, g, own, near);
 	for (size_t i = 0; i < g->n; i++) {
 		const enum dead_end by_signs = classify(own[i], near[i], run);
-		const enum dead_end by_work = classify_unfinished(s, &g->v[i], all);
+		const enum dead_end by_work = classify_unfinished(s, &g->v[i], all, near[i]);
 
 		ends[i] = MAX(by_signs, by_work);
 	}

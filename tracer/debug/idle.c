@@ -96,6 +96,14 @@ static bool may_serve_without_socket(const struct vertex *v)
 	return false;
 }
 
+static bool waits_for_own_thread(const struct vertex *v, const struct blocked *all)
+{
+	for (const struct blocked_thread *b = all->v; !v->awaited.n && b < all->v + all->n; b++)
+		if (vertex_is_main(v, b))
+			return deadlock_is_private(b);
+	return false;
+}
+
 static enum idleness idleness_without_server(const struct wait_graph *g, const struct blocked *all)
 {
 	enum idleness found = NOT_IDLE;
@@ -107,7 +115,7 @@ static enum idleness idleness_without_server(const struct wait_graph *g, const s
 			return NOT_IDLE;
 		if (may_serve_without_socket(v))
 			found = MAYBE_IDLE;
-		else if (v->wait == WAIT_OTHER && !v->awaited.n)
+		else if (waits_for_own_thread(v, all))
 			return NOT_IDLE;
 	}
 	return found;

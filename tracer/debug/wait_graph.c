@@ -276,7 +276,8 @@ bool proc_serves_fifo(const struct proc *p, const struct file *f)
 {
 	const struct pipe *pipe = file_pipe(f);
 
-	return pipe && pipe_is_fifo(pipe) && (f->flags & O_ACCMODE) != O_WRONLY && has_other_end(p, pipe, O_RDONLY);
+	return pipe && pipe_is_fifo(pipe) && (f->flags & O_ACCMODE) != O_WRONLY &&
+	       (has_other_end(p, pipe, O_RDONLY) || !pipe_has_partner(f));
 }
 
 bool vertex_awaits_pipe_of(const struct vertex *v, const struct proc *other)

@@ -36,7 +36,7 @@ enum wait thread_wait_kind(const struct thread *th);
 /* SIGINT does not count, because interpreters handle it without being asked. */
 bool proc_expects_signal(const struct proc *p);
 bool proc_runs_test(const struct proc *p, const struct blocked *all);
-/* Whether it reads a FIFO that it has opened for writing too, in order to outlast its clients. */
+/* Whether it reads a FIFO that has no writer yet, or that it has opened for writing too. */
 bool proc_serves_fifo(const struct proc *p, const struct file *f);
 bool vertex_is_server(const struct vertex *v);
 /* Whether some thread waits for input on a socket that the process has connected. */

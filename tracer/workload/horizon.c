@@ -69,13 +69,13 @@ static const struct sock *connection_at(const struct proc *p, unsigned fd)
 	return sock && sock->port && !sock->listening ? sock : NULL;
 }
 
-static bool has_both_ends(const struct proc *p, const struct sock *sock)
+static bool carries_own_request(const struct proc *p, const struct sock *sock)
 {
 	for (unsigned fd = 0; fd < p->fds->cap; fd++) {
 		const struct sock *other = connection_at(p, fd);
 
-		if (other && other != sock && other->local.port == sock->remote.port &&
-		    other->remote.port == sock->local.port)
+		if (other && other != sock && (sock->dialogue.unanswered || other->dialogue.unanswered) &&
+		    other->local.port == sock->remote.port && other->remote.port == sock->local.port)
 			return true;
 	}
 	return false;
@@ -84,7 +84,7 @@ static bool has_both_ends(const struct proc *p, const struct sock *sock)
 static bool has_peer(const struct proc *p)
 {
 	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++)
-		if (connection_at(p, fd) && !(p->used_own_server && has_both_ends(p, connection_at(p, fd))))
+		if (connection_at(p, fd) && !(p->used_own_server && carries_own_request(p, connection_at(p, fd))))
 			return true;
 	return false;
 }

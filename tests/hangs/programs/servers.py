@@ -4,6 +4,7 @@ import asyncio
 import fcntl
 import os
 import queue
+import select
 import signal
 import socket
 import subprocess
@@ -277,6 +278,15 @@ def flood():
     socket.create_connection(FIRST).sendall(bytes(30 << 20))
 
 
+def polls_fifo():
+    os.mkfifo("fifo")
+    select.select([os.open("fifo", os.O_RDONLY | os.O_NONBLOCK)], [], [])
+
+
+def sleeping_test():
+    unittest.FunctionTestCase(signal.pause).run()
+
+
 def supervised():
     background(os.read, 0, 1)
     daemon()
@@ -290,7 +300,8 @@ def unused_handlers():
 
 def locks_after_self_check():
     listener = socket.create_server(SECOND)
-    with socket.create_connection(SECOND), listener.accept()[0]:
+    with socket.create_connection(SECOND) as client, listener.accept()[0]:
+        client.send(b"ping")
         background(forever)
         locks_twice()
 
