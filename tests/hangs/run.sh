@@ -130,7 +130,8 @@ part_java() {
 	ends_warned 'Java: a thread that joins itself' "${java[*]} parks"
 	ends_stuck 'Java: a task that waits for its own pool' "${java[*]} nested"
 	ends_stuck 'Java: a lock beside an idle worker with a time limit' "${java[*]} cached"
-	ends_warned 'Java: an idle worker that delays the exit' "${java[*]} exits"
+	ends_well 'Java: an idle worker that delays the exit' "${java[*]} exits"
+	ends_stuck 'Java: a stuck thread that prevents the exit' "${java[*]} stays"
 	ends_well 'Java: a scheduled task' "${java[*]} scheduled"
 	ends_well 'Java: an idle server' "${java[*]} idle"
 }

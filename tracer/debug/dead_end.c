@@ -14,7 +14,6 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/syscall.h>
 
 /* What a process's threads wait for. */
@@ -125,18 +124,19 @@ static unsigned signs_of_thread(const struct vertex *v, const struct blocked *al
 
 static bool uses_go_connection(const struct blocked_thread *b)
 {
-	return blocked_is_inside(b, "^(internal/poll|net)[./]");
+	return blocked_is_inside(b, "^(internal/poll|net)[./]") ||
+	       (!b->off_thread && !b->is_idle && thread_wait_kind(b->thread) == WAIT_EVENTS);
 }
 
-static bool is_expiring_worker(const struct blocked_thread *b)
+/* After main() has returned, its thread waits for all that are not daemons. Idle workers end at their time limits. */
+static bool jvm_will_exit(struct sim *s, const struct vertex *v, const struct blocked *all)
 {
-	return b->is_idle && timer_armed(&b->thread->deadline) && !hang_is_service_thread(b->thread);
-}
+	int expiring = 0;
 
-/* Java's default factory gives its threads this name, and they are not daemons. */
-static bool keeps_jvm_alive(const struct blocked_thread *b)
-{
-	return !b->is_idle && !strncmp(b->thread->comm, "pool-", strlen("pool-"));
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		expiring += b->thread->proc == v->proc && b->is_idle && timer_armed(&b->thread->deadline) &&
+			    !hang_is_service_thread(b->thread);
+	return expiring && v->main && hotspot_non_daemons(s, thread_task(v->main)) <= 1 + expiring;
 }
 
 static bool has_thread(const struct vertex *v, const struct blocked *all,
@@ -152,11 +152,11 @@ static bool has_thread(const struct vertex *v, const struct blocked *all,
 static bool has_handler(struct sim *s, const struct vertex *v, const struct blocked *all)
 {
 	const struct proc *p = v->proc;
-	const struct task *t = thread_task(list_first(&p->threads, struct thread, in_proc));
+	const struct task *t = v->main ? thread_task(v->main) : NULL;
 
 	if (has_thread(v, all, blocked_is_in_go) || is_filter(v))
 		return false;
-	if (hang_is_jvm(p))
+	if (t && hang_is_jvm(p))
 		return hotspot_has_class(s, t, "java/lang/ApplicationShutdownHooks") ||
 		       hotspot_has_class(s, t, "sun/misc/Signal");
 	return proc_expects_signal(p) ||
@@ -182,10 +182,8 @@ static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
 		if (b->thread->proc == v->proc && !(b > all->v && blocked_are_alike(b, b - 1)))
 			signs |= signs_of_thread(v, all, b);
-	/* After main() has returned, the end of an idle worker may end the JVM. */
-	if (!(signs & MAIN_WAITS) && hang_is_jvm(v->proc) && has_thread(v, all, is_expiring_worker) &&
-	    !has_thread(v, all, keeps_jvm_alive))
-		signs = (signs & ~(unsigned)MAIN_EXPECTS) | RESTS;
+	if (!(signs & MAIN_WAITS) && hang_is_jvm(v->proc) && jvm_will_exit(s, v, all))
+		signs |= READS_OUTSIDE;
 	/* A wrapper is as stuck as its child, unless another thread could wake that. */
 	if (v->wait == WAIT_CHILD || (v->wait == WAIT_SIGNAL && vertex_awaits_child(g, v)))
 		return NEEDS_CHILD | (signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY | OPENS_FIFO));
@@ -276,13 +274,14 @@ static bool opens_fifo_as_daemon(struct sim *s, const struct wait_graph *g, cons
 /* A client that can send no more, and does not read the replies that hold up its server. */
 static bool floods_server(struct sim *s, const struct vertex *v)
 {
-	enum { GREETING_BYTES_MAX = 4096 };
+	enum { GREETING_BYTES_MAX = 4096, UNIX_GREETING_BYTES_MAX = 256 };
 
 	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++) {
-		const struct sock *sock = sock_of(a->file);
+		struct sock *sock = sock_of(a->file);
 
 		if (sock && sock_expects(sock) == INPUT_REPLY && !(file_poll(&s->kern, sock->file) & K_EPOLLOUT) &&
-		    sock->file->ops->bytes_readable(&s->kern, sock->file) > GREETING_BYTES_MAX)
+		    sock->ops->inq &&
+		    sock->ops->inq(sock) > (sock->family == K_AF_UNIX ? UNIX_GREETING_BYTES_MAX : GREETING_BYTES_MAX))
 			return true;
 	}
 	return false;
@@ -295,9 +294,10 @@ static enum dead_end classify_unfinished(struct sim *s, const struct vertex *v, 
 	const bool stays = vertex_accepts(v, all) || v->wait == WAIT_FOREVER || v->wait == WAIT_SIGNAL ||
 			   vertex_main_is_in(v, all, "^runtime\\.block$");
 
-	if ((!stays && proc_runs_test(v->proc, all)) || vertex_main_is_in(v, all, "Queue\\.join$") ||
-	    floods_server(s, v))
+	if (vertex_runs_test(v, all, !stays) || vertex_main_is_in(v, all, "Queue\\.join$") || floods_server(s, v))
 		return DEAD_END_LIKELY;
+	if (v->wait == WAIT_SIGNAL && vertex_runs_test(v, all, true))
+		return DEAD_END_POSSIBLE;
 	return (near & SERVES) && vertex_should_go_on(v, all) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
 }
 

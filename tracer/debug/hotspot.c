@@ -66,6 +66,14 @@ static uint64_t java_thread(const struct vm *vm, const struct task *t)
 	return thread;
 }
 
+int hotspot_non_daemons(struct sim *s, const struct task *t)
+{
+	static const char count[] = "Threads::_number_of_non_daemon_threads";
+	const struct vm *vm = vm_of(s, t);
+
+	return vm && vm_has(vm, count) ? int_field(vm, 0, count) : 0;
+}
+
 bool hotspot_wants_monitor(struct sim *s, const struct task *t)
 {
 	enum { MONITOR_WAIT = 3 }; /* it also covers the return from Object.wait() */

@@ -31,6 +31,8 @@ bool hotspot_method(struct sim *s, const struct task *t, const struct user_regs_
 bool hotspot_wants_monitor(struct sim *s, const struct task *t);
 /* The thread, as guests number it, that holds that monitor; 0 if none is known. */
 int hotspot_monitor_holder(struct sim *s, const struct task *t);
+/* How many threads keep the JVM from exiting; 0 if that is unknown. */
+int hotspot_non_daemons(struct sim *s, const struct task *t);
 /* Whether the JVM has loaded a class, such as "java/lang/Thread". */
 bool hotspot_has_class(struct sim *s, const struct task *t, const char *name);
 

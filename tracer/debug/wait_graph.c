@@ -210,11 +210,12 @@ bool vertex_awaits_reply(const struct vertex *v)
 /* The functions from which Go, JUnit, TestNG, pytest and unittest call a test. */
 static const char test_callers[] = "^testing\\.tRunner$|^org\\.(junit|testng)\\.|^pytest_pyfunc_call$|_callTestMethod$";
 
-bool proc_runs_test(const struct proc *p, const struct blocked *all)
+bool vertex_runs_test(const struct vertex *v, const struct blocked *all, bool counts_main)
 {
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		for (size_t i = 0; b->thread->proc == p && i < b->stack.n; i++)
-			if (b->stack.v[i].function && text_matches(b->stack.v[i].function, test_callers, NULL))
+		for (size_t i = 0; b->thread->proc == v->proc && i < b->stack.n; i++)
+			if (b->stack.v[i].function && text_matches(b->stack.v[i].function, test_callers, NULL) &&
+			    (counts_main || !vertex_is_main(v, b)))
 				return true;
 	return false;
 }
@@ -226,7 +227,7 @@ static bool was_told_to_stop(const struct proc *p)
 
 bool vertex_should_go_on(const struct vertex *v, const struct blocked *all)
 {
-	return was_told_to_stop(v->proc) || proc_runs_test(v->proc, all) ||
+	return was_told_to_stop(v->proc) || vertex_runs_test(v, all, true) ||
 	       vertex_main_is_in(v, all, "(Queue|Deque)\\.(put|join)$") ||
 	       (v->proc->used_own_server && vertex_awaits_reply(v));
 }

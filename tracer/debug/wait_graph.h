@@ -35,8 +35,7 @@ void wait_graph_clear(struct wait_graph *g);
 enum wait thread_wait_kind(const struct thread *th);
 /* SIGINT does not count, because interpreters handle it without being asked. */
 bool proc_expects_signal(const struct proc *p);
-bool proc_runs_test(const struct proc *p, const struct blocked *all);
-/* Whether it reads a FIFO that has no writer yet, or that it has opened for writing too. */
+/* Whether it reads a FIFO that has no writer, or that it has opened for writing too. */
 bool proc_serves_fifo(const struct proc *p, const struct file *f);
 bool vertex_is_server(const struct vertex *v);
 /* Whether some thread waits for input on a socket that the process has connected. */
@@ -48,6 +47,7 @@ bool vertex_awaits_pipe_of(const struct vertex *v, const struct proc *other);
 bool vertex_awaits_child(const struct wait_graph *g, const struct vertex *v);
 /* Whether it has a test to finish, or work that is waiting to be done. An idle server has neither. */
 bool vertex_should_go_on(const struct vertex *v, const struct blocked *all);
+bool vertex_runs_test(const struct vertex *v, const struct blocked *all, bool counts_main);
 bool vertex_is_main(const struct vertex *v, const struct blocked_thread *b);
 /* These are about the main thread. The pattern is that of blocked_is_inside(). */
 bool vertex_main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern);

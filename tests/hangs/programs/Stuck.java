@@ -59,9 +59,10 @@ public class Stuck {
                 lock.lock();
                 break;
             case "exits":
-                Thread daemon = new Thread(() -> LockSupport.park());
-                daemon.setDaemon(true);
-                daemon.start();
+            case "stays":
+                Thread parked = new Thread(() -> LockSupport.park());
+                parked.setDaemon(args[0].equals("exits"));
+                parked.start();
                 Executors.newCachedThreadPool().submit(() -> 1).get();
                 break;
             case "scheduled":
