@@ -119,7 +119,8 @@ part_java() {
 	silent "the JVM's threads are left out" 'VM Periodic|JLI_Launch'
 	answers 1 'Java: a latch that nobody opens' "$hung" "${run[@]}" "${java[@]}" latch
 	answers 1 'Java: a stuck command beside a server' "$hung" "${run[@]}" "${java[@]}" command
-	answers 1 'Java: a full queue beside a server' "$hung" "${run[@]}" "${java[@]}" put
+	is_undecided 'Java: a full queue beside a server' "${java[*]} put"
+	answers 1 'Java: a wait with the longest time limit' "$hung" "${run[@]}" "${java[@]}" terminates
 	answers 124 'Java: an idle server is no deadlock' "$idle" "${run[@]}" "${java[@]}" idle
 	answers 124 'Java: nor is one on any UDP port' "$idle" "${run[@]}" "${java[@]}" udp
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
@@ -132,6 +133,8 @@ part_java() {
 	ends_stuck 'Java: a lock beside an idle worker with a time limit' "${java[*]} cached"
 	ends_well 'Java: an idle worker that delays the exit' "${java[*]} exits"
 	ends_stuck 'Java: a stuck thread that prevents the exit' "${java[*]} stays"
+	ends_stuck 'Java: a wait with the longest time limit' "${java[*]} terminates"
+	ends_well 'Java: the longest sleep' "${java[*]} sleeps"
 	ends_well 'Java: a scheduled task' "${java[*]} scheduled"
 	ends_well 'Java: an idle server' "${java[*]} idle"
 }

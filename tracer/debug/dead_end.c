@@ -14,6 +14,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/syscall.h>
 
 /* What a process's threads wait for. */
@@ -128,14 +129,21 @@ static bool uses_go_connection(const struct blocked_thread *b)
 	       (!b->off_thread && !b->is_idle && thread_wait_kind(b->thread) == WAIT_EVENTS);
 }
 
+/* The workers of a ForkJoinPool and the JDK's process reapers are daemons. */
+static bool delays_jvm_exit(const struct blocked_thread *b)
+{
+	return b->is_idle && timer_armed(&b->thread->deadline) &&
+	       blocked_is_inside(b, "ThreadPoolExecutor\\.getTask$") &&
+	       strncmp(b->thread->comm, "process reaper", strlen("process reaper")) != 0;
+}
+
 /* After main() has returned, its thread waits for all that are not daemons. Idle workers end at their time limits. */
 static bool jvm_will_exit(struct sim *s, const struct vertex *v, const struct blocked *all)
 {
 	int expiring = 0;
 
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		expiring += b->thread->proc == v->proc && b->is_idle && timer_armed(&b->thread->deadline) &&
-			    !hang_is_service_thread(b->thread);
+		expiring += b->thread->proc == v->proc && delays_jvm_exit(b);
 	return expiring && v->main && hotspot_non_daemons(s, thread_task(v->main)) <= 1 + expiring;
 }
 
@@ -166,7 +174,7 @@ static bool has_handler(struct sim *s, const struct vertex *v, const struct bloc
 /* No other thread was ever meant to end these waits. */
 static bool parks_itself(const struct vertex *v, const struct blocked *all)
 {
-	return vertex_main_is_in(v, all, "^java\\.lang\\.Thread\\.join") ||
+	return vertex_main_is_in(v, all, "^java\\.lang\\.Thread\\.join|\\.awaitTermination$") ||
 	       (!v->proc->had_threads && vertex_main_is_in(v, all, "^Event\\.wait$|^std::thread::park"));
 }
 
@@ -291,10 +299,7 @@ static bool floods_server(struct sim *s, const struct vertex *v)
 static enum dead_end classify_unfinished(struct sim *s, const struct vertex *v, const struct blocked *all,
 					 unsigned near)
 {
-	const bool stays = vertex_accepts(v, all) || v->wait == WAIT_FOREVER || v->wait == WAIT_SIGNAL ||
-			   vertex_main_is_in(v, all, "^runtime\\.block$");
-
-	if (vertex_runs_test(v, all, !stays) || vertex_main_is_in(v, all, "Queue\\.join$") || floods_server(s, v))
+	if (vertex_runs_test(v, all, false) || vertex_main_is_in(v, all, "Queue\\.join$") || floods_server(s, v))
 		return DEAD_END_LIKELY;
 	if (v->wait == WAIT_SIGNAL && vertex_runs_test(v, all, true))
 		return DEAD_END_POSSIBLE;

@@ -197,7 +197,8 @@ enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const 
 
 static bool joins_in_library(const struct blocked_thread *b)
 {
-	return blocked_is_inside(b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$");
+	return blocked_is_inside(
+		b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$|\\.awaitTermination$");
 }
 
 bool deadlock_joins(const struct blocked *all, const struct blocked_thread *b)

@@ -61,6 +61,26 @@ static bool is_go_monitor(struct sim *s, struct task *t)
 	return found;
 }
 
+/* The patterns are those of blocked_is_inside(). */
+static bool is_in_jdk(struct sim *s, const struct thread *th, const char *pattern, const char *except)
+{
+	struct blocked_thread b = {0};
+	const bool found = hang_is_jvm(th->proc) &&
+			   hotspot_stack(s, thread_task(th), (struct hotspot_frame){0}, &b.stack) &&
+			   blocked_is_inside(&b, pattern) && !blocked_is_inside(&b, except);
+
+	stack_clear(&b.stack);
+	return found;
+}
+
+/* Java programs write Long.MAX_VALUE for "no time limit", and HotSpot cuts that to three years. */
+static bool has_nominal_limit(struct sim *s, const struct thread *th)
+{
+	const int64_t year_ns = NS_PER_S * 365 * 24 * 3600;
+
+	return th->deadline.at_ns - s->kern.clock.now_ns > year_ns && is_in_jdk(s, th, "^java\\.", "sleep|Delay|Timer");
+}
+
 /* Whether the thread's time limit is its runtime's, so that the program does not go on when it expires. */
 static bool has_periodic_timer(struct sim *s, const struct thread *th)
 {
@@ -68,7 +88,7 @@ static bool has_periodic_timer(struct sim *s, const struct thread *th)
 
 	if (!t || !t->in_call || !th->sleeps || th->stopped)
 		return false;
-	if (hang_is_service_thread(th))
+	if (hang_is_service_thread(th) || has_nominal_limit(s, th))
 		return true;
 	/* Before JDK 24, one of the threads that wait for a monitor looks at it every second. */
 	return hang_is_jvm(th->proc) ? hotspot_wants_monitor(s, t) : is_go_monitor(s, t);
@@ -137,14 +157,7 @@ bool hang_is_final(struct sim *s, bool fault_planned)
 /* An idle worker of a Java pool only exits when its time limit expires. */
 static bool has_keep_alive_timer(struct sim *s, const struct thread *th)
 {
-	struct blocked_thread b = {0};
-	const bool found = hang_is_jvm(th->proc) &&
-			   hotspot_stack(s, thread_task(th), (struct hotspot_frame){0}, &b.stack) &&
-			   blocked_is_inside(&b, "ThreadPoolExecutor\\.getTask$|ForkJoinPool\\.awaitWork$") &&
-			   !blocked_is_inside(&b, "Delay");
-
-	stack_clear(&b.stack);
-	return found;
+	return is_in_jdk(s, th, "ThreadPoolExecutor\\.getTask$|ForkJoinPool\\.awaitWork$", "Delay");
 }
 
 bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)

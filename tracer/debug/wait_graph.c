@@ -210,12 +210,24 @@ bool vertex_awaits_reply(const struct vertex *v)
 /* The functions from which Go, JUnit, TestNG, pytest and unittest call a test. */
 static const char test_callers[] = "^testing\\.tRunner$|^org\\.(junit|testng)\\.|^pytest_pyfunc_call$|_callTestMethod$";
 
-bool vertex_runs_test(const struct vertex *v, const struct blocked *all, bool counts_main)
+/* A Go test that waits for its subtest is as stuck as that. */
+static bool accepts_or_sleeps(const struct vertex *v, const struct blocked_thread *b)
+{
+	const enum wait wait = b->off_thread ? WAIT_OTHER : thread_wait_kind(b->thread);
+
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
+		if (!b->off_thread && a->thread == b->thread && !a->in_epoll && expects_client(a->file))
+			return true;
+	return wait == WAIT_FOREVER || wait == WAIT_SIGNAL ||
+	       blocked_is_inside(b, "\\.[Aa]ccept$|^runtime\\.block$|^testing\\.\\(\\*T\\)\\.Run$");
+}
+
+bool vertex_runs_test(const struct vertex *v, const struct blocked *all, bool even_if_idle)
 {
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
 		for (size_t i = 0; b->thread->proc == v->proc && i < b->stack.n; i++)
 			if (b->stack.v[i].function && text_matches(b->stack.v[i].function, test_callers, NULL) &&
-			    (counts_main || !vertex_is_main(v, b)))
+			    (even_if_idle || !accepts_or_sleeps(v, b)))
 				return true;
 	return false;
 }
@@ -228,8 +240,7 @@ static bool was_told_to_stop(const struct proc *p)
 bool vertex_should_go_on(const struct vertex *v, const struct blocked *all)
 {
 	return was_told_to_stop(v->proc) || vertex_runs_test(v, all, true) ||
-	       vertex_main_is_in(v, all, "(Queue|Deque)\\.(put|join)$") ||
-	       (v->proc->used_own_server && vertex_awaits_reply(v));
+	       vertex_main_is_in(v, all, "Queue\\.join$") || (v->proc->used_own_server && vertex_awaits_reply(v));
 }
 
 /* ---- edges ---- */

@@ -47,7 +47,7 @@ bool vertex_awaits_pipe_of(const struct vertex *v, const struct proc *other);
 bool vertex_awaits_child(const struct wait_graph *g, const struct vertex *v);
 /* Whether it has a test to finish, or work that is waiting to be done. An idle server has neither. */
 bool vertex_should_go_on(const struct vertex *v, const struct blocked *all);
-bool vertex_runs_test(const struct vertex *v, const struct blocked *all, bool counts_main);
+bool vertex_runs_test(const struct vertex *v, const struct blocked *all, bool even_if_idle);
 bool vertex_is_main(const struct vertex *v, const struct blocked_thread *b);
 /* These are about the main thread. The pattern is that of blocked_is_inside(). */
 bool vertex_main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern);

@@ -63,7 +63,17 @@ public class Stuck {
                 Thread parked = new Thread(() -> LockSupport.park());
                 parked.setDaemon(args[0].equals("exits"));
                 parked.start();
+                new ProcessBuilder("true").start().waitFor();
                 Executors.newCachedThreadPool().submit(() -> 1).get();
+                break;
+            case "terminates":
+                var workers = Executors.newFixedThreadPool(1);
+                workers.execute(() -> LockSupport.park());
+                workers.shutdown();
+                workers.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+                break;
+            case "sleeps":
+                Thread.sleep(Long.MAX_VALUE);
                 break;
             case "scheduled":
                 Executors.newScheduledThreadPool(1).schedule(() -> 1, 1, TimeUnit.HOURS).get();
