@@ -134,6 +134,7 @@ part_java() {
 	ends_well 'Java: an idle worker that delays the exit' "${java[*]} exits"
 	ends_stuck 'Java: a stuck thread that prevents the exit' "${java[*]} stays"
 	ends_stuck 'Java: a wait with the longest time limit' "${java[*]} terminates"
+	ends_warned 'Java: the longest park' "${java[*]} rests"
 	ends_well 'Java: the longest sleep' "${java[*]} sleeps"
 	ends_well 'Java: a scheduled task' "${java[*]} scheduled"
 	ends_well 'Java: an idle server' "${java[*]} idle"

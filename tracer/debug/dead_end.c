@@ -34,9 +34,9 @@ enum sign {
 	OPENS_FIFO = 1 << 12,
 };
 
-static const char delivers[] = "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|join|transfer)";
+static const char delivers[] = "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|offer|join|transfer)";
 static const char awaits_future[] = "(Future|Task)\\.(get|join|result)$|\\.invokeAll$";
-static const char takes_job[] = "(Queue|Deque)\\.(get|take)|^runtime\\.chanrecv2$|^_worker$";
+static const char takes_job[] = "(Queue|Deque)\\.(get|take|poll)|^runtime\\.chanrecv2$|^_worker$";
 
 static unsigned signs_of_file(const struct awaited_file *a)
 {
@@ -129,7 +129,7 @@ static bool uses_go_connection(const struct blocked_thread *b)
 	       (!b->off_thread && !b->is_idle && thread_wait_kind(b->thread) == WAIT_EVENTS);
 }
 
-/* The workers of a ForkJoinPool and the JDK's process reapers are daemons. */
+/* The workers of a ForkJoinPool and the JDK's process reapers are daemons by default. */
 static bool delays_jvm_exit(const struct blocked_thread *b)
 {
 	return b->is_idle && timer_armed(&b->thread->deadline) &&
@@ -175,6 +175,8 @@ static bool has_handler(struct sim *s, const struct vertex *v, const struct bloc
 static bool parks_itself(const struct vertex *v, const struct blocked *all)
 {
 	return vertex_main_is_in(v, all, "^java\\.lang\\.Thread\\.join|\\.awaitTermination$") ||
+	       (vertex_main_is_in(v, all, "LockSupport\\.parkNanos$") &&
+		!vertex_main_is_in(v, all, "^java\\.util\\.concurrent\\.([A-Z]|locks\\.[^L])")) ||
 	       (!v->proc->had_threads && vertex_main_is_in(v, all, "^Event\\.wait$|^std::thread::park"));
 }
 

@@ -96,7 +96,7 @@ static bool wants_lock(struct sim *s, const struct blocked_thread *b)
 {
 	return blocked_is_inside(
 		       b,
-		       "mutex_lock|rwlock_(rd|wr)lock|(lock|read|write)_contended|Mutex\\)\\.R?Lock$|^java.*Lock\\.lock") ||
+		       "mutex_lock|rwlock_(rd|wr)lock|(lock|read|write)_contended|Mutex\\)\\.R?Lock$|^java.*Lock\\.(lock|tryLock)") ||
 	       (!b->off_thread && (hotspot_wants_monitor(s, thread_task(b->thread)) || wants_python_lock(b)));
 }
 
@@ -220,7 +220,7 @@ bool deadlock_may_await_peer(struct sim *s, const struct blocked *all, const str
 		if (is_lock_waiter(s, b)) /* there may be a cycle */
 			return false;
 		found |= !b->is_idle && idleness_of_leader(b) != MERELY_IDLE &&
-			 !blocked_is_inside(b, "^runtime\\.block$|Thread\\.join|^_shutdown$");
+			 !blocked_is_inside(b, "^runtime\\.block$|Thread\\.join|^_shutdown$|\\.awaitTermination$");
 	}
 	return found;
 }

@@ -179,6 +179,8 @@ bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 			continue;
 		if (p->nthreads < RUNTIME_THREADS_MIN || !(has_periodic_timer(s, th) || has_keep_alive_timer(s, th)))
 			return false;
+		if (thread_task(th)->waits_since_ns > settled_ns && has_nominal_limit(s, th))
+			return false;
 		++*timers;
 	}
 	return true;

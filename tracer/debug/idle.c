@@ -49,7 +49,7 @@ static bool is_doubtful(const struct vertex *v, const struct blocked *all)
 		return true;
 	if (!v->reached)
 		return false;
-	if (v->follows_into_pipe || vertex_main_is_in(v, all, "^runtime\\.chansend|(Queue|Deque)\\.put$"))
+	if (v->follows_into_pipe || vertex_main_is_in(v, all, "^runtime\\.chansend|(Queue|Deque)\\.(put|offer)$"))
 		return true;
 	return v->proc->used_own_server && (v->wait == WAIT_OTHER || v->wait == WAIT_EVENTS) && !vertex_accepts(v, all);
 }

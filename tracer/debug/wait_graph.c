@@ -210,7 +210,7 @@ bool vertex_awaits_reply(const struct vertex *v)
 /* The functions from which Go, JUnit, TestNG, pytest and unittest call a test. */
 static const char test_callers[] = "^testing\\.tRunner$|^org\\.(junit|testng)\\.|^pytest_pyfunc_call$|_callTestMethod$";
 
-/* A Go test that waits for its subtest is as stuck as that. */
+/* A Go test that waits for another test does not count. The other test decides. */
 static bool accepts_or_sleeps(const struct vertex *v, const struct blocked_thread *b)
 {
 	const enum wait wait = b->off_thread ? WAIT_OTHER : thread_wait_kind(b->thread);
@@ -218,8 +218,9 @@ static bool accepts_or_sleeps(const struct vertex *v, const struct blocked_threa
 	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
 		if (!b->off_thread && a->thread == b->thread && !a->in_epoll && expects_client(a->file))
 			return true;
-	return wait == WAIT_FOREVER || wait == WAIT_SIGNAL ||
-	       blocked_is_inside(b, "\\.[Aa]ccept$|^runtime\\.block$|^testing\\.\\(\\*T\\)\\.Run$");
+	return wait == WAIT_FOREVER || wait == WAIT_SIGNAL || blocked_is_inside(b, "\\.[Aa]ccept$|^runtime\\.block$") ||
+	       (blocked_is_inside(b, "^testing\\.(\\(\\*T\\)\\.(Run|Parallel)|tRunner\\.func1)$") &&
+		!blocked_is_inside(b, "\\.runCleanup$"));
 }
 
 bool vertex_runs_test(const struct vertex *v, const struct blocked *all, bool even_if_idle)

@@ -72,6 +72,9 @@ public class Stuck {
                 workers.shutdown();
                 workers.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
                 break;
+            case "rests":
+                LockSupport.parkNanos(Long.MAX_VALUE);
+                break;
             case "sleeps":
                 Thread.sleep(Long.MAX_VALUE);
                 break;
