@@ -225,6 +225,10 @@ part_durations() {
 		timed "$py $kind" 'sleep 1; sleep infinity'
 		answers 1 "$kind, after a fault" '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	done
+	timed "$py locks_twice" "$py subscriber"
+	answers 0 'a lock beside a read, after a fault' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
+	timed "$py locks_in_handler" "$py ask"
+	answers 1 'a handler that locks twice, after a fault' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	for kind in dead_worker stuck_task mutual_read unfinished_job in_test flood; do
 		ends_hung "$kind" "$py $kind"
 	done

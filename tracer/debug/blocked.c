@@ -42,6 +42,11 @@ bool blocked_is_in_python(const struct blocked_thread *b)
 	return b->stack.n && b->stack.v[0].source && text_matches(b->stack.v[0].source, "\\.py$", NULL);
 }
 
+bool blocked_accepts(const struct blocked_thread *b)
+{
+	return blocked_is_inside(b, "^(__libc_|__)?accept4?$|([Ss]ocket|Listener|FD|Net).*[Aa]ccept4?$");
+}
+
 bool blocked_takes_clients(const struct blocked_thread *b)
 {
 	return blocked_is_inside(b, "FD\\)\\.(Accept|ReadFrom|ReadMsg|RawRead)");

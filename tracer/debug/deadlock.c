@@ -147,9 +147,8 @@ static enum idleness idleness_of_leader(const struct blocked_thread *b)
 		return sock_expects(sock) == INPUT_REPLY ? NOT_IDLE : MERELY_IDLE;
 	if (blocked_is_inside(b, "^(__libc_|__)?read$")) /* too common to count without the name of the worker */
 		return frame_of(&b->stack) ? MERELY_IDLE : MAYBE_IDLE;
-	if (blocked_is_inside(b, "^(__libc_|__)?accept4?$|([Ss]ocket|Listener|FD|Net).*[Aa]ccept|"
-				 "(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
-				 "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom"))
+	if (blocked_accepts(b) || blocked_is_inside(b, "(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
+						       "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom"))
 		return MERELY_IDLE;
 	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
 }
@@ -207,6 +206,18 @@ bool deadlock_joins(const struct blocked *all, const struct blocked_thread *b)
 	       blocked_is_inside(b, "^_shutdown$");
 }
 
+static const char stands_by[] = "^runtime\\.block$|Thread\\.join|^_shutdown$|\\.awaitTermination$";
+
+bool deadlock_may_await_message(struct sim *s, const struct blocked *all)
+{
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		if (!b->is_idle && !is_lock_waiter(s, b) && !blocked_accepts(b) && !blocked_is_inside(b, stands_by) &&
+		    (b->off_thread || !joins(b->thread, all->v, all->n) ||
+		     thread_task(b->thread)->call.nr != SYS_futex))
+			return true;
+	return false;
+}
+
 bool deadlock_may_await_peer(struct sim *s, const struct blocked *all, const struct blocked_thread *waiter)
 {
 	const size_t holder = holder_of(s, all->v, all->n, (size_t)(waiter - all->v));
@@ -219,8 +230,7 @@ bool deadlock_may_await_peer(struct sim *s, const struct blocked *all, const str
 			continue;
 		if (is_lock_waiter(s, b)) /* there may be a cycle */
 			return false;
-		found |= !b->is_idle && idleness_of_leader(b) != MERELY_IDLE &&
-			 !blocked_is_inside(b, "^runtime\\.block$|Thread\\.join|^_shutdown$|\\.awaitTermination$");
+		found |= !b->is_idle && idleness_of_leader(b) != MERELY_IDLE && !blocked_is_inside(b, stands_by);
 	}
 	return found;
 }

@@ -114,7 +114,7 @@ static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 		return false;
 	blocked_collect(y->sim, p, &own);
 	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
-		   waits_in_vain(y, p);
+		   (waits_in_vain(y, p) || (y->is_still && !deadlock_may_await_message(y->sim, &own)));
 	if (is_stuck && fault_any_applied(y->sim) && proc_has_socket(p, sock_serves) &&
 	    !proc_has_socket(p, sock_is_accepted))
 		is_stuck = !deadlock_may_await_peer(y->sim, &own, waiter);
@@ -145,7 +145,7 @@ static const struct blocked_thread *last_waiter(const struct blocked *all, const
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
 		if (b->thread->proc != p || b->is_idle || blocked_is_inside(b, "^runtime\\.block$"))
 			continue;
-		if (!found || !blocked_is_inside(b, "[Aa]ccept4?$"))
+		if (!found || !blocked_accepts(b))
 			found = b;
 	}
 	return found;

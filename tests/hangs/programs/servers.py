@@ -250,6 +250,16 @@ def locks_twice():
         pass
 
 
+def locks_in_handler():
+    def handle(client):
+        with client, (lock := threading.Lock()), lock:
+            pass
+
+    listener = socket.create_server(FIRST)
+    while True:
+        background(handle, listener.accept()[0])
+
+
 def misses_stop():
     signal.signal(signal.SIGTERM, print)
     tcp()
