@@ -186,9 +186,12 @@ static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct
 	/* Go's poller also watches the idle connections of a pool. */
 	const bool only_pools = has_thread(v, all, blocked_is_in_go) && !has_thread(v, all, uses_go_connection);
 
-	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
-		if (!(only_pools && a->in_epoll && signs_of_file(a) == READS_CONNECTION))
-			signs |= signs_of_file(a);
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++) {
+		const unsigned of_file = signs_of_file(a);
+
+		if (!(only_pools && a->in_epoll && of_file == READS_CONNECTION))
+			signs |= of_file;
+	}
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
 		if (b->thread->proc == v->proc && !(b > all->v && blocked_are_alike(b, b - 1)))
 			signs |= signs_of_thread(v, all, b);

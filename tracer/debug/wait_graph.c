@@ -146,12 +146,17 @@ static const struct thread *main_thread(const struct proc *p, const struct block
 }
 
 /* In a blocking call or in poll(). An epoll set also holds files that nothing waits for. */
-static bool main_awaits(const struct vertex *v, bool (*matches)(const struct file *f))
+static bool thread_awaits(const struct vertex *v, const struct thread *th, bool (*matches)(const struct file *f))
 {
 	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
-		if (a->thread == v->main && !a->in_epoll && matches(a->file))
+		if (a->thread == th && !a->in_epoll && matches(a->file))
 			return true;
 	return false;
+}
+
+static bool main_awaits(const struct vertex *v, bool (*matches)(const struct file *f))
+{
+	return thread_awaits(v, v->main, matches);
 }
 
 static bool expects_client(const struct file *f)
@@ -215,9 +220,8 @@ static bool accepts_or_sleeps(const struct vertex *v, const struct blocked_threa
 {
 	const enum wait wait = b->off_thread ? WAIT_OTHER : thread_wait_kind(b->thread);
 
-	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
-		if (!b->off_thread && a->thread == b->thread && !a->in_epoll && expects_client(a->file))
-			return true;
+	if (!b->off_thread && thread_awaits(v, b->thread, expects_client))
+		return true;
 	return wait == WAIT_FOREVER || wait == WAIT_SIGNAL || blocked_is_inside(b, "\\.[Aa]ccept$|^runtime\\.block$") ||
 	       (blocked_is_inside(b, "^testing\\.(\\(\\*T\\)\\.(Run|Parallel)|tRunner\\.func1)$") &&
 		!blocked_is_inside(b, "\\.runCleanup$"));

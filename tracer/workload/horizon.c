@@ -90,9 +90,19 @@ static bool has_peer(const struct proc *p)
 }
 
 /* A wait for a message that a fault took away is a matter of "liveness", which the scenario must ask for. */
-static bool waits_in_vain(const struct survey *y, const struct proc *p)
+static bool may_have_lost_message(const struct sim *s, const struct proc *p)
 {
-	return y->is_still && !(fault_any_applied(y->sim) && has_peer(p));
+	return fault_any_applied(s) && has_peer(p);
+}
+
+static bool fault_explains_lock(struct sim *s, const struct blocked *own, const struct blocked_thread *waiter)
+{
+	const struct proc *p = waiter->thread->proc;
+
+	if (may_have_lost_message(s, p) && deadlock_may_await_message(s, own))
+		return true;
+	return fault_any_applied(s) && proc_has_socket(p, sock_serves) && !proc_has_socket(p, sock_is_accepted) &&
+	       deadlock_may_await_peer(s, own, waiter);
 }
 
 /* While other programs run, stacks can only give a warning, so they must be cheap. */
@@ -113,11 +123,8 @@ static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 	if (!y->is_still && !is_worth_stacks(p))
 		return false;
 	blocked_collect(y->sim, p, &own);
-	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
-		   (waits_in_vain(y, p) || (y->is_still && !deadlock_may_await_message(y->sim, &own)));
-	if (is_stuck && fault_any_applied(y->sim) && proc_has_socket(p, sock_serves) &&
-	    !proc_has_socket(p, sock_is_accepted))
-		is_stuck = !deadlock_may_await_peer(y->sim, &own, waiter);
+	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) && y->is_still &&
+		   !fault_explains_lock(y->sim, &own, waiter);
 	if (waiter)
 		warn(y, waiter);
 	for (size_t i = 0; i < own.n; i++)
@@ -152,14 +159,13 @@ static const struct blocked_thread *last_waiter(const struct blocked *all, const
 }
 
 /* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */
-static enum dead_end weigh(const struct survey *y, const struct vertex *v, enum dead_end end)
+static enum dead_end weigh(struct sim *s, const struct vertex *v, enum dead_end end)
 {
-	struct sim *s = y->sim;
 	const bool has_results = s->sdk->ops.counts.ok || sdk_evaluated_property(s) || stage_any_passed(s);
 
 	if (end == DEAD_END_POSSIBLE && stage_awaits_end(s, sim_node_of(s, v->proc)))
 		end = DEAD_END_LIKELY;
-	if (!waits_in_vain(y, v->proc) || (end == DEAD_END_LIKELY && has_results))
+	if (may_have_lost_message(s, v->proc) || (end == DEAD_END_LIKELY && has_results))
 		return MIN(end, DEAD_END_POSSIBLE);
 	return end;
 }
@@ -175,7 +181,7 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 	ends = dead_ends(y->sim, &g, &y->all);
 	for (size_t i = 0; i < g.n; i++) {
 		const struct blocked_thread *last = last_waiter(&y->all, g.v[i].proc);
-		const enum dead_end end = last ? weigh(y, &g.v[i], ends[i]) : DEAD_END_NONE;
+		const enum dead_end end = last ? weigh(y->sim, &g.v[i], ends[i]) : DEAD_END_NONE;
 
 		if (end > worst) {
 			worst = end;
