@@ -8,6 +8,7 @@ run=(simrun -faults none -timeout 1m)
 hung='^FAIL .* deadlock: .*only periodic timers of a runtime fire'
 idle='a server is idle, and nothing is left that could connect'
 fault=(-fault 'pause:node=n1,at=500ms,for=1s')
+result='simrun prop reachable started'
 ticker='while sleep 1; do :; done'
 
 is_idle() { # NAME SCRIPT
@@ -97,6 +98,7 @@ part_go() {
 	ends_warned 'Go: two locks and idle workers, while a timer runs' './stuck locks' "$ticker"
 	ends_warned 'Go: workers that receive under a lock' './stuck turns'
 	ends_hung 'Go: a wait before a channel is drained' './stuck undrained'
+	ends_hung 'Go: the same with a result' "$result; ./stuck undrained"
 	ends_warned 'Go: a daemon that waits for a signal' './stuck daemon'
 	ends_well 'Go: a generator in a server' './stuck generator'
 	ends_warned 'Go: a generator and a long poll' "./stuck generator & sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
@@ -190,7 +192,7 @@ part_servers() {
 	is_undecided 'a daemon on a message queue' "perl -e 'msgrcv(msgget(0, 0600), my \$m, 9, 0, 0)'"
 	is_undecided 'a standby' "$py standby & $py standby & wait"
 	is_undecided 'a blocked job behind a server' "$py forever & $py tcp; :"
-	is_undecided 'a server that waits for a reply' "$py stuck_handler & $py pooled & wait"
+	is_undecided 'a server that waits for a reply' "$py silent_handler & $py pooled & wait"
 	says 'it gets a hint' '^hint: .*idle server'
 	sed -i '/"idle_verdict"/d' .simrun/seed-1/run.json
 	answers 1 'without idle_verdict it is a deadlock' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
@@ -209,9 +211,10 @@ part_durations() {
 	ends_warned 'a lock that is held until a late reply' "$py late_reply" "$py shared_client"
 	ends_hung 'a workload that blocks beside a server' "$py tcp" -w "$py forever"
 	ends_warned 'a lock that is taken twice, while a timer runs' "$py locks_twice" "$ticker"
-	ends_hung 'a reply that never comes' "$py stuck_handler" -w "$py ask"
+	ends_stuck 'a task that locks twice' "$py stuck_handler" -w "$py ask"
+	ends_hung 'a reply that never comes' "$py silent_handler" -w "$py ask"
 	answers 1 'it replays' '^FAIL .* hang: ' simrun replay .simrun/seed-1
-	ends_stuck 'a lock that is held until a reply that never comes' "$py stuck_handler" "$py shared_client"
+	ends_stuck 'a lock that is held until a reply that never comes' "$py silent_handler" "$py shared_client"
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	for kind in unread_child nested_future lost_wakeup; do
 		ends_stuck "$kind" "$py tcp" "$py $kind"
@@ -232,7 +235,13 @@ part_durations() {
 	for kind in dead_worker stuck_task mutual_read unfinished_job in_test flood; do
 		ends_hung "$kind" "$py $kind"
 	done
-	ends_warned 'dead_worker, in a run with a result' "simrun prop reachable started; $py dead_worker"
+	ends_warned 'dead_worker, in a run with a result' "$result; $py dead_worker"
+	ends_warned 'a finished node with a pool of processes' "$result; $py finished_pool"
+	for kind in stuck_task mutual_read short_barrier process_barrier file_locks; do
+		ends_hung "$kind, with a result and beside a server" "$py tcp" "$result; $py $kind"
+	done
+	timed "$py tcp" "$result; $py barrier_after_request"
+	answers 1 'a fault does not excuse a process that reads no socket' '^FAIL .* hang: ' "${run[@]}" "${fault[@]}" -c timed.json
 	ends_warned 'a daemon that waits for a signal' "$py daemon"
 	ends_warned 'a daemon that watches its standard input' "sleep infinity | $py supervised"
 	ends_stuck 'handlers of signals that cannot come' "$py unused_handlers"
@@ -245,6 +254,25 @@ part_durations() {
 	ends_stuck 'a lock that is taken twice, after a closed connection' "$py locks_twice" "$py ask; sleep infinity"
 	sed -i '/"checks_horizon"/d' .simrun/seed-1/run.json
 	answers 0 'a run without checks_horizon passes' '^PASS' simrun replay .simrun/seed-1
+}
+
+part_tasks() {
+	local interpreter py
+	have 'asyncio tasks' /usr/bin/python3 || return 0
+	cp "$programs/tasks.py" .
+	for interpreter in /usr/bin/python3 ${OTHER_PYTHONS:-}; do
+		py="$interpreter -B tasks.py"
+		is_stuck "tasks that wait for locks in a server ($interpreter)" "$py locks server"
+		says 'the symptom names the await' '^symptom: .*deadlock in holding \(tasks.py:10\)$'
+		says 'tasks that stand at one line are shown once' ', a task and 1 more: waits in Lock.acquire$'
+		says 'a stack leads through an asynchronous generator' '#[1-9] +transfer in tasks.py:17$'
+		is_idle 'tasks that take turns' "$py turns server"
+		ends_well 'tasks that take turns' "$py turns server"
+		ends_stuck 'tasks that wait for locks in a server' "$result; $py locks server"
+		ends_hung 'a task at a full queue' "$result; $py full_queue"
+		ends_hung 'a task that joins an idle worker' "$result; $py no_sentinel"
+		ends_warned 'a finished task and an idle worker' "$result; $py finished"
+	done
 }
 
 part_pools() {
@@ -301,7 +329,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java servers durations pools node positions
+(($#)) || set -- go java servers durations tasks pools node positions
 for part; do
 	"part_$part"
 done

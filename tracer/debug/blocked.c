@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "record/symptom/printed.h"
 #include "tracer/core/sim.h"
+#include "tracer/debug/coroutines.h"
 #include "tracer/debug/goroutines.h"
 #include "tracer/debug/hang.h"
 #include "tracer/debug/hotspot.h"
@@ -14,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { GOROUTINES_MAX = 2000 };
+enum { GOROUTINES_MAX = 2000, TASKS_MAX = 2000 };
 
 static int by_tid(const void *a, const void *b)
 {
@@ -52,12 +53,18 @@ bool blocked_takes_clients(const struct blocked_thread *b)
 	return blocked_is_inside(b, "FD\\)\\.(Accept|ReadFrom|ReadMsg|RawRead)");
 }
 
+static bool is_same_frame(const struct stack_frame *a, const struct stack_frame *b)
+{
+	return a->pc == b->pc && a->line == b->line &&
+	       (!a->managed || !b->managed || !strcmp(a->function, b->function));
+}
+
 bool blocked_are_alike(const struct blocked_thread *a, const struct blocked_thread *b)
 {
 	if (!a->off_thread || !b->off_thread || a->thread != b->thread || a->stack.n != b->stack.n)
 		return false;
 	for (size_t i = 0; i < a->stack.n; i++)
-		if (a->stack.v[i].pc != b->stack.v[i].pc)
+		if (!is_same_frame(&a->stack.v[i], &b->stack.v[i]))
 			return false;
 	return true;
 }
@@ -100,12 +107,37 @@ static void add_goroutines(struct sim *s, struct thread *th, struct blocked *out
 	free(all);
 }
 
-static bool is_first_in_go(const struct blocked *all, size_t at)
+static bool waits_in_asyncio(const struct blocked_thread *b)
 {
+	return blocked_is_inside(b, "^BaseEventLoop\\._run_once$");
+}
+
+static void add_tasks(struct sim *s, size_t loop, struct blocked *out)
+{
+	struct thread *th = out->v[loop].thread;
+	struct stack *all = NULL;
+	struct cpython py;
+	const size_t n =
+		cpython_find(s, thread_task(th), &py) ? coroutine_stacks(&py, thread_task(th), TASKS_MAX, &all) : 0;
+
+	for (size_t i = 0; i < n; i++) {
+		struct blocked_thread b = {.thread = th, .stack = all[i], .off_thread = true, .is_task = true};
+
+		b.is_idle = !stack_first_own(&b.stack);
+		out->v[loop].has_tasks |= !b.is_idle;
+		ARRAY_APPEND(out->v, out->n, b);
+	}
+	free(all);
+}
+
+static bool is_first_of_process(const struct blocked *all, size_t at, bool (*matches)(const struct blocked_thread *b))
+{
+	if (!matches(&all->v[at]))
+		return false;
 	for (size_t i = 0; i < at; i++)
-		if (all->v[i].thread->proc == all->v[at].thread->proc && blocked_is_in_go(&all->v[i]))
+		if (all->v[i].thread->proc == all->v[at].thread->proc && matches(&all->v[i]))
 			return false;
-	return blocked_is_in_go(&all->v[at]);
+	return true;
 }
 
 void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out)
@@ -126,9 +158,13 @@ void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out
 			thread_stack(s, t, &b->stack);
 		b->is_idle = is_idle(s, b);
 	}
-	for (size_t i = 0, threads = out->n; i < threads; i++)
-		if (is_first_in_go(out, i))
+	for (size_t i = 0, threads = out->n; i < threads; i++) {
+		if (is_first_of_process(out, i, blocked_is_in_go))
 			add_goroutines(s, out->v[i].thread, out);
+		/* Stored runs and pin files are compared by their symptoms. */
+		if (s->cfg->idle_verdict && is_first_of_process(out, i, waits_in_asyncio))
+			add_tasks(s, i, out);
+	}
 }
 
 void blocked_clear(struct blocked *all)
@@ -146,17 +182,22 @@ void blocked_name(struct sim *s, const struct blocked_thread *b, struct buf *out
 	buf_addf(out, "%s: process %d", sim_node_of(s, th->proc)->name, th->proc->pid);
 	if (!b->off_thread)
 		buf_addf(out, ", thread %d (%s)", th->tid, th->comm);
+	if (b->is_task)
+		buf_adds(out, ", a task");
 	if (b->stack.goroutine)
 		buf_addf(out, ", goroutine %" PRIu64, b->stack.goroutine);
 }
 
-/* A goroutine waits in the function of Go's library that the program called. */
-static void add_go_wait(const struct stack *stack, struct buf *out)
+/* A goroutine waits in the function of Go's library that the program called, and a task in the innermost one. */
+static void add_library_wait(const struct blocked_thread *b, struct buf *out)
 {
-	const struct stack_frame *own = stack_first_own(stack);
+	const struct stack_frame *inner = b->stack.v, *own = stack_first_own(&b->stack),
+				 *f = own > inner ? own - 1 : own;
 
+	while (b->is_task && f > inner && f[-1].source)
+		f--;
 	buf_adds(out, "waits in ");
-	stack_frame_name(own > stack->v ? own - 1 : own, out);
+	stack_frame_name(f, out);
 }
 
 void blocked_wait(const struct blocked_thread *b, struct buf *out)
@@ -166,7 +207,7 @@ void blocked_wait(const struct blocked_thread *b, struct buf *out)
 	const char *what = th->stopped ? "SIGCONT (stopped)" : th->wait_what;
 
 	if (b->off_thread) {
-		add_go_wait(&b->stack, out);
+		add_library_wait(b, out);
 	} else if (!th->stopped && th->state != THREAD_BLOCKED) {
 		buf_adds(out, "runs");
 	} else {

@@ -1,4 +1,4 @@
-/* The threads of a run that is over, and its goroutines, each with its stack. */
+/* The threads of a run that is over, and its goroutines and asyncio tasks, each with its stack. */
 #ifndef TRACER_DEBUG_BLOCKED_H
 #define TRACER_DEBUG_BLOCKED_H
 
@@ -12,12 +12,15 @@ struct blocked_thread {
 	struct thread *thread; /* of a goroutine that is on no thread: some thread of its process */
 	struct stack stack;
 	bool off_thread;
-	bool is_idle;      /* a thread of a JVM or of Go that is not in the program's own code */
+	bool is_task;      /* of asyncio: it is off_thread, and `thread` runs its process's first event loop */
+	bool has_tasks;    /* it waits in that loop, and a task is in own code */
+	bool is_idle;      /* a task, or a thread of a JVM or of Go, that is not in the program's own code */
 	bool is_bystander; /* of an idle server beside a deadlock: see idleness_of() */
 };
 
 struct blocked {
-	struct blocked_thread *v; /* threads by their ids, then goroutines that are in own code or take clients */
+	struct blocked_thread
+		*v; /* threads by their ids, then tasks, and goroutines that are in own code or take clients */
 	size_t n;
 };
 
@@ -31,9 +34,9 @@ bool blocked_is_in_python(const struct blocked_thread *b);
 bool blocked_accepts(const struct blocked_thread *b);
 /* Whether it is a goroutine that waits for a connection, or for a datagram from anybody. */
 bool blocked_takes_clients(const struct blocked_thread *b);
-/* Whether they are goroutines of one process with the same stack. */
+/* Whether they are goroutines or tasks of one process with the same stack. */
 bool blocked_are_alike(const struct blocked_thread *a, const struct blocked_thread *b);
-/* Appends "db: process 7, thread 9 (worker)" or "db: process 7, goroutine 21". */
+/* Appends "db: process 7, thread 9 (worker)", "db: process 7, goroutine 21" or "db: process 7, a task". */
 void blocked_name(struct sim *s, const struct blocked_thread *b, struct buf *out);
 /* Appends "waits for futex", with the details of the syscall. */
 void blocked_wait(const struct blocked_thread *b, struct buf *out);

@@ -30,15 +30,14 @@ enum {
 enum { FRAMES_MAX = 64, THREADS_MAX = 1 << 14, CHARACTERS_MAX = 1024, LINE_TABLE_MAX = 1 << 20 };
 
 static const struct cpython_layout layouts[] = {
-	{11, 40, 0, 16, 152, 72, 8, 56, 32, 48, 69, 72, 184, 48, 72},
-	{12, 40, 0, 72, 136, 72, 0, 56, 0, 8, 70, 68, 192, 40, 56},
-	{13, 632, 7264, 7344, 152, 88, -1, 72, 0, 8, 70, 68, 200, 40, 56},
-	{14, 808, 7272, 7344, 152, 88, -1, 72, 0, 8, 74, 68, 208, 40, 56},
-	{15, 936, 7264, 7336, 176, 112, -1, 72, 0, 8, 74, 68, 208, 40, 56},
+	{11, 40, 0, 16, 152, 72, 8, 56, 32, 48, 69, 72, 184, 48, 72, 80, -1},
+	{12, 40, 0, 72, 136, 72, 0, 56, 0, 8, 70, 68, 192, 40, 56, 72, -1},
+	{13, 632, 7264, 7344, 152, 88, -1, 72, 0, 8, 70, 68, 200, 40, 56, 72, -1},
+	{14, 808, 7272, 7344, 152, 88, -1, 72, 0, 8, 74, 68, 208, 40, 56, 72, -1},
+	{15, 936, 7264, 7336, 176, 112, -1, 72, 0, 8, 74, 68, 208, 40, 56, 72, 2},
 };
 
-/* 0 if it cannot be read. */
-static uint64_t number_at(const struct task *t, uint64_t address, size_t bytes)
+uint64_t cpython_number(const struct task *t, uint64_t address, size_t bytes)
 {
 	uint64_t value = 0;
 
@@ -47,7 +46,7 @@ static uint64_t number_at(const struct task *t, uint64_t address, size_t bytes)
 
 static uint64_t word_at(const struct task *t, uint64_t address)
 {
-	return number_at(t, address, sizeof(uint64_t));
+	return cpython_number(t, address, sizeof(uint64_t));
 }
 
 /* ---- the interpreter ---- */
@@ -120,6 +119,14 @@ static struct cpython_layout with_debug_offsets(const struct cpython_layout *kno
 	return l;
 }
 
+/* In _PyRuntime, it follows the head of the list. */
+uint64_t cpython_main_interpreter(const struct cpython *py, const struct task *t)
+{
+	const uint64_t runtime = cpython_symbol(py, "_PyRuntime");
+
+	return word_at(t, runtime + with_debug_offsets(py->layout, t, runtime).first_interpreter + sizeof(uint64_t));
+}
+
 static uint64_t current_frame(const struct cpython *py, const struct task *t, uint64_t pthread)
 {
 	const uint64_t runtime = cpython_symbol(py, "_PyRuntime");
@@ -144,7 +151,7 @@ static uint64_t current_frame(const struct cpython *py, const struct task *t, ui
 static void add_str(const struct cpython_layout *l, const struct task *t, uint64_t str, struct buf *out)
 {
 	enum { WIDTH_SHIFT = 2, WIDTH_MASK = 7, COMPACT = 1 << 5, ASCII = 1 << 6 };
-	const uint64_t state = number_at(t, str + STR_STATE, 1), width = state >> WIDTH_SHIFT & WIDTH_MASK;
+	const uint64_t state = cpython_number(t, str + STR_STATE, 1), width = state >> WIDTH_SHIFT & WIDTH_MASK;
 	const size_t n = MIN(word_at(t, str + OBJECT_LENGTH), (uint64_t)CHARACTERS_MAX);
 	unsigned char data[CHARACTERS_MAX * sizeof(uint32_t)];
 
@@ -183,7 +190,7 @@ static int line_of(const struct cpython_layout *l, const struct task *t, uint64_
 	const uint64_t table = word_at(t, code + CODE_LINE_TABLE);
 	const size_t n = MIN(word_at(t, table + OBJECT_LENGTH), (uint64_t)LINE_TABLE_MAX);
 	int64_t units = (int64_t)(instruction - code - l->instructions) / 2;
-	int64_t line = (int32_t)number_at(t, code + l->first_line, sizeof(int32_t));
+	int64_t line = (int32_t)cpython_number(t, code + l->first_line, sizeof(int32_t));
 	unsigned char *bytes = xmalloc(n + 1);
 	const unsigned char *end = bytes + (gm_read(t->tid, bytes, table + BYTES_DATA, n) ? 0 : n);
 
@@ -202,31 +209,31 @@ static int line_of(const struct cpython_layout *l, const struct task *t, uint64_
 	return line > 0 && line <= INT32_MAX ? (int)line : 0;
 }
 
-bool cpython_stack(const struct cpython *py, const struct task *t, uint64_t pthread, struct stack *out)
+bool cpython_add_frame(const struct cpython_layout *l, const struct task *t, uint64_t frame, struct stack *out)
 {
-	const struct cpython_layout *l = py->layout;
-	uint64_t frame = current_frame(py, t, pthread);
+	const uint64_t code = word_at(t, frame + l->code) & ~(uint64_t)REFERENCE_TAGS;
 	struct buf name = {0}, path = {0};
+	bool is_launcher;
 
-	for (unsigned i = 0; frame && i < 2 * FRAMES_MAX && out->n < FRAMES_MAX;
-	     i++, frame = word_at(t, frame + l->previous)) {
-		const uint64_t code = word_at(t, frame + l->code) & ~(uint64_t)REFERENCE_TAGS;
-
-		if (number_at(t, frame + l->owner, 1) >= FIRST_FOREIGN_OWNER)
-			continue;
-		buf_reset(&name);
-		buf_reset(&path);
-		add_str(l, t, word_at(t, code + CODE_QUALIFIED_NAME), &name);
-		add_str(l, t, word_at(t, code + CODE_FILE), &path);
-		if (!name.len || !path.len)
-			continue;
-		/* simrun flaky starts the test runner from there, with python -c. */
-		if (!strcmp(path.data, "<frozen simrun>") && !strcmp(name.data, "<module>"))
-			break;
+	if (cpython_number(t, frame + l->owner, 1) >= FIRST_FOREIGN_OWNER)
+		return true;
+	add_str(l, t, word_at(t, code + CODE_QUALIFIED_NAME), &name);
+	add_str(l, t, word_at(t, code + CODE_FILE), &path);
+	/* simrun flaky starts the test runner from there, with python -c. */
+	is_launcher = name.len && path.len && !strcmp(path.data, "<frozen simrun>") && !strcmp(name.data, "<module>");
+	if (name.len && path.len && !is_launcher)
 		stack_add_source(out, name.data, path.data, line_of(l, t, code, word_at(t, frame + FRAME_INSTRUCTION)),
 				 python_role_of(path.data) == PYTHON_OWN);
-	}
 	buf_clear(&name);
 	buf_clear(&path);
+	return !is_launcher;
+}
+
+bool cpython_stack(const struct cpython *py, const struct task *t, uint64_t pthread, struct stack *out)
+{
+	uint64_t frame = current_frame(py, t, pthread);
+
+	for (unsigned i = 0; frame && i < 2 * FRAMES_MAX && out->n < FRAMES_MAX; i++)
+		frame = cpython_add_frame(py->layout, t, frame, out) ? word_at(t, frame + py->layout->previous) : 0;
 	return out->n > 0;
 }

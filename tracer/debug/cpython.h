@@ -18,6 +18,8 @@ struct cpython_layout {
 	unsigned code, previous, owner;          /* _PyInterpreterFrame */
 	unsigned first_line, instructions;       /* PyCodeObject */
 	unsigned ascii_text, compact_text;       /* the sizes of PyASCIIObject and PyCompactUnicodeObject */
+	unsigned coroutine_frame; /* PyCoroObject */
+	int awaiting; /* no offset: the state of a frame that is suspended in an await */
 };
 
 struct cpython {
@@ -30,6 +32,11 @@ struct cpython {
 bool cpython_find(struct sim *s, const struct task *t, struct cpython *out);
 /* The address of what the interpreter exports under this name; 0 if there is nothing. */
 uint64_t cpython_symbol(const struct cpython *py, const char *name);
+uint64_t cpython_main_interpreter(const struct cpython *py, const struct task *t);
+/* 0 if it cannot be read. */
+uint64_t cpython_number(const struct task *t, uint64_t address, size_t bytes);
+/* Appends a _PyInterpreterFrame, if it has code. False: it and its callers are not the program's. */
+bool cpython_add_frame(const struct cpython_layout *l, const struct task *t, uint64_t frame, struct stack *out);
 /* Appends the Python frames of the thread with this pthread_self(). False: `out` is still empty. */
 bool cpython_stack(const struct cpython *py, const struct task *t, uint64_t pthread, struct stack *out);
 

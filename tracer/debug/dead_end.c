@@ -32,6 +32,7 @@ enum sign {
 	WORKER_STUCK = 1 << 10, /* and does not wait for its next job */
 	NEEDS_CHILD = 1 << 11,
 	OPENS_FIFO = 1 << 12,
+	MAY_BE_DONE = 1 << 13, /* see may_be_done() */
 };
 
 static const char delivers[] = "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|offer|join|transfer)";
@@ -107,6 +108,9 @@ static unsigned signs_of_thread(const struct vertex *v, const struct blocked *al
 	const bool joins = deadlock_joins(all, b);
 	unsigned signs = b->off_thread ? 0 : signs_of_syscall(v, b, joins);
 
+	if (b->is_task)
+		return (blocked_is_inside(b, delivers) ? HAS_WORK : 0) |
+		       (joins && b->thread == v->main ? MAIN_EXPECTS : 0);
 	if ((signs & RESTS) || blocked_is_inside(b, "^os/signal\\.|^runtime\\.block$"))
 		return RESTS;
 	if (b->is_idle)
@@ -123,10 +127,14 @@ static unsigned signs_of_thread(const struct vertex *v, const struct blocked *al
 	return signs | WORKER_WAITS | (blocked_is_inside(b, takes_job) ? 0 : WORKER_STUCK);
 }
 
+static bool is_event_loop(const struct blocked_thread *b)
+{
+	return !b->off_thread && !b->is_idle && thread_wait_kind(b->thread) == WAIT_EVENTS;
+}
+
 static bool uses_go_connection(const struct blocked_thread *b)
 {
-	return blocked_is_inside(b, "^(internal/poll|net)[./]") ||
-	       (!b->off_thread && !b->is_idle && thread_wait_kind(b->thread) == WAIT_EVENTS);
+	return blocked_is_inside(b, "^(internal/poll|net)[./]") || is_event_loop(b);
 }
 
 /* The workers of a ForkJoinPool and the JDK's process reapers are daemons by default. */
@@ -180,6 +188,40 @@ static bool parks_itself(const struct vertex *v, const struct blocked *all)
 	       (!v->proc->had_threads && vertex_main_is_in(v, all, "^Event\\.wait$|^std::thread::park"));
 }
 
+/* Such as a latch or a condition variable. Queues, barriers and pipes are there to get something from a partner. */
+static bool awaits_event(const struct blocked_thread *b)
+{
+	return !blocked_is_inside(b, "Queue|Deque|[Bb]arrier|Phaser|Exchanger|Semaphore\\.|::mp[sm]c::|chanrecv2$") &&
+	       (deadlock_is_private(b) || is_event_loop(b));
+}
+
+/* Nothing tells whether the threads of a library's pool are idle, or those of a runtime whose tasks cannot be read. */
+static bool is_stuck_worker(const struct vertex *v, const struct blocked *all, const struct blocked_thread *b)
+{
+	if (b->is_idle || is_event_loop(b) || blocked_is_inside(b, takes_job))
+		return false;
+	if (has_thread(v, all, blocked_is_in_python))
+		return stack_first_own(&b->stack) && stack_first_own(&b->stack)->managed;
+	return stack_first_own(&b->stack) && !has_thread(v, all, is_event_loop);
+}
+
+/* Its main thread, or one asyncio task, waits for an event, and all others wait for jobs. */
+static bool may_be_done(const struct vertex *v, const struct blocked *all)
+{
+	unsigned tasks = 0, parked_tasks = 0;
+
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		if (b->thread->proc != v->proc)
+			continue;
+		tasks += b->is_task;
+		if (b->is_task && awaits_event(b))
+			parked_tasks++;
+		else if (vertex_is_main(v, b) ? !awaits_event(b) : is_stuck_worker(v, all, b))
+			return false;
+	}
+	return parked_tasks ? parked_tasks == 1 : !tasks || !vertex_main_is_in(v, all, "\\.run_until_complete$");
+}
+
 static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct vertex *v, const struct blocked *all)
 {
 	unsigned signs = (v->serves ? SERVES : 0) | (vertex_awaits_reply(v) ? WANTS_REPLY : 0);
@@ -202,6 +244,8 @@ static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct
 		return NEEDS_CHILD | (signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY | OPENS_FIFO));
 	if (!(signs & WORKER_WAITS) && parks_itself(v, all))
 		return signs | RESTS;
+	if (!(signs & (MAIN_EXPECTS | HAS_WORK)) && may_be_done(v, all))
+		signs |= MAY_BE_DONE;
 	return signs | (!(signs & (SERVES | OPENS_FIFO)) && has_handler(s, v, all) ? RESTS : 0);
 }
 
@@ -232,7 +276,9 @@ static enum dead_end classify(unsigned own, unsigned near, unsigned run)
 		return (own & RESTS) && (own & (MAIN_WAITS | WORKER_STUCK)) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
 	if ((own & MAIN_EXPECTS) && (own & WORKER_STUCK))
 		return most;
-	return (own & (MAIN_EXPECTS | WORKER_STUCK)) || !(run & SERVES) ? DEAD_END_LIKELY : DEAD_END_POSSIBLE;
+	if (!(near & MAY_BE_DONE) && (!has_peer || (run & WANTS_REPLY)))
+		return DEAD_END_LIKELY;
+	return (own & (MAIN_EXPECTS | WORKER_STUCK)) || !(run & SERVES) ? DEAD_END_UNLESS_DONE : DEAD_END_POSSIBLE;
 }
 
 static bool could_wake(struct sim *s, const struct proc *p, const struct vertex *v, unsigned signs)

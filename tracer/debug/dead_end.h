@@ -6,7 +6,8 @@
 
 enum dead_end {
 	DEAD_END_NONE,
-	DEAD_END_POSSIBLE, /* finished programs often wait like this */
+	DEAD_END_POSSIBLE,    /* finished programs often wait like this */
+	DEAD_END_UNLESS_DONE, /* nothing can end the wait, but a finished program may wait like this */
 	DEAD_END_LIKELY,
 	DEAD_END_CERTAIN, /* the main thread waits for work that nothing can finish */
 };

@@ -94,6 +94,8 @@ static bool wants_python_lock(const struct blocked_thread *b)
 
 static bool wants_lock(struct sim *s, const struct blocked_thread *b)
 {
+	if (b->is_task)
+		return blocked_is_inside(b, "^Lock\\.acquire$");
 	return blocked_is_inside(
 		       b,
 		       "mutex_lock|rwlock_(rd|wr)lock|(lock|read|write)_contended|Mutex\\)\\.R?Lock$|^java.*Lock\\.(lock|tryLock)") ||
@@ -150,7 +152,9 @@ static enum idleness idleness_of_leader(const struct blocked_thread *b)
 	if (blocked_accepts(b) || blocked_is_inside(b, "(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
 						       "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom"))
 		return MERELY_IDLE;
-	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
+	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|^StreamReader\\.|FD\\)\\.Read$")
+		       ? MAYBE_IDLE
+		       : NOT_IDLE;
 }
 
 /* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */
@@ -196,6 +200,9 @@ enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const 
 
 static bool joins_in_library(const struct blocked_thread *b)
 {
+	if (b->is_task)
+		return blocked_is_inside(b,
+					 "^(Task|_GatheringFuture)\\.__await__$|^TaskGroup\\.|^_wait$|_wait_for_one$");
 	return blocked_is_inside(
 		b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$|\\.awaitTermination$");
 }
@@ -276,7 +283,7 @@ bool deadlock_has_cycle(struct sim *s, const struct proc *p)
 
 static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_cycle, bool is_joining)
 {
-	if (b->is_bystander || !frame_of(&b->stack))
+	if (b->is_bystander || b->has_tasks || !frame_of(&b->stack))
 		return UNNAMED;
 	if (in_cycle)
 		return IN_CYCLE;

@@ -14,7 +14,7 @@ struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct b
 bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b);
 /* NOT_IDLE if some thread waits for a lock, other than as an idle worker of a pool. Sets *waiter, unless it is NULL. */
 enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const struct blocked_thread **waiter);
-/* False if every thread of the program waits for a lock, a new client or the end of a thread. */
+/* False if every thread of the program is in accept(), or waits for a lock or the end of a thread. */
 bool deadlock_may_await_message(struct sim *s, const struct blocked *all);
 /* Whether the lock's holder may be a thread that waits for an event, as at a start-up barrier. */
 bool deadlock_may_await_peer(struct sim *s, const struct blocked *all, const struct blocked_thread *waiter);

@@ -118,7 +118,7 @@ static bool runs_main(const struct blocked_thread *b)
 
 bool vertex_is_main(const struct vertex *v, const struct blocked_thread *b)
 {
-	return b->thread->proc == v->proc && (b->off_thread ? runs_main(b) : b->thread == v->main);
+	return b->thread->proc == v->proc && !b->is_task && (b->off_thread ? runs_main(b) : b->thread == v->main);
 }
 
 bool vertex_main_is_in(const struct vertex *v, const struct blocked *all, const char *pattern)

@@ -158,16 +158,25 @@ static const struct blocked_thread *last_waiter(const struct blocked *all, const
 	return found;
 }
 
+static bool takes_messages(const struct vertex *v)
+{
+	for (size_t i = 0; i < v->awaited.n; i++)
+		if (sock_of(v->awaited.v[i].file) && sock_of(v->awaited.v[i].file)->port)
+			return true;
+	return false;
+}
+
 /* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */
 static enum dead_end weigh(struct sim *s, const struct vertex *v, enum dead_end end)
 {
 	const bool has_results = s->sdk->ops.counts.ok || sdk_evaluated_property(s) || stage_any_passed(s);
 
 	if (end == DEAD_END_POSSIBLE && stage_awaits_end(s, sim_node_of(s, v->proc)))
-		end = DEAD_END_LIKELY;
-	if (may_have_lost_message(s, v->proc) || (end == DEAD_END_LIKELY && has_results))
+		end = DEAD_END_UNLESS_DONE;
+	if (may_have_lost_message(s, v->proc) &&
+	    (end < DEAD_END_LIKELY || (end < DEAD_END_CERTAIN && takes_messages(v))))
 		return MIN(end, DEAD_END_POSSIBLE);
-	return end;
+	return end == DEAD_END_UNLESS_DONE && has_results ? DEAD_END_POSSIBLE : end;
 }
 
 static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class *cls)

@@ -2,6 +2,7 @@
 
 import asyncio
 import fcntl
+import multiprocessing
 import os
 import queue
 import select
@@ -198,10 +199,14 @@ def lock_file():
     fcntl.flock(os.open("lock", os.O_CREAT), fcntl.LOCK_EX)
 
 
+def file_locks():
+    lock_file()
+    lock_file()
+
+
 def file_lock():
     background(tcp)
-    lock_file()
-    lock_file()
+    file_locks()
 
 
 def stuck_handler():
@@ -210,6 +215,15 @@ def stuck_handler():
     async def handle(_reader, _writer):
         async with lock, lock:
             pass
+
+    event_loop(handle)
+
+
+def silent_handler():
+    reply = asyncio.Event()
+
+    async def handle(_reader, _writer):
+        await reply.wait()
 
     event_loop(handle)
 
@@ -348,6 +362,29 @@ def lost_wakeup():
 def dead_worker():
     background(int)
     forever()
+
+
+def finished_pool():
+    with multiprocessing.Pool(2) as pool:
+        pool.map(abs, [1, 2])
+        forever()
+
+
+def short_barrier():
+    barrier = threading.Barrier(3)
+    background(barrier.wait)
+    barrier.wait()
+
+
+def process_barrier():
+    barrier = multiprocessing.Barrier(3)
+    os.fork()
+    barrier.wait()
+
+
+def barrier_after_request():
+    with ask():
+        short_barrier()
 
 
 def stuck_task():

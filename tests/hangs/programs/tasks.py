@@ -1,0 +1,58 @@
+"""Runs the coroutine that its first argument names, beside a server if there is a second. None returns."""
+
+import asyncio
+import contextlib
+import sys
+
+
+@contextlib.asynccontextmanager
+async def holding(lock):
+    async with lock:
+        yield
+
+
+async def transfer(source, target):
+    async with holding(source):
+        await asyncio.sleep(1)
+        async with holding(target):
+            pass
+
+
+async def locks():
+    first, second = asyncio.Lock(), asyncio.Lock()
+    await asyncio.gather(transfer(first, second), transfer(second, first))
+
+
+async def work(lock, jobs):
+    async with lock:
+        await jobs.get()
+
+
+async def turns():
+    lock, jobs = asyncio.Lock(), asyncio.Queue()
+    await asyncio.gather(*(work(lock, jobs) for _ in range(3)))
+
+
+async def full_queue():
+    jobs = asyncio.Queue(1)
+    while True:
+        await jobs.put(1)
+
+
+async def no_sentinel():
+    await asyncio.create_task(work(asyncio.Lock(), asyncio.Queue()))
+
+
+async def finished():
+    worker = asyncio.create_task(work(asyncio.Lock(), asyncio.Queue()))
+    await asyncio.Future()
+    worker.cancel()
+
+
+async def main():
+    if sys.argv[2:]:
+        await asyncio.start_server(print, "127.0.0.1", 7000)
+    await globals()[sys.argv[1]]()
+
+
+asyncio.run(main())

@@ -1,0 +1,170 @@
+/* asyncio registers its tasks differently in each version, but the garbage collector's lists have every coroutine. */
+#include "tracer/debug/coroutines.h"
+
+#include "base/array.h"
+#include "base/map.h"
+#include "base/mem.h"
+#include "tracer/core/gmem.h"
+#include "tracer/core/sim.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* These are the same in all versions of the table in cpython.c. */
+enum {
+	WORD = sizeof(uint64_t),
+	OBJECT_TYPE = 8,
+	TYPE_NAME = 24,
+	WRAPPED = 16, /* the coroutine of a wrapper, the generator of asend(), or the future of an iterator */
+	STATE_BEFORE_FRAME = 5,
+	FRAME_TOP = 64, /* a count of slots, or from 3.14 on a pointer */
+	FRAME_SLOTS = 72,
+	TAGS = 3, /* the low bits of links and slots */
+};
+
+/* The guest's memory may hold anything, so every walk is bounded. */
+enum { LIST_HEADS_END = 8192, OBJECTS_MAX = 1 << 21, DEPTH_MAX = 64, TYPE_NAME_MAX = 64 };
+
+/* PyGC_Head, and the object after it. */
+struct tracked {
+	uint64_t next, previous, references, type;
+};
+
+struct coroutine {
+	uint64_t address;
+	uint64_t awaits;
+	const struct coroutine *callee;
+	bool is_root;
+};
+
+struct walk {
+	const struct cpython_layout *layout;
+	const struct task *task;
+	uint64_t coroutine_type, generator_type, async_generator_type;
+	struct coroutine *v;
+	size_t n, steps;
+};
+
+static uint64_t pointer_at(const struct walk *w, uint64_t address)
+{
+	return cpython_number(w->task, address, WORD) & ~(uint64_t)TAGS;
+}
+
+/* It is on top of the frame's stack, or from 3.15 on below an empty slot. */
+static uint64_t awaited_by(const struct walk *w, uint64_t frame)
+{
+	enum { HAS_STACK_POINTER = 14 };
+	const uint64_t top =
+		w->layout->minor >= HAS_STACK_POINTER
+			? pointer_at(w, frame + FRAME_TOP)
+			: frame + FRAME_SLOTS + WORD * cpython_number(w->task, frame + FRAME_TOP, sizeof(int32_t));
+	const uint64_t last = pointer_at(w, top - WORD);
+
+	return last ? last : pointer_at(w, top - WORD - WORD);
+}
+
+static void add_if_suspended(struct walk *w, uint64_t object, bool may_be_root)
+{
+	const uint64_t frame = object + w->layout->coroutine_frame;
+
+	if ((int8_t)cpython_number(w->task, frame - STATE_BEFORE_FRAME, 1) == w->layout->awaiting)
+		ARRAY_APPEND(w->v, w->n, ((struct coroutine){object, awaited_by(w, frame), NULL, may_be_root}));
+}
+
+/* Does nothing unless `head` begins a doubly linked list. */
+static void walk_list(struct walk *w, uint64_t head)
+{
+	uint64_t previous = head, at = pointer_at(w, head);
+	struct tracked o;
+
+	while (at && at != head && w->steps++ < OBJECTS_MAX && !gm_read(w->task->tid, &o, at, sizeof o) &&
+	       (o.previous & ~(uint64_t)TAGS) == previous) {
+		if (o.type == w->coroutine_type || o.type == w->generator_type || o.type == w->async_generator_type)
+			add_if_suspended(w, at + offsetof(struct tracked, references), o.type == w->coroutine_type);
+		previous = at;
+		at = o.next & ~(uint64_t)TAGS;
+	}
+}
+
+static void link_callees(const struct walk *w)
+{
+	struct map by_address = {0};
+
+	for (size_t i = 0; i < w->n; i++)
+		map_put(&by_address, w->v[i].address, &w->v[i]);
+	for (size_t i = 0; i < w->n; i++) {
+		struct coroutine *callee = map_get(&by_address, w->v[i].awaits);
+
+		if (!callee)
+			callee = map_get(&by_address, pointer_at(w, w->v[i].awaits + WRAPPED));
+		if (callee)
+			callee->is_root = false;
+		w->v[i].callee = callee;
+	}
+	map_clear(&by_address);
+}
+
+/* Without its module. Empty if it cannot be read. */
+static const char *type_name(const struct walk *w, uint64_t object, char name[TYPE_NAME_MAX])
+{
+	const uint64_t at = cpython_number(w->task, pointer_at(w, object + OBJECT_TYPE) + TYPE_NAME, WORD);
+
+	memset(name, 0, TYPE_NAME_MAX);
+	if (gm_read_some(w->task->tid, name, at, TYPE_NAME_MAX - 1) < 0)
+		return "";
+	return strrchr(name, '.') ? strrchr(name, '.') + 1 : name;
+}
+
+/* Futures are written in C and have no frames. The type tells a wait for other tasks from a wait for an event. */
+static void add_future(const struct walk *w, uint64_t iterator, struct stack *out)
+{
+	char name[TYPE_NAME_MAX];
+	struct buf function = {0};
+
+	if (strcmp(type_name(w, iterator, name), "FutureIter") != 0)
+		return;
+	buf_addf(&function, "%s.__await__", type_name(w, pointer_at(w, iterator + WRAPPED), name));
+	stack_add_source(out, function.data, NULL, 0, false);
+	buf_clear(&function);
+}
+
+/* A longer chain keeps its innermost frames. */
+static struct stack stack_of(const struct walk *w, const struct coroutine *root)
+{
+	const struct coroutine *chain[DEPTH_MAX] = {root}, *inner = root;
+	struct stack stack = {0};
+	size_t n = 1;
+
+	while (inner->callee && n < w->n)
+		chain[n++ % DEPTH_MAX] = inner = inner->callee;
+	add_future(w, inner->awaits, &stack);
+	for (size_t i = 1; i <= MIN(n, (size_t)DEPTH_MAX); i++)
+		cpython_add_frame(w->layout, w->task, chain[(n - i) % DEPTH_MAX]->address + w->layout->coroutine_frame,
+				  &stack);
+	return stack;
+}
+
+size_t coroutine_stacks(const struct cpython *py, const struct task *t, size_t max, struct stack **out)
+{
+	const uint64_t interpreter = cpython_main_interpreter(py, t);
+	struct walk w = {
+		.layout = py->layout,
+		.task = t,
+		.coroutine_type = cpython_symbol(py, "PyCoro_Type"),
+		.generator_type = cpython_symbol(py, "PyGen_Type"),
+		.async_generator_type = cpython_symbol(py, "PyAsyncGen_Type"),
+	};
+	struct stack *stacks = NULL;
+	size_t n = 0;
+
+	/* The lists' heads move within a minor version, so they are recognised by their links. */
+	for (unsigned offset = 0; interpreter && offset < LIST_HEADS_END; offset += WORD)
+		walk_list(&w, interpreter + offset);
+	link_callees(&w);
+	for (size_t i = 0; i < w.n && n < max; i++)
+		if (w.v[i].is_root)
+			ARRAY_APPEND(stacks, n, stack_of(&w, &w.v[i]));
+	free(w.v);
+	*out = stacks;
+	return n;
+}
