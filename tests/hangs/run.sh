@@ -102,6 +102,10 @@ part_go() {
 	ends_warned 'Go: a daemon that waits for a signal' './stuck daemon'
 	ends_well 'Go: a generator in a server' './stuck generator'
 	ends_warned 'Go: a generator and a long poll' "./stuck generator & sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
+	timed './stuck hub' -w "$result; sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
+	answers 1 'Go: a blocked send, and a workload without a reply' '^symptom: blocked in .*main.main.func' "${run[@]}" -c timed.json
+	CGO_ENABLED=1 go build -o stuck-cgo "$programs/stuck.go" # with cgo, Go does not look for deadlocks itself
+	ends_warned 'Go: a finished node with idle workers' "$result; ./stuck-cgo finished"
 	ends_stuck 'Go: a lock that is held until a peer connects' './stuck barrier' 'sleep 1; sleep infinity'
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	timed './stuck locks' 'sleep 1; sleep infinity'
@@ -212,6 +216,8 @@ part_durations() {
 	ends_hung 'a workload that blocks beside a server' "$py tcp" -w "$py forever"
 	ends_warned 'a lock that is taken twice, while a timer runs' "$py locks_twice" "$ticker"
 	ends_stuck 'a task that locks twice' "$py stuck_handler" -w "$py ask"
+	timed "$py stuck_handler" "$py ask"
+	answers 1 'the same after a fault' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	ends_hung 'a reply that never comes' "$py silent_handler" -w "$py ask"
 	answers 1 'it replays' '^FAIL .* hang: ' simrun replay .simrun/seed-1
 	ends_stuck 'a lock that is held until a reply that never comes' "$py silent_handler" "$py shared_client"
@@ -272,7 +278,12 @@ part_tasks() {
 		ends_hung 'a task at a full queue' "$result; $py full_queue"
 		ends_hung 'a task that joins an idle worker' "$result; $py no_sentinel"
 		ends_warned 'a finished task and an idle worker' "$result; $py finished"
+		ends_well 'the tasks of a loop that has stopped' "$py old_loop server"
 	done
+	ends_warned 'tasks that wait for events' "$result; $py flusher"
+	ends_warned 'a lock that a session keeps' "$py sessions server"
+	answers 1 'too many tasks are reported' 'too many asyncio tasks' "${run[@]}" bash -c "$py crowd server"
+	says 'they are no deadlock' '^FAIL .* idle: '
 }
 
 part_pools() {

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { GOROUTINES_MAX = 2000, TASKS_MAX = 2000 };
+enum { GOROUTINES_MAX = 2000 };
 
 static int by_tid(const void *a, const void *b)
 {
@@ -45,7 +45,8 @@ bool blocked_is_in_python(const struct blocked_thread *b)
 
 bool blocked_accepts(const struct blocked_thread *b)
 {
-	return blocked_is_inside(b, "^(__libc_|__)?accept4?$|([Ss]ocket|Listener|FD|Net).*[Aa]ccept4?$");
+	return blocked_is_inside(b, "^(__libc_|__)?accept4?$|([Ss]ocket|Listener|FD|Net).*[Aa]ccept4?$|"
+				    "\\.sock_accept$|Server\\.serve_forever$");
 }
 
 bool blocked_takes_clients(const struct blocked_thread *b)
@@ -67,6 +68,14 @@ bool blocked_are_alike(const struct blocked_thread *a, const struct blocked_thre
 		if (!is_same_frame(&a->stack.v[i], &b->stack.v[i]))
 			return false;
 	return true;
+}
+
+bool blocked_repeats(const struct blocked *all, const struct blocked_thread *b)
+{
+	for (const struct blocked_thread *after = b; b->off_thread && after > all->v; after--)
+		if (blocked_are_alike(after - 1, b))
+			return true;
+	return false;
 }
 
 /* The first thread of `java` only waits for the thread that runs main(). */
@@ -107,19 +116,18 @@ static void add_goroutines(struct sim *s, struct thread *th, struct blocked *out
 	free(all);
 }
 
-static bool waits_in_asyncio(const struct blocked_thread *b)
-{
-	return blocked_is_inside(b, "^BaseEventLoop\\._run_once$");
-}
-
 static void add_tasks(struct sim *s, size_t loop, struct blocked *out)
 {
+	static const char too_many[] =
+		"a process has too many asyncio tasks or objects, so only its threads were checked for deadlocks\n";
 	struct thread *th = out->v[loop].thread;
 	struct stack *all = NULL;
 	struct cpython py;
-	const size_t n =
-		cpython_find(s, thread_task(th), &py) ? coroutine_stacks(&py, thread_task(th), TASKS_MAX, &all) : 0;
+	size_t n = 0;
 
+	if (cpython_find(s, thread_task(th), &py) && !coroutine_stacks(&py, thread_task(th), &all, &n) &&
+	    !(s->res->warnings.len && strstr(s->res->warnings.data, too_many)))
+		buf_adds(&s->res->warnings, too_many);
 	for (size_t i = 0; i < n; i++) {
 		struct blocked_thread b = {.thread = th, .stack = all[i], .off_thread = true, .is_task = true};
 
@@ -130,14 +138,12 @@ static void add_tasks(struct sim *s, size_t loop, struct blocked *out)
 	free(all);
 }
 
-static bool is_first_of_process(const struct blocked *all, size_t at, bool (*matches)(const struct blocked_thread *b))
+static bool is_first_in_go(const struct blocked *all, size_t at)
 {
-	if (!matches(&all->v[at]))
-		return false;
 	for (size_t i = 0; i < at; i++)
-		if (all->v[i].thread->proc == all->v[at].thread->proc && matches(&all->v[i]))
+		if (all->v[i].thread->proc == all->v[at].thread->proc && blocked_is_in_go(&all->v[i]))
 			return false;
-	return true;
+	return blocked_is_in_go(&all->v[at]);
 }
 
 void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out)
@@ -159,10 +165,10 @@ void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out
 		b->is_idle = is_idle(s, b);
 	}
 	for (size_t i = 0, threads = out->n; i < threads; i++) {
-		if (is_first_of_process(out, i, blocked_is_in_go))
+		if (is_first_in_go(out, i))
 			add_goroutines(s, out->v[i].thread, out);
 		/* Stored runs and pin files are compared by their symptoms. */
-		if (s->cfg->idle_verdict && is_first_of_process(out, i, waits_in_asyncio))
+		if (s->cfg->idle_verdict && blocked_is_inside(&out->v[i], "^BaseEventLoop\\._run_once$"))
 			add_tasks(s, i, out);
 	}
 }

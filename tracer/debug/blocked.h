@@ -12,7 +12,7 @@ struct blocked_thread {
 	struct thread *thread; /* of a goroutine that is on no thread: some thread of its process */
 	struct stack stack;
 	bool off_thread;
-	bool is_task;      /* of asyncio: it is off_thread, and `thread` runs its process's first event loop */
+	bool is_task;      /* of asyncio: it is off_thread, and `thread` runs its event loop */
 	bool has_tasks;    /* it waits in that loop, and a task is in own code */
 	bool is_idle;      /* a task, or a thread of a JVM or of Go, that is not in the program's own code */
 	bool is_bystander; /* of an idle server beside a deadlock: see idleness_of() */
@@ -36,6 +36,8 @@ bool blocked_accepts(const struct blocked_thread *b);
 bool blocked_takes_clients(const struct blocked_thread *b);
 /* Whether they are goroutines or tasks of one process with the same stack. */
 bool blocked_are_alike(const struct blocked_thread *a, const struct blocked_thread *b);
+/* Whether an earlier one is alike. */
+bool blocked_repeats(const struct blocked *all, const struct blocked_thread *b);
 /* Appends "db: process 7, thread 9 (worker)", "db: process 7, goroutine 21" or "db: process 7, a task". */
 void blocked_name(struct sim *s, const struct blocked_thread *b, struct buf *out);
 /* Appends "waits for futex", with the details of the syscall. */

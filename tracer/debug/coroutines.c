@@ -9,8 +9,10 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ptrace.h>
+#include <sys/user.h>
 
-/* These are the same in all versions of the table in cpython.c. */
+/* These hold for all versions of the table in cpython.c. */
 enum {
 	WORD = sizeof(uint64_t),
 	OBJECT_TYPE = 8,
@@ -18,12 +20,14 @@ enum {
 	WRAPPED = 16, /* the coroutine of a wrapper, the generator of asend(), or the future of an iterator */
 	STATE_BEFORE_FRAME = 5,
 	FRAME_TOP = 64, /* a count of slots, or from 3.14 on a pointer */
-	FRAME_SLOTS = 72,
+	FRAME_SLOTS = 72, /* from 3.14 on, they begin a word later */
+	HAS_STACK_POINTER = 14,
+	FUTURE_LOOP = 16,
 	TAGS = 3, /* the low bits of links and slots */
 };
 
 /* The guest's memory may hold anything, so every walk is bounded. */
-enum { LIST_HEADS_END = 8192, OBJECTS_MAX = 1 << 21, DEPTH_MAX = 64, TYPE_NAME_MAX = 64 };
+enum { LIST_HEADS_END = 8192, OBJECTS_MAX = 1 << 21, TASKS_MAX = 5000, DEPTH_MAX = 64, TYPE_NAME_MAX = 64 };
 
 /* PyGC_Head, and the object after it. */
 struct tracked {
@@ -43,6 +47,8 @@ struct walk {
 	uint64_t coroutine_type, generator_type, async_generator_type;
 	struct coroutine *v;
 	size_t n, steps;
+	uint64_t cached_from, cached_to;
+	unsigned char cache[PAGE_SIZE + sizeof(struct tracked)];
 };
 
 static uint64_t pointer_at(const struct walk *w, uint64_t address)
@@ -53,7 +59,6 @@ static uint64_t pointer_at(const struct walk *w, uint64_t address)
 /* It is on top of the frame's stack, or from 3.15 on below an empty slot. */
 static uint64_t awaited_by(const struct walk *w, uint64_t frame)
 {
-	enum { HAS_STACK_POINTER = 14 };
 	const uint64_t top =
 		w->layout->minor >= HAS_STACK_POINTER
 			? pointer_at(w, frame + FRAME_TOP)
@@ -71,13 +76,28 @@ static void add_if_suspended(struct walk *w, uint64_t object, bool may_be_root)
 		ARRAY_APPEND(w->v, w->n, ((struct coroutine){object, awaited_by(w, frame), NULL, may_be_root}));
 }
 
+/* Neighbours in a list are mostly on one page. */
+static bool read_tracked(struct walk *w, uint64_t at, struct tracked *out)
+{
+	if (at < w->cached_from || at >= w->cached_to || w->cached_to - at < sizeof *out) {
+		const long n = gm_read_some(w->task->tid, w->cache, at & PAGE_MASK, sizeof w->cache);
+
+		w->cached_from = at & PAGE_MASK;
+		w->cached_to = w->cached_from + (uint64_t)MAX(n, 0L);
+		if (at >= w->cached_to || w->cached_to - at < sizeof *out)
+			return false;
+	}
+	memcpy(out, w->cache + (at - w->cached_from), sizeof *out);
+	return true;
+}
+
 /* Does nothing unless `head` begins a doubly linked list. */
 static void walk_list(struct walk *w, uint64_t head)
 {
 	uint64_t previous = head, at = pointer_at(w, head);
 	struct tracked o;
 
-	while (at && at != head && w->steps++ < OBJECTS_MAX && !gm_read(w->task->tid, &o, at, sizeof o) &&
+	while (at && at != head && w->steps++ < OBJECTS_MAX && read_tracked(w, at, &o) &&
 	       (o.previous & ~(uint64_t)TAGS) == previous) {
 		if (o.type == w->coroutine_type || o.type == w->generator_type || o.type == w->async_generator_type)
 			add_if_suspended(w, at + offsetof(struct tracked, references), o.type == w->coroutine_type);
@@ -121,8 +141,6 @@ static void add_future(const struct walk *w, uint64_t iterator, struct stack *ou
 	char name[TYPE_NAME_MAX];
 	struct buf function = {0};
 
-	if (strcmp(type_name(w, iterator, name), "FutureIter") != 0)
-		return;
 	buf_addf(&function, "%s.__await__", type_name(w, pointer_at(w, iterator + WRAPPED), name));
 	stack_add_source(out, function.data, NULL, 0, false);
 	buf_clear(&function);
@@ -144,7 +162,27 @@ static struct stack stack_of(const struct walk *w, const struct coroutine *root)
 	return stack;
 }
 
-size_t coroutine_stacks(const struct cpython *py, const struct task *t, size_t max, struct stack **out)
+/* It is `self`, the first slot of the method's frame. */
+static uint64_t running_loop(const struct cpython *py, const struct walk *w)
+{
+	struct user_regs_struct r;
+	uint64_t frame;
+
+	if (ptrace(PTRACE_GETREGS, w->task->tid, 0, &r))
+		return 0;
+	frame = cpython_frame_of(py, w->task, r.fs_base, "BaseEventLoop._run_once");
+	return frame ? pointer_at(w, frame + FRAME_SLOTS + (w->layout->minor >= HAS_STACK_POINTER ? WORD : 0)) : 0;
+}
+
+/* A closed loop leaves its tasks behind, and so does the parent of a forked process. */
+static bool waits_in_loop(const struct walk *w, const struct coroutine *c, uint64_t loop)
+{
+	for (size_t i = 0; c->callee && i < w->n; i++)
+		c = c->callee;
+	return pointer_at(w, pointer_at(w, c->awaits + WRAPPED) + FUTURE_LOOP) == loop;
+}
+
+bool coroutine_stacks(const struct cpython *py, const struct task *t, struct stack **out, size_t *n)
 {
 	const uint64_t interpreter = cpython_main_interpreter(py, t);
 	struct walk w = {
@@ -154,17 +192,24 @@ size_t coroutine_stacks(const struct cpython *py, const struct task *t, size_t m
 		.generator_type = cpython_symbol(py, "PyGen_Type"),
 		.async_generator_type = cpython_symbol(py, "PyAsyncGen_Type"),
 	};
-	struct stack *stacks = NULL;
-	size_t n = 0;
+	const uint64_t loop = running_loop(py, &w);
+	size_t tasks = 0;
+	bool is_complete;
 
 	/* The lists' heads move within a minor version, so they are recognised by their links. */
-	for (unsigned offset = 0; interpreter && offset < LIST_HEADS_END; offset += WORD)
+	for (unsigned offset = 0; loop && offset < LIST_HEADS_END; offset += WORD)
 		walk_list(&w, interpreter + offset);
 	link_callees(&w);
-	for (size_t i = 0; i < w.n && n < max; i++)
+	for (size_t i = 0; i < w.n && tasks <= TASKS_MAX; i++) {
+		w.v[i].is_root = w.v[i].is_root && waits_in_loop(&w, &w.v[i], loop);
+		tasks += w.v[i].is_root;
+	}
+	is_complete = w.steps <= OBJECTS_MAX && tasks <= TASKS_MAX;
+	*out = xnewn(struct stack, tasks + 1);
+	*n = 0;
+	for (size_t i = 0; is_complete && i < w.n; i++)
 		if (w.v[i].is_root)
-			ARRAY_APPEND(stacks, n, stack_of(&w, &w.v[i]));
+			(*out)[(*n)++] = stack_of(&w, &w.v[i]);
 	free(w.v);
-	*out = stacks;
-	return n;
+	return is_complete;
 }

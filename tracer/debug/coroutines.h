@@ -4,7 +4,10 @@
 
 #include "tracer/debug/cpython.h"
 
-/* Makes a new array with a stack for each coroutine that no other awaits, such as that of an asyncio task. */
-size_t coroutine_stacks(const struct cpython *py, const struct task *t, size_t max, struct stack **out);
+/*
+ * Makes a new array with a stack for each task of the asyncio event loop in which the stopped thread waits.
+ * False: the process has too many tasks or objects. None is returned, because the holder of a lock might be missing.
+ */
+bool coroutine_stacks(const struct cpython *py, const struct task *t, struct stack **out, size_t *n);
 
 #endif

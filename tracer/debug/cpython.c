@@ -229,6 +229,18 @@ bool cpython_add_frame(const struct cpython_layout *l, const struct task *t, uin
 	return !is_launcher;
 }
 
+uint64_t cpython_frame_of(const struct cpython *py, const struct task *t, uint64_t pthread, const char *function)
+{
+	uint64_t frame = current_frame(py, t, pthread), found = 0;
+	struct stack seen = {0};
+
+	for (unsigned i = 0; frame && !found && i < FRAMES_MAX; i++, frame = word_at(t, frame + py->layout->previous))
+		if (cpython_add_frame(py->layout, t, frame, &seen) && seen.n && !strcmp(seen.v[seen.n - 1].function, function))
+			found = frame;
+	stack_clear(&seen);
+	return found;
+}
+
 bool cpython_stack(const struct cpython *py, const struct task *t, uint64_t pthread, struct stack *out)
 {
 	uint64_t frame = current_frame(py, t, pthread);

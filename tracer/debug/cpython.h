@@ -37,6 +37,8 @@ uint64_t cpython_main_interpreter(const struct cpython *py, const struct task *t
 uint64_t cpython_number(const struct task *t, uint64_t address, size_t bytes);
 /* Appends a _PyInterpreterFrame, if it has code. False: it and its callers are not the program's. */
 bool cpython_add_frame(const struct cpython_layout *l, const struct task *t, uint64_t frame, struct stack *out);
+/* The innermost frame of the thread that runs this function, or 0. */
+uint64_t cpython_frame_of(const struct cpython *py, const struct task *t, uint64_t pthread, const char *function);
 /* Appends the Python frames of the thread with this pthread_self(). False: `out` is still empty. */
 bool cpython_stack(const struct cpython *py, const struct task *t, uint64_t pthread, struct stack *out);
 

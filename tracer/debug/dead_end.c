@@ -38,6 +38,7 @@ enum sign {
 static const char delivers[] = "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|offer|join|transfer)";
 static const char awaits_future[] = "(Future|Task)\\.(get|join|result)$|\\.invokeAll$";
 static const char takes_job[] = "(Queue|Deque)\\.(get|take|poll)|^runtime\\.chanrecv2$|^_worker$";
+static const char may_take_job[] = "^runtime\\.(selectgo|chanrecv)|::mp[sm]c::.*recv|^Event\\.wait$";
 
 static unsigned signs_of_file(const struct awaited_file *a)
 {
@@ -103,14 +104,21 @@ static unsigned signs_of_syscall(const struct vertex *v, const struct blocked_th
 	}
 }
 
+/* asyncio.wait() does not count as a join, because it often waits for a stop event or a worker's failure. */
+static unsigned signs_of_task(const struct vertex *v, const struct blocked_thread *b, bool joins)
+{
+	const bool expects = joins ? !blocked_is_inside(b, "^_wait$") : blocked_is_inside(b, "Queue\\.join$");
+
+	return (blocked_is_inside(b, delivers) ? HAS_WORK : 0) | (expects && b->thread == v->main ? MAIN_EXPECTS : 0);
+}
+
 static unsigned signs_of_thread(const struct vertex *v, const struct blocked *all, const struct blocked_thread *b)
 {
 	const bool joins = deadlock_joins(all, b);
 	unsigned signs = b->off_thread ? 0 : signs_of_syscall(v, b, joins);
 
 	if (b->is_task)
-		return (blocked_is_inside(b, delivers) ? HAS_WORK : 0) |
-		       (joins && b->thread == v->main ? MAIN_EXPECTS : 0);
+		return signs_of_task(v, b, joins);
 	if ((signs & RESTS) || blocked_is_inside(b, "^os/signal\\.|^runtime\\.block$"))
 		return RESTS;
 	if (b->is_idle)
@@ -192,34 +200,35 @@ static bool parks_itself(const struct vertex *v, const struct blocked *all)
 static bool awaits_event(const struct blocked_thread *b)
 {
 	return !blocked_is_inside(b, "Queue|Deque|[Bb]arrier|Phaser|Exchanger|Semaphore\\.|::mp[sm]c::|chanrecv2$") &&
-	       (deadlock_is_private(b) || is_event_loop(b));
+	       (deadlock_is_private(b) || is_event_loop(b) || blocked_is_inside(b, "^Event\\.wait$"));
 }
 
 /* Nothing tells whether the threads of a library's pool are idle, or those of a runtime whose tasks cannot be read. */
 static bool is_stuck_worker(const struct vertex *v, const struct blocked *all, const struct blocked_thread *b)
 {
-	if (b->is_idle || is_event_loop(b) || blocked_is_inside(b, takes_job))
+	if (b->is_idle || is_event_loop(b) || blocked_is_inside(b, takes_job) || blocked_is_inside(b, may_take_job))
 		return false;
 	if (has_thread(v, all, blocked_is_in_python))
 		return stack_first_own(&b->stack) && stack_first_own(&b->stack)->managed;
 	return stack_first_own(&b->stack) && !has_thread(v, all, is_event_loop);
 }
 
-/* Its main thread, or one asyncio task, waits for an event, and all others wait for jobs. */
-static bool may_be_done(const struct vertex *v, const struct blocked *all)
+/* Its main thread, or an asyncio task, waits for an event, and all others wait for events, jobs or their turns. */
+static bool may_be_done(struct sim *s, const struct vertex *v, const struct blocked *all)
 {
-	unsigned tasks = 0, parked_tasks = 0;
+	bool has_tasks = false, task_awaits_event = false;
 
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
-		if (b->thread->proc != v->proc)
+		if (b->thread->proc != v->proc || blocked_repeats(all, b))
 			continue;
-		tasks += b->is_task;
+		has_tasks |= b->is_task;
 		if (b->is_task && awaits_event(b))
-			parked_tasks++;
-		else if (vertex_is_main(v, b) ? !awaits_event(b) : is_stuck_worker(v, all, b))
+			task_awaits_event |= !deadlock_joins(all, b);
+		else if (vertex_is_main(v, b) ? !awaits_event(b)
+					      : is_stuck_worker(v, all, b) && !deadlock_wants_lock(s, b))
 			return false;
 	}
-	return parked_tasks ? parked_tasks == 1 : !tasks || !vertex_main_is_in(v, all, "\\.run_until_complete$");
+	return task_awaits_event || !has_tasks || !vertex_main_is_in(v, all, "\\.run_until_complete$");
 }
 
 static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct vertex *v, const struct blocked *all)
@@ -235,7 +244,7 @@ static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct
 			signs |= of_file;
 	}
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		if (b->thread->proc == v->proc && !(b > all->v && blocked_are_alike(b, b - 1)))
+		if (b->thread->proc == v->proc && !blocked_repeats(all, b))
 			signs |= signs_of_thread(v, all, b);
 	if (!(signs & MAIN_WAITS) && hang_is_jvm(v->proc) && jvm_will_exit(s, v, all))
 		signs |= READS_OUTSIDE;
@@ -244,7 +253,7 @@ static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct
 		return NEEDS_CHILD | (signs & (SERVES | READS_OUTSIDE | READS_CONNECTION | WANTS_REPLY | OPENS_FIFO));
 	if (!(signs & WORKER_WAITS) && parks_itself(v, all))
 		return signs | RESTS;
-	if (!(signs & (MAIN_EXPECTS | HAS_WORK)) && may_be_done(v, all))
+	if (!(signs & (MAIN_EXPECTS | HAS_WORK)) && may_be_done(s, v, all))
 		signs |= MAY_BE_DONE;
 	return signs | (!(signs & (SERVES | OPENS_FIFO)) && has_handler(s, v, all) ? RESTS : 0);
 }
@@ -276,7 +285,7 @@ static enum dead_end classify(unsigned own, unsigned near, unsigned run)
 		return (own & RESTS) && (own & (MAIN_WAITS | WORKER_STUCK)) ? DEAD_END_POSSIBLE : DEAD_END_NONE;
 	if ((own & MAIN_EXPECTS) && (own & WORKER_STUCK))
 		return most;
-	if (!(near & MAY_BE_DONE) && (!has_peer || (run & WANTS_REPLY)))
+	if (!(near & MAY_BE_DONE) && (!has_peer || ((own & (READS_CONNECTION | WANTS_REPLY)) && (run & WANTS_REPLY))))
 		return DEAD_END_LIKELY;
 	return (own & (MAIN_EXPECTS | WORKER_STUCK)) || !(run & SERVES) ? DEAD_END_UNLESS_DONE : DEAD_END_POSSIBLE;
 }

@@ -107,10 +107,14 @@ bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b)
 	return frame_of(&b->stack) && wants_lock(s, b);
 }
 
-static bool has_reached(const struct stack *stack, const struct stack_frame *at)
+/* A task that takes a lock without `async with` may keep it for a client's session, and so hold it at any line. */
+static bool may_hold_lock_of(const struct stack *stack, const struct blocked_thread *waiter,
+			     const struct stack_frame *at)
 {
+	const int first_line = waiter->is_task && !blocked_is_inside(waiter, "__aenter__$") ? 0 : at->line;
+
 	for (const struct stack_frame *f = stack->v; f < stack->v + stack->n; f++)
-		if (f->function && !strcmp(f->function, at->function) && f->line >= at->line)
+		if (f->function && !strcmp(f->function, at->function) && f->line >= first_line)
 			return true;
 	return false;
 }
@@ -152,9 +156,9 @@ static enum idleness idleness_of_leader(const struct blocked_thread *b)
 	if (blocked_accepts(b) || blocked_is_inside(b, "(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
 						       "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom"))
 		return MERELY_IDLE;
-	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|^StreamReader\\.|FD\\)\\.Read$")
-		       ? MAYBE_IDLE
-		       : NOT_IDLE;
+	if (b->is_task)
+		return blocked_is_inside(b, "^StreamReader\\.|^Event\\.wait$") ? MAYBE_IDLE : NOT_IDLE;
+	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
 }
 
 /* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */
@@ -170,7 +174,7 @@ static enum idleness idleness_of_follower(struct sim *s, const struct blocked *a
 
 		if (known ? i != holder : all->v[i].thread->proc != b->thread->proc)
 			continue;
-		if ((frame ? has_reached(leader, frame) : known || shares_caller_of_lock(&b->stack, leader)) &&
+		if ((frame ? may_hold_lock_of(leader, b, frame) : known || shares_caller_of_lock(&b->stack, leader)) &&
 		    idleness_of_leader(&all->v[i]) > most && !wants_lock(s, &all->v[i]))
 			most = idleness_of_leader(&all->v[i]);
 	}
@@ -187,9 +191,9 @@ enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const 
 	enum idleness least = MERELY_IDLE;
 
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n && least != NOT_IDLE; b++) {
-		const bool repeats = b > all->v && blocked_are_alike(b, b - 1);
-		const enum idleness own =
-			!repeats && is_lock_waiter(s, b) ? idleness_of_follower(s, all, b) : MERELY_IDLE;
+		const enum idleness own = !blocked_repeats(all, b) && is_lock_waiter(s, b)
+						  ? idleness_of_follower(s, all, b)
+						  : MERELY_IDLE;
 
 		if (own < least && waiter)
 			*waiter = b;
@@ -217,11 +221,15 @@ static const char stands_by[] = "^runtime\\.block$|Thread\\.join|^_shutdown$|\\.
 
 bool deadlock_may_await_message(struct sim *s, const struct blocked *all)
 {
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		if (!b->is_idle && !is_lock_waiter(s, b) && !blocked_accepts(b) && !blocked_is_inside(b, stands_by) &&
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		if (b->has_tasks || (b->is_task && joins_in_library(b))) /* the other tasks decide */
+			continue;
+		if ((!b->is_idle || b->is_task) && !is_lock_waiter(s, b) && !blocked_accepts(b) &&
+		    !blocked_is_inside(b, stands_by) &&
 		    (b->off_thread || !joins(b->thread, all->v, all->n) ||
 		     thread_task(b->thread)->call.nr != SYS_futex))
 			return true;
+	}
 	return false;
 }
 

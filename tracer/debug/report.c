@@ -87,7 +87,7 @@ void report_blocked(struct sim *s, const struct blocked *all)
 
 	for (const struct blocked_thread *b = all->v; b < end; b++) {
 		idle += b->is_idle && !b->off_thread;
-		if (b->is_idle || count_alike(b, all->v, b))
+		if (b->is_idle || blocked_repeats(all, b))
 			continue;
 		blocked_name(s, b, out);
 		if ((alike = count_alike(b, b + 1, end)))

@@ -166,6 +166,14 @@ static bool takes_messages(const struct vertex *v)
 	return false;
 }
 
+static bool workload_awaits_reply(struct sim *s, const struct wait_graph *g)
+{
+	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
+		if (stage_awaits_end(s, sim_node_of(s, v->proc)) && vertex_awaits_reply(v))
+			return true;
+	return false;
+}
+
 /* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */
 static enum dead_end weigh(struct sim *s, const struct vertex *v, enum dead_end end)
 {
@@ -188,6 +196,11 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 
 	wait_graph_build(y->sim, &y->all, &g);
 	ends = dead_ends(y->sim, &g, &y->all);
+	/* A server's blocked work and a workload's unanswered request are weak signs, but not together. */
+	if (!fault_any_applied(y->sim) && workload_awaits_reply(y->sim, &g))
+		for (size_t i = 0; i < g.n; i++)
+			if (g.v[i].serves && ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(&g.v[i], &y->all))
+				ends[i] = DEAD_END_LIKELY;
 	for (size_t i = 0; i < g.n; i++) {
 		const struct blocked_thread *last = last_waiter(&y->all, g.v[i].proc);
 		const enum dead_end end = last ? weigh(y->sim, &g.v[i], ends[i]) : DEAD_END_NONE;

@@ -117,6 +117,13 @@ func main() {
 		c, _ := l.Accept()
 		l.Accept()
 		c.Close()
+	case "hub":
+		for events := make(chan net.Conn); ; {
+			c, _ := l.Accept()
+			go func() { events <- c }()
+		}
+	case "finished":
+		<-make(chan int)
 	case "barrier":
 		joined := make(chan int)
 		go func() {

@@ -49,6 +49,35 @@ async def finished():
     worker.cancel()
 
 
+async def flusher():
+    worker = asyncio.create_task(asyncio.Event().wait())
+    await asyncio.wait([worker, asyncio.create_task(finished())], return_when=asyncio.FIRST_COMPLETED)
+
+
+async def sessions():
+    lock = asyncio.Lock()
+
+    async def session():
+        requests = asyncio.StreamReader()
+        requests.feed_data(b"lock\n")
+        while await requests.readline():
+            await lock.acquire()
+
+    await asyncio.gather(session(), session())
+
+
+async def crowd():
+    await asyncio.gather(*(turns() for _ in range(2000)))
+
+
+async def old_loop():
+    loop = asyncio.new_event_loop()
+    left = loop.create_task(locks())
+    await asyncio.to_thread(loop.run_until_complete, asyncio.sleep(2))
+    await finished()
+    left.cancel()
+
+
 async def main():
     if sys.argv[2:]:
         await asyncio.start_server(print, "127.0.0.1", 7000)
