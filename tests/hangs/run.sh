@@ -218,6 +218,7 @@ part_durations() {
 	ends_stuck 'a task that locks twice' "$py stuck_handler" -w "$py ask"
 	timed "$py stuck_handler" "$py ask"
 	answers 1 'the same after a fault' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
+	ends_warned 'a long poll, and a producer in another server' "$py silent_handler" "$py prefetch" -w "$result; $py ask"
 	ends_hung 'a reply that never comes' "$py silent_handler" -w "$py ask"
 	answers 1 'it replays' '^FAIL .* hang: ' simrun replay .simrun/seed-1
 	ends_stuck 'a lock that is held until a reply that never comes' "$py silent_handler" "$py shared_client"
@@ -277,6 +278,7 @@ part_tasks() {
 		ends_stuck 'tasks that wait for locks in a server' "$result; $py locks server"
 		ends_hung 'a task at a full queue' "$result; $py full_queue"
 		ends_hung 'a task that joins an idle worker' "$result; $py no_sentinel"
+		ends_hung 'a wait for all tasks' "$result; $py lost_events"
 		ends_warned 'a finished task and an idle worker' "$result; $py finished"
 		ends_well 'the tasks of a loop that has stopped' "$py old_loop server"
 	done

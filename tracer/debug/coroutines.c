@@ -17,9 +17,9 @@ enum {
 	WORD = sizeof(uint64_t),
 	OBJECT_TYPE = 8,
 	TYPE_NAME = 24,
-	WRAPPED = 16, /* the coroutine of a wrapper, the generator of asend(), or the future of an iterator */
+	WRAPPED = 16, /* what a cell, a future's iterator or a wrapper such as asend() holds */
 	STATE_BEFORE_FRAME = 5,
-	FRAME_TOP = 64, /* a count of slots, or from 3.14 on a pointer */
+	FRAME_TOP = 64,   /* a count of slots, or from 3.14 on a pointer */
 	FRAME_SLOTS = 72, /* from 3.14 on, they begin a word later */
 	HAS_STACK_POINTER = 14,
 	FUTURE_LOOP = 16,
@@ -27,7 +27,14 @@ enum {
 };
 
 /* The guest's memory may hold anything, so every walk is bounded. */
-enum { LIST_HEADS_END = 8192, OBJECTS_MAX = 1 << 21, TASKS_MAX = 5000, DEPTH_MAX = 64, TYPE_NAME_MAX = 64 };
+enum {
+	LIST_HEADS_END = 8192,
+	OBJECTS_MAX = 1 << 21,
+	TASKS_MAX = 5000,
+	DEPTH_MAX = 64,
+	WRAPPERS_MAX = 2,
+	TYPE_NAME_MAX = 64
+};
 
 /* PyGC_Head, and the object after it. */
 struct tracked {
@@ -54,6 +61,11 @@ struct walk {
 static uint64_t pointer_at(const struct walk *w, uint64_t address)
 {
 	return cpython_number(w->task, address, WORD) & ~(uint64_t)TAGS;
+}
+
+static uint64_t argument_of(const struct walk *w, uint64_t frame, uint64_t index)
+{
+	return pointer_at(w, frame + FRAME_SLOTS + WORD * (index + (w->layout->minor >= HAS_STACK_POINTER)));
 }
 
 /* It is on top of the frame's stack, or from 3.15 on below an empty slot. */
@@ -113,10 +125,11 @@ static void link_callees(const struct walk *w)
 	for (size_t i = 0; i < w->n; i++)
 		map_put(&by_address, w->v[i].address, &w->v[i]);
 	for (size_t i = 0; i < w->n; i++) {
-		struct coroutine *callee = map_get(&by_address, w->v[i].awaits);
+		struct coroutine *callee = NULL;
+		uint64_t at = w->v[i].awaits;
 
-		if (!callee)
-			callee = map_get(&by_address, pointer_at(w, w->v[i].awaits + WRAPPED));
+		for (unsigned depth = 0; !callee && depth <= WRAPPERS_MAX; depth++, at = pointer_at(w, at + WRAPPED))
+			callee = map_get(&by_address, at);
 		if (callee)
 			callee->is_root = false;
 		w->v[i].callee = callee;
@@ -135,13 +148,38 @@ static const char *type_name(const struct walk *w, uint64_t object, char name[TY
 	return strrchr(name, '.') ? strrchr(name, '.') + 1 : name;
 }
 
-/* Futures are written in C and have no frames. The type tells a wait for other tasks from a wait for an event. */
-static void add_future(const struct walk *w, uint64_t iterator, struct stack *out)
+/* 0 unless it awaits a future that is written in C. */
+static uint64_t future_of(const struct walk *w, const struct coroutine *c)
 {
+	char name[TYPE_NAME_MAX];
+
+	return strcmp(type_name(w, c->awaits, name), "FutureIter") ? 0 : pointer_at(w, c->awaits + WRAPPED);
+}
+
+/* Whether it is asyncio's _wait(fs, timeout, return_when, loop) with the default of return_when, which is in a cell. */
+static bool awaits_all(const struct walk *w, const struct coroutine *c)
+{
+	static const char all[] = "ALL_COMPLETED";
+	const uint64_t cell = argument_of(w, c->address + w->layout->coroutine_frame, 2);
+	char text[sizeof all];
+
+	return !gm_read(w->task->tid, text, pointer_at(w, cell + WRAPPED) + w->layout->ascii_text, sizeof text) &&
+	       !memcmp(text, all, sizeof all);
+}
+
+/* A future has no frame. This one tells a wait for other tasks from a wait for an event. */
+static void add_future(const struct walk *w, const struct coroutine *c, struct stack *out)
+{
+	const uint64_t future = future_of(w, c);
 	char name[TYPE_NAME_MAX];
 	struct buf function = {0};
 
-	buf_addf(&function, "%s.__await__", type_name(w, pointer_at(w, iterator + WRAPPED), name));
+	if (!future)
+		return;
+	if (awaits_all(w, c))
+		buf_adds(&function, "wait(ALL_COMPLETED)");
+	else
+		buf_addf(&function, "%s.__await__", type_name(w, future, name));
 	stack_add_source(out, function.data, NULL, 0, false);
 	buf_clear(&function);
 }
@@ -155,14 +193,13 @@ static struct stack stack_of(const struct walk *w, const struct coroutine *root)
 
 	while (inner->callee && n < w->n)
 		chain[n++ % DEPTH_MAX] = inner = inner->callee;
-	add_future(w, inner->awaits, &stack);
+	add_future(w, inner, &stack);
 	for (size_t i = 1; i <= MIN(n, (size_t)DEPTH_MAX); i++)
 		cpython_add_frame(w->layout, w->task, chain[(n - i) % DEPTH_MAX]->address + w->layout->coroutine_frame,
 				  &stack);
 	return stack;
 }
 
-/* It is `self`, the first slot of the method's frame. */
 static uint64_t running_loop(const struct cpython *py, const struct walk *w)
 {
 	struct user_regs_struct r;
@@ -171,15 +208,18 @@ static uint64_t running_loop(const struct cpython *py, const struct walk *w)
 	if (ptrace(PTRACE_GETREGS, w->task->tid, 0, &r))
 		return 0;
 	frame = cpython_frame_of(py, w->task, r.fs_base, "BaseEventLoop._run_once");
-	return frame ? pointer_at(w, frame + FRAME_SLOTS + (w->layout->minor >= HAS_STACK_POINTER ? WORD : 0)) : 0;
+	return frame ? argument_of(w, frame, 0) : 0;
 }
 
 /* A closed loop leaves its tasks behind, and so does the parent of a forked process. */
 static bool waits_in_loop(const struct walk *w, const struct coroutine *c, uint64_t loop)
 {
+	uint64_t future;
+
 	for (size_t i = 0; c->callee && i < w->n; i++)
 		c = c->callee;
-	return pointer_at(w, pointer_at(w, c->awaits + WRAPPED) + FUTURE_LOOP) == loop;
+	future = future_of(w, c);
+	return !future || pointer_at(w, future + FUTURE_LOOP) == loop;
 }
 
 bool coroutine_stacks(const struct cpython *py, const struct task *t, struct stack **out, size_t *n)

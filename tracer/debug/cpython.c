@@ -235,7 +235,8 @@ uint64_t cpython_frame_of(const struct cpython *py, const struct task *t, uint64
 	struct stack seen = {0};
 
 	for (unsigned i = 0; frame && !found && i < FRAMES_MAX; i++, frame = word_at(t, frame + py->layout->previous))
-		if (cpython_add_frame(py->layout, t, frame, &seen) && seen.n && !strcmp(seen.v[seen.n - 1].function, function))
+		if (cpython_add_frame(py->layout, t, frame, &seen) && seen.n &&
+		    !strcmp(seen.v[seen.n - 1].function, function))
 			found = frame;
 	stack_clear(&seen);
 	return found;

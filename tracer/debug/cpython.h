@@ -18,8 +18,8 @@ struct cpython_layout {
 	unsigned code, previous, owner;          /* _PyInterpreterFrame */
 	unsigned first_line, instructions;       /* PyCodeObject */
 	unsigned ascii_text, compact_text;       /* the sizes of PyASCIIObject and PyCompactUnicodeObject */
-	unsigned coroutine_frame; /* PyCoroObject */
-	int awaiting; /* no offset: the state of a frame that is suspended in an await */
+	unsigned coroutine_frame;                /* PyCoroObject */
+	int awaiting;                            /* no offset: the state of a frame that is suspended in an await */
 };
 
 struct cpython {

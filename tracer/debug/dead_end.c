@@ -104,10 +104,9 @@ static unsigned signs_of_syscall(const struct vertex *v, const struct blocked_th
 	}
 }
 
-/* asyncio.wait() does not count as a join, because it often waits for a stop event or a worker's failure. */
 static unsigned signs_of_task(const struct vertex *v, const struct blocked_thread *b, bool joins)
 {
-	const bool expects = joins ? !blocked_is_inside(b, "^_wait$") : blocked_is_inside(b, "Queue\\.join$");
+	const bool expects = joins || blocked_is_inside(b, "Queue\\.join$");
 
 	return (blocked_is_inside(b, delivers) ? HAS_WORK : 0) | (expects && b->thread == v->main ? MAIN_EXPECTS : 0);
 }

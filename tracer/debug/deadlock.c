@@ -157,7 +157,7 @@ static enum idleness idleness_of_leader(const struct blocked_thread *b)
 						       "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom"))
 		return MERELY_IDLE;
 	if (b->is_task)
-		return blocked_is_inside(b, "^StreamReader\\.|^Event\\.wait$") ? MAYBE_IDLE : NOT_IDLE;
+		return blocked_is_inside(b, "^StreamReader\\.") ? MAYBE_IDLE : NOT_IDLE;
 	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
 }
 
@@ -205,8 +205,8 @@ enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const 
 static bool joins_in_library(const struct blocked_thread *b)
 {
 	if (b->is_task)
-		return blocked_is_inside(b,
-					 "^(Task|_GatheringFuture)\\.__await__$|^TaskGroup\\.|^_wait$|_wait_for_one$");
+		return blocked_is_inside(
+			b, "^(Task|_GatheringFuture)\\.__await__$|^TaskGroup\\.|^wait\\(ALL_COMPLETED|_wait_for_one$");
 	return blocked_is_inside(
 		b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$|\\.awaitTermination$");
 }
@@ -219,11 +219,17 @@ bool deadlock_joins(const struct blocked *all, const struct blocked_thread *b)
 
 static const char stands_by[] = "^runtime\\.block$|Thread\\.join|^_shutdown$|\\.awaitTermination$";
 
+/* An event loop's callbacks read these without a task. */
+static bool may_get_reply(const struct sock *sock)
+{
+	return sock->port && !sock->listening && !sock_is_accepted(sock);
+}
+
 bool deadlock_may_await_message(struct sim *s, const struct blocked *all)
 {
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
-		if (b->has_tasks || (b->is_task && joins_in_library(b))) /* the other tasks decide */
-			continue;
+		if (b->has_tasks ? !proc_has_socket(b->thread->proc, may_get_reply) : b->is_task && joins_in_library(b))
+			continue; /* the other tasks decide */
 		if ((!b->is_idle || b->is_task) && !is_lock_waiter(s, b) && !blocked_accepts(b) &&
 		    !blocked_is_inside(b, stands_by) &&
 		    (b->off_thread || !joins(b->thread, all->v, all->n) ||

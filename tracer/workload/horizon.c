@@ -69,13 +69,17 @@ static const struct sock *connection_at(const struct proc *p, unsigned fd)
 	return sock && sock->port && !sock->listening ? sock : NULL;
 }
 
+static bool are_connected(const struct sock *a, const struct sock *b)
+{
+	return a != b && a->local.port == b->remote.port && a->remote.port == b->local.port;
+}
+
 static bool carries_own_request(const struct proc *p, const struct sock *sock)
 {
 	for (unsigned fd = 0; fd < p->fds->cap; fd++) {
 		const struct sock *other = connection_at(p, fd);
 
-		if (other && other != sock && (sock->dialogue.unanswered || other->dialogue.unanswered) &&
-		    other->local.port == sock->remote.port && other->remote.port == sock->local.port)
+		if (other && are_connected(sock, other) && (sock->dialogue.unanswered || other->dialogue.unanswered))
 			return true;
 	}
 	return false;
@@ -166,12 +170,35 @@ static bool takes_messages(const struct vertex *v)
 	return false;
 }
 
-static bool workload_awaits_reply(struct sim *s, const struct wait_graph *g)
+static bool awaits_reply_of(const struct vertex *v, const struct proc *server)
 {
-	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
-		if (stage_awaits_end(s, sim_node_of(s, v->proc)) && vertex_awaits_reply(v))
-			return true;
+	for (size_t i = 0; i < v->awaited.n; i++) {
+		const struct sock *sock = sock_of(v->awaited.v[i].file);
+
+		for (unsigned fd = 0; sock && sock_expects(sock) == INPUT_REPLY && fd < server->fds->cap; fd++)
+			if (connection_at(server, fd) && are_connected(sock, connection_at(server, fd)))
+				return true;
+	}
 	return false;
+}
+
+/* A server's blocked work and a workload's unanswered request are weak signs, but not together. */
+static bool holds_up_workload(const struct survey *y, const struct wait_graph *g, const struct vertex *server,
+			      enum dead_end end)
+{
+	const struct blocked_thread *waiter = NULL;
+	bool is_awaited = false;
+
+	if (!server->serves || end > DEAD_END_POSSIBLE || fault_any_applied(y->sim))
+		return false;
+	for (const struct vertex *v = g->v; v < g->v + g->n && !is_awaited; v++)
+		is_awaited = stage_awaits_end(y->sim, sim_node_of(y->sim, v->proc)) && awaits_reply_of(v, server->proc);
+	if (!is_awaited)
+		return false;
+	if (end == DEAD_END_POSSIBLE && !vertex_should_go_on(server, &y->all))
+		return true;
+	return deadlock_of_locks(y->sim, &y->all, &waiter) == MAYBE_IDLE && waiter->is_task &&
+	       waiter->thread->proc == server->proc;
 }
 
 /* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */
@@ -196,11 +223,9 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 
 	wait_graph_build(y->sim, &y->all, &g);
 	ends = dead_ends(y->sim, &g, &y->all);
-	/* A server's blocked work and a workload's unanswered request are weak signs, but not together. */
-	if (!fault_any_applied(y->sim) && workload_awaits_reply(y->sim, &g))
-		for (size_t i = 0; i < g.n; i++)
-			if (g.v[i].serves && ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(&g.v[i], &y->all))
-				ends[i] = DEAD_END_LIKELY;
+	for (size_t i = 0; i < g.n; i++)
+		if (holds_up_workload(y, &g, &g.v[i], ends[i]))
+			ends[i] = DEAD_END_LIKELY;
 	for (size_t i = 0; i < g.n; i++) {
 		const struct blocked_thread *last = last_waiter(&y->all, g.v[i].proc);
 		const enum dead_end end = last ? weigh(y->sim, &g.v[i], ends[i]) : DEAD_END_NONE;

@@ -228,6 +228,13 @@ def silent_handler():
     event_loop(handle)
 
 
+def prefetch():
+    ids = queue.Queue(1)
+    ids.put(1)
+    background(ids.put, 2)
+    echo(socket.create_server(SECOND))
+
+
 def in_test():
     unittest.FunctionTestCase(on_thread).run()
 

@@ -66,6 +66,10 @@ async def sessions():
     await asyncio.gather(session(), session())
 
 
+async def lost_events():
+    await asyncio.wait([asyncio.create_task(asyncio.Event().wait()) for _ in range(2)])
+
+
 async def crowd():
     await asyncio.gather(*(turns() for _ in range(2000)))
 
