@@ -219,6 +219,9 @@ part_durations() {
 	timed "$py stuck_handler" "$py ask"
 	answers 1 'the same after a fault' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
 	ends_warned 'a long poll, and a producer in another server' "$py silent_handler" "$py prefetch" -w "$result; $py ask"
+	ends_warned 'a standby for a lease' "$py lease" "$py ask" "$py ask"
+	timed "$py ask" "$py lease" -w "$result; sleep 1; $py ask"
+	answers 1 'a workload that never gets the lease' '^FAIL .* hang: n3 is stuck' "${run[@]}" -c timed.json
 	ends_hung 'a reply that never comes' "$py silent_handler" -w "$py ask"
 	answers 1 'it replays' '^FAIL .* hang: ' simrun replay .simrun/seed-1
 	ends_stuck 'a lock that is held until a reply that never comes' "$py silent_handler" "$py shared_client"

@@ -156,6 +156,8 @@ static enum idleness idleness_of_leader(const struct blocked_thread *b)
 	if (blocked_accepts(b) || blocked_is_inside(b, "(^|[_:.])(recv|receive|(poll|epoll_p?wait|select)$)|"
 						       "(Queue|Deque)\\.(get|take)$|FD\\)\\.ReadFrom"))
 		return MERELY_IDLE;
+	if (b->is_task && blocked_is_inside(b, "^Event\\.wait$")) /* a client may end the wait, as it ends a lease */
+		return proc_has_socket(b->thread->proc, sock_serves) ? MAYBE_IDLE : NOT_IDLE;
 	if (b->is_task)
 		return blocked_is_inside(b, "^StreamReader\\.") ? MAYBE_IDLE : NOT_IDLE;
 	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
@@ -228,7 +230,8 @@ static bool may_get_reply(const struct sock *sock)
 bool deadlock_may_await_message(struct sim *s, const struct blocked *all)
 {
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
-		if (b->has_tasks ? !proc_has_socket(b->thread->proc, may_get_reply) : b->is_task && joins_in_library(b))
+		if (b->has_tasks ? !proc_has_socket(b->thread->proc, may_get_reply)
+				 : b->is_task && (joins_in_library(b) || blocked_is_inside(b, "^_wait$")))
 			continue; /* the other tasks decide */
 		if ((!b->is_idle || b->is_task) && !is_lock_waiter(s, b) && !blocked_accepts(b) &&
 		    !blocked_is_inside(b, stands_by) &&

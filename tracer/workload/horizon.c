@@ -19,7 +19,7 @@
 #include <stdlib.h>
 #include <sys/syscall.h>
 
-enum { WARNINGS_MAX = 3, FRAMES_SHOWN = 2, CHEAP_THREADS_MAX = 32 };
+enum { WARNINGS_MAX = 3, FRAMES_SHOWN = 2, CHEAP_THREADS_MAX = 32, PROXIES_MAX = 2 };
 
 struct survey {
 	struct sim *sim;
@@ -170,35 +170,65 @@ static bool takes_messages(const struct vertex *v)
 	return false;
 }
 
+/* Only TCP's ends are paired. Another request may have gone to any server with a socket of its type. */
+static bool may_have_request(const struct proc *server, const struct sock *client)
+{
+	const bool is_unix = client->family == K_AF_UNIX;
+
+	for (unsigned fd = 0; server->fds && fd < server->fds->cap; fd++) {
+		const struct sock *sock = server->fds->ent[fd].file ? sock_of(server->fds->ent[fd].file) : NULL;
+
+		if (!sock || sock->type != client->type || (sock->family == K_AF_UNIX) != is_unix)
+			continue;
+		if (sock->type == K_SOCK_DGRAM ? sock_serves(sock)
+					       : sock_is_accepted(sock) && (is_unix || are_connected(client, sock)))
+			return true;
+	}
+	return false;
+}
+
 static bool awaits_reply_of(const struct vertex *v, const struct proc *server)
 {
 	for (size_t i = 0; i < v->awaited.n; i++) {
 		const struct sock *sock = sock_of(v->awaited.v[i].file);
 
-		for (unsigned fd = 0; sock && sock_expects(sock) == INPUT_REPLY && fd < server->fds->cap; fd++)
-			if (connection_at(server, fd) && are_connected(sock, connection_at(server, fd)))
-				return true;
+		if (sock && sock_expects(sock) == INPUT_REPLY && may_have_request(server, sock))
+			return true;
 	}
 	return false;
+}
+
+static bool workload_awaits(struct sim *s, const struct wait_graph *g, const struct proc *server, unsigned proxies)
+{
+	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
+		if (awaits_reply_of(v, server) && (stage_awaits_end(s, sim_node_of(s, v->proc)) ||
+						   (proxies && workload_awaits(s, g, v->proc, proxies - 1))))
+			return true;
+	return false;
+}
+
+static bool task_may_be_locked_out(const struct survey *y, const struct proc *p)
+{
+	struct blocked own = {0};
+	bool found;
+
+	for (const struct blocked_thread *b = y->all.v; b < y->all.v + y->all.n; b++)
+		if (b->is_task && b->thread->proc == p)
+			ARRAY_APPEND(own.v, own.n, *b);
+	found = own.n && deadlock_of_locks(y->sim, &own, NULL) == MAYBE_IDLE;
+	free(own.v);
+	return found;
 }
 
 /* A server's blocked work and a workload's unanswered request are weak signs, but not together. */
 static bool holds_up_workload(const struct survey *y, const struct wait_graph *g, const struct vertex *server,
 			      enum dead_end end)
 {
-	const struct blocked_thread *waiter = NULL;
-	bool is_awaited = false;
-
 	if (!server->serves || end > DEAD_END_POSSIBLE || fault_any_applied(y->sim))
 		return false;
-	for (const struct vertex *v = g->v; v < g->v + g->n && !is_awaited; v++)
-		is_awaited = stage_awaits_end(y->sim, sim_node_of(y->sim, v->proc)) && awaits_reply_of(v, server->proc);
-	if (!is_awaited)
-		return false;
-	if (end == DEAD_END_POSSIBLE && !vertex_should_go_on(server, &y->all))
-		return true;
-	return deadlock_of_locks(y->sim, &y->all, &waiter) == MAYBE_IDLE && waiter->is_task &&
-	       waiter->thread->proc == server->proc;
+	return ((end == DEAD_END_POSSIBLE && !vertex_should_go_on(server, &y->all)) ||
+		task_may_be_locked_out(y, server->proc)) &&
+	       workload_awaits(y->sim, g, server->proc, PROXIES_MAX);
 }
 
 /* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */

@@ -228,6 +228,16 @@ def silent_handler():
     event_loop(handle)
 
 
+def lease():
+    lock, ended = asyncio.Lock(), asyncio.Event()
+
+    async def handle(_reader, _writer):
+        async with lock:
+            await ended.wait()
+
+    event_loop(handle)
+
+
 def prefetch():
     ids = queue.Queue(1)
     ids.put(1)
