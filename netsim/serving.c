@@ -81,3 +81,22 @@ enum sock_input sock_expects(const struct sock *sock)
 		return d->has_read ? INPUT_OTHER : INPUT_REPLY;
 	return sock_serves(sock) || !d->has_asked ? INPUT_CLIENT : INPUT_OTHER;
 }
+
+bool socks_are_connected(const struct sock *a, const struct sock *b)
+{
+	return a != b && a->local.port == b->remote.port && a->remote.port == b->local.port;
+}
+
+bool sock_may_answer(const struct sock *server, const struct sock *client)
+{
+	const bool is_datagram = client->type == K_SOCK_DGRAM, is_unix = client->family == K_AF_UNIX;
+	const struct netaddr *to =
+		is_datagram && client->dialogue.has_asked ? &client->dialogue.asked : &client->remote;
+
+	if (server->type != client->type || (server->family == K_AF_UNIX) != is_unix ||
+	    sock_expects(server) != (is_datagram ? INPUT_CLIENT : INPUT_REQUEST))
+		return false;
+	if (is_unix)
+		return same_peer(&server->local, to);
+	return is_datagram ? server->local.port == to->port : socks_are_connected(server, client);
+}

@@ -266,6 +266,19 @@ part_durations() {
 	answers 0 'a run without checks_horizon passes' '^PASS' simrun replay .simrun/seed-1
 }
 
+part_requests() {
+	local transport py
+	have 'unanswered requests' /usr/bin/python3 || return 0
+	cp "$programs/unanswered.py" .
+	for transport in tcp udp unix; do
+		py="/usr/bin/python3 -B unanswered.py $transport"
+		timed "$py proxy 7000" "$py stuck 7001" -w "$result; $py ask 7000"
+		answers 1 "$transport: a stuck server behind a proxy" '^FAIL .* hang: n3 is stuck' "${run[@]}" -c timed.json
+		ends_warned "$transport: a long poll of another server" "$py silent 7000" "$py stuck 7001" "$py ask 7001" \
+			-w "$result; $py ask 7000"
+	done
+}
+
 part_tasks() {
 	local interpreter py
 	have 'asyncio tasks' /usr/bin/python3 || return 0
@@ -345,7 +358,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java servers durations tasks pools node positions
+(($#)) || set -- go java servers durations requests tasks pools node positions
 for part; do
 	"part_$part"
 done

@@ -19,7 +19,7 @@
 #include <stdlib.h>
 #include <sys/syscall.h>
 
-enum { WARNINGS_MAX = 3, FRAMES_SHOWN = 2, CHEAP_THREADS_MAX = 32, PROXIES_MAX = 2 };
+enum { WARNINGS_MAX = 3, FRAMES_SHOWN = 2, CHEAP_THREADS_MAX = 32 };
 
 struct survey {
 	struct sim *sim;
@@ -69,17 +69,13 @@ static const struct sock *connection_at(const struct proc *p, unsigned fd)
 	return sock && sock->port && !sock->listening ? sock : NULL;
 }
 
-static bool are_connected(const struct sock *a, const struct sock *b)
-{
-	return a != b && a->local.port == b->remote.port && a->remote.port == b->local.port;
-}
-
 static bool carries_own_request(const struct proc *p, const struct sock *sock)
 {
 	for (unsigned fd = 0; fd < p->fds->cap; fd++) {
 		const struct sock *other = connection_at(p, fd);
 
-		if (other && are_connected(sock, other) && (sock->dialogue.unanswered || other->dialogue.unanswered))
+		if (other && socks_are_connected(sock, other) &&
+		    (sock->dialogue.unanswered || other->dialogue.unanswered))
 			return true;
 	}
 	return false;
@@ -170,18 +166,12 @@ static bool takes_messages(const struct vertex *v)
 	return false;
 }
 
-/* Only TCP's ends are paired. Another request may have gone to any server with a socket of its type. */
 static bool may_have_request(const struct proc *server, const struct sock *client)
 {
-	const bool is_unix = client->family == K_AF_UNIX;
-
 	for (unsigned fd = 0; server->fds && fd < server->fds->cap; fd++) {
 		const struct sock *sock = server->fds->ent[fd].file ? sock_of(server->fds->ent[fd].file) : NULL;
 
-		if (!sock || sock->type != client->type || (sock->family == K_AF_UNIX) != is_unix)
-			continue;
-		if (sock->type == K_SOCK_DGRAM ? sock_serves(sock)
-					       : sock_is_accepted(sock) && (is_unix || are_connected(client, sock)))
+		if (sock && sock_may_answer(sock, client))
 			return true;
 	}
 	return false;
@@ -198,13 +188,25 @@ static bool awaits_reply_of(const struct vertex *v, const struct proc *server)
 	return false;
 }
 
-static bool workload_awaits(struct sim *s, const struct wait_graph *g, const struct proc *server, unsigned proxies)
+/* Returns a new array: for each vertex, whether a workload waits for its reply, directly or through other servers. */
+static bool *awaited_by_workloads(struct sim *s, const struct wait_graph *g)
 {
-	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
-		if (awaits_reply_of(v, server) && (stage_awaits_end(s, sim_node_of(s, v->proc)) ||
-						   (proxies && workload_awaits(s, g, v->proc, proxies - 1))))
-			return true;
-	return false;
+	bool *awaited = xnewn(bool, g->n + 1);
+	size_t *clients = NULL, n = 0;
+
+	for (size_t i = 0; i < g->n; i++)
+		if (stage_awaits_end(s, sim_node_of(s, g->v[i].proc)))
+			ARRAY_APPEND(clients, n, i);
+	for (size_t next = 0; next < n; next++) {
+		for (size_t i = 0; i < g->n; i++) {
+			if (awaited[i] || !awaits_reply_of(&g->v[clients[next]], g->v[i].proc))
+				continue;
+			awaited[i] = true;
+			ARRAY_APPEND(clients, n, i);
+		}
+	}
+	free(clients);
+	return awaited;
 }
 
 static bool task_may_be_locked_out(const struct survey *y, const struct proc *p)
@@ -221,14 +223,18 @@ static bool task_may_be_locked_out(const struct survey *y, const struct proc *p)
 }
 
 /* A server's blocked work and a workload's unanswered request are weak signs, but not together. */
-static bool holds_up_workload(const struct survey *y, const struct wait_graph *g, const struct vertex *server,
-			      enum dead_end end)
+static void blame_awaited_servers(const struct survey *y, const struct wait_graph *g, enum dead_end *ends)
 {
-	if (!server->serves || end > DEAD_END_POSSIBLE || fault_any_applied(y->sim))
-		return false;
-	return ((end == DEAD_END_POSSIBLE && !vertex_should_go_on(server, &y->all)) ||
-		task_may_be_locked_out(y, server->proc)) &&
-	       workload_awaits(y->sim, g, server->proc, PROXIES_MAX);
+	bool *awaited = awaited_by_workloads(y->sim, g);
+
+	for (size_t i = 0; i < g->n; i++) {
+		if (!awaited[i] || !g->v[i].serves || ends[i] > DEAD_END_POSSIBLE)
+			continue;
+		if ((ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(&g->v[i], &y->all)) ||
+		    task_may_be_locked_out(y, g->v[i].proc))
+			ends[i] = DEAD_END_LIKELY;
+	}
+	free(awaited);
 }
 
 /* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */
@@ -253,9 +259,8 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 
 	wait_graph_build(y->sim, &y->all, &g);
 	ends = dead_ends(y->sim, &g, &y->all);
-	for (size_t i = 0; i < g.n; i++)
-		if (holds_up_workload(y, &g, &g.v[i], ends[i]))
-			ends[i] = DEAD_END_LIKELY;
+	if (!fault_any_applied(y->sim))
+		blame_awaited_servers(y, &g, ends);
 	for (size_t i = 0; i < g.n; i++) {
 		const struct blocked_thread *last = last_waiter(&y->all, g.v[i].proc);
 		const enum dead_end end = last ? weigh(y->sim, &g.v[i], ends[i]) : DEAD_END_NONE;
