@@ -110,3 +110,14 @@ char *netaddr_print(const struct netaddr *a, char *out, size_t n)
 	}
 	return out;
 }
+
+bool netaddr_same_endpoint(const struct netaddr *a, const struct netaddr *b)
+{
+	if (!a->family || (a->family == K_AF_UNIX) != (b->family == K_AF_UNIX))
+		return false;
+	if (a->family != K_AF_UNIX)
+		return a->port == b->port;
+	if (a->key[0] || a->key[1])
+		return a->key[0] == b->key[0] && a->key[1] == b->key[1];
+	return a->pathlen == b->pathlen && !memcmp(a->path, b->path, a->pathlen);
+}

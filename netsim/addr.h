@@ -37,6 +37,8 @@ bool ip_is_loopback(const struct ip *a); /* 127.0.0.0/8 or ::1 */
 bool ip_is_link_local(const struct ip *a); /* fe80::/10 */
 bool ip_is_multicast(const struct ip *a);
 bool ip_is_broadcast(const struct ip *a);
+/* The same port, socket file or abstract name, on any host. */
+bool netaddr_same_endpoint(const struct netaddr *a, const struct netaddr *b);
 /* "127.0.0.1:80", "[::1]:80", "unix /path", "unix @name"; returns out. */
 char *netaddr_print(const struct netaddr *a, char *out, size_t n);
 

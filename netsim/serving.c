@@ -89,14 +89,13 @@ bool socks_are_connected(const struct sock *a, const struct sock *b)
 
 bool sock_may_answer(const struct sock *server, const struct sock *client)
 {
-	const bool is_datagram = client->type == K_SOCK_DGRAM, is_unix = client->family == K_AF_UNIX;
+	const bool is_datagram = client->type == K_SOCK_DGRAM;
 	const struct netaddr *to =
 		is_datagram && client->dialogue.has_asked ? &client->dialogue.asked : &client->remote;
 
-	if (server->type != client->type || (server->family == K_AF_UNIX) != is_unix ||
-	    sock_expects(server) != (is_datagram ? INPUT_CLIENT : INPUT_REQUEST))
+	if (server->type != client->type || !netaddr_same_endpoint(&server->local, to))
 		return false;
-	if (is_unix)
-		return same_peer(&server->local, to);
-	return is_datagram ? server->local.port == to->port : socks_are_connected(server, client);
+	if (is_datagram)
+		return sock_serves(server) || sock_expects(server) == INPUT_CLIENT;
+	return sock_is_accepted(server) && (client->family == K_AF_UNIX || socks_are_connected(server, client));
 }

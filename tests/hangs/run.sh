@@ -230,6 +230,15 @@ part_durations() {
 		ends_stuck "$kind" "$py tcp" "$py $kind"
 		says 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
 	done
+	for kind in unread_child nested_future; do
+		ends_stuck "$kind, while another node has a timer" "$ticker" "$result; $py $kind"
+		says 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
+	done
+	ends_warned 'a node that may be finished, while another has a timer' "$ticker" "$py dead_worker"
+	ends_well 'a wait that an alarm will end' "$py alarm"
+	ends_well 'a pipe that its node will read' 'seq 100000 | { sleep 3600; cat; }'
+	ends_well 'a FIFO that another node will read' 'mkfifo fifo; seq 100000 >fifo' 'sleep 1; exec <fifo; sleep 3600; cat'
+	ends_well 'a file lock that another node will release' 'flock lock sleep 3600' 'sleep 1; flock lock true'
 	ends_stuck 'a stuck process beside a server of its node' "$py tcp & $py lost_wakeup"
 	ends_stuck 'a full pipe beside a server of its node' "$py tcp & $py unread_child"
 	ends_hung 'an input that is never closed' "$py tcp" "sleep infinity & $py unclosed_input"
@@ -247,7 +256,7 @@ part_durations() {
 	done
 	ends_warned 'dead_worker, in a run with a result' "$result; $py dead_worker"
 	ends_warned 'a finished node with a pool of processes' "$result; $py finished_pool"
-	for kind in stuck_task mutual_read short_barrier process_barrier file_locks; do
+	for kind in stuck_task mutual_read short_barrier process_barrier file_locks no_notify; do
 		ends_hung "$kind, with a result and beside a server" "$py tcp" "$result; $py $kind"
 	done
 	timed "$py tcp" "$result; $py barrier_after_request"

@@ -44,3 +44,11 @@ struct awaited awaited_files(const struct proc *p)
 	}
 	return c.found;
 }
+
+bool awaited_by_thread(const struct awaited *awaited, const struct thread *th)
+{
+	for (size_t i = 0; i < awaited->n; i++)
+		if (awaited->v[i].thread == th)
+			return true;
+	return false;
+}

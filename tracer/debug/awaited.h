@@ -22,5 +22,7 @@ struct awaited {
 
 /* A file can occur several times. The caller frees `v`. */
 struct awaited awaited_files(const struct proc *p);
+/* Whether the thread waits for any of the files. */
+bool awaited_by_thread(const struct awaited *awaited, const struct thread *th);
 
 #endif

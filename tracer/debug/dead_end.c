@@ -59,14 +59,6 @@ static unsigned signs_of_file(const struct awaited_file *a)
 	return file_is_pidfd(f) ? NEEDS_OTHERS : READS_OUTSIDE;
 }
 
-static bool awaits_file(const struct vertex *v, const struct thread *th)
-{
-	for (size_t i = 0; i < v->awaited.n; i++)
-		if (v->awaited.v[i].thread == th)
-			return true;
-	return false;
-}
-
 /* It expects the end of its input. Its signal handlers only clean up, as those of `sort` do. */
 static bool is_filter(const struct vertex *v)
 {
@@ -85,12 +77,12 @@ static unsigned signs_of_syscall(const struct vertex *v, const struct blocked_th
 		return joins || deadlock_is_private(b) ? 0 : NEEDS_OTHERS;
 	switch (thread_wait_kind(b->thread)) {
 	case WAIT_STUCK:
-		return HAS_WORK | (awaits_file(v, b->thread) ? 0 : NEEDS_OTHERS);
+		return HAS_WORK | (awaited_by_thread(&v->awaited, b->thread) ? 0 : NEEDS_OTHERS);
 	case WAIT_SIGNAL:
 	case WAIT_FOREVER:
 		return b->is_idle ? 0 : RESTS;
 	case WAIT_EVENTS:
-		return b->is_idle || awaits_file(v, b->thread) ? 0 : RESTS;
+		return b->is_idle || awaited_by_thread(&v->awaited, b->thread) ? 0 : RESTS;
 	case WAIT_CHILD:
 		return NEEDS_CHILD;
 	case WAIT_OTHER:
@@ -98,7 +90,7 @@ static unsigned signs_of_syscall(const struct vertex *v, const struct blocked_th
 			return OPENS_FIFO | NEEDS_OTHERS;
 		if (nr == SYS_semop || nr == SYS_semtimedop)
 			return NEEDS_OTHERS;
-		return awaits_file(v, b->thread) ? 0 : READS_OUTSIDE;
+		return awaited_by_thread(&v->awaited, b->thread) ? 0 : READS_OUTSIDE;
 	default:
 		return NEEDS_OTHERS;
 	}
@@ -195,7 +187,14 @@ static bool parks_itself(const struct vertex *v, const struct blocked *all)
 	       (!v->proc->had_threads && vertex_main_is_in(v, all, "^Event\\.wait$|^std::thread::park"));
 }
 
-/* Such as a latch or a condition variable. Queues, barriers and pipes are there to get something from a partner. */
+/* Not as a part of a library's event, latch or parked thread. */
+static bool awaits_condition(const struct blocked_thread *b)
+{
+	return blocked_is_inside(b, "pthread_cond_wait$|^Condition\\.wait$|Cond\\)\\.Wait$|Condvar::wait") &&
+	       !blocked_is_inside(b, "^Event\\.wait$|^java\\.|park");
+}
+
+/* Such as a latch. Queues, barriers and pipes are there to get something from a partner. */
 static bool awaits_event(const struct blocked_thread *b)
 {
 	return !blocked_is_inside(b, "Queue|Deque|[Bb]arrier|Phaser|Exchanger|Semaphore\\.|::mp[sm]c::|chanrecv2$") &&
@@ -223,7 +222,7 @@ static bool may_be_done(struct sim *s, const struct vertex *v, const struct bloc
 		has_tasks |= b->is_task;
 		if (b->is_task && awaits_event(b))
 			task_awaits_event |= !deadlock_joins(all, b);
-		else if (vertex_is_main(v, b) ? !awaits_event(b)
+		else if (vertex_is_main(v, b) ? !awaits_event(b) || (v->proc->had_threads && awaits_condition(b))
 					      : is_stuck_worker(v, all, b) && !deadlock_wants_lock(s, b))
 			return false;
 	}

@@ -91,21 +91,10 @@ static struct listener_tree *tree_for(struct sim *s, struct proc *p)
 }
 
 /* Addresses of hosts are ignored: every unnamed process runs on the driver's machine. */
-static bool same_endpoint(const struct netaddr *a, const struct netaddr *b)
-{
-	if (!a->family || (a->family == AF_UNIX) != (b->family == AF_UNIX))
-		return false;
-	if (a->family != AF_UNIX)
-		return a->port == b->port;
-	if (a->key[0] || a->key[1])
-		return a->key[0] == b->key[0] && a->key[1] == b->key[1];
-	return a->pathlen == b->pathlen && !memcmp(a->path, b->path, a->pathlen);
-}
-
 static struct tree_address *find_address(struct listener_tree *t, const struct netaddr *addr)
 {
 	for (unsigned i = 0; i < ADDRESSES; i++)
-		if (same_endpoint(&t->addresses[i].addr, addr))
+		if (netaddr_same_endpoint(&t->addresses[i].addr, addr))
 			return &t->addresses[i];
 	return NULL;
 }
@@ -222,7 +211,7 @@ static bool holds_listener(const struct proc *p, const struct netaddr *addr)
 {
 	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
 		const struct sock *sock = p->fds->ent[fd].file ? sock_of(p->fds->ent[fd].file) : NULL;
-		if (sock && sock->listening && same_endpoint(&sock->local, addr))
+		if (sock && sock->listening && netaddr_same_endpoint(&sock->local, addr))
 			return true;
 	}
 	return false;

@@ -11,6 +11,7 @@
 #include "tracer/debug/deadlock.h"
 #include "tracer/debug/hang.h"
 #include "tracer/debug/report.h"
+#include "tracer/debug/sealed.h"
 #include "tracer/fault/fault.h"
 #include "tracer/preempt/yield.h"
 #include "tracer/workload/sdk.h"
@@ -25,11 +26,55 @@ struct survey {
 	struct sim *sim;
 	const struct proc **dormant;
 	size_t ndormant;
+	const struct proc **sealed; /* of the nodes that will not run again, while others do */
+	size_t nsealed;
 	bool is_still;      /* no program will run again */
 	struct blocked all; /* the stacks that were taken so far */
 	struct buf warnings;
 	unsigned nwarnings;
 };
+
+static bool is_among(const struct proc *p, const struct proc **procs, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (procs[i] == p)
+			return true;
+	return false;
+}
+
+static bool is_checked(const struct survey *y, const struct proc *p)
+{
+	return y->is_still || is_among(p, y->sealed, y->nsealed);
+}
+
+static bool only_rests(const struct proc *p)
+{
+	list_each(th, &p->threads, struct thread, in_proc)
+		if (thread_wait_kind(th) != WAIT_CHILD && thread_wait_kind(th) != WAIT_FOREVER &&
+		    thread_wait_kind(th) != WAIT_SIGNAL)
+			return false;
+	return true;
+}
+
+/* A node that only sleeps is not worth its stacks. */
+static void add_if_sealed(struct survey *y, const struct node *node)
+{
+	const size_t before = y->nsealed;
+	bool rests = true;
+
+	list_each(p, &y->sim->kern.proc_list, struct proc, in_kern) {
+		if (list_empty(&p->threads) || sim_node_of(y->sim, p) != node)
+			continue;
+		if (!is_among(p, y->dormant, y->ndormant) || !proc_is_sealed(y->sim, p)) {
+			y->nsealed = before;
+			return;
+		}
+		ARRAY_APPEND(y->sealed, y->nsealed, p);
+		rests &= only_rests(p);
+	}
+	if (rests)
+		y->nsealed = before;
+}
 
 static void survey_take(struct survey *y)
 {
@@ -44,6 +89,9 @@ static void survey_take(struct survey *y)
 			y->is_still = false;
 	}
 	y->is_still = y->is_still && s->kern.clock.len == timers + net_idle_timers(s->net) + net_closing_timers(s->net);
+	for (size_t i = 0; i < y->ndormant; i++)
+		if (!y->dormant[i]->parent && !list_empty(&y->dormant[i]->threads) && !is_checked(y, y->dormant[i]))
+			add_if_sealed(y, sim_node_of(s, y->dormant[i]));
 }
 
 static void warn(struct survey *y, const struct blocked_thread *b)
@@ -105,7 +153,7 @@ static bool fault_explains_lock(struct sim *s, const struct blocked *own, const 
 	       deadlock_may_await_peer(s, own, waiter);
 }
 
-/* While other programs run, stacks can only give a warning, so they must be cheap. */
+/* While a process can still be woken, stacks can only give a warning, so they must be cheap. */
 static bool is_worth_stacks(const struct proc *p)
 {
 	list_each(th, &p->threads, struct thread, in_proc)
@@ -114,22 +162,27 @@ static bool is_worth_stacks(const struct proc *p)
 	return false;
 }
 
+static void move_stacks(struct blocked *from, struct blocked *to)
+{
+	for (size_t i = 0; i < from->n; i++)
+		ARRAY_APPEND(to->v, to->n, from->v[i]);
+	free(from->v);
+}
+
 static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 {
 	const struct blocked_thread *waiter = NULL;
 	struct blocked own;
 	bool is_stuck;
 
-	if (!y->is_still && !is_worth_stacks(p))
+	if (!is_checked(y, p) && !is_worth_stacks(p))
 		return false;
 	blocked_collect(y->sim, p, &own);
-	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) && y->is_still &&
-		   !fault_explains_lock(y->sim, &own, waiter);
+	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
+		   is_checked(y, p) && !fault_explains_lock(y->sim, &own, waiter);
 	if (waiter)
 		warn(y, waiter);
-	for (size_t i = 0; i < own.n; i++)
-		ARRAY_APPEND(y->all.v, y->all.n, own.v[i]);
-	free(own.v);
+	move_stacks(&own, &y->all);
 	return is_stuck;
 }
 
@@ -237,9 +290,10 @@ static void blame_awaited_servers(const struct survey *y, const struct wait_grap
 	free(awaited);
 }
 
-/* A workload is expected to exit, so weaker signs suffice. In a run with results, it may be done. */
-static enum dead_end weigh(struct sim *s, const struct vertex *v, enum dead_end end)
+/* A workload is expected to exit, so weaker signs suffice. In a run with results or timers, it may be done. */
+static enum dead_end weigh(const struct survey *y, const struct vertex *v, enum dead_end end)
 {
+	struct sim *s = y->sim;
 	const bool has_results = s->sdk->ops.counts.ok || sdk_evaluated_property(s) || stage_any_passed(s);
 
 	if (end == DEAD_END_POSSIBLE && stage_awaits_end(s, sim_node_of(s, v->proc)))
@@ -247,7 +301,7 @@ static enum dead_end weigh(struct sim *s, const struct vertex *v, enum dead_end 
 	if (may_have_lost_message(s, v->proc) &&
 	    (end < DEAD_END_LIKELY || (end < DEAD_END_CERTAIN && takes_messages(v))))
 		return MIN(end, DEAD_END_POSSIBLE);
-	return end == DEAD_END_UNLESS_DONE && has_results ? DEAD_END_POSSIBLE : end;
+	return end == DEAD_END_UNLESS_DONE && (has_results || !y->is_still) ? DEAD_END_POSSIBLE : end;
 }
 
 static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class *cls)
@@ -259,11 +313,12 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 
 	wait_graph_build(y->sim, &y->all, &g);
 	ends = dead_ends(y->sim, &g, &y->all);
-	if (!fault_any_applied(y->sim))
+	if (y->is_still && !fault_any_applied(y->sim))
 		blame_awaited_servers(y, &g, ends);
 	for (size_t i = 0; i < g.n; i++) {
 		const struct blocked_thread *last = last_waiter(&y->all, g.v[i].proc);
-		const enum dead_end end = last ? weigh(y->sim, &g.v[i], ends[i]) : DEAD_END_NONE;
+		const enum dead_end end =
+			last && is_checked(y, g.v[i].proc) ? weigh(y, &g.v[i], ends[i]) : DEAD_END_NONE;
 
 		if (end > worst) {
 			worst = end;
@@ -304,9 +359,15 @@ static bool waits_for_end_of(const struct blocked_thread *b, const struct proc *
 static void fail(const struct survey *y, const struct proc *p, enum verdict_class cls)
 {
 	struct sim *s = y->sim;
-	struct blocked all;
+	struct blocked all, more;
 
 	blocked_collect(s, y->is_still ? NULL : p, &all);
+	for (size_t i = 0; i < y->nsealed; i++) {
+		if (y->sealed[i] == p || y->sealed[i]->node != p->node)
+			continue;
+		blocked_collect(s, y->sealed[i], &more);
+		move_stacks(&more, &all);
+	}
 	report_blocked(s, &all);
 	for (size_t i = 0; i < all.n; i++)
 		all.v[i].is_bystander = all.v[i].thread->proc != p && !waits_for_end_of(&all.v[i], p);
@@ -330,7 +391,7 @@ void horizon_check(struct sim *s)
 	survey_take(&y);
 	warn_of_spinners(&y);
 	stuck = stuck_at_lock(&y);
-	if (!stuck && y.is_still)
+	if (!stuck && (y.is_still || y.nsealed))
 		stuck = stuck_in_dead_end(&y, &cls);
 	if (stuck)
 		fail(&y, stuck, cls);
@@ -339,4 +400,5 @@ void horizon_check(struct sim *s)
 	buf_clear(&y.warnings);
 	blocked_clear(&y.all);
 	free(y.dormant);
+	free(y.sealed);
 }

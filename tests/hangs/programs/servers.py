@@ -376,6 +376,17 @@ def lost_wakeup():
     background(wait)
 
 
+def no_notify():
+    with (ready := threading.Condition()):
+        background(int)
+        ready.wait()
+
+
+def alarm():
+    signal.alarm(3600)
+    lost_wakeup()
+
+
 def dead_worker():
     background(int)
     forever()

@@ -1,0 +1,65 @@
+#include "tracer/debug/sealed.h"
+
+#include "kernel/eventfd.h"
+#include "kernel/pipe.h"
+#include "netsim/sock.h"
+#include "tracer/core/sim.h"
+#include "tracer/debug/wait_graph.h"
+
+#include <linux/futex.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
+
+static bool has_address(const struct sock *sock)
+{
+	return sock->port || sock->local.pathlen || sock->remote.pathlen || sock->family == K_AF_NETLINK;
+}
+
+/* Only relatives share a file without a name. */
+static bool is_unnamed(const struct file *f)
+{
+	return file_pipe(f) ? !pipe_is_fifo(file_pipe(f)) : file_is_eventfd(f) || sock_of(f);
+}
+
+static bool has_relative_elsewhere(struct sim *s, const struct proc *p)
+{
+	list_each(child, &p->children, struct proc, sibling)
+		if (!child->zombie && sim_node_of(s, child) != sim_node_of(s, p))
+			return true;
+	return p->parent && sim_node_of(s, p->parent) != sim_node_of(s, p);
+}
+
+/* A join uses a shared futex. */
+static bool awaits_own_futex(const struct thread *th, const struct call *c)
+{
+	list_each(other, &th->proc->threads, struct thread, in_proc)
+		if (other->clear_tid_addr == c->arg[0])
+			return true;
+	return c->arg[1] & FUTEX_PRIVATE_FLAG;
+}
+
+static bool waits_within_node(const struct thread *th, const struct awaited *awaited)
+{
+	const struct call *c = &thread_task(th)->call;
+	const enum wait wait = thread_wait_kind(th);
+
+	if (c->nr == SYS_futex)
+		return awaits_own_futex(th, c);
+	return wait == WAIT_CHILD || wait == WAIT_SIGNAL || wait == WAIT_FOREVER || awaited_by_thread(awaited, th);
+}
+
+bool proc_is_sealed(struct sim *s, const struct proc *p)
+{
+	struct awaited awaited;
+	bool is_sealed = true;
+
+	if (p->timers || proc_has_socket(p, has_address) || has_relative_elsewhere(s, p))
+		return false;
+	awaited = awaited_files(p);
+	for (size_t i = 0; i < awaited.n; i++)
+		is_sealed &= is_unnamed(awaited.v[i].file);
+	list_each(th, &p->threads, struct thread, in_proc)
+		is_sealed &= waits_within_node(th, &awaited);
+	free(awaited.v);
+	return is_sealed;
+}
