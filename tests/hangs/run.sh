@@ -133,6 +133,7 @@ part_java() {
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
 	ends_stuck 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
 	ends_hung 'Java: a node that waits for a latch' "${java[*]} latch"
+	ends_warned 'Java: the same with a result' "$result; ${java[*]} latch"
 	ends_warned 'Java: a latch that a shutdown hook opens' "${java[*]} hook"
 	ends_warned 'Java: a thread that joins itself' "${java[*]} parks"
 	ends_stuck 'Java: a task that waits for its own pool' "${java[*]} nested"
@@ -236,6 +237,7 @@ part_durations() {
 	done
 	ends_warned 'a node that may be finished, while another has a timer' "$ticker" "$py dead_worker"
 	ends_well 'a wait that an alarm will end' "$py alarm"
+	ends_well 'a job for each signal' "echo \$\$ >pid; exec $py signal_jobs" "while sleep 3; do kill -USR1 \$(cat pid); done"
 	ends_well 'a pipe that its node will read' 'seq 100000 | { sleep 3600; cat; }'
 	ends_well 'a FIFO that another node will read' 'mkfifo fifo; seq 100000 >fifo' 'sleep 1; exec <fifo; sleep 3600; cat'
 	ends_well 'a file lock that another node will release' 'flock lock sleep 3600' 'sleep 1; flock lock true'

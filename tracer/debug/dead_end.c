@@ -197,7 +197,8 @@ static bool awaits_condition(const struct blocked_thread *b)
 /* Such as a latch. Queues, barriers and pipes are there to get something from a partner. */
 static bool awaits_event(const struct blocked_thread *b)
 {
-	return !blocked_is_inside(b, "Queue|Deque|[Bb]arrier|Phaser|Exchanger|Semaphore\\.|::mp[sm]c::|chanrecv2$") &&
+	return !blocked_is_inside(b,
+				  "Queue[^d]|Deque|[Bb]arrier|Phaser|Exchanger|Semaphore\\.|::mp[sm]c::|chanrecv2$") &&
 	       (deadlock_is_private(b) || is_event_loop(b) || blocked_is_inside(b, "^Event\\.wait$"));
 }
 

@@ -7,6 +7,7 @@
 #include "tracer/debug/wait_graph.h"
 
 #include <linux/futex.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
 
@@ -15,10 +16,45 @@ static bool has_address(const struct sock *sock)
 	return sock->port || sock->local.pathlen || sock->remote.pathlen || sock->family == K_AF_NETLINK;
 }
 
-/* Only relatives share a file without a name. */
-static bool is_unnamed(const struct file *f)
+/* The awaited files do not include one that an event loop waits to write to. */
+static bool has_fifo(const struct proc *p)
 {
-	return file_pipe(f) ? !pipe_is_fifo(file_pipe(f)) : file_is_eventfd(f) || sock_of(f);
+	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
+		const struct file *f = p->fds->ent[fd].file;
+
+		if (f && file_pipe(f) && pipe_is_fifo(file_pipe(f)))
+			return true;
+	}
+	return false;
+}
+
+static bool has_file_or_its_pipe(const struct proc *p, const struct file *wanted)
+{
+	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
+		const struct file *f = p->fds->ent[fd].file;
+
+		if (f == wanted || (f && file_pipe(f) && file_pipe(f) == file_pipe(wanted)))
+			return true;
+	}
+	return false;
+}
+
+/* An event loop has a pair of sockets to wake itself. Other files may have been passed to another node. */
+static bool is_within_node(struct sim *s, const struct awaited_file *a)
+{
+	if (sock_of(a->file))
+		return a->in_epoll;
+	if (!file_pipe(a->file) && !file_is_eventfd(a->file))
+		return false;
+	list_each(p, &s->kern.proc_list, struct proc, in_kern)
+		if (p->node != a->thread->proc->node && has_file_or_its_pipe(p, a->file))
+			return false;
+	return true;
+}
+
+static bool was_signalled(const struct proc *p)
+{
+	return p->sighand->handled & (K_SIGBIT(SIGHUP) | K_SIGBIT(SIGUSR1) | K_SIGBIT(SIGUSR2));
 }
 
 static bool has_relative_elsewhere(struct sim *s, const struct proc *p)
@@ -45,6 +81,8 @@ static bool waits_within_node(const struct thread *th, const struct awaited *awa
 
 	if (c->nr == SYS_futex)
 		return awaits_own_futex(th, c);
+	if (c->nr == SYS_rt_sigtimedwait)
+		return false;
 	return wait == WAIT_CHILD || wait == WAIT_SIGNAL || wait == WAIT_FOREVER || awaited_by_thread(awaited, th);
 }
 
@@ -53,11 +91,12 @@ bool proc_is_sealed(struct sim *s, const struct proc *p)
 	struct awaited awaited;
 	bool is_sealed = true;
 
-	if (p->timers || proc_has_socket(p, has_address) || has_relative_elsewhere(s, p))
+	if (p->timers || was_signalled(p) || has_fifo(p) || proc_has_socket(p, has_address) ||
+	    has_relative_elsewhere(s, p))
 		return false;
 	awaited = awaited_files(p);
 	for (size_t i = 0; i < awaited.n; i++)
-		is_sealed &= is_unnamed(awaited.v[i].file);
+		is_sealed &= is_within_node(s, &awaited.v[i]);
 	list_each(th, &p->threads, struct thread, in_proc)
 		is_sealed &= waits_within_node(th, &awaited);
 	free(awaited.v);

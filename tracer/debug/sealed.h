@@ -7,7 +7,7 @@
 struct proc;
 struct sim;
 
-/* Of a process for which hang_is_dormant() holds: true if only its own node or a signal could wake it. */
+/* Of a process for which hang_is_dormant() holds: true if only its own node or an unforeseen signal could wake it. */
 bool proc_is_sealed(struct sim *s, const struct proc *p);
 
 #endif

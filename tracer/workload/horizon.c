@@ -89,9 +89,8 @@ static void survey_take(struct survey *y)
 			y->is_still = false;
 	}
 	y->is_still = y->is_still && s->kern.clock.len == timers + net_idle_timers(s->net) + net_closing_timers(s->net);
-	for (size_t i = 0; i < y->ndormant; i++)
-		if (!y->dormant[i]->parent && !list_empty(&y->dormant[i]->threads) && !is_checked(y, y->dormant[i]))
-			add_if_sealed(y, sim_node_of(s, y->dormant[i]));
+	for (unsigned i = 0; !y->is_still && i < s->nnodes; i++)
+		add_if_sealed(y, s->nodes[i]);
 }
 
 static void warn(struct survey *y, const struct blocked_thread *b)

@@ -382,6 +382,19 @@ def no_notify():
         ready.wait()
 
 
+def signal_jobs():
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+    jobs = queue.Queue(1)
+
+    def work():
+        while signal.sigwait([signal.SIGUSR1]):
+            jobs.get()
+
+    background(work)
+    while True:
+        jobs.put(1)
+
+
 def alarm():
     signal.alarm(3600)
     lost_wakeup()
