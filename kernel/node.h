@@ -18,6 +18,7 @@ struct node {
 	struct rng rng;         /* getrandom, AT_RANDOM, random devices of its processes */
 	int64_t wall_offset_ns; /* added to the run's wall clock for this node */
 	bool up;
+	bool passed_files;      /* a process has sent or received SCM_RIGHTS */
 	struct machine *machine; /* of its own; NULL: the one that nodes without an address share (netsim/machine.h) */
 	void *host;             /* the tracer's side: how to start it again, its output */
 	/* What faults do to its wall clock besides; see wall.h. */

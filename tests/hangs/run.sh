@@ -231,13 +231,14 @@ part_durations() {
 		ends_stuck "$kind" "$py tcp" "$py $kind"
 		says 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
 	done
-	for kind in unread_child nested_future; do
+	for kind in unread_child unread_socket nested_future; do
 		ends_stuck "$kind, while another node has a timer" "$ticker" "$result; $py $kind"
 		says 'its symptom names the line' "^symptom: deadlock in $kind.*servers.py:"
 	done
 	ends_warned 'a node that may be finished, while another has a timer' "$ticker" "$py dead_worker"
 	ends_well 'a wait that an alarm will end' "$py alarm"
 	ends_well 'a job for each signal' "echo \$\$ >pid; exec $py signal_jobs" "while sleep 3; do kill -USR1 \$(cat pid); done"
+	ends_well 'a pipe that was passed to another node' "$py takes_pipe" "$py passes_pipe"
 	ends_well 'a pipe that its node will read' 'seq 100000 | { sleep 3600; cat; }'
 	ends_well 'a FIFO that another node will read' 'mkfifo fifo; seq 100000 >fifo' 'sleep 1; exec <fifo; sleep 3600; cat'
 	ends_well 'a file lock that another node will release' 'flock lock sleep 3600' 'sleep 1; flock lock true'

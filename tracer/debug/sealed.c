@@ -28,33 +28,17 @@ static bool has_fifo(const struct proc *p)
 	return false;
 }
 
-static bool has_file_or_its_pipe(const struct proc *p, const struct file *wanted)
+static bool is_unnamed(const struct file *f)
 {
-	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
-		const struct file *f = p->fds->ent[fd].file;
-
-		if (f == wanted || (f && file_pipe(f) && file_pipe(f) == file_pipe(wanted)))
-			return true;
-	}
-	return false;
-}
-
-/* An event loop has a pair of sockets to wake itself. Other files may have been passed to another node. */
-static bool is_within_node(struct sim *s, const struct awaited_file *a)
-{
-	if (sock_of(a->file))
-		return a->in_epoll;
-	if (!file_pipe(a->file) && !file_is_eventfd(a->file))
-		return false;
-	list_each(p, &s->kern.proc_list, struct proc, in_kern)
-		if (p->node != a->thread->proc->node && has_file_or_its_pipe(p, a->file))
-			return false;
-	return true;
+	return file_pipe(f) || file_is_eventfd(f) || sock_of(f);
 }
 
 static bool was_signalled(const struct proc *p)
 {
-	return p->sighand->handled & (K_SIGBIT(SIGHUP) | K_SIGBIT(SIGUSR1) | K_SIGBIT(SIGUSR2));
+	enum { FIRST_REAL_TIME = 34 };
+	const uint64_t real_time = ~(K_SIGBIT(FIRST_REAL_TIME) - 1);
+
+	return p->sighand->handled & (K_SIGBIT(SIGHUP) | K_SIGBIT(SIGUSR1) | K_SIGBIT(SIGUSR2) | real_time);
 }
 
 static bool has_relative_elsewhere(struct sim *s, const struct proc *p)
@@ -91,12 +75,12 @@ bool proc_is_sealed(struct sim *s, const struct proc *p)
 	struct awaited awaited;
 	bool is_sealed = true;
 
-	if (p->timers || was_signalled(p) || has_fifo(p) || proc_has_socket(p, has_address) ||
-	    has_relative_elsewhere(s, p))
+	if (p->timers || sim_node_of(s, p)->passed_files || was_signalled(p) || has_fifo(p) ||
+	    proc_has_socket(p, has_address) || has_relative_elsewhere(s, p))
 		return false;
 	awaited = awaited_files(p);
 	for (size_t i = 0; i < awaited.n; i++)
-		is_sealed &= is_within_node(s, &awaited.v[i]);
+		is_sealed &= is_unnamed(awaited.v[i].file);
 	list_each(th, &p->threads, struct thread, in_proc)
 		is_sealed &= waits_within_node(th, &awaited);
 	free(awaited.v);

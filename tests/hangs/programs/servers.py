@@ -395,6 +395,27 @@ def signal_jobs():
         jobs.put(1)
 
 
+def passes_pipe():
+    time.sleep(1)
+    reader, writer = os.pipe()
+    with socket.socket(socket.AF_UNIX) as client:
+        client.connect("socket")
+        socket.send_fds(client, [b"x"], [reader])
+    os.write(writer, bytes(1 << 20))
+
+
+def takes_pipe():
+    client = socket.create_server("socket", family=socket.AF_UNIX).accept()[0]
+    reader = socket.recv_fds(client, 1, 1)[1][0]
+    while os.read(reader, 4096):
+        time.sleep(3600)
+
+
+def unread_socket():
+    pair = socket.socketpair()
+    pair[0].sendall(bytes(5 << 20))
+
+
 def alarm():
     signal.alarm(3600)
     lost_wakeup()

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "netsim/tcp/tcp.h"
+#include "tracer/core/sim.h"
 
 #include <linux/types.h>
 #include <linux/errqueue.h>
@@ -118,8 +119,10 @@ static int read_one(struct call *c, const struct sock *s, const struct cmsghdr *
 	int rc = -ENOPROTOOPT;
 
 	if (h->cmsg_level == SOL_SOCKET) {
-		if (h->cmsg_type == SCM_RIGHTS && s->family == AF_UNIX)
+		if (h->cmsg_type == SCM_RIGHTS && s->family == AF_UNIX) {
+			sim_node_of(c->sim, c->proc)->passed_files = true;
 			return read_rights(c, data, len, m->scm);
+		}
 		if (h->cmsg_type == SCM_CREDENTIALS && (s->family == AF_UNIX || s->family == AF_NETLINK))
 			return read_creds(c, data, len, m->scm);
 		if (inet && (h->cmsg_type == SCM_RIGHTS || h->cmsg_type == SCM_CREDENTIALS))
@@ -194,6 +197,7 @@ static int put_rights(struct call *c, struct cmsg_out *out, struct scm *scm, boo
 		if (fd < 0)
 			break;
 		fds[n++] = fd;
+		sim_node_of(c->sim, c->proc)->passed_files = true;
 	}
 	if (n < left)
 		out->flags |= K_MSG_CTRUNC;
