@@ -239,6 +239,8 @@ part_durations() {
 	ends_well 'a wait that an alarm will end' "$py alarm"
 	ends_well 'a job for each signal' "echo \$\$ >pid; exec $py signal_jobs" "while sleep 3; do kill -USR1 \$(cat pid); done"
 	ends_well 'a pipe that was passed to another node' "$py takes_pipe" "$py passes_pipe"
+	ends_well 'a pipe that another node opens in /proc' "sh -c 'echo \$\$ >pid; exec seq 100000' | sleep infinity" \
+		"sleep 1; exec </proc/\$(cat pid)/fd/1; sleep 3600; cat"
 	ends_well 'a pipe that its node will read' 'seq 100000 | { sleep 3600; cat; }'
 	ends_well 'a FIFO that another node will read' 'mkfifo fifo; seq 100000 >fifo' 'sleep 1; exec <fifo; sleep 3600; cat'
 	ends_well 'a file lock that another node will release' 'flock lock sleep 3600' 'sleep 1; flock lock true'

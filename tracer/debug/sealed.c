@@ -28,15 +28,32 @@ static bool has_fifo(const struct proc *p)
 	return false;
 }
 
-static bool is_unnamed(const struct file *f)
+static bool has_file_or_its_pipe(const struct proc *p, const struct file *wanted)
 {
-	return file_pipe(f) || file_is_eventfd(f) || sock_of(f);
+	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++) {
+		const struct file *f = p->fds->ent[fd].file;
+
+		if (f == wanted || (f && file_pipe(f) && file_pipe(f) == file_pipe(wanted)))
+			return true;
+	}
+	return false;
+}
+
+/* Another node may have inherited the file, or taken it through /proc or a pidfd. */
+static bool is_within_node(struct sim *s, const struct awaited_file *a)
+{
+	if (!file_pipe(a->file) && !file_is_eventfd(a->file) && !sock_of(a->file))
+		return false;
+	list_each(p, &s->kern.proc_list, struct proc, in_kern)
+		if (sim_node_of(s, p) != sim_node_of(s, a->thread->proc) && has_file_or_its_pipe(p, a->file))
+			return false;
+	return true;
 }
 
 static bool was_signalled(const struct proc *p)
 {
-	enum { FIRST_REAL_TIME = 34 };
-	const uint64_t real_time = ~(K_SIGBIT(FIRST_REAL_TIME) - 1);
+	enum { FIRST_REAL_TIME = 34, JDK_INTERRUPT = 62 };
+	const uint64_t real_time = ~(K_SIGBIT(FIRST_REAL_TIME) - 1) & ~K_SIGBIT(JDK_INTERRUPT);
 
 	return p->sighand->handled & (K_SIGBIT(SIGHUP) | K_SIGBIT(SIGUSR1) | K_SIGBIT(SIGUSR2) | real_time);
 }
@@ -80,7 +97,7 @@ bool proc_is_sealed(struct sim *s, const struct proc *p)
 		return false;
 	awaited = awaited_files(p);
 	for (size_t i = 0; i < awaited.n; i++)
-		is_sealed &= is_unnamed(awaited.v[i].file);
+		is_sealed &= is_within_node(s, &awaited.v[i]);
 	list_each(th, &p->threads, struct thread, in_proc)
 		is_sealed &= waits_within_node(th, &awaited);
 	free(awaited.v);
