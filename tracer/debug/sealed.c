@@ -4,6 +4,7 @@
 #include "kernel/pipe.h"
 #include "netsim/sock.h"
 #include "tracer/core/sim.h"
+#include "tracer/debug/hang.h"
 #include "tracer/debug/wait_graph.h"
 
 #include <linux/futex.h>
@@ -53,7 +54,7 @@ static bool is_within_node(struct sim *s, const struct awaited_file *a)
 static bool was_signalled(const struct proc *p)
 {
 	enum { FIRST_REAL_TIME = 34, JDK_INTERRUPT = 62 };
-	const uint64_t real_time = ~(K_SIGBIT(FIRST_REAL_TIME) - 1) & ~K_SIGBIT(JDK_INTERRUPT);
+	const uint64_t real_time = ~(K_SIGBIT(FIRST_REAL_TIME) - 1) & ~(hang_is_jvm(p) ? K_SIGBIT(JDK_INTERRUPT) : 0);
 
 	return p->sighand->handled & (K_SIGBIT(SIGHUP) | K_SIGBIT(SIGUSR1) | K_SIGBIT(SIGUSR2) | real_time);
 }
