@@ -19,8 +19,8 @@ struct blocked_thread {
 };
 
 struct blocked {
-	struct blocked_thread
-		*v; /* threads by their ids, then tasks, and goroutines that are in own code or take clients */
+	/* Threads by their ids, then tasks, and goroutines that are in own code or take clients. */
+	struct blocked_thread *v;
 	size_t n;
 };
 

@@ -103,9 +103,9 @@ static unsigned signs_of_task(const struct vertex *v, const struct blocked_threa
 	return (blocked_is_inside(b, delivers) ? HAS_WORK : 0) | (expects && b->thread == v->main ? MAIN_EXPECTS : 0);
 }
 
-static unsigned signs_of_thread(const struct vertex *v, const struct blocked *all, const struct blocked_thread *b)
+static unsigned signs_of_thread(const struct vertex *v, const struct blocked_thread *b)
 {
-	const bool joins = deadlock_joins(all, b);
+	const bool joins = deadlock_joins(b);
 	unsigned signs = b->off_thread ? 0 : signs_of_syscall(v, b, joins);
 
 	if (b->is_task)
@@ -222,7 +222,7 @@ static bool may_be_done(struct sim *s, const struct vertex *v, const struct bloc
 			continue;
 		has_tasks |= b->is_task;
 		if (b->is_task && awaits_event(b))
-			task_awaits_event |= !deadlock_joins(all, b);
+			task_awaits_event |= !deadlock_joins(b);
 		else if (vertex_is_main(v, b) ? !awaits_event(b) || (v->proc->had_threads && awaits_condition(b))
 					      : is_stuck_worker(v, all, b) && !deadlock_wants_lock(s, b))
 			return false;
@@ -244,7 +244,7 @@ static unsigned signs_of(struct sim *s, const struct wait_graph *g, const struct
 	}
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
 		if (b->thread->proc == v->proc && !blocked_repeats(all, b))
-			signs |= signs_of_thread(v, all, b);
+			signs |= signs_of_thread(v, b);
 	if (!(signs & MAIN_WAITS) && hang_is_jvm(v->proc) && jvm_will_exit(s, v, all))
 		signs |= READS_OUTSIDE;
 	/* A wrapper is as stuck as its child, unless another thread could wake that. */

@@ -9,6 +9,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/debug/hang.h"
 #include "tracer/debug/hotspot.h"
+#include "tracer/debug/wait_graph.h"
 
 #include <linux/futex.h>
 #include <stdlib.h>
@@ -68,17 +69,11 @@ static const struct stack_frame *frame_of(const struct stack *stack)
 	return found;
 }
 
-/* A thread is joined through the futex word that the kernel clears when it ends. */
-static bool joins(const struct thread *th, const struct blocked_thread *blocked, size_t n)
+static bool joins(const struct thread *th)
 {
 	const struct task *t = thread_task(th);
 
-	if (!t || !t->in_call)
-		return false;
-	for (size_t i = 0; t->call.nr == SYS_futex && i < n; i++)
-		if (blocked[i].thread->proc == th->proc && blocked[i].thread->clear_tid_addr == t->call.arg[0])
-			return true;
-	return t->call.nr == SYS_wait4 || t->call.nr == SYS_waitid;
+	return thread_joins_thread(th) || (t && t->in_call && (t->call.nr == SYS_wait4 || t->call.nr == SYS_waitid));
 }
 
 /* Python's locks are no functions, so the line that takes one is the innermost frame. Every other wait is in a module.
@@ -213,10 +208,9 @@ static bool joins_in_library(const struct blocked_thread *b)
 		b, "WaitGroup\\)\\.Wait$|^(java\\.lang\\.)?Thread\\.join|^Future\\.result$|\\.awaitTermination$");
 }
 
-bool deadlock_joins(const struct blocked *all, const struct blocked_thread *b)
+bool deadlock_joins(const struct blocked_thread *b)
 {
-	return (!b->off_thread && joins(b->thread, all->v, all->n)) || joins_in_library(b) ||
-	       blocked_is_inside(b, "^_shutdown$");
+	return (!b->off_thread && joins(b->thread)) || joins_in_library(b) || blocked_is_inside(b, "^_shutdown$");
 }
 
 static const char stands_by[] = "^runtime\\.block$|Thread\\.join|^_shutdown$|\\.awaitTermination$";
@@ -234,9 +228,7 @@ bool deadlock_may_await_message(struct sim *s, const struct blocked *all)
 				 : b->is_task && (joins_in_library(b) || blocked_is_inside(b, "^_wait$")))
 			continue; /* the other tasks decide */
 		if ((!b->is_idle || b->is_task) && !is_lock_waiter(s, b) && !blocked_accepts(b) &&
-		    !blocked_is_inside(b, stands_by) &&
-		    (b->off_thread || !joins(b->thread, all->v, all->n) ||
-		     thread_task(b->thread)->call.nr != SYS_futex))
+		    !blocked_is_inside(b, stands_by) && (b->off_thread || !thread_joins_thread(b->thread)))
 			return true;
 	}
 	return false;
@@ -362,8 +354,7 @@ struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct b
 	for (size_t i = 0; i < n; i++)
 		holder[i] = holder_of(s, blocked, n, i);
 	for (size_t i = 0; i < n; i++) {
-		const enum rank rank =
-			rank_of(s, &blocked[i], is_in_cycle(holder, n, i), joins(blocked[i].thread, blocked, n));
+		const enum rank rank = rank_of(s, &blocked[i], is_in_cycle(holder, n, i), joins(blocked[i].thread));
 
 		if (rank > highest) {
 			highest = rank;

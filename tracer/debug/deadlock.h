@@ -19,7 +19,7 @@ bool deadlock_may_await_message(struct sim *s, const struct blocked *all);
 /* Whether the lock's holder may be a thread that waits for an event, as at a start-up barrier. */
 bool deadlock_may_await_peer(struct sim *s, const struct blocked *all, const struct blocked_thread *waiter);
 /* Whether it waits for the end of a thread or a child. */
-bool deadlock_joins(const struct blocked *all, const struct blocked_thread *b);
+bool deadlock_joins(const struct blocked_thread *b);
 /* Whether only a thread of the same process can end this wait for a futex. */
 bool deadlock_is_private(const struct blocked_thread *b);
 /* Whether threads of the process wait for each other's mutexes or monitors. Its other threads may be runnable. */

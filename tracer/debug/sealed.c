@@ -67,25 +67,15 @@ static bool has_relative_elsewhere(struct sim *s, const struct proc *p)
 	return p->parent && sim_node_of(s, p->parent) != sim_node_of(s, p);
 }
 
-/* A join uses a shared futex. */
-static bool awaits_own_futex(const struct thread *th, const struct call *c)
-{
-	list_each(other, &th->proc->threads, struct thread, in_proc)
-		if (other->clear_tid_addr == c->arg[0])
-			return true;
-	return c->arg[1] & FUTEX_PRIVATE_FLAG;
-}
-
 static bool waits_within_node(const struct thread *th, const struct awaited *awaited)
 {
 	const struct call *c = &thread_task(th)->call;
-	const enum wait wait = thread_wait_kind(th);
 
 	if (c->nr == SYS_futex)
-		return awaits_own_futex(th, c);
+		return (c->arg[1] & FUTEX_PRIVATE_FLAG) || thread_joins_thread(th); /* a join uses a shared futex */
 	if (c->nr == SYS_rt_sigtimedwait)
 		return false;
-	return wait == WAIT_CHILD || wait == WAIT_SIGNAL || wait == WAIT_FOREVER || awaited_by_thread(awaited, th);
+	return thread_rests(th) || awaited_by_thread(awaited, th);
 }
 
 bool proc_is_sealed(struct sim *s, const struct proc *p)

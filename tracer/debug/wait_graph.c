@@ -69,6 +69,26 @@ enum wait thread_wait_kind(const struct thread *th)
 	}
 }
 
+bool thread_rests(const struct thread *th)
+{
+	const enum wait wait = thread_wait_kind(th);
+
+	return wait == WAIT_CHILD || wait == WAIT_SIGNAL || wait == WAIT_FOREVER;
+}
+
+/* A thread is joined through the futex word that the kernel clears when it ends. */
+bool thread_joins_thread(const struct thread *th)
+{
+	const struct task *t = thread_task(th);
+
+	if (!t || !t->in_call || t->call.nr != SYS_futex)
+		return false;
+	list_each(other, &th->proc->threads, struct thread, in_proc)
+		if (other->clear_tid_addr == t->call.arg[0])
+			return true;
+	return false;
+}
+
 static bool awaits(const struct vertex *v, enum sock_input input)
 {
 	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
@@ -210,6 +230,28 @@ bool vertex_awaits_reply(const struct vertex *v)
 		only_sends = true;
 	}
 	return only_sends && !listens;
+}
+
+static bool may_have_request(const struct proc *server, const struct sock *client)
+{
+	for (unsigned fd = 0; server->fds && fd < server->fds->cap; fd++) {
+		const struct sock *sock = server->fds->ent[fd].file ? sock_of(server->fds->ent[fd].file) : NULL;
+
+		if (sock && sock_may_answer(sock, client))
+			return true;
+	}
+	return false;
+}
+
+bool vertex_awaits_reply_of(const struct vertex *v, const struct proc *server)
+{
+	for (size_t i = 0; i < v->awaited.n; i++) {
+		const struct sock *sock = sock_of(v->awaited.v[i].file);
+
+		if (sock && sock_expects(sock) == INPUT_REPLY && may_have_request(server, sock))
+			return true;
+	}
+	return false;
 }
 
 /* The functions from which Go, JUnit, TestNG, pytest and unittest call a test. */

@@ -33,6 +33,9 @@ void wait_graph_build(struct sim *s, const struct blocked *all, struct wait_grap
 void wait_graph_clear(struct wait_graph *g);
 
 enum wait thread_wait_kind(const struct thread *th);
+/* Whether it sleeps, or waits for a child or a signal. */
+bool thread_rests(const struct thread *th);
+bool thread_joins_thread(const struct thread *th);
 /* SIGINT does not count, because interpreters handle it without being asked. */
 bool proc_expects_signal(const struct proc *p);
 /* Whether it reads a FIFO that has no writer, or that it has opened for writing too. */
@@ -42,6 +45,7 @@ bool vertex_is_server(const struct vertex *v);
 bool vertex_awaits_connection(const struct vertex *v);
 /* Whether some thread waits for the reply to a request. */
 bool vertex_awaits_reply(const struct vertex *v);
+bool vertex_awaits_reply_of(const struct vertex *v, const struct proc *server);
 /* Whether some thread waits for a pipe whose other end that process has. */
 bool vertex_awaits_pipe_of(const struct vertex *v, const struct proc *other);
 bool vertex_awaits_child(const struct wait_graph *g, const struct vertex *v);

@@ -50,8 +50,7 @@ static bool is_checked(const struct survey *y, const struct proc *p)
 static bool only_rests(const struct proc *p)
 {
 	list_each(th, &p->threads, struct thread, in_proc)
-		if (thread_wait_kind(th) != WAIT_CHILD && thread_wait_kind(th) != WAIT_FOREVER &&
-		    thread_wait_kind(th) != WAIT_SIGNAL)
+		if (!thread_rests(th))
 			return false;
 	return true;
 }
@@ -218,28 +217,6 @@ static bool takes_messages(const struct vertex *v)
 	return false;
 }
 
-static bool may_have_request(const struct proc *server, const struct sock *client)
-{
-	for (unsigned fd = 0; server->fds && fd < server->fds->cap; fd++) {
-		const struct sock *sock = server->fds->ent[fd].file ? sock_of(server->fds->ent[fd].file) : NULL;
-
-		if (sock && sock_may_answer(sock, client))
-			return true;
-	}
-	return false;
-}
-
-static bool awaits_reply_of(const struct vertex *v, const struct proc *server)
-{
-	for (size_t i = 0; i < v->awaited.n; i++) {
-		const struct sock *sock = sock_of(v->awaited.v[i].file);
-
-		if (sock && sock_expects(sock) == INPUT_REPLY && may_have_request(server, sock))
-			return true;
-	}
-	return false;
-}
-
 /* Returns a new array: for each vertex, whether a workload waits for its reply, directly or through other servers. */
 static bool *awaited_by_workloads(struct sim *s, const struct wait_graph *g)
 {
@@ -251,7 +228,7 @@ static bool *awaited_by_workloads(struct sim *s, const struct wait_graph *g)
 			ARRAY_APPEND(clients, n, i);
 	for (size_t next = 0; next < n; next++) {
 		for (size_t i = 0; i < g->n; i++) {
-			if (awaited[i] || !awaits_reply_of(&g->v[clients[next]], g->v[i].proc))
+			if (awaited[i] || !vertex_awaits_reply_of(&g->v[clients[next]], g->v[i].proc))
 				continue;
 			awaited[i] = true;
 			ARRAY_APPEND(clients, n, i);
