@@ -44,6 +44,7 @@ struct net {
 	struct map counts;    /* 1 + node's index -> uint64_t[NET_COUNTS] */
 	struct list socks;    /* every socket in order of creation, also those without a descriptor */
 	struct list dgrams;   /* on their way */
+	bool rejected_dgram;  /* one has met a full queue or a closed port */
 	uint64_t next_id;
 	uint64_t next_conn, next_dgram; /* numbers of TCP connections and datagrams */
 	struct capture *capture; /* somebody looks on; NULL: nobody. See capture.h */
@@ -76,6 +77,10 @@ void net_power_back(struct net *n, const struct node *node);
 uint64_t net_count_node_connections(const struct net *n, const struct node *node, enum net_count what);
 /* How many timers only ask whether the other end of a connection is there, when all that happens is that it says so. */
 size_t net_idle_timers(const struct net *n);
+/* The same, if no link lost their probes. */
+size_t net_keepalive_timers(const struct net *n);
+/* Whether some TCP socket has data that it cannot send yet. */
+bool net_has_unsent_data(const struct net *n);
 /* How many timers only free a socket that its program has closed. */
 size_t net_closing_timers(const struct net *n);
 /* A tree of processes became a node: sockets in this table that belonged to `from` are `to`'s from now on. */

@@ -2,6 +2,7 @@
 
 #include "kernel/task.h"
 #include "netsim/sock.h"
+#include "netsim/tcp/tcp.h"
 
 #include <string.h>
 
@@ -80,6 +81,16 @@ enum sock_input sock_expects(const struct sock *sock)
 	if (connected)
 		return d->has_read ? INPUT_OTHER : INPUT_REPLY;
 	return sock_serves(sock) || !d->has_asked ? INPUT_CLIENT : INPUT_OTHER;
+}
+
+bool sock_is_reliable(struct sock *sock)
+{
+	struct tcp *t = tcp_from_sock(sock);
+
+	if (!t)
+		return sock->family == K_AF_UNIX;
+	return t->conn && t->state != TCP_CLOSE && tcp_has_other_end(t) && tcp_out(t)->end_at == UINT64_MAX &&
+	       tcp_in(t)->end_at == UINT64_MAX;
 }
 
 bool socks_are_connected(const struct sock *a, const struct sock *b)

@@ -35,6 +35,8 @@ bool sock_serves(const struct sock *sock);
 bool sock_is_accepted(const struct sock *sock);
 bool proc_has_socket(const struct proc *p, bool (*matches)(const struct sock *sock));
 enum sock_input sock_expects(const struct sock *sock);
+/* A Unix socket, or an end of a TCP connection that is not reset, half open or cut short by a fault. */
+bool sock_is_reliable(struct sock *sock);
 /* Of two Internet sockets, by their ports. */
 bool socks_are_connected(const struct sock *a, const struct sock *b);
 /* Whether the client's request may have gone there. Hosts are not compared. */

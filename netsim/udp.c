@@ -181,6 +181,7 @@ static void enqueue(struct sock *s, struct dgram *d)
 
 	if (!takes_any && udp_of(s)->queued + d->len + UDP_OVERHEAD > (size_t)s->opt[OPT_RCVBUF]) {
 		udp_of(s)->drops++;
+		s->net->rejected_dgram = true;
 		dgram_free(d);
 		return;
 	}
@@ -241,6 +242,7 @@ static void dgram_fire(struct timer *timer)
 		enqueue(s, d);
 		return;
 	}
+	d->net->rejected_dgram = true;
 	answer_refused(d);
 	dgram_free(d);
 }

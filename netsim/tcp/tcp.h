@@ -181,6 +181,7 @@ void tcp_watch_window(struct tcp *t);      /* that of the other end, after it wa
 void tcp_keep_begin(struct tcp *t);        /* the connection stands */
 void tcp_keep_option(struct tcp *t, enum sock_opt opt); /* was set */
 void tcp_keep_end(struct tcp *t);
+bool tcp_has_other_end(const struct tcp *t); /* false: t->conn is half open */
 static inline void tcp_keep_heard(struct tcp *t)
 {
 	t->heard_ns = t->sock.net->k->clock.now_ns;

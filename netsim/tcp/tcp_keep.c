@@ -81,7 +81,7 @@ void tcp_keep_end(struct tcp *t)
 	timer_cancel(clock_of(t), &t->keep);
 }
 
-static bool is_answered(const struct tcp *t)
+bool tcp_has_other_end(const struct tcp *t)
 {
 	const struct tcp *other = t->conn->end[!t->side];
 
@@ -92,9 +92,14 @@ size_t net_idle_timers(const struct net *n)
 {
 	if (!n->nkeep || n->shaped || n->dark || !list_empty(&n->link_faults))
 		return 0;
+	return net_keepalive_timers(n);
+}
+
+size_t net_keepalive_timers(const struct net *n)
+{
 	list_each(s, &n->socks, struct sock, in_net) {
 		struct tcp *t = tcp_from_sock(s);
-		if (t && timer_armed(&t->keep) && !is_answered(t))
+		if (t && timer_armed(&t->keep) && !tcp_has_other_end(t))
 			return 0;
 	}
 	return n->nkeep;

@@ -7,7 +7,7 @@ programs=$top/tests/hangs/programs
 run=(simrun -faults none -timeout 1m)
 hung='^FAIL .* deadlock: .*only periodic timers of a runtime fire'
 idle='a server is idle, and nothing is left that could connect'
-fault=(-fault 'pause:node=n1,at=500ms,for=1s')
+fault=(-fault 'crash:node=n1,at=500ms,downtime=100ms')
 result='simrun prop reachable started'
 ticker='while sleep 1; do :; done'
 
@@ -61,6 +61,17 @@ ends_warned() { # NAME COMMAND...
 	answers 0 "duration: $1" 'a thread may be stuck at the end' "${run[@]}" -c timed.json
 }
 
+# Runs timed.json.
+with_faults() { # deadlock|hang|warning NAME FAULT...
+	local options=() spec
+	for spec in "${@:3}"; do options+=(-fault "$spec"); done
+	if [[ $1 = warning ]]; then
+		answers 0 "faults: $2" 'a thread may be stuck at the end' "${run[@]}" "${options[@]}" -c timed.json
+	else
+		answers 1 "faults: $2" "^FAIL .* $1: .* is stuck at the end" "${run[@]}" "${options[@]}" -c timed.json
+	fi
+}
+
 part_go() {
 	have 'hangs in Go' go || return 0
 	CGO_ENABLED=0 go build -ldflags '-s -w' -o stuck "$programs/stuck.go"
@@ -104,6 +115,10 @@ part_go() {
 	ends_warned 'Go: a generator and a long poll' "./stuck generator & sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
 	timed './stuck hub' -w "$result; sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'"
 	answers 1 'Go: a blocked send, and a workload without a reply' '^symptom: blocked in .*main.main.func' "${run[@]}" -c timed.json
+	with_faults hang 'Go: the same after a restart, and with keepalive on a slow link' crash:node=n3,at=100ms,downtime=100ms \
+		slow-link:at=5s,for=1m
+	ends_hung 'Go: a blocked send, and a node without a reply' "$result; sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'" \
+		'./stuck lone-hub'
 	CGO_ENABLED=1 go build -o stuck-cgo "$programs/stuck.go" # with cgo, Go does not look for deadlocks itself
 	ends_warned 'Go: a finished node with idle workers' "$result; ./stuck-cgo finished"
 	ends_stuck 'Go: a lock that is held until a peer connects' './stuck barrier' 'sleep 1; sleep infinity'
@@ -288,9 +303,45 @@ part_requests() {
 		py="/usr/bin/python3 -B unanswered.py $transport"
 		timed "$py proxy 7000" "$py stuck 7001" -w "$result; $py ask 7000"
 		answers 1 "$transport: a stuck server behind a proxy" '^FAIL .* hang: n3 is stuck' "${run[@]}" -c timed.json
-		ends_warned "$transport: a long poll of another server" "$py silent 7000" "$py stuck 7001" "$py ask 7001" \
+		ends_warned "$transport: a long poll of another server" "$py silent 7000" "$py stuck 7001 & $py ask 7001" \
 			-w "$result; $py ask 7000"
+		[[ $transport = udp ]] || ends_hung "$transport: a stuck server and a client node" "$result; $py ask 7000" "$py stuck 7000"
 	done
+}
+
+part_faults() {
+	local py='/usr/bin/python3 -B relay.py' crash=${fault[1]} pause=pause:node=n1,at=500ms,for=1s spec clients
+	have 'deadlocks after faults' /usr/bin/python3 || return 0
+	cp "$programs"/{relay,unanswered,servers}.py .
+	clients="$result; $py ask 7000 & $py ask 7000"
+	timed "$py locks_twice 7000" "$clients"
+	with_faults deadlock 'a client waits on a live connection' "$crash"
+	for spec in clock-drift:node=n2,by=5% {clock-strobe,pause,suspend}:node=n2 cut:from=n1,to=n2 swizzle:nodes=n1+n2; do
+		with_faults deadlock "$spec is still active" "$spec,at=10s,for=1m"
+	done
+	answers 1 'it replays' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
+	with_faults warning 'a node will restart' crash:node=n1,at=10s,downtime=1m
+
+	timed "$py proxy 7000 7001" "$py proxy 7001 7000" "$clients"
+	with_faults deadlock 'a cycle of requests' "$crash"
+	with_faults warning 'a cycle with a broken connection' half-close:from=n3,to=n2,count=1,at=10s
+	timed "$py proxy 7000 7001" "$py silent 7001" "$clients"
+	with_faults deadlock 'a pause loses no message' "$pause"
+	with_faults warning 'a proxy waits for another server' "$crash"
+	with_faults warning 'a paused server has a request' pause:node=n2,at=1500ms,for=1m
+	timed "$py multiplexer 7000 7001" "$py half_a_reply 7001" "$clients"
+	with_faults deadlock 'half a reply on a live connection' "$crash"
+	with_faults warning 'half a reply on a broken connection' half-close:from=n3,to=n2,at=10s
+
+	timed "$py datagram_proxy 7000 7001" '/usr/bin/python3 -B unanswered.py udp silent 7001' "$clients"
+	with_faults deadlock 'a datagram that has arrived' "$pause"
+	with_faults warning 'a lost datagram' cut:from=n3,to=n2,at=500ms,for=2s
+	with_faults warning 'a datagram in a clogged link' clog:from=n3,to=n2,at=500ms,for=1m
+	with_faults warning 'a datagram for a server that starts late' start-delay:node=n2,for=5s
+
+	timed '/usr/bin/python3 -B servers.py flood'
+	with_faults hang 'a blocked write waits for no message' "$crash"
+	ends_warned "a node's long poll beside a producer" "$py long_poll 7000" "$result; $py ask 7000"
 }
 
 part_tasks() {
@@ -372,7 +423,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java servers durations requests tasks pools node positions
+(($#)) || set -- go java servers durations requests faults tasks pools node positions
 for part; do
 	"part_$part"
 done

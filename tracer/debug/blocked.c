@@ -49,6 +49,12 @@ bool blocked_accepts(const struct blocked_thread *b)
 				    "\\.sock_accept$|Server\\.serve_forever$");
 }
 
+bool blocked_delivers(const struct blocked_thread *b)
+{
+	return blocked_is_inside(
+		b, "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|offer|join|transfer)");
+}
+
 bool blocked_takes_clients(const struct blocked_thread *b)
 {
 	return blocked_is_inside(b, "FD\\)\\.(Accept|ReadFrom|ReadMsg|RawRead)");

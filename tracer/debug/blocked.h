@@ -32,6 +32,8 @@ bool blocked_is_inside(const struct blocked_thread *b, const char *pattern);
 bool blocked_is_in_go(const struct blocked_thread *b);
 bool blocked_is_in_python(const struct blocked_thread *b);
 bool blocked_accepts(const struct blocked_thread *b);
+/* Whether it waits for a consumer, at a channel, a queue or a file of Go. */
+bool blocked_delivers(const struct blocked_thread *b);
 /* Whether it is a goroutine that waits for a connection, or for a datagram from anybody. */
 bool blocked_takes_clients(const struct blocked_thread *b);
 /* Whether they are goroutines or tasks of one process with the same stack. */

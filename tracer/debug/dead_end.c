@@ -35,7 +35,6 @@ enum sign {
 	MAY_BE_DONE = 1 << 13, /* see may_be_done() */
 };
 
-static const char delivers[] = "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|offer|join|transfer)";
 static const char awaits_future[] = "(Future|Task)\\.(get|join|result)$|\\.invokeAll$";
 static const char takes_job[] = "(Queue|Deque)\\.(get|take|poll)|^runtime\\.chanrecv2$|^_worker$";
 static const char may_take_job[] = "^runtime\\.(selectgo|chanrecv)|::mp[sm]c::.*recv|^Event\\.wait$";
@@ -100,7 +99,7 @@ static unsigned signs_of_task(const struct vertex *v, const struct blocked_threa
 {
 	const bool expects = joins || blocked_is_inside(b, "Queue\\.join$");
 
-	return (blocked_is_inside(b, delivers) ? HAS_WORK : 0) | (expects && b->thread == v->main ? MAIN_EXPECTS : 0);
+	return (blocked_delivers(b) ? HAS_WORK : 0) | (expects && b->thread == v->main ? MAIN_EXPECTS : 0);
 }
 
 static unsigned signs_of_thread(const struct vertex *v, const struct blocked_thread *b)
@@ -114,7 +113,7 @@ static unsigned signs_of_thread(const struct vertex *v, const struct blocked_thr
 		return RESTS;
 	if (b->is_idle)
 		return signs | (vertex_is_main(v, b) && joins ? MAIN_EXPECTS : 0);
-	if (blocked_is_inside(b, delivers))
+	if (blocked_delivers(b))
 		signs |= HAS_WORK;
 	if (vertex_is_main(v, b))
 		return signs | MAIN_WAITS |
@@ -387,4 +386,20 @@ enum dead_end *dead_ends(struct sim *s, const struct wait_graph *g, const struct
 	free(own);
 	free(near);
 	return ends;
+}
+
+static bool may_serve_long_poll(const struct vertex *v, const struct blocked_thread *b)
+{
+	if (b->is_idle || b->has_tasks || blocked_delivers(b) || blocked_accepts(b) || vertex_is_main(v, b))
+		return false;
+	return b->off_thread ? !blocked_is_inside(b, "^runtime\\.chanrecv2$|FD\\)\\.Read$|^StreamReader\\.")
+			     : !awaited_by_thread(&v->awaited, b->thread);
+}
+
+bool dead_end_only_delivers(const struct vertex *v, const struct blocked *all)
+{
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		if (b->thread->proc == v->proc && may_serve_long_poll(v, b))
+			return false;
+	return has_thread(v, all, blocked_delivers);
 }

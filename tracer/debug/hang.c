@@ -8,6 +8,7 @@
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/places.h"
 #include "tracer/debug/thread_stack.h"
+#include "tracer/debug/wait_graph.h"
 
 #include <string.h>
 
@@ -167,7 +168,8 @@ bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 	list_each(th, &p->threads, struct thread, in_proc) {
 		const struct task *t = thread_task(th);
 
-		if (!t || !thread_may_run(th))
+		if (!t || (thread_is_held_up(th) && !hang_is_service_thread(th)) ||
+		    (t->in_call && t->call.fault.until_ns == VCLOCK_NEVER))
 			return false;
 		if (timer_armed(&th->deadline) || hang_is_service_thread(th))
 			continue;

@@ -27,11 +27,16 @@ bool proc_expects_signal(const struct proc *p)
 	return !list_empty(&p->children) && p->sighand->act[SIGCHLD].handler > (uintptr_t)SIG_IGN;
 }
 
+bool thread_is_held_up(const struct thread *th)
+{
+	return th->stopped || (th->held && (th->state != THREAD_BLOCKED || sig_pending_set(th)));
+}
+
 enum wait thread_wait_kind(const struct thread *th)
 {
 	const struct task *t = thread_task(th);
 
-	if (!t || !t->in_call || !thread_may_run(th))
+	if (!t || !t->in_call || thread_is_held_up(th))
 		return WAIT_STUCK;
 	switch (t->call.nr) {
 	case SYS_write:
@@ -243,15 +248,33 @@ static bool may_have_request(const struct proc *server, const struct sock *clien
 	return false;
 }
 
-bool vertex_awaits_reply_of(const struct vertex *v, const struct proc *server)
+bool vertex_awaits_reply_of(const struct vertex *v, const struct proc *server, enum requests which)
 {
 	for (size_t i = 0; i < v->awaited.n; i++) {
-		const struct sock *sock = sock_of(v->awaited.v[i].file);
+		struct sock *sock = sock_of(v->awaited.v[i].file);
 
-		if (sock && sock_expects(sock) == INPUT_REPLY && may_have_request(server, sock))
+		if (sock && sock_expects(sock) == INPUT_REPLY && (which == ALL_REQUESTS || sock_is_reliable(sock)) &&
+		    may_have_request(server, sock))
 			return true;
 	}
 	return false;
+}
+
+void wait_graph_mark_awaited(const struct wait_graph *g, const struct vertex *client, enum requests which,
+			     bool *awaited)
+{
+	size_t *clients = NULL, n = 0;
+
+	ARRAY_APPEND(clients, n, (size_t)(client - g->v));
+	for (size_t next = 0; next < n; next++) {
+		for (size_t i = 0; i < g->n; i++) {
+			if (awaited[i] || !vertex_awaits_reply_of(&g->v[clients[next]], g->v[i].proc, which))
+				continue;
+			awaited[i] = true;
+			ARRAY_APPEND(clients, n, i);
+		}
+	}
+	free(clients);
 }
 
 /* The functions from which Go, JUnit, TestNG, pytest and unittest call a test. */

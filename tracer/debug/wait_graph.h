@@ -7,6 +7,8 @@
 
 enum wait { WAIT_OTHER, WAIT_STUCK, WAIT_FILE_LOCK, WAIT_CHILD, WAIT_SIGNAL, WAIT_EVENTS, WAIT_FOREVER };
 
+enum requests { ALL_REQUESTS, DELIVERED_REQUESTS /* see sock_is_reliable() */ };
+
 struct vertex {
 	const struct proc *proc;
 	const struct thread *main; /* NULL: a goroutine that is on no thread */
@@ -31,7 +33,12 @@ struct wait_graph {
 
 void wait_graph_build(struct sim *s, const struct blocked *all, struct wait_graph *g);
 void wait_graph_clear(struct wait_graph *g);
+/* Sets awaited[i] if the client waits for a reply of vertex i, directly or through other servers. */
+void wait_graph_mark_awaited(const struct wait_graph *g, const struct vertex *client, enum requests which,
+			     bool *awaited);
 
+/* Whether it is stopped, or could run if it were not paused. */
+bool thread_is_held_up(const struct thread *th);
 enum wait thread_wait_kind(const struct thread *th);
 /* Whether it sleeps, or waits for a child or a signal. */
 bool thread_rests(const struct thread *th);
@@ -45,7 +52,7 @@ bool vertex_is_server(const struct vertex *v);
 bool vertex_awaits_connection(const struct vertex *v);
 /* Whether some thread waits for the reply to a request. */
 bool vertex_awaits_reply(const struct vertex *v);
-bool vertex_awaits_reply_of(const struct vertex *v, const struct proc *server);
+bool vertex_awaits_reply_of(const struct vertex *v, const struct proc *server, enum requests which);
 /* Whether some thread waits for a pipe whose other end that process has. */
 bool vertex_awaits_pipe_of(const struct vertex *v, const struct proc *other);
 bool vertex_awaits_child(const struct wait_graph *g, const struct vertex *v);

@@ -67,7 +67,12 @@ int64_t fault_next(const struct sim *s);
 void fault_fire(struct sim *s);
 /* Whether the plan has a fault that starts at a known time. Random faults do not count: they never end. */
 bool fault_is_planned(const struct sim *s);
-bool fault_any_applied(const struct sim *s);
+/* False if the faults so far have only changed the timing. */
+bool fault_may_have_lost_message(const struct sim *s);
+/* Whether the end of an active fault may let packets or a blocked write go on. */
+bool fault_holds_messages(const struct sim *s);
+/* How many timers only end an active fault or change its state. Those that restart a node do not count. */
+size_t fault_window_timers(const struct sim *s);
 
 /* A call is about to be performed for the first time. */
 enum fault_says { FAULT_GOES_ON, FAULT_ANSWERED /* by c->fault.answer */, FAULT_PUT_ASIDE /* to be tried again */ };

@@ -120,6 +120,7 @@ bool fault_strobe_start(struct faults *fs, struct fault *f)
 
 	*st = (struct strobe){.f = f};
 	f->priv = st;
+	f->step_timer = &st->timer;
 	on_strobe(&st->timer);
 	return true;
 }

@@ -40,6 +40,7 @@ struct fault {
 	bool of_caller;      /* it names nobody: each time it is about the one that makes the call */
 	struct rng rng;      /* its own */
 	struct timer timer;  /* its end, or the next thing it does */
+	const struct timer *step_timer; /* a second one, in `priv`, while it is active; or NULL */
 	unsigned told;       /* lines of the trace about calls */
 	uint64_t seen;       /* calls that matched */
 	unsigned applied;    /* times it started, or, of a call kind, acted */

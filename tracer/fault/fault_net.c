@@ -462,6 +462,7 @@ bool fault_swizzle_start(struct faults *fs, struct fault *f)
 		fault_swizzle_stop(fs, f);
 		return false;
 	}
+	f->step_timer = &z->timer;
 	swizzle_step(&z->timer);
 	return true;
 }
@@ -477,6 +478,7 @@ void fault_swizzle_stop(struct faults *fs, struct fault *f)
 	free(z->node);
 	free(z->hold);
 	free(z->order);
+	f->step_timer = NULL;
 	free(z);
 	f->priv = NULL;
 }

@@ -197,16 +197,6 @@ void fault_warnings(const struct sim *s, struct buf *warnings)
 		}
 }
 
-bool fault_any_applied(const struct sim *s)
-{
-	if (!s->faults)
-		return false;
-	list_each(f, &s->faults->all, struct fault, link)
-		if (f->applied && had_effect(f) && !(f->spec.kind->flags & KIND_NO_FAULT))
-			return true;
-	return false;
-}
-
 void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle)
 {
 	const struct faults *fs = s->faults;

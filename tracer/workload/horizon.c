@@ -14,6 +14,7 @@
 #include "tracer/debug/sealed.h"
 #include "tracer/fault/fault.h"
 #include "tracer/preempt/yield.h"
+#include "tracer/workload/lost_message.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/workload/stage.h"
 
@@ -28,8 +29,9 @@ struct survey {
 	size_t ndormant;
 	const struct proc **sealed; /* of the nodes that will not run again, while others do */
 	size_t nsealed;
-	bool is_still;      /* no program will run again */
-	struct blocked all; /* the stacks that were taken so far */
+	bool is_still;           /* no program will run again */
+	struct blocked all;      /* the stacks of dormant processes, one process after the other */
+	struct wait_graph graph; /* empty if no process is checked */
 	struct buf warnings;
 	unsigned nwarnings;
 };
@@ -75,6 +77,14 @@ static void add_if_sealed(struct survey *y, const struct node *node)
 		y->nsealed = before;
 }
 
+/* Whether nothing but so many timers of threads could let a blocked program go on. */
+static bool has_only_timers(const struct sim *s, size_t timers)
+{
+	return !fault_holds_messages(s) && s->kern.clock.len == timers + fault_window_timers(s) +
+									net_keepalive_timers(s->net) +
+									net_closing_timers(s->net);
+}
+
 static void survey_take(struct survey *y)
 {
 	struct sim *s = y->sim;
@@ -87,7 +97,7 @@ static void survey_take(struct survey *y)
 		else
 			y->is_still = false;
 	}
-	y->is_still = y->is_still && s->kern.clock.len == timers + net_idle_timers(s->net) + net_closing_timers(s->net);
+	y->is_still = y->is_still && has_only_timers(s, timers);
 	for (unsigned i = 0; !y->is_still && i < s->nnodes; i++)
 		add_if_sealed(y, s->nodes[i]);
 }
@@ -108,49 +118,6 @@ static void warn(struct survey *y, const struct blocked_thread *b)
 	buf_addc(&y->warnings, '\n');
 }
 
-static const struct sock *connection_at(const struct proc *p, unsigned fd)
-{
-	const struct sock *sock = p->fds->ent[fd].file ? sock_of(p->fds->ent[fd].file) : NULL;
-
-	return sock && sock->port && !sock->listening ? sock : NULL;
-}
-
-static bool carries_own_request(const struct proc *p, const struct sock *sock)
-{
-	for (unsigned fd = 0; fd < p->fds->cap; fd++) {
-		const struct sock *other = connection_at(p, fd);
-
-		if (other && socks_are_connected(sock, other) &&
-		    (sock->dialogue.unanswered || other->dialogue.unanswered))
-			return true;
-	}
-	return false;
-}
-
-static bool has_peer(const struct proc *p)
-{
-	for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++)
-		if (connection_at(p, fd) && !(p->used_own_server && carries_own_request(p, connection_at(p, fd))))
-			return true;
-	return false;
-}
-
-/* A wait for a message that a fault took away is a matter of "liveness", which the scenario must ask for. */
-static bool may_have_lost_message(const struct sim *s, const struct proc *p)
-{
-	return fault_any_applied(s) && has_peer(p);
-}
-
-static bool fault_explains_lock(struct sim *s, const struct blocked *own, const struct blocked_thread *waiter)
-{
-	const struct proc *p = waiter->thread->proc;
-
-	if (may_have_lost_message(s, p) && deadlock_may_await_message(s, own))
-		return true;
-	return fault_any_applied(s) && proc_has_socket(p, sock_serves) && !proc_has_socket(p, sock_is_accepted) &&
-	       deadlock_may_await_peer(s, own, waiter);
-}
-
 /* While a process can still be woken, stacks can only give a warning, so they must be cheap. */
 static bool is_worth_stacks(const struct proc *p)
 {
@@ -167,20 +134,41 @@ static void move_stacks(struct blocked *from, struct blocked *to)
 	free(from->v);
 }
 
+static void take_stacks(struct survey *y)
+{
+	for (size_t i = 0; i < y->ndormant; i++) {
+		struct blocked own;
+
+		if (!is_checked(y, y->dormant[i]) && !is_worth_stacks(y->dormant[i]))
+			continue;
+		blocked_collect(y->sim, y->dormant[i], &own);
+		move_stacks(&own, &y->all);
+	}
+	if (y->is_still || y->nsealed)
+		wait_graph_build(y->sim, &y->all, &y->graph);
+}
+
+/* A part of y->all. */
+static struct blocked stacks_of(const struct survey *y, const struct proc *p)
+{
+	struct blocked own = {0};
+
+	for (size_t i = 0; i < y->all.n; i++)
+		if (y->all.v[i].thread->proc == p && !own.n++)
+			own.v = &y->all.v[i];
+	return own;
+}
+
 static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 {
+	const struct blocked own = stacks_of(y, p);
 	const struct blocked_thread *waiter = NULL;
-	struct blocked own;
-	bool is_stuck;
+	const bool is_stuck = own.n && deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE &&
+			      deadlock_is_private(waiter) && is_checked(y, p) &&
+			      !lost_message_explains_lock(y->sim, &y->graph, &own, waiter);
 
-	if (!is_checked(y, p) && !is_worth_stacks(p))
-		return false;
-	blocked_collect(y->sim, p, &own);
-	is_stuck = deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE && deadlock_is_private(waiter) &&
-		   is_checked(y, p) && !fault_explains_lock(y->sim, &own, waiter);
 	if (waiter)
 		warn(y, waiter);
-	move_stacks(&own, &y->all);
 	return is_stuck;
 }
 
@@ -203,6 +191,8 @@ static const struct blocked_thread *last_waiter(const struct blocked *all, const
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
 		if (b->thread->proc != p || b->is_idle || blocked_is_inside(b, "^runtime\\.block$"))
 			continue;
+		if (blocked_delivers(b))
+			return b;
 		if (!found || !blocked_accepts(b))
 			found = b;
 	}
@@ -211,31 +201,13 @@ static const struct blocked_thread *last_waiter(const struct blocked *all, const
 
 static bool takes_messages(const struct vertex *v)
 {
-	for (size_t i = 0; i < v->awaited.n; i++)
-		if (sock_of(v->awaited.v[i].file) && sock_of(v->awaited.v[i].file)->port)
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++) {
+		struct sock *sock = sock_of(a->file);
+
+		if (sock && sock->port && !(thread_wait_kind(a->thread) == WAIT_STUCK && sock_is_reliable(sock)))
 			return true;
-	return false;
-}
-
-/* Returns a new array: for each vertex, whether a workload waits for its reply, directly or through other servers. */
-static bool *awaited_by_workloads(struct sim *s, const struct wait_graph *g)
-{
-	bool *awaited = xnewn(bool, g->n + 1);
-	size_t *clients = NULL, n = 0;
-
-	for (size_t i = 0; i < g->n; i++)
-		if (stage_awaits_end(s, sim_node_of(s, g->v[i].proc)))
-			ARRAY_APPEND(clients, n, i);
-	for (size_t next = 0; next < n; next++) {
-		for (size_t i = 0; i < g->n; i++) {
-			if (awaited[i] || !vertex_awaits_reply_of(&g->v[clients[next]], g->v[i].proc))
-				continue;
-			awaited[i] = true;
-			ARRAY_APPEND(clients, n, i);
-		}
 	}
-	free(clients);
-	return awaited;
+	return false;
 }
 
 static bool task_may_be_locked_out(const struct survey *y, const struct proc *p)
@@ -251,19 +223,37 @@ static bool task_may_be_locked_out(const struct survey *y, const struct proc *p)
 	return found;
 }
 
-/* A server's blocked work and a workload's unanswered request are weak signs, but not together. */
-static void blame_awaited_servers(const struct survey *y, const struct wait_graph *g, enum dead_end *ends)
+/* Nodes often make long polls, so one counts only if it is a plain client of another node. */
+static bool has_plain_client(const struct survey *y, const struct vertex *server)
 {
-	bool *awaited = awaited_by_workloads(y->sim, g);
+	for (const struct vertex *v = y->graph.v; v < y->graph.v + y->graph.n; v++)
+		if (!v->serves && v->proc->node != server->proc->node &&
+		    vertex_awaits_reply_of(v, server->proc, DELIVERED_REQUESTS))
+			return true;
+	return false;
+}
 
+/* A server's blocked work and an unanswered request are weak signs, but not together. */
+static void blame_awaited_servers(const struct survey *y, enum dead_end *ends)
+{
+	const struct wait_graph *g = &y->graph;
+	bool *by_workload = xnewn(bool, g->n + 1);
+
+	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
+		if (stage_awaits_end(y->sim, sim_node_of(y->sim, v->proc)))
+			wait_graph_mark_awaited(g, v, ALL_REQUESTS, by_workload);
 	for (size_t i = 0; i < g->n; i++) {
-		if (!awaited[i] || !g->v[i].serves || ends[i] > DEAD_END_POSSIBLE)
+		const struct vertex *v = &g->v[i];
+		bool has_work;
+
+		if (!v->serves || ends[i] > DEAD_END_POSSIBLE)
 			continue;
-		if ((ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(&g->v[i], &y->all)) ||
-		    task_may_be_locked_out(y, g->v[i].proc))
+		has_work = ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(v, &y->all);
+		if (by_workload[i] ? has_work || task_may_be_locked_out(y, v->proc)
+				   : has_work && dead_end_only_delivers(v, &y->all) && has_plain_client(y, v))
 			ends[i] = DEAD_END_LIKELY;
 	}
-	free(awaited);
+	free(by_workload);
 }
 
 /* A workload is expected to exit, so weaker signs suffice. In a run with results or timers, it may be done. */
@@ -274,9 +264,9 @@ static enum dead_end weigh(const struct survey *y, const struct vertex *v, enum 
 
 	if (end == DEAD_END_POSSIBLE && stage_awaits_end(s, sim_node_of(s, v->proc)))
 		end = DEAD_END_UNLESS_DONE;
-	if (may_have_lost_message(s, v->proc) &&
-	    (end < DEAD_END_LIKELY || (end < DEAD_END_CERTAIN && takes_messages(v))))
-		return MIN(end, DEAD_END_POSSIBLE);
+	if ((end == DEAD_END_UNLESS_DONE || (end == DEAD_END_LIKELY && takes_messages(v))) &&
+	    lost_message_is_possible(s, &y->graph, v))
+		return DEAD_END_POSSIBLE;
 	return end == DEAD_END_UNLESS_DONE && (has_results || !y->is_still) ? DEAD_END_POSSIBLE : end;
 }
 
@@ -285,26 +275,24 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 	const bool has_warned = y->nwarnings;
 	enum dead_end worst = DEAD_END_POSSIBLE, *ends;
 	const struct proc *found = NULL;
-	struct wait_graph g;
+	const struct wait_graph *g = &y->graph;
 
-	wait_graph_build(y->sim, &y->all, &g);
-	ends = dead_ends(y->sim, &g, &y->all);
-	if (y->is_still && !fault_any_applied(y->sim))
-		blame_awaited_servers(y, &g, ends);
-	for (size_t i = 0; i < g.n; i++) {
-		const struct blocked_thread *last = last_waiter(&y->all, g.v[i].proc);
+	ends = dead_ends(y->sim, g, &y->all);
+	if (y->is_still)
+		blame_awaited_servers(y, ends);
+	for (size_t i = 0; i < g->n; i++) {
+		const struct blocked_thread *last = last_waiter(&y->all, g->v[i].proc);
 		const enum dead_end end =
-			last && is_checked(y, g.v[i].proc) ? weigh(y, &g.v[i], ends[i]) : DEAD_END_NONE;
+			last && is_checked(y, g->v[i].proc) ? weigh(y, &g->v[i], ends[i]) : DEAD_END_NONE;
 
 		if (end > worst) {
 			worst = end;
-			found = g.v[i].proc;
+			found = g->v[i].proc;
 		} else if (end == DEAD_END_POSSIBLE && !has_warned) {
 			warn(y, last);
 		}
 	}
 	free(ends);
-	wait_graph_clear(&g);
 	*cls = worst == DEAD_END_CERTAIN ? CLASS_DEADLOCK : CLASS_HANG;
 	return found;
 }
@@ -315,9 +303,7 @@ static void warn_of_spinners(struct survey *y)
 	struct sim *s = y->sim;
 	struct blocked all;
 
-	if (!spin_waiters(s) ||
-	    s->kern.clock.len != spin_waiters(s) + net_idle_timers(s->net) + net_closing_timers(s->net) ||
-	    !spinners_are_stuck(s))
+	if (!spin_waiters(s) || !has_only_timers(s, spin_waiters(s)) || !spinners_are_stuck(s))
 		return;
 	blocked_collect(s, NULL, &all);
 	for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++)
@@ -366,6 +352,7 @@ void horizon_check(struct sim *s)
 		return;
 	survey_take(&y);
 	warn_of_spinners(&y);
+	take_stacks(&y);
 	stuck = stuck_at_lock(&y);
 	if (!stuck && (y.is_still || y.nsealed))
 		stuck = stuck_in_dead_end(&y, &cls);
@@ -374,6 +361,7 @@ void horizon_check(struct sim *s)
 	else if (y.nwarnings)
 		buf_adds(&s->res->warnings, y.warnings.data);
 	buf_clear(&y.warnings);
+	wait_graph_clear(&y.graph);
 	blocked_clear(&y.all);
 	free(y.dormant);
 	free(y.sealed);

@@ -117,6 +117,9 @@ func main() {
 		c, _ := l.Accept()
 		l.Accept()
 		c.Close()
+	case "lone-hub":
+		close(jobs)
+		fallthrough
 	case "hub":
 		for events := make(chan net.Conn); ; {
 			c, _ := l.Accept()
