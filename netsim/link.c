@@ -289,6 +289,23 @@ unsigned link_end_connections(struct net *n, const struct link_fault *lf, unsign
 	return done;
 }
 
+bool net_holds_traffic(const struct net *n)
+{
+	list_each(s, &n->socks, struct sock, in_net) {
+		struct tcp *t = tcp_from_sock(s);
+
+		if (!t || !t->conn || t->state == TCP_CLOSE)
+			continue;
+		if (tcp_is_choked(t))
+			return true;
+		for (int side = 0; side < 2; side++)
+			list_each(g, &t->conn->flow[side].segments, struct segment, link)
+				if (g->kind != SEG_PROBE && g->kind != SEG_PROBE_ACK)
+					return true;
+	}
+	return !list_empty(&n->dgrams);
+}
+
 struct node *net_peer_node(struct sock *s, const struct netaddr *a)
 {
 	struct tcp *t = tcp_from_sock(s);

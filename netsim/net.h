@@ -44,7 +44,7 @@ struct net {
 	struct map counts;    /* 1 + node's index -> uint64_t[NET_COUNTS] */
 	struct list socks;    /* every socket in order of creation, also those without a descriptor */
 	struct list dgrams;   /* on their way */
-	bool rejected_dgram;  /* one has met a full queue or a closed port */
+	int64_t missed_dgram_ns; /* when one last met a full queue or a closed port, or went to a group; 0: never */
 	uint64_t next_id;
 	uint64_t next_conn, next_dgram; /* numbers of TCP connections and datagrams */
 	struct capture *capture; /* somebody looks on; NULL: nobody. See capture.h */
@@ -79,8 +79,8 @@ uint64_t net_count_node_connections(const struct net *n, const struct node *node
 size_t net_idle_timers(const struct net *n);
 /* The same, if no link lost their probes. */
 size_t net_keepalive_timers(const struct net *n);
-/* Whether some TCP socket has data that it cannot send yet. */
-bool net_has_unsent_data(const struct net *n);
+/* Whether packets other than keepalive probes are on their way, or a fault keeps a socket from being written to. */
+bool net_holds_traffic(const struct net *n);
 /* How many timers only free a socket that its program has closed. */
 size_t net_closing_timers(const struct net *n);
 /* A tree of processes became a node: sockets in this table that belonged to `from` are `to`'s from now on. */

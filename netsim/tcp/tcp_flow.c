@@ -363,6 +363,11 @@ size_t tcp_room(struct tcp *t)
 	return (size_t)room_in(t, send_limit(t, false));
 }
 
+bool tcp_is_choked(struct tcp *t)
+{
+	return !tcp_writeable(t) && tcp_room(t) < room_in(t, send_capacity(t));
+}
+
 size_t tcp_take_room(struct tcp *t, size_t want)
 {
 	uint64_t room = tcp_room(t);

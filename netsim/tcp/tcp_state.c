@@ -460,14 +460,3 @@ size_t net_closing_timers(const struct net *n)
 	}
 	return count;
 }
-
-bool net_has_unsent_data(const struct net *n)
-{
-	list_each(s, &n->socks, struct sock, in_net) {
-		struct tcp *t = tcp_from_sock(s);
-
-		if (t && t->conn && t->state != TCP_CLOSE && tcp_out(t)->sent < tcp_out(t)->written)
-			return true;
-	}
-	return false;
-}

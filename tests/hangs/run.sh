@@ -117,6 +117,7 @@ part_go() {
 	answers 1 'Go: a blocked send, and a workload without a reply' '^symptom: blocked in .*main.main.func' "${run[@]}" -c timed.json
 	with_faults hang 'Go: the same after a restart, and with keepalive on a slow link' crash:node=n3,at=100ms,downtime=100ms \
 		slow-link:at=5s,for=1m
+	with_faults hang 'Go: a clogged link holds only keepalive probes' clog:from=n3,to=w,at=5s,for=1m
 	ends_hung 'Go: a blocked send, and a node without a reply' "$result; sleep 1; bash -c 'exec <>/dev/tcp/127.0.0.1/7000; echo >&0; cat'" \
 		'./stuck lone-hub'
 	CGO_ENABLED=1 go build -o stuck-cgo "$programs/stuck.go" # with cgo, Go does not look for deadlocks itself
@@ -147,6 +148,8 @@ part_java() {
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
 	ends_stuck 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
+	timed "${java[*]} nested"
+	with_faults deadlock "Java: the JVM's timers expire during a pause" pause:node=n1,at=10s,for=1m
 	ends_hung 'Java: a node that waits for a latch' "${java[*]} latch"
 	ends_warned 'Java: the same with a result' "$result; ${java[*]} latch"
 	ends_warned 'Java: a latch that a shutdown hook opens' "${java[*]} hook"
@@ -341,7 +344,32 @@ part_faults() {
 
 	timed '/usr/bin/python3 -B servers.py flood'
 	with_faults hang 'a blocked write waits for no message' "$crash"
+
+	timed "$py proxy 7000 7001" "$py closes 7001" "$clients"
+	for spec in {full,clog,cut}:from=n3,to=n2 pause:node=n2; do
+		with_faults warning "$spec holds up a correct proxy" "$spec,at=500ms,for=1m"
+		answers 0 'it goes on when the fault ends' '^PASS' "${run[@]}" -fault "$spec,at=500ms,for=5s" -c timed.json
+		silent 'the proxy gets no warning then' 'stuck.*n3'
+	done
+	answers 0 'faults: an endless delay under a lock' '^PASS' "${run[@]}" -fault delay:node=n3,call=sendto,by=forever -c timed.json
+	timed "$py proxy 7000 7001" "$py silent 7001" "$result; $py tell 7000 & sleep 1; $py ask 7000"
+	with_faults deadlock 'EAGAIN loses no message' eagain:node=n1,call=sendto,when=1
+	says 'it had an effect' '"calls_failed": *[1-9]' .simrun/seed-1/plan.json
+}
+
+part_clients() {
+	local py='/usr/bin/python3 -B relay.py' kind
+	have 'client nodes' /usr/bin/python3 || return 0
+	cp "$programs/relay.py" .
+	for kind in own_pool unread_child; do
+		ends_hung "$kind, with a client node" "$result; $py ask 7000" "$py $kind 7000"
+		says 'its symptom names only that wait' "^symptom: blocked in ${kind}[^ ]* \(relay.py:[0-9]+\)$"
+	done
 	ends_warned "a node's long poll beside a producer" "$py long_poll 7000" "$result; $py ask 7000"
+	ends_warned "a node's long poll for a future" "$py future_poll 7000" "$result; $py ask 7000"
+	ends_warned 'a one-way message beside a producer' "$py producer 7000" "$result; $py tell 7000"
+	ends_well 'an idle socketserver' "$py socketserver 7000"
+	ends_stuck 'a lock beside the timer of socketserver' "$py socketserver 7000" "$py ask 7000"
 }
 
 part_tasks() {
@@ -423,7 +451,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java servers durations requests faults tasks pools node positions
+(($#)) || set -- go java servers durations requests faults clients tasks pools node positions
 for part; do
 	"part_$part"
 done

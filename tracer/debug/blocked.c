@@ -10,6 +10,7 @@
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/report.h"
 #include "tracer/debug/thread_stack.h"
+#include "tracer/debug/wait_graph.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -53,6 +54,26 @@ bool blocked_delivers(const struct blocked_thread *b)
 {
 	return blocked_is_inside(
 		b, "^runtime\\.chansend|(FD|pipe)\\)\\.[Ww]rite$|(Queue|Deque)\\.(put|offer|join|transfer)");
+}
+
+bool blocked_awaits_child(const struct blocked_thread *b)
+{
+	return (!b->off_thread && thread_wait_kind(b->thread) == WAIT_CHILD) ||
+	       blocked_is_inside(b, "ProcessImpl\\.waitFor$");
+}
+
+bool blocked_is_pool_worker(const struct blocked_thread *b)
+{
+	for (const struct stack_frame *f = b->stack.v; f < b->stack.v + b->stack.n; f++)
+		if (!f->own && f->function &&
+		    text_matches(f->function, "^_worker$|ThreadPoolExecutor\\.runWorker$", NULL))
+			return true;
+	return false;
+}
+
+bool blocked_awaits_pool(const struct blocked_thread *b)
+{
+	return blocked_is_inside(b, "^Future\\.result$|\\.FutureTask\\.get$") && blocked_is_pool_worker(b);
 }
 
 bool blocked_takes_clients(const struct blocked_thread *b)
@@ -177,6 +198,21 @@ void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out
 		if (s->cfg->idle_verdict && blocked_is_inside(&out->v[i], "^BaseEventLoop\\._run_once$"))
 			add_tasks(s, i, out);
 	}
+}
+
+struct blocked blocked_of(const struct blocked *all, const struct proc *p)
+{
+	struct blocked own = {0};
+
+	for (size_t i = 0; i < all->n; i++) {
+		if (all->v[i].thread->proc != p)
+			continue;
+		if (!own.n)
+			own.v = &all->v[i];
+		ENSURE(own.v + own.n == all->v + i);
+		own.n++;
+	}
+	return own;
 }
 
 void blocked_clear(struct blocked *all)

@@ -26,6 +26,8 @@ struct blocked {
 
 /* Stops the threads of one process, or of all if it is NULL. */
 void blocked_collect(struct sim *s, const struct proc *only, struct blocked *out);
+/* The part of `all` that belongs to one process. They must have been collected one process at a time. */
+struct blocked blocked_of(const struct blocked *all, const struct proc *p);
 void blocked_clear(struct blocked *all);
 /* Whether a function of a library, inside the innermost frame of the program's own code, matches. */
 bool blocked_is_inside(const struct blocked_thread *b, const char *pattern);
@@ -34,6 +36,11 @@ bool blocked_is_in_python(const struct blocked_thread *b);
 bool blocked_accepts(const struct blocked_thread *b);
 /* Whether it waits for a consumer, at a channel, a queue or a file of Go. */
 bool blocked_delivers(const struct blocked_thread *b);
+bool blocked_awaits_child(const struct blocked_thread *b);
+/* Of a ThreadPoolExecutor of Python or Java. */
+bool blocked_is_pool_worker(const struct blocked_thread *b);
+/* Whether it is such a worker, and waits for the result of a task. */
+bool blocked_awaits_pool(const struct blocked_thread *b);
 /* Whether it is a goroutine that waits for a connection, or for a datagram from anybody. */
 bool blocked_takes_clients(const struct blocked_thread *b);
 /* Whether they are goroutines or tasks of one process with the same stack. */

@@ -387,19 +387,3 @@ enum dead_end *dead_ends(struct sim *s, const struct wait_graph *g, const struct
 	free(near);
 	return ends;
 }
-
-static bool may_serve_long_poll(const struct vertex *v, const struct blocked_thread *b)
-{
-	if (b->is_idle || b->has_tasks || blocked_delivers(b) || blocked_accepts(b) || vertex_is_main(v, b))
-		return false;
-	return b->off_thread ? !blocked_is_inside(b, "^runtime\\.chanrecv2$|FD\\)\\.Read$|^StreamReader\\.")
-			     : !awaited_by_thread(&v->awaited, b->thread);
-}
-
-bool dead_end_only_delivers(const struct vertex *v, const struct blocked *all)
-{
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		if (b->thread->proc == v->proc && may_serve_long_poll(v, b))
-			return false;
-	return has_thread(v, all, blocked_delivers);
-}

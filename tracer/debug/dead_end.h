@@ -14,7 +14,5 @@ enum dead_end {
 
 /* Returns a new array with a value for each vertex. Waits for locks are a matter of deadlock_of_locks(). */
 enum dead_end *dead_ends(struct sim *s, const struct wait_graph *g, const struct blocked *all);
-/* Whether a thread cannot deliver something, and no worker waits for an event, as the handler of a long poll would. */
-bool dead_end_only_delivers(const struct vertex *v, const struct blocked *all);
 
 #endif

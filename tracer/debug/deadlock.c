@@ -17,7 +17,7 @@
 #include <sys/syscall.h>
 
 /* Bystanders differ from run to run, so only the threads of the highest rank describe a deadlock. */
-enum rank { UNNAMED, JOINS, WAITS, DRIVER_WAITS, WANTS_LOCK, IN_CYCLE };
+enum rank { UNNAMED, ACCEPTS, JOINS, WAITS, DRIVER_WAITS, WANTS_POOL, WANTS_LOCK, IN_CYCLE };
 
 enum { MUTEX_OWNER_OFFSET = 8, FRAMES_SHOWN = 3 }; /* __owner in glibc's pthread_mutex_t, from its futex word */
 
@@ -298,8 +298,12 @@ static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_
 		return IN_CYCLE;
 	if (wants_lock(s, b))
 		return WANTS_LOCK;
+	if (blocked_awaits_pool(b) && s->res->horizon)
+		return WANTS_POOL;
 	if (is_joining || joins_in_library(b))
 		return JOINS;
+	if (blocked_accepts(b) && s->res->horizon) /* where a run cannot end, a missing client may be the cause */
+		return ACCEPTS;
 	return sim_node_of(s, b->thread->proc)->index ? WAITS : DRIVER_WAITS;
 }
 
@@ -348,7 +352,7 @@ struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct b
 {
 	struct stack_frame *frames = xnewn(struct stack_frame, n + 1);
 	size_t *holder = xnewn(size_t, n + 1), count = 0;
-	enum rank highest = JOINS;
+	enum rank highest = ACCEPTS;
 	struct symptom *symptom;
 
 	for (size_t i = 0; i < n; i++)

@@ -11,6 +11,7 @@
 #include "tracer/debug/wait_graph.h"
 
 #include <string.h>
+#include <sys/syscall.h>
 
 enum { RUNTIME_THREADS_MIN = 3 };
 
@@ -82,17 +83,19 @@ static bool has_nominal_limit(struct sim *s, const struct thread *th)
 	return th->deadline.at_ns - s->kern.clock.now_ns > year_ns && is_in_jdk(s, th, "^java\\.", "sleep|Delay|Timer");
 }
 
+static bool wakes_periodically(struct sim *s, const struct thread *th)
+{
+	/* Before JDK 24, one of the threads that wait for a monitor looks at it every second. */
+	return hang_is_jvm(th->proc) ? hang_is_service_thread(th) || hotspot_wants_monitor(s, thread_task(th))
+				     : is_go_monitor(s, thread_task(th));
+}
+
 /* Whether the thread's time limit is its runtime's, so that the program does not go on when it expires. */
 static bool has_periodic_timer(struct sim *s, const struct thread *th)
 {
-	struct task *t = thread_task(th);
+	const struct task *t = thread_task(th);
 
-	if (!t || !t->in_call || !th->sleeps || th->stopped)
-		return false;
-	if (hang_is_service_thread(th) || has_nominal_limit(s, th))
-		return true;
-	/* Before JDK 24, one of the threads that wait for a monitor looks at it every second. */
-	return hang_is_jvm(th->proc) ? hotspot_wants_monitor(s, t) : is_go_monitor(s, t);
+	return t && t->in_call && th->sleeps && !th->stopped && (wakes_periodically(s, th) || has_nominal_limit(s, th));
 }
 
 /*
@@ -161,6 +164,36 @@ static bool has_keep_alive_timer(struct sim *s, const struct thread *th)
 	return is_in_jdk(s, th, "ThreadPoolExecutor\\.getTask$|ForkJoinPool\\.awaitWork$", "Delay");
 }
 
+/* Python's socketserver looks for a request to shut down twice a second. */
+static bool polls_for_shutdown(struct sim *s, const struct thread *th)
+{
+	enum { INTERVAL_MS = 500 };
+	struct task *t = thread_task(th);
+	struct stack stack = {0};
+	bool found;
+
+	if (!t->in_call || !th->sleeps || t->call.nr != SYS_poll || t->call.arg[1] != 1 ||
+	    (int)t->call.arg[2] != INTERVAL_MS)
+		return false;
+	thread_stack(s, t, &stack);
+	found = stack.n > 1 && stack.v[1].function && !strcmp(stack.v[1].function, "BaseServer.serve_forever");
+	stack_clear(&stack);
+	return found;
+}
+
+/* Its periodic timer has expired while its whole process is paused. If it alone is, others may be waiting for it. */
+static bool only_missed_tick(struct sim *s, const struct thread *th)
+{
+	const struct task *t = thread_task(th);
+
+	if (!th->timed_out || th->stopped || !t->in_call || (t->call.nr != SYS_futex && !hang_is_service_thread(th)))
+		return false;
+	list_each(other, &th->proc->threads, struct thread, in_proc)
+		if (!th->held || other->held != th->held)
+			return false;
+	return wakes_periodically(s, th);
+}
+
 bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 {
 	const int64_t settled_ns = s->kern.clock.now_ns - NS_PER_S / 2;
@@ -168,8 +201,9 @@ bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 	list_each(th, &p->threads, struct thread, in_proc) {
 		const struct task *t = thread_task(th);
 
-		if (!t || (thread_is_held_up(th) && !hang_is_service_thread(th)) ||
-		    (t->in_call && t->call.fault.until_ns == VCLOCK_NEVER))
+		if (t && only_missed_tick(s, th))
+			continue;
+		if (!t || thread_is_held_up(th) || (t->in_call && t->call.fault.until_ns == VCLOCK_NEVER))
 			return false;
 		if (timer_armed(&th->deadline) || hang_is_service_thread(th))
 			continue;
@@ -179,7 +213,8 @@ bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 	list_each(th, &p->threads, struct thread, in_proc) {
 		if (!timer_armed(&th->deadline))
 			continue;
-		if (p->nthreads < RUNTIME_THREADS_MIN || !(has_periodic_timer(s, th) || has_keep_alive_timer(s, th)))
+		if (!polls_for_shutdown(s, th) &&
+		    (p->nthreads < RUNTIME_THREADS_MIN || !(has_periodic_timer(s, th) || has_keep_alive_timer(s, th))))
 			return false;
 		if (thread_task(th)->waits_since_ns > settled_ns && has_nominal_limit(s, th))
 			return false;

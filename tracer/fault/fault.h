@@ -69,8 +69,6 @@ void fault_fire(struct sim *s);
 bool fault_is_planned(const struct sim *s);
 /* False if the faults so far have only changed the timing. */
 bool fault_may_have_lost_message(const struct sim *s);
-/* Whether the end of an active fault may let packets or a blocked write go on. */
-bool fault_holds_messages(const struct sim *s);
 /* How many timers only end an active fault or change its state. Those that restart a node do not count. */
 size_t fault_window_timers(const struct sim *s);
 

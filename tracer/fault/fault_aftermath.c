@@ -3,6 +3,8 @@
 #include "tracer/fault/fault_engine.h"
 
 #include "netsim/net.h"
+#include "tracer/fault/fault_effects.h"
+#include "tracer/fault/ops.h"
 
 static const bool only_changes_timing[EFFECTS] = {
 	[EFFECT_TURNS_HELD] = true,      [EFFECT_CALLS_SHORTENED] = true, [EFFECT_CALLS_INTERRUPTED] = true,
@@ -12,25 +14,22 @@ static const bool only_changes_timing[EFFECTS] = {
 };
 
 /* A delay loses datagrams too, if the receiver's queue fills up or its port is not bound in time. */
+static bool may_lose_message(const struct sim *s, const struct fault *f, enum fault_effect e)
+{
+	if (only_changes_timing[e] || fault_ops_of(f->spec.kind)->act == fault_eagain_act)
+		return s->net->missed_dgram_ns && s->net->missed_dgram_ns >= f->first_ns;
+	return !(f->spec.kind->flags & KIND_NO_FAULT);
+}
+
 bool fault_may_have_lost_message(const struct sim *s)
 {
 	if (!s->faults)
 		return false;
 	list_each(f, &s->faults->all, struct fault, link)
-		for (int e = 0; e < EFFECTS && !(f->spec.kind->flags & KIND_NO_FAULT); e++)
-			if (f->effect[e] && (!only_changes_timing[e] || s->net->rejected_dgram))
+		for (int e = 0; e < EFFECTS; e++)
+			if (f->effect[e] && may_lose_message(s, f, e))
 				return true;
 	return false;
-}
-
-bool fault_holds_messages(const struct sim *s)
-{
-	if (!s->faults)
-		return false;
-	list_each(f, &s->faults->all, struct fault, link)
-		if (f->state == FAULT_ACTIVE && f->effect[EFFECT_WRITES_HELD] && net_has_unsent_data(s->net))
-			return true;
-	return !list_empty(&s->net->link_held);
 }
 
 size_t fault_window_timers(const struct sim *s)

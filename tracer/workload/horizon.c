@@ -17,6 +17,7 @@
 #include "tracer/workload/lost_message.h"
 #include "tracer/workload/sdk.h"
 #include "tracer/workload/stage.h"
+#include "tracer/workload/unanswered.h"
 
 #include <stdlib.h>
 #include <sys/syscall.h>
@@ -80,9 +81,9 @@ static void add_if_sealed(struct survey *y, const struct node *node)
 /* Whether nothing but so many timers of threads could let a blocked program go on. */
 static bool has_only_timers(const struct sim *s, size_t timers)
 {
-	return !fault_holds_messages(s) && s->kern.clock.len == timers + fault_window_timers(s) +
-									net_keepalive_timers(s->net) +
-									net_closing_timers(s->net);
+	return !net_holds_traffic(s->net) && s->kern.clock.len == timers + fault_window_timers(s) +
+									  net_keepalive_timers(s->net) +
+									  net_closing_timers(s->net);
 }
 
 static void survey_take(struct survey *y)
@@ -148,20 +149,9 @@ static void take_stacks(struct survey *y)
 		wait_graph_build(y->sim, &y->all, &y->graph);
 }
 
-/* A part of y->all. */
-static struct blocked stacks_of(const struct survey *y, const struct proc *p)
-{
-	struct blocked own = {0};
-
-	for (size_t i = 0; i < y->all.n; i++)
-		if (y->all.v[i].thread->proc == p && !own.n++)
-			own.v = &y->all.v[i];
-	return own;
-}
-
 static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 {
-	const struct blocked own = stacks_of(y, p);
+	const struct blocked own = blocked_of(&y->all, p);
 	const struct blocked_thread *waiter = NULL;
 	const bool is_stuck = own.n && deadlock_of_locks(y->sim, &own, &waiter) == NOT_IDLE &&
 			      deadlock_is_private(waiter) && is_checked(y, p) &&
@@ -210,52 +200,6 @@ static bool takes_messages(const struct vertex *v)
 	return false;
 }
 
-static bool task_may_be_locked_out(const struct survey *y, const struct proc *p)
-{
-	struct blocked own = {0};
-	bool found;
-
-	for (const struct blocked_thread *b = y->all.v; b < y->all.v + y->all.n; b++)
-		if (b->is_task && b->thread->proc == p)
-			ARRAY_APPEND(own.v, own.n, *b);
-	found = own.n && deadlock_of_locks(y->sim, &own, NULL) == MAYBE_IDLE;
-	free(own.v);
-	return found;
-}
-
-/* Nodes often make long polls, so one counts only if it is a plain client of another node. */
-static bool has_plain_client(const struct survey *y, const struct vertex *server)
-{
-	for (const struct vertex *v = y->graph.v; v < y->graph.v + y->graph.n; v++)
-		if (!v->serves && v->proc->node != server->proc->node &&
-		    vertex_awaits_reply_of(v, server->proc, DELIVERED_REQUESTS))
-			return true;
-	return false;
-}
-
-/* A server's blocked work and an unanswered request are weak signs, but not together. */
-static void blame_awaited_servers(const struct survey *y, enum dead_end *ends)
-{
-	const struct wait_graph *g = &y->graph;
-	bool *by_workload = xnewn(bool, g->n + 1);
-
-	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
-		if (stage_awaits_end(y->sim, sim_node_of(y->sim, v->proc)))
-			wait_graph_mark_awaited(g, v, ALL_REQUESTS, by_workload);
-	for (size_t i = 0; i < g->n; i++) {
-		const struct vertex *v = &g->v[i];
-		bool has_work;
-
-		if (!v->serves || ends[i] > DEAD_END_POSSIBLE)
-			continue;
-		has_work = ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(v, &y->all);
-		if (by_workload[i] ? has_work || task_may_be_locked_out(y, v->proc)
-				   : has_work && dead_end_only_delivers(v, &y->all) && has_plain_client(y, v))
-			ends[i] = DEAD_END_LIKELY;
-	}
-	free(by_workload);
-}
-
 /* A workload is expected to exit, so weaker signs suffice. In a run with results or timers, it may be done. */
 static enum dead_end weigh(const struct survey *y, const struct vertex *v, enum dead_end end)
 {
@@ -279,7 +223,7 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 
 	ends = dead_ends(y->sim, g, &y->all);
 	if (y->is_still)
-		blame_awaited_servers(y, ends);
+		unanswered_blame_servers(y->sim, g, &y->all, ends);
 	for (size_t i = 0; i < g->n; i++) {
 		const struct blocked_thread *last = last_waiter(&y->all, g->v[i].proc);
 		const enum dead_end end =
@@ -312,12 +256,6 @@ static void warn_of_spinners(struct survey *y)
 	blocked_clear(&all);
 }
 
-static bool waits_for_end_of(const struct blocked_thread *b, const struct proc *child)
-{
-	return b->thread->proc == child->parent &&
-	       (thread_wait_kind(b->thread) == WAIT_CHILD || blocked_is_inside(b, "ProcessImpl\\.waitFor$"));
-}
-
 static void fail(const struct survey *y, const struct proc *p, enum verdict_class cls)
 {
 	struct sim *s = y->sim;
@@ -332,7 +270,8 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 	}
 	report_blocked(s, &all);
 	for (size_t i = 0; i < all.n; i++)
-		all.v[i].is_bystander = all.v[i].thread->proc != p && !waits_for_end_of(&all.v[i], p);
+		all.v[i].is_bystander = all.v[i].thread->proc != p &&
+					!(all.v[i].thread->proc == p->parent && blocked_awaits_child(&all.v[i]));
 	if (cls == CLASS_HANG)
 		sim_hint(
 			s,

@@ -35,12 +35,14 @@ static bool has_peer(const struct proc *p)
 	return false;
 }
 
-static bool awaits_broken_connection(const struct vertex *v)
+/* It may have had only some of the replies. */
+static bool awaits_unreliable_socket(const struct vertex *v)
 {
 	for (size_t i = 0; i < v->awaited.n; i++) {
 		struct sock *sock = sock_of(v->awaited.v[i].file);
 
-		if (sock && sock->dialogue.has_asked && sock->type == K_SOCK_STREAM && !sock_is_reliable(sock))
+		if (sock && sock->dialogue.has_asked && (sock->type == K_SOCK_STREAM || sock->dialogue.has_read) &&
+		    !sock_is_reliable(sock))
 			return true;
 	}
 	return false;
@@ -69,7 +71,7 @@ bool lost_message_is_possible(const struct sim *s, const struct wait_graph *g, c
 {
 	if (!fault_may_have_lost_message(s) || !has_peer(v->proc))
 		return false;
-	if (awaits_broken_connection(v))
+	if (awaits_unreliable_socket(v))
 		return true;
 	return vertex_awaits_reply(v) ? !is_in_cycle_of_requests(g, v) : !keeps_client_waiting(g, v);
 }

@@ -1,10 +1,14 @@
-"""Arguments: a role, its port, and the port that it asks. Every role but `ask` serves each client on a thread."""
+"""Arguments: a role, its port, and the port that it asks. Servers handle each client on a thread."""
 
+import asyncio
 import queue
 import socket
+import socketserver
+import subprocess
 import sys
 import threading
 import time
+from concurrent.futures import Future, ThreadPoolExecutor
 
 role, port, upstream = sys.argv[1], int(sys.argv[2]), int(sys.argv[-1])
 lock, clients, ids = threading.Lock(), [], queue.Queue(1)
@@ -49,14 +53,47 @@ def locks_twice(client):
         pass
 
 
-def long_poll(client):
+def producer(_client):
     ids.put(1)
     threading.Thread(target=ids.put, args=[2]).start()
+
+
+def long_poll(client):
+    producer(client)
     silent(client)
+
+
+def future_poll(_client):
+    Future().result()
+
+
+def own_pool(_client):
+    pool = ThreadPoolExecutor(1)
+    pool.submit(lambda: pool.submit(int).result()).result()
+
+
+def unread_child(_client):
+    subprocess.Popen(["seq", "100000"], stdout=subprocess.PIPE).wait()
+
+
+def closes(client):
+    client.recv(9)
+    client.close()
+
+
+async def tell():
+    await asyncio.sleep(1)
+    _, writer = await asyncio.open_connection("127.0.0.1", upstream)
+    writer.write(b"ping")
+    await asyncio.Event().wait()
 
 
 if role == "ask":
     ask()
+if role == "tell":
+    asyncio.run(tell())
+if role == "socketserver":
+    socketserver.ThreadingTCPServer(("127.0.0.1", port), lambda client, *_: locks_twice(client)).serve_forever()
 listener = socket.create_server(("127.0.0.1", port))
 while True:
     clients.append(listener.accept()[0])

@@ -1,0 +1,129 @@
+#include "tracer/workload/unanswered.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "netsim/sock.h"
+#include "tracer/core/sim.h"
+#include "tracer/debug/deadlock.h"
+#include "tracer/workload/stage.h"
+
+#include <stdlib.h>
+
+static bool task_may_be_locked_out(struct sim *s, const struct blocked *own)
+{
+	struct blocked tasks = {0};
+	bool found;
+
+	for (size_t i = 0; i < own->n; i++)
+		if (own->v[i].is_task)
+			ARRAY_APPEND(tasks.v, tasks.n, own->v[i]);
+	found = tasks.n && deadlock_of_locks(s, &tasks, NULL) == MAYBE_IDLE;
+	free(tasks.v);
+	return found;
+}
+
+static bool reads_off_thread(const struct blocked_thread *b)
+{
+	return b->off_thread && blocked_is_inside(b, "FD\\)\\.Read$|\\.roundTrip$|^StreamReader\\.");
+}
+
+static bool may_serve_long_poll(const struct vertex *v, const struct blocked_thread *b)
+{
+	if (b->is_idle || b->has_tasks || blocked_accepts(b) || vertex_is_main(v, b))
+		return false;
+	return b->off_thread ? !reads_off_thread(b) && !blocked_is_inside(b, "^runtime\\.chanrecv2$")
+			     : !awaited_by_thread(&v->awaited, b->thread);
+}
+
+static bool only_delivers(const struct vertex *v, const struct blocked *own)
+{
+	bool found = false;
+
+	for (size_t i = 0; i < own->n; i++) {
+		if (blocked_delivers(&own->v[i]))
+			found = true;
+		else if (may_serve_long_poll(v, &own->v[i]))
+			return false;
+	}
+	return found;
+}
+
+/* Every worker of its pools waits for a task, so none is left to run one. */
+static bool starves_pool(const struct blocked *own)
+{
+	bool found = false;
+
+	for (size_t i = 0; i < own->n; i++) {
+		if (blocked_awaits_pool(&own->v[i]))
+			found = true;
+		else if (blocked_is_pool_worker(&own->v[i]))
+			return false;
+	}
+	return found;
+}
+
+/* It waits for the end of a child that cannot write to it, and no thread is held up while it passes that output on. */
+static bool ignores_output_of_child(const struct wait_graph *g, const struct vertex *v, const struct blocked *own)
+{
+	bool awaits_child = false;
+
+	for (size_t i = 0; i < own->n; i++) {
+		const struct blocked_thread *b = &own->v[i];
+
+		if (blocked_delivers(b) || (!b->off_thread && thread_wait_kind(b->thread) == WAIT_STUCK))
+			return false;
+		awaits_child |= !b->is_idle && blocked_awaits_child(b);
+	}
+	for (const struct vertex *child = g->v; awaits_child && child < g->v + g->n; child++)
+		if (child->proc->parent == v->proc && child->wait == WAIT_STUCK &&
+		    vertex_awaits_pipe_of(child, v->proc))
+			return true;
+	return false;
+}
+
+/* An event loop also watches a connection on which it has sent a one-way message. */
+static bool reads_reply(const struct vertex *v, const struct blocked *all)
+{
+	const struct blocked own = blocked_of(all, v->proc);
+
+	for (const struct awaited_file *a = v->awaited.v; a < v->awaited.v + v->awaited.n; a++)
+		if (!a->in_epoll && sock_of(a->file) && sock_expects(sock_of(a->file)) == INPUT_REPLY)
+			return true;
+	for (size_t i = 0; i < own.n; i++)
+		if (reads_off_thread(&own.v[i]))
+			return true;
+	return false;
+}
+
+static bool has_plain_client(const struct wait_graph *g, const struct blocked *all, const struct vertex *server)
+{
+	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
+		if (!v->serves && v->proc->node != server->proc->node &&
+		    vertex_awaits_reply_of(v, server->proc, DELIVERED_REQUESTS) && reads_reply(v, all))
+			return true;
+	return false;
+}
+
+/* Nodes often make long polls, so their requests need stronger signs than those of a workload. */
+void unanswered_blame_servers(struct sim *s, const struct wait_graph *g, const struct blocked *all, enum dead_end *ends)
+{
+	bool *by_workload = xnewn(bool, g->n + 1);
+
+	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
+		if (stage_awaits_end(s, sim_node_of(s, v->proc)))
+			wait_graph_mark_awaited(g, v, ALL_REQUESTS, by_workload);
+	for (size_t i = 0; i < g->n; i++) {
+		const struct vertex *v = &g->v[i];
+		const struct blocked own = blocked_of(all, v->proc);
+		bool has_work;
+
+		if (!v->serves || ends[i] > DEAD_END_POSSIBLE || !(by_workload[i] || has_plain_client(g, all, v)))
+			continue;
+		has_work = ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(v, all);
+		if (ignores_output_of_child(g, v, &own) ||
+		    (by_workload[i] ? has_work || task_may_be_locked_out(s, &own)
+				    : has_work && (only_delivers(v, &own) || starves_pool(&own))))
+			ends[i] = DEAD_END_LIKELY;
+	}
+	free(by_workload);
+}
