@@ -44,7 +44,7 @@ struct net {
 	struct map counts;    /* 1 + node's index -> uint64_t[NET_COUNTS] */
 	struct list socks;    /* every socket in order of creation, also those without a descriptor */
 	struct list dgrams;   /* on their way */
-	int64_t missed_dgram_ns; /* when one last met a full queue or a closed port, or went to a group; 0: never */
+	int64_t missed_dgram_ns; /* the last net_note_missed_dgram(); 0: never */
 	uint64_t next_id;
 	uint64_t next_conn, next_dgram; /* numbers of TCP connections and datagrams */
 	struct capture *capture; /* somebody looks on; NULL: nobody. See capture.h */
@@ -91,6 +91,11 @@ void net_adopt(struct fdtab *t, const struct node *from, struct node *to);
 static inline uint32_t node_index(const struct node *n)
 {
 	return n ? n->index : 0;
+}
+/* A datagram may miss its receiver although no link has dropped it. */
+static inline void net_note_missed_dgram(struct net *n)
+{
+	n->missed_dgram_ns = n->k->clock.now_ns;
 }
 void net_count(struct net *n, const struct node *node, enum net_count what, int64_t by);
 /* When something of `bytes` bytes that is sent now arrives. */

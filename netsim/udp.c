@@ -181,7 +181,7 @@ static void enqueue(struct sock *s, struct dgram *d)
 
 	if (!takes_any && udp_of(s)->queued + d->len + UDP_OVERHEAD > (size_t)s->opt[OPT_RCVBUF]) {
 		udp_of(s)->drops++;
-		s->net->missed_dgram_ns = s->net->k->clock.now_ns;
+		net_note_missed_dgram(s->net);
 		dgram_free(d);
 		return;
 	}
@@ -242,7 +242,7 @@ static void dgram_fire(struct timer *timer)
 		enqueue(s, d);
 		return;
 	}
-	d->net->missed_dgram_ns = d->net->k->clock.now_ns;
+	net_note_missed_dgram(d->net);
 	answer_refused(d);
 	dgram_free(d);
 }

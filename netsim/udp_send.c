@@ -112,7 +112,7 @@ static void send_to_group(struct sock *s, struct dgram *d)
 	bool v4 = ip_is_v4(&d->to.ip), loop = !ip_is_multicast(&d->to.ip) || s->opt[v4 ? OPT_IP_MULTICAST_LOOP : OPT_V6_MULTICAST_LOOP];
 	bool own = d->iface == IFACE_LO;
 
-	s->net->missed_dgram_ns = s->net->k->clock.now_ns; /* a member may join too late */
+	net_note_missed_dgram(s->net); /* a member may join too late */
 	d->to_machine = own ? s->machine : NULL;
 	d->to_node = d->from_node;
 	dgram_show(d, d->from_node);

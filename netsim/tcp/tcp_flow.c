@@ -365,7 +365,7 @@ size_t tcp_room(struct tcp *t)
 
 bool tcp_is_choked(struct tcp *t)
 {
-	return !tcp_writeable(t) && tcp_room(t) < room_in(t, send_capacity(t));
+	return t->nospace && !tcp_writeable(t) && tcp_room(t) < room_in(t, send_capacity(t));
 }
 
 size_t tcp_take_room(struct tcp *t, size_t want)

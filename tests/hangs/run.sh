@@ -319,7 +319,7 @@ part_faults() {
 	clients="$result; $py ask 7000 & $py ask 7000"
 	timed "$py locks_twice 7000" "$clients"
 	with_faults deadlock 'a client waits on a live connection' "$crash"
-	for spec in clock-drift:node=n2,by=5% {clock-strobe,pause,suspend}:node=n2 cut:from=n1,to=n2 swizzle:nodes=n1+n2; do
+	for spec in clock-drift:node=n2,by=5% {clock-strobe,pause,suspend}:node=n2 {cut,full}:from=n1,to=n2 swizzle:nodes=n1+n2; do
 		with_faults deadlock "$spec is still active" "$spec,at=10s,for=1m"
 	done
 	answers 1 'it replays' '^FAIL .* deadlock: ' simrun replay .simrun/seed-1
@@ -342,6 +342,10 @@ part_faults() {
 	with_faults warning 'a datagram in a clogged link' clog:from=n3,to=n2,at=500ms,for=1m
 	with_faults warning 'a datagram for a server that starts late' start-delay:node=n2,for=5s
 
+	timed "echo \$\$ >pid; exec $py awaits_signal 7000" "$clients & sleep 9; kill -USR1 \$(cat pid); wait"
+	answers 0 'faults: a paused thread has its signal' '^PASS' "${run[@]}" -fault pause:node=n2,at=5s,for=1m -c timed.json
+	timed "$py awaits_signal 7000" "$clients"
+	with_faults deadlock 'it is stuck without that signal' pause:node=n2,at=5s,for=1m
 	timed '/usr/bin/python3 -B servers.py flood'
 	with_faults hang 'a blocked write waits for no message' "$crash"
 
@@ -367,6 +371,7 @@ part_clients() {
 	done
 	ends_warned "a node's long poll beside a producer" "$py long_poll 7000" "$result; $py ask 7000"
 	ends_warned "a node's long poll for a future" "$py future_poll 7000" "$result; $py ask 7000"
+	ends_warned "a node's long poll beside a child that is ahead" "$py watched_child 7000" "$result; $py ask 7000"
 	ends_warned 'a one-way message beside a producer' "$py producer 7000" "$result; $py tell 7000"
 	ends_well 'an idle socketserver' "$py socketserver 7000"
 	ends_stuck 'a lock beside the timer of socketserver' "$py socketserver 7000" "$py ask 7000"

@@ -71,9 +71,9 @@ bool blocked_is_pool_worker(const struct blocked_thread *b)
 	return false;
 }
 
-bool blocked_awaits_pool(const struct blocked_thread *b)
+bool blocked_awaits_task(const struct blocked_thread *b)
 {
-	return blocked_is_inside(b, "^Future\\.result$|\\.FutureTask\\.get$") && blocked_is_pool_worker(b);
+	return blocked_is_inside(b, "^Future\\.result$|\\.FutureTask\\.get$");
 }
 
 bool blocked_takes_clients(const struct blocked_thread *b)

@@ -39,8 +39,8 @@ bool blocked_delivers(const struct blocked_thread *b);
 bool blocked_awaits_child(const struct blocked_thread *b);
 /* Of a ThreadPoolExecutor of Python or Java. */
 bool blocked_is_pool_worker(const struct blocked_thread *b);
-/* Whether it is such a worker, and waits for the result of a task. */
-bool blocked_awaits_pool(const struct blocked_thread *b);
+/* Whether it waits for a future of the class that such a pool returns. */
+bool blocked_awaits_task(const struct blocked_thread *b);
 /* Whether it is a goroutine that waits for a connection, or for a datagram from anybody. */
 bool blocked_takes_clients(const struct blocked_thread *b);
 /* Whether they are goroutines or tasks of one process with the same stack. */

@@ -298,7 +298,7 @@ static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_
 		return IN_CYCLE;
 	if (wants_lock(s, b))
 		return WANTS_LOCK;
-	if (blocked_awaits_pool(b) && s->res->horizon)
+	if (blocked_awaits_task(b) && blocked_is_pool_worker(b) && s->res->horizon)
 		return WANTS_POOL;
 	if (is_joining || joins_in_library(b))
 		return JOINS;

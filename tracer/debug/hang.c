@@ -175,6 +175,8 @@ static bool polls_for_shutdown(struct sim *s, const struct thread *th)
 	if (!t->in_call || !th->sleeps || t->call.nr != SYS_poll || t->call.arg[1] != 1 ||
 	    (int)t->call.arg[2] != INTERVAL_MS)
 		return false;
+	if (th->deadline.at_ns - t->waits_since_ns > (INTERVAL_MS + 1) * NS_PER_MS)
+		return false; /* a suspend has put it off, so shutdown() may have waited for long */
 	thread_stack(s, t, &stack);
 	found = stack.n > 1 && stack.v[1].function && !strcmp(stack.v[1].function, "BaseServer.serve_forever");
 	stack_clear(&stack);

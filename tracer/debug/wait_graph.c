@@ -29,7 +29,8 @@ bool proc_expects_signal(const struct proc *p)
 
 bool thread_is_held_up(const struct thread *th)
 {
-	return th->stopped || (th->held && (th->state != THREAD_BLOCKED || (sig_pending_set(th) & ~th->sigmask)));
+	return th->stopped ||
+	       (th->held && (th->state != THREAD_BLOCKED || (sig_pending_set(th) & (~th->sigmask | th->sigwait_set))));
 }
 
 enum wait thread_wait_kind(const struct thread *th)

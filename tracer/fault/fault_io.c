@@ -298,5 +298,7 @@ void fault_eagain_act(struct faults *fs, struct fault *f, struct call *c)
 	file->unready = file->unready_until_ns > fault_now(fs) ? file->unready | events : events;
 	file->unready_until_ns = MAX(file->unready_until_ns, until_ns);
 	file->unready_yields = is_strict(f);
+	if ((events & K_EPOLLOUT) && sock_of(file) && sock_of(file)->type == K_SOCK_DGRAM) /* few senders try again */
+		net_note_missed_dgram(fs->s->net);
 	fault_answer(f, c, -EAGAIN);
 }

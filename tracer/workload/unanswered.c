@@ -48,21 +48,24 @@ static bool only_delivers(const struct vertex *v, const struct blocked *own)
 	return found;
 }
 
-/* Every worker of its pools waits for a task, so none is left to run one. */
+/* Python has one class for the results of tasks and for the events of long polls, so a submitter must wait as well. */
 static bool starves_pool(const struct blocked *own)
 {
-	bool found = false;
+	bool worker_waits = false, is_for_task = false;
 
 	for (size_t i = 0; i < own->n; i++) {
-		if (blocked_awaits_pool(&own->v[i]))
-			found = true;
-		else if (blocked_is_pool_worker(&own->v[i]))
+		const struct blocked_thread *b = &own->v[i];
+		const bool is_worker = blocked_is_pool_worker(b);
+
+		if (is_worker && !blocked_awaits_task(b))
 			return false;
+		worker_waits |= is_worker;
+		is_for_task |= blocked_awaits_task(b) && !(is_worker && blocked_is_in_python(b));
 	}
-	return found;
+	return worker_waits && is_for_task;
 }
 
-/* It waits for the end of a child that cannot write to it, and no thread is held up while it passes that output on. */
+/* It waits for a child while one cannot write to it, and has no other worker that could owe the reply. */
 static bool ignores_output_of_child(const struct wait_graph *g, const struct vertex *v, const struct blocked *own)
 {
 	bool awaits_child = false;
@@ -70,9 +73,10 @@ static bool ignores_output_of_child(const struct wait_graph *g, const struct ver
 	for (size_t i = 0; i < own->n; i++) {
 		const struct blocked_thread *b = &own->v[i];
 
-		if (blocked_delivers(b) || (!b->off_thread && thread_wait_kind(b->thread) == WAIT_STUCK))
+		if (blocked_awaits_child(b))
+			awaits_child |= !b->is_idle && stack_first_own(&b->stack);
+		else if (may_serve_long_poll(v, b) || (!b->off_thread && thread_wait_kind(b->thread) == WAIT_STUCK))
 			return false;
-		awaits_child |= !b->is_idle && blocked_awaits_child(b);
 	}
 	for (const struct vertex *child = g->v; awaits_child && child < g->v + g->n; child++)
 		if (child->proc->parent == v->proc && child->wait == WAIT_STUCK &&

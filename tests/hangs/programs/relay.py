@@ -2,6 +2,7 @@
 
 import asyncio
 import queue
+import signal
 import socket
 import socketserver
 import subprocess
@@ -64,7 +65,7 @@ def long_poll(client):
 
 
 def future_poll(_client):
-    Future().result()
+    ThreadPoolExecutor().submit(lambda: Future().result())
 
 
 def own_pool(_client):
@@ -74,6 +75,16 @@ def own_pool(_client):
 
 def unread_child(_client):
     subprocess.Popen(["seq", "100000"], stdout=subprocess.PIPE).wait()
+
+
+def watched_child(client):
+    threading.Thread(target=unread_child, args=[client]).start()
+    silent(client)
+
+
+def awaits_signal(_client):
+    with lock:
+        signal.sigwait([signal.SIGUSR1])
 
 
 def closes(client):
@@ -94,6 +105,7 @@ if role == "tell":
     asyncio.run(tell())
 if role == "socketserver":
     socketserver.ThreadingTCPServer(("127.0.0.1", port), lambda client, *_: locks_twice(client)).serve_forever()
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
 listener = socket.create_server(("127.0.0.1", port))
 while True:
     clients.append(listener.accept()[0])
