@@ -363,8 +363,8 @@ static const struct field scenario_fields[] = {
 		 "for that. The script and the workloads start then."},
 	{"duration", top_duration, "\"30s\"", .help = "how long faults last, in virtual time; without `liveness` the run ends then",
 	 .init = INIT_ON,
-	 .more = "It counts from the end of setup. A run that reaches this limit passes, and the report marks it with `hit the time "
-		 "horizon`."},
+	 .more = "It counts from the end of setup. A run that reaches this limit is checked for deadlocks, and the report "
+		 "marks it with `hit the time horizon`."},
 	{"liveness", top_liveness, "{\"within\": \"20s\"}", .help = "time limit for the workload after faults end",
 	 .objects = &liveness_schema},
 	{"grace", top_grace, "\"5s\"", .help = "time from SIGTERM to SIGKILL for nodes at the end of the run; default 5s",

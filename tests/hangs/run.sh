@@ -346,6 +346,10 @@ part_faults() {
 	answers 0 'faults: a paused thread has its signal' '^PASS' "${run[@]}" -fault pause:node=n2,at=5s,for=1m -c timed.json
 	timed "$py awaits_signal 7000" "$clients"
 	with_faults deadlock 'it is stuck without that signal' pause:node=n2,at=5s,for=1m
+	timed "$py proxy 7000 7001" "$py silent 7001" -w "$py ask 7000"
+	with_faults hang "a restart before a workload's request" crash:node=n4,at=100ms,downtime=100ms
+	answers 2 'faults: a broken connection behind its server' 'may be stuck' \
+		"${run[@]}" -fault half-close:from=n4,to=n3,at=10s -c timed.json
 	timed '/usr/bin/python3 -B servers.py flood'
 	with_faults hang 'a blocked write waits for no message' "$crash"
 

@@ -205,11 +205,13 @@ static enum dead_end weigh(const struct survey *y, const struct vertex *v, enum 
 {
 	struct sim *s = y->sim;
 	const bool has_results = s->sdk->ops.counts.ok || sdk_evaluated_property(s) || stage_any_passed(s);
+	bool is_excusable = end == DEAD_END_UNLESS_DONE || (end == DEAD_END_LIKELY && takes_messages(v));
 
-	if (end == DEAD_END_POSSIBLE && stage_awaits_end(s, sim_node_of(s, v->proc)))
+	if (end == DEAD_END_POSSIBLE && stage_awaits_end(s, sim_node_of(s, v->proc))) {
 		end = DEAD_END_UNLESS_DONE;
-	if ((end == DEAD_END_UNLESS_DONE || (end == DEAD_END_LIKELY && takes_messages(v))) &&
-	    lost_message_is_possible(s, &y->graph, v))
+		is_excusable = lost_message_explains_client(&y->graph, v);
+	}
+	if (is_excusable && lost_message_is_possible(s, &y->graph, v))
 		return DEAD_END_POSSIBLE;
 	return end == DEAD_END_UNLESS_DONE && (has_results || !y->is_still) ? DEAD_END_POSSIBLE : end;
 }

@@ -35,14 +35,14 @@ static bool has_peer(const struct proc *p)
 	return false;
 }
 
-/* It may have had only some of the replies. */
+/* It may have had only some of the replies. A datagram socket that never had one may only send. */
 static bool awaits_unreliable_socket(const struct vertex *v)
 {
 	for (size_t i = 0; i < v->awaited.n; i++) {
 		struct sock *sock = sock_of(v->awaited.v[i].file);
 
-		if (sock && sock->dialogue.has_asked && (sock->type == K_SOCK_STREAM || sock->dialogue.has_read) &&
-		    !sock_is_reliable(sock))
+		if (sock && sock->dialogue.has_asked && !sock_is_reliable(sock) &&
+		    (sock->type == K_SOCK_STREAM || sock->dialogue.has_read || !v->awaited.v[i].in_epoll || !v->serves))
 			return true;
 	}
 	return false;
@@ -74,6 +74,18 @@ bool lost_message_is_possible(const struct sim *s, const struct wait_graph *g, c
 	if (awaits_unreliable_socket(v))
 		return true;
 	return vertex_awaits_reply(v) ? !is_in_cycle_of_requests(g, v) : !keeps_client_waiting(g, v);
+}
+
+bool lost_message_explains_client(const struct wait_graph *g, const struct vertex *client)
+{
+	bool *on_path = xnewn(bool, g->n), found = !vertex_awaits_reply(client);
+
+	wait_graph_mark_awaited(g, client, DELIVERED_REQUESTS, on_path);
+	on_path[client - g->v] = true;
+	for (size_t i = 0; i < g->n; i++)
+		found |= on_path[i] && awaits_unreliable_socket(&g->v[i]);
+	free(on_path);
+	return found;
 }
 
 bool lost_message_explains_lock(struct sim *s, const struct wait_graph *g, const struct blocked *own,
