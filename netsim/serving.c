@@ -33,6 +33,7 @@ void serving_note_sent(struct sock *sock, const struct sock_msg *m)
 			d->asked = *to;
 	}
 	d->has_asked = d->unanswered = !d->accepted;
+	d->sent_ns = sock->net->k->clock.now_ns;
 }
 
 void serving_note_read(struct sock *sock)

@@ -14,6 +14,7 @@ struct dialogue {
 	bool has_read;        /* a message, or a byte of a stream */
 	bool has_asked;       /* it has sent a request */
 	bool unanswered;      /* it has read nothing since its last request */
+	int64_t sent_ns;      /* of that request */
 	struct netaddr asked; /* of the first datagram, if that was a request */
 };
 

@@ -172,7 +172,7 @@ void tcp_room_changed(struct tcp *t);      /* the send buffer is larger now */
 uint64_t tcp_readable(struct tcp *t);      /* bytes that have arrived */
 void tcp_took(struct tcp *t, size_t n);    /* the program has read so many */
 bool tcp_writeable(struct tcp *t);         /* as poll(2) sees it */
-bool tcp_is_choked(struct tcp *t);         /* a writer waits, and would have more room without a fault */
+bool tcp_is_choked(struct tcp *t);         /* a send or a poll found no room, and a fault has taken some */
 
 void tcp_send_probe(struct tcp *t);
 bool tcp_awaits_ack(struct tcp *t);        /* it will send something before long: see tcp_loss.c */

@@ -350,6 +350,11 @@ part_faults() {
 	with_faults hang "a restart before a workload's request" crash:node=n4,at=100ms,downtime=100ms
 	answers 2 'faults: a broken connection behind its server' 'may be stuck' \
 		"${run[@]}" -fault half-close:from=n4,to=n3,at=10s -c timed.json
+	timed "$py silent 7000" 'sleep infinity' -w "$py ask 7000"
+	for spec in at=100ms,downtime=forever at=5s; do
+		answers 2 "faults: a long poll, and a crash of another node ($spec)" 'may be stuck' \
+			"${run[@]}" -fault "crash:node=n3,$spec" -c timed.json
+	done
 	timed '/usr/bin/python3 -B servers.py flood'
 	with_faults hang 'a blocked write waits for no message' "$crash"
 
@@ -376,6 +381,7 @@ part_clients() {
 	ends_warned "a node's long poll beside a producer" "$py long_poll 7000" "$result; $py ask 7000"
 	ends_warned "a node's long poll for a future" "$py future_poll 7000" "$result; $py ask 7000"
 	ends_warned "a node's long poll beside a child that is ahead" "$py watched_child 7000" "$result; $py ask 7000"
+	ends_warned "a node's long poll in a pool" "$py pooled_poll 7000" "$result; $py ask 7000"
 	ends_warned 'a one-way message beside a producer' "$py producer 7000" "$result; $py tell 7000"
 	ends_well 'an idle socketserver' "$py socketserver 7000"
 	ends_stuck 'a lock beside the timer of socketserver' "$py socketserver 7000" "$py ask 7000"

@@ -67,8 +67,8 @@ int64_t fault_next(const struct sim *s);
 void fault_fire(struct sim *s);
 /* Whether the plan has a fault that starts at a known time. Random faults do not count: they never end. */
 bool fault_is_planned(const struct sim *s);
-/* False if the faults so far have only changed the timing. */
-bool fault_may_have_lost_message(const struct sim *s);
+/* False if the faults that were active since then have only changed the timing. */
+bool fault_may_have_lost_message(const struct sim *s, int64_t since_ns);
 /* How many timers only end an active fault or change its state. Those that restart a node do not count. */
 size_t fault_window_timers(const struct sim *s);
 

@@ -21,13 +21,18 @@ static bool may_lose_message(const struct sim *s, const struct fault *f, enum fa
 	return !(f->spec.kind->flags & KIND_NO_FAULT);
 }
 
-bool fault_may_have_lost_message(const struct sim *s)
+static bool ended_before(const struct fault *f, int64_t at_ns)
+{
+	return f->state != FAULT_ACTIVE && f->ended_ns && f->ended_ns < at_ns;
+}
+
+bool fault_may_have_lost_message(const struct sim *s, int64_t since_ns)
 {
 	if (!s->faults)
 		return false;
 	list_each(f, &s->faults->all, struct fault, link)
 		for (int e = 0; e < EFFECTS; e++)
-			if (f->effect[e] && may_lose_message(s, f, e))
+			if (f->effect[e] && may_lose_message(s, f, e) && !ended_before(f, since_ns))
 				return true;
 	return false;
 }

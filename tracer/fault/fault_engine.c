@@ -426,6 +426,7 @@ void fault_end(struct faults *fs, struct fault *f)
 	if (fault_ops_of(f->spec.kind)->stop)
 		fault_ops_of(f->spec.kind)->stop(fs, f);
 	list_del(&f->in_later);
+	f->ended_ns = fault_now(fs);
 	retire(fs, f);
 	sim_event_of(fs->s, NULL, EVENT_TURN, "fault %s ends", f->spec.id);
 	fault_announce(fs, f, TRIGGER_END_OF);

@@ -46,6 +46,7 @@ struct fault {
 	unsigned applied;    /* times it started, or, of a call kind, acted */
 	int64_t first_ns;    /* when it started first; -1: never */
 	int64_t ends_ns;     /* VCLOCK_NEVER: no end of its own */
+	int64_t ended_ns;    /* of the last fault_end(); 0: none */
 	uint64_t effect[EFFECTS];
 	struct node *node;   /* the node it is about; NULL: several, or none yet */
 	int caller_tid;      /* by occurrence: who made the call; 0: nobody */

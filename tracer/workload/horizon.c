@@ -209,7 +209,7 @@ static enum dead_end weigh(const struct survey *y, const struct vertex *v, enum 
 
 	if (end == DEAD_END_POSSIBLE && stage_awaits_end(s, sim_node_of(s, v->proc))) {
 		end = DEAD_END_UNLESS_DONE;
-		is_excusable = lost_message_explains_client(&y->graph, v);
+		is_excusable = lost_message_explains_client(s, &y->graph, v);
 	}
 	if (is_excusable && lost_message_is_possible(s, &y->graph, v))
 		return DEAD_END_POSSIBLE;

@@ -36,13 +36,13 @@ static bool has_peer(const struct proc *p)
 }
 
 /* It may have had only some of the replies. A datagram socket that never had one may only send. */
-static bool awaits_unreliable_socket(const struct vertex *v)
+static bool awaits_unreliable_socket(const struct vertex *v, bool even_if_it_only_sends)
 {
 	for (size_t i = 0; i < v->awaited.n; i++) {
 		struct sock *sock = sock_of(v->awaited.v[i].file);
 
 		if (sock && sock->dialogue.has_asked && !sock_is_reliable(sock) &&
-		    (sock->type == K_SOCK_STREAM || sock->dialogue.has_read || !v->awaited.v[i].in_epoll || !v->serves))
+		    (sock->type == K_SOCK_STREAM || sock->dialogue.has_read || even_if_it_only_sends))
 			return true;
 	}
 	return false;
@@ -69,21 +69,37 @@ static bool is_in_cycle_of_requests(const struct wait_graph *g, const struct ver
 /* A server that has a request must answer it, unless it has asked another process in turn. */
 bool lost_message_is_possible(const struct sim *s, const struct wait_graph *g, const struct vertex *v)
 {
-	if (!fault_may_have_lost_message(s) || !has_peer(v->proc))
+	if (!fault_may_have_lost_message(s, 0) || !has_peer(v->proc))
 		return false;
-	if (awaits_unreliable_socket(v))
+	if (awaits_unreliable_socket(v, false))
 		return true;
 	return vertex_awaits_reply(v) ? !is_in_cycle_of_requests(g, v) : !keeps_client_waiting(g, v);
 }
 
-bool lost_message_explains_client(const struct wait_graph *g, const struct vertex *client)
+static bool has_asked_after_losses(const struct sim *s, const struct vertex *v)
 {
-	bool *on_path = xnewn(bool, g->n), found = !vertex_awaits_reply(client);
+	bool found = false;
+
+	for (size_t i = 0; i < v->awaited.n; i++) {
+		const struct sock *sock = sock_of(v->awaited.v[i].file);
+
+		if (!sock || sock_expects(sock) != INPUT_REPLY)
+			continue;
+		if (fault_may_have_lost_message(s, sock->dialogue.sent_ns))
+			return false;
+		found = true;
+	}
+	return found;
+}
+
+bool lost_message_explains_client(const struct sim *s, const struct wait_graph *g, const struct vertex *client)
+{
+	bool *on_path = xnewn(bool, g->n), found = !has_asked_after_losses(s, client);
 
 	wait_graph_mark_awaited(g, client, DELIVERED_REQUESTS, on_path);
 	on_path[client - g->v] = true;
 	for (size_t i = 0; i < g->n; i++)
-		found |= on_path[i] && awaits_unreliable_socket(&g->v[i]);
+		found |= on_path[i] && awaits_unreliable_socket(&g->v[i], true);
 	free(on_path);
 	return found;
 }
@@ -96,6 +112,6 @@ bool lost_message_explains_lock(struct sim *s, const struct wait_graph *g, const
 	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
 		if (v->proc == p && lost_message_is_possible(s, g, v) && deadlock_may_await_message(s, own))
 			return true;
-	return fault_may_have_lost_message(s) && proc_has_socket(p, sock_serves) &&
+	return fault_may_have_lost_message(s, 0) && proc_has_socket(p, sock_serves) &&
 	       !proc_has_socket(p, sock_is_accepted) && deadlock_may_await_peer(s, own, waiter);
 }

@@ -65,8 +65,9 @@ static bool starves_pool(const struct blocked *own)
 	return worker_waits && is_for_task;
 }
 
-/* It waits for a child while one cannot write to it, and has no other worker that could owe the reply. */
-static bool ignores_output_of_child(const struct wait_graph *g, const struct vertex *v, const struct blocked *own)
+/* It waits for a child while one cannot write to it, and no thread is held up while it passes that output on. */
+static bool ignores_output_of_child(const struct wait_graph *g, const struct vertex *v, const struct blocked *own,
+				    bool expects_long_poll)
 {
 	bool awaits_child = false;
 
@@ -75,7 +76,8 @@ static bool ignores_output_of_child(const struct wait_graph *g, const struct ver
 
 		if (blocked_awaits_child(b))
 			awaits_child |= !b->is_idle && stack_first_own(&b->stack);
-		else if (may_serve_long_poll(v, b) || (!b->off_thread && thread_wait_kind(b->thread) == WAIT_STUCK))
+		else if ((expects_long_poll && may_serve_long_poll(v, b)) || blocked_delivers(b) ||
+			 (!b->off_thread && thread_wait_kind(b->thread) == WAIT_STUCK))
 			return false;
 	}
 	for (const struct vertex *child = g->v; awaits_child && child < g->v + g->n; child++)
@@ -124,7 +126,7 @@ void unanswered_blame_servers(struct sim *s, const struct wait_graph *g, const s
 		if (!v->serves || ends[i] > DEAD_END_POSSIBLE || !(by_workload[i] || has_plain_client(g, all, v)))
 			continue;
 		has_work = ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(v, all);
-		if (ignores_output_of_child(g, v, &own) ||
+		if (ignores_output_of_child(g, v, &own, !by_workload[i]) ||
 		    (by_workload[i] ? has_work || task_may_be_locked_out(s, &own)
 				    : has_work && (only_delivers(v, &own) || starves_pool(&own))))
 			ends[i] = DEAD_END_LIKELY;

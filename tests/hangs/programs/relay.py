@@ -65,7 +65,11 @@ def long_poll(client):
 
 
 def future_poll(_client):
-    ThreadPoolExecutor().submit(lambda: Future().result())
+    Future().result()
+
+
+def pooled_poll(client):
+    ThreadPoolExecutor().submit(future_poll, client)
 
 
 def own_pool(_client):
