@@ -154,6 +154,27 @@ system_directories() {
 	unchanged
 }
 
+# The files that simrun writes show no real time, even if the clock of files has not passed the start of the run.
+own_file_times() { # ETC: plain, missing or linked
+	local script='stat -L -c "%n %x %w %y %z" /etc/hosts /etc/resolv.conf; stat -c "%n %y" /dev/simrun/*'
+	mkdir etc
+	case $1 in
+	plain) touch etc/hosts etc/resolv.conf ;;
+	linked) touch etc/hosts etc/target && ln -s target etc/resolv.conf ;;
+	esac
+	mount --bind etc /etc
+	remember
+	sim -- sh -c "$script"
+	passed
+	printed '| /etc/resolv.conf '
+	cp "$out.guest" "$out.expected"
+	as+=(env LD_PRELOAD="$work/late_start.so" ASAN_OPTIONS=verify_asan_link_order=0)
+	sim -- sh -c "$script"
+	grep 'cannot be preloaded' "$out"
+	diff "$out.expected" "$out.guest"
+	unchanged
+}
+
 # expect_read_only DIR: it holds a file named "file".
 expect_read_only() {
 	remember
@@ -280,6 +301,7 @@ cp "${SIMRUN:-$here/../../build/simrun}" "$work/simrun" || exit 1
 for program in changes deny; do
 	${CC:-gcc} -std=gnu11 -Wall -o "$work/$program" "$here/$program.c" || exit 1
 done
+${CC:-gcc} -std=gnu11 -Wall -D_GNU_SOURCE -shared -fPIC -o "$work/late_start.so" "$here/late_start.c" || exit 1
 if [ "$(id -u)" = 0 ]; then real_root=yes enter=(unshare -m); else real_root='' enter=(unshare -rm); fi
 
 check() { # WHO TEST [ARGUMENT]
@@ -292,11 +314,13 @@ for who in root user; do
 	for table in plain nested flags covered names files; do check $who like_native $table; done
 	check $who power_loss plain
 	check $who power_loss nested
+	for etc in plain linked; do check $who own_file_times $etc; done
 	for test in killed links_and_descriptors launch_dir_and_hidden launch_dir_through_link system_directories too_deep \
 		kernel_interfaces fails_closed; do
 		check $who $test
 	done
 done
+check root own_file_times missing
 check container like_native nested
 check user like_native read_only
 if [ "$real_root" ]; then

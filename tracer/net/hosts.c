@@ -29,16 +29,26 @@
 
 /* ---- files of the view ---- */
 
+/* `path` may be a link, also to a device such as /dev/null, which is the host's own. */
+static void stamp_target(const char *path)
+{
+	char *target = realpath(path, NULL);
+	struct stat st;
+
+	if (target && !stat(target, &st) && S_ISREG(st.st_mode))
+		stamp_as_new(AT_FDCWD, target);
+	free(target);
+}
+
 static bool write_all(struct sim *s, const char *path, const char *text, size_t len)
 {
 	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 	bool ok = fd >= 0 && write(fd, text, len) == (ssize_t)len;
 
-	/* The clock of file systems may not have passed the run's start yet, and guests would see its time. */
-	if (ok && !strncmp(path, SIMRUN_DEV "/", sizeof SIMRUN_DEV))
-		stamp_as_new(AT_FDCWD, path);
-	if (ok)
+	if (ok) {
+		stamp_target(path);
 		vfs_touch_fd(s, fd, TOUCH_MTIME | TOUCH_CTIME);
+	}
 	if (fd >= 0)
 		close(fd);
 	return ok;
