@@ -78,9 +78,10 @@ alike 'fail with several words, natively' malformed_fail a b c d e f
 
 # ---- reports ----
 
+# The caller's variables, such as PYTHONPATH, would decide whether a report has hints.
 sweep() { # BINARY
 	rm -rf .simrun
-	run "$1" -q -keep -json "$report" -seeds 1-12 -model append -env BUG=1 -faults crash,reset,buggify,driver ./cluster.sh
+	run env -i PATH="$PATH" "$1" -q -keep -json "$report" -seeds 1-12 -model append -env BUG=1 -faults crash,reset,buggify,driver ./cluster.sh
 }
 
 # Each path in the files, with its type.

@@ -78,9 +78,12 @@ run "$new" -keep -seed 2 ./spin
 equal 'sites.json is used' "$sites" "$(jq -cS .config.counting_sites .simrun/seed-2/run.json)"
 
 # Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of the release.
+# 0.1.0 can show the real time for two files in /dev/simrun, and then cannot replay its own run.
+list='ls -la'
+[ "$RELEASE" != 0fea339 ] || list='ls -a /dev/simrun; ls -la -I hosts -I resolv.conf'
 enter_with stock kvlog/.
 # shellcheck disable=SC2016
-recorded 'stock programs' 'all(.verdict == "pass")' -seeds 1-2 -at /srv/compat sh -ec 'date; env; id; ls -la . /dev /dev/simrun
+recorded 'stock programs' 'all(.verdict == "pass")' -seeds 1-2 -at /srv/compat sh -ec 'date; env; id; '"$list"' . /dev /dev/simrun
 	stat / /usr /etc/passwd; cat /proc/self/status /proc/self/limits /proc/mounts /etc/hosts; df .
 	mkdir -p a/b; cp cluster.sh a/b; mv a c; ln -s c d; tar cf - c | cksum; rm -r c server; ls -li'
 recorded 'a listener without a name' 'any(.faults.crash.effective > 0)' -seeds 1-3 -model append \
@@ -100,7 +103,7 @@ fi
 enter_with user kvlog/.
 [ "$(id -u)" != 0 ] || as=(setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/nonexistent USER=nobody)
 recorded 'as an ordinary user: power loss' 'any(.faults.power.effective > 0)' -seeds 1-3 "${power[@]}"
-recorded 'as an ordinary user: stock programs' 'all(.verdict == "pass")' sh -ec 'id; ls -la . /dev/simrun
+recorded 'as an ordinary user: stock programs' 'all(.verdict == "pass")' sh -ec 'id; '"$list"' . /dev/simrun
 	stat /usr /etc/passwd; mkdir a; cp cluster.sh a; mv a b; rm client; ls -li . b'
 recorded 'as an ordinary user: crashes and resets' "$fails" -seeds 1-12 -until-fail "${crashes[@]}"
 shrinks 'as an ordinary user' "$(first_failure)"
