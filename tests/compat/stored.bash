@@ -78,7 +78,7 @@ run "$new" -keep -seed 2 ./spin
 equal 'sites.json is used' "$sites" "$(jq -cS .config.counting_sites .simrun/seed-2/run.json)"
 
 # Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of the release.
-# 0.1.0 can show the real time for two files in /dev/simrun, and then cannot replay its own run.
+# 0.1.0 can show the wall-clock time for two files in /dev/simrun, and then cannot replay its own run.
 list='ls -la'
 [ "$RELEASE" != 0fea339 ] || list='ls -a /dev/simrun; ls -la -I hosts -I resolv.conf'
 enter_with stock kvlog/.

@@ -382,6 +382,7 @@ part_clients() {
 	ends_warned "a node's long poll for a future" "$py future_poll 7000" "$result; $py ask 7000"
 	ends_warned "a node's long poll beside a child that is ahead" "$py watched_child 7000" "$result; $py ask 7000"
 	ends_warned "a node's long poll in a pool" "$py pooled_poll 7000" "$result; $py ask 7000"
+	# The price of the rule: this server is healthy. See docs/limits.md#hangs.
 	timed "$py watched_child 7000" -w "$result; $py ask 7000"
 	answers 1 'for a workload, an idle thread does not hide that child' '^FAIL .* hang: n3 is stuck' "${run[@]}" -c timed.json
 	ends_warned 'a one-way message beside a producer' "$py producer 7000" "$result; $py tell 7000"

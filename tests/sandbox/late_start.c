@@ -4,6 +4,7 @@
  */
 #include <dlfcn.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -21,7 +22,9 @@ long syscall(long sysno, ...)
 		arg[i] = va_arg(ap, long);
 	va_end(ap);
 	rc = next(sysno, arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]);
-	if (!rc && sysno == SYS_clock_gettime && (clockid_t)arg[0] == CLOCK_REALTIME)
+	if (!rc && sysno == SYS_clock_gettime && (clockid_t)arg[0] == CLOCK_REALTIME) {
 		((struct timespec *)arg[1])->tv_sec++;
+		fputs("the clock is ahead\n", stderr);
+	}
 	return rc;
 }

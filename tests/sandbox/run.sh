@@ -154,15 +154,35 @@ system_directories() {
 	unchanged
 }
 
-# The files that simrun writes show no real time, even if the clock of files has not passed the start of the run.
-own_file_times() { # ETC: plain, missing or linked
-	local script='stat -L -c "%n %x %w %y %z" /etc/hosts /etc/resolv.conf; stat -c "%n %y" /dev/simrun/*'
+own_etc() { # KIND: plain, linked, device or missing
 	mkdir etc
 	case $1 in
 	plain) touch etc/hosts etc/resolv.conf ;;
-	linked) touch etc/hosts etc/target && ln -s target etc/resolv.conf ;;
+	linked) touch names resolver && ln -s "$PWD/names" etc/hosts && ln -s "$PWD/resolver" etc/resolv.conf ;;
+	device) mknod null c 1 3 && mount --bind null /dev/null && ln -s /dev/null etc/resolv.conf ;;
 	esac
 	mount --bind etc /etc
+}
+
+# What simrun writes for name resolution is no result of the run.
+own_files_stay() { # ETC
+	own_etc "$1"
+	chown "$owner" .
+	remember
+	sim -- wc /etc/hosts /etc/resolv.conf
+	passed
+	grep -e -copy-args "$out"
+	sim -copy-args -- wc /etc/hosts /etc/resolv.conf
+	passed
+	sim -copy-out . -- sh -c 'rm -f /etc/resolv.conf; echo >result'
+	rm result
+	unchanged
+}
+
+# The files that simrun writes show no wall-clock time, even if the clock of files has not passed the start of the run.
+own_file_times() { # ETC
+	local script='stat -L -c "%n %x %w %y %z" /etc/hosts /etc/resolv.conf; stat -c "%n %y" /dev/simrun/*'
+	own_etc "$1"
 	remember
 	sim -- sh -c "$script"
 	passed
@@ -170,7 +190,7 @@ own_file_times() { # ETC: plain, missing or linked
 	cp "$out.guest" "$out.expected"
 	as+=(env LD_PRELOAD="$work/late_start.so" ASAN_OPTIONS=verify_asan_link_order=0)
 	sim -- sh -c "$script"
-	grep 'cannot be preloaded' "$out"
+	printed '^the clock is ahead'
 	diff "$out.expected" "$out.guest"
 	unchanged
 }
@@ -314,7 +334,10 @@ for who in root user; do
 	for table in plain nested flags covered names files; do check $who like_native $table; done
 	check $who power_loss plain
 	check $who power_loss nested
-	for etc in plain linked; do check $who own_file_times $etc; done
+	for etc in plain linked; do
+		check $who own_file_times $etc
+		check $who own_files_stay $etc
+	done
 	for test in killed links_and_descriptors launch_dir_and_hidden launch_dir_through_link system_directories too_deep \
 		kernel_interfaces fails_closed; do
 		check $who $test
@@ -328,6 +351,7 @@ if [ "$real_root" ]; then
 		for table in unlistable owners owners_rebuilt; do check $who like_native $table; done
 	done
 	check user power_loss groups
+	check root own_files_stay device
 	for who in root user; do
 		if [ -c /dev/fuse ]; then check $who fuse dead; else skip "$who: fuse dead" "no /dev/fuse"; fi
 		# tests/vm/run.sh provides a kernel that has it.

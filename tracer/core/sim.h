@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/map.h"
 #include "base/runhash.h"
+#include "base/strvec.h"
 #include "kernel/kern.h"
 #include "kernel/node.h"
 #include "kernel/task.h"
@@ -169,6 +170,7 @@ struct sim {
 	struct sdk *sdk;             /* what guests said by the SDK */
 	struct phases *phases;
 	bool resolv_written;         /* hosts.c */
+	struct strvec name_files;    /* see hosts_wrote() */
 	struct stage *stage;         /* the programs of the scenario */
 	struct templates *templates; /* private to template.c; NULL: the scenario has none */
 	struct tail_ring tail;       /* the trace's last lines */

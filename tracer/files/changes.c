@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "run/files_request.h"
 #include "tracer/core/sim.h"
+#include "tracer/net/hosts.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/mount_table.h"
 #include "tracer/sandbox/parts.h"
@@ -81,11 +82,12 @@ static bool is_hidden(const struct walk *w, const char *path)
 	return hidden;
 }
 
-/* simrun writes these in every run. */
-static bool is_simruns(const char *path)
+bool changes_leave_out(const struct sim *s, const char *path)
 {
 	const size_t root = node_root_length(path);
 
+	if (hosts_wrote(s, path))
+		return true;
 	path += root;
 	return (root && !strcmp(path, "/etc/hostname")) || !strcmp(path, VOIDSTAR_DIR "/" VOIDSTAR_NAME) ||
 	       !strcmp(path, "/etc/hosts") || !strcmp(path, "/etc/resolv.conf");
@@ -157,7 +159,7 @@ static void visit_file(struct walk *w, const struct place *p)
 	const bool existed = p->host >= 0 && !fstat(p->host, &host);
 	struct change *c;
 
-	if (is_simruns(p->path) || (existed && is_unchanged(w, p, &host)))
+	if (changes_leave_out(w->s, p->path) || (existed && is_unchanged(w, p, &host)))
 		return;
 	c = add(w, p->path, existed ? FILE_CHANGED : FILE_CREATED, p->st.st_mode, p->parent);
 	if (S_ISREG(p->st.st_mode)) {

@@ -22,6 +22,8 @@ struct changes {
 /* Call it between elevation_begin() and elevation_end(). `cwd`: the launch directory as guests see it. */
 int changes_find(struct changes *out, struct sim *s, const char *cwd, struct err *e);
 void changes_clear(struct changes *c);
+/* Whether simrun itself writes the file at this canonical path. Such a file is not listed. */
+bool changes_leave_out(const struct sim *s, const char *path);
 /* Opens a regular file of the list for reading. -1 with errno. */
 int change_open(const struct change *c);
 

@@ -29,14 +29,25 @@
 
 /* ---- files of the view ---- */
 
+bool hosts_wrote(const struct sim *s, const char *path)
+{
+	for (size_t i = 0; i < s->name_files.n; i++)
+		if (!strcmp(s->name_files.v[i], path))
+			return true;
+	return false;
+}
+
 /* `path` may be a link, also to a device such as /dev/null, which is the host's own. */
-static void stamp_target(const char *path)
+static void mark_target(struct sim *s, const char *path)
 {
 	char *target = realpath(path, NULL);
 	struct stat st;
 
-	if (target && !stat(target, &st) && S_ISREG(st.st_mode))
-		stamp_as_new(AT_FDCWD, target);
+	if (target && !stat(target, &st) && S_ISREG(st.st_mode)) {
+		stamp_as_new(AT_FDCWD, target); /* or guests could see the wall-clock time */
+		if (!hosts_wrote(s, target))
+			strvec_add(&s->name_files, target);
+	}
 	free(target);
 }
 
@@ -46,7 +57,7 @@ static bool write_all(struct sim *s, const char *path, const char *text, size_t 
 	bool ok = fd >= 0 && write(fd, text, len) == (ssize_t)len;
 
 	if (ok) {
-		stamp_target(path);
+		mark_target(s, path);
 		vfs_touch_fd(s, fd, TOUCH_MTIME | TOUCH_CTIME);
 	}
 	if (fd >= 0)
@@ -59,9 +70,12 @@ static bool write_all(struct sim *s, const char *path, const char *text, size_t 
 static bool replace(struct sim *s, const char *path, const char *text, size_t len)
 {
 	char *own = xasprintf(SIMRUN_DEV "/%s", strrchr(path, '/') + 1);
-	bool ok = write_all(s, path, text, len) ||
-		  (write_all(s, own, text, len) && !mount(own, path, NULL, MS_BIND, NULL));
+	bool ok = write_all(s, path, text, len);
 
+	if (!ok && write_all(s, own, text, len) && !mount(own, path, NULL, MS_BIND, NULL)) {
+		mark_target(s, path);
+		ok = true;
+	}
 	free(own);
 	return ok;
 }

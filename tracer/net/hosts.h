@@ -20,5 +20,7 @@ void hosts_give(struct sim *s, const char *name, const char *ips);
 void hosts_node(struct sim *s, struct node *n, const char *ips);
 /* The machine's addresses have this name too. For the shared machine without one, it is 127.0.0.1. */
 void hosts_alias(struct sim *s, struct machine *m, const char *name);
+/* Whether simrun wrote /etc/hosts or /etc/resolv.conf to this canonical path. Either can be a symbolic link. */
+bool hosts_wrote(const struct sim *s, const char *path);
 
 #endif
