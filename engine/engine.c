@@ -102,12 +102,16 @@ static void fill_lanes(struct round *r)
 	const int64_t for_ms = r->source->for_ms;
 
 	while (!r->closed && may_go_on(r->en) && lanes_busy(r->lanes) < r->width) {
-		if (r->taken == r->source->count || journal_failed(r->en->journal))
+		const int64_t elapsed_ms = r->earlier_ms + sweep_now_ms() - r->started_ms;
+
+		if (r->taken == r->source->count || journal_failed(r->en->journal)) {
 			r->closed = true;
-		else if (r->taken && for_ms && r->earlier_ms + sweep_now_ms() - r->started_ms >= for_ms)
+		} else if (r->taken && for_ms && elapsed_ms >= for_ms) {
 			r->closed = r->en->tally.time_over = true;
-		else if (!start_next(r))
+			r->en->tally.elapsed_ms = elapsed_ms;
+		} else if (!start_next(r)) {
 			return;
+		}
 	}
 }
 
