@@ -4,12 +4,21 @@
 #include "base/mem.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 void strvec_add(struct strvec *l, const char *s)
 {
 	l->v = array_grow(l->v, l->n + 2, sizeof *l->v);
 	l->v[l->n++] = xstrdup(s);
 	l->v[l->n] = NULL;
+}
+
+bool strvec_has(const struct strvec *l, const char *s)
+{
+	for (size_t i = 0; i < l->n; i++)
+		if (!strcmp(l->v[i], s))
+			return true;
+	return false;
 }
 
 void strvec_clear(struct strvec *l)

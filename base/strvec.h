@@ -2,6 +2,7 @@
 #ifndef BASE_STRVEC_H
 #define BASE_STRVEC_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 struct strvec {
@@ -10,6 +11,7 @@ struct strvec {
 };
 
 void strvec_add(struct strvec *l, const char *s);
+bool strvec_has(const struct strvec *l, const char *s);
 void strvec_clear(struct strvec *l);
 
 #endif

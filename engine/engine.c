@@ -97,12 +97,17 @@ static bool start_next(struct round *r)
 	return lanes_start(r->lanes, t, &en->e) == 0;
 }
 
+static int64_t elapsed_ms_at(const struct round *r, int64_t now_ms)
+{
+	return r->earlier_ms + now_ms - r->started_ms;
+}
+
 static void fill_lanes(struct round *r)
 {
 	const int64_t for_ms = r->source->for_ms;
 
 	while (!r->closed && may_go_on(r->en) && lanes_busy(r->lanes) < r->width) {
-		const int64_t elapsed_ms = r->earlier_ms + sweep_now_ms() - r->started_ms;
+		const int64_t elapsed_ms = elapsed_ms_at(r, sweep_now_ms());
 
 		if (r->taken == r->source->count || journal_failed(r->en->journal)) {
 			r->closed = true;
@@ -226,7 +231,7 @@ static void run_round(struct round *r)
 		struct trial *t = lanes_wait(r->lanes, &en->tally.signal);
 		const int64_t now = sweep_now_ms();
 
-		en->tally.elapsed_ms = r->earlier_ms + now - r->started_ms;
+		en->tally.elapsed_ms = elapsed_ms_at(r, now);
 		if (t)
 			run_ended(r, container_of(t, struct job, trial));
 		if (r->source->progress && now - r->shown_ms >= PROGRESS_MS) {

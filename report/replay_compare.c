@@ -27,10 +27,8 @@ struct changes {
 static void add_change(struct changes *c, const char *path, char *text)
 {
 	enum { SHOWN = 10 };
-	bool known = false;
+	const bool known = strvec_has(&c->paths, path);
 
-	for (size_t i = 0; i < c->paths.n; i++)
-		known |= !strcmp(c->paths.v[i], path);
 	if (!known && c->paths.n <= SHOWN) {
 		const char *line = c->paths.n < SHOWN ? text : "and more; -json lists them all";
 		printable_add(&c->lines, line, strlen(line));

@@ -151,10 +151,8 @@ static void print_hint(struct reporter *r, const char *line, size_t n)
 static void note_auto_node(struct reporter *r, const char *line, size_t n)
 {
 	char *text = xstrndup(line, n);
-	bool known = false;
+	const bool known = strvec_has(&r->auto_nodes, text);
 
-	for (size_t i = 0; i < r->auto_nodes.n; i++)
-		known |= !strcmp(r->auto_nodes.v[i], text);
 	if (!known && r->auto_nodes.n < AUTO_NODE_LINES)
 		strvec_add(&r->auto_nodes, text);
 	else if (!known)

@@ -104,9 +104,8 @@ static int check_volumes(const struct strvec *volumes, struct err *e)
 		rc = volume_spec_parse(volumes->v[i], &v, e);
 		if (rc < 0)
 			break;
-		for (size_t k = 0; k < targets.n; k++)
-			if (!strcmp(targets.v[k], v.target))
-				rc = err_set(e, 0, "two volumes have the target %s; remove one", v.target);
+		if (strvec_has(&targets, v.target))
+			rc = err_set(e, 0, "two volumes have the target %s; remove one", v.target);
 		strvec_add(&targets, v.target);
 		free(v.source);
 	}

@@ -165,10 +165,7 @@ void find_add_group(struct find *find, size_t group)
 
 void find_add_also(struct find *find, const char *text)
 {
-	for (size_t i = 0; i < find->also.n; i++)
-		if (!strcmp(find->also.v[i], text))
-			return;
-	if (strcmp(find->text, text) != 0)
+	if (!strvec_has(&find->also, text) && strcmp(find->text, text) != 0)
 		strvec_add(&find->also, text);
 }
 

@@ -10,14 +10,6 @@
 
 /* ---- the environment ---- */
 
-static bool has_word(const struct strvec *list, const char *word)
-{
-	for (size_t i = 0; i < list->n; i++)
-		if (!strcmp(list->v[i], word))
-			return true;
-	return false;
-}
-
 static bool looks_secret(const char *name)
 {
 	static const char *const words[] = {"TOKEN", "SECRET", "PASSW", "CREDENTIAL", "_KEY", "APIKEY", "AUTH"};
@@ -56,7 +48,7 @@ static int add_env(json_t *pin, const struct run_options *o, const struct strvec
 	for (size_t i = 0; i < options.n; i++) {
 		char *name = xstrndup(options.v[i], strcspn(options.v[i], "="));
 		bool with_value = strchr(options.v[i], '=') && !looks_secret(name);
-		if (!has_word(wanted, name)) {
+		if (!strvec_has(wanted, name)) {
 			const char *text = with_value ? options.v[i] : name;
 			json_array_append_new(list, json_bytes(text, strlen(text)));
 			if (!with_value)
@@ -196,7 +188,7 @@ static void note_foreign(struct paths *p, const char *at)
 	if (first + 1 >= len || word_index(common, at + 1, first) >= 0)
 		return;
 	path = xstrndup(at, len);
-	if (access(path, F_OK) == 0 && !has_word(&p->foreign, path))
+	if (access(path, F_OK) == 0 && !strvec_has(&p->foreign, path))
 		strvec_add(&p->foreign, path);
 	free(path);
 }

@@ -14,21 +14,13 @@ enum {
 	STRETCHED_MAX = 6, /* faults of one set that are tried as its replacement */
 };
 
-static bool has_name(const struct strvec *names, const char *name)
-{
-	for (size_t i = 0; i < names->n; i++)
-		if (!strcmp(names->v[i], name))
-			return true;
-	return false;
-}
-
 static void add_names(const char *list, struct strvec *names)
 {
 	struct selector one;
 
 	while (list && selector_next(&list, &one)) {
 		char *name = xstrndup(one.arg, one.len);
-		if (one.type == SELECT_NAME && !has_name(names, name))
+		if (one.type == SELECT_NAME && !strvec_has(names, name))
 			strvec_add(names, name);
 		free(name);
 	}
@@ -58,7 +50,7 @@ static bool may_inject(const struct shrinker *s, const struct fault_kind *kind, 
 		return false;
 	for (size_t i = 0; i < sc->n; i++)
 		if (!strcmp(sc->program[i].name, node))
-			return sc->program[i].faults != has_name(&sc->program[i].unlike, kind->name);
+			return sc->program[i].faults != strvec_has(&sc->program[i].unlike, kind->name);
 	return strcmp(node, "driver") != 0 || !(kind->flags & KIND_NODES_ONLY);
 }
 
@@ -195,7 +187,7 @@ static bool merge_of_node(struct shrinker *s, char *node)
 	for (size_t i = 0; i < s->best.plan->n; i++) {
 		struct strvec targets = {0};
 		add_targets(entry_at(s, i), &targets);
-		if (has_name(&targets, node))
+		if (strvec_has(&targets, node))
 			merge_add(&m, i);
 		strvec_clear(&targets);
 	}

@@ -69,11 +69,8 @@ void snapshot_points_add(struct snapshot_points *points, int64_t time_ns)
 static void warn_once(const char *what, const char *why)
 {
 	char *text = xasprintf("%s: %s", what, why);
-	bool known = pool.warned.n == WARNINGS_MAX;
 
-	for (size_t i = 0; i < pool.warned.n; i++)
-		known |= !strcmp(pool.warned.v[i], text);
-	if (!known) {
+	if (pool.warned.n < WARNINGS_MAX && !strvec_has(&pool.warned, text)) {
 		strvec_add(&pool.warned, text);
 		printable_error(text);
 	}

@@ -24,9 +24,8 @@ static bool is_exempt(const struct node *n, const struct fault_kind *k)
 {
 	const struct nodehost *h = node_host(n);
 
-	for (size_t i = 0; k && h->unlike && i < h->unlike->n; i++)
-		if (!strcmp(h->unlike->v[i], k->name))
-			return !h->exempt;
+	if (k && h->unlike && strvec_has(h->unlike, k->name))
+		return !h->exempt;
 	return h->exempt;
 }
 

@@ -224,13 +224,17 @@ static void add_for_pattern(struct sim *s, const struct changes *all, size_t i)
 
 static bool was_written(struct sim *s, const char *path)
 {
-	char *target = realpath(path, NULL);
-	const bool own = target && changes_leave_out(s, target);
 	struct stat st;
+	char *target;
+	bool own;
 
+	if (stat(path, &st) || !S_ISREG(st.st_mode) || !st.st_size || timespec_before(st.st_mtim, s->host_start) ||
+	    !inodes_find_times(&s->vfs->inodes, st.st_dev, st.st_ino))
+		return false;
+	target = realpath(path, NULL);
+	own = target && changes_leave_out(s, target);
 	free(target);
-	return !own && !stat(path, &st) && S_ISREG(st.st_mode) && st.st_size &&
-	       !timespec_before(st.st_mtim, s->host_start) && inodes_find_times(&s->vfs->inodes, st.st_dev, st.st_ino);
+	return !own;
 }
 
 /* A file that an argument names is most likely the program's result, as with -o FILE or -coverprofile=FILE. */

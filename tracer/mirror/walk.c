@@ -46,13 +46,7 @@ static void branch(struct strvec *queue, const char *path, const char *target, c
 	if (queue->n >= BRANCHES_MAX)
 		return;
 	next = xasprintf("%.*s%s%s", dir_len, path, target, rest);
-	for (size_t i = 0; next && i < queue->n; i++) {
-		if (!strcmp(queue->v[i], next)) {
-			free(next);
-			next = NULL;
-		}
-	}
-	if (next)
+	if (!strvec_has(queue, next))
 		strvec_add(queue, next);
 	free(next);
 }

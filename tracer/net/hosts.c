@@ -31,10 +31,7 @@
 
 bool hosts_wrote(const struct sim *s, const char *path)
 {
-	for (size_t i = 0; i < s->name_files.n; i++)
-		if (!strcmp(s->name_files.v[i], path))
-			return true;
-	return false;
+	return strvec_has(&s->name_files, path);
 }
 
 /* `path` may be a link, also to a device such as /dev/null, which is the host's own. */

@@ -503,10 +503,8 @@ void stage_start_failed(struct sim *s, const struct proc *p, const char *name)
 	if (!name || !*name || p == s->driver || sim_node_of(s, p)->index)
 		return;
 	snprintf(cut, sizeof cut, "%.*s", (int)strcspn(name, "\n"), name);
-	for (size_t i = 0; i < names->n; i++)
-		if (!strcmp(names->v[i], cut))
-			return;
-	strvec_add(names, cut);
+	if (!strvec_has(names, cut))
+		strvec_add(names, cut);
 }
 
 void stage_checked(struct sim *s, const struct proc *p)
