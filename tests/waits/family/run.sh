@@ -97,11 +97,6 @@ try() { # MEMBER
 	[ "$switches" = plain ] || options=(-switch auto)
 	options+=("${program[@]}" "$loop" "$ending" "$signals" "${WAIT_MS:-200}")
 	rm -rf .simrun
-	if [ "$loop" = allocate ] && [ "$ending" != deadline ]; then # a limit in docs/limits.md
-		answers 124 "$1: the limit is named" '^hint: .* does not count computation as virtual time' \
-			"$simrun" -seed "$seed" -faults none -timeout 8s "${options[@]}"
-		return
-	fi
 	echo - >"$work/known"
 	clean "$1" "$(
 		ends "$work/fresh" "${options[@]}" || exit
