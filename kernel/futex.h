@@ -15,6 +15,7 @@ struct futex_key {
 
 #define FUTEX_KEY_PRIVATE (1ull << 63)
 #define FUTEX_ANY 0xffffffffu
+#define FUTEX_CONTENDED 2u /* the word of a locked mutex that may have waiters, in glibc and Rust */
 
 struct futex_queue;
 

@@ -50,6 +50,11 @@ ends_hung() { # NAME COMMAND...
 	answers 1 "duration: $1" "^FAIL .* hang: $last is stuck at the end of the duration" "${run[@]}" -c timed.json
 }
 
+# Runs timed.json.
+gets_no_reply() { # NAME SERVER
+	answers 1 "$1" "^FAIL .* hang: w is stuck .*, waiting for a reply from $2" "${run[@]}" -c timed.json
+}
+
 ends_well() { # NAME COMMAND...
 	timed "${@:2}"
 	answers 0 "duration: $1" '^PASS' "${run[@]}" -c timed.json
@@ -240,7 +245,7 @@ part_durations() {
 	ends_warned 'a long poll, and a producer in another server' "$py silent_handler" "$py prefetch" -w "$result; $py ask"
 	ends_warned 'a standby for a lease' "$py lease" "$py ask" "$py ask"
 	timed "$py ask" "$py lease" -w "$result; sleep 1; $py ask"
-	answers 1 'a workload that never gets the lease' '^FAIL .* hang: n3 is stuck' "${run[@]}" -c timed.json
+	gets_no_reply 'a workload that never gets the lease' n3
 	ends_hung 'a reply that never comes' "$py silent_handler" -w "$py ask"
 	answers 1 'it replays' '^FAIL .* hang: ' simrun replay .simrun/seed-1
 	ends_stuck 'a lock that is held until a reply that never comes' "$py silent_handler" "$py shared_client"
@@ -382,9 +387,11 @@ part_clients() {
 	ends_warned "a node's long poll for a future" "$py future_poll 7000" "$result; $py ask 7000"
 	ends_warned "a node's long poll beside a child that is ahead" "$py watched_child 7000" "$result; $py ask 7000"
 	ends_warned "a node's long poll in a pool" "$py pooled_poll 7000" "$result; $py ask 7000"
-	# The price of the rule: this server is healthy. See docs/limits.md#hangs.
-	timed "$py watched_child 7000" -w "$result; $py ask 7000"
-	answers 1 'for a workload, an idle thread does not hide that child' '^FAIL .* hang: n3 is stuck' "${run[@]}" -c timed.json
+	for kind in watched_child long_poll future_poll; do
+		timed "$py $kind 7000" -w "$result; $py ask 7000"
+		gets_no_reply "$kind: the workload is stuck, and its server may not be" n3
+		says 'the hint says so' '^hint: the server may be healthy'
+	done
 	ends_warned 'a one-way message beside a producer' "$py producer 7000" "$result; $py tell 7000"
 	ends_well 'an idle socketserver' "$py socketserver 7000"
 	ends_stuck 'a lock beside the timer of socketserver' "$py socketserver 7000" "$py ask 7000"
@@ -437,6 +444,25 @@ part_pools() {
 	ends_stuck 'Rust: another thread wants their lock' './pool other'
 }
 
+# Rust's mutex does not record its holder, and without debug information no line tells who may have it.
+part_holders() {
+	local build workers twice
+	have 'locks without a known holder' rustc || return 0
+	twice=$(grep -n 'the second lock' "$programs/handlers.rs" | cut -d: -f1)
+	for build in -O -Copt-level=0 -g; do
+		rustc "$build" -o handlers "$programs/handlers.rs"
+		for workers in 2 4; do
+			ends_stuck "$build: a stuck handler in a pool of $workers" "./handlers $workers" './handlers ask ok twice'
+			timed "./handlers $workers" -w "$result; ./handlers ask ok ok park"
+			with_faults warning "$build: a long poll of an idle pool of $workers"
+		done
+		timed './handlers 4' './handlers ask idle' -w "$result; ./handlers ask ok twice"
+		gets_no_reply "$build: a stuck handler beside an idle connection" n4
+	done
+	ends_warned 'with a node as its client' './handlers 4' './handlers ask idle' './handlers ask ok twice'
+	says 'the warning names the lock' "may be stuck .*: n3 waits in .*handlers.rs:$twice"
+}
+
 part_node() {
 	local server='net.createServer(() => {}).listen(7000)'
 	have 'servers in Node.js' node || return 0
@@ -469,7 +495,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java servers durations requests faults clients tasks pools node positions
+(($#)) || set -- go java servers durations requests faults clients tasks pools holders node positions
 for part; do
 	"part_$part"
 done

@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "kernel/futex.h"
 #include "netsim/sock.h"
 #include "record/symptom/printed.h"
 #include "record/symptom/symptom.h"
@@ -24,10 +25,8 @@ enum { MUTEX_OWNER_OFFSET = 8, FRAMES_SHOWN = 3 }; /* __owner in glibc's pthread
 /* Of a thread in futex(). Without a stack, this is a guess from the value that glibc gives a contended mutex. */
 static bool wants_mutex(const struct blocked_thread *b)
 {
-	enum { CONTENDED = 2 };
-
 	return b->stack.n ? blocked_is_inside(b, "pthread_mutex_lock")
-			  : (uint32_t)thread_task(b->thread)->call.arg[2] == CONTENDED;
+			  : (uint32_t)thread_task(b->thread)->call.arg[2] == FUTEX_CONTENDED;
 }
 
 /* The index of the thread that holds the mutex or the monitor for which thread `i` waits, or n. */
@@ -158,24 +157,56 @@ static enum idleness idleness_of_leader(const struct blocked_thread *b)
 	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
 }
 
-/* In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock. */
-static enum idleness idleness_of_follower(struct sim *s, const struct blocked *all, const struct blocked_thread *b)
+static uint64_t awaited_futex(const struct blocked_thread *b)
+{
+	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
+
+	return t && t->in_call && t->call.nr == SYS_futex ? t->call.arg[0] : 0;
+}
+
+/* A thread that had to wait for a mutex always unlocks it with a wake-up, so it holds the mutex until then. */
+static bool holds_other_mutex(const struct blocked_thread *b, const struct blocked_thread *waiter)
+{
+	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
+	uint32_t word;
+
+	return t && t->won_futex && t->won_futex != awaited_futex(b) && awaited_futex(waiter) &&
+	       t->won_futex != awaited_futex(waiter) && !gm_read(t->tid, &word, t->won_futex, sizeof word) &&
+	       word == FUTEX_CONTENDED;
+}
+
+/*
+ * In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock.
+ * Returns the most idle thread that may be the leader of `b`, or NULL.
+ */
+static const struct blocked_thread *leader_of(struct sim *s, const struct blocked *all, const struct blocked_thread *b)
 {
 	const size_t holder = holder_of(s, all->v, all->n, (size_t)(b - all->v));
 	const struct stack_frame *frame = frame_of(&b->stack);
+	const struct blocked_thread *found = NULL;
 	const bool known = holder < all->n;
 	enum idleness most = NOT_IDLE;
 
 	for (size_t i = 0; i < all->n && most != MERELY_IDLE; i++) {
-		const struct stack *leader = &all->v[i].stack;
+		const struct blocked_thread *other = &all->v[i];
 
-		if (known ? i != holder : all->v[i].thread->proc != b->thread->proc)
+		if (known ? i != holder : other->thread->proc != b->thread->proc || holds_other_mutex(other, b))
 			continue;
-		if ((frame ? may_hold_lock_of(leader, b, frame) : known || shares_caller_of_lock(&b->stack, leader)) &&
-		    idleness_of_leader(&all->v[i]) > most && !wants_lock(s, &all->v[i]))
-			most = idleness_of_leader(&all->v[i]);
+		if ((frame ? may_hold_lock_of(&other->stack, b, frame)
+			   : known || shares_caller_of_lock(&b->stack, &other->stack)) &&
+		    idleness_of_leader(other) > most && !wants_lock(s, other)) {
+			most = idleness_of_leader(other);
+			found = other;
+		}
 	}
-	return most;
+	return found;
+}
+
+static enum idleness idleness_of_follower(struct sim *s, const struct blocked *all, const struct blocked_thread *b)
+{
+	const struct blocked_thread *leader = leader_of(s, all, b);
+
+	return leader ? idleness_of_leader(leader) : NOT_IDLE;
 }
 
 static bool is_lock_waiter(struct sim *s, const struct blocked_thread *b)
@@ -197,6 +228,26 @@ enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const 
 		least = MIN(least, own);
 	}
 	return least;
+}
+
+/* A lock may belong to a client's session, but another handler's idle connection looks the same. */
+static bool may_keep_session(const struct blocked_thread *b)
+{
+	if (b->is_task)
+		return idleness_of_leader(b) == MAYBE_IDLE;
+	return receives_on(b) ? sock_is_accepted(receives_on(b)) : blocked_is_inside(b, "^net\\.\\(\\*conn\\)\\.Read$");
+}
+
+const struct blocked_thread *deadlock_session_waiter(struct sim *s, const struct blocked *all)
+{
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		const struct blocked_thread *leader =
+			!blocked_repeats(all, b) && is_lock_waiter(s, b) ? leader_of(s, all, b) : NULL;
+
+		if (leader && may_keep_session(leader))
+			return b;
+	}
+	return NULL;
 }
 
 static bool joins_in_library(const struct blocked_thread *b)

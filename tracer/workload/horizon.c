@@ -30,9 +30,10 @@ struct survey {
 	size_t ndormant;
 	const struct proc **sealed; /* of the nodes that will not run again, while others do */
 	size_t nsealed;
-	bool is_still;           /* no program will run again */
-	struct blocked all;      /* the stacks of dormant processes, one process after the other */
-	struct wait_graph graph; /* empty if no process is checked */
+	bool is_still;               /* no program will run again */
+	struct blocked all;          /* the stacks of dormant processes, one process after the other */
+	struct wait_graph graph;     /* empty if no process is checked */
+	const struct proc *workload; /* set if the verdict rests on its request to a server that may be healthy */
 	struct buf warnings;
 	unsigned nwarnings;
 };
@@ -222,10 +223,11 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 	enum dead_end worst = DEAD_END_POSSIBLE, *ends;
 	const struct proc *found = NULL;
 	const struct wait_graph *g = &y->graph;
+	struct suspicion *suspicions;
 
 	ends = dead_ends(y->sim, g, &y->all);
-	if (y->is_still)
-		unanswered_blame_servers(y->sim, g, &y->all, ends);
+	suspicions =
+		y->is_still ? unanswered_blame_servers(y->sim, g, &y->all, ends) : xnewn(struct suspicion, g->n + 1);
 	for (size_t i = 0; i < g->n; i++) {
 		const struct blocked_thread *last = last_waiter(&y->all, g->v[i].proc);
 		const enum dead_end end =
@@ -234,10 +236,12 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 		if (end > worst) {
 			worst = end;
 			found = g->v[i].proc;
+			y->workload = suspicions[i].workload;
 		} else if (end == DEAD_END_POSSIBLE && !has_warned) {
-			warn(y, last);
+			warn(y, suspicions[i].locked_out ? suspicions[i].locked_out : last);
 		}
 	}
+	free(suspicions);
 	free(ends);
 	*cls = worst == DEAD_END_CERTAIN ? CLASS_DEADLOCK : CLASS_HANG;
 	return found;
@@ -258,6 +262,25 @@ static void warn_of_spinners(struct survey *y)
 	blocked_clear(&all);
 }
 
+static void give_verdict(const struct survey *y, const struct node *node, enum verdict_class cls)
+{
+	struct sim *s = y->sim;
+
+	if (y->workload) {
+		sim_hint(
+			s,
+			"the server may be healthy; if the request is a long poll, give it a time limit or send it from a node");
+		sim_verdict(s, cls, "%s is stuck at the end of the duration, waiting for a reply from %s",
+			    sim_node_of(s, y->workload)->name, node->name);
+		return;
+	}
+	if (cls == CLASS_HANG)
+		sim_hint(
+			s,
+			"nothing is left to end this wait; if the program waits on purpose, let it exit or sleep instead");
+	sim_verdict(s, cls, "%s is stuck at the end of the duration", node->name);
+}
+
 static void fail(const struct survey *y, const struct proc *p, enum verdict_class cls)
 {
 	struct sim *s = y->sim;
@@ -274,12 +297,8 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 	for (size_t i = 0; i < all.n; i++)
 		all.v[i].is_bystander = all.v[i].thread->proc != p &&
 					!(all.v[i].thread->proc == p->parent && blocked_awaits_child(&all.v[i]));
-	if (cls == CLASS_HANG)
-		sim_hint(
-			s,
-			"nothing is left to end this wait; if the program waits on purpose, let it exit or sleep instead");
 	s->deadlock = deadlock_symptom(s, cls == CLASS_HANG ? "blocked" : "deadlock", all.v, all.n);
-	sim_verdict(s, cls, "%s is stuck at the end of the duration", sim_node_of(s, p)->name);
+	give_verdict(y, sim_node_of(s, p), cls);
 	blocked_clear(&all);
 }
 

@@ -1,6 +1,5 @@
 #include "tracer/workload/unanswered.h"
 
-#include "base/array.h"
 #include "base/mem.h"
 #include "netsim/sock.h"
 #include "tracer/core/sim.h"
@@ -8,19 +7,6 @@
 #include "tracer/workload/stage.h"
 
 #include <stdlib.h>
-
-static bool task_may_be_locked_out(struct sim *s, const struct blocked *own)
-{
-	struct blocked tasks = {0};
-	bool found;
-
-	for (size_t i = 0; i < own->n; i++)
-		if (own->v[i].is_task)
-			ARRAY_APPEND(tasks.v, tasks.n, own->v[i]);
-	found = tasks.n && deadlock_of_locks(s, &tasks, NULL) == MAYBE_IDLE;
-	free(tasks.v);
-	return found;
-}
 
 static bool reads_off_thread(const struct blocked_thread *b)
 {
@@ -110,26 +96,51 @@ static bool has_plain_client(const struct wait_graph *g, const struct blocked *a
 	return false;
 }
 
-/* Nodes often make long polls, so their requests need stronger signs than those of a workload. */
-void unanswered_blame_servers(struct sim *s, const struct wait_graph *g, const struct blocked *all, enum dead_end *ends)
+/* The first process of a workload that waits for each vertex, or NULL. */
+static const struct proc **waiting_workloads(struct sim *s, const struct wait_graph *g)
 {
-	bool *by_workload = xnewn(bool, g->n + 1);
+	const struct proc **found = xnewn(const struct proc *, g->n + 1);
+	bool *awaited = xnewn(bool, g->n + 1);
 
-	for (const struct vertex *v = g->v; v < g->v + g->n; v++)
-		if (stage_awaits_end(s, sim_node_of(s, v->proc)))
-			wait_graph_mark_awaited(g, v, ALL_REQUESTS, by_workload);
+	for (const struct vertex *v = g->v; v < g->v + g->n; v++) {
+		if (!stage_awaits_end(s, sim_node_of(s, v->proc)))
+			continue;
+		wait_graph_mark_awaited(g, v, ALL_REQUESTS, awaited);
+		for (size_t i = 0; i < g->n; i++)
+			if (awaited[i] && !found[i])
+				found[i] = v->proc;
+	}
+	free(awaited);
+	return found;
+}
+
+/* Nodes often make long polls, so their requests need stronger signs than those of a workload. */
+struct suspicion *unanswered_blame_servers(struct sim *s, const struct wait_graph *g, const struct blocked *all,
+					   enum dead_end *ends)
+{
+	struct suspicion *suspicions = xnewn(struct suspicion, g->n + 1);
+	const struct proc **workloads = waiting_workloads(s, g);
+
 	for (size_t i = 0; i < g->n; i++) {
 		const struct vertex *v = &g->v[i];
 		const struct blocked own = blocked_of(all, v->proc);
 		bool has_work;
 
-		if (!v->serves || ends[i] > DEAD_END_POSSIBLE || !(by_workload[i] || has_plain_client(g, all, v)))
+		if (!v->serves || ends[i] > DEAD_END_POSSIBLE || !(workloads[i] || has_plain_client(g, all, v)))
 			continue;
 		has_work = ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(v, all);
-		if (ignores_output_of_child(g, v, &own, !by_workload[i]) ||
-		    (by_workload[i] ? has_work || task_may_be_locked_out(s, &own)
-				    : has_work && (only_delivers(v, &own) || starves_pool(&own))))
+		suspicions[i].locked_out = deadlock_session_waiter(s, &own);
+		if (ignores_output_of_child(g, v, &own, true) ||
+		    (has_work && (only_delivers(v, &own) || starves_pool(&own)))) {
 			ends[i] = DEAD_END_LIKELY;
+		} else if (workloads[i] &&
+			   (has_work || suspicions[i].locked_out || ignores_output_of_child(g, v, &own, false))) {
+			ends[i] = DEAD_END_LIKELY;
+			suspicions[i].workload = workloads[i];
+		} else if (suspicions[i].locked_out) {
+			ends[i] = DEAD_END_POSSIBLE;
+		}
 	}
-	free(by_workload);
+	free(workloads);
+	return suspicions;
 }

@@ -4,8 +4,14 @@
 
 #include "tracer/debug/dead_end.h"
 
-/* Raises the values of dead_ends() for such servers. */
-void unanswered_blame_servers(struct sim *s, const struct wait_graph *g, const struct blocked *all,
-			      enum dead_end *ends);
+/* Why a server that may be healthy is suspected. Each member can be NULL. */
+struct suspicion {
+	const struct proc *workload;             /* it cannot finish without the server's reply */
+	const struct blocked_thread *locked_out; /* see deadlock_session_waiter() */
+};
+
+/* Raises the values of dead_ends() for such servers. Returns a new array with an entry for each vertex. */
+struct suspicion *unanswered_blame_servers(struct sim *s, const struct wait_graph *g, const struct blocked *all,
+					   enum dead_end *ends);
 
 #endif

@@ -91,8 +91,11 @@ static struct verdict futex_wait_op(struct call *c, const struct op *o, uint32_t
 	e = c->tries ? 0 : read_timeout(c, o);
 	if (e)
 		return FAIL(e);
-	if (futex_finish(c->k, c->thread))
+	if (futex_finish(c->k, c->thread)) {
+		if (o->val == FUTEX_CONTENDED)
+			c->task->won_futex = o->addr;
 		return REPLY(0);
+	}
 	if (c->thread->timed_out)
 		return FAIL(ETIMEDOUT);
 	e = futex_get_key(c, o->addr, o->shared, &key);
@@ -129,6 +132,8 @@ static struct verdict futex_wake_call(struct call *c, const struct op *o, uint32
 		return FAIL(e);
 	if (futex_has_pi(c->k, key))
 		return FAIL(EINVAL);
+	if (c->task->won_futex == o->addr)
+		c->task->won_futex = 0;
 	return REPLY(futex_wake(c->k, key, at_least_one(o->val), bitset));
 }
 

@@ -1,0 +1,47 @@
+//! `handlers WORKERS` is a server whose workers share a receiver. `handlers ask REQUEST...` is its client.
+use std::io::{Read, Write};
+use std::net::{TcpListener, TcpStream};
+use std::sync::{mpsc, Arc, Mutex};
+use std::{env, thread, time::Duration};
+
+fn ask(request: &str) {
+    thread::sleep(Duration::from_secs(1));
+    let mut server = TcpStream::connect("127.0.0.1:7000").unwrap();
+    if request != "idle" {
+        server.write_all(&request.as_bytes()[..1]).unwrap();
+    }
+    server.read_exact(&mut [0]).unwrap();
+}
+
+fn main() {
+    let args: Vec<String> = env::args().collect();
+    if args[1] == "ask" {
+        return args[2..].iter().for_each(|request| ask(request));
+    }
+    let (sender, receiver) = mpsc::channel::<TcpStream>();
+    let shared = Arc::new((Mutex::new(receiver), Mutex::new(Vec::new())));
+    for _ in 0..args[1].parse().unwrap() {
+        let shared = shared.clone();
+        thread::spawn(move || loop {
+            let (receiver, parked) = &*shared;
+            let mut client = receiver.lock().unwrap().recv().unwrap();
+            let mut request = [0];
+            loop {
+                let mut guard = parked.lock().unwrap();
+                match &request {
+                    b"o" => client.write_all(b"k").unwrap(),
+                    b"p" => break guard.push(client),
+                    b"t" => parked.lock().unwrap().clear(), // the second lock
+                    _ => {}
+                }
+                drop(guard);
+                if client.read_exact(&mut request).is_err() {
+                    break;
+                }
+            }
+        });
+    }
+    for client in TcpListener::bind("127.0.0.1:7000").unwrap().incoming() {
+        sender.send(client.unwrap()).unwrap();
+    }
+}
