@@ -24,6 +24,7 @@ void serving_note_sent(struct sock *sock, const struct sock_msg *m)
 {
 	struct dialogue *d = &sock->dialogue;
 
+	d->read_last = false;
 	if (sock->type == K_SOCK_DGRAM) {
 		const struct netaddr *to = m->has_name ? &m->name : &sock->remote;
 
@@ -38,7 +39,7 @@ void serving_note_sent(struct sock *sock, const struct sock_msg *m)
 
 void serving_note_read(struct sock *sock)
 {
-	sock->dialogue.has_read = true;
+	sock->dialogue.has_read = sock->dialogue.read_last = true;
 	sock->dialogue.unanswered = false;
 }
 

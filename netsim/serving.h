@@ -12,6 +12,7 @@ struct sock_msg;
 struct dialogue {
 	bool accepted;        /* the server's end of a connection */
 	bool has_read;        /* a message, or a byte of a stream */
+	bool read_last;       /* it has sent nothing since then */
 	bool has_asked;       /* it has sent a request */
 	bool unanswered;      /* it has read nothing since its last request */
 	int64_t sent_ns;      /* of that request */

@@ -52,7 +52,7 @@ ends_hung() { # NAME COMMAND...
 
 # Runs timed.json.
 gets_no_reply() { # NAME SERVER
-	answers 1 "$1" "^FAIL .* hang: w is stuck .*, waiting for a reply from $2" "${run[@]}" -c timed.json
+	answers 1 "$1" "^FAIL .* hang: w is stuck .*, waiting for $2" "${run[@]}" -c timed.json
 }
 
 ends_well() { # NAME COMMAND...
@@ -310,7 +310,7 @@ part_requests() {
 	for transport in tcp udp unix; do
 		py="/usr/bin/python3 -B unanswered.py $transport"
 		timed "$py proxy 7000" "$py stuck 7001" -w "$result; $py ask 7000"
-		answers 1 "$transport: a stuck server behind a proxy" '^FAIL .* hang: n3 is stuck' "${run[@]}" -c timed.json
+		gets_no_reply "$transport: a stuck server behind a proxy" n3
 		ends_warned "$transport: a long poll of another server" "$py silent 7000" "$py stuck 7001 & $py ask 7001" \
 			-w "$result; $py ask 7000"
 		[[ $transport = udp ]] || ends_hung "$transport: a stuck server and a client node" "$result; $py ask 7000" "$py stuck 7000"
@@ -446,21 +446,36 @@ part_pools() {
 
 # Rust's mutex does not record its holder, and without debug information no line tells who may have it.
 part_holders() {
-	local build workers twice
+	local build workers twice ends=ends_hung
 	have 'locks without a known holder' rustc || return 0
 	twice=$(grep -n 'the second lock' "$programs/handlers.rs" | cut -d: -f1)
 	for build in -O -Copt-level=0 -g; do
+		[[ $build != -g ]] || ends=ends_stuck
 		rustc "$build" -o handlers "$programs/handlers.rs"
 		for workers in 2 4; do
-			ends_stuck "$build: a stuck handler in a pool of $workers" "./handlers $workers" './handlers ask ok twice'
+			$ends "$build: a stuck handler in a pool of $workers" './handlers ask ok twice' "./handlers $workers"
 			timed "./handlers $workers" -w "$result; ./handlers ask ok ok park"
 			with_faults warning "$build: a long poll of an idle pool of $workers"
 		done
+		$ends "$build: the other worker was busy then" 'timeout 5 ./handlers ask idle; true' './handlers ask ok twice' './handlers 2'
 		timed './handlers 4' './handlers ask idle' -w "$result; ./handlers ask ok twice"
 		gets_no_reply "$build: a stuck handler beside an idle connection" n4
 	done
 	ends_warned 'with a node as its client' './handlers 4' './handlers ask idle' './handlers ask ok twice'
 	says 'the warning names the lock' "may be stuck .*: n3 waits in .*handlers.rs:$twice"
+}
+
+part_sessions() {
+	local py='/usr/bin/python3 -B relay.py' kind
+	have "sessions' locks" /usr/bin/python3 || return 0
+	cp "$programs/relay.py" .
+	for kind in recv_session read_session; do
+		ends_warned "$kind: a standby" "$py $kind 7000" "$py ask 7000" "sleep 1; $py ask 7000"
+		says 'the warning names the lock' 'may be stuck .*: n3 waits in session'
+		timed "$py $kind 7000" "$py ask 7000" -w "$result; sleep 1; $py ask 7000"
+		gets_no_reply "$kind: a workload that never gets the lock" n4
+	done
+	ends_warned 'a long poll of workers that take turns to read it' "$py readers 7000" -w "$result; $py ask 7000"
 }
 
 part_node() {
@@ -495,7 +510,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java servers durations requests faults clients tasks pools holders node positions
+(($#)) || set -- go java servers durations requests faults clients tasks pools holders sessions node positions
 for part; do
 	"part_$part"
 done

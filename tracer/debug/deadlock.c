@@ -130,12 +130,14 @@ static bool shares_caller_of_lock(const struct stack *waiter, const struct stack
 static const struct sock *receives_on(const struct blocked_thread *b)
 {
 	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
+	const struct sock *sock;
 	const struct file *f;
 
-	if (!t || !t->in_call || (t->call.nr != SYS_recvfrom && t->call.nr != SYS_recvmsg))
+	if (!t || !t->in_call || (t->call.nr != SYS_recvfrom && t->call.nr != SYS_recvmsg && t->call.nr != SYS_read))
 		return NULL;
 	f = fdtab_get(b->thread->proc->fds, (int)t->call.arg[0]);
-	return f ? sock_of(f) : NULL;
+	sock = f ? sock_of(f) : NULL;
+	return sock && (t->call.nr != SYS_read || sock_is_accepted(sock)) ? sock : NULL;
 }
 
 /* Whether a thread that holds a lock waits for work. */
@@ -157,56 +159,35 @@ static enum idleness idleness_of_leader(const struct blocked_thread *b)
 	return blocked_is_inside(b, "^runtime\\.(chanrecv|selectgo)|sem_wait|FD\\)\\.Read$") ? MAYBE_IDLE : NOT_IDLE;
 }
 
-static uint64_t awaited_futex(const struct blocked_thread *b)
-{
-	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
-
-	return t && t->in_call && t->call.nr == SYS_futex ? t->call.arg[0] : 0;
-}
-
-/* A thread that had to wait for a mutex always unlocks it with a wake-up, so it holds the mutex until then. */
-static bool holds_other_mutex(const struct blocked_thread *b, const struct blocked_thread *waiter)
-{
-	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
-	uint32_t word;
-
-	return t && t->won_futex && t->won_futex != awaited_futex(b) && awaited_futex(waiter) &&
-	       t->won_futex != awaited_futex(waiter) && !gm_read(t->tid, &word, t->won_futex, sizeof word) &&
-	       word == FUTEX_CONTENDED;
-}
-
 /*
  * In a leader/followers pool, one worker holds a lock while it waits for work, and the others wait for that lock.
- * Returns the most idle thread that may be the leader of `b`, or NULL.
+ * Returns the index of the next thread that may be the leader of `b`, from `i` on, or all->n.
  */
-static const struct blocked_thread *leader_of(struct sim *s, const struct blocked *all, const struct blocked_thread *b)
+static size_t next_leader(struct sim *s, const struct blocked *all, const struct blocked_thread *b, size_t i)
 {
 	const size_t holder = holder_of(s, all->v, all->n, (size_t)(b - all->v));
 	const struct stack_frame *frame = frame_of(&b->stack);
-	const struct blocked_thread *found = NULL;
 	const bool known = holder < all->n;
-	enum idleness most = NOT_IDLE;
 
-	for (size_t i = 0; i < all->n && most != MERELY_IDLE; i++) {
-		const struct blocked_thread *other = &all->v[i];
+	for (; i < all->n; i++) {
+		const struct stack *leader = &all->v[i].stack;
 
-		if (known ? i != holder : other->thread->proc != b->thread->proc || holds_other_mutex(other, b))
+		if (known ? i != holder : all->v[i].thread->proc != b->thread->proc)
 			continue;
-		if ((frame ? may_hold_lock_of(&other->stack, b, frame)
-			   : known || shares_caller_of_lock(&b->stack, &other->stack)) &&
-		    idleness_of_leader(other) > most && !wants_lock(s, other)) {
-			most = idleness_of_leader(other);
-			found = other;
-		}
+		if ((frame ? may_hold_lock_of(leader, b, frame) : known || shares_caller_of_lock(&b->stack, leader)) &&
+		    idleness_of_leader(&all->v[i]) != NOT_IDLE && !wants_lock(s, &all->v[i]))
+			break;
 	}
-	return found;
+	return i;
 }
 
 static enum idleness idleness_of_follower(struct sim *s, const struct blocked *all, const struct blocked_thread *b)
 {
-	const struct blocked_thread *leader = leader_of(s, all, b);
+	enum idleness most = NOT_IDLE;
 
-	return leader ? idleness_of_leader(leader) : NOT_IDLE;
+	for (size_t i = 0; most != MERELY_IDLE && (i = next_leader(s, all, b, i)) < all->n; i++)
+		most = idleness_of_leader(&all->v[i]);
+	return most;
 }
 
 static bool is_lock_waiter(struct sim *s, const struct blocked_thread *b)
@@ -233,20 +214,53 @@ enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const 
 /* A lock may belong to a client's session, but another handler's idle connection looks the same. */
 static bool may_keep_session(const struct blocked_thread *b)
 {
+	const struct sock *sock = receives_on(b);
+
 	if (b->is_task)
 		return idleness_of_leader(b) == MAYBE_IDLE;
-	return receives_on(b) ? sock_is_accepted(receives_on(b)) : blocked_is_inside(b, "^net\\.\\(\\*conn\\)\\.Read$");
+	return sock ? sock_is_accepted(sock) && !sock->dialogue.read_last
+		    : blocked_is_inside(b, "^net\\.\\(\\*conn\\)\\.Read$");
 }
 
-const struct blocked_thread *deadlock_session_waiter(struct sim *s, const struct blocked *all)
+/* Workers start idle, so the first mutex that one waits for is where they take turns. Their leader keeps it locked. */
+static bool takes_turns_elsewhere(const struct blocked_thread *worker, uint64_t futex)
 {
-	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
-		const struct blocked_thread *leader =
-			!blocked_repeats(all, b) && is_lock_waiter(s, b) ? leader_of(s, all, b) : NULL;
+	const struct task *t = thread_task(worker->thread);
+	uint32_t word;
 
-		if (leader && may_keep_session(leader))
-			return b;
+	return t->first_mutex && t->first_mutex != futex && !gm_read(t->tid, &word, t->first_mutex, sizeof word) &&
+	       word && word <= FUTEX_CONTENDED;
+}
+
+/* Rust's locks do not record their holder, and its optimised builds have no line numbers. */
+static bool awaits_second_lock(const struct blocked_thread *b, const struct blocked_thread *leader)
+{
+	const uint64_t futex = thread_task(b->thread)->call.arg[0];
+
+	if (!blocked_is_inside(b, "(lock|read|write)_contended") ||
+	    (receives_on(leader) && sock_is_accepted(receives_on(leader))))
+		return false;
+	return takes_turns_elsewhere(b, futex) || takes_turns_elsewhere(leader, futex);
+}
+
+static bool is_doubtful(struct sim *s, const struct blocked *all, const struct blocked_thread *b, enum doubt doubt)
+{
+	bool found = false;
+
+	for (size_t i = 0; (i = next_leader(s, all, b, i)) < all->n; i++) {
+		if (!awaits_second_lock(b, &all->v[i]) &&
+		    !(doubt == SECOND_OR_SESSION_LOCK && may_keep_session(&all->v[i])))
+			return false;
+		found = true;
 	}
+	return found;
+}
+
+const struct blocked_thread *deadlock_doubtful_follower(struct sim *s, const struct blocked *all, enum doubt doubt)
+{
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
+		if (!blocked_repeats(all, b) && is_lock_waiter(s, b) && is_doubtful(s, all, b, doubt))
+			return b;
 	return NULL;
 }
 

@@ -266,11 +266,11 @@ static void give_verdict(const struct survey *y, const struct node *node, enum v
 {
 	struct sim *s = y->sim;
 
-	if (y->workload) {
+	if (y->workload && sim_node_of(s, y->workload) != node) {
 		sim_hint(
 			s,
 			"the server may be healthy; if the request is a long poll, give it a time limit or send it from a node");
-		sim_verdict(s, cls, "%s is stuck at the end of the duration, waiting for a reply from %s",
+		sim_verdict(s, cls, "%s is stuck at the end of the duration, waiting for %s",
 			    sim_node_of(s, y->workload)->name, node->name);
 		return;
 	}

@@ -129,12 +129,11 @@ struct suspicion *unanswered_blame_servers(struct sim *s, const struct wait_grap
 		if (!v->serves || ends[i] > DEAD_END_POSSIBLE || !(workloads[i] || has_plain_client(g, all, v)))
 			continue;
 		has_work = ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(v, all);
-		suspicions[i].locked_out = deadlock_session_waiter(s, &own);
-		if (ignores_output_of_child(g, v, &own, true) ||
-		    (has_work && (only_delivers(v, &own) || starves_pool(&own)))) {
-			ends[i] = DEAD_END_LIKELY;
-		} else if (workloads[i] &&
-			   (has_work || suspicions[i].locked_out || ignores_output_of_child(g, v, &own, false))) {
+		suspicions[i].locked_out = deadlock_doubtful_follower(s, &own, SECOND_OR_SESSION_LOCK);
+		if (ignores_output_of_child(g, v, &own, !workloads[i]) ||
+		    deadlock_doubtful_follower(s, &own, SECOND_LOCK) ||
+		    (workloads[i] ? has_work || suspicions[i].locked_out
+				  : has_work && (only_delivers(v, &own) || starves_pool(&own)))) {
 			ends[i] = DEAD_END_LIKELY;
 			suspicions[i].workload = workloads[i];
 		} else if (suspicions[i].locked_out) {

@@ -7,7 +7,7 @@
 /* Why a server that may be healthy is suspected. Each member can be NULL. */
 struct suspicion {
 	const struct proc *workload;             /* it cannot finish without the server's reply */
-	const struct blocked_thread *locked_out; /* see deadlock_session_waiter() */
+	const struct blocked_thread *locked_out; /* see deadlock_doubtful_follower() */
 };
 
 /* Raises the values of dead_ends() for such servers. Returns a new array with an entry for each vertex. */

@@ -1,6 +1,7 @@
 """Arguments: a role, its port, and the port that it asks. Servers handle each client on a thread."""
 
 import asyncio
+import os
 import queue
 import signal
 import socket
@@ -84,6 +85,25 @@ def unread_child(_client):
 def watched_child(client):
     threading.Thread(target=unread_child, args=[client]).start()
     silent(client)
+
+
+def session(read, reply):
+    with lock:
+        while read(9):
+            reply(b"ok")
+
+
+def recv_session(client):
+    session(client.recv, client.send)
+
+
+def read_session(client):
+    session(lambda size: os.read(client.fileno(), size), client.send)
+
+
+def readers(client):
+    for _ in range(3):
+        threading.Thread(target=session, args=[client.recv, len]).start()
 
 
 def awaits_signal(_client):

@@ -92,8 +92,8 @@ static struct verdict futex_wait_op(struct call *c, const struct op *o, uint32_t
 	if (e)
 		return FAIL(e);
 	if (futex_finish(c->k, c->thread)) {
-		if (o->val == FUTEX_CONTENDED)
-			c->task->won_futex = o->addr;
+		if (o->val == FUTEX_CONTENDED && !c->task->first_mutex)
+			c->task->first_mutex = o->addr;
 		return REPLY(0);
 	}
 	if (c->thread->timed_out)
@@ -132,8 +132,6 @@ static struct verdict futex_wake_call(struct call *c, const struct op *o, uint32
 		return FAIL(e);
 	if (futex_has_pi(c->k, key))
 		return FAIL(EINVAL);
-	if (c->task->won_futex == o->addr)
-		c->task->won_futex = 0;
 	return REPLY(futex_wake(c->k, key, at_least_one(o->val), bitset));
 }
 
