@@ -466,15 +466,13 @@ part_holders() {
 }
 
 part_sessions() {
-	local py='/usr/bin/python3 -B relay.py' kind
+	local py='/usr/bin/python3 -B relay.py'
 	have "sessions' locks" /usr/bin/python3 || return 0
 	cp "$programs/relay.py" .
-	for kind in recv_session read_session; do
-		ends_warned "$kind: a standby" "$py $kind 7000" "$py ask 7000" "sleep 1; $py ask 7000"
-		says 'the warning names the lock' 'may be stuck .*: n3 waits in session'
-		timed "$py $kind 7000" "$py ask 7000" -w "$result; sleep 1; $py ask 7000"
-		gets_no_reply "$kind: a workload that never gets the lock" n4
-	done
+	ends_warned 'a standby for a lock' "$py session 7000" "$py ask 7000" "sleep 1; $py ask 7000"
+	says 'the warning names the lock' 'may be stuck .*: n3 waits in session'
+	timed "$py session 7000" "$py ask 7000" -w "$result; sleep 1; $py ask 7000"
+	gets_no_reply 'a workload that never gets the lock' n4
 	ends_warned 'a long poll of workers that take turns to read it' "$py readers 7000" -w "$result; $py ask 7000"
 }
 

@@ -74,7 +74,7 @@ struct task {
 	struct debugregs *debugregs;  /* private to tracer/patch/debugreg.c; NULL: none was ever set */
 	uint64_t waits_since; /* the turn in which it began to wait in a call; 0: it does not */
 	int64_t waits_since_ns;
-	uint64_t first_mutex; /* the first futex word at which it was woken from FUTEX_CONTENDED; 0: none */
+	uint64_t last_mutex;  /* the last futex word at which it was woken from FUTEX_CONTENDED; 0: none */
 	unsigned ticks;       /* of the host's clock in which it ran lately, as of the tick sampled_at: for reports */
 	int sampled_at;
 	bool exited;        /* the real thread has exited; a leader is reaped with the last of its process */

@@ -130,14 +130,12 @@ static bool shares_caller_of_lock(const struct stack *waiter, const struct stack
 static const struct sock *receives_on(const struct blocked_thread *b)
 {
 	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
-	const struct sock *sock;
 	const struct file *f;
 
-	if (!t || !t->in_call || (t->call.nr != SYS_recvfrom && t->call.nr != SYS_recvmsg && t->call.nr != SYS_read))
+	if (!t || !t->in_call || (t->call.nr != SYS_recvfrom && t->call.nr != SYS_recvmsg))
 		return NULL;
 	f = fdtab_get(b->thread->proc->fds, (int)t->call.arg[0]);
-	sock = f ? sock_of(f) : NULL;
-	return sock && (t->call.nr != SYS_read || sock_is_accepted(sock)) ? sock : NULL;
+	return f ? sock_of(f) : NULL;
 }
 
 /* Whether a thread that holds a lock waits for work. */
@@ -218,18 +216,17 @@ static bool may_keep_session(const struct blocked_thread *b)
 
 	if (b->is_task)
 		return idleness_of_leader(b) == MAYBE_IDLE;
-	return sock ? sock_is_accepted(sock) && !sock->dialogue.read_last
-		    : blocked_is_inside(b, "^net\\.\\(\\*conn\\)\\.Read$");
+	return sock && sock_is_accepted(sock) && !sock->dialogue.read_last;
 }
 
-/* Workers start idle, so the first mutex that one waits for is where they take turns. Their leader keeps it locked. */
+/* A worker has most often last waited for its turn. That mutex stays locked while a leader waits for work. */
 static bool takes_turns_elsewhere(const struct blocked_thread *worker, uint64_t futex)
 {
 	const struct task *t = thread_task(worker->thread);
 	uint32_t word;
 
-	return t->first_mutex && t->first_mutex != futex && !gm_read(t->tid, &word, t->first_mutex, sizeof word) &&
-	       word && word <= FUTEX_CONTENDED;
+	return t->last_mutex && t->last_mutex != futex && !gm_read(t->tid, &word, t->last_mutex, sizeof word) && word &&
+	       word <= FUTEX_CONTENDED;
 }
 
 /* Rust's locks do not record their holder, and its optimised builds have no line numbers. */
@@ -247,6 +244,8 @@ static bool is_doubtful(struct sim *s, const struct blocked *all, const struct b
 {
 	bool found = false;
 
+	if (holder_of(s, all->v, all->n, (size_t)(b - all->v)) < all->n)
+		return false;
 	for (size_t i = 0; (i = next_leader(s, all, b, i)) < all->n; i++) {
 		if (!awaits_second_lock(b, &all->v[i]) &&
 		    !(doubt == SECOND_OR_SESSION_LOCK && may_keep_session(&all->v[i])))

@@ -30,10 +30,10 @@ struct survey {
 	size_t ndormant;
 	const struct proc **sealed; /* of the nodes that will not run again, while others do */
 	size_t nsealed;
-	bool is_still;               /* no program will run again */
-	struct blocked all;          /* the stacks of dormant processes, one process after the other */
-	struct wait_graph graph;     /* empty if no process is checked */
-	const struct proc *workload; /* set if the verdict rests on its request to a server that may be healthy */
+	bool is_still;              /* no program will run again */
+	struct blocked all;         /* the stacks of dormant processes, one process after the other */
+	struct wait_graph graph;    /* empty if no process is checked */
+	struct suspicion suspicion; /* of the process that is blamed */
 	struct buf warnings;
 	unsigned nwarnings;
 };
@@ -236,7 +236,7 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 		if (end > worst) {
 			worst = end;
 			found = g->v[i].proc;
-			y->workload = suspicions[i].workload;
+			y->suspicion = suspicions[i];
 		} else if (end == DEAD_END_POSSIBLE && !has_warned) {
 			warn(y, suspicions[i].locked_out ? suspicions[i].locked_out : last);
 		}
@@ -265,20 +265,20 @@ static void warn_of_spinners(struct survey *y)
 static void give_verdict(const struct survey *y, const struct node *node, enum verdict_class cls)
 {
 	struct sim *s = y->sim;
+	const struct proc *workload = y->suspicion.workload;
 
-	if (y->workload && sim_node_of(s, y->workload) != node) {
-		sim_hint(
-			s,
-			"the server may be healthy; if the request is a long poll, give it a time limit or send it from a node");
-		sim_verdict(s, cls, "%s is stuck at the end of the duration, waiting for %s",
-			    sim_node_of(s, y->workload)->name, node->name);
-		return;
-	}
-	if (cls == CLASS_HANG)
+	if (workload || y->suspicion.locked_out)
+		sim_hint(s,
+			 "the server may be healthy; if its client waits on purpose, give that request a time limit");
+	else if (cls == CLASS_HANG)
 		sim_hint(
 			s,
 			"nothing is left to end this wait; if the program waits on purpose, let it exit or sleep instead");
-	sim_verdict(s, cls, "%s is stuck at the end of the duration", node->name);
+	if (workload && sim_node_of(s, workload) != node)
+		sim_verdict(s, cls, "%s is stuck at the end of the duration, waiting for %s",
+			    sim_node_of(s, workload)->name, node->name);
+	else
+		sim_verdict(s, cls, "%s is stuck at the end of the duration", node->name);
 }
 
 static void fail(const struct survey *y, const struct proc *p, enum verdict_class cls)

@@ -131,7 +131,7 @@ struct suspicion *unanswered_blame_servers(struct sim *s, const struct wait_grap
 		has_work = ends[i] == DEAD_END_POSSIBLE && !vertex_should_go_on(v, all);
 		suspicions[i].locked_out = deadlock_doubtful_follower(s, &own, SECOND_OR_SESSION_LOCK);
 		if (ignores_output_of_child(g, v, &own, !workloads[i]) ||
-		    deadlock_doubtful_follower(s, &own, SECOND_LOCK) ||
+		    (suspicions[i].locked_out && deadlock_doubtful_follower(s, &own, SECOND_LOCK)) ||
 		    (workloads[i] ? has_work || suspicions[i].locked_out
 				  : has_work && (only_delivers(v, &own) || starves_pool(&own)))) {
 			ends[i] = DEAD_END_LIKELY;

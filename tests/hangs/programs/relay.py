@@ -1,7 +1,6 @@
 """Arguments: a role, its port, and the port that it asks. Servers handle each client on a thread."""
 
 import asyncio
-import os
 import queue
 import signal
 import socket
@@ -87,23 +86,16 @@ def watched_child(client):
     silent(client)
 
 
-def session(read, reply):
+def session(client, replies=True):
     with lock:
-        while read(9):
-            reply(b"ok")
-
-
-def recv_session(client):
-    session(client.recv, client.send)
-
-
-def read_session(client):
-    session(lambda size: os.read(client.fileno(), size), client.send)
+        while client.recv(9):
+            if replies:
+                client.send(b"ok")
 
 
 def readers(client):
     for _ in range(3):
-        threading.Thread(target=session, args=[client.recv, len]).start()
+        threading.Thread(target=session, args=[client, False]).start()
 
 
 def awaits_signal(_client):

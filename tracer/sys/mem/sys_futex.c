@@ -92,8 +92,8 @@ static struct verdict futex_wait_op(struct call *c, const struct op *o, uint32_t
 	if (e)
 		return FAIL(e);
 	if (futex_finish(c->k, c->thread)) {
-		if (o->val == FUTEX_CONTENDED && !c->task->first_mutex)
-			c->task->first_mutex = o->addr;
+		if (o->val == FUTEX_CONTENDED)
+			c->task->last_mutex = o->addr;
 		return REPLY(0);
 	}
 	if (c->thread->timed_out)
