@@ -18,7 +18,7 @@
 #include <sys/syscall.h>
 
 /* Bystanders differ from run to run, so only the threads of the highest rank describe a deadlock. */
-enum rank { UNNAMED, ACCEPTS, JOINS, WAITS, DRIVER_WAITS, WANTS_POOL, WANTS_LOCK, IN_CYCLE };
+enum rank { UNNAMED, ACCEPTS, JOINS, WAITS, DRIVER_WAITS, WANTS_POOL, FOLLOWS, WANTS_LOCK, IN_CYCLE };
 
 enum { MUTEX_OWNER_OFFSET = 8, FRAMES_SHOWN = 3 }; /* __owner in glibc's pthread_mutex_t, from its futex word */
 
@@ -86,13 +86,17 @@ static bool wants_python_lock(const struct blocked_thread *b)
 	       (f->own || !strcmp(f->function, "Condition.__enter__"));
 }
 
+static bool wants_rust_lock(const struct blocked_thread *b)
+{
+	return blocked_is_inside(b, "(lock|read|write)_contended");
+}
+
 static bool wants_lock(struct sim *s, const struct blocked_thread *b)
 {
 	if (b->is_task)
 		return blocked_is_inside(b, "^Lock\\.acquire$");
-	return blocked_is_inside(
-		       b,
-		       "mutex_lock|rwlock_(rd|wr)lock|(lock|read|write)_contended|Mutex\\)\\.R?Lock$|^java.*Lock\\.(lock|tryLock)") ||
+	return blocked_is_inside(b, "mutex_lock|rwlock_(rd|wr)lock|Mutex\\)\\.R?Lock$|^java.*Lock\\.(lock|tryLock)") ||
+	       wants_rust_lock(b) ||
 	       (!b->off_thread && (hotspot_wants_monitor(s, thread_task(b->thread)) || wants_python_lock(b)));
 }
 
@@ -127,12 +131,13 @@ static bool shares_caller_of_lock(const struct stack *waiter, const struct stack
 	return false;
 }
 
-static const struct sock *receives_on(const struct blocked_thread *b)
+static const struct sock *receives_on(const struct blocked_thread *b, bool or_reads)
 {
 	const struct task *t = b->off_thread ? NULL : thread_task(b->thread);
 	const struct file *f;
 
-	if (!t || !t->in_call || (t->call.nr != SYS_recvfrom && t->call.nr != SYS_recvmsg))
+	if (!t || !t->in_call ||
+	    (t->call.nr != SYS_recvfrom && t->call.nr != SYS_recvmsg && !(or_reads && t->call.nr == SYS_read)))
 		return NULL;
 	f = fdtab_get(b->thread->proc->fds, (int)t->call.arg[0]);
 	return f ? sock_of(f) : NULL;
@@ -141,7 +146,7 @@ static const struct sock *receives_on(const struct blocked_thread *b)
 /* Whether a thread that holds a lock waits for work. */
 static enum idleness idleness_of_leader(const struct blocked_thread *b)
 {
-	const struct sock *sock = receives_on(b); /* Python has no frame for that */
+	const struct sock *sock = receives_on(b, false); /* Python has no frame for that */
 
 	if (sock)
 		return sock_expects(sock) == INPUT_REPLY ? NOT_IDLE : MERELY_IDLE;
@@ -212,55 +217,90 @@ enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const 
 /* A lock may belong to a client's session, but another handler's idle connection looks the same. */
 static bool may_keep_session(const struct blocked_thread *b)
 {
-	const struct sock *sock = receives_on(b);
+	const struct sock *sock = receives_on(b, true);
 
 	if (b->is_task)
 		return idleness_of_leader(b) == MAYBE_IDLE;
 	return sock && sock_is_accepted(sock) && !sock->dialogue.read_last;
 }
 
-/* A worker has most often last waited for its turn. That mutex stays locked while a leader waits for work. */
-static bool takes_turns_elsewhere(const struct blocked_thread *worker, uint64_t futex)
+static bool is_in_same_function(const struct blocked_thread *waiter, const struct stack_frame *at,
+				const struct blocked_thread *other)
 {
-	const struct task *t = thread_task(worker->thread);
-	uint32_t word;
-
-	return t->last_mutex && t->last_mutex != futex && !gm_read(t->tid, &word, t->last_mutex, sizeof word) && word &&
-	       word <= FUTEX_CONTENDED;
+	return at ? may_hold_lock_of(&other->stack, waiter, &(struct stack_frame){.function = at->function})
+		  : shares_caller_of_lock(&waiter->stack, &other->stack);
 }
 
-/* Rust's locks do not record their holder, and its optimised builds have no line numbers. */
-static bool awaits_second_lock(const struct blocked_thread *b, const struct blocked_thread *leader)
+/* The readers and writers of an RwLock wait at neighbouring words. */
+static void add_lock(uint64_t *locks, size_t *n, uint64_t futex)
 {
-	const uint64_t futex = thread_task(b->thread)->call.arg[0];
+	for (size_t i = 0; i < *n; i++)
+		if (MAX(locks[i], futex) - MIN(locks[i], futex) <= sizeof(uint32_t))
+			return;
+	locks[(*n)++] = futex;
+}
 
-	if (!blocked_is_inside(b, "(lock|read|write)_contended") ||
-	    (receives_on(leader) && sock_is_accepted(receives_on(leader))))
-		return false;
-	return takes_turns_elsewhere(b, futex) || takes_turns_elsewhere(leader, futex);
+static bool last_mutex_is_locked(const struct task *t)
+{
+	uint32_t word;
+
+	return t->last_mutex && !gm_read(t->tid, &word, t->last_mutex, sizeof word) && word && word <= FUTEX_CONTENDED;
+}
+
+/* Rust's optimised builds have no line numbers to tell a pool's locks apart, but each locked one needs a leader. */
+static bool pool_lacks_leader(const struct blocked *all, const struct blocked_thread *b, enum doubt doubt)
+{
+	const struct stack_frame *frame = frame_of(&b->stack);
+	uint64_t *locks = xnewn(uint64_t, 2 * all->n);
+	size_t nlocks = 0, nleaders = 0;
+	bool has_session = false;
+
+	for (const struct blocked_thread *worker = all->v; worker < all->v + all->n; worker++) {
+		const struct task *t = thread_task(worker->thread);
+
+		if (!is_in_same_function(b, frame, worker))
+			continue;
+		if (wants_rust_lock(worker))
+			add_lock(locks, &nlocks, t->call.arg[0]);
+		else if (may_keep_session(worker))
+			has_session = true; /* which may keep any number of locks */
+		else
+			nleaders++;
+		if (last_mutex_is_locked(t)) /* perhaps no thread waits for it now */
+			add_lock(locks, &nlocks, t->last_mutex);
+	}
+	free(locks);
+	return nlocks > nleaders && !(has_session && doubt == SECOND_LOCK);
 }
 
 static bool is_doubtful(struct sim *s, const struct blocked *all, const struct blocked_thread *b, enum doubt doubt)
 {
-	bool found = false;
+	size_t i = next_leader(s, all, b, 0);
 
-	if (holder_of(s, all->v, all->n, (size_t)(b - all->v)) < all->n)
+	if (i == all->n || holder_of(s, all->v, all->n, (size_t)(b - all->v)) < all->n)
 		return false;
-	for (size_t i = 0; (i = next_leader(s, all, b, i)) < all->n; i++) {
-		if (!awaits_second_lock(b, &all->v[i]) &&
-		    !(doubt == SECOND_OR_SESSION_LOCK && may_keep_session(&all->v[i])))
-			return false;
-		found = true;
-	}
-	return found;
+	while (doubt == SECOND_OR_SESSION_LOCK && i < all->n && may_keep_session(&all->v[i]))
+		i = next_leader(s, all, b, i + 1);
+	return i == all->n || (wants_rust_lock(b) && pool_lacks_leader(all, b, doubt));
+}
+
+static int line_of(const struct blocked_thread *b)
+{
+	const struct stack_frame *frame = frame_of(&b->stack);
+
+	return frame ? frame->line : 0;
 }
 
 const struct blocked_thread *deadlock_doubtful_follower(struct sim *s, const struct blocked *all, enum doubt doubt)
 {
+	const struct blocked_thread *found = NULL;
+
+	/* A pool waits for its turn near the start of its function, so the last line is the best guess. */
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++)
-		if (!blocked_repeats(all, b) && is_lock_waiter(s, b) && is_doubtful(s, all, b, doubt))
-			return b;
-	return NULL;
+		if ((!found || line_of(b) > line_of(found)) && !blocked_repeats(all, b) && is_lock_waiter(s, b) &&
+		    is_doubtful(s, all, b, doubt))
+			found = b;
+	return found;
 }
 
 static bool joins_in_library(const struct blocked_thread *b)
@@ -354,14 +394,16 @@ bool deadlock_has_cycle(struct sim *s, const struct proc *p)
 	return found;
 }
 
-static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_cycle, bool is_joining)
+static enum rank rank_of(struct sim *s, const struct blocked *all, const struct blocked_thread *b, bool in_cycle,
+			 bool is_joining)
 {
 	if (b->is_bystander || b->has_tasks || !frame_of(&b->stack))
 		return UNNAMED;
 	if (in_cycle)
 		return IN_CYCLE;
 	if (wants_lock(s, b))
-		return WANTS_LOCK;
+		return s->res->horizon && !b->off_thread && idleness_of_follower(s, all, b) == MERELY_IDLE ? FOLLOWS
+													   : WANTS_LOCK;
 	if (blocked_awaits_task(b) && blocked_is_pool_worker(b) && s->res->horizon)
 		return WANTS_POOL;
 	if (is_joining || joins_in_library(b))
@@ -412,8 +454,10 @@ static struct symptom *describe(const char *lead, struct stack_frame *frames, si
 	return symptom;
 }
 
-struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked_thread *blocked, size_t n)
+struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked *all)
 {
+	const struct blocked_thread *blocked = all->v;
+	const size_t n = all->n;
 	struct stack_frame *frames = xnewn(struct stack_frame, n + 1);
 	size_t *holder = xnewn(size_t, n + 1), count = 0;
 	enum rank highest = ACCEPTS;
@@ -422,7 +466,8 @@ struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct b
 	for (size_t i = 0; i < n; i++)
 		holder[i] = holder_of(s, blocked, n, i);
 	for (size_t i = 0; i < n; i++) {
-		const enum rank rank = rank_of(s, &blocked[i], is_in_cycle(holder, n, i), joins(blocked[i].thread));
+		const enum rank rank =
+			rank_of(s, all, &blocked[i], is_in_cycle(holder, n, i), joins(blocked[i].thread));
 
 		if (rank > highest) {
 			highest = rank;

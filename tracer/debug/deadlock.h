@@ -12,12 +12,13 @@ enum doubt { SECOND_LOCK, SECOND_OR_SESSION_LOCK };
 
 /* A new symptom whose message begins with `lead`, or NULL if no thread is blocked in a named function of a program's
  * own code. */
-struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked_thread *blocked, size_t n);
+struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked *all);
 /* Whether it waits for a lock in a program's own code, which an idle thread does not. */
 bool deadlock_wants_lock(struct sim *s, const struct blocked_thread *b);
 /* NOT_IDLE if some thread waits for a lock, other than as an idle worker of a pool. Sets *waiter, unless it is NULL. */
 enum idleness deadlock_of_locks(struct sim *s, const struct blocked *all, const struct blocked_thread **waiter);
-/* A thread that deadlock_of_locks() takes for a follower, although it seems to wait for such a lock. NULL: none. */
+/* In one process, a thread that deadlock_of_locks() takes for a follower, although it seems to wait for such a lock.
+ * NULL: none. */
 const struct blocked_thread *deadlock_doubtful_follower(struct sim *s, const struct blocked *all, enum doubt doubt);
 /* False if every thread of the program is in accept(), or waits for a lock or the end of a thread. */
 bool deadlock_may_await_message(struct sim *s, const struct blocked *all);

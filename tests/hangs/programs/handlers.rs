@@ -10,7 +10,7 @@ fn ask(request: &str) {
     if request != "idle" {
         server.write_all(&request.as_bytes()[..1]).unwrap();
     }
-    server.read_exact(&mut [0]).unwrap();
+    let _ = server.read_exact(&mut [0]);
 }
 
 fn main() {
@@ -19,17 +19,22 @@ fn main() {
         return args[2..].iter().for_each(|request| ask(request));
     }
     let (sender, receiver) = mpsc::channel::<TcpStream>();
-    let shared = Arc::new((Mutex::new(receiver), Mutex::new(Vec::new())));
+    let (publisher, events) = mpsc::channel();
+    let shared = Arc::new((Mutex::new(receiver), Mutex::new(events), Mutex::new(vec![])));
     for _ in 0..args[1].parse().unwrap() {
-        let shared = shared.clone();
+        let (shared, publisher) = (shared.clone(), publisher.clone());
         thread::spawn(move || loop {
-            let (receiver, parked) = &*shared;
+            let (receiver, events, parked) = &*shared;
             let mut client = receiver.lock().unwrap().recv().unwrap();
             let mut request = [0];
             loop {
+                if &request == b"w" {
+                    request = events.lock().unwrap().recv().unwrap();
+                }
                 let mut guard = parked.lock().unwrap();
                 match &request {
                     b"o" => client.write_all(b"k").unwrap(),
+                    b"e" => break publisher.send(*b"o").unwrap(),
                     b"p" => break guard.push(client),
                     b"t" => parked.lock().unwrap().clear(), // the second lock
                     _ => {}
