@@ -458,12 +458,11 @@ part_holders() {
 			with_faults warning "$build: a long poll of an idle pool of $workers"
 		done
 		$ends "$build: the other worker was busy then" 'timeout 5 ./handlers ask idle; true' './handlers ask ok twice' './handlers 2'
-		ends_warned "$build: a long poll at a second receiver" './handlers 4' './handlers ask '{watch,watch,'ok event'}
+		ends_warned "$build: a long poll at a second receiver" './handlers 4' './handlers ask '{watch,watch,watch,'ok event'}
+		ends_warned "$build: the same in a function" './handlers 4' './handlers ask '{follow,follow}
 		timed './handlers 4' './handlers ask idle' -w "$result; ./handlers ask ok twice"
 		gets_no_reply "$build: a stuck handler beside an idle connection" n4
 	done
-	ends_stuck 'a stuck handler beside followers' './handlers 4' './handlers ask ok twice'
-	says 'the symptom leaves them out' "^symptom: deadlock in [^ ]* .handlers.rs:$twice.$"
 	ends_warned 'with a node as its client' './handlers 4' './handlers ask idle' './handlers ask ok twice'
 	says 'the warning names the lock' "may be stuck .*: n3 waits in .*handlers.rs:$twice"
 }

@@ -18,7 +18,7 @@
 #include <sys/syscall.h>
 
 /* Bystanders differ from run to run, so only the threads of the highest rank describe a deadlock. */
-enum rank { UNNAMED, ACCEPTS, JOINS, WAITS, DRIVER_WAITS, WANTS_POOL, FOLLOWS, WANTS_LOCK, IN_CYCLE };
+enum rank { UNNAMED, ACCEPTS, JOINS, WAITS, DRIVER_WAITS, WANTS_POOL, WANTS_LOCK, IN_CYCLE };
 
 enum { MUTEX_OWNER_OFFSET = 8, FRAMES_SHOWN = 3 }; /* __owner in glibc's pthread_mutex_t, from its futex word */
 
@@ -231,13 +231,18 @@ static bool is_in_same_function(const struct blocked_thread *waiter, const struc
 		  : shares_caller_of_lock(&waiter->stack, &other->stack);
 }
 
-/* The readers and writers of an RwLock wait at neighbouring words. */
-static void add_lock(uint64_t *locks, size_t *n, uint64_t futex)
+static uint64_t futex_of(const struct blocked_thread *b)
 {
-	for (size_t i = 0; i < *n; i++)
+	return thread_task(b->thread)->call.arg[0];
+}
+
+/* The readers and writers of an RwLock wait at neighbouring words. */
+static bool has_lock(const uint64_t *locks, size_t n, uint64_t futex)
+{
+	for (size_t i = 0; i < n; i++)
 		if (MAX(locks[i], futex) - MIN(locks[i], futex) <= sizeof(uint32_t))
-			return;
-	locks[(*n)++] = futex;
+			return true;
+	return false;
 }
 
 static bool last_mutex_is_locked(const struct task *t)
@@ -247,30 +252,51 @@ static bool last_mutex_is_locked(const struct task *t)
 	return t->last_mutex && !gm_read(t->tid, &word, t->last_mutex, sizeof word) && word && word <= FUTEX_CONTENDED;
 }
 
-/* Rust's optimised builds have no line numbers to tell a pool's locks apart, but each locked one needs a leader. */
+/* A lone idle worker has no followers to show which mutex it holds, but some worker has waited for that one before. */
+static bool lone_leader_holds_other(const struct blocked *all, const struct blocked_thread *leader, uint64_t futex)
+{
+	bool found = false;
+
+	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
+		const struct task *t = thread_task(b->thread);
+
+		if (b != leader && !wants_rust_lock(b)) {
+			if (b->thread->tid != b->thread->proc->pid && idleness_of_leader(b) != NOT_IDLE &&
+			    !may_keep_session(b))
+				return false; /* it could hold that mutex */
+		} else if (t->last_mutex != futex) {
+			found |= last_mutex_is_locked(t);
+		}
+	}
+	return found && thread_task(leader->thread)->last_mutex != futex;
+}
+
+/* Rust's optimised builds have no line numbers to tell a pool's locks apart, but each one needs a leader. */
 static bool pool_lacks_leader(const struct blocked *all, const struct blocked_thread *b, enum doubt doubt)
 {
 	const struct stack_frame *frame = frame_of(&b->stack);
-	uint64_t *locks = xnewn(uint64_t, 2 * all->n);
+	const struct blocked_thread *leader = NULL;
 	size_t nlocks = 0, nleaders = 0;
 	bool has_session = false;
+	uint64_t *locks = NULL;
 
 	for (const struct blocked_thread *worker = all->v; worker < all->v + all->n; worker++) {
-		const struct task *t = thread_task(worker->thread);
-
 		if (!is_in_same_function(b, frame, worker))
 			continue;
-		if (wants_rust_lock(worker))
-			add_lock(locks, &nlocks, t->call.arg[0]);
-		else if (may_keep_session(worker))
-			has_session = true; /* which may keep any number of locks */
-		else
+		if (wants_rust_lock(worker)) {
+			if (!has_lock(locks, nlocks, futex_of(worker)))
+				ARRAY_APPEND(locks, nlocks, futex_of(worker));
+		} else if (may_keep_session(worker)) {
+			has_session = true;
+		} else if (idleness_of_leader(worker) != NOT_IDLE) {
+			leader = worker;
 			nleaders++;
-		if (last_mutex_is_locked(t)) /* perhaps no thread waits for it now */
-			add_lock(locks, &nlocks, t->last_mutex);
+		}
 	}
 	free(locks);
-	return nlocks > nleaders && !(has_session && doubt == SECOND_LOCK);
+	if (has_session && doubt == SECOND_LOCK) /* a session may keep any number of locks */
+		return false;
+	return nlocks > nleaders || (nleaders == 1 && lone_leader_holds_other(all, leader, futex_of(b)));
 }
 
 static bool is_doubtful(struct sim *s, const struct blocked *all, const struct blocked_thread *b, enum doubt doubt)
@@ -394,16 +420,14 @@ bool deadlock_has_cycle(struct sim *s, const struct proc *p)
 	return found;
 }
 
-static enum rank rank_of(struct sim *s, const struct blocked *all, const struct blocked_thread *b, bool in_cycle,
-			 bool is_joining)
+static enum rank rank_of(struct sim *s, const struct blocked_thread *b, bool in_cycle, bool is_joining)
 {
 	if (b->is_bystander || b->has_tasks || !frame_of(&b->stack))
 		return UNNAMED;
 	if (in_cycle)
 		return IN_CYCLE;
 	if (wants_lock(s, b))
-		return s->res->horizon && !b->off_thread && idleness_of_follower(s, all, b) == MERELY_IDLE ? FOLLOWS
-													   : WANTS_LOCK;
+		return WANTS_LOCK;
 	if (blocked_awaits_task(b) && blocked_is_pool_worker(b) && s->res->horizon)
 		return WANTS_POOL;
 	if (is_joining || joins_in_library(b))
@@ -454,10 +478,8 @@ static struct symptom *describe(const char *lead, struct stack_frame *frames, si
 	return symptom;
 }
 
-struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked *all)
+struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct blocked_thread *blocked, size_t n)
 {
-	const struct blocked_thread *blocked = all->v;
-	const size_t n = all->n;
 	struct stack_frame *frames = xnewn(struct stack_frame, n + 1);
 	size_t *holder = xnewn(size_t, n + 1), count = 0;
 	enum rank highest = ACCEPTS;
@@ -466,8 +488,7 @@ struct symptom *deadlock_symptom(struct sim *s, const char *lead, const struct b
 	for (size_t i = 0; i < n; i++)
 		holder[i] = holder_of(s, blocked, n, i);
 	for (size_t i = 0; i < n; i++) {
-		const enum rank rank =
-			rank_of(s, all, &blocked[i], is_in_cycle(holder, n, i), joins(blocked[i].thread));
+		const enum rank rank = rank_of(s, &blocked[i], is_in_cycle(holder, n, i), joins(blocked[i].thread));
 
 		if (rank > highest) {
 			highest = rank;

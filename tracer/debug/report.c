@@ -118,10 +118,10 @@ void report_deadlock(struct sim *s, bool timers_fire)
 			    "the run cannot end: a server is idle, and nothing is left that could connect to it");
 	} else if (idle == MAYBE_IDLE && s->cfg->idle_verdict) {
 		sim_hint(s, "either a thread is stuck, or the driver waits for an idle server; check the stacks");
-		s->deadlock = deadlock_symptom(s, "no thread can run: blocked", &all);
+		s->deadlock = deadlock_symptom(s, "no thread can run: blocked", all.v, all.n);
 		sim_verdict(s, CLASS_HANG, "no thread can run and %s, %zu thread%s left", timers, n, n == 1 ? "" : "s");
 	} else {
-		s->deadlock = deadlock_symptom(s, "no thread can run: deadlock", &all);
+		s->deadlock = deadlock_symptom(s, "no thread can run: deadlock", all.v, all.n);
 		sim_verdict(s, CLASS_DEADLOCK, "no thread can run and %s, %zu thread%s left", timers, n, n == 1 ? "" : "s");
 	}
 	blocked_clear(&all);

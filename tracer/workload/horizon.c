@@ -297,7 +297,7 @@ static void fail(const struct survey *y, const struct proc *p, enum verdict_clas
 	for (size_t i = 0; i < all.n; i++)
 		all.v[i].is_bystander = all.v[i].thread->proc != p &&
 					!(all.v[i].thread->proc == p->parent && blocked_awaits_child(&all.v[i]));
-	s->deadlock = deadlock_symptom(s, cls == CLASS_HANG ? "blocked" : "deadlock", &all);
+	s->deadlock = deadlock_symptom(s, cls == CLASS_HANG ? "blocked" : "deadlock", all.v, all.n);
 	give_verdict(y, sim_node_of(s, p), cls);
 	blocked_clear(&all);
 }

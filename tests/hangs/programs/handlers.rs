@@ -13,6 +13,11 @@ fn ask(request: &str) {
     let _ = server.read_exact(&mut [0]);
 }
 
+#[inline(never)]
+fn follow(events: &Mutex<mpsc::Receiver<[u8; 1]>>) -> [u8; 1] {
+    events.lock().unwrap().recv().unwrap()
+}
+
 fn main() {
     let args: Vec<String> = env::args().collect();
     if args[1] == "ask" {
@@ -30,6 +35,8 @@ fn main() {
             loop {
                 if &request == b"w" {
                     request = events.lock().unwrap().recv().unwrap();
+                } else if &request == b"f" {
+                    request = follow(events);
                 }
                 let mut guard = parked.lock().unwrap();
                 match &request {
