@@ -252,23 +252,33 @@ static bool last_mutex_is_locked(const struct task *t)
 	return t->last_mutex && !gm_read(t->tid, &word, t->last_mutex, sizeof word) && word && word <= FUTEX_CONTENDED;
 }
 
+/* The first thread usually only accepts clients, but it can be a worker too. */
+static bool may_be_idle_worker(const struct blocked_thread *b, const struct blocked_thread *worker)
+{
+	if (idleness_of_leader(b) == NOT_IDLE || may_keep_session(b))
+		return false;
+	for (const struct stack_frame *f = worker->stack.v; f < worker->stack.v + worker->stack.n; f++)
+		if (f->own && f->function && is_in_same_function(worker, f, b))
+			return true;
+	return b->thread->tid != b->thread->proc->pid || last_mutex_is_locked(thread_task(b->thread));
+}
+
 /* A lone idle worker has no followers to show which mutex it holds, but some worker has waited for that one before. */
 static bool lone_leader_holds_other(const struct blocked *all, const struct blocked_thread *leader, uint64_t futex)
 {
 	bool found = false;
 
+	if (thread_task(leader->thread)->last_mutex == futex) /* it got its turn there */
+		return false;
 	for (const struct blocked_thread *b = all->v; b < all->v + all->n; b++) {
 		const struct task *t = thread_task(b->thread);
 
-		if (b != leader && !wants_rust_lock(b)) {
-			if (b->thread->tid != b->thread->proc->pid && idleness_of_leader(b) != NOT_IDLE &&
-			    !may_keep_session(b))
-				return false; /* it could hold that mutex */
-		} else if (t->last_mutex != futex) {
-			found |= last_mutex_is_locked(t);
-		}
+		if (b == leader || wants_rust_lock(b))
+			found |= t->last_mutex != futex && last_mutex_is_locked(t);
+		else if (may_be_idle_worker(b, leader))
+			return false;
 	}
-	return found && thread_task(leader->thread)->last_mutex != futex;
+	return found;
 }
 
 /* Rust's optimised builds have no line numbers to tell a pool's locks apart, but each one needs a leader. */
