@@ -33,13 +33,15 @@ static bool is_later_tier(const struct job *job)
 	return job->trial.res.site.generated && job->site_restarts;
 }
 
-static void warn_of_site(struct engine *en, const struct job *job)
+static void warn_of_site(struct engine *en, const char *cause)
 {
-	if (en->warned_of_site || (job->trial.res.sample.exact && !is_later_tier(job)))
+	if (en->warned_of_site)
 		return;
 	en->warned_of_site = true;
-	reporter_message(&en->reporter, "a busy loop changes its path, so a seed's hash may depend on " RUNDIR_PARENT
-					"/sites.json; use simrun replay to repeat a run exactly");
+	reporter_message(&en->reporter,
+			 "a busy loop %s, so a seed's hash may depend on " RUNDIR_PARENT
+			 "/sites.json; use simrun replay to repeat a run exactly",
+			 cause);
 }
 
 /* A thread spins in a loop that has to be counted. `resampled`: the attempt had run_config.resample. */
@@ -57,7 +59,8 @@ static void learn_site(struct engine *en, struct job *job, bool resampled, bool 
 	if (resampled && !res->sample.turn)
 		res->site = job->first_choice;
 	note_site(en, &job->trial, announce);
-	warn_of_site(en, job);
+	if (!res->sample.exact || is_later_tier(job))
+		warn_of_site(en, "changes its path");
 	sites_add(&job->sites, &res->site);
 	cfg->find_sites = ++job->site_restarts < SITE_RESTARTS_MAX && job->sites.n < SITES_MAX;
 	memset(cfg->echoed, 0, sizeof cfg->echoed);
@@ -79,6 +82,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else {
+		if (res->shared_site && !en->o->cfg.sites) /* a replay has the sites of its recording */
+			warn_of_site(en, "runs the same code as an earlier computation");
 		return false;
 	}
 	run_result_clear(res);

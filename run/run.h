@@ -171,6 +171,7 @@ struct run_result {
 	int64_t supervisor_us, guests_us, checker_us; /* of real processor time */
 	int64_t polled_ns;       /* the part of virtual_ns that clock reads took */
 	bool busy_loop;          /* a loop has done the whole work after which it is preempted (tracer/preempt/busy.h) */
+	bool shared_site;        /* a loop was preempted at a site that an earlier, long computation had passed */
 	uint64_t calls, hash;
 	uint64_t trace_hash;     /* of the trace's lines, but for calls and the verdict on the history; 0: no trace */
 	uint64_t *windows;       /* hash after every RUNHASH_WINDOW calls; owned */

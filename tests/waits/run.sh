@@ -59,6 +59,17 @@ computes() {
 	clean 'compute: the same hash with the place counted' "$(as_first ../again)"
 }
 
+shared_site() {
+	begin shared-site || return 0
+	gcc -O1 -pthread -o shared-site "$top/tests/waits/shared_site.c" || exit 1
+	answers 0 'shared-site: a wait in the loop of a long computation gets a warning' 'earlier computation, so .* hash may depend' \
+		"$simrun" -timeout 4m -keep ./shared-site 400
+	"$simrun" replay seed-1 >../run 2>&1
+	clean 'shared-site: its replay does not' "$(ended ../run; grep 'hash may depend' ../run)"
+	"$simrun" -timeout 4m ./shared-site 5 >../run 2>&1
+	clean 'shared-site: nor does a short computation' "$(ended ../run; grep 'hash may depend' ../run)"
+}
+
 # A ring buffer whose job is always put back is proven to wait. One that drains, however slowly, is left alone.
 rings() {
 	local type
@@ -224,6 +235,7 @@ unproven() {
 }
 
 computes
+shared_site
 calibrates
 traps
 late

@@ -19,6 +19,7 @@ enum {
 	STEPS_MIN = 256,
 	FIRST_PASSES = STEPS_MIN * PASSES_PER_STEP + 333, /* at a power of two, a runtime does its own accounting */
 	WORK_STEP_NS = 16000,
+	NOTICEABLE_WORK = BUSY_WORK / 16, /* on a slow machine, the watchdog seeks a site after this much */
 
 	/* The work between two preemptions: after a syscall, and later, when it doubles a few times. */
 	QUANTUM_FIRST = 1 << 22,
@@ -251,12 +252,15 @@ static bool decide(struct sim *s, struct task *t, unsigned site, const struct wa
 	if (left) {
 		/* No proof succeeds until the log is full, so the next inspection keeps its steps. */
 		b->waits &= p->logged && s->cfg->time_model >= 5;
+		if (!b->needed && !b->noticeable_turn && t->preempt->counted.at[site].passes * work >= NOTICEABLE_WORK)
+			b->noticeable_turn = s->turn;
 		count_next_round(s, t, site, (int64_t)MIN(3 * t->preempt->counted.at[site].passes, left));
 		return true;
 	}
 	if ((!b->needed || (p->waits && p->pure)) &&
 	    (busy_parks_spin(s, t, b->needed ? 8 * p->period : busy_spin_steps(s), status) || *status))
 		return false;
+	s->res->shared_site |= b->noticeable_turn && b->noticeable_turn != s->turn;
 	*b = (struct busy_site){.needed = b->needed,
 				.waits = p->waits,
 				.busy = !p->waits,
