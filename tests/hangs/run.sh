@@ -462,6 +462,8 @@ part_holders() {
 		ends_warned "$build: the same in a function" './handlers 4' './handlers ask '{follow,follow}
 		timed './handlers 4' './handlers ask idle' -w "$result; ./handlers ask ok twice"
 		gets_no_reply "$build: a stuck handler beside an idle connection" n4
+		rustc "$build" -o main_worker "$programs/main_worker.rs"
+		ends_warned "$build: a long poll while the main thread has the turn" ./main_worker './handlers ask '{follow,follow}
 	done
 	ends_warned 'with a node as its client' './handlers 4' './handlers ask idle' './handlers ask ok twice'
 	says 'the warning names the lock' "may be stuck .*: n3 waits in .*handlers.rs:$twice"
