@@ -172,6 +172,7 @@ struct run_result {
 	int64_t polled_ns;       /* the part of virtual_ns that clock reads took */
 	bool busy_loop;          /* a loop has done the whole work after which it is preempted (tracer/preempt/busy.h) */
 	bool shared_site;        /* a loop was preempted at a site that an earlier, long computation had passed */
+	uint64_t site_needed_turn[SITES_MAX]; /* when a thread was first preempted at each of run_config.sites; or 0 */
 	uint64_t calls, hash;
 	uint64_t trace_hash;     /* of the trace's lines, but for calls and the verdict on the history; 0: no trace */
 	uint64_t *windows;       /* hash after every RUNHASH_WINDOW calls; owned */

@@ -137,6 +137,8 @@ static bool preempt(struct sim *s, struct task *t, unsigned site, int64_t work_n
 
 	if (!b->needed)
 		b->needed = ++s->preempt->sites_needed;
+	if (!s->res->site_needed_turn[site])
+		s->res->site_needed_turn[site] = s->turn;
 	if (b->atomic && !step_to_atomic(s, t, status)) {
 		count_next_round(s, t, site, busy_first_round(s, t, site));
 		return !*status;

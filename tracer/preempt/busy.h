@@ -7,7 +7,7 @@
  *   preempted after each quantum, and its work takes virtual time.
  *
  * The watchdog notices a loop sooner than any machine can do that much work. So it makes no difference to a run whether
- * the site was known at its start.
+ * the site was known at its start. docs/limits.md has the exceptions.
  *
  * A loop with atomic instructions is preempted before one of them, and before each in turn. One of these acquires the
  * loop's outermost lock, so the thread does not always keep that lock from the others.
@@ -38,7 +38,7 @@ enum {
 	BUSY_SPIN_STEPS = 8192, /* the longest search for a spin loop that passes a site */
 };
 
-/* What a run has learnt of a site. Only a loop that would be noticed on every machine changes it. */
+/* What a run has learnt of a site. Only a loop that would be noticed on every machine changes how it is counted. */
 struct busy_site {
 	unsigned needed; /* 0 until a thread is preempted there; higher for a site where that began later */
 	bool waits;      /* the last conclusive inspection proved that the loop does not end by itself */
