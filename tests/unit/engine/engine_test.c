@@ -138,6 +138,7 @@ struct log {
 	uint64_t lowest_bad;
 	struct run_result last;
 	int status;
+	bool warned_of_site;
 };
 
 static enum source_answer on_next(void *ctx, uint64_t n, struct trial *t)
@@ -207,6 +208,7 @@ static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct 
 	en.tally.needs_match = how.until_output;
 	engine_run(&en, &source);
 	assert_string_equal(en.e.msg, "");
+	l->warned_of_site = en.warned_of_site;
 	l->status = engine_close(&en);
 	/* Every trial is released, and no process is left. */
 	assert_int_equal(l->released, l->begun);
@@ -493,6 +495,39 @@ static void test_second_sample(void **state)
 	}
 }
 
+/* Finds sites in time slices 4 and 5. The seed is the time slice that first needs the second site; 0: none does. */
+static int run_two_sites(const struct run_config *cfg, struct run_result *res, struct err *e)
+{
+	if (cfg->sites->n < 2) {
+		res->again = true;
+		res->site = (struct site){.file = "/bin/x", .offset = 7 + cfg->sites->n};
+		res->sample = (struct loop_sample){.turn = 4 + cfg->sites->n, .exact = true};
+	} else {
+		res->site_needed_turn[0] = 4;
+		res->site_needed_turn[1] = cfg->seed;
+	}
+	return 0;
+}
+
+static bool warns_of_site(const char *seeds)
+{
+	struct log l;
+
+	sweep(&l, run_two_sites, seeds, (struct how){0});
+	assert_int_equal(l.status, STATUS_PASS);
+	assert_int_equal(unlink(".simrun/sites.json"), 0);
+	log_clear(&l);
+	return l.warned_of_site;
+}
+
+static void test_site_of_computation(void **state)
+{
+	assert_true(warns_of_site("6"));
+	assert_false(warns_of_site("5"));
+	assert_false(warns_of_site("0"));
+	assert_false(warns_of_site("5,6")); /* seed 6 knows both sites from its start */
+}
+
 /* Seeds 10 and 20 fail in the same way, and only the first is repeated. */
 static void test_failure_is_confirmed(void **state)
 {
@@ -587,6 +622,7 @@ int main(void)
 		T(test_aside),
 		T(test_restarts),
 		T(test_second_sample),
+		T(test_site_of_computation),
 		T(test_failure_is_confirmed),
 		T(test_disturbance),
 		T(test_borderline_timeout),
