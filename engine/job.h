@@ -8,7 +8,7 @@ struct job {
 	struct trial trial;
 	struct sites sites;                  /* what cfg.sites points to */
 	struct site first_choice;            /* the first sample's site, while the second is taken */
-	uint64_t site_found_turn[SITES_MAX]; /* for each of `sites`; 0: it was known before */
+	uint64_t site_found_turn[SITES_MAX]; /* for each of `sites`; 0: known before, or its second sample failed */
 	unsigned site_restarts, date_restarts;
 	int own_trace;       /* cfg.trace_fd, if it is a file of this job alone; or -1 */
 	json_t *header;      /* the contents of run.json, once the run has ended; may be NULL */
