@@ -6,18 +6,6 @@ enter interface
 cp -r "$programs"/{prop,history,max_register.so,kvlog/.} .
 report=$work/reports/report.json
 
-# Runs FUNCTION BINARY ARGS... for both versions. The outputs must be equal.
-alike() { # NAME FUNCTION ARGS...
-	equal "$1" "$("$2" "$old" "${@:3}")" "$("$2" "$new" "${@:3}")"
-}
-
-# The same, but the present build may print more lines.
-superset() { # NAME FUNCTION ARGS...
-	local before
-	before=$("$2" "$old" "${@:3}" | sort -u)
-	equal "$1" "$before" "$(comm -12 <(echo "$before") <("$2" "$new" "${@:3}" | sort -u))"
-}
-
 # ---- commands and options ----
 
 # Earlier releases print everything for -h.
@@ -82,15 +70,6 @@ alike 'fail with several words, natively' malformed_fail a b c d e f
 sweep() { # BINARY
 	rm -rf .simrun
 	run env -i PATH="$PATH" "$1" -q -keep -json "$report" -seeds 1-12 -model append -env BUG=1 -faults crash,reset,buggify,driver ./cluster.sh
-}
-
-# Each path in the files, with its type.
-keys() { # FILE...
-	local file
-	for file; do
-		jq -r --arg file "${file##*/}" 'paths(. != null) as $p |
-			"\($file) \($p | map(if type == "number" then "[]" else . end) | join(".")) \(getpath($p) | type)"' "$file"
-	done
 }
 
 run_keys() { # BINARY

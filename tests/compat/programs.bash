@@ -1,5 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # Builds the release as $old, and its examples and test programs, against its own SDKs, into $programs.
+# shellcheck source=tests/compat/checks.bash
+. "$here/checks.bash"
 build_release
 old=$work/old/simrun
 new=$work/new/simrun

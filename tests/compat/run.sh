@@ -4,7 +4,9 @@
 #   run.sh                the built-in tool
 #   run.sh long           the present build against release 0.1.0 and against a build by clang
 #   run.sh format2        the present build against commit f92f6d7, which wrote format version 2
-#   run.sh PART...        any of: tool builds stored interface; with RELEASE=f92f6d7 also searches and clients
+#   run.sh format3        the present build against release 0.2.0 (commit fba58965), which wrote format version 3
+#   run.sh PART...        any of: tool builds stored interface; from RELEASE=f92f6d7 also searches and clients; from
+#                         RELEASE=fba58965 also scenarios, threads and flaky
 # shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -76,6 +78,7 @@ case ${1-} in
 '') set -- tool ;;
 long) set -- builds stored interface ;;
 format2) RELEASE=f92f6d7 && set -- stored searches clients interface ;;
+format3) RELEASE=fba58965 && set -- stored searches scenarios threads flaky clients interface ;;
 esac
 for part; do
 	# shellcheck disable=SC1090

@@ -1,40 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2016
-# What the searches of format version 2 stored opens in the present build: finds, archives, pin files and journals.
+# What a release's searches stored opens in the present build: finds, archives, pin files, corpora and journals.
 # shellcheck source=tests/compat/programs.bash
 . "$here/programs.bash"
-
-# The release hunts until a failure, and stores it in every form. Sets $find. FILTER is true of its run.json and
-# plan.json, or the find tests nothing.
-hunted() { # NAME FILTER ARGS...
-	run "$old" hunt -q -until-fail -runs 200 "${@:3}"
-	find=$(sed -n 's/^reproduce: .* replay //p' "$out" | tail -n 1)
-	equal "$1: the release finds the bug" "$(jq -s "$2" "$find/run.json" "$find/plan.json")" true
-	run "$old" pack -o "$work/reports/find.tar.zst" "$find"
-	run "$old" pin -f "$find" "$work/reports/find.pin.json"
-}
-
-opens() { # NAME
-	local hash
-	hash=$(jq -r .determinism_hash "$find/result.json")
-	clean "$1: replays" "$(replay_complaints "$new" "$find")"
-	run "$new" replay "$work/reports/find.tar.zst"
-	ended "$1: its archive replays" 1
-	equal "$1: to the same hash" "$(last_hash)" "$hash"
-	run "$new" retest -runs 3 "$work/reports/find.pin.json"
-	ended "$1: its pin file still fails" 1 'FAIL'
-	run "$new" retest -runs 3 "$find"
-	ended "$1: its run directory still fails" 1 'FAIL'
-	run "$new" pin -f "$find" "$work/reports/again.pin.json"
-	run "$new" retest -runs 1 "$work/reports/again.pin.json"
-	ended "$1: a new pin file of it fails" 1 'FAIL'
-	run "$new" pack -o "$work/reports/again.tar.zst" "$find"
-	run "$new" replay "$work/reports/again.tar.zst"
-	equal "$1: a new archive of it replays" "$(last_hash)" "$hash"
-	run "$new" export -html -o - "$find"
-	ended "$1: it is exported" 0 "$hash"
-	run "$new" shrink -q "$find"
-	equal "$1: it shrinks to the same class" "$(jq -r .class "$find.shrunk/result.json")" "$(jq -r .class "$find/result.json")"
-}
 
 enter_with switches counter
 hunted 'a find with switches' '.[0].config.switches | length > 0' ./counter
@@ -43,6 +10,21 @@ opens 'a find with switches'
 enter_with hunt kvlog/.
 hunted 'a find with faults' '.[1].faults | length > 0' -model append -faults driver -env BUG=1 ./cluster.sh
 opens 'a find with faults'
+
+# The script has one bug, so every find is the same.
+enter_with corpus
+cat >unsynced.sh <<'END'
+echo old >data && sync
+saved=$(SIMRUN_NODE=n sh -c 'echo new >>data && echo saved && sleep 3' | wc -l)
+[ "$(grep -ac new data)" -ge "$saved" ]
+END
+unsynced=(-faults power sh unsynced.sh)
+hunted 'a power loss' '.[1].faults | length > 0' -corpus "$work/corpus" "${unsynced[@]}"
+accepted 'a power loss' 'known, in ' hunt -runs 40 "${unsynced[@]}"
+records=("$work"/corpus/*/*.json)
+run "$new" hunt -seed 9 -runs 2 -shrink 0 -corpus "$work/corpus" "${unsynced[@]}"
+ended 'a corpus gives its failure at once' 1
+says 'every record of the corpus is read' "^corpus .*: ${#records[@]} records read"
 
 # Most runs of this hunt share the long start-up, and reseed after it.
 enter_with reseed
@@ -62,8 +44,7 @@ mapfile -t reseeded < <(grep -l '"reseed"' .simrun/hunt-*/plan.json | sed 's|/pl
 install_as "$new" "$work/on-path/simrun"
 clean 'branches with a reseed replay' "$(replay_complaints "$new" "${reseeded[@]}")"
 for find in "${reseeded[@]}"; do [ "$(jq -r .verdict "$find/result.json")" != fail ] || break; done
-run "$old" pack -o "$work/reports/find.tar.zst" "$find"
-run "$old" pin -f "$find" "$work/reports/find.pin.json"
+store_find
 PATH=$work/on-path:$PATH opens 'a find with a reseed'
 
 enter_with image
@@ -105,6 +86,7 @@ journals 'a passing sweep' 0 run -seeds 1-4 true
 journals 'a failing sweep' 1 run -seeds 1-12 -model append -env BUG=1 -faults crash,reset,buggify,driver ./cluster.sh
 journals 'a hunt' 1 hunt -runs 40 -until-fail -shrink 4 -model append -faults driver -env BUG=1 ./cluster.sh
 
+[ "$RELEASE" = f92f6d7 ] || return 0 # later releases fail this run
 enter malformed-fail
 run "$old" -keep sh -c '"$0" fail two words; true' "$old"
 ended 'the release passes a malformed simrun fail' 0 'PASS seed 1'

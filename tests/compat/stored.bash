@@ -3,17 +3,6 @@
 # shellcheck source=tests/compat/programs.bash
 . "$here/programs.bash"
 
-# The release records the runs, and the present build replays them. FILTER is true of the results, or the runs test nothing.
-recorded() { # NAME FILTER ARGS...
-	rm -rf .simrun "$work/reports/runs.json"
-	run "$old" -q -keep -json "$work/reports/runs.json" "${@:3}"
-	if ((status > 1)) || ! jq -es "$2" "$work/reports/runs.json" >/dev/null; then
-		not_ok "$1: replays" "$RELEASE ended with status $status, and expected is $2"$'\n'"$(tail -n 20 "$out")"
-	else
-		clean "$1: replays" "$(replay_complaints "$new" .simrun/seed-*)"
-	fi
-}
-
 first_failure() {
 	jq -rs 'map(select(.verdict == "fail"))[0].seed' "$work/reports/runs.json"
 }
@@ -79,8 +68,12 @@ equal 'sites.json is used' "$sites" "$(jq -cS .config.counting_sites .simrun/see
 
 # Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of the release.
 # 0.1.0 can show the wall-clock time for two files in /dev/simrun, and then cannot replay its own run.
-list='ls -la'
-[ "$RELEASE" != 0fea339 ] || list='ls -a /dev/simrun; ls -la -I hosts -I resolv.conf'
+# In 0.2.0, the link /dev/simrun/lib names the directory of the binary, which differs between $old and $new.
+case $RELEASE in
+0fea339) list='ls -a /dev/simrun; ls -la -I hosts -I resolv.conf' ;;
+fba58965) list='ls -a /dev/simrun; ls -la -I lib' ;;
+*) list='ls -la' ;;
+esac
 enter_with stock kvlog/.
 # shellcheck disable=SC2016
 recorded 'stock programs' 'all(.verdict == "pass")' -seeds 1-2 -at /srv/compat sh -ec 'date; env; id; '"$list"' . /dev /dev/simrun

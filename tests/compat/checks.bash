@@ -1,0 +1,81 @@
+# shellcheck shell=bash disable=SC2154
+# The checks that all parts and releases share. $old is the release, and $new the present build.
+
+# Runs FUNCTION BINARY ARGS... for both versions. The outputs must be equal.
+alike() { # NAME FUNCTION ARGS...
+	equal "$1" "$("$2" "$old" "${@:3}")" "$("$2" "$new" "${@:3}")"
+}
+
+# The same, but the present build may print more lines.
+superset() { # NAME FUNCTION ARGS...
+	local before
+	before=$("$2" "$old" "${@:3}" | sort -u)
+	equal "$1" "$before" "$(comm -12 <(echo "$before") <("$2" "$new" "${@:3}" | sort -u))"
+}
+
+# Each path in the files, with its type.
+keys() { # FILE...
+	local file
+	for file; do
+		jq -r --arg file "${file##*/}" 'paths(. != null) as $p |
+			"\($file) \($p | map(if type == "number" then "[]" else . end) | join(".")) \(getpath($p) | type)"' "$file"
+	done
+}
+
+# The release records the runs, and the present build replays them. FILTER is true of the results, or the runs test nothing.
+recorded() { # NAME FILTER ARGS...
+	rm -rf .simrun "$work/reports/runs.json"
+	run "$old" -q -keep -json "$work/reports/runs.json" "${@:3}"
+	if ((status > 1)) || ! jq -es "$2" "$work/reports/runs.json" >/dev/null; then
+		not_ok "$1: replays" "$RELEASE ended with status $status, and expected is $2"$'\n'"$(tail -n 20 "$out")"
+	else
+		clean "$1: replays" "$(replay_complaints "$new" .simrun/seed-*)"
+	fi
+}
+
+# The release writes an archive and a pin file of $find.
+store_find() {
+	rm -f "$work"/reports/find.*
+	run "$old" pack -o "$work/reports/find.tar.zst" "$find"
+	run "$old" pin "$find" "$work/reports/find.pin.json"
+}
+
+# The release hunts until a failure, and stores it in every form. Sets $find. FILTER is true of its run.json and
+# plan.json, or the find tests nothing.
+hunted() { # NAME FILTER ARGS...
+	run "$old" hunt -q -until-fail -runs 200 "${@:3}"
+	find=$(sed -n 's/^reproduce: .* replay //p' "$out" | tail -n 1)
+	equal "$1: the release finds the bug" "$(jq -s "$2" "$find/run.json" "$find/plan.json")" true
+	store_find
+}
+
+opens() { # NAME
+	local hash
+	rm -f "$work"/reports/again.*
+	hash=$(jq -r .determinism_hash "$find/result.json")
+	clean "$1: replays" "$(replay_complaints "$new" "$find")"
+	run "$new" replay "$work/reports/find.tar.zst"
+	ended "$1: its archive replays" 1
+	equal "$1: to the same hash" "$(last_hash)" "$hash"
+	run "$new" retest -runs 3 "$work/reports/find.pin.json"
+	ended "$1: its pin file still fails" 1 'FAIL'
+	run "$new" retest -runs 3 "$find"
+	ended "$1: its run directory still fails" 1 'FAIL'
+	run "$new" pin -f "$find" "$work/reports/again.pin.json"
+	run "$new" retest -runs 1 "$work/reports/again.pin.json"
+	ended "$1: a new pin file of it fails" 1 'FAIL'
+	run "$new" pack -o "$work/reports/again.tar.zst" "$find"
+	run "$new" replay "$work/reports/again.tar.zst"
+	equal "$1: a new archive of it replays" "$(last_hash)" "$hash"
+	run "$new" export -html -o - "$find"
+	ended "$1: it is exported" 0 "$hash"
+	run "$new" shrink -q "$find"
+	equal "$1: it shrinks to the same class" "$(jq -r .class "$find.shrunk/result.json")" "$(jq -r .class "$find/result.json")"
+}
+
+# The present build finds the failure again, and accepts it by the release's pin file.
+accepted() { # NAME TEXT COMMAND ARGS...
+	rm -rf "$work/known" && mkdir "$work/known" && cp "$work/reports/find.pin.json" "$work/known"
+	run "$new" "$3" -known "$work/known" "${@:4}"
+	ended "$1: -known accepts it" 0 "$2"
+}
