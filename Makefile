@@ -17,8 +17,7 @@ SANFLAGS := $(if $(SAN),-fsanitize=address$(comma)undefined -fno-sanitize-recove
 SIMCFLAGS := -std=gnu11 -I. -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DSIMRUN_VERSION='"$(VERSION)"' $(WARN) $(SANFLAGS) -MMD -MP
 ALLCFLAGS = $(CFLAGS) $(SIMCFLAGS) $(CPPFLAGS)
 
-DIRS := base vclock kernel netsim fsfaults checker workload binary abi config run record inputs image compose tracer sweep report pack gdb \
-	mcp shard engine search cli
+DIRS := base vclock kernel netsim fsfaults checker binary run tracer engine search adapters cli
 # Sources that run inside guests have rules of their own, here or in the rules.mk of their folder.
 GUEST_SRCS := tracer/guest/vdso/vdso.c
 EMBEDDED_OBJS := $(B)/tracer/guest/vdso_blob.o $(B)/tracer/guest/guest_files.o
@@ -30,7 +29,7 @@ SAN_OBJS := $(if $(SAN),$(B)/tests/lib/sanitizers/reports.o)
 LIBOBJS := $(filter-out $(B)/cli/main.o,$(OBJS))
 UNITS := $(patsubst %.c,$(B)/%,$(wildcard tests/unit/*/*_test.c))
 # Guest programs are named without their folder.
-GUEST_TESTS := $(wildcard tests/guest/*/*.c)
+GUEST_TESTS := $(wildcard tests/guest/programs/*/*.c)
 GUESTS := $(patsubst %.c,build/tests/guest/%,$(notdir $(GUEST_TESTS)))
 
 # Short lines, unless V=1.
@@ -52,7 +51,7 @@ $(B)/simrun $(B)/relocatable/simrun: $(B)/cli/main.o $(B)/commit.o $(SAN_OBJS) $
 	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now $(RPATH) $(LDFLAGS) -o $@ $^ $(LIBS)
 
 # simrun with the hooks of its tests, which the installed binary does not have.
-DEBUG_OBJS := $(B)/tests/snapshots/oracle.o $(B)/tests/options/debug_runs.o
+DEBUG_OBJS := $(B)/tests/search/snapshots/oracle.o $(B)/tests/commands/options/debug_runs.o
 $(B)/simrun-debug: $(B)/cli/main.o $(B)/commit.o $(DEBUG_OBJS) $(SAN_OBJS) $(B)/libsimrun.a
 	$(call say,LD $@)
 	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now,--wrap=run_seed,--wrap=snapshots_start $(LDFLAGS) -o $@ $^ $(LIBS)
@@ -105,17 +104,17 @@ $(B)/tracer/guest/guest_files.o: tracer/guest/guest_files.S $(B)/voidstar.so $(B
 	$(call say,AS $<)
 	$(Q)$(CC) -DVOIDSTAR_SO='"$(B)/voidstar.so"' -DSTOP_FAULTS='"$(B)/stop_faults"' -c -o $@ $<
 
-$(UNITS) $(B)/tests/options/observers: $(B)/%: %.c $(B)/libsimrun.a
+$(UNITS) $(B)/tests/commands/options/observers: $(B)/%: %.c $(B)/libsimrun.a
 	@mkdir -p $(@D)
 	$(call say,CC $<)
 	$(Q)$(CC) $(ALLCFLAGS) -o $@ $< $(B)/libsimrun.a $(LIBS) -lcmocka
 
 # Guests are plain programs of plain users: no flags of ours. NAME_static.c is linked statically.
 $(foreach c,$(GUEST_TESTS),$(eval build/tests/guest/$(notdir $(c:.c=)): $(c)))
-$(GUESTS): build/tests/guest/%: $(wildcard tests/guest/*.h)
+$(GUESTS): build/tests/guest/%: $(wildcard tests/guest/programs/*.h)
 	@mkdir -p $(@D)
 	$(call say,CC $(filter %.c,$^))
-	$(Q)$(CC) -O1 -g -std=gnu11 -Itests/guest -D_GNU_SOURCE -Wall -Wextra -Wno-unused-parameter -pthread $(if $(filter %_static,$*),-static) \
+	$(Q)$(CC) -O1 -g -std=gnu11 -Itests/guest/programs -D_GNU_SOURCE -Wall -Wextra -Wno-unused-parameter -pthread $(if $(filter %_static,$*),-static) \
 		-o $@ $(filter %.c,$^) -lrt -lm
 
 # The library for guests, as plain as they are.
@@ -128,12 +127,12 @@ $(B)/sdk/libsimrun.a: sdk/c/simrun.c $(wildcard sdk/c/*.h)
 units: $(UNITS)
 	$(if $^,,$(error tests/unit has no tests))
 guests: $(GUESTS)
-	$(if $^,,$(error tests/guest has no programs))
+	$(if $^,,$(error tests/guest/programs has no programs))
 
-check: all units guests $(B)/simrun-debug $(B)/tests/options/observers
+check: all units guests $(B)/simrun-debug $(B)/tests/commands/options/observers
 	tests/check.sh $(PARTS)
 
-check-long soak: all guests $(B)/simrun-debug $(B)/tests/options/observers
+check-long soak: all guests $(B)/simrun-debug $(B)/tests/commands/options/observers
 	tests/check.sh -tier $@ $(PARTS)
 
 check-san: guests

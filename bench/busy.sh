@@ -11,7 +11,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/cwd"
 cd "$work/cwd"
-"${CC:-gcc}" -O2 -pthread -o busy "$top/tests/time/busy.c"
+"${CC:-gcc}" -O2 -pthread -o busy "$top/tests/guest/time/busy.c"
 want=" $* "
 missed=0
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Runs and CPU seconds until a bug is found, for `-seeds`, hunt without feedback, and hunt.
 
-The bugs are those of tests/hunt/targets.tsv, and with --bugs those of a folder of stock servers (see STOCK below).
-With --sequences, they are the variants of tests/hunt/sequence.c instead, which measure the signals of feedback.
+The bugs are those of tests/search/hunt/targets.tsv, and with --bugs those of a folder of stock servers (see STOCK below).
+With --sequences, they are the variants of tests/search/hunt/sequence.c instead, which measure the signals of feedback.
 Each figure is the median of several searches. A search that reaches a cap counts with its cost, and is marked >.
 Each search is reported on stderr as it ends. With --log, a later call makes only the searches that the file lacks.
 """
@@ -141,17 +141,17 @@ def search_once(bug: Bug, options: list[str], cpu_cap: float, simrun: str = SIMR
 
 def example_bugs(work: Path, wanted: re.Pattern[str]) -> list[Bug]:
     bugs = []
-    for line in (ROOT / "tests/hunt/targets.tsv").read_text().splitlines():
+    for line in (ROOT / "tests/search/hunt/targets.tsv").read_text().splitlines():
         name, example, pattern, options = [*line.split("\t"), "", "", ""][:4]
         if line.startswith("#") or pattern == "-" or not wanted.search(name):
             continue
-        command = subprocess.check_output([ROOT / "tests/hunt/prepare.sh", example, work / example], text=True)
+        command = subprocess.check_output([ROOT / "tests/search/hunt/prepare.sh", example, work / example], text=True)
         bugs.append(Bug(name, pattern, work / example, options.split() + command.splitlines()))
     return bugs
 
 
 def sequence_bugs(work: Path, wanted: re.Pattern[str]) -> list[Bug]:
-    sources = [ROOT / "tests/hunt/sequence.c", ROOT / "sdk/c/simrun.c"]
+    sources = [ROOT / "tests/search/hunt/sequence.c", ROOT / "sdk/c/simrun.c"]
     subprocess.check_call(["cc", "-D_GNU_SOURCE", "-O1", "-I", ROOT / "sdk/c", "-o", work / "sequence", *sources])
     return [
         Bug(f"sequence-{shown}", "status 1", work, ["./sequence", shown]) for shown in SIGNALS if wanted.search(shown)

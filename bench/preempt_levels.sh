@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# How many seeds it takes to find each race of tests/races/, by level of -preempt and by policy, and how often the program fails
+# How many seeds it takes to find each race of tests/threads/races/, by level of -preempt and by policy, and how often the program fails
 # natively in as much time. One sweep of SEEDS (100) serves 20 starts, which begin at different seeds of it and go round.
 # bench/preempt_levels.sh [NAME...]: prints a Markdown table.
 set -eu
@@ -9,8 +9,8 @@ seeds=${SEEDS:-100}
 columns=(off:random light:random default:random default:sticky default:pct heavy:random)
 out=build/races
 shopt -s nullglob
-# shellcheck source=tests/races/build.sh
-. tests/races/build.sh
+# shellcheck source=tests/threads/races/build.sh
+. tests/threads/races/build.sh
 
 # The median distance from 20 starts to the next seed that failed; with "more than" if none did.
 median() { # FILE
@@ -40,7 +40,7 @@ row() { # CELL...
 
 row race "${columns[@]/:/, }" natively
 row "${columns[@]/*/---}" --- ---
-for src in tests/races/*.{c,cc,go,py}; do
+for src in tests/threads/races/*.{c,cc,go,py}; do
 	name=$(basename "${src%.*}")
 	if [ $# -gt 0 ] && [[ " $* " != *" $name "* ]]; then continue; fi
 	build_race "$src" || continue

@@ -8,8 +8,8 @@ cd "$(dirname "$0")/.."
 top=$PWD
 simrun=$(realpath "${SIMRUN:-build/simrun}")
 out=$top/build/races
-# shellcheck source=tests/threads/build.sh
-. tests/threads/build.sh
+# shellcheck source=tests/threads/switches/build.sh
+. tests/threads/switches/build.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

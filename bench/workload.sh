@@ -55,7 +55,7 @@ case $1 in
 configure) configure ;;
 make)
 	dir=$(mktemp -d)
-	make -s -j4 -C "$dir" -f "$here/tests/real/lang/cproject/Makefile" SRC="$here" CC=gcc
+	make -s -j4 -C "$dir" -f "$here/tests/real/stock/lang/cproject/Makefile" SRC="$here" CC=gcc
 	rm -rf "$dir"
 	;;
 git) GIT_OPTIONAL_LOCKS=0 exec git -C "$out/repository" status --short ;;

@@ -1,7 +1,7 @@
 #include "checker/adapt.h"
 
 #include "checker/history/expand.h"
-#include "checker/workload/workload.h"
+#include "checker/weak/workload.h"
 
 /* Operations on different elements commute, so each element is an object of its own. */
 static int key_by_element(struct history *h, struct err *e)

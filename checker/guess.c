@@ -1,7 +1,7 @@
 #include "checker/check.h"
 
 #include "checker/history/expand.h"
-#include "checker/workload/workload.h"
+#include "checker/weak/workload.h"
 
 #include "base/mem.h"
 

@@ -3,7 +3,7 @@
 #include "base/text.h"
 #include "checker/analysis/analysis.h"
 #include "checker/txn/txn.h"
-#include "checker/workload/workload.h"
+#include "checker/weak/workload.h"
 
 #include <string.h>
 

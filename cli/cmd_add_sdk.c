@@ -1,6 +1,6 @@
 /* simrun sdk go: copies the Go SDK into the current module, and names the copy in go.mod. */
 #include "cli/cmd.h"
-#include "pack/sdk/go_module.h"
+#include "cli/sdk/go_module.h"
 #include "run/exit_codes.h"
 
 #include <string.h>

@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "cli/help/help.h"
-#include "report/check_history.h"
+#include "engine/report/check_history.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>

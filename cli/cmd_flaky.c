@@ -4,7 +4,7 @@
 #include "cli/help/help.h"
 #include "cli/help/slips.h"
 #include "cli/run_options.h"
-#include "inputs/program_search.h"
+#include "run/host_files/program_search.h"
 #include "run/exit_codes.h"
 #include "search/flaky/flaky.h"
 

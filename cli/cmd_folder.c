@@ -4,9 +4,9 @@
 #include "base/printable.h"
 #include "cli/cmd.h"
 #include "cli/run_options.h"
-#include "pack/folder.h"
+#include "engine/pack/folder.h"
 #include "run/exit_codes.h"
-#include "sweep/run_list.h"
+#include "engine/rundir/run_list.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
 #include "vclock/clock.h"
 #include "base/printable.h"
 #include "cli/cmd.h"
-#include "config/limits.h"
-#include "image/cache.h"
+#include "run/config/limits.h"
+#include "run/image/cache.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>

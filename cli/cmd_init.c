@@ -1,8 +1,8 @@
 /* simrun init [FILE]: writes a configuration to begin with, or the equivalent of a Compose file. */
 #include "cli/cmd.h"
-#include "compose/compose.h"
+#include "adapters/compose/compose.h"
 #include "run/exit_codes.h"
-#include "config/scenario.h"
+#include "run/config/scenario.h"
 
 #include <errno.h>
 #include <stdio.h>

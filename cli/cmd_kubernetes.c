@@ -3,8 +3,8 @@
 #include "cli/cmd.h"
 #include "cli/launch_options.h"
 #include "run/exit_codes.h"
-#include "shard/launch/kubernetes.h"
-#include "shard/options.h"
+#include "adapters/launch/kubernetes.h"
+#include "engine/shard/options.h"
 
 #include <errno.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* simrun mcp: a Model Context Protocol server on standard input and output (docs/reference/mcp.md). */
 #include "cli/cmd.h"
-#include "mcp/server.h"
+#include "adapters/mcp/server.h"
 #include "run/exit_codes.h"
 
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* simrun merge [OPTIONS] [PATH...] */
 #include "cli/cmd.h"
-#include "shard/merge/merge.h"
-#include "shard/options.h"
+#include "search/merge/merge.h"
+#include "engine/shard/options.h"
 #include "run/exit_codes.h"
 
 static int add_path(void *to, const char *word, struct err *e)

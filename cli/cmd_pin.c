@@ -3,7 +3,7 @@
 #include "cli/cmd.h"
 #include "run/exit_codes.h"
 #include "search/retest/pin_command.h"
-#include "sweep/run_list.h"
+#include "engine/rundir/run_list.h"
 
 #include <fnmatch.h>
 #include <string.h>

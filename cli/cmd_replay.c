@@ -1,7 +1,7 @@
 /* simrun replay [OPTIONS] seed-N|DIR: repeats the run of a run folder and compares the two. */
 #include "cli/cmd.h"
 #include "cli/cmd_folder.h"
-#include "config/fault_value.h"
+#include "run/config/fault_value.h"
 #include "search/replay/replay.h"
 
 #include <ctype.h>

@@ -5,8 +5,8 @@
 #include "cli/run_options.h"
 #include "run/exit_codes.h"
 #include "search/explore/explore.h"
-#include "config/guestenv.h"
-#include "search/seeds/seed_list.h"
+#include "run/config/guestenv.h"
+#include "search/sweep/seed_list.h"
 
 #include <errno.h>
 #include <stdio.h>

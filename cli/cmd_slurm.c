@@ -1,9 +1,9 @@
 /* simrun slurm -shards N [OPTIONS] run|hunt ARGS: submits the shards as a job array, waits for it, and merges. */
 #include "cli/cmd.h"
 #include "cli/launch_options.h"
-#include "inputs/program_search.h"
+#include "run/host_files/program_search.h"
 #include "run/exit_codes.h"
-#include "shard/launch/submission.h"
+#include "adapters/launch/submission.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* simrun syscalls [-json FILE] [NAME ...]: the table of system calls, for people and for programs. */
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "cli/cmd.h"
-#include "report/reference/syscall_list.h"
+#include "engine/report/reference/syscall_list.h"
 #include "run/exit_codes.h"
 
 #include <stdio.h>

@@ -2,7 +2,7 @@
 #ifndef CLI_LAUNCH_OPTIONS_H
 #define CLI_LAUNCH_OPTIONS_H
 
-#include "shard/launch/launch.h"
+#include "adapters/launch/launch.h"
 
 /* The setter of -shards; `to` begins with a struct launch. */
 int launch_set_shards(void *to, const char *value, struct err *e);

@@ -4,7 +4,7 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "base/strvec.h"
-#include "config/fault_value.h"
+#include "run/config/fault_value.h"
 
 #include <inttypes.h>
 #include <regex.h>

@@ -2,14 +2,14 @@
 
 #include "base/duration.h"
 #include "base/mem.h"
-#include "compose/compose.h"
-#include "shard/options.h"
+#include "adapters/compose/compose.h"
+#include "engine/shard/options.h"
 #include "fsfaults/selector.h"
-#include "inputs/epoch.h"
-#include "config/hidden.h"
-#include "config/source_range.h"
-#include "config/switch_spec.h"
-#include "sweep/snapshots/pool.h"
+#include "run/host_files/epoch.h"
+#include "run/config/hidden.h"
+#include "run/config/source_range.h"
+#include "run/config/switch_spec.h"
+#include "engine/snapshots/pool.h"
 
 #include <errno.h>
 #include <stdlib.h>

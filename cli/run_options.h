@@ -4,7 +4,7 @@
 
 #include "base/err.h"
 #include "cli/options.h"
-#include "sweep/settings.h"
+#include "engine/trial/settings.h"
 
 /*
  * The options of a command, which the caller frees: `own`, which may be NULL, and those of all commands. It refuses those

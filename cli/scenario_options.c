@@ -2,8 +2,8 @@
 #include "cli/run_options.h"
 
 #include "base/mem.h"
-#include "compose/compose.h"
-#include "record/judge.h"
+#include "adapters/compose/compose.h"
+#include "run/result/judge.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 #include "cli/simulator.h"
 
-#include "gdb/session.h"
+#include "adapters/gdb/session.h"
 #include "cli/script/tool_commands.h"
-#include "image/store.h"
+#include "run/image/store.h"
 #include "tracer/doctor/doctor.h"
 
 int simulator_run(const struct run_config *cfg, struct run_result *res, struct err *e)

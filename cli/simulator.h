@@ -2,7 +2,7 @@
 #ifndef CLI_SIMULATOR_H
 #define CLI_SIMULATOR_H
 
-#include "sweep/lanes.h"
+#include "engine/trial/lanes.h"
 
 struct finding;
 

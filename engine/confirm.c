@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "run/result.h"
-#include "sweep/rundir.h"
+#include "engine/rundir/rundir.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -3,13 +3,13 @@
 #include "base/mem.h"
 #include "binary/lines.h"
 #include "binary/memo.h"
-#include "record/symptom/env_hint.h"
+#include "run/result/symptom/env_hint.h"
 #include "engine/job.h"
 #include "engine/switch_auto.h"
-#include "report/text/status_line.h"
-#include "shard/journal.h"
-#include "sweep/rundir.h"
-#include "sweep/snapshots/pool.h"
+#include "engine/report/text/status_line.h"
+#include "engine/shard/journal.h"
+#include "engine/rundir/rundir.h"
+#include "engine/snapshots/pool.h"
 
 #include <signal.h>
 #include <stdlib.h>

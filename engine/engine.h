@@ -8,11 +8,11 @@
 #ifndef ENGINE_ENGINE_H
 #define ENGINE_ENGINE_H
 
-#include "report/report_run.h"
-#include "sweep/lanes.h"
-#include "sweep/settings.h"
-#include "sweep/tally.h"
-#include "sweep/threads/knowledge.h"
+#include "engine/report/report_run.h"
+#include "engine/trial/lanes.h"
+#include "engine/trial/settings.h"
+#include "engine/trial/tally.h"
+#include "engine/threads/knowledge.h"
 
 struct journal;
 

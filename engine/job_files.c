@@ -2,11 +2,11 @@
 #include "engine/job.h"
 
 #include "base/mem.h"
-#include "config/hidden.h"
-#include "record/judge.h"
-#include "sweep/copy_out.h"
-#include "sweep/inputs.h"
-#include "sweep/rundir.h"
+#include "run/config/hidden.h"
+#include "run/result/judge.h"
+#include "engine/rundir/copy_out.h"
+#include "engine/rundir/inputs.h"
+#include "engine/rundir/rundir.h"
 
 #include <errno.h>
 #include <fcntl.h>

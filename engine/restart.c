@@ -1,7 +1,7 @@
 /* A run can end with the request to be made again in another way. */
 #include "engine/job.h"
 
-#include "config/paths.h"
+#include "run/config/paths.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 #include "engine/switch_auto.h"
 
-#include "sweep/threads/pick.h"
-#include "sweep/threads/result.h"
+#include "engine/threads/pick.h"
+#include "engine/threads/result.h"
 
 enum { PROFILES = 2 };
 

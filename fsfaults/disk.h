@@ -19,7 +19,7 @@
  *     xfs    the log is forced, and all that it has in memory goes along (xfs_file_fsync(), xlog_cil_force_seq())
  *     btrfs  the log tree takes the inode, its names and what they lie in (btrfs_log_inode_parent() in fs/btrfs/tree-log.c)
  *
- * tests/disks/native.sh compares what this leaves with what the kernel's own file systems do.
+ * tests/faults/disks/native.sh compares what this leaves with what the kernel's own file systems do.
  */
 #ifndef FSFAULTS_DISK_H
 #define FSFAULTS_DISK_H

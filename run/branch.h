@@ -121,7 +121,7 @@ void family_enter(struct family *f, int result_fd);
  */
 void family_serve(const struct family *f);
 
-/* ---- between run/branch.c and tracer/branch ---- */
+/* ---- between run/branch.c and tracer/snapshot ---- */
 
 enum branch_fd {
 	BRANCH_FD_RESULT,

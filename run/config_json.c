@@ -1,8 +1,8 @@
 /* What follows from the rows of config_table.c. */
 #include "run/config_table.h"
 
-#include "config/fault_value.h"
-#include "config/json_text.h"
+#include "run/config/fault_value.h"
+#include "run/config/json_text.h"
 
 #include <string.h>
 

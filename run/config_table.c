@@ -1,12 +1,12 @@
 #include "run/config_table.h"
 
 #include "base/mem.h"
-#include "config/fault_config.h"
-#include "config/scenario.h"
-#include "config/source_range.h"
-#include "config/switch_spec.h"
+#include "run/config/fault_config.h"
+#include "run/config/scenario.h"
+#include "run/config/source_range.h"
+#include "run/config/switch_spec.h"
 #include "fsfaults/selector.h"
-#include "inputs/epoch.h"
+#include "run/host_files/epoch.h"
 
 #include <stdlib.h>
 #include <string.h>

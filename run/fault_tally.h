@@ -3,7 +3,7 @@
 #define TRACER_FAULT_TALLY_H
 
 #include "base/buf.h"
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 
 #include <jansson.h>
 #include <stdbool.h>

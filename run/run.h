@@ -5,16 +5,16 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/map.h"
-#include "config/paths.h"
-#include "config/preempt_level.h"
+#include "run/config/paths.h"
+#include "run/config/preempt_level.h"
 #include "fsfaults/disk.h"
-#include "config/limits.h"
+#include "run/config/limits.h"
 #include "run/branch.h"
-#include "record/oplog.h"
+#include "run/result/oplog.h"
 #include "run/echo.h"
-#include "config/sites.h"
+#include "run/config/sites.h"
 #include "vclock/sched.h"
-#include "workload/record.h"
+#include "run/workload/record.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -58,13 +58,13 @@ struct run_config {
 	const struct fault_config *faults; /* what is injected; NULL: nothing */
 	enum sched_policy sched;
 	enum preempt_level preempt; /* switches between calls */
-	struct json_t *switches;    /* a list of config/switch_spec.h; NULL: none */
-	struct json_t *no_switch;   /* a list of config/source_range.h in which no switch parks a thread; NULL: none */
+	struct json_t *switches;    /* a list of run/config/switch_spec.h; NULL: none */
+	struct json_t *no_switch;   /* a list of run/config/source_range.h in which no switch parks a thread; NULL: none */
 	bool runtime_hooks;         /* CPython and the JVM get switch points (tracer/hooks/) */
 	struct json_t *hook_code;   /* of a stored run: the code of those hooks, by runtime; NULL: this build's */
 	uint64_t sched_seed;        /* varies the scheduler's choices alone */
 	uint64_t random_seed;       /* varies the guests' random numbers alone */
-	struct json_t *thread_profile; /* the options of a thread profile (tracer/sync/profile.h); NULL: none is taken */
+	struct json_t *thread_profile; /* the options of a thread profile (tracer/switches/profile.h); NULL: none is taken */
 	const struct sites *sites; /* where threads that wait are counted; NULL: nowhere */
 	enum disk_profile disk;     /* the file system that nodes keep their files on */
 	struct json_t *durable;     /* the rules of -durable (fsfaults/selector.h), a list of strings; NULL: none */
@@ -180,7 +180,7 @@ struct run_result {
 	struct buf details;      /* further lines of the message: every thread of a deadlock, a backtrace; owned */
 	struct buf warnings;     /* one per line: "refused ioctl 0x5413 on tcp (12 times)" */
 	struct buf symptoms;     /* of a failed run: a JSON array of symptom_json(), the most specific first; owned */
-	uint64_t missed_variables; /* that the run gives a reason to mention: see record/symptom/env_hint.h */
+	uint64_t missed_variables; /* that the run gives a reason to mention: see run/result/symptom/env_hint.h */
 	struct buf hints;        /* likely causes of a failure, one per line; shown only if the run fails; owned */
 	struct buf auto_nodes;   /* "NODE: COMMAND" of each process that became a node by listening, one per line; owned */
 	struct buf plan;         /* JSON of the faults applied, with their effects; owned */
@@ -196,8 +196,8 @@ struct run_result {
 	struct buf survey;       /* see survey.h; owned */
 	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */
 	struct buf digests;      /* "path xxh3" of every executed binary, one per line, sorted; owned */
-	struct buf accesses;     /* the paths that it used: see tracer/inputs/access_log.h; owned */
-	struct buf inputs;       /* the text of inputs.json: see sweep/inputs.h; owned */
+	struct buf accesses;     /* the paths that it used: see tracer/host_files/access_log.h; owned */
+	struct buf inputs;       /* the text of inputs.json: see engine/rundir/inputs.h; owned */
 	bool matched_output;     /* until_output matched */
 	char node[64];           /* whose fault it is, where one node's it is */
 	char group[192];         /* what failures of one kind have in common, without what changes from run to run; or empty */
@@ -208,7 +208,7 @@ struct run_result {
 	int exec_status;         /* its exit status, as a shell gives it */
 	bool horizon;            /* it ended because its duration was over */
 	bool judged;             /* cls was "pass" or "inconclusive" before the history was checked */
-	char no_evidence[128];   /* with class pass: why that shows nothing (record/evidence.h); empty: it does */
+	char no_evidence[128];   /* with class pass: why that shows nothing (run/result/evidence.h); empty: it does */
 	struct buf gaps;         /* what it left untested: lines of gap_add(); owned */
 	bool inconclusive;       /* the check of the history ran out of its budget */
 	int64_t history_fails_ns; /* when the operations that show it had ended; 0: not known, or it does not fail */

@@ -13,10 +13,10 @@
 
 #include "base/buf.h"
 #include "base/err.h"
-#include "config/guestenv.h"
-#include "config/node/settings.h"
-#include "image/request.h"
-#include "workload/spec.h"
+#include "run/config/guestenv.h"
+#include "run/config/node/settings.h"
+#include "run/image/request.h"
+#include "run/workload/spec.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -45,7 +45,7 @@ total() { # TIER...
 check_table() {
 	local script rows
 	rows=$(grep -v '^#' "$table")
-	for script in tests/*/run.sh examples/*/check.sh; do
+	for script in tests/*/run.sh tests/*/*/run.sh examples/*/check.sh; do
 		[[ -e $script && $rows != *"$script"* ]] || continue
 		echo "not ok - $script is in no row of $table"
 		failed=$((failed + 1))

@@ -89,10 +89,10 @@ ts = [threading.Thread(target=work, args=(n,)) for n in range(4)]
 [t.join() for t in ts]'
 }
 
-part_real() { relay real tests/real/run.sh all; }
-part_calls() { relay calls tests/calls/run.sh "${CALLS_SECONDS:-300}"; }
-part_waits() { relay waits tests/waits/run.sh java java-sorts python-count unproven; }
-part_races() { relay races tests/races/run.sh; }
+part_real() { relay real tests/real/stock/run.sh all; }
+part_calls() { relay calls tests/guest/random_syscalls/run.sh "${CALLS_SECONDS:-300}"; }
+part_waits() { relay waits tests/threads/waits/run.sh java java-sorts python-count unproven; }
+part_races() { relay races tests/threads/races/run.sh; }
 part_flaky() { relay flaky examples/flaky/soak.sh; }
 part_campaign() { relay campaign examples/campaign/soak.sh; }
 part_checkers() { relay checkers tests/checker/checker_fuzz.sh soak; }
@@ -114,9 +114,9 @@ part_bugs() {
 }
 
 part_disks() {
-	relay disks env ALL=1 tests/disks/run.sh
-	relay mapped env SEEDS=40 tests/disks/mapped.sh
-	relay native tests/disks/native.sh
+	relay disks env ALL=1 tests/faults/disks/run.sh
+	relay mapped env SEEDS=40 tests/faults/disks/mapped.sh
+	relay native tests/faults/disks/native.sh
 }
 
 # What is made durable by stock programs, with many more losses of power.
@@ -129,7 +129,7 @@ part_power() {
 
 part_guests() {
 	local i
-	for ((i = 1; i <= ${ROUNDS:-5}; i++)); do relay "guests-under-load-$i" tests/lib/load.sh tests/guest/run.sh; done
+	for ((i = 1; i <= ${ROUNDS:-5}; i++)); do relay "guests-under-load-$i" tests/lib/load.sh tests/guest/programs/run.sh; done
 }
 
 [ $# != 0 ] || { echo "usage: soak.sh PART...; make soak runs all parts" >&2; exit 129; }

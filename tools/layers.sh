@@ -26,7 +26,7 @@ symbols() {
 		if [ -f "$build/${file%.?}.o" ]; then objects+=("${file%.?}.o"); else echo "error $file: no object in $build"; fi
 	done
 	(cd "$build" && nm -A -g -P "${objects[@]}" || echo 'error nm failed') | sed '/^error /!s/^/symbol /'
-	find tests -name '*.[ch]' \( -path 'tests/unit/*' -o -path 'tests/fuzz/*' -o -path 'tests/options/*' -o -path tests/snapshots/oracle.c \) -exec grep -ohE '\w+' {} + |
+	find tests -name '*.[ch]' \( -path 'tests/unit/*' -o -path 'tests/fuzz/*' -o -path 'tests/commands/options/*' -o -path tests/search/snapshots/oracle.c \) -exec grep -ohE '\w+' {} + |
 		sort -u | sed 's/^/tested /'
 }
 

@@ -18,7 +18,7 @@ for dir in "${dirs[@]}"; do
 	for f in "${files[@]}"; do
 		if [[ $f = *.h ]]; then all_h+=("$f"); else all_c+=("$f"); fi
 		[[ $f = *.h || $guest_sources = *" $f "* ]] || host_c+=("$f")
-		[[ $dir != kernel && $dir != netsim ]] || simulated+=("$f")
+		[[ $dir != kernel && $dir != netsim || $f = kernel/abi/* ]] || simulated+=("$f")
 	done
 done
 
@@ -40,12 +40,14 @@ clean 'tests: no folder has more than 42 files' \
 clean 'tests: only the runners and their tables are outside the folders' \
 	"$(find tests -maxdepth 1 -type f ! -name check.sh ! -name soak.sh ! -name '*.tsv')"
 clean 'tests: each suite has a run.sh' \
-	"$(for d in tests/*/; do [ "$d" = tests/lib/ ] || [ -x "${d}run.sh" ] || echo "$d"; done)"
+	"$(for d in tests/*/; do
+		[[ $d = tests/lib/ || -x ${d}run.sh ]] || for suite in "$d"*; do [ -x "$suite/run.sh" ] || echo "$suite"; done
+	done)"
 # The Makefile and the suites look exactly one folder deep, so a test anywhere else would never run.
 clean 'tests: guest programs, unit tests and stock programs are where their suites look' \
-	"$(printf '%s\n' "${test_files[@]}" | grep -E '^tests/(guest|unit|real)/' |
-		grep -vE '^tests/(guest/[^/]+/[^/]+\.c|unit/[^/]+/[^/]+_test\.c|unit/[^/]+/outputs/[^/]+\.txt|real/[^/]+/[^/]+\.[^/]+|real/lang/cproject/.*|[^/]+/run\.sh|.*\.(h|tsv))$')"
-clean 'tests: no two guest programs have the same name' "$(basename -a tests/guest/*/*.c | sort | uniq -d)"
+	"$(printf '%s\n' "${test_files[@]}" | grep -E '^tests/(guest/programs|unit|real/stock)/' |
+		grep -vE '^tests/(guest/programs/[^/]+/[^/]+\.c|unit/[^/]+/[^/]+_test\.c|unit/[^/]+/outputs/[^/]+\.txt|real/stock/[^/]+/[^/]+\.[^/]+|real/stock/lang/cproject/.*|(guest/programs|unit|real/stock)/run\.sh|.*\.(h|tsv))$')"
+clean 'tests: no two guest programs have the same name' "$(basename -a tests/guest/programs/*/*.c | sort | uniq -d)"
 
 # ---- state of a run lies in its arena, and nothing reads the host's clock ----
 clean 'memory: kernel and netsim take state from the arena, never from malloc' \
@@ -55,7 +57,7 @@ clean 'memory: kernel and netsim take state from the arena, never from malloc' \
 clock_call='(^|[^_a-z>.])(clock_gettime|gettimeofday|time|clock|times|usleep|nanosleep|rand|random)\('
 clean 'clocks: nobody but the command reads a clock of the C library' \
 	"$(grep -nHE "$clock_call" "${host_c[@]}" | sed 's|/\*[^*]*\*/||g' | grep -E "$clock_call" |
-		grep -vE '^(sweep/worker|engine/engine|report/check_history|cli/cmd_[a-z_]*|cli/script/(tool|workload)_native)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
+		grep -vE '^(engine/trial/worker|engine/engine|engine/report/check_history|cli/cmd_[a-z_]*|cli/script/(tool|workload)_native)\.c:|SYS_clock_gettime|^[^:]*:[0-9]+:\s*(\*|/\*|//|")')"
 
 # ---- form ----
 clean 'form: no file of more than 650 lines' \
@@ -126,7 +128,7 @@ codes_c() {
 	sed -n 's/^\tX(STATUS_[A-Z_]*, \([0-9]*\), "\(.*\)").*/\1 \2/p' run/exit_codes.h
 }
 clean 'docs/reference/linux.md: names each test of CPython that passes natively only' \
-	"$(sed -n 's/.*\.\(.*\)\tnative$/\1/p' tests/conformance/cpython.tsv |
+	"$(sed -n 's/.*\.\(.*\)\tnative$/\1/p' tests/real/conformance/cpython.tsv |
 		while read -r t; do grep -qw "$t" docs/reference/linux.md || echo "$t"; done)"
 clean 'manual: the exit statuses are those of exit_codes.h' "$(diff <(codes_c) <(codes_man))"
 if command -v mandoc >/dev/null; then
@@ -146,8 +148,8 @@ clean 'the C library: C99 and C++11, gcc and clang' "$(plain gcc c99 c; plain cl
 # ---- scripts ----
 mapfile -t scripts < <(find tests tools bench examples .ci -name build -prune -o \( -name '*.sh' -o -path .ci/run \) -print | sort)
 if command -v shellcheck >/dev/null; then
-	# Those of tests/scripts and tests/real are written as people write them. lint_new.sh checks the new ones.
-	mapfile -t ours < <(printf '%s\n' "${scripts[@]}" | awk '!/^tests\/(scripts|real)\// || /\/run\.sh$/' | grep -Fxf tools/lint-exempt.txt)
+	# Those of tests/real/scripts and tests/real/stock are written as people write them. lint_new.sh checks the new ones.
+	mapfile -t ours < <(printf '%s\n' "${scripts[@]}" | awk '!/^tests\/real\/(scripts|stock)\// || /\/run\.sh$/' | grep -Fxf tools/lint-exempt.txt)
 	clean 'scripts: shellcheck has no complaint' "$(shellcheck -x -f gcc "${ours[@]}")"
 else
 	skip 'scripts: shellcheck has no complaint' 'no shellcheck'

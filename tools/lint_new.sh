@@ -44,7 +44,7 @@ install_python_tools() {
 clang_tidy() { # FILE...
 	printf '%s\0' "$@" | xargs -0 -P "${JOBS:-$(nproc)}" -I{} clang-tidy-14 --quiet {} -- \
 		-Xclang -analyzer-config -Xclang "max-nodes=${TIDY_NODES:-5000}" \
-		-I. -Isdk/c -Itests/guest -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DSIMRUN_VERSION="lint"' |
+		-I. -Isdk/c -Itests/guest/programs -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DSIMRUN_VERSION="lint"' |
 		sed "s|^$root/||"
 	return "${PIPESTATUS[1]}"
 }

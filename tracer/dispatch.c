@@ -4,7 +4,7 @@
  */
 #include "tracer/dispatch.h"
 
-#include "tracer/branch/branch.h"
+#include "tracer/snapshot/branch.h"
 #include "tracer/core/call.h"
 #include "base/mem.h"
 #include "tracer/core/host_signals.h"
@@ -21,7 +21,7 @@
 #include "tracer/process/auto_node.h"
 #include "tracer/preempt/preempt.h"
 #include "tracer/core/sim.h"
-#include "tracer/sync/sync.h"
+#include "tracer/switches/sync.h"
 #include "tracer/sys/table.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/core/waiting.h"

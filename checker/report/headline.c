@@ -2,7 +2,7 @@
 #include "checker/report/report.h"
 
 #include "base/mem.h"
-#include "checker/workload/workload.h"
+#include "checker/weak/workload.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "base/text.h"
 #include "base/printable.h"
 #include "cli/cmd.h"
-#include "inputs/program_search.h"
+#include "run/host_files/program_search.h"
 #include "run/exit_codes.h"
 
 #include <stdlib.h>

@@ -5,9 +5,9 @@
  */
 #include "cli/cmd.h"
 #include "run/exit_codes.h"
-#include "record/message.h"
-#include "record/property.h"
-#include "config/scenario.h"
+#include "run/result/message.h"
+#include "run/result/property.h"
+#include "run/config/scenario.h"
 #include "cli/script/tool_commands.h"
 
 #include "base/mem.h"

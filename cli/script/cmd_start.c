@@ -4,10 +4,10 @@
  */
 #include "cli/cmd.h"
 #include "base/duration.h"
-#include "config/host_ips.h"
-#include "config/restart_policy.h"
+#include "run/config/host_ips.h"
+#include "run/config/restart_policy.h"
 #include "run/exit_codes.h"
-#include "inputs/program_search.h"
+#include "run/host_files/program_search.h"
 #include "cli/script/tool_commands.h"
 
 #include "base/mem.h"

@@ -2,8 +2,8 @@
 #include "cli/cmd.h"
 
 #include "cli/script/tool_commands.h"
-#include "inputs/program_search.h"
-#include "workload/kind.h"
+#include "run/host_files/program_search.h"
+#include "run/workload/kind.h"
 
 #include <errno.h>
 #include <string.h>

@@ -2,12 +2,12 @@
 #include "cli/script/tool_commands.h"
 
 #include "base/mem.h"
-#include "config/scenario.h"
-#include "record/judge.h"
+#include "run/config/scenario.h"
+#include "run/result/judge.h"
 #include "run/exit_codes.h"
 #include "run/result.h"
 #include "sdk/c/simrun.h"
-#include "workload/workload.h"
+#include "run/workload/workload.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -5,12 +5,12 @@
 #include "base/printable.h"
 #include "engine/engine.h"
 #include "fsfaults/crash.h"
-#include "report/report_disk.h"
-#include "report/text/status_line.h"
+#include "engine/report/report_disk.h"
+#include "engine/report/text/status_line.h"
 #include "run/result.h"
-#include "sweep/reproduce.h"
-#include "sweep/rundir.h"
-#include "sweep/snapshots/pool.h"
+#include "engine/trial/reproduce.h"
+#include "engine/rundir/rundir.h"
+#include "engine/snapshots/pool.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -3,14 +3,14 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/remove_tree.h"
-#include "config/hidden.h"
-#include "config/json_text.h"
+#include "run/config/hidden.h"
+#include "run/config/json_text.h"
 #include "run/observed.h"
 #include "search/flaky/rounds.h"
 #include "search/flaky/suite_report.h"
 #include "search/flaky/test_journal.h"
-#include "shard/journal.h"
-#include "sweep/unfinished.h"
+#include "engine/shard/journal.h"
+#include "engine/rundir/unfinished.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/duration.h"
 #include "base/mem.h"
-#include "report/text/status_line.h"
+#include "engine/report/text/status_line.h"
 #include "search/flaky/suite_report.h"
 #include "search/flaky/test_hunt.h"
 #include "search/flaky/test_journal.h"

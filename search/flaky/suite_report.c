@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "config/json_text.h"
+#include "run/config/json_text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

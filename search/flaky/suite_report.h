@@ -2,7 +2,7 @@
 #ifndef FLAKY_SUITE_REPORT_H
 #define FLAKY_SUITE_REPORT_H
 
-#include "report/report_run.h"
+#include "engine/report/report_run.h"
 #include "search/flaky/test_record.h"
 
 /* As in -json. */

@@ -4,12 +4,12 @@
 #include "base/mem.h"
 #include "base/remove_tree.h"
 #include "base/whole_file.h"
-#include "config/json_text.h"
-#include "inputs/epoch.h"
+#include "run/config/json_text.h"
+#include "run/host_files/epoch.h"
 #include "run/observed.h"
-#include "sweep/snapshots/pool.h"
-#include "sweep/threads/result.h"
-#include "sweep/worker.h"
+#include "engine/snapshots/pool.h"
+#include "engine/threads/result.h"
+#include "engine/trial/worker.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 #include "search/flaky/test_journal.h"
 
 #include "base/mem.h"
-#include "config/json_text.h"
+#include "run/config/json_text.h"
 #include "search/flaky/suite_report.h"
-#include "shard/journal.h"
+#include "engine/shard/journal.h"
 
 #include <stdlib.h>
 #include <string.h>

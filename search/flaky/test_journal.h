@@ -1,4 +1,5 @@
-/* The tests of a shard in its journal (shard/journal.h), from which `simrun merge` makes the report of all shards. */
+/* The tests of a shard in its journal (engine/shard/journal.h), from which `simrun merge` makes the report of all
+ * shards. */
 #ifndef FLAKY_TEST_JOURNAL_H
 #define FLAKY_TEST_JOURNAL_H
 

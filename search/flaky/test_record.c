@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/remove_tree.h"
-#include "record/symptom/symptom.h"
+#include "run/result/symptom/symptom.h"
 #include "run/result.h"
 
 #include <fcntl.h>

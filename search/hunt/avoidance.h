@@ -2,12 +2,12 @@
 #ifndef HUNT_AVOIDANCE_H
 #define HUNT_AVOIDANCE_H
 
-#include "config/plan/plan.h"
-#include "record/cause.h"
+#include "run/config/plan/plan.h"
+#include "run/result/cause.h"
 
 /* All zero avoids nothing. */
 struct avoidance {
-	json_t *remedy;           /* see record/cause.h; may be NULL */
+	json_t *remedy;           /* see run/result/cause.h; may be NULL */
 	struct plan crash_points; /* faults that restart a node at a syscall */
 };
 

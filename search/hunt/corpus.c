@@ -3,7 +3,7 @@
 #include "base/io.h"
 #include "base/mem.h"
 #include "run/observed.h"
-#include "config/paths.h"
+#include "run/config/paths.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "config/fault_value.h"
+#include "run/config/fault_value.h"
 #include "search/hunt/weighted.h"
 
 #include <inttypes.h>

@@ -2,13 +2,13 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "config/json_text.h"
-#include "pack/folder.h"
-#include "report/text/find_text.h"
+#include "run/config/json_text.h"
+#include "engine/pack/folder.h"
+#include "engine/report/text/find_text.h"
 #include "run/result.h"
-#include "sweep/threads/race.h"
-#include "sweep/threads/result.h"
-#include "sweep/threads/stall.h"
+#include "engine/threads/race.h"
+#include "engine/threads/result.h"
+#include "engine/threads/stall.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,10 +2,10 @@
 #ifndef HUNT_FIND_H
 #define HUNT_FIND_H
 
-#include "record/cause.h"
-#include "report/groups.h"
+#include "run/result/cause.h"
+#include "engine/report/groups.h"
 #include "search/hunt/avoidance.h"
-#include "sweep/trial.h"
+#include "engine/trial/trial.h"
 
 /* Families of faults. Faults of one family often have the same effect, so they do not tell causes apart. */
 enum ingredient {
@@ -41,7 +41,7 @@ struct find {
 	bool matched;       /* it is no failure, but the run that -until-output looks for */
 
 	char *pin;           /* the pin file that makes it known; NULL: it fails the command */
-	json_t *pin_failure; /* see report/recorded_failure.h */
+	json_t *pin_failure; /* see engine/report/recorded_failure.h */
 
 	struct avoidance avoidance;
 	struct buf avoided_by; /* printable, as "-durable write:log"; empty if it cannot be avoided */

@@ -2,8 +2,8 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "record/symptom/symptom.h"
-#include "report/recorded_failure.h"
+#include "run/result/symptom/symptom.h"
+#include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "search/hunt/hunt.h"
 #include "search/retest/pin.h"

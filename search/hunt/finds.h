@@ -2,9 +2,9 @@
 #ifndef CLI_HUNT_FINDS_H
 #define CLI_HUNT_FINDS_H
 
-#include "report/text/find_text.h"
+#include "engine/report/text/find_text.h"
 #include "search/hunt/find.h"
-#include "report/report_run.h"
+#include "engine/report/report_run.h"
 
 /* A group can have several finds, and a find several groups. */
 struct finds {

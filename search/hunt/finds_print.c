@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "report/text/find_text.h"
+#include "engine/report/text/find_text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

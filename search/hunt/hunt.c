@@ -4,16 +4,16 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/engine.h"
-#include "pack/folder.h"
-#include "report/text/status_line.h"
-#include "shard/journal.h"
-#include "config/hidden.h"
+#include "engine/pack/folder.h"
+#include "engine/report/text/status_line.h"
+#include "engine/shard/journal.h"
+#include "run/config/hidden.h"
 #include "search/hunt/search.h"
 #include "search/hunt/triage.h"
 #include "run/observed.h"
 #include "run/result.h"
-#include "config/paths.h"
-#include "sweep/reproduce.h"
+#include "run/config/paths.h"
+#include "engine/trial/reproduce.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #ifndef CLI_HUNT_H
 #define CLI_HUNT_H
 
-#include "sweep/settings.h"
+#include "engine/trial/settings.h"
 
 struct finds;
 struct tally;

@@ -1,7 +1,7 @@
 #include "search/hunt/jit.h"
 
 #include "base/mem.h"
-#include "config/switch_spec.h"
+#include "run/config/switch_spec.h"
 #include "search/hunt/weighted.h"
 #include "run/store_profile.h"
 

@@ -5,7 +5,7 @@
 #ifndef HUNT_RECIPE_H
 #define HUNT_RECIPE_H
 
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 #include "run/run.h"
 
 #include <jansson.h>

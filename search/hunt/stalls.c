@@ -2,12 +2,12 @@
 
 #include "base/duration.h"
 #include "base/mem.h"
-#include "config/fault_value.h"
-#include "config/switch_spec.h"
+#include "run/config/fault_value.h"
+#include "run/config/switch_spec.h"
 #include "run/observed.h"
 #include "search/hunt/weighted.h"
-#include "sweep/threads/result.h"
-#include "sweep/threads/stall.h"
+#include "engine/threads/result.h"
+#include "engine/threads/stall.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "run/observed.h"
-#include "sweep/snapshots/pool.h"
+#include "engine/snapshots/pool.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -8,7 +8,7 @@
 #include "base/rng.h"
 #include "base/strvec.h"
 #include "search/hunt/recipe.h"
-#include "sweep/settings.h"
+#include "engine/trial/settings.h"
 
 /* The signals by which a run counts as new (-feedback). Shards' journals have these values. */
 enum feedback {

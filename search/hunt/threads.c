@@ -3,8 +3,8 @@
 #include "base/mem.h"
 #include "binary/lines.h"
 #include "search/hunt/weighted.h"
-#include "sweep/threads/pick.h"
-#include "sweep/threads/result.h"
+#include "engine/threads/pick.h"
+#include "engine/threads/result.h"
 
 #include <inttypes.h>
 #include <malloc.h>

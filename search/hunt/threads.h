@@ -3,7 +3,7 @@
 #define HUNT_THREADS_H
 
 #include "search/hunt/strategy.h"
-#include "sweep/threads/knowledge.h"
+#include "engine/threads/knowledge.h"
 
 struct thread_search {
 	struct hunt_context *h;

@@ -2,7 +2,7 @@
 #ifndef SEARCH_MUTATE_MUTATE_H
 #define SEARCH_MUTATE_MUTATE_H
 
-#include "sweep/settings.h"
+#include "engine/trial/settings.h"
 
 /* Returns 0, or -1 with *e if the options cannot test any mutation. */
 int mutate_check(const struct run_options *o, struct err *e);

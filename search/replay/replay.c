@@ -3,9 +3,9 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/engine.h"
-#include "pack/folder.h"
-#include "record/judge.h"
-#include "report/replay_compare.h"
+#include "engine/pack/folder.h"
+#include "run/result/judge.h"
+#include "engine/report/replay_compare.h"
 
 #include <errno.h>
 #include <fcntl.h>

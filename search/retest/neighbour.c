@@ -2,8 +2,8 @@
 
 #include "base/mem.h"
 #include "base/rng.h"
-#include "config/switch_spec.h"
-#include "sweep/snapshots/pool.h"
+#include "run/config/switch_spec.h"
+#include "engine/snapshots/pool.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>

@@ -7,7 +7,7 @@
 #define CLI_RETEST_NEIGHBOUR_H
 
 #include "search/retest/subject.h"
-#include "sweep/trial.h"
+#include "engine/trial/trial.h"
 
 enum {
 	NEIGHBOUR_STORED,  /* the stored run itself */

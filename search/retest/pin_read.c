@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "report/recorded_failure.h"
+#include "engine/report/recorded_failure.h"
 
 #include <errno.h>
 #include <libgen.h>

@@ -2,9 +2,9 @@
 
 #include "base/mem.h"
 #include "engine/switch_auto.h"
-#include "report/recorded_failure.h"
-#include "inputs/epoch.h"
-#include "report/text/status_line.h"
+#include "engine/report/recorded_failure.h"
+#include "run/host_files/epoch.h"
+#include "engine/report/text/status_line.h"
 #include "run/result.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
-#include "pack/folder.h"
+#include "engine/pack/folder.h"
 
 #include <errno.h>
 #include <fcntl.h>

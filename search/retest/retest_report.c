@@ -3,10 +3,10 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "pack/folder.h"
-#include "record/symptom/symptom.h"
-#include "report/recorded_failure.h"
-#include "report/text/terminal.h"
+#include "engine/pack/folder.h"
+#include "run/result/symptom/symptom.h"
+#include "engine/report/recorded_failure.h"
+#include "engine/report/text/terminal.h"
 #include "run/result.h"
 
 #include <inttypes.h>

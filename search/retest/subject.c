@@ -1,9 +1,9 @@
 #include "search/retest/subject.h"
 
-#include "inputs/program_search.h"
-#include "pack/folder.h"
+#include "run/host_files/program_search.h"
+#include "engine/pack/folder.h"
 #include "search/retest/pin.h"
-#include "report/recorded_failure.h"
+#include "engine/report/recorded_failure.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
 #ifndef CLI_RETEST_SUBJECT_H
 #define CLI_RETEST_SUBJECT_H
 
-#include "sweep/rundir.h"
+#include "engine/rundir/rundir.h"
 
 struct subject {
 	struct run_options o;

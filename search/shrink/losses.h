@@ -3,8 +3,8 @@
 #define SEARCH_SHRINK_LOSSES_H
 
 #include "base/buf.h"
-#include "config/fault_spec.h"
-#include "record/cause.h"
+#include "run/config/fault_spec.h"
+#include "run/result/cause.h"
 
 #include <jansson.h>
 

@@ -4,8 +4,8 @@
  */
 #include "base/mem.h"
 #include "search/shrink/shrinker.h"
-#include "sweep/threads/pick.h"
-#include "sweep/threads/result.h"
+#include "engine/threads/pick.h"
+#include "engine/threads/result.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

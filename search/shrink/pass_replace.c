@@ -2,7 +2,7 @@
 #include "base/mem.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrinker.h"
-#include "config/plan/fault_selector.h"
+#include "run/config/plan/fault_selector.h"
 #include "vclock/clock.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* The passes that simplify each fault that remains: one occurrence of its trigger, and no needless setting. */
 #include "base/mem.h"
-#include "config/plan/fault_selector.h"
+#include "run/config/plan/fault_selector.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrink.h"
 #include "search/shrink/shrinker.h"

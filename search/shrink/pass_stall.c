@@ -1,8 +1,8 @@
 /* Finds the shortest stall with which the run fails, to two significant digits, and names it as the cause. */
 #include "base/mem.h"
 #include "search/shrink/shrinker.h"
-#include "sweep/threads/result.h"
-#include "sweep/threads/stall.h"
+#include "engine/threads/result.h"
+#include "engine/threads/stall.h"
 
 struct stall shrinker_stall(const struct shrinker *s)
 {

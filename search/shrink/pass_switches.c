@@ -1,8 +1,8 @@
 /* Reduces the switches of a run to those that the failure needs, and each of them to the passes that it needs. */
 #include "base/mem.h"
 #include "search/shrink/shrinker.h"
-#include "config/switch_spec.h"
-#include "sweep/threads/result.h"
+#include "run/config/switch_spec.h"
+#include "engine/threads/result.h"
 #include "search/shrink/shrink.h"
 
 #include <stdlib.h>

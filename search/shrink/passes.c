@@ -1,10 +1,10 @@
 /* The order of the passes, the passes that only remove or simplify, and the description of the result. */
 #include "base/mem.h"
 #include "search/shrink/shrinker.h"
-#include "sweep/threads/result.h"
-#include "sweep/threads/stall.h"
+#include "engine/threads/result.h"
+#include "engine/threads/stall.h"
 #include "search/shrink/shrink.h"
-#include "sweep/snapshots/pool.h"
+#include "engine/snapshots/pool.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

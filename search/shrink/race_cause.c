@@ -1,9 +1,9 @@
 /* Explains the context switches that the shrunk run needs, in one more run of it, and tries the remedy. */
 #include "base/mem.h"
 #include "search/shrink/shrinker.h"
-#include "sweep/threads/race.h"
-#include "sweep/threads/result.h"
-#include "sweep/threads/stall.h"
+#include "engine/threads/race.h"
+#include "engine/threads/result.h"
+#include "engine/threads/stall.h"
 
 /* Accesses are observed from this long before the first hold. A long run would otherwise use up the profile. */
 #define LEAD_NS INT64_C(50000000)

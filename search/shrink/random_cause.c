@@ -1,8 +1,8 @@
 /* Tests whether a failure that needs no fault and shows no race depends on random numbers, or on the start time. */
 #include "base/mem.h"
-#include "inputs/epoch.h"
+#include "run/host_files/epoch.h"
 #include "search/shrink/shrinker.h"
-#include "sweep/threads/race.h"
+#include "engine/threads/race.h"
 
 #include <inttypes.h>
 

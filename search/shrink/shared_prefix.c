@@ -1,7 +1,7 @@
 /* Where a candidate takes snapshots: only while it is still the best run, which later candidates will start like. */
 #include "base/mem.h"
 #include "search/shrink/shrinker.h"
-#include "sweep/snapshots/pool.h"
+#include "engine/snapshots/pool.h"
 #include "vclock/clock.h"
 
 static int64_t fired_ns(const struct plan_entry *entry)

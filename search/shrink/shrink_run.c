@@ -2,9 +2,9 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "pack/folder.h"
-#include "record/symptom/symptom.h"
-#include "report/text/status_line.h"
+#include "engine/pack/folder.h"
+#include "run/result/symptom/symptom.h"
+#include "engine/report/text/status_line.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrinker.h"
 

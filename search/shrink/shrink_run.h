@@ -2,8 +2,8 @@
 #ifndef CLI_SHRINK_SHRINK_RUN_H
 #define CLI_SHRINK_SHRINK_RUN_H
 
-#include "report/groups.h"
-#include "sweep/settings.h"
+#include "engine/report/groups.h"
+#include "engine/trial/settings.h"
 
 #include <stdint.h>
 
@@ -39,7 +39,7 @@ void shrink_report_clear(struct shrink_report *report);
 
 struct probe_request {
 	const char *dir;         /* a run directory */
-	json_t *remedy;          /* see record/cause.h; may be NULL */
+	json_t *remedy;          /* see run/result/cause.h; may be NULL */
 	const struct buf *disks; /* run_result.disks: each random power loss takes the same again; may be NULL */
 	bool on_ext4;
 	bool all_lost;    /* each power loss takes all that it can, in place of a random choice */

@@ -3,12 +3,12 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "fsfaults/selector.h"
-#include "record/symptom/symptom.h"
-#include "report/recorded_failure.h"
-#include "report/text/status_line.h"
+#include "run/result/symptom/symptom.h"
+#include "engine/report/recorded_failure.h"
+#include "engine/report/text/status_line.h"
 #include "run/result.h"
 #include "search/shrink/losses.h"
-#include "sweep/threads/result.h"
+#include "engine/threads/result.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -4,10 +4,10 @@
 
 #include "base/map.h"
 #include "engine/engine.h"
-#include "record/cause.h"
-#include "report/groups.h"
-#include "sweep/rundir.h"
-#include "sweep/threads/stall.h"
+#include "run/result/cause.h"
+#include "engine/report/groups.h"
+#include "engine/rundir/rundir.h"
+#include "engine/threads/stall.h"
 
 /* What may differ from the recorded run. A plain value: the shrinker owns the JSON and plans until it is cleared. */
 struct candidate {
@@ -21,7 +21,7 @@ struct candidate {
 	bool throttle;
 	json_t *switches, *thread_profile; /* may be NULL */
 	/* Only for shrinker_probe(): */
-	json_t *remedy;      /* see record/cause.h */
+	json_t *remedy;      /* see run/result/cause.h */
 	bool only_own_syncs; /* without the syncs that the run's -durable rules add */
 	json_t *disk_stacks; /* these two as in struct run_config */
 	int64_t until_ns;

@@ -4,7 +4,7 @@
 
 #include "search/why/curve.h"
 #include "engine/engine.h"
-#include "sweep/rundir.h"
+#include "engine/rundir/rundir.h"
 
 #include <stdio.h>
 

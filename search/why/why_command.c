@@ -4,9 +4,9 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/whole_file.h"
-#include "pack/folder.h"
-#include "report/page/run_page.h"
-#include "report/recorded_failure.h"
+#include "engine/pack/folder.h"
+#include "engine/report/page/run_page.h"
+#include "engine/report/recorded_failure.h"
 
 #include <errno.h>
 #include <fcntl.h>

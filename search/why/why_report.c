@@ -2,10 +2,10 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "search/why/why.h"
-#include "config/json_text.h"
-#include "report/recorded_failure.h"
+#include "run/config/json_text.h"
+#include "engine/report/recorded_failure.h"
 #include "run/result.h"
-#include "record/trace/lines.h"
+#include "run/result/trace/lines.h"
 
 #include <inttypes.h>
 #include <math.h>

@@ -20,7 +20,7 @@ mkdir dir
 
 for command in op prop event fail setup-complete quiet buggify budget random start; do
 	try "$command" -h
-	[ "$command" != fail ] || continue # with wrong arguments it ends a simulation: see tests/verdicts/run.sh
+	[ "$command" != fail ] || continue # with wrong arguments it ends a simulation: see tests/commands/verdicts/run.sh
 	try "$command" -no-such-option
 	try "$command" a b c d e f
 done

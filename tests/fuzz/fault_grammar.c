@@ -1,9 +1,9 @@
 /*
  * The grammar of faults: -fault, -faults, plans and the member "faults" of configurations. Whatever is read is printed and read
  * again as the same; nothing else may happen than an error of one line.
- * fuzz: config/fault_value.c config/fault_spec.c config/fault_config.c config/fault_kinds.c config/fault_match.c abi/syscalls.c
+ * fuzz: run/config/fault_value.c run/config/fault_spec.c run/config/fault_config.c run/config/fault_kinds.c run/config/fault_match.c kernel/abi/syscalls.c
  */
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #
 # A file with LLVMFuzzerTestOneInput is a target of libFuzzer, and keeps its corpus in build/fuzz/NAME/. Coverage guides
 # it in the folders of $guided, and in the files that its comment "fuzz: FILE..." names. Any other file is a program that
-# takes a count and a seed, and fails by its status. "calls" is the guest fuzzer, under simrun itself: tests/calls/run.sh.
+# takes a count and a seed, and fails by its status. "calls" is the guest fuzzer, under simrun itself: tests/guest/random_syscalls/run.sh.
 # shellcheck disable=SC2317 # the functions are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -62,7 +62,7 @@ for source in tests/fuzz/*.c; do
 done
 if wanted calls; then
 	out_file=$out/calls.log time_limit='' SIMRUN=build-san/simrun answers 0 'fuzz calls' '^ok .* seeds of random calls' \
-		tests/lib/sanitizers/watch.sh tests/calls/run.sh "${seconds/sample/5}" "$seed"
+		tests/lib/sanitizers/watch.sh tests/guest/random_syscalls/run.sh "${seconds/sample/5}" "$seed"
 fi
 ((tap_n > 0)) || not_ok fuzz "there is no fuzzer '$names'"
 done_testing

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# sdk/python and its catalogue. tests/runners/run.sh hunt tests its installation and its pytest plug-in.
+# sdk/python and its catalogue. tests/real/runners/run.sh hunt tests its installation and its pytest plug-in.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../lib/command.sh"

@@ -1,8 +1,8 @@
 #include "tracer/core/filter.h"
 
 #include "base/mem.h"
-#include "config/fault_match.h"
-#include "abi/syscalls.h"
+#include "run/config/fault_match.h"
+#include "kernel/abi/syscalls.h"
 
 #include <errno.h>
 #include <linux/seccomp.h>

@@ -2,7 +2,7 @@
 #ifndef TRACER_CORE_NODEHOST_H
 #define TRACER_CORE_NODEHOST_H
 
-#include "config/restart_policy.h"
+#include "run/config/restart_policy.h"
 #include "kernel/node.h"
 #include "tracer/core/launch.h"
 #include "vclock/backlog.h"

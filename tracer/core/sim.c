@@ -1,6 +1,6 @@
 #include "tracer/core/sim.h"
 
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "tracer/core/output.h"

@@ -103,7 +103,7 @@ struct sim {
 	int next_pid;                /* the pid that the next guest sees as its own */
 	bool virtual_pids;           /* a snapshot has been taken, so real pids are no longer those that guests see */
 	bool is_branch;              /* the supervisor is in the guests' pid namespace */
-	struct branching *branching; /* private to tracer/branch; NULL: the run belongs to no family of snapshots */
+	struct branching *branching; /* private to tracer/snapshot; NULL: the run belongs to no family of snapshots */
 	struct sock_fprog filter;
 	const struct callset *intercepted; /* native syscalls that count as intercepted ones; NULL: none */
 	uint64_t seed;               /* of new random streams: cfg->seed, or that of the last reseed */
@@ -122,7 +122,7 @@ struct sim {
 	struct faults *faults;       /* what is injected; NULL: nothing. See fault.h */
 	struct run_files *files;     /* private to tracer/files; NULL: none are wanted */
 	struct disks *disks;         /* what is durable; NULL: nobody asks. See disks.h */
-	struct access_log *accesses; /* NULL: nobody asks. See tracer/inputs/access_log.h */
+	struct access_log *accesses; /* NULL: nobody asks. See tracer/host_files/access_log.h */
 	struct mirror *mirror;   /* private to tracer/mirror; NULL: guests see the host's files */
 	struct executed executed;    /* programs, for the digests */
 	struct timespec host_start;  /* real time of the start: files with a later time are of this run */
@@ -145,7 +145,7 @@ struct sim {
 	bool finished;
 	struct decided *decided;     /* private to sim.c; NULL: see sim_decide() */
 	struct symptom *deadlock;    /* where the threads of a deadlock are blocked; NULL: not known */
-	struct forbid *forbid;       /* private to tracer/workload/forbid.c; NULL: no output is forbidden */
+	struct forbid *forbid;       /* private to tracer/scenario/forbid.c; NULL: no output is forbidden */
 	regex_t until;
 	bool has_until;
 	regex_t until_event;

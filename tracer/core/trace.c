@@ -5,11 +5,11 @@
 #include "netsim/link.h"
 #include "netsim/net.h"
 #include "netsim/sock.h"
-#include "record/message.h"
-#include "record/trace/excerpt.h"
-#include "record/trace/fault_spans.h"
+#include "run/result/message.h"
+#include "run/result/trace/excerpt.h"
+#include "run/result/trace/fault_spans.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 
 #include <errno.h>
 #include <inttypes.h>

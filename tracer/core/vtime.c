@@ -1,6 +1,6 @@
 #include "tracer/core/vtime.h"
 
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "base/mem.h"
 #include "kernel/posix_timer.h"
 #include "tracer/core/nodehost.h"

@@ -2,7 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "record/symptom/printed.h"
+#include "run/result/symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/coroutines.h"
 #include "tracer/debug/goroutines.h"

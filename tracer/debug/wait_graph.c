@@ -5,7 +5,7 @@
 #include "kernel/inotify.h"
 #include "kernel/pipe.h"
 #include "netsim/sock.h"
-#include "record/symptom/printed.h"
+#include "run/result/symptom/printed.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/hang.h"
 #include "tracer/vfs/locks.h"

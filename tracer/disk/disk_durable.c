@@ -1,7 +1,7 @@
 /* The option -durable: operations after which simrun syncs in the program's place, and the paths that select them. */
 #include "tracer/disk/disk_int.h"
 
-#include "abi/node_roots.h"
+#include "kernel/abi/node_roots.h"
 #include "base/arena.h"
 #include "base/mem.h"
 #include "tracer/core/sim.h"

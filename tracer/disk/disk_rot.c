@@ -1,14 +1,14 @@
 /* What disks do to data without telling: blocks that go bad, writes that are lost or go astray, a disk that is replaced. */
 #include "tracer/disk/disk_int.h"
 
-#include "abi/node_roots.h"
+#include "kernel/abi/node_roots.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "kernel/node.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/trace.h"
 #include "tracer/vfs/bigfile.h"
-#include "config/fault_match.h"
+#include "run/config/fault_match.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 

@@ -6,7 +6,7 @@
 #include "tracer/sandbox/alias.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>

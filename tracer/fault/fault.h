@@ -11,7 +11,7 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "tracer/core/call.h"
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 
 #include <stdbool.h>
 #include <stdint.h>

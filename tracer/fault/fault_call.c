@@ -14,7 +14,7 @@
 #include "tracer/fault/fault_journal.h"
 #include "tracer/fault/ops.h"
 #include "tracer/fault/survey.h"
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 
 #include "base/mem.h"
 #include "netsim/sock.h"

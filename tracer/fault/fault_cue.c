@@ -1,10 +1,10 @@
 /*
- * The triggers of config/plan/fault_trigger.h: lines, SDK events, the start and end of other faults, syscall counts,
- * and lags. A fault that waits here has no timer on the virtual clock, because guests and the scheduler can observe
- * timers.
+ * The triggers of run/config/plan/fault_trigger.h: lines, SDK events, the start and end of other faults, syscall
+ * counts, and lags. A fault that waits here has no timer on the virtual clock, because guests and the scheduler can
+ * observe timers.
  */
 #include "base/mem.h"
-#include "config/plan/fault_selector.h"
+#include "run/config/plan/fault_selector.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/fault_journal.h"
 

@@ -3,9 +3,9 @@
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
-#include "tracer/sync/sync.h"
+#include "tracer/switches/sync.h"
 #include "tracer/vfs/realfile.h"
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 
 #include "base/mem.h"
 #include "netsim/net.h"

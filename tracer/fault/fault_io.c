@@ -6,7 +6,7 @@
  * docs/reference/faults.md has the table of cases. Runs without strict_io_faults lack the checks whose names begin with
  * "linux_".
  */
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "base/mem.h"
 #include "netsim/sock.h"
 #include "netsim/tcp/tcp.h"

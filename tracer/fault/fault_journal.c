@@ -1,6 +1,6 @@
 #include "tracer/fault/fault_journal.h"
 
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "tracer/fault/fault_engine.h"

@@ -1,8 +1,8 @@
 #include "tracer/fault/fault_journal.h"
 
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "base/mem.h"
-#include "config/plan/fault_selector.h"
+#include "run/config/plan/fault_selector.h"
 #include "tracer/fault/fault_engine.h"
 
 #include <limits.h>

@@ -1,10 +1,10 @@
 /* The plan as it was applied, and what came of each fault. */
-#include "record/evidence.h"
+#include "run/result/evidence.h"
 #include "tracer/fault/fault_engine.h"
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 
 #include "base/mem.h"
-#include "config/plan/fault_selector.h"
+#include "run/config/plan/fault_selector.h"
 #include "tracer/process/auto_node.h"
 
 #include <inttypes.h>

@@ -5,7 +5,7 @@
 #include "tracer/fault/fault_engine.h"
 
 #include "netsim/sock.h"
-#include "record/cause.h"
+#include "run/result/cause.h"
 
 #include <errno.h>
 #include <string.h>

@@ -1,6 +1,6 @@
-/* Evaluates the selectors of config/plan/fault_selector.h. */
+/* Evaluates the selectors of run/config/plan/fault_selector.h. */
 #include "base/mem.h"
-#include "config/plan/fault_selector.h"
+#include "run/config/plan/fault_selector.h"
 #include "tracer/fault/fault_engine.h"
 
 #include <stdio.h>

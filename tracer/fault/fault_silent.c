@@ -3,7 +3,7 @@
  * Such a stop costs no virtual time, is not hashed and is no scheduling point, unless a fault does fire. So a run is
  * the same with and without a fault until that fault fires.
  */
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "tracer/core/filter.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/disk/disks.h"

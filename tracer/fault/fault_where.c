@@ -1,17 +1,17 @@
 /* What a call is about: its path, the other end of its socket. Looked at before the call is performed, and without a trace in
  * the run hash. */
-#include "config/fault_match.h"
+#include "run/config/fault_match.h"
 
 #include "base/mem.h"
 #include "netsim/link.h"
 #include "netsim/sock.h"
-#include "inputs/record.h"
+#include "run/host_files/record.h"
 #include "tracer/core/gmem.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 #include "tracer/net/sockaddr.h"
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/vfs/vfs.h"
 

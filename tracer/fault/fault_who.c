@@ -3,8 +3,8 @@
 #include "tracer/fault/fault_engine.h"
 
 #include "base/mem.h"
-#include "config/plan/fault_selector.h"
-#include "config/guestenv.h"
+#include "run/config/plan/fault_selector.h"
+#include "run/config/guestenv.h"
 #include "tracer/process/auto_node.h"
 
 #include <string.h>

@@ -2,7 +2,7 @@
 #ifndef TRACER_FAULT_OPS_H
 #define TRACER_FAULT_OPS_H
 
-#include "config/fault_kind.h"
+#include "run/config/fault_kind.h"
 
 #include <stdbool.h>
 

@@ -4,11 +4,11 @@
 #include "fsfaults/crash_parts.h"
 #include "kernel/node.h"
 #include "tracer/disk/disk_int.h"
-#include "config/fault_match.h"
+#include "run/config/fault_match.h"
 #include "tracer/process/node.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 
 #include <inttypes.h>
 #include <limits.h>

@@ -4,9 +4,9 @@
  */
 #include "tracer/files/changes.h"
 
-#include "abi/guest_paths.h"
-#include "abi/node_roots.h"
-#include "abi/timespec.h"
+#include "kernel/abi/guest_paths.h"
+#include "kernel/abi/node_roots.h"
+#include "kernel/abi/timespec.h"
 #include "base/array.h"
 #include "base/io.h"
 #include "base/mem.h"

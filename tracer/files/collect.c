@@ -1,6 +1,6 @@
 #include "tracer/files/collect.h"
 
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 #include "base/array.h"
 #include "base/io.h"
 #include "base/mem.h"

@@ -15,7 +15,7 @@
 #include "tracer/process/spawn.h"
 #include "tracer/roots/root_launch.h"
 #include "tracer/vfs/stdio_files.h"
-#include "tracer/workload/phase.h"
+#include "tracer/scenario/phase.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 #ifndef TRACER_GUEST_FILES_H
 #define TRACER_GUEST_FILES_H
 
-#include "abi/guest_paths.h"
+#include "kernel/abi/guest_paths.h"
 
 extern const unsigned char voidstar_start[], voidstar_end[];       /* VOIDSTAR_PATH */
 extern const unsigned char stop_faults_start[], stop_faults_end[]; /* STOP_FAULTS_PATH */

@@ -28,7 +28,7 @@ struct clock_page {
 	int64_t site_left[SITE_COUNTERS]; /* of each counting site, counted down by detours (tracer/patch/detour.h) */
 	int64_t point_left; /* of all counting points together (tracer/preempt/points.h): the counter behind those of sites */
 	int64_t row_ns;     /* what the clock reads in a row have cost so far */
-	int64_t switch_left[SWITCH_COUNTERS]; /* passes until a switch is due (tracer/sync/switch.c) */
+	int64_t switch_left[SWITCH_COUNTERS]; /* passes until a switch is due (tracer/switches/switch.c) */
 	int64_t meter_left[METER_COUNTERS];   /* -1 less the passes of each meter (tracer/preempt/meter.h) */
 	int64_t hook_events, hook_events_max; /* logged in this time slice, and the limit (tracer/guest/hooks.h) */
 };

@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/hooks/state.h"
-#include "tracer/sync/explain.h"
+#include "tracer/switches/explain.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /*
  * Switch points that a managed runtime reports itself (tracer/guest/hooks.h). Its sites become points of switches and
- * sites of thread profiles, as instructions do (tracer/sync/). docs/design/managed-runtimes.md gives the reasons.
+ * sites of thread profiles, as instructions do (tracer/switches/). docs/design/managed-runtimes.md gives the reasons.
  */
 #ifndef TRACER_HOOKS_HOOKS_H
 #define TRACER_HOOKS_HOOKS_H

@@ -4,7 +4,7 @@
  */
 #include "tracer/hooks/jvm.h"
 
-#include "abi/guest_paths.h"
+#include "kernel/abi/guest_paths.h"
 #include "base/array.h"
 #include "binary/code/code_cache.h"
 #include "tracer/core/gmem.h"

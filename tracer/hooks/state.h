@@ -1,4 +1,4 @@
-/* The state of runtime hooks. Only tracer/hooks and tracer/sync include this file. */
+/* The state of runtime hooks. Only tracer/hooks and tracer/switches include this file. */
 #ifndef TRACER_HOOKS_STATE_H
 #define TRACER_HOOKS_STATE_H
 
@@ -6,7 +6,7 @@
 #include "tracer/guest/hooks.h"
 #include "tracer/hooks/hooks.h"
 #include "tracer/hooks/python_line.h"
-#include "tracer/sync/state.h"
+#include "tracer/switches/state.h"
 
 /* A site as the whole run knows it. Several processes may have it. */
 struct runtime_site {

@@ -4,7 +4,7 @@
  */
 #include "tracer/mirror/state.h"
 
-#include "abi/node_roots.h"
+#include "kernel/abi/node_roots.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "tracer/core/sim.h"

@@ -1,10 +1,10 @@
 #include "tracer/mirror/import.h"
 
-#include "abi/node_roots.h"
+#include "kernel/abi/node_roots.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "binary/simrun_note.h"
-#include "inputs/source.h"
+#include "run/host_files/source.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/remount.h"

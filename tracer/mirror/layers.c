@@ -1,7 +1,7 @@
 /* The files and mounts of a mirror. Its lower layer is a tmpfs that only this run has. */
 #include "tracer/mirror/state.h"
 
-#include "abi/node_roots.h"
+#include "kernel/abi/node_roots.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "tracer/guest/guest_files.h"

@@ -1,9 +1,9 @@
 #include "tracer/mirror/mirror.h"
 
-#include "abi/node_roots.h"
+#include "kernel/abi/node_roots.h"
 #include "base/io.h"
 #include "base/mem.h"
-#include "config/scenario.h"
+#include "run/config/scenario.h"
 #include "run/result.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/parts.h"

@@ -6,7 +6,7 @@
 #define TRACER_MIRROR_MIRROR_H
 
 #include "base/err.h"
-#include "tracer/inputs/access_log.h"
+#include "tracer/host_files/access_log.h"
 #include "tracer/sandbox/shared_dir.h"
 
 /* Enters the sandbox that s->cfg describes, and starts the access log if the run needs one. */

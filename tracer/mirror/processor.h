@@ -1,4 +1,4 @@
-/* Presents the recorded processor to the guests of a mirror, as far as the host allows (inputs/cpu.h). */
+/* Presents the recorded processor to the guests of a mirror, as far as the host allows (run/host_files/cpu.h). */
 #ifndef TRACER_MIRROR_PROCESSOR_H
 #define TRACER_MIRROR_PROCESSOR_H
 

@@ -1,8 +1,8 @@
 /* Mounts the root of a node: from an image of the host, or from the recorded files. */
 #include "base/mem.h"
-#include "image/store.h"
-#include "inputs/roots.h"
-#include "inputs/source.h"
+#include "run/image/store.h"
+#include "run/host_files/roots.h"
+#include "run/host_files/source.h"
 #include "tracer/core/sim.h"
 #include "tracer/mirror/mirror.h"
 #include "tracer/mirror/state.h"

@@ -1,4 +1,4 @@
-/* Gives the guests of a mirror the initial stack that the recording kernel built (inputs/auxv.h). */
+/* Gives the guests of a mirror the initial stack that the recording kernel built (run/host_files/auxv.h). */
 #ifndef TRACER_MIRROR_STACK_H
 #define TRACER_MIRROR_STACK_H
 

@@ -5,7 +5,7 @@
  */
 #include "tracer/mirror/walk.h"
 
-#include "abi/node_roots.h"
+#include "kernel/abi/node_roots.h"
 #include "base/mem.h"
 
 #include <limits.h>

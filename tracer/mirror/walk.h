@@ -2,8 +2,8 @@
 #ifndef TRACER_MIRROR_WALK_H
 #define TRACER_MIRROR_WALK_H
 
-#include "inputs/record.h"
-#include "tracer/inputs/access_log.h"
+#include "run/host_files/record.h"
+#include "tracer/host_files/access_log.h"
 
 struct input_walk {
 	struct inputs *in;

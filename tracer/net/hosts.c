@@ -3,7 +3,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "config/host_ips.h"
+#include "run/config/host_ips.h"
 #include "netsim/dns/server.h"
 #include "netsim/machine.h"
 #include "tracer/guest/guest_files.h"

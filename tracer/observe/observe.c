@@ -3,7 +3,7 @@
 
 #include "base/line_template.h"
 #include "base/mem.h"
-#include "record/property.h"
+#include "run/result/property.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
 

@@ -1,10 +1,10 @@
 /* Sorts syscalls into classes that a fault's `call`, `path` and `peer` can name, and notes the timeouts of waits. */
 #include "tracer/observe/observe.h"
 
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "base/line_template.h"
 #include "base/mem.h"
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 #include "netsim/link.h"
 #include "netsim/sock.h"
 #include "tracer/core/gmem.h"

@@ -4,7 +4,7 @@
 
 #include "base/map.h"
 #include "base/rng.h"
-#include "config/fault_match.h"
+#include "run/config/fault_match.h"
 #include "run/observed.h"
 #include "tracer/observe/startup.h"
 

@@ -7,7 +7,7 @@
  */
 #include "tracer/observe/startup.h"
 
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/code/stack.h"

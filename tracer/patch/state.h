@@ -1,4 +1,4 @@
-/* The state of binary patching. Only tracer/patch, tracer/preempt, tracer/sync and tracer/gdb include this file. */
+/* The state of binary patching. Only tracer/patch, tracer/preempt, tracer/switches and tracer/gdb include this file. */
 #ifndef TRACER_PATCH_STATE_H
 #define TRACER_PATCH_STATE_H
 

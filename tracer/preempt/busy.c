@@ -1,7 +1,7 @@
 #include "tracer/preempt/busy.h"
 
 #include "base/mem.h"
-#include "config/sites.h"
+#include "run/config/sites.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/vtime.h"
 #include "tracer/patch/insn.h"

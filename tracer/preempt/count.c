@@ -7,7 +7,7 @@
 #include "tracer/preempt/preempt.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
-#include "config/sites.h"
+#include "run/config/sites.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/preempt/state.h"
 

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "binary/x86.h"
-#include "config/sites.h"
+#include "run/config/sites.h"
 #include "tracer/core/gmem.h"
 #include "tracer/preempt/state.h"
 

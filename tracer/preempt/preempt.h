@@ -17,7 +17,7 @@
 #ifndef TRACER_PREEMPT_H
 #define TRACER_PREEMPT_H
 
-#include "config/preempt_level.h"
+#include "run/config/preempt_level.h"
 
 #include <stdbool.h>
 #include <stdint.h>

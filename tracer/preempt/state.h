@@ -1,8 +1,8 @@
-/* The state of preemption and of the detection of busy waits. Only tracer/preempt and tracer/sync include this file. */
+/* The state of preemption and of the detection of busy waits. Only tracer/preempt and tracer/switches include this file. */
 #ifndef TRACER_PREEMPT_STATE_H
 #define TRACER_PREEMPT_STATE_H
 
-#include "tracer/jit/jit.h"
+#include "tracer/watchpoints/jit.h"
 #include "tracer/patch/state.h"
 #include "tracer/preempt/busy.h"
 #include "tracer/preempt/busy_v1.h"
@@ -14,7 +14,7 @@
 #include "tracer/preempt/preempt.h"
 #include "tracer/preempt/probes.h"
 #include "tracer/preempt/switches.h"
-#include "tracer/sync/sync.h"
+#include "tracer/switches/sync.h"
 
 /* The watchdog over the thread that runs now. */
 struct watch {

@@ -10,7 +10,7 @@
 #include "tracer/preempt/busy.h"
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/strides.h"
-#include "tracer/sync/sync.h"
+#include "tracer/switches/sync.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -10,7 +10,7 @@
 #ifndef TRACER_WAIT_SITE_H
 #define TRACER_WAIT_SITE_H
 
-#include "config/sites.h"
+#include "run/config/sites.h"
 
 struct count_held;
 struct sim;

@@ -1,7 +1,7 @@
 #include "tracer/process/auto_node.h"
 
 #include "base/mem.h"
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 #include "kernel/pidfd.h"
 #include "kernel/pipe.h"
 #include "netsim/sock.h"

@@ -7,7 +7,7 @@
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/gmem.h"
-#include "abi/siginfo.h"
+#include "kernel/abi/siginfo.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
 #include "tracer/process/trap.h"

@@ -19,7 +19,7 @@
 #include "tracer/core/waiting.h"
 
 #include "base/mem.h"
-#include "config/scenario.h"
+#include "run/config/scenario.h"
 
 #include <fcntl.h>
 #include <sched.h>

@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "binary/code/code_map.h"
 #include "binary/code/stack.h"
-#include "record/symptom/formats.h"
+#include "run/result/symptom/formats.h"
 #include "tracer/core/call.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/thread_stack.h"

@@ -5,7 +5,7 @@
 #ifndef TRACER_PROCESS_LAST_WORDS_H
 #define TRACER_PROCESS_LAST_WORDS_H
 
-#include "record/symptom/symptom.h"
+#include "run/result/symptom/symptom.h"
 
 #include <stddef.h>
 #include <stdint.h>

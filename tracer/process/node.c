@@ -2,8 +2,8 @@
 
 #include "base/array.h"
 #include "base/duration.h"
-#include "record/evidence.h"
-#include "record/symptom/printed.h"
+#include "run/result/evidence.h"
+#include "run/result/symptom/printed.h"
 #include "run/exit_codes.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/busy_text.h"

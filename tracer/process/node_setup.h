@@ -2,7 +2,7 @@
 #ifndef TRACER_PROCESS_NODE_SETUP_H
 #define TRACER_PROCESS_NODE_SETUP_H
 
-#include "config/node/settings.h"
+#include "run/config/node/settings.h"
 
 struct machine;
 struct node;

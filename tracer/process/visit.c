@@ -2,7 +2,7 @@
 
 #include "base/env.h"
 #include "base/mem.h"
-#include "inputs/record.h"
+#include "run/host_files/record.h"
 #include "kernel/cred.h"
 #include "tracer/process/node.h"
 #include "tracer/process/spawn.h"

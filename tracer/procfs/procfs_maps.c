@@ -6,7 +6,7 @@
 #include "tracer/procfs/procfs_rows.h"
 
 #include "base/mem.h"
-#include "abi/machine.h"
+#include "kernel/abi/machine.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/vfs/vfs.h"

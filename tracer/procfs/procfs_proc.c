@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "kernel/tty/tty.h"
-#include "abi/machine.h"
+#include "kernel/abi/machine.h"
 #include "tracer/core/sim.h"
 #include "tracer/limits/resident.h"
 #include "tracer/vfs/vfs.h"

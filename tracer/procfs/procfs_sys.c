@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/rng.h"
 #include "kernel/wall.h"
-#include "abi/machine.h"
+#include "kernel/abi/machine.h"
 #include "tracer/core/sim.h"
 
 #include <inttypes.h>

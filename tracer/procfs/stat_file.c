@@ -1,6 +1,6 @@
 #include "tracer/procfs/stat_file.h"
 
-#include "abi/guest_paths.h"
+#include "kernel/abi/guest_paths.h"
 #include "binary/simrun_note.h"
 #include "kernel/chardev.h"
 #include "kernel/ipc/mqueue.h"

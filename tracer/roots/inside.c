@@ -2,7 +2,7 @@
 
 #include "base/io.h"
 #include "base/mem.h"
-#include "tracer/inputs/access_log.h"
+#include "tracer/host_files/access_log.h"
 #include "tracer/sandbox/builder.h"
 #include "tracer/sandbox/copy_up.h"
 

@@ -2,9 +2,9 @@
 
 #include "base/io.h"
 #include "base/mem.h"
-#include "config/node/settings.h"
-#include "inputs/record.h"
-#include "tracer/inputs/access_log.h"
+#include "run/config/node/settings.h"
+#include "run/host_files/record.h"
+#include "tracer/host_files/access_log.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/sandbox/mount_table.h"
 #include "tracer/sandbox/parts.h"

@@ -1,6 +1,6 @@
 #include "tracer/sandbox/node_root.h"
 
-#include "abi/guest_paths.h"
+#include "kernel/abi/guest_paths.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "tracer/sandbox/alias.h"

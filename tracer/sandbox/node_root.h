@@ -5,7 +5,7 @@
 #ifndef TRACER_SANDBOX_NODE_ROOT_H
 #define TRACER_SANDBOX_NODE_ROOT_H
 
-#include "abi/node_roots.h"
+#include "kernel/abi/node_roots.h"
 #include "base/err.h"
 
 #include <stdbool.h>

@@ -1,6 +1,6 @@
 #include "tracer/sandbox/own_binary.h"
 
-#include "abi/guest_paths.h"
+#include "kernel/abi/guest_paths.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "binary/simrun_note.h"

@@ -9,7 +9,7 @@
 #define SYS(nr, name, cls, args, flags, reason) [nr] = sys_##name,
 #define HYPER(nr, name, cls, args, flags, reason)
 static sys_handler *const handlers[SYSROW_MAX] = {
-#include "abi/syscalls.def"
+#include "kernel/abi/syscalls.def"
 };
 #undef SYS
 #undef HYPER
@@ -21,7 +21,7 @@ sys_handler *sys_handler_of(const struct sysrow *row)
 	if (row->nr < SYSROW_MAX)
 		return handlers[row->nr];
 	switch (row->nr) {
-#include "abi/syscalls.def"
+#include "kernel/abi/syscalls.def"
 	}
 	return NULL;
 }

@@ -2,7 +2,7 @@
 #ifndef TRACER_SYS_TABLE_H
 #define TRACER_SYS_TABLE_H
 
-#include "abi/syscalls.h"
+#include "kernel/abi/syscalls.h"
 #include "tracer/core/call.h"
 
 #define SYS(nr, name, cls, args, flags, reason) struct verdict sys_##name(struct call *c);
@@ -10,7 +10,7 @@
 #define NATIVE(nr, name, args, reason)
 #define REFUSE(nr, name, args, err, flags, reason)
 #define HYPER(nr, name, cls, args, flags, reason) struct verdict sys_##name(struct call *c);
-#include "abi/syscalls.def"
+#include "kernel/abi/syscalls.def"
 #undef HYPER
 #undef SYS
 #undef SYS_ARGF

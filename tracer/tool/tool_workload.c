@@ -1,16 +1,16 @@
 #include "tracer/tool/tool_workload.h"
 
 #include "base/mem.h"
-#include "config/scenario.h"
+#include "run/config/scenario.h"
 #include "kernel/wall.h"
 #include "run/exit_codes.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/node.h"
-#include "tracer/workload/phase.h"
-#include "tracer/workload/sdk.h"
-#include "tracer/workload/stage.h"
-#include "workload/kind.h"
-#include "workload/workload.h"
+#include "tracer/scenario/phase.h"
+#include "tracer/scenario/sdk.h"
+#include "tracer/scenario/stage.h"
+#include "run/workload/kind.h"
+#include "run/workload/workload.h"
 
 #include <inttypes.h>
 #include <stdio.h>

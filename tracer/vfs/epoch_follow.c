@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "inputs/epoch.h"
+#include "run/host_files/epoch.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/vfs.h"

@@ -1,9 +1,9 @@
 #include "tracer/vfs/inode.h"
 
 #include "base/mem.h"
-#include "inputs/epoch.h"
+#include "run/host_files/epoch.h"
 #include "tracer/sandbox/alias.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 
 #include <stdlib.h>
 #include <string.h>

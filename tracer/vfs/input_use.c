@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "tracer/core/sim.h"
-#include "tracer/inputs/access_log.h"
+#include "tracer/host_files/access_log.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/vfs/vfs.h"

@@ -1,6 +1,6 @@
 #include "tracer/vfs/mapped_times.h"
 
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 #include "base/mem.h"
 #include "kernel/wall.h"
 #include "tracer/core/sim.h"

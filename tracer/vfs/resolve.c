@@ -2,7 +2,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
-#include "tracer/inputs/access_log.h"
+#include "tracer/host_files/access_log.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/vfs/input_use.h"
 #include "tracer/vfs/realfile.h"

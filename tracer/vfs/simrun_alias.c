@@ -1,9 +1,9 @@
 #include "tracer/vfs/simrun_alias.h"
 
-#include "abi/guest_paths.h"
+#include "kernel/abi/guest_paths.h"
 #include "base/env.h"
 #include "base/mem.h"
-#include "inputs/program_search.h"
+#include "run/host_files/program_search.h"
 #include "tracer/core/launch.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/resolve.h"

@@ -4,7 +4,7 @@
 #include "kernel/cred.h"
 #include "kernel/pipe.h"
 #include "kernel/wall.h"
-#include "inputs/record.h"
+#include "run/host_files/record.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/vfs/pts.h"
 #include "tracer/vfs/realfile.h"

@@ -1,6 +1,6 @@
 /* cargo test, with the standard test harness. Its programs stay in the target directory. */
 #include "base/mem.h"
-#include "config/json_text.h"
+#include "run/config/json_text.h"
 #include "search/flaky/runners/intercept.h"
 #include "search/flaky/runners/runner.h"
 

@@ -1,7 +1,7 @@
 /* A program that is linked with GoogleTest. */
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "inputs/program_search.h"
+#include "run/host_files/program_search.h"
 #include "search/flaky/runners/runner.h"
 
 #include <stdlib.h>

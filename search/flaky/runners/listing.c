@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
-#include "config/paths.h"
+#include "run/config/paths.h"
 
 #include <errno.h>
 #include <jansson.h>

@@ -3,9 +3,9 @@
 #define HUNT_FAULTS_PROFILE_H
 
 #include "base/rng.h"
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 #include "run/observed.h"
-#include "sweep/settings.h"
+#include "engine/trial/settings.h"
 
 struct profile {
 	struct buf bytes;

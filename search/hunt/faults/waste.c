@@ -1,6 +1,6 @@
 #include "search/hunt/faults/waste.h"
 
-#include "sweep/tally.h"
+#include "engine/trial/tally.h"
 
 #include <math.h>
 

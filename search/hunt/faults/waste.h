@@ -3,7 +3,7 @@
 #ifndef HUNT_FAULTS_WASTE_H
 #define HUNT_FAULTS_WASTE_H
 
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 #include "run/run.h"
 
 struct waste_count {

@@ -2,7 +2,7 @@
 #include "binary/points_scan.h"
 #include "binary/x86.h"
 #include "binary/functions.h"
-#include "config/preempt_level.h"
+#include "run/config/preempt_level.h"
 #include "binary/symbols.h"
 
 #include <setjmp.h>

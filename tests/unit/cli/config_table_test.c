@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "cli/run_options.h"
-#include "config/fault_value.h"
+#include "run/config/fault_value.h"
 #include "run/result.h"
 #include "run/result_fields.h"
 

@@ -9,14 +9,14 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "record/catalog/catalog.h"
-#include "report/coverage.h"
+#include "run/result/catalog/catalog.h"
+#include "engine/report/coverage.h"
 #include "run/edges_seen.h"
-#include "report/groups.h"
-#include "record/judge.h"
-#include "record/message.h"
-#include "record/oplog.h"
-#include "config/scenario.h"
+#include "engine/report/groups.h"
+#include "run/result/judge.h"
+#include "run/result/message.h"
+#include "run/result/oplog.h"
+#include "run/config/scenario.h"
 
 static void add_seed(struct coverage *c, const char *json)
 {

@@ -9,7 +9,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/rng.h"
-#include "mcp/bound.h"
+#include "adapters/mcp/bound.h"
 
 enum { LIMIT = 32 * 1024 };
 

@@ -1,12 +1,12 @@
 /* The command line: option tables, values, sets of seeds, the guests' environment, exit statuses. */
 #include "base/duration.h"
 #include "base/mem.h"
-#include "record/symptom/env_hint.h"
+#include "run/result/symptom/env_hint.h"
 #include "run/exit_codes.h"
-#include "config/guestenv.h"
+#include "run/config/guestenv.h"
 #include "cli/launch_options.h"
 #include "cli/run_options.h"
-#include "inputs/program_search.h"
+#include "run/host_files/program_search.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "sweep/threads/pick.h"
+#include "engine/threads/pick.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

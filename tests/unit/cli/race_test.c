@@ -1,4 +1,4 @@
-#include "sweep/threads/race.h"
+#include "engine/threads/race.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -3,7 +3,7 @@
 #include "cli/run_options.h"
 #include "run/spool.h"
 #include "run/result.h"
-#include "sweep/rundir.h"
+#include "engine/rundir/rundir.h"
 
 #include <fcntl.h>
 #include <setjmp.h>

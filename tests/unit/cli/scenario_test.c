@@ -1,5 +1,5 @@
 /* The schema of simrun.json: what it tells people is what it takes. */
-#include "config/scenario_read.h"
+#include "run/config/scenario_read.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

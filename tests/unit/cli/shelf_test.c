@@ -1,5 +1,5 @@
 /* Which snapshots a lane keeps. The sockets are absent, so nothing here has a process. */
-#include "sweep/snapshots/shelf.h"
+#include "engine/snapshots/shelf.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* Counting sites: the list, its JSON, and which instructions a detour can move. */
 #include "binary/x86.h"
 #include "tracer/patch/detour.h"
-#include "config/sites.h"
+#include "run/config/sites.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* The typed plan: ids, edits, outcomes, and its form as JSON. */
 #include "base/mem.h"
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 #include "vclock/clock.h"
 
 #include <setjmp.h>

@@ -1,6 +1,6 @@
 /* Faults in plain words: every kind, every form of trigger, and outcomes. */
 #include "base/mem.h"
-#include "record/fault_sentence.h"
+#include "run/result/fault_sentence.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

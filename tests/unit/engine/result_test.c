@@ -1,6 +1,6 @@
 /* Results: how they are packed, written and compared. */
 #include "run/result.h"
-#include "sweep/divergence.h"
+#include "engine/trial/divergence.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

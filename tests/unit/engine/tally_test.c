@@ -1,7 +1,7 @@
 /* What a result counts as, which status results add up to, and what is evidence. */
 #include "base/mem.h"
 #include "run/result.h"
-#include "sweep/tally.h"
+#include "engine/trial/tally.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

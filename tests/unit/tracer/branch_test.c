@@ -1,7 +1,7 @@
 /* The files of a snapshot: saved contents, and a tree that is restored whatever a run has done to it. */
 #include "base/remove_tree.h"
 #include "base/whole_file.h"
-#include "tracer/branch/state.h"
+#include "tracer/snapshot/state.h"
 #include "tracer/sandbox/mount_table.h"
 #include "tracer/sandbox/parts.h"
 

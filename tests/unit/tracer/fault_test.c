@@ -1,6 +1,6 @@
-/* The grammar of faults, plans, configurations, and the table of kinds. What faults do is tested by tests/faults/run.sh. */
+/* The grammar of faults, plans, configurations, and the table of kinds. What faults do is tested by tests/faults/kinds/run.sh. */
 #include "base/mem.h"
-#include "config/fault_config.h"
+#include "run/config/fault_config.h"
 #include "tracer/fault/ops.h"
 #include "vclock/clock.h"
 

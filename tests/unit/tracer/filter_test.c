@@ -1,6 +1,6 @@
 /* filter_allows() decides where single steps may go into a call: it must say what the filter does. The filter is run here. */
 #include "base/mem.h"
-#include "config/fault_match.h"
+#include "run/config/fault_match.h"
 #include "tracer/core/filter.h"
 
 #include <linux/audit.h>

@@ -1,5 +1,5 @@
 /* What the answers of a workload's clients count as. */
-#include "workload/protocol.h"
+#include "run/workload/protocol.h"
 
 #include "base/mem.h"
 

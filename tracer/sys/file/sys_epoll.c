@@ -2,7 +2,7 @@
 #include "tracer/sys/file/sys_poll.h"
 #include "tracer/sys/file/sys_rw.h"
 #include "tracer/sys/table.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 
 #include "base/mem.h"
 #include "kernel/epoll.h"

@@ -1,7 +1,7 @@
 /* open(2) and its relatives. */
 #include "tracer/core/call.h"
 
-#include "abi/guest_paths.h"
+#include "kernel/abi/guest_paths.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "kernel/chardev.h"
@@ -14,7 +14,7 @@
 #include "tracer/vfs/resolve.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/vfs/simrun_alias.h"
-#include "tracer/workload/sdk_file.h"
+#include "tracer/scenario/sdk_file.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_tty.h"
 #include "tracer/sys/table.h"

@@ -1,11 +1,11 @@
 /* Names of files: making, removing, moving and linking them. */
 #include "tracer/core/call.h"
 
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 #include "base/mem.h"
 #include "tracer/disk/disks.h"
 #include "tracer/procfs/procfs.h"
-#include "tracer/inputs/access_log.h"
+#include "tracer/host_files/access_log.h"
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/input_use.h"
 #include "tracer/vfs/realfile.h"

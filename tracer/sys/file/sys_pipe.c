@@ -1,7 +1,7 @@
 /* Pipes and the descriptors that are made of one number: eventfd, timerfd, signalfd. */
 #include "kernel/cred.h"
 #include "tracer/sys/table.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 
 #include "kernel/eventfd.h"
 #include "kernel/pipe.h"

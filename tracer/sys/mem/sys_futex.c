@@ -12,7 +12,7 @@
 #include "tracer/process/futex_exit.h"
 #include "tracer/sys/proc/sys_time.h"
 #include "tracer/sys/table.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 
 #include <errno.h>
 #include <linux/futex.h>

@@ -6,7 +6,7 @@
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 
 #include <errno.h>
 

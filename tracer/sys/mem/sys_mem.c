@@ -1,6 +1,6 @@
 /* Memory that is more than private and anonymous: mappings of files, shared memory, executable pages. */
 #include "kernel/chardev.h"
-#include "tracer/branch/branch.h"
+#include "tracer/snapshot/branch.h"
 #include "tracer/core/call.h"
 #include "tracer/core/filter.h"
 #include "tracer/core/forced_signal.h"

@@ -4,7 +4,7 @@
 #include "kernel/wall.h"
 #include "tracer/sys/table.h"
 #include "tracer/core/task.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
 /* System V message queues: msgget(2), msgsnd(2), msgrcv(2), msgctl(2). */
-#include "abi/sysv.h"
+#include "kernel/abi/sysv.h"
 
 #include "base/mem.h"
 #include "kernel/cred.h"

@@ -1,9 +1,9 @@
 /* System V semaphores: semget(2), semop(2), semctl(2). Waiting and undo are in kernel/ipc/sysv_sem.c. */
-#include "abi/sysv.h"
+#include "kernel/abi/sysv.h"
 
 #include "kernel/ipc/sysv_sem.h"
 #include "tracer/sys/table.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 
 #include <errno.h>
 #include <string.h>

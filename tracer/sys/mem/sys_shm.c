@@ -3,7 +3,7 @@
  * which the kernel maps in the guest: shmat and shmdt become mmap and munmap in their entry stops.
  */
 #include "tracer/core/maps.h"
-#include "abi/sysv.h"
+#include "kernel/abi/sysv.h"
 
 #include "base/err.h"
 #include "kernel/cred.h"

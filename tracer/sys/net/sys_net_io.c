@@ -7,7 +7,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/sys/file/sys_rw.h"
 #include "tracer/sys/table.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 
 #include <string.h>
 #include <sys/socket.h>

@@ -2,7 +2,7 @@
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "kernel/wall.h"
-#include "abi/machine.h"
+#include "kernel/abi/machine.h"
 #include "tracer/limits/resident.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/core/sim.h"

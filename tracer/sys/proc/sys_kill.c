@@ -1,7 +1,7 @@
 /* Sending signals: kill(2), tkill(2), sigqueue(3), pidfd_send_signal(2). */
 #include "tracer/process/node.h"
 #include "tracer/procfs/procfs.h"
-#include "abi/siginfo.h"
+#include "kernel/abi/siginfo.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
 

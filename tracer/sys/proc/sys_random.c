@@ -17,7 +17,7 @@ struct verdict sys_getrandom(struct call *c)
 	size_t len = MIN(c->arg[1], (uint64_t)MOST), done = 0;
 	unsigned flags = (unsigned)c->arg[2];
 	char *buf = call_scratch(c, MIN(len, (size_t)CHUNK));
-	/* -debug-leak N: the Nth call is answered by the host, so that a test sees it found (tests/cli/cli.sh). */
+	/* -debug-leak N: the Nth call is answered by the host, so that a test sees it found (tests/commands/cli/cli.sh). */
 	bool leaks = c->sim->cfg->debug_leak && ++c->sim->getrandoms == c->sim->cfg->debug_leak;
 
 	if (flags & ~(GRND_NONBLOCK | GRND_RANDOM | GRND_INSECURE))

@@ -2,9 +2,9 @@
  * Calls about a thread's own signals. Actions, masks and alternate stacks are known to the simulated kernel, which decides
  * what is delivered when, and to the real one, which builds the frames: such calls are checked here, then performed there.
  */
-#include "abi/siginfo.h"
+#include "kernel/abi/siginfo.h"
 #include "tracer/sys/table.h"
-#include "abi/timespec.h"
+#include "kernel/abi/timespec.h"
 
 #include <errno.h>
 #include <string.h>

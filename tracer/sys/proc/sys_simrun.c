@@ -5,7 +5,7 @@
 #include "tracer/patch/edges.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/ptrace.h"
-#include "tracer/workload/sdk.h"
+#include "tracer/scenario/sdk.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
 #include "tracer/tool/tool_guest.h"

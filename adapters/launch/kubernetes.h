@@ -1,0 +1,19 @@
+/* Describes the shards of a sweep or hunt as a Kubernetes Indexed Job. */
+#ifndef SHARD_KUBERNETES_H
+#define SHARD_KUBERNETES_H
+
+#include "adapters/launch/launch.h"
+
+#include <jansson.h>
+
+struct kubernetes_job {
+	struct launch launch; /* first, for launch_set_shards() */
+	const char *name, *image, *claim, *workdir;
+	uint64_t parallelism;
+	struct run_limits limits; /* for the size of -memory */
+};
+
+/* NULL if an argument is not UTF-8. */
+json_t *kubernetes_job_json(const struct kubernetes_job *job);
+
+#endif

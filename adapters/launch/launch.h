@@ -1,0 +1,22 @@
+/* The sweep or hunt that `simrun slurm` or `simrun kubernetes` hands to a scheduler. */
+#ifndef CLI_SHARD_LAUNCH_H
+#define CLI_SHARD_LAUNCH_H
+
+#include "search/hunt/hunt.h"
+#include "search/merge/merge.h"
+
+/* The exit statuses of a shard that -until-fail has stopped: failure, nondeterminism and timeout. */
+#define LAUNCH_FOUND_STATUSES                                                                                          \
+	{                                                                                                              \
+		STATUS_FAIL, STATUS_UNREPEATABLE, STATUS_TIMEOUT                                                       \
+	}
+
+struct launch {
+	uint64_t shards;
+	const char *command;        /* "run" or "hunt" */
+	struct hunt_options o;      /* a sweep uses only o.run */
+	struct strvec words;        /* the arguments of each shard: those given, without the options of reports */
+	struct merge_request merge; /* has the options of reports */
+};
+
+#endif

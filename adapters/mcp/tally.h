@@ -1,0 +1,24 @@
+/* A summary of the JSON objects that a tool's command writes. Its size does not grow with the number of runs. */
+#ifndef CLI_MCP_TALLY_H
+#define CLI_MCP_TALLY_H
+
+#include "engine/report/coverage.h"
+#include "engine/trial/tally.h"
+
+#include <jansson.h>
+
+struct mcp_tally {
+	json_int_t objects;
+	struct tally runs;
+	json_t *first, *last; /* NULL without objects */
+	json_t *failures;     /* the first runs that neither passed nor were inconclusive */
+	json_t *finds;        /* the first of those that have a run directory */
+	struct coverage properties;
+};
+
+void mcp_tally_init(struct mcp_tally *t);
+/* Ignores a line that is not JSON. */
+void mcp_tally_add(struct mcp_tally *t, const char *line, size_t length);
+void mcp_tally_release(struct mcp_tally *t);
+
+#endif

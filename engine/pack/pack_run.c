@@ -1,0 +1,171 @@
+#include "engine/pack/pack_run.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/text.h"
+#include "run/config/json_text.h"
+#include "engine/pack/layout.h"
+#include "engine/pack/pack.h"
+#include "engine/pack/stored_run.h"
+#include "engine/rundir/inputs.h"
+#include "engine/rundir/rundir.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { FILES_SHOWN = 20, CHANGES_SHOWN = 10, MIB = 1 << 20 };
+
+static bool holds_content(const struct input *f)
+{
+	return (input_needs_content(f) && f->has_digest) || (f->text && *f->text);
+}
+
+/* The rank of a file in the report: 0 if not everyone may read it, 2 if a package has installed it, else 1. */
+static int rank(const struct input *f)
+{
+	static const char *const installed[] = {"/usr", "/lib", "/lib64", "/bin", "/sbin"};
+
+	if (!(f->mode & S_IROTH))
+		return 0;
+	for (size_t i = 0; i < ARRAY_LEN(installed); i++)
+		if (input_path_below(f->path, installed[i]) && !input_path_below(f->path, "/usr/src"))
+			return 2;
+	return 1;
+}
+
+static void print_files(const struct inputs *in, bool all)
+{
+	size_t shown = 0, other = 0, installed = 0;
+
+	for (int wanted = 0; wanted <= 2; wanted++) {
+		for (size_t i = 0; i < in->n; i++) {
+			const struct input *f = in->v[i];
+
+			if (!holds_content(f) || rank(f) != wanted)
+				continue;
+			if (!all && (wanted == 2 || (wanted == 1 && shown >= FILES_SHOWN))) {
+				++*(wanted == 2 ? &installed : &other);
+				continue;
+			}
+			fputs("    ", stdout);
+			printable_put(stdout, f->path);
+			puts(wanted ? "" : " (private: not readable for everyone)");
+			shown++;
+		}
+	}
+	if (other)
+		printf("    %zu more outside /usr and /lib\n", other);
+	if (installed)
+		printf("    %zu in /usr and /lib\n", installed);
+}
+
+static void print_environment(const char *dir)
+{
+	char *path = xasprintf("%s/run.json", dir);
+	json_t *j = json_load_file(path, 0, NULL), *item;
+	size_t i;
+
+	fputs("  the values of these environment variables:", stdout);
+	json_array_foreach(json_object_get(j, "environment"), i, item)
+	{
+		char *text = json_exact_text(item);
+
+		if (text) {
+			text[strcspn(text, "=")] = 0;
+			putchar(' ');
+			printable_put(stdout, text);
+		}
+		free(text);
+	}
+	putchar('\n');
+	json_decref(j);
+	free(path);
+}
+
+static void report(const struct stored_run *r, const char *archive, const struct pack_totals *totals, bool all)
+{
+	const struct inputs *in = &r->inputs;
+	struct buf command = {0};
+	size_t contents = 0;
+
+	for (size_t i = 0; i < in->n; i++)
+		contents += holds_content(in->v[i]);
+	printable_put(stdout, archive);
+	printf(" (%.1f MiB; %.1f MiB unpacked) holds:\n", (double)totals->packed_bytes / MIB,
+	       (double)totals->bytes / MIB);
+	printf("  the run directory: %zu files, with the command line, the output and the trace\n", totals->run_files);
+	print_environment(r->dir);
+	printf("  the names and attributes of %zu paths\n", in->n);
+	printf("  the content of %zu files%s:\n", contents, all ? "" : " (-list names all)");
+	print_files(in, all);
+	if (totals->left_out)
+		printf("left out: %zu links and special files of the run directory\n", totals->left_out);
+	for (size_t i = 0; i < in->n; i++) {
+		if (input_needs_content(in->v[i]) && !in->v[i]->has_digest) {
+			fputs("left out, because it is not readable: ", stdout);
+			printable_put(stdout, in->v[i]->path);
+			putchar('\n');
+		}
+	}
+	puts("Any of these can hold secrets. Check them before you share the archive.");
+	if (totals->bytes > pack_size_limit(totals->packed_bytes))
+		buf_addf(&command, PACK_LIMIT_VARIABLE "=%" PRId64 " ", totals->bytes / MIB + 1);
+	buf_adds(&command, "simrun replay ");
+	shell_quote(&command, archive);
+	fputs("replay: ", stdout);
+	printable_put(stdout, command.data);
+	putchar('\n');
+	buf_clear(&command);
+}
+
+static int check_inputs(struct stored_run *r, const char *dir, struct err *e)
+{
+	size_t missing;
+
+	if (!r->has_inputs)
+		return err_set(e, 0, "%s has no " INPUTS_FILE "; run the seed again with this simrun, then pack it",
+			       dir);
+	if (r->inputs.incomplete)
+		return err_set(e, 0, "%s cannot be packed: the run used too many paths to record them", dir);
+	stored_run_compare(r);
+	missing = stored_run_missing(r);
+	for (size_t i = 0; i < MIN(missing, CHANGES_SHOWN); i++) {
+		struct buf line = {0};
+
+		input_change_describe(&line, &r->inputs.changes.v[i]);
+		printable_error(line.data);
+		buf_clear(&line);
+	}
+	if (missing)
+		return err_set(
+			e, 0,
+			"%s cannot be packed: %zu of its inputs %s not as recorded; restore them, or repeat the search",
+			dir, missing, missing == 1 ? "is" : "are");
+	return 0;
+}
+
+int pack_run(const struct pack_options *o, struct err *e)
+{
+	char *dir = rundir_find(o->run), *archive = NULL;
+	struct pack_totals totals;
+	struct stored_run r = {0};
+	int rc = -1;
+
+	if (stored_run_is_archive(dir)) {
+		err_set(e, 0, "%s is a file; expected a run directory", dir);
+	} else if (!rundir_check(dir, e) && !stored_run_open(&r, dir, e) && !check_inputs(&r, dir, e)) {
+		const char last = dir[strlen(dir) - 1];
+
+		archive =
+			o->output ? xstrdup(o->output) : xasprintf("%s" PACK_SUFFIX, strchr("/.", last) ? r.dir : dir);
+		rc = pack_write(archive, r.dir, &r.inputs, &totals, e);
+	}
+	if (!rc)
+		report(&r, archive, &totals, o->list);
+	stored_run_close(&r);
+	free(archive);
+	free(dir);
+	return rc;
+}

@@ -1,0 +1,201 @@
+#include "engine/pack/relocate.h"
+
+#include "base/mem.h"
+#include "engine/rundir/inputs.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+enum { CHANGES_SHOWN = 3 };
+
+/* Shows the current directory, in the host's own tree, at the recorded path. */
+static void show_at_recorded_path(struct run_options *o, const struct rundir_record *rec, const char *checkout)
+{
+	const size_t n = o->hidden.n;
+
+	if (!strcmp(checkout, rec->directory))
+		return;
+	if (!o->cfg.at)
+		o->cfg.at = rec->directory;
+	for (size_t i = 0; i < n; i++) {
+		const char *rest = input_path_below(o->hidden.v[i], rec->directory);
+		char *moved = rest ? input_path_join(checkout, rest) : NULL;
+
+		if (moved)
+			strvec_add(&o->hidden, moved);
+		free(moved);
+	}
+	o->cfg.hidden = (const char *const *)o->hidden.v;
+}
+
+static int relocate_unrecorded(const struct stored_run *r, struct run_options *o, const struct rundir_record *rec,
+			       struct buf *notes, struct err *e)
+{
+	char *project;
+	int error;
+
+	if (!chdir(rec->directory))
+		return 0;
+	error = errno;
+	project = stored_run_project(r);
+	if (!project || chdir(project) < 0) {
+		free(project);
+		return err_set(e, error, "the run was made in %s", rec->directory);
+	}
+	show_at_recorded_path(o, rec, project);
+	buf_addf(notes,
+		 "the run was made in %s; it has no " INPUTS_FILE ", so the files' times and owners are those of %s\n",
+		 rec->directory, project);
+	free(project);
+	return 0;
+}
+
+static bool is_other_user(const struct inputs *in)
+{
+	return in->uid != geteuid() || in->gid != getegid();
+}
+
+static bool is_moved(const struct inputs *in)
+{
+	return !in->checkout || strcmp(in->checkout, in->directory) != 0;
+}
+
+static void note_machine(const struct inputs *in, struct buf *notes)
+{
+	struct buf lacking = {0}, extra = {0};
+	struct cpu_record shown;
+	struct utsname host;
+
+	cpu_features_beyond(&in->cpu, cpu_of_host(), &lacking);
+	cpu_features_beyond(cpu_of_host(), &in->cpu, &extra);
+	if (lacking.len || extra.len) {
+		buf_adds(notes, "the run was made on another processor (");
+		cpu_name(&in->cpu, notes);
+		buf_adds(notes, ")");
+		if (lacking.len)
+			buf_addf(notes, "; this one lacks: %s", lacking.data);
+		if (extra.len)
+			buf_addf(notes, "; this one adds: %s", extra.data);
+		buf_adds(notes, cpu_presented(&in->cpu, &shown) ? "; CPUID presents the recorded one\n"
+				: lacking.len
+					? "; programs that check CPUID may take other paths\n"
+					: "; without CPUID faulting, programs that check CPUID may take other paths\n");
+	}
+	if (!uname(&host) && strcmp(host.release, in->kernel) != 0)
+		buf_addf(notes,
+			 "the run was made under Linux %s; this is %s, where addresses and so the hash may differ\n",
+			 in->kernel, host.release);
+	if (in->incomplete)
+		buf_adds(notes, "the run used too many paths for " INPUTS_FILE "; the rest are this machine's\n");
+	buf_clear(&lacking);
+	buf_clear(&extra);
+}
+
+/* Keeps what is known to be as recorded. The sandbox takes everything else from the host when a guest asks for it. */
+static bool is_unchanged(struct input *f, void *ctx)
+{
+	const struct inputs *in = ctx;
+	const bool leads_to_cwd = input_path_below(in->cwd, f->path) != NULL;
+
+	if (!f->mode || (f->path[1] && !inputs_parent(in, f->path)))
+		return false;
+	for (size_t i = 0; !leads_to_cwd && !S_ISREG(f->mode) && i < in->changes.n; i++)
+		if (!strcmp(in->changes.v[i].path, f->path))
+			return false;
+	if (S_ISDIR(f->mode)) {
+		f->use = MIN(f->use, INPUT_STAT);
+		return f->use == INPUT_STAT || f->mount;
+	}
+	if (S_ISLNK(f->mode))
+		return f->use == INPUT_STAT;
+	return f->stored || f->text || f->simrun || (f->use >= INPUT_READ && !input_needs_content(f));
+}
+
+/* A fix may be among these changes, so they are named. */
+static void note_overridden(const struct inputs *in, struct buf *notes)
+{
+	const struct input_changes *changes = &in->changes;
+
+	if (in->archive || !changes->n)
+		return;
+	for (size_t i = 0; i < MIN(changes->n, CHANGES_SHOWN); i++) {
+		buf_adds(notes, "guests do not see that ");
+		input_change_describe(notes, &changes->v[i]);
+		buf_addc(notes, '\n');
+	}
+	if (changes->n > CHANGES_SHOWN)
+		buf_addf(notes, "nor do they see %zu more such differences\n", changes->n - CHANGES_SHOWN);
+}
+
+static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *notes)
+{
+	struct inputs *in = &r->inputs;
+
+	if (!in->archive)
+		buf_addf(notes, "guests see %s as recorded: at %s, as user %u, with the recorded owners and times\n",
+			 in->checkout ? in->checkout : "the files", in->cwd, in->uid);
+	if (!stored_run_missing(r)) {
+		note_overridden(in, notes);
+		input_changes_clear(&in->changes);
+	} else if (!in->archive) {
+		inputs_filter(in, is_unchanged, in);
+	}
+	o->cfg.mirror = in;
+	o->cfg.at = in->cwd;
+}
+
+static bool needs_mirror(const struct stored_run *r)
+{
+	const struct inputs *in = &r->inputs;
+	const struct auxv_layout auxv = auxv_layout_of_host();
+
+	if (in->archive || in->of_mirror || is_moved(in) || is_other_user(in))
+		return true;
+	/* With changed contents the hash is lost anyway, and the host's tree has the right paths and user. */
+	return !stored_run_missing(r) &&
+	       (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()) || auxv_layouts_differ(&in->auxv, &auxv));
+}
+
+/* A user's model is native code that runs in simrun's own processes, where no sandbox confines it. */
+static int check_model(const struct inputs *in, const struct run_options *o, struct err *e)
+{
+	const char *model = o->scenario.judging.model, *trust = getenv("SIMRUN_TRUST_MODEL");
+
+	if (!in->archive || !model || !strchr(model, '/') || (trust && !strcmp(trust, "1")))
+		return 0;
+	return err_set(e, 0,
+		       "its model %.200s would run outside the sandbox; if you trust it, set SIMRUN_TRUST_MODEL=1",
+		       model);
+}
+
+int relocate(struct stored_run *r, struct run_options *o, const struct rundir_record *rec, struct buf *notes,
+	     struct err *e)
+{
+	struct inputs *in = &r->inputs;
+	struct err why = {0};
+
+	if (!r->has_inputs)
+		return relocate_unrecorded(r, o, rec, notes, e);
+	if (check_model(in, o, e) < 0)
+		return -1;
+	for (size_t i = 0; i < o->hidden.n; i++)
+		strvec_add(&in->hidden, o->hidden.v[i]);
+	stored_run_compare(r);
+	if (!in->archive && (!in->checkout || chdir(in->checkout) < 0))
+		return err_set(e, errno, "the run was made in %s", in->directory);
+	note_machine(in, notes);
+	if (!needs_mirror(r))
+		return 0;
+	if (!stored_run_collect(r, &why)) {
+		use_mirror(r, o, notes);
+		return 0;
+	}
+	if (in->archive)
+		return err_set(e, 0, "%s", why.msg);
+	buf_addf(notes, "guests see this machine's user, owners and times, not the recorded ones: %s\n", why.msg);
+	show_at_recorded_path(o, rec, in->checkout);
+	return 0;
+}

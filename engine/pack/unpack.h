@@ -1,0 +1,16 @@
+/*
+ * Reads an untrusted archive. Every member must be a regular file that the archive announces, with its size and digest.
+ * No member is written under a path that it chooses: contents go into one unnamed file.
+ */
+#ifndef CLI_PACK_UNPACK_H
+#define CLI_PACK_UNPACK_H
+
+#include "run/host_files/record.h"
+
+/*
+ * Fills *in, with the contents in in->store. `run_dir` is a descriptor of an empty directory that gets the top-level
+ * files of the run directory, or -1. On failure *in is cleared.
+ */
+int unpack(const char *archive, int run_dir, struct inputs *in, struct err *e);
+
+#endif

@@ -1,0 +1,268 @@
+#include "engine/report/replay_compare.h"
+
+#include "kernel/abi/guest_paths.h"
+#include "kernel/abi/timespec.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "binary/simrun_note.h"
+#include "engine/report/recorded_failure.h"
+#include "run/result.h"
+#include "engine/rundir/inputs.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+/* The inputs that have changed. */
+struct changes {
+	struct strvec paths;
+	struct buf lines;
+	bool complete; /* the run directory lists every file that the run read */
+};
+
+/* Takes over `text`, which is one line without its end. */
+static void add_change(struct changes *c, const char *path, char *text)
+{
+	enum { SHOWN = 10 };
+	const bool known = strvec_has(&c->paths, path);
+
+	if (!known && c->paths.n <= SHOWN) {
+		const char *line = c->paths.n < SHOWN ? text : "and more; -json lists them all";
+		printable_add(&c->lines, line, strlen(line));
+		buf_adds(&c->lines, "\n");
+	}
+	if (!known)
+		strvec_add(&c->paths, path);
+	free(text);
+}
+
+static void find_recorded_inputs(struct changes *c, const char *dir, const struct run_config *cfg, struct buf *notes)
+{
+	struct input_changes found;
+	struct err e = {0};
+	int rc = inputs_changed(dir, cfg, &found, &e);
+
+	c->complete = rc > 0;
+	if (rc < 0)
+		buf_addf(notes, "%s\n", e.msg);
+	for (size_t i = 0; i < found.n; i++) {
+		struct buf text = {0};
+		input_change_describe(&text, &found.v[i]);
+		add_change(c, found.v[i].path, text.data);
+	}
+	input_changes_clear(&found);
+}
+
+/* The digest that a list of "path digest" lines has for a path, or NULL. */
+static const char *digest_of(const struct strvec *list, const char *path)
+{
+	size_t n = strlen(path);
+
+	for (size_t i = 0; i < list->n; i++)
+		if (!strncmp(list->v[i], path, n) && list->v[i][n] == ' ' && !strchr(list->v[i] + n + 1, ' '))
+			return list->v[i] + n + 1;
+	return NULL;
+}
+
+static void find_binaries(struct changes *c, const struct rundir_record *rec, const struct buf *digests,
+			  struct buf *notes)
+{
+	char *all = xstrndup(digests->len ? digests->data : "", digests->len), *rest = all;
+
+	for (char *path; (path = strsep(&rest, "\n"));) {
+		char *now = strrchr(path, ' ');
+		const char *then;
+		if (!now)
+			continue;
+		*now++ = 0;
+		then = digest_of(&rec->binaries, path);
+		if (!then || !strcmp(then, now))
+			continue;
+		add_change(c, path, xasprintf("%s has changed: its digest was %s and is now %s", path, then, now));
+		/* Runs of 0.1.0 have no built-in tool, and later ones execute the binary for commands such as check. */
+		if (!strcmp(path, OWN_BINARY_PATH))
+			buf_addf(notes,
+				 "the run executed simrun itself: replay it with the simrun %s binary that it used\n",
+				 rec->version);
+		else if (tool_path_is_simrun(path))
+			buf_addf(
+				notes,
+				"the run executed simrun itself: to replay it, put the simrun %s binary that it used at %s\n",
+				rec->version, path);
+	}
+	free(all);
+}
+
+/* What the replay opened and is newer than the recording. Guests can see a new time, even if the content is the same.
+ */
+static void find_newer_files(struct changes *c, const struct buf *paths)
+{
+	char *all = xstrndup(paths->len ? paths->data : "", paths->len), *rest = all;
+
+	for (char *path; (path = strsep(&rest, "\n"));)
+		if (*path)
+			add_change(c, path, xasprintf("the host has changed %s since the run was made", path));
+	free(all);
+}
+
+/* The sandbox has its own working directory, whose times say nothing about the host's. Python, for one, lists it. */
+static void name_new_files(struct buf *notes, struct timespec since, const struct buf *changed)
+{
+	enum { SHOWN = 5 };
+	struct dirent **list = NULL;
+	int n = scandir(".", &list, NULL, alphasort), shown = 0;
+
+	for (int i = 0; i < n; i++) {
+		const char *name = list[i]->d_name;
+		char *line_end = xasprintf("/%s\n", name);
+		/* An editor replaces a file with a new one. */
+		bool was_read = changed->len && memmem(changed->data, changed->len, line_end, strlen(line_end));
+		struct statx st;
+		free(line_end);
+		if (*name != '.' && !was_read && !statx(AT_FDCWD, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME, &st) &&
+		    st.stx_mask & STATX_BTIME &&
+		    timespec_before(since, (struct timespec){st.stx_btime.tv_sec, st.stx_btime.tv_nsec}) &&
+		    shown++ < SHOWN)
+			buf_addf(notes,
+				 "'%s' is new in the working directory, or was replaced; "
+				 "a new file matters only if a program lists the directory\n",
+				 name);
+		free(list[i]);
+	}
+	free(list);
+}
+
+/* ---- the verdict ---- */
+
+/* Returns the value for JSON. */
+static const char *add_outcome(struct buf *out, const char *dir, const struct run_result *res)
+{
+	json_t *failure = recorded_failure_read(dir);
+	enum exit_status status = verdict_status(res->cls);
+	const char *word, *text;
+
+	if (status == STATUS_PASS && !res->inconclusive) {
+		word = "passes";
+		text = failure ? "the run passes now" : "the run passes, as it did";
+	} else if (status == STATUS_PASS || status == STATUS_UNKNOWN) {
+		word = "no-verdict";
+		text = "the run neither passes nor fails now";
+	} else if (recorded_failure_matches(failure, res)) {
+		word = "same-failure";
+		text = "the run still fails in the same way";
+	} else {
+		word = "other-failure";
+		text = failure ? "the run fails in another way now" : "the run fails now; the recorded one passed";
+	}
+	buf_adds(out, text);
+	if (failure && strcmp(word, "same-failure") != 0) {
+		buf_adds(out, "; it failed with ");
+		recorded_failure_describe(failure, out);
+	}
+	buf_adds(out, "\n");
+	if (failure && !strcmp(word, "passes"))
+		buf_adds(out, "one run proves little, because a change shifts the timing: use simrun retest\n");
+	json_decref(failure);
+	return word;
+}
+
+/* The run keeps its own verdict and details. */
+static void explain_by_inputs(struct replay_comparison *c, const char *dir, const struct changes *changes,
+			      struct run_result *res)
+{
+	struct buf details = {0};
+
+	buf_adds(&details, "this is not the recorded run, because its inputs have changed:\n");
+	buf_add(&details, changes->lines.data, changes->lines.len);
+	buf_add(&details, c->notes.data, c->notes.len);
+	json_object_set_new(c->members, "replay_outcome", json_string(add_outcome(&details, dir, res)));
+	buf_add(&details, res->details.data, res->details.len);
+	buf_clear(&res->details);
+	res->details = details;
+}
+
+static void report_nondeterminism(struct replay_comparison *c, const char *dir, const struct rundir_record *rec,
+				  const struct changes *changes, struct trial *out)
+{
+	struct run_result *res = &out->res;
+
+	buf_clear(&res->details);
+	buf_add(&res->details, c->notes.data, c->notes.len);
+	if (changes->complete)
+		buf_adds(&res->details, "no file that the run read has changed\n");
+	else
+		name_new_files(&res->details, out->cfg.since, &res->host_changes);
+	json_object_set_new(c->members, "replay_outcome", json_string(add_outcome(&res->details, dir, res)));
+	res->cls = CLASS_NONDETERMINISM;
+	snprintf(res->message, sizeof res->message,
+		 "the replay differs: the run had determinism hash %016" PRIx64 " over %" PRIu64 " host calls",
+		 rec->hash, rec->calls);
+}
+
+/* Sets as_recorded, and returns whether the two runs are known to differ. */
+static bool hashes_differ(const struct rundir_record *rec, struct trial *out, struct buf *notes)
+{
+	const struct run_result *res = &out->res;
+
+	if (!rec->has_result || res->stopped || res->cls == CLASS_HARNESS || res->cls == CLASS_TIMEOUT)
+		return false;
+	out->as_recorded = rec->hash == res->hash && rec->calls == res->calls;
+	if (out->as_recorded)
+		return false;
+	if (res->cls != CLASS_LIMIT && strcmp(rec->cls, verdict_class_name(CLASS_LIMIT)) != 0)
+		return true;
+	buf_adds(notes, "a limit ended one of the two runs at another point, so their hashes are not compared\n");
+	return false;
+}
+
+void replay_compare(struct replay_comparison *c, const char *dir, const struct rundir_record *rec, struct trial *out)
+{
+	struct changes changes = {0};
+	json_t *paths = json_array();
+
+	*c = (struct replay_comparison){.members = json_pack("{s:o}", "inputs_changed", paths)};
+	find_binaries(&changes, rec, &out->res.digests, &c->notes);
+	find_recorded_inputs(&changes, dir, &out->cfg, &c->notes);
+	if (strcmp(rec->version, SIMRUN_VERSION) != 0)
+		buf_addf(&c->notes, "the run was made by simrun %s, this is %s\n", rec->version, SIMRUN_VERSION);
+	c->differs = hashes_differ(rec, out, &c->notes);
+	if (c->differs && !out->cfg.mirror && !(changes.complete && changes.paths.n))
+		find_newer_files(&changes, &out->res.host_changes);
+	for (size_t i = 0; i < changes.paths.n; i++)
+		json_array_append_new(paths, json_bytes(changes.paths.v[i], strlen(changes.paths.v[i])));
+	c->inputs_changed = changes.paths.n > 0;
+	if (c->differs && c->inputs_changed)
+		explain_by_inputs(c, dir, &changes, &out->res);
+	else if (c->differs)
+		report_nondeterminism(c, dir, rec, &changes, out);
+	else
+		buf_add(&c->notes, changes.lines.data, changes.lines.len);
+	if (c->differs)
+		buf_reset(&c->notes);
+	strvec_clear(&changes.paths);
+	buf_clear(&changes.lines);
+}
+
+void replay_warn_of_changes(const char *dir, const struct run_config *cfg)
+{
+	struct changes changes = {0};
+	struct buf notes = {0};
+
+	find_recorded_inputs(&changes, dir, cfg, &notes);
+	if (changes.lines.len)
+		fprintf(stderr,
+			"simrun: warning: this may not be the recorded run, because its inputs have changed:\n%s",
+			changes.lines.data);
+	strvec_clear(&changes.paths);
+	buf_clear(&changes.lines);
+	buf_clear(&notes);
+}
+
+void replay_comparison_clear(struct replay_comparison *c)
+{
+	buf_clear(&c->notes);
+	json_decref(c->members);
+}

@@ -1,0 +1,638 @@
+#include "engine/report/report_run.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/text.h"
+#include "engine/report/page/run_page.h"
+#include "engine/report/report_cause.h"
+#include "engine/report/report_links.h"
+#include "run/result/catalog/catalog.h"
+#include "run/result/cause.h"
+#include "engine/report/report_output.h"
+#include "engine/report/report_disk.h"
+#include "engine/report/report_untested.h"
+#include "engine/report/text/status_line.h"
+#include "engine/report/text/terminal.h"
+#include "engine/report/slow_run.h"
+#include "engine/trial/reproduce.h"
+#include "run/result.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { VERDICT_LINES = 20, AUTO_NODE_LINES = 10 };
+
+static const char *what_runs(const struct run_options *o)
+{
+	if (!o->cfg.argv) /* its stored runs each have a program of their own */
+		return "simrun retest";
+	return o->cfg.argv[0] ? o->cfg.argv[0] : o->scenario_path;
+}
+
+int reporter_init(struct reporter *r, const struct run_options *o, enum report_style style, struct err *e)
+{
+	bool json_stdout = o->json_path && !strcmp(o->json_path, "-");
+
+	/* Standard output carries the JSON alone when it is asked for there. */
+	*r = (struct reporter){.o = o, .raw = json_stdout ? stderr : stdout, .many = style != REPORT_RUN};
+	r->hunt = style == REPORT_HUNT;
+	r->silent = style == REPORT_NONE;
+	r->own_text = style == REPORT_SEARCH;
+	r->out = terminal_stream(r->raw);
+	status_line_start();
+	for (size_t i = 0; i < o->scenario.catalog.n; i++) {
+		struct properties ps = {0};
+		if (catalog_path(&ps, o->scenario.catalog.v[i], e) < 0)
+			return -1;
+		coverage_know(&r->coverage, &ps);
+		properties_clear(&ps);
+	}
+	if (junit_open(&r->junit, o->junit_path, what_runs(o), e) < 0 || page_open(&r->page, o->html_path, e) < 0)
+		return -1;
+	if (!o->json_path)
+		return 0;
+	r->json = json_stdout ? stdout : fopen(o->json_path, "we");
+	return r->json ? 0 : err_set(e, errno, "cannot write '%s'", o->json_path);
+}
+
+static void print_duration(FILE *out, int64_t ms)
+{
+	int64_t s = ms / 1000;
+
+	if (s < 60)
+		fprintf(out, "%" PRId64 ".%01" PRId64 "s", s, ms % 1000 / 100);
+	else if (s < 3600)
+		fprintf(out, "%" PRId64 "m%02" PRId64 "s", s / 60, s % 60);
+	else
+		fprintf(out, "%" PRId64 "h%02" PRId64 "m", s / 3600, s / 60 % 60);
+}
+
+static const char *unit(const struct reporter *r)
+{
+	return r->hunt ? "run" : "seed";
+}
+
+static void print_rate(const struct reporter *r, FILE *out, const struct tally *tally)
+{
+	int64_t ms = MAX(tally->elapsed_ms, 1);
+
+	fprintf(out, "%.1f %ss/s", (double)tally->done * 1000 / (double)ms, unit(r));
+}
+
+/* ---- warnings ---- */
+
+/* "refused ioctl 0x5413 on tcp (12 times)" without the count, which differs from seed to seed. */
+static size_t without_count(const char *line, size_t n)
+{
+	static const char times[] = " times)";
+	const char *open;
+
+	if (n < sizeof times || memcmp(line + n - (sizeof times - 1), times, sizeof times - 1))
+		return n;
+	open = memrchr(line, '(', n);
+	return open && open > line && open[-1] == ' ' ? (size_t)(open - line) - 1 : n;
+}
+
+static void note_warning(struct reporter *r, const char *line, size_t n)
+{
+	n = without_count(line, n);
+	for (size_t i = 0; i < r->nwarnings; i++)
+		if (strlen(r->warnings[i].text) == n && !memcmp(r->warnings[i].text, line, n)) {
+			r->warnings[i].seeds++;
+			return;
+		}
+	ARRAY_APPEND(r->warnings, r->nwarnings, (struct warning){xstrndup(line, n), 1});
+}
+
+typedef void line_fn(struct reporter *r, const char *line, size_t n);
+
+static void each_line(struct reporter *r, const struct buf *text, line_fn *fn)
+{
+	for (size_t at = 0; at < text->len;) {
+		const char *line = text->data + at, *end = memchr(line, '\n', text->len - at);
+		size_t n = end ? (size_t)(end - line) : text->len - at;
+		fn(r, line, n);
+		at += n + 1;
+	}
+}
+
+static void print_warning(struct reporter *r, const char *line, size_t n)
+{
+	fprintf(r->out, "warning: %.*s\n", (int)n, line);
+}
+
+static void print_detail(struct reporter *r, const char *line, size_t n)
+{
+	fprintf(r->out, "  %.*s\n", (int)n, line);
+}
+
+void reporter_position(struct reporter *r, const struct buf *position)
+{
+	if (!position->len)
+		return;
+	status_line_hide();
+	fputs("a run was interrupted here:\n", r->out);
+	each_line(r, position, print_detail);
+	fflush(r->out);
+	fflush(r->raw);
+}
+
+static void print_hint(struct reporter *r, const char *line, size_t n)
+{
+	if (r->hunt && n == strlen(CAUSE_HINT_NO_RETRY) && !memcmp(line, CAUSE_HINT_NO_RETRY, n))
+		return; /* the find has it */
+	fprintf(r->out, "hint: %.*s\n", (int)n, line);
+}
+
+static void note_auto_node(struct reporter *r, const char *line, size_t n)
+{
+	char *text = xstrndup(line, n);
+	const bool known = strvec_has(&r->auto_nodes, text);
+
+	if (!known && r->auto_nodes.n < AUTO_NODE_LINES)
+		strvec_add(&r->auto_nodes, text);
+	else if (!known)
+		r->more_auto_nodes = true;
+	free(text);
+}
+
+static void print_auto_nodes(struct reporter *r)
+{
+	for (size_t i = 0; i < r->auto_nodes.n; i++)
+		fprintf(r->out, "listening process became node %s\n", r->auto_nodes.v[i]);
+	if (r->more_auto_nodes)
+		fputs("more listening processes became nodes; -json lists them all\n", r->out);
+}
+
+/* ---- one seed ---- */
+
+static const char *verdict_word(const struct run_result *res)
+{
+	if (res->cls == CLASS_SETUP)
+		return "INVALID";
+	if (res->cls == CLASS_INCONCLUSIVE)
+		return "INCONCLUSIVE";
+	if (res->stopped)
+		return "STOPPED";
+	return status_word(outcome_of(res) == OUTCOME_UNDECIDED ? STATUS_UNKNOWN : verdict_status(res->cls));
+}
+
+static void print_verdict(const struct trial *o, FILE *out)
+{
+	const struct run_result *res = &o->res;
+	const char *class = verdict_class_name(res->cls);
+
+	fprintf(out, "%s %s %" PRIu64 "  %" PRId64 ".%06" PRId64 "s virtual, ", verdict_word(res), o->run ? "run" : "seed",
+		o->run ? o->run : o->cfg.seed, res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000);
+	print_duration(out, res->real_ms);
+	fputs(" real", out);
+	if (res->horizon && !*class)
+		fputs("  hit the time horizon", out);
+	if (*res->no_evidence && !*class)
+		fputs("  no evidence", out);
+	if (*class)
+		fprintf(out, "  %s: ", class);
+	if (res->cls == CLASS_NONDETERMINISM) /* its message has several lines */
+		fputs(res->message, out);
+	else if (*class)
+		printable_put(out, res->message);
+	else if (res->matched_output)
+		fputs("  output matched", out);
+	else if (o->checked)
+		fputs("  two runs, no difference", out);
+	cause_print(res, out);
+	fputc('\n', out);
+}
+
+static void print_hash(struct reporter *r, const struct run_result *res)
+{
+	fprintf(r->out, "determinism hash %016" PRIx64 " over %" PRIu64 " host calls\n", res->hash, res->calls);
+}
+
+static void print_operations(struct reporter *r, const struct op_counts *ops)
+{
+	fprintf(r->out, "%" PRIu64 " operations: %" PRIu64 " ok, %" PRIu64 " failed, %" PRIu64 " unknown", ops->all, ops->ok, ops->failed,
+		ops->all - ops->ok - ops->failed);
+}
+
+/* Of one run: that its history was judged, which a run that passes would not show otherwise. */
+static void report_history(struct reporter *r, const struct run_result *res)
+{
+	if (!res->ops.all || res->cls != CLASS_PASS || res->stopped || *res->no_evidence)
+		return;
+	print_operations(r, &res->ops);
+	fputs(res->inconclusive ? "; inconclusive: the history check exceeded its budget\n" : "; the history has no violation\n",
+	      r->out);
+}
+
+static void print_repro(struct reporter *r)
+{
+	struct buf b = {0};
+
+	each_line(r, &r->culprit_hints, print_hint);
+	if (r->culprit_shrinks) {
+		shell_quote(&b, program_invocation_name);
+		fprintf(r->out, "which faults it takes: %s shrink seed-%" PRIu64 "%s\n", b.data, r->culprit,
+			r->o->faults_by_default ? "; -faults none injects none" : "");
+		buf_clear(&b);
+	}
+	/* The user's own words, which a shell must get back unchanged. */
+	fflush(r->out);
+	fprintf(r->raw, "reproduce: %s\n", r->culprit_command.data);
+}
+
+/* A hunt has a command only for its finds. */
+static void add_command(const struct reporter *r, const struct trial *t, struct buf *out)
+{
+	if (t->command.len || r->hunt)
+		buf_adds(out, t->command.len ? t->command.data : "");
+	else
+		repro_command(out, r->o, t, NULL);
+}
+
+static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
+{
+	if (r->has_culprit && r->culprit_index < o->index)
+		return;
+	r->has_culprit = true;
+	r->culprit_index = o->index;
+	r->culprit = o->cfg.seed;
+	buf_reset(&r->culprit_command);
+	add_command(r, o, &r->culprit_command);
+	buf_reset(&r->culprit_hints);
+	if (o->res.cls != CLASS_PASS)
+		buf_add(&r->culprit_hints, o->res.hints.data, o->res.hints.len);
+	r->culprit_shrinks = folder && !o->command.len && o->res.faults.len && verdict_status(o->res.cls) == STATUS_FAIL;
+}
+
+/* Why that may be. */
+static const char nobody_takes_part[] = ": none was due, or only the driver ran, which is a target only with -faults driver";
+
+/* What ran alone has shown its output already; of several, -v shows each when it is done. */
+static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
+{
+	print_verdict(o, r->out);
+	if (!o->res.judged) /* the checker's report begins with it */
+		groups_print_symptoms(&o->res, NULL, "", r->out);
+	each_line(r, &o->res.details, print_detail);
+	report_history(r, &o->res);
+	report_disks(r->out, &o->res.disks, culprit || o->res.stopped ? "the run directory" : NULL);
+	report_causes(r->out, o->as_recorded ? o->cfg.causes : NULL);
+	report_durable(r->out, o->cfg.durable);
+	report_links(r->out, &o->res.links);
+	print_auto_nodes(r);
+	each_line(r, &o->res.warnings, print_warning);
+	if ((culprit || o->res.stopped) && o->res.tail.len) {
+		fputs("trace:\n", r->out);
+		fwrite(o->res.tail.data, 1, o->res.tail.len, r->out);
+	}
+	if (!cause_print_run(r->o, &o->res, r->out) && options_ask_for_faults(r->o) && !o->res.stopped)
+		fprintf(r->out, "faults: none was injected%s\n", nobody_takes_part);
+	if (dir)
+		fprintf(r->out, "run folder: %s\npage: %s/" RUN_PAGE_NAME "\n", dir, dir);
+	if (culprit)
+		print_repro(r);
+	if (o->as_recorded)
+		fputs("the same run as recorded\n", r->out);
+	print_hash(r, &o->res);
+}
+
+/* alike: how many have failed like this one. */
+static void report_among_many(struct reporter *r, const struct trial *o, const char *dir, bool culprit, uint64_t alike)
+{
+	enum { SHOWN_OF_A_GROUP = 3 };
+
+	each_line(r, &o->res.warnings, note_warning);
+	fault_tally_add(&r->faults, &o->res.faults);
+	if (r->o->cfg.verbose)
+		report_all_output(stderr, o->cfg.output_fd);
+	if (r->own_text)
+		return;
+	if ((!culprit || (r->hunt && alike > 1)) && !r->o->cfg.verbose)
+		return;
+	fflush(stderr);
+	print_verdict(o, r->out);
+	if (r->o->cfg.verbose)
+		each_line(r, &o->res.details, print_detail);
+	if (alike > SHOWN_OF_A_GROUP && !r->o->cfg.verbose)
+		return;
+	groups_print_symptoms(&o->res, NULL, "  ", r->out);
+	if (culprit && !r->hunt && !r->o->cfg.verbose) /* a hunt shows the output with its finds */
+		report_failure_output(r->out, &o->res, o->cfg.output_fd);
+	if (dir)
+		fprintf(r->out, "  run folder: %s\n  page: %s/" RUN_PAGE_NAME "\n", dir, dir);
+	if (r->hunt) /* shrinking will change the hash */
+		return;
+	fputs("  ", r->out);
+	print_hash(r, &o->res);
+}
+
+static uint64_t note_coverage(struct reporter *r, uint64_t seed, const struct run_result *res)
+{
+	r->ops.all += res->ops.all;
+	r->ops.ok += res->ops.ok;
+	r->ops.failed += res->ops.failed;
+	edges_seen_add(&r->edges, &res->edges);
+	if (res->cls != CLASS_HARNESS && res->cls != CLASS_SETUP)
+		coverage_add(&r->coverage, &res->properties);
+	if (res->cls == CLASS_INCONCLUSIVE)
+		return groups_add(&r->gave_up, seed, res);
+	return verdict_status(res->cls) == STATUS_PASS ? 0 : groups_add(&r->groups, seed, res);
+}
+
+static void add_file(json_t *j, const char *key, const char *dir, const char *name)
+{
+	char *path = xasprintf("%s/%s", dir, name);
+
+	json_object_set_new(j, key, json_bytes(path, strlen(path)));
+	free(path);
+}
+
+static void add_files(json_t *j, const char *dir, const struct run_result *res)
+{
+	json_object_set_new(j, "run_folder", json_bytes(dir, strlen(dir)));
+	add_file(j, "page_file", dir, RUN_PAGE_NAME);
+	if (res->history.len)
+		add_file(j, "history_file", dir, "history.jsonl");
+	if (res->timeline.len)
+		add_file(j, "timeline_file", dir, "timeline.html");
+}
+
+/* For those who read no terminal. */
+static void note_for_others(struct reporter *r, const struct trial *o, const char *dir)
+{
+	struct buf command = {0};
+	char *text = NULL;
+	size_t n = 0;
+	FILE *f;
+
+	add_command(r, o, &command);
+	if (!r->own_cases)
+		junit_seed(&r->junit, o, command.data);
+	page_seed(&r->page, &r->groups, o, dir, command.data);
+	buf_clear(&command);
+	if (r->own_text || o->known || (r->many && !reporter_is_culprit(r, &o->res)))
+		return;
+	if (r->nverdicts++ >= VERDICT_LINES || !(f = open_memstream(&text, &n)))
+		return;
+	print_verdict(o, f);
+	fclose(f);
+	buf_add(&r->verdicts, text, n);
+	free(text);
+}
+
+bool reporter_is_culprit(const struct reporter *r, const struct run_result *res)
+{
+	return res->matched_output || (verdict_status(res->cls) != STATUS_PASS && !(r->many && res->cls == CLASS_INCONCLUSIVE));
+}
+
+void reporter_json(struct reporter *r, const json_t *object)
+{
+	if (!r->json)
+		return;
+	json_dumpf(object, r->json, JSON_COMPACT | JSON_PRESERVE_ORDER);
+	fputc('\n', r->json);
+	fflush(r->json);
+}
+
+void reporter_trial(struct reporter *r, const struct trial *o)
+{
+	const char *dir = o->dir;
+	bool culprit = reporter_is_culprit(r, &o->res) && !o->known;
+	uint64_t alike;
+
+	if (r->silent)
+		return;
+	status_line_hide();
+	alike = note_coverage(r, o->run ? o->run : o->cfg.seed, &o->res);
+	note_for_others(r, o, dir);
+	report_slow_run(r, &o->res);
+	each_line(r, &o->res.auto_nodes, note_auto_node);
+	if (culprit)
+		note_culprit(r, o, dir != NULL);
+	if (r->many) {
+		report_among_many(r, o, dir, culprit, alike);
+	} else {
+		coverage_print(&r->coverage, r->out);
+		edges_seen_print(&r->edges, r->out);
+		report_alone(r, o, dir, culprit);
+	}
+	fflush(r->out);
+	fflush(r->raw);
+	if (r->json) {
+		json_t *j = result_json(&o->cfg, o->cfg.seed, &o->res);
+		if (o->run)
+			json_object_set_new(j, "run", json_integer((json_int_t)o->run));
+		if (r->hunt)
+			json_object_set_new(j, "behaviours", json_integer((json_int_t)o->behaviours));
+		if (dir)
+			add_files(j, dir, &o->res);
+		json_object_update(j, o->members);
+		reporter_json(r, j);
+		json_decref(j);
+	}
+}
+
+/* ---- all of them ---- */
+
+static void print_summary(struct reporter *r, const struct tally *tally)
+{
+	for (size_t i = 0; i < r->nwarnings; i++)
+		if (!tally_refutes(tally, r->warnings[i].text))
+			fprintf(r->out, "warning: %s (in %" PRIu64 " %s%s)\n", r->warnings[i].text, r->warnings[i].seeds, unit(r),
+				r->warnings[i].seeds == 1 ? "" : "s");
+	if (tally->signal)
+		fprintf(r->out, "interrupted: ");
+	if (tally->signal && tally->total != UINT64_MAX)
+		fprintf(r->out, "%" PRIu64 " of %" PRIu64 " %ss: ", tally->done, tally->total, unit(r));
+	else
+		fprintf(r->out, "%" PRIu64 " %s%s: ", tally->done, unit(r), tally->done == 1 ? "" : "s");
+	fprintf(r->out, "%" PRIu64 " passed", tally->count[OUTCOME_PASSED]);
+	if (r->o->scenario.duration_ns)
+		fprintf(r->out, " (%" PRIu64 " hit the time horizon)", tally->horizons);
+	fprintf(r->out, ", %" PRIu64 " failed", tally_bad(tally));
+	if (tally->known)
+		fprintf(r->out, ", %" PRIu64 " known", tally->known);
+	if (tally->invalid)
+		fprintf(r->out, ", %" PRIu64 " invalid", tally->invalid);
+	if (tally->gave_up)
+		fprintf(r->out, ", %" PRIu64 " inconclusive", tally->gave_up);
+	if (tally->unchecked)
+		fprintf(r->out, ", %" PRIu64 " unknown", tally->unchecked);
+	if (tally->empty)
+		fprintf(r->out, ", %" PRIu64 " without evidence", tally->empty);
+	fputs(" in ", r->out);
+	print_duration(r->out, tally->elapsed_ms);
+	fputs(" (", r->out);
+	print_rate(r, r->out, tally);
+	fputs(")\n", r->out);
+	if (r->ops.all) {
+		print_operations(r, &r->ops);
+		fputc('\n', r->out);
+	}
+	if (tally->unchecked)
+		fprintf(r->out, "%" PRIu64 " inconclusive: the history check exceeded its budget\n", tally->unchecked);
+	if (r->hunt && tally->thin)
+		fprintf(r->out, "%" PRIu64 " of the passes %s thin, with under a fifth of the first run's %" PRIu64 " ok operations\n",
+			tally->thin, tally->thin == 1 ? "is" : "are", tally->control_ops);
+	if (tally->needs_match && !tally->found && tally->worst != STATUS_PASS)
+		fputs("no seed printed a line that matches\n", r->out);
+}
+
+size_t reporter_unreached(const struct reporter *r)
+{
+	return r->many && !r->own_text && !r->silent ? coverage_missing(&r->coverage) : 0;
+}
+
+/*
+ * Says why the command does not pass although no run failed. For a single run that goes to standard error, once, since
+ * its report ends with the hash. The line of an undecided run needs no addition.
+ */
+static void print_doubt(struct reporter *r, const struct tally *tally)
+{
+	struct buf why = {0};
+
+	if (tally_misses_properties(tally))
+		fprintf(r->out, "FAIL %zu propert%s never reached or never true in %" PRIu64 " %ss\n", tally->unreached,
+			tally->unreached == 1 ? "y was" : "ies were", r->coverage.seeds, unit(r));
+	if (tally_doubts(tally, &why) && r->many)
+		fprintf(r->out, "%s\n", why.data);
+	else if (why.len && r->out != r->raw && (tally->empty || tally->count[OUTCOME_PASSED]))
+		reporter_message(r, "%s", why.data);
+	buf_clear(&why);
+}
+
+/* The counts are evidence for a sweep that passes. A hunt that passes has its list "tested". */
+static void print_faults(struct reporter *r, const struct tally *tally)
+{
+	if (!cause_tally_is_empty(&r->faults) && (r->o->cfg.verbose || r->o->fault_counts || (!r->hunt && !tally_bad(tally))))
+		cause_print_tally(&r->faults, r->o->fault_counts, r->out);
+	else if (cause_tally_is_empty(&r->faults) && options_ask_for_faults(r->o) && tally->done && !r->hunt)
+		fprintf(r->out, "no fault was injected in any seed%s\n", nobody_takes_part);
+}
+
+static void report_end(struct reporter *r, const struct tally *tally)
+{
+	if (r->own_text || r->many)
+		report_durable(r->out, r->o->cfg.durable);
+	if (r->own_text) {
+		r->coverage.counts_runs = true;
+		if (r->o->scenario.catalog.n)
+			coverage_print(&r->coverage, r->out);
+		print_doubt(r, tally);
+		return;
+	}
+	if (r->many) {
+		print_auto_nodes(r);
+		print_faults(r, tally);
+		r->coverage.counts_runs = r->hunt;
+		coverage_print(&r->coverage, r->out);
+		edges_seen_print(&r->edges, r->out);
+		groups_print_as(&r->gave_up, "inconclusive runs", unit(r), r->out);
+		if (!r->hunt)
+			groups_print(&r->groups, r->out);
+		else if (r->hunt_scope.len)
+			fputs(r->hunt_scope.data, r->out);
+	}
+	if (r->many || tally->signal)
+		print_summary(r, tally);
+	fputs(r->incomplete.len ? r->incomplete.data : "", r->out);
+	print_doubt(r, tally);
+	if (r->hunt) {
+		each_line(r, &r->culprit_hints, print_hint);
+		fputs(r->hunt_finds.len ? r->hunt_finds.data : "", r->out);
+	} else if (r->many && r->has_culprit) {
+		print_repro(r);
+	} else if (r->many && tally_status(tally) == STATUS_PASS && !tally->signal) {
+		report_untested(r->out, r->o, &r->faults, tally->done - tally->faulted, tally->done);
+	}
+}
+
+/* The same report once more, as text; on the heap, NULL when it could not be made. */
+static char *report_as_text(struct reporter *r, const struct tally *tally)
+{
+	FILE *out = r->out, *raw = r->raw;
+	char *text = NULL;
+	size_t n = 0;
+
+	r->raw = r->out = open_memstream(&text, &n);
+	if (r->out) {
+		fputs(r->said.len ? r->said.data : "", r->out);
+		report_end(r, tally);
+		fclose(r->out);
+	}
+	r->out = out;
+	r->raw = raw;
+	return text;
+}
+
+/* Where GitHub shows it. */
+static void summarize_step(struct reporter *r, const struct tally *tally, const char *text)
+{
+	struct buf report = {0};
+	char *heading;
+
+	buf_add(&report, r->verdicts.data, r->verdicts.len);
+	if (r->nverdicts > VERDICT_LINES)
+		buf_addf(&report, "… and %" PRIu64 " more\n", r->nverdicts - VERDICT_LINES);
+	buf_adds(&report, text);
+	heading = xasprintf("simrun: %s, %" PRIu64 " of %" PRIu64 " seed%s failed", what_runs(r->o), tally_bad(tally), tally->done,
+			    tally->done == 1 ? "" : "s");
+	step_summary(heading, &report);
+	free(heading);
+	buf_clear(&report);
+}
+
+void reporter_end(struct reporter *r, const struct tally *tally)
+{
+	struct page_totals totals;
+	char *text;
+
+	if (r->silent)
+		return;
+	status_line_hide();
+	report_end(r, tally);
+	fflush(r->out);
+	junit_verdict(&r->junit, tally, &r->coverage);
+	r->elapsed_ms = tally->elapsed_ms;
+	if (!r->page.file && (!getenv("GITHUB_STEP_SUMMARY") || !tally->done))
+		return;
+	text = report_as_text(r, tally);
+	summarize_step(r, tally, text ? text : "");
+	totals = (struct page_totals){.program = what_runs(r->o), .tally = tally, .groups = &r->groups, .coverage = &r->coverage,
+				      .faults = &r->faults, .summary = text ? text : "", .incomplete = &r->incomplete};
+	r->page_lost = !page_close(&r->page, &totals);
+	free(text);
+}
+
+bool reporter_clear(struct reporter *r)
+{
+	bool ok = true;
+
+	for (size_t i = 0; i < r->nwarnings; i++)
+		free(r->warnings[i].text);
+	free(r->warnings);
+	coverage_clear(&r->coverage);
+	edges_seen_clear(&r->edges);
+	groups_clear(&r->groups);
+	groups_clear(&r->gave_up);
+	buf_clear(&r->hunt_scope);
+	buf_clear(&r->hunt_finds);
+	buf_clear(&r->said);
+	buf_clear(&r->incomplete);
+	buf_clear(&r->verdicts);
+	buf_clear(&r->culprit_command);
+	buf_clear(&r->culprit_hints);
+	strvec_clear(&r->auto_nodes);
+	ok = junit_close(&r->junit, r->elapsed_ms) && !r->page_lost;
+	if (r->json)
+		ok = ok && !ferror(r->json) && !(r->json == stdout ? fflush(r->json) : fclose(r->json));
+	ok = !fclose(r->out) && ok;
+	ok = !fflush(r->raw) && !ferror(r->raw) && ok;
+	*r = (struct reporter){0};
+	return ok;
+}

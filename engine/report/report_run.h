@@ -1,0 +1,93 @@
+/* What `simrun run` and `simrun replay` say about runs: the lines for people, and the JSON objects. */
+#ifndef TRACER_REPORT_RUN_H
+#define TRACER_REPORT_RUN_H
+
+#include "base/buf.h"
+#include "engine/report/coverage.h"
+#include "engine/report/text/find_text.h"
+#include "run/edges_seen.h"
+#include "run/fault_tally.h"
+#include "engine/report/groups.h"
+#include "engine/report/report_ci.h"
+#include "engine/report/report_page.h"
+#include "engine/trial/settings.h"
+#include "engine/trial/tally.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+
+/* A warning, and in how many seeds it came up. */
+struct warning {
+	char *text;
+	uint64_t seeds;
+};
+
+enum report_style {
+	REPORT_RUN,    /* one run, at length */
+	REPORT_SWEEP,  /* the runs that fail, and a summary */
+	REPORT_HUNT,   /* the same, with the hunt's own parts of the summary */
+	REPORT_SEARCH, /* the search prints its own text with reporter_say() */
+	REPORT_NONE,   /* runs are not reported; the command may still use the files and the progress line */
+};
+
+struct reporter {
+	const struct run_options *o;
+	FILE *raw;             /* standard output or error */
+	FILE *out;             /* the same, with guests' text escaped: see printable.h */
+	FILE *json;            /* NULL: none */
+	bool many;             /* more than one seed */
+	bool hunt;             /* the runs are those of a hunt, which supplies these parts of the summary: */
+	struct buf hunt_scope, hunt_finds;
+	bool silent;           /* REPORT_NONE */
+	bool own_text;         /* REPORT_SEARCH; then: */
+	struct buf said;       /* what it has printed, for the page */
+	bool own_cases;        /* the command writes its JUnit test cases itself, in place of one for each run */
+	struct buf incomplete; /* the lines on the shards that a merge lacks */
+	struct coverage coverage;
+	struct groups groups;  /* of failures */
+	struct groups gave_up; /* of runs of the class inconclusive */
+	struct fault_tally faults;
+	struct edges_seen edges; /* of instrumented programs, in all seeds */
+	struct op_counts ops; /* of all histories */
+	struct junit junit;
+	struct page page;
+	bool page_lost;        /* could not be written */
+	struct buf verdicts;   /* the lines of the first seeds that did not pass, for the summary of a step */
+	uint64_t nverdicts;
+	int64_t elapsed_ms;
+	struct warning *warnings;
+	size_t nwarnings;
+	struct strvec auto_nodes; /* the first that any seed had */
+	bool more_auto_nodes;
+	bool said_why_slow;
+	bool has_culprit;      /* a seed that did not pass, or was looked for; of the one that comes first: */
+	uint64_t culprit_index, culprit;
+	struct buf culprit_command, culprit_hints;
+	bool culprit_shrinks;  /* faults had a part in it, and it has a run folder */
+};
+
+/* Opens what has to be opened; -1 with *e. */
+int reporter_init(struct reporter *r, const struct run_options *o, enum report_style style, struct err *e);
+/* Whether a run is reported at length, and keeps its run directory. */
+bool reporter_is_culprit(const struct reporter *r, const struct run_result *res);
+void reporter_trial(struct reporter *r, const struct trial *t);
+/* Writes one line to the file of -json, if there is one. */
+void reporter_json(struct reporter *r, const json_t *object);
+/* Prints a search's own text, and keeps it for the page. */
+void reporter_say(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* The same for the line "reproduce: COMMAND". */
+void reporter_say_command(struct reporter *r, const char *command);
+/* Gives JUnit and the page a find of a hunt, which is known only after its runs have been reported. */
+void reporter_find(struct reporter *r, const struct find_text *find);
+/* The properties that fail a whole sweep or hunt, for tally.unreached. */
+size_t reporter_unreached(const struct reporter *r);
+/* After the last trial: the summary, and the command that reproduces. */
+void reporter_end(struct reporter *r, const struct tally *tally);
+/* A message about simrun's own work, on stderr. */
+void reporter_message(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Says where an interrupted run stood. It prints nothing for an empty text. */
+void reporter_position(struct reporter *r, const struct buf *position);
+/* Closes; false when output was lost (a full disk). */
+bool reporter_clear(struct reporter *r);
+
+#endif

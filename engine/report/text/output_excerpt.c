@@ -1,0 +1,210 @@
+#include "engine/report/text/output_excerpt.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+#include "run/result/symptom/symptom.h"
+#include "run/result/trace/lines.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { LAST_LINES = 2, LINE_BYTES = 400 };
+
+struct kept_line {
+	uint64_t number; /* in the output of all nodes, from 1; 0: none was kept */
+	int64_t time_ns;
+	struct buf node, text; /* the text is cut one byte after LINE_BYTES */
+};
+
+struct picker {
+	const struct output_excerpt *x;
+	const json_t *quoted;
+	size_t nquoted;
+	uint64_t lines, lines_of_node;
+	struct kept_line after_fault, last[LAST_LINES];
+	/* Output may repeat the quoted lines. The last occurrence of all of them in their order counts. */
+	struct kept_line partial[SYMPTOM_LINES], complete[SYMPTOM_LINES];
+	size_t npartial;
+};
+
+/* A symptom that quotes only the node's last line says less than the last lines do, if the output is at hand. */
+static struct picker start(const struct output_excerpt *x, bool has_output)
+{
+	struct picker p = {.x = x, .quoted = json_object_get(x->symptom, "lines")};
+
+	if (!has_output || strcmp(symptom_member(x->symptom, "source"), "last_line") != 0)
+		p.nquoted = MIN(json_array_size(p.quoted), (size_t)SYMPTOM_LINES);
+	return p;
+}
+
+static const char *quoted_line(const struct picker *p, size_t i)
+{
+	const char *text = json_string_value(json_array_get(p->quoted, i));
+
+	return text ? text : "";
+}
+
+static void keep(const struct picker *p, struct kept_line *slot, const struct spool_line *line)
+{
+	slot->number = p->lines;
+	slot->time_ns = line->time_ns;
+	buf_reset(&slot->node);
+	buf_addf(&slot->node, "%s", line->node);
+	buf_reset(&slot->text);
+	buf_add(&slot->text, line->text, MIN(line->len, (size_t)LINE_BYTES + 1));
+}
+
+static bool is_quoted(const struct picker *p, size_t i, const struct spool_line *line)
+{
+	return memmem(line->text, MIN(line->len, (size_t)LINE_BYTES), quoted_line(p, i), strlen(quoted_line(p, i)));
+}
+
+static void match_quoted(struct picker *p, const struct spool_line *line)
+{
+	if (!is_quoted(p, p->npartial, line)) {
+		if (!is_quoted(p, 0, line))
+			return;
+		p->npartial = 0;
+	}
+	keep(p, &p->partial[p->npartial++], line);
+	if (p->npartial < p->nquoted)
+		return;
+	for (p->npartial = 0; p->npartial < p->nquoted; p->npartial++) {
+		const struct kept_line older = p->complete[p->npartial];
+
+		p->complete[p->npartial] = p->partial[p->npartial];
+		p->partial[p->npartial] = older;
+	}
+	p->npartial = 0;
+}
+
+static bool is_client(const struct output_excerpt *x, const char *node)
+{
+	for (size_t i = 0; i < json_array_size(x->clients); i++) {
+		const char *name = json_string_value(json_object_get(json_array_get(x->clients, i), "name"));
+
+		if (name && !strcmp(name, node))
+			return true;
+	}
+	return false;
+}
+
+static int take_line(void *ctx, const struct spool_line *line)
+{
+	struct picker *p = ctx;
+
+	if (!line->len)
+		return 0;
+	p->lines++;
+	if (p->x->fault_ns >= 0 && line->time_ns >= p->x->fault_ns && !p->after_fault.number &&
+	    !is_client(p->x, line->node))
+		keep(p, &p->after_fault, line);
+	if (!p->x->node || strcmp(line->node, p->x->node) != 0)
+		return 0;
+	keep(p, &p->last[p->lines_of_node++ % LAST_LINES], line);
+	if (p->nquoted)
+		match_quoted(p, line);
+	return 0;
+}
+
+static void take_traced_line(void *ctx, const struct traced_line *line)
+{
+	if (line->kind == LINE_OUTPUT)
+		take_line(ctx, &(struct spool_line){line->time_ns, line->node, line->text, strlen(line->text), false});
+}
+
+static void add_without_times(const struct picker *p, struct buf *out)
+{
+	for (size_t i = 0; i < p->nquoted; i++) {
+		char *line = xasprintf("%s | %s", p->x->node ? p->x->node : "driver", quoted_line(p, i));
+
+		buf_adds(out, p->x->indent);
+		printable_add(out, line, strlen(line));
+		buf_addc(out, '\n');
+		free(line);
+	}
+}
+
+static void hand_over(const struct kept_line *line, output_excerpt_visitor *visit, void *ctx)
+{
+	if (line->number)
+		visit(ctx, &(struct spool_line){line->time_ns, line->node.len ? line->node.data : "", line->text.data,
+						line->text.len, false});
+}
+
+static void release(struct kept_line *lines, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		buf_clear(&lines[i].node);
+		buf_clear(&lines[i].text);
+	}
+}
+
+/* Visits the chosen lines, and releases all. */
+static void finish(struct picker *p, output_excerpt_visitor *visit, void *ctx)
+{
+	const struct kept_line *older = &p->last[p->lines_of_node < LAST_LINES ? 0 : p->lines_of_node % LAST_LINES];
+	const bool quotes = p->complete[0].number;
+	const uint64_t first = quotes ? p->complete[0].number : older->number;
+
+	if (p->after_fault.number < first || !first)
+		hand_over(&p->after_fault, visit, ctx);
+	for (size_t i = 0; quotes && i < p->nquoted; i++)
+		hand_over(&p->complete[i], visit, ctx);
+	for (size_t i = 0; !quotes && i < LAST_LINES; i++)
+		hand_over(&p->last[(p->lines_of_node + i) % LAST_LINES], visit, ctx);
+	release(&p->after_fault, 1);
+	release(p->last, LAST_LINES);
+	release(p->partial, SYMPTOM_LINES);
+	release(p->complete, SYMPTOM_LINES);
+}
+
+void output_excerpt_each(const struct output_excerpt *x, int spool, output_excerpt_visitor *visit, void *ctx)
+{
+	struct picker p = start(x, true);
+
+	spool_each(spool, UINT64_MAX, take_line, &p);
+	finish(&p, visit, ctx);
+}
+
+struct printer {
+	const char *indent;
+	struct buf *out;
+};
+
+static void add_line(void *ctx, const struct spool_line *line)
+{
+	const struct printer *printer = ctx;
+	struct spool_line cut = *line;
+
+	cut.len = MIN(cut.len, (size_t)LINE_BYTES);
+	buf_adds(printer->out, printer->indent);
+	spool_format(printer->out, &cut);
+	if (cut.len < line->len) {
+		printer->out->len--;
+		buf_adds(printer->out, "...\n");
+	}
+}
+
+void output_excerpt_of_spool(const struct output_excerpt *x, int spool, struct buf *out)
+{
+	output_excerpt_each(x, spool, add_line, &(struct printer){x->indent, out});
+}
+
+void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, struct buf *out)
+{
+	char *path = xasprintf("%s/trace.jsonl", dir);
+	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	struct picker p = start(x, fd >= 0);
+
+	if (fd >= 0) {
+		trace_each_line(fd, false, take_traced_line, &p);
+		close(fd);
+	}
+	if (!p.lines)
+		add_without_times(&p, out);
+	finish(&p, add_line, &(struct printer){x->indent, out});
+	free(path);
+}

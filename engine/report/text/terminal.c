@@ -1,0 +1,203 @@
+#include "engine/report/text/terminal.h"
+
+#include "base/err.h"
+#include "base/mem.h"
+#include "base/printable.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+enum { WIDTH_MIN = 30, HANGING_INDENT = 2 };
+
+#define RED "\033[1;31m"
+#define GREEN "\033[1;32m"
+#define YELLOW "\033[33m"
+#define BOLD "\033[1m"
+#define PLAIN "\033[0m"
+
+enum {
+	PROSE = 1 << 0,       /* the line may be wrapped */
+	OPENS_PROSE = 1 << 1, /* so may the indented lines after it */
+	WHOLE = 1 << 2,       /* the colour is for the whole line, and not only for its start */
+};
+
+/* A line that is not listed, or not within listed prose, is left alone. Scripts may read it. */
+static const struct line_style {
+	const char *start, *colour;
+	unsigned flags;
+} styles[] = {
+	{"PASS ", GREEN, 0},
+	{"FAIL ", RED, 0},
+	{"UNKNOWN ", YELLOW, 0},
+	{"INCONCLUSIVE ", YELLOW, 0},
+	{"INVALID ", YELLOW, 0},
+	{"failure ", RED, WHOLE | OPENS_PROSE},
+	{"failures:", RED, 0},
+	{"known, ", BOLD, WHOLE | OPENS_PROSE},
+	{"output matched ", BOLD, WHOLE | OPENS_PROSE},
+	{"reproduce:", BOLD, 0},
+	{"tested:", BOLD, OPENS_PROSE},
+	{"not tested:", BOLD, PROSE | OPENS_PROSE},
+	{"warning:", YELLOW, PROSE},
+	{"hint:", YELLOW, PROSE},
+	{"survived ", NULL, PROSE},
+	{"faults", NULL, PROSE},
+};
+
+struct terminal {
+	FILE *out;
+	struct buf line; /* since the last newline */
+	bool colour;
+	bool in_prose;
+};
+
+bool terminal_is_capable(FILE *stream)
+{
+	const char *term = getenv("TERM");
+
+	return isatty(fileno(stream)) && term && *term && strcmp(term, "dumb") != 0;
+}
+
+size_t terminal_width(FILE *stream)
+{
+	struct winsize size;
+
+	return ioctl(fileno(stream), TIOCGWINSZ, &size) < 0 ? 0 : size.ws_col;
+}
+
+static bool starts_with(const char *text, const char *start)
+{
+	return !strncmp(text, start, strlen(start));
+}
+
+static const struct line_style *style_of(const char *line)
+{
+	static const struct line_style none = {"", NULL, 0}, shrunk = {"", NULL, OPENS_PROSE};
+
+	if (starts_with(line, "seed ") && strstr(line, " fails with "))
+		return &shrunk;
+	for (size_t i = 0; i < ARRAY_LEN(styles); i++)
+		if (starts_with(line, styles[i].start))
+			return &styles[i];
+	return &none;
+}
+
+/* Commands, paths, guests' output and the line that scripts read about a race. */
+static bool must_stay_whole(const char *line)
+{
+	static const char *const marks[] = {
+		"simrun ", "  debug: ", "  page: ", "  run folder: ", " | ", "is preempted", ":id=", "  avoided in "};
+
+	for (size_t i = 0; i < ARRAY_LEN(marks); i++)
+		if (strstr(line, marks[i]))
+			return true;
+	return false;
+}
+
+/* The length of the longest run of whole words that fits, or of the first word. It counts characters of UTF-8. */
+static size_t fitting(const char *text, size_t columns)
+{
+	size_t at = strspn(text, " "), end = 0;
+
+	for (size_t used = at; text[at]; at++) {
+		if (text[at] == ' ' && text[at - 1] != ' ')
+			end = at;
+		used += ((unsigned char)text[at] & 0xc0) != 0x80;
+		if (used > columns && end)
+			return end;
+	}
+	return at;
+}
+
+/* Later rows are indented and escaped again, so that no word of a guest can pass for the start of a line. */
+static void add_wrapped(struct buf *out, const char *line, size_t width)
+{
+	const size_t indent = MIN(strspn(line, " ") + HANGING_INDENT, width / 2);
+	size_t n = fitting(line, width);
+
+	buf_add(out, line, n);
+	for (line += n; *(line += strspn(line, " ")); line += n) {
+		n = fitting(line, width - indent);
+		buf_addf(out, "\n%*s", (int)indent, "");
+		printable_add(out, line, n);
+	}
+}
+
+/* `line` is escaped already. */
+static void put_line(struct terminal *t, const char *line)
+{
+	const struct line_style *style = style_of(line);
+	const size_t width = terminal_width(t->out);
+	const bool indented = *line == ' ', prose = indented ? t->in_prose : (style->flags & PROSE) != 0;
+	struct buf text = {0};
+
+	if (!indented)
+		t->in_prose = style->flags & OPENS_PROSE;
+	if (prose && width >= WIDTH_MIN && !must_stay_whole(line)) {
+		add_wrapped(&text, line, width);
+		line = text.data;
+	}
+	if (t->colour && style->colour) {
+		const size_t n = style->flags & WHOLE ? strlen(line) : strlen(style->start);
+
+		fprintf(t->out, "%s%.*s" PLAIN, style->colour, (int)n, line);
+		line += n;
+	}
+	fputs(line, t->out);
+	buf_clear(&text);
+}
+
+static void flush_line(struct terminal *t)
+{
+	struct buf escaped = {0};
+
+	printable_add(&escaped, t->line.data, t->line.len);
+	put_line(t, escaped.len ? escaped.data : "");
+	buf_clear(&escaped);
+	buf_reset(&t->line);
+}
+
+static ssize_t write_text(void *cookie, const char *data, size_t n)
+{
+	struct terminal *t = cookie;
+	const char *end = data + n;
+
+	for (const char *newline; (newline = memchr(data, '\n', (size_t)(end - data))); data = newline + 1) {
+		buf_add(&t->line, data, (size_t)(newline - data));
+		flush_line(t);
+		fputc('\n', t->out);
+	}
+	buf_add(&t->line, data, (size_t)(end - data));
+	return fflush(t->out) == 0 ? (ssize_t)n : 0;
+}
+
+static int close_text(void *cookie)
+{
+	struct terminal *t = cookie;
+	int rc;
+
+	flush_line(t);
+	rc = fflush(t->out);
+	buf_clear(&t->line);
+	free(t);
+	return rc;
+}
+
+FILE *terminal_stream(FILE *out)
+{
+	const char *no_colour = getenv("NO_COLOR");
+	struct terminal *t;
+	FILE *stream;
+
+	if (!isatty(fileno(out)))
+		return printable_stream(out);
+	t = xnew(struct terminal);
+	t->out = out;
+	t->colour = terminal_is_capable(out) && !(no_colour && *no_colour);
+	stream = fopencookie(t, "w", (cookie_io_functions_t){.write = write_text, .close = close_text});
+	if (!stream)
+		die(125, "out of memory");
+	return stream;
+}

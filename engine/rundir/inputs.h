@@ -1,0 +1,26 @@
+/* inputs.json of a run directory: taking it after a run, and comparing it with the host's files of today. */
+#ifndef SWEEP_INPUTS_H
+#define SWEEP_INPUTS_H
+
+#include "run/host_files/record.h"
+#include "engine/trial/worker.h"
+
+#define INPUTS_FILE "inputs.json"
+
+/* Turns res->accesses into res->inputs, the text of inputs.json. It inspects a fresh sandbox in a child process. */
+int inputs_take(run_fn *run, const struct run_config *cfg, struct run_result *res, struct err *e);
+/* 1: loaded. 0: the run directory has no inputs.json, like those of 0.1.0. -1: it is damaged. */
+int inputs_load(const char *run_dir, struct inputs *in, struct err *e);
+
+/*
+ * Lists the inputs of a stored run that are different for a replay with `cfg`, changed contents first. Call it after
+ * folder_enter(), with an absolute `run_dir`. What the replay presents as recorded is no change.
+ * Returns like inputs_load(). Release *out with input_changes_clear().
+ */
+int inputs_changed(const char *run_dir, const struct run_config *cfg, struct input_changes *out, struct err *e);
+/* Compares every entry with the host's file, and fills in->changes and in->drifted. Set in->checkout first. */
+void inputs_compare(struct inputs *in);
+/* Appends a line without its end, such as "/src/t.sh has changed". The path is escaped for terminals. */
+void input_change_describe(struct buf *out, const struct input_change *change);
+
+#endif

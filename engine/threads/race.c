@@ -1,0 +1,453 @@
+#include "engine/threads/race.h"
+
+#include "base/duration.h"
+#include "base/mem.h"
+#include "binary/code/stack.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { FRAMES_SHOWN = 3 };
+
+/* An access, or the hold itself. */
+struct event {
+	const json_t *json; /* NULL: there is none */
+	struct stack stack;
+	const struct stack_frame *at; /* stack_first_own() */
+};
+
+/* The accesses of the parked thread on the two sides of its hold, and for each the one that conflicts with it. */
+enum { BEFORE, AFTER, SIDES };
+struct parked {
+	struct event hold, own[SIDES], other[SIDES];
+};
+
+static const char *text_of(const json_t *j, const char *key)
+{
+	const char *text = json_string_value(json_object_get(j, key));
+
+	return text ? text : "";
+}
+
+static json_int_t number_of(const json_t *j, const char *key)
+{
+	return json_integer_value(json_object_get(j, key));
+}
+
+static bool has(const json_t *j, const char *key, const char *text)
+{
+	return !strcmp(text_of(j, key), text);
+}
+
+static bool same_text(const char *a, const char *b)
+{
+	return a && b ? !strcmp(a, b) : a == b;
+}
+
+static void read_event(struct event *e, const json_t *j)
+{
+	*e = (struct event){.json = j};
+	stack_from_json(&e->stack, json_object_get(j, "stack"));
+	e->at = stack_first_own(&e->stack);
+}
+
+/* Whether the program's own code led to one of the two accesses on this side of the hold. */
+static bool is_own_conflict(const struct parked *p, int side)
+{
+	return stack_first_own(&p->own[side].stack) || stack_first_own(&p->other[side].stack);
+}
+
+static void clear_side(struct parked *p, int side)
+{
+	stack_clear(&p->own[side].stack);
+	stack_clear(&p->other[side].stack);
+	p->own[side] = p->other[side] = (struct event){0};
+}
+
+static void read_parked(struct parked *p, const json_t *hold)
+{
+	static const char *const names[SIDES] = {"before", "after"};
+
+	read_event(&p->hold, hold);
+	for (int side = 0; side < SIDES; side++) {
+		read_event(&p->own[side], json_object_get(json_object_get(hold, names[side]), "own"));
+		read_event(&p->other[side], json_object_get(json_object_get(hold, names[side]), "other"));
+	}
+	/* A runtime's own locks, such as those that a new thread takes, would only distract from the program's. */
+	for (int side = 0; side < SIDES; side++)
+		if (!is_own_conflict(p, side) && is_own_conflict(p, !side))
+			clear_side(p, side);
+}
+
+static void clear_parked(struct parked *p)
+{
+	stack_clear(&p->hold.stack);
+	for (int side = 0; side < SIDES; side++)
+		clear_side(p, side);
+}
+
+static bool same_function(const struct stack_frame *a, const struct stack_frame *b)
+{
+	return a && b && same_text(a->function, b->function) && same_text(a->source, b->source);
+}
+
+/* ---- sentences ---- */
+
+static void add_actor(const json_t *event, struct buf *out)
+{
+	const char *kind = number_of(event, "goroutine") ? "goroutine" : "thread";
+
+	buf_addf(out, "%s %lld", kind, (long long)number_of(event, kind));
+}
+
+static void add_object(const json_t *access, struct buf *out)
+{
+	const char *variable = text_of(access, "variable"), *verb = text_of(access, "verb");
+	const char *slash = strrchr(variable, '/'); /* Go's import path */
+
+	if (!*variable)
+		buf_addf(out, "the %s at 0x%llx",
+			 strstr(verb, "lock") || !strcmp(verb, "waits for") ? "lock" : "memory",
+			 (unsigned long long)number_of(access, "address"));
+	else
+		buf_adds(out, slash ? slash + 1 : variable);
+	if (number_of(access, "offset"))
+		buf_addf(out, "+%lld", (long long)number_of(access, "offset"));
+}
+
+/* Adds only as much of the access's location as differs from the hold's. */
+static void add_own_access(const struct parked *p, const struct event *own, struct buf *out)
+{
+	buf_addf(out, " it %s ", has(own->json, "verb", "waits for") ? "locks" : text_of(own->json, "verb"));
+	add_object(own->json, out);
+	if (same_function(own->at, p->hold.at)) {
+		if (own->at->line != p->hold.at->line)
+			buf_addf(out, " in line %d", own->at->line);
+	} else if (own->at) {
+		buf_adds(out, " in ");
+		stack_short(&own->stack, p->hold.at ? 1 : FRAMES_SHOWN, out);
+	}
+}
+
+static void add_hold_location(const struct parked *p, struct buf *out)
+{
+	const json_t *hold = p->hold.json;
+
+	if (has(hold, "at", "access")) {
+		buf_adds(out, " after it accesses ");
+		add_object(hold, out);
+		buf_addf(out, " in %s", text_of(hold, "code"));
+	} else if (has(hold, "at", "start") && !json_object_get(hold, "stack_of")) {
+		buf_adds(out, " as it starts");
+	} else if (has(hold, "at", "exit") && !p->hold.at) {
+		buf_adds(out, " as it ends its process");
+	} else {
+		buf_adds(out, has(hold, "at", "exit") ? " as it ends its process in " : " in ");
+		stack_short(&p->hold.stack, FRAMES_SHOWN, out);
+	}
+}
+
+void race_say_creator(struct cause *cause, const json_t *hold)
+{
+	struct stack stack = {0};
+	struct buf text = {0};
+
+	stack_from_json(&stack, json_object_get(hold, "creator"));
+	if (stack_first_own(&stack)) {
+		stack_short(&stack, FRAMES_SHOWN, &text);
+		cause_say(cause, "  thread %d was started in %s", (int)number_of(hold, "thread"), text.data);
+	}
+	buf_clear(&text);
+	stack_clear(&stack);
+}
+
+static void say_hold(struct cause *cause, const struct parked *p)
+{
+	const json_t *hold = p->hold.json;
+	const char *node = text_of(hold, "node");
+	const bool is_indirect = has(hold, "stack_of", "next goroutine");
+	struct buf text = {0};
+	char duration[32];
+
+	duration_print(number_of(hold, "hold_ns"), duration, sizeof duration);
+	buf_addf(&text, "%s%s", node, *node ? ": " : "");
+	add_actor(hold, &text);
+	if (is_indirect)
+		buf_adds(&text, " is delayed");
+	else
+		buf_addf(&text, " is preempted for %s", duration);
+	add_hold_location(p, &text);
+	for (int side = 0; side < SIDES; side++)
+		if (p->own[side].json) {
+			buf_adds(&text, side == BEFORE ? ", after" : p->own[BEFORE].json ? " and before" : ", before");
+			add_own_access(p, &p->own[side], &text);
+		}
+	if (is_indirect)
+		buf_addf(&text, ", because the idle thread %d is preempted for %s", (int)number_of(hold, "thread"),
+			 duration);
+	if (number_of(hold, "holds") > 1)
+		buf_addf(&text, " (one of %d such preemptions)", (int)number_of(hold, "holds"));
+	cause_say(cause, "%s", text.data);
+	buf_clear(&text);
+}
+
+/* A plain access in a library means little without the function that the program called. */
+static void add_library_call(const struct event *e, struct buf *out)
+{
+	const struct stack_frame *called = e->at && e->at > e->stack.v ? e->at - 1 : NULL;
+
+	if (!called || !called->function || strstr(text_of(e->json, "verb"), "lock") ||
+	    has(e->json, "verb", "waits for"))
+		return;
+	if (called->inlined && strstr(called->function, "atomic"))
+		return;
+	buf_adds(out, " through ");
+	stack_frame_name(called, out);
+}
+
+static void say_other(struct cause *cause, const struct event *other)
+{
+	struct buf text = {0};
+
+	add_actor(other->json, &text);
+	buf_addf(&text, " meanwhile %s ", text_of(other->json, "verb"));
+	add_object(other->json, &text);
+	add_library_call(other, &text);
+	buf_adds(&text, " in ");
+	stack_short(&other->stack, FRAMES_SHOWN, &text);
+	cause_say(cause, "%s", text.data);
+	buf_clear(&text);
+}
+
+/* The side whose conflict names the race: the one that the other thread reached, and did not just wait for. */
+static int main_side(const struct parked *p)
+{
+	return !p->other[BEFORE].json || (p->other[AFTER].json && has(p->other[BEFORE].json, "verb", "waits for"))
+		       ? AFTER
+		       : BEFORE;
+}
+
+/* False: no conflict was seen. */
+static bool say_others(struct cause *cause, const struct parked *p)
+{
+	const struct event *first = &p->other[main_side(p)], *second = &p->other[!main_side(p)];
+	const json_t *watched = json_object_get(p->hold.json, "watched");
+
+	if (watched)
+		cause_say(cause, "thread %d meanwhile %s it in %s", (int)number_of(watched, "thread"),
+			  text_of(watched, "verb"), text_of(watched, "code"));
+	if (first->json)
+		say_other(cause, first);
+	if (second->json && number_of(first->json, "address") != number_of(second->json, "address"))
+		say_other(cause, second);
+	return watched || first->json;
+}
+
+/* ---- the remedy ---- */
+
+static void add_range(json_t *list, const struct stack_frame *f, int first, int last)
+{
+	struct buf text = {0};
+	json_t *range;
+	size_t i = 0;
+
+	if (f->source && last > first)
+		buf_addf(&text, "%s:%d..%d", f->source, first, last);
+	else if (f->source)
+		buf_addf(&text, "%s:%d", f->source, first);
+	else if (f->function)
+		stack_frame_name(f, &text);
+	range = text.len ? json_string(text.data) : NULL;
+	while (range && i < json_array_size(list) && !json_equal(json_array_get(list, i), range))
+		i++;
+	if (range && i == json_array_size(list))
+		json_array_append(list, range);
+	json_decref(range);
+	buf_clear(&text);
+}
+
+/* Adds, for each function among the frames, the lines from the first of them to the last. */
+static void add_ranges(json_t *list, const struct stack_frame *const *frames, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		int first, last;
+
+		if (!frames[i])
+			continue;
+		first = last = frames[i]->line;
+		for (size_t k = 0; k < n; k++)
+			if (same_function(frames[i], frames[k])) {
+				first = MIN(first, frames[k]->line);
+				last = MAX(last, frames[k]->line);
+			}
+		add_range(list, frames[i], first, last);
+	}
+}
+
+static void add_remedy(json_t *list, const struct parked *p)
+{
+	const struct stack_frame *const own[] = {p->hold.at, p->own[BEFORE].at, p->own[AFTER].at};
+	const struct stack_frame *const other[] = {p->other[BEFORE].at, p->other[AFTER].at};
+
+	/* -no-switch cancels a hold by its stack. That of a new thread is empty, and the others are in a runtime. */
+	if (!p->hold.at || has(p->hold.json, "at", "access") || json_object_get(p->hold.json, "stack_of"))
+		return;
+	add_ranges(list, own, ARRAY_LEN(own));
+	add_ranges(list, other, ARRAY_LEN(other));
+}
+
+/* ---- the two locations ---- */
+
+/* A location in the program's own code. Its strings belong to the cause. */
+struct race_side {
+	const char *function; /* NULL: the side is not known */
+	const char *source;   /* NULL: the program has no debug information */
+	int line;
+};
+
+/* The two accesses whose order matters. The key of the cause names them, and is the same if they change roles. */
+struct race {
+	struct race_side parked; /* by the thread that was preempted; without a conflict, where that happened */
+	struct race_side other;
+};
+
+static json_t *side_json(const struct stack_frame *f)
+{
+	struct buf name = {0};
+	json_t *j;
+
+	if (!f)
+		return json_object();
+	if (f->function)
+		stack_frame_name(f, &name);
+	else
+		stack_frame_short(f, &name);
+	j = json_pack("{s:s,s:s*,s:i}", "function", name.data, "source", f->source, "line", f->line);
+	buf_clear(&name);
+	return j;
+}
+
+/* The name of generated code is followed by its address, which differs between runs. */
+static json_t *code_side_json(const char *code)
+{
+	const char *address = strstr(code, " (");
+
+	return address ? json_pack("{s:s%}", "function", code, (size_t)(address - code)) : json_object();
+}
+
+static void set_sides(json_t *details, const struct parked *p)
+{
+	const struct event *own = &p->own[main_side(p)];
+	const json_t *hold = p->hold.json;
+	const bool watched = has(hold, "at", "access");
+
+	json_object_set_new(details, "parked",
+			    watched ? code_side_json(text_of(hold, "code"))
+				    : side_json(own->at ? own->at : p->hold.at));
+	json_object_set_new(details, "other",
+			    watched ? code_side_json(text_of(json_object_get(hold, "watched"), "code"))
+				    : side_json(p->other[main_side(p)].at));
+}
+
+static struct race_side read_side(const json_t *j)
+{
+	return (struct race_side){.function = json_string_value(json_object_get(j, "function")),
+				  .source = json_string_value(json_object_get(j, "source")),
+				  .line = (int)number_of(j, "line")};
+}
+
+static struct race race_of(const struct cause *cause)
+{
+	return (struct race){read_side(json_object_get(cause->details, "parked")),
+			     read_side(json_object_get(cause->details, "other"))};
+}
+
+static char *side_key(const struct race_side *side)
+{
+	return side->source ? xasprintf("%s:%d", side->source, side->line)
+			    : xstrdup(side->function ? side->function : "?");
+}
+
+static char *key_of(const struct race *race)
+{
+	char *a = side_key(&race->parked), *b = side_key(&race->other), *key = NULL;
+	const bool in_order = strcmp(a, b) <= 0;
+
+	if (race->parked.function)
+		key = xasprintf(CAUSE_RACE " %s %s", in_order ? a : b, in_order ? b : a);
+	free(a);
+	free(b);
+	return key;
+}
+
+/* Of the random preemptions of -preempt, only the locations are known. */
+static void add_preemptions(const json_t *preemptions, struct causes *out)
+{
+	enum { SHOWN = 3 };
+	struct cause *cause = causes_add(out, CAUSE_RACE);
+
+	cause_say(cause, "no switch could replace the random preemptions; the last of them:");
+	for (size_t i = MIN(json_array_size(preemptions), (size_t)SHOWN); i--;) {
+		struct parked p;
+
+		read_parked(&p, json_array_get(preemptions, i));
+		say_hold(cause, &p);
+		clear_parked(&p);
+	}
+}
+
+bool race_has_conflict(const struct cause *cause)
+{
+	const json_t *holds = json_object_get(cause->details, "holds");
+
+	for (size_t i = 0; !strcmp(cause->kind, CAUSE_RACE) && i < json_array_size(holds); i++) {
+		const json_t *hold = json_array_get(holds, i);
+
+		if (json_object_get(hold, "before") || json_object_get(hold, "after") ||
+		    json_object_get(hold, "watched"))
+			return true;
+	}
+	return false;
+}
+
+void race_add_cause(const json_t *threads, struct causes *out)
+{
+	json_t *holds = json_object_get(threads, "holds"), *ranges;
+	bool has_conflict = false, incomplete = false;
+	struct cause *cause;
+	struct race race;
+
+	if (json_array_size(json_object_get(threads, "preemptions")))
+		add_preemptions(json_object_get(threads, "preemptions"), out);
+	if (!json_array_size(holds))
+		return;
+	cause = causes_add(out, CAUSE_RACE);
+	cause->details = json_pack("{s:O}", "holds", holds);
+	ranges = json_array();
+	for (size_t i = 0; i < json_array_size(holds); i++) {
+		struct parked p;
+		bool conflicts;
+
+		read_parked(&p, json_array_get(holds, i));
+		say_hold(cause, &p);
+		race_say_creator(cause, p.hold.json);
+		conflicts = say_others(cause, &p);
+		if (!i || (conflicts && !has_conflict))
+			set_sides(cause->details, &p);
+		add_remedy(ranges, &p);
+		has_conflict |= conflicts;
+		incomplete |= json_is_true(json_object_get(p.hold.json, "incomplete"));
+		clear_parked(&p);
+	}
+	if (!has_conflict && incomplete)
+		cause_say(cause,
+			  "no conflicting access or lock was seen meanwhile, but not all code could be observed");
+	else if (!has_conflict)
+		cause_say(cause, "no conflicting access or lock was seen meanwhile; the race may be with a timer, in "
+				 "syscalls or in a system library");
+	if (json_array_size(ranges))
+		cause->remedy = json_pack("{s:O}", "no_switch", ranges);
+	json_decref(ranges);
+	race = race_of(cause);
+	cause->key = key_of(&race);
+}

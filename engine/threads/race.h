@@ -1,0 +1,21 @@
+/* Describes a race as a cause (run/result/cause.h), from the result of a run with -thread-profile explain. */
+#ifndef SWEEP_THREADS_RACE_H
+#define SWEEP_THREADS_RACE_H
+
+#include "run/result/cause.h"
+
+#define CAUSE_RACE "race"
+
+/*
+ * Appends one cause for all holds of threads_result(), or none if no thread was parked. Its remedy adds to "no_switch"
+ * the lines of both threads from their first conflicting access to their last. A profile of delays gives a cause
+ * without a key or a remedy, which names the last preemptions.
+ */
+void race_add_cause(const json_t *threads, struct causes *out);
+
+/* Says where the thread of a hold was started, if that is known and its own stack has none of the program's code. */
+void race_say_creator(struct cause *cause, const json_t *hold);
+/* Whether the cause is a race with a known other side. */
+bool race_has_conflict(const struct cause *cause);
+
+#endif

@@ -1,0 +1,187 @@
+#include "engine/threads/stall.h"
+
+#include "base/duration.h"
+#include "base/mem.h"
+#include "binary/code/stack.h"
+#include "run/config/switch_spec.h"
+#include "engine/threads/race.h"
+#include "vclock/clock.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { FRAMES_SHOWN = 3, LIBRARY_FRAMES_SHOWN = 6 };
+
+static const char fault_id[] = "slow-machine";
+
+static const struct {
+	const char *key, *subject;
+} kinds[STALL_KINDS] = {
+	[STALL_THREAD] = {"thread", "a thread"},
+	[STALL_PROCESS] = {"process", "a process"},
+	[STALL_DISK] = {"disk", "the disk"},
+};
+
+const char *stall_subject(enum stall_kind kind)
+{
+	return kinds[kind].subject;
+}
+
+int64_t stall_ns_of(const json_t *spec)
+{
+	struct switch_spec read;
+
+	return spec && switch_spec_read(spec, &read, &(struct err){0}) == 0 && read.stall ? read.hold_ns : 0;
+}
+
+bool stall_is_fault(const struct fault_spec *fault)
+{
+	return (fault->kind->flags & KIND_STALL) && !strcmp(fault->id, fault_id);
+}
+
+/* A syscall that begins in the window ends after it, so no thread is delayed twice. */
+void stall_set_fault_length(struct fault_spec *fault, int64_t ns)
+{
+	fault_spec_put(fault, "for", ns);
+	fault_spec_put(fault, "by", ns);
+}
+
+void stall_add_fault(struct plan *plan, int64_t at_ns, int64_t ns)
+{
+	struct fault_spec fault;
+
+	if (plan_lookup(plan, fault_id)) /* the user's own */
+		return;
+	fault = fault_spec_of("disk-slow");
+	snprintf(fault.id, sizeof fault.id, "%s", fault_id);
+	fault_spec_put_text(&fault, "node", "driver");
+	fault_spec_put_text(&fault, "call", "fsync+fdatasync+msync+write+pwrite64+writev");
+	fault_spec_put(&fault, "at", at_ns);
+	stall_set_fault_length(&fault, ns);
+	plan_insert(plan, plan->n, &fault);
+}
+
+struct stall stall_of(const json_t *switches, const struct plan *plan)
+{
+	struct stall longest = {0};
+
+	for (size_t i = 0; i < json_array_size(switches); i++) {
+		const json_t *spec = json_array_get(switches, i);
+		const bool is_process = json_is_true(json_object_get(spec, "whole_process"));
+
+		if (stall_ns_of(spec) > longest.ns)
+			longest = (struct stall){stall_ns_of(spec), is_process ? STALL_PROCESS : STALL_THREAD, i};
+	}
+	for (size_t i = 0; plan && i < plan->n; i++) {
+		const int64_t ns = stall_is_fault(&plan->v[i].spec) ? fault_spec_number(&plan->v[i].spec, "by") : 0;
+
+		if (ns > longest.ns && ns != VCLOCK_NEVER)
+			longest = (struct stall){ns, STALL_DISK, i};
+	}
+	return longest;
+}
+
+int64_t stall_round_up(int64_t ns)
+{
+	int64_t unit = 1;
+
+	while (ns / unit >= 100)
+		unit *= 10;
+	return (ns + unit - 1) / unit * unit;
+}
+
+/* What the run reports of the thread that the stall held first; NULL: nothing. */
+static const json_t *hold_of(struct stall stall, const json_t *threads)
+{
+	const json_t *holds = json_object_get(threads, "holds");
+
+	if (stall.kind == STALL_DISK)
+		return json_object_get(threads, "delayed_call");
+	for (size_t i = 0; i < json_array_size(holds); i++)
+		if (json_integer_value(json_object_get(json_array_get(holds, i), "switch")) == (json_int_t)stall.index)
+			return json_array_get(holds, i);
+	return NULL;
+}
+
+bool stall_victim_is_guessed(struct stall stall, const json_t *threads)
+{
+	return json_object_get(hold_of(stall, threads), "waiting");
+}
+
+bool stall_delays_goroutine_of(struct stall stall, const json_t *threads, const json_t *other)
+{
+	const json_t *waiting = json_object_get(hold_of(stall, threads), "waiting");
+
+	for (size_t i = 0; i < json_array_size(waiting); i++)
+		if (json_equal(json_array_get(waiting, i), json_object_get(hold_of(stall, other), "goroutine")))
+			return true;
+	return false;
+}
+
+static void add_subject(enum stall_kind kind, const json_t *hold, struct buf *out)
+{
+	const bool is_goroutine = kind == STALL_THREAD && json_integer_value(json_object_get(hold, "goroutine"));
+	const char *key = is_goroutine ? "goroutine" : kinds[kind].key;
+
+	if (hold && kind != STALL_DISK)
+		buf_addf(out, "%s %lld", key, (long long)json_integer_value(json_object_get(hold, key)));
+	else
+		buf_adds(out, kinds[kind].subject);
+}
+
+/* The frames of a language's library say more than those that only make the syscall. */
+static bool is_telling(const struct stack_frame *f)
+{
+	static const char *const go_layers[] = {"runtime.", "internal/", "syscall."};
+
+	for (size_t i = 0; f->is_go && i < ARRAY_LEN(go_layers); i++)
+		if (!f->function || !strncmp(f->function, go_layers[i], strlen(go_layers[i])))
+			return false;
+	return f->managed || f->is_go;
+}
+
+static void add_location(const json_t *hold, struct buf *out)
+{
+	struct stack stack = {0};
+	bool has_own;
+
+	stack_from_json(&stack, json_object_get(hold, "stack"));
+	has_own = stack_first_own(&stack);
+	for (size_t i = 0; !has_own && i < stack.n; i++)
+		stack.v[i].own = is_telling(&stack.v[i]);
+	if (stack.n) {
+		buf_adds(out, " in ");
+		stack_short(&stack, has_own ? FRAMES_SHOWN : LIBRARY_FRAMES_SHOWN, out);
+	}
+	stack_clear(&stack);
+}
+
+void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, struct causes *out)
+{
+	const json_t *hold = hold_of(stall, threads);
+	struct cause *cause = causes_add(out, CAUSE_SLOW_MACHINE);
+	struct buf text = {0};
+	char duration[32];
+
+	ENSURE(stall.ns > 0);
+	duration_print(stall.ns, duration, sizeof duration);
+	add_subject(stall.kind, hold, &text);
+	buf_addf(&text, " is %s late", duration);
+	add_location(hold, &text);
+	cause_say(cause, "needs a slow machine: fails if %s", text.data);
+	race_say_creator(cause, hold);
+	if (!is_least)
+		cause_say(cause, "  a shorter stall may be enough; simrun shrink continues");
+	cause->details =
+		json_pack("{s:I,s:s,s:O*,s:O*}", "stall_ns", (json_int_t)stall.ns, "late", kinds[stall.kind].key,
+			  "thread", json_object_get(hold, "thread"), "stack", json_object_get(hold, "stack"));
+	buf_clear(&text);
+}
+
+int64_t causes_stall_ns(const struct causes *causes)
+{
+	for (size_t i = 0; i < causes->n; i++)
+		if (!strcmp(causes->v[i].kind, CAUSE_SLOW_MACHINE))
+			return json_integer_value(json_object_get(causes->v[i].details, "stall_ns"));
+	return 0;
+}

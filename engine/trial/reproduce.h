@@ -1,0 +1,17 @@
+/* The command line that repeats a run. */
+#ifndef TRACER_REPRODUCE_H
+#define TRACER_REPRODUCE_H
+
+#include "base/buf.h"
+#include "engine/trial/settings.h"
+#include "engine/trial/trial.h"
+
+/* What is the same for every seed: "-faults crash ./cluster.sh". */
+void repro_arguments(struct buf *out, const struct run_options *o);
+/*
+ * "simrun -seed 7 -faults crash ./cluster.sh", with the date and the limit that the command had worked out, where they
+ * matter. `fault`: one more for -fault, or NULL.
+ */
+void repro_command(struct buf *out, const struct run_options *o, const struct trial *run, const char *fault);
+
+#endif

@@ -1,0 +1,50 @@
+#include "engine/trial/settings.h"
+
+#include <string.h>
+
+void run_options_init(struct run_options *o)
+{
+	*o = (struct run_options){.cfg = config_default(), .jobs = 1};
+	seeds_set(&o->seeds, 1, 1);
+}
+
+void run_options_clear(struct run_options *o)
+{
+	seeds_clear(&o->seeds);
+	json_decref(o->durable);
+	json_decref(o->switches);
+	json_decref(o->thread_profile);
+	json_decref(o->no_switch);
+	o->durable = o->switches = o->no_switch = o->thread_profile = NULL;
+	strvec_clear(&o->env_added);
+	strvec_clear(&o->env_options);
+	strvec_clear(&o->hidden);
+	strvec_clear(&o->compose_files);
+	files_options_clear(&o->files);
+	scenario_clear(&o->scenario);
+	strvec_clear(&o->env);
+	fault_config_clear(&o->faults);
+	buf_clear(&o->repro);
+}
+
+void run_options_override(struct run_options *stored, const struct run_options *given)
+{
+	for (const struct config_row *row = config_table; row->key; row++) {
+		const struct typed_member *m = &row->option.value;
+
+		if (m->size && given->given[m->offset]) {
+			memcpy((char *)&stored->cfg + m->offset, (const char *)&given->cfg + m->offset, m->size);
+			stored->given[m->offset] = true;
+		}
+	}
+	for (enum limit_kind k = 0; k < LIMIT_KINDS; k++)
+		if (given->cfg.limits.given[k]) {
+			stored->cfg.limits.max[k] = given->cfg.limits.max[k];
+			stored->cfg.limits.given[k] = true;
+		}
+}
+
+bool options_ask_for_faults(const struct run_options *o)
+{
+	return o->cfg.faults && !o->faults_by_default && !fault_config_empty(o->cfg.faults);
+}

@@ -1,0 +1,224 @@
+#include "engine/trial/tally.h"
+
+#include "base/printable.h"
+#include "run/result.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum { THIN_SHARE = 5 };
+
+enum outcome outcome_of(const struct run_result *res)
+{
+	const enum exit_status status = verdict_status(res->cls);
+
+	if (status == STATUS_PASS)
+		return res->inconclusive || *res->no_evidence ? OUTCOME_UNDECIDED : OUTCOME_PASSED;
+	if (status == STATUS_FAIL || status == STATUS_UNREPEATABLE)
+		return OUTCOME_FAILED;
+	return res->cls == CLASS_SETUP || res->cls == CLASS_INCONCLUSIVE ? OUTCOME_UNDECIDED : OUTCOME_ERROR;
+}
+
+bool outcome_is_bad(const struct run_result *res)
+{
+	return outcome_of(res) == OUTCOME_FAILED || outcome_of(res) == OUTCOME_ERROR;
+}
+
+bool outcome_is_thin(const struct run_result *res, uint64_t control_ops)
+{
+	return res->ops.ok * THIN_SHARE < control_ops;
+}
+
+void outcome_describe(const struct run_result *res, struct buf *out)
+{
+	if (res->cls != CLASS_PASS) {
+		buf_addf(out, "%s: ", verdict_class_name(res->cls));
+		printable_add(out, res->message, strlen(res->message));
+	} else if (res->inconclusive) {
+		buf_adds(out, "the history check exceeded its budget");
+	} else {
+		buf_addf(out, "no evidence: %s", res->no_evidence);
+	}
+}
+
+static bool has_line(const struct buf *lines, const char *line, size_t n)
+{
+	for (size_t at = 0; at + n <= lines->len; at += strcspn(lines->data + at, "\n") + 1)
+		if (!memcmp(lines->data + at, line, n))
+			return true;
+	return false;
+}
+
+/* Makes the run's gaps of this kind gaps of the command, whatever the other runs show. */
+static void keep_gaps(struct tally *t, const struct buf *gaps, enum gap kind)
+{
+	for (size_t at = 0, n; at < gaps->len; at += n + 1) {
+		const char *line = gaps->data + at;
+
+		n = strcspn(line, "\n");
+		if (gap_is(kind, line, n) && !has_line(&t->gaps, line, n + 1))
+			buf_add(&t->gaps, line, n + 1);
+	}
+}
+
+/* What one run has tested is no gap of the command. */
+static void narrow_gaps(struct tally *t, const struct buf *gaps)
+{
+	const struct buf *before = t->tested++ ? &t->shared_gaps : gaps;
+	struct buf shared = {0};
+
+	for (size_t at = 0, n; at < before->len; at += n) {
+		n = strcspn(before->data + at, "\n") + 1;
+		if (has_line(gaps, before->data + at, n) && !has_line(&t->gaps, before->data + at, n))
+			buf_add(&shared, before->data + at, n);
+	}
+	buf_clear(&t->shared_gaps);
+	t->shared_gaps = shared;
+}
+
+static void add_pass(struct tally *t, const struct trial *trial)
+{
+	keep_gaps(t, &trial->res.gaps, GAP_FAILED_NODE); /* in other runs, an early fault may hide it */
+	if (!trial->control) {
+		t->thin += outcome_is_thin(&trial->res, t->control_ops);
+		narrow_gaps(t, &trial->res.gaps);
+	} else if (!t->control_ops) {
+		t->control_ops = trial->res.ops.ok;
+	}
+}
+
+void tally_add(struct tally *t, const struct trial *trial)
+{
+	const struct run_result *res = &trial->res;
+	const enum outcome outcome = outcome_of(res);
+	const enum exit_status status = verdict_status(res->cls);
+	const bool empty = res->cls == CLASS_PASS && !res->inconclusive && *res->no_evidence;
+
+	ENSURE(!trial->known || status == STATUS_FAIL);
+	t->done++;
+	t->count[outcome]++;
+	t->known += trial->known;
+	t->invalid += res->cls == CLASS_SETUP;
+	t->gave_up += res->cls == CLASS_INCONCLUSIVE;
+	t->unchecked += res->cls == CLASS_PASS && res->inconclusive;
+	t->empty += empty;
+	t->horizons += res->horizon && !empty;
+	t->faulted += res->faults.len > 0;
+	t->controls += trial->control;
+	t->decided += !trial->control && (outcome == OUTCOME_PASSED || outcome == OUTCOME_FAILED);
+	if (empty)
+		memcpy(t->why_empty, res->no_evidence, sizeof t->why_empty);
+	keep_gaps(t, &res->gaps, GAP_MALFORMED_CHECK); /* the call may be on a path that only a bug takes */
+	if (outcome == OUTCOME_PASSED)
+		add_pass(t, trial);
+	if (outcome == OUTCOME_FAILED && !trial->known && !(trial->should_fail && status == STATUS_FAIL))
+		tally_worsen(t, status);
+	if (outcome == OUTCOME_ERROR && !t->forgives_errors)
+		tally_worsen(t, status);
+	ENSURE(t->invalid + t->gave_up + t->unchecked + t->empty == t->count[OUTCOME_UNDECIDED]);
+}
+
+void tally_worsen(struct tally *t, enum exit_status status)
+{
+	t->worst = status_combine(t->worst, status);
+}
+
+uint64_t tally_bad(const struct tally *t)
+{
+	return t->count[OUTCOME_FAILED] - t->known + t->count[OUTCOME_ERROR];
+}
+
+bool tally_misses_properties(const struct tally *t)
+{
+	const bool whole = t->time_over ? t->done > 0 : t->done == t->total;
+
+	if (t->gave_up && t->gave_up + t->invalid == t->done)
+		return false;
+	return t->unreached && whole && !t->partial && !t->signal && !t->found && !t->enough;
+}
+
+bool tally_refutes(const struct tally *t, const char *warning)
+{
+	struct buf line = {0};
+	bool refuted;
+
+	buf_addf(&line, "%s\n", warning);
+	refuted = gap_is(GAP_UNFINISHED_WORK, warning, strlen(warning)) && t->tested &&
+		  !has_line(&t->shared_gaps, line.data, line.len);
+	buf_clear(&line);
+	return refuted;
+}
+
+static bool has_gaps(const struct tally *t, struct buf *why)
+{
+	struct buf lines = {0};
+	bool any;
+
+	buf_add(&lines, t->gaps.data, t->gaps.len);
+	buf_add(&lines, t->shared_gaps.data, t->shared_gaps.len);
+	if ((t->wants_faults && !t->faulted) || (t->time_over && t->done == t->controls))
+		gap_add(&lines, GAP_NO_FAULT, "");
+	for (size_t at = 0, n; at < lines.len; at += n + 1) {
+		n = strcspn(lines.data + at, "\n");
+		buf_adds(why, at ? "; " : "not tested (-strict): ");
+		printable_add(why, lines.data + at, n);
+	}
+	any = lines.len > 0;
+	buf_clear(&lines);
+	return any;
+}
+
+bool tally_doubts(const struct tally *t, struct buf *why)
+{
+	const bool none_decided = !t->count[OUTCOME_PASSED] && !t->count[OUTCOME_FAILED];
+	const bool no_fault_decided = t->done > t->controls && !t->decided;
+
+	if (t->worst != STATUS_PASS || tally_misses_properties(t) || !t->done)
+		return false;
+	if (t->empty && (none_decided || no_fault_decided))
+		buf_addf(why, "no run %shas evidence: %s", none_decided ? "" : "with faults ", t->why_empty);
+	else if (none_decided)
+		buf_adds(why, "no run reached a verdict");
+	else if (no_fault_decided)
+		buf_adds(why, "every run after the first is inconclusive, so no fault was tested");
+	else if (t->needs_all && t->count[OUTCOME_PASSED] < t->total)
+		buf_adds(why, "some runs were not made, or reached no verdict");
+	else if (t->needs_match && !t->found)
+		buf_adds(why, "no seed printed a line that matches");
+	else
+		return t->strict && has_gaps(t, why);
+	return true;
+}
+
+enum exit_status tally_status(const struct tally *t)
+{
+	struct buf why = {0};
+	const bool doubts = tally_doubts(t, &why);
+
+	buf_clear(&why);
+	if (tally_misses_properties(t))
+		return status_combine(t->worst, STATUS_FAIL);
+	return doubts ? STATUS_UNKNOWN : t->worst;
+}
+
+void tally_clear(struct tally *t)
+{
+	buf_clear(&t->shared_gaps);
+	buf_clear(&t->gaps);
+}
+
+const char *status_word(enum exit_status status)
+{
+	switch (status) {
+	case STATUS_PASS:
+		return "PASS";
+	case STATUS_UNKNOWN:
+		return "UNKNOWN";
+	case STATUS_TIMEOUT:
+		return "TIMEOUT";
+	case STATUS_HARNESS:
+		return "ERROR";
+	default:
+		return "FAIL";
+	}
+}

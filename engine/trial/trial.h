@@ -1,0 +1,56 @@
+/* One run that a command asks for: how it differs from the command's options, and what became of it. */
+#ifndef SWEEP_TRIAL_H
+#define SWEEP_TRIAL_H
+
+#include "run/config/fault_config.h"
+#include "run/config/scenario.h"
+#include "run/run.h"
+
+#include <jansson.h>
+
+struct trial {
+	uint64_t index;        /* its position in the order in which the command's trials start */
+	struct run_config cfg; /* a copy of the command's, which the source changes */
+	bool control;          /* it has none of the faults under test, so its pass says nothing about them */
+	bool should_fail;      /* a failure is the wanted result, and does not fail the command */
+	bool confirm;          /* a failure that simrun's instruments may have caused is repeated without them */
+	void *user;            /* the source's */
+
+	/* Storage that cfg may point to. */
+	struct plan plan;
+	struct fault_config faults; /* a shallow copy, with `plan` */
+	struct scenario scenario;   /* a shallow copy */
+	struct snapshot_points points;
+	json_t *switches;
+
+	struct run_result res;
+	struct plan applied; /* use trial_applied() */
+	bool has_applied;
+	bool checked;     /* with -check: two runs were compared, and res.cls says if they differed */
+	bool as_recorded; /* a replay that repeated its run directory */
+
+	/* For a source that needs further runs to understand this one; see engine_settle(). */
+	bool kept;      /* the engine does not release it */
+	bool postponed; /* nor does it count or report it yet */
+
+	/* What the source adds for the reports. Each may be zero. */
+	bool known;          /* its failure is an accepted one, and does not fail the command */
+	char *dir;           /* the run directory to write */
+	char *name;          /* of its JUnit test case, in place of its seed or number */
+	struct buf command;  /* that reproduces it, in place of the command's options with its seed */
+	json_t *members;     /* further members of its JSON object */
+	uint64_t run;        /* its number, from 1, in a search whose seeds repeat */
+	uint64_t behaviours; /* that a hunt has seen so far */
+};
+
+/* Makes the trial inject t->plan and nothing else. Call it after the last change of the plan. */
+void trial_use_plan(struct trial *t);
+/* Adds a fault, in the syntax of -fault, to those of the command. Returns 0, or -1 with *e. */
+int trial_add_fault(struct trial *t, const char *fault, struct err *e);
+/* The faults of the finished run, with their outcomes. The first call parses them, so a sweep does not pay for it. */
+const struct plan *trial_applied(struct trial *t);
+/* Takes over a reference to the list. */
+void trial_set_switches(struct trial *t, json_t *switches);
+void trial_clear(struct trial *t);
+
+#endif

@@ -1,0 +1,364 @@
+#include "run/config/node/service.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "run/config/scenario_read.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const struct {
+	const char *name, *in_compose;
+} conditions[] = {
+	[CONDITION_STARTED] = {"started", "service_started"},
+	[CONDITION_HEALTHY] = {"healthy", "service_healthy"},
+	[CONDITION_COMPLETED] = {"completed", "service_completed_successfully"},
+};
+
+static struct service *service_of(void *program)
+{
+	return &((struct program *)program)->service;
+}
+
+/* ---- the health check ---- */
+
+static int health_test(struct parser *p, const json_t *j, void *to)
+{
+	struct strvec *test = &service_of(to)->health.test;
+
+	if (scenario_take_command(p, j, test) < 0)
+		return -1;
+	if (!strcmp(test->v[0], "CMD") || !strcmp(test->v[0], "CMD-SHELL"))
+		return json_fail_example(p, "give the command alone, without Docker's first word");
+	return 0;
+}
+
+static int health_interval(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_duration(p, j, &service_of(to)->health.interval_ns);
+}
+
+static int health_timeout(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_duration(p, j, &service_of(to)->health.timeout_ns);
+}
+
+static int health_start_period(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_delay(p, j, &service_of(to)->health.start_period_ns);
+}
+
+static int health_start_interval(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_duration(p, j, &service_of(to)->health.start_interval_ns);
+}
+
+static int health_retries(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_count(p, j, &service_of(to)->health.retries);
+}
+
+static const struct field health_fields[] = {
+	{"test", health_test, "[\"pg_isready\"]", .help = "an array of words, or a string for the shell",
+	 .more = "It runs in the node, as with `simrun exec`. The node is healthy once it has exited with 0."},
+	{"interval", health_interval, "\"1s\"", .help = "the time before each check; default 30s"},
+	{"timeout", health_timeout, "\"5s\"",
+	 .help = "the time after which a check is killed and has failed; default 30s"},
+	{"retries", health_retries, "10", .help = "how many consecutive failures make the node unhealthy; default 3"},
+	{"start_period", health_start_period, "\"20s\"",
+	 .help = "the time after the node's start in which failures do not count; default 0"},
+	{"start_interval", health_start_interval, "\"1s\"",
+	 .help = "the time before each check in that period; default 5s"},
+	{0},
+};
+
+static const struct schema health_schema = {
+	.title = "Health checks",
+	.intro =
+		"A member that is left out comes from the image's `Healthcheck`, if it has one. A node that is unhealthy "
+		"before any fault makes the run invalid.",
+	.fields = health_fields,
+};
+
+/* ---- the members of a program ---- */
+
+static int service_health(struct parser *p, const json_t *j, void *to)
+{
+	service_of(to)->health.wanted = true;
+	return json_take_object(p, j, &health_schema, to);
+}
+
+static int take_condition(struct parser *p, const json_t *j, enum start_condition *out)
+{
+	const char *text = json_string_value(j);
+
+	for (size_t i = 0; text && i < ARRAY_LEN(conditions); i++) {
+		if (!strcmp(text, conditions[i].name) || !strcmp(text, conditions[i].in_compose)) {
+			*out = (enum start_condition)i;
+			return 0;
+		}
+	}
+	return json_fail(p, "invalid condition; expected \"started\", \"healthy\" or \"completed\"");
+}
+
+static int service_depends_on(struct parser *p, const json_t *j, void *to)
+{
+	struct service *s = service_of(to);
+	const char *node;
+	json_t *value;
+
+	if (!json_is_object(j))
+		return json_wrong_type(p, j, "an object");
+	s->line = json_line(p);
+	json_object_foreach((json_t *)(uintptr_t)j, node, value)
+	{
+		enum start_condition condition = CONDITION_STARTED;
+
+		json_enter_key(p, node);
+		if (take_condition(p, value, &condition) < 0)
+			return -1;
+		json_leave(p);
+		ARRAY_APPEND(s->depends_on, s->ndependencies, (struct dependency){xstrdup(node), condition});
+	}
+	return 0;
+}
+
+static int service_hostname(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &service_of(to)->settings.hostname);
+}
+
+static int service_aliases(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_strings(p, j, &service_of(to)->settings.aliases);
+}
+
+static int service_ports(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_strings(p, j, &service_of(to)->settings.ports);
+}
+
+static int service_volumes(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_strings(p, j, &service_of(to)->settings.volumes);
+}
+
+static int service_stop_signal(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &service_of(to)->settings.stop_signal);
+}
+
+static const struct field service_fields[] = {
+	{"healthcheck", service_health, "{\"test\": \"redis-cli ping\", \"interval\": \"1s\"}",
+	 .help = "a command that shows when the node is ready", .objects = &health_schema},
+	{"depends_on", service_depends_on, "{\"db\": \"healthy\"}", .help = "the nodes that this node waits for",
+	 .more = "The condition is `started`, `healthy`, or `completed` for an exit with 0. If any node has this member or "
+		 "a health check, the script and the workloads start when all nodes are ready."},
+	{"hostname", service_hostname, "\"db-1\"", .help = "its host name, which also resolves; default: its name"},
+	{"aliases", service_aliases, "[\"primary\"]", .help = "further names for its address",
+	 .more = "Several nodes may have the same alias."},
+	{"ports", service_ports, "[\"8080:80\"]", .help = "with `ip`: TCP ports that the script reaches on `localhost`",
+	 .more = "The script's port comes first, and the node's second. A single number is both."},
+	{"volumes", service_volumes, "[\"data:/data\", \"./conf:/etc/app:ro\"]",
+	 .help = "with `root`: named volumes and host paths, each as `SOURCE:TARGET` or `SOURCE:TARGET:ro`",
+	 .more = "A source that begins with a slash or a dot is a file or directory of the host, and changes to it stay in "
+		 "the sandbox. Any other source names a volume, which all programs with that name share."},
+	{"stop_signal", service_stop_signal, "\"SIGINT\"", .help = "the signal that asks it to end; default SIGTERM",
+	 .more = "The fault `stop` and the end of the run send it. `image` selects the image's `StopSignal`."},
+	{0},
+};
+
+const struct schema service_schema = {
+	.title = "Services",
+	.intro =
+		"These members follow those of a service in Compose. `{n}` may appear in their names, paths and commands.",
+	.fields = service_fields,
+};
+
+/* ---- checks ---- */
+
+/* The program other than this entry that publishes the same port, or NULL. */
+static const struct program *also_publishes(const struct scenario *sc, const char *entry)
+{
+	struct published_port port, other;
+	struct err ignored = {0};
+
+	published_port_parse(entry, &port, &ignored);
+	for (const struct program *pr = sc->program; pr < sc->program + sc->n; pr++) {
+		const struct strvec *ports = &pr->service.settings.ports;
+
+		for (size_t i = 0; i < ports->n; i++)
+			if (ports->v[i] != entry && !published_port_parse(ports->v[i], &other, &ignored) &&
+			    other.outer == port.outer)
+				return pr;
+	}
+	return NULL;
+}
+
+int service_check(struct parser *p, const struct program *program)
+{
+	const struct service *s = &program->service;
+	const char *member;
+	struct err e = {0};
+
+	if (node_settings_check(&s->settings, &member, &e) < 0) {
+		json_enter_key(p, member);
+		return json_fail(p, "%s", e.msg);
+	}
+	if ((s->health.wanted || s->ndependencies) && (program->role != ROLE_NODE || !program_is_started(program)))
+		return json_fail(p, "\"healthcheck\" and \"depends_on\" are only for nodes with \"cmd\" or \"root\"");
+	if (s->health.wanted && !s->health.test.n && !program->root)
+		return json_fail(p, "its \"healthcheck\" needs a \"test\", because it has no image");
+	if (s->settings.volumes.n && !program->root)
+		return json_fail(p, "\"volumes\" needs \"root\"; programs without one share all files");
+	if (s->settings.ports.n && !program->ip)
+		return json_fail(p, "\"ports\" needs \"ip\"; a node without one is on the script's localhost");
+	for (size_t i = 0; i < s->settings.ports.n; i++) {
+		const struct program *other = also_publishes(p->sc, s->settings.ports.v[i]);
+
+		if (other)
+			return json_fail(p, "%s already publishes the port of '%s'; choose another", other->name,
+					 s->settings.ports.v[i]);
+	}
+	return 0;
+}
+
+static const char *flaw_of(const struct scenario *sc, const struct dependency *d)
+{
+	const struct program *other = scenario_find(sc, d->node);
+
+	if (!other || other->role != ROLE_NODE || !program_is_started(other))
+		return "is no node with \"cmd\" or \"root\"; correct the name";
+	if (d->condition == CONDITION_HEALTHY && !other->service.health.wanted)
+		return "has no \"healthcheck\"; add one, or wait until it is \"started\"";
+	if (d->condition == CONDITION_COMPLETED && other->restart.when == RESTART_ALWAYS)
+		return "is always restarted, so it never completes; change its \"restart\"";
+	return NULL;
+}
+
+enum mark { UNSEEN, ON_PATH, CHECKED };
+
+static int check_dependencies(struct parser *p, const struct program *program, enum mark *marks)
+{
+	const struct service *s = &program->service;
+
+	marks[program - p->sc->program] = ON_PATH;
+	for (const struct dependency *d = s->depends_on; d < s->depends_on + s->ndependencies; d++) {
+		const struct program *other = scenario_find(p->sc, d->node);
+		const char *flaw = flaw_of(p->sc, d);
+
+		if (!flaw && marks[other - p->sc->program] == ON_PATH)
+			flaw = "waits for it in turn; remove one condition of the cycle";
+		if (flaw)
+			return err_set(p->e, 0, "%s:%u: depends_on: %s waits for '%.100s', which %s", p->name, s->line,
+				       program->name, d->node, flaw);
+		if (marks[other - p->sc->program] == UNSEEN && check_dependencies(p, other, marks) < 0)
+			return -1;
+	}
+	marks[program - p->sc->program] = CHECKED;
+	return 0;
+}
+
+int services_check(struct parser *p)
+{
+	enum mark *marks = xnewn(enum mark, p->sc->n + 1);
+	int rc = 0;
+
+	for (size_t i = 0; !rc && i < p->sc->n; i++)
+		rc = check_dependencies(p, &p->sc->program[i], marks);
+	free(marks);
+	return rc;
+}
+
+bool scenario_awaits_nodes(const struct scenario *sc)
+{
+	for (size_t i = 0; sc && i < sc->n; i++)
+		if (sc->program[i].service.health.wanted || sc->program[i].service.ndependencies)
+			return true;
+	return sc && sc->setup_when_healthy;
+}
+
+/* ---- copies ---- */
+
+void service_copy(struct service *to, const struct service *from, char *(*numbered)(const char *text, unsigned number),
+		  unsigned number)
+{
+	struct strvec *lists[] = {&to->settings.aliases, &to->settings.ports, &to->settings.volumes, &to->health.test};
+	const struct node_settings *settings = &from->settings;
+
+	*to = *from;
+	to->settings.hostname = settings->hostname ? numbered(settings->hostname, number) : NULL;
+	to->settings.stop_signal = settings->stop_signal ? xstrdup(settings->stop_signal) : NULL;
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
+		const struct strvec original = *lists[i];
+
+		*lists[i] = (struct strvec){0};
+		for (size_t k = 0; k < original.n; k++) {
+			char *text = numbered(original.v[k], number);
+
+			strvec_add(lists[i], text);
+			free(text);
+		}
+	}
+	to->depends_on = xnewn(struct dependency, from->ndependencies + 1);
+	for (size_t i = 0; i < from->ndependencies; i++)
+		to->depends_on[i] =
+			(struct dependency){numbered(from->depends_on[i].node, number), from->depends_on[i].condition};
+}
+
+static void set_strings(json_t *object, const char *key, const struct strvec *v)
+{
+	if (v->n)
+		json_object_set_new(object, key, json_array());
+	for (size_t i = 0; i < v->n; i++)
+		json_array_append_new(json_object_get(object, key), json_string(v->v[i]));
+}
+
+static void set_duration(json_t *object, const char *key, int64_t ns)
+{
+	if (ns)
+		json_object_set_new(object, key, json_sprintf("%" PRId64 "ns", ns));
+}
+
+static json_t *health_to_json(const struct health_check *h)
+{
+	json_t *j = json_object();
+
+	set_strings(j, "test", &h->test);
+	set_duration(j, "interval", h->interval_ns);
+	set_duration(j, "timeout", h->timeout_ns);
+	set_duration(j, "start_period", h->start_period_ns);
+	set_duration(j, "start_interval", h->start_interval_ns);
+	if (h->retries)
+		json_object_set_new(j, "retries", json_integer(h->retries));
+	return j;
+}
+
+void service_to_json(const struct service *s, json_t *program)
+{
+	if (s->health.wanted)
+		json_object_set_new(program, "healthcheck", health_to_json(&s->health));
+	if (s->ndependencies)
+		json_object_set_new(program, "depends_on", json_object());
+	for (size_t i = 0; i < s->ndependencies; i++)
+		json_object_set_new(json_object_get(program, "depends_on"), s->depends_on[i].node,
+				    json_string(conditions[s->depends_on[i].condition].name));
+	if (s->settings.hostname)
+		json_object_set_new(program, "hostname", json_string(s->settings.hostname));
+	if (s->settings.stop_signal)
+		json_object_set_new(program, "stop_signal", json_string(s->settings.stop_signal));
+	set_strings(program, "aliases", &s->settings.aliases);
+	set_strings(program, "ports", &s->settings.ports);
+	set_strings(program, "volumes", &s->settings.volumes);
+}
+
+void service_clear(struct service *s)
+{
+	node_settings_clear(&s->settings);
+	strvec_clear(&s->health.test);
+	for (size_t i = 0; i < s->ndependencies; i++)
+		free(s->depends_on[i].node);
+	free(s->depends_on);
+	*s = (struct service){0};
+}

@@ -1,0 +1,144 @@
+#include "run/config/plan/fault_trigger.h"
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "run/config/plan/fault_selector.h"
+#include "run/config/fault_spec.h"
+#include "vclock/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const char *const type_names[] = {
+	[TRIGGER_SYSCALL] = "syscall",   [TRIGGER_EVENT] = "event",   [TRIGGER_OUTPUT] = "output",
+	[TRIGGER_START_OF] = "start-of", [TRIGGER_END_OF] = "end-of",
+};
+
+static int set_text(char **to, const char *value, struct err *e)
+{
+	json_t *j = json_string(value);
+
+	if (!j)
+		return err_set(e, 0, "the value is not UTF-8");
+	json_decref(j);
+	if (!*value)
+		return err_set(e, 0, "the value is empty");
+	*to = xstrdup(value);
+	return 0;
+}
+
+static int set_type(struct fault_trigger *t, enum trigger_type type, const char *value, struct err *e)
+{
+	if (t->type != TRIGGER_NONE)
+		return err_set(e, 0, "the fault already has the trigger %s=; expected one trigger",
+			       type_names[t->type]);
+	t->type = type;
+	if (set_text(&t->text, value, e) < 0)
+		return -1;
+	if (type == TRIGGER_SYSCALL && parse_u64(value, &t->syscall, e) < 0)
+		return err_set(e, 0, "invalid number '%s'; to name a syscall, use call=", value);
+	return type == TRIGGER_OUTPUT ? fault_regex_check(value, e) : 0;
+}
+
+static int set_lag(struct fault_trigger *t, const char *value, struct err *e)
+{
+	t->has_lag = true;
+	if (time_parse(value, &t->lag_ns, e) < 0)
+		return -1;
+	if (t->lag_ns < 0 || t->lag_ns == VCLOCK_NEVER)
+		return err_set(e, 0, "invalid delay '%s'; expected a finite duration of 0s or more", value);
+	return 0;
+}
+
+int fault_trigger_set(struct fault_trigger *t, const char *name, const char *value, struct err *e)
+{
+	static const char twice[] = "the setting is given twice";
+
+	for (size_t type = TRIGGER_SYSCALL; type < ARRAY_LEN(type_names); type++)
+		if (!strcmp(name, type_names[type]))
+			return set_type(t, (enum trigger_type)type, value, e);
+	if (!strcmp(name, "log"))
+		return t->log ? err_set(e, 0, twice) : set_text(&t->log, value, e);
+	if (!strcmp(name, "lag"))
+		return t->has_lag ? err_set(e, 0, twice) : set_lag(t, value, e);
+	if (strcmp(name, "nth") != 0)
+		return 1;
+	if (t->has_nth)
+		return err_set(e, 0, twice);
+	t->has_nth = true;
+	return fault_when_parse(value, &t->nth, e);
+}
+
+/* A kind that fires at its node's first start is due from time 0, and waits for the node. */
+static int check_at_start(struct fault_spec *f, struct err *e)
+{
+	if (f->trigger.type != TRIGGER_NONE || f->trigger.has_lag || f->calls || f->path || f->peer ||
+	    (f->at_ns != VCLOCK_NEVER && f->at_ns != 0))
+		return err_set(e, 0, "%s: this fault fires at the node's first start and takes no trigger; use pause",
+			       f->kind->name);
+	f->at_ns = 0;
+	return 0;
+}
+
+int fault_trigger_check(struct fault_spec *f, struct err *e)
+{
+	const struct fault_trigger *t = &f->trigger;
+	const char *kind = f->kind->name;
+	bool acts_on_calls = f->kind->flags & KIND_CALL;
+
+	if ((f->kind->flags & KIND_AT_START) && check_at_start(f, e) < 0)
+		return -1;
+	if (t->type != TRIGGER_NONE && (f->at_ns != VCLOCK_NEVER || (f->calls && !acts_on_calls)))
+		return err_set(e, 0, "%s: both %s= and %s= are triggers; expected one trigger", kind,
+			       type_names[t->type], f->at_ns != VCLOCK_NEVER ? "at" : "call");
+	if (t->log && t->type != TRIGGER_OUTPUT)
+		return err_set(e, 0, "%s: log= selects the files for output=REGEX, which is missing", kind);
+	if (t->has_nth && !(acts_on_calls && fault_trigger_recurs(t)))
+		return err_set(
+			e, 0,
+			"%s: nth= needs a kind that acts on syscalls, and event=, output=, start-of= or end-of=; "
+			"otherwise use when=",
+			kind);
+	if (t->has_lag && acts_on_calls && fault_spec_by_call(f))
+		return err_set(e, 0,
+			       "%s: lag= needs a trigger such as at= or output=; call= selects the affected syscalls",
+			       kind);
+	if (f->has_order && fault_trigger_recurs(t))
+		return err_set(e, 0, "%s: 'before' and 'after' apply only to the trigger call=", kind);
+	return 0;
+}
+
+void fault_trigger_each(const struct fault_trigger *t, void (*fn)(void *ctx, const char *name, const char *value),
+			void *ctx)
+{
+	struct buf b = {0};
+
+	if (t->type != TRIGGER_NONE)
+		fn(ctx, type_names[t->type], t->text);
+	if (t->log)
+		fn(ctx, "log", t->log);
+	if (t->has_lag) {
+		time_print(t->lag_ns, &b);
+		fn(ctx, "lag", b.data);
+	}
+	if (t->has_nth) {
+		buf_reset(&b);
+		fault_when_print(&t->nth, &b);
+		fn(ctx, "nth", b.data);
+	}
+	buf_clear(&b);
+}
+
+void fault_trigger_copy(struct fault_trigger *to, const struct fault_trigger *from)
+{
+	*to = *from;
+	to->text = from->text ? xstrdup(from->text) : NULL;
+	to->log = from->log ? xstrdup(from->log) : NULL;
+}
+
+void fault_trigger_clear(struct fault_trigger *t)
+{
+	free(t->text);
+	free(t->log);
+	*t = (struct fault_trigger){0};
+}

@@ -1,0 +1,50 @@
+/* The triggers of a fault other than at= and call=, and the settings that modify triggers. */
+#ifndef CONFIG_PLAN_FAULT_TRIGGER_H
+#define CONFIG_PLAN_FAULT_TRIGGER_H
+
+#include "base/err.h"
+#include "run/config/fault_match.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct fault_spec;
+
+enum trigger_type {
+	TRIGGER_NONE,
+	TRIGGER_SYSCALL, /* the run has made this many intercepted syscalls */
+	TRIGGER_EVENT,
+	TRIGGER_OUTPUT,
+	TRIGGER_START_OF,
+	TRIGGER_END_OF,
+};
+
+struct fault_trigger {
+	enum trigger_type type;
+	char *text;       /* the setting's value: a number, an event name, a regular expression or a fault id */
+	uint64_t syscall; /* of TRIGGER_SYSCALL */
+	char *log;        /* TRIGGER_OUTPUT: only lines of files that match this glob; NULL: any line */
+	int64_t lag_ns;   /* from the trigger, of any type, to the fault */
+	bool has_lag, has_nth;
+	struct fault_when nth; /* selects among the syscalls in the window that the trigger opens */
+};
+
+#define FAULT_TRIGGER_KEYS "event, output, log, start-of, end-of, syscall, lag, nth"
+
+/* Whether the trigger can occur many times. on= and when= then select among its occurrences, not among syscalls. */
+static inline bool fault_trigger_recurs(const struct fault_trigger *t)
+{
+	return t->type != TRIGGER_NONE && t->type != TRIGGER_SYSCALL;
+}
+
+/* Returns 0, -1 for an invalid value, or 1 if `name` is not one of FAULT_TRIGGER_KEYS. */
+int fault_trigger_set(struct fault_trigger *t, const char *name, const char *value, struct err *e);
+/* Checks the trigger against the fault's other settings. 0 or -1. */
+int fault_trigger_check(struct fault_spec *f, struct err *e);
+/* Calls `fn` for each setting that was given. */
+void fault_trigger_each(const struct fault_trigger *t, void (*fn)(void *ctx, const char *name, const char *value),
+			void *ctx);
+void fault_trigger_copy(struct fault_trigger *to, const struct fault_trigger *from);
+void fault_trigger_clear(struct fault_trigger *t);
+
+#endif

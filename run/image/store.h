@@ -1,0 +1,21 @@
+/*
+ * The images of one command. A supervisor cannot write to the host, and learns only during its run which images a
+ * script names. So a helper process unpacks each image at the first request, into the cache or a temporary
+ * directory. It removes that directory and its unfinished work when the command ends, also after kill -9.
+ */
+#ifndef RUN_IMAGE_STORE_H
+#define RUN_IMAGE_STORE_H
+
+#include "run/image/image.h"
+
+#include <stdbool.h>
+
+/* Starts the helper, unless it runs. The command calls this before it forks a supervisor. */
+void image_store_start(void);
+/* As image_unpack(), in the command or in any of its forks. A path in `source` is absolute. Errors are remembered too.
+ */
+int image_store_get(struct image *out, const char *source, struct err *e);
+/* True for the name of the cache, or of any command's temporary directory. Guests' listings leave these out. */
+bool image_store_has_name(const char *name);
+
+#endif

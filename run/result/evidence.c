@@ -1,0 +1,47 @@
+#include "run/result/evidence.h"
+
+#include <string.h>
+
+const char *evidence_missing(const struct evidence *e)
+{
+	if (e->ok_operations)
+		return NULL;
+	if (e->names_model)
+		return "a model was named, but no operation completed as ok";
+	if (e->workload_passed || e->evaluated_property)
+		return NULL;
+	if (e->has_workload)
+		return "no driver or workload finished, no operation completed as ok, and no property was evaluated";
+	return e->nodes_lasted ? NULL : "every node ended before the virtual time limit, and no property was evaluated";
+}
+
+static const struct {
+	const char *before, *after;
+} texts[] = {
+	[GAP_IDLE_FAULT] = {"-fault ", " had no effect"},
+	[GAP_IDLE_PIN] = {"the stored fault ", " hits little or nothing"},
+	[GAP_IDLE_SWITCH] = {"the switch at ", " had no effect"},
+	[GAP_NO_FAULT] = {"no fault was injected", ""},
+	[GAP_ALL_SKIPPED] = {"every test was skipped", ""},
+	[GAP_NO_TEST] = {"the test runner ran no test", ""},
+	[GAP_MALFORMED_CHECK] = {"a call of simrun fail, prop or op had wrong arguments", ""},
+	[GAP_NO_SETUP] = {"no program reported setup-complete", ""},
+	[GAP_UNSTARTED_NODE] = {"node ", " was never started"},
+	[GAP_FAILED_NODE] = {"node ", " exited with an error before any fault, and stayed down"},
+	[GAP_UNFINISHED_WORK] = {"", " had neither finished nor checked anything at the virtual time limit"},
+	[GAP_UNFINISHED_CHECK] = {"the final check of ", " did not finish"},
+	[GAP_DISTURBED] = {"simrun disturbed the program, and went on without ", ""},
+};
+
+void gap_add(struct buf *lines, enum gap gap, const char *subject)
+{
+	buf_addf(lines, "%s%s%s\n", texts[gap].before, subject, texts[gap].after);
+}
+
+bool gap_is(enum gap gap, const char *line, size_t n)
+{
+	const size_t before = strlen(texts[gap].before), after = strlen(texts[gap].after);
+
+	return n >= before + after && !memcmp(line, texts[gap].before, before) &&
+	       !memcmp(line + n - after, texts[gap].after, after);
+}

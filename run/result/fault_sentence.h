@@ -1,0 +1,14 @@
+/* A fault in plain words, such as "backup crashes for 1 ms, just after primary first renames .new". */
+#ifndef RECORD_FAULT_SENTENCE_H
+#define RECORD_FAULT_SENTENCE_H
+
+#include "run/config/plan/plan.h"
+
+/*
+ * Appends one line without a full stop or a newline. The outcome supplies the nodes that the run chose, and says if the
+ * fault had no effect. `plan` has the faults that its trigger refers to. Names and paths come from guests, so the
+ * caller must escape the text for a page or a terminal.
+ */
+void fault_sentence(const struct plan *plan, const struct plan_entry *entry, struct buf *out);
+
+#endif

@@ -1,0 +1,273 @@
+#include "run/result/symptom/formats.h"
+
+#include "base/mem.h"
+#include "run/result/symptom/readers.h"
+
+#include <string.h>
+
+enum {
+	IS_TEST = 1,         /* a test runner prints it */
+	SIGNAL_RAISES = 2,   /* a request to end often becomes such a report, which is then no crash */
+	ANY_STATUS = -1,     /* every status but 0 */
+	BY_SIGNAL = -2,      /* the program aborts after it */
+	CONTEXT_BEFORE = 20, /* lines that are kept around the opening line of an old report */
+	CONTEXT_AFTER = 60,
+};
+
+static const struct format {
+	const char *name;
+	int status; /* with which a process exits after this report */
+	unsigned flags;
+	const char *clue;    /* text in every opening line, which is faster to look for */
+	const char *opening; /* the line at which the reader begins */
+	format_reader *read;
+} formats[] = {
+	{"Go panic", 2, 0, "panic: ", GO_PANIC, read_go_panic},
+	{"Go fatal error", 2, 0, "fatal error: ", GO_PANIC, read_go_panic},
+	{"Go race detector", 66, 0, "DATA RACE", "^WARNING: DATA RACE$", read_go_race},
+	{"Rust panic", 101, 0, " panicked at ", RUST_PANIC, read_rust_panic},
+	{"Java exception", 1, SIGNAL_RAISES, "Exception in thread ", "Exception in thread \"([^\"]*)\" (.*)",
+	 read_java_exception},
+	{"Python exception", 1, SIGNAL_RAISES, "Traceback (", PYTHON_TRACEBACK, read_python_exception},
+	{"Node.js exception", 1, SIGNAL_RAISES, "Node.js v", "^Node\\.js v[0-9.]+$", read_node_exception},
+	{"C assertion", BY_SIGNAL, 0, "Assertion ", "Assertion ", read_assertion},
+	{"C++ exception", BY_SIGNAL, 0, "terminat",
+	 "(terminate called after throwing an instance of '(.*)'|terminating .* uncaught exception of type (.*))",
+	 read_terminate},
+	{"sanitizer", ANY_STATUS, 0, "Sanitizer: ", "(ERROR|WARNING): ((Address|Thread|Memory|Leak)Sanitizer: .*)",
+	 read_sanitizer},
+	{"UBSan", 1, 0, ": runtime error: ", "^([^ :]+):([0-9]+):[0-9]+: runtime error: (.*)",
+	 read_undefined_behaviour},
+
+	{"Go test", 0, IS_TEST, "--- FAIL: ", "--- FAIL: ([^ ]+) \\(", read_go_test},
+	{"libtest", 0, IS_TEST, NULL, "^    ([^ ]+( - .* \\(line [0-9]+\\))?)$", read_libtest},
+	{"pytest", 0, IS_TEST, ".py", "^(FAILED|ERROR) ([^ ]+\\.py(::.*| - .*)?)$", read_pytest},
+	{"unittest", 0, IS_TEST, ": ", "^(FAIL|ERROR): ([^ ]+) \\(([^ )]+)\\)", read_unittest},
+	{"JUnit 4", 0, IS_TEST, ") ", "^[0-9]+\\) (.+)", read_junit4},
+	{"JUnit 5", 0, IS_TEST, "MethodSource [", "MethodSource \\[className = '([^']*)', methodName = '([^']*)'",
+	 read_junit5},
+	{"Surefire", 0, IS_TEST, "<<< ", "^(\\[ERROR\\] )?(.+) Time elapsed: .*<<< (FAILURE|ERROR)!", read_surefire},
+	{"GoogleTest", 0, IS_TEST, "[  FAILED  ] ", "\\[  FAILED  \\] ([^ ,]+).* \\([0-9]+ ms\\)$", read_googletest},
+	{"TAP", 0, IS_TEST, "not ok", "^ *not ok( [0-9]+)?( - | |$)(.*)", read_tap},
+};
+
+/* The last lines of a runner that has skipped tests and has run none. */
+static const char *const all_skipped[] = {
+	"^(=+ )?[0-9]+ skipped(, [0-9]+ (deselected|warnings?))* in [0-9.]+s", /* pytest */
+	"^1\\.\\.0 # *[Ss][Kk][Ii][Pp]",                                       /* TAP */
+	"^test result: ok\\. 0 passed; 0 failed; [1-9][0-9]* ignored",         /* libtest */
+};
+
+const char *format_name(size_t i)
+{
+	return i < ARRAY_LEN(formats) ? formats[i].name : NULL;
+}
+
+static bool opens(const struct format *f, const char *line, struct captures *c)
+{
+	return (!f->clue || strstr(line, f->clue)) && text_matches(line, f->opening, c);
+}
+
+static bool read_at(const struct format *f, const struct printed *p, size_t at, struct symptom *out)
+{
+	struct captures c;
+
+	if (!opens(f, printed_at(p, at), &c))
+		return false;
+	*out = (struct symptom){.source = f->flags & IS_TEST ? SYMPTOM_TEST : SYMPTOM_CRASH, .format = f->name};
+	return f->read(p, at, &c, out);
+}
+
+bool formats_uncaught(const struct printed *stderr_text, int status, bool asked_to_end, struct symptom *out)
+{
+	for (size_t at = stderr_text->n; status && at-- > 0;)
+		for (const struct format *f = formats; f < formats + ARRAY_LEN(formats); f++) {
+			if ((f->status != status && f->status != ANY_STATUS) || !read_at(f, stderr_text, at, out))
+				continue;
+			if (!out->handled)
+				return !(asked_to_end && f->flags & SIGNAL_RAISES);
+		}
+	return false;
+}
+
+static bool read_any_report(const struct printed *p, size_t at, struct symptom *out)
+{
+	for (const struct format *f = formats; f < formats + ARRAY_LEN(formats); f++)
+		if (!(f->flags & IS_TEST) && read_at(f, p, at, out))
+			return true;
+	return false;
+}
+
+bool formats_last_report(const struct printed *p, size_t last_lines, struct symptom *out)
+{
+	for (size_t at = p->n; at-- > 0 && p->n - at <= last_lines;)
+		if (read_any_report(p, at, out))
+			return true;
+	return false;
+}
+
+size_t formats_logged_exception(const struct printed *p)
+{
+	enum { LINES_AFTER = 3 };
+	bool in_trace = false;
+
+	for (size_t at = p->n; at-- > 0 && (in_trace || p->n - at <= LINES_AFTER + 1);) {
+		if (text_matches(printed_at(p, at), "^[ \t]+(at |\\.\\.\\. [0-9]+ )", NULL))
+			in_trace = true;
+		else if (in_trace)
+			return text_matches(printed_at(p, at), "Exception|Error", NULL) ? at : p->n;
+	}
+	return p->n;
+}
+
+bool formats_report_at(const struct printed *p, size_t from, struct symptom *out)
+{
+	for (size_t at = from; at < MIN(from + 3, p->n); at++)
+		if (read_any_report(p, at, out))
+			return true;
+	return false;
+}
+
+static bool has_test(const struct symptom *list, size_t n, const char *test)
+{
+	for (size_t i = 0; i < n; i++)
+		if (!strcmp(list[i].test, test))
+			return true;
+	return false;
+}
+
+size_t formats_failing_tests(const struct printed *p, struct symptom out[SYMPTOMS_MAX])
+{
+	size_t n = 0;
+
+	for (size_t at = 0; at < p->n; at++)
+		for (const struct format *f = formats; f < formats + ARRAY_LEN(formats) && n < SYMPTOMS_MAX; f++)
+			if (f->flags & IS_TEST && read_at(f, p, at, &out[n]) && !has_test(out, n, out[n].test))
+				n++;
+	return n;
+}
+
+/* Go, GoogleTest and TAP report each test. unittest counts the skipped ones among those that it ran. */
+bool formats_all_skipped(const struct printed *p)
+{
+	bool skipped = false;
+	struct captures ran, rest;
+
+	for (size_t at = 0; at < p->n; at++) {
+		const char *line = printed_at(p, at);
+
+		if (text_matches(line, "^ *(--- SKIP: |\\[  SKIPPED \\] |ok .*# *[Ss][Kk][Ii][Pp])", NULL))
+			skipped = true;
+		else if (text_matches(line,
+				      "^ *(--- (PASS|FAIL): |\\[       OK \\] |\\[  FAILED  \\] |(not )?ok [0-9])|"
+				      "[ =][1-9][0-9]* passed",
+				      NULL))
+			return false;
+		else if (text_matches(line, "^Ran ([1-9][0-9]*) test", &ran)) {
+			if (!text_matches(printed_at(p, at + 2), " \\(skipped=([0-9]+)\\)$", &rest) ||
+			    strcmp(ran.group[1], rest.group[1]) != 0)
+				return false;
+			skipped = true;
+		}
+		for (size_t i = 0; i < ARRAY_LEN(all_skipped) && at + CONTEXT_BEFORE >= p->n; i++)
+			skipped |= text_matches(line, all_skipped[i], NULL);
+	}
+	return skipped;
+}
+
+/* What a runner prints if it has found or selected no test. */
+static const char *const no_test[] = {
+	"^testing: warning: no tests to run$",                        /* a Go test binary */
+	"^(ok|\\?) +\t.*\\[no (tests to run|test files)\\]$",         /* go test */
+	"^running 0 tests$",                                          /* libtest */
+	"^Ran 0 tests in ",                                           /* unittest */
+	"^(=+ )?(no tests ran|[0-9]+ deselected)(, .*)? in [0-9.]+s", /* pytest */
+	"^\\[==========\\] 0 tests from ",                            /* GoogleTest */
+	"^OK \\(0 tests\\)$",                                         /* JUnit 4 */
+	"^1\\.\\.0$",                                                 /* TAP */
+};
+
+/* What a runner prints if it has run a test. */
+static const char *const some_test[] = {
+	"^ *--- (PASS|FAIL): |^(ok +|FAIL)\t",                         /* Go */
+	"(^|[ =])[1-9][0-9]* (passed|failed|measured)",                /* libtest, pytest */
+	"^Ran [1-9][0-9]* test",                                       /* unittest */
+	"^\\[==========\\] [1-9]",                                     /* GoogleTest */
+	"^OK \\([1-9]|Tests run: [1-9]| [1-9][0-9]* tests successful", /* JUnit, Surefire */
+	"^ *(not )?ok [0-9]",                                          /* TAP */
+};
+
+static bool matches_any(const char *line, const char *const *patterns, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (text_matches(line, patterns[i], NULL))
+			return true;
+	return false;
+}
+
+/* Without -v, a Go test binary prints only "PASS". It prints that after its warning too. */
+bool formats_no_test_ran(const struct printed *p)
+{
+	size_t go_warnings = 0, go_passes = 0;
+	bool empty = false;
+
+	for (size_t at = 0; at < p->n; at++) {
+		const char *line = printed_at(p, at);
+
+		go_warnings += text_matches(line, no_test[0], NULL);
+		go_passes += !strcmp(line, "PASS");
+		if (matches_any(line, no_test, ARRAY_LEN(no_test)))
+			empty = true;
+		else if (matches_any(line, some_test, ARRAY_LEN(some_test)))
+			return false;
+	}
+	return empty && go_passes <= go_warnings;
+}
+
+/* ---- capturing ---- */
+
+static bool opens_any(const char *line)
+{
+	for (const struct format *f = formats; f < formats + ARRAY_LEN(formats); f++)
+		if (f->clue && opens(f, line, NULL))
+			return true;
+	return false;
+}
+
+/* Appends the lines around opening lines, up to about `most` bytes. */
+static void keep_reports(const struct printed *p, size_t most, struct buf *out)
+{
+	size_t next = 0;
+
+	for (size_t at = 0; at < p->n && out->len < most; at++) {
+		if (!opens_any(printed_at(p, at)))
+			continue;
+		next = MAX(next, at - MIN(at, (size_t)CONTEXT_BEFORE));
+		for (; next < MIN(at + CONTEXT_AFTER, p->n) && out->len < most; next++) {
+			if (p->line[next].begins_write)
+				buf_addc(out, WRITE_MARK);
+			buf_addf(out, "%s\n", printed_at(p, next));
+		}
+	}
+}
+
+void formats_capture(struct buf *text, const char *data, size_t n, size_t keep)
+{
+	struct buf kept = {0};
+	struct printed old;
+	const char *newline;
+	size_t cut;
+
+	buf_add(text, data, n);
+	if (text->len < 3 * keep)
+		return;
+	cut = text->len - keep;
+	newline = memchr(text->data + cut, '\n', keep / 2);
+	cut = newline ? (size_t)(newline + 1 - text->data) : cut;
+	printed_split(&old, text->data, cut);
+	keep_reports(&old, keep / 2, &kept);
+	printed_clear(&old);
+	buf_add(&kept, text->data + cut, text->len - cut);
+	buf_clear(text);
+	*text = kept;
+}

@@ -1,0 +1,35 @@
+/* The table of what runtimes and test runners print when something fails (docs/reference/symptoms.md). */
+#ifndef RECORD_SYMPTOM_FORMATS_H
+#define RECORD_SYMPTOM_FORMATS_H
+
+#include "run/result/symptom/printed.h"
+#include "run/result/symptom/symptom.h"
+
+/*
+ * Whether a process that exited with `status` ended with an uncaught panic or exception, or a sanitizer's report.
+ * `stderr_text` is its own standard error. `asked_to_end`: it has been sent a signal that asks it to end.
+ */
+bool formats_uncaught(const struct printed *stderr_text, int status, bool asked_to_end, struct symptom *out);
+/* The last report of any runtime that begins within `last_lines` of the end. */
+bool formats_last_report(const struct printed *p, size_t last_lines, struct symptom *out);
+/* The line that names an exception whose stack trace a program has logged just before its last lines; or p->n. */
+size_t formats_logged_exception(const struct printed *p);
+/* The first report of any runtime that begins within a few lines after line `from`. */
+bool formats_report_at(const struct printed *p, size_t from, struct symptom *out);
+/* The failing tests, each once, in the order of the output. Returns their number. */
+size_t formats_failing_tests(const struct printed *p, struct symptom out[SYMPTOMS_MAX]);
+/* Whether a test runner's summary says that it skipped every test. */
+bool formats_all_skipped(const struct printed *p);
+/* Whether a test runner says that it had no test to run, and none says that it ran one. */
+bool formats_no_test_ran(const struct printed *p);
+
+/*
+ * Appends captured output to `text`, which stays below about 3 * `keep` bytes. Of older output, it keeps only the
+ * lines around the beginnings of reports.
+ */
+void formats_capture(struct buf *text, const char *data, size_t n, size_t keep);
+
+/* The name of each format in turn; NULL after the last. */
+const char *format_name(size_t i);
+
+#endif

@@ -1,0 +1,31 @@
+/*
+ * The readers of the table in formats.c. Line `at` has matched the format's opening line, whose groups are in `c`.
+ * A reader fills the symptom, or returns false if the lines around it show that this is something else.
+ */
+#ifndef RECORD_SYMPTOM_READERS_H
+#define RECORD_SYMPTOM_READERS_H
+
+#include "run/result/symptom/printed.h"
+#include "run/result/symptom/symptom.h"
+
+typedef bool format_reader(const struct printed *p, size_t at, const struct captures *c, struct symptom *s);
+
+/* runtimes.c */
+format_reader read_go_panic, read_rust_panic, read_java_exception, read_python_exception, read_node_exception;
+format_reader read_assertion, read_terminate, read_sanitizer, read_undefined_behaviour, read_go_race;
+
+/* test_runners.c */
+format_reader read_go_test, read_libtest, read_pytest, read_unittest, read_junit4, read_junit5, read_surefire;
+format_reader read_googletest, read_tap;
+
+/* Parts of the runtimes' reports that test runners print too. `at` is the first line of the report. */
+void read_java_trace(const struct printed *p, size_t at, const char *exception, struct symptom *s);
+/* Returns the line that names the exception. */
+size_t read_python_trace(const struct printed *p, size_t at, struct symptom *s);
+void read_node_frames(const struct printed *p, size_t from, size_t to, struct symptom *s);
+
+#define GO_PANIC "^(panic: .*|fatal error: .*)"
+#define RUST_PANIC "thread '([^']*)' (\\([0-9]+\\) )?panicked at (.*)"
+#define PYTHON_TRACEBACK "^( +\\+ Exception Group )?Traceback \\(most recent call last\\):"
+
+#endif

@@ -1,0 +1,359 @@
+/* Reads the name and the assertion of a failing test from what its runner prints. */
+#include "run/result/symptom/readers.h"
+
+#include "base/mem.h"
+#include "base/whole_file.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum { REPORT_LINES = 400, MESSAGE_LINES = 4 }; /* how far the report of one test, and its message, are followed */
+
+static bool ends_with(const char *string, const char *suffix)
+{
+	const size_t n = strlen(string), m = strlen(suffix);
+
+	return n >= m && !strcmp(string + n - m, suffix);
+}
+
+static void add_message_line(struct symptom *s, const char *line)
+{
+	symptom_add_words(s, line);
+	symptom_quote(s, line);
+}
+
+/* ---- Go ---- */
+
+#define GO_LOG "^ +([^ :]+\\.go):([0-9]+): ?(.*)"
+
+/* Only the source tells t.Log() from t.Error(). A Go test runs in the directory that has it. */
+static bool source_only_logs(const char *file, unsigned long line)
+{
+	enum { SOURCE_MAX_BYTES = 1 << 20 };
+	struct buf source = {0};
+	struct stat st;
+	char *rest, *text = NULL;
+	bool logs;
+
+	if (strchr(file, '/') || lstat(file, &st) < 0 || !S_ISREG(st.st_mode))
+		return false;
+	whole_file_read(AT_FDCWD, file, &source, SOURCE_MAX_BYTES);
+	for (rest = source.data; line && (text = strsep(&rest, "\n"));)
+		line--;
+	logs = text && text_matches(text, "^[\t ]*[A-Za-z0-9_.()]+\\.Logf?\\(", NULL);
+	buf_clear(&source);
+	return logs;
+}
+
+/* How likely a line of output is the failed assertion. */
+enum go_rank { GO_NO_LOG, GO_ONLY_LOGS, GO_FROM_LIBRARY, GO_FROM_TEST };
+
+static enum go_rank go_rank(const char *line)
+{
+	struct captures m;
+
+	if (!text_matches(line, GO_LOG, &m))
+		return GO_NO_LOG;
+	if (source_only_logs(m.group[1], strtoul(m.group[2], NULL, 10)))
+		return GO_ONLY_LOGS;
+	return ends_with(m.group[1], "_test.go") ? GO_FROM_TEST : GO_FROM_LIBRARY;
+}
+
+/* Of lines with the same rank the last is taken, since t.Fatal() prints that one. */
+static size_t later_go_log(const struct printed *p, size_t best, size_t i)
+{
+	const enum go_rank rank = go_rank(printed_at(p, i));
+
+	return rank != GO_NO_LOG && rank >= go_rank(printed_at(p, best)) ? i : best;
+}
+
+/* With -v, the logs precede the result, and lines with "===" say to which test they belong. */
+static size_t verbose_go_log(const struct printed *p, size_t at, const char *test)
+{
+	size_t best = p->n;
+	bool is_ours = false;
+	struct captures m;
+
+	for (size_t i = 0; i < at; i++) {
+		const char *line = printed_at(p, i);
+
+		if (!strncmp(line, "=== ", 4))
+			is_ours = ends_with(line, test) && text_matches(line, "^=== [A-Z]+ +(.*)", &m) &&
+				  !strcmp(m.group[1], test);
+		else if (is_ours)
+			best = later_go_log(p, best, i);
+	}
+	return best;
+}
+
+static bool has_failing_subtest(const struct printed *p, size_t at, const char *test)
+{
+	char *subtest = xasprintf("--- FAIL: %s/", test);
+	bool found = false;
+
+	for (size_t i = at + 1; !found && *printed_at(p, i) == ' '; i++)
+		found = strstr(printed_at(p, i), subtest) != NULL;
+	free(subtest);
+	return found;
+}
+
+bool read_go_test(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	size_t log = p->n, end = at + 1, more;
+	struct captures m;
+
+	if (has_failing_subtest(p, at, c->group[1]))
+		return false;
+	SYMPTOM_SET(s->test, c->group[1]);
+	symptom_quote(s, printed_at(p, at));
+	for (; *printed_at(p, end) == ' ' && strncmp(past_blanks(printed_at(p, end)), "--- ", 4) != 0; end++)
+		log = later_go_log(p, log, end);
+	if (text_matches(printed_at(p, end), GO_PANIC, &m) && strstr(m.group[1], " [recovered") &&
+	    read_go_panic(p, end, &m, s))
+		return true;
+	if (log == p->n)
+		log = verbose_go_log(p, at, c->group[1]);
+	if (!text_matches(printed_at(p, log), GO_LOG, &m))
+		return true;
+	symptom_set_frame(s, "", m.group[1], m.group[2]);
+	SYMPTOM_SET(s->message, m.group[3]);
+	symptom_quote(s, printed_at(p, log));
+	more = *s->message ? p->n : printed_find(p, log + 1, log + 12, "^[\t ]+Error:[\t ]*(.*)", &m); /* testify */
+	if (more < p->n) {
+		add_message_line(s, m.group[1]);
+		if (text_matches(printed_at(p, more + 1), "^ +\t +\t", NULL))
+			add_message_line(s, printed_at(p, more + 1));
+	}
+	return true;
+}
+
+/* ---- libtest ---- */
+
+/* The names are listed at the end, whatever the format of the progress. A test's thread has its name. */
+bool read_libtest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	char *section = xasprintf("---- %s stdout ----", c->group[1]);
+	size_t list = at, report = p->n;
+	bool in_section = false;
+	struct captures m;
+
+	while (list > 0 && !strncmp(printed_at(p, list), "    ", 4) && at - list < REPORT_LINES)
+		list--;
+	for (size_t i = 0; i < list && !strcmp(printed_at(p, list), "failures:"); i++) {
+		const char *line = printed_at(p, i);
+
+		if (!strncmp(line, "---- ", 5))
+			in_section = !strcmp(line, section);
+		else if (strstr(line, " panicked at ") && text_matches(line, RUST_PANIC, &m)
+				 ? in_section || !strcmp(m.group[1], c->group[1])
+				 : in_section && report == p->n &&
+					   text_matches(line, "^(Error: |note: test did not panic)", NULL))
+			report = i;
+	}
+	free(section);
+	if (strcmp(printed_at(p, list), "failures:") != 0 ||
+	    printed_find(p, at, at + REPORT_LINES, "^test result: FAILED", NULL) == p->n)
+		return false;
+	SYMPTOM_SET(s->test, c->group[1]);
+	if (text_matches(printed_at(p, report), RUST_PANIC, &m))
+		return read_rust_panic(p, report, &m, s);
+	add_message_line(s, printed_at(p, report));
+	return true;
+}
+
+/* ---- Python ---- */
+
+/* The section whose heading names the test: "___ Fruit.test_apples ___" for "test_fruit.py::Fruit::test_apples". */
+static size_t pytest_section(const struct printed *p, size_t before, const char *test)
+{
+	const char *name = strstr(test, "::");
+	struct buf heading = {0};
+	size_t found = p->n;
+
+	buf_adds(&heading, " ");
+	for (const char *at = name ? name + 2 : test; *at; at++) {
+		const bool separator = at[0] == ':' && at[1] == ':';
+
+		buf_addc(&heading, (char)(separator ? '.' : *at));
+		at += separator;
+	}
+	buf_adds(&heading, " _");
+	for (size_t i = 0; i < before && found == p->n; i++)
+		if (*printed_at(p, i) == '_' && strstr(printed_at(p, i), heading.data))
+			found = i;
+	buf_clear(&heading);
+	return found;
+}
+
+/* The summary's message is cut to the width of the terminal, so the test's section is preferred. */
+bool read_pytest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	char *message;
+	size_t section;
+	bool in_error = false;
+	struct captures m = *c;
+
+	message = strstr(m.group[2], " - ");
+	if (message) {
+		*message = 0;
+		SYMPTOM_SET(s->message, message + 3);
+	}
+	SYMPTOM_SET(s->test, m.group[2]);
+	section = pytest_section(p, at, s->test);
+	for (size_t i = section + 1;
+	     i < at && !text_matches(printed_at(p, i), "^(__+ .* __+|==+ .*|--+ Captured .*)$", NULL); i++) {
+		const char *line = printed_at(p, i);
+		const bool is_error = !strncmp(line, "E  ", 3);
+
+		if (is_error && !in_error)
+			SYMPTOM_SET(s->message, line + 1);
+		in_error = is_error;
+		if (is_error || *line == '>')
+			symptom_quote(s, line);
+		if (text_matches(line, "^([^ :]+\\.py):([0-9]+): ", &m) &&
+		    !text_matches(m.group[1], "/lib(64)?/python[0-9.]*/|/site-packages/", NULL))
+			symptom_set_frame(s, "", m.group[1], m.group[2]);
+	}
+	if (!*s->lines)
+		symptom_quote(s, printed_at(p, at));
+	return true;
+}
+
+bool read_unittest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	char *name;
+
+	if (!at || strncmp(printed_at(p, at - 1), "==========", 10) != 0)
+		return false;
+	/* Since Python 3.11 the parentheses hold the method too. */
+	name = ends_with(c->group[3], c->group[2]) ? xstrdup(c->group[3])
+						   : xasprintf("%s.%s", c->group[3], c->group[2]);
+	SYMPTOM_SET(s->test, name);
+	free(name);
+	for (size_t i = at + 1; i < p->n && !text_matches(printed_at(p, i), "^(==========|Ran [0-9]+ test)", NULL); i++)
+		if (text_matches(printed_at(p, i), PYTHON_TRACEBACK, NULL)) { /* the last of a chain */
+			*s->lines = 0;
+			i = read_python_trace(p, i, s);
+		}
+	return true;
+}
+
+/* ---- Java ---- */
+
+#define JAVA_EXCEPTION "^([a-zA-Z_$][a-zA-Z0-9_$]*\\.)+[a-zA-Z0-9_$]+(:|$)"
+
+/* JUnit 4 and Surefire 2 write "method(Class)". */
+static void set_java_test(struct symptom *s, const char *name)
+{
+	struct captures m;
+	char *joined = text_matches(name, "^([^ .(]+)\\(([^ ,()]+)\\)$", &m)
+			       ? xasprintf("%s.%s", m.group[2], m.group[1])
+			       : xstrdup(name);
+
+	SYMPTOM_SET(s->test, joined);
+	free(joined);
+}
+
+bool read_junit4(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	if (!text_matches(printed_at(p, at + 1), JAVA_EXCEPTION, NULL))
+		return false;
+	set_java_test(s, c->group[1]);
+	read_java_trace(p, at + 1, printed_at(p, at + 1), s);
+	return true;
+}
+
+bool read_junit5(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	char *name = xasprintf("%s.%s", c->group[1], c->group[2]);
+	struct captures m;
+
+	SYMPTOM_SET(s->test, name);
+	free(name);
+	if (text_matches(printed_at(p, at + 1), "^ +=> (.*)", &m))
+		read_java_trace(p, at + 1, m.group[1], s);
+	return true;
+}
+
+bool read_surefire(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	const size_t exception = at + 1 + !*printed_at(p, at + 1);
+	struct captures m;
+
+	if (strstr(printed_at(p, at), "Tests run: ")) /* the total of a class */
+		return false;
+	set_java_test(s, text_matches(c->group[2], "^(.*[^ -])[ -]*$", &m) ? m.group[1] : c->group[2]);
+	if (text_matches(printed_at(p, exception), JAVA_EXCEPTION, NULL))
+		read_java_trace(p, exception, printed_at(p, exception), s);
+	return true;
+}
+
+/* ---- GoogleTest ---- */
+
+bool read_googletest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	size_t start = at, failure;
+	struct captures m;
+
+	while (start > 0 && strncmp(printed_at(p, start), "[ RUN      ] ", 13) != 0)
+		start--;
+	SYMPTOM_SET(s->test, c->group[1]);
+	failure = printed_find(p, start, at, "^([^:]+):?([0-9]*): Failure$", &m);
+	if (failure == p->n)
+		return true;
+	symptom_set_frame(s, "", *m.group[2] ? m.group[1] : "", m.group[2]);
+	symptom_quote(s, printed_at(p, failure));
+	for (size_t i = failure + 1; i < MIN(at, failure + 2 + MESSAGE_LINES); i++) {
+		if (!*printed_at(p, i) || ends_with(printed_at(p, i), ": Failure"))
+			break;
+		add_message_line(s, printed_at(p, i));
+	}
+	return true;
+}
+
+/* ---- TAP ---- */
+
+/* The YAML block of TAP 13, as Node.js fills it. False: the test has failed only because a subtest has. */
+static bool read_tap_block(const struct printed *p, size_t from, struct symptom *s)
+{
+	const size_t end = printed_find(p, from, from + REPORT_LINES, "^ +\\.\\.\\.$", NULL);
+	struct captures m;
+	const size_t error = printed_find(p, from, end, "^ +(error|message): ['\"]?(.*[^'\"])", &m);
+
+	if (error < p->n && strchr("|>", *m.group[2])) {
+		for (size_t i = error + 1; i < MIN(end, error + 1 + MESSAGE_LINES); i++) {
+			if (text_matches(printed_at(p, i), "^ +[a-z]+: ", NULL))
+				break;
+			add_message_line(s, printed_at(p, i));
+		}
+	} else if (error < p->n) {
+		add_message_line(s, m.group[2]);
+	}
+	read_node_frames(p, from, MIN(end, from + REPORT_LINES), s);
+	return printed_find(p, from, end, "^ +failureType: 'subtestsFailed'", NULL) == p->n;
+}
+
+bool read_tap(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	struct captures m;
+
+	if (text_matches(printed_at(p, at), "# *([Tt][Oo][Dd][Oo]|[Ss][Kk][Ii][Pp])", NULL))
+		return false;
+	SYMPTOM_SET(s->test, *c->group[3] ? c->group[3] : past_blanks(printed_at(p, at)));
+	symptom_quote(s, printed_at(p, at));
+	if (text_matches(printed_at(p, at + 1), "^ +---$", NULL))
+		return read_tap_block(p, at + 2, s);
+	for (size_t i = at + 1; i <= at + 1 + MESSAGE_LINES && *past_blanks(printed_at(p, i)) == '#'; i++) {
+		const char *comment = past_blanks(printed_at(p, i)) + 1;
+
+		if (text_matches(comment, "^ (Subtest:|Looks like)", NULL))
+			break;
+		if (text_matches(comment, " at (.+) line ([0-9]+)\\.$", &m))
+			symptom_set_frame(s, "", m.group[1], m.group[2]);
+		else if (!strstr(comment, "Failed test"))
+			add_message_line(s, comment);
+	}
+	return true;
+}

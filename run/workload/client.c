@@ -1,0 +1,280 @@
+/* One client: its process, the recording of its requests, and the rule that whatever is unclear is unknown. */
+#include "run/workload/state.h"
+
+#include "base/duration.h"
+#include "base/env.h"
+#include "base/mem.h"
+#include "base/utf8.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+
+enum { QUOTE_MAX = 160 };
+
+void workload_end(struct workload *w, enum workload_end end, const char *group, const char *format, ...)
+{
+	va_list arguments;
+
+	if (w->outcome.end != WORKLOAD_RUNS)
+		return;
+	w->outcome.end = end;
+	w->outcome.group = group;
+	va_start(arguments, format);
+	vsnprintf(w->outcome.message, sizeof w->outcome.message, format, arguments);
+	va_end(arguments);
+}
+
+/* ---- sending ---- */
+
+static void set_variable(struct strvec *env, const char *name, const char *value)
+{
+	char *assignment = xasprintf("%s=%s", name, value);
+
+	env_put(env, assignment);
+	free(assignment);
+}
+
+static struct strvec environment(const struct workload *w, const struct client *client)
+{
+	struct strvec env = {0};
+	char number[24];
+
+	for (char *const *variable = w->host->env; *variable; variable++)
+		strvec_add(&env, *variable);
+	snprintf(number, sizeof number, "%" PRId64, client->process);
+	set_variable(&env, "SIMRUN_PROCESS", number);
+	set_variable(&env, "SIMRUN_TARGET", client->target);
+	set_variable(&env, "SIMRUN_TARGETS", w->spec.targets ? w->spec.targets : "");
+	return env;
+}
+
+static void start_program(struct workload *w, struct client *client)
+{
+	struct strvec argv = {0};
+
+	for (char *const *word = w->spec.client; *word; word++)
+		strvec_add(&argv, *word);
+	child_start(client->child, w->host->client_path, argv, environment(w, client), true);
+	client->msg_id = 0;
+}
+
+static const char *command_of(const struct workload *w, const struct client *client)
+{
+	return w->spec.command[shell_op_find(json_string_value(json_object_get(client->request, "type")))];
+}
+
+static void start_command(struct workload *w, struct client *client)
+{
+	struct strvec argv = {0}, env = environment(w, client);
+
+	strvec_add(&argv, "sh");
+	strvec_add(&argv, "-c");
+	strvec_add(&argv, command_of(w, client));
+	set_variable(&env, "TARGET", client->target);
+	request_variables(client->request, &env);
+	child_start(client->child, "/bin/sh", argv, env, false);
+}
+
+static int64_t record(struct workload *w, char *message)
+{
+	const int64_t id = w->host->record(w->host, message);
+
+	free(message);
+	return id;
+}
+
+void client_send(struct workload *w, struct client *client, json_t *request, bool recorded, int64_t timeout_ns)
+{
+	ENSURE(!client->request);
+	client->request = request;
+	client->op = recorded ? record(w, invocation_message(request, w->model->flags, client->process)) : -1;
+	client->sent_ns = w->now_ns;
+	client->deadline_ns = w->now_ns + timeout_ns;
+	if (!w->spec.client) {
+		start_command(w, client);
+		return;
+	}
+	if (!child_exists(client->child))
+		start_program(w, client);
+	request_line(request, ++client->msg_id, &client->child->input);
+}
+
+/* ---- answers ---- */
+
+/* Appends the start of a client's text, on one line. */
+static void quote(struct buf *out, const char *text, size_t len)
+{
+	char start[QUOTE_MAX] = "";
+	size_t n;
+
+	while (len && isspace((unsigned char)text[len - 1]))
+		len--;
+	for (n = 0; n < MIN(len, sizeof start); n++)
+		start[n] = iscntrl((unsigned char)text[n]) ? (char)' ' : text[n];
+	utf8_add_repaired(out, start, n);
+	buf_adds(out, len > n ? "..." : len ? "" : "(nothing)");
+}
+
+/* A fault may have confused the client. Without one, it has a bug that would silently weaken the check. */
+static void reject(struct workload *w, const struct client *client, const char *expected, const char *text, size_t len)
+{
+	struct buf what = {0};
+
+	if (w->host->had_faults(w->host))
+		return;
+	quote(&what, text, len);
+	buf_addf(&what, "; expected %s", expected);
+	if (client->request) {
+		buf_adds(&what, "; the request was ");
+		buf_add_json(&what, client->request);
+	}
+	workload_end(w, WORKLOAD_BAD_CLIENT, "a malformed answer", "malformed answer of a client: %s", what.data);
+	buf_clear(&what);
+}
+
+static void note_answer(struct workload *w, struct client *client, const struct answer *answer, const char *text,
+			size_t len)
+{
+	buf_reset(&client->trouble);
+	if (answer->outcome != OUTCOME_OK) {
+		buf_adds(&client->trouble, "the answer was ");
+		quote(&client->trouble, text, len);
+	}
+	if (answer->malformed)
+		reject(w, client, answer->malformed, text, len);
+}
+
+/* The text shows a command whose variables the script has expanded by mistake. */
+static void note_command(const struct workload *w, struct client *client)
+{
+	if (w->spec.client)
+		return;
+	buf_adds(&client->trouble, "; the command was: ");
+	quote(&client->trouble, command_of(w, client), strlen(command_of(w, client)));
+}
+
+static void note_end(const struct workload *w, struct client *client)
+{
+	const struct child *child = client->child;
+	const char *who = w->spec.client ? "the client" : "the command";
+
+	buf_reset(&client->trouble);
+	if (child->error == EMSGSIZE)
+		buf_addf(&client->trouble, "%s printed too much", who);
+	else if (child->error)
+		buf_addf(&client->trouble, "%s could not be run: %s", who, strerror(child->error));
+	else if (WIFEXITED(child->status))
+		buf_addf(&client->trouble, "%s exited with status %d", who, WEXITSTATUS(child->status));
+	else
+		buf_addf(&client->trouble, "%s was killed by signal %d", who, WTERMSIG(child->status));
+	note_command(w, client);
+}
+
+static void note_timeout(const struct workload *w, struct client *client)
+{
+	char limit[32];
+
+	duration_print(client->deadline_ns - client->sent_ns, limit, sizeof limit);
+	buf_reset(&client->trouble);
+	buf_addf(&client->trouble, "there was no answer within %s", limit);
+	if (w->spec.client && !client->child->output.len && w->phase < PHASE_LOAD)
+		buf_adds(&client->trouble, " (a client must flush each line)");
+	note_command(w, client);
+}
+
+/* The length of the first complete line, with its end, after blank lines have been dropped. 0: there is none. */
+static size_t first_line(struct buf *output)
+{
+	size_t blank = 0;
+	const char *end;
+
+	while (blank < output->len && isspace((unsigned char)output->data[blank]))
+		blank++;
+	if (blank)
+		buf_drop(output, blank);
+	end = output->len ? memchr(output->data, '\n', output->len) : NULL;
+	return end ? (size_t)(end - output->data) + 1 : 0;
+}
+
+/* Returns false while the request is open. Otherwise it has set *answer, or left it unknown. */
+static bool find_answer(struct workload *w, struct client *client, struct answer *answer)
+{
+	struct child *child = client->child;
+	const size_t line = w->spec.client ? first_line(&child->output) : 0;
+
+	if (line) {
+		*answer = answer_of_line(w->kind, client->request, client->msg_id, child->output.data, line);
+		note_answer(w, client, answer, child->output.data, line);
+		buf_drop(&child->output, line);
+	} else if (child->ended && !w->spec.client && !child->error && !child->status) {
+		*answer = answer_of_output(w->kind, client->request, child->output.data, child->output.len);
+		note_answer(w, client, answer, child->output.data, child->output.len);
+	} else if (child->ended) {
+		note_end(w, client);
+	} else if (w->now_ns >= client->deadline_ns) {
+		note_timeout(w, client);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+/* An operation with an unknown outcome stays open for ever, so its process number cannot be used again. */
+static json_t *complete(struct workload *w, struct client *client, const struct answer *answer)
+{
+	json_t *request = client->request;
+
+	client->request = NULL;
+	if (client->op >= 0) {
+		record(w, completion_message(request, w->model->flags, client->op, answer));
+		w->count[answer->outcome]++;
+	}
+	w->saw_value |=
+		json_integer_value(answer->result) || json_array_size(answer->result) || json_is_string(answer->result);
+	if (w->kind->completed)
+		w->kind->completed(&w->generator, request, answer->outcome, answer->result);
+	if (answer->unsupported && request_is(request, "cas"))
+		w->generator.with_cas = false;
+	if (answer->outcome == OUTCOME_UNKNOWN && client->op >= 0)
+		client->process += (int64_t)w->nclients;
+	if (answer->outcome == OUTCOME_UNKNOWN || !w->spec.client)
+		child_stop(&w->children, client->child);
+	return request;
+}
+
+/* A line without a request would be taken for the answer to the next one. */
+static void check_idle(struct workload *w, struct client *client)
+{
+	struct child *child = client->child;
+	const size_t line = first_line(&child->output);
+
+	if (line)
+		reject(w, client, "one line for each request, and logs on standard error", child->output.data, line);
+	if (line || child->ended)
+		child_stop(&w->children, child);
+}
+
+json_t *client_poll(struct workload *w, struct client *client, struct answer *answer)
+{
+	json_t *request = NULL;
+
+	*answer = (struct answer){.outcome = OUTCOME_UNKNOWN};
+	if (client->request && find_answer(w, client, answer))
+		request = complete(w, client, answer);
+	if (!client->request)
+		check_idle(w, client);
+	return request;
+}
+
+void client_stop(struct workload *w, struct client *client)
+{
+	if (client->request)
+		json_decref(complete(w, client, &(struct answer){.outcome = OUTCOME_UNKNOWN}));
+	child_stop(&w->children, client->child);
+}

@@ -1,0 +1,36 @@
+/* The forms of an operation: the line or the variables that a client gets, its answer, and the history's events. */
+#ifndef WORKLOAD_PROTOCOL_H
+#define WORKLOAD_PROTOCOL_H
+
+#include "base/strvec.h"
+#include "run/workload/kind.h"
+
+struct answer {
+	enum op_outcome outcome;
+	json_t *result;        /* if it is ok; the caller owns it */
+	const char *malformed; /* what was expected instead, or NULL. The outcome is then unknown */
+	bool unsupported;      /* the client does not have this operation */
+};
+
+/* Appends the request's line for a client program. */
+void request_line(const json_t *request, int64_t msg_id, struct buf *line);
+/* Sets the variables by which a shell command gets the request. */
+void request_variables(const json_t *request, struct strvec *env);
+/* Whether the request cannot change the store, and whether its result shows the store's state. */
+bool request_only_reads(const json_t *request);
+bool request_observes(const json_t *request);
+
+/* Interprets a line of a client program. */
+struct answer answer_of_line(const struct workload_kind *kind, const json_t *request, int64_t msg_id, const char *line,
+			     size_t len);
+/* Interprets the output of a shell command that has exited with 0. */
+struct answer answer_of_output(const struct workload_kind *kind, const json_t *request, const char *output, size_t len);
+
+/* The SDK's messages that record the operation, as strings on the heap. `flags` are those of the model. */
+char *invocation_message(const json_t *request, unsigned flags, int64_t process);
+char *completion_message(const json_t *request, unsigned flags, int64_t id, const struct answer *answer);
+
+/* Appends the value as compact JSON. */
+void buf_add_json(struct buf *out, const json_t *value);
+
+#endif

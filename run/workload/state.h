@@ -1,0 +1,83 @@
+/* The state of a running workload. Private to workload.c, which has the phases, and client.c. */
+#ifndef WORKLOAD_STATE_H
+#define WORKLOAD_STATE_H
+
+#include "run/workload/children.h"
+#include "run/workload/protocol.h"
+#include "run/workload/workload.h"
+
+/* Makes one request at a time, to one target. */
+struct client {
+	struct child *child;
+	const char *target;
+	int64_t process; /* its number in the history */
+	int64_t msg_id;
+
+	json_t *request; /* NULL: it is idle */
+	bool in_load;    /* the request is a generated one */
+	int64_t op;      /* the request's id in the history; -1: it is not recorded */
+	int64_t sent_ns, deadline_ns;
+
+	int64_t next_ns;    /* it starts no request before this time */
+	int64_t backoff_ns; /* after its last request; 0: that was answered */
+	struct buf trouble; /* why its last request was not ok; empty: it was */
+
+	/* In the phases that use every target: */
+	json_t *results;
+	bool done;
+};
+
+enum workload_phase {
+	PHASE_PREPARE,     /* set-up: one target accepts the kind's first request */
+	PHASE_PROBE,       /* set-up: every target answers */
+	PHASE_LOAD,        /* the clients make generated requests */
+	PHASE_FINAL_WRITE, /* one target accepts a write */
+	PHASE_FINAL_READ,  /* rounds in which every target is read, until all have caught up */
+};
+
+struct workload {
+	struct workload_spec spec;
+	const struct workload_kind *kind;
+	const struct workload_model *model;
+	struct workload_host *host;
+	struct generator generator;
+	struct rng timing;
+	struct children children;
+	struct strvec targets;
+	struct client *client; /* client i has target i modulo their number, and each target has a client */
+	size_t nclients;
+	int64_t now_ns;
+	bool started;
+	struct workload_outcome outcome;
+
+	enum workload_phase phase;
+	int64_t phase_end_ns;
+	int64_t load_start_ns, ops_left, min_ops;
+	bool is_shortened;          /* by the run's budget, as in a shrunk run */
+	int64_t latest_load_end_ns; /* of a load that goes on because too few operations have succeeded */
+	size_t turn;                /* the client that tries next, where one target is enough */
+	int64_t pause_ns;           /* before that try, or before the next round of reads */
+	struct buf difference;      /* why the last round of reads was not the final one */
+	bool only_writes_lack;      /* in that round all targets agreed */
+	bool caught_up;             /* in that round all targets had caught up */
+	bool saw_value;             /* a result has had more than an empty store would give */
+	int64_t count[3];           /* recorded operations, by enum op_outcome */
+	int64_t load_ok, load_ok_writes, load_ok_reads;
+};
+
+/* client.c */
+/* Takes over the request, and sends it. */
+void client_send(struct workload *w, struct client *client, json_t *request, bool recorded, int64_t timeout_ns);
+/*
+ * Returns the client's request if that has completed or timed out, with its answer. The caller owns the request and
+ * the result. The client is idle then.
+ */
+json_t *client_poll(struct workload *w, struct client *client, struct answer *answer);
+/* Kills the client's process. An open request becomes unknown. */
+void client_stop(struct workload *w, struct client *client);
+
+/* Ends the workload, unless it has ended. */
+void workload_end(struct workload *w, enum workload_end end, const char *group, const char *format, ...)
+	__attribute__((format(printf, 4, 5)));
+
+#endif

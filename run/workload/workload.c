@@ -1,0 +1,543 @@
+/* The phases of a workload. */
+#include "run/workload/workload.h"
+
+#include "base/duration.h"
+#include "base/mem.h"
+#include "checker/txn/txn.h"
+#include "vclock/clock.h"
+#include "run/workload/state.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const int64_t first_pause_ns = 50 * NS_PER_MS, longest_pause_ns = NS_PER_S;
+/* Outside the load a request is sent again until it succeeds, so a slow answer is better than none. */
+static const int64_t least_patience_ns = 5 * NS_PER_S;
+static const int64_t longest_overtime_ns = 30 * NS_PER_S;
+
+enum { USUAL_MIN_OPS = 10, DIFFERENCE_MAX = 80 };
+
+struct time_text {
+	char text[32];
+};
+
+static struct time_text time_text(int64_t ns)
+{
+	struct time_text t;
+
+	duration_print(ns, t.text, sizeof t.text);
+	return t;
+}
+
+static const char *target_name(const struct client *client)
+{
+	return *client->target ? client->target : "the target";
+}
+
+static const char *trouble_of(const struct client *client)
+{
+	return client->trouble.len ? client->trouble.data : "its request is still open";
+}
+
+static int64_t longer(int64_t *pause_ns)
+{
+	return *pause_ns = MIN(MAX(2 * *pause_ns, first_pause_ns), longest_pause_ns);
+}
+
+static void begin_round(struct workload *w, int64_t at_ns)
+{
+	for (size_t i = 0; i < w->nclients; i++) {
+		struct client *client = &w->client[i];
+
+		json_array_clear(client->results);
+		client->done = i >= w->targets.n;
+		client->next_ns = at_ns;
+		client->backoff_ns = 0;
+	}
+}
+
+static void enter(struct workload *w, enum workload_phase phase)
+{
+	w->phase = phase;
+	w->turn = 0;
+	w->pause_ns = 0;
+	begin_round(w, w->now_ns);
+}
+
+/* The first client that has not finished its part of the round, or NULL. */
+static const struct client *first_undone(const struct workload *w)
+{
+	for (size_t i = 0; i < w->targets.n; i++)
+		if (!w->client[i].done)
+			return &w->client[i];
+	return NULL;
+}
+
+/* ---- the load ---- */
+
+/*
+ * A simulated server answers so fast that requests at random times would seldom overlap. So half of the requests start
+ * at the next tick, which all clients share. The others start at a random time until the tick after that.
+ */
+static void schedule(struct workload *w, struct client *client)
+{
+	const int64_t period = MAX(w->spec.clients * NS_PER_S / w->spec.rate, (int64_t)1);
+	const int64_t earliest = w->now_ns + client->backoff_ns;
+
+	client->next_ns = earliest + period - (earliest - w->load_start_ns) % period;
+	if (rng_below(&w->timing, 2))
+		client->next_ns += (int64_t)rng_below(&w->timing, (uint64_t)period);
+}
+
+/* With a smaller budget the clients stop earlier, but the faults last as long. */
+static void begin_load(struct workload *w)
+{
+	const int64_t longest_ns = w->host->begin_faults(w->host), for_ns = MIN(w->spec.for_ns, longest_ns);
+	const int64_t planned = (int64_t)MAX((__int128)w->spec.rate * for_ns / NS_PER_S, 1);
+
+	enter(w, PHASE_LOAD);
+	w->load_start_ns = w->now_ns;
+	w->phase_end_ns = w->now_ns + for_ns;
+	w->ops_left = w->host->budget(w->host, planned);
+	w->is_shortened = w->ops_left < planned;
+	w->latest_load_end_ns = w->now_ns + MIN(for_ns + (w->is_shortened ? 0 : longest_overtime_ns), longest_ns);
+	w->min_ops = w->spec.min_ops ? w->spec.min_ops : MAX(MIN(w->ops_left / 4, (int64_t)USUAL_MIN_OPS), 1);
+	for (size_t i = 0; i < w->nclients; i++) {
+		struct client *client = &w->client[i];
+
+		client->done = (int64_t)i >= w->spec.clients;
+		schedule(w, client);
+	}
+}
+
+static void after_load_request(struct workload *w, struct client *client, const json_t *request,
+			       enum op_outcome outcome)
+{
+	if (outcome == OUTCOME_OK) {
+		w->load_ok++;
+		w->load_ok_writes += !request_only_reads(request);
+		w->load_ok_reads += request_observes(request);
+	}
+	/* Requests to a server that is down only add unknown operations, and each costs a new process. */
+	if (outcome == OUTCOME_UNKNOWN)
+		longer(&client->backoff_ns);
+	else
+		client->backoff_ns = 0;
+	if (w->phase == PHASE_LOAD)
+		schedule(w, client);
+}
+
+static bool lacks_reads_or_writes(const struct workload *w)
+{
+	return !w->load_ok_writes || (!w->load_ok_reads && w->generator.write_percent < 100);
+}
+
+/* A long fault may have covered nearly all of the load. Another second of it costs less than an inconclusive run. */
+static bool extend_load(struct workload *w)
+{
+	if ((w->load_ok >= w->min_ops && !lacks_reads_or_writes(w)) || w->now_ns >= w->latest_load_end_ns)
+		return false;
+	w->phase_end_ns = MIN(w->now_ns + NS_PER_S, w->latest_load_end_ns);
+	w->ops_left = w->spec.rate;
+	return true;
+}
+
+/* ---- the final phase ---- */
+
+static void begin_final_phase(struct workload *w)
+{
+	w->host->end_faults(w->host);
+	enter(w, PHASE_FINAL_WRITE);
+	w->phase_end_ns = w->now_ns + w->spec.within_ns;
+	/* The final write waits for the open requests, and one that a fault has stalled must not use up its time. */
+	for (size_t i = 0; i < w->nclients; i++)
+		w->client[i].deadline_ns = MIN(w->client[i].deadline_ns, w->now_ns + w->spec.within_ns / 4);
+}
+
+static void finish(struct workload *w)
+{
+	static const char group[] = "too few operations";
+
+	if (w->load_ok < w->min_ops)
+		workload_end(w, WORKLOAD_TOO_FEW, group,
+			     "too few operations: %" PRId64 " succeeded before the final phase, and %" PRId64
+			     " are needed",
+			     w->load_ok, w->min_ops);
+	else if (w->is_shortened ? !w->load_ok_writes : lacks_reads_or_writes(w)) /* the final phase has read */
+		workload_end(w, WORKLOAD_TOO_FEW, group, "too few operations: no %s succeeded before the final phase",
+			     w->load_ok_writes ? "read" : "write");
+	else
+		workload_end(w, WORKLOAD_DONE, "", "%s", "");
+}
+
+static void add_result(struct buf *out, const json_t *result)
+{
+	struct buf text = {0};
+
+	buf_add_json(&text, result);
+	buf_addf(out, "%.*s%s", DIFFERENCE_MAX, text.data, text.len > DIFFERENCE_MAX ? "..." : "");
+	buf_clear(&text);
+}
+
+static void describe_disagreement(struct workload *w, const struct client *a, const struct client *b)
+{
+	size_t i = 0;
+
+	while (json_equal(json_array_get(a->results, i), json_array_get(b->results, i)))
+		i++;
+	buf_addf(&w->difference, "%s reads ", target_name(a));
+	add_result(&w->difference, json_array_get(a->results, i));
+	buf_addf(&w->difference, " where %s reads ", target_name(b));
+	add_result(&w->difference, json_array_get(b->results, i));
+	if (w->kind == &kind_register)
+		buf_addf(&w->difference, ", for key %zu", i);
+}
+
+/* Sets `difference` and `only_writes_lack` from the results of a complete round. */
+static void compare_targets(struct workload *w)
+{
+	const struct client *first = &w->client[0], *other = NULL;
+
+	buf_reset(&w->difference);
+	for (size_t i = 1; i < w->targets.n && !other && !w->kind->reads_differ; i++)
+		if (!json_equal(first->results, w->client[i].results))
+			other = &w->client[i];
+	for (size_t i = 0; i < w->targets.n && w->kind->lacks && !w->difference.len; i++) {
+		struct buf what = {0};
+
+		if (w->kind->lacks(&w->generator, w->client[i].results, &what))
+			buf_addf(&w->difference, "%s lacks %s", other ? target_name(&w->client[i]) : "every target",
+				 what.data);
+		buf_clear(&what);
+	}
+	if (other && !w->difference.len)
+		describe_disagreement(w, other, first);
+	w->only_writes_lack = w->difference.len && !other;
+}
+
+/* Whether a read that lacks an acknowledged write violates the model, however long one waits afterwards. */
+static bool forbids_stale_reads(const struct workload *w)
+{
+	if (w->spec.has_other_checker)
+		return false;
+	if (w->kind->has_transactions)
+		return level_find(w->spec.consistency) == level_find("strict-serializable");
+	return (w->model->flags & MODEL_LINEARIZABLE) && (!w->spec.order || !strcmp(w->spec.order, "realtime"));
+}
+
+static void end_with_lost_write(struct workload *w)
+{
+	workload_end(w, WORKLOAD_LOST_WRITE, "an acknowledged write never appears", "after the faults ended, %s",
+		     w->difference.data);
+}
+
+static void after_round(struct workload *w)
+{
+	/* With such a model, the reads of the round after the one that has caught up are the only ones recorded. */
+	const bool was_recorded = w->caught_up || !(w->model->flags & MODEL_FINAL_READS);
+
+	compare_targets(w);
+	w->caught_up = !w->difference.len;
+	if (w->caught_up && was_recorded)
+		finish(w);
+	else if (w->only_writes_lack && forbids_stale_reads(w))
+		end_with_lost_write(w);
+	else
+		begin_round(w, w->now_ns + (w->caught_up ? 0 : longer(&w->pause_ns)));
+}
+
+static void fail_final_reads(struct workload *w)
+{
+	const struct time_text within = time_text(w->spec.within_ns);
+	const struct client *silent = first_undone(w);
+
+	/* A round that the time limit has merely interrupted says less than the last complete one. */
+	for (size_t i = 0; i < w->targets.n; i++)
+		if (!w->client[i].done && w->client[i].trouble.len)
+			silent = &w->client[i];
+	if (!w->difference.len || silent->trouble.len)
+		workload_end(w, WORKLOAD_NOT_LIVE, "a target does not answer",
+			     "%s did not answer the final reads within %s after the faults ended: %s",
+			     target_name(silent), within.text, trouble_of(silent));
+	else if (w->only_writes_lack)
+		end_with_lost_write(w);
+	else
+		workload_end(w, WORKLOAD_NOT_LIVE, "a target does not catch up",
+			     "a target did not catch up within %s after the faults ended: %s", within.text,
+			     w->difference.data);
+}
+
+/* ---- all phases ---- */
+
+static bool needs_one_target(const struct workload *w)
+{
+	return w->phase == PHASE_PREPARE || w->phase == PHASE_FINAL_WRITE;
+}
+
+/* The client whose try was the last to fail, in a phase that needs one target. */
+static const struct client *last_refused(const struct workload *w)
+{
+	return &w->client[(w->turn ? w->turn - 1 : 0) % w->targets.n];
+}
+
+static void on_phase_end(struct workload *w)
+{
+	const struct client *client = needs_one_target(w) ? last_refused(w) : first_undone(w);
+
+	switch (w->phase) {
+	case PHASE_PREPARE:
+	case PHASE_PROBE:
+		workload_end(w, WORKLOAD_NO_SETUP, "set-up was not complete", "%s was not ready within %s: %s",
+			     target_name(client), time_text(w->spec.setup_ns).text, trouble_of(client));
+		break;
+	case PHASE_LOAD:
+		if (!extend_load(w))
+			begin_final_phase(w);
+		break;
+	case PHASE_FINAL_WRITE:
+		workload_end(w, WORKLOAD_NOT_LIVE, "no target accepts a write",
+			     "no target accepted a write within %s after the faults ended; for %s, %s",
+			     time_text(w->spec.within_ns).text, target_name(client), trouble_of(client));
+		break;
+	case PHASE_FINAL_READ:
+		fail_final_reads(w);
+		break;
+	}
+}
+
+/* The targets take turns, with a pause after each has tried. */
+static void after_try(struct workload *w, enum op_outcome outcome)
+{
+	const size_t next = ++w->turn % w->targets.n;
+
+	if (outcome == OUTCOME_OK)
+		enter(w, w->phase == PHASE_PREPARE ? PHASE_PROBE : PHASE_FINAL_READ);
+	else
+		w->client[next].next_ns = w->now_ns + (next ? 0 : longer(&w->pause_ns));
+}
+
+static void after_probe(struct workload *w, struct client *client, const struct answer *answer)
+{
+	client->done = answer->result && (!w->kind->is_ready || w->kind->is_ready(&w->generator, answer->result));
+	client->next_ns = w->now_ns + longer(&client->backoff_ns);
+	if (answer->result && !client->done) {
+		buf_adds(&client->trouble, "it reads ");
+		add_result(&client->trouble, answer->result);
+	}
+	if (!first_undone(w))
+		begin_load(w);
+}
+
+static void after_answer(struct workload *w, struct client *client, const json_t *request, const struct answer *answer)
+{
+	if (client->in_load)
+		after_load_request(w, client, request, answer->outcome);
+	else if (needs_one_target(w))
+		after_try(w, answer->outcome);
+	else if (w->phase == PHASE_PROBE)
+		after_probe(w, client, answer);
+	else if (answer->result)
+		json_array_append(client->results, answer->result);
+	else
+		client->next_ns = w->now_ns + longer(&client->backoff_ns);
+}
+
+/* Whether the client has a request to make in this phase, now or later. */
+static bool has_work(const struct workload *w, const struct client *client)
+{
+	if (client->request || client->done)
+		return false;
+	if (w->phase == PHASE_LOAD)
+		return w->ops_left > 0;
+	if (!needs_one_target(w))
+		return true;
+	/* The final write follows the requests of the load. */
+	for (size_t i = 0; i < w->nclients; i++)
+		if (w->client[i].request)
+			return false;
+	return client == &w->client[w->turn % w->targets.n];
+}
+
+static json_t *next_request(struct workload *w, const struct client *client)
+{
+	switch (w->phase) {
+	case PHASE_PREPARE:
+		return w->kind->prepare(&w->generator);
+	case PHASE_PROBE:
+		return w->kind->probe(&w->generator);
+	case PHASE_LOAD:
+		w->ops_left--;
+		return w->kind->generate(&w->generator);
+	case PHASE_FINAL_WRITE:
+		return w->kind->final_write(&w->generator);
+	default:
+		return w->kind->final_read(&w->generator, client->results);
+	}
+}
+
+static bool is_recorded(const struct workload *w, const json_t *request)
+{
+	if (w->phase == PHASE_PROBE)
+		return !request_only_reads(request);
+	if (w->phase == PHASE_FINAL_READ && (w->model->flags & MODEL_FINAL_READS))
+		return w->caught_up;
+	return w->phase != PHASE_PREPARE;
+}
+
+/* A connection that a fault has broken may never answer, so the final phase needs time for another try. */
+static int64_t timeout_ns(const struct workload *w)
+{
+	if (w->phase == PHASE_LOAD)
+		return w->spec.timeout_ns;
+	if (w->phase < PHASE_LOAD)
+		return MAX(w->spec.timeout_ns, least_patience_ns);
+	return MAX(w->spec.timeout_ns, MIN(least_patience_ns, w->spec.within_ns / 4));
+}
+
+static void start_request(struct workload *w, struct client *client)
+{
+	json_t *request = next_request(w, client);
+
+	client->in_load = w->phase == PHASE_LOAD;
+	if (request) {
+		client_send(w, client, request, is_recorded(w, request), timeout_ns(w));
+		return;
+	}
+	client->done = true;
+	if (!first_undone(w))
+		after_round(w);
+}
+
+/* Does all that is due. Returns the time at which more will be. */
+static int64_t advance(struct workload *w)
+{
+	int64_t wake_ns;
+
+	for (size_t i = 0; i < w->nclients; i++) {
+		struct answer answer;
+		json_t *request = client_poll(w, &w->client[i], &answer);
+
+		if (request && w->outcome.end == WORKLOAD_RUNS)
+			after_answer(w, &w->client[i], request, &answer);
+		json_decref(request);
+		json_decref(answer.result);
+	}
+	if (w->outcome.end == WORKLOAD_RUNS && w->now_ns >= w->phase_end_ns)
+		on_phase_end(w);
+	for (size_t i = 0; i < w->nclients && w->outcome.end == WORKLOAD_RUNS; i++)
+		if (w->client[i].next_ns <= w->now_ns && has_work(w, &w->client[i]))
+			start_request(w, &w->client[i]);
+	wake_ns = w->phase_end_ns;
+	for (size_t i = 0; i < w->nclients; i++) {
+		const struct client *client = &w->client[i];
+
+		if (client->request)
+			wake_ns = MIN(wake_ns, client->deadline_ns);
+		else if (client->next_ns < wake_ns && has_work(w, client))
+			wake_ns = client->next_ns;
+	}
+	return wake_ns;
+}
+
+static void shut_down(struct workload *w)
+{
+	for (size_t i = 0; i < w->nclients; i++)
+		client_stop(w, &w->client[i]);
+	if (w->phase == PHASE_FINAL_READ)
+		buf_addf(&w->children.report, "%" PRId64 " acknowledged, %" PRId64 " unknown, %" PRId64 " refused\n",
+			 w->count[OUTCOME_OK], w->count[OUTCOME_UNKNOWN], w->count[OUTCOME_FAILED]);
+	if (w->phase == PHASE_FINAL_READ && !w->spec.client && !w->saw_value)
+		buf_adds(&w->children.report,
+			 "no read has shown a value; do the commands exit with 0 after an error?\n");
+}
+
+bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct workload_syscall *next)
+{
+	int64_t wake_ns;
+
+	w->now_ns = now_ns;
+	if (w->started) {
+		children_result(&w->children, result);
+	} else {
+		w->started = true;
+		w->phase_end_ns = now_ns + w->spec.setup_ns;
+		enter(w, w->kind->prepare ? PHASE_PREPARE : PHASE_PROBE);
+	}
+	/* Pending reads come first, or an answer that has arrived could count as timed out. */
+	if (children_work(&w->children, next))
+		return true;
+	if (w->outcome.end != WORKLOAD_RUNS)
+		return false;
+	wake_ns = advance(w);
+	if (w->outcome.end != WORKLOAD_RUNS)
+		shut_down(w);
+	if (children_work(&w->children, next))
+		return true;
+	if (w->outcome.end != WORKLOAD_RUNS)
+		return false;
+	children_wait(&w->children, MAX(wake_ns - now_ns, (int64_t)0), next);
+	return true;
+}
+
+struct workload *workload_new(const struct workload_spec *spec, struct workload_host *host)
+{
+	struct workload *w = xnew(struct workload);
+	char *list = xstrdup(spec->targets ? spec->targets : ""), *rest = list;
+
+	w->spec = *spec;
+	workload_spec_complete(&w->spec);
+	w->host = host;
+	w->kind = workload_kind_find(spec->name);
+	w->model = workload_model_find(w->kind, spec->model);
+	generator_init(&w->generator, host->seed, w->spec.keys);
+	w->generator.with_cas = (w->model->flags & MODEL_CAS) && (spec->client || spec->command[SHELL_CAS]);
+	w->generator.write_percent = w->model->flags & MODEL_FINAL_READS ? 100 : w->spec.write_percent;
+	rng_init(&w->timing, host->seed, "timing");
+	while (rest)
+		strvec_add(&w->targets, strsep(&rest, ","));
+	free(list);
+	w->nclients = MAX((size_t)w->spec.clients, w->targets.n);
+	w->client = xnewn(struct client, w->nclients);
+	children_init(&w->children, host, w->nclients);
+	for (size_t i = 0; i < w->nclients; i++)
+		w->client[i] = (struct client){.child = &w->children.v[i],
+					       .target = w->targets.v[i % w->targets.n],
+					       .process = (int64_t)i,
+					       .results = json_array()};
+	return w;
+}
+
+void workload_free(struct workload *w)
+{
+	for (size_t i = 0; i < w->nclients; i++) {
+		json_decref(w->client[i].request);
+		json_decref(w->client[i].results);
+		buf_clear(&w->client[i].trouble);
+	}
+	free(w->client);
+	children_clear(&w->children);
+	strvec_clear(&w->targets);
+	generator_clear(&w->generator);
+	buf_clear(&w->difference);
+	free(w);
+}
+
+const struct workload_outcome *workload_outcome(const struct workload *w)
+{
+	return &w->outcome;
+}
+
+struct workload_checker workload_checker(const struct workload *w)
+{
+	struct workload_checker checker = {0};
+
+	snprintf(checker.model, sizeof checker.model, "%s",
+		 w->model->checked_as ? w->model->checked_as : w->model->name);
+	snprintf(checker.consistency, sizeof checker.consistency, "%s", w->spec.consistency ? w->spec.consistency : "");
+	snprintf(checker.order, sizeof checker.order, "%s", w->spec.order ? w->spec.order : "");
+	if (w->kind->balance)
+		snprintf(checker.initial, sizeof checker.initial, "%" PRId64, w->kind->balance * w->spec.keys);
+	return checker;
+}

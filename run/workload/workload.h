@@ -1,0 +1,42 @@
+/* Runs a workload: its set-up, the generated operations and the final phase (docs/guides/workloads.md). */
+#ifndef WORKLOAD_WORKLOAD_H
+#define WORKLOAD_WORKLOAD_H
+
+#include "run/workload/host.h"
+#include "run/workload/record.h"
+#include "run/workload/spec.h"
+
+enum workload_end {
+	WORKLOAD_RUNS,
+	WORKLOAD_DONE,
+	/* These two are verdicts unless the history has a violation, which says more. */
+	WORKLOAD_TOO_FEW,
+	WORKLOAD_LOST_WRITE,
+	/* These are verdicts at once. */
+	WORKLOAD_NOT_LIVE,
+	WORKLOAD_NO_SETUP,
+	WORKLOAD_BAD_CLIENT,
+};
+
+struct workload_outcome {
+	enum workload_end end;
+	const char *group; /* what such ends have in common; a constant */
+	char message[448];
+};
+
+struct workload;
+
+/* The spec must have passed workload_spec_check(). Its strings and the host must outlive the workload. */
+struct workload *workload_new(const struct workload_spec *spec, struct workload_host *host);
+void workload_free(struct workload *w);
+
+/*
+ * Takes the result of the last syscall, which the first call ignores, and chooses the next. `now_ns` is the monotonic
+ * clock. Returns false when the workload has ended and none of its clients is left.
+ */
+bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct workload_syscall *next);
+
+const struct workload_outcome *workload_outcome(const struct workload *w);
+struct workload_checker workload_checker(const struct workload *w);
+
+#endif

@@ -1,0 +1,92 @@
+#include "search/sweep/seed_list.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+#include "engine/engine.h"
+#include "engine/report/text/status_line.h"
+#include "engine/shard/journal.h"
+#include "engine/rundir/remember.h"
+#include "engine/rundir/rundir.h"
+
+#include <inttypes.h>
+
+static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
+{
+	struct engine *en = ctx;
+
+	if (!seeds_next(&en->o->seeds, &t->cfg.seed))
+		return SOURCE_END;
+	if (en->o->keep)
+		t->dir = rundir_path(t->cfg.seed);
+	return SOURCE_TRIAL;
+}
+
+static void result(void *ctx, struct trial *t)
+{
+	struct engine *en = ctx;
+	const bool says_nothing = outcome_of(&t->res) == OUTCOME_UNDECIDED || t->res.cls == CLASS_HARNESS;
+	struct err e = {0};
+
+	if (en->o->remember && !says_nothing && remember_seed(en->o, t->cfg.seed, outcome_is_bad(&t->res), &e) < 0)
+		reporter_message(&en->reporter, "%s", e.msg);
+	if (!t->dir && reporter_is_culprit(&en->reporter, &t->res))
+		t->dir = rundir_path(t->cfg.seed);
+}
+
+static void progress(void *ctx)
+{
+	const struct engine *en = ctx;
+	const struct tally *tally = &en->tally;
+	struct buf text = {0};
+
+	if (!en->reporter.many)
+		return;
+	buf_addf(&text, "%" PRIu64, tally->done);
+	if (tally->total != UINT64_MAX)
+		buf_addf(&text, " of %" PRIu64, tally->total);
+	buf_addf(&text, " seeds  %" PRIu64 " failed", tally_bad(tally));
+	if (tally->gave_up)
+		buf_addf(&text, "  %" PRIu64 " inconclusive", tally->gave_up);
+	status_line_show(status_line_left(tally->elapsed_ms, en->o->for_s * 1000, tally->done, tally->total),
+			 "%s  %.1f seeds/s", text.data, (double)tally->done * 1000 / (double)MAX(tally->elapsed_ms, 1));
+	buf_clear(&text);
+}
+
+static int run_seeds(struct run_options *o, struct journal *journal)
+{
+	struct engine en;
+	const struct source source = {.ctx = &en,
+				      .count = seeds_count(&o->seeds),
+				      .next = next,
+				      .result = result,
+				      .progress = progress,
+				      .stores = true,
+				      .until_fail = o->until_fail,
+				      .for_ms = o->for_s * 1000};
+	int status;
+
+	if (engine_open(&en, o, o->parallel || source.count > 1 ? REPORT_SWEEP : REPORT_RUN) == 0) {
+		en.tally.total = source.count;
+		en.tally.needs_match = o->cfg.until_output;
+		en.tally.wants_faults = options_ask_for_faults(o);
+		engine_keep_journal(&en, journal);
+		engine_run(&en, &source);
+	}
+	status = engine_close(&en);
+	sweep_reraise(en.tally.signal);
+	return status;
+}
+
+int seed_list_run(struct run_options *o)
+{
+	struct journal *journal = NULL;
+	struct err e = {0};
+	int status = STATUS_HARNESS;
+
+	if ((o->shard.count && !(journal = journal_open(o, NULL, &e))) || (o->remember && remember_load(o, &e) < 0))
+		printable_error(e.msg);
+	else
+		status = run_seeds(o, journal);
+	journal_close(journal);
+	return status;
+}

@@ -1,0 +1,89 @@
+#!/usr/bin/env bash
+# The length of the help, and the answers to mistyped command lines.
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+
+too_long() { # ARGS...
+	local lines
+	lines=$(simrun "$@" | wc -l)
+	((lines >= 3 && lines <= 45)) || echo "simrun $*: $lines lines"
+}
+
+answers 0 'help all lists the commands' '^  setup-complete ' simrun help all
+mapfile -t names < <(sed -n '/^commands/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p' out)
+clean 'each -h fits on a screen' "$(too_long -h && for name in "${names[@]}"; do too_long "$name" -h; done)"
+exits 0 '-h' simrun -h
+clean '-h names every command' "$(for name in hunt "${names[@]}"; do grep -qw -- "$name" out || echo "$name"; done)"
+answers 0 'hunt -h says where the rest is' '^simrun help hunt lists [0-9]+ more options' simrun hunt -h
+answers 0 'help hunt has the rest' '^  -feedback ' simrun help hunt
+answers 0 'a topic' '^  -preempt ' simrun help threads
+silent 'it has only its own options' '^  -seeds '
+answers 0 'the exit statuses' '^  124 ' simrun help status
+
+printf '#!/bin/sh\necho "got $*"\n' >t.sh
+chmod +x t.sh
+answers 127 'a mistyped command' "did you mean the command 'hunt'" simrun hnut ./t.sh
+answers 127 'a misplaced command' 'hunt is a command, and must come first' simrun -j 1 hunt ./t.sh
+answers 129 'a mistyped topic' "did you mean 'threads'" simrun help thread
+answers 129 'a mistyped option' "did you mean '-until-fail'" simrun -untilfial ./t.sh
+answers 129 'a mistyped kind among random faults' "did you mean 'partition'" simrun -faults crash,partion ./t.sh
+answers 129 'a mistyped kind of one fault' "did you mean 'crash'" simrun -fault carsh:at=1s ./t.sh
+answers 129 'a mistyped model' "did you mean 'cas-register'" simrun check -model cas-regsiter t.sh
+answers 0 'version' '^simrun [0-9]+\.' simrun version
+succeeds '-j2' simrun -j2 -seeds 1-2 ./t.sh
+succeeds '--jobs' simrun --jobs 2 -seeds 1-2 ./t.sh
+answers 0 'init -o' '^wrote other.json' simrun init -o other.json
+answers 129 'init with two files' "unexpected argument 'b'" simrun init -o a b
+answers 129 '-j0' "option '-j 0'" simrun -j0 ./t.sh
+
+answers 129 'an option after a test runner' 'note: -junit goes to the program' simrun flaky ./t.sh -junit x.xml
+answers 0 'an option after the program' 'note: -seeds goes to the program' simrun ./t.sh -seeds 1-100
+says 'the program gets it' '^got -seeds 1-100$'
+exits 0 'the same after --' simrun -- ./t.sh -seeds 1-100
+silent 'there it is meant' 'note:'
+exits 0 "other programs' options" simrun ./t.sh -j 2 -v -timeout 5s
+silent 'they get no note' 'note:'
+echo '{}' >simrun.json
+answers 0 'a configuration that is not read' 'note: ./simrun.json is not read without -c' simrun ./t.sh
+exits 0 'one that is read' simrun -c simrun.json ./t.sh
+silent 'it gets no note' 'note:'
+rm simrun.json
+
+bind="import socket; socket.socket(socket.AF_UNIX).bind('db.sock')"
+connect="import socket; socket.socket(socket.AF_UNIX).connect('db.sock')"
+exits 1 'a socket that a guest left' simrun /usr/bin/python3 -Sc "$bind; $connect"
+silent "it is not taken for the host's" '^hint:'
+/usr/bin/python3 -Sc "$bind"
+answers 1 'a service of the host' "^hint: .*db.sock, but guests cannot reach the host's services" \
+	simrun /usr/bin/python3 -Sc "$connect"
+
+# The server answers each connection with a line. The client is bash.
+cat >server.py <<'END'
+import socket
+server = socket.create_server(("127.0.0.1", 7001))
+while True:
+    server.accept()[0].sendall(b"yes\n")
+END
+client() { # TRIES EXPECTED
+	cat >client.sh <<-END
+		SIMRUN_NODE=db /usr/bin/python3 -S server.py &
+		sleep 2
+		for try in {1..$1}; do read -r reply </dev/tcp/127.0.0.1/7001 && break; sleep 1; done
+		[ "\$reply" = $2 ]
+	END
+}
+outage=(-fault 'crash:node=db,at=1s,downtime=3500ms' bash client.sh)
+client 1 yes
+answers 1 'a script that does not retry' '^hint: the driver gave up at its first request' simrun "${outage[@]}"
+answers 1 'its find has the hint' '^  hint: the driver gave up' simrun hunt -runs 2 -shrink 0 "${outage[@]}"
+silent 'the hunt does not repeat it' '^hint:'
+client 2 yes
+exits 1 'a script that retries too briefly' simrun "${outage[@]}"
+silent 'it is not told to retry' '^hint:'
+client 9 no
+exits 1 'a wrong reply after an outage' simrun "${outage[@]}"
+silent 'it is not blamed on the script' '^hint:'
+printf '%s\n' 'SIMRUN_NODE=db /usr/bin/python3 -S server.py &' 'sleep 0.5' ': </dev/tcp/127.0.0.1/7001' 'sleep 9' 'exit 1' >client.sh
+answers 1 'a failure after a probe of the port and a later outage' '^FAIL .* crash' simrun "${outage[@]}"
+silent 'the probe is no unanswered request' '^hint:'
+done_testing

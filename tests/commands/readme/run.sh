@@ -1,0 +1,231 @@
+#!/usr/bin/env bash
+# Runs the scripts of README.md, and each command of the table in docs/guides/commands.md in an empty directory. The
+# suite supplies the programs and the RUN that a command names, and cuts its budget. A row without a test fails.
+# run.sh [REGEX]: only the commands that match; "README" selects the scripts.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+lost='assert: driver: an acknowledged write is lost'
+
+code_block() { # PAGE LANGUAGE [NUMBER]
+	awk -v fence="\`\`\`$2" -v wanted="${3-1}" '
+		$0 == fence && ++found == wanted { inside = 1; next }
+		inside && /^```/ { exit }
+		inside' "$top/$1"
+}
+
+# ---- the README's scripts ----
+
+# The hunt must give the cause that the README shows, and pass with the remedy that the README gives.
+# shellcheck disable=SC2016 # the backquotes are Markdown's
+first_screen() {
+	local command cause remedy seed
+	command=$(code_block README.md console | sed -n 's/^\$ //p')
+	cause=$(code_block README.md console | grep 'never made durable')
+	remedy=$(sed -n 's/.* With `\(.*\)` before the `insert`, the hunt passes.*/\1/p' "$top/README.md")
+	code_block README.md sh >commit.sh
+	chmod +x commit.sh
+	answers 1 'README: the hunt fails' '^failure 1 of 1, .*a committed row is lost' \
+		bash -c "${command/hunt/hunt -runs 200}"
+	# The first find differs between hosts, and one that needs several power losses has another sentence.
+	for seed in 2 3; do
+		! grep -qxF -- "${cause:-?}" "$out_file" || break
+		sed 's/^/# /' "$out_file"
+		capture bash -c "${command/hunt/hunt -seed $seed -runs 200}"
+	done
+	clean 'README: it names the cause that the README shows, and the demo has this script' \
+		"$(grep -qxF -- "${cause:-?}" "$out_file" || show "$out_file"; cmp commit.sh "$top/examples/first/commit.sh")"
+	sed -i "s/\"insert/\"$remedy insert/" commit.sh
+	succeeds 'README: it passes with the remedy' bash -c "${command/hunt/hunt -runs 30}"
+	says 'README: that hunt had power losses' 'power loss discarded file operations: [1-9]'
+}
+
+readme_cluster() {
+	code_block README.md sh 2 >cluster.sh
+	chmod +x cluster.sh
+	answers 1 'README: the cluster is not linearizable' '^FAIL .* linearizability: ' \
+		simrun -fault cut:from=primary,to=replica,at=500ms,for=3s ./cluster.sh
+}
+
+# ---- what the commands name ----
+
+buggy_cluster() { cp "$top/tests/commands/readme/cluster.sh" .; }
+fix_cluster() { sed -i 's/#fix //' cluster.sh; }
+
+# RUN fails because of the first of its two faults.
+failing_run() {
+	buggy_cluster
+	capture simrun -fault power:node=primary,at=7s,policy=all-lost -fault pause:node=primary,at=17s,for=1ms ./cluster.sh
+}
+
+# RUN is a run of the script in "Writing a test".
+redis_run() {
+	code_block docs/guides/writing-a-test.md bash >cluster.sh
+	chmod +x cluster.sh
+	succeeds "$row: the guide's script passes" simrun -keep -faults none ./cluster.sh
+}
+
+flaky_go_module() {
+	printf 'module flaky\n\ngo 1.19\n' >go.mod
+	cat >order_test.go <<-'END'
+		package flaky
+
+		import "testing"
+
+		func TestOrder(t *testing.T) {
+			for key := range map[int]bool{0: true, 1: true, 2: true, 3: true, 4: true, 5: true, 6: true, 7: true} {
+				if key > 1 {
+					t.Fatal("it depends on the order of a map")
+				}
+				break
+			}
+		}
+	END
+	go test -run '^$' ./... >/dev/null # fills the build cache, as a user's earlier runs have
+}
+
+stale_history() {
+	cat >history.edn <<-'END'
+		{:type :invoke, :f :write, :value 1, :process 0}
+		{:type :ok, :f :write, :value 1, :process 0}
+		{:type :invoke, :f :read, :value nil, :process 1}
+		{:type :ok, :f :read, :value nil, :process 1}
+	END
+}
+
+# ---- the tests ----
+
+# Runs $row as a shell would. If TEXT is given, REPLACEMENT takes its place, to cut the budget or to supply input.
+row_gives() { # STATUS REGEX [TEXT REPLACEMENT]
+	local command=${row/RUN/seed-1}
+	command=${command/FILE/history.edn}
+	[ $# = 2 ] || command=${command/"$3"/"$4"}
+	answers "$1" "$row" "$2" bash -c "$command"
+}
+
+test_search() {
+	case $row in
+	'simrun hunt -for 1h -corpus '*)
+		buggy_cluster
+		row_gives 1 "$lost" '-for 1h' '-for 1h -runs 25 -shrink 4'
+		capture bash -c "${row/-for 1h/-runs 2 -shrink 0}"
+		says "$row: the next hunt continues" '^corpus .*: [1-9][0-9]* records read'
+		;;
+	'simrun hunt -until-fail ./program')
+		"${CC:-cc}" -O1 -g -pthread -o program "$top/tests/threads/switches/programs/lock_order.c"
+		row_gives 1 '^failure 1 .*deadlock'
+		;;
+	'simrun hunt -html report.html '*)
+		buggy_cluster
+		row_gives 1 "$lost" hunt 'hunt -runs 25 -shrink 4'
+		says "$row: the page has the failure" 'an acknowledged write is lost' report.html
+		;;
+	'simrun -seeds '*' ./cluster.sh')
+		buggy_cluster
+		# A sweep has no power losses by default, but a crash makes the node write again.
+		echo 'if uniq -d log | grep -q .; then simrun fail "a write is repeated"; fi' >>cluster.sh
+		row_gives 1 '^FAIL seed .*a write is repeated' 1-5000 1-200
+		;;
+	'simrun flaky go test ./...')
+		have "$row" go && flaky_go_module || return
+		row_gives 1 ' 1 flaky' flaky 'flaky -runs 20 -shrink 4'
+		says "$row: the test is the flaky one" 'it depends on the order of a map'
+		;;
+	'simrun -explore crashes '*)
+		buggy_cluster
+		row_gives 1 '^FAIL primary loses power '
+		;;
+	'simrun mutate '*)
+		buggy_cluster && fix_cluster
+		row_gives 0 'fsync of files +noticed in' 1-100 1-10
+		;;
+	*) not_ok "$row" 'tests/commands/readme/run.sh has no test for this command' ;;
+	esac
+}
+
+test_stored_run() {
+	case $row in
+	'simrun replay -v RUN')
+		failing_run
+		row_gives 1 '^the same run as recorded'
+		says "$row: has the failure" "^FAIL seed 1 .*$lost"
+		;;
+	'simrun shrink RUN')
+		failing_run
+		row_gives 1 '^seed 1 fails with 1 of its 2 faults'
+		;;
+	'simrun why RUN')
+		failing_run
+		row_gives 0 '^the failure became inevitable between 7\.0' why 'why -samples 2'
+		;;
+	'simrun replay -until 4s -exec '*)
+		have "$row" redis-server redis-cli && redis_run && row_gives 0 '^1$'
+		;;
+	'simrun replay -until 4s -gdb primary RUN')
+		have "$row" redis-server redis-cli gdb && redis_run &&
+			GDB='gdb -nx -batch -ex reverse-stepi -ex backtrace' row_gives 0 '^#[0-9]+ .* aeMain '
+		;;
+	'simrun replay -trace calls RUN')
+		failing_run
+		row_gives 1 '^the same run as recorded'
+		says "$row: the trace has syscalls" '"type":"call"' .simrun/seed-1/trace.jsonl
+		;;
+	'simrun pack RUN')
+		failing_run
+		row_gives 0 'seed-1\.tar\.zst'
+		mv .simrun/seed-1.tar.zst . && rm -r .simrun cluster.sh
+		answers 1 "$row: the archive replays alone" '^the same run as recorded' simrun replay seed-1.tar.zst
+		;;
+	'simrun retest RUN')
+		failing_run
+		fix_cluster
+		row_gives 0 '^PASS .* 20 runs: 20 passed' retest 'retest -runs 20'
+		;;
+	'simrun pin RUN '*)
+		failing_run
+		row_gives 0 'lost-write\.pin\.json'
+		rm -r .simrun
+		answers 1 "$row: the pin file fails" 'fails in the same way' simrun retest -runs 1 lost-write.pin.json
+		;;
+	*) not_ok "$row" 'tests/commands/readme/run.sh has no test for this command' ;;
+	esac
+}
+
+test_row() {
+	case $row in
+	'simrun check -history FILE')
+		stale_history
+		row_gives 1 'is not linearizable'
+		;;
+	'simrun init')
+		row_gives 0 'simrun\.json'
+		answers 1 "$row: simrun starts the file's workload" 'client exited with status 127' simrun -c simrun.json
+		;;
+	'simrun mcp')
+		printf '{"jsonrpc":"2.0",%s}\n' '"id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18"}' \
+			'"method":"notifications/initialized"' '"id":2,"method":"tools/list"' >"$work/requests"
+		row_gives 0 '"name": ?"simrun_hunt"' mcp "mcp <$work/requests"
+		;;
+	*RUN*) test_stored_run ;;
+	*) test_search ;;
+	esac
+}
+
+# Every row of the table must have a command, so that another way of writing one cannot hide it.
+# shellcheck disable=SC2016 # the backquotes are Markdown's
+mapfile -t rows < <(awk '$0 == "| To | Run |" { getline; inside = 1; next } inside && !/^\|/ { exit } inside' \
+	"$top/docs/guides/commands.md" |
+	sed -E 's/^\|[^|]*\| `(.*)` \|$/\1/')
+holds 'commands.md has the table' "${#rows[@]} >= 10"
+for row in "${rows[@]}"; do
+	[[ $row =~ ${1-.} ]] || continue
+	cd "$(mktemp -d "$work/XXXXXX")" || exit 1
+	test_row
+done
+if [[ README =~ ${1-.} ]]; then
+	cd "$(mktemp -d "$work/XXXXXX")" || exit 1
+	have 'README: the first screen' sqlite3 && first_screen
+	have 'README: the cluster' redis-server redis-cli && readme_cluster
+fi
+done_testing

@@ -1,0 +1,240 @@
+#!/usr/bin/env bash
+# A pass has evidence and a failure is real, in every command. Usage: run.sh [PART...]
+# shellcheck disable=SC2016,SC2317 # the guests' shell expands these; parts are called by name
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+
+scenario() { # WORKLOAD [MEMBERS]
+	echo '{"nodes": [{"name": "n1", "cmd": ["sleep", "1000"]}'"${2-}"'], "duration": "3s",
+	       "workload": {"name": "client", "cmd": "'"$1"'"}}' >simrun.json
+}
+
+# Its node restarts after a crash. The script then runs the file "after".
+cat >restarts.sh <<'END'
+d=$(mktemp -d)
+SIMRUN_NODE=n sh -c "echo up >>$d/starts; sleep 100" &
+sleep 10
+[ "$(wc -l <"$d/starts")" = 1 ] || . ./after
+END
+crash=(-fault 'crash:node=n,at=3s,downtime=10ms')
+
+evidence() {
+	scenario 'sleep 1000'
+	answers 2 'a workload that never finishes is no pass' '^UNKNOWN seed 1 .*no evidence' \
+		simrun -faults none -keep -json run.jsonl -junit run.xml -c simrun.json
+	says 'it says why' 'no run has evidence: no driver or workload finished'
+	says 'so does the JSON' '"no_evidence":"no driver' run.jsonl
+	says 'JUnit skips it' '<skipped' run.xml
+	answers 0 'the list of runs does not call it a pass' '^seed-1 .*  no evidence: no driver' simrun runs
+	exits 2 'its replay has the same status' simrun replay seed-1
+	sed -i '/"no_evidence"/d' .simrun/seed-1/result.json
+	answers 0 'a run of an earlier release keeps its status' '^PASS seed 1' simrun replay seed-1
+	answers 2 'a hunt' '^no run has evidence' simrun hunt -runs 2 -c simrun.json
+	for k in 1 2; do capture simrun -faults none -seeds 1-2 -shard "$k/2" -shard-dir shards -c simrun.json; done
+	answers 2 'a merge' '^2 seeds: 0 passed.* 2 without evidence' simrun merge shards
+	sed -i -E 's/,"no_evidence":"[^"]*"//' shards/*.jsonl
+	answers 0 'journals of an earlier release keep their status' '^2 seeds: 2 passed' simrun merge shards
+
+	scenario 'simrun prop reachable begun; sleep 1000'
+	answers 0 'a property is evidence' '^PASS seed 1 .*time horizon' simrun -faults none -c simrun.json
+	scenario 'simrun op ok $(simrun op invoke 1 put k 1); sleep 1000'
+	answers 0 'an ok operation is evidence' '^PASS seed 1 .*time horizon' simrun -faults none -c simrun.json
+	echo '{"nodes": [{"name": "n1", "cmd": "sleep 1000"}], "duration": "3s"}' >simrun.json
+	succeeds 'nodes without a workload that last are evidence' simrun -faults none -c simrun.json
+	sed -i 's/1000/1/' simrun.json
+	answers 2 'nodes that end early are none' 'every node ended' simrun -faults none -c simrun.json
+	mkdir template && ln -s /bin/true template/first_setup
+	printf '#!/bin/sh\nsleep 1000\n' >template/singleton_driver_hangs && chmod +x template/singleton_driver_hangs
+	echo '{"nodes": [{"name": "n", "cmd": "simrun setup-complete; sleep 1000"}], "templates": {"node": "n", "dir": "template"}}' >simrun.json
+	answers 2 'the first_ command of a template is none' '^UNKNOWN seed 1 .*no evidence' \
+		simrun -faults none "${crash[@]}" -c simrun.json
+	answers 2 'a model needs an operation' 'a model was named' simrun -model register true
+	answers 2 'and one that is ok' 'a model was named' \
+		simrun hunt -runs 2 -model kv sh -c 'simrun op fail "$(simrun op invoke 1 get k)"'
+}
+
+retest() {
+	echo 'exit 1' >after
+	exits 1 'the stored run fails' simrun "${crash[@]}" -inconclusive-exit 9 sh restarts.sh
+	echo 'exit 9' >after
+	answers 2 'retest: the pass without faults does not count' '^UNKNOWN .* 1 passed, 0 failed, 3 inconclusive' \
+		simrun retest -runs 4 -junit retest.xml seed-1
+	says 'nor does it in JUnit' '<skipped' retest.xml
+	sed -i.old 's/sleep 100/sleep 3.1/' restarts.sh # a crash that comes later finds no node
+	answers 2 'nor does a pass in which the fault misses' '^UNKNOWN .* ([2-9]|10) passed, 0 failed, [0-9]+ inconclusive' \
+		simrun retest -runs 12 seed-1
+	mv restarts.sh.old restarts.sh
+	echo : >after
+	answers 0 'retest: a fix passes -strict' '^PASS' simrun retest -strict -runs 4 seed-1
+	sed -i.old 's/NODE=n/NODE=m/' restarts.sh
+	answers 0 'a stored fault that hits nothing is a warning' '^warning: fault crash.1' simrun retest -runs 3 seed-1
+	answers 2 'and with -strict no pass' 'not tested.*crash.1' simrun retest -strict -runs 3 seed-1
+	mv restarts.sh.old restarts.sh
+}
+
+strict() {
+	local idle=(-fault 'crash:node=nobody,at=1s')
+
+	echo : >after
+	succeeds 'a fault that never fires is a warning' simrun "${idle[@]}" sh restarts.sh
+	answers 2 'and with -strict no pass' 'not tested.*crash.1 had no effect' simrun -strict "${idle[@]}" sh restarts.sh
+	answers 2 'in a hunt' 'not tested.*crash.1 had no effect' simrun hunt -runs 4 -strict "${idle[@]}" sh restarts.sh
+	capture simrun -seeds 1-2 -shard 1/1 -shard-dir idle "${idle[@]}" sh restarts.sh
+	answers 2 'in a merge' 'not tested.*crash.1 had no effect' simrun merge -strict -junit merge.xml idle
+	says 'JUnit has an error for it' '<error .*not tested' merge.xml
+	capture simrun -seeds 1-2 -shard 1/1 -shard-dir strict -strict "${idle[@]}" sh restarts.sh
+	answers 2 'a merge takes -strict from its shards' 'not tested.*crash.1 had no effect' simrun merge strict
+	succeeds 'a fault that fires passes -strict' simrun -strict "${crash[@]}" sh restarts.sh
+	scenario true ', {"name": "n2"}'
+	answers 2 'a node that never starts' 'not tested.*node n2 was never started' simrun -strict -faults none -c simrun.json
+	answers 2 'tests that all skip' 'not tested.*every test was skipped' simrun -strict echo '=== 2 skipped in 0.01s ==='
+	answers 2 'a switch that never fires' 'not tested.*switch at start' simrun -strict -switch at=start,hold=1ms true
+	scenario 'sleep 1' ', {"name": "n2", "cmd": "./missing", "restart": "always"}'
+	answers 2 'a node whose program is missing' 'not tested.*node n2 was never started' \
+		simrun -strict -faults none -c simrun.json
+	answers 0 'a malformed check is a warning' 'warning: a call of simrun prop had wrong arguments.*: a comparison is' \
+		simrun -seeds 1-2 sh -c 'simrun prop always m "" ">" 3; true'
+	answers 2 'and with -strict no pass, even if only some runs have it' 'not tested.*had wrong arguments$' \
+		simrun -seeds 1-8 -strict sh -c 'case $(simrun random) in *[0-3]) simrun prop reachable two words ;; esac; true'
+	says 'the other runs have none' 'simrun prop had wrong arguments.*in [1-7] seed'
+	exits 1 'a failure stays one' simrun -strict "${idle[@]}" false
+}
+
+quiet_pass() { # NAME ARGS...
+	succeeds "$1" simrun "${@:2}"
+	silent "$1: no warning" '^warning'
+}
+
+nodes() {
+	local shell start clash='SIMRUN_NODE=a sleep 9 & SIMRUN_NODE=b sh -c "sleep 0.5; exit 1" & sleep 2'
+
+	echo text >plain
+	printf '#!/no/such/interpreter\n' >orphan && chmod +x orphan
+	for shell in sh bash; do
+		for start in 'SIMRUN_NODE=a ./'{nosuch,plain,orphan} 'simrun start a '{./nosuch,nosuch,'-ip nowhere true'}; do
+			answers 2 "$shell: $start" 'not tested.*: node a was never started$' \
+				simrun -strict -faults none "$shell" -c "$start & sleep 1"
+		done
+	done
+	answers 0 'without -strict it is a warning' '^warning: node a was never started' \
+		simrun sh -c 'SIMRUN_NODE=a ./nosuch & sleep 1'
+	quiet_pass 'a second attempt may succeed' -strict -faults none sh -c 'SIMRUN_NODE=a ./nosuch || SIMRUN_NODE=a sleep 1'
+
+	answers 2 'a node that exits with an error' 'not tested.*node b exited with an error before any fault' \
+		simrun -strict -faults none sh -c "$clash"
+	says 'it has a warning' '^warning: node b ended by itself'
+	answers 2 'also in a hunt' 'not tested.*node b exited with an error' simrun hunt -runs 4 -strict sh -c "$clash"
+	succeeds 'not after a fault' simrun -strict -fault crash:node=a,at=100ms sh -c "$clash"
+	succeeds 'not if it comes back' simrun -strict -faults none sh -c 'SIMRUN_NODE=a /bin/false; SIMRUN_NODE=a sleep 9 & sleep 1'
+	succeeds 'not after the script has stopped its peer' simrun -strict -faults none \
+		sh -c 'SIMRUN_NODE=a sleep 9 & sleep 1; kill $!; SIMRUN_NODE=b /bin/false; true'
+}
+
+two_workloads() { # COMMAND
+	echo '{"duration": "5s", "workload": [{"name": "quick", "cmd": "true"}, {"name": "slow", "cmd": "'"$1"'"}]}' >simrun.json
+}
+
+workloads() {
+	two_workloads 'sleep 100; exit 1'
+	answers 0 'a workload that does not finish is a warning' '^warning: slow had neither finished' \
+		simrun -faults none -c simrun.json
+	answers 2 'and with -strict no pass' 'not tested.*slow had neither' simrun -strict -seeds 1-2 -faults none -c simrun.json
+	says 'the sweep warns' '^warning: slow had neither finished.*in 2 seeds'
+	two_workloads 'case $(simrun random) in *[0-4]) sleep 100 ;; esac'
+	quiet_pass 'one that finishes in some runs' -strict -seeds 1-6 -faults none -c simrun.json
+	says 'the others reach the time limit' '\([1-5] hit the time horizon'
+	two_workloads 'while simrun op ok $(simrun op invoke 1 put k 1); do sleep 2; done'
+	quiet_pass 'an endless one that records operations' -strict -faults none -c simrun.json
+	two_workloads 'while simrun prop eventually up 1s true; do sleep 2; done'
+	quiet_pass 'or checks properties' -strict -faults none -c simrun.json
+	two_workloads true
+	answers 2 'a driver that does not finish' 'not tested.*the driver had neither' \
+		simrun -strict -faults none -c simrun.json sleep 100
+}
+
+no_tests() {
+	local go='testing: warning: no tests to run\nPASS\n' rust='running 0 tests\n\ntest result: ok. 0 passed; 0 failed; 0 ignored\n'
+	local text
+
+	for text in "$go" "$rust" 'Ran 0 tests in 0.000s\n\nOK\n' 'ok  \tx\t0.002s [no tests to run]\n' \
+		'=== no tests ran in 0.01s ===\n' '[==========] 0 tests from 0 test suites ran.\n'; do
+		answers 2 "no test: ${text%%\\n*}" 'not tested.*ran no test' simrun -strict printf "$text"
+	done
+	says 'it has a warning' '^warning: the test runner ran no test'
+	quiet_pass 'another Go binary has tests' -strict printf "${go}PASS\n"
+	quiet_pass 'another Go package has tests' -strict printf '?   \tx\t[no test files]\nok  \ty\t0.002s\n'
+	quiet_pass 'another crate has tests' -strict printf "running 10 tests\ntest result: ok. 10 passed; 0 failed\n$rust"
+}
+
+malformed_fail() {
+	answers 1 'simrun fail with several words fails' 'assert: driver: two words' simrun sh -c 'simrun fail two words; true'
+	exits 1 'and replays' simrun replay seed-1
+	says 'to the same run' '^the same run as recorded'
+	answers 1 'with a message like an option' 'assert: driver: -ERR x' simrun sh -c 'simrun fail "-ERR x"; true'
+	answers 1 'without a message' 'assert: driver: .*without a message' simrun sh -c 'simrun fail; true'
+	succeeds 'its help is no failure' simrun simrun fail -h
+	exits 129 'natively it is a usage error' simrun fail two words
+	exits 129 'and so is an unknown option' simrun fail '-ERR x'
+}
+
+thin() {
+	cat >thin.sh <<'END'
+SIMRUN_NODE=n sh -c 'echo up >>/tmp/starts; sleep 100' &
+sleep 5
+for k in 1 2 3 4 5 6; do
+	simrun op ok "$(simrun op invoke 1 put $k 1)"
+	[ "$(wc -l </tmp/starts)" = 1 ] || break
+done
+END
+	answers 0 'a hunt counts thin runs' "^[1-3] of the passes (is|are) thin.* 6 ok operations" \
+		simrun hunt -runs 4 -faults none "${crash[@]}" sh thin.sh
+}
+
+mutate() {
+	answers 2 'mutate: inconclusive runs' 'does not pass without any mutation' \
+		simrun mutate -faults power -inconclusive-exit 9 sh -c 'exit 9'
+	answers 2 'mutate: a timeout' 'timeout' simrun mutate -timeout 1 -faults power sh -c 'while :; do sleep 1; done'
+	answers 2 'mutate: -for ends, and nothing was mutated' '^UNKNOWN  nothing was mutated' \
+		simrun mutate -for 1s -faults power true
+	cp "$top/tests/commands/verdicts/store.sh" .
+	local power=(-fault 'power:node=n,at=2s,policy=all-lost,downtime=10ms')
+	answers 0 'mutate: a workload that notices' '^PASS  the workload notices' \
+		simrun mutate "${power[@]}" -strict -keep -json m.jsonl -junit m.xml sh store.sh 1
+	says 'its JSON names the mutation' '"verdict":"fail".*"mutation":"files"' m.jsonl
+	says 'its JUnit file has no failure' 'tests="4" failures="0" errors="0"' m.xml
+	exits 1 'a kept run replays' simrun replay .simrun/seed-1.mutation-files
+	answers 1 'mutate: one that does not' 'NOT NOTICED' simrun mutate "${power[@]}" sh store.sh 0
+	answers 2 'mutate: one that gives up' '^UNKNOWN  the runs with a mutation' \
+		simrun mutate "${power[@]}" -inconclusive-exit 9 sh store.sh 9
+}
+
+explore() {
+	echo '[ ! -e hidden.txt ] || exit 3; SIMRUN_NODE=n sh -c "echo a >/tmp/f; sleep 1" & sleep 2' >writes.sh
+	touch hidden.txt
+	answers 0 'explore: -hide applies' '^PASS seed 1' \
+		simrun -explore crashes -hide hidden.txt -junit x.xml -html x.html -keep sh writes.sh
+	says 'JUnit has a test case for each state' 'name="power:node=n,.*state=1"' x.xml
+	says 'the page has the summary' 'points of power loss' x.html
+	exits 0 'a kept state replays' simrun replay .simrun/seed-1.state-1
+	rm hidden.txt
+	answers 2 'explore needs evidence' '^no run has evidence' simrun -explore crashes -model kv sh writes.sh
+}
+
+disturbance() {
+	cc -O1 -pthread -o touchy "$top/tests/commands/verdicts/touchy.c" || return
+	answers 0 'a failure that only a profile causes is no find' '^20 runs: 20 passed' \
+		simrun hunt -runs 20 -corpus new/corpus ./touchy
+	says 'the hunt warns' 'simrun disturbed the program: a run fails with thread profiles'
+	exits 0 'the plain run is kept' simrun replay .simrun/disturbed-*.plain
+	exits 1 'and so is the other' simrun replay .simrun/disturbed-*[0-9]
+	answers 2 '-strict does not pass' 'not tested.*disturbed' simrun hunt -runs 20 -strict ./touchy
+}
+
+[ $# != 0 ] || set -- evidence retest strict nodes workloads no_tests malformed_fail thin mutate explore disturbance
+for part; do
+	rm -rf .simrun
+	"$part" || not_ok "$part" 'the part could not be set up'
+done
+done_testing

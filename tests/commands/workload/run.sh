@@ -1,0 +1,244 @@
+#!/usr/bin/env bash
+# run.sh [long|soak|PART...]: simrun workload, against the store of store.c.
+# shellcheck disable=SC2016,SC2317 # the clients' shells expand their variables; parts are called by name
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/lib/command.sh
+. "$here/../../lib/command.sh"
+out_file=$work/out
+workloads=(register set counter queue list-append rw-register bank ids)
+${CC:-gcc} -O1 -o store "$here/store.c" -ljansson && cp "$here/cluster.sh" . || exit 1
+calm=(simrun -faults none)
+client=(-- ./store client)
+
+part_workloads() {
+	local name
+	for name in "${workloads[@]}"; do
+		succeeds "$name: a correct store passes" "${calm[@]}" ./cluster.sh "$name" none "${client[@]}"
+		answers 1 "$name: a planted bug is caught" '^FAIL .* (linearizability|isolation): history of' \
+			"${calm[@]}" ./cluster.sh "$name" logic "${client[@]}"
+	done
+	answers 0 'natively' '^[1-9][0-9]* acknowledged, 0 unknown' \
+		"$private_net" ./cluster.sh set none -for 200ms -rate 200 -timeout 60s -min-ops 2 "${client[@]}"
+	answers 1 'outside a simulation the history is checked too' '^simrun: history of .* not linearizable' \
+		"$private_net" ./cluster.sh set sticky -for 200ms -rate 200 -timeout 60s -min-ops 2 "${client[@]}"
+}
+
+part_models() {
+	local name options
+	while read -r name options; do
+		read -ra options <<<"$options"
+		answers 1 "$name: stale reads fail the first model" '^FAIL .* (linearizability|isolation): ' \
+			"${calm[@]}" ./cluster.sh "$name" stale -write-percent 30 "${client[@]}"
+		succeeds "$name: and pass with ${options[*]}" \
+			"${calm[@]}" ./cluster.sh "$name" stale -write-percent 30 "${options[@]}" "${client[@]}"
+	done <<-'X'
+		set -model set-full
+		counter -model counter-final
+		list-append -consistency serializable
+	X
+	succeeds "the run's -model wins" "${calm[@]}" -model set-final ./cluster.sh set stale "${client[@]}"
+	answers 1 'a weak model still finds a lost element' '^FAIL .*model set-full.*lost' \
+		"${calm[@]}" ./cluster.sh set logic -model set-full -within 2s "${client[@]}"
+	answers 1 'the model kv' '^FAIL .*model kv' "${calm[@]}" ./cluster.sh register logic -model kv -for 10s "${client[@]}"
+	succeeds 'the model causal-register' "${calm[@]}" ./cluster.sh register none -model causal-register "${client[@]}"
+	succeeds 'the model total-queue' "${calm[@]}" ./cluster.sh queue logic -model total-queue "${client[@]}"
+}
+
+# Prints a shell command that sends a request with these members.
+ask() { echo "./store ask \$TARGET \"{\\\"type\\\":\\\"$1\\\"${2:+,${2//\"/\\\"}}}\""; }
+
+part_commands() {
+	local short=(-for 1s -clients 2) key='"key":$KEY'
+	local register=(-read "$(ask read "$key")" -write "$(ask write "$key"',"value":$VALUE')"
+		-cas "$(ask cas "$key"',"from":$FROM,"to":$TO')")
+	succeeds 'commands: register' "${calm[@]}" -keep ./cluster.sh register none "${short[@]}" -keys 1 "${register[@]}"
+	says 'commands: with a cas' '"type":"ok".*"f":"cas"' .simrun/seed-1/history.jsonl
+	answers 1 'commands: a bug is caught' '^FAIL .* linearizability: ' \
+		"${calm[@]}" ./cluster.sh register sticky "${short[@]}" "${register[@]}"
+	succeeds 'commands: set' "${calm[@]}" ./cluster.sh set none "${short[@]}" \
+		-read "$(ask read)" -add "$(ask add '"element":$VALUE')"
+	succeeds 'commands: counter' "${calm[@]}" ./cluster.sh counter none "${short[@]}" \
+		-read "$(ask read)" -add "$(ask add '"delta":$VALUE')"
+	succeeds 'commands: queue' "${calm[@]}" ./cluster.sh queue none "${short[@]}" \
+		-dequeue "$(ask dequeue)" -enqueue "$(ask enqueue '"value":$VALUE')"
+	succeeds 'commands: a target is a variable, and no text of the command' "${calm[@]}" simrun workload ids -for 200ms \
+		-targets '$(exit 1); "x' -generate '[ ${#TARGET} = 13 ] && echo $$'
+	answers 1 'commands: an empty store gets a hint' 'no read has shown a value' \
+		"${calm[@]}" simrun workload register -for 1s -read : -write :
+	answers 2 'commands: one that hangs is shown' 'no answer within 5s; the command was: sleep 99' \
+		"${calm[@]}" simrun workload ids -setup 6s -generate 'sleep 99'
+	answers 125 'commands: an error with status 0 is shown' 'malformed answer of a client: ERR no;' \
+		"${calm[@]}" simrun workload counter -read 'echo ERR no' -add :
+}
+
+# The third add of each client takes effect, and then the client does this.
+troubled() { # NAME SHELL_COMMAND
+	succeeds "$1" "${calm[@]}" -keep ./cluster.sh set none -for 1s -clients 1 -timeout 100ms -- sh -c '
+		n=0; while read -r line; do
+			answer=$(echo "$line" | ./store client)
+			case $line in *add*) n=$((n + 1)); [ $n != 3 ] || { '"$2"'; continue; } ;; esac
+			echo "$answer"
+		done'
+	clean "$1: it is unknown, and a new process follows" \
+		"$(out_file=.simrun/seed-1/history.jsonl said '"type":"info","process":0,' '"type":"ok","process":1,')"
+}
+
+part_unknown() {
+	troubled 'a timeout' 'sleep 1000'
+	troubled 'a dead client' 'kill -SEGV $$'
+	troubled 'an indefinite error' 'echo "{\"type\":\"error\",\"code\":13}"'
+	answers 125 'a malformed answer without faults is an error' \
+		'malformed answer of a client: oops; expected one JSON object.*"type":"read"' \
+		"${calm[@]}" simrun workload register -- sh -c 'while read -r line; do echo oops; done'
+	answers 125 'so is a line too many' 'malformed answer of a client: log; expected one line for each request' \
+		"${calm[@]}" simrun workload ids -- sh -c 'read -r line; printf "{\"type\":\"generate_ok\",\"id\":1}\nlog\n"; sleep 9'
+	answers 0 'after a fault it is unknown' ' acknowledged, [1-9][0-9]* unknown, 0 refused' \
+		simrun -fault crash:node=s7001,at=500ms,downtime=200ms ./cluster.sh set none -for 1s \
+		-- sh -c 'sleep 0.1; ./store client || echo oops'
+}
+
+part_final() {
+	answers 1 'a target that does not catch up' '^FAIL .* liveness: .*did not catch up within 3s.*7002 lacks' \
+		"${calm[@]}" ./cluster.sh set none,read-only -model set-final -within 3s "${client[@]}"
+	answers 1 'targets that disagree' '^FAIL .* liveness: .*did not catch up.*7002 reads .* where 7001 reads .*, for key [0-2]' \
+		"${calm[@]}" ./cluster.sh register none,none -within 3s -- sh -c \
+		'while read -r line; do case $line in *\"key\":3*) SIMRUN_TARGET=7001 ./store client ;; *) ./store client ;; esac <<X
+$line
+X
+done'
+	answers 1 'no target accepts a write' '^FAIL .* liveness: .*no target accepted a write within 3s.*"code":11' \
+		"${calm[@]}" ./cluster.sh register read-only,read-only -rate 2 -within 3s "${client[@]}"
+	answers 1 'a target that no longer answers' '^FAIL .* liveness: .*b did not answer the final reads within 3s' \
+		"${calm[@]}" simrun workload ids -targets a,b -clients 1 -for 200ms -within 3s \
+		-generate '[ $TARGET = a ] || mkdir once 2>/dev/null && echo $$'
+	answers 1 'a lost write that the model allows' '^FAIL .* liveness: .*every target lacks the acknowledged' \
+		"${calm[@]}" ./cluster.sh list-append sticky -consistency read-uncommitted -within 3s "${client[@]}"
+	succeeds 'the final phase ends the faults' simrun -fault crash:node=s7001,at=1s,downtime=1h ./cluster.sh set none "${client[@]}"
+	answers 0 'a load that a fault has covered goes on' '^PASS seed 1  [5-9]\.' \
+		simrun -fault pause:node=s7001,at=150ms,for=5s ./cluster.sh set none "${client[@]}"
+	succeeds 'a late answer of the load does not delay the final write' "${calm[@]}" -seeds 1-4 simrun workload ids \
+		-clients 8 -rate 1 -for 9s -min-ops 1 -timeout 1m -within 6s -generate 'sleep 1.2; echo $$'
+	succeeds 'nor does a request that hangs' "${calm[@]}" simrun workload ids -for 1s -timeout 1h \
+		-generate '[ $SIMRUN_PROCESS != 1 ] || sleep 9999; echo $$'
+	echo '{"checker": {"order": "process"}}' >order.json
+	answers 1 "with the run's own order, a stale read is tried again" '^FAIL seed 1  4\.' \
+		"${calm[@]}" -c order.json simrun workload register -for 1s -within 3.5s -write : -read :
+	answers 2 'too few operations' 'too few operations: [0-9]+ succeeded before the final phase, and 1000 are needed' \
+		"${calm[@]}" ./cluster.sh set none -rate 1 -min-ops 1000 "${client[@]}"
+	answers 1 'a violation wins over too few' '^FAIL .* linearizability: ' \
+		"${calm[@]}" ./cluster.sh set sticky -rate 1 -min-ops 1000 "${client[@]}"
+	answers 2 'a script that does not wait' 'the run ended before the workload had finished' \
+		"${calm[@]}" sh -c 'simrun workload ids -generate "echo \$\$" & sleep 0.5'
+	answers 2 'a cluster that never answers' '^INVALID .*9 was not ready within 1s: the client exited with status 1' \
+		"${calm[@]}" simrun workload set -targets 9 -setup 1s "${client[@]}"
+	answers 2 'a hunt quotes the client that never got ready' '^hint: the last process of driver that failed said: no route$' \
+		simrun hunt simrun workload set -setup 1s -- sh -c 'echo no route >&2; exit 1'
+	says 'and names its run' '^see what it did: .* replay \.simrun/hunt-'
+	succeeds 'a shrunk load needs no read of its own' \
+		"${calm[@]}" -ops 1 ./cluster.sh set none -write-percent 99 "${client[@]}"
+}
+
+part_usage() {
+	local pattern words
+	while IFS='|' read -r pattern words; do
+		read -ra words <<<"$words"
+		answers 129 "usage: ${words[*]}" "^simrun: .*$pattern" simrun workload "${words[@]}"
+	done <<-'X'
+		unknown workload 'lock'; expected one of register, set|lock -- cat
+		missing the workload's name|-- cat
+		or a command for 'write'|register -read x
+		not both|register -read x -- cat
+		has no operation 'write'|set -write x -read x -add x
+		needs a client program$|bank
+		does not fit the workload set; expected set, set-full|set -model kv -- cat
+		no consistency level|set -consistency serializable -- cat
+		at least 2 keys|bank -keys 1 -- cat
+		a target is empty|set -targets a,,b -- cat
+		cannot execute the client './none'|set -- ./none
+	X
+	answers 125 'wrong arguments end the run' "simrun workload: unknown workload 'lock'" \
+		"${calm[@]}" sh -c 'simrun workload lock -- cat; true'
+	answers 125 'so does a second workload' 'only one workload' \
+		"${calm[@]}" sh -c 'for i in 1 2; do simrun workload ids -for 100ms -generate "echo \$\$"; done'
+}
+
+part_config() {
+	cat >simrun.json <<-'X'
+		{
+		  "nodes": [{"name": "server", "cmd": "exec ./store serve 7001 bank $BUG", "stagger": "300ms"}],
+		  "workload": {"name": "clients", "generate": {"name": "bank", "targets": ["7001"], "min_ops": 5},
+		               "cmd": ["./store", "client"]},
+		  "faults": {"partition": {"rate": "120/m", "for": "10ms..20ms"}},
+		  "duration": "4s"
+		}
+	X
+	succeeds 'simrun.json' simrun -c simrun.json -keep -check
+	says 'set-up ends when the server answers' 'setup is complete, says clients#1; faults begin' .simrun/seed-1/trace.jsonl
+	says 'the final phase follows the duration' 'clients.* acknowledged, ' .simrun/seed-1/trace.jsonl
+	says 'one server is partitioned from its clients' '"groups": ?"(server\|clients|clients\|server)"' .simrun/seed-1/plan.json
+	answers 1 'simrun.json: a bug' '^FAIL .*wrong-total' simrun -c simrun.json -env BUG=logic
+	answers 1 'without a driver, a find names a node to debug' ' replay -gdb server ' \
+		simrun hunt -c simrun.json -runs 1 -shrink 0 -env BUG=logic
+	sed 's/"min_ops": 5/"model": "kv"/' simrun.json >bad.json
+	answers 129 'simrun.json: an error has its line' "bad.json:3: .*generate: the model 'kv' does not fit" simrun -c bad.json
+	local clogs=(-seeds 1-2 -fault-counts -faults 'clog:rate=600/m,for=50ms..100ms')
+	answers 0 "so are the script's clients" '^  clog +2 +[0-9]+ +[1-9]' simrun "${clogs[@]}" ./cluster.sh set none "${client[@]}"
+	capture simrun "${clogs[@]}" -faults exempt=driver ./cluster.sh set none "${client[@]}"
+	silent 'unless it is exempt' '^  clog +[1-9]'
+}
+
+# Stored runs depend on the requests of a seed. If this fails, see run/workload/host.h.
+part_replay() {
+	local name hash
+	for name in "${workloads[@]}"; do
+		capture "${calm[@]}" -keep -ops 12 ./cluster.sh "$name" none -clients 1 "${client[@]}"
+		echo "$name $(sed -n 's/.*"type":"invoke".*"f":\(.*\),"time".*/\1/p' .simrun/seed-1/history.jsonl | tail -n 14 | cksum)"
+	done >requests.txt
+	clean 'the requests of a seed are those of earlier builds' "$(diff "$here/requests.txt" requests.txt)"
+	hash=$(last_hash)
+	{ cat "$simrun" && echo another build; } >"$work/other" && chmod +x "$work/other"
+	capture "$work/other" replay seed-1
+	equal 'another binary replays the run' "$(last_hash)" "$hash"
+}
+
+part_shrink() {
+	answers 1 'shrink: a failure' '^FAIL ' "${calm[@]}" ./cluster.sh register sticky -for 1s "${client[@]}"
+	capture simrun shrink seed-1
+	clean 'shrink: fewer operations, keys and clients' \
+		"$(said ' and [1-5] of 20 operations' '^  needs 1 of 4 clients' '^  needs 1 of 3 keys')"
+	answers 1 'shrink: the result replays' '^FAIL .*history of [0-9] operations' simrun replay seed-1.shrunk
+}
+
+part_python() {
+	local python=(-clients 1 -for 1s -- python3 "$here/client.py") name
+	have 'the Python SDK' python3 || return
+	local with_sdk=("${calm[@]}" -env "PYTHONPATH=$top/sdk/python/src")
+	for name in register list-append; do
+		succeeds "Python: $name" "${with_sdk[@]}" ./cluster.sh "$name" none "${python[@]}"
+	done
+	answers 1 'Python: a refusal is definite' '"code": 14, "text": "read-only"' \
+		"${with_sdk[@]}" ./cluster.sh set read-only -rate 1 -within 1s "${python[@]}"
+}
+
+part_hunts() {
+	local name
+	succeeds 'a hunt keeps its faults out of the set-up' simrun hunt -runs 8 -keep -faults crash \
+		./cluster.sh set none -for 500ms "${client[@]}"
+	says 'and its runs record that' '"faults_after_setup": ?true' .simrun/hunt-1-8/run.json
+	for name in "${workloads[@]}"; do
+		answers 0 "$name: a hunt of the correct store passes" "^$runs runs: $runs passed" \
+			simrun hunt -runs "$runs" ./cluster.sh "$name" none "${client[@]}"
+		answers 1 "$name: a hunt finds that writes are not logged" '^FAIL run .* (linearizability|isolation|liveness): ' \
+			simrun hunt -runs 200 -until-fail -shrink 0 -faults crash ./cluster.sh "$name" forget "${client[@]}"
+	done
+}
+
+runs=4
+case ${1:-} in
+'') set -- workloads unknown final usage config replay shrink ;;
+long) set -- models commands python hunts ;;
+soak) runs=200 && set -- hunts ;;
+esac
+for part; do "part_$part"; done
+done_testing

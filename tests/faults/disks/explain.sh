@@ -1,0 +1,315 @@
+#!/usr/bin/env bash
+# simrun shrink explains a power loss: the operation that matters, its stack, the missing sync, and the file systems.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+${CC:-gcc} -O0 -g -o store "$top/tests/faults/disks/store.c" || exit 1
+cat >driver.sh <<'END'
+mkdir data
+SIMRUN_NODE=db ./store "$1" | { read -r line && : >acknowledged; cat; }
+[ ! -e wrong ]
+END
+shrunk=.simrun/seed-1.shrunk
+
+explain() { # BUG FILE_SYSTEM SETTINGS [OPTION...]
+	capture simrun -q -sched fifo -disk "$2" -fault "power:node=db,at=1ms,downtime=1ms,$3" "${@:4}" sh driver.sh "$1"
+	exits 1 "$1: shrink" simrun shrink -q seed-1
+}
+cause() { jq -c ".[0] | $1" $shrunk/cause.json; }
+
+explain name posix policy=all-lost
+says 'a name: only it is lost' 'lose=create:data/\*@2,'
+silent 'a name: it is the smallest loss' 'not all of these'
+says 'a name: the sync' '^  the name data/00002.mem was never made durable: fsync data/$'
+says 'a name: the stack' '^    created at open_file \(store.c:[0-9]+\), from new_name \(store.c:[0-9]+\), from main '
+says 'a name: the proof' "^  passes with -durable 'create:data/\*'$"
+says 'a name: the file systems' '^  needs -disk posix: .* ext4, xfs or btrfs$'
+equal 'a name: cause.json' "$(cause '[.kind, .key, .remedy, .proved, .needs_posix]')" \
+	'["missing-sync","durable create:data/*",{"durable":["create:data/*"]},true,true]'
+equal 'a name: the stored run has no remedy' "$(jq -c .config.durable $shrunk/run.json)" null
+answers 1 'a name: replay shows the cause' 'data/00002.mem was never made durable' simrun replay $shrunk
+says_text 'a name: so does the page' 'was never made durable: fsync data/' $shrunk/report.html
+exits 0 'a name: pin' simrun pin $shrunk name.json
+equal 'a name: the pin has the cause' "$(jq -r '.causes[0].key' name.json)" 'durable create:data/*'
+answers 1 'a name: shrinking again finds the same' 'the name data/00002.mem was never' simrun shrink -q $shrunk
+
+explain mkdir posix policy=all-lost
+says 'mkdir' '^  the new directory data/7 was never made durable: fsync data/$'
+says 'mkdir: on all file systems' '^  possible on ext4, xfs, btrfs and posix$'
+equal 'mkdir: is stored with ext4' "$(jq -r .config.disk $shrunk/run.json) $(cause .needs_posix)" 'ext4 false'
+
+explain append ext4 policy=all-lost
+says 'appends: the one that matters' \
+	'^  the write of 2000 bytes at offset 6000 of data/000001.vlog was never made durable: fsync data/000001.vlog$'
+says 'appends: the class has no file number' "^  passes with -durable 'write:data/\*.vlog'$"
+
+explain no-sync ext4 policy=all-lost
+equal 'no sync at all: ext4 needs only that of the file' "$(cause .remedy)" '{"durable":["write:data/log"]}'
+
+explain size xfs policy=all-lost
+says 'a size' '^  the new size of data/table \(2000 bytes, from 0\) was never made durable: fsync data/table$'
+
+explain rename btrfs policy=all-lost
+says 'a rename' '^  the rename of data/state.new to data/state was never made durable: fsync data/$'
+says 'a rename: the proof' "^  passes with -durable 'rename:data/\*'$"
+
+explain unlink ext4 policy=all-lost
+says 'an unlink' '^  the removal of data/lock was never made durable: fsync data/$'
+
+explain mapped ext4 policy=all-lost
+says 'a mapped file' 'of the mapped file data/map was never made durable: msync data/map$'
+says 'a mapped file: the stack of mmap' '^    mapped at mapped \(store.c:[0-9]+\)'
+says 'a mapped file: the proof' "^  passes with -durable '?write:data/map'?$"
+
+explain torn posix lose=tail:wal
+says 'a torn write' '^  the write of 2000 bytes at offset 0 of data/wal was torn \(only its start survived\)$'
+says 'a torn write: no sync helps' '^  no sync helps: the power can fail before the sync'
+equal 'a torn write: cause.json' "$(cause '[.kind, .remedy]')" '["torn-operation",{"durable":["write:data/wal"]}]'
+
+explain empty ext4 policy=all-lost
+says 'a state that a crash leaves too' '^  needs only the crash and no lost operation, so no sync helps$'
+silent 'a state that a crash leaves too: recommends no sync' 'never made durable'
+equal 'a state that a crash leaves too: has no remedy' "$(cause '[.kind, .remedy]')" '["crash",null]'
+
+# Losing everything would fail in another way.
+cat >kept.sh <<'END'
+SIMRUN_NODE=db sh -c '[ -e started ] || { : >name; echo x >other; sleep 2; exit; }; [ -e name ] && : >restarted' &
+sleep 0.5
+touch started
+wait
+[ ! -e restarted ]
+END
+capture simrun -q -disk posix -fault power:node=db,at=1s,lose=write:other sh kept.sh
+exits 1 'a loss that does not matter: shrink' simrun shrink -q seed-1
+says 'a loss that does not matter: needs only the crash' '^  needs only the crash'
+silent 'a loss that does not matter: does not need posix' 'needs -disk posix'
+
+explain name ext4 policy=all-lost -fault fsync-lie:node=db
+says 'a lying disk: no sync helps' '^  no sync helps while fsync-lie'
+
+# Replicas in a temporary directory. An acknowledged file is lost only if both lose it.
+cat >replicas.sh <<'END'
+d=$(mktemp -d)
+for node in primary backup; do
+	mkdir "$d/$node"
+	SIMRUN_NODE=$node sh -c '[ -e started ] || { : >"$0/$$.log"; sync "$0"; echo x >"$0/$$.log"; sleep 2; }; :' "$d/$node" &
+done
+sleep 0.5
+touch started
+wait
+grep -q x "$d"/*/*.log
+END
+for seed in 1 2; do
+	capture simrun -q -seed $seed -fault power:spec=all,at=1s,policy=all-lost sh replicas.sh
+	exits 1 "replicas, seed $seed: shrink" simrun shrink -q seed-$seed
+	equal "replicas, seed $seed: one key" "$(jq -c '.[0] | [.key, .proved]' .simrun/seed-$seed.shrunk/cause.json)" \
+		'["durable write:/tmp/tmp*/*/*.log",true]'
+done
+
+# Two files lack a sync, and the loss of either gives the same failure.
+cat >two.sh <<'END'
+: >index
+: >table
+SIMRUN_NODE=db sh -c '[ -e started ] || { echo x >>index; echo x >>table; sleep 2; }; :' &
+sleep 0.5
+touch started
+wait
+[ -s index ] && [ -s table ]
+END
+capture simrun -q -disk btrfs -fault power:node=db,at=1s,policy=all-lost sh two.sh
+exits 1 'two syncs: shrink' simrun shrink -q seed-1
+says 'two syncs: the second is named too' '^  it can also fail because the write .* fsync (index|table)$'
+equal 'two syncs: the remedy has both' "$(cause .remedy.durable)" '["write:./index","write:./table"]'
+
+# No budget may make the report blame a file whose loss is harmless.
+touch harmless
+sed 's/echo x >>index;/echo x >>harmless; &/' two.sh >three.sh
+capture simrun -q -sched fifo -disk btrfs -fault power:node=db,at=1s,downtime=1ms,lose=write:table sh three.sh
+for runs in 12 16 20 24; do simrun shrink -q -runs $runs seed-1; done >"$work/budgets" 2>&1
+silent 'a harmless file: is never a cause' 'can also fail because .*harmless' "$work/budgets"
+
+# A temporary file has the class of the directory beside it.
+cat >beside.sh <<'END'
+SIMRUN_NODE=db sh -c '[ -e started ] || { : >probe; mkdir store.d; sleep 2; }; :' &
+sleep 0.5
+touch started
+wait
+[ -d store.d ]
+END
+capture simrun -q -disk posix -fault power:node=db,at=1s,policy=all-lost sh beside.sh
+answers 1 'a directory stands for its class' '^  the new directory store.d and 1 more like it' simrun shrink -q -runs 2 seed-1
+
+sed -i 's/: >probe;/echo x | tee one two three four;/' beside.sh
+capture simrun -q -disk posix -fault power:node=db,at=1s,policy=all-lost sh beside.sh
+answers 1 'many classes and no budget' '^  5 kinds of operation were lost' simrun shrink -q -runs 2 seed-1
+says 'many classes and no budget: the advice' 'is not known; shrink the run again'
+silent 'many classes and no budget: none is blamed' 'never made durable'
+
+# Only garbage in one file fails. A sync of the other file would change the random choices, and so seem to help.
+cat >garbage.sh <<'END'
+: >other
+: >table
+SIMRUN_NODE=db sh -c '[ -e started ] || { echo x >>other; echo xxxxxxxx >>table; sleep 2; }; :' &
+sleep 0.5
+touch started
+wait
+[ -z "$(tr -d 'x\n\0' <table)" ]
+END
+exits 1 'garbage' simrun -q -seed 19 -disk posix -fault power:node=db,at=1s,policy=posix-random sh garbage.sh
+exits 1 'garbage: shrink' simrun shrink -q seed-19
+says 'garbage: the remedy has the file that matters' '^  passes with .*-durable write:./table'
+says 'garbage: the operations are not called the fewest' '^  not all of these operations may matter: lose='
+
+capture simrun -q -disk posix -fault power:node=db,at=1ms,policy=all-lost sh driver.sh name
+exits 1 'a small budget: shrink' simrun shrink -q -runs 2 seed-1
+says 'a small budget: says that the loss is not the smallest' '^  not all of these operations may matter'
+says 'a small budget: claims no proof' '^  not proved: '
+equal 'a small budget: nor does cause.json' "$(cause '[.proved, .remedy]')" '[false,null]'
+
+# ---- several power losses ----
+
+# shrink_of NAME OPTION...
+shrink_of() {
+	capture simrun -q -sched fifo -disk posix "${@:2}"
+	exits 1 "$1: shrink" simrun shrink -q -j 1 -runs 24 seed-1
+}
+at_nice=power:node=db,downtime=1ms,call=getpriority # which nice calls
+
+# Each start appends to the log, and only the record of the second is checked.
+cat >rounds.sh <<'END'
+: >starts
+: >log
+SIMRUN_NODE=db sh -c 'echo >>starts; sync starts; n=$(wc -l <starts); seq $n $((n * n)) >>log; echo "done $n"; nice' | cat >said
+! grep -q 'done 2' said || grep -q 2 log
+END
+shrink_of 'a series' -fault $at_nice,when=1..2,policy=all-lost sh rounds.sh
+says 'a series: only one round loses a write' 'lose=write:./log@1#2'
+says 'a series: that write is named' '^  the write of 6 bytes at offset 2 of log was never made durable'
+
+cat >nodes.sh <<'END'
+mkdir n1 n2
+touch n1/log n2/log
+for node in n1 n2; do
+	SIMRUN_NODE=$node sh -c 'if [ -e started ]; then : >$0/restarted; else echo x >>$0/log; sleep 2; fi' $node &
+done
+sleep 0.5
+touch started
+wait
+[ ! -e n1/restarted ] || [ -s n2/log ]
+END
+shrink_of 'two nodes' -fault power:node=n1,with=n2,at=1s,downtime=1ms,policy=all-lost sh nodes.sh
+says 'two nodes: the one that matters is named' '^  the write of 2 bytes at offset 0 of n2/log was never made durable'
+
+sed '$s/.*|| //' nodes.sh >second.sh
+shrink_of 'only the second node matters' -fault power:node=n1,with=n2,at=1s,downtime=1ms,policy=all-lost sh second.sh
+says 'only the second node matters: it alone loses power' '^  needs .*: n2 loses power for'
+
+# On ext4, the sync of an earlier find's remedy would make the name durable too.
+echo 'SIMRUN_NODE=db sh -c "[ -e done ] || { echo x >file; echo; sleep 2; }" | { read -r line && : >done; cat; }
+[ ! -e done ] || [ -e file ]' >remedied.sh
+shrink_of 'a run with a remedy' -durable write:./file -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh remedied.sh
+says 'a run with a remedy: the file systems are compared without it' '^  possible on ext4, xfs, btrfs and posix'
+
+# Without the remedy, the earlier find ends the run. Ten runs are too few to try each file system with it too.
+cat >earlier.sh <<'END'
+: >log1; : >log2
+SIMRUN_NODE=db sh -c '[ -e done ] || { echo x >>log1; echo x >>log2; echo; sleep 2; }' | { read -r l && : >done; cat; }
+[ -e done ] || exit 0
+[ -s log2 ] || kill -ABRT $$
+[ -s log1 ]
+END
+capture simrun -q -sched fifo -disk posix -durable write:./log2 -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh earlier.sh
+answers 1 'a small budget: the tried file systems are named' '^  possible on ext4' simrun shrink -q -j 1 -runs 10 seed-1
+silent 'a small budget: nothing is claimed of the others' 'does not cause it'
+
+cat >other.sh <<'END'
+SIMRUN_NODE=web sh -c 'echo up; sleep 3; nice' >web.out &
+SIMRUN_NODE=db sh -c '[ -e done ] || { echo x >file; sync file; echo; sleep 2; }' | { read -r l && : >done; cat; }
+wait
+[ ! -e done ] || [ -e file ] || [ $(grep -c up web.out) -lt 2 ]
+END
+shrink_of 'another node crashes at a syscall' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost \
+	-fault crash:call=getpriority,when=1,downtime=1ms sh other.sh
+says 'another node crashes at a syscall: that is no restart after the loss' '^  needs -disk posix'
+
+# shellcheck disable=SC2016 # the guest expands it
+sed -i 's/: >$0\/restarted/[ $0 = n1 ] || [ -s n2\/log ] || kill -ABRT $$/' nodes.sh
+capture simrun -q -sched fifo -fault power:node=n1,with=n2,at=1s,downtime=1ms,policy=all-lost sh nodes.sh
+answers 1 'two nodes and no budget: the one that failed is named' ' of n2/log and 1 more like it' simrun shrink -q -runs 2 seed-1
+
+# The first power loss only makes the node create its file again, and the second interrupts that.
+cat >again.sh <<'END'
+SIMRUN_NODE=db sh -c 'if [ -e file ]; then [ -s file ] || echo empty; else : >file; nice; echo x >>file; sync file; sleep 2; fi' |
+	{ ! grep empty; }
+END
+shrink_of 'a repeated creation' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost -fault $at_nice,when=2,policy=none-lost sh again.sh
+says 'a repeated creation: needs only a crash' '^  needs only the crash'
+silent 'a repeated creation: needs neither a sync nor posix' 'never made durable|needs -disk posix'
+
+# Here the crash must come after a further operation, where the shrink does not try one.
+sed -i 's/: >file;/echo >file;/; s/\[ -s file \]/[ ! -s file ] || grep -q x file/' again.sh
+shrink_of 'a longer creation' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost -fault $at_nice,when=2,policy=none-lost sh again.sh
+says 'a longer creation: a crash may be enough' '^  a restart follows this loss, so a crash'
+equal 'a longer creation: is not said to need posix' "$(cause .needs_posix)" false
+
+# A crash can leave the file empty too, but only the third start notices that.
+cat >third.sh <<'END'
+: >starts
+SIMRUN_NODE=db sh -c 'echo >>starts; sync starts; [ -e file ] || { : >file; sync .; echo x >>file; }
+	nice; [ "$(wc -l <starts)" -lt 3 ] || [ -s file ] || echo empty' | { ! grep empty; }
+END
+shrink_of 'further restarts' -fault $at_nice,when=1..2,policy=all-lost sh third.sh
+says 'further restarts: no sync helps' '^  needs no lost operation'
+
+# The failure needs the very points at which a first run was interrupted. Another policy would move the second.
+cat >points.sh <<'END'
+: >log
+points=$(SIMRUN_NODE=db sh -c 'echo start >&2; for i in 1 2 3 4 5 6 7 8; do echo >>log; printf $i; done')
+echo "points $points"
+[ "$points" != "$1" ]
+END
+series=(-fault 'power:node=db,downtime=1ms,moment=at-change,output=start,when=1..2' sh points.sh)
+capture simrun -v -sched fifo -disk posix "${series[@]}" none
+capture simrun -q -sched fifo -disk posix "${series[@]}" "$(sed -n 's/.*| points //p' "$out_file" | head -n 1)"
+answers 1 'random points: no sync helps' '^  needs no lost operation' simrun shrink -q -j 1 -runs 40 seed-1
+silent 'random points: they become times' 'at its next change'
+
+# Garbage, which lose= cannot describe, just before the program's own sync.
+cat >synced.sh <<'END'
+: >other
+: >table
+SIMRUN_NODE=db sh -c '[ ! -s table ] || exit 0; rm -f other; echo xxxxxxxx >>table; sync table'
+[ -z "$(tr -d 'x\n\0' <table)" ]
+END
+capture simrun -q -seed 14 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
+answers 1 'garbage before a sync: no sync helps' '^  no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 24 seed-14
+silent 'garbage before a sync: none is recommended' ': fsync |may help'
+sed -i '$s/$/ || [ ! -e other ]/' synced.sh
+capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
+answers 1 'garbage and another loss: a sync of that may help' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
+cat >segments.sh <<'END'
+: >t1
+: >t2
+SIMRUN_NODE=db sh -c '[ ! -s t2 ] || exit 0; echo y >>t1; echo xxxxxxxx >>t2; sync t2'
+[ -z "$(tr -d 'x\n\0' <t2)" ] || [ -s t1 ]
+END
+capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh segments.sh
+answers 1 'garbage and a loss of the same class: likewise' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
+
+# Every restart fails: in one way if the name was lost, and otherwise in another. Some hunt finds the former first.
+cat >both.sh <<'END'
+SIMRUN_NODE=db sh -c '[ -e started ] || { echo x >name; sync name; echo start; sleep 2; exit; }; echo start' |
+	{ read -r line && : >started && cat; } | grep -q start || exit 0
+[ -e name ] && echo 'restarted' || echo 'the name is lost'
+exit 1
+END
+for seed in 1 2 3 4 5 6 7 8; do
+	capture simrun hunt -v -seed $seed -j 1 -runs 10 -shrink 10 -faults power -disk posix sh both.sh
+	first_runs=$(sed -n 's/^failure . of 2, .* first in run \([0-9]*\).*/\1/p' "$out_file" | paste -sd '>')
+	((${first_runs:-0})) && break
+done
+holds 'two finds: the earlier one is listed last' "${first_runs:-0}"
+equal 'two finds: it needs posix' "$(sed -n '/^failure 2 of 2/,$p' "$out_file" | grep -c 'needs -disk posix')" 1
+
+done_testing

@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# What tests/guest/programs/run.sh cannot show: quiet probes, process 1's files, the disk model, an ordinary user, old runs. TAP.
+# `run.sh soak` runs spin loops that release memory.
+# shellcheck disable=SC2016 # the guest's shell expands the scripts
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+share_with_users
+as_user=()
+
+passes() { # NAME ARGUMENT...
+	answers 0 "$1" '^PASS' "${as_user[@]}" "$simrun" -seed 1 -timeout 60s "${@:2}"
+}
+
+warnings() { # NAME COUNT
+	equal "$1" "$(grep -c '^warning: refused' ../out)" "$2"
+}
+
+if [ "${1-}" = soak ]; then
+	cc -D_GNU_SOURCE -O1 -pthread -o spin "$top/tests/guest/linux/releasing_spin.c" || exit 1
+	for call in munmap madvise; do passes "a spin loop of $call ends" -faults none -timeout 10m ./spin $call; done
+	done_testing
+fi
+
+cc -D_GNU_SOURCE -I"$top/tests/guest/programs" -o probes "$top/tests/guest/linux/probes.c" || exit 1
+passes 'probes are refused' -faults none ./probes
+warnings 'a probe prints no warning' 1
+passes 'probes are refused with -v' -faults none -v ./probes
+warnings '-v names the probes' 4
+
+passes 'every file of process 1 can be read' -faults none sh -c '
+	for f in /proc/1/* /proc/1/task/1/*; do
+		if [ -f "$f" ] && [ -r "$f" ] && [ ! -L "$f" ]; then cat "$f" >/dev/null || exit 1; fi
+	done
+	ls /proc/1/fd /proc/1/cwd/ >/dev/null || [ "$(id -u)" != 0 ]'
+
+files=(file_sparse file_inode_flags memfd_reopen mmap_times mmap_many mmap_protections limit_file_size file_dir_links)
+others=(mem_resident id_caps_files proc_init sched_privileged time_timer_clocks pty_termio)
+for name in "${files[@]}" "${others[@]}"; do cp "$top/build/tests/guest/$name" . || exit 1; done
+for name in "${files[@]}"; do
+	passes "$name with the disk model" -faults none -fault power:at=1h,node=n "$simrun" start n -- "./$name"
+done
+
+passes 'a sparse file has no blocks' -faults none -keep sh -c 'truncate -s 1M /tmp/simrun-sparse; stat -c "%b blocks." /tmp/simrun-sparse'
+says 'the option is on by default' '^0 blocks\.'
+sed -i '/"abi_version"/d' .simrun/seed-1/run.json
+"$simrun" replay seed-1 >../out 2>&1
+says 'a run without abi_version sees the blocks of 0.1.0' '^2048 blocks\.'
+
+passes 'a new directory has links' -seed 2 -faults none -keep sh -c 'mkdir -p /tmp/simrun-link-count/a; stat -c "%h links." /tmp/simrun-link-count'
+says 'they are counted' '^3 links\.'
+sed -i 's/"abi_version": *2/"abi_version": 1/' .simrun/seed-2/run.json
+"$simrun" replay seed-2 >../out 2>&1
+says 'a run with abi_version 1 sees one link' '^1 links\.'
+
+passes 'a shell that holds 40 MB' -seed 3 -faults none -keep bash -c 'printf -v x %40000000s; read -r _ pages _ </proc/$$/statm; echo "$((pages >> 8)) MiB."'
+says 'has that resident size' '^([4-9]|1[0-9])[0-9] MiB\.'
+sed -i 's/"procfs_version": *[0-9]*/"procfs_version": 2/' .simrun/seed-3/run.json
+"$simrun" replay seed-3 >../out 2>&1
+says 'a run with procfs_version 2 sees 16 MiB' '^16 MiB\.'
+
+[ "$(id -u)" != 0 ] || as_user=(setpriv --reuid 65534 --regid 65534 --clear-groups)
+rm -rf .simrun
+for name in "${files[@]}" "${others[@]}"; do passes "$name as an ordinary user" -faults none "./$name"; done
+done_testing

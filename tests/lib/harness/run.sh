@@ -1,0 +1,199 @@
+#!/usr/bin/env bash
+# Tests of the test harness: tests/lib/, the suite runner and the scripts in tools/.
+# The checks here use ok and not_ok only, because clean is under test.
+# shellcheck disable=SC2016 # the scripts under test expand the quoted text
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../command.sh"
+
+# Passes if the command ends with STATUS and its output matches the glob PATTERN.
+prints() { # NAME STATUS PATTERN COMMAND...
+	local text status
+	text=$("${@:4}" 2>&1)
+	status=$?
+	# shellcheck disable=SC2053 # PATTERN is a glob
+	if [[ $status = "$2" && $text = $3 ]]; then ok "$1"; else not_ok "$1" "status $status"$'\n'"$text"; fi
+}
+
+tap_script() { # CODE
+	printf 'set -u\n. %q\n%s\ndone_testing\n' "$top/tests/lib/tap.sh" "$1" >script.sh
+}
+passes() { tap_script "$1" && prints "passes: $1" 0 $'ok 1 - x\n1..1' bash script.sh; }
+fails() { tap_script "$1" && prints "fails: $1" 1 '*not ok 1 - x*1..1' bash script.sh; }
+
+echo text >file
+passes 'clean x ""'
+passes 'clean x "$(true)"'
+passes 'clean x "$(grep other file)"'
+passes 'clean x "$(cat file | LC_ALL=C grep other)"'
+passes 'clean x "$(grep -q other file && cat file)"'
+passes 'clean x "$(grep "$(echo other)" file)"'
+passes 'clean x "$( (cd . && grep other file))"'
+passes 'clean x "$(cat file | while read -r l; do [ "$l" = other ] && echo "$l"; done)"'
+passes 'clean x "$(diff file file)"'
+passes 'f() { grep other file; }; clean x "$(f)"'
+passes 'why=; (exit 3); clean x "$why"'
+passes '(exit 3); clean x "$([ $? = 3 ] || echo lost)"'
+passes 'false | true; clean x "$([ "${PIPESTATUS[0]}" = 1 ] || echo lost)"'
+passes '[[ ab =~ a(b) ]]; clean x "$([ "${BASH_REMATCH[1]}" = b ] || echo lost)"'
+passes 'clean x "$(sh -c "exit 3"; [ $? = 3 ] || echo wrong)"'
+fails 'clean x complaint'
+fails 'clean x'
+fails 'clean x "$(grep text file)"'
+fails 'clean x "$(false)"'
+fails 'clean x "$(exit 3)"'
+fails 'clean x "$( (exit 1))"'
+fails 'clean x "$(sh -c "exit 1" grep x)"'
+fails 'clean x "$(sh -c "kill -9 \$\$")"'
+fails 'clean x "$(no-such-command 2>/dev/null)"'
+fails 'clean x "$(grep -s text missing)"'
+fails 'clean x "$(grep text missing | head)"'
+fails 'clean x "$(cat missing | grep text)"'
+fails 'clean x "$(cat missing; true)"'
+fails 'clean x "$(diff <(cat missing) <(cat missing))"'
+fails 'clean x "$(echo "$unset_variable")"'
+fails 'clean x "$(grep other file; false)"'
+fails 'f() { clean x "$(false)"; }; f'
+fails 'false || clean x "$(false)"'
+tap_script 'clean x "$(false)"; clean y "$(true)"; echo after >&2; skip z why'
+prints 'a failed check affects neither the next check nor standard error' 1 \
+	$'not ok 1 - x\n*status 1\nok 2 - y\nafter\nok 3 - z # SKIP why\n1..3' bash script.sh
+
+# The assertions of command.sh, with the files "out" and "none".
+asserts() { # STATUS CODE
+	printf 'set -u\n. %q\necho text >out; : >none\n%s\ndone_testing\n' "$top/tests/lib/command.sh" "$2" >script.sh
+	prints "command.sh: status $1: $2" "$1" '*ok 1 - x*1..1' bash script.sh
+}
+for code in 'says x t.x' 'says_text x tex' 'silent x other' 'silent_text x t.x' 'silent_or_empty x . none' 'equal x a a' \
+	'empty x ""' 'holds x "2 > 1"' 'exits 1 x false' 'answers 0 x a echo a' 'succeeds x echo PASS seed 1' 'clean x "$(said t e)"'; do
+	asserts 0 "$code"
+done
+for code in 'says x other' 'says x "" none' 'says_text x t.x' 'silent x t.x' 'silent x a none' 'silent x a missing' 'silent x "("' \
+	'silent_text x a none' 'silent_or_empty x t' 'silent_or_empty x a missing' 'equal x a b' 'equal x "" ""' 'empty x a' 'empty x' \
+	'holds x ""' 'exits 0 x false' 'answers 0 x "" true' 'answers 1 x a echo a' 'succeeds x true' 'clean x "$(said t other)"' \
+	'clean x "$(grep -q a none || show none)"'; do
+	asserts 1 "$code"
+done
+
+# A child makes the error after it has lost its standard error and its environment, and the parent exits with 0.
+cat >faulty.c <<'END'
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+int main(int argc, char **argv)
+{
+	volatile char *block = malloc(1);
+	if (fork() == 0 && close(2) == 0 && clearenv() == 0)
+		_exit(argv[1][0] == 'a' ? block[argc] : 1 << atoi(argv[1]));
+	wait(NULL);
+	free((void *)block);
+}
+END
+gcc -D_GNU_SOURCE -g -rdynamic -fsanitize=address,undefined -fno-sanitize-recover=undefined -o faulty faulty.c "$top/tests/lib/sanitizers/reports.c"
+prints 'watch.sh: no report' 0 '' "$top/tests/lib/sanitizers/watch.sh" ./faulty 1
+prints 'watch.sh: a report of ASan' 1 'not ok*heap-buffer-overflow*' "$top/tests/lib/sanitizers/watch.sh" sh -c './faulty address'
+prints 'watch.sh: a report of UBSan' 1 'not ok*shift exponent*' "$top/tests/lib/sanitizers/watch.sh" ./faulty 99
+
+prints 'private_net.sh: the loopback interface is up' 0 'lo *LOOPBACK,UP*' "$private_net" ip -brief link show up
+prints 'private_net.sh: the network is not the network of the caller' 1 '' \
+	"$private_net" sh -c 'test "$(readlink /proc/self/ns/net)" = "$1"' sh "$(readlink /proc/self/ns/net)"
+
+# The runner, in a tree of its own.
+mkdir -p tree/tests/lib tree/tools
+cp "$top/tests/check.sh" tree/tests
+cp "$top"/tests/lib/{tap,parts}.sh tree/tests/lib
+cp "$top"/tools/{lint_new,readme_command}.sh tree/tools
+printf 'a\tknown # SKIP*\tthe reason\n' >tree/tests/allowed-skips.tsv
+runner=(env -u FAIL_ON_SKIP -u LIMIT JOBS=2)
+suite() { # NAME STATUS COUNTS COMMAND [VARIABLE=VALUE]
+	printf 'check\ta\t%s\nsoak\tb\tfalse\n' "$4" >tree/tests/suites.tsv
+	prints "runner: $1" "$2" "*"$'\n'"$3" "${runner[@]}" "${@:5}" tree/tests/check.sh
+}
+suite 'counts results' 1 '2 passed, 1 failed, 1 skipped' 'printf "ok 1 - a\nnot ok 2 - b\nok 3 - c # SKIP why\nok 4 - d\n1..4\n"'
+suite 'a bad status fails' 1 '1 passed, 1 failed, 0 skipped' 'echo 1..1; echo ok 1 - a; exit 3'
+suite 'a silent suite fails' 1 '0 passed, 1 failed, 0 skipped' true
+suite 'an empty plan fails' 1 '0 passed, 1 failed, 0 skipped' 'echo 1..0'
+suite 'an early exit fails' 1 '1 passed, 1 failed, 0 skipped' 'echo 1..2; echo ok 1 - a'
+suite 'a missing script fails' 1 '0 passed, 1 failed, 0 skipped' tests/missing.sh
+suite 'a suite that hangs fails' 1 '1 passed, 1 failed, 0 skipped' 'echo 1..1; echo ok 1 - a; sleep 60' LIMIT=1
+suite 'a skipped suite is counted' 0 '0 passed, 0 failed, 1 skipped' 'echo "1..0 # SKIP why"'
+suite 'in CI a skipped suite fails' 1 '0 passed, 1 failed, 0 skipped' 'echo "1..0 # SKIP why"' FAIL_ON_SKIP=1
+suite 'in CI only listed skips pass' 1 '0 passed, 1 failed, 1 skipped' \
+	'printf "ok 1 - known # SKIP why\nok 2 - other # SKIP why\n1..2\n"' FAIL_ON_SKIP=1
+for name in a b c d e; do printf 'check\t%s\techo 1..1; echo ok 1\n' "$name"; done >tree/tests/suites.tsv
+prints 'runner: runs only the named suites' 0 '*2 passed, 0 failed, 0 skipped' "${runner[@]}" tree/tests/check.sh b d
+prints 'runner: runs more suites than jobs' 0 '*5 passed, 0 failed, 0 skipped' "${runner[@]}" tree/tests/check.sh
+prints 'runner: a tier that did not run fails the total' 1 '*5 passed, 1 failed, 0 skipped' tree/tests/check.sh -total check soak
+prints 'runner: refuses an unknown suite' 2 "*no suite 'f'*" "${runner[@]}" tree/tests/check.sh f
+prints 'runner: refuses an unknown tier' 2 "*no tier 'other'*" "${runner[@]}" tree/tests/check.sh -tier other
+mkdir tree/tests/new && touch tree/tests/new/run.sh
+prints 'runner: a suite in no row fails' 1 '*tests/new/run.sh is in no row*5 passed, 1 failed*' "${runner[@]}" tree/tests/check.sh
+prints 'every part of tests/soak.sh is in the table, and no other' 0 '' diff \
+	<(sed -n 's/^part_\([a-z]*\)().*/\1/p' "$top/tests/soak.sh" | sort) \
+	<(sed -n 's|^soak\t.*tests/soak.sh ||p' "$top/tests/suites.tsv" | sort)
+
+unit() { # NAME STATUS PATTERN CODE
+	mkdir -p tree/tests/unit/x tree/build/tests/unit/x
+	cp "$top/tests/unit/run.sh" tree/tests/unit
+	touch tree/tests/unit/x/a_test.c
+	printf '#!/bin/sh\n%s\n' "$4" >tree/build/tests/unit/x/a_test
+	chmod +x tree/build/tests/unit/x/a_test
+	prints "unit/run.sh: $1" "$2" "$3" env -u BUILD tree/tests/unit/run.sh
+}
+unit 'reports skipped tests' 0 $'ok 1 - a_test: x\nok 2 - a_test: y # SKIP*' 'echo "[       OK ] x"; echo "[  SKIPPED ] y"'
+unit 'a bad status after the last test fails' 1 '*not ok 2*' 'echo "[       OK ] x"; exit 23'
+unit 'a program without tests fails' 1 'not ok 1*' true
+rm -r tree/tests/unit/x
+prints 'unit/run.sh: no programs fail' 1 'not ok 1*' env -u BUILD tree/tests/unit/run.sh
+rm -r tree/tests/unit
+
+mkdir tree/tests/parts
+printf '#!/usr/bin/env bash\n. tree/tests/lib/parts.sh\nrun_parts "a b" "$@"\n' >tree/tests/parts/run.sh
+printf '#!/bin/sh\necho "ok 1 - first$*"; echo 1..1\n' >tree/tests/parts/a.sh
+part() { # NAME STATUS PATTERN CODE [ARG...]
+	printf '#!/bin/sh\n%s\n' "$4" >tree/tests/parts/b.sh
+	chmod +x tree/tests/parts/*.sh
+	prints "parts.sh: $1" "$2" "$3" tree/tests/parts/run.sh "${@:5}"
+}
+part 'runs all parts' 0 $'ok 1 - a: first\n*ok 2 - b: second\n*1..2' 'echo "ok 1 - second"; echo 1..1'
+part 'runs one part with its arguments' 0 $'ok 1 - firstx y\n1..1' false a x y
+part 'a failed test fails' 1 '*not ok 2 - b: second*' 'echo "not ok 1 - second"'
+part 'a bad status fails' 1 '*not ok 3 - b*' 'echo "ok 1 - second"; exit 3'
+part 'a silent part fails' 1 '*not ok 2 - b*' true
+part 'refuses an unknown part' 2 "*no part 'c'*" true c
+
+mkdir -p pages/src
+touch pages/src/{a.c,a.h}
+prints 'doc_paths.py: no pages fail' 1 '*no Markdown files' "$top/tools/doc_paths.py" pages
+page() { # NAME STATUS PATTERN TEXT
+	printf '# The `top`\n%s\n' "$4" >pages/a.md
+	prints "doc_paths.py: $1" "$2" "$3" "$top/tools/doc_paths.py" pages
+}
+page 'accepts what exists' 0 '' '[a](src/a.c) [b](#the-top) [c](https://example.org) `src/a.{c,h}` `cc src/NAME.c` `src/` `/src/b` `x/y`'
+page 'reports a link' 1 'a.md:2: broken link: b.md' '[b](b.md)'
+page 'reports an anchor' 1 'a.md:2: broken link: a.md#other' '[b](a.md#other)'
+page 'reports a path' 1 'a.md:2: no such path: src/a.o' '`ls src/a.{c,o}`'
+
+mkdir -p prefix/{bin,share/doc/simrun/docs}
+echo '# A' >prefix/share/doc/simrun/docs/a.md
+printf 'see docs/a.md\0see docs/b.md\0' >prefix/bin/simrun
+prints 'doc_paths.py: reports a page that a program names' 1 'bin/simrun:1: no such page: docs/b.md' \
+	"$top/tools/doc_paths.py" --installed prefix
+
+printf '%s\n' 'You can make it:' '    simrun x' '    a && make -j2 && b' '```' 'c && make check' '```' >tree/README.md
+prints 'readme_command.sh: the first command' 0 'a && make -j2 && b' tree/tools/readme_command.sh 1
+prints 'readme_command.sh: the second command' 0 'c && make check' tree/tools/readme_command.sh 2
+: >tree/README.md
+prints 'readme_command.sh: a missing command is an error' 1 '*has no command 1' tree/tools/readme_command.sh 1
+
+if have 'lint_new.sh' shellcheck; then
+	printf '#!/bin/sh\necho $1\n' >tree/bad.sh
+	: >tree/tools/lint-exempt.txt
+	prints 'lint_new.sh: reports a new file' 1 '*not ok*SC2086*' tree/tools/lint_new.sh tree/bad.sh
+	echo bad.sh >tree/tools/lint-exempt.txt
+	prints 'lint_new.sh: ignores a listed file' 0 '*1..1' tree/tools/lint_new.sh tree/bad.sh
+	echo moved.c >>tree/tools/lint-exempt.txt
+	prints 'lint_new.sh: refuses a stale entry' 1 '*moved.c: no such file*' tree/tools/lint_new.sh tree/bad.sh
+fi
+
+done_testing

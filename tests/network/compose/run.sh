@@ -1,0 +1,218 @@
+#!/usr/bin/env bash
+# Compose files (docs/guides/compose.md). Usage: run.sh [quick|long|soak]
+#
+# Each compose.json is the output of the real Compose for the compose.yaml beside it, which soak verifies. The programs
+# docker and podman are tests/network/images/engine.sh, so no engine is contacted.
+# shellcheck disable=SC2016
+set -u
+# shellcheck source=tests/commands/pack/lib.sh
+. "$(dirname "$0")/../../commands/pack/lib.sh"
+examples=$top/examples/compose
+user=$((me ? me : 65534))
+engine=$work/engine
+images=(-images "$work/images.tar")
+mkdir -p "$engine"/{docker,podman} "$work/home-$user"
+chown -R "$user" "$engine" "$work/home-$user"
+install "$top/tests/network/images/engine.sh" "$work/bin/docker"
+install "$top/tests/network/images/engine.sh" "$work/bin/podman"
+
+build_images() { python3 "$here/example_images.py" "$work/images.tar" "$@" || exit 1; }
+
+# Enters a copy of a project that belongs to the ordinary user.
+project() { # DIRECTORY
+	local copy
+	copy=$(mktemp -d "$work/project-XXXXXX")
+	cp -r "$1/." "$copy" && chmod 755 "$copy" && chown -R "$user" "$copy" && cd "$copy" || exit 1
+}
+
+ends() { # STATUS REGEX SIMRUN_ARGUMENTS...
+	local status=0
+	as "$user" simrun "${@:3}" >"$out_file" 2>&1 </dev/null || status=$?
+	[ "$status" = "$1" ] || echo "status $status; expected $1"
+	said "$2"
+}
+
+# ---- the translation ----
+
+test_keys() {
+	project "$here/keys"
+	ln -s ../images.tar .
+	clean 'init translates every key, and names those that it ignores' "$(
+		ends 0 '^wrote' init -compose compose.json -images images.tar written.json && diff simrun.json written.json
+		said 'ignored: init \(db, web\), cap_add \(web\), ports without.*, ports other than TCP \(web\), deploy.resources' \
+			'networks are joined' './missing does not exist' 'tmpfs /scratch'
+	)"
+	clean 'the services get their settings' "$(
+		ends 0 'check . 5\$ 1 \[\] /work 0 www$' -v -compose compose.json -images images.tar && said 'check . a secret$'
+		hash_line >compose.hash
+		[ ! -e missing ] || echo 'the host has changed'
+	)"
+	clean 'that simrun.json makes the same run' "$(repeats compose 0 as "$user" simrun -c written.json)"
+	clean 'names resolve for a script, and later options override the file' "$(
+		ends 0 'survived 1 fault' -images images.tar -compose=compose.json -grace 1s -fault crash:node=web,at=5s -- \
+			sh -c 'echo $(getent hosts store worker front | cut -d" " -f1 | sort); sleep 5'
+		said '^10.1.0.2 10.1.0.3 172.18.0.4 172.18.0.5$'
+	)"
+}
+
+# Writes one.json: a project with the service a, changed by a program of jq.
+one_service() { jq "$1" <<<'{"name": "p", "services": {"a": {"image": "plain"}}}' >one.json; }
+
+test_refusals() {
+	local change message
+	project "$here/keys"
+	while IFS=$'\t' read -r change message; do
+		one_service "$change"
+		clean "refused: $change" "$(ends 129 "$message" -compose one.json "${images[@]}" true)"
+	done <"$here/refused.tsv"
+	one_service .
+	echo '{"services": ' >cut.json
+	clean 'a missing file' "$(ends 129 "cannot read 'none.yaml'" -compose none.yaml)"
+	clean 'invalid JSON' "$(ends 129 'line 2 of its JSON' -compose cut.json)"
+	clean 'a missing archive' "$(ends 129 'service a: image none.tar.*cannot find it' -compose one.json -images none.tar)"
+	clean '-images alone' "$(ends 129 'it needs -compose' "${images[@]}" true)"
+	clean '-images twice' "$(ends 129 'one file only' -compose one.json "${images[@]}" -images other.tar)"
+	clean '-c beside -compose' "$(ends 129 'exclude each other' -compose one.json "${images[@]}" -c simrun.json)"
+	clean 'an option that the file would undo' "$(ends 129 'must come before' -grace 1s -compose one.json "${images[@]}")"
+	clean "a script's own -compose is not simrun's" "$(ends 0 '^-compose none$' -faults none echo -compose none)"
+}
+
+test_defaults() {
+	project "$here/keys"
+	one_service .
+	clean 'without a script the run lasts a minute' "$(
+		ends 0 '^PASS seed 1  60\.[0-9]+s' -compose one.json "${images[@]}" -faults none && said 'no service has a health check'
+	)"
+	one_service '.services.a.image = "checked:1"'
+	power=(-fault 'power:node=a,at=6s,policy=all-lost,downtime=100ms' sh -c 'test -e /simrun-roots/a/ready && sleep 4 &&
+		ls /simrun-roots/a/ready')
+	clean "the image's health check delays the script, and set-up is durable" "$(
+		ends 0 '^/simrun-roots/a/ready' -compose one.json "${images[@]}" "${power[@]}"
+	)"
+	one_service '.services.a.image = "checked:1" | ."x-simrun".durable = null'
+	clean 'x-simrun turns that off' "$(ends 1 'ready.: No such file' -compose one.json "${images[@]}" "${power[@]}")"
+}
+
+test_templates() {
+	project "$here/keys"
+	one_service '.services = {client: {image: "client"}, server: {image: "server"}}'
+	clean 'the templates of two images run, after a durable set-up' "$(
+		ends 0 'client . driver on client$' -v -compose one.json "${images[@]}" -fault power:node=server,at=2s,policy=all-lost
+		said 'server . finally on server once once$' 'client has test drivers, so it is no fault target'
+	)"
+	mkdir -p mounted && printf '#!/bin/sh\nexit 3\n' >mounted/parallel_driver_b && chmod +x mounted/*
+	one_service '.services.a.volumes = [{type: "bind", source: "./mounted", target: "/opt/antithesis/test/v1/b"}] |
+		."x-simrun".setup = "healthy"'
+	clean 'templates from the host' "$(ends 1 'parallel_driver_b exited with status 3' -compose one.json "${images[@]}")"
+}
+
+test_programs() {
+	project "$here/keys"
+	one_service '.services.a.image = "app"'
+	printf '#!/bin/sh\n[ "$1" = version ] || { echo "a warning" >&2; cat one.json; }\n' >"$engine/compose"
+	chmod 755 "$engine/compose"
+	python3 "$here/example_images.py" "$engine/podman/app.tar" plain
+	clean 'YAML goes through docker compose, and images come from the engine' "$(
+		ends 0 ^PASS -compose compose.yaml -compose settings.env -faults none true && said 'compose.yaml: a warning$'
+		grep -qx 'docker compose -f compose.yaml -f settings.env config --format json' "$engine/log" || show "$engine/log"
+		grep -q '^podman save' "$engine/log" || show "$engine/log"
+	)"
+	printf '#!/bin/sh\n[ "$1" = version ] || { echo "line 3: bad" >&2; exit 1; }\n' >"$engine/compose"
+	clean "Compose's error is shown" "$(ends 129 'docker failed: line 3: bad$' -compose compose.yaml)"
+	clean 'without Compose' "$(
+		as "$user" env PATH=/nonexistent "$simrun" -compose compose.yaml >"$out_file" 2>&1
+		said 'YAML needs docker compose or docker-compose'
+	)"
+}
+
+# ---- the examples ----
+
+passes() { # EXAMPLE FILE
+	project "$examples/$1"
+	clean "$1: passes with the default faults" "$(
+		ends 0 'operations: [1-9][0-9]+ ok' -compose "$2" "${images[@]}" ./test.sh && said '^PASS' '^survived [1-9]'
+	)"
+}
+
+# The find is replayed from its archive in another directory, without the images or their cache.
+packs() { # NAME RUN
+	local recorded=$PWD/find
+	echo "determinism hash $(jq -r .determinism_hash "$2/result.json")" >"$recorded.hash"
+	clean "$1: the find is packed, and replays without the images" "$(
+		ends 0 find.tar.zst pack "$2" -o find.tar.zst
+		project "$here/keys" && mv "$work/images.tar" "$work/away.tar" && ends 0 '^0 images' images -clear
+		ends 1 "^$(cat "$recorded.hash") " replay "$recorded.tar.zst"
+		mv "$work/away.tar" "$work/images.tar"
+	)"
+}
+
+finds() { # EXAMPLE FILE REGEX HUNT_OPTIONS...
+	project "$examples/$1"
+	clean "$1: a hunt catches the unsafe configuration" "$(
+		ends 1 "$3" hunt -until-fail -shrink 0 -env UNSAFE=1 -compose "$2" "${images[@]}" "${@:4}" ./test.sh
+	)"
+	packs "$1" "$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)"
+}
+
+test_published_port() {
+	project "$examples/uploads"
+	clean 'uploads: a published port, a host file, and a volume that one service may only read' "$(
+		ends 0 '^\[one\] always$' -compose compose.json "${images[@]}" -faults none sh -ec 'simrun exec app app add one
+			! simrun exec viewer sh -c ">/files/two"
+			echo "[$(simrun exec viewer app list)]" $(redis-cli -p 16379 config get appendfsync | tail -n 1)'
+		said 'Read-only file system'
+	)"
+}
+
+# Makes `docker compose` the real program. Debian 12's is version 1, which cannot print JSON.
+use_real_compose() {
+	local real=${COMPOSE:-$(command -v docker-compose)}
+	[[ $real && $("$real" version --short) != 1.* ]] || return 1
+	install "$real" "$engine/real"
+	printf '#!/bin/sh\nDOCKER_HOST=unix://%s/no-engine exec %s/real "$@"\n' "$engine" "$engine" >"$engine/compose"
+	chmod 755 "$engine/compose"
+}
+
+test_stored_json() {
+	local dir
+	for dir in "$examples"/*/ "$here/keys"; do
+		project "$dir"
+		clean "$(basename "$dir"): compose.json translates like the output of the real Compose" "$(
+			ends 0 ^wrote init -compose compose.json "${images[@]}" stored.json
+			ends 0 ^wrote init -compose compose.yaml "${images[@]}" real.json && diff stored.json real.json
+		)"
+	done
+}
+
+case ${1:-quick} in
+quick)
+	build_images small uploads
+	test_keys
+	test_refusals
+	test_defaults
+	test_templates
+	test_programs
+	test_published_port
+	;;
+long)
+	requires etcd etcdctl psql
+	build_images etcd postgres uploads
+	for example in etcd postgres uploads; do passes $example compose.json; done
+	finds uploads compose.json 'an acknowledged write is lost' -runs 20 -faults power
+	;;
+soak)
+	requires etcd etcdctl psql
+	build_images etcd postgres uploads small
+	file=compose.json
+	if use_real_compose; then
+		file=compose.yaml
+		test_stored_json
+	else
+		skip 'the real Compose' 'needs docker-compose 2 or later on the PATH, or its path in COMPOSE; conda-forge has it'
+	fi
+	finds etcd $file 'not linearizable' -runs 40 -faults partition
+	finds postgres $file 'lacks the acknowledged element' -runs 20 -faults power -disk ext4
+	finds uploads $file 'an acknowledged write is lost' -runs 20 -faults power
+	;;
+esac
+done_testing

@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# Test runners under simrun with no options.
+#
+#   run.sh                  environment defaults, ETXTBSY and the node rule
+#   run.sh long [NAME...]   go, pytest, maven, cargo and npm: 20 seeds each, but 2 of maven
+#   run.sh soak [NAME...]   the same with 20 seeds of maven
+#   run.sh hunt [NAME...]   hunts from runners: pytest, go, cargo, ctest, node and action; also surefire, nextest, actionlint
+#
+# The runners are Debian's. RUNNERS_PATH puts other directories first.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+here=$top/tests/real/runners
+cd "$work" || exit 1
+PATH=${RUNNERS_PATH:+$RUNNERS_PATH:}/usr/sbin:/usr/bin:/sbin:/bin
+# Guests get HOME but no variable that moves a cache, so the runners' caches need a home of their own.
+mkdir home
+[ ! -d "$HOME/.rustup" ] || ln -s "$HOME/.rustup" home/.rustup
+HOME=$work/home
+
+# Runs simrun with its output in $log and its exit status in $status.
+log=$work/log out_file=$work/log
+sim() { # ARG...
+	timeout -k 5 "${limit:-120}" "$simrun" "$@" >"$log" 2>&1 </dev/null
+	status=$?
+}
+
+count() { # REGEX
+	grep -acE -e "$1" "$log"
+}
+
+mode=${1:-quick}
+shift
+case $mode in
+quick)
+	# shellcheck source=tests/real/runners/environment.bash
+	. "$here/environment.bash"
+	# shellcheck source=tests/real/runners/busy_text.bash
+	. "$here/busy_text.bash"
+	# shellcheck source=tests/real/runners/node_rule.bash
+	. "$here/node_rule.bash"
+	;;
+long | soak)
+	# shellcheck source=tests/real/runners/projects.bash
+	. "$here/projects.bash"
+	;;
+hunt)
+	# shellcheck source=tests/real/runners/recipes.bash
+	. "$here/recipes.bash"
+	# shellcheck source=tests/real/runners/plugin.bash
+	. "$here/plugin.bash"
+	# shellcheck source=tests/real/runners/action.bash
+	. "$here/action.bash"
+	PATH=$work/bin:$PATH limit=1800
+	[ $# -gt 0 ] || set -- pytest go cargo ctest node action
+	for name; do
+		case $name in
+		pytest) pytest_plugin ;;
+		go | cargo | nextest | surefire | ctest | node) hunt_recipe "$name" ;;
+		action) action_example && action_jobs ;;
+		actionlint) action_lint ;;
+		*) not_ok "$name" 'no such recipe' ;;
+		esac
+	done
+	;;
+*)
+	echo "usage: $0 [long|soak|hunt [NAME...]]" >&2
+	exit 2
+	;;
+esac
+done_testing

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Each signal of feedback leads a hunt through the four crashes of sequence.c.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+
+gcc -D_GNU_SOURCE -O1 -I "$top/sdk/c" -o sequence "$top/tests/search/hunt/sequence.c" "$top/sdk/c/simrun.c" || exit 1
+for signal in lines properties; do
+	exits 1 "$signal: the sequence is found" simrun hunt -until-fail -runs 1000 -shrink 0 -feedback "$signal" ./sequence "$signal"
+	says "$signal: it is the planted bug" 'status 1: the state is lost'
+done
+exits 0 'without feedback it is not' simrun hunt -runs 200 -feedback none ./sequence properties
+done_testing

@@ -1,0 +1,157 @@
+#!/usr/bin/env bash
+# Switch points and stacks in Java code (tracer/guest/jvm, tracer/hooks/jvm.c, tracer/debug/hotspot.c). TAP.
+#
+#   run.sh          the agent, stacks, and one hunt
+#   run.sh long     a sample of the races, real libraries, and JUnit
+#   run.sh soak     every race with 300 runs of its twin, two deadlocks in one hunt, edits, and Maven
+#   run.sh PART...  only these functions
+#
+# JAVA names another launcher than that on the PATH.
+# shellcheck disable=SC2317 # the parts are called by name
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out time_limit=1800
+here=$top/tests/threads/java
+junit=/usr/share/java/junit4.jar
+java=("${JAVA:-java}" -cp "$work/classes")
+hunt=(simrun hunt -q -j 1)
+requires Java javac
+
+compile() { # FILE...
+	javac --release 17 -cp "$junit" -d "$work/classes" "$@" || exit 1
+}
+
+# Prints "FILE:LINE" of the line with this text, as a regular expression.
+line_of() { # FILE TEXT
+	echo "${1##*/}:$(grep -nF -m 1 "$2" "$here/$1" | cut -d: -f1)"
+}
+
+last_find() {
+	sed -n 's/^reproduce: .* replay //p' "$out_file" | head -n 1
+}
+
+agent() {
+	local plain sale
+	plain=$("${java[@]}" Unchanged 'an argument' 2>&1)
+	succeeds 'a program runs with the agent' \
+		simrun -keep -runtime-hooks on -switch at=Unchanged.choose "${java[@]}" Unchanged 'an argument'
+	says 'the agent was active' 'is preempted .* in Unchanged\.choose' .simrun/seed-1/trace.jsonl
+	# shellcheck disable=SC2016 # the guest's shell expands it
+	capture simrun -runtime-hooks on sh -c '"$@" >printed 2>&1; [ "$(cat printed)" = "$0" ]' "$plain" \
+		"${java[@]}" Unchanged 'an argument'
+	says 'its results, exceptions and serial version are those of a native run' '^PASS'
+
+	sale=$(line_of races/CheckAct.java 'tickets--')
+	answers 1 'a switch at a line shows the race, twice alike' 'sold twice' \
+		simrun -check -switch "at=$sale" "${java[@]}" CheckAct
+	answers 1 'it replays' 'sold twice' simrun replay seed-1
+	# The replay must load the stored agent, and not that of this build.
+	sed -i 's/"jvm": "7f454c46/"jvm": "00000000/' .simrun/seed-1/run.json
+	capture simrun replay seed-1
+	says 'a replay uses the agent of the stored run' 'Could not find agent library'
+}
+
+stacks() {
+	local blocked
+	blocked=$(line_of Deadlocks.java 'the deadlock of monitors')
+	answers 1 'a plain run names the line of a deadlock' "deadlock in Deadlocks\\.route \\($blocked\\)" \
+		simrun "${java[@]}" Deadlocks always
+	says 'and its callers' '#1 +Deadlocks\.lambda.main.0 in Deadlocks\.java:[0-9]+$'
+	answers 1 'so does compiled code' "#0 +Deadlocks\\.route in $blocked\$" simrun "${java[@]}" -Xcomp \
+		-XX:-TieredCompilation '-XX:CompileCommand=compileonly,Deadlocks*::*' Deadlocks always
+	answers 1 'a crash has Java frames' "Crash\\.main in $(line_of Crash.java 'the crash')" simrun "${java[@]}" Crash
+}
+
+explanation() {
+	answers 1 'a hunt names both sides of a race' \
+		'is preempted for .* in CheckAct\.buy \(CheckAct\.java:[0-9]+\), from .* it (reads|writes) CheckAct\.tickets' \
+		"${hunt[@]}" -until-fail -runs 100 "${java[@]}" CheckAct
+	says 'the other side has its line' 'meanwhile (reads|writes) CheckAct\.tickets in CheckAct\.buy \(CheckAct\.java:'
+}
+
+edited() {
+	local find
+	answers 1 'a hunt finds the race' 'sold twice' "${hunt[@]}" -until-fail -runs 100 "${java[@]}" CheckAct
+	find=$(last_find)
+	sed '1i // The method moves.' "$here/races/CheckAct.java" >CheckAct.java
+	compile CheckAct.java "$here/races/Race.java"
+	answers 3 'its switch follows a method that has moved' 'sold twice' simrun replay "$find"
+	silent 'without a warning' 'may miss its statement'
+	sed -i '/void buy/{n;G}' CheckAct.java
+	compile CheckAct.java "$here/races/Race.java"
+	capture simrun replay "$find"
+	says 'an edit inside the method gives one' 'may miss its statement: CheckAct\.buy has changed'
+	compile "$here"/races/{CheckAct,Race}.java
+}
+
+finds() { # NAME...
+	local name
+	for name; do
+		answers 1 "$name: a hunt finds the race" '^reproduce: ' \
+			"${hunt[@]}" -shrink 0 -until-fail -runs 100 "${java[@]}" "$name"
+		echo "# $name: $(grep -E '^[0-9]+ runs?:' "$out_file")"
+		silent "$name: that is no timeout and no error of the JVM" 'timeout|Error'
+		answers 1 "$name: the find replays" '^FAIL' simrun replay "$(last_find)"
+	done
+}
+
+twins() { # RUNS NAME...
+	local name
+	for name in "${@:2}"; do
+		answers 0 "$name: the correct twin passes $1 runs" "$1 passed, 0 failed" \
+			"${hunt[@]}" -runs "$1" -snapshots stats "${java[@]}" "$name" fixed
+		says "$name: runs continue from snapshots" 'snapshots: [1-9][0-9]* of'
+		echo "# $name: $(grep -o 'snapshots: .* skipped' "$out_file")"
+	done
+}
+
+libraries() {
+	local path=$work/classes:$junit:/usr/share/java/commons-lang3.jar:/usr/share/java/commons-io.jar
+	have 'real libraries' "$junit" /usr/share/java/commons-{lang3,io}.jar || return 0 # Maven needs the last two
+	answers 0 'the JVM verifies the rewritten classes of real libraries' 'linked [0-9]{3,} classes' \
+		simrun -v -runtime-hooks on "${java[0]}" -cp "$path" LinkAll
+	silent 'no class is left out' 'no switch points'
+}
+
+under_junit() {
+	have JUnit "$junit" || return 0
+	compile "$here/VisitsTest.java"
+	answers 1 'a hunt finds a race under JUnit' 'visits expected:<2> but was:<1>' "${hunt[@]}" -shrink 0 -until-fail \
+		-runs 100 "${java[0]}" -cp "$work/classes:$junit" org.junit.runner.JUnitCore VisitsTest
+}
+
+two_deadlocks() {
+	answers 1 'two deadlocks are two finds' '^failure 2 of 2' "${hunt[@]}" -shrink 0 -runs 40 "${java[@]}" Deadlocks
+	says 'one is of monitors' "^failure .*\\($(line_of Deadlocks.java 'the deadlock of monitors')\\)"
+	says 'one is of locks' "^failure .*\\($(line_of Deadlocks.java 'the deadlock of locks')\\)"
+}
+
+under_maven() {
+	local forks
+	have Maven mvn || return 0
+	mkdir -p maven/src/test/java && cp -r "$top"/tests/real/runners/projects/maven/{pom.xml,.mvn} maven/ || exit 1
+	cp "$here/VisitsTest.java" maven/src/test/java/ && cd maven || exit 1
+	local mvn=(mvn -o -q)
+	exits 0 'Maven compiles the test' "${mvn[@]}" test-compile
+	for forks in 0 1; do
+		answers 1 "a hunt finds a race under Maven with forkCount=$forks" 'visits expected:<2> but was:<1>' \
+			"${hunt[@]}" -shrink 0 -until-fail -runs 100 -- "${mvn[@]}" surefire:test "-DforkCount=$forks"
+		echo "# forkCount=$forks: $(grep -E '^[0-9]+ runs?:' "$out_file")"
+	done
+	cd .. || exit 1
+}
+
+all=(Aba CheckAct Counter DoubleChecked Library LockOrder LostWakeup Refcount Ring Seqlock TornPair)
+all_finds() { finds "${all[@]}"; }
+all_twins() { twins 300 "${all[@]}"; }
+sample() { finds Library LockOrder TornPair && twins 25 TornPair; }
+
+case ${1-} in
+'') set -- agent stacks explanation ;;
+long) set -- sample libraries under_junit ;;
+soak) set -- all_finds all_twins two_deadlocks edited under_maven ;;
+esac
+compile "$here"/races/*.java "$here"/{Crash,Deadlocks,LinkAll,Unchanged}.java
+for part; do "$part"; done
+done_testing

@@ -1,0 +1,170 @@
+#include "tracer/scenario/readiness.h"
+
+#include "base/mem.h"
+#include "run/config/scenario.h"
+#include "tracer/core/sim.h"
+#include "tracer/process/exit.h"
+#include "tracer/scenario/health.h"
+#include "tracer/scenario/stage.h"
+
+struct progress {
+	struct health *health;
+	bool scheduled, started, healthy, completed; /* each stays true */
+	bool must_complete;
+};
+
+struct readiness {
+	struct sim *s;
+	const struct scenario *scenario;
+	struct progress *of;  /* by the index of the program */
+	struct timer advance; /* processes do not start while the supervisor handles the exit of another */
+	bool all_ready;
+};
+
+static struct progress *progress_of(const struct readiness *r, const struct program *program)
+{
+	return &r->of[program - r->scenario->program];
+}
+
+static struct progress *progress_named(const struct readiness *r, const char *name)
+{
+	return progress_of(r, scenario_find(r->scenario, name));
+}
+
+static bool is_managed(const struct program *program)
+{
+	return program->role == ROLE_NODE && program_is_started(program);
+}
+
+static bool may_start(const struct readiness *r, const struct service *service)
+{
+	for (size_t i = 0; i < service->ndependencies; i++) {
+		const struct progress *other = progress_named(r, service->depends_on[i].node);
+		const bool holds[] = {[CONDITION_STARTED] = other->started,
+				      [CONDITION_HEALTHY] = other->healthy,
+				      [CONDITION_COMPLETED] = other->completed};
+
+		if (!holds[service->depends_on[i].condition])
+			return false;
+	}
+	return true;
+}
+
+const struct program *readiness_waits_for(const struct readiness *r)
+{
+	const struct program *unstarted = NULL;
+
+	for (size_t i = 0; i < r->scenario->n; i++) {
+		const struct progress *p = &r->of[i];
+
+		if (!is_managed(&r->scenario->program[i]) || (p->must_complete ? p->completed : p->healthy))
+			continue;
+		if (p->started) /* it explains why others have not */
+			return &r->scenario->program[i];
+		unstarted = unstarted ? unstarted : &r->scenario->program[i];
+	}
+	return unstarted;
+}
+
+static void on_advance(struct timer *t)
+{
+	struct readiness *r = container_of(t, struct readiness, advance);
+
+	for (size_t i = 0; i < r->scenario->n; i++) {
+		const struct program *program = &r->scenario->program[i];
+
+		if (is_managed(program) && !r->of[i].scheduled && may_start(r, &program->service)) {
+			r->of[i].scheduled = true;
+			stage_schedule(r->s, program);
+		}
+	}
+	if (!r->all_ready && !readiness_waits_for(r)) {
+		r->all_ready = true;
+		stage_nodes_ready(r->s);
+	}
+}
+
+static void advance(struct readiness *r)
+{
+	timer_arm(&r->s->kern.clock, &r->advance, r->s->kern.clock.now_ns, on_advance);
+}
+
+struct readiness *readiness_begin(struct sim *s)
+{
+	const struct scenario *sc = s->cfg->scenario;
+	struct readiness *r = xnew(struct readiness);
+
+	*r = (struct readiness){.s = s, .scenario = sc, .of = xnewn(struct progress, sc->n + 1)};
+	for (const struct program *p = sc->program; p < sc->program + sc->n; p++)
+		for (size_t i = 0; i < p->service.ndependencies; i++)
+			if (p->service.depends_on[i].condition == CONDITION_COMPLETED)
+				progress_named(r, p->service.depends_on[i].node)->must_complete = true;
+	advance(r);
+	return r;
+}
+
+/* ---- events ---- */
+
+/* A node that a fault has made unhealthy may recover. */
+static void on_health(struct sim *s, struct node *n, const char *why)
+{
+	struct readiness *r = stage_readiness(s);
+
+	if (!why) {
+		progress_named(r, n->name)->healthy = true;
+		advance(r);
+	} else if (!stage_nodes_provoked(s)) {
+		sim_blame(s, n, "is unhealthy");
+		sim_verdict(s, CLASS_SETUP, "node %s is unhealthy: %s", n->name, why);
+	}
+}
+
+static bool health_is_awaited(const struct readiness *r, const struct program *program)
+{
+	for (const struct program *p = r->scenario->program; p < r->scenario->program + r->scenario->n; p++)
+		for (size_t i = 0; i < p->service.ndependencies; i++)
+			if (p->service.depends_on[i].condition == CONDITION_HEALTHY &&
+			    scenario_find(r->scenario, p->service.depends_on[i].node) == program)
+				return true;
+	return false;
+}
+
+void readiness_node_up(struct readiness *r, const struct program *program, struct node *n)
+{
+	struct progress *p = progress_of(r, program);
+	const bool awaited = health_is_awaited(r, program);
+
+	if (!is_managed(program) || p->started)
+		return;
+	p->started = true;
+	/* A node for one task may share its image, and so its check, with a server. */
+	if (program->service.health.wanted && (awaited || !p->must_complete))
+		p->health = health_begin(r->s, n, &program->service.health, on_health);
+	p->healthy = !p->health;
+	if (!p->health && awaited)
+		sim_verdict(r->s, CLASS_HARNESS,
+			    "a node waits until %s is healthy, but its image has no health check; give it a \"test\"",
+			    n->name);
+	advance(r);
+}
+
+bool readiness_node_over(struct readiness *r, const struct program *program, int status)
+{
+	struct progress *p = progress_of(r, program);
+
+	if (!is_managed(program) || p->completed)
+		return false;
+	p->completed = p->must_complete && !status;
+	if (!p->healthy || (p->must_complete && status))
+		sim_verdict(r->s, CLASS_SETUP, "node %s %s before it %s", program->name, ending_of(status).text,
+			    p->healthy ? "had completed its task" : "was healthy");
+	advance(r);
+	return p->completed;
+}
+
+void readiness_proc_ended(struct readiness *r, const struct proc *p)
+{
+	for (size_t i = 0; i < r->scenario->n; i++)
+		if (r->of[i].health)
+			health_proc_ended(r->of[i].health, p);
+}

@@ -1,0 +1,301 @@
+#include "tracer/scenario/symptoms.h"
+
+#include "base/mem.h"
+#include "run/result/evidence.h"
+#include "run/result/symptom/env_hint.h"
+#include "run/result/symptom/formats.h"
+#include "run/result.h"
+#include "tracer/core/output.h"
+#include "tracer/core/sim.h"
+#include "tracer/process/exit.h"
+#include "tracer/process/last_words.h"
+#include "tracer/process/node.h"
+#include "tracer/scenario/forbid.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { QUOTED_LINES = 3, REPORT_LINES = 60 };
+
+struct choice {
+	struct sim *sim;
+	const struct node *blamed; /* may be NULL */
+	struct printed output;     /* of the blamed node */
+	const char **replicas;
+	json_t *list;
+};
+
+/* The names of the nodes that run the same program as another. */
+static const char **replicas_of(const struct sim *s)
+{
+	const char **names = xnewn(const char *, s->nnodes + 1);
+	size_t n = 0;
+
+	for (unsigned i = 1; i < s->nnodes; i++)
+		for (unsigned k = 1; k < s->nnodes; k++)
+			if (k != i && !strcmp(node_host(s->nodes[i])->program, node_host(s->nodes[k])->program)) {
+				names[n++] = s->nodes[i]->name;
+				break;
+			}
+	return names;
+}
+
+static void add(struct choice *c, struct symptom *symptom)
+{
+	if (!*symptom->node && c->blamed)
+		SYMPTOM_SET(symptom->node, c->blamed->name);
+	json_array_append_new(c->list, symptom_json(symptom, c->replicas));
+}
+
+static void quote_output(const struct choice *c, struct symptom *symptom)
+{
+	for (size_t i = c->output.n - MIN(c->output.n, (size_t)QUOTED_LINES); i < c->output.n; i++)
+		symptom_quote(symptom, printed_at(&c->output, i));
+}
+
+/* For a failure that says nothing itself, it matters which program has failed. */
+static void key_by_program(struct symptom *symptom, const struct node *n, const char *what)
+{
+	snprintf(symptom->key, sizeof symptom->key, "%.100s %.200s", n && n->index ? node_host(n)->program : "driver",
+		 what);
+}
+
+static void add_property(struct choice *c)
+{
+	const struct run_result *r = c->sim->res;
+	struct symptom symptom = {.source = SYMPTOM_PROPERTY};
+
+	SYMPTOM_SET(symptom.message, result_message_past_node(r));
+	SYMPTOM_SET(symptom.key, r->group);
+	quote_output(c, &symptom);
+	add(c, &symptom);
+}
+
+static void add_forbidden_line(struct choice *c)
+{
+	const struct buf *text = forbid_text(c->sim);
+	struct symptom symptom;
+	struct printed lines;
+
+	printed_split(&lines, text->data, text->len);
+	if (!formats_report_at(&lines, 0, &symptom)) {
+		symptom = (struct symptom){.source = SYMPTOM_LAST_LINE};
+		SYMPTOM_SET(symptom.message, printed_at(&lines, 0));
+		for (size_t i = 0; i < MIN(lines.n, (size_t)SYMPTOM_LINES); i++)
+			symptom_quote(&symptom, printed_at(&lines, i));
+	}
+	printed_clear(&lines);
+	add(c, &symptom);
+}
+
+static bool add_tests(struct choice *c)
+{
+	struct symptom *tests = xnewn(struct symptom, SYMPTOMS_MAX);
+	const size_t n = formats_failing_tests(&c->output, tests);
+
+	for (size_t i = 0; i < n; i++)
+		add(c, &tests[i]);
+	free(tests);
+	return n;
+}
+
+/* The node that died first, since the others may have died of its absence. */
+static bool add_dead_node(struct choice *c)
+{
+	const struct process_failure *first = NULL;
+	const struct node *dead = NULL;
+	struct symptom symptom;
+	char *text;
+
+	for (unsigned i = 1; i < c->sim->nnodes; i++) {
+		const struct node *n = c->sim->nodes[i];
+		const struct process_failure *death = n == c->blamed ? NULL : last_words_death(c->sim, n);
+
+		if (death && (!first || death->at_ns < first->at_ns)) {
+			first = death;
+			dead = n;
+		}
+	}
+	if (!first)
+		return false;
+	symptom = first->symptom;
+	if (symptom.source == SYMPTOM_LAST_WORDS) {
+		if (!*symptom.message)
+			key_by_program(&symptom, dead, ending_of(first->status).text);
+		text = xasprintf("%s %s%s%s", dead->name, ending_of(first->status).text, *symptom.message ? ": " : "",
+				 symptom.message);
+		SYMPTOM_SET(symptom.message, text);
+		free(text);
+	}
+	add(c, &symptom);
+	return true;
+}
+
+/* The crash with which the blamed node has ended, or a report that it printed last, as from a log file. */
+static bool find_own_crash(const struct choice *c, struct symptom *symptom)
+{
+	const struct process_failure *failure = last_words_failure(c->blamed);
+	const char *last = printed_at(&c->output, c->output.n - 1);
+
+	if (failure && failure->symptom.source == SYMPTOM_CRASH) {
+		*symptom = failure->symptom;
+		return true;
+	}
+	return formats_last_report(&c->output, REPORT_LINES, symptom) &&
+	       (*last == '\t' || *last == ' ' || (*last && strstr(symptom->lines, last)));
+}
+
+static bool is_assertion(const struct symptom *symptom)
+{
+	return strcasestr(symptom->message, "assert") || strstr(symptom->message, "Sanitizer") || !symptom->format;
+}
+
+/* A client whose server has died usually ends with an exception about its connection, which says less. */
+static bool add_reason_of_exit(struct choice *c)
+{
+	struct symptom crash;
+	bool has_crash;
+
+	if (add_tests(c))
+		return true;
+	has_crash = find_own_crash(c, &crash);
+	if (!(has_crash && is_assertion(&crash)) && add_dead_node(c))
+		return true;
+	if (has_crash)
+		add(c, &crash);
+	return has_crash;
+}
+
+/* False: nothing says more than the verdict and the last line. */
+static bool add_specific(struct choice *c)
+{
+	const struct run_result *r = c->sim->res;
+	struct symptom crash;
+
+	switch (r->cls) {
+	case CLASS_PROPERTY:
+	case CLASS_ASSERT:
+		add_property(c);
+		return true;
+	case CLASS_OUTPUT:
+		add_forbidden_line(c);
+		return true;
+	case CLASS_CRASH:
+		if (!find_own_crash(c, &crash))
+			return false;
+		add_tests(c); /* those that had failed before */
+		add(c, &crash);
+		return true;
+	case CLASS_EXIT:
+		return c->blamed && add_reason_of_exit(c);
+	case CLASS_DEADLOCK:
+	case CLASS_HANG:
+		if (add_dead_node(c))
+			return true;
+		if (c->sim->deadlock)
+			add(c, c->sim->deadlock);
+		return c->sim->deadlock != NULL;
+	case CLASS_IDLE:
+	case CLASS_LIVENESS:
+		return add_dead_node(c);
+	default:
+		return false;
+	}
+}
+
+static void add_last_resort(struct choice *c)
+{
+	const struct run_result *r = c->sim->res;
+	struct symptom symptom = {.source = *r->last_line ? SYMPTOM_LAST_LINE : SYMPTOM_VERDICT};
+	char *text = xasprintf("%s: %s", r->group, r->last_line);
+
+	SYMPTOM_SET(symptom.message, *r->last_line ? text : result_message_past_node(r));
+	free(text);
+	if (r->cls == CLASS_DEADLOCK || r->cls == CLASS_HANG)
+		SYMPTOM_SET(symptom.key, "deadlock");
+	else if (!*r->last_line && *r->group)
+		key_by_program(&symptom, c->blamed, r->group);
+	quote_output(c, &symptom);
+	add(c, &symptom);
+}
+
+static void warn_if_no_test_ran(struct sim *s)
+{
+	struct buf text = {0};
+	struct printed lines;
+
+	if (!output_mentions(
+		    s, (const char *const[]){"skip", " ignored", "no test", "0 tests", " deselected", "1..0", NULL}))
+		return;
+	output_recent(s, &text);
+	printed_split(&lines, text.data, text.len);
+	if (formats_all_skipped(&lines)) {
+		buf_addf(&s->res->warnings, "every test was skipped%s\n",
+			 s->cfg->env_all ? "" : "; guests get none of your variables without -env NAME or -env-all");
+		gap_add(&s->res->gaps, GAP_ALL_SKIPPED, "");
+	} else if (formats_no_test_ran(&lines)) {
+		gap_add(&s->res->warnings, GAP_NO_TEST, "");
+		gap_add(&s->res->gaps, GAP_NO_TEST, "");
+	}
+	printed_clear(&lines);
+	buf_clear(&text);
+}
+
+static void note_missed_variables(struct sim *s)
+{
+	struct buf text = {0};
+
+	output_recent(s, &text);
+	s->res->missed_variables = env_hint_of_output(text.data);
+	for (size_t i = 0; i < s->executed.n; i++)
+		s->res->missed_variables |= env_hint_of_program(s->executed.path[i]);
+	buf_clear(&text);
+}
+
+/* A set-up that never ends has no symptom, but a server or a client has usually said why. */
+static void hint_at_last_words(struct sim *s)
+{
+	enum { SHOWN_MAX = 4 };
+
+	for (unsigned i = 0, shown = 0; i < s->nnodes && shown < SHOWN_MAX; i++) {
+		const struct process_failure *failure = last_words_failure(s->nodes[i]);
+
+		if (!failure || !*failure->symptom.message)
+			continue;
+		buf_addf(&s->res->hints, "the last process of %s that failed said: ", s->nodes[i]->name);
+		symptom_text(&failure->symptom, &s->res->hints);
+		buf_addc(&s->res->hints, '\n');
+		shown++;
+	}
+}
+
+void symptoms_result(struct sim *s)
+{
+	struct run_result *r = s->res;
+	struct choice c = {.sim = s, .blamed = node_find(s, r->node)};
+	json_t *of_checker;
+
+	if (r->cls == CLASS_PASS && !r->stopped)
+		warn_if_no_test_ran(s);
+	if (r->cls != CLASS_PASS)
+		note_missed_variables(s);
+	if (r->cls == CLASS_SETUP)
+		hint_at_last_words(s);
+	if (verdict_status(r->cls) != STATUS_FAIL || (r->judged && r->symptoms.len))
+		return;
+	of_checker = symptoms_parse(&r->symptoms);
+	c.list = json_array();
+	c.replicas = replicas_of(s);
+	if (c.blamed)
+		printed_split(&c.output, node_host(c.blamed)->output.data, node_host(c.blamed)->output.len);
+	if (!add_specific(&c) && !json_array_size(of_checker))
+		add_last_resort(&c);
+	if (json_array_size(of_checker)) /* only a property is more specific */
+		json_array_insert(c.list, r->cls == CLASS_PROPERTY || r->cls == CLASS_ASSERT,
+				  json_array_get(of_checker, 0));
+	symptoms_store(&r->symptoms, c.list);
+	printed_clear(&c.output);
+	free(c.replicas);
+	json_decref(of_checker);
+}

@@ -1,0 +1,160 @@
+/*
+ * Records where the scheduling policy and -preempt delayed threads, in the form of switches. The shrinker tries those
+ * in place of the random decisions. Nothing is patched, so the run keeps its hash.
+ */
+#include "base/mem.h"
+#include "tracer/debug/places.h"
+#include "tracer/debug/thread_stack.h"
+#include "tracer/switches/state.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { WAITS_MAX = 64, PREEMPTIONS_MAX = 16 };
+
+/* A thread was runnable while others began time slices. */
+struct wait {
+	int thread;
+	int64_t slice, waited_ns;
+	unsigned overtakes;
+};
+
+struct preemption {
+	struct raw_stack stack;
+	struct sync_file *file; /* NULL: generated code */
+	int thread;
+	int64_t hold_ns, count;
+};
+
+struct delays {
+	struct wait waits[WAITS_MAX]; /* the longest first, and of equal ones the latest */
+	size_t nwaits;
+	struct preemption preemptions[PREEMPTIONS_MAX]; /* one for each instruction; the latest first */
+	size_t npreemptions;
+	struct raw_stack disk_stack; /* of the first syscall that a slow disk delayed, */
+	int disk_thread;             /* and its thread; 0: there was none */
+};
+
+struct delays *delays_new(void)
+{
+	return xnew(struct delays);
+}
+
+static void add_wait(struct delays *d, struct wait w)
+{
+	size_t at = 0;
+
+	while (at < d->nwaits && d->waits[at].overtakes > w.overtakes)
+		at++;
+	if (at == WAITS_MAX)
+		return;
+	d->nwaits = MIN(d->nwaits + 1, (size_t)WAITS_MAX);
+	memmove(d->waits + at + 1, d->waits + at, (d->nwaits - at - 1) * sizeof w);
+	d->waits[at] = w;
+}
+
+void delays_slice(struct sim *s, struct task *t)
+{
+	struct sync_task *own = &t->preempt->sync;
+	const int64_t now_ns = sim_elapsed_ns(s);
+
+	if (++own->delay.slices <= SWITCH_PASS_MAX && own->delay.overtakes)
+		add_wait(s->preempt->sync->delays, (struct wait){t->thread->tid, own->delay.slices,
+								 now_ns - own->delay.since_ns, own->delay.overtakes});
+	own->delay.overtakes = 0;
+	for (size_t i = 0; i < s->kern.sched.len; i++) {
+		struct sync_task *other =
+			&thread_task(container_of(s->kern.sched.queue[i], struct thread, run))->preempt->sync;
+		if (!other->delay.overtakes++)
+			other->delay.since_ns = now_ns;
+	}
+}
+
+void sync_preempted(struct sim *s, struct task *t, int64_t hold_ns)
+{
+	struct delays *d = s->preempt->sync ? s->preempt->sync->delays : NULL;
+	struct preemption p = {.thread = t->thread->tid, .hold_ns = hold_ns, .count = 1};
+	size_t at = 0;
+
+	if (d)
+		raw_stack_take(s, t, &p.stack);
+	if (!p.stack.n) {
+		raw_stack_clear(&p.stack);
+		return;
+	}
+	p.file = p.stack.v->file ? sync_file_open(s, p.stack.v->file->path) : NULL;
+	while (at < d->npreemptions && d->preemptions[at].stack.v->pc != p.stack.v->pc)
+		at++;
+	if (at < d->npreemptions)
+		p.count += d->preemptions[at].count;
+	else if (at < PREEMPTIONS_MAX)
+		d->npreemptions++;
+	else
+		at--;
+	raw_stack_clear(&d->preemptions[at].stack);
+	memmove(d->preemptions + 1, d->preemptions, at * sizeof p);
+	d->preemptions[0] = p;
+}
+
+void sync_disk_delays(struct sim *s, struct task *t)
+{
+	struct delays *d = s->preempt->sync ? s->preempt->sync->delays : NULL;
+
+	if (!d || d->disk_thread)
+		return;
+	d->disk_thread = t->thread->tid;
+	raw_stack_take(s, t, &d->disk_stack);
+}
+
+static json_t *delayed_call_json(const struct delays *d)
+{
+	struct stack stack = {0};
+	json_t *j;
+
+	raw_stack_symbolise(&d->disk_stack, &stack);
+	j = json_pack("{s:i,s:I,s:o}", "thread", d->disk_thread, "goroutine", (json_int_t)stack.goroutine, "stack",
+		      stack_to_json(&stack));
+	stack_clear(&stack);
+	return j;
+}
+
+static json_t *wait_json(const struct wait *w)
+{
+	return json_pack("{s:s,s:i,s:I,s:I}", "at", switch_at_name(w->slice == 1 ? SWITCH_AT_START : SWITCH_AT_STEP),
+			 "thread", w->thread, "pass", (json_int_t)w->slice, "hold_ns", (json_int_t)w->waited_ns + 1);
+}
+
+static json_t *preemption_json(const struct preemption *p)
+{
+	json_t *j = json_pack("{s:i,s:I,s:I}", "thread", p->thread, "hold_ns", (json_int_t)p->hold_ns, "count",
+			      (json_int_t)p->count);
+	struct code_body body = {0};
+	struct stack stack = {0};
+	struct code_function f;
+
+	raw_stack_symbolise(&p->stack, &stack);
+	json_object_set_new(j, "stack", stack_to_json(&stack));
+	if (p->file && code_map_find(p->file->map, p->stack.v->address, &f))
+		json_object_set_new(j, "place", locate_json(p->file, p->stack.v->address, &body));
+	code_body_clear(&body);
+	stack_clear(&stack);
+	return j;
+}
+
+void delays_end(struct delays *d, json_t *result)
+{
+	json_t *waits = json_array(), *preemptions = json_array();
+
+	for (size_t i = 0; i < d->nwaits; i++)
+		json_array_append_new(waits, wait_json(&d->waits[i]));
+	for (size_t i = 0; i < d->npreemptions; i++) {
+		json_array_append_new(preemptions, preemption_json(&d->preemptions[i]));
+		raw_stack_clear(&d->preemptions[i].stack);
+	}
+	json_object_set_new(result, "waits", waits);
+	json_object_set_new(result, "preemptions", preemptions);
+	if (d->disk_thread)
+		json_object_set_new(result, "delayed_call", delayed_call_json(d));
+	raw_stack_clear(&d->disk_stack);
+	free(d);
+}
