@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Runs and CPU seconds until a bug is found, for `-seeds`, hunt without feedback, and hunt.
 
-The bugs are those of tests/search/hunt/targets.tsv, and with --bugs those of a folder of stock servers (see STOCK below).
+The bugs are those of tests/search/hunt/targets.tsv, and with --bugs those of a folder of stock servers
+(see STOCK below).
 With --sequences, they are the variants of tests/search/hunt/sequence.c instead, which measure the signals of feedback.
 Each figure is the median of several searches. A search that reaches a cap counts with its cost, and is marked >.
 Each search is reported on stderr as it ends. With --log, a later call makes only the searches that the file lacks.

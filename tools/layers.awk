@@ -38,6 +38,10 @@ $1 == "layer" {
 	for (i = 1; i <= n; i++) {
 		if (own[i] in headers)
 			print "tools/layers.txt: " own[i] " has two rows"
+		split(own[i], part, "/")
+		if (part[1] != top && (i > 1 || (part[1] in tops)))
+			print "tools/layers.txt: " own[i] " must be among the rows of " part[1] "/, and share a row only with those"
+		tops[top = part[1]] = 1
 		for (j = 1; j <= n; j++)
 			may[own[i], own[j]] = 1
 		for (j = 1; j <= m; j++)
