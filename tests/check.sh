@@ -2,6 +2,7 @@
 # Runs the suites of tests/suites.tsv. Prints what fails or is skipped, and ends with "N passed, N failed, N skipped".
 #
 #   tests/check.sh [-tier TIER] [SUITE...]   the suites of one tier (default: check), or only those named
+#   tests/check.sh [-tier TIER] FOLDER...    its suites in these folders, such as tests/search
 #   tests/check.sh -total TIER...            the sum of the last runs of these tiers
 #
 #   SIMRUN         the binary (default: build/simrun)
@@ -115,6 +116,28 @@ wait_for() { # COUNT
 	done
 }
 
+# Prints the tier and suite of each row that has this name, or whose script is in this folder.
+rows_of() { # SUITE|FOLDER
+	local folder=${1#./}
+	awk -F '\t' -v name="$1" -v folder=" ${folder%/}/" \
+		'/^[^#]/ && ($2 == name || index(" " $3, folder)) { print $1, $2 }' "$table"
+}
+
+# Reduces $suites to those that the arguments select.
+select_suites() { # SUITE|FOLDER...
+	local word suite found tiers selected=()
+	for word; do
+		found=$(rows_of "$word" | sed -n "s/^$tier //p")
+		tiers=$(rows_of "$word" | cut -d ' ' -f 1 | uniq | xargs)
+		[ -n "$tiers" ] || die "$tier has no suite '$word'; it has: ${suites[*]}"
+		[ -n "$found" ] || die "$tier has no suite '$word'; use one of the targets: $tiers"
+		for suite in $found; do
+			[[ " ${selected[*]} " = *" $suite "* ]] || selected+=("$suite")
+		done
+	done
+	suites=("${selected[@]}")
+}
+
 tier=check
 case ${1-} in
 -total) shift && total "${@:-check}" ;;
@@ -129,10 +152,7 @@ while IFS=$'\t' read -r row_tier suite command; do
 	suites+=("$suite")
 done <"$table"
 [ ${#suites[@]} != 0 ] || die "$table has no tier '$tier'"
-for suite; do
-	[[ -n $suite && -n ${commands[$suite]-} ]] || die "$tier has no suite '$suite'; it has: ${suites[*]}"
-done
-[ $# = 0 ] || suites=("$@")
+[ $# = 0 ] || select_suites "$@"
 
 SIMRUN=$(realpath -m "${SIMRUN:-build/simrun}")
 export SIMRUN

@@ -128,6 +128,19 @@ prints 'runner: refuses an unknown suite' 2 "*no suite 'f'*" "${runner[@]}" tree
 prints 'runner: refuses an unknown tier' 2 "*no tier 'other'*" "${runner[@]}" tree/tests/check.sh -tier other
 mkdir tree/tests/new && touch tree/tests/new/run.sh
 prints 'runner: a suite in no row fails' 1 '*tests/new/run.sh is in no row*5 passed, 1 failed*' "${runner[@]}" tree/tests/check.sh
+rm -r tree/tests/new
+for name in a ab c; do
+	mkdir -p "tree/tests/group/$name"
+	install /dev/stdin "tree/tests/group/$name/run.sh" <<<'echo 1..1; echo ok 1'
+done
+prints 'runner: so does one in a group' 1 '*tests/group/a/run.sh is in no row*' "${runner[@]}" tree/tests/check.sh
+printf '%s\t%s\t%s\n' check f tests/group/a/run.sh check g 'X=1 tests/group/ab/run.sh' soak h tests/group/c/run.sh \
+	>>tree/tests/suites.tsv
+prints 'runner: runs the suites of a folder' 0 $'# f: *\n1 passed, 0 failed, 0 skipped' "${runner[@]}" tree/tests/check.sh tests/group/a
+prints 'runner: and those of a group, each once' 0 $'*\n2 passed, 0 failed, 0 skipped' "${runner[@]}" tree/tests/check.sh ./tests/group/ f
+for word in h tests/group/c; do
+	prints "runner: names the tier of $word" 2 "*no suite '$word'*targets: soak" "${runner[@]}" tree/tests/check.sh $word
+done
 prints 'every part of tests/soak.sh is in the table, and no other' 0 '' diff \
 	<(sed -n 's/^part_\([a-z]*\)().*/\1/p' "$top/tests/soak.sh" | sort) \
 	<(sed -n 's|^soak\t.*tests/soak.sh ||p' "$top/tests/suites.tsv" | sort)
@@ -161,6 +174,17 @@ part 'a failed test fails' 1 '*not ok 2 - b: second*' 'echo "not ok 1 - second"'
 part 'a bad status fails' 1 '*not ok 3 - b*' 'echo "ok 1 - second"; exit 3'
 part 'a silent part fails' 1 '*not ok 2 - b*' true
 part 'refuses an unknown part' 2 "*no part 'c'*" true c
+
+mkdir -p layered/{tools,a/sub,b}
+cp "$top"/tools/layers.{sh,awk} layered/tools
+touch layered/{a,a/sub,b}/x.c
+layers() { # NAME STATUS PATTERN ROW...
+	printf '%s\n' "${@:4}" >layered/tools/layers.txt
+	prints "layers.sh: $1" "$2" "$3" layered/tools/layers.sh
+}
+layers 'accepts top-level folders in order' 0 '' 'a posix -' 'a/sub posix a' 'b posix a/sub'
+layers 'refuses two that may use each other' 1 '*a/sub must be among the rows of a/*' 'a posix -' 'b posix a' 'a/sub posix b'
+layers 'refuses two in one row' 1 '*b must be among the rows of b/*' 'a posix -' 'a/sub,b posix a'
 
 mkdir -p pages/src
 touch pages/src/{a.c,a.h}
