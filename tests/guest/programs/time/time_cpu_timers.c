@@ -3,6 +3,12 @@
 
 #include <sys/time.h>
 
+/*
+ * The clock of this process's user and system time (CPUCLOCK_PROF in kernel/time/posix-cpu-timers.c). Like the interval
+ * timers it counts whole ticks, so on a busy host it can be far ahead of CLOCK_PROCESS_CPUTIME_ID.
+ */
+#define CLOCK_PROCESS_TICKS ((clockid_t)-8)
+
 static volatile sig_atomic_t hits;
 
 static void handler(int sig)
@@ -19,7 +25,7 @@ static void work_until(int n)
 static void itimer(int which, int sig)
 {
 	struct itimerval it = {.it_value.tv_usec = 20000, .it_interval.tv_usec = 20000}, cur;
-	clockid_t cpu = CLOCK_PROCESS_CPUTIME_ID;
+	clockid_t cpu = native() ? CLOCK_PROCESS_TICKS : CLOCK_PROCESS_CPUTIME_ID;
 	int64_t start = clock_ns(cpu);
 
 	on_signal(sig, handler, 0);
@@ -60,12 +66,16 @@ static void of_another(void)
 {
 	struct sigevent ev = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGUSR1};
 	struct itimerspec it = {.it_value.tv_nsec = 20 * NS_PER_MS};
-	pid_t pid = fork();
+	int go[2];
+	pid_t pid;
 	clockid_t id;
 	timer_t t;
 
+	OK(pipe(go));
+	pid = fork();
 	if (!pid) {
-		nap_ms(300);
+		OK(close(go[1]));
+		await(go[0]);
 		for (;;)
 			getppid();
 	}
@@ -75,6 +85,7 @@ static void of_another(void)
 	OK(timer_settime(t, 0, &it, NULL));
 	nap_ms(200);
 	CHECK_EQ(hits, 0);
+	tell(go[1]);
 	while (!hits)
 		nap_ms(10);
 	CHECK(clock_ns(id) >= 20 * NS_PER_MS);
