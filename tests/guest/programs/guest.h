@@ -20,6 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 #include <sys/types.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -304,6 +305,31 @@ static inline ssize_t slurp(const char *path, char *buf, size_t size)
 	buf[n] = 0;
 	OK(close(fd));
 	return (ssize_t)n;
+}
+
+static inline void *guest_set_alarm(void *ms)
+{
+	struct itimerval it = {.it_value.tv_usec = (intptr_t)ms * 1000};
+	char stat[1024];
+
+	while (native() && slurp("/proc/self/stat", stat, sizeof stat) && !strstr(stat, ") S "))
+		nap_ms(1);
+	OK(setitimer(ITIMER_REAL, &it, NULL));
+	return NULL;
+}
+
+/* One SIGALRM in the main thread's next wait. Natively the timer starts once it waits: a busy host may delay it. */
+static inline void alarm_in_wait(intptr_t ms)
+{
+	sigset_t set = sigset_of(SIGALRM), old;
+
+	if (!native()) {
+		guest_set_alarm((void *)ms);
+		return;
+	}
+	PT(pthread_sigmask(SIG_BLOCK, &set, &old));
+	PT(pthread_detach(thread(guest_set_alarm, (void *)ms)));
+	PT(pthread_sigmask(SIG_SETMASK, &old, NULL));
 }
 
 #endif

@@ -50,11 +50,17 @@ int main(void)
 	for (int i = 0; i < 2; i++) {
 		clockid_t id = i ? CLOCK_REALTIME : CLOCK_MONOTONIC;
 		int t = OK(timerfd_create(id, TFD_NONBLOCK));
-		int64_t at = clock_ns(id) + 20 * NS_PER_MS;
+		int64_t at, ahead = 20 * NS_PER_MS;
+		ssize_t got;
 
-		it = (struct itimerspec){.it_value = timespec_of(at)};
-		OK(timerfd_settime(t, TFD_TIMER_ABSTIME, &it, NULL));
-		CHECK_ERR(read(t, &n, 8), EAGAIN);
+		do { /* a busy host may delay the read past the deadline */
+			at = clock_ns(id) + ahead;
+			ahead *= 2;
+			it = (struct itimerspec){.it_value = timespec_of(at)};
+			OK(timerfd_settime(t, TFD_TIMER_ABSTIME, &it, NULL));
+			got = read(t, &n, 8);
+		} while (native() && clock_ns(id) >= at);
+		CHECK_ERR(got, EAGAIN);
 		pf.fd = t;
 		CHECK_EQ(poll(&pf, 1, -1), 1);
 		CHECK(clock_ns(id) >= at);

@@ -14,24 +14,17 @@ static void handler(int sig)
 	seen++;
 }
 
-static void alarm_in_ms(int ms)
-{
-	struct itimerval it = {.it_value.tv_usec = ms * 1000};
-
-	OK(setitimer(ITIMER_REAL, &it, NULL));
-}
-
 static void never_restarted(int fd)
 {
 	struct pollfd p = {.fd = fd, .events = POLLIN};
 	struct epoll_event ev;
 	int ep = OK(epoll_create1(0));
 
-	alarm_in_ms(20);
+	alarm_in_wait(20);
 	CHECK_ERR(poll(&p, 1, -1), EINTR);
-	alarm_in_ms(20);
+	alarm_in_wait(20);
 	CHECK_ERR(epoll_wait(ep, &ev, 1, 5000), EINTR);
-	alarm_in_ms(20);
+	alarm_in_wait(20);
 	CHECK_ERR(select(0, NULL, NULL, NULL, NULL), EINTR);
 	CHECK_EQ(seen, 3);
 	close(ep);
@@ -46,11 +39,11 @@ static void time_left(int fd)
 
 	FD_ZERO(&rd);
 	FD_SET(fd, &rd);
-	alarm_in_ms(100);
+	alarm_in_wait(100);
 	CHECK_ERR(select(fd + 1, &rd, NULL, NULL, &tv), EINTR);
 	CHECK(tv.tv_sec < 10 && tv.tv_sec >= 5);
 	CHECK(FD_ISSET(fd, &rd)); /* the sets stay */
-	alarm_in_ms(100);
+	alarm_in_wait(100);
 	CHECK_ERR(syscall(SYS_ppoll, NULL, 0, &ts, NULL, 0), EINTR);
 	CHECK(ts.tv_sec < 10 && ts.tv_sec >= 5);
 	tv = (struct timeval){.tv_usec = 30000};
@@ -77,7 +70,7 @@ static void masks(void)
 	CHECK_EQ(seen, before);
 	CHECK_ERR(ppoll(NULL, 0, &ts, &none), EINTR); /* pending already: taken at once */
 	CHECK_EQ(seen, before + 1);
-	alarm_in_ms(20);
+	alarm_in_wait(20);
 	CHECK_ERR(pselect(0, NULL, NULL, NULL, &ts, &none), EINTR);
 	CHECK_EQ(seen, before + 2);
 	sigset_t now;
@@ -107,13 +100,13 @@ static void writes(void)
 
 	OK(pipe(p));
 	on_signal(SIGALRM, handler, 0);
-	alarm_in_ms(20);
+	alarm_in_wait(20);
 	CHECK_EQ(write(p[1], buf, sizeof buf), 65536);
-	alarm_in_ms(20);
+	alarm_in_wait(20);
 	CHECK_ERR(write(p[1], buf, 1), EINTR);
 	on_signal(SIGALRM, handler, SA_RESTART);
 	pthread_t t = thread(drain_later, &p[0]);
-	alarm_in_ms(20);
+	alarm_in_wait(20);
 	CHECK_EQ(write(p[1], buf, sizeof buf - 65536), (ssize_t)sizeof buf - 65536);
 	join(t);
 }

@@ -2,8 +2,6 @@
  * time close waits until all that was written is acknowledged, blocking or not. */
 #include "sock.h"
 
-#include <sys/time.h>
-
 static char bulk[1 << 20];
 
 static void linger(int fd, int s)
@@ -79,8 +77,8 @@ static void somebody_reads(void)
 	tcp_pair(sv);
 	size = stuff(sv[0]);
 	linger(sv[0], 50);
-	t = thread(reader, &sv[1]);
 	start = mono_ns();
+	t = thread(reader, &sv[1]);
 	OK(close(sv[0]));
 	CHECK(mono_ns() - start >= 190 * NS_PER_MS);
 	CHECK(mono_ns() - start < 40 * NS_PER_S);
@@ -112,7 +110,6 @@ static void nothing(int sig)
 
 static void interrupted(void)
 {
-	struct itimerval soon = {.it_value.tv_usec = 100000};
 	int64_t start = mono_ns();
 	int sv[2];
 
@@ -120,7 +117,7 @@ static void interrupted(void)
 	stuff(sv[0]);
 	linger(sv[0], 50);
 	on_signal(SIGALRM, nothing, 0);
-	OK(setitimer(ITIMER_REAL, &soon, NULL));
+	alarm_in_wait(100);
 	OK(close(sv[0]));
 	CHECK(mono_ns() - start < 40 * NS_PER_S);
 	OK(close(sv[1]));

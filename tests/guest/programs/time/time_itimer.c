@@ -43,10 +43,13 @@ int main(void)
 	CHECK_EQ(old.it_interval.tv_usec, 10000);
 	CHECK(old.it_value.tv_sec == 0 && old.it_value.tv_usec <= 10000);
 	it = (struct itimerval){.it_value.tv_sec = 1000, .it_value.tv_usec = 600000};
+	int64_t start = mono_ns();
 	OK(setitimer(ITIMER_REAL, &it, &old));
 	CHECK_EQ(old.it_interval.tv_usec, 10000);
 	CHECK_EXIT(child(no_alarm_here, NULL), 0);
-	CHECK_EQ(alarm(0), 1001); /* to the nearest second */
+	unsigned left = alarm(0);
+	int64_t late_ms = native() ? (mono_ns() - start) / NS_PER_MS + 1 : 0;
+	CHECK(left <= 1001 && left >= (1000600 - late_ms + 500) / 1000); /* to the nearest second */
 	it.it_value.tv_usec = 1000000;
 	CHECK_ERR(setitimer(ITIMER_REAL, &it, NULL), EINVAL);
 	CHECK_ERR(setitimer((enum __itimer_which)9, &old, NULL), EINVAL);
