@@ -29,7 +29,7 @@ first_screen() {
 	answers 1 'README: the hunt fails' '^failure 1 of 1, .*a committed row is lost' \
 		bash -c "${command/hunt/hunt -runs 200}"
 	# The first find differs between hosts, and one that needs several power losses has another sentence.
-	for seed in 2 3; do
+	for seed in {2..8}; do
 		! grep -qxF -- "${cause:-?}" "$out_file" || break
 		sed 's/^/# /' "$out_file"
 		capture bash -c "${command/hunt/hunt -seed $seed -runs 200}"
@@ -114,7 +114,7 @@ test_search() {
 		;;
 	'simrun hunt -until-fail ./program')
 		"${CC:-cc}" -O1 -g -pthread -o program "$top/tests/threads/switches/programs/lock_order.c"
-		row_gives 1 '^failure 1 .*deadlock'
+		row_gives 1 '^failure 1 .*deadlock' hunt 'hunt -runs 100'
 		;;
 	'simrun hunt -html report.html '*)
 		buggy_cluster

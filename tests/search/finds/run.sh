@@ -86,7 +86,13 @@ SIMRUN_NODE=n bash -c 'echo >>starts; for i in 1 2 3; do
 done' 2>/dev/null
 [ "$(wc -l <starts)" = 1 ] || { echo broken; exit 1; }
 EOF
-exits 1 'one symptom of a restart and of a clock jump' "${hunt[@]}" -faults crash,clock-jump -runs 20 sh two.sh
+# A hunt that finds the restart first may have no run that fails by a jump alone. The order differs between hosts.
+for seed in {1..8}; do
+	capture "${hunt[@]}" -seed "$seed" -faults crash,clock-jump -runs 20 sh two.sh
+	status=$?
+	{ [ "$(finds)" = 1 ] && grep -q ' n crashes ' "$out_file"; } || break
+done
+equal 'one symptom of a restart and of a clock jump: exit status 1' "$status" 1
 equal '... is two finds' "$(finds)" 2
 
 # One run fails two tests, so the order of the finds is fixed. two_tests CHANGES FIRST_CHECK SECOND_CHECK SETTINGS

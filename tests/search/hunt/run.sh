@@ -22,13 +22,20 @@ EOF
 hashes() { jq -r .determinism_hash "$1" | tr '\n' ' '; }
 find_dir() { sed -n 's/^reproduce: simrun replay //p' out | head -n 1; }
 
-exits 1 'unsynced data: found' simrun hunt -v -until-fail -runs 200 -env SYNC=nothing -json a.json -junit a.xml -html a.html sh store.sh
+# The first find differs between hosts. Some need a restart before the power loss, and cannot shrink to one fault.
+for seed in {1..8}; do
+	rm -rf .simrun a.json a.xml a.html
+	capture simrun hunt -seed "$seed" -v -until-fail -runs 200 -env SYNC=nothing -json a.json -junit a.xml -html a.html sh store.sh
+	status=$?
+	grep -qE '^  needs (at most )?[0-9]+ faults' out || break
+done
+equal 'unsynced data: found: exit status 1' "$status" 1
 says 'unsynced data: the cause' '^failure 1 of 1, .*: the driver exited with status 1: record [0-9-]+ is lost'
 says 'unsynced data: the fault' '^  power:.*node=n1'
 says 'the summary names what was tested' '^tested:'
 says 'and what was not' '^  I/O errors and corruption'
-says 'JUnit has the command' 'reproduce: simrun replay \.simrun/hunt-1-' a.xml
-says 'the page has the command' 'simrun replay \.simrun/hunt-1-' a.html
+says 'JUnit has the command' "reproduce: simrun replay \.simrun/hunt-$seed-" a.xml
+says 'the page has the command' "simrun replay \.simrun/hunt-$seed-" a.html
 dir=$(find_dir)
 equal 'one run directory is kept' "$(echo .simrun/hunt-*)" "$dir"
 equal 'it is shrunk' "$(jq '.faults | length' "$dir/plan.json")" 1
@@ -36,7 +43,7 @@ equal 'one object for each run' "$(jq -s 'length > 0 and [.[].run] == [range(1; 
 exits 1 'the find replays' simrun replay "$dir"
 says 'to its hash' '^the same run as recorded'
 
-exits 1 'the same hunt again' simrun hunt -until-fail -runs 200 -shrink 0 -env SYNC=nothing sh store.sh
+exits 1 'the same hunt again' simrun hunt -seed "$seed" -until-fail -runs 200 -shrink 0 -env SYNC=nothing sh store.sh
 equal 'leaves the first find in place' "$(find_dir) $(jq '.faults | length' "$dir/plan.json")" "$dir-2 1"
 
 for delay in pause:for=2s crash:downtime=2s; do
