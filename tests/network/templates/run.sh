@@ -102,7 +102,7 @@ clean "templates in a node's image, and their archive" "$(ends 1 'finally_bad ex
 
 command_file race/parallel_driver_a 'mkdir /tmp/lock || exit 1; rmdir /tmp/lock'
 clean 'hunt finds a race between parallel drivers' \
-	"$(ends 1 'parallel_driver_a exited with status 1' hunt -j 1 -for 60s -max-failures 1 -templates race)"
+	"$(ends 1 'parallel_driver_a exited with status 1' hunt -j 1 -runs 200 -max-failures 1 -templates race)"
 
 mkdir empty
 command_file only/first_a :

@@ -131,7 +131,7 @@ part_go() {
 	answers 0 'after a fault, that is a warning' 'may be stuck' "${run[@]}" "${fault[@]}" -c timed.json
 	timed './stuck locks' 'sleep 1; sleep infinity'
 	answers 1 'but two locks remain a deadlock' '^FAIL .* deadlock: ' "${run[@]}" "${fault[@]}" -c timed.json
-	answers 1 'a hunt reports them' 'deadlock in main.dropPeer' simrun hunt -faults none -until-fail -c timed.json
+	answers 1 'a hunt reports them' 'deadlock in main.dropPeer' simrun hunt -runs 20 -faults none -until-fail -c timed.json
 	ends_well 'Go: an idle server' './stuck idle'
 	ends_well 'Go: a long timer' './stuck timer'
 }
