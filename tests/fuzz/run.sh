@@ -62,7 +62,7 @@ for source in tests/fuzz/*.c; do
 done
 if wanted calls; then
 	out_file=$out/calls.log time_limit='' SIMRUN=build-san/simrun answers 0 'fuzz calls' '^ok .* seeds of random calls' \
-		tests/lib/sanitizers/watch.sh tests/guest/random_syscalls/run.sh "${seconds/sample/5}" "$seed"
+		tests/lib/sanitizers/watch.sh tests/guest/random_syscalls/run.sh "$seconds" "$seed"
 fi
 ((tap_n > 0)) || not_ok fuzz "there is no fuzzer '$names'"
 done_testing

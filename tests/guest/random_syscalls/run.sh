@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Random system calls under simrun: run.sh [SECONDS [FIRST SEED]]; default: as many as take 5 s.
+# Random system calls under simrun: run.sh [SECONDS|sample [FIRST SEED]]; default: sample, a fixed number of seeds.
 # Of any kind (tests/guest/random_syscalls/wild.c): every seed runs twice and must give the same hash; simrun must neither crash nor hang,
 # leave no process, and change nothing outside the view. Of the kinds whose outcome is the same everywhere (twin.c): what
 # they print natively, in a tmpfs, and under simrun must be the same.
@@ -8,7 +8,7 @@ set -u
 cd "$(dirname "$0")/../../.." || exit 1
 . tests/lib/tap.sh
 simrun=$(realpath "${SIMRUN:-./simrun}")
-seconds=${1:-5}
+seconds=${1:-sample}
 seed=${2:-1}
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
@@ -30,10 +30,14 @@ touched() {
 	find "$tmp/work" -mindepth 1 ! -name "$name" ! -name .simrun ! -path "*/.simrun/*"
 }
 
+goes_on() { # SEEDS_OF_THE_SAMPLE
+	if [ "$seconds" = sample ]; then [ "$runs" -lt "$1" ]; else [ $((SECONDS - began)) -lt "$seconds" ]; fi
+}
+
 bad=0 runs=0 why=
 first=$seed
-end=$((SECONDS + seconds))
-while [ $SECONDS -lt $end ] && [ $bad -lt 5 ]; do
+began=$SECONDS
+while goes_on 12 && [ $bad -lt 5 ]; do
 	way=${ways[seed % ${#ways[@]}]}
 	# shellcheck disable=SC2086
 	timeout -k 5 120 "$simrun" -faults none -check -timeout 100s -seed "$seed" $way "./$name" "$seed" 8 400 >"$tmp/out" 2>&1 </dev/null
@@ -60,13 +64,13 @@ clean "random calls change nothing outside" "$(touched | head)"
 # Natively as root, and in a tmpfs, which is what the view's upper layer is.
 # Guests start with the nice value 0, so the native run does too.
 twins() {
-	local dir=/dev/shm/twin$$ bad=0 runs=0 why='' end=$((SECONDS + seconds)) seed=$first
+	local dir=/dev/shm/twin$$ bad=0 runs=0 why='' began=$SECONDS seed=$first
 	if [ "$(id -u)" != 0 ] || [ "$(stat -f -c %T /dev/shm)" != tmpfs ]; then
 		skip "comparable calls end alike natively and under simrun" "needs root, and a tmpfs in /dev/shm"
 		return
 	fi
 	cd "$tmp/sim" || return
-	while [ $SECONDS -lt $end ] && [ $bad -lt 5 ]; do
+	while goes_on 60 && [ $bad -lt 5 ]; do
 		mkdir $dir
 		(cd $dir && exec nice -n $((-$(nice))) timeout 60 "$tmp/twin" "$seed" 300) >"$tmp/native" 2>&1 </dev/null
 		chmod -R u+rwx $dir
