@@ -105,7 +105,8 @@ int main(int argc, char **argv)
 	} else {
 		usleep(1000);
 		while (strcmp(argv[1], "sleep") != 0 || !usleep(1000)) /* main: forever */
-			counter++;
+			if (++counter == 1)
+				fputs("the loop runs\n", stderr);
 	}
 	return 0;
 }

@@ -222,7 +222,7 @@ interrupt() { # MODE
 		break usleep
 		continue
 		delete
-		shell (sleep 0.5; kill -INT $PPID) &
+		shell (until grep -q 'the loop runs$' out; do kill -0 $PPID || exit; sleep 0.05; done; sleep 0.5; kill -INT $PPID) &
 		continue
 		backtrace
 		print counter > 0

@@ -211,11 +211,12 @@ test_store() {
 	project "$me" store
 	# The image is deleted after the first run, so later runs work only with what that one unpacked. There is no cache.
 	cp "$images/odd/export.tgz" .
-	XDG_CACHE_HOME=/nonexistent/cache TMPDIR=$work/scratch "$work/bin/simrun" -seeds 1-100000000 -faults none "$work/bin/simrun" start a -root export.tgz /ok >log 2>&1 &
+	XDG_CACHE_HOME=/nonexistent/cache TMPDIR=$work/scratch "$work/bin/simrun" -seeds 1-100000000 -faults none \
+		-json "$work/sweep.json" "$work/bin/simrun" start a -root export.tgz /ok >log 2>&1 &
 	pid=$!
-	await "$pid" stores /0/owners >/dev/null
+	await "$pid" test -s "$work/sweep.json"
 	rm export.tgz
-	sleep 0.3
+	await "$pid" awk -v before="$(wc -l <"$work/sweep.json")" 'END { exit NR < before + 3 }' "$work/sweep.json"
 	clean 'a sweep unpacks its image once' "$(kill -0 "$pid" || show log; stores '/*' | wc -l | grep -vx 1; ! grep -a 'cannot' log)"
 	{ kill -9 "$pid" && wait "$pid"; } 2>/dev/null
 	for _ in {1..600}; do stores '' >/dev/null || break; sleep 0.05; done

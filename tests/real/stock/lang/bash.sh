@@ -14,12 +14,16 @@ date; hostname; uname -a; id; df / >/dev/null; ls -la --time-style=full-iso
 timeout 5 sleep 1000 || [ $? = 124 ]
 exec {COPROC[1]}>&-; wait
 set -m
+# Only virtual time has an upper bound: natively, the host may be late by any amount.
+native() { [ -z "${SIMRUN_OUTPUT-}" ]; }
+job_is() { until sleep 0.1; jobs | grep -q "$1"; do native || return; done; }
 (while :; do sleep 0.05; done) & j=$!
-kill -STOP %%; sleep 0.1; jobs | grep -q Stopped; bg %%; sleep 0.1; jobs | grep -q Running
-kill -TSTP %%; sleep 0.1; jobs | grep -q Stopped; kill -CONT %%; kill %%; wait $j || [ $? = 143 ]
+kill -STOP %%; job_is Stopped; bg %%; job_is Running
+kill -TSTP %%; job_is Stopped; kill -CONT %%; kill %%; wait $j || [ $? = 143 ]
 (trap "exit 5" INT; kill -INT $BASHPID; sleep 1) & wait $! || [ $? = 5 ]
 trap "echo exit trap" EXIT; trap "echo child" CHLD; (exit 3) & wait $! || [ $? = 3 ]; trap - CHLD
 paste <(seq 3) <(seq 4 6) > >(cat; echo substituted)
 sleep 0.1
-SECONDS=0; read -t 2 x < <(exec sleep 2.5) || [ $? -gt 128 ]; [ $SECONDS = 2 ]
+SECONDS=0; read -t 2 x < <(exec sleep 100) || [ $? -gt 128 ]; kill $!
+if native; then [ $SECONDS -ge 2 ]; else [ $SECONDS = 2 ]; fi
 rm -rf "$d"
