@@ -439,8 +439,10 @@ done
 # A reason does not take longer than a verdict: a counter's wrong sum, behind 60,000 operations.
 awk 'BEGIN { for (i = 0; i < 60000; i++) printf "{\"process\":%d,\"f\":\"%s\",\"key\":\"c\",\"value\":%s,\"output\":%s,\"start\":%d,\"end\":%d}\n",
 	i % 8, i % 2 ? "read" : "add", i % 2 ? "null" : 1, i % 2 ? (i < 59990 ? int(i / 2) + 1 : 7) : "null", i * 10, i * 10 + (i % 2 ? 9 : 15) }' >"$tmp/sum.jsonl"
+# The unit is the CPU time for reading the file, which follows the host's speed. The reason takes about 12 of them.
 # shellcheck disable=SC2086
-if timeout 60 $check -q -timeline none -history "$tmp/sum.jsonl" -stats 2>&1 | grep -qE 'explain [0-9]{1,10} ns'; then r=0; else r=1; fi
+if timeout 300 $check -q -timeline none -history "$tmp/sum.jsonl" -stats 2>&1 |
+	awk '$1 == "read" && $11 == "explain" { quick = $12 < 200 * $2 } END { exit !quick }'; then r=0; else r=1; fi
 if [ $r = 0 ]; then ok 'a reason for a long history'; else not_ok 'a reason for a long history' 'a reason for a long history takes long'; fi
 
 # One long key: each state is large, and there are as many of them as operations. Copied each time, this is 4 GB and more.
