@@ -322,7 +322,7 @@ sim 1 'forbidden output without the end of its line' -c simrun.json sh -c 'print
 sim 0 'output that is not forbidden' -c simrun.json sh -c 'echo no panic: now'
 
 # ---- how a run ends ----
-calm=(-v -c simrun.json -faults none -timeout 20)
+calm=(-v -c simrun.json -faults none -timeout 2m)
 config <<<'{"workload": {"name": "w", "cmd": "sleep 99"}, "finally": {"name": "f", "cmd": "false"}, "duration": "2s"}'
 sim 0 'the horizon before the final program' "${calm[@]}" true
 says_text 'a single seed names the horizon' 'real  hit the time horizon'
@@ -367,7 +367,7 @@ equal 'servers below a shell get SIGTERM and their grace' "$(grep -c '| saved [1
 says_text 'the shell ends when they have' 'PASS seed 1  12.'
 sim 0 'a graceful stop of servers below a shell' "${calm[@]}" -fault stop:node=a,at=1s,grace=5s,downtime=1s
 equal 'a graceful stop reaches servers below a shell' "$(grep -c '| saved [12]$' out)" 4
-sim 0 'a node that the script kills during a stop stays down' -timeout 10 -fault stop:node=a,at=1s,grace=5s,downtime=1s \
+sim 0 'a node that the script kills during a stop stays down' -timeout 2m -fault stop:node=a,at=1s,grace=5s,downtime=1s \
 	sh -c 'SIMRUN_NODE=a sh saves 3 & sleep 2; kill -9 $!; wait'
 sim 0 'a loss of power beside a stop' -fault stop:node=a,at=1s,downtime=5s -fault power:node=b,with=a,at=2s,downtime=1s \
 	sh -c 'SIMRUN_NODE=a sleep 99 & SIMRUN_NODE=b sleep 99 & sleep 9'

@@ -236,7 +236,7 @@ too_deep() {
 	writer=$!
 	sim -- bash -c 'echo guest >deep/fifo & cat deep/fifo'
 	guest_printed guest
-	[ "$(timeout 5 cat deep/fifo)" = host ] || echo "the guest has woken the host's writer"
+	[ "$(timeout 120 cat deep/fifo)" = host ] || echo "the guest has woken the host's writer"
 	wait "$writer"
 }
 

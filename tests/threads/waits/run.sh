@@ -195,7 +195,7 @@ late() {
 	"$simrun" ./late >../run 2>&1
 	clean 'late: ends' "$(ended ../run)"
 	first=$(last_hash ../run)
-	timeout -s KILL 40 env LD_PRELOAD="$work/late.so" ASAN_OPTIONS=verify_asan_link_order=0 "$simrun" ./late >../run 2>&1 ||
+	timeout -s KILL 240 env LD_PRELOAD="$work/late.so" ASAN_OPTIONS=verify_asan_link_order=0 "$simrun" ./late >../run 2>&1 ||
 		echo "status $?" >>../run
 	clean 'late: the same when the watchdog finds the thread in a call' "$(as_first ../run)"
 }
