@@ -100,6 +100,8 @@ run 126 'start of a file that may not be executed' start n1 -- ./not-executable
 
 run 0 'syscalls' syscalls
 says 'syscalls: has openat' 'openat'
+run 0 'faults' faults
+says 'faults: has partition' '^ *partition'
 
 "$simrun" doctor >out 2>err
 status=$?

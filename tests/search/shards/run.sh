@@ -154,11 +154,24 @@ refused "unknown option '-sedes'" slurm -shards 2 run -sedes 1-9 true
 refused 'give -claim NAME' kubernetes -shards 2 -image i hunt true
 refused 'lower-case letters' kubernetes -shards 2 -name My_Job
 refused 'only UTF-8' kubernetes -shards 2 -image i -claim c hunt echo $'\377'
+equal 'kubernetes prints a Job with one index for each shard' \
+	"$(simrun kubernetes -shards 3 -image i -claim c hunt true | jq -r '"\(.kind) \(.spec.completions)"')" 'Job 3'
 mkdir empty
 exits 2 'a directory without journals is no pass' simrun merge empty
 exits 125 'a journal that cannot be created' simrun -shard 1/2 -seeds 1-2 -shard-dir mixed.sh/x true
 exits 125 'a host without Slurm' env PATH="$work/bin" simrun slurm -shards 2 run -seeds 1-2 /bin/true
 says 'is named as such' 'sbatch is not on the PATH'
 equal 'and no directory is left' "$(echo .simrun/shards/*)" "$dir"
+
+# This sbatch runs the tasks itself. slurm.sh tests a real Slurm.
+mkdir "$work/slurm"
+ln -s /bin/true "$work/slurm/squeue"
+install /dev/stdin "$work/slurm/sbatch" <<'END'
+#!/bin/bash
+for task in 1 2; do SLURM_ARRAY_TASK_ID=$task sh "${!#}" >/dev/null 2>&1; done
+echo 7
+END
+answers 0 'slurm submits the shards, and merges them' '^4 seeds: 4 passed' \
+	env PATH="$work/slurm:$PATH" simrun slurm -shards 2 run -seeds 1-4 true
 
 done_testing
