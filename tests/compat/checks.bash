@@ -79,3 +79,15 @@ accepted() { # NAME TEXT COMMAND ARGS...
 	run "$new" "$3" -known "$work/known" "${@:4}"
 	ended "$1: -known accepts it" 0 "$2"
 }
+
+# With the release's corpus, a search of two runs fails that passes without it.
+continues() { # NAME CORPUS COMMAND ARGS...
+	local seed search=("$new" "$3" -v -runs 2 -shrink 0 -timeout 5m)
+	for seed in {2..30}; do
+		run "${search[@]}" -seed "$seed" "${@:4}"
+		[ "$status" = 1 ] || break
+	done
+	ended "$1: a short search misses it" 0
+	run "${search[@]}" -seed "$seed" -corpus "$2" "${@:4}"
+	ended "$1: with the release's corpus, that search finds it" 1 'reproduce: '
+}

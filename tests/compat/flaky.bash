@@ -21,8 +21,7 @@ flaky_find() { # NAME COMMAND...
 	store_find
 	opens "$1"
 	accepted "$1" 'known by find.pin.json' flaky "${budget[@]}" "${@:2}"
-	flaky "$new" -v -seed 9 -runs 2 -shrink 0 -corpus "$work/flaky-corpus" "${@:2}"
-	equal "$1: its corpus gives the failure at once" "$(jq -r .result "$tests")" flaky
+	continues "$1" "$work/flaky-corpus" flaky "${@:2}"
 	says "$1: its corpus is read" 'corpus .*: [1-9][0-9]* records read'
 }
 

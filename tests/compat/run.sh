@@ -20,7 +20,7 @@ as=() # the prefix that runs a command as another user
 
 # Runs a command with a time limit. Its output goes to $out and its exit status to $status.
 run() {
-	timeout -k 5 120 "${as[@]}" "$@" >"$out" 2>&1 </dev/null
+	timeout -k 5 600 "${as[@]}" "$@" >"$out" 2>&1 </dev/null
 	status=$?
 }
 

@@ -19,11 +19,10 @@ saved=$(SIMRUN_NODE=n sh -c 'echo new >>data && echo saved && sleep 3' | wc -l)
 [ "$(grep -ac new data)" -ge "$saved" ]
 END
 unsynced=(-faults power sh unsynced.sh)
-hunted 'a power loss' '.[1].faults | length > 0' -corpus "$work/corpus" "${unsynced[@]}"
+hunted 'a power loss' '.[1].faults | length > 0' -timeout 5m -corpus "$work/corpus" "${unsynced[@]}"
 accepted 'a power loss' 'known, in ' hunt -runs 40 "${unsynced[@]}"
 records=("$work"/corpus/*/*.json)
-run "$new" hunt -seed 9 -runs 2 -shrink 0 -corpus "$work/corpus" "${unsynced[@]}"
-ended 'a corpus gives its failure at once' 1
+continues 'a power loss' "$work/corpus" hunt "${unsynced[@]}"
 says 'every record of the corpus is read' "^corpus .*: ${#records[@]} records read"
 
 # Most runs of this hunt share the long start-up, and reseed after it.

@@ -68,11 +68,11 @@ equal 'sites.json is used' "$sites" "$(jq -cS .config.counting_sites .simrun/see
 
 # Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of the release.
 # 0.1.0 can show the wall-clock time for two files in /dev/simrun, and then cannot replay its own run.
-# In 0.2.0, the link /dev/simrun/lib names the directory of the binary, which differs between $old and $new.
+# Since 0.2.0, the link /dev/simrun/lib names the directory of the binary, which differs between $old and $new.
 case $RELEASE in
 0fea339) list='ls -a /dev/simrun; ls -la -I hosts -I resolv.conf' ;;
-fba58965) list='ls -a /dev/simrun; ls -la -I lib' ;;
-*) list='ls -la' ;;
+f92f6d7) list='ls -la' ;;
+*) list='ls -a /dev/simrun; ls -la -I lib' ;;
 esac
 enter_with stock kvlog/.
 # shellcheck disable=SC2016
