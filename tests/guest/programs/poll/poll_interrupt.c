@@ -86,7 +86,9 @@ static void *drain_later(void *arg)
 	int fd = *(int *)arg;
 	size_t at = 0;
 
-	nap_ms(100);
+	do
+		nap_ms(100);
+	while (!seen);
 	while (at < sizeof buf)
 		at += (size_t)OK(read(fd, buf, sizeof buf));
 	return NULL;
@@ -105,6 +107,7 @@ static void writes(void)
 	alarm_in_wait(20);
 	CHECK_ERR(write(p[1], buf, 1), EINTR);
 	on_signal(SIGALRM, handler, SA_RESTART);
+	seen = 0;
 	pthread_t t = thread(drain_later, &p[0]);
 	alarm_in_wait(20);
 	CHECK_EQ(write(p[1], buf, sizeof buf - 65536), (ssize_t)sizeof buf - 65536);
