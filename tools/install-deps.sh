@@ -17,13 +17,14 @@ build=(gcc make libc6-dev libseccomp-dev libunwind-dev libcap-dev libjansson-dev
 	libelf-dev libiberty-dev libarchive-dev nettle-dev dpkg-dev sqlite3)
 test=(libcmocka-dev ca-certificates git curl procps iproute2 bsdextrautils bsdutils netcat-openbsd openssl perl python3
 	zstd musl python3-numpy libopenblas0-pthread
+	python3-pip python3-setuptools python3-wheel python3-yaml python3-pytest python3-pytest-xdist
 	g++ clang libclang-rt-14-dev gdb golang-go default-jdk-headless nodejs rustc tshark jq shellcheck mandoc
 	bash-completion zsh fish redis-server redis-tools)
 ci=(lintian pkg-config
 	etcd-server etcd-client nats-server memcached nginx-light mosquitto mosquitto-clients postgresql postgresql-client
 	libzookeeper-java slurm-wlm munge chromium expect tmux libpython3.11-testsuite
-	python3-pip python3-setuptools python3-wheel python3-yaml cmake libgtest-dev python3-coverage
-	python3-psycopg2 python3-pytest python3-pytest-xdist cargo maven junit4 libsurefire-java libmaven-compiler-plugin-java
+	cmake libgtest-dev python3-coverage
+	python3-psycopg2 cargo maven junit4 libsurefire-java libmaven-compiler-plugin-java
 	libmaven-resources-plugin-java clang-format-14 clang-tidy-14 python3-venv)
 # Other builds of the nodejs package include npm, and conflict with Debian's npm package.
 [ -e /usr/bin/npm ] || ci+=(npm)

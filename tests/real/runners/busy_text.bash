@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2016 # variables of run.sh; scripts for guests
-# Descriptors of the supervisor do not keep a program from being executed. tests/guest/programs/exec_after_*.c cover the guests' own.
+# Descriptors of the supervisor do not keep a program from being executed. tests/guest/programs/exec/exec_after_*.c cover the guests' own.
 
 # The script runs as the node n. A power loss in its future turns the disk model on.
 as_node() { # AT SCRIPT

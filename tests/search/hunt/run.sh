@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # simrun hunt on small shell programs: its search, its finds, its options and its corpus.
+# "sample" ends after one find and one use of a corpus.
 # shellcheck disable=SC2016 # the guests expand these
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -45,6 +46,12 @@ says 'to its hash' '^the same run as recorded'
 
 exits 1 'the same hunt again' simrun hunt -seed "$seed" -until-fail -runs 200 -shrink 0 -env SYNC=nothing sh store.sh
 equal 'leaves the first find in place' "$(find_dir) $(jq '.faults | length' "$dir/plan.json")" "$dir-2 1"
+
+lossy=(-corpus corpus -shrink 0 -env SYNC=nothing sh store.sh)
+exits 1 'corpus: a first hunt' simrun hunt -until-fail -runs 200 "${lossy[@]}"
+exits 1 'corpus: the next tries its failure first' simrun hunt -seed 9 -runs 2 "${lossy[@]}"
+says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records read'
+[ "${1-}" != sample ] || done_testing
 
 for delay in pause:for=2s crash:downtime=2s; do
 	answers 1 "$delay only delays the node until the power loss, and is removed" '^  needs 1 fault: n1 loses power' \
@@ -129,10 +136,6 @@ for format in 'info store main: %s' '{"level":"info","logger":"store","caller":"
 	says 'gets reactions to its recovery' recovering triggers
 done
 
-lossy=(-corpus corpus -shrink 0 -env SYNC=nothing sh store.sh)
-exits 1 'corpus: a first hunt' simrun hunt -until-fail -runs 200 "${lossy[@]}"
-exits 1 'corpus: the next tries its failure first' simrun hunt -seed 9 -runs 2 "${lossy[@]}"
-says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records read'
 simrun hunt -seed 2 -runs 10 -corpus corpus "${safe[@]}" >first.log 2>&1 &
 exits 0 'corpus: two writers' simrun hunt -seed 3 -runs 10 -corpus corpus "${safe[@]}"
 wait $!
