@@ -7,6 +7,7 @@
 #include "fsfaults/selector.h"
 #include "tracer/disk/disk_watch.h"
 #include "tracer/disk/disks.h"
+#include "tracer/sandbox/remount.h"
 
 #include <jansson.h>
 #include <sys/types.h>
@@ -103,6 +104,8 @@ struct dnode *dnode_of(const struct disks *d, uint64_t id); /* NULL: none */
 int dnode_rw(struct disks *d, struct dnode *n);
 /* The same for reading only, which also works while the file is being executed. */
 int dnode_readable(struct disks *d, struct dnode *n);
+/* A disk fault ignores the modes of files and directories, also for an ordinary user. End it with elevation_end(). */
+void disk_elevate(struct elevation *el);
 /* It has become another inode, behind this descriptor, which is taken over. */
 void dnode_become(struct disks *d, struct dnode *n, int path_fd);
 void dnode_drop(struct disks *d, struct dnode *n);

@@ -66,11 +66,21 @@ struct dnode *dnode_get(struct disks *d, int fd)
 	return n;
 }
 
+void disk_elevate(struct elevation *el)
+{
+	if (elevation_begin(el) < 0)
+		BUG("cannot raise capabilities: %s", strerror(errno));
+}
+
 static int regain_write_access(struct disks *d, struct dnode *n)
 {
-	int rc = busy_text_regain(d->s, n->rw_fd, O_RDWR);
+	struct elevation el;
 	char path[4096];
+	int rc;
 
+	disk_elevate(&el);
+	rc = busy_text_regain(d->s, n->rw_fd, O_RDWR);
+	elevation_end(&el);
 	if (!rc) {
 		n->released = false;
 		return n->rw_fd;
@@ -92,12 +102,20 @@ int dnode_rw(struct disks *d, struct dnode *n)
 	if (n->rw_fd >= 0 || n->unreadable)
 		return n->rw_fd;
 	n->rw_fd = vfs_reopen(d->s, n->path_fd, O_RDWR);
+	if (n->rw_fd == -EACCES) {
+		struct elevation el;
+
+		disk_elevate(&el);
+		n->rw_fd = vfs_reopen(d->s, n->path_fd, O_RDWR);
+		elevation_end(&el);
+	}
 	if (n->rw_fd < 0) {
+		const int error = -n->rw_fd;
 		char path[4096];
 		n->rw_fd = -1;
 		n->unreadable = true;
 		dnode_path(d, n, path);
-		sim_warn(d->s, "writes to %s count as durable: simrun has no permission to read the file", path);
+		sim_warn(d->s, "writes to %s count as durable: simrun cannot open the file: %s", path, strerror(error));
 	}
 	return n->rw_fd;
 }

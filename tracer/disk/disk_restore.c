@@ -252,7 +252,9 @@ static void remove_asides(struct restoring *r)
 void disk_restore_names(struct disks *d, struct disk_crash *c)
 {
 	struct restoring r = {.d = d, .c = c};
+	struct elevation el;
 
+	disk_elevate(&el);
 	d->s->vfs->lookups.moved++;
 	r.aside = xcalloc(c->nentries + 1, sizeof *r.aside);
 	r.placed = xcalloc(c->nentries + 1, sizeof *r.placed);
@@ -263,6 +265,7 @@ void disk_restore_names(struct disks *d, struct disk_crash *c)
 		if (c->entry[i].now != c->entry[i].then && !r.placed[i])
 			place(&r, i);
 	remove_asides(&r);
+	elevation_end(&el);
 	free(r.placed);
 	free(r.aside);
 }

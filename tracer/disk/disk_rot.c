@@ -262,7 +262,9 @@ void disk_wipe(struct disks *d, const struct node *of)
 	char **dir = NULL;
 	size_t ndirs = 0;
 	unsigned n = 0;
+	struct elevation el;
 
+	disk_elevate(&el);
 	list_each(f, &d->nodes, struct dnode, link) {
 		char path[4096];
 		if (f->maker != of->index || !has_name(f))
@@ -277,5 +279,6 @@ void disk_wipe(struct disks *d, const struct node *of)
 			sim_warn(d->s, "replacing the disk of %s removed %s, which other nodes also wrote to", of->name, path);
 	}
 	n += remove_directories(dir, ndirs, node_host(of)->launch);
+	elevation_end(&el);
 	sim_event(d->s, NULL, "the disk of %s is replaced by an empty one: %u files and directories are gone", of->name, n);
 }
