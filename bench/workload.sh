@@ -9,7 +9,7 @@ prepare() {
 	case $1 in
 	git)
 		[ -d "$out/repository" ] && return
-		mkdir "$out/origin"
+		mkdir -p "$out/origin"
 		cd "$out/origin"
 		git init -q
 		for d in {1..40}; do

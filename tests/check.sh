@@ -46,7 +46,7 @@ total() { # TIER...
 check_table() {
 	local script rows
 	rows=$(grep -v '^#' "$table")
-	for script in tests/*/run.sh tests/*/*/run.sh examples/*/check.sh; do
+	for script in tests/{*,*/*,*/*/*}/run.sh examples/*/check.sh; do
 		[[ -e $script && $rows != *"$script"* ]] || continue
 		echo "not ok - $script is in no row of $table"
 		failed=$((failed + 1))
@@ -129,7 +129,7 @@ select_suites() { # SUITE|FOLDER...
 	for word; do
 		found=$(rows_of "$word" | sed -n "s/^$tier //p")
 		tiers=$(rows_of "$word" | cut -d ' ' -f 1 | uniq | xargs)
-		[ -n "$tiers" ] || die "$tier has no suite '$word'; it has: ${suites[*]}"
+		[ -n "$tiers" ] || die "$tier has no suite '$word'; expected a name of $table, or a folder such as tests/search"
 		[ -n "$found" ] || die "$tier has no suite '$word'; use one of the targets: $tiers"
 		for suite in $found; do
 			[[ " ${selected[*]} " = *" $suite "* ]] || selected+=("$suite")
@@ -145,7 +145,9 @@ case ${1-} in
 esac
 declare -A commands=() running=()
 suites=()
-while IFS=$'\t' read -r row_tier suite command; do
+while IFS=$'\t' read -r row_tier suite command || [ -n "$row_tier" ]; do
+	[[ $row_tier =~ ^(#.*|check|check-long|check-san|lint|soak)?$ ]] ||
+		die "$table: unknown tier '$row_tier'; expected a make target, a name and a command, separated by tabs"
 	[[ -n $tier && $row_tier = "$tier" ]] || continue
 	[[ -n $command && -z ${commands[$suite]-} ]] || die "$table: $tier $suite: expected one row, with a command"
 	commands[$suite]=$command

@@ -141,6 +141,12 @@ prints 'runner: and those of a group, each once' 0 $'*\n2 passed, 0 failed, 0 sk
 for word in h tests/group/c; do
 	prints "runner: names the tier of $word" 2 "*no suite '$word'*targets: soak" "${runner[@]}" tree/tests/check.sh $word
 done
+printf 'check\ti\ttests/group/c/run.sh' >>tree/tests/suites.tsv
+prints 'runner: reads a last row without a newline' 0 '*1 passed, 0 failed, 0 skipped' "${runner[@]}" tree/tests/check.sh i
+for row in 'check a true' $'check-lnog\ta\ttrue'; do
+	echo "$row" >tree/tests/suites.tsv
+	prints "runner: refuses the row ${row//$'\t'/,}" 2 '*unknown tier*separated by tabs' "${runner[@]}" tree/tests/check.sh
+done
 prints 'every part of tests/soak.sh is in the table, and no other' 0 '' diff \
 	<(sed -n 's/^part_\([a-z]*\)().*/\1/p' "$top/tests/soak.sh" | sort) \
 	<(sed -n 's|^soak\t.*tests/soak.sh ||p' "$top/tests/suites.tsv" | sort)

@@ -31,6 +31,7 @@ run_suite() { # TIER/SUITE COMMAND
 	SIMRUN=$work/simrun SKIP_NATIVE=1 LOAD_NICE=19 timeout -k 5 "${STUB_LIMIT:-180}" bash -c "$2" >"$logs/$1.log" 2>&1 </dev/null
 	local status=$? result why=
 	[[ $status != 124 && $status != 137 ]] || why+=$'it hangs\n'
+	[[ $status != 12[67] ]] || why+=$'it cannot be executed\n'
 	while IFS= read -r result; do
 		is_allowed "$1" "$result" || why+="passes: $result"$'\n'
 	done < <(grep -av '# SKIP' "$logs/$1.log" | sed -nE 's/^ok [0-9]* *- //p')
