@@ -2,6 +2,7 @@
 
 #include "kernel/abi/guest_paths.h"
 #include "kernel/abi/timespec.h"
+#include "base/commit.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "binary/simrun_note.h"
@@ -218,6 +219,20 @@ static bool hashes_differ(const struct rundir_record *rec, struct trial *out, st
 	return false;
 }
 
+/* Another commit of one version may have a corrected result, which matters only if the replay differs. */
+static void note_version(struct replay_comparison *c, const struct rundir_record *rec)
+{
+	const char *then = json_string_value(json_object_get(rec->header, "commit")), *now = build_commit();
+
+	if (strcmp(rec->version, SIMRUN_VERSION) != 0) {
+		buf_addf(&c->notes, "the run was made by simrun %s, this is %s\n", rec->version, SIMRUN_VERSION);
+	} else if (c->differs && then && now && strcmp(then, now) != 0) {
+		buf_addf(&c->notes, "the run was made by simrun %s (commit ", rec->version);
+		printable_add(&c->notes, then, strlen(then));
+		buf_addf(&c->notes, "), this is commit %s\n", now);
+	}
+}
+
 void replay_compare(struct replay_comparison *c, const char *dir, const struct rundir_record *rec, struct trial *out)
 {
 	struct changes changes = {0};
@@ -226,9 +241,8 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 	*c = (struct replay_comparison){.members = json_pack("{s:o}", "inputs_changed", paths)};
 	find_binaries(&changes, rec, &out->res.digests, &c->notes);
 	find_recorded_inputs(&changes, dir, &out->cfg, &c->notes);
-	if (strcmp(rec->version, SIMRUN_VERSION) != 0)
-		buf_addf(&c->notes, "the run was made by simrun %s, this is %s\n", rec->version, SIMRUN_VERSION);
 	c->differs = hashes_differ(rec, out, &c->notes);
+	note_version(c, rec);
 	if (c->differs && !out->cfg.mirror && !(changes.complete && changes.paths.n))
 		find_newer_files(&changes, &out->res.host_changes);
 	for (size_t i = 0; i < changes.paths.n; i++)

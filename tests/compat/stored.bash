@@ -100,5 +100,11 @@ recorded 'as an ordinary user: stock programs' 'all(.verdict == "pass")' sh -ec 
 	stat /usr /etc/passwd; mkdir a; cp cluster.sh a; mv a b; rm client; ls -li . b'
 recorded 'as an ordinary user: crashes and resets' "$fails" -seeds 1-12 -until-fail "${crashes[@]}"
 shrinks 'as an ordinary user' "$(first_failure)"
+if [ "$RELEASE" = fba58965 ]; then
+	run "$old" -keep -fault power:node=n,at=1s,policy=all-lost \
+		sh -c 'SIMRUN_NODE=n sh -c "umask 222; [ -e f ] || { sync; echo new; } >f; sleep 2"; cat f'
+	run "$new" replay seed-1
+	ended 'a run with a corrected result names its version' 3 'the run was made by simrun 0.2.0'
+fi
 # shellcheck disable=SC2034
 as=()
