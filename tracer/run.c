@@ -281,6 +281,8 @@ static int enter_view(struct sim *s, struct err *e)
 		return -1;
 	s->vfs->synth = &synth_ops;
 	s->vfs->disk = &disk_ops;
+	if (s->disks)
+		disks_note_launch_dir(s);
 	return 0;
 }
 

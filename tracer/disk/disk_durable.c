@@ -16,9 +16,7 @@
 void disk_rules_begin(struct disks *d)
 {
 	const json_t *rules = d->s->cfg->durable;
-	char launch[PATH_MAX];
 
-	d->base = xstrdup(getcwd(launch, sizeof launch) ? launch : "/");
 	for (size_t i = 0; i < json_array_size(rules); i++) {
 		const char *rule = json_string_value(json_array_get(rules, i));
 		struct err e = {0};
@@ -28,6 +26,13 @@ void disk_rules_begin(struct disks *d)
 		else if (disk_selectors_add_rule(&d->rules, rule, &e) < 0)
 			BUG("-durable was not validated: %s", e.msg);
 	}
+}
+
+void disks_note_launch_dir(struct sim *s)
+{
+	char launch[PATH_MAX];
+
+	s->disks->base = xstrdup(getcwd(launch, sizeof launch) ? launch : "/");
 }
 
 const char *disk_keep_path(struct disks *d, const char *path)

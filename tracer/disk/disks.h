@@ -25,6 +25,8 @@ struct dnode;
 
 /* goes_back: some disk may be set back to what it was; see struct power_loss. */
 void disks_begin(struct sim *s, enum disk_profile p, bool goes_back);
+/* Relative patterns begin at the current directory. Call it in the sandbox: with -at or an archive, the host's differs. */
+void disks_note_launch_dir(struct sim *s);
 /* For -durable setup: the set-up is complete; the run is over. */
 void disks_setup_ends(struct sim *s);
 void disks_end(struct sim *s);

@@ -50,6 +50,16 @@ losing 'joins selectors' posix 'write:*.log@1+create:3' 'a/1.log:1 a/2.log:0'
 losing "takes the rest of ext4's journal along" ext4 'create:a/*@1' 'a/1.log:1'
 losing 'takes nothing if nothing matches' posix 'remove:*' 'a/1.log:1 a/2.log:1 b/3:1'
 
+relative=(-disk posix -durable 'write:a/1.*' -fault 'power:node=db,at=1s,lose=write:a/*' sh driver.sh)
+left='^files: a/1.log:1 a/2.log:0 b/3:1$'
+answers 0 'patterns are relative to the directory of -at' "$left" simrun -at /srv/test "${relative[@]}"
+answers 0 'an absolute pattern names that directory' "$left" \
+	simrun -at /srv/test -disk posix -fault 'power:node=db,at=1s,lose=write:/srv/test/a/2.*' sh driver.sh
+capture simrun -keep "${relative[@]}" && capture simrun pack -o "$work/run.tar.zst" seed-1
+mkdir "$work/empty" && cp -a . "$work/checkout"
+answers 0 'an archive with relative patterns replays elsewhere' "$left" env -C "$work/empty" simrun replay "$work/run.tar.zst"
+answers 0 'so does a run directory in another checkout' "$left" env -C "$work/checkout" simrun replay seed-1
+
 answers 129 'an unknown action' "invalid rule 'sync:a'; expected setup, or create:" simrun -durable sync:a true
 answers 129 'a directory' "use 'a/\*' for the names" simrun -durable create:a/ true
 answers 129 'a bad range' "lose: invalid range '@0'" simrun -fault power:at=1s,lose=write:a@0 true

@@ -19,12 +19,12 @@ mkdir host
 power=power:node=db,at=1s,policy=all-lost
 
 leaves() { # NAME FILES FAULT COMMANDS
-	answers 0 "$who: $1" "^left:$2\$" "${as[@]}" "$simrun" -check -disk posix -fault "$3" sh driver.sh "$4"
-	silent "$who: $1: no warning" '^warning|^find: '
+	answers 0 "$user: $1" "^left:$2\$" "${as[@]}" "$simrun" -check -disk posix -fault "$3" sh driver.sh "$4"
+	silent "$user: $1: no warning" '^warning|^find: '
 }
 
-faults() {
-	local mask
+faults() { # USER
+	local user=$1 mask
 	for mask in 222 444 777; do
 		leaves "a write under the umask $mask is lost" ' d/f=' $power "umask $mask; exec 3>d/f; sync; echo new >&3"
 	done
@@ -39,11 +39,11 @@ faults() {
 
 as=()
 if [ "$(id -u)" = 0 ]; then
-	who=root faults
+	faults root
 	rm -rf .simrun && chown -R 65534:65534 .
 	as=(setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/nonexistent USER=nobody)
 fi
-who='an ordinary user' faults
+faults 'an ordinary user'
 answers 0 'a guest cannot write a read-only file after a power loss' 'Permission denied' "${as[@]}" "$simrun" -fault $power \
 	sh -c 'SIMRUN_NODE=db sh -c "umask 222; [ -e f ] || { sync; echo new; } >f; sleep 2"; ! echo again >f'
 done_testing
