@@ -261,6 +261,7 @@ const struct config_row config_table[] = {
 	{VERSION(builtin_tool, TOOL_ON_EVERY_PATH)},
 	{VERSION(abi_version, 2)},
 	{BEHAVIOUR(root_files)},
+	{BEHAVIOUR(patterns_follow_at)},
 	{BEHAVIOUR(container_view)},
 	{"name_server", 0, .initial = true,
 	 .option = {"name-server", "on|off", FOR_NEW,

@@ -93,6 +93,7 @@ struct run_config {
 	unsigned abi_version;    /* from 1: guests see more of Linux (docs/compatibility.md); 0: as in 0.1.0 */
 	unsigned time_model;     /* from 1: a starved node's work takes time; docs/compatibility.md lists the versions */
 	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */
+	bool patterns_follow_at; /* relative patterns of lose= and -durable begin at -at; false: where simrun was started */
 	bool container_view;     /* a node in an image sees what it would in Docker (docs/reference/images.md); false: as in f92f6d7 */
 	bool name_server;        /* guests can resolve node names by DNS (docs/reference/names.md); false: as in 0.1.0 */
 	bool silent_intercepts;  /* a fault that has not fired leaves the run unchanged; false: as in 0.1.0 */

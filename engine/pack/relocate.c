@@ -9,6 +9,13 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+/* A run without -at of its own was started in that directory, so its relative disk patterns begin there. */
+static void start_at(struct run_config *cfg, const char *directory)
+{
+	cfg->patterns_follow_at |= !cfg->at;
+	cfg->at = directory;
+}
+
 enum { CHANGES_SHOWN = 3 };
 
 /* Shows the current directory, in the host's own tree, at the recorded path. */
@@ -19,7 +26,7 @@ static void show_at_recorded_path(struct run_options *o, const struct rundir_rec
 	if (!strcmp(checkout, rec->directory))
 		return;
 	if (!o->cfg.at)
-		o->cfg.at = rec->directory;
+		start_at(&o->cfg, rec->directory);
 	for (size_t i = 0; i < n; i++) {
 		const char *rest = input_path_below(o->hidden.v[i], rec->directory);
 		char *moved = rest ? input_path_join(checkout, rest) : NULL;
@@ -144,7 +151,7 @@ static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *
 		inputs_filter(in, is_unchanged, in);
 	}
 	o->cfg.mirror = in;
-	o->cfg.at = in->cwd;
+	start_at(&o->cfg, in->cwd);
 }
 
 static bool needs_mirror(const struct stored_run *r)

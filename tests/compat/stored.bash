@@ -93,6 +93,20 @@ else
 	clean 'that script replays with the present binary in place' "$(replay_complaints "$new" .simrun/seed-*)"
 fi
 
+if [ "$RELEASE" = fba58965 ]; then
+	enter_with patterns
+	writer='mkdir d; SIMRUN_NODE=n sh -c "[ -e d/f ] || { sync; echo new; } >d/f; sleep 2"; grep -q new d/f'
+	for at in '' below/; do
+		name="a relative pattern${at:+ with -at}"
+		recorded "$name" "$fails" ${at:+-at "$PWD/below"} -fault "power:node=n,at=1s,lose=write:${at}d/f" sh -c "$writer"
+		find=seed-1 store_find
+		run env -C "$programs" "$new" replay "$work/reports/find.tar.zst"
+		ended "$name: its archive replays elsewhere" 1 'the same run as recorded'
+		run "$new" retest -runs 1 "$work/reports/find.pin.json"
+		ended "$name: its pin file still fails" 1 FAIL
+	done
+fi
+
 enter_with user kvlog/.
 [ "$(id -u)" != 0 ] || as=(setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/nonexistent USER=nobody)
 recorded 'as an ordinary user: power loss' 'any(.faults.power.effective > 0)' -seeds 1-3 "${power[@]}"

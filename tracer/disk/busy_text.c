@@ -55,13 +55,16 @@ void busy_text_regain_file(struct sim *s, struct file *f)
 /* The disk model keeps a descriptor of each file that has been written, to undo the writes. */
 static bool release_disk_files(struct sim *s)
 {
+	struct elevation el;
 	bool any = false;
 
 	if (!s->disks)
 		return false;
+	disk_elevate(&el);
 	list_each(n, &s->disks->nodes, struct dnode, link)
 		if (busy_text_release(s, n->rw_fd))
 			any = n->released = true;
+	elevation_end(&el);
 	return any;
 }
 

@@ -4,6 +4,7 @@
 #include "kernel/abi/node_roots.h"
 #include "base/arena.h"
 #include "base/mem.h"
+#include "run/host_files/record.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
 #include "tracer/vfs/vfs.h"
@@ -13,10 +14,20 @@
 #include <string.h>
 #include <unistd.h>
 
+static char *current_directory(void)
+{
+	char path[PATH_MAX];
+
+	return xstrdup(getcwd(path, sizeof path) ? path : "/");
+}
+
 void disk_rules_begin(struct disks *d)
 {
-	const json_t *rules = d->s->cfg->durable;
+	const struct run_config *cfg = d->s->cfg;
+	const json_t *rules = cfg->durable;
 
+	if (!cfg->patterns_follow_at)
+		d->base = cfg->mirror ? xstrdup(cfg->mirror->directory) : current_directory();
 	for (size_t i = 0; i < json_array_size(rules); i++) {
 		const char *rule = json_string_value(json_array_get(rules, i));
 		struct err e = {0};
@@ -30,9 +41,8 @@ void disk_rules_begin(struct disks *d)
 
 void disks_note_launch_dir(struct sim *s)
 {
-	char launch[PATH_MAX];
-
-	s->disks->base = xstrdup(getcwd(launch, sizeof launch) ? launch : "/");
+	if (s->cfg->patterns_follow_at)
+		s->disks->base = current_directory();
 }
 
 const char *disk_keep_path(struct disks *d, const char *path)

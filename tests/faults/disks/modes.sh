@@ -40,6 +40,8 @@ faults() { # USER
 as=()
 if [ "$(id -u)" = 0 ]; then
 	faults root
+	user=root leaves 'a guest of another user truncates a write-only file' ' d/f=old' $power \
+		'echo old >d/f; chmod 622 d/f; sync; setpriv --reuid 65534 sh -c "echo new >d/f"'
 	rm -rf .simrun && chown -R 65534:65534 .
 	as=(setpriv --reuid 65534 --regid 65534 --clear-groups env HOME=/nonexistent USER=nobody)
 fi
