@@ -76,7 +76,7 @@ journals() { # NAME STATUS COMMAND ARGS...
 	local k
 	rm -rf .simrun
 	for k in 1 2; do run "$old" "$3" -q -shard "$k/2" -shard-dir .simrun/shards/s "${@:4}"; done
-	equal "journals of $1 merge" "$(merged "$new" .simrun/shards/s)" "$(merged "$old" .simrun/shards/s)"
+	alike "journals of $1 merge" merged .simrun/shards/s
 	equal "journals of $1: the status" "$(merged "$new" .simrun/shards/s | head -n 1)" "status $2"
 }
 
