@@ -39,7 +39,7 @@ run_suite() { # TIER/SUITE COMMAND
 }
 
 [ $# != 0 ] || set -- check check-long
-while IFS=$'\t' read -r tier suite command; do
+while IFS=$'\t' read -r tier suite command || [ -n "$tier" ]; do
 	if [[ " $* " = *" $tier "* ]]; then
 		! is_allowed "$tier/$suite" '(not run)' || continue
 	elif [[ " $* " != *" $tier/$suite "* ]]; then
