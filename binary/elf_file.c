@@ -151,6 +151,21 @@ const char *elf_symbol_name(const struct elf_symbols *table, const Elf64_Sym *sy
 	return symbol->st_name < table->names_size ? table->names + symbol->st_name : NULL;
 }
 
+bool elf_file_has_dynamic_symbol(const struct elf_file *f, const char *name)
+{
+	struct elf_symbols table;
+
+	if (!elf_file_symbols(f, SHT_DYNSYM, &table))
+		return false;
+	for (size_t i = 0; i < table.n; i++) {
+		const char *symbol = elf_symbol_name(&table, &table.v[i]);
+
+		if (symbol && !strcmp(symbol, name))
+			return true;
+	}
+	return false;
+}
+
 uint64_t elf_file_weak_function(const struct elf_file *f, const char *name, uint64_t size)
 {
 	static const uint32_t types[] = {SHT_DYNSYM, SHT_SYMTAB}; /* the smaller table first */

@@ -47,6 +47,8 @@ const char *elf_file_section(const struct elf_file *f, const char *name, size_t 
 bool elf_file_symbols(const struct elf_file *f, uint32_t type, struct elf_symbols *out);
 /* NULL if the name does not lie in the string table. */
 const char *elf_symbol_name(const struct elf_symbols *table, const Elf64_Sym *symbol);
+/* Whether the file exports or imports this symbol. */
+bool elf_file_has_dynamic_symbol(const struct elf_file *f, const char *name);
 /* The offset of the weakly defined function of this name that has at least `size` bytes; 0 if there is none. */
 uint64_t elf_file_weak_function(const struct elf_file *f, const char *name, uint64_t size);
 

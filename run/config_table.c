@@ -271,6 +271,7 @@ const struct config_row config_table[] = {
 	{BEHAVIOUR(strict_io_faults)},
 	{VERSION(procfs_version, PROCFS_HELD_IS_RUNNING)},
 	{VERSION(time_model, 5)},
+	{BEHAVIOUR(compilers_first)},
 	{"disk_cost_ns", 0, .stored = {0, INT64_MAX},
 	 .option = {"disk-cost", "D", FOR_NEW, "the virtual time that a sync or direct I/O takes; default 0",
 		    TIME_IN(CFG, disk_cost_ns, 0, 10 * NS_PER_S), .group = GROUP_MACHINE}},

@@ -15,6 +15,7 @@
 #include "tracer/limits/enforce.h"
 #include "tracer/observe/observe.h"
 #include "tracer/preempt/life.h"
+#include "tracer/process/compilers.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/task_life.h"
 #include "tracer/sys/mem/mem.h"
@@ -65,6 +66,7 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 	t->in_call = false;
 	t->reply = v;
 	call_end(&t->call);
+	compilers_call_done(t);
 	hash_call(s, &t->call, v.value);
 	if (v.value > 0)
 		auto_node_after_call(&t->call, v.value);
@@ -81,7 +83,7 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 		t->thread->wait_what = "its slow node";
 		thread_wait_until(&s->kern, t->thread, vclock_add(s->kern.clock.now_ns, slow_ns));
 		thread_block(&s->kern, t->thread);
-	} else if (t->call.turn_over) {
+	} else if (t->call.turn_over && !compilers_only_times_work(t)) {
 		thread_yield(&s->kern, t->thread);
 	} else {
 		thread_wake(&s->kern, t->thread);

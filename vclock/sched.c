@@ -197,6 +197,22 @@ void sched_stay(struct sched *s, struct sched_node *n)
 		s->stays = n;
 }
 
+static struct sched_node *pick_urgent(struct sched *s)
+{
+	for (size_t i = 0; s->picks >= s->urgent_from && i < s->len; i++) {
+		struct sched_node *n = s->queue[i];
+
+		if (!n->urgent || n->yielded || n->low)
+			continue;
+		if (++s->nurgent == SCHED_URGENT_MAX)
+			s->urgent_from = s->picks + SCHED_URGENT_MAX;
+		sched_remove(s, n);
+		return n;
+	}
+	s->nurgent = 0;
+	return NULL;
+}
+
 struct sched_node *sched_pick(struct sched *s)
 {
 	struct sched_node *n = s->stays;
@@ -209,6 +225,9 @@ struct sched_node *sched_pick(struct sched *s)
 	if (!s->len)
 		return NULL;
 	s->nstays = 0;
+	n = pick_urgent(s);
+	if (n)
+		return n;
 	s->picks++;
 	n = s->queue[choose(s)];
 	n->yielded = false;

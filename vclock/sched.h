@@ -12,6 +12,9 @@
  *
  * Yielding: a thread that gave way is not picked again before every other thread that was runnable then has had a turn,
  * or none of those is left. That bounds how long spinners with sched_yield() hold the others up, whatever the policy.
+ *
+ * An urgent thread goes before the others, without a decision. After SCHED_URGENT_MAX such picks in a row, the policy
+ * alone makes as many decisions, so urgent threads that never block cannot starve the others.
  */
 #ifndef VCLOCK_SCHED_H
 #define VCLOCK_SCHED_H
@@ -22,13 +25,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { SCHED_STAYS_MAX = 32 };
+enum { SCHED_STAYS_MAX = 32, SCHED_URGENT_MAX = 1024 };
 
 enum sched_policy { SCHED_POLICY_AUTO, SCHED_POLICY_RANDOM, SCHED_POLICY_STICKY, SCHED_POLICY_PCT, SCHED_POLICY_FIFO };
 
 struct sched_node {
 	size_t pos;     /* 1 + place in the queue; 0: not queued */
 	bool yielded;
+	bool urgent;    /* goes first, unless it has yielded or is low */
 	bool low;       /* goes only when no other can */
 	uint64_t turn;  /* the last decision for it: its number */
 	uint64_t prio;  /* pct; 0: not drawn yet */
@@ -46,6 +50,8 @@ struct sched {
 	uint64_t lowest;      /* pct: the lowest priority given so far */
 	struct sched_node *stays; /* goes on without a decision; or NULL */
 	unsigned nstays;          /* in a row */
+	unsigned nurgent;         /* picks of urgent nodes in a row */
+	uint64_t urgent_from;     /* urgency counts only after so many decisions */
 	uint64_t *passed; /* counts the decisions in which a low one was passed over; NULL: there is none */
 };
 

@@ -75,6 +75,7 @@ struct task {
 	uint64_t waits_since; /* the turn in which it began to wait in a call; 0: it does not */
 	int64_t waits_since_ns;
 	uint64_t last_mutex;  /* the last futex word at which it was woken from FUTEX_CONTENDED; 0: none */
+	unsigned naming_calls; /* private to tracer/process/compilers.c */
 	unsigned ticks;       /* of the host's clock in which it ran lately, as of the tick sampled_at: for reports */
 	int sampled_at;
 	bool exited;        /* the real thread has exited; a leader is reaped with the last of its process */
@@ -87,6 +88,7 @@ struct resident {
 	int64_t measured_ns, changed_ns;
 	unsigned unchanged; /* measurements since that change */
 	unsigned answers;   /* from the last measurement */
+	uint64_t peak_asks; /* calls of getrusage */
 };
 
 /* struct proc.host */

@@ -30,20 +30,11 @@ bool jvm_is_launcher(const struct task *t)
 {
 	const char *exe = proc_host(t->thread->proc)->exe, *name = exe ? strrchr(exe, '/') : NULL;
 	const struct code_map *file;
-	struct elf_symbols table;
-	bool found = false;
 
 	if (!name || strcmp(name, "/java") != 0)
 		return false;
 	file = code_cache_open(&t->sim->code_cache, exe);
-	if (!file || !elf_file_symbols(&file->symbols.file, SHT_DYNSYM, &table))
-		return false;
-	for (size_t i = 0; i < table.n && !found; i++) {
-		const char *symbol = elf_symbol_name(&table, &table.v[i]);
-
-		found = symbol && !strcmp(symbol, "JLI_Launch");
-	}
-	return found;
+	return file && elf_file_has_dynamic_symbol(&file->symbols.file, "JLI_Launch");
 }
 
 /*

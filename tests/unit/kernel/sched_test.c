@@ -228,10 +228,36 @@ static void test_low_ones_go_last(void **state)
 		}
 }
 
+/* Two urgent ones that never block alternate, and leave every other stretch to the policy. */
+static void test_urgent_ones_go_first(void **state)
+{
+	(void)state;
+	for (int p = 0; p < POLICIES; p++) {
+		struct world w;
+		start(&w, (enum sched_policy)p, 7);
+		w.n[2].urgent = w.n[4].urgent = true;
+		for (uint64_t round = 1; round <= 3; round++) {
+			for (int i = 0, last = -1; i < SCHED_URGENT_MAX; i++) {
+				const int now = pick_again(&w);
+				assert_true(w.n[now].urgent && now != last);
+				last = now;
+			}
+			for (int i = 0; i < SCHED_URGENT_MAX; i++)
+				pick_again(&w);
+			assert_int_equal(w.s.picks, round * SCHED_URGENT_MAX);
+		}
+		w.n[2].yielded = w.n[4].low = true;
+		pick(&w);
+		assert_int_equal(w.s.picks, 3 * SCHED_URGENT_MAX + 1);
+		sched_clear(&w.s);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_stay),
+		cmocka_unit_test(test_urgent_ones_go_first),
 		cmocka_unit_test(test_names),
 		cmocka_unit_test(test_auto_draws_by_seed),
 		cmocka_unit_test(test_everybody_goes),

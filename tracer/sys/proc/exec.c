@@ -318,6 +318,7 @@ static void set_comm(struct thread *t, const char *path)
 
 	memset(t->comm, 0, sizeof t->comm);
 	strncpy(t->comm, base ? base + 1 : path, sizeof t->comm - 1);
+	t->run.urgent = false; /* it is no compiler any more */
 }
 
 static char *real_exe(struct sim *s, struct task *t)

@@ -7,6 +7,7 @@
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/process/compilers.h"
 #include "tracer/process/task_life.h"
 #include "tracer/sys/proc/sys_proc.h"
 #include "tracer/sys/table.h"
@@ -127,6 +128,7 @@ static struct task *child_task(struct sim *s, struct call *c, const struct spawn
 	if (sp->flags & CLONE_THREAD)
 		task_inherit_tables(t, c->task, sp->flags);
 	memcpy(th->comm, c->thread->comm, sizeof th->comm);
+	compilers_thread_started(t);
 	th->sigmask = c->thread->sigmask;
 	if (sp->flags & CLONE_CHILD_CLEARTID)
 		th->clear_tid_addr = sp->child_tid;

@@ -1,6 +1,7 @@
 /* prctl, arch_prctl, personality: each a family of its own behind one number, option by option. */
 #include "kernel/cred.h"
 #include "tracer/core/sim.h"
+#include "tracer/process/compilers.h"
 #include "tracer/sys/table.h"
 
 #include <errno.h>
@@ -39,6 +40,7 @@ static struct verdict set_name(struct call *c)
 	name[sizeof name - 1] = 0;
 	memset(c->thread->comm, 0, sizeof c->thread->comm);
 	strcpy(c->thread->comm, name);
+	compilers_thread_named(c->task);
 	call_note(c, "%s", name);
 	return REPLY(0);
 }
