@@ -1,5 +1,7 @@
 #include "kernel/kern.h"
 
+#include "kernel/aio/aio.h"
+
 /* Address space only; far more than a run of many hours needs. */
 #define ARENA_BYTES ((size_t)64 << 30)
 /* Uptime at the first process: not zero, since programs subtract intervals from it. */
@@ -14,6 +16,9 @@ void kern_init(struct kern *k, uint64_t seed, enum sched_policy policy)
 	list_init(&k->proc_list);
 	list_init(&k->foreign_cpu);
 	list_init(&k->mqueues);
+	list_init(&k->aio.contexts);
+	list_init(&k->aio.due);
+	aio_seed(k, seed);
 }
 
 void kern_clear(struct kern *k)

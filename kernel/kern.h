@@ -57,6 +57,11 @@ struct kern {
 	unsigned abi_version;         /* of the run's options */
 	unsigned open_files; /* the soft limit of a process without a parent; 0: the default */
 	uint32_t audit_sessions;      /* the last audit session ID */
+	struct {
+		struct list contexts, due;
+		struct rng rng;
+		uint32_t last_id;
+	} aio; /* see aio.h */
 };
 
 void kern_init(struct kern *k, uint64_t seed, enum sched_policy policy);

@@ -259,7 +259,7 @@ const struct config_row config_table[] = {
 	{BEHAVIOUR(checks_horizon)},
 	{"limits", ROW_LOCAL, .option = {OTHER_IN(CFG, limits)}, .write = write_limits, .read = read_limits},
 	{VERSION(builtin_tool, TOOL_ON_EVERY_PATH)},
-	{VERSION(abi_version, 2)},
+	{VERSION(abi_version, 3)},
 	{BEHAVIOUR(root_files)},
 	{BEHAVIOUR(patterns_follow_at)},
 	{BEHAVIOUR(container_view)},

@@ -18,6 +18,7 @@
 #include "tracer/process/compilers.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/task_life.h"
+#include "tracer/sys/aio/request.h"
 #include "tracer/sys/mem/mem.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/preempt/preempt.h"
@@ -58,6 +59,16 @@ static void hash_call(struct sim *s, struct call *c, int64_t result)
 	runhash_call_done(&s->hash);
 }
 
+static void record_result(struct sim *s, struct call *c, int64_t result)
+{
+	call_end(c);
+	hash_call(s, c, result);
+	if (result > 0)
+		auto_node_after_call(c, result);
+	if (s->faults)
+		fault_after(c, result);
+}
+
 /* The call has its result: what remains is to hand it over when the scheduler picks the thread. */
 static void complete(struct sim *s, struct task *t, struct verdict v)
 {
@@ -65,13 +76,8 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 
 	t->in_call = false;
 	t->reply = v;
-	call_end(&t->call);
 	compilers_call_done(t);
-	hash_call(s, &t->call, v.value);
-	if (v.value > 0)
-		auto_node_after_call(&t->call, v.value);
-	if (s->faults)
-		fault_after(&t->call, v.value);
+	record_result(s, &t->call, v.value);
 	t->thread->wait_what = NULL;
 	t->thread->timed_out = false;
 	/* A temporary mask lasts until the handler that ends the wait, no longer (restore_saved_sigmask_unless() in Linux). */
@@ -145,16 +151,11 @@ static struct verdict handle(struct call *c, sys_handler *handler)
 	return v;
 }
 
-static void run_handler(struct sim *s, struct task *t)
+static struct verdict perform(struct sim *s, struct call *c)
 {
-	struct call *c = &t->call;
 	sys_handler *handler = c->row ? sys_handler_of(c->row) : NULL;
 	struct verdict v;
 
-	s->current = t;
-	s->kern.current = t->thread;
-	if (t->fds || t->fs)
-		task_swap_tables(t);
 	errno = 0;
 	if (handler)
 		v = handle(c, handler);
@@ -164,6 +165,21 @@ static void run_handler(struct sim *s, struct task *t)
 		branch_call_failed(c, v.value);
 	if (v.value == -ENOSPC)
 		limits_no_space(s, errno);
+	return v;
+}
+
+static void run_handler(struct sim *s, struct task *t)
+{
+	struct call *c = &t->call;
+	struct verdict v;
+
+	s->current = t;
+	s->kern.current = t->thread;
+	if (c->nr == SYS_execve || c->nr == SYS_execveat)
+		requests_flush(s, c->proc);
+	if (t->fds || t->fs)
+		task_swap_tables(t);
+	v = perform(s, c);
 	if (t->fds || t->fs)
 		task_swap_tables(t);
 	c->tries++;
@@ -172,6 +188,11 @@ static void run_handler(struct sim *s, struct task *t)
 		hash_call(s, c, 0);
 		if (!c->proc->doomed)
 			task_ended(s, t);
+		return;
+	}
+	if (v.kind == V_PAUSE) {
+		if (t->thread->state == THREAD_RUNNING)
+			thread_block(&s->kern, t->thread);
 		return;
 	}
 	if (v.kind != V_BLOCK) {
@@ -229,7 +250,7 @@ void dispatch_call(struct sim *s, struct task *t)
 	c->task = t;
 	c->thread = t->thread;
 	c->proc = t->thread->proc;
-	c->row = sysrow_get(c->nr);
+	c->row = sysrow_in_version(c->nr, s->kern.abi_version);
 	c->tries = 0;
 	memset(c->s, 0, sizeof c->s);
 	c->note[0] = 0;
@@ -260,4 +281,51 @@ void dispatch_retry(struct sim *s, struct task *t)
 	if (!t->call.tries)
 		t->thread->timed_out = false; /* a fault had put it aside */
 	run_handler(s, t);
+}
+
+static struct verdict try_request(struct sim *s, struct call *c)
+{
+	struct verdict v;
+
+	if (!c->aio->begun) {
+		c->aio->begun = true;
+		if (s->observer)
+			observe_call(c);
+		if (s->faults && fault_before(c) == FAULT_PUT_ASIDE)
+			return PAUSE();
+	}
+	v = c->fault.answered ? REPLY(c->fault.answer) : perform(s, c);
+	c->tries++;
+	if (v.kind == V_BLOCK) {
+		call_end(c); /* the request holds the file */
+		if (!(c->fault.interrupt && fault_interrupts(c, v.value)) && !sig_deliverable(c->k, c->thread))
+			return v;
+		v = REPLY(v.value < 0 ? -EINTR : v.value); /* it is never restarted: aio_rw_done() in fs/aio.c */
+	}
+	record_result(s, c, v.value);
+	return v;
+}
+
+struct verdict dispatch_request(struct task *t, struct call *request)
+{
+	struct sim *s = t->sim;
+	struct task *const current = s->current;
+	struct thread *const current_thread = s->kern.current;
+	const struct call own = t->call;
+	struct buf own_bytes = s->bytes;
+	struct verdict v;
+
+	/* Files and the disk model find the syscall through s->current. */
+	t->call = *request;
+	s->current = t->call.task = t;
+	s->kern.current = t->call.thread = t->thread;
+	s->bytes = (struct buf){0};
+	v = try_request(s, &t->call);
+	buf_clear(&s->bytes);
+	s->bytes = own_bytes;
+	*request = t->call;
+	t->call = own;
+	s->current = current;
+	s->kern.current = current_thread;
+	return v;
 }

@@ -34,6 +34,7 @@
 #include "tracer/process/exit.h"
 #include "tracer/process/trap.h"
 #include "tracer/switches/sync.h"
+#include "tracer/sys/aio/request.h"
 #include "tracer/sys/proc/sys_time.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/core/waiting.h"
@@ -454,6 +455,8 @@ static void step(struct sim *s)
 	waiting_hold_idle(s);
 	sim_kill_doomed(s);
 	if (s->finished || s->event_seen) /* else the clock could jump before the replay stops */
+		return;
+	if (requests_step(s))
 		return;
 	n = sched_pick(&s->kern.sched);
 	if (!n) {

@@ -21,7 +21,9 @@
 #include "tracer/gdb/gdb.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/limits/resident.h"
+#include "tracer/dispatch.h"
 #include "tracer/loop.h"
+#include "tracer/sys/aio/request.h"
 #include "tracer/observe/observe.h"
 #include "tracer/patch/edges.h"
 #include "tracer/patch/hwrand.h"
@@ -149,6 +151,8 @@ static const struct sim_hooks hooks = {
 	.log_line = on_log_line,
 	.silent_call = mem_silent_call,
 	.reseed = on_reseed,
+	.dispatch_request = dispatch_request,
+	.proc_ending = requests_proc_ending,
 	.stack_json = stack_json,
 	.template_needed = branch_copy_template,
 	.maps_shown = branch_maps_shown,
@@ -319,7 +323,7 @@ static int start(struct sim *s, struct err *e)
 	if (compile_until(s, e) < 0 || look_at_vdso(s, e) < 0 || make_clock_page(s, e) < 0 || faults_init(s, e) < 0)
 		return -1;
 	s->intercepted = faults_counted(s);
-	if (filter_build(&s->filter, faults_notify(s), resident_follows_use(s), e) < 0)
+	if (filter_build(&s->filter, faults_notify(s), resident_follows_use(s), s->cfg->abi_version, e) < 0)
 		return -1;
 	pin(s);
 	limits_begin(s);

@@ -21,6 +21,7 @@ enum {
 	LOOKS = SYSF_ONLY_LOOKS,
 	QUIET = SYSF_QUIET,
 	PROBE = SYSF_PROBE,
+	AIO = SYSF_AIO,
 };
 
 #define UNUSED "no call has this number"
@@ -68,6 +69,17 @@ const struct sysrow *sysrow_get(long nr)
 	if (nr < 0 || !rows[nr].name)
 		return NULL;
 	return &rows[nr];
+}
+
+const struct sysrow *sysrow_in_version(long nr, unsigned abi_version)
+{
+	static struct sysrow refused[SYSROW_MAX];
+	const struct sysrow *r = sysrow_get(nr);
+
+	if (!r || !(r->flags & SYSF_AIO) || abi_version >= ABI_WITH_AIO)
+		return r;
+	refused[nr] = (struct sysrow){nr, r->name, CLS_REFUSE, r->args, HASH, ENOSYS, "the run was recorded without kernel AIO", ARGF_NONE};
+	return &refused[nr];
 }
 
 const struct sysrow *sysrow_next(const struct sysrow *r)

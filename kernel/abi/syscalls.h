@@ -37,6 +37,7 @@ enum {
 	SYSF_OPEN_ARG2 = 1 << 9,   /* the same in argument 2 */
 	SYSF_ONLY_LOOKS = 1 << 10, /* it changes no file */
 	SYSF_PROBE = 1 << 11,      /* REFUSE: see call_refuse_probe() */
+	SYSF_AIO = 1 << 12,        /* refused before ABI_WITH_AIO */
 };
 
 struct sysrow {
@@ -54,6 +55,9 @@ struct sysrow {
 enum { SYSROW_MAX = 512 };
 
 const struct sysrow *sysrow_get(long nr); /* NULL: no such row */
+/* The row that a run with this abi_version uses. */
+enum { ABI_WITH_AIO = 3 };
+const struct sysrow *sysrow_in_version(long nr, unsigned abi_version);
 const struct sysrow *sysrow_next(const struct sysrow *r); /* by number; of NULL the first, of the last NULL */
 const struct sysrow *sysrow_find(const char *name);
 const char *sys_class_name(enum sys_class c);

@@ -66,6 +66,11 @@ equal 'the release has stored the site' 1 "$(grep -c '"file": *"spin"' .simrun/s
 run "$new" -keep -seed 2 ./spin
 equal 'sites.json is used' "$sites" "$(jq -cS .config.counting_sites .simrun/seed-2/run.json)"
 
+# A refused syscall does not count for %any.
+enter_with aio
+gcc -D_GNU_SOURCE -pthread -o steps "$top/tests/faults/aio/steps.c" || exit 1
+recorded 'a refused io_setup' "$fails" -fault delay:on=driver,call=%any,when=1+2,by=1ms ./steps
+
 # Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of the release.
 # 0.1.0 can show the wall-clock time for two files in /dev/simrun, and then cannot replay its own run.
 # Since 0.2.0, the link /dev/simrun/lib names the directory of the binary, which differs between $old and $new.

@@ -73,12 +73,20 @@ void *call_scratch(struct call *c, size_t n)
 	return buf_reserve(&c->sim->scratch, n);
 }
 
+int iov_fetch(struct call *c, uint64_t addr, uint64_t n, struct guest_iov *iov)
+{
+	if (!c->aio)
+		return copy_in_raw(c, iov, addr, n * sizeof *iov);
+	memcpy(iov, c->aio->iov, n * sizeof *iov);
+	return 0;
+}
+
 int iov_read(struct call *c, uint64_t addr, uint64_t n, struct guest_iov *iov, size_t *total)
 {
 	*total = 0;
 	if (n > GUEST_IOV_MAX)
 		return -EINVAL;
-	if (copy_in_raw(c, iov, addr, n * sizeof *iov))
+	if (iov_fetch(c, addr, n, iov))
 		return -EFAULT;
 	for (uint64_t i = 0; i < n; i++) {
 		if ((int64_t)iov[i].len < 0)

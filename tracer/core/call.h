@@ -22,6 +22,7 @@ struct task;
 enum verdict_kind {
 	V_REPLY,    /* answer with value (negative: -errno) */
 	V_BLOCK,    /* wait; value is the answer if a signal handler interrupts (-EINTR, -K_ERESTARTSYS, or bytes moved) */
+	V_PAUSE,    /* wait; no signal ends the syscall, but one may cause an early retry */
 	V_CONTINUE, /* the real kernel performs it as well; value is the result, known beforehand */
 	V_TRACED,   /* an OBSERVE handler has already seen the result; value is it */
 	V_GONE,     /* the thread no longer exists (exit), or no longer runs this call */
@@ -35,6 +36,7 @@ struct verdict {
 #define REPLY(v) ((struct verdict){V_REPLY, (int64_t)(v)})
 #define FAIL(e) ((struct verdict){V_REPLY, -(int64_t)(e)})
 #define BLOCK(intr) ((struct verdict){V_BLOCK, (int64_t)(intr)})
+#define PAUSE() ((struct verdict){V_PAUSE, 0})
 #define CONTINUE(v) ((struct verdict){V_CONTINUE, (int64_t)(v)})
 #define TRACED(v) ((struct verdict){V_TRACED, (int64_t)(v)})
 #define GONE() ((struct verdict){V_GONE, 0})
@@ -63,6 +65,14 @@ struct call_fault {
 	struct fault *after[CALL_FAULTS_AFTER]; /* start when it is done */
 };
 
+/* What io_submit has captured for a syscall that stands for an AIO request (tracer/sys/aio/request.h). */
+struct call_aio {
+	struct file *file;           /* of the first argument, which may be closed by now */
+	const struct guest_iov *iov; /* the array of the second argument */
+	struct json_t *stack;        /* of io_submit, if the disk model wants stacks; else NULL */
+	bool begun;                  /* faults have seen it */
+};
+
 struct call {
 	struct sim *sim;
 	struct kern *k;          /* = &sim->kern */
@@ -80,6 +90,7 @@ struct call {
 	/* Kept while the call waits, even if another thread closes the descriptor (the kernel's fget); see call_hold(). */
 	struct file *held;
 	struct call_fault fault;
+	struct call_aio *aio; /* NULL: the guest made this syscall itself */
 	bool follows_boot; /* its deadline comes though the machine sleeps */
 	bool follows_wall; /* it waits for a time of the wall clock: to be tried again when that changes */
 };
@@ -116,6 +127,8 @@ struct guest_iov {
 	uint64_t base, len;
 };
 enum { GUEST_IOV_MAX = 1024 };
+/* The first `n` iovecs, unchecked. 0 or -EFAULT. */
+int iov_fetch(struct call *c, uint64_t addr, uint64_t n, struct guest_iov *iov);
 /* Reads `n` iovecs; *total <= 0x7ffff000. 0, -EINVAL or -EFAULT. */
 int iov_read(struct call *c, uint64_t addr, uint64_t n, struct guest_iov *iov, size_t *total);
 /* Skips `skip` bytes, then moves up to len. Returns bytes moved or -EFAULT when none could be. */
@@ -131,7 +144,7 @@ struct verdict call_refuse_probe(struct call *c, int e, const char *fmt, ...) __
 /* The file behind a descriptor of the caller; NULL: reply -EBADF. */
 static inline struct file *call_file(struct call *c, uint64_t fd)
 {
-	return fdtab_get(c->proc->fds, (int)fd);
+	return c->aio && fd == c->arg[0] ? c->aio->file : fdtab_get(c->proc->fds, (int)fd);
 }
 /* Gives f (one reference, consumed even on failure) the lowest free descriptor; the number or -EMFILE. */
 int call_install(struct call *c, struct file *f, bool cloexec);

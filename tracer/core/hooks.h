@@ -5,11 +5,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct call;
 struct json_t;
 struct node;
 struct proc;
 struct sim;
 struct task;
+struct verdict;
 
 struct sim_hooks {
 	/* The life cycle of nodes, for the workload and the fault injector. */
@@ -20,7 +22,8 @@ struct sim_hooks {
 	void (*node_ended)(struct sim *s, struct node *n, int status); /* after that */
 	void (*draw_since)(struct sim *s, int64_t since_ns);
 	void (*driver_done)(struct sim *s);
-	void (*proc_ended)(struct sim *s, struct proc *p); /* before its node is told */
+	void (*proc_ending)(struct sim *s, struct proc *p); /* its threads and memory still exist */
+	void (*proc_ended)(struct sim *s, struct proc *p);  /* before its node is told */
 
 	/* The output of guests. */
 	bool (*output_allowed)(struct sim *s, const struct node *n, const void *data, uint64_t bytes);
@@ -31,6 +34,8 @@ struct sim_hooks {
 	/* The thread is in a seccomp stop. True: the syscall is no event of the run, and the caller resumes the thread.
 	 */
 	bool (*silent_call)(struct sim *s, struct task *t);
+	/* See tracer/dispatch.h. */
+	struct verdict (*dispatch_request)(struct task *t, struct call *request);
 	/* sim.seed has changed: restarts the random streams that tracer/fault cannot reach. */
 	void (*reseed)(struct sim *s);
 

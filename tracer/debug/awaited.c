@@ -1,6 +1,7 @@
 #include "tracer/debug/awaited.h"
 
 #include "base/array.h"
+#include "kernel/aio/aio.h"
 #include "kernel/epoll.h"
 #include "kernel/task.h"
 
@@ -27,6 +28,17 @@ static void add_watched(void *ctx, const struct epoll_watched *w)
 		add(ctx, w->file, true);
 }
 
+/* A thread in io_getevents awaits the files that the context polls, as it would those of an epoll instance. */
+static void add_polled(struct collector *c, const struct proc *p, const struct aio_context *x)
+{
+	list_each(w, &x->wq.waiters, struct waiter, link) {
+		c->thread = waiter_thread(w);
+		list_each(r, &x->requests, struct aio_request, in_context)
+			if (c->thread->proc == p && (r->events & (K_EPOLLIN | K_EPOLLRDNORM)))
+				add(c, r->file, true);
+	}
+}
+
 struct awaited awaited_files(const struct proc *p)
 {
 	struct collector c = {0};
@@ -42,6 +54,9 @@ struct awaited awaited_files(const struct proc *p)
 				add(&c, f, false);
 		}
 	}
+	if (proc_main_thread(p))
+		list_each(x, &proc_main_thread(p)->kern->aio.contexts, struct aio_context, link)
+			add_polled(&c, p, x);
 	return c.found;
 }
 

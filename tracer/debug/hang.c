@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "binary/code/code_map.h"
+#include "kernel/aio/aio.h"
 #include "netsim/net.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/blocked.h"
@@ -200,6 +201,8 @@ bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 {
 	const int64_t settled_ns = s->kern.clock.now_ns - NS_PER_S / 2;
 
+	if (aio_awaits_disk(&s->kern, p))
+		return false;
 	list_each(th, &p->threads, struct thread, in_proc) {
 		const struct task *t = thread_task(th);
 

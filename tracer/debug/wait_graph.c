@@ -69,6 +69,8 @@ enum wait thread_wait_kind(const struct thread *th)
 	case SYS_epoll_wait:
 	case SYS_epoll_pwait:
 	case SYS_epoll_pwait2:
+	case SYS_io_getevents:
+	case SYS_io_pgetevents:
 		return WAIT_EVENTS;
 	default:
 		return WAIT_OTHER;

@@ -24,6 +24,8 @@ void disk_stack_of_op(struct disks *d, const struct disk_op *op)
 		return;
 	if (!strcmp(op->call, "store"))
 		stack = json_incref(((const struct dnode *)op->file->host)->mapped_from);
+	else if (s->current && s->current->call.aio)
+		stack = json_incref(s->current->call.aio->stack);
 	else
 		stack = s->hooks->stack_json(s, s->current);
 	if (stack)

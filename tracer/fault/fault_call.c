@@ -133,8 +133,9 @@ static enum fault_says put_aside(struct faults *fs, struct call *c)
 {
 	struct kern *k = &fs->s->kern;
 
-	if (!c->fault.until_ns) {
-		thread_wake(k, c->thread);
+	if (c->aio || !c->fault.until_ns) {
+		if (!c->aio) /* a request waits without its thread */
+			thread_wake(k, c->thread);
 		fault_reckon(fs);
 		return FAULT_PUT_ASIDE;
 	}
@@ -170,6 +171,8 @@ enum fault_says fault_before(struct call *c)
 	struct faults *fs = c->sim->faults;
 
 	c->fault = (struct call_fault){0};
+	if (c->row && c->row->cls == CLS_REFUSE) /* a set may have it for runs of a later abi_version */
+		return FAULT_GOES_ON;
 	if (fs->journal)
 		fault_journal_call(fs, c);
 	if (!c->row || !callset_has(&fs->watched, c->nr))

@@ -184,7 +184,8 @@ void fault_disk_slow_act(struct faults *fs, struct fault *f, struct call *c)
 	const char *n = c->row->name;
 
 	if (!strcmp(n, "sync") || (!strcmp(n, "msync") ? c->arg[2] & MS_SYNC : disk_file_at(c, c->arg[source_arg(c)]) != NULL)) {
-		sync_disk_delays(fs->s, c->task);
+		if (!c->aio) /* else the thread is not what waits */
+			sync_disk_delays(fs->s, c->task);
 		fault_delay_act(fs, f, c);
 	}
 }

@@ -56,7 +56,7 @@ uint64_t fault_asked_for(struct call *c)
 		return 0;
 	}
 	n = MIN(n, (uint64_t)ARRAY_LEN(iov));
-	if (copy_in_raw(c, iov, addr, n * sizeof *iov))
+	if (iov_fetch(c, addr, n, iov))
 		return 0;
 	for (uint64_t i = 0; i < n; i++)
 		total += MIN(iov[i].len, (uint64_t)1 << 40);
@@ -167,7 +167,7 @@ static bool is_never_restarted(const struct call *c)
 {
 	return is_listed(
 		"poll ppoll select pselect6 epoll_wait epoll_pwait epoll_pwait2 nanosleep clock_nanosleep pause "
-		"rt_sigsuspend rt_sigtimedwait semop semtimedop msgrcv msgsnd",
+		"rt_sigsuspend rt_sigtimedwait semop semtimedop msgrcv msgsnd io_getevents io_pgetevents",
 		c->row->name);
 }
 
@@ -195,7 +195,8 @@ static uint64_t linux_silent_signals(struct call *c)
 		address = c->arg[3];
 	else if (is_listed("epoll_pwait epoll_pwait2", name))
 		address = c->arg[4];
-	else if (!strcmp(name, "pselect6") && c->arg[5] && copy_in_raw(c, &address, c->arg[5], sizeof address))
+	else if (is_listed("pselect6 io_pgetevents", name) && c->arg[5] &&
+		 copy_in_raw(c, &address, c->arg[5], sizeof address))
 		return UINT64_MAX;
 	if (address && copy_in_raw(c, &mask, address, sizeof mask))
 		return UINT64_MAX;

@@ -1,4 +1,5 @@
 /* The plan entry `reseed`: every random stream of the run continues from another seed. */
+#include "kernel/aio/aio.h"
 #include "netsim/net.h"
 #include "netsim/path.h"
 #include "tracer/fault/fault_effects.h"
@@ -49,6 +50,7 @@ bool fault_reseed_start(struct faults *fs, struct fault *f)
 	reseed_scheduler(s);
 	reseed_network(s);
 	reseed_guests(s);
+	aio_seed(&s->kern, s->seed);
 	list_each(other, &fs->all, struct fault, link)
 		rng_init(&other->rng, s->seed, other->spec.id);
 	fault_redraw(fs);

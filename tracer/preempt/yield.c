@@ -81,6 +81,11 @@ void spin_picked(struct sim *s, struct task *t)
 	}
 }
 
+void spin_memory_changed(struct sim *s)
+{
+	s->preempt->moved = s->turn + 1;
+}
+
 unsigned spin_waiters(const struct sim *s)
 {
 	return s->preempt->nspinning;

@@ -16,6 +16,8 @@ void dispatch_turn(struct sim *s, struct task *t, int64_t work_ns);
 
 /* The scheduler has picked the thread. */
 void spin_picked(struct sim *s, struct task *t);
+/* The supervisor has written guest memory between two time slices, which may end a spin loop. */
+void spin_memory_changed(struct sim *s);
 /* The number of threads that wait for the next turn of a busy wait. */
 unsigned spin_waiters(const struct sim *s);
 /* No spin loop can end unless another thread runs. */

@@ -405,7 +405,7 @@ void auto_node_after_call(struct call *c, int64_t result)
 
 	if (!(reads || writes) || !is_refined(c->sim) || sim_node_of(c->sim, c->proc)->index)
 		return;
-	f = c->task->fds ? fdtab_get(c->task->fds, (int)c->arg[0]) : call_file(c, c->arg[0]);
+	f = c->task->fds && !c->aio ? fdtab_get(c->task->fds, (int)c->arg[0]) : call_file(c, c->arg[0]);
 	if (f && reads)
 		note_read(c, f);
 	else if (f)

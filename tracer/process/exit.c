@@ -191,6 +191,7 @@ static void proc_kill_now(struct sim *s, struct proc *p)
 	resident_process_ends(s, p);
 	if (core_dump(s, p))
 		p->exit_status |= WCOREFLAG;
+	s->hooks->proc_ending(s, p);
 	list_each(th, &p->threads, struct thread, in_proc)
 		if (thread_task(th) && !thread_task(th)->exited)
 			futex_thread_exit(s, thread_task(th));

@@ -28,6 +28,8 @@ int procfs_open(struct call *c, const char *path, uint32_t flags, struct file **
 void procfs_write_refused(struct call *c, const char *path, int rc);
 /* The NIS domain name of the caller's machine, followed by a newline. */
 const char *procfs_domainname(struct sim *s);
+/* fs.aio-max-nr of the caller's machine. */
+uint64_t procfs_aio_max(struct sim *s);
 /* The object's own stat (a link's, not its target's). */
 int procfs_stat(struct call *c, const char *path, struct stat *st, struct timespec *btime);
 /* The path when f is a synthetic file or directory, else NULL. */

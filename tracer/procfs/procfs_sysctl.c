@@ -5,6 +5,7 @@
 #include "tracer/procfs/procfs_rows.h"
 
 #include "base/mem.h"
+#include "kernel/aio/aio.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/vfs/vfs.h"
@@ -19,6 +20,7 @@
 
 #define ROOT "/proc/sys/"
 #define DOMAINNAME "kernel/domainname"
+#define AIO_MAX "fs/aio-max-nr"
 
 enum { VALUE_MAX = 1024 }; /* with the newline and the terminator */
 
@@ -186,6 +188,20 @@ const char *procfs_domainname(struct sim *s)
 	return v ? v->text : "(none)\n";
 }
 
+uint64_t procfs_aio_max(struct sim *s)
+{
+	const struct sysctl_value *v = find_value(s, AIO_MAX);
+
+	return strtoull(v ? v->text : PROCFS_AIO_MAX, NULL, 10);
+}
+
+void procfs_show_aio_nr(struct procctx *x, struct buf *out)
+{
+	const struct kern *k = &x->sim->kern;
+
+	buf_addf(out, "%" PRIu64 "\n", k->current ? aio_quota_used(k, k->current->proc) : 0);
+}
+
 /* --- parsing --- */
 
 static const char *skip_space(const char *p)
@@ -263,7 +279,7 @@ static void commit(struct procctx *x, const char *text)
 	for (size_t i = 0; i < ARRAY_LEN(couplings); i++)
 		if (!strcmp(name, couplings[i].name))
 			set_value(x->sim, couplings[i].other, couplings[i].alternative ? "0\n" : text);
-	if (strcmp(text, x->node->row->text) != 0 && strcmp(name, DOMAINNAME) != 0)
+	if (strcmp(text, x->node->row->text) != 0 && strcmp(name, DOMAINNAME) != 0 && strcmp(name, AIO_MAX) != 0)
 		sim_warn(x->sim, "the value written to " ROOT "%s can be read back but has no effect", name);
 }
 

@@ -30,6 +30,8 @@ int64_t procfs_store_slack(struct procctx *x, const char *data, size_t len);
 int64_t procfs_store_version0(struct procctx *x, const char *data, size_t len);
 
 /* procfs_sysctl.c */
+#define PROCFS_AIO_MAX "65536\n"
+void procfs_show_aio_nr(struct procctx *x, struct buf *out);
 void procfs_show_sysctl(struct procctx *x, struct buf *out);
 int64_t procfs_store_sysctl(struct procctx *x, const char *data, size_t len);
 

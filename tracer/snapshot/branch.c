@@ -45,8 +45,9 @@ static int64_t horizon_ns(struct sim *s)
 {
 	const int64_t next = MIN(vclock_next(&s->kern.clock), fault_next(s));
 
-	return s->kern.sched.len || next == VCLOCK_NEVER ? sim_elapsed_ns(s)
-							 : MAX(next - s->boot_ns, sim_elapsed_ns(s));
+	return s->kern.sched.len || !list_empty(&s->kern.aio.due) || next == VCLOCK_NEVER
+		       ? sim_elapsed_ns(s)
+		       : MAX(next - s->boot_ns, sim_elapsed_ns(s));
 }
 
 /* Finds the next points after the present ones. */

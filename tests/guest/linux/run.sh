@@ -50,7 +50,7 @@ says 'a run without abi_version sees the blocks of 0.1.0' '^2048 blocks\.'
 
 passes 'a new directory has links' -seed 2 -faults none -keep sh -c 'mkdir -p /tmp/simrun-link-count/a; stat -c "%h links." /tmp/simrun-link-count'
 says 'they are counted' '^3 links\.'
-sed -i 's/"abi_version": *2/"abi_version": 1/' .simrun/seed-2/run.json
+sed -i 's/"abi_version": *[0-9]*/"abi_version": 1/' .simrun/seed-2/run.json
 "$simrun" replay seed-2 >../out 2>&1
 says 'a run with abi_version 1 sees one link' '^1 links\.'
 

@@ -1,5 +1,6 @@
 /* filter_allows() decides where single steps may go into a call: it must say what the filter does. The filter is run here. */
 #include "base/mem.h"
+#include "kernel/abi/syscalls.h"
 #include "run/config/fault_match.h"
 #include "tracer/core/filter.h"
 
@@ -68,7 +69,7 @@ static void compare(const struct callset *seen)
 	struct err e = {0};
 
 	for (int watches_memory = 0; watches_memory < 2; watches_memory++) {
-		assert_int_equal(filter_build(&prog, seen, watches_memory, &e), 0);
+		assert_int_equal(filter_build(&prog, seen, watches_memory, ABI_WITH_AIO, &e), 0);
 		for (int nr = 0; nr < 520; nr++)
 			compare_call(&prog, seen, watches_memory, nr);
 		free(prog.filter);

@@ -13,9 +13,6 @@
 #include <string.h>
 #include <unistd.h>
 
-/* include/uapi/linux/fs.h */
-enum { K_RWF_HIPRI = 1, K_RWF_DSYNC = 2, K_RWF_SYNC = 4, K_RWF_NOWAIT = 8, K_RWF_APPEND = 16, K_RWF_NOAPPEND = 32 };
-enum { RWF_SERVED = K_RWF_HIPRI | K_RWF_DSYNC | K_RWF_SYNC | K_RWF_NOWAIT | K_RWF_APPEND | K_RWF_NOAPPEND };
 enum { RLIM_FSIZE = 1 };
 
 /* One transfer between a file and the caller's memory. */

@@ -7,6 +7,9 @@
 /* MAX_RW_COUNT of the kernel: longer transfers are shortened. */
 #define RW_COUNT_MAX 0x7ffff000u
 enum { RW_CHUNK = 1 << 20, RW_STREAM_CHUNK = 1 << 16 };
+/* include/uapi/linux/fs.h */
+enum { K_RWF_HIPRI = 1, K_RWF_DSYNC = 2, K_RWF_SYNC = 4, K_RWF_NOWAIT = 8, K_RWF_APPEND = 16, K_RWF_NOAPPEND = 32 };
+enum { RWF_SERVED = K_RWF_HIPRI | K_RWF_DSYNC | K_RWF_SYNC | K_RWF_NOWAIT | K_RWF_APPEND | K_RWF_NOAPPEND };
 
 /* Of sendfile(2): one transfer from whatever can be spliced into a pipe. in_var: where the position stands, 0: with the file. */
 struct verdict splice_to_pipe(struct call *c, struct file *in, struct file *out, uint64_t in_var, uint64_t len);

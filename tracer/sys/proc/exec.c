@@ -20,6 +20,7 @@
 #include "tracer/scenario/stage.h"
 #include "tracer/core/sim.h"
 #include "tracer/mirror/processor.h"
+#include "tracer/sys/aio/request.h"
 #include "tracer/sys/table.h"
 #include "tracer/tool/tool_guest.h"
 #include "tracer/tool/tool_image.h"
@@ -343,6 +344,7 @@ static void replaced(struct call *c, struct launch *l, const char *simrun)
 
 	become_leader(s, t);
 	task_drop_tables(t); /* its process's: its own are the process's now */
+	requests_drop(c->sim, p);
 	proc_exec(c->k, p);
 	set_comm(t->thread, l->path);
 	/* Every real descriptor but the clock page's is close-on-exec. */

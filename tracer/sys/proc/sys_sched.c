@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "tracer/core/sim.h"
+#include "tracer/sys/proc/sys_proc.h"
 #include "tracer/sys/table.h"
 
 #include <errno.h>
@@ -381,13 +382,22 @@ struct verdict sys_ioprio_get(struct call *c)
 	return best < 0 ? FAIL(ESRCH) : REPLY(best);
 }
 
-struct verdict sys_ioprio_set(struct call *c)
+int ioprio_error(struct call *c, int prio)
 {
-	int prio = (int)c->arg[2], class = prio >> 13 & 7, level = prio & 7, rc = -ESRCH;
+	int class = prio >> 13 & 7, level = prio & 7;
 
 	if (class == IOPRIO_RT && !has_sys_nice(c))
-		return FAIL(EPERM);
-	if (class > IOPRIO_IDLE || (class == IOPRIO_NONE && level) || (int)c->arg[0] < 1 || (int)c->arg[0] > 3)
+		return -EPERM;
+	return class > IOPRIO_IDLE || (class == IOPRIO_NONE && level) ? -EINVAL : 0;
+}
+
+struct verdict sys_ioprio_set(struct call *c)
+{
+	int prio = (int)c->arg[2], invalid = ioprio_error(c, prio), rc = -ESRCH;
+
+	if (invalid)
+		return REPLY(invalid);
+	if ((int)c->arg[0] < 1 || (int)c->arg[0] > 3)
 		return FAIL(EINVAL);
 	each_meant(c, t, (enum who)(c->arg[0] - 1), (int)c->arg[1]) {
 		if (!may_change(c, t)) {
