@@ -262,6 +262,7 @@ const struct config_row config_table[] = {
 	{VERSION(abi_version, 3)},
 	{BEHAVIOUR(root_files)},
 	{BEHAVIOUR(patterns_follow_at)},
+	{BEHAVIOUR(maps_linked_files)},
 	{BEHAVIOUR(container_view)},
 	{"name_server", 0, .initial = true,
 	 .option = {"name-server", "on|off", FOR_NEW,

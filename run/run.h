@@ -96,6 +96,7 @@ struct run_config {
 	bool lazy_max_rss;       /* frequent calls of getrusage share a measurement (tracer/limits/resident.h) */
 	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */
 	bool patterns_follow_at; /* relative patterns of lose= and -durable begin at -at; false: where simrun was started */
+	bool maps_linked_files;  /* a reader's shared mapping does not copy a host's file that has hard links */
 	bool container_view;     /* a node in an image sees what it would in Docker (docs/reference/images.md); false: as in f92f6d7 */
 	bool name_server;        /* guests can resolve node names by DNS (docs/reference/names.md); false: as in 0.1.0 */
 	bool silent_intercepts;  /* a fault that has not fired leaves the run unchanged; false: as in 0.1.0 */
@@ -165,6 +166,9 @@ struct history_violation {
 	int64_t op[64]; /* the ids of its operations; of more, the last ones */
 };
 
+/* Whether setup has ended, and whether a fault had fired by then. */
+enum setup_state { SETUP_OPEN, SETUP_CLEAN, SETUP_FAULTED };
+
 /* Each struct buf needs a row in the table of run/result_fields.c. */
 struct run_result {
 	enum verdict_class cls;
@@ -206,6 +210,7 @@ struct run_result {
 	char group[192];         /* what failures of one kind have in common, without what changes from run to run; or empty */
 	char last_line[256];     /* of class exit: the last line that the node printed */
 	struct buf observed;     /* see observed.h; owned */
+	enum setup_state setup;
 	bool stopped;            /* at until_ns or until_event, before its end */
 	bool exec_ran;           /* the command of -exec was started; then: */
 	int exec_status;         /* its exit status, as a shell gives it */

@@ -122,14 +122,14 @@ static bool same_target(const struct place *p)
 static bool same_data(const struct walk *w, const struct place *p)
 {
 	static char now[CHUNK], before[CHUNK];
+	const struct bigfile *big = bigfile_of(w->s, p->st.st_dev, p->st.st_ino);
 	int view, host;
 	ssize_t n = -1;
 
-	if (bigfile_of(w->s, p->st.st_dev, p->st.st_ino))
-		return !w->s->shared_stores; /* too large to compare */
 	view = reopen_fd(p->view, O_RDONLY);
 	host = reopen_fd(p->host, O_RDONLY);
 	for (off_t at = 0; view >= 0 && host >= 0; at += n) {
+		at = big ? (off_t)bigfile_next_in_view(big, (uint64_t)at) : at;
 		n = pread(view, now, CHUNK, at);
 		if (n <= 0 || pread(host, before, CHUNK, at) != n || memcmp(now, before, (size_t)n) != 0)
 			break;

@@ -7,6 +7,7 @@
 #include "tracer/core/maps.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/parts.h"
+#include "tracer/vfs/bigfile.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/vfs.h"
 
@@ -112,15 +113,21 @@ void branch_mapped_shared(struct task *t, int fd, uint64_t address)
 {
 	enum { SPARE_FILES = 8 };
 	struct branching *b = t->sim->branching;
+	const bool writable = (fcntl(fd, F_GETFL) & O_ACCMODE) == O_RDWR;
 	struct shared_file file = {.mapped = true};
 	struct gm_mapping m;
 	struct stat st;
 
-	if ((fcntl(fd, F_GETFL) & O_ACCMODE) == O_RDWR)
+	if (writable)
 		touch(fd);
-	if (!b->wants_more || fstat(fd, &st) < 0)
+	if (fstat(fd, &st) < 0)
 		return;
 	file.key = inodes_key(st.st_dev, st.st_ino);
+	/* In a straight run, the mapping might not show later writes (realfile_before_shared_map()). */
+	if (!writable && map_get(&b->big_copies, file.key))
+		branch_abandon(t->sim, "a process maps a large file of the host that another run has changed");
+	if (!b->wants_more)
+		return;
 	each_in(f, &b->shared_files, const struct shared_file)
 		if (f->key == file.key)
 			return;
@@ -323,6 +330,8 @@ static int follow_inode(struct sim *s, struct run_snapshot *snap, const struct s
 	struct stat now = n->st;
 
 	s->branching->lost_tmpfiles |= n->touched && !n->st.st_nlink && !is_memfd(n->path);
+	if (n->of_host && n->st.st_size > COPY_UP_MAX)
+		map_put(&s->branching->big_copies, inodes_key(n->st.st_dev, n->st.st_ino), s);
 	if (n->touched && spoils_mappings(snap, n))
 		return err_set(e, 0, "a run has changed %s, which the snapshot has mapped privately", n->path);
 	if (!replaced)

@@ -210,6 +210,7 @@ struct branching {
 	uint64_t last_syscall; /* the count at the last snapshot */
 	uint64_t next_syscall;
 	int64_t next_ns, covered_ns; /* the next time of `points`; the last one that has been dealt with */
+	size_t startup_candidates;   /* that the observer had at the last step */
 	bool was_in_setup, due;
 	bool wants_more;             /* some point is still ahead */
 	uint64_t retry_at, refusals; /* the syscall count at which a refused snapshot is tried again */
@@ -221,6 +222,7 @@ struct branching {
 	struct process_image template;
 	struct buf shared_files;
 	size_t shared_files_limit; /* at which those that nothing maps are closed */
+	struct map big_copies;     /* inodes_key() of the host's large files that only another run has copied */
 	struct map inherited_fds;  /* they are the command's, and no snapshot touches them */
 	off_t trace_start, output_start;
 };

@@ -21,7 +21,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-enum { HOST_FILE_MAX = 16 << 20 }; /* larger ones are not copied up: tracer/vfs/bigfile.h */
+enum { HOST_FILE_MAX = 128 << 20 }; /* the snapshot and the sandbox each keep a whole copy in memory */
 
 static int open_entry(int dir, const char *name)
 {
@@ -198,7 +198,7 @@ static bool copy_would_show(const struct tree_walk *w, const struct stat *st)
 	if (st->st_dev != w->root->lower_dev || (st->st_ino & w->root->lower_bits)) /* also if they are unknown */
 		return true;
 	return is_in_shared_dir(w->path.data) ||
-	       (!S_ISDIR(st->st_mode) && (st->st_nlink > 1 || st->st_size >= HOST_FILE_MAX));
+	       (!S_ISDIR(st->st_mode) && (st->st_nlink > 1 || st->st_size > HOST_FILE_MAX));
 }
 
 /* An ordinary user's copy is a substitute (sandbox/copy_up.c). This makes one to see what it would be like. */

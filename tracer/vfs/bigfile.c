@@ -59,6 +59,13 @@ struct bigfile *bigfile_of(struct sim *s, dev_t dev, ino_t ino)
 	return b && b->away ? b : NULL;
 }
 
+uint64_t bigfile_next_in_view(const struct bigfile *b, uint64_t off)
+{
+	while (off < b->size && !is_here(b, off / BLOCK))
+		off = MIN((off / BLOCK + 1) * BLOCK, b->size);
+	return off;
+}
+
 /* Not by the pointer: the host may have cut the file since, and to touch what is beyond its end kills. */
 static int look(struct bigfile *b, void *buf, uint64_t off, size_t len)
 {
@@ -105,13 +112,15 @@ static int fill_block(struct bigfile *b, uint64_t block)
 {
 	static char buf[BLOCK];
 	size_t len = MIN(b->size - block * BLOCK, (uint64_t)BLOCK);
+	struct stat st;
 
 	if (is_here(b, block))
 		return 0;
-	if (look(b, buf, block * BLOCK, len))
+	if (look(b, buf, block * BLOCK, len) || fstat(b->fd, &st) < 0)
 		return -EIO;
 	if (pwrite(b->fd, buf, len, (off_t)(block * BLOCK)) != (ssize_t)len)
 		return -ENOSPC;
+	futimens(b->fd, (struct timespec[2]){st.st_atim, st.st_mtim}); /* the file has not changed */
 	came(b, block);
 	return 0;
 }
@@ -201,7 +210,7 @@ static struct bigfile *make_hole(struct sim *s, int path_fd, int host, const str
 
 void bigfile_mapped(struct sim *s, int fd, const struct stat *st)
 {
-	if (is_hosts(fd))
+	if (is_hosts(fd) || (st->st_nlink > 1 && !inodes_find_times(&s->vfs->inodes, st->st_dev, st->st_ino)))
 		map_put(&s->vfs->big.mapped, inodes_key(st->st_dev, st->st_ino), s);
 }
 

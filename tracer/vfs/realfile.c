@@ -322,9 +322,6 @@ int64_t realfile_seals(struct file *f, int cmd, uint64_t arg)
 	return n < 0 ? -errno : n;
 }
 
-/* Above this, copying costs more than the rare writer of such a file is worth; docs/reference/linux.md says so. */
-#define COPY_UP_MAX ((off_t)16 << 20)
-
 void realfile_before_shared_map(struct call *c, struct file *f)
 {
 	struct realfile *rf = realfile_io(f);
@@ -333,7 +330,8 @@ void realfile_before_shared_map(struct call *c, struct file *f)
 
 	if (!rf || rf->memfd || (f->flags & O_ACCMODE) != O_RDONLY || fstat(rf->fd, &st) < 0)
 		return;
-	if (st.st_size > COPY_UP_MAX) {
+	/* The copy of a hard link has another inode, which guests would see and no snapshot could undo. */
+	if (st.st_size > COPY_UP_MAX || (st.st_nlink > 1 && c->sim->cfg->maps_linked_files)) {
 		bigfile_mapped(c->sim, rf->fd, &st);
 		return;
 	}
