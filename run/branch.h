@@ -43,6 +43,7 @@ struct snapshot_points {
 	uint64_t every_syscalls; /* also at each multiple of this; 0: no */
 	uint64_t min_syscalls;   /* a point this close after the run's start or its last snapshot is skipped */
 	bool after_setup;        /* also when setup ends */
+	bool after_startup;      /* also wherever the observer sees a possible end of start-up; only with after_setup */
 	bool after_loading;      /* also when a test runner has loaded its tests */
 	bool before_faults;      /* none once a fault has fired */
 	bool for_disk_faults;    /* branches will have them, so a first run models disks even if its plan has none */

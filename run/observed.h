@@ -43,6 +43,12 @@ struct occurrence {
 	uint64_t nth;    /* as a fault's `when` counts */
 };
 
+/* The part of a class's sampled events that follows start-up. */
+struct later_events {
+	uint64_t count;
+	struct occurrence first, sample[OBSERVED_SAMPLES];
+};
+
 /* The events of one node that differ only in numbers. */
 struct event_class {
 	uint64_t id;     /* equal for the same events of all nodes with that program */
@@ -54,6 +60,7 @@ struct event_class {
 	uint64_t count;   /* while faults could start */
 	uint64_t sampled; /* those of them from which the samples are drawn */
 	struct occurrence sample[OBSERVED_SAMPLES];
+	struct later_events after_startup; /* only with startup_end.said or .served */
 	/*
 	 * The id of the class that these events always follow at once, and that is never followed by another; or 0. The
 	 * node's state before one of these is then that after the other. Lines follow lines, and syscalls syscalls.
@@ -67,6 +74,7 @@ struct startup_end {
 	int64_t time_ns; /* a reseed at this time precedes all that follows start-up */
 	uint64_t calls;
 	bool said;     /* by the workload, with setup-complete */
+	bool served;   /* it is a client's first request */
 	bool loaded;   /* it is where a test runner has loaded its tests, and has yet to ask which to run */
 	bool has_work; /* a guest then starts a thread or a process, connects, sleeps or syncs */
 };

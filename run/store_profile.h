@@ -10,11 +10,14 @@
 
 enum { STORE_BIRTHS_MAX = 256, STORE_WORDS_MAX = 256, STORE_NODE_NAME = 64 };
 
+enum { STORE_COMPARED_MAX = 1 << 20 }; /* pages; about a second */
+
 /* run_config.store_profile. The profile follows the first process of the node that starts such a thread. */
 struct store_profile_options {
 	char node[STORE_NODE_NAME]; /* empty: no memory is compared, and only the births are listed */
-	int64_t born_ns; /* threads that start earlier belong to the runtime, unless they create later ones */
-	int64_t from_ns; /* the first comparison */
+	int64_t born_ns;       /* threads that start earlier belong to the runtime, unless they create later ones */
+	int64_t from_ns;       /* the first comparison */
+	uint64_t max_compared; /* it ends after so many pages; 0: STORE_COMPARED_MAX */
 };
 
 /* The start of a thread in a process that has generated code or is large enough to be an interpreter. */
@@ -40,6 +43,7 @@ struct store_profile {
 	unsigned nbirths;
 	struct shared_word words[STORE_WORDS_MAX];
 	unsigned nwords;
+	uint64_t compared;    /* pages */
 	bool has_hooks;       /* a process with threads is left out, because runtime hooks serve it better */
 	int64_t exhausted_ns; /* when the budget of comparisons ran out; 0: it did not */
 };

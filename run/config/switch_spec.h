@@ -75,6 +75,8 @@ bool switches_may_need_hooks(const json_t *list);
 /* Checks the member "thread_profile". */
 int thread_profile_check(const json_t *options, struct err *e);
 enum profile_purpose thread_profile_purpose(const json_t *options);
+/* A thread profile ends after so many traps, unless its option "max_traps" is less. */
+enum { PROFILE_TRAPS_MAX = 80000 };
 
 static inline bool switch_place_is_hooked(const struct switch_place *p)
 {

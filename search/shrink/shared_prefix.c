@@ -54,7 +54,7 @@ void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *
 		if (ns <= shared && ns != VCLOCK_NEVER)
 			last = MAX(last, ns);
 	}
-	points->after_setup = true;
+	points->after_setup = s->setup != SETUP_OPEN;
 	points->min_syscalls = SNAPSHOT_GAIN_MIN;
 	/* Faults move earlier, so the first snapshot keeps a distance. */
 	first = MIN(MIN(first, shared) / 2, switches);

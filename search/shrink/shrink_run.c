@@ -115,6 +115,7 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 		describe(&s, out_of_time, &report->lines);
 	else
 		*e = s.e;
+	report->setup = s.setup;
 	report->runs = s.runs;
 	report->signal = s.signal;
 	shrinker_close(&s);

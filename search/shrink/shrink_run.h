@@ -22,8 +22,9 @@ struct shrink_request {
 };
 
 struct shrink_report {
-	struct buf lines;      /* indented lines: the faults needed, etc. */
-	struct groups failure; /* of the smallest run; the first group is the one that was kept */
+	struct buf lines;       /* indented lines: the faults needed, etc. */
+	struct groups failure;  /* of the smallest run; the first group is the one that was kept */
+	enum setup_state setup; /* of that run */
 	uint64_t runs;
 	int signal; /* that ended the search early, or 0; the caller should pass it to sweep_reraise() */
 };

@@ -225,7 +225,11 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	map_put(&s->seen, a->digest, s);
 	if (!a->done || !shrinker_is_alike(s, &a->res))
 		return false;
+	/* A fault that moves into setup would make a real failure look like a fragile script. */
+	if (s->setup == SETUP_CLEAN && a->res.setup != SETUP_CLEAN)
+		return false;
 	s->best = *a->of;
+	s->setup = a->res.setup;
 	s->accepted++;
 	s->virtual_ns = a->res.virtual_ns;
 	if (!is_held(s, s->best.plan))

@@ -61,6 +61,7 @@ struct shrinker {
 	json_t *losses;        /* losses_parse() */
 	json_t *rounds;        /* rounds_parse() */
 	int64_t virtual_ns;
+	enum setup_state setup;
 	uint64_t accepted; /* candidates so far */
 
 	struct thread_order order;

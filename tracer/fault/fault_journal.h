@@ -42,6 +42,5 @@ enum branch_answer fault_replan_check(struct sim *s, const struct fault_config *
 /* Puts the engine into the state that it would have with a plan that has passed the check. */
 void fault_replan(struct sim *s, const struct fault_config *plan);
 bool fault_any_fired(const struct sim *s);
-bool fault_in_setup(const struct sim *s);
 
 #endif

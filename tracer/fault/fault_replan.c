@@ -9,11 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-bool fault_in_setup(const struct sim *s)
-{
-	return s->faults && s->faults->phase == PHASE_SETUP;
-}
-
 static bool has_fired(const struct fault *f)
 {
 	return f->applied || f->first_ns >= 0;

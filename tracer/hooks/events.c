@@ -224,7 +224,7 @@ void events_drain(struct sim *s)
 		}
 		p->traps += (h->events + n) / EVENTS_PER_TRAP - h->events / EVENTS_PER_TRAP;
 		h->events += n;
-		if (h->events >= EVENTS_MAX && !p->exhausted_ns)
+		if ((h->events >= EVENTS_MAX || p->traps >= p->max_traps) && !p->exhausted_ns)
 			p->exhausted_ns = sim_elapsed_ns(s) + 1;
 	}
 	free(log);

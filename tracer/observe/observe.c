@@ -136,6 +136,7 @@ void observer_count(struct sim *s, long index, bool notable)
 		cls->sampled++;
 		if (slot < OBSERVED_SAMPLES)
 			cls->sample[slot] = at;
+		startup_event(&o->startup, (size_t)index, at);
 	}
 }
 
@@ -199,7 +200,17 @@ void observe_setup_end(struct sim *s)
 
 void observe_loaded(struct sim *s)
 {
-	startup_loaded(&s->observer->startup, s);
+	loading_runner_is_done(&s->observer->startup.loading, s);
+}
+
+void observe_listen(struct sim *s, const struct node *n)
+{
+	startup_listens(&s->observer->startup, n->index);
+}
+
+size_t observe_startup_candidates(const struct sim *s)
+{
+	return s->observer->startup.ncandidates;
 }
 
 void observe_buggify(struct sim *s)
@@ -211,7 +222,7 @@ void observe_end(struct sim *s)
 {
 	struct observer *o = s->observer;
 
-	o->run.startup = startup_conclude(&o->startup, s);
+	o->run.startup = startup_conclude(&o->startup, s, (struct event_class *)o->classes.data);
 	conclude_orders(o);
 	o->run.nnodes = MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX);
 	for (size_t i = 0; i < o->run.nnodes; i++) {

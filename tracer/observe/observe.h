@@ -5,6 +5,8 @@
 #ifndef TRACER_OBSERVE_H
 #define TRACER_OBSERVE_H
 
+#include <stddef.h>
+
 struct call;
 struct node;
 struct property;
@@ -22,6 +24,9 @@ void observe_sdk_event(struct sim *s, const struct node *n, const char *name);
 void observe_property(struct sim *s, const struct node *n, const struct property *p);
 void observe_setup_end(struct sim *s);
 void observe_loaded(struct sim *s);
+void observe_listen(struct sim *s, const struct node *n);
+/* The number of moments so far at which start-up may have ended (startup.h). */
+size_t observe_startup_candidates(const struct sim *s);
 void observe_buggify(struct sim *s);
 void observe_end(struct sim *s);
 

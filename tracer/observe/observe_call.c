@@ -165,6 +165,8 @@ static void observe_send(struct call *c, const struct node *n, struct file *f)
 	struct sock *s = sock_of(f);
 	const struct node *to;
 
+	if (s && c->nr != SYS_connect)
+		startup_sends(&c->sim->observer->startup, c, n->index, s);
 	if (!s || (s->family != K_AF_INET && s->family != K_AF_INET6)) {
 		if (n->index && (s || !strcmp(f->ops->kind, "pipe")))
 			observer_count(c->sim, observer_class(c->sim, n, EVENT_PIPE, c->row->name, "", ""), true);

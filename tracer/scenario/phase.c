@@ -5,6 +5,7 @@
 #include "run/config/scenario.h"
 #include "run/result.h"
 #include "tracer/core/trace.h"
+#include "tracer/fault/fault_journal.h"
 #include "tracer/observe/observe.h"
 #include "tracer/scenario/horizon.h"
 #include "tracer/scenario/readiness.h"
@@ -192,6 +193,8 @@ void phases_init(struct sim *s)
 
 static void setup_ends(struct sim *s)
 {
+	if (s->res->setup == SETUP_OPEN)
+		s->res->setup = fault_any_fired(s) ? SETUP_FAULTED : SETUP_CLEAN;
 	if (s->observer)
 		observe_setup_end(s);
 	if (s->disks)

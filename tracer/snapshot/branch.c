@@ -11,6 +11,7 @@
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_journal.h"
 #include "tracer/gdb/gdb.h"
+#include "tracer/observe/observe.h"
 #include "tracer/patch/table.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/scenario/sdk.h"
@@ -44,10 +45,10 @@ void branch_abandon(struct sim *s, const char *why)
 static int64_t horizon_ns(struct sim *s)
 {
 	const int64_t next = MIN(vclock_next(&s->kern.clock), fault_next(s));
+	/* The end of a doomed process usually wakes its parent. */
+	const bool has_work = s->kern.sched.len || s->ndoomed || !list_empty(&s->kern.aio.due);
 
-	return s->kern.sched.len || !list_empty(&s->kern.aio.due) || next == VCLOCK_NEVER
-		       ? sim_elapsed_ns(s)
-		       : MAX(next - s->boot_ns, sim_elapsed_ns(s));
+	return has_work || next == VCLOCK_NEVER ? sim_elapsed_ns(s) : MAX(next - s->boot_ns, sim_elapsed_ns(s));
 }
 
 /* Finds the next points after the present ones. */
@@ -73,7 +74,7 @@ static void stop_unless_wanted(struct sim *s)
 	struct branching *b = s->branching;
 
 	b->wants_more = b->due || b->next_syscall != UINT64_MAX || b->next_ns != INT64_MAX ||
-			(b->points.after_setup && (b->was_in_setup || !b->from.syscall)) || b->points.after_loading;
+			(b->points.after_setup && s->res->setup == SETUP_OPEN) || b->points.after_loading;
 	if (b->wants_more)
 		return;
 	fault_journal_end(s);
@@ -125,10 +126,14 @@ void branch_begin(struct sim *s)
 static bool reaches_point(struct sim *s)
 {
 	struct branching *b = s->branching;
-	const bool in_setup = fault_in_setup(s), setup_ends = b->points.after_setup && b->was_in_setup && !in_setup;
+	const size_t candidates = s->observer ? observe_startup_candidates(s) : 0;
+	const bool in_setup = s->res->setup == SETUP_OPEN;
+	const bool setup_ends = (b->points.after_setup && b->was_in_setup && !in_setup) ||
+				(b->points.after_startup && candidates > b->startup_candidates);
 	const bool has_loaded = b->points.after_loading && s->sdk->loaded;
 
 	b->was_in_setup = in_setup;
+	b->startup_candidates = candidates;
 	return setup_ends || has_loaded || s->hash.calls >= b->next_syscall || horizon_ns(s) >= b->next_ns;
 }
 

@@ -91,7 +91,7 @@ struct profile {
 	int64_t from_ns;
 	bool deep;     /* also plain accesses of the system's libraries */
 	bool explains; /* explain.h */
-	uint64_t traps, events;
+	uint64_t traps, max_traps, events;
 	int64_t exhausted_ns; /* when the budget of traps ended; 0: it has not */
 	uint64_t arrivals[SWITCH_AT_STEP + 1];
 	bool generated;       /* a process has executable memory that is no file */

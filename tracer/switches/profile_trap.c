@@ -11,7 +11,6 @@
 #include <sys/syscall.h>
 
 enum {
-	TRAPS_MAX = 80000,
 	ACTORS_PER_SITE = 6, /* a site retires after so many times the hits of one actor */
 	OPERAND_BYTES_MAX = 16,
 };
@@ -21,7 +20,7 @@ static unsigned hits_allowed(const struct profile *p, const struct profile_site 
 {
 	/* Few sites touch shared mappings, unless a program keeps most of its data there. */
 	const uint64_t spent = site->interprocess ? p->traps / 8 : p->traps;
-	const unsigned hits = spent < TRAPS_MAX / 16 ? 24 : spent < TRAPS_MAX / 4 ? 8 : 2;
+	const unsigned hits = spent < PROFILE_TRAPS_MAX / 16 ? 24 : spent < PROFILE_TRAPS_MAX / 4 ? 8 : 2;
 
 	/* All locks of a program pass through the same few instructions of its library. */
 	return site->insn.kind == CODE_ATOMIC && !site->own ? 4 * hits : hits;
@@ -292,7 +291,7 @@ void profile_observe(struct sim *s, struct task *t, const struct user_regs_struc
 /* False: the profile has ended. */
 static bool spend_trap(struct sim *s, struct profile *p)
 {
-	if (++p->traps == TRAPS_MAX)
+	if (++p->traps == PROFILE_TRAPS_MAX || (!p->exhausted_ns && p->traps >= p->max_traps))
 		p->exhausted_ns = sim_elapsed_ns(s) + 1;
 	return !p->exhausted_ns;
 }

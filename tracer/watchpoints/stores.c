@@ -20,7 +20,6 @@
 #include <unistd.h>
 
 enum {
-	PAGES_COMPARED_MAX = 1 << 20, /* about a second */
 	PAGES_COPIED_MAX = 1 << 16,
 	WORDS_MAX = 1 << 19,
 	INTERPRETER_BYTES = 3 << 19, /* of code in one file: more than libc has */
@@ -202,7 +201,9 @@ void stores_slice(struct sim *s, const struct task *t)
 	memory_copy_update(s, t, &x->copy, page_changed, x);
 	x->running = next;
 	x->running_ns = x->now_ns;
-	if (x->copy.compared >= PAGES_COMPARED_MAX || x->copy.pages.len >= PAGES_COPIED_MAX) {
+	x->result.compared = x->copy.compared;
+	if (x->copy.compared >= (s->cfg->store_profile->max_compared ?: STORE_COMPARED_MAX) ||
+	    x->copy.pages.len >= PAGES_COPIED_MAX) {
 		x->result.exhausted_ns = x->now_ns;
 		memory_copy_clear(&x->copy);
 	}

@@ -5,6 +5,7 @@
 #include "kernel/cred.h"
 #include "netsim/net.h"
 #include "netsim/tcp/tcp.h"
+#include "tracer/observe/observe.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/last_words.h"
@@ -255,6 +256,8 @@ struct verdict sys_listen(struct call *c)
 	/* A process that listens may make its tree a node: what it has opened so far is that node's. */
 	auto_node_listens(c->sim, c->proc, s);
 	last_words_listen(c->sim, c->proc);
+	if (c->sim->observer)
+		observe_listen(c->sim, sim_node_of(c->sim, c->proc));
 	net_adopt(c->proc->fds, before, c->proc->node);
 	sock_set_node(s, c->proc->node);
 	return REPLY(0);
