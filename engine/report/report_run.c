@@ -517,6 +517,7 @@ static void print_faults(struct reporter *r, const struct tally *tally)
 
 static void report_end(struct reporter *r, const struct tally *tally)
 {
+	fputs(r->hunt_caveat.len ? r->hunt_caveat.data : "", r->out);
 	if (r->own_text || r->many)
 		report_durable(r->out, r->o->cfg.durable);
 	if (r->own_text) {
@@ -620,6 +621,7 @@ bool reporter_clear(struct reporter *r)
 	edges_seen_clear(&r->edges);
 	groups_clear(&r->groups);
 	groups_clear(&r->gave_up);
+	buf_clear(&r->hunt_caveat);
 	buf_clear(&r->hunt_scope);
 	buf_clear(&r->hunt_finds);
 	buf_clear(&r->said);

@@ -37,7 +37,7 @@ struct reporter {
 	FILE *json;            /* NULL: none */
 	bool many;             /* more than one seed */
 	bool hunt;             /* the runs are those of a hunt, which supplies these parts of the summary: */
-	struct buf hunt_scope, hunt_finds;
+	struct buf hunt_caveat, hunt_scope, hunt_finds;
 	bool silent;           /* REPORT_NONE */
 	bool own_text;         /* REPORT_SEARCH; then: */
 	struct buf said;       /* what it has printed, for the page */

@@ -8,6 +8,7 @@
 #include "engine/report/text/status_line.h"
 #include "engine/shard/journal.h"
 #include "run/config/hidden.h"
+#include "search/hunt/pace.h"
 #include "search/hunt/search.h"
 #include "search/hunt/triage.h"
 #include "run/observed.h"
@@ -36,6 +37,7 @@ struct hunt {
 	struct search *search;
 	struct corpus corpus;
 	struct triage triage;
+	struct pace pace;
 	struct trial **kept; /* failed runs that wait for triage_examine() */
 	size_t nkept;
 	char *baseline;          /* the directory of a run without faults that has just failed; or NULL */
@@ -156,12 +158,29 @@ static bool reveals_workload(const struct hunt *h, const struct trial *t)
 	       !o->scenario.faults_after_setup && !o->scenario.templates.dir && !o->faults.plan.n;
 }
 
+/* The run without faults has given the search its profile. */
+static void begin_search(struct hunt *h, const struct trial *t)
+{
+	struct buf line = {0};
+
+	h->triage.declares_setup = t->res.setup != SETUP_OPEN;
+	pace_begin(&h->pace, &h->o->run, &t->res, search_shares_startup(h->search), &line);
+	if (!h->o->watcher && !h->o->run.quiet)
+		reporter_message(&h->en.reporter, "%s", line.data);
+	buf_clear(&line);
+}
+
 static void result(void *ctx, struct trial *t)
 {
 	struct hunt *h = ctx;
 	char *dir = unused_path(h, t->run);
+	const struct recipe *recipe = t->user;
 	bool first = false;
 
+	if (t->control) /* it had another file system only for the sake of its branches */
+		t->cfg.disk = h->o->run.cfg.disk;
+	else
+		pace_add(&h->pace, t, recipe->start.shared_calls > 0);
 	warn_of_idle_faults(h, t);
 	triage_count_avoided(&h->triage, t);
 	if (outcome_is_bad(&t->res))
@@ -171,9 +190,13 @@ static void result(void *ctx, struct trial *t)
 	if (reveals_workload(h, t)) {
 		h->has_workload = true;
 		search_retry(h->search, t->cfg.seed);
-	} else if (search_learn(h->search, t->user, &t->res, trial_applied(t), first)) {
-		h->last_new_run = t->run;
-		h->last_new_ms = h->en.tally.elapsed_ms;
+	} else {
+		if (search_learn(h->search, t->user, &t->res, trial_applied(t), first)) {
+			h->last_new_run = t->run;
+			h->last_new_ms = h->en.tally.elapsed_ms;
+		}
+		if (t->control && t->res.cls == CLASS_PASS)
+			begin_search(h, t);
 	}
 	t->behaviours = search_behaviours(h->search);
 	if (t->run == 1)
@@ -298,6 +321,7 @@ static void describe_search(const struct hunt *h, struct buf *out)
 	add_phrases(out, "not tested", &scope.untested);
 	strvec_clear(&scope.tested);
 	strvec_clear(&scope.untested);
+	pace_describe_startups(&h->pace, &h->o->run, out);
 	if (h->last_new_run && (verbose || still_learns))
 		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
 			 search_behaviours(h->search), search_behaviours(h->search) == 1 ? "" : "s", h->last_new_run,
@@ -322,6 +346,7 @@ static void conclude(struct hunt *h)
 	const struct finds *finds = &h->triage.finds;
 
 	if (search_state(h->search) != SEARCH_BASELINE) {
+		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &r->hunt_caveat);
 		describe_search(h, &r->hunt_scope);
 	} else if (tally->worst != STATUS_HARNESS) {
 		buf_addf(&r->hunt_scope, "the run without faults %s, so nothing else was tested\n",

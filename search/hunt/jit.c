@@ -15,6 +15,7 @@ enum {
 	PASS_BITS = 7,     /* a pass is at most 2^6 */
 	FIRST_RUNS_PER_PROFILE = 6,
 	RUNS_PER_PROFILE_MAX = 48,
+	PAGES_PER_STOP = 64, /* comparing so many costs as much as a stop of a guest */
 };
 
 /* Longer than the 5 ms after which a CPython thread asks for the interpreter's lock, with a margin. */
@@ -34,6 +35,7 @@ struct aim {
 /* recipe.state */
 struct jit_run {
 	bool has_profile;
+	uint64_t granted, used; /* stops of the profile */
 	struct store_profile_options options;
 	json_t *switches; /* the trial's watches, after the other switches of the run */
 };
@@ -70,6 +72,7 @@ static void release(void *self, struct recipe *t)
 	struct jit_run *run = run_of(js, t);
 
 	js->profiles_running -= *run->options.node != 0;
+	profile_budget_settle(&js->h->profiles, run->granted, run->used);
 	json_decref(run->switches);
 	free(run);
 }
@@ -79,7 +82,7 @@ static unsigned weight(void *self)
 	const struct jit_search *js = self;
 	bool generated = false;
 
-	if (!js->first.nbirths)
+	if (!js->first.nbirths || hunt_favours_faults(js->h))
 		return 0;
 	if (js->h->has_targets)
 		return 2;
@@ -140,6 +143,7 @@ static void choose_profile(struct jit_search *js, struct recipe *t)
 		if (t->sched == SCHED_POLICY_AUTO && js->profiles % 4 != 3)
 			t->sched = SCHED_POLICY_PCT;
 	}
+	options->max_compared = run_of(js, t)->granted * PAGES_PER_STOP;
 	run_of(js, t)->has_profile = true;
 	js->profiles_running += *options->node != 0;
 }
@@ -214,11 +218,17 @@ static void choose_switches(struct jit_search *js, struct recipe *t)
 static void choose(void *self, struct recipe *t)
 {
 	struct jit_search *js = self;
+	struct jit_run *run = run_of(js, t);
 
-	if (js->aim.profile.nwords && (js->aim.runs_left || js->profiles_running))
+	if (!js->aim.profile.nwords || (!js->aim.runs_left && !js->profiles_running))
+		run->granted = profile_budget_grant(&js->h->profiles, js->h->options, t->number,
+						    STORE_COMPARED_MAX / PAGES_PER_STOP);
+	if (run->granted)
+		choose_profile(js, t);
+	else if (js->aim.profile.nwords)
 		choose_switches(js, t);
 	else
-		choose_profile(js, t);
+		js->empty_profiles++; /* the run only has another seed */
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -241,7 +251,7 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
 {
 	struct jit_search *js = self;
-	const struct jit_run *run = t->state[js->slot];
+	struct jit_run *run = t->state[js->slot];
 	const struct store_profile_options *options = &run->options;
 
 	if (res->stores.len != sizeof(struct store_profile))
@@ -254,6 +264,7 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 	}
 	js->aim = (struct aim){.options = *options, .seed = t->seed, .sched = t->sched};
 	memcpy(&js->aim.profile, res->stores.data, sizeof js->aim.profile);
+	run->used = js->aim.profile.compared / PAGES_PER_STOP;
 	js->profiles++;
 	js->aim.runs_left = MIN(FIRST_RUNS_PER_PROFILE * js->profiles, (unsigned)RUNS_PER_PROFILE_MAX);
 	js->empty_profiles = js->aim.profile.nwords ? 0 : js->empty_profiles + 1;

@@ -93,6 +93,7 @@ static void choose(struct search *s, struct recipe *t)
 	unsigned weight[ARRAY_LEN(strategies)], chosen = 0;
 	uint64_t total = 0, at;
 
+	starts_prepare(s->starts, t);
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
 		total += weight[i] = strategies[i]->weight(s->self[i]);
 	at = rng_below(&s->context.rng, total); /* the fault strategy's weight is never 0 */
@@ -226,6 +227,7 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 		if (strategies[i]->learn)
 			found += strategies[i]->learn(s->self[i], t, res);
 	starts_learn(s->starts, t, res);
+	profile_budget_add_run(&s->context.profiles, res->calls - MIN(t->start.shared_calls, res->calls));
 	s->behaviours += found;
 	/* The corpus changes the random stream, or this hunt would repeat the runs of the last one. */
 	if (!s->has_profile && s->corpus)
@@ -249,6 +251,16 @@ void search_release(struct search *s, struct recipe *t)
 uint64_t search_behaviours(const struct search *s)
 {
 	return s->behaviours;
+}
+
+bool search_has_targets(const struct search *s)
+{
+	return s->context.has_targets;
+}
+
+bool search_shares_startup(const struct search *s)
+{
+	return starts_are_shared(s->starts);
 }
 
 void search_describe(const struct search *s, struct hunt_scope *scope)

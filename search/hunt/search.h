@@ -31,6 +31,9 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 void search_refresh(struct search *s);
 void search_release(struct search *s, struct recipe *t);
 uint64_t search_behaviours(const struct search *s);
+/* These two are known after the run without faults. */
+bool search_has_targets(const struct search *s);
+bool search_shares_startup(const struct search *s);
 void search_describe(const struct search *s, struct hunt_scope *scope);
 void search_free(struct search *s);
 

@@ -21,6 +21,8 @@ enum {
 	RENEWAL_PRICE = 4,     /* in start-ups: with fault targets, new ones get a fifth of the cost */
 	FIRST_LOADING_GAP = 6, /* in runs, between two that load a test runner under a new seed */
 	PLAIN_LOADINGS = 10,   /* in a row, for a test without threads or timers; a job can keep 16 families */
+	FIRST_EXPOSED_GAP = 8, /* in runs, between two whose start-up is not spared; later: */
+	EXPOSED_GAP = 3,
 	SEED_LIMIT = 1000000000,
 };
 
@@ -53,7 +55,8 @@ struct starts {
 	int64_t startup_cost, rest_cost, free_left;
 	int64_t credit; /* as in struct start, for all start-ups of a hunt with fault targets */
 	uint64_t renewals;
-	int64_t costs_credit; /* as in struct start, for runs with other virtual costs */
+	uint64_t exposed_runs, last_exposed; /* that could have faults in start-up, with hunt_context.spares_startup */
+	int64_t costs_credit;                /* as in struct start, for runs with other virtual costs */
 	/* A test runner loads several tests, whose hunts can share its start-ups; see starts_claims(). */
 	bool may_share_loading, shares_loading;
 	uint64_t loadings, loading_gap, next_loading;
@@ -303,6 +306,47 @@ static void place_among_faults(struct starts *st, struct recipe *t, struct run_c
 		found(st, t, index, cfg);
 }
 
+/* ---- the same if faults could strike during start-up ---- */
+
+void starts_prepare(const struct starts *st, struct recipe *t)
+{
+	const uint64_t gap = t->number <= 2 * THRIFTY_RUNS ? FIRST_EXPOSED_GAP : EXPOSED_GAP;
+	const bool affords = st->free_left > 0 || st->credit >= RENEWAL_PRICE * st->startup_cost;
+
+	t->start.is_spared = st->h->spares_startup && (t->number < st->last_exposed + gap || !affords);
+}
+
+static bool is_exposed(const struct starts *st, const struct recipe *t)
+{
+	return st->h->spares_startup && t->chosen_by && !t->start.is_spared;
+}
+
+static void charge_exposed(struct starts *st, const struct recipe *t)
+{
+	st->exposed_runs++;
+	st->last_exposed = t->number;
+	if (st->free_left > 0)
+		st->free_left -= st->startup_cost;
+	else
+		st->credit -= RENEWAL_PRICE * st->startup_cost;
+}
+
+/*
+ * A fault counts its syscalls and lines from the beginning of the run, and only the first run's counts are known. So
+ * that start-up is never replaced, and the runs that are not spared supply the other seeds.
+ */
+static void place_spared(struct starts *st, struct recipe *t, struct run_config *cfg)
+{
+	size_t index;
+
+	t->cpus = cfg->cpus = st->options->cfg.cpus;
+	t->disk = cfg->disk = st->h->usual_disk;
+	index = start_of(st, cfg);
+	if (!tests_startup(st, t, cfg) && !share(st, t, st->start[index].shared, cfg) &&
+	    !json_object_get(t->options, "costs"))
+		found(st, t, index, cfg);
+}
+
 /* ---- trials of a test that shares the loading of its runner ---- */
 
 /*
@@ -381,7 +425,10 @@ static void place_repeating_trial(struct starts *st, struct recipe *t, const cha
 	if (!share(st, t, shared ? shared : json_object_get(st->by_seed, seed), cfg) &&
 	    (st->pays || st->startup_cost >= SNAPSHOT_GAIN)) {
 		snapshot_after_startup(st, t, t->seed == st->first_seed ? st->first.time_ns : earliest_end_ns(st));
-		t->start.shared_calls = t->seed == st->first_seed && !tests_startup(st, t, cfg) ? st->first.calls : 0;
+		if (t->seed == st->first_seed && !tests_startup(st, t, cfg) && !is_exposed(st, t))
+			t->start.shared_calls = st->first.calls;
+		if (t->start.shared_calls && t->start.is_spared)
+			spare_startup(st, t, st->first.time_ns, cfg);
 	}
 	snapshot_later_states(st, t);
 }
@@ -393,26 +440,53 @@ static bool profiles_startup(const struct run_config *cfg)
 	       (cfg->store_profile && !cfg->store_profile->born_ns);
 }
 
+static void place_own_seed(struct starts *st, struct recipe *t, struct run_config *cfg)
+{
+	if (st->shares_loading)
+		place_after_loading(st, t, cfg);
+	else if (t->start.is_spared)
+		place_spared(st, t, cfg);
+	else if (st->h->has_targets && st->free_left <= 0)
+		place_among_faults(st, t, cfg);
+	else
+		place_new_trial(st, t, cfg);
+}
+
+/* Nothing is known about the program yet, so the run takes a snapshot wherever a long start-up may end. */
+static void snapshot_first_run(const struct starts *st, struct snapshot_points *points, struct run_config *cfg)
+{
+	const bool has_setup = st->options->scenario.faults_after_setup;
+
+	points->after_loading = st->may_share_loading;
+	if (st->may_share_loading && !has_setup)
+		return;
+	points->after_setup = true;
+	points->after_startup = !has_setup;
+	points->min_syscalls = has_setup ? 0 : SNAPSHOT_GAIN;
+	points->for_disk_faults = st->h->allows_disk_faults;
+	/* The run has no faults, so its file system matters only to the branches. */
+	if (st->h->allows_faults && !INPUT_GIVEN(st->options, disk))
+		cfg->disk = DISK_POSIX;
+}
+
 void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct run_config *cfg)
 {
 	char seed[24];
 
 	snprintf(seed, sizeof seed, "%" PRIu64, t->seed);
+	if (is_exposed(st, t))
+		charge_exposed(st, t);
 	if (!st->has_profile || t->start.renews)
 		t->start.founds = start_of(st, cfg) + 1;
-	else if (own_seed && st->shares_loading)
-		place_after_loading(st, t, cfg);
-	else if (own_seed && st->pays && st->h->has_targets && st->free_left <= 0)
-		place_among_faults(st, t, cfg);
-	else if (own_seed && st->pays)
-		place_new_trial(st, t, cfg);
 	else if (!own_seed)
 		place_repeating_trial(st, t, seed, cfg);
-	t->start.points.after_loading |= t->start.renews || (!st->has_profile && st->may_share_loading);
-	t->start.points.after_setup |= !st->has_profile && st->options->scenario.faults_after_setup;
-	t->start.points.for_disk_faults = st->has_profile ? st->h->has_disk_faults : t->start.points.after_setup;
-	if (!st->has_profile ? st->may_share_loading || t->start.points.after_setup
-			     : !profiles_startup(cfg) && (!own_seed || t->start.founds || cfg->seed != t->seed))
+	else if (st->pays && !is_exposed(st, t))
+		place_own_seed(st, t, cfg);
+	t->start.points.after_loading |= t->start.renews;
+	t->start.points.for_disk_faults = st->h->has_disk_faults;
+	if (!st->has_profile)
+		snapshot_first_run(st, &t->start.points, cfg);
+	if (!st->has_profile || (!profiles_startup(cfg) && (!own_seed || t->start.founds || cfg->seed != t->seed)))
 		cfg->snapshot_points = &t->start.points;
 	if (cfg->seed != t->seed && (cfg->thread_profile || cfg->store_profile))
 		json_object_set(st->by_seed, seed, json_object_get(t->options, "start"));
@@ -435,7 +509,7 @@ static void take_profile(struct starts *st, const struct recipe *t, const struct
 	st->virtual_ns = MAX(res->virtual_ns, (int64_t)1);
 	st->startup_cost = SANDBOX_COST + (int64_t)end.calls;
 	st->rest_cost = BRANCH_COST + (int64_t)(res->calls - MIN(end.calls, res->calls));
-	st->pays = st->startup_cost * 2 >= st->rest_cost;
+	st->pays = st->startup_cost * 2 >= st->rest_cost || st->h->has_long_startup;
 	st->shares_loading = st->may_share_loading && end.loaded && st->pays;
 	st->loading_gap = end.has_work ? FIRST_LOADING_GAP : 1;
 	st->next_loading = end.has_work ? FIRST_LOADING_GAP : 3; /* the second run is the thread profile */
@@ -466,6 +540,11 @@ void starts_learn(struct starts *st, const struct recipe *t, const struct run_re
 		json_pack("{s:o, s:I}", "seed", json_sprintf("%" PRIu64, t->seed), "end_ns", (json_int_t)end.time_ns);
 }
 
+bool starts_are_shared(const struct starts *st)
+{
+	return st->pays && (!st->h->has_targets || st->first.said || st->h->spares_startup);
+}
+
 void starts_describe(const struct starts *st, struct hunt_scope *scope)
 {
 	char text[200];
@@ -476,4 +555,6 @@ void starts_describe(const struct starts *st, struct hunt_scope *scope)
 		 st->first.calls, st->calls, st->own_runs, st->runs);
 	if (st->shared_runs)
 		strvec_add(&scope->tested, text);
+	if (st->h->spares_startup && !st->exposed_runs)
+		strvec_add(&scope->untested, "faults during start-up (a longer hunt has some)");
 }

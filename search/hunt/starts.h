@@ -16,10 +16,14 @@ struct starts;
 struct starts *starts_new(const struct hunt_context *h, bool shares_loading);
 /* Whether the trial is to be a plain run with a new start-up, in place of a strategy's. If so, it gets its seed. */
 bool starts_claims(struct starts *st, struct recipe *t);
+/* Before the strategies choose the run: sets recipe_start.is_spared. */
+void starts_prepare(const struct starts *st, struct recipe *t);
 /* After the strategies have configured the run. `own_seed`: none of them has chosen the seed of an earlier trial. */
 void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct run_config *cfg);
 /* Sees the result of the run without faults first, and then every result. */
 void starts_learn(struct starts *st, const struct recipe *t, const struct run_result *res);
+/* Whether most runs will skip start-up. */
+bool starts_are_shared(const struct starts *st);
 void starts_describe(const struct starts *st, struct hunt_scope *scope);
 void starts_free(struct starts *st);
 

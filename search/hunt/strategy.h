@@ -7,6 +7,7 @@
 
 #include "base/rng.h"
 #include "base/strvec.h"
+#include "search/hunt/profile_budget.h"
 #include "search/hunt/recipe.h"
 #include "engine/trial/settings.h"
 
@@ -33,8 +34,18 @@ struct hunt_context {
 	bool has_disk_faults;         /* some of those need the disk model */
 	enum disk_profile usual_disk; /* of the runs that have the first run's seed */
 	bool is_expensive;            /* it had EXPENSIVE_RUN_CALLS or more */
+	bool has_long_startup;        /* its start-up has a known end, and is a good part of its cost */
+	bool spares_startup;          /* faults could strike during start-up, and most runs are to have none there */
+	bool allows_faults, allows_disk_faults; /* by the options */
+	struct profile_budget profiles;
 	bool has_hooks; /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
 };
+
+/* Whether the hunt is still too young for runs without faults that cost a profile or a start-up of their own. */
+static inline bool hunt_favours_faults(const struct hunt_context *h)
+{
+	return h->has_targets && (h->is_expensive || h->has_long_startup) && h->profiles.runs < 2 * THRIFTY_RUNS;
+}
 
 /* What the summary says, as short phrases. */
 struct hunt_scope {

@@ -12,16 +12,16 @@
 #include <string.h>
 
 enum {
-	START_COST = 600,    /* of any run, in stops */
-	PROFILE_COST = 1000, /* of reading and patching the files for a profile */
+	PROFILE_COST = 1000, /* of reading and patching the files for a profile, in stops */
 	CLUSTER_WEIGHT = 6,
 	AMENDED_PERCENT = 10,
 };
 
 /* recipe.state */
 struct thread_run {
-	json_t *profile;  /* its options; NULL: the run takes none */
-	json_t *switches; /* the user's and the trial's */
+	json_t *profile;        /* its options; NULL: the run takes none */
+	json_t *switches;       /* the user's and the trial's */
+	uint64_t granted, used; /* stops of the profile */
 };
 
 static void *create(struct hunt_context *h, unsigned slot)
@@ -56,6 +56,7 @@ static void release(void *self, struct recipe *t)
 	if (!run)
 		return;
 	ts->profiles_running -= run->profile != NULL;
+	profile_budget_settle(&ts->h->profiles, run->granted, run->used);
 	json_decref(run->profile);
 	json_decref(run->switches);
 	free(run);
@@ -67,8 +68,7 @@ static unsigned weight(void *self)
 
 	if (!ts->h->has_targets)
 		return 100;
-	/* Its first run takes a profile and has no fault, so it waits until the faults have had their runs. */
-	if (ts->h->is_expensive && ts->runs < 2 * THRIFTY_RUNS)
+	if (hunt_favours_faults(ts->h))
 		return 0;
 	return ts->known.profiles && !ts->known.nsites && !ts->known.generated ? 1 : CLUSTER_WEIGHT;
 }
@@ -155,13 +155,21 @@ static bool profile_is_due(const struct thread_search *ts)
 
 	if (!ts->known.profiles)
 		return !ts->profiles_running;
-	return (ts->profile_cost + ts->profiles_running * ts->last_profile_cost) * share < ts->run_cost;
+	return (ts->profile_cost + ts->profiles_running * ts->last_profile_cost) * share < ts->h->profiles.run_cost;
 }
 
 static void add_profile(struct thread_search *ts, struct recipe *t)
 {
-	json_t *options = run_of(ts, t)->profile = json_object();
+	struct thread_run *run = run_of(ts, t);
+	json_t *options;
 
+	run->granted =
+		profile_budget_grant(&ts->h->profiles, ts->h->options, t->number, PROFILE_COST + PROFILE_TRAPS_MAX);
+	if (!run->granted)
+		return;
+	options = run->profile = json_object();
+	if (run->granted < PROFILE_COST + PROFILE_TRAPS_MAX)
+		json_object_set_new(options, "max_traps", json_integer((json_int_t)run->granted - PROFILE_COST));
 	ts->profiles_running++;
 	/* Only a deep profile sees what the system's libraries do in shared mappings. */
 	if (ts->known.profiles % 4 == (ts->known.shared_mappings ? 1 : 3))
@@ -194,6 +202,8 @@ static void amend(void *self, struct recipe *t)
 	struct thread_search *ts = self;
 	struct pick p;
 
+	if (t->start.is_spared && ts->h->has_hooks) /* hooks need a start-up of their own */
+		return;
 	if (!ts->known.nsites || json_object_get(t->options, "switches") ||
 	    !percent_chance(&ts->h->rng, AMENDED_PERCENT))
 		return;
@@ -242,20 +252,19 @@ static size_t learn_profile(struct thread_search *ts, const struct recipe *t, co
 static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
 {
 	struct thread_search *ts = self;
-	const struct thread_run *run = t->state[ts->slot];
+	struct thread_run *run = t->state[ts->slot];
 	json_t *result = run && run->profile ? threads_result(res) : NULL;
 	size_t news;
 
-	if (!ts->run_cost)
+	if (!ts->h->profiles.runs)
 		ts->virtual_ns = res->virtual_ns;
-	ts->runs++;
-	ts->run_cost += START_COST + res->calls - MIN(t->start.shared_calls, res->calls);
 	ts->runs_with_switches += json_array_size(json_object_get(t->options, "switches")) > 0;
 	ts->runs_with_preempt += json_object_get(t->options, "preempt") != NULL;
 	ts->runs_with_other_cpus += t->cpus != ts->h->options->cfg.cpus;
 	if (!result)
 		return 0;
 	news = learn_profile(ts, t, json_object_get(result, "profile"));
+	run->used = ts->last_profile_cost;
 	json_decref(result);
 	malloc_trim(0); /* every later run is a fork of this process, and its snapshots would keep the freed pages */
 	return news;
@@ -297,6 +306,8 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_add(&scope->untested, "switches in Python and Java code: -runtime-hooks is off");
 	else if (ts->h->has_hooks && ts->runs_with_switches)
 		strvec_add(&scope->untested, "aimed switches in the native libraries of Python and Java processes");
+	if (!ts->known.profiles && !ts->h->has_targets)
+		strvec_add(&scope->untested, "aimed thread switches: the hunt was too short for a thread profile");
 	if (ts->exhausted_ns && ts->runs_with_switches)
 		strvec_add(&scope->untested,
 			   "switches in code that no thread profile reached: the program exceeds a profile's budget");

@@ -12,9 +12,7 @@ struct thread_search {
 	int64_t virtual_ns; /* of the first run */
 
 	/* Costs are counted in stops of the guests, so that they do not depend on the host. */
-	uint64_t run_cost, profile_cost; /* of all runs; what their profiles added */
-	uint64_t last_profile_cost;
-	uint64_t runs;
+	uint64_t profile_cost, last_profile_cost;
 	unsigned profiles_running, stale_profiles;
 	int64_t exhausted_ns; /* when the first profile's budget ended; 0: it saw the whole run */
 

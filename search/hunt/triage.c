@@ -126,6 +126,15 @@ static bool remedy_helps(const struct exam *x, const struct find *find, size_t g
 	return helps;
 }
 
+static void note_setup(const struct triage *tr, struct find *find, enum setup_state setup)
+{
+	if (tr->declares_setup && setup != SETUP_CLEAN && (find->ingredients & ~(INGREDIENT_SWITCH | INGREDIENT_STALL)))
+		buf_addf(
+			&find->needs,
+			"  %s a fault before setup-complete; \"faults_after_setup\": true in simrun.json excludes those\n",
+			find->shrunk ? "needs" : "has");
+}
+
 /* Each find may take half of what is left, because it is not known how many will follow. */
 static void shrink(struct triage *tr, struct find *find, size_t group, const char *to)
 {
@@ -152,6 +161,7 @@ static void shrink(struct triage *tr, struct find *find, size_t group, const cha
 		plan_clear(&find->plan);
 		if (plan_from_dir(&find->plan, to, &e) == 0)
 			find_explain(find);
+		note_setup(tr, find, report.setup);
 	} else if (!report.signal) {
 		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->dir, e.msg);
 	}
@@ -392,6 +402,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	struct find *alike;
 
 	find_add_group(fresh, group);
+	note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
 	if (x->may_shrink && x->t->dir && !tr->en->tally.signal) {
 		char *to =

@@ -14,7 +14,8 @@ struct triage {
 	const struct hunt_options *o;
 	struct engine *en;
 	struct finds finds;
-	uint64_t started; /* the runs of the hunt so far */
+	uint64_t started;    /* the runs of the hunt so far */
+	bool declares_setup; /* the run without faults has reported setup-complete */
 
 	struct avoidance avoidance; /* of all finds */
 	uint64_t runs;              /* that shrinking and remedies have taken, */

@@ -140,7 +140,11 @@ static struct occurrence first_usable(const struct draft *d, const struct event_
 	for (uint64_t i = 0; d->from_ns && i < MIN(cls->sampled, (uint64_t)OBSERVED_SAMPLES); i++)
 		if (cls->sample[i].time_ns >= d->from_ns && (!first.nth || cls->sample[i].nth < first.nth))
 			first = cls->sample[i];
-	return first.nth ? first : (struct occurrence){d->profile->seen.run.first_ns, 1};
+	if (first.nth)
+		return first;
+	if (d->profile->after_startup && cls->sampled)
+		return cls->after_startup.first;
+	return (struct occurrence){d->profile->seen.run.first_ns, d->profile->after_startup ? cls->count + 1 : 1};
 }
 
 /* A fault can wait for a sync only from a time on, and the profile's times hold only until the first restart. */
@@ -182,7 +186,8 @@ bool draft_add_crash_point(struct draft *d)
 		t->after = after;
 		/* A step of one would never let a node get past a syscall that its start-up makes too. */
 		t->step = 2 + rng_below(d->rng, 1 + (cls->count + 1 - t->nth) / repeats);
-		t->nth += t->nth > 1 ? 0 : rng_below(d->rng, MIN(t->step, MAX(cls->count, 1ul)));
+		if (t->nth == 1 || !d->from_ns)
+			t->nth += rng_below(d->rng, MIN(t->step, MAX(cls->count + 1 - t->nth, 1ul)));
 		t->last = t->nth + t->step * (repeats - 1);
 		c.fault.node = cls->node;
 		c.fault.duration_ns = draft_brief_ns(d);

@@ -21,7 +21,17 @@ static bool is_background(unsigned kind)
 
 static double weight_of(const struct draft *d, unsigned kind)
 {
+	if (d->restarts_left <= 0 && restarts_node(kind))
+		return 0;
 	return d->profile->weight[kind] * waste_factor(d->waste, kind);
+}
+
+bool draft_can_avoid_restarts(const struct profile *p)
+{
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (p->weight[kind] > 0 && !restarts_node(kind) && !is_background(kind))
+			return true;
+	return false;
 }
 
 int draft_choose_kind(const struct draft *d, uint64_t among)
@@ -242,6 +252,7 @@ const char *draft_add_fault(struct draft *d, const struct candidate *c)
 	memcpy(added->arm, c->arm, sizeof added->arm);
 	for (unsigned i = 0; i < FAULT_ARMS - 1; i++)
 		arms_add(d->arms, c->arm[i], 1, 0);
+	d->restarts_left -= restarts_node(c->fault.kind);
 	plan_insert(plan, plan->n, &spec);
 	if (!d->trial->first_fault_ns || c->fault.when.time_ns < d->trial->first_fault_ns)
 		d->trial->first_fault_ns = MAX(c->fault.when.time_ns, (int64_t)1);

@@ -28,6 +28,7 @@ struct draft {
 	enum shape shape;
 	bool untried;        /* no run of the hunt has had this sort of outage or burst */
 	bool few_restarts;   /* each costs a node's start-up, and the hunt has only begun */
+	int restarts_left;   /* at 0, no further kind is chosen that restarts a node */
 	bool exact;          /* the trial has the profile's seed, so the profile's times hold until its first fault */
 	bool is_branch;      /* it can continue from a snapshot near its first new fault */
 	int64_t from_ns;     /* a late run has no fault before this time; 0: any time */
@@ -44,6 +45,8 @@ void draft_from_scratch(struct draft *d);
 /* Adds one episode at or shortly after the event, and sometimes later ones. An episode is a fault, and sometimes faults
  * that follow it. */
 void draft_at_event(struct draft *d, const struct trigger *event);
+/* Whether there are faults for a run in which no node restarts. */
+bool draft_can_avoid_restarts(const struct profile *p);
 /* The trigger for an occurrence of a class of the profile, or of another run. */
 struct trigger trigger_of_event(const struct event_class *cls, int node, struct occurrence at);
 

@@ -32,7 +32,8 @@ struct fault_search {
 	struct hunt_context *h;
 	unsigned slot;
 	bool has_profile;
-	struct profile profile;
+	struct profile profile, after_startup;
+	int64_t restart_debt;       /* the syscalls of restarts, less the others that runs have executed */
 	uint64_t odd;               /* in the profile's run */
 	uint64_t calls;             /* of that run */
 	double calls_per_ns;        /* of that run, after its start-up */
@@ -62,6 +63,11 @@ static void *create(struct hunt_context *h, unsigned slot)
 	fs->novelty.feedback = h->feedback;
 	fs->pool.novelty = &fs->novelty;
 	h->usual_disk = h->options->cfg.disk;
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (profile_kind_weight(&h->options->faults, kind) > 0) {
+			h->allows_faults = true;
+			h->allows_disk_faults |= (fault_kinds[kind].flags & KIND_DISK) != 0;
+		}
 	return fs;
 }
 
@@ -142,7 +148,7 @@ static void extend(struct fault_search *fs, struct draft *d)
 	recipe_inherit(t, &parent->trial);
 	d->odd = parent->odd;
 	if (!event.time_ns)
-		event.time_ns = rng_range(r, fs->profile.seen.run.first_ns, fs->profile.seen.run.last_ns);
+		event.time_ns = rng_range(r, d->profile->seen.run.first_ns, d->profile->seen.run.last_ns);
 	t->shared_ns = event.time_ns;
 	for (size_t i = t->plan.n; i--;)
 		if (plan_fired_at(&t->plan.v[i]) > event.time_ns)
@@ -171,7 +177,7 @@ static void choose_beginning(struct fault_search *fs, struct draft *d)
 			     [SHAPE_CRASH_POINT] = {40, 70},
 			     [SHAPE_BURST] = {50, 80},
 			     [SHAPE_OUTAGE] = {70, 90}};
-	const struct observed_summary *run = &fs->profile.seen.run;
+	const struct observed_summary *run = &d->profile->seen.run;
 	const int64_t length_ns = run->last_ns - run->first_ns;
 	const bool has_ladder = calls_until(fs, run->last_ns) >= LATE_RUN_CALLS;
 	struct rng *r = &fs->h->rng;
@@ -199,6 +205,26 @@ static void choose_machine(struct fault_search *fs, const struct draft *d)
 		d->trial->cpus = 1;
 }
 
+/* A run may have dozens of restarts, which must not take longer than the hunt so far. */
+static bool is_thrifty(const struct fault_search *fs, const struct recipe *t)
+{
+	const struct hunt_context *h = fs->h;
+
+	if (!h->has_long_startup)
+		return h->is_expensive && t->number <= THRIFTY_RUNS;
+	return h->is_expensive ? h->profiles.run_cost < 2 * THRIFTY_RUNS * fs->calls : hunt_favours_faults(h);
+}
+
+/* No snapshot can skip the start-up of a restarted node. Where that is expensive, restarts get half of the cost. */
+static int restarts_allowed(const struct fault_search *fs, const struct draft *d)
+{
+	if (!fs->h->has_long_startup || !(fs->h->is_expensive || d->few_restarts))
+		return DRAFT_FAULTS_MAX;
+	if (fs->restart_debt > 0 && draft_can_avoid_restarts(d->profile))
+		return 0;
+	return d->few_restarts ? 1 : DRAFT_FAULTS_MAX;
+}
+
 static void choose(void *self, struct recipe *t)
 {
 	struct fault_search *fs = self;
@@ -212,9 +238,12 @@ static void choose(void *self, struct recipe *t)
 	}
 	d = t->state[fs->slot] = xnew(struct draft);
 	*d = (struct draft){.profile = &fs->profile, .options = &o->faults, .arms = &fs->arms, .rng = r, .trial = t};
+	if (t->start.is_spared)
+		d->profile = &fs->after_startup;
 	d->transitions = &fs->transitions;
 	d->waste = &fs->waste;
-	d->few_restarts = fs->h->is_expensive && t->number <= THRIFTY_RUNS;
+	d->few_restarts = is_thrifty(fs, t);
+	d->restarts_left = restarts_allowed(fs, d);
 	d->shape = mix_choose(&fs->mix, fs->pool.n && feedback_is_due(fs, t));
 	if (d->shape == SHAPE_EXTENSION) {
 		extend(fs, d);
@@ -251,12 +280,24 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 		cfg->throttle_from_ns = throttle_from_ns;
 	}
 	cfg->observe = !fs->has_profile || (fs->h->feedback & FEEDBACK_OBSERVED);
-	/* This run has no faults, so its file system matters only to the branches of its snapshot. */
-	if (!fs->has_profile && fs->h->options->scenario.faults_after_setup && !INPUT_GIVEN(fs->h->options, disk))
-		cfg->disk = DISK_POSIX;
 }
 
 /* ---- learning ---- */
+
+static void judge_startup(struct fault_search *fs, const struct run_result *res)
+{
+	const struct observed_summary *run = &fs->profile.seen.run;
+	const struct startup_end *end = &run->startup;
+	struct hunt_context *h = fs->h;
+
+	h->has_long_startup = (end->said || end->served) && end->calls >= SNAPSHOT_GAIN && end->calls >= res->calls / 5;
+	if (!(end->said || h->has_long_startup) || run->first_ns + 1 >= end->time_ns)
+		return;
+	profile_init(&fs->after_startup, &res->observed, fs->profile.seed, h->options);
+	profile_skip_startup(&fs->after_startup);
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		h->spares_startup |= fs->after_startup.weight[kind] > 0;
+}
 
 static void take_profile(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
 {
@@ -275,6 +316,7 @@ static void take_profile(struct fault_search *fs, const struct recipe *t, const 
 	fs->calls_per_ns = (double)(res->calls - MIN(startup->calls, res->calls)) /
 			   (double)MAX(res->virtual_ns - startup->time_ns, (int64_t)1);
 	fs->h->is_expensive = res->calls >= EXPENSIVE_RUN_CALLS;
+	judge_startup(fs, res);
 	rng_init(&fs->pool_rng, t->seed, "hunt pool");
 	fs->has_profile = true;
 }
@@ -298,14 +340,17 @@ static void charge(struct fault_search *fs, const struct draft *d, const struct 
 	const double empty = waste_add(&fs->waste, res, t->applied);
 	const uint64_t startup = MIN(t->start.shared_calls, res->calls), rest = res->calls - startup;
 	int64_t shared_ns = d->is_branch ? res->virtual_ns : 0;
+	const uint64_t restarts = waste_of_restarts(res, t->applied, fs->calls, fs->profile.seen.run.startup.calls);
 
+	fs->restart_debt += 2 * (int64_t)restarts - (int64_t)rest;
 	for (const struct added_fault *f = d->added; f < d->added + d->nadded; f++) {
 		const int64_t fired_ns = plan_fired_at(plan_lookup(t->applied, f->id));
 
 		shared_ns = fired_ns < 0 ? shared_ns : MIN(shared_ns, fired_ns);
 	}
 	shared_ns = MIN(shared_ns, MAX(t->shared_ns, t->first_fault_ns));
-	mix_settle(&fs->mix, d->shape, rest - MIN(calls_until(fs, shared_ns), rest / 8 * 7), fs->calls - startup,
+	mix_settle(&fs->mix, d->shape, rest - MIN(calls_until(fs, shared_ns), rest / 8 * 7),
+		   fs->calls - (fs->h->spares_startup ? fs->profile.seen.run.startup.calls : startup),
 		   (d->untried ? untried_factor : 1) * (1 + empty * empty_penalty));
 }
 
@@ -385,6 +430,7 @@ static void destroy(void *self)
 	novelty_clear(&fs->novelty);
 	arms_clear(&fs->arms);
 	profile_clear(&fs->profile);
+	profile_clear(&fs->after_startup);
 	free(fs);
 }
 

@@ -92,16 +92,22 @@ static bool is_met(const struct profile *p, unsigned kind, unsigned node)
 	}
 }
 
-static void consider_kind(struct profile *p, unsigned kind, const struct fault_config *options)
+double profile_kind_weight(const struct fault_config *options, unsigned kind)
 {
 	const struct fault_kind *k = &fault_kinds[kind];
 	const struct fault_setting *set = &options->kind[kind];
 	const bool in_preset = options->by_default || (k->level != LEVEL_NONE && k->level <= options->preset);
-	const int pinned = fault_param_index(k, "node", 4);
-	double weight = in_preset && !set->off ? k->weight : 0;
+	const double weight = in_preset && !set->off ? k->weight : 0;
 
-	if (set->on)
-		weight = MAX(weight, named_weight);
+	return set->on ? MAX(weight, named_weight) : weight;
+}
+
+static void consider_kind(struct profile *p, unsigned kind, const struct fault_config *options)
+{
+	const struct fault_setting *set = &options->kind[kind];
+	const int pinned = fault_param_index(&fault_kinds[kind], "node", 4);
+	const double weight = profile_kind_weight(options, kind);
+
 	if (weight == 0)
 		return;
 	p->allowed |= 1ull << kind;
@@ -132,6 +138,21 @@ void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, 
 	find_clients(p, o);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		consider_kind(p, kind, &o->faults);
+}
+
+void profile_skip_startup(struct profile *p)
+{
+	p->after_startup = true;
+	p->seen.run.first_ns = p->seen.run.startup.time_ns;
+	for (size_t i = 0; i < p->seen.run.nclasses; i++) {
+		struct event_class *cls = &p->seen.cls[i];
+
+		cls->sampled = cls->after_startup.count;
+		memcpy(cls->sample, cls->after_startup.sample, sizeof cls->sample);
+	}
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if ((fault_kinds[kind].flags & KIND_AT_START) || p->seen.run.last_ns <= p->seen.run.first_ns)
+			p->weight[kind] = 0;
 }
 
 void profile_clear(struct profile *p)

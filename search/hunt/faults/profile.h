@@ -11,6 +11,7 @@ struct profile {
 	struct buf bytes;
 	struct observed seen; /* points into bytes */
 	uint64_t seed;
+	bool after_startup;                /* `seen` has only the period and the samples after start-up */
 	uint64_t allowed;                  /* bit i: the options allow fault_kinds[i] */
 	double weight[FAULT_KINDS_MAX];    /* how often to choose each kind; 0: not allowed, or without effect */
 	uint64_t targets[FAULT_KINDS_MAX]; /* bit i: the kind can affect node i */
@@ -23,6 +24,10 @@ struct profile {
 };
 
 void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct run_options *o);
+/* Narrows a profile to the time after start-up. */
+void profile_skip_startup(struct profile *p);
+/* How often to choose the kind if it has a target; 0: the options do not allow it. */
+double profile_kind_weight(const struct fault_config *options, unsigned kind);
 void profile_clear(struct profile *p);
 
 /* The index of the node, or -1. */

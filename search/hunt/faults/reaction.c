@@ -31,6 +31,8 @@ static double transition_weight(const struct draft *d, const struct transition *
 	/* The transitions of the run without faults would fire before a late run's first fault. */
 	if (t->in_profile && d->from_ns)
 		return 0;
+	if (d->profile->after_startup && t->in_startup)
+		return 0;
 	return transition_independence(d->transitions, t) * (t->in_profile ? 1 : 3) * arms_score(d->arms, arm_of(t)) /
 	       sqrt(4 + (double)events_on_node(t));
 }

@@ -59,6 +59,7 @@ void transitions_add(struct transitions *all, const struct observed *run, unsign
 			continue;
 		t->runs += t->last_run != all->runs;
 		t->last_run = all->runs;
+		t->in_startup |= cls->first.time_ns < run->run.startup.time_ns;
 		t->sightings++;
 		t->own_sightings += !cls->follows;
 		t->events += cls->count;

@@ -12,6 +12,7 @@ struct transition {
 	struct event_class cls; /* as a node first showed it */
 	uint64_t program;
 	bool in_profile;
+	bool in_startup;         /* of some run */
 	uint64_t runs, last_run; /* in which it occurred */
 	uint64_t sightings;      /* pairs of a run and a node */
 	uint64_t own_sightings;  /* those in which it did not merely follow another class */

@@ -1,5 +1,6 @@
 #include "search/hunt/faults/waste.h"
 
+#include "base/mem.h"
 #include "engine/trial/tally.h"
 
 #include <math.h>
@@ -64,6 +65,17 @@ double waste_add(struct waste *w, const struct run_result *res, const struct pla
 	count(&w->undecided, 1, undecided);
 	blame(w, applied, fmax(empty, excess));
 	return empty;
+}
+
+uint64_t waste_of_restarts(const struct run_result *res, const struct plan *applied, uint64_t first_calls,
+			   uint64_t startup_calls)
+{
+	uint64_t restarts = 0;
+
+	plan_each(entry, applied)
+		if (fault_kind_has(entry->spec.kind, "downtime"))
+			restarts += entry->outcome.applied;
+	return res->calls > first_calls ? MIN(res->calls - first_calls, restarts * startup_calls) : 0;
 }
 
 double waste_factor(const struct waste *w, unsigned kind)

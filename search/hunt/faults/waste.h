@@ -23,5 +23,11 @@ double waste_add(struct waste *w, const struct run_result *res, const struct pla
 double waste_factor(const struct waste *w, unsigned kind);
 /* The same for all faults, against the runs of other strategies. */
 double waste_factor_of_all(const struct waste *w);
+/*
+ * The syscalls that the restarts of a run have cost: what it has more than the run without faults, up to one start-up
+ * for each restart.
+ */
+uint64_t waste_of_restarts(const struct run_result *res, const struct plan *applied, uint64_t first_calls,
+			   uint64_t startup_calls);
 
 #endif

@@ -1,0 +1,109 @@
+#include "search/hunt/pace.h"
+
+#include "base/duration.h"
+#include "base/mem.h"
+#include "search/hunt/faults/waste.h"
+#include "search/hunt/strategy.h"
+#include "vclock/clock.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+enum { ENOUGH_RUNS = 10 };
+/* Runs with faults differ much in their cost, and the estimate comes from a few of them. */
+static const double margin = 2;
+
+/* Rounds up to two significant digits. */
+static double rough(double n)
+{
+	const double unit = n < 100 ? 1 : pow(10, floor(log10(n)) - 1);
+
+	return ceil(n / unit) * unit;
+}
+
+static void add_time(struct buf *out, double ms)
+{
+	char text[40];
+
+	duration_print((int64_t)fmin(rough(ms) * NS_PER_MS, (double)(DURATION_MAX)), text, sizeof text);
+	buf_adds(out, text);
+}
+
+void pace_begin(struct pace *p, const struct run_options *o, const struct run_result *res, bool shares_startup,
+		struct buf *out)
+{
+	struct observed seen;
+	double shared, run_ms, runs;
+
+	observed_view(&res->observed, &seen);
+	*p = (struct pace){.startup = seen.run.startup, .first_calls = res->calls, .first_ms = MAX(res->real_ms, 1)};
+	shared = shares_startup ? (double)p->startup.calls / (double)(res->calls + 1) : 0;
+	run_ms = (double)p->first_ms * (1 - shared * 0.8) / (double)o->jobs; /* some runs start again */
+	runs = 1 + ceil(fmax((double)o->for_s * 1000 - (double)p->first_ms, 0) / run_ms);
+	buf_adds(out, "a run without faults takes ");
+	add_time(out, (double)p->first_ms);
+	if (shares_startup)
+		buf_addf(out, ", and later runs share its start-up (%.0f%% of its syscalls)", floor(shared * 100));
+	if (o->for_s && (!o->max_runs || runs < (double)o->max_runs)) {
+		buf_addf(out, "; -for %" PRId64 "s allows about %.0f such run%s", o->for_s, rough(runs),
+			 runs == 1 ? "" : "s");
+	} else {
+		buf_addf(out, "; -runs %" PRIu64 " needs about ", o->max_runs);
+		add_time(out, (double)p->first_ms + (double)(o->max_runs - 1) * run_ms);
+	}
+}
+
+void pace_add(struct pace *p, struct trial *t, bool shares_startup)
+{
+	const uint64_t skipped = MIN(t->res.branch.from_syscall, t->res.calls);
+	const uint64_t startup = MIN(p->startup.calls, t->res.calls);
+
+	p->runs++;
+	p->ms += t->res.real_ms;
+	p->executed += t->res.calls - skipped;
+	p->repeated[shares_startup ? REPEATED_NO_BRANCH : REPEATED_BY_CHOICE] += startup - MIN(skipped, startup);
+	p->repeated[REPEATED_RESTART] += waste_of_restarts(&t->res, trial_applied(t), p->first_calls, p->startup.calls);
+}
+
+void pace_describe_shortfall(const struct pace *p, const struct run_options *o, const struct tally *tally,
+			     bool has_targets, struct buf *out)
+{
+	const uint64_t done = has_targets ? tally->faulted : p->runs;
+	const double run_ms = done ? (double)p->ms / (double)done : (double)MAX(p->first_ms, p->ms);
+	double needed_ms;
+
+	if (!tally->time_over || done >= ENOUGH_RUNS || tally_bad(tally))
+		return;
+	needed_ms = (double)tally->elapsed_ms + margin * run_ms * ceil((double)(ENOUGH_RUNS - done) / (double)o->jobs);
+	buf_addf(out, "little was tested: the time ran out after %" PRIu64 " run%s %s; -for ", done,
+		 done == 1 ? "" : "s", has_targets ? "with faults" : "besides the first");
+	add_time(out, ceil(needed_ms / 1000) * 1000);
+	buf_addf(out, " should allow %d\n", ENOUGH_RUNS);
+}
+
+static const char *advice(const struct pace *p, const struct run_options *o, enum repetition why)
+{
+	if (why == REPEATED_RESTART)
+		return "faults restart nodes; -faults -crash,-stop,-power tests the other kinds sooner";
+	if (o->faults.plan.n)
+		return "every run has the faults of -fault or -plan; let them begin after start-up";
+	if (why == REPEATED_NO_BRANCH)
+		return "runs did not continue from a snapshot; keep -snapshots on, and see docs/reference/snapshots.md";
+	if (!p->startup.said && !p->startup.served)
+		return "its end is a guess; call simrun setup-complete when the system is ready";
+	return "a hunt tests start-up too; a longer one spends a smaller share on that";
+}
+
+void pace_describe_startups(const struct pace *p, const struct run_options *o, struct buf *out)
+{
+	enum repetition most = 0;
+	uint64_t repeated = 0;
+
+	for (enum repetition why = 0; why < REPETITIONS; why++) {
+		repeated += p->repeated[why];
+		most = p->repeated[why] > p->repeated[most] ? why : most;
+	}
+	if (p->startup.calls >= SNAPSHOT_GAIN && 2 * repeated > p->first_calls + p->executed)
+		buf_addf(out, "%" PRIu64 "%% of the syscalls repeated start-up, mostly because %s\n",
+			 repeated * 100 / (p->first_calls + p->executed), advice(p, o, most));
+}

@@ -1,0 +1,127 @@
+#!/usr/bin/env bash
+# A hunt finds the end of start-up, executes it once, and says what its budget allows.
+# run.sh postgres: a data directory that was prepared before the hunt.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+
+branches() { sed -n 's/^simrun: snapshots: \([0-9]*\) of .* 0 runs repeated.*/\1/p' "$out_file" | grep -m 1 . || echo 0; }
+
+shares() { # NAME FROM TO SCRIPT: start-up has between FROM and TO syscalls
+	local end
+	succeeds "$1" simrun hunt -j 1 -runs 8 -faults pause,disk-slow -snapshots stats sh -c "$4"
+	end=$(sed -n 's/^  start-up (the first \([0-9]*\) of .*/\1/p' "$out_file")
+	holds "$1: the end of start-up" "${end:-0} >= $2 && ${end:-0} <= $3"
+	holds "$1: is shared" "$(branches) >= 6"
+}
+
+ends() {
+	local a='SIMRUN_NODE=a ./server serve' b='SIMRUN_NODE=b ./server serve'
+	shares 'a late listen' 3000 3500 "$a 7001 3000 & ./server ask 7001 10"
+	says 'the cost of a run' '^simrun: a run without faults takes .* share its start-up \(9[0-9]% .*-runs 8 needs about'
+	silent 'start-up was not repeated' 'repeated start-up|little was tested'
+	shares 'an unnamed server' 3000 3500 './server serve 7001 3000 & ./server ask 7001 10'
+	shares 'a Unix socket' 3000 3500 "$a socket 3000 & ./server ask socket 10"
+	shares 'servers in turn' 6000 6600 "$a 7001 3000 & ./server ask 7001 1; $b 7002 3000 & ./server ask 7002 2"
+	says 'start-up had no fault' '^  faults during start-up'
+	shares 'a migration' 3600 4400 "$a 7001 0 & $b 7002 3000 7001 & ./server ask 7002 5"
+	shares 'a server that joins late' 3000 3500 "$a 7001 3000 & ./server ask 7001 20; $b 7002 1000 & ./server ask 7002 2"
+	shares 'setup-complete' 3000 3500 "$a 7001 3000 & sleep 1; simrun setup-complete; ./server ask 7001 10"
+}
+
+all_faults() {
+	local script='SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10'
+	succeeds 'default faults' simrun hunt -j 1 -runs 12 -check -snapshots stats sh -c "$script"
+	holds 'default faults: branch' "$(branches) >= 10"
+	succeeds 'only restarts' simrun hunt -j 1 -runs 6 -faults crash sh -c "$script"
+	says 'only restarts: are named as the cost' '^[0-9]+% of the syscalls repeated start-up, mostly because faults restart'
+	succeeds 'no snapshots' simrun hunt -j 1 -runs 5 -faults pause -snapshots off sh -c "$script"
+	says 'no snapshots: are named as the cost' 'repeated start-up, mostly because runs did not continue from a snapshot'
+}
+
+# No thread is runnable while simrun ends the killed process, but the clock does not jump to the next timer.
+killed_process() {
+	exits 1 'a kill during start-up' simrun -q -faults none \
+		sh -c 'sleep 99 & sh -c "kill -9 \$\$"; ./server serve 7001 3000 & ./server ask 7001 10; exit 1'
+	answers 0 'a kill during start-up: does not advance a snapshot' 'branches, [56][0-9]% of the syscalls skipped' \
+		simrun why -j 1 -snapshots stats -samples 3 -moments 1 -from 1s seed-1
+}
+
+early_faults() {
+	local node="SIMRUN_NODE=a sh -c 'echo >>starts; exec sleep 99' &" check="test \$(wc -l <starts) = 1 || exit 1"
+	local hunt=(simrun hunt -j 1 -runs 40 -faults crash:downtime=1ms -json "$work/early.json")
+	answers 1 'a fragile setup' '^  needs a fault before setup-complete' \
+		"${hunt[@]}" sh -c "$node sleep 5; $check; simrun setup-complete; sleep 1"
+	holds 'a fragile setup: most runs spare it' "$(jq -s 'map(select(.verdict == "pass")) | length' "$work/early.json") >= 32"
+	exits 1 'a failure at any time' "${hunt[@]}" -until-fail sh -c "$node sleep 5; simrun setup-complete; sleep 1; $check"
+	silent 'a failure at any time: is not shrunk into setup' 'before setup-complete'
+}
+
+host_files() { # WHO [PREFIX...]
+	local use start='SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 1'
+	for use in 'map linked' 'write large'; do
+		succeeds "$1, $use" "${@:2}" simrun hunt -j 1 -runs 4 -faults pause -check -snapshots stats sh -c "$start; ./server $use"
+		equal "$1, $use: branches" "$(branches)" 3
+	done
+}
+
+profiles() { # RUNS: prints the limit of each thread profile
+	rm -rf .simrun
+	capture simrun hunt -j 1 -runs "$1" -keep -faults none sh -c './server serve 7001 0 & ./server ask 7001 1' &&
+		jq -s -c 'map(.config.thread_profile // empty | .max_traps)' .simrun/hunt-*/run.json
+}
+
+budget() {
+	# No host makes ten of these runs in a second.
+	succeeds 'too little time' simrun hunt -q -j 1 -for 1s -faults pause -snapshots off \
+		sh -c 'SIMRUN_NODE=a ./server serve 7001 100000 & ./server ask 7001 3'
+	head -n 1 "$out_file" >"$work/first"
+	says 'too little time: is said first' '^little was tested: .* after [0-9] runs? with faults; -for [0-9ms]+ should' "$work/first"
+	equal 'a hunt that cannot use a profile takes none' "$(profiles 4)" '[]'
+	says 'and says so' 'too short for a thread profile'
+	equal 'a short hunt takes a short one' "$(profiles 8)" '[4000]'
+}
+
+postgres() {
+	local bin as=()
+	bin=$(dirname "$(find /usr/lib/postgresql -name initdb | head -n 1)")
+	requires PostgreSQL "$bin/initdb"
+	[ "$(id -u)" != 0 ] || as=(setpriv --reuid 65534 --regid 65534 --clear-groups)
+	"${as[@]}" "$bin/initdb" -A trust -N -U test -D db >/dev/null
+	cat >test.sh <<END
+SIMRUN_NODE=db $bin/postgres -D db -k '' &
+sql() { until $bin/psql -h 127.0.0.1 -U test postgres -c "\$1"; do sleep 1; done; }
+sql 'select 1'
+simrun setup-complete
+sql 'create table if not exists t(i int)'
+for i in 1 2 3; do sql 'insert into t values (1)'; sleep 1; done
+END
+	succeeds PostgreSQL "${as[@]}" simrun hunt -j 1 -runs 7 -faults pause,stop,disk-slow -check -snapshots stats sh test.sh
+	holds 'PostgreSQL: branches' "$(branches) >= 5"
+}
+
+share_with_users
+chmod 777 . "$work"
+if [ "${1-}" = postgres ]; then
+	postgres
+	done_testing
+fi
+"${CC:-cc}" -O1 -pthread -o server "$top/tests/search/startup/server.c"
+yes | head -c 17M >large
+echo y >linked
+ln linked other_name
+touch -d 2020-01-01 large
+chmod 666 large linked
+ends
+all_faults
+killed_process
+early_faults
+host_files "this user"
+answers 0 'a write to a mapped hard link' 'linked was mapped shared before' simrun sh -c './server map linked; echo >>linked'
+budget
+if [ "$(id -u)" = 0 ]; then
+	rm -rf .simrun
+	chown 65534:65534 large linked
+	host_files 'an ordinary user' setpriv --reuid 65534 --regid 65534 --clear-groups
+fi
+done_testing
