@@ -88,7 +88,6 @@ struct resident {
 	int64_t measured_ns, changed_ns;
 	unsigned unchanged; /* measurements since that change */
 	unsigned answers;   /* from the last measurement */
-	uint64_t peak_asks; /* calls of getrusage */
 };
 
 /* struct proc.host */

@@ -151,6 +151,15 @@ struct resident_size resident_ask(const struct sim *s, struct proc *p)
 	return (struct resident_size){r->size, r->peak};
 }
 
+struct resident_size resident_ask_lazily(const struct sim *s, struct proc *p)
+{
+	const struct resident *r = p && !p->zombie && proc_host(p) ? &proc_host(p)->resident : NULL;
+
+	if (!s->cfg->lazy_max_rss || !r || !r->size || s->kern.clock.now_ns - r->measured_ns >= REUSE_MIN_NS)
+		return resident_ask(s, p);
+	return (struct resident_size){r->size, r->peak};
+}
+
 /* Scripts start thousands of small programs, so all the data of such a program counts as written. */
 void resident_process_ends(const struct sim *s, struct proc *p)
 {

@@ -46,6 +46,8 @@ uint64_t resident_round(uint64_t bytes);
 
 /* A guest asks. This also raises proc.max_rss. It is part of the run, so an observer must not call it. */
 struct resident_size resident_ask(const struct sim *s, struct proc *p);
+/* The same for a thread's statistics. Servers read those for CPU times, so any recent measurement serves. */
+struct resident_size resident_ask_lazily(const struct sim *s, struct proc *p);
 /* The process is about to be killed, and its parent can ask for its peak. */
 void resident_process_ends(const struct sim *s, struct proc *p);
 /*

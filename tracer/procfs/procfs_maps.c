@@ -219,9 +219,9 @@ static void add_sizes(struct procctx *x, const struct mapping *m, void *arg)
 	}
 }
 
-static void add_resident(struct procctx *x, struct vm_sizes *v)
+static void add_resident(struct procctx *x, bool lazily, struct vm_sizes *v)
 {
-	const struct resident_size size = resident_ask(x->sim, x->proc);
+	const struct resident_size size = lazily ? resident_ask_lazily(x->sim, x->proc) : resident_ask(x->sim, x->proc);
 
 	if (resident_follows_use(x->sim)) {
 		v->resident = MIN(v->total, size.now);
@@ -237,7 +237,7 @@ void procfs_vm_sizes(struct procctx *x, struct vm_sizes *v)
 {
 	*v = (struct vm_sizes){0};
 	each_mapping(x, false, add_sizes, v);
-	add_resident(x, v);
+	add_resident(x, false, v);
 }
 
 /* Pages of trampolines that add to the real process's size. Which there are depends on the known busy-wait sites. */
@@ -247,14 +247,14 @@ static unsigned trampoline_pages(const struct procctx *x)
 }
 
 /* The kernel's own counts, without a walk over the maps. */
-void procfs_vm_counts(struct procctx *x, struct vm_sizes *v)
+void procfs_vm_counts(struct procctx *x, bool lazily, struct vm_sizes *v)
 {
 	struct mapped_size size;
 
 	*v = (struct vm_sizes){0};
 	if (resident_mapped_size(x->sim, x->proc, &size))
 		*v = (struct vm_sizes){.total = size.total - trampoline_pages(x) * 4096ull, .text = size.text, .data = size.data};
-	add_resident(x, v);
+	add_resident(x, lazily, v);
 }
 
 static void smaps_numbers(struct buf *out, uint64_t dirty, uint64_t clean, bool anon)
@@ -329,7 +329,7 @@ void procfs_show_smaps_rollup(struct procctx *x, struct buf *out)
 	struct vm_sizes v;
 
 	if (resident_follows_use(x->sim)) {
-		procfs_vm_counts(x, &v);
+		procfs_vm_counts(x, false, &v);
 		sum = (struct smaps_sum){.dirty = v.anonymous / 1024, .clean = (v.resident - v.anonymous) / 1024};
 	} else {
 		each_mapping(x, false, sum_smap, &sum);

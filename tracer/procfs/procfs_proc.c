@@ -72,7 +72,7 @@ static void show_stat(struct procctx *x, struct buf *out)
 	int priority = a.dl_runtime ? -101 : a.rt_prio ? -1 - a.rt_prio : 20 + a.nice; /* task_prio() */
 	struct vm_sizes v;
 
-	procfs_vm_counts(x, &v);
+	procfs_vm_counts(x, of_thread(x), &v);
 	buf_addf(out, "%d (%s) %c %d %d %d %d %d 4194304 ", shown_tid(x), comm_of(x), state_letter(x), parent_pid(x), p->pgid, p->sid,
 		 p->ctty ? PTS_MAJOR << 8 | (p->ctty->index & 0xff) | (p->ctty->index >> 8) << 20 : 0, p->ctty ? p->ctty->pgrp : -1);
 	/* minflt cminflt majflt cmajflt utime stime cutime cstime */
@@ -89,7 +89,7 @@ static void show_statm(struct procctx *x, struct buf *out)
 	struct vm_sizes v;
 	uint64_t shared;
 
-	procfs_vm_counts(x, &v);
+	procfs_vm_counts(x, false, &v);
 	shared = resident_follows_use(x->sim) ? v.resident - v.anonymous : MIN(v.resident, v.text);
 	buf_addf(out, "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " 0 %" PRIu64 " 0\n", v.total / 4096, v.resident / 4096,
 		 shared / 4096, v.text / 4096, (v.data + v.stack) / 4096);

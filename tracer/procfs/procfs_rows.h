@@ -49,7 +49,7 @@ struct vm_sizes {
 	uint64_t resident, peak, anonymous; /* the last is a part of the first */
 };
 void procfs_vm_sizes(struct procctx *x, struct vm_sizes *v);
-void procfs_vm_counts(struct procctx *x, struct vm_sizes *v); /* without stack and lib; cheap */
+void procfs_vm_counts(struct procctx *x, bool lazily, struct vm_sizes *v); /* without stack and lib; cheap */
 /* procfs_ipc.c */
 void procfs_show_sysv_shm(struct procctx *x, struct buf *out);
 void procfs_show_sysv_sem(struct procctx *x, struct buf *out);

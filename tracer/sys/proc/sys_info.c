@@ -57,13 +57,18 @@ struct verdict sys_getcpu(struct call *c)
 
 /* ---- CPU time: all of it counts as user time ---- */
 
-static uint64_t max_rss(struct call *c, bool of_children)
+static uint64_t max_rss(struct call *c, int who)
 {
+	const bool of_children = who == RUSAGE_CHILDREN;
+
 	if (!resident_follows_use(c->sim))
 		return of_children && !c->proc->child_cpu_ns ? 0 : MACHINE_RSS;
 	if (of_children)
 		return c->proc->child_max_rss;
-	resident_ask(c->sim, c->proc);
+	if (who == RUSAGE_THREAD)
+		resident_ask_lazily(c->sim, c->proc);
+	else
+		resident_ask(c->sim, c->proc);
 	return c->proc->max_rss;
 }
 
@@ -88,7 +93,7 @@ struct verdict sys_getrusage(struct call *c)
 	memset(&ru, 0, sizeof ru);
 	ru.ru_utime.tv_sec = cpu / NS_PER_S;
 	ru.ru_utime.tv_usec = cpu % NS_PER_S / NS_PER_US;
-	ru.ru_maxrss = (long)(max_rss(c, (int)c->arg[0] == RUSAGE_CHILDREN) >> 10);
+	ru.ru_maxrss = (long)(max_rss(c, (int)c->arg[0]) >> 10);
 	return copy_out(c, c->arg[1], &ru, sizeof ru) ? FAIL(EFAULT) : REPLY(0);
 }
 

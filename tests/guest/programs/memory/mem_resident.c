@@ -137,6 +137,23 @@ static void grows(void *unmaps)
 		raise(SIGKILL);
 }
 
+static void thread_asks(void *unused)
+{
+	const long before = peak(RUSAGE_THREAD);
+
+	(void)unused;
+	CHECK(before > 0);
+	fill(map(AREA), AREA);
+	if (!native()) { /* it is not measured again so soon */
+		CHECK_EQ(peak(RUSAGE_THREAD), before);
+		NEAR(pages("/proc/thread-self/stat", 24), before);
+	}
+	nap_ms(100);
+	NEAR(peak(RUSAGE_THREAD), before + AREA);
+	fill(map(AREA), AREA);
+	NEAR(peak(RUSAGE_SELF), before + 2 * AREA);
+}
+
 static void idles(void *unused)
 {
 	(void)unused;
@@ -153,6 +170,7 @@ static long peak_of_child(void (*run)(void *), void *argument)
 int main(void)
 {
 	long small;
+	int status;
 
 	follows_use();
 	frees_lazily();
@@ -163,5 +181,7 @@ int main(void)
 	NEAR(peak_of_child(grows, text), small + 2 * AREA);
 	NEAR(peak_of_child(grows, NULL), small + 2 * AREA);
 	NEAR(peak(RUSAGE_CHILDREN), small + 2 * AREA);
+	OK(waitpid(child(thread_asks, NULL), &status, 0));
+	CHECK_EQ(status, 0);
 	return guest_ok();
 }
