@@ -20,6 +20,10 @@
 
 enum {
 	FIRST_READS = 128, /* before a process's first sample */
+	/* Before its second, if the first found no loop. Programs read the clock some hundred times as they start. */
+	START_UP_READS = 512,
+	/* A runtime with a JIT compiler reads it thousands of times, and few of its loops can have a meter. */
+	JIT_FACTOR = 32,
 	/* Reads before the last syscall weigh less, and less still after each sample of the run: servers make many. */
 	EARLIER_SHIFT = 3,
 	EARLIER_SHIFT_MAX = 6,
@@ -32,6 +36,9 @@ enum {
 	/* A runtime reads the clock several times before it returns to the program, as after a garbage collection. */
 	READS_SKIPPED = 32,
 	SKIPPED_STEPS = 16384,
+	/* A first sample skips only the reads with which a program times the rounds of its loop. */
+	FIRST_READS_SKIPPED = 4,
+	FIRST_SKIPPED_STEPS = 1024,
 	/* The end of a collection also takes tens of thousands of instructions. */
 	DEEPER_SAMPLES = 3,
 	DEEPER_WALKS = 4, /* only the last of them is evaluated */
@@ -83,10 +90,26 @@ static bool is_file_code(struct sim *s, const struct task *t, uint64_t at)
 
 /* ---- readings ---- */
 
+void meter_note_jit(const struct task *t)
+{
+	meters_of(t)->has_jit = true;
+}
+
+static int64_t reads_between_samples(const struct sim *s, const struct meters *all)
+{
+	const int64_t reads = (int64_t)FIRST_READS << MIN(all->samples, (unsigned)DOUBLINGS_MAX);
+
+	if (s->cfg->time_model < 6 || !all->samples)
+		return reads;
+	if (all->has_jit)
+		return reads * JIT_FACTOR;
+	return all->samples == 1 && !all->n ? START_UP_READS : reads;
+}
+
 static int64_t reads_until_sample(const struct sim *s, const struct task *t)
 {
 	const struct metered *m = &t->preempt->metered;
-	const int64_t due = (int64_t)FIRST_READS << MIN(meters_of(t)->samples, (unsigned)DOUBLINGS_MAX);
+	const int64_t due = reads_between_samples(s, meters_of(t));
 	const unsigned shift = MIN(EARLIER_SHIFT + s->preempt->meter_samples, (unsigned)EARLIER_SHIFT_MAX);
 
 	return due - m->reads - (m->earlier_reads >> shift);
@@ -430,14 +453,19 @@ static bool is_thorough(const struct sim *s, const struct task *t)
 	return busy_has_one_rule(s) && meters_of(t)->samples > 1;
 }
 
+static bool may_skip_read(const struct sim *s, const struct task *t, unsigned reads, unsigned steps)
+{
+	if (is_thorough(s, t))
+		return reads < READS_SKIPPED && steps < SKIPPED_STEPS;
+	return s->cfg->time_model >= 6 && reads < FIRST_READS_SKIPPED && steps < FIRST_SKIPPED_STEPS;
+}
+
 /* Begins again after a clock read. */
 static enum sample_end walk_past_reads(struct sim *s, struct task *t, struct sample *x, int *status)
 {
 	enum sample_end end = walk(t, x, status);
 
-	for (unsigned reads = 0;
-	     end == SAMPLE_CLOCK_READ && is_thorough(s, t) && reads < READS_SKIPPED && x->skipped < SKIPPED_STEPS;
-	     reads++) {
+	for (unsigned reads = 0; end == SAMPLE_CLOCK_READ && may_skip_read(s, t, reads, x->skipped); reads++) {
 		forget_visits(x);
 		end = walk(t, x, status);
 	}

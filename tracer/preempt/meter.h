@@ -25,6 +25,7 @@ struct meters {
 	unsigned n;
 	unsigned samples;   /* each doubles the number of clock reads before the next */
 	int64_t counted_ns; /* all the work that they have measured */
+	bool has_jit;
 };
 
 /* The state of a thread. */
@@ -40,6 +41,8 @@ struct metered {
 	bool has_read;       /* the clock page, ever; also if it cannot be metered */
 };
 
+/* The thread's process compiles its hot loops, so it gets fewer samples. */
+void meter_note_jit(const struct task *t);
 /* The thread is about to run, and the rest of the clock page is loaded. */
 void meter_load(struct sim *s, struct task *t);
 /* The thread has entered the supervisor. Adds what it has computed to task.time. */

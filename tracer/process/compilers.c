@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
 #include "tracer/core/sim.h"
+#include "tracer/preempt/meter.h"
 
 #include <string.h>
 
@@ -22,16 +23,15 @@ static const char *const names[] = {
 	"JITWorker",       /* Bun */
 };
 
-/* The symbol tells a runtime from another program of that name. */
+/* Deno is not listed: a worker that runs at once meets its creator's lock, and then sleeps to calibrate a clock. */
 static const struct runtime {
-	const char *file; /* how the executable's name begins */
-	const char *symbol;
+	const char *file;     /* how the executable's name begins */
+	const char *symbol;   /* tells the runtime from another program of that name */
 	unsigned first, last; /* the compilers among its threads, from 1, if some versions do not name them; else 0 */
 } runtimes[] = {
 	{"java", "JLI_Launch", 0, 0},
 	{"node", "_ZN4node5StartEiPPc", 3, 6}, /* after the main thread and that for delayed tasks */
 	{"bun", "napi_create_function", 0, 0},
-	{"deno", "napi_create_function", 0, 0},
 };
 
 static const struct runtime *runtime_of(const struct task *t)
@@ -64,9 +64,12 @@ void compilers_thread_started(struct task *t)
 	const struct proc *p = t->thread->proc;
 	const struct runtime *r = t->sim->cfg->compilers_first && p->nthreads > 1 ? runtime_of(t) : NULL;
 
-	if (r && r->first) {
+	if (!r)
+		return;
+	meter_note_jit(t);
+	if (r->first) {
 		t->thread->run.urgent = p->nthreads >= r->first && p->nthreads <= r->last;
-	} else if (r && count_compilers(p) < TIERS) {
+	} else if (count_compilers(p) < TIERS) {
 		t->thread->run.urgent = true;
 		t->naming_calls = NAMING_CALLS;
 	}

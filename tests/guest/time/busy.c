@@ -91,7 +91,7 @@ static void prepare_and_compute(void)
 	}
 }
 
-/* The computation begins after the last sample. */
+/* The computation begins after the second sample, and needs many seconds to reach the third. */
 static void compute_late(void)
 {
 	static volatile unsigned prepared;
@@ -99,8 +99,27 @@ static void compute_late(void)
 	for (; in_time(); rounds++) {
 		for (int i = 0; i < 2000; i++)
 			prepared++;
-		for (int i = 0; rounds > 500 && i < 10; i++)
+		for (int i = 0; rounds > 500 && i < 100; i++)
 			piece();
+	}
+}
+
+/* The first sample finds only clock reads. */
+static void start_and_compute(void)
+{
+	for (int i = 0; i < 200; i++)
+		now_ns();
+	compute();
+}
+
+/* Each round has three reads, and the first sample begins at one that no piece follows. */
+static void compute_timed(void)
+{
+	for (now_ns(); in_time(); rounds++) {
+		now_ns();
+		for (int i = 0; i < 20; i++)
+			piece();
+		now_ns();
 	}
 }
 
@@ -297,6 +316,8 @@ int main(int argc, char **argv)
 		{"compute-and-call", compute_and_call},
 		{"compute-between-reads", compute_between_reads},
 		{"compute-late", compute_late},
+		{"compute-timed", compute_timed},
+		{"start-and-compute", start_and_compute},
 		{"poll", poll_slowly},
 		{"blind", compute_blindly},
 		{"ping-pong", ping_pong},

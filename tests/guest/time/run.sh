@@ -32,8 +32,8 @@ repeats() { # NAME COMMAND...
 
 # shellcheck disable=SC2317 # repeats calls it
 replay_without_model() {
-	grep -q '"time_model": 5' .simrun/seed-1/run.json &&
-		sed -i 's/"time_model": 5/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
+	grep -q '"time_model": 6' .simrun/seed-1/run.json &&
+		sed -i 's/"time_model": 6/"time_model": 0/' .simrun/seed-1/run.json && "$simrun" replay seed-1
 }
 
 refuses() { # OPTION VALUE
@@ -126,6 +126,8 @@ long() {
 
 	prints 'a spin loop that is signalled again and again' 50 400 ./busy signals 200
 	prints 'a loop of membarrier' 1 100000000 ./busy barriers 10
+	prints 'the first sample skips the reads that time a round' 100 200 ./busy compute-timed 100
+	prints 'a computation after the reads of a start-up gets a later sample' 2600 3500 ./busy start-and-compute 100
 	prints 'a loop of forks' 2000 6000 ./busy forks 200
 	prints 'computation between syscalls and clock reads' 2000 5000 ./busy compute-and-call 100
 	prints 'syscalls are cheap while nothing waits for the clock' 160000 160010 ./costs syscalls 160000

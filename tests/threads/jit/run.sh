@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Watchpoint switches, and hunts for races in managed runtimes (tracer/watchpoints, tracer/hooks). TAP; run.sh [long|soak].
+# `run.sh compilers` tests that the threads of JIT compilers run first.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -35,7 +36,31 @@ runtimes() { # TWIN_RUNS
 	race Python 100 "$1" python3 "$top/tests/threads/races/tally.py"
 }
 
+compilers() {
+	local policy mode name='C2 CompilerThread' sweep=(simrun -j 1 -faults none -seeds 1-6)
+	gcc -O2 -pthread -o node "$here/compiler.c" || exit 1
+	for policy in random sticky pct fifo; do
+		succeeds "$policy: a compiler finishes before its caller continues" "${sweep[@]}" -sched $policy ./node "$name" works
+	done
+	exits 1 'another thread does not' "${sweep[@]}" ./node worker works
+	for mode in calls yields polls; do
+		succeeds "a compiler that $mode forever starves no thread" "${sweep[@]}" -sched random ./node "$name" $mode
+	done
+	succeeds 'a run is stored' simrun -seed 9 -faults none -keep -sched fifo ./node "$name" works
+	sed -i '/"compilers_first"/d' .simrun/seed-9/run.json
+	capture simrun replay seed-9
+	says 'without compilers_first, the policy alone decides' '^FAIL'
+	# Bit 4 of V8's status: the function is optimised.
+	have 'a hot function' node && succeeds 'Node.js compiles a hot function' "${sweep[@]}" node --no-use-osr --allow-natives-syntax -e '
+		function mix(x) { return x * 31 + 1 | 0 }
+		for (let i = 0; i < 1e5; i++) mix(i)
+		process.exit(%GetOptimizationStatus(mix) & 16 ? 0 : 1)'
+	have 'a hot method' javac && javac -d . "$here/Hot.java" &&
+		succeeds 'Java compiles a hot method' "${sweep[@]}" sh -c 'java -XX:+PrintCompilation Hot | grep "% *4 *Hot::main"'
+}
+
 case ${1-} in
+compilers) compilers ;;
 long) runtimes 8 ;;
 soak) runtimes 500 ;;
 *) switches ;;

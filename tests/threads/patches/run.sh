@@ -91,7 +91,7 @@ watchpoints() {
 		capture "$simrun" replay "seed-$seed"
 		equal 'that run replays' "$(last_hash)" "$first"
 	done
-	sed -i 's/"time_model": 5/"time_model": 1/' ".simrun/seed-$seed/run.json"
+	sed -i 's/"time_model": 6/"time_model": 1/' ".simrun/seed-$seed/run.json"
 	capture "$simrun" replay "seed-$seed"
 	says 'a run of an earlier release says that it has none' 'switch 1 got no hardware watchpoint'
 }
