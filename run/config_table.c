@@ -5,6 +5,7 @@
 #include "run/config/scenario.h"
 #include "run/config/source_range.h"
 #include "run/config/switch_spec.h"
+#include "run/workload/host.h"
 #include "fsfaults/selector.h"
 #include "run/host_files/epoch.h"
 
@@ -258,7 +259,7 @@ const struct config_row config_table[] = {
 	{BEHAVIOUR(idle_verdict)},
 	{BEHAVIOUR(checks_horizon)},
 	{"limits", ROW_LOCAL, .option = {OTHER_IN(CFG, limits)}, .write = write_limits, .read = read_limits},
-	{VERSION(builtin_tool, TOOL_ON_EVERY_PATH)},
+	{VERSION(builtin_tool, TOOL_CHECKS_ALL)},
 	{VERSION(abi_version, 3)},
 	{BEHAVIOUR(root_files)},
 	{BEHAVIOUR(patterns_follow_at)},

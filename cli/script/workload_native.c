@@ -137,6 +137,7 @@ int workload_run_natively(const struct tool *t)
 	native.host = (struct workload_host){.env = t->env,
 					     .client_path = t->client_path,
 					     .seed = simrun_random(),
+					     .checks_all = true,
 					     .memory = (uintptr_t)native.memory,
 					     .put = put,
 					     .get = get,

@@ -231,6 +231,15 @@ void groups_print_as(const struct groups *g, const char *heading, const char *un
 	free(order);
 }
 
+void groups_print_example(const struct groups *g, const char *unit, FILE *out)
+{
+	if (!g->n || !strcmp(g->v->example, g->v->what))
+		return;
+	fprintf(out, "  in %s %" PRIu64 ": ", unit, g->v->seed[0]);
+	printable_put(out, g->v->example);
+	fputc('\n', out);
+}
+
 void groups_clear(struct groups *g)
 {
 	for (size_t i = 0; i < g->n; i++) {

@@ -46,6 +46,8 @@ void groups_print_symptoms(const struct run_result *r, const struct failure_grou
 void groups_print(const struct groups *g, FILE *out);
 /* The same under another heading. `unit` is "seed" or "run". */
 void groups_print_as(const struct groups *g, const char *heading, const char *unit, FILE *out);
+/* Prints the whole message of the first run, if that says more than the line of its group. */
+void groups_print_example(const struct groups *g, const char *unit, FILE *out);
 void groups_clear(struct groups *g);
 
 #endif

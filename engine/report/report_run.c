@@ -534,6 +534,8 @@ static void report_end(struct reporter *r, const struct tally *tally)
 		coverage_print(&r->coverage, r->out);
 		edges_seen_print(&r->edges, r->out);
 		groups_print_as(&r->gave_up, "inconclusive runs", unit(r), r->out);
+		if (!tally->decided)
+			groups_print_example(&r->gave_up, unit(r), r->out);
 		if (!r->hunt)
 			groups_print(&r->groups, r->out);
 		else if (r->hunt_scope.len)

@@ -66,7 +66,7 @@ static void start_program(struct workload *w, struct client *client)
 
 static const char *command_of(const struct workload *w, const struct client *client)
 {
-	return w->spec.command[shell_op_find(json_string_value(json_object_get(client->request, "type")))];
+	return w->spec.command[shell_op_find(request_type(client->request))];
 }
 
 static void start_command(struct workload *w, struct client *client)
@@ -138,6 +138,17 @@ static void reject(struct workload *w, const struct client *client, const char *
 	buf_clear(&what);
 }
 
+static void end_with_corrupt_read(struct workload *w, const struct client *client)
+{
+	struct buf request = {0};
+
+	buf_add_json(&request, client->request);
+	workload_end(w, WORKLOAD_CORRUPT_READ, UNWRITTEN_VALUE, UNWRITTEN_VALUE ": %s; the request was %s%s",
+		     client->trouble.data, request.data,
+		     w->spec.client ? "" : " (after an error, a command must not exit with 0)");
+	buf_clear(&request);
+}
+
 static void note_answer(struct workload *w, struct client *client, const struct answer *answer, const char *text,
 			size_t len)
 {
@@ -148,6 +159,8 @@ static void note_answer(struct workload *w, struct client *client, const struct 
 	}
 	if (answer->malformed)
 		reject(w, client, answer->malformed, text, len);
+	if (answer->corrupt && w->host->checks_all)
+		end_with_corrupt_read(w, client);
 }
 
 /* The text shows a command whose variables the script has expanded by mistake. */
@@ -239,6 +252,8 @@ static json_t *complete(struct workload *w, struct client *client, const struct 
 		json_integer_value(answer->result) || json_array_size(answer->result) || json_is_string(answer->result);
 	if (w->kind->completed)
 		w->kind->completed(&w->generator, request, answer->outcome, answer->result);
+	if (w->kind->track)
+		w->kind->track(&w->generator, client->process, request, answer->outcome, answer->result);
 	if (answer->unsupported && request_is(request, "cas"))
 		w->generator.with_cas = false;
 	if (answer->outcome == OUTCOME_UNKNOWN && client->op >= 0)

@@ -15,6 +15,9 @@
 /* More than the arguments and variables that execve() accepts. */
 enum { WORKLOAD_MEMORY = 7 << 20 };
 
+/* From this builtin_tool on, a workload has workload_host.checks_all. */
+enum { TOOL_CHECKS_ALL = 3 };
+
 struct workload_syscall {
 	uint64_t nr, arg[4];
 };
@@ -31,6 +34,8 @@ struct workload_host {
 	char *const *env;
 	const char *client_path; /* where the client program was found */
 	uint64_t seed;
+	/* A corrupt read fails, each type of request must succeed, and the final phase checks every key. */
+	bool checks_all;
 	uint64_t memory; /* the address of WORKLOAD_MEMORY bytes in the process, for the arguments of syscalls */
 
 	/* These two copy to and from the start of that memory. */

@@ -34,6 +34,8 @@ void generator_init(struct generator *g, uint64_t seed, int64_t keys)
 {
 	*g = (struct generator){
 		.keys = keys, .unused_key = keys, .acknowledged = json_object(), .delivered = json_object()};
+	overwrites_init(&g->overwrites);
+	ledger_init(&g->ledger, (size_t)keys);
 	rng_init(&g->rng, seed, "operations");
 	g->key = xnewn(struct key_state, (size_t)keys + 1);
 	for (int64_t i = 0; i < keys; i++)
@@ -43,6 +45,8 @@ void generator_init(struct generator *g, uint64_t seed, int64_t keys)
 void generator_clear(struct generator *g)
 {
 	free(g->key);
+	overwrites_clear(&g->overwrites);
+	ledger_clear(&g->ledger);
 	json_decref(g->acknowledged);
 	json_decref(g->delivered);
 }

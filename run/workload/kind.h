@@ -9,6 +9,8 @@
 
 #include "base/buf.h"
 #include "base/rng.h"
+#include "run/workload/ledger.h"
+#include "run/workload/overwrites.h"
 #include "run/workload/spec.h"
 
 #include <jansson.h>
@@ -45,7 +47,9 @@ struct generator {
 	bool with_cas;
 	json_t *acknowledged; /* an object with a member for each write that the final reads must show */
 	json_t *delivered;    /* the same for each element that a dequeue returned */
-	int64_t unknown_dequeues;
+	int64_t unknown_dequeues, adds_sent;
+	struct overwrites overwrites;
+	struct ledger ledger;
 };
 
 struct workload_kind {
@@ -75,7 +79,15 @@ struct workload_kind {
 	json_t *(*final_read)(struct generator *g, const json_t *results);
 	/* Whether these results lack an acknowledged write. If so, it appends that to `what`. May be NULL. */
 	bool (*lacks)(const struct generator *g, const json_t *results, struct buf *what);
+	/* With MODEL_FINAL_READS: a number in a read's result that the writes so far cannot explain, or NULL. */
+	const json_t *(*invented)(const struct generator *g, const json_t *result);
 	bool reads_differ; /* the targets' final results need not be equal */
+
+	/* For kinds in which a write hides earlier ones; otherwise NULL. The first is called like completed(). */
+	void (*track)(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,
+		      const json_t *result);
+	/* Appends a sentence to `what` if these results, on which all targets agree, show that a write is lost. */
+	void (*find_loss)(const struct generator *g, const json_t *results, struct buf *what);
 };
 
 /* Ends with NULL. */

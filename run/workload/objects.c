@@ -80,6 +80,31 @@ static bool register_lacks(const struct generator *g, const json_t *results, str
 	return true;
 }
 
+static void register_track(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,
+			   const json_t *result)
+{
+	const int64_t key = request_number(request, "key");
+
+	if (outcome != OUTCOME_OK)
+		return;
+	if (request_is(request, "read")) {
+		overwrites_read(&g->overwrites, process, key, json_integer_value(result));
+	} else if (request_is(request, "cas")) {
+		overwrites_read(&g->overwrites, process, key, request_number(request, "from"));
+		overwrites_write(&g->overwrites, process, key, request_number(request, "to"));
+	} else {
+		overwrites_write(&g->overwrites, process, key, request_number(request, "value"));
+	}
+}
+
+static void register_find_loss(const struct generator *g, const json_t *results, struct buf *what)
+{
+	for (int64_t key = 0; key < g->keys; key++)
+		if (overwrites_find(&g->overwrites, key, json_integer_value(json_array_get(results, (size_t)key)),
+				    what))
+			return;
+}
+
 static const struct workload_model register_models[] = {
 	{.name = "cas-register", .flags = MODEL_LINEARIZABLE | MODEL_CAS},
 	{.name = "register", .flags = MODEL_LINEARIZABLE},
@@ -101,6 +126,8 @@ const struct workload_kind kind_register = {
 	.final_write = register_final_write,
 	.final_read = register_final_read,
 	.lacks = register_lacks,
+	.track = register_track,
+	.find_loss = register_find_loss,
 };
 
 /* ---- set ---- */
@@ -167,6 +194,17 @@ static bool set_lacks(const struct generator *g, const json_t *results, struct b
 	return lacks;
 }
 
+static const json_t *set_invented(const struct generator *g, const json_t *result)
+{
+	for (size_t i = 0; i < json_array_size(result); i++) {
+		const json_t *element = json_array_get(result, i);
+
+		if (json_integer_value(element) < 1 || json_integer_value(element) > g->last_value)
+			return element;
+	}
+	return NULL;
+}
+
 static const struct workload_model set_models[] = {
 	{.name = "set", .flags = MODEL_LINEARIZABLE | MODEL_STRINGS},
 	{.name = "set-full", .flags = MODEL_STRINGS},
@@ -186,6 +224,7 @@ const struct workload_kind kind_set = {
 	.final_write = set_add,
 	.final_read = read_whole_once,
 	.lacks = set_lacks,
+	.invented = set_invented,
 };
 
 /* ---- counter ---- */
@@ -193,6 +232,7 @@ const struct workload_kind kind_set = {
 /* With equal increments, the checker needs no search however many have an unknown outcome. */
 static json_t *counter_add(struct generator *g)
 {
+	g->adds_sent++;
 	return json_pack("{sssi}", "type", "add", "delta", 1);
 }
 
@@ -224,6 +264,11 @@ static bool counter_lacks(const struct generator *g, const json_t *results, stru
 	return count < acknowledged;
 }
 
+static const json_t *counter_invented(const struct generator *g, const json_t *result)
+{
+	return json_integer_value(result) < 0 || json_integer_value(result) > g->adds_sent ? result : NULL;
+}
+
 static const struct workload_model counter_models[] = {
 	{.name = "counter", .flags = MODEL_LINEARIZABLE},
 	{.name = "counter-bounds"},
@@ -242,6 +287,7 @@ const struct workload_kind kind_counter = {
 	.final_write = counter_add,
 	.final_read = read_whole_once,
 	.lacks = counter_lacks,
+	.invented = counter_invented,
 };
 
 /* ---- queue ---- */

@@ -31,6 +31,11 @@ static const char *type_of(const json_t *request)
 
 /* ---- requests ---- */
 
+const char *request_type(const json_t *request)
+{
+	return type_of(request);
+}
+
 void request_line(const json_t *request, int64_t msg_id, struct buf *line)
 {
 	json_t *body = json_pack("{sssI}", "type", type_of(request), "msg_id", (json_int_t)msg_id);
@@ -89,6 +94,15 @@ static struct answer malformed(const char *expected)
 	return (struct answer){.outcome = OUTCOME_UNKNOWN, .malformed = expected};
 }
 
+/* The answer reports a success, but its result is none that a write can have stored. */
+static struct answer bad_result(const json_t *request, const char *expected)
+{
+	struct answer answer = malformed(expected);
+
+	answer.corrupt = request_observes(request) && !request_is(request, "generate");
+	return answer;
+}
+
 static struct answer answer_of_value(const struct workload_kind *kind, const json_t *request, const json_t *value)
 {
 	json_t *result = kind->result(request, value);
@@ -96,9 +110,10 @@ static struct answer answer_of_value(const struct workload_kind *kind, const jso
 	if (result)
 		return (struct answer){.outcome = OUTCOME_OK, .result = result};
 	if (request_is(request, "txn"))
-		return malformed("the request's steps, with only the values of its reads filled in");
-	return malformed(request_is(request, "generate") ? "an id"
-							 : "whole numbers in the form that the workload reads");
+		return bad_result(request, "the request's steps, with only the values of its reads filled in");
+	return bad_result(request, request_is(request, "generate")
+					   ? "an id"
+					   : "whole numbers in the form that the workload reads");
 }
 
 static struct answer answer_of_error(const struct workload_kind *kind, const json_t *request, const json_t *code)
@@ -141,12 +156,26 @@ static struct answer answer_of_body(const struct workload_kind *kind, const json
 	return answer_of_value(kind, request, value);
 }
 
+/* Damaged data, such as zero bytes, can make a line invalid JSON. A line that a crash has cut lacks its last brace. */
+static bool is_whole_success(const json_t *request, const char *line, size_t len)
+{
+	char type[32];
+	int64_t depth = 0;
+
+	snprintf(type, sizeof type, "\"%s_ok\"", type_of(request));
+	for (size_t i = 0; i < len; i++)
+		depth += (line[i] == '{') - (line[i] == '}');
+	return memmem(line, len, type, strlen(type)) && *line == '{' && depth <= 0;
+}
+
 struct answer answer_of_line(const struct workload_kind *kind, const json_t *request, int64_t msg_id, const char *line,
 			     size_t len)
 {
 	json_t *body = json_loadb(line, len, JSON_REJECT_DUPLICATES, NULL);
 	const struct answer answer = answer_of_body(kind, request, msg_id, body);
 
+	if (!body && is_whole_success(request, line, len))
+		return bad_result(request, answer.malformed);
 	json_decref(body);
 	return answer;
 }
@@ -180,7 +209,7 @@ static struct answer answer_of_words(const struct workload_kind *kind, const jso
 	if (!request_observes(request))
 		return answer_of_value(kind, request, NULL);
 	if (!words || (json_array_size(words) > 1 && !kind->reads_words))
-		return malformed(kind->reads_words ? "whole numbers" : "one word at most");
+		return bad_result(request, kind->reads_words ? "whole numbers" : "one word at most");
 	return answer_of_value(kind, request, kind->reads_words ? words : json_array_get(words, 0));
 }
 

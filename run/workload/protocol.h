@@ -9,9 +9,11 @@ struct answer {
 	enum op_outcome outcome;
 	json_t *result;        /* if it is ok; the caller owns it */
 	const char *malformed; /* what was expected instead, or NULL. The outcome is then unknown */
+	bool corrupt;          /* it is malformed, but says that a read has succeeded */
 	bool unsupported;      /* the client does not have this operation */
 };
 
+const char *request_type(const json_t *request);
 /* Appends the request's line for a client program. */
 void request_line(const json_t *request, int64_t msg_id, struct buf *line);
 /* Sets the variables by which a shell command gets the request. */

@@ -6,6 +6,8 @@
 #include "run/workload/protocol.h"
 #include "run/workload/workload.h"
 
+#define UNWRITTEN_VALUE "a read returned a value that no client wrote"
+
 /* Makes one request at a time, to one target. */
 struct client {
 	struct child *child;
@@ -63,6 +65,9 @@ struct workload {
 	bool saw_value;             /* a result has had more than an empty store would give */
 	int64_t count[3];           /* recorded operations, by enum op_outcome */
 	int64_t load_ok, load_ok_writes, load_ok_reads;
+	json_t *troubles; /* for each type of request in the load: null if one was ok, or else why the last was not */
+	struct buf invented;     /* the first such value in a read that the history may lack */
+	struct buf last_trouble; /* of any request in the load */
 };
 
 /* client.c */

@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { STEPS_MAX = 4, APPENDS_PER_KEY = 32, KEYS_PER_FINAL_READ = 8 };
@@ -196,6 +197,27 @@ static bool registers_lack(const struct generator *g, const json_t *results, str
 	return true;
 }
 
+static void registers_track(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,
+			    const json_t *result)
+{
+	for (size_t i = 0; i < json_array_size(result); i++) {
+		const json_t *step = json_array_get(result, i);
+		const int64_t value = json_integer_value(json_array_get(step, 2));
+
+		if (is_read(step))
+			overwrites_read(&g->overwrites, process, key_of(step), value);
+		else
+			overwrites_write(&g->overwrites, process, key_of(step), value);
+	}
+}
+
+static void registers_find_loss(const struct generator *g, const json_t *results, struct buf *what)
+{
+	for (int64_t key = 0; key < g->keys; key++)
+		if (overwrites_find(&g->overwrites, key, json_integer_value(final_value(results, key)), what))
+			return;
+}
+
 static const struct workload_model registers_models[] = {{.name = "rw-register"}, {0}};
 
 const struct workload_kind kind_rw_register = {
@@ -210,6 +232,8 @@ const struct workload_kind kind_rw_register = {
 	.final_write = registers_final_write,
 	.final_read = txn_final_read,
 	.lacks = registers_lack,
+	.track = registers_track,
+	.find_loss = registers_find_loss,
 };
 
 /* ---- bank: the keys are its accounts ---- */
@@ -276,14 +300,18 @@ static json_t *bank_result(const json_t *request, const json_t *value)
 	return NULL;
 }
 
+static int64_t balance_of(const json_t *balances, int64_t account)
+{
+	char name[24];
+
+	snprintf(name, sizeof name, "%" PRId64, account);
+	return json_integer_value(json_object_get(balances, name));
+}
+
 static void bank_completed(struct generator *g, const json_t *request, enum op_outcome outcome, const json_t *result)
 {
-	for (int64_t i = 0; json_is_object(result) && i < g->keys; i++) {
-		char account[24];
-
-		snprintf(account, sizeof account, "%" PRId64, i);
-		g->key[i].seen = json_integer_value(json_object_get(result, account));
-	}
+	for (int64_t i = 0; json_is_object(result) && i < g->keys; i++)
+		g->key[i].seen = balance_of(result, i);
 }
 
 /* A transfer from an empty account fails, so it tries the accounts from the richest one downwards. */
@@ -304,6 +332,34 @@ static json_t *bank_final_read(struct generator *g, const json_t *results)
 	return json_array_size(results) ? NULL : bank_read(g);
 }
 
+static void bank_track(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,
+		       const json_t *result)
+{
+	const struct transfer asked = {request_number(request, "from"), request_number(request, "to"),
+				       request_number(request, "amount")};
+
+	if (request_is(request, "transfer") && outcome != OUTCOME_FAILED)
+		ledger_add(&g->ledger, asked, outcome == OUTCOME_OK);
+}
+
+static void bank_find_loss(const struct generator *g, const json_t *results, struct buf *what)
+{
+	const json_t *balances = json_array_get(results, 0);
+	int64_t *change = xnewn(int64_t, (size_t)g->keys), differing = 0;
+
+	for (int64_t i = g->keys; i--;) {
+		change[i] = MAX(balance_of(balances, i), INT64_MIN + BALANCE) - BALANCE;
+		if (change[i] != g->ledger.change[i])
+			differing = i;
+	}
+	if (ledger_refutes(&g->ledger, change))
+		buf_addf(what,
+			 "account %" PRId64 " has %" PRId64 ", but the acknowledged transfers leave %" PRId64 "%s",
+			 differing, balance_of(balances, differing), BALANCE + g->ledger.change[differing],
+			 g->ledger.nunknown ? "; those with an unknown outcome cannot explain all balances" : "");
+	free(change);
+}
+
 static const struct workload_model bank_models[] = {{.name = "bank"}, {0}};
 
 const struct workload_kind kind_bank = {
@@ -320,4 +376,6 @@ const struct workload_kind kind_bank = {
 	.completed = bank_completed,
 	.final_write = bank_final_write,
 	.final_read = bank_final_read,
+	.track = bank_track,
+	.find_loss = bank_find_loss,
 };

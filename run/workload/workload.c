@@ -112,9 +112,36 @@ static void begin_load(struct workload *w)
 	}
 }
 
+static void note_trouble(struct workload *w, const struct client *client, const json_t *request,
+			 enum op_outcome outcome)
+{
+	const char *type = request_type(request);
+
+	if (outcome == OUTCOME_OK || (request_is(request, "cas") && !w->generator.with_cas)) {
+		json_object_set_new(w->troubles, type, json_null());
+		return;
+	}
+	buf_reset(&w->last_trouble);
+	buf_addf(&w->last_trouble, "; for the last %s that was not ok, %s", type, trouble_of(client));
+	if (!json_is_null(json_object_get(w->troubles, type)))
+		json_object_set_new(w->troubles, type, json_string_nocheck(trouble_of(client)));
+}
+
+/* A type of request that the load has tried, and always in vain; or NULL. A shortened load has too few tries. */
+static const char *failing_type(const struct workload *w)
+{
+	for (void *at = json_object_iter(w->troubles); at && !w->is_shortened;
+	     at = json_object_iter_next(w->troubles, at))
+		if (json_is_string(json_object_iter_value(at)))
+			return json_object_iter_key(at);
+	return NULL;
+}
+
 static void after_load_request(struct workload *w, struct client *client, const json_t *request,
 			       enum op_outcome outcome)
 {
+	if (w->host->checks_all)
+		note_trouble(w, client, request, outcome);
 	if (outcome == OUTCOME_OK) {
 		w->load_ok++;
 		w->load_ok_writes += !request_only_reads(request);
@@ -137,7 +164,8 @@ static bool lacks_reads_or_writes(const struct workload *w)
 /* A long fault may have covered nearly all of the load. Another second of it costs less than an inconclusive run. */
 static bool extend_load(struct workload *w)
 {
-	if ((w->load_ok >= w->min_ops && !lacks_reads_or_writes(w)) || w->now_ns >= w->latest_load_end_ns)
+	if ((w->load_ok >= w->min_ops && !lacks_reads_or_writes(w) && !failing_type(w)) ||
+	    w->now_ns >= w->latest_load_end_ns)
 		return false;
 	w->phase_end_ns = MIN(w->now_ns + NS_PER_S, w->latest_load_end_ns);
 	w->ops_left = w->spec.rate;
@@ -159,15 +187,22 @@ static void begin_final_phase(struct workload *w)
 static void finish(struct workload *w)
 {
 	static const char group[] = "too few operations";
+	const char *type = failing_type(w), *last = w->last_trouble.len ? w->last_trouble.data : "";
 
-	if (w->load_ok < w->min_ops)
+	if (w->invented.len)
+		workload_end(w, WORKLOAD_INVENTED, UNWRITTEN_VALUE, UNWRITTEN_VALUE ": %s", w->invented.data);
+	else if (w->load_ok < w->min_ops)
 		workload_end(w, WORKLOAD_TOO_FEW, group,
 			     "too few operations: %" PRId64 " succeeded before the final phase, and %" PRId64
-			     " are needed",
-			     w->load_ok, w->min_ops);
+			     " are needed%s",
+			     w->load_ok, w->min_ops, last);
+	else if (type)
+		workload_end(w, WORKLOAD_TOO_FEW, group,
+			     "too few operations: no %s succeeded before the final phase; %s", type,
+			     json_string_value(json_object_get(w->troubles, type)));
 	else if (w->is_shortened ? !w->load_ok_writes : lacks_reads_or_writes(w)) /* the final phase has read */
-		workload_end(w, WORKLOAD_TOO_FEW, group, "too few operations: no %s succeeded before the final phase",
-			     w->load_ok_writes ? "read" : "write");
+		workload_end(w, WORKLOAD_TOO_FEW, group, "too few operations: no %s succeeded before the final phase%s",
+			     w->load_ok_writes ? "read" : "write", last);
 	else
 		workload_end(w, WORKLOAD_DONE, "", "%s", "");
 }
@@ -214,6 +249,8 @@ static void compare_targets(struct workload *w)
 	}
 	if (other && !w->difference.len)
 		describe_disagreement(w, other, first);
+	if (!w->difference.len && w->kind->find_loss && w->host->checks_all)
+		w->kind->find_loss(&w->generator, first->results, &w->difference);
 	w->only_writes_lack = w->difference.len && !other;
 }
 
@@ -330,6 +367,16 @@ static void after_probe(struct workload *w, struct client *client, const struct 
 		begin_load(w);
 }
 
+static void after_final_read(struct workload *w, struct client *client, json_t *result)
+{
+	const bool checks = w->host->checks_all && (w->model->flags & MODEL_FINAL_READS) && !w->invented.len;
+	const json_t *invented = checks ? w->kind->invented(&w->generator, result) : NULL;
+
+	json_array_append(client->results, result);
+	if (invented)
+		buf_addf(&w->invented, "%s read %lld", target_name(client), (long long)json_integer_value(invented));
+}
+
 static void after_answer(struct workload *w, struct client *client, const json_t *request, const struct answer *answer)
 {
 	if (client->in_load)
@@ -339,7 +386,7 @@ static void after_answer(struct workload *w, struct client *client, const json_t
 	else if (w->phase == PHASE_PROBE)
 		after_probe(w, client, answer);
 	else if (answer->result)
-		json_array_append(client->results, answer->result);
+		after_final_read(w, client, answer->result);
 	else
 		client->next_ns = w->now_ns + longer(&client->backoff_ns);
 }
@@ -489,6 +536,7 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 	w->spec = *spec;
 	workload_spec_complete(&w->spec);
 	w->host = host;
+	w->troubles = json_object();
 	w->kind = workload_kind_find(spec->name);
 	w->model = workload_model_find(w->kind, spec->model);
 	generator_init(&w->generator, host->seed, w->spec.keys);
@@ -521,6 +569,9 @@ void workload_free(struct workload *w)
 	strvec_clear(&w->targets);
 	generator_clear(&w->generator);
 	buf_clear(&w->difference);
+	buf_clear(&w->last_trouble);
+	buf_clear(&w->invented);
+	json_decref(w->troubles);
 	free(w);
 }
 

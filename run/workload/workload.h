@@ -9,11 +9,13 @@
 enum workload_end {
 	WORKLOAD_RUNS,
 	WORKLOAD_DONE,
-	/* These two are verdicts unless the history has a violation, which says more. */
+	/* These three are verdicts unless the history has a violation, which says more. */
 	WORKLOAD_TOO_FEW,
 	WORKLOAD_LOST_WRITE,
+	WORKLOAD_INVENTED,
 	/* These are verdicts at once. */
 	WORKLOAD_NOT_LIVE,
+	WORKLOAD_CORRUPT_READ,
 	WORKLOAD_NO_SETUP,
 	WORKLOAD_BAD_CLIENT,
 };

@@ -135,6 +135,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 	g->host = (struct workload_host){.env = t->env,
 					 .client_path = t->client_path ? xstrdup(t->client_path) : NULL,
 					 .seed = rng_u64(&s->sdk->random),
+					 .checks_all = s->cfg->builtin_tool >= TOOL_CHECKS_ALL,
 					 .memory = MEMORY_AT,
 					 .put = put,
 					 .get = get,
@@ -157,6 +158,8 @@ static void give_verdict(struct call *c, const struct workload_outcome *outcome)
 	enum verdict_class cls = outcome->end == WORKLOAD_NOT_LIVE ? CLASS_LIVENESS : CLASS_HARNESS;
 	struct buf text = {0};
 
+	if (outcome->end == WORKLOAD_CORRUPT_READ)
+		cls = CLASS_ASSERT;
 	if (outcome->end == WORKLOAD_NO_SETUP)
 		cls = stage_nodes_provoked(c->sim) ? CLASS_INCONCLUSIVE : CLASS_SETUP;
 	sdk_begin_text(&from, &text);
@@ -185,6 +188,8 @@ void tool_workload_result(struct sim *s)
 		return;
 	if (outcome->end == WORKLOAD_LOST_WRITE)
 		set_result(r, CLASS_LIVENESS, outcome->group, outcome->message);
+	else if (outcome->end == WORKLOAD_INVENTED)
+		set_result(r, CLASS_ASSERT, outcome->group, outcome->message);
 	else if (outcome->end == WORKLOAD_TOO_FEW)
 		set_result(r, CLASS_INCONCLUSIVE, outcome->group, outcome->message);
 	else if (outcome->end == WORKLOAD_RUNS)

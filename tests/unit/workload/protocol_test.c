@@ -11,7 +11,7 @@
 
 struct example {
 	const char *workload, *request, *answer;
-	const char *counts_as; /* "failed", "unknown", "malformed", or the result */
+	const char *counts_as; /* "failed", "unknown", "malformed", "corrupt", or the result */
 };
 
 /* The examples have ' for ". */
@@ -39,6 +39,7 @@ static void check(const struct example *x, bool is_command)
 		buf_add_json(&got, answer.result);
 	else
 		buf_adds(&got, answer.outcome == OUTCOME_FAILED ? "failed"
+			       : answer.corrupt                 ? "corrupt"
 			       : answer.malformed               ? "malformed"
 								: "unknown");
 	if (strcmp(got.data, with_quotes(x->counts_as, text)) != 0)
@@ -76,22 +77,24 @@ static void lines(void **state)
 		{"register", READ, "{'type':'read_ok','value':null}", "null"},
 		{"register", READ, "{'type':'error','code':20}", "null"},
 		{"register", READ, "{'type':'read_ok','val':3}", "malformed"},
-		{"register", READ, "{'type':'read_ok','value':'3-'}", "malformed"},
+		{"register", READ, "{'type':'read_ok','value':'3-'}", "corrupt"},
+		{"register", READ, "{'type':'read_ok','value':1@#x}", "corrupt"},
+		{"bank", READ, "{'type':'read_ok','value':{'0':4}", "malformed"},
 		{"register", CAS, "{'type':'error','code':20}", "failed"},
 		{"register", CAS, "{'type':'error','code':22}", "failed"},
 		{"set", READ, "{'type':'read_ok','value':[10,'2',1]}", "[1,2,10]"},
-		{"set", READ, "{'type':'read_ok','value':[1,null]}", "malformed"},
-		{"set", READ, "{'type':'read_ok','value':1}", "malformed"},
+		{"set", READ, "{'type':'read_ok','value':[1,null]}", "corrupt"},
+		{"set", READ, "{'type':'read_ok','value':1}", "corrupt"},
 		{"counter", READ, "{'type':'error','code':20}", "0"},
 		{"bank", READ, "{'type':'read_ok','value':[4,'6']}", "{'0':4,'1':6}"},
-		{"bank", READ, "{'type':'read_ok','value':{'0':4,'1':'x'}}", "malformed"},
+		{"bank", READ, "{'type':'read_ok','value':{'0':4,'1':'x'}}", "corrupt"},
 		{"ids", "{'type':'generate'}", "{'type':'generate_ok','id':['a',1]}", "['a',1]"},
 		{"ids", "{'type':'generate'}", "{'type':'generate_ok'}", "malformed"},
 		{"list-append", TXN, "{'type':'txn_ok','txn':[['r',1,null],['append',1,6]]}",
 		 "[['r',1,[]],['append',1,6]]"},
-		{"list-append", TXN, "{'type':'txn_ok','txn':[['r',1,[5]],['append',1,7]]}", "malformed"},
-		{"list-append", TXN, "{'type':'txn_ok','txn':[['r',1,5],['append',1,6]]}", "malformed"},
-		{"list-append", TXN, "{'type':'txn_ok','txn':[['r',1,[5]]]}", "malformed"},
+		{"list-append", TXN, "{'type':'txn_ok','txn':[['r',1,[5]],['append',1,7]]}", "corrupt"},
+		{"list-append", TXN, "{'type':'txn_ok','txn':[['r',1,5],['append',1,6]]}", "corrupt"},
+		{"list-append", TXN, "{'type':'txn_ok','txn':[['r',1,[5]]]}", "corrupt"},
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(examples); i++)
@@ -104,8 +107,8 @@ static void outputs_of_commands(void **state)
 		{"register", WRITE, "any \xff text\n", "null"},
 		{"register", READ, " 3\r\n", "3"},
 		{"register", READ, "\n", "null"},
-		{"register", READ, "ERR unknown command\n", "malformed"},
-		{"register", READ, "\xff", "malformed"},
+		{"register", READ, "ERR unknown command\n", "corrupt"},
+		{"register", READ, "\xff", "corrupt"},
 		{"register", CAS, "1\n", "null"},
 		{"register", CAS, "false\n", "failed"},
 		{"register", CAS, "", "malformed"},
