@@ -87,6 +87,26 @@ static void add_pass(struct tally *t, const struct trial *trial)
 	}
 }
 
+/* Each line of run_result.faults ends with the number of faults that had an effect. */
+static bool was_hit(const struct run_result *res)
+{
+	for (size_t i = 2; i < res->faults.len; i++)
+		if (res->faults.data[i] == '\n' && memcmp(res->faults.data + i - 2, " 0", 2) != 0)
+			return true;
+	return false;
+}
+
+static void add_hit(struct tally *t, const struct trial *trial, enum outcome outcome)
+{
+	if (trial->control || !was_hit(&trial->res)) {
+		t->can_finish |= outcome == OUTCOME_PASSED && !trial->res.horizon;
+		return;
+	}
+	t->hit.runs++;
+	t->hit.undecided += outcome == OUTCOME_UNDECIDED;
+	t->hit.horizons += outcome == OUTCOME_PASSED && trial->res.horizon;
+}
+
 void tally_add(struct tally *t, const struct trial *trial)
 {
 	const struct run_result *res = &trial->res;
@@ -106,6 +126,7 @@ void tally_add(struct tally *t, const struct trial *trial)
 	t->faulted += res->faults.len > 0;
 	t->controls += trial->control;
 	t->decided += !trial->control && (outcome == OUTCOME_PASSED || outcome == OUTCOME_FAILED);
+	add_hit(t, trial, outcome);
 	if (empty)
 		memcpy(t->why_empty, res->no_evidence, sizeof t->why_empty);
 	keep_gaps(t, &res->gaps, GAP_MALFORMED_CHECK); /* the call may be on a path that only a bug takes */
@@ -172,10 +193,11 @@ bool tally_doubts(const struct tally *t, struct buf *why)
 {
 	const bool none_decided = !t->count[OUTCOME_PASSED] && !t->count[OUTCOME_FAILED];
 	const bool no_fault_decided = t->done > t->controls && !t->decided;
+	const bool no_hit_decided = t->hit.runs && t->hit.undecided == t->hit.runs;
 
 	if (t->worst != STATUS_PASS || tally_misses_properties(t) || !t->done)
 		return false;
-	if (t->empty && (none_decided || no_fault_decided))
+	if (t->empty && (none_decided || no_fault_decided || no_hit_decided))
 		buf_addf(why, "no run %shas evidence: %s", none_decided ? "" : "with faults ", t->why_empty);
 	else if (none_decided)
 		buf_adds(why, "no run reached a verdict");
@@ -183,6 +205,12 @@ bool tally_doubts(const struct tally *t, struct buf *why)
 		buf_adds(why, "every run after the first is inconclusive, so no fault was tested");
 	else if (t->needs_all && t->count[OUTCOME_PASSED] < t->total)
 		buf_adds(why, "some runs were not made, or reached no verdict");
+	else if (no_hit_decided)
+		buf_adds(why, "no run with faults reached a verdict");
+	else if (t->can_finish && t->hit.horizons && t->hit.horizons + t->hit.undecided == t->hit.runs)
+		buf_adds(
+			why,
+			"only runs without faults finished before the virtual time limit; set \"liveness\" to see what hangs");
 	else if (t->needs_match && !t->found)
 		buf_adds(why, "no seed printed a line that matches");
 	else

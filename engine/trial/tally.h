@@ -36,6 +36,10 @@ struct tally {
 	char why_empty[sizeof((struct run_result *)0)->no_evidence]; /* of one that has no evidence */
 	uint64_t horizons;                                           /* runs that reached the virtual time limit */
 	uint64_t controls, faulted;
+	struct {
+		uint64_t runs, undecided, horizons; /* the last are passes at the virtual time limit */
+	} hit;                                      /* of the runs in which a fault had an effect */
+	bool can_finish;                            /* another run has passed before the virtual time limit */
 	uint64_t decided, tested;   /* runs other than controls that passed or failed, and that passed */
 	uint64_t control_ops, thin; /* the ok operations of the first control; passes with under a fifth of them */
 	enum exit_status worst;

@@ -4,6 +4,8 @@
 
 const char *evidence_missing(const struct evidence *e)
 {
+	if (e->check_unfinished)
+		return "the final check had not finished at the virtual time limit";
 	if (e->ok_operations)
 		return NULL;
 	if (e->names_model)

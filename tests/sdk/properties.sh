@@ -324,12 +324,12 @@ sim 0 'output that is not forbidden' -c simrun.json sh -c 'echo no panic: now'
 # ---- how a run ends ----
 calm=(-v -c simrun.json -faults none -timeout 2m)
 config <<<'{"workload": {"name": "w", "cmd": "sleep 99"}, "finally": {"name": "f", "cmd": "false"}, "duration": "2s"}'
-sim 0 'the horizon before the final program' "${calm[@]}" true
-says_text 'a single seed names the horizon' 'real  hit the time horizon'
+sim 2 'the horizon before the final program' "${calm[@]}" true
+says_text 'a single seed names the horizon' 'the final check had not finished at the virtual time limit'
 says_text 'a final program that did not run is named' 'warning: the virtual time limit expired before f finished its final check'
 config <<<'{"workload": {"name": "w", "cmd": "true"}, "finally": {"name": "f", "cmd": "sleep 99"}, "duration": "2s"}'
-sim 0 'the horizon in the final program' "${calm[@]}"
-says_text 'the horizon ends a final program' 'PASS seed 1  2.00'
+sim 2 'the horizon in the final program' "${calm[@]}"
+says_text 'the horizon ends a final program' 'UNKNOWN seed 1  2.00'
 config <<<'{"workload": {"name": "w", "cmd": "sleep 1.9"}, "finally": {"name": "f", "cmd": "sleep 1; false"}, "duration": "2s"}'
 sim 1 'a slow workload leaves the final program its time' "${calm[@]}"
 for cmd in '["./unreached"]' '"./unreached 1 2"'; do

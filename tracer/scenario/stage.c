@@ -52,6 +52,7 @@ struct stage {
 	bool script_runs;  /* the driver is a workload, too */
 	bool any_passed;   /* the driver, a workload, a test command or a final check has ended with 0 */
 	bool nodes_lasted; /* until the virtual time limit */
+	bool check_unfinished; /* at the virtual time limit */
 	size_t finally_at; /* actors before it have been started */
 	bool parting;           /* all is done; nodes have been asked to end */
 	struct timer grace;
@@ -358,6 +359,7 @@ void stage_note_undone(struct sim *s)
 	for (size_t i = 0; i < s->stage->n; i++) {
 		const struct actor *a = &s->stage->actor[i];
 		if (a->program->role == ROLE_FINALLY && !a->over) {
+			s->stage->check_unfinished = true;
 			gap_add(&s->res->gaps, GAP_UNFINISHED_CHECK, a->program->name);
 			sim_warn(s, "the virtual time limit expired before %s finished its final check; with \"liveness\" it must finish",
 				 a->program->name);
@@ -561,6 +563,7 @@ void stage_result(struct sim *s)
 			     .has_workload = (s->cfg->argv && s->cfg->argv[0]) || s->templates || scenario_has(sc, ROLE_WORKLOAD),
 			     .workload_passed = s->stage->any_passed,
 			     .nodes_lasted = s->stage->nodes_lasted,
+			     .check_unfinished = s->stage->check_unfinished,
 			     .ok_operations = r->ops.ok};
 	const char *missing;
 

@@ -158,6 +158,30 @@ static void test_thin_runs(void **state)
 	tally_clear(&tally);
 }
 
+/* One run without a fault, and one whose faults are `faults`. */
+static enum exit_status status_with_faults(const char *faults, char letter, bool horizon, bool endless)
+{
+	struct trial t = trial_of(letter);
+	struct tally tally = {0};
+
+	tally_add(&tally, &(struct trial){.res.horizon = endless});
+	buf_adds(&t.res.faults, faults);
+	t.res.horizon = horizon;
+	tally_add(&tally, &t);
+	trial_clear(&t);
+	return status_of(tally, "");
+}
+
+static void test_no_fault_is_survived(void **state)
+{
+	assert_int_equal(status_with_faults("crash 1 1\n", 'p', false, false), STATUS_PASS);
+	assert_int_equal(status_with_faults("crash 1 1\n", 'e', true, false), STATUS_UNKNOWN);
+	assert_int_equal(status_with_faults("cut 1 0\ncrash 10 10\n", 'i', false, false), STATUS_UNKNOWN);
+	assert_int_equal(status_with_faults("cut 1 0\n", 'i', false, false), STATUS_PASS);
+	assert_int_equal(status_with_faults("crash 1 1\n", 'p', true, false), STATUS_UNKNOWN);
+	assert_int_equal(status_with_faults("crash 1 1\n", 'p', true, true), STATUS_PASS);
+}
+
 static void test_evidence(void **state)
 {
 	assert_null(evidence_missing(&(struct evidence){.has_workload = true, .workload_passed = true}));
@@ -165,6 +189,7 @@ static void test_evidence(void **state)
 	assert_null(evidence_missing(&(struct evidence){.names_model = true, .ok_operations = 1}));
 	assert_null(evidence_missing(&(struct evidence){.nodes_lasted = true}));
 	assert_non_null(evidence_missing(&(struct evidence){0}));
+	assert_non_null(evidence_missing(&(struct evidence){.ok_operations = 1, .check_unfinished = true}));
 	assert_non_null(evidence_missing(&(struct evidence){.has_workload = true, .nodes_lasted = true}));
 	assert_non_null(evidence_missing(
 		&(struct evidence){.names_model = true, .workload_passed = true, .evaluated_property = true}));
@@ -181,6 +206,7 @@ int main(void)
 		cmocka_unit_test(test_wanted_failure),
 		cmocka_unit_test(test_gaps_that_all_runs_share),
 		cmocka_unit_test(test_thin_runs),
+		cmocka_unit_test(test_no_fault_is_survived),
 		cmocka_unit_test(test_evidence),
 	};
 
