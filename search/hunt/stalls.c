@@ -7,7 +7,7 @@
 #include "run/observed.h"
 #include "search/hunt/weighted.h"
 #include "engine/threads/result.h"
-#include "engine/threads/stall.h"
+#include "engine/threads/stall_place.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -24,30 +24,14 @@ enum {
 /* Of every four stalls for a timeout, the others are those of a thread. */
 enum { DISK_TURN = 1, PROCESS_TURN = 2, REACH_TURN = 3, TURNS = 4 };
 
-/* When some syscalls of the first run began, after start-up. */
-struct moments {
-	int64_t ns[OBSERVED_WAIT_SAMPLES];
-	unsigned n;
-};
-
-/* The timed waits of the first run that have about the same length. */
-struct timeout {
-	int64_t ns;
-	struct moments waits;
-};
-
 struct stall_search {
 	const struct hunt_context *h;
 	unsigned slot;
 	struct rng rng; /* its own stream, so that the other strategies choose the same with and without stalls */
 	bool has_profile;
 	uint64_t first_seed;
-	int64_t startup_ns, virtual_ns;
-	int64_t slices;                             /* after start-up, estimated by the syscalls */
-	struct timeout timeouts[OBSERVED_TIMEOUTS]; /* the longest first, but those beyond -max-stall last */
-	unsigned ntimeouts;
-	struct moments syncs, writes; /* of files */
-	uint64_t chosen;              /* runs with a stall */
+	struct stall_places places; /* of the first run; the timeouts beyond -max-stall come last */
+	uint64_t chosen;            /* runs with a stall */
 	struct {
 		uint64_t runs;
 		int64_t longest_ns;
@@ -73,9 +57,9 @@ static unsigned weight(void *self)
 static bool claims(void *self, uint64_t run)
 {
 	const struct stall_search *ss = self;
-	const uint64_t period = ss->chosen < (uint64_t)TRIES * ss->ntimeouts ? PERIOD : LATER_PERIOD;
+	const uint64_t period = ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? PERIOD : LATER_PERIOD;
 
-	return ss->ntimeouts && run % period == FIRST_RUN;
+	return ss->places.ntimeouts && run % period == FIRST_RUN;
 }
 
 /* How long a stall may be if no timeout suggests its length. A low -max-stall must not hide what is only listed. */
@@ -88,80 +72,44 @@ static int64_t reach_ns(const struct hunt_context *h)
  * A test may also poll, or sleep several times. Its real timeout is then in no syscall, so longer stalls are tried too.
  * The first for each timeout is -max-stall, which decides the verdict.
  */
-static int64_t choose_length(struct stall_search *ss, const struct timeout *timeout, bool first_try)
+static int64_t choose_length(struct stall_search *ss, const struct stall_timeout *timeout, bool first_try)
 {
 	const int64_t past_ns = stall_round_up(timeout->ns + timeout->ns / 10);
-	const int64_t long_ns = ss->chosen <= ss->ntimeouts ? ss->h->max_stall_ns : reach_ns(ss->h);
+	const int64_t long_ns = ss->chosen <= ss->places.ntimeouts ? ss->h->max_stall_ns : reach_ns(ss->h);
 
 	return first_try || percent_chance(&ss->rng, 50) ? MAX(past_ns, long_ns) : past_ns;
-}
-
-static int64_t choose_moment(struct stall_search *ss, const struct moments *of)
-{
-	return of->ns[rng_below(&ss->rng, of->n)];
-}
-
-struct slice {
-	int64_t from_ns, pass;
-};
-
-/* The slices after the start of a wait do the work that it waits for. Those before it may have computed a deadline. */
-static struct slice choose_slice(struct stall_search *ss, const struct timeout *timeout, bool first_try)
-{
-	const int64_t begin_ns = choose_moment(ss, &timeout->waits);
-	const int64_t end_ns = MAX(MIN(begin_ns + timeout->ns, ss->virtual_ns), begin_ns);
-	const int64_t syscall_ns = ss->h->options->cfg.call_cost_ns;
-	const uint64_t way = rng_below(&ss->rng, 10);
-
-	if (first_try)
-		return (struct slice){begin_ns, 1};
-	if (way < 5)
-		return (struct slice){begin_ns,
-				      draw_magnitude(&ss->rng, 1, MIN(ss->slices, (int64_t)(way < 3 ? 4 : 128)))};
-	if (way < 8) {
-		const int64_t lead_ns = draw_magnitude(&ss->rng, 1, MIN(ss->slices, (int64_t)64)) * syscall_ns;
-
-		return (struct slice){MAX(begin_ns - lead_ns, ss->startup_ns), 1};
-	}
-	return (struct slice){rng_range(&ss->rng, begin_ns, end_ns), draw_magnitude(&ss->rng, 1, 4)};
 }
 
 /* `turn` counts the earlier stalls for the timeout. */
 static enum stall_kind choose_kind(const struct stall_search *ss, uint64_t turn)
 {
-	if (turn % TURNS == DISK_TURN && (ss->syncs.n || ss->writes.n))
+	if (turn % TURNS == DISK_TURN && (ss->places.syncs.n || ss->places.writes.n))
 		return STALL_DISK;
 	return turn % TURNS == PROCESS_TURN ? STALL_PROCESS : STALL_THREAD;
 }
 
-static void stall_disk(struct stall_search *ss, const struct timeout *timeout, struct recipe *t)
+static void stall_disk(struct stall_search *ss, const struct stall_timeout *timeout, struct recipe *t)
 {
-	const bool syncs = ss->syncs.n && (!ss->writes.n || percent_chance(&ss->rng, 75));
-	const int64_t lead_ns = 2 * ss->h->options->cfg.call_cost_ns; /* the fault begins between two syscalls */
-	const int64_t at_ns = choose_moment(ss, syncs ? &ss->syncs : &ss->writes) - lead_ns;
+	const int64_t at_ns = stall_place_on_disk(&ss->places, &ss->rng);
 
-	stall_add_fault(&t->plan, MAX(at_ns, (int64_t)0), choose_length(ss, timeout, true));
+	stall_add_fault(&t->plan, at_ns, choose_length(ss, timeout, true));
 }
 
-static void stall_threads(struct stall_search *ss, const struct timeout *timeout, uint64_t turn, struct recipe *t)
+static void stall_threads(struct stall_search *ss, const struct stall_timeout *timeout, uint64_t turn, struct recipe *t)
 {
 	const bool has_more_reach = reach_ns(ss->h) > ss->h->max_stall_ns;
 	const bool first_try = !turn || turn == PROCESS_TURN || (turn == REACH_TURN && has_more_reach);
-	const struct slice slice = choose_slice(ss, timeout, first_try);
-	json_t *spec = json_pack("{s:s,s:I,s:I,s:I,s:b,s:b}", "at", switch_at_name(SWITCH_AT_STEP), "from_ns",
-				 (json_int_t)slice.from_ns, "pass", (json_int_t)slice.pass, "hold_ns",
-				 (json_int_t)choose_length(ss, timeout, first_try), "stall", true, "quiet", true);
+	const struct stall_slice slice = stall_place_near(&ss->places, &ss->rng, timeout, first_try);
 
-	if (choose_kind(ss, turn) == STALL_PROCESS)
-		json_object_set_new(spec, "whole_process", json_true());
-	json_object_set_new(t->options, "stall", spec);
+	json_object_set_new(t->options, "stall",
+			    stall_switch(slice, choose_kind(ss, turn), choose_length(ss, timeout, first_try)));
 }
 
 static void choose(void *self, struct recipe *t)
 {
 	struct stall_search *ss = self;
-	const struct timeout *timeout = &ss->timeouts[ss->chosen % ss->ntimeouts];
-	const uint64_t turn = ss->chosen++ / ss->ntimeouts;
+	const struct stall_timeout *timeout = &ss->places.timeouts[ss->chosen % ss->places.ntimeouts];
+	const uint64_t turn = ss->chosen++ / ss->places.ntimeouts;
 
 	t->seed = ss->first_seed; /* the times hold only for this one */
 	plan_each(entry, &ss->h->options->faults.plan)
@@ -197,28 +145,6 @@ static void release(void *self, struct recipe *t)
 
 /* ---- learning ---- */
 
-static struct moments after_startup(const struct stall_search *ss, const int64_t samples[OBSERVED_WAIT_SAMPLES])
-{
-	struct moments kept = {0};
-
-	for (unsigned i = 0; i < OBSERVED_WAIT_SAMPLES; i++)
-		if (samples[i] >= MAX(ss->startup_ns, (int64_t)1))
-			kept.ns[kept.n++] = samples[i];
-	return kept;
-}
-
-/* Adds the timeouts in (least_ns, most_ns]. */
-static void take_timeouts(struct stall_search *ss, const struct observed_summary *run, int64_t least_ns,
-			  int64_t most_ns)
-{
-	for (unsigned range = OBSERVED_TIMEOUTS; range--;) {
-		const struct timeout timeout = {run->timeout_ns[range], after_startup(ss, run->wait_ns[range])};
-
-		if (timeout.waits.n && timeout.ns > MAX(least_ns, STALL_LEAST_NS) && timeout.ns <= most_ns)
-			ss->timeouts[ss->ntimeouts++] = timeout;
-	}
-}
-
 static void take_profile(struct stall_search *ss, const struct recipe *t, const struct run_result *res)
 {
 	struct observed seen;
@@ -226,18 +152,15 @@ static void take_profile(struct stall_search *ss, const struct recipe *t, const 
 	observed_view(&res->observed, &seen);
 	ss->has_profile = true;
 	ss->first_seed = t->seed;
-	ss->startup_ns = seen.run.startup.time_ns;
-	ss->virtual_ns = res->virtual_ns;
-	ss->slices = MAX((int64_t)(res->calls - seen.run.startup.calls), (int64_t)2);
+	stall_places_init(&ss->places, &ss->h->options->cfg, res);
 	rng_init(&ss->rng, t->seed, "hunt stalls");
 	/* Nodes get the faults pause, pause-thread and slow instead. */
 	if (ss->h->has_targets || seen.run.nnodes != 1 || !ss->h->max_stall_ns)
 		return;
-	take_timeouts(ss, &seen.run, 0, ss->h->max_stall_ns);
+	stall_places_add_timeouts(&ss->places, &seen.run, 0, ss->h->max_stall_ns);
 	if (!ss->h->skips_long_stalls)
-		take_timeouts(ss, &seen.run, ss->h->max_stall_ns, LONGEST_FACTOR * reach_ns(ss->h));
-	ss->syncs = after_startup(ss, seen.run.sync_ns);
-	ss->writes = after_startup(ss, seen.run.write_ns);
+		stall_places_add_timeouts(&ss->places, &seen.run, ss->h->max_stall_ns,
+					  LONGEST_FACTOR * reach_ns(ss->h));
 }
 
 static bool has_held(struct stall stall, const struct recipe *t, const struct run_result *res)

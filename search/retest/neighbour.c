@@ -165,8 +165,11 @@ static void vary(struct change *c, uint64_t number, struct trial *n)
 		if (one_in(c, 2)) /* shrink prefers fifo, under which the seed does not change the order of threads */
 			n->cfg.sched = SCHED_POLICY_AUTO;
 	}
-	if (one_in(c, 2)) /* a bug that has moved may lie beyond the operations that shrink left */
+	if (one_in(c, 2)) { /* a bug that has moved may need more of the workload than shrink left */
 		n->scenario.ops = n->scenario.ops > INT64_MAX / 4 ? 0 : n->scenario.ops * rng_range(&c->rng, 2, 4);
+		if (what & SEED)
+			n->scenario.max_clients = n->scenario.max_keys = 0;
+	}
 }
 
 /* Keeps only the faults that count occurrences, and lets them count for ever. */
@@ -213,24 +216,85 @@ static void choose_snapshots(const struct change *c, struct trial *n)
 		snapshot_points_add(&n->points, c->around->length_ns / PARTS * i);
 }
 
+static void copy_subject(const struct subject *s, struct trial *out)
+{
+	out->cfg.seed = s->seed;
+	out->scenario = s->o.scenario;
+	out->cfg.scenario = &out->scenario;
+	plan_copy(&out->plan, &s->plan);
+	trial_set_switches(out, json_deep_copy(s->o.cfg.switches));
+}
+
+static struct stall remove_stall(struct trial *n)
+{
+	const struct stall stall = stall_of(n->switches, &n->plan);
+
+	ENSURE(stall.ns);
+	if (stall.kind == STALL_DISK)
+		plan_remove(&n->plan, stall.index);
+	else
+		json_array_remove(n->switches, stall.index);
+	return stall;
+}
+
+void neighbour_without_stall(const struct neighbourhood *around, struct trial *out)
+{
+	copy_subject(around->subject, out);
+	remove_stall(out);
+	trial_use_plan(out);
+}
+
+bool neighbour_learn_places(struct neighbourhood *around, const struct trial *observed)
+{
+	struct stall_places *places = &around->places;
+	struct observed seen;
+
+	observed_view(&observed->res.observed, &seen);
+	stall_places_init(places, &observed->cfg, &observed->res);
+	stall_places_add_timeouts(places, &seen.run, 0, VCLOCK_NEVER / 2);
+	if (stall_of(around->subject->o.cfg.switches, &around->subject->plan).kind == STALL_DISK)
+		return places->syncs.n || places->writes.n;
+	return places->ntimeouts;
+}
+
+/* The places hold only for the stored seed. Shrinking has left the least stall that fails, so this one is longer. */
+static void move_stall(struct change *c, uint64_t turn, struct trial *n)
+{
+	const struct stall_places *places = &c->around->places;
+	const struct stall stall = remove_stall(n);
+	const int64_t ns = stall.ns + (stall.ns < 3600 * NS_PER_S ? stall.ns / 2 : 0);
+	struct stall_slice slice;
+
+	if (stall.kind == STALL_DISK) {
+		stall_add_fault(c->plan, stall_place_on_disk(places, &c->rng), ns);
+		return;
+	}
+	slice = stall_place_near(places, &c->rng, &places->timeouts[turn % places->ntimeouts],
+				 turn < places->ntimeouts);
+	json_array_insert_new(n->switches, stall.index, stall_switch(slice, stall.kind, ns));
+}
+
 void neighbour_make(const struct neighbourhood *around, uint64_t number, struct trial *out)
 {
 	const struct subject *s = around->subject;
 	struct change c = {.around = around, .plan = &out->plan};
 	char stream[48];
 
-	out->cfg.seed = s->seed;
-	out->scenario = s->o.scenario;
-	out->cfg.scenario = &out->scenario;
+	copy_subject(s, out);
 	out->control = number == NEIGHBOUR_PROFILE && s->plan.n;
-	plan_copy(c.plan, &s->plan);
-	trial_set_switches(out, json_deep_copy(s->o.cfg.switches));
 	snprintf(stream, sizeof stream, "neighbour %" PRIu64, number);
 	rng_init(&c.rng, around->seed, stream);
 	if (number == NEIGHBOUR_PROFILE)
 		disarm(&c, out);
+	else if (around->first_with_new_stall && number >= around->first_with_new_stall)
+		move_stall(&c, number - around->first_with_new_stall, out);
 	else if (number >= NEIGHBOUR_VARIED)
 		vary(&c, number, out);
+	if (around->first_with_preempt && number >= around->first_with_preempt) {
+		out->cfg.preempt = PREEMPT_DEFAULT;
+		out->cfg.seed = 1 + rng_below(&c.rng, 999999999);
+		trial_set_switches(out, NULL);
+	}
 	if (plan_check(c.plan, &(struct err){0}) < 0) { /* a value is beyond what its setting allows */
 		plan_clear(c.plan);
 		plan_copy(c.plan, &s->plan);

@@ -6,6 +6,7 @@
 #include "run/host_files/epoch.h"
 #include "engine/report/text/status_line.h"
 #include "run/result.h"
+#include "run/workload/host.h"
 
 #include <inttypes.h>
 #include <libgen.h>
@@ -14,6 +15,7 @@
 #include <unistd.h>
 
 enum { KEPT_MAX = 5 }; /* run directories of one retest */
+enum { PREEMPT_SHARE = 8 };
 
 /* Neighbours with consecutive numbers. */
 struct batch {
@@ -147,11 +149,16 @@ static void progress(void *ctx)
 			 tally_bad(tally));
 }
 
-static void run_neighbours(struct retest *r, uint64_t first, uint64_t n, bool fresh_switches)
+static bool is_over(const struct retest *r)
 {
 	const struct tally *tally = &r->en.tally;
 
-	if (!n || tally->worst == STATUS_HARNESS || tally->found || tally->enough || tally->time_over)
+	return tally->worst == STATUS_HARNESS || tally->found || tally->enough || tally->time_over;
+}
+
+static void run_neighbours(struct retest *r, uint64_t first, uint64_t n, bool fresh_switches)
+{
+	if (!n || is_over(r))
 		return;
 	if (fresh_switches)
 		switch_auto_profile(&r->en);
@@ -163,6 +170,42 @@ static void run_neighbours(struct retest *r, uint64_t first, uint64_t n, bool fr
 					    .keeps_snapshots = true,
 					    .until_fail = r->options->until_fail,
 					    .for_ms = r->options->for_s * 1000});
+}
+
+static enum source_answer next_observed(void *ctx, uint64_t n, struct trial *t)
+{
+	neighbour_without_stall(&((struct batch *)ctx)->r->around, t);
+	t->cfg.observe = true;
+	return SOURCE_TRIAL;
+}
+
+static void learn_places(void *ctx, struct trial *t)
+{
+	const struct batch *b = ctx;
+
+	if (!verdict_by_host(&t->res) && neighbour_learn_places(&b->r->around, t))
+		b->r->around.first_with_new_stall = b->first;
+}
+
+static void search_with_stalls(struct retest *r, uint64_t first, uint64_t n)
+{
+	if (n && !is_over(r))
+		engine_run(&r->en, &(struct source){.ctx = &(struct batch){.r = r, .first = first},
+						    .count = 1,
+						    .next = next_observed,
+						    .result = learn_places,
+						    .aside = true});
+	run_neighbours(r, first, n, false);
+}
+
+/* The stored switches may have replaced those of -preempt, which reaches code that no profile shows. */
+static void search_with_switches(struct retest *r, uint64_t first, uint64_t n)
+{
+	const uint64_t preempted = r->subject.o.cfg.preempt == PREEMPT_OFF ? n / PREEMPT_SHARE : 0;
+
+	r->around.first_with_preempt = first + n - preempted;
+	run_neighbours(r, first, n - preempted, true);
+	run_neighbours(r, first + n - preempted, preempted, false);
 }
 
 static int configure(struct retest *r)
@@ -184,7 +227,9 @@ static int configure(struct retest *r)
 		o->cfg.epoch_s >= EPOCH_EARLIEST_DEFAULT && o->cfg.epoch_s == epoch_after(o->cfg.epoch_s - 1);
 	if (o->cfg.epoch_follows)
 		o->cfg.epoch_s = epoch_estimate(&o->cfg, o->cfg.hidden, NULL);
-	o->cfg.mirror = NULL; /* today's files are under test */
+	o->cfg.mirror = NULL;                           /* today's files are under test */
+	if (o->cfg.builtin_tool == TOOL_CHECKS_ALL - 1) /* it differs only in the wrong passes of its workloads */
+		o->cfg.builtin_tool = TOOL_CHECKS_ALL;
 	return 0;
 }
 
@@ -280,12 +325,16 @@ bool retest_misses(const struct retest *r, size_t i)
 static void run_all(struct retest *r, const char *from)
 {
 	const uint64_t runs = r->options->max_runs, first = MIN(runs, (uint64_t)NEIGHBOUR_VARIED);
-	/* A change of the code can move a race away from the stored switches. */
-	const uint64_t fresh = json_array_size(r->subject.o.cfg.switches) ? (runs - first) / 2 : 0;
+	const bool has_stall = stall_of(r->subject.o.cfg.switches, &r->subject.plan).ns > 0;
+	/* A change of the code can move a failure away from the stored switches or stall. */
+	const uint64_t fresh = has_stall || json_array_size(r->subject.o.cfg.switches) ? (runs - first) / 2 : 0;
 
 	run_neighbours(r, NEIGHBOUR_STORED, first, false);
 	run_neighbours(r, first, runs - first - fresh, false);
-	run_neighbours(r, runs - fresh, fresh, true);
+	if (has_stall)
+		search_with_stalls(r, runs - fresh, fresh);
+	else
+		search_with_switches(r, runs - fresh, fresh);
 	keep_runs(r, from);
 	for (size_t i = 0; i < r->subject.plan.n; i++)
 		if (retest_misses(r, i))
