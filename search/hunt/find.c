@@ -33,14 +33,20 @@ static unsigned ingredients_of_kind(const struct fault_kind *kind)
 	}
 }
 
+static unsigned ingredients_of_fault(const struct fault_spec *fault)
+{
+	if (!fault_spec_is_fault(fault))
+		return 0;
+	return stall_is_fault(fault) ? INGREDIENT_STALL : ingredients_of_kind(fault->kind);
+}
+
 static unsigned ingredients_of_plan(const struct plan *plan)
 {
 	unsigned ingredients = 0;
 
 	plan_each(entry, plan)
-		if (fault_spec_is_fault(&entry->spec) && plan_had_effect(entry))
-			ingredients |=
-				stall_is_fault(&entry->spec) ? INGREDIENT_STALL : ingredients_of_kind(entry->spec.kind);
+		if (plan_had_effect(entry))
+			ingredients |= ingredients_of_fault(&entry->spec);
 	return ingredients;
 }
 
@@ -51,6 +57,37 @@ unsigned ingredients_of_run(struct trial *t)
 
 	return ingredients_of_plan(trial_applied(t)) | (switches ? INGREDIENT_SWITCH : 0) |
 	       (stall ? INGREDIENT_STALL : 0);
+}
+
+void ingredients_remove(struct plan *plan, unsigned ingredients)
+{
+	bool *keep = xnewn(bool, plan->n + 1);
+
+	for (size_t i = 0; i < plan->n; i++) {
+		struct fault_spec *fault = &plan->v[i].spec;
+		const unsigned unwanted = ingredients_of_fault(fault) & ingredients;
+
+		keep[i] = !unwanted;
+		if (unwanted == INGREDIENT_LOST_OPERATION && fault_kind_has(fault->kind, "policy")) {
+			fault_spec_drop(fault, "policy|state|lose|back|disk");
+			fault_spec_put_text(fault, "policy", "none-lost");
+			keep[i] = true;
+		}
+	}
+	plan_keep(plan, keep);
+	free(keep);
+}
+
+unsigned find_needed_faults(const struct find *find)
+{
+	return find->ingredients & ~INGREDIENTS_OF_THREADS;
+}
+
+unsigned find_foreign_faults(const struct find *find, unsigned ingredients)
+{
+	const unsigned implied = find->ingredients & INGREDIENT_LOST_OPERATION ? INGREDIENT_RESTART : 0;
+
+	return ingredients & ~(find->ingredients | implied | INGREDIENTS_OF_TIMING);
 }
 
 static bool is_race(const struct cause *cause)
@@ -245,6 +282,15 @@ bool find_same_remedy(const struct find *a, const struct find *b)
 	return any_pair(a, b, proved_alike);
 }
 
+/* The ingredients of a find that is not shrunk are those that it had, so they cannot show that it needs the pin's. */
+static bool needs_other_faults(const struct find *pinned, const struct find *later)
+{
+	const unsigned needed = find_needed_faults(pinned);
+
+	return find_foreign_faults(pinned, later->ingredients) ||
+	       (needed && !(later->shrunk && (later->ingredients & needed)));
+}
+
 /*
  * The caller has tried the remedy of the earlier one in vain. That refutes a missing sync. It does not refute a race,
  * which the scheduler can also show without a switch.
@@ -260,7 +306,7 @@ bool find_differs(const struct find *earlier, const struct find *later)
 		return false;
 	if (any_pair(earlier, later, both_have_keys))
 		return !any_pair(earlier, later, overlap);
-	if (proved && !is_race(proved))
+	if ((proved && !is_race(proved)) || (earlier->pin && needs_other_faults(earlier, later)))
 		return true;
 	return earlier->ingredients && later->ingredients && !(earlier->ingredients & later->ingredients);
 }

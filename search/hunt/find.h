@@ -17,6 +17,8 @@ enum ingredient {
 	INGREDIENT_CLOCK = 1 << 5,
 	INGREDIENT_SWITCH = 1 << 6,
 	INGREDIENT_STALL = 1 << 7,
+	INGREDIENTS_OF_THREADS = INGREDIENT_SWITCH | INGREDIENT_STALL,
+	INGREDIENTS_OF_TIMING = INGREDIENTS_OF_THREADS | INGREDIENT_DELAY,
 };
 
 struct find {
@@ -61,6 +63,12 @@ static inline bool find_is_accepted(const struct find *find)
 
 /* The families of the faults that had an effect in the run, and of its switches. */
 unsigned ingredients_of_run(struct trial *t);
+/* Removes the faults of these families. Without lost operations, a power loss remains as a restart. */
+void ingredients_remove(struct plan *plan, unsigned ingredients);
+/* The families of faults that the find needs, without switches and stalls. */
+unsigned find_needed_faults(const struct find *find);
+/* Those of these families that point to another cause than the find's. One that only sets the timing does not. */
+unsigned find_foreign_faults(const struct find *find, unsigned ingredients);
 
 /* A find that needs all that the run had. It has no run counted. */
 struct find *find_new(const struct failure_group *g, struct trial *t, const char *dir);

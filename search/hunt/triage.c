@@ -204,6 +204,13 @@ static bool is_shrinkable(const struct triage *tr, const struct trial *t)
 	return tr->o->shrink_runs && verdict_status(t->res.cls) == STATUS_FAIL && !verdict_by_host(&t->res);
 }
 
+/* Whether only further runs can show that a pin file accepts a run that fits it. */
+static bool needs_proof(struct trial *t, const struct find *find)
+{
+	return find->pin &&
+	       (find->avoidance.remedy || find_needed_faults(find) || find_foreign_faults(find, ingredients_of_run(t)));
+}
+
 /* A run that does not fit a known find is examined however many were before it, or it would be accepted unseen. */
 static struct find *obvious_find(const struct triage *tr, struct trial *t, size_t group)
 {
@@ -216,7 +223,7 @@ static struct find *obvious_find(const struct triage *tr, struct trial *t, size_
 
 		if (!find_has_group(find, group) || !fits(t, find))
 			continue;
-		if (find->pin && find->avoidance.remedy)
+		if (needs_proof(t, find))
 			return NULL;
 		remedies += fitting && (find->avoidance.remedy || fitting->avoidance.remedy);
 		if (!fitting || (find_is_accepted(fitting) && !find_is_accepted(find)))
@@ -373,6 +380,47 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 	return NULL;
 }
 
+enum recurrence { SYMPTOM_STAYS, SYMPTOM_GOES, SYMPTOM_UNCLEAR };
+
+static enum recurrence repeat_without(const struct exam *x, size_t group, unsigned ingredients)
+{
+	enum recurrence recurrence = SYMPTOM_GOES;
+	struct run_result res;
+	struct plan plan = {0};
+
+	status_line_show(-1, "checking which faults run %" PRIu64 " needs", x->t->run);
+	plan_copy(&plan, trial_applied(x->t));
+	ingredients_remove(&plan, ingredients);
+	probe(x->tr, (struct probe_request){.dir = x->t->dir, .plan = &plan}, &res);
+	if (outcome_of(&res) == OUTCOME_ERROR)
+		recurrence = SYMPTOM_UNCLEAR;
+	else if (outcome_of(&res) == OUTCOME_FAILED && groups_belongs(&x->tr->finds.groups.v[group], &res))
+		recurrence = SYMPTOM_STAYS;
+	run_result_clear(&res);
+	plan_clear(&plan);
+	return recurrence;
+}
+
+/* A pin file without a remedy accepts a run that needs a fault of its families, and no foreign one. */
+static struct find *find_by_needs(const struct exam *x, size_t group)
+{
+	const struct finds *f = &x->tr->finds;
+
+	for (size_t i = 0; x->t->dir && i < f->n && f->v[i]->pin; i++) {
+		struct find *find = f->v[i];
+		const unsigned needed = find_needed_faults(find);
+		const unsigned foreign = find_foreign_faults(find, ingredients_of_run(x->t));
+
+		if (!find_has_group(find, group) || find->avoidance.remedy || !fits(x->t, find))
+			continue;
+		if (foreign && repeat_without(x, group, foreign) != SYMPTOM_STAYS)
+			continue;
+		if (!needed || repeat_without(x, group, foreign | needed) == SYMPTOM_GOES)
+			return find;
+	}
+	return NULL;
+}
+
 /* Shrinking may have ended before it tried a stall as short as -max-stall, so one run does. */
 static bool tolerate(const struct exam *x, struct find *find)
 {
@@ -446,6 +494,8 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 {
 	struct find *find = obvious_find(x->tr, x->t, group);
 
+	if (!find)
+		find = find_by_needs(x, group);
 	if (!find)
 		find = find_by_remedy(x, group);
 	if (!find)

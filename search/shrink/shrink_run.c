@@ -162,6 +162,10 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 					     : shrinker_copy(&s);
 		struct run_result made;
 
+		if (request->plan) {
+			plan_clear(c.plan);
+			plan_copy(c.plan, request->plan);
+		}
 		c.remedy = request->remedy;
 		set_power_losses(request, &c);
 		if (request->has_seed) {
