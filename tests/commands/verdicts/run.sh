@@ -232,6 +232,63 @@ disturbance() {
 	answers 2 '-strict does not pass' 'not tested.*disturbed' simrun hunt -runs 20 -strict ./touchy
 }
 
+# A stale lock keeps the server from working after any crash.
+hung_after_faults() {
+	local sweep=(simrun -j 1 -seeds 1-12 -faults crash:rate=12/m -c simrun.json)
+
+	echo '{"duration": "30s", "nodes": [{"name": "n", "cmd": "mkdir lock && sleep 5 && : >answer; exec sleep 1000"}],
+	       "workload": {"name": "client", "cmd": "until [ -e answer ]; do sleep 5.1; done"}}' >simrun.json
+	answers 2 'seeds without a fault do not make a sweep pass' 'no run with faults has evidence' "${sweep[@]}"
+	sed -i 's/until/simrun prop reachable begun; &/' simrun.json
+	answers 2 'nor does evidence from before the hang' 'only runs without faults finished' "${sweep[@]}"
+	capture simrun -shard 1/1 -shard-dir hung "${sweep[@]:1}"
+	answers 2 'a merge agrees' 'only runs without faults finished' simrun merge hung
+	sed -i 's/mkdir/mkdir -p/' simrun.json
+	succeeds 'a server that recovers passes' "${sweep[@]}"
+}
+
+pin_find() { capture simrun pin -f "$(sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1)" "$1"; }
+
+known_needs() {
+	local hunt=(simrun hunt -j 1 -runs 12 -until-fail) shrink
+	local known=("${hunt[@]}" -known known)
+
+	cat >acks.sh <<-'END'
+		: >log; sync
+		acks=$(SIMRUN_NODE=db sh db.sh | wc -l)
+		[ "$(wc -l <log)" -ge "$acks" ] || simrun fail 'a record is lost'
+	END
+	echo 'for n in 1 2; do echo ack; sleep 1; echo $n >>log; sync log; done' >db.sh
+	exits 1 'a bug that needs a crash' "${hunt[@]}" -faults crash sh acks.sh
+	mkdir known && pin_find known/early.json
+	answers 0 '-known accepts it when a power loss shows it' '^known, in' "${known[@]}" -shrink 0 -faults power sh acks.sh
+	for shrink in 0 30; do
+		echo 'for n in 1 2; do echo $n >>log; echo ack; sleep 1; done' >db.sh
+		answers 1 "but not a missing sync (-shrink $shrink)" '^known, not seen' \
+			"${known[@]}" -shrink "$shrink" -faults power sh acks.sh
+		echo 'echo ack; sleep 2' >db.sh
+		answers 1 "nor a run that had a crash and needs none (-shrink $shrink)" '^known, not seen' \
+			"${known[@]}" -shrink "$shrink" -fault crash:node=db,at=1s,downtime=1ms sh acks.sh
+	done
+}
+
+moved_stall() {
+	local test
+
+	cc -pthread -o late "$top/tests/threads/stalls/late.c" || return
+	cc -pthread -o machine "$top/tests/threads/stalls/machine.c" || return
+	for test in 'late sleep' 'machine process' 'machine disk'; do
+		echo "exec ./$test 150" >slow.sh
+		answers 1 "$test: needs a slow machine" 'slow machine' simrun hunt -j 1 -runs 40 -until-fail sh slow.sh
+		pin_find slow.json
+		echo "sleep 20; exec ./$test 150" >slow.sh
+		answers 1 "$test: retest moves the stall" 'has only moved' simrun retest -j 1 -runs 30 -until-fail slow.json
+		says "$test: and keeps that run" '^reproduce: '
+		echo "exec ./$test 5000" >slow.sh
+		answers 0 "$test: a fix passes" '^PASS' simrun retest -j 1 -runs 10 slow.json
+	done
+}
+
 [ $# != 0 ] || set -- evidence retest strict nodes workloads no_tests malformed_fail thin mutate explore disturbance
 for part; do
 	rm -rf .simrun

@@ -202,6 +202,14 @@ part_replay() {
 	equal 'another binary replays the run' "$(last_hash)" "$hash"
 }
 
+part_old_checks() {
+	local test=(./cluster.sh bank none -within 1s -- ./store careful no-commit)
+	answers 1 'transfers without an effect' 'but the acknowledged transfers leave' "${calm[@]}" "${test[@]}"
+	sed -i 's/"builtin_tool": [0-9]*/"builtin_tool": 2/' .simrun/seed-1/run.json
+	answers 1 'retest has the checks of today for an old run' 'acknowledged transfers' simrun retest -runs 1 seed-1
+	answers 125 'the old run itself keeps its own' 'passes now' simrun shrink seed-1
+}
+
 part_shrink() {
 	answers 1 'shrink: a failure' '^FAIL ' "${calm[@]}" ./cluster.sh register sticky -for 1s "${client[@]}"
 	capture simrun shrink seed-1
@@ -237,7 +245,7 @@ part_hunts() {
 runs=4
 case ${1:-} in
 '') set -- workloads unknown final usage config replay shrink ;;
-long) set -- models commands python hunts ;;
+long) set -- models commands python hunts old_checks ;;
 soak) runs=200 && set -- hunts ;;
 esac
 for part; do "part_$part"; done

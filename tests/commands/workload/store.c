@@ -3,10 +3,14 @@
  *
  *   store serve PORT WORKLOAD [BUG]   the server; it keeps its log in the working directory
  *   store client                      a client program for the port in SIMRUN_TARGET
+ *   store careful BUG                 the same, but it connects for each request, so few outcomes are unknown
  *   store ask PORT REQUEST            prints the result of one request, for shell commands
  *
  * BUG is "logic" for a mistake of the workload's own, "stale" for reads that lag, "forget" for a server without a log,
  * "read-only" for one that refuses writes, and "sticky" for one that acknowledges writes but ignores them.
+ * After a restart, "lose-one" lacks the last write, "deaf" ignores writes and "hang" does not answer; the first value
+ * that is read is no number with "garble", no JSON with "zeros", and one that no client wrote with "invent".
+ * The client's bugs are "no-commit", which does not send writes, and "throw", an error for one type of request.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -17,6 +21,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -25,6 +30,7 @@ enum { CONNECTIONS_MAX = 256, REQUEST_MAX = 4096, LAG_MS = 500, MISTAKE_PERIOD =
 static const char *workload, *bug = "";
 static json_t *state, *old_state; /* objects by key */
 static unsigned changes;
+static bool restarted;
 
 static bool is(const char *a, const char *b)
 {
@@ -175,7 +181,7 @@ static json_t *answer_to(const char *line, size_t len, int log)
 	answer = perform(copy, request, false);
 	writes = !json_equal(copy, state);
 	json_decref(copy);
-	if (writes && !is(bug, "sticky")) {
+	if (writes && !is(bug, "sticky") && !(restarted && is(bug, "deaf"))) {
 		json_decref(answer);
 		if (!is(bug, "forget") && (write(log, line, len) != (ssize_t)len || fsync(log)))
 			exit(1);
@@ -198,10 +204,15 @@ static int recover(const char *port)
 	FILE *lines = fdopen(dup(log), "r");
 	char line[REQUEST_MAX];
 	off_t good = 0;
+	struct stat status;
 
+	fstat(log, &status);
 	state = json_object();
 	for (json_t *request; fgets(line, sizeof line, lines) && strchr(line, '\n'); good += (off_t)strlen(line)) {
-		request = json_loads(line, 0, NULL);
+		const bool is_lost = is(bug, "lose-one") && good + (off_t)strlen(line) == status.st_size;
+
+		restarted = true;
+		request = is_lost ? NULL : json_loads(line, 0, NULL);
 		if (!request)
 			break;
 		json_decref(perform(state, request, false));
@@ -225,6 +236,34 @@ struct connection {
 	size_t len;
 };
 
+/* The first number that the answer has read, or NULL. */
+static const char *first_value(const char *answer)
+{
+	const char *step = strstr(answer, "[\"r\","), *at = step ? strchr(step + 5, ',') : strstr(answer, "\"value\":");
+
+	if (at && !step)
+		at = strrchr(at, ':');
+	if (at)
+		at += strspn(at, ":,[");
+	return at && *at >= '0' && *at <= '9' ? at : NULL;
+}
+
+static void send_answer(int fd, const char *text)
+{
+	const char *damage = is(bug, "garble")   ? "\"1@#x\""
+			     : is(bug, "zeros")  ? "\"\\u0000\""
+			     : is(bug, "invent") ? "99999"
+						 : NULL;
+	const char *value = restarted && damage ? first_value(text) : NULL;
+
+	if (value) {
+		dprintf(fd, "%.*s%s%s\n", (int)(value - text), text, damage, value + strspn(value, "0123456789"));
+		bug = "";
+	} else if (!restarted || !is(bug, "hang")) {
+		dprintf(fd, "%s\n", text);
+	}
+}
+
 /* Returns false if the connection is over. */
 static bool serve_connection(int fd, struct connection *c, int log)
 {
@@ -240,7 +279,7 @@ static bool serve_connection(int fd, struct connection *c, int log)
 	answer = answer_to(c->line, c->len, log);
 	c->len = 0;
 	text = json_dumps(answer, JSON_COMPACT);
-	dprintf(fd, "%s\n", text);
+	send_answer(fd, text);
 	free(text);
 	json_decref(answer);
 	return true;
@@ -280,8 +319,10 @@ static FILE *connect_to(const char *port)
 	const struct sockaddr_in address = address_of(port);
 	const int fd = socket(AF_INET, SOCK_STREAM, 0);
 
-	if (connect(fd, (const struct sockaddr *)&address, sizeof address))
-		exit(1);
+	if (connect(fd, (const struct sockaddr *)&address, sizeof address)) {
+		close(fd);
+		return NULL;
+	}
 	return fdopen(fd, "r");
 }
 
@@ -290,6 +331,8 @@ static char *exchange(FILE *server, const char *request)
 	static char *answer;
 	static size_t room;
 
+	if (!server)
+		exit(1);
 	dprintf(fileno(server), "%.*s\n", (int)strcspn(request, "\n"), request);
 	if (getline(&answer, &room, server) <= 0 || !strchr(answer, '\n'))
 		exit(1);
@@ -300,8 +343,46 @@ static int relay(const char *port)
 {
 	FILE *server = connect_to(port);
 
+	if (!server)
+		return 1;
 	for (char line[REQUEST_MAX]; fgets(line, sizeof line, stdin); fflush(stdout))
 		fputs(exchange(server, line), stdout);
+	return 0;
+}
+
+/* What a client with a bug answers without asking the server, or NULL. */
+static json_t *own_answer(const char *line)
+{
+	json_t *request = json_loads(line, 0, NULL), *answer = NULL;
+	const char *type = json_string_value(json_object_get(request, "type"));
+	const bool writes = is(type, "txn") ? strstr(line, "\"w\"") || strstr(line, "\"append\"")
+					    : !is(type, "read") && !is(type, "dequeue") && !is(type, "open");
+
+	if (is(bug, "no-commit") && writes)
+		answer = is(type, "txn") ? success(request, "txn", json_object_get(request, "txn"))
+					 : success(request, "id", json_true());
+	else if (is(bug, "throw") && writes && !is(type, "write"))
+		answer = json_pack("{sssiss}", "type", "error", "code", 13, "text", "KeyError");
+	json_decref(request);
+	return answer;
+}
+
+static int relay_carefully(const char *port)
+{
+	for (char line[REQUEST_MAX]; fgets(line, sizeof line, stdin); fflush(stdout)) {
+		json_t *answer = own_answer(line);
+		FILE *server = answer ? NULL : connect_to(port);
+
+		if (server) {
+			fputs(exchange(server, line), stdout);
+			fclose(server);
+			continue;
+		}
+		answer = answer ? answer : failure(11);
+		json_dumpf(answer, stdout, JSON_COMPACT);
+		putchar('\n');
+		json_decref(answer);
+	}
 	return 0;
 }
 
@@ -328,6 +409,10 @@ int main(int argc, char **argv)
 	json_object_seed(1);
 	if (argc == 2 && is(argv[1], "client") && target)
 		return relay(target);
+	if (argc == 3 && is(argv[1], "careful") && target) {
+		bug = argv[2];
+		return relay_carefully(target);
+	}
 	if (argc == 4 && is(argv[1], "ask"))
 		return ask(argv[2], argv[3]);
 	if (argc < 4 || !is(argv[1], "serve"))
