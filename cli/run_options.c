@@ -309,6 +309,11 @@ static const struct option options[] = {
 	{"keep", NULL, FOR_NEW, "keep the run directory of passing runs too", FLAG_IN(OPTS, keep)},
 	{"keep-files", "SIZE|all|off", FOR_NEW | FOR_SHRINK,
 	 "how much of the files that a run wrote goes into its run\ndirectory; default 64M", .set = files_set_keep},
+	{"keep-inputs", "SIZE|all|off", FOR_NEW | FOR_SHRINK | FOR_RETEST,
+	 "the space in .simrun for copies of the files that runs read;\ndefault 1G", .set = files_set_keep_inputs},
+	{"inputs", "auto|recorded|current", FOR_REPLAY | FOR_SHRINK | FOR_WHY,
+	 "the version of changed files that guests get; auto is the\nrecorded one if only system files have changed",
+	 CHOICE_IN(OPTS, inputs, "value", "auto|recorded|current")},
 	{"copy-out", "PATTERN[:DIR]", FOR_RUN | FOR_REPLAY,
 	 "copy the matching files that the run wrote to the host, in\nplace or into DIR; with several seeds into DIR/seed-N\n"
 	 "(default .simrun/copied); may be repeated", .set = files_set_copy_out},

@@ -6,9 +6,8 @@
 
 struct job {
 	struct trial trial;
-	struct sites sites;                  /* what cfg.sites points to */
-	struct site first_choice;            /* the first sample's site, while the second is taken */
-	uint64_t site_found_turn[SITES_MAX]; /* for each of `sites`; 0: known before, or its second sample failed */
+	struct sites sites;       /* what cfg.sites points to */
+	struct site first_choice; /* the first sample's site, while the second is taken */
 	unsigned site_restarts, date_restarts;
 	int own_trace;       /* cfg.trace_fd, if it is a file of this job alone; or -1 */
 	json_t *header;      /* the contents of run.json, once the run has ended; may be NULL */

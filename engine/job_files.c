@@ -5,6 +5,7 @@
 #include "run/config/hidden.h"
 #include "run/result/judge.h"
 #include "engine/rundir/copy_out.h"
+#include "engine/rundir/input_store.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir.h"
 
@@ -166,6 +167,9 @@ void job_files_store(struct engine *en, struct job *job)
 		reporter_message(&en->reporter, "%s", e.msg);
 		free(t->dir);
 		t->dir = NULL;
+	} else if (!en->store_failed && input_store_keep(t->dir, en->o->keep_inputs, &e) < 0) {
+		en->store_failed = true;
+		reporter_message(&en->reporter, "not all files that the runs read are kept for replays: %s", e.msg);
 	}
 }
 

@@ -33,24 +33,14 @@ static bool is_later_tier(const struct job *job)
 	return job->trial.res.site.generated && job->site_restarts;
 }
 
-/* run_result.shared_site counts instructions, so it misses a computation that was noticed because they are slow. */
-static bool needs_site_of_computation(const struct job *job)
+/* A stored run has its sites in run.json. */
+static void warn_of_site(struct engine *en)
 {
-	for (size_t i = 0; i < job->sites.n; i++)
-		if (job->site_found_turn[i] && job->site_found_turn[i] < job->trial.res.site_needed_turn[i])
-			return true;
-	return job->trial.res.shared_site;
-}
-
-static void warn_of_site(struct engine *en, const char *cause)
-{
-	if (en->warned_of_site)
+	if (en->warned_of_site || en->o->cfg.sites)
 		return;
 	en->warned_of_site = true;
-	reporter_message(&en->reporter,
-			 "a busy loop %s, so a seed's hash may depend on " RUNDIR_PARENT
-			 "/sites.json and the machine's speed; use simrun replay to repeat a run exactly",
-			 cause);
+	reporter_message(&en->reporter, "a run used a busy-wait site, so a seed's hash may depend on " RUNDIR_PARENT
+					"/sites.json; simrun replay repeats a run without that file");
 }
 
 /* A thread spins in a loop that has to be counted. `resampled`: the attempt had run_config.resample. */
@@ -68,10 +58,7 @@ static void learn_site(struct engine *en, struct job *job, bool resampled, bool 
 	if (resampled && !res->sample.turn)
 		res->site = job->first_choice;
 	note_site(en, &job->trial, announce);
-	if (!res->sample.exact || is_later_tier(job))
-		warn_of_site(en, "changes its path");
-	if (sites_add(&job->sites, &res->site))
-		job->site_found_turn[job->sites.n - 1] = res->sample.turn;
+	sites_add(&job->sites, &res->site);
 	cfg->find_sites = ++job->site_restarts < SITE_RESTARTS_MAX && job->sites.n < SITES_MAX;
 	memset(cfg->echoed, 0, sizeof cfg->echoed);
 }
@@ -92,8 +79,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else {
-		if (needs_site_of_computation(job) && !en->o->cfg.sites) /* a replay has the sites of its recording */
-			warn_of_site(en, "runs the same code as an earlier computation");
+		if (res->used_site)
+			warn_of_site(en);
 		return false;
 	}
 	run_result_clear(res);

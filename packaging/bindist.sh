@@ -28,7 +28,7 @@ cat >"$licences/README" <<'END'
 lib/simrun holds unmodified copies of the libraries below. Each has its own licence: see PACKAGE.copyright here, and
 the licence texts beside it. You can replace a library with another build, or delete it to use the system's.
 
-Some are under the LGPL. If you distribute this archive, offer their source with it. On the distribution that
+Some are under the LGPL or the GPL. If you distribute this archive, offer their source with it. On the distribution that
 built the archive, "apt-get source SOURCE" fetches it.
 
 END
@@ -36,12 +36,15 @@ END
 printf 'Built on: %s\n\n' "$(. /etc/os-release && echo "$PRETTY_NAME")" >>"$licences/README"
 printf '%-24s %-16s %s\n' LIBRARY PACKAGE SOURCE >>"$licences/README"
 while IFS= read -r path; do
-	# glibc must match the host's dynamic linker, and a user's model can need the host's newer C++ runtime.
-	case ${path##*/} in libc.so.* | libm.so.* | libdl.so.* | libpthread.so.* | librt.so.* | libstdc++.so.* | libgcc_s.so.*) continue ;; esac
+	case ${path##*/} in
+	libc.so.* | libm.so.* | libdl.so.* | libpthread.so.* | librt.so.*) continue ;; # they must match the host's dynamic linker
+	libstdc++.so.* | libgcc_s.so.*) place=$bundle/fallback ;; # see run/image/libarchive.c
+	*) place=$bundle ;;
+	esac
 	package=$(package_of "$path")
 	notice=/usr/share/doc/$package/copyright
 	[ -f "$notice" ] || die "$notice is missing, and the archive must hold it; reinstall $package with its documentation"
-	install -m 644 "$path" "$bundle"
+	install -D -m 644 -t "$place" "$path"
 	install -m 644 "$notice" "$licences/$package.copyright"
 	# shellcheck disable=SC2016 # dpkg-query expands them
 	printf '%-24s %-16s %s\n' "${path##*/}" "$package" \
@@ -54,7 +57,7 @@ for text in /usr/share/common-licenses/*; do
 	if [ "${text##*/}" = GPL-3 ] || grep -qF "$text" "$licences"/*.copyright; then install -m 644 "$text" "$licences"; fi
 done
 
-glibc=$(objdump -p "$root/bin/simrun" "$bundle"/* | grep -oE 'GLIBC_[0-9.]+' | sort -V | tail -n 1)
+glibc=$(find "$root/bin/simrun" "$bundle" -type f -exec objdump -p {} + | grep -oE 'GLIBC_[0-9.]+' | sort -V | tail -n 1)
 cat >"$root/README" <<END
 simrun $full_version for x86-64 Linux, with glibc ${glibc#GLIBC_} or later.
 

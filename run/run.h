@@ -41,6 +41,8 @@ enum { PROCFS_HELD_IS_RUNNING = 3 };
 enum { PROCFS_RESIDENT_FOLLOWS_USE = 3 };
 /* From this builtin_tool on, guests find the running simrun on every PATH. */
 enum { TOOL_ON_EVERY_PATH = 2 };
+/* From this builtin_tool on, /dev/simrun/lib is a directory, and not a link that names the binary's own. */
+enum { TOOL_HIDES_ITS_DIRECTORY = 4 };
 
 /* run/config_table.c has the defaults, ranges and keys of these members. */
 struct run_config {
@@ -89,6 +91,7 @@ struct run_config {
 
 	/* ---- Inputs that select a version of a behaviour (docs/compatibility.md). ---- */
 	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
+	unsigned hash_version;   /* from 1: the hash omits arguments that a syscall ignores (kernel/abi/used_args.h) */
 	unsigned procfs_version; /* from 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */
 	unsigned abi_version;    /* from 1: guests see more of Linux (docs/compatibility.md); 0: as in 0.1.0 */
 	unsigned time_model;     /* from 1: a starved node's work takes time; docs/compatibility.md lists the versions */
@@ -120,6 +123,7 @@ struct run_config {
 	const struct snapshot_points *snapshot_points; /* where a run of a family takes snapshots; NULL: nowhere */
 	int pin_cpu;             /* the CPU of this run, -1: any one */
 	bool find_sites;         /* break off when there is one more to count: run_result.again */
+	bool sites_complete;     /* but do not: this run was made before, with no other than `sites` */
 	struct loop_sample resample; /* break off at the start of this sample's time slice, and choose its site again */
 	bool epoch_follows;      /* a newer file of the host ends the run with run_result.later_epoch_s */
 	int64_t until_ns;        /* replay: stop there, in virtual time since the start; 0: no such stop */
@@ -178,8 +182,7 @@ struct run_result {
 	int64_t supervisor_us, guests_us, checker_us; /* of real processor time */
 	int64_t polled_ns;       /* the part of virtual_ns that clock reads took */
 	bool busy_loop;          /* a loop has done the whole work after which it is preempted (tracer/preempt/busy.h) */
-	bool shared_site;        /* a loop was preempted at a site that an earlier, long computation had passed */
-	uint64_t site_needed_turn[SITES_MAX]; /* when a thread was first preempted at each of run_config.sites; or 0 */
+	bool used_site;          /* one of run_config.sites was counted in a process */
 	uint64_t calls, hash;
 	uint64_t trace_hash;     /* of the trace's lines, but for calls and the verdict on the history; 0: no trace */
 	uint64_t *windows;       /* hash after every RUNHASH_WINDOW calls; owned */

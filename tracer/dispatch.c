@@ -19,6 +19,7 @@
 #include "tracer/process/exit.h"
 #include "tracer/process/task_life.h"
 #include "tracer/sys/aio/request.h"
+#include "kernel/abi/used_args.h"
 #include "tracer/sys/mem/mem.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/preempt/preempt.h"
@@ -46,12 +47,16 @@ static void hash_call(struct sim *s, struct call *c, int64_t result)
 				.nr = (uint32_t)c->nr,
 				.clock_reads = c->clock_reads};
 	const char *spec = c->row ? c->row->args : "";
+	uint64_t arg[6];
 
+	memcpy(arg, c->arg, sizeof arg);
+	if (s->cfg->hash_version)
+		syscall_clear_unused(c->nr, arg);
 	for (int i = 0; i < 6; i++) {
 		enum sysarg_kind k = sysarg_next(&spec);
 		if (k == ARG_END)
 			break;
-		r.arg[i] = sysarg_hashed(k, c->arg[i]);
+		r.arg[i] = sysarg_hashed(k, arg[i]);
 	}
 	r.result = !c->row || (c->row->flags & SYSF_HASH_RESULT) || result < 0 ? result : 0;
 	runhash_bytes(&s->hash, &r, sizeof r);

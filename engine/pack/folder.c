@@ -16,9 +16,11 @@ static struct opened {
 	struct opened *next;
 	struct stored_run run;
 } *opened;
+static const struct stored_run *entered;
 
 void folder_close_all(void)
 {
+	entered = NULL;
 	while (opened) {
 		struct opened *first = opened;
 
@@ -96,10 +98,17 @@ int folder_enter(const char *dir, struct run_options *o, const struct rundir_rec
 		printable_error(e.msg);
 		return STATUS_HARNESS;
 	}
+	entered = r;
 	/* The program of a mirror need not be on the host, and one below -at is not at that path. */
 	if (!o->cfg.argv[0] || o->cfg.mirror || (o->cfg.at && input_path_below(o->cfg.argv[0], o->cfg.at)))
 		return 0;
 	return check_program(o->cfg.argv[0], o->env.v, &status) < 0 ? status : 0;
+}
+
+const struct inputs_state *folder_inputs(void)
+{
+	ENSURE(entered);
+	return &entered->state;
 }
 
 void folder_replay_command(struct buf *out, const char *dir)

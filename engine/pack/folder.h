@@ -2,6 +2,7 @@
 #ifndef PACK_FOLDER_H
 #define PACK_FOLDER_H
 
+#include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir.h"
 
 /* The run directory of an archive, which is temporary; any other word as it is. NULL with *e. */
@@ -13,6 +14,8 @@ const char *folder_origin(const char *dir);
  * files. Returns 0, or an exit status after printing why the run cannot be made here.
  */
 int folder_enter(const char *dir, struct run_options *o, const struct rundir_record *rec);
+/* Of the run that was entered last. */
+const struct inputs_state *folder_inputs(void);
 /* Appends "simrun replay DIR". */
 void folder_replay_command(struct buf *out, const char *dir);
 /* Closes every run that was opened, and removes the temporary directories. */

@@ -6,11 +6,11 @@
 #include "run/config/json_text.h"
 #include "run/host_files/source.h"
 #include "engine/rundir/inputs.h"
+#include "engine/rundir/private_file.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -197,48 +197,20 @@ static int write_archive(struct packer *p, int fd, const struct inputs *in)
 	return rc;
 }
 
-/* Only the user may read it, because it can hold files that only the user may read. */
-static int create(const char *archive, bool *named)
-{
-	char *dir = xstrdup(archive);
-	int fd = open(dirname(dir), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
-
-	*named = fd < 0 && errno == EOPNOTSUPP;
-	if (*named && (!unlink(archive) || errno == ENOENT))
-		fd = open(archive, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	free(dir);
-	return fd;
-}
-
-static int give_name(int fd, const char *archive, struct err *e)
-{
-	char *link = xasprintf("/proc/self/fd/%d", fd);
-	int rc = 0;
-
-	if ((unlink(archive) < 0 && errno != ENOENT) ||
-	    linkat(AT_FDCWD, link, AT_FDCWD, archive, AT_SYMLINK_FOLLOW) < 0)
-		rc = err_set(e, errno, "cannot create it");
-	free(link);
-	return rc;
-}
-
+/* It is private, because it can hold files that only the user may read. */
 static int write_file(struct packer *p, const char *archive, const struct inputs *in)
 {
 	struct stat st;
-	bool named;
-	int fd, rc;
+	struct private_file file;
+	int rc;
 
 	if (!lstat(archive, &st) && !S_ISREG(st.st_mode))
 		return err_set(p->e, 0, "it exists and is not a regular file");
-	fd = create(archive, &named);
-	if (fd < 0)
+	if (private_file_create(&file, AT_FDCWD, archive) < 0)
 		return err_set(p->e, errno, "cannot create it");
-	rc = write_archive(p, fd, in);
-	if (!rc && !named)
-		rc = give_name(fd, archive, p->e);
-	if (rc < 0 && named)
-		unlink(archive);
-	close(fd);
+	rc = write_archive(p, file.fd, in);
+	if (private_file_close(&file, !rc) < 0)
+		return err_set(p->e, errno, "cannot create it");
 	return rc;
 }
 

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FILES_SHOWN = 20, CHANGES_SHOWN = 10, MIB = 1 << 20 };
+enum { FILES_SHOWN = 20, MIB = 1 << 20 };
 
 static bool holds_content(const struct input *f)
 {
@@ -122,28 +122,13 @@ static void report(const struct stored_run *r, const char *archive, const struct
 
 static int check_inputs(struct stored_run *r, const char *dir, struct err *e)
 {
-	size_t missing;
-
 	if (!r->has_inputs)
 		return err_set(e, 0, "%s has no " INPUTS_FILE "; run the seed again with this simrun, then pack it",
 			       dir);
 	if (r->inputs.incomplete)
 		return err_set(e, 0, "%s cannot be packed: the run used too many paths to record them", dir);
 	stored_run_compare(r);
-	missing = stored_run_missing(r);
-	for (size_t i = 0; i < MIN(missing, CHANGES_SHOWN); i++) {
-		struct buf line = {0};
-
-		input_change_describe(&line, &r->inputs.changes.v[i]);
-		printable_error(line.data);
-		buf_clear(&line);
-	}
-	if (missing)
-		return err_set(
-			e, 0,
-			"%s cannot be packed: %zu of its inputs %s not as recorded; restore them, or repeat the search",
-			dir, missing, missing == 1 ? "is" : "are");
-	return 0;
+	return stored_run_restore(r, e) < 0 ? err_wrap(e, "%s cannot be packed", dir) : 0;
 }
 
 int pack_run(const struct pack_options *o, struct err *e)

@@ -95,10 +95,22 @@ static void note_machine(const struct inputs *in, struct buf *notes)
 		buf_addf(notes,
 			 "the run was made under Linux %s; this is %s, where addresses and so the hash may differ\n",
 			 in->kernel, host.release);
-	if (in->incomplete)
-		buf_adds(notes, "the run used too many paths for " INPUTS_FILE "; the rest are this machine's\n");
 	buf_clear(&lacking);
 	buf_clear(&extra);
+}
+
+/* With the same extensions, programs still see other caches and another vendor. */
+static void note_processor_model(const struct inputs *in, struct buf *notes)
+{
+	struct buf then = {0}, now = {0};
+
+	cpu_name(&in->cpu, &then);
+	cpu_name(cpu_of_host(), &now);
+	if (then.len && now.len && strcmp(then.data, now.data) != 0 && !cpu_features_differ(&in->cpu, cpu_of_host()))
+		buf_addf(notes, "the run was made on another processor (%s); this one (%s) has the same extensions\n",
+			 then.data, now.data);
+	buf_clear(&then);
+	buf_clear(&now);
 }
 
 /* Keeps what is known to be as recorded. The sandbox takes everything else from the host when a guest asks for it. */
@@ -137,14 +149,22 @@ static void note_overridden(const struct inputs *in, struct buf *notes)
 		buf_addf(notes, "nor do they see %zu more such differences\n", changes->n - CHANGES_SHOWN);
 }
 
+/* Whether guests get the changes, and not the recorded state. */
+static bool shows_changes(const struct stored_run *r, const struct run_options *o)
+{
+	return stored_run_missing(r) || (o->inputs == INPUTS_CURRENT && r->inputs.changes.n && !r->inputs.archive);
+}
+
 static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *notes)
 {
 	struct inputs *in = &r->inputs;
 
-	if (!in->archive)
+	if (r->restored)
+		buf_adds(notes, "guests get the recorded files; -inputs current gives them today's\n");
+	else if (!in->archive)
 		buf_addf(notes, "guests see %s as recorded: at %s, as user %u, with the recorded owners and times\n",
 			 in->checkout ? in->checkout : "the files", in->cwd, in->uid);
-	if (!stored_run_missing(r)) {
+	if (!shows_changes(r, o)) {
 		note_overridden(in, notes);
 		input_changes_clear(&in->changes);
 	} else if (!in->archive) {
@@ -154,15 +174,15 @@ static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *
 	start_at(&o->cfg, in->cwd);
 }
 
-static bool needs_mirror(const struct stored_run *r)
+static bool needs_mirror(const struct stored_run *r, const struct run_options *o)
 {
 	const struct inputs *in = &r->inputs;
 	const struct auxv_layout auxv = auxv_layout_of_host();
 
-	if (in->archive || in->of_mirror || is_moved(in) || is_other_user(in))
+	if (r->restored || in->archive || in->of_mirror || is_moved(in) || is_other_user(in))
 		return true;
 	/* With changed contents the hash is lost anyway, and the host's tree has the right paths and user. */
-	return !stored_run_missing(r) &&
+	return !shows_changes(r, o) &&
 	       (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()) || auxv_layouts_differ(&in->auxv, &auxv));
 }
 
@@ -178,12 +198,70 @@ static int check_model(const struct inputs *in, const struct run_options *o, str
 		       model);
 }
 
+/* A rebuilt program may need today's libraries, so guests get all recorded files or none. */
+static bool only_system_has_changed(const struct stored_run *r)
+{
+	const struct input_changes *changes = &r->inputs.changes;
+	const size_t missing = stored_run_missing(r);
+	bool any = false;
+
+	for (size_t i = 0; i < changes->n; i++) {
+		if (inputs_is_system_path(&r->inputs, changes->v[i].path))
+			any = true;
+		else if (i < missing)
+			return false;
+	}
+	return any;
+}
+
+static int restore_if_wanted(struct stored_run *r, const struct run_options *o, struct buf *notes, struct err *e)
+{
+	struct err why = {0};
+
+	if (r->archive && o->inputs == INPUTS_CURRENT)
+		return err_set(e, 0, "-inputs current needs a run directory; an archive has its own files");
+	if (!r->inputs.changes.n)
+		return 0;
+	if (o->inputs == INPUTS_RECORDED)
+		return stored_run_restore(r, e);
+	if (o->inputs == INPUTS_CURRENT || r->inputs.archive || !only_system_has_changed(r))
+		r->state.restorable = !stored_run_first_lost(r);
+	else if (stored_run_restore(r, &why) < 0)
+		buf_addf(notes, "guests get today's files: %s\n", why.msg);
+	return 0;
+}
+
+static int present_files(struct stored_run *r, struct run_options *o, const struct rundir_record *rec,
+			 struct buf *notes, struct err *e)
+{
+	struct err why = {0};
+
+	if (restore_if_wanted(r, o, notes, e) < 0)
+		return -1;
+	if (!needs_mirror(r, o)) {
+		r->state.as_recorded = !r->inputs.changes.n;
+		return 0;
+	}
+	if (!stored_run_collect(r, &why)) {
+		use_mirror(r, o, notes);
+		r->state.as_recorded = !r->inputs.changes.n;
+		r->state.restorable &= !r->state.as_recorded;
+		return 0;
+	}
+	if (r->inputs.archive || o->inputs == INPUTS_RECORDED)
+		return err_set(e, 0, "%s", why.msg);
+	buf_addf(notes, "guests see this machine's user, owners and times, not the recorded ones: %s\n", why.msg);
+	show_at_recorded_path(o, rec, r->inputs.checkout);
+	return 0;
+}
+
 int relocate(struct stored_run *r, struct run_options *o, const struct rundir_record *rec, struct buf *notes,
 	     struct err *e)
 {
 	struct inputs *in = &r->inputs;
-	struct err why = {0};
 
+	if (!r->has_inputs && o->inputs == INPUTS_RECORDED)
+		return err_set(e, 0, "-inputs recorded needs its " INPUTS_FILE ", and it has none");
 	if (!r->has_inputs)
 		return relocate_unrecorded(r, o, rec, notes, e);
 	if (check_model(in, o, e) < 0)
@@ -193,16 +271,10 @@ int relocate(struct stored_run *r, struct run_options *o, const struct rundir_re
 	stored_run_compare(r);
 	if (!in->archive && (!in->checkout || chdir(in->checkout) < 0))
 		return err_set(e, errno, "the run was made in %s", in->directory);
-	note_machine(in, notes);
-	if (!needs_mirror(r))
-		return 0;
-	if (!stored_run_collect(r, &why)) {
-		use_mirror(r, o, notes);
-		return 0;
-	}
-	if (in->archive)
-		return err_set(e, 0, "%s", why.msg);
-	buf_addf(notes, "guests see this machine's user, owners and times, not the recorded ones: %s\n", why.msg);
-	show_at_recorded_path(o, rec, in->checkout);
-	return 0;
+	note_machine(in, &r->state.machine);
+	buf_add(notes, r->state.machine.data, r->state.machine.len);
+	note_processor_model(in, &r->state.machine);
+	if (in->incomplete)
+		buf_adds(notes, "the run used too many paths for " INPUTS_FILE "; the rest are this machine's\n");
+	return present_files(r, o, rec, notes, e);
 }

@@ -4,7 +4,7 @@
 #include "engine/pack/unpack.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
-#include "engine/rundir/inputs.h"
+#include "engine/rundir/input_store.h"
 #include "engine/rundir/rundir.h"
 
 #include <errno.h>
@@ -90,6 +90,7 @@ void stored_run_close(struct stored_run *r)
 	if (r->has_store)
 		close(r->inputs.store);
 	inputs_clear(&r->inputs);
+	buf_clear(&r->state.machine);
 	free(r->dir);
 	free(r->archive);
 	*r = (struct stored_run){0};
@@ -168,7 +169,7 @@ size_t stored_run_missing(const struct stored_run *r)
 {
 	size_t n = 0;
 
-	while (n < r->inputs.changes.n && r->inputs.changes.v[n].kind < INPUT_VANISHED)
+	while (!r->restored && n < r->inputs.changes.n && r->inputs.changes.v[n].kind < INPUT_VANISHED)
 		n++;
 	return n;
 }
@@ -176,6 +177,78 @@ size_t stored_run_missing(const struct stored_run *r)
 static bool wants_copy(const struct input *f)
 {
 	return input_needs_content(f) && !f->stored && !f->unstable;
+}
+
+/* Closes `fd`. */
+static int take_content(struct stored_run *r, struct input *f, int fd, struct err *e)
+{
+	struct inputs *in = &r->inputs;
+	uint64_t digest;
+
+	if (!r->has_store) {
+		in->store = unnamed_file(e);
+		r->has_store = in->store >= 0;
+	}
+	if (r->has_store) {
+		f->offset = lseek(in->store, 0, SEEK_END);
+		f->stored = input_digest(fd, in->store, &digest) == f->size && digest == f->digest;
+		if (!f->stored)
+			err_set(e, errno, "cannot copy %s to a temporary file", f->path);
+	}
+	close(fd);
+	return f->stored ? 0 : -1;
+}
+
+static bool is_image(const struct inputs *in, const char *path)
+{
+	const struct input_root *root = in->roots;
+
+	while (root && strcmp(root->source, path) != 0)
+		root = root->next;
+	return root != NULL;
+}
+
+/* The target of a link is in the record itself. */
+static bool can_restore(const struct stored_run *r, const char *path)
+{
+	const struct input *f = is_image(&r->inputs, path) ? NULL : inputs_find(&r->inputs, path);
+	const int fd = f && wants_copy(f) ? input_store_open(r->dir, &r->inputs, f) : -1;
+
+	return fd >= 0 ? !close(fd) : f && S_ISLNK(f->mode);
+}
+
+const struct input_change *stored_run_first_lost(const struct stored_run *r)
+{
+	const size_t missing = stored_run_missing(r);
+
+	for (size_t i = 0; i < missing; i++)
+		if (!can_restore(r, r->inputs.changes.v[i].path))
+			return &r->inputs.changes.v[i];
+	return NULL;
+}
+
+int stored_run_restore(struct stored_run *r, struct err *e)
+{
+	const struct input_change *lost = stored_run_first_lost(r);
+	const size_t missing = stored_run_missing(r);
+	struct buf change = {0};
+
+	for (size_t i = 0; !lost && i < missing; i++) {
+		struct input *f = inputs_find(&r->inputs, r->inputs.changes.v[i].path);
+		const int fd = wants_copy(f) ? input_store_open(r->dir, &r->inputs, f) : -1;
+
+		if (fd >= 0 && take_content(r, f, fd, e) < 0)
+			return -1;
+		if (wants_copy(f)) /* another command has just removed the copy */
+			lost = &r->inputs.changes.v[i];
+	}
+	r->restored = !lost;
+	if (!lost)
+		return 0;
+	input_change_describe(&change, lost);
+	err_set(e, 0, "%.300s, and " RUNDIR_PARENT " has no copy of it; restore it, or repeat the search", change.data);
+	buf_clear(&change);
+	return -1;
 }
 
 int stored_run_collect(struct stored_run *r, struct err *e)
@@ -186,25 +259,15 @@ int stored_run_collect(struct stored_run *r, struct err *e)
 	int64_t total = 0;
 
 	for (size_t i = 0; i < in->n && total <= limit; i++)
-		total += wants_copy(in->v[i]) ? MIN(in->v[i]->size, limit + 1) : 0;
+		total +=
+			wants_copy(in->v[i]) || (in->v[i]->stored && !in->archive) ? MIN(in->v[i]->size, limit + 1) : 0;
 	if (total > limit)
 		return err_set(e, 0, "the files that it read are larger than a quarter of the memory");
-	if (!r->has_store && (in->store = unnamed_file(e)) < 0)
-		return -1;
-	r->has_store = true;
 	for (size_t i = 0; i < in->n; i++) {
 		struct input *f = in->v[i];
 		const int fd = wants_copy(f) ? input_open_unchanged(in, f) : -1;
-		uint64_t digest;
 
-		if (fd < 0)
-			continue;
-		f->offset = lseek(in->store, 0, SEEK_END);
-		f->stored = input_digest(fd, in->store, &digest) == f->size && digest == f->digest;
-		if (!f->stored)
-			err_set(e, errno, "cannot copy %s to a temporary file", f->path);
-		close(fd);
-		if (!f->stored)
+		if (fd >= 0 && take_content(r, f, fd, e) < 0)
 			return -1;
 	}
 	return 0;

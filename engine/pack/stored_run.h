@@ -3,7 +3,7 @@
 #define CLI_PACK_STORED_RUN_H
 
 #include "engine/pack/temp_dir.h"
-#include "run/host_files/record.h"
+#include "engine/rundir/inputs.h"
 
 struct stored_run {
 	char *dir;     /* the run directory, absolute */
@@ -11,7 +11,9 @@ struct stored_run {
 	struct temp_dir temp;
 	bool has_inputs;
 	bool has_store; /* inputs.store is open */
+	bool restored;  /* by stored_run_restore() */
 	struct inputs inputs;
+	struct inputs_state state; /* after relocate() */
 };
 
 /* Whether a word of the command line names an archive and not a run directory. */
@@ -26,7 +28,11 @@ char *stored_run_project(const struct stored_run *r);
 void stored_run_compare(struct stored_run *r);
 /* How many of the first changes mean that the recorded content is not available. */
 size_t stored_run_missing(const struct stored_run *r);
-/* Copies the unchanged contents from the host into the store. */
+/* The first of those that the input store cannot undo, or NULL. */
+const struct input_change *stored_run_first_lost(const struct stored_run *r);
+/* Copies the changed contents from the input store into inputs.store. Afterwards nothing is missing. */
+int stored_run_restore(struct stored_run *r, struct err *e);
+/* Copies the unchanged contents from the host into inputs.store. */
 int stored_run_collect(struct stored_run *r, struct err *e);
 
 #endif

@@ -185,6 +185,30 @@ static void explain_by_inputs(struct replay_comparison *c, const char *dir, cons
 	res->details = details;
 }
 
+static bool fails_as_recorded(const char *dir, const struct run_result *res)
+{
+	json_t *failure = recorded_failure_read(dir);
+	const bool same = verdict_status(res->cls) == STATUS_FAIL && recorded_failure_matches(failure, res);
+
+	json_decref(failure);
+	return same;
+}
+
+static void explain_by_machine(struct replay_comparison *c, const struct rundir_record *rec, struct run_result *res)
+{
+	struct buf details = {0};
+
+	buf_addf(&details,
+		 "the same failure as recorded, with another hash than %016" PRIx64
+		 "; the files are the same, but the machine differs:\n",
+		 rec->hash);
+	buf_add(&details, c->notes.data, c->notes.len);
+	buf_add(&details, res->details.data, res->details.len);
+	json_object_set_new(c->members, "replay_outcome", json_string("same-failure"));
+	buf_clear(&res->details);
+	res->details = details;
+}
+
 static void report_nondeterminism(struct replay_comparison *c, const char *dir, const struct rundir_record *rec,
 				  const struct changes *changes, struct trial *out)
 {
@@ -233,7 +257,8 @@ static void note_version(struct replay_comparison *c, const struct rundir_record
 	}
 }
 
-void replay_compare(struct replay_comparison *c, const char *dir, const struct rundir_record *rec, struct trial *out)
+void replay_compare(struct replay_comparison *c, const char *dir, const struct rundir_record *rec,
+		    const struct inputs_state *inputs, struct trial *out)
 {
 	struct changes changes = {0};
 	json_t *paths = json_array();
@@ -248,8 +273,16 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 	for (size_t i = 0; i < changes.paths.n; i++)
 		json_array_append_new(paths, json_bytes(changes.paths.v[i], strlen(changes.paths.v[i])));
 	c->inputs_changed = changes.paths.n > 0;
+	if (c->differs && inputs->restorable)
+		buf_adds(&c->notes, "add -inputs recorded to replay the recorded files\n");
+	if (c->differs && !c->inputs_changed && inputs->machine.len) {
+		buf_add(&c->notes, inputs->machine.data, inputs->machine.len);
+		json_object_set_new(c->members, "machine_differs", json_lines(&inputs->machine));
+	}
 	if (c->differs && c->inputs_changed)
 		explain_by_inputs(c, dir, &changes, &out->res);
+	else if (c->differs && inputs->machine.len && fails_as_recorded(dir, &out->res))
+		explain_by_machine(c, rec, &out->res);
 	else if (c->differs)
 		report_nondeterminism(c, dir, rec, &changes, out);
 	else

@@ -5,6 +5,7 @@
 #include "engine/report/recorded_failure.h"
 #include "run/exit_codes.h"
 #include "run/result.h"
+#include "engine/rundir/input_store.h"
 #include "engine/rundir/run_list.h"
 #include "engine/rundir/rundir.h"
 #include "engine/trial/tally.h"
@@ -101,6 +102,8 @@ int runs_list_or_remove(const struct runs_request *request)
 			status = STATUS_HARNESS;
 		done++;
 	}
+	if (request->remove && status != STATUS_USAGE)
+		input_store_trim(RUNDIR_PARENT);
 	if (status)
 		printable_error(e.msg);
 	else if (request->remove)

@@ -262,6 +262,27 @@ int inputs_changed(const char *run_dir, const struct run_config *cfg, struct inp
 	return 1;
 }
 
+static bool is_below_system_directory(const char *path)
+{
+	static const char *const system[] = {"/usr", "/etc", "/lib", "/lib64", "/bin", "/sbin", "/var/cache"};
+
+	for (size_t i = 0; i < ARRAY_LEN(system); i++)
+		if (input_path_below(path, system[i]))
+			return !input_path_below(path, "/usr/local") && !input_path_below(path, "/usr/src");
+	return false;
+}
+
+/* A run that starts in the root directory has no project. */
+static bool is_in_project(const char *path, const char *project)
+{
+	return project[1] && input_path_below(path, project);
+}
+
+bool inputs_is_system_path(const struct inputs *in, const char *path)
+{
+	return is_below_system_directory(path) && !is_in_project(path, in->cwd) && !is_in_project(path, in->directory);
+}
+
 void input_change_describe(struct buf *out, const struct input_change *change)
 {
 	static const char *const text[] = {

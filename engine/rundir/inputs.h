@@ -7,6 +7,13 @@
 
 #define INPUTS_FILE "inputs.json"
 
+/* How a stored run's inputs compare with what its guests get on this machine. */
+struct inputs_state {
+	bool as_recorded;   /* they get the recorded files */
+	bool restorable;    /* they do not, but would with -inputs recorded */
+	struct buf machine; /* a line for each difference of the processor and the kernel */
+};
+
 /* Turns res->accesses into res->inputs, the text of inputs.json. It inspects a fresh sandbox in a child process. */
 int inputs_take(run_fn *run, const struct run_config *cfg, struct run_result *res, struct err *e);
 /* 1: loaded. 0: the run directory has no inputs.json, like those of 0.1.0. -1: it is damaged. */
@@ -20,6 +27,8 @@ int inputs_load(const char *run_dir, struct inputs *in, struct err *e);
 int inputs_changed(const char *run_dir, const struct run_config *cfg, struct input_changes *out, struct err *e);
 /* Compares every entry with the host's file, and fills in->changes and in->drifted. Set in->checkout first. */
 void inputs_compare(struct inputs *in);
+/* Whether the distribution's packages provide the path, and not the user's builds. */
+bool inputs_is_system_path(const struct inputs *in, const char *path);
 /* Appends a line without its end, such as "/src/t.sh has changed". The path is escaped for terminals. */
 void input_change_describe(struct buf *out, const struct input_change *change);
 

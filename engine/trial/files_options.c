@@ -21,19 +21,29 @@ static struct files_options *of(void *to)
 	return &((struct run_options *)to)->files;
 }
 
-int files_set_keep(void *to, const char *value, struct err *e)
+static int parse_size(uint64_t *bytes, const char *value, struct err *e)
 {
 	struct run_limits size = {0};
 
-	of(to)->max_given = true;
 	if (!strcmp(value, "off") || !strcmp(value, "all")) {
-		of(to)->max_bytes = *value == 'a' ? UINT64_MAX : 0;
+		*bytes = *value == 'a' ? UINT64_MAX : 0;
 		return 0;
 	}
 	if (limits_set(&size, LIMIT_FILES, value, &(struct err){0}) < 0 || !size.max[LIMIT_FILES])
 		return err_set(e, 0, "expected a size of at least 1M, such as 512M or 8G, or all, or off");
-	of(to)->max_bytes = size.max[LIMIT_FILES];
+	*bytes = size.max[LIMIT_FILES];
 	return 0;
+}
+
+int files_set_keep(void *to, const char *value, struct err *e)
+{
+	of(to)->max_given = true;
+	return parse_size(&of(to)->max_bytes, value, e);
+}
+
+int files_set_keep_inputs(void *to, const char *value, struct err *e)
+{
+	return parse_size(&((struct run_options *)to)->keep_inputs, value, e);
 }
 
 int files_set_copy_out(void *to, const char *value, struct err *e)

@@ -20,6 +20,7 @@ struct files_options {
 
 /* Setters for the option tables; `to` is a struct run_options. */
 int files_set_keep(void *to, const char *value, struct err *e);
+int files_set_keep_inputs(void *to, const char *value, struct err *e);
 int files_set_copy_out(void *to, const char *value, struct err *e);
 void files_options_clear(struct files_options *o);
 

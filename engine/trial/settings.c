@@ -4,7 +4,7 @@
 
 void run_options_init(struct run_options *o)
 {
-	*o = (struct run_options){.cfg = config_default(), .jobs = 1};
+	*o = (struct run_options){.cfg = config_default(), .jobs = 1, .keep_inputs = UINT64_C(1) << 30};
 	seeds_set(&o->seeds, 1, 1);
 }
 
@@ -29,6 +29,7 @@ void run_options_clear(struct run_options *o)
 
 void run_options_override(struct run_options *stored, const struct run_options *given)
 {
+	stored->keep_inputs = given->keep_inputs;
 	for (const struct config_row *row = config_table; row->key; row++) {
 		const struct typed_member *m = &row->option.value;
 

@@ -37,6 +37,8 @@ struct run_options {
 	uint64_t explore_states; /* at each point at most */
 	bool keep;             /* run folders of passing runs too */
 	struct files_options files;
+	uint64_t keep_inputs;  /* the size limit of engine/rundir/input_store.h; 0: nothing is stored */
+	enum { INPUTS_AUTO, INPUTS_RECORDED, INPUTS_CURRENT } inputs; /* what a stored run gets of files that have changed */
 	bool quiet;
 	bool fault_counts;     /* a sweep prints the table of faults */
 	const char *scenario_path; /* of -c, or of the first -compose; NULL */

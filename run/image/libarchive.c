@@ -7,8 +7,24 @@
 #include <string.h>
 
 #define LIBRARY "libarchive.so.13"
+#define FALLBACK "$ORIGIN/../lib/simrun/fallback/"
 
 struct libarchive libarchive;
+
+/*
+ * Debian's libarchive needs the C++ runtime, through libxml2 and ICU. The binary archive has it outside the search
+ * path, because a user's model can need the host's newer one.
+ */
+static void *open_library(void)
+{
+	void *library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
+
+	if (library)
+		return library;
+	dlopen(FALLBACK "libgcc_s.so.1", RTLD_NOW | RTLD_LOCAL);
+	dlopen(FALLBACK "libstdc++.so.6", RTLD_NOW | RTLD_LOCAL);
+	return dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
+}
 
 int libarchive_load(struct err *e)
 {
@@ -20,7 +36,7 @@ int libarchive_load(struct err *e)
 		LIBARCHIVE_FUNCTIONS(X)
 #undef X
 	};
-	void *library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
+	void *library = open_library();
 
 	if (!library)
 		return err_set(e, 0, "archives need libarchive (Debian: libarchive13): %s", dlerror());

@@ -144,6 +144,7 @@ static void shrink(struct triage *tr, struct find *find, size_t group, const cha
 					       .progress = "shrinking a find",
 					       .symptom = groups_key(&tr->finds.groups.v[group]),
 					       .jobs = (unsigned)tr->o->run.jobs,
+					       .keep_inputs = tr->o->run.keep_inputs,
 					       .max_runs = tr->o->shrink_runs,
 					       .polish_until = MAX(runs_left(tr) / 2, 1),
 					       .max_ms = tr->o->run.for_s ? max_ms : 0};

@@ -4,6 +4,7 @@
 #include "base/printable.h"
 #include "engine/engine.h"
 #include "engine/pack/folder.h"
+#include "run/result.h"
 #include "run/result/judge.h"
 #include "engine/report/replay_compare.h"
 
@@ -79,7 +80,7 @@ static void result(void *ctx, struct trial *t)
 		*t->res.no_evidence = 0;
 	rp->ended = !t->res.stopped && !t->cfg.gdb; /* gdb may run on from there */
 	judge_page(t->cfg.scenario, &t->res);
-	replay_compare(&rp->compared, rp->dir, &rp->rec, t);
+	replay_compare(&rp->compared, rp->dir, &rp->rec, folder_inputs(), t);
 	rp->as_recorded = t->as_recorded;
 	t->members = json_incref(rp->compared.members);
 	folder_replay_command(&t->command, rp->name);
@@ -115,6 +116,16 @@ static void print_notes(const struct replay *rp, const struct run_config *cfg)
 		fprintf(stderr, "simrun: %s has no recorded result to compare with\n", rp->name);
 }
 
+/* A run that was cut short may have been about to find a site. Another machine may generate code at other addresses. */
+static bool has_all_sites(const struct rundir_record *rec, const struct inputs_state *inputs)
+{
+	for (size_t i = 0; inputs->machine.len && i < rec->sites.n; i++)
+		if (rec->sites.v[i].generated)
+			return false;
+	return inputs->as_recorded && rec->has_result && strcmp(rec->cls, verdict_class_name(CLASS_TIMEOUT)) != 0 &&
+	       strcmp(rec->cls, verdict_class_name(CLASS_LIMIT)) != 0;
+}
+
 static int replay(struct replay *rp, struct run_options *o)
 {
 	json_t *causes = causes_json(&rp->rec.causes);
@@ -126,6 +137,7 @@ static int replay(struct replay *rp, struct run_options *o)
 		rp->en.tally.total = 1;
 		rp->en.tally.needs_match = o->cfg.until_output;
 		o->cfg.causes = causes;
+		o->cfg.sites_complete = has_all_sites(&rp->rec, folder_inputs());
 		engine_run(&rp->en, &(struct source){.ctx = rp, .count = 1, .next = next, .result = result});
 	}
 	status = engine_close(&rp->en);

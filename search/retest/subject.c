@@ -17,6 +17,7 @@ static int enter_run_directory(struct subject *s, const char *dir, struct err *e
 	if (rundir_load(dir, &s->o, &s->rec, e) < 0 || plan_from_dir(&s->plan, dir, e) < 0)
 		return STATUS_HARNESS;
 	s->failure = recorded_failure_read(dir);
+	s->o.inputs = INPUTS_CURRENT; /* the fix may be a newer package */
 	status = folder_enter(dir, &s->o, &s->rec);
 	if (status)
 		err_set(e, 0, "%s cannot be run here", dir);

@@ -107,6 +107,7 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 	s.progress = request->progress;
 	run_options_init(&o);
 	o.jobs = MAX(request->jobs, 1);
+	o.keep_inputs = request->keep_inputs;
 	if (shrinker_open(&s, request->from, &rec, REPORT_NONE) == 0 && shrinker_search(&s, &rec) == 0) {
 		out_of_time = shrinker_out_of_time(&s);
 		rc = store(&s, request->to, &report->failure);

@@ -12,6 +12,7 @@ struct shrink_request {
 	const char *symptom;   /* the key of the symptom to keep; NULL: the run's first */
 	const char *progress;  /* how the progress line starts; NULL: there is none */
 	unsigned jobs;
+	uint64_t keep_inputs; /* as in struct run_options */
 	/*
 	 * 0: no limit. Two runs are always made and count too: the recorded run, and the smallest once more for `to`.
 	 * With several jobs, runs that one job would not have made do not count.

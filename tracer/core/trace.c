@@ -1,6 +1,7 @@
 /* The trace, one JSON object per line, and the record of a window of calls for the search of a difference. */
 #include "tracer/core/trace.h"
 
+#include "kernel/abi/used_args.h"
 #include "base/mem.h"
 #include "netsim/link.h"
 #include "netsim/net.h"
@@ -76,8 +77,13 @@ static void add_result(struct buf *b, int64_t r)
 
 static void print_call(struct buf *b, const struct call *c, int64_t result)
 {
+	uint64_t arg[6];
+
+	memcpy(arg, c->arg, sizeof arg);
+	if (c->sim->cfg->hash_version) /* the search for a divergence compares these lines */
+		syscall_clear_unused(c->nr, arg);
 	if (c->row)
-		syscall_print(b, c->row, c->arg, c->note[0] ? c->note : NULL);
+		syscall_print(b, c->row, arg, c->note[0] ? c->note : NULL);
 	else
 		buf_addf(b, "syscall_%ld()", c->nr);
 	buf_adds(b, " = ");

@@ -65,7 +65,7 @@ int mirror_or_host_enter(struct sim *s, struct shared_dirs *shared, struct err *
 		return err_set(e, errno, "cannot open /proc");
 	if (cfg->log_accesses || cfg->mirror)
 		s->accesses = xnew(struct access_log);
-	view_show_own_binary(cfg->builtin_tool >= TOOL_ON_EVERY_PATH);
+	view_show_own_binary(cfg->builtin_tool >= TOOL_ON_EVERY_PATH, cfg->builtin_tool >= TOOL_HIDES_ITS_DIRECTORY);
 	if (cfg->mirror)
 		return enter_mirror(s, shared, e);
 	shared_dirs_init(shared, cfg->at, cfg->argv ? cfg->argv[0] : NULL);

@@ -53,7 +53,7 @@ int processor_exec(struct sim *s, struct task *t)
 	if (!rc)
 		rc = present_auxv(&s->mirror->cpu, t, proc_host(t->thread->proc));
 	/* Threads and children inherit the setting, and an exec resets it. */
-	return !rc && presents_cpuid(s) ? (int)pt_remote_call(s, t, SYS_arch_prctl, disable) : rc;
+	return !rc && presents_cpuid(s) ? (int)pt_remote_notified(s, t, SYS_arch_prctl, disable) : rc;
 }
 
 /* Every new program asks for leaf 1, and in a virtual machine CPUID exits to the hypervisor. */

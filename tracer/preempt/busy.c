@@ -19,7 +19,6 @@ enum {
 	STEPS_MIN = 256,
 	FIRST_PASSES = STEPS_MIN * PASSES_PER_STEP + 333, /* at a power of two, a runtime does its own accounting */
 	WORK_STEP_NS = 16000,
-	NOTICEABLE_WORK = BUSY_WORK / 16, /* on a slow machine, the watchdog seeks a site after this much */
 
 	/* The work between two preemptions: after a syscall, and later, when it doubles a few times. */
 	QUANTUM_FIRST = 1 << 22,
@@ -137,8 +136,6 @@ static bool preempt(struct sim *s, struct task *t, unsigned site, int64_t work_n
 
 	if (!b->needed)
 		b->needed = ++s->preempt->sites_needed;
-	if (!s->res->site_needed_turn[site])
-		s->res->site_needed_turn[site] = s->turn;
 	if (b->atomic && !step_to_atomic(s, t, status)) {
 		count_next_round(s, t, site, busy_first_round(s, t, site));
 		return !*status;
@@ -254,15 +251,12 @@ static bool decide(struct sim *s, struct task *t, unsigned site, const struct wa
 	if (left) {
 		/* No proof succeeds until the log is full, so the next inspection keeps its steps. */
 		b->waits &= p->logged && s->cfg->time_model >= 5;
-		if (!b->needed && !b->noticeable_turn && t->preempt->counted.at[site].passes * work >= NOTICEABLE_WORK)
-			b->noticeable_turn = s->turn;
 		count_next_round(s, t, site, (int64_t)MIN(3 * t->preempt->counted.at[site].passes, left));
 		return true;
 	}
 	if ((!b->needed || (p->waits && p->pure)) &&
 	    (busy_parks_spin(s, t, b->needed ? 8 * p->period : busy_spin_steps(s), status) || *status))
 		return false;
-	s->res->shared_site |= b->noticeable_turn && b->noticeable_turn != s->turn;
 	*b = (struct busy_site){.needed = b->needed,
 				.waits = p->waits,
 				.busy = !p->waits,

@@ -46,11 +46,6 @@ struct busy_site {
 	bool atomic;     /* the loop has atomic instructions */
 	unsigned work;   /* from one pass to the next */
 	unsigned period; /* instructions of the proven loop */
-	/*
-	 * Only for a warning: the first time slice in which a slow machine could have chosen the site without needing
-	 * it; or 0. A faster machine may choose another site for a later loop through the same code.
-	 */
-	uint64_t noticeable_turn;
 };
 
 /* False for the runs of earlier time models, which busy_v1.h handles. */

@@ -70,6 +70,7 @@ static void count_at(struct sim *s, struct task *t, uint64_t at, unsigned site)
 	struct counting *c = &proc_host(t->thread->proc)->preempt->count;
 	const unsigned window = (unsigned)s->cfg->sites->v[site].window;
 
+	s->res->used_site = true;
 	for (unsigned i = 0; i < task_patch(t)->detours.n; i++)
 		if (task_patch(t)->detours.v[i].at == at)
 			task_patch(t)->detours.v[i].at = 1; /* what stood there was unmapped: its detour went with it */
@@ -123,6 +124,7 @@ void count_exec(struct sim *s, struct task *t)
 		for (size_t i = 0; i < l->n; i++) {
 			if (!l->v[i].generated || l->v[i].digest != digest_of(s, fd, &st))
 				continue;
+			s->res->used_site = true;
 			if (busy_has_one_rule(s))
 				h->preempt->generated.sites |= 1ull << i;
 			else

@@ -185,15 +185,19 @@ static bool long_wait(struct sim *s, struct task *t, int *status)
 			return false;
 		if (!s->preempt->watch.waits) /* that sample has postponed the site */
 			break;
-		break_off(s, t);
-		return true;
-	case WAIT_SITE_STOP:
-		return false;
+		if (!s->cfg->sites_complete) {
+			break_off(s, t);
+			return true;
+		}
+		/* The recording passed this loop without a site, on a faster machine. */
+		__attribute__((fallthrough));
 	case WAIT_SITE_FULL:
 		if (!waits && s->preempt->watch.cpu_ms - s->preempt->watch.began_ms < UNSERVED_MS)
 			break;
 		give_way_anywhere(s, t);
 		return true;
+	case WAIT_SITE_STOP:
+		return false;
 	case WAIT_SITE_NONE:
 		break;
 	}

@@ -62,16 +62,20 @@ static int copy_binary(int from, off_t size)
 }
 
 /* The binary of the relocatable archive finds its libraries in ../lib/simrun. */
-static int link_libraries(const char *path)
+static int link_libraries(const char *path, bool hide_directory)
 {
-	char *target = xasprintf("%.*s/../lib", (int)(strrchr(path, '/') - path), path);
-	const int rc = put_link(AT_FDCWD, SANDBOX_ROOT SIMRUN_DEV "/lib", target);
+	char *target =
+		xasprintf("%.*s/../lib%s", (int)(strrchr(path, '/') - path), path, hide_directory ? "/simrun" : "");
+	int rc = hide_directory ? mkdir(SANDBOX_ROOT SIMRUN_DEV "/lib", 0755)
+				: put_link(AT_FDCWD, SANDBOX_ROOT SIMRUN_DEV "/lib", target);
 
+	if (!rc && hide_directory && !faccessat(sandbox.real_root, target + 1, F_OK, 0))
+		rc = put_link(AT_FDCWD, SANDBOX_ROOT SIMRUN_DEV "/lib/simrun", target);
 	free(target);
 	return rc;
 }
 
-static int install(int fd)
+static int install(int fd, bool hide_directory)
 {
 	char fd_path[32], binary[PATH_MAX] = "";
 	struct stat st;
@@ -80,15 +84,16 @@ static int install(int fd)
 	if (fstat(fd, &st) < 0 || readlinkat(sandbox.proc, fd_path, binary, sizeof binary - 1) < 0 || *binary != '/')
 		return -1;
 	if (mkdir(SANDBOX_ROOT SIMRUN_DEV "/bin", 0755) < 0 ||
-	    put_file(AT_FDCWD, SANDBOX_ROOT OWN_BINARY_PATH, "", 0, 0755) < 0 || link_libraries(binary) < 0)
+	    put_file(AT_FDCWD, SANDBOX_ROOT OWN_BINARY_PATH, "", 0, 0755) < 0 ||
+	    link_libraries(binary, hide_directory) < 0)
 		return -1;
 	return mount_binary(binary, &st) ? 0 : copy_binary(fd, st.st_size);
 }
 
-int own_binary_install(struct err *e)
+int own_binary_install(bool hide_directory, struct err *e)
 {
 	const int fd = own_binary_open();
-	const int rc = fd < 0 ? -1 : install(fd);
+	const int rc = fd < 0 ? -1 : install(fd, hide_directory);
 
 	close_keeping_errno(fd);
 	return rc < 0 ? err_set(e, errno, "cannot put simrun's binary at " OWN_BINARY_PATH) : 0;

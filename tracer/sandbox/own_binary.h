@@ -4,10 +4,13 @@
 
 #include "base/err.h"
 
+#include <stdbool.h>
+
 /* Opens the binary for reading. Returns -1 with errno set on failure. */
 int own_binary_open(void);
 
-/* Puts the binary at OWN_BINARY_PATH of the sandbox that is being built. */
-int own_binary_install(struct err *e);
+/* Puts the binary at OWN_BINARY_PATH of the sandbox that is being built. With `hide_directory`, only a binary with
+ * bundled libraries gets a link that names its directory. */
+int own_binary_install(bool hide_directory, struct err *e);
 
 #endif

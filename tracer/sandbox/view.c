@@ -26,16 +26,17 @@
 
 #define ROOT SANDBOX_ROOT
 
-static bool root_files, own_binary;
+static bool root_files, own_binary, hide_own_directory;
 
 void view_show_root_files(bool on)
 {
 	root_files = on;
 }
 
-void view_show_own_binary(bool on)
+void view_show_own_binary(bool on, bool hide_directory)
 {
 	own_binary = on;
+	hide_own_directory = hide_directory;
 }
 
 static int write_proc(const char *path, const char *text, struct err *e)
@@ -98,7 +99,7 @@ static int make_dev(struct err *e)
 	    put_link(AT_FDCWD, ROOT "/dev/stdout", "/proc/self/fd/1") < 0 ||
 	    put_link(AT_FDCWD, ROOT "/dev/stderr", "/proc/self/fd/2") < 0)
 		return err_set(e, errno, "cannot fill the sandbox's /dev");
-	return own_binary ? own_binary_install(e) : 0;
+	return own_binary ? own_binary_install(hide_own_directory, e) : 0;
 }
 
 /* Reads the host's mounts, then makes every one of them read-only in the new namespace. */

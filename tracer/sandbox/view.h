@@ -31,8 +31,8 @@ struct view_tree {
 int view_enter_tree(const struct view_tree *tree, struct shared_dirs *shared, struct err *e);
 /* Call before view_enter(). Whether an ordinary user's guests see the files directly in "/"; in 0.1.0 they did not. */
 void view_show_root_files(bool on);
-/* The same for OWN_BINARY_PATH. */
-void view_show_own_binary(bool on);
+/* The same for OWN_BINARY_PATH; own_binary_install() explains `hide_directory`. */
+void view_show_own_binary(bool on, bool hide_directory);
 /* Forks pid 1 of the new pid namespace, which mounts /proc and then only sleeps; it dies with the supervisor and takes
  * every guest with it. Its pid, or -1. */
 pid_t view_init_process(struct err *e);

@@ -150,7 +150,7 @@ for f in run.json plan.json trace.jsonl result.json output/driver; do
 	equal "run folder: $f" "$([ -f .simrun/seed-9/$f ] && echo there)" there
 done
 equal 'run folder: output' "$(cat .simrun/seed-9/output/driver)" hello
-equal 'run folder: nothing unfinished' "$(ls -A -I .gitignore .simrun)" seed-9
+equal 'run folder: nothing unfinished' "$(ls -A -I .gitignore -I '.inputs-*' .simrun)" seed-9
 repro=$(sed -n 's/^reproduce: //p' out)
 hash=$(tail -n 1 out)
 eval "$repro" >again 2>/dev/null </dev/null
@@ -267,7 +267,7 @@ says 'a sweep: FAIL lines' '^FAIL seed [0-9]+ '
 says 'a sweep: summary' '^40 seeds: [0-9]+ passed, [0-9]+ failed in '
 equal 'a sweep: the last line repeats the first failure' "$(tail -n 1 out | grep -o 'simrun -seed [0-9]*')" \
 	"simrun -seed $(grep -m1 -oE '^FAIL seed [0-9]+' out | grep -oE '[0-9]+')"
-equal 'a sweep: folders of the failed seeds alone' "$(find .simrun -mindepth 1 -maxdepth 1 ! -name .gitignore | wc -l)" "$(grep -c '^FAIL seed' out | grep -vx 0)"
+equal 'a sweep: folders of the failed seeds alone' "$(find .simrun -mindepth 1 -maxdepth 1 ! -name .gitignore ! -name '.inputs-*' | wc -l)" "$(grep -c '^FAIL seed' out | grep -vx 0)"
 silent_or_empty 'a sweep: no progress line without a terminal' 'done' err
 eval "$(sed -n 's/^reproduce: //p' out)" >again 2>/dev/null </dev/null
 equal 'a sweep: the command reproduces' "$(tail -n 1 again)" "$(grep -m1 -oE 'determinism hash.*' out)"

@@ -71,6 +71,7 @@ static void observe_each(void)
 	OBSERVE("fast_path", true, cfg.fast_path = FAST_PATH_OFF);
 	OBSERVE("debug_stores", true, cfg.debug_stores = STORES_VERIFY);
 	OBSERVE("find_sites", true, cfg.find_sites = true);
+	OBSERVE("sites_complete", true, cfg.find_sites = cfg.sites_complete = true);
 	OBSERVE("snapshot_points", true, cfg.snapshot_points = &points);
 	OBSERVE("family", res.branch.is_branch, cfg.snapshot_points = &points);
 	snapshots_end();

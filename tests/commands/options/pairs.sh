@@ -38,6 +38,7 @@ jq -n --arg mode "$1" '{tests: [("first", "second") | select(. == "first" or $mo
 	{name: ., command: ["sh", "driver.sh", $mode, "written"]}]}'
 END
 chmod +x ctest
+chmod 644 node.sh
 echo '{"cpus": 5}' >five.json
 echo '{"version": 1, "faults": [{"kind": "power", "id": "planned", "node": "db", "at": "500ms"}]}' >plan.json
 printf 'import simrun\nsimrun.reachable("in the catalog")\n' >declares.py
@@ -83,7 +84,9 @@ attempt() { # COMMAND MODE OPTION...
 	mkdir .simrun "$results"
 	[ "${last[0]}" != seed-1 ] || cp -r "$stored" .simrun/seed-1
 	touch "$log"
+	[ "${1:-}" != -inputs ] || chmod 755 node.sh # a changed input
 	SIMRUN_DEBUG_RUNS=$log capture "$simrun-debug" "${words[@]}" "$@" "${last[@]}"
+	[ "${1:-}" != -inputs ] || chmod 644 node.sh
 }
 
 # ---- the checks of effects.txt ----

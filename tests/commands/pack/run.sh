@@ -55,8 +55,9 @@ test_moved() {
 	as "$me" simrun replay laptop/a/.simrun/seed-1 >out 2>&1
 	clean 'changed code runs at the recorded path, and reads other files' \
 		"$(said "^$work/ci/a\$" && said '^not used' && said '^linked.txt')"
+	rm -rf laptop/a/.simrun/.inputs-*
 	as "$me" simrun pack laptop/a/.simrun/seed-1 >out 2>&1
-	clean 'pack refuses a run whose inputs have changed' \
+	clean 'pack refuses a run whose inputs have changed and have no copy' \
 		"$(said 'test.sh has changed' && find laptop/a/.simrun -name '*.zst')"
 
 	checkout "$me" ci/at

@@ -59,7 +59,7 @@ test_bindist() {
 	mkdir -p "$unpacked" && tar -C "$unpacked" --strip-components=1 -xf "$archive"
 	clean 'bindist: each library has its licence and its source' "$(
 		cd "$unpacked/share/doc/simrun/bundled" || exit
-		for library in "$unpacked"/lib/simrun/*; do
+		for library in "$unpacked"/lib/simrun/{,fallback/}lib*; do
 			[ -s "$(awk -v name="${library##*/}" '$1 == name && $3 ~ /=/ { print $2 }' README).copyright" ] || echo "$library"
 		done
 		grep -ohE 'common-licenses/[A-Za-z0-9.-]*[A-Za-z0-9]' ./*.copyright | sort -u | while read -r text; do
@@ -71,10 +71,10 @@ test_bindist() {
 	[ "$(id -u)" = 0 ] || { skip 'bindist: a root without the libraries' 'needs root' && return; }
 	mkdir -p "$root"/{dev,proc,sys,old,etc,usr/{bin,lib,lib64,local/bin}} && mkdir -m 1777 "$root"/{tmp,home}
 	ln -s usr/{bin,lib,lib64} "$root"
-	add_to_root /usr/bin/{bash,sleep,env,setpriv,umount,true} /usr/lib/x86_64-linux-gnu/libstdc++.so.6
+	add_to_root /usr/bin/{bash,sleep,env,setpriv,umount,true} /usr/lib/x86_64-linux-gnu/libm.so.6
 	ln -s /opt/moved/bin/simrun "$root/usr/local/bin"
 	clean 'bindist: the root has none of the bundled libraries' \
-		"$(for library in "$unpacked"/lib/simrun/*; do find "$root/usr" -name "${library##*/}"; done)"
+		"$(for library in "$unpacked"/lib/simrun/{,fallback/}lib*; do find "$root/usr" -name "${library##*/}"; done)"
 	cp "$here/lost_write.sh" "$root/home"
 	in_root simrun hunt -until-fail -runs 200 -faults crash ./lost_write.sh
 	ended_with "bindist: an ordinary user's hunt finds the bug" 1 'the record is incomplete'

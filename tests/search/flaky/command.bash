@@ -41,7 +41,7 @@ says 'the cause' 'add \(suite\.c:1[24]\)'
 says 'JUnit: the counts' 'tests="4" failures="2" errors="1"' "$work/junit.xml"
 says 'JUnit: the replay' ';reproduce: simrun replay \.simrun/hunt-flaky-' "$work/junit.xml"
 says 'the page names the test' 'wrong-&lt;b&gt; \(always failing\)' "$work/page.html"
-equal 'only run directories are left' "$(find .simrun -mindepth 1 -maxdepth 1 ! -name 'hunt-*')" .simrun/.gitignore
+equal 'only run directories are left' "$(find .simrun -mindepth 1 -maxdepth 1 ! -name 'hunt-*' ! -name '.inputs-*')" .simrun/.gitignore
 rate=$(member flaky '"\(.failed_runs) \(.runs)"')
 
 mkdir pins

@@ -41,6 +41,11 @@ waits() { # NAME COMMAND...
 	equal "$name: the same hash where nothing is known yet" "$(last_hash ../fresh)" "$first"
 }
 
+# Makes seed-1 the run of a machine that noticed no loop.
+forget_stored_sites() {
+	jq 'del(.config.counting_sites)' .simrun/seed-1/run.json >../run.json && cp ../run.json .simrun/seed-1/run.json
+}
+
 # A place that is known changes nothing about a thread that computes: neither its order nor the clock.
 computes() {
 	local first
@@ -50,11 +55,14 @@ computes() {
 	clean 'compute: ends' "$(ended ../run)"
 	first=$(last_hash ../run)
 	for millions in 500 1000 2000 4000; do # until it is noticed, which depends on the machine
-		"$simrun" -timeout 4m ./compute $millions >../long 2>&1
+		"$simrun" -timeout 4m -keep ./compute $millions >../long 2>&1
 		if grep -q 'restarts: a thread spins' ../long; then break; fi
 	done
 	clean 'compute: for long' "$(ended ../long; grep -q 'restarts: a thread spins' ../long || show ../long)"
 	silent 'compute: never gives way' 'gives way' ../long
+	forget_stored_sites
+	answers 0 'compute: a slower machine replays it' 'the same run as recorded' "$simrun" replay seed-1
+	silent 'compute: without a new place' 'restarts'
 	"$simrun" -timeout 4m -check ./compute 20 >../again 2>&1
 	clean 'compute: the same hash with the place counted' "$(as_first ../again)"
 }
@@ -62,12 +70,14 @@ computes() {
 shared_site() {
 	begin shared-site || return 0
 	gcc -O1 -pthread -o shared-site "$top/tests/threads/waits/shared_site.c" || exit 1
-	answers 0 'shared-site: a wait in the loop of a long computation gets a warning' 'earlier computation, so .* hash may depend' \
+	answers 0 'shared-site: a wait in the loop of a long computation gets a warning' 'used a busy-wait site, so .* hash may depend' \
 		"$simrun" -timeout 4m -keep ./shared-site 400
 	"$simrun" replay seed-1 >../run 2>&1
 	clean 'shared-site: its replay does not' "$(ended ../run; grep 'hash may depend' ../run)"
 	"$simrun" -timeout 4m ./shared-site 5 >../run 2>&1
-	clean 'shared-site: nor does a short computation' "$(ended ../run; grep 'hash may depend' ../run)"
+	says 'shared-site: a later command that counts the site does' 'hash may depend on .simrun/sites.json' ../run
+	"$simrun" true >../run 2>&1
+	silent 'shared-site: another program does not' 'hash may depend' ../run
 }
 
 # A ring buffer whose job is always put back is proven to wait. One that drains, however slowly, is left alone.
@@ -90,9 +100,12 @@ spins() {
 	"$simrun" ./spin >../run 2>&1
 	clean 'spin: ends' "$(ended ../run; [ ! -e .simrun/sites.json ] || echo 'a place is noted')"
 	first=$(last_hash ../run)
-	"$simrun" ./spin count >../counts 2>&1
+	"$simrun" -keep ./spin count >../counts 2>&1
 	clean 'spin: a place is found' "$(ended ../counts; grep -q '"file": *"spin"' .simrun/sites.json || show ../counts)"
-	silent 'spin: no warning for a path that repeats' 'hash may depend' ../counts
+	says 'spin: the command says that it used the place' 'hash may depend' ../counts
+	forget_stored_sites
+	answers 3 'spin: a replay that lacks the place ends' 'cannot be counted' "$simrun" replay seed-1
+	silent 'spin: and takes no other' 'restarts'
 	"$simrun" -trace events:../trace -check ./spin >../again 2>&1
 	clean 'spin: the same hash with the place counted' "$(as_first ../again)"
 	clean 'spin: never gives way' "$(grep 'gives way' ../trace; grep -q spins ../trace || echo 'it does not spin')"

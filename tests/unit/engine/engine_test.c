@@ -495,17 +495,12 @@ static void test_second_sample(void **state)
 	}
 }
 
-/* Finds sites in time slices 4 and 5. The seed is the time slice that first needs the second site; 0: none does. */
-static int run_two_sites(const struct run_config *cfg, struct run_result *res, struct err *e)
+/* Every seed knows a site, and only seed 2 uses it. */
+static int run_with_site(const struct run_config *cfg, struct run_result *res, struct err *e)
 {
-	if (cfg->sites->n < 2) {
-		res->again = true;
-		res->site = (struct site){.file = "/bin/x", .offset = 7 + cfg->sites->n};
-		res->sample = (struct loop_sample){.turn = 4 + cfg->sites->n, .exact = true};
-	} else {
-		res->site_needed_turn[0] = 4;
-		res->site_needed_turn[1] = cfg->seed;
-	}
+	res->again = !cfg->sites->n;
+	res->site = (struct site){.file = "/bin/x", .offset = 7};
+	res->used_site = cfg->sites->n && cfg->seed == 2;
 	return 0;
 }
 
@@ -513,19 +508,18 @@ static bool warns_of_site(const char *seeds)
 {
 	struct log l;
 
-	sweep(&l, run_two_sites, seeds, (struct how){0});
+	sweep(&l, run_with_site, seeds, (struct how){0});
 	assert_int_equal(l.status, STATUS_PASS);
 	assert_int_equal(unlink(".simrun/sites.json"), 0);
 	log_clear(&l);
 	return l.warned_of_site;
 }
 
-static void test_site_of_computation(void **state)
+static void test_use_of_site(void **state)
 {
-	assert_true(warns_of_site("6"));
-	assert_false(warns_of_site("5"));
-	assert_false(warns_of_site("0"));
-	assert_false(warns_of_site("5,6")); /* seed 6 knows both sites from its start */
+	assert_true(warns_of_site("2"));
+	assert_true(warns_of_site("1,2"));
+	assert_false(warns_of_site("1"));
 }
 
 /* Seeds 10 and 20 fail in the same way, and only the first is repeated. */
@@ -622,7 +616,7 @@ int main(void)
 		T(test_aside),
 		T(test_restarts),
 		T(test_second_sample),
-		T(test_site_of_computation),
+		T(test_use_of_site),
 		T(test_failure_is_confirmed),
 		T(test_disturbance),
 		T(test_borderline_timeout),

@@ -102,8 +102,7 @@ try() { # MEMBER
 		ends "$work/fresh" "${options[@]}" || exit
 		first=$(last_hash)
 		[[ $1 != python/count/thread/*/switches ]] || said 'switch auto takes no further profile'
-		[[ $1 != @(c|go|python)/*/plain ]] || grep 'hash may depend' "$out_file"
-		[[ $1 != java-interpreted/paths/thread/quiet/plain ]] || said 'hash may depend'
+		if [ -e .simrun/sites.json ]; then said 'hash may depend'; else grep 'hash may depend' "$out_file"; fi
 		cp "$out_file" "$work/first"
 		ends "$work/known" "${options[@]}" || exit
 		same_hash 'with known sites'

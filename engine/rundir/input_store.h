@@ -1,0 +1,24 @@
+/*
+ * The input store, .simrun/.inputs-UID, has a copy of each file that the runs in that .simrun have read, named by its
+ * digest. Only the user may enter it.
+ *
+ * It has no index: a copy is in use while an inputs.json has its digest. A run directory is written before its copies,
+ * and writers lock the store, so no command removes what another has just found there. Readers take no lock, and check
+ * the digest.
+ */
+#ifndef RUNDIR_INPUT_STORE_H
+#define RUNDIR_INPUT_STORE_H
+
+#include "run/host_files/record.h"
+
+/*
+ * Copies the inputs of a new run directory from the host, unless it is outside .simrun. Returns -1 with *e if the store
+ * is unusable, or would exceed `limit` bytes.
+ */
+int input_store_keep(const char *run_dir, uint64_t limit, struct err *e);
+/* Opens the copy of `f` beside the run directory or in in->checkout. -1 if there is none with the recorded content. */
+int input_store_open(const char *run_dir, const struct inputs *in, const struct input *f);
+/* Removes the copies that no run directory in `parent` needs, and the store if that leaves it empty. */
+void input_store_trim(const char *parent);
+
+#endif
