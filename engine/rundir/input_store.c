@@ -131,7 +131,7 @@ static void trim(struct store *s)
 	for (int i = 0; runs && i < n; i++)
 		map_put(&unused, strtoull(copies[i]->d_name, NULL, 16), copies[i]);
 	for (const struct dirent *run; runs && unused.len && (run = readdir(runs));)
-		if (*run->d_name != '.')
+		if (*run->d_name != '.' && run->d_type != DT_LNK) /* as simrun runs lists them */
 			drop_digests_of(&unused, dirfd(runs), run->d_name);
 	for (int i = 0; i < n; i++) {
 		struct stat st;
