@@ -74,6 +74,9 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->snapshot_points = NULL;
 	} else if (res->again) {
 		learn_site(en, job, resampled, !source->aside);
+	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
+		cfg->maps_linked_files = false;
+		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (res->later_epoch_s) { /* it met a file that is newer than its date */
 		cfg->epoch_s = res->later_epoch_s;
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;

@@ -236,12 +236,19 @@ struct run_result {
 	struct site site;
 	struct loop_sample sample; /* that chose it; none if run_config.resample did not find its loop */
 	int64_t later_epoch_s;   /* the run met a newer file and must be repeated with this date; 0: no */
+	bool needs_copies;       /* it must be repeated without run_config.maps_linked_files */
 	struct echoed echoed[2];
 	struct branch_report branch;
 	enum limit_kind limit;   /* with CLASS_LIMIT: the one that was exceeded */
 	struct workload_record workload;
 	int64_t budget_asked;    /* the greatest number given to simrun_budget; -1: it was never called */
 };
+
+/* Whether the result is only a request to make the run again in another way (engine/restart.c). */
+static inline bool run_wants_restart(const struct run_result *res)
+{
+	return res->again || res->later_epoch_s || res->needs_copies;
+}
 
 /* Runs the simulation in this process, which afterwards is fit for nothing but reporting (it has entered the run's
  * namespaces). 0, or -1 when simrun could not do its job (exit 125). */

@@ -420,7 +420,7 @@ static void judge(struct sim *s)
 {
 	struct buf note = {0};
 
-	if (s->cfg->unjudged || s->res->stopped || s->res->later_epoch_s)
+	if (s->cfg->unjudged || s->res->stopped || run_wants_restart(s->res))
 		return;
 	if (verdict_status(s->res->cls) == STATUS_FAIL && s->res->cls != CLASS_LIMIT)
 		judge_failed_run(s->cfg->scenario, s->res);

@@ -225,7 +225,7 @@ static struct trial *end_phase(struct lanes *l, struct lane *lane)
 
 	worker_result(&lane->w, res);
 	res->branch.abandoned = !snapshots_finish(lane->number, res);
-	if (res->branch.abandoned || res->again || res->later_epoch_s)
+	if (res->branch.abandoned || run_wants_restart(res))
 		return hand_over(lane, lane->phase);
 	if (lane->overdue && res->cls == CLASS_HARNESS) {
 		res->cls = CLASS_TIMEOUT;

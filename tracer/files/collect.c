@@ -286,7 +286,7 @@ void files_collect(struct sim *s)
 	if (!f)
 		return;
 	kept = want->when_passing || verdict_status(res->cls) != STATUS_PASS || res->matched_output;
-	if (!res->again && !res->later_epoch_s) {
+	if (!run_wants_restart(res)) {
 		if (f->n || (kept && want->max_bytes))
 			collect(s, kept && want->max_bytes);
 		else if (!kept && want->notice_args)

@@ -115,7 +115,7 @@ static void ignore_end(struct sim *s, struct node *n, int status)
 static bool can_resume(const struct run_result *r)
 {
 	return r->cls != CLASS_HARNESS && r->cls != CLASS_TIMEOUT && r->cls != CLASS_LIMIT &&
-	       r->cls != CLASS_UNREPEATABLE && !r->again && !r->later_epoch_s;
+	       r->cls != CLASS_UNREPEATABLE && !run_wants_restart(r);
 }
 
 /* Runs until the command has ended, whatever verdicts the servers cause meanwhile. Its status for a shell. */

@@ -210,7 +210,7 @@ static struct bigfile *make_hole(struct sim *s, int path_fd, int host, const str
 
 void bigfile_mapped(struct sim *s, int fd, const struct stat *st)
 {
-	if (is_hosts(fd) || (st->st_nlink > 1 && !inodes_find_times(&s->vfs->inodes, st->st_dev, st->st_ino)))
+	if (is_hosts(fd))
 		map_put(&s->vfs->big.mapped, inodes_key(st->st_dev, st->st_ino), s);
 }
 

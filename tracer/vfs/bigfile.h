@@ -25,7 +25,7 @@ struct bigfiles {
 
 /* The file behind an O_PATH descriptor is about to be opened for writing, with the caller's identity; its data is wanted. */
 void bigfile_before_open(struct sim *s, int path_fd, const struct stat *st);
-/* It is not copied for a reader's shared mapping: who writes to it later is told of. */
+/* Too big to be copied for a reader's shared mapping: who writes to it later is told of. */
 void bigfile_mapped(struct sim *s, int fd, const struct stat *st);
 /* NULL: all of the file's data is in the view. */
 struct bigfile *bigfile_of(struct sim *s, dev_t dev, ino_t ino);

@@ -12,6 +12,7 @@
 #include "tracer/vfs/input_use.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
+#include "tracer/vfs/mapped_links.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -330,11 +331,12 @@ void realfile_before_shared_map(struct call *c, struct file *f)
 
 	if (!rf || rf->memfd || (f->flags & O_ACCMODE) != O_RDONLY || fstat(rf->fd, &st) < 0)
 		return;
-	/* The copy of a hard link has another inode, which guests would see and no snapshot could undo. */
-	if (st.st_size > COPY_UP_MAX || (st.st_nlink > 1 && c->sim->cfg->maps_linked_files)) {
+	if (st.st_size > COPY_UP_MAX) {
 		bigfile_mapped(c->sim, rf->fd, &st);
 		return;
 	}
+	if (mapped_links_add(c->sim, rf->fd, &st))
+		return;
 	sim_hold_signals(true); /* one that is pending would end the copy: see disturbed_by_signals() in dispatch.c */
 	fd = vfs_reopen(c->sim, rf->fd, O_WRONLY);
 	sim_hold_signals(false);

@@ -16,6 +16,7 @@
 #include "tracer/vfs/locks.h"
 #include "tracer/vfs/lookup.h"
 #include "tracer/sandbox/shared_dir.h"
+#include "base/strvec.h"
 
 #include <limits.h>
 #include <sys/stat.h>
@@ -44,6 +45,7 @@ struct vfs {
 	const struct disk_ops *disk;   /* see disk_ops.h */
 	struct inodes inodes;
 	struct locks locks;
+	struct strvec mapped_links; /* paths: mapped_links.h */
 	struct bigfiles big;
 	struct lookups lookups;
 	struct shared_dirs shared;

@@ -233,7 +233,7 @@ static void describe_difference(const struct outcome *x, const struct outcome *y
 /* Wall-clock time has decided how it ended. */
 static bool is_unrepeatable(const struct run_result *r)
 {
-	return r->again || r->later_epoch_s || r->cls == CLASS_UNREPEATABLE || verdict_by_host(r);
+	return run_wants_restart(r) || r->cls == CLASS_UNREPEATABLE || verdict_by_host(r);
 }
 
 static void compare(struct oracle *o, const struct outcome *expected, const struct outcome *got, const char *what)

@@ -4,7 +4,9 @@
 #include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
 #include "tracer/preempt/yield.h"
+#include "tracer/sandbox/alias.h"
 #include "tracer/sys/aio/ring.h"
+#include "tracer/vfs/realfile.h"
 
 #include <jansson.h>
 #include <string.h>
@@ -94,16 +96,36 @@ bool requests_step(struct sim *s)
 	return r != NULL;
 }
 
+static void complete_now(struct sim *s, struct request *r)
+{
+	r->aio.begun = true; /* it cannot wait for a fault */
+	try_disk(s, r);
+}
+
+void requests_flush_file(struct sim *s, int fd)
+{
+	struct stat st;
+
+	if (list_empty(&s->kern.aio.contexts) || fstat(fd, &st) < 0)
+		return;
+	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
+		list_each_safe(r, next, &x->requests, struct aio_request, in_context) {
+			const struct realfile *rf = r->kind == AIO_DISK ? realfile_io(r->file) : NULL;
+
+			if (rf && request_of(r)->niov &&
+			    inodes_key(rf->dev, rf->ino) == inodes_key(st.st_dev, st.st_ino))
+				complete_now(s, request_of(r));
+		}
+}
+
 /* ---- the end of an address space ---- */
 
 void requests_flush(struct sim *s, struct proc *p)
 {
 	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
 		list_each_safe(r, next, &x->requests, struct aio_request, in_context)
-			if (r->proc == p && r->kind == AIO_DISK) {
-				request_of(r)->aio.begun = true; /* it cannot wait for a fault */
-				try_disk(s, request_of(r));
-			}
+			if (r->proc == p && r->kind == AIO_DISK)
+				complete_now(s, request_of(r));
 }
 
 void requests_drop(struct sim *s, struct proc *p)

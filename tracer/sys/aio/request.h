@@ -33,6 +33,8 @@ bool request_continue(struct call *c, struct request *r);
 
 /* Handles one request that is due; false if there is none. No guest may run while one is. */
 bool requests_step(struct sim *s);
+/* Completes the direct I/O of the file behind a host descriptor, as inode_dio_wait() does before a change of size. */
+void requests_flush_file(struct sim *s, int fd);
 /* Completes the process's disk requests at once, since exit_aio() waits for them. Its memory must still exist. */
 void requests_flush(struct sim *s, struct proc *p);
 /* The process leaves its address space: drops its other requests, and the contexts if no other process uses them. */

@@ -17,6 +17,8 @@
 #include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
+#include "tracer/sys/aio/request.h"
+#include "tracer/vfs/mapped_links.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -291,8 +293,10 @@ struct verdict sys_utime(struct call *c)
 int file_resize(struct call *c, int fd, int64_t size)
 {
 	uint64_t old_size = 0;
-	struct holes *holes = vfs_holes(c->sim, fd, &old_size);
+	struct holes *holes;
 
+	requests_flush_file(c->sim, fd);
+	holes = vfs_holes(c->sim, fd, &old_size);
 	if (c->sim->disks)
 		disks_will_resize(c->sim, fd, (uint64_t)size);
 	if (bigfile_replace_fd(c->sim, fd, (uint64_t)size, UINT64_MAX))
@@ -334,6 +338,7 @@ static int64_t set_size(struct call *c, struct vpath *v, void *arg)
 	fd = vfs_reopen(c->sim, v->fd, O_WRONLY);
 	if (fd < 0)
 		return fd;
+	mapped_links_check(c->sim, &v->st);
 	rc = rw_size_limit(c, v->st.st_size, size);
 	if (!rc)
 		rc = file_resize(c, fd, size);

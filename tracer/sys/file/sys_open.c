@@ -20,6 +20,7 @@
 #include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/vfs/watch.h"
+#include "tracer/vfs/mapped_links.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -117,6 +118,8 @@ static int take_real(struct opening *o, int fd, bool created, struct file **out)
 	else if (S_ISDIR(st.st_mode) && (o->flags & O_CREAT))
 		rc = -EISDIR;
 	if (!rc && !(dev || S_ISFIFO(st.st_mode))) {
+		if (!created && (o->flags & (O_WRONLY | O_RDWR | O_TRUNC)))
+			mapped_links_check(s, &st);
 		if (!created && S_ISREG(st.st_mode) && truncates_itself(o)) {
 			disks_will_resize(s, fd, 0);
 			if (ftruncate(fd, 0) < 0) {

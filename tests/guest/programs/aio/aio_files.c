@@ -45,6 +45,11 @@ static void direct(aio_context_t x)
 	CHECK_EQ(next_event(x).res, 2 * BLOCK);
 	CHECK_EQ(result_of(x, request(IOCB_CMD_PREADV, fd, iov, 2, BLOCK)), 2 * BLOCK);
 	CHECK(!memcmp(iov[0].iov_base, block_of('a'), BLOCK) && !memcmp(iov[1].iov_base, block_of('b'), BLOCK));
+	/* A truncation waits for it. */
+	CHECK_EQ(submit(x, request(IOCB_CMD_PWRITEV, fd, iov, 2, BLOCK)), 1);
+	OK(ftruncate(fd, 100));
+	CHECK_EQ(next_event(x).res, 2 * BLOCK);
+	CHECK_EQ(lseek(fd, 0, SEEK_END), 100);
 }
 
 static void errors(aio_context_t x)

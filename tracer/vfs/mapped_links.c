@@ -1,0 +1,29 @@
+#include "tracer/vfs/mapped_links.h"
+
+#include "tracer/core/sim.h"
+#include "tracer/sandbox/parts.h"
+#include "tracer/vfs/vfs.h"
+
+bool mapped_links_add(struct sim *s, int fd, const struct stat *st)
+{
+	char path[PATH_MAX];
+
+	if (!s->cfg->maps_linked_files || st->st_nlink < 2 ||
+	    inodes_find_times(&s->vfs->inodes, st->st_dev, st->st_ino) || path_of_fd(fd, path) < 0)
+		return false;
+	if (!strvec_has(&s->vfs->mapped_links, path))
+		strvec_add(&s->vfs->mapped_links, path);
+	return true;
+}
+
+/* A chmod or a rename may have made the copy earlier, so the inode does not tell which file this was. */
+void mapped_links_check(struct sim *s, const struct stat *st)
+{
+	const struct strvec *paths = &s->vfs->mapped_links;
+	const struct inode_times *times = paths->n ? inodes_find_times(&s->vfs->inodes, st->st_dev, st->st_ino) : NULL;
+	struct stat now;
+
+	for (size_t i = 0; i < paths->n && !(times && times->created); i++)
+		if (stat(paths->v[i], &now) < 0 || now.st_nlink < 2)
+			s->finished = s->res->needs_copies = true;
+}
