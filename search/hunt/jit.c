@@ -280,6 +280,8 @@ static void describe(void *self, struct hunt_scope *scope)
 		 js->words, js->words == 1 ? "" : "s", js->runs, js->runs == 1 ? "" : "s");
 	if (js->runs)
 		strvec_add(&scope->tested, text);
+	if (js->first.nbirths && !js->profiles)
+		strvec_add(&scope->untested, "words that threads share in generated code: no run took a store profile");
 	if (js->first.nbirths && js->aim.profile.exhausted_ns)
 		strvec_add(&scope->untested, "shared words after the budget of a store profile ran out");
 }

@@ -84,14 +84,16 @@ void pace_describe_shortfall(const struct pace *p, const struct run_options *o, 
 static const char *advice(const struct pace *p, const struct run_options *o, enum repetition why)
 {
 	if (why == REPEATED_RESTART)
-		return "faults restart nodes; -faults -crash,-stop,-power tests the other kinds sooner";
+		return o->faults.by_default
+			       ? "faults restart nodes; -faults -crash,-stop,-power tests the other kinds sooner"
+			       : "faults restart nodes; only a quicker start of the server makes those runs cheaper";
 	if (o->faults.plan.n)
 		return "every run has the faults of -fault or -plan; let them begin after start-up";
 	if (why == REPEATED_NO_BRANCH)
-		return "runs did not continue from a snapshot; keep -snapshots on, and see docs/reference/snapshots.md";
+		return "runs did not continue from a snapshot; docs/reference/snapshots.md has the causes";
 	if (!p->startup.said && !p->startup.served)
 		return "its end is a guess; call simrun setup-complete when the system is ready";
-	return "a hunt tests start-up too; a longer one spends a smaller share on that";
+	return "some runs test it; with simrun setup-complete and faults_after_setup, fewer do";
 }
 
 void pace_describe_startups(const struct pace *p, const struct run_options *o, struct buf *out)

@@ -1,10 +1,12 @@
 #include "search/hunt/starts.h"
 
 #include "base/array.h"
+#include "base/duration.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "run/observed.h"
 #include "engine/snapshots/pool.h"
+#include "vclock/clock.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -15,6 +17,7 @@
 enum {
 	SANDBOX_COST = 400, /* of a run from the beginning, before its first syscall */
 	BRANCH_COST = 100,
+	BRANCHES_PER_STARTUP = 32,
 	FREE_COST = 12000,     /* so much start-up is not shared at all: cheap runs first get their full variety */
 	EARLY_RENEWALS = 8,    /* they come more often than later ones */
 	LADDER_PARTS = 12,     /* at most; snapshots divide the first run into so many */
@@ -311,7 +314,7 @@ static void place_among_faults(struct starts *st, struct recipe *t, struct run_c
 void starts_prepare(const struct starts *st, struct recipe *t)
 {
 	const uint64_t gap = t->number <= 2 * THRIFTY_RUNS ? FIRST_EXPOSED_GAP : EXPOSED_GAP;
-	const bool affords = st->free_left > 0 || st->credit >= RENEWAL_PRICE * st->startup_cost;
+	const bool affords = !st->h->is_expensive || st->credit >= RENEWAL_PRICE * st->startup_cost;
 
 	t->start.is_spared = st->h->spares_startup && (t->number < st->last_exposed + gap || !affords);
 }
@@ -325,10 +328,7 @@ static void charge_exposed(struct starts *st, const struct recipe *t)
 {
 	st->exposed_runs++;
 	st->last_exposed = t->number;
-	if (st->free_left > 0)
-		st->free_left -= st->startup_cost;
-	else
-		st->credit -= RENEWAL_PRICE * st->startup_cost;
+	st->credit -= RENEWAL_PRICE * st->startup_cost;
 }
 
 /*
@@ -516,6 +516,14 @@ static void take_profile(struct starts *st, const struct recipe *t, const struct
 	st->free_left = FREE_COST - 2 * st->startup_cost;
 }
 
+/* A branch also pays for copying processes and files, which grow with start-up. */
+static int64_t earned_by(const struct starts *st, const struct recipe *t, const struct run_result *res)
+{
+	if (!t->start.is_spared)
+		return st->rest_cost;
+	return (int64_t)(res->calls - MIN(st->first.calls, res->calls)) + st->startup_cost / BRANCHES_PER_STARTUP;
+}
+
 void starts_learn(struct starts *st, const struct recipe *t, const struct run_result *res)
 {
 	struct observed run;
@@ -526,7 +534,7 @@ void starts_learn(struct starts *st, const struct recipe *t, const struct run_re
 	end = run.run.startup;
 	if (!st->has_profile)
 		take_profile(st, t, res, end);
-	st->credit = MIN(st->credit + st->rest_cost, 2 * RENEWAL_PRICE * st->startup_cost);
+	st->credit = MIN(st->credit + earned_by(st, t, res), 2 * RENEWAL_PRICE * st->startup_cost);
 	if (!t->start.founds || !end.time_ns || end.said != st->first.said || res->cls == CLASS_SETUP)
 		return;
 	if (end.loaded != st->first.loaded || (t->start.renews && res->cls != CLASS_PASS))
@@ -547,7 +555,7 @@ bool starts_are_shared(const struct starts *st)
 
 void starts_describe(const struct starts *st, struct hunt_scope *scope)
 {
-	char text[200];
+	char text[240], end[32];
 
 	snprintf(text, sizeof text,
 		 "start-up (the first %" PRIu64 " of %" PRIu64 " syscalls) under new seeds in %" PRIu64 " of %" PRIu64
@@ -555,6 +563,12 @@ void starts_describe(const struct starts *st, struct hunt_scope *scope)
 		 st->first.calls, st->calls, st->own_runs, st->runs);
 	if (st->shared_runs)
 		strvec_add(&scope->tested, text);
-	if (st->h->spares_startup && !st->exposed_runs)
-		strvec_add(&scope->untested, "faults during start-up (a longer hunt has some)");
+	if (!st->h->spares_startup)
+		return;
+	duration_print(st->first.time_ns / NS_PER_MS * NS_PER_MS, end, sizeof end);
+	snprintf(text, sizeof text,
+		 "faults during start-up, in %" PRIu64 " of %" PRIu64 " runs; it ends at %s, with %s",
+		 st->runs - st->exposed_runs, st->runs, end,
+		 st->first.said ? "setup-complete" : "a client's request (simrun setup-complete sets another end)");
+	strvec_add(&scope->untested, text);
 }

@@ -265,6 +265,7 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 		return 0;
 	news = learn_profile(ts, t, json_object_get(result, "profile"));
 	run->used = ts->last_profile_cost;
+	ts->was_cut_short |= ts->known.profiles == 1 && ts->exhausted_ns && json_object_get(run->profile, "max_traps");
 	json_decref(result);
 	malloc_trim(0); /* every later run is a fork of this process, and its snapshots would keep the freed pages */
 	return news;
@@ -306,9 +307,13 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_add(&scope->untested, "switches in Python and Java code: -runtime-hooks is off");
 	else if (ts->h->has_hooks && ts->runs_with_switches)
 		strvec_add(&scope->untested, "aimed switches in the native libraries of Python and Java processes");
-	if (!ts->known.profiles && !ts->h->has_targets)
+	if (!ts->known.profiles)
 		strvec_add(&scope->untested, "aimed thread switches: the hunt was too short for a thread profile");
-	if (ts->exhausted_ns && ts->runs_with_switches)
+	else if (ts->was_cut_short)
+		strvec_add(
+			&scope->untested,
+			"switches in later code: the hunt was too short for a whole thread profile; raise -runs or -for");
+	else if (ts->exhausted_ns && ts->runs_with_switches)
 		strvec_add(&scope->untested,
 			   "switches in code that no thread profile reached: the program exceeds a profile's budget");
 }

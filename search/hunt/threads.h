@@ -15,6 +15,7 @@ struct thread_search {
 	uint64_t profile_cost, last_profile_cost;
 	unsigned profiles_running, stale_profiles;
 	int64_t exhausted_ns; /* when the first profile's budget ended; 0: it saw the whole run */
+	bool was_cut_short;   /* that was because of the hunt's budget */
 
 	uint64_t runs_with_switches, runs_with_preempt, runs_with_other_cpus;
 };

@@ -23,7 +23,7 @@ ends() {
 	shares 'an unnamed server' 3000 3500 './server serve 7001 3000 & ./server ask 7001 10'
 	shares 'a Unix socket' 3000 3500 "$a socket 3000 & ./server ask socket 10"
 	shares 'servers in turn' 6000 6600 "$a 7001 3000 & ./server ask 7001 1; $b 7002 3000 & ./server ask 7002 2"
-	says 'start-up had no fault' '^  faults during start-up'
+	says 'start-up had few faults' '^  faults during start-up, in 7 of 8 runs; it ends at'
 	shares 'a migration' 3600 4400 "$a 7001 0 & $b 7002 3000 7001 & ./server ask 7002 5"
 	shares 'a server that joins late' 3000 3500 "$a 7001 3000 & ./server ask 7001 20; $b 7002 1000 & ./server ask 7002 2"
 	shares 'setup-complete' 3000 3500 "$a 7001 3000 & sleep 1; simrun setup-complete; ./server ask 7001 10"
@@ -53,6 +53,8 @@ early_faults() {
 	answers 1 'a fragile setup' '^  needs a fault before setup-complete' \
 		"${hunt[@]}" sh -c "$node sleep 5; $check; simrun setup-complete; sleep 1"
 	holds 'a fragile setup: most runs spare it' "$(jq -s 'map(select(.verdict == "pass")) | length' "$work/early.json") >= 32"
+	exits 1 'work before the only request gets faults' "${hunt[@]}" -until-fail -shrink 0 \
+		sh -c "$node SIMRUN_NODE=b ./server serve 7001 6000 & sleep 5; $check; ./server ask 7001 1"
 	exits 1 'a failure at any time' "${hunt[@]}" -until-fail sh -c "$node sleep 5; simrun setup-complete; sleep 1; $check"
 	silent 'a failure at any time: is not shrunk into setup' 'before setup-complete'
 }
@@ -117,7 +119,10 @@ all_faults
 killed_process
 early_faults
 host_files "this user"
-answers 0 'a write to a mapped hard link' 'linked was mapped shared before' simrun sh -c './server map linked; echo >>linked'
+for write in 'echo n 1<>linked' 'echo n >linked' 'chmod 600 linked; mv linked new; echo n 1<>new'; do
+	succeeds "a mapped hard link shows: $write" simrun -keep sh -c "(sleep 1.5; $write) & ./server watch linked"
+done
+succeeds 'and that run replays' simrun replay seed-1
 budget
 if [ "$(id -u)" = 0 ]; then
 	rm -rf .simrun

@@ -1,6 +1,7 @@
 /*
  * server serve ADDRESS SYSCALLS [DATABASE]: starts slowly, and then logs and answers each byte.
  * server ask ADDRESS REQUESTS: its client. An address is a port or the path of a socket.
+ * server watch FILE: maps a file, and expects a write.
  * server map FILE, server write FILE: uses a file for the first time, after a second.
  */
 #include <arpa/inet.h>
@@ -92,8 +93,19 @@ static int use_file(const char *path, int writes)
 	       (writes && write(fd, "n", 1) != 1);
 }
 
+/* Fails unless the mapping shows another process's write. */
+static int watch(const char *path)
+{
+	const volatile char *data = mmap(NULL, 4096, PROT_READ, MAP_SHARED, open(path, O_RDONLY), 0);
+
+	sleep(2);
+	return *data != 'n';
+}
+
 int main(int argc, char **argv)
 {
+	if (!strcmp(argv[1], "watch"))
+		return watch(argv[2]);
 	if (argc == 3)
 		return use_file(argv[2], !strcmp(argv[1], "write"));
 	if (!strcmp(argv[1], "serve"))
