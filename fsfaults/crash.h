@@ -4,8 +4,8 @@
  *     none-lost     everything had been written
  *     all-lost      nothing had
  *     prefix        everything up to some operation, of which a part; nothing after it: a disk that keeps order
- *     ext4-ordered  names, truncations and holes up to some commit; data that make a file longer page by page, and its size
- *                   never before them; data over data as they come; what auto_da_alloc has written before a rename
+ *     ext4-ordered  names, truncations and holes up to some commit; data that make a file longer page by page, the last
+ *                   perhaps as zeros; data over data as they come; what auto_da_alloc has written before a rename
  *     posix-random  any names; of each page any version, cut at sectors; sizes apart from data
  *     adversary     one operation is lost, or torn, and all others are there; or one is there, with what
  *                   its pages had before, and no other
@@ -56,6 +56,7 @@ struct disk_loss {
 	bool by_page;      /* see struct page in crash.c; else: */
 	uint64_t from, to; /* bytes of it that are there, counted from op->off */
 	bool size_with_data; /* the size goes to where its data end, no farther */
+	uint64_t unwritten; /* 1 + the first page of the file from which on none of its data are there; 0: no such page */
 	size_t page;       /* each: its first page in disk_crash.there */
 	uint64_t size;     /* each: the size goes so far */
 };

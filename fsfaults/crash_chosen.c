@@ -46,6 +46,8 @@ static bool is_taken(const struct disk_parts *ps, const struct disk_part *p, enu
 		return !p->half || portion == PORTION_ALL || (p->half == 1) == (portion == PORTION_REMOVAL);
 	if (portion == PORTION_ALL || op->kind != DISK_WRITE)
 		return true;
+	if (p->kind == PART_SIZE && ps->d->unwritten_extents) /* each page's size follows that page */
+		return portion == PORTION_TAIL && p > ps->part && p[-1].op == p->op && p[-1].page == last_page(op);
 	if (p->kind == PART_SIZE) /* a journal's size needs the pages, or is committed before them */
 		return portion == PORTION_TAIL && ps->d->profile == DISK_POSIX;
 	return portion == PORTION_DATA || p->page == (portion == PORTION_HEAD ? first_page(op) : last_page(op));
@@ -72,6 +74,24 @@ static uint8_t surviving_sectors(const struct disk_op *op, enum disk_portion por
 	return (uint8_t)((1U << (tail_start(op) % DISK_PAGE / DISK_SECTOR)) - 1);
 }
 
+/* A rename that is not selected survives the loss of its file's writes, which then leave zeros. */
+static void spare_renames(const struct disk_parts *ps, bool *taken)
+{
+	for (size_t i = 0; i < ps->n; i++) {
+		const struct disk_part *p = &ps->part[i];
+
+		if (p->kind == PART_NAMES && taken[i])
+			return; /* the journal ends here */
+		for (size_t k = 0; ps->op[p->op]->replaces && k < p->nneeds; k++) {
+			const size_t needed = ps->need[p->need + k];
+			const struct disk_op *rename = ps->op[p->op], *op = ps->op[ps->part[needed].op];
+
+			if (op->kind == DISK_WRITE && op->file->id == rename->change[rename->nchanges - 1].after)
+				taken[needed] = false;
+		}
+	}
+}
+
 /* Sets ps->there. Returns the sectors that survive of the page ps->torn, if there is one. */
 static uint8_t choose_parts(struct disk_parts *ps, const struct disk_selector **by_op)
 {
@@ -84,6 +104,8 @@ static uint8_t choose_parts(struct disk_parts *ps, const struct disk_selector **
 		if (by_op[p->op] && is_taken(ps, p, by_op[p->op]->portion))
 			taken[p->tied ? p->tied - 1 : i] = true;
 	}
+	if (ps->d->unwritten_extents)
+		spare_renames(ps, taken);
 	for (size_t i = 0; i < ps->n; i++) {
 		const struct disk_op *op = ps->op[ps->part[i].op];
 		const struct disk_selector *selector = by_op[ps->part[i].op];

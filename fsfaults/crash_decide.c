@@ -180,6 +180,33 @@ static void decide_ext4(struct disk *d, struct disk_crash *c)
 		keep_written_before(d, c, i);
 }
 
+/* The file keeps its size, but its pages from a random appended one on were still being written. */
+static void leave_unwritten(struct disk_crash *c, const struct disk_file *f, struct rng *r)
+{
+	uint64_t appends = 0, unwritten = 0;
+
+	list_each(op, &f->ops, struct disk_op, in_kind) {
+		const struct disk_loss *l = op->fate ? &c->loss[op->fate - 1] : NULL;
+		if (l && l->meta && op->kind != DISK_WRITE && (op->kind != DISK_RESIZE || op->new_size))
+			return; /* holes, shifts and cuts write pages themselves */
+		if (l && l->to && op->kind == DISK_WRITE && op->resizes && !rng_below(r, ++appends))
+			unwritten = 1 + (op->off + rng_below(r, l->to)) / DISK_PAGE;
+	}
+	list_each(op, &f->ops, struct disk_op, in_kind)
+		if (op->fate)
+			c->loss[op->fate - 1].unwritten = unwritten;
+}
+
+static void decide_unwritten(struct disk *d, struct disk_crash *c)
+{
+	struct rng copy = *c->rng, r; /* the fault's later choices come from c->rng too, and must not move */
+
+	rng_init(&r, rng_below(&copy, UINT64_MAX), "unwritten extents");
+	list_each(f, &d->files, struct disk_file, link)
+		if (!list_empty(&f->ops) && rng_below(&r, 2))
+			leave_unwritten(c, f, &r);
+}
+
 /* ---- posix-random ---- */
 
 /* Sizes of one file: up to some change, and none after it. */
@@ -410,7 +437,10 @@ void disk_decide(struct disk *d, struct disk_crash *c)
 		BUG("no policy");
 	}
 	hold_shifts(c);
-	keep_with_truncations(c);
+	if (!d->unwritten_extents || c->policy != DISK_EACH) /* its parts tie only the sizes */
+		keep_with_truncations(c);
+	if (d->unwritten_extents && c->policy == DISK_EXT4_ORDERED)
+		decide_unwritten(d, c);
 	for (size_t i = 0; i < c->nloss; i++)
 		if (c->loss[i].op->failed)
 			lose(&c->loss[i]);

@@ -93,10 +93,11 @@ static void is_in_journal(struct disk_parts *ps)
 	ps->journal = ps->n;
 }
 
-static void needs_all_of(struct disk_parts *ps, const struct disk_part_file *f)
+static void needs_all_of(struct disk_parts *ps, const struct disk_part_file *f, bool with_pages)
 {
 	for (size_t i = f ? f->last : 0; i; i = ps->part[i - 1].of_file)
-		needs(ps, i);
+		if (with_pages || ps->part[i - 1].kind != PART_PAGE)
+			needs(ps, i);
 }
 
 static struct disk_part_file *file_of(struct disk_parts *ps, const struct disk_op *op)
@@ -135,9 +136,9 @@ static void add_names_part(struct disk_parts *ps, size_t i, unsigned half)
 		if (!op->change[k].durable && (!half || half == k + 1))
 			last_part(ps)->entry[k] = find_entry(ps, &op->change[k]);
 	is_in_journal(ps);
-	/* auto_da_alloc: what takes another file's place is written before the rename is committed. */
+	/* auto_da_alloc: what takes another file's place has its blocks and its size before the rename is committed. */
 	if (op->replaces && ps->d->profile == DISK_EXT4)
-		needs_all_of(ps, map_get(&ps->files, op->change[op->nchanges - 1].after));
+		needs_all_of(ps, map_get(&ps->files, op->change[op->nchanges - 1].after), !ps->d->unwritten_extents);
 }
 
 static void add_names(struct disk_parts *ps, size_t i)
@@ -252,7 +253,7 @@ static void add_hole(struct disk_parts *ps, size_t i, struct disk_part_file *f)
 	add_file_part(ps, i, PART_SIZE, f);
 	is_in_journal(ps);
 	if (disk_is_shift(op)) {
-		needs_all_of(ps, f);
+		needs_all_of(ps, f, true);
 		lo = 0;
 		hi = UINT64_MAX;
 	} else {
@@ -310,7 +311,7 @@ static size_t page_slot(struct disk_parts *ps, struct disk_part_file *f, uint64_
 	return f->pages = slot;
 }
 
-/* size: what the file has without these data. A journal knows of a greater one once they are written. */
+/* size: what the file has without these data. A journal knows of a greater one once they are written, or on ext4 under way. */
 static void add_page(struct disk_parts *ps, size_t i, struct disk_part_file *f, uint64_t page, uint64_t size, size_t tied)
 {
 	const struct disk_op *op = ps->op[i];
@@ -319,7 +320,7 @@ static void add_page(struct disk_parts *ps, size_t i, struct disk_part_file *f, 
 
 	add_file_part(ps, i, PART_PAGE, f);
 	last_part(ps)->page = page;
-	last_part(ps)->tied = tied;
+	last_part(ps)->tied = ps->d->unwritten_extents ? 0 : tied;
 	last_part(ps)->slot = slot;
 	last_part(ps)->is_end = from >= f->least;
 	last_part(ps)->shown = from >= f->least ? size_for(ps, f, from) : 0;
@@ -331,7 +332,8 @@ static void add_page(struct disk_parts *ps, size_t i, struct disk_part_file *f, 
 		return;
 	add_file_part(ps, i, PART_SIZE, f);
 	last_part(ps)->tied = tied;
-	needs(ps, ps->n - 1);
+	if (!ps->d->unwritten_extents)
+		needs(ps, ps->n - 1);
 	needs_journal(ps);
 	needs(ps, f->size);
 	has_size(ps, f, to == op->off + op->len ? MAX(to, op->new_size) : to);

@@ -15,7 +15,8 @@
  *     ext4   data=ordered: a commit of the journal takes all names and truncations before it along; commits come every 5 s,
  *            and with every fsync of a directory, or of an inode that has something to commit (ext4_sync_file() in fs/ext4/fsync.c).
  *            auto_da_alloc: what a rename replaces, and what was truncated to nothing and rewritten, is not lost for an
- *            empty file
+ *            empty file. dioread_nolock: writeback journals the size at once, but new blocks read as zeros until a commit after
+ *            the I/O has marked them as written (mpage_map_and_submit_extent() in fs/ext4/inode.c)
  *     xfs    the log is forced, and all that it has in memory goes along (xfs_file_fsync(), xlog_cil_force_seq())
  *     btrfs  the log tree takes the inode, its names and what they lie in (btrfs_log_inode_parent() in fs/btrfs/tree-log.c)
  *
@@ -79,6 +80,8 @@ struct disk_op {
 	unsigned char *old;  /* the first old_len bytes that were there; the rest was zeros, or beyond the end */
 	uint64_t old_len;
 	uint64_t with;       /* seq of the truncation to nothing that its data go along with; 0: none */
+	uint64_t flush_seq;  /* disk.seq at the commit that took its size while its data were being written; 0: none did */
+	int64_t flush_ns;    /* when that writing began */
 	bool resizes;        /* it changed the size, and that is pending too */
 	bool sized;          /* a write: the size it gave is durable, its data are not */
 	bool allocates;      /* the caller sets it: what it wrote to had no blocks, or such as had never been written */
@@ -127,6 +130,8 @@ struct disk_host {
 struct disk {
 	struct arena *arena;
 	enum disk_profile profile;
+	bool unwritten_extents; /* ext4 has dioread_nolock; the caller sets it */
+	bool flushing;       /* some operation may have a flush_seq */
 	struct list ops, names, metas, files;
 	struct list *next_meta; /* while a commit goes through metas: what is made durable takes others along */
 	struct map by_id;

@@ -70,12 +70,24 @@ static void has_its_size(struct disk_op *op)
 	disk_has_size(op, UINT64_MAX);
 }
 
+void disk_commit_flushed(struct disk *d, struct disk_op *op, int64_t since_ns)
+{
+	if (!d->unwritten_extents || op->kind != DISK_WRITE || !op->len) {
+		disk_write_reached(d, op);
+	} else if (!op->flush_seq) {
+		has_its_size(op);
+		op->flush_seq = d->seq;
+		op->flush_ns = since_ns;
+		d->flushing = true;
+	}
+}
+
 /* What was written together with a truncation to nothing that is durable now: with any of [from, to]. */
 static void written_with(struct disk *d, struct disk_file *f, uint64_t from, uint64_t to)
 {
 	list_each_safe(o, tmp, &f->ops, struct disk_op, in_kind)
 		if (o->with >= from && o->with <= to && !o->failed)
-			disk_write_reached(d, o);
+			disk_commit_flushed(d, o, o->at_ns);
 }
 
 /* Bytes have moved, which takes along whatever was done to the file before. */
@@ -218,7 +230,7 @@ void disk_write_reached(struct disk *d, struct disk_op *op)
 	disk_drop(d, op);
 }
 
-static struct disk_op *first_metadata(const struct disk_file *f)
+struct disk_op *disk_first_metadata(const struct disk_file *f)
 {
 	list_each(op, &f->ops, struct disk_op, in_kind)
 		if (op->kind != DISK_WRITE)
@@ -234,7 +246,7 @@ static void sync_past_failed(struct disk *d, struct disk_file *f)
 {
 	struct disk_op *meta;
 
-	while ((meta = first_metadata(f)))
+	while ((meta = disk_first_metadata(f)))
 		disk_metadata_durable(d, meta);
 	list_each(op, &f->ops, struct disk_op, in_kind)
 		if (!op->failed)

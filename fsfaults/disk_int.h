@@ -17,6 +17,10 @@ void disk_lead_durable(struct disk *d, unsigned owner);
 
 /* A write reaches the disk by itself: its pages as a whole, with what failed in them before. */
 void disk_write_reached(struct disk *d, struct disk_op *op);
+/* A commit takes an operation whose writeback began at `since_ns`. With unwritten extents it takes only the size of a write. */
+void disk_commit_flushed(struct disk *d, struct disk_op *op, int64_t since_ns);
+/* The oldest pending operation of the file that is no write; NULL: none. */
+struct disk_op *disk_first_metadata(const struct disk_file *f);
 /* Pages [lo, hi) are written: what operations did there is on disk, of whatever age, holes too. */
 void disk_written(struct disk *d, struct disk_op *op, uint64_t lo, uint64_t hi);
 /* What failed before in the whole pages of [off, off + len) goes with them, as far as they lie in [lo, hi). */

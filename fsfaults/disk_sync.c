@@ -57,7 +57,7 @@ void disk_lead_durable(struct disk *d, unsigned owner)
 			names_durable(d, op);
 }
 
-/* data=ordered: what auto_da_alloc has allocated is written before the rename that replaces a file. */
+/* auto_da_alloc begins to write a file before the rename by which it replaces another. */
 static void renamed_data_durable(struct disk *d, const struct disk_op *rename)
 {
 	struct disk_file *f = disk_find(d, rename->change[rename->nchanges - 1].after);
@@ -65,16 +65,35 @@ static void renamed_data_durable(struct disk *d, const struct disk_op *rename)
 	if (!f)
 		return;
 	f->holds++;
+	for (struct disk_op *meta; d->unwritten_extents && (meta = disk_first_metadata(f)) && meta->seq < rename->seq;)
+		disk_metadata_durable(d, meta);
 	list_each_safe(op, tmp, &f->ops, struct disk_op, in_kind)
 		if (op->seq < rename->seq && !op->failed)
-			disk_write_reached(d, op);
+			disk_commit_flushed(d, op, rename->at_ns);
 	f->holds--;
 	disk_forget_idle(d, f);
+}
+
+/* Completes the writes that began by `until_ns`, and whose sizes were committed before the operation `seq`. */
+static void end_flushes(struct disk *d, unsigned owner, uint64_t seq, int64_t until_ns)
+{
+	if (!d->flushing)
+		return;
+	d->flushing = false;
+	list_each_safe(op, tmp, &d->ops, struct disk_op, in_all) {
+		if (!op->flush_seq || op->failed)
+			continue;
+		if (op->flush_seq < seq && op->flush_ns <= until_ns && disk_is_of(d, op, owner))
+			disk_write_reached(d, op);
+		else
+			d->flushing = true;
+	}
 }
 
 /* A commit of one machine's journal up to `seq`: names, truncations and holes of all its files. */
 static void commit(struct disk *d, unsigned owner, uint64_t seq)
 {
+	end_flushes(d, owner, seq, INT64_MAX);
 	list_each_safe(op, tmp, &d->names, struct disk_op, in_kind) {
 		if (op->seq > seq)
 			break;
@@ -410,4 +429,5 @@ void disk_expire(struct disk *d, int64_t now_ns)
 		}
 	}
 	commit(d, DISK_ANYONE, MAX(names, expired_metadata));
+	end_flushes(d, DISK_ANYONE, UINT64_MAX, now_ns - EXT4_COMMIT_NS);
 }

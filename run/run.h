@@ -83,6 +83,7 @@ struct run_config {
 	bool ends_hangs;         /* a run ends when only periodic timers of runtimes fire; false: at the wall-clock limit */
 	bool idle_verdict;       /* a run that cannot end can have the class `idle` or `hang`; false: `deadlock` */
 	bool checks_horizon;     /* a run is checked for deadlocks when its duration is over */
+	bool jvm_by_frames;      /* Java frames decide whether a thread is the JVM's own; false: its name alone does */
 	bool awaits_stack_trace; /* a forbidden line ends the run after the lines that follow it; false: at once */
 	struct run_limits limits;
 	int64_t timeout_s;       /* real time; 124 */
@@ -100,6 +101,7 @@ struct run_config {
 	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */
 	bool patterns_follow_at; /* relative patterns of lose= and -durable begin at -at; false: where simrun was started */
 	bool maps_linked_files;  /* a reader's shared mapping does not copy a host's file that has hard links */
+	bool ext4_zeros;         /* ext4 can commit a size before the data of new blocks (fsfaults/disk.h) */
 	bool container_view;     /* a node in an image sees what it would in Docker (docs/reference/images.md); false: as in f92f6d7 */
 	bool name_server;        /* guests can resolve node names by DNS (docs/reference/names.md); false: as in 0.1.0 */
 	bool silent_intercepts;  /* a fault that has not fired leaves the run unchanged; false: as in 0.1.0 */

@@ -4,7 +4,7 @@
 #
 #     simrun -seeds 1-100 -disk xfs -faults power:rate=60/m examples/redis-acl/cluster.sh
 #
-# (ext4 writes a file out that takes another's name, unless it is mounted with noauto_da_alloc.)
+# (On ext4 the file keeps its size, and may hold zeros.)
 # With SAFE=1 the users stand in redis.conf and are kept by CONFIG REWRITE, which does it as it should be done.
 set -u
 # shellcheck source=examples/lib/redis.bash

@@ -222,9 +222,9 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 
 	c.disk = profile;
 	c.only_own_syncs = only_own_syncs;
-	plan_each(entry, c.plan) /* the policies of posix would leave states that this one cannot */
-		if (is_plain_power_loss(&entry->spec) && fault_spec_number(&entry->spec, "policy") > 1 + DISK_PREFIX)
-			fault_spec_drop(&entry->spec, "policy|state");
+	plan_each(entry, c.plan) /* a policy would choose an unrelated state here, or one that is impossible */
+		if (is_plain_power_loss(&entry->spec) && loses_at_random(&entry->spec))
+			lose_as_before(&entry->spec, s->losses);
 	return probe(s, &c, NULL);
 }
 

@@ -91,6 +91,7 @@ void disks_begin(struct sim *s, enum disk_profile p, bool goes_back)
 	list_init(&d->maps);
 	disk_watches_init(&d->watches, s);
 	disk_init(&d->disk, d->arena, p, &host);
+	d->disk.unwritten_extents = p == DISK_EXT4 && s->cfg->ext4_zeros;
 	if (goes_back) {
 		d->history = xnew(struct disk);
 		disk_init(d->history, d->arena, DISK_POSIX, &host);

@@ -179,6 +179,7 @@ static struct world *any_world(enum disk_profile p, uint64_t seed)
 {
 	struct world *w = world_new(p, seed);
 
+	w->d.unwritten_extents = p == DISK_EXT4 && seed / DISK_PROFILES % 2;
 	for (unsigned n = 1 + (unsigned)rng_below(&w->rng, 4); n--;) {
 		uint64_t off = rng_below(&w->rng, SIZE), kind = rng_below(&w->rng, 5);
 		if (kind == 0)

@@ -459,7 +459,7 @@ static void test_all_states(void **state)
 		assert_true(seen[i >> 2][i >> 1 & 1][i & 1] > 10);
 }
 
-/* ext4: an end of the file that was never written does not show, and what replaces a file by rename is whole. */
+/* ext4 without unwritten extents: an end of the file that was never written does not show, and what replaces a file by rename is whole. */
 static void test_ext4(void **state)
 {
 	for (uint64_t seed = first; seed < first + 500 * rounds; seed++) {
@@ -491,6 +491,7 @@ static void test_synced_last(void **state)
 		struct image synced;
 		int f = (int)rng_below(&w->rng, FILES);
 
+		w->d.unwritten_extents = w->d.profile == DISK_EXT4 && seed / DISK_PROFILES % 2;
 		for (unsigned n = (unsigned)rng_below(&w->rng, 30); n--;) {
 			uint64_t id = 1 + rng_below(&w->rng, FILES), off = rng_below(&w->rng, SIZE);
 			struct disk_file *file;

@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# ext4 can commit a file's size before its data, which leaves zeros.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+head -c 8192 /dev/zero | tr '\0' x >pages
+echo old >old
+: >log
+# Arguments: a file, and what the node does. It prints the file's size and its zeros, and fails if it has any or is empty.
+cat >driver.sh <<'END'
+SIMRUN_NODE=db sh -c "[ -e started ] && exit; $2; sleep 9; :" &
+sleep 0.5
+: >started
+wait
+zeros=$(tr -cd '\0' <"$1" | wc -c)
+echo "left: $(wc -c <"$1") $zeros"
+[ "$zeros" = 0 ] && [ -s "$1" ] || simrun fail 'the file is damaged'
+END
+write='dd if=pages bs=8k status=none'
+append="$write >>log" replace="$write >new; mv new old" rewrite="$write of=old"
+all=at=1s,policy=all-lost
+
+leaves() { # NAME 'SIZE ZEROS' SETTINGS FILE SCRIPT
+	capture simrun -disk "${disk:-ext4}" -fault "power:node=db,$3" sh driver.sh "${@:4}"
+	says "$1" "^left: $2\$"
+}
+leaves 'an append keeps its size' '8192 8192' at=1s,lose=data:log log "$append"
+leaves 'its last page is zeros' '8192 4096' at=1s,lose=tail-data:log log "$append"
+leaves 'its last page is missing' '4096 0' at=1s,lose=tail:log log "$append"
+disk=xfs leaves 'xfs has no zeros' '0 0' at=1s,lose=data:log log "$append"
+leaves 'a rename survives its data' '8192 8192' at=1s,lose=write:new old "$replace"
+leaves 'a rewrite survives its data' '8192 8192' at=1s,lose=data:old old "$rewrite"
+leaves 'an fsync before the rename helps' '8192 0' $all old "$write >new; sync new; mv new old; sync ."
+for way in replace rewrite; do
+	leaves "$way: an fsync of the directory does not help" '8192 8192' $all old "${!way}; sync . ."
+	leaves "$way: an fsync of the file does" '8192 0' $all old "${!way}; sync . old"
+	leaves "$way: so does the next commit" '8192 0' $all old "${!way}; sync .; : >other; sync ."
+	leaves "$way: and time" '8192 0' at=6s,policy=all-lost old "${!way}"
+done
+
+answers 1 'a random power loss leaves zeros' 'the file is damaged' \
+	simrun -j 1 -seeds 1-60 -until-fail -fault power:node=db,at=1s,policy=ext4-ordered sh driver.sh old "$replace"
+disk=posix leaves 'posix leaves an empty file' '0 0' at=1s,lose=write:new old "$replace"
+answers 1 'its explanation includes ext4' '^  possible on ext4' simrun shrink -q -j 1 seed-1
+says 'and names the sync' 'fsync new before the rename'
+
+capture simrun -j 1 -seeds 1-60 -until-fail -disk posix -fault power:node=db,at=1s sh driver.sh old "$write >>old"
+answers 1 'so does that of a random state that was not shrunk' '^  possible on ext4' \
+	simrun shrink -q -j 1 -runs 6 "$(sed -n 's/^ *run folder: //p' "$out_file" | head -n 1)"
+
+capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
+sed -i '/"ext4_zeros"/d' .simrun/seed-1/run.json
+capture simrun replay seed-1
+says 'a run without ext4_zeros has the whole file' '^left: 8192 0$'
+
+done_testing
