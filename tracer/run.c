@@ -41,6 +41,7 @@
 #include "tracer/net/pcap.h"
 #include "tracer/net/throttle.h"
 #include "tracer/debug/places.h"
+#include "tracer/debug/position.h"
 #include "tracer/net/link_stats.h"
 #include "tracer/process/spawn.h"
 #include "tracer/process/trap.h"
@@ -473,6 +474,8 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	}
 	if (!rc) {
 		limits_end(s);
+		if (res->cls == CLASS_LIVENESS && !s->gdb)
+			position_describe_waits(s, res->node, &res->details);
 		output_end(s);
 		epoch_end(s);
 		pcap_end(s);

@@ -9,9 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Members of simrun.json. Those of a node are in its "services", because Compose prints no extension of a service. */
-#define EXTENSION "x-simrun"
-
 enum { CONTAINERS_MAX = 1000 };
 
 /* What the images of all nodes have. */
@@ -49,7 +46,6 @@ static const char *take_role(struct container *c)
 		keys_refuse(c->t, c->name, "role", "expected workload or finally");
 	/* These start when all nodes are ready, and their exit status is a result. */
 	json_object_del(c->node, "role");
-	json_object_del(c->node, "depends_on");
 	json_object_del(c->node, "healthcheck");
 	json_object_del(c->node, "restart");
 	json_object_del(c->node, "restart_delay");
@@ -162,6 +158,8 @@ static int finish_scenario(struct translation *t, const struct summary *all)
 		add_templates(t, all);
 	else if (!json_is_object(json_object_get(extension, "templates")))
 		json_object_set_new(t->scenario, "setup", json_string("healthy"));
+	if (!json_object_get(t->scenario, "workload") && !json_object_get(extension, "workload"))
+		json_object_set_new(t->scenario, "check_exits", json_true());
 	/* Entry points do not sync what they prepare, so every hunt would find that first. */
 	json_object_set_new(t->scenario, "durable", json_pack("[s]", "setup"));
 	duration_print(t->grace_ns, grace, sizeof grace);

@@ -15,7 +15,8 @@ static const struct {
 } translated[] = {
 	{JSON_STRING, "image|platform|user|working_dir|hostname|container_name|restart|stop_signal|stop_grace_period|"
 		      "network_mode|ipc"},
-	{JSON_ARRAY, "command|entrypoint|ports|links|extra_hosts|volumes|tmpfs|configs|secrets|profiles|expose"},
+	{JSON_ARRAY, "command|entrypoint|ports|links|extra_hosts|volumes|tmpfs|configs|secrets|profiles|expose|"
+		     "group_add|post_start"},
 	{JSON_OBJECT, "build|environment|healthcheck|depends_on|networks|deploy"},
 	{JSON_INTEGER, "scale"},
 };
@@ -32,11 +33,9 @@ static const struct {
 	const char *keys, *advice;
 } refusals[] = {
 	{"env_file|extends|include", "give the output of docker compose config, which resolves it"},
-	{"post_start|pre_stop", "remove it, and run the command in a script with simrun exec"},
+	{"pre_stop", "remove it, and run the command in a script with simrun exec"},
 	{"volumes_from", "name the volumes in both services"},
-	{"group_add", "add the user to the group in the image, or use user: USER:GROUP"},
 	{"dns|external_links", "remove it; only the project's services exist in the simulation"},
-	{"external", "remove it; the simulation has nothing that exists outside the project"},
 };
 
 const char *text_at(const json_t *object, const char *key)

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define DEFAULT_SUBNET "172.18.0.0/16"
+#define OF_SERVICE "service:"
 
 /* ---- the project ---- */
 
@@ -31,6 +32,13 @@ static bool share_network(const json_t *a, const json_t *b)
 	return is_on(a, "default") && is_on(b, "default");
 }
 
+static bool is_sidecar(const json_t *service)
+{
+	const char *mode = text_at(service, "network_mode");
+
+	return mode && !strncmp(mode, OF_SERVICE, strlen(OF_SERVICE));
+}
+
 static void note_isolation(struct translation *t)
 {
 	const char *a, *b;
@@ -38,7 +46,7 @@ static void note_isolation(struct translation *t)
 
 	json_object_foreach(t->services, a, first)
 		json_object_foreach(t->services, b, second)
-			if (!share_network(first, second)) {
+			if (!is_sidecar(first) && !is_sidecar(second) && !share_network(first, second)) {
 				translation_note(t, "all networks are joined, so %s can reach %s, unlike in Docker", a,
 						 b);
 				return;
@@ -264,18 +272,42 @@ static int translate_port(struct container *c, json_t *port)
 	return 0;
 }
 
+/* A node without an address is on the script's machine, which stands for the host. */
+static int translate_mode(struct container *c)
+{
+	const char *mode = text_at(c->service, "network_mode"), *name = c->name;
+	const json_t *owner = c->service;
+
+	for (size_t steps = 0; is_sidecar(owner); steps++) {
+		name = mode + strlen(OF_SERVICE);
+		owner = json_object_get(c->t->services, name);
+		if (!owner || !service_replicas(owner) || steps == json_object_size(c->t->services))
+			return keys_refuse(c->t, c->name, "network_mode",
+					   "'%.100s' is no service with a network; correct it", name);
+		mode = text_at(owner, "network_mode");
+	}
+	if (mode && !strcmp(mode, "host"))
+		return 0;
+	if (mode && strcmp(mode, "bridge") != 0 && strcmp(mode, "default") != 0)
+		return keys_refuse(c->t, c->name, "network_mode",
+				   "'%.100s' is not supported; use bridge, host or service:NAME", mode);
+	if (owner == c->service)
+		return translate_address(c);
+	return json_object_set_new(c->node, "network_of", service_node_name(name, owner, 1));
+}
+
 int network_translate(struct container *c)
 {
-	const char *mode = text_at(c->service, "network_mode");
 	json_t *port;
 	size_t i;
 
-	if (mode && strcmp(mode, "bridge") != 0 && strcmp(mode, "default") != 0)
-		return keys_refuse(c->t, c->name, "network_mode",
-				   "'%.100s' is not supported: each service has its own address; remove it", mode);
-	if (check_extra_hosts(c) < 0 || translate_address(c) < 0)
+	if (check_extra_hosts(c) < 0 || translate_mode(c) < 0)
 		return -1;
 	translate_names(c);
+	if (!json_object_get(c->node, "ip") && json_array_size(json_object_get(c->service, "ports"))) {
+		keys_ignore(c->t, c->name, "ports on a shared network");
+		return 0;
+	}
 	json_array_foreach(json_object_get(c->service, "ports"), i, port)
 		if (translate_port(c, port) < 0)
 			return -1;

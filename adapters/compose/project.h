@@ -9,8 +9,8 @@
 #include <jansson.h>
 
 /*
- * A single file with JSON is taken to be that output. In the result, "$$" has become "$". Compose's own warnings are
- * appended to `warnings`. NULL with *e.
+ * A single file with JSON is taken to be that output, unless something in it is unresolved. In the result, "$$" has
+ * become "$". Warnings are appended to `warnings`. NULL with *e.
  */
 json_t *compose_project_load(const struct strvec *files, struct buf *warnings, struct err *e);
 

@@ -29,7 +29,7 @@ unsigned service_replicas(const json_t *service)
 	return json_is_integer(n) ? (unsigned)MIN(MAX(json_integer_value(n), 0), INT_MAX) : 1;
 }
 
-static json_t *node_name(const char *name, const json_t *service, unsigned number)
+json_t *service_node_name(const char *name, const json_t *service, unsigned number)
 {
 	if (service_replicas(service) == 1)
 		return json_string(name);
@@ -78,17 +78,54 @@ static void translate_command(struct container *c)
 }
 
 /* A variable without a value was not set where Compose ran. */
-static void translate_environment(struct container *c)
+static void translate_environment(json_t *to, const json_t *from)
 {
 	json_t *env = json_object(), *value;
 	const char *name;
 
-	json_object_foreach(json_object_get(c->service, "environment"), name, value)
+	json_object_foreach(json_object_get(from, "environment"), name, value)
 		if (!json_is_null(value))
 			json_object_set(env, name, value);
 	if (json_object_size(env))
-		json_object_set(c->node, "env", env);
+		json_object_set(to, "env", env);
 	json_decref(env);
+}
+
+static void translate_groups(struct container *c)
+{
+	json_t *group;
+	size_t i;
+
+	json_array_foreach(json_object_get(c->service, "group_add"), i, group)
+		add_unique(c->node, "group_add",
+			   json_is_integer(group) ? json_sprintf("%lld", json_integer_value(group))
+						  : json_incref(group));
+}
+
+static int translate_hooks(struct container *c)
+{
+	static const struct key_policy policy = {"post_start.", "command|user|working_dir|environment", "privileged"};
+	json_t *given;
+	size_t i;
+
+	json_array_foreach(json_object_get(c->service, "post_start"), i, given) {
+		json_t *hook;
+
+		if (keys_check(c->t, c->name, given, &policy) < 0)
+			return -1;
+		if (!json_is_array(json_object_get(given, "command")) ||
+		    json_is_array(json_object_get(given, "environment")))
+			return keys_malformed(c->t, c->name, "post_start");
+		hook = json_object();
+		copy_member(hook, "cmd", given, "command");
+		copy_member(hook, "user", given, "user");
+		copy_member(hook, "cwd", given, "working_dir");
+		translate_environment(hook, given);
+		if (!i)
+			json_object_set_new(c->node, "post_start", json_array());
+		json_array_append_new(json_object_get(c->node, "post_start"), hook);
+	}
+	return 0;
 }
 
 /* Returns 1 if the check is disabled. */
@@ -135,6 +172,19 @@ static int translate_health_check(struct container *c)
 	return MIN(rc, 0);
 }
 
+static const char *condition_for(struct container *c, const char *other, const json_t *dependency)
+{
+	const json_t *settings = json_object_get(json_object_get(c->t->project, EXTENSION), "services");
+	const char *condition = text_at(dependency, "condition");
+
+	if (condition && !strcmp(condition, "service_healthy") && text_at(json_object_get(settings, other), "role")) {
+		translation_note(c->t, "%s has a role and so no health check; %s waits only for its start", other,
+				 c->name);
+		condition = NULL;
+	}
+	return condition ? condition : "service_started";
+}
+
 static int translate_dependencies(struct container *c)
 {
 	/* "restart" concerns the commands of Compose, not crashes. */
@@ -145,17 +195,16 @@ static int translate_dependencies(struct container *c)
 
 	json_object_foreach(json_object_get(c->service, "depends_on"), name, dependency) {
 		const json_t *other = json_object_get(c->t->services, name);
-		const char *condition = text_at(dependency, "condition");
 
 		if (!rc)
 			rc = keys_check(c->t, c->name, dependency, &policy);
 		if (!rc && !other && !json_is_false(json_object_get(dependency, "required")))
 			rc = keys_refuse(c->t, c->name, "depends_on", "there is no service '%.100s'", name);
 		for (unsigned i = 1; !rc && other && i <= service_replicas(other); i++) {
-			json_t *node = node_name(name, other, i);
+			json_t *node = service_node_name(name, other, i);
 
 			json_object_set_new(all, json_string_value(node),
-					    json_string(condition ? condition : "service_started"));
+					    json_string(condition_for(c, name, dependency)));
 			json_decref(node);
 		}
 	}
@@ -217,14 +266,16 @@ int service_translate(struct container *c)
 		return keys_refuse(c->t, NULL, "service driver", "that is the script's name; rename the service");
 	if (ipc && strcmp(ipc, "private") != 0 && strcmp(ipc, "shareable") != 0)
 		return keys_refuse(c->t, c->name, "ipc", "each node has its own /dev/shm; remove '%.100s'", ipc);
-	json_object_set_new(c->node, "name", node_name(c->name, c->service, c->number));
+	json_object_set_new(c->node, "name", service_node_name(c->name, c->service, c->number));
 	if (translate_image(c) < 0)
 		return -1;
 	translate_command(c);
-	translate_environment(c);
+	translate_environment(c->node, c->service);
+	translate_groups(c);
 	copy_member(c->node, "user", c->service, "user");
 	copy_member(c->node, "cwd", c->service, "working_dir");
-	if (translate_health_check(c) < 0 || translate_dependencies(c) < 0 || translate_restart(c) < 0)
+	if (translate_health_check(c) < 0 || translate_dependencies(c) < 0 || translate_restart(c) < 0 ||
+	    translate_hooks(c) < 0)
 		return -1;
 	return translate_stop(c);
 }

@@ -98,7 +98,7 @@ static int add_bind(struct container *c, const json_t *mount, const char *source
 
 static int add_named_volume(struct container *c, const char *name, const char *target, bool read_only)
 {
-	static const struct key_policy policy = {"volumes.", "name|driver", "labels"};
+	static const struct key_policy policy = {"volumes.", "name|driver|external", "labels"};
 	json_t *volume = json_object_get(json_object_get(c->t->project, "volumes"), name);
 	const char *driver = text_at(volume, "driver");
 
@@ -107,6 +107,8 @@ static int add_named_volume(struct container *c, const char *name, const char *t
 				   name, driver);
 	if (*name == '/' || *name == '.')
 		return keys_malformed(c->t, c->name, "volumes");
+	if (json_is_true(json_object_get(volume, "external")) || json_is_object(json_object_get(volume, "external")))
+		translation_note(c->t, "the external volume %s starts as a new one, without its files", name);
 	return keys_check(c->t, c->name, volume, &policy) < 0 ? -1 : add_mount(c, name, target, read_only);
 }
 

@@ -9,6 +9,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Members of simrun.json. Those of a node are in its "services", because Compose prints no extension of a service. */
+#define EXTENSION "x-simrun"
+
 struct translation {
 	const struct compose_request *request;
 	json_t *project, *services;
@@ -59,6 +62,7 @@ void add_unique(json_t *object, const char *key, json_t *text);
 /* ---- service.c ---- */
 
 unsigned service_replicas(const json_t *service);
+json_t *service_node_name(const char *name, const json_t *service, unsigned number);
 /* Fills c->node, except for its network and its storage. */
 int service_translate(struct container *c);
 

@@ -103,22 +103,28 @@ static json_t *program_faults(const struct program *p)
 	return j;
 }
 
+json_t *scenario_env_json(const struct strvec *env)
+{
+	json_t *j = env->n ? json_object() : NULL;
+
+	for (size_t i = 0; i < env->n; i++) {
+		size_t n = strcspn(env->v[i], "=");
+		char *name = xstrndup(env->v[i], n);
+		json_object_set_new(j, name, json_string(env->v[i] + n + 1));
+		free(name);
+	}
+	return j;
+}
+
 static json_t *program_json(const struct program *p)
 {
-	json_t *j = json_object(), *env = json_object();
+	json_t *j = json_object();
 
 	set_text(j, "name", p->name);
 	if (p->argv.n)
 		json_object_set_new(j, "cmd", strings(&p->argv));
-	for (size_t i = 0; i < p->env.n; i++) {
-		size_t n = strcspn(p->env.v[i], "=");
-		char *name = xstrndup(p->env.v[i], n);
-		json_object_set_new(env, name, json_string(p->env.v[i] + n + 1));
-		free(name);
-	}
 	if (p->env.n)
-		json_object_set(j, "env", env);
-	json_decref(env);
+		json_object_set_new(j, "env", scenario_env_json(&p->env));
 	set_text(j, "cwd", p->directory);
 	set_text(j, "root", p->root);
 	set_text(j, "entrypoint", p->entrypoint);
@@ -219,6 +225,9 @@ json_t *scenario_json(const struct scenario *sc)
 		set_duration(l, "within", sc->within_ns);
 		json_object_set_new(j, "liveness", l);
 	}
+	set_text(j, "guessed_hangs", sc->warns_of_guesses ? "warn" : NULL);
+	if (sc->check_exits)
+		json_object_set_new(j, "check_exits", json_true());
 	if (sc->has_grace)
 		set_duration(j, "grace", sc->grace_ns);
 	if (sc->faults_after_setup)

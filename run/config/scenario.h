@@ -61,6 +61,8 @@ struct scenario {
 	int64_t within_ns;   /* of the recovery phase; 0: liveness is not asked for */
 	bool has_grace;      /* else the default is meant: scenario_grace_ns() */
 	int64_t grace_ns;    /* that nodes have to end by themselves when all is done */
+	bool warns_of_guesses; /* at the end of the duration, only a proved deadlock fails the run */
+	bool check_exits;    /* if nothing else tests the nodes, their exit statuses count */
 	bool faults_after_setup;
 	bool setup_when_healthy; /* the set-up ends when all nodes are ready */
 	int inconclusive_exit; /* the exit status with which a workload says that the run is inconclusive; 0: none */
@@ -96,6 +98,7 @@ int scenario_set_templates(struct scenario *sc, const char *text, struct err *e)
 int64_t scenario_grace_ns(const struct scenario *sc);
 /* What scenario_parse() reads back: for run.json. NULL: there is nothing to say. */
 json_t *scenario_json(const struct scenario *sc);
+json_t *scenario_env_json(const struct strvec *env); /* NULL for an empty one */
 void program_clear(struct program *p);
 /* A file to begin with: every member, with what it is for. */
 void scenario_example(FILE *to);

@@ -62,7 +62,7 @@ static int liveness_within(struct parser *p, const json_t *j, void *to)
 static const struct field liveness_fields[] = {
 	{"within", liveness_within, "\"20s\"", .help = "time limit for the workload and the final programs after faults end",
 	 .more = "At that point all faults are healed and every node is up. A program that does not finish in time fails the run with "
-		 "class liveness."},
+		 "class liveness, and the report shows where the threads wait."},
 	{0},
 };
 
@@ -150,6 +150,21 @@ static int top_setup(struct parser *p, const json_t *j, void *to)
 		return json_fail(p, "expected \"healthy\"; without this member, a program reports the end of the setup");
 	p->sc->setup_when_healthy = true;
 	return 0;
+}
+
+static int top_guessed_hangs(struct parser *p, const json_t *j, void *to)
+{
+	const char *text = json_string_value(j);
+
+	if (!text || (strcmp(text, "warn") != 0 && strcmp(text, "fail") != 0))
+		return json_fail(p, "expected \"warn\" or \"fail\"");
+	p->sc->warns_of_guesses = !strcmp(text, "warn");
+	return 0;
+}
+
+static int top_check_exits(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_bool(p, j, &p->sc->check_exits);
 }
 
 static int top_inconclusive_exit(struct parser *p, const json_t *j, void *to)
@@ -366,7 +381,13 @@ static const struct field scenario_fields[] = {
 	 .more = "It counts from the end of setup. A run that reaches this limit is checked for deadlocks, and the report "
 		 "marks it with `hit the time horizon`."},
 	{"liveness", top_liveness, "{\"within\": \"20s\"}", .help = "time limit for the workload after faults end",
-	 .objects = &liveness_schema},
+	 .objects = &liveness_schema, .init = INIT_ON},
+	{"guessed_hangs", top_guessed_hangs, "\"warn\"",
+	 .help = "what a thread that only looks stuck at the end of `duration` causes: `warn`, or by default `fail`", .init = INIT_ON,
+	 .more = "A proved deadlock and a missed `liveness` deadline always fail the run."},
+	{"check_exits", top_check_exits, "true", .help = "without a script, a workload or templates, the exit statuses of nodes count",
+	 .init = INIT_NONE,
+	 .more = "A node that exits with an error and stays down fails the run. After a fault, the run has no verdict instead."},
 	{"grace", top_grace, "\"5s\"", .help = "time from SIGTERM to SIGKILL for nodes at the end of the run; default 5s",
 	 .more = "If a node's first process has no SIGTERM handler (a shell, for example), its descendant servers get the signal first."},
 	{"inconclusive_exit", top_inconclusive_exit, "2",

@@ -116,7 +116,7 @@ static bool is_jvm_launcher(const struct blocked_thread *b)
 
 static bool is_idle(struct sim *s, const struct blocked_thread *b)
 {
-	if (hang_is_service_thread(b->thread) || is_jvm_launcher(b))
+	if (hang_is_service_thread(s, b->thread) || is_jvm_launcher(b))
 		return true;
 	if (!b->stack.n || stack_first_own(&b->stack))
 		return false;

@@ -1,4 +1,9 @@
-/* The threads of a run that is over, and its goroutines and asyncio tasks, each with its stack. */
+/*
+ * The threads of a run that is over, and its goroutines and asyncio tasks, each with its stack.
+ *
+ * Limits:
+ * - A Java thread that has only the JDK's frames counts as idle and is not shown, unless it waits for a monitor.
+ */
 #ifndef TRACER_DEBUG_BLOCKED_H
 #define TRACER_DEBUG_BLOCKED_H
 

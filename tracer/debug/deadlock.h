@@ -1,4 +1,23 @@
-/* Tells deadlocks apart by the functions in which the threads that cause them are blocked. */
+/*
+ * Tells deadlocks apart by the functions in which the threads that cause them are blocked.
+ *
+ * Limits:
+ * - In a stripped server, a wait for a mutex counts as idle if its holder is in accept, recv or poll.
+ * - Only pthread mutexes and Java monitors have a known holder. Any other lock may belong to a thread that waits for
+ *   input in the waiter's function, on the same or a later line, or anywhere in it without debug information. Such a
+ *   thread can turn a deadlock into a hang, or into a warning that may name only the client. If no client waits, it
+ *   hides the deadlock. Build with -g.
+ * - During a long poll, a Rust worker that holds two locks while it waits for work, or one across a Condvar, can look
+ *   stuck. So can the workers that take turns to read another client's connection, and Rust workers that reuse a freed
+ *   mutex's memory. So can a pool whose main thread is a worker, if the worker's function is inlined there.
+ * - If Python has _queue built in, a wait in SimpleQueue.get() looks like a wait for a lock.
+ * - A server's task that holds a lock and waits for an Event looks like a lease, even if the setter needs that lock.
+ * - A lock that is held until a peer connects or sends a job can look like a deadlock. So can a lock that one request
+ *   takes and a later one releases, even if a fault took that request away.
+ * - A deadlock's symptom can name the line at which idle workers wait for their turn. The report has every thread's
+ *   stack.
+ * - A Java deadlock names the lines that wait, but no monitor or owner.
+ */
 #ifndef TRACER_DEBUG_DEADLOCK_H
 #define TRACER_DEBUG_DEADLOCK_H
 

@@ -19,7 +19,8 @@ enum { RUNTIME_THREADS_MIN = 3 };
 /* A runtime may keep the program waiting for a moment, for example until a garbage collection ends. */
 static const int64_t look_every_ns = 5 * NS_PER_S, patience_ns = 10 * NS_PER_S;
 
-/* The beginnings of the names that HotSpot gives its threads. Linux keeps 15 characters. */
+/* The beginnings of the names that HotSpot gives its threads, for those without Java frames. Linux keeps 15 characters.
+ */
 static const char *const jvm_threads[] = {
 	"VM Thread",       "VM Periodic Tas", "C1 CompilerThre", "C2 CompilerThre", "JVMCI",
 	"Sweeper thread",  "Service Thread",  "Monitor Deflati", "Notification Th", "Signal Dispatch",
@@ -37,12 +38,29 @@ bool hang_is_jvm(const struct proc *p)
 	return false;
 }
 
-bool hang_is_service_thread(const struct thread *th)
+static bool has_service_name(const struct thread *th)
 {
 	for (size_t i = 0; i < ARRAY_LEN(jvm_threads); i++)
 		if (!strncmp(th->comm, jvm_threads[i], strlen(jvm_threads[i])))
 			return hang_is_jvm(th->proc);
 	return false;
+}
+
+/* A program can give its threads any name, and a Cleaner runs the program's actions. */
+bool hang_is_service_thread(struct sim *s, const struct thread *th)
+{
+	const struct task *t = thread_task(th);
+	struct blocked_thread b = {0};
+	bool found;
+
+	if (!s->cfg->jvm_by_frames || !t || !hang_is_jvm(th->proc) ||
+	    !hotspot_stack(s, t, (struct hotspot_frame){0}, &b.stack))
+		return has_service_name(th);
+	found = blocked_is_inside(&b, "\\.Reference\\.waitForReferencePendingList$") ||
+		(blocked_is_inside(&b, "\\.ReferenceQueue\\.remove$") &&
+		 blocked_is_inside(&b, "\\.CleanerImpl\\.run$"));
+	stack_clear(&b.stack);
+	return found;
 }
 
 static bool is_go_monitor(struct sim *s, struct task *t)
@@ -87,7 +105,7 @@ static bool has_nominal_limit(struct sim *s, const struct thread *th)
 static bool wakes_periodically(struct sim *s, const struct thread *th)
 {
 	/* Before JDK 24, one of the threads that wait for a monitor looks at it every second. */
-	return hang_is_jvm(th->proc) ? hang_is_service_thread(th) || hotspot_wants_monitor(s, thread_task(th))
+	return hang_is_jvm(th->proc) ? hang_is_service_thread(s, th) || hotspot_wants_monitor(s, thread_task(th))
 				     : is_go_monitor(s, thread_task(th));
 }
 
@@ -114,11 +132,24 @@ static bool may_be_hung(struct sim *s, uint64_t *last_turn)
 			return false;
 		if (timer_armed(&th->deadline))
 			timed++;
-		else if (thread_task(th) && !hang_is_service_thread(th))
+		else if (thread_task(th) && !has_service_name(th))
 			*last_turn = MAX(*last_turn, thread_task(th)->waits_since);
 	}
 	return timed && s->kern.clock.len <= timed + s->net->nkeep &&
 	       s->kern.clock.len == timed + net_idle_timers(s->net);
+}
+
+/* may_be_hung() has skipped these threads because of their names. */
+static bool namesake_ran_since(struct sim *s, uint64_t turn)
+{
+	map_each(&s->kern.threads, i) {
+		const struct thread *th = s->kern.threads.vals[i];
+
+		if (!timer_armed(&th->deadline) && thread_task(th) && thread_task(th)->waits_since > turn &&
+		    !hang_is_service_thread(s, th))
+			return true;
+	}
+	return false;
 }
 
 static bool all_timers_are_periodic(struct sim *s)
@@ -148,7 +179,7 @@ bool hang_is_final(struct sim *s, bool fault_planned)
 	if (w->quiet_turn && last_turn <= w->quiet_turn) {
 		if (now_ns - w->quiet_ns < patience_ns)
 			return false;
-		if (all_timers_are_periodic(s)) {
+		if (all_timers_are_periodic(s) && !namesake_ran_since(s, w->quiet_turn)) {
 			if (!fault_planned)
 				return true;
 			w->awaited_fault = true;
@@ -189,7 +220,7 @@ static bool only_missed_tick(struct sim *s, const struct thread *th)
 {
 	const struct task *t = thread_task(th);
 
-	if (!th->timed_out || th->stopped || !t->in_call || (t->call.nr != SYS_futex && !hang_is_service_thread(th)))
+	if (!th->timed_out || th->stopped || !t->in_call || (t->call.nr != SYS_futex && !hang_is_service_thread(s, th)))
 		return false;
 	list_each(other, &th->proc->threads, struct thread, in_proc)
 		if (!th->held || other->held != th->held)
@@ -210,7 +241,7 @@ bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 			continue;
 		if (!t || thread_is_held_up(th) || (t->in_call && t->call.fault.until_ns == VCLOCK_NEVER))
 			return false;
-		if (timer_armed(&th->deadline) || hang_is_service_thread(th))
+		if (timer_armed(&th->deadline) || hang_is_service_thread(s, th))
 			continue;
 		if (th->state != THREAD_BLOCKED || !t->in_call || t->waits_since_ns > settled_ns)
 			return false;

@@ -1,4 +1,11 @@
-/* Recognises a run in which only the periodic timers of runtimes still fire (docs/reference/symptoms.md). */
+/*
+ * Recognises a run in which only the periodic timers of runtimes still fire (docs/reference/symptoms.md).
+ *
+ * Limits:
+ * - At the end of a duration, a socketserver or its client looks stuck if only service_actions() would end a wait. A
+ *   paused or suspended socketserver counts as active, and so does a socket that was polled while full left it no room.
+ * - A Java program that waits more than 10 s for a periodic garbage collection, as for a Cleaner, ends as a deadlock.
+ */
 #ifndef TRACER_DEBUG_HANG_H
 #define TRACER_DEBUG_HANG_H
 
@@ -18,7 +25,7 @@ bool hang_is_final(struct sim *s, bool fault_planned);
  * runtime's. */
 bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers);
 bool hang_is_jvm(const struct proc *p);
-/* Whether the thread is one of a JVM's own, which never run the program's code. */
-bool hang_is_service_thread(const struct thread *th);
+/* Whether the thread is one of a JVM's own, and does not run the program's code. */
+bool hang_is_service_thread(struct sim *s, const struct thread *th);
 
 #endif

@@ -42,7 +42,7 @@ static bool may_be_sidecar(const struct wait_graph *g, const struct vertex *v)
 	return vertex_awaits_connection(v) && !vertex_awaits_reply(v);
 }
 
-/* Each is a sign of a deadlock, but healthy servers show it too: see the table in docs/reference/symptoms.md. */
+/* Each is a sign of a deadlock, but healthy servers show it too. */
 static bool is_doubtful(const struct vertex *v, const struct blocked *all)
 {
 	if (vertex_awaits_reply(v) || vertex_reads_as_client(v))

@@ -1,5 +1,6 @@
 #include "tracer/debug/position.h"
 
+#include "base/mem.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/blocked.h"
@@ -7,6 +8,8 @@
 #include "tracer/debug/hang.h"
 #include "tracer/debug/report.h"
 #include "tracer/debug/thread_stack.h"
+
+#include <string.h>
 
 enum { HALF_LIFE_TICKS = 512, OWN_FRAMES = 4, OTHER_FRAMES = 6, CHAIN_MAX = 6, WAITERS_MAX = 3, THREADS_MAX = 300 };
 
@@ -25,11 +28,11 @@ void position_sample(struct sim *s)
 	s->current->sampled_at = host_signals.ticks;
 }
 
-static uint64_t busyness(const struct task *t)
+static uint64_t busyness(struct sim *s, const struct task *t)
 {
 	const uint64_t ticks = t && !t->exited ? recent_ticks(t) : 0;
 
-	return ticks && !hang_is_service_thread(t->thread) ? ticks << 32 : ticks;
+	return ticks && !hang_is_service_thread(s, t->thread) ? ticks << 32 : ticks;
 }
 
 struct task *position_busiest(struct sim *s)
@@ -37,7 +40,7 @@ struct task *position_busiest(struct sim *s)
 	struct task *best = s->current;
 
 	map_each(&s->tasks, i)
-		if (busyness(s->tasks.vals[i]) > busyness(best))
+		if (busyness(s, s->tasks.vals[i]) > busyness(s, best))
 			best = s->tasks.vals[i];
 	return best;
 }
@@ -45,7 +48,7 @@ struct task *position_busiest(struct sim *s)
 /* Without frames of the program's own, only a thread that runs has frames that tell something. */
 static void describe(struct sim *s, const char *role, const struct blocked_thread *b, struct buf *out)
 {
-	buf_addf(out, "%s ", role);
+	buf_addf(out, "%s%s", role, *role ? " " : "");
 	blocked_name(s, b, out);
 	buf_adds(out, ": ");
 	blocked_wait(b, out);
@@ -137,4 +140,68 @@ void position_describe(struct sim *s, struct buf *out)
 		stack_clear(&busiest.stack);
 	}
 	describe_lock_waiters(s, out);
+}
+
+/* ---- a missed deadline ---- */
+
+enum interest { IS_LATE, WANTS_LOCK, IN_OWN_CODE, IN_OTHER_CODE, NO_INTEREST };
+
+static enum interest interest_of(struct sim *s, const struct blocked_thread *b, const char *late_node)
+{
+	const struct stack_frame *own = stack_first_own(&b->stack);
+
+	if (b->is_idle)
+		return NO_INTEREST;
+	if (!strcmp(sim_node_of(s, b->thread->proc)->name, late_node))
+		return IS_LATE;
+	if (deadlock_wants_lock(s, b))
+		return WANTS_LOCK;
+	return own && own->function ? IN_OWN_CODE : IN_OTHER_CODE;
+}
+
+/* Whether no thread before it has been at this place in this node. */
+static bool is_new_place(struct sim *s, const struct blocked_thread *b, struct strvec *places)
+{
+	struct buf place = {0};
+	bool is_new;
+
+	buf_addf(&place, "%s ", sim_node_of(s, b->thread->proc)->name);
+	if (stack_first_own(&b->stack) && stack_first_own(&b->stack)->function)
+		stack_short(&b->stack, OWN_FRAMES, &place);
+	else
+		blocked_wait(b, &place);
+	is_new = !strvec_has(places, place.data);
+	if (is_new)
+		strvec_add(places, place.data);
+	buf_clear(&place);
+	return is_new;
+}
+
+void position_describe_waits(struct sim *s, const char *late_node, struct buf *out)
+{
+	enum { SHOWN_MAX = 12 }; /* of each interest */
+	struct buf lines[NO_INTEREST] = {0};
+	size_t shown[NO_INTEREST] = {0}, hidden = 0;
+	struct strvec places = {0};
+	struct blocked all;
+
+	blocked_collect(s, NULL, &all);
+	for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
+		const enum interest interest = interest_of(s, b, late_node);
+
+		if (interest == NO_INTEREST || shown[interest] == SHOWN_MAX || !is_new_place(s, b, &places)) {
+			hidden++;
+			continue;
+		}
+		describe(s, "", b, &lines[interest]);
+		shown[interest]++;
+	}
+	for (size_t i = 0; i < ARRAY_LEN(lines); i++) {
+		buf_adds(out, lines[i].len ? lines[i].data : "");
+		buf_clear(&lines[i]);
+	}
+	if (hidden)
+		buf_addf(out, "%zu more thread%s not shown\n", hidden, hidden == 1 ? "" : "s");
+	strvec_clear(&places);
+	blocked_clear(&all);
 }

@@ -1,4 +1,4 @@
-/* Where a run stands when the wall-clock limit or the user ends it: its driver and its busiest thread. */
+/* Where a run stands when the wall-clock limit, the user or a missed deadline ends it. */
 #ifndef TRACER_DEBUG_POSITION_H
 #define TRACER_DEBUG_POSITION_H
 
@@ -13,5 +13,7 @@ void position_sample(struct sim *s);
 struct task *position_busiest(struct sim *s);
 /* Stops the threads that it describes, so the run must be over. */
 void position_describe(struct sim *s, struct buf *out);
+/* Likewise. Lists the threads of the node that was late, then those that want a lock, then the others. */
+void position_describe_waits(struct sim *s, const char *late_node, struct buf *out);
 
 #endif

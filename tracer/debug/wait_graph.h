@@ -1,4 +1,10 @@
-/* Which process waits for which, in a run where no thread can run. */
+/*
+ * Which process waits for which, in a run where no thread can run.
+ *
+ * Limits:
+ * - A datagram socket's request is followed only to the port of its first destination, on any host. A datagram that a
+ *   server forwards from its own port counts as a reply.
+ */
 #ifndef TRACER_DEBUG_WAIT_GRAPH_H
 #define TRACER_DEBUG_WAIT_GRAPH_H
 

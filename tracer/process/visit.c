@@ -91,21 +91,26 @@ struct launch *visit_enter(struct sim *s, struct proc *p, const struct root_requ
 	return l;
 }
 
-int visit_start(struct sim *s, struct node *n, char *const *argv, struct file *output, struct err *e)
+int visit_start(struct sim *s, struct node *n, struct root_request request, struct file *output, struct err *e)
 {
-	struct launch *l = command_launch(s, n, (struct root_request){.node = n->name, .argv = argv}, e);
+	struct launch *l = command_launch(s, n, request, e);
 	struct proc *p;
 	int rc;
 
 	if (!l) {
-		file_unref(&s->kern, output);
+		if (output)
+			file_unref(&s->kern, output);
 		return -1;
 	}
 	p = proc_new(&s->kern, s->next_pid, NULL);
 	join(s, p, n, l);
-	stdio_file(s, p, 0);
-	fdtab_set(&s->kern, p->fds, p, 1, output, false);
-	fdtab_set(&s->kern, p->fds, p, 2, file_ref(output), false);
+	if (output) {
+		stdio_file(s, p, 0);
+		fdtab_set(&s->kern, p->fds, p, 1, output, false);
+		fdtab_set(&s->kern, p->fds, p, 2, file_ref(output), false);
+	} else {
+		stdio_files(s, p);
+	}
 	rc = spawn_process(s, p, l);
 	launch_unref(s, l);
 	if (rc)

@@ -19,8 +19,9 @@ static inline bool is_visitor(const struct proc *p)
  * NULL with *e, whose code is ENOENT or EACCES only if the program is missing or not executable.
  */
 struct launch *visit_enter(struct sim *s, struct proc *p, const struct root_request *request, struct err *e);
-/* Starts a command in a node that is up, and returns its pid. Takes over `output`. -1 with *e, as above. */
-int visit_start(struct sim *s, struct node *n, char *const *argv, struct file *output, struct err *e);
+/* Starts a command in a node that is up, and returns its pid. Takes over `output`; NULL stands for the node's. -1 with
+ * *e, as above. */
+int visit_start(struct sim *s, struct node *n, struct root_request request, struct file *output, struct err *e);
 /* Kills the command with this pid and its descendants. 0 stands for all commands. */
 void visitors_kill(struct sim *s, const struct node *n, int pid);
 

@@ -4,6 +4,7 @@
 #include "base/env.h"
 #include "base/mem.h"
 #include "run/config/guestenv.h"
+#include "run/config/scenario.h"
 #include "run/image/name.h"
 #include "kernel/cred.h"
 #include "run/host_files/record.h"
@@ -200,12 +201,22 @@ static int make_start_directories(struct start *st)
 	return rc < 0 || input_path_is_simulated(st->cwd) ? rc : inside_make_dirs(st->s, st->root, st->cwd, st->e);
 }
 
+/* As in Docker, a command under another user has the node's added groups too. */
+static int find_user(struct start *st, const char *user)
+{
+	const struct program *p = scenario_find(st->s->cfg->scenario, st->request->node);
+	int rc = root_user_find(&st->user, st->s, st->root, user, st->e);
+
+	for (size_t i = 0; !rc && p && i < p->service.groups.n; i++)
+		rc = root_group_add(st->s, st->root, p->service.groups.v[i], st->e);
+	return rc;
+}
+
 static int prepare(struct start *st)
 {
 	const char *user = st->request->user ? st->request->user : config_text(st, "User");
 
-	if (make_start_directories(st) < 0 || root_user_find(&st->user, st->s, st->root, user, st->e) < 0 ||
-	    make_argv(st) < 0)
+	if (make_start_directories(st) < 0 || find_user(st, user) < 0 || make_argv(st) < 0)
 		return -1;
 	make_environment(st);
 	return find_program(st);
@@ -316,7 +327,7 @@ static int prepare_command(struct start *st, const struct launch *of)
 
 	for (char **kv = of->envp; *kv; kv++)
 		put(&st->env, *kv);
-	if (r->user && root_user_find(&st->user, st->s, st->root, r->user, st->e) < 0)
+	if (r->user && find_user(st, r->user) < 0)
 		return -1;
 	if (r->user)
 		put_value(&st->env, "HOME", st->user.home);

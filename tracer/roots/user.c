@@ -91,3 +91,17 @@ int root_user_find(struct root_user *out, struct sim *s, struct node_root *r, co
 	free(name);
 	return rc;
 }
+
+int root_group_add(struct sim *s, struct node_root *r, const char *group, struct err *e)
+{
+	FILE *groups = inside_read(s, r, "/etc/group");
+	uint32_t gid;
+	const bool found = find_group(&gid, groups, group);
+
+	if (groups)
+		fclose(groups);
+	if (!found)
+		return err_set(e, 0, "its /etc/group has no group '%.100s'; give a number", group);
+	add_group(r, gid);
+	return 0;
+}

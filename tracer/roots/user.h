@@ -11,5 +11,7 @@ struct root_user {
 
 /* `text` is USER or USER:GROUP, by name or number; "" is root. Also sets the groups of `r`. */
 int root_user_find(struct root_user *out, struct sim *s, struct node_root *r, const char *text, struct err *e);
+/* Adds a group, by name or number, to those of `r`. */
+int root_group_add(struct sim *s, struct node_root *r, const char *group, struct err *e);
 
 #endif

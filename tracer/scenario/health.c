@@ -143,7 +143,8 @@ static void on_due(struct timer *t)
 	}
 	h->output.len = 0;
 	h->timed_out = false;
-	h->pid = visit_start(h->s, h->node, h->check.test.v, sink_new(&h->s->kern, keep_output, h), &e);
+	h->pid = visit_start(h->s, h->node, (struct root_request){.node = h->node->name, .argv = h->check.test.v},
+			     sink_new(&h->s->kern, keep_output, h), &e);
 	if (h->pid > 0) {
 		arm(h, h->check.timeout_ns, on_timeout);
 		return;

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "netsim/net.h"
 #include "netsim/sock.h"
+#include "run/config/scenario.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/dead_end.h"
 #include "tracer/debug/deadlock.h"
@@ -163,13 +164,23 @@ static bool is_stuck_at_lock(struct survey *y, const struct proc *p)
 	return is_stuck;
 }
 
-static const struct proc *stuck_at_lock(struct survey *y)
+static const struct proc *stuck_in_cycle(struct survey *y)
 {
 	list_each(p, &y->sim->kern.proc_list, struct proc, in_kern)
 		if (p->nthreads > 1 && deadlock_has_cycle(y->sim, p))
 			return p;
+	return NULL;
+}
+
+static bool guesses_fail(const struct survey *y)
+{
+	return !y->sim->cfg->scenario->warns_of_guesses;
+}
+
+static const struct proc *stuck_at_lock(struct survey *y)
+{
 	for (size_t i = 0; i < y->ndormant; i++)
-		if (is_stuck_at_lock(y, y->dormant[i]))
+		if (is_stuck_at_lock(y, y->dormant[i]) && guesses_fail(y))
 			return y->dormant[i];
 	return NULL;
 }
@@ -233,11 +244,11 @@ static const struct proc *stuck_in_dead_end(struct survey *y, enum verdict_class
 		const enum dead_end end =
 			last && is_checked(y, g->v[i].proc) ? weigh(y, &g->v[i], ends[i]) : DEAD_END_NONE;
 
-		if (end > worst) {
+		if (end > worst && guesses_fail(y)) {
 			worst = end;
 			found = g->v[i].proc;
 			y->suspicion = suspicions[i];
-		} else if (end == DEAD_END_POSSIBLE && !has_warned) {
+		} else if (end > DEAD_END_POSSIBLE || (end == DEAD_END_POSSIBLE && !has_warned)) {
 			warn(y, suspicions[i].locked_out ? suspicions[i].locked_out : last);
 		}
 	}
@@ -306,20 +317,25 @@ void horizon_check(struct sim *s)
 {
 	struct survey y = {.sim = s};
 	enum verdict_class cls = CLASS_DEADLOCK;
-	const struct proc *stuck;
+	const struct proc *proved, *stuck;
 
 	if (!s->cfg->checks_horizon || s->finished || s->decided)
 		return;
 	survey_take(&y);
 	warn_of_spinners(&y);
 	take_stacks(&y);
-	stuck = stuck_at_lock(&y);
+	proved = stuck_in_cycle(&y);
+	stuck = proved ? proved : stuck_at_lock(&y);
 	if (!stuck && (y.is_still || y.nsealed))
 		stuck = stuck_in_dead_end(&y, &cls);
 	if (stuck)
 		fail(&y, stuck, cls);
 	else if (y.nwarnings)
 		buf_adds(&s->res->warnings, y.warnings.data);
+	if (stuck && !proved)
+		sim_hint(s,
+			 "this verdict is a guess; in simrun.json, \"guessed_hangs\": \"warn\" makes it a warning, and "
+			 "\"liveness\" sets a deadline");
 	buf_clear(&y.warnings);
 	wait_graph_clear(&y.graph);
 	blocked_clear(&y.all);

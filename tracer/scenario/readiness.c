@@ -5,12 +5,15 @@
 #include "tracer/core/sim.h"
 #include "tracer/process/exit.h"
 #include "tracer/scenario/health.h"
+#include "tracer/scenario/post_start.h"
 #include "tracer/scenario/stage.h"
 
 struct progress {
 	struct health *health;
+	struct post_start *hooks;
+	bool in_hooks;
 	bool scheduled, started, healthy, completed; /* each stays true */
-	bool must_complete;
+	bool awaited, must_complete;                 /* by the condition of another program */
 };
 
 struct readiness {
@@ -18,7 +21,7 @@ struct readiness {
 	const struct scenario *scenario;
 	struct progress *of;  /* by the index of the program */
 	struct timer advance; /* processes do not start while the supervisor handles the exit of another */
-	bool all_ready;
+	bool all_ready, workloads_start;
 };
 
 static struct progress *progress_of(const struct readiness *r, const struct program *program)
@@ -44,7 +47,7 @@ static bool may_start(const struct readiness *r, const struct service *service)
 				      [CONDITION_HEALTHY] = other->healthy,
 				      [CONDITION_COMPLETED] = other->completed};
 
-		if (!holds[service->depends_on[i].condition])
+		if (other->in_hooks || !holds[service->depends_on[i].condition])
 			return false;
 	}
 	return true;
@@ -57,7 +60,8 @@ const struct program *readiness_waits_for(const struct readiness *r)
 	for (size_t i = 0; i < r->scenario->n; i++) {
 		const struct progress *p = &r->of[i];
 
-		if (!is_managed(&r->scenario->program[i]) || (p->must_complete ? p->completed : p->healthy))
+		if (!is_managed(&r->scenario->program[i]) ||
+		    (!p->in_hooks && (p->must_complete ? p->completed : p->healthy)))
 			continue;
 		if (p->started) /* it explains why others have not */
 			return &r->scenario->program[i];
@@ -66,22 +70,30 @@ const struct program *readiness_waits_for(const struct readiness *r)
 	return unstarted;
 }
 
-static void on_advance(struct timer *t)
+static void start_those_ready(struct readiness *r, enum role role)
 {
-	struct readiness *r = container_of(t, struct readiness, advance);
-
 	for (size_t i = 0; i < r->scenario->n; i++) {
 		const struct program *program = &r->scenario->program[i];
 
-		if (is_managed(program) && !r->of[i].scheduled && may_start(r, &program->service)) {
+		if (program->role == role && program_is_started(program) && !r->of[i].scheduled &&
+		    may_start(r, &program->service)) {
 			r->of[i].scheduled = true;
 			stage_schedule(r->s, program);
 		}
 	}
+}
+
+static void on_advance(struct timer *t)
+{
+	struct readiness *r = container_of(t, struct readiness, advance);
+
+	start_those_ready(r, ROLE_NODE);
 	if (!r->all_ready && !readiness_waits_for(r)) {
 		r->all_ready = true;
-		stage_nodes_ready(r->s);
+		r->workloads_start = stage_nodes_ready(r->s);
 	}
+	if (r->workloads_start && !stage_parting(r->s))
+		start_those_ready(r, ROLE_WORKLOAD);
 }
 
 static void advance(struct readiness *r)
@@ -96,9 +108,12 @@ struct readiness *readiness_begin(struct sim *s)
 
 	*r = (struct readiness){.s = s, .scenario = sc, .of = xnewn(struct progress, sc->n + 1)};
 	for (const struct program *p = sc->program; p < sc->program + sc->n; p++)
-		for (size_t i = 0; i < p->service.ndependencies; i++)
-			if (p->service.depends_on[i].condition == CONDITION_COMPLETED)
-				progress_named(r, p->service.depends_on[i].node)->must_complete = true;
+		for (size_t i = 0; i < p->service.ndependencies; i++) {
+			struct progress *other = progress_named(r, p->service.depends_on[i].node);
+
+			other->awaited = true;
+			other->must_complete |= p->service.depends_on[i].condition == CONDITION_COMPLETED;
+		}
 	advance(r);
 	return r;
 }
@@ -119,6 +134,14 @@ static void on_health(struct sim *s, struct node *n, const char *why)
 	}
 }
 
+static void on_hooks_done(struct sim *s, struct node *n)
+{
+	struct readiness *r = stage_readiness(s);
+
+	progress_named(r, n->name)->in_hooks = false;
+	advance(r);
+}
+
 static bool health_is_awaited(const struct readiness *r, const struct program *program)
 {
 	for (const struct program *p = r->scenario->program; p < r->scenario->program + r->scenario->n; p++)
@@ -134,9 +157,11 @@ void readiness_node_up(struct readiness *r, const struct program *program, struc
 	struct progress *p = progress_of(r, program);
 	const bool awaited = health_is_awaited(r, program);
 
-	if (!is_managed(program) || p->started)
+	if (p->started || !(is_managed(program) || p->awaited || program->service.nhooks))
 		return;
 	p->started = true;
+	p->hooks = post_start_begin(r->s, n, &program->service, on_hooks_done);
+	p->in_hooks = p->hooks != NULL;
 	/* A node for one task may share its image, and so its check, with a server. */
 	if (program->service.health.wanted && (awaited || !p->must_complete))
 		p->health = health_begin(r->s, n, &program->service.health, on_health);
@@ -152,6 +177,10 @@ bool readiness_node_over(struct readiness *r, const struct program *program, int
 {
 	struct progress *p = progress_of(r, program);
 
+	if (program->role == ROLE_WORKLOAD && p->awaited && !status) {
+		p->completed = true;
+		advance(r);
+	}
 	if (!is_managed(program) || p->completed)
 		return false;
 	p->completed = p->must_complete && !status;
@@ -164,7 +193,10 @@ bool readiness_node_over(struct readiness *r, const struct program *program, int
 
 void readiness_proc_ended(struct readiness *r, const struct proc *p)
 {
-	for (size_t i = 0; i < r->scenario->n; i++)
+	for (size_t i = 0; i < r->scenario->n; i++) {
 		if (r->of[i].health)
 			health_proc_ended(r->of[i].health, p);
+		if (r->of[i].hooks)
+			post_start_proc_ended(r->of[i].hooks, p);
+	}
 }

@@ -1,6 +1,6 @@
 /*
- * Starts the nodes of a scenario when their conditions hold, and finds when all are ready (docs/reference/services.md).
- * It exists only if scenario_awaits_nodes().
+ * Starts the nodes and workloads of a scenario when their conditions hold, and finds when all are ready
+ * (docs/reference/services.md). It exists only if scenario_awaits_nodes().
  */
 #ifndef TRACER_WORKLOAD_READINESS_H
 #define TRACER_WORKLOAD_READINESS_H

@@ -39,6 +39,7 @@ struct actor {
 	const struct program *program;
 	struct node *node; /* NULL: not started yet */
 	struct timer start;
+	bool called; /* a final program: its start is arranged */
 	bool over;
 };
 
@@ -53,7 +54,7 @@ struct stage {
 	bool any_passed;   /* the driver, a workload, a test command or a final check has ended with 0 */
 	bool nodes_lasted; /* until the virtual time limit */
 	bool check_unfinished; /* at the virtual time limit */
-	size_t finally_at; /* actors before it have been started */
+	const struct node *gave_up; /* the first whose exit status counts, and that failed after a fault */
 	bool parting;           /* all is done; nodes have been asked to end */
 	struct timer grace;
 	struct strvec failed_starts; /* names of nodes whose program could not be executed */
@@ -88,6 +89,10 @@ void stage_node_new(struct sim *s, struct node *n)
 		fault_exempt(s, n, !p->faults, &p->unlike);
 	if (p && p->restart.when != RESTART_NO)
 		node_host(n)->restart = p->restart;
+	if (p && p->service.network_of) {
+		n->machine = machine_get(s->net, p->service.network_of);
+		hosts_alias(s, n->machine, n->name);
+	}
 	if (p)
 		node_setup(s, n, &p->service.settings);
 	if (p && s->stage->readiness)
@@ -138,18 +143,18 @@ static void start_role(struct sim *s, enum role role)
 			stage_schedule(s, s->stage->actor[i].program);
 }
 
-void stage_nodes_ready(struct sim *s)
+bool stage_nodes_ready(struct sim *s)
 {
 	struct err e = {0};
 
 	if (s->finished || s->stage->parting || phase_now(s) == PHASE_FINALLY)
-		return;
+		return false;
 	sim_event(s, NULL, "all nodes are ready");
 	if (s->cfg->scenario->setup_when_healthy)
 		phase_setup_complete(s, NULL);
 	if (s->stage->script_runs && driver_start(s, &e) < 0)
 		sim_verdict(s, CLASS_HARNESS, "%s", e.msg);
-	start_role(s, ROLE_WORKLOAD);
+	return true;
 }
 
 struct readiness *stage_readiness(const struct sim *s)
@@ -261,16 +266,29 @@ static void part(struct sim *s)
 			node_terminate(s, s->nodes[i]);
 }
 
+static bool is_due_finally(const struct stage *st, const struct actor *a)
+{
+	const struct scenario *sc = st->sim->cfg->scenario;
+	const struct service *service = &a->program->service;
+
+	for (size_t i = 0; i < service->ndependencies; i++) {
+		const struct program *other = scenario_find(sc, service->depends_on[i].node);
+
+		if (other->role == ROLE_FINALLY && !st->actor[other - sc->program].called)
+			return false;
+	}
+	return a->program->role == ROLE_FINALLY && !a->called;
+}
+
 /* The next program that checks the end; none left: the run has passed. */
 static void next_finally(struct sim *s)
 {
 	struct stage *st = s->stage;
-	struct actor *a;
+	struct actor *a = st->actor;
 
-	for (; st->finally_at < st->n; st->finally_at++)
-		if (st->actor[st->finally_at].program->role == ROLE_FINALLY)
-			break;
-	if (st->finally_at == st->n) {
+	while (a < st->actor + st->n && !is_due_finally(st, a))
+		a++;
+	if (a == st->actor + st->n) {
 		part(s);
 		return;
 	}
@@ -278,7 +296,7 @@ static void next_finally(struct sim *s)
 		phase_recovery(s, "the workload is done");
 		phase_finally(s);
 	}
-	a = &st->actor[st->finally_at++];
+	a->called = true;
 	start_at(s, a, vclock_add(s->kern.clock.now_ns, a->program->stagger_ns));
 }
 
@@ -446,6 +464,22 @@ static bool is_error_exit(const struct node *n, int status)
 	return code && code != 128 + SIGINT && code != 128 + SIGKILL && code != 128 + SIGTERM;
 }
 
+static bool has_workload(const struct sim *s)
+{
+	return (s->cfg->argv && s->cfg->argv[0]) || s->templates || scenario_has(s->cfg->scenario, ROLE_WORKLOAD);
+}
+
+/* The node may be the test. After a fault, it may as well be a server that is allowed to give up. */
+static void check_exit(struct sim *s, const struct node *n, int status)
+{
+	if (!s->cfg->scenario->check_exits || has_workload(s) || !status || s->finished || node_host(n)->asked || node_host(n)->sent)
+		return;
+	if (!stage_nodes_provoked(s))
+		say_how_it_ended(s, n, status);
+	else if (!s->stage->gave_up && WIFEXITED(status))
+		s->stage->gave_up = n;
+}
+
 void stage_node_over(struct sim *s, struct node *n, int status)
 {
 	struct stage *st = s->stage;
@@ -473,8 +507,10 @@ void stage_node_over(struct sim *s, struct node *n, int status)
 	if (!a)
 		return;
 	a->over = true;
-	if (a->program->role == ROLE_NODE)
+	if (a->program->role == ROLE_NODE) {
+		check_exit(s, n, status);
 		return;
+	}
 	if (status) {
 		say_how_it_ended(s, n, status);
 		return;
@@ -560,7 +596,7 @@ void stage_result(struct sim *s)
 	const struct scenario *sc = s->cfg->scenario;
 	struct run_result *r = s->res;
 	struct evidence e = {.names_model = sc && sc->judging.model,
-			     .has_workload = (s->cfg->argv && s->cfg->argv[0]) || s->templates || scenario_has(sc, ROLE_WORKLOAD),
+			     .has_workload = has_workload(s),
 			     .workload_passed = s->stage->any_passed,
 			     .nodes_lasted = s->stage->nodes_lasted,
 			     .check_unfinished = s->stage->check_unfinished,
@@ -577,6 +613,9 @@ void stage_result(struct sim *s)
 		return;
 	if (missing)
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%s", missing);
+	else if (s->stage->gave_up)
+		snprintf(r->no_evidence, sizeof r->no_evidence, "%.40s failed after a fault; if it is the test, make it a workload",
+			 s->stage->gave_up->name);
 	else if (r->horizon && !s->templates)
 		note_unfinished_workloads(s, &e);
 }

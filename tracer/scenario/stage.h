@@ -16,9 +16,9 @@ struct stage;
 void stage_init(struct sim *s);
 /* Starts what is to be started at the beginning. */
 int stage_begin(struct sim *s, struct err *e);
-/* For readiness.h: starts a program after its stagger; starts the driver and the workloads. */
+/* For readiness.h: starts a program after its stagger; starts the driver, and says whether workloads may start. */
 void stage_schedule(struct sim *s, const struct program *p);
-void stage_nodes_ready(struct sim *s);
+bool stage_nodes_ready(struct sim *s);
 struct readiness *stage_readiness(const struct sim *s); /* or NULL */
 /* Whether a fault has fired, or the script has signalled a node. Either may be why any node gives up. */
 bool stage_nodes_provoked(const struct sim *s);

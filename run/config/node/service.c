@@ -81,7 +81,67 @@ static const struct schema health_schema = {
 	.fields = health_fields,
 };
 
+/* ---- commands after the start ---- */
+
+static int hook_command(struct parser *p, const json_t *j, void *to)
+{
+	return scenario_take_command(p, j, &((struct start_hook *)to)->argv);
+}
+
+static int hook_env(struct parser *p, const json_t *j, void *to)
+{
+	return scenario_take_env(p, j, &((struct start_hook *)to)->env);
+}
+
+static int hook_user(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &((struct start_hook *)to)->user);
+}
+
+static int hook_cwd(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &((struct start_hook *)to)->cwd);
+}
+
+static const struct field hook_fields[] = {
+	{"cmd", hook_command, "\"chown app /data\"", .help = "an array of words, or a string for the shell"},
+	{"env", hook_env, "{\"MODE\": \"init\"}", .help = "further environment variables"},
+	{"user", hook_user, "\"root\"", .help = "with `root`: its user; default: the node's"},
+	{"cwd", hook_cwd, "\"/data\"", .help = "its working directory; default: the node's"},
+	{0},
+};
+
+static const struct schema hook_schema = {.title = "Start hooks", .fields = hook_fields};
+
 /* ---- the members of a program ---- */
+
+static int service_post_start(struct parser *p, const json_t *j, void *to)
+{
+	struct service *s = service_of(to);
+
+	if (!json_is_array(j))
+		return json_wrong_type(p, j, "an array");
+	for (size_t i = 0; i < json_array_size(j); i++) {
+		ARRAY_APPEND(s->post_start, s->nhooks, (struct start_hook){0});
+		json_enter_index(p, i);
+		if (json_take_object(p, json_array_get(j, i), &hook_schema, &s->post_start[i]) < 0)
+			return -1;
+		if (!s->post_start[i].argv.n)
+			return json_fail_example(p, "missing command");
+		json_leave(p);
+	}
+	return 0;
+}
+
+static int service_groups(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_strings(p, j, &service_of(to)->groups);
+}
+
+static int service_network_of(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_text(p, j, &service_of(to)->network_of);
+}
 
 static int service_health(struct parser *p, const json_t *j, void *to)
 {
@@ -152,9 +212,17 @@ static int service_stop_signal(struct parser *p, const json_t *j, void *to)
 static const struct field service_fields[] = {
 	{"healthcheck", service_health, "{\"test\": \"redis-cli ping\", \"interval\": \"1s\"}",
 	 .help = "a command that shows when the node is ready", .objects = &health_schema},
-	{"depends_on", service_depends_on, "{\"db\": \"healthy\"}", .help = "the nodes that this node waits for",
-	 .more = "The condition is `started`, `healthy`, or `completed` for an exit with 0. If any node has this member or "
-		 "a health check, the script and the workloads start when all nodes are ready."},
+	{"depends_on", service_depends_on, "{\"db\": \"healthy\"}", .help = "the programs that this one waits for",
+	 .more = "The condition is `started`, `healthy`, or `completed` for an exit with 0. If any program has this member, "
+		 "`post_start` or a health check, the script and the workloads start when all nodes are ready."},
+	{"post_start", service_post_start, "[{\"cmd\": \"chown app /data\"}]",
+	 .help = "commands that run in the node, one after the other, after its first start", .objects = &hook_schema,
+	 .more = "It counts as started when they have exited with 0. A failure makes the run invalid; after a fault, the "
+		 "command is repeated instead."},
+	{"group_add", service_groups, "[\"disk\"]",
+	 .help = "with `root`: further groups of its user, by name or number"},
+	{"network_of", service_network_of, "\"db\"",
+	 .help = "in place of `ip`: the program whose address, loopback and ports it shares"},
 	{"hostname", service_hostname, "\"db-1\"", .help = "its host name, which also resolves; default: its name"},
 	{"aliases", service_aliases, "[\"primary\"]", .help = "further names for its address",
 	 .more = "Several nodes may have the same alias."},
@@ -206,8 +274,14 @@ int service_check(struct parser *p, const struct program *program)
 		json_enter_key(p, member);
 		return json_fail(p, "%s", e.msg);
 	}
-	if ((s->health.wanted || s->ndependencies) && (program->role != ROLE_NODE || !program_is_started(program)))
-		return json_fail(p, "\"healthcheck\" and \"depends_on\" are only for nodes with \"cmd\" or \"root\"");
+	if (s->health.wanted && (program->role != ROLE_NODE || !program_is_started(program)))
+		return json_fail(p, "\"healthcheck\" is only for nodes with \"cmd\" or \"root\"");
+	if ((s->ndependencies || s->nhooks) && !program_is_started(program))
+		return json_fail(p, "\"depends_on\" and \"post_start\" need \"cmd\" or \"root\"");
+	if (s->groups.n && !program->root)
+		return json_fail(p, "\"group_add\" needs \"root\"");
+	if (s->network_of && program->ip)
+		return json_fail(p, "\"network_of\" and \"ip\" exclude each other; remove one");
 	if (s->health.wanted && !s->health.test.n && !program->root)
 		return json_fail(p, "its \"healthcheck\" needs a \"test\", because it has no image");
 	if (s->settings.volumes.n && !program->root)
@@ -224,12 +298,14 @@ int service_check(struct parser *p, const struct program *program)
 	return 0;
 }
 
-static const char *flaw_of(const struct scenario *sc, const struct dependency *d)
+static const char *flaw_of(const struct scenario *sc, const struct program *program, const struct dependency *d)
 {
 	const struct program *other = scenario_find(sc, d->node);
 
-	if (!other || other->role != ROLE_NODE || !program_is_started(other))
+	if (!other || !program_is_started(other))
 		return "is no node with \"cmd\" or \"root\"; correct the name";
+	if (other->role > program->role)
+		return "starts in a later phase; remove the condition";
 	if (d->condition == CONDITION_HEALTHY && !other->service.health.wanted)
 		return "has no \"healthcheck\"; add one, or wait until it is \"started\"";
 	if (d->condition == CONDITION_COMPLETED && other->restart.when == RESTART_ALWAYS)
@@ -246,7 +322,7 @@ static int check_dependencies(struct parser *p, const struct program *program, e
 	marks[program - p->sc->program] = ON_PATH;
 	for (const struct dependency *d = s->depends_on; d < s->depends_on + s->ndependencies; d++) {
 		const struct program *other = scenario_find(p->sc, d->node);
-		const char *flaw = flaw_of(p->sc, d);
+		const char *flaw = flaw_of(p->sc, program, d);
 
 		if (!flaw && marks[other - p->sc->program] == ON_PATH)
 			flaw = "waits for it in turn; remove one condition of the cycle";
@@ -260,6 +336,17 @@ static int check_dependencies(struct parser *p, const struct program *program, e
 	return 0;
 }
 
+static int check_network_of(struct parser *p, const struct program *program)
+{
+	const char *name = program->service.network_of;
+	const struct program *other = name ? scenario_find(p->sc, name) : NULL;
+
+	if (!name || (other && other->ip))
+		return 0;
+	return err_set(p->e, 0, "%s: network_of: %s names '%.100s', which is no program with an \"ip\"; correct it",
+		       p->name, program->name, name);
+}
+
 int services_check(struct parser *p)
 {
 	enum mark *marks = xnewn(enum mark, p->sc->n + 1);
@@ -267,6 +354,8 @@ int services_check(struct parser *p)
 
 	for (size_t i = 0; !rc && i < p->sc->n; i++)
 		rc = check_dependencies(p, &p->sc->program[i], marks);
+	for (size_t i = 0; !rc && i < p->sc->n; i++)
+		rc = check_network_of(p, &p->sc->program[i]);
 	free(marks);
 	return rc;
 }
@@ -274,32 +363,50 @@ int services_check(struct parser *p)
 bool scenario_awaits_nodes(const struct scenario *sc)
 {
 	for (size_t i = 0; sc && i < sc->n; i++)
-		if (sc->program[i].service.health.wanted || sc->program[i].service.ndependencies)
+		if (sc->program[i].service.health.wanted || sc->program[i].service.ndependencies ||
+		    sc->program[i].service.nhooks)
 			return true;
 	return sc && sc->setup_when_healthy;
 }
 
 /* ---- copies ---- */
 
+/* Replaces a list that belongs to another service with a copy. */
+static void own_list(struct strvec *list, char *(*numbered)(const char *text, unsigned number), unsigned number)
+{
+	const struct strvec original = *list;
+
+	*list = (struct strvec){0};
+	for (size_t i = 0; i < original.n; i++) {
+		char *text = numbered(original.v[i], number);
+
+		strvec_add(list, text);
+		free(text);
+	}
+}
+
 void service_copy(struct service *to, const struct service *from, char *(*numbered)(const char *text, unsigned number),
 		  unsigned number)
 {
-	struct strvec *lists[] = {&to->settings.aliases, &to->settings.ports, &to->settings.volumes, &to->health.test};
+	struct strvec *lists[] = {&to->settings.aliases, &to->settings.ports, &to->settings.volumes, &to->health.test,
+				  &to->groups};
 	const struct node_settings *settings = &from->settings;
 
 	*to = *from;
 	to->settings.hostname = settings->hostname ? numbered(settings->hostname, number) : NULL;
 	to->settings.stop_signal = settings->stop_signal ? xstrdup(settings->stop_signal) : NULL;
-	for (size_t i = 0; i < ARRAY_LEN(lists); i++) {
-		const struct strvec original = *lists[i];
+	to->network_of = from->network_of ? numbered(from->network_of, number) : NULL;
+	for (size_t i = 0; i < ARRAY_LEN(lists); i++)
+		own_list(lists[i], numbered, number);
+	to->post_start = xnewn(struct start_hook, from->nhooks + 1);
+	for (size_t i = 0; i < from->nhooks; i++) {
+		struct start_hook *hook = &to->post_start[i];
 
-		*lists[i] = (struct strvec){0};
-		for (size_t k = 0; k < original.n; k++) {
-			char *text = numbered(original.v[k], number);
-
-			strvec_add(lists[i], text);
-			free(text);
-		}
+		*hook = from->post_start[i];
+		own_list(&hook->argv, numbered, number);
+		own_list(&hook->env, numbered, number);
+		hook->user = hook->user ? xstrdup(hook->user) : NULL;
+		hook->cwd = hook->cwd ? numbered(hook->cwd, number) : NULL;
 	}
 	to->depends_on = xnewn(struct dependency, from->ndependencies + 1);
 	for (size_t i = 0; i < from->ndependencies; i++)
@@ -335,8 +442,24 @@ static json_t *health_to_json(const struct health_check *h)
 	return j;
 }
 
+static json_t *hook_to_json(const struct start_hook *hook)
+{
+	json_t *j = json_pack("{s:s*, s:s*, s:o*}", "user", hook->user, "cwd", hook->cwd, "env",
+			      scenario_env_json(&hook->env));
+
+	set_strings(j, "cmd", &hook->argv);
+	return j;
+}
+
 void service_to_json(const struct service *s, json_t *program)
 {
+	if (s->nhooks)
+		json_object_set_new(program, "post_start", json_array());
+	for (size_t i = 0; i < s->nhooks; i++)
+		json_array_append_new(json_object_get(program, "post_start"), hook_to_json(&s->post_start[i]));
+	if (s->network_of)
+		json_object_set_new(program, "network_of", json_string(s->network_of));
+	set_strings(program, "group_add", &s->groups);
 	if (s->health.wanted)
 		json_object_set_new(program, "healthcheck", health_to_json(&s->health));
 	if (s->ndependencies)
@@ -360,5 +483,14 @@ void service_clear(struct service *s)
 	for (size_t i = 0; i < s->ndependencies; i++)
 		free(s->depends_on[i].node);
 	free(s->depends_on);
+	for (size_t i = 0; i < s->nhooks; i++) {
+		strvec_clear(&s->post_start[i].argv);
+		strvec_clear(&s->post_start[i].env);
+		free(s->post_start[i].user);
+		free(s->post_start[i].cwd);
+	}
+	free(s->post_start);
+	strvec_clear(&s->groups);
+	free(s->network_of);
 	*s = (struct service){0};
 }

@@ -20,12 +20,22 @@ struct dependency {
 	enum start_condition condition;
 };
 
+/* A command that runs in a node after its first start. NULL: as the node's program. */
+struct start_hook {
+	struct strvec argv, env;
+	char *user, *cwd;
+};
+
 struct service {
 	struct node_settings settings;
 	struct health_check health;
 	struct dependency *depends_on;
 	size_t ndependencies;
-	unsigned line; /* of "depends_on" in the file */
+	struct start_hook *post_start;
+	size_t nhooks;
+	struct strvec groups; /* beside those of its user */
+	char *network_of;     /* the program whose machine it shares; NULL: none */
+	unsigned line;        /* of "depends_on" in the file */
 };
 
 struct parser;

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compose files (docs/guides/compose.md). Usage: run.sh [quick|long|soak]
+# Compose files (docs/guides/compose.md). Usage: run.sh [quick|services|long|soak]
 #
 # Each compose.json is the output of the real Compose for the compose.yaml beside it, which soak verifies. The programs
 # docker and podman are tests/network/images/engine.sh, so no engine is contacted.
@@ -125,6 +125,85 @@ test_programs() {
 	)"
 }
 
+# Writes one.json with these services. sh(SCRIPT) is a service with the shared volume /v, and after(NAME) a condition.
+services() { # JQ_OBJECT [ROLES]
+	one_service 'def sh(s): {image: "plain", command: ["sh", "-c", s], volumes: [{type: "volume", source: "v", target: "/v"}]};
+		def after(n): {depends_on: {(n): {condition: "service_completed_successfully"}}};
+		.volumes.v.external = true | .services = '"$1"' | ."x-simrun".services = ({'"${2-}"'} | map_values({role: .}))'
+}
+gives() { ends "$1" "$2" -v -keep -compose one.json "${images[@]}" -faults none "${@:3}"; }
+
+test_order() {
+	project "$here/keys"
+	services '{a: (sh("echo $$(cat /v/f)") + after("b")), b: (sh("echo b >>/v/f") + after("c")), c: (sh("echo c >>/v/f") + after("d")),
+		d: (sh("sleep 1; echo d >>/v/f") + after("e")), e: sh("sleep 5; echo e >>/v/f")}' \
+		'a: "finally", b: "finally", c: "workload", d: "workload"'
+	clean 'services with roles wait for their dependencies' "$(gives 0 'a . e d c b$' && said 'external volume v starts as a new one')"
+	services '{a: (sh(":") + after("b")), b: sh("sleep 1; exit 3")}' 'a: "workload"'
+	clean 'a failed migration is no pass' "$(gives 2 'node b exited with status 3')"
+	services '{a: (sh(":") + after("b")), b: sh(":")}' 'a: "workload", b: "finally"'
+	clean 'an impossible order is refused' "$(gives 129 'starts in a later phase')"
+}
+
+test_exits() {
+	project "$here/keys"
+	services '{db: sh("sleep 999"), sut: sh("sleep 2; exit 1")}'
+	clean 'a failed service fails the run, and its replay' "$(gives 1 'sut exited with status 1' && ends 1 ^FAIL replay seed-1)"
+	clean 'after a fault there is no verdict' "$(gives 2 'sut failed after a fault' -fault crash:node=db,at=1s)"
+	clean 'a script decides by itself' "$(gives 0 'sut ended by itself' sleep 3)"
+	services '{db: sh("sleep 999"), sut: sh("sleep 2; missing")}'
+	clean 'a missing test program fails too' "$(gives 1 'sut exited with status 127')"
+	services '{db: sh("sleep 999"), sut: sh("sleep 2")}'
+	clean 'a service may succeed, and a fault may end one' "$(gives 0 ^PASS -fault crash:node=sut,at=1s,downtime=forever && gives 0 ^PASS)"
+}
+
+test_common_keys() {
+	local hooks='post_start: [{command: ["sh", "-c", "sleep 2; echo $$X $$PWD $$(id -G) >f"], user: "0", working_dir: "/v",
+		environment: {X: "x"}}, {command: ["sh", "-c", "id -G"]}]'
+	project "$here/keys"
+	services '{a: (sh("sleep 99") + {user: "7:7", group_add: ["root", 44], '"$hooks"'}), b: (sh("cat /v/f") + {depends_on: {a: {}}})}'
+	clean 'post_start and group_add' "$(gives 0 'b . x /v 0 44$' && said 'a . 7 0 44$' && ends 0 ^PASS replay seed-1)"
+	services '{a: (sh("sleep 99") + {post_start: [{command: ["sh", "-c", "exit 4"]}]})}'
+	clean 'a failed post_start is no pass' "$(gives 2 'post_start command exited with status 4')"
+	services '{a: (sh("sleep 1") + {post_start: [{command: ["sleep", "9"]}]})}'
+	clean 'a service that ends before it' "$(gives 0 'a ended before its post_start' true)"
+	services '{a: (sh(":") + {group_add: ["none"]})}'
+	clean 'an unknown group' "$(gives 125 "has no group 'none'")"
+	services '{a: sh("sleep 99"), b: (sh("sleep 99") + {network_mode: "service:a"}), c: (sh("sleep 99") + {network_mode: "service:b"}),
+		h: (sh("sleep 99") + {network_mode: "host", ports: [{target: 80, published: "80"}]})}'
+	clean 'network_mode shares addresses' "$(
+		gives 0 'at 172.18.0.2 172.18.0.2 172.18.0.254$' sh -c 'echo at $(getent hosts a c h | cut -d" " -f1)'
+	)"
+	echo '{"faults": "none", "nodes": [{"name": "a", "ip": "10.0.0.2", "cmd": "sleep 99"}, {"name": "b", "network_of": "a",
+		"cmd": "python3 -m http.server -b 127.0.0.1 8000"}]}' >shared.json
+	clean 'and the loopback, also after a restart' "$(
+		ends 0 '^survived 1' -c shared.json -fault crash:node=b,at=1s,downtime=1s bash -c 'sleep 5
+			! (: </dev/tcp/127.0.0.1/8000) && simrun exec a bash -c ": </dev/tcp/127.0.0.1/8000"'
+	)"
+}
+
+test_resolution() {
+	local change
+	project "$here/keys"
+	services '{a: sh("echo resolved; sleep 99")}' && mv one.json resolved.json
+	printf '#!/bin/sh\n[ "$1" = version ] || cat resolved.json\n' >"$engine/compose"
+	chmod 755 "$engine/compose"
+	for change in 'environment.A = "${B:-c}"' 'command = ["echo", "$$$B"]' 'environment.A = null' 'profiles = ["debug"]'; do
+		one_service ".services.a.$change"
+		clean "Compose resolves $change, or it is refused" "$(
+			gives 0 'a . resolved$'
+			as "$user" env PATH=/nonexistent "$simrun" -compose one.json >"$out_file" 2>&1
+			said "resolving '.*' needs docker compose"
+		)"
+	done
+	: >compose.override.yml
+	clean 'an override file is named' "$(ends 0 'compose.override.yml is not applied' init -compose compose.yaml "${images[@]}" -)"
+	clean 'unless it is given' "$(
+		ends 0 '"nodes"' init -compose compose.yaml -compose ./compose.override.yml "${images[@]}" -
+		grep 'not applied' "$out_file"
+	)"
+}
+
 # ---- the examples ----
 
 passes() { # EXAMPLE FILE
@@ -193,6 +272,13 @@ quick)
 	test_templates
 	test_programs
 	test_published_port
+	;;
+services)
+	build_images small
+	test_order
+	test_exits
+	test_common_keys
+	test_resolution
 	;;
 long)
 	requires etcd etcdctl psql

@@ -152,6 +152,8 @@ part_java() {
 	answers 124 'Java: nor is one on any UDP port' "$idle" "${run[@]}" "${java[@]}" udp
 	answers 0 'Java: nor is a thread that wakes every second' '^PASS' "${run[@]}" "${java[@]}" polls
 	answers 0 'Java: nor a long timer' '^PASS' "${run[@]}" "${java[@]}" timer
+	answers 0 "Java: nor a timer in a thread with a name of the JVM's" '^PASS' "${run[@]}" "${java[@]}" namesake
+	answers 1 "Java: a Cleaner with another name is the JVM's" "$hung" "${run[@]}" "${java[@]}" cleaner
 	ends_stuck 'Java: two monitors, while a timer runs' "${java[*]} monitors" "$ticker"
 	timed "${java[*]} nested"
 	with_faults deadlock "Java: the JVM's timers expire during a pause" pause:node=n1,at=10s,for=1m
@@ -301,6 +303,34 @@ part_durations() {
 	ends_stuck 'a lock that is taken twice, after a closed connection' "$py locks_twice" "$py ask; sleep infinity"
 	sed -i '/"checks_horizon"/d' .simrun/seed-1/run.json
 	answers 0 'a run without checks_horizon passes' '^PASS' simrun replay .simrun/seed-1
+}
+
+add_member() { sed -i "s/^{/{$1, /" timed.json; }
+
+part_deadlines() {
+	local py='/usr/bin/python3 -B servers.py' kind
+	have 'deadlines' /usr/bin/python3 || return 0
+	cp "$programs/servers.py" .
+	for kind in transfers lost_wakeup stuck_task; do
+		timed "$py $kind"
+		answers 1 "$kind: a guess names its setting" '^hint: .*"guessed_hangs": "warn"' "${run[@]}" -c timed.json
+		add_member '"guessed_hangs": "warn"'
+		answers 0 "$kind: with it, the guess is a warning" 'may be stuck' "${run[@]}" -keep -c timed.json
+	done
+	answers 0 'so it is in a replay' 'may be stuck' simrun replay seed-1
+	cc -g -pthread -o pool "$programs/pool.c"
+	timed './pool cycle'
+	add_member '"guessed_hangs": "warn"'
+	answers 1 'a cycle still fails' '^FAIL .* deadlock: ' "${run[@]}" -c timed.json
+	silent 'and is no guess' guess
+	timed "$py locks_in_handler" "$ticker" -w "$py ask"
+	add_member '"liveness": {"within": "5s"}'
+	answers 1 'a missed deadline' '^FAIL .* liveness: w did not finish' "${run[@]}" -c timed.json
+	says 'it shows the client' ' in ask \(servers.py:[0-9]+\)'
+	says 'and the server' ' in locks_in_handler.* \(servers.py:[0-9]+\)'
+	answers 0 'its replay runs a command' '^still here' simrun replay -exec 'sleep 2; echo still here' seed-1
+	answers 0 'simrun init sets a deadline' '^  "liveness": ' simrun init -
+	says 'and the warnings' '^  "guessed_hangs": "warn"'
 }
 
 part_requests() {
@@ -512,7 +542,7 @@ part_positions() {
 	shows_position Ctrl-C
 }
 
-(($#)) || set -- go java servers durations requests faults clients tasks pools holders sessions node positions
+(($#)) || set -- go java servers durations deadlines requests faults clients tasks pools holders sessions node positions
 for part; do
 	"part_$part"
 done

@@ -81,6 +81,14 @@ public class Stuck {
             case "scheduled":
                 Executors.newScheduledThreadPool(1).schedule(() -> 1, 1, TimeUnit.HOURS).get();
                 break;
+            case "namesake":
+                Executors.newScheduledThreadPool(1, task -> new Thread(task, "Cleaner-1"))
+                        .schedule(() -> System.exit(0), 1, TimeUnit.MINUTES).get();
+                break;
+            case "cleaner":
+                java.lang.ref.Cleaner.create(task -> new Thread(task, "janitor")).register(routes, () -> { });
+                bothHold.await();
+                break;
             case "command":
                 Executors.newSingleThreadExecutor().submit(Stuck::serve);
                 new ProcessBuilder("cat").start().waitFor();
