@@ -222,9 +222,15 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 
 	c.disk = profile;
 	c.only_own_syncs = only_own_syncs;
-	plan_each(entry, c.plan) /* a policy would choose an unrelated state here, or one that is impossible */
-		if (is_plain_power_loss(&entry->spec) && loses_at_random(&entry->spec))
+	plan_each(entry, c.plan) {
+		if (!is_plain_power_loss(&entry->spec))
+			continue;
+		/* A policy would choose an unrelated state here, and those of posix one that is impossible. */
+		if (loses_at_random(&entry->spec) && !s->inexact_losses)
 			lose_as_before(&entry->spec, s->losses);
+		else if (fault_spec_number(&entry->spec, "policy") > 1 + DISK_PREFIX)
+			fault_spec_drop(&entry->spec, "policy|state");
+	}
 	return probe(s, &c, NULL);
 }
 

@@ -45,9 +45,8 @@ disk=posix leaves 'posix leaves an empty file' '0 0' at=1s,lose=write:new old "$
 answers 1 'its explanation includes ext4' '^  possible on ext4' simrun shrink -q -j 1 seed-1
 says 'and names the sync' 'fsync new before the rename'
 
-capture simrun -j 1 -seeds 1-60 -until-fail -disk posix -fault power:node=db,at=1s sh driver.sh old "$write >>old"
-answers 1 'so does that of a random state that was not shrunk' '^  possible on ext4' \
-	simrun shrink -q -j 1 -runs 6 "$(sed -n 's/^ *run folder: //p' "$out_file" | head -n 1)"
+answers 1 'so does that of random states that were not shrunk' '^  possible on ext4' \
+	simrun hunt -j 1 -runs 60 -until-fail -shrink 10 -faults power -disk posix sh driver.sh old "$write >>old"
 
 capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
 sed -i '/"ext4_zeros"/d' .simrun/seed-1/run.json
