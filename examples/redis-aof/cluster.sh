@@ -8,7 +8,9 @@ set -u
 # shellcheck source=examples/lib/redis.bash
 . "$(cd "$(dirname "$0")" && pwd)/../lib/redis.bash"
 
-SIMRUN_NODE=redis redis-server --port 7001 --bind 127.0.0.1 --dir "$dir" --save '' --daemonize no \
+start=(redis-server --dir)
+[ "${SAFE:-}" != 1 ] || start=("$(dirname "$0")/../lib/redis-repaired.sh")
+SIMRUN_NODE=redis "${start[@]}" "$dir" --port 7001 --bind 127.0.0.1 --save '' --daemonize no \
 	--appendonly yes --appendfsync "$([ "${SAFE:-}" = 1 ] && echo always || echo everysec)" --logfile "$dir/log" &
 server=$!
 

@@ -6,7 +6,7 @@ trap 'kill -9 $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$dir"' EXIT # a 
 
 start() { # name port options...
 	mkdir "$dir/$1"
-	SIMRUN_NODE=$1 redis-server --port "$2" --bind 127.0.0.1 --dir "$dir/$1" --save '' --appendonly yes \
+	SIMRUN_NODE=$1 "$(dirname "$0")/../lib/redis-repaired.sh" "$dir/$1" --port "$2" --bind 127.0.0.1 --save '' --appendonly yes \
 		--appendfsync always --repl-diskless-sync-delay 0 "${@:3}" >"$dir/$1.log" &
 }
 start primary 7001

@@ -45,7 +45,7 @@ disk=posix leaves 'posix leaves an empty file' '0 0' at=1s,lose=write:new old "$
 answers 1 'its explanation includes ext4' '^  possible on ext4' simrun shrink -q -j 1 seed-1
 says 'and names the sync' 'fsync new before the rename'
 
-answers 1 'so does that of random states that were not shrunk' '^  possible on ext4' \
+answers 1 'so does that of a hunt with a small budget' '^  possible on ext4' \
 	simrun hunt -j 1 -runs 60 -until-fail -shrink 10 -faults power -disk posix sh driver.sh old "$write >>old"
 
 capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
