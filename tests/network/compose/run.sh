@@ -154,7 +154,7 @@ test_exits() {
 	services '{db: sh("sleep 999"), sut: sh("sleep 2; missing")}'
 	clean 'a missing test program fails too' "$(gives 1 'sut exited with status 127')"
 	services '{db: sh("sleep 999"), sut: sh("sleep 2")}'
-	clean 'a service may succeed, and a fault may end one' "$(gives 0 ^PASS -fault crash:node=sut,at=1s,downtime=forever && gives 0 ^PASS)"
+	clean 'a service may succeed, or be killed' "$(gives 0 ^PASS -fault crash:node=sut,at=1s,downtime=forever && gives 0 ^PASS)"
 }
 
 test_common_keys() {
