@@ -59,7 +59,7 @@ struct engine {
 	int exec_status;    /* of the command of -exec */
 	struct sites sites; /* busy-wait sites; grows as runs find more */
 	bool warned_of_site;
-	bool store_failed;             /* the input store is full or unusable, which was said */
+	bool store_full, store_failed; /* of the input store; either was reported */
 	struct thread_knowledge known; /* for -switch auto */
 	struct groups confirmed;       /* failures that a plain run has shown */
 	unsigned banned;               /* instruments that have disturbed the program */

@@ -167,9 +167,12 @@ void job_files_store(struct engine *en, struct job *job)
 		reporter_message(&en->reporter, "%s", e.msg);
 		free(t->dir);
 		t->dir = NULL;
-	} else if (!en->store_failed && input_store_keep(t->dir, en->o->keep_inputs, &e) < 0) {
-		en->store_failed = true;
-		reporter_message(&en->reporter, "not all files that the runs read are kept for replays: %s", e.msg);
+	} else if (!en->store_failed && input_store_keep(t->dir, en->o->keep_inputs, en->store_full, &e) < 0) {
+		if (!en->store_full)
+			reporter_message(&en->reporter, "not all files that the runs read are kept for replays: %s",
+					 e.msg);
+		en->store_failed = e.code != 0;
+		en->store_full = !en->store_failed;
 	}
 }
 

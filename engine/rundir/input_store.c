@@ -26,6 +26,7 @@ struct store {
 	const char *parent;
 	char *path;
 	int dir; /* locked */
+	bool was_full; /* trim() then only adds up the sizes */
 	bool trimmed;
 	uint64_t bytes; /* once it is trimmed */
 };
@@ -125,7 +126,7 @@ static void trim(struct store *s)
 {
 	struct dirent **copies = NULL;
 	const int n = scandirat(s->dir, ".", &copies, is_copy, NULL);
-	DIR *runs = opendir(s->parent);
+	DIR *runs = s->was_full ? NULL : opendir(s->parent);
 	struct map unused = {0};
 
 	for (int i = 0; runs && i < n; i++)
@@ -235,7 +236,7 @@ static int add_all(struct store *s, const struct inputs *in, uint64_t limit, str
 	return rc;
 }
 
-int input_store_keep(const char *run_dir, uint64_t limit, struct err *e)
+int input_store_keep(const char *run_dir, uint64_t limit, bool was_full, struct err *e)
 {
 	char *copy = xstrdup(run_dir), *parent = dirname(copy);
 	struct inputs in = {0};
@@ -244,8 +245,9 @@ int input_store_keep(const char *run_dir, uint64_t limit, struct err *e)
 
 	if (rc > 0 && !in.archive) {
 		in.checkout = getcwd(NULL, 0);
-		rc = store_lock(&s, parent, true) < 0 ? err_set(e, errno, "cannot use %s", s.path)
-						      : add_all(&s, &in, limit, e);
+		rc = store_lock(&s, parent, true);
+		s.was_full = was_full;
+		rc = rc < 0 ? err_set(e, errno, "cannot use %s", s.path) : add_all(&s, &in, limit, e);
 		store_unlock(&s);
 	}
 	inputs_clear(&in);

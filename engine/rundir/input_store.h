@@ -13,9 +13,10 @@
 
 /*
  * Copies the inputs of a new run directory from the host, unless it is outside .simrun. Returns -1 with *e if the store
- * is unusable, or would exceed `limit` bytes.
+ * is unusable, or would exceed `limit` bytes. In the second case e->code is 0, and the files that fit are copied.
+ * `was_full` skips the search for unused copies, which reads every run directory.
  */
-int input_store_keep(const char *run_dir, uint64_t limit, struct err *e);
+int input_store_keep(const char *run_dir, uint64_t limit, bool was_full, struct err *e);
 /* Opens the copy of `f` beside the run directory or in in->checkout. -1 if there is none with the recorded content. */
 int input_store_open(const char *run_dir, const struct inputs *in, const struct input *f);
 /* Removes the copies that no run directory in `parent` needs, and the store if that leaves it empty. */

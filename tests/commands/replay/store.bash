@@ -94,6 +94,7 @@ test_rebuild() { # USER
 }
 
 test_limits() {
+	local i
 	enter "$me" limits
 	sim -keep-inputs off -faults none false >/dev/null 2>&1
 	equal '-keep-inputs off' "$(find .simrun -mindepth 1 -maxdepth 1 -type d)" .simrun/seed-1
@@ -105,6 +106,11 @@ test_limits() {
 	rm "$store"
 	gives 1 'a full store is reported' 'is full; raise -keep-inputs' sim -keep-inputs 1M -seeds 1-3 -j 1 -faults none false
 	holds 'once, and it keeps its limit' "$(grep -c 'is full' "$out_file") == 1 && $(cat "$store"/* | wc -c) <= 1048576"
+	truncate -s 30M large
+	for i in {0..9}; do echo "small-file-$i" >"small-$i"; done
+	sim -keep-inputs 20M -seeds 1-4 -j 1 -faults none bash -c ': "$(head -c 1 large)"; cat small-$((SRANDOM % 10)); exit 1' >/dev/null 2>&1
+	equal 'a file that does not fit leaves room for those of later runs' \
+		"$(grep -h ^small-file "$store"/* | sort)" "$(grep -ah ^small-file .simrun/seed-*/output/* | sort -u)"
 	(umask 077 && echo outer-secret >../key && echo inner-secret >key)
 	sim -keep -faults none cat ../key key >/dev/null 2>&1
 	equal 'a private file is copied only from the project' "$(copies_with outer-secret) $(copies_with inner-secret)" '0 1'
