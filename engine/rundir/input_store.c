@@ -164,8 +164,14 @@ void input_store_trim(const char *parent)
 /* People pass .simrun on, so a private file from outside the project, such as a key, stays out of it. */
 static bool is_private_elsewhere(const struct inputs *in, const struct input *f)
 {
-	if (f->use == INPUT_EXECUTED || (in->cwd[1] && input_path_below(f->path, in->cwd)))
+	const bool has_project = in->cwd[1] && !(in->home && input_path_below(in->home, in->directory));
+
+	if (f->use == INPUT_EXECUTED || (has_project && input_path_below(f->path, in->cwd)))
 		return false;
+	for (const struct input *dir = inputs_parent(in, f->path); dir && !input_path_below(in->cwd, dir->path);
+	     dir = inputs_parent(in, dir->path))
+		if (!(dir->mode & S_IXOTH))
+			return true;
 	return !(f->mode & S_IROTH);
 }
 

@@ -114,6 +114,12 @@ test_limits() {
 	(umask 077 && echo outer-secret >../key && echo inner-secret >key)
 	sim -keep -faults none cat ../key key >/dev/null 2>&1
 	equal 'a private file is copied only from the project' "$(copies_with outer-secret) $(copies_with inner-secret)" '0 1'
+	mkdir -m 700 ../keys && echo enclosed-secret >../keys/key && echo outer-text >../text
+	sim -keep -faults none cat ../keys/key ../text >/dev/null 2>&1
+	equal 'so is a file in a private directory' "$(copies_with enclosed-secret) $(copies_with outer-text)" '0 1'
+	echo home-secret >key && echo home-text >text
+	as "$me" env HOME="$PWD" simrun -keep -faults none cat key text >/dev/null 2>&1
+	equal 'the home directory is no project' "$(copies_with home-secret) $(copies_with home-text)" '0 1'
 }
 
 # Each command stores a file of its own, while others remove runs or are killed in the middle of a copy.
