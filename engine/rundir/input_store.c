@@ -45,9 +45,9 @@ static struct copy_name name_of(const struct input *f)
 
 /* ---- the directory ---- */
 
-static char *store_path(const char *parent)
+static char *store_path(const char *parent, uid_t user)
 {
-	return xasprintf("%s/.inputs-%u", parent, geteuid());
+	return xasprintf("%s/.inputs-%u", parent, user);
 }
 
 /* A copy of .simrun may have lost the mode. */
@@ -66,7 +66,7 @@ static int open_private(const char *path)
 /* The holder of the lock may be suspended, or may remove the directory. Call store_unlock() in either case. */
 static int store_lock(struct store *s, const char *parent, bool create)
 {
-	*s = (struct store){.parent = parent, .path = store_path(parent), .dir = -1};
+	*s = (struct store){.parent = parent, .path = store_path(parent, geteuid()), .dir = -1};
 	for (int i = 0; i < LOCK_TRIES; i++) {
 		struct stat st;
 
@@ -264,9 +264,9 @@ int input_store_keep(const char *run_dir, uint64_t limit, bool was_full, struct 
 /* ---- reading ---- */
 
 /* A power loss can damage a copy. It is removed, so that a later run stores the file again. */
-static int open_copy(const char *base, const char *relative, const struct input *f)
+static int open_copy(const char *base, const char *relative, uid_t user, const struct input *f)
 {
-	char *parent = input_path_join(base, relative), *path = store_path(parent);
+	char *parent = input_path_join(base, relative), *path = store_path(parent, user);
 	const int dir = open_private(path);
 	int fd = dir < 0 ? -1 : openat(dir, name_of(f).text, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	uint64_t digest = f->digest;
@@ -286,7 +286,9 @@ static int open_copy(const char *base, const char *relative, const struct input 
 
 int input_store_open(const char *run_dir, const struct inputs *in, const struct input *f)
 {
-	const int fd = open_copy(run_dir, "..", f);
+	int fd = open_copy(run_dir, "..", geteuid(), f);
 
-	return fd < 0 && in->checkout ? open_copy(in->checkout, RUNDIR_PARENT, f) : fd;
+	if (fd < 0 && in->uid != geteuid()) /* a copy of another user's .simrun */
+		fd = open_copy(run_dir, "..", in->uid, f);
+	return fd < 0 && in->checkout ? open_copy(in->checkout, RUNDIR_PARENT, geteuid(), f) : fd;
 }

@@ -93,6 +93,16 @@ test_rebuild() { # USER
 	equal "user $user: the store goes with the last run" "$(ls -A .simrun)" .gitignore
 }
 
+test_copied() {
+	enter 4001 original
+	write_test first-version
+	sim -faults none ./t.sh >/dev/null 2>&1
+	write_test other-version
+	enter 0 copied
+	cp -r ../original/. .
+	gives 1 "a copy of another user's .simrun has its files" "$same" sim replay -inputs recorded seed-1
+}
+
 test_limits() {
 	local i
 	enter "$me" limits
@@ -157,6 +167,7 @@ test_own_directory() {
 test_rebuild "$me"
 if [ "$me" = 0 ]; then
 	test_rebuild 4001
+	test_copied
 	test_system 0
 	test_system 4001
 else
