@@ -121,8 +121,9 @@ static bool is_unchanged(struct input *f, void *ctx)
 
 	if (!f->mode || (f->path[1] && !inputs_parent(in, f->path)))
 		return false;
-	for (size_t i = 0; !leads_to_cwd && !S_ISREG(f->mode) && i < in->changes.n; i++)
-		if (!strcmp(in->changes.v[i].path, f->path))
+	for (size_t i = 0; !leads_to_cwd && i < in->changes.n; i++)
+		if ((!S_ISREG(f->mode) || in->changes.v[i].kind == INPUT_ATTRIBUTES) &&
+		    !strcmp(in->changes.v[i].path, f->path))
 			return false;
 	if (S_ISDIR(f->mode)) {
 		f->use = MIN(f->use, INPUT_STAT);
@@ -133,17 +134,23 @@ static bool is_unchanged(struct input *f, void *ctx)
 	return f->stored || f->text || f->simrun || (f->use >= INPUT_READ && !input_needs_content(f));
 }
 
-/* A fix may be among these changes, so they are named. */
+/* A fix may be among these changes, so they are named, the user's own first. */
 static void note_overridden(const struct inputs *in, struct buf *notes)
 {
 	const struct input_changes *changes = &in->changes;
+	size_t shown = 0;
 
 	if (in->archive || !changes->n)
 		return;
-	for (size_t i = 0; i < MIN(changes->n, CHANGES_SHOWN); i++) {
-		buf_adds(notes, "guests do not see that ");
-		input_change_describe(notes, &changes->v[i]);
-		buf_addc(notes, '\n');
+	for (int system = 0; system <= 1; system++) {
+		for (size_t i = 0; i < changes->n && shown < CHANGES_SHOWN; i++) {
+			if (inputs_is_system_path(in, changes->v[i].path) != system)
+				continue;
+			buf_adds(notes, "guests do not see that ");
+			input_change_describe(notes, &changes->v[i]);
+			buf_addc(notes, '\n');
+			shown++;
+		}
 	}
 	if (changes->n > CHANGES_SHOWN)
 		buf_addf(notes, "nor do they see %zu more such differences\n", changes->n - CHANGES_SHOWN);

@@ -54,6 +54,8 @@ test_system() { # USER
 	gives 1 'it replays after its library was replaced' "$same" on_system replay "$run"
 	install_library answer 1.1 0
 	gives 1 'and after the link has moved to a new version' "$same" on_system replay "$run"
+	chmod o+w app
+	gives 1 "three changed system files do not hide the user's change" 'do not see that .*/app has another mode' on_system replay "$run"
 	gives 3 "-inputs current takes today's library" 'the run passes now' on_system replay -inputs current "$run"
 	gives 0 'so does retest' 'pass' on_system retest -runs 2 -j 1 "$run"
 	build 7
@@ -101,6 +103,14 @@ test_copied() {
 	enter 0 copied
 	cp -r ../original/. .
 	gives 1 "a copy of another user's .simrun has its files" "$same" sim replay -inputs recorded seed-1
+}
+
+test_changed_mode() {
+	enter "$me" before-move
+	echo text >file
+	sim -faults none sh -c 'cat file; test -x file' >/dev/null 2>&1
+	mv "$work/before-move" "$work/after-move" && cd "$work/after-move" && chmod +x file
+	gives 3 '-inputs current shows a new mode in a moved checkout' 'the run passes now' sim replay -inputs current seed-1
 }
 
 test_limits() {
@@ -173,6 +183,7 @@ if [ "$me" = 0 ]; then
 else
 	skip 'changed system files' 'needs root'
 fi
+test_changed_mode
 test_limits
 test_concurrency
 test_own_directory
