@@ -17,10 +17,12 @@ static struct opened {
 	struct stored_run run;
 } *opened;
 static const struct stored_run *entered;
+static bool needs_option; /* it has the recorded files because of -inputs recorded */
 
 void folder_close_all(void)
 {
 	entered = NULL;
+	needs_option = false;
 	while (opened) {
 		struct opened *first = opened;
 
@@ -99,6 +101,7 @@ int folder_enter(const char *dir, struct run_options *o, const struct rundir_rec
 		return STATUS_HARNESS;
 	}
 	entered = r;
+	needs_option = r->restored && o->inputs == INPUTS_RECORDED;
 	/* The program of a mirror need not be on the host, and one below -at is not at that path. */
 	if (!o->cfg.argv[0] || o->cfg.mirror || (o->cfg.at && input_path_below(o->cfg.argv[0], o->cfg.at)))
 		return 0;
@@ -114,6 +117,6 @@ const struct inputs_state *folder_inputs(void)
 void folder_replay_command(struct buf *out, const char *dir)
 {
 	shell_quote(out, program_invocation_name);
-	buf_adds(out, " replay ");
+	buf_adds(out, needs_option ? " replay -inputs recorded " : " replay ");
 	shell_quote(out, folder_origin(dir));
 }

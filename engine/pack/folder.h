@@ -16,7 +16,7 @@ const char *folder_origin(const char *dir);
 int folder_enter(const char *dir, struct run_options *o, const struct rundir_record *rec);
 /* Of the run that was entered last. */
 const struct inputs_state *folder_inputs(void);
-/* Appends "simrun replay DIR". */
+/* Appends "simrun replay DIR", with -inputs recorded if the run that was entered last needed that. */
 void folder_replay_command(struct buf *out, const char *dir);
 /* Closes every run that was opened, and removes the temporary directories. */
 void folder_close_all(void);

@@ -77,6 +77,7 @@ test_rebuild() { # USER
 	says "user $user: and the replay names the option" 'add -inputs recorded'
 	rm t.sh
 	gives 1 'the option replays a program that is gone' "$same" sim replay -inputs recorded seed-1
+	says "user $user: the command to reproduce it has the option" '^reproduce: .* replay -inputs recorded '
 	gives 0 'pack takes it from the store' '/t.sh$' sim pack -o old.tar.zst seed-1
 	gives 1 'the archive replays' "$same" sim replay old.tar.zst
 	write_test other-version
