@@ -25,7 +25,7 @@ enum { DIGITS = 16, LOCK_TRIES = 1000, LOCK_PAUSE_US = 20000, SHARE_OF_FREE_SPAC
 struct store {
 	const char *parent;
 	char *path;
-	int dir; /* locked */
+	int dir;       /* locked */
 	bool was_full; /* trim() then only adds up the sizes */
 	bool trimmed;
 	uint64_t bytes; /* once it is trimmed */
