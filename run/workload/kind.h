@@ -50,6 +50,7 @@ struct generator {
 	int64_t unknown_dequeues, adds_sent;
 	struct overwrites overwrites;
 	struct ledger ledger;
+	bool renames_accounts; /* the last read of a bank had names that the ledger does not know */
 };
 
 struct workload_kind {

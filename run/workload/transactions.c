@@ -300,12 +300,26 @@ static json_t *bank_result(const json_t *request, const json_t *value)
 	return NULL;
 }
 
-static int64_t balance_of(const json_t *balances, int64_t account)
+static const json_t *find_account(const json_t *balances, int64_t account)
 {
 	char name[24];
 
 	snprintf(name, sizeof name, "%" PRId64, account);
-	return json_integer_value(json_object_get(balances, name));
+	return json_object_get(balances, name);
+}
+
+static int64_t balance_of(const json_t *balances, int64_t account)
+{
+	return json_integer_value(find_account(balances, account));
+}
+
+static bool has_other_names(const struct generator *g, const json_t *balances)
+{
+	size_t known = 0;
+
+	for (int64_t i = 0; i < g->keys; i++)
+		known += find_account(balances, i) != NULL;
+	return known < (size_t)g->keys && known < json_object_size(balances);
 }
 
 static void bank_completed(struct generator *g, const json_t *request, enum op_outcome outcome, const json_t *result)
@@ -340,6 +354,8 @@ static void bank_track(struct generator *g, int64_t process, const json_t *reque
 
 	if (request_is(request, "transfer") && outcome != OUTCOME_FAILED)
 		ledger_add(&g->ledger, asked, outcome == OUTCOME_OK);
+	if (json_is_object(result))
+		g->renames_accounts = has_other_names(g, result);
 }
 
 static void bank_find_loss(const struct generator *g, const json_t *results, struct buf *what)
@@ -352,7 +368,7 @@ static void bank_find_loss(const struct generator *g, const json_t *results, str
 		if (change[i] != g->ledger.change[i])
 			differing = i;
 	}
-	if (ledger_refutes(&g->ledger, change))
+	if (!g->renames_accounts && ledger_refutes(&g->ledger, change))
 		buf_addf(what,
 			 "account %" PRId64 " has %" PRId64 ", but the acknowledged transfers leave %" PRId64 "%s",
 			 differing, balance_of(balances, differing), BALANCE + g->ledger.change[differing],

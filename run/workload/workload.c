@@ -498,6 +498,9 @@ static void shut_down(struct workload *w)
 	if (w->phase == PHASE_FINAL_READ && !w->spec.client && !w->saw_value)
 		buf_adds(&w->children.report,
 			 "no read has shown a value; do the commands exit with 0 after an error?\n");
+	if (w->generator.renames_accounts && w->host->checks_all)
+		buf_adds(&w->children.report,
+			 "lost transfers go unnoticed, because reads do not name the accounts 0, 1 and so on\n");
 }
 
 bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct workload_syscall *next)

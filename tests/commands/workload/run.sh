@@ -210,6 +210,11 @@ part_old_checks() {
 	answers 125 'the old run itself keeps its own' 'passes now' simrun shrink seed-1
 }
 
+part_correct_stores() {
+	answers 0 'a client may rename the accounts' 'lost transfers go unnoticed' "${calm[@]}" -v \
+		./cluster.sh bank none -within 1s -- sh -c './store client | sed -uE "s/[0-9]+\":/account&/g"'
+}
+
 part_shrink() {
 	answers 1 'shrink: a failure' '^FAIL ' "${calm[@]}" ./cluster.sh register sticky -for 1s "${client[@]}"
 	capture simrun shrink seed-1
@@ -245,7 +250,7 @@ part_hunts() {
 runs=4
 case ${1:-} in
 '') set -- workloads unknown final usage config replay shrink ;;
-long) set -- models commands python hunts old_checks ;;
+long) set -- models commands python hunts old_checks correct_stores ;;
 soak) runs=200 && set -- hunts ;;
 esac
 for part; do "part_$part"; done
