@@ -116,15 +116,19 @@ static void note_trouble(struct workload *w, const struct client *client, const 
 			 enum op_outcome outcome)
 {
 	const char *type = request_type(request);
+	const json_t *earlier = json_object_get(w->troubles, type);
 
 	if (outcome == OUTCOME_OK || (request_is(request, "cas") && !w->generator.with_cas)) {
 		json_object_set_new(w->troubles, type, json_null());
+		json_object_update_missing(w->troubles, w->outage);
+		json_object_clear(w->outage);
 		return;
 	}
 	buf_reset(&w->last_trouble);
 	buf_addf(&w->last_trouble, "; for the last %s that was not ok, %s", type, trouble_of(client));
-	if (!json_is_null(json_object_get(w->troubles, type)))
-		json_object_set_new(w->troubles, type, json_string_nocheck(trouble_of(client)));
+	if (!json_is_null(earlier))
+		json_object_set_new(!earlier && w->host->had_faults(w->host) ? w->outage : w->troubles, type,
+				    json_string_nocheck(trouble_of(client)));
 }
 
 /* A type of request that the load has tried, and always in vain; or NULL. A shortened load has too few tries. */
@@ -164,7 +168,9 @@ static bool lacks_reads_or_writes(const struct workload *w)
 /* A long fault may have covered nearly all of the load. Another second of it costs less than an inconclusive run. */
 static bool extend_load(struct workload *w)
 {
-	if ((w->load_ok >= w->min_ops && !lacks_reads_or_writes(w) && !failing_type(w)) ||
+	const bool lacks_type = failing_type(w) || json_object_size(w->outage);
+
+	if ((w->load_ok >= w->min_ops && !lacks_reads_or_writes(w) && !lacks_type) ||
 	    w->now_ns >= w->latest_load_end_ns)
 		return false;
 	w->phase_end_ns = MIN(w->now_ns + NS_PER_S, w->latest_load_end_ns);
@@ -540,6 +546,7 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 	workload_spec_complete(&w->spec);
 	w->host = host;
 	w->troubles = json_object();
+	w->outage = json_object();
 	w->kind = workload_kind_find(spec->name);
 	w->model = workload_model_find(w->kind, spec->model);
 	generator_init(&w->generator, host->seed, w->spec.keys);
@@ -575,6 +582,7 @@ void workload_free(struct workload *w)
 	buf_clear(&w->last_trouble);
 	buf_clear(&w->invented);
 	json_decref(w->troubles);
+	json_decref(w->outage);
 	free(w);
 }
 

@@ -213,6 +213,12 @@ part_old_checks() {
 part_correct_stores() {
 	answers 0 'a client may rename the accounts' 'lost transfers go unnoticed' "${calm[@]}" -v \
 		./cluster.sh bank none -within 1s -- sh -c './store client | sed -uE "s/[0-9]+\":/account&/g"'
+	echo '{"faults_after_setup": true, "duration": "2s"}' >short.json
+	local test=("${calm[@]}" -c short.json -j 1 -seeds 1-12) store=(./cluster.sh register none -clients 1 -min-ops 2)
+	answers 0 'an outage may cover every cas' '^12 seeds: 12 passed' \
+		"${test[@]}" -fault crash:node=s7001,at=0.6s,downtime=1h "${store[@]}" -- ./store careful none
+	answers 2 'a fault that is over excuses no cas' KeyError \
+		"${test[@]}" -fault crash:node=s7001,at=0.1s,downtime=1ms "${store[@]}" -- ./store careful throw
 }
 
 part_shrink() {
