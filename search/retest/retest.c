@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 enum { KEPT_MAX = 5 }; /* run directories of one retest */
-enum { PREEMPT_SHARE = 8 };
+enum { PREEMPT_SHARE = 8, SWITCH_SHARE = 3 };
 
 /* Neighbours with consecutive numbers. */
 struct batch {
@@ -187,8 +187,14 @@ static void learn_places(void *ctx, struct trial *t)
 		b->r->around.first_with_new_stall = b->first;
 }
 
+/* The stall of a thread may have shown a race, which new switches find where no timed wait is near. */
 static void search_with_stalls(struct retest *r, uint64_t first, uint64_t n)
 {
+	const uint64_t switched = json_array_size(r->subject.o.cfg.switches) ? n / SWITCH_SHARE : 0;
+
+	run_neighbours(r, first, switched, true);
+	first += switched;
+	n -= switched;
 	if (n && !is_over(r))
 		engine_run(&r->en, &(struct source){.ctx = &(struct batch){.r = r, .first = first},
 						    .count = 1,

@@ -286,6 +286,9 @@ moved_stall() {
 		says "$test: and keeps that run" '^reproduce: '
 		echo "exec ./$test 5000" >slow.sh
 		answers 0 "$test: a fix passes" '^PASS' simrun retest -j 1 -runs 10 slow.json
+		[ "$test" = 'late sleep' ] || continue
+		echo 'exec ./late racy 5000' >slow.sh
+		answers 1 'a stall does not end the search for races' 'has only moved' simrun retest -j 1 -until-fail slow.json
 	done
 }
 
