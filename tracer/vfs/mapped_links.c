@@ -16,7 +16,7 @@ bool mapped_links_add(struct sim *s, int fd, const struct stat *st)
 	return true;
 }
 
-/* A chmod or a rename may have made the copy earlier, so the inode does not tell which file this was. */
+/* A chmod, link or rename may have made the copy earlier, so the inode does not tell which file this was. */
 void mapped_links_check(struct sim *s, const struct stat *st)
 {
 	const struct strvec *paths = &s->vfs->mapped_links;
@@ -24,6 +24,7 @@ void mapped_links_check(struct sim *s, const struct stat *st)
 	struct stat now;
 
 	for (size_t i = 0; i < paths->n && !(times && times->created); i++)
-		if (stat(paths->v[i], &now) < 0 || now.st_nlink < 2)
+		if (stat(paths->v[i], &now) < 0 || now.st_nlink < 2 ||
+		    inodes_find_times(&s->vfs->inodes, now.st_dev, now.st_ino))
 			s->finished = s->res->needs_copies = true;
 }

@@ -119,7 +119,8 @@ all_faults
 killed_process
 early_faults
 host_files "this user"
-for write in 'echo n 1<>linked' 'echo n >linked' 'chmod 600 linked; mv linked new; echo n 1<>new'; do
+for write in 'echo n 1<>linked' 'echo n >linked' 'ln linked new; echo n 1<>new' \
+	'chmod 600 linked; mv linked new; echo n 1<>new'; do
 	succeeds "a mapped hard link shows: $write" simrun -keep sh -c "(sleep 1.5; $write) & ./server watch linked"
 done
 succeeds 'and that run replays' simrun replay seed-1
