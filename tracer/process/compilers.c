@@ -5,6 +5,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/preempt/meter.h"
 
+#include <signal.h>
 #include <string.h>
 
 enum {
@@ -58,6 +59,13 @@ static unsigned count_compilers(const struct proc *p)
 	return n;
 }
 
+/* --v8-pool-size can leave these positions to the program's threads. Node.js handles SIGUSR1 before those start. */
+static bool is_filling_pool(const struct runtime *r, const struct proc *p)
+{
+	return p->nthreads >= r->first && p->nthreads <= r->last &&
+	       p->sighand->act[SIGUSR1].handler <= (uintptr_t)SIG_IGN;
+}
+
 /* A compiler must run to name itself. So while a runtime lacks compilers, each new thread goes first for a moment. */
 void compilers_thread_started(struct task *t)
 {
@@ -68,7 +76,7 @@ void compilers_thread_started(struct task *t)
 		return;
 	meter_note_jit(t);
 	if (r->first) {
-		t->thread->run.urgent = p->nthreads >= r->first && p->nthreads <= r->last;
+		t->thread->run.urgent = is_filling_pool(r, p);
 	} else if (count_compilers(p) < TIERS) {
 		t->thread->run.urgent = true;
 		t->naming_calls = NAMING_CALLS;

@@ -55,6 +55,11 @@ compilers() {
 		function mix(x) { return x * 31 + 1 | 0 }
 		for (let i = 0; i < 1e5; i++) mix(i)
 		process.exit(%GetOptimizationStatus(mix) & 16 ? 0 : 1)'
+	have 'a small pool' node && succeeds 'a Worker of Node.js is no compiler' simrun -faults none -sched fifo node --v8-pool-size=1 -e '
+		const {Worker} = require("worker_threads"), a = new Int32Array(new SharedArrayBuffer(8))
+		const work = a => { Atomics.wait(a, 0, 0); for (let i = 0; i < 9; i++) require("fs").statSync("/"); a[1] = 1 }
+		new Worker("(" + work + ")(require(\"worker_threads\").workerData)", {eval: true, workerData: a})
+		setTimeout(() => { Atomics.notify(a, 0); process.exitCode = a[1] }, 500)'
 	have 'a hot method' javac && javac -d . "$here/Hot.java" &&
 		succeeds 'Java compiles a hot method' "${sweep[@]}" sh -c 'java -XX:+PrintCompilation Hot | grep "% *4 *Hot::main"'
 }
