@@ -155,9 +155,9 @@ int thread_profile_check(const json_t *options, struct err *e)
 	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s!}", "from_ns", &from_ns, "max_traps", &max_traps, "deep",
 			&deep, "purpose", &purpose) ||
 	    max_traps < 1 || (strcmp(purpose, "explain") != 0 && strcmp(purpose, "delays") != 0))
-		return err_set(
-			e, 0,
-			"expected an object with at most the integer 'from_ns', a positive 'max_traps', the boolean 'deep', and the 'purpose' explain or delays");
+		return err_set(e, 0,
+			       "expected an object with at most the integer 'from_ns', a positive 'max_traps', "
+			       "the boolean 'deep', and the 'purpose' explain or delays");
 	return 0;
 }
 
