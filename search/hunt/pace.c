@@ -38,7 +38,7 @@ void pace_begin(struct pace *p, const struct run_options *o, const struct run_re
 	observed_view(&res->observed, &seen);
 	*p = (struct pace){.startup = seen.run.startup, .first_calls = res->calls, .first_ms = MAX(res->real_ms, 1)};
 	shared = shares_startup ? (double)p->startup.calls / (double)(res->calls + 1) : 0;
-	run_ms = (double)p->first_ms * (1 - shared * 0.8) / (double)o->jobs; /* some runs start again */
+	run_ms = (double)p->first_ms * (1 - shared * 0.8 + o->check) / (double)o->jobs; /* some runs start again */
 	runs = 1 + ceil(fmax((double)o->for_s * 1000 - (double)p->first_ms, 0) / run_ms);
 	buf_adds(out, "a run without faults takes ");
 	add_time(out, (double)p->first_ms);
@@ -59,6 +59,7 @@ void pace_add(struct pace *p, struct trial *t, bool shares_startup)
 	const uint64_t startup = MIN(p->startup.calls, t->res.calls);
 
 	p->runs++;
+	p->branches += t->res.branch.is_branch;
 	p->ms += t->res.real_ms;
 	p->executed += t->res.calls - skipped;
 	p->repeated[shares_startup ? REPEATED_NO_BRANCH : REPEATED_BY_CHOICE] += startup - MIN(skipped, startup);
@@ -96,7 +97,7 @@ static const char *advice(const struct pace *p, const struct run_options *o, enu
 	return "some runs test it; with simrun setup-complete and faults_after_setup, fewer do";
 }
 
-void pace_describe_startups(const struct pace *p, const struct run_options *o, struct buf *out)
+void pace_describe_startups(const struct pace *p, const struct run_options *o, bool has_passed, struct buf *out)
 {
 	enum repetition most = 0;
 	uint64_t repeated = 0;
@@ -108,4 +109,9 @@ void pace_describe_startups(const struct pace *p, const struct run_options *o, s
 	if (p->startup.calls >= SNAPSHOT_GAIN && 2 * repeated > p->first_calls + p->executed)
 		buf_addf(out, "%" PRIu64 "%% of the syscalls repeated start-up, mostly because %s\n",
 			 repeated * 100 / (p->first_calls + p->executed), advice(p, o, most));
+	else if (has_passed && p->startup.served && p->first_calls >= 2 * SNAPSHOT_GAIN && 2 * p->branches < p->runs)
+		buf_addf(out,
+			 "start-up seems to end after %" PRIu64 " of %" PRIu64
+			 " syscalls; if it ends later, call simrun setup-complete there\n",
+			 p->startup.calls, p->first_calls);
 }

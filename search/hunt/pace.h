@@ -15,7 +15,7 @@ struct pace {
 	uint64_t first_calls;
 	int64_t first_ms;
 	/* Of the later runs. */
-	uint64_t runs, executed, repeated[REPETITIONS]; /* the last two count syscalls */
+	uint64_t runs, branches, executed, repeated[REPETITIONS]; /* the last two count syscalls */
 	int64_t ms;
 };
 
@@ -27,7 +27,7 @@ void pace_add(struct pace *p, struct trial *t, bool shares_startup);
 /* Appends a line if the time ran out before a pass could mean much. */
 void pace_describe_shortfall(const struct pace *p, const struct run_options *o, const struct tally *tally,
 			     bool has_targets, struct buf *out);
-/* Appends a line if most of the work went into repeated start-ups. */
-void pace_describe_startups(const struct pace *p, const struct run_options *o, struct buf *out);
+/* Appends a line if most of the work went into repeated start-ups, or may have. */
+void pace_describe_startups(const struct pace *p, const struct run_options *o, bool has_passed, struct buf *out);
 
 #endif

@@ -566,9 +566,8 @@ void starts_describe(const struct starts *st, struct hunt_scope *scope)
 	if (!st->h->spares_startup)
 		return;
 	duration_print(st->first.time_ns / NS_PER_MS * NS_PER_MS, end, sizeof end);
-	snprintf(text, sizeof text,
-		 "faults during start-up, in %" PRIu64 " of %" PRIu64 " runs; it ends at %s, with %s",
-		 st->runs - st->exposed_runs, st->runs, end,
+	snprintf(text, sizeof text, "faults during start-up, except in %" PRIu64 " run%s; it ends at %s, with %s",
+		 st->exposed_runs, st->exposed_runs == 1 ? "" : "s", end,
 		 st->first.said ? "setup-complete" : "a client's request (simrun setup-complete sets another end)");
 	strvec_add(&scope->untested, text);
 }

@@ -70,6 +70,13 @@ static bool is_only_early(const struct draft *d, const struct event_class *cls)
 	return true;
 }
 
+static double time_weight(const struct draft *d, const struct event_class *cls)
+{
+	if (d->aims_at_startup)
+		return cls->first.time_ns < d->profile->seen.run.startup.time_ns;
+	return is_only_early(d, cls) ? 0.2 : 1;
+}
+
 const struct occurrence *draft_choose_sample(const struct draft *d, const struct event_class *cls)
 {
 	const struct occurrence *chosen = NULL;
@@ -113,7 +120,7 @@ const struct event_class *draft_choose_class(const struct draft *d, unsigned kin
 		if (as_crash_point &&
 		    (cls->kind > EVENT_SEND || !*cls->text || !(d->profile->targets[kind] >> cls->node & 1)))
 			continue;
-		if (weighted_offer(d->rng, &total, class_weight(d, kind, cls) * (is_only_early(d, cls) ? 0.2 : 1)))
+		if (weighted_offer(d->rng, &total, class_weight(d, kind, cls) * time_weight(d, cls)))
 			chosen = cls;
 	}
 	return chosen;

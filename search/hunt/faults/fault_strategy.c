@@ -165,6 +165,11 @@ static bool feedback_is_due(const struct fault_search *fs, const struct recipe *
 	return t->number > FIRST_RUNS || fs->has_corpus_runs;
 }
 
+static bool is_exposed(const struct fault_search *fs, const struct recipe *t)
+{
+	return fs->h->spares_startup && !t->start.is_spared;
+}
+
 /*
  * Chooses the trial's seed and the time at which its faults begin. Roles are known only under the profile's seed, and
  * only that has snapshots all along the run. A late run leaves a fifth to three fifths of the workload to its faults.
@@ -188,7 +193,7 @@ static void choose_beginning(struct fault_search *fs, struct draft *d)
 	d->trial->seed = fs->profile.seed;
 	d->odd = fs->odd;
 	d->is_branch = has_ladder;
-	if (has_ladder && percent_chance(r, 80))
+	if (has_ladder && !is_exposed(fs, d->trial) && percent_chance(r, 80))
 		d->from_ns = (run->last_ns - rng_range(r, length_ns / 5, length_ns / 5 * 3)) / NS_PER_US * NS_PER_US;
 }
 
@@ -220,7 +225,7 @@ static int restarts_allowed(const struct fault_search *fs, const struct draft *d
 {
 	if (!fs->h->has_long_startup || !(fs->h->is_expensive || d->few_restarts))
 		return DRAFT_FAULTS_MAX;
-	if (fs->restart_debt > 0 && draft_can_avoid_restarts(d->profile))
+	if (fs->restart_debt > 0 && !d->aims_at_startup && draft_can_avoid_restarts(d->profile))
 		return 0;
 	return d->few_restarts ? 1 : DRAFT_FAULTS_MAX;
 }
@@ -243,8 +248,10 @@ static void choose(void *self, struct recipe *t)
 	d->transitions = &fs->transitions;
 	d->waste = &fs->waste;
 	d->few_restarts = is_thrifty(fs, t);
+	/* The few runs that pay for a start-up should test it. */
+	d->aims_at_startup = is_exposed(fs, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
 	d->restarts_left = restarts_allowed(fs, d);
-	d->shape = mix_choose(&fs->mix, fs->pool.n && feedback_is_due(fs, t));
+	d->shape = d->aims_at_startup ? SHAPE_CRASH_POINT : mix_choose(&fs->mix, fs->pool.n && feedback_is_due(fs, t));
 	if (d->shape == SHAPE_EXTENSION) {
 		extend(fs, d);
 		return;
@@ -343,6 +350,8 @@ static void charge(struct fault_search *fs, const struct draft *d, const struct 
 	const uint64_t restarts = waste_of_restarts(res, t->applied, fs->calls, fs->profile.seen.run.startup.calls);
 
 	fs->restart_debt += 2 * (int64_t)restarts - (int64_t)rest;
+	if (d->aims_at_startup)
+		return;
 	for (const struct added_fault *f = d->added; f < d->added + d->nadded; f++) {
 		const int64_t fired_ns = plan_fired_at(plan_lookup(t->applied, f->id));
 

@@ -23,7 +23,7 @@ ends() {
 	shares 'an unnamed server' 3000 3500 './server serve 7001 3000 & ./server ask 7001 10'
 	shares 'a Unix socket' 3000 3500 "$a socket 3000 & ./server ask socket 10"
 	shares 'servers in turn' 6000 6600 "$a 7001 3000 & ./server ask 7001 1; $b 7002 3000 & ./server ask 7002 2"
-	says 'start-up had few faults' '^  faults during start-up, in 7 of 8 runs; it ends at'
+	says 'start-up had few faults' '^  faults during start-up, except in 1 run; it ends at'
 	shares 'a migration' 3600 4400 "$a 7001 0 & $b 7002 3000 7001 & ./server ask 7002 5"
 	shares 'a server that joins late' 3000 3500 "$a 7001 3000 & ./server ask 7001 20; $b 7002 1000 & ./server ask 7002 2"
 	shares 'setup-complete' 3000 3500 "$a 7001 3000 & sleep 1; simrun setup-complete; ./server ask 7001 10"
@@ -55,6 +55,9 @@ early_faults() {
 	holds 'a fragile setup: most runs spare it' "$(jq -s 'map(select(.verdict == "pass")) | length' "$work/early.json") >= 32"
 	exits 1 'work before the only request gets faults' "${hunt[@]}" -until-fail -shrink 0 \
 		sh -c "$node SIMRUN_NODE=b ./server serve 7001 6000 & sleep 5; $check; ./server ask 7001 1"
+	answers 1 'a short hunt interrupts the first start' '^failure 1 .*empty file' simrun hunt -j 1 -runs 32 -until-fail -shrink 0 sh -c \
+		'SIMRUN_NODE=a sh -c "[ -e id ] || echo 1 >id; [ -s id ] || simrun fail \"empty file\"; exec ./server serve 7001 2100" &
+		./server ask 7001 10'
 	exits 1 'a failure at any time' "${hunt[@]}" -until-fail sh -c "$node sleep 5; simrun setup-complete; sleep 1; $check"
 	silent 'a failure at any time: is not shrunk into setup' 'before setup-complete'
 }
