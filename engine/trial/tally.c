@@ -1,6 +1,7 @@
 #include "engine/trial/tally.h"
 
 #include "base/printable.h"
+#include "run/fault_tally.h"
 #include "run/result.h"
 
 #include <stdio.h>
@@ -87,11 +88,13 @@ static void add_pass(struct tally *t, const struct trial *trial)
 	}
 }
 
-/* Each line of run_result.faults ends with the number of faults that had an effect. */
 static bool was_hit(const struct run_result *res)
 {
-	for (size_t i = 2; i < res->faults.len; i++)
-		if (res->faults.data[i] == '\n' && memcmp(res->faults.data + i - 2, " 0", 2) != 0)
+	struct fault_tally faults = {0};
+
+	fault_tally_add(&faults, &res->faults);
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (faults.kind[kind].effective)
 			return true;
 	return false;
 }
