@@ -310,7 +310,7 @@ static const struct option options[] = {
 	{"keep-files", "SIZE|all|off", FOR_NEW | FOR_SHRINK,
 	 "how much of the files that a run wrote goes into its run\ndirectory; default 64M", .set = files_set_keep},
 	{"keep-inputs", "SIZE|all|off", FOR_NEW | FOR_SHRINK | FOR_RETEST,
-	 "the space in .simrun for copies of the files that runs read;\ndefault 1G", .set = files_set_keep_inputs},
+	 "the space in .simrun for copies of the files that runs read;\ndefault 1G, and off with -shard", .set = files_set_keep_inputs},
 	{"inputs", "auto|recorded|current", FOR_REPLAY | FOR_SHRINK | FOR_WHY,
 	 "the version of changed files that guests get; auto is the\nrecorded one if only system files have changed",
 	 CHOICE_IN(OPTS, inputs, "value", "auto|recorded|current")},
@@ -453,6 +453,8 @@ int run_options_parse_with(const struct option *table, struct run_options *o, in
 		o->cfg.faults = &o->faults;
 		o->faults_by_default = true;
 	}
+	if (o->shard.count && !o->keep_inputs_given) /* a shard's .simrun is usually published */
+		o->keep_inputs = 0;
 	o->cfg.argv = argv + n;
 	o->cfg.scenario = &o->scenario;
 	if (o->cfg.env_all)

@@ -43,7 +43,10 @@ int files_set_keep(void *to, const char *value, struct err *e)
 
 int files_set_keep_inputs(void *to, const char *value, struct err *e)
 {
-	return parse_size(&((struct run_options *)to)->keep_inputs, value, e);
+	struct run_options *o = to;
+
+	o->keep_inputs_given = true;
+	return parse_size(&o->keep_inputs, value, e);
 }
 
 int files_set_copy_out(void *to, const char *value, struct err *e)

@@ -37,6 +37,7 @@ struct run_options {
 	uint64_t explore_states; /* at each point at most */
 	bool keep;             /* run folders of passing runs too */
 	struct files_options files;
+	bool keep_inputs_given;
 	uint64_t keep_inputs;  /* the size limit of engine/rundir/input_store.h; 0: nothing is stored */
 	enum { INPUTS_AUTO, INPUTS_RECORDED, INPUTS_CURRENT } inputs; /* what a stored run gets of files that have changed */
 	bool quiet;

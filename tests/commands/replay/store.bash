@@ -119,6 +119,8 @@ test_limits() {
 	enter "$me" limits
 	sim -keep-inputs off -faults none false >/dev/null 2>&1
 	equal '-keep-inputs off' "$(find .simrun -mindepth 1 -maxdepth 1 -type d)" .simrun/seed-1
+	sim -shard 1/1 -seeds 1-1 -faults none false >"$out_file" 2>&1
+	clean 'a shard stores nothing' "$(said '^FAIL' && find .simrun -name '.inputs-*')"
 	sim hunt -keep-inputs off -until-fail -runs 50 -j 1 -faults crash \
 		sh -c 'SIMRUN_NODE=db sh -c "mkdir d || simrun fail twice; sleep 9" & sleep 5' >"$out_file" 2>&1
 	clean 'also for the shrunk find of a hunt' "$(said '^reproduce: ' && find .simrun -name '.inputs-*')"
