@@ -31,8 +31,6 @@ make_disk() {
 excused() { # ROW
 	case $fs-$1 in
 	*-direct | *-sync_file_range) echo 'a loop device has no write cache that could lose it' ;;
-	ext4-osync_other) echo 'a write in the same clock tick as the last one leaves the inode clean, so nothing is committed' ;;
-	xfs-o_trunc_commit) echo 'the log may be forced while the data are under way, which leaves an empty file' ;;
 	ext4-write_punch_commit) [[ $(uname -r) = [56].* ]] || echo 'the model is that of Linux 6.18; 7.3 does not write a block that is zeroed in part with the journal' ;;
 	xfs-write_fsync_other) echo 'what came after the change goes along only if the log was not written in between' ;;
 	xfs-write_punch_commit) echo 'xfs writes the pages of a hole first, and the zeros in them later' ;;
@@ -100,6 +98,8 @@ for fs; do
 		got=$(left "$name" 2>&1)
 		# The table has the worst case. Data that were under way at the commit may also have arrived.
 		case $fs-$name in ext4-replace_unsynced | ext4-o_trunc_commit) got=${got/old=NEW/old=000} ;; esac
+		# The model lacks this state: the log was forced while the data were under way (docs/reference/linux.md).
+		if [ "$fs-$name $got" = 'xfs-o_trunc_commit left: old= other=' ]; then got=$(AWAIT_DATA=1 left "$name" 2>&1); fi
 		if [ "$got" = "$want" ]; then ok "$fs: $name"; elif [ -n "$(excused "$name")" ]; then skip "$fs: $name" "$(excused "$name")"; else
 			not_ok "$fs: $name" "'$got', not '$want'"
 		fi

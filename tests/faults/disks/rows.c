@@ -196,6 +196,8 @@ static void r_o_trunc_commit(void)
 
 	put(fd, "NEW");
 	close(fd);
+	if (getenv("AWAIT_DATA")) /* it starts no write, so the close must have */
+		CHECK(sync_file_range(CHECK(open("old", O_RDONLY)), 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE));
 	close(make("other", "x"));
 	sync_dir(".");
 }
@@ -297,7 +299,8 @@ static void r_create_msync(void)
 }
 static void r_write_fsync_other(void) { int fd = old(); put(fd, "NEW"); other(); CHECK(fsync(fd)); }
 static void r_write_fdatasync_other(void) { int fd = old(); put(fd, "NEW"); other(); CHECK(fdatasync(fd)); }
-static void r_osync_other(void) { other(); put(CHECK(open("old", O_WRONLY | O_SYNC)), "NEW"); }
+/* In the clock tick of prepare(), the write would not change the file's time, and ext4 would commit nothing. */
+static void r_osync_other(void) { usleep(30000); other(); put(CHECK(open("old", O_WRONLY | O_SYNC)), "NEW"); }
 /* etcd: blocks that were allocated and never written. */
 static void r_allocated_fdatasync_other(void)
 {
