@@ -45,8 +45,20 @@ disk=posix leaves 'posix leaves an empty file' '0 0' at=1s,lose=write:new old "$
 answers 1 'its explanation includes ext4' '^  possible on ext4' simrun shrink -q -j 1 seed-1
 says 'and names the sync' 'fsync new before the rename'
 
-answers 1 'so does that of a hunt with a small budget' '^  possible on ext4' \
-	simrun hunt -j 1 -runs 60 -until-fail -shrink 10 -faults power -disk posix sh driver.sh old "$write >>old"
+# The budget ends before lose= has replaced all three policies. A random state of ext4 seldom has zeros.
+touch a b c
+cat >three.sh <<'END'
+for n in a b c; do SIMRUN_NODE=$n sh -c "[ -e started ] && exit; dd if=pages bs=8k status=none >>$n; sleep 9; :" & done
+sleep 0.5
+: >started
+wait
+[ -n "$(grep -LaP '\x00' a b c)" ] || simrun fail 'all logs have zeros'
+END
+faults=()
+for n in a b c; do faults+=(-fault "power:node=$n,at=1s,policy=posix-random"); done
+rm -r .simrun
+capture simrun -seed 1 -disk posix "${faults[@]}" sh three.sh
+answers 1 'so does that of a shrink with a small budget' '^  possible on ext4' simrun shrink -q -j 1 -runs 12 seed-1
 
 capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
 sed -i '/"ext4_zeros"/d' .simrun/seed-1/run.json
