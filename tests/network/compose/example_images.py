@@ -61,10 +61,11 @@ def postgres():
 
 
 def uploads():
-    redis = tar(*with_libraries(programs({"redis-server": ["redis-server"], "redis-tools": ["redis-cli"]})))
+    packages = {"redis-server": ["redis-server"], "redis-tools": ["redis-cli", "redis-check-aof"]}
+    redis = tar(*with_libraries(programs(packages)), script("repair", "uploads/repair.sh"))
     app = tar(script("app", "uploads/app.sh"))
     return {
-        "example/redis:latest": ([BASE, redis], {"Cmd": ["redis-server"]}),
+        "example/redis:latest": ([BASE, redis], {"Entrypoint": ["repair"], "Cmd": ["redis-server"]}),
         "example/uploads:latest": ([BASE, redis, app], {"Cmd": ["app", "wait"], "User": "app"}),
     }
 
