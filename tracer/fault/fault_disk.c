@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "netsim/net.h"
+#include "run/config/scenario.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -67,6 +68,14 @@ static enum disk_policy policy_of(const struct fault *f)
 
 enum { KEEP, WIPE, SWAP };
 
+/* The machine's power is that of another node. */
+static bool borrows_machine(const struct faults *fs, const struct node *n)
+{
+	const struct program *p = scenario_find(fs->s->cfg->scenario, n->name);
+
+	return p && p->service.network_of;
+}
+
 static void lose_power(struct faults *fs, struct fault *f, struct node *n)
 {
 	struct power_loss p = {.node = n, .fault = f->spec.id, .policy = policy_of(f), .rng = &f->rng,
@@ -75,7 +84,8 @@ static void lose_power(struct faults *fs, struct fault *f, struct node *n)
 
 	fault_did(f, EFFECT_CONNECTIONS_LOST, net_count_node_connections(fs->s->net, n, NET_OPEN));
 	/* With a machine of its own it falls silent before its processes' descriptors are closed; else the machine closes them. */
-	net_power_lost(fs->s->net, n);
+	if (!borrows_machine(fs, n))
+		net_power_lost(fs->s->net, n);
 	node_host(n)->unpowered_by = f;
 	fault_did(f, EFFECT_PROCESSES_KILLED, node_crash(fs->s, n));
 	disks_power_loss(fs->s, &p);
@@ -127,7 +137,8 @@ void fault_power_stop(struct faults *fs, struct fault *f)
 	for (unsigned i = 0; i < named; i++)
 		if (node_host(v[i])->unpowered_by == f) {
 			node_host(v[i])->unpowered_by = NULL;
-			net_power_back(fs->s->net, v[i]);
+			if (!borrows_machine(fs, v[i]))
+				net_power_back(fs->s->net, v[i]);
 			v[n++] = v[i];
 		}
 	for (unsigned i = 0; i < n; i++)
