@@ -14,6 +14,7 @@ struct progress {
 	bool in_hooks;
 	bool scheduled, started, healthy, completed; /* each stays true */
 	bool awaited, must_complete;                 /* by the condition of another program */
+	bool completes_first;                        /* not only a final program waits for that */
 };
 
 struct readiness {
@@ -22,6 +23,7 @@ struct readiness {
 	struct progress *of;  /* by the index of the program */
 	struct timer advance; /* processes do not start while the supervisor handles the exit of another */
 	bool all_ready, workloads_start;
+	const struct program *final; /* it is due, but waits for a node to complete */
 };
 
 static struct progress *progress_of(const struct readiness *r, const struct program *program)
@@ -61,7 +63,7 @@ const struct program *readiness_waits_for(const struct readiness *r)
 		const struct progress *p = &r->of[i];
 
 		if (!is_managed(&r->scenario->program[i]) ||
-		    (!p->in_hooks && (p->must_complete ? p->completed : p->healthy)))
+		    (!p->in_hooks && (p->completes_first ? p->completed : p->healthy)))
 			continue;
 		if (p->started) /* it explains why others have not */
 			return &r->scenario->program[i];
@@ -83,9 +85,23 @@ static void start_those_ready(struct readiness *r, enum role role)
 	}
 }
 
+bool readiness_defers_final(struct readiness *r, const struct program *program)
+{
+	r->final = NULL;
+	for (size_t i = 0; i < program->service.ndependencies; i++) {
+		const struct dependency *d = &program->service.depends_on[i];
+		const struct program *other = scenario_find(r->scenario, d->node);
+
+		if (d->condition == CONDITION_COMPLETED && is_managed(other) && !progress_of(r, other)->completed)
+			r->final = program;
+	}
+	return r->final != NULL;
+}
+
 static void on_advance(struct timer *t)
 {
 	struct readiness *r = container_of(t, struct readiness, advance);
+	const struct program *final = r->final;
 
 	start_those_ready(r, ROLE_NODE);
 	if (!r->all_ready && !readiness_waits_for(r)) {
@@ -94,6 +110,8 @@ static void on_advance(struct timer *t)
 	}
 	if (r->workloads_start && !stage_parting(r->s))
 		start_those_ready(r, ROLE_WORKLOAD);
+	if (final && !readiness_defers_final(r, final))
+		stage_schedule(r->s, final);
 }
 
 static void advance(struct readiness *r)
@@ -112,7 +130,10 @@ struct readiness *readiness_begin(struct sim *s)
 			struct progress *other = progress_named(r, p->service.depends_on[i].node);
 
 			other->awaited = true;
-			other->must_complete |= p->service.depends_on[i].condition == CONDITION_COMPLETED;
+			if (p->service.depends_on[i].condition == CONDITION_COMPLETED) {
+				other->must_complete = true;
+				other->completes_first |= p->role != ROLE_FINALLY;
+			}
 		}
 	advance(r);
 	return r;

@@ -21,5 +21,7 @@ bool readiness_node_over(struct readiness *r, const struct program *program, int
 void readiness_proc_ended(struct readiness *r, const struct proc *p);
 /* The first node that is not ready, or NULL. */
 const struct program *readiness_waits_for(const struct readiness *r);
+/* A final program is due. True: it waits for a node to complete, and is started then. */
+bool readiness_defers_final(struct readiness *r, const struct program *program);
 
 #endif

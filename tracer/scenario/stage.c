@@ -39,6 +39,7 @@ struct actor {
 	const struct program *program;
 	struct node *node; /* NULL: not started yet */
 	struct timer start;
+	int64_t failed_ns; /* with check_exits: its last error after the set-up and before any fault, since the start */
 	bool called; /* a final program: its start is arranged */
 	bool over;
 };
@@ -297,7 +298,8 @@ static void next_finally(struct sim *s)
 		phase_finally(s);
 	}
 	a->called = true;
-	start_at(s, a, vclock_add(s->kern.clock.now_ns, a->program->stagger_ns));
+	if (!st->readiness || !readiness_defers_final(st->readiness, a->program))
+		start_at(s, a, vclock_add(s->kern.clock.now_ns, a->program->stagger_ns));
 }
 
 static bool workload_done(const struct stage *st)
@@ -418,6 +420,16 @@ static void warn_of_crash(struct sim *s, const struct node *n, const char *text)
 	free(line);
 }
 
+/* It leaves out a shell's statuses for a child that was stopped, and those that node.c counts as never started. */
+static bool is_error_exit(const struct node *n, int status)
+{
+	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
+
+	if (code == STATUS_NOT_FOUND || code == STATUS_NOT_EXECUTABLE)
+		return n->incarnation > 0;
+	return code && code != 128 + SIGINT && code != 128 + SIGKILL && code != 128 + SIGTERM;
+}
+
 /* A workload or a final program fails the run by its exit status. */
 void stage_proc_ended(struct sim *s, struct proc *p)
 {
@@ -428,6 +440,9 @@ void stage_proc_ended(struct sim *s, struct proc *p)
 
 	if (s->stage->readiness)
 		readiness_proc_ended(s->stage->readiness, p);
+	if (program && s->cfg->scenario->check_exits && node_host(n)->root == p && !s->finished &&
+	    !s->stage->parting && phase_now(s) != PHASE_SETUP && is_error_exit(n, p->exit_status) && !stage_nodes_provoked(s))
+		s->stage->actor[program - s->cfg->scenario->program].failed_ns = sim_elapsed_ns(s);
 	if (!crash || (program && program->role != ROLE_NODE))
 		return;
 	symptom_text(crash, &text);
@@ -452,16 +467,6 @@ bool stage_nodes_provoked(const struct sim *s)
 		provoked |= e->outcome.applied && !(e->spec.kind->flags & KIND_NO_FAULT);
 	plan_clear(&plan);
 	return provoked;
-}
-
-/* It leaves out a shell's statuses for a child that was stopped, and those that node.c counts as never started. */
-static bool is_error_exit(const struct node *n, int status)
-{
-	const int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
-
-	if (code == STATUS_NOT_FOUND || code == STATUS_NOT_EXECUTABLE)
-		return n->incarnation > 0;
-	return code && code != 128 + SIGINT && code != 128 + SIGKILL && code != 128 + SIGTERM;
 }
 
 static bool has_workload(const struct sim *s)
@@ -591,6 +596,15 @@ static void note_unfinished_workloads(struct sim *s, const struct evidence *e)
 	}
 }
 
+/* A server may fail until its peers are up. A node that its policy still restarts much later may be a failed test. */
+static const char *node_in_restart_loop(struct sim *s)
+{
+	for (const struct actor *a = s->stage->actor; a < s->stage->actor + s->stage->n; a++)
+		if (!a->over && a->failed_ns > sim_elapsed_ns(s) / 2)
+			return a->program->name;
+	return NULL;
+}
+
 void stage_result(struct sim *s)
 {
 	const struct scenario *sc = s->cfg->scenario;
@@ -616,6 +630,9 @@ void stage_result(struct sim *s)
 	else if (s->stage->gave_up)
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%.40s failed after a fault; if it is the test, make it a workload",
 			 s->stage->gave_up->name);
+	else if (!e.has_workload && node_in_restart_loop(s))
+		snprintf(r->no_evidence, sizeof r->no_evidence, "%.40s keeps failing; if it is the test, make it a workload",
+			 node_in_restart_loop(s));
 	else if (r->horizon && !s->templates)
 		note_unfinished_workloads(s, &e);
 }

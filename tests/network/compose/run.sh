@@ -143,6 +143,9 @@ test_order() {
 	clean 'a failed migration is no pass' "$(gives 2 'node b exited with status 3')"
 	services '{a: (sh(":") + after("b")), b: sh(":")}' 'a: "workload", b: "finally"'
 	clean 'an impossible order is refused' "$(gives 129 'starts in a later phase')"
+	services '{a: (sh("echo $$(cat /v/f)") + after("b")), b: sh("sleep 9; echo b >>/v/f"), c: sh("echo c >>/v/f")}' \
+		'a: "finally", c: "workload"'
+	clean 'what a final service waits for is no part of the set-up' "$(gives 0 'a . c b$')"
 }
 
 test_exits() {
@@ -153,6 +156,10 @@ test_exits() {
 	clean 'a script decides by itself' "$(gives 0 'sut ended by itself' sleep 3)"
 	services '{db: sh("sleep 999"), sut: sh("sleep 2; missing")}'
 	clean 'a missing test program fails too' "$(gives 1 'sut exited with status 127')"
+	services '{db: sh("sleep 999"), sut: (sh("sleep 9; exit 1") + {restart: "on-failure"})}'
+	clean 'restarts do not hide a failure' "$(gives 2 'sut keeps failing')"
+	services '{db: sh("sleep 3; : >/v/up; sleep 999"), app: (sh("sleep 1; [ -e /v/up ] && sleep 999") + {restart: "always"})}'
+	clean 'a server may fail until its peer is up' "$(gives 0 'app is restarted by its policy')"
 	services '{db: sh("sleep 999"), sut: sh("sleep 2")}'
 	clean 'a service may succeed, or be killed' "$(gives 0 ^PASS -fault crash:node=sut,at=1s,downtime=forever && gives 0 ^PASS)"
 }
@@ -179,6 +186,9 @@ test_common_keys() {
 	clean 'and the loopback, also after a restart' "$(
 		ends 0 '^survived 1' -c shared.json -fault crash:node=b,at=1s,downtime=1s bash -c 'sleep 5
 			! (: </dev/tcp/127.0.0.1/8000) && simrun exec a bash -c ": </dev/tcp/127.0.0.1/8000"'
+	)"
+	clean "a sidecar's power loss leaves the address up" "$(
+		ends 0 'Connection refused' -v -c shared.json -fault power:node=b,at=1s,downtime=1m bash -c 'sleep 2; ! (: </dev/tcp/a/1)'
 	)"
 }
 
@@ -284,6 +294,10 @@ long)
 	requires etcd etcdctl psql
 	build_images etcd postgres uploads
 	for example in etcd postgres uploads; do passes $example compose.json; done
+	clean 'uploads: Redis starts after zeros in its log' "$(
+		ends 0 'Successfully truncated' -v -fault 'power:node=db,call=fdatasync,path=*.aof,when=5,lose=data:*.aof' \
+			-compose compose.json "${images[@]}" ./test.sh
+	)"
 	finds uploads compose.json 'an acknowledged write is lost' -runs 20 -faults power
 	;;
 soak)
