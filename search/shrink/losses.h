@@ -37,6 +37,8 @@ void set_plain_state(struct fault_spec *fault, enum plain_state state);
 void lose_in_each_round(struct fault_spec *fault);
 /* Replaces the fault's policy by the nearest lose= for what it took in `losses`. In pass_power.c. */
 void lose_as_before(struct fault_spec *fault, const json_t *losses);
+/* Makes it lose only a portion, such as "tail-data", of the writes that it took. Leaves a fault that took none. */
+void lose_of_writes(struct fault_spec *fault, const json_t *losses, const char *portion);
 
 /* ---- sentences: loss_words.c ---- */
 

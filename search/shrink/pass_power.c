@@ -118,6 +118,22 @@ void lose_as_before(struct fault_spec *fault, const json_t *losses)
 	free(r.v);
 }
 
+void lose_of_writes(struct fault_spec *fault, const json_t *losses, const char *portion)
+{
+	struct reduction r = {0};
+	bool has_write = false;
+
+	collect(&r, fault->id, losses);
+	for (size_t i = 0; i < r.n; i++) {
+		r.v[i].word = portion;
+		r.v[i].kept = !strncmp(r.v[i].class, "write:", 6);
+		has_write |= r.v[i].kept;
+	}
+	if (has_write)
+		set_stretches(fault, &r, NULL);
+	free(r.v);
+}
+
 /* ---- fewer stretches ---- */
 
 static bool test_groups(void *ctx, bool *const *keep, size_t count, bool *happens)

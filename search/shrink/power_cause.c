@@ -216,7 +216,9 @@ static void complete_remedy_on_posix(struct explanation *x)
 
 /* ---- file systems and stacks ---- */
 
-static enum probe_result on_file_system(struct shrinker *s, enum disk_profile profile, bool only_own_syncs)
+/* `portion` is that of lose_of_writes(), or NULL for the losses of the best run. */
+static enum probe_result on_file_system(struct shrinker *s, enum disk_profile profile, bool only_own_syncs,
+					const char *portion)
 {
 	struct candidate c = shrinker_copy(s);
 
@@ -230,6 +232,8 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 			lose_as_before(&entry->spec, s->losses);
 		else if (fault_spec_number(&entry->spec, "policy") > 1 + DISK_PREFIX)
 			fault_spec_drop(&entry->spec, "policy|state");
+		if (portion)
+			lose_of_writes(&entry->spec, s->losses, portion);
 	}
 	return probe(s, &c, NULL);
 }
@@ -243,7 +247,7 @@ static void try_file_systems(struct explanation *x)
 	x->on[DISK_POSIX] = x->on[x->s->best.disk] = FAILS_ALIKE;
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
 		if (x->on[profile] == NOT_RUN)
-			x->on[profile] = on_file_system(x->s, profile, true);
+			x->on[profile] = on_file_system(x->s, profile, true, NULL);
 }
 
 /* Without those remedies, an earlier find may end the run first. */
@@ -251,7 +255,30 @@ static void retry_file_systems(struct explanation *x)
 {
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
 		if (x->on[profile] == FAILS_OTHERWISE && json_array_size(x->s->o->cfg.durable))
-			x->on[profile] = on_file_system(x->s, profile, false);
+			x->on[profile] = on_file_system(x->s, profile, false, NULL);
+}
+
+static bool may_leave_zeros(const struct explanation *x)
+{
+	for (void *it = json_object_iter(x->culprits); it; it = json_object_iter_next(x->culprits, it))
+		if (!strncmp(json_object_iter_key(it), "write:", 6))
+			return x->s->o->cfg.ext4_zeros;
+	return false;
+}
+
+/*
+ * Where posix lost or tore a write, ext4 can keep the names and the size and leave zeros. One state does not rule that
+ * out, so nothing is claimed of ext4 unless all of these have run.
+ */
+static void try_ext4_zeros(struct explanation *x)
+{
+	static const char *const portions[] = {"tail-data", "data", "head"};
+	enum probe_result *on_ext4 = &x->on[DISK_EXT4];
+
+	for (size_t i = 0; i < ARRAY_LEN(portions) && is_avoided(*on_ext4) && may_leave_zeros(x); i++) {
+		x->s->granted++;
+		*on_ext4 = on_file_system(x->s, DISK_EXT4, true, portions[i]);
+	}
 }
 
 static void take_stacks(struct explanation *x)
@@ -435,7 +462,8 @@ static void say_file_systems(const struct explanation *x, struct cause *cause)
 	json_t *possible = add_file_systems(x, true, " and ", &failing);
 	json_t *not_seen = add_file_systems(x, false, " or ", &others);
 
-	cause->needs_posix = json_array_size(possible) == 1 && others.len && !may_only_repeat_creation(x);
+	cause->needs_posix =
+		json_array_size(possible) == 1 && is_avoided(x->on[DISK_EXT4]) && !may_only_repeat_creation(x);
 	if (cause->needs_posix)
 		cause_say(cause, "needs -disk posix: this power loss does not cause it on %s", others.data);
 	else if (others.len)
@@ -511,6 +539,7 @@ static void explain_missing_sync(struct explanation *x)
 	if (!torn && is_avoided(x->with_remedy) && x->s->o->cfg.disk == DISK_POSIX && x->disk != DISK_POSIX)
 		complete_remedy_on_posix(x);
 	retry_file_systems(x);
+	try_ext4_zeros(x);
 	cause = add_cause(x, torn ? "torn-operation" : is_avoided(x->with_remedy) ? "missing-sync" : "lost-operation");
 	say_operations(x, cause, !torn && is_avoided(x->with_remedy));
 	if (torn)
@@ -568,6 +597,7 @@ void pass_power_cause(struct shrinker *s)
 		x.is_random |= loses_at_random(&plan_lookup(s->best.plan, loss_text(op, "fault"))->spec);
 	}
 	drop_resizes_before_writes(x.culprits);
+	s->needs_posix &= !may_leave_zeros(&x); /* pass_disk() has tried no state with zeros */
 	if (!json_object_size(x.culprits)) {
 		if (s->had_power_loss && !json_array_size(s->losses))
 			explain_crash(s);

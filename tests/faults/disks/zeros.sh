@@ -60,6 +60,23 @@ rm -r .simrun
 capture simrun -seed 1 -disk posix "${faults[@]}" sh three.sh
 answers 1 'so does that of a shrink with a small budget' '^  possible on ext4' simrun shrink -q -j 1 -runs 12 seed-1
 
+# The same loss is harmless on ext4, where the file ends at a page. Zeros in its last page are not.
+head -c 2000 pages >record
+cat >short.sh <<'END'
+SIMRUN_NODE=db sh -c '[ -e started ] && exit; dd if=record bs=8k status=none conv=notrunc of=log; sleep 9; :' &
+sleep 0.5
+: >started
+wait
+[ ! -s log ] || eval "$1" || simrun fail 'the record is damaged'
+END
+torn=(simrun -sched fifo -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lose=tail:log' sh short.sh)
+capture "${torn[@]}" 'cmp record log'
+answers 1 'a torn write is tried with zeros' '^  possible on ext4' simrun shrink -q -j 1 seed-1
+for runs in 6 10 14 18; do simrun shrink -q -j 1 -runs $runs seed-1; done >"$out_file" 2>&1
+silent 'no budget rules out ext4 without that' 'needs -disk posix|not cause it on ext4'
+capture "${torn[@]}" 'wc -c <log | grep -qx 2000'
+answers 1 'if zeros are harmless, it needs posix' '^  needs -disk posix: .* ext4' simrun shrink -q -j 1 seed-1
+
 capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
 sed -i '/"ext4_zeros"/d' .simrun/seed-1/run.json
 capture simrun replay seed-1
