@@ -246,7 +246,13 @@ int stored_run_restore(struct stored_run *r, struct err *e)
 	if (!lost)
 		return 0;
 	input_change_describe(&change, lost);
-	err_set(e, 0, "%.300s, and " RUNDIR_PARENT " has no copy of it; restore it, or repeat the search", change.data);
+	if (input_store_is_foreign(r->dir, &r->inputs))
+		err_set(e, 0,
+			"%.300s, and the run's input store is private to another user; ask its owner to replay or pack the run",
+			change.data);
+	else
+		err_set(e, 0, "%.300s, and " RUNDIR_PARENT " has no copy of it; restore it, or repeat the search",
+			change.data);
 	buf_clear(&change);
 	return -1;
 }

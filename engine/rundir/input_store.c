@@ -292,3 +292,14 @@ int input_store_open(const char *run_dir, const struct inputs *in, const struct 
 		fd = open_copy(run_dir, "..", in->uid, f);
 	return fd < 0 && in->checkout ? open_copy(in->checkout, RUNDIR_PARENT, geteuid(), f) : fd;
 }
+
+bool input_store_is_foreign(const char *run_dir, const struct inputs *in)
+{
+	char *parent = input_path_join(run_dir, ".."), *path = store_path(parent, in->uid);
+	struct stat st;
+	const bool foreign = !lstat(path, &st) && S_ISDIR(st.st_mode) && st.st_uid != geteuid();
+
+	free(parent);
+	free(path);
+	return foreign;
+}

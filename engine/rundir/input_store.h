@@ -19,6 +19,8 @@
 int input_store_keep(const char *run_dir, uint64_t limit, bool was_full, struct err *e);
 /* Opens the copy of `f` beside the run directory or in in->checkout. -1 if there is none with the recorded content. */
 int input_store_open(const char *run_dir, const struct inputs *in, const struct input *f);
+/* Whether the user who recorded the run has a store beside it that belongs to another user. It is not entered. */
+bool input_store_is_foreign(const char *run_dir, const struct inputs *in);
 /* Removes the copies that no run directory in `parent` needs, and the store if that leaves it empty. */
 void input_store_trim(const char *parent);
 

@@ -101,6 +101,9 @@ test_copied() {
 	write_test first-version
 	sim -faults none ./t.sh >/dev/null 2>&1
 	write_test other-version
+	user=0
+	gives 125 "another user's store is named, and not used" 't.sh has changed, and .* private to another user; ask its owner' \
+		sim replay -inputs recorded seed-1
 	enter 0 copied
 	cp -r ../original/. .
 	gives 1 "a copy of another user's .simrun has its files" "$same" sim replay -inputs recorded seed-1
@@ -119,7 +122,7 @@ test_limits() {
 	enter "$me" limits
 	sim -keep-inputs off -faults none false >/dev/null 2>&1
 	equal '-keep-inputs off' "$(find .simrun -mindepth 1 -maxdepth 1 -type d)" .simrun/seed-1
-	sim -shard 1/1 -seeds 1-1 -faults none false >"$out_file" 2>&1
+	sim -shard 1/1 -seeds 1-2 -j 1 -faults none false >"$out_file" 2>&1
 	clean 'a shard stores nothing' "$(said '^FAIL' && find .simrun -name '.inputs-*')"
 	sim hunt -keep-inputs off -until-fail -runs 50 -j 1 -faults crash \
 		sh -c 'SIMRUN_NODE=db sh -c "mkdir d || simrun fail twice; sleep 9" & sleep 5' >"$out_file" 2>&1
