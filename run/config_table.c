@@ -260,7 +260,7 @@ const struct config_row config_table[] = {
 	{BEHAVIOUR(checks_horizon)},
 	{BEHAVIOUR(jvm_by_frames)},
 	{"limits", ROW_LOCAL, .option = {OTHER_IN(CFG, limits)}, .write = write_limits, .read = read_limits},
-	{VERSION(builtin_tool, TOOL_HIDES_ITS_DIRECTORY)},
+	{VERSION(builtin_tool, TOOL_DOUBTS_CLIENT)},
 	{VERSION(abi_version, 3)},
 	{BEHAVIOUR(root_files)},
 	{BEHAVIOUR(patterns_follow_at)},

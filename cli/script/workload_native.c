@@ -138,6 +138,7 @@ int workload_run_natively(const struct tool *t)
 					     .client_path = t->client_path,
 					     .seed = simrun_random(),
 					     .checks_all = true,
+					     .doubts_client = true,
 					     .memory = (uintptr_t)native.memory,
 					     .put = put,
 					     .get = get,

@@ -17,6 +17,8 @@ enum { WORKLOAD_MEMORY = 7 << 20 };
 
 /* From this builtin_tool on, a workload has workload_host.checks_all. */
 enum { TOOL_CHECKS_ALL = 3 };
+/* From this one on, it has workload_host.doubts_client. */
+enum { TOOL_DOUBTS_CLIENT = 5 };
 
 struct workload_syscall {
 	uint64_t nr, arg[4];
@@ -36,6 +38,8 @@ struct workload_host {
 	uint64_t seed;
 	/* A corrupt read fails, each type of request must succeed, and the final phase checks every key. */
 	bool checks_all;
+	/* Without a fault, a final phase that waits for a type of request that never worked gives no verdict. */
+	bool doubts_client;
 	uint64_t memory; /* the address of WORKLOAD_MEMORY bytes in the process, for the arguments of syscalls */
 
 	/* These two copy to and from the start of that memory. */

@@ -67,6 +67,8 @@ struct workload {
 	int64_t load_ok, load_ok_writes, load_ok_reads;
 	json_t *troubles; /* for each type of request in the load: null if one was ok, or else why the last was not */
 	json_t *outage;   /* the same for types that were tried only after a fault, with no ok request since */
+	json_t *working;  /* for each type that has worked in any phase: whether its last request did */
+	char awaited[16]; /* the type of the last request that was sent */
 	struct buf invented;     /* the first such value in a read that the history may lack */
 	struct buf last_trouble; /* of any request in the load */
 };

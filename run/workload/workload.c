@@ -180,6 +180,41 @@ static bool extend_load(struct workload *w)
 
 /* ---- the final phase ---- */
 
+/* A transaction that only reads says nothing of those that write. */
+static const char *type_or_read(const json_t *request)
+{
+	return request_only_reads(request) ? "read" : request_type(request);
+}
+
+/* A correct store refuses a cas, and a dequeue from an empty queue does not show that one can take an element. */
+static void note_working(struct workload *w, const json_t *request, const struct answer *answer)
+{
+	const bool ok = answer->outcome == OUTCOME_OK;
+
+	if (request_is(request, "cas") || (request_is(request, "dequeue") && json_is_null(answer->result)))
+		return;
+	if (ok || json_object_get(w->working, type_or_read(request)))
+		json_object_set_new(w->working, type_or_read(request), json_boolean(ok));
+}
+
+/* Ends a final phase that has run out of time, if nothing has stopped working: the client may just be wrong. */
+static bool end_if_never_worked(struct workload *w, const struct client *client)
+{
+	if (!w->host->doubts_client || !client->trouble.len || json_object_get(w->working, w->awaited) ||
+	    w->host->had_faults(w->host))
+		return false;
+	for (void *at = json_object_iter(w->working); at; at = json_object_iter_next(w->working, at))
+		if (json_is_false(json_object_iter_value(at)))
+			return false;
+	workload_end(w, WORKLOAD_TOO_FEW, "too few operations",
+		     "too few operations: no %s succeeded, although no fault occurred; %s",
+		     !strcmp(w->awaited, "txn")       ? "write"
+		     : !strcmp(w->awaited, "dequeue") ? "dequeue of an element"
+						      : w->awaited,
+		     trouble_of(client));
+	return true;
+}
+
 static void begin_final_phase(struct workload *w)
 {
 	w->host->end_faults(w->host);
@@ -300,6 +335,8 @@ static void fail_final_reads(struct workload *w)
 	for (size_t i = 0; i < w->targets.n; i++)
 		if (!w->client[i].done && w->client[i].trouble.len)
 			silent = &w->client[i];
+	if (!w->difference.len && end_if_never_worked(w, silent))
+		return;
 	if (!w->difference.len || silent->trouble.len)
 		workload_end(w, WORKLOAD_NOT_LIVE, "a target does not answer",
 			     "%s did not answer the final reads within %s after the faults ended: %s",
@@ -340,6 +377,8 @@ static void on_phase_end(struct workload *w)
 			begin_final_phase(w);
 		break;
 	case PHASE_FINAL_WRITE:
+		if (end_if_never_worked(w, client))
+			break;
 		workload_end(w, WORKLOAD_NOT_LIVE, "no target accepts a write",
 			     "no target accepted a write within %s after the faults ended; for %s, %s",
 			     time_text(w->spec.within_ns).text, target_name(client), trouble_of(client));
@@ -385,6 +424,7 @@ static void after_final_read(struct workload *w, struct client *client, json_t *
 
 static void after_answer(struct workload *w, struct client *client, const json_t *request, const struct answer *answer)
 {
+	note_working(w, request, answer);
 	if (client->in_load)
 		after_load_request(w, client, request, answer->outcome);
 	else if (needs_one_target(w))
@@ -455,6 +495,7 @@ static void start_request(struct workload *w, struct client *client)
 
 	client->in_load = w->phase == PHASE_LOAD;
 	if (request) {
+		snprintf(w->awaited, sizeof w->awaited, "%s", type_or_read(request));
 		client_send(w, client, request, is_recorded(w, request), timeout_ns(w));
 		return;
 	}
@@ -547,6 +588,7 @@ struct workload *workload_new(const struct workload_spec *spec, struct workload_
 	w->host = host;
 	w->troubles = json_object();
 	w->outage = json_object();
+	w->working = json_object();
 	w->kind = workload_kind_find(spec->name);
 	w->model = workload_model_find(w->kind, spec->model);
 	generator_init(&w->generator, host->seed, w->spec.keys);
@@ -583,6 +625,7 @@ void workload_free(struct workload *w)
 	buf_clear(&w->invented);
 	json_decref(w->troubles);
 	json_decref(w->outage);
+	json_decref(w->working);
 	free(w);
 }
 

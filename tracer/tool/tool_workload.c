@@ -136,6 +136,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .client_path = t->client_path ? xstrdup(t->client_path) : NULL,
 					 .seed = rng_u64(&s->sdk->random),
 					 .checks_all = s->cfg->builtin_tool >= TOOL_CHECKS_ALL,
+					 .doubts_client = s->cfg->builtin_tool >= TOOL_DOUBTS_CLIENT,
 					 .memory = MEMORY_AT,
 					 .put = put,
 					 .get = get,

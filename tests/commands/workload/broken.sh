@@ -50,6 +50,8 @@ cell() { # ARG...
 		answers 0 "$name: passes" '[1-9][0-9]* passed.*, 0 failed' simrun "$@"
 	elif [[ $bug = throw && $workload =~ ^(register|queue|ids) ]]; then # no cas, or no set-up
 		answers 2 "$name: no verdict" KeyError simrun "$@"
+	elif [[ $bug = throw && $1 = hunt ]]; then # no write succeeds in its run without faults
+		answers 2 "$name: no verdict" 'no fault occurred.*KeyError' simrun "$@"
 	elif [ "$workload/$bug" = bank/sticky ]; then # the accounts are never opened
 		answers 2 "$name: no verdict" 'was not ready' simrun "$@"
 	else

@@ -108,7 +108,7 @@ $line
 X
 done'
 	answers 1 'no target accepts a write' '^FAIL .* liveness: .*no target accepted a write within 3s.*"code":11' \
-		"${calm[@]}" ./cluster.sh register read-only,read-only -rate 2 -within 3s "${client[@]}"
+		"${calm[@]}" -fault pause:node=s7001,at=1s,for=1ms ./cluster.sh register read-only,read-only -rate 2 -within 3s "${client[@]}"
 	answers 1 'a target that no longer answers' '^FAIL .* liveness: .*b did not answer the final reads within 3s' \
 		"${calm[@]}" simrun workload ids -targets a,b -clients 1 -for 200ms -within 3s \
 		-generate '[ $TARGET = a ] || mkdir once 2>/dev/null && echo $$'
@@ -202,6 +202,23 @@ part_replay() {
 	equal 'another binary replays the run' "$(last_hash)" "$hash"
 }
 
+part_never_worked() {
+	local name brief=(-rate 2 -clients 1 -within 3s)
+	for name in register list-append; do
+		answers 2 "$name: writes that never succeed" 'no write succeeded, although no fault occurred.*"code":11' \
+			"${calm[@]}" -keep ./cluster.sh "$name" read-only "${brief[@]}" "${client[@]}"
+	done
+	sed -i 's/"builtin_tool": [0-9]*/"builtin_tool": 4/' .simrun/seed-1/run.json
+	capture simrun replay seed-1
+	says 'an older run keeps its failure' 'verdict: .*no target accepted a write'
+	answers 2 'only an empty queue can be read' 'no dequeue of an element succeeded.*status 7' \
+		"${calm[@]}" simrun workload queue "${brief[@]}" -enqueue ': >full' -dequeue '[ ! -e full ] || exit 7'
+	answers 1 'writes that stop' '^FAIL .* liveness: .*no target accepted a write' \
+		"${calm[@]}" simrun workload set "${brief[@]}" -add 'set -C; echo $VALUE >one' -read 'cat one || :'
+	answers 1 'reads that stop at the first write' '^FAIL .* liveness: ' \
+		"${calm[@]}" simrun workload set "${brief[@]}" -add ': >stuck; exit 1' -read '[ ! -e stuck ]'
+}
+
 part_old_checks() {
 	local test=(./cluster.sh bank none -within 1s -- ./store careful no-commit)
 	answers 1 'transfers without an effect' 'but the acknowledged transfers leave' "${calm[@]}" "${test[@]}"
@@ -256,7 +273,7 @@ part_hunts() {
 runs=4
 case ${1:-} in
 '') set -- workloads unknown final usage config replay shrink ;;
-long) set -- models commands python hunts old_checks correct_stores ;;
+long) set -- models commands python hunts never_worked old_checks correct_stores ;;
 soak) runs=200 && set -- hunts ;;
 esac
 for part; do "part_$part"; done
