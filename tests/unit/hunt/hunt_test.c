@@ -90,6 +90,7 @@ static void draft(struct fixture *x, unsigned number, struct recipe *t)
 		.profile = &x->profile, .options = &x->o.faults, .arms = &x->arms, .rng = &x->rng, .trial = t};
 	struct err e = {0};
 
+	d.restarts_left = DRAFT_FAULTS_MAX;
 	recipe_init(t, &x->o.cfg, 1);
 	t->number = number;
 	d.from_ns = x->from_ns;
