@@ -1,5 +1,7 @@
 #include "run/observed.h"
 
+#include "base/line_template.h"
+
 #include <string.h>
 #include <xxhash.h>
 
@@ -36,4 +38,12 @@ uint64_t mix_word(uint64_t hash, uint64_t word)
 uint64_t mix_text(uint64_t hash, const char *text)
 {
 	return XXH3_64bits_withSeed(text, strlen(text), hash);
+}
+
+uint64_t mix_template(uint64_t hash, const char *text, unsigned words)
+{
+	while (words--)
+		for (size_t n = template_word(&text); n; n--)
+			hash = mix_word(hash, (unsigned char)*text++);
+	return hash;
 }

@@ -103,5 +103,7 @@ void observed_view(const struct buf *in, struct observed *o);
 /* Combines a word, or a string, with a hash. */
 uint64_t mix_word(uint64_t hash, uint64_t word);
 uint64_t mix_text(uint64_t hash, const char *text);
+/* The same for the first words of a line's template that are not numbers. */
+uint64_t mix_template(uint64_t hash, const char *text, unsigned words);
 
 #endif

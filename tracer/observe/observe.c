@@ -46,15 +46,6 @@ static uint64_t program_of(const struct node *n)
 	return n->index && l ? mix_text(1, l->path) : 0;
 }
 
-/* The first few words of a line's template that are not numbers. */
-static uint64_t family_of_line(uint64_t hash, const char *text)
-{
-	for (unsigned words = 0; words < FAMILY_WORDS; words++)
-		for (size_t n = template_word(&text); n; n--)
-			hash = mix_word(hash, (unsigned char)*text++);
-	return hash;
-}
-
 long observer_class(struct sim *s, const struct node *n, enum event_kind kind, const char *call, const char *text,
 		    const char *name)
 {
@@ -68,7 +59,7 @@ long observer_class(struct sim *s, const struct node *n, enum event_kind kind, c
 	cls.family = mix_text(mix_word(program_of(n), kind), call);
 	cls.id = mix_text(cls.family, name);
 	if (kind == EVENT_LINE)
-		cls.family = family_of_line(cls.family, text);
+		cls.family = mix_template(cls.family, text, FAMILY_WORDS);
 	snprintf(cls.call, sizeof cls.call, "%s", call);
 	snprintf(cls.text, sizeof cls.text, "%s", text);
 	buf_add(&o->classes, &cls, sizeof cls);

@@ -166,10 +166,9 @@ static void set_occurrences(struct fault_spec *entry, const struct trigger *t)
 /* A regular expression for the lines of a template: its first plain words. The caller frees it. */
 static char *regex_of_template(const char *text)
 {
-	enum { WORDS_MAX = 8 };
 	struct buf regex = {0};
 
-	for (size_t words = 0, n; words < WORDS_MAX && (n = template_word(&text)); words++, text += n)
+	for (size_t words = 0, n; words < TRIGGER_WORDS && (n = template_word(&text)); words++, text += n)
 		buf_addf(&regex, "%s%.*s", words ? ".*" : "", (int)n, text);
 	ENSURE(regex.len);
 	return regex.data;

@@ -4,6 +4,8 @@
 
 #include "search/hunt/faults/profile.h"
 
+enum { TRIGGER_WORDS = 8 }; /* that a trigger takes from the template of a line */
+
 /* What a fault waits for once it is triggered, if its kind can wait and its trigger is no syscall. */
 enum moment { MOMENT_NOW, MOMENT_BUSY, MOMENT_SYNC };
 

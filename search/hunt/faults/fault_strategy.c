@@ -300,8 +300,7 @@ static void judge_startup(struct fault_search *fs, const struct run_result *res)
 	h->has_long_startup = (end->said || end->served) && end->calls >= SNAPSHOT_GAIN && end->calls >= res->calls / 5;
 	if (!(end->said || h->has_long_startup) || run->first_ns + 1 >= end->time_ns)
 		return;
-	profile_init(&fs->after_startup, &res->observed, fs->profile.seed, h->options);
-	profile_skip_startup(&fs->after_startup);
+	profile_after_startup(&fs->after_startup, &fs->profile, h->options);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		h->spares_startup |= fs->after_startup.weight[kind] > 0;
 }

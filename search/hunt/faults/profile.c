@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "vclock/clock.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 _Static_assert(FAULT_KINDS_MAX <= 64, "sets of kinds are 64-bit words");
@@ -140,13 +141,33 @@ void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, 
 		consider_kind(p, kind, &o->faults);
 }
 
-void profile_skip_startup(struct profile *p)
+/* A fault that names the class also counts the files of other classes that its pattern matches. */
+static uint64_t others_in_startup(const struct observed *seen, const struct event_class *cls)
 {
+	uint64_t n = 0;
+
+	if (cls->kind > EVENT_SYNC || !strpbrk(cls->text, "*?"))
+		return 0;
+	for (const struct event_class *other = seen->cls; other < seen->cls + seen->run.nclasses; other++)
+		if (other != cls && other->node == cls->node && !strcmp(other->call, cls->call) &&
+		    !fnmatch(cls->text, other->text, 0))
+			n += other->after_startup.count ? other->after_startup.first.nth - 1 : other->count;
+	return n;
+}
+
+void profile_after_startup(struct profile *p, const struct profile *whole, const struct run_options *o)
+{
+	profile_init(p, &whole->bytes, whole->seed, o);
 	p->after_startup = true;
 	p->seen.run.first_ns = p->seen.run.startup.time_ns;
 	for (size_t i = 0; i < p->seen.run.nclasses; i++) {
 		struct event_class *cls = &p->seen.cls[i];
+		const uint64_t others = others_in_startup(&whole->seen, &whole->seen.cls[i]);
 
+		cls->count += others;
+		cls->after_startup.first.nth += others;
+		for (unsigned k = 0; k < OBSERVED_SAMPLES; k++)
+			cls->after_startup.sample[k].nth += others;
 		cls->sampled = cls->after_startup.count;
 		memcpy(cls->sample, cls->after_startup.sample, sizeof cls->sample);
 	}

@@ -24,8 +24,8 @@ struct profile {
 };
 
 void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct run_options *o);
-/* Narrows a profile to the time after start-up. */
-void profile_skip_startup(struct profile *p);
+/* Initialises *p with the part of a profile that follows start-up. */
+void profile_after_startup(struct profile *p, const struct profile *whole, const struct run_options *o);
 /* How often to choose the kind if it has a target; 0: the options do not allow it. */
 double profile_kind_weight(const struct fault_config *options, unsigned kind);
 void profile_clear(struct profile *p);

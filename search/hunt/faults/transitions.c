@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/line_template.h"
+#include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/strategy.h"
 
 #include <ctype.h>
@@ -49,9 +50,18 @@ static bool marks_state(const struct event_class *cls, unsigned feedback)
 	       has_plain_text(cls);
 }
 
+static void note_startup(struct transitions *all, const struct observed *run, unsigned feedback)
+{
+	for (const struct event_class *cls = run->cls; cls < run->cls + run->run.nclasses; cls++)
+		if (marks_state(cls, feedback) && cls->first.time_ns < run->run.startup.time_ns)
+			for (unsigned words = 1; words <= TRIGGER_WORDS; words++)
+				map_put(&all->startup_words, mix_template(0, cls->text, words), all);
+}
+
 void transitions_add(struct transitions *all, const struct observed *run, unsigned feedback)
 {
-	all->runs++;
+	if (!all->runs++)
+		note_startup(all, run, feedback);
 	for (const struct event_class *cls = run->cls; cls < run->cls + run->run.nclasses; cls++) {
 		struct transition *t = marks_state(cls, feedback) ? find_or_add(all, run, cls) : NULL;
 
@@ -59,7 +69,7 @@ void transitions_add(struct transitions *all, const struct observed *run, unsign
 			continue;
 		t->runs += t->last_run != all->runs;
 		t->last_run = all->runs;
-		t->in_startup |= cls->first.time_ns < run->run.startup.time_ns;
+		t->in_startup = map_get(&all->startup_words, mix_template(0, cls->text, TRIGGER_WORDS));
 		t->sightings++;
 		t->own_sightings += !cls->follows;
 		t->events += cls->count;
@@ -83,5 +93,6 @@ void transitions_clear(struct transitions *all)
 	free(all->v);
 	map_clear(&all->index_of_id);
 	map_clear(&all->left_out);
+	map_clear(&all->startup_words);
 	map_clear(&all->family_sizes);
 }

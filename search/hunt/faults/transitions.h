@@ -12,7 +12,7 @@ struct transition {
 	struct event_class cls; /* as a node first showed it */
 	uint64_t program;
 	bool in_profile;
-	bool in_startup;         /* of some run */
+	bool in_startup;         /* its trigger also matches an event in the first run's start-up */
 	uint64_t runs, last_run; /* in which it occurred */
 	uint64_t sightings;      /* pairs of a run and a node */
 	uint64_t own_sightings;  /* those in which it did not merely follow another class */
@@ -25,7 +25,8 @@ struct transitions {
 	uint64_t runs;
 	struct map index_of_id; /* plus one */
 	struct map family_sizes;
-	struct map left_out; /* ids of the first run that found their family full */
+	struct map startup_words; /* each beginning of the lines and events in the first run's start-up */
+	struct map left_out;      /* ids of the first run that found their family full */
 };
 
 /* The first call is for the run without faults. It takes only the signals of `feedback`. */

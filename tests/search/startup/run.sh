@@ -39,6 +39,21 @@ all_faults() {
 	says 'no snapshots: are named as the cost' 'repeated start-up, mostly because runs did not continue from a snapshot'
 }
 
+# The pattern for the file f1 matches first, and the trigger for the later line matches the earlier one.
+similar_events() {
+	cat >similar.sh <<'END'
+SIMRUN_NODE=a bash -c 'for i in {1..9}; do echo >>first; echo the index is ready at last; done; sleep 2
+	for i in {1..5}; do echo >>f1; echo the index is ready; sleep 1; done' &
+sleep 1
+simrun setup-complete
+sleep 6
+END
+	rm -rf .simrun
+	succeeds 'similar events' simrun hunt -j 1 -runs 15 -faults pause,crash -keep -keep-inputs off sh similar.sh
+	rm -r .simrun/hunt-1-8 # this run tests start-up
+	equal 'similar events: trigger no fault in start-up' "$(jq -s '[.[].faults[].first_ns // empty] | min > 1e9' .simrun/hunt-*/plan.json)" true
+}
+
 # No thread is runnable while simrun ends the killed process, but the clock does not jump to the next timer.
 killed_process() {
 	exits 1 'a kill during start-up' simrun -q -faults none \
@@ -119,6 +134,7 @@ touch -d 2020-01-01 large
 chmod 666 large linked
 ends
 all_faults
+similar_events
 killed_process
 early_faults
 host_files "this user"

@@ -67,14 +67,16 @@ static int serve(const char *address, int syscalls, const char *database)
 	for (int i = 0; i < syscalls; i++)
 		if (i % 20 ? getppid() < 0 : fsync(log) < 0)
 			return 1;
-	for (listener = open_socket(address, 1); listener >= 0;) {
+	listener = open_socket(address, 1);
+	if (listener < 0)
+		return 1;
+	for (;;) {
 		const int s = accept(listener, NULL, NULL);
 
 		if (read(s, &c, 1) == 1 && write(log, &c, 1) == 1 && !fsync(log))
 			send(s, &c, 1, MSG_NOSIGNAL);
 		close(s);
 	}
-	return 1;
 }
 
 /* Fails if the mapping changes the file's identity or time, or if an earlier run's write is still there. */
