@@ -253,7 +253,7 @@ part_python() {
 	for name in register list-append; do
 		succeeds "Python: $name" "${with_sdk[@]}" ./cluster.sh "$name" none "${python[@]}"
 	done
-	answers 1 'Python: a refusal is definite' '"code": 14, "text": "read-only"' \
+	answers 2 'Python: a refusal is definite' '"code": 14, "text": "read-only"' \
 		"${with_sdk[@]}" ./cluster.sh set read-only -rate 1 -within 1s "${python[@]}"
 }
 
