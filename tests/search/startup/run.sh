@@ -88,6 +88,7 @@ host_files() { # WHO [PREFIX...]
 profiles() { # RUNS: prints the limit of each thread profile
 	rm -rf .simrun
 	capture simrun hunt -j 1 -runs "$1" -keep -faults none sh -c './server serve 7001 0 & ./server ask 7001 1' &&
+		grep -q "^$1 runs: $1 passed" "$out_file" &&
 		jq -s -c 'map(.config.thread_profile // empty | .max_traps)' .simrun/hunt-*/run.json
 }
 
