@@ -319,11 +319,6 @@ void starts_prepare(const struct starts *st, struct recipe *t)
 	t->start.is_spared = st->h->spares_startup && (t->number < st->last_exposed + gap || !affords);
 }
 
-static bool is_exposed(const struct starts *st, const struct recipe *t)
-{
-	return st->h->spares_startup && t->chosen_by && !t->start.is_spared;
-}
-
 static void charge_exposed(struct starts *st, const struct recipe *t)
 {
 	st->exposed_runs++;
@@ -425,7 +420,7 @@ static void place_repeating_trial(struct starts *st, struct recipe *t, const cha
 	if (!share(st, t, shared ? shared : json_object_get(st->by_seed, seed), cfg) &&
 	    (st->pays || st->startup_cost >= SNAPSHOT_GAIN)) {
 		snapshot_after_startup(st, t, t->seed == st->first_seed ? st->first.time_ns : earliest_end_ns(st));
-		if (t->seed == st->first_seed && !tests_startup(st, t, cfg) && !is_exposed(st, t))
+		if (t->seed == st->first_seed && !tests_startup(st, t, cfg) && !hunt_exposes_startup(st->h, t))
 			t->start.shared_calls = st->first.calls;
 		if (t->start.shared_calls && t->start.is_spared)
 			spare_startup(st, t, st->first.time_ns, cfg);
@@ -474,13 +469,13 @@ void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct
 	char seed[24];
 
 	snprintf(seed, sizeof seed, "%" PRIu64, t->seed);
-	if (is_exposed(st, t))
+	if (hunt_exposes_startup(st->h, t))
 		charge_exposed(st, t);
 	if (!st->has_profile || t->start.renews)
 		t->start.founds = start_of(st, cfg) + 1;
 	else if (!own_seed)
 		place_repeating_trial(st, t, seed, cfg);
-	else if (st->pays && !is_exposed(st, t))
+	else if (st->pays && !hunt_exposes_startup(st->h, t))
 		place_own_seed(st, t, cfg);
 	t->start.points.after_loading |= t->start.renews;
 	t->start.points.for_disk_faults = st->h->has_disk_faults;

@@ -47,6 +47,12 @@ static inline bool hunt_favours_faults(const struct hunt_context *h)
 	return h->has_targets && (h->is_expensive || h->has_long_startup) && h->profiles.runs < 2 * THRIFTY_RUNS;
 }
 
+/* Whether the trial is one of the few that may have faults in a start-up that the hunt otherwise spares. */
+static inline bool hunt_exposes_startup(const struct hunt_context *h, const struct recipe *t)
+{
+	return h->spares_startup && t->chosen_by && !t->start.is_spared;
+}
+
 /* What the summary says, as short phrases. */
 struct hunt_scope {
 	struct strvec tested, untested;

@@ -128,7 +128,7 @@ static bool remedy_helps(const struct exam *x, const struct find *find, size_t g
 
 static void note_setup(const struct triage *tr, struct find *find, enum setup_state setup)
 {
-	if (tr->declares_setup && setup != SETUP_CLEAN && (find->ingredients & ~(INGREDIENT_SWITCH | INGREDIENT_STALL)))
+	if (tr->declares_setup && setup != SETUP_CLEAN && find_needed_faults(find))
 		buf_addf(
 			&find->needs,
 			"  %s a fault before setup-complete; \"faults_after_setup\": true in simrun.json excludes those\n",

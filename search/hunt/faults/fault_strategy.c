@@ -165,11 +165,6 @@ static bool feedback_is_due(const struct fault_search *fs, const struct recipe *
 	return t->number > FIRST_RUNS || fs->has_corpus_runs;
 }
 
-static bool is_exposed(const struct fault_search *fs, const struct recipe *t)
-{
-	return fs->h->spares_startup && !t->start.is_spared;
-}
-
 /*
  * Chooses the trial's seed and the time at which its faults begin. Roles are known only under the profile's seed, and
  * only that has snapshots all along the run. A late run leaves a fifth to three fifths of the workload to its faults.
@@ -193,7 +188,7 @@ static void choose_beginning(struct fault_search *fs, struct draft *d)
 	d->trial->seed = fs->profile.seed;
 	d->odd = fs->odd;
 	d->is_branch = has_ladder;
-	if (has_ladder && !is_exposed(fs, d->trial) && percent_chance(r, 80))
+	if (has_ladder && !hunt_exposes_startup(fs->h, d->trial) && percent_chance(r, 80))
 		d->from_ns = (run->last_ns - rng_range(r, length_ns / 5, length_ns / 5 * 3)) / NS_PER_US * NS_PER_US;
 }
 
@@ -249,7 +244,7 @@ static void choose(void *self, struct recipe *t)
 	d->waste = &fs->waste;
 	d->few_restarts = is_thrifty(fs, t);
 	/* The few runs that pay for a start-up should test it. */
-	d->aims_at_startup = is_exposed(fs, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
+	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
 	d->restarts_left = restarts_allowed(fs, d);
 	d->shape = d->aims_at_startup ? SHAPE_CRASH_POINT : mix_choose(&fs->mix, fs->pool.n && feedback_is_due(fs, t));
 	if (d->shape == SHAPE_EXTENSION) {

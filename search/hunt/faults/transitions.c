@@ -28,6 +28,7 @@ static struct transition *find_or_add(struct transitions *all, const struct obse
 	if (all->n == TRANSITIONS_MAX || members == FAMILY_MAX || map_get(&all->left_out, cls->id))
 		return NULL;
 	ARRAY_APPEND(all->v, all->n, added);
+	all->v[all->n - 1].in_startup = map_get(&all->startup_words, mix_template(0, cls->text, TRIGGER_WORDS));
 	map_put(&all->index_of_id, cls->id, (void *)(uintptr_t)all->n);
 	map_put(&all->family_sizes, cls->family, (void *)(members + 1));
 	return &all->v[all->n - 1];
@@ -69,7 +70,6 @@ void transitions_add(struct transitions *all, const struct observed *run, unsign
 			continue;
 		t->runs += t->last_run != all->runs;
 		t->last_run = all->runs;
-		t->in_startup = map_get(&all->startup_words, mix_template(0, cls->text, TRIGGER_WORDS));
 		t->sightings++;
 		t->own_sightings += !cls->follows;
 		t->events += cls->count;
