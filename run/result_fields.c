@@ -45,6 +45,7 @@ const struct result_field result_fields[] = {
 	{BUFFER(disks)},
 	{BUFFER(survey)},
 	{BUFFER(links)},
+	{BUFFER(conversation)},
 	{BUFFER(host_changes)},
 	{BUFFER(stores)},
 	{BUFFER(lost)},

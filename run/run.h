@@ -113,6 +113,7 @@ struct run_config {
 	bool observe;            /* fills run_result.observed */
 	unsigned survey;         /* points at which power could be lost are listed, with so many states: run_result.survey; 0: no */
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
+	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */
 	bool log_accesses;       /* fill run_result.accesses */
 	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
 	uint64_t record_from, record_to; /* call numbers to record as text (divergence search); 0,0: none */
@@ -201,6 +202,7 @@ struct run_result {
 	struct buf recorded;     /* text of the calls record_from..record_to, one per line; owned */
 	struct buf disks;        /* losses of power: one JSON object a line; owned */
 	struct buf lost;         /* what losses took, where it is too much for `disks`: one JSON object a line; owned */
+	struct buf conversation; /* see run/result/conversation/conversation.h; owned */
 	struct buf links;        /* links that lost packets and the like by their nature: one JSON object a line; owned */
 	struct buf threads;      /* JSON: the passes of each switch, and the thread profile; owned */
 	struct buf hook_code;    /* JSON: run_config.hook_code for a replay, or empty; owned */

@@ -49,6 +49,7 @@ struct run_options {
 	const char *json_path; /* "-": standard output; NULL: none */
 	const char *junit_path; /* NULL: none */
 	const char *html_path;  /* NULL: none */
+	const char *messages;   /* of -messages: "all", or nodes joined by +; NULL: none */
 	const char *pcap_dir;   /* of -pcap; NULL: none */
 	const char *trace_path; /* NULL: trace.jsonl in the run folder */
 	struct strvec env_added; /* of -env */

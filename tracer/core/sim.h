@@ -35,6 +35,7 @@ struct vfs;
 struct run_files;
 struct sdk;
 struct pcap;
+struct recorder;
 struct sock;
 struct phases;
 struct stage;
@@ -118,6 +119,7 @@ struct sim {
 	struct buf scratch;          /* call_scratch() */
 	struct seccomp_notif *notif;
 	struct observer *observer;   /* NULL: none. See observe.h */
+	struct recorder *recorder;   /* of the conversation; NULL: none. See tracer/observe/recorder.h */
 	struct pcap *pcap;           /* captures; NULL: none. See pcap.h */
 	struct faults *faults;       /* what is injected; NULL: nothing. See fault.h */
 	struct run_files *files;     /* private to tracer/files; NULL: none are wanted */
