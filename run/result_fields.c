@@ -25,6 +25,8 @@ const struct result_field result_fields[] = {
 	{REPORTED(judged)},
 	{REPORTED(inconclusive)},
 	{REPORTED(gaps)},
+	{REPORTED(exited_ok)},
+	{REPORTED(exited_failed)},
 	{REPORTED(details)},
 	{REPORTED(warnings)},
 	{REPORTED(symptoms)},

@@ -225,6 +225,8 @@ struct run_result {
 	bool judged;             /* cls was "pass" or "inconclusive" before the history was checked */
 	char no_evidence[128];   /* with class pass: why that shows nothing (run/result/evidence.h); empty: it does */
 	struct buf gaps;         /* what it left untested: lines of gap_add(); owned */
+	/* With scenario.check_exits: the nodes that exited with 0, and with an error after a fault; a name in each line; owned */
+	struct buf exited_ok, exited_failed;
 	bool inconclusive;       /* the check of the history ran out of its budget */
 	int64_t history_fails_ns; /* when the operations that show it had ended; 0: not known, or it does not fail */
 	struct history_violation violation; /* also if the run has failed for another reason */

@@ -215,6 +215,8 @@ void journal_end(struct journal *j, struct reporter *r, const struct tally *tall
 	json_object_set(line, "find_list", j->finds);
 	if (tally->gaps.len)
 		json_object_set_new(line, "gaps", json_exact(tally->gaps.data));
+	if (tally->can_finish)
+		json_object_set_new(line, "can_finish", json_true());
 	if (r->hunt_scope.len)
 		json_object_set_new(line, "scope", json_exact(r->hunt_scope.data));
 	write_line(j, line);

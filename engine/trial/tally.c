@@ -50,6 +50,15 @@ static bool has_line(const struct buf *lines, const char *line, size_t n)
 	return false;
 }
 
+static void add_new_lines(struct buf *to, const struct buf *lines)
+{
+	for (size_t at = 0, n; at < lines->len; at += n) {
+		n = strcspn(lines->data + at, "\n") + 1;
+		if (!has_line(to, lines->data + at, n))
+			buf_add(to, lines->data + at, n);
+	}
+}
+
 /* Makes the run's gaps of this kind gaps of the command, whatever the other runs show. */
 static void keep_gaps(struct tally *t, const struct buf *gaps, enum gap kind)
 {
@@ -99,10 +108,15 @@ static bool was_hit(const struct run_result *res)
 	return false;
 }
 
+void tally_add_spared(struct tally *t, const struct run_result *res)
+{
+	t->can_finish |= outcome_of(res) == OUTCOME_PASSED && !res->horizon;
+}
+
 static void add_hit(struct tally *t, const struct trial *trial, enum outcome outcome)
 {
 	if (trial->control || !was_hit(&trial->res)) {
-		t->can_finish |= outcome == OUTCOME_PASSED && !trial->res.horizon;
+		tally_add_spared(t, &trial->res);
 		return;
 	}
 	t->hit.runs++;
@@ -130,6 +144,8 @@ void tally_add(struct tally *t, const struct trial *trial)
 	t->controls += trial->control;
 	t->decided += !trial->control && (outcome == OUTCOME_PASSED || outcome == OUTCOME_FAILED);
 	add_hit(t, trial, outcome);
+	add_new_lines(&t->exited_ok, &res->exited_ok);
+	add_new_lines(&t->exited_failed, &res->exited_failed);
 	if (empty)
 		memcpy(t->why_empty, res->no_evidence, sizeof t->why_empty);
 	keep_gaps(t, &res->gaps, GAP_MALFORMED_CHECK); /* the call may be on a path that only a bug takes */
@@ -192,6 +208,33 @@ static bool has_gaps(const struct tally *t, struct buf *why)
 	return any;
 }
 
+/* A server may give up after a fault. A node that exits with 0 in another run is no server, and may be the test. */
+static bool has_failed_task(const struct tally *t, struct buf *why)
+{
+	for (size_t at = 0, n; at < t->exited_failed.len; at += n + 1) {
+		const char *name = t->exited_failed.data + at;
+
+		n = strcspn(name, "\n");
+		if (!has_line(&t->exited_ok, name, n + 1))
+			continue;
+		printable_add(why, name, n);
+		buf_adds(why,
+			 " exits with 0 in some runs, but failed after a fault; if it is the test, make it a workload");
+		return true;
+	}
+	return false;
+}
+
+static bool no_hit_finished(const struct tally *t)
+{
+	return t->hit.horizons && t->hit.horizons + t->hit.undecided == t->hit.runs;
+}
+
+bool tally_needs_control(const struct tally *t)
+{
+	return no_hit_finished(t) && t->hit.runs == t->done && tally_status(t) == STATUS_PASS;
+}
+
 bool tally_doubts(const struct tally *t, struct buf *why)
 {
 	const bool none_decided = !t->count[OUTCOME_PASSED] && !t->count[OUTCOME_FAILED];
@@ -210,14 +253,14 @@ bool tally_doubts(const struct tally *t, struct buf *why)
 		buf_adds(why, "some runs were not made, or reached no verdict");
 	else if (no_hit_decided)
 		buf_adds(why, "no run with faults reached a verdict");
-	else if (t->can_finish && t->hit.horizons && t->hit.horizons + t->hit.undecided == t->hit.runs)
+	else if (t->can_finish && no_hit_finished(t))
 		buf_adds(
 			why,
 			"only runs without faults finished before the virtual time limit; set \"liveness\" to see what hangs");
 	else if (t->needs_match && !t->found)
 		buf_adds(why, "no seed printed a line that matches");
 	else
-		return t->strict && has_gaps(t, why);
+		return has_failed_task(t, why) || (t->strict && has_gaps(t, why));
 	return true;
 }
 
@@ -236,6 +279,8 @@ void tally_clear(struct tally *t)
 {
 	buf_clear(&t->shared_gaps);
 	buf_clear(&t->gaps);
+	buf_clear(&t->exited_ok);
+	buf_clear(&t->exited_failed);
 }
 
 const char *status_word(enum exit_status status)

@@ -46,6 +46,8 @@ struct tally {
 	struct buf shared_gaps; /* the lines of run_result.gaps that every pass other than a control has */
 	struct buf gaps;        /* of the command; its source adds them with gap_add() */
 
+	struct buf exited_ok, exited_failed; /* the lines of all runs' members of these names */
+
 	/* How the runs ended. */
 	uint64_t total; /* that were planned; UINT64_MAX: without end */
 	int64_t elapsed_ms;
@@ -66,6 +68,10 @@ uint64_t tally_bad(const struct tally *t);
 bool tally_misses_properties(const struct tally *t);
 /* Whether this warning of a run is about an unfinished workload that has finished in another run. */
 bool tally_refutes(const struct tally *t, const char *warning);
+/* Whether the command passes unless a run without faults can finish: every run had a fault, and none finished. */
+bool tally_needs_control(const struct tally *t);
+/* Notes whether a run without faults has finished. It does not count the run. */
+void tally_add_spared(struct tally *t, const struct run_result *res);
 /* Whether the runs are no pass although none failed. If so, appends the reason as one line without its end. */
 bool tally_doubts(const struct tally *t, struct buf *why);
 enum exit_status tally_status(const struct tally *t);

@@ -347,6 +347,7 @@ static void conclude(struct merge *m, struct buf *open)
 	for (uint64_t k = 0; k < s->shards; k++)
 		if (s->counted[k]) {
 			add_gaps(tally, s->counted[k]);
+			tally->can_finish |= json_is_true(json_object_get(s->counted[k]->end, "can_finish"));
 			tally->enough |= attempt_ended_by(s->counted[k], "failures");
 			tally->time_over |= attempt_ended_by(s->counted[k], "time");
 			tally->elapsed_ms =

@@ -52,6 +52,36 @@ static void progress(void *ctx)
 	buf_clear(&text);
 }
 
+static enum source_answer next_control(void *ctx, uint64_t n, struct trial *t)
+{
+	const struct engine *en = ctx;
+
+	t->cfg.seed = en->o->seeds.range[0].first;
+	t->cfg.faults = NULL;
+	t->cfg.pcap = NULL;
+	return SOURCE_TRIAL;
+}
+
+static void control_result(void *ctx, struct trial *t)
+{
+	struct engine *en = ctx;
+
+	tally_add_spared(&en->tally, &t->res);
+}
+
+/*
+ * Only a run without faults tells a workload that hangs from one that is endless. That would double the cost of a
+ * single run, whose report says that it reached the time limit.
+ */
+static void run_control(struct engine *en)
+{
+	const struct source source = {
+		.ctx = en, .count = 1, .next = next_control, .result = control_result, .aside = true};
+
+	if ((en->reporter.many || en->o->strict) && !en->o->cfg.gdb && tally_needs_control(&en->tally))
+		engine_run(en, &source);
+}
+
 static int run_seeds(struct run_options *o, struct journal *journal)
 {
 	struct engine en;
@@ -71,6 +101,7 @@ static int run_seeds(struct run_options *o, struct journal *journal)
 		en.tally.wants_faults = options_ask_for_faults(o);
 		engine_keep_journal(&en, journal);
 		engine_run(&en, &source);
+		run_control(&en);
 	}
 	status = engine_close(&en);
 	sweep_reraise(en.tally.signal);

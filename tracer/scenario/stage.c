@@ -55,7 +55,6 @@ struct stage {
 	bool any_passed;   /* the driver, a workload, a test command or a final check has ended with 0 */
 	bool nodes_lasted; /* until the virtual time limit */
 	bool check_unfinished; /* at the virtual time limit */
-	const struct node *gave_up; /* the first whose exit status counts, and that failed after a fault */
 	bool parting;           /* all is done; nodes have been asked to end */
 	struct timer grace;
 	struct strvec failed_starts; /* names of nodes whose program could not be executed */
@@ -477,12 +476,12 @@ static bool has_workload(const struct sim *s)
 /* The node may be the test. After a fault, it may as well be a server that is allowed to give up. */
 static void check_exit(struct sim *s, const struct node *n, int status)
 {
-	if (!s->cfg->scenario->check_exits || has_workload(s) || !status || s->finished || node_host(n)->asked || node_host(n)->sent)
+	if (!s->cfg->scenario->check_exits || has_workload(s) || s->finished || node_host(n)->asked || node_host(n)->sent)
 		return;
-	if (!stage_nodes_provoked(s))
+	if (status && !stage_nodes_provoked(s))
 		say_how_it_ended(s, n, status);
-	else if (!s->stage->gave_up && WIFEXITED(status))
-		s->stage->gave_up = n;
+	else if (WIFEXITED(status))
+		buf_addf(status ? &s->res->exited_failed : &s->res->exited_ok, "%s\n", n->name);
 }
 
 void stage_node_over(struct sim *s, struct node *n, int status)
@@ -627,9 +626,9 @@ void stage_result(struct sim *s)
 		return;
 	if (missing)
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%s", missing);
-	else if (s->stage->gave_up)
-		snprintf(r->no_evidence, sizeof r->no_evidence, "%.40s failed after a fault; if it is the test, make it a workload",
-			 s->stage->gave_up->name);
+	else if (r->exited_failed.len)
+		snprintf(r->no_evidence, sizeof r->no_evidence, "%.*s failed after a fault; if it is the test, make it a workload",
+			 (int)MIN(strcspn(r->exited_failed.data, "\n"), 40), r->exited_failed.data);
 	else if (!e.has_workload && node_in_restart_loop(s))
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%.40s keeps failing; if it is the test, make it a workload",
 			 node_in_restart_loop(s));

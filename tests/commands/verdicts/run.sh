@@ -235,6 +235,7 @@ disturbance() {
 # A stale lock keeps the server from working after any crash.
 hung_after_faults() {
 	local sweep=(simrun -j 1 -seeds 1-12 -faults crash:rate=12/m -c simrun.json)
+	local crash=(-faults none -fault 'crash:node=n,at=2s,downtime=1s' -c simrun.json)
 
 	echo '{"duration": "30s", "nodes": [{"name": "n", "cmd": "mkdir lock && sleep 5 && : >answer; exec sleep 1000"}],
 	       "workload": {"name": "client", "cmd": "until [ -e answer ]; do sleep 5.1; done"}}' >simrun.json
@@ -243,8 +244,16 @@ hung_after_faults() {
 	answers 2 'nor does evidence from before the hang' 'only runs without faults finished' "${sweep[@]}"
 	capture simrun -shard 1/1 -shard-dir hung "${sweep[@]:1}"
 	answers 2 'a merge agrees' 'only runs without faults finished' simrun merge hung
+	answers 2 'a sweep makes a control if every seed has a fault' 'only runs without faults finished' \
+		simrun -seeds 1-3 -json all.json "${crash[@]}"
+	equal 'which is not reported as a run' "$(grep -c '"seed":' all.json)" 3
+	answers 2 'so does one run with -strict' 'only runs without faults finished' simrun -strict "${crash[@]}"
+	capture simrun -seeds 1-3 -shard 1/1 -shard-dir all-hung "${crash[@]}"
+	answers 2 'a merge knows of the control' 'only runs without faults finished' simrun merge all-hung
 	sed -i 's/mkdir/mkdir -p/' simrun.json
 	succeeds 'a server that recovers passes' "${sweep[@]}"
+	sed -i 's/-e answer/-e never/' simrun.json
+	succeeds 'so does an endless workload' simrun -seeds 1-3 "${crash[@]}"
 }
 
 pin_find() { capture simrun pin -f "$(sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1)" "$1"; }
