@@ -54,6 +54,8 @@ const struct result_field result_fields[] = {
 	{BUFFER(accesses)},
 	{BUFFER(inputs)},
 	{BUFFER(threads)},
+	{BUFFER(ticks)},
+	{BUFFER(tick_location)},
 	{BUFFER(hook_code)},
 	{0},
 };

@@ -12,6 +12,7 @@
 #include "run/branch.h"
 #include "run/result/oplog.h"
 #include "run/echo.h"
+#include "run/ticks.h"
 #include "run/config/sites.h"
 #include "vclock/sched.h"
 #include "run/workload/record.h"
@@ -71,6 +72,10 @@ struct run_config {
 	enum disk_profile disk;     /* the file system that nodes keep their files on */
 	struct json_t *durable;     /* the rules of -durable (fsfaults/selector.h), a list of strings; NULL: none */
 	int64_t epoch_s;         /* CLOCK_REALTIME at boot, seconds since 1970; the seeded fraction is added */
+	int64_t epoch_fraction_ns; /* in place of that fraction; 0: the seed chooses it */
+	int64_t usual_epoch_s;   /* the date that a search has replaced with epoch_s; 0: none has */
+	enum tick_mode ticks;
+	int64_t first_tick, last_tick; /* the range of their ids; 0: no bound */
 	unsigned cpus;           /* what guests see */
 	unsigned open_files;     /* the soft RLIMIT_NOFILE with which guests start; 0: that of a login, 1024 */
 	int64_t call_cost_ns;    /* virtual cost of a call, default 1000 */
@@ -206,6 +211,8 @@ struct run_result {
 	struct buf links;        /* links that lost packets and the like by their nature: one JSON object a line; owned */
 	struct buf threads;      /* JSON: the passes of each switch, and the thread profile; owned */
 	struct buf hook_code;    /* JSON: run_config.hook_code for a replay, or empty; owned */
+	struct buf ticks;        /* see run/ticks.h; owned */
+	struct buf tick_location; /* the innermost frames at a tick that is both first_tick and last_tick; owned */
 	struct buf stores;       /* a struct store_profile, or empty; owned */
 	struct buf survey;       /* see survey.h; owned */
 	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */

@@ -23,6 +23,7 @@
 #include "tracer/sys/mem/mem.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/preempt/preempt.h"
+#include "tracer/preempt/ticks.h"
 #include "tracer/core/sim.h"
 #include "tracer/switches/sync.h"
 #include "tracer/sys/table.h"
@@ -274,6 +275,7 @@ void dispatch_call(struct sim *s, struct task *t)
 		buf_reset(&s->bytes);
 	if (c->proc->doomed)
 		return; /* a timer of the CPU clock ended it */
+	ticks_before_call(s, t);
 	if (s->observer)
 		observe_call(c);
 	if ((s->faults && faulted(s, t)) || sync_holds_call(s, t) || wait_while_busy(s, t))

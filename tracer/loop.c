@@ -29,6 +29,7 @@
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "tracer/preempt/probes.h"
+#include "tracer/preempt/ticks.h"
 #include "tracer/preempt/yield.h"
 #include "tracer/process/deliver.h"
 #include "tracer/process/exit.h"
@@ -70,6 +71,7 @@ static void load_page(struct sim *s, struct task *t)
 	p->cpu = thread_cpu(t->thread);
 	count_load(s, t);
 	load_clock(s, t);
+	ticks_load(s, t);
 	meter_load(s, t);
 }
 

@@ -257,7 +257,8 @@ static void init_kernel(struct sim *s)
 	s->kern.tty_gone = pts_gone;
 	s->kern.shm_destroyed = shm_memory_gone;
 	rng_init(&epoch, s->cfg->seed, "epoch");
-	s->kern.wall_offset_ns = s->cfg->epoch_s * NS_PER_S + (int64_t)rng_below(&epoch, NS_PER_S) - s->kern.clock.now_ns;
+	s->kern.wall_offset_ns = s->cfg->epoch_s * NS_PER_S - s->kern.clock.now_ns +
+				 (s->cfg->epoch_fraction_ns ? s->cfg->epoch_fraction_ns : (int64_t)rng_below(&epoch, NS_PER_S));
 	runhash_init(&s->hash, s->cfg->seed);
 	s->net = xnew(struct net);
 	net_init(s->net, &s->kern, s->cfg->seed);

@@ -10,7 +10,7 @@
 
 #include <jansson.h>
 
-enum { STRATEGIES_MAX = 5 };
+enum { STRATEGIES_MAX = 8 };
 
 struct strategy;
 

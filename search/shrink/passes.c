@@ -223,6 +223,10 @@ static const struct {
 
 static void run_passes(struct shrinker *s)
 {
+	pass_clock(s);
+	/* Other schedules move a tick to another event, so the failure would look like a race. */
+	if (s->causes.n && !s->best.plan->n && !json_array_size(s->best.switches))
+		return;
 	for (size_t i = 0; i < ARRAY_LEN(passes); i++) {
 		s->granted = s->charged + (passes[i].reserve ? passes[i].reserve(s) : 0);
 		s->reserved = runs_for_power(s);

@@ -358,6 +358,8 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 	if (!judge(s, &a))
 		rc = explain_no_failure(s, rec, &a);
 	s->had_power_loss = a.res.disks.len;
+	s->ticks = a.res.ticks;
+	a.res.ticks = (struct buf){0};
 	run_result_clear(&a.res);
 	plan_clear(&a.applied);
 	return rc;
@@ -375,6 +377,7 @@ int shrinker_close(struct shrinker *s)
 	causes_clear(&s->causes);
 	json_decref(s->recorded);
 	groups_clear(&s->failure);
+	buf_clear(&s->ticks);
 	map_clear(&s->seen);
 	return s->en.o ? engine_close(&s->en) : STATUS_HARNESS;
 }

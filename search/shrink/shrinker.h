@@ -55,6 +55,7 @@ struct shrinker {
 	struct groups failure; /* of the recorded run; the first group is the one to keep */
 	int64_t ops_asked, real_ms;
 	struct workload_record workload;
+	struct buf ticks; /* of the recorded run */
 
 	struct candidate best; /* the smallest that fails in the same way; of its run: */
 	json_t *threads;       /* threads_result() */
@@ -159,6 +160,7 @@ static inline bool shrinker_may_polish(const struct shrinker *s)
 
 /* ---- the passes, in the order of passes.c ---- */
 
+void pass_clock(struct shrinker *s);
 void pass_schedule_before_switches(struct shrinker *s);
 void pass_switches(struct shrinker *s);
 void pass_remove_faults(struct shrinker *s);

@@ -59,6 +59,7 @@ void output_emit(struct sim *s, struct proc *p, bool err, const void *data, size
 
 	if (!s->hooks->output_allowed(s, nd, data, n))
 		return;
+	s->ticks.saw_output = true;
 	if (!s->cfg->verbose && nd->index == 0)
 		echo_write(&s->echo[err], data, n);
 	while (at < end) {

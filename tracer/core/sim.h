@@ -68,6 +68,13 @@ struct epoch_watch {
 	char *certificate;
 };
 
+/* The present period of tracer/preempt/ticks.c. */
+struct tick_state {
+	int64_t period, period_end_ns;
+	unsigned events[TICK_KINDS];
+	bool saw_output;
+};
+
 /* Private to tracer/net/throttle.c. */
 struct throttle_state {
 	struct storm *storms; /* NULL until it counts a refusal */
@@ -161,6 +168,8 @@ struct sim {
 	struct epoch_watch epoch;
 	struct hang_watch hang;
 	struct throttle_state throttle;
+	struct tick_state ticks;
+	bool reads_trap;             /* clock_page.limit_ns is lowered for ticks, and does not end the time slice */
 	struct vfs *vfs;             /* files of the view: inode numbers, times, locks */
 	uint64_t files_changed;      /* counts calls that may have changed a file's data; files_shared: stores may at any time */
 	int64_t reads_before;        /* clock_page.reads when the thread was resumed */

@@ -163,6 +163,7 @@ static void charge_polling(struct sim *s, struct task *t, int64_t ns)
 /* A clock read that has entered the supervisor. */
 static void charge_read(struct sim *s, struct task *t, int64_t most)
 {
+	t->time.ticks.traps += s->reads_trap;
 	/* A call and a read: who waits for more than a microsecond (vdso.h) has waited long enough then, too. */
 	charge_polling(s, t, row_cost(s, t, s->cfg->call_cost_ns + s->cfg->clock_read_cost_ns, most));
 }

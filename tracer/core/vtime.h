@@ -37,7 +37,7 @@ static inline int64_t sim_clock_reads(const struct sim *s)
 /* The vDSO asks the supervisor when it would come to the end of the thread's turn, or to a timer. */
 static inline bool may_not_read_on(const struct sim *s)
 {
-	return clock_page_next(s->page) > s->page->limit_ns;
+	return !s->reads_trap && clock_page_next(s->page) > s->page->limit_ns;
 }
 /* Moves the run's clock to where the thread's reads of the clock page have taken it. Returns their number. */
 uint64_t absorb_reads(struct sim *s, struct task *t);

@@ -11,6 +11,7 @@
 #include "tracer/debug/goroutines.h"
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/places.h"
+#include "tracer/guest/vdso_image.h"
 
 #include <libunwind-x86_64.h>
 #include <stdlib.h>
@@ -185,18 +186,23 @@ static bool has_unwind_rules(struct sim *s, const struct task *t, uint64_t pc)
 
 /*
  * Code without unwind rules is taken to have no frame if a return address is on top of the stack. That holds for a call
- * through a null pointer, and for the parent in glibc's clone(), whose rules end before the syscall.
+ * through a null pointer, for a syscall of the vDSO, and for the parent in glibc's clone(), whose rules end before the
+ * syscall.
  */
 static void skip_frameless(struct sim *s, const struct task *t, struct user_regs_struct *r, struct raw_stack *out)
 {
+	const bool vdso_call = t->in_call && r->rip - proc_host(t->thread->proc)->vdso < vdso_image_size();
 	struct code_address top = {.pc = r->rip};
 	uint64_t caller;
 
 	top.file = place_file(s, t, top.pc, &top.address);
-	if ((!top.file && top.pc) || has_unwind_rules(s, t, top.pc) ||
+	if ((!top.file && top.pc && !vdso_call) || has_unwind_rules(s, t, top.pc) ||
 	    gm_read(t->tid, &caller, r->rsp, sizeof caller) || !has_unwind_rules(s, t, caller))
 		return;
-	ARRAY_APPEND(out->v, out->n, top);
+	if (vdso_call)
+		caller--; /* it becomes the innermost frame, which is taken for no return address */
+	else
+		ARRAY_APPEND(out->v, out->n, top);
 	r->rip = caller;
 	r->rsp += sizeof caller;
 }

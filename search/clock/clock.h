@@ -1,0 +1,56 @@
+/*
+ * Varies the clock between the runs of a test suite, and finds the part of it that a failure needs. The clock of a run
+ * is its date and its ticks (run/ticks.h). Both are plain members of struct run_config.
+ */
+#ifndef SEARCH_CLOCK_CLOCK_H
+#define SEARCH_CLOCK_CLOCK_H
+
+#include "engine/trial/settings.h"
+#include "run/result/cause.h"
+
+/* One for each test program. It starts as zeros. */
+struct clock_search {
+	int64_t usual_ns;   /* the virtual duration of a plain run, if the caller knows it */
+	unsigned dismissed; /* failures under -ticks seconds that no real clock has shown */
+};
+
+/* Sets the clock of the program's run number n, from 0, which keeps the usual one. *cfg has the usual date. Given
+ * options stay. */
+void clock_vary(const struct clock_search *cs, const struct run_options *o, uint64_t n, struct run_config *cfg);
+
+enum clock_need {
+	CLOCK_NOT_NEEDED, /* the failure has another cause */
+	CLOCK_NEEDED,     /* a tick or a date: the test is flaky */
+	CLOCK_LISTED,     /* the instant of midnight, or any late date: report it, but do not fail the command */
+	CLOCK_DISMISSED,  /* no run with the clock of a healthy machine has shown it: it is no failure */
+};
+
+enum clock_answer { CLOCK_PASSES, CLOCK_FAILS, CLOCK_NO_BUDGET };
+
+struct clock_prober {
+	void *ctx;
+	/* Makes a run and says whether the test fails in the same way. It moves the result into *res. */
+	enum clock_answer (*run)(void *ctx, const struct run_config *cfg, struct run_result *res);
+};
+
+/*
+ * The run of *cfg has failed, and `ticks` is its run_result.ticks. Changes *cfg to the plainest clock with which it has
+ * failed, and appends the causes. It takes no run if the clock is the usual one, one if the clock is not needed, about
+ * 5 for a date, and up to about 18 for a tick.
+ */
+enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober *prober, struct run_config *cfg,
+			      const struct buf *ticks, struct causes *out);
+
+/* Whether a failure of this run counts even without clock_explain(), because a healthy machine has such a clock. */
+bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks);
+
+/* What clock_explain() has returned with these causes, such as those of a shrunk run. */
+enum clock_need clock_need_of(const struct causes *causes);
+
+/* The epoch_fraction_ns with which this tick of the wall clock also turns a second. */
+int64_t clock_fraction_for(struct tick tick);
+
+/* Copies the date and the ticks. */
+void clock_copy(struct run_config *to, const struct run_config *from);
+
+#endif

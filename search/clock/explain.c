@@ -1,0 +1,316 @@
+/* Finds the ticks and the part of the date that a failure needs. */
+#include "base/mem.h"
+#include "engine/threads/stall.h"
+#include "run/host_files/epoch.h"
+#include "search/clock/clock.h"
+#include "vclock/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	DAY = 86400,
+	WEEKS_OF_YEAR = 52 * 7 * DAY,
+	NEARBY_S = 600,
+	FEW_TICKS = 7,          /* they delay a thread by less than an ordinary preemption */
+	BURST_NS = 50 * 1000000 /* a healthy machine has one such preemption in this time */
+};
+
+enum kind { TICK, CALENDAR, MIDNIGHT, EXPIRY, UNREAL, KINDS };
+
+static const struct {
+	const char *name;
+	enum clock_need need;
+} kinds[KINDS] = {
+	[TICK] = {"tick", CLOCK_NEEDED},
+	[CALENDAR] = {"calendar", CLOCK_NEEDED},
+	[MIDNIGHT] = {"midnight", CLOCK_LISTED},
+	[EXPIRY] = {"expiry", CLOCK_LISTED},
+	[UNREAL] = {"unusual-clock", CLOCK_DISMISSED},
+};
+
+struct explanation {
+	const struct clock_prober *prober;
+	struct run_config *best;    /* the plainest that has failed; of its run: */
+	struct buf ticks, location; /* as in struct run_result */
+	struct run_result last;     /* of any run */
+	bool spent;                 /* so a run that has not failed proves nothing */
+	struct causes *out;
+};
+
+static bool fails(struct explanation *x, const struct run_config *cfg)
+{
+	enum clock_answer answer;
+
+	run_result_clear(&x->last);
+	x->last = (struct run_result){0};
+	answer = x->spent ? CLOCK_NO_BUDGET : x->prober->run(x->prober->ctx, cfg, &x->last);
+	x->spent = answer == CLOCK_NO_BUDGET;
+	return answer == CLOCK_FAILS;
+}
+
+static void copy_buf(struct buf *to, const struct buf *from)
+{
+	buf_clear(to);
+	if (from->len)
+		buf_add(to, from->data, from->len);
+}
+
+/* Makes the clock the best one if the run fails with it. */
+static bool adopt(struct explanation *x, struct run_config cfg)
+{
+	if (!fails(x, &cfg))
+		return false;
+	clock_copy(x->best, &cfg);
+	copy_buf(&x->ticks, &x->last.ticks);
+	copy_buf(&x->location, &x->last.tick_location);
+	return true;
+}
+
+/* ---- ticks ---- */
+
+static struct run_config with_ticks(struct run_config cfg, enum tick_mode mode, int64_t first, int64_t last)
+{
+	cfg.ticks = mode;
+	cfg.first_tick = first;
+	cfg.last_tick = last;
+	return cfg;
+}
+
+/* Whether the ticks up to this one have taken longer than a healthy machine loses in so short a time. */
+static bool ends_burst(const struct buf *ticks, size_t last)
+{
+	const int64_t since_ns = ticks_at(ticks, last).at_ns - BURST_NS;
+	int64_t lost_ns = 0;
+
+	for (size_t i = last + 1; i-- && ticks_at(ticks, i).at_ns > since_ns && lost_ns <= STALL_LEAST_NS;)
+		lost_ns += ticks_at(ticks, i).delay_ns;
+	return lost_ns > STALL_LEAST_NS;
+}
+
+static int by_id(const void *a, const void *b)
+{
+	const int64_t x = ((const struct tick *)a)->id, y = ((const struct tick *)b)->id;
+
+	return (x > y) - (x < y);
+}
+
+/* Removing later ticks leaves the beginning of a run unchanged. Returns how many the failure needs. */
+static size_t drop_later_ticks(struct explanation *x, const struct buf *sorted)
+{
+	size_t least = 0, enough = ticks_count(sorted);
+
+	while (least < enough && !x->spent) {
+		const size_t n = (least + enough) / 2;
+
+		if (adopt(x, n ? with_ticks(*x->best, x->best->ticks, x->best->first_tick, ticks_at(sorted, n - 1).id)
+			       : with_ticks(*x->best, TICKS_ON, TICK_NONE, 0)))
+			enough = n;
+		else
+			least = n + 1;
+	}
+	return enough;
+}
+
+static bool drop_earlier_ticks(struct explanation *x, const struct buf *sorted, size_t count)
+{
+	const int64_t last = ticks_at(sorted, count - 1).id;
+
+	for (size_t n = 1; n <= FEW_TICKS && n / 2 < count; n = 2 * n + 1)
+		if (adopt(x, with_ticks(*x->best, TICKS_ON, ticks_at(sorted, count - MIN(n, count)).id, last)))
+			return true;
+	return false;
+}
+
+/* Replaces a step of the wall clock by a tick, in a run that starts so that a second ends there. */
+static bool replace_step(struct explanation *x, int64_t id)
+{
+	struct run_config cfg = with_ticks(*x->best, TICKS_ON, id, id);
+
+	if (adopt(x, cfg))
+		return true;
+	if (!ticks_count(&x->last.ticks))
+		return false;
+	cfg.epoch_fraction_ns = clock_fraction_for(ticks_at(&x->last.ticks, 0));
+	return adopt(x, cfg);
+}
+
+static bool needs_second(struct explanation *x)
+{
+	struct run_config cfg = *x->best;
+
+	cfg.epoch_fraction_ns = (cfg.epoch_fraction_ns + NS_PER_S / 2) % NS_PER_S;
+	return x->best->epoch_fraction_ns && !adopt(x, cfg);
+}
+
+static void say_tick(struct explanation *x, struct tick tick)
+{
+	const char *unit = tick.kind == TICK_WALL && needs_second(x) ? "second" : "millisecond";
+	const bool is_alone = x->best->first_tick == tick.id;
+	const int length = (int)x->location.len;
+	struct cause *cause = causes_add(x->out, kinds[TICK].name);
+
+	if (!is_alone)
+		cause_say(cause, "needs ticks: fails if up to a millisecond passes before some clock reads or I/O");
+	else if (tick.kind == TICK_IO)
+		cause_say(cause, "needs a tick: fails if I/O takes 1.2ms, so that a timer or a thread overtakes it");
+	else
+		cause_say(cause, "needs a tick: fails if a new %s begins between two reads of the %s clock", unit,
+			  tick.kind == TICK_WALL ? "wall" : "monotonic");
+	if (length)
+		cause_say(cause, "  the %s is in %.*s", tick.kind == TICK_IO ? "I/O" : "later read", length,
+			  x->location.data);
+	cause->details =
+		json_pack("{s:I,s:I}", "first_tick", (json_int_t)x->best->first_tick, "last_tick", (json_int_t)tick.id);
+}
+
+static bool has_healthy_ticks(struct explanation *x, const struct buf *sorted, size_t count)
+{
+	if (x->best->ticks == TICKS_SECONDS)
+		return replace_step(x, ticks_at(sorted, count - 1).id);
+	return drop_earlier_ticks(x, sorted, count) || !x->ticks.len ||
+	       !ends_burst(&x->ticks, ticks_count(&x->ticks) - 1);
+}
+
+static void explain_ticks(struct explanation *x)
+{
+	struct buf sorted = {0};
+	size_t count;
+
+	if (x->best->first_tick == TICK_NONE || !x->ticks.len)
+		return;
+	copy_buf(&sorted, &x->ticks);
+	qsort(sorted.data, ticks_count(&sorted), sizeof(struct tick), by_id);
+	count = drop_later_ticks(x, &sorted);
+	if (count && has_healthy_ticks(x, &sorted, count))
+		say_tick(x, ticks_at(&sorted, count - 1));
+	else if (count)
+		cause_say(causes_add(x->out, kinds[UNREAL].name), "has failed only with %s%s",
+			  x->best->ticks == TICKS_SECONDS ? "a wall clock that steps forward"
+							  : "more ticks than a healthy machine has",
+			  x->spent ? "; simrun shrink continues" : "");
+	buf_clear(&sorted);
+}
+
+/* ---- the date ---- */
+
+static struct run_config with_usual_date(struct run_config cfg)
+{
+	cfg.epoch_s = cfg.usual_epoch_s ? cfg.usual_epoch_s : cfg.epoch_s;
+	cfg.usual_epoch_s = 0;
+	return cfg;
+}
+
+static bool fails_at(struct explanation *x, int64_t epoch_s)
+{
+	struct run_config cfg = *x->best;
+
+	cfg.epoch_s = epoch_s;
+	return fails(x, &cfg);
+}
+
+static bool is_near_midnight(int64_t epoch_s)
+{
+	return (epoch_s % DAY + NEARBY_S / 2) % DAY < NEARBY_S;
+}
+
+/* Returns the kind of cause, and the beginning of its sentence. */
+static enum kind classify_date(struct explanation *x, const char **words)
+{
+	const int64_t usual_s = x->best->usual_epoch_s;
+	int64_t at_s = x->best->epoch_s;
+
+	if (is_near_midnight(at_s)) {
+		*words = "needs the instant of midnight";
+		if (fails_at(x, at_s - NEARBY_S))
+			at_s -= NEARBY_S;
+		else if (fails_at(x, at_s + NEARBY_S))
+			at_s += NEARBY_S;
+		else
+			return MIDNIGHT;
+	}
+	/* The control has the usual weekday, time and season. */
+	*words = "needs a later date, as if a certificate or a fixed date has expired";
+	if (fails_at(x, usual_s + ((at_s - usual_s) / WEEKS_OF_YEAR + 1) * WEEKS_OF_YEAR))
+		return EXPIRY;
+	if (fails_at(x, at_s - at_s % DAY + usual_s % DAY))
+		*words = "depends on the date";
+	else if (fails_at(x, usual_s - usual_s % DAY + DAY + at_s % DAY))
+		*words = "depends on the time of day";
+	else
+		*words = "depends on the date or time";
+	return CALENDAR;
+}
+
+static void explain_date(struct explanation *x)
+{
+	const time_t start = x->best->epoch_s;
+	const char *words;
+	const enum kind kind = classify_date(x, &words);
+	struct cause *cause = causes_add(x->out, kinds[kind].name);
+	struct buf option = {0};
+	char day[64];
+	struct tm tm = {0};
+
+	gmtime_r(&start, &tm);
+	strftime(day, sizeof day, "%A, %-d %B, at %H:%M UTC", &tm);
+	epoch_format(&option, start);
+	cause_say(cause, "%s: fails on %s (-epoch %s)", words, day, option.data);
+	cause->details = json_pack("{s:I}", "epoch_s", (json_int_t)start);
+	buf_clear(&option);
+}
+
+/* ---- both ---- */
+
+static void explain(struct explanation *x)
+{
+	struct run_config *best = x->best;
+
+	if (adopt(x, with_ticks(with_usual_date(*best), TICKS_OFF, 0, 0)))
+		return;
+	if (best->ticks && best->usual_epoch_s && !adopt(x, with_usual_date(*best)))
+		adopt(x, with_ticks(*best, TICKS_OFF, 0, 0));
+	if (x->spent && clock_is_ordinary(best, &x->ticks))
+		return;
+	if (best->ticks)
+		explain_ticks(x);
+	if (best->usual_epoch_s)
+		explain_date(x);
+}
+
+enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober *prober, struct run_config *cfg,
+			      const struct buf *ticks, struct causes *out)
+{
+	struct explanation x = {.prober = prober, .best = cfg, .out = out};
+	const bool has_steps = cfg->ticks == TICKS_SECONDS;
+
+	if (!cfg->ticks && !cfg->usual_epoch_s)
+		return CLOCK_NOT_NEEDED;
+	copy_buf(&x.ticks, ticks);
+	explain(&x);
+	buf_clear(&x.ticks);
+	buf_clear(&x.location);
+	run_result_clear(&x.last);
+	cs->dismissed += has_steps && clock_need_of(out) == CLOCK_DISMISSED;
+	return clock_need_of(out);
+}
+
+enum clock_need clock_need_of(const struct causes *causes)
+{
+	enum clock_need need = CLOCK_NOT_NEEDED;
+
+	for (size_t i = 0; i < causes->n; i++)
+		for (enum kind kind = 0; kind < KINDS; kind++)
+			if (!strcmp(causes->v[i].kind, kinds[kind].name))
+				need = MAX(need, kinds[kind].need);
+	return need;
+}
+
+bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks)
+{
+	for (size_t i = 0; i < ticks_count(ticks); i++)
+		if (ticks_at(ticks, i).delay_ns && (cfg->ticks == TICKS_SECONDS || ends_burst(ticks, i)))
+			return false;
+	return !cfg->usual_epoch_s || !is_near_midnight(cfg->epoch_s);
+}

@@ -1,0 +1,87 @@
+/* The clocks of a suite's runs. The most productive come first, and ten runs have every kind. */
+#include "base/mem.h"
+#include "base/rng.h"
+#include "run/host_files/epoch.h"
+#include "search/clock/clock.h"
+#include "vclock/clock.h"
+
+enum { MINUTE = 60, HOUR = 3600, DAY = 86400, SUNDAY = 1, SATURDAY = 7 };
+/* A suite that measures durations with the wall clock fails under -ticks seconds, and each dismissal takes runs. */
+enum { DISMISSALS_MAX = 2 };
+
+/* A month, day or weekday of 0 matches any. */
+static const struct variation {
+	enum tick_mode ticks;
+	int month, day, weekday;
+	int second; /* of the day; 0: the usual date */
+} variations[] = {
+	{.ticks = TICKS_OFF},
+	{TICKS_ON, .month = 3, .day = 31, .second = 23 * HOUR + 40 * MINUTE}, /* between two shorter months */
+	{.ticks = TICKS_ON},
+	{TICKS_ON, .month = 1, .day = 1, .second = 20 * MINUTE},
+	{.ticks = TICKS_SECONDS},
+	{TICKS_ON, .month = 2, .day = 29, .second = 12 * HOUR + 30 * MINUTE},
+	{TICKS_ON, .weekday = SUNDAY, .second = 5 * HOUR + 59 * MINUTE},
+	{TICKS_ON, .month = 12, .day = 31, .second = 18 * HOUR + 30 * MINUTE},
+	{.ticks = TICKS_SECONDS},
+	{TICKS_OFF, .month = 12, .day = 31, .second = DAY},
+	{TICKS_OFF, .weekday = SATURDAY, .second = 15 * HOUR + 30 * MINUTE},
+	{.ticks = TICKS_SECONDS},
+};
+
+/* The beginning of the first matching day after that of `after_s`. */
+static int64_t next_day(int64_t after_s, const struct variation *v)
+{
+	for (time_t day = (after_s / DAY + 1) * DAY;; day += DAY) {
+		struct tm tm;
+
+		ENSURE(gmtime_r(&day, &tm));
+		if ((!v->month || v->month == tm.tm_mon + 1) && (!v->day || v->day == tm.tm_mday) &&
+		    (!v->weekday || v->weekday == tm.tm_wday + 1))
+			return day;
+	}
+}
+
+static void vary_date(const struct clock_search *cs, const struct variation *v, uint64_t n, struct run_config *cfg)
+{
+	const uint64_t round = n / ARRAY_LEN(variations);
+	struct rng r;
+
+	rng_init(&r, cfg->seed + n, "date");
+	cfg->usual_epoch_s = cfg->epoch_s;
+	if (round % 2 && v->second != DAY)
+		cfg->epoch_s += rng_range(&r, 1, INT64_C(365) * DAY);
+	else
+		cfg->epoch_s = next_day(cfg->epoch_s, v) + v->second;
+	if (v->second == DAY && round % 2 == 0 && cs->usual_ns > 1 && !cfg->epoch_fraction_ns) {
+		const int64_t before_ns = rng_range(&r, 1, MIN(cs->usual_ns, MINUTE * NS_PER_S));
+
+		cfg->epoch_s -= before_ns / NS_PER_S + 1;
+		cfg->epoch_fraction_ns = NS_PER_S - before_ns % NS_PER_S;
+	}
+}
+
+void clock_vary(const struct clock_search *cs, const struct run_options *o, uint64_t n, struct run_config *cfg)
+{
+	const struct variation *v = &variations[n % ARRAY_LEN(variations)];
+
+	if (!INPUT_GIVEN(o, ticks))
+		cfg->ticks = v->ticks == TICKS_SECONDS && cs->dismissed >= DISMISSALS_MAX ? TICKS_ON : v->ticks;
+	if (v->second && !o->epoch_given && cfg->epoch_s < EPOCH_LATEST_FILE)
+		vary_date(cs, v, n, cfg);
+}
+
+int64_t clock_fraction_for(struct tick tick)
+{
+	return NS_PER_S - (tick.at_ns + NS_PER_MS / 2) % NS_PER_S;
+}
+
+void clock_copy(struct run_config *to, const struct run_config *from)
+{
+	to->epoch_s = from->epoch_s;
+	to->epoch_fraction_ns = from->epoch_fraction_ns;
+	to->usual_epoch_s = from->usual_epoch_s;
+	to->ticks = from->ticks;
+	to->first_tick = from->first_tick;
+	to->last_tick = from->last_tick;
+}

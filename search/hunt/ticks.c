@@ -1,0 +1,133 @@
+#include "search/hunt/ticks.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "search/clock/clock.h"
+#include "vclock/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* These runs cannot share a start-up, so they begin late, and become rare. They never fall on a run with a stall. */
+enum { FIRST_RUN = 20, PERIOD = 12, TRIES = 12, LATER_PERIOD = 4 * PERIOD, DRAWS = 8 };
+
+struct tick_search {
+	const struct hunt_context *h;
+	struct rng rng;
+	bool has_profile, wants_list;
+	uint64_t first_seed, runs;
+	struct tick *untried;
+	size_t nuntried, listed;
+};
+
+static void *create(struct hunt_context *h, unsigned slot)
+{
+	struct tick_search *ts = xnew(struct tick_search);
+
+	ts->h = h;
+	return ts;
+}
+
+static unsigned weight(void *self)
+{
+	return 0;
+}
+
+static bool claims(void *self, uint64_t run)
+{
+	const struct tick_search *ts = self;
+	const uint64_t period = ts->runs < TRIES && !ts->h->has_long_startup ? PERIOD : LATER_PERIOD;
+
+	return (ts->wants_list || ts->nuntried) && run >= FIRST_RUN && (run - FIRST_RUN) % period == 0;
+}
+
+/* Every second run prefers the wall clock, because most other events are those of a runtime. */
+static struct tick take_untried(struct tick_search *ts)
+{
+	size_t i = rng_below(&ts->rng, ts->nuntried);
+	struct tick tick;
+
+	for (int draws = 1; ts->runs % 2 == 0 && draws < DRAWS && ts->untried[i].kind != TICK_WALL; draws++)
+		i = rng_below(&ts->rng, ts->nuntried);
+	tick = ts->untried[i];
+	ts->untried[i] = ts->untried[--ts->nuntried];
+	ts->runs++;
+	return tick;
+}
+
+static void choose(void *self, struct recipe *t)
+{
+	struct tick_search *ts = self;
+	const struct tick tick = ts->wants_list ? (struct tick){.id = TICK_NONE} : take_untried(ts);
+	const json_int_t fraction_ns = tick.kind == TICK_WALL ? clock_fraction_for(tick) : 0;
+
+	ts->wants_list = false;
+	t->seed = ts->first_seed; /* the list holds only for this one */
+	plan_each(entry, &ts->h->options->faults.plan)
+		plan_append_copy(&t->plan, entry);
+	json_object_set_new(t->options, "tick", json_pack("[I,I]", (json_int_t)tick.id, fraction_ns));
+}
+
+static void configure(void *self, struct recipe *t, struct run_config *cfg)
+{
+	const struct run_options *o = ((const struct tick_search *)self)->h->options;
+	json_int_t id, fraction_ns;
+
+	if (t->chosen_by && t->chosen_by != &tick_strategy) /* it extends such a run */
+		json_object_del(t->options, "tick");
+	/* A trial from a corpus may be damaged. */
+	if (INPUT_GIVEN(o, ticks) || json_unpack(t->options, "{s:[I,I]}", "tick", &id, &fraction_ns) || id <= 0 ||
+	    id > TICK_NONE || fraction_ns < 0 || fraction_ns > NS_PER_S)
+		return;
+	cfg->ticks = TICKS_ON;
+	cfg->first_tick = cfg->last_tick = id;
+	if (!INPUT_GIVEN(o, epoch_fraction_ns))
+		cfg->epoch_fraction_ns = fraction_ns;
+}
+
+static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+{
+	struct tick_search *ts = self;
+
+	if (!ts->has_profile) {
+		ts->has_profile = true;
+		ts->first_seed = t->seed;
+		ts->wants_list = res->polled_ns && !ts->h->has_targets && !INPUT_GIVEN(ts->h->options, ticks);
+		rng_init(&ts->rng, t->seed, "hunt ticks");
+	} else if (t->chosen_by == &tick_strategy && !ts->listed) {
+		for (; ts->listed < ticks_count(&res->ticks); ts->listed++)
+			ARRAY_APPEND(ts->untried, ts->nuntried, ticks_at(&res->ticks, ts->listed));
+	}
+	return 0;
+}
+
+static void describe(void *self, struct hunt_scope *scope)
+{
+	const struct tick_search *ts = self;
+	char *phrase;
+
+	if (!ts->runs)
+		return;
+	phrase = xasprintf("a tick before %" PRIu64 " of %zu clock reads and I/O syscalls", ts->runs, ts->listed);
+	strvec_add(&scope->tested, phrase);
+	free(phrase);
+}
+
+static void destroy(void *self)
+{
+	free(((struct tick_search *)self)->untried);
+	free(self);
+}
+
+const struct strategy tick_strategy = {
+	.name = "ticks",
+	.create = create,
+	.weight = weight,
+	.claims = claims,
+	.choose = choose,
+	.configure = configure,
+	.learn = learn,
+	.describe = describe,
+	.destroy = destroy,
+};

@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# Ticks and dates: what they break, what they spare, and how a find names them. The arguments select parts.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out time_limit=600
+source=$top/tests/search/clock/stamps.c
+gcc -g -pthread -o stamps "$source"
+
+# Shrinks the first seed that fails.
+explains() { # NAME REGEX MODE COMMAND...
+	rm -rf .simrun
+	capture simrun -q -j 1 -seeds 1-60 -until-fail -ticks "${@:3}"
+	answers 1 "$1" "$2" simrun shrink -j 1 .simrun/seed-*
+}
+
+ticks() {
+	local seed
+	succeeds 'without ticks no second turns' simrun -j 1 -seeds 1-20 ./stamps second
+	explains 'a millisecond' 'a new millisecond begins between two reads of the wall clock' on ./stamps millisecond
+	says '... has its line' "later read is in .*millisecond \(stamps.c:$(grep -n 'the later read' "$source" | cut -d: -f1)\)"
+	answers 1 '... and replays' 'the test has failed' simrun replay .simrun/*.shrunk
+	explains 'the monotonic clock' 'two reads of the monotonic clock' on ./stamps monotonic
+	explains 'a timer overtakes I/O' 'the I/O is in open_file' on ./stamps io
+	explains 'a second' 'a new second begins' seconds ./stamps second
+	equal '... is shown without a step of the clock' "$(jq -r .config.ticks .simrun/*.shrunk/run.json)" on
+	explains 'a step is no second if a millisecond is enough' 'a new millisecond' seconds ./stamps millisecond
+	succeeds 'a loop gets few ticks, and they repeat' simrun -j 1 -seeds 1-20 -check -ticks on ./stamps loop
+	explains 'a failure by a step is dismissed' 'only with a wall clock that steps' seconds ./stamps loop
+	explains '... and one by many ticks' 'only with more ticks than a healthy machine' on ./stamps logs
+	for seed in 1 2 3 4 5 6 7; do simrun -seed "$seed" -ticks on ./stamps suite 2>&1; done >turns
+	holds 'seven runs reach nearly all of 300 tests' "$(grep ^turned turns | sort -u | wc -l) >= 290"
+}
+
+hunts() {
+	answers 1 'a hunt finds a second' 'a new second begins' simrun hunt -q -j 1 -runs 50 -until-fail ./stamps second
+	answers 0 'and spares a healthy test' 'a tick before [0-9]+ of' simrun hunt -q -j 1 -runs 50 ./stamps logs
+}
+
+languages() {
+	if have Python python3; then
+		printf 'import time\na = int(time.time())\nassert int(time.time()) == a\n' >s.py
+		explains Python 'later read is in .*s.py:3' seconds python3 s.py
+	fi
+	if have Go go; then
+		printf 'package main\nimport "time"\nfunc main() { println(); a := time.Now()\nif time.Now().Unix() != a.Unix() { panic(1) } }\n' >s.go
+		go build -o s s.go
+		explains Go 'later read is in .*s.go:4' seconds ./s
+	fi
+	if have Node.js node; then
+		explains Node.js 'a new millisecond' on node -e 'console.log(); assert(Date.now() === Date.now())'
+		explains 'a timer of Node.js' 'needs a tick' on node -e 'console.log(); let done
+			fs.readFile("/etc/passwd", () => done = true); setTimeout(() => assert(done), 1)'
+	fi
+	if have Java javac; then
+		printf 'class S { public static void main(String[] x) { System.out.println(); long a = System.currentTimeMillis();
+			if (System.currentTimeMillis() / 1000 != a / 1000) throw new Error(); } }\n' >S.java
+		javac S.java
+		explains Java 'later read is in .*S.java:2' seconds java S
+	fi
+}
+
+[ $# -gt 0 ] || set -- ticks hunts
+for part; do "$part"; done
+done_testing
