@@ -58,6 +58,11 @@ static int set_fault(void *to, const char *v, struct err *e)
 	return fault_config_add_spec(&o->faults, v, e);
 }
 
+static int set_dependency(void *to, const char *v, struct err *e)
+{
+	return scenario_add_dependencies(&((struct run_options *)to)->scenario, v, e);
+}
+
 static int set_plan(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;
@@ -258,7 +263,7 @@ static const struct option options[] = {
 
 	{.group = GROUP_FAULTS},
 	{"faults", "WORDS", FOR_NEW | OPTION_REPRO,
-	 "random faults to inject into servers: none, light, default\n(if omitted), heavy, or kinds, as in crash,partition;\n"
+	 "random faults to inject into servers: none, mild, light, default\n(if omitted), heavy, or kinds, as in crash,partition;\n"
 	 "simrun faults lists them. KIND:rate=R,SETTING=A..B tunes a kind", .set = set_faults},
 	{"fault", "KIND:SETTINGS", FOR_NEW | OPTION_REPRO,
 	 "inject one fault, as in crash:node=n2,call=fdatasync,when=3,after\n"
@@ -266,6 +271,8 @@ static const struct option options[] = {
 	{"plan", "FILE", FOR_NEW | OPTION_REPRO,
 	 "inject only the faults in a run directory's plan.json;\nuses the plan's seed unless another is given",
 	 .set = set_plan},
+	{"dependency", "NAME[,NAME]", FOR_NEW | OPTION_REPRO,
+	 "these nodes are not under test: they get only outages,\nrestarts, delays and resets; may be repeated", .set = set_dependency},
 	{"durable", "setup|ACTION:PATTERN", FOR_NEW | OPTION_REPRO,
 	 "sync in the program's place: once at the end of set-up, or\n"
 	 "after each create, rename, remove, write or resize of a\n"

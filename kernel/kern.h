@@ -45,6 +45,7 @@ struct kern {
 	struct list mqueues; /* struct mqueue.link: POSIX message queues that have a name */
 	struct map ttys;   /* index -> struct tty; see tty.h */
 	void (*tty_gone)(struct kern *k, int index); /* a master was closed: /dev/pts/N goes. NULL: nobody wants to know */
+	bool (*defers_deadline)(struct kern *k, struct thread *t); /* true: it has set a later one; may be NULL */
 	struct sysv *sysv; /* see sysv_ipc.h; NULL: nothing of it was used yet */
 	/* The last attachment of a removed segment is gone: its memory goes. NULL: nobody holds any. */
 	void (*shm_destroyed)(struct kern *k, int64_t handle);

@@ -76,6 +76,7 @@ struct thread {
 	/* What a blocked thread waits for. */
 	struct list waits;     /* struct thread_wait.of_thread */
 	struct timer deadline;
+	int64_t timeout_ns;    /* the length of that wait; 0 once a fault has settled when it ends */
 	bool timed_out;        /* the deadline fired; cleared when a new call starts */
 	bool woken;            /* something woke it since it blocked */
 	bool sleeps;           /* it blocked in a syscall, and not because simrun holds it back */

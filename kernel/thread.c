@@ -72,6 +72,8 @@ static void deadline_passed(struct timer *timer)
 {
 	struct thread *t = container_of(timer, struct thread, deadline);
 
+	if (t->kern->defers_deadline && t->kern->defers_deadline(t->kern, t))
+		return;
 	t->timed_out = true;
 	thread_wake(t->kern, t);
 }
@@ -87,6 +89,7 @@ void thread_wait_on(struct kern *k, struct thread *t, struct waitq *q)
 
 void thread_wait_until(struct kern *k, struct thread *t, int64_t at_ns)
 {
+	t->timeout_ns = at_ns > k->clock.now_ns ? at_ns - k->clock.now_ns : 0;
 	if (at_ns == VCLOCK_NEVER)
 		timer_cancel(&k->clock, &t->deadline);
 	else

@@ -255,6 +255,7 @@ static void init_kernel(struct sim *s)
 	s->kern.event = on_kern_event;
 	s->kern.held_killed = node_killed_down;
 	s->kern.tty_gone = pts_gone;
+	s->kern.defers_deadline = fault_defers_deadline;
 	s->kern.shm_destroyed = shm_memory_gone;
 	rng_init(&epoch, s->cfg->seed, "epoch");
 	s->kern.wall_offset_ns = s->cfg->epoch_s * NS_PER_S - s->kern.clock.now_ns +

@@ -200,7 +200,7 @@ static json_t *tell_nothing(const json_t *args, const struct mcp_tally *tally)
 static const struct param run_params[] = {
 	{"config", "a simrun.json, see simrun-config(5)", TEXT, "-c", false},
 	{"seeds", "the seeds to run, as in \"1-100\" or \"7\"; default 1", TEXT, "-seeds", false},
-	{"faults", "random faults to inject: none, light, default (if omitted), heavy, or kinds, as in \"crash,partition\"", TEXT,
+	{"faults", "random faults: none, mild, light, default (if omitted), heavy, or kinds, as in \"crash,partition\"", TEXT,
 	 "-faults", false},
 	{"fault", "explicit faults, as in \"crash:node=n2,call=fdatasync,when=3,after\"", TEXTS, "-fault", false},
 	{"model", "the model for checking the recorded history; default kv", TEXT, "-model", false},

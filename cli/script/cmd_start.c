@@ -97,6 +97,12 @@ static int set_stop_signal(void *to, const char *v, struct err *e)
 	return replace_text(&settings_of(to)->stop_signal, v);
 }
 
+static int set_dependency(void *to, const char *v, struct err *e)
+{
+	settings_of(to)->dependency = true;
+	return 0;
+}
+
 static int add_alias(void *to, const char *v, struct err *e)
 {
 	strvec_add(&settings_of(to)->aliases, v);
@@ -124,6 +130,7 @@ static const struct option table[] = {
 	 "the second one; may be repeated",
 	 .set = add_port},
 	{"stop-signal", "SIGNAL", 0, "the signal that asks it to end, or image; default SIGTERM", .set = set_stop_signal},
+	{"dependency", NULL, 0, "it is not under test: only outages, restarts, delays and resets", .set = set_dependency},
 	{"env", "NAME=VALUE", 0, "set a variable", .set = set_env},
 	{"restart", "POLICY", 0, "start it again when it ends by itself: no (default),\non-failure, on-failure:N or always",
 	 .set = set_restart},

@@ -83,7 +83,7 @@ static const struct fault_kind *drawable(const char *name, size_t len, struct er
 	const struct fault_kind *k = fault_kind_find(name, len);
 
 	if (!k) {
-		fault_kind_unknown(name, len, "faults", "expected none, light, default, heavy, or kinds that simrun faults lists", e);
+		fault_kind_unknown(name, len, "faults", "expected none, mild, light, default, heavy, or kinds that simrun faults lists", e);
 	} else if (k->level == LEVEL_NONE) {
 		err_set(e, 0, "%s cannot be injected at random; use -fault", k->name);
 		k = NULL;
@@ -292,7 +292,7 @@ static int member_from_json(struct fault_config *c, const char *name, const json
 	if (!strcmp(name, "preset")) {
 		level = json_is_string(v) ? fault_level_parse(json_string_value(v), json_string_length(v)) : -1;
 		if (level < 0)
-			return err_set(e, 0, "'preset' must be none, light, default or heavy");
+			return err_set(e, 0, "'preset' must be none, mild, light, default or heavy");
 		set_preset(c, (enum fault_level)level);
 		return 0;
 	}

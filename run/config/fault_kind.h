@@ -14,8 +14,8 @@
 
 enum fault_group { FAULT_NODES, FAULT_NETWORK, FAULT_CALLS, FAULT_DISKS, FAULT_CLOCKS, FAULT_RUN };
 
-/* From which preset on a seed may draw it. */
-enum fault_level { LEVEL_NONE, LEVEL_LIGHT, LEVEL_DEFAULT, LEVEL_HEAVY, LEVEL_NAMED };
+/* From which preset on a seed may draw it. The preset mild has the kinds with fault_kind.mild instead. */
+enum fault_level { LEVEL_NONE, LEVEL_MILD, LEVEL_LIGHT, LEVEL_DEFAULT, LEVEL_HEAVY, LEVEL_NAMED };
 
 enum fault_flags {
 	KIND_CALL = 1 << 0,   /* acts on calls themselves, those that match */
@@ -30,6 +30,7 @@ enum fault_flags {
 	KIND_STALL = 1 << 9,   /* holds single syscalls for as long as other kinds keep a node down */
 	KIND_GRACEFUL = 1 << 10, /* its node runs on for a while, so it cannot aim at a crash point */
 	KIND_ONE_WAY = 1 << 11, /* its purpose is to affect only one direction of a link */
+	KIND_WHOLE_NODE = 1 << 15, /* it only makes a node late or absent, so dependencies get it too */
 };
 
 /* What a node must do in the run without faults for a hunt to make it a target. */
@@ -72,11 +73,14 @@ enum fault_effect {
 	EFFECT_READS_SPOILED,
 	EFFECT_BYTES_SPOILED,
 	EFFECT_RESEEDS,
+	EFFECT_TIMERS_DELAYED,
+	EFFECT_SIGNALS_UNHANDLED, /* a node had no handler for its stop signal */
+	EFFECT_SIGKILLS,        /* a node had not exited when its grace period ended */
 	EFFECTS,
 };
 const char *fault_effect_name(enum fault_effect e); /* "processes_killed" */
 
-enum { FAULT_PARAMS_MAX = 11, KIND_EFFECTS_MAX = 3 };
+enum { FAULT_PARAMS_MAX = 11, KIND_EFFECTS_MAX = 4 };
 
 struct fault_kind {
 	const char *name;
@@ -91,6 +95,12 @@ struct fault_kind {
 	double weight;
 	enum fault_need need;
 	const char *plainer; /* the kind that shrinking tries in its place, or NULL */
+	const char *milder;  /* the same for a kind that does less harm (plan/fault_harm.h) */
+	/* A healthy production system has the kind, with this setting in this range. No setting: it does not. */
+	struct {
+		const char *setting;
+		int64_t from, to;
+	} mild;
 	const char *phrase;  /* what it does, as a template for fault_sentence.c */
 };
 

@@ -34,6 +34,9 @@
 		 .help = "after this many bytes in one direction; 0: at once"}
 #define ERRNO(d) {.name = "errno", .type = FV_ERRNO, .def = d, .help = "the errno that the syscall fails with"}
 
+#define BRIEF(setting) {setting, 1 * MS, 250 * MS}
+#define DOCKER_GRACE (10 * SEC)
+
 /* As enum disk_policy has them, after the draw. */
 #define DISK_POLICY_WORDS "any|none-lost|all-lost|prefix|ext4-ordered|posix-random|adversary|each"
 #define DOWNTIME TIME("downtime", 0, VCLOCK_NEVER, 20 * MS, 5 * SEC, 1 * SEC, "time until the restart")
@@ -44,28 +47,31 @@
 const struct fault_kind fault_kinds[] = {
 	/* ---- nodes ---- */
 	{
-		.name = "crash", .group = FAULT_NODES, .level = LEVEL_LIGHT, .flags = KIND_DOWN | KIND_NODES_ONLY,
+		.name = "crash", .group = FAULT_NODES, .level = LEVEL_LIGHT,
+		.flags = KIND_DOWN | KIND_NODES_ONLY | KIND_WHOLE_NODE,
 		.help = "kills all processes of a node at once and restarts it; its files keep what was written",
 		.phrase = "{node} crashes{for}",
 		.params = {NODE, DOWNTIME, MOMENT},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECTS},
-		.weight = 4,
+		.weight = 4, .milder = "stop",
 	},
 	{
-		.name = "stop", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_DOWN | KIND_NODES_ONLY | KIND_GRACEFUL,
+		.name = "stop", .group = FAULT_NODES, .level = LEVEL_DEFAULT,
+		.flags = KIND_DOWN | KIND_NODES_ONLY | KIND_GRACEFUL | KIND_WHOLE_NODE,
 		.help = "sends SIGTERM to a node, kills what is left after a grace period, and restarts it",
 		.phrase = "{node} is stopped with SIGTERM{for}",
 		.params = {NODE, TIME("grace", 0, VCLOCK_NEVER, 1 * MS, 2 * SEC, 1 * SEC, "time from SIGTERM to SIGKILL"), DOWNTIME},
-		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECTS},
-		.weight = 0.7, .plainer = "crash",
+		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_SIGKILLS, EFFECT_SIGNALS_UNHANDLED, EFFECTS},
+		.weight = 0.7, .milder = "pause", .mild = {"grace", DOCKER_GRACE, DOCKER_GRACE},
 	},
 	{
-		.name = "pause", .group = FAULT_NODES, .level = LEVEL_LIGHT, .flags = KIND_WINDOW | KIND_DOWN | KIND_NODES_ONLY,
+		.name = "pause", .group = FAULT_NODES, .level = LEVEL_LIGHT,
+		.flags = KIND_WINDOW | KIND_DOWN | KIND_NODES_ONLY | KIND_WHOLE_NODE,
 		.help = "suspends all threads of a node while time and its network continue (like SIGSTOP, but without notification)",
 		.phrase = "{node} is paused{for}",
 		.params = {NODE, FOR(5 * MS, 10 * SEC, 1 * SEC), MOMENT},
 		.effects = {EFFECT_TURNS_HELD, EFFECTS},
-		.weight = 3,
+		.weight = 3, .mild = BRIEF("for"),
 	},
 	{
 		.name = "pause-thread", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
@@ -73,16 +79,17 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "a thread of {node} is paused{for}",
 		.params = {NODE, FOR(1 * MS, 2 * SEC, 100 * MS), MOMENT},
 		.effects = {EFFECT_TURNS_HELD, EFFECTS},
-		.weight = 0.7, .plainer = "pause",
+		.weight = 0.7, .plainer = "pause", .mild = BRIEF("for"),
 	},
 	{
-		.name = "slow", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
+		.name = "slow", .group = FAULT_NODES, .level = LEVEL_DEFAULT,
+		.flags = KIND_WINDOW | KIND_WHOLE_NODE,
 		.help = "delays every syscall of a node",
 		.phrase = "each syscall of {node} takes {each} longer{for}",
 		.params = {NODE, TIME("each", 1, 3600 * SEC, 5 * US, 2 * MS, 100 * US, "the delay per syscall"),
 			   FOR(50 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CALLS_DELAYED, EFFECTS},
-		.weight = 0.4, .plainer = "pause",
+		.weight = 0.4, .plainer = "pause", .mild = {"each", 5 * US, 200 * US},
 	},
 	{
 		.name = "unfair", .group = FAULT_NODES, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
@@ -105,6 +112,15 @@ const struct fault_kind fault_kinds[] = {
 		.effects = {EFFECT_SITES_FIRED, EFFECTS},
 		.weight = 1, .need = NEED_BUGGIFY_SITES,
 	},
+	{
+		.name = "late-timer", .group = FAULT_NODES, .level = LEVEL_NAMED, .flags = KIND_WINDOW | KIND_WHOLE_NODE,
+		.help = "a node's sleeps and timeouts end a little late, if possible together with one of another process",
+		.phrase = "timers of {node} fire up to {by} late{for}",
+		.params = {NODE, TIME("by", 1, 3600 * SEC, 1 * MS, 250 * MS, 250 * MS, "maximum delay; at most a quarter of the wait"),
+			   FOR(1 * SEC, 600 * SEC, VCLOCK_NEVER)},
+		.effects = {EFFECT_TIMERS_DELAYED, EFFECTS},
+		.mild = BRIEF("by"),
+	},
 
 	/* ---- network ---- */
 	{
@@ -125,7 +141,7 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "all packets{links} are dropped{for}",
 		.params = {FROM, TO, NODES, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECTS},
-		.weight = 1,
+		.weight = 1, .milder = "clog",
 	},
 	{
 		.name = "clog", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
@@ -133,7 +149,7 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "packets{links} are held back{for}",
 		.params = {FROM, TO, NODES, FOR(10 * MS, 5 * SEC, 1 * SEC)},
 		.effects = {EFFECT_PACKETS_HELD, EFFECTS},
-		.weight = 0.6, .plainer = "cut",
+		.weight = 0.6, .plainer = "cut", .mild = BRIEF("for"),
 	},
 	{
 		.name = "swizzle", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
@@ -154,7 +170,7 @@ const struct fault_kind fault_kinds[] = {
 			    .help = "maximum bytes per second; 0: no limit"},
 			   FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_DELAYED, EFFECTS},
-		.weight = 0.6, .plainer = "cut",
+		.weight = 0.6, .plainer = "cut", .mild = BRIEF("delay"),
 	},
 	{
 		.name = "reset", .group = FAULT_NETWORK, .level = LEVEL_LIGHT, .flags = KIND_WINDOW,
@@ -162,7 +178,7 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "connections{links} are reset[ after {bytes}]{for}",
 		.params = {FROM, TO, NODES, AT_BYTE, CONNECTIONS, FOR(10 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_RESET, EFFECTS},
-		.weight = 1,
+		.weight = 1, .milder = "clog",
 	},
 	{
 		.name = "half-close", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW,
@@ -170,7 +186,7 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "connections{links} are closed in one direction[ after {bytes}]{for}",
 		.params = {FROM, TO, NODES, AT_BYTE, CONNECTIONS, FOR(10 * MS, 10 * SEC, 5 * SEC)},
 		.effects = {EFFECT_CONNECTIONS_ENDED, EFFECTS},
-		.weight = 0.2,
+		.weight = 0.2, .milder = "clog",
 	},
 	{
 		.name = "syn-drop", .group = FAULT_NETWORK, .level = LEVEL_DEFAULT, .flags = KIND_WINDOW | KIND_DOWN,
@@ -372,7 +388,7 @@ const struct fault_kind fault_kinds[] = {
 			    .help = "loses only these operations and those that need them, whatever the policy, as in "
 				    "create:data/*@1+write:log"}},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_OPERATIONS_LOST, EFFECTS},
-		.weight = 6, .need = NEED_FILES, .plainer = "crash",
+		.weight = 6, .need = NEED_FILES, .milder = "crash",
 	},
 	{
 		.name = "fsync-error", .group = FAULT_DISKS, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_DISK,
@@ -558,66 +574,6 @@ int fault_param_index(const struct fault_kind *k, const char *name, size_t len)
 	for (int i = 0; k->params[i].name; i++)
 		if (strlen(k->params[i].name) == len && !strncmp(k->params[i].name, name, len))
 			return i;
-	return -1;
-}
-
-const char *fault_effect_name(enum fault_effect e)
-{
-	static const char *const names[] = {
-		[EFFECT_PROCESSES_KILLED] = "processes_killed",
-		[EFFECT_CONNECTIONS_LOST] = "connections_lost",
-		[EFFECT_CONNECTIONS_RESET] = "connections_reset",
-		[EFFECT_CONNECTIONS_ENDED] = "connections_half_closed",
-		[EFFECT_CONNECTIONS_REFUSED] = "connections_refused",
-		[EFFECT_TURNS_HELD] = "turns_held",
-		[EFFECT_CALLS_FAILED] = "calls_failed",
-		[EFFECT_CALLS_SHORTENED] = "calls_shortened",
-		[EFFECT_CALLS_INTERRUPTED] = "calls_interrupted",
-		[EFFECT_CALLS_DELAYED] = "calls_delayed",
-		[EFFECT_PICKS_PASSED] = "picks_passed",
-		[EFFECT_PACKETS_DROPPED] = "packets_dropped",
-		[EFFECT_PACKETS_HELD] = "packets_held",
-		[EFFECT_PACKETS_DELAYED] = "packets_delayed",
-		[EFFECT_PACKETS_DUPLICATED] = "packets_duplicated",
-		[EFFECT_PACKETS_REORDERED] = "packets_reordered",
-		[EFFECT_PACKETS_CORRUPTED] = "packets_corrupted",
-		[EFFECT_WRITES_HELD] = "writes_held",
-		[EFFECT_CLOCK_READS] = "clock_reads",
-		[EFFECT_TIMERS_MOVED] = "timers_moved",
-		[EFFECT_SITES_FIRED] = "sites_fired",
-		[EFFECT_OPERATIONS_LOST] = "operations_lost",
-		[EFFECT_SYNCS_IGNORED] = "syncs_ignored",
-		[EFFECT_WRITES_SPOILED] = "writes_spoiled",
-		[EFFECT_READS_SPOILED] = "reads_spoiled",
-		[EFFECT_BYTES_SPOILED] = "bytes_spoiled",
-		[EFFECT_RESEEDS] = "reseeds",
-	};
-
-	return names[e];
-}
-
-const char *fault_group_name(enum fault_group g)
-{
-	static const char *const names[] = {
-		[FAULT_NODES] = "nodes", [FAULT_NETWORK] = "network", [FAULT_CALLS] = "calls", [FAULT_DISKS] = "disks",
-		[FAULT_CLOCKS] = "clocks", [FAULT_RUN] = "the run"};
-
-	return names[g];
-}
-
-static const char *const levels[] = {[LEVEL_NONE] = "none", [LEVEL_LIGHT] = "light", [LEVEL_DEFAULT] = "default",
-				     [LEVEL_HEAVY] = "heavy"};
-
-const char *fault_level_name(enum fault_level l)
-{
-	return l < ARRAY_LEN(levels) ? levels[l] : "";
-}
-
-int fault_level_parse(const char *name, size_t len)
-{
-	for (size_t i = 0; i < ARRAY_LEN(levels); i++)
-		if (strlen(levels[i]) == len && !strncmp(levels[i], name, len))
-			return (int)i;
 	return -1;
 }
 

@@ -57,6 +57,7 @@ void scenario_clear(struct scenario *sc)
 	free(sc->judging.keys);
 	strvec_clear(&sc->forbid_output);
 	strvec_clear(&sc->catalog);
+	strvec_clear(&sc->dependencies);
 	json_decref(sc->faults);
 	json_decref(sc->network);
 	free(sc->link);
@@ -158,6 +159,23 @@ static void set_programs(json_t *j, const struct scenario *sc, enum role role, c
 	json_decref(a);
 }
 
+int scenario_add_dependencies(struct scenario *sc, const char *names, struct err *e)
+{
+	char *copy = xstrdup(names);
+	int rc = 0;
+
+	for (char *rest = copy; rest && !rc;) {
+		const char *name = strsep(&rest, ",");
+
+		rc = strcmp(name, "driver") ? plain_name_check(name, "node name", e) :
+					      err_set(e, 0, "the driver cannot be a dependency; name a node");
+		if (!rc && !strvec_has(&sc->dependencies, name))
+			strvec_add(&sc->dependencies, name);
+	}
+	free(copy);
+	return rc;
+}
+
 int scenario_set_grace(struct scenario *sc, const char *text, struct err *e)
 {
 	sc->has_grace = true;
@@ -246,6 +264,8 @@ json_t *scenario_json(const struct scenario *sc)
 	if (json_object_size(checker))
 		json_object_set(j, "checker", checker);
 	json_decref(checker);
+	if (sc->dependencies.n)
+		json_object_set_new(j, "dependencies", strings(&sc->dependencies));
 	if (sc->forbid_output.n)
 		json_object_set_new(j, "forbid_output", strings(&sc->forbid_output));
 	if (sc->ops)

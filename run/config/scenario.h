@@ -69,6 +69,7 @@ struct scenario {
 	struct judging judging;
 	struct template_options templates;
 	struct strvec forbid_output; /* expressions */
+	struct strvec dependencies;  /* names of nodes, besides those whose own settings say so */
 	struct strvec catalog;       /* paths for catalog_path() */
 	int64_t ops;         /* the most that simrun_budget() gives; 0: no bound */
 	int64_t max_clients, max_keys; /* of `simrun workload`; 0: no bound */
@@ -92,6 +93,7 @@ int scenario_load(struct scenario *sc, const char *path, struct err *e);
 int scenario_blame(const struct scenario *sc, const char *path, const char *member, struct err *e);
 int scenario_parse(struct scenario *sc, const char *name, const char *text, size_t n, struct err *e);
 int scenario_set_grace(struct scenario *sc, const char *text, struct err *e); /* a duration, or 0 */
+int scenario_add_dependencies(struct scenario *sc, const char *names, struct err *e); /* NAME[,NAME] */
 int scenario_set_inconclusive_exit(struct scenario *sc, int64_t status, struct err *e);
 int scenario_set_templates(struct scenario *sc, const char *text, struct err *e); /* [NODE:]DIR */
 /* NULL is one that says nothing. */

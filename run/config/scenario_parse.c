@@ -139,6 +139,19 @@ static int top_grace(struct parser *p, const json_t *j, void *to)
 	return json_take_delay(p, j, &p->sc->grace_ns);
 }
 
+static int top_dependencies(struct parser *p, const json_t *j, void *to)
+{
+	struct strvec names = {0};
+	struct err e = {0};
+	int rc = json_take_strings(p, j, &names);
+
+	for (size_t i = 0; !rc && i < names.n; i++)
+		if (scenario_add_dependencies(p->sc, names.v[i], &e) < 0)
+			rc = json_fail(p, "%s", e.msg);
+	strvec_clear(&names);
+	return rc;
+}
+
 static int top_after_setup(struct parser *p, const json_t *j, void *to)
 {
 	return json_take_bool(p, j, &p->sc->faults_after_setup);
@@ -369,6 +382,8 @@ static const struct field scenario_fields[] = {
 	{"faults", top_faults, "{\"preset\": \"default\", \"crash\": {\"rate\": \"6/m\", \"downtime\": \"1s..5s\"}}",
 	 .help = "the faults to inject; default: the preset `default`; `simrun faults` lists the kinds",
 	 .more = "An object, or a string as for `-faults`, such as `none`."},
+	{"dependencies", top_dependencies, "[\"redis\"]", .help = "the nodes that are not under test, as `-dependency`",
+	 .init = INIT_NONE},
 	{"faults_after_setup", top_after_setup, "true", .help = "inject no faults until a program reports that setup is complete",
 	 .more = "A program reports this with `simrun setup-complete`, or through the SDK. A run whose setup takes longer than `duration` "
 		 "is invalid."},

@@ -347,6 +347,8 @@ static int take_program(struct parser *p, const json_t *j, enum role role)
 		return json_fail(p, "without \"cmd\" the script starts it: leave \"env\", \"cwd\" and \"stagger\" to the script");
 	if (role != ROLE_NODE && pr->restart.when != RESTART_NO)
 		return json_fail(p, "only nodes are restarted; remove \"restart\"");
+	if (role != ROLE_NODE && pr->service.settings.dependency)
+		return json_fail(p, "only nodes can be dependencies; remove \"dependency\"");
 	if (pr->restart.delay_ns && pr->restart.when == RESTART_NO)
 		return json_fail(p, "\"restart_delay\" needs a \"restart\" other than \"no\"");
 	if (role == ROLE_FINALLY && (pr->faults || pr->unlike.n))

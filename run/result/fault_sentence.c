@@ -438,6 +438,18 @@ static void add_outcome(const struct fault_outcome *o, struct buf *out)
 		buf_addf(out, " (%u times)", o->applied);
 }
 
+static void add_sigkill(const struct sentence *s)
+{
+	if (!s->entry->outcome.effect[EFFECT_SIGKILLS] || !fault_kind_has(s->f->kind, "grace"))
+		return;
+	buf_adds(s->out, "; SIGKILL followed");
+	if (fault_spec_number(s->f, "grace") == VCLOCK_NEVER)
+		return;
+	buf_adds(s->out, " (the grace period is ");
+	add_value(s, "grace");
+	buf_addc(s->out, ')');
+}
+
 void fault_sentence(const struct plan *plan, const struct plan_entry *entry, struct buf *out)
 {
 	const struct sentence s = {plan, entry, &entry->spec, out};
@@ -446,4 +458,5 @@ void fault_sentence(const struct plan *plan, const struct plan_entry *entry, str
 	add_phrase(&s);
 	add_trigger(&s);
 	add_outcome(&entry->outcome, out);
+	add_sigkill(&s);
 }

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "tracer/core/sim.h"
+#include "run/result/symptom/printed.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -70,6 +71,11 @@ const char *launch_env(const struct launch *l, const char *name)
 		if (!strncmp(*e, name, n) && (*e)[n] == '=')
 			return *e + n + 1;
 	return NULL;
+}
+
+bool launch_is_interpreter(const struct launch *l)
+{
+	return text_matches(launch_program(l), "^((ba|da|a|k|z)?sh|python[0-9.]*|node|java|ruby|perl)$", NULL);
 }
 
 const char *launch_program(const struct launch *l)

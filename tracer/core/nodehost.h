@@ -56,11 +56,23 @@ struct nodehost {
 	struct backlog backlog;
 	unsigned watched_calls; /* syscalls until its last clock read is forgotten: vtime.c */
 	struct fault *slow; /* the fault that makes its calls take longer; NULL: none */
+	struct fault *late_timers; /* the same for its timers */
+	bool is_dependency; /* it is not under test */
+	struct {
+		unsigned has_socket, waits; /* the last incarnation of which that holds, plus one */
+		bool awaits_health;
+	} startup; /* of a dependency: tracer/fault/fault_dependency.c */
 };
 
 static inline struct nodehost *node_host(const struct node *n)
 {
 	return n->host;
+}
+
+/* `n` may be NULL, as in a process of the driver. */
+static inline bool node_is_dependency(const struct node *n)
+{
+	return n && node_host(n)->is_dependency;
 }
 
 #endif

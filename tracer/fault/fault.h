@@ -82,6 +82,8 @@ bool fault_interrupts(struct call *c, int64_t answer);
 void fault_after(struct call *c, int64_t result);
 /* How much longer a call of this process takes. */
 int64_t fault_slowness(struct sim *s, const struct proc *p);
+/* See kern.defers_deadline. */
+bool fault_defers_deadline(struct kern *k, struct thread *t);
 
 /* ---- report ---- */
 

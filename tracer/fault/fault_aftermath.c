@@ -10,7 +10,7 @@ static const bool only_changes_timing[EFFECTS] = {
 	[EFFECT_TURNS_HELD] = true,      [EFFECT_CALLS_SHORTENED] = true, [EFFECT_CALLS_INTERRUPTED] = true,
 	[EFFECT_CALLS_DELAYED] = true,   [EFFECT_PICKS_PASSED] = true,    [EFFECT_PACKETS_HELD] = true,
 	[EFFECT_PACKETS_DELAYED] = true, [EFFECT_WRITES_HELD] = true,     [EFFECT_CLOCK_READS] = true,
-	[EFFECT_TIMERS_MOVED] = true,
+	[EFFECT_TIMERS_MOVED] = true,    [EFFECT_TIMERS_DELAYED] = true,
 };
 
 /* A delay loses datagrams too, if the receiver's queue fills up or its port is not bound in time. */

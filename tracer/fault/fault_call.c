@@ -173,6 +173,7 @@ enum fault_says fault_before(struct call *c)
 	c->fault = (struct call_fault){0};
 	if (c->row && c->row->cls == CLS_REFUSE) /* a set may have it for runs of a later abi_version */
 		return FAULT_GOES_ON;
+	dependency_before(c);
 	if (fs->journal)
 		fault_journal_call(fs, c);
 	if (!c->row || !callset_has(&fs->watched, c->nr))
@@ -209,6 +210,7 @@ void fault_after(struct call *c, int64_t result)
 	struct faults *fs = c->sim->faults;
 
 	fault_watch_request(fs, c, result);
+	dependency_after(c, result);
 	if (c->fault.cap && result == (int64_t)c->fault.cap) {
 		fault_did(c->fault.by, EFFECT_CALLS_SHORTENED, 1);
 		fault_tell_call(c->fault.by, c, "moves %lld bytes only", (long long)result);

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "tracer/core/trace.h"
 #include "tracer/fault/ops.h"
+#include "run/config/plan/fault_harm.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -18,6 +19,7 @@ static const struct {
 	int64_t from, to;   /* mean interval */
 	unsigned most;      /* faults of one kind */
 } presets[] = {
+	[LEVEL_MILD] = {60, 20 * NS_PER_MS, 20 * NS_PER_S, 8},
 	[LEVEL_LIGHT] = {40, 200 * NS_PER_MS, 200 * NS_PER_S, 2},
 	[LEVEL_DEFAULT] = {30, 20 * NS_PER_MS, 100 * NS_PER_S, 4},
 	[LEVEL_HEAVY] = {60, 5 * NS_PER_MS, 20 * NS_PER_S, 16},
@@ -28,7 +30,7 @@ static void decide_kind(struct faults *fs, unsigned index, const char *stream)
 	const struct fault_kind *k = &fault_kinds[index];
 	const struct fault_setting *set = &fs->cfg->kind[index];
 	enum fault_level level = fs->cfg->preset == LEVEL_NONE ? LEVEL_DEFAULT : fs->cfg->preset;
-	bool preset = fs->cfg->preset != LEVEL_NONE && k->level != LEVEL_NONE && k->level <= fs->cfg->preset && !set->off;
+	bool preset = fault_kind_in_preset(k, fs->cfg->preset) && !set->off;
 	struct generator *g = &fs->gen[fs->ngen];
 
 	rng_init(&g->rng, fs->s->cfg->seed, stream);
@@ -138,6 +140,15 @@ static void draw_params(struct generator *g, struct fault_spec *spec)
 	}
 }
 
+/* A range that -faults gives overrides that of the preset. */
+static void keep_mild(const struct faults *fs, struct generator *g, struct fault_spec *spec)
+{
+	const char *name = g->kind->mild.setting;
+
+	if (fs->cfg->preset == LEVEL_MILD && name && !g->set->param[fault_param_index(g->kind, name, strlen(name))].set)
+		fault_make_mild(spec, fs->s->cfg->scenario, &g->rng);
+}
+
 static bool too_many_down(struct faults *fs, const struct fault *f)
 {
 	if (!fs->cfg->plan.max_down || fault_count_down(fs, f) <= fs->cfg->plan.max_down)
@@ -191,6 +202,7 @@ void fault_draw(struct faults *fs, struct generator *g)
 	if (fault_spec_set_calls(&spec, g->set->calls, g->set->path, g->set->peer, &e) < 0)
 		BUG("the calls of %s: %s", g->kind->name, e.msg);
 	draw_params(g, &spec);
+	keep_mild(fs, g, &spec);
 	draw_moment(g, &spec);
 	f = fault_new(fs, &spec);
 	fault_spec_clear(&spec);

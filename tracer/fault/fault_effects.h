@@ -24,6 +24,8 @@ FAULT_START(fault_slow_start);
 FAULT_STOP(fault_slow_stop);
 FAULT_START(fault_unfair_start);
 FAULT_STOP(fault_unfair_stop);
+FAULT_START(fault_late_start);
+FAULT_STOP(fault_late_stop);
 
 /* fault_net.c */
 FAULT_CHOOSE(fault_choose_groups);

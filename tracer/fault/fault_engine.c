@@ -391,6 +391,10 @@ void fault_start(struct faults *fs, struct fault *f)
 	}
 	if (!settle_target(fs, f))
 		return;
+	if (dependency_forbids(fs, f)) {
+		not_now(fs, f, "the dependency is not up yet");
+		return;
+	}
 	if (fs->cfg->plan.max_down && fault_count_down(fs, f) > fs->cfg->plan.max_down) {
 		not_now(fs, f, "too many nodes would be down");
 		return;

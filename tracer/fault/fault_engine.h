@@ -170,6 +170,16 @@ bool fault_take_later(struct faults *fs);
 /* Reports the start (TRIGGER_START_OF) or the end (TRIGGER_END_OF) of a fault to those that wait for it. */
 void fault_announce(struct faults *fs, const struct fault *of, enum trigger_type type);
 
+/* ---- fault_dependency.c ---- */
+
+/* A syscall is about to be performed, and it has completed. */
+void dependency_before(struct call *c);
+void dependency_after(struct call *c, int64_t result);
+/* Whether the node is a dependency that is not up yet. */
+bool dependency_is_starting(const struct node *n);
+/* Whether the fault, whose targets are settled, would hit such a node. */
+bool dependency_forbids(const struct faults *fs, const struct fault *f);
+
 /* ---- fault_retry.c ---- */
 
 /* A syscall has completed. */

@@ -95,7 +95,7 @@ void fault_crash_stop(struct faults *fs, struct fault *f)
 
 /* ---- stop ---- */
 
-static void on_grace_over(struct timer *t)
+static void on_stopped(struct timer *t)
 {
 	struct fault *f = container_of(t, struct fault, timer);
 	struct faults *fs = f->fs;
@@ -104,6 +104,12 @@ static void on_grace_over(struct timer *t)
 	kill_node(fs, f);
 	f->step = 1;
 	fault_ends_in(fs, f, fault_spec_number(&f->spec, "downtime"));
+}
+
+static void on_grace_over(struct timer *t)
+{
+	fault_did(container_of(t, struct fault, timer), EFFECT_SIGKILLS, 1);
+	on_stopped(t);
 }
 
 bool fault_stop_start(struct faults *fs, struct fault *f)
@@ -116,7 +122,7 @@ bool fault_stop_start(struct faults *fs, struct fault *f)
 	node_keep_files(fs->s, f->node);
 	h->stopping = true;
 	f->step = 0;
-	node_terminate(fs->s, f->node);
+	fault_did(f, EFFECT_SIGNALS_UNHANDLED, !node_terminate(fs->s, f->node));
 	if (grace != VCLOCK_NEVER)
 		timer_arm(&fs->s->kern.clock, &f->timer, vclock_add(fault_now(fs), grace), on_grace_over);
 	return true;
@@ -130,13 +136,14 @@ void fault_node_down(struct sim *s, struct node *n)
 		if (f->state == FAULT_ACTIVE && f->node == n && (f->spec.kind->flags & KIND_GRACEFUL) && !f->step) {
 			fault_did(f, EFFECT_PROCESSES_KILLED, 1);
 			/* Whatever it left behind goes with it, but not while its end is under way. */
-			timer_arm(&s->kern.clock, &f->timer, fault_now(fs), on_grace_over);
+			timer_arm(&s->kern.clock, &f->timer, fault_now(fs), on_stopped);
 		}
 }
 
 void fault_stop_stop(struct faults *fs, struct fault *f)
 {
 	if (!f->step) {
+		fault_did(f, EFFECT_SIGKILLS, f->node->up);
 		node_host(f->node)->stopping = false;
 		kill_node(fs, f);
 	}

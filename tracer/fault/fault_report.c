@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "run/config/plan/fault_selector.h"
 #include "tracer/process/auto_node.h"
+#include "run/config/scenario.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -180,10 +181,37 @@ static void warn_of_idle(const struct faults *fs, struct buf *warnings)
 	}
 }
 
+static bool had_node(const struct sim *s, const char *name)
+{
+	for (unsigned i = 1; i < s->nnodes; i++)
+		if (!strcmp(s->nodes[i]->name, name))
+			return true;
+	return false;
+}
+
+static void warn_of_dependencies(const struct sim *s, struct buf *warnings)
+{
+	const struct scenario *sc = s->cfg->scenario;
+
+	for (size_t i = 0; sc && i < sc->dependencies.n; i++)
+		if (!had_node(s, sc->dependencies.v[i])) {
+			buf_addf(warnings, "dependency: there was no node '%s'; %s", sc->dependencies.v[i],
+				 s->nnodes > 1 ? "the nodes were: " : "name one with SIMRUN_NODE");
+			add_nodes(s, warnings);
+			buf_addc(warnings, '\n');
+		}
+	for (unsigned i = 1; s->faults && i < s->nnodes; i++)
+		if (node_is_dependency(s->nodes[i]) && !node_host(s->nodes[i])->startup.waits)
+			buf_addf(warnings, "the dependency %s never waited for input from a socket, so it got no faults\n",
+				 s->nodes[i]->name);
+}
+
 void fault_warnings(const struct sim *s, struct buf *warnings)
 {
 	const char *name;
 
+	if (s->res->cls == CLASS_PASS && !s->res->stopped)
+		warn_of_dependencies(s, warnings);
 	if (!s->faults)
 		return;
 	if (s->res->cls == CLASS_PASS && !s->res->stopped) /* else it may just have ended before them */

@@ -6,6 +6,7 @@
 #include "run/config/plan/fault_selector.h"
 #include "run/config/guestenv.h"
 #include "tracer/process/auto_node.h"
+#include "run/config/plan/fault_harm.h"
 
 #include <string.h>
 
@@ -24,6 +25,8 @@ static bool is_exempt(const struct node *n, const struct fault_kind *k)
 {
 	const struct nodehost *h = node_host(n);
 
+	if (h->is_dependency && !(k && fault_kind_suits_dependency(k)))
+		return true;
 	if (k && h->unlike && strvec_has(h->unlike, k->name))
 		return !h->exempt;
 	return h->exempt;
@@ -67,7 +70,7 @@ unsigned fault_nodes_up(const struct faults *fs, const struct fault_kind *k, str
 	unsigned n = 0;
 
 	for (unsigned i = driver ? 0 : 1; i < s->nnodes && n < max; i++)
-		if (s->nodes[i]->up && fault_takes_part(fs, s->nodes[i], k))
+		if (s->nodes[i]->up && !dependency_is_starting(s->nodes[i]) && fault_takes_part(fs, s->nodes[i], k))
 			out[n++] = s->nodes[i];
 	return n;
 }

@@ -14,6 +14,7 @@ static const struct fault_ops ops[] = {
 	{.name = "slow", .choose = fault_choose_node, .start = fault_slow_start, .stop = fault_slow_stop},
 	{.name = "unfair", .start = fault_unfair_start, .stop = fault_unfair_stop},
 	{.name = "buggify", .start = fault_buggify_start, .stop = fault_buggify_stop},
+	{.name = "late-timer", .choose = fault_choose_node, .start = fault_late_start, .stop = fault_late_stop},
 	{.name = "partition", .choose = fault_choose_groups, .start = fault_partition_start, .stop = fault_link_stop},
 	{.name = "cut", .choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop},
 	{.name = "clog", .choose = fault_choose_ends, .start = fault_link_start, .stop = fault_link_stop},

@@ -4,6 +4,7 @@
 #include "tracer/core/gmem.h"
 #include "tracer/hooks/state.h"
 #include "tracer/switches/explain.h"
+#include "tracer/core/nodehost.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -196,7 +197,7 @@ void events_load(struct sim *s, struct task *t)
 	events_drain(s);
 	/* An explanation also needs the accesses of a thread that resumes after the others have ended. */
 	if (!p || !proc || !proc->log || h->events >= EVENTS_MAX || sim_elapsed_ns(s) < p->from_ns ||
-	    !(p->explains || preempt_could_race(s, t->thread->proc)))
+	    !(p->explains || (preempt_could_race(s, t->thread->proc) && !node_is_dependency(t->thread->proc->node))))
 		return;
 	h->logging = t;
 	s->page->hook_events_max = p->explains ? EXPLAINED_PER_SLICE : HOOK_LOG_EVENTS;

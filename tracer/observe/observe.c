@@ -6,6 +6,7 @@
 #include "run/result/property.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
+#include "run/result/symptom/printed.h"
 
 #include <ctype.h>
 #include <math.h>
@@ -116,7 +117,7 @@ void observer_count(struct sim *s, long index, bool notable)
 	cls = class_at(o, index);
 	if (observer_faults_allowed(s))
 		at.nth = ++cls->count;
-	if (!notable)
+	if (!notable || dependency_is_starting(s->nodes[cls->node]))
 		return;
 	note_first(cls, at);
 	note_order(o, index, at.time_ns);
@@ -194,8 +195,14 @@ void observe_loaded(struct sim *s)
 	loading_runner_is_done(&s->observer->startup.loading, s);
 }
 
-void observe_listen(struct sim *s, const struct node *n)
+void observe_listen(struct sim *s, const struct proc *p)
 {
+	const struct node *n = sim_node_of(s, p);
+	const struct launch *l = proc_host(p)->launch;
+
+	if (l && n->index < OBSERVED_NODES_MAX)
+		s->observer->node[n->index].is_stock =
+			text_matches(l->path, "^/(usr|opt|s?bin)/", NULL) && !launch_is_interpreter(l);
 	startup_listens(&s->observer->startup, n->index);
 }
 
@@ -221,6 +228,7 @@ void observe_end(struct sim *s)
 
 		memcpy(o->node[i].name, n->name, sizeof n->name);
 		o->node[i].program = program_of(n);
+		o->node[i].is_dependency = node_is_dependency(n);
 		for (unsigned k = 0; s->faults && k < fault_nkinds(); k++)
 			if (fault_takes_part(s->faults, n, &fault_kinds[k]) &&
 			    (i || !(fault_kinds[k].flags & KIND_NODES_ONLY)))

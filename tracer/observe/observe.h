@@ -9,6 +9,7 @@
 
 struct call;
 struct node;
+struct proc;
 struct property;
 struct sim;
 
@@ -24,7 +25,7 @@ void observe_sdk_event(struct sim *s, const struct node *n, const char *name);
 void observe_property(struct sim *s, const struct node *n, const struct property *p);
 void observe_setup_end(struct sim *s);
 void observe_loaded(struct sim *s);
-void observe_listen(struct sim *s, const struct node *n);
+void observe_listen(struct sim *s, const struct proc *p);
 /* The number of moments so far at which start-up may have ended (startup.h). */
 size_t observe_startup_candidates(const struct sim *s);
 void observe_buggify(struct sim *s);

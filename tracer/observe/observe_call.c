@@ -11,6 +11,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/observe/observer.h"
 #include "tracer/vfs/realfile.h"
+#include "tracer/core/nodehost.h"
 
 #include <ctype.h>
 #include <fcntl.h>
@@ -230,7 +231,8 @@ void observe_call(struct call *c)
 	if (f && !realfile_of(f)) {
 		if (writes)
 			observe_send(c, n, f);
-	} else if (files && (n->index || (c->sim->faults && c->sim->cfg->faults->plan.driver))) {
+	} else if (files && !node_is_dependency(n) &&
+		   (n->index || (c->sim->faults && c->sim->cfg->faults->plan.driver))) {
 		observe_file(c, n, f);
 	}
 }

@@ -119,7 +119,7 @@ static void name_program(const struct launch *l, char *name, size_t size)
 	char *const *arg = l->argv[0] ? l->argv + 1 : l->argv;
 	const char *script = "";
 
-	if (text_matches(launch_program(l), "^((ba|da|a|k|z)?sh|python[0-9.]*|node|java|ruby|perl)$", NULL)) {
+	if (launch_is_interpreter(l)) {
 		while (*arg && **arg == '-')
 			arg++;
 		script = *arg ? *arg : "";
@@ -333,11 +333,12 @@ static bool is_server(const struct proc *p)
 	return !p->doomed && !is_visitor(p) && handles_stop(p);
 }
 
-void node_terminate(struct sim *s, struct node *n)
+bool node_terminate(struct sim *s, struct node *n)
 {
 	struct nodehost *h = node_host(n);
 	size_t count = 0;
-	struct proc **v = handles_stop(h->root) ? NULL : members(s, n, &count);
+	const bool handled = handles_stop(h->root);
+	struct proc **v = handled ? NULL : members(s, n, &count);
 
 	h->terminated = true;
 	h->closing = array_grow(h->closing, count + 1, sizeof *h->closing);
@@ -350,6 +351,7 @@ void node_terminate(struct sim *s, struct node *n)
 	free(v);
 	if (!h->nclosing)
 		sig_send_simple(&s->kern, h->root, NULL, h->stop_signal, SI_USER, 0);
+	return handled || h->nclosing;
 }
 
 /* If p was the last of the servers that node_terminate() asked, it is the root's turn. */

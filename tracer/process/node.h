@@ -26,7 +26,7 @@ unsigned node_crash(struct sim *s, struct node *n);
  * Sends its stop signal to a node that is up. A root that would just die of it (sh -c, a start script) would take its servers along
  * unasked: the topmost processes that handle the signal get it first.
  */
-void node_terminate(struct sim *s, struct node *n);
+bool node_terminate(struct sim *s, struct node *n); /* false: no process handles the signal */
 /* The wait status of its root is that of a signal which the script, or another node, has sent. */
 bool node_killed_by_others(const struct node *n, int status);
 /* Before it goes down: keeps what it is to be started with open. node_crash() does so itself. */

@@ -6,6 +6,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/net/hosts.h"
 #include "tracer/roots/root_launch.h"
+#include "run/config/scenario.h"
 
 #include <jansson.h>
 #include <signal.h>
@@ -55,6 +56,7 @@ void node_setup(struct sim *s, struct node *n, const struct node_settings *setti
 {
 	struct machine *m = machine_of(s->net, n);
 
+	node_host(n)->is_dependency |= settings->dependency;
 	if (settings->stop_signal)
 		set_stop_signal(s, n, settings->stop_signal);
 	if (settings->hostname) {
@@ -74,6 +76,7 @@ void node_setup_from_launch(struct sim *s, struct node *n)
 	struct err e = {0};
 
 	node_host(n)->stop_signal = SIGTERM;
+	node_host(n)->is_dependency = s->cfg->scenario && strvec_has(&s->cfg->scenario->dependencies, n->name);
 	node_settings_from_env(&settings, node_host(n)->launch->envp);
 	if (node_settings_check(&settings, &member, &e) < 0)
 		sim_verdict(s, CLASS_HARNESS, "node %s: its variable for %s: %s", n->name, member, e.msg);

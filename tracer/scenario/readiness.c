@@ -7,6 +7,7 @@
 #include "tracer/scenario/health.h"
 #include "tracer/scenario/post_start.h"
 #include "tracer/scenario/stage.h"
+#include "tracer/core/nodehost.h"
 
 struct progress {
 	struct health *health;
@@ -148,6 +149,7 @@ static void on_health(struct sim *s, struct node *n, const char *why)
 
 	if (!why) {
 		progress_named(r, n->name)->healthy = true;
+		node_host(n)->startup.awaits_health = false;
 		advance(r);
 	} else if (!stage_nodes_provoked(s)) {
 		sim_blame(s, n, "is unhealthy");
@@ -187,6 +189,7 @@ void readiness_node_up(struct readiness *r, const struct program *program, struc
 	if (program->service.health.wanted && (awaited || !p->must_complete))
 		p->health = health_begin(r->s, n, &program->service.health, on_health);
 	p->healthy = !p->health;
+	node_host(n)->startup.awaits_health = !p->healthy;
 	if (!p->health && awaited)
 		sim_verdict(r->s, CLASS_HARNESS,
 			    "a node waits until %s is healthy, but its image has no health check; give it a \"test\"",

@@ -7,6 +7,7 @@
 #include "tracer/preempt/watchdog.h"
 #include "tracer/switches/explain.h"
 #include "tracer/switches/profile.h"
+#include "tracer/core/nodehost.h"
 
 #include <sys/syscall.h>
 
@@ -83,6 +84,8 @@ void profile_load(struct sim *s, const struct task *t)
 	const struct hostproc *h = proc_host(t->thread->proc);
 	const struct profile_proc *proc = h->preempt->sync ? h->preempt->sync->profile : NULL;
 
+	if (!proc && !p->explains && node_is_dependency(t->thread->proc->node))
+		return;
 	if (!proc && (p->exhausted_ns || sim_elapsed_ns(s) < p->from_ns || !h->exe || h->vfork_parent ||
 		      h->patch->emulates || !preempt_could_race(s, t->thread->proc)))
 		return;

@@ -17,6 +17,7 @@
 #include "tracer/switches/explain.h"
 #include "tracer/switches/profile.h"
 #include "tracer/switches/state.h"
+#include "tracer/core/nodehost.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -139,7 +140,8 @@ static bool counts_for(struct sim *s, const struct switch_state *w, const struct
 
 	return w->seen < spec->last_pass && (!spec->thread || spec->thread == t->thread->tid) &&
 	       sim_elapsed_ns(s) >= spec->from_ns &&
-	       (!spec->node || !strcmp(spec->node, sim_node_of(s, t->thread->proc)->name));
+	       (spec->node ? !strcmp(spec->node, sim_node_of(s, t->thread->proc)->name)
+			   : !node_is_dependency(t->thread->proc->node));
 }
 
 void switch_settle(struct sim *s)
@@ -280,7 +282,7 @@ bool switch_arrive(struct sim *s, struct task *t, enum switch_at at)
 	const struct sync_state *y = s->preempt->sync;
 	struct switch_state *due = NULL;
 
-	if (y->profile)
+	if (y->profile && !node_is_dependency(t->thread->proc->node))
 		profile_arrive(s, at);
 	for (struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
 		if (w->spec.at == at && counts_for(s, w, t)) {

@@ -12,6 +12,7 @@
 #include "tracer/hooks/hooks.h"
 #include "tracer/watchpoints/memory_copy.h"
 #include "tracer/preempt/state.h"
+#include "tracer/core/nodehost.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -109,7 +110,7 @@ void stores_thread_starts(struct sim *s, const struct task *t)
 	struct stores *x = s->preempt->stores;
 	enum code_kind kind;
 
-	if (t->tid == t->tgid || !creator)
+	if (t->tid == t->tgid || !creator || node_is_dependency(p->node))
 		return;
 	kind = code_kind_of(s, creator);
 	if (kind == CODE_PLAIN)

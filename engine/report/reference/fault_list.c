@@ -52,8 +52,10 @@ static const char *level_text(const struct fault_kind *k)
 	case LEVEL_NONE:
 		return "only with -fault";
 	case LEVEL_NAMED:
-		return "in no preset";
+		return k->mild.setting ? "mild" : "in no preset";
 	default:
+		if (k->mild.setting)
+			return k->level == LEVEL_LIGHT ? "light, mild" : "default, mild";
 		return fault_level_name(k->level);
 	}
 }

@@ -209,6 +209,11 @@ static int service_stop_signal(struct parser *p, const json_t *j, void *to)
 	return json_take_text(p, j, &service_of(to)->settings.stop_signal);
 }
 
+static int service_dependency(struct parser *p, const json_t *j, void *to)
+{
+	return json_take_bool(p, j, &service_of(to)->settings.dependency);
+}
+
 static const struct field service_fields[] = {
 	{"healthcheck", service_health, "{\"test\": \"redis-cli ping\", \"interval\": \"1s\"}",
 	 .help = "a command that shows when the node is ready", .objects = &health_schema},
@@ -234,6 +239,9 @@ static const struct field service_fields[] = {
 		 "the sandbox. Any other source names a volume, which all programs with that name share."},
 	{"stop_signal", service_stop_signal, "\"SIGINT\"", .help = "the signal that asks it to end; default SIGTERM",
 	 .more = "The fault `stop` and the end of the run send it. `image` selects the image's `StopSignal`."},
+	{"dependency", service_dependency, "true", .help = "the node is not under test",
+	 .more = "Once it is up, it gets outages, restarts, delays and resets. It gets no faults of disks, clocks, syscalls "
+		 "or threads."},
 	{0},
 };
 
@@ -471,6 +479,8 @@ void service_to_json(const struct service *s, json_t *program)
 		json_object_set_new(program, "hostname", json_string(s->settings.hostname));
 	if (s->settings.stop_signal)
 		json_object_set_new(program, "stop_signal", json_string(s->settings.stop_signal));
+	if (s->settings.dependency)
+		json_object_set_new(program, "dependency", json_true());
 	set_strings(program, "aliases", &s->settings.aliases);
 	set_strings(program, "ports", &s->settings.ports);
 	set_strings(program, "volumes", &s->settings.volumes);

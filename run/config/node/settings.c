@@ -154,6 +154,8 @@ void node_settings_to_env(const struct node_settings *n, struct strvec *env)
 	put_words(env, "SIMRUN_STOP_SIGNAL", &n->stop_signal, n->stop_signal != NULL);
 	put_words(env, "SIMRUN_ALIASES", n->aliases.v, n->aliases.n);
 	put_words(env, "SIMRUN_PORTS", n->ports.v, n->ports.n);
+	if (n->dependency)
+		env_put(env, "SIMRUN_DEPENDENCY=1");
 }
 
 static char *get_text(char *const *env, const char *name)
@@ -174,10 +176,13 @@ static void get_words(struct strvec *out, char *const *env, const char *name)
 
 void node_settings_from_env(struct node_settings *out, char *const *env)
 {
+	const char *dependency = env_get(env, "SIMRUN_DEPENDENCY");
+
 	*out = (struct node_settings){.hostname = get_text(env, "SIMRUN_HOSTNAME"),
 				      .stop_signal = get_text(env, "SIMRUN_STOP_SIGNAL")};
 	get_words(&out->aliases, env, "SIMRUN_ALIASES");
 	get_words(&out->ports, env, "SIMRUN_PORTS");
+	out->dependency = dependency && *dependency && strcmp(dependency, "0") != 0;
 }
 
 void node_settings_clear(struct node_settings *n)

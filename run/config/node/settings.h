@@ -13,6 +13,7 @@
 struct node_settings {
 	char *hostname;    /* NULL: the node's name */
 	char *stop_signal; /* NULL: SIGTERM */
+	bool dependency;   /* it is not under test */
 	struct strvec aliases, ports, volumes;
 };
 

@@ -113,7 +113,7 @@ static void set_partition(struct fault_spec *entry, const struct profile *p, con
 			  struct rng *r)
 {
 	const uint64_t node = 1ull << f->node, clients = profile_peers(p, f->kind, f->node) & p->clients;
-	const uint64_t all = clients ? node | clients : p->targets[f->kind];
+	const uint64_t all = clients ? node | profile_peers(p, f->kind, f->node) : p->targets[f->kind];
 	const unsigned n = (unsigned)__builtin_popcountll(all);
 	const uint64_t way = rng_below(r, 10);
 	const uint64_t side = way < 3 && n > 3 ? node | random_subset(r, all & ~node, n / 2 - 1) : node;

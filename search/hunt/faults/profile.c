@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "vclock/clock.h"
+#include "run/config/plan/fault_harm.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -21,7 +22,7 @@ uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node)
 	/* A fault reaches a node that is no target only by naming it. */
 	const bool names_ends =
 		fault_kind_has(&fault_kinds[kind], "from") || fault_kind_has(&fault_kinds[kind], "groups");
-	const uint64_t clients = names_ends ? p->clients : 0;
+	const uint64_t clients = names_ends && (p->servers >> node & 1) ? p->clients : 0;
 	uint64_t peers = 0;
 
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
@@ -49,6 +50,7 @@ static bool is_client(const struct profile *p, unsigned node, const struct scena
 /*
  * If no two targets exchange packets, as with one server, the only links are those to the driver and the workloads. A
  * client that survives crashes and pauses of its server has the timeouts and retries that faults of its link need.
+ * The links from clients to a dependency always count, because the client library is under test.
  */
 static void find_clients(struct profile *p, const struct run_options *o)
 {
@@ -64,10 +66,19 @@ static void find_clients(struct profile *p, const struct run_options *o)
 			else if (is_client(p, i, &o->scenario))
 				clients |= 1ull << i;
 		}
-	for (unsigned i = 0; !targets_have_links && i < p->seen.run.nnodes; i++)
-		if (!plan_exempts(&o->faults.plan, p->seen.node[i].name))
-			p->clients |= clients & 1ull << i;
-	p->spares_clients = clients != p->clients;
+	for (unsigned target = 0; target < p->seen.run.nnodes; target++) {
+		const bool serves = !targets_have_links || p->seen.node[target].is_dependency;
+
+		p->servers |= (uint64_t)serves << target;
+		for (unsigned i = 0; is_link_target(p, target) && i < p->seen.run.nnodes; i++) {
+			if (!(clients >> i & 1) || !exchange_packets(p, target, i))
+				continue;
+			if (serves && !plan_exempts(&o->faults.plan, p->seen.node[i].name))
+				p->clients |= 1ull << i;
+			else
+				p->spares_clients = true;
+		}
+	}
 }
 
 static bool is_met(const struct profile *p, unsigned kind, unsigned node)
@@ -97,7 +108,7 @@ double profile_kind_weight(const struct fault_config *options, unsigned kind)
 {
 	const struct fault_kind *k = &fault_kinds[kind];
 	const struct fault_setting *set = &options->kind[kind];
-	const bool in_preset = options->by_default || (k->level != LEVEL_NONE && k->level <= options->preset);
+	const bool in_preset = options->by_default || fault_kind_in_preset(k, options->preset);
 	const double weight = in_preset && !set->off ? k->weight : 0;
 
 	return set->on ? MAX(weight, named_weight) : weight;

@@ -16,6 +16,7 @@ struct profile {
 	double weight[FAULT_KINDS_MAX];    /* how often to choose each kind; 0: not allowed, or without effect */
 	uint64_t targets[FAULT_KINDS_MAX]; /* bit i: the kind can affect node i */
 	uint64_t clients;    /* no targets, but faults of links may cut them off from the targets: see find_clients() */
+	uint64_t servers;    /* the targets whose links to those clients get faults */
 	bool spares_clients; /* some client exchanges packets with a target, and is not among those */
 	int64_t timeouts[OBSERVED_TIMEOUTS];
 	unsigned ntimeouts;

@@ -95,6 +95,9 @@ script 'n n1 gap 100 10000; n n2 gap 100 10000; wait; cat o.n1 o.n2'
 try 'pause: nothing runs, time goes on' "e['turns_held'] == 1" '^gap 100[0-9] ms, wall jumped 0 ms' -fault pause:node=n1,at=200ms,for=1s
 equal 'pause: the other node went on' "$(grep -cE '^gap 1[0-9] ms' a.out)" 1
 try 'pause of the thread that made a call' "e['turns_held'] == 1" '^gap 51[0-9] ms' -fault pause-thread:node=n2,call=clock_nanosleep,when=7,for=500ms
+script 'n n1 gap 1 900000; n n2 gap 1 1005000; wait; cat o.n1'
+try 'late-timer: meets the timer of another node' "e['timers_delayed'] == 1" '^gap 100[0-9] ms' -fault late-timer:node=n1,at=1ms
+try 'late-timer: but not beyond its limit' "e['timers_delayed'] == 1" '^gap 90[01] ms' -fault late-timer:node=n1,at=1ms,by=50ms
 script 'n n1 calls 1000; n n2 calls 1000; wait; cat o.n1 o.n2'
 try 'slow: each call takes longer' "e['calls_delayed'] > 900" '^took 1[0-9]{3} ms' -fault slow:node=n1,each=1ms,at=0s,for=10s
 script 'n n1 turns 2000; n n2 turns 2000; n n3 turns 2000; wait; cat o.n1'

@@ -247,7 +247,7 @@ static void test_config_default(void **state)
 static void test_config_errors(void **state)
 {
 	static const char *const bad[][2] = {
-		{"fire", "unknown faults 'fire'; expected none, light, default, heavy, or kinds"},
+		{"fire", "unknown faults 'fire'; expected none, mild, light, default, heavy, or kinds"},
 		{"crash,fire", "unknown faults 'fire'"},
 		{"", "unknown faults ''"},
 		{"errno", "errno cannot be injected at random; use -fault"},

@@ -257,7 +257,7 @@ struct verdict sys_listen(struct call *c)
 	auto_node_listens(c->sim, c->proc, s);
 	last_words_listen(c->sim, c->proc);
 	if (c->sim->observer)
-		observe_listen(c->sim, sim_node_of(c->sim, c->proc));
+		observe_listen(c->sim, c->proc);
 	net_adopt(c->proc->fds, before, c->proc->node);
 	sock_set_node(s, c->proc->node);
 	return REPLY(0);

@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# Nodes that are not under test: the ways to say so, and which faults they get.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+${CC:-gcc} -O1 -g -pthread -o web "$top/tests/search/mild/web.c" || exit 1
+
+rest='./web serve store & ./web ask anything'
+named=(sh -c "SIMRUN_NODE=db $rest")
+inner='"(power|disk-slow|clock-[a-z]*|leap|pause-thread|short|eintr|eagain|start-delay)":\{'
+
+kinds() { # NAME ARGUMENTS...: a run with many faults
+	succeeds "$1" simrun -json runs.json "${@:2:2}" -faults power:rate=1/s,downtime=1ms -faults clock-jump:rate=2/s \
+		-faults pause:rate=4/s,for=1ms "${@:4}"
+}
+spared() {
+	kinds "$@"
+	says "$1: it is paused" '"pause":\{' runs.json
+	silent "$1: its disk and clock are spared" "$inner" runs.json
+}
+
+kinds 'an ordinary node' -seed 1 sh -c "SIMRUN_DEPENDENCY=0 SIMRUN_NODE=db $rest"
+says 'an ordinary node: loses power' '"power":\{' runs.json
+spared 'the option' -dependency db -keep "${named[@]}"
+answers 0 'the option: its run replays' 'PASS' simrun replay .simrun/seed-1
+spared 'an unnamed server' -dependency web1 sh -c "$rest"
+spared 'the variable' -seed 1 sh -c "SIMRUN_DEPENDENCY=1 SIMRUN_NODE=db $rest"
+spared 'simrun start' -seed 1 sh -c "simrun start db -dependency $rest"
+echo '{"nodes": [{"name": "db", "dependency": true, "cmd": ["./web", "serve", "store"]}]}' >node.json
+spared 'a member of the node' -c node.json ./web ask anything
+echo '{"dependencies": ["db"]}' >list.json
+spared 'the list' -c list.json "${named[@]}"
+
+early='suppressed: the dependency is not up'
+for fault in crash:node=db 'partition:groups=db|driver,for=1ms'; do
+	answers 0 "$fault waits until it has loaded" "crash.*$early|partition.*$early" \
+		simrun -dependency db -fault "$fault,at=500ms" -fault pause:node=db,at=2s "${named[@]}"
+	succeeds "$fault, later" simrun -dependency db -fault "$fault,at=1500ms" -fault pause:node=db,at=5s "${named[@]}"
+	silent "$fault, later: fires" "(crash|partition).*$early"
+done
+answers 0 'its recovery is spared too' "second.*$early" simrun -dependency db -fault crash:node=db,at=2s,downtime=1ms \
+	-fault crash:id=second,node=db,at=2500ms "${named[@]}"
+sed 's/"dependency"/"healthcheck": {"test": "sleep 3", "interval": "100ms"}, &/' node.json >health.json
+answers 0 'faults wait for its health check' "crash.*$early" \
+	simrun -c health.json -fault crash:node=db,at=2s -fault pause:node=db,at=4s ./web ask anything
+silent 'and fire after it' "pause.*$early"
+
+answers 0 'a wrong name' "no node 'bd'; the nodes were: db" simrun -faults none -dependency db,bd "${named[@]}"
+answers 0 'a node that is never up' 'db never waited for input' simrun -dependency db sh -c 'SIMRUN_NODE=db sleep 1; true'
+answers 129 'an empty name' "invalid node name ''" simrun -dependency db, true
+answers 129 'the driver' 'the driver cannot be a dependency' simrun -dependency driver true
+
+exits 0 'a hunt' simrun hunt -j 1 -runs 60 -json runs.json -dependency db,bd "${named[@]}"
+says 'a hunt: reports the wrong name' "no node 'bd'"
+silent 'a hunt: spares its disk, clock and threads' "$inner" runs.json
+for kind in crash stop pause partition reset; do
+	says "a hunt: has $kind" "\"$kind\":\\{" runs.json
+done
+done_testing

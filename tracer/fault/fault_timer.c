@@ -1,0 +1,73 @@
+/*
+ * Late timers. Two timers race only if they fire within a round trip of each other, which a random delay almost never
+ * achieves. So a late timer waits for one of another process, as under the timer coalescing of a real kernel.
+ */
+#include "base/mem.h"
+#include "tracer/core/trace.h"
+#include "tracer/fault/fault_effects.h"
+#include "tracer/fault/fault_engine.h"
+
+enum { WAIT_SHARE = 4, LONE_DELAY_NS = 1000000, TRACED_MAX = 20 };
+
+bool fault_late_start(struct faults *fs, struct fault *f)
+{
+	struct nodehost *h = node_host(f->node);
+
+	if (h->late_timers)
+		return false;
+	h->late_timers = f;
+	return true;
+}
+
+void fault_late_stop(struct faults *fs, struct fault *f)
+{
+	node_host(f->node)->late_timers = NULL;
+}
+
+/* A thread of another process whose wait ends by then, or NULL. Short waits are mostly polls, so they weigh less. */
+static struct thread *choose_partner(struct fault *f, const struct thread *t, int64_t until_ns)
+{
+	struct thread *chosen = NULL;
+	uint64_t total = 0;
+
+	list_each(p, &t->kern->proc_list, struct proc, in_kern)
+		list_each(other, &p->threads, struct thread, in_proc) {
+			const uint64_t weight = 1 + (uint64_t)(other->timeout_ns / NS_PER_MS);
+
+			if (p == t->proc || !other->sleeps || !timer_armed(&other->deadline) ||
+			    other->deadline.at_ns > until_ns)
+				continue;
+			total += weight;
+			if (rng_below(&f->rng, total) < weight)
+				chosen = other;
+		}
+	return chosen;
+}
+
+bool fault_defers_deadline(struct kern *k, struct thread *t)
+{
+	struct sim *s = k->host;
+	struct fault *f = s->faults ? node_host(sim_node_of(s, t->proc))->late_timers : NULL;
+	const int64_t now_ns = k->clock.now_ns;
+	struct thread *partner;
+	int64_t most_ns, by_ns;
+
+	if (!f || !t->sleeps || t->timeout_ns < NS_PER_MS)
+		return false;
+	most_ns = MIN(fault_spec_number(&f->spec, "by"), t->timeout_ns / WAIT_SHARE);
+	partner = choose_partner(f, t, vclock_add(now_ns, most_ns));
+	by_ns = partner ? partner->deadline.at_ns - now_ns
+			: rng_range(&f->rng, 1, MIN(most_ns, (int64_t)LONE_DELAY_NS));
+	if (by_ns <= 0)
+		return false;
+	thread_wait_until(k, t, vclock_add(now_ns, by_ns));
+	t->timeout_ns = 0;
+	fault_did(f, EFFECT_TIMERS_DELAYED, 1);
+	if (!partner)
+		return true;
+	partner->timeout_ns = 0;
+	if (f->told++ < TRACED_MAX)
+		sim_event(s, t->proc, "fault %s: a timer fires %.6fs late, together with one of %s", f->spec.id,
+			  (double)by_ns / NS_PER_S, sim_node_of(s, partner->proc)->name);
+	return true;
+}
