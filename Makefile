@@ -10,7 +10,7 @@ B := build$(if $(SAN),-san)
 # Warnings stop developers (a git checkout), never users who build a release.
 WERROR := $(if $(wildcard .git),-Werror)
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wno-unused-parameter $(WERROR)
-LIBS := -lseccomp -lunwind-x86_64 -lunwind -lcap -ljansson -lxxhash -lZydis -lm
+LIBS := -lseccomp -lunwind-x86_64 -lunwind -lcap -ljansson -lxxhash -lZydis -lexpat -lm
 CFLAGS ?= $(if $(SAN),-O1,-O2) -g
 comma := ,
 SANFLAGS := $(if $(SAN),-fsanitize=address$(comma)undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer -DSIMRUN_SAN)

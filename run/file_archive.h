@@ -14,7 +14,7 @@
 enum file_change { FILE_CREATED, FILE_CHANGED, FILE_DELETED };
 
 /* What an entry is for. Values from 0 are indexes of -copy-out patterns. */
-enum { FOR_RUNDIR = -1, FOR_COPY_ARGS = -2, FOR_NOTICE = -3 };
+enum { FOR_RUNDIR = -1, FOR_COPY_ARGS = -2, FOR_NOTICE = -3, FOR_TEST_REPORT = -4 };
 
 struct file_entry {
 	int purpose;

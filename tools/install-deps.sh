@@ -14,7 +14,7 @@ set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 
 build=(gcc make libc6-dev libseccomp-dev libunwind-dev libcap-dev libjansson-dev libxxhash-dev libzydis-dev libdw-dev
-	libelf-dev libiberty-dev libarchive-dev nettle-dev dpkg-dev sqlite3)
+	libelf-dev libiberty-dev libarchive-dev nettle-dev libexpat1-dev dpkg-dev sqlite3)
 test=(libcmocka-dev ca-certificates git curl procps iproute2 bsdextrautils bsdutils netcat-openbsd openssl perl python3
 	zstd musl python3-numpy libopenblas0-pthread
 	python3-pip python3-setuptools python3-wheel python3-yaml python3-pytest python3-pytest-xdist

@@ -118,7 +118,7 @@ bool copy_out_files(const struct run_options *o, const struct run_config *cfg, j
 		if (f.purpose == FOR_NOTICE)
 			say(&c, "the run wrote '", f.path,
 			    "', which its arguments name, but the file is discarded; -copy-args copies it to the host");
-		else if (f.purpose != FOR_RUNDIR)
+		else if (f.purpose != FOR_RUNDIR && f.purpose != FOR_TEST_REPORT)
 			copy_entry(&c, &r, &f);
 	}
 	if (c.errors > ERRORS_SHOWN)

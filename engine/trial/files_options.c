@@ -137,11 +137,12 @@ int files_options_prepare(struct run_options *o, struct err *e)
 struct files_request *files_request_new(const struct run_options *o, bool rundir, struct err *e)
 {
 	const struct files_options *f = &o->files;
-	const bool copies = f->patterns.n || f->copy_args;
+	const bool copies = f->patterns.n || f->copy_args || f->test_reports;
 	struct files_request r = {
 		.when_passing = o->keep,
 		.patterns = &f->patterns,
 		.copy_args = f->copy_args,
+		.test_reports = f->test_reports,
 		.notice_args = rundir && !f->many,
 		.exec = f->exec,
 	};

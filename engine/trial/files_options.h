@@ -13,6 +13,7 @@ struct files_options {
 	bool max_given;
 	struct strvec patterns, dests; /* of each -copy-out; a destination is absolute, or "" */
 	bool copy_args;
+	bool test_reports; /* see struct files_request */
 	struct exec_request exec;
 	bool many;       /* there is more than one seed */
 	uint64_t stored; /* bytes in the run directories so far */

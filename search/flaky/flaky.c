@@ -73,16 +73,6 @@ static int check_known(struct flaky *f, struct err *e)
 
 /* ---- the tests ---- */
 
-static void pass_variables(const struct flaky *f, struct listed_test *test)
-{
-	char *names = xstrdup(f->runner->variables), *rest = NULL;
-
-	for (char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest))
-		if (getenv(name))
-			strvec_add(&test->env, name);
-	free(names);
-}
-
 /* The tests that were listed in spite of an error are still hunted. */
 static int list_tests(struct flaky *f, struct err *e)
 {
@@ -92,10 +82,10 @@ static int list_tests(struct flaky *f, struct err *e)
 	reporter_say(&f->en.reporter, "%s the tests natively, outside the simulation, with %s\n",
 		     f->runner->builds ? "building and listing" : "listing", f->runner->name);
 	signal(SIGCHLD, SIG_DFL); /* or wait(2) would not report the ends of children */
-	if (f->runner->list(l, e) < 0)
+	if (runner_list(f->runner, l, e) < 0)
 		return -1;
-	if (f->runner->left_out)
-		reporter_say(&f->en.reporter, "left out: %s\n", f->runner->left_out);
+	for (size_t i = 0; i < l->left_out.n; i++)
+		reporter_say(&f->en.reporter, "left out: %s\n", l->left_out.v[i]);
 	if (l->output.len) {
 		reporter_say(&f->en.reporter, "%s%s", l->output.data,
 			     l->output.data[l->output.len - 1] == '\n' ? "" : "\n");
@@ -119,7 +109,6 @@ static void take_shard(struct flaky *f)
 		if (!listed->problem && shard->count && runnable++ % shard->count + 1 != shard->number)
 			continue;
 		f->n++;
-		pass_variables(f, listed);
 		*test = (struct test_record){.listed = listed,
 					     .result = listed->problem ? TEST_CANNOT_RUN : TEST_NOT_REACHED,
 					     .finished = listed->problem};

@@ -106,7 +106,7 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 		return false;
 	}
 	test->result = result;
-	test->listed = listed = listing_add(l, NULL, NULL, name);
+	test->listed = listed = listing_add_name(l, name);
 	if (flag(j, "has_suite")) /* the report asks only whether there is a command */
 		strvec_add(&listed->suite, "");
 	load_text(&test->reason, json_object_get(j, "reason"));

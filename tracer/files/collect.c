@@ -220,6 +220,19 @@ static void add_for_pattern(struct sim *s, const struct changes *all, size_t i)
 		warn(s, "-copy-out", patterns->v[i], "it matches no file that the run created or changed");
 }
 
+static void add_test_reports(struct sim *s, const struct changes *all)
+{
+	enum { REPORT_BYTES_MAX = 64 << 20 };
+
+	for (const struct change *c = all->v; c < all->v + all->n; c++) {
+		const char *suffix = strrchr(c->entry.path, '.');
+
+		if (suffix && !strcmp(suffix, ".xml") && c->entry.change != FILE_DELETED && S_ISREG(c->entry.mode) &&
+		    c->entry.size <= REPORT_BYTES_MAX)
+			add_copy(s, c, FOR_TEST_REPORT, "");
+	}
+}
+
 /* ---- discarded results ---- */
 
 static bool was_written(struct sim *s, const char *path)
@@ -270,6 +283,8 @@ static void collect(struct sim *s, bool rundir)
 	/* Before the size limit gives entries a reason. */
 	for (size_t i = 0; i < s->files->n; i++)
 		add_for_pattern(s, &all, i);
+	if (s->cfg->files->test_reports)
+		add_test_reports(s, &all);
 	if (rundir)
 		add_for_rundir(s, &all);
 	changes_clear(&all);
@@ -287,7 +302,7 @@ void files_collect(struct sim *s)
 		return;
 	kept = want->when_passing || verdict_status(res->cls) != STATUS_PASS || res->matched_output;
 	if (!run_wants_restart(res)) {
-		if (f->n || (kept && want->max_bytes))
+		if (f->n || want->test_reports || (kept && want->max_bytes))
 			collect(s, kept && want->max_bytes);
 		else if (!kept && want->notice_args)
 			notice_arguments(s);

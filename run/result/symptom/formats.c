@@ -136,14 +136,21 @@ static bool has_test(const struct symptom *list, size_t n, const char *test)
 	return false;
 }
 
+bool formats_failing_test_at(const struct printed *p, size_t at, struct symptom *out)
+{
+	for (const struct format *f = formats; f < formats + ARRAY_LEN(formats); f++)
+		if (f->flags & IS_TEST && read_at(f, p, at, out))
+			return true;
+	return false;
+}
+
 size_t formats_failing_tests(const struct printed *p, struct symptom out[SYMPTOMS_MAX])
 {
 	size_t n = 0;
 
-	for (size_t at = 0; at < p->n; at++)
-		for (const struct format *f = formats; f < formats + ARRAY_LEN(formats) && n < SYMPTOMS_MAX; f++)
-			if (f->flags & IS_TEST && read_at(f, p, at, &out[n]) && !has_test(out, n, out[n].test))
-				n++;
+	for (size_t at = 0; at < p->n && n < SYMPTOMS_MAX; at++)
+		if (formats_failing_test_at(p, at, &out[n]) && !has_test(out, n, out[n].test))
+			n++;
 	return n;
 }
 

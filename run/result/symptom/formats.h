@@ -16,6 +16,8 @@ bool formats_last_report(const struct printed *p, size_t last_lines, struct symp
 size_t formats_logged_exception(const struct printed *p);
 /* The first report of any runtime that begins within a few lines after line `from`. */
 bool formats_report_at(const struct printed *p, size_t from, struct symptom *out);
+/* The failing test that line `at` names. */
+bool formats_failing_test_at(const struct printed *p, size_t at, struct symptom *out);
 /* The failing tests, each once, in the order of the output. Returns their number. */
 size_t formats_failing_tests(const struct printed *p, struct symptom out[SYMPTOMS_MAX]);
 /* Whether a test runner's summary says that it skipped every test. */

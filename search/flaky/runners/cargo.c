@@ -1,9 +1,11 @@
 /* cargo test, with the standard test harness. Its programs stay in the target directory. */
+#include "base/env.h"
 #include "base/mem.h"
 #include "run/config/json_text.h"
 #include "search/flaky/runners/intercept.h"
 #include "search/flaky/runners/runner.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,7 +22,7 @@ static bool recognizes(char *const *command)
 	return program_is(command[0], "cargo") && subcommand && !strcmp(subcommand, "test");
 }
 
-static void add_variables(struct listed_test *test, const struct test_program *program)
+static void add_variables(struct strvec *env, const struct test_program *program)
 {
 	static const char *const prefixes[] = {"CARGO_MANIFEST_", "CARGO_PKG_NAME=", "CARGO_PKG_VERSION=",
 					       "CARGO_BIN_EXE_",  "OUT_DIR=",        "LD_LIBRARY_PATH="};
@@ -28,17 +30,16 @@ static void add_variables(struct listed_test *test, const struct test_program *p
 	for (size_t i = 0; i < program->env.n; i++)
 		for (size_t k = 0; k < ARRAY_LEN(prefixes); k++)
 			if (starts_with(program->env.v[i], prefixes[k]))
-				strvec_add(&test->env, program->env.v[i]);
+				strvec_add(env, program->env.v[i]);
 }
 
 /* The user's filters have done their work in the listing. */
-static void add_command(struct strvec *argv, const struct test_program *program, const char *option)
+static void add_command(struct strvec *argv, const struct test_program *program)
 {
 	strvec_add(argv, program->argv.v[0]);
 	for (size_t i = 1; i < program->argv.n; i++)
 		if (!strcmp(program->argv.v[i], "--ignored") || !strcmp(program->argv.v[i], "--include-ignored"))
 			strvec_add(argv, program->argv.v[i]);
-	strvec_add(argv, option);
 }
 
 /* The package's directory, and the name of the target without its hash. */
@@ -50,21 +51,42 @@ static char *target_name(const struct test_program *program)
 	return xasprintf("%s%s%.*s", dir, *dir ? "/" : "", (int)(hash ? (size_t)(hash - file) : strlen(file)), file);
 }
 
-static void list_target(struct listing *l, const struct test_program *program)
+/* Tests for which the user asks for one thread are not meant to run at the same time. */
+static void add_unit(struct listing *l, const struct test_program *program, const char *target)
 {
-	char *target = target_name(program), *rest = NULL;
+	const char *threads = env_get(program->env.v, "RUST_TEST_THREADS");
+	struct test_unit *unit = listing_add_unit(l, program->dir, target, 0);
+
+	for (char *const *word = program->argv.v + 1; *word; word++) {
+		if (option_length(word, "--test-threads"))
+			threads = strchr(*word, '=') ? strchr(*word, '=') + 1 : word[1];
+		unit->is_filtered = true;
+	}
+	if (!word_in(threads, "1"))
+		unit->flags |= UNIT_PARALLEL;
+	if (file_mentions(program->argv.v[0], "shuffle-seed"))
+		unit->flags |= UNIT_SHUFFLES;
+	add_command(&unit->argv, program);
+	add_variables(&unit->env, program);
+}
+
+/* Returns whether the program has answered as a harness does. */
+static bool list_harness(struct listing *l, const struct test_program *program, const char *target)
+{
 	struct strvec argv = {0};
 	struct buf lines = {0};
-	bool has_harness;
+	char *rest = NULL;
+	bool answered;
 
-	/* A quiet harness without tests would print nothing, as a program without a harness may. */
+	/* A quiet harness without tests would print nothing. */
 	for (char *const *word = program->argv.v; *word; word++)
-		if (strcmp(*word, "--quiet") != 0 && strcmp(*word, "-q") != 0)
+		if (!word_in(*word, "--quiet -q"))
 			strvec_add(&argv, *word);
 	strvec_add(&argv, "--list");
 	listing_run(l,
 		    (struct native_command){.argv = &argv, .dir = program->dir, .env = &program->env, .out = &lines});
-	has_harness = strstr(lines.data, ": test\n") || strstr(lines.data, " benchmark");
+	answered = strstr(lines.data, ": test\n") || strstr(lines.data, " benchmark");
+	add_unit(l, program, target);
 	for (char *line = strtok_r(lines.data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
 		char *kind = strrchr(line, ':');
 		struct listed_test *test;
@@ -72,22 +94,28 @@ static void list_target(struct listing *l, const struct test_program *program)
 		if (!kind || strcmp(kind, ": test") != 0)
 			continue;
 		*kind = 0;
-		test = listing_add(l, program->dir, target, line);
-		add_command(&test->argv, program, "--exact");
-		strvec_add(&test->argv, line);
-		add_command(&test->suite, program, "--test-threads=1");
-		test->passed = regex_around("^test ", line, "( - should panic)? \\.\\.\\. ok");
-		add_variables(test, program);
-	}
-	if (!has_harness) { /* harness = false: the program is one test */
-		struct listed_test *test = listing_add(l, program->dir, NULL, target);
-
-		test->may_be_left_out = true;
-		words_add(&test->argv, program->argv.v);
-		add_variables(test, program);
+		test = listing_add(l, target, line);
+		add_command(&test->argv, program);
+		words_add(&test->argv, (char *[]){"--exact", line, NULL});
+		add_variables(&test->env, program);
 	}
 	buf_clear(&lines);
 	strvec_clear(&argv);
+	return answered;
+}
+
+/* With harness = false, the program is one test, which --list would run. The symbol is for a shared libtest. */
+static void list_target(struct listing *l, const struct test_program *program)
+{
+	char *target = target_name(program);
+
+	if (!file_mentions(program->argv.v[0], "test-threads|test_main_static") || !list_harness(l, program, target)) {
+		struct listed_test *test = listing_add_opaque(l, program->dir, target);
+
+		test->may_be_left_out = true;
+		words_add(&test->unit->argv, program->argv.v);
+		add_variables(&test->unit->env, program);
+	}
 	free(target);
 }
 
@@ -120,6 +148,8 @@ static int list(struct listing *l, struct err *e)
 		strvec_add(&argv, l->command[i]);
 	strvec_add(&argv, "--config");
 	words_addf(&argv, "target.x86_64-unknown-linux-gnu.runner=%s", runner);
+	strvec_add(&argv, "--config"); /* for any other target, whose tests would run natively */
+	words_addf(&argv, "target.'cfg(all())'.runner=%s", runner);
 	if (!selects_targets(l->command))
 		strvec_add(&argv, "--tests");
 	words_add(&argv, l->command + subcommand + 1);
@@ -131,5 +161,26 @@ static int list(struct listing *l, struct err *e)
 	return 0;
 }
 
-const struct runner cargo_runner = {"cargo test", true, "RUST_BACKTRACE RUST_LOG RUST_MIN_STACK",
-				    recognizes,   list, "documentation tests"};
+static void select_tests(const struct choice *c, struct unit_command *command)
+{
+	if (c->serial || !(c->unit->flags & UNIT_PARALLEL))
+		strvec_add(&command->argv, "--test-threads=1");
+	if (c->shuffle) {
+		strvec_add(&command->env, "RUSTC_BOOTSTRAP=1"); /* lets a stable libtest take the option */
+		strvec_add(&command->argv, "-Zunstable-options");
+		words_addf(&command->argv, "--shuffle-seed=%" PRIu32, c->shuffle);
+	}
+	if (!c->all || (c->unit->is_filtered && !c->unfiltered)) {
+		strvec_add(&command->argv, "--exact");
+		choice_add_ids(c, &command->argv);
+	}
+}
+
+const struct runner cargo_runner = {"cargo test",
+				    true,
+				    "RUST_BACKTRACE RUST_LOG RUST_MIN_STACK",
+				    recognizes,
+				    list,
+				    select_tests,
+				    .progress = PROGRESS_LIBTEST,
+				    .left_out = "documentation tests"};

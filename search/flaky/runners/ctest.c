@@ -5,9 +5,14 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+/* A script, or a command after a build, would run natively in spite of --show-only. */
 static bool recognizes(char *const *command)
 {
+	for (char *const *word = command; *word; word++)
+		if (word_in(*word, "-S -SP --script --script-new-process --build-and-test"))
+			return false;
 	return program_is(command[0], "ctest");
 }
 
@@ -43,27 +48,25 @@ static void add_strings(struct strvec *to, const json_t *array)
 			strvec_add(to, json_string_value(json_array_get(array, i)));
 }
 
+/* Each test is a process, and so a unit. */
 static void add_test(struct listing *l, const json_t *j, const char *name)
 {
 	const bool direct = !needs_ctest(j);
-	struct listed_test *test =
-		listing_add(l, direct ? json_string_value(property(j, "WORKING_DIRECTORY")) : NULL, NULL, name);
-	char *only = regex_around("^", name, "$");
+	const char *dir = direct ? json_string_value(property(j, "WORKING_DIRECTORY")) : NULL;
+	struct test_unit *unit = listing_add_opaque(l, dir, name)->unit;
+	char *only = regex_around("^", name, "$"), *cwd = getcwd(NULL, 0);
 
-	if (!json_array_size(json_object_get(j, "command"))) {
-		test->problem = xstrdup("its program does not exist; build the project first");
-	} else if (direct) {
-		add_strings(&test->argv, json_object_get(j, "command"));
-		add_strings(&test->env, property(j, "ENVIRONMENT"));
+	if (direct) {
+		add_strings(&unit->argv, json_object_get(j, "command"));
+		add_strings(&unit->env, property(j, "ENVIRONMENT"));
 	} else {
-		words_add(&test->argv, l->command);
-		strvec_add(&test->argv, "--output-on-failure");
-		strvec_add(&test->argv, "-R");
-		strvec_add(&test->argv, only);
+		words_add(&unit->argv, l->command);
+		words_add(&unit->argv, (char *[]){"--output-on-failure", "-R", only, NULL});
 	}
-	words_add(&test->suite, l->command);
-	test->suite_is_command = true;
-	test->passed = regex_around("Test +#[0-9]+: ", name, " \\.* +Passed");
+	if (*unit->dir && cwd)
+		words_add(&unit->all, (char *[]){"env", "-C", cwd, NULL});
+	words_add(&unit->all, l->command);
+	free(cwd);
 	free(only);
 }
 
@@ -83,8 +86,12 @@ static int list(struct listing *l, struct err *e)
 		const json_t *test = json_array_get(tests, i);
 		const char *name = json_string_value(json_object_get(test, "name"));
 
-		if (name && !json_is_true(property(test, "DISABLED")))
+		if (!name || json_is_true(property(test, "DISABLED")))
+			continue;
+		if (json_array_size(json_object_get(test, "command")))
 			add_test(l, test, name);
+		else
+			listing_add_problem(l, name, "its program does not exist; build the project first");
 	}
 	json_decref(all);
 	buf_clear(&text);
@@ -92,4 +99,4 @@ static int list(struct listing *l, struct err *e)
 	return 0;
 }
 
-const struct runner ctest_runner = {"ctest", false, "LD_LIBRARY_PATH", recognizes, list, NULL};
+const struct runner ctest_runner = {"ctest", false, "LD_LIBRARY_PATH", recognizes, list, .progress = PROGRESS_CTEST};

@@ -3,6 +3,7 @@
 #include "search/flaky/runners/intercept.h"
 #include "search/flaky/runners/runner.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -80,11 +81,10 @@ static void list_matches(struct listing *l, const struct test_program *program, 
 
 		if (!is_test_name(name))
 			continue;
-		test = listing_add(l, program->dir, listing_relative(program->dir), name);
+		test = listing_add(l, listing_relative(program->dir), name);
 		only = xasprintf("^%s$%s", name, pattern + strlen(top));
 		add_command(&test->argv, program, "-test.run", only);
-		add_command(&test->suite, program, "-test.run", "");
-		test->passed = regex_around("--- PASS: ", name, " \\(");
+		test->subtest_filter = pattern[strlen(top)] ? xstrdup(pattern + strlen(top)) : NULL;
 		test->may_be_left_out = *flag_value(program, "-test.skip=");
 		free(only);
 	}
@@ -93,12 +93,38 @@ static void list_matches(struct listing *l, const struct test_program *program, 
 	strvec_clear(&argv);
 }
 
+/* A native command builds the package again, so that it also checks a fix. */
+static void add_unit(struct listing *l, const struct test_program *program)
+{
+	struct test_unit *unit =
+		listing_add_unit(l, program->dir, listing_relative(program->dir), UNIT_SHUFFLES | UNIT_PARALLEL);
+
+	words_add(&unit->argv, (char *[]){program->argv.v[0], "-test.v", NULL});
+	words_add(&unit->native, (char *[]){l->command[0], "test", "-count=1", NULL});
+	for (char *const *word = l->command; *word; word++)
+		for (size_t i = 0;
+		     i < word_in(*word, "-race -asan -msan") + option_length(word, "-tags -mod -gcflags -ldflags -vet");
+		     i++)
+			strvec_add(&unit->native, word[i]);
+	for (char *const *word = program->argv.v + 1; *word; word++) {
+		if (is_dropped(*word) || starts_with(*word, "-test.shuffle=") || starts_with(*word, "-test.failfast"))
+			continue;
+		strvec_add(&unit->argv, *word);
+		if (!word_in(*word, "-test.paniconexit0 -test.timeout=10m0s") &&
+		    !starts_with(*word, "-test.outputdir="))
+			strvec_add(&unit->native, *word);
+	}
+	if (*flag_value(program, "-test.run="))
+		words_addf(&unit->all, "-test.run=%s", flag_value(program, "-test.run="));
+}
+
 /* Each alternative of -run selects its own subtests. A test that two of them select is listed twice. */
 static void list_package(struct listing *l, const struct test_program *program)
 {
 	const char *pattern = flag_value(program, "-test.run=");
 	const bool has_subtests = pattern[length_before(pattern, '/')];
 
+	add_unit(l, program);
 	do {
 		const size_t n = has_subtests ? length_before(pattern, '|') : strlen(pattern);
 		char *alternative = xstrndup(pattern, n);
@@ -116,7 +142,7 @@ static int list(struct listing *l, struct err *e)
 	char *script;
 
 	for (char *const *word = l->command; *word; word++)
-		if (!strcmp(*word, "-c") || !strcmp(*word, "-exec") || starts_with(*word, "-exec="))
+		if (word_in(*word, "-c --c") || option_length(word, "-exec --exec"))
 			return err_set(e, 0, "go test %s does not start the tests itself; remove that flag", *word);
 	script = listing_write(l, "intercept.sh", intercept_sh, e);
 	if (!script)
@@ -136,4 +162,57 @@ static int list(struct listing *l, struct err *e)
 	return 0;
 }
 
-const struct runner go_runner = {"go test", true, "GODEBUG GORACE LD_LIBRARY_PATH", recognizes, list, NULL};
+/* An alternative of -run has one expression for each level of subtests. */
+static void add_alternative(struct buf *pattern, const struct listed_test *test)
+{
+	char *quoted = regex_around("|^", test->id, "$");
+
+	for (const char *at = quoted; *at; at++)
+		buf_addf(pattern, *at == '/' ? "$%c^" : "%c", *at);
+	buf_adds(pattern, test->subtest_filter ? test->subtest_filter : "");
+	free(quoted);
+}
+
+/* Whole tests share one alternative, because Go compiles every alternative again for each test. */
+static void add_pattern(const struct choice *c, struct strvec *argv)
+{
+	struct buf whole = {0}, pattern = {0};
+
+	for (size_t i = 0; i < c->n; i++) {
+		if (c->tests[i]->parent || c->tests[i]->subtest_filter)
+			add_alternative(&pattern, c->tests[i]);
+		else
+			buf_addf(&whole, "|%s", c->tests[i]->id);
+	}
+	if (whole.len)
+		buf_addf(&pattern, "|^(%s)$", whole.data + 1);
+	words_addf(argv, "-test.run=%s", pattern.len ? pattern.data + 1 : "^$");
+	buf_clear(&whole);
+	buf_clear(&pattern);
+}
+
+/* The flags go before the user's, because the program reads none after an argument of -args. */
+static void select_tests(const struct choice *c, struct unit_command *command)
+{
+	const size_t head = c->native ? command->argv.n : 1;
+	struct strvec argv = {0};
+
+	for (size_t i = 0; i < head; i++)
+		strvec_add(&argv, command->argv.v[i]);
+	if (!c->all)
+		add_pattern(c, &argv);
+	else if (!c->unfiltered)
+		words_add(&argv, c->unit->all.v);
+	if (c->shuffle)
+		words_addf(&argv, "-test.shuffle=%" PRIu32, c->shuffle);
+	if (c->serial)
+		strvec_add(&argv, "-test.parallel=1");
+	for (char *const *word = command->argv.v + head; *word; word++)
+		if (!c->serial || !starts_with(*word, "-test.parallel="))
+			strvec_add(&argv, *word);
+	strvec_clear(&command->argv);
+	command->argv = argv;
+}
+
+const struct runner go_runner = {"go test", true,         "GODEBUG GORACE LD_LIBRARY_PATH", recognizes,
+				 list,      select_tests, .selects_subtests = true,         .progress = PROGRESS_GO};

@@ -1,29 +1,19 @@
 /* A program that is linked with GoogleTest. */
 #include "base/mem.h"
-#include "base/whole_file.h"
 #include "run/host_files/program_search.h"
 #include "search/flaky/runners/runner.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-static bool contains(const struct buf *content, const char *text)
-{
-	return content->len && memmem(content->data, content->len, text, strlen(text));
-}
 
 /* Any other program would run natively if it were asked for its tests. The symbol is for a shared GoogleTest. */
 static bool recognizes(char *const *command)
 {
 	char *path = find_program(command[0], environ);
-	struct buf content = {0};
-	bool found;
+	const bool found = path && file_mentions(path, "written using Google Test|MakeAndRegisterTestInfo");
 
-	if (path)
-		whole_file_read(AT_FDCWD, path, &content, SIZE_MAX);
-	found = contains(&content, "written using Google Test") || contains(&content, "MakeAndRegisterTestInfo");
-	buf_clear(&content);
 	free(path);
 	return found;
 }
@@ -31,14 +21,11 @@ static bool recognizes(char *const *command)
 static void add_test(struct listing *l, const char *suite, const char *name)
 {
 	char *full = xasprintf("%s%s", suite, name);
-	struct listed_test *test = listing_add(l, NULL, NULL, full);
+	struct listed_test *test = listing_add(l, NULL, full);
 
 	words_add(&test->argv, l->command);
 	words_addf(&test->argv, "--gtest_filter=%s", full);
-	words_add(&test->suite, l->command);
-	strvec_add(&test->suite, "--gtest_filter=*");
 	test->may_be_left_out = starts_with(name, "DISABLED_") || strstr(suite, "DISABLED_");
-	test->passed = regex_around("\\[       OK \\] ", full, "( |$)");
 	free(full);
 }
 
@@ -50,6 +37,7 @@ static int list(struct listing *l, struct err *e)
 	const char *suite = NULL;
 	char *rest = NULL;
 
+	words_add(&listing_add_unit(l, NULL, l->command[0], UNIT_SHUFFLES)->argv, l->command);
 	words_add(&argv, l->command);
 	strvec_add(&argv, "--gtest_list_tests");
 	listing_run(l, (struct native_command){.argv = &argv, .out = &lines});
@@ -68,4 +56,25 @@ static int list(struct listing *l, struct err *e)
 	return 0;
 }
 
-const struct runner googletest_runner = {"a GoogleTest program", false, "LD_LIBRARY_PATH", recognizes, list, NULL};
+static void select_tests(const struct choice *c, struct unit_command *command)
+{
+	enum { SEEDS = 99999 };
+	struct buf filter = {0};
+
+	buf_adds(&filter, c->unfiltered ? "--gtest_filter=*" : "--gtest_filter=");
+	for (size_t i = 0; !c->all && i < c->n; i++)
+		buf_addf(&filter, "%s%s", i ? ":" : "", c->tests[i]->id);
+	if (!c->all || c->unfiltered)
+		strvec_add(&command->argv, filter.data);
+	for (char *const *word = c->unit->argv.v; *word; word++)
+		if (starts_with(*word, "--gtest_brief") || starts_with(*word, "--gtest_fail_fast"))
+			words_addf(&command->argv, "%.*s=0", (int)strcspn(*word, "="), *word);
+	words_addf(&command->argv, "--gtest_shuffle=%d", !!c->shuffle);
+	if (c->shuffle)
+		words_addf(&command->argv, "--gtest_random_seed=%" PRIu32, 1 + c->shuffle % SEEDS);
+	buf_clear(&filter);
+}
+
+const struct runner googletest_runner = {
+	"a GoogleTest program",         false, "LD_LIBRARY_PATH", recognizes, list, select_tests,
+	.progress = PROGRESS_GOOGLETEST};

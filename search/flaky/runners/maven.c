@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define QUICK_JVM "-XX:TieredStopAtLevel=1"
+
 /* Surefire insists on the name bin/java. It takes the script's end for a crash, which --fail-never forgives. */
 static const char jvm_script[] =
 	"#!/bin/sh\n"
@@ -17,11 +19,24 @@ static const char jvm_script[] =
 	"mkdir -p " KEPT_DIR "\n"
 	"[ -e " KEPT_DIR "/.gitignore ] || echo '*' >" KEPT_DIR "/.gitignore\n"
 	"exec 2>>\"$SIMRUN_LISTING/errors\" >&2\n"
-	"cmp -s \"$SIMRUN_LISTING/SimrunLauncher.java\" " KEPT_DIR "/SimrunLauncher.java || {\n"
-	"\t\"${bin}javac\" -d " KEPT_DIR " \"$SIMRUN_LISTING/SimrunLauncher.java\"\n"
-	"\tcp \"$SIMRUN_LISTING/SimrunLauncher.java\" " KEPT_DIR "\n"
-	"}\n"
-	"exec \"${bin}java\" -cp " KEPT_DIR " SimrunLauncher list \"$@\"\n";
+	"\"${bin}java\" " QUICK_JVM " -cp \"$SIMRUN_LISTING\" SimrunLauncher list \"$@\"\n"
+	"for class in \"$SIMRUN_LISTING\"/Simrun[LJ]*.class; do\n"
+	"\tcmp -s \"$class\" \"" KEPT_DIR "/${class##*/}\" || cp \"$class\" " KEPT_DIR "\n"
+	"done\n"
+	"rm -f " KEPT_DIR "/SimrunLauncher.java\n"; /* release 0.2.0 left it, and checks of licences reject it */
+
+/* Its argument is Maven's program. The extension needs the libraries of that very Maven. */
+static const char compile_script[] =
+	"set -e\n"
+	"home=$(\"$1\" --batch-mode --version | sed -n 's/^Maven home: //p')\n"
+	"cd \"$SIMRUN_LISTING\"\n"
+	"\"${SIMRUN_JDK:+$SIMRUN_JDK/bin/}javac\" -J" QUICK_JVM " -proc:none -cp \"$home/lib/*\" -d . "
+	"SimrunExtension.java SimrunLauncher.java\n";
+
+static const char components_xml[] =
+	"<component-set><components><component><role>org.apache.maven.AbstractMavenLifecycleParticipant</role>"
+	"<role-hint>simrun</role-hint><implementation>SimrunExtension</implementation></component></components>"
+	"</component-set>\n";
 
 static bool recognizes(char *const *command)
 {
@@ -42,32 +57,55 @@ static void keep_errors(struct listing *l, struct buf *log)
 	free(errors);
 }
 
+/* Only the extension knows the phase simrun-list, so Maven stops if it has not loaded that. */
+static void add_command(const struct listing *l, struct strvec *argv)
+{
+	words_add(argv, l->command);
+	words_add(argv, (char *[]){"simrun-list", "--batch-mode", "--fail-never", NULL});
+	words_addf(argv, "-Dmaven.ext.class.path=%s", l->scratch);
+	/* These checks of licence headers would reject the scratch directory and run directories. */
+	words_add(argv, (char *[]){"-Drat.skip=true", "-Dlicense.skip=true", NULL});
+}
+
 static int list(struct listing *l, struct err *e)
 {
-	char *launcher = listing_write(l, "SimrunLauncher.java", launcher_java, e);
-	char *jvm = launcher ? listing_write(l, "bin/java", jvm_script, e) : NULL;
 	const char *jdk = getenv("JAVA_HOME");
-	struct strvec argv = {0}, env = {0};
+	struct strvec compile = {0}, argv = {0}, env = {0};
 	struct buf log = {0};
 
-	free(launcher);
-	if (!jvm)
+	if (!listing_put(l, "SimrunLauncher.java", launcher_java, e) ||
+	    !listing_put(l, "SimrunJunit4.java", junit4_java, e) ||
+	    !listing_put(l, "SimrunExtension.java", extension_java, e) ||
+	    !listing_put(l, "META-INF/plexus/components.xml", components_xml, e) ||
+	    !listing_put(l, "bin/java", jvm_script, e))
 		return -1;
-	words_add(&argv, l->command);
-	strvec_add(&argv, "--batch-mode");
-	strvec_add(&argv, "--fail-never");
-	strvec_add(&argv, "-DforkCount=1");
-	words_addf(&argv, "-Djvm=%s", jvm);
+	words_add(&compile, (char *[]){"/bin/sh", "-c", (char *)compile_script, "sh", l->command[0], NULL});
+	add_command(l, &argv);
 	words_addf(&env, "SIMRUN_JDK=%s", jdk ? jdk : ""); /* Surefire 3 points JAVA_HOME at the script */
-	listing_run(l, (struct native_command){.argv = &argv, .env = &env, .out = &log});
-	listing_read(l);
-	keep_errors(l, &log);
+	if (listing_run(l, (struct native_command){.argv = &compile, .env = &env})) {
+		listing_run(l, (struct native_command){.argv = &argv, .env = &env, .out = &log});
+		listing_read(l);
+		keep_errors(l, &log);
+	}
 	buf_clear(&log);
+	strvec_clear(&compile);
 	strvec_clear(&argv);
 	strvec_clear(&env);
-	free(jvm);
 	return 0;
 }
 
-const struct runner maven_runner = {"mvn test", true, "JAVA_HOME JAVA_TOOL_OPTIONS",
-				    recognizes, list, "Surefire's groups, properties and environment variables"};
+/* Surefire has no option for the order of methods, so a native command uses the launcher too. */
+static void select_tests(const struct choice *c, struct unit_command *command)
+{
+	strvec_add(&command->argv, c->unfiltered ? "--classes" : "--tests");
+	choice_add_ids(c, &command->argv);
+}
+
+const struct runner maven_runner = {
+	"mvn test",
+	true,
+	"JAVA_HOME JAVA_TOOL_OPTIONS",
+	recognizes,
+	list,
+	select_tests,
+	.left_out = "Surefire's jvm, groups, properties and environment variables, and the tests of other plug-ins"};

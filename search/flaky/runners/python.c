@@ -1,17 +1,31 @@
-/* pytest and python -m unittest. list_tests.py asks each framework for its tests. */
+/* pytest, python -m unittest and Django. list_tests.py asks each for its tests, and many_tests.py runs a unit. */
 #include "base/mem.h"
 #include "search/flaky/runners/runner.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define VARIABLES "PYTHONPATH PYTHONHOME PYTHONWARNINGS VIRTUAL_ENV PYTEST_ADDOPTS PYTEST_PLUGINS LD_LIBRARY_PATH"
+#define VARIABLES                                                                                                      \
+	"PYTHONPATH PYTHONHOME PYTHONWARNINGS VIRTUAL_ENV PYTEST_ADDOPTS PYTEST_PLUGINS LD_LIBRARY_PATH "              \
+	"DJANGO_SETTINGS_MODULE"
+
+/* The index of the script or of -m, after the interpreter and its options. */
+static size_t program_position(char *const *command)
+{
+	size_t at = 1;
+
+	if (!program_is(command[0], "python"))
+		return 0;
+	while (command[at] && *command[at] == '-' && !word_in(command[at], "-m -c"))
+		at += MAX(option_length(command + at, "-W -X"), (size_t)1);
+	return at;
+}
 
 static bool runs_module(char *const *command, const char *module)
 {
-	const size_t at = word_position(command, "-m");
+	char *const *program = command + program_position(command);
 
-	return program_is(command[0], "python") && at && command[at + 1] && !strcmp(command[at + 1], module);
+	return word_in(program[0], "-m") && word_in(program[1], module);
 }
 
 static bool is_pytest(char *const *command)
@@ -24,35 +38,79 @@ static bool is_unittest(char *const *command)
 	return runs_module(command, "unittest");
 }
 
-/* The script is a plug-in of pytest, and a module in place of unittest. */
+/* A script is executed natively up to Django's runner, so it must show no other way to run tests. */
+static bool is_django(char *const *command)
+{
+	char *const *program = command + program_position(command);
+
+	if (runs_module(command, "django"))
+		return word_in(program[2], "test");
+	if (!*program || (program == command && !word_in(strrchr(*program, '.'), ".py")) ||
+	    file_mentions(*program, "subprocess|os.system|os.exec|pytest|unittest"))
+		return false;
+	if (file_mentions(*program, "execute_from_command_line"))
+		return word_in(program[1], "test") ||
+		       (!program_is(*program, "manage.py") && file_mentions(*program, "\"test\"|'test'"));
+	return file_mentions(*program, "django.test") && file_mentions(*program, ".run_tests(");
+}
+
+/* The script is a plug-in of pytest. For the others it is a module, whose arguments are the user's program. */
 static int list(struct listing *l, struct err *e)
 {
 	const char *path = getenv("PYTHONPATH");
-	char *script = listing_write(l, "simrun_list_tests.py", list_tests_py, e);
+	const size_t program = program_position(l->command);
 	struct strvec argv = {0}, env = {0};
 
-	if (!script)
+	if (!listing_put(l, "simrun_list_tests.py", list_tests_py, e) ||
+	    !listing_put(l, "simrun_many_tests.py", many_tests_py, e))
 		return -1;
 	words_addf(&env, "PYTHONPATH=%s%s%s", l->scratch, path && *path ? ":" : "", path ? path : "");
-	words_add(&argv, l->command);
-	if (is_unittest(l->command)) {
-		char **module = &argv.v[word_position(l->command, "-m") + 1];
-
-		free(*module);
-		*module = xstrdup("simrun_list_tests");
-		words_addf(&env, "SIMRUN_ONE_TEST=%s", one_unittest_py);
+	words_addf(&env, "SIMRUN_ONE_TEST=%s", is_pytest(l->command) ? one_pytest_py : one_unittest_py);
+	if (is_pytest(l->command)) {
+		words_add(&argv, l->command);
+		words_add(&argv, (char *[]){"-psimrun_list_tests", "--collect-only", NULL});
 	} else {
-		words_addf(&env, "SIMRUN_ONE_TEST=%s", one_pytest_py);
-		strvec_add(&argv, "-psimrun_list_tests");
-		strvec_add(&argv, "--collect-only");
+		strvec_add(&argv, program ? l->command[0] : "python3");
+		for (size_t i = 1; i < program; i++)
+			strvec_add(&argv, l->command[i]);
+		words_add(&argv, (char *[]){"-m", "simrun_list_tests", NULL});
+		words_add(&argv, l->command + program);
 	}
 	listing_run(l, (struct native_command){.argv = &argv, .env = &env});
 	listing_read(l);
 	strvec_clear(&argv);
 	strvec_clear(&env);
-	free(script);
 	return 0;
 }
 
-const struct runner pytest_runner = {"pytest", false, VARIABLES, is_pytest, list, NULL};
-const struct runner unittest_runner = {"python -m unittest", false, VARIABLES, is_unittest, list, NULL};
+static void select_unittest(const struct choice *c, struct unit_command *command)
+{
+	if (c->native && c->all)
+		words_add(&command->argv, c->unit->all.v);
+	else if (c->native)
+		choice_add_ids(c, &command->argv);
+	else if (!c->all || c->unfiltered)
+		choice_add_list(c, &command->env);
+}
+
+/* pytest collects only the files of the chosen tests. */
+static void select_pytest(const struct choice *c, struct unit_command *command)
+{
+	struct strvec files = {0};
+
+	select_unittest(c, command);
+	if (c->native)
+		return;
+	for (size_t i = 0; i < c->n; i++)
+		if (!strvec_has(&files, c->tests[i]->loads))
+			strvec_add(&files, c->tests[i]->loads);
+	words_add(&command->argv, c->all && !c->unfiltered ? c->unit->all.v : files.v);
+	if (c->unfiltered)
+		words_add(&command->argv, (char *[]){"-k", "", NULL});
+	strvec_clear(&files);
+}
+
+const struct runner pytest_runner = {"pytest", false, VARIABLES, is_pytest, list, .select = select_pytest};
+const struct runner unittest_runner = {"python -m unittest", false, VARIABLES,
+				       is_unittest,          list,  .select = select_unittest};
+const struct runner django_runner = {"Django", false, VARIABLES, is_django, list, .select = select_unittest};

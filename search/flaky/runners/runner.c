@@ -1,26 +1,135 @@
 #include "search/flaky/runners/runner.h"
 
+#include "base/env.h"
 #include "base/mem.h"
+#include "base/whole_file.h"
+#include "search/flaky/runners/wrappers.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
-/* GoogleTest is last, because it is recognized by the program's content. */
+/* The last two are recognized by the program's content. */
 static const struct runner *const runners[] = {&go_runner,    &cargo_runner, &pytest_runner, &unittest_runner,
-					       &maven_runner, &node_runner,  &ctest_runner,  &googletest_runner};
+					       &maven_runner, &node_runner,  &jest_runner,   &vitest_runner,
+					       &mocha_runner, &ctest_runner, &django_runner, &googletest_runner};
+
+static int list_whole(struct listing *l, struct err *e)
+{
+	struct buf name = {0};
+
+	words_quote(&name, l->command);
+	words_add(&listing_add_opaque(l, NULL, name.data)->unit->argv, l->command);
+	buf_clear(&name);
+	return 0;
+}
+
+const struct runner any_runner = {.name = "the command",
+				  .list = list_whole,
+				  .variables = "LD_LIBRARY_PATH PYTHONPATH VIRTUAL_ENV NODE_PATH JAVA_HOME"};
 
 const struct runner *runner_for(char *const *command, struct err *e)
 {
-	struct buf names = {0};
+	struct unwrapped u = unwrap(command);
+	size_t i = 0;
 
-	for (size_t i = 0; i < ARRAY_LEN(runners); i++)
-		if (runners[i]->recognizes(command))
-			return runners[i];
-	for (size_t i = 0; i < ARRAY_LEN(runners); i++)
-		buf_addf(&names, "%s%s", !i ? "" : i + 1 < ARRAY_LEN(runners) ? ", " : " or ", runners[i]->name);
-	err_set(e, 0, "cannot list the tests of '%s'; expected %s; simrun hunt takes any program", command[0],
-		names.data);
-	buf_clear(&names);
-	return NULL;
+	while (i < ARRAY_LEN(runners) && !runners[i]->recognizes(u.command.v))
+		i++;
+	unwrapped_clear(&u);
+	return i < ARRAY_LEN(runners) ? runners[i] : &any_runner;
+}
+
+/* The adapter, and what it starts, see the wrappers' variables. */
+static int list_unwrapped(struct listing *l, const struct unwrapped *u, struct err *e)
+{
+	char *const *const command = l->command;
+	char **const outside = environ;
+	struct strvec env = {0};
+	int rc;
+
+	words_add(&env, outside);
+	for (size_t i = 0; i < u->env.n; i++)
+		env_put(&env, u->env.v[i]);
+	environ = env.v;
+	l->command = u->command.v;
+	rc = l->runner->list(l, e);
+	l->command = command;
+	environ = outside;
+	strvec_clear(&env);
+	return rc;
+}
+
+static void add_suite_commands(struct test_unit *unit)
+{
+	struct unit_command c = unit_command(unit, &(struct selection){.unfiltered = true, .serial = true});
+
+	for (size_t i = 0; i < unit->n; i++) {
+		struct listed_test *test = unit->tests[i];
+
+		strvec_add(&test->suite, "env");
+		for (size_t k = 0; k < c.env.n; k++)
+			if (strchr(c.env.v[k], '='))
+				strvec_add(&test->suite, c.env.v[k]);
+		words_add(&test->suite, c.argv.v);
+		test->passed = regex_around("(--- PASS: |OK \\] |\"passed\": ?\"|^test |#[0-9]+: )", test->id,
+					    "( \\([0-9]|\"| \\.* +(ok|Passed))");
+	}
+	unit_command_clear(&c);
+}
+
+static void complete_unit(struct test_unit *unit, const struct unwrapped *u)
+{
+	char *names = xstrdup(unit->runner->variables), *rest = NULL;
+
+	words_add(&unit->assigned, u->assigned.v);
+	words_add(&unit->inherited, u->env.v);
+	for (char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest))
+		if (getenv(name) && !env_get(u->env.v, name))
+			strvec_add(&unit->inherited, name);
+	free(names);
+	add_suite_commands(unit);
+	for (size_t i = 0; i < unit->n; i++) {
+		if (unit->tests[i]->argv.n)
+			words_add(&unit->tests[i]->env, unit->inherited.v);
+		else
+			unit_set_command_of(unit->tests[i]);
+	}
+}
+
+int runner_list(const struct runner *runner, struct listing *l, struct err *e)
+{
+	struct unwrapped u = {0};
+	int rc = 0;
+
+	l->runner = runner;
+	if (runner == &any_runner)
+		words_add(&u.command, l->command);
+	else
+		u = unwrap(l->command);
+	if (unwrapped_ask_manager(&u, l))
+		rc = list_unwrapped(l, &u, e);
+	for (size_t i = 0; i < l->nunits; i++)
+		complete_unit(l->units[i], &u);
+	if (runner->left_out)
+		strvec_add(&l->left_out, runner->left_out);
+	words_add(&l->left_out, u.left_out.v);
+	unwrapped_clear(&u);
+	return rc;
+}
+
+bool file_mentions(const char *path, const char *texts)
+{
+	struct buf content = {0};
+	bool found = false;
+	struct stat st;
+
+	if (!stat(path, &st) && S_ISREG(st.st_mode))
+		whole_file_read(AT_FDCWD, path, &content, SIZE_MAX);
+	for (size_t n; content.len && !found && (n = strcspn(texts, "|")); texts += n + !!texts[n])
+		found = memmem(content.data, content.len, texts, n);
+	buf_clear(&content);
+	return found;
 }
 
 bool program_is(const char *path, const char *name)

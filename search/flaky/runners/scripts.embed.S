@@ -1,22 +1,23 @@
-/* The scripts with which adapters list tests, as NUL-terminated strings. */
+/* The scripts with which adapters list and run tests, as NUL-terminated strings. */
+	.macro script symbol, file
+	.globl \symbol
+\symbol:
+	.incbin "search/flaky/runners/scripts/\file"
+	.byte 0
+	.endm
+
 	.section .rodata
-	.globl intercept_sh, list_tests_py, one_pytest_py, one_unittest_py, list_tests_js, launcher_java
-intercept_sh:
-	.incbin "search/flaky/runners/intercept.sh"
-	.byte 0
-list_tests_py:
-	.incbin "search/flaky/runners/list_tests.py"
-	.byte 0
-one_pytest_py:
-	.incbin "search/flaky/runners/one_pytest.py"
-	.byte 0
-one_unittest_py:
-	.incbin "search/flaky/runners/one_unittest.py"
-	.byte 0
-list_tests_js:
-	.incbin "search/flaky/runners/list_tests.js"
-	.byte 0
-launcher_java:
-	.incbin "search/flaky/runners/SimrunLauncher.java"
-	.byte 0
+	script intercept_sh, intercept.sh
+	script list_tests_py, list_tests.py
+	script one_pytest_py, one_pytest.py
+	script one_unittest_py, one_unittest.py
+	script many_tests_py, simrun_many_tests.py
+	script events_js, events.cjs
+	script node_test_js, node_test.cjs
+	script jest_js, jest.cjs
+	script vitest_js, vitest.cjs
+	script mocha_js, mocha.cjs
+	script launcher_java, SimrunLauncher.java
+	script junit4_java, SimrunJunit4.java
+	script extension_java, SimrunExtension.java
 	.section .note.GNU-stack,"",@progbits

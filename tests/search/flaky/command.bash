@@ -23,7 +23,7 @@ results() {
 	jq -r '"\(.test):\(.result)"' "$json" | paste -sd' '
 }
 
-answers 129 'another program' "cannot list the tests of './suite'; expected go test, " simrun flaky ./suite
+answers 0 'another program' '^1 test: 1 passed' "${flaky[@]}" -runs 2 ./suite healthy
 answers 129 'a scenario' "'-c' does not apply" simrun flaky -c simrun.json ./ctest
 answers 125 'a missing -known' '-known: cannot read' simrun flaky -known nowhere ./ctest healthy
 answers 2 'no test' 'the command selects no test' simrun flaky ./ctest

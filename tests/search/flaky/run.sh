@@ -118,9 +118,9 @@ def load_tests(loader, tests, pattern):
     tests.addTests([large, Made("test_size", [1]), doctest.DocTestSuite(__name__)])
     return tests
 END
-	exits 2 'unittest: load_tests' simrun flaky -runs 2 -timeout 5m -json "$json" python3 -m unittest discover -s made
-	equal 'unittest: a doctest and a test with parameters cannot be selected; no function is called natively' \
-		"$(jq -r .result "$json" | sort | xargs) $(find . -name called | wc -l)" 'cannot-run cannot-run cannot-run passed 0'
+	exits 1 'unittest: load_tests' simrun flaky -runs 2 -timeout 5m -json "$json" python3 -m unittest discover -s made
+	equal 'unittest: a doctest and tests with parameters run as they were made; no function is called natively' \
+		"$(jq -r .result "$json" | sort | xargs) $(find . -name called | wc -l)" 'always-fails passed passed passed 0'
 }
 
 # The run collects another name than the listing did. With -qq, pytest does not say that it ran no test.

@@ -4,7 +4,9 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -14,45 +16,66 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
 
 /**
  * Lists and runs the tests of a Maven module for simrun flaky. It reaches JUnit by reflection, so it compiles without it.
  *
  * <pre>
- * SimrunLauncher list ARGUMENT...              the arguments that Surefire gives its JVM
- * SimrunLauncher junit4|junit5 CLASS [METHOD]  prints the result of each test
+ * SimrunLauncher list ARGUMENT...                the arguments that Surefire gives its JVM
+ * SimrunLauncher junit4|junit5 CLASS [METHOD]    prints the result of each test
+ * SimrunLauncher junit4|junit5 --tests ID...     runs each CLASS[#METHOD], and prints the events of results/progress.h too
+ * SimrunLauncher junit4|junit5 --classes ID...   the same, with all methods of those classes
  * </pre>
  */
 public final class SimrunLauncher {
     private static final String KEPT = ".simrun-tests";
     private static final String PLATFORM = "org.junit.platform.";
-    private static final Pattern TEST_ANNOTATION =
-            Pattern.compile("org\\.junit\\..*\\b(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|Theory)");
+    private static final Pattern TEST_ANNOTATION = Pattern.compile("org\\.junit\\..*\\b(Test|Testable|Theory)");
+    private static final PrintStream OUT = System.out; // a test may replace System.out
+    private static final StringBuilder LISTING = new StringBuilder();
     private static int reported;
     private static boolean failed;
+    private static boolean printsEvents;
+    private static String runningClass;
+    private static List<String> listedMethods; // of that class; none if it is listed as one test
 
     private SimrunLauncher() {}
 
     public static void main(String[] args) throws Exception {
+        List<String> rest = Arrays.asList(args).subList(1, args.length);
         if (args[0].equals("list")) {
-            list(Arrays.asList(args).subList(1, args.length));
+            list(rest);
             System.exit(0);
         }
-        Class<?> tests = Class.forName(args[1]);
-        String method = args.length > 2 ? args[2] : null;
-        if (args[0].equals("junit5")) {
-            runJunit5(tests, method);
-        } else if (hasAnnotation(tests, "org.junit.Ignore")) {
-            report(tests.getName(), null, true);
-        } else {
-            runJunit4(tests, method);
+        printsEvents = args[1].startsWith("--");
+        Map<String, List<String>> classes = new LinkedHashMap<>();
+        for (String id : printsEvents ? rest.subList(1, rest.size()) : Arrays.asList(String.join("#", rest))) {
+            List<String> parts = Arrays.asList(id.split("#", 2));
+            classes.computeIfAbsent(parts.get(0), name -> new ArrayList<>()).addAll(parts.subList(1, parts.size()));
         }
-        System.out.println("1.." + reported);
+        for (String name : classes.keySet()) {
+            runningClass = name;
+            listedMethods = classes.get(name);
+            Class<?> tests = Class.forName(name, false, SimrunLauncher.class.getClassLoader());
+            List<String> methods = args[1].equals("--classes") ? new ArrayList<>() : listedMethods;
+            if (args[0].equals("junit5")) {
+                runJunit5(tests, methods);
+            } else {
+                call("SimrunJunit4", null, "run", tests, methods);
+            }
+        }
+        OUT.println("1.." + reported);
         System.exit(failed ? 1 : 0);
     }
 
@@ -108,16 +131,36 @@ public final class SimrunLauncher {
             classes = Arrays.asList(settings.getProperty("forkTestSet").replaceFirst(".*\\|", ""));
         }
         ClassLoader loader = new URLClassLoader(urls.toArray(new URL[0]));
-        for (String name : classes) {
-            listClass(Class.forName(name, false, loader), command, settings.getProperty("requestedTest", ""));
+        String dir = json(new File("").getCanonicalPath());
+        String scratch = System.getenv("SIMRUN_LISTING");
+        LISTING.append("{\"unit\":" + dir + ",\"dir\":" + dir + ",\"orders\":true,\"argv\":[" + json(command) + "]}\n");
+        boolean isJunit = junit5 || (!settings.getProperty("providerConfiguration", "").contains("TestNG")
+                && loader.getResource("org/junit/runner/JUnitCore.class") != null);
+        for (String name : new TreeSet<>(classes)) {
+            if (isJunit) {
+                listClass(Class.forName(name, false, loader), command, settings.getProperty("requestedTest", ""));
+            } else {
+                add(name, "\"problem\":\"it does not use JUnit 4 or 5\"");
+            }
+        }
+        if (isJunit && !junit5 && !new File(scratch, "SimrunJunit4.class").exists()) {
+            ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-nowarn", "-d", scratch, "-cp",
+                    scratch + File.pathSeparator + String.join(File.pathSeparator, path), scratch + "/SimrunJunit4.java");
+        }
+        try (OutputStream out = new FileOutputStream(new File(scratch, "tests"), true)) {
+            out.write(LISTING.toString().getBytes(StandardCharsets.UTF_8)); // at once, since modules may build in parallel
         }
     }
 
+    /** An annotation may have the one that marks a test. */
+    private static boolean isMarked(AnnotatedElement element, Set<Class<?>> seen) {
+        return Arrays.stream(element.getAnnotations()).map(Annotation::annotationType)
+                .anyMatch(type -> seen.add(type) && (TEST_ANNOTATION.matcher(type.getName()).matches() || isMarked(type, seen)));
+    }
+
     private static boolean isTest(Method method) {
-        for (Annotation annotation : method.getAnnotations()) {
-            if (TEST_ANNOTATION.matcher(annotation.annotationType().getName()).matches()) {
-                return true;
-            }
+        if (isMarked(method, new HashSet<>())) {
+            return true;
         }
         for (Class<?> c = method.getDeclaringClass(); c != null; c = c.getSuperclass()) {
             if (c.getName().equals("junit.framework.TestCase")) {
@@ -161,24 +204,24 @@ public final class SimrunLauncher {
         return methods;
     }
 
-    private static void listClass(Class<?> tests, List<String> command, String requested) throws IOException {
-        Set<String> names = new TreeSet<>();
+    private static void listClass(Class<?> tests, List<String> command, String requested) {
+        // In the default order of both versions of JUnit.
+        Set<String> names = new TreeSet<>(Comparator.comparingInt(String::hashCode).thenComparing(Comparator.naturalOrder()));
         for (Method method : methodsOf(tests)) {
             if (isTest(method) && !Modifier.isAbstract(tests.getModifiers())) {
                 names.add(method.getName());
             }
         }
-        String suite = json(command) + "," + json(Arrays.asList(tests.getName()));
+        String ofClass = "\"groups\":[" + json(tests.getName()) + "],\"argv\":[" + json(command) + "," + json(tests.getName());
         for (String name : names) {
-            String full = tests.getName() + "#" + name;
             if (isRequested(requested, tests, name)) {
-                String passed = "^ok [0-9]+ - " + full.replaceAll("[.$]", "\\\\$0") + "$";
-                add(full, String.format("\"argv\":[%s,%s],\"suite\":[%s],\"passed\":%s", suite,
-                        json(Arrays.asList(name)), suite, json(Arrays.asList(passed))));
+                add(tests.getName() + "#" + name, ofClass + "," + json(name) + "]");
             }
         }
-        if (names.isEmpty() && hasAnnotation(tests, "org.junit.runner.RunWith")) { // a suite, or another framework
-            add(tests.getName(), "\"argv\":[" + suite + "]");
+        boolean isSuite = hasAnnotation(tests, "org.junit.runner.RunWith") || isMarked(tests, new HashSet<>())
+                || methodsOf(tests).stream().anyMatch(m -> m.getName().equals("suite") && Modifier.isStatic(m.getModifiers()));
+        if (names.isEmpty() && isSuite && !Modifier.isAbstract(tests.getModifiers())) { // or of another framework
+            add(tests.getName(), ofClass + "]");
         }
         for (Class<?> inner : tests.getDeclaredClasses()) {
             if (hasAnnotation(inner, "org.junit.jupiter.api.Nested")) {
@@ -187,25 +230,25 @@ public final class SimrunLauncher {
         }
     }
 
-    private static boolean hasAnnotation(Class<?> c, String name) {
+    static boolean hasAnnotation(Class<?> c, String name) {
         return Arrays.stream(c.getAnnotations()).anyMatch(a -> a.annotationType().getName().equals(name));
+    }
+
+    private static String json(String text) {
+        StringBuilder quoted = new StringBuilder("\"");
+        for (char c : text.toCharArray()) {
+            quoted.append(c < ' ' || c > '~' || c == '"' || c == '\\' ? String.format("\\u%04x", (int) c) : String.valueOf(c));
+        }
+        return quoted.append('"').toString();
     }
 
     /** JSON strings with commas between them. */
     private static String json(List<String> words) {
-        List<String> strings = new ArrayList<>();
-        for (String word : words) {
-            strings.add('"' + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"');
-        }
-        return String.join(",", strings);
+        return words.stream().map(SimrunLauncher::json).collect(Collectors.joining(","));
     }
 
-    private static void add(String name, String members) throws IOException {
-        String line = "{\"name\":" + json(Arrays.asList(name)) + ",\"dir\":"
-                + json(Arrays.asList(new File("").getCanonicalPath())) + "," + members + "}\n";
-        try (OutputStream out = new FileOutputStream(new File(System.getenv("SIMRUN_LISTING"), "tests"), true)) {
-            out.write(line.getBytes(StandardCharsets.UTF_8));
-        }
+    private static void add(String id, String members) {
+        LISTING.append("{\"id\":" + json(id) + "," + members + "}\n");
     }
 
     // ---- running ----
@@ -231,79 +274,76 @@ public final class SimrunLauncher {
         return array;
     }
 
-    private static void report(String name, Throwable failure, boolean skipped) {
+    /** `name` is a method, perhaps with parameters after it. Null stands for every test of the class. */
+    private static void send(String state, String name) {
+        if (name == null && !listedMethods.isEmpty()) {
+            listedMethods.forEach(method -> send(state, method));
+        } else if (printsEvents) {
+            String id = name == null ? runningClass : runningClass + "#" + name;
+            String listed = listedMethods.isEmpty() ? runningClass : id.replaceFirst("(?s)[\\[(].*", "");
+            OUT.println("simrun-test: {" + json(state) + ":" + json(id) + (id.equals(listed) ? "" : ",\"in\":" + json(listed)) + "}");
+        }
+    }
+
+    static synchronized void started(String name) {
+        if (name != null) {
+            send("started", name);
+        }
+    }
+
+    static synchronized void ended(String name, Throwable failure, boolean skipped) {
+        String method = name != null ? name : listedMethods.size() == 1 ? listedMethods.get(0) : "all";
         failed |= failure != null;
         if (failure == null) {
-            System.out.println("ok " + ++reported + " - " + name + (skipped ? " # SKIP" : ""));
+            OUT.println("ok " + ++reported + " - " + runningClass + "#" + method + (skipped ? " # SKIP" : ""));
         } else { // as JUnit 4 prints it, which simrun reads
-            System.out.println(++reported + ") " + name.replaceFirst("(.*?)#(.*)", "$2($1)"));
-            failure.printStackTrace(System.out);
+            OUT.println(++reported + ") " + method + "(" + runningClass + ")");
+            failure.printStackTrace(OUT);
         }
+        send(failure != null ? "failed" : skipped ? "skipped" : "passed", name);
     }
 
-    private static void runJunit4(Class<?> tests, String method) throws Exception {
-        String description = "org.junit.runner.Description";
-        String result = "org.junit.runner.Result";
-        Object request = call("org.junit.runner.Request", null, "aClass", tests);
-        List<Object> leaves = new ArrayList<>(Arrays.asList(call("org.junit.runner.Runner",
-                call("org.junit.runner.Request", request, "getRunner"), "getDescription")));
-        for (int i = 0; i < leaves.size(); i++) {
-            leaves.addAll((List<?>) call(description, leaves.get(i), "getChildren"));
-        }
-        Object core = Class.forName("org.junit.runner.JUnitCore").getConstructor().newInstance();
-        Object ofClass = method == null ? call("org.junit.runner.JUnitCore", core, "run", request) : null;
-        for (Object leaf : leaves) {
-            String name = (String) call(description, leaf, "getMethodName");
-            // The instances of a parameterized test are named METHOD[INDEX]. An invalid class has only its error.
-            if (method != null && !"initializationError".equals(name)
-                    && (name == null || !name.replaceFirst("\\[.*", "").equals(method))) {
-                continue;
-            }
-            Object outcome = ofClass != null ? ofClass : call("org.junit.runner.JUnitCore", core, "run",
-                    call("org.junit.runner.Request", request, "filterWith", leaf));
-            Throwable thrown = null;
-            for (Object failure : (List<?>) call(result, outcome, "getFailures")) {
-                Object where = call("org.junit.runner.notification.Failure", failure, "getDescription");
-                if (thrown == null && (ofClass == null || where.equals(leaf))) {
-                    thrown = (Throwable) call("org.junit.runner.notification.Failure", failure, "getException");
-                }
-            }
-            if (name != null || thrown != null) {
-                report(tests.getName() + "#" + name, thrown, thrown == null && call(result, outcome, "getRunCount").equals(0));
-            }
-        }
-    }
-
-    private static void finished(Class<?> tests, Object test, Object result) throws Exception {
+    private static void seeJunit5(String event, Object[] args) throws Exception {
         String identifier = PLATFORM + "launcher.TestIdentifier";
-        String status = result == null ? "ABORTED" : call(PLATFORM + "engine.TestExecutionResult", result, "getStatus").toString();
-        String name = ((String) call(identifier, test, "getLegacyReportingName")).replaceFirst("\\(.*", "");
+        String result = PLATFORM + "engine.TestExecutionResult";
+        boolean isTest = call(identifier, args[0], "isTest").equals(true);
+        String legacyName = (String) call(identifier, args[0], "getLegacyReportingName");
+        String name = isTest || legacyName.contains("(") ? legacyName.replaceFirst("\\(.*\\)", "") : null;
+        String status = event.equals("executionFinished") ? call(result, args[1], "getStatus").toString() : event;
+        if (!printsEvents && name != null) { // pin files know a parameterized test by its method
+            name = legacyName.replaceFirst("\\(.*", "");
+        }
         if (status.equals("FAILED")) {
-            Object thrown = call(PLATFORM + "engine.TestExecutionResult", result, "getThrowable");
-            report(tests.getName() + "#" + name, (Throwable) call("java.util.Optional", thrown, "get"), false);
-        } else if (status.equals("ABORTED") || call(identifier, test, "isTest").equals(true)) {
-            report(tests.getName() + "#" + name, null, status.equals("ABORTED"));
+            ended(name, (Throwable) call("java.util.Optional", call(result, args[1], "getThrowable"), "get"), false);
+        } else if (status.equals("executionStarted")) {
+            started(isTest ? name : null);
+        } else if (isTest || !status.equals("SUCCESSFUL")) {
+            ended(name, null, !status.equals("SUCCESSFUL"));
         }
     }
 
-    private static void runJunit5(Class<?> tests, String method) throws Exception {
+    /** Jupiter keeps the order of the selectors, unless the class asks for another. */
+    private static void runJunit5(Class<?> tests, List<String> methods) throws Exception {
         String selectors = PLATFORM + "engine.discovery.DiscoverySelectors";
         String builder = PLATFORM + "launcher.core.LauncherDiscoveryRequestBuilder";
         String listener = PLATFORM + "launcher.TestExecutionListener";
         List<Object> selected = new ArrayList<>();
-        if (method == null) {
+        if (methods.isEmpty()) {
             selected.add(call(selectors, null, "selectClass", tests));
         }
-        for (Method candidate : methodsOf(tests)) {
-            if (candidate.getName().equals(method) && isTest(candidate)) {
-                selected.add(call(selectors, null, "selectMethod", tests, candidate));
+        List<Method> candidates = methodsOf(tests);
+        for (String method : methods) {
+            for (Method candidate : candidates) {
+                if (candidate.getName().equals(method) && isTest(candidate)) {
+                    selected.add(call(selectors, null, "selectMethod", tests, candidate));
+                }
             }
         }
         Object request = call(builder, call(builder, call(builder, null, "request"), "selectors", selected), "build");
         Object reporter = Proxy.newProxyInstance(tests.getClassLoader(), new Class<?>[] {Class.forName(listener)},
                 (proxy, called, args) -> {
-                    if (called.getName().equals("executionFinished") || called.getName().equals("executionSkipped")) {
-                        finished(tests, args[0], args[1] instanceof String ? null : args[1]);
+                    if (called.getName().startsWith("execution")) {
+                        seeJunit5(called.getName(), args);
                     }
                     return called.getDeclaringClass() == Object.class ? called.invoke(listener, args) : null;
                 });

@@ -1,18 +1,21 @@
-"""Lists tests for simrun flaky, in the format of listing_read(). It is a plug-in of pytest, and a main for unittest."""
+"""Lists tests for simrun flaky, in the format of listing_read(). It is a plug-in of pytest, and otherwise a main."""
 
 from __future__ import annotations
 
 import json
 import os
-import re
 import sys
 import unittest
-from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
 from typing import Any
+
+from simrun_many_tests import cases, cases_by_id, item_id, run_program
 
 SCRATCH = os.environ["SIMRUN_LISTING"]
 # The variable has one_pytest.py or one_unittest.py, so a pin file needs no file that simrun has written.
 ONE_TEST_VARIABLE = "SIMRUN_ONE_TEST=" + os.environ["SIMRUN_ONE_TEST"]
+MANY_TESTS_VARIABLE = "SIMRUN_ONE_TEST=" + Path(SCRATCH, "simrun_many_tests.py").read_text(encoding="utf-8")
 # With this file name, the script has no switch points and is left out of stacks.
 ONE_TEST = ["-c", "import os; exec(compile(os.environ.pop('SIMRUN_ONE_TEST'), '<frozen simrun>', 'exec'), {})"]
 
@@ -20,11 +23,6 @@ ONE_TEST = ["-c", "import os; exec(compile(os.environ.pop('SIMRUN_ONE_TEST'), '<
 def add(**test: object) -> None:
     with open(os.path.join(SCRATCH, "tests"), "a", encoding="utf-8") as tests:
         tests.write(json.dumps(test) + "\n")
-
-
-def quoted(text: str) -> str:
-    """The text in a POSIX regular expression."""
-    return re.sub(r"([\\.\[\]()*+?{}|^$])", r"\\\1", text)
 
 
 def interpreter() -> list[str]:
@@ -51,6 +49,11 @@ def options_of_pytest(config: Any) -> list[str]:
     return words
 
 
+def pytest_configure(config: Any) -> None:
+    if hasattr(config.option, "randomly_reorganize"):  # pytest-randomly; simrun chooses the order
+        config.option.randomly_reorganize = False
+
+
 def pytest_collection_finish(session: Any) -> None:
     as_module = os.path.basename(sys.argv[0]) == "__main__.py"
     program = ["-m", "pytest"] if as_module else sys.argv[:1]
@@ -58,26 +61,20 @@ def pytest_collection_finish(session: Any) -> None:
     command = [*interpreter(), *program, *options]
     first_path = "" if as_module else os.path.dirname(os.path.realpath(sys.argv[0]))
     one_test = [*interpreter(), *ONE_TEST, first_path, *options]
+    in_order = ["--randomly-dont-reorganize"] if hasattr(session.config.option, "randomly_reorganize") else []
+    to_the_end = ["--maxfail=0", "--continue-on-collection-errors"]
+    add(
+        unit="pytest",
+        orders=True,
+        argv=[*interpreter(), *ONE_TEST, "pytest", first_path, *options, *in_order, *to_the_end],
+        env=[MANY_TESTS_VARIABLE],
+        native=[*command, *in_order],
+        all=session.config.option.file_or_dir,
+    )
     for item in session.items:
         path = os.path.relpath(item.fspath)
-        _, separator, rest = item.nodeid.partition("::")
-        name = path + separator + rest
-        add(
-            name=name,
-            argv=[*one_test, path],
-            env=[ONE_TEST_VARIABLE],
-            loads=path,
-            suite=[*command, "-rp", "--maxfail=0", "--color=no", path],
-            passed=f"^PASSED [^:]*{quoted(separator + rest)}$",
-        )
-
-
-def cases(suite: Any) -> Iterator[unittest.TestCase]:
-    if isinstance(suite, unittest.TestSuite):
-        for part in suite:
-            yield from cases(part)
-    else:
-        yield suite
+        groups = [node.name for node in item.listchain()[1:-1]]
+        add(id=item_id(item), groups=groups, argv=[*one_test, path], env=[ONE_TEST_VARIABLE], loads=path)
 
 
 def same_value(x: object, y: object, seen: set[tuple[int, int]]) -> bool:
@@ -113,35 +110,67 @@ def loads_by_name(case: unittest.TestCase) -> bool:
         return False
 
 
+def add_cases(suite: Any, env: list[str] | None) -> None:
+    """With `env`, one_unittest.py runs a single test. Otherwise the unit's command does."""
+    for name, case in cases_by_id(suite).items():
+        module = type(case).__module__
+        if name.startswith("unittest.loader.ModuleSkipped."):
+            continue  # a module that skips itself has no tests, as with pytest
+        if error := getattr(case, "_exception", None):
+            add(id=name.rpartition("_FailedTest.")[2], problem=str(error).strip().splitlines()[-1])
+            continue
+        alone: dict[str, object] = {}
+        if env is not None and loads_by_name(case):
+            alone = {"argv": [*PYTHON, *ONE_TEST, module], "env": [*env, ONE_TEST_VARIABLE], "loads": module}
+        # setUpClass or setUpModule may skip it.
+        add(id=name, groups=[module, type(case).__name__], may_be_left_out=True, **alone)
+
+
+def add_unit(name: str, program: list[str], **members: object) -> None:
+    add(unit=name, orders=True, argv=[*PYTHON, *ONE_TEST, "unittest", *program], env=[MANY_TESTS_VARIABLE], **members)
+
+
 class Lister(unittest.TestProgram):
     test: unittest.TestSuite
 
     def runTests(self) -> None:  # noqa: N802
-        command = [*interpreter(), "-m", "unittest"]
         # Discovery puts its top-level directory first.
         added = sys.path[: sys.path.index(FIRST_PATH)]
         given = os.environ["PYTHONPATH"].split(os.pathsep)[1:]
         env = ["PYTHONPATH=" + os.pathsep.join(added + given)] if added else []
-        for case in cases(self.test):
-            module = type(case).__module__
-            if case.id().startswith("unittest.loader.ModuleSkipped."):
-                continue  # a module that skips itself has no tests, as with pytest
-            if error := getattr(case, "_exception", None):
-                add(name=case.id().rpartition("_FailedTest.")[2], problem=str(error).strip().splitlines()[-1])
-            elif not loads_by_name(case):
-                add(name=case.id(), problem="unittest cannot select it by its name")
-            else:
-                add(
-                    name=case.id(),
-                    argv=[*interpreter(), *ONE_TEST, module],
-                    env=[*env, ONE_TEST_VARIABLE],
-                    loads=module,
-                    may_be_left_out=True,  # by setUpClass or setUpModule
-                    suite=[*command, "-v", "-b", module],
-                    passed=f"^{quoted(case.shortDescription() or str(case))} \\.\\.\\. ok$",
-                )
+        add_unit("unittest", PROGRAM, native=[*(["env", *env] if env else []), *PYTHON, *PROGRAM[:2]], all=PROGRAM[2:])
+        add_cases(self.test, env)
+
+
+def list_django(runner: Any, labels: Any = (), *_: object, **__: object) -> None:
+    """Stands in for run_tests(), and ends the process before that would create a database."""
+    in_parallel = getattr(runner, "parallel", 0) > 1
+    if not hasattr(runner, "build_suite") or (in_parallel and not any(w.startswith("--parallel") for w in PROGRAM)):
+        add(unit="django", opaque=True, argv=[*PYTHON, *PROGRAM])
+        add(id=" ".join(PROGRAM))
+        os._exit(0)
+    program = [*PROGRAM, "--parallel=1"] if in_parallel else PROGRAM
+    given = [word for word in program if word in (labels or ())]
+    runner.parallel = 1
+    runner.setup_test_environment()
+    add_unit("django", program, native=[*PYTHON, *(word for word in program if word not in given)], all=given)
+    add_cases(runner.build_suite(labels), None)
+    os._exit(0)
+
+
+def intercept_django() -> None:
+    """The project's own runner may have another run_tests()."""
+    utils: Any = import_module("django.test.utils")
+    get_runner = utils.get_runner
+    utils.get_runner = lambda *args, **more: type("Lister", (get_runner(*args, **more),), {"run_tests": list_django})
+    import_module("django.test.runner").DiscoverRunner.run_tests = list_django
 
 
 if __name__ == "__main__":
-    FIRST_PATH = sys.path[0]
-    Lister(module=None)
+    FIRST_PATH, PYTHON, PROGRAM = sys.path[0], interpreter(), sys.argv[1:]
+    if PROGRAM[:2] == ["-m", "unittest"]:
+        del sys.argv[1:3]
+        Lister(module=None)
+    else:
+        intercept_django()
+        run_program(PROGRAM)

@@ -1,0 +1,109 @@
+#include "search/flaky/results/progress.h"
+
+#include "base/mem.h"
+#include "run/result/symptom/printed.h"
+#include "search/flaky/runners/runner.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define EVENT_MARK "simrun-test: "
+
+enum { NO_ADAPTER = -1 };
+
+/* A test's output may lack its last newline, so not every pattern is anchored. The first that matches counts. */
+static const struct pattern {
+	int format;
+	const char *clue; /* text in every such line, which is faster to look for */
+	const char *regex;
+	int id, word; /* groups; without an id, the line is about the test that started last */
+} patterns[] = {
+	{PROGRESS_GO, "=== ", "=== (RUN|PAUSE|CONT) +([^ ]+)$", 2, 1},
+	{PROGRESS_GO, "--- ", "--- (PASS|FAIL|SKIP): ([^ ]+) \\(", 2, 1},
+	{PROGRESS_GOOGLETEST, " ] ", "\\[ +(RUN|OK|DISABLED) +\\] ([^ ,]+)", 2, 1},
+	{PROGRESS_GOOGLETEST, " ] ", "\\[  (FAILED|SKIPPED) +\\] ([^ ,]+\\.[^ ,]+)", 2, 1},
+	{PROGRESS_LIBTEST, " ... ", "test ([^ ]+)( - should panic)? +\\.\\.\\. (ok$|FAILED|ignored|)", 1, 3},
+	{PROGRESS_LIBTEST, "", "^(ok|FAILED)$", 0, 1},
+	{PROGRESS_CTEST, "Test ", "Test +#[0-9]+: (.*[^ .]) \\.*[ *]+(Passed|Failed|Skipped|Exception|Timeout)", 1, 2},
+	/* TAP */
+	{NO_ADAPTER, "ok ", "^ *(not )?ok [0-9]+ (- )?([^#]*[^ #]) +# *(SKIP|skip|TODO|todo)", 3, 4},
+	{NO_ADAPTER, "ok ", "^ *(ok) [0-9]+ (- )?(.*[^ ])", 3, 1},
+	/* pytest -v, unittest -v, and Automake */
+	{NO_ADAPTER, ".py::", "^([^ ]+\\.py::.*) (PASSED|FAILED|ERROR|SKIPPED)", 1, 2},
+	{NO_ADAPTER, ") ... ", "^[^ ]+ \\(([^ ]+\\.test[^ .]*)\\) \\.\\.\\. (ok|FAIL|ERROR|skipped)", 1, 2},
+	{NO_ADAPTER, ": ", "^(PASS|FAIL|SKIP): ([^ ]+)$", 2, 1},
+	/* Jest, Vitest and Mocha */
+	{NO_ADAPTER, "ms", "^ +(✓|✔|✕|×) (.*) \\(?[0-9.]+ ?ms\\)?$", 2, 1},
+	{NO_ADAPTER, " ", "^ +(✓|✔|✕|×) (.+)", 2, 1},
+	{NO_ADAPTER, ") ", "^    +[0-9]+(\\)) (.+)", 2, 1},
+};
+
+static enum test_state state_of(const char *word)
+{
+	if (!*word || word_in(word, "started RUN CONT"))
+		return STATE_RUNNING;
+	if (word_in(word, "PAUSE"))
+		return STATE_WAITING;
+	if (word_in(word, "passed Passed PASSED PASS ok OK ✓ ✔"))
+		return STATE_PASSED;
+	return word_in(word, "skipped Skipped SKIPPED skip SKIP todo TODO ignored DISABLED") ? STATE_SKIPPED
+											     : STATE_FAILED;
+}
+
+static bool read_event(const char *line, struct progress *out)
+{
+	const char *mark = strstr(line, EVENT_MARK "{");
+	json_t *j = mark ? json_loads(mark + strlen(EVENT_MARK), JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, NULL) : NULL;
+	const char *state = json_object_iter_key(json_object_iter(j));
+
+	if (word_in(state, "started passed failed skipped")) {
+		out->state = state_of(state);
+		out->id = xstrdup(symptom_member(j, state));
+		out->parent = *symptom_member(j, "in") ? xstrdup(symptom_member(j, "in")) : NULL;
+	}
+	if (out->id && json_object_get(j, "message")) {
+		out->symptom = xnew(struct symptom);
+		out->symptom->source = SYMPTOM_TEST;
+		SYMPTOM_SET(out->symptom->test, out->id);
+		SYMPTOM_SET(out->symptom->message, symptom_member(j, "message"));
+		symptom_set_frame(out->symptom, "", symptom_member(j, "file"), "");
+		out->symptom->line = (unsigned)json_integer_value(json_object_get(j, "line"));
+	}
+	json_decref(j);
+	return out->id;
+}
+
+bool progress_is_unknown(const struct test_unit *unit)
+{
+	return unit->flags & UNIT_OPAQUE && unit->runner->progress != PROGRESS_CTEST;
+}
+
+bool progress_read(const struct test_unit *unit, const char *raw, const char *plain, struct progress *out)
+{
+	const bool any = progress_is_unknown(unit);
+	struct captures c;
+
+	*out = (struct progress){0};
+	if (!any && unit->runner->progress == PROGRESS_EVENTS)
+		return read_event(raw, out);
+	for (const struct pattern *p = patterns; p < patterns + ARRAY_LEN(patterns); p++) {
+		if ((any ? !p->id : p->format != (int)unit->runner->progress) || !strstr(plain, p->clue) ||
+		    !text_matches(plain, p->regex, &c))
+			continue;
+		out->state = state_of(c.group[p->word]);
+		out->id = p->id ? xstrdup(c.group[p->id]) : NULL;
+		out->resumes = word_in(c.group[p->word], "CONT");
+		out->follows_siblings = word_in(c.group[p->word], "RUN");
+		if (p->format == PROGRESS_GO && strchr(c.group[p->id], '/'))
+			out->parent = xstrndup(c.group[p->id], strcspn(c.group[p->id], "/"));
+		return true;
+	}
+	return false;
+}
+
+void progress_clear(struct progress *p)
+{
+	free(p->id);
+	free(p->parent);
+	free(p->symptom);
+}

@@ -1,0 +1,220 @@
+/*
+ * node --test, Jest, Vitest and Mocha. Each gets a script that lists its tests, and reports their results in a run. To
+ * list, Mocha's script exits before the first test. The other runners get a pattern that matches no test.
+ */
+#include "base/mem.h"
+#include "run/observed.h"
+#include "search/flaky/runners/runner.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define VARIABLES "NODE_PATH NODE_OPTIONS NODE_ENV"
+
+/* The lists of options have spaces between their words. */
+struct framework {
+	const char *script, *script_option;
+	const char *patterns;        /* options that select by name; the script applies them */
+	const char *flags, *options; /* without and with a value; they are dropped */
+	char *added[8];
+	bool options_first; /* they cannot follow the files */
+};
+
+static bool is_node(const char *program)
+{
+	return program_is(program, "node") || program_is(program, "nodejs");
+}
+
+/* Also as in: node --experimental-vm-modules node_modules/jest/bin/jest.js */
+static bool starts(char *const *command, const char *names)
+{
+	if (!is_node(*command))
+		return word_in(basename(*command), names);
+	for (command++; *command && **command == '-';)
+		command++;
+	return *command && strstr(*command, "node_modules/") && word_in(basename(*command), names);
+}
+
+/* Linters and formatters skip node_modules. The name has a hash, so another version leaves stored runs their script. */
+static bool keep_scripts(const struct framework *f, struct strvec *words, struct err *e)
+{
+	const char *parent = access("node_modules", W_OK) ? KEPT_DIR : "node_modules/.cache/simrun";
+	char *dir = xasprintf("%s/%08" PRIx32, parent, (uint32_t)mix_text(mix_text(0, events_js), f->script));
+	const bool kept = keep_file(parent, ".gitignore", "*\n", e) && keep_file(dir, "events.cjs", events_js, e) &&
+			  keep_file(dir, "simrun.cjs", f->script, e);
+	char *absolute = realpath(dir, NULL);
+
+	if (kept)
+		words_addf(words, "%s=%s/simrun.cjs", f->script_option, absolute ? absolute : dir);
+	free(absolute);
+	free(dir);
+	return kept;
+}
+
+static int list(struct listing *l, const struct framework *f, struct err *e)
+{
+	struct strvec argv = {0}, env = {0}, ours = {0};
+	struct buf patterns = {0};
+
+	if (!keep_scripts(f, &ours, e))
+		return -1;
+	words_add(&ours, f->added);
+	strvec_add(&argv, l->command[0]);
+	words_add(&argv, f->options_first ? ours.v : NULL);
+	buf_adds(&patterns, "SIMRUN_PATTERNS=");
+	for (char *const *word = l->command + 1; *word;) {
+		const size_t pattern = option_length(word, f->patterns), option = option_length(word, f->options);
+
+		if (pattern)
+			buf_addf(&patterns, "%s\n", pattern == 2 ? word[1] : strchr(*word, '=') + 1);
+		else if (!option && !word_in(*word, f->flags) && option_length(word, f->flags) != 1)
+			strvec_add(&argv, *word);
+		word += MAX(pattern + option, (size_t)1);
+	}
+	words_add(&argv, f->options_first ? NULL : ours.v);
+	strvec_add(&env, patterns.data);
+	listing_run(l, (struct native_command){.argv = &argv, .env = &env});
+	listing_read(l);
+	buf_clear(&patterns);
+	strvec_clear(&ours);
+	strvec_clear(&argv);
+	strvec_clear(&env);
+	return 0;
+}
+
+/* The script needs the list too, because runners report the tests that a pattern leaves out as skipped. */
+static void select_by_pattern(const struct choice *c, struct unit_command *command, const char *option)
+{
+	struct buf pattern = {0};
+
+	if (c->unfiltered || (c->all && !c->unit->is_filtered))
+		return;
+	for (size_t i = 0; i < c->n; i++) {
+		char *name = regex_around(i ? "|" : "", c->tests[i]->id, "");
+
+		buf_adds(&pattern, name);
+		free(name);
+	}
+	words_addf(&command->argv, "%s=^ ?(%s)$", option, c->n ? pattern.data : "?!");
+	if (!c->native)
+		choice_add_list(c, &command->env);
+	buf_clear(&pattern);
+}
+
+/* ---- node --test ---- */
+
+/* After a script, --test would be an argument of that script. */
+static bool is_node_test(char *const *command)
+{
+	const size_t at = word_position(command, "--test");
+
+	for (size_t i = 1; i < at; i++)
+		if (*command[i] != '-' && (*command[i - 1] != '-' || strchr(command[i - 1], '=')))
+			return false;
+	return is_node(command[0]) && at;
+}
+
+static int list_node(struct listing *l, struct err *e)
+{
+	static const struct framework node = {
+		node_test_js, "--require", "--test-name-pattern", "--watch", "", {"--test-name-pattern=(?!)"}, true};
+
+	return list(l, &node, e);
+}
+
+static void select_node(const struct choice *c, struct unit_command *command)
+{
+	select_by_pattern(c, command, "--test-name-pattern");
+	words_add(&command->argv, c->unit->all.v);
+}
+
+/* ---- Jest ---- */
+
+static bool is_jest(char *const *command)
+{
+	return starts(command, "jest jest.js");
+}
+
+static int list_jest(struct listing *l, struct err *e)
+{
+	static const struct framework jest = {
+		jest_js,
+		"--reporters",
+		"-t --testNamePattern --test-name-pattern",
+		"-- -i --runInBand --coverage --collectCoverage --watch --watchAll --watchman --no-watchman --randomize",
+		"-w --maxWorkers --max-workers --reporters --seed",
+		.added = {"--testNamePattern=(?!)", "--runInBand", "--coverage=false", "--watchman=false"}};
+
+	return list(l, &jest, e);
+}
+
+static void select_jest(const struct choice *c, struct unit_command *command)
+{
+	select_by_pattern(c, command, "--testNamePattern");
+	if (c->shuffle) {
+		strvec_add(&command->argv, "--randomize");
+		words_addf(&command->argv, "--seed=%" PRIu32, c->shuffle);
+	}
+}
+
+/* ---- Vitest ---- */
+
+static bool is_vitest(char *const *command)
+{
+	return starts(command, "vitest vitest.mjs") && !word_in(command[1], "bench list init related");
+}
+
+static int list_vitest(struct listing *l, struct err *e)
+{
+	static const struct framework vitest = {
+		vitest_js,
+		"--reporter",
+		"-t --testNamePattern --test-name-pattern",
+		"-- -w --watch --run --coverage --no-coverage --coverage.enabled --sequence.shuffle --sequence.shuffle.tests",
+		"--reporter --bail --retry --sequence.seed",
+		.added = {"--testNamePattern=(?!)", "--run", "--coverage.enabled=false", "--bail=0", "--retry=0"}};
+
+	return list(l, &vitest, e);
+}
+
+static void select_vitest(const struct choice *c, struct unit_command *command)
+{
+	select_by_pattern(c, command, "--testNamePattern");
+	if (c->shuffle) {
+		strvec_add(&command->argv, "--sequence.shuffle.tests");
+		words_addf(&command->argv, "--sequence.seed=%" PRIu32, c->shuffle);
+	}
+}
+
+/* ---- Mocha ---- */
+
+static bool is_mocha(char *const *command)
+{
+	return starts(command, "mocha _mocha mocha.js");
+}
+
+static int list_mocha(struct listing *l, struct err *e)
+{
+	static const struct framework mocha = {mocha_js,
+					       "--reporter",
+					       "",
+					       "-- -w --watch -p --parallel",
+					       "-R --reporter -j --jobs",
+					       .added = {"--jobs=1"}};
+
+	return list(l, &mocha, e);
+}
+
+/* Mocha has no option for the order, so a native command uses the script too. */
+static void select_mocha(const struct choice *c, struct unit_command *command)
+{
+	if (!c->all || c->unfiltered)
+		choice_add_list(c, &command->env);
+}
+
+const struct runner node_runner = {"node --test", false, VARIABLES, is_node_test, list_node, .select = select_node};
+const struct runner jest_runner = {"Jest", false, VARIABLES, is_jest, list_jest, .select = select_jest};
+const struct runner vitest_runner = {"Vitest", false, VARIABLES, is_vitest, list_vitest, .select = select_vitest};
+const struct runner mocha_runner = {"Mocha", false, VARIABLES, is_mocha, list_mocha, .select = select_mocha};

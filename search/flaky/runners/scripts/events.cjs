@@ -1,0 +1,88 @@
+// What the scripts for JavaScript's runners share. They list tests in the format of listing_read() if SIMRUN_LISTING is
+// set, and otherwise print the events of results/progress.h.
+'use strict';
+const { appendFileSync, writeSync } = require('fs');
+const path = require('path');
+
+const { stringify } = JSON; // a test may replace it
+const cwd = process.cwd();
+const scratch = process.env.SIMRUN_LISTING;
+const unfiltered = Boolean(process.env.SIMRUN_UNFILTERED);
+const patterns = (process.env.SIMRUN_PATTERNS || '').split('\n').filter(Boolean);
+
+// The position of each selected test. It is empty if all are selected.
+const wanted = new Map();
+for (let i = 0; !unfiltered && process.env[`SIMRUN_TESTS_${i}`]; i++) {
+  for (const id of JSON.parse(process.env[`SIMRUN_TESTS_${i}`])) wanted.set(id, wanted.size);
+}
+const isWanted = (id) => !wanted.size || wanted.has(id);
+const relative = (file) => path.relative(cwd, file);
+
+// Tests with one id are one test.
+function list(unit, tests = []) {
+  const entries = [unit, ...new Map(tests.map((test) => [test.id, test])).values()];
+  appendFileSync(path.join(scratch, 'tests'), entries.map((entry) => `${stringify(entry)}\n`).join(''));
+}
+
+// Lists a file of Jest or Vitest. Its command is that of this process, with `selector` in place of the user's `paths`.
+function listFile(file, ids, { paths, selector, flags, shuffles }) {
+  const words = process.argv.slice(2).filter((word) => word !== '--testNamePattern=(?!)');
+  for (const word of paths) if (words.includes(word)) words.splice(words.lastIndexOf(word), 1);
+  const shard = words.findIndex((word) => /^--shard(=|$)/.test(word));
+  if (shard >= 0) words.splice(shard, words[shard].includes('=') ? 1 : 2);
+  const argv = [process.execPath, ...process.execArgv, relative(process.argv[1]), ...words, ...selector];
+  const native = argv.filter((word) => !word.endsWith('/simrun.cjs'));
+  const selected = ids.filter((id) => patterns.every((pattern) => new RegExp(pattern, flags).test(id)));
+  list({ unit: relative(file), argv, native, shuffles, is_filtered: patterns.length > 0 },
+    selected.map((id) => ({ id, prefix: relative(file) })));
+}
+
+// At once, so that a crash loses nothing. Node.js may have made the descriptor non-blocking.
+function print(line) {
+  for (let rest = Buffer.from(`${line}\n`); rest.length;) {
+    try {
+      rest = rest.subarray(writeSync(1, rest));
+    } catch (error) {
+      if (error.code !== 'EAGAIN') throw error;
+    }
+  }
+}
+
+// The error is an Error, or the text of its stack.
+function describe(error) {
+  const linesOf = (text) => String(text).replace(/\x1b\[[0-9;]*m/g, '').split('\n').filter((line) => line.trim());
+  const isFrame = (line) => /^\s+at /.test(line);
+  const frames = linesOf(error?.stack || error).filter(isFrame);
+  const words = linesOf(error?.message || error).filter((line) => !isFrame(line)).slice(0, 4);
+  const own = frames.find((line) => /:\d+:\d+/.test(line) && !/node:|\/node_modules\//.test(line));
+  const [, file, line] = /([^/ (]+):(\d+):\d+/.exec(own) || [];
+  return { message: [...words.map((word) => word.trim()).join(' ')].slice(0, 400).join(''), file, line: Number(line), frames };
+}
+
+function send(state, id, error, parent) {
+  const { message, file, line } = state === 'failed' ? describe(error) : {};
+  if (isWanted(parent ?? id)) print(`simrun-test: ${stringify({ [state]: id, in: parent, message, file, line })}`);
+}
+
+let reported = 0;
+
+// Sends a result. It also prints TAP, which gives the run its symptom, since the runner's own reporter is off.
+function report(state, id, error) {
+  if (!isWanted(id)) return;
+  const title = `${++reported} - ${id.replace(/[\n#]/g, ' ')}`;
+  send(state, id, error);
+  if (state === 'failed') {
+    const { message, file, line, frames } = describe(error);
+    const where = file ? [`    at ${file}:${line}:1`] : [];
+    print([`not ok ${title}`, '  ---', '  error: |-', `    ${message}`, '  stack: |-', ...where, ...frames, '  ...'].join('\n'));
+  } else {
+    print(`ok ${title}${state === 'skipped' ? ' # SKIP' : ''}`);
+  }
+}
+
+module.exports = {
+  isListing: Boolean(scratch), unfiltered, patterns, wanted, isWanted, relative, list, listFile, send, report,
+  problem: (file, error) => list({ id: relative(file), problem: describe(error).message }),
+  printError: (error) => print(error?.stack || error),
+  end: () => print(`1..${reported}`),
+};
