@@ -56,11 +56,14 @@ go_format() { # FILE...
 	return 1
 }
 
+# These files compile only with packages from a registry, so bench/applications/install.sh runs go vet and javac on them.
+needs_packages() { [[ $1 = bench/applications/tests/* ]]; }
+
 # A file in a module is checked with its package; any other file is a program of its own.
 go_vet() { # FILE...
 	local file status=0
 	for file; do
-		(
+		needs_packages "$file" || (
 			cd "$(dirname "$file")" || exit
 			if [ "$(go env GOMOD)" = /dev/null ]; then go vet "${file##*/}"; else go vet .; fi
 		) || status=1
@@ -99,7 +102,7 @@ for file in "${files[@]}"; do
 	*.c | *.h | *.cc | *.cpp) c+=("$file") ;;
 	*.py) python+=("$file") ;;
 	*.go) go+=("$file") ;;
-	*.java) java+=("$file") ;;
+	*.java) needs_packages "$file" || java+=("$file") ;;
 	*.sh | *.bash) shell+=("$file") ;;
 	*)
 		read -r -n 100 first <"$file"
