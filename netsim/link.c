@@ -306,24 +306,37 @@ bool net_holds_traffic(const struct net *n)
 	return !list_empty(&n->dgrams);
 }
 
-struct node *net_peer_node(struct sock *s, const struct netaddr *a)
+bool net_find_peer(struct sock *s, const struct netaddr *a, struct node **peer)
 {
 	struct tcp *t = tcp_from_sock(s);
 	struct netaddr src = s->local, dst;
 	struct machine *m;
 
-	if (t && t->conn && (!a || (a->port == s->remote.port && ip_equal(&a->ip, &s->remote.ip))))
-		return conn_node(t->conn, !t->side);
+	if (t && t->conn && (!a || (a->port == s->remote.port && ip_equal(&a->ip, &s->remote.ip)))) {
+		*peer = conn_node(t->conn, !t->side);
+		return *peer || t->conn->answered;
+	}
 	if (!a)
 		a = &s->remote;
 	if (a->family != K_AF_INET && a->family != K_AF_INET6)
-		return NULL;
+		return false;
 	dst = *a;
 	a = &dst;
 	m = t ? machine_connected(s->net, s->machine, &src, &dst) : machine_reached(s->net, s->machine, &dst.ip);
 	list_each(o, &s->net->socks, struct sock, in_net)
 		if (o->machine == m && o->protocol == s->protocol && o->port && o->port->number == a->port &&
-		    (o->listening || s->type == K_SOCK_DGRAM) && port_address_score(o, &a->ip, m == s->machine ? IFACE_LO : IFACE_ETH))
-			return o->node;
-	return m && m != s->net->shared ? m->node : NULL;
+		    (o->listening || s->type == K_SOCK_DGRAM) &&
+		    port_address_score(o, &a->ip, m == s->machine ? IFACE_LO : IFACE_ETH)) {
+			*peer = o->node;
+			return true;
+		}
+	*peer = m && m != s->net->shared ? m->node : NULL;
+	return *peer;
+}
+
+struct node *net_peer_node(struct sock *s, const struct netaddr *a)
+{
+	struct node *peer;
+
+	return net_find_peer(s, a, &peer) ? peer : NULL;
 }

@@ -62,6 +62,8 @@ unsigned link_end_connections(struct net *n, const struct link_fault *lf, unsign
 /* The node at the other end of a socket, or the one that would be reached at `a` (NULL: where it is connected to). NULL:
  * nobody. Draws nothing. */
 struct node *net_peer_node(struct sock *s, const struct netaddr *a);
+/* The same, but it tells a socket without a node, which is the driver's, from nobody: false. */
+bool net_find_peer(struct sock *s, const struct netaddr *a, struct node **peer);
 
 /* --- for the protocols --- */
 

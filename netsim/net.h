@@ -17,6 +17,7 @@
 struct capture;
 struct fdtab;
 struct machine;
+struct message_place;
 struct path_rule;
 struct sock;
 
@@ -54,6 +55,8 @@ struct net {
 	void (*connection)(struct sock *s, const char *what);
 	/* How much longer than usual the reset takes that refuses this client's connection; NULL: no longer. */
 	int64_t (*refusal_delay)(const struct sock *client);
+	/* Sees each write to a TCP connection between two nodes, and each close; may be NULL. See tcp/tcp_message.h. */
+	void (*message)(struct net *n, const struct message_place *m, const void *data, size_t size);
 	struct list link_faults; /* struct link_fault, in the order they began; see link.h */
 	struct list link_held;   /* struct link_waiter: what clogged links hold back */
 };

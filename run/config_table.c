@@ -288,6 +288,7 @@ const struct config_row config_table[] = {
 		    FLAG_IN(CFG, name_server), .group = GROUP_MACHINE}},
 	{BEHAVIOUR(silent_intercepts)},
 	{BEHAVIOUR(strict_io_faults)},
+	{BEHAVIOUR(faults_name_driver)},
 	{VERSION(procfs_version, PROCFS_HELD_IS_RUNNING)},
 	{VERSION(time_model, 6)},
 	{BEHAVIOUR(compilers_first)},

@@ -16,6 +16,7 @@ void observed_pack(struct buf *out, const struct observed *o)
 	buf_add(out, &o->run, sizeof o->run);
 	add_array(out, o->node, o->run.nnodes * sizeof *o->node);
 	add_array(out, o->cls, o->run.nclasses * sizeof *o->cls);
+	add_array(out, o->messages.data, o->run.message_bytes);
 }
 
 void observed_view(const struct buf *in, struct observed *o)
@@ -26,7 +27,8 @@ void observed_view(const struct buf *in, struct observed *o)
 	memcpy(&o->run, in->data, sizeof o->run);
 	o->node = (struct observed_node *)(in->data + sizeof o->run);
 	o->cls = (struct event_class *)(o->node + o->run.nnodes);
-	if ((char *)(o->cls + o->run.nclasses) != in->data + in->len)
+	o->messages = (struct buf){.data = (char *)(o->cls + o->run.nclasses), .len = o->run.message_bytes};
+	if (o->messages.data + o->messages.len != in->data + in->len)
 		*o = (struct observed){0};
 }
 

@@ -21,6 +21,7 @@ enum {
 struct observed_node {
 	char name[64];
 	uint64_t program; /* equal for nodes that run the same program */
+	uint64_t command; /* equal if their arguments also differ only in numbers; set with observed.messages */
 	uint64_t kinds;   /* bit i: the node is a target of fault_kinds[i] */
 	uint64_t peers;   /* bit i: it sent to node i over the network */
 	uint64_t sends, wall_reads;
@@ -89,7 +90,9 @@ struct observed_summary {
 	/* When the driver made some of its syncs, and some of its writes to files; or 0. */
 	int64_t sync_ns[OBSERVED_WAIT_SAMPLES], write_ns[OBSERVED_WAIT_SAMPLES];
 	uint64_t buggify_calls;
-	size_t nnodes, nclasses;
+	bool has_replicas;   /* servers with the same command exchange messages, which observed.messages omits */
+	bool lacks_messages; /* the log was full before the end */
+	size_t nnodes, nclasses, message_bytes;
 };
 
 /* The arrays belong to whoever made the object. */
@@ -97,6 +100,7 @@ struct observed {
 	struct observed_summary run;
 	struct observed_node *node;
 	struct event_class *cls;
+	struct buf messages; /* those sent while faults could start (run/config/plan/message_log.h) */
 };
 
 void observed_pack(struct buf *out, const struct observed *o);

@@ -101,6 +101,7 @@ struct run_config {
 	unsigned procfs_version; /* from 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */
 	unsigned abi_version;    /* from 1: guests see more of Linux (docs/compatibility.md); 0: as in 0.1.0 */
 	unsigned time_model;     /* from 1: a starved node's work takes time; docs/compatibility.md lists the versions */
+	bool faults_name_driver; /* peer=driver matches, and pause:node=driver pauses it */
 	bool compilers_first;    /* the threads of JIT compilers run before others (tracer/process/compilers.h) */
 	bool lazy_max_rss;       /* frequent calls of getrusage share a measurement (tracer/limits/resident.h) */
 	bool root_files;         /* an ordinary user's guests see the regular files directly in /, which 0.1.0 left out */

@@ -6,6 +6,7 @@
 #include "netsim/inet.h"
 #include "netsim/path.h"
 #include "netsim/port.h"
+#include "netsim/tcp/tcp_message.h"
 
 static const struct sock_ops tcp_ops;
 
@@ -180,6 +181,7 @@ static int64_t tcp_send(struct sock *s, struct sock_msg *m)
 		tcp_push(t, false);
 		return -EAGAIN;
 	}
+	tcp_note_message(t, m->data, n);
 	bytes_put(sock_arena(s), &tcp_out(t)->buf, m->data, n);
 	tcp_out(t)->written += n;
 	tcp_push(t, m->flags & K_MSG_MORE);

@@ -65,6 +65,8 @@ struct flow {
 	struct link_waiter held;    /* while a clogged link holds what is on its way */
 	unsigned lost;              /* times in a row that the first segment was lost */
 	int64_t lost_since_ns;      /* when it was lost first */
+	uint32_t messages;          /* see tcp_message.h */
+	uint64_t *late, late_from;  /* a fault holds the data from this byte on, and counts there; NULL: none does */
 };
 
 struct conn {
@@ -75,6 +77,7 @@ struct conn {
 	bool delivering;      /* a flow is being delivered: not to be freed now */
 	bool answered;        /* a SYN+ACK was sent */
 	uint64_t number;      /* of the run's connections */
+	uint64_t *silenced;   /* a fault drops all its packets, and counts them there; NULL: none does */
 	struct endpoint who[2]; /* also when they are gone */
 };
 

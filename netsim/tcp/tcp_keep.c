@@ -85,7 +85,7 @@ bool tcp_has_other_end(const struct tcp *t)
 {
 	const struct tcp *other = t->conn->end[!t->side];
 
-	return other && other->state != TCP_CLOSE;
+	return other && other->state != TCP_CLOSE && !t->conn->silenced;
 }
 
 size_t net_idle_timers(const struct net *n)
@@ -99,7 +99,7 @@ size_t net_keepalive_timers(const struct net *n)
 {
 	list_each(s, &n->socks, struct sock, in_net) {
 		struct tcp *t = tcp_from_sock(s);
-		if (t && timer_armed(&t->keep) && !tcp_has_other_end(t))
+		if (t && timer_armed(&t->keep) && (!tcp_has_other_end(t) || tcp_in(t)->late || tcp_out(t)->late))
 			return 0;
 	}
 	return n->nkeep;

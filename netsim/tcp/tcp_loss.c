@@ -217,19 +217,35 @@ static bool dropped(const struct flow *f, const struct segment *g)
 	return to ? tcp_drops(to, g) : f->lost && g->kind == SEG_HANDSHAKE_ACK;
 }
 
+static enum link_fate fate_of(struct flow *f, const struct segment *g)
+{
+	struct conn *c = f->conn;
+	unsigned from = f == &c->flow[0] ? 0 : 1;
+
+	if (c->silenced) {
+		++*c->silenced;
+		return LINK_LOST;
+	}
+	if (f->late && g->kind == SEG_DATA && g->upto > f->late_from) {
+		++*f->late;
+		f->held.count = f->late;
+		list_add_tail(&c->net->link_held, &f->held.in_net);
+		return LINK_HELD;
+	}
+	return link_arrives(c->net, conn_node(c, from), conn_node(c, !from), g->kind == SEG_SYN ? PACKET_SYN : PACKET_TCP, &f->held);
+}
+
 /* Does the first segment, which is due, arrive? If not it is gone, or comes later. */
 bool flow_first_arrives(struct flow *f, struct segment *g)
 {
 	struct conn *c = f->conn;
-	unsigned from = f == &c->flow[0] ? 0 : 1;
 	bool drop = dropped(f, g);
 
-	if (net_plain(c->net) && !f->lost && !drop)
+	if (net_plain(c->net) && !f->lost && !drop && !f->late && !c->silenced)
 		return true;
 	if (f->lost && c->net->k->clock.now_ns >= deadline_ns(f) && time_out(f))
 		return false;
-	switch (link_arrives(c->net, conn_node(c, from), conn_node(c, !from), g->kind == SEG_SYN ? PACKET_SYN : PACKET_TCP,
-			     &f->held)) {
+	switch (fate_of(f, g)) {
 	case LINK_PASSES:
 		if (drop)
 			break;

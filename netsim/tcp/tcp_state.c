@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "netsim/machine.h"
 #include "netsim/port.h"
+#include "netsim/tcp/tcp_message.h"
 
 #include <string.h>
 
@@ -389,6 +390,7 @@ void tcp_close(struct sock *s)
 		tcp_free(t);
 		return;
 	}
+	tcp_note_message(t, NULL, 0);
 	/* Data that nobody will read, or SO_LINGER with no time: the other end gets a reset. */
 	if (tcp_readable(t) || (s->opt[OPT_LINGER] && !s->opt[OPT_LINGER_S])) {
 		if (other_end_knows(t) || tcp_readable(t))

@@ -30,7 +30,9 @@ enum fault_flags {
 	KIND_STALL = 1 << 9,   /* holds single syscalls for as long as other kinds keep a node down */
 	KIND_GRACEFUL = 1 << 10, /* its node runs on for a while, so it cannot aim at a crash point */
 	KIND_ONE_WAY = 1 << 11, /* its purpose is to affect only one direction of a link */
-	KIND_WHOLE_NODE = 1 << 15, /* it only makes a node late or absent, so dependencies get it too */
+	KIND_WHOLE_NODE = 1 << 12, /* it only makes a node late or absent, so dependencies get it too */
+	KIND_MESSAGE = 1 << 13, /* hits one TCP message and its connection */
+	KIND_NAMED_DRIVER = 1 << 14, /* despite KIND_NODES_ONLY, node=driver is possible */
 };
 
 /* What a node must do in the run without faults for a hunt to make it a target. */

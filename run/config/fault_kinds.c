@@ -44,6 +44,9 @@
 #define MOMENT {.name = "moment", .type = FV_WORD, .to = 1, .words = "now|at-write", \
 		.help = "the trigger once the fault is due: at once, or around one of the node's next write, send or sync syscalls"}
 
+#define WHICH {.name = "which", .type = FV_WORD, .to = 1, .words = "message|reply", \
+	       .help = "the message that data= matches, or the reply to it; after another trigger, the next message or reply"}
+
 const struct fault_kind fault_kinds[] = {
 	/* ---- nodes ---- */
 	{
@@ -66,7 +69,7 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "pause", .group = FAULT_NODES, .level = LEVEL_LIGHT,
-		.flags = KIND_WINDOW | KIND_DOWN | KIND_NODES_ONLY | KIND_WHOLE_NODE,
+		.flags = KIND_WINDOW | KIND_DOWN | KIND_NODES_ONLY | KIND_WHOLE_NODE | KIND_NAMED_DRIVER,
 		.help = "suspends all threads of a node while time and its network continue (like SIGSTOP, but without notification)",
 		.phrase = "{node} is paused{for}",
 		.params = {NODE, FOR(5 * MS, 10 * SEC, 1 * SEC), MOMENT},
@@ -262,6 +265,28 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "TCP data{links} is corrupted{p}{for}",
 		.params = {FROM, TO, NODES, CHANCE(1, 75, 20, "the probability per segment"), BURST, FOR(100 * MS, 20 * SEC, 5 * SEC)},
 		.effects = {EFFECT_PACKETS_CORRUPTED, EFFECTS},
+	},
+	{
+		.name = "late-message", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_MESSAGE | KIND_WINDOW | KIND_DOWN,
+		.help = "holds one TCP message and what follows it in its direction; other connections continue",
+		.phrase = "{message} is held back{for}",
+		.params = {WHICH, FOR(10 * MS, 10 * SEC, 1 * SEC)},
+		.effects = {EFFECT_PACKETS_HELD, EFFECTS},
+		.mild = BRIEF("for"),
+	},
+	{
+		.name = "lost-message", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_MESSAGE,
+		.help = "loses one TCP message and resets its connection",
+		.phrase = "{message} is lost and its connection is reset",
+		.params = {WHICH},
+		.effects = {EFFECT_CONNECTIONS_RESET, EFFECTS},
+	},
+	{
+		.name = "silence", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_MESSAGE | KIND_WINDOW | KIND_DOWN,
+		.help = "drops all packets of one TCP connection from a message on, as when a NAT forgets it; ends with a reset",
+		.phrase = "{message} is lost and its connection goes silent{for}",
+		.params = {WHICH, FOR(1 * SEC, 900 * SEC, VCLOCK_NEVER)},
+		.effects = {EFFECT_PACKETS_DROPPED, EFFECT_CONNECTIONS_RESET, EFFECTS},
 	},
 	{
 		.name = "resolve", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,

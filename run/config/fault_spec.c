@@ -177,6 +177,12 @@ static int check_own_calls(const struct fault_spec *f, struct err *e)
 	return 0;
 }
 
+/* With data=, peer= belongs to the trigger. */
+static bool selects_by_peer(const struct fault_spec *f)
+{
+	return f->peer && f->trigger.type != TRIGGER_DATA;
+}
+
 static int check_calls(struct fault_spec *f, struct err *e)
 {
 	const char *name = f->kind->name;
@@ -186,7 +192,7 @@ static int check_calls(struct fault_spec *f, struct err *e)
 
 	if (f->path && !callset_has_path(&f->set))
 		return err_set(e, 0, "%s: no syscall in '%s' has a path", name, f->calls ? f->calls : f->kind->calls);
-	if (f->peer && !callset_has_peer(&f->set))
+	if (selects_by_peer(f) && !callset_has_peer(&f->set))
 		return err_set(e, 0, "%s: no syscall in '%s' has a peer", name, f->calls ? f->calls : f->kind->calls);
 	return 0;
 }
@@ -213,7 +219,7 @@ static bool waits_for_path(const struct fault_spec *f)
 {
 	int i = fault_param_index(f->kind, "moment", 6);
 
-	return !fault_spec_by_call(f) && f->path && !f->calls && !f->peer && i >= 0 && f->val[i].n;
+	return !fault_spec_by_call(f) && f->path && !f->calls && !selects_by_peer(f) && i >= 0 && f->val[i].n;
 }
 
 static int check_when(struct fault_spec *f, struct err *e)
@@ -221,7 +227,7 @@ static int check_when(struct fault_spec *f, struct err *e)
 	const char *name = f->kind->name;
 	bool on_call = f->kind->flags & KIND_CALL, recurs = fault_trigger_recurs(&f->trigger);
 
-	f->matches = on_call || f->calls || (f->path && !waits_for_path(f)) || f->peer;
+	f->matches = on_call || f->calls || (f->path && !waits_for_path(f)) || selects_by_peer(f);
 	if (!f->matches && !recurs && (f->has_when || f->on || f->has_order))
 		return err_set(e, 0, "%s: 'when', 'on', 'before' and 'after' count syscalls; name them with call=", name);
 	if (f->matches && !f->calls && !f->kind->calls)
@@ -230,7 +236,7 @@ static int check_when(struct fault_spec *f, struct err *e)
 		return err_set(e, 0, "%s: either at a time (at=) or at a syscall (call=), not both", name);
 	if (!f->matches && fault_spec_by_call(f))
 		return err_set(e, 0, "%s: no trigger given; expected at=TIME, or call=CALLS for the first such syscall, or event=, "
-				     "output=, start-of=, end-of= or syscall=", name);
+				     "output=, data=, start-of=, end-of= or syscall=", name);
 	if (!f->has_when) /* what happens to calls happens to all of them, anything else once */
 		f->when = (struct fault_when){.first = 1, .last = on_call && !recurs ? UINT64_MAX : 1, .step = 1};
 	return f->matches ? check_calls(f, e) : 0;
@@ -267,7 +273,7 @@ static int end(struct fault_spec *f, int rc, struct err *e)
 /* Where regular expressions begin in the value of this setting; NULL if it has none. They keep their backslashes. */
 static const char *regex_start(const char *name, size_t len, const char *value)
 {
-	if (word_index("output", name, len) >= 0)
+	if (word_index("output|data", name, len) >= 0)
 		return value;
 	return word_index("node|nodes|on|from|to|with|groups", name, len) >= 0 ? strchr(value, '(') : NULL;
 }

@@ -5,6 +5,7 @@
  *     {SETTING:a|b}    one text for each word that the setting can have
  *     [...]            only if the first setting in it was given, and is not zero
  *     {node}           the target
+ *     {message}        the affected message
  *     {call:NOUN}      the affected syscalls; NOUN unless call= names them
  *     {links} {groups} the affected links
  *     {for} {stall}    how long the fault lasts, and how long it holds a syscall
@@ -147,6 +148,12 @@ static void add_target(const struct sentence *s, const char *unused)
 	buf_adds(s->out, node ? node : "a node");
 }
 
+static void add_message(const struct sentence *s, const char *unused)
+{
+	buf_adds(s->out, s->f->trigger.type == TRIGGER_DATA ? "the " : "the next ");
+	add_value(s, "which");
+}
+
 static void add_call_names(const struct sentence *s)
 {
 	add_list(s->out, s->f->calls, strlen(s->f->calls), " or ");
@@ -163,7 +170,7 @@ static void add_calls(const struct sentence *s, const char *noun)
 		buf_adds(s->out, noun);
 	if (f->path)
 		buf_addf(s->out, " of %s", f->path);
-	if (f->peer)
+	if (f->peer && f->trigger.type != TRIGGER_DATA)
 		buf_addf(s->out, " with peer %s", f->peer);
 	add_nodes(s->out, " in ", node);
 }
@@ -244,7 +251,7 @@ static void add_field(const struct sentence *s, char *field)
 		const char *name;
 		void (*add)(const struct sentence *s, const char *argument);
 	} parts[] = {{"node", add_target},  {"call", add_calls},  {"links", add_links}, {"groups", add_groups},
-		     {"for", add_duration}, {"stall", add_stall}, {"p", add_chance}};
+		     {"for", add_duration}, {"stall", add_stall}, {"p", add_chance}, {"message", add_message}};
 	const char *name = strsep(&field, ":");
 
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
@@ -364,6 +371,25 @@ static void add_other_fault(const struct sentence *s)
 	add_nodes(s->out, " of ", node);
 }
 
+static void add_data(const struct sentence *s)
+{
+	const struct fault_trigger *t = &s->f->trigger;
+
+	add_source(s, "a program");
+	if (strcmp(t->text, DATA_ANY) != 0)
+		buf_addf(s->out, "sends \"%s\"%s", t->text, t->position ? " as " : "");
+	else
+		buf_adds(s->out, t->position ? "sends " : "sends a message");
+	if (t->position) {
+		buf_adds(s->out, "a connection's ");
+		add_ordinal(s->out, t->position);
+		buf_adds(s->out, " message");
+	}
+	if (t->size)
+		buf_addf(s->out, " of %" PRIu64 " byte%s", t->size, t->size == 1 ? "" : "s");
+	add_nodes(s->out, " to ", s->f->peer);
+}
+
 static void add_cue(const struct sentence *s)
 {
 	const struct fault_trigger *t = &s->f->trigger;
@@ -376,6 +402,9 @@ static void add_cue(const struct sentence *s)
 	case TRIGGER_EVENT:
 		add_source(s, "a program");
 		buf_addf(s->out, "reports the event %s", t->text);
+		break;
+	case TRIGGER_DATA:
+		add_data(s);
 		break;
 	case TRIGGER_OUTPUT:
 		add_source(s, "a program");

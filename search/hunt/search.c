@@ -4,6 +4,7 @@
 #include "search/hunt/costs.h"
 #include "search/hunt/faults/fault_strategy.h"
 #include "search/hunt/jit.h"
+#include "search/hunt/messages/message_strategy.h"
 #include "search/hunt/stalls.h"
 #include "search/hunt/starts.h"
 #include "search/hunt/threads.h"
@@ -17,7 +18,7 @@ enum { SEED_LIMIT = 1000000000, BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5 };
 
 /* The order matters: jit_strategy and stall_strategy add to the switches that thread_strategy has set. */
 static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy, &jit_strategy,
-						    &cost_strategy,  &stall_strategy,  &tick_strategy};
+						    &cost_strategy,  &stall_strategy, &message_strategy,  &tick_strategy};
 _Static_assert(ARRAY_LEN(strategies) <= STRATEGIES_MAX, "recipe.state is too short");
 
 static const char failure_record[] = "failure";

@@ -47,7 +47,8 @@ static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 	if (f->state == FAULT_ACTIVE && !list_empty(&f->in_later) && f->later_ns < fault_now(fs))
 		return false; /* its window has ended */
 	return callset_has(&m->set, c->nr) && fault_match_caller(fs, f, &origin) == FAULT_MATCHES &&
-	       (!m->path || fault_path_matches(c, m->path)) && (!m->peer || fault_peer_matches(c, m->peer)) &&
+	       (!m->path || fault_path_matches(c, m->path)) &&
+	       (!m->peer || m->trigger.type == TRIGGER_DATA || fault_peer_matches(c, m->peer)) &&
 	       (!fault_ops_of(m->kind)->concerns || fault_ops_of(m->kind)->concerns(c));
 }
 

@@ -115,20 +115,19 @@ enum fault_match fault_match_text(const struct faults *fs, const struct fault *f
 	return match == FAULT_MISSES || is_event || !regexec(&f->regex, text, 0, NULL, 0) ? match : FAULT_MISSES;
 }
 
-/* The trigger of `f` has occurred. `source` is the node that the fault hits by default, or NULL. */
-static void cue(struct faults *fs, struct fault *f, struct node *source)
+bool fault_cue(struct faults *fs, struct fault *f, struct node *source)
 {
 	const char *why = fault_forbidden_for(fs, f);
 
 	if (why) {
 		if (!f->cues)
 			f->suppressed = why;
-		return;
+		return false;
 	}
 	if (!f->cues)
 		f->suppressed = NULL;
 	if (!fault_when_is(&f->spec.when, ++f->cues) || !fault_is_idle(f) || f->armed || f->awaits_node)
-		return;
+		return false;
 	if (source && (!fault_takes_part(fs, source, f->spec.kind) ||
 		       (!source->index && (f->spec.kind->flags & KIND_NODES_ONLY))))
 		source = NULL;
@@ -136,6 +135,7 @@ static void cue(struct faults *fs, struct fault *f, struct node *source)
 	f->caller_tid = source && fs->s->current ? fs->s->current->thread->tid : 0;
 	fault_triggered(fs, f);
 	fault_reckon(fs);
+	return true;
 }
 
 static bool awaits_more(const struct fault *f)
@@ -151,7 +151,7 @@ static void cue_by_text(struct faults *fs, struct node *n, const char *path, con
 		fault_journal_text(fs, n, path, text, is_event);
 	list_each(f, &fs->cued, struct fault, in_cued)
 		if (awaits_more(f) && fault_match_text(fs, f, &origin, path, text, is_event) == FAULT_MATCHES)
-			cue(fs, f, n);
+			fault_cue(fs, f, n);
 }
 
 void fault_line(struct sim *s, struct node *n, const char *path, const char *line)
@@ -176,7 +176,7 @@ void fault_announce(struct faults *fs, const struct fault *of, enum trigger_type
 	list_each(f, &fs->cued, struct fault, in_cued)
 		if (f->spec.trigger.type == type && awaits_more(f) && !strcmp(f->spec.trigger.text, of->spec.id) &&
 		    match_source(fs, f, &origin) == FAULT_MATCHES)
-			cue(fs, f, NULL);
+			fault_cue(fs, f, NULL);
 }
 
 void fault_await_trigger(struct faults *fs, struct fault *f)
@@ -187,9 +187,8 @@ void fault_await_trigger(struct faults *fs, struct fault *f)
 		fault_postpone(fs, f, VCLOCK_NEVER);
 		return;
 	}
-	if (t->type == TRIGGER_OUTPUT) {
+	if (fault_trigger_has_regex(t))
 		ENSURE(!regcomp(&f->regex, t->text, REG_EXTENDED | REG_NOSUB));
-		fs->npatterns++;
-	}
+	fs->npatterns += t->type == TRIGGER_OUTPUT;
 	list_add_tail(&fs->cued, &f->in_cued);
 }

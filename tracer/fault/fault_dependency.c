@@ -85,6 +85,11 @@ static bool lists_node(const char *list, const struct node *n)
 	return false;
 }
 
+static bool is_in_first_start(const struct node *n)
+{
+	return !n->incarnation && dependency_is_starting(n);
+}
+
 /* Its links are spared only during its first start, because an outage may outlast a restart. */
 bool dependency_forbids(const struct faults *fs, const struct fault *f)
 {
@@ -94,10 +99,12 @@ bool dependency_forbids(const struct faults *fs, const struct fault *f)
 		return false;
 	if (fault_kind_has(k, "node"))
 		return dependency_is_starting(f->node);
+	if ((k->flags & KIND_MESSAGE) && fault_has_message(f))
+		return is_in_first_start(fs->s->nodes[f->message.from]) || is_in_first_start(fs->s->nodes[f->message.to]);
 	for (unsigned node = 1; node < fs->s->nnodes; node++) {
 		const struct node *n = fs->s->nodes[node];
 
-		for (int i = 0; !n->incarnation && dependency_is_starting(n) && k->params[i].name; i++)
+		for (int i = 0; is_in_first_start(n) && k->params[i].name; i++)
 			if (fault_value_is_nodes(k->params[i].type) && lists_node(f->spec.val[i].text, n))
 				return true;
 	}

@@ -115,6 +115,15 @@ static void cut_off(struct away *a, const struct fault_spec *f)
 		mark(a, nodes, 0, UINT_MAX); /* swizzle: in the middle of it all are clogged */
 }
 
+/* The connection may be the only one between its two nodes. */
+static void client_away(struct away *a, const struct fault *f)
+{
+	const struct message_place *m = &f->message;
+
+	if (fault_has_message(f) && !a->is[m->from] && !a->is[m->to])
+		a->is[m->from_server ? m->to : m->from] = true;
+}
+
 /* Those that are down first: a link to one of them is no other one's loss. */
 static void mark_down(struct away *a, const struct fault *f, bool nodes)
 {
@@ -122,6 +131,8 @@ static void mark_down(struct away *a, const struct fault *f, bool nodes)
 		return;
 	if (nodes)
 		node_down(a, f);
+	else if (f->spec.kind->flags & KIND_MESSAGE)
+		client_away(a, f);
 	else
 		cut_off(a, &f->spec);
 }

@@ -39,6 +39,13 @@ FAULT_STOP(fault_swizzle_stop);
 /* The fault's node is reached by nobody; until fault_link_stop(). */
 void fault_unplug(struct faults *fs, struct fault *f);
 
+/* fault_message.c */
+FAULT_START(fault_late_message_start);
+FAULT_STOP(fault_late_message_stop);
+FAULT_START(fault_lost_message_start);
+FAULT_START(fault_silence_start);
+FAULT_STOP(fault_silence_stop);
+
 /* fault_call.c */
 FAULT_START(fault_call_start);
 FAULT_STOP(fault_call_stop);

@@ -151,6 +151,7 @@ void faults_begin(struct sim *s)
 	if (!fs)
 		return;
 	fs->origin_ns = s->boot_ns;
+	s->net->message = fault_message;
 	fs->has_disk_history = fault_needs_disk_history(fs);
 	if (fault_needs_disks(fs))
 		disks_begin(s, s->cfg->disk, fs->has_disk_history);
@@ -331,11 +332,18 @@ static void tell(struct faults *fs, const struct fault *f, const char *what)
 
 static bool not_now(struct faults *fs, struct fault *f, const char *why)
 {
+	if (f->spec.kind->flags & KIND_MESSAGE)
+		f->armed = f->awaits_message = false;
 	f->suppressed = why;
 	if (!fault_spec_by_call(&f->spec))
 		retire(fs, f);
 	sim_event_of(fs->s, NULL, EVENT_TURN, "fault %s suppressed: %s", f->spec.id, why);
 	return false;
+}
+
+static bool pauses_driver_by_name(const struct faults *fs, const struct fault *f)
+{
+	return fs->s->cfg->faults_name_driver && (f->spec.kind->flags & KIND_NAMED_DRIVER) && !f->of_caller;
 }
 
 /* Who it is about, where the fault does not say so itself. */
@@ -372,7 +380,7 @@ static bool settle_target(struct faults *fs, struct fault *f)
 			f->awaits_node = true; /* fault_node_up() */
 			return false;
 		}
-		if (!f->node->index && (k->flags & KIND_NODES_ONLY))
+		if (!f->node->index && (k->flags & KIND_NODES_ONLY) && !pauses_driver_by_name(fs, f))
 			return not_now(fs, f, "it cannot be done to the driver");
 	}
 	return true;

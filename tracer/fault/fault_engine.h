@@ -3,6 +3,7 @@
 #define TRACER_FAULT_ENGINE_H
 
 #include "base/list.h"
+#include "run/config/plan/message_log.h"
 #include "tracer/core/call.h"
 #include "tracer/fault/fault.h"
 #include "tracer/process/node.h"
@@ -27,7 +28,9 @@ struct fault {
 	struct fault_when pick; /* among the matching syscalls */
 	int64_t later_ns;
 	uint64_t cues;       /* occurrences of spec.trigger */
-	regex_t regex;       /* of output= */
+	regex_t regex;       /* of output= or data= */
+	struct message_place message; /* that was its trigger, or that it hits */
+	bool awaits_message; /* it is armed for one */
 	struct node *source; /* whose syscall, line or event was the trigger; or NULL */
 	enum fault_state state;
 	int64_t quiet_told_ns;  /* the end of the last quiet period that it was told of */
@@ -101,6 +104,8 @@ struct faults {
 	int64_t head_start_ns; /* fault_draw_since() */
 	int64_t origin_ns;   /* the run's start, on its clock */
 	struct driver_request request;
+	struct buf messages; /* a log, for the journal and the observer */
+	bool awaits_message; /* some fault may */
 };
 
 /* Whose syscall, line or event is matched: now, or in the past that the journal holds. It has no padding. */
@@ -154,6 +159,8 @@ static inline bool fault_stops_are_silent(const struct faults *fs)
 /* Whether a line, written to the file `path` unless that is NULL, or an event is the fault's trigger. */
 enum fault_match fault_match_text(const struct faults *fs, const struct fault *f, const struct fault_origin *o,
 				  const char *path, const char *text, bool is_event);
+/* Its trigger has occurred. `source` is the node that it hits by default, or NULL. Returns whether it is to start. */
+bool fault_cue(struct faults *fs, struct fault *f, struct node *source);
 /* Registers a fault that has a spec.trigger. */
 void fault_await_trigger(struct faults *fs, struct fault *f);
 /* Whether a trigger can start it now. */
@@ -179,6 +186,16 @@ void dependency_after(struct call *c, int64_t result);
 bool dependency_is_starting(const struct node *n);
 /* Whether the fault, whose targets are settled, would hit such a node. */
 bool dependency_forbids(const struct faults *fs, const struct fault *f);
+
+/* ---- fault_message.c ---- */
+
+/* For net.message. */
+void fault_message(struct net *n, const struct message_place *place, const void *data, size_t size);
+/* Whether f->message is the one that a fault of KIND_MESSAGE hits. */
+bool fault_has_message(const struct fault *f);
+/* fault_journal_count() for data=. */
+bool fault_count_messages(const struct faults *fs, struct fault *f);
+bool fault_log_has_all_messages(const struct faults *fs);
 
 /* ---- fault_retry.c ---- */
 
@@ -262,6 +279,8 @@ unsigned fault_parse_nodes(const struct faults *fs, const char *text, struct nod
 
 /* ---- fault_where.c ---- */
 
+/* net_peer_node(), which can also be the driver. */
+struct node *fault_peer_node(struct sim *sim, struct sock *s, const struct netaddr *a);
 /* Appends all that path= and peer= can match in a syscall. */
 void fault_call_subjects(struct call *c, struct buf *out);
 /* Whether these settings match that syscall. Either may be NULL. */

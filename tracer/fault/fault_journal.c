@@ -167,6 +167,8 @@ bool fault_journal_count(const struct faults *fs, struct fault *f)
 {
 	if (fault_spec_by_call(&f->spec))
 		return count_calls(fs, f);
+	if (f->spec.trigger.type == TRIGGER_DATA)
+		return fault_count_messages(fs, f);
 	return (f->spec.trigger.type != TRIGGER_EVENT && f->spec.trigger.type != TRIGGER_OUTPUT) || count_texts(fs, f);
 }
 

@@ -148,6 +148,7 @@ static bool is_untriggered(const struct faults *fs, const struct fault_spec *spe
 		return spec->trigger.syscall >= from.syscall;
 	case TRIGGER_EVENT:
 	case TRIGGER_OUTPUT:
+	case TRIGGER_DATA:
 		return f->cues < spec->when.first;
 	case TRIGGER_START_OF:
 	case TRIGGER_END_OF:
@@ -171,7 +172,7 @@ static bool has_selector(const struct fault_spec *spec)
 
 static bool can_add(const struct faults *fs, const struct fault_spec *spec, struct replan_from from)
 {
-	const bool has_regex = spec->trigger.type == TRIGGER_OUTPUT;
+	const bool has_regex = fault_trigger_has_regex(&spec->trigger);
 	struct fault counts = {.spec = *spec, .written = *spec};
 	bool known;
 

@@ -106,6 +106,8 @@ static size_t names_nobody(const struct faults *fs, const struct fault *f, const
 {
 	size_t n = missing_node(fs, f->spec.on, out);
 
+	if (!n && f->spec.trigger.type == TRIGGER_DATA)
+		n = missing_node(fs, f->spec.peer, out);
 	for (int i = 0; !n && f->spec.kind->params[i].name; i++) {
 		enum fault_type t = f->spec.kind->params[i].type;
 		if (t == FV_NODE || t == FV_NODES || t == FV_GROUPS)
@@ -157,6 +159,8 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 		buf_addf(out, " (there was no fault '%s'; name one with id=)", f->spec.trigger.text);
 	} else if (f->suppressed) {
 		buf_addf(out, " (suppressed: %s)", f->suppressed);
+	} else if (f->awaits_message) {
+		buf_adds(out, " (no message followed its trigger)");
 	} else if (!f->applied && spared_the_driver(fs, f)) {
 		buf_adds(out, " (only the driver ran, which is a target only with node=driver)");
 	} else if (!f->applied) {

@@ -102,6 +102,15 @@ static bool named_address(struct call *c, const struct sock *s, int at, struct n
 	return !sockaddr_parse(s->family, &r, out);
 }
 
+struct node *fault_peer_node(struct sim *sim, struct sock *s, const struct netaddr *a)
+{
+	struct node *peer;
+
+	if (!net_find_peer(s, a, &peer))
+		return NULL;
+	return peer || !sim->cfg->faults_name_driver ? peer : sim->nodes[0];
+}
+
 static bool address_fits(const char *text, const char *want)
 {
 	if (want[0] == ':') {
@@ -155,7 +164,7 @@ static void add_peer(struct call *c, struct buf *out)
 		a = s->remote;
 	if (a.family)
 		add_subject(out, SUBJECT_ADDRESS, netaddr_print(&a, text, sizeof text));
-	n = net_peer_node(s, &a);
+	n = fault_peer_node(c->sim, s, &a);
 	if (n)
 		add_subject(out, SUBJECT_NODE, n->name);
 }

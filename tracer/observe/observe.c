@@ -219,6 +219,7 @@ void observe_buggify(struct sim *s)
 void observe_end(struct sim *s)
 {
 	struct observer *o = s->observer;
+	struct buf messages = {0};
 
 	o->run.startup = startup_conclude(&o->startup, s, (struct event_class *)o->classes.data);
 	conclude_orders(o);
@@ -234,5 +235,7 @@ void observe_end(struct sim *s)
 			    (i || !(fault_kinds[k].flags & KIND_NODES_ONLY)))
 				o->node[i].kinds |= 1ull << k;
 	}
-	observed_pack(&s->res->observed, &(struct observed){o->run, o->node, (struct event_class *)o->classes.data});
+	observer_take_messages(s, &messages);
+	observed_pack(&s->res->observed, &(struct observed){o->run, o->node, (struct event_class *)o->classes.data, messages});
+	buf_clear(&messages);
 }

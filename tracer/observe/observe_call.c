@@ -5,10 +5,10 @@
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "run/config/fault_config.h"
-#include "netsim/link.h"
 #include "netsim/sock.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
+#include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/nodehost.h"
@@ -178,7 +178,7 @@ static void observe_send(struct call *c, const struct node *n, struct file *f)
 		from->sends_datagrams = true;
 		from->peers = ~(1ull << n->index); /* each datagram names its own peer */
 	}
-	to = s->remote.family ? net_peer_node(s, NULL) : NULL;
+	to = s->remote.family ? fault_peer_node(c->sim, s, NULL) : NULL;
 	if (to == n || (to && to->index >= OBSERVED_NODES_MAX) || (!to && s->type != K_SOCK_DGRAM))
 		return;
 	if (to)

@@ -44,6 +44,8 @@ long observer_class(struct sim *s, const struct node *n, enum event_kind kind, c
 		    const char *name);
 /* Counts an event of the class. One that is not `notable` only advances the count, as it does for a fault's `when`. */
 void observer_count(struct sim *s, long index, bool notable);
+/* At the end of the run: fills observed.messages. */
+void observer_take_messages(struct sim *s, struct buf *log);
 bool observer_faults_allowed(const struct sim *s);
 
 #endif

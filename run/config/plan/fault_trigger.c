@@ -6,12 +6,14 @@
 #include "run/config/fault_spec.h"
 #include "vclock/clock.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 static const char *const type_names[] = {
 	[TRIGGER_SYSCALL] = "syscall",   [TRIGGER_EVENT] = "event",   [TRIGGER_OUTPUT] = "output",
-	[TRIGGER_START_OF] = "start-of", [TRIGGER_END_OF] = "end-of",
+	[TRIGGER_START_OF] = "start-of", [TRIGGER_END_OF] = "end-of", [TRIGGER_DATA] = "data",
 };
 
 static int set_text(char **to, const char *value, struct err *e)
@@ -37,7 +39,7 @@ static int set_type(struct fault_trigger *t, enum trigger_type type, const char 
 		return -1;
 	if (type == TRIGGER_SYSCALL && parse_u64(value, &t->syscall, e) < 0)
 		return err_set(e, 0, "invalid number '%s'; to name a syscall, use call=", value);
-	return type == TRIGGER_OUTPUT ? fault_regex_check(value, e) : 0;
+	return fault_trigger_has_regex(t) ? fault_regex_check(value, e) : 0;
 }
 
 static int set_lag(struct fault_trigger *t, const char *value, struct err *e)
@@ -50,6 +52,13 @@ static int set_lag(struct fault_trigger *t, const char *value, struct err *e)
 	return 0;
 }
 
+static int set_count(uint64_t *to, const char *value, struct err *e)
+{
+	if (parse_u64(value, to, e) < 0 || !*to)
+		return err_set(e, 0, "invalid number '%s'; expected 1 or more", value);
+	return 0;
+}
+
 int fault_trigger_set(struct fault_trigger *t, const char *name, const char *value, struct err *e)
 {
 	static const char twice[] = "the setting is given twice";
@@ -59,6 +68,10 @@ int fault_trigger_set(struct fault_trigger *t, const char *name, const char *val
 			return set_type(t, (enum trigger_type)type, value, e);
 	if (!strcmp(name, "log"))
 		return t->log ? err_set(e, 0, twice) : set_text(&t->log, value, e);
+	if (!strcmp(name, "size"))
+		return t->size ? err_set(e, 0, twice) : set_count(&t->size, value, e);
+	if (!strcmp(name, "position"))
+		return t->position ? err_set(e, 0, twice) : set_count(&t->position, value, e);
 	if (!strcmp(name, "lag"))
 		return t->has_lag ? err_set(e, 0, twice) : set_lag(t, value, e);
 	if (strcmp(name, "nth") != 0)
@@ -93,6 +106,12 @@ int fault_trigger_check(struct fault_spec *f, struct err *e)
 			       type_names[t->type], f->at_ns != VCLOCK_NEVER ? "at" : "call");
 	if (t->log && t->type != TRIGGER_OUTPUT)
 		return err_set(e, 0, "%s: log= selects the files for output=REGEX, which is missing", kind);
+	if ((t->size || t->position) && t->type != TRIGGER_DATA)
+		return err_set(e, 0, "%s: size= and position= select among the messages of data=REGEX; data=. matches all", kind);
+	if (t->type == TRIGGER_DATA && f->peer && strpbrk(f->peer, ":+("))
+		return err_set(e, 0, "%s: invalid peer '%s' for data=; expected the name of the receiving node", kind, f->peer);
+	if (t->type == TRIGGER_DATA && t->has_lag && (f->kind->flags & KIND_MESSAGE))
+		return err_set(e, 0, "%s: the message of data= would arrive during the lag; remove lag=", kind);
 	if (t->has_nth && !(acts_on_calls && fault_trigger_recurs(t)))
 		return err_set(
 			e, 0,
@@ -112,11 +131,20 @@ void fault_trigger_each(const struct fault_trigger *t, void (*fn)(void *ctx, con
 			void *ctx)
 {
 	struct buf b = {0};
+	char number[24];
 
 	if (t->type != TRIGGER_NONE)
 		fn(ctx, type_names[t->type], t->text);
 	if (t->log)
 		fn(ctx, "log", t->log);
+	if (t->size) {
+		snprintf(number, sizeof number, "%" PRIu64, t->size);
+		fn(ctx, "size", number);
+	}
+	if (t->position) {
+		snprintf(number, sizeof number, "%" PRIu64, t->position);
+		fn(ctx, "position", number);
+	}
 	if (t->has_lag) {
 		time_print(t->lag_ns, &b);
 		fn(ctx, "lag", b.data);

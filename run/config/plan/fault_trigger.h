@@ -17,6 +17,7 @@ enum trigger_type {
 	TRIGGER_OUTPUT,
 	TRIGGER_START_OF,
 	TRIGGER_END_OF,
+	TRIGGER_DATA, /* a TCP message; on= is its sender, and peer= its receiver */
 };
 
 struct fault_trigger {
@@ -25,16 +26,23 @@ struct fault_trigger {
 	uint64_t syscall; /* of TRIGGER_SYSCALL */
 	char *log;        /* TRIGGER_OUTPUT: only lines of files that match this glob; NULL: any line */
 	int64_t lag_ns;   /* from the trigger, of any type, to the fault */
+	uint64_t size, position; /* TRIGGER_DATA: only such messages; 0: any */
 	bool has_lag, has_nth;
 	struct fault_when nth; /* selects among the syscalls in the window that the trigger opens */
 };
 
-#define FAULT_TRIGGER_KEYS "event, output, log, start-of, end-of, syscall, lag, nth"
+#define DATA_ANY "." /* the expression that every message matches */
+#define FAULT_TRIGGER_KEYS "event, output, log, data, size, position, start-of, end-of, syscall, lag, nth"
 
 /* Whether the trigger can occur many times. on= and when= then select among its occurrences, not among syscalls. */
 static inline bool fault_trigger_recurs(const struct fault_trigger *t)
 {
 	return t->type != TRIGGER_NONE && t->type != TRIGGER_SYSCALL;
+}
+
+static inline bool fault_trigger_has_regex(const struct fault_trigger *t)
+{
+	return t->type == TRIGGER_OUTPUT || t->type == TRIGGER_DATA;
 }
 
 /* Returns 0, -1 for an invalid value, or 1 if `name` is not one of FAULT_TRIGGER_KEYS. */

@@ -303,6 +303,8 @@ void plan_fix_at(struct plan_entry *entry, int64_t at_ns)
 	}
 	if (!selects || selector_used(f->on))
 		fault_spec_drop(f, "on");
+	if (f->trigger.type == TRIGGER_DATA)
+		fault_spec_drop(f, "peer");
 	fault_trigger_clear(&f->trigger);
 	f->has_order = f->after = false;
 	f->at_ns = at_ns;

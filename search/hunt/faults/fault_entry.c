@@ -54,9 +54,11 @@ static void set_moment(struct fault_spec *entry, enum moment moment)
 											  : strrchr(words, '|') + 1);
 }
 
-static void set_from_options(struct fault_spec *entry, const struct fault_kind *k, const struct fault_setting *set,
-			     struct rng *r)
+void fault_entry_obey(struct fault_spec *entry, const struct fault_config *options, struct rng *r)
 {
+	const struct fault_kind *k = entry->kind;
+	const struct fault_setting *set = &options->kind[k - fault_kinds];
+
 	for (int i = 0; k->params[i].name; i++) {
 		const int64_t lo = set->param[i].lo.n, hi = set->param[i].hi.n;
 
@@ -249,6 +251,6 @@ struct fault_spec fault_entry(const struct profile *p, const struct fault_config
 		fault_spec_drop(entry, "bytes"); /* the connections end at once */
 	if (!(k->flags & KIND_AT_START))
 		set_trigger(entry, p, f);
-	set_from_options(entry, k, &options->kind[f->kind], r);
+	fault_entry_obey(entry, options, r);
 	return spec;
 }

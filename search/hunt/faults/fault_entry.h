@@ -34,6 +34,8 @@ struct chosen_fault {
 /* The entry, with random values for the other settings. Ranges that -faults gives override every choice. */
 struct fault_spec fault_entry(const struct profile *p, const struct fault_config *options, const struct chosen_fault *f,
 			      struct rng *r);
+/* Overrides the settings for which -faults gives a value or a range. */
+void fault_entry_obey(struct fault_spec *entry, const struct fault_config *options, struct rng *r);
 /* A random one of the set bits; the set must not be empty. */
 unsigned random_member(struct rng *r, uint64_t set);
 

@@ -1,0 +1,84 @@
+#include "netsim/tcp/tcp_message.h"
+
+#include "netsim/tcp/tcp.h"
+
+void tcp_note_message(struct tcp *t, const void *data, size_t size)
+{
+	struct conn *c = t->conn;
+	struct message_place m;
+
+	if (!c || !c->net->message)
+		return;
+	m = (struct message_place){.connection = c->number,
+				   .offset = tcp_out(t)->written,
+				   .from = node_index(conn_node(c, t->side)),
+				   .to = node_index(conn_node(c, !t->side)),
+				   .position = ++tcp_out(t)->messages,
+				   .from_server = t->side};
+	if (m.from != m.to && c->answered)
+		c->net->message(c->net, &m, data, size);
+}
+
+/* NULL if both ends are closed. */
+static struct conn *find(struct net *n, const struct message_place *m)
+{
+	list_each(s, &n->socks, struct sock, in_net) {
+		const struct tcp *t = tcp_from_sock(s);
+
+		if (t && t->conn && t->conn->number == m->connection && t->state != TCP_CLOSE)
+			return t->conn;
+	}
+	return NULL;
+}
+
+bool connection_is_open(struct net *n, const struct message_place *m)
+{
+	return find(n, m);
+}
+
+bool connection_hold_from(struct net *n, const struct message_place *m, uint64_t *count)
+{
+	struct conn *c = find(n, m);
+
+	if (!c || c->flow[m->from_server].late)
+		return false;
+	c->flow[m->from_server].late = count;
+	c->flow[m->from_server].late_from = m->offset;
+	return true;
+}
+
+void connection_release(struct net *n, const struct message_place *m)
+{
+	struct conn *c = find(n, m);
+	struct flow *f;
+
+	if (!c)
+		return;
+	f = &c->flow[m->from_server];
+	f->late = NULL;
+	if (list_empty(&f->held.in_net))
+		return;
+	list_del(&f->held.in_net);
+	f->held.go(&f->held);
+}
+
+bool connection_silence(struct net *n, const struct message_place *m, uint64_t *count)
+{
+	struct conn *c = find(n, m);
+
+	if (!c || c->silenced)
+		return false;
+	c->silenced = count;
+	return true;
+}
+
+bool connection_reset(struct net *n, const struct message_place *m)
+{
+	struct conn *c = find(n, m);
+
+	if (!c)
+		return false;
+	c->silenced = NULL;
+	tcp_break(c);
+	return true;
+}

@@ -1,0 +1,31 @@
+/*
+ * Single messages and single connections, for faults. A message is what one write puts into a TCP connection.
+ * Callers name a connection by its number, because it can be freed at any time.
+ */
+#ifndef NETSIM_TCP_TCP_MESSAGE_H
+#define NETSIM_TCP_TCP_MESSAGE_H
+
+#include "netsim/net.h"
+
+struct tcp;
+
+struct message_place {
+	uint64_t connection;
+	uint64_t offset;   /* in its direction's stream */
+	uint32_t from, to; /* indices of nodes */
+	uint32_t position; /* among the messages of its direction, from 1 */
+	bool from_server;  /* the sender has accepted the connection */
+};
+
+/* Reports a write to net.message before it enters the stream, or with size 0 a close. */
+void tcp_note_message(struct tcp *t, const void *data, size_t size);
+
+bool connection_is_open(struct net *n, const struct message_place *m);
+/* These three return false if the connection is gone, or already has such a fault. They count packets in *count. */
+bool connection_hold_from(struct net *n, const struct message_place *m, uint64_t *count);
+bool connection_silence(struct net *n, const struct message_place *m, uint64_t *count);
+bool connection_reset(struct net *n, const struct message_place *m);
+/* Ends connection_hold_from(). */
+void connection_release(struct net *n, const struct message_place *m);
+
+#endif

@@ -1,0 +1,165 @@
+#include "search/hunt/messages/classes.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "search/hunt/messages/words.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	CLASSES_MAX = 512,
+	CONVERSATIONS_MAX = 32,
+	FINE_CLASSES = 40,      /* of a route; later ones go by the first word or the magnitude of the size */
+	HANDSHAKE_MESSAGES = 4, /* without words, each of these positions has its own classes */
+	SIZE_STEP = 4,          /* signatures and numbers vary by a few bytes */
+	AT_ONCE_NS = 10000000,
+};
+
+static size_t route_of(struct message_classes *all, const struct observed *first, const struct message_place *m)
+{
+	const struct observed_node *from = &first->node[m->from], *to = &first->node[m->to];
+	/* An exempt node must not stand for one that is not. */
+	const uint64_t key = mix_word(mix_word(mix_word(from->command, from->kinds), mix_word(to->command, to->kinds)), m->from_server);
+
+	for (size_t i = 0; i < all->nroutes; i++)
+		if (all->routes[i].key == key)
+			return i;
+	ARRAY_APPEND(all->routes, all->nroutes, (struct route){.key = key});
+	return all->nroutes - 1;
+}
+
+static uint64_t key_of(const struct message_class *cls, const struct sent_message *m, const struct message_words *words, bool is_fine)
+{
+	const uint64_t key = mix_word(mix_word(cls->route, cls->role), is_fine);
+
+	if (words->all)
+		return mix_word(mix_word(key, m->place.position == 1), is_fine ? words->all : words->first);
+	return mix_word(mix_word(key, MIN(m->place.position, HANDSHAKE_MESSAGES + 1U)),
+			is_fine ? m->size / SIZE_STEP : (uint64_t)__builtin_clzll(m->size));
+}
+
+/* Returns the index of its class plus one, or 0 if there is no room. `like` is what a new class would be. */
+static size_t classify(struct message_classes *all, const struct message_class *like, const struct sent_message *m)
+{
+	const struct message_words words = message_words(m);
+	uint64_t key = key_of(like, m, &words, true);
+
+	if (!map_get(&all->by_key, key) && all->routes[like->route].nclasses >= FINE_CLASSES)
+		key = key_of(like, m, &words, false);
+	if (map_get(&all->by_key, key))
+		return (uintptr_t)map_get(&all->by_key, key);
+	if (all->n == CLASSES_MAX || all->nconversations == CONVERSATIONS_MAX) {
+		all->is_full = true;
+		return 0;
+	}
+	ARRAY_APPEND(all->v, all->n, *like);
+	all->routes[like->route].nclasses++;
+	map_put(&all->by_key, key, (void *)(uintptr_t)all->n);
+	return all->n;
+}
+
+/* The latest message of a connection. */
+struct latest {
+	const struct sent_message *message;
+	size_t class_plus_one;
+};
+
+static void add_message(struct message_classes *all, struct message_class like, const struct sent_message *m, struct latest *latest)
+{
+	const struct latest before = *latest;
+	const bool at_once = before.message && m->time_ns - before.message->time_ns < AT_ONCE_NS;
+	const bool answers = before.message && before.message->place.from_server != m->place.from_server;
+	struct message_class *cls;
+
+	latest->message = m;
+	if (at_once && !answers && before.message->size > MESSAGE_HEAD_MAX) /* the middle of a long message */
+		return;
+	if (answers && before.class_plus_one)
+		all->v[before.class_plus_one - 1].is_answered = true;
+	if (m->place.from_server)
+		like.role = answers && at_once ? MESSAGE_REPLY : MESSAGE_PUSH;
+	latest->class_plus_one = classify(all, &like, m);
+	cls = latest->class_plus_one ? &all->v[latest->class_plus_one - 1] : NULL;
+	if (cls && cls->conversation == like.conversation)
+		ARRAY_APPEND(cls->messages, cls->nmessages, m);
+}
+
+static bool is_same_node(const struct observed *first, const struct observed *run, unsigned i)
+{
+	return i < first->run.nnodes && !strcmp(first->node[i].name, run->node[i].name);
+}
+
+static void conversation_free(struct conversation *c)
+{
+	plan_clear(&c->plan);
+	buf_clear(&c->log);
+	free(c);
+}
+
+void classes_add(struct message_classes *all, const struct observed *first, const struct observed *run,
+		 const struct plan *plan, int64_t from_ns)
+{
+	const size_t known = all->n;
+	struct map connections = {0};
+	struct conversation *c;
+
+	if (!run->messages.len)
+		return;
+	c = xnew(struct conversation);
+	plan_copy(&c->plan, plan);
+	buf_add(&c->log, run->messages.data, run->messages.len);
+	for (const struct sent_message *m = NULL; (m = message_log_next(&c->log, m));) {
+		if (!m->size || m->time_ns < from_ns || !is_same_node(first, run, m->place.from) ||
+		    !is_same_node(first, run, m->place.to))
+			continue;
+		if (!map_get(&connections, m->place.connection))
+			map_put(&connections, m->place.connection, xnew(struct latest));
+		add_message(all, (struct message_class){.route = route_of(all, first, &m->place), .conversation = c}, m,
+			    map_get(&connections, m->place.connection));
+	}
+	map_each(&connections, i)
+		free(connections.vals[i]);
+	map_clear(&connections);
+	if (all->n > known)
+		ARRAY_APPEND(all->conversations, all->nconversations, c);
+	else
+		conversation_free(c);
+}
+
+void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
+		       struct fault_spec *fault)
+{
+	const struct message_words words = message_words(m);
+	struct fault_trigger *t = &fault->trigger;
+	const struct sent_message *other = NULL;
+	int64_t nth = 0;
+	regex_t regex;
+
+	*t = (struct fault_trigger){.type = TRIGGER_DATA, .text = xstrdup(*words.regex ? words.regex : DATA_ANY)};
+	if (!*words.regex && m->place.position <= HANDSHAKE_MESSAGES)
+		t->position = m->place.position;
+	else if (!*words.regex)
+		t->size = m->size;
+	ENSURE(!regcomp(&regex, t->text, REG_EXTENDED | REG_NOSUB) && message_fits(m, t, &regex));
+	while (other != m) {
+		other = message_log_next(&cls->conversation->log, other);
+		nth += other->place.from == m->place.from && other->place.to == m->place.to && message_fits(other, t, &regex);
+	}
+	regfree(&regex);
+	fault_spec_put_text(fault, "on", first->node[m->place.from].name);
+	fault_spec_put_text(fault, "peer", first->node[m->place.to].name);
+	fault_spec_put(fault, "when", nth);
+}
+
+void classes_clear(struct message_classes *all)
+{
+	for (size_t i = 0; i < all->n; i++)
+		free(all->v[i].messages);
+	for (size_t i = 0; i < all->nconversations; i++)
+		conversation_free(all->conversations[i]);
+	free(all->v);
+	free(all->routes);
+	free(all->conversations);
+	map_clear(&all->by_key);
+}

@@ -1,0 +1,73 @@
+/* The classes of messages that a hunt has seen, and where it can find their messages again. */
+#ifndef HUNT_MESSAGES_CLASSES_H
+#define HUNT_MESSAGES_CLASSES_H
+
+#include "base/map.h"
+#include "run/config/plan/message_log.h"
+#include "run/config/plan/plan.h"
+#include "run/observed.h"
+
+/* What is tried at a message, the mildest first. */
+enum move {
+	MOVE_HOLD,
+	MOVE_LATE_REPLY,    /* just past the client's timeout */
+	MOVE_OVERDUE_REPLY, /* as late as allowed, which shows that timeout */
+	MOVE_TIE,           /* the timeout and the reply both fall into a stall of the client */
+	MOVE_LOSE_REPLY,
+	MOVE_LOSE,
+	MOVE_SILENCE,
+	MOVE_CRASH_RECEIVER,
+	MOVE_CRASH_SENDER,
+	MOVES,
+};
+
+enum message_role {
+	MESSAGE_REQUEST,
+	MESSAGE_REPLY, /* follows a request at once, so the moves at that request cover it */
+	MESSAGE_PUSH,  /* any other message of a server */
+};
+
+/* A run under the first run's seed in which a class was new. */
+struct conversation {
+	struct plan plan;
+	struct buf log;
+};
+
+/* The classes of one direction between two commands. */
+struct route {
+	uint64_t key;
+	unsigned nclasses;
+	int64_t timeout_ns; /* the latest of its classes */
+	double spent[MOVES];
+};
+
+struct message_class {
+	size_t route;
+	enum message_role role;
+	const struct conversation *conversation;
+	const struct sent_message **messages; /* in its log */
+	size_t nmessages;
+	bool is_answered;
+	int64_t timeout_ns; /* after which the sender gave up on a reply; 0: unknown */
+	unsigned tries[MOVES];
+	unsigned hits; /* a bit for each move that has had an effect */
+};
+
+struct message_classes {
+	struct message_class *v;
+	struct route *routes;
+	struct conversation **conversations;
+	size_t n, nroutes, nconversations;
+	struct map by_key; /* indices plus one */
+	bool is_full;
+};
+
+/* Adds the new classes among a run's messages from `from_ns` on. `first` is the run without faults. */
+void classes_add(struct message_classes *all, const struct observed *first, const struct observed *run,
+		 const struct plan *plan, int64_t from_ns);
+/* Gives the fault the trigger that fires at this message of the class. */
+void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
+		       struct fault_spec *fault);
+void classes_clear(struct message_classes *all);
+
+#endif

@@ -1,0 +1,288 @@
+#include "search/hunt/messages/message_strategy.h"
+
+#include "base/mem.h"
+#include "engine/threads/stall.h"
+#include "run/result.h"
+#include "search/hunt/messages/moves.h"
+#include "search/hunt/weighted.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Costs are in syscalls. */
+enum {
+	RUN_COST = 400,        /* besides its syscalls */
+	SILENCE_COST = 100000, /* that idle nodes may spend during a silence */
+	REPEAT_FACTOR = 16,    /* a move is repeated early only if it is this much cheaper than the untried ones */
+	STALL_PERCENT = 20,    /* of the other strategies' runs with faults */
+};
+
+/* Of the runs and of their cost, while pairs are untried; later half as much. */
+static const double share_with_dependency = 2.0 / 3, usual_share = 1.0 / 3, share_with_replicas = 1.0 / 12;
+/* About as long as TCP retransmits. A test whose deadline is later does not fail, and no hang is left to guess at. */
+static const int64_t longest_silence_ns = 900 * NS_PER_S;
+static const int64_t least_timeout_ns = 20 * NS_PER_MS;
+
+/* A class and a move. */
+struct attempt {
+	size_t cls;
+	enum move move;
+	const struct sent_message *message;
+	char id[sizeof((struct fault_spec){0}).id];
+};
+
+struct message_search {
+	struct mover mv;
+	unsigned slot;
+	bool has_profile, has_dependency;
+	double usual_cost; /* of a run after start-up */
+	double own_cost, all_cost;
+	uint64_t own_runs;
+	struct attempt next; /* from claims() to choose() */
+};
+
+static void *create(struct hunt_context *h, unsigned slot)
+{
+	struct message_search *ms = xnew(struct message_search);
+
+	ms->mv.h = h;
+	ms->slot = slot;
+	return ms;
+}
+
+static unsigned weight(void *self)
+{
+	return 0;
+}
+
+/* ---- choosing ---- */
+
+/*
+ * The moves of each route share the cost evenly, so neither a chatty route nor an expensive restart delays the rest. A
+ * move takes its least tried class. Returns false if nothing is possible.
+ */
+static bool pick(const struct mover *mv, struct attempt *best)
+{
+	double least = -1;
+
+	for (enum move move = 0; move < MOVES; move++)
+		for (size_t i = 0; i < mv->classes.n; i++) {
+			const struct message_class *cls = &mv->classes.v[i];
+			const unsigned tries = cls->tries[move];
+			const double score = mv->classes.routes[cls->route].spent[move] * (tries ? REPEAT_FACTOR : 1) + tries;
+
+			if ((least >= 0 && score >= least) || !move_is_possible(mv, cls, move))
+				continue;
+			least = score;
+			*best = (struct attempt){.cls = i, .move = move};
+		}
+	return least >= 0;
+}
+
+static bool is_within(const struct message_search *ms, uint64_t run, double share)
+{
+	return (double)(ms->own_runs + 1) <= share * (double)run && ms->own_cost <= share * ms->all_cost;
+}
+
+struct coverage {
+	size_t classes, hit_classes, pairs, hit_pairs, untried_pairs;
+};
+
+static struct coverage coverage_of(const struct mover *mv)
+{
+	struct coverage c = {0};
+
+	for (size_t i = 0; i < mv->classes.n; i++) {
+		const struct message_class *cls = &mv->classes.v[i];
+		const size_t earlier_pairs = c.pairs;
+
+		for (enum move move = 0; move < MOVES; move++) {
+			if (!move_is_possible(mv, cls, move))
+				continue;
+			c.pairs++;
+			c.hit_pairs += cls->hits >> move & 1;
+			c.untried_pairs += !cls->tries[move];
+		}
+		c.classes += c.pairs > earlier_pairs;
+		c.hit_classes += cls->hits != 0;
+	}
+	return c;
+}
+
+static bool claims(void *self, uint64_t run)
+{
+	struct message_search *ms = self;
+	double share = ms->mv.profile.seen.run.has_replicas ? share_with_replicas : usual_share;
+
+	if (ms->has_dependency)
+		share = share_with_dependency;
+	if (!is_within(ms, run, share) || (!is_within(ms, run, share / 2) && !coverage_of(&ms->mv).untried_pairs))
+		return false;
+	return pick(&ms->mv, &ms->next);
+}
+
+static void choose(void *self, struct recipe *t)
+{
+	struct message_search *ms = self;
+	struct mover *mv = &ms->mv;
+	struct attempt *a = t->state[ms->slot] = xnew(struct attempt);
+	struct message_class *cls = &mv->classes.v[ms->next.cls];
+
+	*a = ms->next;
+	a->message = cls->messages[cls->tries[a->move] ? rng_below(&mv->rng, cls->nmessages) : 0];
+	t->seed = mv->profile.seed; /* the counts of messages hold only for this one */
+	t->disk = mv->h->usual_disk;
+	t->start.is_spared = mv->h->spares_startup;
+	t->first_fault_ns = a->message->time_ns;
+	plan_each(entry, &cls->conversation->plan)
+		plan_append_copy(&t->plan, entry);
+	move_add(mv, cls, a->message, a->move, &t->plan);
+	memcpy(a->id, t->plan.v[cls->conversation->plan.n].spec.id, sizeof a->id);
+	cls->tries[a->move]++;
+	mv->classes.routes[cls->route].spent[a->move] += ms->usual_cost; /* until the result is there */
+	ms->own_runs++;
+}
+
+/* A run that extends another must keep its beginning. */
+static void amend(void *self, struct recipe *t)
+{
+	struct message_search *ms = self;
+	struct mover *mv = &ms->mv;
+
+	if (!mv->classes.n || (mv->profile.seen.run.has_replicas && !ms->has_dependency) || t->shared_ns ||
+	    t->plan.n <= mv->h->options->faults.plan.n || !(t->plan.v[t->plan.n - 1].spec.kind->flags & KIND_DOWN))
+		return;
+	if (percent_chance(&mv->rng, STALL_PERCENT))
+		move_add_stall(mv, mv->classes.v[rng_below(&mv->rng, mv->classes.n)].messages[0], &t->plan);
+}
+
+static void configure(void *self, struct recipe *t, struct run_config *cfg)
+{
+	cfg->observe |= t->chosen_by == &message_strategy;
+}
+
+static void release(void *self, struct recipe *t)
+{
+	free(t->state[((struct message_search *)self)->slot]);
+}
+
+/* ---- learning ---- */
+
+static void take_profile(struct message_search *ms, const struct recipe *t, const struct run_result *res)
+{
+	struct mover *mv = &ms->mv;
+	const struct observed *seen = &mv->profile.seen;
+	const struct startup_end *startup = &seen->run.startup;
+	double affordable_ns;
+
+	ms->has_profile = true;
+	profile_init(&mv->profile, &res->observed, t->seed, mv->h->options);
+	rng_init(&mv->rng, t->seed, "hunt messages");
+	for (size_t i = 0; i < seen->run.nnodes; i++)
+		ms->has_dependency |= seen->node[i].is_dependency;
+	ms->usual_cost = (double)(RUN_COST + res->calls - MIN(startup->calls, res->calls));
+	affordable_ns = (double)(res->virtual_ns - startup->time_ns) * SILENCE_COST / ms->usual_cost;
+	mv->silence_ns = stall_round_up((int64_t)MIN(MAX(affordable_ns, 4.0 * (double)mv->profile.longest_ns), (double)longest_silence_ns));
+	/* A client's first request may be what ends start-up. */
+	classes_add(&mv->classes, seen, seen, &mv->h->options->faults.plan, mv->h->spares_startup ? startup->time_ns - 1 : 0);
+}
+
+/*
+ * Runtimes keep their timeouts in user space, so the syscalls do not say which is a request's. A client that has given
+ * up closes the connection, or sends something else on it.
+ */
+static void learn_timeout(struct mover *mv, const struct attempt *a, const struct plan_entry *fault, const struct buf *log)
+{
+	const int64_t from_ns = plan_fired_at(fault);
+	struct message_class *cls = &mv->classes.v[a->cls];
+	struct route *route = &mv->classes.routes[cls->route];
+
+	for (const struct sent_message *m = NULL; !cls->timeout_ns && (m = message_log_next(log, m));) {
+		const int64_t waited_ns = m->time_ns - from_ns;
+
+		if (m->place.connection != a->message->place.connection || m->place.from_server ||
+		    waited_ns < least_timeout_ns || waited_ns >= fault_spec_duration(&fault->spec))
+			continue;
+		cls->timeout_ns = (waited_ns + NS_PER_MS / 2) / NS_PER_MS * NS_PER_MS;
+		if (llabs(cls->timeout_ns - route->timeout_ns) > cls->timeout_ns / 20) /* those used the route's */
+			cls->tries[MOVE_LATE_REPLY] = cls->tries[MOVE_TIE] = 0;
+		route->timeout_ns = cls->timeout_ns;
+	}
+}
+
+static void learn_attempt(struct message_search *ms, const struct recipe *t, const struct run_result *res, double cost)
+{
+	struct mover *mv = &ms->mv;
+	const struct attempt *a = t->state[ms->slot];
+	const struct plan_entry *fault = plan_lookup(t->applied, a->id);
+	struct message_class *cls = &mv->classes.v[a->cls];
+	double *spent = &mv->classes.routes[cls->route].spent[a->move];
+	struct observed run;
+
+	ms->own_cost += cost;
+	/* The move's other classes are likely to show the same failure. */
+	*spent += res->cls == CLASS_PASS ? cost - ms->usual_cost : cost + 2 * ms->usual_cost;
+	if (plan_fired_at(fault) < 0 || !plan_had_effect(fault))
+		return;
+	cls->hits |= 1U << a->move;
+	observed_view(&res->observed, &run);
+	if (cls->role == MESSAGE_REQUEST && (a->move == MOVE_OVERDUE_REPLY || a->move == MOVE_SILENCE))
+		learn_timeout(mv, a, fault, &run.messages);
+	/* Reconnects and retries have messages of their own, which get a second fault. */
+	if (res->cls == CLASS_PASS && a->move != MOVE_SILENCE && t->plan.n == mv->h->options->faults.plan.n + 1)
+		classes_add(&mv->classes, &mv->profile.seen, &run, &t->plan, plan_fired_at(fault) + 1);
+}
+
+static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+{
+	struct message_search *ms = self;
+	const double cost = (double)(RUN_COST + res->calls - MIN(t->start.shared_calls, res->calls));
+
+	if (!ms->has_profile)
+		take_profile(ms, t, res);
+	ms->all_cost += cost;
+	if (t->state[ms->slot])
+		learn_attempt(ms, t, res, cost);
+	return 0;
+}
+
+static void describe(void *self, struct hunt_scope *scope)
+{
+	const struct mover *mv = &((const struct message_search *)self)->mv;
+	const struct coverage c = coverage_of(mv);
+	char *phrase;
+
+	if (!c.classes)
+		return;
+	phrase = xasprintf("single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault", c.hit_classes,
+			   c.classes, c.hit_pairs, c.pairs);
+	strvec_add(c.hit_classes ? &scope->tested : &scope->untested, phrase);
+	free(phrase);
+	if (mv->profile.seen.run.has_replicas)
+		strvec_add(&scope->untested, "single messages between servers that have the same command");
+	if (mv->profile.seen.run.lacks_messages || mv->classes.is_full)
+		strvec_add(&scope->untested, "further classes of messages (the runs have more than a hunt keeps)");
+}
+
+static void destroy(void *self)
+{
+	struct message_search *ms = self;
+
+	classes_clear(&ms->mv.classes);
+	profile_clear(&ms->mv.profile);
+	free(ms);
+}
+
+const struct strategy message_strategy = {
+	.name = "messages",
+	.create = create,
+	.weight = weight,
+	.claims = claims,
+	.choose = choose,
+	.amend = amend,
+	.configure = configure,
+	.learn = learn,
+	.release = release,
+	.describe = describe,
+	.destroy = destroy,
+};

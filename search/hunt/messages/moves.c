@@ -1,0 +1,197 @@
+#include "search/hunt/messages/moves.h"
+
+#include "base/mem.h"
+#include "engine/threads/stall.h"
+#include "run/config/plan/fault_harm.h"
+#include "search/hunt/faults/fault_entry.h"
+#include "search/hunt/weighted.h"
+
+#include <string.h>
+
+static const int64_t usual_hold_ns = 1100 * NS_PER_MS, usual_downtime_ns = NS_PER_S;
+
+enum { REPEATS_MAX = 8 };
+
+static const struct {
+	const char *kind;
+	const char *like; /* the fault of a whole link with which the kind is in a hunt */
+	bool at_reply;
+} moves[MOVES] = {
+	[MOVE_HOLD] = {"late-message", "clog", false},
+	[MOVE_LATE_REPLY] = {"late-message", "clog", true},
+	[MOVE_OVERDUE_REPLY] = {"late-message", "clog", true},
+	[MOVE_TIE] = {"late-message", "clog", true},
+	[MOVE_LOSE_REPLY] = {"lost-message", "reset", true},
+	[MOVE_LOSE] = {"lost-message", "reset", false},
+	[MOVE_SILENCE] = {"silence", "cut", false},
+	[MOVE_CRASH_RECEIVER] = {"crash", NULL, false},
+	[MOVE_CRASH_SENDER] = {"crash", NULL, false},
+};
+
+static unsigned kind_index(const char *name)
+{
+	return (unsigned)(fault_spec_of(name).kind - fault_kinds);
+}
+
+static unsigned client_of(const struct sent_message *m)
+{
+	return m->place.from_server ? m->place.to : m->place.from;
+}
+
+static unsigned crashed_by(enum move move, const struct sent_message *m)
+{
+	return move == MOVE_CRASH_SENDER ? m->place.from : m->place.to;
+}
+
+static int64_t timeout_of(const struct mover *mv, const struct message_class *cls)
+{
+	return cls->timeout_ns ? cls->timeout_ns : mv->classes.routes[cls->route].timeout_ns;
+}
+
+static bool has_reply(const struct message_class *cls)
+{
+	return cls->role == MESSAGE_REQUEST && cls->is_answered;
+}
+
+/* ---- what the options allow ---- */
+
+static bool reaches_link(const struct profile *p, unsigned kind, const struct message_place *m)
+{
+	return (p->targets[kind] >> m->from & profile_peers(p, kind, m->from) >> m->to & 1) ||
+	       (p->targets[kind] >> m->to & profile_peers(p, kind, m->to) >> m->from & 1);
+}
+
+static bool allows_on_link(const struct mover *mv, enum move move, const struct message_place *m)
+{
+	const struct fault_config *options = &mv->h->options->faults;
+	const unsigned kind = kind_index(moves[move].kind), like = kind_index(moves[move].like);
+	const struct fault_setting *set = &options->kind[kind];
+	const int which = fault_param_index(&fault_kinds[kind], "which", strlen("which"));
+
+	if (set->param[which].set && move != MOVE_SILENCE && set->param[which].lo.n != moves[move].at_reply)
+		return false;
+	if (set->on)
+		return reaches_link(&mv->profile, kind, m);
+	/* A kind that -faults names brings no other with it. */
+	return !set->off && !options->kind[like].on && reaches_link(&mv->profile, like, m);
+}
+
+static bool allows_on_node(const struct mover *mv, const char *name, unsigned node)
+{
+	const unsigned kind = kind_index(name);
+
+	return (mv->profile.targets[kind] >> node & 1) && !mv->h->options->faults.kind[kind].path;
+}
+
+/* The client library may live in the driver, which is stalled if its links get faults. */
+static bool allows_stall(const struct mover *mv, unsigned node)
+{
+	const struct fault_config *options = &mv->h->options->faults;
+	const unsigned pause = kind_index("pause");
+
+	if (mv->h->max_stall_ns < NS_PER_MS)
+		return false;
+	if (node)
+		return allows_on_node(mv, "pause", node);
+	return (mv->profile.allowed >> pause & 1) && ((mv->profile.clients & 1) || options->plan.driver);
+}
+
+bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move)
+{
+	const struct sent_message *m = cls->messages[0];
+
+	if ((cls->role == MESSAGE_REPLY && move != MOVE_CRASH_SENDER) || (moves[move].at_reply && !has_reply(cls)))
+		return false;
+	if ((move == MOVE_LATE_REPLY || move == MOVE_TIE) && !timeout_of(mv, cls))
+		return false;
+	if (move == MOVE_TIE && !allows_stall(mv, client_of(m)))
+		return false;
+	return moves[move].like ? allows_on_link(mv, move, &m->place) : allows_on_node(mv, moves[move].kind, crashed_by(move, m));
+}
+
+/* ---- entries ---- */
+
+static void append(struct mover *mv, struct plan *plan, struct fault_spec *fault)
+{
+	const struct fault_config *options = &mv->h->options->faults;
+
+	if (options->preset == LEVEL_MILD && !options->kind[fault->kind - fault_kinds].on)
+		fault_make_mild(fault, NULL, NULL);
+	fault_entry_obey(fault, options, &mv->rng);
+	plan_name(plan, fault, fault->kind->name);
+	plan_insert(plan, plan->n, fault);
+}
+
+static void add_pause(struct mover *mv, unsigned node, int64_t lag_ns, int64_t for_ns, struct plan *plan)
+{
+	struct fault_spec pause = fault_spec_of("pause");
+
+	pause.trigger = (struct fault_trigger){.type = TRIGGER_START_OF, .text = xstrdup(plan->v[plan->n - 1].spec.id)};
+	if (lag_ns > 0)
+		fault_spec_put(&pause, "lag", lag_ns);
+	fault_spec_put_text(&pause, "node", mv->profile.seen.node[node].name);
+	fault_spec_put(&pause, "for", for_ns);
+	append(mv, plan, &pause);
+}
+
+/* The client learns of a fault when it starts or ends. Its timers of the next moments then fall due with that I/O. */
+void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan)
+{
+	const int64_t fault_ns = fault_spec_duration(&plan->v[plan->n - 1].spec), stall_ns = mv->h->max_stall_ns;
+
+	if (allows_stall(mv, client_of(m)))
+		add_pause(mv, client_of(m), fault_ns != VCLOCK_NEVER && percent_chance(&mv->rng, 50) ? fault_ns - stall_ns / 2 : 0,
+			  stall_ns, plan);
+}
+
+static int64_t duration_of(struct mover *mv, const struct message_class *cls, enum move move)
+{
+	const int64_t timeout_ns = timeout_of(mv, cls), longest_ns = mv->profile.longest_ns;
+
+	if (move == MOVE_SILENCE)
+		return mv->silence_ns;
+	if (move == MOVE_TIE)
+		return timeout_ns;
+	if (move == MOVE_LATE_REPLY)
+		return stall_round_up(timeout_ns + timeout_ns / (cls->tries[move] ? rng_range(&mv->rng, 1, 20) : 10));
+	if (cls->tries[move])
+		return stall_round_up(profile_duration(&mv->profile, &mv->rng, longest_ns));
+	if (move == MOVE_OVERDUE_REPLY)
+		return stall_round_up(longest_ns + longest_ns / 10);
+	if (move == MOVE_HOLD)
+		return timeout_ns ? MIN(usual_hold_ns, stall_round_up(timeout_ns / 2)) : usual_hold_ns;
+	return usual_downtime_ns;
+}
+
+/* A leak shows when a pool is empty, and a retry can meet the same fault. */
+static void repeat(struct mover *mv, struct fault_spec *fault)
+{
+	fault->when.step = (uint64_t)rng_range(&mv->rng, 1, 2);
+	fault->when.last += fault->when.step * (uint64_t)rng_range(&mv->rng, 1, REPEATS_MAX);
+}
+
+void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
+	      struct plan *plan)
+{
+	struct fault_spec fault = fault_spec_of(moves[move].kind);
+	const char *duration = fault_kind_duration(fault.kind);
+	const bool varies = cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
+
+	class_set_trigger(cls, m, &mv->profile.seen, &fault);
+	if (moves[move].at_reply || (move == MOVE_SILENCE && has_reply(cls)))
+		fault_spec_put_text(&fault, "which", "reply");
+	if (!moves[move].like)
+		fault_spec_put_text(&fault, "node", mv->profile.seen.node[crashed_by(move, m)].name);
+	if (duration)
+		fault_spec_put(&fault, duration, duration_of(mv, cls, move));
+	if (varies && fault_spec_duration(&fault) <= mv->profile.longest_ns / REPEATS_MAX && percent_chance(&mv->rng, 30))
+		repeat(mv, &fault);
+	append(mv, plan, &fault);
+	if (move == MOVE_TIE) {
+		const int64_t timeout_ns = timeout_of(mv, cls), stall_ns = MIN(mv->h->max_stall_ns, timeout_ns);
+
+		add_pause(mv, client_of(m), timeout_ns - stall_ns / 2, stall_ns, plan);
+	} else if (varies && percent_chance(&mv->rng, 50)) {
+		move_add_stall(mv, m, plan);
+	}
+}

@@ -1,0 +1,24 @@
+/* Turns a move at a message into entries of a plan, as far as the options allow. */
+#ifndef HUNT_MESSAGES_MOVES_H
+#define HUNT_MESSAGES_MOVES_H
+
+#include "search/hunt/faults/profile.h"
+#include "search/hunt/messages/classes.h"
+#include "search/hunt/strategy.h"
+
+struct mover {
+	const struct hunt_context *h;
+	struct profile profile;
+	struct message_classes classes;
+	struct rng rng; /* its own stream, so that the other strategies choose what they would without messages */
+	int64_t silence_ns;
+};
+
+bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);
+/* Appends the move's fault, and then perhaps a stall. A first try has fixed settings, and later ones random ones. */
+void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
+	      struct plan *plan);
+/* Appends a short stall of the message's client, at the start or the end of the plan's last fault. */
+void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan);
+
+#endif

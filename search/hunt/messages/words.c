@@ -1,0 +1,124 @@
+#include "search/hunt/messages/words.h"
+
+#include "base/mem.h"
+#include "run/observed.h"
+
+#include <ctype.h>
+#include <string.h>
+
+enum {
+	SAMPLE_BYTES = 64,  /* decide whether a message is text */
+	SEARCHED_BYTES = 256,
+	LOGIN_MESSAGES = 4, /* at the beginning of a connection */
+	REPLY_WORDS = 2,
+};
+
+static bool is_random(const struct sent_message *m)
+{
+	const size_t n = MIN(message_head_size(m), (size_t)SAMPLE_BYTES);
+	size_t high = 0;
+
+	for (size_t i = 0; i < n; i++)
+		high += m->head[i] > '~';
+	return high * 6 > n;
+}
+
+static bool has_binary_framing(const struct sent_message *m)
+{
+	for (size_t i = 0; i < MIN(message_head_size(m), (size_t)SAMPLE_BYTES); i++)
+		if (m->head[i] < '\t')
+			return true;
+	return false;
+}
+
+/* A byte after three zeros is the end of a length, even if it looks like a letter. */
+static bool is_in_token(const struct sent_message *m, size_t at)
+{
+	return (isalnum(m->head[at]) || m->head[at] == '_') && (at < 3 || memcmp(m->head + at - 3, "\0\0\0", 3) != 0);
+}
+
+static bool is_upper_case(const char *word)
+{
+	return !word[strspn(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_")];
+}
+
+/* Numbers and generated names differ between messages of one class. Four letters may be part of a UUID. */
+static bool is_word(const char *token)
+{
+	const size_t length = strlen(token);
+
+	if (strpbrk(token, "0123456789") || (length >= 4 && !token[strspn(token, "abcdef")]))
+		return false;
+	return length >= (is_upper_case(token) ? 2U : 3U);
+}
+
+static bool announces_secret(const char *token)
+{
+	static const char *const signs[] = {"auth",  "pass", "pwd",    "secret", "token",      "login", "key",    "sasl",
+					    "plain", "cred", "cookie", "bearer", "identified", "acl",   "session"};
+
+	for (size_t i = 0; i < ARRAY_LEN(signs); i++)
+		if (strcasestr(token, signs[i]))
+			return true;
+	return false;
+}
+
+/* A login may consist of bare values, and a reply is mostly data. Only a keyword shows that more is there. */
+static unsigned words_to_show(const struct sent_message *m, const char *first, unsigned tokens)
+{
+	if (m->place.from_server)
+		return m->head[0] == (unsigned char)*first && is_upper_case(first) && tokens > 1;
+	if (m->place.position > LOGIN_MESSAGES)
+		return WORDS_MAX;
+	if (has_binary_framing(m))
+		return is_upper_case(first) && tokens > WORDS_MAX && memchr(m->head, ' ', message_head_size(m)) ? WORDS_MAX : 0;
+	return tokens > 1 && (is_upper_case(first) || !isalnum(m->head[0])) ? WORDS_MAX : 0;
+}
+
+struct scan {
+	char word[WORDS_MAX][WORD_LENGTH_MAX + 1];
+	unsigned words, tokens;
+	unsigned harmless; /* the words before a value or the sign of a secret */
+};
+
+static void scan_words(const struct sent_message *m, unsigned wanted, struct scan *s)
+{
+	const size_t end = MIN(message_head_size(m), (size_t)SEARCHED_BYTES);
+	bool is_harmless = true;
+
+	for (size_t at = 0; at < end; at++) {
+		char token[SEARCHED_BYTES + 1];
+		size_t n = 0;
+
+		while (at < end && is_in_token(m, at))
+			token[n++] = (char)m->head[at++];
+		token[n] = 0;
+		s->tokens += n > 0;
+		is_harmless &= !announces_secret(token);
+		if (s->words < wanted && n <= WORD_LENGTH_MAX && is_word(token)) {
+			memcpy(s->word[s->words++], token, n + 1);
+			s->harmless += is_harmless;
+		}
+		/* Literals, settings and URLs begin so. */
+		if (s->words && at + 1 < end && (memchr("'=?", m->head[at], 3) || !memcmp(m->head + at, "//", 2)))
+			is_harmless = false;
+	}
+}
+
+struct message_words message_words(const struct sent_message *m)
+{
+	struct message_words w = {0};
+	struct scan s = {0};
+	char *end = w.regex;
+
+	if (!is_random(m))
+		scan_words(m, m->place.from_server ? REPLY_WORDS : WORDS_MAX, &s);
+	if (!s.words)
+		return w;
+	w.first = mix_text(0, s.word[0]);
+	for (unsigned i = 0; i < s.words; i++)
+		w.all = mix_text(w.all, s.word[i]);
+	for (unsigned i = 0; i < MIN(s.harmless, words_to_show(m, s.word[0], s.tokens)); i++)
+		end = stpcpy(stpcpy(end, i ? ".*" : ""), s.word[i]);
+	return w;
+}

@@ -1,0 +1,19 @@
+/*
+ * The first words of a message, found without a parser. They tell classes apart, and become the expression of data=.
+ * Finds, plans and pins show that, so it ends before anything that may be a secret.
+ */
+#ifndef HUNT_MESSAGES_WORDS_H
+#define HUNT_MESSAGES_WORDS_H
+
+#include "run/config/plan/message_log.h"
+
+enum { WORDS_MAX = 4, WORD_LENGTH_MAX = 24 };
+
+struct message_words {
+	uint64_t first, all;                            /* hashes; 0 if it has no words, as with TLS */
+	char regex[WORDS_MAX * (WORD_LENGTH_MAX + 2) + 1]; /* empty if no word may be shown */
+};
+
+struct message_words message_words(const struct sent_message *m);
+
+#endif

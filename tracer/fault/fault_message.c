@@ -1,0 +1,154 @@
+/*
+ * The trigger data=, and the kinds that hit one message. Such a fault that has no message yet, because it has another
+ * trigger or wants the reply, is armed until one is sent.
+ */
+#include "run/config/plan/fault_selector.h"
+#include "tracer/fault/fault_effects.h"
+#include "tracer/fault/fault_engine.h"
+
+#include <string.h>
+
+enum { LOG_BYTES_MAX = 4 << 20 };
+
+/* ---- the trigger ---- */
+
+static bool is_spared(const struct faults *fs, const struct fault *f, const struct node *n)
+{
+	return (f->spec.kind->flags & KIND_MESSAGE) && plan_exempts(&fs->cfg->plan, n->name);
+}
+
+static bool is_trigger(const struct faults *fs, const struct fault *f, const struct sent_message *m)
+{
+	const struct fault_spec *spec = &f->written;
+	const struct node *from = fs->s->nodes[m->place.from], *to = fs->s->nodes[m->place.to];
+	const char *target = fault_kind_has(spec->kind, "node") ? fault_spec_text(spec, "node") : NULL;
+
+	if (spec->on ? !fault_names_node(fs, f, spec->on, from) : is_spared(fs, f, from))
+		return false;
+	if (spec->peer ? strcmp(spec->peer, to->name) != 0 : is_spared(fs, f, to))
+		return false;
+	if (!spec->on && !spec->peer && target && !selector_used(target) && strcmp(target, from->name) != 0 &&
+	    strcmp(target, to->name) != 0)
+		return false;
+	return message_fits(m, &spec->trigger, &f->regex);
+}
+
+bool fault_log_has_all_messages(const struct faults *fs)
+{
+	return fs->messages.len < LOG_BYTES_MAX;
+}
+
+bool fault_count_messages(const struct faults *fs, struct fault *f)
+{
+	/* A selector stood for other nodes earlier, and the log has only the periods that allow faults. */
+	if (!fault_log_has_all_messages(fs) || selector_used(f->spec.on) || !fault_spec_is_fault(&f->spec))
+		return false;
+	for (const struct sent_message *m = NULL; (m = message_log_next(&fs->messages, m));)
+		f->cues += is_trigger(fs, f, m);
+	return true;
+}
+
+static void cue_by_message(struct faults *fs, struct fault *f, const struct sent_message *m)
+{
+	if (f->cues >= f->spec.when.last || fault_forbidden_for(fs, f) || !is_trigger(fs, f, m))
+		return;
+	if (f->awaits_message && !connection_is_open(fs->s->net, &f->message)) /* its reply will never come */
+		f->awaits_message = f->armed = false;
+	if (fault_cue(fs, f, fs->s->nodes[m->place.from]))
+		f->message = m->place;
+}
+
+static bool is_awaited(const struct faults *fs, const struct fault *f, const struct message_place *m)
+{
+	const struct node *from = fs->s->nodes[m->from], *to = fs->s->nodes[m->to];
+
+	if (f->spec.trigger.type == TRIGGER_DATA)
+		return m->connection == f->message.connection && m->from_server != f->message.from_server;
+	if (is_spared(fs, f, from) || is_spared(fs, f, to) || (fault_spec_number(&f->spec, "which") && !m->from_server))
+		return false;
+	return fault_takes_part(fs, from, f->spec.kind) || fault_takes_part(fs, to, f->spec.kind);
+}
+
+static void offer_to_armed(struct faults *fs, const struct message_place *m)
+{
+	fs->awaits_message = false;
+	list_each(f, &fs->all, struct fault, link) {
+		if (f->awaits_message && is_awaited(fs, f, m)) {
+			f->awaits_message = false;
+			f->message = *m;
+			if (fault_is_idle(f))
+				fault_triggered(fs, f);
+			fault_reckon(fs);
+		}
+		fs->awaits_message |= f->awaits_message;
+	}
+}
+
+void fault_message(struct net *n, const struct message_place *place, const void *data, size_t size)
+{
+	struct sim *s = n->k->host;
+	struct faults *fs = s->faults;
+	const bool keeps = (fs->journal || s->observer) && !fault_forbidden(fs) && fault_log_has_all_messages(fs);
+	const size_t log_size = fs->messages.len;
+	const struct sent_message *m;
+
+	if (size && fs->awaits_message)
+		offer_to_armed(fs, place);
+	if (!keeps && list_empty(&fs->cued))
+		return;
+	m = message_log_add(&fs->messages, &(struct sent_message){*place, sim_elapsed_ns(s), size}, data);
+	list_each(f, &fs->cued, struct fault, in_cued)
+		if (f->spec.trigger.type == TRIGGER_DATA)
+			cue_by_message(fs, f, m);
+	if (!keeps)
+		fs->messages.len = log_size;
+}
+
+/* ---- the kinds ---- */
+
+bool fault_has_message(const struct fault *f)
+{
+	if (f->armed)
+		return !f->awaits_message;
+	return f->state == FAULT_ACTIVE ||
+	       (f->spec.trigger.type == TRIGGER_DATA && !fault_spec_number(&f->spec, "which"));
+}
+
+/* Arms the fault unless it has its message. */
+static bool waits(struct faults *fs, struct fault *f)
+{
+	f->awaits_message = f->armed = !fault_has_message(f);
+	fs->awaits_message |= f->armed;
+	return f->armed;
+}
+
+bool fault_late_message_start(struct faults *fs, struct fault *f)
+{
+	return waits(fs, f) || connection_hold_from(fs->s->net, &f->message, &f->effect[EFFECT_PACKETS_HELD]);
+}
+
+void fault_late_message_stop(struct faults *fs, struct fault *f)
+{
+	connection_release(fs->s->net, &f->message);
+}
+
+bool fault_lost_message_start(struct faults *fs, struct fault *f)
+{
+	if (waits(fs, f))
+		return true;
+	if (!connection_reset(fs->s->net, &f->message))
+		return false;
+	fault_did(f, EFFECT_CONNECTIONS_RESET, 1);
+	return true;
+}
+
+bool fault_silence_start(struct faults *fs, struct fault *f)
+{
+	return waits(fs, f) || connection_silence(fs->s->net, &f->message, &f->effect[EFFECT_PACKETS_DROPPED]);
+}
+
+/* Without the reset, an end whose peer has given up meanwhile would wait on after the recovery. */
+void fault_silence_stop(struct faults *fs, struct fault *f)
+{
+	fault_did(f, EFFECT_CONNECTIONS_RESET, connection_reset(fs->s->net, &f->message));
+}
