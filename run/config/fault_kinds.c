@@ -65,7 +65,7 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "{node} is stopped with SIGTERM{for}",
 		.params = {NODE, TIME("grace", 0, VCLOCK_NEVER, 1 * MS, 2 * SEC, 1 * SEC, "time from SIGTERM to SIGKILL"), DOWNTIME},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_SIGKILLS, EFFECT_SIGNALS_UNHANDLED, EFFECTS},
-		.weight = 0.7, .milder = "pause", .mild = {"grace", DOCKER_GRACE, DOCKER_GRACE},
+		.weight = 0.7, .plainer = "crash", .milder = "pause", .mild = {"grace", DOCKER_GRACE, DOCKER_GRACE},
 	},
 	{
 		.name = "pause", .group = FAULT_NODES, .level = LEVEL_LIGHT,

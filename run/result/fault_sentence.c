@@ -439,7 +439,8 @@ static void add_moment(const struct sentence *s)
 static void add_trigger(const struct sentence *s)
 {
 	const struct fault_spec *f = s->f;
-	const bool from_then_on = (f->kind->flags & KIND_CALL) || fault_spec_given(f, "moment") > 0;
+	const bool from_then_on = (f->kind->flags & KIND_CALL) || fault_spec_given(f, "moment") > 0 ||
+				  f->kind->effects[0] == EFFECT_TIMERS_DELAYED;
 
 	if ((f->kind->flags & KIND_AT_START) || ((f->kind->flags & KIND_CALL) && fault_spec_by_call(f)))
 		return;

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
+#include "run/config/plan/fault_harm.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -20,12 +21,19 @@ static bool covers_text(const char *known, const char *other)
 	return !known || (other && !strcmp(known, other));
 }
 
+/* A graceful stop at a known crash point may show a milder cause. */
+static bool covers_kind(const struct fault_kind *known, const struct fault_kind *other)
+{
+	return harm_of_kind(other) > HARM_MILD || harm_of_kind(known) <= HARM_MILD;
+}
+
 /* The node and the occurrence do not count, because replicas and later occurrences run the same code. */
 static bool has_crash_point(const struct avoidance *a, const struct fault_spec *f)
 {
 	plan_each(point, &a->crash_points)
-		if (is_crash_point(f) && point->spec.after == f->after && covers_text(point->spec.calls, f->calls) &&
-		    covers_text(point->spec.path, f->path) && covers_text(point->spec.peer, f->peer))
+		if (is_crash_point(f) && covers_kind(point->spec.kind, f->kind) && point->spec.after == f->after &&
+		    covers_text(point->spec.calls, f->calls) && covers_text(point->spec.path, f->path) &&
+		    covers_text(point->spec.peer, f->peer))
 			return true;
 	return false;
 }

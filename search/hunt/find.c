@@ -9,6 +9,7 @@
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
+#include "base/printable.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -90,6 +91,14 @@ unsigned find_foreign_faults(const struct find *find, unsigned ingredients)
 	return ingredients & ~(find->ingredients | implied | INGREDIENTS_OF_TIMING);
 }
 
+/* A find that is not shrunk may not need its worst fault, so there only mild faults make a difference. */
+bool find_is_harsher(const struct find *find, enum harm harm)
+{
+	if (find->pin && harm == HARM_ABRUPT_STOP && find->harm == HARM_CRASH)
+		return false; /* to the program, that is the accepted crash */
+	return find->shrunk || find->pin ? harm < find->harm : harm <= HARM_MILD && find->harm > HARM_MILD;
+}
+
 static bool is_race(const struct cause *cause)
 {
 	return !strcmp(cause->kind, CAUSE_RACE);
@@ -115,6 +124,9 @@ void find_explain(struct find *find)
 		else if (find->ingredients & INGREDIENT_LOST_OPERATION)
 			find->ingredients &= ~INGREDIENT_RESTART;
 	}
+	find->harm = harm_of_plan(&find->plan);
+	if (!(find->ingredients & (INGREDIENT_LOST_OPERATION | INGREDIENT_DISK_ERROR)))
+		find->harm = MIN(find->harm, HARM_CRASH);
 	find->stall_ns = causes_stall_ns(&find->causes);
 	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;
 	avoidance_learn(&find->avoidance, &find->causes, &find->plan);
@@ -152,6 +164,7 @@ struct find *find_new(const struct failure_group *g, struct trial *t, const char
 	find_set_dir(find, dir);
 	plan_copy(&find->plan, trial_applied(t));
 	find->ingredients = ingredients_of_run(t);
+	find->harm = harm_of_plan(&find->plan);
 	find->index = t->index;
 	list_faults(&find->needs, t);
 	return find;
@@ -176,6 +189,24 @@ void find_set_dir(struct find *find, const char *dir)
 	find->dir = copy;
 	buf_reset(&find->command);
 	folder_replay_command(&find->command, copy);
+}
+
+void find_suggest_dependency(struct find *find, const struct strvec *stock)
+{
+	plan_each(entry, &find->plan) {
+		const char *node = plan_target(entry);
+		const enum harm harm = MIN(harm_of_fault(entry), find->harm);
+
+		if (!node || !plan_had_effect(entry) || !strvec_has(stock, node))
+			continue;
+		if (harm == HARM_DISK || (fault_kind_has(entry->spec.kind, "downtime") && !strcmp(node, find->node))) {
+			buf_adds(&find->needs,
+				 "  if the recovery of this stock server is not under test, add -dependency ");
+			printable_add(&find->needs, node, strlen(node));
+			buf_addc(&find->needs, '\n');
+			return;
+		}
+	}
 }
 
 void find_count(struct find *find, uint64_t run)
@@ -306,7 +337,8 @@ bool find_differs(const struct find *earlier, const struct find *later)
 		return false;
 	if (any_pair(earlier, later, both_have_keys))
 		return !any_pair(earlier, later, overlap);
-	if ((proved && !is_race(proved)) || (earlier->pin && needs_other_faults(earlier, later)))
+	if (find_is_harsher(earlier, later->harm) || (proved && !is_race(proved)) ||
+	    (earlier->pin && needs_other_faults(earlier, later)))
 		return true;
 	return earlier->ingredients && later->ingredients && !(earlier->ingredients & later->ingredients);
 }
@@ -329,6 +361,7 @@ void find_absorb(struct find *into, struct find *other)
 		find_add_group(into, other->groups[i]);
 	if (other->count)
 		into->run = into->count ? MIN(into->run, other->run) : other->run;
+	into->harm = MIN(into->harm, other->harm);
 	into->count += other->count;
 	into->avoided_runs += other->avoided_runs;
 	if (!avoidance_is_empty(&other->avoidance)) {
@@ -351,14 +384,14 @@ json_t *find_json(const struct find *find)
 
 	for (size_t i = 0; i < find->also.n; i++)
 		json_array_append_new(also, json_exact(find->also.v[i]));
-	return json_pack("{s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b}",
-			 "class", verdict_class_name(find->cls), "node", json_exact(find->node), "text",
-			 json_exact(find->text), "symptom", find->symptom, "causes", causes_json(&find->causes),
-			 "ingredients", (int)find->ingredients, "needs", text_json(find->needs.data), "shrunk",
-			 find->shrunk, "dir", text_json(find->dir), "count", (json_int_t)find->count, "index",
-			 (json_int_t)find->index, "also", also, "pin", text_json(find->pin), "avoided_by",
-			 text_json(find->avoided_by.data), "avoided_runs", (json_int_t)find->avoided_runs, "stall_ns",
-			 (json_int_t)find->stall_ns, "tolerated", find->tolerated);
+	return json_pack(
+		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b}",
+		"harm", (int)find->harm, "class", verdict_class_name(find->cls), "node", json_exact(find->node), "text",
+		json_exact(find->text), "symptom", find->symptom, "causes", causes_json(&find->causes), "ingredients",
+		(int)find->ingredients, "needs", text_json(find->needs.data), "shrunk", find->shrunk, "dir",
+		text_json(find->dir), "count", (json_int_t)find->count, "index", (json_int_t)find->index, "also", also,
+		"pin", text_json(find->pin), "avoided_by", text_json(find->avoided_by.data), "avoided_runs",
+		(json_int_t)find->avoided_runs, "stall_ns", (json_int_t)find->stall_ns, "tolerated", find->tolerated);
 }
 
 static void read_text(struct buf *to, const json_t *value)
@@ -393,6 +426,7 @@ struct find *find_from_json(const json_t *j)
 	find->symptom = json_incref(json_object_get(j, "symptom"));
 	causes_from_json(&find->causes, json_object_get(j, "causes"));
 	find->ingredients = (unsigned)number(j, "ingredients");
+	find->harm = (enum harm)MIN(number(j, "harm"), (uint64_t)HARM_DISK);
 	read_text(&find->needs, json_object_get(j, "needs"));
 	find->shrunk = json_is_true(json_object_get(j, "shrunk"));
 	find->dir = json_exact_text(json_object_get(j, "dir"));

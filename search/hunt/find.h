@@ -6,6 +6,7 @@
 #include "engine/report/groups.h"
 #include "search/hunt/avoidance.h"
 #include "engine/trial/trial.h"
+#include "run/config/plan/fault_harm.h"
 
 /* Families of faults. Faults of one family often have the same effect, so they do not tell causes apart. */
 enum ingredient {
@@ -29,6 +30,7 @@ struct find {
 	struct plan plan;  /* with outcomes */
 	struct causes causes;
 	unsigned ingredients;
+	enum harm harm;   /* the least with which a run has shown it */
 	int64_t stall_ns; /* that it needs; 0: none */
 	bool tolerated;   /* that is longer than -max-stall, so the find does not fail the command */
 	struct buf needs; /* printable, indented lines: its faults, its causes, and what else it depends on */
@@ -51,6 +53,7 @@ struct find {
 
 	/* Private to the hunt. */
 	uint64_t avoided_after;  /* the last run that started before its cause was known */
+	unsigned milder_probes;  /* runs that were repeated without their most harmful faults */
 	uint64_t last_run;       /* that was counted */
 	size_t *groups, ngroups; /* its symptoms, as indexes into finds.groups */
 };
@@ -70,6 +73,9 @@ unsigned find_needed_faults(const struct find *find);
 /* Those of these families that point to another cause than the find's. One that only sets the timing does not. */
 unsigned find_foreign_faults(const struct find *find, unsigned ingredients);
 
+/* Whether a failure with this harm shows that the find's symptom has a milder cause too. */
+bool find_is_harsher(const struct find *find, enum harm harm);
+
 /* A find that needs all that the run had. It has no run counted. */
 struct find *find_new(const struct failure_group *g, struct trial *t, const char *dir);
 /* These two replace what the find had. */
@@ -79,6 +85,8 @@ void find_set_dir(struct find *find, const char *dir);
 void find_explain(struct find *find);
 /* A find that needs a restart and has no remedy learns further crash points from the runs that show it. */
 void find_learn(struct find *find, const struct plan *applied);
+/* Adds a line to its needs if it seems to lie in the recovery of one of these nodes. */
+void find_suggest_dependency(struct find *find, const struct strvec *stock);
 void find_count(struct find *find, uint64_t run);
 bool find_has_group(const struct find *find, size_t group);
 void find_add_group(struct find *find, size_t group);

@@ -107,14 +107,16 @@ static void print_match(const struct find *find, struct reporter *r)
 }
 
 /*
- * The finds that need -disk posix follow the others, because the common file systems do not show them. Those that need
- * a slow machine come last, the shortest stall first.
+ * The mildest cause comes first. The finds that need -disk posix follow the others, because the common file systems do
+ * not show them. Those that need a slow machine come last, the shortest stall first.
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
 	if (a->stall_ns != b->stall_ns)
 		return a->stall_ns < b->stall_ns;
-	return causes_need_posix(&a->causes) < causes_need_posix(&b->causes);
+	if (causes_need_posix(&a->causes) != causes_need_posix(&b->causes))
+		return causes_need_posix(&b->causes);
+	return a->harm < b->harm;
 }
 
 /* Equal finds keep their order. The caller frees the result. */

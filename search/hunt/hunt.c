@@ -163,7 +163,7 @@ static void begin_search(struct hunt *h, const struct trial *t)
 {
 	struct buf line = {0};
 
-	h->triage.declares_setup = t->res.setup != SETUP_OPEN;
+	triage_take_profile(&h->triage, &t->res);
 	pace_begin(&h->pace, &h->o->run, &t->res, search_shares_startup(h->search), &line);
 	if (!h->o->watcher && !h->o->run.quiet)
 		reporter_message(&h->en.reporter, "%s", line.data);

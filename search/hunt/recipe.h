@@ -18,6 +18,7 @@ struct strategy;
 struct recipe_start {
 	size_t founds;         /* later runs share this one's start-up: the index of its shape plus one; or 0 */
 	bool renews;           /* starts_claims() has taken the trial */
+	bool is_own;           /* a strategy wants it to start under its own seed */
 	bool is_spared;        /* the strategies are to add no fault before the end of start-up */
 	uint64_t shared_calls; /* that it repeats of an earlier run, and that a branch therefore skips */
 	struct snapshot_points points;

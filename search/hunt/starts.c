@@ -475,7 +475,7 @@ void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct
 		t->start.founds = start_of(st, cfg) + 1;
 	else if (!own_seed)
 		place_repeating_trial(st, t, seed, cfg);
-	else if (st->pays && !hunt_exposes_startup(st->h, t))
+	else if (st->pays && !t->start.is_own && !hunt_exposes_startup(st->h, t))
 		place_own_seed(st, t, cfg);
 	t->start.points.after_loading |= t->start.renews;
 	t->start.points.for_disk_faults = st->h->has_disk_faults;

@@ -12,13 +12,14 @@
 #include "search/hunt/recipe.h"
 #include "search/hunt/stalls.h"
 #include "search/shrink/shrink_run.h"
+#include "run/observed.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { SAMPLES_MAX = 3, SHRINK_MS_AT_LEAST = 10000 };
+enum { SAMPLES_MAX = 3, MILDER_PROBES_MAX = 6, SHRINK_MS_AT_LEAST = 10000 };
 
 /* One failed run while it is examined. */
 struct exam {
@@ -197,6 +198,8 @@ static bool fits(struct trial *t, const struct find *find)
 {
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
 		return false;
+	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))
+		return false;
 	return has_ingredients(t, find) && !(find->avoidance.remedy && has_avoided(t, find));
 }
 
@@ -210,6 +213,32 @@ static bool needs_proof(struct trial *t, const struct find *find)
 {
 	return find->pin &&
 	       (find->avoidance.remedy || find_needed_faults(find) || find_foreign_faults(find, ingredients_of_run(t)));
+}
+
+/* The mildest find of the symptom, if it is harsher than `harm`; otherwise NULL. */
+static struct find *harsher_find(const struct finds *f, size_t group, enum harm harm)
+{
+	struct find *mildest = NULL;
+
+	for (size_t i = 0; i < f->n; i++)
+		if (find_has_group(f->v[i], group) && (!mildest || f->v[i]->harm < mildest->harm))
+			mildest = f->v[i];
+	return mildest && find_is_harsher(mildest, harm) ? mildest : NULL;
+}
+
+/* The find that could hide a failure that the run's milder faults cause alone, if a run may test that; or NULL. */
+static struct find *hiding_find(const struct triage *tr, struct trial *t, size_t group)
+{
+	const struct plan *applied = trial_applied(t);
+	struct find *find = harsher_find(&tr->finds, group, HARM_MILD);
+
+	if (!find || find->avoidance.remedy || find->milder_probes == MILDER_PROBES_MAX || !is_shrinkable(tr, t) ||
+	    !affords_a_run(tr) || harm_of_plan(applied) < find->harm)
+		return NULL;
+	plan_each(entry, applied)
+		if (fault_spec_is_fault(&entry->spec) && harm_of_fault(entry) < find->harm)
+			return find;
+	return NULL;
 }
 
 /* A run that does not fit a known find is examined however many were before it, or it would be accepted unseen. */
@@ -234,6 +263,8 @@ static struct find *obvious_find(const struct triage *tr, struct trial *t, size_
 		return NULL;
 	if (fitting)
 		return fitting;
+	if (harsher_find(&tr->finds, group, harm_of_plan(trial_applied(t))))
+		return NULL;
 	return first && !find_is_accepted(first) && !may_sample ? first : NULL;
 }
 
@@ -305,7 +336,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		if (!is_in(tr, t, g))
 			continue;
 		match_pins(tr, t, g);
-		find = obvious_find(tr, t, g);
+		find = hiding_find(tr, t, g) ? NULL : obvious_find(tr, t, g);
 		t->kept |= !find;
 		needs_dir |= !find || !find->dir;
 		has_new_find |= !finds_of_group(&tr->finds, g) && !exceeds_max_stall(tr, t);
@@ -383,7 +414,8 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 
 enum recurrence { SYMPTOM_STAYS, SYMPTOM_GOES, SYMPTOM_UNCLEAR };
 
-static enum recurrence repeat_without(const struct exam *x, size_t group, unsigned ingredients)
+/* Unless `from` is HARM_NONE, it also leaves out the faults that do so much harm. */
+static enum recurrence repeat_without(const struct exam *x, size_t group, unsigned ingredients, enum harm from)
 {
 	enum recurrence recurrence = SYMPTOM_GOES;
 	struct run_result res;
@@ -392,6 +424,8 @@ static enum recurrence repeat_without(const struct exam *x, size_t group, unsign
 	status_line_show(-1, "checking which faults run %" PRIu64 " needs", x->t->run);
 	plan_copy(&plan, trial_applied(x->t));
 	ingredients_remove(&plan, ingredients);
+	if (from != HARM_NONE)
+		harm_remove(&plan, from);
 	probe(x->tr, (struct probe_request){.dir = x->t->dir, .plan = &plan}, &res);
 	if (outcome_of(&res) == OUTCOME_ERROR)
 		recurrence = SYMPTOM_UNCLEAR;
@@ -414,9 +448,9 @@ static struct find *find_by_needs(const struct exam *x, size_t group)
 
 		if (!find_has_group(find, group) || find->avoidance.remedy || !fits(x->t, find))
 			continue;
-		if (foreign && repeat_without(x, group, foreign) != SYMPTOM_STAYS)
+		if (foreign && repeat_without(x, group, foreign, HARM_NONE) != SYMPTOM_STAYS)
 			continue;
-		if (!needed || repeat_without(x, group, foreign | needed) == SYMPTOM_GOES)
+		if (!needed || repeat_without(x, group, foreign | needed, HARM_NONE) == SYMPTOM_GOES)
 			return find;
 	}
 	return NULL;
@@ -460,6 +494,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		shrink(tr, fresh, group, to);
 		free(to);
 	}
+	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = tolerate(x, fresh);
 	fresh->avoided_after = tr->started;
 	alike = finds_alike(&tr->finds, fresh);
@@ -491,9 +526,21 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 	return chosen;
 }
 
+/* Whether the run has a milder cause than every find of its symptom. */
+static bool has_milder_cause(const struct exam *x, size_t group)
+{
+	struct find *find = x->may_shrink && x->t->dir ? hiding_find(x->tr, x->t, group) : NULL;
+
+	if (!find)
+		return harsher_find(&x->tr->finds, group, harm_of_plan(trial_applied(x->t))) != NULL;
+	find->milder_probes++;
+	return repeat_without(x, group, 0, find->harm) == SYMPTOM_STAYS;
+}
+
 static void examine_symptom(struct exam *x, size_t group, size_t position)
 {
-	struct find *find = obvious_find(x->tr, x->t, group);
+	struct find *find =
+		has_milder_cause(x, group) ? find_by_shrinking(x, group, position) : obvious_find(x->tr, x->t, group);
 
 	if (!find)
 		find = find_by_needs(x, group);
@@ -538,6 +585,18 @@ int triage_open(struct triage *tr, struct err *e)
 	return 0;
 }
 
+/* A server whose history is checked is under test, wherever it is installed. */
+void triage_take_profile(struct triage *tr, const struct run_result *res)
+{
+	struct observed seen;
+
+	tr->declares_setup = res->setup != SETUP_OPEN;
+	observed_view(&res->observed, &seen);
+	for (size_t i = 1; !res->ops.ok && i < seen.run.nnodes; i++)
+		if (seen.node[i].is_stock && !seen.node[i].is_dependency)
+			strvec_add(&tr->stock, seen.node[i].name);
+}
+
 void triage_count_avoided(struct triage *tr, const struct trial *t)
 {
 	for (size_t i = 0; i < tr->finds.n; i++)
@@ -548,5 +607,6 @@ void triage_clear(struct triage *tr)
 {
 	finds_clear(&tr->finds);
 	avoidance_clear(&tr->avoidance);
+	strvec_clear(&tr->stock);
 	free(tr->samples);
 }

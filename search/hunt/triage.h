@@ -14,8 +14,10 @@ struct triage {
 	const struct hunt_options *o;
 	struct engine *en;
 	struct finds finds;
-	uint64_t started;    /* the runs of the hunt so far */
+	uint64_t started; /* the runs of the hunt so far */
+
 	bool declares_setup; /* the run without faults has reported setup-complete */
+	struct strvec stock; /* the nodes that may be dependencies; see triage_take_profile() */
 
 	struct avoidance avoidance; /* of all finds */
 	uint64_t runs;              /* that shrinking and remedies have taken, */
@@ -25,6 +27,8 @@ struct triage {
 
 /* Reads the pin files of -known. Returns 0, or -1 with *e. */
 int triage_open(struct triage *tr, struct err *e);
+/* Takes what it needs from the run without faults. */
+void triage_take_profile(struct triage *tr, const struct run_result *res);
 /* The time that shrinking may take in a hunt with -for, and that is part of it. */
 int64_t triage_share_ms(const struct triage *tr);
 /*

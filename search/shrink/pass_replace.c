@@ -1,9 +1,10 @@
-/* The passes that replace faults: several by one that lasts longer, and one by a plainer kind. */
+/* The passes that replace faults: several by one that lasts longer, and one by a milder or plainer kind. */
 #include "base/mem.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrinker.h"
 #include "run/config/plan/fault_selector.h"
 #include "vclock/clock.h"
+#include "run/config/plan/fault_harm.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -240,7 +241,9 @@ static void change_kind(const struct shrinker *s, struct plan_entry *entry, cons
 {
 	struct fault_spec *f = &entry->spec;
 	const struct fault_kind *old = f->kind;
-	const int64_t for_ns = MAX(fault_spec_given(f, "for"), fault_spec_given(f, "by"));
+	const bool restarted = fault_kind_has(old, "downtime");
+	const int64_t for_ns =
+		restarted ? fault_spec_duration(f) : MAX(fault_spec_given(f, "for"), fault_spec_given(f, "by"));
 	struct fault_value values[FAULT_PARAMS_MAX] = {0};
 
 	/* These triggers mean something else for the other kind. */
@@ -257,24 +260,49 @@ static void change_kind(const struct shrinker *s, struct plan_entry *entry, cons
 	memcpy(f->val, values, sizeof values);
 	f->kind = kind;
 	fault_outcome_clear(&entry->outcome);
-	if (old->flags & KIND_CALL)
+	if ((old->flags & KIND_CALL) || (restarted && fault_kind_has(kind, "for")))
 		fault_spec_put(f, "for", MIN(for_ns, s->virtual_ns));
+	if (kind->flags & KIND_GRACEFUL)
+		fault_make_mild(f, &s->o->scenario, NULL);
 }
 
-static void try_kind(struct shrinker *s, size_t i, const struct fault_kind *kind)
+static bool try_kind(struct shrinker *s, size_t i, const struct fault_kind *kind)
 {
 	bool referred_to = false;
 	struct candidate c;
 
 	if (!may_inject(s, kind, plan_target(entry_at(s, i))))
-		return;
+		return false;
 	c = shrinker_copy(s);
 	change_kind(s, &c.plan->v[i], kind);
 	plan_each(other, c.plan)
 		referred_to |= fault_spec_refers_to(&other->spec, c.plan->v[i].spec.id);
 	if (!referred_to)
 		plan_name(c.plan, &c.plan->v[i].spec, kind->name);
-	shrinker_try(s, &c);
+	return shrinker_try(s, &c);
+}
+
+static const struct fault_kind *kind_named(const char *name)
+{
+	return name ? fault_kind_find(name, strlen(name)) : NULL;
+}
+
+/* Returns whether the fault has another kind now. */
+static bool try_milder(struct shrinker *s, size_t i)
+{
+	const struct fault_kind *first = entry_at(s, i)->spec.kind;
+
+	/* A graceful stop comes later than a crash, so a pause may replace one that a stop does not. */
+	for (const struct fault_kind *k = kind_named(first->milder); k; k = kind_named(k->milder))
+		if (!entry_at(s, i)->outcome.fired || (!try_kind(s, i, k) && !(k->flags & KIND_GRACEFUL)))
+			break;
+	if (harm_of_fault(entry_at(s, i)) > harm_of_kind(entry_at(s, i)->spec.kind)) {
+		struct candidate c = shrinker_copy(s);
+
+		fault_make_mild(&c.plan->v[i].spec, &s->o->scenario, NULL);
+		shrinker_try(s, &c);
+	}
+	return entry_at(s, i)->spec.kind != first;
 }
 
 /* A power loss of several nodes, on one alone. NULL stands for its first node. */
@@ -312,7 +340,8 @@ void pass_plainer_faults(struct shrinker *s)
 			continue;
 		if (with >= 0 && plan_nodes(entry_at(s, i), with))
 			try_each_node(s, i, plan_nodes(entry_at(s, i), with));
-		if (kind->plainer)
-			try_kind(s, i, fault_kind_find(kind->plainer, strlen(kind->plainer)));
+		if (!try_milder(s, i) && kind->plainer && !entry_at(s, i)->outcome.effect[EFFECT_SIGKILLS] &&
+		    harm_of_kind(kind_named(kind->plainer)) <= harm_of_fault(entry_at(s, i)))
+			try_kind(s, i, kind_named(kind->plainer));
 	}
 }

@@ -165,7 +165,7 @@ void pass_shorter(struct shrinker *s)
 		/* A fault that selects syscalls by their number has no window to shorten. */
 		if (key && (!acts_on_calls || fault_spec_given(fault, key) >= 0))
 			lower_setting(s, i, key, MIN(fault_spec_duration(fault), s->virtual_ns));
-		if (acts_on_calls)
+		if (acts_on_calls || fault->kind->mild.setting)
 			lower_setting(s, i, "by", MIN(fault_spec_given(fault, "by"), s->virtual_ns));
 	}
 }

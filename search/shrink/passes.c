@@ -5,6 +5,7 @@
 #include "engine/threads/stall.h"
 #include "search/shrink/shrink.h"
 #include "engine/snapshots/pool.h"
+#include "run/config/plan/fault_harm.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -20,6 +21,25 @@ static struct candidate subset(struct shrinker *s, const struct plan *of, const 
 	plan_copy(c.plan, of);
 	plan_keep(c.plan, keep);
 	return c;
+}
+
+static bool try_without_harm(struct shrinker *s, enum harm from)
+{
+	struct candidate c = shrinker_copy(s);
+
+	harm_remove(c.plan, from);
+	plan_each(entry, c.plan)
+		if (fault_spec_is_fault(&entry->spec))
+			return shrinker_try(s, &c);
+	shrinker_discard(&c);
+	return false;
+}
+
+/* Either of two faults may suffice, and delta debugging would keep whichever it meets first. */
+static void pass_harmful_faults(struct shrinker *s)
+{
+	while (try_without_harm(s, harm_of_plan(s->best.plan)))
+		;
 }
 
 /* One run removes all faults that had no effect. */
@@ -192,6 +212,7 @@ static const struct {
 } passes[] = {
 	{pass_schedule_before_switches, NULL, false},
 	{pass_switches, NULL, false},
+	{pass_harmful_faults, NULL, false},
 	{pass_idle_faults, NULL, false},
 	{pass_remove_faults, NULL, false},
 	{pass_one_occurrence, NULL, true},

@@ -9,6 +9,7 @@
 #include "run/result.h"
 #include "search/shrink/losses.h"
 #include "engine/threads/result.h"
+#include "run/config/plan/fault_harm.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -218,6 +219,22 @@ bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res)
 	return s->failure.n && groups_belongs(&s->failure.v[0], res);
 }
 
+/*
+ * That mild faults suffice says more than a shorter plan would. And a stop replaces a crash only if the node shuts down
+ * by itself: otherwise it is the same crash under another name.
+ */
+static bool obscures_harm(const struct plan *best, const struct plan *applied)
+{
+	plan_each(entry, applied) {
+		const struct plan_entry *before = plan_lookup(best, entry->spec.id);
+
+		if ((entry->spec.kind->flags & KIND_GRACEFUL) && harm_of_fault(entry) > HARM_STOP &&
+		    (!before || before->spec.kind != entry->spec.kind))
+			return true;
+	}
+	return harm_of_plan(best) <= HARM_MILD && harm_of_plan(applied) > HARM_MILD;
+}
+
 /* Charges the attempt, and makes it the best if it fails in the same way. */
 static bool judge(struct shrinker *s, const struct attempt *a)
 {
@@ -227,6 +244,8 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 		return false;
 	/* A fault that moves into setup would make a real failure look like a fragile script. */
 	if (s->setup == SETUP_CLEAN && a->res.setup != SETUP_CLEAN)
+		return false;
+	if (s->accepted && obscures_harm(s->best.plan, &a->applied))
 		return false;
 	s->best = *a->of;
 	s->setup = a->res.setup;

@@ -39,13 +39,14 @@ void find_text_faults(const struct plan *plan, enum fault_claim claim, struct bu
 	size_t total = 0, shown = 0;
 
 	plan_each(entry, plan)
-		total += needed || plan_had_effect(entry);
+		total += fault_spec_is_fault(&entry->spec) && (needed || plan_had_effect(entry));
 	if (!total)
 		return;
 	buf_adds(out, !needed ? "  had" : claim == FAULTS_SUFFICE && total > 1 ? "  needs at most" : "  needs");
 	buf_addf(out, " %zu fault%s", total, total == 1 ? ": " : "s:\n");
 	plan_each(entry, plan) {
-		if (!needed && (!plan_had_effect(entry) || shown == UNSHRUNK_FAULTS_SHOWN))
+		if (!fault_spec_is_fault(&entry->spec) ||
+		    (!needed && (!plan_had_effect(entry) || shown == UNSHRUNK_FAULTS_SHOWN)))
 			continue;
 		buf_adds(out, total == 1 ? "" : "    ");
 		add_sentence(plan, entry, out);

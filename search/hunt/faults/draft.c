@@ -21,7 +21,7 @@ static bool is_background(unsigned kind)
 
 static double weight_of(const struct draft *d, unsigned kind)
 {
-	if (d->restarts_left <= 0 && restarts_node(kind))
+	if ((d->barred >> kind & 1) || (d->restarts_left <= 0 && restarts_node(kind)))
 		return 0;
 	return d->profile->weight[kind] * waste_factor(d->waste, kind);
 }
@@ -43,6 +43,35 @@ int draft_choose_kind(const struct draft *d, uint64_t among)
 		if ((among >> kind & 1) && !is_background(kind) && weighted_offer(d->rng, &total, weight_of(d, kind)))
 			chosen = (int)kind;
 	return chosen;
+}
+
+static bool bar(struct draft *d, uint64_t kinds)
+{
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (!(kinds >> kind & 1) && !is_background(kind) && weight_of(d, kind) > 0) {
+			d->barred |= kinds;
+			return true;
+		}
+	return false;
+}
+
+bool draft_limit_harm(struct draft *d, enum harm most)
+{
+	uint64_t kinds = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		kinds |= (uint64_t)(harm_of_kind(&fault_kinds[kind]) > most) << kind;
+	return bar(d, kinds);
+}
+
+static bool is_of_disks(unsigned kind)
+{
+	return fault_kinds[kind].group == FAULT_DISKS;
+}
+
+bool draft_spare_disks(struct draft *d)
+{
+	return bar(d, kinds_that(is_of_disks));
 }
 
 /* ---- triggers ---- */
@@ -504,6 +533,10 @@ void draft_from_scratch(struct draft *d)
 	d->kinds = UINT64_MAX;
 	/* The workload must get through between the faults. */
 	d->each_ns = MIN(room_ns, room_ns * 3 / 2 / episodes);
+	if (d->shape == SHAPE_MILD && draft_limit_harm(d, HARM_MILD)) {
+		draft_add_mild(d);
+		return;
+	}
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		const unsigned percent = only_background                          ? 100
 					 : fault_kinds[kind].flags & KIND_FOR_RUN ? 50

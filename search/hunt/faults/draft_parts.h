@@ -73,6 +73,11 @@ void draft_add_second_restart(struct draft *d, const struct chosen_fault *first,
 /* Restarts nodes at many occurrences of one class of syscalls. False if there is none. */
 bool draft_add_crash_point(struct draft *d);
 
+/* ---- mild.c ---- */
+
+/* Adds graceful stops, or late timers with jitter and short stalls. */
+void draft_add_mild(struct draft *d);
+
 /* ---- reaction.c ---- */
 
 /* Adds faults that fire whenever a node shows one of a few transitions. */

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
+#include "run/config/plan/fault_harm.h"
 
 #include <string.h>
 
@@ -251,6 +252,8 @@ struct fault_spec fault_entry(const struct profile *p, const struct fault_config
 		fault_spec_drop(entry, "bytes"); /* the connections end at once */
 	if (!(k->flags & KIND_AT_START))
 		set_trigger(entry, p, f);
+	if (f->mild || options->preset == LEVEL_MILD || (k->flags & KIND_GRACEFUL))
+		fault_make_mild(entry, p->scenario, r);
 	fault_entry_obey(entry, options, r);
 	return spec;
 }

@@ -27,6 +27,7 @@ struct trigger {
 struct chosen_fault {
 	unsigned kind, node;
 	int64_t duration_ns;
+	bool mild;        /* its settings stay within those of the preset mild */
 	bool with_others; /* a kind that can take several nodes down does so */
 	struct trigger when;
 };

@@ -134,11 +134,24 @@ static void describe_clients(const struct fault_scope *s, const struct profile *
 			   "\"faults\": true)");
 }
 
+static void describe_dependencies(const struct profile *p, struct hunt_scope *out)
+{
+	struct buf list = {0};
+
+	for (size_t i = 0; i < p->seen.run.nnodes; i++)
+		if (p->seen.node[i].is_dependency)
+			buf_addf(&list, "%s%s",
+				 list.len ? ", " : "the disks, clocks, threads and start-up of dependencies: ",
+				 p->seen.node[i].name);
+	add_phrase(&out->untested, &list, "");
+}
+
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
 			  struct hunt_scope *out)
 {
 	describe_tested(s, out);
 	describe_clients(s, p, out);
+	describe_dependencies(p, out);
 	describe_given(s, &o->faults.plan, out);
 	if (p->seen.run.nnodes <= 1 && !o->faults.plan.driver) {
 		strvec_add(&out->untested, "faults (no process became a node; name servers with SIMRUN_NODE=NAME)");

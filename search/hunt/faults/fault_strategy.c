@@ -24,6 +24,12 @@ enum { EXTENSIONS_IN_A_ROW = 4 };
 enum { USUAL_WEIGHT = 100, STALE_WEIGHT = 20, OTHERS_RUNS = 24, FRUITFUL_OTHERS_RUNS = 64 };
 /* Late faults pay only if the workload has so many syscalls. */
 enum { LATE_RUN_CALLS = 4 * SNAPSHOT_GAIN };
+enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
+/* The weight of runs that have only late timers, and the shares of mild runs (mix.h). */
+enum { LATE_TIMER_WEIGHT = 30, MILD_SHARE = 60, STORE_MILD_SHARE = 8 };
+
+/* The most harm in each of the first runs with faults. */
+static const enum harm opening[] = {HARM_MILD, HARM_OUTAGE, HARM_CRASH};
 
 static const double untried_factor = 0.25; /* on the charge for the first run of its sort */
 static const double empty_penalty = 2;     /* further charges for a run that says nothing */
@@ -34,6 +40,11 @@ struct fault_search {
 	bool has_profile;
 	struct profile profile, after_startup;
 	int64_t restart_debt;       /* the syscalls of restarts, less the others that runs have executed */
+	int64_t disk_debt;          /* the syscalls of runs with disk faults, less those of other runs */
+	bool limits_disks;          /* to half of the cost, because there are messages to test too */
+	int64_t late_ns;            /* as in struct draft */
+	enum harm most_harm;        /* of the kinds that have a target */
+	unsigned opened;            /* steps of opening[] that are done */
 	uint64_t odd;               /* in the profile's run */
 	uint64_t calls;             /* of that run */
 	double calls_per_ns;        /* of that run, after its start-up */
@@ -78,7 +89,7 @@ static unsigned weight(void *self)
 			    fs->others_runs < (fs->others_failed ? FRUITFUL_OTHERS_RUNS : OTHERS_RUNS);
 
 	if (!fs->h->has_targets)
-		return 1;
+		return fs->late_ns ? LATE_TIMER_WEIGHT : 1;
 	return (unsigned)((yields ? STALE_WEIGHT : USUAL_WEIGHT) * waste_factor_of_all(&fs->waste));
 }
 
@@ -176,7 +187,8 @@ static void choose_beginning(struct fault_search *fs, struct draft *d)
 	} exact_percent[] = {[SHAPE_EPISODES] = {40, 50},
 			     [SHAPE_CRASH_POINT] = {40, 70},
 			     [SHAPE_BURST] = {50, 80},
-			     [SHAPE_OUTAGE] = {70, 90}};
+			     [SHAPE_OUTAGE] = {70, 90},
+			     [SHAPE_MILD] = {20, 30}};
 	const struct observed_summary *run = &d->profile->seen.run;
 	const int64_t length_ns = run->last_ns - run->first_ns;
 	const bool has_ladder = calls_until(fs, run->last_ns) >= LATE_RUN_CALLS;
@@ -225,28 +237,53 @@ static int restarts_allowed(const struct fault_search *fs, const struct draft *d
 	return d->few_restarts ? 1 : DRAFT_FAULTS_MAX;
 }
 
+static enum shape choose_shape(struct fault_search *fs, struct draft *d)
+{
+	if (fs->limits_disks && fs->disk_debt > 0)
+		draft_spare_disks(d);
+	if (d->aims_at_startup)
+		return SHAPE_CRASH_POINT;
+	if (d->options->preset == LEVEL_MILD && fs->most_harm <= HARM_MILD)
+		return mix_take(&fs->mix, SHAPE_MILD);
+	while (fs->opened < ARRAY_LEN(opening)) {
+		const enum harm most = opening[fs->opened++];
+
+		if (most < fs->most_harm && draft_limit_harm(d, most))
+			return mix_take(&fs->mix, most == HARM_MILD ? SHAPE_MILD : SHAPE_EPISODES);
+	}
+	return mix_choose(&fs->mix, fs->pool.n && feedback_is_due(fs, d->trial));
+}
+
 static void choose(void *self, struct recipe *t)
 {
 	struct fault_search *fs = self;
 	const struct run_options *o = fs->h->options;
 	struct rng *r = &fs->h->rng;
+	struct draft plain = {.profile = &fs->profile,
+			      .options = &o->faults,
+			      .arms = &fs->arms,
+			      .rng = r,
+			      .trial = t,
+			      .late_ns = fs->late_ns};
 	struct draft *d;
 
 	if (!fs->h->has_targets) {
 		add_given_faults(fs, t);
+		draft_add_late_timers(&plain);
 		return;
 	}
 	d = t->state[fs->slot] = xnew(struct draft);
-	*d = (struct draft){.profile = &fs->profile, .options = &o->faults, .arms = &fs->arms, .rng = r, .trial = t};
+	*d = plain;
 	if (t->start.is_spared)
 		d->profile = &fs->after_startup;
 	d->transitions = &fs->transitions;
 	d->waste = &fs->waste;
+	d->affords_startup = fs->late_ns && fs->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
 	d->few_restarts = is_thrifty(fs, t);
 	/* The few runs that pay for a start-up should test it. */
 	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
 	d->restarts_left = restarts_allowed(fs, d);
-	d->shape = d->aims_at_startup ? SHAPE_CRASH_POINT : mix_choose(&fs->mix, fs->pool.n && feedback_is_due(fs, t));
+	d->shape = choose_shape(fs, d);
 	if (d->shape == SHAPE_EXTENSION) {
 		extend(fs, d);
 		return;
@@ -300,6 +337,38 @@ static void judge_startup(struct fault_search *fs, const struct run_result *res)
 		h->spares_startup |= fs->after_startup.weight[kind] > 0;
 }
 
+/* Every machine has late timers, so -faults none allows them. A program without nodes gets stalls instead. */
+static bool allows_late_timers(const struct fault_search *fs)
+{
+	const struct fault_config *options = &fs->h->options->faults;
+	const struct fault_setting *set = &options->kind[fault_spec_of("late-timer").kind - fault_kinds];
+	const struct observed_summary *run = &fs->profile.seen.run;
+
+	return (options->preset != LEVEL_NONE || (options->none_said && fault_config_empty(options))) && !set->off &&
+	       !set->on && run->nnodes > 1 && run->last_ns > run->first_ns && fs->profile.ntimeouts;
+}
+
+/* A target that syncs files, or whose history is checked, is a store. Most bugs of those need crashes and outages. */
+static void set_shares(struct fault_search *fs, const struct run_result *res)
+{
+	const struct profile *p = &fs->profile;
+	bool is_store = res->ops.ok > 0, has_mild = false;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		const enum harm harm = harm_of_kind(&fault_kinds[kind]);
+
+		if (p->weight[kind] == 0)
+			continue;
+		fs->most_harm = MAX(fs->most_harm, harm);
+		has_mild |= harm <= HARM_MILD;
+		fs->limits_disks |= fault_kinds[kind].group == FAULT_NETWORK && !res->ops.ok;
+		for (uint64_t left = p->targets[kind]; left; left &= left - 1)
+			is_store |= p->seen.node[__builtin_ctzll(left)].syncs;
+	}
+	fs->mix.mild_share = !has_mild ? 0 : is_store ? STORE_MILD_SHARE : MILD_SHARE;
+	fs->late_ns = allows_late_timers(fs) ? fs->h->max_stall_ns : 0;
+}
+
 static void take_profile(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
 {
 	const struct startup_end *startup = &fs->profile.seen.run.startup;
@@ -317,6 +386,7 @@ static void take_profile(struct fault_search *fs, const struct recipe *t, const 
 	fs->calls_per_ns = (double)(res->calls - MIN(startup->calls, res->calls)) /
 			   (double)MAX(res->virtual_ns - startup->time_ns, (int64_t)1);
 	fs->h->is_expensive = res->calls >= EXPENSIVE_RUN_CALLS;
+	set_shares(fs, res);
 	judge_startup(fs, res);
 	rng_init(&fs->pool_rng, t->seed, "hunt pool");
 	fs->has_profile = true;
@@ -357,6 +427,16 @@ static void charge(struct fault_search *fs, const struct draft *d, const struct 
 		   (d->untried ? untried_factor : 1) * (1 + empty * empty_penalty));
 }
 
+static void charge_disks(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
+{
+	const int64_t cost = (int64_t)(res->calls - MIN(t->start.shared_calls, res->calls));
+	bool has_disk_fault = false;
+
+	plan_each(entry, t->applied)
+		has_disk_fault |= entry->spec.kind->group == FAULT_DISKS && plan_fired_at(entry) >= 0;
+	fs->disk_debt += has_disk_fault ? cost : -cost;
+}
+
 static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
 {
 	struct fault_search *fs = self;
@@ -383,6 +463,7 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 		json_decref(fs->unsaved);
 		fs->unsaved = pool_keep(&fs->pool, &fs->profile, t, t->applied, &run, &discoveries, &fs->pool_rng);
 	}
+	charge_disks(fs, t, res);
 	fs->runs++;
 	if (t->chosen_by && t->chosen_by != &fault_strategy) {
 		fs->others_runs++;

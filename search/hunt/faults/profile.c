@@ -138,7 +138,7 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 
 void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct run_options *o)
 {
-	*p = (struct profile){.seed = seed};
+	*p = (struct profile){.seed = seed, .scenario = &o->scenario};
 	buf_add(&p->bytes, observed->data, observed->len);
 	observed_view(&p->bytes, &p->seen);
 	p->longest_ns = MAX(p->seen.run.last_ns - p->seen.run.first_ns, longest_at_least_ns);

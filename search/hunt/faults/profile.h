@@ -11,6 +11,7 @@ struct profile {
 	struct buf bytes;
 	struct observed seen; /* points into bytes */
 	uint64_t seed;
+	const struct scenario *scenario;
 	bool after_startup;                /* `seen` has only the period and the samples after start-up */
 	uint64_t allowed;                  /* bit i: the options allow fault_kinds[i] */
 	double weight[FAULT_KINDS_MAX];    /* how often to choose each kind; 0: not allowed, or without effect */

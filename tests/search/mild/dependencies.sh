@@ -56,4 +56,22 @@ silent 'a hunt: spares its disk, clock and threads' "$inner" runs.json
 for kind in crash stop pause partition reset; do
 	says "a hunt: has $kind" "\"$kind\":\\{" runs.json
 done
+says 'a hunt: says what it left out' 'start-up of dependencies: db$'
+
+exits 0 'a hunt without the option' simrun hunt -j 1 -runs 40 -json runs.json -faults power,disk-slow,reset "${named[@]}"
+with_disks=$(grep -cE '"(power|disk-slow)":\{' runs.json)
+holds 'a hunt without the option: disks get about half of it' "$with_disks >= 10 && $with_disks <= 24"
+
+if have 'a stock server' redis-server redis-cli; then
+	cat >queue.sh <<-'END'
+		SIMRUN_NODE=redis redis-server --appendonly yes --appendfsync no --hz 1 &
+		sleep 1; redis-cli set job 1; sleep 3
+		[ "$(redis-cli get job)" = 1 ] || simrun fail 'the job is lost'
+	END
+	answers 1 'a find in a stock server suggests the option' 'add -dependency redis$' \
+		simrun hunt -j 1 -runs 2 -shrink 0 -fault power:node=redis,at=2s,policy=all-lost sh queue.sh
+fi
+exits 1 "a find in the user's server" simrun hunt -j 1 -runs 2 -shrink 0 -fault power:node=db,at=1200ms \
+	sh -c 'SIMRUN_NODE=db ./web serve store & ./web ask once'
+silent "a find in the user's server: does not" 'add -dependency'
 done_testing
