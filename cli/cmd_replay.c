@@ -52,6 +52,8 @@ static const struct option own_options[] = {
 	{"until", "TIME|EVENT", 0,
 	 "stop at this virtual time, or at the first trace or output\nline that matches this regular expression",
 	 .set = set_until},
+	{"messages", "NODES", 0, "print what these nodes sent and received: all, or names joined by +",
+	 NAME_IN(struct run_options, messages, "all, or node names joined by +")},
 	{"gdb", "NODE[:PID]", 0, "debug this process in gdb, from where the replay stops or fails",
 	 NAME_IN(struct run_options, cfg.gdb, "a node name")},
 	{"gdb-start", NULL, 0, "with -gdb: start at the first instruction of the program",
@@ -70,6 +72,10 @@ static int replay(const char *word, struct run_options *o)
 
 	if (o->cfg.gdb_start && !o->cfg.gdb) {
 		err_set(&e, 0, "-gdb-start needs -gdb NODE");
+		return usage_error(&e);
+	}
+	if (o->messages && (o->cfg.gdb || o->files.exec.command)) {
+		err_set(&e, 0, "-messages cannot be combined with -gdb or -exec; use a replay for each");
 		return usage_error(&e);
 	}
 	if (o->cfg.until_event)

@@ -6,6 +6,7 @@
 #include "netsim/machine.h"
 #include "netsim/tcp/tcp.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* To be sent at a time that has not come. */
@@ -228,6 +229,8 @@ static void take_all(struct taken *t, struct flow *f, const struct segment *g, u
 	uint64_t mss = conn_mss(f->conn);
 	uint64_t upto = g->kind == SEG_DATA ? MAX(g->upto, from) : from;
 
+	if (!t->n->capture->frame)
+		return;
 	do {
 		uint64_t end = MIN(from + mss, upto);
 		take_segment(t, f, g, from, end, after_fin);
@@ -235,11 +238,46 @@ static void take_all(struct taken *t, struct flow *f, const struct segment *g, u
 	} while (from < upto);
 }
 
+static void report_tcp(struct flow *f, enum traffic_stage stage, enum traffic_kind what, uint64_t from, uint64_t upto)
+{
+	struct conn *c = f->conn;
+	const unsigned side = side_of(f);
+	struct capture_traffic t = {VIA_TCP, stage, what, 2 * c->number, side, conn_node(c, side), conn_node(c, !side),
+				    .port = c->who[1].port, .upto = upto, .len = (size_t)(upto - from)};
+	char *data;
+
+	if (!c->net->capture->traffic)
+		return;
+	data = xmalloc(t.len + 1);
+	if (t.len && payload(f, from, upto, (uint8_t *)data))
+		t.data = data;
+	c->net->capture->traffic(c->net, &t);
+	free(data);
+}
+
+static void report_segment(struct flow *f, enum traffic_stage stage, const struct segment *g, uint64_t from)
+{
+	if (g->kind == SEG_SYN)
+		report_tcp(f, stage, TRAFFIC_CONNECT, 0, 0);
+	if (g->kind == SEG_RESET)
+		report_tcp(f, stage, side_of(f) && !f->conn->answered ? TRAFFIC_REFUSAL : TRAFFIC_RESET, 0, 0);
+	if (g->kind == SEG_DATA && g->upto > from)
+		report_tcp(f, stage, TRAFFIC_DATA, stage == TRAFFIC_SENT ? from : g->upto, g->upto);
+	if (g->kind == SEG_DATA && g->fin)
+		report_tcp(f, stage, TRAFFIC_CLOSE, 0, 0);
+}
+
+void capture_tcp_read(struct flow *f)
+{
+	report_tcp(f, TRAFFIC_READ, TRAFFIC_DATA, f->read, f->read);
+}
+
 void capture_tcp_sent(struct flow *f, const struct segment *g, uint64_t from)
 {
 	struct net *n = f->conn->net;
 	struct taken t = {.n = n, .node = conn_node(f->conn, side_of(f)), .at_ns = n->k->clock.now_ns};
 
+	report_segment(f, TRAFFIC_SENT, g, from);
 	take_all(&t, f, g, from, f->fin_sent && !(g->kind == SEG_DATA && g->fin));
 }
 
@@ -249,6 +287,7 @@ void capture_tcp_arrived(struct flow *f, const struct segment *g)
 	unsigned side = side_of(f);
 	struct taken t = {.n = n, .node = conn_node(f->conn, !side), .at_ns = n->k->clock.now_ns};
 
+	report_segment(f, TRAFFIC_ARRIVED, g, f->arrived);
 	if (node_index(t.node) == node_index(conn_node(f->conn, side)))
 		return;
 	take_all(&t, f, g, f->arrived, f->fin_arrived && !(g->kind == SEG_DATA && g->fin));
@@ -270,10 +309,35 @@ void capture_tcp_forged(struct flow *f, bool reset)
 	struct segment g = {.kind = reset ? SEG_RESET : SEG_DATA, .upto = f->arrived, .fin = !reset, .ack = back->arrived,
 			    .ack_fin = back->fin_arrived, .edge = back->edge_told};
 
+	report_segment(f, TRAFFIC_FORGED, &g, f->arrived);
 	take_all(&t, f, &g, f->arrived, f->fin_arrived);
 }
 
+/* ---- Unix streams ---- */
+
+/* connect(2) makes the server's socket, so the client's is the older one. */
+void capture_unix(const struct sock *from, const struct sock *to, enum traffic_kind what, const void *data, size_t len)
+{
+	const struct capture_traffic t = {VIA_UNIX, TRAFFIC_SENT, what, 2 * MIN(from->id, to->id) + 1, from->id > to->id,
+					  from->node, to->node, .data = data, .len = len};
+
+	if (from->net->capture->traffic && from->type == K_SOCK_STREAM)
+		from->net->capture->traffic(from->net, &t);
+}
+
 /* ---- UDP ---- */
+
+static void report_udp(struct net *n, const struct node *at, const struct capture_datagram *d)
+{
+	struct capture_traffic t = {VIA_UDP, TRAFFIC_SENT, TRAFFIC_DATA, d->ident, 0, d->from_node, d->to_node,
+				    .data = d->data, .len = d->len};
+
+	if (node_index(at) == node_index(d->from_node))
+		n->capture->traffic(n, &t);
+	t.stage = TRAFFIC_ARRIVED;
+	if (node_index(at) == node_index(d->to_node))
+		n->capture->traffic(n, &t);
+}
 
 /* An answer quotes the datagram that it is about, as far as 576 bytes go (RFC 1812), or 1280 (RFC 4443). */
 static size_t quote(uint8_t *out, const struct capture_datagram *d)
@@ -294,6 +358,10 @@ void capture_udp(struct net *n, const struct node *at, const struct capture_data
 	struct packet p = packet_of(&d->from, &d->to, d->refused ? K_IPPROTO_ICMP : K_IPPROTO_UDP);
 	uint8_t *out = n->capture->scratch;
 
+	if (n->capture->traffic && !d->refused)
+		report_udp(n, at, d);
+	if (!n->capture->frame)
+		return;
 	p.hops = d->refused ? 64 : d->hops;
 	p.tclass = d->refused ? 0 : d->tclass;
 	p.ident = d->ident;

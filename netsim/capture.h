@@ -16,9 +16,24 @@ struct flow;
 struct machine;
 struct segment;
 
+/* The same traffic as programs see it: without acknowledgements and retransmitted data, and with Unix streams. */
+struct capture_traffic {
+	enum { VIA_TCP, VIA_UNIX, VIA_UDP } via;
+	enum traffic_stage { TRAFFIC_SENT, TRAFFIC_ARRIVED, TRAFFIC_READ, TRAFFIC_FORGED } stage; /* Unix: only sent */
+	enum traffic_kind { TRAFFIC_CONNECT, TRAFFIC_DATA, TRAFFIC_CLOSE, TRAFFIC_RESET, TRAFFIC_REFUSAL } what;
+	uint64_t key;  /* of the connection, or of the datagram */
+	unsigned side; /* of the sender; 0: the client */
+	const struct node *from, *to;
+	uint16_t port;    /* TCP: the server's */
+	uint64_t upto;    /* TCP: the position in the stream after the data */
+	const char *data; /* that is sent; NULL if the bytes are not kept any more */
+	size_t len;
+};
+
 struct capture {
-	/* A frame of `node` (NULL: the driver). In the order of time. */
+	/* A frame of `node` (NULL: the driver). In the order of time. Either function may be NULL. */
 	void (*frame)(struct capture *c, const struct node *node, int64_t at_ns, const uint8_t *data, size_t len, size_t full);
+	void (*traffic)(struct net *n, const struct capture_traffic *t);
 	struct list later; /* struct capture_later: what is known to be sent in the future, in order */
 	uint8_t *scratch;  /* for a packet */
 };
@@ -43,9 +58,12 @@ void capture_tcp_again(struct flow *f, const struct segment *g, int64_t at_ns);
 void capture_forget(struct net *n, const void *owner);
 /* Something between the ends made up a segment for the receiver of f: a reset, or the end of the stream. */
 void capture_tcp_forged(struct flow *f, bool reset);
+void capture_tcp_read(struct flow *f);
+void capture_unix(const struct sock *from, const struct sock *to, enum traffic_kind what, const void *data, size_t len);
 
 struct capture_datagram {
 	struct endpoint from, to;
+	const struct node *from_node, *to_node;
 	uint8_t hops, tclass;
 	uint32_t ident;
 	const void *data;

@@ -34,6 +34,8 @@ void dgram_show(const struct dgram *d, const struct node *at)
 {
 	struct capture_datagram shown = {.from = {d->from_machine, d->from.ip, d->from.port},
 					 .to = {d->to_machine, d->to.ip, d->to.port},
+					 .from_node = d->from_node,
+					 .to_node = d->to_node,
 					 .hops = (uint8_t)d->hops,
 					 .tclass = (uint8_t)d->tclass,
 					 .ident = d->ident,

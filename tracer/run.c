@@ -39,6 +39,7 @@
 #include "tracer/process/node.h"
 #include "tracer/core/notify.h"
 #include "tracer/net/pcap.h"
+#include "tracer/observe/recorder.h"
 #include "tracer/net/throttle.h"
 #include "tracer/debug/places.h"
 #include "tracer/debug/position.h"
@@ -334,6 +335,7 @@ static int start(struct sim *s, struct err *e)
 	s->notif = xcalloc(1, sizeof *s->notif);
 	if (pcap_begin(s, e) < 0 || enter_view(s, e) < 0)
 		return -1;
+	recorder_begin(s);
 #ifndef SIMRUN_SAN
 	/* As the guests have it, or every switch between them and us rewrites CR4: 15 µs a call instead of 4.5. */
 	prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
@@ -478,6 +480,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		limits_end(s);
 		if (res->cls == CLASS_LIVENESS && !s->gdb)
 			position_describe_waits(s, res->node, &res->details);
+		recorder_stop(s);
 		output_end(s);
 		epoch_end(s);
 		pcap_end(s);
@@ -501,6 +504,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	if (!rc) {
 		judge(s);
 		symptoms_result(s);
+		recorder_result(s, &applied);
 	}
 	if (verdict_status(res->cls) == STATUS_FAIL)
 		switches_report(s, &res->details);

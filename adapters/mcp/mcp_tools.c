@@ -4,6 +4,7 @@
 #include "adapters/mcp/bound.h"
 #include "adapters/mcp/run_file.h"
 #include "run/result/cause.h"
+#include "run/result/conversation/conversation.h"
 #include "engine/report/coverage.h"
 #include "run/exit_codes.h"
 #include "run/result.h"
@@ -170,6 +171,7 @@ static json_t *stored_failure(json_t *run, const char *dir)
 		json_object_set(j, of_result[i], json_object_get(result ? result : run, of_result[i]));
 	json_object_set(j, "faults", json_object_get(plan, "faults"));
 	json_object_set_new(j, "causes", load_stored(dir, CAUSE_FILE));
+	json_object_set_new(j, "conversation", conversation_load(AT_FDCWD, dir, NULL));
 	json_decref(result);
 	json_decref(plan);
 	return j;
@@ -232,6 +234,14 @@ static const struct param check_params[] = {
 
 #define RUN_DIRECTORY {"run", "a run directory, as in \"hunt-1-7\" or \"seed-7\"", TEXT, NULL, true}
 #define OPTIONS_OF(command) {"options", "further options, as on the command line (simrun " command " -h)", TEXTS, "", false}
+
+static const struct param replay_params[] = {
+	RUN_DIRECTORY,
+	{"messages", "report what these nodes sent and received: \"all\", or names joined by +", TEXT, "-messages", false},
+	OPTIONS_OF("replay"),
+	DIRECTORY,
+	{0},
+};
 
 static const struct param hunt_params[] = {
 	{"config", "a simrun.json, see simrun-config(5)", TEXT, "-c", false},
@@ -326,7 +336,7 @@ static const struct mcp_tool tools[] = {
 	 run_params, tell_sweep, CHECKS, NULL, NULL},
 	{"simrun_replay", "replay",
 	 "Replays a recorded run exactly. Reports its events, the end of its trace, and the paths of its history and timeline.",
-	 folder_params, tell_folder, CHECKS, NULL, NULL},
+	 replay_params, tell_folder, CHECKS, NULL, NULL},
 	{"simrun_shrink", "shrink", "Finds the fewest faults and operations with which a recorded run still fails in the same way.",
 	 folder_params, tell_folder, CHECKS, NULL, NULL},
 	{"simrun_check", "check",

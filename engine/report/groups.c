@@ -68,11 +68,13 @@ static bool same_verdict(const struct failure_group *g, const struct run_result 
 	return same;
 }
 
-/* `symptom` is one of the result's, or NULL if it has none. A symptom from a stored run has no location. */
+/* `symptom` is one of the result's, or NULL if it has none. A symptom from a stored run has only a key. */
 static bool is_of(const struct failure_group *g, const struct run_result *r, const json_t *symptom)
 {
 	if (!g->symptom || !symptom)
 		return same_verdict(g, r);
+	if (!json_object_get(g->symptom, "source"))
+		return symptom_has_stored_key(symptom, groups_key(g));
 	return same_member(g->symptom, symptom, "key") &&
 	       (!json_object_get(g->symptom, "location") || same_member(g->symptom, symptom, "location"));
 }

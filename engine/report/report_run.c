@@ -12,6 +12,7 @@
 #include "engine/report/report_output.h"
 #include "engine/report/report_disk.h"
 #include "engine/report/report_untested.h"
+#include "engine/report/text/conversation_text.h"
 #include "engine/report/text/status_line.h"
 #include "engine/report/text/terminal.h"
 #include "engine/report/slow_run.h"
@@ -284,9 +285,10 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 	report_causes(r->out, o->as_recorded ? o->cfg.causes : NULL);
 	report_durable(r->out, o->cfg.durable);
 	report_links(r->out, &o->res.links);
+	conversation_print(&o->res.conversation, r->o->messages, r->out);
 	print_auto_nodes(r);
 	each_line(r, &o->res.warnings, print_warning);
-	if ((culprit || o->res.stopped) && o->res.tail.len) {
+	if ((culprit || o->res.stopped) && o->res.tail.len && !r->o->messages) {
 		fputs("trace:\n", r->out);
 		fwrite(o->res.tail.data, 1, o->res.tail.len, r->out);
 	}
@@ -431,6 +433,8 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 			json_object_set_new(j, "behaviours", json_integer((json_int_t)o->behaviours));
 		if (dir)
 			add_files(j, dir, &o->res);
+		if (o->cfg.conversation)
+			json_object_set_new(j, "conversation", conversation_parse(&o->res.conversation, r->o->messages));
 		json_object_update(j, o->members);
 		reporter_json(r, j);
 		json_decref(j);

@@ -9,6 +9,7 @@
 #include "engine/report/page/run_page.h"
 #include "run/spool.h"
 #include "run/result.h"
+#include "run/result/conversation/conversation.h"
 #include "engine/rundir/rundir_files.h"
 #include "engine/rundir/unfinished.h"
 #include "engine/rundir/inputs.h"
@@ -328,6 +329,26 @@ int rundir_add_history(const char *path, const struct run_result *res, struct er
 	return rc < 0 ? err_wrap(e, "%s", path) : 0;
 }
 
+static int write_conversation(int dir, const struct buf *lines, struct err *e)
+{
+	if (lines->len && whole_file_replace(dir, CONVERSATION_FILE, lines->data, lines->len))
+		return err_set(e, errno, "cannot write " CONVERSATION_FILE);
+	return 0;
+}
+
+int rundir_add_conversation(const char *path, const char *name, const struct run_result *res, struct err *e)
+{
+	int dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), rc;
+
+	if (dir < 0)
+		return err_set(e, errno, "cannot open %s", name);
+	rc = write_conversation(dir, &res->conversation, e);
+	if (!rc && !faccessat(dir, "trace.jsonl", F_OK, 0)) /* without it, a new page would lose the output */
+		rc = run_page_replace(dir, name, e);
+	close(dir);
+	return rc < 0 ? err_wrap(e, "%s", name) : 0;
+}
+
 static int write_causes(int dir, const json_t *causes, struct err *e)
 {
 	return json_array_size(causes) ? write_json_at(dir, CAUSE_FILE, causes, e) : 0;
@@ -349,6 +370,7 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 				     write_output(dir, cfg->output_fd, bytes_kept(res), e) < 0 ||
 				     write_history(dir, res, e) < 0 || write_lost(dir, &res->lost, e) < 0 ||
 				     write_threads(dir, cfg, &res->threads, e) < 0 || write_inputs(dir, &res->inputs, e) < 0 ||
+				     write_conversation(dir, &res->conversation, e) < 0 ||
 				     write_causes(dir, cfg->causes, e) < 0 || write_result(dir, cfg, res, e) < 0
 			     ? -1
 			     : 0;

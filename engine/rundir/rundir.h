@@ -33,6 +33,8 @@ int rundir_write(const char *path, json_t *header, const struct run_config *cfg,
 
 /* Writes history.jsonl and timeline.html, where the run has them, into an existing folder. */
 int rundir_add_history(const char *path, const struct run_result *res, struct err *e);
+/* The same for the conversation, and updates the page. The user knows the directory as `name`. */
+int rundir_add_conversation(const char *path, const char *name, const struct run_result *res, struct err *e);
 
 /* What a folder tells of an earlier run. */
 struct rundir_record {

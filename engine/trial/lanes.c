@@ -78,6 +78,7 @@ static int start_phase(struct lanes *l, struct lane *lane, enum phase phase, str
 		cfg.epoch_follows = false;
 		cfg.trace = TRACE_OFF;
 		cfg.pcap = NULL;
+		cfg.conversation = 0;
 		cfg.verbose = false;
 		cfg.unjudged = true;
 		cfg.observe = false;

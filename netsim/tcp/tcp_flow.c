@@ -421,6 +421,8 @@ void tcp_took(struct tcp *t, size_t n)
 
 	bytes_drop(flow_arena(in), &in->buf, n);
 	in->read += n;
+	if (t->conn->net->capture)
+		capture_tcp_read(in);
 	discard_behind_end(in);
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "netsim/capture.h"
 #include "kernel/task.h"
 
 static const struct sock_ops unix_ops;
@@ -169,6 +170,8 @@ static int stream_connect(struct unix_sock *u, const struct netaddr *a)
 		return u->state == UNIX_CONNECTED ? -EISCONN : -EINVAL;
 	e = new_embryo(l, u);
 	unix_set_peer(u, e);
+	if (u->sock.net->capture)
+		capture_unix(&u->sock, &e->sock, TRAFFIC_CONNECT, NULL, 0);
 	u->sock.remote = l->sock.local;
 	u->sock.peercred = l->sock.peercred;
 	sock_notify(&l->sock, K_EPOLLIN | K_EPOLLRDNORM);
@@ -295,6 +298,8 @@ static void end(struct unix_sock *u, bool embryo)
 		p->sock.shut = SOCK_SHUT_BOTH;
 		if (has_unread(u) || embryo)
 			p->sock.err = ECONNRESET;
+		if (u->sock.net->capture)
+			capture_unix(&u->sock, &p->sock, p->sock.err ? TRAFFIC_RESET : TRAFFIC_CLOSE, NULL, 0);
 	} else {
 		p = NULL;
 	}

@@ -3,6 +3,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "netsim/capture.h"
 #include "kernel/task.h"
 
 #include <string.h>
@@ -160,6 +161,8 @@ static int64_t stream_send(struct unix_sock *u, struct sock_msg *m)
 	n = MIN(m->len, MIN(unix_room(s), (size_t)STREAM_PIECE_MAX));
 	if (!n)
 		return -EAGAIN;
+	if (s->net->capture)
+		capture_unix(s, &u->peer->sock, TRAFFIC_DATA, m->data, n);
 	deliver(u, u->peer, m, n);
 	return (int64_t)n;
 }

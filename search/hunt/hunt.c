@@ -15,6 +15,7 @@
 #include "run/result.h"
 #include "run/config/paths.h"
 #include "engine/trial/reproduce.h"
+#include "search/replay/add_conversation.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -339,6 +340,19 @@ static void describe_search(const struct hunt *h, struct buf *out)
 		buf_addf(out, "warning: cannot write to the corpus: %s\n", strerror(c->error));
 }
 
+/* A run that the host has ended would take as long again. */
+static void add_conversations(struct hunt *h)
+{
+	for (size_t i = 0; i < h->triage.finds.n && !h->en.tally.signal; i++) {
+		const struct find *find = h->triage.finds.v[i];
+		const bool repeats =
+			find->matched || (verdict_status(find->cls) == STATUS_FAIL && find->cls != CLASS_LIMIT);
+
+		if (repeats && find->dir && !find->shrunk && !find->pin)
+			h->en.tally.signal = replay_add_conversation(find->dir);
+	}
+}
+
 static void conclude(struct hunt *h)
 {
 	struct tally *tally = &h->en.tally;
@@ -430,6 +444,7 @@ static int hunt(struct hunt *h)
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);
 	run_rounds(h);
+	add_conversations(h);
 	conclude(h);
 	search_free(h->search);
 	return engine_close(&h->en);

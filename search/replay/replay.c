@@ -5,6 +5,7 @@
 #include "engine/engine.h"
 #include "engine/pack/folder.h"
 #include "run/result.h"
+#include "run/result/conversation/conversation.h"
 #include "run/result/judge.h"
 #include "engine/report/replay_compare.h"
 
@@ -59,6 +60,8 @@ static void store(struct replay *rp, struct trial *o)
 		mkdir(aside, 0777);
 	if (o->res.history.len && rundir_add_history(in_place ? rp->dir : aside, &o->res, &e) < 0)
 		buf_addf(notes, "no history: %s\n", e.msg);
+	if (o->as_recorded && o->res.conversation.len && rundir_add_conversation(rp->dir, rp->name, &o->res, &e) < 0)
+		buf_addf(notes, "the conversation is not stored: %s\n", e.msg);
 	if (rmdir(aside) < 0 && errno == ENOTEMPTY && !in_place)
 		buf_addf(notes, "the files of this replay are in %s; those of the recorded run are unchanged\n", aside);
 	free(from);
@@ -172,6 +175,7 @@ int replay_run(const char *word, struct run_options *o)
 			o->trace_path = trace = xasprintf("%s/trace.jsonl", rp.aside);
 		}
 		o->cfg.trace = level;
+		o->cfg.conversation = o->messages ? CONVERSATION_WHOLE : 0;
 		if (o->cfg.gdb && !o->cfg.until_ns && !o->cfg.until_event)
 			o->cfg.until_ns = rp.rec.history_fails_ns; /* a history is checked when no process is left */
 		if (o->cfg.gdb)                                    /* a session may take any time */

@@ -7,6 +7,7 @@
 #include "engine/report/text/status_line.h"
 #include "run/result.h"
 #include "run/workload/host.h"
+#include "run/result/symptom/symptom.h"
 
 #include <inttypes.h>
 #include <libgen.h>
@@ -79,15 +80,15 @@ static void note_json(struct retest *r, uint64_t number, const struct trial *out
 
 static void note_in_group(struct retest *r, size_t i, uint64_t number, const struct trial *t)
 {
-	const char *key = groups_key(&r->groups.v[i]), *recorded = recorded_failure_symptom(r->subject.failure);
+	const char *recorded = recorded_failure_symptom(r->subject.failure);
 
 	if (number > r->failures[i].number)
 		return;
 	r->failures[i].number = number;
 	json_decref(r->failures[i].switches);
 	r->failures[i].switches = json_deep_copy(t->cfg.switches);
-	r->failures[i].same =
-		recorded_failure_matches(r->subject.failure, &t->res) && (!*recorded || !strcmp(key, recorded));
+	r->failures[i].same = recorded_failure_matches(r->subject.failure, &t->res) &&
+			      (!*recorded || symptom_has_stored_key(r->groups.v[i].symptom, recorded));
 	copy_result(&r->failures[i].res, &t->res);
 }
 

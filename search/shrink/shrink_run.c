@@ -3,6 +3,8 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/pack/folder.h"
+#include "engine/threads/race.h"
+#include "run/result/conversation/conversation.h"
 #include "run/result/symptom/symptom.h"
 #include "engine/report/text/status_line.h"
 #include "search/shrink/losses.h"
@@ -23,9 +25,22 @@ struct last_run {
 	struct groups *failure; /* gets the failure of the run; may be NULL */
 };
 
+/* Messages would only bury the explanation of a race in memory, or of lost disk operations. */
+static bool is_explained(const struct causes *causes)
+{
+	for (size_t i = 0; i < causes->n; i++)
+		if (race_has_conflict(&causes->v[i]) ||
+		    json_array_size(json_object_get(causes->v[i].details, "operations")))
+			return true;
+	return false;
+}
+
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
-	t->cfg.seed = ((struct last_run *)ctx)->s->seed;
+	const struct shrinker *s = ((struct last_run *)ctx)->s;
+
+	t->cfg.seed = s->seed;
+	t->cfg.conversation = is_explained(&s->causes) ? 0 : CONVERSATION_OF_FIND;
 	return SOURCE_TRIAL;
 }
 

@@ -23,14 +23,10 @@ static int replace_at(int dir, const char *name, const char *data, size_t size, 
 static int update_directory(int dir, const char *path, const json_t *result, struct err *e)
 {
 	char *json = json_dumps(result, JSON_INDENT(2)), *line = xasprintf("%s\n", json);
-	struct buf page = {0};
 	int rc = replace_at(dir, RUN_WHY_NAME, line, strlen(line), e);
 
 	if (!rc)
-		rc = run_page_build(&page, dir, path, -1, e) < 0
-			     ? -1
-			     : replace_at(dir, RUN_PAGE_NAME, page.data, page.len, e);
-	buf_clear(&page);
+		rc = run_page_replace(dir, path, e);
 	free(line);
 	free(json);
 	return rc < 0 ? err_wrap(e, "%s", path) : 0;

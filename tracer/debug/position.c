@@ -160,14 +160,14 @@ static enum interest interest_of(struct sim *s, const struct blocked_thread *b, 
 }
 
 /* Whether no thread before it has been at this place in this node. */
-static bool is_new_place(struct sim *s, const struct blocked_thread *b, struct strvec *places)
+static bool is_new_place(struct sim *s, const struct blocked_thread *b, unsigned frames, struct strvec *places)
 {
 	struct buf place = {0};
 	bool is_new;
 
 	buf_addf(&place, "%s ", sim_node_of(s, b->thread->proc)->name);
 	if (stack_first_own(&b->stack) && stack_first_own(&b->stack)->function)
-		stack_short(&b->stack, OWN_FRAMES, &place);
+		stack_short(&b->stack, frames, &place);
 	else
 		blocked_wait(b, &place);
 	is_new = !strvec_has(places, place.data);
@@ -189,7 +189,8 @@ void position_describe_waits(struct sim *s, const char *late_node, struct buf *o
 	for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
 		const enum interest interest = interest_of(s, b, late_node);
 
-		if (interest == NO_INTEREST || shown[interest] == SHOWN_MAX || !is_new_place(s, b, &places)) {
+		if (interest == NO_INTEREST || shown[interest] == SHOWN_MAX ||
+		    !is_new_place(s, b, OWN_FRAMES, &places)) {
 			hidden++;
 			continue;
 		}
@@ -203,5 +204,50 @@ void position_describe_waits(struct sim *s, const char *late_node, struct buf *o
 	if (hidden)
 		buf_addf(out, "%zu more thread%s not shown\n", hidden, hidden == 1 ? "" : "s");
 	strvec_clear(&places);
+	blocked_clear(&all);
+}
+
+static bool has_own_frame(const struct blocked_thread *b)
+{
+	return stack_first_own(&b->stack) && stack_first_own(&b->stack)->function;
+}
+
+/* A wrapper script, or a background thread of a stock server. */
+static bool says_little(const struct blocked_thread *b)
+{
+	if (has_own_frame(b) && stack_first_own(&b->stack)->source)
+		return false;
+	return blocked_awaits_child(b) || b->thread->tid != b->thread->proc->pid;
+}
+
+void position_each_wait(struct sim *s, const char *late_node,
+			void (*visit)(struct sim *s, const char *node, const char *text))
+{
+	enum { FRAMES = 3 };
+	struct strvec places = {0}, nodes = {0};
+	struct blocked all;
+
+	blocked_collect(s, NULL, &all);
+	for (enum interest wanted = IS_LATE; wanted < NO_INTEREST; wanted++)
+		for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
+			const char *node = sim_node_of(s, b->thread->proc)->name;
+			struct buf text = {0};
+
+			if (interest_of(s, b, late_node) != wanted ||
+			    (wanted == IN_OTHER_CODE && strvec_has(&nodes, node)))
+				continue;
+			if ((wanted != WANTS_LOCK && says_little(b)) || !is_new_place(s, b, 1, &places))
+				continue;
+			blocked_wait(b, &text);
+			if (has_own_frame(b)) {
+				buf_adds(&text, ", in ");
+				stack_short(&b->stack, FRAMES, &text);
+			}
+			visit(s, node, text.data);
+			strvec_add(&nodes, node);
+			buf_clear(&text);
+		}
+	strvec_clear(&places);
+	strvec_clear(&nodes);
 	blocked_clear(&all);
 }

@@ -15,5 +15,8 @@ struct task *position_busiest(struct sim *s);
 void position_describe(struct sim *s, struct buf *out);
 /* Likewise. Lists the threads of the node that was late, then those that want a lock, then the others. */
 void position_describe_waits(struct sim *s, const char *late_node, struct buf *out);
+/* The same in brief: "waits for read, in main (db.c:7)". A node with threads in its own code has only those. */
+void position_each_wait(struct sim *s, const char *late_node,
+			void (*visit)(struct sim *s, const char *node, const char *text));
 
 #endif

@@ -100,6 +100,25 @@ static bool add_tests(struct choice *c)
 	return n;
 }
 
+/* A process's last words are too short for a long stack trace, so they may be its last frame. */
+static void name_long_trace(const struct node *dead, const struct process_failure *death, struct symptom *symptom)
+{
+	struct printed output;
+	struct symptom trace;
+
+	printed_split(&output, node_host(dead)->output.data, node_host(dead)->output.len);
+	if (text_matches(death->symptom.message, "^(at |\\.\\.\\. [0-9]|[0-9]+ (more|common)|}$)", NULL) &&
+	    formats_final_trace(&output, &trace)) {
+		char *text = xasprintf("%s %s: %s", dead->name, ending_of(death->status).text, trace.message);
+
+		SYMPTOM_SET(symptom->former, symptom->message);
+		SYMPTOM_SET(symptom->message, text);
+		memcpy(symptom->lines, trace.lines, sizeof trace.lines);
+		free(text);
+	}
+	printed_clear(&output);
+}
+
 /* The node that died first, since the others may have died of its absence. */
 static bool add_dead_node(struct choice *c)
 {
@@ -127,6 +146,7 @@ static bool add_dead_node(struct choice *c)
 				 symptom.message);
 		SYMPTOM_SET(symptom.message, text);
 		free(text);
+		name_long_trace(dead, first, &symptom);
 	}
 	add(c, &symptom);
 	return true;
@@ -162,6 +182,13 @@ static bool add_reason_of_exit(struct choice *c)
 	has_crash = find_own_crash(c, &crash);
 	if (!(has_crash && is_assertion(&crash)) && add_dead_node(c))
 		return true;
+	if (!has_crash && formats_final_trace(&c->output, &crash)) {
+		char *former = xasprintf("%s: %s", c->sim->res->group, c->sim->res->last_line);
+
+		SYMPTOM_SET(crash.former, former);
+		free(former);
+		has_crash = true;
+	}
 	if (has_crash)
 		add(c, &crash);
 	return has_crash;

@@ -287,6 +287,7 @@ fillHeader();
 fillLegend();
 fillSide();
 fillWhy();
+fillSequence();
 bindPlot();
 bindKeys();
 bindLog();

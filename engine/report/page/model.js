@@ -8,6 +8,7 @@
 //   sentences  [[id of a fault, the fault in words, whether it had an effect]]
 //   why     the contents of why.json, or null
 //   causes  the contents of cause.json, or null
+//   conversation  objects of conversation.jsonl
 // Guests choose these texts. They reach the document only as text nodes, through printable().
 "use strict";
 
@@ -168,6 +169,7 @@ function describe(item) {
   const describers = {
     fault: describeFault,
     op: describeOp,
+    message: describeMessage,
     moment: describeMoment,
     rise: describeRise,
     state: () => [`${item.name} is ${item.state}`, spanText(item)],

@@ -3,11 +3,14 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "base/whole_file.h"
+#include "run/result/conversation/conversation.h"
 #include "run/result/fault_sentence.h"
 #include "engine/report/page/recording.h"
 #include "run/result/message.h"
 #include "run/spool.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -249,6 +252,24 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 		add_json(b, keys[i], json_object_get(r->result, keys[i]));
 }
 
+/* A long conversation keeps its end, and the events near those of its excerpt. */
+static void add_conversation(struct buf *b, int dir)
+{
+	enum { LAST = 2000, NEAR = 100 };
+	json_t *all = conversation_load(dir, ".", "all"), *kept = json_array();
+	const size_t n = json_array_size(all);
+
+	for (size_t i = 0, next = 0; i < n; i++) {
+		if (i + LAST < n && !json_object_get(json_array_get(all, i), "excerpt"))
+			continue;
+		for (next = MAX(next, i - MIN(i, (size_t)NEAR)); next < MIN(i + NEAR, n); next++)
+			json_array_append(kept, json_array_get(all, next));
+	}
+	add_json(b, "conversation", kept);
+	json_decref(kept);
+	json_decref(all);
+}
+
 static void add_page(struct buf *out, const struct builder *p, int dir, const char *path)
 {
 	const char *rest = run_page_html;
@@ -259,6 +280,7 @@ static void add_page(struct buf *out, const struct builder *p, int dir, const ch
 	add_nodes(&data, &p->run);
 	add_faults(&data, &p->run);
 	add_sentences(&data, &p->run);
+	add_conversation(&data, dir);
 	add_ops(&data, &p->run);
 	template_copy_to(out, &rest, "{{style}}");
 	buf_adds(out, run_page_css);
@@ -286,5 +308,16 @@ long run_page_build(struct buf *out, int dir, const char *path, int output_fd, s
 	for (size_t i = 0; i < WINDOWS; i++)
 		buf_clear(&p.window[i].text);
 	recording_clear(&p.run);
+	return rc;
+}
+
+int run_page_replace(int dir, const char *path, struct err *e)
+{
+	struct buf page = {0};
+	int rc = run_page_build(&page, dir, path, -1, e) < 0 ? -1 : 0;
+
+	if (!rc && whole_file_replace(dir, RUN_PAGE_NAME, page.data, page.len))
+		rc = err_set(e, errno, "cannot write " RUN_PAGE_NAME);
+	buf_clear(&page);
 	return rc;
 }

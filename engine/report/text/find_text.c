@@ -7,9 +7,11 @@
 #include "run/result/fault_sentence.h"
 #include "run/result/symptom/symptom.h"
 #include "engine/report/page/run_page.h"
+#include "engine/report/text/conversation_text.h"
 #include "run/result.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -158,7 +160,7 @@ static struct output_excerpt excerpt_of_run(const struct run_result *res, struct
 	groups_add(groups, 0, res);
 	f = find_text_of(groups->v);
 	matters = f.cls == CLASS_EXIT || json_array_size(json_object_get(f.symptom, "lines"));
-	return (struct output_excerpt){matters ? failed_node(&f) : NULL, f.symptom, -1, "  ", NULL};
+	return (struct output_excerpt){matters ? failed_node(&f) : NULL, f.symptom, -1, "  ", NULL, NULL};
 }
 
 void find_text_output_of_run(const struct run_result *res, int spool, struct buf *out)
@@ -257,7 +259,7 @@ void find_text_body(const struct find_text *f, struct buf *out)
 {
 	struct plan plan = {0};
 	struct output_excerpt excerpt;
-	json_t *run;
+	json_t *run, *talk;
 	char *busiest;
 
 	buf_adds(out, f->needs ? f->needs : "");
@@ -268,13 +270,18 @@ void find_text_body(const struct find_text *f, struct buf *out)
 		find_text_specs(&plan, out);
 	run = load(f->dir, "run.json");
 	busiest = busiest_node(f);
-	excerpt = (struct output_excerpt){busiest ? busiest : failed_node(f), f->symptom,
-					  f->shrunk ? first_fault_ns(&plan) : -1, "    ", programs_of(run, "workload")};
+	talk = conversation_load(AT_FDCWD, f->dir, NULL);
+	excerpt = (struct output_excerpt){busiest ? busiest : failed_node(f),     f->symptom,
+					  f->shrunk ? first_fault_ns(&plan) : -1, "    ",
+					  programs_of(run, "workload"),           talk};
 	output_excerpt_of_dir(&excerpt, f->dir, out);
 	if (f->cls == CLASS_TIMEOUT && (!excerpt.node || strcmp(excerpt.node, "driver") != 0)) {
 		excerpt.node = "driver"; /* its last lines say how far the test has got */
 		output_excerpt_of_dir(&excerpt, f->dir, out);
 	}
+	conversation_text_messages(talk, true, out);
+	conversation_text_waits(talk, out);
+	json_decref(talk);
 	add_retry_hint(f->dir, out);
 	add_next_steps(f, busiest ? busiest : f->node, run, out);
 	free(busiest);

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
+#include "run/result/conversation/conversation.h"
 #include "run/result/symptom/symptom.h"
 #include "run/result/trace/lines.h"
 
@@ -10,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { LAST_LINES = 2, LINE_BYTES = 400 };
+enum { LAST_LINES = 2, LINE_BYTES = 400, OTHER_NODES = 3 };
 
 struct kept_line {
 	uint64_t number; /* in the output of all nodes, from 1; 0: none was kept */
@@ -27,7 +28,27 @@ struct picker {
 	/* Output may repeat the quoted lines. The last occurrence of all of them in their order counts. */
 	struct kept_line partial[SYMPTOM_LINES], complete[SYMPTOM_LINES];
 	size_t npartial;
+	struct other_node {
+		const char *name;
+		uint64_t lines;
+		struct kept_line last[LAST_LINES];
+	} others[OTHER_NODES];
+	size_t nothers;
 };
+
+static struct other_node *other_node(struct picker *p, const char *name)
+{
+	for (size_t i = 0; i < p->nothers; i++)
+		if (!strcmp(p->others[i].name, name))
+			return &p->others[i];
+	return NULL;
+}
+
+static void add_other_node(struct picker *p, const char *name)
+{
+	if (*name && p->nothers < OTHER_NODES && !other_node(p, name) && !(p->x->node && !strcmp(name, p->x->node)))
+		p->others[p->nothers++].name = name;
+}
 
 /* A symptom that quotes only the node's last line says less than the last lines do, if the output is at hand. */
 static struct picker start(const struct output_excerpt *x, bool has_output)
@@ -36,6 +57,10 @@ static struct picker start(const struct output_excerpt *x, bool has_output)
 
 	if (!has_output || strcmp(symptom_member(x->symptom, "source"), "last_line") != 0)
 		p.nquoted = MIN(json_array_size(p.quoted), (size_t)SYMPTOM_LINES);
+	for (size_t i = 0; i < json_array_size(x->conversation); i++) {
+		add_other_node(&p, talk_member(json_array_get(x->conversation, i), "from"));
+		add_other_node(&p, talk_member(json_array_get(x->conversation, i), "to"));
+	}
 	return p;
 }
 
@@ -94,6 +119,7 @@ static bool is_client(const struct output_excerpt *x, const char *node)
 static int take_line(void *ctx, const struct spool_line *line)
 {
 	struct picker *p = ctx;
+	struct other_node *other = other_node(p, line->node);
 
 	if (!line->len)
 		return 0;
@@ -101,6 +127,8 @@ static int take_line(void *ctx, const struct spool_line *line)
 	if (p->x->fault_ns >= 0 && line->time_ns >= p->x->fault_ns && !p->after_fault.number &&
 	    !is_client(p->x, line->node))
 		keep(p, &p->after_fault, line);
+	if (other && line->time_ns >= talk_number(json_array_get(p->x->conversation, 0), "time_ns"))
+		keep(p, &other->last[other->lines++ % LAST_LINES], line);
 	if (!p->x->node || strcmp(line->node, p->x->node) != 0)
 		return 0;
 	keep(p, &p->last[p->lines_of_node++ % LAST_LINES], line);
@@ -142,19 +170,36 @@ static void release(struct kept_line *lines, size_t n)
 	}
 }
 
+static int by_number(const void *a, const void *b)
+{
+	const struct kept_line *x = a, *y = b;
+
+	return x->number < y->number ? -1 : x->number > y->number;
+}
+
 /* Visits the chosen lines, and releases all. */
 static void finish(struct picker *p, output_excerpt_visitor *visit, void *ctx)
 {
 	const struct kept_line *older = &p->last[p->lines_of_node < LAST_LINES ? 0 : p->lines_of_node % LAST_LINES];
 	const bool quotes = p->complete[0].number;
 	const uint64_t first = quotes ? p->complete[0].number : older->number;
+	struct kept_line chosen[1 + SYMPTOM_LINES + OTHER_NODES * LAST_LINES];
+	size_t n = 0;
 
 	if (p->after_fault.number < first || !first)
-		hand_over(&p->after_fault, visit, ctx);
+		chosen[n++] = p->after_fault;
 	for (size_t i = 0; quotes && i < p->nquoted; i++)
-		hand_over(&p->complete[i], visit, ctx);
+		chosen[n++] = p->complete[i];
 	for (size_t i = 0; !quotes && i < LAST_LINES; i++)
-		hand_over(&p->last[(p->lines_of_node + i) % LAST_LINES], visit, ctx);
+		chosen[n++] = p->last[i];
+	for (size_t i = 0; i < p->nothers * LAST_LINES; i++)
+		chosen[n++] = p->others[i / LAST_LINES].last[i % LAST_LINES];
+	qsort(chosen, n, sizeof *chosen, by_number);
+	for (size_t i = 0; i < n; i++)
+		if (!i || chosen[i].number != chosen[i - 1].number)
+			hand_over(&chosen[i], visit, ctx);
+	for (size_t i = 0; i < p->nothers; i++)
+		release(p->others[i].last, LAST_LINES);
 	release(&p->after_fault, 1);
 	release(p->last, LAST_LINES);
 	release(p->partial, SYMPTOM_LINES);

@@ -13,6 +13,7 @@ struct output_excerpt {
 	int64_t fault_ns; /* the first line from this time on that is no client's is shown too; negative: none is */
 	const char *indent;
 	const json_t *clients; /* programs of a scenario, which only say that the fault has hit them; may be NULL */
+	const json_t *conversation; /* an excerpt: adds what its other nodes have printed last during it; may be NULL */
 };
 
 typedef void output_excerpt_visitor(void *ctx, const struct spool_line *line);

@@ -120,6 +120,49 @@ size_t formats_logged_exception(const struct printed *p)
 	return p->n;
 }
 
+#define TRACE_FRAME "^[ \t]+(at .*(\\)|\\]|:[0-9]+)( \\{)?$|\\.\\.\\. [0-9]+ )"
+
+/* The line before `end` that names an exception, whose message may have further lines; or p->n. */
+static size_t exception_before(const struct printed *p, size_t end, struct captures *c)
+{
+	for (size_t at = end;
+	     at-- > 0 && end - at <= CONTEXT_BEFORE && !text_matches(printed_at(p, at), TRACE_FRAME, NULL);)
+		if (text_matches(printed_at(p, at),
+				 "([A-Za-z0-9_.$]*(Exception|Error|Throwable)( \\[[A-Z_]+\\])?(: .*|:?$))", c))
+			return at;
+	return p->n;
+}
+
+bool formats_final_trace(const struct printed *p, struct symptom *out)
+{
+	size_t end = p->n, at;
+	struct captures c;
+
+	while (end && !*past_blanks(printed_at(p, end - 1)))
+		end--;
+	if (end && !strcmp(printed_at(p, end - 1), "}")) /* Node.js adds the members of an error */
+		for (end--;
+		     end && *printed_at(p, end - 1) == ' ' && !text_matches(printed_at(p, end - 1), TRACE_FRAME, NULL);)
+			end--;
+	if (!end || !text_matches(printed_at(p, end - 1), TRACE_FRAME, NULL))
+		return false;
+	for (at = end; at && text_matches(printed_at(p, at - 1), TRACE_FRAME "|^[ \t]*(Caused by|Suppressed): ", NULL);)
+		at--;
+	at = exception_before(p, at, &c);
+	if (at == p->n)
+		return false;
+	*out = (struct symptom){.source = SYMPTOM_CRASH, .format = "Java exception", .handled = true};
+	if (printed_find(p, at, end, "^ +at .*:[0-9]+:[0-9]+", NULL) == p->n) {
+		read_java_trace(p, at, c.group[1], out);
+		return true;
+	}
+	out->format = "Node.js exception";
+	SYMPTOM_SET(out->message, c.group[1]);
+	symptom_quote(out, printed_at(p, at));
+	read_node_frames(p, at, end, out);
+	return true;
+}
+
 bool formats_report_at(const struct printed *p, size_t from, struct symptom *out)
 {
 	for (size_t at = from; at < MIN(from + 3, p->n); at++)

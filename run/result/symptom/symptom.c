@@ -203,6 +203,13 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	move_text(j, "text", &text);
 	add_key(s, replicas, &text);
 	move_text(j, "key", &text);
+	if (*s->former) {
+		struct symptom former = {.source = s->source == SYMPTOM_CRASH ? SYMPTOM_LAST_LINE : s->source};
+
+		SYMPTOM_SET(former.message, s->former);
+		add_key(&former, replicas, &text);
+		move_text(j, "former_key", &text);
+	}
 	set_text(j, "format", s->format);
 	set_text(j, "node", s->node);
 	set_text(j, "test", s->test);
@@ -220,6 +227,12 @@ const char *symptom_member(const json_t *symptom, const char *name)
 	const char *text = json_string_value(json_object_get(symptom, name));
 
 	return text ? text : "";
+}
+
+bool symptom_has_stored_key(const json_t *symptom, const char *key)
+{
+	return !strcmp(symptom_member(symptom, "key"), key) ||
+	       (*key && !strcmp(symptom_member(symptom, "former_key"), key));
 }
 
 json_t *symptoms_parse(const struct buf *text)
@@ -247,7 +260,7 @@ void symptoms_put_first(struct buf *text, const char *key)
 	json_t *list = symptoms_parse(text);
 
 	for (size_t i = 1; i < json_array_size(list); i++)
-		if (!strcmp(symptom_member(json_array_get(list, i), "key"), key)) {
+		if (symptom_has_stored_key(json_array_get(list, i), key)) {
 			json_array_insert(list, 0, json_array_get(list, i));
 			json_array_remove(list, i + 1);
 			symptoms_store(text, list);

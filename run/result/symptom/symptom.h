@@ -29,6 +29,7 @@ struct symptom {
 	char test[256];
 	char message[400];
 	char key[400];                 /* what identifies it, if the test or the message does not */
+	char former[400];              /* of a printed stack trace: the message that 0.2.0 made of its last line */
 	char function[200], file[120]; /* the first frame of the program's own code; the file has no directory */
 	unsigned line;
 	char lines[SYMPTOM_LINES * 200]; /* the output that matters; each line ends with a newline */
@@ -57,6 +58,8 @@ void symptom_add_template(struct buf *out, const char *line);
 json_t *symptom_json(const struct symptom *s, const char *const *replicas);
 /* A string member of such an element; "" if it is absent. */
 const char *symptom_member(const json_t *symptom, const char *name);
+/* Whether a stored run or a pin file with this key means the symptom. An earlier release may have written it. */
+bool symptom_has_stored_key(const json_t *symptom, const char *key);
 /* The list that run_result.symptoms holds as text. It is empty for a result without symptoms. The caller owns it. */
 json_t *symptoms_parse(const struct buf *text);
 /* The reverse. It releases the list. */

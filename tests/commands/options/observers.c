@@ -63,6 +63,7 @@ static void observe_each(void)
 	OBSERVE("store_profile", res.stores.len, cfg.store_profile = &stores);
 	OBSERVE("observe", res.observed.len, cfg.observe = true);
 	OBSERVE("survey", res.survey.len, cfg.survey = SURVEY_STATES);
+	OBSERVE("conversation", true, cfg.conversation = 16);
 	OBSERVE("log_accesses", res.accesses.len, cfg.log_accesses = true);
 	OBSERVE("since", res.host_changes.len, cfg.since.tv_sec = 1);
 	OBSERVE("record_to", res.recorded.len, cfg.record_from = 1, cfg.record_to = SNAPSHOT_SYSCALLS);

@@ -341,6 +341,32 @@ static void stored_failures_still_match(void **state)
 	buf_clear(&other.symptoms);
 }
 
+static void traces_that_programs_print(void **state)
+{
+	static const char *const cases[][2] = {
+		{"E org.x.SqlException: no row\n  Position: 3\n\tat a.B.c(B.java:4) ~[a.jar:1]\n\t... 5 common frames omitted\n\n",
+		 "org.x.SqlException: no row in a.B.c (B.java:4)"},
+		{"Error: hang up\n    at get (/a/c.js:3:9) {\n  code: 'ECONNRESET'\n}\n",
+		 "Error: hang up in get (c.js:3)"},
+		{"java.io.IOException: retried\n\tat a.B.c(B.java:4)\na write is lost\n", ""},
+		{"Error: too few\n  at least 3 are needed\n", ""},
+		{"}\n", ""},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct buf text = {0};
+		struct printed p;
+		struct symptom s;
+
+		printed_split(&p, cases[i][0], strlen(cases[i][0]));
+		if (formats_final_trace(&p, &s))
+			symptom_text(&s, &text);
+		assert_string_equal(text.len ? text.data : "", cases[i][1]);
+		printed_clear(&p);
+		buf_clear(&text);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -355,6 +381,7 @@ int main(void)
 		cmocka_unit_test(groups_follow_symptoms),
 		cmocka_unit_test(quoted_values_do_not_split_a_failure),
 		cmocka_unit_test(stored_failures_still_match),
+		cmocka_unit_test(traces_that_programs_print),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,89 @@
+// The conversation as a sequence diagram: a lifeline for each node, and a row for each event.
+// run.conversation has the objects of conversation.jsonl.
+
+const talk = listOf(run.conversation).map((e) => ({ ...e, text: String(e.text ?? ""), note: String(e.note ?? "") }));
+const traffic = talk.filter((e) => e.to);
+const sequence = { whole: !traffic.some((e) => e.excerpt) };
+
+const nodesIn = (events) => [...new Set(events.flatMap((e) => (e.to ? [String(e.from), String(e.to)] : [])))];
+
+// The node with the most peers goes to the middle, so that few arrows cross a lifeline.
+function lifelines(events) {
+  const names = nodesIn(events);
+  const peers = new Map(names.map((name) => [name, nodesIn(events.filter((e) => e.from === name || e.to === name)).length]));
+  const hub = names.reduce((a, b) => (peers.get(b) > peers.get(a) ? b : a), names[0]);
+  if (names.length > 2) names.splice(names.length >> 1, 0, ...names.splice(names.indexOf(hub), 1));
+  return names;
+}
+
+function describeMessage({ event: e }) {
+  const after = (what, ns) => ns >= 0 && `${what} ${formatDuration(ns - e.time_ns)} after it was sent`;
+  const facts = [e.connection && `connection ${e.connection}`, e.bytes && count(e.bytes, "byte")].filter(Boolean);
+  return [`${formatTime(e.time_ns)} ${e.to ? `${e.from} to ${e.to}` : ""}`, e.text, facts.join(", "), after("arrived", e.arrived_ns), after("read", e.read_ns), e.note];
+}
+
+function arrowOf(e, percentOf) {
+  const [from, to] = [percentOf(e.from), percentOf(e.to)];
+  const arrow = element("div", `arrow ${from === to ? "self" : from < to ? "right" : "left"}`);
+  arrow.style.marginLeft = `${from === to ? Math.min(from, 70) : Math.min(from, to)}%`;
+  if (from !== to) arrow.style.width = `${Math.abs(to - from)}%`;
+  if (e.connection) arrow.append(element("span", "dim", `#${e.connection}`));
+  arrow.append(element("span", "label", from === to ? `within ${e.from}: ${e.text}` : e.text));
+  if (e.note) arrow.append(element("span", "note", e.note));
+  arrow.classList.toggle("lost", e.note === "never arrives");
+  return arrow;
+}
+
+function stepOf(kind, time, ...content) {
+  const [step, lanes] = [element("div", "step"), element("div", "lanes")];
+  step.dataset.kind = kind;
+  lanes.append(...content);
+  step.append(element("span", "time", time), lanes);
+  return step;
+}
+
+function eventStep(e, percentOf) {
+  const text = e.kind === "failure" && run.message ? run.message : e.kind === "wait" ? `${e.node} ${e.text}` : e.text;
+  const step = stepOf(e.kind, formatTime(e.time_ns), e.to ? arrowOf(e, percentOf) : element("div", "band", text));
+  const fault = e.kind.startsWith("fault") && faults.find((f) => (e.kind === "fault" ? f.from : f.to) === e.time_ns);
+  if (fault) step.style.setProperty("--stroke", `var(--${fault.color})`);
+  step.title = printable(e.text);
+  step.onclick = () => {
+    select({ type: "message", event: e, from: e.time_ns }, e.time_ns);
+    scrollLogTo(e.time_ns);
+  };
+  return step;
+}
+
+function drawSequence() {
+  const node = $("talk-node").value;
+  const events = talk.filter((e) => (sequence.whole || e.excerpt) && (!node || !e.to || e.from === node || e.to === node));
+  const names = lifelines(events);
+  const percentOf = (name) => (100 * names.indexOf(name)) / Math.max(names.length - 1, 1);
+  const placed = (className, name, text) => Object.assign(element("span", className, text), { style: `left: ${percentOf(name)}%` });
+  const steps = events.flatMap((e, i) => {
+    const skipped = i && !node && e.kind !== "wait" && events[i - 1].kind !== "omitted" ? e.index - events[i - 1].index - 1 : 0;
+    return [...(skipped > 0 ? [stepOf("gap", `⋮ ${skipped} more`)] : []), eventStep(e, percentOf)];
+  });
+  $("steps").style.minWidth = `${200 * names.length}px`;
+  $("steps").style.maxWidth = `${300 + 750 * Math.max(names.length - 1, 1)}px`;
+  $("steps").replaceChildren(
+    stepOf("lifelines", "", ...names.map((name) => placed("lifeline", name))),
+    stepOf("actors", "", ...names.map((name) => placed("actor", name, name))),
+    ...steps,
+  );
+  $("talk-count").textContent = `${events.filter((e) => e.to).length} of ${count(traffic.length, "event")}`;
+}
+
+function fillSequence() {
+  if (!traffic.length) return;
+  $("talk").hidden = false;
+  $("talk-whole").hidden = sequence.whole;
+  for (const name of nodesIn(talk).sort(byName)) $("talk-node").append(new Option(printable(name), name));
+  $("talk-node").onchange = drawSequence;
+  bindToggle($("talk-whole"), false, (on) => {
+    sequence.whole = on;
+    drawSequence();
+  });
+  drawSequence();
+}

@@ -1,0 +1,285 @@
+/* Chooses the few events of a conversation that a find shows. */
+#include "run/result/conversation/conversation.h"
+
+#include "base/mem.h"
+
+#include <string.h>
+
+enum {
+	FAULTS_SHOWN = 4,
+	BEFORE_FAULT = 4,
+	AFTER_FAULT = 4,
+	OPEN_REQUESTS = 2,
+	VICTIM_WITHIN = 30,
+	AFTER_VICTIM = 4,
+	MEANWHILE = 3,
+	BEFORE_FAILURE = 4,
+	WITHOUT_FAULTS = 12,
+	WAITS_OF_NODE = 2,
+	WAITS_SHOWN = 6,
+	REACH = 200, /* events that one scan examines */
+};
+
+struct scan {
+	size_t at; /* the event there is not examined */
+	int step;
+	const char *nodes;   /* as fault_span.target; empty: all */
+	uint64_t connection; /* 0: all */
+	unsigned seen;
+};
+
+static bool is_hit(const struct talk_event *e, const char *nodes)
+{
+	if (!*nodes)
+		return true;
+	if (strpbrk(nodes, ">|") && !strchr(nodes, '*'))
+		return talk_names(nodes, e->from) && talk_names(nodes, e->to);
+	return talk_names(nodes, e->from) || talk_names(nodes, e->to);
+}
+
+static bool are_alike(const struct talk_event *a, const struct talk_event *b)
+{
+	return a->kind == b->kind && !strcmp(a->from, b->from) && !strcmp(a->to, b->to) && !strcmp(a->text, b->text);
+}
+
+static bool is_between_nodes(const struct talk_event *e)
+{
+	return talk_is_traffic(e) && strcmp(e->from, e->to) != 0;
+}
+
+/* The event before or after this one on its connection, or NULL. */
+static struct talk_event *neighbour(struct conversation *c, const struct talk_event *e, int step)
+{
+	for (size_t i = (size_t)(e - c->v + step); e->connection && i < c->n && c->v[i].kind != TALK_OMITTED;
+	     i += (size_t)step)
+		if (c->v[i].connection == e->connection)
+			return &c->v[i];
+	return NULL;
+}
+
+static bool is_request(const struct talk_event *e)
+{
+	return e && e->kind == TALK_DATA && e->from_client && e->connection;
+}
+
+static bool is_reply(const struct talk_event *e)
+{
+	return e && e->kind == TALK_DATA && !e->from_client;
+}
+
+static bool is_late(const struct talk_event *e)
+{
+	return e->arrived_ns == TALK_NEVER || MAX(e->arrived_ns, e->read_ns) - e->time_ns >= TALK_LATE_NS;
+}
+
+/* A close that answers a close, and a connect that succeeds at once. */
+static bool is_routine(struct conversation *c, const struct talk_event *e)
+{
+	const struct talk_event *other;
+
+	if (e->kind == TALK_CLOSE)
+		return (other = neighbour(c, e, -1)) && other->kind == TALK_CLOSE;
+	return e->kind == TALK_CONNECT && !is_late(e) && (other = neighbour(c, e, 1)) && other->kind == TALK_DATA;
+}
+
+/* The next event that the scan is about, or NULL. */
+static struct talk_event *advance(struct conversation *c, struct scan *s)
+{
+	while ((s->at += (size_t)s->step) < c->n && s->seen < REACH) {
+		struct talk_event *e = &c->v[s->at];
+
+		if (e->kind == TALK_FAILURE || e->kind == TALK_OMITTED)
+			break;
+		if (is_between_nodes(e) && is_hit(e, s->nodes) && (!s->connection || e->connection == s->connection)) {
+			s->seen++;
+			return e;
+		}
+	}
+	return NULL;
+}
+
+/* A reply says little without its request, nor does a refusal without its connect. */
+static void choose(struct conversation *c, struct talk_event *e)
+{
+	struct talk_event *before = is_reply(e) || e->kind == TALK_REFUSED ? neighbour(c, e, -1) : NULL;
+
+	e->in_excerpt = true;
+	if (before && before->from_client)
+		before->in_excerpt = true;
+}
+
+/* Retries and polls are chosen once. Different requests often have the same reply. */
+static bool repeats(struct conversation *c, const struct talk_event *a, const struct talk_event *b)
+{
+	if (!are_alike(a, b))
+		return false;
+	if (!is_reply(a) || !(a = neighbour(c, a, -1)) || !(b = neighbour(c, b, -1)))
+		return true;
+	return are_alike(a, b);
+}
+
+static void choose_next(struct conversation *c, struct scan s, unsigned count)
+{
+	const struct talk_event *chosen[WITHOUT_FAULTS];
+	struct talk_event *e;
+
+	for (unsigned n = 0; n < count && (e = advance(c, &s));) {
+		bool skipped = is_routine(c, e);
+
+		for (unsigned k = 0; k < n && !skipped; k++)
+			skipped = repeats(c, chosen[k], e);
+		if (s.step < 0 && s.seen > count + count / 2)
+			return;
+		if (skipped)
+			continue;
+		choose(c, e);
+		chosen[n++] = e;
+	}
+}
+
+/* A consumer that stops to consume leaves no message to show, so this shows the last request like an open one. */
+static void choose_if_abandoned(struct conversation *c, struct talk_event *request)
+{
+	enum { HABIT = 3, OTHERS = 10, WORD_MAX = 20 };
+	const size_t word = strcspn(request->text, " ");
+	struct talk_event *last = request;
+	unsigned alike = 0, later = 0;
+
+	for (struct talk_event *e = c->v; e < c->v + c->n && word && word < WORD_MAX; e++) {
+		if (e->kind == TALK_OMITTED && e > request)
+			return;
+		if (!is_request(e) || strcmp(e->from, request->from) != 0)
+			continue;
+		later++;
+		if (memmem(e->text, strlen(e->text), request->text, word)) {
+			last = e;
+			alike++;
+			later = 0;
+		}
+	}
+	if (alike >= HABIT && later >= OTHERS && !strncmp(last->text, request->text, word))
+		last->in_excerpt = last->is_abandoned = true;
+}
+
+/* The requests that still wait for their replies when the scan begins. */
+static void choose_open_requests(struct conversation *c, struct scan s)
+{
+	const struct talk_event *now = &c->v[s.at];
+	struct talk_event *e, *next;
+
+	for (unsigned n = 0; n < OPEN_REQUESTS && (e = advance(c, &s));)
+		if (is_request(e) && (!(next = neighbour(c, e, 1)) || next > now)) {
+			e->in_excerpt = true;
+			if (now->kind == TALK_FAULT)
+				choose_if_abandoned(c, e);
+			n++;
+		}
+}
+
+/* What other clients get done while one is delayed is the other half of a race. */
+static void choose_meanwhile(struct conversation *c, size_t from, int64_t until_ns)
+{
+	struct scan s = {from, 1, .nodes = ""};
+	struct talk_event *e;
+
+	for (unsigned n = 0; n < MEANWHILE && (e = advance(c, &s)) && e->time_ns < until_ns;)
+		if (is_reply(e) && !is_late(e)) {
+			choose(c, e);
+			n++;
+		}
+}
+
+/* Follows the connection of the first message that the fault has delayed or lost. Returns whether there is one. */
+static bool choose_victim(struct conversation *c, struct scan s)
+{
+	const int64_t fault_ns = c->v[s.at].time_ns;
+	struct talk_event *e;
+
+	if (s.at > 1 && c->v[s.at - 1].time_ns == fault_ns) /* that message may be the trigger */
+		s.at -= 2;
+	while ((e = advance(c, &s)) && s.seen < VICTIM_WITHIN)
+		if (is_late(e)) {
+			choose(c, e);
+			choose_meanwhile(c, s.at, MAX(e->arrived_ns, e->read_ns));
+			s.connection = e->connection;
+			choose_next(c, s, AFTER_VICTIM);
+			return true;
+		}
+	return false;
+}
+
+/* Of several faults, the last is nearest to the failure, and gets most of the room. Returns their number. */
+static unsigned choose_around_faults(struct conversation *c, size_t failure)
+{
+	unsigned faults = 0;
+
+	for (size_t i = failure; i-- > 0 && faults < FAULTS_SHOWN;) {
+		struct talk_event *e = &c->v[i];
+		const struct scan back = {i, -1, .nodes = e->from}, forward = {i, 1, .nodes = e->from};
+
+		e->in_excerpt |= e->kind == TALK_FAULT || e->kind == TALK_FAULT_END;
+		if (e->kind != TALK_FAULT)
+			continue;
+		if (faults++) {
+			choose_next(c, back, 1);
+			choose_next(c, forward, 1);
+			continue;
+		}
+		choose_next(c, back, BEFORE_FAULT);
+		choose_open_requests(c, back);
+		choose_next(c, forward, choose_victim(c, forward) ? 1 : AFTER_FAULT);
+	}
+	return faults;
+}
+
+static void choose_messages(struct conversation *c, size_t failure)
+{
+	const struct scan back = {failure, -1, .nodes = ""};
+	bool has_traffic = false;
+
+	choose_next(c, back, choose_around_faults(c, failure) ? BEFORE_FAILURE : WITHOUT_FAULTS);
+	choose_open_requests(c, back);
+	c->v[failure].in_excerpt = true;
+	for (size_t i = 0; i < failure; i++) {
+		has_traffic |= c->v[i].in_excerpt && talk_is_traffic(&c->v[i]);
+		if (i && c->v[i - 1].in_excerpt && c->v[i + 1].in_excerpt) /* a gap takes a line too */
+			c->v[i].in_excerpt = true;
+	}
+	for (size_t i = 0; i <= failure && !has_traffic; i++)
+		c->v[i].in_excerpt = false;
+}
+
+static bool took_part(const struct conversation *c, const char *node)
+{
+	for (const struct talk_event *e = c->v; e < c->v + c->n; e++)
+		if (e->in_excerpt && talk_is_traffic(e) && (!strcmp(e->from, node) || !strcmp(e->to, node)))
+			return true;
+	return false;
+}
+
+static void choose_waits(struct conversation *c, size_t failure, bool of_all_nodes)
+{
+	for (size_t i = failure, shown = 0; i < c->n && shown < WAITS_SHOWN; i++) {
+		struct talk_event *e = &c->v[i];
+		unsigned of_node = 0;
+
+		if (e->kind != TALK_WAIT)
+			continue;
+		for (size_t k = i - 1; c->v[k].kind == TALK_WAIT; k--)
+			of_node += !strcmp(c->v[k].from, e->from);
+		e->in_excerpt = of_node < WAITS_OF_NODE &&
+				(of_all_nodes || (strcmp(e->from, c->v[failure].from) != 0 && took_part(c, e->from)));
+		shown += e->in_excerpt;
+	}
+}
+
+void conversation_choose(struct conversation *c, bool with_messages, bool missed_deadline)
+{
+	for (size_t i = 0; i < c->n; i++) {
+		if (c->v[i].kind != TALK_FAILURE)
+			continue;
+		if (with_messages)
+			choose_messages(c, i);
+		choose_waits(c, i, missed_deadline);
+	}
+}

@@ -1,0 +1,161 @@
+#include "run/result/conversation/conversation.h"
+
+#include "base/mem.h"
+#include "run/result/message.h"
+#include "run/result/trace/lines.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define EXCERPT_MEMBER "\"excerpt\":true"
+
+enum { JUST_SENT_NS = 1000000 };
+
+bool talk_names(const char *list, const char *node)
+{
+	while (*list) {
+		const size_t n = strcspn(list, "+|> ");
+
+		if (n == strlen(node) && !memcmp(list, node, n))
+			return true;
+		list += n + (list[n] != 0);
+	}
+	return false;
+}
+
+/* ---- writing ---- */
+
+static void add_member(struct buf *out, const char *name, const char *text)
+{
+	if (!text || !*text)
+		return;
+	buf_addf(out, ",\"%s\":", name);
+	json_add_string(out, text, strlen(text));
+}
+
+static void add_time(struct buf *note, const char *what, int64_t ns)
+{
+	buf_addf(note, "%s%s at %" PRId64 ".%06" PRId64 "s", note->len ? ", " : "", what, ns / 1000000000,
+		 ns / 1000 % 1000000);
+}
+
+static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf *out)
+{
+	struct buf note = {0};
+
+	if (e->arrived_ns != TALK_NEVER)
+		buf_addf(out, ",\"arrived_ns\":%" PRId64, e->arrived_ns);
+	if (e->read_ns != TALK_NEVER)
+		buf_addf(out, ",\"read_ns\":%" PRId64, e->read_ns);
+	if (e->arrived_ns - e->time_ns >= TALK_LATE_NS)
+		add_time(&note, "arrives", e->arrived_ns);
+	if (e->arrived_ns == TALK_NEVER)
+		buf_adds(&note, end_ns - e->time_ns > JUST_SENT_NS ? "never arrives" : "");
+	else if (e->read_ns - e->arrived_ns >= TALK_LATE_NS)
+		add_time(&note, "read", e->read_ns);
+	else if (e->awaits_read && end_ns - e->arrived_ns > JUST_SENT_NS)
+		buf_adds(&note, note.len ? ", never read" : "never read");
+	if (e->is_abandoned)
+		buf_addf(&note, "%sthe last %.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "), e->text,
+			 e->from);
+	add_member(out, "note", note.data);
+	buf_clear(&note);
+}
+
+void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf *out)
+{
+	static const char *const kinds[] = {"connect", "data",      "close",   "reset",   "refused",
+					    "fault",   "fault_end", "failure", "omitted", "wait"};
+
+	for (size_t i = 0, index = 0; i < c->n; i++) {
+		const struct talk_event *e = &c->v[i];
+
+		buf_addf(out, "{\"index\":%zu,\"time_ns\":%" PRId64 ",\"kind\":\"%s\"", index, e->time_ns,
+			 kinds[e->kind]);
+		index += e->kind == TALK_OMITTED ? e->count : 1;
+		if (e->kind == TALK_OMITTED)
+			buf_addf(out, ",\"text\":\"%" PRIu64 " events are not kept\"", e->count);
+		add_member(out, talk_is_traffic(e) ? "from" : "node", e->from);
+		add_member(out, "to", e->to);
+		if (e->connection)
+			buf_addf(out, ",\"connection\":%" PRIu64, e->connection);
+		if (e->kind == TALK_DATA)
+			buf_addf(out, ",\"bytes\":%" PRIu64, e->bytes);
+		if (e->kind == TALK_DATA && !*e->text)
+			buf_addf(out, ",\"text\":\"(%" PRIu64 " byte%s)\"", e->bytes, e->bytes == 1 ? "" : "s");
+		add_member(out, "text", e->text);
+		if (talk_is_traffic(e))
+			add_delivery(e, end_ns, out);
+		buf_adds(out, e->in_excerpt ? "," EXCERPT_MEMBER "}\n" : "}\n");
+	}
+}
+
+/* ---- reading ---- */
+
+const char *talk_member(const json_t *event, const char *name)
+{
+	const char *text = json_string_value(json_object_get(event, name));
+
+	return text ? text : "";
+}
+
+int64_t talk_number(const json_t *event, const char *name)
+{
+	return MAX(json_integer_value(json_object_get(event, name)), 0);
+}
+
+struct reader {
+	const char *nodes;
+	json_t *events;
+};
+
+static bool concerns(const json_t *event, const char *nodes)
+{
+	if (!nodes || !strcmp(nodes, "all"))
+		return true;
+	if (!strcmp(talk_member(event, "kind"), "wait"))
+		return talk_names(nodes, talk_member(event, "node"));
+	return !*talk_member(event, "to") || talk_names(nodes, talk_member(event, "from")) ||
+	       talk_names(nodes, talk_member(event, "to"));
+}
+
+static void read_line(void *ctx, const char *text, size_t n)
+{
+	const struct reader *r = ctx;
+	json_t *event;
+
+	if (!r->nodes && !memmem(text, n, EXCERPT_MEMBER, strlen(EXCERPT_MEMBER)))
+		return;
+	event = json_loadb(text, n, 0, NULL);
+	if (*talk_member(event, "kind") && concerns(event, r->nodes))
+		json_array_append(r->events, event);
+	json_decref(event);
+}
+
+json_t *conversation_parse(const struct buf *lines, const char *nodes)
+{
+	struct reader r = {nodes, json_array()};
+	const char *end;
+
+	for (size_t at = 0; at < lines->len && (end = memchr(lines->data + at, '\n', lines->len - at));
+	     at = (size_t)(end + 1 - lines->data))
+		read_line(&r, lines->data + at, (size_t)(end - lines->data) - at);
+	return r.events;
+}
+
+json_t *conversation_load(int dir, const char *path, const char *nodes)
+{
+	char *name = xasprintf("%s/" CONVERSATION_FILE, path);
+	const int fd = openat(dir, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
+	struct reader r = {nodes, json_array()};
+
+	if (fd >= 0) {
+		file_each_line(fd, read_line, &r);
+		close(fd);
+	}
+	free(name);
+	return r.events;
+}

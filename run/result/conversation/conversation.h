@@ -1,0 +1,82 @@
+/*
+ * What the nodes of a run sent to each other, with the faults between the messages. run_result.conversation and
+ * CONVERSATION_FILE hold one JSON object a line (docs/reference/conversation.md). The few that a find shows are its
+ * excerpt.
+ */
+#ifndef CONVERSATION_CONVERSATION_H
+#define CONVERSATION_CONVERSATION_H
+
+#include "base/buf.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define CONVERSATION_FILE "conversation.jsonl"
+
+/* Values of run_config.conversation. */
+enum { CONVERSATION_OF_FIND = 10000, CONVERSATION_WHOLE = 200000 };
+
+enum talk_kind {
+	TALK_CONNECT,
+	TALK_DATA,
+	TALK_CLOSE,
+	TALK_RESET,
+	TALK_REFUSED,
+	/* The following are not traffic. */
+	TALK_FAULT,
+	TALK_FAULT_END,
+	TALK_FAILURE,
+	TALK_OMITTED,
+	TALK_WAIT,
+};
+
+enum { TALK_NEVER = -1, TALK_LATE_NS = 10000000 };
+
+struct talk_event {
+	uint64_t id; /* in the order of recording, from 1 */
+	enum talk_kind kind;
+	int64_t time_ns, arrived_ns, read_ns; /* the last two may be TALK_NEVER */
+	const char *from, *to;                /* of a fault, `from` is fault_span.target; neither is NULL */
+	uint64_t connection;                  /* from 1; 0: a datagram, or no traffic */
+	union {
+		uint64_t bytes; /* of traffic */
+		uint64_t count; /* of omitted events */
+		size_t span;    /* of a fault: its index in struct fault_spans */
+	};
+	char *text; /* owned */
+	bool from_client;
+	bool awaits_read;  /* reads are observed only for TCP */
+	bool is_abandoned; /* its sender goes on, but never again begins a request with this word */
+	bool in_excerpt;
+};
+
+struct conversation {
+	struct talk_event *v;
+	size_t n;
+};
+
+static inline bool talk_is_traffic(const struct talk_event *e)
+{
+	return e->kind < TALK_FAULT;
+}
+
+/* Whether a list such as "a+b|c" or "a>b" has the node. */
+bool talk_names(const char *list, const char *node);
+/* Chooses the excerpt. The events must be in the order of time. */
+void conversation_choose(struct conversation *c, bool with_messages, bool missed_deadline);
+/* Appends the JSON lines. */
+void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf *out);
+
+/*
+ * A new array of the events of the excerpt; or, if `nodes` is "all" or "a+b", of those that concern these nodes. It
+ * skips damaged lines.
+ */
+json_t *conversation_parse(const struct buf *lines, const char *nodes);
+/* The same for the run directory `path`, relative to `dir`. The array is empty if that has no conversation. */
+json_t *conversation_load(int dir, const char *path, const char *nodes);
+/* A string member of an event; "" if it is absent. */
+const char *talk_member(const json_t *event, const char *name);
+int64_t talk_number(const json_t *event, const char *name);
+
+#endif

@@ -1,0 +1,384 @@
+/* The protocols that a conversation makes readable. Their table is at the end. */
+#include "run/result/conversation/decoder.h"
+
+#include "base/mem.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+enum { ROW_HTTP1, ROW_RESP, ROW_POSTGRES, ROW_HTTP2, ROW_TLS, ROW_PLAIN };
+enum { VALUE_WIDTH = 48, BINARY_WIDTH = 16 };
+
+static uint32_t big_endian(const char *p, size_t n)
+{
+	uint32_t value = 0;
+
+	while (n--)
+		value = value << 8 | (unsigned char)*p++;
+	return value;
+}
+
+/* The length of the first line with its end, or 0. *text is that without its end. */
+static size_t line_length(const char *p, size_t n, size_t *text)
+{
+	const char *end = memchr(p, '\n', n);
+
+	*text = end ? (size_t)(end - p) - (end > p && end[-1] == '\r') : 0;
+	return end ? (size_t)(end - p) + 1 : 0;
+}
+
+static uint32_t number_in(const char *p, size_t n, int base)
+{
+	char digits[16] = "";
+
+	memcpy(digits, p, MIN(n, sizeof digits - 1));
+	return (uint32_t)strtoul(digits, NULL, base);
+}
+
+static bool starts_with(const char *p, size_t n, const char *prefix)
+{
+	return n >= strlen(prefix) && !strncasecmp(p, prefix, strlen(prefix));
+}
+
+static size_t width_for(const char *p, size_t n, size_t of_text)
+{
+	for (size_t i = 0; i < MIN(n, of_text); i++)
+		if (iscntrl((unsigned char)p[i]) && !isspace((unsigned char)p[i]))
+			return BINARY_WIDTH;
+	return of_text;
+}
+
+static int64_t step_plain(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	mask_add(&s->mask, p, n, width_for(p, n, DECODED_MAX), &s->message);
+	decoder_flush(d, s);
+	return (int64_t)n;
+}
+
+static int64_t step_opaque(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	return (int64_t)n;
+}
+
+/* ---- HTTP/1: RFC 9112 ---- */
+
+enum { HTTP_START, HTTP_HEADERS, HTTP_BODY, HTTP_CHUNK_SIZE, HTTP_TRAILERS };
+
+static void http_header(struct decoder_stream *s, const char *p, size_t n)
+{
+	static const char *const shown[] = {"connection: close", "keep-alive:", "retry-after:",    "upgrade:",
+					    "authorization:",    "expect:",     "idempotency-key:"};
+	static const char length[] = "content-length:";
+
+	if (starts_with(p, n, length))
+		s->left = number_in(p + strlen(length), n - strlen(length), 10);
+	s->chunked |= starts_with(p, n, "transfer-encoding:");
+	for (size_t i = 0; i < ARRAY_LEN(shown) && s->message.len <= DECODED_MAX; i++)
+		if (starts_with(p, n, shown[i])) {
+			buf_adds(&s->message, ", ");
+			mask_add(&(struct mask){0}, p, n, VALUE_WIDTH, &s->message);
+		}
+}
+
+static int64_t http_start(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	static const char version[] = "HTTP/1.";
+	const size_t suffix = strlen(" HTTP/1.1");
+	const bool is_request = s == d->side;
+	size_t text, line = line_length(p, n, &text);
+
+	if (line && !text)
+		return (int64_t)line;
+	if (*p != '\r' && (is_request ? !isupper((unsigned char)*p) : memcmp(p, version, MIN(n, strlen(version))) != 0))
+		return STEP_OTHER;
+	if (!line)
+		return STEP_MORE;
+	if (is_request && (text <= suffix || !starts_with(p + text - suffix + 1, suffix - 1, version)))
+		return STEP_OTHER;
+	decoder_end_message(d, s);
+	decoder_value(s, p, is_request ? text - suffix : text, DECODED_MAX / 2);
+	s->state = HTTP_HEADERS;
+	s->left = s->chunked = 0;
+	return (int64_t)line;
+}
+
+static int64_t step_http1(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	size_t text, line;
+
+	/* The response to HEAD announces a body that it does not have. */
+	if (s->state == HTTP_START || (s != d->side && starts_with(p, n, "HTTP/1.")))
+		return http_start(d, s, p, n);
+	if (s->state == HTTP_BODY) {
+		n = MIN(n, s->left);
+		s->left -= n;
+		s->state = s->left ? HTTP_BODY : s->chunked ? HTTP_CHUNK_SIZE : HTTP_START;
+		return step_plain(d, s, p, n);
+	}
+	line = line_length(p, n, &text);
+	if (!line)
+		return STEP_MORE;
+	if (s->state == HTTP_HEADERS && text) {
+		http_header(s, p, text);
+	} else if (s->state == HTTP_HEADERS) {
+		decoder_end_message(d, s);
+		s->state = s->chunked ? HTTP_CHUNK_SIZE : s->left ? HTTP_BODY : HTTP_START;
+	} else if (s->state == HTTP_CHUNK_SIZE && text) {
+		s->left = number_in(p, text, 16);
+		s->state = s->left ? HTTP_BODY : HTTP_TRAILERS;
+	} else if (s->state == HTTP_TRAILERS && !text) {
+		s->state = HTTP_START;
+	}
+	return (int64_t)line;
+}
+
+/* ---- RESP 2 and 3. `left` counts the elements that the message still lacks. ---- */
+
+static int64_t step_resp(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	size_t text, length = line_length(p, n, &text);
+	const size_t count = text ? number_in(p + 1, text - 1, 10) : 0;
+	const bool is_bulk = *p && strchr("$=!", *p), is_list = *p && strchr("*%~>|", *p);
+
+	if (!length)
+		return STEP_MORE;
+	if (*p == '_' || ((is_bulk || is_list) && p[1] == '-')) {
+		decoder_value(s, "(nil)", strlen("(nil)"), VALUE_WIDTH);
+	} else if ((is_bulk || is_list) && !isdigit((unsigned char)p[1])) {
+		return STEP_OTHER;
+	} else if (is_bulk) {
+		const size_t head = MIN(count, (size_t)TOKEN_MAX);
+
+		if (n < length + head)
+			return STEP_MORE;
+		decoder_value(s, count ? p + length : "\"\"", count ? head : 2,
+			      width_for(p + length, head, VALUE_WIDTH));
+		length += count + strlen("\r\n");
+	} else if (is_list) {
+		s->left = MAX(s->left, 1) + (*p == '%' || *p == '|' ? 2 * count : count);
+		if (!count)
+			decoder_value(s, "(empty)", strlen("(empty)"), VALUE_WIDTH);
+	} else {
+		decoder_value(s, p, text, DECODED_MAX / 2);
+	}
+	if (!s->left || !--s->left)
+		decoder_end_message(d, s);
+	return (int64_t)length;
+}
+
+/* ---- PostgreSQL: "Message Formats" in its manual ---- */
+
+enum { PG_STARTUP, PG_ASKED_FOR_TLS, PG_MESSAGES };
+
+/*
+ * Fields: s a string, _ a string that is not shown, f format codes, v values, e the fields of an error, z the state of
+ * the transaction. Routine messages have no name.
+ */
+static const struct pg_message {
+	char side, type;
+	const char *name, *fields;
+} pg_messages[] = {
+	{0, 'Q', "Query", "s"},
+	{0, 'P', "Parse", "ss"},
+	{0, 'B', "Bind", "_sfv"},
+	{0, 'E', "Execute", ""},
+	{0, 'S', "Sync", ""},
+	{0, 'X', "Terminate", ""},
+	{0, 'p', "Password ***", ""},
+	{0, 'd', "CopyData", ""},
+	{1, 'd', "CopyData", ""},
+	{1, 'R', "Authentication", ""},
+	{1, 'D', "Row", "v"},
+	{1, 'C', "", "s"},
+	{1, 'E', "", "e"},
+	{1, 'N', "", "e"},
+	{1, 'Z', "Ready", "z"},
+	{1, 'A', "Notification", ""},
+};
+
+struct cursor {
+	const char *p;
+	size_t n;
+};
+
+/* It takes fewer bytes if the message ends. */
+static struct cursor take(struct cursor *c, size_t n)
+{
+	const struct cursor part = {c->p, MIN(n, c->n)};
+
+	c->p += part.n;
+	c->n -= part.n;
+	return part;
+}
+
+static uint32_t take_number(struct cursor *c, size_t n)
+{
+	const struct cursor part = take(c, n);
+
+	return big_endian(part.p, part.n);
+}
+
+static void pg_string(struct decoder_stream *s, struct cursor *c, bool shown)
+{
+	const struct cursor text = take(c, strnlen(c->p, c->n));
+
+	if (shown && text.n)
+		decoder_value(s, text.p, text.n, DECODED_MAX);
+	take(c, 1);
+}
+
+static void pg_values(const struct decoder *d, struct decoder_stream *s, struct cursor *c)
+{
+	uint32_t count = take_number(c, 2);
+
+	if (count && d->hides_values)
+		buf_adds(&s->message, " ***");
+	for (; count && c->n && !d->hides_values; count--) {
+		const uint32_t length = take_number(c, 4);
+		const struct cursor v =
+			length == UINT32_MAX ? (struct cursor){"NULL", strlen("NULL")} : take(c, length);
+
+		decoder_value(s, v.p, v.n, width_for(v.p, v.n, VALUE_WIDTH));
+	}
+}
+
+static void pg_field(const struct decoder *d, struct decoder_stream *s, char field, struct cursor *c)
+{
+	uint32_t code;
+
+	if (field == 's' || field == '_')
+		pg_string(s, c, field == 's');
+	else if (field == 'f')
+		take(c, 2 * (size_t)take_number(c, 2));
+	else if (field == 'v')
+		pg_values(d, s, c);
+	else if (field == 'z' && (code = take_number(c, 1)) != 'I')
+		buf_adds(&s->message, code == 'T' ? " (in a transaction)" : " (in a failed transaction)");
+	while (field == 'e' && (code = take_number(c, 1)))
+		pg_string(s, c, code == 'S' || code == 'C' || code == 'M');
+}
+
+static int64_t pg_startup(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	enum { HEADER = 8, CANCEL = 80877102, TLS = 80877103, GSS = 80877104 };
+	const uint32_t length = n < HEADER ? HEADER : big_endian(p, 4), code = n < HEADER ? 0 : big_endian(p + 4, 4);
+
+	if (length < HEADER)
+		return STEP_OTHER;
+	if (n < length)
+		return STEP_MORE;
+	if (code == TLS || code == GSS) {
+		buf_adds(&s->message, code == TLS ? "SSLRequest" : "GSSENCRequest");
+		d->side[1].state = PG_ASKED_FOR_TLS;
+	} else {
+		buf_adds(&s->message, code == CANCEL ? "CancelRequest" : "Startup");
+		for (struct cursor c = {p + HEADER, length - HEADER}; c.n && code != CANCEL;)
+			pg_string(s, &c, true);
+		s->state = PG_MESSAGES;
+	}
+	decoder_end_message(d, s);
+	return length;
+}
+
+static bool names_secret(struct cursor c)
+{
+	struct mask m = {0};
+
+	for (size_t i = 0; i < c.n && !m.hiding; i++)
+		mask_add(&m, c.p + i, 1, 0, &(struct buf){0});
+	return m.hiding;
+}
+
+static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	enum { HEADER = 5 };
+	const size_t length = n < HEADER ? HEADER : 1 + (size_t)big_endian(p + 1, 4);
+	const size_t head = MIN(length, (size_t)PENDING_MAX);
+	struct cursor body;
+
+	if (s == d->side && s->state == PG_STARTUP)
+		return pg_startup(d, s, p, n);
+	if (s->state == PG_ASKED_FOR_TLS) {
+		buf_adds(&s->message, *p == 'N' ? "no encryption" : "encryption follows");
+		decoder_end_message(d, s);
+		s->state = PG_MESSAGES;
+		if (*p != 'N')
+			d->side[0].protocol = s->protocol = &protocols[ROW_TLS];
+		return 1;
+	}
+	if (length < HEADER || !isalnum((unsigned char)*p))
+		return STEP_OTHER;
+	if (n < head)
+		return STEP_MORE;
+	body = (struct cursor){p + HEADER, head - HEADER};
+	/* A prepared statement can be used at any later time. 'T' has the names of a result's columns. */
+	if (*p == 'P' || *p == 'T')
+		d->hides_values |= names_secret(body);
+	for (const struct pg_message *m = pg_messages; m < pg_messages + ARRAY_LEN(pg_messages); m++) {
+		if (m->type != *p || m->side != s - d->side)
+			continue;
+		buf_adds(&s->message, m->name);
+		for (const char *field = m->fields; *field; field++)
+			pg_field(d, s, *field, &body);
+	}
+	decoder_end_message(d, s);
+	return (int64_t)length;
+}
+
+/* ---- HTTP/2 (RFC 9113) and TLS (RFC 8446): only the types of frames and records ---- */
+
+static int64_t step_http2(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	static const char *const types[] = {"DATA",         "HEADERS", "PRIORITY", "RST_STREAM",    "SETTINGS",
+					    "PUSH_PROMISE", "PING",    "GOAWAY",   "WINDOW_UPDATE", "CONTINUATION"};
+	enum { PREFACE = 24, HEADER = 9, TYPE_HEADERS = 1, TYPE_GOAWAY = 7, END_OR_ACK = 1 };
+	const uint32_t type = n < HEADER ? 0 : big_endian(p + 3, 1);
+
+	if (s == d->side && !s->state) {
+		s->state = 1;
+		buf_adds(&s->message, "HTTP/2");
+		decoder_end_message(d, s);
+		return PREFACE;
+	}
+	if (n < (type == TYPE_GOAWAY ? HEADER + 4 : HEADER))
+		return STEP_MORE;
+	buf_adds(&s->message, type < ARRAY_LEN(types) ? types[type] : "frame");
+	if (type == TYPE_GOAWAY)
+		buf_addf(&s->message, " after stream %u", big_endian(p + HEADER, 4));
+	else if (big_endian(p + 5, 4))
+		buf_addf(&s->message, " stream %u", big_endian(p + 5, 4));
+	if (p[4] & END_OR_ACK)
+		buf_adds(&s->message, type <= TYPE_HEADERS ? " end" : " ack");
+	decoder_end_message(d, s);
+	return HEADER + big_endian(p, 3);
+}
+
+static int64_t step_tls(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	static const char *const types[] = {"cipher change", "alert", "handshake", "data"};
+	enum { FIRST_TYPE = 20, HEADER = 5 };
+	const uint32_t type = big_endian(p, 1) - FIRST_TYPE;
+
+	if (type >= ARRAY_LEN(types))
+		return STEP_OTHER;
+	if (n < HEADER)
+		return STEP_MORE;
+	buf_addf(&s->message, "TLS %s, %u bytes", types[type], big_endian(p + 3, 2));
+	decoder_end_message(d, s);
+	return HEADER + big_endian(p + 3, 2);
+}
+
+const struct protocol protocol_opaque = {NULL, step_opaque, NULL};
+
+const struct protocol protocols[] = {
+	[ROW_HTTP1] = {"GET /|HEAD /|POST /|PUT /|PATCH /|DELETE /|OPTIONS ", step_http1, &protocols[ROW_PLAIN]},
+	[ROW_RESP] = {"*9|PING\r", step_resp, &protocol_opaque},
+	[ROW_POSTGRES] = {"00..0\x03"
+			  "0|000.\x04\xd2\x16",
+			  step_postgres, &protocol_opaque},
+	[ROW_HTTP2] = {"PRI * HTTP/2", step_http2, NULL},
+	[ROW_TLS] = {"\x16\x03", step_tls, &protocol_opaque},
+	[ROW_PLAIN] = {NULL, step_plain, NULL},
+};

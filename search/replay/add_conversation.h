@@ -1,0 +1,11 @@
+/* A shrunk run gets its conversation from the shrinker's last run. Any other find needs a replay for it. */
+#ifndef REPLAY_ADD_CONVERSATION_H
+#define REPLAY_ADD_CONVERSATION_H
+
+/*
+ * Adds the conversation to a run directory without printing anything, if a replay has the recorded hash. The current
+ * directory must be the one in which the run was made. Returns the signal that ended the replay, or 0.
+ */
+int replay_add_conversation(const char *dir);
+
+#endif

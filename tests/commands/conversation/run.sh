@@ -1,0 +1,108 @@
+#!/usr/bin/env bash
+# The conversation of a find: in reports, replays, JSON, MCP and the page. Also the symptom of a printed stack trace.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+here=$top/tests/commands/conversation
+shop="python3 -IS $here/shop.py"
+server="SIMRUN_NODE=shop $shop serve & sleep 0.1; SIMRUN_NODE=probe bash -c ': </dev/tcp/127.0.0.1/8000';"
+late=(-fault 'clog:from=shop,to=driver,on=shop,output=payment,for=3s')
+out_file=$work/out
+
+replays() {
+	exits 1 'a late reply' simrun "${late[@]}" sh -c "$server $shop pay"
+	empty 'an ordinary run records no conversation' "$(find .simrun -name conversation.jsonl)"
+	answers 1 'the recorder keeps the hash, also with -pcap' '^the same run as recorded' \
+		simrun replay -messages all -pcap "$work/pcap" -json "$work/json" seed-1
+	says 'the capture still has its packets' 'POST /pay' "$work/pcap/shop.pcap"
+	says_text 'a request is escaped and masked' 'POST /pay/<b>x</b>\x1b[2J, Authorization:***'
+	says 'a late reply says when it arrives' 'shop -> driver #2 +HTTP/1.1 200 OK; 1  \[arrives at 4\.[0-9]+s, never read\]'
+	says 'JSON has the events' '"conversation":\[.*"from":"probe","to":"shop"' "$work/json"
+	empty 'no report has the secret' "$(grep -l hunter2 "$out_file" "$work/json" .simrun/seed-1/{conversation.jsonl,report.html} 2>&1)"
+	answers 1 'a node filters' 'probe -> shop #1 +\(connects to port 8000\)' simrun replay -messages probe seed-1
+	silent 'and hides the others' 'driver ->'
+	answers 1 'an unknown node' "none for 'shoq'; .*probe, shop, driver" simrun replay -messages shoq seed-1
+	answers 129 '-messages with -exec' 'cannot be combined' simrun replay -messages all -exec true seed-1
+
+	succeeds 'other sockets' simrun -seed 2 -keep -faults none sh -c "$shop others"
+	answers 0 'a secret that is written byte by byte to a Unix socket' 'AUTH \*\*\*$' simrun replay -messages all seed-2
+	clean 'a refusal and a datagram' "$(said '\(refuses\)' 'UDP a datagram' 2>&1)"
+}
+
+finds() {
+	local runs
+	for runs in 8 0; do
+		exits 1 "a hunt with -shrink $runs" simrun hunt -j 1 -runs 60 -until-fail -shrink "$runs" -faults pause sh -c "$server $shop pay"
+		clean "its find has messages, the server's lines and its thread" "$(said '== pause on shop$' 'driver -> shop .*POST' \
+			'shop \| payment 2' 'shop waits for .* in serve \(shop.py:' '== the run fails' 2>&1)"
+		holds 'and is short' "$(sed -n '/^failure 1/,/^reproduce/p' "$out_file" | wc -l) <= 40"
+	done
+
+	exits 1 'a long conversation' simrun -seed 3 -fault pause:node=shop,at=1.5s,for=1s sh -c "$server $shop chat"
+	exits 1 'is shrunk' simrun shrink -j 1 -runs 2 seed-3
+	clean 'it keeps the messages at its early fault and at its end' "$(said 'GET /[0-9]{3}  \[read at 2\.5' 'GET /5999' 2>&1)"
+	says 'and says what it drops' 'events are not kept' .simrun/seed-3.shrunk/conversation.jsonl
+
+	exits 1 'a crash' simrun -seed 4 -fault crash:node=shop,at=1s bash -c "$server cat </dev/tcp/127.0.0.1/8000; exit 1"
+	capture simrun shrink -j 1 -runs 2 seed-4
+	says 'a crash precedes the close that it causes' 'shop -> driver .*closes' "$(grep -A1 '== crash on shop$' "$out_file" >after; echo after)"
+
+	exits 1 'a lost file' simrun -seed 5 -fault power:node=db,at=3s,policy=all-lost sh -c \
+		"$server SIMRUN_NODE=db sh -c '[ -e /tmp/up ] || echo x >data; sleep 99' & $shop pay; : >/tmp/up; sleep 5; test -s data"
+	answers 1 'is explained by the disk' 'sync' simrun shrink -j 1 seed-5
+	silent 'and gets no messages' 'messages:|threads at'
+
+	echo '{"duration": "1s", "liveness": {"within": "1s"}, "workload": [{"name": "w", "cmd": ["python3", "-IS", "'"$here"'/shop.py", "serve"]}]}' >late.json
+	answers 1 'the find of a missed deadline has its threads' '^    w waits for .* in serve ' simrun hunt -j 1 -runs 1 -c late.json
+}
+
+mcp() { # TOOL ARGUMENTS
+	local line
+	coproc simrun mcp
+	printf '{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"%s","arguments":%s}}\n' "$@" >&"${COPROC[1]}"
+	read -rt "$time_limit" line <&"${COPROC[0]}"
+	echo "$line" >"$out_file"
+	kill "$COPROC_PID"
+	wait
+}
+
+tools() {
+	mcp simrun_replay '{"run":"seed-1","messages":"probe"}'
+	says 'MCP has the conversation of a replay' '"conversation":\[\{[^}]*"from":"probe"'
+	mcp simrun_hunt '{"runs":1,"jobs":1,"command":["sh","-c","'"$server $shop pay; $shop pay"'"]}'
+	says 'and of a find' '"conversation":\[.*"text":"POST /pay'
+}
+
+page() {
+	export PYTHONPATH=$top/tests/lib PYTHONDONTWRITEBYTECODE=1
+	if python3 -c 'import browser, sys; sys.exit(not browser.find_chromium())'; then
+		mkdir -p "$top/build/pages"
+		clean 'the sequence diagram' "$(python3 "$here/page_test.py" .simrun/seed-1/report.html "$top/build/pages/sequence.png" 2>&1)"
+	else
+		skip 'the sequence diagram' 'no chromium'
+	fi
+}
+
+stack_traces() {
+	{
+		printf 'ERROR java.lang.RuntimeException: wrapped\n\tat App.main(App.java:3)\nCaused by: java.io.IOException: no footer\n'
+		printf '\tat com.example.storage.Table.read(Table.java:%d)\n' {7..120}
+		printf '\t... 5 more\n'
+	} >trace
+	answers 1 'a printed trace is the symptom' 'IOException: no footer in com.example.storage.Table.read \(Table.java:7\)' \
+		simrun -q -seed 6 -faults none sh -c 'cat trace; exit 1'
+	mkdir known
+	exits 0 'it is pinned' simrun pin seed-6 known/old.pin.json
+	sed -i 's/"symptom": .*"/"symptom": "last_line: exited with status N: ... N more"/' known/old.pin.json
+	says 'with the key of release 0.2.0' '"last_line: ' known/old.pin.json
+	answers 2 '-known accepts that pin' '^known, in ' simrun hunt -j 1 -runs 1 -known known sh -c 'cat trace; exit 1'
+	answers 1 "a dead node's long trace" 'db exited with status 1: java.io.IOException: no footer' \
+		simrun -q -seed 7 -faults none sh -c 'SIMRUN_NODE=db bash -c "echo \"\$(<trace)\"; exit 1" & sleep 1; exit 1'
+}
+
+replays
+finds
+tools
+page
+stack_traces
+done_testing

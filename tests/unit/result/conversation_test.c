@@ -1,0 +1,169 @@
+/* The text of messages, and that no way to split a stream shows a secret. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/rng.h"
+#include "run/result/conversation/conversation.h"
+#include "run/result/conversation/decoder.h"
+
+#define BYTES(text)                                                                                                    \
+	{                                                                                                              \
+		text, sizeof(text) - 1                                                                                 \
+	}
+#define STARTUP "\0\0\0\20\0\3\0\0user\0u\0\0"
+
+/* Each secret has the character '~', and nothing else does. */
+static const struct sample {
+	struct {
+		const char *data;
+		size_t n;
+	} side[2];
+	const char *text;
+} samples[] = {
+	{{BYTES("*1\r\n$4\r\nPING\r\n*3\r\n$4\r\nauth\r\n$1\r\nu\r\n$5\r\n~a\r\n~\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\n"),
+	  BYTES("+PONG\r\n%1\r\n$1\r\na\r\n*2\r\n:1\r\n$-1\r\n*0\r\n")},
+	 "PING; auth ***; GET k|+PONG; a :1 (nil); (empty)"},
+	{{BYTES("*5\r\n$5\r\nHELLO\r\n$1\r\n3\r\n$4\r\nAUTH\r\n$1\r\nu\r\n$2\r\n~~\r\n"),
+	  BYTES("*2\r\n$11\r\nrequirepass\r\n$2\r\n~~\r\n")},
+	 "HELLO 3 AUTH ***|requirepass ***"},
+	{{BYTES("GET /auth/x?api_key=~~ HTTP/1.1\r\nCookie: ~\r\nauthorization: Basic ~~\r\n\r\n"
+		"POST /b HTTP/1.1\r\nContent-Length: 18\r\n\r\n{\"password\":\n\"~~\"}GET /c HTTP/1.0\r\n\r\n"),
+	  BYTES("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\ntok\r\n5\r\nen=~~\r\n0\r\n\r\n"
+		"HTTP/1.1 503 Busy\r\nConnection: close\r\n\r\nlater")},
+	 "GET /auth/x?api_key=***, authorization:***; POST /b; {\"password\"***; GET /c|"
+	 "HTTP/1.1 200 OK; tok; en=***; HTTP/1.1 503 Busy, Connection: close; later"},
+	{{BYTES("HEAD / HTTP/1.1\r\n\r\n"),
+	  BYTES("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nHTTP/1.1 204 No\r\nSet-Cookie: ~\r\n\r\n")},
+	 "HEAD /|HTTP/1.1 200 OK; HTTP/1.1 204 No"},
+	{{BYTES(STARTUP "p\0\0\0\7~~\0Q\0\0\0\21password\n'~'\0B\0\0\0\21\0\0\0\0\0\1\0\0\0\1x\0\0"),
+	  BYTES("K\0\0\0\6~~E\0\0\0\27SERROR\0C40001\0Mno\0\0Z\0\0\0\5E")},
+	 "Startup user u; Password ***; Query password ***; Bind x|ERROR 40001 no; Ready (in a failed transaction)"},
+	{{BYTES(STARTUP "P\0\0\0\21\0passwd=$1\0\0\0B\0\0\0\21\0\0\0\0\0\1\0\0\0\1~\0\0"),
+	  BYTES("D\0\0\0\13\0\1\0\0\0\1~")},
+	 "Startup user u; Parse passwd=***; Bind ***|Row ***"},
+	{{BYTES("\0\0\0\10\4\322\26\57"), BYTES("S\26\3\3\0\2~~")},
+	 "SSLRequest|encryption follows; TLS handshake, 2 bytes"},
+	{{BYTES("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\2\1\5\0\0\0\3~~"), BYTES("\0\0\10\7\0\0\0\0\0\0\0\0\1\0\0\0\0")},
+	 "HTTP/2; HEADERS stream 3 end|GOAWAY after stream 1"},
+	{{BYTES("PASS ~a\nuse db://u:1~@~@h/x http://h:80/\n"), BYTES("\33[2J\377")},
+	 "PASS ***\\nuse db://u:***/x http://h:80/\\n|\\x1b[2J\\xff"},
+	{{BYTES("GET /key\n"), BYTES("value\n")}, "GET /key\\n|value\\n"},
+};
+
+/* The first write of each side has `first` bytes, and the others have `rest`. */
+static void decode(const struct sample *s, size_t first, size_t rest, struct buf *out)
+{
+	struct decoder d = {0};
+
+	buf_reset(out);
+	for (unsigned side = 0; side < 2; side++) {
+		buf_adds(out, side ? "|" : "");
+		for (size_t at = 0, n; at < s->side[side].n; at += n) {
+			const size_t before = out->len;
+
+			n = MIN(at ? rest : first, s->side[side].n - at);
+			decoder_feed(&d, side, s->side[side].data + at, n, out);
+			assert_true(out->len - before <= DECODED_MAX + strlen("..."));
+		}
+	}
+	decoder_clear(&d);
+}
+
+static void messages_are_readable(void **state)
+{
+	struct buf text = {0};
+
+	for (const struct sample *s = samples; s < samples + ARRAY_LEN(samples); s++) {
+		decode(s, SIZE_MAX, SIZE_MAX, &text);
+		assert_string_equal(text.data, s->text);
+	}
+	buf_clear(&text);
+}
+
+static void no_split_shows_a_secret(void **state)
+{
+	struct buf text = {0};
+
+	for (const struct sample *s = samples; s < samples + ARRAY_LEN(samples); s++)
+		for (size_t first = 1; first < MAX(s->side[0].n, s->side[1].n); first++)
+			for (size_t rest = 1; rest < 300; rest *= 3) {
+				decode(s, first, rest, &text);
+				if (strchr(text.data, '~'))
+					fail_msg("writes of %zu and %zu bytes: %s", first, rest, text.data);
+			}
+	buf_clear(&text);
+}
+
+static void a_long_value_keeps_the_framing(void **state)
+{
+	struct buf data = {0}, text = {0};
+
+	buf_addf(&data, "*1\r\n$200000\r\n%0200000d\r\n*2\r\n$4\r\nAUTH\r\n$1\r\n~\r\n", 0);
+	decode(&(struct sample){.side = {{data.data, data.len}}}, 1448, 1448, &text);
+	assert_string_equal(text.data + strspn(text.data, "0"), "...AUTH ***|");
+	buf_clear(&data);
+	buf_clear(&text);
+}
+
+static void damaged_streams_stay_printable(void **state)
+{
+	struct buf text = {0};
+	struct rng rng;
+
+	rng_init(&rng, 1, "damage");
+	for (size_t i = 0; i < 20000; i++) {
+		struct sample s = samples[i % ARRAY_LEN(samples)];
+		char copy[2][256];
+
+		for (unsigned side = 0; side < 2; side++) {
+			s.side[side].data = memcpy(copy[side], s.side[side].data, s.side[side].n);
+			copy[side][rng_below(&rng, s.side[side].n)] = (char)rng_below(&rng, 256);
+		}
+		decode(&s, 1 + rng_below(&rng, 99), 1 + rng_below(&rng, 99), &text);
+		for (size_t k = 0; k < text.len; k++)
+			assert_in_range(text.data[k], ' ', '~');
+	}
+	buf_clear(&text);
+}
+
+/* A worker pops three times, and only sends heartbeats after a crash of its broker. */
+static void an_abandoned_request_is_in_the_excerpt(void **state)
+{
+	enum { FAULT = 3, LAST_POP = 20, EVENTS = 100 };
+	struct talk_event v[EVENTS];
+	char pop[] = "POP jobs", beat[] = "BEAT";
+	struct buf lines = {0};
+
+	for (int i = 0; i < EVENTS; i++)
+		v[i] = (struct talk_event){.kind = TALK_DATA,
+					   .from = "w",
+					   .to = "db",
+					   .connection = 1,
+					   .from_client = true,
+					   .text = i < FAULT || i == LAST_POP ? pop : beat};
+	v[FAULT] = (struct talk_event){.kind = TALK_FAULT, .from = "db", .to = ""};
+	v[EVENTS - 1] = (struct talk_event){.kind = TALK_FAILURE, .from = "", .to = ""};
+	conversation_choose(&(struct conversation){v, EVENTS}, true, false);
+	conversation_dump(&(struct conversation){v + LAST_POP, 1}, 0, &lines);
+	assert_non_null(strstr(lines.data, "\"the last POP of w\",\"excerpt\":true"));
+	assert_false(v[LAST_POP + 1].in_excerpt);
+	buf_clear(&lines);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(messages_are_readable),
+		cmocka_unit_test(no_split_shows_a_secret),
+		cmocka_unit_test(a_long_value_keeps_the_framing),
+		cmocka_unit_test(damaged_streams_stay_printable),
+		cmocka_unit_test(an_abandoned_request_is_in_the_excerpt),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

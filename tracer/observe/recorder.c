@@ -1,0 +1,355 @@
+#include "tracer/observe/recorder.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "netsim/capture.h"
+#include "run/result.h"
+#include "run/result/conversation/conversation.h"
+#include "run/result/conversation/decoder.h"
+#include "run/result/trace/fault_spans.h"
+#include "tracer/core/sim.h"
+#include "tracer/debug/position.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { NEAR_FAULT = 100, JOIN_NS = 1000000 };
+
+/* One direction of a connection. Events are known by their ids, since old ones are dropped. */
+struct direction {
+	struct unread {
+		uint64_t id, upto;
+	} * v;
+	size_t n, arrived, read;   /* the last two are indexes */
+	uint64_t last[TALK_FAULT]; /* the latest event of each kind */
+};
+
+struct connection {
+	uint64_t number;
+	struct decoder decoder;
+	struct direction side[2];
+};
+
+struct recorder {
+	struct capture capture; /* unless -pcap has one */
+	struct conversation talk;
+	struct map connections; /* by capture_traffic.key */
+	struct map datagrams;   /* the same, to an event's id on the heap */
+	uint64_t last_id;
+	size_t faults; /* the spans that have an event */
+	bool stopped;
+};
+
+static struct talk_event *add_event(struct recorder *r, enum talk_kind kind, int64_t ns, const char *from, char *text)
+{
+	ARRAY_APPEND(r->talk.v, r->talk.n,
+		     (struct talk_event){++r->last_id, kind, ns, TALK_NEVER, TALK_NEVER, from, "", .text = text});
+	return &r->talk.v[r->talk.n - 1];
+}
+
+static int by_id(const void *a, const void *b)
+{
+	const struct talk_event *x = a, *y = b;
+
+	return x->id < y->id ? -1 : x->id > y->id;
+}
+
+static struct talk_event *event_of(const struct recorder *r, uint64_t id)
+{
+	return id ? bsearch(&(struct talk_event){.id = id}, r->talk.v, r->talk.n, sizeof *r->talk.v, by_id) : NULL;
+}
+
+/* Drops the older half, but for the events around its last faults, which may fill half of that. */
+static void make_room(struct conversation *c)
+{
+	const size_t old = c->n / 2;
+	bool *keep = xnewn(bool, c->n);
+	size_t kept = 0, n = 0;
+
+	for (size_t i = old; i-- > 0;)
+		for (size_t k = i - MIN(i, (size_t)NEAR_FAULT);
+		     c->v[i].kind == TALK_FAULT && k < MIN(i + NEAR_FAULT, old) && kept < old / 2; k++) {
+			kept += !keep[k];
+			keep[k] = true;
+		}
+	for (size_t i = 0; i < c->n; i++) {
+		const struct talk_event e = c->v[i];
+
+		if (i >= old || (keep[i] && e.kind != TALK_OMITTED)) {
+			c->v[n++] = e;
+			continue;
+		}
+		if (!n || c->v[n - 1].kind != TALK_OMITTED)
+			c->v[n++] = (struct talk_event){e.id, TALK_OMITTED, e.time_ns, .from = "", .to = ""};
+		c->v[n - 1].count += e.kind == TALK_OMITTED ? e.count : 1;
+		free(e.text);
+	}
+	c->n = n;
+	free(keep);
+}
+
+/* A fault and the write that triggers it have the same time, so only the order of recording tells which came first. */
+static void add_new_faults(struct sim *s)
+{
+	for (struct recorder *r = s->recorder; s->fault_spans && r->faults < s->fault_spans->n; r->faults++) {
+		const struct fault_span *span = &s->fault_spans->v[r->faults];
+
+		add_event(r, TALK_FAULT, span->from_ns, span->target, NULL)->span = r->faults;
+	}
+}
+
+/* ---- traffic ---- */
+
+static struct talk_event *add_traffic(struct sim *s, const struct capture_traffic *t, enum talk_kind kind, char *text)
+{
+	const struct connection *c = t->via == VIA_UDP ? NULL : map_get(&s->recorder->connections, t->key);
+	struct talk_event *e =
+		add_event(s->recorder, kind, sim_elapsed_ns(s), s->nodes[node_index(t->from)]->name, text);
+
+	e->to = s->nodes[node_index(t->to)]->name;
+	e->connection = c ? c->number : 0;
+	e->from_client = !t->side;
+	e->bytes = t->len;
+	if (t->via == VIA_UNIX || t->stage == TRAFFIC_FORGED)
+		e->arrived_ns = e->time_ns;
+	return e;
+}
+
+static void note_arrival(struct sim *s, uint64_t id)
+{
+	struct talk_event *e = event_of(s->recorder, id);
+
+	if (e && e->arrived_ns == TALK_NEVER)
+		e->arrived_ns = sim_elapsed_ns(s);
+}
+
+static void take_datagram(struct sim *s, const struct capture_traffic *t)
+{
+	struct decoder decoder = {0};
+	struct buf text = {0};
+	uint64_t *id = map_del(&s->recorder->datagrams, t->key);
+
+	if (t->stage == TRAFFIC_ARRIVED) {
+		note_arrival(s, id ? *id : 0);
+		free(id);
+		return;
+	}
+	if (!id) {
+		buf_adds(&text, "UDP ");
+		decoder_feed(&decoder, 0, t->data, t->len, &text);
+		decoder_clear(&decoder);
+		id = xnew(uint64_t);
+		*id = add_traffic(s, t, TALK_DATA, text.data)->id;
+	}
+	map_put(&s->recorder->datagrams, t->key, id);
+}
+
+/* The pieces of one message become one event, if nothing lies between them. */
+static void send_data(struct sim *s, struct connection *c, const struct capture_traffic *t)
+{
+	struct direction *d = &c->side[t->side];
+	struct talk_event *e = event_of(s->recorder, d->last[TALK_DATA]);
+	struct buf text = {0};
+
+	decoder_feed(&c->decoder, t->side, t->data, t->len, &text);
+	if (e && e->id == s->recorder->last_id && sim_elapsed_ns(s) - e->time_ns < JOIN_NS && !(text.len && *e->text)) {
+		buf_adds(&text, e->text);
+		free(e->text);
+		e->text = text.data;
+		e->bytes += t->len;
+	} else {
+		e = add_traffic(s, t, TALK_DATA, text.data);
+	}
+	d->last[TALK_DATA] = e->id;
+	if (t->via != VIA_TCP)
+		return;
+	if (d->read < d->n && d->v[d->n - 1].id == e->id)
+		d->n--;
+	d->arrived = MIN(d->arrived, d->n);
+	e->arrived_ns = e->read_ns = TALK_NEVER;
+	e->awaits_read = true;
+	ARRAY_APPEND(d->v, d->n, (struct unread){e->id, t->upto});
+}
+
+static void receive_data(struct sim *s, struct direction *d, const struct capture_traffic *t)
+{
+	for (; d->arrived < d->n && d->v[d->arrived].upto <= t->upto; d->arrived++)
+		note_arrival(s, d->v[d->arrived].id);
+	for (; t->stage == TRAFFIC_READ && d->read < d->n && d->v[d->read].upto <= t->upto; d->read++) {
+		struct talk_event *e = event_of(s->recorder, d->v[d->read].id);
+
+		if (e) {
+			e->read_ns = sim_elapsed_ns(s);
+			e->awaits_read = false;
+		}
+	}
+	if (d->read == d->n)
+		d->n = d->arrived = d->read = 0;
+}
+
+static void take_control(struct sim *s, struct connection *c, const struct capture_traffic *t)
+{
+	static const struct {
+		enum talk_kind kind;
+		const char *text;
+	} controls[] = {[TRAFFIC_CONNECT] = {TALK_CONNECT, "connects"},
+			[TRAFFIC_CLOSE] = {TALK_CLOSE, "closes"},
+			[TRAFFIC_RESET] = {TALK_RESET, "resets"},
+			[TRAFFIC_REFUSAL] = {TALK_REFUSED, "refuses"}};
+	const enum talk_kind kind = controls[t->what].kind;
+	uint64_t *last = &c->side[t->side].last[kind];
+	struct buf text = {0};
+
+	if (t->stage == TRAFFIC_ARRIVED)
+		note_arrival(s, *last);
+	if (t->stage == TRAFFIC_ARRIVED || *last)
+		return;
+	buf_addf(&text, "(%s%s", t->stage == TRAFFIC_FORGED ? "the network " : "", controls[t->what].text);
+	if (kind == TALK_CONNECT && t->port)
+		buf_addf(&text, " to port %u", t->port);
+	buf_adds(&text, ")");
+	*last = add_traffic(s, t, kind, text.data)->id;
+}
+
+static void take_traffic(struct net *net, const struct capture_traffic *t)
+{
+	struct sim *s = net->k->host;
+	struct recorder *r = s->recorder;
+	struct connection *c;
+
+	if (!r || r->stopped)
+		return;
+	add_new_faults(s);
+	if (r->talk.n >= s->cfg->conversation)
+		make_room(&r->talk);
+	if (t->via == VIA_UDP) {
+		take_datagram(s, t);
+		return;
+	}
+	if (!(c = map_get(&r->connections, t->key))) {
+		if (t->what != TRAFFIC_CONNECT) /* of socketpair(2) */
+			return;
+		map_put(&r->connections, t->key, c = xnew(struct connection));
+		c->number = r->connections.len;
+	}
+	if (t->what != TRAFFIC_DATA)
+		take_control(s, c, t);
+	else if (t->stage == TRAFFIC_SENT)
+		send_data(s, c, t);
+	else
+		receive_data(s, &c->side[t->side], t);
+}
+
+void recorder_begin(struct sim *s)
+{
+	if (!s->cfg->conversation)
+		return;
+	s->recorder = xnew(struct recorder);
+	if (!s->net->capture)
+		capture_begin(s->net, &s->recorder->capture);
+	s->net->capture->traffic = take_traffic;
+}
+
+/* ---- the end ---- */
+
+static void add_wait(struct sim *s, const char *node, const char *text)
+{
+	add_event(s->recorder, TALK_WAIT, sim_elapsed_ns(s), node, xstrdup(text));
+}
+
+void recorder_stop(struct sim *s)
+{
+	if (!s->recorder)
+		return;
+	s->recorder->stopped = true;
+	add_new_faults(s);
+	if (s->res->cls == CLASS_ASSERT || s->res->cls == CLASS_LIVENESS)
+		position_each_wait(s, s->res->node, add_wait);
+}
+
+/* Messages do not explain a deadlock without faults, or what only disk errors have caused. */
+static bool has_local_cause(const struct sim *s, const struct plan *applied)
+{
+	bool on_disk = false, elsewhere = false;
+
+	plan_each(entry, applied) {
+		const struct fault_kind *kind = entry->spec.kind;
+
+		if (!fault_spec_is_fault(&entry->spec) || !plan_had_effect(entry))
+			continue;
+		if (kind->group == FAULT_DISKS && !(kind->flags & (KIND_DOWN | KIND_STALL)))
+			on_disk = true;
+		else
+			elsewhere = true;
+	}
+	return !elsewhere && (on_disk || s->res->cls == CLASS_DEADLOCK);
+}
+
+/* Gives faults their texts and their ends, and removes those without an effect. */
+static void describe_faults(struct sim *s)
+{
+	struct conversation *c = &s->recorder->talk;
+	size_t n = 0;
+
+	for (size_t i = 0; i < c->n; i++) {
+		struct talk_event e = c->v[i];
+		const struct fault_span *span = e.kind == TALK_FAULT ? &s->fault_spans->v[e.span] : NULL;
+
+		if (span && (span->idle || (span->kind && span->kind->flags & KIND_NO_FAULT)))
+			continue;
+		if (span)
+			e.text = xasprintf("%s%s%s", span->kind ? span->kind->name : span->id, *e.from ? " on " : "",
+					   e.from);
+		if (span && span->to_ns != SPAN_OPEN && span->to_ns > span->from_ns)
+			add_event(s->recorder, TALK_FAULT_END, span->to_ns, e.from, xasprintf("%s ends", e.text))->id =
+				e.id;
+		c->v[n++] = e;
+	}
+	c->n = n;
+}
+
+static int by_time(const void *a, const void *b)
+{
+	const struct talk_event *x = a, *y = b;
+
+	if ((x->kind == TALK_WAIT) != (y->kind == TALK_WAIT))
+		return x->kind == TALK_WAIT ? 1 : -1;
+	return x->time_ns != y->time_ns ? (x->time_ns < y->time_ns ? -1 : 1) : by_id(a, b);
+}
+
+/* A fault is logged when it has taken effect, and so after the connections that it has ended. */
+static void put_faults_before_effects(struct conversation *c)
+{
+	for (struct talk_event *fault = c->v; fault < c->v + c->n; fault++)
+		for (struct talk_event *e = fault; e > c->v && e->kind == TALK_FAULT; e--) {
+			const struct talk_event before = e[-1];
+
+			if (before.time_ns != e->time_ns || (before.kind != TALK_CLOSE && before.kind != TALK_RESET))
+				break;
+			e[-1] = *e;
+			*e = before;
+		}
+}
+
+/* The recorder's memory goes with the process, as that of the run does. */
+void recorder_result(struct sim *s, const struct plan *applied)
+{
+	struct run_result *res = s->res;
+	struct recorder *r = s->recorder;
+
+	if (!r)
+		return;
+	if (s->fault_spans) {
+		fault_spans_resolve(s->fault_spans, applied);
+		describe_faults(s);
+	}
+	if (verdict_status(res->cls) == STATUS_FAIL || res->matched_output)
+		add_event(r, TALK_FAILURE, res->history_fails_ns ? res->history_fails_ns : res->virtual_ns, res->node,
+			  xstrdup(res->cls == CLASS_PASS ? "the output matches" : "the run fails"));
+	if (!r->talk.n)
+		return;
+	qsort(r->talk.v, r->talk.n, sizeof *r->talk.v, by_time);
+	put_faults_before_effects(&r->talk);
+	conversation_choose(&r->talk, !has_local_cause(s, applied), res->cls == CLASS_LIVENESS);
+	conversation_dump(&r->talk, res->virtual_ns, &res->conversation);
+}
