@@ -212,12 +212,12 @@ static bool has_own_frame(const struct blocked_thread *b)
 	return stack_first_own(&b->stack) && stack_first_own(&b->stack)->function;
 }
 
-/* A wrapper script, or a background thread of a stock server. */
+/* A wrapper script, simrun fail itself, or a background thread of a stock server. */
 static bool says_little(const struct blocked_thread *b)
 {
 	if (has_own_frame(b) && stack_first_own(&b->stack)->source)
 		return false;
-	return blocked_awaits_child(b) || b->thread->tid != b->thread->proc->pid;
+	return blocked_awaits_child(b) || b->thread->state != THREAD_BLOCKED || b->thread->tid != b->thread->proc->pid;
 }
 
 void position_each_wait(struct sim *s, const char *late_node,

@@ -35,6 +35,7 @@ struct recorder {
 	struct conversation talk;
 	struct map connections; /* by capture_traffic.key */
 	struct map datagrams;   /* the same, to an event's id on the heap */
+	struct map servers; /* by port: the node that was last reached there */
 	uint64_t last_id;
 	size_t faults; /* the spans that have an event */
 	bool stopped;
@@ -187,6 +188,20 @@ static void receive_data(struct sim *s, struct direction *d, const struct captur
 		d->n = d->arrived = d->read = 0;
 }
 
+/* If no node listens on a loopback port, the client's own node refuses. A reader expects the server that is down. */
+static void name_server(struct sim *s, const struct connection *c, const struct capture_traffic *t)
+{
+	struct recorder *r = s->recorder;
+	struct talk_event *connect = event_of(r, c->side[0].last[TALK_CONNECT]);
+	const struct node *server = map_get(&r->servers, t->port);
+	const bool is_local = node_index(t->from) == node_index(t->to);
+
+	if (t->what == TRAFFIC_CONNECT && !is_local)
+		map_put(&r->servers, t->port, s->nodes[node_index(t->to)]);
+	else if (t->what == TRAFFIC_REFUSAL && is_local && server && connect)
+		connect->to = event_of(r, r->last_id)->from = server->name;
+}
+
 static void take_control(struct sim *s, struct connection *c, const struct capture_traffic *t)
 {
 	static const struct {
@@ -209,6 +224,7 @@ static void take_control(struct sim *s, struct connection *c, const struct captu
 		buf_addf(&text, " to port %u", t->port);
 	buf_adds(&text, ")");
 	*last = add_traffic(s, t, kind, text.data)->id;
+	name_server(s, c, t);
 }
 
 static void take_traffic(struct net *net, const struct capture_traffic *t)

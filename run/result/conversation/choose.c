@@ -176,17 +176,36 @@ static void choose_open_requests(struct conversation *c, struct scan s)
 		}
 }
 
-/* What other clients get done while one is delayed is the other half of a race. */
-static void choose_meanwhile(struct conversation *c, size_t from, int64_t until_ns)
+/* The length of the words of `a` that `b` has too. */
+static size_t likeness(const char *a, const char *b)
 {
-	struct scan s = {from, 1, .nodes = ""};
-	struct talk_event *e;
+	size_t shared = 0;
 
-	for (unsigned n = 0; n < MEANWHILE && (e = advance(c, &s)) && e->time_ns < until_ns;)
-		if (is_reply(e) && !is_late(e)) {
-			choose(c, e);
-			n++;
-		}
+	for (size_t n; (n = strcspn(a += strspn(a, " ;"), " ;")); a += n)
+		shared += memmem(b, strlen(b), a, n) ? n : 0;
+	return shared;
+}
+
+/*
+ * What another client gets done while one is delayed is the other half of a race. Chooses the exchange that is most like
+ * the delayed one, and those around it.
+ */
+static void choose_meanwhile(struct conversation *c, const struct talk_event *delayed)
+{
+	const struct talk_event *own = is_reply(delayed) ? neighbour(c, delayed, -1) : delayed;
+	struct scan s = {(size_t)(delayed - c->v), 1, .nodes = ""};
+	struct talk_event *e, *request, *best = NULL;
+
+	while (is_request(own) && (e = advance(c, &s)) && e->time_ns < MAX(delayed->arrived_ns, delayed->read_ns))
+		if (is_reply(e) && !is_late(e) && is_request(request = neighbour(c, e, -1)) &&
+		    (!best || likeness(own->text, request->text) > likeness(own->text, best->text)))
+			best = request;
+	if (!best)
+		return;
+	s = (struct scan){(size_t)(best - c->v), 1, .nodes = "", .connection = best->connection};
+	choose_next(c, s, MEANWHILE);
+	s.step = -1;
+	choose_next(c, s, 1);
 }
 
 /* Follows the connection of the first message that the fault has delayed or lost. Returns whether there is one. */
@@ -200,7 +219,7 @@ static bool choose_victim(struct conversation *c, struct scan s)
 	while ((e = advance(c, &s)) && s.seen < VICTIM_WITHIN)
 		if (is_late(e)) {
 			choose(c, e);
-			choose_meanwhile(c, s.at, MAX(e->arrived_ns, e->read_ns));
+			choose_meanwhile(c, e);
 			s.connection = e->connection;
 			choose_next(c, s, AFTER_VICTIM);
 			return true;

@@ -40,11 +40,12 @@ finds() {
 
 	exits 1 'a long conversation' simrun -seed 3 -fault pause:node=shop,at=1.5s,for=1s sh -c "$server $shop chat"
 	exits 1 'is shrunk' simrun shrink -j 1 -runs 2 seed-3
-	clean 'it keeps the messages at its early fault and at its end' "$(said 'GET /[0-9]{3}  \[read at 2\.5' 'GET /5999' 2>&1)"
+	clean 'it keeps the messages at its early fault and at its end' "$(said 'GET /[0-9]+  \[read at 2\.5' 'GET /5999' 2>&1)"
 	says 'and says what it drops' 'events are not kept' .simrun/seed-3.shrunk/conversation.jsonl
 
-	exits 1 'a crash' simrun -seed 4 -fault crash:node=shop,at=1s bash -c "$server cat </dev/tcp/127.0.0.1/8000; exit 1"
+	exits 1 'a crash' simrun -seed 4 -fault crash:node=shop,at=1s bash -c "$server cat </dev/tcp/127.0.0.1/8000; : </dev/tcp/127.0.0.1/8000; exit 1"
 	capture simrun shrink -j 1 -runs 2 seed-4
+	says 'a refusal comes from the node that had the port' 'shop -> driver .*refuses'
 	says 'a crash precedes the close that it causes' 'shop -> driver .*closes' "$(grep -A1 '== crash on shop$' "$out_file" >after; echo after)"
 
 	exits 1 'a lost file' simrun -seed 5 -fault power:node=db,at=3s,policy=all-lost sh -c \
@@ -96,6 +97,7 @@ stack_traces() {
 	sed -i 's/"symptom": .*"/"symptom": "last_line: exited with status N: ... N more"/' known/old.pin.json
 	says 'with the key of release 0.2.0' '"last_line: ' known/old.pin.json
 	answers 2 '-known accepts that pin' '^known, in ' simrun hunt -j 1 -runs 1 -known known sh -c 'cat trace; exit 1'
+	# shellcheck disable=SC2016 # the inner shell expands it
 	answers 1 "a dead node's long trace" 'db exited with status 1: java.io.IOException: no footer' \
 		simrun -q -seed 7 -faults none sh -c 'SIMRUN_NODE=db bash -c "echo \"\$(<trace)\"; exit 1" & sleep 1; exit 1'
 }

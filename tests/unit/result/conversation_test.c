@@ -155,6 +155,26 @@ static void an_abandoned_request_is_in_the_excerpt(void **state)
 	buf_clear(&lines);
 }
 
+/* While the update of a is delayed, b sends many requests. One of them is its own update. */
+static void the_other_half_of_a_race_is_in_the_excerpt(void **state)
+{
+	enum { RIVAL = 40, EVENTS = 100 };
+	struct talk_event v[EVENTS];
+	char update[] = "update stock", other[] = "ping";
+
+	for (int i = 0; i < EVENTS; i++)
+		v[i] = (struct talk_event){.kind = TALK_DATA, .from = i % 2 ? "db" : "b", .to = i % 2 ? "b" : "db",
+					   .connection = 2, .from_client = i % 2 == 0, .text = i == RIVAL ? update : other};
+	v[0] = (struct talk_event){.kind = TALK_FAULT, .from = "a>db", .to = ""};
+	v[1] = v[RIVAL];
+	v[1].from = "a";
+	v[1].connection = 1;
+	v[1].arrived_ns = TALK_LATE_NS;
+	v[EVENTS - 1] = (struct talk_event){.kind = TALK_FAILURE, .from = "", .to = ""};
+	conversation_choose(&(struct conversation){v, EVENTS}, true, false);
+	assert_true(v[1].in_excerpt && v[RIVAL].in_excerpt && !v[RIVAL / 2].in_excerpt);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -163,6 +183,7 @@ int main(void)
 		cmocka_unit_test(a_long_value_keeps_the_framing),
 		cmocka_unit_test(damaged_streams_stay_printable),
 		cmocka_unit_test(an_abandoned_request_is_in_the_excerpt),
+		cmocka_unit_test(the_other_half_of_a_race_is_in_the_excerpt),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
