@@ -12,8 +12,10 @@
 #include <string.h>
 #include <unistd.h>
 
-static const struct option list_option = {"list", NULL, 0, "build the tests and print their names; hunt none",
-					  FLAG_IN(struct flaky_options, list)};
+static const struct option own_options[] = {
+	{"list", NULL, 0, "build the tests and print their names; hunt none", FLAG_IN(struct flaky_options, list)},
+	{"failed", "FILE", 0, "hunt only the tests that failed in this JUnit XML file,\nalone and after their predecessors", TEXT_IN(struct flaky_options, failed)},
+};
 
 /* Options of hunt that mean something else here, or that this command refuses. */
 static const struct option changed_options[] = {
@@ -24,16 +26,15 @@ static const struct option changed_options[] = {
 	{"shard", .help = "hunt part K of N of the tests, for simrun merge"},
 	{"until-fail", .help = "start no hunt after the first failing test"},
 	{"max-failures", .help = "start no hunt after this many failing tests"},
-	{"timeout", .help = "wall-clock time limit for each run; default: a quarter of\n-for, and at least 30s"},
+	{"timeout", .help = "wall-clock time limit for each test; default: a quarter of\n-for, and at least 30s"},
 	{"json", .help = "write one JSON object per test; - is standard output"},
 	{"junit", .help = "write JUnit XML, with one test case per test"},
 	{"v", .help = "show the output of each hunt and of its runs"},
 	{"fault-counts", .flags = OPTION_REFUSED, .help = "use simrun hunt on one test"},
 	{"catalog", .flags = OPTION_REFUSED, .help = "use simrun hunt on one test"},
 	{"plan", .flags = OPTION_REFUSED, .help = "a plan belongs to one test; use simrun retest"},
-	{"c", .flags = OPTION_REFUSED, .help = "use simrun hunt for a scenario"},
-	{"compose", .flags = OPTION_REFUSED, .help = "use simrun hunt for a scenario"},
-	{"images", .flags = OPTION_REFUSED, .help = "use simrun hunt for a scenario"},
+	{"c", .help = "start the nodes of this simrun.json as services of the tests"},
+	{"compose", .help = "start the services of this Compose file for the tests"},
 	{"templates", .flags = OPTION_REFUSED, .help = "use simrun hunt for a scenario"},
 	OPTIONS_END,
 };
@@ -45,9 +46,9 @@ static struct option *option_table(void)
 
 	while (of_hunt[n].name)
 		n++;
-	table = xnewn(struct option, n + 2);
-	table[0] = list_option;
-	memcpy(table + 1, of_hunt, n * sizeof *table);
+	table = xnewn(struct option, ARRAY_LEN(own_options) + n + 1);
+	memcpy(table, own_options, sizeof own_options);
+	memcpy(table + ARRAY_LEN(own_options), of_hunt, n * sizeof *table);
 	for (struct option *o = table; o->name; o++) {
 		const struct option *change = options_named(changed_options, o->name);
 
@@ -64,10 +65,9 @@ static void print_help(const struct option *table)
 {
 	printf("usage: simrun flaky [OPTIONS] [--] PROGRAM [ARGS]\n"
 	       "\n"
-	       "Finds the flaky tests of a project. It builds and lists the tests once, natively, and\n"
-	       "hunts each test by itself. It ranks the failures, with their causes and replay commands.\n"
-	       "Give the command that you run anyway, with its filters: go test, cargo test, pytest,\n"
-	       "python -m unittest, mvn test, node --test, ctest, or a GoogleTest program.\n"
+	       "Finds the flaky tests of a project. Give the command that you run anyway, with its filters.\n"
+	       "It runs the suite under different schedules, orders and clocks, and isolates each test that\n"
+	       "fails. It then hunts single tests. It ranks the failures, with causes and replay commands.\n"
 	       "\n"
 	       "  simrun flaky go test ./...\n"
 	       "  simrun flaky -for 10m -j 8 -junit flaky.xml pytest tests -k queue\n"
@@ -75,7 +75,7 @@ static void print_help(const struct option *table)
 	       "The status is 1 if a test is flaky or always fails. It is 2 if none is, but some could\n"
 	       "not run or were not reached.\n"
 	       "\n");
-	help_options(table, "flaky", "list runs corpus known shard j until-output for env json junit html");
+	help_options(table, "flaky", "list failed runs corpus known c compose shard j for env json junit html");
 }
 
 /* Returns the adapter, or NULL with *e. */
@@ -83,6 +83,8 @@ static const struct runner *check_options(const struct run_options *run, struct 
 {
 	if (run->max_runs == 1)
 		err_set(e, 0, "-runs counts the runs of each test, and a hunt needs two; give at least 2");
+	else if (scenario_has(&run->scenario, ROLE_WORKLOAD) || run->scenario.templates.dir || run->scenario.duration_ns)
+		err_set(e, 0, "%s: the tests are the workload here; remove its workloads, templates and duration", run->scenario_path);
 	else if (run->trace_path)
 		err_set(e, 0, "option '-trace' takes no file here; give only the level, and see the run directories");
 	else
@@ -105,6 +107,9 @@ int cmd_flaky(int argc, char **argv)
 	if (rc == OPTIONS_HELP) {
 		print_help(table);
 	} else if (rc < 0) {
+		status = usage_error(&e);
+	} else if (!run->cfg.argv[0]) {
+		err_set(&e, 0, "no test command; usage: simrun flaky [OPTIONS] PROGRAM [ARGS]");
 		status = usage_error(&e);
 	} else if (check_program(run->cfg.argv[0], environ, &status) == 0) {
 		note_runner_options(run, argv);

@@ -27,6 +27,9 @@ void spool_flush(struct spool_writer *w)
 	buf_reset(&w->pending);
 }
 
+/* `simrun flaky` follows the progress of tests in the file. A run that prints more fills the buffer often enough. */
+enum { UNBUFFERED_LINES = 50000 };
+
 void spool_add(struct spool_writer *w, const struct spool_line *line)
 {
 	struct record r = {line->time_ns, (uint32_t)line->len, (uint16_t)(strlen(line->node) + 1), line->continues};
@@ -36,7 +39,7 @@ void spool_add(struct spool_writer *w, const struct spool_line *line)
 	buf_add(&w->pending, &r, sizeof r);
 	buf_add(&w->pending, line->node, r.node_len);
 	buf_add(&w->pending, line->text, line->len);
-	if (w->pending.len >= BLOCK_BYTES)
+	if (w->pending.len >= BLOCK_BYTES || w->lines++ < UNBUFFERED_LINES)
 		spool_flush(w);
 }
 

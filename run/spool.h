@@ -24,6 +24,7 @@ struct spool_line {
 struct spool_writer {
 	int fd; /* -1: the lines are dropped */
 	struct buf pending;
+	uint64_t lines;
 	int error; /* errno of the first write that failed */
 };
 

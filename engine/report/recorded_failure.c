@@ -31,6 +31,9 @@ json_t *recorded_failure_read(const char *dir)
 	value = json_object_get(json_array_get(json_object_get(result, "symptoms"), 0), "key");
 	if (failure && json_is_string(value))
 		json_object_set(failure, "symptom", value);
+	value = json_array_get(json_object_get(result, "symptoms"), 0);
+	if (failure && *member(value, "test") && *member(value, "text"))
+		json_object_set(failure, "assertion", json_object_get(value, "text"));
 	json_decref(result);
 	free(path);
 	return failure;
@@ -58,6 +61,33 @@ bool recorded_failure_matches(const json_t *failure, const struct run_result *re
 	buf_clear(&then.symptoms);
 	same = groups_belongs(&group.v[0], res);
 	groups_clear(&group);
+	return same;
+}
+
+/* The texts are "TEST: MESSAGE (FILE:LINE)". The first word of a message is often the type of an exception. */
+static bool fails_at_same_line(const char *text, const json_t *symptom)
+{
+	const char *other = member(symptom, "text"), *location = strrchr(text, '('), *there = strrchr(other, '(');
+	const size_t name = MIN(strlen(member(symptom, "test")) + strlen(": "), strlen(other));
+
+	return *member(symptom, "location") && location && there && !strcmp(location, there) &&
+	       !strncmp(text, other, name + strcspn(other + name, " 0123456789\"'"));
+}
+
+/* Edits move an assertion, and runs change the values in its message. One of the two must stay. */
+bool recorded_failure_has_assertion(const json_t *failure, const json_t *symptom)
+{
+	const char *text = member(failure, "assertion");
+	struct buf then = {0}, now = {0};
+	bool same;
+
+	if (!*text || fails_at_same_line(text, symptom))
+		return true;
+	symptom_add_template(&then, text);
+	symptom_add_template(&now, member(symptom, "text"));
+	same = then.len && now.len && !strcmp(then.data, now.data);
+	buf_clear(&then);
+	buf_clear(&now);
 	return same;
 }
 

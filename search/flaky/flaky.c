@@ -7,7 +7,9 @@
 #include "run/config/json_text.h"
 #include "run/observed.h"
 #include "search/flaky/rounds.h"
-#include "search/flaky/suite_report.h"
+#include "search/flaky/history.h"
+#include "search/flaky/test_options.h"
+#include "binary/memo.h"
 #include "search/flaky/test_journal.h"
 #include "engine/shard/journal.h"
 #include "engine/rundir/unfinished.h"
@@ -27,8 +29,9 @@ struct flaky {
 	struct engine en; /* makes no run; it has the reports and the tally */
 	struct listing listing;
 	char *scratch, *corpus, *known; /* absolute, because each hunt has its test's working directory */
-	struct test_record *tests;      /* of this shard */
-	size_t n;
+	struct suite suite;             /* of this shard */
+	const char *failed;             /* of -failed; or NULL */
+	bool keeps_history;
 	struct journal *journal; /* of a shard; or NULL */
 };
 
@@ -54,7 +57,7 @@ static int open_corpus(struct flaky *f, struct err *e)
 	else if (make_directories(f->o->corpus) < 0 || !(f->corpus = realpath(f->o->corpus, NULL)))
 		return err_set(e, errno, "cannot use '%s' as a corpus directory", f->o->corpus);
 	f->o->corpus = f->corpus;
-	return 0;
+	return !f->keeps_history || hide_path(&f->o->run.hidden, f->corpus, e) ? 0 : err_wrap(e, "-corpus");
 }
 
 /* A damaged pin file is one error of the command, and not one of each test. */
@@ -96,25 +99,37 @@ static int list_tests(struct flaky *f, struct err *e)
 }
 
 /* Neighbours in the listing tend to cost the same, so shards take the tests in turn. Each reports a failed listing. */
-static void take_shard(struct flaky *f)
+static void take_shard(struct flaky *f, const struct test_list *only)
 {
 	const struct shard_options *shard = &f->o->run.shard;
 	size_t runnable = 0;
 
-	f->tests = xnewn(struct test_record, f->listing.n + 1);
 	for (size_t i = 0; i < f->listing.n; i++) {
-		struct listed_test *listed = f->listing.v[i];
-		struct test_record *test = &f->tests[f->n];
+		const struct listed_test *listed = f->listing.v[i];
 
-		if (!listed->problem && shard->count && runnable++ % shard->count + 1 != shard->number)
+		if (only && !test_list_has(only, listed) && strcmp(listed->name, f->runner->name) != 0)
 			continue;
-		f->n++;
-		*test = (struct test_record){.listed = listed,
-					     .result = listed->problem ? TEST_CANNOT_RUN : TEST_NOT_REACHED,
-					     .finished = listed->problem};
-		if (listed->problem)
-			buf_adds(&test->reason, listed->problem);
+		if (listed->problem || !shard->count || runnable++ % shard->count + 1 == shard->number)
+			suite_add(&f->suite, listed)->failed_before = only;
 	}
+}
+
+static int select_tests(struct flaky *f, struct err *e)
+{
+	struct failed_job job = {0};
+
+	if (f->failed && history_read_job(&job, &f->listing, f->failed, e) < 0)
+		return -1;
+	take_shard(f, f->failed ? &job.failed : NULL);
+	for (size_t i = 0; i < job.ran.n; i++)
+		suite_enlist(&f->suite, job.ran.v[i]);
+	for (size_t i = 0; !f->failed && i < f->listing.nunits; i++)
+		for (size_t k = 0; k < f->listing.units[i]->n; k++)
+			if (suite_record(&f->suite, f->listing.units[i]->tests[k]))
+				suite_enlist(&f->suite, f->listing.units[i]->tests[k]);
+	free(job.ran.v);
+	free(job.failed.v);
+	return 0;
 }
 
 /* The journal begins with every test of the shard, so a merge names those that a killed shard has not reached. */
@@ -136,15 +151,15 @@ static int open_journal(struct flaky *f, struct err *e)
 	if (!f->journal)
 		return -1;
 	engine_keep_journal(&f->en, f->journal);
-	for (size_t i = 0; i < f->n; i++)
-		test_journal_add(&f->en, &f->tests[i]);
+	for (size_t i = 0; i < f->suite.n; i++)
+		test_journal_add(&f->en, f->suite.tests[i]);
 	return 0;
 }
 
 static void print_names(struct flaky *f)
 {
-	for (size_t i = 0; i < f->n; i++) {
-		const struct listed_test *test = f->tests[i].listed;
+	for (size_t i = 0; i < f->suite.n; i++) {
+		const struct listed_test *test = f->suite.tests[i]->listed;
 		json_t *j = json_pack("{s:o}", "test", json_bytes(test->name, strlen(test->name)));
 		struct buf line = {0};
 
@@ -165,19 +180,27 @@ static void print_names(struct flaky *f)
 static void hunt_tests(struct flaky *f)
 {
 	struct run_options *run = &f->o->run;
+	struct err e = {0};
 
 	/* One test that never ends must not take the whole budget. */
 	if (run->for_s && !INPUT_GIVEN(run, timeout_s))
 		run->cfg.timeout_s = MIN(run->cfg.timeout_s,
 					 MAX(run->for_s / BUDGET_PER_RUN_TIMEOUT, (int64_t)RUN_TIMEOUT_AT_LEAST_S));
-	reporter_say(&f->en.reporter, "hunting %zu test%s, each by itself", f->n, f->n == 1 ? "" : "s");
+	reporter_say(&f->en.reporter, "hunting %zu test%s", f->suite.n, f->suite.n == 1 ? "" : "s");
 	if (run->shard.count)
 		reporter_say(&f->en.reporter, " (shard %" PRIu64 " of %" PRIu64 ")", run->shard.number,
 			     run->shard.count);
 	reporter_say(&f->en.reporter, "\n");
 	f->en.tally.needs_match = run->cfg.until_output;
-	rounds_run(&f->en, f->o, f->tests, f->n);
-	suite_report(&f->en.reporter, &f->en.tally, f->tests, f->n);
+	seeds_next(&run->seeds, &f->suite.seed);
+	test_options_use_services(run);
+	memo_open(); /* so that all tasks share it */
+	if (f->keeps_history)
+		history_load(&f->suite, f->corpus);
+	rounds_run(&f->suite);
+	if (f->keeps_history && history_save(&f->suite, f->corpus, &e) < 0)
+		reporter_message(&f->en.reporter, "warning: %s", e.msg);
+	suite_conclude(&f->suite);
 }
 
 static void flaky(struct flaky *f, bool only_list)
@@ -186,11 +209,10 @@ static void flaky(struct flaky *f, bool only_list)
 
 	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || open_corpus(f, e) < 0 || list_tests(f, e) < 0)
 		return;
-	take_shard(f);
-	if (!only_list && open_journal(f, e) < 0)
+	if (select_tests(f, e) < 0 || (!only_list && open_journal(f, e) < 0))
 		return;
-	if (!f->n) {
-		reporter_say(&f->en.reporter, f->listing.n ? "this shard has no test; use fewer shards\n"
+	if (!f->suite.n) {
+		reporter_say(&f->en.reporter, f->listing.n && f->o->run.shard.count ? "this shard has no test; use fewer shards\n" : f->failed ? "the file of -failed has no failed test\n"
 							   : "the command selects no test\n");
 		junit_case(&f->en.reporter.junit, "verdict", OUTCOME_ERROR, "unknown", "no test was selected");
 		tally_worsen(&f->en.tally, STATUS_UNKNOWN);
@@ -203,16 +225,15 @@ static void flaky(struct flaky *f, bool only_list)
 
 int flaky_run(struct flaky_options *o, const struct runner *runner)
 {
-	struct flaky f = {.o = &o->hunt, .runner = runner};
+	struct flaky f = {.o = &o->hunt, .runner = runner, .failed = o->failed, .keeps_history = o->hunt.corpus};
 	int status;
 
+	f.suite = (struct suite){.en = &f.en, .o = f.o};
 	if (engine_open(&f.en, &f.o->run, REPORT_SEARCH) == 0)
 		flaky(&f, o->list);
 	status = engine_close(&f.en);
 	journal_close(f.journal);
-	for (size_t i = 0; i < f.n; i++)
-		test_record_clear(&f.tests[i]);
-	free(f.tests);
+	suite_clear(&f.suite);
 	listing_clear(&f.listing);
 	if (f.scratch)
 		remove_tree_at(AT_FDCWD, f.scratch);

@@ -1,4 +1,7 @@
-/* `simrun flaky`: lists the tests of a runner's command natively, and hunts each of them by itself. */
+/*
+ * `simrun flaky` lists the tests of a runner's command natively. It runs them together (pass.h), isolates those that
+ * fail (isolate.h), and hunts single tests with the rest of the budget (test_hunt.h).
+ */
 #ifndef FLAKY_FLAKY_H
 #define FLAKY_FLAKY_H
 
@@ -12,6 +15,7 @@ struct flaky_options {
 	 */
 	struct hunt_options hunt;
 	bool list; /* only build and list */
+	const char *failed; /* a JUnit file, whose failed tests alone are searched; may be NULL */
 };
 
 /* Returns the command's exit status. Does not return if a signal ended the command. */

@@ -29,6 +29,7 @@ static const struct {
 			      STATUS_UNKNOWN},
 	[TEST_SLOW] = {"beyond-max-stall", "beyond -max-stall", "tests that fail only with stalls beyond -max-stall",
 		       OUTCOME_PASSED, STATUS_PASS},
+	[TEST_RARE_DATE] = {"rare-date", "failing at a rare date", "tests that fail only at the instant of midnight, or from a later date on", OUTCOME_PASSED, STATUS_PASS},
 	[TEST_KNOWN] = {"known", "known", "tests with known failures", OUTCOME_UNDECIDED, STATUS_PASS},
 	[TEST_SKIPPED] = {"skipped", "skipped", "tests that skipped themselves", OUTCOME_UNDECIDED, STATUS_PASS},
 	[TEST_PASSED] = {"passed", "passed", NULL, OUTCOME_PASSED, STATUS_PASS},
@@ -97,12 +98,14 @@ static int compare_tests(const void *a, const void *b)
 {
 	const struct test_record *x = a, *y = b;
 
+	if (x->folded != y->folded)
+		return x->folded - y->folded;
 	if (x->result != y->result)
 		return (int)x->result - (int)y->result;
 	if ((x->result == TEST_FLAKY || x->result == TEST_SLOW) && compare_ranks(x->finds.v[0], y->finds.v[0]))
 		return compare_ranks(x->finds.v[0], y->finds.v[0]);
-	if (x->result == TEST_FLAKY && x->failed * y->runs != y->failed * x->runs)
-		return x->failed * y->runs > y->failed * x->runs ? -1 : 1;
+	if (x->result == TEST_FLAKY && x->tally.count[OUTCOME_FAILED] * y->tally.done != y->tally.count[OUTCOME_FAILED] * x->tally.done)
+		return x->tally.count[OUTCOME_FAILED] * y->tally.done > y->tally.count[OUTCOME_FAILED] * x->tally.done ? -1 : 1;
 	return strcmp(x->listed->name, y->listed->name);
 }
 
@@ -122,11 +125,11 @@ static void add_headline(const struct test_record *test, struct buf *out)
 	if (test->reason.len) {
 		buf_adds(out, ": ");
 		add_printable(out, test->reason.data);
-	} else if (test->failed) {
-		buf_addf(out, ": failed in %" PRIu64 " of %" PRIu64 " run%s", test->failed, test->runs,
-			 plural(test->runs));
+	} else if (test->tally.count[OUTCOME_FAILED]) {
+		buf_addf(out, ": failed in %" PRIu64 " of %" PRIu64 " run%s", test->tally.count[OUTCOME_FAILED], test->tally.done,
+			 plural(test->tally.done));
 	}
-	if (test->result == TEST_ALWAYS_FAILS && test->listed->suite.n && !test->suite_tried)
+	if (test->result == TEST_ALWAYS_FAILS && test->has_suite && !test->suite_tried)
 		buf_adds(out, "; not tried in its suite");
 	buf_addc(out, '\n');
 }
@@ -141,7 +144,7 @@ static void add_find(const struct reporter *r, const struct find *find, struct b
 		add_printable(out, strrchr(find->pin, '/') + 1);
 		buf_adds(out, ": ");
 	}
-	if (find->tolerated)
+	if (find->tolerated && find->stall_ns)
 		buf_adds(out, "beyond -max-stall: ");
 	if (find->matched)
 		buf_adds(out, "output matched");
@@ -180,8 +183,10 @@ static void write_json(struct reporter *r, const struct test_record *test)
 		json_array_append_new(finds, find_as_json(r, test->finds.v[i]));
 	j = json_pack("{s:o, s:s, s:o*, s:I, s:I, s:I, s:I, s:o}", "test", text_json(test->listed->name), "result",
 		      results[test->result].key, "reason", text_json(test->reason.len ? test->reason.data : NULL),
-		      "runs", (json_int_t)test->runs, "failed_runs", (json_int_t)test->failed, "hunts",
+		      "runs", (json_int_t)test->tally.done, "failed_runs", (json_int_t)test->tally.count[OUTCOME_FAILED], "hunts",
 		      (json_int_t)test->hunts, "real_ms", (json_int_t)test->ms, "finds", finds);
+	if (test->folded)
+		json_object_set_new(j, "of_subtests", json_true());
 	reporter_json(r, j);
 	json_decref(j);
 }
@@ -251,7 +256,7 @@ static void print_test(struct reporter *r, const struct test_record *test, size_
 
 /* ---- all tests ---- */
 
-/* The tests have one result. Those with nothing but a name are cut short. */
+/* The tests have one result. Those with only a name, or with the reason of the one before, are cut short. */
 static void print_list(struct reporter *r, const struct test_record *tests, size_t n)
 {
 	const char *heading = results[tests->result].heading;
@@ -265,9 +270,10 @@ static void print_list(struct reporter *r, const struct test_record *tests, size
 			break;
 		}
 	for (size_t i = 0; i < n; i++) {
-		const bool says_more = tests[i].finds.n || tests[i].reason.len;
+		const bool repeats = i && tests[i].reason.len && tests[i - 1].reason.len && !strcmp(tests[i].reason.data, tests[i - 1].reason.data);
+		const bool says_more = !repeats && (tests[i].finds.n || tests[i].reason.len);
 
-		if (says_more || (heading && plain++ < NAMES_SHOWN))
+		if (says_more || ((heading || repeats) && plain++ < NAMES_SHOWN))
 			print_test(r, &tests[i], tests->result == TEST_FLAKY ? i + 1 : 0);
 	}
 	if (plain > NAMES_SHOWN)
@@ -278,12 +284,12 @@ static void count(struct tally *tally, const struct test_record *test)
 {
 	const bool stopped_early = test->result == TEST_NOT_REACHED && tally->found;
 
-	tally->done += test->runs;
-	tally->decided += test->runs;
-	tally->count[OUTCOME_PASSED] += test->passed;
-	tally->count[OUTCOME_FAILED] += test->failed;
+	tally->done += test->tally.done;
+	tally->decided += test->tally.done;
+	tally->count[OUTCOME_PASSED] += test->tally.count[OUTCOME_PASSED];
+	tally->count[OUTCOME_FAILED] += test->tally.count[OUTCOME_FAILED];
 	if (results[test->result].outcome != OUTCOME_FAILED)
-		tally->known += test->failed;
+		tally->known += test->tally.count[OUTCOME_FAILED];
 	if (!stopped_early)
 		tally_worsen(tally, results[test->result].status);
 	if (tally->strict && (test->reason.len || test->result == TEST_SKIPPED))
@@ -314,10 +320,13 @@ void suite_report(struct reporter *r, struct tally *tally, struct test_record *t
 			qsort(tests[i].finds.v, tests[i].finds.n, sizeof(struct find *), compare_finds);
 	qsort(tests, n, sizeof *tests, compare_tests);
 	r->page.hunt = true;
+	for (size_t i = 0; i < n; i++)
+		write_json(r, &tests[i]);
+	while (n && tests[n - 1].folded)
+		n--;
 	for (size_t i = 0; i < n; i++) {
 		counts[tests[i].result]++;
 		count(tally, &tests[i]);
-		write_json(r, &tests[i]);
 		write_junit(r, &tests[i]);
 		write_page(r, &tests[i]);
 	}

@@ -1,6 +1,6 @@
 #include "search/flaky/test_journal.h"
 
-#include "base/mem.h"
+#include "search/flaky/account.h"
 #include "run/config/json_text.h"
 #include "search/flaky/suite_report.h"
 #include "engine/shard/journal.h"
@@ -31,25 +31,15 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 	if (!en->journal)
 		return;
 	journal_add_test(en->journal,
-			 json_pack("{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b}", "name",
+			 json_pack("{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b}", "name",
 				   json_exact(test->listed->name), "result", test_result_key(test->result), "flaky",
 				   test->result == TEST_FLAKY, "finds", finds_json(&test->finds), "reason",
 				   text_json(&test->reason), "notes", text_json(&test->notes), "hunts",
-				   (json_int_t)test->hunts, "runs", (json_int_t)test->runs, "passed",
-				   (json_int_t)test->passed, "failed", (json_int_t)test->failed, "ms",
+				   (json_int_t)test->hunts, "runs", (json_int_t)test->tally.done, "passed",
+				   (json_int_t)test->tally.count[OUTCOME_PASSED], "failed", (json_int_t)test->tally.count[OUTCOME_FAILED], "ms",
 				   (json_int_t)test->ms, "matched", test->matched, "has_suite",
-				   test->listed->suite.n > 0, "suite_tried", test->suite_tried),
+				   test->has_suite, "folded", test->folded, "suite_tried", test->suite_tried),
 			 &en->tally);
-}
-
-static uint64_t number(const json_t *j, const char *name)
-{
-	return (uint64_t)MAX(json_integer_value(json_object_get(j, name)), (json_int_t)0);
-}
-
-static bool flag(const json_t *j, const char *name)
-{
-	return json_is_true(json_object_get(j, name));
 }
 
 static void load_text(struct buf *to, const json_t *value)
@@ -69,7 +59,7 @@ static bool load_finds(struct finds *finds, const json_t *list)
 
 		if (!find)
 			return false;
-		find->matched = flag(json_array_get(list, i), "matched");
+		find->matched = account_flag(json_array_get(list, i), "matched");
 		finds_append(finds, find);
 	}
 	return true;
@@ -90,15 +80,16 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 	const enum test_result result = result_named(json_string_value(json_object_get(j, "result")));
 	const bool is_ranked = result == TEST_FLAKY || result == TEST_SLOW; /* by its first find */
 	char *name = json_exact_text(json_object_get(j, "name"));
-	struct listed_test *listed;
 
-	*test = (struct test_record){.hunts = number(j, "hunts"),
-				     .runs = number(j, "runs"),
-				     .passed = number(j, "passed"),
-				     .failed = number(j, "failed"),
-				     .ms = (int64_t)number(j, "ms"),
-				     .matched = flag(j, "matched"),
-				     .suite_tried = flag(j, "suite_tried")};
+	*test = (struct test_record){.hunts = account_number(j, "hunts"),
+				     .tally.done = account_number(j, "runs"),
+				     .tally.count[OUTCOME_PASSED] = account_number(j, "passed"),
+				     .tally.count[OUTCOME_FAILED] = account_number(j, "failed"),
+				     .ms = (int64_t)account_number(j, "ms"),
+				     .matched = account_flag(j, "matched"),
+				     .has_suite = account_flag(j, "has_suite"),
+.folded = account_flag(j, "folded"),
+.suite_tried = account_flag(j, "suite_tried")};
 	if (!name || result == TEST_RESULTS || !load_finds(&test->finds, json_object_get(j, "finds")) ||
 	    (is_ranked && !test->finds.n)) {
 		test_record_clear(test);
@@ -106,9 +97,7 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 		return false;
 	}
 	test->result = result;
-	test->listed = listed = listing_add_name(l, name);
-	if (flag(j, "has_suite")) /* the report asks only whether there is a command */
-		strvec_add(&listed->suite, "");
+	test->listed = listing_add_name(l, name);
 	load_text(&test->reason, json_object_get(j, "reason"));
 	load_text(&test->notes, json_object_get(j, "notes"));
 	free(name);

@@ -1,42 +1,26 @@
 #include "search/flaky/test_record.h"
 
-#include "base/mem.h"
 #include "base/printable.h"
-#include "base/remove_tree.h"
-#include "run/result/symptom/symptom.h"
 #include "run/result.h"
+#include "run/result/symptom/symptom.h"
+#include "search/flaky/account.h"
 
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* ---- finds ---- */
 
 bool find_fails_command(struct find *find)
 {
 	return finds_failures(&(struct finds){.v = &find, .n = 1}) > 0;
 }
 
-static uint64_t number(const json_t *account, const char *name)
-{
-	return (uint64_t)json_integer_value(json_object_get(account, name));
-}
-
-static bool flag(const json_t *account, const char *name)
-{
-	return json_is_true(json_object_get(account, name));
-}
-
-static const char *text(const json_t *account, const char *name)
-{
-	const char *value = json_string_value(json_object_get(account, name));
-
-	return value ? value : "";
-}
-
 static bool accepted_alike(const struct find *a, const struct find *b)
 {
 	if (a->pin || b->pin)
 		return a->pin && b->pin && !strcmp(a->pin, b->pin);
-	return a->tolerated && b->tolerated && a->stall_ns <= b->stall_ns && !strcmp(a->text, b->text);
+	return a->tolerated && b->tolerated && !a->stall_ns == !b->stall_ns && a->stall_ns <= b->stall_ns &&
+	       (!a->stall_ns || !strcmp(a->text, b->text));
 }
 
 static bool lacks_cause(const struct find *find)
@@ -53,82 +37,66 @@ static bool failed_alike(const struct find *a, const struct find *b)
 	return !strcmp(a->text, b->text);
 }
 
-/* The find takes the place of one that an earlier hunt could not explain. */
-static bool replaces_unexplained(struct test_record *test, size_t earlier_finds, struct find *find)
+uint64_t test_record_drop_unisolated(struct test_record *test)
 {
-	for (size_t i = 0; i < earlier_finds; i++) {
-		struct find *earlier = test->finds.v[i];
-		size_t users = 0;
+	uint64_t count = 0;
 
-		if (!find->shrunk || !lacks_cause(earlier) || !failed_alike(earlier, find))
+	for (size_t i = 0; test->unisolated && i < test->finds.n; i++) {
+		if (test->finds.v[i] != test->unisolated)
 			continue;
-		for (size_t k = 0; earlier->dir && k < test->finds.n; k++)
-			users += test->finds.v[k]->dir && !strcmp(test->finds.v[k]->dir, earlier->dir);
-		if (users == 1)
-			remove_tree_at(AT_FDCWD, earlier->dir);
-		find->count += earlier->count;
-		find_free(earlier);
-		test->finds.v[i] = find;
-		return true;
+		count = test->unisolated->count;
+		test->finds.v[i] = test->finds.v[--test->finds.n];
+		find_free(test->unisolated);
+		test->unisolated = NULL;
 	}
-	return false;
+	return count;
 }
 
-/* The budget has ended before the second chance of an unexplained find was shrunk. */
-static bool adds_nothing(const struct find *earlier, const struct find *find)
+/* Each round finds an accepted or unexplained failure again. A shrunk run of the latter may have its cause. */
+void test_record_add_find(struct test_record *test, struct find *find)
 {
-	return !find->shrunk && lacks_cause(earlier) && failed_alike(earlier, find);
-}
-
-/* Each round finds an accepted or unexplained failure again. One run directory of it is enough. */
-static bool repeats_known(struct test_record *test, struct find *find)
-{
+	test->matched |= find->matched;
+	if (find_fails_command(find) && verdict_status(find->cls) == STATUS_FAIL)
+		find->count += test_record_drop_unisolated(test);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
+		const bool retried = lacks_cause(earlier) && failed_alike(earlier, find);
 
-		if (!accepted_alike(earlier, find) && !adds_nothing(earlier, find))
+		if (!retried && !accepted_alike(earlier, find))
 			continue;
-		earlier->count += find->count;
-		return true;
+		earlier->count = find->count += earlier->count;
+		test->finds.v[i] = retried && find->shrunk ? find : earlier;
+		find_free(test->finds.v[i] == find ? earlier : find);
+		return;
 	}
+	finds_append(&test->finds, find);
+}
+
+bool test_record_has_tolerated(const struct test_record *test)
+{
+	for (size_t i = 0; i < test->finds.n; i++)
+		if (test->finds.v[i]->tolerated && test->finds.v[i]->stall_ns)
+			return true;
 	return false;
 }
 
-/* A run with several symptoms can be the directory of several finds. */
-static bool shares_dir(const json_t *finds, const json_t *find)
-{
-	size_t n = 0;
+/* ---- runs ---- */
 
-	for (size_t i = 0; i < json_array_size(finds); i++)
-		n += !strcmp(text(json_array_get(finds, i), "dir"), text(find, "dir"));
-	return n > 1;
+void test_record_count(struct test_record *test, enum outcome outcome, uint64_t runs)
+{
+	test->tally.done += runs;
+	test->tally.count[outcome] += runs;
+	if (outcome == OUTCOME_PASSED || outcome == OUTCOME_FAILED)
+		test->tally.decided += runs;
 }
 
-static void add_find(struct test_record *test, size_t earlier_finds, const json_t *finds, const json_t *j)
+static void set_line(struct buf *line, const char *text)
 {
-	struct find *find = find_from_json(j);
-
-	if (!find)
-		return;
-	find->matched = flag(j, "matched");
-	if (find->dir) {
-		char *dir = xasprintf("%s%s%s", test->listed->dir, *test->listed->dir ? "/" : "", find->dir);
-
-		find_set_dir(find, dir);
-		free(dir);
-	}
-	if (!find->count || repeats_known(test, find)) {
-		if (find->count && find->dir && !shares_dir(finds, j))
-			remove_tree_at(AT_FDCWD, find->dir);
-		find_free(find);
-		return;
-	}
-	test->matched |= find->matched;
-	if (!replaces_unexplained(test, earlier_finds, find))
-		finds_append(&test->finds, find);
+	buf_reset(line);
+	buf_adds(line, text);
 }
 
-static void add_notes(struct buf *notes, const char *kind, const char *lines)
+static void add_lines(struct buf *notes, const char *kind, const char *lines)
 {
 	for (size_t n; *lines; lines += n + (lines[n] == '\n')) {
 		n = strcspn(lines, "\n");
@@ -138,65 +106,171 @@ static void add_notes(struct buf *notes, const char *kind, const char *lines)
 	}
 }
 
-/* An unknown syscall, a timeout and a nondeterministic run are finds too, but no failures of the test. */
-static bool has_failure(const struct test_record *test)
+void test_record_add_notes(struct test_record *test, const json_t *account)
 {
-	for (size_t i = 0; i < test->finds.n; i++)
-		if (find_fails_command(test->finds.v[i]) && verdict_status(test->finds.v[i]->cls) == STATUS_FAIL)
-			return true;
-	return false;
-}
-
-static bool has_known(const struct test_record *test)
-{
-	for (size_t i = 0; i < test->finds.n; i++)
-		if (test->finds.v[i]->pin)
-			return true;
-	return false;
-}
-
-bool test_record_has_tolerated(const struct test_record *test)
-{
-	for (size_t i = 0; i < test->finds.n; i++)
-		if (test->finds.v[i]->tolerated)
-			return true;
-	return false;
-}
-
-/* The command that should run this test alone has run none. */
-static bool was_missed(const struct test_record *test, const json_t *account)
-{
-	return flag(account, "no_test") && !test->listed->may_be_left_out;
-}
-
-static enum test_result result_of(const struct test_record *test, const json_t *account)
-{
-	if (has_failure(test))
-		return test->passed || flag(account, "other_seed_passed") ? TEST_FLAKY : TEST_ALWAYS_FAILS;
-	if (*text(account, "error") || finds_failures(&test->finds) || was_missed(test, account))
-		return TEST_CANNOT_RUN;
-	if (has_known(test))
-		return TEST_KNOWN;
-	if (test_record_has_tolerated(test))
-		return TEST_SLOW;
-	if (flag(account, "skipped") && test->hunts == 1)
-		return TEST_SKIPPED;
-	if (test->runs && !test->passed && !test->matched)
-		return TEST_CANNOT_RUN;
-	/* The first run of a hunt searches nothing. */
-	if (number(account, "runs") + number(account, "other_seeds") > 1 || test->matched)
-		return TEST_PASSED;
-	return test->result == TEST_PASSED ? TEST_PASSED : TEST_NOT_REACHED;
+	buf_reset(&test->notes);
+	add_lines(&test->notes, "warning", account_text(account, "warnings"));
+	add_lines(&test->notes, "hint", account_text(account, "hints"));
+	set_line(&test->likely, account_text(account, "likely"));
+	test->needs_host = account_flag(account, "needs_host");
 }
 
 static void take_costs(struct test_record *test, const json_t *account, int64_t runs)
 {
 	enum { CHEAPER_AT_MOST = 10 }; /* several jobs overlap the opening runs with the others */
-	const int64_t all_us = (int64_t)number(account, "search_ms") * 1000, later = runs - TEST_OPENING_RUNS;
+	const int64_t all_us = (int64_t)account_number(account, "search_ms") * 1000, later = runs - TEST_OPENING_RUNS;
 
-	test->opening_us = MIN((int64_t)number(account, "opening_ms") * 1000, all_us);
+	test->opening_us = MIN((int64_t)account_number(account, "opening_ms") * 1000, all_us);
 	test->run_us = later > 0 ? (all_us - test->opening_us) / later : all_us / runs;
 	test->run_us = MAX(test->run_us, all_us / runs / CHEAPER_AT_MOST + 1);
+}
+
+static void count_hunt(struct test_record *test, const json_t *account)
+{
+	const uint64_t other_seeds = account_number(account, "other_seeds");
+	const uint64_t runs = account_number(account, "runs") + other_seeds;
+	const uint64_t passed = account_number(account, "passed") + account_flag(account, "other_seed_passed");
+	const uint64_t failed = account_number(account, "failed") + other_seeds - account_flag(account, "other_seed_passed");
+
+	test_record_count(test, OUTCOME_PASSED, passed);
+	test_record_count(test, OUTCOME_FAILED, failed);
+	test_record_count(test, OUTCOME_UNDECIDED, runs - passed - failed);
+	test->passed_alone += passed;
+	test->failed_alone += failed;
+	test->passed_whole |= passed > 0;
+	test->searched |= runs > 1;
+	test->unhuntable = !passed;
+	if (!test->tally.decided)
+		set_line(&test->problem, account_text(account, "undecided"));
+	for (size_t i = 0; i < test->nsubtests; i++)
+		if (!test->subtests[i]->skips)
+			test_record_count(test->subtests[i], OUTCOME_PASSED, passed);
+}
+
+/* A test that cannot be selected, or that skips itself when it is alone, may still have results from its batch. */
+static void count_skip(struct test_record *test, const json_t *account)
+{
+	test->unhuntable = true;
+	if (test->tally.decided)
+		return;
+	test->skips++;
+	test_record_count(test, OUTCOME_UNDECIDED, 1);
+	if (account_flag(account, "no_test") && !test->listed->may_be_left_out)
+		set_line(&test->problem, "the runner lists it, but runs no test when it is selected by that name");
+}
+
+void test_record_add_hunt(struct test_record *test, const json_t *account)
+{
+	const uint64_t runs = account_number(account, "runs");
+
+	if (!test->hunts++)
+		test_record_add_notes(test, account);
+	if (account_flag(account, "skipped"))
+		count_skip(test, account);
+	else
+		count_hunt(test, account);
+	test->has_threads |= account_flag(account, "has_threads");
+	test->has_timers |= account_flag(account, "has_timers");
+	test->has_conflicts |= account_flag(account, "has_conflicts");
+	test->learns = account_number(account, "last_new_run") * 2 > runs;
+	if (runs) {
+		take_costs(test, account, (int64_t)runs);
+		test->abandoned_ms = 0;
+	}
+	set_line(&test->doubt, account_text(account, "doubt"));
+	if (*account_text(account, "error"))
+		set_line(&test->problem, account_text(account, "error"));
+}
+
+/* ---- the verdict ---- */
+
+/* Some runners name a subtest only when it fails. */
+bool test_record_has_passed(const struct test_record *test)
+{
+	return test->tally.count[OUTCOME_PASSED] || test->passed_alone || (test->parent && test->parent->passed_whole);
+}
+
+/* Isolation can replace or accept a find, so the status is computed from those that the test has now. */
+static enum exit_status status_of(const struct test_record *test)
+{
+	const bool searched = test->searched || test->matched || (test->parent && test->parent->searched);
+	struct tally tally = test->tally;
+
+	for (size_t i = 0; i < test->finds.n; i++) {
+		struct find *find = test->finds.v[i];
+
+		if (find_fails_command(find))
+			tally_worsen(&tally, verdict_status(find->cls) == STATUS_FAIL ? STATUS_FAIL : STATUS_UNKNOWN);
+		else if (find->pin && !test_record_has_passed(test))
+			tally_worsen(&tally, STATUS_FAIL);
+	}
+	if (!searched || test->problem.len || test->abandoned_ms)
+		tally_worsen(&tally, STATUS_UNKNOWN);
+	return tally_status(&tally);
+}
+
+static enum test_result name_failure(struct test_record *test)
+{
+	if (test->passed_in_order && test->failed_alone > 1 && !test->passed_alone)
+		return TEST_DEPENDS;
+	if (test_record_has_passed(test))
+		return TEST_FLAKY;
+	buf_add(&test->reason, test->likely.data, test->likely.len);
+	if (!test->reason.len && !finds_failures(&test->finds))
+		buf_adds(&test->reason, "it never passed, so -known does not accept its failure");
+	return test->needs_host ? TEST_CANNOT_RUN : TEST_ALWAYS_FAILS;
+}
+
+static enum test_result name_doubt(struct test_record *test)
+{
+	buf_add(&test->reason, test->problem.data, test->problem.len);
+	if (test->problem.len || finds_failures(&test->finds))
+		return TEST_CANNOT_RUN;
+	if (test->abandoned_ms)
+		buf_addf(&test->reason, "a run was abandoned after %.1fs, to leave time for the other tests; raise -for",
+			 (double)test->abandoned_ms / 1000);
+	else if (test->skips && !test->tally.decided)
+		return TEST_SKIPPED;
+	else if (test->tally.count[OUTCOME_PASSED])
+		buf_adds(&test->reason, "it passed a plain run, and got no other");
+	return TEST_NOT_REACHED;
+}
+
+static enum test_result name_pass(struct test_record *test)
+{
+	enum test_result result = TEST_PASSED;
+
+	for (size_t i = 0; i < test->finds.n; i++) {
+		if (test->finds.v[i]->pin)
+			return TEST_KNOWN;
+		if (test->finds.v[i]->tolerated)
+			result = test_record_has_tolerated(test) ? TEST_SLOW : TEST_RARE_DATE;
+	}
+	if (result == TEST_PASSED)
+		buf_add(&test->reason, test->doubt.data, test->doubt.len);
+	return result;
+}
+
+void test_record_settle(struct test_record *test)
+{
+	const enum exit_status status = status_of(test);
+
+	buf_reset(&test->reason);
+	if (status == STATUS_FAIL)
+		test->result = name_failure(test);
+	else
+		test->result = status == STATUS_PASS ? name_pass(test) : name_doubt(test);
+}
+
+bool test_record_is_open(const struct test_record *test)
+{
+	return test->result >= TEST_NOT_REACHED && test->result != TEST_SKIPPED;
+}
+
+/* A tick also delays its thread. */
+static bool may_be_race(const struct test_record *test, const struct find *find)
+{
+	return test->has_threads && !test->failed_alone && find->causes.n == 1 && !strcmp(find->causes.v[0].kind, "tick");
 }
 
 /* Shrinking may fail to replace a random schedule by switches. Another failing run is another chance. */
@@ -204,71 +278,27 @@ static bool needs_cause(const struct test_record *test)
 {
 	enum { HUNTS_MAX = 3 };
 
-	for (size_t i = 0; i < test->finds.n; i++)
-		if (find_fails_command(test->finds.v[i]) && !lacks_cause(test->finds.v[i]))
+	for (size_t i = 0; i < test->finds.n; i++) {
+		struct find *find = test->finds.v[i];
+
+		if (find_fails_command(find) && !lacks_cause(find) && find != test->unisolated && !may_be_race(test, find))
 			return false;
+	}
 	return test->result == TEST_FLAKY && test->hunts < HUNTS_MAX;
 }
 
-void test_record_add_hunt(struct test_record *test, const json_t *account)
+bool test_record_wants_hunt(const struct test_record *test)
 {
-	const json_t *finds = json_object_get(account, "finds");
-	const uint64_t runs = number(account, "runs"), other_seeds = number(account, "other_seeds");
-	const bool other_seed_passed = flag(account, "other_seed_passed");
-	const size_t earlier_finds = test->finds.n;
-
-	if (!test->hunts++) {
-		add_notes(&test->notes, "warning", text(account, "warnings"));
-		add_notes(&test->notes, "hint", text(account, "hints"));
-	}
-	test->runs += runs + other_seeds;
-	test->passed += number(account, "passed") + other_seed_passed;
-	test->failed += number(account, "failed") + other_seeds - other_seed_passed;
-	test->has_threads |= flag(account, "has_threads");
-	test->has_timers |= flag(account, "has_timers");
-	test->learns = number(account, "last_new_run") * 2 > runs;
-	test->has_conflicts |= flag(account, "has_conflicts");
-	if (runs)
-		take_costs(test, account, (int64_t)runs);
-	for (size_t i = 0; i < json_array_size(finds); i++)
-		add_find(test, earlier_finds, finds, json_array_get(finds, i));
-	test->result = result_of(test, account);
-	test->finished = !test->passed || (test->result != TEST_PASSED && test->result != TEST_KNOWN &&
-					   test->result != TEST_SLOW && test->result != TEST_NOT_REACHED);
-	test->finished &= !needs_cause(test);
-	/* Only an abandoned first run is repeated with the same seed. Any other may have been a hang. */
-	if (test->finished || !test->abandoned_ms || test->hunts == 1 || *text(account, "doubt"))
-		buf_reset(&test->reason);
-	if (*text(account, "error"))
-		buf_adds(&test->reason, text(account, "error"));
-	else if (was_missed(test, account))
-		buf_adds(&test->reason, "the runner lists it, but runs no test when it is selected by that name");
-	else if (test->result == TEST_CANNOT_RUN)
-		buf_adds(&test->reason, text(account, "undecided"));
-	else if (test->result == TEST_PASSED && *text(account, "doubt"))
-		buf_adds(&test->reason, text(account, "doubt"));
-}
-
-void test_record_add_suite_run(struct test_record *test, const json_t *account)
-{
-	test->suite_tried = number(account, "runs") > 0;
-	if (flag(account, "matched"))
-		test->result = TEST_DEPENDS;
-}
-
-void test_record_add_abandoned_run(struct test_record *test, int64_t ms)
-{
-	test->abandoned_ms = ms;
-	if (test->finished)
-		return;
-	buf_reset(&test->reason);
-	buf_addf(&test->reason, "a run was abandoned after %.1fs, to leave time for the other tests; raise -for",
-		 (double)ms / 1000);
+	return !test->unhuntable && test->suspicion < SUSPICION_STUCK && (test_record_is_open(test) || needs_cause(test));
 }
 
 void test_record_clear(struct test_record *test)
 {
 	finds_clear(&test->finds);
 	buf_clear(&test->reason);
+	buf_clear(&test->problem);
+	buf_clear(&test->likely);
+	buf_clear(&test->doubt);
 	buf_clear(&test->notes);
+	free(test->subtests);
 }

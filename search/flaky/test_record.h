@@ -1,7 +1,8 @@
-/* What the hunts of one test have shown so far. */
+/* What the runs of one test have shown so far. */
 #ifndef FLAKY_TEST_RECORD_H
 #define FLAKY_TEST_RECORD_H
 
+#include "engine/trial/tally.h"
 #include "search/flaky/runners/listing.h"
 #include "search/hunt/finds.h"
 
@@ -12,8 +13,9 @@ enum test_result {
 	TEST_DEPENDS, /* it fails alone, and passes after the other tests of its suite */
 	TEST_CANNOT_RUN,
 	TEST_NOT_REACHED,
-	TEST_SLOW,  /* it has failed only with stalls beyond -max-stall */
-	TEST_KNOWN, /* it has failed only in ways that -known accepts */
+	TEST_SLOW,      /* it has failed only with stalls beyond -max-stall */
+	TEST_RARE_DATE, /* it has failed only at the instant of midnight, or from some late date on */
+	TEST_KNOWN,     /* it has failed only in ways that -known accepts */
 	TEST_SKIPPED,
 	TEST_PASSED,
 	TEST_RESULTS,
@@ -22,37 +24,86 @@ enum test_result {
 /* Each hunt begins with the plain run and a thread profile, which can cost as much as dozens of other runs. */
 enum { TEST_OPENING_RUNS = 2 };
 
+/* Why a test is to be isolated. A later one replaces an earlier one. */
+enum suspicion {
+	SUSPICION_NONE,
+	SUSPICION_ODD_CLOCK, /* it has failed under a clock that a healthy machine may never have */
+	SUSPICION_STUCK,     /* a run was abandoned in it */
+	SUSPICION_FAILED,
+};
+
 struct test_record {
 	const struct listed_test *listed;
+	struct batch *batch; /* NULL: it is only hunted */
+	struct test_record *parent, **subtests;
+	size_t nsubtests;
+	bool is_group; /* it stands for several tests, and is reported only for a failure that none of them has */
+	bool folded;   /* it has the result of its worst subtest, and only -json lists it */
+
+	/* test_record_settle() derives these from the evidence. */
 	enum test_result result;
-	struct finds finds; /* their directories are valid where the command started */
-	struct buf reason;  /* one line: why it cannot run, or what -strict objects to */
-	struct buf notes;   /* printable, indented lines: the warnings and hints of its first run */
-	uint64_t hunts, runs, passed, failed;
-	int64_t ms;       /* that its hunts have taken */
-	bool finished;    /* further hunts would add nothing */
-	bool matched;     /* a run printed what -until-output looks for */
-	bool suite_tried; /* it has been run among the other tests */
+	struct buf reason; /* one line: why it cannot run or always fails, or what -strict objects to */
+
+	/* The evidence. */
+	struct tally tally;      /* only its counts are kept up to date */
+	struct finds finds;      /* their directories are valid where the command started */
+	struct find *unisolated; /* the one of them that has other tests in its run, and no cause; or NULL */
+	struct buf problem;      /* why it cannot run */
+	struct buf likely;       /* the likely reason of its failure; see likely_reason.h */
+	struct buf doubt;        /* what -strict objects to */
+	struct buf notes;        /* printable, indented lines: the warnings and hints of its first run */
+	uint64_t hunts, skips;
+	uint64_t passed_alone, failed_alone;
+	bool passed_in_order; /* among the other tests, in the runner's order */
+	bool passed_whole;    /* with all its subtests */
+	bool searched;        /* it has had a run other than the plain one */
+	bool needs_host;      /* `likely` names a server of the host */
+	bool matched;         /* a run printed what -until-output looks for */
+	bool has_suite;       /* it can be run among other tests, */
+	bool suite_tried;     /* and has been */
+	bool pollutes;        /* another test fails after it */
+	int64_t abandoned_ms; /* how long a run had lasted that is yet to be repeated; 0: there is none */
+
+	enum suspicion suspicion;
+	const struct pass *suspect_in;
+	unsigned isolations;
 
 	/* What decides its share of the budget. */
+	bool unhuntable;    /* no run of its last hunt has passed */
+	bool leaves_passes; /* it ends or delays the runs of its batch, or they do not report it */
+	bool failed_before; /* by -failed or the corpus */
 	bool has_threads, has_timers;
-	bool has_conflicts;   /* between accesses of its own code */
-	bool learns;          /* the second half of its last hunt showed a new behaviour */
-	int64_t run_us;       /* the wall-clock time of one run, after the opening ones */
-	int64_t opening_us;   /* and that of those together */
-	int64_t abandoned_ms; /* the patience that a run of it has exceeded last (test_hunt.h); 0: none has */
+	bool has_conflicts;                     /* between accesses of its own code */
+	bool learns;                            /* the second half of its last hunt showed a new behaviour */
+	uint64_t passes;                        /* that have reported it */
+	uint64_t earlier_passes, earlier_hunts; /* by the corpus */
+	int64_t ms;                             /* that its runs have taken */
+	int64_t run_us;                         /* the wall-clock time of one run of a hunt, after the opening ones */
+	int64_t opening_us;                     /* and that of those together */
+	int64_t credit_us;                      /* what rounds have given it, and no hunt has used */
 };
 
 /* Whether the find fails a hunt, and so this command. */
 bool find_fails_command(struct find *find);
 /* Whether it has a find that needs a stall beyond -max-stall. */
 bool test_record_has_tolerated(const struct test_record *test);
-/* Adds the account of a hunt (test_hunt.h). */
+bool test_record_has_passed(const struct test_record *test);
+/* Whether further runs could change its result. */
+bool test_record_is_open(const struct test_record *test);
+/* Whether a further hunt could change its result, or explain its failure. */
+bool test_record_wants_hunt(const struct test_record *test);
+
+void test_record_count(struct test_record *test, enum outcome outcome, uint64_t runs);
+/* Takes over the find. It may become one with an earlier find, and replaces test->unisolated if it is a failure. */
+void test_record_add_find(struct test_record *test, struct find *find);
+/* Frees test->unisolated. Returns the number of its runs. */
+uint64_t test_record_drop_unisolated(struct test_record *test);
+/* Takes "warnings", "hints", "likely" and "needs_host" from the account of a plain run. */
+void test_record_add_notes(struct test_record *test, const json_t *account);
+/* Adds the account of a hunt (test_hunt.h), without its finds. */
 void test_record_add_hunt(struct test_record *test, const json_t *account);
-/* Adds the account of the run in which the test was one of its suite. */
-void test_record_add_suite_run(struct test_record *test, const json_t *account);
-/* A run has taken longer than this, and has no result. */
-void test_record_add_abandoned_run(struct test_record *test, int64_t ms);
+/* Sets the result and the reason. */
+void test_record_settle(struct test_record *test);
 void test_record_clear(struct test_record *test);
 
 #endif

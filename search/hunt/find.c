@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
+#include "engine/report/recorded_failure.h"
 #include "engine/report/text/find_text.h"
 #include "run/result.h"
 #include "engine/threads/race.h"
@@ -330,6 +331,8 @@ bool find_differs(const struct find *earlier, const struct find *later)
 {
 	const struct cause *proved = find_proved_cause(earlier);
 
+	if (!recorded_failure_has_assertion(earlier->pin_failure, later->symptom))
+		return true;
 	/* A stall also shows what a shorter preemption does, but a failure without one must not hide behind it. */
 	if (earlier->stall_ns)
 		return !later->stall_ns || (earlier->tolerated && !later->tolerated);

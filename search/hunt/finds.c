@@ -140,6 +140,8 @@ static int read_pin(struct finds *f, const char *path, const char *test, struct 
 		rc = err_set(e, 0, "%s: the pinned run did not fail, so there is nothing to accept", path);
 	if (rc == 0 && check_remedies(&s.rec.causes, &s.o.cfg, e) < 0)
 		rc = err_wrap(e, "%s", path);
+	if (!test) /* to a hunt of a whole program, all failures of one test are one symptom */
+		json_object_del(s.failure, "assertion");
 	if (rc == 0 && !is_of_other_test(&s, test))
 		finds_append(f, take_pin(&s, path));
 	subject_clear(&s);

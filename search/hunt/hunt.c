@@ -95,19 +95,17 @@ static void add_test_name(struct buf *path, const char *test)
 			buf_addc(path, '-');
 }
 
-/* The finds of earlier hunts with the same seed stay. The caller frees the result. */
-static char *unused_path(const struct hunt *h, uint64_t run)
+char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t run)
 {
 	struct buf first = {0};
 	char *path;
 
 	buf_adds(&first, RUNDIR_PARENT "/hunt");
-	if (h->o->run.cfg.test)
-		add_test_name(&first, h->o->run.cfg.test);
-	/* The tests of such a file have one seed and may be hunted at once, so their whole names must count. */
-	if (h->o->shares_loading)
-		buf_addf(&first, "-%08" PRIx32, (uint32_t)mix_text(0, h->o->run.cfg.test));
-	buf_addf(&first, "-%" PRIu64 "-%" PRIu64, h->seed, run);
+	if (test)
+		add_test_name(&first, test);
+	if (tag)
+		buf_addf(&first, "-%08" PRIx32, tag);
+	buf_addf(&first, "-%" PRIu64 "-%" PRIu64, seed, run);
 	path = xstrdup(first.data);
 	for (unsigned n = 2; !access(path, F_OK); n++) {
 		free(path);
@@ -115,6 +113,14 @@ static char *unused_path(const struct hunt *h, uint64_t run)
 	}
 	buf_clear(&first);
 	return path;
+}
+
+/* Tests that share their loading have one seed and may be hunted at once, so their whole names must count. */
+static char *unused_path(const struct hunt *h, uint64_t run)
+{
+	const char *test = h->o->run.cfg.test;
+
+	return hunt_unused_path(test, h->o->shares_loading ? (uint32_t)mix_text(0, test) : 0, h->seed, run);
 }
 
 /* A hunt's runs have plans, in which the supervisor cannot tell the faults of -fault from the others. */

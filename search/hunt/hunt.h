@@ -31,6 +31,7 @@ struct hunt_options {
 	uint64_t shrink_runs;   /* for each find; 0: no shrinking */
 	int64_t max_stall_ns;   /* a find that needs a longer stall does not fail the command; 0: no stalls */
 	bool skips_long_stalls; /* timeouts beyond that limit are not tried */
+	int64_t series_s;       /* the time of a series of hunts of this program, which pays for profiles; or 0 */
 	unsigned feedback;
 	const char *corpus; /* NULL: none */
 	const char *known;  /* a directory of pin files; NULL: none */
@@ -45,5 +46,7 @@ struct hunt_options {
 
 /* Returns the command's exit status. Does not return if a signal ended the hunt. */
 int hunt_run(struct hunt_options *o);
+/* A name for a run directory that leaves earlier finds alone. `test` may be NULL, and `tag` 0. The caller frees it. */
+char *hunt_unused_path(const char *test, uint32_t tag, uint64_t seed, uint64_t run);
 
 #endif

@@ -22,7 +22,7 @@ static double allowance(const struct profile_budget *b, const struct run_options
 	const double by_runs = o->max_runs ? (double)b->run_cost / (double)b->runs * (double)o->max_runs / 4 : INFINITY;
 	const double by_time = o->for_s ? (double)o->for_s * (double)o->jobs * STOPS_PER_S / 5 : INFINITY;
 
-	return fmax(fmin(by_runs, by_time), USEFUL_STOPS);
+	return fmax(fmin(by_runs, by_time), fmax((double)b->series_s * STOPS_PER_S / 5, USEFUL_STOPS));
 }
 
 uint64_t profile_budget_grant(struct profile_budget *b, const struct run_options *o, uint64_t run, uint64_t wanted)

@@ -10,6 +10,7 @@
 struct profile_budget {
 	uint64_t runs, run_cost; /* so far, without the profiles */
 	uint64_t spent;          /* on profiles; one that is under way counts with its whole grant */
+	int64_t series_s;        /* as in struct hunt_options */
 };
 
 void profile_budget_add_run(struct profile_budget *b, uint64_t syscalls);

@@ -45,6 +45,7 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 		(struct hunt_context){.options = &o->run, .feedback = o->feedback, .max_stall_ns = o->max_stall_ns};
 	if (o->feedback && !(o->feedback & FEEDBACK_OBSERVED)) /* it names only signals that no longer exist */
 		s->context.feedback = FEEDBACK_OBSERVED;
+	s->context.profiles.series_s = o->series_s;
 	s->context.skips_long_stalls = o->skips_long_stalls;
 	rng_init(&s->context.rng, seed, "hunt");
 	s->seed = s->next_seed = seed;

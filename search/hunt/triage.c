@@ -193,9 +193,22 @@ static bool exceeds_max_stall(const struct triage *tr, const struct trial *t)
 	return recipe_stall_ns(t->user) > tr->o->max_stall_ns && verdict_status(t->res.cls) == STATUS_FAIL;
 }
 
+static bool has_pinned_assertion(const struct trial *t, const struct find *find)
+{
+	json_t *symptoms = symptoms_parse(&t->res.symptoms);
+	bool has = !json_array_size(symptoms);
+
+	for (size_t i = 0; i < json_array_size(symptoms); i++)
+		has |= recorded_failure_has_assertion(find->pin_failure, json_array_get(symptoms, i));
+	json_decref(symptoms);
+	return has;
+}
+
 /* Whether the run can have failed for the find's cause. */
 static bool fits(struct trial *t, const struct find *find)
 {
+	if (find->pin && !has_pinned_assertion(t, find))
+		return false;
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
 		return false;
 	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))
@@ -477,6 +490,18 @@ static bool tolerate(const struct exam *x, struct find *find)
 	return !fails;
 }
 
+/* A group has the words of its first run, in which another assertion of the test may have failed. */
+static void take_own_symptom(struct find *find, const struct failure_group *group, const struct trial *t)
+{
+	struct groups own = {0};
+
+	groups_add(&own, t->run, &t->res);
+	for (size_t i = 0; i < own.n; i++)
+		if (!strcmp(groups_key(&own.v[i]), groups_key(group)))
+			find_set_symptom(find, &own.v[i]);
+	groups_clear(&own);
+}
+
 /* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
 static struct find *find_by_shrinking(struct exam *x, size_t group, size_t position)
 {
@@ -484,6 +509,8 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	struct find *fresh = find_new(&tr->finds.groups.v[group], x->t, x->t->dir ? x->t->dir : "the run directory");
 	struct find *alike;
 
+	if (tr->o->run.cfg.test)
+		take_own_symptom(fresh, &tr->finds.groups.v[group], x->t);
 	find_add_group(fresh, group);
 	note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);

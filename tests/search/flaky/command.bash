@@ -24,7 +24,8 @@ results() {
 }
 
 answers 0 'another program' '^1 test: 1 passed' "${flaky[@]}" -runs 2 ./suite healthy
-answers 129 'a scenario' "'-c' does not apply" simrun flaky -c simrun.json ./ctest
+echo '{"duration": "1s"}' >simrun.json
+answers 129 'a scenario with its own end' 'the tests are the workload here' simrun flaky -c simrun.json ./ctest
 answers 125 'a missing -known' '-known: cannot read' simrun flaky -known nowhere ./ctest healthy
 answers 2 'no test' 'the command selects no test' simrun flaky ./ctest
 answers 0 'a healthy test' '^1 test: 1 passed, 0 flaky; 6 runs' "${flaky[@]}" -runs 6 ./ctest healthy
@@ -104,6 +105,11 @@ answers 2 '-until-output without a match' 'printed a line that matches' \
 	"${flaky[@]}" -runs 2 -until-output never ./ctest healthy
 exits 1 '-until-fail' "${flaky[@]}" -runs 2 -until-fail ./ctest wrong-1 wrong-2
 equal 'it stops at the first test' "$(results)" 'wrong-1:always-fails wrong-2:not-reached'
+
+for night in 1 2; do
+	exits 1 "night $night with a corpus" "${flaky[@]}" -runs 2 -until-fail -corpus "$work/corpus" ./ctest wrong-1 wrong-2
+done
+equal 'it begins with the test that was not reached' "$(results)" 'wrong-2:always-fails wrong-1:not-reached'
 
 answers 2 'the budget ends' '^tests that were not reached \(1\)' "${flaky[@]}" -for 1s -timeout 2s ./ctest endless healthy
 says 'the advice' 'raise -for or -j'

@@ -3,7 +3,7 @@
 #
 #   run.sh           the command's options, reports and statuses
 #   run.sh NAME...   the adapters go, cargo, pytest, unittest, node, ctest, googletest and maven; `loading` is a
-#                    short test of the snapshot that pytest's tests share
+#                    short test of the snapshot that pytest's tests share; `together` and `shop` are in passes.bash
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -221,6 +221,10 @@ adapter() { # NAME
 		have maven mvn && enter maven || return
 		suite maven 12 mvn -o test
 		filtered maven mvn -o test '-Dtest=SuiteTest#heal*'
+		;;
+	together | shop)
+		# shellcheck source=tests/search/flaky/passes.bash
+		. "$here/passes.bash"
 		;;
 	*) not_ok "$1" 'no such adapter' ;;
 	esac

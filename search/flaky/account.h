@@ -1,0 +1,42 @@
+/* The members of the JSON object in which a task (task.h) reports to the command. An absent one is 0, false or "". */
+#ifndef FLAKY_ACCOUNT_H
+#define FLAKY_ACCOUNT_H
+
+#include "base/buf.h"
+#include "base/mem.h"
+#include "run/config/json_text.h"
+
+static inline uint64_t account_number(const json_t *j, const char *name)
+{
+	return (uint64_t)MAX(json_integer_value(json_object_get(j, name)), (json_int_t)0);
+}
+
+static inline bool account_flag(const json_t *j, const char *name)
+{
+	return json_is_true(json_object_get(j, name));
+}
+
+static inline const char *account_text(const json_t *j, const char *name)
+{
+	const char *value = json_string_value(json_object_get(j, name));
+
+	return value ? value : "";
+}
+
+static inline void account_set_number(json_t *j, const char *name, uint64_t value)
+{
+	json_object_set_new(j, name, json_integer((json_int_t)value));
+}
+
+static inline void account_set_if(json_t *j, const char *name, bool holds)
+{
+	if (holds)
+		json_object_set_new(j, name, json_true());
+}
+
+static inline void account_set_text(json_t *j, const char *name, const struct buf *text)
+{
+	json_object_set_new(j, name, json_bytes(text->len ? text->data : "", text->len));
+}
+
+#endif

@@ -1,0 +1,248 @@
+#include "search/flaky/batch_run.h"
+
+#include "base/rng.h"
+#include "run/observed.h"
+#include "run/result.h"
+#include "search/flaky/account.h"
+#include "search/flaky/runners/runner.h"
+#include "search/flaky/runners/unit.h"
+#include "search/flaky/test_options.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	CHECK_MS = 1000,
+	LOADING_TIMEOUTS = 4, /* a runner may load for so long before its first test, or report only at its end */
+	TIMEOUT_MAX_S = 86400,
+};
+
+struct watch {
+	struct engine *en;
+	struct batch_run *run;
+	struct unit_command command;
+	struct strvec env, env_options;
+	const struct trial *trial; /* NULL once it has ended */
+	size_t events;             /* the starts and ends of tests so far */
+	int64_t changed_ms, checked_ms;
+	bool stopped;
+};
+
+/* The seed chooses the scheduling policy. The number of CPUs also decides how many tests run at once. */
+static void vary_schedule(const struct run_options *o, const struct pass *pass, struct run_config *cfg)
+{
+	static const unsigned counts[] = {1, 2, 3, 4, 4, 8};
+	struct rng rng;
+
+	rng_init(&rng, pass->number, "cpus");
+	if (pass->number > 2 && !INPUT_GIVEN(o, cpus) && (pass->batch->unit->flags & UNIT_PARALLEL))
+		cfg->cpus = counts[rng_below(&rng, ARRAY_LEN(counts))];
+}
+
+static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
+{
+	struct watch *w = ctx;
+	struct pass *pass = w->run->pass;
+	const struct run_options *o = w->en->o;
+	const int64_t timeouts = LOADING_TIMEOUTS + (int64_t)pass->batch->unit->n;
+
+	t->cfg.argv = w->command.argv.v;
+	t->cfg.env = (const char *const *)w->env.v;
+	t->cfg.env_options = (const char *const *)w->env_options.v;
+	t->cfg.seed = pass->seed;
+	t->cfg.until_output = NULL;
+	t->cfg.trace = MAX(t->cfg.trace, (enum trace_level)TRACE_EVENTS);
+	t->cfg.timeout_s = w->run->timeout_s ? w->run->timeout_s : MIN(MIN(o->cfg.timeout_s, (int64_t)TIMEOUT_MAX_S) * timeouts, (int64_t)TIMEOUT_MAX_S);
+	if (o->cfg.faults)
+		plan_copy_scope(&t->plan, &o->cfg.faults->plan);
+	trial_use_plan(t);
+	if (!pass->epoch_s)
+		pass->epoch_s = test_options_epoch(o, &t->cfg);
+	t->cfg.epoch_s = pass->epoch_s;
+	clock_vary(&pass->clock, o, pass->number, &t->cfg);
+	if (w->run->clock)
+		clock_copy(&t->cfg, w->run->clock);
+	vary_schedule(o, pass, &t->cfg);
+	w->trial = t;
+	return SOURCE_TRIAL;
+}
+
+static void read_results(const struct watch *w, bool ended, struct test_results *out)
+{
+	static const struct run_result unfinished = {.cls = CLASS_TIMEOUT};
+
+	*out = (struct test_results){0};
+	test_results_read(out, w->run->pass->batch->unit, &w->trial->cfg, ended ? &w->trial->res : &unfinished);
+}
+
+static void show(struct watch *w, struct trial *t)
+{
+	read_results(w, w->run->end == BATCH_ENDED, &w->run->results);
+	w->run->see(w->run, t);
+	test_results_clear(&w->run->results);
+	w->trial = NULL;
+}
+
+static void result(void *ctx, struct trial *t)
+{
+	struct watch *w = ctx;
+
+	w->run->end = BATCH_ENDED;
+	show(w, t);
+}
+
+static void release(void *ctx, struct trial *t)
+{
+	if (((struct watch *)ctx)->trial)
+		show(ctx, t);
+}
+
+static bool is_stuck(struct watch *w, int64_t now_ms)
+{
+	const int64_t timeout_ms = w->en->o->cfg.timeout_s * 1000;
+	const bool is_opaque = w->run->pass->batch->unit->runner == &any_runner;
+	struct test_results results;
+	size_t events = 0, running = 0;
+
+	if (w->run->timeout_s || now_ms - w->checked_ms < CHECK_MS)
+		return false;
+	read_results(w, false, &results);
+	for (size_t i = 0; i < results.n; i++) {
+		events += 1 + (results.v[i].state >= STATE_PASSED);
+		running += results.v[i].state == STATE_RUNNING;
+	}
+	test_results_clear(&results);
+	w->checked_ms = now_ms + 20 * (sweep_now_ms() - now_ms); /* the output may be long */
+	if (events != w->events)
+		w->changed_ms = now_ms;
+	w->events = events;
+	w->run->waited_ms = now_ms - w->changed_ms;
+	if (!running || is_opaque)
+		return w->run->waited_ms > LOADING_TIMEOUTS * timeout_ms;
+	return w->run->waited_ms > (w->run->patience_ms ? MIN(w->run->patience_ms, timeout_ms) : timeout_ms);
+}
+
+static void progress(void *ctx)
+{
+	struct watch *w = ctx;
+	const int64_t now_ms = sweep_now_ms();
+
+	if (!w->trial || *w->en->e.msg)
+		return;
+	if (is_stuck(w, now_ms))
+		w->run->end = BATCH_STUCK;
+	w->stopped = w->run->end == BATCH_STUCK || (w->run->deadline_ms && now_ms >= w->run->deadline_ms);
+	if (w->stopped)
+		err_set(&w->en->e, 0, "the run was abandoned");
+}
+
+static struct selection selection_of(const struct pass *pass)
+{
+	const struct test_unit *unit = pass->batch->unit;
+	const bool all = pass->unfiltered || (pass->tests.n == unit->n && !memcmp(pass->tests.v, unit->tests, unit->n * sizeof(void *)));
+
+	return (struct selection){.tests = all ? NULL : pass->tests.v,
+				  .n = all ? 0 : pass->tests.n,
+				  .shuffle = pass->shuffle,
+				  .serial = pass->serial,
+				  .unfiltered = pass->unfiltered};
+}
+
+void batch_run(struct engine *en, struct batch_run *run)
+{
+	const struct selection selection = selection_of(run->pass);
+	struct watch w = {.en = en, .run = run, .command = unit_command(run->pass->batch->unit, &selection)};
+
+	run->end = BATCH_CUT;
+	en->o->files.test_reports = run->pass->batch->unit->runner == &any_runner;
+	w.env = test_options_env(en->o, &w.command.env, &w.env_options);
+	w.changed_ms = w.checked_ms = sweep_now_ms();
+	if (json_is_string(en->o->cfg.switches)) /* "auto" would profile the user's command; hunts choose switches */
+		en->o->cfg.switches = NULL;
+	engine_run(en, &(struct source){.ctx = &w, .count = 1, .next = next, .result = result, .release = release, .progress = progress, .stores = true});
+	if (w.stopped)
+		engine_take_error(en, &(struct err){0});
+	unit_command_clear(&w.command);
+	strvec_clear(&w.env);
+	strvec_clear(&w.env_options);
+}
+
+void batch_run_close(struct engine *en, json_t *account)
+{
+	struct err e = {0};
+
+	if (engine_take_error(en, &e))
+		json_object_set_new(account, "error", json_bytes(e.msg, strlen(e.msg)));
+	engine_close(en);
+}
+
+/* ---- failures ---- */
+
+bool batch_run_blames(const struct batch_run *run, const struct trial *t, const struct test_outcome *outcome)
+{
+	if (outcome->state != STATE_RUNNING)
+		return outcome->state == STATE_FAILED;
+	for (const struct test_outcome *other = run->results.v; other < run->results.v + run->results.n; other++)
+		if (other != outcome && (other->state == STATE_RUNNING || (other->state == STATE_FAILED && other->overlapped && outcome->overlapped)))
+			return false;
+	return run->end == BATCH_ENDED && outcome_is_bad(&t->res);
+}
+
+void batch_run_store(struct trial *t, const char *name)
+{
+	uint64_t command = mix_text(0, name);
+
+	for (char **word = t->cfg.argv; *word; word++)
+		command = mix_text(command, *word);
+	if (!t->dir)
+		t->dir = hunt_unused_path(name, (uint32_t)command | 1, t->cfg.seed, t->index + 1);
+}
+
+/* Shrinking and pin files know only the run's own symptoms, whose names of tests may lack the file or the class. */
+static const struct failure_group *group_of(const struct groups *groups, const struct test_outcome *outcome)
+{
+	const struct failure_group *partial = NULL;
+
+	if (!outcome || !outcome->symptom)
+		return groups->n ? &groups->v[groups->n - 1] : NULL;
+	for (size_t i = 0; i < groups->n; i++) {
+		const char *name = symptom_member(groups->v[i].symptom, "test");
+		const size_t n = strlen(name), length = strlen(outcome->id);
+
+		if (!strcmp(name, outcome->id) || !strcmp(name, outcome->symptom->test))
+			return &groups->v[i];
+		if (n && n < length && !strcmp(outcome->id + length - n, name) && strchr(" .:/#", outcome->id[length - n - 1]))
+			partial = &groups->v[i];
+	}
+	return partial;
+}
+
+struct find *batch_run_find(struct trial *t, const struct test_outcome *outcome)
+{
+	struct groups groups = {0};
+	const struct failure_group *group;
+	struct find *find;
+
+	if (outcome_is_bad(&t->res))
+		groups_add(&groups, t->cfg.seed, &t->res);
+	group = group_of(&groups, outcome);
+	if (!group) {
+		struct run_result own = {.cls = CLASS_EXIT, .node = "driver"};
+
+		ENSURE(outcome && outcome->symptom);
+		symptoms_store(&own.symptoms, json_pack("[o]", symptom_json(outcome->symptom, NULL)));
+		groups_clear(&groups);
+		groups = (struct groups){0};
+		groups_add(&groups, t->cfg.seed, &own);
+		group = groups.v;
+		buf_clear(&own.symptoms);
+	}
+	find = find_new(group, t, t->dir ? t->dir : "");
+	find->count = 1;
+	if (!t->dir) {
+		free(find->dir);
+		find->dir = NULL;
+	}
+	groups_clear(&groups);
+	return find;
+}

@@ -1,0 +1,118 @@
+#include "search/flaky/history.h"
+
+#include "base/whole_file.h"
+#include "run/observed.h"
+#include "search/flaky/account.h"
+#include "search/flaky/results/junit_xml.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define TRIED_FILE "tests.json"
+
+enum { KEY_BYTES = 17, TRIES_MAX = 1 << 30 };
+
+/* A name need not be UTF-8. */
+static const char *key_of(const struct test_record *test, char key[KEY_BYTES])
+{
+	snprintf(key, KEY_BYTES, "%016" PRIx64, mix_text(0, test->listed->name));
+	return key;
+}
+
+static json_t *read_tries(const char *path)
+{
+	json_t *all = json_load_file(path, 0, NULL);
+
+	if (json_is_object(all))
+		return all;
+	json_decref(all);
+	return json_object();
+}
+
+void history_load(struct suite *s, const char *corpus)
+{
+	char *path = xasprintf("%s/" TRIED_FILE, corpus), key[KEY_BYTES];
+	json_t *all = read_tries(path);
+
+	for (size_t i = 0; i < s->n; i++) {
+		struct test_record *test = s->tests[i];
+		const json_t *tried = json_object_get(all, key_of(test, key));
+
+		test->earlier_passes = account_number(tried, "passes") % TRIES_MAX;
+		test->earlier_hunts = account_number(tried, "hunts") % TRIES_MAX;
+		test->failed_before |= account_flag(tried, "flaky");
+		if (test->batch)
+			test->batch->earlier_passes = MAX(test->batch->earlier_passes, test->earlier_passes);
+	}
+	json_decref(all);
+	free(path);
+}
+
+/* The file is read again, because other shards may have written it since. */
+int history_save(const struct suite *s, const char *corpus, struct err *e)
+{
+	char *path = xasprintf("%s/" TRIED_FILE, corpus), key[KEY_BYTES], *text;
+	json_t *all = read_tries(path);
+	int rc = 0;
+
+	for (size_t i = 0; i < s->n; i++) {
+		const struct test_record *test = s->tests[i];
+		const uint64_t passes = test->leaves_passes ? test->batch->passes : test->passes;
+		const uint64_t hunts = test->hunts + (test->abandoned_ms > 0);
+
+		if (!test->parent && !test->is_group && (passes || hunts))
+			json_object_set_new(all, key_of(test, key),
+				json_pack("{s:I,s:I,s:b}", "passes", (json_int_t)(test->earlier_passes + passes), "hunts",
+					  (json_int_t)(test->earlier_hunts + hunts), "flaky", test->result == TEST_FLAKY));
+	}
+	text = json_dumps(all, JSON_COMPACT);
+	if (whole_file_replace(AT_FDCWD, path, text, strlen(text)) < 0)
+		rc = err_set(e, errno, "cannot write '%s'", path);
+	json_decref(all);
+	free(text);
+	free(path);
+	return rc;
+}
+
+static void add_unlisted(struct failed_job *job, struct listing *l, const struct reported_test *test)
+{
+	char *name = xasprintf("%s%s%s", test->classname, *test->classname ? " " : "", test->name);
+
+	listing_add_problem(l, name, "-failed names it, but the command does not list exactly one such test");
+	test_list_add(&job->failed, l->v[l->n - 1]);
+	free(name);
+}
+
+int history_read_job(struct failed_job *job, struct listing *l, const char *path, struct err *e)
+{
+	struct reported_tests reported = {0};
+	struct test_list matches = {0};
+	struct map last_failure = {0}; /* by unit */
+	const int rc = junit_xml_read(&reported, path, e);
+
+	for (size_t i = 0; !rc && i < reported.n; i++)
+		test_list_add(&matches, junit_xml_match(l, &reported.v[i]));
+	for (size_t i = 0; i < matches.n; i++) {
+		if (reported.v[i].state != STATE_FAILED)
+			continue;
+		if (!matches.v[i]) {
+			add_unlisted(job, l, &reported.v[i]);
+			continue;
+		}
+		test_list_add(&job->failed, matches.v[i]);
+		map_put(&last_failure, (uintptr_t)matches.v[i]->unit, &reported.v[i]);
+	}
+	for (size_t i = 0; i < matches.n; i++) {
+		const struct listed_test *test = matches.v[i];
+		const struct reported_test *last = test && !test->problem ? map_get(&last_failure, (uintptr_t)test->unit) : NULL;
+
+		if (last && &reported.v[i] <= last && !test_list_has(&job->ran, test))
+			test_list_add(&job->ran, test);
+	}
+	map_clear(&last_failure);
+	free(matches.v);
+	reported_tests_clear(&reported);
+	return rc < 0 ? err_wrap(e, "-failed") : 0;
+}

@@ -1,0 +1,20 @@
+/* What earlier commands and CI jobs have tried, and what failed there. It decides which tests run first. */
+#ifndef FLAKY_HISTORY_H
+#define FLAKY_HISTORY_H
+
+#include "search/flaky/suite.h"
+
+/* Reads how often each test was tried from the directory of -corpus. A missing or damaged file counts as empty. */
+void history_load(struct suite *s, const char *corpus);
+/* Adds this command's tries. Returns 0, or -1 with *e. */
+int history_save(const struct suite *s, const char *corpus, struct err *e);
+
+struct failed_job {
+	struct test_list ran;    /* in that order, up to the last failure of each unit */
+	struct test_list failed; /* with an entry that has a problem for each that the listing lacks */
+};
+
+/* Reads the JUnit XML of -failed. The caller frees both lists. Returns 0, or -1 with *e. */
+int history_read_job(struct failed_job *job, struct listing *l, const char *path, struct err *e);
+
+#endif

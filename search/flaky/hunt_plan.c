@@ -1,0 +1,224 @@
+#include "search/flaky/hunt_plan.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	FIRST_RUNS = 5, /* the plain run, a thread profile, two runs that use it, and the first stall */
+	LATER_RUNS = 8, /* at least, because each hunt repeats the plain run and the profile */
+	PASS_SHARE = 3, /* of -runs */
+	PATIENCE_AT_LEAST_MS = 2000,
+	PATIENCE_RUNS = 10, /* a run may take this many times as long as usual */
+};
+
+/* Passes inject no fault, and do not stop at a line of output. */
+uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch)
+{
+	const struct run_options *run = &s->o->run;
+
+	if (!batch || run->cfg.until_output || options_ask_for_faults(run))
+		return 0;
+	if (!run->max_runs)
+		return UINT64_MAX;
+	if (batch_is_lone(s, batch))
+		return run->max_runs > FIRST_RUNS + LATER_RUNS ? run->max_runs / PASS_SHARE : 0;
+	return run->max_runs < 2 + HURRIED_RUNS ? run->max_runs : MAX(run->max_runs / PASS_SHARE, (uint64_t)2);
+}
+
+static uint64_t runs_left(const struct suite *s, const struct test_record *test)
+{
+	const uint64_t most = s->o->run.max_runs, passes = plan_passes_allowed(s, test->batch);
+	uint64_t taken = test->tally.done;
+
+	if (!most)
+		return UINT64_MAX;
+	if (passes && !test->leaves_passes && test_record_is_open(test))
+		taken += passes - MIN(test->batch->passes, passes);
+	return most - MIN(taken, most);
+}
+
+static bool is_huntable_whole(const struct test_record *test)
+{
+	for (size_t i = 0; i < test->nsubtests; i++)
+		if (test->subtests[i]->result < TEST_NOT_REACHED || test->subtests[i]->abandoned_ms)
+			return false;
+	return !test->unhuntable;
+}
+
+/* One hunt covers all subtests of a test, until one of them fails. */
+static bool may_hunt(const struct suite *s, const struct test_record *test)
+{
+	return test_record_wants_hunt(test) && runs_left(s, test) >= HURRIED_RUNS && is_huntable_whole(test) &&
+	       !(test->parent && is_huntable_whole(test->parent));
+}
+
+static bool needs_hunt(const struct suite *s, const struct test_record *test)
+{
+	return test->leaves_passes || test->failed_before || !plan_passes_allowed(s, test->batch) || batch_is_lone(s, test->batch);
+}
+
+/* Passes vary the random numbers and the clock of the other tests at less cost. */
+static bool deserves_hunt(const struct suite *s, const struct test_record *test)
+{
+	return test->has_threads || test->has_timers || test->finds.n || !s->o->run.for_s || needs_hunt(s, test);
+}
+
+static void add_hunt(struct tasks *out, const struct suite *s, struct test_record *test, uint64_t runs)
+{
+	const uint64_t left = runs_left(s, test);
+
+	ARRAY_APPEND(out->v, out->n, (struct task){.test = test, .runs = left - HURRIED_RUNS < runs ? left : runs});
+}
+
+static int by_promise(const void *a, const void *b)
+{
+	const struct test_record *x = ((const struct task *)a)->test, *y = ((const struct task *)b)->test;
+	const bool x_first = x->finds.n || x->failed_before || x->is_group;
+	const bool y_first = y->finds.n || y->failed_before || y->is_group;
+
+	if (x_first != y_first)
+		return y_first - x_first;
+	if (x->earlier_hunts != y->earlier_hunts)
+		return x->earlier_hunts < y->earlier_hunts ? -1 : 1;
+	return x->has_timers != y->has_timers ? y->has_timers - x->has_timers : strcmp(x->listed->name, y->listed->name);
+}
+
+void plan_first_hunts(struct tasks *out, const struct suite *s, bool only_needed)
+{
+	for (size_t i = 0; i < s->n; i++) {
+		struct test_record *test = s->tests[i];
+
+		if (!test->hunts && !test->abandoned_ms && may_hunt(s, test) && (only_needed ? needs_hunt : deserves_hunt)(s, test))
+			add_hunt(out, s, test, FIRST_RUNS);
+	}
+	if (out->n)
+		qsort(out->v, out->n, sizeof *out->v, by_promise);
+}
+
+void plan_retries(struct tasks *out, const struct suite *s, int64_t left_ms)
+{
+	for (size_t i = 0; i < s->n; i++)
+		if (s->tests[i]->abandoned_ms && left_ms > s->tests[i]->abandoned_ms && may_hunt(s, s->tests[i]))
+			add_hunt(out, s, s->tests[i], FIRST_RUNS);
+}
+
+static int64_t cost_us(const struct test_record *test, uint64_t runs)
+{
+	const int64_t opening_us = test->opening_us ? test->opening_us : TEST_OPENING_RUNS * test->run_us;
+
+	return opening_us + MAX((int64_t)runs - TEST_OPENING_RUNS, (int64_t)0) * test->run_us;
+}
+
+/* Its share of a round's time, so a cheap test gets more runs than an expensive one. 0: it gets no further hunt. */
+static int64_t weight(const struct suite *s, const struct test_record *test, int64_t left_us)
+{
+	if (!test->run_us || test->abandoned_ms || !may_hunt(s, test) || cost_us(test, HURRIED_RUNS + 1) > left_us)
+		return 0;
+	return (1 + test->has_threads + 12 * (test->has_conflicts || test->unisolated) + 2 * test->has_timers) * (test->learns ? 2 : 1);
+}
+
+/* Returns false if no test can use more time. An expensive test saves its shares until they pay for a hunt. */
+static bool share_time(struct tasks *out, const struct suite *s, int64_t round_us, int64_t left_us)
+{
+	int64_t total = 0;
+
+	for (size_t i = 0; i < s->n; i++)
+		total += weight(s, s->tests[i], left_us);
+	for (size_t i = 0; total && i < s->n; i++) {
+		struct test_record *test = s->tests[i];
+		const int64_t share = weight(s, test, left_us);
+
+		if (!share)
+			continue;
+		test->credit_us += MAX(round_us / total, 1) * share;
+		if (test->credit_us < MIN(MAX(cost_us(test, LATER_RUNS), 2 * test->opening_us), left_us))
+			continue;
+		add_hunt(out, s, test, TEST_OPENING_RUNS + (uint64_t)((test->credit_us - cost_us(test, 0)) / test->run_us));
+		test->credit_us = 0;
+	}
+	return total > 0;
+}
+
+/* Without -for, the runs must not depend on the time that earlier ones took. */
+void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms, int64_t left_ms)
+{
+	const int64_t round_us = MAX(MIN(left_ms, round_ms), (int64_t)1) * 1000 * (int64_t)s->o->run.jobs;
+
+	while (s->o->run.for_s && !out->n && share_time(out, s, round_us, left_ms * 1000))
+		;
+	for (size_t i = 0; !s->o->run.for_s && i < s->n; i++)
+		if (s->tests[i]->hunts == 1 && weight(s, s->tests[i], INT64_MAX))
+			add_hunt(out, s, s->tests[i], UINT64_MAX);
+}
+
+/* The longest abandoned run in the test's file, while none of its tests has a result: loading it may take that long. */
+static int64_t abandoned_loading_ms(const struct suite *s, const struct listed_test *of)
+{
+	int64_t ms = 0;
+
+	for (size_t i = 0; of->loads && i < s->n; i++) {
+		const struct test_record *test = s->tests[i];
+
+		if (!test->listed->loads || strcmp(test->listed->loads, of->loads) != 0)
+			continue;
+		if (test->hunts)
+			return 0;
+		ms = MAX(ms, test->abandoned_ms);
+	}
+	return ms;
+}
+
+/*
+ * A test with very long runs must not keep the others waiting. It gets its share of the budget, or a multiple of what
+ * runs usually take. That doubles each time, until -timeout gives a verdict. While no test has had a run, they may all
+ * be that slow.
+ */
+static int64_t patience_ms(const struct suite *s, const struct test_record *of, int64_t left_ms)
+{
+	const struct run_options *run = &s->o->run;
+	int64_t ms = MAX(run->for_s * 1000 * (int64_t)run->jobs / (int64_t)s->n, (int64_t)PATIENCE_AT_LEAST_MS);
+	int64_t measured = 0, sum_us = 0, abandoned_ms = 0;
+
+	for (size_t i = 0; i < s->n; i++) {
+		measured += s->tests[i]->hunts > 0;
+		sum_us += cost_us(s->tests[i], FIRST_RUNS) / FIRST_RUNS;
+		abandoned_ms = MAX(abandoned_ms, s->tests[i]->abandoned_ms);
+	}
+	ms = MAX(ms, measured ? PATIENCE_RUNS * sum_us / measured / 1000 : 2 * abandoned_ms);
+	ms = MAX(ms, 2 * MAX(of->abandoned_ms, abandoned_loading_ms(s, of->listed)));
+	if (of->abandoned_ms)
+		ms = MIN(ms, MAX(left_ms, of->abandoned_ms));
+	return s->n > 1 && ms < run->cfg.timeout_s * 1000 ? ms : 0;
+}
+
+static int64_t count_hunted(const struct suite *s)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < s->n; i++)
+		n += !s->tests[i]->parent && test_record_wants_hunt(s->tests[i]) && deserves_hunt(s, s->tests[i]);
+	return MAX(n, (int64_t)1);
+}
+
+bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
+{
+	const struct run_options *run = &s->o->run;
+	const struct test_record *test = h->test;
+	int64_t ms;
+
+	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */
+	h->skips_long_stalls = (!test->hunts && run->for_s) || test_record_has_tolerated(test);
+	if (!run->for_s)
+		return true;
+	/* Later runs may cost far more than the first ones, and must not take the time of the other tests. */
+	ms = test->hunts ? MIN(left_ms, MAX(2 * cost_us(test, h->runs) / 1000, left_ms / 4)) : left_ms;
+	if (!test->hunts && test->searched)
+		ms = MIN(ms, run->for_s * 1000 / 8);
+	h->for_s = MAX((ms + 999) / 1000, (int64_t)1);
+	h->series_s = run->for_s * (int64_t)run->jobs / count_hunted(s);
+	h->patience_ms = test->tally.done || test->is_group ? 0 : patience_ms(s, test, left_ms);
+	return left_ms > test->abandoned_ms;
+}

@@ -1,0 +1,26 @@
+/* Which tests are hunted by themselves, and for how long. Functions with `left_ms` ignore it without -for. */
+#ifndef FLAKY_HUNT_PLAN_H
+#define FLAKY_HUNT_PLAN_H
+
+#include "search/flaky/task.h"
+
+struct tasks {
+	struct task *v;
+	size_t n;
+};
+
+/* The fewest runs of a hunt. Tests get so few if the budget would not reach them all otherwise. */
+enum { HURRIED_RUNS = 2 };
+
+/* The most passes that the options allow the batch. */
+uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch);
+/* The first hunts, the most promising first: of the tests that no pass will search, or of all that deserve one. */
+void plan_first_hunts(struct tasks *out, const struct suite *s, bool only_needed);
+/* The same for the tests whose first run was abandoned. */
+void plan_retries(struct tasks *out, const struct suite *s, int64_t left_ms);
+/* Divides so much time of each job among the tests that have had a hunt. Without -for they get all their runs. */
+void plan_later_hunts(struct tasks *out, const struct suite *s, int64_t round_ms, int64_t left_ms);
+/* Sets the limits of a hunt that is about to start. False: it is no longer wanted. */
+bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms);
+
+#endif

@@ -1,0 +1,15 @@
+/*
+ * Finds out what a test needs that has failed in a pass: nothing else, another test before it or beside it, or a clock.
+ * The smallest such run becomes its find.
+ */
+#ifndef FLAKY_ISOLATE_H
+#define FLAKY_ISOLATE_H
+
+#include "search/flaky/task.h"
+
+/* In the task's process. Returns the account. */
+json_t *isolation_run(const struct task *task, const struct suite *s);
+/* Adds the account to the record. */
+void isolation_add(struct suite *s, struct test_record *test, const json_t *account);
+
+#endif

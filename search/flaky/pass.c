@@ -1,0 +1,371 @@
+#include "search/flaky/pass.h"
+
+#include "run/observed.h"
+#include "run/result.h"
+#include "search/flaky/account.h"
+#include "search/flaky/batch_run.h"
+#include "search/flaky/likely_reason.h"
+#include "search/flaky/runners/unit.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	SEED_LIMIT = 1000000,
+	IN_ORDER_EVERY = 4,
+	ODD_CLOCK_ISOLATIONS = 3, /* for each test */
+	TIMER_NS = 10000000,      /* few tests have so many syscalls that they take this long without waiting */
+};
+
+/* ---- planning ---- */
+
+/* The second pass is the first in reverse, so each test has then run after each other one. */
+static void choose_order(struct pass *pass)
+{
+	const unsigned flags = pass->batch->unit->flags;
+	struct test_list *tests = &pass->tests;
+
+	if (pass->number == 1 && (flags & UNIT_ORDERS)) {
+		for (size_t i = 0; i < tests->n / 2; i++) {
+			const struct listed_test *first = tests->v[i];
+
+			tests->v[i] = tests->v[tests->n - 1 - i];
+			tests->v[tests->n - 1 - i] = first;
+		}
+	} else if (pass->number % IN_ORDER_EVERY && (flags & UNIT_SHUFFLES) && tests->n > 1) {
+		pass->shuffle = (uint32_t)pass->seed;
+	}
+}
+
+static bool may_learn(const struct test_record *test)
+{
+	return test_record_is_open(test) || test->nsubtests || (test->suspicion && !test_record_has_passed(test) && !test->needs_host);
+}
+
+struct pass *pass_next(const struct suite *s, struct batch *batch)
+{
+	const uint64_t ordinal = batch->earlier_passes + batch->passes;
+	struct pass *pass = xnew(struct pass);
+	bool is_useful = false;
+
+	*pass = (struct pass){.batch = batch, .number = batch->passes ? ordinal : 0, .clock = batch->clock, .epoch_s = batch->epoch_s};
+	pass->seed = 1 + mix_text(mix_word(mix_text(s->seed, "pass"), ordinal), batch->unit->name) % SEED_LIMIT;
+	for (size_t i = 0; i < batch->tests.n; i++) {
+		const struct test_record *test = suite_record(s, batch->tests.v[i]);
+
+		if (test && (test->leaves_passes || test->abandoned_ms))
+			continue;
+		test_list_add(&pass->tests, batch->tests.v[i]);
+		is_useful |= test && may_learn(test);
+	}
+	if (!is_useful) {
+		free(pass->tests.v);
+		free(pass);
+		return NULL;
+	}
+	choose_order(pass);
+	batch->passes++;
+	return pass;
+}
+
+struct pass *pass_like(const struct pass *pass)
+{
+	struct pass *other = xnew(struct pass);
+
+	*other = *pass;
+	other->tests = other->started = (struct test_list){0};
+	other->is_evidence = false;
+	return other;
+}
+
+/* Passes may end in any order, and the one that is isolated must not depend on that. */
+static bool is_better_evidence(const struct test_record *test, const struct pass *pass, enum suspicion suspicion)
+{
+	if (suspicion == SUSPICION_ODD_CLOCK && test->isolations >= ODD_CLOCK_ISOLATIONS)
+		return false;
+	if (test->suspicion == suspicion)
+		return pass->number < test->suspect_in->number;
+	return suspicion > test->suspicion && !finds_failures(&test->finds);
+}
+
+/* ---- in the task's process ---- */
+
+struct reading {
+	const struct suite *s;
+	json_t *account;
+	struct map positions; /* from a listed test to its element of unit->tests */
+	struct run_events events;
+	bool is_ordinary;
+};
+
+/* A run is stored only for a failure that is new. */
+static json_t *failure_json(const struct reading *r, const struct batch_run *run, struct trial *t,
+			    const struct test_outcome *outcome, const struct test_record *test)
+{
+	struct find *find = batch_run_find(t, outcome);
+	bool is_new = r->is_ordinary && (!test || is_better_evidence(test, run->pass, SUSPICION_FAILED));
+	json_t *j;
+
+	if (test)
+		suite_apply_known(r->s, test, find);
+	if (test && find->pin)
+		is_new = !test->finds.n;
+	if (run->end == BATCH_ENDED && is_new) {
+		batch_run_store(t, run->pass->batch->unit->name);
+		find_set_dir(find, t->dir);
+	}
+	j = find_json(find);
+	find_free(find);
+	return j;
+}
+
+static json_t *outcome_json(const struct reading *r, const struct batch_run *run, struct trial *t, const struct test_outcome *outcome)
+{
+	struct listed_test **position = map_get(&r->positions, (uintptr_t)outcome->listed);
+	const bool is_timed = outcome->ended_ns > outcome->started_ns;
+	json_t *j = json_pack("{s:I,s:i}", "position", (json_int_t)(position - run->pass->batch->unit->tests), "state", (int)outcome->state);
+	char *text;
+
+	if (outcome->is_subtest)
+		json_object_set_new(j, "subtest", json_exact(outcome->id));
+	account_set_if(j, "overlapped", outcome->overlapped);
+	account_set_if(j, "has_threads", !is_timed || run_events_have_threads(&r->events, outcome->started_ns, outcome->ended_ns));
+	account_set_if(j, "has_timers", !run->pass->number && outcome->ended_ns - outcome->started_ns >= TIMER_NS);
+	if (run->pass->unfiltered || !suite_record(r->s, outcome->listed) || !batch_run_blames(run, t, outcome))
+		return j;
+	json_object_set_new(j, "find", failure_json(r, run, t, outcome,
+		suite_record(r->s, outcome->is_subtest ? unit_subtest(outcome->listed, outcome->id) : outcome->listed)));
+	text = outcome->symptom ? xasprintf("%s\n%s", outcome->symptom->message, outcome->symptom->lines) : xstrdup("");
+	likely_reason(j, t, &r->events, is_timed ? outcome->ended_ns : INT64_MAX, text);
+	free(text);
+	return j;
+}
+
+static void see(struct batch_run *run, struct trial *t)
+{
+	struct reading *r = run->ctx;
+	json_t *tests = json_array();
+	bool is_explained = false;
+
+	if (!run->pass->number) /* the run may have met a newer file */
+		run->pass->epoch_s = t->cfg.epoch_s;
+	r->is_ordinary = clock_is_ordinary(&t->cfg, &t->res.ticks);
+	r->events = run_events_read(t->cfg.trace_fd);
+	for (size_t i = 0; i < run->results.n; i++) {
+		const struct test_outcome *outcome = &run->results.v[i];
+
+		is_explained |= batch_run_blames(run, t, outcome) && outcome->listed &&
+				(verdict_status(t->res.cls) == STATUS_FAIL || outcome->state == STATE_RUNNING);
+		if (map_get(&r->positions, (uintptr_t)outcome->listed))
+			json_array_append_new(tests, outcome_json(r, run, t, outcome));
+	}
+	if (run->end == BATCH_ENDED && outcome_is_bad(&t->res) && !is_explained && json_array_size(tests) && r->is_ordinary && !run->pass->unfiltered)
+		json_object_set_new(r->account, "outside", failure_json(r, run, t, NULL, run->pass->batch->outside));
+	if (run->end == BATCH_ENDED && r->s->o->run.keep)
+		batch_run_store(t, run->pass->batch->unit->name);
+	if (!json_array_size(tests) && run->end == BATCH_ENDED && t->res.cls == CLASS_SETUP)
+		json_object_set_new(r->account, "error", json_bytes(t->res.message, strlen(t->res.message)));
+	json_object_set_new(r->account, "tests", tests);
+	account_set_if(r->account, "odd_clock", !r->is_ordinary);
+	account_set_if(r->account, "clean", run->end == BATCH_ENDED && t->res.cls == CLASS_PASS);
+	account_set_number(r->account, "epoch_s", (uint64_t)run->pass->epoch_s);
+	account_set_number(r->account, "virtual_ns", (uint64_t)t->res.virtual_ns);
+	free(r->events.v);
+}
+
+json_t *pass_run(const struct task *task, const struct suite *s)
+{
+	const struct test_unit *unit = task->pass->batch->unit;
+	struct reading r = {.s = s, .account = json_object()};
+	struct batch_run run = {.pass = task->pass, .patience_ms = task->patience_ms, .ctx = &r, .see = see};
+	struct buf doubt = {0};
+	struct engine en;
+
+	run.deadline_ms = task->for_s ? task->started_ms + task->for_s * 1000 : 0;
+	for (size_t i = 0; i < unit->n; i++)
+		map_put(&r.positions, (uintptr_t)unit->tests[i], &unit->tests[i]);
+	if (engine_open(&en, &s->o->run, REPORT_NONE) == 0)
+		batch_run(&en, &run);
+	if (en.tally.strict && tally_doubts(&en.tally, &doubt))
+		account_set_text(r.account, "doubt", &doubt);
+	account_set_number(r.account, "end", run.end);
+	account_set_number(r.account, "waited_ms", (uint64_t)run.waited_ms);
+	batch_run_close(&en, r.account);
+	map_clear(&r.positions);
+	buf_clear(&doubt);
+	return r.account;
+}
+
+/* ---- in the command's process ---- */
+
+static void suspect(struct test_record *test, struct pass *pass, enum suspicion suspicion)
+{
+	test->suspicion = suspicion;
+	test->suspect_in = pass;
+	pass->is_evidence = true;
+}
+
+static void add_failure(struct suite *s, struct pass *pass, struct test_record *test, const json_t *j, bool odd_clock)
+{
+	struct find *find = suite_read_find(s, pass->batch->unit->dir, json_object_get(j, "find"));
+	const enum suspicion suspicion = odd_clock ? SUSPICION_ODD_CLOCK : SUSPICION_FAILED;
+	const bool is_better = is_better_evidence(test, pass, suspicion);
+
+	ENSURE(find);
+	suite_apply_known(s, test, find);
+	test_record_count(test, odd_clock && !find->pin && !finds_failures(&test->finds) ? OUTCOME_UNDECIDED : OUTCOME_FAILED, 1);
+	if (is_better && (!find->pin || (!odd_clock && !test_record_has_passed(test) && !test->isolations)))
+		suspect(test, pass, suspicion);
+	if (!find->pin && (odd_clock || !is_better)) {
+		if (test->unisolated)
+			test->unisolated->count++;
+		find_free(find);
+	} else if (find->pin) {
+		test_record_add_find(test, find);
+	} else {
+		find->count += test_record_drop_unisolated(test);
+		test->unisolated = finds_append(&test->finds, find);
+		test_record_add_notes(test, j);
+	}
+}
+
+static void add_success(const struct pass *pass, struct test_record *test, bool whole)
+{
+	test_record_count(test, OUTCOME_PASSED, 1);
+	test->passed_whole |= whole;
+	test->passed_in_order |= !pass->number && pass->tests.n > 1;
+}
+
+/* Returns whether the test needs no further run in this pass. */
+static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *test, const json_t *j, const json_t *account)
+{
+	const enum test_state state = (enum test_state)account_number(j, "state");
+	const bool odd_clock = account_flag(account, "odd_clock");
+	struct test_record *top = test->parent ? test->parent : test;
+
+	if (json_object_get(j, "find")) {
+		add_failure(s, pass, test, j, odd_clock);
+	} else if (state == STATE_PASSED || state == STATE_SUBTEST_FAILED) {
+		add_success(pass, test, state == STATE_PASSED);
+	} else if (state == STATE_SKIPPED) {
+		test_record_count(test, OUTCOME_UNDECIDED, !test->skips++);
+	} else if (state == STATE_RUNNING && account_number(account, "end") == BATCH_STUCK) {
+		if (!odd_clock && is_better_evidence(test, pass, SUSPICION_STUCK)) {
+			suspect(test, pass, SUSPICION_STUCK);
+			test->abandoned_ms = (int64_t)account_number(account, "waited_ms");
+		}
+	} else {
+		return false;
+	}
+	top->leaves_passes |= state == STATE_RUNNING && !odd_clock && !(pass->batch->unit->flags & UNIT_OPAQUE);
+	test->searched |= ++test->passes > 1 || test->earlier_passes;
+	test->has_threads |= account_flag(j, "has_threads");
+	test->has_timers |= account_flag(j, "has_timers");
+	test->ms += pass->ms / (int64_t)json_array_size(json_object_get(account, "tests"));
+	if (test->passes == 1 && !test->hunts)
+		buf_adds(&test->doubt, account_text(account, "doubt"));
+	suite_update(s, test);
+	return !test->parent || state == STATE_RUNNING;
+}
+
+static void add_outside(struct suite *s, struct batch *batch, const json_t *account)
+{
+	struct find *find = suite_read_find(s, batch->unit->dir, json_object_get(account, "outside"));
+
+	batch->clean_runs += account_flag(account, "clean");
+	if (batch->outside)
+		test_record_count(batch->outside, OUTCOME_PASSED, account_flag(account, "clean"));
+	if (!find)
+		return;
+	test_record_count(suite_outside(s, batch), OUTCOME_FAILED, 1);
+	suite_apply_known(s, batch->outside, find);
+	if (finds_failures(&batch->outside->finds))
+		find_free(find);
+	else
+		test_record_add_find(batch->outside, find);
+	suite_update(s, batch->outside);
+}
+
+static void add_unfiltered(struct suite *s, const struct pass *pass, const json_t *account)
+{
+	const json_t *tests = json_object_get(account, "tests");
+
+	for (size_t i = 0; i < pass->tests.n; i++)
+		suite_record(s, pass->tests.v[i])->suite_tried = account_number(account, "end") != BATCH_CUT;
+	for (size_t i = 0; i < json_array_size(tests); i++) {
+		const json_t *j = json_array_get(tests, i);
+		const struct listed_test *listed = pass->batch->unit->tests[account_number(j, "position")];
+
+		if (account_number(j, "state") != STATE_PASSED || json_object_get(j, "subtest") || !test_list_has(&pass->tests, listed))
+			continue;
+		suite_record(s, listed)->passed_in_order = true;
+		suite_update(s, suite_record(s, listed));
+	}
+}
+
+/* If no test gets a result in a run, the tests are left to their hunts, which show why. */
+static struct pass *rest_of(struct suite *s, const struct pass *pass, const struct map *done, const json_t *account)
+{
+	struct pass *rest = pass_like(pass);
+	bool is_wanted = false, advances;
+
+	rest->serial |= json_object_get(account, "outside") && (pass->batch->unit->flags & UNIT_PARALLEL);
+	for (size_t i = 0; i < pass->tests.n; i++)
+		if (!map_get(done, (uintptr_t)pass->tests.v[i]))
+			test_list_add(&rest->tests, pass->tests.v[i]);
+	advances = rest->tests.n < pass->tests.n || rest->serial != pass->serial;
+	for (size_t i = 0; i < rest->tests.n; i++) {
+		struct test_record *test = suite_record(s, rest->tests.v[i]);
+
+		is_wanted |= test != NULL;
+		if (!test || advances || account_flag(account, "odd_clock"))
+			continue;
+		test->leaves_passes = true;
+		if (!test->problem.len)
+			buf_adds(&test->problem, account_text(account, "error"));
+		suite_update(s, test);
+	}
+	if (advances && is_wanted)
+		return rest;
+	suite_release_pass(s, rest);
+	return NULL;
+}
+
+static void add_entry(struct suite *s, struct pass *pass, const json_t *j, const json_t *account, struct map *done)
+{
+	const struct listed_test *listed = pass->batch->unit->tests[account_number(j, "position")];
+	char *subtest = json_exact_text(json_object_get(j, "subtest"));
+	struct test_record *test = suite_record(s, listed);
+
+	if (!subtest)
+		test_list_add(&pass->started, listed);
+	if (account_flag(j, "overlapped") && !test_list_has(&pass->batch->parallel, listed))
+		test_list_add(&pass->batch->parallel, listed);
+	if (!test || add_outcome(s, pass, subtest ? suite_subtest(s, test, subtest) : test, j, account))
+		map_put(done, (uintptr_t)listed, pass);
+	free(subtest);
+}
+
+struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account)
+{
+	const json_t *tests = json_object_get(account, "tests");
+	struct pass *rest = NULL;
+	struct map done = {0};
+
+	if (pass->unfiltered) {
+		add_unfiltered(s, pass, account);
+		return NULL;
+	}
+	pass->epoch_s = (int64_t)account_number(account, "epoch_s");
+	if (!pass->number) {
+		pass->batch->epoch_s = MAX(pass->batch->epoch_s, pass->epoch_s);
+		pass->batch->clock.usual_ns += (int64_t)account_number(account, "virtual_ns");
+	}
+	for (size_t i = 0; i < json_array_size(tests); i++)
+		add_entry(s, pass, json_array_get(tests, i), account, &done);
+	add_outside(s, pass->batch, account);
+	if (account_number(account, "end") != BATCH_CUT || *account_text(account, "error"))
+		rest = rest_of(s, pass, &done, account);
+	map_clear(&done);
+	return rest;
+}

@@ -1,0 +1,70 @@
+#include "search/flaky/run_events.h"
+
+#include "base/array.h"
+#include "run/result/trace/lines.h"
+#include "search/flaky/account.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* Whether the text is `before`, a number and `after`. */
+static bool is_numbered(const char *text, const char *before, const char *after)
+{
+	const char *number = text_after(text, before);
+
+	return number && !strcmp(number + strspn(number, "0123456789"), after);
+}
+
+/* The text is "connection FROM to ADDRESS:PORT: refused", perhaps with a node's name after the port. */
+static unsigned refused_port(const char *text)
+{
+	const char *v4 = strstr(text, " to 127."), *v6 = strstr(text, " to [::1]:");
+	const char *mapped = strstr(text, " to [::ffff:127.");
+	const char *colon = v4 ? strchr(v4, ':') : v6 || mapped ? strstr(v6 ? v6 : mapped, "]:") : NULL;
+
+	return colon && strstr(colon, ": refused") ? (unsigned)strtoul(colon + strspn(colon, "]:"), NULL, 10) : 0;
+}
+
+static void add_event(struct run_events *events, const json_t *j)
+{
+	const char *text = account_text(j, "text");
+	const bool starts = is_numbered(text, "thread ", ""), ends = is_numbered(text, "thread ", " exited");
+	const int before = events->n ? events->v[events->n - 1].threads : 0;
+	const struct run_event event = {(int64_t)account_number(j, "t"), MAX(before + starts - ends, 0),
+					starts || is_numbered(text, "process ", ""), refused_port(text)};
+
+	if (!strcmp(account_text(j, "node"), "driver") && (event.is_start || ends || event.refused_port))
+		ARRAY_APPEND(events->v, events->n, event);
+}
+
+struct run_events run_events_read(int fd)
+{
+	struct run_events events = {0};
+	FILE *trace = fd < 0 || lseek(fd, 0, SEEK_SET) < 0 ? NULL : fdopen(dup(fd), "r");
+	char *line = NULL;
+	size_t size = 0;
+
+	if (!trace)
+		return events;
+	while (getline(&line, &size, trace) > 0) {
+		json_t *j = strstr(line, "\"type\":\"event\"") || strstr(line, "\"type\":\"connection\"") ? json_loads(line, 0, NULL) : NULL;
+
+		if (j)
+			add_event(&events, j);
+		json_decref(j);
+	}
+	free(line);
+	fclose(trace);
+	return events;
+}
+
+bool run_events_have_threads(const struct run_events *events, int64_t from_ns, int64_t to_ns)
+{
+	bool has = false;
+
+	for (size_t i = 0; i < events->n && events->v[i].ns <= to_ns; i++)
+		has = events->v[i].ns < from_ns ? events->v[i].threads > 0 : has || events->v[i].is_start;
+	return has;
+}

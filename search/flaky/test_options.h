@@ -1,0 +1,17 @@
+/* Turns the options of the command into those of a task's runs. */
+#ifndef FLAKY_TEST_OPTIONS_H
+#define FLAKY_TEST_OPTIONS_H
+
+#include "engine/trial/settings.h"
+
+/* The nodes of -c or -compose become services: tests wait for them, and they get only faults that the user names. */
+void test_options_use_services(struct run_options *run);
+/* Changes to the tests' directory, and drops what concerns the whole command. Returns 0, or -1 with *e. */
+int test_options_enter(struct run_options *run, const char *dir, struct err *e);
+/* The environment for a runner's arguments of -env. *options gets all such arguments. The caller clears both. */
+struct strvec test_options_env(const struct run_options *run, const struct strvec *of_runner, struct strvec *options);
+/* The date of a plain run of cfg->argv. */
+int64_t test_options_epoch(const struct run_options *run, const struct run_config *cfg);
+void test_options_set_program(struct run_options *run, const struct strvec *argv, const struct strvec *env);
+
+#endif

@@ -1,0 +1,96 @@
+# shellcheck shell=bash disable=SC2154
+# Runs of whole suites, and the isolation of the tests that fail there.
+flaky=(simrun flaky -timeout 5m -json "$json")
+results() {
+	jq -r '"\(.test | sub("^Test|.*test_"; "")):\(.result)"' "$json" | sort | paste -sd' '
+}
+
+go_tests() { # STATUS PATTERN OPTION...
+	exits "$1" "go test -run $2" "${flaky[@]}" "${@:3}" go test -vet=off -run "$2"
+}
+
+other_tests() {
+	go_tests 1 Order -runs 18
+	equal 'only the victim is flaky' "$(results)" 'OrderBystander:passed OrderPolluter:passed OrderVictim:flaky'
+	says 'the polluter is named' '^  fails after test TestOrderPolluter,'
+	answers 1 'the native command' 'prices are in USD' sh -c "$(member victim '.finds[0].causes[0].details.native_command')"
+	answers 1 'the replay' '^the same run as recorded$' sh -c "$(member victim '.finds[0].reproduce')"
+	equal 'only that run is kept' "$(find .simrun -maxdepth 1 -name 'hunt-*' | wc -l)" 1
+	mkdir pins && capture simrun pin "$(member victim '.finds[0].run_folder')" pins/order.json
+	go_tests 0 Order -runs 18 -known pins
+	says 'its pin accepts it' 'known by order.json'
+
+	go_tests 1 Parallel -runs 3 -shrink 12
+	says 'the rival is named' '^  fails in parallel with test TestParallel(Left|Right),'
+
+	go_tests 1 Table -runs 24 -shrink 0
+	equal 'subtests have their own results' "$(results)" \
+		'Table/broken:always-fails Table/coin:flaky Table/sound:passed Table:flaky'
+	says 'their parent is not counted' '^3 tests: 1 passed, 1 flaky, 1 always failing'
+}
+
+ended_runs() {
+	go_tests 1 Ends -runs 2
+	equal 'a crash loses only its test' "$(results)" \
+		'EndsBefore:passed EndsByExit:always-fails EndsByPanic:always-fails EndsLater:passed'
+	go_tests 2 Stuck -runs 2 -timeout 3s
+	equal 'so does a hang' "$(results)" 'Stuck:cannot-run StuckLater:passed'
+	go_tests 1 Leak -runs 2
+	equal 'a failure after the last test counts' "$(member 'outside its tests' .result)" always-fails
+}
+
+dates() {
+	go_tests 1 Date -runs 30 -max-stall 0
+	equal 'midnight is only listed' "$(results)" 'DateLeapDay:flaky DateMidnight:rare-date'
+	says 'the date is named' 'depends on the date: fails on .* 29 February'
+}
+
+failed_in_ci() {
+	cat >ci.xml <<'END'
+<testsuite><testcase classname="test_shop.Cart" name="test_fill"/><testcase classname="test_shop.Cart" name="test_other"/>
+<testcase classname="test_shop.Cart" name="test_empty"><failure/></testcase>
+<testcase classname="test_shop.Cart" name="test_removed"><failure/></testcase></testsuite>
+END
+	answers 1 '-failed' 'fails after test test_shop.Cart.test_fill,' "${flaky[@]}" -runs 2 -failed ci.xml python3 -m unittest
+	equal 'it reports the failed tests' "$(results)" 'empty:flaky removed:cannot-run'
+	answers 125 'a missing file' '-failed: .*nowhere.xml' "${flaky[@]}" -failed nowhere.xml python3 -m unittest
+}
+
+services() {
+	local server
+	python3 -c 'import socket, time
+s = socket.create_server(("127.0.0.1", 0)); print(s.getsockname()[1], flush=True); time.sleep(600)' >port &
+	server=$!
+	await $server test -s port
+	SHOP_SETTINGS=1 exits 1 'tests that need the host' "${flaky[@]}" -runs 2 python3 -m unittest -k Outside
+	kill $server
+	equal 'a missing server is no failure' "$(results)" 'database:cannot-run variable:always-fails'
+	says 'the port' "connects to port $(<port) of the host"
+	says 'the variable' 'pass it with -env SHOP_SETTINGS'
+	jq -n --arg port "$(<port)" '{nodes: [{name: "db", healthcheck: {test: "test -e up"}, cmd: ["python3", "-c",
+		"import socket, time; time.sleep(2); s = socket.create_server((\"127.0.0.1\", \($port))); open(\"up\", \"w\"); time.sleep(1e6)"]}]}' >db.json
+	exits 0 'with a service' "${flaky[@]}" -runs 6 -keep -env SHOP_SETTINGS=1 -c db.json python3 -m unittest -k Outside
+	equal 'it gets no fault' "$(cat .simrun/hunt-*/plan.json | jq -s 'length > 6 and all(.[].faults[]; .node != "db")')" true
+}
+
+known_assertions() {
+	local filter
+	echo sometimes >mode
+	exits 1 'a failure to pin' "${flaky[@]}" -runs 12 -shrink 0 python3 -m unittest -k test_receipt
+	mkdir pins && capture simrun pin "$(member receipt '.finds[0].run_folder')" pins/jam.json
+	sed -i '1a # This line moves the assertion.' test_shop.py
+	for filter in test_receipt Receipt; do
+		set -- "${flaky[@]}" -runs 12 -shrink 0 -known pins python3 -m unittest -k $filter
+		echo sometimes >mode
+		answers 0 "$filter: the known assertion" 'known by jam.json' "$@"
+		echo other >mode
+		answers 1 "$filter: another one" 'KeyError' "$@"
+	done
+	echo always >mode
+	answers 1 'a known test that never passes' 'it never passed' "$@"
+}
+
+case $name in
+together) have together go && enter together && for part in other_tests ended_runs dates; do $part; done ;;
+shop) have shop python3 && enter shop && for part in failed_in_ci services known_assertions; do $part; done ;;
+esac

@@ -1,0 +1,3 @@
+module together
+
+go 1.19

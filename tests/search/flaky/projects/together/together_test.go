@@ -1,0 +1,92 @@
+// Failures that need other tests or another clock, and tests that end the run of all.
+package together
+
+import (
+	"crypto/rand"
+	"fmt"
+	"os"
+	"testing"
+	"time"
+)
+
+var currency = "EUR"
+var leaked bool
+
+func TestMain(m *testing.M) {
+	status := m.Run()
+	if leaked {
+		fmt.Println("a connection has leaked")
+		status = 1
+	}
+	os.Exit(status)
+}
+
+func TestOrderVictim(t *testing.T) {
+	if currency != "EUR" {
+		t.Fatal("prices are in", currency)
+	}
+}
+
+func TestOrderBystander(t *testing.T) {}
+func TestOrderPolluter(t *testing.T)  { currency = "USD" }
+
+func lockAndUnlock(t *testing.T) {
+	t.Parallel()
+	for i := 0; i < 20; i++ {
+		if os.Mkdir("lock", 0o700) != nil {
+			t.Fatal("the lock is taken")
+		}
+		time.Sleep(time.Duration(randomByte()) * time.Microsecond)
+		os.Remove("lock")
+	}
+}
+
+func TestParallelLeft(t *testing.T)  { lockAndUnlock(t) }
+func TestParallelIdle(t *testing.T)  { t.Parallel() }
+func TestParallelRight(t *testing.T) { lockAndUnlock(t) }
+
+func randomByte() byte {
+	b := []byte{0}
+	rand.Read(b)
+	return b[0]
+}
+
+func TestTable(t *testing.T) {
+	t.Run("broken", func(t *testing.T) { t.Error("never works") })
+	t.Run("coin", func(t *testing.T) {
+		if randomByte()%2 == 0 {
+			t.Error("heads")
+		}
+	})
+	t.Run("sound", func(t *testing.T) {})
+}
+
+func TestEndsBefore(t *testing.T)  {}
+func TestEndsByExit(t *testing.T)  { os.Exit(3) }
+func TestEndsByPanic(t *testing.T) { panic("out of range") }
+func TestEndsLater(t *testing.T)   {}
+
+func TestStuck(t *testing.T) {
+	for {
+		os.Stat("ready")
+	}
+}
+
+func TestStuckLater(t *testing.T) {}
+
+func TestLeak(t *testing.T)      { leaked = true }
+func TestLeakLater(t *testing.T) {}
+
+func TestDateLeapDay(t *testing.T) {
+	if now := time.Now(); now.AddDate(1, 0, 0).Month() != now.Month() {
+		t.Fatal("the anniversary has moved")
+	}
+}
+
+func TestDateMidnight(t *testing.T) {
+	day := time.Now().Day()
+	time.Sleep(10 * time.Second)
+	if time.Now().Day() != day {
+		t.Fatal("the day has changed")
+	}
+}
