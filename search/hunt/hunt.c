@@ -355,7 +355,7 @@ static void add_conversations(struct hunt *h)
 			find->matched || (verdict_status(find->cls) == STATUS_FAIL && find->cls != CLASS_LIMIT);
 
 		if (repeats && find->dir && !find->shrunk && !find->pin)
-			h->en.tally.signal = replay_add_conversation(find->dir);
+			h->en.tally.signal = replay_add_conversation(find->dir, find->cls == CLASS_LIVENESS);
 	}
 }
 

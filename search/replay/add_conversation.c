@@ -1,9 +1,15 @@
 #include "search/replay/add_conversation.h"
 
+#include "base/mem.h"
 #include "base/printable.h"
 #include "engine/engine.h"
 #include "engine/rundir/rundir.h"
 #include "run/result/conversation/conversation.h"
+#include "run/result/trace/lines.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 struct addition {
 	const char *dir;
@@ -28,11 +34,32 @@ static void result(void *ctx, struct trial *t)
 		printable_error(e.msg);
 }
 
-int replay_add_conversation(const char *dir)
+static void note_node(void *ctx, const struct traced_line *line)
+{
+	*(bool *)ctx |= line->kind == LINE_NODE;
+}
+
+static bool may_have_nodes(const char *dir)
+{
+	char *path = xasprintf("%s/trace.jsonl", dir);
+	const int fd = open(path, O_RDONLY | O_CLOEXEC);
+	bool found = fd < 0;
+
+	if (fd >= 0) {
+		trace_each_line(fd, false, note_node, &found);
+		close(fd);
+	}
+	free(path);
+	return found;
+}
+
+int replay_add_conversation(const char *dir, bool missed_deadline)
 {
 	struct addition a = {.dir = dir};
 	struct engine en = {0};
 
+	if (!missed_deadline && !may_have_nodes(dir)) /* the excerpt would be empty */
+		return 0;
 	run_options_init(&a.o);
 	a.o.jobs = 1;
 	if (rundir_load(dir, &a.o, &a.rec, &(struct err){0}) == 0) {

@@ -2,10 +2,12 @@
 #ifndef REPLAY_ADD_CONVERSATION_H
 #define REPLAY_ADD_CONVERSATION_H
 
+#include <stdbool.h>
+
 /*
  * Adds the conversation to a run directory without printing anything, if a replay has the recorded hash. The current
  * directory must be the one in which the run was made. Returns the signal that ended the replay, or 0.
  */
-int replay_add_conversation(const char *dir);
+int replay_add_conversation(const char *dir, bool missed_deadline);
 
 #endif

@@ -35,7 +35,7 @@ struct recorder {
 	struct conversation talk;
 	struct map connections; /* by capture_traffic.key */
 	struct map datagrams;   /* the same, to an event's id on the heap */
-	struct map servers; /* by port: the node that was last reached there */
+	struct map servers;     /* by port: the node that was last reached there */
 	uint64_t last_id;
 	size_t faults; /* the spans that have an event */
 	bool stopped;

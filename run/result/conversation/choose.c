@@ -72,13 +72,14 @@ static bool is_late(const struct talk_event *e)
 	return e->arrived_ns == TALK_NEVER || MAX(e->arrived_ns, e->read_ns) - e->time_ns >= TALK_LATE_NS;
 }
 
-/* A close that answers a close, and a connect that succeeds at once. */
+/* A close that follows a close or a timely reply, and a connect that succeeds at once. */
 static bool is_routine(struct conversation *c, const struct talk_event *e)
 {
 	const struct talk_event *other;
 
 	if (e->kind == TALK_CLOSE)
-		return (other = neighbour(c, e, -1)) && other->kind == TALK_CLOSE;
+		return (other = neighbour(c, e, -1)) &&
+		       (other->kind == TALK_CLOSE || (e->from_client && is_reply(other) && !is_late(other)));
 	return e->kind == TALK_CONNECT && !is_late(e) && (other = neighbour(c, e, 1)) && other->kind == TALK_DATA;
 }
 
@@ -134,6 +135,9 @@ static void choose_next(struct conversation *c, struct scan s, unsigned count)
 			continue;
 		choose(c, e);
 		chosen[n++] = e;
+		/* The last reply shows for how long the connection had been idle. */
+		if (s.step < 0 && e->kind == TALK_CLOSE && is_reply(e = neighbour(c, e, -1)))
+			choose(c, e);
 	}
 }
 
@@ -161,6 +165,23 @@ static void choose_if_abandoned(struct conversation *c, struct talk_event *reque
 		last->in_excerpt = last->is_abandoned = true;
 }
 
+/* The same request once more, and its reply. */
+static void choose_retry(struct conversation *c, const struct talk_event *request)
+{
+	struct scan s = {(size_t)(request - c->v), 1, .nodes = request->from};
+	struct talk_event *e, *reply;
+
+	while (*request->text && (e = advance(c, &s)))
+		if (is_request(e) && e->connection != request->connection && e->bytes == request->bytes &&
+		    are_alike(e, request)) {
+			e->in_excerpt = true;
+			e->repeats = request->connection;
+			if (is_reply(reply = neighbour(c, e, 1)))
+				reply->in_excerpt = true;
+			return;
+		}
+}
+
 /* The requests that still wait for their replies when the scan begins. */
 static void choose_open_requests(struct conversation *c, struct scan s)
 {
@@ -172,6 +193,8 @@ static void choose_open_requests(struct conversation *c, struct scan s)
 			e->in_excerpt = true;
 			if (now->kind == TALK_FAULT)
 				choose_if_abandoned(c, e);
+			if (now->kind == TALK_FAULT && !is_reply(next))
+				choose_retry(c, e);
 			n++;
 		}
 }
@@ -187,16 +210,15 @@ static size_t likeness(const char *a, const char *b)
 }
 
 /*
- * What another client gets done while one is delayed is the other half of a race. Chooses the exchange that is most like
- * the delayed one, and those around it.
+ * What another client gets done while one is delayed is the other half of a race. Chooses the exchange that is most
+ * like the delayed one, and those around it.
  */
-static void choose_meanwhile(struct conversation *c, const struct talk_event *delayed)
+static void choose_meanwhile(struct conversation *c, const struct talk_event *delayed, const struct talk_event *own)
 {
-	const struct talk_event *own = is_reply(delayed) ? neighbour(c, delayed, -1) : delayed;
 	struct scan s = {(size_t)(delayed - c->v), 1, .nodes = ""};
 	struct talk_event *e, *request, *best = NULL;
 
-	while (is_request(own) && (e = advance(c, &s)) && e->time_ns < MAX(delayed->arrived_ns, delayed->read_ns))
+	while ((e = advance(c, &s)) && e->time_ns < MAX(delayed->arrived_ns, delayed->read_ns))
 		if (is_reply(e) && !is_late(e) && is_request(request = neighbour(c, e, -1)) &&
 		    (!best || likeness(own->text, request->text) > likeness(own->text, best->text)))
 			best = request;
@@ -218,8 +240,13 @@ static bool choose_victim(struct conversation *c, struct scan s)
 		s.at -= 2;
 	while ((e = advance(c, &s)) && s.seen < VICTIM_WITHIN)
 		if (is_late(e)) {
+			const struct talk_event *request = is_reply(e) ? neighbour(c, e, -1) : e;
+
 			choose(c, e);
-			choose_meanwhile(c, e);
+			if (is_request(request)) {
+				choose_meanwhile(c, e, request);
+				choose_retry(c, request);
+			}
 			s.connection = e->connection;
 			choose_next(c, s, AFTER_VICTIM);
 			return true;

@@ -58,6 +58,8 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 		add_time(&note, "read", e->read_ns);
 	else if (e->awaits_read && end_ns - e->arrived_ns > JUST_SENT_NS)
 		buf_adds(&note, note.len ? ", never read" : "never read");
+	if (e->repeats)
+		buf_addf(&note, "%sas on #%" PRIu64, note.len ? ", " : "", e->repeats);
 	if (e->is_abandoned)
 		buf_addf(&note, "%sthe last %.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "), e->text,
 			 e->from);

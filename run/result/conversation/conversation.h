@@ -44,7 +44,8 @@ struct talk_event {
 		uint64_t count; /* of omitted events */
 		size_t span;    /* of a fault: its index in struct fault_spans */
 	};
-	char *text; /* owned */
+	char *text;       /* owned */
+	uint64_t repeats; /* the connection on which a fault has hit a request that looks the same; or 0 */
 	bool from_client;
 	bool awaits_read;  /* reads are observed only for TCP */
 	bool is_abandoned; /* its sender goes on, but never again begins a request with this word */

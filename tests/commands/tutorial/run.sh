@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Runs the commands of docs/guides/tutorial.md as written, in a stand-in for the source tree.
+# Runs the commands of a guide as written, in a stand-in for the source tree. Usage: run.sh [tutorial|production-bug]
 set -u
+guide=${1:-tutorial}
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
 PATH=${PATH#*:} # the tutorial itself puts simrun there
 cd "$top" || exit 1
 mkdir -p "$work/steps" "$work/tree/examples"
-cp -r examples/tutorial "$work/tree/examples"
+cp -r "examples/$guide" "$work/tree/examples"
 ln -s "$simrun" "$work/tree/simrun"
 printf 'cd %q\n' "$work/tree" >"$work/session"
 
@@ -35,13 +36,13 @@ check_step() { # NAME STEP: STEP is the common prefix of the files that steps.aw
 
 tutorial() {
 	local block step name
-	if ! awk -v out="$work/steps" -f tests/commands/tutorial/steps.awk docs/guides/tutorial.md || [ ! -s "$work/steps/01.sh" ]; then
-		not_ok 'tutorial: the page has commands' 'cannot extract them'
+	if ! awk -v out="$work/steps" -f tests/commands/tutorial/steps.awk "docs/guides/$guide.md" || [ ! -s "$work/steps/01.sh" ]; then
+		not_ok "$guide: the page has commands" 'cannot extract them'
 		return
 	fi
 	for block in "$work"/steps/*.sh; do
 		step=${block%.sh}
-		name="tutorial: $(<"$step.name")"
+		name="$guide: $(<"$step.name")"
 		if [ -s "$step.gdb" ] && ! command -v gdb >/dev/null; then
 			skip "$name" 'gdb is not installed'
 		else
@@ -50,5 +51,9 @@ tutorial() {
 	done
 }
 
-tutorial
+if [ "$guide" = production-bug ] && ! command -v redis-server >/dev/null; then
+	skip "$guide" 'redis-server is not installed'
+else
+	tutorial
+fi
 done_testing

@@ -1,4 +1,4 @@
-# Splits docs/guides/tutorial.md into files in the directory `out`, one set for each sh block:
+# Splits a guide into files in the directory `out`, one set for each sh block:
 #   NN.sh the commands, NN.name the heading, NN.status the exit status, NN.expect the patterns,
 #   NN.gdb the standard input, NN.text the output that the page shows
 # The comments before a block give its exit status (default 0), and patterns that must match both its real output and

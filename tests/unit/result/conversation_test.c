@@ -163,8 +163,12 @@ static void the_other_half_of_a_race_is_in_the_excerpt(void **state)
 	char update[] = "update stock", other[] = "ping";
 
 	for (int i = 0; i < EVENTS; i++)
-		v[i] = (struct talk_event){.kind = TALK_DATA, .from = i % 2 ? "db" : "b", .to = i % 2 ? "b" : "db",
-					   .connection = 2, .from_client = i % 2 == 0, .text = i == RIVAL ? update : other};
+		v[i] = (struct talk_event){.kind = TALK_DATA,
+					   .from = i % 2 ? "db" : "b",
+					   .to = i % 2 ? "b" : "db",
+					   .connection = 2,
+					   .from_client = i % 2 == 0,
+					   .text = i == RIVAL ? update : other};
 	v[0] = (struct talk_event){.kind = TALK_FAULT, .from = "a>db", .to = ""};
 	v[1] = v[RIVAL];
 	v[1].from = "a";
