@@ -4,7 +4,7 @@ import socket
 import time
 
 
-def redis(*words):
+def redis(*words: str) -> int:
     """Returns an integer reply. Like many client libraries, it repeats a command after a timeout."""
     request = f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)
     while True:

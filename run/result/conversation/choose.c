@@ -6,6 +6,7 @@
 #include <string.h>
 
 enum {
+	USUAL_LINES = 24, /* a longer excerpt is chosen again, with less of its earlier faults */
 	FAULTS_SHOWN = 4,
 	BEFORE_FAULT = 4,
 	AFTER_FAULT = 4,
@@ -255,20 +256,24 @@ static bool choose_victim(struct conversation *c, struct scan s)
 }
 
 /* Of several faults, the last is nearest to the failure, and gets most of the room. Returns their number. */
-static unsigned choose_around_faults(struct conversation *c, size_t failure)
+static unsigned choose_around_faults(struct conversation *c, size_t failure, bool terse)
 {
+	const struct talk_event *later = NULL;
 	unsigned faults = 0;
 
 	for (size_t i = failure; i-- > 0 && faults < FAULTS_SHOWN;) {
 		struct talk_event *e = &c->v[i];
 		const struct scan back = {i, -1, .nodes = e->from}, forward = {i, 1, .nodes = e->from};
 
+		if (terse && later && (e->kind == TALK_FAULT_END || are_alike(e, later)))
+			continue;
 		e->in_excerpt |= e->kind == TALK_FAULT || e->kind == TALK_FAULT_END;
 		if (e->kind != TALK_FAULT)
 			continue;
+		later = e;
 		if (faults++) {
 			choose_next(c, back, 1);
-			choose_next(c, forward, 1);
+			choose_next(c, forward, terse ? 0 : 1);
 			continue;
 		}
 		choose_next(c, back, BEFORE_FAULT);
@@ -278,12 +283,14 @@ static unsigned choose_around_faults(struct conversation *c, size_t failure)
 	return faults;
 }
 
-static void choose_messages(struct conversation *c, size_t failure)
+static void choose_messages(struct conversation *c, size_t failure, bool terse)
 {
 	const struct scan back = {failure, -1, .nodes = ""};
 	bool has_traffic = false;
 
-	choose_next(c, back, choose_around_faults(c, failure) ? BEFORE_FAILURE : WITHOUT_FAULTS);
+	for (size_t i = 0; i < c->n; i++)
+		c->v[i].in_excerpt = false;
+	choose_next(c, back, choose_around_faults(c, failure, terse) ? BEFORE_FAILURE : WITHOUT_FAULTS);
 	choose_open_requests(c, back);
 	c->v[failure].in_excerpt = true;
 	for (size_t i = 0; i < failure; i++) {
@@ -293,6 +300,17 @@ static void choose_messages(struct conversation *c, size_t failure)
 	}
 	for (size_t i = 0; i <= failure && !has_traffic; i++)
 		c->v[i].in_excerpt = false;
+}
+
+/* With those of its gaps. */
+static size_t lines_of_excerpt(const struct conversation *c)
+{
+	size_t lines = 0;
+
+	for (size_t i = 0; i < c->n; i++)
+		if (c->v[i].in_excerpt)
+			lines += lines && !c->v[i - 1].in_excerpt ? 2 : 1;
+	return lines;
 }
 
 static bool took_part(const struct conversation *c, const char *node)
@@ -325,7 +343,9 @@ void conversation_choose(struct conversation *c, bool with_messages, bool missed
 		if (c->v[i].kind != TALK_FAILURE)
 			continue;
 		if (with_messages)
-			choose_messages(c, i);
+			choose_messages(c, i, false);
+		if (lines_of_excerpt(c) > USUAL_LINES)
+			choose_messages(c, i, true);
 		choose_waits(c, i, missed_deadline);
 	}
 }

@@ -34,7 +34,7 @@ finds() {
 	for runs in 8 0; do
 		exits 1 "a hunt with -shrink $runs" simrun hunt -j 1 -runs 60 -until-fail -shrink "$runs" -faults pause sh -c "$server $shop pay"
 		clean "its find has messages, the server's lines and its thread" "$(said '== pause on shop$' 'driver -> shop .*POST' \
-			'shop \| payment 2' 'shop waits for .* in serve \(shop.py:' '== the run fails' 2>&1)"
+			'shop \| payment [2-9]' 'shop waits for .* in serve \(shop.py:' '== the run fails' 2>&1)"
 		holds 'and is short' "$(sed -n '/^failure 1/,/^reproduce/p' "$out_file" | wc -l) <= 40"
 	done
 
