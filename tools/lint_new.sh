@@ -76,7 +76,7 @@ java_lint() { # FILE...
 	local folder status=0
 	while IFS= read -r -d '' folder; do
 		javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-path -Werror -proc:none -d build/lint-classes \
-			-cp /usr/share/java/junit4.jar "$folder"/*.java || status=1
+			-cp '/usr/share/java/junit4.jar:/usr/share/maven/lib/*' "$folder"/*.java || status=1
 	done < <(dirname -z "$@" | sort -zu)
 	return "$status"
 }
