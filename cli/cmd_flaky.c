@@ -88,7 +88,7 @@ static const struct runner *check_options(const struct run_options *run, struct 
 	else if (run->trace_path)
 		err_set(e, 0, "option '-trace' takes no file here; give only the level, and see the run directories");
 	else
-		return runner_for(run->cfg.argv, e);
+		return runner_for(run->cfg.argv);
 	return NULL;
 }
 

@@ -38,7 +38,7 @@ static void add_command(struct strvec *argv, const struct test_program *program)
 {
 	strvec_add(argv, program->argv.v[0]);
 	for (size_t i = 1; i < program->argv.n; i++)
-		if (!strcmp(program->argv.v[i], "--ignored") || !strcmp(program->argv.v[i], "--include-ignored"))
+		if (word_in(program->argv.v[i], "--ignored --include-ignored"))
 			strvec_add(argv, program->argv.v[i]);
 }
 

@@ -151,8 +151,6 @@ static void test_free(struct listed_test *test)
 	free(test->dir);
 	strvec_clear(&test->argv);
 	strvec_clear(&test->env);
-	strvec_clear(&test->suite);
-	free(test->passed);
 	free(test->loads);
 	free(test->problem);
 	free(test);

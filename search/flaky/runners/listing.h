@@ -51,9 +51,6 @@ struct listed_test {
 	char *dir;             /* its working directory, relative to the command's if it is below; "" for that one */
 	struct strvec argv;    /* runs this test alone */
 	struct strvec env;     /* arguments of -env */
-	struct strvec suite;   /* runs it among the other tests of its program or file; may be empty */
-	char *passed;          /* a regular expression for the line by which that command says that this test passed */
-	bool suite_is_command; /* `suite` is the user's command, and runs in the user's directory */
 	bool may_be_left_out;  /* the runner may skip it by running no test at all */
 	char *loads;   /* `argv` loads all tests of this file, and then asks which to run; NULL: it names the test */
 	char *problem; /* why it cannot be run; NULL: it can */

@@ -29,7 +29,7 @@ const struct runner any_runner = {.name = "the command",
 				  .list = list_whole,
 				  .variables = "LD_LIBRARY_PATH PYTHONPATH VIRTUAL_ENV NODE_PATH JAVA_HOME"};
 
-const struct runner *runner_for(char *const *command, struct err *e)
+const struct runner *runner_for(char *const *command)
 {
 	struct unwrapped u = unwrap(command);
 	size_t i = 0;
@@ -60,24 +60,6 @@ static int list_unwrapped(struct listing *l, const struct unwrapped *u, struct e
 	return rc;
 }
 
-static void add_suite_commands(struct test_unit *unit)
-{
-	struct unit_command c = unit_command(unit, &(struct selection){.unfiltered = true, .serial = true});
-
-	for (size_t i = 0; i < unit->n; i++) {
-		struct listed_test *test = unit->tests[i];
-
-		strvec_add(&test->suite, "env");
-		for (size_t k = 0; k < c.env.n; k++)
-			if (strchr(c.env.v[k], '='))
-				strvec_add(&test->suite, c.env.v[k]);
-		words_add(&test->suite, c.argv.v);
-		test->passed = regex_around("(--- PASS: |OK \\] |\"passed\": ?\"|^test |#[0-9]+: )", test->id,
-					    "( \\([0-9]|\"| \\.* +(ok|Passed))");
-	}
-	unit_command_clear(&c);
-}
-
 static void complete_unit(struct test_unit *unit, const struct unwrapped *u)
 {
 	char *names = xstrdup(unit->runner->variables), *rest = NULL;
@@ -88,7 +70,6 @@ static void complete_unit(struct test_unit *unit, const struct unwrapped *u)
 		if (getenv(name) && !env_get(u->env.v, name))
 			strvec_add(&unit->inherited, name);
 	free(names);
-	add_suite_commands(unit);
 	for (size_t i = 0; i < unit->n; i++) {
 		if (unit->tests[i]->argv.n)
 			words_add(&unit->tests[i]->env, unit->inherited.v);

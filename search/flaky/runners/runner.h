@@ -38,7 +38,7 @@ extern const struct runner go_runner, cargo_runner, pytest_runner, unittest_runn
 extern const struct runner any_runner;
 
 /* The adapter for a command line, which may begin with wrappers. */
-const struct runner *runner_for(char *const *command, struct err *e);
+const struct runner *runner_for(char *const *command);
 /*
  * Fills a listing that has its `command` and `scratch`, with the adapter of that command. Tests and units get the
  * caller's variables that they need. listing_finish() comes next. Returns 0, or -1 with *e.

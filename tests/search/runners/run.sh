@@ -2,6 +2,7 @@
 # How simrun flaky recognizes commands, lists their tests without running them, and reads their results.
 #
 #   run.sh PART...   each is a function below; jest, vitest and mocha install their runner with npm
+# shellcheck disable=SC2317 # the parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -58,8 +59,8 @@ xml) echo "<testsuite><testcase name='steady'/><testcase name='dice'>${bad:+<fai
 esac
 exit "${bad:-0}"
 END
-	runs=20 finds 'names from TAP' 'dice:flaky,sh check tap:passed,steady:passed' sh check tap
-	runs=20 finds 'names from JUnit XML' 'dice:flaky,sh check xml:passed,steady:passed' sh check xml
+	runs=20 finds 'names from TAP' 'dice:flaky,sh check tap:flaky,steady:passed' sh check tap
+	runs=20 finds 'names from JUnit XML' 'dice:flaky,sh check xml:flaky,steady:passed' sh check xml
 	runs=20 finds 'no names' 'sh check:flaky' sh check
 }
 
@@ -78,7 +79,7 @@ class B(unittest.TestCase):
     def test(self): pass
 END
 	finds 'unittest: a crash, subtests and a skipped class' "t.A.test_crash:always-fails,t.A.test_parts (i=0):passed,\
-t.A.test_parts (i=1):always-fails,t.A.test_parts:passed,t.B.test:skipped" python3 -m unittest t
+t.A.test_parts (i=1):always-fails,t.A.test_parts:always-fails,t.B.test:skipped" python3 -m unittest t
 }
 
 part_cargo() {
