@@ -59,16 +59,19 @@ static void go_results(void **state)
 {
 	list(&go_runner, 0, WORDS("TestA", "TestB", "TestC"));
 	expect_results(CLASS_EXIT, "", "");
+	expect_results(
+		CLASS_EXIT,
+		"=== RUN   TestA\n=== RUN   TestA/x\n    a_test.go:3: wrong\n=== RUN   TestA/y\n"
+		"no newline--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/x (0.00s)\n    --- PASS: TestA/y (0.00s)\n",
+		"TestA=below TestA/x=failed(wrong) TestA/y=passed");
 	expect_results(CLASS_EXIT,
-		       "=== RUN   TestA\n=== RUN   TestA/x\n    a_test.go:3: wrong\n=== RUN   TestA/y\n"
-		       "no newline--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/x (0.00s)\n    --- PASS: TestA/y (0.00s)\n",
-		       "TestA=below TestA/x=failed(wrong) TestA/y=passed");
-	expect_results(CLASS_EXIT, "=== RUN   TestA\n=== PAUSE TestA\n=== RUN   TestB\n=== RUN   TestB/x\n=== RUN   TestB/y\n",
+		       "=== RUN   TestA\n=== PAUSE TestA\n=== RUN   TestB\n=== RUN   TestB/x\n=== RUN   TestB/y\n",
 		       "TestA=waiting TestB=waiting TestB/x=waiting TestB/y=running");
-	expect_results(CLASS_EXIT,
-		       "=== RUN   TestA\n=== PAUSE TestA\n=== RUN   TestB\n=== PAUSE TestB\n=== RUN   TestC\n"
-		       "--- SKIP: TestC (0.00s)\n=== CONT  TestA\n=== CONT  TestB\n--- PASS: TestA (0.00s)\n=== CONT  TestA\n",
-		       "TestA=passed& TestB=running& TestC=skipped");
+	expect_results(
+		CLASS_EXIT,
+		"=== RUN   TestA\n=== PAUSE TestA\n=== RUN   TestB\n=== PAUSE TestB\n=== RUN   TestC\n"
+		"--- SKIP: TestC (0.00s)\n=== CONT  TestA\n=== CONT  TestB\n--- PASS: TestA (0.00s)\n=== CONT  TestA\n",
+		"TestA=passed& TestB=running& TestC=skipped");
 }
 
 static void other_results(void **state)
@@ -98,7 +101,8 @@ static void unknown_commands(void **state)
 	expect_results(CLASS_PASS, tap, "make=passed a=passed c=skipped");
 	expect_results(CLASS_PASS, "1..0\n", "");
 	expect_results(CLASS_EXIT, "PASS: a.sh\n", "make=failed() a.sh=passed");
-	expect_results(CLASS_EXIT, "    ✓ a b (12ms)\n    ✓ c (3 ms)\n    1) d\n", "make=below a b=passed c=passed d=failed()");
+	expect_results(CLASS_EXIT, "    ✓ a b (12ms)\n    ✓ c (3 ms)\n    1) d\n",
+		       "make=below a b=passed c=passed d=failed()");
 	expect_results(CLASS_EXIT, "t.py::a PASSED [50%]\nt.py::b FAILED [100%]\nFAILED t.py::b - wrong\n",
 		       "make=below t.py::a=passed t.py::b=failed(wrong)");
 }
@@ -130,7 +134,8 @@ static void shuffles(void **state)
 
 static const char *match(char *classname, char *name)
 {
-	const struct listed_test *test = junit_xml_match(&listing, &(struct reported_test){classname, name, .file = ""});
+	const struct listed_test *test =
+		junit_xml_match(&listing, &(struct reported_test){classname, name, .file = ""});
 
 	return test ? test->name : "none";
 }
@@ -153,8 +158,9 @@ static void junit_names(void **state)
 
 static void junit_documents(void **state)
 {
-	static const char xml[] = "<testsuite><testcase name='a&lt;'/><testcase name='b'><skipped/></testcase>"
-				  "<testcase name='c'><flakyFailure>\n<![CDATA[wrong]]></flakyFailure></testcase></testsuite>";
+	static const char xml[] =
+		"<testsuite><testcase name='a&lt;'/><testcase name='b'><skipped/></testcase>"
+		"<testcase name='c'><flakyFailure>\n<![CDATA[wrong]]></flakyFailure></testcase></testsuite>";
 	struct reported_tests r = {0};
 
 	assert_int_equal(junit_xml_parse(&r, xml, strlen(xml), &(struct err){0}), 0);
@@ -171,9 +177,9 @@ static void junit_documents(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(go_results), cmocka_unit_test(other_results),
-		cmocka_unit_test(unknown_commands), cmocka_unit_test(shuffles), cmocka_unit_test(junit_names),
-		cmocka_unit_test(junit_documents)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(go_results),       cmocka_unit_test(other_results),
+					   cmocka_unit_test(unknown_commands), cmocka_unit_test(shuffles),
+					   cmocka_unit_test(junit_names),      cmocka_unit_test(junit_documents)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
