@@ -521,6 +521,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		shrink(tr, fresh, group, to);
 		free(to);
 	}
+	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = tolerate(x, fresh);
 	fresh->avoided_after = tr->started;

@@ -11,7 +11,6 @@
 
 enum {
 	NODES_MAX = 8,     /* that a merge considers */
-	FEW_FAULTS = 3,    /* a reader can follow so many, so merging some of them only polishes */
 	STRETCHED_MAX = 6, /* faults of one set that are tried as its replacement */
 };
 

@@ -232,6 +232,8 @@ static bool obscures_harm(const struct plan *best, const struct plan *applied)
 		    (!before || before->spec.kind != entry->spec.kind))
 			return true;
 	}
+	if (best->n > FEW_FAULTS && applied->n < best->n && harm_of_plan(best) == HARM_JITTER)
+		return false; /* many short stalls are really a long one */
 	return harm_of_plan(best) <= HARM_MILD && harm_of_plan(applied) > HARM_MILD;
 }
 

@@ -9,6 +9,8 @@
 #include "engine/rundir/rundir.h"
 #include "engine/threads/stall.h"
 
+enum { FEW_FAULTS = 3 }; /* a reader can follow so many, so merging some of them only polishes */
+
 /* What may differ from the recorded run. A plain value: the shrinker owns the JSON and plans until it is cleared. */
 struct candidate {
 	struct plan *plan;     /* that of the best candidate has the outcomes of its run */
