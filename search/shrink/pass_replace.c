@@ -295,7 +295,7 @@ static bool try_milder(struct shrinker *s, size_t i)
 	for (const struct fault_kind *k = kind_named(first->milder); k; k = kind_named(k->milder))
 		if (!entry_at(s, i)->outcome.fired || (!try_kind(s, i, k) && !(k->flags & KIND_GRACEFUL)))
 			break;
-	if (harm_of_fault(entry_at(s, i)) > harm_of_kind(entry_at(s, i)->spec.kind)) {
+	if (harm_of_fault(entry_at(s, i)) > HARM_MILD && entry_at(s, i)->spec.kind->mild.setting) {
 		struct candidate c = shrinker_copy(s);
 
 		fault_make_mild(&c.plan->v[i].spec, &s->o->scenario, NULL);

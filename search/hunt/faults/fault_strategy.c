@@ -278,7 +278,8 @@ static void choose(void *self, struct recipe *t)
 		d->profile = &fs->after_startup;
 	d->transitions = &fs->transitions;
 	d->waste = &fs->waste;
-	d->affords_startup = fs->late_ns && fs->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
+	d->affords_startup =
+		fs->late_ns && !d->few_restarts && fs->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
 	d->few_restarts = is_thrifty(fs, t);
 	/* The few runs that pay for a start-up should test it. */
 	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));

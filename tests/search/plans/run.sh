@@ -40,7 +40,7 @@ SIMRUN_NODE=n bash -c 'echo up >>starts; for i in 1 2 3 4 5 6; do echo tick; sle
 END
 exits 1 'two restarts' simrun -fault 'stop:node=n,grace=5ms,output=tick,lag=3ms,when=2..12+2' sh thrice.sh
 exits 1 'two restarts: shrink' simrun shrink -v -timeout 300 seed-1
-says 'two restarts: keep two occurrences, and no lag' '^  crash:id=crash-1,node=n,downtime=1ms,output=tick,when=2\.\.4\+2$'
+says 'two restarts: keep two occurrences, and no lag' '^  stop:id=stop\.1,node=n,grace=5ms,downtime=1ms,output=tick,when=2\.\.4\+2$'
 
 exits 1 'a failing syscall' simrun -fault 'errno:node=n,errno=EIO,p=90%,call=fsync' \
 	sh -c 'SIMRUN_NODE=n sh -c "for i in 1 2 3 4; do sync . || : >failed; done" 2>/dev/null; [ ! -e failed ]'

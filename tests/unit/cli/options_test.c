@@ -462,7 +462,7 @@ static void test_run_option_errors(void **state)
 		{{"-seed", "x", "prog"}, "option '-seed x': invalid number 'x'"},
 		{{"-seeds", "9-1", "prog"}, "the range 9-1 is empty"},
 		{{"-j", "0", "prog"}, "option '-j 0'"},
-		{{"-faults", "fire", "prog"}, "unknown faults 'fire'; expected none, light"},
+		{{"-faults", "fire", "prog"}, "unknown faults 'fire'; expected none, mild, light"},
 		{{"-sched", "lifo", "prog"}, "expected auto, random, sticky, pct or fifo"},
 		{{"-cpus", "0", "prog"}, "1 to 64"},
 		{{"-at", "work", "prog"}, "use /work"},

@@ -232,7 +232,7 @@ static void test_damaged(void **state)
 	damage("\"cpus\": 3", "\"cpus\": 0", "run.json: 'cpus' is out of range");
 	damage("\"cpus\": 3", "\"cpus\": \"x\"", "run.json: 'cpus' is not an integer");
 	damage("\"fifo\"", "\"lifo\"", "'sched' is not a policy of this version");
-	damage("\"preset\": \"heavy\"", "\"preset\": \"x\"", "faults: 'preset' must be none, light");
+	damage("\"preset\": \"heavy\"", "\"preset\": \"x\"", "faults: 'preset' must be none, mild, light");
 	damage("\"argv\"", "\"argw\"", "run.json: 'argv' is missing");
 	damage("\"A=1\"", "1", "'environment' is not a list of strings");
 	damage("\"seed\": 3", "\"seed\": {}", "'seed' is not a number");
