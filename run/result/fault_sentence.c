@@ -251,7 +251,7 @@ static void add_field(const struct sentence *s, char *field)
 		const char *name;
 		void (*add)(const struct sentence *s, const char *argument);
 	} parts[] = {{"node", add_target},  {"call", add_calls},  {"links", add_links}, {"groups", add_groups},
-		     {"for", add_duration}, {"stall", add_stall}, {"p", add_chance}, {"message", add_message}};
+		     {"for", add_duration}, {"stall", add_stall}, {"p", add_chance},    {"message", add_message}};
 	const char *name = strsep(&field, ":");
 
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)

@@ -100,7 +100,8 @@ bool dependency_forbids(const struct faults *fs, const struct fault *f)
 	if (fault_kind_has(k, "node"))
 		return dependency_is_starting(f->node);
 	if ((k->flags & KIND_MESSAGE) && fault_has_message(f))
-		return is_in_first_start(fs->s->nodes[f->message.from]) || is_in_first_start(fs->s->nodes[f->message.to]);
+		return is_in_first_start(fs->s->nodes[f->message.from]) ||
+		       is_in_first_start(fs->s->nodes[f->message.to]);
 	for (unsigned node = 1; node < fs->s->nnodes; node++) {
 		const struct node *n = fs->s->nodes[node];
 

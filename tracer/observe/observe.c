@@ -236,6 +236,7 @@ void observe_end(struct sim *s)
 				o->node[i].kinds |= 1ull << k;
 	}
 	observer_take_messages(s, &messages);
-	observed_pack(&s->res->observed, &(struct observed){o->run, o->node, (struct event_class *)o->classes.data, messages});
+	observed_pack(&s->res->observed,
+		      &(struct observed){o->run, o->node, (struct event_class *)o->classes.data, messages});
 	buf_clear(&messages);
 }

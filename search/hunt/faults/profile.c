@@ -20,8 +20,9 @@ static bool exchange_packets(const struct profile *p, unsigned a, unsigned b)
 uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node)
 {
 	/* A fault reaches a node that is no target only by naming it. */
-	const bool names_ends =
-		fault_kind_has(&fault_kinds[kind], "from") || fault_kind_has(&fault_kinds[kind], "groups") || (fault_kinds[kind].flags & KIND_MESSAGE);
+	const bool names_ends = fault_kind_has(&fault_kinds[kind], "from") ||
+				fault_kind_has(&fault_kinds[kind], "groups") ||
+				(fault_kinds[kind].flags & KIND_MESSAGE);
 	const uint64_t clients = names_ends && (p->servers >> node & 1) ? p->clients : 0;
 	uint64_t peers = 0;
 
