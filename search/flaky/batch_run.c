@@ -117,9 +117,9 @@ static bool is_stuck(struct watch *w, int64_t now_ms)
 		w->changed_ms = now_ms;
 	w->events = events;
 	w->run->waited_ms = now_ms - w->changed_ms;
-	if (!running || is_opaque)
+	if (!events || is_opaque)
 		return w->run->waited_ms > LOADING_TIMEOUTS * timeout_ms;
-	return w->run->waited_ms > (w->run->patience_ms ? MIN(w->run->patience_ms, timeout_ms) : timeout_ms);
+	return w->run->waited_ms > (running && w->run->patience_ms ? MIN(w->run->patience_ms, timeout_ms) : timeout_ms);
 }
 
 static void progress(void *ctx)

@@ -24,7 +24,7 @@ struct batch_run {
 
 	enum batch_end end;
 	struct test_results results; /* valid in see() */
-	int64_t waited_ms;           /* with BATCH_STUCK */
+	int64_t waited_ms;           /* since a test last started or ended */
 };
 
 void batch_run(struct engine *en, struct batch_run *run);

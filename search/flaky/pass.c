@@ -13,6 +13,8 @@
 enum {
 	SEED_LIMIT = 1000000,
 	IN_ORDER_EVERY = 4,
+	SLOWER_AT_MOST = 5,
+	STUCK_AT_LEAST_MS = 3000,
 	ODD_CLOCK_ISOLATIONS = 3, /* for each test */
 	TIMER_NS = 10000000,      /* few tests have so many syscalls that they take this long without waiting */
 };
@@ -88,6 +90,16 @@ static bool is_better_evidence(const struct test_record *test, const struct pass
 	return suspicion > test->suspicion && !finds_failures(&test->finds);
 }
 
+/* Whether it is known to fail from some date on. */
+static bool has_expired(const struct test_record *test)
+{
+	for (size_t i = 0; i < test->finds.n; i++)
+		for (size_t k = 0; k < test->finds.v[i]->causes.n; k++)
+			if (!strcmp(test->finds.v[i]->causes.v[k].kind, "expiry"))
+				return true;
+	return false;
+}
+
 /* ---- in the task's process ---- */
 
 struct reading {
@@ -108,7 +120,9 @@ static json_t *failure_json(const struct reading *r, const struct batch_run *run
 
 	if (test)
 		suite_apply_known(r->s, test, find);
-	if (test && find->pin)
+	if (test && t->cfg.usual_epoch_s && has_expired(test))
+		is_new = false;
+	else if (test && find->pin)
 		is_new = !test->finds.n;
 	if (run->end == BATCH_ENDED && is_new) {
 		batch_run_store(t, run->pass->batch->unit->name);
@@ -145,17 +159,19 @@ static void see(struct batch_run *run, struct trial *t)
 {
 	struct reading *r = run->ctx;
 	json_t *tests = json_array();
-	bool is_explained = false;
+	bool is_explained = false, is_in_test = false;
 
 	if (!run->pass->number) /* the run may have met a newer file */
 		run->pass->epoch_s = t->cfg.epoch_s;
-	r->is_ordinary = clock_is_ordinary(&t->cfg, &t->res.ticks);
+	/* Only a run that has ended reports its ticks. */
+	r->is_ordinary = clock_is_ordinary(&t->cfg, &t->res.ticks) && (run->end == BATCH_ENDED || !t->cfg.ticks);
 	r->events = run_events_read(t->cfg.trace_fd);
 	for (size_t i = 0; i < run->results.n; i++) {
 		const struct test_outcome *outcome = &run->results.v[i];
 
 		is_explained |= batch_run_blames(run, t, outcome) && outcome->listed &&
 				(verdict_status(t->res.cls) == STATUS_FAIL || outcome->state == STATE_RUNNING);
+		is_in_test |= outcome->state == STATE_RUNNING && suite_record(r->s, outcome->listed);
 		if (map_get(&r->positions, (uintptr_t)outcome->listed))
 			json_array_append_new(tests, outcome_json(r, run, t, outcome));
 	}
@@ -166,7 +182,9 @@ static void see(struct batch_run *run, struct trial *t)
 	if (!json_array_size(tests) && run->end == BATCH_ENDED && t->res.cls == CLASS_SETUP)
 		json_object_set_new(r->account, "error", json_bytes(t->res.message, strlen(t->res.message)));
 	json_object_set_new(r->account, "tests", tests);
+	account_set_if(r->account, "later_date", t->cfg.usual_epoch_s);
 	account_set_if(r->account, "odd_clock", !r->is_ordinary);
+	account_set_if(r->account, "in_test", is_in_test);
 	account_set_if(r->account, "clean", run->end == BATCH_ENDED && t->res.cls == CLASS_PASS);
 	account_set_number(r->account, "epoch_s", (uint64_t)run->pass->epoch_s);
 	account_set_number(r->account, "virtual_ns", (uint64_t)t->res.virtual_ns);
@@ -176,6 +194,7 @@ static void see(struct batch_run *run, struct trial *t)
 json_t *pass_run(const struct task *task, const struct suite *s)
 {
 	const struct test_unit *unit = task->pass->batch->unit;
+	const int64_t usual_ms = task->pass->number ? task->pass->batch->usual_ms : 0;
 	struct reading r = {.s = s, .account = json_object()};
 	struct batch_run run = {.pass = task->pass, .patience_ms = task->patience_ms, .ctx = &r, .see = see};
 	struct buf doubt = {0};
@@ -188,6 +207,8 @@ json_t *pass_run(const struct task *task, const struct suite *s)
 		batch_run(&en, &run);
 	if (en.tally.strict && tally_doubts(&en.tally, &doubt))
 		account_set_text(r.account, "doubt", &doubt);
+	if (run.end == BATCH_CUT && usual_ms && run.waited_ms > SLOWER_AT_MOST * usual_ms + STUCK_AT_LEAST_MS)
+		run.end = BATCH_STUCK; /* the end of the budget must not hide a hang */
 	account_set_number(r.account, "end", run.end);
 	account_set_number(r.account, "waited_ms", (uint64_t)run.waited_ms);
 	batch_run_close(&en, r.account);
@@ -243,21 +264,23 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	const bool odd_clock = account_flag(account, "odd_clock");
 	struct test_record *top = test->parent ? test->parent : test;
 
-	if (json_object_get(j, "find")) {
+	if (json_object_get(j, "find") && account_flag(account, "later_date") && has_expired(test)) {
+		test_record_count(test, OUTCOME_FAILED, 1);
+	} else if (json_object_get(j, "find")) {
 		add_failure(s, pass, test, j, odd_clock);
 	} else if (state == STATE_PASSED || state == STATE_SUBTEST_FAILED) {
 		add_success(pass, test, state == STATE_PASSED);
 	} else if (state == STATE_SKIPPED) {
 		test_record_count(test, OUTCOME_UNDECIDED, !test->skips++);
 	} else if (state == STATE_RUNNING && account_number(account, "end") == BATCH_STUCK) {
-		if (!odd_clock && is_better_evidence(test, pass, SUSPICION_STUCK)) {
+		if (is_better_evidence(test, pass, SUSPICION_STUCK)) {
 			suspect(test, pass, SUSPICION_STUCK);
 			test->abandoned_ms = (int64_t)account_number(account, "waited_ms");
 		}
 	} else {
 		return false;
 	}
-	top->leaves_passes |= state == STATE_RUNNING && !odd_clock && !(pass->batch->unit->flags & UNIT_OPAQUE);
+	top->leaves_passes |= state == STATE_RUNNING && (!odd_clock || test->abandoned_ms) && !(pass->batch->unit->flags & UNIT_OPAQUE);
 	test->searched |= ++test->passes > 1 || test->earlier_passes;
 	test->has_threads |= account_flag(j, "has_threads");
 	test->has_timers |= account_flag(j, "has_timers");
@@ -268,6 +291,12 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	return !test->parent || state == STATE_RUNNING;
 }
 
+/* As the runner loads or exits, or in a test whose start it does not report. */
+static bool is_stuck_outside(const json_t *account)
+{
+	return account_number(account, "end") == BATCH_STUCK && !account_flag(account, "in_test");
+}
+
 static void add_outside(struct suite *s, struct batch *batch, const json_t *account)
 {
 	struct find *find = suite_read_find(s, batch->unit->dir, json_object_get(account, "outside"));
@@ -275,6 +304,8 @@ static void add_outside(struct suite *s, struct batch *batch, const json_t *acco
 	batch->clean_runs += account_flag(account, "clean");
 	if (batch->outside)
 		test_record_count(batch->outside, OUTCOME_PASSED, account_flag(account, "clean"));
+	if (is_stuck_outside(account))
+		suite_outside(s, batch)->abandoned_ms = (int64_t)account_number(account, "waited_ms");
 	if (!find)
 		return;
 	test_record_count(suite_outside(s, batch), OUTCOME_FAILED, 1);
@@ -309,7 +340,7 @@ static struct pass *rest_of(struct suite *s, const struct pass *pass, const stru
 	struct pass *rest = pass_like(pass);
 	bool is_wanted = false, advances;
 
-	rest->serial |= json_object_get(account, "outside") && (pass->batch->unit->flags & UNIT_PARALLEL);
+	rest->serial |= (json_object_get(account, "outside") || is_stuck_outside(account)) && (pass->batch->unit->flags & UNIT_PARALLEL);
 	for (size_t i = 0; i < pass->tests.n; i++)
 		if (!map_get(done, (uintptr_t)pass->tests.v[i]))
 			test_list_add(&rest->tests, pass->tests.v[i]);
@@ -359,6 +390,7 @@ struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account)
 	pass->epoch_s = (int64_t)account_number(account, "epoch_s");
 	if (!pass->number) {
 		pass->batch->epoch_s = MAX(pass->batch->epoch_s, pass->epoch_s);
+		pass->batch->usual_ms += pass->ms;
 		pass->batch->clock.usual_ns += (int64_t)account_number(account, "virtual_ns");
 	}
 	for (size_t i = 0; i < json_array_size(tests); i++)

@@ -20,6 +20,7 @@ enum {
 	PATIENCE_AT_LEAST_MS = 3000,
 	ISOLATION_SHARE = 3,       /* of the budget, for one test */
 	ISOLATION_AT_LEAST_S = 10,
+	OVERTIME_SHARE = 10,
 	ESTIMATE_AFTER_TESTS = 3,
 	ESTIMATE_AFTER_MS = 5000,
 	POLL_NS = 250000000,
@@ -34,6 +35,7 @@ struct rounds {
 	size_t started, running;
 	uint64_t finished; /* tasks of all rounds */
 	bool estimates, hurried;
+	bool overtime; /* tasks may start after the budget */
 	int64_t started_ms, tasks_started_ms;
 	sigset_t awaited, old_mask;
 };
@@ -71,7 +73,7 @@ static bool may_go_on(const struct rounds *r)
 
 	tally->time_over |= r->run->for_s && left_ms(r) <= 0;
 	tally->enough = most && count_failing(r->s) >= most;
-	return !tally->signal && !*r->s->en->e.msg && !tally->time_over && !tally->enough && !tally->found;
+	return !tally->signal && !*r->s->en->e.msg && (!tally->time_over || r->overtime) && !tally->enough && !tally->found;
 }
 
 /* ---- running tasks ---- */
@@ -386,6 +388,9 @@ void rounds_run(struct suite *s)
 		before = r.finished;
 		later_round(&r);
 	}
+	/* A failure in the last pass would have no cause, and no run directory if that pass was cut short. */
+	r.overtime = true;
+	isolate_suspects(&r, false, after_ms(&r, r.run->for_s * 1000 / OVERTIME_SHARE));
 	tasks_end();
 	sigprocmask(SIG_SETMASK, &r.old_mask, NULL);
 	s->en->tally.elapsed_ms = elapsed_ms(&r);

@@ -324,7 +324,7 @@ static bool says_more(const struct suite *s, const struct test_record *group)
 		for (size_t k = 0; !s->tests[i]->is_group && s->tests[i]->batch == group->batch && k < s->tests[i]->finds.n; k++)
 			if (!strcmp(s->tests[i]->finds.v[k]->text, group->finds.v[0]->text))
 				return false;
-	return group->finds.n;
+	return group->finds.n || group->abandoned_ms;
 }
 
 static bool is_used(const char *dir, const struct test_record *tests, size_t n)

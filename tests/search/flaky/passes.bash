@@ -23,10 +23,14 @@ other_tests() {
 	go_tests 1 Parallel -runs 3 -shrink 12
 	says 'the rival is named' '^  fails in parallel with test TestParallel(Left|Right),'
 
-	go_tests 1 Table -runs 24 -shrink 0
+	go_tests 1 Memory -runs 45 -shrink 10 -until-fail
+	says 'parallel tests are hunted together' 'found while it ran in parallel'
+
+	go_tests 1 Table -runs 24 -shrink 0 -shard 1/1
 	equal 'subtests have their own results' "$(results)" \
 		'Table/broken:always-fails Table/coin:flaky Table/sound:passed Table:flaky'
 	says 'their parent is not counted' '^3 tests: 1 passed, 1 flaky, 1 always failing'
+	answers 1 'nor in a merge' '^3 tests: 1 passed, 1 flaky, 1 always failing' simrun merge
 }
 
 ended_runs() {
@@ -41,7 +45,7 @@ ended_runs() {
 
 dates() {
 	go_tests 1 Date -runs 30 -max-stall 0
-	equal 'midnight is only listed' "$(results)" 'DateLeapDay:flaky DateMidnight:rare-date'
+	equal 'midnight and expiry are only listed' "$(results)" 'DateExpiry:rare-date DateLeapDay:flaky DateMidnight:rare-date'
 	says 'the date is named' 'depends on the date: fails on .* 29 February'
 }
 

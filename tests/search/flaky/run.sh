@@ -50,7 +50,7 @@ kept_hashes() {
 	for run in .simrun/hunt-*; do echo "$run $(jq -r .determinism_hash "$run/result.json")"; done
 }
 
-# The first test's first run loads the file. All other runs of both tests continue from there, the profiles too.
+# After two passes, the first test's first run loads the file. All other runs of both hunts continue from there.
 shared_loading() {
 	cat >test_two.py <<'END'
 import threading
@@ -67,8 +67,8 @@ def test_second():
     thread.start()
     thread.join()
 END
-	exits 0 'two tests of a file' simrun flaky -runs 3 -timeout 5m -keep -v -snapshots stats pytest -s test_two.py
-	equal 'they share a snapshot' "$(grep -o '[0-9]* of [0-9]* runs were branches' "$out_file" | paste -sd,)" \
+	exits 0 'two tests of a file' simrun flaky -runs 5 -timeout 5m -keep -v -snapshots stats pytest -s test_two.py
+	equal 'they share a snapshot' "$(grep -o '[0-9]* of [1-9] runs were branches' "$out_file" | paste -sd,)" \
 		'2 of 3 runs were branches,3 of 3 runs were branches'
 	equal 'each run has its own test, and no summary' \
 		"$(cat .simrun/hunt-*second*/output/* | grep -oE 'the [a-z]+ runs|passed' | uniq -c | xargs)" '3 the second runs'
@@ -77,10 +77,11 @@ END
 
 # With the default date, a newer module would restart runs, and the attempts would be counted.
 shared_module() {
-	exits 0 'unittest: two tests of a module' simrun flaky -runs 2 -timeout 5m -epoch 2027-01-13 -v -snapshots stats \
-		python3 -m unittest discover -s tests -k healthy -k skipped
-	equal 'unittest: they share a snapshot' "$(grep -o '[0-9]* of [0-9]* runs were branches' "$out_file" | paste -sd,)" \
-		'1 of 2 runs were branches,1 of 1 runs were branches'
+	printf '\n\nclass Second(unittest.TestCase):\n    def test_second(self):\n        pass\n' >>tests/test_suite.py
+	exits 0 'unittest: two tests of a module' simrun flaky -runs 4 -timeout 5m -epoch 2027-01-13 -v -snapshots stats \
+		python3 -m unittest discover -s tests -k healthy -k second
+	equal 'unittest: they share a snapshot' "$(grep -o '[0-9]* of [1-9] runs were branches' "$out_file" | paste -sd,)" \
+		'1 of 2 runs were branches,2 of 2 runs were branches'
 }
 
 made_by_load_tests() {

@@ -45,6 +45,24 @@ func TestParallelLeft(t *testing.T)  { lockAndUnlock(t) }
 func TestParallelIdle(t *testing.T)  { t.Parallel() }
 func TestParallelRight(t *testing.T) { lockAndUnlock(t) }
 
+var tickets int
+
+//go:noinline
+func successor(n int) int { return n + 1 }
+
+// No syscall lies between the accesses, so only an aimed switch shows this race.
+func takeTicket(t *testing.T) {
+	t.Parallel()
+	mine := successor(tickets)
+	if successor(tickets) != mine {
+		t.Fatal("the ticket is gone")
+	}
+	tickets = mine
+}
+
+func TestMemoryLeft(t *testing.T)  { takeTicket(t) }
+func TestMemoryRight(t *testing.T) { takeTicket(t) }
+
 func randomByte() byte {
 	b := []byte{0}
 	rand.Read(b)
@@ -80,6 +98,13 @@ func TestLeakLater(t *testing.T) {}
 func TestDateLeapDay(t *testing.T) {
 	if now := time.Now(); now.AddDate(1, 0, 0).Month() != now.Month() {
 		t.Fatal("the anniversary has moved")
+	}
+}
+
+func TestDateExpiry(t *testing.T) {
+	if source, _ := os.Stat("go.mod"); time.Now().After(time.Date(2027, 2, 1, 0, 0, 0, 0, time.UTC)) &&
+		time.Since(source.ModTime()) > 30*24*time.Hour {
+		t.Fatal("the certificate has expired")
 	}
 }
 
