@@ -14,7 +14,9 @@
 
 static const struct option own_options[] = {
 	{"list", NULL, 0, "build the tests and print their names; hunt none", FLAG_IN(struct flaky_options, list)},
-	{"failed", "FILE", 0, "hunt only the tests that failed in this JUnit XML file,\nalone and after their predecessors", TEXT_IN(struct flaky_options, failed)},
+	{"failed", "FILE", 0,
+	 "hunt only the tests that failed in this JUnit XML file,\nalone and after their predecessors",
+	 TEXT_IN(struct flaky_options, failed)},
 };
 
 /* Options of hunt that mean something else here, or that this command refuses. */
@@ -83,8 +85,10 @@ static const struct runner *check_options(const struct run_options *run, struct 
 {
 	if (run->max_runs == 1)
 		err_set(e, 0, "-runs counts the runs of each test, and a hunt needs two; give at least 2");
-	else if (scenario_has(&run->scenario, ROLE_WORKLOAD) || run->scenario.templates.dir || run->scenario.duration_ns)
-		err_set(e, 0, "%s: the tests are the workload here; remove its workloads, templates and duration", run->scenario_path);
+	else if (scenario_has(&run->scenario, ROLE_WORKLOAD) || run->scenario.templates.dir ||
+		 run->scenario.duration_ns)
+		err_set(e, 0, "%s: the tests are the workload here; remove its workloads, templates and duration",
+			run->scenario_path);
 	else if (run->trace_path)
 		err_set(e, 0, "option '-trace' takes no file here; give only the level, and see the run directories");
 	else

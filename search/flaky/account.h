@@ -6,6 +6,9 @@
 #include "base/mem.h"
 #include "run/config/json_text.h"
 
+#include <stdbool.h>
+#include <stdint.h>
+
 static inline uint64_t account_number(const json_t *j, const char *name)
 {
 	return (uint64_t)MAX(json_integer_value(json_object_get(j, name)), (json_int_t)0);

@@ -52,7 +52,9 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->cfg.seed = pass->seed;
 	t->cfg.until_output = NULL;
 	t->cfg.trace = MAX(t->cfg.trace, (enum trace_level)TRACE_EVENTS);
-	t->cfg.timeout_s = w->run->timeout_s ? w->run->timeout_s : MIN(MIN(o->cfg.timeout_s, (int64_t)TIMEOUT_MAX_S) * timeouts, (int64_t)TIMEOUT_MAX_S);
+	t->cfg.timeout_s = w->run->timeout_s ? w->run->timeout_s
+					     : MIN(MIN(o->cfg.timeout_s, (int64_t)TIMEOUT_MAX_S) * timeouts,
+						   (int64_t)TIMEOUT_MAX_S);
 	if (o->cfg.faults)
 		plan_copy_scope(&t->plan, &o->cfg.faults->plan);
 	trial_use_plan(t);
@@ -139,7 +141,8 @@ static void progress(void *ctx)
 static struct selection selection_of(const struct pass *pass)
 {
 	const struct test_unit *unit = pass->batch->unit;
-	const bool all = pass->unfiltered || (pass->tests.n == unit->n && !memcmp(pass->tests.v, unit->tests, unit->n * sizeof(void *)));
+	const bool all = pass->unfiltered ||
+			 (pass->tests.n == unit->n && !memcmp(pass->tests.v, unit->tests, unit->n * sizeof(void *)));
 
 	return (struct selection){.tests = all ? NULL : pass->tests.v,
 				  .n = all ? 0 : pass->tests.n,
@@ -159,7 +162,13 @@ void batch_run(struct engine *en, struct batch_run *run)
 	w.changed_ms = w.checked_ms = sweep_now_ms();
 	if (json_is_string(en->o->cfg.switches)) /* "auto" would profile the user's command; hunts choose switches */
 		en->o->cfg.switches = NULL;
-	engine_run(en, &(struct source){.ctx = &w, .count = 1, .next = next, .result = result, .release = release, .progress = progress, .stores = true});
+	engine_run(en, &(struct source){.ctx = &w,
+					.count = 1,
+					.next = next,
+					.result = result,
+					.release = release,
+					.progress = progress,
+					.stores = true});
 	if (w.stopped)
 		engine_take_error(en, &(struct err){0});
 	unit_command_clear(&w.command);
@@ -183,7 +192,8 @@ bool batch_run_blames(const struct batch_run *run, const struct trial *t, const 
 	if (outcome->state != STATE_RUNNING)
 		return outcome->state == STATE_FAILED;
 	for (const struct test_outcome *other = run->results.v; other < run->results.v + run->results.n; other++)
-		if (other != outcome && (other->state == STATE_RUNNING || (other->state == STATE_FAILED && other->overlapped && outcome->overlapped)))
+		if (other != outcome && (other->state == STATE_RUNNING ||
+					 (other->state == STATE_FAILED && other->overlapped && outcome->overlapped)))
 			return false;
 	return run->end == BATCH_ENDED && outcome_is_bad(&t->res);
 }
@@ -211,7 +221,8 @@ static const struct failure_group *group_of(const struct groups *groups, const s
 
 		if (!strcmp(name, outcome->id) || !strcmp(name, outcome->symptom->test))
 			return &groups->v[i];
-		if (n && n < length && !strcmp(outcome->id + length - n, name) && strchr(" .:/#", outcome->id[length - n - 1]))
+		if (n && n < length && !strcmp(outcome->id + length - n, name) &&
+		    strchr(" .:/#", outcome->id[length - n - 1]))
 			partial = &groups->v[i];
 	}
 	return partial;

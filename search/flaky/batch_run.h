@@ -32,7 +32,8 @@ void batch_run(struct engine *en, struct batch_run *run);
 bool batch_run_blames(const struct batch_run *run, const struct trial *t, const struct test_outcome *outcome);
 /* Has the run stored under the name of a test or unit, unless it is stored already. */
 void batch_run_store(struct trial *t, const char *name);
-/* A find for the failure of this test, or with NULL for that of the run. It has the run's directory, if there is one. */
+/* A find for the failure of this test, or with NULL for that of the run. It has the run's directory, if there is one.
+ */
 struct find *batch_run_find(struct trial *t, const struct test_outcome *outcome);
 /* Closes the engine of a task, and adds its error to the account. */
 void batch_run_close(struct engine *en, json_t *account);

@@ -82,8 +82,11 @@ static int list_tests(struct flaky *f, struct err *e)
 	struct listing *l = &f->listing;
 
 	*l = (struct listing){.command = f->o->run.cfg.argv, .scratch = f->scratch};
-	reporter_say(&f->en.reporter, "%s the tests natively, outside the simulation, with %s\n",
-		     f->runner->builds ? "building and listing" : "listing", f->runner->name);
+	if (f->runner == &any_runner)
+		reporter_say(&f->en.reporter, "the command has no known test runner, so each run executes all of it\n");
+	else
+		reporter_say(&f->en.reporter, "%s the tests natively, outside the simulation, with %s\n",
+			     f->runner->builds ? "building and listing" : "listing", f->runner->name);
 	signal(SIGCHLD, SIG_DFL); /* or wait(2) would not report the ends of children */
 	if (runner_list(f->runner, l, e) < 0)
 		return -1;
@@ -193,7 +196,7 @@ static void hunt_tests(struct flaky *f)
 	reporter_say(&f->en.reporter, "\n");
 	f->en.tally.needs_match = run->cfg.until_output;
 	seeds_next(&run->seeds, &f->suite.seed);
-	test_options_use_services(run);
+	test_options_use_services(run, &f->en.reporter);
 	memo_open(); /* so that all tasks share it */
 	if (f->keeps_history)
 		history_load(&f->suite, f->corpus);
@@ -212,8 +215,10 @@ static void flaky(struct flaky *f, bool only_list)
 	if (select_tests(f, e) < 0 || (!only_list && open_journal(f, e) < 0))
 		return;
 	if (!f->suite.n) {
-		reporter_say(&f->en.reporter, f->listing.n && f->o->run.shard.count ? "this shard has no test; use fewer shards\n" : f->failed ? "the file of -failed has no failed test\n"
-							   : "the command selects no test\n");
+		reporter_say(&f->en.reporter, f->listing.n && f->o->run.shard.count
+						      ? "this shard has no test; use fewer shards\n"
+					      : f->failed ? "the file of -failed has no failed test\n"
+							  : "the command selects no test\n");
 		junit_case(&f->en.reporter.junit, "verdict", OUTCOME_ERROR, "unknown", "no test was selected");
 		tally_worsen(&f->en.tally, STATUS_UNKNOWN);
 	} else if (only_list) {

@@ -14,7 +14,7 @@ struct flaky_options {
 	 * those that concern the whole command: the budget, -j, the shard, the reports, and when to stop.
 	 */
 	struct hunt_options hunt;
-	bool list; /* only build and list */
+	bool list;          /* only build and list */
 	const char *failed; /* a JUnit file, whose failed tests alone are searched; may be NULL */
 };
 

@@ -59,13 +59,14 @@ int history_save(const struct suite *s, const char *corpus, struct err *e)
 
 	for (size_t i = 0; i < s->n; i++) {
 		const struct test_record *test = s->tests[i];
-		const uint64_t passes = test->leaves_passes ? test->batch->passes : test->passes;
-		const uint64_t hunts = test->hunts + (test->abandoned_ms > 0);
+		const uint64_t passes =
+			test->earlier_passes + (test->leaves_passes ? test->batch->passes : test->passes);
+		const uint64_t hunts = test->earlier_hunts + test->hunts + (test->abandoned_ms > 0);
 
-		if (!test->parent && !test->is_group && (passes || hunts))
+		if (!test->parent && !test->is_group && (passes > test->earlier_passes || hunts > test->earlier_hunts))
 			json_object_set_new(all, key_of(test, key),
-				json_pack("{s:I,s:I,s:b}", "passes", (json_int_t)(test->earlier_passes + passes), "hunts",
-					  (json_int_t)(test->earlier_hunts + hunts), "flaky", test->result == TEST_FLAKY));
+					    json_pack("{s:I,s:I,s:b}", "passes", (json_int_t)passes, "hunts",
+						      (json_int_t)hunts, "flaky", test->result == TEST_FLAKY));
 	}
 	text = json_dumps(all, JSON_COMPACT);
 	if (whole_file_replace(AT_FDCWD, path, text, strlen(text)) < 0)
@@ -106,7 +107,8 @@ int history_read_job(struct failed_job *job, struct listing *l, const char *path
 	}
 	for (size_t i = 0; i < matches.n; i++) {
 		const struct listed_test *test = matches.v[i];
-		const struct reported_test *last = test && !test->problem ? map_get(&last_failure, (uintptr_t)test->unit) : NULL;
+		const struct reported_test *last =
+			test && !test->problem ? map_get(&last_failure, (uintptr_t)test->unit) : NULL;
 
 		if (last && &reported.v[i] <= last && !test_list_has(&job->ran, test))
 			test_list_add(&job->ran, test);

@@ -57,7 +57,8 @@ static bool may_hunt(const struct suite *s, const struct test_record *test)
 
 static bool needs_hunt(const struct suite *s, const struct test_record *test)
 {
-	return test->leaves_passes || test->failed_before || !plan_passes_allowed(s, test->batch) || batch_is_lone(s, test->batch);
+	return test->leaves_passes || test->failed_before || !plan_passes_allowed(s, test->batch) ||
+	       batch_is_lone(s, test->batch);
 }
 
 /* Passes vary the random numbers and the clock of the other tests at less cost. */
@@ -83,7 +84,8 @@ static int by_promise(const void *a, const void *b)
 		return y_first - x_first;
 	if (x->earlier_hunts != y->earlier_hunts)
 		return x->earlier_hunts < y->earlier_hunts ? -1 : 1;
-	return x->has_timers != y->has_timers ? y->has_timers - x->has_timers : strcmp(x->listed->name, y->listed->name);
+	return x->has_timers != y->has_timers ? y->has_timers - x->has_timers
+					      : strcmp(x->listed->name, y->listed->name);
 }
 
 void plan_first_hunts(struct tasks *out, const struct suite *s, bool only_needed)
@@ -91,7 +93,8 @@ void plan_first_hunts(struct tasks *out, const struct suite *s, bool only_needed
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];
 
-		if (!test->hunts && !test->abandoned_ms && may_hunt(s, test) && (only_needed ? needs_hunt : deserves_hunt)(s, test))
+		if (!test->hunts && !test->abandoned_ms && may_hunt(s, test) &&
+		    (only_needed ? needs_hunt : deserves_hunt)(s, test))
 			add_hunt(out, s, test, FIRST_RUNS);
 	}
 	if (out->n)
@@ -117,7 +120,8 @@ static int64_t weight(const struct suite *s, const struct test_record *test, int
 {
 	if (!test->run_us || test->abandoned_ms || !may_hunt(s, test) || cost_us(test, HURRIED_RUNS + 1) > left_us)
 		return 0;
-	return (1 + test->has_threads + 12 * (test->has_conflicts || test->unisolated) + 2 * test->has_timers) * (test->learns ? 2 : 1);
+	return (1 + test->has_threads + 12 * (test->has_conflicts || test->unisolated) + 2 * test->has_timers) *
+	       (test->learns ? 2 : 1);
 }
 
 /* Returns false if no test can use more time. An expensive test saves its shares until they pay for a hunt. */
@@ -136,7 +140,8 @@ static bool share_time(struct tasks *out, const struct suite *s, int64_t round_u
 		test->credit_us += MAX(round_us / total, 1) * share;
 		if (test->credit_us < MIN(MAX(cost_us(test, LATER_RUNS), 2 * test->opening_us), left_us))
 			continue;
-		add_hunt(out, s, test, TEST_OPENING_RUNS + (uint64_t)((test->credit_us - cost_us(test, 0)) / test->run_us));
+		add_hunt(out, s, test,
+			 TEST_OPENING_RUNS + (uint64_t)((test->credit_us - cost_us(test, 0)) / test->run_us));
 		test->credit_us = 0;
 	}
 	return total > 0;

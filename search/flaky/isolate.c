@@ -61,7 +61,8 @@ static const struct test_outcome *own_outcome(const struct isolation *x, const s
 
 		if (outcome->listed != x->top)
 			continue;
-		if (x->test->parent ? outcome->is_subtest && !strcmp(outcome->id, x->test->listed->id) : !outcome->is_subtest)
+		if (x->test->parent ? outcome->is_subtest && !strcmp(outcome->id, x->test->listed->id)
+				    : !outcome->is_subtest)
 			return outcome;
 		if (!outcome->is_subtest && outcome->state == STATE_PASSED)
 			whole = outcome;
@@ -79,7 +80,8 @@ static void see(struct batch_run *run, struct trial *t)
 	clock_copy(&x->last_clock, &t->cfg);
 	buf_add(&x->last_ticks, t->res.ticks.data, t->res.ticks.len);
 	buf_add(&x->last_location, t->res.tick_location.data, t->res.tick_location.len);
-	if (!outcome || !(batch_run_blames(run, t, outcome) || (outcome->state == STATE_RUNNING && t->res.cls == CLASS_TIMEOUT)))
+	if (!outcome ||
+	    !(batch_run_blames(run, t, outcome) || (outcome->state == STATE_RUNNING && t->res.cls == CLASS_TIMEOUT)))
 		return;
 	x->answer = ANSWER_FAILS;
 	if (run->pass->tests.n == 1 && !json_object_get(x->account, "warnings"))
@@ -238,8 +240,13 @@ static void add_company_cause(struct isolation *x, const char *kind, const char 
 	}
 	if (json_array_size(others) > NAMES_SHOWN)
 		buf_addf(&names, " and %zu more", json_array_size(others) - NAMES_SHOWN);
-	unit_native_command(best->batch->unit, &(struct selection){.tests = best->tests.v, .n = best->tests.n, .shuffle = best->shuffle, .serial = best->serial}, &native);
-	cause_say(cause, "fails %s %s %s, and passed %" PRIu64 " runs alone", relation, best->tests.n > 2 ? "tests" : "test", names.data, account_number(x->account, "passed_alone"));
+	unit_native_command(
+		best->batch->unit,
+		&(struct selection){
+			.tests = best->tests.v, .n = best->tests.n, .shuffle = best->shuffle, .serial = best->serial},
+		&native);
+	cause_say(cause, "fails %s %s %s, and passed %" PRIu64 " runs alone", relation,
+		  best->tests.n > 2 ? "tests" : "test", names.data, account_number(x->account, "passed_alone"));
 	if (native.len && json_array_size(others) <= NAMES_SHOWN)
 		cause_say(cause, "natively: %s", native.data);
 	cause->details = json_pack("{s:o}", "tests", others);
@@ -352,12 +359,13 @@ static enum clock_need explain_clock(struct isolation *x)
 static void shrink_schedule(struct isolation *x)
 {
 	const struct hunt_options *o = x->s->o;
-	const struct shrink_request request = {.from = x->find->dir,
-					       .to = x->find->dir,
-					       .symptom = symptom_member(x->find->symptom, "key"),
-					       .keep_inputs = o->run.keep_inputs,
-					       .max_runs = o->shrink_runs,
-					       .max_ms = x->deadline_ms ? MAX(x->deadline_ms - sweep_now_ms(), (int64_t)1) : 0};
+	const struct shrink_request request = {
+		.from = x->find->dir,
+		.to = x->find->dir,
+		.symptom = symptom_member(x->find->symptom, "key"),
+		.keep_inputs = o->run.keep_inputs,
+		.max_runs = o->shrink_runs,
+		.max_ms = x->deadline_ms ? MAX(x->deadline_ms - sweep_now_ms(), (int64_t)1) : 0};
 	struct shrink_report report;
 
 	if (shrink_run(&request, &report, &(struct err){0}) == 0) {
@@ -429,7 +437,8 @@ static void repeat_abandoned(struct isolation *x)
 	const int64_t own_s = MAX(x->s->o->run.cfg.timeout_s, x->test->abandoned_ms / 1000);
 
 	x->stores = true;
-	make_run(x, (struct batch_run){.pass = &x->best, .deadline_ms = x->deadline_ms, .timeout_s = 2 * before_s + own_s});
+	make_run(x, (struct batch_run){
+			    .pass = &x->best, .deadline_ms = x->deadline_ms, .timeout_s = 2 * before_s + own_s});
 	account_set_if(x->account, "passes", x->answer == ANSWER_PASSES);
 }
 
@@ -465,7 +474,8 @@ static void note_polluter(struct suite *s, const struct find *find)
 	const json_t *names = find->causes.n ? json_object_get(find->causes.v[0].details, "tests") : NULL;
 
 	for (size_t i = 0; json_array_size(names) == 1 && i < s->n; i++)
-		s->tests[i]->pollutes |= !strcmp(s->tests[i]->listed->name, json_string_value(json_array_get(names, 0)));
+		s->tests[i]->pollutes |=
+			!strcmp(s->tests[i]->listed->name, json_string_value(json_array_get(names, 0)));
 }
 
 static void add_find(struct suite *s, struct test_record *test, struct find *find, bool is_isolated)

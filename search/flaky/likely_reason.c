@@ -48,12 +48,15 @@ static void name_variable(struct buf *out, const struct trial *t, const char *te
 
 		if (strlen(name) >= VARIABLE_AT_LEAST && isupper((unsigned char)*name) && mentions(text, name) &&
 		    guestenv_was_dropped(name, (char *const *)(uintptr_t)t->cfg.env, environ))
-			buf_addf(out, "its output names your variable %s, which guests do not get; pass it with -env %s", name, name);
+			buf_addf(out,
+				 "its output names your variable %s, which guests do not get; pass it with -env %s",
+				 name, name);
 		free(name);
 	}
 }
 
-void likely_reason(json_t *account, const struct trial *t, const struct run_events *events, int64_t until_ns, const char *text)
+void likely_reason(json_t *account, const struct trial *t, const struct run_events *events, int64_t until_ns,
+		   const char *text)
 {
 	struct buf reason = {0};
 	bool on_host = false;
@@ -66,10 +69,14 @@ void likely_reason(json_t *account, const struct trial *t, const struct run_even
 		on_host = host_listens(port);
 	}
 	if (on_host)
-		buf_addf(&reason, "it connects to port %u of the host, which guests cannot reach; start that server with -c or -compose", port);
+		buf_addf(
+			&reason,
+			"it connects to port %u of the host, which guests cannot reach; start that server with -c or -compose",
+			port);
 	name_variable(&reason, t, text);
 	if (!reason.len && port)
-		buf_addf(&reason, "a connection to local port %u was refused; start a server for it with -c or -compose", port);
+		buf_addf(&reason,
+			 "a connection to local port %u was refused; start a server for it with -c or -compose", port);
 	account_set_text(account, "likely", &reason);
 	account_set_if(account, "needs_host", on_host);
 	buf_clear(&reason);

@@ -9,7 +9,8 @@
 #include "search/flaky/run_events.h"
 
 /* For a test that has failed by `until_ns`, and has printed `text`. */
-void likely_reason(json_t *account, const struct trial *t, const struct run_events *events, int64_t until_ns, const char *text);
+void likely_reason(json_t *account, const struct trial *t, const struct run_events *events, int64_t until_ns,
+		   const char *text);
 /* The same for a run of one test, if it did not pass. It also adds the run's warnings and hints. */
 void likely_reason_of_run(json_t *account, const struct trial *t);
 

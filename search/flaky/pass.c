@@ -41,7 +41,8 @@ static void choose_order(struct pass *pass)
 
 static bool may_learn(const struct test_record *test)
 {
-	return test_record_is_open(test) || test->nsubtests || (test->suspicion && !test_record_has_passed(test) && !test->needs_host);
+	return test_record_is_open(test) || test->nsubtests ||
+	       (test->suspicion && !test_record_has_passed(test) && !test->needs_host);
 }
 
 struct pass *pass_next(const struct suite *s, struct batch *batch)
@@ -50,7 +51,10 @@ struct pass *pass_next(const struct suite *s, struct batch *batch)
 	struct pass *pass = xnew(struct pass);
 	bool is_useful = false;
 
-	*pass = (struct pass){.batch = batch, .number = batch->passes ? ordinal : 0, .clock = batch->clock, .epoch_s = batch->epoch_s};
+	*pass = (struct pass){.batch = batch,
+			      .number = batch->passes ? ordinal : 0,
+			      .clock = batch->clock,
+			      .epoch_s = batch->epoch_s};
 	pass->seed = 1 + mix_text(mix_word(mix_text(s->seed, "pass"), ordinal), batch->unit->name) % SEED_LIMIT;
 	for (size_t i = 0; i < batch->tests.n; i++) {
 		const struct test_record *test = suite_record(s, batch->tests.v[i]);
@@ -133,22 +137,28 @@ static json_t *failure_json(const struct reading *r, const struct batch_run *run
 	return j;
 }
 
-static json_t *outcome_json(const struct reading *r, const struct batch_run *run, struct trial *t, const struct test_outcome *outcome)
+static json_t *outcome_json(const struct reading *r, const struct batch_run *run, struct trial *t,
+			    const struct test_outcome *outcome)
 {
 	struct listed_test **position = map_get(&r->positions, (uintptr_t)outcome->listed);
 	const bool is_timed = outcome->ended_ns > outcome->started_ns;
-	json_t *j = json_pack("{s:I,s:i}", "position", (json_int_t)(position - run->pass->batch->unit->tests), "state", (int)outcome->state);
+	json_t *j = json_pack("{s:I,s:i}", "position", (json_int_t)(position - run->pass->batch->unit->tests), "state",
+			      (int)outcome->state);
 	char *text;
 
 	if (outcome->is_subtest)
 		json_object_set_new(j, "subtest", json_exact(outcome->id));
 	account_set_if(j, "overlapped", outcome->overlapped);
-	account_set_if(j, "has_threads", !is_timed || run_events_have_threads(&r->events, outcome->started_ns, outcome->ended_ns));
+	account_set_if(j, "has_threads",
+		       !is_timed || run_events_have_threads(&r->events, outcome->started_ns, outcome->ended_ns));
 	account_set_if(j, "has_timers", !run->pass->number && outcome->ended_ns - outcome->started_ns >= TIMER_NS);
 	if (run->pass->unfiltered || !suite_record(r->s, outcome->listed) || !batch_run_blames(run, t, outcome))
 		return j;
-	json_object_set_new(j, "find", failure_json(r, run, t, outcome,
-		suite_record(r->s, outcome->is_subtest ? unit_subtest(outcome->listed, outcome->id) : outcome->listed)));
+	json_object_set_new(
+		j, "find",
+		failure_json(r, run, t, outcome,
+			     suite_record(r->s, outcome->is_subtest ? unit_subtest(outcome->listed, outcome->id)
+								    : outcome->listed)));
 	text = outcome->symptom ? xasprintf("%s\n%s", outcome->symptom->message, outcome->symptom->lines) : xstrdup("");
 	likely_reason(j, t, &r->events, is_timed ? outcome->ended_ns : INT64_MAX, text);
 	free(text);
@@ -175,7 +185,8 @@ static void see(struct batch_run *run, struct trial *t)
 		if (map_get(&r->positions, (uintptr_t)outcome->listed))
 			json_array_append_new(tests, outcome_json(r, run, t, outcome));
 	}
-	if (run->end == BATCH_ENDED && outcome_is_bad(&t->res) && !is_explained && json_array_size(tests) && r->is_ordinary && !run->pass->unfiltered)
+	if (run->end == BATCH_ENDED && outcome_is_bad(&t->res) && !is_explained && json_array_size(tests) &&
+	    r->is_ordinary && !run->pass->unfiltered)
 		json_object_set_new(r->account, "outside", failure_json(r, run, t, NULL, run->pass->batch->outside));
 	if (run->end == BATCH_ENDED && r->s->o->run.keep)
 		batch_run_store(t, run->pass->batch->unit->name);
@@ -234,7 +245,8 @@ static void add_failure(struct suite *s, struct pass *pass, struct test_record *
 
 	ENSURE(find);
 	suite_apply_known(s, test, find);
-	test_record_count(test, odd_clock && !find->pin && !finds_failures(&test->finds) ? OUTCOME_UNDECIDED : OUTCOME_FAILED, 1);
+	test_record_count(
+		test, odd_clock && !find->pin && !finds_failures(&test->finds) ? OUTCOME_UNDECIDED : OUTCOME_FAILED, 1);
 	if (is_better && (!find->pin || (!odd_clock && !test_record_has_passed(test) && !test->isolations)))
 		suspect(test, pass, suspicion);
 	if (!find->pin && (odd_clock || !is_better)) {
@@ -258,7 +270,8 @@ static void add_success(const struct pass *pass, struct test_record *test, bool 
 }
 
 /* Returns whether the test needs no further run in this pass. */
-static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *test, const json_t *j, const json_t *account)
+static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *test, const json_t *j,
+			const json_t *account)
 {
 	const enum test_state state = (enum test_state)account_number(j, "state");
 	const bool odd_clock = account_flag(account, "odd_clock");
@@ -280,7 +293,8 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	} else {
 		return false;
 	}
-	top->leaves_passes |= state == STATE_RUNNING && (!odd_clock || test->abandoned_ms) && !(pass->batch->unit->flags & UNIT_OPAQUE);
+	top->leaves_passes |= state == STATE_RUNNING && (!odd_clock || test->abandoned_ms) &&
+			      !(pass->batch->unit->flags & UNIT_OPAQUE);
 	test->searched |= ++test->passes > 1 || test->earlier_passes;
 	test->has_threads |= account_flag(j, "has_threads");
 	test->has_timers |= account_flag(j, "has_timers");
@@ -327,7 +341,8 @@ static void add_unfiltered(struct suite *s, const struct pass *pass, const json_
 		const json_t *j = json_array_get(tests, i);
 		const struct listed_test *listed = pass->batch->unit->tests[account_number(j, "position")];
 
-		if (account_number(j, "state") != STATE_PASSED || json_object_get(j, "subtest") || !test_list_has(&pass->tests, listed))
+		if (account_number(j, "state") != STATE_PASSED || json_object_get(j, "subtest") ||
+		    !test_list_has(&pass->tests, listed))
 			continue;
 		suite_record(s, listed)->passed_in_order = true;
 		suite_update(s, suite_record(s, listed));
@@ -340,7 +355,8 @@ static struct pass *rest_of(struct suite *s, const struct pass *pass, const stru
 	struct pass *rest = pass_like(pass);
 	bool is_wanted = false, advances;
 
-	rest->serial |= (json_object_get(account, "outside") || is_stuck_outside(account)) && (pass->batch->unit->flags & UNIT_PARALLEL);
+	rest->serial |= (json_object_get(account, "outside") || is_stuck_outside(account)) &&
+			(pass->batch->unit->flags & UNIT_PARALLEL);
 	for (size_t i = 0; i < pass->tests.n; i++)
 		if (!map_get(done, (uintptr_t)pass->tests.v[i]))
 			test_list_add(&rest->tests, pass->tests.v[i]);

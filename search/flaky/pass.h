@@ -10,7 +10,8 @@ struct pass *pass_next(const struct suite *s, struct batch *batch);
 struct pass *pass_like(const struct pass *pass);
 /* In the task's process. Returns the account. */
 json_t *pass_run(const struct task *task, const struct suite *s);
-/* Adds the account to the records. Returns a pass of the tests that a crash or a hang has kept from running, or NULL. */
+/* Adds the account to the records. Returns a pass of the tests that a crash or a hang has kept from running, or NULL.
+ */
 struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account);
 
 #endif

@@ -13,12 +13,12 @@
 
 enum {
 	OPENING_PASSES = 10,
-	GROWTH = 3,                /* a round gets this many times what all earlier ones took */
-	PASS_SHARE = 4,            /* of a round's time */
-	LONE_PASS_SHARE = 12,      /* the same if passes only vary the clock of single tests */
-	PATIENCE_SHARE = 10,       /* of the budget, for one test in a pass */
+	GROWTH = 3,           /* a round gets this many times what all earlier ones took */
+	PASS_SHARE = 4,       /* of a round's time */
+	LONE_PASS_SHARE = 12, /* the same if passes only vary the clock of single tests */
+	PATIENCE_SHARE = 10,  /* of the budget, for one test in a pass */
 	PATIENCE_AT_LEAST_MS = 3000,
-	ISOLATION_SHARE = 3,       /* of the budget, for one test */
+	ISOLATION_SHARE = 3, /* of the budget, for one test */
 	ISOLATION_AT_LEAST_S = 10,
 	OVERTIME_SHARE = 10,
 	ESTIMATE_AFTER_TESTS = 3,
@@ -73,7 +73,8 @@ static bool may_go_on(const struct rounds *r)
 
 	tally->time_over |= r->run->for_s && left_ms(r) <= 0;
 	tally->enough = most && count_failing(r->s) >= most;
-	return !tally->signal && !*r->s->en->e.msg && (!tally->time_over || r->overtime) && !tally->enough && !tally->found;
+	return !tally->signal && !*r->s->en->e.msg && (!tally->time_over || r->overtime) && !tally->enough &&
+	       !tally->found;
 }
 
 /* ---- running tasks ---- */
@@ -161,7 +162,8 @@ static void finish(struct rounds *r, struct task *task, int status)
 
 static void await_news(struct rounds *r)
 {
-	static const char *const names[] = {[TASK_HUNT] = "hunts", [TASK_PASS] = "passes", [TASK_ISOLATION] = "isolations"};
+	static const char *const names[] = {
+		[TASK_HUNT] = "hunts", [TASK_PASS] = "passes", [TASK_ISOLATION] = "isolations"};
 	const int sig = sigtimedwait(&r->awaited, NULL, &(struct timespec){.tv_nsec = POLL_NS});
 
 	if (sig > 0 && sig != SIGCHLD) {
@@ -208,7 +210,8 @@ static void plan_isolations(struct rounds *r, enum suspicion suspicion, bool has
 {
 	for (size_t i = 0; i < r->s->n; i++)
 		if (r->s->tests[i]->suspicion == suspicion && test_record_has_passed(r->s->tests[i]) == has_passed)
-			ARRAY_APPEND(r->tasks.v, r->tasks.n, (struct task){.kind = TASK_ISOLATION, .test = r->s->tests[i]});
+			ARRAY_APPEND(r->tasks.v, r->tasks.n,
+				     (struct task){.kind = TASK_ISOLATION, .test = r->s->tests[i]});
 }
 
 /* A test that always fails may need another that the user's filter, or the shard, leaves out. */
@@ -221,7 +224,8 @@ static void try_in_suites(struct rounds *r)
 		for (size_t k = 0; k < batch->tests.n; k++) {
 			const struct test_record *test = suite_record(r->s, batch->tests.v[k]);
 
-			if (test && test->result == TEST_ALWAYS_FAILS && !test->suspicion && test->has_suite && !test->suite_tried)
+			if (test && test->result == TEST_ALWAYS_FAILS && !test->suspicion && test->has_suite &&
+			    !test->suite_tried)
 				test_list_add(&pass->tests, test->listed);
 		}
 		add_pass(r, pass);
@@ -296,7 +300,8 @@ static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 		struct batch *batch = r->s->batches[i];
 		struct pass *pass;
 
-		if (batch->passes >= MIN(most, plan_passes_allowed(r->s, batch)) || (!also_lone && batch_is_lone(r->s, batch)) || (before && !batch->epoch_s))
+		if (batch->passes >= MIN(most, plan_passes_allowed(r->s, batch)) ||
+		    (!also_lone && batch_is_lone(r->s, batch)) || (before && !batch->epoch_s))
 			continue;
 		pass = pass_next(r->s, batch);
 		if (pass && !pass->number)
@@ -343,7 +348,8 @@ static int64_t pass_share(const struct suite *s)
 	return LONE_PASS_SHARE;
 }
 
-/* Returns the time for the rest of the round. A test that awaits another retry may never end, and must leave as much. */
+/* Returns the time for the rest of the round. A test that awaits another retry may never end, and must leave as much.
+ */
 static int64_t retry(struct rounds *r)
 {
 	const int64_t before_ms = elapsed_ms(r);

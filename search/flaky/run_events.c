@@ -49,7 +49,9 @@ struct run_events run_events_read(int fd)
 	if (!trace)
 		return events;
 	while (getline(&line, &size, trace) > 0) {
-		json_t *j = strstr(line, "\"type\":\"event\"") || strstr(line, "\"type\":\"connection\"") ? json_loads(line, 0, NULL) : NULL;
+		json_t *j = strstr(line, "\"type\":\"event\"") || strstr(line, "\"type\":\"connection\"")
+				    ? json_loads(line, 0, NULL)
+				    : NULL;
 
 		if (j)
 			add_event(&events, j);

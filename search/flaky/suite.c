@@ -143,8 +143,9 @@ void suite_group_parallel(struct suite *s, struct batch *batch)
 			test_list_add(&healthy, test->listed);
 	}
 	if (healthy.n > 1)
-		batch->together = add_group(s, batch, TOGETHER,
-			unit_command(batch->unit, &(struct selection){.tests = healthy.v, .n = healthy.n}));
+		batch->together =
+			add_group(s, batch, TOGETHER,
+				  unit_command(batch->unit, &(struct selection){.tests = healthy.v, .n = healthy.n}));
 	free(healthy.v);
 }
 
@@ -321,7 +322,8 @@ static void fold(struct test_record *test)
 static bool says_more(const struct suite *s, const struct test_record *group)
 {
 	for (size_t i = 0; group->finds.n == 1 && i < s->n; i++)
-		for (size_t k = 0; !s->tests[i]->is_group && s->tests[i]->batch == group->batch && k < s->tests[i]->finds.n; k++)
+		for (size_t k = 0;
+		     !s->tests[i]->is_group && s->tests[i]->batch == group->batch && k < s->tests[i]->finds.n; k++)
 			if (!strcmp(s->tests[i]->finds.v[k]->text, group->finds.v[0]->text))
 				return false;
 	return group->finds.n || group->abandoned_ms;
@@ -343,7 +345,8 @@ void suite_conclude(struct suite *s)
 
 	for (size_t i = 0; i < s->n; i++) {
 		if (s->tests[i]->suspicion == SUSPICION_ODD_CLOCK && !s->tests[i]->doubt.len)
-			buf_adds(&s->tests[i]->doubt, "it failed under an unusual clock, and was not isolated; raise -for");
+			buf_adds(&s->tests[i]->doubt,
+				 "it failed under an unusual clock, and was not isolated; raise -for");
 		test_record_settle(s->tests[i]);
 	}
 	for (size_t i = 0; i < s->n; i++) {

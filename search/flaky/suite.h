@@ -21,11 +21,11 @@ struct batch {
 	struct test_record *outside;  /* a group for the failures outside any test; may be NULL */
 	struct test_record *together; /* a group for the hunts of `parallel`; may be NULL */
 	struct clock_search clock;
-	int64_t epoch_s; /* of a plain run; 0 before the first */
-	int64_t usual_ms; /* that it has taken */
-	uint64_t passes;              /* that were planned */
-	uint64_t earlier_passes;      /* by the corpus */
-	uint64_t clean_runs;          /* without a failure outside the tests */
+	int64_t epoch_s;         /* of a plain run; 0 before the first */
+	int64_t usual_ms;        /* that it has taken */
+	uint64_t passes;         /* that were planned */
+	uint64_t earlier_passes; /* by the corpus */
+	uint64_t clean_runs;     /* without a failure outside the tests */
 };
 
 /* One run of a batch. */

@@ -29,7 +29,9 @@ static const struct {
 			      STATUS_UNKNOWN},
 	[TEST_SLOW] = {"beyond-max-stall", "beyond -max-stall", "tests that fail only with stalls beyond -max-stall",
 		       OUTCOME_PASSED, STATUS_PASS},
-	[TEST_RARE_DATE] = {"rare-date", "failing at a rare date", "tests that fail only at the instant of midnight, or from a later date on", OUTCOME_PASSED, STATUS_PASS},
+	[TEST_RARE_DATE] = {"rare-date", "failing at a rare date",
+			    "tests that fail only at the instant of midnight, or from a later date on", OUTCOME_PASSED,
+			    STATUS_PASS},
 	[TEST_KNOWN] = {"known", "known", "tests with known failures", OUTCOME_UNDECIDED, STATUS_PASS},
 	[TEST_SKIPPED] = {"skipped", "skipped", "tests that skipped themselves", OUTCOME_UNDECIDED, STATUS_PASS},
 	[TEST_PASSED] = {"passed", "passed", NULL, OUTCOME_PASSED, STATUS_PASS},
@@ -104,8 +106,11 @@ static int compare_tests(const void *a, const void *b)
 		return (int)x->result - (int)y->result;
 	if ((x->result == TEST_FLAKY || x->result == TEST_SLOW) && compare_ranks(x->finds.v[0], y->finds.v[0]))
 		return compare_ranks(x->finds.v[0], y->finds.v[0]);
-	if (x->result == TEST_FLAKY && x->tally.count[OUTCOME_FAILED] * y->tally.done != y->tally.count[OUTCOME_FAILED] * x->tally.done)
-		return x->tally.count[OUTCOME_FAILED] * y->tally.done > y->tally.count[OUTCOME_FAILED] * x->tally.done ? -1 : 1;
+	if (x->result == TEST_FLAKY &&
+	    x->tally.count[OUTCOME_FAILED] * y->tally.done != y->tally.count[OUTCOME_FAILED] * x->tally.done)
+		return x->tally.count[OUTCOME_FAILED] * y->tally.done > y->tally.count[OUTCOME_FAILED] * x->tally.done
+			       ? -1
+			       : 1;
 	return strcmp(x->listed->name, y->listed->name);
 }
 
@@ -126,8 +131,8 @@ static void add_headline(const struct test_record *test, struct buf *out)
 		buf_adds(out, ": ");
 		add_printable(out, test->reason.data);
 	} else if (test->tally.count[OUTCOME_FAILED]) {
-		buf_addf(out, ": failed in %" PRIu64 " of %" PRIu64 " run%s", test->tally.count[OUTCOME_FAILED], test->tally.done,
-			 plural(test->tally.done));
+		buf_addf(out, ": failed in %" PRIu64 " of %" PRIu64 " run%s", test->tally.count[OUTCOME_FAILED],
+			 test->tally.done, plural(test->tally.done));
 	}
 	if (test->result == TEST_ALWAYS_FAILS && test->has_suite && !test->suite_tried)
 		buf_adds(out, "; not tried in its suite");
@@ -183,8 +188,9 @@ static void write_json(struct reporter *r, const struct test_record *test)
 		json_array_append_new(finds, find_as_json(r, test->finds.v[i]));
 	j = json_pack("{s:o, s:s, s:o*, s:I, s:I, s:I, s:I, s:o}", "test", text_json(test->listed->name), "result",
 		      results[test->result].key, "reason", text_json(test->reason.len ? test->reason.data : NULL),
-		      "runs", (json_int_t)test->tally.done, "failed_runs", (json_int_t)test->tally.count[OUTCOME_FAILED], "hunts",
-		      (json_int_t)test->hunts, "real_ms", (json_int_t)test->ms, "finds", finds);
+		      "runs", (json_int_t)test->tally.done, "failed_runs",
+		      (json_int_t)test->tally.count[OUTCOME_FAILED], "hunts", (json_int_t)test->hunts, "real_ms",
+		      (json_int_t)test->ms, "finds", finds);
 	if (test->folded)
 		json_object_set_new(j, "of_subtests", json_true());
 	reporter_json(r, j);
@@ -270,7 +276,8 @@ static void print_list(struct reporter *r, const struct test_record *tests, size
 			break;
 		}
 	for (size_t i = 0; i < n; i++) {
-		const bool repeats = i && tests[i].reason.len && tests[i - 1].reason.len && !strcmp(tests[i].reason.data, tests[i - 1].reason.data);
+		const bool repeats = i && tests[i].reason.len && tests[i - 1].reason.len &&
+				     !strcmp(tests[i].reason.data, tests[i - 1].reason.data);
 		const bool says_more = !repeats && (tests[i].finds.n || tests[i].reason.len);
 
 		if (says_more || ((heading || repeats) && plain++ < NAMES_SHOWN))

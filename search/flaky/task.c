@@ -169,9 +169,10 @@ int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct 
 	task->account = memfd_create("account", MFD_CLOEXEC);
 	task->messages = memfd_create("messages", MFD_CLOEXEC);
 	fflush(NULL);
-	task->pid = task->account < 0 || task->messages < 0 || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0
-			 ? -1
-			 : fork();
+	task->pid = task->account < 0 || task->messages < 0 ||
+				    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0
+			    ? -1
+			    : fork();
 	if (task->pid < 0)
 		err_set(e, errno, "cannot start a process for the tests");
 	task->orders = ends[task->pid == 0];

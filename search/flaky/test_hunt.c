@@ -69,16 +69,19 @@ static bool see_run(void *ctx, const struct trial *t)
 	if (t->run == 1) {
 		likely_reason_of_run(j, t);
 		/* Syscalls and computation account for the virtual time of a test that never waits. */
-		account_set_if(j, "has_timers", t->res.virtual_ns > 2 * (int64_t)t->res.calls * t->cfg.call_cost_ns + SLEEP_NS);
+		account_set_if(j, "has_timers",
+			       t->res.virtual_ns > 2 * (int64_t)t->res.calls * t->cfg.call_cost_ns + SLEEP_NS);
 	}
 	if (outcome == OUTCOME_UNDECIDED || outcome == OUTCOME_ERROR) {
 		outcome_describe(&t->res, &why);
 		account_set_text(j, "undecided", &why);
 	}
 	account_set_if(j, "has_threads", threads_first_hold_ns(threads) >= 0);
-	account_set_if(j, "has_conflicts", json_array_size(json_object_get(json_object_get(threads, "profile"), "conflicts")));
+	account_set_if(j, "has_conflicts",
+		       json_array_size(json_object_get(json_object_get(threads, "profile"), "conflicts")));
 	if (t->run <= TEST_OPENING_RUNS)
-		account_set_number(j, "opening_ms", json_integer_value(json_object_get(j, "opening_ms")) + t->res.real_ms);
+		account_set_number(j, "opening_ms",
+				   json_integer_value(json_object_get(j, "opening_ms")) + t->res.real_ms);
 	account_set_if(j, "matched", t->res.matched_output);
 	account_set_if(j, "skipped", skipped);
 	account_set_if(j, "no_test", no_test);

@@ -31,14 +31,15 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 	if (!en->journal)
 		return;
 	journal_add_test(en->journal,
-			 json_pack("{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b}", "name",
-				   json_exact(test->listed->name), "result", test_result_key(test->result), "flaky",
-				   test->result == TEST_FLAKY, "finds", finds_json(&test->finds), "reason",
+			 json_pack("{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b}",
+				   "name", json_exact(test->listed->name), "result", test_result_key(test->result),
+				   "flaky", test->result == TEST_FLAKY, "finds", finds_json(&test->finds), "reason",
 				   text_json(&test->reason), "notes", text_json(&test->notes), "hunts",
 				   (json_int_t)test->hunts, "runs", (json_int_t)test->tally.done, "passed",
-				   (json_int_t)test->tally.count[OUTCOME_PASSED], "failed", (json_int_t)test->tally.count[OUTCOME_FAILED], "ms",
-				   (json_int_t)test->ms, "matched", test->matched, "has_suite",
-				   test->has_suite, "folded", test->folded, "suite_tried", test->suite_tried),
+				   (json_int_t)test->tally.count[OUTCOME_PASSED], "failed",
+				   (json_int_t)test->tally.count[OUTCOME_FAILED], "ms", (json_int_t)test->ms, "matched",
+				   test->matched, "has_suite", test->has_suite, "folded", test->folded, "suite_tried",
+				   test->suite_tried),
 			 &en->tally);
 }
 
@@ -88,8 +89,8 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 				     .ms = (int64_t)account_number(j, "ms"),
 				     .matched = account_flag(j, "matched"),
 				     .has_suite = account_flag(j, "has_suite"),
-.folded = account_flag(j, "folded"),
-.suite_tried = account_flag(j, "suite_tried")};
+				     .folded = account_flag(j, "folded"),
+				     .suite_tried = account_flag(j, "suite_tried")};
 	if (!name || result == TEST_RESULTS || !load_finds(&test->finds, json_object_get(j, "finds")) ||
 	    (is_ranked && !test->finds.n)) {
 		test_record_clear(test);

@@ -9,12 +9,27 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-void test_options_use_services(struct run_options *run)
+static bool is_awaited(const struct scenario *sc, const struct program *node)
+{
+	for (const struct program *p = sc->program; p < sc->program + sc->n; p++)
+		for (size_t i = 0; i < p->service.ndependencies; i++)
+			if (p->service.depends_on[i].condition == CONDITION_COMPLETED &&
+			    !strcmp(p->service.depends_on[i].node, node->name))
+				return true;
+	return node->service.health.wanted;
+}
+
+void test_options_use_services(struct run_options *run, struct reporter *r)
 {
 	struct scenario *sc = &run->scenario;
 
 	if (!scenario_has(sc, ROLE_NODE))
 		return;
+	for (const struct program *p = sc->program; p < sc->program + sc->n; p++)
+		if (p->role == ROLE_NODE && program_is_started(p) && !is_awaited(sc, p))
+			reporter_message(
+				r, "warning: tests may start before %s is ready, and seem flaky; give it a healthcheck",
+				p->name);
 	sc->setup_when_healthy = sc->faults_after_setup = true;
 	for (size_t i = 0; !options_ask_for_faults(run) && i < sc->n; i++) {
 		sc->program[i].faults = false;

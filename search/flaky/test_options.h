@@ -2,10 +2,11 @@
 #ifndef FLAKY_TEST_OPTIONS_H
 #define FLAKY_TEST_OPTIONS_H
 
+#include "engine/report/report_run.h"
 #include "engine/trial/settings.h"
 
 /* The nodes of -c or -compose become services: tests wait for them, and they get only faults that the user names. */
-void test_options_use_services(struct run_options *run);
+void test_options_use_services(struct run_options *run, struct reporter *r);
 /* Changes to the tests' directory, and drops what concerns the whole command. Returns 0, or -1 with *e. */
 int test_options_enter(struct run_options *run, const char *dir, struct err *e);
 /* The environment for a runner's arguments of -env. *options gets all such arguments. The caller clears both. */

@@ -130,7 +130,8 @@ static void count_hunt(struct test_record *test, const json_t *account)
 	const uint64_t other_seeds = account_number(account, "other_seeds");
 	const uint64_t runs = account_number(account, "runs") + other_seeds;
 	const uint64_t passed = account_number(account, "passed") + account_flag(account, "other_seed_passed");
-	const uint64_t failed = account_number(account, "failed") + other_seeds - account_flag(account, "other_seed_passed");
+	const uint64_t failed =
+		account_number(account, "failed") + other_seeds - account_flag(account, "other_seed_passed");
 
 	test_record_count(test, OUTCOME_PASSED, passed);
 	test_record_count(test, OUTCOME_FAILED, failed);
@@ -227,7 +228,8 @@ static enum test_result name_doubt(struct test_record *test)
 	if (test->problem.len || finds_failures(&test->finds))
 		return TEST_CANNOT_RUN;
 	if (test->abandoned_ms)
-		buf_addf(&test->reason, "a run was abandoned after %.1fs, to leave time for the other tests; raise -for",
+		buf_addf(&test->reason,
+			 "a run was abandoned after %.1fs, to leave time for the other tests; raise -for",
 			 (double)test->abandoned_ms / 1000);
 	else if (test->skips && !test->tally.decided)
 		return TEST_SKIPPED;
@@ -270,7 +272,8 @@ bool test_record_is_open(const struct test_record *test)
 /* A tick also delays its thread. */
 static bool may_be_race(const struct test_record *test, const struct find *find)
 {
-	return test->has_threads && !test->failed_alone && find->causes.n == 1 && !strcmp(find->causes.v[0].kind, "tick");
+	return test->has_threads && !test->failed_alone && find->causes.n == 1 &&
+	       !strcmp(find->causes.v[0].kind, "tick");
 }
 
 /* Shrinking may fail to replace a random schedule by switches. Another failing run is another chance. */
@@ -281,7 +284,8 @@ static bool needs_cause(const struct test_record *test)
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *find = test->finds.v[i];
 
-		if (find_fails_command(find) && !lacks_cause(find) && find != test->unisolated && !may_be_race(test, find))
+		if (find_fails_command(find) && !lacks_cause(find) && find != test->unisolated &&
+		    !may_be_race(test, find))
 			return false;
 	}
 	return test->result == TEST_FLAKY && test->hunts < HUNTS_MAX;
@@ -289,7 +293,8 @@ static bool needs_cause(const struct test_record *test)
 
 bool test_record_wants_hunt(const struct test_record *test)
 {
-	return !test->unhuntable && test->suspicion < SUSPICION_STUCK && (test_record_is_open(test) || needs_cause(test));
+	return !test->unhuntable && test->suspicion < SUSPICION_STUCK &&
+	       (test_record_is_open(test) || needs_cause(test));
 }
 
 void test_record_clear(struct test_record *test)

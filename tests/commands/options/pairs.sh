@@ -39,6 +39,7 @@ jq -n --arg mode "$1" '{tests: [("first", "second") | select(. == "first" or $mo
 END
 chmod +x ctest
 chmod 644 node.sh
+echo '<testsuite><testcase name="gone"><failure/></testcase></testsuite>' >failed.xml
 echo '{"cpus": 5}' >five.json
 echo '{"version": 1, "faults": [{"kind": "power", "id": "planned", "node": "db", "at": "500ms"}]}' >plan.json
 printf 'import simrun\nsimrun.reachable("in the catalog")\n' >declares.py

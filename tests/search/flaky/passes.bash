@@ -39,6 +39,8 @@ ended_runs() {
 		'EndsBefore:passed EndsByExit:always-fails EndsByPanic:always-fails EndsLater:passed'
 	go_tests 2 Stuck -runs 2 -timeout 3s
 	equal 'so does a hang' "$(results)" 'Stuck:cannot-run StuckLater:passed'
+	go_tests 2 Stuck -for 6s
+	equal 'an abandoned run is no pass' "$(member 'stuck$' .result)" not-reached
 	go_tests 1 Leak -runs 2
 	equal 'a failure after the last test counts' "$(member 'outside its tests' .result)" always-fails
 }
@@ -75,6 +77,8 @@ s = socket.create_server(("127.0.0.1", 0)); print(s.getsockname()[1], flush=True
 		"import socket, time; time.sleep(2); s = socket.create_server((\"127.0.0.1\", \($port))); open(\"up\", \"w\"); time.sleep(1e6)"]}]}' >db.json
 	exits 0 'with a service' "${flaky[@]}" -runs 6 -keep -env SHOP_SETTINGS=1 -c db.json python3 -m unittest -k Outside
 	equal 'it gets no fault' "$(cat .simrun/hunt-*/plan.json | jq -s 'length > 6 and all(.[].faults[]; .node != "db")')" true
+	jq 'del(.nodes[0].healthcheck)' db.json >hasty.json
+	answers 0 'a service without a check' 'may start before db is ready' "${flaky[@]}" -runs 2 -c hasty.json python3 -m unittest -k total
 }
 
 known_assertions() {
