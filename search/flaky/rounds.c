@@ -137,8 +137,8 @@ static void finish(struct rounds *r, struct task *task, int status)
 {
 	struct tally *tally = &r->s->en->tally;
 	const bool interrupted = tally->signal || tally->found;
-	const int64_t ms = sweep_now_ms() - task->started_ms;
 	json_t *account = task_finish(task, status, interrupted);
+	const int64_t ms = sweep_now_ms() - task->started_ms;
 	struct test_record *test = task->test;
 
 	if (task->kind == TASK_PASS) {
