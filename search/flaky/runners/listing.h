@@ -48,10 +48,10 @@ struct listed_test {
 	struct strvec groups;             /* its file, class and so on, which a shuffle keeps together */
 	char *subtest_filter;             /* the user's pattern for its subtests; may be NULL */
 	char *name;                       /* unique in the listing */
-	char *dir;             /* its working directory, relative to the command's if it is below; "" for that one */
-	struct strvec argv;    /* runs this test alone */
-	struct strvec env;     /* arguments of -env */
-	bool may_be_left_out;  /* the runner may skip it by running no test at all */
+	char *dir;            /* its working directory, relative to the command's if it is below; "" for that one */
+	struct strvec argv;   /* runs this test alone */
+	struct strvec env;    /* arguments of -env */
+	bool may_be_left_out; /* the runner may skip it by running no test at all */
 	char *loads;   /* `argv` loads all tests of this file, and then asks which to run; NULL: it names the test */
 	char *problem; /* why it cannot be run; NULL: it can */
 };

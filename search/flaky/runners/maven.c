@@ -4,8 +4,10 @@
  */
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "run/observed.h"
 #include "search/flaky/runners/runner.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,14 +18,15 @@ static const char jvm_script[] =
 	"#!/bin/sh\n"
 	"set -e\n"
 	"bin=${SIMRUN_JDK:+$SIMRUN_JDK/bin/}\n"
-	"mkdir -p " KEPT_DIR "\n"
+	"mkdir -p \"$SIMRUN_CLASSES\"\n"
 	"[ -e " KEPT_DIR "/.gitignore ] || echo '*' >" KEPT_DIR "/.gitignore\n"
 	"exec 2>>\"$SIMRUN_LISTING/errors\" >&2\n"
 	"\"${bin}java\" " QUICK_JVM " -cp \"$SIMRUN_LISTING\" SimrunLauncher list \"$@\"\n"
 	"for class in \"$SIMRUN_LISTING\"/Simrun[LJ]*.class; do\n"
-	"\tcmp -s \"$class\" \"" KEPT_DIR "/${class##*/}\" || cp \"$class\" " KEPT_DIR "\n"
+	"\tcmp -s \"$class\" \"$SIMRUN_CLASSES/${class##*/}\" || cp \"$class\" \"$SIMRUN_CLASSES\"\n"
 	"done\n"
-	"rm -f " KEPT_DIR "/SimrunLauncher.java\n"; /* release 0.2.0 left it, and checks of licences reject it */
+	/* for the pin files of other versions, in a new checkout */
+	"[ -e " KEPT_DIR "/SimrunLauncher.class ] || cp \"$SIMRUN_CLASSES\"/* " KEPT_DIR "\n";
 
 /* Its argument is Maven's program. The extension needs the libraries of that very Maven. */
 static const char compile_script[] =
@@ -81,6 +84,9 @@ static int list(struct listing *l, struct err *e)
 		return -1;
 	words_add(&compile, (char *[]){"/bin/sh", "-c", (char *)compile_script, "sh", l->command[0], NULL});
 	add_command(l, &argv);
+	/* Each version has its own directory, because stored runs replay only with the classes that they had. */
+	words_addf(&env, "SIMRUN_CLASSES=" KEPT_DIR "/%08" PRIx32,
+		   (uint32_t)mix_text(mix_text(0, launcher_java), junit4_java));
 	words_addf(&env, "SIMRUN_JDK=%s", jdk ? jdk : ""); /* Surefire 3 points JAVA_HOME at the script */
 	if (listing_run(l, (struct native_command){.argv = &compile, .env = &env})) {
 		listing_run(l, (struct native_command){.argv = &argv, .env = &env, .out = &log});

@@ -120,6 +120,7 @@ public final class SimrunLauncher {
         for (String entry : path) {
             urls.add(new File(entry).toURI().toURL());
         }
+        path.add(System.getenv("SIMRUN_CLASSES"));
         path.add(KEPT);
         List<String> command = new ArrayList<>();
         command.add(System.getProperty("java.home") + "/bin/java");

@@ -53,7 +53,7 @@ function describe(error) {
   const linesOf = (text) => String(text).replace(/\x1b\[[0-9;]*m/g, '').split('\n').filter((line) => line.trim());
   const isFrame = (line) => /^\s+at /.test(line);
   const frames = linesOf(error?.stack || error).filter(isFrame);
-  const words = linesOf(error?.message || error).filter((line) => !isFrame(line)).slice(0, 4);
+  const words = linesOf(error?.message || error).filter((line) => !isFrame(line)).slice(0, 8);
   const own = frames.find((line) => /:\d+:\d+/.test(line) && !/node:|\/node_modules\//.test(line));
   const [, file, line] = /([^/ (]+):(\d+):\d+/.exec(own) || [];
   return { message: [...words.map((word) => word.trim()).join(' ')].slice(0, 400).join(''), file, line: Number(line), frames };
