@@ -98,7 +98,8 @@ part_maven() {
 	sed -i 's|surefire-plugin</artifactId>|&<configuration><jvm>/usr/bin/java</jvm><forkCount>0</forkCount></configuration>|' pom.xml
 	mkdir .simrun-tests && echo old >.simrun-tests/SimrunLauncher.class
 	lists "maven: the POM's jvm and forkCount" 'SuiteTest#a' mvn -o test
-	equal "maven: an earlier version's launcher stays, for its runs" "$(cat .simrun-tests/SimrunLauncher.class)" old
+	equal "maven: an earlier version's launcher stays, for its runs" \
+		"$(cat .simrun-tests/SimrunLauncher.class) $(find .simrun-tests -name SimrunLauncher.class | wc -l)" 'old 2'
 	equal 'maven: it leaves no file that needs a licence' "$(find .simrun-tests -type f ! -name '*.class')" .simrun-tests/.gitignore
 }
 
