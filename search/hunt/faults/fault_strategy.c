@@ -26,7 +26,7 @@ enum { USUAL_WEIGHT = 100, STALE_WEIGHT = 20, OTHERS_RUNS = 24, FRUITFUL_OTHERS_
 enum { LATE_RUN_CALLS = 4 * SNAPSHOT_GAIN };
 enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
 /* The weight of runs that have only late timers, and the shares of mild runs (mix.h). */
-enum { LATE_TIMER_WEIGHT = 30, MILD_SHARE = 60, STORE_MILD_SHARE = 8 };
+enum { LATE_TIMER_WEIGHT = 30, MILD_SHARE = 60, RAISED_MILD_SHARE = 180, STORE_MILD_SHARE = 8 };
 
 /* The most harm in each of the first runs with faults. */
 static const enum harm opening[] = {HARM_MILD, HARM_OUTAGE, HARM_CRASH};
@@ -465,6 +465,10 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 		fs->unsaved = pool_keep(&fs->pool, &fs->profile, t, t->applied, &run, &discoveries, &fs->pool_rng);
 	}
 	charge_disks(fs, t, res);
+	/* More harsh runs would mostly repeat that failure. What is open is whether mild faults cause it too. */
+	if (fs->mix.mild_share == MILD_SHARE && verdict_status(res->cls) == STATUS_FAIL &&
+	    harm_of_plan(t->applied) > HARM_MILD)
+		fs->mix.mild_share = RAISED_MILD_SHARE;
 	fs->runs++;
 	if (t->chosen_by && t->chosen_by != &fault_strategy) {
 		fs->others_runs++;
