@@ -280,6 +280,7 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "{message} is lost and its connection is reset",
 		.params = {WHICH},
 		.effects = {EFFECT_CONNECTIONS_RESET, EFFECTS},
+		.milder = "late-message",
 	},
 	{
 		.name = "silence", .group = FAULT_NETWORK, .level = LEVEL_NAMED, .flags = KIND_MESSAGE | KIND_WINDOW | KIND_DOWN,

@@ -38,6 +38,10 @@ answers 0 'max_down counts a held connection' 'crash.1 .*too many nodes' simrun 
 	-fault crash:node=third,at=300ms sh -c "SIMRUN_NODE=third sleep 9 & $start; ./shop talk PING"
 replies 'the driver can be paused by name' 'PING@0 done@2 PING@0 7@0' -fault pause:node=driver,data=UPDATE,for=2s
 replies 'peer=driver matches a syscall' 'PING@0 done@0 PING@0 7@1' -fault pause:node=db,call=sendto,peer=driver,when=4
+capture simrun -keep -fault pause:node=db,call=sendto,peer=driver sh -c "$start; ./shop talk PING"
+sed -i '/"faults_name_driver"/d' .simrun/seed-1/run.json
+capture simrun replay .simrun/seed-1
+says 'in an older run, it does not' 'PING after 0'
 answers 0 'a quiet period has no faults' 'PING after 0' simrun -fault lost-message:data=PING sh -c "$start; simrun quiet 1h; ./shop talk PING"
 while IFS='|' read -r fault error; do
 	answers 129 "$fault is refused" "$error" simrun -fault "$fault" true
