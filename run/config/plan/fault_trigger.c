@@ -107,9 +107,12 @@ int fault_trigger_check(struct fault_spec *f, struct err *e)
 	if (t->log && t->type != TRIGGER_OUTPUT)
 		return err_set(e, 0, "%s: log= selects the files for output=REGEX, which is missing", kind);
 	if ((t->size || t->position) && t->type != TRIGGER_DATA)
-		return err_set(e, 0, "%s: size= and position= select among the messages of data=REGEX; data=. matches all", kind);
+		return err_set(e, 0,
+			       "%s: size= and position= select among the messages of data=REGEX; data=. matches all",
+			       kind);
 	if (t->type == TRIGGER_DATA && f->peer && strpbrk(f->peer, ":+("))
-		return err_set(e, 0, "%s: invalid peer '%s' for data=; expected the name of the receiving node", kind, f->peer);
+		return err_set(e, 0, "%s: invalid peer '%s' for data=; expected the name of the receiving node", kind,
+			       f->peer);
 	if (t->type == TRIGGER_DATA && t->has_lag && (f->kind->flags & KIND_MESSAGE))
 		return err_set(e, 0, "%s: the message of data= would arrive during the lag; remove lag=", kind);
 	if (t->has_nth && !(acts_on_calls && fault_trigger_recurs(t)))

@@ -22,10 +22,10 @@ enum trigger_type {
 
 struct fault_trigger {
 	enum trigger_type type;
-	char *text;       /* the setting's value: a number, an event name, a regular expression or a fault id */
-	uint64_t syscall; /* of TRIGGER_SYSCALL */
-	char *log;        /* TRIGGER_OUTPUT: only lines of files that match this glob; NULL: any line */
-	int64_t lag_ns;   /* from the trigger, of any type, to the fault */
+	char *text;              /* the setting's value: a number, an event name, a regular expression or a fault id */
+	uint64_t syscall;        /* of TRIGGER_SYSCALL */
+	char *log;               /* TRIGGER_OUTPUT: only lines of files that match this glob; NULL: any line */
+	int64_t lag_ns;          /* from the trigger, of any type, to the fault */
 	uint64_t size, position; /* TRIGGER_DATA: only such messages; 0: any */
 	bool has_lag, has_nth;
 	struct fault_when nth; /* selects among the syscalls in the window that the trigger opens */

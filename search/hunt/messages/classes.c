@@ -20,7 +20,8 @@ static size_t route_of(struct message_classes *all, const struct observed *first
 {
 	const struct observed_node *from = &first->node[m->from], *to = &first->node[m->to];
 	/* An exempt node must not stand for one that is not. */
-	const uint64_t key = mix_word(mix_word(mix_word(from->command, from->kinds), mix_word(to->command, to->kinds)), m->from_server);
+	const uint64_t key = mix_word(mix_word(mix_word(from->command, from->kinds), mix_word(to->command, to->kinds)),
+				      m->from_server);
 
 	for (size_t i = 0; i < all->nroutes; i++)
 		if (all->routes[i].key == key)
@@ -29,7 +30,8 @@ static size_t route_of(struct message_classes *all, const struct observed *first
 	return all->nroutes - 1;
 }
 
-static uint64_t key_of(const struct message_class *cls, const struct sent_message *m, const struct message_words *words, bool is_fine)
+static uint64_t key_of(const struct message_class *cls, const struct sent_message *m, const struct message_words *words,
+		       bool is_fine)
 {
 	const uint64_t key = mix_word(mix_word(cls->route, cls->role), is_fine);
 
@@ -65,7 +67,8 @@ struct latest {
 	size_t class_plus_one;
 };
 
-static void add_message(struct message_classes *all, struct message_class like, const struct sent_message *m, struct latest *latest)
+static void add_message(struct message_classes *all, struct message_class like, const struct sent_message *m,
+			struct latest *latest)
 {
 	const struct latest before = *latest;
 	const bool at_once = before.message && m->time_ns - before.message->time_ns < AT_ONCE_NS;
@@ -144,7 +147,8 @@ void class_set_trigger(const struct message_class *cls, const struct sent_messag
 	ENSURE(!regcomp(&regex, t->text, REG_EXTENDED | REG_NOSUB) && message_fits(m, t, &regex));
 	while (other != m) {
 		other = message_log_next(&cls->conversation->log, other);
-		nth += other->place.from == m->place.from && other->place.to == m->place.to && message_fits(other, t, &regex);
+		nth += other->place.from == m->place.from && other->place.to == m->place.to &&
+		       message_fits(other, t, &regex);
 	}
 	regfree(&regex);
 	fault_spec_put_text(fault, "on", first->node[m->place.from].name);

@@ -57,6 +57,21 @@ static unsigned weight(void *self)
 
 /* ---- choosing ---- */
 
+/* The request that ends start-up precedes the snapshot, so a fault there pays for a start-up of its own. */
+static double startup_cost(const struct mover *mv, const struct sent_message *m)
+{
+	const struct startup_end *end = &mv->profile.seen.run.startup;
+
+	return mv->h->spares_startup && m->time_ns <= end->time_ns + mv->h->options->cfg.call_cost_ns
+		       ? (double)end->calls
+		       : 0;
+}
+
+static const struct sent_message *first_choice(const struct mover *mv, const struct message_class *cls)
+{
+	return cls->messages[cls->nmessages > 1 && startup_cost(mv, cls->messages[0]) > 0];
+}
+
 /*
  * The moves of each route share the cost evenly, so neither a chatty route nor an expensive restart delays the rest. A
  * move takes its least tried class. Returns false if nothing is possible.
@@ -69,7 +84,9 @@ static bool pick(const struct mover *mv, struct attempt *best)
 		for (size_t i = 0; i < mv->classes.n; i++) {
 			const struct message_class *cls = &mv->classes.v[i];
 			const unsigned tries = cls->tries[move];
-			const double score = mv->classes.routes[cls->route].spent[move] * (tries ? REPEAT_FACTOR : 1) + tries;
+			const double cost =
+				mv->classes.routes[cls->route].spent[move] + startup_cost(mv, first_choice(mv, cls));
+			const double score = cost * (tries ? REPEAT_FACTOR : 1) + tries;
 
 			if ((least >= 0 && score >= least) || !move_is_possible(mv, cls, move))
 				continue;
@@ -129,7 +146,7 @@ static void choose(void *self, struct recipe *t)
 	struct message_class *cls = &mv->classes.v[ms->next.cls];
 
 	*a = ms->next;
-	a->message = cls->messages[cls->tries[a->move] ? rng_below(&mv->rng, cls->nmessages) : 0];
+	a->message = cls->tries[a->move] ? cls->messages[rng_below(&mv->rng, cls->nmessages)] : first_choice(mv, cls);
 	t->seed = mv->profile.seed; /* the counts of messages hold only for this one */
 	t->disk = mv->h->usual_disk;
 	t->start.is_spared = mv->h->spares_startup;
@@ -182,16 +199,19 @@ static void take_profile(struct message_search *ms, const struct recipe *t, cons
 		ms->has_dependency |= seen->node[i].is_dependency;
 	ms->usual_cost = (double)(RUN_COST + res->calls - MIN(startup->calls, res->calls));
 	affordable_ns = (double)(res->virtual_ns - startup->time_ns) * SILENCE_COST / ms->usual_cost;
-	mv->silence_ns = stall_round_up((int64_t)MIN(MAX(affordable_ns, 4.0 * (double)mv->profile.longest_ns), (double)longest_silence_ns));
+	mv->silence_ns = stall_round_up(
+		(int64_t)MIN(MAX(affordable_ns, 4.0 * (double)mv->profile.longest_ns), (double)longest_silence_ns));
 	/* A client's first request may be what ends start-up. */
-	classes_add(&mv->classes, seen, seen, &mv->h->options->faults.plan, mv->h->spares_startup ? startup->time_ns - 1 : 0);
+	classes_add(&mv->classes, seen, seen, &mv->h->options->faults.plan,
+		    mv->h->spares_startup ? startup->time_ns - 1 : 0);
 }
 
 /*
  * Runtimes keep their timeouts in user space, so the syscalls do not say which is a request's. A client that has given
  * up closes the connection, or sends something else on it.
  */
-static void learn_timeout(struct mover *mv, const struct attempt *a, const struct plan_entry *fault, const struct buf *log)
+static void learn_timeout(struct mover *mv, const struct attempt *a, const struct plan_entry *fault,
+			  const struct buf *log)
 {
 	const int64_t from_ns = plan_fired_at(fault);
 	struct message_class *cls = &mv->classes.v[a->cls];
@@ -236,12 +256,14 @@ static void learn_attempt(struct message_search *ms, const struct recipe *t, con
 static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
 {
 	struct message_search *ms = self;
-	const double cost = (double)(RUN_COST + res->calls - MIN(t->start.shared_calls, res->calls));
+	const struct attempt *a = t->state[ms->slot];
+	const double cost = (double)(RUN_COST + res->calls - MIN(t->start.shared_calls, res->calls)) +
+			    (a ? startup_cost(&ms->mv, a->message) : 0);
 
 	if (!ms->has_profile)
 		take_profile(ms, t, res);
 	ms->all_cost += cost;
-	if (t->state[ms->slot])
+	if (a)
 		learn_attempt(ms, t, res, cost);
 	return 0;
 }
@@ -254,8 +276,8 @@ static void describe(void *self, struct hunt_scope *scope)
 
 	if (!c.classes)
 		return;
-	phrase = xasprintf("single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault", c.hit_classes,
-			   c.classes, c.hit_pairs, c.pairs);
+	phrase = xasprintf("single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault",
+			   c.hit_classes, c.classes, c.hit_pairs, c.pairs);
 	strvec_add(c.hit_classes ? &scope->tested : &scope->untested, phrase);
 	free(phrase);
 	if (mv->profile.seen.run.has_replicas)

@@ -106,7 +106,8 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 		return false;
 	if (move == MOVE_TIE && !allows_stall(mv, client_of(m)))
 		return false;
-	return moves[move].like ? allows_on_link(mv, move, &m->place) : allows_on_node(mv, moves[move].kind, crashed_by(move, m));
+	return moves[move].like ? allows_on_link(mv, move, &m->place)
+				: allows_on_node(mv, moves[move].kind, crashed_by(move, m));
 }
 
 /* ---- entries ---- */
@@ -140,7 +141,8 @@ void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan 
 	const int64_t fault_ns = fault_spec_duration(&plan->v[plan->n - 1].spec), stall_ns = mv->h->max_stall_ns;
 
 	if (allows_stall(mv, client_of(m)))
-		add_pause(mv, client_of(m), fault_ns != VCLOCK_NEVER && percent_chance(&mv->rng, 50) ? fault_ns - stall_ns / 2 : 0,
+		add_pause(mv, client_of(m),
+			  fault_ns != VCLOCK_NEVER && percent_chance(&mv->rng, 50) ? fault_ns - stall_ns / 2 : 0,
 			  stall_ns, plan);
 }
 
@@ -184,7 +186,8 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		fault_spec_put_text(&fault, "node", mv->profile.seen.node[crashed_by(move, m)].name);
 	if (duration)
 		fault_spec_put(&fault, duration, duration_of(mv, cls, move));
-	if (varies && fault_spec_duration(&fault) <= mv->profile.longest_ns / REPEATS_MAX && percent_chance(&mv->rng, 30))
+	if (varies && fault_spec_duration(&fault) <= mv->profile.longest_ns / REPEATS_MAX &&
+	    percent_chance(&mv->rng, 30))
 		repeat(mv, &fault);
 	append(mv, plan, &fault);
 	if (move == MOVE_TIE) {

@@ -7,7 +7,7 @@
 #include <string.h>
 
 enum {
-	SAMPLE_BYTES = 64,  /* decide whether a message is text */
+	SAMPLE_BYTES = 64, /* decide whether a message is text */
 	SEARCHED_BYTES = 256,
 	LOGIN_MESSAGES = 4, /* at the beginning of a connection */
 	REPLY_WORDS = 2,
@@ -54,8 +54,9 @@ static bool is_word(const char *token)
 
 static bool announces_secret(const char *token)
 {
-	static const char *const signs[] = {"auth",  "pass", "pwd",    "secret", "token",      "login", "key",    "sasl",
-					    "plain", "cred", "cookie", "bearer", "identified", "acl",   "session"};
+	static const char *const signs[] = {"auth",   "pass",   "pwd",        "secret", "token",
+					    "login",  "key",    "sasl",       "plain",  "cred",
+					    "cookie", "bearer", "identified", "acl",    "session"};
 
 	for (size_t i = 0; i < ARRAY_LEN(signs); i++)
 		if (strcasestr(token, signs[i]))
@@ -71,7 +72,9 @@ static unsigned words_to_show(const struct sent_message *m, const char *first, u
 	if (m->place.position > LOGIN_MESSAGES)
 		return WORDS_MAX;
 	if (has_binary_framing(m))
-		return is_upper_case(first) && tokens > WORDS_MAX && memchr(m->head, ' ', message_head_size(m)) ? WORDS_MAX : 0;
+		return is_upper_case(first) && tokens > WORDS_MAX && memchr(m->head, ' ', message_head_size(m))
+			       ? WORDS_MAX
+			       : 0;
 	return tokens > 1 && (is_upper_case(first) || !isalnum(m->head[0])) ? WORDS_MAX : 0;
 }
 

@@ -10,7 +10,7 @@
 enum { WORDS_MAX = 4, WORD_LENGTH_MAX = 24 };
 
 struct message_words {
-	uint64_t first, all;                            /* hashes; 0 if it has no words, as with TLS */
+	uint64_t first, all;                               /* hashes; 0 if it has no words, as with TLS */
 	char regex[WORDS_MAX * (WORD_LENGTH_MAX + 2) + 1]; /* empty if no word may be shown */
 };
 

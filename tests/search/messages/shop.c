@@ -64,7 +64,8 @@ static bool ask(int fd, const char *request, char reply[LINE], int timeout_ms)
 
 static int open_socket(bool listens)
 {
-	const struct sockaddr_in at = {.sin_family = AF_INET, .sin_port = htons(PORT), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+	const struct sockaddr_in at = {
+		.sin_family = AF_INET, .sin_port = htons(PORT), .sin_addr = {htonl(INADDR_LOOPBACK)}};
 
 	for (;; usleep(100000)) {
 		const int fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -145,7 +146,8 @@ static void shake_hands(void)
 
 	for (int i = 0; i < 30;) {
 		const int fd = open_socket(false);
-		bool works = ask(fd, "AUTH swordfish", reply, TIMEOUT_MS) && (ask(fd, "CLIENT name shop", reply, TIMEOUT_MS) || !is_fixed);
+		bool works = ask(fd, "AUTH swordfish", reply, TIMEOUT_MS) &&
+			     (ask(fd, "CLIENT name shop", reply, TIMEOUT_MS) || !is_fixed);
 
 		for (; works && i < 30; i++) {
 			snprintf(request, sizeof request, "ECHO %d", i);

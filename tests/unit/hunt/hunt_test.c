@@ -52,7 +52,8 @@ static void observe(struct buf *out, unsigned servers)
 		&(struct observed){
 			{.first_ns = NS_PER_MS, .last_ns = 5 * NS_PER_S, .nnodes = servers + 1, .nclasses = servers},
 			node,
-			cls});
+			cls,
+			{0}});
 }
 
 /* `faults` is a value of -faults, or NULL. */
@@ -220,7 +221,7 @@ static void test_reactions_follow_lines_of_later_runs(void **state)
 	struct event_class lines[] = {
 		{.id = 8, .family = 8, .kind = EVENT_LINE, .node = 2, .text = "N [x] nodeN leads, in term N"},
 		{.id = 9, .family = 9, .kind = EVENT_LINE, .node = 2, .text = "heartbeats begin", .follows = 8}};
-	struct observed run = {x->profile.seen.run, x->profile.seen.node, lines};
+	struct observed run = {x->profile.seen.run, x->profile.seen.node, lines, {0}};
 	unsigned sources = 0;
 	struct recipe t;
 
@@ -317,7 +318,7 @@ static void test_pool_keeps_what_fired(void **state)
 	struct novelty seen = {.feedback = FEEDBACK_OBSERVED}, later = {0};
 	struct pool pool = {.novelty = &seen}, loaded = {.novelty = &later};
 	struct event_class line = x->profile.seen.cls[0];
-	struct observed run = {x->profile.seen.run, x->profile.seen.node, &line};
+	struct observed run = {x->profile.seen.run, x->profile.seen.node, &line, {0}};
 	struct discoveries discoveries = {0};
 	struct plan applied = {0};
 	struct recipe t;
