@@ -145,11 +145,11 @@ void class_set_trigger(const struct message_class *cls, const struct sent_messag
 	else if (!*words.regex)
 		t->size = m->size;
 	ENSURE(!regcomp(&regex, t->text, REG_EXTENDED | REG_NOSUB) && message_fits(m, t, &regex));
-	while (other != m) {
+	do {
 		other = message_log_next(&cls->conversation->log, other);
 		nth += other->place.from == m->place.from && other->place.to == m->place.to &&
 		       message_fits(other, t, &regex);
-	}
+	} while (other != m);
 	regfree(&regex);
 	fault_spec_put_text(fault, "on", first->node[m->place.from].name);
 	fault_spec_put_text(fault, "peer", first->node[m->place.to].name);
