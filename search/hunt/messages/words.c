@@ -103,7 +103,8 @@ static void scan_words(const struct sent_message *m, unsigned wanted, struct sca
 			s->harmless += is_harmless;
 		}
 		/* Literals, settings and URLs begin so. */
-		if (s->words && at + 1 < end && (memchr("'=?", m->head[at], 3) || !memcmp(m->head + at, "//", 2)))
+		if (s->words && at + 1 < end &&
+		    ((m->head[at] && strchr("'=?", m->head[at])) || !memcmp(m->head + at, "//", 2)))
 			is_harmless = false;
 	}
 }
