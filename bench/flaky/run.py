@@ -35,6 +35,8 @@ def measure(row: Row, part: str, args: argparse.Namespace) -> Result:
 
 def measure_row(row: Row, results: Results, args: argparse.Namespace) -> None:
     for part in args.parts:
+        if part == "fixed" and not row.fixed:
+            continue
         if args.prepare:
             prepare(row, args.cache, fixed=part == "fixed")
         elif args.again or (row.name, part) not in results:

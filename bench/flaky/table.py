@@ -23,7 +23,6 @@ class Row:
     package: str
     test: str
     flaky: str
-    fixed: str
     report: str
     cause: str
     changed: list[str]
@@ -32,6 +31,7 @@ class Row:
     native: str
     ran: str
     enter: str = ""
+    fixed: str = ""
     fixed_test: str = ""
     env: dict[str, str] = field(default_factory=dict)
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Ticks and dates: what they break, what they spare, and how a find names them. The arguments select parts.
+# shellcheck disable=SC2317 # the last lines call the parts
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
