@@ -99,7 +99,8 @@ def under_simrun(version: Version, budget: Budget) -> Result:
     """The cost is that of the whole command after its build, with the shrinking and the explanation of a find."""
     log, report = version.directory.with_suffix(".simrun.log"), version.directory.with_suffix(".simrun.json")
     report.unlink(missing_ok=True)
-    simrun = shlex.join([str(SIMRUN), "flaky", "-for", f"{budget.wall_seconds}s", "-json", str(report), "--"])
+    options = ["-j", "1", "-until-fail", "-for", f"{budget.wall_seconds}s", "-json", str(report)]
+    simrun = shlex.join([str(SIMRUN), "flaky", *options, "--"])
     with contextlib.closing(Script(version, f"exec {simrun} {version.row.command}", log)) as script:
         while not script.has_ended() and not re.search(r"^hunting \d+ test", text_of(log), re.MULTILINE):
             time.sleep(POLL_SECONDS / 10)
@@ -113,6 +114,7 @@ def under_simrun(version: Version, budget: Budget) -> Result:
     tests = [json.loads(line) for line in text_of(report).splitlines()]
     if not tests:
         raise RowError(f"simrun reported no test; see {log}")
+    tests.sort(key=lambda test: test["result"] != "flaky")
     finds = [find for test in tests for find in test["finds"]]
     causes = [cause for find in finds for cause in find["causes"]]
     return Result(

@@ -169,6 +169,8 @@ static bool has_healthy_ticks(struct explanation *x, const struct buf *sorted, s
 {
 	if (x->best->ticks == TICKS_SECONDS)
 		return replace_step(x, ticks_at(sorted, count - 1).id);
+	if (x->spent) /* the last tick may be far from the failure */
+		return clock_is_ordinary(x->best, &x->ticks);
 	return drop_earlier_ticks(x, sorted, count) || !x->ticks.len ||
 	       !ends_burst(&x->ticks, ticks_count(&x->ticks) - 1);
 }
@@ -219,7 +221,7 @@ static bool is_near_midnight(int64_t epoch_s)
 static enum kind classify_date(struct explanation *x, const char **words)
 {
 	const int64_t usual_s = x->best->usual_epoch_s;
-	int64_t at_s = x->best->epoch_s;
+	int64_t at_s = x->best->epoch_s, control_s;
 
 	if (is_near_midnight(at_s)) {
 		*words = "needs the instant of midnight";
@@ -230,9 +232,10 @@ static enum kind classify_date(struct explanation *x, const char **words)
 		else
 			return MIDNIGHT;
 	}
-	/* The control has the usual weekday, time and season. */
+	/* The control has the usual weekday, time and season. One alone could fail by a seed that the clock gives. */
+	control_s = usual_s + ((at_s - usual_s) / WEEKS_OF_YEAR + 1) * WEEKS_OF_YEAR;
 	*words = "needs a later date, as if a certificate or a fixed date has expired";
-	if (fails_at(x, usual_s + ((at_s - usual_s) / WEEKS_OF_YEAR + 1) * WEEKS_OF_YEAR))
+	if (fails_at(x, control_s) && fails_at(x, control_s + WEEKS_OF_YEAR))
 		return EXPIRY;
 	if (fails_at(x, at_s - at_s % DAY + usual_s % DAY))
 		*words = "depends on the date";
@@ -275,7 +278,7 @@ static void explain(struct explanation *x)
 		return;
 	if (best->ticks)
 		explain_ticks(x);
-	if (best->usual_epoch_s)
+	if (best->usual_epoch_s && clock_need_of(x->out) != CLOCK_DISMISSED)
 		explain_date(x);
 }
 

@@ -6,7 +6,9 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out time_limit=600
 source=$top/tests/search/clock/stamps.c
-gcc -g -pthread -o stamps "$source"
+# Ten days after the usual date of simrun flaky, which follows new files.
+expires=$(($(printf '%s\n' 1799834400 "$(date +%s)" | sort -n | tail -n 1) + 864000))
+gcc -g -pthread -DEXPIRES="$expires" -o stamps "$source"
 
 # Shrinks the first seed that fails.
 explains() { # NAME REGEX MODE COMMAND...
@@ -38,6 +40,18 @@ hunts() {
 	answers 0 'and spares a healthy test' 'a tick before [0-9]+ of' simrun hunt -q -j 1 -runs 50 ./stamps logs
 }
 
+suites() {
+	local flaky=(simrun flaky -j 1 -runs 24)
+	answers 1 'flaky names the hour' 'depends on the time of day: fails on .* at 23:40 UTC' "${flaky[@]}" ./stamps hour
+	succeeds '... but keeps a given date' "${flaky[@]}" -epoch 2040-05-05 ./stamps hour
+	answers 1 'a leap day' 'depends on the date: fails on [A-Za-z]+, 29 February' "${flaky[@]}" ./stamps leap
+	answers 0 'midnight is only listed' 'needs the instant of midnight' "${flaky[@]}" ./stamps midnight
+	answers 0 '... and so is an expiry' 'needs a later date' "${flaky[@]}" ./stamps expiry
+	answers 1 'flaky finds a millisecond' 'a new millisecond begins' "${flaky[@]}" ./stamps millisecond
+	succeeds '... unless ticks are off' "${flaky[@]}" -ticks off ./stamps millisecond
+	succeeds 'an unusual clock fails no test' "${flaky[@]}" ./stamps logs
+}
+
 languages() {
 	if have Python python3; then
 		printf 'import time\na = int(time.time())\nassert int(time.time()) == a\n' >s.py
@@ -61,6 +75,6 @@ languages() {
 	fi
 }
 
-[ $# -gt 0 ] || set -- ticks hunts
+[ $# -gt 0 ] || set -- ticks hunts suites
 for part; do "$part"; done
 done_testing

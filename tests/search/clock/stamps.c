@@ -8,6 +8,10 @@
 #include <time.h>
 #include <unistd.h>
 
+#ifndef EXPIRES
+#define EXPIRES 0
+#endif
+
 static long now_ms(clockid_t clock)
 {
 	struct timespec t;
@@ -105,7 +109,7 @@ static bool midnight(void)
 
 static bool expiry(void)
 {
-	return time(NULL) < 1811808000; /* 2027-06-01 */
+	return time(NULL) < EXPIRES;
 }
 
 int main(int argc, char **argv)
