@@ -44,6 +44,12 @@ enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober
 /* Whether a failure of this run counts even without clock_explain(), because a healthy machine has such a clock. */
 bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks);
 
+/*
+ * Whether the failure of a test that took so long says nothing, because it probably measures a duration with a wall
+ * clock that steps. `failures` counts the run's failed tests that have passed before.
+ */
+bool clock_excuses(const struct run_config *cfg, int64_t test_ns, size_t failures);
+
 /* What clock_explain() has returned with these causes, such as those of a shrunk run. */
 enum clock_need clock_need_of(const struct causes *causes);
 

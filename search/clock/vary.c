@@ -7,7 +7,7 @@
 
 enum { MINUTE = 60, HOUR = 3600, DAY = 86400, SUNDAY = 1, SATURDAY = 7 };
 /* A suite that measures durations with the wall clock fails under -ticks seconds, and each dismissal takes runs. */
-enum { DISMISSALS_MAX = 2 };
+enum { DISMISSALS_MAX = 2, SUSPECTS_MAX = 8, WAIT_NS = 10000000 };
 
 /* A month, day or weekday of 0 matches any. */
 static const struct variation {
@@ -69,6 +69,11 @@ void clock_vary(const struct clock_search *cs, const struct run_options *o, uint
 		cfg->ticks = v->ticks == TICKS_SECONDS && cs->dismissed >= DISMISSALS_MAX ? TICKS_ON : v->ticks;
 	if (v->second && !o->epoch_given && cfg->epoch_s < EPOCH_LATEST_FILE)
 		vary_date(cs, v, n, cfg);
+}
+
+bool clock_excuses(const struct run_config *cfg, int64_t test_ns, size_t failures)
+{
+	return cfg->ticks == TICKS_SECONDS && (test_ns >= WAIT_NS || failures > SUSPECTS_MAX);
 }
 
 int64_t clock_fraction_for(struct tick tick)

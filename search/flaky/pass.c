@@ -112,6 +112,7 @@ struct reading {
 	struct map positions; /* from a listed test to its element of unit->tests */
 	struct run_events events;
 	bool is_ordinary;
+	size_t new_failures;
 };
 
 /* A run is stored only for a failure that is new. */
@@ -154,6 +155,12 @@ static json_t *outcome_json(const struct reading *r, const struct batch_run *run
 	account_set_if(j, "has_timers", !run->pass->number && outcome->ended_ns - outcome->started_ns >= TIMER_NS);
 	if (run->pass->unfiltered || !suite_record(r->s, outcome->listed) || !batch_run_blames(run, t, outcome))
 		return j;
+	if (outcome->state == STATE_FAILED && !INPUT_GIVEN(&r->s->o->run, ticks) &&
+	    !(run->pass->batch->unit->flags & UNIT_OPAQUE) &&
+	    clock_excuses(&t->cfg, outcome->ended_ns - outcome->started_ns, r->new_failures)) {
+		account_set_if(j, "excused", true);
+		return j;
+	}
 	json_object_set_new(
 		j, "find",
 		failure_json(r, run, t, outcome,
@@ -163,6 +170,19 @@ static json_t *outcome_json(const struct reading *r, const struct batch_run *run
 	likely_reason(j, t, &r->events, is_timed ? outcome->ended_ns : INT64_MAX, text);
 	free(text);
 	return j;
+}
+
+static size_t count_new_failures(const struct suite *s, const struct test_results *results)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < results->n; i++) {
+		const struct test_outcome *outcome = &results->v[i];
+		const struct test_record *test = outcome->listed ? suite_record(s, outcome->listed) : NULL;
+
+		n += outcome->state == STATE_FAILED && !outcome->is_subtest && test && test_record_has_passed(test);
+	}
+	return n;
 }
 
 static void see(struct batch_run *run, struct trial *t)
@@ -175,6 +195,7 @@ static void see(struct batch_run *run, struct trial *t)
 		run->pass->epoch_s = t->cfg.epoch_s;
 	/* Only a run that has ended reports its ticks. */
 	r->is_ordinary = clock_is_ordinary(&t->cfg, &t->res.ticks) && (run->end == BATCH_ENDED || !t->cfg.ticks);
+	r->new_failures = count_new_failures(r->s, &run->results);
 	r->events = run_events_read(t->cfg.trace_fd);
 	for (size_t i = 0; i < run->results.n; i++) {
 		const struct test_outcome *outcome = &run->results.v[i];
@@ -281,6 +302,9 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 		test_record_count(test, OUTCOME_FAILED, 1);
 	} else if (json_object_get(j, "find")) {
 		add_failure(s, pass, test, j, odd_clock);
+	} else if (account_flag(j, "excused")) {
+		test_record_count(test, OUTCOME_UNDECIDED, 1);
+		pass->batch->clock.dismissed++;
 	} else if (state == STATE_PASSED || state == STATE_SUBTEST_FAILED) {
 		add_success(pass, test, state == STATE_PASSED);
 	} else if (state == STATE_SKIPPED) {

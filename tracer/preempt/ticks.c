@@ -111,6 +111,15 @@ static bool is_output(const struct call *c)
 	       ((int)c->arg[0] == STDOUT_FILENO || (int)c->arg[0] == STDERR_FILENO);
 }
 
+/* The other ticks make timers late, which hides a timer that is early by the wall clock. */
+static bool has_only_wall_ticks(const struct run_config *cfg)
+{
+	struct rng r;
+
+	rng_init(&r, cfg->seed, "kinds of ticks");
+	return rng_below(&r, 2);
+}
+
 static bool is_chosen(const struct run_config *cfg, const struct tick *tick, unsigned n)
 {
 	struct rng r;
@@ -119,8 +128,12 @@ static bool is_chosen(const struct run_config *cfg, const struct tick *tick, uns
 		return false;
 	if (cfg->ticks == TICKS_SECONDS && tick->kind != TICK_WALL)
 		return false;
+	if (tick->id == cfg->last_tick)
+		return true;
+	if (tick->kind != TICK_WALL && has_only_wall_ticks(cfg))
+		return false;
 	rng_init(&r, cfg->seed ^ (uint64_t)tick->id << 20, "ticks");
-	return tick->id == cfg->last_tick || !rng_below(&r, rates[tick->kind].odds + n / 4);
+	return !rng_below(&r, rates[tick->kind].odds + n / 4);
 }
 
 static int64_t delay_of(const struct sim *s, const struct task *t, enum tick_kind kind)
@@ -140,7 +153,7 @@ static void note_location(struct sim *s, struct task *t)
 	raw_stack_take(s, t, &raw);
 	raw_stack_leave_vdso(s, t, &raw);
 	raw_stack_symbolise(&raw, &stack);
-	if (stack_first_own(&stack))
+	if (stack_first_own(&stack) && stack_first_own(&stack)->line) /* else it is probably an engine such as V8 */
 		stack_short(&stack, FRAMES_SHOWN, &s->res->tick_location);
 	raw_stack_clear(&raw);
 	stack_clear(&stack);

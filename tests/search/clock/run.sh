@@ -13,7 +13,7 @@ gcc -g -pthread -DEXPIRES="$expires" -o stamps "$source"
 # Shrinks the first seed that fails.
 explains() { # NAME REGEX MODE COMMAND...
 	rm -rf .simrun
-	capture simrun -q -j 1 -seeds 1-60 -until-fail -ticks "${@:3}"
+	capture simrun -q -j 1 -seeds 1-200 -until-fail -ticks "${@:3}"
 	answers 1 "$1" "$2" simrun shrink -j 1 .simrun/seed-*
 }
 
@@ -43,13 +43,13 @@ hunts() {
 suites() {
 	local flaky=(simrun flaky -j 1 -runs 24)
 	answers 1 'flaky names the hour' 'depends on the time of day: fails on .* at 23:40 UTC' "${flaky[@]}" ./stamps hour
-	succeeds '... but keeps a given date' "${flaky[@]}" -epoch 2040-05-05 ./stamps hour
+	answers 0 '... but keeps a given date' '1 passed, 0 flaky' "${flaky[@]}" -epoch 2040-05-05 ./stamps hour
 	answers 1 'a leap day' 'depends on the date: fails on [A-Za-z]+, 29 February' "${flaky[@]}" ./stamps leap
-	answers 0 'midnight is only listed' 'needs the instant of midnight' "${flaky[@]}" ./stamps midnight
+	answers 0 'midnight is only listed' 'needs the instant of midnight' "${flaky[@]}" -runs 60 ./stamps midnight
 	answers 0 '... and so is an expiry' 'needs a later date' "${flaky[@]}" ./stamps expiry
 	answers 1 'flaky finds a millisecond' 'a new millisecond begins' "${flaky[@]}" ./stamps millisecond
-	succeeds '... unless ticks are off' "${flaky[@]}" -ticks off ./stamps millisecond
-	succeeds 'an unusual clock fails no test' "${flaky[@]}" ./stamps logs
+	answers 0 '... unless ticks are off' '1 passed, 0 flaky' "${flaky[@]}" -ticks off ./stamps millisecond
+	answers 0 'an unusual clock fails no test' '1 passed, 0 flaky' "${flaky[@]}" ./stamps logs
 }
 
 languages() {
