@@ -6,7 +6,6 @@
 #include "netsim/machine.h"
 #include "netsim/tcp/tcp.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 /* To be sent at a time that has not come. */
@@ -248,11 +247,11 @@ static void report_tcp(struct flow *f, enum traffic_stage stage, enum traffic_ki
 
 	if (!c->net->capture->traffic)
 		return;
-	data = xmalloc(t.len + 1);
+	data = arena_alloc(c->net->k->arena, t.len + 1);
 	if (t.len && payload(f, from, upto, (uint8_t *)data))
 		t.data = data;
 	c->net->capture->traffic(c->net, &t);
-	free(data);
+	arena_release(c->net->k->arena, data, t.len + 1);
 }
 
 static void report_segment(struct flow *f, enum traffic_stage stage, const struct segment *g, uint64_t from)

@@ -50,9 +50,6 @@ bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks);
  */
 bool clock_excuses(const struct run_config *cfg, int64_t test_ns, size_t failures);
 
-/* What clock_explain() has returned with these causes, such as those of a shrunk run. */
-enum clock_need clock_need_of(const struct causes *causes);
-
 /* The epoch_fraction_ns with which this tick of the wall clock also turns a second. */
 int64_t clock_fraction_for(struct tick tick);
 

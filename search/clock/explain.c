@@ -266,6 +266,17 @@ static void explain_date(struct explanation *x)
 
 /* ---- both ---- */
 
+static enum clock_need need_of(const struct causes *causes)
+{
+	enum clock_need need = CLOCK_NOT_NEEDED;
+
+	for (size_t i = 0; i < causes->n; i++)
+		for (enum kind kind = 0; kind < KINDS; kind++)
+			if (!strcmp(causes->v[i].kind, kinds[kind].name))
+				need = MAX(need, kinds[kind].need);
+	return need;
+}
+
 static void explain(struct explanation *x)
 {
 	struct run_config *best = x->best;
@@ -278,7 +289,7 @@ static void explain(struct explanation *x)
 		return;
 	if (best->ticks)
 		explain_ticks(x);
-	if (best->usual_epoch_s && clock_need_of(x->out) != CLOCK_DISMISSED)
+	if (best->usual_epoch_s && need_of(x->out) != CLOCK_DISMISSED)
 		explain_date(x);
 }
 
@@ -295,19 +306,8 @@ enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober
 	buf_clear(&x.ticks);
 	buf_clear(&x.location);
 	run_result_clear(&x.last);
-	cs->dismissed += has_steps && clock_need_of(out) == CLOCK_DISMISSED;
-	return clock_need_of(out);
-}
-
-enum clock_need clock_need_of(const struct causes *causes)
-{
-	enum clock_need need = CLOCK_NOT_NEEDED;
-
-	for (size_t i = 0; i < causes->n; i++)
-		for (enum kind kind = 0; kind < KINDS; kind++)
-			if (!strcmp(causes->v[i].kind, kinds[kind].name))
-				need = MAX(need, kinds[kind].need);
-	return need;
+	cs->dismissed += has_steps && need_of(out) == CLOCK_DISMISSED;
+	return need_of(out);
 }
 
 bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks)

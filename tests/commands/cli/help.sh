@@ -36,7 +36,7 @@ answers 0 'init -o' '^wrote other.json' simrun init -o other.json
 answers 129 'init with two files' "unexpected argument 'b'" simrun init -o a b
 answers 129 '-j0' "option '-j 0'" simrun -j0 ./t.sh
 
-answers 129 'an option after a test runner' 'note: -junit goes to the program' simrun flaky ./t.sh -junit x.xml
+answers 0 'an option after a test runner' 'note: -junit goes to the program' simrun flaky -runs 2 ./t.sh -junit x.xml
 answers 0 'an option after the program' 'note: -seeds goes to the program' simrun ./t.sh -seeds 1-100
 says 'the program gets it' '^got -seeds 1-100$'
 exits 0 'the same after --' simrun -- ./t.sh -seeds 1-100
