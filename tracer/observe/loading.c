@@ -1,8 +1,8 @@
 /*
  * A program first loads: it opens files for the first time, and reads pieces of them. Then it works: it starts threads
  * and processes, connects, sleeps or syncs. Runtimes start threads of their own early, and frameworks load a little
- * more after a test. So start-up is taken to end at the first work after half of the loading. In a run without nodes, a
- * thread that has already ended by then was the test, so start-up ends before its process started any. A JVM starts
+ * more after a test. So start-up is taken to end at the first work after half of the loading. In a run without servers,
+ * a thread that has already ended by then was the test, so start-up ends before its process started any. A JVM starts
  * threads and sleeps all through its start, so its work begins in the program's own code.
  */
 #include "tracer/observe/loading.h"
@@ -171,7 +171,7 @@ static struct startup_end end_of_loading(const struct loading_watch *w)
 	return end;
 }
 
-struct startup_end loading_conclude(const struct loading_watch *w, const struct sim *s)
+struct startup_end loading_conclude(const struct loading_watch *w, bool has_servers)
 {
 	const struct loading_mark *marks = w->marks;
 	const size_t n = w->nmarks;
@@ -185,7 +185,7 @@ struct startup_end loading_conclude(const struct loading_watch *w, const struct 
 	has_work = at < n;
 	if (!has_work)
 		at = loaded_by(marks, n, 9);
-	if (s->nnodes == 1)
+	if (!has_servers)
 		at = first_finished_work(marks, at);
 	has_work |= marks[at].kind == MARK_CLONE;
 	/* A test's own set-up counts as start-up only if it costs more than the runner's. */

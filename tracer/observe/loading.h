@@ -19,6 +19,6 @@ struct loading_watch {
 void loading_call(struct loading_watch *w, struct call *c);
 /* A test runner says that it has loaded its tests. */
 void loading_runner_is_done(struct loading_watch *w, const struct sim *s);
-struct startup_end loading_conclude(const struct loading_watch *w, const struct sim *s);
+struct startup_end loading_conclude(const struct loading_watch *w, bool has_servers);
 
 #endif

@@ -221,7 +221,7 @@ void observe_end(struct sim *s)
 	struct observer *o = s->observer;
 	struct buf messages = {0};
 
-	o->run.startup = startup_conclude(&o->startup, s, (struct event_class *)o->classes.data);
+	o->run.startup = startup_conclude(&o->startup, (struct event_class *)o->classes.data);
 	conclude_orders(o);
 	o->run.nnodes = MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX);
 	for (size_t i = 0; i < o->run.nnodes; i++) {

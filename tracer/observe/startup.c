@@ -110,7 +110,7 @@ static uint64_t of_clients(const struct startup_watch *w, const uint64_t request
 	return sum;
 }
 
-struct startup_end startup_conclude(const struct startup_watch *w, const struct sim *s, struct event_class *classes)
+struct startup_end startup_conclude(const struct startup_watch *w, struct event_class *classes)
 {
 	for (size_t i = w->ncandidates; i--;) {
 		const struct startup_candidate *c = &w->candidates[i];
@@ -121,5 +121,5 @@ struct startup_end startup_conclude(const struct startup_watch *w, const struct 
 			classes[k].after_startup = c->events[k];
 		return c->end;
 	}
-	return loading_conclude(&w->loading, s);
+	return loading_conclude(&w->loading, w->servers != 0);
 }

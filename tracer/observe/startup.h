@@ -30,6 +30,6 @@ void startup_setup_ends(struct startup_watch *w, const struct sim *s);
 /* An event of the class with this index could trigger a fault. */
 void startup_event(struct startup_watch *w, size_t index, struct occurrence at);
 /* Also fills event_class.after_startup of the run's classes. */
-struct startup_end startup_conclude(const struct startup_watch *w, const struct sim *s, struct event_class *classes);
+struct startup_end startup_conclude(const struct startup_watch *w, struct event_class *classes);
 
 #endif
