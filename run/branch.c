@@ -105,8 +105,8 @@ static uint64_t mix_files(uint64_t key, const struct files_request *files)
 {
 	if (!files)
 		return key;
-	const uint64_t words[] = {files->when_passing, (uintptr_t)files->patterns, files->copy_args, files->notice_args,
-				  (uintptr_t)files->exec.command, files->test_reports};
+	const uint64_t words[] = {files->when_passing, (uintptr_t)files->patterns,     files->copy_args,
+				  files->notice_args,  (uintptr_t)files->exec.command, files->test_reports};
 
 	return mix(key, words, sizeof words);
 }

@@ -22,7 +22,7 @@ struct files_request {
 	const struct strvec *patterns; /* of -copy-out */
 	bool copy_args;
 	bool test_reports; /* the XML files that it wrote, which may be JUnit reports */
-	bool notice_args; /* report a written file that an argument names, if it is discarded */
+	bool notice_args;  /* report a written file that an argument names, if it is discarded */
 	struct exec_request exec;
 	uint64_t stored; /* set by the command: bytes written to the run directory */
 };

@@ -51,8 +51,10 @@ touch secret
 export FROM_OUTSIDE=1
 
 crash=crash:node=db,at=300ms,downtime=10ms
+# With four faults, shrinking has two new halves to try at once.
 exits 1 'a failure to store' simrun -timeout 5m -fault $crash -fault pause:node=db,call=fsync,when=1,for=1ms \
-	-fault pause:node=db,call=fsync,when=3,for=1ms sh driver.sh fragile written
+	-fault pause:node=db,call=fsync,when=2,for=1ms -fault pause:node=db,call=fsync,when=3,for=1ms \
+	sh driver.sh fragile written
 mkdir "$work/pins" && capture simrun pin seed-1 "$work/pins/stored.pin.json"
 mv .simrun/seed-1 "$work/stored"
 exits 0 'a pass to store' simrun -timeout 5m -keep -fault $crash sh driver.sh careful written
