@@ -136,8 +136,8 @@ static void take_datagram(struct sim *s, const struct capture_traffic *t)
 		return;
 	}
 	if (!id) {
-		buf_adds(&text, "UDP ");
-		decoder_feed(&decoder, 0, t->data, t->len, &text);
+		buf_adds(&text, t->len ? "UDP " : "UDP (0 bytes)");
+		decoder_feed(&decoder, 1, t->data, t->len, &text); /* a server's first bytes select no protocol */
 		decoder_clear(&decoder);
 		id = xnew(uint64_t);
 		*id = add_traffic(s, t, TALK_DATA, text.data)->id;
@@ -152,6 +152,7 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 	struct talk_event *e = event_of(s->recorder, d->last[TALK_DATA]);
 	struct buf text = {0};
 
+	*buf_reserve(&text, 0) = 0; /* a write that completes no message has an empty text */
 	decoder_feed(&c->decoder, t->side, t->data, t->len, &text);
 	if (e && e->id == s->recorder->last_id && sim_elapsed_ns(s) - e->time_ns < JOIN_NS && !(text.len && *e->text)) {
 		buf_adds(&text, e->text);

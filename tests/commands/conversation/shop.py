@@ -45,11 +45,13 @@ def chat():
 
 def others():
     socket.socket().connect_ex(("127.0.0.1", 9))
-    socket.socket(type=socket.SOCK_DGRAM).sendto(b"a datagram", ("127.0.0.1", 9))
+    socket.socket(type=socket.SOCK_DGRAM).sendto(b"GET /datagram", ("127.0.0.1", 9))
     listener, c = socket.create_server("\0shop", family=socket.AF_UNIX), socket.socket(socket.AF_UNIX)
     c.connect(listener.getsockname())
     for byte in b"*2\r\n$4\r\nAUTH\r\n$7\r\nhunter2\r\n":
         c.send(bytes([byte]))
+    time.sleep(1)
+    c.send(b"*1\r\n")
 
 
 globals()[sys.argv[1]]()
