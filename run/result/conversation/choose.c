@@ -166,10 +166,10 @@ static void choose_if_abandoned(struct conversation *c, struct talk_event *reque
 		last->in_excerpt = last->is_abandoned = true;
 }
 
-/* The same request once more, and its reply. */
-static void choose_retry(struct conversation *c, const struct talk_event *request)
+/* The same request once more after the fault, and its reply. */
+static void choose_retry(struct conversation *c, const struct talk_event *request, const struct talk_event *fault)
 {
-	struct scan s = {(size_t)(request - c->v), 1, .nodes = request->from};
+	struct scan s = {(size_t)(MAX(request, fault) - c->v), 1, .nodes = request->from};
 	struct talk_event *e, *reply;
 
 	while (*request->text && (e = advance(c, &s)))
@@ -195,7 +195,7 @@ static void choose_open_requests(struct conversation *c, struct scan s)
 			if (now->kind == TALK_FAULT)
 				choose_if_abandoned(c, e);
 			if (now->kind == TALK_FAULT && !is_reply(next))
-				choose_retry(c, e);
+				choose_retry(c, e, now);
 			n++;
 		}
 }
@@ -234,10 +234,10 @@ static void choose_meanwhile(struct conversation *c, const struct talk_event *de
 /* Follows the connection of the first message that the fault has delayed or lost. Returns whether there is one. */
 static bool choose_victim(struct conversation *c, struct scan s)
 {
-	const int64_t fault_ns = c->v[s.at].time_ns;
+	const struct talk_event *fault = &c->v[s.at];
 	struct talk_event *e;
 
-	if (s.at > 1 && c->v[s.at - 1].time_ns == fault_ns) /* that message may be the trigger */
+	if (s.at > 1 && c->v[s.at - 1].time_ns == fault->time_ns) /* that message may be the trigger */
 		s.at -= 2;
 	while ((e = advance(c, &s)) && s.seen < VICTIM_WITHIN)
 		if (is_late(e)) {
@@ -246,7 +246,7 @@ static bool choose_victim(struct conversation *c, struct scan s)
 			choose(c, e);
 			if (is_request(request)) {
 				choose_meanwhile(c, e, request);
-				choose_retry(c, request);
+				choose_retry(c, request, fault);
 			}
 			s.connection = e->connection;
 			choose_next(c, s, AFTER_VICTIM);

@@ -179,6 +179,25 @@ static void the_other_half_of_a_race_is_in_the_excerpt(void **state)
 	assert_true(v[1].in_excerpt && v[RIVAL].in_excerpt && !v[RIVAL / 2].in_excerpt);
 }
 
+/* Three connections send the same request. Only the last does so after the fault. */
+static void a_concurrent_request_is_no_retry(void **state)
+{
+	char get[] = "GET k";
+	struct talk_event v[5];
+
+	for (size_t i = 0; i < ARRAY_LEN(v); i++)
+		v[i] = (struct talk_event){.kind = TALK_DATA,
+					   .from = "a",
+					   .to = "db",
+					   .connection = i + 1,
+					   .from_client = true,
+					   .text = get};
+	v[2] = (struct talk_event){.kind = TALK_FAULT, .from = "db", .to = ""};
+	v[4] = (struct talk_event){.kind = TALK_FAILURE, .from = "", .to = ""};
+	conversation_choose(&(struct conversation){v, ARRAY_LEN(v)}, true, false);
+	assert_true(!v[1].repeats && v[3].repeats);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -188,6 +207,7 @@ int main(void)
 		cmocka_unit_test(damaged_streams_stay_printable),
 		cmocka_unit_test(an_abandoned_request_is_in_the_excerpt),
 		cmocka_unit_test(the_other_half_of_a_race_is_in_the_excerpt),
+		cmocka_unit_test(a_concurrent_request_is_no_retry),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
