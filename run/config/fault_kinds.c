@@ -288,6 +288,7 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "{message} is lost and its connection goes silent{for}",
 		.params = {WHICH, FOR(1 * SEC, 900 * SEC, VCLOCK_NEVER)},
 		.effects = {EFFECT_PACKETS_DROPPED, EFFECT_CONNECTIONS_RESET, EFFECTS},
+		.plainer = "lost-message",
 	},
 	{
 		.name = "resolve", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
