@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "tracer/core/host_signals.h"
+#include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/blocked.h"
 #include "tracer/debug/deadlock.h"
@@ -212,9 +213,12 @@ static bool has_own_frame(const struct blocked_thread *b)
 	return stack_first_own(&b->stack) && stack_first_own(&b->stack)->function;
 }
 
-/* A wrapper script, simrun fail itself, or a background thread of a stock server. */
-static bool says_little(const struct blocked_thread *b)
+/* A dependency, the caller of simrun fail, a wrapper script, or a background thread of a stock server. */
+static bool says_little(const struct blocked_thread *b, bool has_failed)
 {
+	if (node_is_dependency(b->thread->proc->node) ||
+	    (has_failed && (blocked_awaits_child(b) || (!b->off_thread && b->thread->state != THREAD_BLOCKED))))
+		return true;
 	if (has_own_frame(b) && stack_first_own(&b->stack)->source)
 		return false;
 	return blocked_awaits_child(b) || b->thread->state != THREAD_BLOCKED || b->thread->tid != b->thread->proc->pid;
@@ -231,12 +235,13 @@ void position_each_wait(struct sim *s, const char *late_node,
 	for (enum interest wanted = IS_LATE; wanted < NO_INTEREST; wanted++)
 		for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
 			const char *node = sim_node_of(s, b->thread->proc)->name;
+			const bool has_failed = wanted == IS_LATE && s->res->cls == CLASS_ASSERT;
 			struct buf text = {0};
 
 			if (interest_of(s, b, late_node) != wanted ||
 			    (wanted == IN_OTHER_CODE && strvec_has(&nodes, node)))
 				continue;
-			if ((wanted != WANTS_LOCK && says_little(b)) || !is_new_place(s, b, 1, &places))
+			if ((wanted != WANTS_LOCK && says_little(b, has_failed)) || !is_new_place(s, b, 1, &places))
 				continue;
 			blocked_wait(b, &text);
 			if (has_own_frame(b)) {

@@ -331,8 +331,7 @@ static void choose_waits(struct conversation *c, size_t failure, bool of_all_nod
 			continue;
 		for (size_t k = i - 1; c->v[k].kind == TALK_WAIT; k--)
 			of_node += !strcmp(c->v[k].from, e->from);
-		e->in_excerpt = of_node < WAITS_OF_NODE &&
-				(of_all_nodes || (strcmp(e->from, c->v[failure].from) != 0 && took_part(c, e->from)));
+		e->in_excerpt = of_node < WAITS_OF_NODE && (of_all_nodes || took_part(c, e->from));
 		shown += e->in_excerpt;
 	}
 }

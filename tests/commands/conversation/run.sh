@@ -39,6 +39,10 @@ finds() {
 		holds 'and is short' "$(sed -n '/^failure 1/,/^reproduce/p' "$out_file" | wc -l) <= 40"
 	done
 
+	answers 1 "a find has the failed node's hung thread" '^    driver waits for .* in ask \(shop.py:' \
+		simrun hunt -j 1 -runs 2 -shrink 0 -dependency shop -fault silence:data=GET sh -c "$server $shop watch"
+	silent 'and neither the caller of simrun fail nor a dependency' 'in watch |shop waits for'
+
 	exits 1 'a long conversation' simrun -seed 3 -fault pause:node=shop,at=1.5s,for=1s sh -c "$server $shop chat"
 	exits 1 'is shrunk' simrun shrink -j 1 -runs 2 seed-3
 	clean 'it keeps the messages at its early fault and at its end' "$(said 'GET /[0-9]+  \[read at 2\.5' 'GET /5999' 2>&1)"

@@ -1,8 +1,9 @@
-"""A server, and a client that repeats a payment after a timeout. Usage: shop.py serve|pay|chat|others"""
+"""A server, and a client that repeats a payment after a timeout. Usage: shop.py serve|pay|watch|chat|others"""
 
 import os
 import socket
 import sys
+import threading
 import time
 
 ADDRESS = ("127.0.0.1", 8000)
@@ -32,6 +33,21 @@ def pay():
                 return
         except OSError:
             time.sleep(1)
+
+
+def ask():
+    with socket.create_connection(ADDRESS) as c:
+        c.send(b"GET / HTTP/1.1\r\n\r\n")
+        c.recv(999)
+
+
+def watch():
+    time.sleep(1)
+    thread = threading.Thread(target=ask)
+    thread.start()
+    thread.join(20)
+    if thread.is_alive():
+        os.system("simrun fail 'a request hangs'")
 
 
 def chat():
