@@ -241,6 +241,8 @@ struct find *batch_run_find(struct trial *t, const struct test_outcome *outcome)
 		struct run_result own = {.cls = CLASS_EXIT, .node = "driver"};
 
 		ENSURE(outcome && outcome->symptom);
+		if (outcome->symptom->source == SYMPTOM_VERDICT)
+			SYMPTOM_SET(own.message, outcome->symptom->message);
 		symptoms_store(&own.symptoms, json_pack("[o]", symptom_json(outcome->symptom, NULL)));
 		groups_clear(&groups);
 		groups = (struct groups){0};

@@ -5,6 +5,7 @@
 #include "search/flaky/account.h"
 #include "search/flaky/batch_run.h"
 #include "search/flaky/likely_reason.h"
+#include "search/flaky/runners/runner.h"
 #include "search/flaky/runners/unit.h"
 #include "search/flaky/suite_report.h"
 #include "search/shrink/shrink.h"
@@ -17,7 +18,12 @@
 /* A test that fails under half of all seeds is taken for a victim of order, or for broken, in 1 of 256 cases. */
 enum { FEW_SEEDS = 4, ALL_SEEDS = 9, NAMES_SHOWN = 3 };
 
-enum answer { ANSWER_NONE, ANSWER_PASSES, ANSWER_FAILS };
+enum answer {
+	ANSWER_NONE,
+	ANSWER_PASSES,
+	ANSWER_FAILS,
+	ANSWER_KNOWN, /* it has failed at another assertion, which -known accepts */
+};
 
 struct isolation {
 	const struct suite *s;
@@ -27,6 +33,10 @@ struct isolation {
 	int64_t deadline_ms; /* 0: none */
 	uint64_t runs;
 	json_t *account;
+	uint64_t spared_alone; /* runs of the test alone that have not shown the failure */
+	struct find *witness;  /* of the first run that has failed under an ordinary clock; it has no directory */
+	bool is_spent;         /* a run of clock_explain() was not made in time */
+	bool is_dismissed;
 
 	/* The smallest run in which the test has failed. */
 	struct pass best; /* owns its tests */
@@ -70,6 +80,35 @@ static const struct test_outcome *own_outcome(const struct isolation *x, const s
 	return whole;
 }
 
+static bool is_same_assertion(const struct find *a, const struct find *b)
+{
+	const char *location = symptom_member(a->symptom, "location");
+
+	return *location ? !strcmp(location, symptom_member(b->symptom, "location")) : !strcmp(a->text, b->text);
+}
+
+/* A known failure must not take the place of the new one that is being isolated. */
+static enum answer take_failure(struct isolation *x, const struct batch_run *run, struct trial *t,
+				const struct test_outcome *outcome)
+{
+	const struct find *suspected = x->test->unisolated ? x->test->unisolated : x->test->unconfirmed;
+	enum answer answer = ANSWER_FAILS;
+	struct find *find;
+
+	if (run->end != BATCH_ENDED || !suspected)
+		return answer;
+	find = batch_run_find(t, outcome);
+	suite_apply_known(x->s, x->test, find);
+	if (find->pin && !is_same_assertion(find, suspected))
+		answer = ANSWER_KNOWN;
+	if (!x->witness && !find->pin && verdict_status(find->cls) == STATUS_FAIL &&
+	    clock_is_ordinary(&t->cfg, &t->res.ticks))
+		x->witness = find;
+	else
+		find_free(find);
+	return answer;
+}
+
 static void see(struct batch_run *run, struct trial *t)
 {
 	struct isolation *x = run->ctx;
@@ -83,7 +122,9 @@ static void see(struct batch_run *run, struct trial *t)
 	if (!outcome ||
 	    !(batch_run_blames(run, t, outcome) || (outcome->state == STATE_RUNNING && t->res.cls == CLASS_TIMEOUT)))
 		return;
-	x->answer = ANSWER_FAILS;
+	x->answer = take_failure(x, run, t, outcome);
+	if (x->answer == ANSWER_KNOWN)
+		return;
 	if (run->pass->tests.n == 1 && !json_object_get(x->account, "warnings"))
 		likely_reason_of_run(x->account, t);
 	if (!x->stores || run->end != BATCH_ENDED)
@@ -144,9 +185,12 @@ static bool fails_sometimes(struct isolation *x, struct pass pass, unsigned seed
 
 		if (answer == ANSWER_FAILS)
 			adopt(x, pass);
-		if (answer != ANSWER_PASSES)
+		if (answer == ANSWER_FAILS || answer == ANSWER_NONE)
 			return answer == ANSWER_FAILS;
-		if (pass.tests.n == 1)
+		if (pass.tests.n > 1 || pass.tests.v[0] != x->test->listed)
+			continue;
+		x->spared_alone++;
+		if (answer == ANSWER_PASSES)
 			account_set_number(x->account, "passed_alone", account_number(x->account, "passed_alone") + 1);
 	}
 	return false;
@@ -285,9 +329,37 @@ static bool fails_under_other_seeds(struct isolation *x)
 
 	for (unsigned i = 1; i < FEW_SEEDS; i++) {
 		pass.seed++;
-		if (probe(x, pass, NULL) == ANSWER_PASSES)
+		if (probe(x, pass, NULL) == ANSWER_PASSES || !has_time(x))
 			return false;
 	}
+	return true;
+}
+
+/* Runs of other tests beside it would include its siblings, and blame any of those tests. */
+static bool needs_siblings(struct isolation *x)
+{
+	struct pass pass = x->best;
+	const struct listed_test *top = x->top;
+	struct buf native = {0};
+	struct cause *cause;
+
+	if (!x->test->parent || !pass.batch->unit->runner->selects_subtests)
+		return false;
+	pass.tests = (struct test_list){&top, 1};
+	pass.shuffle = 0;
+	pass.number = 0;
+	if (!fails_sometimes(x, pass, FEW_SEEDS))
+		return false;
+	if (!fails_under_other_seeds(x))
+		return true;
+	unit_native_command(pass.batch->unit, &(struct selection){.tests = &top, .n = 1}, &native);
+	cause = causes_add(&x->causes, "order");
+	cause_say(cause, "fails with the other subtests of %s, and passed %" PRIu64 " runs alone", top->name,
+		  account_number(x->account, "passed_alone"));
+	cause_say(cause, "natively: %s", native.data);
+	cause->details = json_pack("{s:[]}", "tests");
+	account_set_text(cause->details, "native_command", &native);
+	buf_clear(&native);
 	return true;
 }
 
@@ -339,7 +411,8 @@ static enum clock_answer try_clock(void *ctx, const struct run_config *cfg, stru
 
 	buf_add(&res->tick_location, x->last_location.data, x->last_location.len);
 	buf_add(&res->ticks, x->last_ticks.data, x->last_ticks.len);
-	return answer == ANSWER_FAILS ? CLOCK_FAILS : answer == ANSWER_PASSES ? CLOCK_PASSES : CLOCK_NO_BUDGET;
+	x->is_spent |= answer == ANSWER_NONE && !has_time(x);
+	return answer == ANSWER_FAILS ? CLOCK_FAILS : answer == ANSWER_NONE ? CLOCK_NO_BUDGET : CLOCK_PASSES;
 }
 
 static enum clock_need explain_clock(struct isolation *x)
@@ -352,6 +425,16 @@ static enum clock_need explain_clock(struct isolation *x)
 	account_set_number(x->account, "dismissed", search.dismissed - x->best.clock.dismissed);
 	x->answer = ANSWER_NONE;
 	return need;
+}
+
+/* One run can show that the failure counts. If time is short, the cheaper runs of the test alone come first. */
+static void try_usual_clock(struct isolation *x)
+{
+	struct pass pass = x->best;
+
+	pass.number = 0;
+	if (!x->deadline_ms || 2 * pass.ms < x->deadline_ms - sweep_now_ms())
+		probe(x, pass, NULL);
 }
 
 /* ---- the find ---- */
@@ -397,12 +480,19 @@ static void explain(struct isolation *x)
 	const bool is_whole = x->best.batch->unit->flags & UNIT_OPAQUE;
 	const bool odd_clock = x->test->suspicion == SUSPICION_ODD_CLOCK;
 	const uint64_t number = x->best.number;
-	bool alone = !is_whole && fails_alone(x, 0, 0, FEW_SEEDS);
-	const bool has_control = account_number(x->account, "passed_alone") == FEW_SEEDS;
+	bool alone, has_control;
 	enum clock_need need;
 
+	if (odd_clock && !is_whole)
+		try_usual_clock(x);
+	alone = !is_whole && fails_alone(x, 0, 0, FEW_SEEDS);
+	has_control = x->spared_alone == FEW_SEEDS;
 	if (has_control && number)
 		alone = fails_alone(x, number, 0, 1);
+	if (has_control && !alone && needs_siblings(x)) {
+		make_find(x, !x->causes.n);
+		return;
+	}
 	if (has_control && !alone && needs_order(x)) {
 		make_find(x, false);
 		return;
@@ -412,7 +502,8 @@ static void explain(struct isolation *x)
 	if (!x->has_clock && !fails_sometimes(x, x->best, 1))
 		return;
 	need = explain_clock(x);
-	if (need == CLOCK_DISMISSED)
+	x->is_dismissed = need == CLOCK_DISMISSED && !x->is_spent;
+	if (need == CLOCK_DISMISSED || (need == CLOCK_LISTED && x->is_spent))
 		return;
 	if (need != CLOCK_NOT_NEEDED) {
 		account_set_if(x->account, "passes", true);
@@ -452,7 +543,16 @@ json_t *isolation_run(const struct task *task, const struct suite *s)
 	set_best(&x, *test->suspect_in);
 	if (engine_open(&x.en, &s->o->run, REPORT_NONE) == 0)
 		(test->suspicion == SUSPICION_STUCK ? repeat_abandoned : explain)(&x);
+	if (!x.find && !x.is_dismissed && !has_time(&x)) {
+		account_set_if(x.account, "cut", true);
+		if (x.witness && test->suspicion == SUSPICION_ODD_CLOCK) {
+			json_object_set_new(x.account, "find", find_json(x.witness));
+			account_set_if(x.account, "unisolated", true);
+		}
+	}
 	batch_run_close(&x.en, x.account);
+	if (x.witness)
+		find_free(x.witness);
 	if (x.find) {
 		json_object_set_new(x.account, "find", find_json(x.find));
 		find_free(x.find);
@@ -480,7 +580,7 @@ static void note_polluter(struct suite *s, const struct find *find)
 
 static void add_find(struct suite *s, struct test_record *test, struct find *find, bool is_isolated)
 {
-	const uint64_t earlier = test_record_drop_unisolated(test);
+	const uint64_t earlier = verdict_status(find->cls) == STATUS_FAIL ? test_record_drop_unisolated(test) : 0;
 
 	find->count = MAX(earlier, (uint64_t)1);
 	if (test->suspicion == SUSPICION_ODD_CLOCK) { /* that run is decided now */
@@ -491,7 +591,7 @@ static void add_find(struct suite *s, struct test_record *test, struct find *fin
 		test_record_count(test, verdict_status(find->cls) == STATUS_FAIL ? OUTCOME_FAILED : OUTCOME_ERROR, 1);
 	suite_apply_known(s, test, find);
 	note_polluter(s, find);
-	if (is_isolated || find->pin)
+	if (is_isolated || find->pin || test->unisolated)
 		test_record_add_find(test, find);
 	else
 		test->unisolated = finds_append(&test->finds, find);
@@ -503,6 +603,9 @@ void isolation_add(struct suite *s, struct test_record *test, const json_t *acco
 	const bool passes = account_flag(account, "passes");
 
 	test->isolations++;
+	test->isolation_cut = account_flag(account, "cut");
+	if (test->suspicion != SUSPICION_STUCK && (find || !test->isolation_cut))
+		test_record_set_unconfirmed(test, NULL);
 	test->batch->clock.dismissed += (unsigned)account_number(account, "dismissed");
 	test->passed_alone += account_number(account, "passed_alone");
 	test->failed_alone += account_number(account, "failed_alone");

@@ -185,11 +185,51 @@ static size_t count_new_failures(const struct suite *s, const struct test_result
 	return n;
 }
 
+/* Whether the test accounts for the bad end of the run. A failure before a crash of parallel tests does not. */
+static bool explains_end(const struct batch_run *run, const struct trial *t, const struct test_outcome *outcome)
+{
+	if (!outcome->listed || !batch_run_blames(run, t, outcome))
+		return false;
+	if (outcome->state == STATE_RUNNING)
+		return true;
+	for (size_t i = 0; !outcome->overlapped && i < run->results.n; i++)
+		if (run->results.v[i].state == STATE_RUNNING && run->results.v[i].overlapped)
+			return false;
+	return verdict_status(t->res.cls) == STATUS_FAIL;
+}
+
+/* If a test has failed, the run's symptoms do not describe a later crash. */
+static json_t *outside_json(const struct reading *r, const struct batch_run *run, struct trial *t)
+{
+	struct symptom symptom = {.source = SYMPTOM_VERDICT};
+	char id[] = "(outside its tests)";
+	const struct test_outcome crash = {.id = id, .symptom = &symptom};
+	bool has_failure = false;
+
+	SYMPTOM_SET(symptom.message, "the program ended while parallel tests were running");
+	for (size_t i = 0; verdict_status(t->res.cls) == STATUS_FAIL && i < run->results.n; i++)
+		has_failure |= run->results.v[i].state == STATE_FAILED && run->results.v[i].listed;
+	return failure_json(r, run, t, has_failure ? &crash : NULL, run->pass->batch->outside);
+}
+
+/* Whether earlier passes have reported all its tests, so that a run without any has failed in their common setup. */
+static bool has_started_before(const struct suite *s, const struct pass *pass)
+{
+	for (size_t i = 0; i < pass->tests.n; i++) {
+		const struct test_record *test = suite_record(s, pass->tests.v[i]);
+
+		if (test && !test->passes)
+			return false;
+	}
+	return pass->number > 0;
+}
+
 static void see(struct batch_run *run, struct trial *t)
 {
 	struct reading *r = run->ctx;
 	json_t *tests = json_array();
-	bool is_explained = false, is_in_test = false;
+	const bool is_bad = run->end == BATCH_ENDED && outcome_is_bad(&t->res);
+	bool is_explained = false, is_in_test = false, is_in_setup;
 
 	if (!run->pass->number) /* the run may have met a newer file */
 		run->pass->epoch_s = t->cfg.epoch_s;
@@ -200,15 +240,16 @@ static void see(struct batch_run *run, struct trial *t)
 	for (size_t i = 0; i < run->results.n; i++) {
 		const struct test_outcome *outcome = &run->results.v[i];
 
-		is_explained |= batch_run_blames(run, t, outcome) && outcome->listed &&
-				(verdict_status(t->res.cls) == STATUS_FAIL || outcome->state == STATE_RUNNING);
+		is_explained |= explains_end(run, t, outcome);
 		is_in_test |= outcome->state == STATE_RUNNING && suite_record(r->s, outcome->listed);
 		if (map_get(&r->positions, (uintptr_t)outcome->listed))
 			json_array_append_new(tests, outcome_json(r, run, t, outcome));
 	}
-	if (run->end == BATCH_ENDED && outcome_is_bad(&t->res) && !is_explained && json_array_size(tests) &&
+	is_in_setup = is_bad && !json_array_size(tests) && has_started_before(r->s, run->pass);
+	/* On a later date, a certificate may have expired, or the tests may have other names. */
+	if (is_bad && !is_explained && (json_array_size(tests) || (is_in_setup && !t->cfg.usual_epoch_s)) &&
 	    r->is_ordinary && !run->pass->unfiltered)
-		json_object_set_new(r->account, "outside", failure_json(r, run, t, NULL, run->pass->batch->outside));
+		json_object_set_new(r->account, "outside", outside_json(r, run, t));
 	if (run->end == BATCH_ENDED && r->s->o->run.keep)
 		batch_run_store(t, run->pass->batch->unit->name);
 	if (!json_array_size(tests) && run->end == BATCH_ENDED && t->res.cls == CLASS_SETUP)
@@ -217,6 +258,7 @@ static void see(struct batch_run *run, struct trial *t)
 	account_set_if(r->account, "later_date", t->cfg.usual_epoch_s);
 	account_set_if(r->account, "odd_clock", !r->is_ordinary);
 	account_set_if(r->account, "in_test", is_in_test);
+	account_set_if(r->account, "in_setup", is_in_setup);
 	account_set_if(r->account, "clean", run->end == BATCH_ENDED && t->res.cls == CLASS_PASS);
 	account_set_number(r->account, "epoch_s", (uint64_t)run->pass->epoch_s);
 	account_set_number(r->account, "virtual_ns", (uint64_t)t->res.virtual_ns);
@@ -270,7 +312,9 @@ static void add_failure(struct suite *s, struct pass *pass, struct test_record *
 		test, odd_clock && !find->pin && !finds_failures(&test->finds) ? OUTCOME_UNDECIDED : OUTCOME_FAILED, 1);
 	if (is_better && (!find->pin || (!odd_clock && !test_record_has_passed(test) && !test->isolations)))
 		suspect(test, pass, suspicion);
-	if (!find->pin && (odd_clock || !is_better)) {
+	if (!find->pin && odd_clock && is_better) {
+		test_record_set_unconfirmed(test, find);
+	} else if (!find->pin && !is_better) {
 		if (test->unisolated)
 			test->unisolated->count++;
 		find_free(find);
@@ -436,7 +480,8 @@ struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account)
 	for (size_t i = 0; i < json_array_size(tests); i++)
 		add_entry(s, pass, json_array_get(tests, i), account, &done);
 	add_outside(s, pass->batch, account);
-	if (account_number(account, "end") != BATCH_CUT || *account_text(account, "error"))
+	if ((account_number(account, "end") != BATCH_CUT || *account_text(account, "error")) &&
+	    !account_flag(account, "in_setup"))
 		rest = rest_of(s, pass, &done, account);
 	map_clear(&done);
 	return rest;

@@ -262,7 +262,7 @@ static void add_hunts_find(struct suite *s, struct test_record *hunted, const js
 		buf_adds(&find->needs, "  found while it ran in parallel with other tests\n");
 	hunted->unhuntable |= find_fails_command(find); /* each further hunt would shrink that failure again */
 	test_record_count(owner, OUTCOME_FAILED, find->count);
-	if (test_record_is_open(owner) || owner->unisolated)
+	if (owner->result > TEST_DEPENDS || owner->unisolated || !finds_failures(&owner->finds))
 		test_record_add_find(owner, find);
 	else
 		find_free(find);
@@ -343,19 +343,15 @@ void suite_conclude(struct suite *s)
 	struct test_record *shown = xnewn(struct test_record, s->n + 1); /* shallow copies */
 	size_t n = 0;
 
-	for (size_t i = 0; i < s->n; i++) {
-		if (s->tests[i]->suspicion == SUSPICION_ODD_CLOCK && !s->tests[i]->doubt.len)
-			buf_adds(&s->tests[i]->doubt,
-				 "it failed under an unusual clock, and was not isolated; raise -for");
+	for (size_t i = 0; i < s->n; i++)
 		test_record_settle(s->tests[i]);
-	}
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];
 
 		if (test->is_group && !says_more(s, test))
 			continue;
-		if (test->unisolated && test->suspicion)
-			buf_adds(&test->unisolated->needs, "  the command ended before this test was isolated\n");
+		if (test->unisolated && (test->suspicion || test->isolation_cut))
+			buf_adds(&test->unisolated->needs, "  the time ended before this test was isolated\n");
 		fold(test);
 		test_journal_add(s->en, test);
 		shown[n++] = *test;

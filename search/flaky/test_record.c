@@ -52,6 +52,13 @@ uint64_t test_record_drop_unisolated(struct test_record *test)
 	return count;
 }
 
+void test_record_set_unconfirmed(struct test_record *test, struct find *find)
+{
+	if (test->unconfirmed)
+		find_free(test->unconfirmed);
+	test->unconfirmed = find;
+}
+
 /* Each round finds an accepted or unexplained failure again. A shrunk run of the latter may have its cause. */
 void test_record_add_find(struct test_record *test, struct find *find)
 {
@@ -205,7 +212,7 @@ static enum exit_status status_of(const struct test_record *test)
 		else if (find->pin && !test_record_has_passed(test))
 			tally_worsen(&tally, STATUS_FAIL);
 	}
-	if (!searched || test->problem.len || test->abandoned_ms)
+	if (!searched || test->problem.len || test->abandoned_ms || test->unconfirmed)
 		tally_worsen(&tally, STATUS_UNKNOWN);
 	return tally_status(&tally);
 }
@@ -231,6 +238,10 @@ static enum test_result name_doubt(struct test_record *test)
 		buf_addf(&test->reason,
 			 "a run was abandoned after %.1fs, to leave time for the other tests; raise -for",
 			 (double)test->abandoned_ms / 1000);
+	else if (test->unconfirmed)
+		buf_addf(&test->reason,
+			 "it failed under an unusual clock, and was not isolated in time; raise -for: %s",
+			 test->unconfirmed->text);
 	else if (test->skips && !test->tally.decided)
 		return TEST_SKIPPED;
 	else if (test->tally.count[OUTCOME_PASSED])
@@ -300,6 +311,7 @@ bool test_record_wants_hunt(const struct test_record *test)
 void test_record_clear(struct test_record *test)
 {
 	finds_clear(&test->finds);
+	test_record_set_unconfirmed(test, NULL);
 	buf_clear(&test->reason);
 	buf_clear(&test->problem);
 	buf_clear(&test->likely);

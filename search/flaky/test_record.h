@@ -45,13 +45,14 @@ struct test_record {
 	struct buf reason; /* one line: why it cannot run or always fails, or what -strict objects to */
 
 	/* The evidence. */
-	struct tally tally;      /* only its counts are kept up to date */
-	struct finds finds;      /* their directories are valid where the command started */
-	struct find *unisolated; /* the one of them that has other tests in its run, and no cause; or NULL */
-	struct buf problem;      /* why it cannot run */
-	struct buf likely;       /* the likely reason of its failure; see likely_reason.h */
-	struct buf doubt;        /* what -strict objects to */
-	struct buf notes;        /* printable, indented lines: the warnings and hints of its first run */
+	struct tally tally;       /* only its counts are kept up to date */
+	struct finds finds;       /* their directories are valid where the command started */
+	struct find *unisolated;  /* the one of them that has other tests in its run, and no cause; or NULL */
+	struct find *unconfirmed; /* a failure under an unusual clock, until an isolation decides it; not in `finds` */
+	struct buf problem;       /* why it cannot run */
+	struct buf likely;        /* the likely reason of its failure; see likely_reason.h */
+	struct buf doubt;         /* what -strict objects to */
+	struct buf notes;         /* printable, indented lines: the warnings and hints of its first run */
 	uint64_t hunts, skips;
 	uint64_t passed_alone, failed_alone;
 	bool passed_in_order; /* among the other tests, in the runner's order */
@@ -67,6 +68,7 @@ struct test_record {
 	enum suspicion suspicion;
 	const struct pass *suspect_in;
 	unsigned isolations;
+	bool isolation_cut; /* the last one ran out of time */
 
 	/* What decides its share of the budget. */
 	bool unhuntable;    /* no run of its last hunt has passed */
@@ -98,6 +100,8 @@ void test_record_count(struct test_record *test, enum outcome outcome, uint64_t 
 void test_record_add_find(struct test_record *test, struct find *find);
 /* Frees test->unisolated. Returns the number of its runs. */
 uint64_t test_record_drop_unisolated(struct test_record *test);
+/* Takes over the find, which may be NULL, and frees the earlier one. */
+void test_record_set_unconfirmed(struct test_record *test, struct find *find);
 /* Takes "warnings", "hints", "likely" and "needs_host" from the account of a plain run. */
 void test_record_add_notes(struct test_record *test, const json_t *account);
 /* Adds the account of a hunt (test_hunt.h), without its finds. */

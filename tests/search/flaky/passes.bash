@@ -45,6 +45,47 @@ ended_runs() {
 	equal 'a failure after the last test counts' "$(member 'outside its tests' .result)" always-fails
 }
 
+runs_alone() { # TEST
+	local pid
+	for pid in $(pgrep -f "test.run=.\\(Test$1\\)"); do
+		[ "$(readlink "/proc/$pid/cwd")" != "$PWD" ] || return 0
+	done
+	return 1
+}
+
+# Ctrl-C comes while the test is being isolated.
+cut_isolation() { # TEST
+	local pid
+	env --default-signal=INT "${flaky[@]}" -j 1 -runs 60 -max-stall 0 go test -vet=off -run "$1|CutOther" >"$out_file" 2>&1 &
+	pid=$!
+	await $pid runs_alone "$1"
+	kill -INT $pid
+	wait $pid
+}
+
+no_failure_is_lost() {
+	cut_isolation CutStep
+	equal 'an undecided failure is no pass' "$(results)" 'CutOther:passed CutStep:not-reached'
+	says 'its assertion' 'unusual clock.*the clock has stepped'
+	cut_isolation CutBurst
+	equal 'a failure that one run confirms counts' "$(member burst .result)" flaky
+	says 'it has no cause' 'before this test was isolated'
+
+	go_tests 1 TwoFaultsVictim -runs 12 -shrink 0
+	mkdir jam && capture simrun pin "$(member victim '.finds[0].run_folder')" jam/jam.json
+	go_tests 1 TwoFaults -runs 30 -shrink 0 -known jam
+	says 'a known failure hides no other' 'the price has a tax'
+
+	go_tests 1 'OrderBystander|LeakLater' -runs 6 -shrink 0 -env SHAKY_SETUP=1 -epoch 2030-01-01
+	equal 'a setup that sometimes fails' "$(results)" '. (outside its tests):flaky LeakLater:passed OrderBystander:passed'
+	go_tests 1 Crash -runs 2 -shrink 0
+	equal 'a broken test hides no crash' "$(member outside '.finds[0].message' | grep -c 'ended while parallel tests')" 1
+
+	go_tests 1 Siblings -runs 6
+	says 'a subtest after its sibling' '^  fails with the other subtests of TestSiblings,'
+	answers 1 'its native command' 'not empty' sh -c "$(member count '.finds[0].causes[0].details.native_command')"
+}
+
 dates() {
 	go_tests 1 Date -runs 30 -max-stall 0
 	equal 'midnight and expiry are only listed' "$(results)" 'DateExpiry:rare-date DateLeapDay:flaky DateMidnight:rare-date'
@@ -100,5 +141,6 @@ known_assertions() {
 
 case $name in
 together) have together go && enter together && for part in other_tests ended_runs dates; do $part; done ;;
+losses) have losses go && enter together && no_failure_is_lost ;;
 shop) have shop python3 && enter shop && for part in failed_in_ci services known_assertions; do $part; done ;;
 esac

@@ -3,8 +3,10 @@ package together
 
 import (
 	"crypto/rand"
+	"flag"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 )
@@ -13,6 +15,10 @@ var currency = "EUR"
 var leaked bool
 
 func TestMain(m *testing.M) {
+	if os.Getenv("SHAKY_SETUP") != "" && strings.Contains(strings.Join(os.Args, " "), "shuffle") {
+		fmt.Println("the fixture is missing")
+		os.Exit(1)
+	}
 	status := m.Run()
 	if leaked {
 		fmt.Println("a connection has leaked")
@@ -114,4 +120,80 @@ func TestDateMidnight(t *testing.T) {
 	if time.Now().Day() != day {
 		t.Fatal("the day has changed")
 	}
+}
+
+func TestSiblingsBystander(t *testing.T) {}
+
+func TestSiblings(t *testing.T) {
+	rows := 0
+	t.Run("insert", func(t *testing.T) { rows++ })
+	t.Run("count", func(t *testing.T) {
+		if rows != 0 {
+			t.Error("the table is not empty")
+		}
+	})
+}
+
+var taxed bool
+
+func TestTwoFaultsVictim(t *testing.T) {
+	if randomByte()%2 == 0 {
+		t.Fatal("the printer jams")
+	}
+	if taxed {
+		t.Fatal("the price has a tax")
+	}
+}
+
+func TestTwoFaultsPolluter(t *testing.T) { taxed = true }
+
+// With the rest of the program, these fail under an unusual clock. Their isolation never ends.
+func blockAlone(t *testing.T) {
+	if !strings.Contains(flag.Lookup("test.run").Value.String(), "Other") {
+		TestStuck(t)
+	}
+}
+
+func TestCutStep(t *testing.T) {
+	blockAlone(t)
+	start := time.Now().Round(0)
+	for i := 0; i < 20; i++ {
+		if time.Now().Round(0).Sub(start) > 500*time.Millisecond {
+			t.Fatal("the clock has stepped")
+		}
+	}
+}
+
+var logged bool
+
+func TestCutBurst(t *testing.T) {
+	blockAlone(t)
+	if logged {
+		t.Fatal("the log is not empty")
+	}
+}
+
+func TestCutOther(t *testing.T) {
+	for i := 0; i < 100; i++ {
+		fmt.Println(time.Now().IsZero())
+	}
+	logged = true
+}
+
+var closed bool
+
+func TestCrashBroken(t *testing.T) { closed = true; t.Error("never works") }
+func TestCrashWaits(t *testing.T)  { t.Parallel(); time.Sleep(time.Second) }
+
+func TestCrashExits(t *testing.T) {
+	t.Parallel()
+	time.Sleep(time.Millisecond)
+	if closed && flag.Lookup("test.parallel").Value.String() != "1" {
+		panicElsewhere()
+	}
+}
+
+func panicElsewhere() {
+	go panic("the pool is closed")
+	time.Sleep(time.Second)
 }
