@@ -73,6 +73,16 @@ static bool read_event(const char *line, struct progress *out)
 	return out->id;
 }
 
+/* Go indents a result by four spaces for each level of subtests. A test's log is indented further. */
+static bool is_logged_by_go(const char *line, const char *id)
+{
+	size_t levels = 0;
+
+	for (; *id; id++)
+		levels += *id == '/';
+	return strspn(line, " ") / 4 > levels;
+}
+
 bool progress_is_unknown(const struct test_unit *unit)
 {
 	return unit->flags & UNIT_OPAQUE && unit->runner->progress != PROGRESS_CTEST;
@@ -90,6 +100,8 @@ bool progress_read(const struct test_unit *unit, const char *raw, const char *pl
 		if ((any ? !p->id : p->format != (int)unit->runner->progress) || !strstr(plain, p->clue) ||
 		    !text_matches(plain, p->regex, &c))
 			continue;
+		if (p->format == PROGRESS_GO && is_logged_by_go(plain, c.group[p->id]))
+			return false;
 		out->state = state_of(c.group[p->word]);
 		out->id = p->id ? xstrdup(c.group[p->id]) : NULL;
 		out->resumes = word_in(c.group[p->word], "CONT");

@@ -153,6 +153,15 @@ static void settle_parents(struct reader *r)
 	}
 }
 
+/* A program that passes has no failed test. Such a line is from a child that a test has started, and expects to fail.
+ */
+static void dismiss_failures(struct reader *r)
+{
+	for (size_t i = 0; i < r->n; i++)
+		if (r->v[i]->o.state == STATE_FAILED)
+			r->v[i]->o.state = STATE_PASSED;
+}
+
 /* ---- sources ---- */
 
 static int take_line(void *ctx, const struct spool_line *line)
@@ -315,6 +324,8 @@ void test_results_read(struct test_results *out, const struct test_unit *unit, c
 		read_reports(&r, cfg->files->archive);
 	if (!r.n)
 		read_output(&r);
+	if (res->cls == CLASS_PASS && unit->runner->progress != PROGRESS_EVENTS && !progress_is_unknown(unit))
+		dismiss_failures(&r);
 	settle_parents(&r);
 	for (size_t i = 0; all_overlap && r.n > 1 && i < r.n; i++)
 		r.v[i]->o.overlapped = true;

@@ -74,6 +74,18 @@ static void go_results(void **state)
 		"TestA=passed& TestB=running& TestC=skipped");
 }
 
+/* A test may print the output of another test program. */
+static void quoted_results(void **state)
+{
+	list(&go_runner, 0, WORDS("TestA", "TestB"));
+	expect_results(CLASS_EXIT,
+		       "=== RUN   TestA\n    a_test.go:3: === RUN   TestB\n        --- FAIL: TestB (0.00s)\n"
+		       "            --- FAIL: TestB/x (0.00s)\n--- PASS: TestA (0.00s)\n",
+		       "TestA=passed");
+	expect_results(CLASS_PASS, "=== RUN   TestA\n--- FAIL: TestA (0.00s)\n--- PASS: TestA (0.00s)\n",
+		       "TestA=passed");
+}
+
 static void other_results(void **state)
 {
 	list(&cargo_runner, 0, WORDS("a", "b", "c"));
@@ -179,7 +191,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(go_results),       cmocka_unit_test(other_results),
 					   cmocka_unit_test(unknown_commands), cmocka_unit_test(shuffles),
-					   cmocka_unit_test(junit_names),      cmocka_unit_test(junit_documents)};
+					   cmocka_unit_test(junit_names),      cmocka_unit_test(junit_documents),
+					   cmocka_unit_test(quoted_results)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
