@@ -12,6 +12,7 @@
 #include <string.h>
 
 #define QUICK_JVM "-XX:TieredStopAtLevel=1"
+#define FAILED_GOAL "[ERROR] Failed to execute goal"
 
 /* Surefire insists on the name bin/java. It takes the script's end for a crash, which --fail-never forgives. */
 static const char jvm_script[] =
@@ -21,7 +22,9 @@ static const char jvm_script[] =
 	"mkdir -p \"$SIMRUN_CLASSES\"\n"
 	"[ -e " KEPT_DIR "/.gitignore ] || echo '*' >" KEPT_DIR "/.gitignore\n"
 	"exec 2>>\"$SIMRUN_LISTING/errors\" >&2\n"
-	"\"${bin}java\" " QUICK_JVM " -cp \"$SIMRUN_LISTING\" SimrunLauncher list \"$@\"\n"
+	/* A JVM that succeeds may print too, as with JAVA_TOOL_OPTIONS. */
+	"said=$(\"${bin}java\" " QUICK_JVM " -cp \"$SIMRUN_LISTING\" SimrunLauncher list \"$@\" 2>&1) ||\n"
+	"\t{ printf '%s\\n' \"${said:-SimrunLauncher has failed}\"; exit 1; }\n"
 	"for class in \"$SIMRUN_LISTING\"/Simrun[LJ]*.class; do\n"
 	"\tcmp -s \"$class\" \"$SIMRUN_CLASSES/${class##*/}\" || cp \"$class\" \"$SIMRUN_CLASSES\"\n"
 	"done\n"
@@ -46,15 +49,27 @@ static bool recognizes(char *const *command)
 	return (program_is(command[0], "mvn") || program_is(command[0], "mvnw")) && word_position(command, "test");
 }
 
-/* --fail-never also hides a failed build from the exit status. Surefire's own complaint is expected. */
+/* Whether a failed goal is Surefire's complaint about the script, or loses no test. `rest` is the log after the line.
+ */
+static bool is_expected(const char *line, const char *rest)
+{
+	const char *next = strstr(rest, FAILED_GOAL);
+	char *text = xasprintf("%s%.*s", line, (int)(next ? (size_t)(next - rest) : strlen(rest)), rest);
+	const bool expected = strstr(line, "maven-surefire-plugin") &&
+			      (strstr(text, "forked VM") || strstr(text, "starting fork") || strstr(text, "No tests"));
+
+	free(text);
+	return expected;
+}
+
+/* --fail-never also hides a failed build from the exit status. */
 static void keep_errors(struct listing *l, struct buf *log)
 {
 	char *errors = xasprintf("%s/errors", l->scratch), *rest = NULL;
 
 	for (char *line = strtok_r(log->data, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
-		if (starts_with(line, "[ERROR] Failed to execute goal")
-			    ? !strstr(line, "maven-surefire-plugin") || !l->n
-			    : starts_with(line, "[ERROR] ") && strstr(line, ".java:["))
+		if (starts_with(line, FAILED_GOAL) ? !is_expected(line, rest ? rest : "") || !l->n
+						   : starts_with(line, "[ERROR] ") && strstr(line, ".java:["))
 			buf_addf(&l->output, "%s\n", line);
 	whole_file_read(AT_FDCWD, errors, &l->output, SIZE_MAX);
 	free(errors);

@@ -97,10 +97,17 @@ part_maven() {
 		>src/test/java/SuiteTest.java
 	sed -i 's|surefire-plugin</artifactId>|&<configuration><jvm>/usr/bin/java</jvm><forkCount>0</forkCount></configuration>|' pom.xml
 	mkdir .simrun-tests && echo old >.simrun-tests/SimrunLauncher.class
-	lists "maven: the POM's jvm and forkCount" 'SuiteTest#a' mvn -o test
+	JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 lists "maven: the POM's jvm and forkCount, and a JVM that prints" 'SuiteTest#a' mvn -o test
 	equal "maven: an earlier version's launcher stays, for its runs" \
 		"$(cat .simrun-tests/SimrunLauncher.class) $(find .simrun-tests -name SimrunLauncher.class | wc -l)" 'old 2'
 	equal 'maven: it leaves no file that needs a licence' "$(find .simrun-tests -type f ! -name '*.class')" .simrun-tests/.gitignore
+	mkdir good bad && cp -r src pom.xml good && mv src bad
+	sed '0,/<artifactId>/s//&bad/; s|<forkCount>|<runOrder>wrong</runOrder>&|' pom.xml >bad/pom.xml
+	echo '<project><modelVersion>4.0.0</modelVersion><groupId>x</groupId><artifactId>all</artifactId><version>1</version>
+<packaging>pom</packaging><modules><module>good</module><module>bad</module></modules></project>' >pom.xml
+	JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 answers 2 'maven: a module in which Surefire does not start' \
+		'Failed to execute goal.* on project bad' simrun flaky -list mvn -o test
+	says 'maven: the other module is listed' '^SuiteTest#a$'
 }
 
 # Debian's Surefire has no provider for JUnit 5, so Maven downloads these versions.
@@ -120,9 +127,12 @@ class ATest {
     @RepeatedTest(2) void c(TestInfo info) {}
     @Disabled @Test void d() {}
 }
+abstract class Contract { @Nested class Inner { @Test void e() {} } }
+class BTest extends Contract {}
 END
-	runs=6 finds 'junit5: a composed annotation, order and repetitions' \
-		'ATest#a:flaky,ATest#b:passed,ATest#c:passed,ATest#c[1]:passed,ATest#c[2]:passed,ATest#d:skipped' mvn test
+	runs=6 finds 'junit5: a composed annotation, order, repetitions and an inherited class' \
+		'ATest#a:flaky,ATest#b:passed,ATest#c:passed,ATest#c[1]:passed,ATest#c[2]:passed,ATest#d:skipped,BTest#e:passed,BTest:passed' \
+		mvn test
 }
 
 part_django() {
@@ -159,7 +169,14 @@ END
 }
 part_jest() { javascript jest@29.7.0 -t jest --maxWorkers=2; }
 part_vitest() { javascript vitest@3.2.4 -t vitest --globals; }
-part_mocha() { javascript mocha@10.8.2 -g mocha --bail -R dot a.test.js; }
+part_mocha() {
+	javascript mocha@10.8.2 -g mocha --bail -R dot a.test.js
+	[ -e a.test.js ] || return
+	echo "process.exit = () => {}; it('a', () => require('fs').writeFileSync('ran', ''))" >a.test.js
+	lists 'mocha: a file that replaces process.exit' 'a.test.js a' npx mocha a.test.js
+	echo "after(() => missing()); it('a', () => {}); it('b', () => {})" >a.test.js
+	finds 'mocha: the last hook fails, whichever test is last' 'a.test.js a:always-fails,a.test.js b:always-fails' npx mocha a.test.js
+}
 
 requires runners jq
 for part; do

@@ -223,12 +223,24 @@ public final class SimrunLauncher {
                 || methodsOf(tests).stream().anyMatch(m -> m.getName().equals("suite") && Modifier.isStatic(m.getModifiers()));
         if (names.isEmpty() && isSuite && !Modifier.isAbstract(tests.getModifiers())) { // or of another framework
             add(tests.getName(), ofClass + "]");
+        } else if (inheritsNested(tests) && !Modifier.isAbstract(tests.getModifiers()) && !requested.contains("#")) {
+            if (names.isEmpty()) {
+                add(tests.getName(), ofClass + "]");
+                return;
+            }
+            add(tests.getName(), "\"problem\":\"simrun cannot select the @Nested classes that it inherits\"");
         }
         for (Class<?> inner : tests.getDeclaredClasses()) {
             if (hasAnnotation(inner, "org.junit.jupiter.api.Nested")) {
                 listClass(inner, command, requested);
             }
         }
+    }
+
+    private static boolean inheritsNested(Class<?> tests) {
+        Class<?> parent = tests.getSuperclass();
+        return parent != null && (inheritsNested(parent)
+                || Arrays.stream(parent.getDeclaredClasses()).anyMatch(c -> hasAnnotation(c, "org.junit.jupiter.api.Nested")));
     }
 
     static boolean hasAnnotation(Class<?> c, String name) {

@@ -2,6 +2,7 @@
 'use strict';
 const events = require('./events.cjs');
 
+const exit = process.exit.bind(process); // a test file may replace it as it loads
 const fileOf = (test) => events.relative(test.file || test.parent.file || '.');
 const idOf = (test) => `${fileOf(test)} ${test.fullTitle()}`;
 const testsOf = (suite) => [...suite.tests, ...suite.suites.flatMap(testsOf)];
@@ -24,7 +25,7 @@ module.exports = function report(runner) {
       const argv = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
       const entry = (test) => ({ id: idOf(test), groups: [fileOf(test), ...test.parent.titlePath()] });
       events.list({ unit: 'mocha', argv, orders: true }, selected(runner.suite).map(entry));
-      process.exit(0);
+      exit(0);
     }
     if (events.unfiltered) runner.grep(/.*/, false);
     arrange(runner.suite);
@@ -34,7 +35,7 @@ module.exports = function report(runner) {
   runner.on('pending', (test) => test.type === 'test' && events.report('skipped', idOf(test)));
   runner.on('fail', (failed, error) => {
     let tests = failed.type === 'test' ? [failed] : [failed.ctx?.currentTest].filter(Boolean);
-    if (failed.type === 'hook' && failed.title.startsWith('"before all"')) tests = selected(failed.parent);
+    if (failed.type === 'hook' && /^"(before|after) all"/.test(failed.title)) tests = selected(failed.parent);
     for (const test of tests) events.report('failed', idOf(test), error);
     if (!tests.length) events.printError(error);
   });
