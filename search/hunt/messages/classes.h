@@ -13,6 +13,7 @@ enum move {
 	MOVE_LATE_REPLY,    /* just past the client's timeout */
 	MOVE_OVERDUE_REPLY, /* as late as allowed, which shows that timeout */
 	MOVE_TIE,           /* the timeout and the reply both fall into a stall of the client */
+	MOVE_OVERTAKE,      /* the request arrives just after its retry */
 	MOVE_LOSE_REPLY,
 	MOVE_LOSE,
 	MOVE_SILENCE,
@@ -49,6 +50,7 @@ struct message_class {
 	size_t nmessages;
 	bool is_answered;
 	int64_t timeout_ns; /* after which the sender gave up on a reply; 0: unknown */
+	int64_t retry_ns;   /* after which it sent the request again on another connection; 0: it did not */
 	unsigned tries[MOVES];
 	unsigned hits; /* a bit for each move that has had an effect */
 };

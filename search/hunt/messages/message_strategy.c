@@ -230,6 +230,16 @@ static void learn_timeout(struct mover *mv, const struct attempt *a, const struc
 	}
 }
 
+/* A retry is known by its size, because TLS and request ids change its bytes. */
+static void learn_retry(struct message_class *cls, const struct sent_message *request, const struct buf *log)
+{
+	for (const struct sent_message *m = NULL; cls->timeout_ns && !cls->retry_ns && (m = message_log_next(log, m));)
+		if (m->place.from == request->place.from && m->place.to == request->place.to &&
+		    m->place.connection != request->place.connection && m->size == request->size &&
+		    m->time_ns - request->time_ns >= cls->timeout_ns - NS_PER_MS)
+			cls->retry_ns = m->time_ns - request->time_ns;
+}
+
 static void learn_attempt(struct message_search *ms, const struct recipe *t, const struct run_result *res, double cost)
 {
 	struct mover *mv = &ms->mv;
@@ -246,8 +256,10 @@ static void learn_attempt(struct message_search *ms, const struct recipe *t, con
 		return;
 	cls->hits |= 1U << a->move;
 	observed_view(&res->observed, &run);
-	if (cls->role == MESSAGE_REQUEST && (a->move == MOVE_OVERDUE_REPLY || a->move == MOVE_SILENCE))
+	if (cls->role == MESSAGE_REQUEST && (a->move == MOVE_OVERDUE_REPLY || a->move == MOVE_SILENCE)) {
 		learn_timeout(mv, a, fault, &run.messages);
+		learn_retry(cls, a->message, &run.messages);
+	}
 	/* Reconnects and retries have messages of their own, which get a second fault. */
 	if (res->cls == CLASS_PASS && a->move != MOVE_SILENCE && t->plan.n == mv->h->options->faults.plan.n + 1)
 		classes_add(&mv->classes, &mv->profile.seen, &run, &t->plan, plan_fired_at(fault) + 1);

@@ -17,15 +17,11 @@ static const struct {
 	const char *like; /* the fault of a whole link with which the kind is in a hunt */
 	bool at_reply;
 } moves[MOVES] = {
-	[MOVE_HOLD] = {"late-message", "clog", false},
-	[MOVE_LATE_REPLY] = {"late-message", "clog", true},
-	[MOVE_OVERDUE_REPLY] = {"late-message", "clog", true},
-	[MOVE_TIE] = {"late-message", "clog", true},
-	[MOVE_LOSE_REPLY] = {"lost-message", "reset", true},
-	[MOVE_LOSE] = {"lost-message", "reset", false},
-	[MOVE_SILENCE] = {"silence", "cut", false},
-	[MOVE_CRASH_RECEIVER] = {"crash", NULL, false},
-	[MOVE_CRASH_SENDER] = {"crash", NULL, false},
+	[MOVE_HOLD] = {"late-message", "clog", false},         [MOVE_LATE_REPLY] = {"late-message", "clog", true},
+	[MOVE_OVERDUE_REPLY] = {"late-message", "clog", true}, [MOVE_TIE] = {"late-message", "clog", true},
+	[MOVE_OVERTAKE] = {"late-message", "clog", false},     [MOVE_LOSE_REPLY] = {"lost-message", "reset", true},
+	[MOVE_LOSE] = {"lost-message", "reset", false},        [MOVE_SILENCE] = {"silence", "cut", false},
+	[MOVE_CRASH_RECEIVER] = {"crash", NULL, false},        [MOVE_CRASH_SENDER] = {"crash", NULL, false},
 };
 
 static unsigned kind_index(const char *name)
@@ -104,7 +100,7 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 		return false;
 	if ((move == MOVE_LATE_REPLY || move == MOVE_TIE) && !timeout_of(mv, cls))
 		return false;
-	if (move == MOVE_TIE && !allows_stall(mv, client_of(m)))
+	if ((move == MOVE_TIE && !allows_stall(mv, client_of(m))) || (move == MOVE_OVERTAKE && !cls->retry_ns))
 		return false;
 	return moves[move].like ? allows_on_link(mv, move, &m->place)
 				: allows_on_node(mv, moves[move].kind, crashed_by(move, m));
@@ -154,8 +150,11 @@ static int64_t duration_of(struct mover *mv, const struct message_class *cls, en
 		return mv->silence_ns;
 	if (move == MOVE_TIE)
 		return timeout_ns;
-	if (move == MOVE_LATE_REPLY)
-		return stall_round_up(timeout_ns + timeout_ns / (cls->tries[move] ? rng_range(&mv->rng, 1, 20) : 10));
+	if (move == MOVE_LATE_REPLY || move == MOVE_OVERTAKE) {
+		const int64_t past_ns = move == MOVE_OVERTAKE ? cls->retry_ns : timeout_ns;
+
+		return stall_round_up(past_ns + past_ns / (cls->tries[move] ? rng_range(&mv->rng, 1, 20) : 10));
+	}
 	if (cls->tries[move])
 		return stall_round_up(profile_duration(&mv->profile, &mv->rng, longest_ns));
 	if (move == MOVE_OVERDUE_REPLY)

@@ -18,6 +18,7 @@ replies 'without faults, all replies are prompt' "$untouched"
 plain=$(last_hash)
 replies 'an expression that nothing matches has no effect' "$untouched" -fault late-message:data=DELETE
 equal 'and leaves the hash' "$(last_hash)" "$plain"
+says 'the warning says what an expression sees' 'never triggered; data= sees raw bytes'
 replies 'a request is held while another connection goes on' "$held" -fault 'late-message:data=^UPDATE n=\w $,for=2s'
 for call in write writev sendmsg; do
 	replies "also with $call" "$held" -env SEND=$call -fault late-message:data=^UPDATE,for=2s
@@ -76,6 +77,8 @@ clean 'and no plan has the password' "$(find .simrun -name plan.json -exec cat {
 race='./shop work & sleep 0.5; ./shop work; wait $!; ./shop talk SELECT | grep -q ^2 || simrun fail "lost update"'
 answers 1 'a held statement shows a race of two workers' 'held back .* sends "(UPDATE|SELECT)' ./hunt "$race" -faults late-message
 exits 0 'an atomic update passes' ./hunt "$race" -faults late-message -env FIXED=1 -runs 30
+answers 1 'a request arrives just after its retry' 'driver: a stale value' ./hunt './shop overwrite' -faults late-message -runs 16
+says 'and the find has the write that it undoes' 'driver -> db .*UPDATE n=2'
 answers 1 'a timer and a reply fall due in a stall of the driver' 'driver is paused' ./hunt './shop loop'
 answers 1 'a client without a timeout misses its deadline' 'connection goes silent' ./hunt './shop persist 600'
 exits 0 'one with a timeout does not' ./hunt './shop persist 600' -env FIXED=1

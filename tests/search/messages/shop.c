@@ -183,6 +183,24 @@ static void run_loop(void)
 		fail("completed twice");
 }
 
+/* The bug: a request that has timed out can still arrive, and then undoes a later one. */
+static void overwrite(void)
+{
+	char reply[LINE];
+	int fd = open_socket(false);
+
+	ask(fd, "PING", reply, TIMEOUT_MS);
+	for (int n = 1; n <= 2; n++)
+		while (!ask(fd, n == 1 ? "UPDATE n=1" : "UPDATE n=2", reply, TIMEOUT_MS)) {
+			close(fd);
+			usleep(1700000);
+			fd = open_socket(false);
+		}
+	usleep(900000);
+	if (ask(fd, "SELECT", reply, TIMEOUT_MS) && !strcmp(reply, "1"))
+		fail("a stale value");
+}
+
 static void on_alarm(int signal_number)
 {
 	fail("no progress");
@@ -218,6 +236,8 @@ int main(int argc, char **argv)
 		work();
 	else if (!strcmp(argv[1], "loop"))
 		run_loop();
+	else if (!strcmp(argv[1], "overwrite"))
+		overwrite();
 	else if (argc > 2)
 		persist(argv[2]);
 	return 0;
