@@ -237,7 +237,8 @@ static bool choose_victim(struct conversation *c, struct scan s)
 	const struct talk_event *fault = &c->v[s.at];
 	struct talk_event *e;
 
-	if (s.at > 1 && c->v[s.at - 1].time_ns == fault->time_ns) /* that message may be the trigger */
+	/* That message may be the trigger, or still on its way. */
+	if (s.at > 1 && (fault[-1].time_ns == fault->time_ns || fault[-1].arrived_ns > fault->time_ns))
 		s.at -= 2;
 	while ((e = advance(c, &s)) && s.seen < VICTIM_WITHIN)
 		if (is_late(e)) {

@@ -17,7 +17,7 @@ enum { JUST_SENT_NS = 1000000 };
 bool talk_names(const char *list, const char *node)
 {
 	while (*list) {
-		const size_t n = strcspn(list, "+|> ");
+		const size_t n = strcspn(list, "+,|> ");
 
 		if (n == strlen(node) && !memcmp(list, node, n))
 			return true;

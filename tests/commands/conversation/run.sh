@@ -20,6 +20,7 @@ replays() {
 	says 'JSON has the events' '"conversation":\[.*"from":"probe","to":"shop"' "$work/json"
 	empty 'no report has the secret' "$(grep -l hunter2 "$out_file" "$work/json" .simrun/seed-1/{conversation.jsonl,report.html} 2>&1)"
 	answers 1 'a node filters' 'probe -> shop #1 +\(connects to port 8000\)' simrun replay -messages probe seed-1
+	answers 1 'commas join nodes too' 'probe -> shop' simrun replay -messages shoq,probe seed-1
 	silent 'and hides the others' 'driver ->'
 	answers 1 'an unknown node' "none for 'shoq'; .*probe, shop, driver" simrun replay -messages shoq seed-1
 	answers 129 '-messages with -exec' 'cannot be combined' simrun replay -messages all -exec true seed-1

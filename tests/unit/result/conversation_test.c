@@ -177,6 +177,15 @@ static void the_other_half_of_a_race_is_in_the_excerpt(void **state)
 	v[EVENTS - 1] = (struct talk_event){.kind = TALK_FAILURE, .from = "", .to = ""};
 	conversation_choose(&(struct conversation){v, EVENTS}, true, false);
 	assert_true(v[1].in_excerpt && v[RIVAL].in_excerpt && !v[RIVAL / 2].in_excerpt);
+
+	/* The same if the update was on its way when the fault began. */
+	v[2] = v[1];
+	v[3] = v[0];
+	v[3].time_ns = 1;
+	v[0] = v[4];
+	v[1] = v[5];
+	conversation_choose(&(struct conversation){v, EVENTS}, true, false);
+	assert_true(v[2].in_excerpt && v[RIVAL].in_excerpt);
 }
 
 /* Three connections send the same request. Only the last does so after the fault. */
