@@ -38,8 +38,9 @@ static bool names_command(const struct run_options *o)
 /* Other programs have options such as -j, -v and -timeout too, and a few have the first three of these. */
 static void note_late_option(char *const *program, bool has_options)
 {
-	static const char *const names[] = {"-seed",    "-runs",    "-for",        "-seeds",        "-fault", "-faults",
-					    "-explore", "-preempt", "-until-fail", "-until-output", "-junit"};
+	static const char *const names[] = {"-seed",       "-runs",         "-for",     "-seeds",
+					    "-fault",      "-faults",       "-explore", "-preempt",
+					    "-until-fail", "-until-output", "-junit",   "-dependency"};
 
 	for (char *const *word = program + 1; *word; word++)
 		for (size_t i = has_options ? 3 : 0; i < ARRAY_LEN(names); i++)

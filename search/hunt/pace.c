@@ -94,6 +94,8 @@ static const char *advice(const struct pace *p, const struct run_options *o, enu
 		return "runs did not continue from a snapshot; docs/reference/snapshots.md has the causes";
 	if (!p->startup.said && !p->startup.served)
 		return "its end is a guess; call simrun setup-complete when the system is ready";
+	if (p->startup.said && o->scenario.faults_after_setup)
+		return "some runs start again, to vary the random numbers, schedules and costs";
 	return "some runs test it; with simrun setup-complete and faults_after_setup, fewer do";
 }
 

@@ -50,6 +50,9 @@ void pass_race_cause(struct shrinker *s)
 	else if (alike)
 		race_add_cause(threads, &s->causes);
 	s->order.explained = s->causes.n > index;
+	if (s->order.explained && !shrinker_needs_stall(s) && shrinker_needs_fault(s) &&
+	    !race_has_conflict(&s->causes.v[index]))
+		cause_say(&s->causes.v[index], "there may be no race, because a switch also moves what the faults hit");
 	if (s->order.explained && s->causes.v[index].remedy)
 		prove(s, &s->causes.v[index]);
 }
