@@ -351,7 +351,7 @@ void suite_conclude(struct suite *s)
 		if (test->is_group && !says_more(s, test))
 			continue;
 		if (test->unisolated && (test->suspicion || test->isolation_cut))
-			buf_adds(&test->unisolated->needs, "  the time ended before this test was isolated\n");
+			buf_adds(&test->unisolated->needs, "  its share of -for ended before this test was isolated\n");
 		fold(test);
 		test_journal_add(s->en, test);
 		shown[n++] = *test;

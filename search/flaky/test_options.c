@@ -32,6 +32,7 @@ void test_options_use_services(struct run_options *run, struct reporter *r)
 				p->name);
 	sc->setup_when_healthy = sc->faults_after_setup = true;
 	for (size_t i = 0; !options_ask_for_faults(run) && i < sc->n; i++) {
+		sc->program[i].service.settings.dependency |= sc->program[i].role == ROLE_NODE;
 		sc->program[i].faults = false;
 		strvec_clear(&sc->program[i].unlike);
 	}

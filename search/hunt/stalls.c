@@ -145,6 +145,14 @@ static void release(void *self, struct recipe *t)
 
 /* ---- learning ---- */
 
+static bool has_node_under_test(const struct observed *seen)
+{
+	for (size_t i = 1; i < seen->run.nnodes; i++)
+		if (!seen->node[i].is_dependency)
+			return true;
+	return false;
+}
+
 static void take_profile(struct stall_search *ss, const struct recipe *t, const struct run_result *res)
 {
 	struct observed seen;
@@ -155,7 +163,7 @@ static void take_profile(struct stall_search *ss, const struct recipe *t, const 
 	stall_places_init(&ss->places, &ss->h->options->cfg, res);
 	rng_init(&ss->rng, t->seed, "hunt stalls");
 	/* Nodes get the faults pause, pause-thread and slow instead. */
-	if (ss->h->has_targets || seen.run.nnodes != 1 || !ss->h->max_stall_ns)
+	if (ss->h->has_targets || has_node_under_test(&seen) || !ss->h->max_stall_ns)
 		return;
 	stall_places_add_timeouts(&ss->places, &seen.run, 0, ss->h->max_stall_ns);
 	if (!ss->h->skips_long_stalls)

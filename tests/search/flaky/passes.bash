@@ -118,6 +118,8 @@ s = socket.create_server(("127.0.0.1", 0)); print(s.getsockname()[1], flush=True
 		"import socket, time; time.sleep(2); s = socket.create_server((\"127.0.0.1\", \($port))); open(\"up\", \"w\"); time.sleep(1e6)"]}]}' >db.json
 	exits 0 'with a service' "${flaky[@]}" -runs 6 -keep -env SHOP_SETTINGS=1 -c db.json python3 -m unittest -k Outside
 	equal 'it gets no fault' "$(cat .simrun/hunt-*/plan.json | jq -s 'length > 6 and all(.[].faults[]; .node != "db")')" true
+	answers 1 'a test beside it still gets stalls' 'needs a slow machine' "${flaky[@]}" -runs 24 -until-fail -c db.json \
+		python3 -m unittest -k Courier
 	jq 'del(.nodes[0].healthcheck)' db.json >hasty.json
 	answers 0 'a service without a check' 'may start before db is ready' "${flaky[@]}" -runs 2 -c hasty.json python3 -m unittest -k total
 }

@@ -2,6 +2,8 @@
 
 import os
 import socket
+import threading
+import time
 import unittest
 from pathlib import Path
 
@@ -25,6 +27,14 @@ class Outside(unittest.TestCase):
 
     def test_variable(self) -> None:
         self.assertTrue(os.environ["SHOP_SETTINGS"])
+
+
+class Courier(unittest.TestCase):
+    def test_punctual(self) -> None:
+        thread = threading.Thread(target=time.sleep, args=(0.01,))
+        thread.start()
+        thread.join(0.16)
+        self.assertFalse(thread.is_alive())
 
 
 class Receipt(unittest.TestCase):
