@@ -50,9 +50,11 @@ void pass_race_cause(struct shrinker *s)
 	else if (alike)
 		race_add_cause(threads, &s->causes);
 	s->order.explained = s->causes.n > index;
-	if (s->order.explained && !shrinker_needs_stall(s) && shrinker_needs_fault(s) &&
-	    !race_has_conflict(&s->causes.v[index]))
-		cause_say(&s->causes.v[index], "there may be no race, because a switch also moves what the faults hit");
+	/* The cause of the switches follows that of -preempt. */
+	if (s->order.explained && first_ns >= 0 && !shrinker_needs_stall(s) && shrinker_needs_fault(s) &&
+	    !race_has_conflict(&s->causes.v[s->causes.n - 1]))
+		cause_say(&s->causes.v[s->causes.n - 1],
+			  "there may be no race, because a switch also moves what the faults hit");
 	if (s->order.explained && s->causes.v[index].remedy)
 		prove(s, &s->causes.v[index]);
 }

@@ -207,7 +207,7 @@ static void warn_of_dependencies(const struct sim *s, struct buf *warnings)
 			buf_addc(warnings, '\n');
 		}
 	for (unsigned i = 1; s->faults && i < s->nnodes; i++)
-		if (node_is_dependency(s->nodes[i]) && !node_host(s->nodes[i])->startup.waits)
+		if (node_is_dependency(s->nodes[i]) && !node_host(s->nodes[i])->exempt && !node_host(s->nodes[i])->startup.waits)
 			buf_addf(warnings, "the dependency %s never waited for input from a socket, so it got no faults\n",
 				 s->nodes[i]->name);
 }

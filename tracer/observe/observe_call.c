@@ -37,7 +37,8 @@ static void note_timeout(const struct call *c, int64_t ns)
 	struct observer *o = c->sim->observer;
 	unsigned range = 0;
 
-	if (ns < NS_PER_MS)
+	/* The timeouts of a dependency that gets no faults could only hide those of the test. */
+	if (ns < NS_PER_MS || (node_is_dependency(c->proc->node) && node_host(c->proc->node)->exempt))
 		return;
 	for (int64_t limit = NS_PER_MS * 99 / 70; limit <= ns; limit = limit * 99 / 70) /* the square root of two */
 		if (++range == OBSERVED_TIMEOUTS)

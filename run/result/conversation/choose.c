@@ -238,7 +238,8 @@ static bool choose_victim(struct conversation *c, struct scan s)
 	struct talk_event *e;
 
 	/* That message may be the trigger, or still on its way. */
-	if (s.at > 1 && (fault[-1].time_ns == fault->time_ns || fault[-1].arrived_ns > fault->time_ns))
+	if (s.at > 1 && (fault[-1].time_ns == fault->time_ns ||
+			 (fault[-1].arrived_ns > fault->time_ns && fault->time_ns - fault[-1].time_ns < TALK_LATE_NS)))
 		s.at -= 2;
 	while ((e = advance(c, &s)) && s.seen < VICTIM_WITHIN)
 		if (is_late(e)) {

@@ -115,7 +115,7 @@ s = socket.create_server(("127.0.0.1", 0)); print(s.getsockname()[1], flush=True
 	says 'the port' "connects to port $(<port) of the host"
 	says 'the variable' 'pass it with -env SHOP_SETTINGS'
 	jq -n --arg port "$(<port)" '{nodes: [{name: "db", healthcheck: {test: "test -e up"}, cmd: ["python3", "-c",
-		"import socket, time; time.sleep(2); s = socket.create_server((\"127.0.0.1\", \($port))); open(\"up\", \"w\"); time.sleep(1e6)"]}]}' >db.json
+		"import socket, time; time.sleep(2); s = socket.create_server((\"127.0.0.1\", \($port))); open(\"up\", \"w\")\nwhile True: time.sleep(0.25)"]}]}' >db.json
 	exits 0 'with a service' "${flaky[@]}" -runs 6 -keep -env SHOP_SETTINGS=1 -c db.json python3 -m unittest -k Outside
 	equal 'it gets no fault' "$(cat .simrun/hunt-*/plan.json | jq -s 'length > 6 and all(.[].faults[]; .node != "db")')" true
 	answers 1 'a test beside it still gets stalls' 'needs a slow machine' "${flaky[@]}" -runs 24 -until-fail -c db.json \

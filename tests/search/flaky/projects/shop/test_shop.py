@@ -33,7 +33,7 @@ class Courier(unittest.TestCase):
     def test_punctual(self) -> None:
         thread = threading.Thread(target=time.sleep, args=(0.01,))
         thread.start()
-        thread.join(0.16)
+        thread.join(0.19)
         self.assertFalse(thread.is_alive())
 
 
