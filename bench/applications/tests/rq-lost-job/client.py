@@ -23,7 +23,7 @@ for _ in range(5):
     jobs.append(retry(lambda: queue.enqueue("time.sleep", 0.2, result_ttl=-1, job_timeout=10)))
     time.sleep(1)
 simrun("quiet", "2h")
-for _ in range(50):  # RQ cleans up every 10 to 15 minutes
+for _ in range(90):  # RQ cleans up every 10 to 15 minutes, and the fixed version needs two such rounds
     left = [j for j in jobs if retry(j.get_status) not in ("finished", "failed")]
     if not left:
         raise SystemExit
