@@ -267,7 +267,8 @@ known_needs() {
 		acks=$(SIMRUN_NODE=db sh db.sh | wc -l)
 		[ "$(wc -l <log)" -ge "$acks" ] || simrun fail 'a record is lost'
 	END
-	echo 'for n in 1 2; do echo ack; sleep 1; echo $n >>log; sync log; done' >db.sh
+	# A separate sync would add a second cause: a power loss between the write and that sync.
+	echo 'for n in 1 2; do echo ack; sleep 1; echo $n | dd of=log oflag=append,sync conv=notrunc status=none; done' >db.sh
 	exits 1 'a bug that needs a crash' "${hunt[@]}" -faults crash sh acks.sh
 	mkdir known && pin_find known/early.json
 	answers 0 '-known accepts it when a power loss shows it' '^known, in' "${known[@]}" -shrink 0 -faults power sh acks.sh
