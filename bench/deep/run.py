@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""The benchmark of deep bugs: runs, executed syscalls and CPU seconds until a search finds each. See README.md.
+"""The benchmark of deep bugs: how often a search finds each in a CPU minute. See README.md.
 
 list     prints the bugs
 build    builds their workloads, and prints the directories
 check    shows, as TAP, that each bug's aimed faults cause its failure and that its control passes
-measure  makes the searches that the results file lacks, and prints their table
+measure  spends the budget of each bug and search, continuing from the results file, and prints their table
 table    prints the table of the results file
 """
 
@@ -12,13 +12,13 @@ import argparse
 import csv
 import fcntl
 import hashlib
+import itertools
 import json
 import math
 import os
 import re
 import shlex
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -32,11 +32,13 @@ HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 sys.dont_write_bytecode = True
 from hunt import SIMRUN, Bug, failure_text, search_once, simrun_arguments  # type: ignore[import-not-found]  # noqa: E402
+from rates import HEADING, Result, columns  # noqa: E402
 
 CACHE = Path(os.environ.get("DEEP_DIR", Path.home() / ".cache/simrun/deep"))
 # Hashes must not depend on where a workload was built, or on the caller's PATH.
 GUEST_SETTINGS = ["-at", "/deep", "-env", "PATH=/deep/.bin:/usr/bin:/bin:/usr/sbin:/sbin", "-q"]
 SEEDS_PER_ATTEMPT = 100_000
+ENOUGH_FINDS = 10
 SKIP_STATUS = 77
 
 
@@ -60,22 +62,6 @@ class Row:
     @property
     def held_out(self) -> bool:
         return self.name in (HERE / "held-out.txt").read_text().splitlines()
-
-
-@dataclass
-class Result:
-    """A line of the results file."""
-
-    bug: str
-    revision: int
-    binary: str
-    search: str
-    attempt: int
-    found: int
-    runs: int
-    syscalls: int
-    seconds: float
-    other_failures: int
 
 
 class CannotBuild(Exception):
@@ -202,47 +188,51 @@ def search_options(row: Row, search: str, attempt: int, cap: int) -> list[str]:
     return ["hunt", "-seed", str(attempt), "-runs", str(cap), "-shrink", "0", *shlex.split(row.hunt), *extra]
 
 
-def measure(row: Row, search: str, attempt: int, args: argparse.Namespace) -> None:
-    key = (row.name, row.revision, args.label, search, attempt)
-    for old in read_results(args.results):
-        if astuple(old)[: len(key)] == key and (old.found or old.runs >= args.cap or old.seconds >= args.cpu_cap):
-            return
+def cells(row: Row, results: list[Result]) -> dict[tuple[str, str], dict[int, Result]]:
+    """The results by search and binary, and then by seed. A later line had higher caps, and replaces an earlier one."""
+    grouped: dict[tuple[str, str], dict[int, Result]] = {}
+    for result in results:
+        if (result.bug, result.revision) == (row.name, row.revision):
+            grouped.setdefault((result.search, result.binary), {})[result.attempt] = result
+    return grouped
+
+
+def make_search(row: Row, search: str, attempt: int, args: argparse.Namespace) -> Result:
     options = [*search_options(row, search, attempt, args.cap), *GUEST_SETTINGS]
     with workload(row, args) as directory:
         bug = Bug(row.name, row.failure, directory, shlex.split(row.command))
         cost = search_once(bug, options, args.cpu_cap, args.simrun)
-    result = Result(*key, cost.found, int(cost.runs), cost.syscalls, round(cost.seconds, 2), cost.other_failures)
-    append_result(args.results, result)
     outcome = "found in run" if cost.found else "not found up to run"
     print(f"  {row.name}, {search} {attempt}: {outcome} {cost.runs}, {cost.seconds:.1f} s", file=sys.stderr)
+    key = (row.name, row.revision, args.label, search, attempt)
+    return Result(*key, cost.found, int(cost.runs), cost.syscalls, round(cost.seconds, 2), cost.other_failures)
+
+
+def measure(row: Row, search: str, args: argparse.Namespace) -> None:
+    """The last search may exceed the budget. If it were cut short, a larger budget would have to repeat it."""
+    stored = cells(row, read_results(args.results)).get((search, args.label), {})
+    finds, seconds = 0, 0.0
+    for attempt in itertools.count(1):
+        if attempt > args.attempts or finds >= ENOUGH_FINDS or seconds >= args.budget:
+            return
+        result = stored.get(attempt)
+        if not (result and (result.found or result.runs >= args.cap or result.seconds >= args.cpu_cap)):
+            result = make_search(row, search, attempt, args)
+            append_result(args.results, result)
+        finds += result.found
+        seconds += result.seconds
 
 
 def print_table(rows: list[Row], results: list[Result]) -> None:
-    """A line has the medians of a search's attempts. One that reached a cap counts with its cost, and is marked >."""
     for title, held_out in (("bugs for tuning", False), ("held-out bugs", True)):
-        lines = []
-        for row in (row for row in rows if row.held_out == held_out):
-            searches: dict[str, dict[int, Result]] = {}
-            for result in results:
-                if (result.bug, result.revision) == (row.name, row.revision):  # a later line had higher caps
-                    searches.setdefault(f"{result.search} ({result.binary})", {})[result.attempt] = result
-            lines += [table_line(row, search, list(searches[search].values())) for search in sorted(searches)]
+        lines = [
+            f"{row.name:26} {columns(list(cell.values()))}  {search} ({binary})"
+            for row in rows
+            if row.held_out == held_out
+            for (search, binary), cell in sorted(cells(row, results).items())
+        ]
         if lines:
-            print(f"{title:28} {'found':>5} {'runs':>7} {'syscalls':>11} {'CPU s':>8} {'other':>5}  search")
-            print(*lines, "", sep="\n")
-
-
-def table_line(row: Row, search: str, attempts: list[Result]) -> str:
-    found = sum(a.found for a in attempts)
-
-    def median(field: str, digits: int) -> str:
-        value = statistics.median(getattr(a, field) for a in attempts)
-        is_bound = value != statistics.median(getattr(a, field) if a.found else math.inf for a in attempts)
-        return f"{'>' * is_bound}{value:.{digits}f}"
-
-    runs, syscalls, seconds = median("runs", 0), median("syscalls", 0), median("seconds", 1)
-    others = sum(a.other_failures for a in attempts)
-    return f"{row.name:28} {f'{found}/{len(attempts)}':>5} {runs:>7} {syscalls:>11} {seconds:>8} {others:5}  {search}"
+            print(f"{title:26} {HEADING}  search", *lines, "", sep="\n")
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -254,14 +244,17 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--label", help="the binary's name in the results; default: a hash of it")
     search_help = "seeds or hunt, with further options, as in 'hunt -feedback none'; may be repeated"
     parser.add_argument("--search", action="append", help=search_help)
-    parser.add_argument("--attempts", type=int, default=1, help="searches with different seeds")
+    parser.add_argument("--budget", type=float, default=math.inf, help="CPU seconds for each bug and search")
+    parser.add_argument("--attempts", type=int, help="at most this many seeds; default without --budget: 1")
     parser.add_argument("--cap", type=int, default=5000, help="runs of one search")
-    parser.add_argument("--cpu-cap", type=float, default=math.inf, help="CPU seconds after which a search ends")
+    parser.add_argument("--cpu-cap", type=float, default=60, help="CPU seconds of one search; default: 60")
     parser.add_argument("--control-runs", type=int, default=0, help="check: also sweep and hunt each control")
     parser.add_argument("--build", type=Path, default=CACHE / "build", help="default: $DEEP_DIR/build")
     parser.add_argument("--results", type=Path, default=CACHE / "results.tsv", help="default: $DEEP_DIR/results.tsv")
     args = parser.parse_args()
     args.search = args.search or ["seeds", "hunt"]
+    args.attempts = args.attempts or (1 if args.budget == math.inf else math.inf)
+    args.cpu_cap = min(args.cpu_cap, args.budget)
     args.simrun = str(Path(args.simrun).resolve())
     if any(search.partition(" ")[0] not in ("seeds", "hunt") for search in args.search):
         parser.error("a search must begin with seeds or hunt")
@@ -287,8 +280,7 @@ def main() -> int:
         args.label = args.label or digest([Path(args.simrun)])
         for row in rows:
             for search in args.search:
-                for attempt in range(1, args.attempts + 1):
-                    measure(row, search, attempt, args)
+                measure(row, search, args)
         print_table(rows, [r for r in read_results(args.results) if r.binary == args.label and r.search in args.search])
     else:
         print_table(rows, read_results(args.results))
