@@ -1,4 +1,7 @@
-/* Finds conflicting accesses and the lock order in what the profile observes. */
+/*
+ * Finds conflicting accesses and the lock order in what the profile observes. A lock is any word that an atomic
+ * instruction changes from zero, so the order needs no knowledge of a library, but lacks read locks and semaphores.
+ */
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/switches/profile.h"
