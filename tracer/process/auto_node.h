@@ -1,6 +1,11 @@
 /*
  * Which unnamed process trees become nodes (-auto-nodes). A tree is the topmost program below the driver with its
- * descendants. docs/reference/test-runners.md states the rule.
+ * descendants. docs/reference/test-runners.md says when a tree becomes a node.
+ *
+ * Two further rules recognise tests. A runner, such as go test, blocks in wait4 or waitid for one particular process:
+ * - A port number in the output of that process is a log message, and does not publish the port.
+ * - Faults skip a node that has connected to itself and has had no other client, if it listens on port 0 only or a
+ *   runner waits for it. npm waits for any child, so it is no such runner. A fault that names its node skips none.
  */
 #ifndef TRACER_NODES_AUTO_NODE_H
 #define TRACER_NODES_AUTO_NODE_H
