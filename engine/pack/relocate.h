@@ -1,4 +1,12 @@
-/* Prepares a stored run for this machine: its directory, its user and its files may all be different here. */
+/*
+ * Prepares a stored run for this machine: its directory, its user and its files may all be different here.
+ *
+ * A mirror shows the recorded auxiliary vector, because its layout moves every address on the stack, and mktemp derives
+ * its names from such an address. It shows the recorded CPUID only if the host has CPUID faulting and more extensions.
+ * XGETBV, the XSAVE layout and the placement of mappings are the host's. Other extensions change the hash only if they
+ * change a program's syscalls or, with -preempt, its instructions: the dynamic linker searches an RPATH once for each
+ * level of x86-64, and Go programs differ without AES.
+ */
 #ifndef CLI_PACK_RELOCATE_H
 #define CLI_PACK_RELOCATE_H
 
