@@ -8,7 +8,8 @@
  * - the supervisor's read of memory that was never written maps the zero page, which does not count;
  * - patches copy only pages of files, of the vDSO and of simrun's own mappings, which do not count;
  * - a page that a fork shares, as in a branch, counts in each process.
- * An observer must therefore not make a guest write a page that it otherwise leaves alone.
+ * An observer must therefore not make a guest write a page that it otherwise leaves alone. One exception remains:
+ * signal frames are larger on some CPUs and can touch another page, which can carry the size over a rounding step.
  *
  * A measurement walks the page tables, so that of a steady process is reused. The peak is the largest measurement;
  * a large munmap and the end of a child process add one.
