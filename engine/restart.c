@@ -1,4 +1,10 @@
-/* A run can end with the request to be made again in another way. */
+/*
+ * A run can end with the request to be made again in another way.
+ *
+ * One way takes a second sample of a busy loop whose path does not repeat within 57,344 instructions. That sample fails
+ * if the loop begins more than 65,536 instructions into its time slice, if a switch or profile traps during it, or if
+ * the thread is in or just after a signal handler. The first choice then stays, and two runs can get different sites.
+ */
 #include "engine/job.h"
 
 #include "run/config/paths.h"

@@ -2,6 +2,9 @@
  * Busy-wait sites in generated code. Such code does not exist when its process starts, and its runtime reads, changes
  * and frees it. A site there is therefore a hardware breakpoint. Once the running thread has hit it a few times, a
  * trampoline takes over the counter until the end of the time slice. No other thread ever sees the jump.
+ *
+ * Such a site is stored by address, and takes a debug register from -preempt. No trampoline fits in generated code that
+ * is shared or far from the libraries.
  */
 #ifndef TRACER_PREEMPT_GENERATED_H
 #define TRACER_PREEMPT_GENERATED_H

@@ -4,6 +4,11 @@
  * A thread that keeps reading the clock and never blocks is single-stepped after an exact number of reads. If it is in
  * a long loop, one instruction of the loop gets a counting trampoline: a meter. Its passes are the thread's work. A
  * meter never traps, and neither it nor the single-stepping is an event of the run.
+ *
+ * A process's first sample is short. Later ones can cost half a CPU second, so their distance doubles each time. A
+ * sample reaches about 80,000 instructions beyond a clock read, and a loop that begins later in each round gets no
+ * meter. Nor does a loop without an instruction of five bytes, or one that first runs after several hundred rounds of
+ * another metered loop.
  */
 #ifndef TRACER_PREEMPT_METER_H
 #define TRACER_PREEMPT_METER_H
