@@ -1,5 +1,5 @@
 #!/bin/sh
-# build.sh DIRECTORY: builds the Raft store, the LSM store and their client there.
+# build.sh DIRECTORY: builds the stores and their client there.
 set -eu
 out=$1
 cd "$(dirname "$0")"
@@ -13,5 +13,7 @@ link() { # PROGRAM SOURCE...
 
 link raft raft/server.c raft/storage.c
 link lsm lsm/server.c lsm/engine.c
+link paxos paxos/server.c common/journal.c common/service.c
+link vr vr/server.c common/journal.c common/service.c
 link client common/client.c
-cp raft.json lsm.json "$out"
+cp raft.json lsm.json paxos.json vr.json "$out"
