@@ -64,10 +64,7 @@ struct event_class {
 	uint64_t sampled; /* those of them from which the samples are drawn */
 	struct occurrence sample[OBSERVED_SAMPLES];
 	struct later_events after_startup; /* only with startup_end.said or .served */
-	/*
-	 * The id of the class that these events always follow at once, and that is never followed by another; or 0. The
-	 * node's state before one of these is then that after the other. Lines follow lines, and syscalls syscalls.
-	 */
+	/* Of lines: the id of the class that they always follow at once, and that no other class follows; or 0. */
 	uint64_t follows;
 	bool occurred;
 	struct occurrence first; /* nth is 0 if no fault could start then */

@@ -10,6 +10,7 @@
 #include "fsfaults/disk.h"
 #include "run/config/limits.h"
 #include "run/branch.h"
+#include "run/crash_points.h"
 #include "run/result/oplog.h"
 #include "run/echo.h"
 #include "run/ticks.h"
@@ -118,6 +119,9 @@ struct run_config {
 	const struct store_profile_options *store_profile; /* of run/store_profile.h; NULL: none is taken */
 	bool observe;            /* fills run_result.observed */
 	unsigned survey;         /* points at which power could be lost are listed, with so many states: run_result.survey; 0: no */
+	enum survey_scope survey_scope;
+	int64_t survey_from_ns;  /* since the start */
+	bool ends_after_recovery; /* with SURVEY_RECOVERY: the run stops once the restarted node has answered a few requests */
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
 	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */
 	bool log_accesses;       /* fill run_result.accesses */
@@ -215,7 +219,7 @@ struct run_result {
 	struct buf ticks;        /* see run/ticks.h; owned */
 	struct buf tick_location; /* the innermost frames at a tick that is both first_tick and last_tick; owned */
 	struct buf stores;       /* a struct store_profile, or empty; owned */
-	struct buf survey;       /* see survey.h; owned */
+	struct buf survey;       /* see run/crash_points.h; owned */
 	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */
 	struct buf digests;      /* "path xxh3" of every executed binary, one per line, sorted; owned */
 	struct buf accesses;     /* the paths that it used: see tracer/host_files/access_log.h; owned */
@@ -226,7 +230,7 @@ struct run_result {
 	char last_line[256];     /* of class exit: the last line that the node printed */
 	struct buf observed;     /* see observed.h; owned */
 	enum setup_state setup;
-	bool stopped;            /* at until_ns or until_event, before its end */
+	bool stopped;            /* at until_ns or until_event, or by ends_after_recovery, before its end */
 	bool exec_ran;           /* the command of -exec was started; then: */
 	int exec_status;         /* its exit status, as a shell gives it */
 	bool horizon;            /* it ended because its duration was over */

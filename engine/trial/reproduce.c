@@ -55,15 +55,15 @@ static void add_derived_options(struct buf *out, const struct run_options *o, co
 	}
 }
 
-void repro_command(struct buf *out, const struct run_options *o, const struct trial *run, const char *fault)
+void repro_command(struct buf *out, const struct run_options *o, const struct trial *run, const char *const *faults)
 {
 	shell_quote(out, program_invocation_name);
 	buf_addf(out, " -seed %" PRIu64 " ", run->cfg.seed);
 	if (o->check && run->res.cls == CLASS_NONDETERMINISM) /* one run alone does not show that two differ */
 		buf_adds(out, "-check ");
-	if (fault) {
+	for (; faults && *faults; faults++) {
 		buf_adds(out, "-fault ");
-		shell_quote(out, fault);
+		shell_quote(out, *faults);
 		buf_addc(out, ' ');
 	}
 	add_given_options(out, o);

@@ -10,8 +10,8 @@
 void repro_arguments(struct buf *out, const struct run_options *o);
 /*
  * "simrun -seed 7 -faults crash ./cluster.sh", with the date and the limit that the command had worked out, where they
- * matter. `fault`: one more for -fault, or NULL.
+ * matter. `faults`: further ones for -fault, up to a NULL; may be NULL.
  */
-void repro_command(struct buf *out, const struct run_options *o, const struct trial *run, const char *fault);
+void repro_command(struct buf *out, const struct run_options *o, const struct trial *run, const char *const *faults);
 
 #endif

@@ -134,6 +134,10 @@ void tally_add(struct tally *t, const struct trial *trial)
 	ENSURE(!trial->known || status == STATUS_FAIL);
 	t->done++;
 	t->count[outcome]++;
+	if (res->stopped && trial->cfg.ends_after_recovery) { /* its end was not checked, so it is no evidence */
+		t->ended_early++;
+		return;
+	}
 	t->known += trial->known;
 	t->invalid += res->cls == CLASS_SETUP;
 	t->gave_up += res->cls == CLASS_INCONCLUSIVE;

@@ -10,7 +10,7 @@ void trial_use_plan(struct trial *t)
 
 int trial_add_fault(struct trial *t, const char *fault, struct err *e)
 {
-	if (t->cfg.faults) {
+	if (t->cfg.faults && t->cfg.faults != &t->faults) {
 		t->faults = *t->cfg.faults;
 		plan_copy(&t->plan, &t->faults.plan);
 	}

@@ -33,6 +33,7 @@ enum fault_flags {
 	KIND_WHOLE_NODE = 1 << 12, /* it only makes a node late or absent, so dependencies get it too */
 	KIND_MESSAGE = 1 << 13, /* hits one TCP message and its connection */
 	KIND_NAMED_DRIVER = 1 << 14, /* despite KIND_NODES_ONLY, node=driver is possible */
+	KIND_GENERATOR = 1 << 15, /* with KIND_NO_FAULT: it adds faults as the run goes, and plan.json has those in its place */
 };
 
 /* What a node must do in the run without faults for a hunt to make it a target. */
@@ -78,6 +79,7 @@ enum fault_effect {
 	EFFECT_TIMERS_DELAYED,
 	EFFECT_SIGNALS_UNHANDLED, /* a node had no handler for its stop signal */
 	EFFECT_SIGKILLS,        /* a node had not exited when its grace period ended */
+	EFFECT_FAULTS_CHOSEN,
 	EFFECTS,
 };
 const char *fault_effect_name(enum fault_effect e); /* "processes_killed" */

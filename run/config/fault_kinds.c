@@ -47,6 +47,15 @@
 #define WHICH {.name = "which", .type = FV_WORD, .to = 1, .words = "message|reply", \
 	       .help = "the message that data= matches, or the reply to it; after another trigger, the next message or reply"}
 
+#define GENERATOR (KIND_NO_FAULT | KIND_GENERATOR | KIND_FOR_RUN)
+#define MOST_FAULTS {.name = "count", .type = FV_COUNT, .min = 1, .max = 10000, .def = 40, .help = "maximum number of faults"}
+#define AT_CHANGE_PARAMS \
+	{{.name = "changes", .type = FV_COUNT, .min = 1, .max = 1 << 30, .def = 150, \
+	  .help = "mean number of file changes between two restarts"}, \
+	 TIME("down", 0, 3600 * SEC, 1 * MS, 30 * MS, 10 * MS, "time until each restart"), \
+	 {.name = "again", .type = FV_CHANCE, .min = 0, .max = ALL_OF_IT, .def = 70 * PERCENT, \
+	  .help = "the probability that the node goes down again soon after its restart"}, MOST_FAULTS}
+
 const struct fault_kind fault_kinds[] = {
 	/* ---- nodes ---- */
 	{
@@ -580,6 +589,41 @@ const struct fault_kind fault_kinds[] = {
 		.phrase = "the random choices continue from seed {seed}",
 		.params = {{.name = "seed", .type = FV_SEED, .required = true, .help = "the new seed"}},
 		.effects = {EFFECT_RESEEDS, EFFECTS},
+	},
+	{
+		.name = "moving-outage", .group = FAULT_RUN, .level = LEVEL_NAMED, .flags = GENERATOR,
+		.help = "one outage moves from node to node, each time just before that node sends to another target",
+		.phrase = "{outage:a partition|a clog|a pause} moves to the sender of one message in {sends}",
+		.params = {{.name = "outage", .type = FV_WORD, .to = 2, .words = "partition|clog|pause",
+			    .help = "the node is isolated; its outgoing packets are held back; it is paused"},
+			   {.name = "sends", .type = FV_COUNT, .min = 1, .max = 1 << 30, .from = 8, .to = 50, .def = 20,
+			    .help = "mean number of messages between two faults"},
+			   TIME("longest", 4, 3600 * SEC, 1 * SEC, 10 * SEC, 3 * SEC,
+				"an outage that does not move ends after a quarter to all of this time"),
+			   {.name = "resets", .type = FV_WORD, .to = 1, .words = "none|half",
+			    .help = "the share of faults that reset the sender's connections instead"}, MOST_FAULTS},
+		.effects = {EFFECT_FAULTS_CHOSEN, EFFECTS},
+	},
+	{
+		.name = "crash-at-change", .group = FAULT_RUN, .level = LEVEL_NAMED, .flags = GENERATOR,
+		.help = "brief crashes just after changes of files, as often for a rare sort of change as for a common one",
+		.phrase = "nodes crash after one file change in {changes}",
+		.params = AT_CHANGE_PARAMS,
+		.effects = {EFFECT_FAULTS_CHOSEN, EFFECTS},
+	},
+	{
+		.name = "power-at-change", .group = FAULT_RUN, .level = LEVEL_NAMED, .flags = GENERATOR | KIND_DISK,
+		.help = "the same with power losses",
+		.phrase = "nodes lose power after one file change in {changes}",
+		.params = AT_CHANGE_PARAMS,
+		.effects = {EFFECT_FAULTS_CHOSEN, EFFECTS},
+	},
+	{
+		.name = "longer-load", .group = FAULT_RUN, .level = LEVEL_NONE, .flags = KIND_NO_FAULT | KIND_FOR_RUN,
+		.help = "the load of simrun workload lasts longer, as far as the duration of the run allows",
+		.phrase = "the load lasts {by} longer",
+		.params = {TIME("by", 1, 86400 * SEC, 0, 0, 10 * SEC, "how much longer")},
+		.effects = {EFFECTS},
 	},
 };
 

@@ -233,7 +233,7 @@ static int check_when(struct fault_spec *f, struct err *e)
 	if (f->matches && !f->calls && !f->kind->calls)
 		return err_set(e, 0, "%s: no syscalls given; expected for example call=%%net or call=fsync", name);
 	if (f->matches && !on_call && !fault_spec_by_call(f))
-		return err_set(e, 0, "%s: either at a time (at=) or at a syscall (call=), not both", name);
+		return err_set(e, 0, "%s: either at a time (at=) or at a syscall (call=), not both; with call=, use since=", name);
 	if (!f->matches && fault_spec_by_call(f))
 		return err_set(e, 0, "%s: no trigger given; expected at=TIME, or call=CALLS for the first such syscall, or event=, "
 				     "output=, data=, start-of=, end-of= or syscall=", name);

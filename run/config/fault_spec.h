@@ -68,14 +68,16 @@ struct fault_spec fault_spec_of(const char *kind);
  */
 int fault_spec_check(struct fault_spec *f, struct err *e);
 /*
- * A number as it was given: a setting of the kind, "at", "lag", "syscall", or "when" if that is one occurrence. -1 if
+ * A number as it was given: a setting of the kind, "at", "since", "lag", "syscall", or "when" if that is one occurrence. -1 if
  * the fault has none.
  */
 int64_t fault_spec_given(const struct fault_spec *f, const char *name);
+/* The setting that places the fault in time, if any does: "since" or "at". */
+const char *fault_spec_time_key(const struct fault_spec *f);
 void fault_spec_put(struct fault_spec *f, const char *name, int64_t n);
 /* A setting of the kind that is a text or a word, or "call", "path", "peer" or "on". */
 void fault_spec_put_text(struct fault_spec *f, const char *name, const char *text);
-/* Removes those of the settings "a|b|c" that the fault has. They are the kind's, the four above, "when" or "lag". */
+/* Removes those of the settings "a|b|c" that the fault has. They are the kind's, the four above, "when", "since" or "lag". */
 void fault_spec_drop(struct fault_spec *f, const char *names);
 /* How long it lasts, which can be VCLOCK_NEVER. 0 if the kind has no fault_kind_duration(). */
 int64_t fault_spec_duration(const struct fault_spec *f);

@@ -320,6 +320,11 @@ static const char *verb_of(const char *call)
 	return NULL;
 }
 
+static bool is_write(const char *call)
+{
+	return word_index("write|writev", call, strlen(call)) >= 0;
+}
+
 /* `at_once` introduces a trigger without a lag. */
 static void add_lag(const struct sentence *s, const char *at_once)
 {
@@ -331,13 +336,28 @@ static void add_lag(const struct sentence *s, const char *at_once)
 static void add_source(const struct sentence *s, const char *otherwise)
 {
 	buf_adds(s->out, s->f->on ? s->f->on : otherwise);
-	buf_adds(s->out, s->f->when.last == 1 ? " first " : " ");
+	buf_adds(s->out, s->f->when.last == 1 && !s->f->trigger.since_ns ? " first " : " ");
+}
+
+/* The time of the syscall says more than the one from which the fault waited for it. */
+static void add_since(const struct sentence *s)
+{
+	const struct fault_spec *f = s->f;
+
+	if (f->when.last == 1 && s->entry->outcome.fired) {
+		buf_adds(s->out, " at ");
+		add_time(s->out, s->entry->outcome.first_ns - f->trigger.lag_ns);
+		return;
+	}
+	buf_adds(s->out, f->when.last == 1 ? " for the first time after " : " after ");
+	add_time(s->out, f->trigger.since_ns);
 }
 
 static void add_call_trigger(const struct sentence *s)
 {
 	const struct fault_spec *f = s->f;
-	const char *verb = verb_of(f->calls), *object = f->path ? f->path : f->peer;
+	const char *verb = f->peer && is_write(f->calls) ? "sends to" : verb_of(f->calls);
+	const char *object = f->path ? f->path : f->peer;
 	const char *unnamed = s->entry->outcome.caller ? s->entry->outcome.caller : "a node";
 
 	add_lag(s, f->after ? "just after " : "just before ");
@@ -351,6 +371,8 @@ static void add_call_trigger(const struct sentence *s)
 			buf_addf(s->out, " %s %s", f->path ? "on" : "with peer", object);
 	}
 	add_occurrences(s->out, f->when, 1);
+	if (f->trigger.since_ns)
+		add_since(s);
 }
 
 /* By its kind and node if no other fault of the plan has those, and otherwise by its id. */

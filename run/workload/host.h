@@ -51,6 +51,8 @@ struct workload_host {
 	int64_t (*budget)(struct workload_host *host, int64_t n);
 	/* Declares the end of set-up. Returns for how long faults may last at most. */
 	int64_t (*begin_faults)(struct workload_host *host);
+	/* At the end of the load: for how much longer it is to go on. May be NULL. */
+	int64_t (*longer_load)(struct workload_host *host);
 	void (*end_faults)(struct workload_host *host);
 	bool (*had_faults)(struct workload_host *host);
 };

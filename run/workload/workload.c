@@ -165,6 +165,19 @@ static bool lacks_reads_or_writes(const struct workload *w)
 	return !w->load_ok_writes || (!w->load_ok_reads && w->generator.write_percent < 100);
 }
 
+static bool lengthen_load(struct workload *w)
+{
+	const int64_t ns = w->host->longer_load ? w->host->longer_load(w->host) : 0;
+
+	if (ns <= 0)
+		return false;
+	w->phase_end_ns = w->now_ns + ns;
+	w->latest_load_end_ns = MAX(w->latest_load_end_ns, w->phase_end_ns);
+	if (!w->is_shortened)
+		w->ops_left = (int64_t)MAX((__int128)w->spec.rate * ns / NS_PER_S, 1);
+	return true;
+}
+
 /* A long fault may have covered nearly all of the load. Another second of it costs less than an inconclusive run. */
 static bool extend_load(struct workload *w)
 {
@@ -373,7 +386,7 @@ static void on_phase_end(struct workload *w)
 			     target_name(client), time_text(w->spec.setup_ns).text, trouble_of(client));
 		break;
 	case PHASE_LOAD:
-		if (!extend_load(w))
+		if (!lengthen_load(w) && !extend_load(w))
 			begin_final_phase(w);
 		break;
 	case PHASE_FINAL_WRITE:

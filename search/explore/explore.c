@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "base/strvec.h"
 #include "engine/engine.h"
 #include "fsfaults/crash.h"
 #include "engine/report/report_disk.h"
@@ -10,7 +11,7 @@
 #include "run/result.h"
 #include "engine/trial/reproduce.h"
 #include "engine/rundir/rundir.h"
-#include "engine/snapshots/pool.h"
+#include "search/crash/crash_states.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -19,28 +20,31 @@
 /* It never fires, but makes the run keep track of what is durable. */
 #define NEVER_FIRES "power:id=explore,call=%any,when=4000000000000,stores=by-call"
 
-enum { POINTS_SHOWN = 10 };
+enum {
+	POINTS_SHOWN = 10,
+	FIRST_TRIES = 4,      /* of each class, before the other states follow in the order of the run */
+	LISTING_TRIES = 32,   /* of each class, whose runs list the points of their recovery */
+	RECOVERY_TRIES = 8,   /* of each class of those points */
+};
 
-/* A point at which a node can lose power. */
-struct point {
-	char *node, *call;
-	char *where; /* the trigger of a fault */
-	int64_t at_ns;
-	unsigned states;
-	int more;       /* whether the disk has further states */
-	uint64_t first; /* the number of its first state among those of all points */
-	bool tried, shown;
+/* trial.user */
+struct attempt {
+	struct crash_state state;
+	struct strvec faults; /* the last is that of the state */
+	uint64_t index;
+	struct buf recovery; /* its crash points */
 };
 
 struct explorer {
 	struct engine en;
 	uint64_t seed;
-	struct point *points;
-	size_t npoints;
-	struct point *next; /* of the next trial */
-	uint64_t states;
+	struct crash_states states;
+	struct attempt **listings; /* that passed, and have listed their recovery */
+	size_t nlistings;
+	struct map tried, shown; /* points */
+	uint64_t tried_points;   /* of the first depth */
+	uint64_t recovery_runs;
 	int64_t survey_ms;
-	unsigned bad_points;
 	struct err obstacle; /* why the workload cannot be explored; this is no failure of simrun */
 };
 
@@ -55,24 +59,6 @@ static enum source_answer next_survey(void *ctx, uint64_t n, struct trial *t)
 	return trial_add_fault(t, NEVER_FIRES, &x->en.e) < 0 ? SOURCE_END : SOURCE_TRIAL;
 }
 
-static void read_points(struct explorer *x, char *survey)
-{
-	for (const char *line; (line = strsep(&survey, "\n"));) {
-		struct point p = {.first = x->states};
-		char node[64], where[80], call[4200];
-
-		/* NOLINTNEXTLINE(cert-err34-c): the supervisor wrote these numbers. */
-		if (sscanf(line, "%63s %79s %u %d %" SCNd64 " %4199[^\n]", node, where, &p.states, &p.more, &p.at_ns,
-			   call) != 6)
-			continue;
-		p.where = xstrdup(where);
-		p.node = xstrdup(node);
-		p.call = xstrdup(call);
-		ARRAY_APPEND(x->points, x->npoints, p);
-		x->states += p.states;
-	}
-}
-
 static void surveyed(void *ctx, struct trial *t)
 {
 	struct explorer *x = ctx;
@@ -80,58 +66,107 @@ static void surveyed(void *ctx, struct trial *t)
 	x->en.o->cfg.epoch_s = t->cfg.epoch_s; /* the points are those of a run with this date */
 	x->en.o->cfg.epoch_follows = false;
 	x->survey_ms = MAX(t->res.real_ms, 1);
-	read_points(x, t->res.survey.data);
-	x->next = x->points;
+	crash_states_add(&x->states, DEPTH_FIRST, &t->res.survey, x->seed, NULL);
 	if (t->res.cls != CLASS_PASS)
 		err_set(verdict_status(t->res.cls) == STATUS_HARNESS ? &x->en.e : &x->obstacle, 0,
 			"the run fails even without power loss: %s: %s", verdict_class_name(t->res.cls),
 			t->res.message);
-	else if (!x->npoints)
+	else if (!t->res.survey.len)
 		err_set(&x->obstacle, 0, "no node changes a file in this run, so power loss has no effect");
 }
 
 /* ---- the states of each point ---- */
 
-/* The caller frees the result. */
-static char *fault_of(const struct trial *t)
+static void add_text(struct strvec *faults, const struct fault_spec *spec)
 {
-	const struct point *p = t->user;
+	struct buf text = {0};
+	struct fault_spec plain = *spec;
 
-	return xasprintf("power:node=%s,%s,policy=%s,state=%" PRIu64, p->node, p->where, disk_policy_name(DISK_EACH),
-			 t->run - p->first);
+	*plain.id = 0;
+	fault_spec_print(&plain, &text);
+	strvec_add(faults, text.data);
+	buf_clear(&text);
+}
+
+static void describe_faults(const struct explorer *x, struct attempt *a)
+{
+	const struct listed_point *p = a->state.point;
+	struct fault_spec second;
+
+	if (p->depth == DEPTH_FIRST) {
+		char *text = xasprintf("power:node=%s,%s,policy=%s,state=%d", p->at->node, p->at->where,
+				       disk_policy_name(DISK_EACH), a->state.state);
+
+		strvec_add(&a->faults, text);
+		free(text);
+		return;
+	}
+	second = crash_state_fault(&x->states, &a->state);
+	add_text(&a->faults, &p->earlier->v->spec);
+	add_text(&a->faults, &second);
+	fault_spec_clear(&second);
+}
+
+static enum source_answer begin_attempt(struct explorer *x, struct crash_state state, struct trial *t)
+{
+	struct attempt *a = t->user = xnew(struct attempt);
+
+	*a = (struct attempt){.state = state, .index = t->index};
+	t->confirm = true;
+	t->cfg.seed = x->seed;
+	crash_state_snapshot(&state, &t->cfg, &t->points);
+	t->cfg.snapshot_points = &t->points;
+	describe_faults(x, a);
+	for (size_t i = 0; i < a->faults.n; i++)
+		ENSURE(trial_add_fault(t, a->faults.v[i], &x->en.e) == 0);
+	return SOURCE_TRIAL;
 }
 
 static enum source_answer next_state(void *ctx, uint64_t n, struct trial *t)
 {
 	struct explorer *x = ctx;
-	char *fault;
-	int rc;
+	struct crash_state state;
 
-	while (n >= x->next->first + x->next->states)
-		x->next++;
-	t->user = x->next;
-	t->run = n + 1;
-	t->confirm = true;
-	t->cfg.seed = x->seed;
-	/* A point is reached in the step that makes its syscall, so the snapshot comes a syscall earlier. */
-	t->points.min_syscalls = SNAPSHOT_GAIN_MIN;
-	snapshot_points_add(&t->points, x->next->at_ns - 2 * t->cfg.call_cost_ns);
-	t->cfg.snapshot_points = &t->points;
-	fault = fault_of(t);
-	rc = trial_add_fault(t, fault, &x->en.e);
-	free(fault);
-	return rc < 0 ? SOURCE_END : SOURCE_TRIAL;
+	if (crash_states_least_tries(&x->states, DEPTH_FIRST) < FIRST_TRIES)
+		ENSURE(crash_states_by_class(&x->states, DEPTH_FIRST, &state));
+	else
+		ENSURE(crash_states_in_order(&x->states, DEPTH_FIRST, &state));
+	t->run = state.point->first + (uint64_t)state.state;
+	if (state.nth < LISTING_TRIES)
+		crash_state_list_recovery(&state, (unsigned)x->en.o->explore_states, &t->cfg);
+	return begin_attempt(x, state, t);
 }
 
-static void print_point(struct explorer *x, const struct trial *t)
+static enum source_answer next_in_recovery(void *ctx, uint64_t n, struct trial *t)
 {
-	const struct point *p = t->user;
+	struct explorer *x = ctx;
+	struct crash_state state;
+
+	if (crash_states_least_tries(&x->states, DEPTH_RECOVERY) >= MIN(x->en.o->explore_states, (uint64_t)RECOVERY_TRIES))
+		return SOURCE_END;
+	ENSURE(crash_states_by_class(&x->states, DEPTH_RECOVERY, &state));
+	t->run = ++x->en.tally.total;
+	return begin_attempt(x, state, t);
+}
+
+/* "fsync(/data/log)" */
+static char *call_of(const struct crash_point *at)
+{
+	return at->is_last ? xasprintf("%s (its last)", at->call)
+	       : *at->path ? xasprintf("%s(%s)", at->call, at->path)
+			   : xstrdup(at->call);
+}
+
+static void print_point(struct explorer *x, const struct trial *t, const char *call)
+{
+	const struct listed_point *point = ((const struct attempt *)t->user)->state.point;
+	const struct crash_point *p = point->at;
 	struct buf why = {0};
 
 	outcome_describe(&t->res, &why);
-	reporter_say(&x->en.reporter, "%s %s loses power %s %s, %" PRId64 ".%06" PRId64 "s: %s\n",
+	reporter_say(&x->en.reporter, "%s %s loses power %s%s %s, %" PRId64 ".%06" PRId64 "s: %s\n",
 		     outcome_of(&t->res) == OUTCOME_FAILED ? "FAIL" : "UNKNOWN", p->node,
-		     strstr(p->where, ",after") ? "after" : "before", p->call, p->at_ns / 1000000000,
+		     point->depth == DEPTH_RECOVERY ? "again during its recovery, " : "", p->after ? "after" : "before", call, p->at_ns / 1000000000,
 		     p->at_ns / 1000 % 1000000, why.data);
 	buf_reset(&why);
 	if (groups_says_more(&t->res)) {
@@ -147,23 +182,85 @@ static void print_point(struct explorer *x, const struct trial *t)
 	buf_clear(&why);
 }
 
+static json_t *members_of(const struct attempt *a, const char *call)
+{
+	const struct crash_point *p = a->state.point->at;
+	const char *fault = a->faults.v[a->faults.n - 1];
+	const char *trigger = strstr(fault, *p->pattern ? ",since=" : ",at=");
+
+	return json_pack("{s:s, s:s*, s:{s:s, s:s, s:o, s:I}}", "fault", fault, "earlier_fault",
+			 a->faults.n > 1 ? a->faults.v[0] : NULL, "point", "node", p->node, "where",
+			 *p->where ? p->where : trigger + 1, "call", json_bytes(call, strlen(call)), "at_ns",
+			 (json_int_t)p->at_ns);
+}
+
+static bool is_first(struct map *points, const struct listed_point *p)
+{
+	const bool first = !map_get(points, (uintptr_t)p);
+
+	map_put(points, (uintptr_t)p, points);
+	return first;
+}
+
 static void tried(void *ctx, struct trial *t)
 {
 	struct explorer *x = ctx;
-	struct point *p = t->user;
-	char *fault = t->name = fault_of(t);
+	struct attempt *a = t->user;
+	const struct listed_point *p = a->state.point;
+	char *call = call_of(p->at);
 
-	p->tried = true;
-	t->members = json_pack("{s:s, s:{s:s, s:s, s:o, s:I}}", "fault", fault, "point", "node", p->node, "where",
-			       p->where, "call", json_bytes(p->call, strlen(p->call)), "at_ns", (json_int_t)p->at_ns);
-	repro_command(&t->command, x->en.o, t, fault);
+	crash_states_count(&x->states, &a->state);
+	x->recovery_runs += p->depth == DEPTH_RECOVERY;
+	x->tried_points += p->depth == DEPTH_FIRST && is_first(&x->tried, p);
+	t->name = a->faults.n > 1 ? xasprintf("%s %s", a->faults.v[0], a->faults.v[1]) : xstrdup(a->faults.v[0]);
+	t->members = members_of(a, call);
+	repro_command(&t->command, x->en.o, t, (const char *const *)a->faults.v);
 	if (x->en.o->keep)
 		t->dir = xasprintf(RUNDIR_PARENT "/seed-%" PRIu64 ".state-%" PRIu64, x->seed, t->run);
-	if (outcome_of(&t->res) == OUTCOME_PASSED || p->shown)
-		return;
-	p->shown = true;
-	if (x->bad_points++ < POINTS_SHOWN)
-		print_point(x, t);
+	if (outcome_of(&t->res) == OUTCOME_PASSED)
+		buf_add(&a->recovery, t->res.survey.data, t->res.survey.len);
+	else if (is_first(&x->shown, p) && x->shown.len <= POINTS_SHOWN)
+		print_point(x, t, call);
+	free(call);
+}
+
+static void attempt_free(struct attempt *a)
+{
+	strvec_clear(&a->faults);
+	buf_clear(&a->recovery);
+	free(a);
+}
+
+static void release(void *ctx, struct trial *t)
+{
+	struct explorer *x = ctx;
+	struct attempt *a = t->user;
+
+	if (a && a->recovery.len)
+		ARRAY_APPEND(x->listings, x->nlistings, a);
+	else if (a)
+		attempt_free(a);
+}
+
+static int by_index(const void *a, const void *b)
+{
+	const uint64_t x = (*(struct attempt *const *)a)->index, y = (*(struct attempt *const *)b)->index;
+
+	return (x > y) - (x < y);
+}
+
+/* In the order in which their runs started, so that the choice among them does not depend on -j. */
+static void add_recovery_points(struct explorer *x)
+{
+	if (x->nlistings)
+		qsort(x->listings, x->nlistings, sizeof(struct attempt *), by_index);
+	for (size_t i = 0; i < x->nlistings; i++) {
+		struct plan earlier = {0};
+
+		ENSURE(plan_add_text(&earlier, x->listings[i]->faults.v[0], &(struct err){0}) == 0);
+		crash_states_add(&x->states, DEPTH_RECOVERY, &x->listings[i]->recovery, x->seed, &earlier);
+		plan_clear(&earlier);
+	}
 }
 
 static void progress(void *ctx)
@@ -171,8 +268,8 @@ static void progress(void *ctx)
 	const struct explorer *x = ctx;
 	const struct tally *tally = &x->en.tally;
 
-	status_line_show(status_line_left(tally->elapsed_ms, x->en.o->for_s * 1000, tally->done, x->states),
-			 "%" PRIu64 " of %" PRIu64 " states  %" PRIu64 " failed", tally->done, x->states,
+	status_line_show(status_line_left(tally->elapsed_ms, x->en.o->for_s * 1000, tally->done, tally->total),
+			 "%" PRIu64 " of %" PRIu64 " states  %" PRIu64 " failed", tally->done, tally->total,
 			 tally->count[OUTCOME_FAILED]);
 }
 
@@ -183,20 +280,27 @@ static void print_end(struct explorer *x)
 	const struct tally *tally = &x->en.tally;
 	const uint64_t other = tally->count[OUTCOME_UNDECIDED] + tally->count[OUTCOME_ERROR];
 	struct reporter *r = &x->en.reporter;
-	uint64_t points = 0, more = 0;
+	const struct crash_level *first = &x->states.level[DEPTH_FIRST];
+	struct buf covered = {0};
+	uint64_t more = 0;
 
-	for (size_t i = 0; i < x->npoints; i++) {
-		points += x->points[i].tried;
-		more += (uint64_t)x->points[i].more;
-	}
-	if (x->bad_points > POINTS_SHOWN)
-		reporter_say(r, "and %u more points of power loss like these; -json FILE lists every state\n",
-			     x->bad_points - POINTS_SHOWN);
+	for (size_t i = 0; i < first->npoints; i++)
+		more += first->points[i]->at->has_more;
+	if (x->shown.len > POINTS_SHOWN)
+		reporter_say(r, "and %zu more points of power loss like these; -json FILE lists every state\n",
+			     (size_t)x->shown.len - POINTS_SHOWN);
+	crash_states_describe(&x->states, &covered);
+	if (tally_status(tally) == STATUS_PASS)
+		reporter_say(r, "tested: %s\n", covered.data);
+	buf_clear(&covered);
 	reporter_say(r,
 		     "%s seed %" PRIu64 "  %" PRIu64 " of %zu points of power loss, %" PRIu64 " of %" PRIu64
-		     " states of the disk (%s): %" PRIu64 " passed, %" PRIu64 " failed",
-		     status_word(tally_status(tally)), x->seed, points, x->npoints, tally->done, x->states,
-		     disk_profile_name(x->en.o->cfg.disk), tally->count[OUTCOME_PASSED], tally->count[OUTCOME_FAILED]);
+		     " states of the disk (%s)",
+		     status_word(tally_status(tally)), x->seed, x->tried_points, first->npoints, first->tried, first->states,
+		     disk_profile_name(x->en.o->cfg.disk));
+	if (x->recovery_runs)
+		reporter_say(r, " and %" PRIu64 " during recovery", x->recovery_runs);
+	reporter_say(r, ": %" PRIu64 " passed, %" PRIu64 " failed", tally->count[OUTCOME_PASSED], tally->count[OUTCOME_FAILED]);
 	if (other)
 		reporter_say(r, ", %" PRIu64 " without a verdict", other);
 	if (more)
@@ -208,7 +312,16 @@ static void print_end(struct explorer *x)
 static void explore(struct explorer *x)
 {
 	const struct run_options *o = x->en.o;
+	struct source source = {.ctx = x,
+				.next = next_state,
+				.result = tried,
+				.release = release,
+				.progress = progress,
+				.stores = o->keep,
+				.until_fail = o->until_fail,
+				.for_ms = o->for_s * 1000};
 
+	rng_init(&x->states.rng, x->seed, "crash states");
 	if (!engine_run(&x->en, &(struct source){.ctx = x,
 						 .count = 1,
 						 .next = next_survey,
@@ -221,24 +334,22 @@ static void explore(struct explorer *x)
 		tally_worsen(&x->en.tally, STATUS_UNKNOWN);
 		return;
 	}
-	x->en.tally.total = x->states;
+	x->en.tally.total = source.count = x->states.level[DEPTH_FIRST].states;
 	x->en.tally.needs_all = x->en.tally.forgives_errors = true;
-	engine_run(&x->en, &(struct source){.ctx = x,
-					    .count = x->states,
-					    .next = next_state,
-					    .result = tried,
-					    .progress = progress,
-					    .stores = o->keep,
-					    .until_fail = o->until_fail,
-					    .for_ms = o->for_s * 1000,
-					    .usual_ms = x->survey_ms});
+	source.usual_ms = x->survey_ms;
+	if (engine_run(&x->en, &source) && tally_status(&x->en.tally) == STATUS_PASS) {
+		add_recovery_points(x);
+		source.count = UINT64_MAX;
+		source.next = next_in_recovery;
+		engine_run(&x->en, &source);
+	}
 	if (!*x->en.e.msg)
 		print_end(x);
 }
 
 int explore_crashes(struct run_options *o)
 {
-	struct explorer x = {0};
+	struct explorer x = {.states = {.numbered_only = true, .without_crash = true}};
 	int status;
 
 	if (seeds_count(&o->seeds) != 1 || !seeds_next(&o->seeds, &x.seed)) {
@@ -248,12 +359,12 @@ int explore_crashes(struct run_options *o)
 	if (engine_open(&x.en, o, REPORT_SEARCH) == 0)
 		explore(&x);
 	status = engine_close(&x.en);
-	for (size_t i = 0; i < x.npoints; i++) {
-		free(x.points[i].node);
-		free(x.points[i].call);
-		free(x.points[i].where);
-	}
-	free(x.points);
+	for (size_t i = 0; i < x.nlistings; i++)
+		attempt_free(x.listings[i]);
+	free(x.listings);
+	map_clear(&x.tried);
+	map_clear(&x.shown);
+	crash_states_clear(&x.states);
 	sweep_reraise(x.en.tally.signal);
 	return status;
 }

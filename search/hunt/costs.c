@@ -41,11 +41,6 @@ static void *create(struct hunt_context *h, unsigned slot)
 	return cs;
 }
 
-static unsigned weight(void *self)
-{
-	return 0;
-}
-
 /* The seed decides, so a run that extends an earlier one has that run's costs and repeats its beginning. */
 static void amend(void *self, struct recipe *t)
 {
@@ -114,7 +109,6 @@ static void describe(void *self, struct hunt_scope *scope)
 const struct strategy cost_strategy = {
 	.name = "costs",
 	.create = create,
-	.weight = weight,
 	.amend = amend,
 	.configure = configure,
 	.learn = learn,

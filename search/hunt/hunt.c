@@ -133,7 +133,7 @@ static void warn_of_idle_faults(const struct hunt *h, struct trial *t)
 		return;
 	plan_from_result(&applied, &t->res.plan);
 	plan_each(entry, &given->plan) {
-		if (plan_had_effect(plan_lookup(&applied, entry->spec.id)))
+		if (plan_had_effect(plan_lookup(&applied, entry->spec.id)) || !fault_spec_is_fault(&entry->spec))
 			continue;
 		gap_add(&t->res.gaps, GAP_IDLE_FAULT, entry->spec.id);
 		gap_add(&t->res.warnings, GAP_IDLE_FAULT, entry->spec.id);
@@ -205,6 +205,8 @@ static void result(void *ctx, struct trial *t)
 		if (t->control && t->res.cls == CLASS_PASS)
 			begin_search(h, t);
 	}
+	if (t->res.stopped)
+		t->members = json_pack("{s:b}", "ended_early", true);
 	t->behaviours = search_behaviours(h->search);
 	if (t->run == 1)
 		h->source.usual_ms = MAX(t->res.real_ms, 1);

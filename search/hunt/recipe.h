@@ -7,6 +7,7 @@
 
 #include "run/config/fault_config.h"
 #include "run/run.h"
+#include "search/hunt/budget.h"
 
 #include <jansson.h>
 
@@ -37,6 +38,7 @@ struct recipe {
 	bool avoids;          /* the causes that were known when it started */
 	json_t *remedy_lists; /* what remedy_apply() has returned; may be NULL */
 	const struct strategy *chosen_by; /* NULL: the first run, or one from the corpus */
+	struct budget_ticket ticket;
 	void *state[STRATEGIES_MAX];      /* of each strategy, by its index; strategy.release() frees it */
 	int64_t shared_ns;                /* until then it repeats a run that others may extend too; 0: no */
 	int64_t first_fault_ns;           /* an estimate, for the faults that the hunt has added; 0: none */

@@ -7,8 +7,10 @@
 #include "search/hunt/messages/message_strategy.h"
 #include "search/hunt/stalls.h"
 #include "search/hunt/starts.h"
+#include "search/hunt/storage/storage_strategy.h"
 #include "search/hunt/threads.h"
 #include "search/hunt/ticks.h"
+#include "run/config/plan/fault_harm.h"
 #include "run/result.h"
 
 #include <stdlib.h>
@@ -18,7 +20,7 @@ enum { SEED_LIMIT = 1000000000, BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5 };
 
 /* The order matters: jit_strategy and stall_strategy add to the switches that thread_strategy has set. */
 static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy,  &jit_strategy, &cost_strategy,
-						    &stall_strategy, &message_strategy, &tick_strategy};
+						    &stall_strategy, &message_strategy, &tick_strategy, &storage_strategy};
 _Static_assert(ARRAY_LEN(strategies) <= STRATEGIES_MAX, "recipe.state is too short");
 
 static const char failure_record[] = "failure";
@@ -26,6 +28,7 @@ static const char failure_record[] = "failure";
 struct search {
 	struct hunt_context context;
 	void *self[ARRAY_LEN(strategies)];
+	struct budget budget;
 	struct starts *starts;
 	struct corpus *corpus;
 	json_t *failures;                  /* trials of the corpus that failed, and have not been tried again yet */
@@ -91,20 +94,46 @@ static void avoid(struct search *s, struct recipe *t)
 		json_object_set_new(t->options, "remedy", json_deep_copy(s->avoidance->remedy));
 }
 
-static void choose(struct search *s, struct recipe *t)
+static unsigned weight_of(const struct search *s, unsigned i)
 {
-	unsigned weight[ARRAY_LEN(strategies)], chosen = 0;
+	return strategies[i]->weight ? strategies[i]->weight(s->self[i]) : 0;
+}
+
+/* Takes the run from the budget, and returns the index of its strategy. */
+static unsigned assign(struct search *s, struct recipe *t)
+{
+	double appetite[PARTS] = {0};
+	unsigned owner[PARTS] = {0}, chosen = 0;
 	uint64_t total = 0, at;
 
-	starts_prepare(s->starts, t);
-	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
-		total += weight[i] = strategies[i]->weight(s->self[i]);
-	at = rng_below(&s->context.rng, total); /* the fault strategy's weight is never 0 */
-	while (chosen + 1 < ARRAY_LEN(strategies) && at >= weight[chosen])
-		at -= weight[chosen++];
+	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++) {
+		total += weight_of(s, i);
+		for (enum part part = 0; strategies[i]->appetite && part < PART_THREADS; part++) {
+			const double own = strategies[i]->appetite(s->self[i], part);
+
+			ENSURE(own == 0 || appetite[part] == 0);
+			appetite[part] += own;
+			owner[part] = own > 0 ? i : owner[part];
+		}
+	}
+	appetite[PART_THREADS] = s->context.is_opening ? 0 : (double)total / TARGETS_THREAD_WEIGHT;
+	t->ticket = budget_take(&s->budget, appetite);
+	if (t->ticket.part != PART_THREADS)
+		return owner[t->ticket.part];
+	for (at = rng_below(&s->context.rng, total); at >= weight_of(s, chosen); chosen++)
+		at -= weight_of(s, chosen);
+	return chosen;
+}
+
+static void choose(struct search *s, struct recipe *t)
+{
+	const unsigned chosen = assign(s, t);
+
 	t->chosen_by = strategies[chosen];
+	if (!t->chosen_by->is_exact)
+		starts_prepare(s->starts, t);
 	t->chosen_by->choose(s->self[chosen], t);
-	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
+	for (unsigned i = 0; i < ARRAY_LEN(strategies) && !t->chosen_by->is_exact; i++)
 		if (i != chosen && strategies[i]->amend)
 			strategies[i]->amend(s->self[i], t);
 	avoid(s, t);
@@ -217,6 +246,19 @@ static bool accept_profile(struct search *s, const struct run_result *res)
 	return res->cls == CLASS_PASS;
 }
 
+static void settle(struct search *s, const struct recipe *t, const struct run_result *res, bool is_new)
+{
+	struct budget_outcome outcome = {.calls = (double)(res->calls - MIN(t->start.shared_calls, res->calls)),
+					 .is_new = is_new,
+					 .failed = verdict_status(res->cls) == STATUS_FAIL,
+					 .had_harsh_faults = harm_of_plan(t->applied) > HARM_MILD};
+
+	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
+		if (strategies[i] == t->chosen_by && strategies[i]->cost)
+			outcome.calls = strategies[i]->cost(s->self[i], t, res);
+	budget_settle(&s->budget, t->ticket, outcome);
+}
+
 size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
 		    bool first_of_group)
 {
@@ -230,6 +272,10 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 		if (strategies[i]->learn)
 			found += strategies[i]->learn(s->self[i], t, res);
 	starts_learn(s->starts, t, res);
+	if (s->has_profile)
+		settle(s, t, res, found > 0);
+	else
+		budget_divide(&s->budget, &s->context.traits);
 	profile_budget_add_run(&s->context.profiles, res->calls - MIN(t->start.shared_calls, res->calls));
 	s->behaviours += found;
 	/* The corpus changes the random stream, or this hunt would repeat the runs of the last one. */

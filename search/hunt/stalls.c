@@ -47,11 +47,6 @@ static void *create(struct hunt_context *h, unsigned slot)
 	return ss;
 }
 
-static unsigned weight(void *self)
-{
-	return 0;
-}
-
 /* ---- choosing ---- */
 
 static bool claims(void *self, uint64_t run)
@@ -221,7 +216,6 @@ static void describe(void *self, struct hunt_scope *scope)
 const struct strategy stall_strategy = {
 	.name = "stalls",
 	.create = create,
-	.weight = weight,
 	.claims = claims,
 	.choose = choose,
 	.configure = configure,

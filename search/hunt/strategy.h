@@ -1,6 +1,6 @@
 /*
- * A strategy searches for one family of bugs. search/hunt/search.c has the table of strategies, and shares the runs
- * among them. A strategy must be a function of the search's random stream and of the results, never of the host's time.
+ * A strategy searches for one family of bugs. search/hunt/search.c has the table of strategies, and budget.h shares the
+ * runs among them. A strategy must be a function of the search's random stream and of the results, never of the host's time.
  */
 #ifndef HUNT_STRATEGY_H
 #define HUNT_STRATEGY_H
@@ -21,6 +21,9 @@ enum feedback {
 /* A hunt whose runs have so many syscalls makes few of them. Its first runs put off what costs several runs. */
 enum { EXPENSIVE_RUN_CALLS = 50000, THRIFTY_RUNS = 16 };
 
+/* With fault targets, PART_THREADS has its whole share if the strategies have this weight together. */
+enum { TARGETS_THREAD_WEIGHT = 6 };
+
 /* A snapshot after start-up must let a branch skip so many syscalls. */
 enum { SNAPSHOT_GAIN = 2000 };
 
@@ -37,6 +40,8 @@ struct hunt_context {
 	bool has_long_startup;        /* its start-up has a known end, and is a good part of its cost */
 	bool spares_startup;          /* faults could strike during start-up, and most runs are to have none there */
 	bool allows_faults, allows_disk_faults; /* by the options */
+	bool is_opening;                        /* the first runs with faults, the mildest first, are still to come */
+	struct system_traits traits;            /* of the first run */
 	struct profile_budget profiles;
 	bool has_hooks; /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
 };
@@ -58,12 +63,15 @@ struct hunt_scope {
 	struct strvec tested, untested;
 };
 
-/* Functions other than create(), weight() and destroy() may be NULL; choose() only if it gets no run. */
+/* Functions other than create() and destroy() may be NULL; choose() only if it gets no run. */
 struct strategy {
 	const char *name; /* the prefix of its records in a corpus */
+	bool is_exact;    /* its runs repeat the first one until their fault, so no other strategy amends them */
 	/* `slot` is its index into recipe.state. */
 	void *(*create)(struct hunt_context *h, unsigned slot);
-	/* Its share of the next run, relative to the others. The fault strategy has up to 100 with targets. */
+	/* A factor on the share of a part other than PART_THREADS; 0 if it has nothing to try there. */
+	double (*appetite)(void *self, enum part part);
+	/* Its share of the next run of PART_THREADS, relative to the others. */
 	unsigned (*weight)(void *self);
 	/* Whether it takes this run out of turn. No other strategy amends that, and the search's stream is not used. */
 	bool (*claims)(void *self, uint64_t run);
@@ -75,6 +83,8 @@ struct strategy {
 	void (*configure)(void *self, struct recipe *t, struct run_config *cfg);
 	/* Sees the result of every run. Returns the number of new behaviours. */
 	size_t (*learn)(void *self, const struct recipe *t, const struct run_result *res);
+	/* After learn(): the syscalls for which its own run is charged. Without this, all after a shared start-up. */
+	double (*cost)(void *self, const struct recipe *t, const struct run_result *res);
 	/* The trial is over, with or without a result. */
 	void (*release)(void *self, struct recipe *t);
 	/* The next record to add to the corpus, or NULL. Called after each run. */

@@ -13,7 +13,6 @@
 
 enum {
 	PROFILE_COST = 1000, /* of reading and patching the files for a profile, in stops */
-	CLUSTER_WEIGHT = 6,
 	AMENDED_PERCENT = 10,
 };
 
@@ -70,7 +69,7 @@ static unsigned weight(void *self)
 		return 100;
 	if (hunt_favours_faults(ts->h))
 		return 0;
-	return ts->known.profiles && !ts->known.nsites && !ts->known.generated ? 1 : CLUSTER_WEIGHT;
+	return ts->known.profiles && !ts->known.nsites && !ts->known.generated ? 1 : TARGETS_THREAD_WEIGHT;
 }
 
 /* ---- moves ---- */

@@ -29,11 +29,6 @@ static void *create(struct hunt_context *h, unsigned slot)
 	return ts;
 }
 
-static unsigned weight(void *self)
-{
-	return 0;
-}
-
 static bool claims(void *self, uint64_t run)
 {
 	const struct tick_search *ts = self;
@@ -123,7 +118,6 @@ static void destroy(void *self)
 const struct strategy tick_strategy = {
 	.name = "ticks",
 	.create = create,
-	.weight = weight,
 	.claims = claims,
 	.choose = choose,
 	.configure = configure,

@@ -32,14 +32,6 @@ struct nodehost {
 	bool exempt;        /* faults leave it alone, */
 	const struct strvec *unlike; /* but for these kinds, of which it is the other way round; NULL: none */
 	struct fdtab *kept; /* while it is down, or is being stopped: what it will be started with; or NULL */
-	struct {
-		uint64_t calls, disk_calls;
-		uint64_t listed, state; /* of its disk, when a point was listed last, and now */
-		int64_t last_ns;
-		const char *last;   /* its last call */
-		bool last_of_disk, stores;
-		bool told, told_listed; /* it has sent something since its disk is as it is */
-	} survey; /* survey.h */
 	const struct fault *unpowered_by; /* the loss of power that has taken it down, until that ends; or NULL */
 	char last_line[256]; /* the last line of its output that is not blank */
 	struct buf output;   /* the last lines of its output, and earlier reports of failures: formats_capture() */

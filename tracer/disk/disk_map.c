@@ -247,6 +247,14 @@ void disk_map_look_all(struct disks *d)
 		look(d, m, 0, UINT64_MAX, false);
 }
 
+bool disks_has_mappings(const struct sim *s, const struct node *n)
+{
+	list_each(m, &s->disks->maps, struct mapped, link)
+		if (m->tracked && m->owner == n->index)
+			return true;
+	return false;
+}
+
 bool disks_stored(struct sim *s, const struct node *n)
 {
 	bool any = false;

@@ -85,6 +85,8 @@ void disks_copied(struct sim *s, struct task *t);
 void disks_changed_untold(struct sim *s);
 /* What a node has stored until now is told apart from what it will. False: it has mapped nothing so that stores change it. */
 bool disks_stored(struct sim *s, const struct node *n);
+/* The same answer, without any effect. */
+bool disks_has_mappings(const struct sim *s, const struct node *n);
 int disks_msync(struct sim *s, struct task *t, uint64_t addr, uint64_t len);      /* MS_SYNC; as disks_sync() */
 uint64_t disks_msync_fails(struct sim *s, struct task *t, uint64_t addr, uint64_t len, int error); /* as disks_sync_fails() */
 

@@ -49,6 +49,9 @@ void fault_exempt(struct sim *s, struct node *n, bool exempt, const struct strve
 /* A site of the guest's own code asks whether to misbehave. */
 bool fault_buggify(struct sim *s, struct node *n, const char *site);
 
+/* The time by which entries of the kind longer-load lengthen a generated workload. Each counts in one call only. */
+int64_t fault_take_longer_load(struct sim *s);
+
 /* ---- hooks ---- */
 
 void fault_node_up(struct sim *s, struct node *n);   /* for the first time, or anew by the script */

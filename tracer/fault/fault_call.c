@@ -12,6 +12,7 @@
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/fault_journal.h"
+#include "tracer/fault/online/online.h"
 #include "tracer/fault/ops.h"
 #include "tracer/fault/survey.h"
 #include "kernel/abi/syscalls.h"
@@ -46,6 +47,8 @@ static bool is_matched(const struct faults *fs, struct fault *f, struct call *c)
 
 	if (f->state == FAULT_ACTIVE && !list_empty(&f->in_later) && f->later_ns < fault_now(fs))
 		return false; /* its window has ended */
+	if (m->trigger.since_ns && (f->state == FAULT_OVER || sim_elapsed_ns(fs->s) < m->trigger.since_ns))
+		return false;
 	return callset_has(&m->set, c->nr) && fault_match_caller(fs, f, &origin) == FAULT_MATCHES &&
 	       (!m->path || fault_path_matches(c, m->path)) &&
 	       (!m->peer || m->trigger.type == TRIGGER_DATA || fault_peer_matches(c, m->peer)) &&
@@ -167,6 +170,18 @@ static bool tells_stores_apart(const struct faults *fs)
 	return false;
 }
 
+/* While faults can start. */
+static void look_at_call(struct faults *fs, struct call *c)
+{
+	const struct node *n = sim_node_of(fs->s, c->proc);
+	const bool stores = callset_has(&fs->watched, c->nr) && tells_stores_apart(fs) && disks_stored(fs->s, n);
+
+	if (fs->s->cfg->survey && fault_takes_part(fs, n, NULL))
+		survey_call(c, stores);
+	if (fs->online)
+		online_call(fs, c);
+}
+
 enum fault_says fault_before(struct call *c)
 {
 	struct faults *fs = c->sim->faults;
@@ -177,16 +192,14 @@ enum fault_says fault_before(struct call *c)
 	dependency_before(c);
 	if (fs->journal)
 		fault_journal_call(fs, c);
-	if (!c->row || !callset_has(&fs->watched, c->nr))
+	if (!c->row)
 		return FAULT_GOES_ON;
-	if (fault_forbidden(fs)) {
-		if (fs->quiet_until_ns > fault_now(fs))
-			suppressed(fs, c);
-	} else {
-		bool stores = tells_stores_apart(fs) && disks_stored(fs->s, sim_node_of(fs->s, c->proc));
-		if (fs->survey.bits[0] && fault_takes_part(fs, sim_node_of(fs->s, c->proc), NULL))
-			survey_call(c, callset_has(&fs->survey, c->nr), stores);
-	}
+	if (!fault_forbidden(fs))
+		look_at_call(fs, c);
+	else if (fs->quiet_until_ns > fault_now(fs))
+		suppressed(fs, c);
+	if (!callset_has(&fs->watched, c->nr))
+		return FAULT_GOES_ON;
 	list_each_safe(f, tmp, &fs->live, struct fault, in_live)
 		consider(fs, f, c);
 	if (c->fault.by)

@@ -7,6 +7,8 @@
 #include "run/config/plan/fault_selector.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/fault_journal.h"
+#include "tracer/fault/online/online.h"
+#include "tracer/fault/survey.h"
 
 #include <string.h>
 
@@ -160,6 +162,10 @@ void fault_line(struct sim *s, struct node *n, const char *path, const char *lin
 		return;
 	if (s->faults->npatterns)
 		fault_note_line(s->faults, n, line);
+	if (!path) { /* only some runs see the lines of log files */
+		online_line(s->faults, n, line);
+		survey_line(s, n, line);
+	}
 	cue_by_text(s->faults, n, path, line, false);
 }
 

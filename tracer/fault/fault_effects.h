@@ -87,6 +87,13 @@ FAULT_START(fault_leap_start);
 /* fault_reseed.c */
 FAULT_START(fault_reseed_start);
 
+/* online/ */
+FAULT_START(fault_moving_outage_start);
+FAULT_START(fault_at_change_start);
+
+/* fault_load.c */
+FAULT_START(fault_longer_load_start);
+
 /* fault_buggify.c */
 FAULT_START(fault_buggify_start);
 FAULT_STOP(fault_buggify_stop);

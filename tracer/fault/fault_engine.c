@@ -33,7 +33,7 @@ static void add_notify(struct faults *fs, const struct callset *calls)
 /* Somebody may lose power. */
 bool fault_needs_disks(const struct faults *fs)
 {
-	if (fs->s->cfg->family && fs->s->cfg->family->with_disks && fault_stops_are_silent(fs))
+	if (fs->s->cfg->survey || (fs->s->cfg->family && fs->s->cfg->family->with_disks && fault_stops_are_silent(fs)))
 		return true;
 	for (unsigned i = 0; i < fs->ngen; i++)
 		if (fs->gen[i].kind->flags & KIND_DISK)
@@ -81,8 +81,6 @@ int faults_init(struct sim *s, struct err *e)
 	fs->next_ns = VCLOCK_NEVER;
 	fs->next_syscall = UINT64_MAX;
 	fs->notify = cfg->plan.notify;
-	if (s->cfg->survey && callset_parse("%disk", &fs->survey, e) < 0)
-		return -1;
 	fault_decide(fs);
 	if (fault_needs_disks(fs) && callset_parse("mprotect+mremap", &protect, e) < 0)
 		return -1;
@@ -119,7 +117,7 @@ static void open_window(struct faults *fs, struct fault *f)
 	fault_postpone(fs, f, f->ends_ns);
 }
 
-void fault_add_spec(struct faults *fs, const struct fault_spec *spec)
+struct fault *fault_add_spec(struct faults *fs, const struct fault_spec *spec)
 {
 	struct fault *f = fault_new(fs, spec);
 
@@ -142,6 +140,7 @@ void fault_add_spec(struct faults *fs, const struct fault_spec *spec)
 			open_window(fs, f);
 		fault_watch(fs, f, true);
 	}
+	return f;
 }
 
 void faults_begin(struct sim *s)

@@ -96,7 +96,9 @@ struct faults {
 	bool drawing;        /* generators run */
 	struct callset watched; /* calls that some waiting or active fault matches */
 	struct callset notify;
-	struct callset survey; /* of cfg->survey: calls that change files; empty otherwise */
+	struct survey *survey; /* survey.c; NULL until it has seen a syscall */
+	struct online *online; /* the first of those that choose faults at syscalls (online/online.h); or NULL */
+	int64_t longer_load_ns;
 	bool by_call;        /* some fault is so */
 	bool has_disk_history; /* the disk model keeps earlier versions */
 	bool has_healed;     /* there has been a quiet period or a recovery */
@@ -122,8 +124,8 @@ enum fault_match { FAULT_MISSES, FAULT_MATCHES, FAULT_UNKNOWN };
 
 bool fault_needs_disks(const struct faults *fs);
 bool fault_needs_disk_history(const struct faults *fs);
-/* Adds an entry of the plan to the end of each list. */
-void fault_add_spec(struct faults *fs, const struct fault_spec *spec);
+/* Adds an entry of the plan to the end of each list, and returns it. */
+struct fault *fault_add_spec(struct faults *fs, const struct fault_spec *spec);
 struct fault *fault_new(struct faults *fs, const struct fault_spec *spec);
 void fault_discard(struct fault *f); /* it never was */
 /* Looks at calls from now on, or no more. */
@@ -281,6 +283,8 @@ unsigned fault_parse_nodes(const struct faults *fs, const char *text, struct nod
 
 /* net_peer_node(), which can also be the driver. */
 struct node *fault_peer_node(struct sim *sim, struct sock *s, const struct netaddr *a);
+/* The node to which the syscall sends or connects; NULL if there is none. */
+struct node *fault_call_peer(struct call *c);
 /* Appends all that path= and peer= can match in a syscall. */
 void fault_call_subjects(struct call *c, struct buf *out);
 /* Whether these settings match that syscall. Either may be NULL. */

@@ -165,6 +165,8 @@ static bool count_texts(const struct faults *fs, struct fault *f)
 
 bool fault_journal_count(const struct faults *fs, struct fault *f)
 {
+	if (f->spec.trigger.since_ns) /* the journal has no times */
+		return f->spec.trigger.since_ns > sim_elapsed_ns(fs->s);
 	if (fault_spec_by_call(&f->spec))
 		return count_calls(fs, f);
 	if (f->spec.trigger.type == TRIGGER_DATA)

@@ -57,6 +57,7 @@ static bool has_groundwork(const struct faults *fs, const struct fault_config *n
 
 	cfg.faults = next;
 	cfg.family = NULL;
+	cfg.survey = 0; /* see survey_can_replan() */
 	scratch->cfg = &cfg;
 	ok = same_but_for_entries(fs->cfg, next) && !faults_init(scratch, &(struct err){0}) && scratch->faults;
 	wanted = scratch->faults;
@@ -225,10 +226,8 @@ static void remove_entry(struct faults *fs, struct fault *f)
 
 static struct fault *add_entry(struct faults *fs, const struct fault_config *next, unsigned index)
 {
-	struct fault *f;
+	struct fault *f = fault_add_spec(fs, &next->plan.v[index].spec);
 
-	fault_add_spec(fs, &next->plan.v[index].spec);
-	f = list_entry(fs->all.prev, struct fault, link);
 	rng_init(&f->rng, fs->s->seed, f->spec.id); /* a reseed would have reached it */
 	f->step = 0;
 	ENSURE(fault_journal_count(fs, f));

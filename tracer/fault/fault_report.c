@@ -18,7 +18,7 @@ static bool had_effect(const struct fault *f)
 	for (int i = 0; i < EFFECTS; i++)
 		if (f->effect[i])
 			return true;
-	return f->spec.kind->flags & KIND_NO_FAULT;
+	return (f->spec.kind->flags & (KIND_NO_FAULT | KIND_GENERATOR)) == KIND_NO_FAULT;
 }
 
 static void add_entry(const struct faults *fs, const struct fault *f, struct plan *plan)
@@ -60,7 +60,8 @@ void fault_applied_plan(const struct sim *s, struct plan *plan)
 			callset_add(&plan->notify, nr);
 	}
 	list_each(f, &fs->all, struct fault, link)
-		add_entry(fs, f, plan);
+		if (!(f->spec.kind->flags & KIND_GENERATOR))
+			add_entry(fs, f, plan);
 }
 
 void fault_plan_json(const struct sim *s, struct buf *out)
@@ -159,6 +160,8 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 		buf_addf(out, " (there was no fault '%s'; name one with id=)", f->spec.trigger.text);
 	} else if (f->suppressed) {
 		buf_addf(out, " (suppressed: %s)", f->suppressed);
+	} else if (f->applied && (f->spec.kind->flags & KIND_GENERATOR)) {
+		buf_adds(out, " (it chose no fault: the targets sent too little to each other, or changed too few files)");
 	} else if (f->awaits_message) {
 		buf_adds(out, " (no message followed its trigger)");
 	} else if (!f->applied && spared_the_driver(fs, f)) {
@@ -244,7 +247,7 @@ void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle)
 				applied++;
 				effective += had_effect(f);
 			}
-		if (applied && !(fault_kinds[i].flags & KIND_NO_FAULT))
+		if (applied && (fault_kinds[i].flags & (KIND_NO_FAULT | KIND_GENERATOR)) != KIND_NO_FAULT)
 			buf_addf(kinds, "%s %u %u\n", fault_kinds[i].name, applied, effective);
 	}
 	list_each(f, &fs->all, struct fault, link)

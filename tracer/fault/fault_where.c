@@ -149,19 +149,35 @@ static void add_paths(struct call *c, struct buf *out)
 	}
 }
 
-static void add_peer(struct call *c, struct buf *out)
+/* Returns the socket, or NULL if the syscall has none. *a is its other end, and stays zero if there is none. */
+static struct sock *socket_of_call(struct call *c, struct netaddr *a)
 {
 	struct file *f = call_file(c, c->arg[0]);
 	struct sock *s = f ? sock_of(f) : NULL;
+	int at = !strcmp(c->row->name, "connect") ? 1 : !strcmp(c->row->name, "sendto") ? 4 : 0;
+
+	if (s && (!at || !named_address(c, s, at, a)))
+		*a = s->remote;
+	return s;
+}
+
+struct node *fault_call_peer(struct call *c)
+{
+	struct netaddr a = {0};
+	struct sock *s = socket_of_call(c, &a);
+
+	return s ? fault_peer_node(c->sim, s, &a) : NULL;
+}
+
+static void add_peer(struct call *c, struct buf *out)
+{
 	char text[UNIX_PATH_MAX + 64];
 	struct netaddr a = {0};
+	struct sock *s = socket_of_call(c, &a);
 	struct node *n;
-	int at = !strcmp(c->row->name, "connect") ? 1 : !strcmp(c->row->name, "sendto") ? 4 : 0;
 
 	if (!s)
 		return;
-	if (!at || !named_address(c, s, at, &a))
-		a = s->remote;
 	if (a.family)
 		add_subject(out, SUBJECT_ADDRESS, netaddr_print(&a, text, sizeof text));
 	n = fault_peer_node(c->sim, s, &a);

@@ -78,6 +78,10 @@ static const struct fault_ops ops[] = {
 	{.name = "leap", .choose = fault_choose_node, .start = fault_leap_start},
 	{.name = "start-delay", .choose = fault_choose_node, .start = fault_pause_start, .stop = fault_pause_stop},
 	{.name = "reseed", .start = fault_reseed_start},
+	{.name = "moving-outage", .start = fault_moving_outage_start},
+	{.name = "crash-at-change", .start = fault_at_change_start},
+	{.name = "power-at-change", .start = fault_at_change_start},
+	{.name = "longer-load", .start = fault_longer_load_start},
 };
 
 const struct fault_ops *fault_ops_of(const struct fault_kind *k)

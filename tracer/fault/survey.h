@@ -1,18 +1,25 @@
 /*
- * Points of a run at which a loss of power leaves something else than at the one before: right before calls of a node that
- * change files or make them durable (the set %disk), and, once it has mapped a file so that stores change it, before any call
- * that follows such a store; and once more when others have been told something since, of what may be lost. For -explore.
+ * Lists the crash points of a run in run_result.survey (run/crash_points.h). A point is a moment at which a power loss
+ * leaves something else than at the one before: just before a syscall of a node that changes or syncs files (the set
+ * %disk), and once more when the node has reported something that may still be lost. With SURVEY_ALL, each syscall after
+ * a store to a mapped file is one too.
  */
 #ifndef TRACER_SURVEY_H
 #define TRACER_SURVEY_H
 
 #include "tracer/core/call.h"
 
-/* A line of run_result.survey: NODE WHERE STATES MORE TIME_NS CALL(PATH). STATES: how many the disk can be in, as far as they are asked
- * for; MORE: 1 if there are others. WHERE is how a fault says it; the set is %any once the node has
- * such a mapping (`stores`). */
-void survey_call(struct call *c, bool of_disk, bool stores);
-/* The run is over: what nodes have changed and no such call came after. */
+struct node;
+struct run_config;
+
+/* A target makes a syscall while faults can start. `stores`: it has mapped a file so that stores change it. */
+void survey_call(struct call *c, bool stores);
+void survey_line(struct sim *s, const struct node *n, const char *line);
+/* The run is over: adds the points for changes that no such syscall has followed. */
 void survey_end(struct sim *s);
+/* Whether a branch from the present state can list what `cfg` asks for. */
+bool survey_can_replan(const struct sim *s, const struct run_config *cfg);
+/* In a branch: forgets the list of the run that took the snapshot. */
+void survey_replan(struct sim *s);
 
 #endif

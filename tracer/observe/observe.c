@@ -84,16 +84,16 @@ static struct class_order *order_at(const struct observer *o, long index)
 static void note_order(struct observer *o, long index, int64_t now_ns)
 {
 	const struct event_class *cls = class_at(o, index);
-	struct last_event *last = cls->kind >= EVENT_LINE ? &o->last_line[cls->node] : &o->last_call[cls->node];
+	struct last_event *last = &o->last_line[cls->node];
 	const long previous = now_ns - last->time_ns <= AT_ONCE_NS ? last->cls_plus_one - 1 : NO_CLASS;
 	struct class_order *order = order_at(o, index);
 
-	order->previous = !order->events++ || order->previous == previous ? previous : NO_CLASS;
-	*last = (struct last_event){index + 1, now_ns};
-	/* A write may be the one that prints a line, so it does not separate two. */
-	if (cls->kind == EVENT_SYNC || cls->kind == EVENT_SEND ||
-	    (cls->kind == EVENT_FILE && !strstr(cls->call, "write")))
-		o->last_line[cls->node] = (struct last_event){0};
+	if (cls->kind >= EVENT_LINE) {
+		order->previous = !order->events++ || order->previous == previous ? previous : NO_CLASS;
+		*last = (struct last_event){index + 1, now_ns};
+	} else if (cls->kind != EVENT_PIPE && (cls->kind != EVENT_FILE || !strstr(cls->call, "write"))) {
+		*last = (struct last_event){0}; /* a write may be the one that prints a line, so it separates none */
+	}
 }
 
 static void conclude_orders(struct observer *o)

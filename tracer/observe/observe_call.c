@@ -2,24 +2,21 @@
 #include "tracer/observe/observe.h"
 
 #include "kernel/abi/syscalls.h"
-#include "base/line_template.h"
 #include "base/mem.h"
 #include "run/config/fault_config.h"
 #include "netsim/sock.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
+#include "tracer/fault/call_place.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/nodehost.h"
 
-#include <ctype.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <string.h>
 #include <sys/syscall.h>
-
-enum { PATTERN_MAX = 64 };
 
 /* ---- timeouts ---- */
 
@@ -76,45 +73,9 @@ static void observe_timer(struct call *c)
 
 /* ---- files ---- */
 
-/* A pattern for path= that matches the file's name with any numbers in it. */
-static void name_pattern(char out[PATTERN_MAX], const char *path)
-{
-	const char *slash = strrchr(path, '/'), *name = slash && slash[1] ? slash + 1 : path;
-	size_t len = 0;
-
-	while (*name && len < PATTERN_MAX - sizeof "[0-9]*") {
-		size_t n = 0;
-		char word[PATTERN_MAX], shape[PATTERN_MAX];
-
-		while (isalnum((unsigned char)name[n]) && n < sizeof word - 1)
-			n++;
-		if (!n) {
-			out[len++] = strchr("._-", *name) ? *name : '?';
-			name++;
-			continue;
-		}
-		memcpy(word, name, n);
-		word[n] = 0;
-		line_template(shape, MIN(sizeof shape, PATTERN_MAX - sizeof "[0-9]*" - len + 1), word);
-		if (!strcmp(shape, word)) {
-			len = (size_t)(stpcpy(out + len, word) - out);
-		} else {
-			shape[strlen(shape) - 1] = 0;
-			len = (size_t)(stpcpy(stpcpy(out + len,
-						     !len && isdigit((unsigned char)*word) ? "[0-9]" : shape),
-					      "*") -
-				       out);
-		}
-		name += n;
-	}
-	if (*name)
-		out[len++] = '*';
-	out[len] = 0;
-}
-
 static long file_class(struct call *c, const struct node *n, enum event_kind kind)
 {
-	char path[2 * PATH_MAX], pattern[PATTERN_MAX] = "";
+	char path[2 * PATH_MAX], pattern[NAME_PATTERN_MAX] = "";
 
 	if (fault_any_path(c, path, sizeof path))
 		name_pattern(pattern, path);

@@ -29,7 +29,7 @@ struct observer {
 	struct observed_node node[OBSERVED_NODES_MAX];
 	struct buf classes; /* an array */
 	struct buf orders;  /* a struct class_order for each class */
-	struct last_event last_call[OBSERVED_NODES_MAX], last_line[OBSERVED_NODES_MAX];
+	struct last_event last_line[OBSERVED_NODES_MAX];
 	struct map class_of_key;  /* the values of these maps are indices plus one */
 	struct map class_of_file; /* by node, syscall and open file; emptied by each rename */
 	struct callset files, syncs, writes;

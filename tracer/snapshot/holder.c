@@ -10,6 +10,7 @@
 #include "tracer/snapshot/state.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/fault/fault_journal.h"
+#include "tracer/fault/survey.h"
 #include "tracer/gdb/gdb.h"
 #include "tracer/watchpoints/jit.h"
 #include "tracer/net/throttle.h"
@@ -121,7 +122,9 @@ static enum branch_answer decide(struct sim *s, struct order *o)
 		return BRANCH_TOO_LATE;
 	if ((s->sdk->test_was_read && !same_test(&cfg, s->cfg)) || !jit_can_replan(s, &cfg))
 		return BRANCH_TOO_LATE;
-	if (!throttle_can_replan(s, &cfg))
+	if (cfg.survey && !s->disks)
+		return BRANCH_OTHER_FAMILY;
+	if (!throttle_can_replan(s, &cfg) || !survey_can_replan(s, &cfg))
 		return BRANCH_TOO_LATE;
 	return sync_replan_check(s, &cfg);
 }
@@ -210,6 +213,7 @@ static int revive(struct sim *s, struct run_snapshot *snap, const struct run_con
 	if (snap->tree.remounted && snap->cwd && chdir(snap->cwd) < 0)
 		return err_set(e, errno, "cannot enter %s again", snap->cwd);
 	descriptors_follow_processes(s, snap);
+	survey_replan(s);
 	sync_replan(s, before);
 	jit_replan(s, before);
 	return images_equip(s, snap, e);

@@ -71,6 +71,13 @@ static int64_t begin_faults(struct workload_host *host)
 	return phase_faults_left_ns(call_of(host)->sim);
 }
 
+static int64_t longer_load(struct workload_host *host)
+{
+	const int64_t ns = fault_take_longer_load(call_of(host)->sim);
+
+	return MIN(ns, phase_faults_left_ns(call_of(host)->sim));
+}
+
 static void end_faults(struct workload_host *host)
 {
 	phase_recovery(call_of(host)->sim, "the workload begins its final phase");
@@ -143,6 +150,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .record = send_message,
 					 .budget = budget,
 					 .begin_faults = begin_faults,
+					 .longer_load = longer_load,
 					 .end_faults = end_faults,
 					 .had_faults = had_faults};
 	g->workload = workload_new(&spec, &g->host);

@@ -50,6 +50,8 @@ int64_t fault_spec_given(const struct fault_spec *f, const char *name)
 		return f->val[i].set ? f->val[i].n : -1;
 	if (!strcmp(name, "at") && f->at_ns != VCLOCK_NEVER)
 		return f->at_ns;
+	if (!strcmp(name, "since") && f->trigger.since_ns)
+		return f->trigger.since_ns;
 	if (!strcmp(name, "lag") && f->trigger.has_lag)
 		return f->trigger.lag_ns;
 	if (!strcmp(name, "when") && f->has_when && f->when.first == f->when.last)
@@ -59,10 +61,17 @@ int64_t fault_spec_given(const struct fault_spec *f, const char *name)
 	return -1;
 }
 
+const char *fault_spec_time_key(const struct fault_spec *f)
+{
+	return f->trigger.since_ns ? "since" : "at";
+}
+
 void fault_spec_put(struct fault_spec *f, const char *name, int64_t n)
 {
 	if (!strcmp(name, "at")) {
 		f->at_ns = n;
+	} else if (!strcmp(name, "since")) {
+		f->trigger.since_ns = n;
 	} else if (!strcmp(name, "lag")) {
 		f->trigger.has_lag = true;
 		f->trigger.lag_ns = n;
@@ -127,6 +136,8 @@ void fault_spec_drop(struct fault_spec *f, const char *names)
 			*filter = NULL;
 		} else if (word_index("when", names, len) == 0) {
 			f->has_when = false;
+		} else if (word_index("since", names, len) == 0) {
+			f->trigger.since_ns = 0;
 		} else if (word_index("lag", names, len) == 0) {
 			f->trigger.has_lag = false;
 			f->trigger.lag_ns = 0;

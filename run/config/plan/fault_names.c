@@ -38,6 +38,7 @@ const char *fault_effect_name(enum fault_effect e)
 		[EFFECT_TIMERS_DELAYED] = "timers_delayed",
 		[EFFECT_SIGNALS_UNHANDLED] = "signals_unhandled",
 		[EFFECT_SIGKILLS] = "sigkills",
+		[EFFECT_FAULTS_CHOSEN] = "faults_chosen",
 	};
 
 	return names[e];

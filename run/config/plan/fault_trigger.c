@@ -52,6 +52,15 @@ static int set_lag(struct fault_trigger *t, const char *value, struct err *e)
 	return 0;
 }
 
+static int set_since(struct fault_trigger *t, const char *value, struct err *e)
+{
+	if (time_parse(value, &t->since_ns, e) < 0)
+		return -1;
+	if (t->since_ns < 0 || t->since_ns == VCLOCK_NEVER)
+		return err_set(e, 0, "invalid time '%s'; expected a time since the start of the run", value);
+	return 0;
+}
+
 static int set_count(uint64_t *to, const char *value, struct err *e)
 {
 	if (parse_u64(value, to, e) < 0 || !*to)
@@ -72,6 +81,8 @@ int fault_trigger_set(struct fault_trigger *t, const char *name, const char *val
 		return t->size ? err_set(e, 0, twice) : set_count(&t->size, value, e);
 	if (!strcmp(name, "position"))
 		return t->position ? err_set(e, 0, twice) : set_count(&t->position, value, e);
+	if (!strcmp(name, "since"))
+		return t->since_ns ? err_set(e, 0, twice) : set_since(t, value, e);
 	if (!strcmp(name, "lag"))
 		return t->has_lag ? err_set(e, 0, twice) : set_lag(t, value, e);
 	if (strcmp(name, "nth") != 0)
@@ -104,6 +115,8 @@ int fault_trigger_check(struct fault_spec *f, struct err *e)
 	if (t->type != TRIGGER_NONE && (f->at_ns != VCLOCK_NEVER || (f->calls && !acts_on_calls)))
 		return err_set(e, 0, "%s: both %s= and %s= are triggers; expected one trigger", kind,
 			       type_names[t->type], f->at_ns != VCLOCK_NEVER ? "at" : "call");
+	if (t->since_ns && (acts_on_calls || !f->calls || !fault_spec_by_call(f)))
+		return err_set(e, 0, "%s: since= narrows the trigger call=; to start at a time, use at=", kind);
 	if (t->log && t->type != TRIGGER_OUTPUT)
 		return err_set(e, 0, "%s: log= selects the files for output=REGEX, which is missing", kind);
 	if ((t->size || t->position) && t->type != TRIGGER_DATA)
@@ -148,7 +161,12 @@ void fault_trigger_each(const struct fault_trigger *t, void (*fn)(void *ctx, con
 		snprintf(number, sizeof number, "%" PRIu64, t->position);
 		fn(ctx, "position", number);
 	}
+	if (t->since_ns) {
+		time_print(t->since_ns, &b);
+		fn(ctx, "since", b.data);
+	}
 	if (t->has_lag) {
+		buf_reset(&b);
 		time_print(t->lag_ns, &b);
 		fn(ctx, "lag", b.data);
 	}

@@ -26,13 +26,14 @@ struct fault_trigger {
 	uint64_t syscall;        /* of TRIGGER_SYSCALL */
 	char *log;               /* TRIGGER_OUTPUT: only lines of files that match this glob; NULL: any line */
 	int64_t lag_ns;          /* from the trigger, of any type, to the fault */
+	int64_t since_ns;        /* of call=: earlier syscalls do not count; 0: all do */
 	uint64_t size, position; /* TRIGGER_DATA: only such messages; 0: any */
 	bool has_lag, has_nth;
 	struct fault_when nth; /* selects among the syscalls in the window that the trigger opens */
 };
 
 #define DATA_ANY "." /* the expression that every message matches */
-#define FAULT_TRIGGER_KEYS "event, output, log, data, size, position, start-of, end-of, syscall, lag, nth"
+#define FAULT_TRIGGER_KEYS "event, output, log, data, size, position, start-of, end-of, syscall, since, lag, nth"
 
 /* Whether the trigger can occur many times. on= and when= then select among its occurrences, not among syscalls. */
 static inline bool fault_trigger_recurs(const struct fault_trigger *t)

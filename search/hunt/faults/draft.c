@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { CANDIDATES = 4, OUTAGE_CANDIDATES = 6, EPISODES_MIN = 2, EPISODES_MAX = 14, CHAIN_MAX = 4, BURST_MAX = 5 };
+enum { CANDIDATES = 4, OUTAGE_CANDIDATES = 6, EPISODES_MIN = 2, EPISODES_MAX = 14, CHAIN_MAX = 4 };
 /* A class with at most this many events may belong to the start of its node. */
 enum { RARE_COUNT = 2 };
 
@@ -43,6 +43,16 @@ int draft_choose_kind(const struct draft *d, uint64_t among)
 		if ((among >> kind & 1) && !is_background(kind) && weighted_offer(d->rng, &total, weight_of(d, kind)))
 			chosen = (int)kind;
 	return chosen;
+}
+
+uint64_t draft_instant_restarts(const struct draft *d)
+{
+	uint64_t kinds = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (restarts_node(kind) && !(fault_kinds[kind].flags & KIND_GRACEFUL) && !d->options->kind[kind].path)
+			kinds |= 1ull << kind;
+	return kinds;
 }
 
 static bool bar(struct draft *d, uint64_t kinds)
@@ -319,7 +329,11 @@ static const char *add_chosen(struct draft *d, const struct trigger *given, int 
 
 /* ---- episodes ---- */
 
-bool draft_at_recovery_syscall(const struct draft *d, const struct chosen_fault *restart, struct trigger *t)
+/*
+ * A change of a file that the node makes only a few times, as at its start: its next one after the restart. Files that
+ * it only reads, such as libraries, do not count, because each such syscall leaves the state of the one before.
+ */
+static bool at_recovery_syscall(const struct draft *d, const struct chosen_fault *restart, struct trigger *t)
 {
 	const struct observed *seen = &d->profile->seen;
 	const struct event_class *chosen = NULL;
@@ -344,14 +358,14 @@ static struct trigger following(const struct draft *d, const struct chosen_fault
 	t.time_ns = f->when.time_ns + (t.at_end ? f->duration_ns : 0) + t.lag_ns;
 	t.moment = percent_chance(d->rng, 30) ? MOMENT_BUSY : MOMENT_NOW;
 	*avoid = !t.at_end || percent_chance(d->rng, 50) ? (int)f->node : -1;
-	if (t.at_end && restarts_node(f->kind) && percent_chance(d->rng, 35) && draft_at_recovery_syscall(d, f, &t))
+	if (t.at_end && restarts_node(f->kind) && percent_chance(d->rng, 35) && at_recovery_syscall(d, f, &t))
 		return t;
 	if (!(fault_kinds[f->kind].flags & KIND_CALL) && (fault_kinds[f->kind].flags & KIND_DOWN))
 		snprintf(t.other, sizeof t.other, "%s", id);
 	return t;
 }
 
-void draft_add_followers(struct draft *d, struct chosen_fault f, const char *id)
+static void add_followers(struct draft *d, struct chosen_fault f, const char *id)
 {
 	const int64_t each_ns = d->each_ns;
 
@@ -371,7 +385,7 @@ static void add_episode(struct draft *d, const struct trigger *given)
 	const char *id = add_chosen(d, given, -1, &f);
 
 	if (id)
-		draft_add_followers(d, f, id);
+		add_followers(d, f, id);
 }
 
 /* Swarm testing: half of the trials have only two or three kinds, and more faults of each. */
@@ -419,6 +433,34 @@ static void add_background(struct draft *d, unsigned kind)
 
 /* ---- outages ---- */
 
+static bool takes_several_nodes(unsigned kind)
+{
+	return fault_kind_has(&fault_kinds[kind], "with");
+}
+
+/*
+ * Replicas hide what one node has lost, so this takes the power of a majority or of all. It is a cluster's second
+ * outage, and later one in four.
+ */
+static bool add_blackout(struct draft *d)
+{
+	const uint64_t blackout = mix_text(0, "blackout"), outage = mix_text(0, "outage");
+	const struct trigger when = at_start_of_faults(d);
+	const int kind = draft_choose_kind(d, kinds_that(takes_several_nodes));
+	const bool is_due = arms_tried(d->arms, blackout) ? percent_chance(d->rng, 25) : arms_tried(d->arms, outage);
+	struct candidate c;
+
+	arms_add(d->arms, outage, 1, 0);
+	if (!is_due || kind < 0 || __builtin_popcountll(d->profile->targets[kind]) < 2)
+		return false;
+	d->untried = !arms_tried(d->arms, blackout);
+	arms_add(d->arms, blackout, 1, 0);
+	c = draft_candidate(d, (unsigned)kind, &when, -1);
+	c.fault.with_others = true;
+	add_followers(d, c.fault, draft_add_fault(d, &c));
+	return true;
+}
+
 /*
  * One long fault, of the least tried of a few kinds and roles. It lets every timeout expire, and the workload can end
  * while a node is still behind. No other fault comes before it, so the profile's roles still hold.
@@ -450,64 +492,7 @@ static bool add_outage(struct draft *d)
 	}
 	best.fault.duration_ns = long_ns(d);
 	d->untried = !arms_tried(d->arms, best.arm[0]);
-	draft_add_followers(d, best.fault, draft_add_fault(d, &best));
-	return true;
-}
-
-/* ---- bursts ---- */
-
-static bool takes_several_nodes(unsigned kind)
-{
-	return fault_kind_has(&fault_kinds[kind], "with");
-}
-
-/* A power loss of all nodes, or of a majority. False if no such kind has several targets. */
-static bool add_blackout(struct draft *d, const struct trigger *when)
-{
-	const int kind = draft_choose_kind(d, kinds_that(takes_several_nodes));
-	struct candidate c;
-
-	if (kind < 0 || __builtin_popcountll(d->profile->targets[kind]) < 2 || draft_is_full(d))
-		return false;
-	c = draft_candidate(d, (unsigned)kind, when, -1);
-	c.fault.with_others = true;
-	draft_add_fault(d, &c);
-	return true;
-}
-
-/*
- * Outages of several nodes, each during the one before or soon after it. Replicas hide what one node has lost, so half
- * of the bursts end with a blackout. A hunt's first burst is only that.
- */
-static bool add_burst(struct draft *d)
-{
-	const struct observed_summary *run = &d->profile->seen.run;
-	const uint64_t plain_blackout = mix_text(0, "blackout");
-	struct trigger when = at_start_of_faults(d);
-	struct chosen_fault f;
-	int avoid = -1;
-
-	if (!d->from_ns) /* it needs time to unfold */
-		when.time_ns = run->first_ns + (when.time_ns - run->first_ns) / 3 * 2;
-	d->kinds = kinds_that(is_outage);
-	if (draft_choose_kind(d, d->kinds) < 0)
-		return false;
-	d->each_ns = MAX(run->last_ns - when.time_ns, d->profile->longest_ns / 4) / 2;
-	d->has_long_fault = true;
-	d->untried = !arms_tried(d->arms, plain_blackout);
-	arms_add(d->arms, plain_blackout, 1, 0);
-	if (d->untried && add_blackout(d, &when))
-		return true;
-	for (int64_t n = rng_range(d->rng, 2, BURST_MAX); n; n--) {
-		const char *id;
-
-		if (n == 1 && percent_chance(d->rng, 50) && add_blackout(d, &when))
-			break;
-		id = add_chosen(d, &when, avoid, &f);
-		if (!id)
-			break;
-		when = following(d, &f, id, &avoid);
-	}
+	add_followers(d, best.fault, draft_add_fault(d, &best));
 	return true;
 }
 
@@ -533,7 +518,7 @@ void draft_from_scratch(struct draft *d)
 	d->kinds = UINT64_MAX;
 	/* The workload must get through between the faults. */
 	d->each_ns = MIN(room_ns, room_ns * 3 / 2 / episodes);
-	if (d->shape == SHAPE_MILD && draft_limit_harm(d, HARM_MILD)) {
+	if (d->part == PART_MILD && draft_limit_harm(d, HARM_MILD)) {
 		draft_add_mild(d);
 		return;
 	}
@@ -546,25 +531,15 @@ void draft_from_scratch(struct draft *d)
 		if (is_background(kind) && d->profile->weight[kind] > 0 && percent_chance(d->rng, percent))
 			add_background(d, kind);
 	}
-	if (d->shape == SHAPE_CRASH_POINT && draft_add_crash_point(d)) {
-		/* The same syscalls also occur while a node catches up, with more at stake. */
-		d->each_ns = room_ns / 4;
-		for (int64_t n = d->few_restarts || d->from_ns ? 0 : rng_range(d->rng, -1, 2); n > 0; n--)
-			add_episode(d, NULL);
+	if (d->part == PART_PEERS && draft_add_peers(d))
 		return;
-	}
-	if (d->shape == SHAPE_OUTAGE && add_outage(d))
+	if (d->part == PART_SERIES && draft_add_series(d))
 		return;
-	if (d->shape == SHAPE_BURST && add_burst(d)) {
-		if (!d->untried && percent_chance(d->rng, 50))
-			draft_add_reactions(d);
+	if (d->part == PART_OUTAGE && (add_blackout(d) || add_outage(d)))
 		return;
-	}
 	choose_kinds(d);
 	for (int64_t i = 0; i < episodes; i++)
 		add_episode(d, NULL);
-	if (percent_chance(d->rng, 60))
-		draft_add_reactions(d);
 	if (percent_chance(d->rng, 60))
 		add_minor_faults(d);
 }
@@ -590,7 +565,7 @@ void draft_at_event(struct draft *d, const struct trigger *event)
 	if (id && restarts_node(f.kind) && percent_chance(d->rng, 50))
 		draft_add_second_restart(d, &f, id);
 	else if (id)
-		draft_add_followers(d, f, id);
+		add_followers(d, f, id);
 	/* Damage to one node often shows only when a later fault makes the others depend on it. */
 	d->from_ns = t.time_ns;
 	d->each_ns /= 2;

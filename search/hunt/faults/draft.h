@@ -4,8 +4,6 @@
 
 #include "search/hunt/faults/arms.h"
 #include "search/hunt/faults/fault_entry.h"
-#include "search/hunt/faults/mix.h"
-#include "search/hunt/faults/transitions.h"
 #include "search/hunt/faults/waste.h"
 #include "search/hunt/recipe.h"
 #include "run/config/plan/fault_harm.h"
@@ -21,17 +19,17 @@ struct added_fault {
 struct draft {
 	const struct profile *profile;
 	const struct fault_config *options;
-	const struct transitions *transitions;
 	const struct waste *waste;
 	struct arms *arms;
 	struct rng *rng;
 	struct recipe *trial;
-	enum shape shape;
-	bool untried;         /* no run of the hunt has had this sort of outage or burst */
+	enum part part;
+	bool untried;         /* no run of the hunt has had this sort of outage */
 	bool few_restarts;    /* each costs a node's start-up, and the hunt has only begun */
 	int restarts_left;    /* at 0, no further kind is chosen that restarts a node */
-	bool aims_at_startup; /* its crash point is to be one of the first start */
+	bool aims_at_startup; /* its series of restarts is to be one of the first start */
 	bool affords_startup; /* a mild run need not share one */
+	bool has_generated_load; /* simrun workload makes the operations */
 	bool exact;           /* the trial has the profile's seed, so the profile's times hold until its first fault */
 	bool is_branch;       /* it can continue from a snapshot near its first new fault */
 	int64_t from_ns;      /* a late run has no fault before this time; 0: any time */
@@ -45,7 +43,7 @@ struct draft {
 	unsigned nadded;
 };
 
-/* Adds the faults of a new run of d->shape. If the options or the profile rule that shape out, it adds episodes. */
+/* Adds the faults of a new run of d->part. If the options or the profile rule those out, it adds episodes. */
 void draft_from_scratch(struct draft *d);
 /* Adds one episode at or shortly after the event, and sometimes later ones. An episode is a fault, and sometimes faults
  * that follow it. */
@@ -56,6 +54,8 @@ bool draft_limit_harm(struct draft *d, enum harm most);
 bool draft_spare_disks(struct draft *d);
 /* Makes the timers of a few nodes late, from the end of start-up on. The nodes need not be targets of other faults. */
 void draft_add_late_timers(struct draft *d);
+/* Whether an outage can move among the targets. */
+bool draft_has_peers(const struct profile *p, const struct fault_config *options);
 /* Whether there are faults for a run in which no node restarts. */
 bool draft_can_avoid_restarts(const struct profile *p);
 /* The trigger for an occurrence of a class of the profile, or of another run. */

@@ -55,15 +55,10 @@ int64_t draft_brief_ns(const struct draft *d);
 struct candidate draft_candidate(const struct draft *d, unsigned kind, const struct trigger *given, int avoid);
 /* Returns the fault's id. */
 const char *draft_add_fault(struct draft *d, const struct candidate *c);
-/* Sometimes adds a chain of faults that follow the given one. */
-void draft_add_followers(struct draft *d, struct chosen_fault f, const char *id);
-/*
- * A change of a file that the node makes only a few times, as at its start: its next one after the restart. Files that
- * it only reads, such as libraries, do not count, because each such syscall leaves the state of the one before.
- */
-bool draft_at_recovery_syscall(const struct draft *d, const struct chosen_fault *restart, struct trigger *t);
+/* The kinds that restart a node at once, as far as a trigger can aim them. */
+uint64_t draft_instant_restarts(const struct draft *d);
 
-/* ---- crash_point.c ---- */
+/* ---- series.c ---- */
 
 /*
  * Restarts the node again after each of its restarts by the fault `id`: during the recovery, or soon after it. Many
@@ -71,16 +66,16 @@ bool draft_at_recovery_syscall(const struct draft *d, const struct chosen_fault 
  */
 void draft_add_second_restart(struct draft *d, const struct chosen_fault *first, const char *id);
 /* Restarts nodes at many occurrences of one class of syscalls. False if there is none. */
-bool draft_add_crash_point(struct draft *d);
+bool draft_add_series(struct draft *d);
 
 /* ---- mild.c ---- */
 
 /* Adds graceful stops, or late timers with jitter and short stalls. */
 void draft_add_mild(struct draft *d);
 
-/* ---- reaction.c ---- */
+/* ---- peers.c ---- */
 
-/* Adds faults that fire whenever a node shows one of a few transitions. */
-void draft_add_reactions(struct draft *d);
+/* Adds a moving outage, and perhaps restarts at file changes. False if no outage can move. */
+bool draft_add_peers(struct draft *d);
 
 #endif

@@ -1,6 +1,5 @@
 #include "search/hunt/faults/fault_entry.h"
 
-#include "base/line_template.h"
 #include "base/mem.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
@@ -50,9 +49,7 @@ static void set_moment(struct fault_spec *entry, enum moment moment)
 	const char *words = index < 0 ? NULL : entry->kind->params[index].words;
 
 	if (words && moment != MOMENT_NOW)
-		fault_spec_put_text(entry, "moment",
-				    moment == MOMENT_SYNC && strstr(words, "before-sync") ? "before-sync"
-											  : strrchr(words, '|') + 1);
+		fault_spec_put_text(entry, "moment", strrchr(words, '|') + 1);
 }
 
 void fault_entry_obey(struct fault_spec *entry, const struct fault_config *options, struct rng *r)
@@ -166,27 +163,6 @@ static void set_occurrences(struct fault_spec *entry, const struct trigger *t)
 		entry->when = (struct fault_when){t->nth, t->last, t->step};
 }
 
-/* A regular expression for the lines of a template: its first plain words. The caller frees it. */
-static char *regex_of_template(const char *text)
-{
-	struct buf regex = {0};
-
-	for (size_t words = 0, n; words < TRIGGER_WORDS && (n = template_word(&text)); words++, text += n)
-		buf_addf(&regex, "%s%.*s", words ? ".*" : "", (int)n, text);
-	ENSURE(regex.len);
-	return regex.data;
-}
-
-/* The name of an event with a number in it is known only as a template, so such a fault never fires. */
-static void set_text(struct fault_spec *entry, const struct profile *p, const struct trigger *t)
-{
-	entry->trigger = t->event == EVENT_LINE
-				 ? (struct fault_trigger){.type = TRIGGER_OUTPUT, .text = regex_of_template(t->text)}
-				 : (struct fault_trigger){.type = TRIGGER_EVENT, .text = xstrdup(t->text)};
-	fault_spec_put_text(entry, "on", p->seen.node[t->node].name);
-	set_occurrences(entry, t);
-}
-
 static void set_syscall(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f)
 {
 	const struct trigger *t = &f->when;
@@ -206,8 +182,6 @@ static void set_trigger(struct fault_spec *entry, const struct profile *p, const
 
 	if (*t->call)
 		set_syscall(entry, p, f);
-	else if (t->by_text)
-		set_text(entry, p, t);
 	else if (*t->other)
 		entry->trigger = (struct fault_trigger){.type = t->at_end ? TRIGGER_END_OF : TRIGGER_START_OF,
 							.text = xstrdup(t->other)};
@@ -216,7 +190,7 @@ static void set_trigger(struct fault_spec *entry, const struct profile *p, const
 	if (*t->other && !*t->call && t->last)
 		set_occurrences(entry, t);
 	set_moment(entry, *t->call ? MOMENT_NOW : t->moment);
-	if (t->lag_ns && (*t->call || t->by_text || *t->other))
+	if (t->lag_ns && (*t->call || *t->other))
 		fault_spec_put(entry, "lag", rounded(t->lag_ns));
 }
 

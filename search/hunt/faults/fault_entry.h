@@ -4,10 +4,8 @@
 
 #include "search/hunt/faults/profile.h"
 
-enum { TRIGGER_WORDS = 8 }; /* that a trigger takes from the template of a line */
-
 /* What a fault waits for once it is triggered, if its kind can wait and its trigger is no syscall. */
-enum moment { MOMENT_NOW, MOMENT_BUSY, MOMENT_SYNC };
+enum moment { MOMENT_NOW, MOMENT_BUSY };
 
 /* When a fault fires. The time is always set, but is only an estimate if another trigger is. */
 struct trigger {
@@ -17,7 +15,6 @@ struct trigger {
 	char call[24], text[96];  /* as in struct event_class; an empty call selects the time */
 	uint64_t nth, step, last; /* the fault fires again at each step up to `last`, if that is set */
 	bool after;
-	bool by_text;   /* the line or SDK event in `text` is the trigger, and not its time */
 	char other[64]; /* the id of the fault at whose start or end this one fires; empty: none */
 	bool at_end;
 	int64_t lag_ns;

@@ -57,7 +57,7 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 		const bool loses_writes = fault_kind_has(&fault_kinds[kind], "policy");
 		const char *separator = " on ";
 
-		if (!s->tally.kind[kind].effective || (fault_kinds[kind].flags & KIND_NO_FAULT))
+		if (!s->tally.kind[kind].effective)
 			continue;
 		add_item(&list, fault_kinds[kind].name);
 		buf_addf(&list, " %" PRIu64, s->tally.kind[kind].effective);

@@ -10,23 +10,15 @@
 
 #include <stdlib.h>
 
-/*
- * New runs find shallow bugs sooner than extensions do, so the first runs of a hunt only collect feedback. STALE_RUNS
- * is the number of runs without a new behaviour after which faults are stale.
- */
-enum { FIRST_RUNS = 32, STALE_RUNS = 8 };
+/* New runs find shallow bugs sooner than extensions do, so the first runs of a hunt only collect feedback. */
+enum { FIRST_RUNS = 32 };
 /* An event with an expensive way to it is extended so often in a row, because all but the first are branches. */
 enum { EXTENSIONS_IN_A_ROW = 4 };
-/*
- * While faults show nothing new, the other strategies get their first runs sooner, and more of them if one has failed.
- * At their usual share, a race that one of eight such runs shows would often outlast a hunt of some hundred runs.
- */
-enum { USUAL_WEIGHT = 100, STALE_WEIGHT = 20, OTHERS_RUNS = 24, FRUITFUL_OTHERS_RUNS = 64 };
 /* Late faults pay only if the workload has so many syscalls. */
 enum { LATE_RUN_CALLS = 4 * SNAPSHOT_GAIN };
 enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
-/* The weight of runs that have only late timers, and the shares of mild runs (mix.h). */
-enum { LATE_TIMER_WEIGHT = 30, MILD_SHARE = 60, RAISED_MILD_SHARE = 180, STORE_MILD_SHARE = 8 };
+/* The weight of runs that have only late timers, in a hunt without targets. */
+enum { LATE_TIMER_WEIGHT = 30 };
 
 /* The most harm in each of the first runs with faults. */
 static const enum harm opening[] = {HARM_MILD, HARM_OUTAGE, HARM_CRASH};
@@ -48,13 +40,10 @@ struct fault_search {
 	uint64_t odd;               /* in the profile's run */
 	uint64_t calls;             /* of that run */
 	double calls_per_ns;        /* of that run, after its start-up */
-	unsigned stale;             /* runs since the last new behaviour */
-	uint64_t runs, others_runs; /* all, and those that other strategies chose */
-	bool others_failed;
-	struct mix mix;
+	bool has_mild, has_peers, has_generated_load;
+	uint64_t runs;
 	struct arms arms;
 	struct waste waste;
-	struct transitions transitions;
 	struct novelty novelty;
 	struct pool pool;
 	struct rng pool_rng;      /* its own stream, so that feedback changes no run before the first extension */
@@ -85,12 +74,33 @@ static void *create(struct hunt_context *h, unsigned slot)
 static unsigned weight(void *self)
 {
 	const struct fault_search *fs = self;
-	const bool yields = fs->runs >= FIRST_RUNS && fs->stale >= STALE_RUNS &&
-			    fs->others_runs < (fs->others_failed ? FRUITFUL_OTHERS_RUNS : OTHERS_RUNS);
 
-	if (!fs->h->has_targets)
-		return fs->late_ns ? LATE_TIMER_WEIGHT : 1;
-	return (unsigned)((yields ? STALE_WEIGHT : USUAL_WEIGHT) * waste_factor_of_all(&fs->waste));
+	return fs->h->has_targets ? 0 : fs->late_ns ? LATE_TIMER_WEIGHT : 1;
+}
+
+static bool has_something_for(const struct fault_search *fs, enum part part)
+{
+	if (fs->h->options->faults.preset == LEVEL_MILD && fs->most_harm <= HARM_MILD)
+		return part == PART_MILD;
+	if (fs->h->is_opening)
+		return part == PART_EPISODES;
+	switch (part) {
+	case PART_MILD:
+		return fs->has_mild;
+	case PART_PEERS:
+		return fs->has_peers;
+	case PART_EXTENSION:
+		return fs->pool.n && (fs->runs >= FIRST_RUNS || fs->has_corpus_runs);
+	default:
+		return part < PART_STORAGE;
+	}
+}
+
+static double appetite(void *self, enum part part)
+{
+	const struct fault_search *fs = self;
+
+	return fs->h->has_targets && has_something_for(fs, part) ? waste_factor_of_all(&fs->waste) : 0;
 }
 
 /* ---- choosing ---- */
@@ -171,11 +181,6 @@ static void extend(struct fault_search *fs, struct draft *d)
 	draft_at_event(d, &event);
 }
 
-static bool feedback_is_due(const struct fault_search *fs, const struct recipe *t)
-{
-	return t->number > FIRST_RUNS || fs->has_corpus_runs;
-}
-
 /*
  * Chooses the trial's seed and the time at which its faults begin. Roles are known only under the profile's seed, and
  * only that has snapshots all along the run. A late run leaves a fifth to three fifths of the workload to its faults.
@@ -184,17 +189,13 @@ static void choose_beginning(struct fault_search *fs, struct draft *d)
 {
 	static const struct {
 		unsigned cheap, expensive;
-	} exact_percent[] = {[SHAPE_EPISODES] = {40, 50},
-			     [SHAPE_CRASH_POINT] = {40, 70},
-			     [SHAPE_BURST] = {50, 80},
-			     [SHAPE_OUTAGE] = {70, 90},
-			     [SHAPE_MILD] = {20, 30}};
+	} exact_percent[] = {[PART_EPISODES] = {40, 50}, [PART_OUTAGE] = {70, 90}, [PART_MILD] = {20, 30}, [PART_PEERS] = {0, 0}};
 	const struct observed_summary *run = &d->profile->seen.run;
 	const int64_t length_ns = run->last_ns - run->first_ns;
 	const bool has_ladder = calls_until(fs, run->last_ns) >= LATE_RUN_CALLS;
 	struct rng *r = &fs->h->rng;
 
-	d->exact = percent_chance(r, has_ladder ? exact_percent[d->shape].expensive : exact_percent[d->shape].cheap);
+	d->exact = percent_chance(r, has_ladder ? exact_percent[d->part].expensive : exact_percent[d->part].cheap);
 	if (!d->exact)
 		return;
 	d->trial->seed = fs->profile.seed;
@@ -237,21 +238,30 @@ static int restarts_allowed(const struct fault_search *fs, const struct draft *d
 	return d->few_restarts ? 1 : DRAFT_FAULTS_MAX;
 }
 
-static enum shape choose_shape(struct fault_search *fs, struct draft *d)
+/* Skips the steps that would rule out no kind. */
+static void open_further(struct fault_search *fs, unsigned step)
+{
+	fs->opened = step;
+	while (fs->opened < ARRAY_LEN(opening) && opening[fs->opened] >= fs->most_harm)
+		fs->opened++;
+	fs->h->is_opening = fs->opened < ARRAY_LEN(opening);
+}
+
+/* Usually that for which the run is charged. */
+static enum part choose_part(struct fault_search *fs, struct draft *d)
 {
 	if (fs->limits_disks && fs->disk_debt > 0)
 		draft_spare_disks(d);
 	if (d->aims_at_startup)
-		return SHAPE_CRASH_POINT;
-	if (d->options->preset == LEVEL_MILD && fs->most_harm <= HARM_MILD)
-		return mix_take(&fs->mix, SHAPE_MILD);
-	while (fs->opened < ARRAY_LEN(opening)) {
-		const enum harm most = opening[fs->opened++];
+		return PART_SERIES;
+	while (fs->h->is_opening) {
+		const enum harm most = opening[fs->opened];
 
-		if (most < fs->most_harm && draft_limit_harm(d, most))
-			return mix_take(&fs->mix, most == HARM_MILD ? SHAPE_MILD : SHAPE_EPISODES);
+		open_further(fs, fs->opened + 1);
+		if (draft_limit_harm(d, most))
+			return most == HARM_MILD ? PART_MILD : PART_EPISODES;
 	}
-	return mix_choose(&fs->mix, fs->pool.n && feedback_is_due(fs, d->trial));
+	return d->trial->ticket.part;
 }
 
 static void choose(void *self, struct recipe *t)
@@ -276,7 +286,7 @@ static void choose(void *self, struct recipe *t)
 	*d = plain;
 	if (t->start.is_spared)
 		d->profile = &fs->after_startup;
-	d->transitions = &fs->transitions;
+	d->has_generated_load = fs->has_generated_load;
 	d->waste = &fs->waste;
 	d->affords_startup =
 		fs->late_ns && !d->few_restarts && fs->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
@@ -284,8 +294,8 @@ static void choose(void *self, struct recipe *t)
 	/* The few runs that pay for a start-up should test it. */
 	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
 	d->restarts_left = restarts_allowed(fs, d);
-	d->shape = choose_shape(fs, d);
-	if (d->shape == SHAPE_EXTENSION) {
+	d->part = choose_part(fs, d);
+	if (d->part == PART_EXTENSION) {
 		extend(fs, d);
 		return;
 	}
@@ -349,11 +359,11 @@ static bool allows_late_timers(const struct fault_search *fs)
 	       !set->on && run->nnodes > 1 && run->last_ns > run->first_ns && fs->profile.ntimeouts;
 }
 
-/* A target that syncs files, or whose history is checked, is a store. Most bugs of those need crashes and outages. */
-static void set_shares(struct fault_search *fs, const struct run_result *res)
+static void take_traits(struct fault_search *fs, const struct run_result *res)
 {
 	const struct profile *p = &fs->profile;
-	bool is_store = res->ops.ok > 0, has_mild = false;
+	struct system_traits *traits = &fs->h->traits;
+	uint64_t targets = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		const enum harm harm = harm_of_kind(&fault_kinds[kind]);
@@ -361,13 +371,23 @@ static void set_shares(struct fault_search *fs, const struct run_result *res)
 		if (p->weight[kind] == 0)
 			continue;
 		fs->most_harm = MAX(fs->most_harm, harm);
-		has_mild |= harm <= HARM_MILD;
+		fs->has_mild |= harm <= HARM_MILD && harm != HARM_NONE;
 		fs->limits_disks |= fault_kinds[kind].group == FAULT_NETWORK && !res->ops.ok;
-		for (uint64_t left = p->targets[kind]; left; left &= left - 1)
-			is_store |= p->seen.node[__builtin_ctzll(left)].syncs;
+		targets |= p->targets[kind];
 	}
-	fs->mix.mild_share = !has_mild ? 0 : is_store ? STORE_MILD_SHARE : MILD_SHARE;
+	fs->has_peers = draft_has_peers(p, &fs->h->options->faults);
+	fs->has_generated_load = res->workload.clients;
 	fs->late_ns = allows_late_timers(fs) ? fs->h->max_stall_ns : 0;
+	*traits = (struct system_traits){.is_store = res->ops.ok, .has_own_files = res->ops.ok, .calls = res->calls};
+	traits->calls -= fs->h->has_long_startup ? p->seen.run.startup.calls : 0;
+	traits->is_cluster = profile_has_replicas(p, targets);
+	for (unsigned i = 0; i < p->seen.run.nnodes; i++) {
+		const struct observed_node *n = &p->seen.node[i];
+
+		traits->has_dependency |= n->is_dependency;
+		traits->is_store |= n->syncs && (targets >> i & 1);
+		traits->has_own_files |= n->changes_files && !n->is_stock && (targets >> i & 1);
+	}
 }
 
 static void take_profile(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
@@ -387,8 +407,9 @@ static void take_profile(struct fault_search *fs, const struct recipe *t, const 
 	fs->calls_per_ns = (double)(res->calls - MIN(startup->calls, res->calls)) /
 			   (double)MAX(res->virtual_ns - startup->time_ns, (int64_t)1);
 	fs->h->is_expensive = res->calls >= EXPENSIVE_RUN_CALLS;
-	set_shares(fs, res);
 	judge_startup(fs, res);
+	take_traits(fs, res);
+	open_further(fs, 0);
 	rng_init(&fs->pool_rng, t->seed, "hunt pool");
 	fs->has_profile = true;
 }
@@ -405,37 +426,37 @@ static void credit(struct fault_search *fs, const struct draft *d, const struct 
 	}
 }
 
-/* The shape pays for the syscalls that no snapshot could skip. The first fault decides that, not the snapshots. */
-static void charge(struct fault_search *fs, const struct draft *d, const struct run_result *res)
+static void add_debts(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
 {
-	const struct recipe *t = d->trial;
-	const double empty = waste_add(&fs->waste, res, t->applied);
-	const uint64_t startup = MIN(t->start.shared_calls, res->calls), rest = res->calls - startup;
-	int64_t shared_ns = d->is_branch ? res->virtual_ns : 0;
+	const int64_t calls = (int64_t)(res->calls - MIN(t->start.shared_calls, res->calls));
 	const uint64_t restarts = waste_of_restarts(res, t->applied, fs->calls, fs->profile.seen.run.startup.calls);
+	bool has_disk_fault = false;
 
-	fs->restart_debt += 2 * (int64_t)restarts - (int64_t)rest;
-	if (d->aims_at_startup)
-		return;
+	plan_each(entry, t->applied)
+		has_disk_fault |= entry->spec.kind->group == FAULT_DISKS && plan_fired_at(entry) >= 0;
+	fs->disk_debt += has_disk_fault ? calls : -calls;
+	fs->restart_debt += 2 * (int64_t)restarts - calls;
+}
+
+/* A run pays for the syscalls that no snapshot could skip. Its first fault decides that, not the snapshots. */
+static double cost(void *self, const struct recipe *t, const struct run_result *res)
+{
+	struct fault_search *fs = self;
+	const struct draft *d = t->state[fs->slot];
+	const uint64_t rest = res->calls - MIN(t->start.shared_calls, res->calls);
+	const double empty = d ? waste_add(&fs->waste, res, t->applied) : 0;
+	int64_t shared_ns = d && d->is_branch ? res->virtual_ns : 0;
+
+	if (!d || d->aims_at_startup) /* starts.c limits those that test start-up */
+		return d ? 0 : (double)rest;
 	for (const struct added_fault *f = d->added; f < d->added + d->nadded; f++) {
 		const int64_t fired_ns = plan_fired_at(plan_lookup(t->applied, f->id));
 
 		shared_ns = fired_ns < 0 ? shared_ns : MIN(shared_ns, fired_ns);
 	}
 	shared_ns = MIN(shared_ns, MAX(t->shared_ns, t->first_fault_ns));
-	mix_settle(&fs->mix, d->shape, rest - MIN(calls_until(fs, shared_ns), rest / 8 * 7),
-		   fs->calls - (fs->h->spares_startup ? fs->profile.seen.run.startup.calls : startup),
-		   (d->untried ? untried_factor : 1) * (1 + empty * empty_penalty));
-}
-
-static void charge_disks(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
-{
-	const int64_t cost = (int64_t)(res->calls - MIN(t->start.shared_calls, res->calls));
-	bool has_disk_fault = false;
-
-	plan_each(entry, t->applied)
-		has_disk_fault |= entry->spec.kind->group == FAULT_DISKS && plan_fired_at(entry) >= 0;
-	fs->disk_debt += has_disk_fault ? cost : -cost;
+	return (double)(rest - MIN(calls_until(fs, shared_ns), rest / 8 * 7)) * (d->untried ? untried_factor : 1) *
+	       (1 + empty * empty_penalty);
 }
 
 static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
@@ -452,29 +473,17 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 	if (!first)
 		fault_scope_add_given(&fs->scope, &fs->h->options->faults.plan, t->applied);
 	observed_view(&res->observed, &run);
-	if (passed) {
+	if (passed)
 		novelty_find(&fs->novelty, &fs->profile, &run, t->shared_ns, &discoveries);
-		transitions_add(&fs->transitions, &run, fs->h->feedback);
-	}
 	if (d) {
 		credit(fs, d, t->applied, passed);
-		charge(fs, d, res);
+		add_debts(fs, t, res);
 	}
 	if (discoveries.n && !first && fs->h->has_targets) {
 		json_decref(fs->unsaved);
 		fs->unsaved = pool_keep(&fs->pool, &fs->profile, t, t->applied, &run, &discoveries, &fs->pool_rng);
 	}
-	charge_disks(fs, t, res);
-	/* More harsh runs would mostly repeat that failure. What is open is whether mild faults cause it too. */
-	if (fs->mix.mild_share == MILD_SHARE && verdict_status(res->cls) == STATUS_FAIL &&
-	    harm_of_plan(t->applied) > HARM_MILD)
-		fs->mix.mild_share = RAISED_MILD_SHARE;
 	fs->runs++;
-	if (t->chosen_by && t->chosen_by != &fault_strategy) {
-		fs->others_runs++;
-		fs->others_failed |= verdict_status(res->cls) == STATUS_FAIL;
-	}
-	fs->stale = discoveries.n ? 0 : fs->stale + 1;
 	free(discoveries.v);
 	return discoveries.n;
 }
@@ -515,7 +524,6 @@ static void destroy(void *self)
 	json_decref(fs->unsaved);
 	fault_scope_clear(&fs->scope);
 	pool_clear(&fs->pool);
-	transitions_clear(&fs->transitions);
 	novelty_clear(&fs->novelty);
 	arms_clear(&fs->arms);
 	profile_clear(&fs->profile);
@@ -526,11 +534,13 @@ static void destroy(void *self)
 const struct strategy fault_strategy = {
 	.name = "faults",
 	.create = create,
+	.appetite = appetite,
 	.weight = weight,
 	.choose = choose,
 	.amend = amend,
 	.configure = configure,
 	.learn = learn,
+	.cost = cost,
 	.release = release,
 	.save = save,
 	.load = load,

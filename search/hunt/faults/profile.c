@@ -32,6 +32,21 @@ uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node)
 	return peers;
 }
 
+/* Two nodes with one program may be a client and a server in one interpreter, so their commands must be alike too. */
+bool profile_has_replicas(const struct profile *p, uint64_t nodes)
+{
+	for (unsigned a = 1; a < p->seen.run.nnodes; a++) {
+		unsigned alike = 0;
+
+		for (unsigned b = 1; b < p->seen.run.nnodes; b++)
+			alike += (nodes >> a & nodes >> b & 1) && exchange_packets(p, a, b) &&
+				 !p->seen.node[a].is_dependency && p->seen.node[a].program == p->seen.node[b].program;
+		if (alike > (p->seen.run.has_replicas ? 0 : 1))
+			return true;
+	}
+	return false;
+}
+
 static bool is_link_target(const struct profile *p, unsigned node)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
@@ -113,6 +128,16 @@ double profile_kind_weight(const struct fault_config *options, unsigned kind)
 	const double weight = in_preset && !set->off ? k->weight : 0;
 
 	return set->on ? MAX(weight, named_weight) : weight;
+}
+
+bool profile_takes_any_setting(const struct profile *p, const struct fault_config *options, unsigned kind)
+{
+	const struct fault_kind *k = &fault_kinds[kind];
+
+	for (int i = 0; k->params[i].name; i++)
+		if (options->kind[kind].param[i].set && strcmp(k->params[i].name, fault_kind_duration(k)) != 0)
+			return false;
+	return p->weight[kind] > 0 && !options->kind[kind].path;
 }
 
 static void consider_kind(struct profile *p, unsigned kind, const struct fault_config *options)

@@ -30,12 +30,16 @@ void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, 
 void profile_after_startup(struct profile *p, const struct profile *whole, const struct run_options *o);
 /* How often to choose the kind if it has a target; 0: the options do not allow it. */
 double profile_kind_weight(const struct fault_config *options, unsigned kind);
+/* Whether the kind has a target, and -faults gives it no setting but its length. */
+bool profile_takes_any_setting(const struct profile *p, const struct fault_config *options, unsigned kind);
 void profile_clear(struct profile *p);
 
 /* The index of the node, or -1. */
 int profile_node(const struct profile *p, const char *name);
 /* The targets of the kind, and the clients, that exchange packets with the node. */
 uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node);
+/* Whether one of these nodes exchanges packets with others of them that are its replicas. */
+bool profile_has_replicas(const struct profile *p, uint64_t nodes);
 /* The length of a fault: near a timeout that some guest uses, a part of the workload, or very short. */
 int64_t profile_duration(const struct profile *p, struct rng *r, int64_t at_most_ns);
 /*

@@ -17,8 +17,6 @@ enum {
 	STALL_PERCENT = 20,    /* of the other strategies' runs with faults */
 };
 
-/* Of the runs and of their cost, while pairs are untried; later half as much. */
-static const double share_with_dependency = 2.0 / 3, usual_share = 1.0 / 3, share_with_replicas = 1.0 / 12;
 /* About as long as TCP retransmits. A test whose deadline is later does not fail, and no hang is left to guess at. */
 static const int64_t longest_silence_ns = 900 * NS_PER_S;
 static const int64_t least_timeout_ns = 20 * NS_PER_MS;
@@ -34,11 +32,8 @@ struct attempt {
 struct message_search {
 	struct mover mv;
 	unsigned slot;
-	bool has_profile, has_dependency;
+	bool has_profile;
 	double usual_cost; /* of a run after start-up */
-	double own_cost, all_cost;
-	uint64_t own_runs;
-	struct attempt next; /* from claims() to choose() */
 };
 
 static void *create(struct hunt_context *h, unsigned slot)
@@ -48,11 +43,6 @@ static void *create(struct hunt_context *h, unsigned slot)
 	ms->mv.h = h;
 	ms->slot = slot;
 	return ms;
-}
-
-static unsigned weight(void *self)
-{
-	return 0;
 }
 
 /* ---- choosing ---- */
@@ -96,11 +86,6 @@ static bool pick(const struct mover *mv, struct attempt *best)
 	return least >= 0;
 }
 
-static bool is_within(const struct message_search *ms, uint64_t run, double share)
-{
-	return (double)(ms->own_runs + 1) <= share * (double)run && ms->own_cost <= share * ms->all_cost;
-}
-
 struct coverage {
 	size_t classes, hit_classes, pairs, hit_pairs, untried_pairs;
 };
@@ -126,16 +111,12 @@ static struct coverage coverage_of(const struct mover *mv)
 	return c;
 }
 
-static bool claims(void *self, uint64_t run)
+static double appetite(void *self, enum part part)
 {
-	struct message_search *ms = self;
-	double share = ms->mv.profile.seen.run.has_replicas ? share_with_replicas : usual_share;
+	const struct mover *mv = &((const struct message_search *)self)->mv;
+	const struct coverage c = part == PART_MESSAGES ? coverage_of(mv) : (struct coverage){0};
 
-	if (ms->has_dependency)
-		share = share_with_dependency;
-	if (!is_within(ms, run, share) || (!is_within(ms, run, share / 2) && !coverage_of(&ms->mv).untried_pairs))
-		return false;
-	return pick(&ms->mv, &ms->next);
+	return c.untried_pairs ? 1 : c.pairs ? 0.4 : 0;
 }
 
 static void choose(void *self, struct recipe *t)
@@ -143,9 +124,10 @@ static void choose(void *self, struct recipe *t)
 	struct message_search *ms = self;
 	struct mover *mv = &ms->mv;
 	struct attempt *a = t->state[ms->slot] = xnew(struct attempt);
-	struct message_class *cls = &mv->classes.v[ms->next.cls];
+	struct message_class *cls;
 
-	*a = ms->next;
+	ENSURE(pick(mv, a));
+	cls = &mv->classes.v[a->cls];
 	a->message = cls->tries[a->move] ? cls->messages[rng_below(&mv->rng, cls->nmessages)] : first_choice(mv, cls);
 	t->seed = mv->profile.seed; /* the counts of messages hold only for this one */
 	t->disk = mv->h->usual_disk;
@@ -157,7 +139,6 @@ static void choose(void *self, struct recipe *t)
 	memcpy(a->id, t->plan.v[cls->conversation->plan.n].spec.id, sizeof a->id);
 	cls->tries[a->move]++;
 	mv->classes.routes[cls->route].spent[a->move] += ms->usual_cost; /* until the result is there */
-	ms->own_runs++;
 }
 
 /* A run that extends another must keep its beginning. */
@@ -166,7 +147,7 @@ static void amend(void *self, struct recipe *t)
 	struct message_search *ms = self;
 	struct mover *mv = &ms->mv;
 
-	if (!mv->classes.n || (mv->profile.seen.run.has_replicas && !ms->has_dependency) || t->shared_ns ||
+	if (!mv->classes.n || (mv->profile.seen.run.has_replicas && !mv->h->traits.has_dependency) || t->shared_ns ||
 	    t->plan.n <= mv->h->options->faults.plan.n || !(t->plan.v[t->plan.n - 1].spec.kind->flags & KIND_DOWN))
 		return;
 	if (percent_chance(&mv->rng, STALL_PERCENT))
@@ -195,8 +176,6 @@ static void take_profile(struct message_search *ms, const struct recipe *t, cons
 	ms->has_profile = true;
 	profile_init(&mv->profile, &res->observed, t->seed, mv->h->options);
 	rng_init(&mv->rng, t->seed, "hunt messages");
-	for (size_t i = 0; i < seen->run.nnodes; i++)
-		ms->has_dependency |= seen->node[i].is_dependency;
 	ms->usual_cost = (double)(RUN_COST + res->calls - MIN(startup->calls, res->calls));
 	affordable_ns = (double)(res->virtual_ns - startup->time_ns) * SILENCE_COST / ms->usual_cost;
 	mv->silence_ns = stall_round_up(
@@ -249,7 +228,6 @@ static void learn_attempt(struct message_search *ms, const struct recipe *t, con
 	double *spent = &mv->classes.routes[cls->route].spent[a->move];
 	struct observed run;
 
-	ms->own_cost += cost;
 	/* The move's other classes are likely to show the same failure. */
 	*spent += res->cls == CLASS_PASS ? cost - ms->usual_cost : cost + 2 * ms->usual_cost;
 	if (plan_fired_at(fault) < 0 || !plan_had_effect(fault))
@@ -265,18 +243,22 @@ static void learn_attempt(struct message_search *ms, const struct recipe *t, con
 		classes_add(&mv->classes, &mv->profile.seen, &run, &t->plan, plan_fired_at(fault) + 1);
 }
 
+static double cost_of_run(void *self, const struct recipe *t, const struct run_result *res)
+{
+	const struct message_search *ms = self;
+	const struct attempt *a = t->state[ms->slot];
+
+	return (double)(res->calls - MIN(t->start.shared_calls, res->calls)) + startup_cost(&ms->mv, a->message);
+}
+
 static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
 {
 	struct message_search *ms = self;
-	const struct attempt *a = t->state[ms->slot];
-	const double cost = (double)(RUN_COST + res->calls - MIN(t->start.shared_calls, res->calls)) +
-			    (a ? startup_cost(&ms->mv, a->message) : 0);
 
 	if (!ms->has_profile)
 		take_profile(ms, t, res);
-	ms->all_cost += cost;
-	if (a)
-		learn_attempt(ms, t, res, cost);
+	if (t->state[ms->slot])
+		learn_attempt(ms, t, res, RUN_COST + cost_of_run(ms, t, res));
 	return 0;
 }
 
@@ -310,12 +292,13 @@ static void destroy(void *self)
 const struct strategy message_strategy = {
 	.name = "messages",
 	.create = create,
-	.weight = weight,
-	.claims = claims,
+	.is_exact = true,
+	.appetite = appetite,
 	.choose = choose,
 	.amend = amend,
 	.configure = configure,
 	.learn = learn,
+	.cost = cost_of_run,
 	.release = release,
 	.describe = describe,
 	.destroy = destroy,

@@ -1,0 +1,139 @@
+/* The settings of the generators that choose a cluster's faults during the run (tracer/fault/online/). */
+#include "search/hunt/faults/draft_parts.h"
+
+#include "base/mem.h"
+#include "search/hunt/weighted.h"
+#include "vclock/clock.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+enum {
+	SENDS_MIN = 8,
+	SENDS_MAX = 50,
+	SENDS_PART = 8, /* with many messages, an outage can also stay for this part of them */
+	CHANGES_MIN = 150,
+	RESTARTS = 4, /* that a run with many changes gets, without the second ones */
+	LOAD_FACTOR = 4,
+};
+
+static unsigned kind_named(const char *name)
+{
+	return (unsigned)(fault_spec_of(name).kind - fault_kinds);
+}
+
+/* The kinds of outage that can move, because two of their targets exchange packets. */
+static uint64_t movable_kinds(const struct profile *p, const struct fault_config *options)
+{
+	static const char *const outages[] = {"partition", "clog", "pause"};
+	uint64_t kinds = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(outages); i++) {
+		const unsigned kind = kind_named(outages[i]);
+		uint64_t nodes = profile_takes_any_setting(p, options, kind) ? p->targets[kind] & ~1ull : 0;
+
+		for (unsigned node = 0; node < p->seen.run.nnodes; node++)
+			nodes &= ~((uint64_t)p->seen.node[node].is_dependency << node);
+		for (uint64_t left = nodes; left; left &= left - 1)
+			if (profile_peers(p, kind, (unsigned)__builtin_ctzll(left)) & nodes)
+				kinds |= 1ull << kind;
+	}
+	return kinds;
+}
+
+bool draft_has_peers(const struct profile *p, const struct fault_config *options)
+{
+	return movable_kinds(p, options) != 0;
+}
+
+/* The value in the range that -faults gives the kind's length, or else `usual_ns`. */
+static int64_t length_of(const struct draft *d, unsigned kind, int64_t usual_ns)
+{
+	struct fault_spec spec = fault_spec_of(fault_kinds[kind].name);
+
+	fault_spec_put(&spec, fault_kind_duration(spec.kind), usual_ns);
+	fault_entry_obey(&spec, d->options, d->rng);
+	return MIN(fault_spec_duration(&spec), 3600 * NS_PER_S);
+}
+
+static void add_entry(struct draft *d, struct fault_spec *spec)
+{
+	const struct observed_summary *run = &d->profile->seen.run;
+	const bool is_known = run->startup.said || run->startup.served;
+	char prefix[48];
+
+	snprintf(prefix, sizeof prefix, "%s-%" PRIu64, spec->kind->name, d->trial->number);
+	plan_name(&d->trial->plan, spec, prefix);
+	d->trial->first_fault_ns = MAX(is_known ? run->startup.time_ns : 0, run->first_ns);
+	fault_spec_put(spec, "at", d->trial->first_fault_ns);
+	plan_insert(&d->trial->plan, d->trial->plan.n, spec);
+}
+
+/* The events of a sort that targets have in the run without faults; of sends, those to other targets. */
+static int64_t count_events(const struct profile *p, unsigned kind, enum event_kind sort)
+{
+	int64_t count = 0;
+
+	for (const struct event_class *cls = p->seen.cls; cls < p->seen.cls + p->seen.run.nclasses; cls++) {
+		const int peer = sort == EVENT_SEND ? profile_node(p, cls->text) : (int)cls->node;
+
+		if (cls->kind == sort && peer > 0 && (p->targets[kind] >> cls->node & p->targets[kind] >> peer & 1))
+			count += (int64_t)cls->sampled;
+	}
+	return count;
+}
+
+static void add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
+{
+	const int64_t most_sends = count_events(d->profile, kind, EVENT_SEND) / SENDS_PART;
+	const unsigned reset = kind_named("reset");
+	struct fault_spec spec = fault_spec_of("moving-outage");
+	/* A short workload says nothing of the timeouts. */
+	const int64_t longest_ns = percent_chance(d->rng, 75) ? length_ns / 5 * 3 : d->profile->longest_ns / 5 * 3;
+
+	fault_spec_put_text(&spec, "outage", fault_kinds[kind].name);
+	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(most_sends, (int64_t)SENDS_MAX)));
+	fault_spec_put(&spec, "longest", MAX(length_of(d, kind, longest_ns), NS_PER_MS));
+	if (profile_takes_any_setting(d->profile, d->options, reset) && !(d->barred >> reset & 1) && percent_chance(d->rng, 50))
+		fault_spec_put_text(&spec, "resets", "half");
+	add_entry(d, &spec);
+}
+
+static void add_restarts(struct draft *d)
+{
+	const unsigned crash = kind_named("crash"), power = kind_named("power");
+	const uint64_t usable = (uint64_t)profile_takes_any_setting(d->profile, d->options, crash) << crash |
+				(uint64_t)profile_takes_any_setting(d->profile, d->options, power) << power;
+	/* A crash is the milder cause, and a replica hides most of what one power loss takes. */
+	const int kind = draft_choose_kind(d, (usable >> crash & 1) && percent_chance(d->rng, 60) ? 1ull << crash : usable);
+	struct fault_spec spec;
+	int64_t changes;
+
+	if (kind < 0 || !(changes = count_events(d->profile, (unsigned)kind, EVENT_FILE)))
+		return;
+	spec = fault_spec_of((unsigned)kind == power ? "power-at-change" : "crash-at-change");
+	fault_spec_put(&spec, "changes", MAX(changes / RESTARTS, (int64_t)CHANGES_MIN));
+	fault_spec_put(&spec, "down", length_of(d, (unsigned)kind, rng_range(d->rng, 1, 30) * NS_PER_MS));
+	fault_spec_put(&spec, "count", d->few_restarts ? 2 : 4 * RESTARTS);
+	add_entry(d, &spec);
+}
+
+bool draft_add_peers(struct draft *d)
+{
+	const struct observed_summary *run = &d->profile->seen.run;
+	const int64_t length_ns = MAX(run->last_ns - run->first_ns, NS_PER_MS);
+	const uint64_t kinds = movable_kinds(d->profile, d->options) & ~d->barred;
+
+	if (!kinds)
+		return false;
+	add_moving_outage(d, random_member(d->rng, kinds), length_ns);
+	if (percent_chance(d->rng, 70))
+		add_restarts(d);
+	if (d->has_generated_load && !d->few_restarts && percent_chance(d->rng, 50)) {
+		struct fault_spec spec = fault_spec_of("longer-load");
+
+		fault_spec_put(&spec, "by", MIN((LOAD_FACTOR - 1) * length_ns, 3600 * NS_PER_S));
+		add_entry(d, &spec);
+	}
+	return true;
+}

@@ -1,0 +1,291 @@
+#include "search/hunt/storage/storage_strategy.h"
+
+#include "base/mem.h"
+#include "engine/trial/tally.h"
+#include "search/crash/crash_states.h"
+#include "search/hunt/faults/fault_entry.h"
+#include "search/hunt/weighted.h"
+#include "vclock/clock.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum {
+	STATES_MAX = 32,     /* of one point */
+	FIRST_TRIES = 4,     /* of each class, before any recovery is interrupted */
+	WHOLE_PERCENT = 12,  /* of the runs go on to the end, because only a later read shows some losses */
+	RUNG_CALLS = 400,    /* the least distance between the snapshots of a cheap run */
+	RUNGS = 24,
+	FAILED_TRIES = 32,   /* for which a class waits after a run that has failed or missed its point */
+	SEED_LIMIT = 1000000000,
+};
+static const int64_t downtime_ns = 10 * NS_PER_MS;
+
+/* recipe.state */
+struct attempt {
+	struct crash_state state; /* without a point, the run lists the points */
+	bool may_end_early;
+	char id[sizeof((struct fault_spec){0}).id];
+};
+
+struct storage_search {
+	struct hunt_context *h;
+	unsigned slot;
+	bool has_profile, is_listing;
+	bool is_over; /* there is nothing to try, and no further run is to list points */
+	struct profile profile;
+	uint64_t restartable; /* nodes */
+	uint64_t calls;       /* of the run without faults */
+	struct crash_states states;
+	double spent[CRASH_DEPTHS];
+	enum crash_depth depth; /* of the last state */
+	uint64_t listings, ended_early;
+};
+
+static void *create(struct hunt_context *h, unsigned slot)
+{
+	struct storage_search *ss = xnew(struct storage_search);
+
+	ss->h = h;
+	ss->slot = slot;
+	return ss;
+}
+
+static bool has_states(const struct storage_search *ss, enum crash_depth depth)
+{
+	return crash_states_least_tries(&ss->states, depth) != UINT_MAX;
+}
+
+/* Once all first states are tried, the points of another seed follow. */
+static bool needs_points(const struct storage_search *ss)
+{
+	return !ss->is_over && !ss->is_listing && !has_states(ss, DEPTH_FIRST);
+}
+
+static double appetite(void *self, enum part part)
+{
+	const struct storage_search *ss = self;
+
+	if (part != PART_STORAGE || !ss->restartable || ss->h->is_opening)
+		return 0;
+	/* The first pass over the states finds most. */
+	return needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)
+		       ? (ss->listings > 1 ? 0.5 : 1)
+		       : 0;
+}
+
+/* ---- choosing ---- */
+
+static enum crash_depth choose_depth(const struct storage_search *ss)
+{
+	const struct crash_level *last = &ss->states.level[ss->depth];
+
+	if (last->batch_left && last->batch->left)
+		return ss->depth;
+	if (!has_states(ss, DEPTH_RECOVERY) || crash_states_least_tries(&ss->states, DEPTH_FIRST) < FIRST_TRIES)
+		return DEPTH_FIRST;
+	return has_states(ss, DEPTH_FIRST) && ss->spent[DEPTH_FIRST] < ss->spent[DEPTH_RECOVERY] ? DEPTH_FIRST
+												 : DEPTH_RECOVERY;
+}
+
+static void add_state(struct storage_search *ss, struct attempt *a, struct recipe *t)
+{
+	const struct listed_point *p = a->state.point;
+	struct fault_spec spec = crash_state_fault(&ss->states, &a->state);
+	char prefix[48];
+
+	t->seed = p->seed;
+	t->first_fault_ns = t->shared_ns = p->at->since_ns;
+	plan_each(entry, p->earlier ? p->earlier : &ss->h->options->faults.plan)
+		plan_append_copy(&t->plan, entry);
+	fault_spec_put(&spec, "downtime", downtime_ns);
+	fault_entry_obey(&spec, &ss->h->options->faults, &ss->states.rng);
+	snprintf(prefix, sizeof prefix, "%s-%" PRIu64, spec.kind->name, t->number);
+	plan_name(&t->plan, &spec, prefix);
+	memcpy(a->id, spec.id, sizeof a->id);
+	plan_insert(&t->plan, t->plan.n, &spec);
+	/* The first state of a class, and its first loss of everything, are always checked to the end. */
+	a->may_end_early = a->state.nth && !(a->state.nth < FIRST_TRIES && a->state.state == 1) &&
+			   !percent_chance(&ss->states.rng, WHOLE_PERCENT);
+}
+
+static void choose(void *self, struct recipe *t)
+{
+	struct storage_search *ss = self;
+	struct attempt *a = t->state[ss->slot] = xnew(struct attempt);
+
+	t->disk = ss->h->usual_disk;
+	t->start.is_spared = ss->h->spares_startup;
+	if (needs_points(ss)) {
+		t->seed = ss->listings++ ? 1 + rng_below(&ss->states.rng, SEED_LIMIT) : ss->profile.seed;
+		ss->is_listing = true;
+		plan_each(entry, &ss->h->options->faults.plan)
+			plan_append_copy(&t->plan, entry);
+		return;
+	}
+	ss->depth = choose_depth(ss);
+	ENSURE(crash_states_by_class(&ss->states, ss->depth, &a->state));
+	add_state(ss, a, t);
+}
+
+static void configure(void *self, struct recipe *t, struct run_config *cfg)
+{
+	const struct storage_search *ss = self;
+	const struct attempt *a = t->state[ss->slot];
+
+	if (!a)
+		return;
+	if (!a->state.point) {
+		cfg->survey = STATES_MAX;
+		cfg->survey_scope = SURVEY_SAMPLE;
+		/* Faults during start-up are left to the few runs that the hunt makes for them. */
+		if (ss->h->spares_startup || ss->h->options->scenario.faults_after_setup)
+			cfg->survey_from_ns = ss->profile.seen.run.startup.time_ns + cfg->call_cost_ns;
+		if (!ss->h->is_expensive)
+			t->start.points.every_syscalls = MAX(ss->calls / RUNGS, (uint64_t)RUNG_CALLS);
+		return;
+	}
+	crash_state_list_recovery(&a->state, a->state.point->depth == DEPTH_FIRST ? STATES_MAX : 1, cfg);
+	cfg->ends_after_recovery = a->may_end_early;
+	if (a->state.point->left && !ss->h->is_expensive)
+		crash_state_snapshot(&a->state, cfg, &t->start.points);
+}
+
+static void release(void *self, struct recipe *t)
+{
+	struct storage_search *ss = self;
+	struct attempt *a = t->state[ss->slot];
+
+	if (a && !a->state.point)
+		ss->is_listing = false;
+	free(a);
+}
+
+/* ---- learning ---- */
+
+/* A crash state has its own trigger and losses, so -faults may give the kind only a downtime. */
+static uint64_t targets_of(const struct storage_search *ss, const char *name)
+{
+	const unsigned kind = (unsigned)(fault_spec_of(name).kind - fault_kinds);
+
+	return profile_takes_any_setting(&ss->profile, &ss->h->options->faults, kind) ? ss->profile.targets[kind] : 0;
+}
+
+static void take_profile(struct storage_search *ss, const struct recipe *t, const struct run_result *res)
+{
+	const struct observed *seen = &ss->profile.seen;
+
+	ss->has_profile = true;
+	ss->calls = res->calls;
+	profile_init(&ss->profile, &res->observed, t->seed, ss->h->options);
+	rng_init(&ss->states.rng, t->seed, "hunt storage");
+	ss->states.without_power = !targets_of(ss, "power");
+	ss->states.without_crash = !targets_of(ss, "crash");
+	for (unsigned i = 0; i < seen->run.nnodes; i++)
+		ss->restartable |= (uint64_t)(seen->node[i].changes_files && !seen->node[i].is_dependency) << i;
+	ss->restartable &= ss->states.without_power ? targets_of(ss, "crash") : targets_of(ss, "power");
+	ss->h->has_disk_faults |= ss->restartable != 0;
+}
+
+/* A scenario can exempt a node from single kinds, and a fault that names its node would override that. */
+static void add_points(struct storage_search *ss, enum crash_depth depth, const struct recipe *t,
+		       const struct run_result *res)
+{
+	struct buf points = {0};
+
+	for (struct crash_point *at = NULL; (at = crash_points_next(&res->survey, at));) {
+		const int node = profile_node(&ss->profile, at->node);
+		const uint64_t crashing = ss->states.without_crash ? UINT64_MAX : targets_of(ss, "crash");
+
+		if (node >= 0 && ((ss->restartable & crashing) >> node & 1))
+			buf_add(&points, at, at->size);
+	}
+	crash_states_add(&ss->states, depth, &points, t->seed, depth == DEPTH_FIRST ? NULL : &t->plan);
+	buf_clear(&points);
+}
+
+static double cost(void *self, const struct recipe *t, const struct run_result *res)
+{
+	const struct storage_search *ss = self;
+	const struct listed_point *p = ((const struct attempt *)t->state[ss->slot])->state.point;
+	const uint64_t skipped = p ? p->at->calls - MIN(p->at->calls, ss->calls / RUNGS / 2) : t->start.shared_calls;
+
+	return (double)(res->calls - MIN(skipped, res->calls));
+}
+
+static void learn_state(struct storage_search *ss, const struct recipe *t, const struct run_result *res)
+{
+	const struct attempt *a = t->state[ss->slot];
+	const bool was_reached = plan_fired_at(plan_lookup(t->applied, a->id)) >= 0;
+	const enum crash_depth depth = a->state.point->depth;
+
+	ss->spent[depth] += cost(ss, t, res) + RUNG_CALLS;
+	if (was_reached && outcome_of(res) != OUTCOME_ERROR) {
+		crash_states_count(&ss->states, &a->state);
+		ss->ended_early += res->stopped;
+	}
+	if (!was_reached || outcome_of(res) != OUTCOME_PASSED)
+		crash_state_postpone_class(&a->state, FAILED_TRIES);
+	else if (depth == DEPTH_FIRST)
+		add_points(ss, DEPTH_RECOVERY, t, res);
+}
+
+static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+{
+	struct storage_search *ss = self;
+	const struct attempt *a = t->state[ss->slot];
+
+	if (!ss->has_profile)
+		take_profile(ss, t, res);
+	if (a && a->state.point) {
+		learn_state(ss, t, res);
+	} else if (a) {
+		if (outcome_of(res) == OUTCOME_PASSED)
+			add_points(ss, DEPTH_FIRST, t, res);
+		ss->is_over = !has_states(ss, DEPTH_FIRST);
+	}
+	return 0;
+}
+
+static void describe(void *self, struct hunt_scope *scope)
+{
+	const struct storage_search *ss = self;
+	const bool has_tried = ss->states.level[DEPTH_FIRST].tried;
+	struct buf phrase = {0};
+
+	if (!has_tried && ss->restartable && !ss->is_over)
+		strvec_add(&scope->untested, "crash states by class (the hunt was too short)");
+	if (!has_tried)
+		return;
+	crash_states_describe(&ss->states, &phrase);
+	if (ss->ended_early)
+		buf_addf(&phrase, "; %" PRIu64 " of these runs ended early, without a final check", ss->ended_early);
+	strvec_add(&scope->tested, phrase.data);
+	buf_clear(&phrase);
+}
+
+static void destroy(void *self)
+{
+	struct storage_search *ss = self;
+
+	crash_states_clear(&ss->states);
+	profile_clear(&ss->profile);
+	free(ss);
+}
+
+const struct strategy storage_strategy = {
+	.name = "storage",
+	.is_exact = true,
+	.create = create,
+	.appetite = appetite,
+	.choose = choose,
+	.configure = configure,
+	.learn = learn,
+	.cost = cost,
+	.release = release,
+	.describe = describe,
+	.destroy = destroy,
+};

@@ -1,0 +1,18 @@
+/* The plan entry `longer-load`. A longer fault phase spreads the cost of set-up and of the final check over more faults. */
+#include "tracer/fault/fault_effects.h"
+#include "tracer/fault/fault_engine.h"
+
+bool fault_longer_load_start(struct faults *fs, struct fault *f)
+{
+	fs->longer_load_ns = vclock_add(fs->longer_load_ns, fault_spec_number(&f->spec, "by"));
+	return true;
+}
+
+int64_t fault_take_longer_load(struct sim *s)
+{
+	const int64_t ns = s->faults ? s->faults->longer_load_ns : 0;
+
+	if (ns)
+		s->faults->longer_load_ns = 0;
+	return ns;
+}

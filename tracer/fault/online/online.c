@@ -1,0 +1,82 @@
+#include "tracer/fault/online/online.h"
+
+#include "base/mem.h"
+#include "kernel/abi/syscalls.h"
+#include "tracer/fault/fault_engine.h"
+
+#include <stdio.h>
+
+void online_begin(struct online *o, struct fault *entry, const char *calls)
+{
+	struct online **last = &entry->fs->online;
+
+	o->entry = entry;
+	o->history.from_ns = sim_elapsed_ns(entry->fs->s);
+	ENSURE(callset_parse(calls, &o->calls, &(struct err){0}) == 0);
+	while (*last)
+		last = &(*last)->next;
+	*last = o;
+}
+
+static bool is_spent(const struct online *o)
+{
+	return o->made >= fault_spec_number(&o->entry->spec, "count");
+}
+
+void online_call(struct faults *fs, struct call *c)
+{
+	/* The requests of one io_submit have the same time, so since= could not tell them apart. */
+	for (struct online *o = fs->online; o && !c->aio && sim_node_of(fs->s, c->proc)->index; o = o->next) {
+		struct call_place place;
+
+		if (!callset_has(&o->calls, c->nr) || is_spent(o))
+			continue;
+		call_place_note(&o->history, c, &place);
+		o->call(o, c, &place);
+	}
+}
+
+void online_line(struct faults *fs, const struct node *n, const char *line)
+{
+	for (struct online *o = fs->online; o && n; o = o->next)
+		if (o->line)
+			o->line(o, n, line);
+}
+
+bool online_may_hit(const struct online *o, const struct node *n, const struct fault_kind *k)
+{
+	return n && n->index && n->up && fault_takes_part(o->entry->fs, n, k) && !dependency_is_starting(n);
+}
+
+/* The groups of a partition are settled only when it starts, so a pause of the node stands for every outage. */
+static bool exceeds_max_down(const struct faults *fs, struct node *n, const struct fault_kind *k)
+{
+	const struct fault pause = {.spec = fault_spec_of("pause"), .node = n};
+
+	return fs->cfg->plan.max_down && (k->flags & KIND_DOWN) && fault_count_down(fs, &pause) > fs->cfg->plan.max_down;
+}
+
+struct fault *online_add(struct online *o, struct fault_spec *spec, struct call *c, const struct call_place *place)
+{
+	struct faults *fs = o->entry->fs;
+	struct node *n = sim_node_of(fs->s, c->proc);
+	struct fault *f = NULL;
+
+	if (!exceeds_max_down(fs, n, spec->kind)) {
+		snprintf(spec->id, sizeof spec->id, "%.50s.%u", o->entry->spec.id, ++o->made);
+		fault_spec_put_text(spec, "call", c->row->name);
+		if (*place->pattern)
+			fault_spec_put_text(spec, "path", place->pattern);
+		if (place->peer)
+			fault_spec_put_text(spec, "peer", place->peer);
+		if (!fault_kind_has(spec->kind, "node"))
+			fault_spec_put_text(spec, "on", n->name);
+		fault_spec_put(spec, "since", place->since_ns);
+		ENSURE(fault_spec_check(spec, &(struct err){0}) == 0);
+		f = fault_add_spec(fs, spec);
+		rng_init(&f->rng, fs->s->seed, f->spec.id); /* a reseed would have reached it */
+		fault_did(o->entry, EFFECT_FAULTS_CHOSEN, 1);
+	}
+	fault_spec_clear(spec);
+	return f;
+}

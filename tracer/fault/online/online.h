@@ -1,0 +1,47 @@
+/*
+ * Generators that choose faults at the syscalls of a run (KIND_GENERATOR). After the first fault no plan can know which
+ * node leads, or when it installs a snapshot, but the run can follow what the nodes do.
+ *
+ * A generator adds an ordinary entry whose trigger is the present syscall, and the engine fires it like any other. So
+ * the applied plan, which omits the generator, repeats the run. Stored runs also repeat the generator itself: a change of
+ * its choices needs a new setting.
+ */
+#ifndef TRACER_FAULT_ONLINE_ONLINE_H
+#define TRACER_FAULT_ONLINE_ONLINE_H
+
+#include "run/config/fault_spec.h"
+#include "tracer/fault/call_place.h"
+
+struct fault;
+struct faults;
+struct node;
+
+/* The first member of a generator's state. */
+struct online {
+	struct online *next;
+	struct fault *entry;
+	struct callset calls; /* that it sees */
+	struct call_history history;
+	unsigned made;
+	void (*call)(struct online *o, struct call *c, const struct call_place *place);
+	void (*line)(struct online *o, const struct node *n, const char *line); /* may be NULL */
+};
+
+/* ---- for the engine ---- */
+
+/* A syscall is about to be matched against the plan, and faults can start. */
+void online_call(struct faults *fs, struct call *c);
+void online_line(struct faults *fs, const struct node *n, const char *line);
+
+/* ---- for generators ---- */
+
+void online_begin(struct online *o, struct fault *entry, const char *calls);
+/* Whether a fault of this kind may hit the node now. */
+bool online_may_hit(const struct online *o, const struct node *n, const struct fault_kind *k);
+/*
+ * Gives the fault the present syscall as its trigger, adds it to the run, and clears *spec. Returns NULL instead if it
+ * would exceed max_down.
+ */
+struct fault *online_add(struct online *o, struct fault_spec *spec, struct call *c, const struct call_place *place);
+
+#endif
