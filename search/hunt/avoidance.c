@@ -67,7 +67,7 @@ void avoidance_learn(struct avoidance *a, const struct causes *causes, const str
 			last = entry;
 	if (best)
 		add_remedy(a, best->remedy);
-	else if (last)
+	else if (last && !plan_is_chain(plan))
 		add_crash_point(a, last);
 }
 
@@ -105,7 +105,10 @@ void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct 
 	bool *keep = xnewn(bool, plan->n + 1), all = true;
 
 	for (size_t i = 0; i < plan->n; i++) {
-		keep[i] = !has_crash_point(a, &plan->v[i].spec) || plan_lookup(given, plan->v[i].spec.id);
+		const struct fault_spec *f = &plan->v[i].spec;
+		const bool may_choose_one = a->crash_points.n && (f->kind->flags & KIND_GENERATOR) && fault_kind_has(f->kind, "down");
+
+		keep[i] = !(may_choose_one || has_crash_point(a, f)) || plan_lookup(given, f->id);
 		all &= keep[i];
 	}
 	if (!all)

@@ -354,6 +354,31 @@ static bool share_group(const struct find *a, const struct find *b)
 	return false;
 }
 
+#define EXCHANGE(member)                                                                                               \
+	do {                                                                                                           \
+		const __typeof__(find->member) own = find->member;                                                     \
+		find->member = other->member;                                                                          \
+		other->member = own;                                                                                   \
+	} while (0)
+
+bool find_take_if_simpler(struct find *find, struct find *other)
+{
+	if (find_is_accepted(find) || find_is_accepted(other) || other->harm > find->harm || !share_group(find, other) ||
+	    plan_count_faults(&other->plan, INT64_MAX) >= plan_count_faults(&find->plan, INT64_MAX))
+		return false;
+	EXCHANGE(text);
+	EXCHANGE(node);
+	EXCHANGE(symptom);
+	EXCHANGE(plan);
+	EXCHANGE(causes);
+	EXCHANGE(needs);
+	EXCHANGE(dir);
+	EXCHANGE(command);
+	EXCHANGE(index);
+	find->stall_ns = other->stall_ns;
+	return true;
+}
+
 void find_absorb(struct find *into, struct find *other)
 {
 	if (!share_group(into, other))

@@ -54,6 +54,7 @@ struct find {
 	/* Private to the hunt. */
 	uint64_t avoided_after;  /* the last run that started before its cause was known */
 	unsigned milder_probes;  /* runs that were repeated without their most harmful faults */
+	unsigned simpler_tries;  /* later runs that were shrunk because they had fewer faults */
 	uint64_t last_run;       /* that was counted */
 	size_t *groups, ngroups; /* its symptoms, as indexes into finds.groups */
 };
@@ -99,6 +100,8 @@ const struct cause *find_proved_cause(const struct find *find);
 bool find_same_remedy(const struct find *a, const struct find *b);
 /* For two finds with one symptom: whether the later one has another cause. */
 bool find_differs(const struct find *earlier, const struct find *later);
+/* If `other` needs fewer faults and does no more harm, exchanges the runs that the two describe. Returns whether it did. */
+bool find_take_if_simpler(struct find *find, struct find *other);
 /* Moves the runs, symptoms and avoidance of `other` to `into`, and frees it. */
 void find_absorb(struct find *into, struct find *other);
 

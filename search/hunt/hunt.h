@@ -29,6 +29,7 @@ struct hunt_watcher {
 struct hunt_options {
 	struct run_options run; /* first, so that the setters of run's options work on the whole */
 	uint64_t shrink_runs;   /* for each find; 0: no shrinking */
+	bool shrink_given;      /* otherwise a chain of faults gets more */
 	int64_t max_stall_ns;   /* a find that needs a longer stall does not fail the command; 0: no stalls */
 	bool skips_long_stalls; /* timeouts beyond that limit are not tried */
 	int64_t series_s;       /* the time of a series of hunts of this program, which pays for profiles; or 0 */

@@ -203,6 +203,8 @@ static void amend(void *self, struct recipe *t)
 
 	if (t->start.is_spared && ts->h->has_hooks) /* hooks need a start-up of their own */
 		return;
+	if (t->ticket.part == PART_PEERS) /* a chain of faults would seem to need every switch, and so to be a race */
+		return;
 	if (!ts->known.nsites || json_object_get(t->options, "switches") ||
 	    !percent_chance(&ts->h->rng, AMENDED_PERCENT))
 		return;

@@ -11,7 +11,7 @@
 #include "run/result.h"
 #include "search/hunt/recipe.h"
 #include "search/hunt/stalls.h"
-#include "search/shrink/shrink_run.h"
+#include "search/hunt/triage_runs.h"
 #include "run/observed.h"
 
 #include <fcntl.h>
@@ -19,80 +19,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SAMPLES_MAX = 3, MILDER_PROBES_MAX = 6, SHRINK_MS_AT_LEAST = 10000 };
+enum { SAMPLES_MAX = 3, MILDER_PROBES_MAX = 6, SIMPLER_TRIES = 4 };
 
 /* One failed run while it is examined. */
 struct exam {
 	struct triage *tr;
 	struct trial *t;
 	bool may_shrink;
+	bool seeks_simpler; /* than a find that it fits */
 	bool dir_in_use; /* a find has the run's directory, so it must stay as it is */
 };
 
-/* ---- the budget: a third of the hunt ---- */
-
-int64_t triage_share_ms(const struct triage *tr)
-{
-	return tr->o->run.for_s * 1000 / 3;
-}
-
-static int64_t allowed_ms(const struct triage *tr)
-{
-	return MAX(triage_share_ms(tr), (int64_t)SHRINK_MS_AT_LEAST);
-}
-
-/* Half as many as the search makes. Without -for this must not depend on the time. */
-static uint64_t runs_left(const struct triage *tr)
-{
-	const struct tally *tally = &tr->en->tally;
-	const int64_t search_ms = tr->o->run.for_s * 1000 - triage_share_ms(tr);
-	uint64_t planned = tally->total;
-
-	if (tally->found || tally->enough)
-		planned = tr->started;
-	else if (search_ms)
-		planned = MIN(planned,
-			      (uint64_t)((double)tr->started * (double)search_ms / (double)MAX(tally->elapsed_ms, 1)));
-	return planned / 2 - MIN(tr->runs, planned / 2);
-}
-
-/* For a run that only improves the counts. Those that tell causes apart are made in any case. */
-static bool affords_a_run(const struct triage *tr)
-{
-	return runs_left(tr) && (!tr->o->run.for_s || tr->ms < allowed_ms(tr) / 2);
-}
-
 /* ---- runs ---- */
-
-/* The caller clears *res. Its class is CLASS_HARNESS if no run was made. */
-static void probe(struct triage *tr, struct probe_request request, struct run_result *res)
-{
-	const int64_t start = sweep_now_ms();
-
-	*res = (struct run_result){.cls = CLASS_HARNESS};
-	if (tr->en->tally.signal)
-		return;
-	tr->en->tally.signal = shrink_probe(&request, res);
-	tr->runs++;
-	tr->ms += sweep_now_ms() - start;
-}
-
-static bool passes(struct triage *tr, struct probe_request request)
-{
-	struct run_result res;
-	bool passed;
-
-	probe(tr, request, &res);
-	passed = outcome_of(&res) == OUTCOME_PASSED;
-	run_result_clear(&res);
-	return passed;
-}
-
-bool triage_passes_with_seed(struct triage *tr, const char *dir, uint64_t seed)
-{
-	return passes(
-		tr, (struct probe_request){.dir = dir, .has_seed = true, .seed = seed, .sched = tr->o->run.cfg.sched});
-}
 
 /*
  * Whether the run still has the symptom if lose= replaces the random choices of its power losses. On ext4 it has no
@@ -103,7 +41,7 @@ static bool fails_with_same_losses(const struct exam *x, size_t group, bool on_e
 	struct run_result res;
 	bool fails;
 
-	probe(x->tr, (struct probe_request){.dir = x->t->dir, .disks = &x->t->res.disks, .on_ext4 = on_ext4}, &res);
+	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .disks = &x->t->res.disks, .on_ext4 = on_ext4}, &res);
 	fails = outcome_of(&res) == OUTCOME_FAILED && (on_ext4 || groups_belongs(&x->tr->finds.groups.v[group], &res));
 	run_result_clear(&res);
 	return fails;
@@ -119,58 +57,12 @@ static bool remedy_helps(const struct exam *x, const struct find *find, size_t g
 	bool helps;
 
 	status_line_show(-1, "trying a known remedy on run %" PRIu64, x->t->run);
-	probe(x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .disks = disks}, &res);
+	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .disks = disks}, &res);
 	helps = outcome_of(&res) == OUTCOME_PASSED ||
 		(find_has_group(find, group) && outcome_of(&res) == OUTCOME_FAILED &&
 		 !groups_belongs(&x->tr->finds.groups.v[group], &res));
 	run_result_clear(&res);
 	return helps;
-}
-
-static void note_setup(const struct triage *tr, struct find *find, enum setup_state setup)
-{
-	if (tr->declares_setup && setup != SETUP_CLEAN && find_needed_faults(find))
-		buf_addf(
-			&find->needs,
-			"  %s a fault before setup-complete; \"faults_after_setup\": true in simrun.json excludes those\n",
-			find->shrunk ? "needs" : "has");
-}
-
-/* Each find may take half of what is left, because it is not known how many will follow. */
-static void shrink(struct triage *tr, struct find *find, size_t group, const char *to)
-{
-	const int64_t start = sweep_now_ms(), max_ms = MAX((allowed_ms(tr) - tr->ms) / 2, allowed_ms(tr) / 10);
-	const struct shrink_request request = {.from = find->dir,
-					       .to = to,
-					       .progress = "shrinking a find",
-					       .symptom = groups_key(&tr->finds.groups.v[group]),
-					       .jobs = (unsigned)tr->o->run.jobs,
-					       .keep_inputs = tr->o->run.keep_inputs,
-					       .max_runs = tr->o->shrink_runs,
-					       .polish_until = MAX(runs_left(tr) / 2, 1),
-					       .max_ms = tr->o->run.for_s ? max_ms : 0};
-	struct shrink_report report;
-	struct err e = {0};
-
-	tr->samples[group]++;
-	if (shrink_run(&request, &report, &e) == 0) {
-		find->shrunk = true;
-		find_set_dir(find, to);
-		find_set_symptom(find, &report.failure.v[0]);
-		buf_reset(&find->needs);
-		buf_add(&find->needs, report.lines.data, report.lines.len);
-		causes_read(&find->causes, to);
-		plan_clear(&find->plan);
-		if (plan_from_dir(&find->plan, to, &e) == 0)
-			find_explain(find);
-		note_setup(tr, find, report.setup);
-	} else if (!report.signal) {
-		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->dir, e.msg);
-	}
-	tr->en->tally.signal = report.signal;
-	tr->runs += report.runs;
-	tr->ms += sweep_now_ms() - start;
-	shrink_report_clear(&report);
 }
 
 /* ---- what is clear without a run ---- */
@@ -246,11 +138,29 @@ static struct find *hiding_find(const struct triage *tr, struct trial *t, size_t
 	struct find *find = harsher_find(&tr->finds, group, HARM_MILD);
 
 	if (!find || find->avoidance.remedy || find->milder_probes == MILDER_PROBES_MAX || !is_shrinkable(tr, t) ||
-	    !affords_a_run(tr) || harm_of_plan(applied) < find->harm)
+	    !triage_affords_a_run(tr) || harm_of_plan(applied) < find->harm)
 		return NULL;
 	plan_each(entry, applied)
 		if (fault_spec_is_fault(&entry->spec) && harm_of_fault(entry) < find->harm)
 			return find;
+	return NULL;
+}
+
+/*
+ * A find whose chain of faults has not become short, if the run fits it and had fewer faults until it failed; or NULL.
+ * Such a chain seldom shrinks further, but a hunt often meets its bug again on a shorter way.
+ */
+static struct find *longer_find(const struct triage *tr, struct trial *t, size_t group)
+{
+	const size_t faults = plan_count_faults(trial_applied(t), t->res.violation.at_ns ? t->res.violation.at_ns : INT64_MAX);
+
+	for (size_t i = 0; i < tr->finds.n && is_shrinkable(tr, t) && triage_affords_a_run(tr); i++) {
+		struct find *find = tr->finds.v[i];
+
+		if (find_has_group(find, group) && find->shrunk && plan_is_chain(&find->plan) && fits(t, find) &&
+		    find->simpler_tries < SIMPLER_TRIES && faults < plan_count_faults(&find->plan, INT64_MAX) * 3 / 2)
+			return find;
+	}
 	return NULL;
 }
 
@@ -272,7 +182,7 @@ static struct find *obvious_find(const struct triage *tr, struct trial *t, size_
 		if (!fitting || (find_is_accepted(fitting) && !find_is_accepted(find)))
 			fitting = find;
 	}
-	if (remedies && affords_a_run(tr))
+	if (remedies && triage_affords_a_run(tr))
 		return NULL;
 	if (fitting)
 		return fitting;
@@ -349,7 +259,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		if (!is_in(tr, t, g))
 			continue;
 		match_pins(tr, t, g);
-		find = hiding_find(tr, t, g) ? NULL : obvious_find(tr, t, g);
+		find = hiding_find(tr, t, g) || longer_find(tr, t, g) ? NULL : obvious_find(tr, t, g);
 		t->kept |= !find;
 		needs_dir |= !find || !find->dir;
 		has_new_find |= !finds_of_group(&tr->finds, g) && !exceeds_max_stall(tr, t);
@@ -398,7 +308,7 @@ static bool has_cause_of(const struct exam *x, const struct find *find, size_t g
 	/* One rule can remove several bugs, and readers skip a find that needs posix. */
 	if (causes_need_posix(&find->causes) && fails_with_same_losses(x, group, true))
 		return false;
-	return passes(x->tr,
+	return triage_passes(x->tr,
 		      (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .all_lost = true});
 }
 
@@ -439,7 +349,7 @@ static enum recurrence repeat_without(const struct exam *x, size_t group, unsign
 	ingredients_remove(&plan, ingredients);
 	if (from != HARM_NONE)
 		harm_remove(&plan, from);
-	probe(x->tr, (struct probe_request){.dir = x->t->dir, .plan = &plan}, &res);
+	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .plan = &plan}, &res);
 	if (outcome_of(&res) == OUTCOME_ERROR)
 		recurrence = SYMPTOM_UNCLEAR;
 	else if (outcome_of(&res) == OUTCOME_FAILED && groups_belongs(&x->tr->finds.groups.v[group], &res))
@@ -480,7 +390,7 @@ static bool tolerate(const struct exam *x, struct find *find)
 		return false;
 	if (!limit_ns || !x->t->dir)
 		return true;
-	probe(x->tr, (struct probe_request){.dir = find->dir, .stall_ns = limit_ns}, &res);
+	triage_probe(x->tr, (struct probe_request){.dir = find->dir, .stall_ns = limit_ns}, &res);
 	fails = verdict_status(res.cls) == STATUS_FAIL;
 	run_result_clear(&res);
 	if (fails) {
@@ -512,13 +422,14 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	if (tr->o->run.cfg.test)
 		take_own_symptom(fresh, &tr->finds.groups.v[group], x->t);
 	find_add_group(fresh, group);
-	note_setup(tr, fresh, x->t->res.setup);
+	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
 	if (x->may_shrink && x->t->dir && !tr->en->tally.signal) {
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 
-		shrink(tr, fresh, group, to);
+		tr->samples[group] += !x->seeks_simpler;
+		triage_shrink(tr, fresh, group, to);
 		free(to);
 	}
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
@@ -530,7 +441,8 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		return finds_append(&tr->finds, fresh);
 	if (avoidance_is_empty(&alike->avoidance))
 		alike->avoided_after = tr->started;
-	if (fresh->shrunk && strcmp(fresh->dir, x->t->dir) != 0)
+	if (fresh->shrunk && !(x->seeks_simpler && find_take_if_simpler(alike, fresh)) &&
+	    strcmp(fresh->dir, x->t->dir) != 0)
 		remove_tree_at(AT_FDCWD, fresh->dir);
 	find_absorb(alike, fresh);
 	return alike;
@@ -567,9 +479,12 @@ static bool has_milder_cause(const struct exam *x, size_t group)
 
 static void examine_symptom(struct exam *x, size_t group, size_t position)
 {
-	struct find *find =
-		has_milder_cause(x, group) ? find_by_shrinking(x, group, position) : obvious_find(x->tr, x->t, group);
+	struct find *find = x->may_shrink && x->t->dir ? longer_find(x->tr, x->t, group) : NULL;
 
+	x->seeks_simpler = find != NULL;
+	if (find)
+		find->simpler_tries++;
+	find = find || has_milder_cause(x, group) ? find_by_shrinking(x, group, position) : obvious_find(x->tr, x->t, group);
 	if (!find)
 		find = find_by_needs(x, group);
 	if (!find)

@@ -31,7 +31,7 @@ static int64_t offset(struct change *c, int64_t most)
 /* The time of a fault that may be moved; -1 if it has none. */
 static int64_t movable_time(const struct fault_spec *f)
 {
-	return f->kind->flags & (KIND_AT_START | KIND_FOR_RUN) ? -1 : fault_spec_given(f, "at");
+	return f->kind->flags & (KIND_AT_START | KIND_FOR_RUN) ? -1 : fault_spec_given(f, fault_spec_time_key(f));
 }
 
 /* The time of the first fault that has one; -1 if none has. */
@@ -102,7 +102,7 @@ static void change_fault(struct change *c, struct fault_spec *fault, int64_t shi
 
 	if (at >= 0) {
 		at += shift + (apart ? offset(c, c->around->length_ns / 10) : 0);
-		fault_spec_put(fault, "at", at < 0 ? -at : at);
+		fault_spec_put(fault, fault_spec_time_key(fault), at < 0 ? -at : at);
 	}
 	/* Without when=, a trigger fires at its first occurrence. */
 	if (profiled && profiled->outcome.has_seen && !fault->has_when && !(fault->kind->flags & KIND_CALL))

@@ -245,10 +245,19 @@ static void replace_random_decisions(struct shrinker *s)
 		move_to(s, &base);
 }
 
+/* Whether the run has several faults that are aimed at single messages by their time. Any delay makes those miss. */
+static bool is_fragile(const struct shrinker *s)
+{
+	plan_each(entry, s->best.plan)
+		if (entry->spec.trigger.since_ns && entry->spec.peer)
+			return plan_count_faults(s->best.plan, INT64_MAX) > 1;
+	return false;
+}
+
 /* Before a power loss, a switch mostly changes what is pending, and would be blamed for a missing sync. */
 static bool seeks_switches(const struct shrinker *s)
 {
-	return !is_plain(&s->best) && !json_array_size(s->losses);
+	return !is_plain(&s->best) && !json_array_size(s->losses) && !is_fragile(s);
 }
 
 unsigned runs_for_order(const struct shrinker *s)
@@ -298,6 +307,8 @@ void order_describe(const struct shrinker *s, struct buf *out)
 	if (json_array_size(s->best.switches) || shrinker_needs_stall(s)) {
 		if (s->best.preempt != PREEMPT_OFF && order->plainer_tried)
 			buf_adds(out, "  also needs the random preemptions of -preempt\n");
+	} else if (is_fragile(s) && (order->other.found || !is_plain(&s->best))) {
+		buf_adds(out, "  sensitive to timing: a fault or a lost write may matter only because it moves later events\n");
 	} else if (!is_plain(&s->best)) {
 		if (order->plainer_tried)
 			buf_addf(out, "  depends on thread order: does not fail with %s\n", plainer);

@@ -129,7 +129,7 @@ static bool has_plain_default(const struct fault_param *param)
 }
 
 /* Returns how many of the fault's settings may be needless. */
-static size_t list_optional(const struct fault_spec *f, const char *names[static FAULT_PARAMS_MAX + 2])
+static size_t list_optional(const struct fault_spec *f, const char *names[static FAULT_PARAMS_MAX + 3])
 {
 	const char *node = fault_kind_has(f->kind, "node") ? fault_spec_text(f, "node") : NULL;
 	size_t n = 0;
@@ -137,6 +137,8 @@ static size_t list_optional(const struct fault_spec *f, const char *names[static
 	for (int i = 0; f->kind->params[i].name; i++)
 		if (f->val[i].set && has_plain_default(&f->kind->params[i]))
 			names[n++] = f->kind->params[i].name;
+	if (f->trigger.since_ns)
+		names[n++] = "since";
 	if (f->trigger.has_lag)
 		names[n++] = "lag";
 	if (node && f->on && !strcmp(node, f->on))
@@ -179,7 +181,7 @@ static void try_one_of(struct shrinker *s, size_t index, const char *setting)
 void pass_fewer_settings(struct shrinker *s)
 {
 	for (size_t i = 0; i < s->best.plan->n && !shrinker_spent(s); i++) {
-		const char *names[FAULT_PARAMS_MAX + 2];
+		const char *names[FAULT_PARAMS_MAX + 3];
 		const size_t n = list_optional(&s->best.plan->v[i].spec, names);
 
 		if (n && !try_without(s, i, names, n))

@@ -144,7 +144,7 @@ void pass_earlier(struct shrinker *s)
 
 		if (!fault_spec_is_fault(fault))
 			continue;
-		lower_setting(s, i, "at", fault_spec_given(fault, "at"));
+		lower_setting(s, i, fault_spec_time_key(fault), fault_spec_given(fault, fault_spec_time_key(fault)));
 		lower_setting(s, i, "lag", lag_ns);
 		if (when > 1 && !try_value(&count, 1) && shrinker_may_polish(s))
 			shrink_number(&when, test_count, &count);

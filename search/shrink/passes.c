@@ -214,6 +214,7 @@ static const struct {
 	{pass_switches, NULL, false},
 	{pass_harmful_faults, NULL, false},
 	{pass_idle_faults, NULL, false},
+	{pass_chain, NULL, false},
 	{pass_remove_faults, NULL, false},
 	{pass_one_occurrence, NULL, true},
 	{pass_remove_faults, NULL, false},

@@ -31,7 +31,7 @@ static int64_t first_difference(const struct shrinker *s, const struct candidate
 			continue;
 		first = MIN(first, fired_ns(old));
 		if (own)
-			first = MIN(first, own->spec.at_ns);
+			first = MIN(first, own->spec.trigger.since_ns ? own->spec.trigger.since_ns : own->spec.at_ns);
 	}
 	return first;
 }
@@ -52,7 +52,7 @@ void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *
 
 		first = MIN(first, ns);
 		if (ns <= shared && ns != VCLOCK_NEVER)
-			last = MAX(last, ns);
+			last = MAX(last, entry->spec.trigger.since_ns ? entry->spec.trigger.since_ns - 1 : ns);
 	}
 	points->after_setup = s->setup != SETUP_OPEN;
 	points->min_syscalls = SNAPSHOT_GAIN_MIN;

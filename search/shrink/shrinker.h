@@ -165,6 +165,7 @@ static inline bool shrinker_may_polish(const struct shrinker *s)
 void pass_clock(struct shrinker *s);
 void pass_schedule_before_switches(struct shrinker *s);
 void pass_switches(struct shrinker *s);
+void pass_chain(struct shrinker *s);
 void pass_remove_faults(struct shrinker *s);
 void pass_one_occurrence(struct shrinker *s);
 void pass_one_power_loss(struct shrinker *s);

@@ -16,7 +16,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { UNSHRUNK_FAULTS_SHOWN = 6 };
+enum { FAULTS_SHOWN = 6 }; /* of a run that is not shrunk, or of a chain */
 
 static void add_printable(struct buf *out, const char *text)
 {
@@ -35,6 +35,34 @@ static void add_sentence(const struct plan *plan, const struct plan_entry *entry
 	buf_clear(&sentence);
 }
 
+static int by_time(const void *a, const void *b)
+{
+	const struct plan_entry *x = *(const struct plan_entry *const *)a, *y = *(const struct plan_entry *const *)b;
+	const int64_t apart = plan_fired_at(x) - plan_fired_at(y);
+
+	return apart ? (apart > 0) - (apart < 0) : (x > y) - (x < y);
+}
+
+/* The last faults of a chain cause the failure. The earlier ones mostly decide which node has which role by then. */
+static void add_chain(const struct plan *plan, struct buf *out)
+{
+	const struct plan_entry **faults = xnewn(const struct plan_entry *, plan->n);
+	size_t n = 0, skipped;
+
+	plan_each(entry, plan)
+		if (fault_spec_is_fault(&entry->spec))
+			faults[n++] = entry;
+	qsort(faults, n, sizeof(const struct plan_entry *), by_time);
+	skipped = n > FAULTS_SHOWN ? n - FAULTS_SHOWN + 1 : 0;
+	if (skipped)
+		buf_addf(out, "    %zu earlier ones (plan.json lists them), and then:\n", skipped);
+	for (size_t i = skipped; i < n; i++) {
+		buf_adds(out, "    ");
+		add_sentence(plan, faults[i], out);
+	}
+	free(faults);
+}
+
 void find_text_faults(const struct plan *plan, enum fault_claim claim, struct buf *out)
 {
 	const bool needed = claim != FAULTS_UNSHRUNK;
@@ -46,9 +74,13 @@ void find_text_faults(const struct plan *plan, enum fault_claim claim, struct bu
 		return;
 	buf_adds(out, !needed ? "  had" : claim == FAULTS_SUFFICE && total > 1 ? "  needs at most" : "  needs");
 	buf_addf(out, " %zu fault%s", total, total == 1 ? ": " : "s:\n");
+	if (needed && plan_is_chain(plan)) {
+		add_chain(plan, out);
+		return;
+	}
 	plan_each(entry, plan) {
 		if (!fault_spec_is_fault(&entry->spec) ||
-		    (!needed && (!plan_had_effect(entry) || shown == UNSHRUNK_FAULTS_SHOWN)))
+		    (!needed && (!plan_had_effect(entry) || shown == FAULTS_SHOWN)))
 			continue;
 		buf_adds(out, total == 1 ? "" : "    ");
 		add_sentence(plan, entry, out);

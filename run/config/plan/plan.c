@@ -44,6 +44,25 @@ bool plan_had_effect(const struct plan_entry *entry)
 	return entry && !entry->outcome.without_effect;
 }
 
+size_t plan_count_faults(const struct plan *p, int64_t until_ns)
+{
+	size_t n = 0;
+
+	plan_each(entry, p)
+		n += fault_spec_is_fault(&entry->spec) && plan_had_effect(entry) && plan_fired_at(entry) <= until_ns;
+	return n;
+}
+
+bool plan_is_chain(const struct plan *p)
+{
+	enum { FEW = 4 };
+	size_t chosen = 0;
+
+	plan_each(entry, p)
+		chosen += entry->spec.trigger.since_ns != 0;
+	return chosen > 1 && plan_count_faults(p, INT64_MAX) > FEW;
+}
+
 const char *plan_nodes(const struct plan_entry *entry, int index)
 {
 	return entry->outcome.resolved[index] ? entry->outcome.resolved[index] : entry->spec.val[index].text;

@@ -42,6 +42,7 @@ struct fault_search {
 	double calls_per_ns;        /* of that run, after its start-up */
 	bool has_mild, has_peers, has_generated_load;
 	uint64_t runs;
+	struct lead lead;
 	struct arms arms;
 	struct waste waste;
 	struct novelty novelty;
@@ -288,6 +289,7 @@ static void choose(void *self, struct recipe *t)
 		d->profile = &fs->after_startup;
 	d->has_generated_load = fs->has_generated_load;
 	d->waste = &fs->waste;
+	d->lead = &fs->lead;
 	d->affords_startup =
 		fs->late_ns && !d->few_restarts && fs->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
 	d->few_restarts = is_thrifty(fs, t);
@@ -478,6 +480,8 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 	if (d) {
 		credit(fs, d, t->applied, passed);
 		add_debts(fs, t, res);
+		if (d->part == PART_PEERS && verdict_status(res->cls) == STATUS_FAIL && !fs->h->options->faults.plan.n)
+			draft_note_failure(&fs->lead, t);
 	}
 	if (discoveries.n && !first && fs->h->has_targets) {
 		json_decref(fs->unsaved);
@@ -526,6 +530,7 @@ static void destroy(void *self)
 	pool_clear(&fs->pool);
 	novelty_clear(&fs->novelty);
 	arms_clear(&fs->arms);
+	plan_clear(&fs->lead.generators);
 	profile_clear(&fs->profile);
 	profile_clear(&fs->after_startup);
 	free(fs);

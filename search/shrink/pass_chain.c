@@ -1,0 +1,86 @@
+/*
+ * Shrinks a chain: the many faults that a generator chose during a run. Each of them decides which node the next one
+ * hits and when, so delta debugging fails with nearly every set that it removes. Removing a late fault leaves the run
+ * before it unchanged, so this pass works from the end.
+ */
+#include "base/mem.h"
+#include "search/shrink/shrink.h"
+#include "search/shrink/shrinker.h"
+
+#include <stdlib.h>
+
+static bool is_link(const struct plan_entry *entry)
+{
+	return fault_spec_is_fault(&entry->spec) && entry->outcome.fired;
+}
+
+/* Tries the best run without the faults that fired in this period, both ends included. */
+static bool try_without(struct shrinker *s, int64_t from_ns, int64_t to_ns)
+{
+	const struct candidate c = shrinker_copy(s);
+	bool *keep = xnewn(bool, c.plan->n + 1);
+
+	for (size_t i = 0; i < c.plan->n; i++) {
+		const struct plan_entry *entry = &c.plan->v[i];
+
+		keep[i] = !is_link(entry) || entry->outcome.first_ns < from_ns || entry->outcome.first_ns > to_ns;
+	}
+	plan_keep(c.plan, keep);
+	free(keep);
+	return shrinker_try(s, &c);
+}
+
+/* When the last fault before this time fired; -1 if none did. */
+static int64_t fired_before(const struct plan *plan, int64_t time_ns)
+{
+	int64_t last_ns = -1;
+
+	plan_each(entry, plan)
+		if (is_link(entry) && entry->outcome.first_ns < time_ns)
+			last_ns = MAX(last_ns, entry->outcome.first_ns);
+	return last_ns;
+}
+
+/* When the fault fired that has so many later ones; -1 if there is none. */
+static int64_t fired_with_later(const struct plan *plan, int64_t later)
+{
+	int64_t time_ns = fired_before(plan, INT64_MAX);
+
+	for (; later > 0; later--)
+		time_ns = fired_before(plan, time_ns);
+	return time_ns;
+}
+
+struct beginning {
+	struct shrinker *s;
+	const struct plan *plan; /* at the start of the pass */
+	int64_t faults;
+};
+
+static bool test_beginning(void *ctx, int64_t n, bool *happens)
+{
+	const struct beginning *b = ctx;
+
+	*happens = try_without(b->s, fired_with_later(b->plan, b->faults - n) + 1, INT64_MAX);
+	return !shrinker_spent(b->s);
+}
+
+void pass_chain(struct shrinker *s)
+{
+	struct beginning b = {s, s->best.plan, (int64_t)plan_count_faults(s->best.plan, INT64_MAX)};
+	int64_t needed = b.faults;
+	uint64_t accepted;
+
+	if (!plan_is_chain(s->best.plan))
+		return;
+	shrink_number(&needed, test_beginning, &b);
+	/* The system may have been in the same state without the early faults. */
+	for (int64_t last = 2; fired_with_later(s->best.plan, last) >= 0; last += last / 2)
+		if (try_without(s, 0, fired_with_later(s->best.plan, last)))
+			break;
+	do {
+		accepted = s->accepted;
+		for (int64_t ns = INT64_MAX; !shrinker_spent(s) && (ns = fired_before(s->best.plan, ns)) >= 0;)
+			try_without(s, ns, ns);
+	} while (s->accepted != accepted);
+}
