@@ -136,7 +136,8 @@ void find_explain(struct find *find)
 
 void find_learn(struct find *find, const struct plan *applied)
 {
-	if (!(find->shrunk || find->pin) || find->avoidance.remedy || !(find->ingredients & INGREDIENT_RESTART))
+	if (!(find->shrunk || find->pin) || find->avoidance.remedy || !(find->ingredients & INGREDIENT_RESTART) ||
+	    plan_is_chain(&find->plan))
 		return;
 	avoidance_learn_only_point(&find->avoidance, applied);
 	describe_avoidance(find);

@@ -16,17 +16,10 @@ struct added_fault {
 	uint64_t arm[FAULT_ARMS];
 };
 
-/* A failure after a long chain of faults. Further runs have its generators, but fewer faults. */
-struct lead {
-	struct plan generators;
-	unsigned tries, chains;
-};
-
 struct draft {
 	const struct profile *profile;
 	const struct fault_config *options;
 	const struct waste *waste;
-	struct lead *lead; /* may be NULL */
 	struct arms *arms;
 	struct rng *rng;
 	struct recipe *trial;
@@ -61,8 +54,6 @@ bool draft_limit_harm(struct draft *d, enum harm most);
 bool draft_spare_disks(struct draft *d);
 /* Makes the timers of a few nodes late, from the end of start-up on. The nodes need not be targets of other faults. */
 void draft_add_late_timers(struct draft *d);
-/* A run of PART_PEERS has failed. */
-void draft_note_failure(struct lead *lead, const struct recipe *t);
 /* Whether an outage can move among the targets. */
 bool draft_has_peers(const struct profile *p, const struct fault_config *options);
 /* Whether there are faults for a run in which no node restarts. */

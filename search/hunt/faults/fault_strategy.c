@@ -42,7 +42,6 @@ struct fault_search {
 	double calls_per_ns;        /* of that run, after its start-up */
 	bool has_mild, has_peers, has_generated_load;
 	uint64_t runs;
-	struct lead lead;
 	struct arms arms;
 	struct waste waste;
 	struct novelty novelty;
@@ -289,7 +288,6 @@ static void choose(void *self, struct recipe *t)
 		d->profile = &fs->after_startup;
 	d->has_generated_load = fs->has_generated_load;
 	d->waste = &fs->waste;
-	d->lead = &fs->lead;
 	d->affords_startup =
 		fs->late_ns && !d->few_restarts && fs->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
 	d->few_restarts = is_thrifty(fs, t);
@@ -480,8 +478,6 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 	if (d) {
 		credit(fs, d, t->applied, passed);
 		add_debts(fs, t, res);
-		if (d->part == PART_PEERS && verdict_status(res->cls) == STATUS_FAIL && !fs->h->options->faults.plan.n)
-			draft_note_failure(&fs->lead, t);
 	}
 	if (discoveries.n && !first && fs->h->has_targets) {
 		json_decref(fs->unsaved);
@@ -530,7 +526,6 @@ static void destroy(void *self)
 	pool_clear(&fs->pool);
 	novelty_clear(&fs->novelty);
 	arms_clear(&fs->arms);
-	plan_clear(&fs->lead.generators);
 	profile_clear(&fs->profile);
 	profile_clear(&fs->after_startup);
 	free(fs);

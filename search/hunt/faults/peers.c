@@ -15,8 +15,6 @@ enum {
 	CHANGES_MIN = 150,
 	RESTARTS = 4, /* that a run with many changes gets, without the second ones */
 	LOAD_FACTOR = 4,
-	LEADS_MAX = 4,
-	LEAD_TRIES = 150,
 };
 
 static unsigned kind_named(const char *name)
@@ -120,31 +118,6 @@ static void add_restarts(struct draft *d)
 	add_entry(d, &spec);
 }
 
-/* The same settings are likely to meet the same bug, and few faults then give a find that a reader can follow. */
-static void follow_lead(struct draft *d, int64_t length_ns)
-{
-	const int64_t later_ns = rng_range(d->rng, 0, length_ns / 2);
-
-	d->lead->tries--;
-	plan_each(entry, &d->lead->generators) {
-		struct fault_spec spec;
-
-		fault_spec_copy(&spec, &entry->spec);
-		fault_spec_put(&spec, "count", fault_kind_has(spec.kind, "sends") ? rng_range(d->rng, 2, 6) : 2);
-		add_entry(d, &spec);
-		d->trial->plan.v[d->trial->plan.n - 1].spec.at_ns += later_ns;
-	}
-}
-
-void draft_note_failure(struct lead *lead, const struct recipe *t)
-{
-	plan_truncate(&lead->generators, 0);
-	lead->tries = plan_is_chain(t->applied) && lead->chains++ < LEADS_MAX ? LEAD_TRIES : 0;
-	plan_each(entry, &t->plan)
-		if (entry->spec.kind->flags & KIND_GENERATOR)
-			plan_append_copy(&lead->generators, entry);
-}
-
 bool draft_add_peers(struct draft *d)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
@@ -153,10 +126,6 @@ bool draft_add_peers(struct draft *d)
 
 	if (!kinds)
 		return false;
-	if (d->lead && d->lead->tries && percent_chance(d->rng, 70)) {
-		follow_lead(d, length_ns);
-		return true;
-	}
 	add_moving_outage(d, random_member(d->rng, kinds), length_ns);
 	if (percent_chance(d->rng, 70))
 		add_restarts(d);
