@@ -154,11 +154,11 @@ static struct find *longer_find(const struct triage *tr, struct trial *t, size_t
 {
 	const size_t faults = plan_count_faults(trial_applied(t), t->res.violation.at_ns ? t->res.violation.at_ns : INT64_MAX);
 
-	for (size_t i = 0; i < tr->finds.n && is_shrinkable(tr, t) && triage_affords_a_run(tr); i++) {
+	for (size_t i = 0; i < tr->finds.n && is_shrinkable(tr, t) && triage_has_time(tr); i++) {
 		struct find *find = tr->finds.v[i];
 
 		if (find_has_group(find, group) && find->shrunk && plan_is_chain(&find->plan) && fits(t, find) &&
-		    find->simpler_tries < SIMPLER_TRIES && faults < plan_count_faults(&find->plan, INT64_MAX) * 3 / 2)
+		    find->simpler_tries < SIMPLER_TRIES && faults <= plan_count_faults(&find->plan, INT64_MAX))
 			return find;
 	}
 	return NULL;

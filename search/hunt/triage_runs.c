@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "run/result.h"
 
-enum { SHRINK_MS_AT_LEAST = 10000, CHAIN_FACTOR = 5 };
+enum { SHRINK_MS_AT_LEAST = 10000, CHAIN_FACTOR = 3 };
 
 /* ---- the budget ---- */
 
@@ -30,6 +30,11 @@ static uint64_t runs_left(const struct triage *tr)
 		planned = MIN(planned,
 			      (uint64_t)((double)tr->started * (double)search_ms / (double)MAX(tally->elapsed_ms, 1)));
 	return planned / 2 - MIN(tr->runs, planned / 2);
+}
+
+bool triage_has_time(const struct triage *tr)
+{
+	return !tr->o->run.for_s || tr->ms < allowed_ms(tr);
 }
 
 bool triage_affords_a_run(const struct triage *tr)

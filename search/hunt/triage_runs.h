@@ -5,6 +5,7 @@
 #include "search/hunt/triage.h"
 #include "search/shrink/shrink_run.h"
 
+bool triage_has_time(const struct triage *tr);
 /* For a run that only improves the counts. Those that tell causes apart are made in any case. */
 bool triage_affords_a_run(const struct triage *tr);
 /* The caller clears *res. Its class is CLASS_HARNESS if no run was made. */
