@@ -247,7 +247,7 @@ void fault_summary(const struct sim *s, struct buf *kinds, struct buf *idle)
 				applied++;
 				effective += had_effect(f);
 			}
-		if (applied && (fault_kinds[i].flags & (KIND_NO_FAULT | KIND_GENERATOR)) != KIND_NO_FAULT)
+		if (applied && !(fault_kinds[i].flags & KIND_NO_FAULT))
 			buf_addf(kinds, "%s %u %u\n", fault_kinds[i].name, applied, effective);
 	}
 	list_each(f, &fs->all, struct fault, link)

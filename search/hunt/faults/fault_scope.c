@@ -8,9 +8,13 @@
 void fault_scope_add(struct fault_scope *s, const struct recipe *t, const struct run_result *res,
 		     const struct plan *applied)
 {
-	bool lossy = false;
+	bool lossy = false, moves = false;
 
 	fault_tally_add(&s->tally, &res->faults);
+	plan_each(entry, applied)
+		moves |= entry->spec.trigger.since_ns && entry->spec.peer && fault_kind_has(entry->spec.kind, "for") &&
+			 plan_had_effect(entry);
+	s->moving_runs += moves;
 	if (!res->disks.len)
 		return;
 	s->disks |= 1u << t->disk;
@@ -67,6 +71,9 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 		}
 	}
 	add_phrase(&out->tested, &list, "");
+	if (s->moving_runs)
+		buf_addf(&list, "runs in which an outage followed the messages between nodes: %" PRIu64, s->moving_runs);
+	add_phrase(&out->tested, &list, "");
 	if (s->disks)
 		buf_addf(&list, "runs in which a power loss discarded file operations: %" PRIu64, s->lossy_runs);
 	add_phrase(&out->tested, &list, "");
@@ -86,7 +93,7 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 	}
 	no_links &= !network; /* only a kind that any link would serve shows that there is none */
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		if (!(p->allowed >> kind & 1) || s->tally.kind[kind].effective)
+		if (!(p->allowed >> kind & 1) || s->tally.kind[kind].effective || (fault_kinds[kind].flags & KIND_NO_FAULT))
 			continue;
 		if (p->weight[kind] > 0)
 			add_item(&missed, fault_kinds[kind].name);

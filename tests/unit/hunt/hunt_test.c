@@ -25,7 +25,6 @@ struct fixture {
 	struct profile profile;
 	struct arms arms;
 	struct waste waste;
-	struct transitions transitions;
 	struct rng rng;
 	int64_t from_ns;
 };
@@ -69,7 +68,6 @@ static struct fixture *fixture_new(unsigned servers, const char *faults)
 	x->o.cfg.cpus = 2;
 	observe(&x->observed, servers);
 	profile_init(&x->profile, &x->observed, 1, &x->o);
-	transitions_add(&x->transitions, &x->profile.seen, FEEDBACK_OBSERVED);
 	rng_init(&x->rng, 1, "test");
 	return x;
 }
@@ -77,14 +75,13 @@ static struct fixture *fixture_new(unsigned servers, const char *faults)
 static void fixture_free(struct fixture *x)
 {
 	arms_clear(&x->arms);
-	transitions_clear(&x->transitions);
 	profile_clear(&x->profile);
 	buf_clear(&x->observed);
 	run_options_clear(&x->o);
 	free(x);
 }
 
-/* The number selects the shape. Every fault must be valid and have an id of its own. */
+/* The number selects the part. Every fault must be valid and have an id of its own. */
 static void draft(struct fixture *x, unsigned number, struct recipe *t)
 {
 	struct draft d = {
@@ -97,8 +94,7 @@ static void draft(struct fixture *x, unsigned number, struct recipe *t)
 	d.from_ns = x->from_ns;
 	d.exact = x->from_ns > 0;
 	d.waste = &x->waste;
-	d.transitions = &x->transitions;
-	d.shape = (enum shape)(number % SHAPE_EXTENSION);
+	d.part = (enum part)(number % PART_PEERS);
 	draft_from_scratch(&d);
 	assert_int_equal(d.nadded, t->plan.n);
 	if (plan_check(&t->plan, &e) < 0)
@@ -201,45 +197,77 @@ static void test_late_drafts_leave_the_beginning_alone(void **state)
 	fixture_free(x);
 }
 
-static void test_first_burst_is_a_blackout(void **state)
+static void test_second_outage_is_a_blackout(void **state)
 {
 	struct fixture *x = fixture_new(3, "crash,power,pause");
 	struct recipe t;
 
-	draft(x, SHAPE_BURST, &t);
-	assert_int_equal(t.plan.n, 1);
+	draft(x, PART_OUTAGE, &t);
+	recipe_clear(&t);
+	draft(x, PART_OUTAGE, &t);
 	assert_string_equal(t.plan.v->spec.kind->name, "power");
 	assert_non_null(fault_spec_text(&t.plan.v->spec, "with"));
 	recipe_clear(&t);
 	fixture_free(x);
 }
 
-/* A line that only n2 has printed, in a run with faults, becomes a trigger on every node. Its echo does not. */
-static void test_reactions_follow_lines_of_later_runs(void **state)
+static bool has_peers(unsigned servers, const char *faults)
 {
-	struct fixture *x = fixture_new(3, "crash,partition,disk-slow");
-	struct event_class lines[] = {
-		{.id = 8, .family = 8, .kind = EVENT_LINE, .node = 2, .text = "N [x] nodeN leads, in term N"},
-		{.id = 9, .family = 9, .kind = EVENT_LINE, .node = 2, .text = "heartbeats begin", .follows = 8}};
-	struct observed run = {x->profile.seen.run, x->profile.seen.node, lines, {0}};
-	unsigned sources = 0;
-	struct recipe t;
+	struct fixture *x = fixture_new(servers, faults);
+	const bool has = draft_has_peers(&x->profile, &x->o.faults);
 
-	run.run.nclasses = 2;
-	lines[0].count = lines[0].sampled = lines[1].count = lines[1].sampled = 1;
-	transitions_add(&x->transitions, &run, FEEDBACK_OBSERVED);
+	fixture_free(x);
+	return has;
+}
+
+static void test_moving_outage_has_only_allowed_kinds(void **state)
+{
+	struct fixture *x = fixture_new(3, "pause:for=2s..3s");
+
 	for (unsigned i = 0; i < DRAFTS; i++) {
-		draft(x, i, &t);
-		plan_each(entry, &t.plan) {
-			if (entry->spec.trigger.type != TRIGGER_OUTPUT)
-				continue;
-			assert_string_equal(entry->spec.trigger.text, "leads.*term");
-			sources |= 1U << (entry->spec.on[1] - '0');
-		}
+		struct recipe t;
+		struct draft d = {.profile = &x->profile, .options = &x->o.faults, .arms = &x->arms, .waste = &x->waste};
+
+		recipe_init(&t, &x->o.cfg, 1);
+		d.rng = &x->rng;
+		d.trial = &t;
+		d.part = PART_PEERS;
+		draft_from_scratch(&d);
+		assert_int_equal(t.plan.n, 1);
+		assert_string_equal(t.plan.v->spec.kind->name, "moving-outage");
+		assert_int_equal(fault_spec_number(&t.plan.v->spec, "outage"), 2);
+		assert_int_equal(fault_spec_number(&t.plan.v->spec, "resets"), 0);
+		assert_in_range(fault_spec_number(&t.plan.v->spec, "longest"), 2 * NS_PER_S, 3 * NS_PER_S);
 		recipe_clear(&t);
 	}
-	assert_int_equal(sources, 2 | 4 | 8);
 	fixture_free(x);
+	assert_true(has_peers(3, NULL));
+	assert_false(has_peers(1, NULL) || has_peers(3, "crash,power") || has_peers(3, "pause:node=n1"));
+}
+
+/* Runs of the peers cost four times as much as the others, and storage has nothing to try in the first half. */
+static void test_budget_follows_its_shares(void **state)
+{
+	enum { RUNS = 2000, CALLS = 100000 };
+	double appetite[PARTS] = {[PART_PEERS] = 1, [PART_EPISODES] = 1}, cost[PARTS] = {0};
+	struct budget b;
+
+	budget_divide(&b, &(struct system_traits){.is_store = true, .is_cluster = true, .calls = CALLS});
+	for (unsigned run = 0; run < 2 * RUNS; run++) {
+		const struct budget_ticket ticket = budget_take(&b, appetite);
+		const double calls = ticket.part == PART_PEERS ? 4 * CALLS : CALLS;
+
+		assert_true(appetite[ticket.part] > 0);
+		budget_settle(&b, ticket, (struct budget_outcome){.calls = calls, .is_new = true});
+		cost[ticket.part] += run >= RUNS ? calls : 0;
+		appetite[PART_STORAGE] = run + 1 >= RUNS;
+	}
+	assert_true(b.share[PART_PEERS] > 4 * b.share[PART_EPISODES]);
+	for (enum part part = PART_PEERS; part <= PART_STORAGE; part += PART_STORAGE - PART_PEERS) {
+		const double ratio = cost[part] / cost[PART_EPISODES] * b.share[PART_EPISODES] / b.share[part];
+
+		assert_true(ratio > 0.95 && ratio < 1.05);
+	}
 }
 
 /* Each node opens a library once, and creates a lock file once. */
@@ -302,7 +330,7 @@ static void test_wasteful_kinds_lose_their_share(void **state)
 		assert_true(waste_factor(&x->waste, pause) > 0.55);
 		assert_int_equal(waste_factor_of_all(&x->waste) < 1, i == 0);
 		for (unsigned k = 0; k < DRAFTS; k++) {
-			draft(x, k * SHAPE_EXTENSION + SHAPE_EPISODES, &t);
+			draft(x, k * PART_PEERS + PART_EPISODES, &t);
 			plan_each(entry, &t.plan)
 				++*(entry->spec.kind == &fault_kinds[crash] ? &crashes : &pauses);
 			recipe_clear(&t);
@@ -446,8 +474,9 @@ int main(void)
 		cmocka_unit_test(test_drafts_of_one_server),
 		cmocka_unit_test(test_drafts_obey_ranges),
 		cmocka_unit_test(test_late_drafts_leave_the_beginning_alone),
-		cmocka_unit_test(test_first_burst_is_a_blackout),
-		cmocka_unit_test(test_reactions_follow_lines_of_later_runs),
+		cmocka_unit_test(test_second_outage_is_a_blackout),
+		cmocka_unit_test(test_moving_outage_has_only_allowed_kinds),
+		cmocka_unit_test(test_budget_follows_its_shares),
 		cmocka_unit_test(test_no_restart_at_a_file_that_is_only_read),
 		cmocka_unit_test(test_wasteful_kinds_lose_their_share),
 		cmocka_unit_test(test_pool_keeps_what_fired),

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Crash states by class, and during recovery, in hunts and in -explore.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+requires jq
+${CC:-gcc} -O1 -o store "$top/tests/search/crash/store.c" || exit 1
+head -c 65536 /dev/zero >data
+for bug in none growth repair; do
+	echo '{"nodes": [{"name": "db", "cmd": ["./store", "'$bug'"]}], "workload": {"name": "wait", "cmd": ["sleep", "4"]}}' >$bug.json
+done
+
+# ---- hunts ----
+for seed in 1 2 3; do
+	answers 1 "seed $seed: a hunt soon finds the one commit that grows the file" 'SIGABRT|shorter than' \
+		simrun hunt -c growth.json -seed $seed -runs 25 -shrink 0 -until-fail -j 1
+done
+exits 1 'a hunt interrupts a recovery' simrun hunt -c repair.json -runs 150 -until-fail -j 1
+says 'and needs two faults for it' '^  needs 2 faults:$'
+succeeds 'the correct store passes' simrun hunt -c none.json -runs 80 -j 1
+says 'and the hunt says what it covered' \
+	'^  all [0-9]+ classes of crash state, and [1-9][0-9]* of (more than )?[0-9]+ states; in recovery, (all|[1-9][0-9]* of) [0-9]+ classes$'
+capture simrun hunt -c none.json -runs 30 -j 1 -faults crash
+says 'with -faults crash there are crash states' 'classes of crash state'
+silent 'but no power losses' '^  crash .*power'
+
+# ---- -explore ----
+explore=(-disk posix -explore crashes:2)
+answers 1 '-explore interrupts a recovery' '^FAIL db loses power again during its recovery, before ' simrun -c repair.json "${explore[@]}" -until-fail
+again=$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)
+answers 1 'and its command has both faults' 'the header is gone' sh -c "$again"
+succeeds '-explore passes the correct store' simrun -c none.json "${explore[@]}" -j 1 -json one.json
+says 'and says what it covered' '^tested: all [0-9]+ classes of crash state, and ([0-9]+) of (more than )?\1 states; in recovery, all [0-9]+ classes$'
+capture simrun -c none.json "${explore[@]}" -j 2 -json two.json
+faults() { jq -r '[.run, .earlier_fault, .fault] | @tsv' "$1" | sort -n; }
+equal 'its states do not depend on -j' "$(faults two.json)" "$(faults one.json)"
+equal 'and none is tried twice' "$(faults one.json | cut -f2- | sort -u | wc -l)" "$(wc -l <one.json)"
+
+# ---- runs that end early ----
+rm data
+(cd "$top/bench/deep/bugs/planted" && ./build.sh "$OLDPWD") || exit 1
+for snapshots in off on; do
+	capture simrun hunt -c lsm.json -runs 80 -j 1 -snapshots $snapshots -json $snapshots.json
+done
+equal 'a hunt makes the same runs without snapshots' "$(jq -r .hash on.json)" "$(jq -r .hash off.json)"
+early=$(jq -s 'map(select(.ended_early)) | length' on.json)
+holds 'runs of a server end once it has recovered' "$early > 5"
+says 'the summary counts them apart' "^$early of the passes ended as soon as a restarted node had answered"
+says 'and so does the coverage' "; $early of these runs ended early, without a final check\$"
+exits 1 'a bug of two crashes is found' simrun hunt -c lsm.json -env BUG=lsm-interrupted-recovery -runs 400 -until-fail -j 1 -shrink 0
+find=$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)
+answers 1 'and replays' 'is corrupted, and is not the newest' simrun replay "$find"
+done_testing

@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# Faults that a run chooses (moving-outage, crash-at-change, power-at-change), the trigger since=, and their finds.
+# shellcheck disable=SC2016 # jq and the guests' shells expand their own variables
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+requires jq
+(cd "$top/bench/deep/bugs/planted" && ./build.sh "$OLDPWD") || exit 1
+
+# Runs the correct Raft store, and leaves its applied plan in plan.json.
+raft() { # OPTION...
+	rm -rf .simrun
+	capture simrun -c raft.json -keep "$@"
+	cp .simrun/seed-*/plan.json plan.json
+}
+# The faults that fired, each with its victim and its period in microseconds.
+spans() {
+	jq 'def us: capture("(?<n>[0-9.]+)(?<u>.*)") | (.n | tonumber) * {ns: 0.001, us: 1, ms: 1000, s: 1000000}[.u];
+	    [.faults[] | select(.applied > 0 and .kind != "reset") | (.first_ns / 1000) as $from
+	     | {kind, node: (.node // .on), from: $from, to: ($from + (.for // .downtime | us))}] | sort_by(.from)' plan.json
+}
+longest_overlap() { spans | jq '[.[] as $a | .[] | select(.from > $a.from and .node != $a.node) | $a.to - .from] | max | round'; }
+
+# ---- the applied plan repeats the run ----
+for faults in moving-outage:outage={partition,clog,pause},resets=half crash-at-change:changes=30 power-at-change:changes=30; do
+	raft -faults "$faults"
+	chosen=$(hash_line)
+	holds "$faults: chooses several faults" "$(spans | jq length) >= 3"
+	silent "$faults: the plan has no generator" '"kind": "(moving-outage|.*-at-change)"' plan.json
+	capture simrun -c raft.json -plan plan.json
+	equal "$faults: the plan gives the same run" "$(hash_line)" "$chosen"
+done
+
+# ---- one outage, and who may have it ----
+raft -faults moving-outage:outage=pause,sends=10
+equal 'an outage ends as the next one begins' "$(longest_overlap)" 10
+equal 'it reaches every node' "$(spans | jq -c 'map(.node) | unique')" '["raft1","raft2","raft3"]'
+raft -faults max_down=1 -faults crash-at-change:changes=30 -faults moving-outage:outage=partition,sends=10
+holds 'max_down=1: it still moves' "$(spans | jq 'map(select(.kind == "partition")) | length') >= 3"
+holds 'max_down=1: no two nodes are down at once' "$(longest_overlap) <= 0"
+raft -faults exempt=raft2 -faults crash-at-change:changes=30 -faults moving-outage:outage=pause,sends=5
+equal 'an exempt node gets none' "$(spans | jq -c 'map(.node) | unique')" '["raft1","raft3"]'
+raft -dependency raft1 -faults crash-at-change:changes=10
+equal 'a dependency is not restarted at its files' "$(spans | jq -c 'map(.node) | unique')" '["raft2","raft3"]'
+raft -faults moving-outage:count=2,sends=5
+equal 'count= limits the faults' "$(jq '.faults | length' plan.json)" 2
+answers 0 'a generator that chooses nothing says so' 'moving-outage.1 .*chose no fault' \
+	simrun -fault moving-outage:at=0s sh -c 'SIMRUN_NODE=n1 sleep 1; exit'
+
+# ---- since= ----
+cat >lines.sh <<'END'
+SIMRUN_NODE=n1 sh -c '[ -e log ] || for i in 1 2 3 4 5; do sleep 1; echo $i >>log; done'
+echo "last $(tail -n 1 log)"
+END
+answers 0 'since=: the first syscall from then on' '^last 2$' simrun -fault crash:call=write,path=log,since=2.5s sh lines.sh
+answers 0 'since=: when= counts from then on' '^last 3$' simrun -fault crash:call=write,path=log,since=2.5s,when=2 sh lines.sh
+answers 129 'since= needs call=' 'since= narrows the trigger call=' simrun -fault crash:at=1s,since=1s true
+answers 129 'at= with call= names since=' 'use since=' simrun -fault crash:at=1s,call=write true
+
+# ---- longer-load ----
+load() { # OPTION...
+	capture simrun -json ops.json "$@" sh -c 'simrun workload register -for 1s -rate 20 -clients 1 -keys 1 \
+		-write "echo \$VALUE >\$KEY" -read "cat \$KEY 2>/dev/null || true"'
+	grep -o '^[0-9]* operations' "$out_file" | cut -d' ' -f1
+}
+holds 'longer-load adds operations at the same rate' "$(load -fault longer-load:at=0s,by=3s) - $(load -faults none) >= 50"
+
+# ---- a hunt ----
+hunt=(simrun hunt -c raft.json -j 1)
+for snapshots in on off; do
+	capture "${hunt[@]}" -runs 25 -snapshots $snapshots -json $snapshots.json
+done
+says 'a hunt of a cluster moves outages' '^  runs in which an outage followed the messages between nodes: [1-9]'
+equal 'and makes the same runs without snapshots' "$(jq -r .hash on.json)" "$(jq -r .hash off.json)"
+rm -rf .simrun
+exits 1 'a hunt finds a bug of leader changes' "${hunt[@]}" -env BUG=raft-unchecked-tail -seed 2 -runs 400 -until-fail
+says 'its faults are aimed at messages' 'just before (it|raft.) sends to raft. at [0-9.]+ s$'
+holds 'and take few lines' "$(sed -n '/^  needs .* faults:/,/^  [^ ]/p' "$out_file" | grep -c '^    ') <= 6"
+find=$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)
+answers 1 'the find replays' 'committed entry|not linearizable' simrun replay "$find"
+exits 0 'it can be pinned' simrun pin "$find" tail.pin.json
+exits 1 'and its pin still fails' simrun retest -runs 3 tail.pin.json
+done_testing
