@@ -45,8 +45,10 @@ static const struct option own_options[] = {
 	 NAME_IN(struct hunt_options, corpus, "a directory name")},
 	{"known", "DIR", 0, "accept the finds whose pin files are here: avoid them,\nand do not fail for them",
 	 NAME_IN(struct hunt_options, known, "a directory name")},
-	{"shrink", "N", 0, "the most runs to spend on shrinking each find; default 40,\nor 120 for a long chain of faults; 0 keeps finds as they are",
-	 NUMBER_IN(struct hunt_options, shrink_runs, 0, UINT64_MAX), .given = offsetof(struct hunt_options, shrink_given)},
+	{"shrink", "N", 0,
+	 "the most runs to spend on shrinking each find; default 40,\nor 120 for a long chain of faults; 0 keeps finds as they are",
+	 NUMBER_IN(struct hunt_options, shrink_runs, 0, UINT64_MAX),
+	 .given = offsetof(struct hunt_options, shrink_given)},
 	{"max-stall", "D", 0,
 	 "the longest stall of a thread, a process or the disk that a\n"
 	 "test must survive; finds that need more are only listed;\n"

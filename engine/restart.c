@@ -85,7 +85,7 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (cfg->ends_after_recovery && res->stopped && outcome_of(res) != OUTCOME_PASSED) {
 		cfg->ends_after_recovery = false; /* a replay would go on, so only the whole run can be a find */
-	} else if (res->later_epoch_s) { /* it met a file that is newer than its date */
+	} else if (res->later_epoch_s) {          /* it met a file that is newer than its date */
 		cfg->epoch_s = res->later_epoch_s;
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);

@@ -17,13 +17,13 @@ enum survey_scope {
 };
 
 struct crash_point {
-	uint64_t cls;     /* equal for the same situation in all nodes with that program */
-	uint64_t calls;   /* of the run so far */
-	int64_t at_ns;    /* since the start of the run */
-	int64_t since_ns; /* with a pattern, the value of since= that selects the syscall; otherwise that of at= */
-	unsigned states;  /* of the disk, up to run_config.survey */
-	unsigned actions; /* a bit for each enum disk_action that is pending */
-	bool has_more;    /* the disk has further states, or later points of the class were left out */
+	uint64_t cls;      /* equal for the same situation in all nodes with that program */
+	uint64_t calls;    /* of the run so far */
+	int64_t at_ns;     /* since the start of the run */
+	int64_t since_ns;  /* with a pattern, the value of since= that selects the syscall; otherwise that of at= */
+	unsigned states;   /* of the disk, up to run_config.survey */
+	unsigned actions;  /* a bit for each enum disk_action that is pending */
+	bool has_more;     /* the disk has further states, or later points of the class were left out */
 	bool sync_follows; /* the point before that sync has all of these states too */
 	bool is_last;      /* the syscall is the node's last */
 	bool after;        /* the point is after it */

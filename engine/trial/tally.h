@@ -35,7 +35,7 @@ struct tally {
 	uint64_t invalid, gave_up, unchecked, empty; /* the undecided runs, in the order of the reasons above */
 	char why_empty[sizeof((struct run_result *)0)->no_evidence]; /* of one that has no evidence */
 	uint64_t ended_early; /* passes that run_config.ends_after_recovery has stopped */
-	uint64_t horizons;                                           /* runs that reached the virtual time limit */
+	uint64_t horizons;    /* runs that reached the virtual time limit */
 	uint64_t controls, faulted;
 	struct {
 		uint64_t runs, undecided, horizons; /* the last are passes at the virtual time limit */

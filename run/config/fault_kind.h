@@ -80,6 +80,7 @@ enum fault_effect {
 	EFFECT_SIGNALS_UNHANDLED, /* a node had no handler for its stop signal */
 	EFFECT_SIGKILLS,        /* a node had not exited when its grace period ended */
 	EFFECT_FAULTS_CHOSEN,
+	EFFECT_LOADS_LENGTHENED,
 	EFFECTS,
 };
 const char *fault_effect_name(enum fault_effect e); /* "processes_killed" */

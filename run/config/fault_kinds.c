@@ -623,7 +623,7 @@ const struct fault_kind fault_kinds[] = {
 		.help = "the load of simrun workload lasts longer, as far as the duration of the run allows",
 		.phrase = "the load lasts {by} longer",
 		.params = {TIME("by", 1, 86400 * SEC, 0, 0, 10 * SEC, "how much longer")},
-		.effects = {EFFECTS},
+		.effects = {EFFECT_LOADS_LENGTHENED, EFFECTS},
 	},
 };
 

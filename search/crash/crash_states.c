@@ -12,9 +12,9 @@
 #include <string.h>
 
 enum {
-	BATCH = 4,               /* states of one point in a row: all but the first continue from its snapshot */
+	BATCH = 4,                 /* states of one point in a row: all but the first continue from its snapshot */
 	RECOVERY_POINTS_MAX = 256, /* untried ones of a class; every run of a first state offers more */
-	ALL_KEPT = 2,            /* the numbered state in which nothing is lost */
+	ALL_KEPT = 2,              /* the numbered state in which nothing is lost */
 };
 
 struct crash_class {
@@ -34,8 +34,8 @@ static void add_state(int *states, unsigned *n, int state)
 }
 
 /*
- * Fills `states`, unless it is NULL, with the most telling first, and returns their number. One sort of operation that is
- * lost alone shows a missing barrier, which few random states do.
+ * Fills `states`, unless it is NULL, with the most telling first, and returns their number. One sort of operation that
+ * is lost alone shows a missing barrier, which few random states do.
  */
 static unsigned list_states(const struct crash_states *cs, const struct listed_point *p, int *states)
 {

@@ -75,7 +75,8 @@ struct fault_spec crash_state_fault(const struct crash_states *cs, const struct 
 /* Makes a run list the points of its recovery from the state, with so many states each at most. */
 void crash_state_list_recovery(const struct crash_state *state, unsigned states, struct run_config *cfg);
 /* Adds a snapshot from which the point's other states can start. */
-void crash_state_snapshot(const struct crash_state *state, const struct run_config *cfg, struct snapshot_points *points);
+void crash_state_snapshot(const struct crash_state *state, const struct run_config *cfg,
+			  struct snapshot_points *points);
 
 /* Appends "all 41 classes of crash state, and 697 of 697 states; in recovery, 12 of 30 classes". */
 void crash_states_describe(const struct crash_states *cs, struct buf *out);

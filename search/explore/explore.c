@@ -22,9 +22,9 @@
 
 enum {
 	POINTS_SHOWN = 10,
-	FIRST_TRIES = 4,      /* of each class, before the other states follow in the order of the run */
-	LISTING_TRIES = 32,   /* of each class, whose runs list the points of their recovery */
-	RECOVERY_TRIES = 8,   /* of each class of those points */
+	FIRST_TRIES = 4,    /* of each class, before the other states follow in the order of the run */
+	LISTING_TRIES = 32, /* of each class, whose runs list the points of their recovery */
+	RECOVERY_TRIES = 8, /* of each class of those points */
 };
 
 /* trial.user */
@@ -142,7 +142,8 @@ static enum source_answer next_in_recovery(void *ctx, uint64_t n, struct trial *
 	struct explorer *x = ctx;
 	struct crash_state state;
 
-	if (crash_states_least_tries(&x->states, DEPTH_RECOVERY) >= MIN(x->en.o->explore_states, (uint64_t)RECOVERY_TRIES))
+	if (crash_states_least_tries(&x->states, DEPTH_RECOVERY) >=
+	    MIN(x->en.o->explore_states, (uint64_t)RECOVERY_TRIES))
 		return SOURCE_END;
 	ENSURE(crash_states_by_class(&x->states, DEPTH_RECOVERY, &state));
 	t->run = ++x->en.tally.total;
@@ -166,8 +167,8 @@ static void print_point(struct explorer *x, const struct trial *t, const char *c
 	outcome_describe(&t->res, &why);
 	reporter_say(&x->en.reporter, "%s %s loses power %s%s %s, %" PRId64 ".%06" PRId64 "s: %s\n",
 		     outcome_of(&t->res) == OUTCOME_FAILED ? "FAIL" : "UNKNOWN", p->node,
-		     point->depth == DEPTH_RECOVERY ? "again during its recovery, " : "", p->after ? "after" : "before", call, p->at_ns / 1000000000,
-		     p->at_ns / 1000 % 1000000, why.data);
+		     point->depth == DEPTH_RECOVERY ? "again during its recovery, " : "", p->after ? "after" : "before",
+		     call, p->at_ns / 1000000000, p->at_ns / 1000 % 1000000, why.data);
 	buf_reset(&why);
 	if (groups_says_more(&t->res)) {
 		buf_adds(&why, "  symptom: ");
@@ -296,11 +297,12 @@ static void print_end(struct explorer *x)
 	reporter_say(r,
 		     "%s seed %" PRIu64 "  %" PRIu64 " of %zu points of power loss, %" PRIu64 " of %" PRIu64
 		     " states of the disk (%s)",
-		     status_word(tally_status(tally)), x->seed, x->tried_points, first->npoints, first->tried, first->states,
-		     disk_profile_name(x->en.o->cfg.disk));
+		     status_word(tally_status(tally)), x->seed, x->tried_points, first->npoints, first->tried,
+		     first->states, disk_profile_name(x->en.o->cfg.disk));
 	if (x->recovery_runs)
 		reporter_say(r, " and %" PRIu64 " during recovery", x->recovery_runs);
-	reporter_say(r, ": %" PRIu64 " passed, %" PRIu64 " failed", tally->count[OUTCOME_PASSED], tally->count[OUTCOME_FAILED]);
+	reporter_say(r, ": %" PRIu64 " passed, %" PRIu64 " failed", tally->count[OUTCOME_PASSED],
+		     tally->count[OUTCOME_FAILED]);
 	if (other)
 		reporter_say(r, ", %" PRIu64 " without a verdict", other);
 	if (more)

@@ -20,8 +20,8 @@ static const double start_calls = 600;
 /* One run that hangs until the time limit must not end its part. */
 static const double cost_max = 8;
 /*
- * While faults show nothing new, threads get their first runs sooner, and more of them if one has failed. At their usual
- * share, a race that one of eight such runs shows would often outlast a hunt of some hundred runs.
+ * While faults show nothing new, threads get their first runs sooner, and more of them if one has failed. At their
+ * usual share, a race that one of eight such runs shows would often outlast a hunt of some hundred runs.
  */
 enum { FIRST_RUNS = 32, STALE_RUNS = 8, EARLY_THREAD_RUNS = 24, FRUITFUL_THREAD_RUNS = 64, STALE_FACTOR = 5 };
 enum { RAISED_MILD_FACTOR = 3 };
@@ -31,7 +31,11 @@ void budget_divide(struct budget *b, const struct system_traits *traits)
 	double others = 0;
 
 	*b = (struct budget){.usual_cost = (double)traits->calls + start_calls, .may_raise_mild = !traits->is_store};
-	memcpy(b->share, shares[traits->is_cluster ? CLUSTER : traits->is_store ? STORE : APPLICATION], sizeof b->share);
+	memcpy(b->share,
+	       shares[traits->is_cluster ? CLUSTER
+		      : traits->is_store ? STORE
+					 : APPLICATION],
+	       sizeof b->share);
 	if (!traits->is_store)
 		b->share[PART_MILD] = shares[APPLICATION][PART_MILD];
 	if (!traits->has_own_files)

@@ -1,6 +1,7 @@
 /*
- * Divides the cost of a hunt among its parts, by what the first run shows. Costs are counts of executed syscalls: unlike
- * CPU time they keep the hunt deterministic, and unlike runs they give an expensive part fewer runs, not more time.
+ * Divides the cost of a hunt among its parts, by what the first run shows. Costs are counts of executed syscalls:
+ * unlike CPU time they keep the hunt deterministic, and unlike runs they give an expensive part fewer runs, not more
+ * time.
  */
 #ifndef HUNT_BUDGET_H
 #define HUNT_BUDGET_H

@@ -364,7 +364,8 @@ static bool share_group(const struct find *a, const struct find *b)
 
 bool find_take_if_simpler(struct find *find, struct find *other)
 {
-	if (find_is_accepted(find) || find_is_accepted(other) || other->harm > find->harm || !share_group(find, other) ||
+	if (find_is_accepted(find) || find_is_accepted(other) || other->harm > find->harm ||
+	    !share_group(find, other) ||
 	    plan_count_faults(&other->plan, INT64_MAX) >= plan_count_faults(&find->plan, INT64_MAX))
 		return false;
 	EXCHANGE(text);

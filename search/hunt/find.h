@@ -100,7 +100,8 @@ const struct cause *find_proved_cause(const struct find *find);
 bool find_same_remedy(const struct find *a, const struct find *b);
 /* For two finds with one symptom: whether the later one has another cause. */
 bool find_differs(const struct find *earlier, const struct find *later);
-/* If `other` needs fewer faults and does no more harm, exchanges the runs that the two describe. Returns whether it did. */
+/* If `other` needs fewer faults and does no more harm, exchanges the runs that the two describe. Returns whether it
+ * did. */
 bool find_take_if_simpler(struct find *find, struct find *other);
 /* Moves the runs, symptoms and avoidance of `other` to `into`, and frees it. */
 void find_absorb(struct find *into, struct find *other);

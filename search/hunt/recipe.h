@@ -39,9 +39,9 @@ struct recipe {
 	json_t *remedy_lists; /* what remedy_apply() has returned; may be NULL */
 	const struct strategy *chosen_by; /* NULL: the first run, or one from the corpus */
 	struct budget_ticket ticket;
-	void *state[STRATEGIES_MAX];      /* of each strategy, by its index; strategy.release() frees it */
-	int64_t shared_ns;                /* until then it repeats a run that others may extend too; 0: no */
-	int64_t first_fault_ns;           /* an estimate, for the faults that the hunt has added; 0: none */
+	void *state[STRATEGIES_MAX]; /* of each strategy, by its index; strategy.release() frees it */
+	int64_t shared_ns;           /* until then it repeats a run that others may extend too; 0: no */
+	int64_t first_fault_ns;      /* an estimate, for the faults that the hunt has added; 0: none */
 	struct recipe_start start;
 	const struct plan *applied; /* for strategy.learn(): the faults of its run, with their outcomes */
 	struct fault_config faults; /* a view of the plan, by recipe_configure() */

@@ -19,8 +19,9 @@
 enum { SEED_LIMIT = 1000000000, BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5 };
 
 /* The order matters: jit_strategy and stall_strategy add to the switches that thread_strategy has set. */
-static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy,  &jit_strategy, &cost_strategy,
-						    &stall_strategy, &message_strategy, &tick_strategy, &storage_strategy};
+static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy, &jit_strategy,
+						    &cost_strategy,  &stall_strategy,  &message_strategy,
+						    &tick_strategy,  &storage_strategy};
 _Static_assert(ARRAY_LEN(strategies) <= STRATEGIES_MAX, "recipe.state is too short");
 
 static const char failure_record[] = "failure";

@@ -1,6 +1,7 @@
 /*
  * A strategy searches for one family of bugs. search/hunt/search.c has the table of strategies, and budget.h shares the
- * runs among them. A strategy must be a function of the search's random stream and of the results, never of the host's time.
+ * runs among them. A strategy must be a function of the search's random stream and of the results, never of the host's
+ * time.
  */
 #ifndef HUNT_STRATEGY_H
 #define HUNT_STRATEGY_H

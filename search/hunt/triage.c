@@ -27,7 +27,7 @@ struct exam {
 	struct trial *t;
 	bool may_shrink;
 	bool seeks_simpler; /* than a find that it fits */
-	bool dir_in_use; /* a find has the run's directory, so it must stay as it is */
+	bool dir_in_use;    /* a find has the run's directory, so it must stay as it is */
 };
 
 /* ---- runs ---- */
@@ -41,7 +41,8 @@ static bool fails_with_same_losses(const struct exam *x, size_t group, bool on_e
 	struct run_result res;
 	bool fails;
 
-	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .disks = &x->t->res.disks, .on_ext4 = on_ext4}, &res);
+	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .disks = &x->t->res.disks, .on_ext4 = on_ext4},
+		     &res);
 	fails = outcome_of(&res) == OUTCOME_FAILED && (on_ext4 || groups_belongs(&x->tr->finds.groups.v[group], &res));
 	run_result_clear(&res);
 	return fails;
@@ -57,7 +58,8 @@ static bool remedy_helps(const struct exam *x, const struct find *find, size_t g
 	bool helps;
 
 	status_line_show(-1, "trying a known remedy on run %" PRIu64, x->t->run);
-	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .disks = disks}, &res);
+	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .disks = disks},
+		     &res);
 	helps = outcome_of(&res) == OUTCOME_PASSED ||
 		(find_has_group(find, group) && outcome_of(&res) == OUTCOME_FAILED &&
 		 !groups_belongs(&x->tr->finds.groups.v[group], &res));
@@ -152,7 +154,8 @@ static struct find *hiding_find(const struct triage *tr, struct trial *t, size_t
  */
 static struct find *longer_find(const struct triage *tr, struct trial *t, size_t group)
 {
-	const size_t faults = plan_count_faults(trial_applied(t), t->res.violation.at_ns ? t->res.violation.at_ns : INT64_MAX);
+	const size_t faults =
+		plan_count_faults(trial_applied(t), t->res.violation.at_ns ? t->res.violation.at_ns : INT64_MAX);
 
 	for (size_t i = 0; i < tr->finds.n && is_shrinkable(tr, t) && triage_has_time(tr); i++) {
 		struct find *find = tr->finds.v[i];
@@ -308,8 +311,8 @@ static bool has_cause_of(const struct exam *x, const struct find *find, size_t g
 	/* One rule can remove several bugs, and readers skip a find that needs posix. */
 	if (causes_need_posix(&find->causes) && fails_with_same_losses(x, group, true))
 		return false;
-	return triage_passes(x->tr,
-		      (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .all_lost = true});
+	return triage_passes(
+		x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .all_lost = true});
 }
 
 /* A few runs for each remedy are cheaper than shrinking. Those of the finds with the same symptom go first. */
@@ -484,7 +487,8 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 	x->seeks_simpler = find != NULL;
 	if (find)
 		find->simpler_tries++;
-	find = find || has_milder_cause(x, group) ? find_by_shrinking(x, group, position) : obvious_find(x->tr, x->t, group);
+	find = find || has_milder_cause(x, group) ? find_by_shrinking(x, group, position)
+						  : obvious_find(x->tr, x->t, group);
 	if (!find)
 		find = find_by_needs(x, group);
 	if (!find)

@@ -308,7 +308,9 @@ void order_describe(const struct shrinker *s, struct buf *out)
 		if (s->best.preempt != PREEMPT_OFF && order->plainer_tried)
 			buf_adds(out, "  also needs the random preemptions of -preempt\n");
 	} else if (is_fragile(s) && (order->other.found || !is_plain(&s->best))) {
-		buf_adds(out, "  sensitive to timing: a fault or a lost write may matter only because it moves later events\n");
+		buf_adds(
+			out,
+			"  sensitive to timing: a fault or a lost write may matter only because it moves later events\n");
 	} else if (!is_plain(&s->best)) {
 		if (order->plainer_tried)
 			buf_addf(out, "  depends on thread order: does not fail with %s\n", plainer);

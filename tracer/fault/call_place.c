@@ -97,8 +97,8 @@ void call_place_note(struct call_history *h, struct call *c, struct call_place *
 			continue;
 		if (sort->peer == out->peer && !strcmp(sort->pattern, out->pattern))
 			own = sort;
-		if (sort == own ||
-		    fault_subjects_fit(sort->subjects.data, sort->subjects.len, *out->pattern ? out->pattern : NULL, out->peer))
+		if (sort == own || fault_subjects_fit(sort->subjects.data, sort->subjects.len,
+						      *out->pattern ? out->pattern : NULL, out->peer))
 			last_ns = MAX(last_ns, sort->last_ns);
 	}
 	out->since_ns = MIN(halfway(last_ns, now_ns), now_ns);

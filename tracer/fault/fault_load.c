@@ -1,10 +1,12 @@
-/* The plan entry `longer-load`. A longer fault phase spreads the cost of set-up and of the final check over more faults. */
+/* The plan entry `longer-load`. A longer fault phase spreads the cost of set-up and of the final check over more
+ * faults. */
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 
 bool fault_longer_load_start(struct faults *fs, struct fault *f)
 {
 	fs->longer_load_ns = vclock_add(fs->longer_load_ns, fault_spec_number(&f->spec, "by"));
+	fault_did(f, EFFECT_LOADS_LENGTHENED, 1);
 	return true;
 }
 

@@ -39,6 +39,7 @@ const char *fault_effect_name(enum fault_effect e)
 		[EFFECT_SIGNALS_UNHANDLED] = "signals_unhandled",
 		[EFFECT_SIGKILLS] = "sigkills",
 		[EFFECT_FAULTS_CHOSEN] = "faults_chosen",
+		[EFFECT_LOADS_LENGTHENED] = "loads_lengthened",
 	};
 
 	return names[e];

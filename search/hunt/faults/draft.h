@@ -24,21 +24,21 @@ struct draft {
 	struct rng *rng;
 	struct recipe *trial;
 	enum part part;
-	bool untried;         /* no run of the hunt has had this sort of outage */
-	bool few_restarts;    /* each costs a node's start-up, and the hunt has only begun */
-	int restarts_left;    /* at 0, no further kind is chosen that restarts a node */
-	bool aims_at_startup; /* its series of restarts is to be one of the first start */
-	bool affords_startup; /* a mild run need not share one */
+	bool untried;            /* no run of the hunt has had this sort of outage */
+	bool few_restarts;       /* each costs a node's start-up, and the hunt has only begun */
+	int restarts_left;       /* at 0, no further kind is chosen that restarts a node */
+	bool aims_at_startup;    /* its series of restarts is to be one of the first start */
+	bool affords_startup;    /* a mild run need not share one */
 	bool has_generated_load; /* simrun workload makes the operations */
-	bool exact;           /* the trial has the profile's seed, so the profile's times hold until its first fault */
-	bool is_branch;       /* it can continue from a snapshot near its first new fault */
-	int64_t from_ns;      /* a late run has no fault before this time; 0: any time */
-	uint64_t odd;         /* nodes with a role of their own; 0: none known */
-	uint64_t kinds;       /* those of this trial */
-	uint64_t barred;      /* kinds that it must not have */
-	int64_t late_ns;      /* how late its timers may be; 0: not at all */
-	int64_t each_ns;      /* the longest duration of the next fault */
-	bool has_long_fault;  /* one for each trial may exceed that */
+	bool exact;          /* the trial has the profile's seed, so the profile's times hold until its first fault */
+	bool is_branch;      /* it can continue from a snapshot near its first new fault */
+	int64_t from_ns;     /* a late run has no fault before this time; 0: any time */
+	uint64_t odd;        /* nodes with a role of their own; 0: none known */
+	uint64_t kinds;      /* those of this trial */
+	uint64_t barred;     /* kinds that it must not have */
+	int64_t late_ns;     /* how late its timers may be; 0: not at all */
+	int64_t each_ns;     /* the longest duration of the next fault */
+	bool has_long_fault; /* one for each trial may exceed that */
 	struct added_fault added[DRAFT_FAULTS_MAX];
 	unsigned nadded;
 };

@@ -72,7 +72,8 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 	}
 	add_phrase(&out->tested, &list, "");
 	if (s->moving_runs)
-		buf_addf(&list, "runs in which an outage followed the messages between nodes: %" PRIu64, s->moving_runs);
+		buf_addf(&list, "runs in which an outage followed the messages between nodes: %" PRIu64,
+			 s->moving_runs);
 	add_phrase(&out->tested, &list, "");
 	if (s->disks)
 		buf_addf(&list, "runs in which a power loss discarded file operations: %" PRIu64, s->lossy_runs);
@@ -93,7 +94,8 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 	}
 	no_links &= !network; /* only a kind that any link would serve shows that there is none */
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		if (!(p->allowed >> kind & 1) || s->tally.kind[kind].effective || (fault_kinds[kind].flags & KIND_NO_FAULT))
+		if (!(p->allowed >> kind & 1) || s->tally.kind[kind].effective ||
+		    (fault_kinds[kind].flags & KIND_NO_FAULT))
 			continue;
 		if (p->weight[kind] > 0)
 			add_item(&missed, fault_kinds[kind].name);

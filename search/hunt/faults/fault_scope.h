@@ -8,10 +8,10 @@
 
 struct fault_scope {
 	struct fault_tally tally;
-	uint64_t lossy_runs; /* in which a power loss lost or tore an operation */
+	uint64_t lossy_runs;  /* in which a power loss lost or tore an operation */
 	uint64_t moving_runs; /* in which a moving outage had an effect */
-	unsigned disks;      /* a bit for each file system that had a power loss */
-	bool *given;         /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
+	unsigned disks;       /* a bit for each file system that had a power loss */
+	bool *given;          /* whether each fault of -fault or -plan has had an effect; NULL before their first run */
 };
 
 void fault_scope_add(struct fault_scope *s, const struct recipe *t, const struct run_result *res,

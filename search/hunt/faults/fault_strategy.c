@@ -31,15 +31,15 @@ struct fault_search {
 	unsigned slot;
 	bool has_profile;
 	struct profile profile, after_startup;
-	int64_t restart_debt;       /* the syscalls of restarts, less the others that runs have executed */
-	int64_t disk_debt;          /* the syscalls of runs with disk faults, less those of other runs */
-	bool limits_disks;          /* to half of the cost, because there are messages to test too */
-	int64_t late_ns;            /* as in struct draft */
-	enum harm most_harm;        /* of the kinds that have a target */
-	unsigned opened;            /* steps of opening[] that are done */
-	uint64_t odd;               /* in the profile's run */
-	uint64_t calls;             /* of that run */
-	double calls_per_ns;        /* of that run, after its start-up */
+	int64_t restart_debt; /* the syscalls of restarts, less the others that runs have executed */
+	int64_t disk_debt;    /* the syscalls of runs with disk faults, less those of other runs */
+	bool limits_disks;    /* to half of the cost, because there are messages to test too */
+	int64_t late_ns;      /* as in struct draft */
+	enum harm most_harm;  /* of the kinds that have a target */
+	unsigned opened;      /* steps of opening[] that are done */
+	uint64_t odd;         /* in the profile's run */
+	uint64_t calls;       /* of that run */
+	double calls_per_ns;  /* of that run, after its start-up */
 	bool has_mild, has_peers, has_generated_load;
 	uint64_t runs;
 	struct arms arms;
@@ -189,7 +189,8 @@ static void choose_beginning(struct fault_search *fs, struct draft *d)
 {
 	static const struct {
 		unsigned cheap, expensive;
-	} exact_percent[] = {[PART_EPISODES] = {40, 50}, [PART_OUTAGE] = {70, 90}, [PART_MILD] = {20, 30}, [PART_PEERS] = {0, 0}};
+	} exact_percent[] = {
+		[PART_EPISODES] = {40, 50}, [PART_OUTAGE] = {70, 90}, [PART_MILD] = {20, 30}, [PART_PEERS] = {0, 0}};
 	const struct observed_summary *run = &d->profile->seen.run;
 	const int64_t length_ns = run->last_ns - run->first_ns;
 	const bool has_ladder = calls_until(fs, run->last_ns) >= LATE_RUN_CALLS;

@@ -94,7 +94,8 @@ static void add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
 	fault_spec_put_text(&spec, "outage", fault_kinds[kind].name);
 	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(most_sends, (int64_t)SENDS_MAX)));
 	fault_spec_put(&spec, "longest", MAX(length_of(d, kind, longest_ns), NS_PER_MS));
-	if (profile_takes_any_setting(d->profile, d->options, reset) && !(d->barred >> reset & 1) && percent_chance(d->rng, 50))
+	if (profile_takes_any_setting(d->profile, d->options, reset) && !(d->barred >> reset & 1) &&
+	    percent_chance(d->rng, 50))
 		fault_spec_put_text(&spec, "resets", "half");
 	add_entry(d, &spec);
 }
@@ -105,7 +106,8 @@ static void add_restarts(struct draft *d)
 	const uint64_t usable = (uint64_t)profile_takes_any_setting(d->profile, d->options, crash) << crash |
 				(uint64_t)profile_takes_any_setting(d->profile, d->options, power) << power;
 	/* A crash is the milder cause, and a replica hides most of what one power loss takes. */
-	const int kind = draft_choose_kind(d, (usable >> crash & 1) && percent_chance(d->rng, 60) ? 1ull << crash : usable);
+	const int kind =
+		draft_choose_kind(d, (usable >> crash & 1) && percent_chance(d->rng, 60) ? 1ull << crash : usable);
 	struct fault_spec spec;
 	int64_t changes;
 

@@ -14,12 +14,12 @@
 #include <string.h>
 
 enum {
-	STATES_MAX = 32,     /* of one point */
-	FIRST_TRIES = 4,     /* of each class, before any recovery is interrupted */
-	WHOLE_PERCENT = 12,  /* of the runs go on to the end, because only a later read shows some losses */
-	RUNG_CALLS = 400,    /* the least distance between the snapshots of a cheap run */
+	STATES_MAX = 32,    /* of one point */
+	FIRST_TRIES = 4,    /* of each class, before any recovery is interrupted */
+	WHOLE_PERCENT = 12, /* of the runs go on to the end, because only a later read shows some losses */
+	RUNG_CALLS = 400,   /* the least distance between the snapshots of a cheap run */
 	RUNGS = 24,
-	FAILED_TRIES = 32,   /* for which a class waits after a run that has failed or missed its point */
+	FAILED_TRIES = 32, /* for which a class waits after a run that has failed or missed its point */
 	SEED_LIMIT = 1000000000,
 };
 static const int64_t downtime_ns = 10 * NS_PER_MS;

@@ -226,7 +226,8 @@ static void test_moving_outage_has_only_allowed_kinds(void **state)
 
 	for (unsigned i = 0; i < DRAFTS; i++) {
 		struct recipe t;
-		struct draft d = {.profile = &x->profile, .options = &x->o.faults, .arms = &x->arms, .waste = &x->waste};
+		struct draft d = {
+			.profile = &x->profile, .options = &x->o.faults, .arms = &x->arms, .waste = &x->waste};
 
 		recipe_init(&t, &x->o.cfg, 1);
 		d.rng = &x->rng;

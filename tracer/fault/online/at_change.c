@@ -67,7 +67,8 @@ static void on_call(struct online *o, struct call *c, const struct call_place *p
 	const bool changes = callset_has(&a->files, c->nr) && *place->pattern && call_changes_files(c);
 	const bool syncs = strstr(c->row->name, "sync");
 
-	if (n->index >= NODES_MAX || node_is_dependency(n) || !online_may_hit(o, n, spec.kind) || !(changes || place->peer))
+	if (n->index >= NODES_MAX || node_is_dependency(n) || !online_may_hit(o, n, spec.kind) ||
+	    !(changes || place->peer))
 		return;
 	if (!node->again || --node->again) {
 		if (!changes || syncs || !is_chosen(a, node, c, place->pattern))

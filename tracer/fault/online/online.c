@@ -53,7 +53,8 @@ static bool exceeds_max_down(const struct faults *fs, struct node *n, const stru
 {
 	const struct fault pause = {.spec = fault_spec_of("pause"), .node = n};
 
-	return fs->cfg->plan.max_down && (k->flags & KIND_DOWN) && fault_count_down(fs, &pause) > fs->cfg->plan.max_down;
+	return fs->cfg->plan.max_down && (k->flags & KIND_DOWN) &&
+	       fault_count_down(fs, &pause) > fs->cfg->plan.max_down;
 }
 
 struct fault *online_add(struct online *o, struct fault_spec *spec, struct call *c, const struct call_place *place)

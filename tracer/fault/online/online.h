@@ -3,8 +3,8 @@
  * node leads, or when it installs a snapshot, but the run can follow what the nodes do.
  *
  * A generator adds an ordinary entry whose trigger is the present syscall, and the engine fires it like any other. So
- * the applied plan, which omits the generator, repeats the run. Stored runs also repeat the generator itself: a change of
- * its choices needs a new setting.
+ * the applied plan, which omits the generator, repeats the run. Stored runs also repeat the generator itself: a change
+ * of its choices needs a new setting.
  */
 #ifndef TRACER_FAULT_ONLINE_ONLINE_H
 #define TRACER_FAULT_ONLINE_ONLINE_H
