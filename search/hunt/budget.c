@@ -11,7 +11,7 @@ static const double shares[][PARTS] = {
 	/*             episodes series outage mild peers extension storage messages threads */
 	[APPLICATION] = {45,     22,    8,     60,  15,   22,       20,     90,      10},
 	[STORE]       = {22,     14,    5,     6,   20,   12,       80,     35,      8},
-	[CLUSTER]     = {14,     5,     12,    5,   100,  8,        10,     10,      6},
+	[CLUSTER]     = {14,     5,     18,    5,   100,  8,        10,     10,      6},
 };
 /* clang-format on */
 

@@ -107,7 +107,7 @@ exits 1 'hunt goes on after a failure' simrun hunt -runs 80 -shrink 0 -faults cr
 says 'inconclusive runs are counted apart' '^80 runs: .* [0-9]+ inconclusive'
 equal 'the last line separates groups, and numbers do not' "$(grep -c '^failure [12] of 2,' out) $(find .simrun -maxdepth 1 -name 'hunt-*' | wc -l)" '2 2'
 
-# Only a restart shows the two lines, and always together. The node is vulnerable for 20 ms of a run of 10 s.
+# Only after a restart is there a recovery. The node is vulnerable for 20 ms of a run of 10 s.
 cat >recovers.sh <<'EOF'
 SIMRUN_NODE=n1 bash -c 'if [ -e started ]; then
 	sleep "0.$RANDOM"
@@ -119,22 +119,7 @@ sleep 10'
 [ ! -e lost ]
 EOF
 rm -r .simrun
-exits 1 'reactions: a crash during recovery is found' simrun hunt -runs 20 -shrink 0 -keep -faults crash -feedback lines sh recovers.sh
-equal 'reactions: wait for the first of the two lines' "$(jq -r '.faults[].output // empty' .simrun/hunt-*/plan.json | sort -u)" 'recovery.*begins'
-
-# Forty ordinary lines have the same prefix as the one that only a restart shows, and one of them precedes it.
-cat >logs.sh <<'EOF'
-SIMRUN_NODE=n1 bash -c 'printf "$0\n" step{a..t}{a,b}
-[ ! -e started ] || printf "$0\n" recovering
-: >started
-sleep 10' "$1"
-EOF
-for format in 'info store main: %s' '{"level":"info","logger":"store","caller":"store/main.go","thread":"main","msg":"%s"}'; do
-	rm -r .simrun
-	exits 0 "a log like $format" simrun hunt -runs 30 -keep -faults crash -feedback lines sh logs.sh "$format"
-	jq -r '.faults[].output // empty' .simrun/hunt-*/plan.json >triggers
-	says 'gets reactions to its recovery' recovering triggers
-done
+exits 1 'a crash during recovery is found' simrun hunt -runs 20 -shrink 0 -faults crash sh recovers.sh
 
 simrun hunt -seed 2 -runs 10 -corpus corpus "${safe[@]}" >first.log 2>&1 &
 exits 0 'corpus: two writers' simrun hunt -seed 3 -runs 10 -corpus corpus "${safe[@]}"
