@@ -15,6 +15,8 @@ static const double shares[][PARTS] = {
 };
 /* clang-format on */
 
+/* An installed server without a checked history may be there only to serve the program under test. */
+static const double stock_storage_share = 35;
 /* The start and end of any run cost about as much as this many syscalls. */
 static const double start_calls = 600;
 /* One run that hangs until the time limit must not end its part. */
@@ -39,7 +41,7 @@ void budget_divide(struct budget *b, const struct system_traits *traits)
 	if (!traits->is_store)
 		b->share[PART_MILD] = shares[APPLICATION][PART_MILD];
 	if (!traits->has_own_files)
-		b->share[PART_STORAGE] = fmin(b->share[PART_STORAGE], shares[CLUSTER][PART_STORAGE]);
+		b->share[PART_STORAGE] = fmin(b->share[PART_STORAGE], stock_storage_share);
 	for (enum part part = 0; part < PARTS; part++)
 		others += part == PART_MESSAGES ? 0 : b->share[part];
 	if (traits->has_dependency)

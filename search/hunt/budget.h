@@ -26,7 +26,7 @@ enum part {
 struct system_traits {
 	bool is_store;       /* a target syncs files, or a history is checked */
 	bool is_cluster;     /* replicas exchange messages */
-	bool has_own_files;  /* false if an application is under test, and only its installed servers have files */
+	bool has_own_files;  /* a history is checked, or a program that is not installed changes files */
 	bool has_dependency; /* so a client library is under test */
 	uint64_t calls;      /* that a run without faults executes */
 };

@@ -364,7 +364,7 @@ static void take_traits(struct fault_search *fs, const struct run_result *res)
 {
 	const struct profile *p = &fs->profile;
 	struct system_traits *traits = &fs->h->traits;
-	uint64_t targets = 0, own = 0, own_files = 0;
+	uint64_t targets = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		const enum harm harm = harm_of_kind(&fault_kinds[kind]);
@@ -379,7 +379,7 @@ static void take_traits(struct fault_search *fs, const struct run_result *res)
 	fs->has_peers = draft_has_peers(p, &fs->h->options->faults);
 	fs->has_generated_load = res->workload.clients;
 	fs->late_ns = allows_late_timers(fs) ? fs->h->max_stall_ns : 0;
-	*traits = (struct system_traits){.is_store = res->ops.ok, .calls = res->calls};
+	*traits = (struct system_traits){.is_store = res->ops.ok, .has_own_files = res->ops.ok, .calls = res->calls};
 	traits->calls -= fs->h->has_long_startup ? p->seen.run.startup.calls : 0;
 	traits->is_cluster = profile_has_replicas(p, targets);
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++) {
@@ -387,10 +387,8 @@ static void take_traits(struct fault_search *fs, const struct run_result *res)
 
 		traits->has_dependency |= n->is_dependency;
 		traits->is_store |= n->syncs && (targets >> i & 1);
-		own |= (uint64_t)!n->is_stock << i;
-		own_files |= (uint64_t)(!n->is_stock && n->changes_files) << i;
+		traits->has_own_files |= n->changes_files && !n->is_stock && (targets >> i & 1);
 	}
-	traits->has_own_files = res->ops.ok || (targets & own_files) || !(targets & own);
 }
 
 static void take_profile(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
@@ -478,10 +476,10 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 	observed_view(&res->observed, &run);
 	if (passed)
 		novelty_find(&fs->novelty, &fs->profile, &run, t->shared_ns, &discoveries);
-	if (d) {
+	if (d)
 		credit(fs, d, t->applied, passed);
+	if (d || (t->ticket.part == PART_STORAGE && !fs->h->traits.has_own_files))
 		add_debts(fs, t, res);
-	}
 	if (discoveries.n && !first && fs->h->has_targets) {
 		json_decref(fs->unsaved);
 		fs->unsaved = pool_keep(&fs->pool, &fs->profile, t, t->applied, &run, &discoveries, &fs->pool_rng);
