@@ -19,6 +19,7 @@ static const double shares[][PARTS] = {
 static const double stock_storage_share = 35;
 /* The start and end of any run cost about as much as this many syscalls. */
 static const double start_calls = 600;
+static const double head_start = 0.3; /* in runs */
 /* One run that hangs until the time limit must not end its part. */
 static const double cost_max = 8;
 /*
@@ -45,7 +46,10 @@ void budget_divide(struct budget *b, const struct system_traits *traits)
 	for (enum part part = 0; part < PARTS; part++)
 		others += part == PART_MESSAGES ? 0 : b->share[part];
 	if (traits->has_dependency)
-		b->share[PART_MESSAGES] = 1.6 * others;
+		b->share[PART_MESSAGES] = 2 * others;
+	/* Every part gets a run early, but not before the large ones have had a few. */
+	for (enum part part = 0; part < PARTS; part++)
+		b->spent[part] = head_start / b->share[part];
 }
 
 static double present_share(const struct budget *b, enum part part)
@@ -62,9 +66,8 @@ struct budget_ticket budget_take(struct budget *b, const double appetite[PARTS])
 
 	for (enum part part = 0; part < PARTS; part++) {
 		const double share = present_share(b, part) * appetite[part];
-		const double ahead = b->spent[part] - b->spent[best.part];
 
-		if (share > 0 && (best.share == 0 || ahead < 0 || (ahead == 0 && share > best.share)))
+		if (share > 0 && (best.share == 0 || b->spent[part] < b->spent[best.part]))
 			best = (struct budget_ticket){part, share};
 	}
 	ENSURE(best.share > 0);
