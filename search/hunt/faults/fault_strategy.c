@@ -251,7 +251,10 @@ static void open_further(struct fault_search *fs, unsigned step)
 /* Usually that for which the run is charged. */
 static enum part choose_part(struct fault_search *fs, struct draft *d)
 {
-	if (fs->limits_disks && fs->disk_debt > 0)
+	const struct system_traits *traits = &fs->h->traits;
+	const bool tests_store = d->trial->ticket.part == PART_SERIES && traits->is_store && traits->has_own_files;
+
+	if (fs->limits_disks && fs->disk_debt > 0 && !tests_store)
 		draft_spare_disks(d);
 	if (d->aims_at_startup)
 		return PART_SERIES;
@@ -478,7 +481,7 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 		novelty_find(&fs->novelty, &fs->profile, &run, t->shared_ns, &discoveries);
 	if (d)
 		credit(fs, d, t->applied, passed);
-	if (d || (t->ticket.part == PART_STORAGE && !fs->h->traits.has_own_files))
+	if (d || t->ticket.part == PART_STORAGE)
 		add_debts(fs, t, res);
 	if (discoveries.n && !first && fs->h->has_targets) {
 		json_decref(fs->unsaved);

@@ -151,7 +151,7 @@ exits 0 'on a terminal' env TERM=xterm script -qec "simrun hunt -for 2s ${safe[*
 says 'a line shows the progress' ' left  (profiling a run without faults|[0-9]+ runs  0 finds  last new behaviour [0-9]+ s ago)'
 
 answers 0 'a list of former signals keeps the feedback' '^[1-9][0-9]+ behaviours seen' \
-	simrun hunt -v -runs 1 -feedback syscalls,code,threads sh logs.sh 'at %s'
+	simrun hunt -v -runs 1 -feedback syscalls,code,threads bash -c 'printf "at %s\n" step{a..t}{a,b}'
 
 for bad in '-runs 0' '-seeds 1-5' '-feedback lines,nothing' '-explore crashes' '-R' '-copy-out x'; do
 	# shellcheck disable=SC2086 # an option and its value
