@@ -90,6 +90,7 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else {
+		res->ended_early = cfg->ends_after_recovery && res->stopped;
 		if (res->used_site)
 			warn_of_site(en);
 		return false;

@@ -343,6 +343,7 @@ bool result_verdict_from_json(const json_t *j, struct run_result *r)
 			continue;
 		r->cls = cls;
 		r->inconclusive = cls == CLASS_PASS && json_is_true(json_object_get(j, "inconclusive"));
+		r->ended_early = cls == CLASS_PASS && json_is_true(json_object_get(j, "ended_early"));
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%s", no_evidence ? no_evidence : "");
 		return true;
 	}

@@ -231,6 +231,7 @@ struct run_result {
 	struct buf observed;     /* see observed.h; owned */
 	enum setup_state setup;
 	bool stopped;            /* at until_ns or until_event, or by ends_after_recovery, before its end */
+	bool ended_early;        /* by the last of those; the engine sets it */
 	bool exec_ran;           /* the command of -exec was started; then: */
 	int exec_status;         /* its exit status, as a shell gives it */
 	bool horizon;            /* it ended because its duration was over */

@@ -53,7 +53,8 @@ def median_seconds(cell: list[Result]) -> str:
 def within_a_minute(cell: list[Result]) -> str:
     """A search that was stopped earlier without a find is left out, because it might still have made one."""
     decided = [r for r in cell if r.found or r.seconds >= MINUTE]
-    return f"{sum(r.found for r in decided if r.seconds <= MINUTE)}/{len(decided)}"
+    left_out = f"+{len(cell) - len(decided)}" if len(decided) < len(cell) else ""
+    return f"{sum(r.found for r in decided if r.seconds <= MINUTE)}/{len(decided)}{left_out}"
 
 
 def columns(cell: list[Result]) -> str:

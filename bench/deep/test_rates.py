@@ -49,7 +49,7 @@ def main() -> int:
             ("a larger budget continues", "a", mixed, "--budget 120", [3], "2/3 120 1.00 0.12-3.61 40.0 2/3"),
             ("a miss is repeated", "a", mixed, "--attempts 3 --cpu-cap 99", [2], "3/3 150 1.20 0.25-3.51 40.0 2/3"),
             ("ten finds end a cell", "b", easy, "--budget 99", [*range(1, 11)], "10/10 60 10.00 4.80-18.39 6.0 10/10"),
-            ("a small budget caps a search", "c", hard, "--budget 30", [1], "0/1 30 <7.38 0.00-7.38 >30.0 0/0"),
+            ("a small budget caps a search", "c", hard, "--budget 30", [1], "0/1 30 <7.38 0.00-7.38 >30.0 0/0+1"),
             ("the default is one search", "d", hard, "", [1], "0/1 60 <3.69 0.00-3.69 >60.0 0/1"),
         ]:
             tests.append((name, measure(Path(directory, file), outcomes, options), (seeds, line)))

@@ -134,7 +134,7 @@ void tally_add(struct tally *t, const struct trial *trial)
 	ENSURE(!trial->known || status == STATUS_FAIL);
 	t->done++;
 	t->count[outcome]++;
-	if (res->stopped && trial->cfg.ends_after_recovery) { /* its end was not checked, so it is no evidence */
+	if (res->ended_early) { /* its end was not checked, so it is no evidence */
 		t->ended_early++;
 		return;
 	}

@@ -14,6 +14,7 @@
 enum {
 	BATCH = 4,                 /* states of one point in a row: all but the first continue from its snapshot */
 	RECOVERY_POINTS_MAX = 256, /* untried ones of a class; every run of a first state offers more */
+	ALL_LOST = 1,              /* the numbered state in which everything is lost */
 	ALL_KEPT = 2,              /* the numbered state in which nothing is lost */
 };
 
@@ -21,7 +22,7 @@ struct crash_class {
 	struct listed_point **points; /* those with states left */
 	size_t n;
 	unsigned tries;
-	bool was_reached;
+	bool was_reached, has_lost_all;
 };
 
 /* ---- the states of a point ---- */
@@ -78,6 +79,8 @@ static struct crash_state take(struct crash_states *cs, struct listed_point *p, 
 		list_states(cs, p, p->untried);
 	}
 	taken.state = p->untried[skip];
+	taken.is_leading = !taken.nth || (taken.state == ALL_LOST && !p->cls->has_lost_all);
+	p->cls->has_lost_all |= taken.state == ALL_LOST;
 	memmove(p->untried + skip, p->untried + skip + 1, (--p->left - skip) * sizeof *p->untried);
 	if (!p->left)
 		retire(p);

@@ -32,7 +32,8 @@ enum { STATE_CRASH = 0, STATE_LOSES = -1 /* minus an enum disk_action: only thos
 struct crash_state {
 	struct listed_point *point;
 	int state;
-	unsigned nth; /* among the tries of its class, from 0 */
+	unsigned nth;    /* among the tries of its class, from 0 */
+	bool is_leading; /* the first state of its class, or the first in which all is lost */
 };
 
 struct crash_states {

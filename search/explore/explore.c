@@ -43,7 +43,6 @@ struct explorer {
 	size_t nlistings;
 	struct map tried, shown; /* points */
 	uint64_t tried_points;   /* of the first depth */
-	uint64_t recovery_runs;
 	int64_t survey_ms;
 	struct err obstacle; /* why the workload cannot be explored; this is no failure of simrun */
 };
@@ -203,6 +202,11 @@ static bool is_first(struct map *points, const struct listed_point *p)
 	return first;
 }
 
+static bool has_fired_last(const struct plan *applied)
+{
+	return applied->n && plan_fired_at(&applied->v[applied->n - 1]) >= 0;
+}
+
 static void tried(void *ctx, struct trial *t)
 {
 	struct explorer *x = ctx;
@@ -210,8 +214,8 @@ static void tried(void *ctx, struct trial *t)
 	const struct listed_point *p = a->state.point;
 	char *call = call_of(p->at);
 
-	crash_states_count(&x->states, &a->state);
-	x->recovery_runs += p->depth == DEPTH_RECOVERY;
+	if (p->depth == DEPTH_FIRST || has_fired_last(trial_applied(t)))
+		crash_states_count(&x->states, &a->state);
 	x->tried_points += p->depth == DEPTH_FIRST && is_first(&x->tried, p);
 	t->name = a->faults.n > 1 ? xasprintf("%s %s", a->faults.v[0], a->faults.v[1]) : xstrdup(a->faults.v[0]);
 	t->members = members_of(a, call);
@@ -291,6 +295,8 @@ static void print_end(struct explorer *x)
 		reporter_say(r, "and %zu more points of power loss like these; -json FILE lists every state\n",
 			     (size_t)x->shown.len - POINTS_SHOWN);
 	crash_states_describe(&x->states, &covered);
+	if (x->states.level[DEPTH_RECOVERY].tried)
+		buf_addf(&covered, " in %" PRIu64 " further runs", tally->done - first->tried);
 	if (tally_status(tally) == STATUS_PASS)
 		reporter_say(r, "tested: %s\n", covered.data);
 	buf_clear(&covered);
@@ -299,8 +305,6 @@ static void print_end(struct explorer *x)
 		     " states of the disk (%s)",
 		     status_word(tally_status(tally)), x->seed, x->tried_points, first->npoints, first->tried,
 		     first->states, disk_profile_name(x->en.o->cfg.disk));
-	if (x->recovery_runs)
-		reporter_say(r, " and %" PRIu64 " during recovery", x->recovery_runs);
 	reporter_say(r, ": %" PRIu64 " passed, %" PRIu64 " failed", tally->count[OUTCOME_PASSED],
 		     tally->count[OUTCOME_FAILED]);
 	if (other)

@@ -205,7 +205,7 @@ static void result(void *ctx, struct trial *t)
 		if (t->control && t->res.cls == CLASS_PASS)
 			begin_search(h, t);
 	}
-	if (t->res.stopped)
+	if (t->res.ended_early)
 		t->members = json_pack("{s:b}", "ended_early", true);
 	t->behaviours = search_behaviours(h->search);
 	if (t->run == 1)

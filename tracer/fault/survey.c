@@ -21,7 +21,7 @@
 
 enum {
 	SAMPLED_FIRST = 48,   /* points of a class that a sample has all of */
-	RECOVERY_POINTS = 96, /* of one node */
+	RECOVERY_FIRST = 4,   /* the same for a recovery */
 	RECOVERY_REPLIES = 4, /* a node that has answered so many requests counts as recovered */
 	NEWEST_OPS = 64,      /* that decide a class; also the most whose states a sample counts */
 	MAPPED_STATES = 8,    /* assumed for stores, which the disk model sees only at the sync or the power loss */
@@ -38,7 +38,7 @@ struct surveyed_node {
 	size_t *unsynced;     /* offsets of its points since its last sync */
 	size_t nunsynced;
 	uint64_t lines; /* the set of templates between its restart and its first reply */
-	unsigned points, replies;
+	unsigned replies;
 	bool has_request;
 };
 
@@ -119,12 +119,15 @@ static bool is_in_sample(struct sim *s, struct surveyed_node *sn, uint64_t cls)
 {
 	struct survey *y = s->faults->survey;
 	const uint64_t count = (uintptr_t)map_get(&y->counts, cls) + 1;
+	const uint64_t first = s->cfg->survey_scope == SURVEY_RECOVERY ? RECOVERY_FIRST : SAMPLED_FIRST;
 	uint64_t step = 1;
 
-	if (s->cfg->survey_scope != SURVEY_SAMPLE)
-		return s->cfg->survey_scope == SURVEY_ALL || sn->points++ < RECOVERY_POINTS;
+	if (s->cfg->survey_scope == SURVEY_ALL)
+		return true;
+	if (sn->replies > RECOVERY_REPLIES)
+		return false;
 	map_put(&y->counts, cls, (void *)(uintptr_t)count);
-	while (count > step * SAMPLED_FIRST)
+	while (count > step * first)
 		step *= 2;
 	if (count % step)
 		((struct crash_point *)(s->res->survey.data + (uintptr_t)map_get(&y->offsets, cls) - 1))->has_more = true;
@@ -226,7 +229,7 @@ void survey_call(struct call *c, bool stores)
 	struct surveyed_node *sn = surveyed(s, n);
 	const uint64_t state = s->disks->disk.changes[n->index % DISK_CHANGES];
 	char path[PATH_MAX];
-	bool syncs;
+	bool syncs, is_ambiguous;
 
 	/* Whether the filter stops such a syscall depends on the plans of the run's family. */
 	if (!sn || (s->cfg->survey_scope != SURVEY_ALL && (c->row->cls == CLS_NATIVE || c->row->argf)))
@@ -236,11 +239,13 @@ void survey_call(struct call *c, bool stores)
 	sn->calls++;
 	sn->disk_calls += sn->last_of_disk;
 	sn->stores = stores;
+	/* The requests of one io_submit have the same time, so since= can select only the first. */
+	is_ambiguous = c->aio && s->cfg->survey_scope != SURVEY_ALL && sn->last.at_ns == sim_elapsed_ns(s);
 	begin_point(c, sn);
 	if (state != sn->state)
 		sn->told = sn->told_listed = false;
 	sn->state = state;
-	if (is_point(s, n, sn, syncs)) {
+	if (!is_ambiguous && is_point(s, n, sn, syncs)) {
 		disk_expire(&s->disks->disk, s->kern.clock.now_ns); /* as a loss of power will */
 		sn->listed = sn->state = s->disks->disk.changes[n->index % DISK_CHANGES];
 		sn->told_listed = sn->told;

@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 enum {
 	SENDS_MIN = 8,
@@ -56,6 +57,13 @@ static int64_t length_of(const struct draft *d, unsigned kind, int64_t usual_ns)
 	return MIN(fault_spec_duration(&spec), 3600 * NS_PER_S);
 }
 
+static bool has_own_length(const struct fault_config *options, unsigned kind)
+{
+	const char *name = fault_kind_duration(&fault_kinds[kind]);
+
+	return options->kind[kind].param[fault_param_index(&fault_kinds[kind], name, strlen(name))].set;
+}
+
 static void add_entry(struct draft *d, struct fault_spec *spec)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
@@ -95,7 +103,7 @@ static void add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
 	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(most_sends, (int64_t)SENDS_MAX)));
 	fault_spec_put(&spec, "longest", MAX(length_of(d, kind, longest_ns), NS_PER_MS));
 	if (profile_takes_any_setting(d->profile, d->options, reset) && !(d->barred >> reset & 1) &&
-	    percent_chance(d->rng, 50))
+	    !has_own_length(d->options, reset) && percent_chance(d->rng, 50))
 		fault_spec_put_text(&spec, "resets", "half");
 	add_entry(d, &spec);
 }

@@ -107,9 +107,9 @@ static void add_state(struct storage_search *ss, struct attempt *a, struct recip
 	plan_name(&t->plan, &spec, prefix);
 	memcpy(a->id, spec.id, sizeof a->id);
 	plan_insert(&t->plan, t->plan.n, &spec);
-	/* The first state of a class, and its first loss of everything, are always checked to the end. */
-	a->may_end_early = a->state.nth && !(a->state.nth < FIRST_TRIES && a->state.state == 1) &&
-			   !percent_chance(&ss->states.rng, WHOLE_PERCENT);
+	/* A replay goes to the end, so a run that is kept must do so too. */
+	a->may_end_early =
+		!a->state.is_leading && !ss->h->options->keep && !percent_chance(&ss->states.rng, WHOLE_PERCENT);
 }
 
 static void choose(void *self, struct recipe *t)
@@ -225,7 +225,7 @@ static void learn_state(struct storage_search *ss, const struct recipe *t, const
 	ss->spent[depth] += cost(ss, t, res) + RUNG_CALLS;
 	if (was_reached && outcome_of(res) != OUTCOME_ERROR) {
 		crash_states_count(&ss->states, &a->state);
-		ss->ended_early += res->stopped;
+		ss->ended_early += res->ended_early;
 	}
 	if (!was_reached || outcome_of(res) != OUTCOME_PASSED)
 		crash_state_postpone_class(&a->state, FAILED_TRIES);

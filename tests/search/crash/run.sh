@@ -6,7 +6,7 @@ set -u
 requires jq
 ${CC:-gcc} -O1 -o store "$top/tests/search/crash/store.c" || exit 1
 head -c 65536 /dev/zero >data
-for bug in none growth repair; do
+for bug in none growth repair late; do
 	echo '{"nodes": [{"name": "db", "cmd": ["./store", "'$bug'"]}], "workload": {"name": "wait", "cmd": ["sleep", "4"]}}' >$bug.json
 done
 
@@ -17,6 +17,7 @@ for seed in 1 2 3; do
 done
 exits 1 'a hunt interrupts a recovery' simrun hunt -c repair.json -runs 150 -until-fail -j 1
 says 'and needs two faults for it' '^  needs 2 faults:$'
+answers 1 'and reaches the end of a long one' 'SIGABRT|header is gone' simrun hunt -c late.json -runs 300 -until-fail -j 1 -shrink 0
 succeeds 'the correct store passes' simrun hunt -c none.json -runs 80 -j 1
 says 'and the hunt says what it covered' \
 	'^  all [0-9]+ classes of crash state, and [1-9][0-9]* of (more than )?[0-9]+ states; in recovery, (all|[1-9][0-9]* of) [0-9]+ classes$'
@@ -30,7 +31,7 @@ answers 1 '-explore interrupts a recovery' '^FAIL db loses power again during it
 again=$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)
 answers 1 'and its command has both faults' 'the header is gone' sh -c "$again"
 succeeds '-explore passes the correct store' simrun -c none.json "${explore[@]}" -j 1 -json one.json
-says 'and says what it covered' '^tested: all [0-9]+ classes of crash state, and ([0-9]+) of (more than )?\1 states; in recovery, all [0-9]+ classes$'
+says 'and says what it covered' '^tested: all [0-9]+ classes of crash state, and ([0-9]+) of (more than )?\1 states; in recovery, all [0-9]+ classes in [0-9]+ further runs$'
 capture simrun -c none.json "${explore[@]}" -j 2 -json two.json
 faults() { jq -r '[.run, .earlier_fault, .fault] | @tsv' "$1" | sort -n; }
 equal 'its states do not depend on -j' "$(faults two.json)" "$(faults one.json)"
@@ -47,6 +48,11 @@ early=$(jq -s 'map(select(.ended_early)) | length' on.json)
 holds 'runs of a server end once it has recovered' "$early > 5"
 says 'the summary counts them apart' "^$early of the passes ended as soon as a restarted node had answered"
 says 'and so does the coverage' "; $early of these runs ended early, without a final check\$"
+capture simrun hunt -c lsm.json -runs 40 -j 1 -shard 1/1
+early=$(sed -n 's/ of the passes ended as soon as.*//p' "$out_file")
+answers 0 'so does a merge' "^${early:?} of the passes ended as soon as" simrun merge
+capture simrun hunt -c lsm.json -runs 40 -j 1 -keep
+silent 'a run that is kept goes to its end' 'ended early'
 exits 1 'a bug of two crashes is found' simrun hunt -c lsm.json -env BUG=lsm-interrupted-recovery -runs 400 -until-fail -j 1 -shrink 0
 find=$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)
 answers 1 'and replays' 'is corrupted, and is not the newest' simrun replay "$find"

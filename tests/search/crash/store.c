@@ -3,7 +3,8 @@
  *
  *     growth   commit 37 grows the file, and syncs its size only together with the header that needs it
  *     repair   recovery rewrites the header in place
- *     none     neither
+ *     late     it does so after it has rewritten a page many times
+ *     none     none of these
  */
 #include <fcntl.h>
 #include <stdbool.h>
@@ -12,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { PAGE = 4096, COMMITS = 60, GROWING_COMMIT = 37 };
+enum { PAGE = 4096, COMMITS = 60, GROWING_COMMIT = 37, REDOS = 200 };
 
 struct header {
 	long commit, size;
@@ -41,7 +42,9 @@ int main(int argc, char **argv)
 	check(lseek(fd, 0, SEEK_END) >= h.size, "the file is shorter than its header says");
 	if (h.commit % 2) {
 		h.commit++;
-		if (!strcmp(argv[1], "repair"))
+		for (int i = 0; i < REDOS && !strcmp(argv[1], "late"); i++)
+			check(pwrite(fd, page, sizeof page, PAGE) == sizeof page && !fdatasync(fd), "cannot redo");
+		if (!strcmp(argv[1], "repair") || !strcmp(argv[1], "late"))
 			check(!ftruncate(fd, h.size = 0), "cannot truncate");
 		put_header(fd, &h);
 	}

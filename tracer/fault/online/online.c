@@ -25,14 +25,15 @@ static bool is_spent(const struct online *o)
 
 void online_call(struct faults *fs, struct call *c)
 {
-	/* The requests of one io_submit have the same time, so since= could not tell them apart. */
-	for (struct online *o = fs->online; o && !c->aio && sim_node_of(fs->s, c->proc)->index; o = o->next) {
+	for (struct online *o = fs->online; o && sim_node_of(fs->s, c->proc)->index; o = o->next) {
 		struct call_place place;
 
 		if (!callset_has(&o->calls, c->nr) || is_spent(o))
 			continue;
 		call_place_note(&o->history, c, &place);
-		o->call(o, c, &place);
+		/* The requests of one io_submit have the same time, so since= could not tell them apart. */
+		if (!c->aio)
+			o->call(o, c, &place);
 	}
 }
 
