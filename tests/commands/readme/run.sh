@@ -41,6 +41,16 @@ first_screen() {
 	says 'README: that hunt had power losses' 'power loss discarded file operations: [1-9]'
 }
 
+# Times and the numbers of connections depend on the host's programs.
+readme_application() {
+	local numbers='s/[0-9]+(\.[0-9]+)?/N/g'
+	cp "$top"/examples/production-bug/* .
+	answers 1 'README: the shop oversells' '^failure 1 of 1, .*ERROR oversold' \
+		bash -c "$(code_block README.md console 2 | sed -n 's/^\$ simrun hunt/simrun hunt -runs 100 -j 1/p')"
+	clean 'README: the find has the messages that the README shows' \
+		"$(code_block README.md console 2 | grep -e ' -> ' | sed -E "$numbers" | grep -vxFf <(sed -E "$numbers" "$out_file"))"
+}
+
 readme_cluster() {
 	code_block README.md sh 2 >cluster.sh
 	chmod +x cluster.sh
@@ -226,6 +236,7 @@ done
 if [[ README =~ ${1-.} ]]; then
 	cd "$(mktemp -d "$work/XXXXXX")" || exit 1
 	have 'README: the first screen' sqlite3 && first_screen
+	have 'README: the application' redis-server redis-cli python3 && readme_application
 	have 'README: the cluster' redis-server redis-cli && readme_cluster
 fi
 done_testing
