@@ -21,7 +21,10 @@ ROOT = Path(__file__).resolve().parent.parent
 # What a server prints when it wins an election, and when it takes its state from another server's snapshot.
 LINES = {
     "etcd": {"elections": r"became leader at term", "transfers": r"received and saved database snapshot"},
-    "nats": {"elections": r"new stream leader|Self is new JetStream cluster metadata leader", "transfers": r"Catchup"},
+    "nats": {
+        "elections": r"new stream leader|Self is new JetStream cluster metadata leader",
+        "transfers": r"Catchup for stream .* complete \(",
+    },
 }
 
 
