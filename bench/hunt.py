@@ -106,7 +106,8 @@ def search_once(bug: Bug, options: list[str], cpu_cap: float, simrun: str = SIMR
     cost = Cost(0, 0, 0)
     with tempfile.TemporaryFile("w+", errors="replace") as errors:
         process = subprocess.Popen(
-            [simrun, *simrun_arguments([*options, "-snapshots", "stats"], bug.command)],
+            # A shell's background job ignores SIGINT, and so would simrun.
+            ["env", "--default-signal=INT", simrun, *simrun_arguments([*options, "-snapshots", "stats"], bug.command)],
             cwd=bug.directory,
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,

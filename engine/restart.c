@@ -83,7 +83,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
-	} else if (cfg->ends_after_recovery && res->stopped && outcome_of(res) != OUTCOME_PASSED) {
+	} else if (cfg->ends_after_recovery && res->stopped &&
+		   (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {
 		cfg->ends_after_recovery = false; /* a replay would go on, so only the whole run can be a find */
 	} else if (res->later_epoch_s) {          /* it met a file that is newer than its date */
 		cfg->epoch_s = res->later_epoch_s;

@@ -13,7 +13,7 @@
 enum survey_scope {
 	SURVEY_ALL,      /* every point of the run */
 	SURVEY_SAMPLE,   /* the first points of each class from survey_from_ns on, and ever fewer of the later ones */
-	SURVEY_RECOVERY, /* a smaller sample, of the nodes that restart after survey_from_ns, until they serve */
+	SURVEY_RECOVERY, /* a smaller sample, of the nodes that restart after survey_from_ns */
 };
 
 struct crash_point {

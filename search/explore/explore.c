@@ -295,8 +295,8 @@ static void print_end(struct explorer *x)
 		reporter_say(r, "and %zu more points of power loss like these; -json FILE lists every state\n",
 			     (size_t)x->shown.len - POINTS_SHOWN);
 	crash_states_describe(&x->states, &covered);
-	if (x->states.level[DEPTH_RECOVERY].tried)
-		buf_addf(&covered, " in %" PRIu64 " further runs", tally->done - first->tried);
+	if (tally->done > first->tried)
+		reporter_say(r, "%" PRIu64 " further runs interrupted a recovery\n", tally->done - first->tried);
 	if (tally_status(tally) == STATUS_PASS)
 		reporter_say(r, "tested: %s\n", covered.data);
 	buf_clear(&covered);

@@ -115,7 +115,7 @@ static void note_sync(struct sim *s, struct surveyed_node *sn)
 }
 
 /* Counts the point, and returns whether it is listed. */
-static bool is_in_sample(struct sim *s, struct surveyed_node *sn, uint64_t cls)
+static bool is_in_sample(struct sim *s, uint64_t cls)
 {
 	struct survey *y = s->faults->survey;
 	const uint64_t count = (uintptr_t)map_get(&y->counts, cls) + 1;
@@ -124,8 +124,6 @@ static bool is_in_sample(struct sim *s, struct surveyed_node *sn, uint64_t cls)
 
 	if (s->cfg->survey_scope == SURVEY_ALL)
 		return true;
-	if (sn->replies > RECOVERY_REPLIES)
-		return false;
 	map_put(&y->counts, cls, (void *)(uintptr_t)count);
 	while (count > step * first)
 		step *= 2;
@@ -156,7 +154,7 @@ static void add_point(struct sim *s, const struct node *n, struct surveyed_node 
 
 	p->cls = mix_text(mix_text(mix_text(sn->lines, node_host(n)->program), p->call), p->pattern);
 	p->cls = mix_word(mix_word(p->cls, pending.set), syncs ? 0 : sn->last_change);
-	if (!is_in_sample(s, sn, p->cls))
+	if (!is_in_sample(s, p->cls))
 		return;
 	p->actions = pending.actions;
 	count_states(s, n, pending, syncs, p);

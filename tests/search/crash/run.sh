@@ -29,9 +29,10 @@ silent 'but no power losses' '^  crash .*power'
 explore=(-disk posix -explore crashes:2)
 answers 1 '-explore interrupts a recovery' '^FAIL db loses power again during its recovery, before ' simrun -c repair.json "${explore[@]}" -until-fail
 again=$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)
+says 'and counts those runs' '^[1-9][0-9]* further runs interrupted a recovery$'
 answers 1 'and its command has both faults' 'the header is gone' sh -c "$again"
 succeeds '-explore passes the correct store' simrun -c none.json "${explore[@]}" -j 1 -json one.json
-says 'and says what it covered' '^tested: all [0-9]+ classes of crash state, and ([0-9]+) of (more than )?\1 states; in recovery, all [0-9]+ classes in [0-9]+ further runs$'
+says 'and says what it covered' '^tested: all [0-9]+ classes of crash state, and ([0-9]+) of (more than )?\1 states; in recovery, all [0-9]+ classes$'
 capture simrun -c none.json "${explore[@]}" -j 2 -json two.json
 faults() { jq -r '[.run, .earlier_fault, .fault] | @tsv' "$1" | sort -n; }
 equal 'its states do not depend on -j' "$(faults two.json)" "$(faults one.json)"
