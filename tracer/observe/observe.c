@@ -42,9 +42,7 @@ static struct event_class *class_at(const struct observer *o, long index)
 
 static uint64_t program_of(const struct node *n)
 {
-	const struct launch *l = node_host(n)->launch;
-
-	return n->index && l ? mix_text(1, l->path) : 0;
+	return n->index ? node_host(n)->program_id : 0;
 }
 
 long observer_class(struct sim *s, const struct node *n, enum event_kind kind, const char *call, const char *text,

@@ -3,22 +3,6 @@
 #include "tracer/fault/fault_engine.h"
 #include "tracer/observe/observer.h"
 
-#include <ctype.h>
-
-static uint64_t command_of(const struct node *n)
-{
-	const struct launch *l = node_host(n)->launch;
-	uint64_t hash;
-
-	if (!n->index || !l)
-		return n->index;
-	hash = mix_text(0, l->path);
-	for (char *const *word = l->argv; *word; word++)
-		for (const char *c = *word; *c; c++)
-			hash = isdigit((unsigned char)*c) ? hash : mix_word(hash, (unsigned char)*c);
-	return hash;
-}
-
 static bool are_replicas(const struct observer *o, unsigned a, unsigned b)
 {
 	return o->node[a].command == o->node[b].command && (o->startup.servers >> a & o->startup.servers >> b & 1);
@@ -40,7 +24,7 @@ void observer_take_messages(struct sim *s, struct buf *log)
 	if (!s->faults || !are_wanted(&s->faults->cfg->plan))
 		return;
 	for (size_t i = 0; i < o->run.nnodes; i++)
-		o->node[i].command = command_of(s->nodes[i]);
+		o->node[i].command = i ? node_host(s->nodes[i])->command_id : 0;
 	for (const struct sent_message *m = NULL; (m = message_log_next(&s->faults->messages, m));) {
 		if (m->place.from >= o->run.nnodes || m->place.to >= o->run.nnodes)
 			continue;

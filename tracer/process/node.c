@@ -5,6 +5,7 @@
 #include "run/result/evidence.h"
 #include "run/result/symptom/printed.h"
 #include "run/exit_codes.h"
+#include "run/observed.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/busy_text.h"
 #include "tracer/net/hosts.h"
@@ -129,6 +130,16 @@ static void name_program(const struct launch *l, char *name, size_t size)
 	snprintf(name, size, "%.60s%s%.*s", launch_program(l), *script ? " " : "", (int)MIN(strcspn(script, " \n"), 60), script);
 }
 
+static uint64_t command_id_of(const struct launch *l)
+{
+	uint64_t hash = mix_text(0, l->path);
+
+	for (char *const *word = l->argv; *word; word++)
+		for (const char *c = *word; *c; c++)
+			hash = isdigit((unsigned char)*c) ? hash : mix_word(hash, (unsigned char)*c);
+	return hash;
+}
+
 static void take_restart_policy(struct sim *s, struct node *n, const struct launch *l)
 {
 	const char *policy = launch_env(l, "SIMRUN_RESTART"), *delay = launch_env(l, "SIMRUN_RESTART_DELAY");
@@ -156,6 +167,8 @@ static void become_node(struct sim *s, struct node *n, struct proc *root, struct
 	launch_unref(s, h->launch);
 	h->launch = launch_ref(l);
 	name_program(l, h->program, sizeof h->program);
+	h->program_id = mix_text(1, l->path);
+	h->command_id = command_id_of(l);
 	take_restart_policy(s, n, l);
 	hosts_node(s, n, launch_env(l, "SIMRUN_IP"));
 	node_setup_from_launch(s, n);

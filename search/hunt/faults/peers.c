@@ -91,21 +91,25 @@ static int64_t count_events(const struct profile *p, unsigned kind, enum event_k
 	return count;
 }
 
-static void add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
+/* Returns whether it will still have faults left when the usual load ends. */
+static bool add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
 {
-	const int64_t most_sends = count_events(d->profile, kind, EVENT_SEND) / SENDS_PART;
+	const int64_t sends = count_events(d->profile, kind, EVENT_SEND);
 	const unsigned reset = kind_named("reset");
 	struct fault_spec spec = fault_spec_of("moving-outage");
 	/* A short workload says nothing of the timeouts. */
 	const int64_t longest_ns = percent_chance(d->rng, 75) ? length_ns / 5 * 3 : d->profile->longest_ns / 5 * 3;
+	bool outlasts_load;
 
 	fault_spec_put_text(&spec, "outage", fault_kinds[kind].name);
-	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(most_sends, (int64_t)SENDS_MAX)));
+	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(sends / SENDS_PART, (int64_t)SENDS_MAX)));
 	fault_spec_put(&spec, "longest", MAX(length_of(d, kind, longest_ns), NS_PER_MS));
 	if (profile_takes_any_setting(d->profile, d->options, reset) && !(d->barred >> reset & 1) &&
 	    !has_own_length(d->options, reset) && percent_chance(d->rng, 50))
 		fault_spec_put_text(&spec, "resets", "half");
+	outlasts_load = fault_spec_number(&spec, "sends") * fault_spec_number(&spec, "count") > sends / 2;
 	add_entry(d, &spec);
+	return outlasts_load;
 }
 
 static void add_restarts(struct draft *d)
@@ -133,13 +137,14 @@ bool draft_add_peers(struct draft *d)
 	const struct observed_summary *run = &d->profile->seen.run;
 	const int64_t length_ns = MAX(run->last_ns - run->first_ns, NS_PER_MS);
 	const uint64_t kinds = movable_kinds(d->profile, d->options) & ~d->barred;
+	bool outlasts_load;
 
 	if (!kinds)
 		return false;
-	add_moving_outage(d, random_member(d->rng, kinds), length_ns);
+	outlasts_load = add_moving_outage(d, random_member(d->rng, kinds), length_ns);
 	if (percent_chance(d->rng, 70))
 		add_restarts(d);
-	if (d->has_generated_load && !d->few_restarts && percent_chance(d->rng, 50)) {
+	if (outlasts_load && d->has_generated_load && !d->few_restarts && percent_chance(d->rng, 50)) {
 		struct fault_spec spec = fault_spec_of("longer-load");
 
 		fault_spec_put(&spec, "by", MIN((LOAD_FACTOR - 1) * length_ns, 3600 * NS_PER_S));
