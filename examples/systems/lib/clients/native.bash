@@ -1,0 +1,30 @@
+# shellcheck shell=bash
+# Continues a native script as ../native.bash does, and runs a folder's own test without simrun.
+# shellcheck source=examples/systems/lib/native.bash
+. "$(dirname "$0")/../lib/native.bash"
+trap 'exec 2>/dev/null; jobs -p | xargs -r kill -KILL; wait; rm -rf "$dir"' EXIT
+export PYTHONPATH=$here:$here/build/lib:$here/../lib/clients PYTHONDONTWRITEBYTECODE=1
+
+# The tests' commands for simrun are only printed.
+printf '#!/bin/sh\necho "simrun $*" >>%s/verdict\n' "$dir" >simrun
+chmod +x simrun
+PATH=$dir:$PATH
+
+await() { # SECONDS COMMAND...
+	local deadline=$((SECONDS + $1))
+	until "${@:2}" >/dev/null 2>&1; do
+		[ $SECONDS -lt $deadline ] || { echo "timed out: ${*:2}" >&2 && exit 1; }
+		sleep 0.2
+	done
+}
+
+start_redis() { # PORT
+	redis-server --bind 127.0.0.1 --port "$1" --appendonly yes --appendfsync always >>redis.log &
+	await 30 redis-cli -e -p "$1" ping
+}
+
+start_redis_behind_proxy() { # REQUEST [REPLY], as for proxy.py
+	start_redis 6380
+	/usr/bin/python3 "$here/../lib/clients/proxy.py" 6379 6380 "$@" &
+	await 30 redis-cli -e ping
+}
