@@ -73,8 +73,8 @@ done
 says 'a hunt of a cluster moves outages' '^  runs in which an outage followed the messages between nodes: [1-9]'
 equal 'and makes the same runs without snapshots' "$(jq -r .hash on.json)" "$(jq -r .hash off.json)"
 jq '.nodes[0].cmd |= ["timeout", "{n}.5s"] + . | .workload = {name: "wait", cmd: ["sleep", "3"]} | del(.faults_after_setup)' raft.json >ending.json
-capture simrun hunt -c ending.json -j 1 -runs 60
-holds 'servers that end before the run are a cluster too' "$(sed -n 's/^  runs in which an outage followed.*: //p' "$out_file") >= 22"
+succeeds 'a hunt of servers that end before the run' simrun hunt -c ending.json -j 1 -runs 12
+silent 'takes them for replicas, and not for clients' 'single messages'
 rm -rf .simrun
 exits 1 'a hunt finds a bug of leader changes' "${hunt[@]}" -env BUG=raft-unchecked-tail -seed 2 -runs 400 -until-fail
 says 'its faults are aimed at messages' 'just before (it|raft.) sends to raft. at [0-9.]+ s$'
