@@ -43,6 +43,8 @@ struct explorer {
 	size_t nlistings;
 	struct map tried, shown; /* points */
 	uint64_t tried_points;   /* of the first depth */
+	uint64_t unreached;      /* states of that depth whose run passed without its power loss */
+	uint64_t recovery_runs;
 	int64_t survey_ms;
 	struct err obstacle; /* why the workload cannot be explored; this is no failure of simrun */
 };
@@ -214,8 +216,11 @@ static void tried(void *ctx, struct trial *t)
 	const struct listed_point *p = a->state.point;
 	char *call = call_of(p->at);
 
-	if (p->depth == DEPTH_FIRST || has_fired_last(trial_applied(t)))
+	if (has_fired_last(trial_applied(t)))
 		crash_states_count(&x->states, &a->state);
+	else if (p->depth == DEPTH_FIRST && outcome_of(&t->res) == OUTCOME_PASSED)
+		x->unreached++;
+	x->recovery_runs += p->depth == DEPTH_RECOVERY;
 	x->tried_points += p->depth == DEPTH_FIRST && is_first(&x->tried, p);
 	t->name = a->faults.n > 1 ? xasprintf("%s %s", a->faults.v[0], a->faults.v[1]) : xstrdup(a->faults.v[0]);
 	t->members = members_of(a, call);
@@ -295,8 +300,13 @@ static void print_end(struct explorer *x)
 		reporter_say(r, "and %zu more points of power loss like these; -json FILE lists every state\n",
 			     (size_t)x->shown.len - POINTS_SHOWN);
 	crash_states_describe(&x->states, &covered);
-	if (tally->done > first->tried)
-		reporter_say(r, "%" PRIu64 " further runs interrupted a recovery\n", tally->done - first->tried);
+	if (x->recovery_runs)
+		reporter_say(r, "%" PRIu64 " further runs interrupted a recovery\n", x->recovery_runs);
+	if (x->unreached) {
+		reporter_say(r, "%" PRIu64 " runs did not reach their power loss, so their states are not tested\n",
+			     x->unreached);
+		tally_worsen(&x->en.tally, STATUS_UNKNOWN);
+	}
 	if (tally_status(tally) == STATUS_PASS)
 		reporter_say(r, "tested: %s\n", covered.data);
 	buf_clear(&covered);

@@ -110,8 +110,7 @@ void disks_setup_ends(struct sim *s)
 		return;
 	d->setup_is_durable = false;
 	disk_map_look_all(d);
-	disk_sync_all(&d->disk);
-	sim_event(s, NULL, "-durable setup: everything written so far is durable");
+	disk_sync_all(&d->disk); /* no event: a run has the disk model also if only its branches need it */
 }
 
 void disks_end(struct sim *s)

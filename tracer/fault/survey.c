@@ -43,7 +43,7 @@ struct surveyed_node {
 };
 
 struct survey {
-	struct callset files, syncs;
+	struct callset any, files, syncs;
 	struct call_history history;
 	struct map counts, offsets; /* by class: its points, and the offset of the last listed one plus one */
 	struct surveyed_node *node;
@@ -63,7 +63,8 @@ static struct surveyed_node *surveyed(struct sim *s, const struct node *n)
 	if (!y) {
 		y = s->faults->survey = xnew(struct survey);
 		y->history.from_ns = sim_elapsed_ns(s) - 1;
-		ENSURE(!callset_parse("%disk", &y->files, &(struct err){0}) &&
+		ENSURE(!callset_parse("%any", &y->any, &(struct err){0}) &&
+		       !callset_parse("%disk", &y->files, &(struct err){0}) &&
 		       !callset_parse("%sync", &y->syncs, &(struct err){0}));
 	}
 	while (y->nnodes <= n->index)
@@ -229,8 +230,8 @@ void survey_call(struct call *c, bool stores)
 	char path[PATH_MAX];
 	bool syncs, is_ambiguous;
 
-	/* Whether the filter stops such a syscall depends on the plans of the run's family. */
-	if (!sn || (s->cfg->survey_scope != SURVEY_ALL && (c->row->cls == CLS_NATIVE || c->row->argf)))
+	/* These are the syscalls that when= counts. Whether the filter stops others depends on the run's family. */
+	if (!sn || !callset_has(&s->faults->survey->any, c->nr))
 		return;
 	sn->last_of_disk = callset_has(&s->faults->survey->files, c->nr);
 	syncs = sn->last_of_disk && callset_has(&s->faults->survey->syncs, c->nr);

@@ -37,6 +37,14 @@ capture simrun -c none.json "${explore[@]}" -j 2 -json two.json
 faults() { jq -r '[.run, .earlier_fault, .fault] | @tsv' "$1" | sort -n; }
 equal 'its states do not depend on -j' "$(faults two.json)" "$(faults one.json)"
 equal 'and none is tried twice' "$(faults one.json | cut -f2- | sort -u | wc -l)" "$(wc -l <one.json)"
+${CC:-gcc} -O1 -o early_ack "$top/tests/search/crash/early_ack.c" || exit 1
+# shellcheck disable=SC2016 # the guest's shell expands it
+acks='ack=$(SIMRUN_NODE=db ./early_ack); simrun quiet 1h; [ -z "$ack" ] || [ -s log ] || simrun fail lost'
+: >log
+answers 1 '-explore finds its points after a store to a mapping' '^FAIL db loses power before fsync' \
+	simrun -explore crashes -j 1 sh -c "$acks"
+succeeds '-durable setup does not disturb -check' simrun hunt -durable setup -check -runs 3 -j 1 \
+	sh -c 'SIMRUN_NODE=db sh -c "echo >file; simrun setup-complete; sleep 1"; true'
 
 # ---- runs that end early ----
 rm data
