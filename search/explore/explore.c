@@ -204,9 +204,12 @@ static bool is_first(struct map *points, const struct listed_point *p)
 	return first;
 }
 
-static bool has_fired_last(const struct plan *applied)
+/* The applied plan also has the faults of generators, after the trial's own. */
+static bool has_lost_power(struct trial *t)
 {
-	return applied->n && plan_fired_at(&applied->v[applied->n - 1]) >= 0;
+	const struct plan *given = &t->cfg.faults->plan;
+
+	return plan_fired_at(plan_lookup(trial_applied(t), given->v[given->n - 1].spec.id)) >= 0;
 }
 
 static void tried(void *ctx, struct trial *t)
@@ -216,7 +219,7 @@ static void tried(void *ctx, struct trial *t)
 	const struct listed_point *p = a->state.point;
 	char *call = call_of(p->at);
 
-	if (has_fired_last(trial_applied(t)))
+	if (has_lost_power(t))
 		crash_states_count(&x->states, &a->state);
 	else if (p->depth == DEPTH_FIRST && outcome_of(&t->res) == OUTCOME_PASSED)
 		x->unreached++;
@@ -301,9 +304,11 @@ static void print_end(struct explorer *x)
 			     (size_t)x->shown.len - POINTS_SHOWN);
 	crash_states_describe(&x->states, &covered);
 	if (x->recovery_runs)
-		reporter_say(r, "%" PRIu64 " further runs interrupted a recovery\n", x->recovery_runs);
+		reporter_say(r, "%" PRIu64 " further runs were aimed at a recovery\n", x->recovery_runs);
 	if (x->unreached) {
-		reporter_say(r, "%" PRIu64 " runs did not reach their power loss, so their states are not tested\n",
+		reporter_say(r,
+			     "%" PRIu64
+			     " states are not tested: their power loss did not occur, as when max_down forbids it\n",
 			     x->unreached);
 		tally_worsen(&x->en.tally, STATUS_UNKNOWN);
 	}

@@ -29,7 +29,7 @@ silent 'but no power losses' '^  crash .*power'
 explore=(-disk posix -explore crashes:2)
 answers 1 '-explore interrupts a recovery' '^FAIL db loses power again during its recovery, before ' simrun -c repair.json "${explore[@]}" -until-fail
 again=$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)
-says 'and counts those runs' '^[1-9][0-9]* further runs interrupted a recovery$'
+says 'and counts those runs' '^[1-9][0-9]* further runs were aimed at a recovery$'
 answers 1 'and its command has both faults' 'the header is gone' sh -c "$again"
 succeeds '-explore passes the correct store' simrun -c none.json "${explore[@]}" -j 1 -json one.json
 says 'and says what it covered' '^tested: all [0-9]+ classes of crash state, and ([0-9]+) of (more than )?\1 states; in recovery, all [0-9]+ classes$'
@@ -43,6 +43,11 @@ acks='ack=$(SIMRUN_NODE=db ./early_ack); simrun quiet 1h; [ -z "$ack" ] || [ -s 
 : >log
 answers 1 '-explore finds its points after a store to a mapping' '^FAIL db loses power before fsync' \
 	simrun -explore crashes -j 1 sh -c "$acks"
+succeeds '-explore knows its fault among others' simrun -explore crashes:1 -j 1 -faults pause:rate=2/s \
+	sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sync f; sleep 1; echo b >f; sleep 1"; true'
+answers 2 'a state whose power loss is forbidden is no pass' '^[0-9]+ states are not tested' \
+	simrun -explore crashes:1 -j 1 -faults max_down=1,clock-jump:rate=5/s -fault pause:node=a,at=100ms,for=2s \
+	sh -c 'SIMRUN_NODE=a sleep 2 & sleep 1; SIMRUN_NODE=db sh -c "echo a >f"; SIMRUN_NODE=c sleep 3; true'
 succeeds '-durable setup does not disturb -check' simrun hunt -durable setup -check -runs 3 -j 1 \
 	sh -c 'SIMRUN_NODE=db sh -c "echo >file; simrun setup-complete; sleep 1"; true'
 
