@@ -484,7 +484,8 @@ static void print_summary(struct reporter *r, const struct tally *tally)
 		fprintf(r->out, "%" PRIu64 " of the passes %s thin, with under a fifth of the first run's %" PRIu64 " ok operations\n",
 			tally->thin, tally->thin == 1 ? "is" : "are", tally->control_ops);
 	if (tally->ended_early)
-		fprintf(r->out, "%" PRIu64 " of the passes ended as soon as a restarted node had answered a few requests\n", tally->ended_early);
+		fprintf(r->out, "%" PRIu64 " of the passes ended as soon as a restarted node had answered a few requests\n",
+			tally->ended_early);
 	if (tally->needs_match && !tally->found && tally->worst != STATUS_PASS)
 		fputs("no seed printed a line that matches\n", r->out);
 }

@@ -3,10 +3,8 @@
 #include "base/mem.h"
 #include "fsfaults/selector.h"
 #include "vclock/clock.h"
-#include "base/text.h"
 
 #include <errno.h>
-#include <string.h>
 
 #define US NS_PER_US
 #define MS NS_PER_MS
@@ -630,31 +628,4 @@ const struct fault_kind fault_kinds[] = {
 unsigned fault_nkinds(void)
 {
 	return ARRAY_LEN(fault_kinds);
-}
-
-const struct fault_kind *fault_kind_find(const char *name, size_t len)
-{
-	for (size_t i = 0; i < ARRAY_LEN(fault_kinds); i++)
-		if (strlen(fault_kinds[i].name) == len && !strncmp(fault_kinds[i].name, name, len))
-			return &fault_kinds[i];
-	return NULL;
-}
-
-int fault_param_index(const struct fault_kind *k, const char *name, size_t len)
-{
-	for (int i = 0; k->params[i].name; i++)
-		if (strlen(k->params[i].name) == len && !strncmp(k->params[i].name, name, len))
-			return i;
-	return -1;
-}
-
-int fault_kind_unknown(const char *name, size_t len, const char *noun, const char *advice, struct err *e)
-{
-	struct nearest near = {.word = name, .length = len};
-
-	for (size_t i = 0; i < ARRAY_LEN(fault_kinds); i++)
-		nearest_offer(&near, fault_kinds[i].name);
-	if (near.name)
-		return err_set(e, 0, "unknown %s '%.*s'; did you mean '%s'?", noun, (int)len, name, near.name);
-	return err_set(e, 0, "unknown %s '%.*s'; %s", noun, (int)MIN(len, (size_t)64), name, advice);
 }

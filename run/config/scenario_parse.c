@@ -371,7 +371,7 @@ static const struct field scenario_fields[] = {
 	{"finally", top_finally, "{\"name\": \"check\", \"cmd\": [\"./check\", \"7001\"]}",
 	 .help = "one program or an array of them, run in sequence after the workload, without faults", .objects = &program_schema,
 	 .more = "Without a workload or a driver they begin when `duration` is over. They then have the same amount of time again. A run "
-		 "that reaches this virtual time limit before they finish passes with a warning; with `liveness` they must finish."},
+		 "that reaches this virtual time limit before they finish has no verdict; with `liveness` they must finish."},
 	{"templates", top_templates, "{\"dir\": \"test/v1\"}", .help = "Antithesis test templates to run, as `-templates`",
 	 .objects = &templates_schema, .init = INIT_NONE,
 	 .more = "Their commands start when a program reports that setup is complete, or when the driver and the workload have exited. "

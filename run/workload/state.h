@@ -1,4 +1,4 @@
-/* The state of a running workload. Private to workload.c, which has the phases, and client.c. */
+/* The state of a running workload. Private to workload.c, which has the phases, load.c and client.c. */
 #ifndef WORKLOAD_STATE_H
 #define WORKLOAD_STATE_H
 
@@ -84,6 +84,12 @@ json_t *client_poll(struct workload *w, struct client *client, struct answer *an
 /* Kills the client's process. An open request becomes unknown. */
 void client_stop(struct workload *w, struct client *client);
 
+/* workload.c */
+void workload_enter(struct workload *w, enum workload_phase phase);
+/* Why its last request was not ok. */
+const char *client_trouble(const struct client *client);
+/* Doubles the pause, within its limits, and returns it. */
+int64_t longer_pause(int64_t *pause_ns);
 /* Ends the workload, unless it has ended. */
 void workload_end(struct workload *w, enum workload_end end, const char *group, const char *format, ...)
 	__attribute__((format(printf, 4, 5)));

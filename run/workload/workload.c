@@ -5,7 +5,7 @@
 #include "base/mem.h"
 #include "checker/txn/txn.h"
 #include "vclock/clock.h"
-#include "run/workload/state.h"
+#include "run/workload/load.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -15,9 +15,8 @@
 static const int64_t first_pause_ns = 50 * NS_PER_MS, longest_pause_ns = NS_PER_S;
 /* Outside the load a request is sent again until it succeeds, so a slow answer is better than none. */
 static const int64_t least_patience_ns = 5 * NS_PER_S;
-static const int64_t longest_overtime_ns = 30 * NS_PER_S;
 
-enum { USUAL_MIN_OPS = 10, DIFFERENCE_MAX = 80 };
+enum { DIFFERENCE_MAX = 80 };
 
 struct time_text {
 	char text[32];
@@ -36,12 +35,12 @@ static const char *target_name(const struct client *client)
 	return *client->target ? client->target : "the target";
 }
 
-static const char *trouble_of(const struct client *client)
+const char *client_trouble(const struct client *client)
 {
 	return client->trouble.len ? client->trouble.data : "its request is still open";
 }
 
-static int64_t longer(int64_t *pause_ns)
+int64_t longer_pause(int64_t *pause_ns)
 {
 	return *pause_ns = MIN(MAX(2 * *pause_ns, first_pause_ns), longest_pause_ns);
 }
@@ -58,7 +57,7 @@ static void begin_round(struct workload *w, int64_t at_ns)
 	}
 }
 
-static void enter(struct workload *w, enum workload_phase phase)
+void workload_enter(struct workload *w, enum workload_phase phase)
 {
 	w->phase = phase;
 	w->turn = 0;
@@ -73,122 +72,6 @@ static const struct client *first_undone(const struct workload *w)
 		if (!w->client[i].done)
 			return &w->client[i];
 	return NULL;
-}
-
-/* ---- the load ---- */
-
-/*
- * A simulated server answers so fast that requests at random times would seldom overlap. So half of the requests start
- * at the next tick, which all clients share. The others start at a random time until the tick after that.
- */
-static void schedule(struct workload *w, struct client *client)
-{
-	const int64_t period = MAX(w->spec.clients * NS_PER_S / w->spec.rate, (int64_t)1);
-	const int64_t earliest = w->now_ns + client->backoff_ns;
-
-	client->next_ns = earliest + period - (earliest - w->load_start_ns) % period;
-	if (rng_below(&w->timing, 2))
-		client->next_ns += (int64_t)rng_below(&w->timing, (uint64_t)period);
-}
-
-/* With a smaller budget the clients stop earlier, but the faults last as long. */
-static void begin_load(struct workload *w)
-{
-	const int64_t longest_ns = w->host->begin_faults(w->host), for_ns = MIN(w->spec.for_ns, longest_ns);
-	const int64_t planned = (int64_t)MAX((__int128)w->spec.rate * for_ns / NS_PER_S, 1);
-
-	enter(w, PHASE_LOAD);
-	w->load_start_ns = w->now_ns;
-	w->phase_end_ns = w->now_ns + for_ns;
-	w->ops_left = w->host->budget(w->host, planned);
-	w->is_shortened = w->ops_left < planned;
-	w->latest_load_end_ns = w->now_ns + MIN(for_ns + (w->is_shortened ? 0 : longest_overtime_ns), longest_ns);
-	w->min_ops = w->spec.min_ops ? w->spec.min_ops : MAX(MIN(w->ops_left / 4, (int64_t)USUAL_MIN_OPS), 1);
-	for (size_t i = 0; i < w->nclients; i++) {
-		struct client *client = &w->client[i];
-
-		client->done = (int64_t)i >= w->spec.clients;
-		schedule(w, client);
-	}
-}
-
-static void note_trouble(struct workload *w, const struct client *client, const json_t *request,
-			 enum op_outcome outcome)
-{
-	const char *type = request_type(request);
-	const json_t *earlier = json_object_get(w->troubles, type);
-
-	if (outcome == OUTCOME_OK || (request_is(request, "cas") && !w->generator.with_cas)) {
-		json_object_set_new(w->troubles, type, json_null());
-		json_object_update_missing(w->troubles, w->outage);
-		json_object_clear(w->outage);
-		return;
-	}
-	buf_reset(&w->last_trouble);
-	buf_addf(&w->last_trouble, "; for the last %s that was not ok, %s", type, trouble_of(client));
-	if (!json_is_null(earlier))
-		json_object_set_new(!earlier && w->host->had_faults(w->host) ? w->outage : w->troubles, type,
-				    json_string_nocheck(trouble_of(client)));
-}
-
-/* A type of request that the load has tried, and always in vain; or NULL. A shortened load has too few tries. */
-static const char *failing_type(const struct workload *w)
-{
-	for (void *at = json_object_iter(w->troubles); at && !w->is_shortened;
-	     at = json_object_iter_next(w->troubles, at))
-		if (json_is_string(json_object_iter_value(at)))
-			return json_object_iter_key(at);
-	return NULL;
-}
-
-static void after_load_request(struct workload *w, struct client *client, const json_t *request,
-			       enum op_outcome outcome)
-{
-	if (w->host->checks_all)
-		note_trouble(w, client, request, outcome);
-	if (outcome == OUTCOME_OK) {
-		w->load_ok++;
-		w->load_ok_writes += !request_only_reads(request);
-		w->load_ok_reads += request_observes(request);
-	}
-	/* Requests to a server that is down only add unknown operations, and each costs a new process. */
-	if (outcome == OUTCOME_UNKNOWN)
-		longer(&client->backoff_ns);
-	else
-		client->backoff_ns = 0;
-	if (w->phase == PHASE_LOAD)
-		schedule(w, client);
-}
-
-static bool lacks_reads_or_writes(const struct workload *w)
-{
-	return !w->load_ok_writes || (!w->load_ok_reads && w->generator.write_percent < 100);
-}
-
-static bool lengthen_load(struct workload *w)
-{
-	const int64_t ns = w->host->longer_load ? w->host->longer_load(w->host) : 0;
-
-	if (ns <= 0)
-		return false;
-	w->phase_end_ns = w->now_ns + ns;
-	w->latest_load_end_ns = MAX(w->latest_load_end_ns, w->phase_end_ns);
-	if (!w->is_shortened)
-		w->ops_left = (int64_t)MAX((__int128)w->spec.rate * ns / NS_PER_S, 1);
-	return true;
-}
-
-/* A long fault may have covered nearly all of the load. Another second of it costs less than an inconclusive run. */
-static bool extend_load(struct workload *w)
-{
-	const bool lacks_type = failing_type(w) || json_object_size(w->outage);
-
-	if ((w->load_ok >= w->min_ops && !lacks_reads_or_writes(w) && !lacks_type) ||
-	    w->now_ns >= w->latest_load_end_ns)
-		return false;
-	w->phase_end_ns = MIN(w->now_ns + NS_PER_S, w->latest_load_end_ns);
-	w->ops_left = w->spec.rate;
-	return true;
 }
 
 /* ---- the final phase ---- */
@@ -224,14 +107,14 @@ static bool end_if_never_worked(struct workload *w, const struct client *client)
 		     !strcmp(w->awaited, "txn")       ? "write"
 		     : !strcmp(w->awaited, "dequeue") ? "dequeue of an element"
 						      : w->awaited,
-		     trouble_of(client));
+		     client_trouble(client));
 	return true;
 }
 
 static void begin_final_phase(struct workload *w)
 {
 	w->host->end_faults(w->host);
-	enter(w, PHASE_FINAL_WRITE);
+	workload_enter(w, PHASE_FINAL_WRITE);
 	w->phase_end_ns = w->now_ns + w->spec.within_ns;
 	/* The final write waits for the open requests, and one that a fault has stalled must not use up its time. */
 	for (size_t i = 0; i < w->nclients; i++)
@@ -336,7 +219,7 @@ static void after_round(struct workload *w)
 	else if (w->only_writes_lack && forbids_stale_reads(w))
 		end_with_lost_write(w);
 	else
-		begin_round(w, w->now_ns + (w->caught_up ? 0 : longer(&w->pause_ns)));
+		begin_round(w, w->now_ns + (w->caught_up ? 0 : longer_pause(&w->pause_ns)));
 }
 
 static void fail_final_reads(struct workload *w)
@@ -353,7 +236,7 @@ static void fail_final_reads(struct workload *w)
 	if (!w->difference.len || silent->trouble.len)
 		workload_end(w, WORKLOAD_NOT_LIVE, "a target does not answer",
 			     "%s did not answer the final reads within %s after the faults ended: %s",
-			     target_name(silent), within.text, trouble_of(silent));
+			     target_name(silent), within.text, client_trouble(silent));
 	else if (w->only_writes_lack)
 		end_with_lost_write(w);
 	else
@@ -383,7 +266,7 @@ static void on_phase_end(struct workload *w)
 	case PHASE_PREPARE:
 	case PHASE_PROBE:
 		workload_end(w, WORKLOAD_NO_SETUP, "set-up was not complete", "%s was not ready within %s: %s",
-			     target_name(client), time_text(w->spec.setup_ns).text, trouble_of(client));
+			     target_name(client), time_text(w->spec.setup_ns).text, client_trouble(client));
 		break;
 	case PHASE_LOAD:
 		if (!lengthen_load(w) && !extend_load(w))
@@ -394,7 +277,7 @@ static void on_phase_end(struct workload *w)
 			break;
 		workload_end(w, WORKLOAD_NOT_LIVE, "no target accepts a write",
 			     "no target accepted a write within %s after the faults ended; for %s, %s",
-			     time_text(w->spec.within_ns).text, target_name(client), trouble_of(client));
+			     time_text(w->spec.within_ns).text, target_name(client), client_trouble(client));
 		break;
 	case PHASE_FINAL_READ:
 		fail_final_reads(w);
@@ -408,15 +291,15 @@ static void after_try(struct workload *w, enum op_outcome outcome)
 	const size_t next = ++w->turn % w->targets.n;
 
 	if (outcome == OUTCOME_OK)
-		enter(w, w->phase == PHASE_PREPARE ? PHASE_PROBE : PHASE_FINAL_READ);
+		workload_enter(w, w->phase == PHASE_PREPARE ? PHASE_PROBE : PHASE_FINAL_READ);
 	else
-		w->client[next].next_ns = w->now_ns + (next ? 0 : longer(&w->pause_ns));
+		w->client[next].next_ns = w->now_ns + (next ? 0 : longer_pause(&w->pause_ns));
 }
 
 static void after_probe(struct workload *w, struct client *client, const struct answer *answer)
 {
 	client->done = answer->result && (!w->kind->is_ready || w->kind->is_ready(&w->generator, answer->result));
-	client->next_ns = w->now_ns + longer(&client->backoff_ns);
+	client->next_ns = w->now_ns + longer_pause(&client->backoff_ns);
 	if (answer->result && !client->done) {
 		buf_adds(&client->trouble, "it reads ");
 		add_result(&client->trouble, answer->result);
@@ -447,7 +330,7 @@ static void after_answer(struct workload *w, struct client *client, const json_t
 	else if (answer->result)
 		after_final_read(w, client, answer->result);
 	else
-		client->next_ns = w->now_ns + longer(&client->backoff_ns);
+		client->next_ns = w->now_ns + longer_pause(&client->backoff_ns);
 }
 
 /* Whether the client has a request to make in this phase, now or later. */
@@ -573,7 +456,7 @@ bool workload_step(struct workload *w, int64_t result, int64_t now_ns, struct wo
 	} else {
 		w->started = true;
 		w->phase_end_ns = now_ns + w->spec.setup_ns;
-		enter(w, w->kind->prepare ? PHASE_PREPARE : PHASE_PROBE);
+		workload_enter(w, w->kind->prepare ? PHASE_PREPARE : PHASE_PROBE);
 	}
 	/* Pending reads come first, or an answer that has arrived could count as timed out. */
 	if (children_work(&w->children, next))
