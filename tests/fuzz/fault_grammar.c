@@ -1,7 +1,7 @@
 /*
  * The grammar of faults: -fault, -faults, plans and the member "faults" of configurations. Whatever is read is printed and read
  * again as the same; nothing else may happen than an error of one line.
- * fuzz: run/config/fault_value.c run/config/fault_spec.c run/config/fault_config.c run/config/fault_kind.c run/config/fault_kinds.c run/config/fault_match.c kernel/abi/syscalls.c
+ * fuzz: run/config/fault_value.c run/config/fault_spec.c run/config/fault_config.c run/config/fault_kinds.c run/config/fault_match.c kernel/abi/syscalls.c
  */
 #include "run/config/fault_config.h"
 
