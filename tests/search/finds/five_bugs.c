@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -51,13 +52,20 @@ static void recover(void)
 #endif
 }
 
+/* If SIGTERM could interrupt it, that would be a milder cause of the same symptom, and so a sixth find. */
 static void checkpoint(void)
 {
-	const int fd = open("data/checkpoint", O_WRONLY | O_CREAT | O_TRUNC, 0666);
+	sigset_t term;
+	int fd;
 
+	sigemptyset(&term);
+	sigaddset(&term, SIGTERM);
+	sigprocmask(SIG_BLOCK, &term, NULL);
+	fd = open("data/checkpoint", O_WRONLY | O_CREAT | O_TRUNC, 0666);
 	put_byte(fd);
 	fsync(fd);
 	close(fd);
+	sigprocmask(SIG_UNBLOCK, &term, NULL);
 }
 
 static void check_time(void)
