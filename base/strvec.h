@@ -11,6 +11,7 @@ struct strvec {
 };
 
 void strvec_add(struct strvec *l, const char *s);
+void strvec_addf(struct strvec *l, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 bool strvec_has(const struct strvec *l, const char *s);
 void strvec_clear(struct strvec *l);
 

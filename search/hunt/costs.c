@@ -1,4 +1,5 @@
-#include "search/hunt/costs.h"
+/* Gives some runs of a hunt other values of -syscall-cost and -disk-cost. It chooses no runs of its own. */
+#include "search/hunt/strategy.h"
 
 #include "base/mem.h"
 #include "base/text.h"
@@ -23,8 +24,7 @@ enum {
 
 struct cost_search {
 	const struct hunt_context *h;
-	uint64_t first_seed;
-	int64_t added_ns; /* what may be added to each syscall; 0: no run has passed yet */
+	int64_t added_ns; /* what may be added to each syscall */
 	uint64_t varied_runs;
 };
 
@@ -33,11 +33,12 @@ static bool costs_given(const struct run_options *o)
 	return INPUT_GIVEN(o, call_cost_ns) || INPUT_GIVEN(o, disk_cost_ns);
 }
 
-static void *create(struct hunt_context *h, unsigned slot)
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct cost_search *cs = xnew(struct cost_search);
 
 	cs->h = h;
+	cs->added_ns = 1 + MAX(h->virtual_ns / ADDED_SHARE, (int64_t)ADDED_MIN_NS) / (int64_t)(h->calls + 1);
 	return cs;
 }
 
@@ -51,8 +52,7 @@ static void amend(void *self, struct recipe *t)
 	struct rng r;
 
 	rng_init(&r, t->seed, "costs");
-	if (costs_given(cs->h->options) || !cs->added_ns || t->seed == cs->first_seed ||
-	    !percent_chance(&r, VARIED_PERCENT))
+	if (costs_given(cs->h->options) || t->seed == cs->h->profile.seed || !percent_chance(&r, VARIED_PERCENT))
 		return;
 	syscall_ns = draw_magnitude(&r, SYSCALL_MIN_NS, MIN(usual_ns + cs->added_ns, (int64_t)SYSCALL_MAX_NS));
 	disk_ns = disk_max_ns >= DISK_MIN_NS ? draw_magnitude(&r, DISK_MIN_NS, disk_max_ns) : 0;
@@ -79,31 +79,22 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 	cfg->disk_cost_ns = disk_ns;
 }
 
-static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct cost_search *cs = self;
 	json_int_t syscall_ns, disk_ns;
 
 	cs->varied_runs += costs_of(t, &syscall_ns, &disk_ns);
-	if (!cs->added_ns && res->cls == CLASS_PASS) {
-		cs->first_seed = t->seed;
-		cs->added_ns =
-			1 + MAX(res->virtual_ns / ADDED_SHARE, (int64_t)ADDED_MIN_NS) / (int64_t)(res->calls + 1);
-	}
 	return 0;
 }
 
 static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct cost_search *cs = self;
-	char *phrase;
 
-	if (!cs->varied_runs)
-		return;
-	phrase = xasprintf("other syscall and disk costs in %" PRIu64 " run%s", cs->varied_runs,
-			   cs->varied_runs == 1 ? "" : "s");
-	strvec_add(&scope->tested, phrase);
-	free(phrase);
+	if (cs->varied_runs)
+		strvec_addf(&scope->tested, "other syscall and disk costs in %" PRIu64 " run%s", cs->varied_runs,
+			    cs->varied_runs == 1 ? "" : "s");
 }
 
 const struct strategy cost_strategy = {

@@ -24,7 +24,7 @@
 #include <unistd.h>
 
 /* A shard reads the corpus at most once a second, and spends at most a twentieth of its time on that. */
-enum { REFRESH_MS = 1000, REFRESH_COST_FACTOR = 20, SHARD_SEED_LIMIT = 1000000000 };
+enum { REFRESH_MS = 1000, REFRESH_COST_FACTOR = 20 };
 
 /* A failure that half of all seeds show is taken for a permanent one in 1 of 256 hunts. */
 enum { OTHER_SEEDS = 8 };
@@ -403,7 +403,7 @@ static int open_shard(struct hunt *h, struct err *e)
 		o, json_pack("{s:o, s:I}", "seed", json_seed(h->seed), "feedback", (json_int_t)h->o->feedback), e);
 	rng_init(&rng, h->seed, "shards");
 	if (o->shard.number > 1)
-		h->seed = rng_below(&rng, SHARD_SEED_LIMIT) + o->shard.number;
+		h->seed = rng_below(&rng, SEED_LIMIT) + o->shard.number;
 	return h->journal ? 0 : -1;
 }
 

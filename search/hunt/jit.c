@@ -1,4 +1,5 @@
-#include "search/hunt/jit.h"
+/* The search for races in managed runtimes: it takes store profiles, and holds threads at the words that they share. */
+#include "search/hunt/strategy.h"
 
 #include "base/mem.h"
 #include "run/config/switch_spec.h"
@@ -6,7 +7,6 @@
 #include "run/store_profile.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -32,49 +32,34 @@ struct aim {
 	unsigned runs_left;
 };
 
-/* recipe.state */
-struct jit_run {
-	bool has_profile;
-	uint64_t granted, used; /* stops of the profile */
-	struct store_profile_options options;
-	json_t *switches; /* the trial's watches, after the other switches of the run */
-};
-
 struct jit_search {
 	struct hunt_context *h;
-	unsigned slot;
 	struct store_profile first; /* of the first run: its births */
-	int64_t virtual_ns;
 	struct aim aim;
 	unsigned profiles, profiles_running, empty_profiles; /* the last: in a row */
 	uint64_t runs, words;
 };
 
-static void *create(struct hunt_context *h, unsigned slot)
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct jit_search *js = xnew(struct jit_search);
 
 	js->h = h;
-	js->slot = slot;
+	if (first->stores.len == sizeof js->first)
+		memcpy(&js->first, first->stores.data, sizeof js->first);
+	h->has_hooks = js->first.has_hooks;
 	return js;
 }
 
-static struct jit_run *run_of(const struct jit_search *js, struct recipe *t)
+/* NULL if the run takes no profile. */
+static const struct store_profile_options *profile_of(const struct recipe *t)
 {
-	if (!t->state[js->slot])
-		t->state[js->slot] = xnew(struct jit_run);
-	return t->state[js->slot];
+	return t->chosen_by == &jit_strategy ? t->state : NULL;
 }
 
 static void release(void *self, struct recipe *t)
 {
-	struct jit_search *js = self;
-	struct jit_run *run = run_of(js, t);
-
-	js->profiles_running -= *run->options.node != 0;
-	profile_budget_settle(&js->h->profiles, run->granted, run->used);
-	json_decref(run->switches);
-	free(run);
+	((struct jit_search *)self)->profiles_running -= profile_of(t) != NULL;
 }
 
 static unsigned weight(void *self)
@@ -123,12 +108,12 @@ static void choose_threads(struct jit_search *js, struct store_profile_options *
 	}
 	/* A server starts its threads once, and they work much later. */
 	if (js->h->has_targets)
-		options->from_ns = rng_range(&js->h->rng, options->born_ns, MAX(js->virtual_ns, options->born_ns));
+		options->from_ns = rng_range(&js->h->rng, options->born_ns, MAX(js->h->virtual_ns, options->born_ns));
 }
 
 static void choose_profile(struct jit_search *js, struct recipe *t)
 {
-	struct store_profile_options *options = &run_of(js, t)->options;
+	struct store_profile_options *options = t->state = xnew(struct store_profile_options);
 	struct aim *last = &js->aim;
 
 	if (last->profile.exhausted_ns > last->options.from_ns && percent_chance(&js->h->rng, 75)) {
@@ -143,9 +128,8 @@ static void choose_profile(struct jit_search *js, struct recipe *t)
 		if (t->sched == SCHED_POLICY_AUTO && js->profiles % 4 != 3)
 			t->sched = SCHED_POLICY_PCT;
 	}
-	options->max_compared = run_of(js, t)->granted * PAGES_PER_STOP;
-	run_of(js, t)->has_profile = true;
-	js->profiles_running += *options->node != 0;
+	options->max_compared = t->granted * PAGES_PER_STOP;
+	js->profiles_running++;
 }
 
 /* ---- switches ---- */
@@ -218,12 +202,11 @@ static void choose_switches(struct jit_search *js, struct recipe *t)
 static void choose(void *self, struct recipe *t)
 {
 	struct jit_search *js = self;
-	struct jit_run *run = run_of(js, t);
 
 	if (!js->aim.profile.nwords || (!js->aim.runs_left && !js->profiles_running))
-		run->granted = profile_budget_grant(&js->h->profiles, js->h->options, t->number,
-						    STORE_COMPARED_MAX / PAGES_PER_STOP);
-	if (run->granted)
+		t->granted = profile_budget_grant(&js->h->profiles, js->h->options, t->number,
+						  STORE_COMPARED_MAX / PAGES_PER_STOP);
+	if (t->granted)
 		choose_profile(js, t);
 	else if (js->aim.profile.nwords)
 		choose_switches(js, t);
@@ -233,38 +216,20 @@ static void choose(void *self, struct recipe *t)
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
-	struct jit_search *js = self;
-	struct jit_run *run = run_of(js, t);
-	json_t *watches = json_object_get(t->options, "watches");
-	struct err ignored = {0};
-
-	run->has_profile |= !js->virtual_ns; /* the first run lists the births */
-	cfg->store_profile = run->has_profile ? &run->options : NULL;
-	if (!watches)
-		return;
-	run->switches = json_is_array(cfg->switches) ? json_copy(cfg->switches) : json_array();
-	json_array_extend(run->switches, watches);
-	if (switches_check(run->switches, &ignored) == 0) /* the trial may come from a corpus */
-		cfg->switches = run->switches;
+	cfg->store_profile = profile_of(t);
+	recipe_add_switches(t, json_object_get(t->options, "watches"), cfg);
 }
 
-static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct jit_search *js = self;
-	struct jit_run *run = t->state[js->slot];
-	const struct store_profile_options *options = &run->options;
+	const struct store_profile_options *options = profile_of(t);
 
-	if (res->stores.len != sizeof(struct store_profile))
+	if (!options || res->stores.len != sizeof(struct store_profile))
 		return 0;
-	if (!*options->node) {
-		memcpy(&js->first, res->stores.data, sizeof js->first);
-		js->h->has_hooks = js->first.has_hooks;
-		js->virtual_ns = MAX(res->virtual_ns, (int64_t)1);
-		return 0;
-	}
 	js->aim = (struct aim){.options = *options, .seed = t->seed, .sched = t->sched};
 	memcpy(&js->aim.profile, res->stores.data, sizeof js->aim.profile);
-	run->used = js->aim.profile.compared / PAGES_PER_STOP;
+	t->used = js->aim.profile.compared / PAGES_PER_STOP;
 	js->profiles++;
 	js->aim.runs_left = MIN(FIRST_RUNS_PER_PROFILE * js->profiles, (unsigned)RUNS_PER_PROFILE_MAX);
 	js->empty_profiles = js->aim.profile.nwords ? 0 : js->empty_profiles + 1;
@@ -274,12 +239,11 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct jit_search *js = self;
-	char text[160];
 
-	snprintf(text, sizeof text, "watchpoints on %" PRIu64 " word%s that threads share, in %" PRIu64 " run%s",
-		 js->words, js->words == 1 ? "" : "s", js->runs, js->runs == 1 ? "" : "s");
 	if (js->runs)
-		strvec_add(&scope->tested, text);
+		strvec_addf(&scope->tested,
+			    "watchpoints on %" PRIu64 " word%s that threads share, in %" PRIu64 " run%s", js->words,
+			    js->words == 1 ? "" : "s", js->runs, js->runs == 1 ? "" : "s");
 	if (js->first.nbirths && !js->profiles)
 		strvec_add(&scope->untested, "words that threads share in generated code: no run took a store profile");
 	if (js->first.nbirths && js->aim.profile.exhausted_ns)

@@ -2,8 +2,11 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "engine/threads/stall.h"
+#include "run/config/switch_spec.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 enum { CPUS_MAX = 64 };
 
@@ -13,13 +16,19 @@ void recipe_init(struct recipe *t, const struct run_config *base, uint64_t seed)
 	if (base->faults)
 		plan_copy_scope(&t->plan, &base->faults->plan);
 	t->options = json_object();
+	t->held = json_array();
 }
 
-static void replace_lists(struct recipe *t, const struct plan *faults, json_t *options)
+void recipe_set_plan(struct recipe *t, const struct plan *faults)
 {
 	plan_truncate(&t->plan, 0);
 	plan_each(entry, faults)
 		plan_append_copy(&t->plan, entry);
+}
+
+static void replace_lists(struct recipe *t, const struct plan *faults, json_t *options)
+{
+	recipe_set_plan(t, faults);
 	json_decref(t->options);
 	t->options = json_copy(options);
 }
@@ -44,6 +53,33 @@ void recipe_configure(struct recipe *t, struct run_config *cfg)
 	cfg->sched = t->sched;
 	cfg->disk = t->disk;
 	cfg->cpus = t->cpus;
+}
+
+json_t *recipe_hold(struct recipe *t, json_t *value)
+{
+	json_array_append_new(t->held, value);
+	return value;
+}
+
+void recipe_add_switches(struct recipe *t, json_t *more, struct run_config *cfg)
+{
+	json_t *all = recipe_hold(t, json_is_array(cfg->switches) ? json_copy(cfg->switches) : json_array());
+
+	json_array_extend(all, more);
+	while (json_array_size(all) > SWITCHES_MAX)
+		json_array_remove(all, SWITCHES_MAX);
+	if (switches_check(all, &(struct err){0}) == 0)
+		cfg->switches = all;
+}
+
+int64_t recipe_stall_ns(const struct recipe *t)
+{
+	return MAX(stall_ns_of(json_object_get(t->options, "stall")), stall_of(NULL, &t->plan).ns);
+}
+
+uint64_t recipe_own_calls(const struct recipe *t, const struct run_result *res)
+{
+	return res->calls - MIN(t->start.shared_calls, res->calls);
 }
 
 json_t *recipe_json(const struct recipe *t)
@@ -78,8 +114,8 @@ bool recipe_from_json(struct recipe *t, const json_t *j)
 void recipe_clear(struct recipe *t)
 {
 	json_decref(t->options);
-	json_decref(t->start.held);
-	json_decref(t->remedy_lists);
+	json_decref(t->held);
+	free(t->state);
 	plan_clear(&t->plan);
 	*t = (struct recipe){0};
 }

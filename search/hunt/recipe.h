@@ -11,8 +11,6 @@
 
 #include <jansson.h>
 
-enum { STRATEGIES_MAX = 8 };
-
 struct strategy;
 
 /* Set by search/hunt/starts.c. The run's configuration points into it. */
@@ -24,7 +22,6 @@ struct recipe_start {
 	uint64_t shared_calls; /* that it repeats of an earlier run, and that a branch therefore skips */
 	struct snapshot_points points;
 	struct store_profile_options stores;
-	json_t *held;
 };
 
 struct recipe {
@@ -34,14 +31,17 @@ struct recipe {
 	enum disk_profile disk;
 	unsigned cpus;
 	struct plan plan;
-	json_t *options;      /* an object: what other strategies add. Each applies its own members in configure(). */
-	bool avoids;          /* the causes that were known when it started */
-	json_t *remedy_lists; /* what remedy_apply() has returned; may be NULL */
+	json_t *options; /* an object: what other strategies add. Each applies its own members in configure(). */
+	bool avoids;     /* the causes that were known when it started */
+	json_t *held;    /* see recipe_hold() */
 	const struct strategy *chosen_by; /* NULL: the first run, or one from the corpus */
 	struct budget_ticket ticket;
-	void *state[STRATEGIES_MAX]; /* of each strategy, by its index; strategy.release() frees it */
-	int64_t shared_ns;           /* until then it repeats a run that others may extend too; 0: no */
-	int64_t first_fault_ns;      /* an estimate, for the faults that the hunt has added; 0: none */
+	void *state;            /* of that strategy; it is freed with the recipe */
+	json_t *thread_profile; /* its options; NULL: the run takes none */
+	json_t *stall_switches; /* all switches of the run, if the hunt has added a stall to them */
+	uint64_t granted, used; /* stops of a profile; see profile_budget.h */
+	int64_t shared_ns;      /* until then it repeats a run that others may extend too; 0: no */
+	int64_t first_fault_ns; /* an estimate, for the faults that the hunt has added; 0: none */
 	struct recipe_start start;
 	const struct plan *applied; /* for strategy.learn(): the faults of its run, with their outcomes */
 	struct fault_config faults; /* a view of the plan, by recipe_configure() */
@@ -49,10 +49,20 @@ struct recipe {
 
 /* A trial without faults, with the options of `base`. */
 void recipe_init(struct recipe *t, const struct run_config *base, uint64_t seed);
+/* Replaces its faults. */
+void recipe_set_plan(struct recipe *t, const struct plan *faults);
 /* Copies everything that defines the run. */
 void recipe_inherit(struct recipe *t, const struct recipe *parent);
 /* Sets the seed, options and plan of *cfg, which then points into *t. Invalid faults are removed from t->plan. */
 void recipe_configure(struct recipe *t, struct run_config *cfg);
+/* Takes over a value to which the run's configuration points, and returns it. */
+json_t *recipe_hold(struct recipe *t, json_t *value);
+/* Appends a list to the run's switches, as far as they have room. An invalid one, as from a corpus, is ignored. */
+void recipe_add_switches(struct recipe *t, json_t *more, struct run_config *cfg);
+/* The length of the stall that the hunt has given the run; 0: none. */
+int64_t recipe_stall_ns(const struct recipe *t);
+/* The syscalls of its run, without a start-up that it shares. */
+uint64_t recipe_own_calls(const struct recipe *t, const struct run_result *res);
 json_t *recipe_json(const struct recipe *t);
 /* Overwrites an initialised trial. False if the object is not a trial. */
 bool recipe_from_json(struct recipe *t, const json_t *j);

@@ -1,28 +1,19 @@
 #include "search/hunt/search.h"
 
 #include "base/mem.h"
-#include "search/hunt/costs.h"
-#include "search/hunt/faults/fault_strategy.h"
-#include "search/hunt/jit.h"
-#include "search/hunt/messages/message_strategy.h"
-#include "search/hunt/stalls.h"
+#include "binary/lines.h"
 #include "search/hunt/starts.h"
-#include "search/hunt/storage/storage_strategy.h"
-#include "search/hunt/threads.h"
-#include "search/hunt/ticks.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/result.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { SEED_LIMIT = 1000000000, BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5 };
+enum { BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5 };
 
-/* The order matters: jit_strategy and stall_strategy add to the switches that thread_strategy has set. */
 static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy, &jit_strategy,
 						    &cost_strategy,  &stall_strategy,  &message_strategy,
 						    &tick_strategy,  &storage_strategy};
-_Static_assert(ARRAY_LEN(strategies) <= STRATEGIES_MAX, "recipe.state is too short");
 
 static const char failure_record[] = "failure";
 
@@ -35,10 +26,8 @@ struct search {
 	json_t *failures;                  /* trials of the corpus that failed, and have not been tried again yet */
 	const struct avoidance *avoidance; /* may be NULL */
 	uint64_t seed, trials, behaviours;
-	uint64_t next_seed; /* if has_next_seed */
-	bool has_next_seed;
+	uint64_t first_seed; /* of the run without faults */
 	enum search_state state;
-	bool has_profile;
 };
 
 struct search *search_new(const struct hunt_options *o, uint64_t seed, struct corpus *corpus)
@@ -52,13 +41,11 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 	s->context.profiles.series_s = o->series_s;
 	s->context.skips_long_stalls = o->skips_long_stalls;
 	rng_init(&s->context.rng, seed, "hunt");
-	s->seed = s->next_seed = seed;
-	s->has_next_seed = true;
+	s->seed = s->first_seed = seed;
 	s->starts = starts_new(&s->context, o->shares_loading);
 	s->corpus = corpus;
 	s->failures = json_array();
-	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
-		s->self[i] = strategies[i]->create(&s->context, i);
+	lines_library();
 	return s;
 }
 
@@ -74,10 +61,9 @@ void search_avoid(struct search *s, const struct avoidance *avoidance)
 
 void search_retry(struct search *s, uint64_t seed)
 {
-	ENSURE(!s->has_profile);
+	ENSURE(!s->context.has_profile);
 	s->state = SEARCH_READY;
-	s->next_seed = seed;
-	s->has_next_seed = true;
+	s->first_seed = seed;
 }
 
 /*
@@ -126,13 +112,15 @@ static unsigned assign(struct search *s, struct recipe *t)
 	return chosen;
 }
 
-static void choose(struct search *s, struct recipe *t)
+static void choose(struct search *s, struct recipe *t, unsigned chosen)
 {
-	const unsigned chosen = assign(s, t);
-
 	t->chosen_by = strategies[chosen];
-	if (!t->chosen_by->is_exact)
+	if (t->chosen_by->is_exact) {
+		t->seed = s->context.profile.seed;
+		t->start.is_spared = s->context.spares_startup;
+	} else {
 		starts_prepare(s->starts, t);
+	}
 	t->chosen_by->choose(s->self[chosen], t);
 	for (unsigned i = 0; i < ARRAY_LEN(strategies) && !t->chosen_by->is_exact; i++)
 		if (i != chosen && strategies[i]->amend)
@@ -143,16 +131,13 @@ static void choose(struct search *s, struct recipe *t)
 /* Returns whether a strategy has taken the run out of turn. The failures of the corpus go first. */
 static bool offer(struct search *s, struct recipe *t)
 {
-	if (!s->has_profile || json_array_size(s->failures))
+	if (json_array_size(s->failures))
 		return false;
-	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++) {
-		if (!strategies[i]->claims || !strategies[i]->claims(s->self[i], t->number))
-			continue;
-		t->chosen_by = strategies[i];
-		t->chosen_by->choose(s->self[i], t);
-		avoid(s, t);
-		return true;
-	}
+	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
+		if (strategies[i]->claims && strategies[i]->claims(s->self[i], t->number)) {
+			choose(s, t, i);
+			return true;
+		}
 	if (!starts_claims(s->starts, t))
 		return false;
 	avoid(s, t);
@@ -171,35 +156,45 @@ static bool take_failure(struct search *s, struct recipe *t)
 	return false;
 }
 
+static uint64_t fresh_seed(struct search *s)
+{
+	return 1 + rng_below(&s->context.rng, SEED_LIMIT);
+}
+
 /* Returns whether the run keeps the new seed that it gets here. */
 static bool fill(struct search *s, struct recipe *t)
 {
-	const uint64_t seed = s->has_next_seed ? s->next_seed : 1 + rng_below(&s->context.rng, SEED_LIMIT);
+	const uint64_t seed = t->seed = fresh_seed(s);
 
-	s->has_next_seed = false;
-	t->seed = seed;
-	if (!s->has_profile)
-		s->state = SEARCH_WAITS;
-	else if (take_failure(s, t))
+	if (take_failure(s, t))
 		return false;
-	else
-		choose(s, t);
+	choose(s, t, assign(s, t));
 	return t->seed == seed;
 }
 
 struct recipe *search_next(struct search *s, struct run_config *cfg)
 {
+	static const struct store_profile_options only_births;
 	struct recipe *t = xnew(struct recipe);
-	bool own_seed;
+	bool own_seed = true;
 
 	ENSURE(s->state == SEARCH_READY);
-	recipe_init(t, cfg, 0);
+	recipe_init(t, cfg, s->first_seed);
 	t->number = ++s->trials;
-	own_seed = !offer(s, t) && fill(s, t);
+	if (s->context.has_profile) {
+		t->disk = s->context.usual_disk;
+		recipe_set_plan(t, &s->context.options->faults.plan);
+		own_seed = !offer(s, t) && fill(s, t);
+	} else {
+		s->state = SEARCH_WAITS;
+	}
 	recipe_configure(t, cfg);
+	recipe_add_switches(t, json_object_get(t->options, "switches"), cfg);
+	cfg->observe = !s->context.has_profile || (s->context.feedback & FEEDBACK_OBSERVED);
+	cfg->store_profile = s->context.has_profile ? NULL : &only_births;
 	if (json_object_get(t->options, "remedy")) /* an invalid one from a corpus changes nothing */
-		t->remedy_lists = remedy_apply(json_object_get(t->options, "remedy"), cfg, &(struct err){0});
-	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
+		recipe_hold(t, remedy_apply(json_object_get(t->options, "remedy"), cfg, &(struct err){0}));
+	for (unsigned i = 0; s->context.has_profile && i < ARRAY_LEN(strategies); i++)
 		if (strategies[i]->configure)
 			strategies[i]->configure(s->self[i], t, cfg);
 	starts_configure(s->starts, t, own_seed, cfg);
@@ -225,7 +220,7 @@ static void load_shared_record(void *ctx, const char *kind, json_t *record)
 
 void search_refresh(struct search *s)
 {
-	if (s->corpus && s->has_profile)
+	if (s->corpus && s->context.has_profile)
 		corpus_load(s->corpus, load_shared_record, s);
 }
 
@@ -239,17 +234,24 @@ static void save_records(struct search *s)
 /* The run without faults has ended. One that says nothing is repeated with another seed. */
 static bool accept_profile(struct search *s, const struct run_result *res)
 {
-	if (res->cls == CLASS_PASS)
-		s->state = SEARCH_READY;
-	else
-		s->state = verdict_status(res->cls) == STATUS_UNKNOWN && s->trials < BASELINE_TRIES ? SEARCH_READY
-												    : SEARCH_BASELINE;
-	return res->cls == CLASS_PASS;
+	const bool retries = verdict_status(res->cls) == STATUS_UNKNOWN && s->trials < BASELINE_TRIES;
+
+	s->state = res->cls == CLASS_PASS || retries ? SEARCH_READY : SEARCH_BASELINE;
+	if (retries)
+		s->first_seed = fresh_seed(s);
+	if (res->cls != CLASS_PASS)
+		return false;
+	hunt_take_profile(&s->context, s->first_seed, res);
+	budget_divide(&s->budget, &s->context.traits);
+	starts_take_profile(s->starts);
+	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
+		s->self[i] = strategies[i]->create(&s->context, res);
+	return true;
 }
 
 static void settle(struct search *s, const struct recipe *t, const struct run_result *res, bool is_new)
 {
-	struct budget_outcome outcome = {.calls = (double)(res->calls - MIN(t->start.shared_calls, res->calls)),
+	struct budget_outcome outcome = {.calls = (double)recipe_own_calls(t, res),
 					 .is_new = is_new,
 					 .failed = verdict_status(res->cls) == STATUS_FAIL,
 					 .had_harsh_faults = harm_of_plan(t->applied) > HARM_MILD};
@@ -263,26 +265,24 @@ static void settle(struct search *s, const struct recipe *t, const struct run_re
 size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
 		    bool first_of_group)
 {
+	const bool is_first = !s->context.has_profile;
 	size_t found = 0;
 
 	ENSURE(t->number && t->number <= s->trials);
 	t->applied = applied;
-	if (!s->has_profile && !accept_profile(s, res))
+	if (is_first && !accept_profile(s, res))
 		return 0;
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
 		if (strategies[i]->learn)
 			found += strategies[i]->learn(s->self[i], t, res);
 	starts_learn(s->starts, t, res);
-	if (s->has_profile)
+	if (!is_first)
 		settle(s, t, res, found > 0);
-	else
-		budget_divide(&s->budget, &s->context.traits);
-	profile_budget_add_run(&s->context.profiles, res->calls - MIN(t->start.shared_calls, res->calls));
+	profile_budget_add_run(&s->context.profiles, recipe_own_calls(t, res));
 	s->behaviours += found;
 	/* The corpus changes the random stream, or this hunt would repeat the runs of the last one. */
-	if (!s->has_profile && s->corpus)
+	if (is_first && s->corpus)
 		rng_init(&s->context.rng, s->seed ^ corpus_load(s->corpus, load_record, s), "hunt");
-	s->has_profile = true;
 	if (s->corpus && first_of_group)
 		corpus_add(s->corpus, failure_record, recipe_json(t));
 	save_records(s);
@@ -292,8 +292,9 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 void search_release(struct search *s, struct recipe *t)
 {
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
-		if (strategies[i]->release)
+		if (strategies[i] == t->chosen_by && strategies[i]->release)
 			strategies[i]->release(s->self[i], t);
+	profile_budget_settle(&s->context.profiles, t->granted, t->used);
 	recipe_clear(t);
 	free(t);
 }
@@ -315,7 +316,7 @@ bool search_shares_startup(const struct search *s)
 
 void search_describe(const struct search *s, struct hunt_scope *scope)
 {
-	for (unsigned i = 0; s->has_profile && i < ARRAY_LEN(strategies); i++)
+	for (unsigned i = 0; s->context.has_profile && i < ARRAY_LEN(strategies); i++)
 		if (strategies[i]->describe)
 			strategies[i]->describe(s->self[i], scope);
 	starts_describe(s->starts, scope);
@@ -323,8 +324,10 @@ void search_describe(const struct search *s, struct hunt_scope *scope)
 
 void search_free(struct search *s)
 {
-	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
+	for (unsigned i = 0; s->context.has_profile && i < ARRAY_LEN(strategies); i++)
 		strategies[i]->destroy(s->self[i]);
+	profile_clear(&s->context.profile);
+	profile_clear(&s->context.after_startup);
 	starts_free(s->starts);
 	json_decref(s->failures);
 	free(s);

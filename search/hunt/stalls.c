@@ -1,9 +1,12 @@
-#include "search/hunt/stalls.h"
+/*
+ * The strategy for tests that fail on a slow machine. It repeats the first run, and stalls a thread, a process or the
+ * disk for longer than a timed wait of that run.
+ */
+#include "search/hunt/strategy.h"
 
 #include "base/duration.h"
 #include "base/mem.h"
 #include "run/config/fault_value.h"
-#include "run/config/switch_spec.h"
 #include "run/observed.h"
 #include "search/hunt/weighted.h"
 #include "engine/threads/result.h"
@@ -26,10 +29,7 @@ enum { DISK_TURN = 1, PROCESS_TURN = 2, REACH_TURN = 3, TURNS = 4 };
 
 struct stall_search {
 	const struct hunt_context *h;
-	unsigned slot;
 	struct rng rng; /* its own stream, so that the other strategies choose the same with and without stalls */
-	bool has_profile;
-	uint64_t first_seed;
 	struct stall_places places; /* of the first run; the timeouts beyond -max-stall come last */
 	uint64_t chosen;            /* runs with a stall */
 	struct {
@@ -38,12 +38,34 @@ struct stall_search {
 	} held[STALL_KINDS]; /* the stalls that held a thread */
 };
 
-static void *create(struct hunt_context *h, unsigned slot)
+/* How long a stall may be if no timeout suggests its length. A low -max-stall must not hide what is only listed. */
+static int64_t reach_ns(const struct hunt_context *h)
+{
+	return h->skips_long_stalls ? h->max_stall_ns : MAX(h->max_stall_ns, (int64_t)REACH_AT_LEAST_NS);
+}
+
+static bool has_node_under_test(const struct observed *seen)
+{
+	for (size_t i = 1; i < seen->run.nnodes; i++)
+		if (!seen->node[i].is_dependency)
+			return true;
+	return false;
+}
+
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct stall_search *ss = xnew(struct stall_search);
+	const struct observed *seen = &h->profile.seen;
 
 	ss->h = h;
-	ss->slot = slot;
+	stall_places_init(&ss->places, &h->options->cfg, first);
+	rng_init(&ss->rng, h->profile.seed, "hunt stalls");
+	/* Nodes get the faults pause, pause-thread and slow instead. */
+	if (h->has_targets || has_node_under_test(seen) || !h->max_stall_ns)
+		return ss;
+	stall_places_add_timeouts(&ss->places, &seen->run, 0, h->max_stall_ns);
+	if (!h->skips_long_stalls)
+		stall_places_add_timeouts(&ss->places, &seen->run, h->max_stall_ns, LONGEST_FACTOR * reach_ns(h));
 	return ss;
 }
 
@@ -55,12 +77,6 @@ static bool claims(void *self, uint64_t run)
 	const uint64_t period = ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? PERIOD : LATER_PERIOD;
 
 	return ss->places.ntimeouts && run % period == FIRST_RUN;
-}
-
-/* How long a stall may be if no timeout suggests its length. A low -max-stall must not hide what is only listed. */
-static int64_t reach_ns(const struct hunt_context *h)
-{
-	return h->skips_long_stalls ? h->max_stall_ns : MAX(h->max_stall_ns, (int64_t)REACH_AT_LEAST_NS);
 }
 
 /*
@@ -106,65 +122,23 @@ static void choose(void *self, struct recipe *t)
 	const struct stall_timeout *timeout = &ss->places.timeouts[ss->chosen % ss->places.ntimeouts];
 	const uint64_t turn = ss->chosen++ / ss->places.ntimeouts;
 
-	t->seed = ss->first_seed; /* the times hold only for this one */
-	plan_each(entry, &ss->h->options->faults.plan)
-		plan_append_copy(&t->plan, entry);
 	if (choose_kind(ss, turn) == STALL_DISK)
 		stall_disk(ss, timeout, t);
 	else
 		stall_threads(ss, timeout, turn, t);
 }
 
-int64_t recipe_stall_ns(const struct recipe *t)
-{
-	return MAX(stall_ns_of(json_object_get(t->options, "stall")), stall_of(NULL, &t->plan).ns);
-}
-
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
-	const struct stall_search *ss = self;
-	json_t *switches;
+	json_t *stall = json_object_get(t->options, "stall");
 
-	if (!stall_ns_of(json_object_get(t->options, "stall")))
+	if (!stall_ns_of(stall))
 		return;
-	switches = t->state[ss->slot] = json_is_array(cfg->switches) ? json_copy(cfg->switches) : json_array();
-	json_array_append(switches, json_object_get(t->options, "stall"));
-	if (switches_check(switches, &(struct err){0}) == 0) /* the user's may have filled the list */
-		cfg->switches = switches;
-}
-
-static void release(void *self, struct recipe *t)
-{
-	json_decref(t->state[((struct stall_search *)self)->slot]);
+	recipe_add_switches(t, recipe_hold(t, json_pack("[O]", stall)), cfg);
+	t->stall_switches = cfg->switches;
 }
 
 /* ---- learning ---- */
-
-static bool has_node_under_test(const struct observed *seen)
-{
-	for (size_t i = 1; i < seen->run.nnodes; i++)
-		if (!seen->node[i].is_dependency)
-			return true;
-	return false;
-}
-
-static void take_profile(struct stall_search *ss, const struct recipe *t, const struct run_result *res)
-{
-	struct observed seen;
-
-	observed_view(&res->observed, &seen);
-	ss->has_profile = true;
-	ss->first_seed = t->seed;
-	stall_places_init(&ss->places, &ss->h->options->cfg, res);
-	rng_init(&ss->rng, t->seed, "hunt stalls");
-	/* Nodes get the faults pause, pause-thread and slow instead. */
-	if (ss->h->has_targets || has_node_under_test(&seen) || !ss->h->max_stall_ns)
-		return;
-	stall_places_add_timeouts(&ss->places, &seen.run, 0, ss->h->max_stall_ns);
-	if (!ss->h->skips_long_stalls)
-		stall_places_add_timeouts(&ss->places, &seen.run, ss->h->max_stall_ns,
-					  LONGEST_FACTOR * reach_ns(ss->h));
-}
 
 static bool has_held(struct stall stall, const struct recipe *t, const struct run_result *res)
 {
@@ -179,13 +153,11 @@ static bool has_held(struct stall stall, const struct recipe *t, const struct ru
 	return held;
 }
 
-static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct stall_search *ss = self;
-	const struct stall stall = stall_of(t->state[ss->slot], &t->plan);
+	const struct stall stall = stall_of(t->stall_switches, &t->plan);
 
-	if (!ss->has_profile)
-		take_profile(ss, t, res);
 	if (stall.ns && has_held(stall, t, res)) {
 		ss->held[stall.kind].runs++;
 		ss->held[stall.kind].longest_ns = MAX(ss->held[stall.kind].longest_ns, stall.ns);
@@ -201,26 +173,24 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_add(&scope->untested, "a slow machine: -max-stall is 0");
 	for (enum stall_kind kind = 0; kind < STALL_KINDS; kind++) {
 		const uint64_t runs = ss->held[kind].runs;
-		char longest[32], *phrase;
+		char longest[32];
 
 		if (!runs)
 			continue;
 		duration_print(ss->held[kind].longest_ns, longest, sizeof longest);
-		phrase = xasprintf("a slow machine: %s was late by up to %s in %" PRIu64 " run%s", stall_subject(kind),
-				   longest, runs, runs == 1 ? "" : "s");
-		strvec_add(&scope->tested, phrase);
-		free(phrase);
+		strvec_addf(&scope->tested, "a slow machine: %s was late by up to %s in %" PRIu64 " run%s",
+			    stall_subject(kind), longest, runs, runs == 1 ? "" : "s");
 	}
 }
 
 const struct strategy stall_strategy = {
 	.name = "stalls",
+	.is_exact = true,
 	.create = create,
 	.claims = claims,
 	.choose = choose,
 	.configure = configure,
 	.learn = learn,
-	.release = release,
 	.describe = describe,
 	.destroy = free,
 };

@@ -26,7 +26,6 @@ enum {
 	PLAIN_LOADINGS = 10,   /* in a row, for a test without threads or timers; a job can keep 16 families */
 	FIRST_EXPOSED_GAP = 8, /* in runs, between two whose start-up is not spared; later: */
 	EXPOSED_GAP = 3,
-	SEED_LIMIT = 1000000000,
 };
 
 static const char entry_id[] = "after-start-up";
@@ -51,10 +50,8 @@ struct start {
 struct starts {
 	const struct hunt_context *h;
 	const struct run_options *options;
-	bool has_profile, pays, had_thread_profile;
-	struct startup_end first; /* of the run without faults; also: */
-	uint64_t first_seed, calls;
-	int64_t virtual_ns;
+	bool pays, had_thread_profile;
+	struct startup_end first; /* of the run without faults */
 	int64_t startup_cost, rest_cost, free_left;
 	int64_t credit; /* as in struct start, for all start-ups of a hunt with fault targets */
 	uint64_t renewals;
@@ -104,14 +101,6 @@ static size_t start_of(struct starts *st, const struct run_config *cfg)
 
 /* ---- changes to a run ---- */
 
-static json_t *hold(struct recipe *t, json_t *j)
-{
-	if (!t->start.held)
-		t->start.held = json_array();
-	json_array_append_new(t->start.held, j);
-	return j;
-}
-
 static void begin_at(json_t *options, int64_t time_ns)
 {
 	if (!json_integer_value(json_object_get(options, "from_ns")))
@@ -121,11 +110,11 @@ static void begin_at(json_t *options, int64_t time_ns)
 /* Keeps the hunt's switches and profiles out of start-up. The user's own stay as they are. */
 static void spare_startup(const struct starts *st, struct recipe *t, int64_t end_ns, struct run_config *cfg)
 {
-	cfg->switches = hold(t, json_deep_copy(cfg->switches));
+	cfg->switches = recipe_hold(t, json_deep_copy(cfg->switches));
 	for (size_t i = json_array_size(st->options->cfg.switches); i < json_array_size(cfg->switches); i++)
 		begin_at(json_array_get(cfg->switches, i), end_ns);
 	if (cfg->thread_profile && cfg->thread_profile != st->options->cfg.thread_profile) {
-		cfg->thread_profile = hold(t, json_deep_copy(cfg->thread_profile));
+		cfg->thread_profile = recipe_hold(t, json_deep_copy(cfg->thread_profile));
 		if (json_integer_value(json_object_get(cfg->thread_profile, "from_ns")) < end_ns)
 			json_object_set_new(cfg->thread_profile, "from_ns", json_integer(end_ns));
 	}
@@ -356,13 +345,12 @@ bool starts_claims(struct starts *st, struct recipe *t)
 
 	if (!st->shares_loading || t->number < st->next_loading)
 		return false;
-	t->seed = 1 + mix_word(st->first_seed, ++st->loadings) % SEED_LIMIT;
+	t->seed = 1 + mix_word(st->h->profile.seed, ++st->loadings) % SEED_LIMIT;
 	st->next_loading = t->number + st->loading_gap;
 	if (st->first.has_work || st->loadings >= PLAIN_LOADINGS)
 		st->loading_gap = MIN(2 * st->loading_gap, (uint64_t)(1 + price / st->rest_cost));
 	t->start.renews = true;
-	plan_each(entry, &st->options->faults.plan)
-		plan_append_copy(&t->plan, entry);
+	t->disk = st->options->cfg.disk;
 	return true;
 }
 
@@ -392,7 +380,7 @@ static void place_after_loading(struct starts *st, struct recipe *t, struct run_
 
 static bool is_worth_a_snapshot(const struct starts *st, int64_t length_ns)
 {
-	return (double)length_ns / (double)st->virtual_ns * (double)st->calls >= SNAPSHOT_GAIN;
+	return (double)length_ns / (double)st->h->virtual_ns * (double)st->h->calls >= SNAPSHOT_GAIN;
 }
 
 static void snapshot_later_states(const struct starts *st, struct recipe *t)
@@ -405,8 +393,8 @@ static void snapshot_later_states(const struct starts *st, struct recipe *t)
 		return;
 	}
 	t->start.points.before_faults = true;
-	for (int64_t i = 1; t->seed == st->first_seed && i < parts; i++) {
-		const int64_t rung_ns = st->first.time_ns + (st->virtual_ns - st->first.time_ns) / parts * i;
+	for (int64_t i = 1; t->seed == st->h->profile.seed && i < parts; i++) {
+		const int64_t rung_ns = st->first.time_ns + (st->h->virtual_ns - st->first.time_ns) / parts * i;
 
 		if (!t->first_fault_ns || rung_ns <= t->first_fault_ns)
 			snapshot_points_add(&t->start.points, rung_ns);
@@ -419,8 +407,8 @@ static void place_repeating_trial(struct starts *st, struct recipe *t, const cha
 
 	if (!share(st, t, shared ? shared : json_object_get(st->by_seed, seed), cfg) &&
 	    (st->pays || st->startup_cost >= SNAPSHOT_GAIN)) {
-		snapshot_after_startup(st, t, t->seed == st->first_seed ? st->first.time_ns : earliest_end_ns(st));
-		if (t->seed == st->first_seed && !tests_startup(st, t, cfg) && !hunt_exposes_startup(st->h, t))
+		snapshot_after_startup(st, t, t->seed == st->h->profile.seed ? st->first.time_ns : earliest_end_ns(st));
+		if (t->seed == st->h->profile.seed && !tests_startup(st, t, cfg) && !hunt_exposes_startup(st->h, t))
 			t->start.shared_calls = st->first.calls;
 		if (t->start.shared_calls && t->start.is_spared)
 			spare_startup(st, t, st->first.time_ns, cfg);
@@ -458,10 +446,14 @@ static void snapshot_first_run(const struct starts *st, struct snapshot_points *
 	points->after_setup = true;
 	points->after_startup = !has_setup;
 	points->min_syscalls = has_setup ? 0 : SNAPSHOT_GAIN;
-	points->for_disk_faults = st->h->allows_disk_faults;
-	/* The run has no faults, so its file system matters only to the branches. */
-	if (st->h->allows_faults && !INPUT_GIVEN(st->options, disk))
-		cfg->disk = DISK_POSIX;
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		if (profile_kind_weight(&st->options->faults, kind) == 0)
+			continue;
+		points->for_disk_faults |= (fault_kinds[kind].flags & KIND_DISK) != 0;
+		/* The run has no faults, so its file system matters only to the branches. */
+		if (!INPUT_GIVEN(st->options, disk))
+			cfg->disk = DISK_POSIX;
+	}
 }
 
 void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct run_config *cfg)
@@ -471,7 +463,7 @@ void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct
 	snprintf(seed, sizeof seed, "%" PRIu64, t->seed);
 	if (hunt_exposes_startup(st->h, t))
 		charge_exposed(st, t);
-	if (!st->has_profile || t->start.renews)
+	if (!st->h->has_profile || t->start.renews)
 		t->start.founds = start_of(st, cfg) + 1;
 	else if (!own_seed)
 		place_repeating_trial(st, t, seed, cfg);
@@ -479,13 +471,13 @@ void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct
 		place_own_seed(st, t, cfg);
 	t->start.points.after_loading |= t->start.renews;
 	t->start.points.for_disk_faults = st->h->has_disk_faults;
-	if (!st->has_profile)
+	if (!st->h->has_profile)
 		snapshot_first_run(st, &t->start.points, cfg);
-	if (!st->has_profile || (!profiles_startup(cfg) && (!own_seed || t->start.founds || cfg->seed != t->seed)))
+	if (!st->h->has_profile || (!profiles_startup(cfg) && (!own_seed || t->start.founds || cfg->seed != t->seed)))
 		cfg->snapshot_points = &t->start.points;
 	if (cfg->seed != t->seed && (cfg->thread_profile || cfg->store_profile))
 		json_object_set(st->by_seed, seed, json_object_get(t->options, "start"));
-	st->own_runs += cfg->seed == t->seed && (own_seed || !st->has_profile || t->start.renews);
+	st->own_runs += cfg->seed == t->seed && (own_seed || !st->h->has_profile || t->start.renews);
 	st->runs++;
 	st->had_thread_profile |= cfg->thread_profile != NULL;
 	cfg->observe |= st->pays; /* for the end of start-up; and all runs of a family must agree */
@@ -493,17 +485,13 @@ void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct
 
 /* ---- results ---- */
 
-static void take_profile(struct starts *st, const struct recipe *t, const struct run_result *res,
-			 struct startup_end end)
+void starts_take_profile(struct starts *st)
 {
-	st->has_profile = true;
-	st->first = end;
-	st->start[t->start.founds - 1].shape.disk = st->h->usual_disk; /* the run had no fault that could tell */
-	st->first_seed = t->seed;
-	st->calls = res->calls;
-	st->virtual_ns = MAX(res->virtual_ns, (int64_t)1);
+	const struct startup_end end = st->first = st->h->profile.seen.run.startup;
+
+	st->start[st->n - 1].shape.disk = st->h->usual_disk; /* the run had no fault that could tell */
 	st->startup_cost = SANDBOX_COST + (int64_t)end.calls;
-	st->rest_cost = BRANCH_COST + (int64_t)(res->calls - MIN(end.calls, res->calls));
+	st->rest_cost = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
 	st->pays = st->startup_cost * 2 >= st->rest_cost || st->h->has_long_startup;
 	st->shares_loading = st->may_share_loading && end.loaded && st->pays;
 	st->loading_gap = end.has_work ? FIRST_LOADING_GAP : 1;
@@ -527,8 +515,6 @@ void starts_learn(struct starts *st, const struct recipe *t, const struct run_re
 
 	observed_view(&res->observed, &run);
 	end = run.run.startup;
-	if (!st->has_profile)
-		take_profile(st, t, res, end);
 	st->credit = MIN(st->credit + earned_by(st, t, res), 2 * RENEWAL_PRICE * st->startup_cost);
 	if (!t->start.founds || !end.time_ns || end.said != st->first.said || res->cls == CLASS_SETUP)
 		return;
@@ -550,19 +536,17 @@ bool starts_are_shared(const struct starts *st)
 
 void starts_describe(const struct starts *st, struct hunt_scope *scope)
 {
-	char text[240], end[32];
+	char end[32];
 
-	snprintf(text, sizeof text,
-		 "start-up (the first %" PRIu64 " of %" PRIu64 " syscalls) under new seeds in %" PRIu64 " of %" PRIu64
-		 " runs; the others repeat an earlier one",
-		 st->first.calls, st->calls, st->own_runs, st->runs);
 	if (st->shared_runs)
-		strvec_add(&scope->tested, text);
+		strvec_addf(&scope->tested,
+			    "start-up (the first %" PRIu64 " of %" PRIu64 " syscalls) under new seeds in %" PRIu64
+			    " of %" PRIu64 " runs; the others repeat an earlier one",
+			    st->first.calls, st->h->calls, st->own_runs, st->runs);
 	if (!st->h->spares_startup)
 		return;
 	duration_print(st->first.time_ns / NS_PER_MS * NS_PER_MS, end, sizeof end);
-	snprintf(text, sizeof text, "faults during start-up, except in %" PRIu64 " run%s; it ends at %s, with %s",
-		 st->exposed_runs, st->exposed_runs == 1 ? "" : "s", end,
-		 st->first.said ? "setup-complete" : "a client's request (simrun setup-complete sets another end)");
-	strvec_add(&scope->untested, text);
+	strvec_addf(&scope->untested, "faults during start-up, except in %" PRIu64 " run%s; it ends at %s, with %s",
+		    st->exposed_runs, st->exposed_runs == 1 ? "" : "s", end,
+		    st->first.said ? "setup-complete" : "a client's request (simrun setup-complete sets another end)");
 }

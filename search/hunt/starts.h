@@ -20,7 +20,9 @@ bool starts_claims(struct starts *st, struct recipe *t);
 void starts_prepare(const struct starts *st, struct recipe *t);
 /* After the strategies have configured the run. `own_seed`: none of them has chosen the seed of an earlier trial. */
 void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct run_config *cfg);
-/* Sees the result of the run without faults first, and then every result. */
+/* After hunt_take_profile(). */
+void starts_take_profile(struct starts *st);
+/* Sees every result, from that of the run without faults on. */
 void starts_learn(struct starts *st, const struct recipe *t, const struct run_result *res);
 /* Whether most runs will skip start-up. */
 bool starts_are_shared(const struct starts *st);

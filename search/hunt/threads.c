@@ -1,8 +1,9 @@
-#include "search/hunt/threads.h"
+/* The strategy for thread bugs: it profiles some runs, and chooses switches and CPU counts for the others. */
+#include "search/hunt/strategy.h"
 
 #include "base/mem.h"
-#include "binary/lines.h"
 #include "search/hunt/weighted.h"
+#include "engine/threads/knowledge.h"
 #include "engine/threads/pick.h"
 #include "engine/threads/result.h"
 
@@ -14,21 +15,27 @@
 enum {
 	PROFILE_COST = 1000, /* of reading and patching the files for a profile, in stops */
 	AMENDED_PERCENT = 10,
+	SWITCHES_WEIGHT = 100, /* against preempt_weight() */
 };
 
-/* recipe.state */
-struct thread_run {
-	json_t *profile;        /* its options; NULL: the run takes none */
-	json_t *switches;       /* the user's and the trial's */
-	uint64_t granted, used; /* stops of the profile */
+struct thread_search {
+	struct hunt_context *h;
+	struct thread_knowledge known;
+
+	/* Costs are counted in stops of the guests, so that they do not depend on the host. */
+	uint64_t profile_cost, last_profile_cost;
+	unsigned profiles_running, stale_profiles;
+	int64_t exhausted_ns; /* when the first profile's budget ended; 0: it saw the whole run */
+	bool was_cut_short;   /* that was because of the hunt's budget */
+
+	uint64_t runs_with_switches, runs_with_preempt, runs_with_other_cpus;
 };
 
-static void *create(struct hunt_context *h, unsigned slot)
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct thread_search *ts = xnew(struct thread_search);
 
-	*ts = (struct thread_search){.h = h, .slot = slot};
-	lines_library();
+	ts->h = h;
 	return ts;
 }
 
@@ -40,25 +47,9 @@ static void destroy(void *self)
 	free(ts);
 }
 
-static struct thread_run *run_of(const struct thread_search *ts, struct recipe *t)
-{
-	if (!t->state[ts->slot])
-		t->state[ts->slot] = xnew(struct thread_run);
-	return t->state[ts->slot];
-}
-
 static void release(void *self, struct recipe *t)
 {
-	struct thread_search *ts = self;
-	struct thread_run *run = t->state[ts->slot];
-
-	if (!run)
-		return;
-	ts->profiles_running -= run->profile != NULL;
-	profile_budget_settle(&ts->h->profiles, run->granted, run->used);
-	json_decref(run->profile);
-	json_decref(run->switches);
-	free(run);
+	((struct thread_search *)self)->profiles_running -= t->thread_profile != NULL;
 }
 
 static unsigned weight(void *self)
@@ -82,11 +73,6 @@ static struct pick pick_for(struct thread_search *ts, struct recipe *t)
 	json_object_set_new(t->options, "switches", list);
 	return (struct pick){
 		.known = &ts->known, .rng = &ts->h->rng, .cpus = t->cpus, .remembers = true, .switches = list};
-}
-
-static unsigned switches_weight(const struct thread_search *ts)
-{
-	return 100;
 }
 
 static bool may_vary_cpus(const struct thread_search *ts)
@@ -123,16 +109,6 @@ static unsigned preempt_weight(const struct thread_search *ts)
 	return ts->exhausted_ns ? 30 : ts->runs_with_switches < WARM_UP ? 0 : 5;
 }
 
-static void preempt(struct thread_search *ts, struct recipe *t)
-{
-	json_object_set_new(t->options, "preempt", json_string(preempt_name(PREEMPT_DEFAULT)));
-}
-
-static const struct thread_move moves[] = {
-	{switches_weight, add_switches},
-	{preempt_weight, preempt},
-};
-
 /* ---- choosing ---- */
 
 /* Go runs as many goroutines at once as it sees CPUs, and a held goroutine keeps its own. */
@@ -159,16 +135,15 @@ static bool profile_is_due(const struct thread_search *ts)
 
 static void add_profile(struct thread_search *ts, struct recipe *t)
 {
-	struct thread_run *run = run_of(ts, t);
 	json_t *options;
 
-	run->granted =
+	t->granted =
 		profile_budget_grant(&ts->h->profiles, ts->h->options, t->number, PROFILE_COST + PROFILE_TRAPS_MAX);
-	if (!run->granted)
+	if (!t->granted)
 		return;
-	options = run->profile = json_object();
-	if (run->granted < PROFILE_COST + PROFILE_TRAPS_MAX)
-		json_object_set_new(options, "max_traps", json_integer((json_int_t)run->granted - PROFILE_COST));
+	options = t->thread_profile = recipe_hold(t, json_object());
+	if (t->granted < PROFILE_COST + PROFILE_TRAPS_MAX)
+		json_object_set_new(options, "max_traps", json_integer((json_int_t)t->granted - PROFILE_COST));
 	ts->profiles_running++;
 	/* Only a deep profile sees what the system's libraries do in shared mappings. */
 	if (ts->known.profiles % 4 == (ts->known.shared_mappings ? 1 : 3))
@@ -177,21 +152,22 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 	if (ts->exhausted_ns && percent_chance(&ts->h->rng, 80))
 		json_object_set_new(options, "from_ns",
 				    json_integer(rng_range(&ts->h->rng, ts->exhausted_ns / 2,
-							   MAX(ts->virtual_ns, ts->exhausted_ns))));
+							   MAX(ts->h->virtual_ns, ts->exhausted_ns))));
 }
 
 static void choose(void *self, struct recipe *t)
 {
 	struct thread_search *ts = self;
-	const struct thread_move *chosen = moves;
 	double total = 0;
 
 	vary_cpus(ts, t);
-	for (const struct thread_move *m = moves; m < moves + ARRAY_LEN(moves); m++)
-		if (weighted_offer(&ts->h->rng, &total, m->weight(ts)))
-			chosen = m;
-	chosen->apply(ts, t);
-	if (!json_object_get(t->options, "preempt") && profile_is_due(ts))
+	weighted_offer(&ts->h->rng, &total, SWITCHES_WEIGHT);
+	if (weighted_offer(&ts->h->rng, &total, preempt_weight(ts))) {
+		json_object_set_new(t->options, "preempt", json_string(preempt_name(PREEMPT_DEFAULT)));
+		return;
+	}
+	add_switches(ts, t);
+	if (profile_is_due(ts))
 		add_profile(ts, t);
 }
 
@@ -210,29 +186,22 @@ static void amend(void *self, struct recipe *t)
 		return;
 	p = pick_for(ts, t);
 	for (int64_t n = rng_range(p.rng, 1, 3); n > 0; n--)
-		pick_one_switch(&p, percent_chance(p.rng, 70) ? rng_range(p.rng, 0, ts->virtual_ns) : 0);
+		pick_one_switch(&p, percent_chance(p.rng, 70) ? rng_range(p.rng, 0, ts->h->virtual_ns) : 0);
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
 	struct thread_search *ts = self;
-	struct thread_run *run = run_of(ts, t);
-	json_t *given = ts->h->options->cfg.switches, *own = json_object_get(t->options, "switches");
+	const json_t *own = json_object_get(t->options, "switches");
 	const char *level = json_string_value(json_object_get(t->options, "preempt"));
-	struct err ignored = {0};
 
-	run->switches = json_is_array(given) ? json_copy(given) : json_array();
-	if (own && switches_check(own, &ignored) == 0) /* it may come from a corpus */
-		json_array_extend(run->switches, own);
-	while (json_array_size(run->switches) > SWITCHES_MAX)
-		json_array_remove(run->switches, SWITCHES_MAX);
-	cfg->switches = run->switches;
-	if (run->profile)
-		cfg->thread_profile = run->profile;
+	if (t->thread_profile)
+		cfg->thread_profile = t->thread_profile;
 	if (level)
 		preempt_parse(level, &cfg->preempt);
 	/* Hooks slow a program down, so runs that only have faults go without. */
-	if (ts->h->has_hooks && !INPUT_GIVEN(ts->h->options, runtime_hooks) && (run->profile || json_array_size(own)))
+	if (ts->h->has_hooks && !INPUT_GIVEN(ts->h->options, runtime_hooks) &&
+	    (t->thread_profile || json_array_size(own)))
 		cfg->runtime_hooks = true;
 }
 
@@ -250,32 +219,24 @@ static size_t learn_profile(struct thread_search *ts, const struct recipe *t, co
 	return news;
 }
 
-static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct thread_search *ts = self;
-	struct thread_run *run = t->state[ts->slot];
-	json_t *result = run && run->profile ? threads_result(res) : NULL;
+	json_t *result = t->thread_profile ? threads_result(res) : NULL;
 	size_t news;
 
-	if (!ts->h->profiles.runs)
-		ts->virtual_ns = res->virtual_ns;
 	ts->runs_with_switches += json_array_size(json_object_get(t->options, "switches")) > 0;
 	ts->runs_with_preempt += json_object_get(t->options, "preempt") != NULL;
 	ts->runs_with_other_cpus += t->cpus != ts->h->options->cfg.cpus;
 	if (!result)
 		return 0;
 	news = learn_profile(ts, t, json_object_get(result, "profile"));
-	run->used = ts->last_profile_cost;
-	ts->was_cut_short |= ts->known.profiles == 1 && ts->exhausted_ns && json_object_get(run->profile, "max_traps");
+	t->used = ts->last_profile_cost;
+	ts->was_cut_short |=
+		ts->known.profiles == 1 && ts->exhausted_ns && json_object_get(t->thread_profile, "max_traps");
 	json_decref(result);
 	malloc_trim(0); /* every later run is a fork of this process, and its snapshots would keep the freed pages */
 	return news;
-}
-
-static void add_phrase(struct strvec *phrases, char *text)
-{
-	strvec_add(phrases, text);
-	free(text);
 }
 
 static void describe(void *self, struct hunt_scope *scope)
@@ -289,21 +250,19 @@ static void describe(void *self, struct hunt_scope *scope)
 		tried += conflicts && ts->known.sites[i]->used;
 	}
 	if (ts->runs_with_switches && !shared)
-		add_phrase(&scope->tested,
-			   xasprintf("thread switches in %" PRIu64 " run%s; no conflicting accesses were seen",
-				     ts->runs_with_switches, ts->runs_with_switches == 1 ? "" : "s"));
+		strvec_addf(&scope->tested, "thread switches in %" PRIu64 " run%s; no conflicting accesses were seen",
+			    ts->runs_with_switches, ts->runs_with_switches == 1 ? "" : "s");
 	else if (ts->runs_with_switches)
-		add_phrase(&scope->tested,
-			   xasprintf("thread switches in %" PRIu64
-				     " run%s, aimed at %zu of the %zu instructions with conflicting accesses",
-				     ts->runs_with_switches, ts->runs_with_switches == 1 ? "" : "s", tried, shared));
+		strvec_addf(&scope->tested,
+			    "thread switches in %" PRIu64
+			    " run%s, aimed at %zu of the %zu instructions with conflicting accesses",
+			    ts->runs_with_switches, ts->runs_with_switches == 1 ? "" : "s", tried, shared);
 	if (ts->runs_with_preempt)
-		add_phrase(&scope->tested, xasprintf("-preempt default in %" PRIu64 " run%s", ts->runs_with_preempt,
-						     ts->runs_with_preempt == 1 ? "" : "s"));
+		strvec_addf(&scope->tested, "-preempt default in %" PRIu64 " run%s", ts->runs_with_preempt,
+			    ts->runs_with_preempt == 1 ? "" : "s");
 	if (ts->runs_with_other_cpus)
-		add_phrase(&scope->tested,
-			   xasprintf("other numbers of CPUs in %" PRIu64 " run%s", ts->runs_with_other_cpus,
-				     ts->runs_with_other_cpus == 1 ? "" : "s"));
+		strvec_addf(&scope->tested, "other numbers of CPUs in %" PRIu64 " run%s", ts->runs_with_other_cpus,
+			    ts->runs_with_other_cpus == 1 ? "" : "s");
 	if (ts->h->has_hooks && INPUT_GIVEN(ts->h->options, runtime_hooks) && !ts->h->options->cfg.runtime_hooks)
 		strvec_add(&scope->untested, "switches in Python and Java code: -runtime-hooks is off");
 	else if (ts->h->has_hooks && ts->runs_with_switches)

@@ -1,4 +1,5 @@
-#include "search/hunt/ticks.h"
+/* Repeats a hunt's first run with one tick (run/ticks.h) at a time, if the program reads a clock and has no nodes. */
+#include "search/hunt/strategy.h"
 
 #include "base/array.h"
 #include "base/mem.h"
@@ -15,17 +16,19 @@ enum { FIRST_RUN = 20, PERIOD = 12, TRIES = 12, LATER_PERIOD = 4 * PERIOD, DRAWS
 struct tick_search {
 	const struct hunt_context *h;
 	struct rng rng;
-	bool has_profile, wants_list;
-	uint64_t first_seed, runs;
+	bool wants_list;
+	uint64_t runs;
 	struct tick *untried;
 	size_t nuntried, listed;
 };
 
-static void *create(struct hunt_context *h, unsigned slot)
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct tick_search *ts = xnew(struct tick_search);
 
 	ts->h = h;
+	ts->wants_list = first->polled_ns && !h->has_targets && !INPUT_GIVEN(h->options, ticks);
+	rng_init(&ts->rng, h->profile.seed, "hunt ticks");
 	return ts;
 }
 
@@ -58,9 +61,6 @@ static void choose(void *self, struct recipe *t)
 	const json_int_t fraction_ns = tick.kind == TICK_WALL ? clock_fraction_for(tick) : 0;
 
 	ts->wants_list = false;
-	t->seed = ts->first_seed; /* the list holds only for this one */
-	plan_each(entry, &ts->h->options->faults.plan)
-		plan_append_copy(&t->plan, entry);
 	json_object_set_new(t->options, "tick", json_pack("[I,I]", (json_int_t)tick.id, fraction_ns));
 }
 
@@ -81,16 +81,11 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 		cfg->epoch_fraction_ns = fraction_ns;
 }
 
-static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct tick_search *ts = self;
 
-	if (!ts->has_profile) {
-		ts->has_profile = true;
-		ts->first_seed = t->seed;
-		ts->wants_list = res->polled_ns && !ts->h->has_targets && !INPUT_GIVEN(ts->h->options, ticks);
-		rng_init(&ts->rng, t->seed, "hunt ticks");
-	} else if (t->chosen_by == &tick_strategy && !ts->listed) {
+	if (t->chosen_by == &tick_strategy && !ts->listed) {
 		for (; ts->listed < ticks_count(&res->ticks); ts->listed++)
 			ARRAY_APPEND(ts->untried, ts->nuntried, ticks_at(&res->ticks, ts->listed));
 	}
@@ -100,13 +95,10 @@ static size_t learn(void *self, const struct recipe *t, const struct run_result 
 static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct tick_search *ts = self;
-	char *phrase;
 
-	if (!ts->runs)
-		return;
-	phrase = xasprintf("a tick before %" PRIu64 " of %zu clock reads and I/O syscalls", ts->runs, ts->listed);
-	strvec_add(&scope->tested, phrase);
-	free(phrase);
+	if (ts->runs)
+		strvec_addf(&scope->tested, "a tick before %" PRIu64 " of %zu clock reads and I/O syscalls", ts->runs,
+			    ts->listed);
 }
 
 static void destroy(void *self)
@@ -117,6 +109,7 @@ static void destroy(void *self)
 
 const struct strategy tick_strategy = {
 	.name = "ticks",
+	.is_exact = true,
 	.create = create,
 	.claims = claims,
 	.choose = choose,

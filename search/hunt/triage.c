@@ -10,7 +10,6 @@
 #include "engine/report/text/status_line.h"
 #include "run/result.h"
 #include "search/hunt/recipe.h"
-#include "search/hunt/stalls.h"
 #include "search/hunt/triage_runs.h"
 #include "run/observed.h"
 

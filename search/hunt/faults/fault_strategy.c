@@ -1,4 +1,5 @@
-#include "search/hunt/faults/fault_strategy.h"
+/* The search for bugs that need faults. docs/design/hunt.md gives the reasons for its design. */
+#include "search/hunt/strategy.h"
 
 #include "base/mem.h"
 #include "search/hunt/faults/draft.h"
@@ -28,9 +29,6 @@ static const double empty_penalty = 2;     /* further charges for a run that say
 
 struct fault_search {
 	struct hunt_context *h;
-	unsigned slot;
-	bool has_profile;
-	struct profile profile, after_startup;
 	int64_t restart_debt; /* the syscalls of restarts, less the others that runs have executed */
 	int64_t disk_debt;    /* the syscalls of runs with disk faults, less those of other runs */
 	bool limits_disks;    /* to half of the cost, because there are messages to test too */
@@ -38,7 +36,6 @@ struct fault_search {
 	enum harm most_harm;  /* of the kinds that have a target */
 	unsigned opened;      /* steps of opening[] that are done */
 	uint64_t odd;         /* in the profile's run */
-	uint64_t calls;       /* of that run */
 	double calls_per_ns;  /* of that run, after its start-up */
 	bool has_mild, has_peers, has_generated_load;
 	uint64_t runs;
@@ -54,20 +51,52 @@ struct fault_search {
 	struct fault_scope scope;
 };
 
-static void *create(struct hunt_context *h, unsigned slot)
+/* Every machine has late timers, so -faults none allows them. A program without nodes gets stalls instead. */
+static bool allows_late_timers(const struct fault_search *fs)
+{
+	const struct fault_config *options = &fs->h->options->faults;
+	const struct fault_setting *set = &options->kind[fault_spec_of("late-timer").kind - fault_kinds];
+	const struct observed_summary *run = &fs->h->profile.seen.run;
+
+	return (options->preset != LEVEL_NONE || (options->none_said && fault_config_empty(options))) && !set->off &&
+	       !set->on && run->nnodes > 1 && run->last_ns > run->first_ns && fs->h->profile.ntimeouts;
+}
+
+/* Skips the steps that would rule out no kind. */
+static void open_further(struct fault_search *fs, unsigned step)
+{
+	fs->opened = step;
+	while (fs->opened < ARRAY_LEN(opening) && opening[fs->opened] >= fs->most_harm)
+		fs->opened++;
+	fs->h->is_opening = fs->opened < ARRAY_LEN(opening);
+}
+
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct fault_search *fs = xnew(struct fault_search);
+	const struct startup_end *startup = &h->profile.seen.run.startup;
 
 	fs->h = h;
-	fs->slot = slot;
 	fs->novelty.feedback = h->feedback;
 	fs->pool.novelty = &fs->novelty;
-	h->usual_disk = h->options->cfg.disk;
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (profile_kind_weight(&h->options->faults, kind) > 0) {
-			h->allows_faults = true;
-			h->allows_disk_faults |= (fault_kinds[kind].flags & KIND_DISK) != 0;
-		}
+	fs->odd = profile_odd_nodes(&h->profile, &h->profile.seen);
+	fs->waste = (struct waste){.first_calls = h->calls, .first_ops = first->ops.ok};
+	fs->calls_per_ns = (double)(h->calls - MIN(startup->calls, h->calls)) /
+			   (double)MAX(h->virtual_ns - startup->time_ns, (int64_t)1);
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		const enum harm harm = harm_of_kind(&fault_kinds[kind]);
+
+		if (h->profile.weight[kind] == 0)
+			continue;
+		fs->most_harm = MAX(fs->most_harm, harm);
+		fs->has_mild |= harm <= HARM_MILD && harm != HARM_NONE;
+		fs->limits_disks |= fault_kinds[kind].group == FAULT_NETWORK && !first->ops.ok;
+	}
+	fs->has_peers = draft_has_peers(&h->profile, &h->options->faults);
+	fs->has_generated_load = first->workload.clients;
+	fs->late_ns = allows_late_timers(fs) ? h->max_stall_ns : 0;
+	open_further(fs, 0);
+	rng_init(&fs->pool_rng, h->profile.seed, "hunt pool");
 	return fs;
 }
 
@@ -105,13 +134,6 @@ static double appetite(void *self, enum part part)
 
 /* ---- choosing ---- */
 
-/* Those of -fault and -plan are in every run but the first. */
-static void add_given_faults(const struct fault_search *fs, struct recipe *t)
-{
-	plan_each(entry, &fs->h->options->faults.plan)
-		plan_append_copy(&t->plan, entry);
-}
-
 /* Makes a fault that was active at the event, or the last one before it, last longer. */
 static bool lengthen(struct fault_search *fs, struct recipe *t)
 {
@@ -126,20 +148,21 @@ static bool lengthen(struct fault_search *fs, struct recipe *t)
 		return false;
 	key = (f->kind->flags & KIND_STALL) && fault_spec_given(f, "for") < 0 ? "by" : fault_kind_duration(f->kind);
 	ns = key ? fault_spec_given(f, key) : -1;
-	if (ns <= 0 || ns > fs->profile.longest_ns / 2)
+	if (ns <= 0 || ns > fs->h->profile.longest_ns / 2)
 		return false;
 	ns *= rng_range(&fs->h->rng, 2, 5);
-	ns = MIN(ns, fs->profile.longest_ns);
+	ns = MIN(ns, fs->h->profile.longest_ns);
 	fault_spec_put(f, key, ns);
 	if (f->kind->flags & KIND_STALL)
-		fault_spec_put(f, "by", MIN(ns, fs->profile.longest_stall_ns));
+		fault_spec_put(f, "by", MIN(ns, fs->h->profile.longest_stall_ns));
 	return true;
 }
 
 /* An estimate of the syscalls between the end of start-up and that time. */
 static uint64_t calls_until(const struct fault_search *fs, int64_t time_ns)
 {
-	return (uint64_t)(fs->calls_per_ns * (double)MAX(time_ns - fs->profile.seen.run.startup.time_ns, (int64_t)0));
+	return (uint64_t)(fs->calls_per_ns *
+			  (double)MAX(time_ns - fs->h->profile.seen.run.startup.time_ns, (int64_t)0));
 }
 
 static struct kept_event *choose_place(struct fault_search *fs, struct draft *d)
@@ -199,7 +222,7 @@ static void choose_beginning(struct fault_search *fs, struct draft *d)
 	d->exact = percent_chance(r, has_ladder ? exact_percent[d->part].expensive : exact_percent[d->part].cheap);
 	if (!d->exact)
 		return;
-	d->trial->seed = fs->profile.seed;
+	d->trial->seed = fs->h->profile.seed;
 	d->odd = fs->odd;
 	d->is_branch = has_ladder;
 	if (has_ladder && !hunt_exposes_startup(fs->h, d->trial) && percent_chance(r, 80))
@@ -226,7 +249,7 @@ static bool is_thrifty(const struct fault_search *fs, const struct recipe *t)
 
 	if (!h->has_long_startup)
 		return h->is_expensive && t->number <= THRIFTY_RUNS;
-	return h->is_expensive ? h->profiles.run_cost < 2 * THRIFTY_RUNS * fs->calls : hunt_favours_faults(h);
+	return h->is_expensive ? h->profiles.run_cost < 2 * THRIFTY_RUNS * fs->h->calls : hunt_favours_faults(h);
 }
 
 /* No snapshot can skip the start-up of a restarted node. Where that is expensive, restarts get half of the cost. */
@@ -237,15 +260,6 @@ static int restarts_allowed(const struct fault_search *fs, const struct draft *d
 	if (fs->restart_debt > 0 && !d->aims_at_startup && draft_can_avoid_restarts(d->profile))
 		return 0;
 	return d->few_restarts ? 1 : DRAFT_FAULTS_MAX;
-}
-
-/* Skips the steps that would rule out no kind. */
-static void open_further(struct fault_search *fs, unsigned step)
-{
-	fs->opened = step;
-	while (fs->opened < ARRAY_LEN(opening) && opening[fs->opened] >= fs->most_harm)
-		fs->opened++;
-	fs->h->is_opening = fs->opened < ARRAY_LEN(opening);
 }
 
 /* Usually that for which the run is charged. */
@@ -273,7 +287,7 @@ static void choose(void *self, struct recipe *t)
 	struct fault_search *fs = self;
 	const struct run_options *o = fs->h->options;
 	struct rng *r = &fs->h->rng;
-	struct draft plain = {.profile = &fs->profile,
+	struct draft plain = {.profile = &fs->h->profile,
 			      .options = &o->faults,
 			      .arms = &fs->arms,
 			      .rng = r,
@@ -282,18 +296,17 @@ static void choose(void *self, struct recipe *t)
 	struct draft *d;
 
 	if (!fs->h->has_targets) {
-		add_given_faults(fs, t);
 		draft_add_late_timers(&plain);
 		return;
 	}
-	d = t->state[fs->slot] = xnew(struct draft);
+	d = t->state = xnew(struct draft);
 	*d = plain;
 	if (t->start.is_spared)
-		d->profile = &fs->after_startup;
+		d->profile = &fs->h->after_startup;
 	d->has_generated_load = fs->has_generated_load;
 	d->waste = &fs->waste;
 	d->affords_startup =
-		fs->late_ns && !d->few_restarts && fs->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
+		fs->late_ns && !d->few_restarts && fs->h->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
 	d->few_restarts = is_thrifty(fs, t);
 	/* The few runs that pay for a start-up should test it. */
 	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
@@ -303,24 +316,12 @@ static void choose(void *self, struct recipe *t)
 		extend(fs, d);
 		return;
 	}
-	add_given_faults(fs, t);
 	choose_beginning(fs, d);
 	choose_machine(fs, d);
 	draft_from_scratch(d);
 	/* A storm of retries can be most of a run, but a quarter of the runs keep it for the bugs that need one. */
 	if ((fs->h->is_expensive || fs->waste.costly_runs) && percent_chance(r, 75))
 		json_object_set_new(t->options, "throttle_from_ns", json_integer(t->first_fault_ns));
-}
-
-static void amend(void *self, struct recipe *t)
-{
-	const struct fault_search *fs = self;
-
-	if (t->plan.n)
-		return;
-	add_given_faults(fs, t);
-	if (!t->plan.n) /* it makes no difference to the run, which can then share snapshots */
-		t->disk = fs->h->usual_disk;
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -333,90 +334,9 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 		cfg->throttle = true;
 		cfg->throttle_from_ns = throttle_from_ns;
 	}
-	cfg->observe = !fs->has_profile || (fs->h->feedback & FEEDBACK_OBSERVED);
 }
 
 /* ---- learning ---- */
-
-static void judge_startup(struct fault_search *fs, const struct run_result *res)
-{
-	const struct observed_summary *run = &fs->profile.seen.run;
-	const struct startup_end *end = &run->startup;
-	struct hunt_context *h = fs->h;
-
-	h->has_long_startup = (end->said || end->served) && end->calls >= SNAPSHOT_GAIN && end->calls >= res->calls / 5;
-	if (!(end->said || h->has_long_startup) || run->first_ns + 1 >= end->time_ns)
-		return;
-	profile_after_startup(&fs->after_startup, &fs->profile, h->options);
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		h->spares_startup |= fs->after_startup.weight[kind] > 0;
-}
-
-/* Every machine has late timers, so -faults none allows them. A program without nodes gets stalls instead. */
-static bool allows_late_timers(const struct fault_search *fs)
-{
-	const struct fault_config *options = &fs->h->options->faults;
-	const struct fault_setting *set = &options->kind[fault_spec_of("late-timer").kind - fault_kinds];
-	const struct observed_summary *run = &fs->profile.seen.run;
-
-	return (options->preset != LEVEL_NONE || (options->none_said && fault_config_empty(options))) && !set->off &&
-	       !set->on && run->nnodes > 1 && run->last_ns > run->first_ns && fs->profile.ntimeouts;
-}
-
-static void take_traits(struct fault_search *fs, const struct run_result *res)
-{
-	const struct profile *p = &fs->profile;
-	struct system_traits *traits = &fs->h->traits;
-	uint64_t targets = 0;
-
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		const enum harm harm = harm_of_kind(&fault_kinds[kind]);
-
-		if (p->weight[kind] == 0)
-			continue;
-		fs->most_harm = MAX(fs->most_harm, harm);
-		fs->has_mild |= harm <= HARM_MILD && harm != HARM_NONE;
-		fs->limits_disks |= fault_kinds[kind].group == FAULT_NETWORK && !res->ops.ok;
-		targets |= p->targets[kind];
-	}
-	fs->has_peers = draft_has_peers(p, &fs->h->options->faults);
-	fs->has_generated_load = res->workload.clients;
-	fs->late_ns = allows_late_timers(fs) ? fs->h->max_stall_ns : 0;
-	*traits = (struct system_traits){.is_store = res->ops.ok, .has_own_files = res->ops.ok, .calls = res->calls};
-	traits->calls -= fs->h->has_long_startup ? p->seen.run.startup.calls : 0;
-	traits->is_cluster = profile_has_replicas(p, targets);
-	for (unsigned i = 0; i < p->seen.run.nnodes; i++) {
-		const struct observed_node *n = &p->seen.node[i];
-
-		traits->has_dependency |= n->is_dependency;
-		traits->is_store |= n->syncs && (targets >> i & 1);
-		traits->has_own_files |= n->changes_files && !n->is_stock && (targets >> i & 1);
-	}
-}
-
-static void take_profile(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
-{
-	const struct startup_end *startup = &fs->profile.seen.run.startup;
-
-	profile_init(&fs->profile, &res->observed, t->seed, fs->h->options);
-	fs->odd = profile_odd_nodes(&fs->profile, &fs->profile.seen);
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		fs->h->has_targets |= fs->profile.weight[kind] > 0;
-		fs->h->has_disk_faults |= fs->profile.weight[kind] > 0 && (fault_kinds[kind].flags & KIND_DISK);
-	}
-	if (fs->h->has_targets && !INPUT_GIVEN(fs->h->options, disk))
-		fs->h->usual_disk = DISK_POSIX;
-	fs->calls = fs->waste.first_calls = res->calls;
-	fs->waste.first_ops = res->ops.ok;
-	fs->calls_per_ns = (double)(res->calls - MIN(startup->calls, res->calls)) /
-			   (double)MAX(res->virtual_ns - startup->time_ns, (int64_t)1);
-	fs->h->is_expensive = res->calls >= EXPENSIVE_RUN_CALLS;
-	judge_startup(fs, res);
-	take_traits(fs, res);
-	open_further(fs, 0);
-	rng_init(&fs->pool_rng, t->seed, "hunt pool");
-	fs->has_profile = true;
-}
 
 /* A run that failed or said nothing makes its faults rarer, so that the search moves on to other bugs. */
 static void credit(struct fault_search *fs, const struct draft *d, const struct plan *applied, bool passed)
@@ -432,8 +352,9 @@ static void credit(struct fault_search *fs, const struct draft *d, const struct 
 
 static void add_debts(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
 {
-	const int64_t calls = (int64_t)(res->calls - MIN(t->start.shared_calls, res->calls));
-	const uint64_t restarts = waste_of_restarts(res, t->applied, fs->calls, fs->profile.seen.run.startup.calls);
+	const int64_t calls = (int64_t)recipe_own_calls(t, res);
+	const uint64_t restarts =
+		waste_of_restarts(res, t->applied, fs->h->calls, fs->h->profile.seen.run.startup.calls);
 	bool has_disk_fault = false;
 
 	plan_each(entry, t->applied)
@@ -446,8 +367,8 @@ static void add_debts(struct fault_search *fs, const struct recipe *t, const str
 static double cost(void *self, const struct recipe *t, const struct run_result *res)
 {
 	struct fault_search *fs = self;
-	const struct draft *d = t->state[fs->slot];
-	const uint64_t rest = res->calls - MIN(t->start.shared_calls, res->calls);
+	const struct draft *d = t->state;
+	const uint64_t rest = recipe_own_calls(t, res);
 	const double empty = d ? waste_add(&fs->waste, res, t->applied) : 0;
 	int64_t shared_ns = d && d->is_branch ? res->virtual_ns : 0;
 
@@ -463,38 +384,31 @@ static double cost(void *self, const struct recipe *t, const struct run_result *
 	       (1 + empty * empty_penalty);
 }
 
-static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct fault_search *fs = self;
-	const bool first = !fs->has_profile, passed = res->cls == CLASS_PASS;
-	const struct draft *d = t->state[fs->slot];
+	const bool first = !fs->runs, passed = res->cls == CLASS_PASS;
+	const struct draft *d = t->chosen_by == &fault_strategy ? t->state : NULL;
 	struct discoveries discoveries = {0};
 	struct observed run;
 
-	if (first)
-		take_profile(fs, t, res);
 	fault_scope_add(&fs->scope, t, res, t->applied);
 	if (!first)
 		fault_scope_add_given(&fs->scope, &fs->h->options->faults.plan, t->applied);
 	observed_view(&res->observed, &run);
 	if (passed)
-		novelty_find(&fs->novelty, &fs->profile, &run, t->shared_ns, &discoveries);
+		novelty_find(&fs->novelty, &fs->h->profile, &run, t->shared_ns, &discoveries);
 	if (d)
 		credit(fs, d, t->applied, passed);
 	if (d || t->ticket.part == PART_STORAGE)
 		add_debts(fs, t, res);
 	if (discoveries.n && !first && fs->h->has_targets) {
 		json_decref(fs->unsaved);
-		fs->unsaved = pool_keep(&fs->pool, &fs->profile, t, t->applied, &run, &discoveries, &fs->pool_rng);
+		fs->unsaved = pool_keep(&fs->pool, &fs->h->profile, t, t->applied, &run, &discoveries, &fs->pool_rng);
 	}
 	fs->runs++;
 	free(discoveries.v);
 	return discoveries.n;
-}
-
-static void release(void *self, struct recipe *t)
-{
-	free(t->state[((struct fault_search *)self)->slot]);
 }
 
 static json_t *save(void *self)
@@ -511,14 +425,14 @@ static size_t load(void *self, const json_t *record)
 	struct fault_search *fs = self;
 
 	fs->has_corpus_runs |= json_object_get(record, "trial") != NULL;
-	return pool_load(&fs->pool, &fs->profile, record, &fs->novelty);
+	return pool_load(&fs->pool, &fs->h->profile, record, &fs->novelty);
 }
 
 static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct fault_search *fs = self;
 
-	fault_scope_describe(&fs->scope, &fs->profile, fs->h->options, scope);
+	fault_scope_describe(&fs->scope, &fs->h->profile, fs->h->options, scope);
 }
 
 static void destroy(void *self)
@@ -530,8 +444,6 @@ static void destroy(void *self)
 	pool_clear(&fs->pool);
 	novelty_clear(&fs->novelty);
 	arms_clear(&fs->arms);
-	profile_clear(&fs->profile);
-	profile_clear(&fs->after_startup);
 	free(fs);
 }
 
@@ -541,11 +453,9 @@ const struct strategy fault_strategy = {
 	.appetite = appetite,
 	.weight = weight,
 	.choose = choose,
-	.amend = amend,
 	.configure = configure,
 	.learn = learn,
 	.cost = cost,
-	.release = release,
 	.save = save,
 	.load = load,
 	.describe = describe,

@@ -1,4 +1,5 @@
-#include "search/hunt/messages/message_strategy.h"
+/* Faults at single messages between clients and servers (docs/design/hunt.md). */
+#include "search/hunt/strategy.h"
 
 #include "base/mem.h"
 #include "engine/threads/stall.h"
@@ -29,20 +30,22 @@ struct attempt {
 	char id[sizeof((struct fault_spec){0}).id];
 };
 
-struct message_search {
-	struct mover mv;
-	unsigned slot;
-	bool has_profile;
-	double usual_cost; /* of a run after start-up */
-};
-
-static void *create(struct hunt_context *h, unsigned slot)
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
-	struct message_search *ms = xnew(struct message_search);
+	struct mover *mv = xnew(struct mover);
+	const struct observed *seen = &h->profile.seen;
+	const struct startup_end *startup = &seen->run.startup;
+	double affordable_ns;
 
-	ms->mv.h = h;
-	ms->slot = slot;
-	return ms;
+	mv->h = h;
+	rng_init(&mv->rng, h->profile.seed, "hunt messages");
+	mv->usual_cost = (double)(RUN_COST + h->calls - MIN(startup->calls, h->calls));
+	affordable_ns = (double)(h->virtual_ns - startup->time_ns) * SILENCE_COST / mv->usual_cost;
+	mv->silence_ns = stall_round_up(
+		(int64_t)MIN(MAX(affordable_ns, 4.0 * (double)h->profile.longest_ns), (double)longest_silence_ns));
+	/* A client's first request may be what ends start-up. */
+	classes_add(&mv->classes, seen, seen, &h->options->faults.plan, h->spares_startup ? startup->time_ns - 1 : 0);
+	return mv;
 }
 
 /* ---- choosing ---- */
@@ -50,7 +53,7 @@ static void *create(struct hunt_context *h, unsigned slot)
 /* The request that ends start-up precedes the snapshot, so a fault there pays for a start-up of its own. */
 static double startup_cost(const struct mover *mv, const struct sent_message *m)
 {
-	const struct startup_end *end = &mv->profile.seen.run.startup;
+	const struct startup_end *end = &mv->h->profile.seen.run.startup;
 
 	return mv->h->spares_startup && m->time_ns <= end->time_ns + mv->h->options->cfg.call_cost_ns
 		       ? (double)end->calls
@@ -113,7 +116,7 @@ static struct coverage coverage_of(const struct mover *mv)
 
 static double appetite(void *self, enum part part)
 {
-	const struct mover *mv = &((const struct message_search *)self)->mv;
+	const struct mover *mv = self;
 	const struct coverage c = part == PART_MESSAGES ? coverage_of(mv) : (struct coverage){0};
 
 	return c.untried_pairs ? 1 : c.pairs ? 0.4 : 0;
@@ -121,33 +124,27 @@ static double appetite(void *self, enum part part)
 
 static void choose(void *self, struct recipe *t)
 {
-	struct message_search *ms = self;
-	struct mover *mv = &ms->mv;
-	struct attempt *a = t->state[ms->slot] = xnew(struct attempt);
+	struct mover *mv = self;
+	struct attempt *a = t->state = xnew(struct attempt);
 	struct message_class *cls;
 
 	ENSURE(pick(mv, a));
 	cls = &mv->classes.v[a->cls];
 	a->message = cls->tries[a->move] ? cls->messages[rng_below(&mv->rng, cls->nmessages)] : first_choice(mv, cls);
-	t->seed = mv->profile.seed; /* the counts of messages hold only for this one */
-	t->disk = mv->h->usual_disk;
-	t->start.is_spared = mv->h->spares_startup;
 	t->first_fault_ns = a->message->time_ns;
-	plan_each(entry, &cls->conversation->plan)
-		plan_append_copy(&t->plan, entry);
+	recipe_set_plan(t, &cls->conversation->plan);
 	move_add(mv, cls, a->message, a->move, &t->plan);
 	memcpy(a->id, t->plan.v[cls->conversation->plan.n].spec.id, sizeof a->id);
 	cls->tries[a->move]++;
-	mv->classes.routes[cls->route].spent[a->move] += ms->usual_cost; /* until the result is there */
+	mv->classes.routes[cls->route].spent[a->move] += mv->usual_cost; /* until the result is there */
 }
 
 /* A run that extends another must keep its beginning. */
 static void amend(void *self, struct recipe *t)
 {
-	struct message_search *ms = self;
-	struct mover *mv = &ms->mv;
+	struct mover *mv = self;
 
-	if (!mv->classes.n || (mv->profile.seen.run.has_replicas && !mv->h->traits.has_dependency) || t->shared_ns ||
+	if (!mv->classes.n || (mv->h->profile.seen.run.has_replicas && !mv->h->traits.has_dependency) || t->shared_ns ||
 	    t->plan.n <= mv->h->options->faults.plan.n || !(t->plan.v[t->plan.n - 1].spec.kind->flags & KIND_DOWN))
 		return;
 	if (percent_chance(&mv->rng, STALL_PERCENT))
@@ -159,31 +156,7 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 	cfg->observe |= t->chosen_by == &message_strategy;
 }
 
-static void release(void *self, struct recipe *t)
-{
-	free(t->state[((struct message_search *)self)->slot]);
-}
-
 /* ---- learning ---- */
-
-static void take_profile(struct message_search *ms, const struct recipe *t, const struct run_result *res)
-{
-	struct mover *mv = &ms->mv;
-	const struct observed *seen = &mv->profile.seen;
-	const struct startup_end *startup = &seen->run.startup;
-	double affordable_ns;
-
-	ms->has_profile = true;
-	profile_init(&mv->profile, &res->observed, t->seed, mv->h->options);
-	rng_init(&mv->rng, t->seed, "hunt messages");
-	ms->usual_cost = (double)(RUN_COST + res->calls - MIN(startup->calls, res->calls));
-	affordable_ns = (double)(res->virtual_ns - startup->time_ns) * SILENCE_COST / ms->usual_cost;
-	mv->silence_ns = stall_round_up(
-		(int64_t)MIN(MAX(affordable_ns, 4.0 * (double)mv->profile.longest_ns), (double)longest_silence_ns));
-	/* A client's first request may be what ends start-up. */
-	classes_add(&mv->classes, seen, seen, &mv->h->options->faults.plan,
-		    mv->h->spares_startup ? startup->time_ns - 1 : 0);
-}
 
 /*
  * Runtimes keep their timeouts in user space, so the syscalls do not say which is a request's. A client that has given
@@ -219,17 +192,16 @@ static void learn_retry(struct message_class *cls, const struct sent_message *re
 			cls->retry_ns = m->time_ns - request->time_ns;
 }
 
-static void learn_attempt(struct message_search *ms, const struct recipe *t, const struct run_result *res, double cost)
+static void learn_attempt(struct mover *mv, const struct recipe *t, const struct run_result *res, double cost)
 {
-	struct mover *mv = &ms->mv;
-	const struct attempt *a = t->state[ms->slot];
+	const struct attempt *a = t->state;
 	const struct plan_entry *fault = plan_lookup(t->applied, a->id);
 	struct message_class *cls = &mv->classes.v[a->cls];
 	double *spent = &mv->classes.routes[cls->route].spent[a->move];
 	struct observed run;
 
 	/* The move's other classes are likely to show the same failure. */
-	*spent += res->cls == CLASS_PASS ? cost - ms->usual_cost : cost + 2 * ms->usual_cost;
+	*spent += res->cls == CLASS_PASS ? cost - mv->usual_cost : cost + 2 * mv->usual_cost;
 	if (plan_fired_at(fault) < 0 || !plan_had_effect(fault))
 		return;
 	cls->hits |= 1U << a->move;
@@ -240,53 +212,46 @@ static void learn_attempt(struct message_search *ms, const struct recipe *t, con
 	}
 	/* Reconnects and retries have messages of their own, which get a second fault. */
 	if (res->cls == CLASS_PASS && a->move != MOVE_SILENCE && t->plan.n == mv->h->options->faults.plan.n + 1)
-		classes_add(&mv->classes, &mv->profile.seen, &run, &t->plan, plan_fired_at(fault) + 1);
+		classes_add(&mv->classes, &mv->h->profile.seen, &run, &t->plan, plan_fired_at(fault) + 1);
 }
 
 static double cost_of_run(void *self, const struct recipe *t, const struct run_result *res)
 {
-	const struct message_search *ms = self;
-	const struct attempt *a = t->state[ms->slot];
+	const struct mover *mv = self;
+	const struct attempt *a = t->state;
 
-	return (double)(res->calls - MIN(t->start.shared_calls, res->calls)) + startup_cost(&ms->mv, a->message);
+	return (double)recipe_own_calls(t, res) + startup_cost(mv, a->message);
 }
 
-static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
-	struct message_search *ms = self;
-
-	if (!ms->has_profile)
-		take_profile(ms, t, res);
-	if (t->state[ms->slot])
-		learn_attempt(ms, t, res, RUN_COST + cost_of_run(ms, t, res));
+	if (t->chosen_by == &message_strategy)
+		learn_attempt(self, t, res, RUN_COST + cost_of_run(self, t, res));
 	return 0;
 }
 
 static void describe(void *self, struct hunt_scope *scope)
 {
-	const struct mover *mv = &((const struct message_search *)self)->mv;
+	const struct mover *mv = self;
 	const struct coverage c = coverage_of(mv);
-	char *phrase;
 
 	if (!c.classes)
 		return;
-	phrase = xasprintf("single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault",
-			   c.hit_classes, c.classes, c.hit_pairs, c.pairs);
-	strvec_add(c.hit_classes ? &scope->tested : &scope->untested, phrase);
-	free(phrase);
-	if (mv->profile.seen.run.has_replicas)
+	strvec_addf(c.hit_classes ? &scope->tested : &scope->untested,
+		    "single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault", c.hit_classes,
+		    c.classes, c.hit_pairs, c.pairs);
+	if (mv->h->profile.seen.run.has_replicas)
 		strvec_add(&scope->untested, "single messages between servers that have the same command");
-	if (mv->profile.seen.run.lacks_messages || mv->classes.is_full)
+	if (mv->h->profile.seen.run.lacks_messages || mv->classes.is_full)
 		strvec_add(&scope->untested, "further classes of messages (the runs have more than a hunt keeps)");
 }
 
 static void destroy(void *self)
 {
-	struct message_search *ms = self;
+	struct mover *mv = self;
 
-	classes_clear(&ms->mv.classes);
-	profile_clear(&ms->mv.profile);
-	free(ms);
+	classes_clear(&mv->classes);
+	free(mv);
 }
 
 const struct strategy message_strategy = {
@@ -299,7 +264,6 @@ const struct strategy message_strategy = {
 	.configure = configure,
 	.learn = learn,
 	.cost = cost_of_run,
-	.release = release,
 	.describe = describe,
 	.destroy = destroy,
 };

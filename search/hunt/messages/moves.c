@@ -68,16 +68,16 @@ static bool allows_on_link(const struct mover *mv, enum move move, const struct 
 	if (set->param[which].set && move != MOVE_SILENCE && set->param[which].lo.n != moves[move].at_reply)
 		return false;
 	if (set->on)
-		return reaches_link(&mv->profile, kind, m);
+		return reaches_link(&mv->h->profile, kind, m);
 	/* A kind that -faults names brings no other with it. */
-	return !set->off && !options->kind[like].on && reaches_link(&mv->profile, like, m);
+	return !set->off && !options->kind[like].on && reaches_link(&mv->h->profile, like, m);
 }
 
 static bool allows_on_node(const struct mover *mv, const char *name, unsigned node)
 {
 	const unsigned kind = kind_index(name);
 
-	return (mv->profile.targets[kind] >> node & 1) && !mv->h->options->faults.kind[kind].path;
+	return (mv->h->profile.targets[kind] >> node & 1) && !mv->h->options->faults.kind[kind].path;
 }
 
 /* The client library may live in the driver, which is stalled if its links get faults. */
@@ -90,7 +90,7 @@ static bool allows_stall(const struct mover *mv, unsigned node)
 		return false;
 	if (node)
 		return allows_on_node(mv, "pause", node);
-	return (mv->profile.allowed >> pause & 1) && ((mv->profile.clients & 1) || options->plan.driver);
+	return (mv->h->profile.allowed >> pause & 1) && ((mv->h->profile.clients & 1) || options->plan.driver);
 }
 
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move)
@@ -129,7 +129,7 @@ static void add_pause(struct mover *mv, unsigned node, int64_t lag_ns, int64_t f
 	pause.trigger = (struct fault_trigger){.type = TRIGGER_START_OF, .text = xstrdup(plan->v[plan->n - 1].spec.id)};
 	if (lag_ns > 0)
 		fault_spec_put(&pause, "lag", lag_ns);
-	fault_spec_put_text(&pause, "node", mv->profile.seen.node[node].name);
+	fault_spec_put_text(&pause, "node", mv->h->profile.seen.node[node].name);
 	fault_spec_put(&pause, "for", for_ns);
 	append(mv, plan, &pause);
 }
@@ -147,7 +147,7 @@ void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan 
 
 static int64_t duration_of(struct mover *mv, const struct message_class *cls, enum move move)
 {
-	const int64_t timeout_ns = timeout_of(mv, cls), longest_ns = mv->profile.longest_ns;
+	const int64_t timeout_ns = timeout_of(mv, cls), longest_ns = mv->h->profile.longest_ns;
 
 	if (move == MOVE_SILENCE)
 		return mv->silence_ns;
@@ -159,7 +159,7 @@ static int64_t duration_of(struct mover *mv, const struct message_class *cls, en
 		return stall_round_up(past_ns + past_ns / (cls->tries[move] ? rng_range(&mv->rng, 1, 20) : 10));
 	}
 	if (cls->tries[move])
-		return stall_round_up(profile_duration(&mv->profile, &mv->rng, longest_ns));
+		return stall_round_up(profile_duration(&mv->h->profile, &mv->rng, longest_ns));
 	if (move == MOVE_OVERDUE_REPLY)
 		return stall_round_up(longest_ns + longest_ns / 10);
 	if (move == MOVE_STALE_REPLY)
@@ -183,14 +183,14 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	const char *duration = fault_kind_duration(fault.kind);
 	const bool varies = cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
 
-	class_set_trigger(cls, m, &mv->profile.seen, &fault);
+	class_set_trigger(cls, m, &mv->h->profile.seen, &fault);
 	if (moves[move].at_reply || (move == MOVE_SILENCE && has_reply(cls)))
 		fault_spec_put_text(&fault, "which", "reply");
 	if (!moves[move].like)
-		fault_spec_put_text(&fault, "node", mv->profile.seen.node[node_of(move, m)].name);
+		fault_spec_put_text(&fault, "node", mv->h->profile.seen.node[node_of(move, m)].name);
 	if (duration)
 		fault_spec_put(&fault, duration, duration_of(mv, cls, move));
-	if (varies && fault_spec_duration(&fault) <= mv->profile.longest_ns / REPEATS_MAX &&
+	if (varies && fault_spec_duration(&fault) <= mv->h->profile.longest_ns / REPEATS_MAX &&
 	    percent_chance(&mv->rng, 30))
 		repeat(mv, &fault);
 	append(mv, plan, &fault);

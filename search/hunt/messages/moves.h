@@ -2,16 +2,15 @@
 #ifndef HUNT_MESSAGES_MOVES_H
 #define HUNT_MESSAGES_MOVES_H
 
-#include "search/hunt/faults/profile.h"
 #include "search/hunt/messages/classes.h"
 #include "search/hunt/strategy.h"
 
 struct mover {
 	const struct hunt_context *h;
-	struct profile profile;
 	struct message_classes classes;
 	struct rng rng; /* its own stream, so that the other strategies choose what they would without messages */
 	int64_t silence_ns;
+	double usual_cost; /* of a run after start-up, in syscalls */
 };
 
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);

@@ -1,4 +1,5 @@
-#include "search/hunt/storage/storage_strategy.h"
+/* The strategy for the crash states of search/crash/: a run has one of them, or a second one in its recovery. */
+#include "search/hunt/strategy.h"
 
 #include "base/mem.h"
 #include "engine/trial/tally.h"
@@ -20,7 +21,6 @@ enum {
 	RUNG_CALLS = 400,   /* the least distance between the snapshots of a cheap run */
 	RUNGS = 24,
 	FAILED_TRIES = 32, /* for which a class waits after a run that has failed or missed its point */
-	SEED_LIMIT = 1000000000,
 };
 static const int64_t downtime_ns = 10 * NS_PER_MS;
 
@@ -33,24 +33,37 @@ struct attempt {
 
 struct storage_search {
 	struct hunt_context *h;
-	unsigned slot;
-	bool has_profile, is_listing;
-	bool is_over; /* there is nothing to try, and no further run is to list points */
-	struct profile profile;
+	bool is_listing;
+	bool is_over;         /* there is nothing to try, and no further run is to list points */
 	uint64_t restartable; /* nodes */
-	uint64_t calls;       /* of the run without faults */
 	struct crash_states states;
 	double spent[CRASH_DEPTHS];
 	enum crash_depth depth; /* of the last state */
 	uint64_t listings, ended_early;
 };
 
-static void *create(struct hunt_context *h, unsigned slot)
+/* A crash state has its own trigger and losses, so -faults may give the kind only a downtime. */
+static uint64_t targets_of(const struct storage_search *ss, const char *name)
+{
+	const unsigned kind = (unsigned)(fault_spec_of(name).kind - fault_kinds);
+
+	return profile_takes_any_setting(&ss->h->profile, &ss->h->options->faults, kind) ? ss->h->profile.targets[kind]
+											 : 0;
+}
+
+static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct storage_search *ss = xnew(struct storage_search);
+	const struct observed *seen = &h->profile.seen;
 
 	ss->h = h;
-	ss->slot = slot;
+	rng_init(&ss->states.rng, h->profile.seed, "hunt storage");
+	ss->states.without_power = !targets_of(ss, "power");
+	ss->states.without_crash = !targets_of(ss, "crash");
+	for (unsigned i = 0; i < seen->run.nnodes; i++)
+		ss->restartable |= (uint64_t)(seen->node[i].changes_files && !seen->node[i].is_dependency) << i;
+	ss->restartable &= ss->states.without_power ? targets_of(ss, "crash") : targets_of(ss, "power");
+	h->has_disk_faults |= ss->restartable != 0;
 	return ss;
 }
 
@@ -99,8 +112,8 @@ static void add_state(struct storage_search *ss, struct attempt *a, struct recip
 
 	t->seed = p->seed;
 	t->first_fault_ns = t->shared_ns = p->at->since_ns;
-	plan_each(entry, p->earlier ? p->earlier : &ss->h->options->faults.plan)
-		plan_append_copy(&t->plan, entry);
+	if (p->earlier)
+		recipe_set_plan(t, p->earlier);
 	fault_spec_put(&spec, "downtime", downtime_ns);
 	fault_entry_obey(&spec, &ss->h->options->faults, &ss->states.rng);
 	snprintf(prefix, sizeof prefix, "%s-%" PRIu64, spec.kind->name, t->number);
@@ -115,15 +128,11 @@ static void add_state(struct storage_search *ss, struct attempt *a, struct recip
 static void choose(void *self, struct recipe *t)
 {
 	struct storage_search *ss = self;
-	struct attempt *a = t->state[ss->slot] = xnew(struct attempt);
+	struct attempt *a = t->state = xnew(struct attempt);
 
-	t->disk = ss->h->usual_disk;
-	t->start.is_spared = ss->h->spares_startup;
 	if (needs_points(ss)) {
-		t->seed = ss->listings++ ? 1 + rng_below(&ss->states.rng, SEED_LIMIT) : ss->profile.seed;
+		t->seed = ss->listings++ ? 1 + rng_below(&ss->states.rng, SEED_LIMIT) : ss->h->profile.seed;
 		ss->is_listing = true;
-		plan_each(entry, &ss->h->options->faults.plan)
-			plan_append_copy(&t->plan, entry);
 		return;
 	}
 	ss->depth = choose_depth(ss);
@@ -134,18 +143,18 @@ static void choose(void *self, struct recipe *t)
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
 	const struct storage_search *ss = self;
-	const struct attempt *a = t->state[ss->slot];
+	const struct attempt *a = t->state;
 
-	if (!a)
+	if (t->chosen_by != &storage_strategy)
 		return;
 	if (!a->state.point) {
 		cfg->survey = STATES_MAX;
 		cfg->survey_scope = SURVEY_SAMPLE;
 		/* Faults during start-up are left to the few runs that the hunt makes for them. */
 		if (ss->h->spares_startup || ss->h->options->scenario.faults_after_setup)
-			cfg->survey_from_ns = ss->profile.seen.run.startup.time_ns + cfg->call_cost_ns;
+			cfg->survey_from_ns = ss->h->profile.seen.run.startup.time_ns + cfg->call_cost_ns;
 		if (!ss->h->is_expensive)
-			t->start.points.every_syscalls = MAX(ss->calls / RUNGS, (uint64_t)RUNG_CALLS);
+			t->start.points.every_syscalls = MAX(ss->h->calls / RUNGS, (uint64_t)RUNG_CALLS);
 		return;
 	}
 	crash_state_list_recovery(&a->state, a->state.point->depth == DEPTH_FIRST ? STATES_MAX : 1, cfg);
@@ -156,39 +165,11 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 static void release(void *self, struct recipe *t)
 {
-	struct storage_search *ss = self;
-	struct attempt *a = t->state[ss->slot];
-
-	if (a && !a->state.point)
-		ss->is_listing = false;
-	free(a);
+	if (!((const struct attempt *)t->state)->state.point)
+		((struct storage_search *)self)->is_listing = false;
 }
 
 /* ---- learning ---- */
-
-/* A crash state has its own trigger and losses, so -faults may give the kind only a downtime. */
-static uint64_t targets_of(const struct storage_search *ss, const char *name)
-{
-	const unsigned kind = (unsigned)(fault_spec_of(name).kind - fault_kinds);
-
-	return profile_takes_any_setting(&ss->profile, &ss->h->options->faults, kind) ? ss->profile.targets[kind] : 0;
-}
-
-static void take_profile(struct storage_search *ss, const struct recipe *t, const struct run_result *res)
-{
-	const struct observed *seen = &ss->profile.seen;
-
-	ss->has_profile = true;
-	ss->calls = res->calls;
-	profile_init(&ss->profile, &res->observed, t->seed, ss->h->options);
-	rng_init(&ss->states.rng, t->seed, "hunt storage");
-	ss->states.without_power = !targets_of(ss, "power");
-	ss->states.without_crash = !targets_of(ss, "crash");
-	for (unsigned i = 0; i < seen->run.nnodes; i++)
-		ss->restartable |= (uint64_t)(seen->node[i].changes_files && !seen->node[i].is_dependency) << i;
-	ss->restartable &= ss->states.without_power ? targets_of(ss, "crash") : targets_of(ss, "power");
-	ss->h->has_disk_faults |= ss->restartable != 0;
-}
 
 /* A scenario can exempt a node from single kinds, and a fault that names its node would override that. */
 static void add_points(struct storage_search *ss, enum crash_depth depth, const struct recipe *t,
@@ -197,7 +178,7 @@ static void add_points(struct storage_search *ss, enum crash_depth depth, const 
 	struct buf points = {0};
 
 	for (struct crash_point *at = NULL; (at = crash_points_next(&res->survey, at));) {
-		const int node = profile_node(&ss->profile, at->node);
+		const int node = profile_node(&ss->h->profile, at->node);
 		const uint64_t crashing = ss->states.without_crash ? UINT64_MAX : targets_of(ss, "crash");
 
 		if (node >= 0 && ((ss->restartable & crashing) >> node & 1))
@@ -210,15 +191,15 @@ static void add_points(struct storage_search *ss, enum crash_depth depth, const 
 static double cost(void *self, const struct recipe *t, const struct run_result *res)
 {
 	const struct storage_search *ss = self;
-	const struct listed_point *p = ((const struct attempt *)t->state[ss->slot])->state.point;
-	const uint64_t skipped = p ? p->at->calls - MIN(p->at->calls, ss->calls / RUNGS / 2) : t->start.shared_calls;
+	const struct listed_point *p = ((const struct attempt *)t->state)->state.point;
+	const uint64_t skipped = p ? p->at->calls - MIN(p->at->calls, ss->h->calls / RUNGS / 2) : t->start.shared_calls;
 
 	return (double)(res->calls - MIN(skipped, res->calls));
 }
 
 static void learn_state(struct storage_search *ss, const struct recipe *t, const struct run_result *res)
 {
-	const struct attempt *a = t->state[ss->slot];
+	const struct attempt *a = t->state;
 	const bool was_reached = plan_fired_at(plan_lookup(t->applied, a->id)) >= 0;
 	const enum crash_depth depth = a->state.point->depth;
 
@@ -233,13 +214,11 @@ static void learn_state(struct storage_search *ss, const struct recipe *t, const
 		add_points(ss, DEPTH_RECOVERY, t, res);
 }
 
-static size_t learn(void *self, const struct recipe *t, const struct run_result *res)
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct storage_search *ss = self;
-	const struct attempt *a = t->state[ss->slot];
+	const struct attempt *a = t->chosen_by == &storage_strategy ? t->state : NULL;
 
-	if (!ss->has_profile)
-		take_profile(ss, t, res);
 	if (a && a->state.point) {
 		learn_state(ss, t, res);
 	} else if (a) {
@@ -272,7 +251,6 @@ static void destroy(void *self)
 	struct storage_search *ss = self;
 
 	crash_states_clear(&ss->states);
-	profile_clear(&ss->profile);
 	free(ss);
 }
 
