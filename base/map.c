@@ -86,3 +86,16 @@ void map_clear(struct map *m)
 	free(m->vals);
 	*m = (struct map){0};
 }
+
+uint64_t map_count(const struct map *m, uint64_t key)
+{
+	return (uintptr_t)map_get(m, key);
+}
+
+uint64_t map_increment(struct map *m, uint64_t key)
+{
+	const uint64_t count = map_count(m, key) + 1;
+
+	map_put(m, key, (void *)(uintptr_t)count);
+	return count;
+}

@@ -17,6 +17,10 @@ void map_put(struct map *m, uint64_t key, void *val); /* replaces */
 void *map_del(struct map *m, uint64_t key);           /* returns what was there, or NULL */
 void map_clear(struct map *m);
 
+/* For a map whose values are counts. map_increment() returns the new count. */
+uint64_t map_count(const struct map *m, uint64_t key);
+uint64_t map_increment(struct map *m, uint64_t key);
+
 #define map_each(m, i)                                                                                             \
 	for (size_t i = 0; i < (m)->cap; i++)                                                                      \
 		if ((m)->vals[i])

@@ -64,8 +64,6 @@ struct event_class {
 	uint64_t sampled; /* those of them from which the samples are drawn */
 	struct occurrence sample[OBSERVED_SAMPLES];
 	struct later_events after_startup; /* only with startup_end.said or .served */
-	/* Of lines: the id of the class that they always follow at once, and that no other class follows; or 0. */
-	uint64_t follows;
 	bool occurred;
 	struct occurrence first; /* nth is 0 if no fault could start then */
 };

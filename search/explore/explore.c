@@ -196,14 +196,6 @@ static json_t *members_of(const struct attempt *a, const char *call)
 			 (json_int_t)p->at_ns);
 }
 
-static bool is_first(struct map *points, const struct listed_point *p)
-{
-	const bool first = !map_get(points, (uintptr_t)p);
-
-	map_put(points, (uintptr_t)p, points);
-	return first;
-}
-
 /* The applied plan also has the faults of generators, after the trial's own. */
 static bool has_lost_power(struct trial *t)
 {
@@ -224,7 +216,7 @@ static void tried(void *ctx, struct trial *t)
 	else if (p->depth == DEPTH_FIRST && outcome_of(&t->res) == OUTCOME_PASSED)
 		x->unreached++;
 	x->recovery_runs += p->depth == DEPTH_RECOVERY;
-	x->tried_points += p->depth == DEPTH_FIRST && is_first(&x->tried, p);
+	x->tried_points += p->depth == DEPTH_FIRST && map_increment(&x->tried, (uintptr_t)p) == 1;
 	t->name = a->faults.n > 1 ? xasprintf("%s %s", a->faults.v[0], a->faults.v[1]) : xstrdup(a->faults.v[0]);
 	t->members = members_of(a, call);
 	repro_command(&t->command, x->en.o, t, (const char *const *)a->faults.v);
@@ -232,7 +224,7 @@ static void tried(void *ctx, struct trial *t)
 		t->dir = xasprintf(RUNDIR_PARENT "/seed-%" PRIu64 ".state-%" PRIu64, x->seed, t->run);
 	if (outcome_of(&t->res) == OUTCOME_PASSED)
 		buf_add(&a->recovery, t->res.survey.data, t->res.survey.len);
-	else if (is_first(&x->shown, p) && x->shown.len <= POINTS_SHOWN)
+	else if (map_increment(&x->shown, (uintptr_t)p) == 1 && x->shown.len <= POINTS_SHOWN)
 		print_point(x, t, call);
 	free(call);
 }

@@ -10,12 +10,12 @@
 #include <stdint.h>
 
 enum part {
-	PART_EPISODES,  /* faults of many kinds, spread over the run */
+	PART_EPISODES,  /* independent faults of many kinds, spread over the run */
 	PART_SERIES,    /* restarts at many occurrences of one class of syscalls */
 	PART_OUTAGE,    /* one fault that outlasts every timeout, or a power loss of several nodes */
 	PART_MILD,      /* only what a healthy production system has */
 	PART_PEERS,     /* an outage that follows the messages between targets, and restarts at rare file changes */
-	PART_EXTENSION, /* the beginning of a kept run, with faults at one of its new events */
+	PART_EXTENSION, /* the beginning of a kept run, with a fault at one of its new events */
 	PART_STORAGE,   /* one or two crash states */
 	PART_MESSAGES,  /* a fault at one message of a client */
 	PART_THREADS,   /* switches; without fault targets, every run */

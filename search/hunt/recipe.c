@@ -6,6 +6,7 @@
 #include "run/config/switch_spec.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { CPUS_MAX = 64 };
@@ -26,20 +27,16 @@ void recipe_set_plan(struct recipe *t, const struct plan *faults)
 		plan_append_copy(&t->plan, entry);
 }
 
-static void replace_lists(struct recipe *t, const struct plan *faults, json_t *options)
+/* A fault's own random choices depend on its id, so no two trials share one. */
+const char *recipe_add_fault(struct recipe *t, struct fault_spec *spec, int64_t time_ns)
 {
-	recipe_set_plan(t, faults);
-	json_decref(t->options);
-	t->options = json_copy(options);
-}
+	char prefix[48];
 
-void recipe_inherit(struct recipe *t, const struct recipe *parent)
-{
-	t->seed = parent->seed;
-	t->sched = parent->sched;
-	t->disk = parent->disk;
-	t->cpus = parent->cpus;
-	replace_lists(t, &parent->plan, parent->options);
+	snprintf(prefix, sizeof prefix, "%s-%" PRIu64, spec->kind->name, t->number);
+	plan_name(&t->plan, spec, prefix);
+	if (!t->first_fault_ns || time_ns < t->first_fault_ns)
+		t->first_fault_ns = MAX(time_ns, (int64_t)1);
+	return plan_insert(&t->plan, t->plan.n, spec)->spec.id;
 }
 
 void recipe_configure(struct recipe *t, struct run_config *cfg)
@@ -105,8 +102,11 @@ bool recipe_from_json(struct recipe *t, const json_t *j)
 		return false;
 	t->cpus = (unsigned)cpus;
 	valid = plan_faults_from_json(&plan, faults, &e) == 0;
-	if (valid)
-		replace_lists(t, &plan, options);
+	if (valid) {
+		recipe_set_plan(t, &plan);
+		json_decref(t->options);
+		t->options = json_copy(options);
+	}
 	plan_clear(&plan);
 	return valid;
 }

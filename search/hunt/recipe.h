@@ -51,8 +51,8 @@ struct recipe {
 void recipe_init(struct recipe *t, const struct run_config *base, uint64_t seed);
 /* Replaces its faults. */
 void recipe_set_plan(struct recipe *t, const struct plan *faults);
-/* Copies everything that defines the run. */
-void recipe_inherit(struct recipe *t, const struct recipe *parent);
+/* Takes over a fault that starts at about this time. Returns its id, which is valid until the plan changes. */
+const char *recipe_add_fault(struct recipe *t, struct fault_spec *spec, int64_t time_ns);
 /* Sets the seed, options and plan of *cfg, which then points into *t. Invalid faults are removed from t->plan. */
 void recipe_configure(struct recipe *t, struct run_config *cfg);
 /* Takes over a value to which the run's configuration points, and returns it. */

@@ -119,13 +119,12 @@ static void note_sync(struct sim *s, struct surveyed_node *sn)
 static bool is_in_sample(struct sim *s, uint64_t cls)
 {
 	struct survey *y = s->faults->survey;
-	const uint64_t count = (uintptr_t)map_get(&y->counts, cls) + 1;
+	const uint64_t count = map_increment(&y->counts, cls);
 	const uint64_t first = s->cfg->survey_scope == SURVEY_RECOVERY ? RECOVERY_FIRST : SAMPLED_FIRST;
 	uint64_t step = 1;
 
 	if (s->cfg->survey_scope == SURVEY_ALL)
 		return true;
-	map_put(&y->counts, cls, (void *)(uintptr_t)count);
 	while (count > step * first)
 		step *= 2;
 	if (count % step)

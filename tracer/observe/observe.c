@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { CLASSES_MAX = 4096, FAMILY_WORDS = 3, EXACT_MARGIN = 8, AT_ONCE_NS = 1000000 };
+enum { CLASSES_MAX = 4096, FAMILY_WORDS = 3, EXACT_MARGIN = 8 };
 
 void observe_begin(struct sim *s)
 {
@@ -62,7 +62,6 @@ long observer_class(struct sim *s, const struct node *n, enum event_kind kind, c
 	snprintf(cls.call, sizeof cls.call, "%s", call);
 	snprintf(cls.text, sizeof cls.text, "%s", text);
 	buf_add(&o->classes, &cls, sizeof cls);
-	buf_add(&o->orders, &(struct class_order){.previous = NO_CLASS}, sizeof(struct class_order));
 	map_put(&o->class_of_key, key, (void *)(intptr_t)++o->run.nclasses);
 	return (long)o->run.nclasses - 1;
 }
@@ -72,36 +71,6 @@ static void note_first(struct event_class *cls, struct occurrence at)
 	if (!cls->occurred)
 		cls->first = at;
 	cls->occurred = true;
-}
-
-static struct class_order *order_at(const struct observer *o, long index)
-{
-	return (struct class_order *)o->orders.data + index;
-}
-
-static void note_order(struct observer *o, long index, int64_t now_ns)
-{
-	const struct event_class *cls = class_at(o, index);
-	struct last_event *last = &o->last_line[cls->node];
-	const long previous = now_ns - last->time_ns <= AT_ONCE_NS ? last->cls_plus_one - 1 : NO_CLASS;
-	struct class_order *order = order_at(o, index);
-
-	if (cls->kind >= EVENT_LINE) {
-		order->previous = !order->events++ || order->previous == previous ? previous : NO_CLASS;
-		*last = (struct last_event){index + 1, now_ns};
-	} else if (cls->kind != EVENT_PIPE && (cls->kind != EVENT_FILE || !strstr(cls->call, "write"))) {
-		*last = (struct last_event){0}; /* a write may be the one that prints a line, so it separates none */
-	}
-}
-
-static void conclude_orders(struct observer *o)
-{
-	for (long i = 0; i < (long)o->run.nclasses; i++) {
-		const struct class_order *order = order_at(o, i);
-
-		if (order->previous != NO_CLASS && order_at(o, order->previous)->events == order->events)
-			class_at(o, i)->follows = class_at(o, order->previous)->id;
-	}
 }
 
 void observer_count(struct sim *s, long index, bool notable)
@@ -118,7 +87,6 @@ void observer_count(struct sim *s, long index, bool notable)
 	if (!notable || dependency_is_starting(s->nodes[cls->node]))
 		return;
 	note_first(cls, at);
-	note_order(o, index, at.time_ns);
 	if (at.nth) { /* reservoir sampling */
 		const uint64_t slot =
 			cls->sampled < OBSERVED_SAMPLES ? cls->sampled : rng_below(&o->rng, cls->sampled + 1);
@@ -220,7 +188,6 @@ void observe_end(struct sim *s)
 	struct buf messages = {0};
 
 	o->run.startup = startup_conclude(&o->startup, (struct event_class *)o->classes.data);
-	conclude_orders(o);
 	o->run.nnodes = MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX);
 	for (size_t i = 0; i < o->run.nnodes; i++) {
 		const struct node *n = s->nodes[i];

@@ -13,23 +13,10 @@ struct sim;
 
 enum { NO_CLASS = -1 };
 
-/* What precedes the events of a class; see event_class.follows. */
-struct class_order {
-	long previous; /* NO_CLASS: nothing, or not always the same */
-	uint64_t events;
-};
-
-struct last_event {
-	long cls_plus_one; /* 0: none */
-	int64_t time_ns;
-};
-
 struct observer {
 	struct observed_summary run;
 	struct observed_node node[OBSERVED_NODES_MAX];
-	struct buf classes; /* an array */
-	struct buf orders;  /* a struct class_order for each class */
-	struct last_event last_line[OBSERVED_NODES_MAX];
+	struct buf classes;       /* an array */
 	struct map class_of_key;  /* the values of these maps are indices plus one */
 	struct map class_of_file; /* by node, syscall and open file; emptied by each rename */
 	struct callset files, syncs, writes;

@@ -2,25 +2,19 @@
 #ifndef HUNT_FAULTS_DRAFT_H
 #define HUNT_FAULTS_DRAFT_H
 
-#include "search/hunt/faults/arms.h"
+#include "base/map.h"
 #include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/faults/waste.h"
 #include "search/hunt/recipe.h"
 #include "run/config/plan/fault_harm.h"
 
-enum { DRAFT_FAULTS_MAX = 40, FAULT_ARMS = 3 };
-
-/* A fault that a trial added, for the credit after its run. */
-struct added_fault {
-	char id[64];
-	uint64_t arm[FAULT_ARMS];
-};
+enum { DRAFT_FAULTS_MAX = 40 };
 
 struct draft {
 	const struct profile *profile;
 	const struct fault_config *options;
 	const struct waste *waste;
-	struct arms *arms;
+	struct map *tries; /* how often the hunt has had each sort of outage, series and mild run */
 	struct rng *rng;
 	struct recipe *trial;
 	enum part part;
@@ -30,24 +24,17 @@ struct draft {
 	bool aims_at_startup;    /* its series of restarts is to be one of the first start */
 	bool affords_startup;    /* a mild run need not share one */
 	bool has_generated_load; /* simrun workload makes the operations */
-	bool exact;          /* the trial has the profile's seed, so the profile's times hold until its first fault */
-	bool is_branch;      /* it can continue from a snapshot near its first new fault */
-	int64_t from_ns;     /* a late run has no fault before this time; 0: any time */
-	uint64_t odd;        /* nodes with a role of their own; 0: none known */
-	uint64_t kinds;      /* those of this trial */
-	uint64_t barred;     /* kinds that it must not have */
-	int64_t late_ns;     /* how late its timers may be; 0: not at all */
-	int64_t each_ns;     /* the longest duration of the next fault */
-	bool has_long_fault; /* one for each trial may exceed that */
-	struct added_fault added[DRAFT_FAULTS_MAX];
+	bool exact;      /* the trial has the profile's seed, so the profile's times hold until its first fault */
+	uint64_t barred; /* kinds that it must not have */
+	int64_t late_ns; /* how late its timers may be; 0: not at all */
+	int64_t each_ns; /* the longest duration of the next fault */
 	unsigned nadded;
 };
 
 /* Adds the faults of a new run of d->part. If the options or the profile rule those out, it adds episodes. */
 void draft_from_scratch(struct draft *d);
-/* Adds one episode at or shortly after the event, and sometimes later ones. An episode is a fault, and sometimes faults
- * that follow it. */
-void draft_at_event(struct draft *d, const struct trigger *event);
+/* Adds one fault at or shortly after an event of the node, which may be -1. */
+void draft_at_event(struct draft *d, int64_t time_ns, int node);
 /* Rules out the kinds that do more harm. It does nothing and returns false if no kind would remain. */
 bool draft_limit_harm(struct draft *d, enum harm most);
 /* The same for the kinds that concern disks. */
@@ -58,7 +45,5 @@ void draft_add_late_timers(struct draft *d);
 bool draft_has_peers(const struct profile *p, const struct fault_config *options);
 /* Whether there are faults for a run in which no node restarts. */
 bool draft_can_avoid_restarts(const struct profile *p);
-/* The trigger for an occurrence of a class of the profile, or of another run. */
-struct trigger trigger_of_event(const struct event_class *cls, int node, struct occurrence at);
 
 #endif

@@ -6,26 +6,11 @@
 
 #include <string.h>
 
-enum { PLAN_MAX = 48, REPEATS_MAX = 8 };
-
-struct candidate {
-	struct chosen_fault fault;
-	uint64_t arm[FAULT_ARMS];
-};
-
-static inline bool is_stall(unsigned kind)
-{
-	return fault_kinds[kind].flags & KIND_STALL;
-}
+enum { PLAN_MAX = 48 };
 
 static inline bool restarts_node(unsigned kind)
 {
 	return fault_kind_has(&fault_kinds[kind], "downtime");
-}
-
-static inline bool is_outage(unsigned kind)
-{
-	return (fault_kinds[kind].flags & KIND_DOWN) || is_stall(kind);
 }
 
 static inline uint64_t kinds_that(bool (*test)(unsigned kind))
@@ -48,23 +33,16 @@ static inline bool draft_is_full(const struct draft *d)
 int draft_choose_kind(const struct draft *d, uint64_t among);
 /* A class of the profile, or NULL. Each is as likely as the next, however rare its events are. */
 const struct event_class *draft_choose_class(const struct draft *d, unsigned kind, bool as_crash_point);
-/* An occurrence that is not before d->from_ns, or NULL. */
-const struct occurrence *draft_choose_sample(const struct draft *d, const struct event_class *cls);
+struct occurrence draft_choose_sample(const struct draft *d, const struct event_class *cls);
+struct trigger trigger_of_event(const struct event_class *cls, struct occurrence at);
 int64_t draft_brief_ns(const struct draft *d);
-/* A random fault of the kind. `given` may be NULL. It prefers another node than `avoid`, which may be -1. */
-struct candidate draft_candidate(const struct draft *d, unsigned kind, const struct trigger *given, int avoid);
-/* Returns the fault's id. */
-const char *draft_add_fault(struct draft *d, const struct candidate *c);
-/* The kinds that restart a node at once, as far as a trigger can aim them. */
-uint64_t draft_instant_restarts(const struct draft *d);
+/* A random fault of the kind. `given` may be NULL. */
+struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, const struct trigger *given);
+/* Returns the fault's id, which is valid until the plan changes. */
+const char *draft_add_fault(struct draft *d, const struct chosen_fault *f);
 
 /* ---- series.c ---- */
 
-/*
- * Restarts the node again after each of its restarts by the fault `id`: during the recovery, or soon after it. Many
- * bugs of recovery leave a state that only the next recovery rejects, or trust data that only a power loss takes.
- */
-void draft_add_second_restart(struct draft *d, const struct chosen_fault *first, const char *id);
 /* Restarts nodes at many occurrences of one class of syscalls. False if there is none. */
 bool draft_add_series(struct draft *d);
 

@@ -7,16 +7,11 @@
 #include "search/hunt/faults/pool.h"
 #include "search/hunt/weighted.h"
 #include "run/result.h"
-#include "vclock/clock.h"
 
 #include <stdlib.h>
 
 /* New runs find shallow bugs sooner than extensions do, so the first runs of a hunt only collect feedback. */
 enum { FIRST_RUNS = 32 };
-/* An event with an expensive way to it is extended so often in a row, because all but the first are branches. */
-enum { EXTENSIONS_IN_A_ROW = 4 };
-/* Late faults pay only if the workload has so many syscalls. */
-enum { LATE_RUN_CALLS = 4 * SNAPSHOT_GAIN };
 enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
 /* The weight of runs that have only late timers, in a hunt without targets. */
 enum { LATE_TIMER_WEIGHT = 30 };
@@ -35,17 +30,11 @@ struct fault_search {
 	int64_t late_ns;      /* as in struct draft */
 	enum harm most_harm;  /* of the kinds that have a target */
 	unsigned opened;      /* steps of opening[] that are done */
-	uint64_t odd;         /* in the profile's run */
-	double calls_per_ns;  /* of that run, after its start-up */
 	bool has_mild, has_peers, has_generated_load;
 	uint64_t runs;
-	struct arms arms;
+	struct map tries;
 	struct waste waste;
-	struct novelty novelty;
 	struct pool pool;
-	struct rng pool_rng;      /* its own stream, so that feedback changes no run before the first extension */
-	struct pool_place place;  /* of the last extension */
-	unsigned extensions_left; /* at that place */
 	bool has_corpus_runs;
 	json_t *unsaved; /* the record of the last run, if it was kept */
 	struct fault_scope scope;
@@ -55,7 +44,7 @@ struct fault_search {
 static bool allows_late_timers(const struct fault_search *fs)
 {
 	const struct fault_config *options = &fs->h->options->faults;
-	const struct fault_setting *set = &options->kind[fault_spec_of("late-timer").kind - fault_kinds];
+	const struct fault_setting *set = &options->kind[kind_named("late-timer")];
 	const struct observed_summary *run = &fs->h->profile.seen.run;
 
 	return (options->preset != LEVEL_NONE || (options->none_said && fault_config_empty(options))) && !set->off &&
@@ -74,15 +63,10 @@ static void open_further(struct fault_search *fs, unsigned step)
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct fault_search *fs = xnew(struct fault_search);
-	const struct startup_end *startup = &h->profile.seen.run.startup;
 
 	fs->h = h;
-	fs->novelty.feedback = h->feedback;
-	fs->pool.novelty = &fs->novelty;
-	fs->odd = profile_odd_nodes(&h->profile, &h->profile.seen);
+	fs->pool.h = h;
 	fs->waste = (struct waste){.first_calls = h->calls, .first_ops = first->ops.ok};
-	fs->calls_per_ns = (double)(h->calls - MIN(startup->calls, h->calls)) /
-			   (double)MAX(h->virtual_ns - startup->time_ns, (int64_t)1);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		const enum harm harm = harm_of_kind(&fault_kinds[kind]);
 
@@ -96,7 +80,6 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	fs->has_generated_load = first->workload.clients;
 	fs->late_ns = allows_late_timers(fs) ? h->max_stall_ns : 0;
 	open_further(fs, 0);
-	rng_init(&fs->pool_rng, h->profile.seed, "hunt pool");
 	return fs;
 }
 
@@ -134,111 +117,36 @@ static double appetite(void *self, enum part part)
 
 /* ---- choosing ---- */
 
-/* Makes a fault that was active at the event, or the last one before it, last longer. */
-static bool lengthen(struct fault_search *fs, struct recipe *t)
-{
-	const struct fault_config *options = &fs->h->options->faults;
-	const size_t n = t->plan.n;
-	struct fault_spec *f = n ? &t->plan.v[n - 1 - rng_below(&fs->h->rng, MIN(n, (size_t)2))].spec : NULL;
-	const char *key;
-	int64_t ns;
-
-	if (!f || !(f->kind->flags & KIND_DOWN || f->kind->group == FAULT_DISKS) ||
-	    options->kind[f->kind - fault_kinds].on || options->plan.n)
-		return false;
-	key = (f->kind->flags & KIND_STALL) && fault_spec_given(f, "for") < 0 ? "by" : fault_kind_duration(f->kind);
-	ns = key ? fault_spec_given(f, key) : -1;
-	if (ns <= 0 || ns > fs->h->profile.longest_ns / 2)
-		return false;
-	ns *= rng_range(&fs->h->rng, 2, 5);
-	ns = MIN(ns, fs->h->profile.longest_ns);
-	fault_spec_put(f, key, ns);
-	if (f->kind->flags & KIND_STALL)
-		fault_spec_put(f, "by", MIN(ns, fs->h->profile.longest_stall_ns));
-	return true;
-}
-
-/* An estimate of the syscalls between the end of start-up and that time. */
-static uint64_t calls_until(const struct fault_search *fs, int64_t time_ns)
-{
-	return (uint64_t)(fs->calls_per_ns *
-			  (double)MAX(time_ns - fs->h->profile.seen.run.startup.time_ns, (int64_t)0));
-}
-
-static struct kept_event *choose_place(struct fault_search *fs, struct draft *d)
-{
-	struct kept_event *event;
-
-	d->is_branch = fs->extensions_left && fs->place.event < fs->pool.run[fs->place.run].nevents;
-	if (!d->is_branch)
-		fs->place = pool_choose(&fs->pool, &fs->h->rng);
-	event = &fs->pool.run[fs->place.run].event[fs->place.event];
-	event->extended++;
-	if (d->is_branch)
-		fs->extensions_left--;
-	else
-		fs->extensions_left = calls_until(fs, event->at.time_ns) >= SNAPSHOT_GAIN ? EXTENSIONS_IN_A_ROW - 1 : 0;
-	return event;
-}
-
 /* The run is that of its parent up to an event that was new there. */
 static void extend(struct fault_search *fs, struct draft *d)
 {
-	struct rng *r = &fs->h->rng;
-	struct trigger event = choose_place(fs, d)->at;
-	const struct kept_run *parent = &fs->pool.run[fs->place.run];
+	const struct observed_summary *run = &d->profile->seen.run;
+	const struct kept_event *event = pool_take(&fs->pool, d->rng);
 	struct recipe *t = d->trial;
 
-	recipe_inherit(t, &parent->trial);
-	d->odd = parent->odd;
-	if (!event.time_ns)
-		event.time_ns = rng_range(r, d->profile->seen.run.first_ns, d->profile->seen.run.last_ns);
-	t->shared_ns = event.time_ns;
+	ENSURE(recipe_from_json(t, event->trial));
+	t->shared_ns = event->time_ns ? event->time_ns : rng_range(d->rng, run->first_ns, run->last_ns);
 	for (size_t i = t->plan.n; i--;)
-		if (plan_fired_at(&t->plan.v[i]) > event.time_ns)
+		if (plan_fired_at(&t->plan.v[i]) > t->shared_ns)
 			plan_remove(&t->plan, i);
-	if (percent_chance(r, 20) && lengthen(fs, t) && percent_chance(r, 50))
-		return;
-	if (percent_chance(r, 30))
-		plan_insert_reseed(&t->plan, t->plan.n, "reseed", rng_below(r, 1000000), event.time_ns + 1);
-	draft_at_event(d, &event);
+	draft_at_event(d, t->shared_ns, event->node);
 }
 
 /*
- * Chooses the trial's seed and the time at which its faults begin. Roles are known only under the profile's seed, and
- * only that has snapshots all along the run. A late run leaves a fifth to three fifths of the workload to its faults.
+ * Roles and the times of lines are known only under the profile's seed, and only that has snapshots all along the run.
+ * What a run cannot change at a snapshot varies only with the seed.
  */
-static void choose_beginning(struct fault_search *fs, struct draft *d)
+static void choose_machine(const struct hunt_context *h, struct draft *d)
 {
-	static const struct {
-		unsigned cheap, expensive;
-	} exact_percent[] = {
-		[PART_EPISODES] = {40, 50}, [PART_OUTAGE] = {70, 90}, [PART_MILD] = {20, 30}, [PART_PEERS] = {0, 0}};
-	const struct observed_summary *run = &d->profile->seen.run;
-	const int64_t length_ns = run->last_ns - run->first_ns;
-	const bool has_ladder = calls_until(fs, run->last_ns) >= LATE_RUN_CALLS;
-	struct rng *r = &fs->h->rng;
+	static const unsigned exact_percent[PARTS] = {[PART_EPISODES] = 40, [PART_OUTAGE] = 80, [PART_MILD] = 20};
 
-	d->exact = percent_chance(r, has_ladder ? exact_percent[d->part].expensive : exact_percent[d->part].cheap);
-	if (!d->exact)
-		return;
-	d->trial->seed = fs->h->profile.seed;
-	d->odd = fs->odd;
-	d->is_branch = has_ladder;
-	if (has_ladder && !hunt_exposes_startup(fs->h, d->trial) && percent_chance(r, 80))
-		d->from_ns = (run->last_ns - rng_range(r, length_ns / 5, length_ns / 5 * 3)) / NS_PER_US * NS_PER_US;
-}
-
-/* What a run cannot change at a snapshot varies only with the seed. */
-static void choose_machine(struct fault_search *fs, const struct draft *d)
-{
-	const struct run_options *o = fs->h->options;
-	struct rng *r = &fs->h->rng;
-
-	/* posix allows every state that ext4 does, and more. */
-	d->trial->disk = d->exact || percent_chance(r, 70) ? fs->h->usual_disk : o->cfg.disk;
+	d->exact = percent_chance(d->rng, exact_percent[d->part]);
+	if (d->exact)
+		d->trial->seed = h->profile.seed;
+	else if (percent_chance(d->rng, 30)) /* the others have posix, which allows every state that ext4 does */
+		d->trial->disk = h->options->cfg.disk;
 	/* Runtimes then start fewer threads, and those spin less. */
-	if (!d->exact && fs->h->is_expensive && !INPUT_GIVEN(o, cpus) && percent_chance(r, 50))
+	if (!d->exact && h->is_expensive && !INPUT_GIVEN(h->options, cpus) && percent_chance(d->rng, 50))
 		d->trial->cpus = 1;
 }
 
@@ -285,29 +193,23 @@ static enum part choose_part(struct fault_search *fs, struct draft *d)
 static void choose(void *self, struct recipe *t)
 {
 	struct fault_search *fs = self;
-	const struct run_options *o = fs->h->options;
 	struct rng *r = &fs->h->rng;
-	struct draft plain = {.profile = &fs->h->profile,
-			      .options = &o->faults,
-			      .arms = &fs->arms,
-			      .rng = r,
-			      .trial = t,
-			      .late_ns = fs->late_ns};
-	struct draft *d;
+	struct draft *d = t->state = xnew(struct draft);
 
+	*d = (struct draft){.profile = t->start.is_spared ? &fs->h->after_startup : &fs->h->profile,
+			    .options = &fs->h->options->faults,
+			    .waste = &fs->waste,
+			    .tries = &fs->tries,
+			    .rng = r,
+			    .trial = t,
+			    .few_restarts = is_thrifty(fs, t),
+			    .has_generated_load = fs->has_generated_load,
+			    .late_ns = fs->late_ns};
 	if (!fs->h->has_targets) {
-		draft_add_late_timers(&plain);
+		draft_add_late_timers(d);
 		return;
 	}
-	d = t->state = xnew(struct draft);
-	*d = plain;
-	if (t->start.is_spared)
-		d->profile = &fs->h->after_startup;
-	d->has_generated_load = fs->has_generated_load;
-	d->waste = &fs->waste;
-	d->affords_startup =
-		fs->late_ns && !d->few_restarts && fs->h->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
-	d->few_restarts = is_thrifty(fs, t);
+	d->affords_startup = fs->late_ns && fs->h->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
 	/* The few runs that pay for a start-up should test it. */
 	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
 	d->restarts_left = restarts_allowed(fs, d);
@@ -316,8 +218,7 @@ static void choose(void *self, struct recipe *t)
 		extend(fs, d);
 		return;
 	}
-	choose_beginning(fs, d);
-	choose_machine(fs, d);
+	choose_machine(fs->h, d);
 	draft_from_scratch(d);
 	/* A storm of retries can be most of a run, but a quarter of the runs keep it for the bugs that need one. */
 	if ((fs->h->is_expensive || fs->waste.costly_runs) && percent_chance(r, 75))
@@ -338,18 +239,6 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 /* ---- learning ---- */
 
-/* A run that failed or said nothing makes its faults rarer, so that the search moves on to other bugs. */
-static void credit(struct fault_search *fs, const struct draft *d, const struct plan *applied, bool passed)
-{
-	for (const struct added_fault *f = d->added; f < d->added + d->nadded; f++) {
-		const struct plan_entry *entry = plan_lookup(applied, f->id);
-
-		arms_add(&fs->arms, f->arm[0], passed ? 0 : 1.0 / d->nadded, 0);
-		if (plan_fired_at(entry) >= 0)
-			arms_add(&fs->arms, f->arm[2], 1, plan_had_effect(entry));
-	}
-}
-
 static void add_debts(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
 {
 	const int64_t calls = (int64_t)recipe_own_calls(t, res);
@@ -363,52 +252,29 @@ static void add_debts(struct fault_search *fs, const struct recipe *t, const str
 	fs->restart_debt += 2 * (int64_t)restarts - calls;
 }
 
-/* A run pays for the syscalls that no snapshot could skip. Its first fault decides that, not the snapshots. */
 static double cost(void *self, const struct recipe *t, const struct run_result *res)
 {
 	struct fault_search *fs = self;
 	const struct draft *d = t->state;
-	const uint64_t rest = recipe_own_calls(t, res);
-	const double empty = d ? waste_add(&fs->waste, res, t->applied) : 0;
-	int64_t shared_ns = d && d->is_branch ? res->virtual_ns : 0;
+	const double empty = waste_add(&fs->waste, res, t->applied);
 
-	if (!d || d->aims_at_startup) /* starts.c limits those that test start-up */
-		return d ? 0 : (double)rest;
-	for (const struct added_fault *f = d->added; f < d->added + d->nadded; f++) {
-		const int64_t fired_ns = plan_fired_at(plan_lookup(t->applied, f->id));
-
-		shared_ns = fired_ns < 0 ? shared_ns : MIN(shared_ns, fired_ns);
-	}
-	shared_ns = MIN(shared_ns, MAX(t->shared_ns, t->first_fault_ns));
-	return (double)(rest - MIN(calls_until(fs, shared_ns), rest / 8 * 7)) * (d->untried ? untried_factor : 1) *
-	       (1 + empty * empty_penalty);
+	if (d->aims_at_startup) /* starts.c limits those that test start-up */
+		return 0;
+	return (double)recipe_own_calls(t, res) * (d->untried ? untried_factor : 1) * (1 + empty * empty_penalty);
 }
 
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
 	struct fault_search *fs = self;
-	const bool first = !fs->runs, passed = res->cls == CLASS_PASS;
-	const struct draft *d = t->chosen_by == &fault_strategy ? t->state : NULL;
-	struct discoveries discoveries = {0};
 	struct observed run;
 
 	fault_scope_add(&fs->scope, t, res, t->applied);
-	if (!first)
+	if (fs->runs++)
 		fault_scope_add_given(&fs->scope, &fs->h->options->faults.plan, t->applied);
-	observed_view(&res->observed, &run);
-	if (passed)
-		novelty_find(&fs->novelty, &fs->h->profile, &run, t->shared_ns, &discoveries);
-	if (d)
-		credit(fs, d, t->applied, passed);
-	if (d || t->ticket.part == PART_STORAGE)
+	if (t->chosen_by == &fault_strategy || t->chosen_by == &storage_strategy)
 		add_debts(fs, t, res);
-	if (discoveries.n && !first && fs->h->has_targets) {
-		json_decref(fs->unsaved);
-		fs->unsaved = pool_keep(&fs->pool, &fs->h->profile, t, t->applied, &run, &discoveries, &fs->pool_rng);
-	}
-	fs->runs++;
-	free(discoveries.v);
-	return discoveries.n;
+	observed_view(&res->observed, &run);
+	return res->cls == CLASS_PASS ? pool_learn(&fs->pool, t, &run, &fs->unsaved) : 0;
 }
 
 static json_t *save(void *self)
@@ -425,7 +291,7 @@ static size_t load(void *self, const json_t *record)
 	struct fault_search *fs = self;
 
 	fs->has_corpus_runs |= json_object_get(record, "trial") != NULL;
-	return pool_load(&fs->pool, &fs->h->profile, record, &fs->novelty);
+	return pool_load(&fs->pool, record);
 }
 
 static void describe(void *self, struct hunt_scope *scope)
@@ -442,8 +308,7 @@ static void destroy(void *self)
 	json_decref(fs->unsaved);
 	fault_scope_clear(&fs->scope);
 	pool_clear(&fs->pool);
-	novelty_clear(&fs->novelty);
-	arms_clear(&fs->arms);
+	map_clear(&fs->tries);
 	free(fs);
 }
 

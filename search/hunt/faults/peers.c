@@ -5,8 +5,6 @@
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -17,11 +15,6 @@ enum {
 	RESTARTS = 4, /* that a run with many changes gets, without the second ones */
 	LOAD_FACTOR = 4,
 };
-
-static unsigned kind_named(const char *name)
-{
-	return (unsigned)(fault_spec_of(name).kind - fault_kinds);
-}
 
 /* The kinds of outage that can move, because two of their targets exchange packets. */
 static uint64_t movable_kinds(const struct profile *p, const struct fault_config *options)
@@ -68,13 +61,10 @@ static void add_entry(struct draft *d, struct fault_spec *spec)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
 	const bool is_known = run->startup.said || run->startup.served;
-	char prefix[48];
+	const int64_t at_ns = MAX(is_known ? run->startup.time_ns : 0, run->first_ns);
 
-	snprintf(prefix, sizeof prefix, "%s-%" PRIu64, spec->kind->name, d->trial->number);
-	plan_name(&d->trial->plan, spec, prefix);
-	d->trial->first_fault_ns = MAX(is_known ? run->startup.time_ns : 0, run->first_ns);
-	fault_spec_put(spec, "at", d->trial->first_fault_ns);
-	plan_insert(&d->trial->plan, d->trial->plan.n, spec);
+	fault_spec_put(spec, "at", at_ns);
+	recipe_add_fault(d->trial, spec, at_ns);
 }
 
 /* The events of a sort that targets have in the run without faults; of sends, those to other targets. */

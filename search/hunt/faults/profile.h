@@ -25,6 +25,11 @@ struct profile {
 	int64_t longest_stall_ns; /* of one syscall */
 };
 
+static inline unsigned kind_named(const char *name)
+{
+	return (unsigned)(fault_spec_of(name).kind - fault_kinds);
+}
+
 void profile_init(struct profile *p, const struct buf *observed, uint64_t seed, const struct run_options *o);
 /* Initialises *p with the part of a profile that follows start-up. */
 void profile_after_startup(struct profile *p, const struct profile *whole, const struct run_options *o);
@@ -42,10 +47,5 @@ uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node);
 bool profile_has_replicas(const struct profile *p, uint64_t nodes);
 /* The length of a fault: near a timeout that some guest uses, a part of the workload, or very short. */
 int64_t profile_duration(const struct profile *p, struct rng *r, int64_t at_most_ns);
-/*
- * The nodes that behave unlike the others with their program, such as leaders: a bit for each, by the profile's
- * indices. `run` is any run's observation.
- */
-uint64_t profile_odd_nodes(const struct profile *p, const struct observed *run);
 
 #endif

@@ -10,18 +10,34 @@
 
 #include <stdio.h>
 
-enum { SERIES_CANDIDATES = 4, SERIES_FAULTS = 16, FEW_REPEATS = 2 };
+enum { SERIES_CANDIDATES = 4, SERIES_FAULTS = 16, REPEATS_MAX = 8, FEW_REPEATS = 2 };
+
+/* The kinds that restart a node at once, as far as a trigger can aim them. */
+static uint64_t instant_restarts(const struct draft *d)
+{
+	uint64_t kinds = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (restarts_node(kind) && !(fault_kinds[kind].flags & KIND_GRACEFUL) && !d->options->kind[kind].path)
+			kinds |= 1ull << kind;
+	return kinds;
+}
+
+static uint64_t sort_of(const struct event_class *cls, const struct chosen_fault *f)
+{
+	return mix_word(mix_word(cls->id, f->when.after), f->kind);
+}
 
 /* The least tried of a few: a kind that restarts nodes, a class of syscalls, and before or after. */
-static const struct event_class *choose_class(struct draft *d, struct candidate *best)
+static const struct event_class *choose_class(struct draft *d, struct chosen_fault *best)
 {
 	const struct event_class *chosen = NULL;
 	double top = 0;
 
 	for (unsigned i = 0; i < SERIES_CANDIDATES; i++) {
-		const int kind = draft_choose_kind(d, draft_instant_restarts(d));
+		const int kind = draft_choose_kind(d, instant_restarts(d));
 		const struct event_class *cls = kind < 0 ? NULL : draft_choose_class(d, (unsigned)kind, true);
-		struct candidate c = {.fault = {.kind = (unsigned)kind}, .arm[2] = mix_word((uint64_t)kind, 0)};
+		struct chosen_fault f = {.kind = (unsigned)kind};
 		bool at_sync;
 		double score;
 
@@ -29,29 +45,33 @@ static const struct event_class *choose_class(struct draft *d, struct candidate 
 			continue;
 		/* A power loss can do most harm just before a sync. */
 		at_sync = cls->kind == EVENT_SYNC && (fault_kinds[kind].flags & KIND_DISK);
-		c.fault.when.after = !at_sync && percent_chance(d->rng, cls->kind == EVENT_SEND ? 75 : 50);
-		c.arm[0] = c.arm[1] = mix_word(mix_word(cls->id, c.fault.when.after), (uint64_t)kind);
-		score = arms_score(d->arms, c.arm[0]) * (at_sync ? 4 : 1);
+		f.when.after = !at_sync && percent_chance(d->rng, cls->kind == EVENT_SEND ? 75 : 50);
+		score = (at_sync ? 4 : 1) / (double)(1 + map_count(d->tries, sort_of(cls, &f)));
 		if (score > top) {
 			top = score;
-			*best = c;
+			*best = f;
 			chosen = cls;
 		}
 	}
+	if (chosen)
+		map_increment(d->tries, sort_of(chosen, best));
 	return chosen;
 }
 
-void draft_add_second_restart(struct draft *d, const struct chosen_fault *first, const char *id)
+/*
+ * Restarts the node again after each of its restarts by the fault `id`: during the recovery, or soon after it. Many
+ * bugs of recovery leave a state that only the next recovery rejects, or trust data that only a power loss takes.
+ */
+static void add_second_restart(struct draft *d, const struct chosen_fault *first, const char *id)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
-	const int kind = draft_choose_kind(d, d->kinds & draft_instant_restarts(d));
-	struct candidate c = {.fault = {.kind = (unsigned)kind, .node = first->node},
-			      .arm[2] = mix_word((uint64_t)kind, 0)};
-	struct trigger *t = &c.fault.when;
+	const int kind = draft_choose_kind(d, instant_restarts(d));
+	struct chosen_fault f = {.kind = (unsigned)kind, .node = first->node};
+	struct trigger *t = &f.when;
 
 	if (kind < 0 || !(d->profile->targets[kind] >> first->node & 1) || draft_is_full(d))
 		return;
-	c.fault.duration_ns = draft_brief_ns(d);
+	f.duration_ns = draft_brief_ns(d);
 	*t = (struct trigger){
 		.time_ns = first->when.time_ns, .node = -1, .at_end = true, .nth = 1, .step = 1, .last = REPEATS_MAX};
 	snprintf(t->other, sizeof t->other, "%s", id);
@@ -62,7 +82,7 @@ void draft_add_second_restart(struct draft *d, const struct chosen_fault *first,
 
 		t->lag_ns = draw_magnitude(d->rng, most_ns / 20, most_ns);
 	}
-	draft_add_fault(d, &c);
+	draft_add_fault(d, &f);
 }
 
 /* The first occurrence that the run may use. */
@@ -76,32 +96,31 @@ static struct occurrence first_usable(const struct draft *d, const struct event_
 bool draft_add_series(struct draft *d)
 {
 	const struct observed *seen = &d->profile->seen;
-	struct candidate c;
-	const struct event_class *chosen = choose_class(d, &c);
+	struct chosen_fault f;
+	const struct event_class *chosen = choose_class(d, &f);
 	const bool everywhere = percent_chance(d->rng, 75);
 	const bool restarts_twice = percent_chance(d->rng, 40) && !d->few_restarts;
 	const uint64_t repeats = d->few_restarts ? FEW_REPEATS : REPEATS_MAX;
 
 	for (const struct event_class *cls = seen->cls; chosen && cls < seen->cls + seen->run.nclasses; cls++) {
-		const bool after = c.fault.when.after;
-		struct trigger *t = &c.fault.when;
+		const bool after = f.when.after;
+		struct trigger *t = &f.when;
 		const char *id;
 
 		if (cls != chosen && (!everywhere || cls->id != chosen->id || d->nadded >= SERIES_FAULTS ||
-				      !(d->profile->targets[c.fault.kind] >> cls->node & 1)))
+				      !(d->profile->targets[f.kind] >> cls->node & 1)))
 			continue;
-		*t = trigger_of_event(cls, (int)cls->node, first_usable(d, cls));
+		*t = trigger_of_event(cls, first_usable(d, cls));
 		t->after = after;
 		/* A step of one would never let a node get past a syscall that its start-up makes too. */
 		t->step = 2 + rng_below(d->rng, 1 + (cls->count + 1 - t->nth) / repeats);
 		t->nth += rng_below(d->rng, MIN(t->step, MAX(cls->count + 1 - t->nth, 1ul)));
 		t->last = t->nth + t->step * (repeats - 1);
-		c.fault.node = cls->node;
-		c.fault.duration_ns = draft_brief_ns(d);
-		id = draft_add_fault(d, &c);
+		f.node = cls->node;
+		f.duration_ns = draft_brief_ns(d);
+		id = draft_add_fault(d, &f);
 		if (restarts_twice)
-			draft_add_second_restart(d, &c.fault, id);
-		c.arm[0] = c.arm[1] = 0; /* the run counts as one try */
+			add_second_restart(d, &f, id);
 	}
 	return chosen != NULL;
 }

@@ -25,11 +25,6 @@ static const struct {
 	[MOVE_STALE_REPLY] = {"pause", NULL, false},
 };
 
-static unsigned kind_index(const char *name)
-{
-	return (unsigned)(fault_spec_of(name).kind - fault_kinds);
-}
-
 static unsigned client_of(const struct sent_message *m)
 {
 	return m->place.from_server ? m->place.to : m->place.from;
@@ -61,7 +56,7 @@ static bool reaches_link(const struct profile *p, unsigned kind, const struct me
 static bool allows_on_link(const struct mover *mv, enum move move, const struct message_place *m)
 {
 	const struct fault_config *options = &mv->h->options->faults;
-	const unsigned kind = kind_index(moves[move].kind), like = kind_index(moves[move].like);
+	const unsigned kind = kind_named(moves[move].kind), like = kind_named(moves[move].like);
 	const struct fault_setting *set = &options->kind[kind];
 	const int which = fault_param_index(&fault_kinds[kind], "which", strlen("which"));
 
@@ -75,7 +70,7 @@ static bool allows_on_link(const struct mover *mv, enum move move, const struct 
 
 static bool allows_on_node(const struct mover *mv, const char *name, unsigned node)
 {
-	const unsigned kind = kind_index(name);
+	const unsigned kind = kind_named(name);
 
 	return (mv->h->profile.targets[kind] >> node & 1) && !mv->h->options->faults.kind[kind].path;
 }
@@ -84,7 +79,7 @@ static bool allows_on_node(const struct mover *mv, const char *name, unsigned no
 static bool allows_stall(const struct mover *mv, unsigned node)
 {
 	const struct fault_config *options = &mv->h->options->faults;
-	const unsigned pause = kind_index("pause");
+	const unsigned pause = kind_named("pause");
 
 	if (mv->h->max_stall_ns < NS_PER_MS)
 		return false;

@@ -10,7 +10,6 @@
 
 #include <inttypes.h>
 #include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -45,7 +44,7 @@ struct storage_search {
 /* A crash state has its own trigger and losses, so -faults may give the kind only a downtime. */
 static uint64_t targets_of(const struct storage_search *ss, const char *name)
 {
-	const unsigned kind = (unsigned)(fault_spec_of(name).kind - fault_kinds);
+	const unsigned kind = kind_named(name);
 
 	return profile_takes_any_setting(&ss->h->profile, &ss->h->options->faults, kind) ? ss->h->profile.targets[kind]
 											 : 0;
@@ -108,18 +107,14 @@ static void add_state(struct storage_search *ss, struct attempt *a, struct recip
 {
 	const struct listed_point *p = a->state.point;
 	struct fault_spec spec = crash_state_fault(&ss->states, &a->state);
-	char prefix[48];
 
 	t->seed = p->seed;
-	t->first_fault_ns = t->shared_ns = p->at->since_ns;
+	t->shared_ns = p->at->since_ns;
 	if (p->earlier)
 		recipe_set_plan(t, p->earlier);
 	fault_spec_put(&spec, "downtime", downtime_ns);
 	fault_entry_obey(&spec, &ss->h->options->faults, &ss->states.rng);
-	snprintf(prefix, sizeof prefix, "%s-%" PRIu64, spec.kind->name, t->number);
-	plan_name(&t->plan, &spec, prefix);
-	memcpy(a->id, spec.id, sizeof a->id);
-	plan_insert(&t->plan, t->plan.n, &spec);
+	memcpy(a->id, recipe_add_fault(t, &spec, t->shared_ns), sizeof a->id);
 	/* A replay goes to the end, so a run that is kept must do so too. */
 	a->may_end_early =
 		!a->state.is_leading && !ss->h->options->keep && !percent_chance(&ss->states.rng, WHOLE_PERCENT);

@@ -23,10 +23,9 @@ struct fixture {
 	struct run_options o;
 	struct buf observed;
 	struct profile profile;
-	struct arms arms;
+	struct map tries;
 	struct waste waste;
 	struct rng rng;
-	int64_t from_ns;
 };
 
 /* The driver sends to n1. Each server syncs a log, and sends to the next server. */
@@ -74,7 +73,7 @@ static struct fixture *fixture_new(unsigned servers, const char *faults)
 
 static void fixture_free(struct fixture *x)
 {
-	arms_clear(&x->arms);
+	map_clear(&x->tries);
 	profile_clear(&x->profile);
 	buf_clear(&x->observed);
 	run_options_clear(&x->o);
@@ -85,14 +84,12 @@ static void fixture_free(struct fixture *x)
 static void draft(struct fixture *x, unsigned number, struct recipe *t)
 {
 	struct draft d = {
-		.profile = &x->profile, .options = &x->o.faults, .arms = &x->arms, .rng = &x->rng, .trial = t};
+		.profile = &x->profile, .options = &x->o.faults, .tries = &x->tries, .rng = &x->rng, .trial = t};
 	struct err e = {0};
 
 	d.restarts_left = DRAFT_FAULTS_MAX;
 	recipe_init(t, &x->o.cfg, 1);
 	t->number = number;
-	d.from_ns = x->from_ns;
-	d.exact = x->from_ns > 0;
 	d.waste = &x->waste;
 	d.part = (enum part)(number % PART_PEERS);
 	draft_from_scratch(&d);
@@ -178,25 +175,6 @@ static void test_drafts_obey_ranges(void **state)
 	fixture_free(x);
 }
 
-static void test_late_drafts_leave_the_beginning_alone(void **state)
-{
-	struct fixture *x = fixture_new(3, "default,power,disk-slow");
-	unsigned timed = 0;
-	struct recipe t;
-
-	x->from_ns = 3 * NS_PER_S;
-	for (unsigned i = 0; i < DRAFTS; i++) {
-		draft(x, i, &t);
-		plan_each(entry, &t.plan) {
-			timed += fault_spec_given(&entry->spec, "at") > 0;
-			assert_true(entry->spec.at_ns >= x->from_ns);
-		}
-		recipe_clear(&t);
-	}
-	assert_true(timed >= DRAFTS / 2);
-	fixture_free(x);
-}
-
 static void test_second_outage_is_a_blackout(void **state)
 {
 	struct fixture *x = fixture_new(3, "crash,power,pause");
@@ -227,7 +205,7 @@ static void test_moving_outage_has_only_allowed_kinds(void **state)
 	for (unsigned i = 0; i < DRAFTS; i++) {
 		struct recipe t;
 		struct draft d = {
-			.profile = &x->profile, .options = &x->o.faults, .arms = &x->arms, .waste = &x->waste};
+			.profile = &x->profile, .options = &x->o.faults, .tries = &x->tries, .waste = &x->waste};
 
 		recipe_init(&t, &x->o.cfg, 1);
 		d.rng = &x->rng;
@@ -281,6 +259,8 @@ static void test_no_restart_at_a_file_that_is_only_read(void **state)
 	unsigned at_lock = 0;
 	struct recipe t;
 
+	cls[1].count = cls[1].sampled = 1;
+	cls[1].sample[0] = (struct occurrence){NS_PER_S, 1};
 	memcpy(cls + 2, x->profile.seen.cls, 3 * sizeof *cls);
 	x->profile.seen.cls = cls;
 	x->profile.seen.run.nclasses = 5;
@@ -344,44 +324,49 @@ static void test_wasteful_kinds_lose_their_share(void **state)
 static void test_pool_keeps_what_fired(void **state)
 {
 	struct fixture *x = fixture_new(3, NULL);
-	struct novelty seen = {.feedback = FEEDBACK_OBSERVED}, later = {0};
-	struct pool pool = {.novelty = &seen}, loaded = {.novelty = &later};
-	struct event_class line = x->profile.seen.cls[0];
-	struct observed run = {x->profile.seen.run, x->profile.seen.node, &line, {0}};
-	struct discoveries discoveries = {0};
+	const struct hunt_context h = {.feedback = FEEDBACK_OBSERVED, .profile = x->profile, .has_targets = true};
+	struct pool pool = {.h = &h}, loaded = {.h = &h};
+	struct event_class lines[3];
+	const struct observed run = {x->profile.seen.run, x->profile.seen.node, lines, {0}};
 	struct plan applied = {0};
 	struct recipe t;
-	json_t *record;
+	json_t *record = NULL;
 
 	recipe_init(&t, &x->o.cfg, 42);
+	t.applied = &applied;
 	assert_int_equal(plan_add_text(&applied, "pause:node=n1,at=9s", &(struct err){0}), 0);
 	assert_int_equal(plan_add_text(&applied, "pause:node=n2,at=1s", &(struct err){0}), 0);
 	applied.v[1].outcome = (struct fault_outcome){.fired = true, .first_ns = NS_PER_S};
-	novelty_find(&seen, &x->profile, &x->profile.seen, 0, &discoveries);
-	assert_int_equal(discoveries.n, 0); /* syscalls are no signal */
-	line.kind = EVENT_LINE;
-	run.run.nclasses = 1;
-	novelty_find(&seen, &x->profile, &run, 0, &discoveries);
-	record = pool_keep(&pool, &x->profile, &t, &applied, &x->profile.seen, &discoveries, &x->rng);
-	assert_int_equal(pool_load(&loaded, &x->profile, record, &later), 1);
-	assert_int_equal(loaded.n, 1);
-	assert_int_equal(loaded.run->trial.seed, 42);
-	assert_int_equal(loaded.run->trial.plan.n, 1);
-	assert_int_equal(plan_fired_at(plan_lookup(&loaded.run->trial.plan, "pause.2")), NS_PER_S);
-	assert_int_equal(loaded.run->event[pool_choose(&loaded, &x->rng).event].at.time_ns, 2 * NS_PER_S);
-	assert_int_equal(loaded.run->event[0].id, 7);
+	assert_int_equal(pool_learn(&pool, &t, &x->profile.seen, &record), 0); /* syscalls are no signal */
+	for (unsigned i = 0; i < 3; i++) {
+		lines[i] = (struct event_class){.id = 7 + i, .kind = EVENT_LINE, .node = 2, .occurred = true};
+		lines[i].first = (struct occurrence){2 * NS_PER_S + 600 * NS_PER_US * i, 1};
+	}
+	assert_int_equal(pool_learn(&pool, &t, &run, &record), 3);
+	assert_int_equal(pool_learn(&pool, &t, &run, &record), 0);
+	assert_int_equal(pool_load(&loaded, record), 3);
+	assert_true(pool.n == 2 && loaded.n == 2); /* the second line follows the first at once */
+	assert_true(loaded.v[0].time_ns == 2 * NS_PER_S && loaded.v[0].node == 2);
+	assert_true(loaded.v[0].id == 7 && loaded.v[1].id == 9);
+	t.seed = 0;
+	assert_true(recipe_from_json(&t, pool_take(&loaded, &x->rng)->trial));
+	assert_true(t.seed == 42 && t.plan.n == 1);
+	assert_int_equal(plan_fired_at(plan_lookup(&t.plan, "pause.2")), NS_PER_S);
+
+	/* Earlier releases also kept syscalls, and wrote no ids. */
+	json_object_set_new(record, "events",
+			    json_pack("[[i, s, i, s, s, i]]", 5000, "n3", EVENT_SYNC, "fsync", "log", 4));
+	pool_load(&loaded, record);
+	assert_true(loaded.n == 3 && loaded.v[2].time_ns == 5000 && loaded.v[2].node == 3);
 
 	json_array_append_new(json_object_get(json_object_get(record, "trial"), "faults"), json_object());
-	assert_int_equal(pool_load(&loaded, &x->profile, record, &later), 0);
-	assert_int_equal(loaded.n, 1);
+	assert_int_equal(pool_load(&loaded, record), 0);
+	assert_int_equal(loaded.n, 3);
 	json_decref(record);
 	recipe_clear(&t);
 	plan_clear(&applied);
-	free(discoveries.v);
 	pool_clear(&pool);
 	pool_clear(&loaded);
-	novelty_clear(&seen);
-	novelty_clear(&later);
 	fixture_free(x);
 }
 
@@ -474,7 +459,6 @@ int main(void)
 		cmocka_unit_test(test_drafts_of_a_cluster),
 		cmocka_unit_test(test_drafts_of_one_server),
 		cmocka_unit_test(test_drafts_obey_ranges),
-		cmocka_unit_test(test_late_drafts_leave_the_beginning_alone),
 		cmocka_unit_test(test_second_outage_is_a_blackout),
 		cmocka_unit_test(test_moving_outage_has_only_allowed_kinds),
 		cmocka_unit_test(test_budget_follows_its_shares),

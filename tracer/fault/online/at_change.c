@@ -49,10 +49,9 @@ static bool is_chosen(struct at_change *a, const struct restarted *node, struct 
 	struct fault *entry = a->online.entry;
 	const uint64_t line = fault_now(entry->fs) - node->line_ns < NS_PER_MS ? node->line : 0;
 	const uint64_t cls = mix_text(mix_word(line, (uint64_t)c->nr), pattern);
-	const uint64_t count = (uintptr_t)map_get(&a->counts, cls) + 1;
+	const uint64_t count = map_increment(&a->counts, cls);
 	uint64_t odds;
 
-	map_put(&a->counts, cls, (void *)(uintptr_t)count);
 	odds = (uint64_t)fault_spec_number(&entry->spec, "changes") * a->counts.len * count / ++a->changes;
 	return !rng_below(&entry->rng, MAX(odds, (uint64_t)LEAST_ODDS));
 }
