@@ -95,11 +95,8 @@ static void describe_faults(const struct explorer *x, struct attempt *a)
 	struct fault_spec second;
 
 	if (p->depth == DEPTH_FIRST) {
-		char *text = xasprintf("power:node=%s,%s,policy=%s,state=%d", p->at->node, p->at->where,
-				       disk_policy_name(DISK_EACH), a->state.state);
-
-		strvec_add(&a->faults, text);
-		free(text);
+		strvec_addf(&a->faults, "power:node=%s,%s,policy=%s,state=%d", p->at->node, p->at->where,
+			    disk_policy_name(DISK_EACH), a->state.state);
 		return;
 	}
 	second = crash_state_fault(&x->states, &a->state);

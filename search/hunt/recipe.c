@@ -90,24 +90,27 @@ bool recipe_from_json(struct recipe *t, const json_t *j)
 {
 	const char *seed, *sched, *disk;
 	json_t *faults, *options;
-	struct plan plan = {0};
+	struct recipe read = {0};
 	struct err e = {0};
 	bool valid;
 	int cpus;
 
 	if (json_unpack((json_t *)(uintptr_t)j, "{s:s, s:s, s:s, s:i, s:o, s:o}", "seed", &seed, "sched", &sched,
 			"disk", &disk, "cpus", &cpus, "faults", &faults, "options", &options) < 0 ||
-	    parse_u64(seed, &t->seed, &e) < 0 || !sched_policy_parse(sched, &t->sched) ||
-	    !disk_profile_parse(disk, &t->disk) || cpus < 1 || cpus > CPUS_MAX || !json_is_object(options))
+	    parse_u64(seed, &read.seed, &e) < 0 || !sched_policy_parse(sched, &read.sched) ||
+	    !disk_profile_parse(disk, &read.disk) || cpus < 1 || cpus > CPUS_MAX || !json_is_object(options))
 		return false;
-	t->cpus = (unsigned)cpus;
-	valid = plan_faults_from_json(&plan, faults, &e) == 0;
+	valid = plan_faults_from_json(&read.plan, faults, &e) == 0;
 	if (valid) {
-		recipe_set_plan(t, &plan);
+		t->seed = read.seed;
+		t->sched = read.sched;
+		t->disk = read.disk;
+		t->cpus = (unsigned)cpus;
+		recipe_set_plan(t, &read.plan);
 		json_decref(t->options);
 		t->options = json_copy(options);
 	}
-	plan_clear(&plan);
+	plan_clear(&read.plan);
 	return valid;
 }
 

@@ -64,7 +64,7 @@ int64_t recipe_stall_ns(const struct recipe *t);
 /* The syscalls of its run, without a start-up that it shares. */
 uint64_t recipe_own_calls(const struct recipe *t, const struct run_result *res);
 json_t *recipe_json(const struct recipe *t);
-/* Overwrites an initialised trial. False if the object is not a trial. */
+/* Overwrites an initialised trial. If the object is not a trial, it changes nothing and returns false. */
 bool recipe_from_json(struct recipe *t, const json_t *j);
 void recipe_clear(struct recipe *t);
 

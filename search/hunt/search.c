@@ -11,6 +11,7 @@
 
 enum { BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5 };
 
+/* They amend and configure a run in this order. */
 static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy, &jit_strategy,
 						    &cost_strategy,  &stall_strategy,  &message_strategy,
 						    &tick_strategy,  &storage_strategy};
@@ -45,7 +46,7 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 	s->starts = starts_new(&s->context, o->shares_loading);
 	s->corpus = corpus;
 	s->failures = json_array();
-	lines_library();
+	lines_library(); /* loaded once, so that no run has to */
 	return s;
 }
 

@@ -350,7 +350,6 @@ bool starts_claims(struct starts *st, struct recipe *t)
 	if (st->first.has_work || st->loadings >= PLAIN_LOADINGS)
 		st->loading_gap = MIN(2 * st->loading_gap, (uint64_t)(1 + price / st->rest_cost));
 	t->start.renews = true;
-	t->disk = st->options->cfg.disk;
 	return true;
 }
 

@@ -17,7 +17,7 @@ struct hunt_scope {
 /* Functions other than create() and destroy() may be NULL; choose() only if it gets no run. */
 struct strategy {
 	const char *name; /* the prefix of its records in a corpus */
-	bool is_exact;    /* its runs repeat the first one until their fault, so no other strategy amends them */
+	bool is_exact;    /* its runs get the first one's seed and start-up, and no other strategy amends them */
 	/* After the run without faults, whose result this is. */
 	void *(*create)(struct hunt_context *h, const struct run_result *first);
 	/* A factor on the share of a part other than PART_THREADS; 0 if it has nothing to try there. */
@@ -26,8 +26,7 @@ struct strategy {
 	unsigned (*weight)(void *self);
 	/* Whether it takes this run out of turn. It must be exact, and the search's stream is not used. */
 	bool (*claims)(void *self, uint64_t run);
-	/* The run is this strategy's. The trial has the command's options and faults, and a fresh seed unless is_exact.
-	 */
+	/* The run is this strategy's. The trial has the command's options and faults, and a seed. */
 	void (*choose)(void *self, struct recipe *t);
 	/* Another strategy has chosen the run, and this one may add to it. */
 	void (*amend)(void *self, struct recipe *t);

@@ -63,7 +63,7 @@ static unsigned weight(void *self)
 	return ts->known.profiles && !ts->known.nsites && !ts->known.generated ? 1 : TARGETS_THREAD_WEIGHT;
 }
 
-/* ---- moves ---- */
+/* ---- switches and preemption ---- */
 
 static struct pick pick_for(struct thread_search *ts, struct recipe *t)
 {

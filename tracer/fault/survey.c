@@ -123,8 +123,6 @@ static bool is_in_sample(struct sim *s, uint64_t cls)
 	const uint64_t first = s->cfg->survey_scope == SURVEY_RECOVERY ? RECOVERY_FIRST : SAMPLED_FIRST;
 	uint64_t step = 1;
 
-	if (s->cfg->survey_scope == SURVEY_ALL)
-		return true;
 	while (count > step * first)
 		step *= 2;
 	if (count % step)
@@ -154,7 +152,7 @@ static void add_point(struct sim *s, const struct node *n, struct surveyed_node 
 
 	p->cls = mix_text(mix_text(mix_text(sn->lines, node_host(n)->program), p->call), p->pattern);
 	p->cls = mix_word(mix_word(p->cls, pending.set), syncs ? 0 : sn->last_change);
-	if (!is_in_sample(s, p->cls))
+	if (s->cfg->survey_scope != SURVEY_ALL && !is_in_sample(s, p->cls))
 		return;
 	p->actions = pending.actions;
 	count_states(s, n, pending, syncs, p);

@@ -172,15 +172,15 @@ static struct trigger choose_trigger(const struct draft *d, unsigned kind)
 		percent_chance(d->rng, precise ? 65 : 35) ? draft_choose_class(d, kind, false) : NULL;
 	struct trigger t = cls ? trigger_of_event(cls, draft_choose_sample(d, cls)) : at_random_time(d, 0, 100);
 
-	t.moment = !cls && percent_chance(d->rng, 40) ? MOMENT_BUSY : MOMENT_NOW;
+	t.waits = !cls && percent_chance(d->rng, 40);
 	return t;
 }
 
 /* A trigger at a syscall turns a kind that acts on syscalls into one that a kernel could not cause. */
 static void fit_trigger(struct trigger *t, unsigned kind, const struct fault_setting *set)
 {
-	const bool stalls = is_stall(kind) && !t->lag_ns &&
-			    (t->event == EVENT_SYNC || (t->event == EVENT_FILE && strstr(t->call, "write")));
+	const bool stalls =
+		is_stall(kind) && (t->event == EVENT_SYNC || (t->event == EVENT_FILE && strstr(t->call, "write")));
 
 	if (set->path || set->calls || set->peer || ((fault_kinds[kind].flags & KIND_CALL) && !stalls))
 		t->call[0] = 0;
@@ -294,15 +294,14 @@ static bool takes_several_nodes(unsigned kind)
  */
 static bool add_blackout(struct draft *d, const struct trigger *when)
 {
-	const uint64_t outages = map_increment(d->tries, mix_text(0, "outage"));
 	const int kind = draft_choose_kind(d, kinds_that(takes_several_nodes));
-	const uint64_t blackout = mix_text(0, "blackout");
+	const bool is_possible = kind >= 0 && __builtin_popcountll(d->profile->targets[kind]) > 1;
+	const uint64_t outages = is_possible ? map_increment(d->tries, mix_text(0, "outage")) : 0;
 	struct chosen_fault f;
 
-	if (outages < 2 + 4 * map_count(d->tries, blackout) || kind < 0 ||
-	    __builtin_popcountll(d->profile->targets[kind]) < 2)
+	if (outages % 4 != 2)
 		return false;
-	d->untried = map_increment(d->tries, blackout) == 1;
+	d->untried = outages == 2;
 	f = draft_choose_fault(d, (unsigned)kind, when);
 	f.with_others = true;
 	draft_add_fault(d, &f);
@@ -312,7 +311,7 @@ static bool add_blackout(struct draft *d, const struct trigger *when)
 /* Of the nodes with one program, the one that sends most is taken for the leader. */
 static bool leads(const struct observed *seen, unsigned node)
 {
-	for (unsigned i = 0; i < seen->run.nnodes; i++)
+	for (unsigned i = 1; i < seen->run.nnodes; i++)
 		if (seen->node[i].program == seen->node[node].program && seen->node[i].sends > seen->node[node].sends)
 			return false;
 	return true;
@@ -339,7 +338,7 @@ static bool add_outage(struct draft *d, const struct trigger *when)
 		if (kind < 0)
 			return false;
 		f = draft_choose_fault(d, (unsigned)kind, when);
-		is_leader = d->exact && leads(seen, f.node);
+		is_leader = leads(seen, f.node);
 		/* To the other nodes, all kinds that restart a node look alike. */
 		sort = mix_text(mix_word(seen->node[f.node].program, is_leader),
 				restarts_node(f.kind) ? "down" : fault_kinds[kind].name);
@@ -392,7 +391,7 @@ void draft_at_event(struct draft *d, int64_t time_ns, int node)
 	if (percent_chance(d->rng, 40))
 		t.time_ns +=
 			draw_magnitude(d->rng, 10 * NS_PER_US, profile_duration(d->profile, d->rng, d->each_ns / 4));
-	else if (percent_chance(d->rng, 70))
-		t.moment = MOMENT_BUSY;
+	else
+		t.waits = percent_chance(d->rng, 70);
 	add_one_of(d, UINT64_MAX, &t);
 }

@@ -6,8 +6,6 @@
 
 #include <string.h>
 
-enum { PLAN_MAX = 48 };
-
 static inline bool restarts_node(unsigned kind)
 {
 	return fault_kind_has(&fault_kinds[kind], "downtime");
@@ -24,7 +22,7 @@ static inline uint64_t kinds_that(bool (*test)(unsigned kind))
 
 static inline bool draft_is_full(const struct draft *d)
 {
-	return d->nadded == DRAFT_FAULTS_MAX || d->trial->plan.n >= PLAN_MAX;
+	return d->nadded == DRAFT_FAULTS_MAX;
 }
 
 /* ---- draft.c ---- */

@@ -43,12 +43,12 @@ static void set_from_table(struct fault_spec *entry, const struct fault_kind *k,
 }
 
 /* The last word of the setting aims at one of the node's next changes. */
-static void set_moment(struct fault_spec *entry, enum moment moment)
+static void set_moment(struct fault_spec *entry)
 {
 	const int index = fault_param_index(entry->kind, "moment", 6);
 	const char *words = index < 0 ? NULL : entry->kind->params[index].words;
 
-	if (words && moment != MOMENT_NOW)
+	if (words)
 		fault_spec_put_text(entry, "moment", strrchr(words, '|') + 1);
 }
 
@@ -74,7 +74,7 @@ void fault_entry_obey(struct fault_spec *entry, const struct fault_config *optio
 	if (set->path)
 		fault_spec_put_text(entry, "path", set->path);
 	if (set->path && fault_kind_has(k, "moment") && !entry->calls && fault_spec_given(entry, "moment") < 0)
-		set_moment(entry, MOMENT_BUSY);
+		set_moment(entry);
 }
 
 /* ---- targets ---- */
@@ -168,8 +168,7 @@ static void set_syscall(struct fault_spec *entry, const struct profile *p, const
 	const struct trigger *t = &f->when;
 
 	fault_spec_put_text(entry, "call", t->call);
-	if (*t->text)
-		fault_spec_put_text(entry, t->event == EVENT_SEND ? "peer" : "path", t->text);
+	fault_spec_put_text(entry, t->event == EVENT_SEND ? "peer" : "path", t->text);
 	if ((unsigned)t->node != f->node || !fault_kind_has(entry->kind, "node"))
 		fault_spec_put_text(entry, "on", p->seen.node[t->node].name);
 	set_occurrences(entry, t);
@@ -187,10 +186,11 @@ static void set_trigger(struct fault_spec *entry, const struct profile *p, const
 							.text = xstrdup(t->other)};
 	else
 		fault_spec_put(entry, "at", t->time_ns);
-	if (*t->other && !*t->call && t->last)
+	if (*t->other && t->last)
 		set_occurrences(entry, t);
-	set_moment(entry, *t->call ? MOMENT_NOW : t->moment);
-	if (t->lag_ns && (*t->call || *t->other))
+	if (t->waits)
+		set_moment(entry);
+	if (t->lag_ns && *t->other)
 		fault_spec_put(entry, "lag", rounded(t->lag_ns));
 }
 

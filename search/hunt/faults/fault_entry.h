@@ -4,9 +4,6 @@
 
 #include "search/hunt/faults/profile.h"
 
-/* What a fault waits for once it is triggered, if its kind can wait and its trigger is no syscall. */
-enum moment { MOMENT_NOW, MOMENT_BUSY };
-
 /* When a fault fires. The time is always set, but is only an estimate if another trigger is. */
 struct trigger {
 	int64_t time_ns;
@@ -17,8 +14,8 @@ struct trigger {
 	bool after;
 	char other[64]; /* the id of the fault at whose start or end this one fires; empty: none */
 	bool at_end;
-	int64_t lag_ns;
-	enum moment moment;
+	int64_t lag_ns; /* after that */
+	bool waits;     /* for one of the node's next changes, if its kind can; not with `call` */
 };
 
 struct chosen_fault {

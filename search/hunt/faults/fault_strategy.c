@@ -31,7 +31,6 @@ struct fault_search {
 	enum harm most_harm;  /* of the kinds that have a target */
 	unsigned opened;      /* steps of opening[] that are done */
 	bool has_mild, has_peers, has_generated_load;
-	uint64_t runs;
 	struct map tries;
 	struct waste waste;
 	struct pool pool;
@@ -102,7 +101,7 @@ static bool has_something_for(const struct fault_search *fs, enum part part)
 	case PART_PEERS:
 		return fs->has_peers;
 	case PART_EXTENSION:
-		return fs->pool.n && (fs->runs >= FIRST_RUNS || fs->has_corpus_runs);
+		return fs->pool.n && (fs->h->profiles.runs >= FIRST_RUNS || fs->has_corpus_runs);
 	default:
 		return part < PART_STORAGE;
 	}
@@ -129,6 +128,10 @@ static void extend(struct fault_search *fs, struct draft *d)
 	for (size_t i = t->plan.n; i--;)
 		if (plan_fired_at(&t->plan.v[i]) > t->shared_ns)
 			plan_remove(&t->plan, i);
+	/* The kept run has the faults of a generator in its place. */
+	plan_each(given, &d->options->plan)
+		if (!plan_lookup(&t->plan, given->spec.id) && !(given->spec.kind->flags & KIND_GENERATOR))
+			plan_append_copy(&t->plan, given);
 	draft_at_event(d, t->shared_ns, event->node);
 }
 
@@ -269,7 +272,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	struct observed run;
 
 	fault_scope_add(&fs->scope, t, res, t->applied);
-	if (fs->runs++)
+	if (fs->h->profiles.runs)
 		fault_scope_add_given(&fs->scope, &fs->h->options->faults.plan, t->applied);
 	if (t->chosen_by == &fault_strategy || t->chosen_by == &storage_strategy)
 		add_debts(fs, t, res);

@@ -11,7 +11,7 @@
 /* Beyond this, the classes of a family differ in some generated text that line_template() does not recognise. */
 enum { FAMILY_MAX = 24 };
 /* Generated text can also make new families for ever, so a hunt's memory has limits. */
-enum { BEHAVIOURS_MAX = 1 << 18, EVENTS_MAX = 2048 };
+enum { BEHAVIOURS_MAX = 1 << 18, EVENTS_MAX = 4096 };
 
 static bool add_behaviour(struct pool *pool, uint64_t id)
 {
@@ -29,7 +29,8 @@ static double priority(const struct pool *pool, const struct kept_event *event)
 /* A full pool drops the event that is least likely to be taken. */
 static void insert(struct pool *pool, struct kept_event event)
 {
-	struct kept_event *least = pool->v;
+	struct kept_event *least = &event;
+	double lowest = priority(pool, &event);
 
 	json_incref(event.trial);
 	if (pool->n < EVENTS_MAX) {
@@ -37,12 +38,13 @@ static void insert(struct pool *pool, struct kept_event event)
 		return;
 	}
 	for (struct kept_event *other = pool->v; other < pool->v + pool->n; other++)
-		least = priority(pool, other) < priority(pool, least) ? other : least;
+		if (priority(pool, other) < lowest)
+			lowest = priority(pool, least = other);
 	json_decref(least->trial);
 	*least = event;
 }
 
-/* An event is [time, node, kind, syscall, path, count, id]. Only the time, the node and the id are used. */
+/* An event is [time, node, kind, syscall, path, count, id]. Only earlier releases read the middle four. */
 size_t pool_load(struct pool *pool, const json_t *record)
 {
 	const json_t *events = json_object_get(record, "events"), *ids = json_object_get(record, "behaviours");

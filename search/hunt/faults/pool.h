@@ -19,8 +19,9 @@ struct kept_event {
 
 struct pool {
 	const struct hunt_context *h;
-	struct map seen;     /* for each behaviour, the number of runs that had it */
-	struct map families; /* their classes after the first run, whose lines may all have one prefix */
+	struct map seen; /* for each behaviour, the number of runs that had it */
+	struct map
+		families; /* how many classes each has had after the first run, whose lines may all have one prefix */
 	bool has_first_run;
 	struct kept_event *v;
 	size_t n;

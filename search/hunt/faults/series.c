@@ -76,7 +76,7 @@ static void add_second_restart(struct draft *d, const struct chosen_fault *first
 		.time_ns = first->when.time_ns, .node = -1, .at_end = true, .nth = 1, .step = 1, .last = REPEATS_MAX};
 	snprintf(t->other, sizeof t->other, "%s", id);
 	if (percent_chance(d->rng, 40)) {
-		t->moment = MOMENT_BUSY;
+		t->waits = true;
 	} else {
 		const int64_t most_ns = MAX((run->last_ns - run->first_ns) / 6, 20 * NS_PER_MS);
 
