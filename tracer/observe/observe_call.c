@@ -16,6 +16,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 
 /* ---- timeouts ---- */
@@ -109,6 +110,15 @@ static void observe_file(struct call *c, const struct node *n, const struct file
 		map_clear(&o->class_of_file);
 }
 
+static bool maps_file_for_stores(struct call *c)
+{
+	const bool is_shared = c->nr == SYS_mmap && (c->arg[3] & (MAP_SHARED | MAP_ANONYMOUS)) == MAP_SHARED;
+	struct file *f = is_shared && (c->arg[2] & PROT_WRITE) ? call_file(c, c->arg[4]) : NULL;
+	const struct realfile *rf = f ? realfile_io(f) : NULL;
+
+	return rf && !rf->memfd;
+}
+
 /* These are the syscalls that a slow disk can delay. */
 static void observe_driver_file(struct call *c, struct file *written)
 {
@@ -185,6 +195,7 @@ void observe_call(struct call *c)
 	note_progress(c->sim, n);
 	startup_call(&o->startup, c);
 	observe_timer(c);
+	o->node[n->index].maps_files |= maps_file_for_stores(c);
 	if (!files && !writes)
 		return;
 	args = c->row->args;

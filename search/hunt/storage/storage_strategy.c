@@ -229,7 +229,17 @@ static void describe(void *self, struct hunt_scope *scope)
 	const struct storage_search *ss = self;
 	const bool has_tried = ss->states.level[DEPTH_FIRST].tried;
 	struct buf phrase = {0};
+	bool has_stores = false;
 
+	for (uint64_t left = targets_of(ss, "crash") | targets_of(ss, "power"); left; left &= left - 1) {
+		const struct observed_node *n = &ss->h->profile.seen.node[__builtin_ctzll(left)];
+
+		has_stores |= n->maps_files && !n->is_dependency;
+	}
+	if (has_stores)
+		strvec_add(
+			&scope->untested,
+			"crash states between stores to mapped files (simrun -explore crashes tries each syscall there)");
 	if (!has_tried && ss->restartable && !ss->is_over)
 		strvec_add(&scope->untested, "crash states by class (the hunt was too short)");
 	if (!has_tried)

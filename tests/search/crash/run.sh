@@ -43,6 +43,9 @@ acks='ack=$(SIMRUN_NODE=db ./early_ack); simrun quiet 1h; [ -z "$ack" ] || [ -s 
 : >log
 answers 1 '-explore finds its points after a store to a mapping' '^FAIL db loses power before fsync' \
 	simrun -explore crashes -j 1 sh -c "$acks"
+answers 0 'a hunt names the stores as not tested' '^  crash states between stores to mapped files' simrun hunt -runs 2 sh -c "$acks"
+capture simrun hunt -runs 2 sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sleep 1"; true'
+silent 'but not the mappings of libraries' 'mapped files'
 succeeds '-explore knows its fault among others' simrun -explore crashes:1 -j 1 -faults pause:rate=2/s \
 	sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sync f; sleep 1; echo b >f; sleep 1"; true'
 answers 2 'a state whose power loss is forbidden is no pass' '^[0-9]+ states are not tested' \
