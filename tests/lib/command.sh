@@ -120,3 +120,13 @@ hash_line() { # [FILE]
 last_hash() { # [FILE]
 	sed -n 's/^ *determinism hash \([0-9a-f]*\) .*/\1/p' "${1:-$out_file}" | tail -n 1
 }
+
+# Whether one short hunt finds a bug depends on its seed and on the host's programs, so this tests a rate.
+often_finds() { # NAME ARGUMENTS...
+	local seed finds=0
+	for ((seed = 1; seed <= 8 && finds < 3; seed++)); do
+		capture simrun hunt -j 1 -seed "$seed" -until-fail -shrink 0 "${@:2}"
+		[ $? != 1 ] || finds=$((finds + 1))
+	done
+	equal "$1: with three of eight seeds" "$finds" 3
+}

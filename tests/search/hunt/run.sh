@@ -119,7 +119,7 @@ sleep 10'
 [ ! -e lost ]
 EOF
 rm -r .simrun
-exits 1 'a crash during recovery is found' simrun hunt -runs 20 -shrink 0 -faults crash sh recovers.sh
+often_finds 'a crash during recovery is found' -runs 20 -faults crash sh recovers.sh
 
 simrun hunt -seed 2 -runs 10 -corpus corpus "${safe[@]}" >first.log 2>&1 &
 exits 0 'corpus: two writers' simrun hunt -seed 3 -runs 10 -corpus corpus "${safe[@]}"
