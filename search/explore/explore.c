@@ -41,8 +41,7 @@ struct explorer {
 	struct crash_states states;
 	struct attempt **listings; /* that passed, and have listed their recovery */
 	size_t nlistings;
-	struct map tried, shown; /* points */
-	uint64_t tried_points;   /* of the first depth */
+	struct map tried, shown; /* points; the tried ones are of the first depth */
 	uint64_t unreached;      /* states of that depth whose run passed without its power loss */
 	uint64_t recovery_runs;
 	int64_t survey_ms;
@@ -213,7 +212,8 @@ static void tried(void *ctx, struct trial *t)
 	else if (p->depth == DEPTH_FIRST && outcome_of(&t->res) == OUTCOME_PASSED)
 		x->unreached++;
 	x->recovery_runs += p->depth == DEPTH_RECOVERY;
-	x->tried_points += p->depth == DEPTH_FIRST && map_increment(&x->tried, (uintptr_t)p) == 1;
+	if (p->depth == DEPTH_FIRST)
+		map_increment(&x->tried, (uintptr_t)p);
 	t->name = a->faults.n > 1 ? xasprintf("%s %s", a->faults.v[0], a->faults.v[1]) : xstrdup(a->faults.v[0]);
 	t->members = members_of(a, call);
 	repro_command(&t->command, x->en.o, t, (const char *const *)a->faults.v);
@@ -307,7 +307,7 @@ static void print_end(struct explorer *x)
 	reporter_say(r,
 		     "%s seed %" PRIu64 "  %" PRIu64 " of %zu points of power loss, %" PRIu64 " of %" PRIu64
 		     " states of the disk (%s)",
-		     status_word(tally_status(tally)), x->seed, x->tried_points, first->npoints, first->tried,
+		     status_word(tally_status(tally)), x->seed, (uint64_t)x->tried.len, first->npoints, first->tried,
 		     first->states, disk_profile_name(x->en.o->cfg.disk));
 	reporter_say(r, ": %" PRIu64 " passed, %" PRIu64 " failed", tally->count[OUTCOME_PASSED],
 		     tally->count[OUTCOME_FAILED]);

@@ -216,8 +216,11 @@ static void choose(void *self, struct recipe *t)
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
+	json_t *watches = json_object_get(t->options, "watches");
+
 	cfg->store_profile = profile_of(t);
-	recipe_add_switches(t, json_object_get(t->options, "watches"), cfg);
+	if (watches)
+		recipe_add_switches(t, watches, cfg);
 }
 
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)

@@ -38,7 +38,7 @@ void draft_add_late_timers(struct draft *d)
 	const int64_t at_ns = first_ns + (seen->run.last_ns - first_ns) / 100;
 	uint64_t nodes = d->late_ns ? nodes_with_timers(d, late.kind) : 0;
 
-	for (unsigned n = 1; nodes && n <= LATE_NODES_MAX && !draft_is_full(d); n++) {
+	for (unsigned n = 1; nodes && n <= LATE_NODES_MAX; n++) {
 		const unsigned node = random_member(d->rng, nodes);
 		struct fault_spec spec = late;
 
