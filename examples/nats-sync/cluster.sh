@@ -50,6 +50,11 @@ messages() {
 	done
 }
 
+# Returns after a pause of the server, or a slow fsync, has ended. A read waits for the fsync of its file.
+await_store() {
+	ask '"data":|no message found|stream not found' '$JS.API.STREAM.MSG.GET.ORDERS' '{"last_by_subj":"orders.new"}'
+}
+
 create
 if [ "${SAFE:-}" = 1 ]; then
 	sleep $((NAP * 10))
@@ -59,9 +64,9 @@ if [ "${SAFE:-}" = 1 ]; then
 		create
 		publish
 		sleep $((NAP * 125))
-		messages >/dev/null # returns after a pause of the server, or a slow fsync, has ended
+		await_store
 		sleep $((NAP * 5))
-		messages >/dev/null
+		await_store
 		after=$(server_id)
 	done
 	sleep $((NAP * 170))
