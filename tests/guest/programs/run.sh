@@ -91,7 +91,7 @@ hash_of() { # LABEL
 
 # Everything printed, except for how long it took and a restart for a busy-wait site.
 output_of() { # LABEL
-	sed '/^simrun: seed [0-9]* restarts: a thread spins/d; /^simrun: a busy loop changes/d; /^simrun: runs are slow/d; s/, [0-9.]*m\{0,1\}s real//' "$work/$1.out"
+	sed -f tests/lib/comparable.sed "$work/$1.out"
 }
 
 runs_agree() { # LABEL LABEL

@@ -20,11 +20,10 @@ export HOME=$work USER=somebody SHELL=/bin/sh
 probe() {
 	local name=$1
 	shift
-	"$@" "$work/simrun" -faults none -at /sim -seed 7 -json "$work/out/$name.json" "${command[@]}" >"$work/out/$name" 2>&1 </dev/null
-	sed -i 's/, [0-9.]*m\{0,1\}s real//' "$work/out/$name"
-	# A slow host takes the probe's computation for a busy wait, and starts the run again. The last start counts.
-	sed -i -z 's/.*simrun: seed 7 restarts: a thread spins[^\n]*\n//' "$work/out/$name"
-	sed -i '/^simrun: a busy loop changes/d; /^simrun: runs are slow/d' "$work/out/$name"
+	"$@" "$work/simrun" -faults none -at /sim -seed 7 -json "$work/out/$name.json" "${command[@]}" >"$work/out/$name.raw" 2>&1 </dev/null
+	# If the run restarts, the last start counts.
+	sed -z 's/.*simrun: seed 7 restarts: a thread spins[^\n]*\n//' "$work/out/$name.raw" |
+		sed -f "$top/tests/lib/comparable.sed" >"$work/out/$name"
 	rm -rf .simrun
 }
 
@@ -66,6 +65,14 @@ done
 as_first elsewhere 'from another directory, with -at'
 probe hungry hungry
 as_first hungry 'with other memory free and an empty page cache'
+# A slow host finds a busy-wait site in the probe's computation. Every host finds one in a longer computation.
+for ((n = 4; n <= 256; n *= 4)); do
+	"$work/simrun" -faults none /usr/bin/python3 -c "import signal; signal.alarm(1000); sum(i * i for i in range(${n}000000))" >/dev/null 2>&1
+	[ ! -s .simrun/sites.json ] || break
+done
+probe site
+says 'the probe uses a busy-wait site' 'used a busy-wait site' "$work/out/site.raw"
+as_first site 'with a busy-wait site in its computation'
 probe fed fed
 as_first fed 'with something on standard input'
 probe niced niced
