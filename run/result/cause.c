@@ -16,18 +16,6 @@ struct cause *causes_add(struct causes *list, const char *kind)
 	return &list->v[list->n++];
 }
 
-void cause_say(struct cause *cause, const char *fmt, ...)
-{
-	struct buf text = {0};
-	va_list ap;
-
-	va_start(ap, fmt);
-	buf_vaddf(&text, fmt, ap);
-	va_end(ap);
-	strvec_add(&cause->sentences, text.data);
-	buf_clear(&text);
-}
-
 bool causes_need_posix(const struct causes *list)
 {
 	for (size_t i = 0; i < list->n; i++)

@@ -50,7 +50,7 @@ struct causes {
 
 /* Appends an empty cause. The pointer is valid until the next call. */
 struct cause *causes_add(struct causes *list, const char *kind);
-void cause_say(struct cause *cause, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+#define cause_say(cause, ...) strvec_addf(&(cause)->sentences, __VA_ARGS__)
 bool causes_need_posix(const struct causes *list);
 /* Appends each sentence as a line after `indent`, escaped for a terminal. */
 void causes_print(const struct causes *list, const char *indent, struct buf *out);

@@ -38,7 +38,7 @@ static int make_copy(int dir, const char *name, int host, bool data)
 	if (fstat(host, &st) < 0 || substitute_fill(dir, name, host, &st, data) < 0 ||
 	    substitute_finish(dir, name, host, &st, true) < 0 || fstatat(dir, name, &copy, 0) < 0)
 		return -1;
-	alias_inode(&copy, (uintptr_t)map_get(&sandbox.bound_files, inodes_key(st.st_dev, st.st_ino)) > 1 ? NULL : &st);
+	alias_inode(&copy, map_count(&sandbox.bound_files, inodes_key(st.st_dev, st.st_ino)) > 1 ? NULL : &st);
 	return substitute_disguise(dir, name, host, &st);
 }
 

@@ -191,7 +191,6 @@ static int place_file(struct builder *b, const struct item *it)
 	const struct part part = {.kind = PART_FILE, .mount_point = it->mount_point};
 	const bool device = S_ISCHR(it->st.st_mode) || S_ISBLK(it->st.st_mode);
 	struct stat placeholder;
-	uint64_t key;
 
 	if (it->ground == ON_REBUILT && !it->nested && !b->root_files && !S_ISLNK(it->st.st_mode))
 		return hide(b, it, false, "an ordinary user's run shows no files in the root directory");
@@ -216,8 +215,7 @@ static int place_file(struct builder *b, const struct item *it)
 	sandbox.host_fifos |= S_ISFIFO(it->st.st_mode);
 	if (!S_ISREG(it->st.st_mode) || it->mount->read_only)
 		return 0;
-	key = inodes_key(it->st.st_dev, it->st.st_ino);
-	map_put(&sandbox.bound_files, key, (void *)((uintptr_t)map_get(&sandbox.bound_files, key) + 1));
+	map_increment(&sandbox.bound_files, inodes_key(it->st.st_dev, it->st.st_ino));
 	return part_register(&part, it->dir, it->name) ? 0 : fail(b, it);
 }
 
