@@ -15,11 +15,7 @@ superset() { # NAME FUNCTION ARGS...
 
 # Each path in the files, with its type.
 keys() { # FILE...
-	local file
-	for file; do
-		jq -r --arg file "${file##*/}" 'paths(. != null) as $p |
-			"\($file) \($p | map(if type == "number" then "[]" else . end) | join(".")) \(getpath($p) | type)"' "$file"
-	done
+	python3 "$here/keys.py" "$@" || echo "unreadable in process $BASHPID" # unique, so that the comparison fails
 }
 
 # The release records the runs, and the present build replays them. FILTER is true of the results, or the runs test nothing.
