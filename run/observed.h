@@ -27,7 +27,7 @@ struct observed_node {
 	uint64_t sends, wall_reads;
 	int64_t first_ns; /* its first syscall */
 	bool changes_files, syncs, sends_datagrams;
-	bool maps_files;    /* so that stores change them */
+	bool maps_files;    /* shared and writable */
 	bool is_dependency; /* it is not under test */
 	bool is_stock;      /* an installed program listens in it, and not an interpreter */
 };

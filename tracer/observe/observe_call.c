@@ -110,13 +110,17 @@ static void observe_file(struct call *c, const struct node *n, const struct file
 		map_clear(&o->class_of_file);
 }
 
+/* disks_has_mappings() needs the disk model, which a run without faults may lack. */
 static bool maps_file_for_stores(struct call *c)
 {
 	const bool is_shared = c->nr == SYS_mmap && (c->arg[3] & (MAP_SHARED | MAP_ANONYMOUS)) == MAP_SHARED;
 	struct file *f = is_shared && (c->arg[2] & PROT_WRITE) ? call_file(c, c->arg[4]) : NULL;
 	const struct realfile *rf = f ? realfile_io(f) : NULL;
+	char path[PATH_MAX];
 
-	return rf && !rf->memfd;
+	/* Shared memory and the JVM's counters are no stored data. */
+	return rf && !rf->memfd && fault_any_path(c, path, sizeof path) && !strstr(path, "/dev/shm/") &&
+	       !strstr(path, "/hsperfdata_");
 }
 
 /* These are the syscalls that a slow disk can delay. */

@@ -128,7 +128,7 @@ static void extend(struct fault_search *fs, struct draft *d)
 	for (size_t i = t->plan.n; i--;)
 		if (plan_fired_at(&t->plan.v[i]) > t->shared_ns)
 			plan_remove(&t->plan, i);
-	/* The kept run has the faults of a generator in its place. */
+	/* A generator would repeat the faults that the kept run has from it, so it ends at the event. */
 	plan_each(given, &d->options->plan)
 		if (!plan_lookup(&t->plan, given->spec.id) && !(given->spec.kind->flags & KIND_GENERATOR))
 			plan_append_copy(&t->plan, given);
@@ -136,7 +136,7 @@ static void extend(struct fault_search *fs, struct draft *d)
 }
 
 /*
- * Roles and the times of lines are known only under the profile's seed, and only that has snapshots all along the run.
+ * Roles and the times of lines are sure only under the profile's seed, and only that has snapshots all along the run.
  * What a run cannot change at a snapshot varies only with the seed.
  */
 static void choose_machine(const struct hunt_context *h, struct draft *d)

@@ -20,8 +20,8 @@ struct kept_event {
 struct pool {
 	const struct hunt_context *h;
 	struct map seen; /* for each behaviour, the number of runs that had it */
-	struct map
-		families; /* how many classes each has had after the first run, whose lines may all have one prefix */
+	/* How many classes each has had after the first run, whose lines may all have one prefix. */
+	struct map families;
 	bool has_first_run;
 	struct kept_event *v;
 	size_t n;

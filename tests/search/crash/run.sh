@@ -46,6 +46,10 @@ answers 1 '-explore finds its points after a store to a mapping' '^FAIL db loses
 answers 0 'a hunt names the stores as not tested' '^  crash states between stores to mapped files' simrun hunt -runs 2 sh -c "$acks"
 capture simrun hunt -runs 2 sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sleep 1"; true'
 silent 'but not the mappings of libraries' 'mapped files'
+for dir in /dev/shm /tmp/hsperfdata_test; do
+	succeeds "a mapping in $dir" simrun hunt -runs 2 sh -c "mkdir -p $dir && cp -r . $dir && cd $dir || exit; $acks"
+	silent 'it is no stored data' 'mapped files'
+done
 succeeds '-explore knows its fault among others' simrun -explore crashes:1 -j 1 -faults pause:rate=2/s \
 	sh -c 'SIMRUN_NODE=db sh -c "echo a >f; sync f; sleep 1; echo b >f; sleep 1"; true'
 answers 2 'a state whose power loss is forbidden is no pass' '^[0-9]+ states are not tested' \
