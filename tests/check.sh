@@ -3,7 +3,7 @@
 #
 #   tests/check.sh [-tier TIER] [SUITE...]   the suites of one tier (default: check), or only those named
 #   tests/check.sh [-tier TIER] FOLDER...    its suites in these folders, such as tests/search
-#   tests/check.sh -total TIER...            the sum of the last runs of these tiers
+#   tests/check.sh -total TIER...            the failures and the sum of the last runs of these tiers
 #
 #   SIMRUN         the binary (default: build/simrun)
 #   JOBS           suites at a time (default: the number of CPUs; soak: 1)
@@ -33,6 +33,7 @@ total() { # TIER...
 		if [ -s "build/$tier/total" ]; then
 			read -r p f s <"build/$tier/total"
 			echo "# $tier: $p passed, $f failed, $s skipped"
+			[ "$f" = 0 ] || sed 's/^/#   /' "build/$tier/failures"
 		else
 			p=0 f=1 s=0
 			echo "not ok - $tier did not run to its end"
@@ -48,7 +49,7 @@ check_table() {
 	rows=$(grep -v '^#' "$table")
 	for script in tests/{*,*/*,*/*/*}/run.sh examples/*/check.sh; do
 		[[ -e $script && $rows != *"$script"* ]] || continue
-		echo "not ok - $script is in no row of $table"
+		echo "not ok - $script is in no row of $table" | tee -a "$logs/failures"
 		failed=$((failed + 1))
 	done
 }
@@ -88,9 +89,11 @@ report() { # SUITE STATUS
 		f=$((f + 1)) notes+="not ok - $1: $problem"$'\n'$(tail -n 12 "$log" | sed 's/^/# /')$'\n'
 	fi
 	[ ! -s "$logs/$1.time" ] || times=$(awk 'END { printf " (%.0f s, %.0f CPU s)", $1, $2 + $3 }' "$logs/$1.time")
-	echo "# $1: $p passed, $f failed, $s skipped$times"
-	grep -a -A 12 '^not ok ' "$log" | grep -av '^ok '
-	printf '%s' "$notes"
+	{
+		echo "# $1: $p passed, $f failed, $s skipped$times"
+		grep -a -A 12 '^not ok ' "$log" | grep -av '^ok '
+		printf '%s' "$notes"
+	} | if [ "$f" = 0 ]; then cat; else tee -a "$logs/failures"; fi
 	passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
 }
 
@@ -168,7 +171,7 @@ fi
 [[ $jobs =~ ^[1-9][0-9]*$ ]] || die "invalid JOBS '$jobs': expected a number greater than zero"
 logs=build/$tier wrapper=
 [ "$tier" != check-san ] || wrapper=tests/lib/sanitizers/watch.sh
-mkdir -p "$logs" && rm -f "$logs/total" || exit 2
+mkdir -p "$logs" && rm -f "$logs/total" "$logs/failures" || exit 2
 # Each suite has its own process group, which ^C does not reach. timeout passes the signal on to the group.
 trap 'kill "${!running[@]}" 2>/dev/null; wait; exit 130' INT TERM HUP
 

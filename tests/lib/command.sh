@@ -123,10 +123,15 @@ last_hash() { # [FILE]
 
 # Whether one short hunt finds a bug depends on its seed and on the host's programs, so this tests a rate.
 often_finds() { # NAME ARGUMENTS...
-	local seed finds=0
+	local seed status finds=0
 	for ((seed = 1; seed <= 8 && finds < 3; seed++)); do
 		capture simrun hunt -j 1 -seed "$seed" -until-fail -shrink 0 "${@:2}"
-		[ $? != 1 ] || finds=$((finds + 1))
+		status=$?
+		if ((status > 1)) || ! grep -aqE '^[0-9]+ runs: [1-9][0-9]* passed' "$out_file"; then
+			not_ok "$1" "seed $seed, status $status: $(show "$out_file")"
+			return
+		fi
+		finds=$((finds + status))
 	done
 	equal "$1: with three of eight seeds" "$finds" 3
 }

@@ -111,6 +111,7 @@ suite() { # NAME STATUS COUNTS COMMAND [VARIABLE=VALUE]
 }
 suite 'counts results' 1 '2 passed, 1 failed, 1 skipped' 'printf "ok 1 - a\nnot ok 2 - b\nok 3 - c # SKIP why\nok 4 - d\n1..4\n"'
 suite 'a bad status fails' 1 '1 passed, 1 failed, 0 skipped' 'echo 1..1; echo ok 1 - a; exit 3'
+prints 'runner: the total repeats the failure' 1 '*not ok - a: ended with status 3*' tree/tests/check.sh -total check
 suite 'a silent suite fails' 1 '0 passed, 1 failed, 0 skipped' true
 suite 'an empty plan fails' 1 '0 passed, 1 failed, 0 skipped' 'echo 1..0'
 suite 'an early exit fails' 1 '1 passed, 1 failed, 0 skipped' 'echo 1..2; echo ok 1 - a'

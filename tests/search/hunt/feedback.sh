@@ -17,4 +17,7 @@ succeeds "the user's faults" simrun hunt -j 1 -runs 50 -keep -keep-inputs off -f
 	sh -c 'SIMRUN_NODE=n1 sh -c "mkdir started || echo recovering; sleep 10"'
 equal "the user's faults: are in every run but the first" \
 	"$(jq -s '[.[].faults[] | select(.id == "late" or .id == "never")] | length' .simrun/hunt-*/plan.json)" 98
+# The id of a chosen fault has the number of its run.
+equal "the user's faults: some of those runs extend another" \
+	"$(jq -s '[.[].faults[].id | select(startswith("crash-"))] | length > (unique | length)' .simrun/hunt-*/plan.json)" true
 done_testing
