@@ -4,8 +4,9 @@
 # request SERVER SUBJECT PAYLOAD: the answer's payload; fails when there is none within a second. Server N is at port 14220 + N.
 request() {
 	local line size verb
+	local inbox=_INBOX.$SRANDOM # a late answer to an earlier request must not arrive here
 	exec 3<>"/dev/tcp/127.0.0.1/$((14220 + $1))" || return 1
-	printf 'CONNECT {"verbose":false}\r\nSUB _INBOX.a 1\r\nPUB %s _INBOX.a %d\r\n%s\r\n' "$2" "${#3}" "$3" >&3
+	printf 'CONNECT {"verbose":false}\r\nSUB %s 1\r\nPUB %s %s %d\r\n%s\r\n' "$inbox" "$2" "$inbox" "${#3}" "$3" >&3
 	while IFS= read -r -t 1 line <&3; do
 		line=${line%$'\r'}
 		verb=${line%% *}
