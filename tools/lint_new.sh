@@ -49,6 +49,10 @@ clang_tidy() { # FILE...
 	return "${PIPESTATUS[1]}"
 }
 
+shell_check() { # FILE...
+	printf '%s\0' "$@" | xargs -0 -P "${JOBS:-$(nproc)}" -n 10 shellcheck -x -f gcc
+}
+
 go_format() { # FILE...
 	local changes
 	changes=$(gofmt -d "$@") && [ -z "$changes" ] && return
@@ -133,7 +137,7 @@ fi
 for file in "${typed[@]}"; do
 	lint "mypy: $file" "$venv/bin/mypy" --strict --follow-imports=silent --cache-dir=build/mypy "$file"
 done
-[ ${#shell[@]} = 0 ] || lint "shellcheck: ${#shell[@]} files" shellcheck -x -f gcc "${shell[@]}"
+[ ${#shell[@]} = 0 ] || lint "shellcheck: ${#shell[@]} files" shell_check "${shell[@]}"
 if [ ${#go[@]} != 0 ]; then
 	[ -z "$fix" ] || gofmt -w "${go[@]}"
 	lint "gofmt: ${#go[@]} files" go_format "${go[@]}"
