@@ -33,11 +33,11 @@ total() { # TIER...
 		if [ -s "build/$tier/total" ]; then
 			read -r p f s <"build/$tier/total"
 			echo "# $tier: $p passed, $f failed, $s skipped"
-			[ "$f" = 0 ] || sed 's/^/#   /' "build/$tier/failures"
 		else
 			p=0 f=1 s=0
 			echo "not ok - $tier did not run to its end"
 		fi
+		[ ! -s "build/$tier/failures" ] || sed 's/^/#   /' "build/$tier/failures"
 		passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
 	done
 	finish
