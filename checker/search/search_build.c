@@ -123,15 +123,15 @@ static void find_eager(struct srch *s)
 		if (!put && !lop_takes(l) && l->code != C_PEEK) /* a peek needs the element to stay */
 			continue;
 		unsure[key] |= part_of_key(p, i)->initial != VAL_NONE || p->model->flags & M_LOOSE || (!put && l->out == VAL_NONE);
-		map_put(put ? &puts : &takes, what, (void *)((uintptr_t)map_get(put ? &puts : &takes, what) + 1));
+		map_increment(put ? &puts : &takes, what);
 	}
 	for (uint32_t i = 0; i < s->nitems; i++) {
 		const struct lop *l = lop_of_key(p, s->item[i]);
 		uint32_t key = p->subs ? p->ops[s->item[i]].list : 0;
 		uint64_t what = (uint64_t)key << 32 | l->out;
 		s->at_once[i] = p->ops[s->item[i]].readonly ||
-		                (lop_takes(l) && !l->unknown && !unsure[key] && (uintptr_t)map_get(&puts, what) == 1 &&
-		                 (uintptr_t)map_get(&takes, what) == 1);
+		                (lop_takes(l) && !l->unknown && !unsure[key] && map_count(&puts, what) == 1 &&
+		                 map_count(&takes, what) == 1);
 	}
 	map_clear(&puts);
 	map_clear(&takes);

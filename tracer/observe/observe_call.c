@@ -199,7 +199,8 @@ void observe_call(struct call *c)
 	note_progress(c->sim, n);
 	startup_call(&o->startup, c);
 	observe_timer(c);
-	o->node[n->index].maps_files |= maps_file_for_stores(c);
+	if (!o->node[n->index].maps_files)
+		o->node[n->index].maps_files = maps_file_for_stores(c);
 	if (!files && !writes)
 		return;
 	args = c->row->args;
