@@ -20,7 +20,7 @@ code_block() { # PAGE LANGUAGE [NUMBER]
 # The hunt must give the cause that the README shows, and pass with the remedy that the README gives.
 # shellcheck disable=SC2016 # the backquotes are Markdown's
 first_screen() {
-	local command cause remedy seed
+	local command cause remedy
 	command=$(code_block README.md console | sed -n 's/^\$ //p')
 	cause=$(code_block README.md console | grep 'never made durable')
 	remedy=$(sed -n 's/.* With `\(.*\)` before the `insert`, the hunt passes.*/\1/p' "$top/README.md")
@@ -29,11 +29,8 @@ first_screen() {
 	answers 1 'README: the hunt fails' '^failure 1 of 1, .*a committed row is lost' \
 		bash -c "${command/hunt/hunt -runs 200}"
 	# The first find differs between hosts, and one that needs several power losses has another sentence.
-	for seed in {2..8}; do
-		! grep -qxF -- "${cause:-?}" "$out_file" || break
-		sed 's/^/# /' "$out_file"
-		capture bash -c "${command/hunt/hunt -seed $seed -runs 200}"
-	done
+	answers 1 'README: so does a hunt with one power loss after the last commit' '^  needs 1 fault: db loses power' \
+		bash -c "${command/hunt/hunt -runs 2 -fault power:node=db,at=2303ms,downtime=1ms,policy=all-lost}"
 	clean 'README: it names the cause that the README shows, and the demo has this script' \
 		"$(grep -qxF -- "${cause:-?}" "$out_file" || show "$out_file"; cmp commit.sh "$top/examples/first/commit.sh")"
 	sed -i "s/\"insert/\"$remedy insert/" commit.sh
@@ -51,11 +48,18 @@ readme_application() {
 		"$(code_block README.md console 2 | grep -e ' -> ' | sed -E "$numbers" | grep -vxFf <(sed -E "$numbers" "$out_file"))"
 }
 
+# The hunt runs as written. Its budget is wall-clock time, so the number of finds and their faults depend on the host.
+# shellcheck disable=SC2016 # the backquotes are Markdown's
 readme_cluster() {
+	local command
+	command=$(sed -n 's/.*`\(simrun hunt [^`]*cluster\.sh\)`.*/\1/p' "$top/README.md")
 	code_block README.md sh 2 >cluster.sh
 	chmod +x cluster.sh
 	answers 1 'README: the cluster is not linearizable' '^FAIL .* linearizability: ' \
 		simrun -fault cut:from=primary,to=replica,at=500ms,for=3s ./cluster.sh
+	answers 1 'README: its hunt shows that' '^failure [0-9]+ of .* is not linearizable' bash -c "$command"
+	says 'README: that hunt also has runs that pass' '^[0-9]+ runs: [1-9][0-9]* passed'
+	grep -aoE '^(FAIL run [0-9]+|[0-9]+ runs: .*)' "$out_file" | sed 's/^/# /'
 }
 
 # ---- what the commands name ----

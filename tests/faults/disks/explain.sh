@@ -3,6 +3,8 @@
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
+# shellcheck source=tests/lib/ordered_hunt.bash
+. "$top/tests/lib/ordered_hunt.bash"
 out_file=$work/out
 ${CC:-gcc} -O0 -g -o store "$top/tests/faults/disks/store.c" || exit 1
 cat >driver.sh <<'END'
@@ -27,7 +29,7 @@ says 'a name: the proof' "^  passes with -durable 'create:data/\*'$"
 says 'a name: the file systems' '^  needs -disk posix: .* ext4, xfs or btrfs$'
 equal 'a name: cause.json' "$(cause '[.kind, .key, .remedy, .proved, .needs_posix]')" \
 	'["missing-sync","durable create:data/*",{"durable":["create:data/*"]},true,true]'
-equal 'a name: the stored run has no remedy' "$(jq -c .config.durable $shrunk/run.json)" null
+equal 'a name: the stored run has no remedy' "$(jq -c '.config | [has("disk"), has("durable")]' $shrunk/run.json)" '[true,false]'
 answers 1 'a name: replay shows the cause' 'data/00002.mem was never made durable' simrun replay $shrunk
 says_text 'a name: so does the page' 'was never made durable: fsync data/' $shrunk/report.html
 exits 0 'a name: pin' simrun pin $shrunk name.json
@@ -297,18 +299,16 @@ END
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh segments.sh
 answers 1 'garbage and a loss of the same class: likewise' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
 
-# Every restart fails: in one way if the name was lost, and otherwise in another. Some hunt finds the former first.
+# Every restart fails: in one way if the name was lost, and otherwise in another.
 cat >both.sh <<'END'
 SIMRUN_NODE=db sh -c '[ -e started ] || { echo x >name; sync name; echo start; sleep 2; exit; }; echo start' |
 	{ read -r line && : >started && cat; } | grep -q start || exit 0
 [ -e name ] && echo 'restarted' || echo 'the name is lost'
 exit 1
 END
-for seed in 1 2 3 4 5 6 7 8; do
-	capture simrun hunt -v -seed $seed -j 1 -runs 10 -shrink 10 -faults power -disk posix sh both.sh
-	first_runs=$(sed -n 's/^failure . of 2, .* first in run \([0-9]*\).*/\1/p' "$out_file" | paste -sd '>')
-	((${first_runs:-0})) && break
-done
+power='kind: "power", node: "db", at: "1s", downtime: "1ms"'
+ordered_hunt 'two finds' "{$power, policy: \"all-lost\"}" "{$power, policy: \"none-lost\"}" -disk posix sh both.sh
+first_runs=$(sed -n 's/^failure . of 2, .* first in run \([0-9]*\).*/\1/p' "$out_file" | paste -sd '>')
 holds 'two finds: the earlier one is listed last' "${first_runs:-0}"
 equal 'two finds: it needs posix' "$(sed -n '/^failure 2 of 2/,$p' "$out_file" | grep -c 'needs -disk posix')" 1
 

@@ -6,6 +6,8 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/command.sh
 . "$here/../../lib/command.sh"
+# shellcheck source=tests/lib/ordered_hunt.bash
+. "$top/tests/lib/ordered_hunt.bash"
 
 hunt=(simrun hunt -timeout 2m)
 finds() { grep -c '^failure [0-9]* of' "$out_file"; }
@@ -86,13 +88,11 @@ SIMRUN_NODE=n bash -c 'echo >>starts; for i in 1 2 3; do
 done' 2>/dev/null
 [ "$(wc -l <starts)" = 1 ] || { echo broken; exit 1; }
 EOF
-# A hunt that finds the restart first may have no run that fails by a jump alone. The order differs between hosts.
-for seed in {1..8}; do
-	capture "${hunt[@]}" -seed "$seed" -faults crash,clock-jump -runs 20 sh two.sh
-	status=$?
-	{ [ "$(finds)" = 1 ] && grep -q ' n crashes ' "$out_file"; } || break
-done
-equal 'one symptom of a restart and of a clock jump: exit status 1' "$status" 1
+restart='{kind: "crash", node: "n", at: "1500ms", downtime: "1ms"}'
+jump='{kind: "clock-jump", node: "n", at: "1500ms", by: "-1h"}'
+ordered_hunt 'one symptom of a restart and of a clock jump' "$restart" "$jump" sh two.sh
+equal '... is two finds' "$(finds)" 2
+ordered_hunt 'one symptom of a clock jump and of a restart' "$jump" "$restart" sh two.sh
 equal '... is two finds' "$(finds)" 2
 
 # One run fails two tests, so the order of the finds is fixed. two_tests CHANGES FIRST_CHECK SECOND_CHECK SETTINGS

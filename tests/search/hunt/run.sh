@@ -23,14 +23,11 @@ EOF
 hashes() { jq -r .determinism_hash "$1" | tr '\n' ' '; }
 find_dir() { sed -n 's/^reproduce: simrun replay //p' out | head -n 1; }
 
-# The first find differs between hosts. Some need a restart before the power loss, and cannot shrink to one fault.
-for seed in {1..8}; do
-	rm -rf .simrun a.json a.xml a.html
-	capture simrun hunt -seed "$seed" -v -until-fail -runs 200 -env SYNC=nothing -json a.json -junit a.xml -html a.html sh store.sh
-	status=$?
-	grep -qE '^  needs (at most )?[0-9]+ faults' out || break
-done
-equal 'unsynced data: found: exit status 1' "$status" 1
+# The faults are fixed, because the first find of a search differs between hosts. Shrinking must remove the pause.
+seed=3
+unsynced=(-seed "$seed" -until-fail -runs 20 -env SYNC=nothing -fault 'pause:node=n1,at=200ms,for=10ms'
+	-fault 'power:node=n1,at=1200ms,policy=all-lost' sh store.sh)
+exits 1 'unsynced data: found' simrun hunt -v -json a.json -junit a.xml -html a.html "${unsynced[@]}"
 says 'unsynced data: the cause' '^failure 1 of 1, .*: the driver exited with status 1: record [0-9-]+ is lost'
 says 'unsynced data: the fault' '^  power:.*node=n1'
 says 'the summary names what was tested' '^tested:'
@@ -44,11 +41,12 @@ equal 'one object for each run' "$(jq -s 'length > 0 and [.[].run] == [range(1; 
 exits 1 'the find replays' simrun replay "$dir"
 says 'to its hash' '^the same run as recorded'
 
-exits 1 'the same hunt again' simrun hunt -seed "$seed" -until-fail -runs 200 -shrink 0 -env SYNC=nothing sh store.sh
+exits 1 'the same hunt again' simrun hunt -shrink 0 "${unsynced[@]}"
 equal 'leaves the first find in place' "$(find_dir) $(jq '.faults | length' "$dir/plan.json")" "$dir-2 1"
 
 lossy=(-corpus corpus -shrink 0 -env SYNC=nothing sh store.sh)
 exits 1 'corpus: a first hunt' simrun hunt -until-fail -runs 200 "${lossy[@]}"
+says 'corpus: its search finds the unsynced data' '^failure 1 of 1, .*: record [0-9-]+ is lost'
 exits 1 'corpus: the next tries its failure first' simrun hunt -seed 9 -runs 2 "${lossy[@]}"
 says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records read'
 [ "${1-}" != sample ] || done_testing

@@ -3,6 +3,8 @@
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
+# shellcheck source=tests/lib/ordered_hunt.bash
+. "$top/tests/lib/ordered_hunt.bash"
 ${CC:-gcc} -O1 -g -pthread -o web "$top/tests/search/mild/web.c" || exit 1
 # shellcheck disable=SC2016
 echo 'SIMRUN_NODE=web ./web serve "$1" & ./web ask "$2"' >test.sh
@@ -57,15 +59,19 @@ answers 0 'a known crash' '^known, in' "${known[@]}" sh test.sh drains once
 answers 0 'a known crash: accepts an unhandled SIGTERM' '^known, in' "${known[@]}" sh test.sh dies once
 answers 1 'a known crash: does not hide a bug of the shutdown' 'is stopped with SIGTERM' "${known[@]}" sh test.sh drops once
 
-# The order in which a hunt meets them depends on its seed.
-for seed in $(seq 12); do
-	capture "${hunt[@]}" -seed "$seed" -runs 40 -faults crash,clock-jump:by=1ms..10s sh test.sh drains clock
-	grep -m1 '"verdict":"fail"' runs.json | grep -q '"crash":{' && grep -q '^failure 2 of' "$out_file" && break
-done
-the_find 1
-says 'the milder find is listed first' 'needs 1 fault: the clock of web jumps' find.txt
-the_find 2
-says 'the crash with its symptom follows' 'needs 1 fault: web crashes' find.txt
+jump='{kind: "clock-jump", node: "web", at: "300ms", by: "10s"}'
+idle_crash='{kind: "crash", node: "web", at: "50ms", downtime: "1ms"}'
+milder_after_crash() { # NAME FAULTS [OPTION...]
+	ordered_hunt "$1" '{kind: "crash", node: "web", at: "300ms"}' "$2" "${@:3}" sh test.sh drains clock
+	the_find 1
+	says "$1: the milder find is listed first" 'needs 1 fault: the clock of web jumps' find.txt
+	the_find 2
+	says "$1: the crash with its symptom follows" 'needs 1 fault: web crashes' find.txt
+	says "$1: the crash was found first" '^failure 2 of 2, .*first in run 2:' find.txt
+}
+milder_after_crash 'a jump' "$jump"
+# Only a further run shows that the crash is harmless, and triage may make half as many runs as the search.
+milder_after_crash 'a jump with a harmless crash' "$idle_crash, $jump" -runs 40
 
 exits 0 'the first runs' "${hunt[@]}" -runs 12 sh test.sh store anything
 grep -m1 '"faults":{"' runs.json >first.json
