@@ -77,8 +77,16 @@ silent_or_empty() { # NAME REGEX [FILE]
 	if [[ -f ${3:-$out_file} && ! -s ${3:-$out_file} ]]; then ok "$1"; else silent "$@"; fi
 }
 
+# jq prints null for a key that does not exist, so a wrong key would give equal texts for any two files.
+only_nulls() { # TEXT
+	local filler='([][{},"[:space:]]|"[^"]*":)'
+	[[ $1 = *null* && $1 =~ ^$filler*(null$filler*)+$ ]]
+}
+
 equal() { # NAME GOT EXPECTED
-	if [ -n "$2" ] && [ "$2" = "$3" ]; then
+	if only_nulls "$2"; then
+		not_ok "$1" "got only nulls: '$2', expected '$3'; to test that a key is absent, use has(\"KEY\")"
+	elif [[ $2 = *[![:space:]]* && $2 = "$3" ]]; then
 		ok "$1"
 	else
 		not_ok "$1" "got '$2', expected '$3'$([ ! -s "$out_file" ] || echo "; the last output: $(show "$out_file")")"

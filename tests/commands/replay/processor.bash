@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # Another processor or kernel.
 
-requires jq
+requires 'another processor' jq
 mkdir project && cd project || exit 1
 cc=${CC:-cc}
 record=.simrun/seed-1/inputs.json
@@ -67,7 +67,8 @@ calls_with() { # LETTER PROGRAM...
 test_program() { # NAME PROGRAM...
 	calls_with G "${@:2}" >"$work/masked"
 	calls_with X "${@:2}" >"$work/unmasked"
-	clean "$1: masked extensions change no syscall" "$(said '^PASS' && diff "$work/masked" "$work/unmasked" | head)"
+	clean "$1: masked extensions change no syscall" "$(said '^PASS' && diff "$work/masked" "$work/unmasked" | head
+		[ -s "$work/masked" ] || show "$work/masked")"
 	age_record
 	capture env LD_PRELOAD="$mock" simrun replay -q seed-1
 	clean "$1: the run of an older processor replays" "$(said 'CPUID presents the recorded one' && said 'the same run as recorded')"

@@ -16,7 +16,7 @@ requests() { # SYSCALL: how many of them were requests of io_submit in seed 1
 part_fio() {
 	local fio=(fio --name=job --filename=data --ioengine=libaio --direct=1 --iodepth=16 --rw=randwrite --size=1M
 		--verify=crc32c)
-	requires fio
+	requires fio fio
 	succeeds 'fio verifies its data' simrun -check -keep -trace calls "${fio[@]}" --fsync=32
 	holds 'through io_submit' "$(requests pwrite64) == 256 && $(requests pread64) == 256"
 	succeeds 'in a thread that reads the ring' simrun -check "${fio[@]}" --thread --userspace_reap --iodepth_batch_complete=0 --size=128k

@@ -144,6 +144,7 @@ try() {
 	sed -n 's/^[0-9.]*s n1 | //p' a.out | tr '\n' ';' >lines
 	grep -qE -- "$output" lines || why+=" not '$output' but: $(cat lines)"
 	grep -q "\"$effect\": *[1-9]" plan.json || why+=" no $effect in the plan"
+	grep -q '"determinism_hash": *"[0-9a-f]' a.json || why+=' no hash'
 	for f in b c; do
 		[ "$(grep -o '"determinism_hash": *"[^"]*"' a.json)" = "$(grep -o '"determinism_hash": *"[^"]*"' $f.json)" ] || why+=" $f: another hash"
 	done

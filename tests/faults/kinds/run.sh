@@ -55,6 +55,7 @@ if not eval(sys.argv[1]):
 END
 	)
 	[ -z "$output" ] || grep -qE -- "$output" a.out || why+="no line '$output' in: $(grep -v '^determinism' a.out)"
+	[ -n "$(field a.json determinism_hash)" ] || why+=" the run has no hash;"
 	run b "$@"
 	[ "$(field a.json determinism_hash)" = "$(field b.json determinism_hash)" ] || why+=" the same seed gave another run;"
 	run c -plan ../plan.json

@@ -77,7 +77,7 @@ twins() {
 		rm -rf $dir
 		timeout 60 "$simrun" -faults none -seed "$seed" "$tmp/twin" "$seed" 300 2>/dev/null </dev/null | head -n 300 >"$tmp/twin.sim"
 		runs=$((runs + 1))
-		if ! cmp -s "$tmp/native" "$tmp/twin.sim"; then
+		if [ ! -s "$tmp/native" ] || ! cmp -s "$tmp/native" "$tmp/twin.sim"; then
 			bad=$((bad + 1))
 			why+="seed $seed: natively and under simrun, twin $seed 300
 $(diff -a "$tmp/native" "$tmp/twin.sim" | head -n 4 | cut -c1-200)

@@ -155,7 +155,7 @@ long() {
 		[ -e .simrun/sites.json ] || sim ./busy blind $pieces
 	done
 	sim ./busy compute 50
-	if [ -e .simrun/sites.json ] && [ "$(last_hash)" = "$first" ]; then
+	if [ -e .simrun/sites.json ] && [ "$(last_hash)" = "${first:-none}" ]; then
 		ok 'a busy-wait site in the metered loop changes nothing'
 	else
 		not_ok 'a busy-wait site in the metered loop changes nothing' "$(cat "$out_file")"

@@ -74,6 +74,12 @@ for code in 'says x other' 'says x "" none' 'says_text x t.x' 'silent x t.x' 'si
 	'clean x "$(grep -q a none || show none)"'; do
 	asserts 1 "$code"
 done
+for text in null '\nnull\nnull' 'null null ' '[null,null]' '[\n  null,\n  [null]\n]' '"null"' '{"a":null,"b":[null]}' '\t\n '; do
+	asserts 1 "equal x \$'$text' \$'$text'"
+done
+for text in '[false,null]' 'null\n0' '["a",null]' '{"a":null,"b":1}' '{"null":[]}' /dev/null nullable '[]'; do
+	asserts 0 "equal x \$'$text' \$'$text'"
+done
 
 # A child makes the error after it has lost its standard error and its environment, and the parent exits with 0.
 cat >faulty.c <<'END'

@@ -57,6 +57,7 @@ clean '-clear removes nothing else' "$(
 )"
 clean 'a cached image gives the same run' "$(
 	starts sized/a.tar a && hash_line >first.hash
+	[ -s first.hash ] || show "$out_file"
 	starts sized/a.tar a && hash_line | diff first.hash -
 )"
 clean 'the cache is keyed by digest, not by path' "$(

@@ -3,7 +3,7 @@
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
-requires jq
+requires 'crash states' jq
 ${CC:-gcc} -O1 -o store "$top/tests/search/crash/store.c" || exit 1
 head -c 65536 /dev/zero >data
 for bug in none growth repair late; do
@@ -64,7 +64,7 @@ rm data
 for snapshots in off on; do
 	capture simrun hunt -c lsm.json -runs 80 -j 1 -snapshots $snapshots -json $snapshots.json
 done
-equal 'a hunt makes the same runs without snapshots' "$(jq -r .hash on.json)" "$(jq -r .hash off.json)"
+equal 'a hunt makes the same runs without snapshots' "$(jq -r .determinism_hash on.json)" "$(jq -r .determinism_hash off.json)"
 early=$(jq -s 'map(select(.ended_early)) | length' on.json)
 holds 'runs of a server end once it has recovered' "$early > 5"
 says 'the summary counts them apart' "^$early of the passes ended as soon as a restarted node had answered"

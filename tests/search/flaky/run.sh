@@ -47,8 +47,7 @@ filtered() { # NAME COMMAND...
 
 # Prints the name and hash of each kept run.
 kept_hashes() {
-	local run
-	for run in .simrun/hunt-*; do echo "$run $(jq -r .determinism_hash "$run/result.json")"; done
+	jq -r '"\(input_filename) \(.determinism_hash // empty)"' .simrun/hunt-*/result.json
 }
 
 # After two passes, the first test's first run loads the file. All other runs of both hunts continue from there.

@@ -4,7 +4,7 @@
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
-requires jq
+requires 'online faults' jq
 (cd "$top/bench/deep/bugs/planted" && ./build.sh "$OLDPWD") || exit 1
 
 # Runs the correct Raft store, and leaves its applied plan in plan.json.
@@ -85,7 +85,7 @@ for snapshots in on off; do
 	capture "${hunt[@]}" -runs 25 -snapshots $snapshots -json $snapshots.json
 done
 says 'a hunt of a cluster moves outages' '^  runs in which an outage followed the messages between nodes: [1-9]'
-equal 'and makes the same runs without snapshots' "$(jq -r .hash on.json)" "$(jq -r .hash off.json)"
+equal 'and makes the same runs without snapshots' "$(jq -r .determinism_hash on.json)" "$(jq -r .determinism_hash off.json)"
 jq '.nodes[0].cmd |= ["timeout", "{n}.5s"] + . | .workload = {name: "wait", cmd: ["sleep", "3"]} | del(.faults_after_setup)' raft.json >ending.json
 succeeds 'a hunt of servers that end before the run' simrun hunt -c ending.json -j 1 -runs 12
 silent 'takes them for replicas, and not for clients' 'single messages'

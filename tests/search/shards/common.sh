@@ -24,9 +24,9 @@ page() { text "$1" | sed -E '/<div class="plots">/,/^<\/div>/d; s/[0-9]+ ms wall
 # Compares NAME.txt, NAME.json, NAME.xml and NAME.html with those of the local sweep.
 equals_local() { # TITLE NAME
 	clean "$1: the text equals a local sweep's" "$(diff <(text local.txt) <(text "$2.txt"); test -s local.txt || show local.txt)"
-	clean "$1: and the JSON" "$(diff <(json local.json) <(json "$2.json"))"
-	clean "$1: and the JUnit report" "$(diff <(junit local.xml) <(junit "$2.xml"))"
-	clean "$1: and the page" "$(diff <(page local.html) <(page "$2.html"))"
+	clean "$1: and the JSON" "$(diff <(json local.json) <(json "$2.json"); test -s local.json || show local.json)"
+	clean "$1: and the JUnit report" "$(diff <(junit local.xml) <(junit "$2.xml"); test -s local.xml || show local.xml)"
+	clean "$1: and the page" "$(diff <(page local.html) <(page "$2.html"); test -s local.html || show local.html)"
 }
 
 has_lines() { # FILE COUNT

@@ -60,8 +60,8 @@ exits 0 'one random choice' simrun why -samples 10 -json "$work/one.json" "$dir"
 says 'the interval is named' '^the failure became inevitable between 0\.30[0-9]+s \([0-4] of 10\) and 0\.30[0-9]+s \(10 of 10\):$'
 says 'with the syscall that decided' ' driver \[[0-9]+\]: getrandom\('
 says 'and the limit of ten samples' 'may be as low as 72%'
-equal 'the interval has few lines' "$(why '.inevitable.events | length <= 6')" true
-equal 'the first moment rarely fails' "$(why '.moments[0] | .time_ns == 0 and .same_failure <= 4 and .passed >= 6')" true
+equal 'the interval has few lines' "$(why '.inevitable.events | arrays | length <= 6')" true
+equal 'the first moment rarely fails' "$(why '.moments[0] | .time_ns == 0 and (.same_failure | numbers) <= 4 and .passed >= 6')" true
 equal '-json is why.json' "$(cat "$work/one.json")" "$(why tojson)"
 equal 'the page has the result' "$(grep -c '"why":{"seed"' "$dir/report.html")" 1
 exits 0 'few moments' simrun why -samples 4 -moments 2 "$dir"

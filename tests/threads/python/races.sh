@@ -6,7 +6,7 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out time_limit=
 python=${PYTHON:-/usr/bin/python3}
-requires "$python"
+requires python "$python"
 twin_runs=$1
 shift
 cp "$top"/tests/threads/python/races/*.py .

@@ -6,7 +6,7 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out
 python=${PYTHON:-/usr/bin/python3}
-requires "$python"
+requires python "$python"
 cp "$top"/tests/threads/python/*.py .
 switch=(-switch at=account.py:15)
 lost='a deposit was lost'

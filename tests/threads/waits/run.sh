@@ -17,7 +17,7 @@ hashes_of() { grep -o '"determinism_hash": *"[0-9a-f]*"' "$1" | sort; }
 
 # Prints what a later run said, unless it is as the first one and passed at once.
 as_first() { # FILE
-	if [ "$(last_hash "$1")" != "$first" ] || grep -q 'restarts: a thread spins' "$1" || ! grep -q '^PASS' "$1"; then show "$1"; fi
+	if [ "$(last_hash "$1")" != "${first:-none}" ] || grep -q 'restarts: a thread spins' "$1" || ! grep -q '^PASS' "$1"; then show "$1"; fi
 }
 
 ended() { # FILE
@@ -222,7 +222,8 @@ probes() {
 	clean 'probes: both kinds switch, and threads spin' \
 		"$(for w in 'of a watchpoint on 0x' 'of breakpoints' spins; do grep -q "$w" ../trace || echo "no '$w'"; done)"
 	../alarms "${run[@]}" -json ../stormy.json ./probes >../run 2>&1
-	clean 'probes: the same hashes when the watchdog looks all the time' "$(diff <(hashes_of ../quiet.json) <(hashes_of ../stormy.json))"
+	clean 'probes: the same hashes when the watchdog looks all the time' "$(diff <(hashes_of ../quiet.json) <(hashes_of ../stormy.json)
+		[ "$(hashes_of ../quiet.json | wc -l)" = 8 ] || echo 'not 8 seeds')"
 }
 
 # Whoever computes until the clock has moved comes to an end, after the same number of rounds whenever the watchdog looks.

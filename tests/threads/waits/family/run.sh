@@ -87,7 +87,7 @@ ends() { # FILE OPTION...
 same_hash() { # WHEN
 	# A limit in docs/limits.md: a site that several tiers pass.
 	[[ $member = java/requeue/* ]] && grep -q 'hash may depend' "$work/first" && return
-	[ "$(last_hash)" = "$first" ] || echo "the hash differs $1: $(show "$work/first") $(show "$out_file")"
+	[ "$(last_hash)" = "${first:-none}" ] || echo "the hash differs $1: $(show "$work/first") $(show "$out_file")"
 }
 
 try() { # MEMBER
