@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # How simrun flaky recognizes commands, lists their tests without running them, and reads their results.
 #
-#   run.sh PART...   each is a function below; jest, vitest and mocha install their runner with npm
+#   run.sh PART...          each is a function below; jest, vitest and mocha install their runner with npm
+#   run.sh sample PART...   django, jest, vitest and mocha have one short test each
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -145,14 +146,49 @@ class A(SimpleTestCase):
 class B(A): pass
 END
 	finds django tests.A.test:passed,tests.B.test:passed python3 manage.py test --parallel 2
+	[ -z "$sample" ] || return
 	lists 'django: a label' tests.B.test ./manage.py test tests.B
 	lists 'django: another command stays whole' 'python3 manage.py migrate' python3 manage.py migrate
 }
 
-javascript() { # PACKAGE FILTER COMMAND...
+# Puts the packages into ./node_modules. The date pins their dependencies to versions that run on Debian 12's Node 18.
+# npm takes longer than a sample's test, so the result is cached.
+install_packages() { # 'PACKAGE...'
+	local before=2025-07-01 packages
+	local cache=${XDG_CACHE_HOME:-$HOME/.cache}/simrun/npm/${1// /+}-$before
+	read -ra packages <<<"$1"
+	mkdir -p "$cache" || return
+	{
+		flock 9 || return
+		[ -e "$cache/installed" ] || capture npm install --prefix "$cache" --before "$before" --engine-strict \
+			--ignore-scripts --no-audit --no-fund "${packages[@]}" || return
+		touch "$cache/installed"
+	} 9>"$cache/lock"
+	cp -a "$cache/node_modules" .
+}
+
+javascript_sample() { # COMMAND...
+	cat >a.test.js <<'END'
+describe('S', () => {
+  it('writes', () => require('fs').writeFileSync('ran', ''));
+  it.skip('x', () => {});
+});
+END
+	PATH=$PWD/node_modules/.bin:$PATH finds "$1" 'a.test.js S writes:passed,a.test.js S x:skipped' "$@"
+}
+
+javascript() { # 'PACKAGE...' FILTER COMMAND...
 	have "$3" npm || return
 	echo '{}' >package.json
-	command -v "$3" >/dev/null || capture npm install --no-audit "$1" || { skip "$3" 'npm cannot install it' && return; }
+	if ! command -v "$3" >/dev/null && ! install_packages "$1"; then
+		skip "$3" 'npm cannot install it'
+		show "$out_file" | sed 's/^/# /'
+		return
+	fi
+	if [ -n "$sample" ]; then
+		javascript_sample "${@:3}"
+		return
+	fi
 	cat >a.test.js <<'END'
 let limit = 10;
 describe('S', () => {
@@ -168,10 +204,10 @@ END
 	answers 2 "$3: a file that does not load" 'missing is not defined' simrun flaky -list npx "${@:3}"
 }
 part_jest() { javascript jest@29.7.0 -t jest --maxWorkers=2; }
-part_vitest() { javascript vitest@3.2.4 -t vitest --globals; }
+part_vitest() { javascript 'vitest@3.2.4 vite@6.3.5' -t vitest --globals; }
 part_mocha() {
 	javascript mocha@10.8.2 -g mocha --bail -R dot a.test.js
-	[ -e a.test.js ] || return
+	[[ -e a.test.js && -z $sample ]] || return
 	echo "process.exit = () => {}; it('a', () => require('fs').writeFileSync('ran', ''))" >a.test.js
 	lists 'mocha: a file that replaces process.exit' 'a.test.js a' npx mocha a.test.js
 	echo "after(() => missing()); it('a', () => {}); it('b', () => {})" >a.test.js
@@ -179,6 +215,8 @@ part_mocha() {
 }
 
 requires runners jq
+sample=
+[ "${1-}" != sample ] || { sample=1 && shift; }
 for part; do
 	mkdir "$work/a $part" && cd "$work/a $part" || exit 1
 	"part_$part"
