@@ -4,6 +4,7 @@
 #include "run/config/fault_value.h"
 #include "run/config/json_text.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 struct run_config config_default(void)
@@ -97,6 +98,10 @@ static int read_integer(const struct config_row *row, const json_t *j, int64_t *
 	if (!json_is_integer(j))
 		return err_set(e, 0, "'%s' is not an integer", row->key);
 	*value = json_integer_value(j);
+	if (row->flags & ROW_BEHAVIOUR && *value > (int64_t)max)
+		return err_set(e, 0,
+			       "'%s' is %" PRId64 ", but this version knows only up to %" PRIu64 "; use a later simrun",
+			       row->key, *value, max);
 	if (*value < 0 || (uint64_t)*value < min || (uint64_t)*value > max)
 		return err_set(e, 0, "'%s' is out of range", row->key);
 	return 0;

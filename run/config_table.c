@@ -1,6 +1,7 @@
 #include "run/config_table.h"
 
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "run/config/fault_config.h"
 #include "run/config/scenario.h"
 #include "run/config/source_range.h"
@@ -194,10 +195,11 @@ static int set_at(void *to, const char *v, struct err *e)
 
 #define CFG struct run_config
 
-/* The version of a behaviour. A new run has the newest; a stored run without the key has 0. */
-#define VERSION(member, newest) .key = #member, .initial = (newest), .option = {NUMBER_IN(CFG, member, 0, newest)}
+/* A new run has the newest version; a stored run without the key has 0. A new behaviour gets no key: behaviour.h. */
+#define VERSION(member, newest)                                                                                        \
+	.key = #member, .flags = ROW_BEHAVIOUR, .initial = (newest), .option = {NUMBER_IN(CFG, member, 0, newest)}
 /* The same for a behaviour that is on or off. */
-#define BEHAVIOUR(member) .key = #member, .initial = true, .option = {FLAG_IN(CFG, member)}
+#define BEHAVIOUR(member) .key = #member, .flags = ROW_BEHAVIOUR, .initial = true, .option = {FLAG_IN(CFG, member)}
 
 /* clang-format off */
 const struct config_row config_table[] = {
@@ -268,6 +270,7 @@ const struct config_row config_table[] = {
 	 .option = {"panics", "warn|fail", FOR_NEW,
 		    "whether a node's uncaught panic or exception fails the run;\ndefault warn",
 		    CHOICE_IN(CFG, panics, "value", "warn|fail"), .group = GROUP_MACHINE}},
+	{VERSION(behaviour, RELEASE_NEWEST)},
 	{BEHAVIOUR(awaits_stack_trace)},
 	{BEHAVIOUR(ends_hangs)},
 	{BEHAVIOUR(idle_verdict)},

@@ -15,6 +15,7 @@ enum row_flags {
 	ROW_BRANCH = 1 << 1,     /* a branch may change it, so it is not in the family key */
 	ROW_UNRECORDED = 1 << 2, /* it cannot change a run, and is not in run.json */
 	ROW_LOCAL = 1 << 3,      /* it describes the machine or follows from others, and is not in pin files */
+	ROW_BEHAVIOUR = 1 << 4,  /* it selects rows of behaviours.def */
 };
 
 /* Where config_from_json() puts the values that run_config only points to. */

@@ -96,7 +96,8 @@ struct run_config {
 	const char *until_output; /* regex: stop when a line of output matches; NULL: none */
 	unsigned debug_leak;     /* hidden test switch: the Nth getrandom is answered by the host; 0: none */
 
-	/* ---- Inputs that select a version of a behaviour (docs/compatibility.md). ---- */
+	/* ---- Inputs that select a version of a behaviour (run/behaviour.h). ---- */
+	unsigned behaviour;      /* an enum release; read it only through run_has() */
 	unsigned builtin_tool;   /* version of the program that guests get in place of the simrun binary; 0: the binary itself */
 	unsigned hash_version;   /* from 1: the hash omits arguments that a syscall ignores (kernel/abi/used_args.h) */
 	unsigned procfs_version; /* from 1: files of /proc keep what is written; 0: as in 0.1.0, which discards it */

@@ -56,6 +56,8 @@ done
 refused run.json 'has text for a number' edit '.config.cpus = "2"'
 refused run.json 'has a number for a truth value' edit '.config.name_server = 1'
 refused run.json 'has a later version of a behaviour' edit '.config.time_model = 99'
+refused run.json 'has the behaviour of a later release' edit '.config.behaviour += 1'
+says 'which needs a later simrun' "'behaviour' is [0-9]+, but .*; use a later simrun"
 refused run.json 'has a number for the scenario' edit '.config.scenario = 1'
 refused run.json 'has text for the binaries' edit '.binaries = "x"'
 refused result.json 'has a number for the class' edit '.class = 1'
