@@ -7,8 +7,8 @@ DESTDIR ?=
 CC ?= gcc
 
 B := build$(if $(SAN),-san)
-# Warnings stop developers (a git checkout), never users who build a release.
-WERROR := $(if $(wildcard .git),-Werror)
+# A new compiler or library brings new warnings, so only CI and make lint set this to -Werror.
+WERROR ?=
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wno-unused-parameter $(WERROR)
 LIBS := -lseccomp -lunwind-x86_64 -lunwind -lcap -ljansson -lxxhash -lZydis -lexpat -lm
 # A sanitizer's report needs only line numbers, and the rest of -g takes a quarter of the build time.
@@ -67,10 +67,11 @@ $(B)/%.o: %.c $(B)/flags
 	$(call say,CC $<)
 	$(Q)$(CC) $(ALLCFLAGS) -c -o $@ $<
 
-# A change of compiler or flags rebuilds everything.
+# A change of compiler or flags checks the libraries, and rebuilds everything.
 $(B)/flags: FORCE
 	@mkdir -p $(B)
-	@echo '$(CC) $(ALLCFLAGS)' | cmp -s - $@ || echo '$(CC) $(ALLCFLAGS)' > $@
+	@echo '$(CC) $(ALLCFLAGS)' | cmp -s - $@ || \
+		{ tools/check-libraries.sh $(CC) $(CFLAGS) $(CPPFLAGS) $(LDFLAGS) && echo '$(CC) $(ALLCFLAGS)' > $@; }
 
 # The vDSO that guests get: freestanding, one segment, no relocations (see tracer/guest/vdso/vdso.lds).
 VDSO_CFLAGS := -O2 -fPIC -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables -fcf-protection=none \

@@ -9,7 +9,7 @@ if ! command -v simrun >/dev/null; then
 		exit 1
 	fi
 	"$source_tree/tools/install-deps.sh" build
-	make -s -C "$source_tree" -j "$(nproc)" WERROR=
+	make -s -C "$source_tree" -j "$(nproc)"
 	bin=$RUNNER_TEMP/simrun-bin
 	install -D "$source_tree/simrun" "$bin/simrun"
 	echo "$bin" >>"$GITHUB_PATH"

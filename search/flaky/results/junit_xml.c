@@ -82,6 +82,15 @@ static void end_element(void *ctx, const char *element)
 	p->in_test &= !word_in(element, "testcase");
 }
 
+static unsigned long current_line(XML_Parser xml)
+{
+#if XML_MAJOR_VERSION * 100 + XML_MINOR_VERSION >= 209
+	return XML_GetCurrentLineNumber64(xml);
+#else
+	return XML_GetCurrentLineNumber(xml);
+#endif
+}
+
 /* Expat loads no external entity unless it gets a handler for that, and it limits the expansion of internal ones. */
 int junit_xml_parse(struct reported_tests *out, const char *text, size_t len, struct err *e)
 {
@@ -94,7 +103,7 @@ int junit_xml_parse(struct reported_tests *out, const char *text, size_t len, st
 	XML_SetElementHandler(xml, begin_element, end_element);
 	XML_SetCharacterDataHandler(xml, take_text);
 	if (XML_Parse(xml, text, (int)MIN(len, (size_t)INT_MAX), true) != XML_STATUS_OK)
-		rc = err_set(e, 0, "line %lu: %s; expected JUnit XML", XML_GetCurrentLineNumber(xml),
+		rc = err_set(e, 0, "line %lu: %s; expected JUnit XML", current_line(xml),
 			     XML_ErrorString(XML_GetErrorCode(xml)));
 	else if (!p.suite)
 		rc = err_set(e, 0, "it has no <testsuite>; expected JUnit XML");

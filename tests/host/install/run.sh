@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installation, packages and archives: see docs/guides/install.md. The parts run make on the build that holds $SIMRUN.
 #
-#   run.sh           commit, prefix and completion
+#   run.sh           commit, prefix, completion, libraries and packages
 #   run.sh long      deb, bindist, dist and clone; the last is a full build
 #   run.sh soak      compilers: two full builds; needs micromamba
 #   run.sh PART...
@@ -65,7 +65,7 @@ hunt_as_user() { # NAME DIRECTORY
 }
 
 case ${1-} in
-'') set -- commit prefix completion ;;
+'') set -- commit prefix completion libraries packages ;;
 long) set -- deb bindist dist clone ;;
 soak) set -- compilers ;;
 esac
@@ -75,6 +75,8 @@ esac
 . "$here/packages.bash"
 # shellcheck source=tests/host/install/completion.bash
 . "$here/completion.bash"
+# shellcheck source=tests/host/install/libraries.bash
+. "$here/libraries.bash"
 for part; do
 	cd "$work" || exit 1
 	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi

@@ -1,13 +1,14 @@
 #!/bin/bash
-# Runs the README's two commands as written, on a clone of HEAD in a fresh Debian 12 made by debootstrap. TAP on standard output.
+# Runs the README's two commands as written, on a clone of HEAD in a fresh Debian made by debootstrap. TAP on standard output.
 #
-#   tests/host/vm/readme.sh [-c COMMAND] [root] [user]
+#   tests/host/vm/readme.sh [-debian 12|13] [-c COMMAND] [root] [user]
 #
+#   -debian      the release (default: 12)
 #   root, user   who runs them (default: both, each in a fresh system); the user has sudo, and a checkout on a mount of its own
 #   -c           run COMMAND instead
 #
 #   environment: README_BASE   the base system, made if it is missing and never changed (default: in the cache of tests/host/vm/kernel.sh)
-#                README_LOGS   the directory for the commands' output (default: build/readme)
+#                README_LOGS   the directory for the commands' output (default: build/readme-CODENAME)
 #                http_proxy, https_proxy, no_proxy and GOPROXY are passed on
 #
 # Needs root and debootstrap, and uses the Debian mirror that apt uses. This is a container on the host's kernel and network: simrun
@@ -65,10 +66,10 @@ inside() { # USER COMMAND
 make_base() {
 	local mirror
 	# shellcheck disable=SC2016
-	mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Codename: bookworm' 'Label: Debian' | head -n 1)
-	[ -n "$mirror" ] || die "apt knows no mirror of Debian 12; run apt-get update"
+	mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)
+	[ -n "$mirror" ] || die "apt knows no mirror of Debian; run apt-get update"
 	rm -rf --one-file-system "$base.new"
-	unshare --mount --propagation private debootstrap --variant=minbase bookworm "$base.new" "$mirror" >"$logs/debootstrap.log" 2>&1 ||
+	unshare --mount --propagation private debootstrap --variant=minbase "$codename" "$base.new" "$mirror" >"$logs/debootstrap.log" 2>&1 ||
 		die "debootstrap failed; see $logs/debootstrap.log"
 	rm -f "$base.new"/var/cache/apt/archives/*.deb
 	mv "$base.new" "$base"
@@ -103,6 +104,13 @@ if [ "${1-}" = -pivot ]; then
 	pivot_and_run "${@:2}"
 	exit
 fi
+debian=12
+[ "${1-}" != -debian ] || { debian=${2-} && shift 2; }
+case $debian in
+12) codename=bookworm ;;
+13) codename=trixie ;;
+*) die "invalid -debian '$debian'; expected 12 or 13" ;;
+esac
 if [ "${1-}" = -c ]; then
 	[ $# -gt 1 ] || die "-c needs a command"
 	commands=("$2")
@@ -118,8 +126,8 @@ done
 [ "$(id -u)" = 0 ] || die "needs root, for debootstrap and pivot_root"
 PATH=$PATH:/usr/sbin:/sbin
 umask 022
-base=$(realpath -m "${README_BASE:-${VM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun-vm}/bookworm}")
-logs=${README_LOGS:-build/readme}
+base=$(realpath -m "${README_BASE:-${VM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun-vm}/$codename}")
+logs=${README_LOGS:-build/readme-$codename}
 mkdir -p "$logs" "$(dirname "$base")" || exit 1
 exec 9>"$base.lock"
 flock 9
@@ -133,7 +141,7 @@ root=$tmp/root
 trap 'rm -rf --one-file-system "$tmp"' EXIT
 trap 'exit 130' INT TERM
 for who; do
-	if step "$who: a fresh Debian 12 with a clone" "$who-0" make_system "$who"; then
+	if step "$who: a fresh Debian $debian with a clone" "$who-0" make_system "$who"; then
 		for i in "${!commands[@]}"; do
 			step "$who: command $((i + 1))" "$who-$((i + 1))" inside "${who/user/tester}" "${commands[i]}" || break
 		done

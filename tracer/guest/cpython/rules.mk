@@ -1,4 +1,5 @@
 # The hooks for CPython. They need neither Python's headers nor a C library.
+# The image must need no relocations, but jump tables and gcc's vectorizer put addresses into its data.
 CPYTHON_HOOKS_SRCS := tracer/guest/cpython/start.S tracer/guest/cpython/hooks.c
 GUEST_SRCS += $(CPYTHON_HOOKS_SRCS)
 EMBEDDED_OBJS += $(B)/tracer/guest/cpython/blob.o
@@ -8,8 +9,8 @@ $(B)/cpython_hooks.bin: $(CPYTHON_HOOKS_SRCS) tracer/guest/cpython/image.lds $(w
 		tracer/guest/hooks.h tracer/guest/vdso.h sdk/c/simrun_wire.h binary/code/python_paths.h
 	@mkdir -p $(B)
 	$(call say,CC tracer/guest/cpython/hooks.c)
-	$(Q)$(CC) -std=gnu11 $(GUESTFILE_CFLAGS) -Wno-unused-parameter -fPIE -fvisibility=hidden -fno-jump-tables -nostdlib \
-		-static-pie -Wl,--build-id=none,-e,0,-T,tracer/guest/cpython/image.lds,-z,noexecstack \
+	$(Q)$(CC) -std=gnu11 $(GUESTFILE_CFLAGS) -Wno-unused-parameter -fPIE -fvisibility=hidden -fno-jump-tables \
+		-fno-tree-vectorize -nostdlib -static-pie -Wl,--build-id=none,-e,0,-T,tracer/guest/cpython/image.lds,-z,noexecstack \
 		-o $(B)/cpython_hooks.elf $(CPYTHON_HOOKS_SRCS)
 	$(Q)$(OBJCOPY) -O binary -j .image $(B)/cpython_hooks.elf $@
 
