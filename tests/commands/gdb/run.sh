@@ -14,6 +14,7 @@ done
 export GDB="gdb -nx -batch -iex 'set debug-file-directory /nonexistent' -x script"
 as_user=()
 in_loader='^#0 .* from .*/ld-linux'
+at_start='^(No more reverse-execution history|Reached end of recorded history)'
 
 line() { # FILE MARK: prints the number of the marked line
 	grep -n "$2" "$here/$1" | cut -d: -f1
@@ -124,11 +125,14 @@ backwards() {
 		continue
 	END
 	shows 'to a breakpoint that is new' 'Breakpoint 1, add \(amount=8\)' 'Breakpoint 1, add \(amount=7\)' '^\$1 = 11$'
-	shows 'reverse-finish and reverse-next' 'sum = add\(received\)' 'sum = add' 'handle: clock' 'read\(fd'
+	# From the middle of a line, gdb 13 first goes back to its start. gdb 16 goes to the line before it.
+	local line_start=()
+	[[ $(gdb --version | head -n 1) != *' 13.'* ]] || line_start=('sum = add')
+	shows 'reverse-finish and reverse-next' 'sum = add\(received\)' "${line_start[@]}" 'handle: clock' 'read\(fd'
 	shows 'to before a store' '^Old value = 11$' '^New value = 5$' 'add \(amount=6\)' 'add: store'
 	shows 'to before the crash' 'Breakpoint 3, add \(amount=2\)'
-	shows 'to before a syscall that writes' '^Old value = 2$' '^New value = 1$' 'read'
-	shows 'to the start, and forwards again' '^No more reverse-execution history' "$in_loader" 'add \(amount=1\)'
+	shows 'to before a syscall that writes' '^Old value = 2$' '^New value = 1$' ' in (read|\?\?) .*/libc'
+	shows 'to the start, and forwards again' "$at_start" "$in_loader" 'add \(amount=1\)'
 	unchanged
 }
 
@@ -141,7 +145,7 @@ writes() {
 		    try:
 		        gdb.execute(command)
 		    except gdb.error:
-		        print("refused")
+		        print("refused", flush=True)
 		end
 		delete
 		print add(100)
@@ -240,7 +244,7 @@ programs() {
 		reverse-continue
 		backtrace
 	END
-	shows 'is followed' 'is executing new program: .*/tmp/copy' 'Breakpoint 1, tour' '^No more reverse' "$in_loader"
+	shows 'is followed' 'is executing new program: .*/tmp/copy' 'Breakpoint 1, tour' "$at_start" "$in_loader"
 	debug 'a program that only the sandbox has' 0 seed-5 -gdb n1 -until 'exec /tmp/copy' <<<$'break tour\ncontinue'
 	shows 'has symbols' 'Breakpoint 1, tour'
 	GDB=/nonexistent debug 'without gdb' 125 seed-1 -gdb n1 </dev/null

@@ -40,7 +40,7 @@ slices() { # PROCESS FILTER [FILE]
 }
 equal 'a node is a process with its states' "$(slices a 'select(.ph == "X").name')" '["up","down","up"]'
 equal 'and its output' "$(slices b 'select(.cat == "output").name' | jq -r '.[0]')" 'tick 1 of b'
-equal 'faults are slices in microseconds' "$(slices faults '[.name, .ts, .dur]' | jq -c '.[0]')" '["crash.1 on a",1500000,1000000]'
+equal 'faults are slices in microseconds' "$(slices faults '[.name, .ts + 0, .dur + 0]' | jq -c '.[0]')" '["crash.1 on a",1500000,1000000]'
 equal 'operations are slices' "$(slices operations .name)" '["put","put","put (info)","put (fail)","get","get (pending)"]'
 equal 'the violation has a track' "$(slices simrun 'select(.cat == "violation").args.id')" '[0,1,4]'
 equal 'no two slices of a thread overlap' "$(jq '[.traceEvents | map(select(.ph == "X")) | group_by(.tid)[] | sort_by(.ts) |

@@ -103,7 +103,7 @@ part_sources() {
 	exits 1 'a test before much output' "${run[@]}" sh -c "cat $outputs/gtest.txt; seq 200000; exit 1"
 	equal 'it is still named' "$(symptoms location)" 'g.cc:2|g.cc:4'
 	exits 1 'a sweep of failing tests' "${run[@]}" -seeds 1-2 sh -c "cat $outputs/gtest.txt; exit 1"
-	equal 'each test is a failure of both seeds' "$(grep -cE '^ +2  exit . driver: Fruit\.' out)" 2
+	equal 'each test is a failure of both seeds' "$(grep -cE '^ +2  exit · driver: Fruit\.' out)" 2
 	exits 1 'a panic below the driver' "${run[@]}" sh -c './panics 2>/dev/null || { echo failed; exit 1; }'
 	equal 'it is the symptom' "$(symptoms function)" 'main.(*Store).Recover'
 	exits 1 'a client of a dead node' "${run[@]}" sh -c \
@@ -122,7 +122,7 @@ part_sources() {
 	exits 1 'replicas that fail' "${run[@]}" -seeds 1-8 sh -c \
 		'set -- east west; [ "$(od -An -N1 -tu1 /dev/urandom)" -lt 128 ] && set -- west east
 		for n; do SIMRUN_NODE=$n sh replica.sh; done; exit 1'
-	says 'they are one failure' '^ +8  exit . (east|west): .* has no log'
+	says 'they are one failure' '^ +8  exit · (east|west): .* has no log'
 }
 
 # Both tests fail if a node has been restarted.

@@ -332,7 +332,7 @@ if command -v tshark >/dev/null; then
 	fields=(-T fields -e frame.time_epoch -e tcp.dstport -e tcp.flags.syn -e tcp.flags.ack)
 	checked=(-o tcp.check_checksum:TRUE -o ip.check_checksum:TRUE)
 	equal 'captures: tshark reads them' "$(tshark -r captures/far.pcap "${fields[@]}" 2>/dev/null | head -n 2 |
-		awk '{ printf "%s %d %s %s\n", strftime("%F %H:%M", $1, 1), $2 == 8080, $3, $4 }')" '2027-01-01 00:00 1 1 0
+		sed 's/True/1/g; s/False/0/g' | awk '{ printf "%s %d %s %s\n", strftime("%F %H:%M", $1, 1), $2 == 8080, $3, $4 }')" '2027-01-01 00:00 1 1 0
 2027-01-01 00:00 0 1 1'
 	empty 'captures: tshark finds nothing malformed and no wrong checksum' "$(for f in captures/*.pcap; do
 		[ -s "$f" ] || show "$f"

@@ -151,7 +151,7 @@ test_scenario() { # USER
 	project "$1" scenario
 	cp -r "$images/oci" .
 	cat >simrun.json <<-EOF
-		{"nodes": [{"name": "db", "count": 2, "ip": "10.0.0.1", "root": "oci", "env": {"LANG": "own"}}],
+		{"nodes": [{"name": "db", "count": 2, "ip": "10.0.0.1", "root": "oci", "env": {"LANG": "POSIX"}}],
 		 "workload": [{"name": "client", "root": "oci", "entrypoint": "", "cwd": "/tmp", "user": "0", "env": {"FLAVOUR": "own"},
 		   "cmd": "sleep 1; redis-cli -h db1 set k v; sleep 3; ls -lRi /opt /data /etc; ls -ai /; echo \$PWD \$FLAVOUR [\$(redis-cli -h db1 get k)] [\$(redis-cli -h db2 get k)]; exec crash"}]}
 	EOF

@@ -137,7 +137,7 @@ abandoned() { # MODE REASON
 gdb_session() { # MODE
 	GDB="gdb -nx -batch -iex 'set debug-file-directory /nonexistent' -x $work/script" \
 		exits 0 "gdb, -snapshots $1" simrun replay -snapshots "$1" -until 1.15ms -gdb driver seed-3
-	grep -E '^(\$[0-9]+ =|Old value|New value|No more rev)' "$work/out" >"$work/$1.values"
+	grep -E '^(\$[0-9]+ =|Old value|New value|No more rev|Reached end of rec)' "$work/out" >"$work/$1.values"
 }
 
 debugger() {
