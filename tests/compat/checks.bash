@@ -45,6 +45,14 @@ hunted() { # NAME FILTER ARGS...
 	store_find
 }
 
+# The same for simrun flaky. TEXT is in the find's report.
+found_flaky() { # NAME TEXT ARGS...
+	run "$old" flaky -timeout 5m -json "$work/reports/tests.json" "${@:3}"
+	ended "$1: the release finds it" 1 "$2"
+	find=$(jq -rs 'map(.finds[]?)[0].run_folder' "$work/reports/tests.json")
+	store_find
+}
+
 opens() { # NAME
 	local hash
 	rm -f "$work"/reports/again.*
@@ -55,6 +63,8 @@ opens() { # NAME
 	equal "$1: to the same hash" "$(last_hash)" "$hash"
 	run "$new" retest -runs 3 "$work/reports/find.pin.json"
 	ended "$1: its pin file still fails" 1 'FAIL'
+	[[ -z ${opened-} || -n ${EVERY_FIND-} ]] || return 0
+	opened=1
 	run "$new" retest -runs 3 "$find"
 	ended "$1: its run directory still fails" 1 'FAIL'
 	run "$new" pin -f "$find" "$work/reports/again.pin.json"

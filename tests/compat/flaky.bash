@@ -25,13 +25,15 @@ flaky_find() { # NAME COMMAND...
 	says "$1: its corpus is read" 'corpus .*: [1-9][0-9]* records read'
 }
 
-enter_with flaky-pytest
-cp "$release/tests/flaky/projects/python/test_suite.py" . || exit 1
-budget=(-runs 12 -timeout 5m)
-flaky_find 'a flaky test of pytest' /usr/bin/python3 -m pytest -q test_suite.py::Suite::test_flaky
+if [ -n "${EVERY_FIND-}" ]; then
+	enter_with flaky-pytest
+	cp "$(tests_of search/flaky)/projects/python/test_suite.py" . || exit 1
+	budget=(-runs 12 -timeout 5m)
+	flaky_find 'a flaky test of pytest' /usr/bin/python3 -m pytest -q test_suite.py::Suite::test_flaky
+fi
 
 enter_with flaky-go
-cp -r "$release/tests/flaky/projects/go/." . || exit 1
+cp -r "$(tests_of search/flaky)/projects/go/." . || exit 1
 budget=(-runs 30 -timeout 5m)
 flaky_find 'a flaky test of Go' go test -run Flaky ./...
 

@@ -19,32 +19,9 @@ superset 'fault kinds' fault_kinds
 models() { "$1" help check | sed -n '/^models:/,/^$/s/^  \([a-z-]*\) .*/\1/p; s/^levels: //p' | tr ' ' '\n'; }
 superset 'models and consistency levels' models
 
-# Prints what the parser makes of each option of the old help, with and without a value. No such command line runs
-# anything: it ends with an unknown option.
-option_answers() { # BINARY
-	local command option form
-	for command in $(commands "$old" | grep -vx -e -version -e help); do
-		for option in $("$old" "$command" -h | sed -n 's/^  \(-[a-zA-Z][a-z-]*\) .*/\1/p'); do
-			for form in "$option" "$option=?"; do
-				"$1" "$command" "$form" -no-such-option -no-such-option 2>&1 </dev/null |
-					grep -oE "unknown option '${option}['=]|takes no value" | sed "s/^/$command $form: /"
-			done
-			echo "$command $option"
-		done
-	done
-}
-alike 'options are accepted, with a value or without' option_answers
-# The words of a list such as -preempt off|light|default|heavy.
-choices() { # BINARY
-	local option words word
-	while read -r option words; do
-		for word in ${words//|/ }; do
-			run "$1" "$option" "$word" -h
-			echo "$option $word: $status"
-		done
-	done < <("$old" run -h | sed -n 's/^  \(-[a-z]*\) \([a-z0-9]*|[a-z0-9|]*\).*/\1 \2/p')
-}
-alike 'values of options are accepted' choices
+# options.bash checks the present build against this list.
+clean "interfaces/$RELEASE.txt lists the release's options and MCP tools" \
+	"$(python3 "$here/interface.py" list "$old" | diff - "$here/interfaces/$RELEASE.txt")"
 
 # Help and usage errors are written for people, and may be reworded. Their first word and their status must stay.
 without_prose() {

@@ -11,20 +11,25 @@ programs=$work/programs
 install_as "$release/simrun" "$old"
 install_as "$simrun" "$new"
 
+# Prints the path of a folder of the release's tests. Since 0.3.0 these are in groups.
+tests_of() { # GROUP/FOLDER
+	if ((format < 4)); then echo "$release/tests/${1#*/}"; else echo "$release/tests/$1"; fi
+}
+
 compile() { # PROGRAM SOURCE
-	gcc -D_GNU_SOURCE -O1 -pthread -I"$release/sdk/c" -I"$release/examples/lib" -o "$1" "$release/$2" sdk.o || exit 1
+	gcc -D_GNU_SOURCE -O1 -pthread -I"$release/sdk/c" -I"$release/examples/lib" -o "$1" "$2" sdk.o || exit 1
 }
 
 enter programs
 mkdir kvlog liveness
 gcc -O1 -c -o sdk.o "$release/sdk/c/simrun.c" || exit 1
 for program in kvlog/{server,client} liveness/{server,client,finally}; do
-	compile "$program" "examples/$program.c"
+	compile "$program" "$release/examples/$program.c"
 done
-compile prop tests/sdk/prop.c
-compile history tests/sdk/history.c
-compile spin tests/waits/spin.c
-compile counter tests/races/counter.c
+compile prop "$release/tests/sdk/prop.c"
+compile history "$release/tests/sdk/history.c"
+compile spin "$(tests_of threads/waits)/spin.c"
+compile counter "$(tests_of threads/races)/counter.c"
 gcc -O1 -pthread -o clocks "$here/clocks.c" || exit 1
 gcc -shared -fPIC -I"$release" -o max_register.so "$release/examples/model/max_register.c" || exit 1
 cp "$release/examples/kvlog/cluster.sh" kvlog

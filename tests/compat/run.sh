@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Compatibility between builds and versions: see docs/compatibility.md.
 #
-#   run.sh                the built-in tool
-#   run.sh long           the present build against release 0.1.0 and against a build by clang
-#   run.sh format2        the present build against commit f92f6d7, which wrote format version 2
-#   run.sh format3        the present build against release 0.2.0 (commit fba58965), which wrote format version 3
-#   run.sh PART...        any of: tool builds stored interface; from RELEASE=f92f6d7 also searches and clients; from
-#                         RELEASE=fba58965 also scenarios, threads and flaky
+#   run.sh                  the built-in tool, and the options and MCP tools of all releases
+#   run.sh builds           the present build against a build by clang
+#   run.sh formatN          the present build against the release of tools/releases.tsv that wrote this format version
+#   run.sh formatN PART...  only these parts; the end of this file has those of each release
+#
+# Each find is replayed, also from its archive, and its pin file is retested. The other commands get only the first
+# find, and the two most expensive finds are left out, unless EVERY_FIND is set.
 # shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -72,14 +73,20 @@ full history: in a shallow clone, run git fetch --unshallow"
 	done_testing
 }
 
-RELEASE=${RELEASE:-0fea339}
 mkdir -m 777 "$work/reports"
-case ${1-} in
-'') set -- tool ;;
-long) set -- builds stored interface ;;
-format2) RELEASE=f92f6d7 && set -- stored searches clients interface ;;
-format3) RELEASE=fba58965 && set -- stored searches scenarios threads flaky clients interface ;;
-esac
+format=1 parts=(tool options)
+if [[ ${1-} = format* ]]; then
+	format=${1#format} parts=(stored interface)
+	shift
+	((format < 2)) || parts+=(searches clients)
+	((format < 3)) || parts+=(scenarios threads flaky)
+	((format < 4)) || parts+=(finds inputs)
+fi
+if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/releases.tsv"); then
+	not_ok "format$format" 'tools/releases.tsv has no such release'
+	done_testing
+fi
+[ $# != 0 ] || set -- "${parts[@]}"
 for part; do
 	# shellcheck disable=SC1090
 	if [ -f "$here/$part.bash" ]; then . "$here/$part.bash"; else not_ok "$part" 'unknown part'; fi

@@ -4,7 +4,8 @@
 . "$here/programs.bash"
 
 enter_with workload
-gcc -O1 -o store "$release/tests/workload/store.c" -ljansson && cp "$release/tests/workload/cluster.sh" . || exit 1
+gcc -O1 -o store "$(tests_of commands/workload)/store.c" -ljansson || exit 1
+cp "$(tests_of commands/workload)/cluster.sh" . || exit 1
 client=(-for 1s -- ./store client)
 for workload in register set counter queue list-append rw-register bank ids; do
 	recorded "the workload $workload" 'all(.operations.all > 0)' -seeds 1-2 ./cluster.sh "$workload" none "${client[@]}"
@@ -17,14 +18,16 @@ opens 'a find of a workload'
 
 enter_with compose
 cp -r "$release/examples/compose/uploads/." . && sed -i 's/-for 10s/-for 2s/' test.sh || exit 1
-python3 "$release/tests/compose/example_images.py" images.tar uploads || exit 1
+python3 "$(tests_of network/compose)/example_images.py" images.tar uploads || exit 1
 compose=(-compose compose.json -images images.tar)
 as=(env "XDG_CACHE_HOME=$work/cache")
 recorded 'a Compose file' 'all(.verdict == "pass")' "${compose[@]}" -faults none ./test.sh
 run "$old" init "${compose[@]}" translated.json
 run "$new" -q -c translated.json -faults none ./test.sh
 ended 'its translation by simrun init is accepted' 0 'PASS seed 1 '
-hunted 'a find with Compose' '.[1].faults | length > 0' "${compose[@]}" -shrink 8 -env UNSAFE=1 -faults power ./test.sh
-opens 'a find with Compose'
+if [ -n "${EVERY_FIND-}" ]; then
+	hunted 'a find with Compose' '.[1].faults | length > 0' "${compose[@]}" -shrink 8 -env UNSAFE=1 -faults power ./test.sh
+	opens 'a find with Compose'
+fi
 # shellcheck disable=SC2034
 as=()

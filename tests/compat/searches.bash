@@ -49,7 +49,7 @@ PATH=$work/on-path:$PATH opens 'a find with a reseed'
 enter_with image
 mkdir rootfs
 echo 'int main(void) { return 3; }' | gcc -static -xc -o rootfs/fails - || exit 1
-PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$release/tests/images python3 - <<'END' || exit 1
+PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$(tests_of network/images) python3 - <<'END' || exit 1
 from formats import docker_save, entry, tar
 
 docker_save("image.tar", [tar(entry("fails", open("rootfs/fails", "rb").read(), mode=0o755))], {"Cmd": ["/fails"]}, "app:1")

@@ -12,12 +12,27 @@ shrinks() { # NAME SEED
 	class=$(jq -r .class ".simrun/seed-$2/result.json")
 	run "$new" shrink -q "seed-$2"
 	equal "$1: shrinks to a failure of the same class" "$class" "$(jq -r .class ".simrun/seed-$2.shrunk/result.json")"
+	equal "$1: the shrunk run keeps the release's number" "$(jq '.config.behaviour // 0' ".simrun/seed-$2.shrunk/run.json")" \
+		$((format < 5 ? 0 : format))
 	clean "$1: the shrunk run replays" "$(replay_complaints "$new" ".simrun/seed-$2.shrunk")"
 }
 
 fails='any(.verdict == "fail")'
 crashes=(-model append -env BUG=1 -faults 'crash,reset,buggify,driver' ./cluster.sh)
 power=(-model append -disk posix -faults 'power:rate=8/s,downtime=20ms..100ms' -faults driver ./cluster.sh)
+
+# Prints each key of the table of behaviours, with its value in the release.
+table_keys() {
+	"$top/tools/behaviour_table.py" | awk -F '[ |`\t]+' -v format="$format" '
+		FILENAME != "-" { if (!/^#/ && $1 <= format) released[$3]; next }
+		/^\| [^ ]+ \| `/ { if ($2 in released) value[$3] = $4 ~ /^[0-9]+$/ ? $4 : "true"; else if (!($3 in value)) value[$3] = "absent" }
+		END { for (key in value) print key, value[key] }' "$top/tools/releases.tsv" - | sort
+}
+enter_with behaviours
+run "$old" -keep true
+expected=$(table_keys)
+equal "run/behaviours.def has the behaviours of $release_name" \
+	"$(jq -rR --slurpfile run .simrun/seed-1/run.json 'split(" ")[0] | "\(.) \($run[0].config[.] // "absent")"' <<<"$expected")" "$expected"
 
 enter_with faults kvlog/.
 recorded 'crashes and resets' "$fails and any(.faults.crash.effective > 0)" -R -seeds 1-12 "${crashes[@]}"
@@ -69,15 +84,20 @@ equal 'sites.json is used' "$sites" "$(jq -cS .config.counting_sites .simrun/see
 # A refused syscall does not count for %any.
 enter_with aio
 gcc -D_GNU_SOURCE -pthread -o steps "$top/tests/faults/aio/steps.c" || exit 1
-recorded 'a refused io_setup' "$fails" -fault delay:on=driver,call=%any,when=1+2,by=1ms ./steps
+delayed=(-fault 'delay:on=driver,call=%any,when=1+2,by=1ms' ./steps)
+if ((format < 4)); then
+	recorded 'a refused io_setup' "$fails" "${delayed[@]}"
+else
+	recorded 'kernel AIO' 'all(.verdict == "pass")' "${delayed[@]}"
+fi
 
 # Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of the release.
 # 0.1.0 can show the wall-clock time for two files in /dev/simrun, and then cannot replay its own run.
-# Since 0.2.0, the link /dev/simrun/lib names the directory of the binary, which differs between $old and $new.
+# In 0.2.0, the link /dev/simrun/lib names the directory of the binary, which differs between $old and $new.
 case $RELEASE in
 0fea339) list='ls -a /dev/simrun; ls -la -I hosts -I resolv.conf' ;;
-f92f6d7) list='ls -la' ;;
-*) list='ls -a /dev/simrun; ls -la -I lib' ;;
+fba58965) list='ls -a /dev/simrun; ls -la -I lib' ;;
+*) list='ls -la' ;;
 esac
 enter_with stock kvlog/.
 # shellcheck disable=SC2016
