@@ -5,6 +5,7 @@
 #   tools/lint_new.sh FILE...         only these files
 #   tools/lint_new.sh -fix [FILE...]  reformat the files first
 #
+# Without FILE or TIDY_ALL, clang-tidy skips the files that are as in the last release, where they have passed.
 # TIDY_NODES limits the states that clang's analyzer explores in one function. The soak tier uses clang's own limit,
 # 225000, which takes much longer.
 # ruff and mypy are installed on first use, at the versions of tools/lint-requirements.txt, into $LINT_VENV.
@@ -23,6 +24,9 @@ cd "$root" || exit 1
 . tests/lib/tap.sh
 list=tools/lint-exempt.txt
 venv=${LINT_VENV:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun/lint-venv}
+# CI has version 14. Another one may disagree with it.
+tidy=$(command -v clang-tidy-14 || echo clang-tidy)
+format=$(command -v clang-format-14 || echo clang-format)
 
 # Passes if the command succeeds; otherwise shows its output.
 lint() { # NAME COMMAND...
@@ -42,11 +46,23 @@ install_python_tools() {
 }
 
 clang_tidy() { # FILE...
-	printf '%s\0' "$@" | xargs -0 -P "${JOBS:-$(nproc)}" -I{} clang-tidy-14 --quiet {} -- \
+	printf '%s\0' "$@" | xargs -0 -P "${JOBS:-$(nproc)}" -I{} "$tidy" --quiet {} -- \
 		-Xclang -analyzer-config -Xclang "max-nodes=${TIDY_NODES:-5000}" \
 		-I. -Isdk/c -Itests/guest/programs -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DSIMRUN_VERSION="lint"' |
 		sed "s|^$root/||"
 	return "${PIPESTATUS[1]}"
+}
+
+# Prints the files that differ from the last release; all of them if the checks differ too, or git lacks that commit.
+changed_since_release() { # FILE...
+	local commit
+	commit=$(tail -n 1 tools/releases.tsv | cut -f 2)
+	if git diff --quiet "$commit" -- .clang-tidy 2>/dev/null; then
+		git diff -z --name-only "$commit" -- "$@"
+		git ls-files -z --others -- "$@"
+	else
+		printf '%s\0' "$@"
+	fi
 }
 
 shell_check() { # FILE...
@@ -122,9 +138,10 @@ for file in "${python[@]}"; do
 done
 
 if [ ${#c[@]} != 0 ]; then
-	[ -z "$fix" ] || clang-format-14 -i "${c[@]}"
-	lint "clang-format: ${#c[@]} files" clang-format-14 --dry-run --Werror "${c[@]}"
-	lint "clang-tidy: ${#c[@]} files" clang_tidy "${c[@]}"
+	[ -z "$fix" ] || "$format" -i "${c[@]}"
+	lint "clang-format: ${#c[@]} files" "$format" --dry-run --Werror "${c[@]}"
+	[[ $# != 0 || -n ${TIDY_ALL-} ]] || mapfile -d '' c < <(changed_since_release "${c[@]}")
+	[ ${#c[@]} = 0 ] || lint "clang-tidy: ${#c[@]} files" clang_tidy "${c[@]}"
 fi
 if [ ${#python[@]} != 0 ]; then
 	lint 'ruff and mypy are installed' install_python_tools

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# What make check shows of this example: it passes natively and, with crashes, for one seed, run twice; and three, with a shorter
+# What this shows of this example: it passes natively and, with crashes, for one seed, run twice; and three, with a shorter
 # sleep, have the same hashes two at a time, while every CPU is busy, and with a longer environment outside.
-# make soak does it for 200.
+# tests/soak.sh does it for 200.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../tests/lib/command.sh"

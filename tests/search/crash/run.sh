@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Crash states by class, and during recovery, in hunts and in -explore.
+# Crash states by class, and during recovery, in hunts and in -explore. "soak" adds the longer hunts of a server.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -16,7 +16,7 @@ for seed in 1 2 3; do
 		simrun hunt -c growth.json -seed $seed -runs 25 -shrink 0 -until-fail -j 1
 done
 exits 1 'a hunt interrupts a recovery' simrun hunt -c repair.json -runs 150 -until-fail -j 1
-says 'and needs two faults for it' '^  needs 2 faults:$'
+says 'and needs several faults for it' '^  needs [2-9] faults:$'
 answers 1 'and reaches the end of a long one' 'SIGABRT|header is gone' simrun hunt -c late.json -runs 300 -until-fail -j 1 -shrink 0
 succeeds 'the correct store passes' simrun hunt -c none.json -runs 80 -j 1
 says 'and the hunt says what it covered' \
@@ -31,6 +31,7 @@ answers 1 '-explore interrupts a recovery' '^FAIL db loses power again during it
 again=$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)
 says 'and counts those runs' '^[1-9][0-9]* further runs were aimed at a recovery$'
 answers 1 'and its command has both faults' 'the header is gone' sh -c "$again"
+answers 1 'which are both needed' '^  needs 2 faults:$' simrun shrink -j 1 seed-1
 succeeds '-explore passes the correct store' simrun -c none.json "${explore[@]}" -j 1 -json one.json
 says 'and says what it covered' '^tested: all [0-9]+ classes of crash state, and ([0-9]+) of (more than )?\1 states; in recovery, all [0-9]+ classes$'
 capture simrun -c none.json "${explore[@]}" -j 2 -json two.json
@@ -69,6 +70,8 @@ early=$(jq -s 'map(select(.ended_early)) | length' on.json)
 holds 'runs of a server end once it has recovered' "$early > 5"
 says 'the summary counts them apart' "^$early of the passes ended as soon as a restarted node had answered"
 says 'and so does the coverage' "; $early of these runs ended early, without a final check\$"
+[ "${1-}" = soak ] || done_testing
+
 capture simrun hunt -c lsm.json -runs 40 -j 1 -shard 1/1
 early=$(sed -n 's/ of the passes ended as soon as.*//p' "$out_file")
 answers 0 'so does a merge' "^${early:?} of the passes ended as soon as" simrun merge
