@@ -29,6 +29,7 @@ enum {
 /* The guest's memory may hold anything, so every walk is bounded. */
 enum {
 	LIST_HEADS_END = 8192,
+	LIST_HEAD_ALIGNMENT = 4, /* in Debian 13's build; 8 in others */
 	OBJECTS_MAX = 1 << 21,
 	TASKS_MAX = 5000,
 	DEPTH_MAX = 64,
@@ -237,7 +238,7 @@ bool coroutine_stacks(const struct cpython *py, const struct task *t, struct sta
 	bool is_complete;
 
 	/* The lists' heads move within a minor version, so they are recognised by their links. */
-	for (unsigned offset = 0; loop && offset < LIST_HEADS_END; offset += WORD)
+	for (unsigned offset = 0; loop && offset < LIST_HEADS_END; offset += LIST_HEAD_ALIGNMENT)
 		walk_list(&w, interpreter + offset);
 	link_callees(&w);
 	for (size_t i = 0; i < w.n && tasks <= TASKS_MAX; i++) {
