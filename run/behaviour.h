@@ -4,7 +4,8 @@
  * whose rows it has.
  *
  * The behaviours up to 0.3.0 have keys of their own in run.json. These alone decide, because runs of commits between
- * the releases have any mixture of them, and the engine changes some for single runs.
+ * the releases have any mixture of them, and the engine changes some for single runs. Their older code reads the keys
+ * itself.
  */
 #ifndef RUN_BEHAVIOUR_H
 #define RUN_BEHAVIOUR_H

@@ -10,7 +10,7 @@ scratch=$(mktemp -d) || exit 1
 trap 'rm -rf "$scratch"' EXIT
 
 die() {
-	echo "cannot build simrun: $1; see docs/guides/install.md" >&2
+	echo "cannot build simrun: $1 (see docs/guides/install.md)" >&2
 	exit 1
 }
 
@@ -38,4 +38,4 @@ while IFS=$'\t' read -r name version _ header options symbol; do
 		problems+="$name does not link ($options$wanted), "
 	fi
 done <"$(dirname "$0")/libraries.tsv"
-[ -z "$problems" ] || die "${problems%, }"
+[ -z "$problems" ] || die "${problems%, }; run tools/install-deps.sh build"

@@ -5,7 +5,7 @@
 #   tools/lint_new.sh FILE...         only these files
 #   tools/lint_new.sh -fix [FILE...]  reformat the files first
 #
-# Without FILE or TIDY_ALL, clang-tidy skips the files that are as in the last release, where they have passed.
+# Without FILE or TIDY_ALL, clang-tidy skips the files that are as in the last release, also if a header has changed.
 # TIDY_NODES limits the states that clang's analyzer explores in one function. The soak tier uses clang's own limit,
 # 225000, which takes much longer.
 # ruff and mypy are installed on first use, at the versions of tools/lint-requirements.txt, into $LINT_VENV.

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# For make check-long.
+# For make soak.
 exec "$(dirname "$0")/../../tests/lib/example.sh" epoll 5 cc

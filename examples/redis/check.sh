@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What this shows of this example: it passes natively and, with crashes, for one seed, run twice; and three, with a shorter
+# The example passes natively and, with crashes, for one seed, run twice; and three, with a shorter
 # sleep, have the same hashes two at a time, while every CPU is busy, and with a longer environment outside.
 # tests/soak.sh does it for 200.
 set -u

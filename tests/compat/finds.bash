@@ -2,6 +2,8 @@
 # The kinds of find that are new in 0.3.0 open in the present build: messages, dependencies, ticks, dates and test orders.
 # shellcheck source=tests/compat/programs.bash
 . "$here/programs.bash"
+# shellcheck disable=SC2034 # for opens()
+opened=
 
 enter_with message
 gcc -O1 -static -o shop "$release/tests/search/messages/shop.c" || exit 1

@@ -3,7 +3,8 @@
 enter options
 broken() { python3 "$here/interface.py" check "$simrun" "$1"; }
 
-sort -u "$here"/interfaces/*.txt >released.txt
+mapfile -t lists < <(awk -v here="$here" '!/^#/ { print here "/interfaces/" $2 ".txt" }' "$top/tools/releases.tsv")
+sort -u "${lists[@]}" >released.txt || exit 1
 equal 'of all released options and MCP tools, only those that had no effect are refused' \
 	"$(broken released.txt | sed "s/: simrun: option '[^']*' does not apply to .*//")" "$(grep -v '^#' "$here/refused.txt" | sort)"
 

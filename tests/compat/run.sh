@@ -7,7 +7,7 @@
 #   run.sh formatN PART...  only these parts; the end of this file has those of each release
 #
 # Each find is replayed, also from its archive, and its pin file is retested. The other commands get only the first
-# find, and the two most expensive finds are left out, unless EVERY_FIND is set.
+# find and that of finds.bash, and the two most expensive finds are left out, unless EVERY_FIND is set.
 # shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -68,7 +68,10 @@ full history: in a shallow clone, run git fetch --unshallow"
 	rm -rf "$release"
 	mkdir -p "$release"
 	git -C "$top" archive "$RELEASE" | tar -x -C "$release"
-	MAKEFLAGS='' timeout 1200 make -C "$release" -j "$(nproc)" SAN= CFLAGS=-O0 >"$out" 2>&1 && return
+	# With gcc 14, the hooks for CPython of 0.2.0 and 0.3.0 link only without the vectorizer.
+	local compiler=${CC:-cc}
+	[ "$($compiler -dumpversion | cut -d . -f 1)" -lt 14 ] || compiler+=' -fno-tree-vectorize'
+	MAKEFLAGS='' timeout 1200 make -C "$release" -j "$(nproc)" SAN= CFLAGS=-O0 CC="$compiler" >"$out" 2>&1 && return
 	not_ok "$RELEASE builds" < <(tail -n 20 "$out")
 	done_testing
 }

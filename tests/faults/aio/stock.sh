@@ -27,7 +27,7 @@ part_fio() {
 part_mariadb() {
 	local run=(-j 1 -c setup.json -faults none -timeout 10m)
 	local power=(-fault 'power:node=db,call=pwrite64,path=t.ibd,when=10+15,after,downtime=100ms')
-	requires mariadbd mariadb mariadb-install-db
+	requires MariaDB mariadbd mariadb mariadb-install-db
 	cp "$top/tests/faults/aio/mariadb.sh" .
 	echo '{"faults_after_setup": true}' >setup.json
 	mkdir tmp

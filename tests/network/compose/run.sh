@@ -297,7 +297,7 @@ services)
 	test_resolution
 	;;
 long)
-	requires etcd etcdctl psql
+	requires examples etcd etcdctl psql
 	build_images etcd postgres uploads
 	for example in etcd postgres uploads; do passes $example compose.json; done
 	clean 'uploads: Redis starts after zeros in its log' "$(
@@ -307,7 +307,7 @@ long)
 	finds uploads compose.json 'an acknowledged write is lost' -runs 20 -faults power
 	;;
 soak)
-	requires etcd etcdctl psql
+	requires examples etcd etcdctl psql
 	build_images etcd postgres uploads small
 	file=compose.json
 	if use_real_compose; then

@@ -16,6 +16,7 @@ for seed in 1 2 3; do
 		simrun hunt -c growth.json -seed $seed -runs 25 -shrink 0 -until-fail -j 1
 done
 exits 1 'a hunt interrupts a recovery' simrun hunt -c repair.json -runs 150 -until-fail -j 1
+# Which series of faults the hunt meets first depends on the host's libc. The plan of -explore below has exactly two.
 says 'and needs several faults for it' '^  needs [2-9] faults:$'
 answers 1 'and reaches the end of a long one' 'SIGABRT|header is gone' simrun hunt -c late.json -runs 300 -until-fail -j 1 -shrink 0
 succeeds 'the correct store passes' simrun hunt -c none.json -runs 80 -j 1
