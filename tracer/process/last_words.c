@@ -74,6 +74,9 @@ static bool prints_own_traceback(const struct call *c, const char *data, size_t 
 	    !text_matches(executable_of(c->proc), "^python(3|3\\.(1[3-9]|[2-9][0-9]).*)?$", NULL))
 		return false;
 	raw_stack_take(c->sim, c->task, &raw);
+	for (size_t i = 0; i < raw.managed.n; i++)
+		evaluates |= !strcmp(raw.managed.v[i].function, "<module>");
+	/* The interpreter's native frames remain only if its Python frames cannot be read. */
 	for (const struct code_address *at = raw.v; !evaluates && at < raw.v + raw.n; at++) {
 		struct code_function f;
 		const char *name = NULL;

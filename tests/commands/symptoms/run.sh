@@ -57,6 +57,12 @@ part_python() {
 	says 'an uncaught exception is a crash' "^FAIL seed 1 .*db: KeyError: 'state' in <module> \(raises.py:1\)"
 	node fail "$python -S handles.py"
 	equal 'a handled exception is none' "$(grep -aoE '^PASS seed|^status [0-9]+$' out | xargs)" 'PASS seed status 0'
+	sed -i '/giving up/d' handles.py
+	node fail "$python -S handles.py"
+	says 'also if its traceback is the last output' '^PASS seed'
+	printf 'import sys, traceback\nsys.excepthook = lambda *error: sys.__excepthook__(*error)\n1 / 0\n' >hooked.py
+	node fail "$python -S -m hooked"
+	says "an uncaught one is a crash also through the program's hook" '^FAIL seed 1 .*db: ZeroDivisionError'
 	node fail "$python -S serves.py; sleep 60"
 	says "a server's exception is a crash, although its wrapper goes on" '^FAIL seed 1 .*db: ZeroDivisionError'
 	exits 0 'an interpreter that a stop fault ends' simrun -v -panics fail -faults none -fault stop:node=db,at=2s \
