@@ -12,7 +12,9 @@ WERROR ?=
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wno-unused-parameter $(WERROR)
 LIBS := -lseccomp -lunwind-x86_64 -lunwind -lcap -ljansson -lxxhash -lZydis -lexpat -lm
 # A sanitizer's report needs only line numbers, and the rest of -g takes a quarter of the build time.
-CFLAGS ?= $(if $(SAN),-O1 -g1,-O2 -g)
+CFLAGS ?= $(if $(SAN),-O0 -g1,-O2 -g)
+# With sanitizers, optimising repays its time only in the folders that compute.
+$(foreach d,base vclock netsim fsfaults checker binary tests/unit,build-san/$(d)/%): private CFLAGS += -O1
 comma := ,
 SANFLAGS := $(if $(SAN),-fsanitize=address$(comma)undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer -DSIMRUN_SAN)
 SIMCFLAGS := -std=gnu11 -I. -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DSIMRUN_VERSION='"$(VERSION)"' $(WARN) $(SANFLAGS) -MMD -MP

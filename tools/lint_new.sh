@@ -5,7 +5,8 @@
 #   tools/lint_new.sh FILE...         only these files
 #   tools/lint_new.sh -fix [FILE...]  reformat the files first
 #
-# Without FILE or TIDY_ALL, clang-tidy skips the files that are as in the last release, also if a header has changed.
+# Without FILE or LINT_ALL, clang-tidy and go vet skip the files that are as in the last release, also if a header has
+# changed. Together they would take eight CPU minutes.
 # TIDY_NODES limits the states that clang's analyzer explores in one function. The soak tier uses clang's own limit,
 # 225000, which takes much longer.
 # ruff and mypy are installed on first use, at the versions of tools/lint-requirements.txt, into $LINT_VENV.
@@ -140,7 +141,7 @@ done
 if [ ${#c[@]} != 0 ]; then
 	[ -z "$fix" ] || "$format" -i "${c[@]}"
 	lint "clang-format: ${#c[@]} files" "$format" --dry-run --Werror "${c[@]}"
-	[[ $# != 0 || -n ${TIDY_ALL-} ]] || mapfile -d '' c < <(changed_since_release "${c[@]}")
+	[[ $# != 0 || -n ${LINT_ALL-} ]] || mapfile -d '' c < <(changed_since_release "${c[@]}")
 	[ ${#c[@]} = 0 ] || lint "clang-tidy: ${#c[@]} files" clang_tidy "${c[@]}"
 fi
 if [ ${#python[@]} != 0 ]; then
@@ -158,7 +159,8 @@ done
 if [ ${#go[@]} != 0 ]; then
 	[ -z "$fix" ] || gofmt -w "${go[@]}"
 	lint "gofmt: ${#go[@]} files" go_format "${go[@]}"
-	lint "go vet: ${#go[@]} files" go_vet "${go[@]}"
+	[[ $# != 0 || -n ${LINT_ALL-} ]] || mapfile -d '' go < <(changed_since_release "${go[@]}")
+	[ ${#go[@]} = 0 ] || lint "go vet: ${#go[@]} files" go_vet "${go[@]}"
 fi
 [ ${#java[@]} = 0 ] || lint "javac -Xlint: ${#java[@]} files" java_lint "${java[@]}"
 done_testing

@@ -42,7 +42,7 @@ diagnose() { # WHAT LABEL
 
 # One run under simrun. The changes of what must not matter are words among env, cpu, cwd, load, alarms.
 sim() { # LABEL SEED CHANGE...
-	local label=$1 seed=$2 dir=$work/dir rc=0 busy=() prefix=() faults=()
+	local label=$1 seed=$2 dir=$work/dir rc=0 prefix=() faults=()
 	shift 2
 	# How tests/guest/programs/lan.h silences its peer.
 	case $name in lan_*)
@@ -57,21 +57,12 @@ sim() { # LABEL SEED CHANGE...
 	esac
 	case " $* " in *" cpu "*) prefix+=(taskset -c $(($(nproc --all) - 1))) ;; esac
 	case " $* " in *" alarms "*) prefix=("$tmp/alarms" "${prefix[@]}") ;; esac
-	case " $* " in *" load "*)
-		for cpu in $(seq 0 $(($(nproc --all) - 1))); do
-			nice -n "${LOAD_NICE:-0}" taskset -c "$cpu" bash -c 'while :; do :; done' &
-			busy+=($!)
-		done ;;
-	esac
+	case " $* " in *" load "*) prefix=("$PWD/tests/lib/load.sh" "${prefix[@]}") ;; esac
 	(
 		cd "$dir" || exit 1
 		exec "${prefix[@]}" env -u SIMRUN_NATIVE timeout -k 5 "$limit" \
 			"$simrun" -faults none "${faults[@]}" -seed "$seed" -at /sim -json "$work/$label.json" "./$name"
 	) > "$work/$label.out" 2>&1 < /dev/null || rc=$?
-	if ((${#busy[@]})); then
-		kill "${busy[@]}"
-		wait "${busy[@]}" 2> /dev/null
-	fi
 	if [ "$rc" -ne 0 ] || ! grep -qx ok "$work/$label.out"; then
 		diagnose "$label: status $rc" "$label"
 		return 1
