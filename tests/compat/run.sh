@@ -7,7 +7,7 @@
 #   run.sh formatN PART...  only these parts; the end of this file has those of each release
 #
 # Each find is replayed, also from its archive, and its pin file is retested. The other commands get only the first
-# find and that of finds.bash, and the two most expensive finds are left out, unless EVERY_FIND is set.
+# find and the first of finds.bash, and the two most expensive finds are left out, unless EVERY_FIND is set.
 # shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
 set -u
 here=$(cd "$(dirname "$0")" && pwd)

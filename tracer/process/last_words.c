@@ -66,11 +66,12 @@ static void add_recent(struct buf *recent, const char *data, size_t n)
  */
 static bool prints_own_traceback(const struct call *c, const char *data, size_t n)
 {
-	static const char opening[] = "Traceback (most recent call last):\n";
+	static const char opening[] = "Traceback (most recent call last):\n"; /* a group's has words before it */
+	const size_t length = strlen(opening);
 	struct raw_stack raw;
 	bool evaluates = false;
 
-	if (n != strlen(opening) || memcmp(data, opening, n) != 0 ||
+	if (n < length || memcmp(data + n - length, opening, length) != 0 ||
 	    !text_matches(executable_of(c->proc), "^python(3|3\\.(1[3-9]|[2-9][0-9]).*)?$", NULL))
 		return false;
 	raw_stack_take(c->sim, c->task, &raw);

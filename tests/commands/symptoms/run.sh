@@ -60,6 +60,12 @@ part_python() {
 	sed -i '/giving up/d' handles.py
 	node fail "$python -S handles.py"
 	says 'also if its traceback is the last output' '^PASS seed'
+	sed -i 's|1 / 0|raise ExceptionGroup("tasks", [ValueError()])|' handles.py
+	node fail "$python -S handles.py"
+	says 'and if it is a group' '^PASS seed'
+	echo 'raise ExceptionGroup("tasks", [ValueError()])' >group.py
+	node fail "$python -S group.py"
+	says 'an uncaught group is a crash' '^FAIL seed 1 .*crash: db: '
 	printf 'import sys, traceback\nsys.excepthook = lambda *error: sys.__excepthook__(*error)\n1 / 0\n' >hooked.py
 	node fail "$python -S -m hooked"
 	says "an uncaught one is a crash also through the program's hook" '^FAIL seed 1 .*db: ZeroDivisionError'
