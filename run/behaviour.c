@@ -2,13 +2,9 @@
 
 #include "run/run.h"
 
-#define MEMBER(key)                                                                                                    \
-	{                                                                                                              \
-		.type = VALUE_NUMBER, .offset = offsetof(struct run_config, key),                                      \
-		.size = sizeof((struct run_config *)0)->key                                                            \
-	}
 #define SINCE(name, since, text) [BEHAVIOUR_##name] = {.release = (since)},
-#define KEYED(name, since, key, value, text) [BEHAVIOUR_##name] = {(since), #key, MEMBER(key), (value)},
+#define KEYED(name, since, key, lowest, text)                                                                          \
+	[BEHAVIOUR_##name] = {(since), #key, MEMBER_OF(VALUE_NUMBER, struct run_config, key), (lowest)},
 
 const struct behaviour_row behaviour_table[BEHAVIOURS] = {
 #include "run/behaviours.def"
@@ -17,5 +13,5 @@ const struct behaviour_row behaviour_table[BEHAVIOURS] = {
 bool behaviour_applies(const struct behaviour_row *row, const struct run_config *cfg)
 {
 	ENSURE(cfg->behaviour <= RELEASE_NEWEST);
-	return row->key ? member_get(&row->member, cfg) >= row->from : cfg->behaviour >= row->release;
+	return row->key ? member_get(&row->value, cfg) >= row->from : cfg->behaviour >= row->release;
 }

@@ -38,9 +38,9 @@ enum behaviour {
 
 struct behaviour_row {
 	enum release release;
-	const char *key;            /* NULL: the run's number decides */
-	struct typed_member member; /* of struct run_config, for that key */
-	unsigned from;              /* its lowest value with this behaviour */
+	const char *key;           /* NULL: the run's number decides */
+	struct typed_member value; /* that key's member of struct run_config */
+	unsigned from;             /* its lowest value with this behaviour */
 };
 
 extern const struct behaviour_row behaviour_table[BEHAVIOURS];
