@@ -2,7 +2,7 @@
 #include "base/printable.h"
 #include "cli/cmd.h"
 #include "run/exit_codes.h"
-#include "search/retest/pin_command.h"
+#include "search/pin/pin_command.h"
 #include "engine/rundir/run_list.h"
 
 #include <fnmatch.h>

@@ -6,7 +6,7 @@
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "search/hunt/hunt.h"
-#include "search/retest/pin.h"
+#include "search/pin/pin.h"
 
 #include <dirent.h>
 #include <errno.h>

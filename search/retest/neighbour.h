@@ -6,7 +6,7 @@
 #ifndef CLI_RETEST_NEIGHBOUR_H
 #define CLI_RETEST_NEIGHBOUR_H
 
-#include "search/retest/subject.h"
+#include "search/pin/subject.h"
 #include "engine/threads/stall_place.h"
 #include "engine/trial/trial.h"
 

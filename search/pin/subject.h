@@ -1,6 +1,6 @@
 /* A stored run that is to be tested again: a run directory, or the pin file that was made from one. */
-#ifndef CLI_RETEST_SUBJECT_H
-#define CLI_RETEST_SUBJECT_H
+#ifndef SEARCH_PIN_SUBJECT_H
+#define SEARCH_PIN_SUBJECT_H
 
 #include "engine/rundir/rundir.h"
 

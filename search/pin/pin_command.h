@@ -1,6 +1,6 @@
 /* `simrun pin`: writes a run directory as a pin file. */
-#ifndef SEARCH_RETEST_PIN_COMMAND_H
-#define SEARCH_RETEST_PIN_COMMAND_H
+#ifndef SEARCH_PIN_PIN_COMMAND_H
+#define SEARCH_PIN_PIN_COMMAND_H
 
 #include "base/err.h"
 #include "base/strvec.h"

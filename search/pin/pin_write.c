@@ -1,4 +1,4 @@
-#include "search/retest/pin.h"
+#include "search/pin/pin.h"
 
 #include "base/mem.h"
 #include "run/result.h"

@@ -1,8 +1,8 @@
 /* Pin files: a run as one small JSON file that does not depend on the machine (docs/guides/retest.md). */
-#ifndef CLI_RETEST_PIN_H
-#define CLI_RETEST_PIN_H
+#ifndef SEARCH_PIN_PIN_H
+#define SEARCH_PIN_PIN_H
 
-#include "search/retest/subject.h"
+#include "search/pin/subject.h"
 
 enum { PIN_FORMAT = 1 };
 

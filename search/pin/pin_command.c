@@ -1,11 +1,11 @@
-#include "search/retest/pin_command.h"
+#include "search/pin/pin_command.h"
 
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
 #include "base/whole_file.h"
 #include "run/exit_codes.h"
-#include "search/retest/pin.h"
+#include "search/pin/pin.h"
 
 #include <errno.h>
 #include <libgen.h>

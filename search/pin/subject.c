@@ -1,8 +1,8 @@
-#include "search/retest/subject.h"
+#include "search/pin/subject.h"
 
 #include "run/host_files/program_search.h"
 #include "engine/pack/folder.h"
-#include "search/retest/pin.h"
+#include "search/pin/pin.h"
 #include "engine/report/recorded_failure.h"
 #include "run/exit_codes.h"
 
