@@ -309,6 +309,8 @@ const struct config_row config_table[] = {
 	 .option = {"at", "DIR", FOR_NEW,
 		    "the path at which guests see the current directory;\ndefault: its path on the host",
 		    TEXT_IN(CFG, at), .set = set_at, .group = GROUP_MACHINE}},
+	{"sandbox", ROW_LOCAL, .option = {CHOICE_IN(CFG, sandbox, "sandbox", "namespaces|plain")}},
+	{"layout", ROW_LOCAL, .option = {CHOICE_IN(CFG, layout, "layout", "kernel|lower|lowest")}},
 	{"open_files", .option = {NUMBER_IN(CFG, open_files, 0, 1 << 20)}},
 	{"test", ROW_BRANCH, .option = {TEXT_IN(CFG, test)}},
 	{"until_output", 0, .option = {REGEX_IN(CFG, until_output)}},

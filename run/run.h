@@ -35,6 +35,12 @@ enum trace_level { TRACE_OFF, TRACE_EVENTS, TRACE_CALLS, TRACE_BYTES };
 /* Which unnamed process trees become nodes when one of their processes listens. */
 enum auto_nodes { AUTO_NODES_LISTENERS, AUTO_NODES_RESTARTABLE };
 
+/* docs/reference/sandbox.md compares them. */
+enum sandbox_kind { SANDBOX_NAMESPACES, SANDBOX_PLAIN };
+
+/* Where guests' mappings begin: where the kernel puts them without randomization, or lower (tracer/core/layout.h). */
+enum address_layout { LAYOUT_KERNEL, LAYOUT_LOWER, LAYOUT_LOWEST };
+
 /* From this procfs_version on, /proc/PID/maps shows adjacent, like mappings as one. */
 enum { PROCFS_JOINS_MAPPINGS = 2 };
 /* From this procfs_version on, only a thread that waits in a syscall is shown as sleeping. */
@@ -91,6 +97,8 @@ struct run_config {
 	bool checks_horizon;     /* a run is checked for deadlocks when its duration is over */
 	bool jvm_by_frames;      /* Java frames decide whether a thread is the JVM's own; false: its name alone does */
 	bool awaits_stack_trace; /* a forbidden line ends the run after the lines that follow it; false: at once */
+	enum sandbox_kind sandbox;  /* of a stored run: as recorded, until the engine adapts it to this machine */
+	enum address_layout layout; /* likewise */
 	struct run_limits limits;
 	int64_t timeout_s;       /* real time; 124 */
 	const char *until_output; /* regex: stop when a line of output matches; NULL: none */
