@@ -220,13 +220,10 @@ static struct timespec written_at(const char *dir)
 int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e)
 {
 	static const struct member_type types[] = {
-		{"version", JSON_STRING, true},
-		{"directory", JSON_STRING, true},
-		{"config", JSON_OBJECT, true},
-		{"env_all", JSON_TRUE, false},
-		{"hidden_given", JSON_INTEGER, false},
-		{"binaries", JSON_ARRAY, false},
-		{0},
+		{"version", JSON_STRING, true},  {"directory", JSON_STRING, true},
+		{"config", JSON_OBJECT, true},   {"runner", JSON_OBJECT, false},
+		{"env_all", JSON_TRUE, false},   {"hidden_given", JSON_INTEGER, false},
+		{"binaries", JSON_ARRAY, false}, {0},
 	};
 	const struct config_storage storage = {&o->faults, &o->scenario, &rec->sites};
 	uint64_t seed = 0;
@@ -244,6 +241,8 @@ int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *r
 	if (!rec->argv.n && !scenario_runs(&o->scenario))
 		return missing("argv", "empty", e);
 	get_binaries(j, &rec->binaries);
+	json_decref(o->test_origin);
+	o->test_origin = json_deep_copy(json_object_get(j, "runner"));
 	o->cfg.env_all = json_is_true(json_object_get(j, "env_all"));
 	o->cfg.argv = rec->argv.n ? rec->argv.v : no_program;
 	o->cfg.env = (const char *const *)o->env.v;

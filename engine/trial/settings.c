@@ -18,6 +18,7 @@ void run_options_clear(struct run_options *o)
 	o->durable = o->switches = o->no_switch = o->thread_profile = NULL;
 	strvec_clear(&o->env_added);
 	strvec_clear(&o->env_options);
+	json_decref(o->test_origin);
 	strvec_clear(&o->hidden);
 	strvec_clear(&o->compose_files);
 	files_options_clear(&o->files);

@@ -26,6 +26,7 @@ static const struct {
 	[GAP_NO_FAULT] = {"no fault was injected", ""},
 	[GAP_ALL_SKIPPED] = {"every test was skipped", ""},
 	[GAP_NO_TEST] = {"the test runner ran no test", ""},
+	[GAP_PINNED_TEST] = {"the pinned test ", ""},
 	[GAP_MALFORMED_CHECK] = {"a call of simrun fail, prop or op had wrong arguments", ""},
 	[GAP_NO_SETUP] = {"no program reported setup-complete", ""},
 	[GAP_UNSTARTED_NODE] = {"node ", " was never started"},
@@ -46,4 +47,14 @@ bool gap_is(enum gap gap, const char *line, size_t n)
 
 	return n >= before + after && !memcmp(line, texts[gap].before, before) &&
 	       !memcmp(line + n - after, texts[gap].after, after);
+}
+
+bool gaps_have(const struct buf *gaps, enum gap gap)
+{
+	for (size_t at = 0, n; at < gaps->len; at += n + 1) {
+		n = strcspn(gaps->data + at, "\n");
+		if (gap_is(gap, gaps->data + at, n))
+			return true;
+	}
+	return false;
 }

@@ -28,6 +28,7 @@ enum gap {
 	GAP_NO_FAULT,         /* none; the user asked for faults, or only controls ran */
 	GAP_ALL_SKIPPED,      /* none */
 	GAP_NO_TEST,          /* none */
+	GAP_PINNED_TEST,      /* what retest could not build or verify, as the rest of a sentence */
 	GAP_MALFORMED_CHECK,  /* none; it counts even if only one run has it */
 	GAP_NO_SETUP,         /* none */
 	GAP_UNSTARTED_NODE,   /* a node */
@@ -41,5 +42,7 @@ enum gap {
 void gap_add(struct buf *lines, enum gap gap, const char *subject);
 /* Whether gap_add() makes this line, of n bytes without its end, for this kind of gap. */
 bool gap_is(enum gap gap, const char *line, size_t n);
+/* Whether one of the lines is of this kind. */
+bool gaps_have(const struct buf *gaps, enum gap gap);
 
 #endif

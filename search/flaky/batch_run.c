@@ -4,6 +4,7 @@
 #include "run/observed.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
+#include "search/flaky/origin.h"
 #include "search/flaky/runners/runner.h"
 #include "search/flaky/runners/unit.h"
 #include "search/flaky/test_options.h"
@@ -81,6 +82,8 @@ static void show(struct watch *w, struct trial *t)
 {
 	read_results(w, w->run->end == BATCH_ENDED, &w->run->results);
 	w->run->see(w->run, t);
+	if (t->dir)
+		origin_set_batch(w->en->o, w->run, t, &w->command.env);
 	test_results_clear(&w->run->results);
 	w->trial = NULL;
 }

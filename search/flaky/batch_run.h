@@ -22,6 +22,10 @@ struct batch_run {
 	/* Called once, while the run's files are open. With BATCH_ENDED it may call batch_run_find(). */
 	void (*see)(struct batch_run *run, struct trial *t);
 
+	/* see() may set these for a run that it stores. */
+	const struct test_outcome *victim; /* NULL: the first test that has failed */
+	bool is_isolated;                  /* the victim needs the other tests to fail */
+
 	enum batch_end end;
 	struct test_results results; /* valid in see() */
 	int64_t waited_ms;           /* since a test last started or ended */

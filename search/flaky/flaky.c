@@ -37,14 +37,20 @@ struct flaky {
 
 /* ---- preparation ---- */
 
-static int open_scratch(struct flaky *f, struct err *e)
+char *flaky_make_scratch(struct err *e)
 {
-	char *name = unfinished_name(RUNDIR_PARENT "/flaky");
+	char *name = unfinished_name(RUNDIR_PARENT "/flaky"), *scratch = NULL;
 
 	unfinished_remove_stale(RUNDIR_PARENT);
-	if (make_directories(name) < 0 || !(f->scratch = realpath(name, NULL)))
+	if (make_directories(name) < 0 || !(scratch = realpath(name, NULL)))
 		err_set(e, errno, "cannot create a directory in " RUNDIR_PARENT);
 	free(name);
+	return scratch;
+}
+
+static int open_scratch(struct flaky *f, struct err *e)
+{
+	f->scratch = flaky_make_scratch(e);
 	/* Guests do not see the one in their own directory in any case. */
 	return f->scratch && hide_path(&f->o->run.hidden, RUNDIR_PARENT, e) ? 0 : -1;
 }

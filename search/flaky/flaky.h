@@ -20,5 +20,8 @@ struct flaky_options {
 
 /* Returns the command's exit status. Does not return if a signal ended the command. */
 int flaky_run(struct flaky_options *o, const struct runner *runner);
+/* Creates the scratch directory of a listing, which the caller removes. Returns its path on the heap, or NULL with *e.
+ */
+char *flaky_make_scratch(struct err *e);
 
 #endif

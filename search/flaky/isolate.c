@@ -43,6 +43,7 @@ struct isolation {
 	struct run_config clock;
 	struct buf ticks;
 	bool has_clock;
+	bool needs_company; /* a cause names its other tests */
 	struct causes causes;
 
 	/* The run under way. */
@@ -131,6 +132,8 @@ static void see(struct batch_run *run, struct trial *t)
 		return;
 	t->cfg.test = x->test->listed->name;
 	t->cfg.causes = x->causes_json;
+	run->victim = outcome;
+	run->is_isolated = x->needs_company;
 	batch_run_store(t, t->cfg.test);
 	x->find = batch_run_find(t, outcome);
 	symptoms_put_first(&t->res.symptoms, symptom_member(x->find->symptom, "key"));
@@ -294,6 +297,8 @@ static void add_company_cause(struct isolation *x, const char *kind, const char 
 	if (native.len && json_array_size(others) <= NAMES_SHOWN)
 		cause_say(cause, "natively: %s", native.data);
 	cause->details = json_pack("{s:o}", "tests", others);
+	json_object_set_new(cause->details, "victim", json_bytes(x->test->listed->name, strlen(x->test->listed->name)));
+	x->needs_company = true;
 	account_set_text(cause->details, "native_command", &native);
 	buf_clear(&names);
 	buf_clear(&native);

@@ -17,19 +17,6 @@
 
 #define TOGETHER "(parallel tests)"
 
-void test_list_add(struct test_list *list, const struct listed_test *test)
-{
-	ARRAY_APPEND(list->v, list->n, test);
-}
-
-bool test_list_has(const struct test_list *list, const struct listed_test *test)
-{
-	for (size_t i = 0; i < list->n; i++)
-		if (list->v[i] == test)
-			return true;
-	return false;
-}
-
 /* ---- records ---- */
 
 struct test_record *suite_record(const struct suite *s, const struct listed_test *listed)
@@ -142,11 +129,13 @@ void suite_group_parallel(struct suite *s, struct batch *batch)
 		if (test && is_healthy(test))
 			test_list_add(&healthy, test->listed);
 	}
-	if (healthy.n > 1)
-		batch->together =
-			add_group(s, batch, TOGETHER,
-				  unit_command(batch->unit, &(struct selection){.tests = healthy.v, .n = healthy.n}));
-	free(healthy.v);
+	if (healthy.n < 2) {
+		free(healthy.v);
+		return;
+	}
+	batch->grouped = healthy;
+	batch->together = add_group(s, batch, TOGETHER,
+				    unit_command(batch->unit, &(struct selection){.tests = healthy.v, .n = healthy.n}));
 }
 
 bool batch_is_lone(const struct suite *s, const struct batch *batch)
@@ -372,6 +361,7 @@ void suite_clear(struct suite *s)
 	for (size_t i = 0; i < s->nbatches; i++) {
 		free(s->batches[i]->tests.v);
 		free(s->batches[i]->parallel.v);
+		free(s->batches[i]->grouped.v);
 		free(s->batches[i]);
 	}
 	for (size_t i = 0; i < s->nevidence; i++)

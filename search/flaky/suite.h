@@ -8,11 +8,6 @@
 #include "search/flaky/test_record.h"
 #include "search/hunt/hunt.h"
 
-struct test_list {
-	const struct listed_test **v;
-	size_t n;
-};
-
 /* The tests of one unit that the command runs. With -failed, some are only predecessors, and have no record. */
 struct batch {
 	const struct test_unit *unit;
@@ -20,6 +15,7 @@ struct batch {
 	struct test_list parallel;    /* those that have run at the same time as another */
 	struct test_record *outside;  /* a group for the failures outside any test; may be NULL */
 	struct test_record *together; /* a group for the hunts of `parallel`; may be NULL */
+	struct test_list grouped;     /* the tests of that group */
 	struct clock_search clock;
 	int64_t epoch_s;         /* of a plain run; 0 before the first */
 	int64_t usual_ms;        /* that it has taken */
@@ -62,9 +58,6 @@ struct suite {
 	size_t nevidence;
 	struct strvec dirs; /* that finds have had */
 };
-
-void test_list_add(struct test_list *list, const struct listed_test *test);
-bool test_list_has(const struct test_list *list, const struct listed_test *test);
 
 /* Adds a record, unless the test has one. Returns the record. */
 struct test_record *suite_add(struct suite *s, const struct listed_test *listed);

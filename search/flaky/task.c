@@ -5,6 +5,7 @@
 #include "engine/snapshots/pool.h"
 #include "search/flaky/account.h"
 #include "search/flaky/isolate.h"
+#include "search/flaky/origin.h"
 #include "search/flaky/pass.h"
 #include "search/flaky/test_hunt.h"
 #include "search/flaky/test_options.h"
@@ -73,6 +74,7 @@ static const char *directory_of(const struct task *task)
 
 _Noreturn static void work(const struct task *task, struct suite *s)
 {
+	char *start = getcwd(NULL, 0);
 	struct err e = {0};
 
 	if (!s->o->run.cfg.verbose) {
@@ -86,6 +88,8 @@ _Noreturn static void work(const struct task *task, struct suite *s)
 		dprintf(task->messages, "simrun: %s\n", e.msg);
 		_exit(STATUS_HARNESS);
 	}
+	origin_begin(&s->o->run, start);
+	free(start);
 	if (task->kind == TASK_HUNT)
 		_exit(make_hunts(task, s));
 	json_dumpfd(task->kind == TASK_PASS ? pass_run(task, s) : isolation_run(task, s), task->account, JSON_COMPACT);

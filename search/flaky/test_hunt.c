@@ -4,6 +4,7 @@
 #include "run/observed.h"
 #include "search/flaky/account.h"
 #include "search/flaky/likely_reason.h"
+#include "search/flaky/origin.h"
 
 #include <string.h>
 #include <time.h>
@@ -37,16 +38,6 @@ static bool has_patience(struct account *a, const struct trial *t)
 	       sweep_now_ms() - h->started_ms < h->patience_ms;
 }
 
-static bool has_gap(const struct buf *gaps, enum gap gap)
-{
-	for (size_t at = 0, n; at < gaps->len; at += n + 1) {
-		n = strcspn(gaps->data + at, "\n");
-		if (gap_is(gap, gaps->data + at, n))
-			return true;
-	}
-	return false;
-}
-
 /*
  * After a new failure, the rest of a later round's time is worth more to the other tests. The failure is still shrunk.
  * A first run that fails is not enough, because its hunt has yet to try other seeds.
@@ -62,8 +53,8 @@ static bool see_run(void *ctx, const struct trial *t)
 	json_t *j = ((struct account *)ctx)->j, *threads = threads_result(&t->res);
 	const enum outcome outcome = outcome_of(&t->res);
 	const bool first_passed = t->run == 1 && outcome == OUTCOME_PASSED;
-	const bool no_test = first_passed && has_gap(&t->res.gaps, GAP_NO_TEST);
-	const bool skipped = no_test || (first_passed && has_gap(&t->res.gaps, GAP_ALL_SKIPPED));
+	const bool no_test = first_passed && gaps_have(&t->res.gaps, GAP_NO_TEST);
+	const bool skipped = no_test || (first_passed && gaps_have(&t->res.gaps, GAP_ALL_SKIPPED));
 	struct buf why = {0};
 
 	if (t->run == 1) {
@@ -151,6 +142,7 @@ int test_hunt(const struct task *h, const struct suite *s)
 
 	set_budget(&o->run, h, s->seed);
 	o->run.cfg.test = h->test->listed->name;
+	origin_set_hunt(&o->run, h->test);
 	o->run.files.stored = 0;
 	o->watcher = &watcher;
 	o->skips_long_stalls = h->skips_long_stalls;

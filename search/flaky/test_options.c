@@ -112,7 +112,7 @@ int64_t test_options_epoch(const struct run_options *run, const struct run_confi
 	return MAX(estimate_s, EPOCH_EARLIEST_OF_TESTS);
 }
 
-void test_options_set_program(struct run_options *run, const struct strvec *argv, const struct strvec *env)
+void test_options_set_command(struct run_options *run, const struct strvec *argv, const struct strvec *env)
 {
 	struct strvec options = {0};
 
@@ -123,5 +123,10 @@ void test_options_set_program(struct run_options *run, const struct strvec *argv
 	run->cfg.argv = argv->v;
 	run->cfg.env = (const char *const *)run->env.v;
 	run->cfg.env_options = (const char *const *)run->env_options.v;
+}
+
+void test_options_set_program(struct run_options *run, const struct strvec *argv, const struct strvec *env)
+{
+	test_options_set_command(run, argv, env);
 	run->cfg.epoch_s = test_options_epoch(run, &run->cfg);
 }

@@ -13,6 +13,9 @@ int test_options_enter(struct run_options *run, const char *dir, struct err *e);
 struct strvec test_options_env(const struct run_options *run, const struct strvec *of_runner, struct strvec *options);
 /* The date of a plain run of cfg->argv. */
 int64_t test_options_epoch(const struct run_options *run, const struct run_config *cfg);
+/* `argv` must outlive the runs. */
+void test_options_set_command(struct run_options *run, const struct strvec *argv, const struct strvec *env);
+/* The same, and sets the date. */
 void test_options_set_program(struct run_options *run, const struct strvec *argv, const struct strvec *env);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
+#include "base/relative_path.h"
 #include "base/text.h"
 #include "base/whole_file.h"
 #include "run/exit_codes.h"
@@ -13,29 +14,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-/* The way from one absolute directory to another. Heap. */
-static char *relative_path(const char *from, const char *to)
-{
-	char *a = xasprintf("%s/", strcmp(from, "/") ? from : ""), *b = xasprintf("%s/", strcmp(to, "/") ? to : "");
-	struct buf way = {0};
-	size_t common = 0;
-
-	for (size_t i = 0; a[i] && a[i] == b[i]; i++)
-		if (a[i] == '/')
-			common = i + 1;
-	for (const char *at = a + common; *at; at++)
-		if (*at == '/')
-			buf_adds(&way, "../");
-	buf_adds(&way, b + common);
-	if (way.len)
-		way.data[way.len - 1] = 0;
-	else
-		buf_adds(&way, ".");
-	free(a);
-	free(b);
-	return way.data;
-}
 
 /* The file's absolute path, since the working directory is about to change. Heap; NULL with *e. */
 static char *target_path(const char *file, struct err *e)

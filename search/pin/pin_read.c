@@ -120,6 +120,7 @@ static const struct {
 	{"causes", false, is_array, "a list of objects, as in " CAUSE_FILE},
 	{"directory", true, is_text, "a path, relative to the pin file"},
 	{"argv", true, NULL, NULL},
+	{"runner", false, is_object, "an object"},
 	{"env", false, all_strings, "a list of strings, each NAME=VALUE or NAME"},
 	{"env_all", false, is_boolean, "true or false"},
 	{"seed", true, is_seed, "a whole number of 0 or more"},
@@ -270,6 +271,7 @@ static int read_options(struct subject *s, const json_t *pin, const char *direct
 
 	json_object_set(header, "env_all", json_object_get(pin, "env_all"));
 	json_object_set(header, "env_options", json_object_get(pin, "env"));
+	json_object_set(header, "runner", json_object_get(pin, "runner"));
 	json_object_set(header, "hidden", json_object_get(pin, "hide"));
 	json_object_set_new(header, "hidden_given",
 			    json_integer((json_int_t)json_array_size(json_object_get(pin, "hide"))));

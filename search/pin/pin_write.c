@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/result.h"
+#include "search/pin/test_origin.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -28,7 +29,7 @@ static struct strvec env_options(const struct run_options *o)
 
 	for (size_t i = 0; i < o->env_options.n; i++)
 		strvec_add(&options, o->env_options.v[i]);
-	for (size_t i = 0; !o->env_options.n && !o->cfg.env_all && i < o->env.n; i++) {
+	for (size_t i = 0; !o->env_options.n && !o->test_origin && !o->cfg.env_all && i < o->env.n; i++) {
 		char *name = xstrndup(o->env.v[i], strcspn(o->env.v[i], "="));
 		if (!env_get(defaults.v, name) && strncmp(name, "SIMRUN_", strlen("SIMRUN_")) != 0)
 			strvec_add(&options, name);
@@ -304,6 +305,7 @@ int pin_write(const struct subject *s, const struct pin_request *request, struct
 	add_causes(pin, &s->rec.causes);
 	json_object_set_new(pin, "directory", json_bytes(request->directory, strlen(request->directory)));
 	json_object_set(pin, "argv", json_object_get(s->rec.header, "argv"));
+	test_origin_add_to_pin(pin, s->o.test_origin);
 	if (add_env(pin, &s->o, request->variables, notes, e) == 0) {
 		json_object_set_new(pin, "seed", json_seed(s->seed));
 		add_faults(pin, &s->plan);

@@ -3,12 +3,27 @@
 #include "run/host_files/program_search.h"
 #include "engine/pack/folder.h"
 #include "search/pin/pin.h"
+#include "search/pin/test_origin.h"
 #include "engine/report/recorded_failure.h"
 #include "run/exit_codes.h"
 
 #include <errno.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+/* Its tests will be built and listed here, so it needs neither the recorded program nor the recorded path. */
+static int enter_with_origin(struct subject *s, const char *dir)
+{
+	static char *no_program[] = {NULL};
+	const struct run_config recorded = s->o.cfg;
+	int status;
+
+	s->o.cfg.argv = no_program;
+	status = folder_enter(dir, &s->o, &s->rec);
+	s->o.cfg.argv = recorded.argv;
+	s->o.cfg.at = recorded.at;
+	return status;
+}
 
 static int enter_run_directory(struct subject *s, const char *dir, struct err *e)
 {
@@ -18,7 +33,9 @@ static int enter_run_directory(struct subject *s, const char *dir, struct err *e
 		return STATUS_HARNESS;
 	s->failure = recorded_failure_read(dir);
 	s->o.inputs = INPUTS_CURRENT; /* the fix may be a newer package */
-	status = folder_enter(dir, &s->o, &s->rec);
+	if (s->o.test_origin && test_origin_load(&s->o, dir, e) < 0)
+		return STATUS_HARNESS;
+	status = s->o.test_origin ? enter_with_origin(s, dir) : folder_enter(dir, &s->o, &s->rec);
 	if (status)
 		err_set(e, 0, "%s cannot be run here", dir);
 	return status;
@@ -33,9 +50,9 @@ static int enter_pin(struct subject *s, const char *path, struct err *e)
 		return STATUS_HARNESS;
 	if (chdir(s->rec.directory) < 0) {
 		err_set(e, errno, "%s: cannot change to %s (%s)", path, s->rec.directory, advice);
-		return STATUS_HARNESS;
+		return s->o.test_origin ? STATUS_UNKNOWN : STATUS_HARNESS; /* the test may have been removed */
 	}
-	if (s->o.cfg.argv[0] && check_program(s->o.cfg.argv[0], s->o.env.v, &status) < 0)
+	if (!s->o.test_origin && s->o.cfg.argv[0] && check_program(s->o.cfg.argv[0], s->o.env.v, &status) < 0)
 		err_set(e, 0, "%s cannot be run in %s (%s)", path, s->rec.directory, advice);
 	return status;
 }

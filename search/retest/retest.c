@@ -112,6 +112,7 @@ static void result(void *ctx, struct trial *t)
 	const uint64_t number = t->run - 1;
 
 	treat_match_as_failure(&t->res);
+	pinned_test_check(&r->test, &t->res);
 	note_hits(r, t);
 	if (number == NEIGHBOUR_STORED)
 		copy_result(&r->stored, &t->res);
@@ -357,8 +358,10 @@ void retest_run(struct retest *r)
 	char *from = getcwd(NULL, 0);
 
 	r->status = subject_enter(&r->subject, r->name, &r->e);
+	if (r->status == STATUS_PASS)
+		r->status = pinned_test_prepare(&r->test, &r->subject, r->name, &r->e);
 	if (r->status == STATUS_PASS) {
-		if (configure(r) == 0)
+		if (configure(r) == 0 && pinned_test_verify(&r->test, &r->en, &r->e))
 			run_all(r, from);
 		if (engine_take_error(&r->en, &r->e))
 			tally_worsen(&r->en.tally, STATUS_HARNESS);
@@ -382,5 +385,6 @@ void retest_clear(struct retest *r)
 	run_result_clear(&r->stored);
 	plan_clear(&r->around.profile);
 	json_decref(r->objects);
+	pinned_test_clear(&r->test);
 	subject_clear(&r->subject);
 }

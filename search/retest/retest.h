@@ -3,6 +3,7 @@
 #define CLI_RETEST_RETEST_H
 
 #include "search/retest/neighbour.h"
+#include "search/retest/pinned_test.h"
 #include "engine/engine.h"
 
 #include <stdio.h>
@@ -23,6 +24,7 @@ struct retest {
 	uint64_t seed;                     /* chooses the neighbours */
 
 	struct subject subject;
+	struct pinned_test test;
 	struct neighbourhood around;
 	struct engine en; /* its tally has the counts */
 	enum exit_status status;

@@ -135,10 +135,8 @@ void retest_print(const struct retest *r, FILE *raw)
 		print_failures(r, out);
 	else if (r->doubt.len)
 		print_doubt(r, out);
+	pinned_test_print(&r->test, out);
 	print_warnings(r, out);
-	if (first && first->same && r->subject.o.cfg.test)
-		fputs("note: retest builds nothing; after a change of compiled code, run simrun flaky -list first\n",
-		      out);
 	fclose(out);
 	if (first && first->dir) {
 		folder_replay_command(&command, first->dir);

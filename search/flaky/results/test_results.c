@@ -346,6 +346,22 @@ void test_results_read(struct test_results *out, const struct test_unit *unit, c
 	buf_clear(&r.text);
 }
 
+const struct test_outcome *test_results_find(const struct test_results *r, const struct listed_test *test)
+{
+	for (size_t i = 0; i < r->n; i++)
+		if (r->v[i].listed == test && !r->v[i].is_subtest)
+			return &r->v[i];
+	return NULL;
+}
+
+/* Go starts a parallel test, and runs it after the others. Other runners report a failure again at their end. */
+bool test_ran_before(const struct test_outcome *a, const struct test_outcome *b)
+{
+	if (a->listed->unit->runner->progress == PROGRESS_GO && a->ended_ns != b->ended_ns)
+		return a->ended_ns < b->ended_ns;
+	return a < b;
+}
+
 void test_results_clear(struct test_results *r)
 {
 	for (size_t i = 0; i < r->n; i++) {

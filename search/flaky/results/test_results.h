@@ -39,6 +39,10 @@ struct test_results {
  */
 void test_results_read(struct test_results *out, const struct test_unit *unit, const struct run_config *cfg,
 		       const struct run_result *res);
+/* The result of the listed test itself; NULL if it never started. */
+const struct test_outcome *test_results_find(const struct test_results *r, const struct listed_test *test);
+/* For the results of two listed tests in one run. */
+bool test_ran_before(const struct test_outcome *a, const struct test_outcome *b);
 void test_results_clear(struct test_results *r);
 
 #endif

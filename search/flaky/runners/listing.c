@@ -85,6 +85,19 @@ char *regex_around(const char *before, const char *text, const char *after)
 
 /* ---- the list ---- */
 
+void test_list_add(struct test_list *list, const struct listed_test *test)
+{
+	ARRAY_APPEND(list->v, list->n, test);
+}
+
+bool test_list_has(const struct test_list *list, const struct listed_test *test)
+{
+	for (size_t i = 0; i < list->n; i++)
+		if (list->v[i] == test)
+			return true;
+	return false;
+}
+
 const char *listing_relative(const char *dir)
 {
 	char cwd[PATH_MAX];

@@ -56,6 +56,14 @@ struct listed_test {
 	char *problem; /* why it cannot be run; NULL: it can */
 };
 
+struct test_list {
+	const struct listed_test **v;
+	size_t n;
+};
+
+void test_list_add(struct test_list *list, const struct listed_test *test);
+bool test_list_has(const struct test_list *list, const struct listed_test *test);
+
 struct listing {
 	char *const *command; /* the user's; for an adapter, without its wrappers */
 	const struct runner *runner;

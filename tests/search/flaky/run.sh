@@ -148,7 +148,7 @@ shared_finds() {
 	answers 1 'pytest: retest' '^FAIL pins/flaky.json' simrun retest -runs 2 pins/flaky.json
 	says 'pytest: retest quotes the assertion' '^    symptom: .*lost an update'
 	silent 'pytest: retest leaves out the summary' '1 failed, [0-9]+ deselected'
-	says 'pytest: retest says that it does not build' '^note: retest builds nothing'
+	says 'pytest: retest names the test' '^  test: .*test_flaky, listed natively by pytest$'
 	rm -r .simrun
 	set -- -runs 8 -shrink 0 -timeout 5m -keep -known pins pytest -q -k 'healthy or flaky'
 	answers 0 'pytest: -known' 'known by flaky.json' simrun flaky "$@"

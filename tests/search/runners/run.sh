@@ -7,6 +7,8 @@
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
+# shellcheck source=tests/lib/npm.bash
+. "$top/tests/lib/npm.bash"
 out_file=$work/out json=$work/tests.json time_limit=1200
 PATH=$work/bin:${RUNNERS_PATH:+$RUNNERS_PATH:}/usr/sbin:/usr/bin:/sbin:/bin
 
@@ -149,22 +151,6 @@ END
 	[ -z "$sample" ] || return
 	lists 'django: a label' tests.B.test ./manage.py test tests.B
 	lists 'django: another command stays whole' 'python3 manage.py migrate' python3 manage.py migrate
-}
-
-# Puts the packages into ./node_modules. The date pins their dependencies to versions that run on Debian 12's Node 18.
-# npm takes longer than a sample's test, so the result is cached.
-install_packages() { # 'PACKAGE...'
-	local before=2025-07-01 packages
-	local cache=${XDG_CACHE_HOME:-$HOME/.cache}/simrun/npm/${1// /+}-$before
-	read -ra packages <<<"$1"
-	mkdir -p "$cache" || return
-	{
-		flock 9 || return
-		[ -e "$cache/installed" ] || capture npm install --prefix "$cache" --before "$before" --engine-strict \
-			--ignore-scripts --no-audit --no-fund "${packages[@]}" || return
-		touch "$cache/installed"
-	} 9>"$cache/lock"
-	cp -a "$cache/node_modules" .
 }
 
 javascript_sample() { # COMMAND...

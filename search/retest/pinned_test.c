@@ -1,0 +1,573 @@
+#include "search/retest/pinned_test.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/remove_tree.h"
+#include "engine/report/recorded_failure.h"
+#include "engine/rundir/inputs.h"
+#include "run/config/hidden.h"
+#include "run/config/json_text.h"
+#include "run/host_files/program_search.h"
+#include "search/flaky/flaky.h"
+#include "search/flaky/origin.h"
+#include "search/flaky/test_options.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define IF_RENAMED "if it was renamed, replace its name everywhere in the pin"
+
+enum {
+	SEEDS = 3,        /* a test may skip itself at random */
+	SHUFFLES = 64,    /* they miss one order of three tests in 1 of 100,000 cases */
+	FEW_SHUFFLES = 4, /* for a find that was not isolated, whose runs may be long */
+	NAMES_SHOWN = 3,
+};
+
+/* ---- finds of earlier releases ---- */
+
+/* Only the command shows what such a find needs. */
+static int prepare_without_origin(struct pinned_test *p, struct err *e)
+{
+	const struct subject *s = p->subject;
+	bool is_compiled = s->o.cfg.test && env_get(s->o.env.v, "CARGO_MANIFEST_DIR");
+
+	p->of_flaky = s->o.cfg.test;
+	for (char *const *word = s->o.cfg.argv; *word; word++) {
+		const char *value = strchr(*word, '='), *kept = NULL;
+
+		if (value && !strcmp(basename(value), "simrun.cjs")) {
+			kept = value + 1;
+		} else if (strstr(*word, KEPT_DIR)) {
+			kept = s->o.cfg.test ? KEPT_DIR : NULL;
+			is_compiled = true;
+		}
+		if (kept && !s->o.cfg.at && access(kept, F_OK) < 0)
+			return err_set(e, 0, "it needs %s; run simrun flaky -list with the test command first", kept);
+	}
+	if (is_compiled)
+		gap_add(&p->gaps, GAP_PINNED_TEST,
+			"was not built again, because the pin has no \"runner\"; simrun flaky -list builds it");
+	for (size_t i = 0; i < s->rec.causes.n; i++)
+		if (word_in(s->rec.causes.v[i].kind, "order parallel"))
+			gap_add(&p->gaps, GAP_PINNED_TEST,
+				"may not have run with the tests that it needs, because the pin has no \"runner\"");
+	return 0;
+}
+
+/* ---- today's tests ---- */
+
+static int read_origin(struct pinned_test *p, struct err *e)
+{
+	const struct run_options *o = &p->subject->o;
+
+	if (o->cfg.mirror && o->cfg.mirror->archive)
+		return err_set(e, 0,
+			       "it is from an archive, and its command would run natively; pin it, and read the pin");
+	if (!json_object_get(o->test_origin, "command"))
+		json_object_set(o->test_origin, "command", json_object_get(p->subject->rec.header, "argv"));
+	if (test_origin_parse(&p->origin, o->test_origin, e) < 0)
+		return -1;
+	for (size_t i = 0; i < json_array_size(p->origin.command); i++) {
+		char *word = json_exact_text(json_array_get(p->origin.command, i)), *reference;
+		const char *name, *value;
+
+		if (!word)
+			return err_set(e, 0, "invalid test command; expected a list of strings");
+		reference = test_origin_reference(word);
+		name = strchr(reference, '=') + strlen("=$");
+		value = p->origin.unit && !strcmp(word, reference) ? env_get(o->env.v, name) : NULL;
+		if (value)
+			strvec_addf(&p->command, "%s=%s", name, value);
+		else
+			strvec_add(&p->command, word);
+		free(reference);
+		free(word);
+	}
+	words_add(&p->users_env_options, o->env_options.v);
+	return p->command.n ? 0 : err_set(e, 0, "the test command is empty");
+}
+
+static int list_tests(struct pinned_test *p, struct err *e)
+{
+	const struct runner *runner = p->origin.unit ? runner_for(p->command.v) : &any_runner;
+	char *program = find_program(p->command.v[0], p->origin.unit ? environ : p->subject->o.env.v), *scratch;
+	const bool exists = program || !strcmp(p->command.v[0], "simrun");
+	int rc;
+
+	free(program);
+	if (!exists)
+		return err_set(e, 0, "cannot find %s; build or install it first", p->command.v[0]);
+	if (p->origin.unit && runner == &any_runner)
+		return err_set(e, 0, "%s starts no known test runner here; install that first", p->command.v[0]);
+	scratch = flaky_make_scratch(e);
+	if (!scratch)
+		return -1;
+	p->listing = (struct listing){.command = p->command.v, .scratch = scratch};
+	signal(SIGCHLD, SIG_DFL); /* or wait(2) would not report the ends of children */
+	rc = hide_path(&p->subject->o.hidden, RUNDIR_PARENT, e) ? runner_list(runner, &p->listing, e) : -1;
+	listing_finish(&p->listing);
+	remove_tree_at(AT_FDCWD, scratch);
+	p->listing.scratch = NULL;
+	free(scratch);
+	return rc;
+}
+
+static const struct listed_test *test_named(const struct test_unit *unit, const char *id)
+{
+	for (size_t i = 0; i < unit->n; i++)
+		if (!strcmp(unit->tests[i]->id, id))
+			return unit->tests[i];
+	return NULL;
+}
+
+static size_t length_without_number(const char *name)
+{
+	const char *number = strstr(name, " #");
+
+	return number ? (size_t)(number - name) : strlen(name);
+}
+
+/* The listing numbers equal names in no fixed order. A name outside the command's directory is an absolute path. */
+static bool is_pinned_unit(const struct test_unit *unit, const char *name, const char *run_directory)
+{
+	const size_t n = length_without_number(name);
+	char *dir;
+	bool same;
+
+	if (*name != '/')
+		return n == length_without_number(unit->name) && !strncmp(name, unit->name, n);
+	dir = realpath(*unit->dir ? unit->dir : ".", NULL);
+	same = dir && run_directory && !strcmp(dir, run_directory);
+	free(dir);
+	return same;
+}
+
+static int find_unit(struct pinned_test *p, const char *run_directory, struct err *e)
+{
+	const struct test_origin *origin = &p->origin;
+
+	for (size_t i = 0; !p->victim && i < p->listing.nunits; i++) {
+		const struct test_unit *unit = p->listing.units[i];
+
+		if (origin->unit && !is_pinned_unit(unit, origin->unit, run_directory))
+			continue;
+		p->unit = unit;
+		p->victim = !origin->unit ? unit->tests[0] : origin->test ? test_named(unit, origin->test) : NULL;
+	}
+	if (p->unit && (p->victim || !origin->test))
+		return 0;
+	err_set(e, 0, "%s no longer lists %s; " IF_RENAMED, p->listing.runner->name, origin->test ?: origin->unit);
+	return -1;
+}
+
+static int add_named(struct pinned_test *p, const json_t *ids, struct test_list *to, struct err *e)
+{
+	bool lacks_some = false;
+
+	for (size_t i = 0; i < json_array_size(ids); i++) {
+		const char *id = json_string_value(json_array_get(ids, i));
+		const struct listed_test *test = test_named(p->unit, id);
+
+		if (test)
+			test_list_add(to, test);
+		else if (p->origin.isolated)
+			return err_set(e, 0, "%s no longer lists %s, which the failure needs; " IF_RENAMED,
+				       p->listing.runner->name, id);
+		lacks_some |= !test;
+	}
+	if (lacks_some && !p->gaps.len)
+		gap_add(&p->gaps, GAP_PINNED_TEST, "ran without some tests of the recorded run, which no longer exist");
+	return 0;
+}
+
+static int select_tests(struct pinned_test *p, struct err *e)
+{
+	const struct test_origin *origin = &p->origin;
+
+	if (add_named(p, origin->after, &p->after, e) < 0)
+		return -1;
+	for (size_t i = 0; i < p->after.n; i++)
+		test_list_add(&p->selected, p->after.v[i]);
+	if (p->victim && !test_origin_lists(origin->with, p->victim->id))
+		test_list_add(&p->selected,
+			      origin->only_subtest ? unit_subtest(p->victim, origin->subtest) : p->victim);
+	if (add_named(p, origin->with, &p->selected, e) < 0)
+		return -1;
+	return p->selected.n ? 0 : err_set(e, 0, "none of its tests exists any more");
+}
+
+/* Prints the errors of the listing. Returns whether it has any. */
+static bool print_listing_errors(const struct listing *l)
+{
+	FILE *out = printable_stream(stderr);
+	bool any = l->output.len;
+
+	if (any)
+		fprintf(out, "%s%s", l->output.data, l->output.data[l->output.len - 1] == '\n' ? "" : "\n");
+	for (size_t i = 0; i < l->n; i++) {
+		if (l->v[i]->problem)
+			fprintf(out, "%s: %s\n", l->v[i]->name, l->v[i]->problem);
+		any |= l->v[i]->problem != NULL;
+	}
+	fclose(out);
+	return any;
+}
+
+/* After a failed build, even a test that is listed may use old code. */
+static int find_tests(struct pinned_test *p, const char *run_directory, struct err *e)
+{
+	const struct listing *l = &p->listing;
+	struct err missing = {0};
+
+	if (chdir(p->origin.directory) < 0)
+		return err_set(e, errno, "cannot enter %s", p->origin.directory);
+	if (list_tests(p, e) < 0)
+		return -1;
+	if ((l->runner->builds && l->output.len) || find_unit(p, run_directory, &missing) < 0 ||
+	    select_tests(p, &missing) < 0)
+		return print_listing_errors(l)
+			       ? err_set(e, 0, "%s could not build or list the tests; its output is above",
+					 l->runner->name)
+			       : err_set(e, 0, "%s", missing.msg);
+	return *p->unit->dir && chdir(p->unit->dir) < 0 ? err_set(e, errno, "cannot enter %s", p->unit->dir) : 0;
+}
+
+/* ---- commands ---- */
+
+/* With unchanged tests it is the command of the find, so that the stored seed gives the same schedule. */
+static struct unit_command command_of_unit(const struct pinned_test *p, uint32_t shuffle)
+{
+	const struct test_unit *unit = p->unit;
+	bool all = !p->origin.hunted && !p->origin.only_subtest && p->selected.n == unit->n;
+
+	if (all && unit->flags & UNIT_ORDERS)
+		all = !memcmp(p->selected.v, unit->tests, unit->n * sizeof(void *));
+	all |= p->origin.unfiltered;
+	return unit_command(unit, &(struct selection){.tests = all ? NULL : p->selected.v,
+						      .n = all ? 0 : p->selected.n,
+						      .shuffle = shuffle,
+						      .serial = p->origin.serial,
+						      .unfiltered = p->origin.unfiltered});
+}
+
+static void set_command(struct pinned_test *p, const struct strvec *argv, const struct strvec *env)
+{
+	struct run_options *o = &p->subject->o;
+
+	strvec_clear(&p->argv);
+	words_add(&p->argv, argv->v);
+	strvec_clear(&o->env_options);
+	words_add(&o->env_options, p->users_env_options.v);
+	test_options_set_command(o, &p->argv, env);
+	origin_set_variables(o, env);
+}
+
+static void use_unit(struct pinned_test *p, uint32_t shuffle)
+{
+	struct unit_command command = command_of_unit(p, shuffle);
+
+	set_command(p, &command.argv, &command.env);
+	unit_command_clear(&command);
+}
+
+int pinned_test_prepare(struct pinned_test *p, struct subject *s, const char *name, struct err *e)
+{
+	char *run_directory;
+	int rc;
+
+	*p = (struct pinned_test){.subject = s, .name = name, .of_flaky = true};
+	if (s->o.test_origin && read_origin(p, e) < 0) {
+		err_wrap(e, "%s", name);
+		return STATUS_HARNESS;
+	}
+	run_directory = getcwd(NULL, 0);
+	rc = s->o.test_origin ? find_tests(p, run_directory, e) : prepare_without_origin(p, e);
+	free(run_directory);
+	if (rc < 0) {
+		err_wrap(e, "%s: not tested", name);
+		return STATUS_UNKNOWN;
+	}
+	if (p->unit)
+		use_unit(p, (uint32_t)p->origin.shuffle);
+	return STATUS_PASS;
+}
+
+/* ---- evidence ---- */
+
+/* From the worst to the best. */
+enum showing {
+	SHOWS_ABSENCE,     /* a test did not run */
+	SHOWS_WRONG_ORDER, /* the victim ran before a polluter */
+	SHOWS_OTHER_ORDER, /* of the polluters among themselves */
+	SHOWS_ALL,
+};
+
+/* One run with the stored clock, and without faults or switches. */
+struct sample {
+	const struct pinned_test *p;
+	uint64_t seed;
+	uint32_t shuffle;
+
+	enum showing shows;
+	const char *absent; /* with SHOWS_ABSENCE */
+	bool skipped;       /* that test says so */
+	bool unnamed;       /* the output names no tests */
+	bool lacks_others;  /* which the failure may not need */
+	bool passed;
+};
+
+static bool require(struct sample *s, const char *id, const struct test_outcome *outcome)
+{
+	s->absent = id;
+	s->skipped = outcome && outcome->state == STATE_SKIPPED;
+	return outcome && !s->skipped;
+}
+
+static bool ends_with_name(const char *text, const char *name)
+{
+	const size_t length = strlen(text), n = strlen(name);
+
+	return n < length && !strcmp(text + length - n, name) && strchr(" .:/#", text[length - n - 1]);
+}
+
+/* An unknown runner may name only the tests that fail, or give those a longer or shorter name. */
+static bool has_subtest(struct sample *s, const struct test_results *results)
+{
+	const bool is_opaque = s->p->unit->flags & UNIT_OPAQUE;
+	const char *id = s->p->origin.subtest;
+	const struct test_outcome *similar = NULL;
+	bool names_passes = false;
+
+	for (size_t i = 0; i < results->n; i++) {
+		const struct test_outcome *outcome = &results->v[i];
+
+		if (!outcome->is_subtest || outcome->listed != s->p->victim)
+			continue;
+		if (!strcmp(outcome->id, id))
+			return require(s, id, outcome);
+		if (is_opaque && (ends_with_name(outcome->id, id) || ends_with_name(id, outcome->id)))
+			similar = outcome;
+		names_passes |= outcome->state == STATE_PASSED;
+	}
+	s->unnamed = is_opaque && !similar && !names_passes;
+	return s->unnamed || require(s, id, similar);
+}
+
+static bool has_tests(struct sample *s, const struct test_results *results)
+{
+	const struct pinned_test *p = s->p;
+	bool any = false;
+
+	for (size_t i = 0; i < p->selected.n; i++) {
+		const struct listed_test *test = p->selected.v[i]->parent ?: p->selected.v[i];
+		const bool ran_then = !test_origin_lists(p->origin.not_run, test->id);
+
+		if (require(s, test->id, test_results_find(results, test)))
+			any = true;
+		else if (test == p->victim || (ran_then && p->origin.isolated))
+			return false;
+		else
+			s->lacks_others |= ran_then;
+	}
+	return any && (!p->origin.subtest || has_subtest(s, results));
+}
+
+static enum showing order_of(const struct pinned_test *p, const struct test_results *results)
+{
+	const struct test_outcome *victim = test_results_find(results, p->victim), *last = NULL;
+	enum showing shows = SHOWS_ALL;
+
+	for (size_t i = 0; i < p->after.n; i++) {
+		const struct test_outcome *polluter = test_results_find(results, p->after.v[i]);
+
+		if (!polluter)
+			continue;
+		if (!test_ran_before(polluter, victim))
+			return SHOWS_WRONG_ORDER;
+		if (last && !test_ran_before(last, polluter))
+			shows = SHOWS_OTHER_ORDER;
+		last = polluter;
+	}
+	return shows;
+}
+
+static enum source_answer next_sample(void *ctx, uint64_t n, struct trial *t)
+{
+	const struct sample *s = ctx;
+
+	t->cfg.seed = s->seed;
+	t->cfg.switches = NULL;
+	t->cfg.until_output = NULL;
+	plan_copy_scope(&t->plan, &s->p->subject->plan);
+	trial_use_plan(t);
+	return SOURCE_TRIAL;
+}
+
+static void read_sample(void *ctx, struct trial *t)
+{
+	struct sample *s = ctx;
+	struct test_results results;
+
+	test_results_read(&results, s->p->unit, &t->cfg, &t->res);
+	s->passed = t->res.cls == CLASS_PASS;
+	s->shows = has_tests(s, &results) ? order_of(s->p, &results) : SHOWS_ABSENCE;
+	if (s->shows != SHOWS_ABSENCE && recorded_failure_matches(s->p->subject->failure, &t->res))
+		s->shows = SHOWS_ALL;
+	test_results_clear(&results);
+}
+
+/* A runner that takes no order gets the stored shuffle, then none, and then others. False: the engine has stopped. */
+static bool find_best_sample(struct pinned_test *p, struct engine *en, struct sample *best)
+{
+	const bool shuffles = p->after.n && (p->unit->flags & (UNIT_SHUFFLES | UNIT_ORDERS)) == UNIT_SHUFFLES;
+	const unsigned most = !shuffles ? SEEDS : p->origin.isolated ? SHUFFLES : FEW_SHUFFLES;
+
+	for (unsigned i = 0; best->shows != SHOWS_ALL && i < (best->shows == SHOWS_ABSENCE ? SEEDS : most); i++) {
+		struct sample s = {.p = p,
+				   .seed = p->subject->seed + i,
+				   .shuffle = i && shuffles ? i - 1 : (uint32_t)p->origin.shuffle};
+
+		use_unit(p, s.shuffle);
+		if (!engine_run(en, &(struct source){.ctx = &s,
+						     .count = 1,
+						     .next = next_sample,
+						     .result = read_sample,
+						     .aside = true,
+						     .stores = true}))
+			return false;
+		if (!i || s.shows > best->shows)
+			*best = s;
+	}
+	return true;
+}
+
+static void add_names(struct buf *out, const char *relation, const struct test_list *tests)
+{
+	for (size_t i = 0; i < MIN(tests->n, (size_t)NAMES_SHOWN); i++) {
+		buf_adds(out, i ? " and " : relation);
+		printable_add(out, tests->v[i]->name, strlen(tests->v[i]->name));
+	}
+	if (tests->n > NAMES_SHOWN)
+		buf_addf(out, " and %zu more", tests->n - NAMES_SHOWN);
+}
+
+static void adopt_sample(struct pinned_test *p, const struct sample *s)
+{
+	const struct listed_test *first = p->selected.v[0];
+
+	if (s->shows == SHOWS_ABSENCE) {
+		printable_add(&p->unproven, s->absent, strlen(s->absent));
+		buf_adds(&p->unproven, s->skipped ? " was skipped" : " did not run");
+	} else if (s->shows == SHOWS_WRONG_ORDER && p->origin.isolated) {
+		add_names(&p->unproven, "the runner did not run the test after ", &p->after);
+	} else if (s->shows != SHOWS_ALL || s->lacks_others) {
+		gap_add(&p->gaps, GAP_PINNED_TEST, "ran, but the other tests did not all run in the recorded order");
+	} else if (s->unnamed) {
+		gap_add(&p->gaps, GAP_PINNED_TEST,
+			"is not named in the output; make the command verbose, or remove \"subtest\" from the pin");
+	}
+	use_unit(p, s->shuffle);
+	if (p->origin.hunted && p->selected.n == 1) {
+		set_command(p, &first->argv, &first->env);
+		p->subject->o.cfg.test = first->name;
+	}
+}
+
+bool pinned_test_verify(struct pinned_test *p, struct engine *en, struct err *e)
+{
+	struct sample best = {0};
+
+	ENSURE(en->o == &p->subject->o);
+	if (p->unit) {
+		en->o->files.test_reports = p->unit->runner == &any_runner;
+		if (!find_best_sample(p, en, &best)) {
+			tally_worsen(&en->tally, STATUS_UNKNOWN);
+			return false;
+		}
+		en->o->files.test_reports = false;
+		adopt_sample(p, &best);
+	}
+	buf_add(&en->tally.gaps, p->gaps.data, p->gaps.len);
+	/* The failure that has kept the test from running may be the pinned one, so the runs are to report it. */
+	if (!p->unproven.len || !best.passed)
+		return true;
+	err_set(e, 0, "%s: not tested: %s; %s", p->name, p->unproven.data,
+		best.shows != SHOWS_ABSENCE ? "search again with simrun flaky"
+		: best.skipped              ? "enable it, or remove the pin"
+					    : IF_RENAMED);
+	tally_worsen(&en->tally, STATUS_UNKNOWN);
+	return false;
+}
+
+void pinned_test_check(const struct pinned_test *p, struct run_result *res)
+{
+	const char *why = p->unproven.len ? p->unproven.data : NULL;
+
+	if (res->cls != CLASS_PASS || !(p->of_flaky || json_object_get(p->subject->failure, "assertion")))
+		return;
+	if (gaps_have(&res->gaps, GAP_ALL_SKIPPED))
+		why = "the pinned test was skipped";
+	else if (gaps_have(&res->gaps, GAP_NO_TEST))
+		why = "the pinned test did not run";
+	if (why)
+		snprintf(res->no_evidence, sizeof res->no_evidence, "%s", why);
+}
+
+/* ---- the report ---- */
+
+static void print_selection(const struct pinned_test *p, FILE *out)
+{
+	const struct listed_test *victim = p->origin.subtest ? unit_subtest(p->victim, p->origin.subtest) : p->victim;
+	const struct runner *runner = p->unit->runner;
+	struct test_list others = {0};
+	struct buf line = {0};
+
+	for (size_t i = p->after.n; i < p->selected.n; i++)
+		if (p->selected.v[i] != p->victim && p->selected.v[i] != victim)
+			test_list_add(&others, p->selected.v[i]);
+	add_names(&line, "", &(struct test_list){&victim, victim != NULL});
+	add_names(&line, " after ", &p->after);
+	add_names(&line, victim ? " with " : "", &others);
+	if (runner != &any_runner)
+		buf_addf(&line, ", %s natively by %s", runner->builds ? "built" : "listed", runner->name);
+	fprintf(out, "  test: %s\n", line.data);
+	buf_clear(&line);
+	free(others.v);
+}
+
+void pinned_test_print(const struct pinned_test *p, FILE *out)
+{
+	const struct runner *runner = p->listing.runner;
+
+	if (p->unit && !p->unproven.len)
+		print_selection(p, out);
+	for (size_t at = 0, n; at < p->gaps.len; at += n + 1) {
+		n = strcspn(p->gaps.data + at, "\n");
+		fprintf(out, "warning: %.*s\n", (int)n, p->gaps.data + at);
+	}
+	if (runner == &ctest_runner || runner == &googletest_runner)
+		fprintf(out, "note: %s builds nothing; after a change, build the tests before retest\n", runner->name);
+	/* The adapter's own entry is about other tests. Those of wrappers may be steps of the build. */
+	for (size_t i = runner && runner->left_out; i < p->listing.left_out.n; i++) {
+		fputs("note: retest did not run ", out);
+		printable_put(out, p->listing.left_out.v[i]);
+		fputc('\n', out);
+	}
+}
+
+void pinned_test_clear(struct pinned_test *p)
+{
+	strvec_clear(&p->command);
+	strvec_clear(&p->users_env_options);
+	strvec_clear(&p->argv);
+	listing_clear(&p->listing);
+	free(p->selected.v);
+	free(p->after.v);
+	buf_clear(&p->unproven);
+	buf_clear(&p->gaps);
+}
