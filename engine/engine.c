@@ -37,8 +37,6 @@ struct round {
 	int64_t started_ms, shown_ms;
 };
 
-const struct simulator *engine_simulator;
-
 void engine_use(const struct simulator *simulator)
 {
 	engine_simulator = simulator;

@@ -15,8 +15,6 @@ struct job {
 	struct job *suspect; /* the failure that this run is to confirm; NULL: none */
 };
 
-extern const struct simulator *engine_simulator;
-
 /* ---- job_files.c ---- */
 
 /* Opens the files that all runs share, and completes the list of hidden files. Returns 0, or -1 with en->e. */

@@ -1,6 +1,7 @@
 #include "engine/pack/relocate.h"
 
 #include "base/mem.h"
+#include "engine/pack/mounts.h"
 #include "engine/rundir/inputs.h"
 
 #include <errno.h>
@@ -169,7 +170,8 @@ static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *
 	if (r->restored)
 		buf_adds(notes, "guests get the recorded files; -inputs current gives them today's\n");
 	else if (!in->archive)
-		buf_addf(notes, "guests see %s as recorded: at %s, as user %u, with the recorded owners and times\n",
+		buf_addf(notes,
+			 "guests see %s as recorded: at %s, as user %u, with the recorded mounts, owners and times\n",
 			 in->checkout ? in->checkout : "the files", in->cwd, in->uid);
 	if (!shows_changes(r, o)) {
 		note_overridden(in, notes);
@@ -189,8 +191,8 @@ static bool needs_mirror(const struct stored_run *r, const struct run_options *o
 	if (r->restored || in->archive || in->of_mirror || is_moved(in) || is_other_user(in))
 		return true;
 	/* With changed contents the hash is lost anyway, and the host's tree has the right paths and user. */
-	return !shows_changes(r, o) &&
-	       (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()) || auxv_layouts_differ(&in->auxv, &auxv));
+	return !shows_changes(r, o) && (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()) ||
+					auxv_layouts_differ(&in->auxv, &auxv) || mounts_differ(in, &o->cfg));
 }
 
 /* A user's model is native code that runs in simrun's own processes, where no sandbox confines it. */

@@ -31,6 +31,7 @@ int inputs_take(run_fn *run, const struct run_config *cfg, struct run_result *re
 	if (!res->accesses.len) /* the run did not start, or was killed */
 		return 0;
 	inventory.inventory_of = &res->accesses;
+	inventory.gdb = NULL;
 	/* In a replay `since` is the time of the recording. */
 	if (cfg->since.tv_sec < epoch_now() - res->real_ms / 1000 - START_MARGIN_S)
 		inventory.since = (struct timespec){.tv_sec = epoch_now() - res->real_ms / 1000};

@@ -19,6 +19,8 @@ struct simulator {
 	void (*explain)(char *message, size_t size);
 };
 
+extern const struct simulator *engine_simulator; /* set by engine_use() */
+
 struct lanes;
 
 /* SIGINT, SIGTERM and SIGHUP are blocked until lanes_close(). Returns NULL with *e. */

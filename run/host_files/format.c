@@ -28,10 +28,11 @@ struct member {
 	{                                                                                                              \
 #name, offsetof(struct input, name)                                                                    \
 	}
-static const struct member numbers[] = {MEMBER(uid),   MEMBER(gid),         MEMBER(rights), MEMBER(device),
-					MEMBER(inode), MEMBER(entry_inode), MEMBER(dot),    MEMBER(dot_dot)};
-static const struct member flags[] = {MEMBER(foreign), MEMBER(mount),  MEMBER(read_only),
-				      MEMBER(no_exec), MEMBER(simrun), MEMBER(unstable)};
+static const struct member numbers[] = {MEMBER(uid),    MEMBER(gid),     MEMBER(rights),
+					MEMBER(device), MEMBER(inode),   MEMBER(entry_inode),
+					MEMBER(dot),    MEMBER(dot_dot), MEMBER(new_device)};
+static const struct member flags[] = {MEMBER(foreign), MEMBER(mount),    MEMBER(read_only), MEMBER(no_exec),
+				      MEMBER(simrun),  MEMBER(unstable), MEMBER(covered)};
 
 /* ---- writing ---- */
 
@@ -113,6 +114,7 @@ void inputs_format(const struct inputs *in, struct buf *out)
 	set_text(head, "home", in->home);
 	set_text(head, "kernel", in->kernel);
 	set_text(head, "archive", in->archive);
+	json_object_set_new(head, "mount_details", json_true());
 	if (in->incomplete)
 		json_object_set_new(head, "incomplete", json_true());
 	if (in->of_mirror)
@@ -320,6 +322,33 @@ static int get_head(struct inputs *in, json_t *j, struct err *e)
 	return get_cpu(&in->cpu, json_object_get(j, "cpu"), e);
 }
 
+/* On some stacks of overlays, no file has the device of its directory. */
+static bool device_has_files(const struct inputs *in, uint32_t device)
+{
+	for (size_t i = 0; i < in->n; i++)
+		if (S_ISREG(in->v[i]->mode) && in->v[i]->device == device)
+			return true;
+	return false;
+}
+
+/*
+ * Releases up to 0.3.0 did not record `covered` and `new_device`. A file on another device than its directory was a
+ * mount. A mount with the device of its parent lay in a rebuilt directory (tracer/sandbox/tree.c), on the tmpfs of "/".
+ */
+static void infer_mount_details(struct inputs *in)
+{
+	for (size_t i = 1; i < in->n; i++) {
+		struct input *f = in->v[i], *above = inputs_parent(in, f->path);
+
+		f->covered = f->text && f->device != above->device && device_has_files(in, above->device);
+		if (!in->uid || !f->mount || f->device != above->device || input_root_at(in, f->path))
+			continue;
+		while (!above->mount && above->path[1])
+			above = inputs_parent(in, above->path);
+		above->new_device = in->v[0]->device;
+	}
+}
+
 int inputs_from_json(struct inputs *in, json_t *j, struct err *e)
 {
 	const struct input *cwd;
@@ -330,6 +359,8 @@ int inputs_from_json(struct inputs *in, json_t *j, struct err *e)
 	if (get_head(in, j, e) < 0 || input_roots_from_json(in, json_object_get(j, "roots"), e) < 0)
 		return -1;
 	json_array_foreach(json_object_get(j, "files"), i, item) if (get_input(in, item, e) < 0) return -1;
+	if (!json_object_get(j, "mount_details") && !in->of_mirror)
+		infer_mount_details(in);
 	cwd = inputs_find(in, in->cwd);
 	return cwd && S_ISDIR(cwd->mode) ? 0 : err_set(e, 0, "'files' lacks the working directory");
 }

@@ -39,16 +39,18 @@ struct input {
 	uint64_t digest;
 	/* Devices and inodes are numbered within the record. Only their equality has a meaning. */
 	uint32_t device, inode;
+	uint32_t new_device;     /* of files that a run creates on this mount; 0: `device` */
 	uint32_t entry_inode;    /* d_ino in the listing of its directory; 0: that was not listed */
 	uint32_t dot, dot_dot;   /* d_ino of "." and ".." */
 	bool has_digest;         /* the file was read, and its content is known */
 	bool foreign;            /* an ordinary user's run: another user owns it */
 	bool mount;              /* the root of a mount of the sandbox */
 	bool read_only, no_exec; /* flags of that mount */
-	bool simrun;             /* a simrun binary whose content did not matter */
-	bool unstable;           /* the host changed it after the run began */
-	bool stored;             /* not in the file: the content is in inputs.store, */
-	int64_t offset;          /* at this offset */
+	bool covered;   /* /etc/hosts and the like on a read-only mount: the run got another file in its place */
+	bool simrun;    /* a simrun binary whose content did not matter */
+	bool unstable;  /* the host changed it after the run began */
+	bool stored;    /* not in the file: the content is in inputs.store, */
+	int64_t offset; /* at this offset */
 };
 
 enum input_change_kind {

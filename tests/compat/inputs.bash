@@ -25,3 +25,14 @@ run "$new" runs -remove seed-1
 equal 'its copy goes with its last run' "$(copies first-version) $(copies second-version)" '0 1'
 run "$new" replay "$work/reports/stored.tar.zst"
 ended 'an archive from the store replays' 1 first-version "$same"
+
+# The mounts of a container.
+if [ "$UID" = 0 ]; then
+	# shellcheck disable=SC2016 # the inner shell expands it
+	run unshare -m sh -c 'mount --bind . . && mount --bind /etc/hosts /etc/hosts && cd "$PWD" && exec "$@"' sh \
+		"$old" -faults none -seed 5 -keep stat . /etc/hosts
+	run "$new" replay seed-5
+	ended "the release's run replays without its mounts" 0 "$same"
+else
+	skip "the release's run replays without its mounts" 'needs root'
+fi

@@ -11,7 +11,6 @@
 
 enum { LOG_BYTES_MAX = 32 << 20, FULL_PATH = 2 * PATH_MAX + 2 };
 
-/* In the log an access is a byte for its kind and two strings. */
 static void add(struct sim *s, const struct access *a)
 {
 	struct access_log *log = s->accesses;
@@ -22,20 +21,7 @@ static void add(struct sim *s, const struct access *a)
 	if (!s->cfg->log_accesses || log->full)
 		return;
 	log->full = out->len > LOG_BYTES_MAX;
-	buf_addc(out, (char)(log->full ? ACCESS_OVERFLOW : a->kind));
-	buf_add(out, a->path, strlen(a->path) + 1);
-	buf_add(out, a->target, strlen(a->target) + 1);
-}
-
-bool access_next(const struct buf *log, size_t *at, struct access *out)
-{
-	if (*at >= log->len)
-		return false;
-	out->kind = (enum access_kind)log->data[*at];
-	out->path = log->data + *at + 1;
-	out->target = out->path + strlen(out->path) + 1;
-	*at = (size_t)(out->target - log->data) + strlen(out->target) + 1;
-	return true;
+	access_append(out, &(struct access){log->full ? ACCESS_OVERFLOW : a->kind, a->path, a->target});
 }
 
 static bool full_path(const struct sim *s, int dir, const char *name, char out[FULL_PATH])

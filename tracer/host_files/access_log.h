@@ -8,6 +8,7 @@
 
 #include "base/buf.h"
 #include "base/map.h"
+#include "run/host_files/access.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -15,22 +16,6 @@
 
 struct sim;
 struct vdir;
-
-enum access_kind {
-	ACCESS_LOOKUP = 1,
-	ACCESS_READ, /* of a file, or the listing of a directory */
-	ACCESS_EXECUTE,
-	ACCESS_ALIAS,   /* the run made `path` lead to `target`: with a link, or by a rename */
-	ACCESS_ROOT,    /* a node got the image `target` as its root, at `path` */
-	ACCESS_MOUNT,   /* the sandbox's `target` is mounted at `path` */
-	ACCESS_OVERFLOW /* the log ends here although the run went on */
-};
-
-/* Paths are absolute, and may contain links and "..". */
-struct access {
-	enum access_kind kind;
-	const char *path, *target;
-};
 
 struct access_log {
 	struct map seen;
@@ -56,8 +41,5 @@ void access_alias(struct sim *s, int dir, const char *name, int target_dir, cons
 void access_root(struct sim *s, const char *path, const char *source);
 /* The sandbox's `source` is mounted at `path`. */
 void access_mount(struct sim *s, const char *path, const char *source);
-
-/* Reads the access at offset *at of a log and advances *at. False at the end. */
-bool access_next(const struct buf *log, size_t *at, struct access *out);
 
 #endif

@@ -30,6 +30,8 @@ int mirror_disguise_file(const struct input *f, struct stat *real)
 		return -1;
 	if (f->mount)
 		alias_show_device(real->st_dev, shown.st_dev);
+	if (f->mount && f->new_device)
+		alias_show_new_files_on(real->st_dev, makedev(UNUSED_MAJOR, f->new_device));
 	alias_attributes(real, &shown, f->foreign);
 	return 0;
 }

@@ -49,6 +49,7 @@ static uint32_t number_of(struct map *numbers, uint64_t key)
 static void describe(struct inventory *v, struct input *f, int fd, struct stat *st)
 {
 	const struct input *parent = inputs_parent(&v->in, f->path);
+	struct stat new_file = {.st_dev = st->st_dev};
 	struct statvfs fs;
 
 	f->inode = number_of(&v->inodes, inodes_key(st->st_dev, st->st_ino));
@@ -66,6 +67,9 @@ static void describe(struct inventory *v, struct input *f, int fd, struct stat *
 	alias_show(st);
 	input_set_stat(f, st);
 	f->device = number_of(&v->devices, alias_shown_dev(st->st_dev));
+	alias_show(&new_file);
+	if (f->mount && alias_shown_dev(new_file.st_dev) != alias_shown_dev(st->st_dev))
+		f->new_device = number_of(&v->devices, alias_shown_dev(new_file.st_dev));
 }
 
 /*
@@ -196,6 +200,7 @@ static void resolve(struct inventory *v, enum access_kind kind, const char *path
 /* Such a file is an input only if a guest looks it up. */
 static struct input *add_rewritten(struct inventory *v, const char *path)
 {
+	const struct input *recorded;
 	char *real;
 	struct input *f;
 
@@ -207,6 +212,8 @@ static struct input *add_rewritten(struct inventory *v, const char *path)
 		return NULL;
 	f->use = INPUT_ENTRY;
 	f->text = xstrdup("");
+	recorded = v->s->cfg->mirror ? inputs_find(v->s->cfg->mirror, f->path) : NULL;
+	f->covered = recorded ? recorded->covered : access(f->path, W_OK) < 0 && errno == EROFS;
 	return f;
 }
 

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "run/config/host_ips.h"
+#include "run/host_files/record.h"
 #include "netsim/dns/server.h"
 #include "netsim/machine.h"
 #include "tracer/guest/guest_files.h"
@@ -62,12 +63,22 @@ static bool write_all(struct sim *s, const char *path, const char *text, size_t 
 	return ok;
 }
 
+/* A mirror's file is writable even if the recorded one was not. */
+static bool awaits_cover(const struct sim *s, const char *path)
+{
+	char *target = s->cfg->mirror ? realpath(path, NULL) : NULL;
+	const struct input *f = target && !hosts_wrote(s, target) ? inputs_find(s->cfg->mirror, target) : NULL;
+
+	free(target);
+	return f && f->covered;
+}
+
 /* In place where that is allowed. Where it is not (a container's own mount, a file of another user) a file of the view's /dev
  * is put over it. */
 static bool replace(struct sim *s, const char *path, const char *text, size_t len)
 {
 	char *own = xasprintf(SIMRUN_DEV "/%s", strrchr(path, '/') + 1);
-	bool ok = write_all(s, path, text, len);
+	bool ok = !awaits_cover(s, path) && write_all(s, path, text, len);
 
 	if (!ok && write_all(s, own, text, len) && !mount(own, path, NULL, MS_BIND, NULL)) {
 		mark_target(s, path);

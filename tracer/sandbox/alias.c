@@ -20,6 +20,7 @@ struct attributes {
 };
 
 static struct map devices, shown_devices; /* dev_t -> dev_t */
+static struct map new_file_devices;       /* likewise */
 static struct map owned_by_root;          /* a set of dev_t */
 static struct map identities;             /* key() -> struct identity */
 static struct map attributes;             /* key() of the resolved identity -> struct attributes */
@@ -95,8 +96,13 @@ void alias_show(struct stat *st)
 
 	if (!a && alias_shows_owners(st->st_dev))
 		st->st_uid = st->st_gid = 0;
-	if (!a)
+	if (!a) {
+		const dev_t *shown =
+			new_file_devices.len ? map_get(&new_file_devices, mapped(&devices, st->st_dev)) : NULL;
+
+		st->st_dev = shown ? *shown : st->st_dev;
 		return;
+	}
 	st->st_dev = a->dev;
 	st->st_uid = a->uid;
 	st->st_gid = a->gid;
@@ -131,6 +137,11 @@ void alias_device(dev_t now, dev_t before)
 void alias_show_device(dev_t dev, dev_t shown)
 {
 	*(dev_t *)entry(&shown_devices, dev, sizeof(dev_t)) = shown;
+}
+
+void alias_show_new_files_on(dev_t dev, dev_t shown)
+{
+	*(dev_t *)entry(&new_file_devices, dev, sizeof(dev_t)) = shown;
 }
 
 void alias_inode(const struct stat *now, const struct stat *before)

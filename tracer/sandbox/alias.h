@@ -27,6 +27,8 @@ void alias_chown(const struct stat *st, uid_t uid, gid_t gid);
 void alias_device(dev_t now, dev_t before);
 /* Guests see files of `dev` on `shown`. Their identity does not change. */
 void alias_show_device(dev_t dev, dev_t shown);
+/* The same for only those files of `dev` that have no alias_attributes(). */
+void alias_show_new_files_on(dev_t dev, dev_t shown);
 /* `now` is the same file as `before`. With NULL it is a file that the run has not seen yet. */
 void alias_inode(const struct stat *now, const struct stat *before);
 /* `substitute` is shown with the device, owner and mode of `host`. */

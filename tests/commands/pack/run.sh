@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# inputs.json, replay from another checkout and for another user, and archives. Usage: run.sh [quick|long|soak]
+# inputs.json, replay from another checkout and for another user, and archives. Usage: run.sh [quick|long|mounts|soak]
 set -u
 # shellcheck source=tests/commands/pack/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -101,6 +101,42 @@ test_users() {
 	record 0 ci/drop -faults none mv data other
 	as 4001 simrun replay -q ci/drop/.simrun/seed-1 >out 2>&1
 	clean "a difference between root's sandbox and a user's is named" "$(said 'renaming a directory of the host')"
+}
+
+# Runs simrun in DIR, in a mount namespace in which a shell has first executed MOUNTS there.
+with_mounts() { # MOUNTS USER DIR ARGUMENTS...
+	(cd "$3" && work=$work unshare -m bash -c "$(declare -f as); $1 && cd \"\$PWD\" && as \"\$@\"" bash "$2" simrun "${@:4}")
+}
+
+crosses_mounts() { # USER MOUNTS
+	local dir=mounts/project run=(-q -keep -faults none ./test.sh)
+	rm -rf mounts
+	checkout "$1" $dir
+	mkdir mounts/beside
+	with_mounts "$2" "$1" $dir "${run[@]}" >out 2>&1
+	hash_line >$dir.hash
+	clean "user $1 records after '$2'" "$(
+		repeats $dir 1 as "$1" simrun replay -q $dir/.simrun/seed-1
+		repeats $dir 1 with_mounts "$2" "$1" $dir replay -q seed-1 && grep '^simrun: guests see' out
+		with_mounts "$2" "$1" $dir pack seed-1 >out 2>&1
+		repeats $dir 1 as "$1" simrun replay -q $dir/.simrun/seed-1.tar.zst
+	)"
+	rm -rf $dir/.simrun
+	clean "user $1 replays after '$2'" "$(
+		record "$1" $dir -faults none ./test.sh
+		repeats $dir 1 with_mounts "$2" "$1" $dir replay -q seed-1
+		as "$1" simrun pack $dir/.simrun/seed-1 >out 2>&1
+		repeats $dir 1 with_mounts "$2" "$1" $dir replay -q .simrun/seed-1.tar.zst
+	)"
+}
+
+test_mounts() { # MOUNTS...
+	local mounts
+	[ "$me" = 0 ] || { skip 'replay with other mounts' 'needs root' && return; }
+	for mounts; do
+		crosses_mounts 0 "$mounts"
+		crosses_mounts 4001 "$mounts"
+	done
 }
 
 # Records in a checkout, packs the run, removes the checkout and replays the archive.
@@ -272,13 +308,18 @@ quick)
 	test_inputs
 	test_moved
 	if [ "$me" = 0 ]; then test_users; else skip 'replay for another user' 'needs root'; fi
+	test_mounts 'mount --bind . . && mount --bind /etc/hosts /etc/hosts'
 	test_archives
 	test_hostile
 	test_processor
 	test_stack
 	;;
 long) test_stock_programs ;;
+mounts)
+	test_mounts 'mount --bind data data' 'mount --bind -o ro data data' 'mount --bind test.sh test.sh' \
+		'mount --bind /etc/hosts /etc/hosts' 'mount --bind /usr /usr' 'mount -t tmpfs none ../beside'
+	;;
 soak) test_kernels ;;
-*) not_ok "$1" 'unknown part; expected quick, long or soak' ;;
+*) not_ok "$1" 'unknown part; expected quick, long, mounts or soak' ;;
 esac
 done_testing
