@@ -1,8 +1,8 @@
-/* Decides which failures are the same: those with one symptom (docs/reference/symptoms.md). A run may have several. */
+/* Counts and lists failures by their symptoms. A run may have several. */
 #ifndef TRACER_GROUPS_H
 #define TRACER_GROUPS_H
 
-#include "run/run.h"
+#include "run/result/symptom/failure.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -10,12 +10,8 @@
 #include <stdio.h>
 
 struct failure_group {
-	/* These describe its first run. */
-	enum verdict_class cls;
-	char *node, *what;
-	char *example;   /* the text of its symptom; or the verdict's message, with the last line of output */
-	json_t *symptom; /* see symptom_json(); NULL: the result had none */
-	char *verdict, *verdict_node; /* for comparisons with a result without symptoms */
+	struct failure failure; /* of its first run */
+	char *what;             /* its line in a list */
 	uint64_t last_run; /* groups.runs when it was counted last */
 	uint64_t count;
 	uint64_t seed[5]; /* the first ones, in the order in which they were finished */
@@ -27,12 +23,8 @@ struct groups {
 	uint64_t runs; /* that were added */
 };
 
-/* Whether any failure of the run belongs to that group. */
-bool groups_belongs(const struct failure_group *g, const struct run_result *r);
 /* Whether every failure of the run belongs to one of the groups. */
 bool groups_cover(const struct groups *g, const struct run_result *r);
-/* The key of the group's symptom, for symptoms_put_first(); "" if it has none. */
-const char *groups_key(const struct failure_group *g);
 /*
  * Counts the run in the group of each of its symptoms. New groups are appended in the order of the symptoms. Returns the
  * smallest count among those groups, so 1 means that at least one is new.

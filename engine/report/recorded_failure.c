@@ -3,8 +3,6 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/config/fault_value.h"
-#include "run/result/symptom/symptom.h"
-#include "engine/report/groups.h"
 #include "run/result.h"
 
 #include <stdio.h>
@@ -39,56 +37,36 @@ json_t *recorded_failure_read(const char *dir)
 	return failure;
 }
 
-bool recorded_failure_matches(const json_t *failure, const struct run_result *res)
+struct failure recorded_failure_load(const json_t *failure)
 {
-	const bool by_symptom =
-		*member(failure, "symptom") && res->symptoms.len && verdict_status(res->cls) == STATUS_FAIL;
-	struct run_result then = {.cls = res->cls};
-	struct groups group = {0};
-	bool same;
+	struct run_result then = {.cls = verdict_class_named(member(failure, "class"))};
+	struct failure f = {0};
 
-	if (!failure || (!by_symptom && strcmp(member(failure, "class"), verdict_class_name(res->cls)) != 0))
-		return false;
+	if (!failure)
+		return f;
 	snprintf(then.node, sizeof then.node, "%s", member(failure, "node"));
 	snprintf(then.message, sizeof then.message, "%s", member(failure, "message"));
 	snprintf(then.group, sizeof then.group, "%s", member(failure, "group"));
-	/* Run directories of 0.1.0 do not have it. */
-	snprintf(then.last_line, sizeof then.last_line, "%s",
-		 json_object_get(failure, "last_line") ? member(failure, "last_line") : res->last_line);
-	if (by_symptom)
-		symptoms_store(&then.symptoms, json_pack("[{s:O}]", "key", json_object_get(failure, "symptom")));
-	groups_add(&group, 0, &then);
-	buf_clear(&then.symptoms);
-	same = groups_belongs(&group.v[0], res);
-	groups_clear(&group);
-	return same;
+	snprintf(then.last_line, sizeof then.last_line, "%s", member(failure, "last_line"));
+	f = failure_of(&then, NULL);
+	f.stored = true;
+	if (*member(failure, "symptom"))
+		f.symptom = json_pack("{s:s, s:s}", "key", member(failure, "symptom"), "text",
+				      member(failure, "assertion"));
+	if (!json_object_get(failure, "last_line")) { /* as in run directories of 0.1.0 */
+		free(f.last_line);
+		f.last_line = NULL;
+	}
+	return f;
 }
 
-/* The texts are "TEST: MESSAGE (FILE:LINE)". The first word of a message is often the type of an exception. */
-static bool fails_at_same_line(const char *text, const json_t *symptom)
+bool recorded_failure_matches(const json_t *failure, const struct run_result *res)
 {
-	const char *other = member(symptom, "text"), *location = strrchr(text, '('), *there = strrchr(other, '(');
-	const size_t name = MIN(strlen(member(symptom, "test")) + strlen(": "), strlen(other));
+	struct failure stored = recorded_failure_load(failure);
+	const bool shown = failure_shown_by(&stored, res);
 
-	return *member(symptom, "location") && location && there && !strcmp(location, there) &&
-	       !strncmp(text, other, name + strcspn(other + name, " 0123456789\"'"));
-}
-
-/* Edits move an assertion, and runs change the values in its message. One of the two must stay. */
-bool recorded_failure_has_assertion(const json_t *failure, const json_t *symptom)
-{
-	const char *text = member(failure, "assertion");
-	struct buf then = {0}, now = {0};
-	bool same;
-
-	if (!*text || fails_at_same_line(text, symptom))
-		return true;
-	symptom_add_template(&then, text);
-	symptom_add_template(&now, member(symptom, "text"));
-	same = then.len && now.len && !strcmp(then.data, now.data);
-	buf_clear(&then);
-	buf_clear(&now);
-	return same;
+	failure_clear(&stored);
+	return shown;
 }
 
 const char *recorded_failure_symptom(const json_t *failure)

@@ -1,8 +1,8 @@
-/* How a stored run failed, and whether another run fails in the same way. */
+/* How a stored run failed, in the form that pin files keep. */
 #ifndef REPORT_RECORDED_FAILURE_H
 #define REPORT_RECORDED_FAILURE_H
 
-#include "run/run.h"
+#include "run/result/symptom/failure.h"
 
 #include <jansson.h>
 
@@ -12,10 +12,10 @@
 
 /* A new object with those members of DIR/result.json. NULL if the run passed or has no result. */
 json_t *recorded_failure_read(const char *dir);
-/* Whether a sweep would put both into one group. `failure` may be NULL. */
+/* Such an object as a stored failure, which the caller clears. It has no time, and is all zero if `failure` is NULL. */
+struct failure recorded_failure_load(const json_t *failure);
+/* failure_shown_by() for such an object, which may be NULL. */
 bool recorded_failure_matches(const json_t *failure, const struct run_result *res);
-/* Whether a symptom with the failure's key is also its assertion. True if none is recorded. */
-bool recorded_failure_has_assertion(const json_t *failure, const json_t *symptom);
 /* The key of its symptom; "" if it has none. `failure` may be NULL. */
 const char *recorded_failure_symptom(const json_t *failure);
 /* Appends "CLASS: MESSAGE" as one printable line without its end. */

@@ -186,7 +186,7 @@ static bool add_failure(struct page *p, const struct groups *g, size_t i, const 
 static bool tell(struct page *p, const struct groups *groups, const struct trial *o, const struct buf *lead)
 {
 	for (size_t i = 0; i < groups->n; i++)
-		if (groups_belongs(&groups->v[i], &o->res))
+		if (failure_shown_by(&groups->v[i].failure, &o->res))
 			return add_failure(p, groups, i, o, lead);
 	if (p->nothers == OTHER_STORIES && !o->res.matched_output)
 		return false;
@@ -242,10 +242,10 @@ void page_find(struct page *p, const struct find_text *find)
 static void add_group(const struct page *p, struct buf *b, const struct failure_group *g, const struct page_group *text)
 {
 	buf_addf(b, "<article class=\"panel\">\n<h3><span class=\"count\">%" PRIu64 " %s%s</span> %s%s", g->count, unit(p),
-		 g->count == 1 ? "" : "s", verdict_class_name(g->cls), *g->node ? " · " : "");
-	markup_adds(b, g->node);
+		 g->count == 1 ? "" : "s", verdict_class_name(g->failure.cls), *g->failure.node ? " · " : "");
+	markup_adds(b, g->failure.node);
 	buf_adds(b, "</h3>\n<p class=\"message\">");
-	markup_adds(b, g->example);
+	markup_adds(b, g->failure.text);
 	buf_adds(b, "</p>\n");
 	buf_add(b, text->lead.data, text->lead.len);
 	buf_add(b, text->stories.data, text->stories.len);

@@ -45,7 +45,7 @@ struct rundir_record {
 	uint64_t hash, calls;
 	char *cls;         /* the name of its class, "" when it passed */
 	bool no_evidence;  /* it says that the run has none */
-	int64_t history_fails_ns; /* as in struct run_result */
+	int64_t early_failure_ns; /* the time of a failure that was noticed only later; otherwise 0 */
 	struct strvec binaries; /* "path digest" */
 	struct sites sites;
 	struct causes causes; /* of a shrunk run */

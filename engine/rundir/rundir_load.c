@@ -6,6 +6,7 @@
 #include "run/config/json_text.h"
 #include "engine/rundir/inputs.h"
 #include "run/host_files/format.h"
+#include "run/result/symptom/failure.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -151,7 +152,9 @@ static int read_result(const json_t *j, struct rundir_record *rec, struct err *e
 	rec->hash = strtoull(hash, NULL, 16);
 	rec->calls = (uint64_t)json_integer_value(json_object_get(j, "host_calls"));
 	rec->cls = xstrdup(class);
-	rec->history_fails_ns = json_integer_value(json_object_get(j, "history_fails_ns"));
+	if (json_object_get(j, "history_fails_ns") ||
+	    failure_time_in_json(j) < json_integer_value(json_object_get(j, "virtual_ns")))
+		rec->early_failure_ns = failure_time_in_json(j);
 	return 0;
 }
 

@@ -212,53 +212,52 @@ void batch_run_store(struct trial *t, const char *name)
 }
 
 /* Shrinking and pin files know only the run's own symptoms, whose names of tests may lack the file or the class. */
-static const struct failure_group *group_of(const struct groups *groups, const struct test_outcome *outcome)
+static const struct failure *failure_of_test(const struct failures *all, const struct test_outcome *outcome)
 {
-	const struct failure_group *partial = NULL;
+	const struct failure *partial = NULL;
 
 	if (!outcome || !outcome->symptom)
-		return groups->n ? &groups->v[groups->n - 1] : NULL;
-	for (size_t i = 0; i < groups->n; i++) {
-		const char *name = symptom_member(groups->v[i].symptom, "test");
+		return all->n ? &all->v[all->n - 1] : NULL;
+	for (size_t i = 0; i < all->n; i++) {
+		const char *name = symptom_member(all->v[i].symptom, "test");
 		const size_t n = strlen(name), length = strlen(outcome->id);
 
 		if (!strcmp(name, outcome->id) || !strcmp(name, outcome->symptom->test))
-			return &groups->v[i];
+			return &all->v[i];
 		if (n && n < length && !strcmp(outcome->id + length - n, name) &&
 		    strchr(" .:/#", outcome->id[length - n - 1]))
-			partial = &groups->v[i];
+			partial = &all->v[i];
 	}
 	return partial;
 }
 
 struct find *batch_run_find(struct trial *t, const struct test_outcome *outcome)
 {
-	struct groups groups = {0};
-	const struct failure_group *group;
+	struct failures all = {0};
+	const struct failure *failure;
 	struct find *find;
 
 	if (outcome_is_bad(&t->res))
-		groups_add(&groups, t->cfg.seed, &t->res);
-	group = group_of(&groups, outcome);
-	if (!group) {
+		all = failures_of(&t->res);
+	failure = failure_of_test(&all, outcome);
+	if (!failure) {
 		struct run_result own = {.cls = CLASS_EXIT, .node = "driver"};
 
 		ENSURE(outcome && outcome->symptom);
 		if (outcome->symptom->source == SYMPTOM_VERDICT)
 			SYMPTOM_SET(own.message, outcome->symptom->message);
 		symptoms_store(&own.symptoms, json_pack("[o]", symptom_json(outcome->symptom, NULL)));
-		groups_clear(&groups);
-		groups = (struct groups){0};
-		groups_add(&groups, t->cfg.seed, &own);
-		group = groups.v;
+		failures_clear(&all);
+		all = failures_of(&own);
+		failure = all.v;
 		buf_clear(&own.symptoms);
 	}
-	find = find_new(group, t, t->dir ? t->dir : "");
+	find = find_new(failure, t, t->dir ? t->dir : "");
 	find->count = 1;
 	if (!t->dir) {
 		free(find->dir);
 		find->dir = NULL;
 	}
-	groups_clear(&groups);
+	failures_clear(&all);
 	return find;
 }

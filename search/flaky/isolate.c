@@ -81,13 +81,6 @@ static const struct test_outcome *own_outcome(const struct isolation *x, const s
 	return whole;
 }
 
-static bool is_same_assertion(const struct find *a, const struct find *b)
-{
-	const char *location = symptom_member(a->symptom, "location");
-
-	return *location ? !strcmp(location, symptom_member(b->symptom, "location")) : !strcmp(a->text, b->text);
-}
-
 /* A known failure must not take the place of the new one that is being isolated. */
 static enum answer take_failure(struct isolation *x, const struct batch_run *run, struct trial *t,
 				const struct test_outcome *outcome)
@@ -100,9 +93,9 @@ static enum answer take_failure(struct isolation *x, const struct batch_run *run
 		return answer;
 	find = batch_run_find(t, outcome);
 	suite_apply_known(x->s, x->test, find);
-	if (find->pin && !is_same_assertion(find, suspected))
+	if (find->pin && !failure_same_assertion(&find->failure, &suspected->failure))
 		answer = ANSWER_KNOWN;
-	if (!x->witness && !find->pin && verdict_status(find->cls) == STATUS_FAIL &&
+	if (!x->witness && !find->pin && verdict_status(find->failure.cls) == STATUS_FAIL &&
 	    clock_is_ordinary(&t->cfg, &t->res.ticks))
 		x->witness = find;
 	else
@@ -136,7 +129,7 @@ static void see(struct batch_run *run, struct trial *t)
 	run->is_isolated = x->needs_company;
 	batch_run_store(t, t->cfg.test);
 	x->find = batch_run_find(t, outcome);
-	symptoms_put_first(&t->res.symptoms, symptom_member(x->find->symptom, "key"));
+	symptoms_put_first(&t->res.symptoms, failure_key(&x->find->failure));
 }
 
 static enum answer make_run(struct isolation *x, struct batch_run run)
@@ -450,7 +443,7 @@ static void shrink_schedule(struct isolation *x)
 	const struct shrink_request request = {
 		.from = x->find->dir,
 		.to = x->find->dir,
-		.symptom = symptom_member(x->find->symptom, "key"),
+		.symptom = failure_key(&x->find->failure),
 		.keep_inputs = o->run.keep_inputs,
 		.max_runs = o->shrink_runs,
 		.max_ms = x->deadline_ms ? MAX(x->deadline_ms - sweep_now_ms(), (int64_t)1) : 0};
@@ -476,7 +469,7 @@ static void make_find(struct isolation *x, bool shrinks)
 	causes_print(&x->causes, "  ", &x->find->needs);
 	causes_from_json(&x->find->causes, x->causes_json);
 	x->find->shrunk = x->causes.n;
-	if (shrinks && x->s->o->shrink_runs && has_time(x) && verdict_status(x->find->cls) == STATUS_FAIL)
+	if (shrinks && x->s->o->shrink_runs && has_time(x) && verdict_status(x->find->failure.cls) == STATUS_FAIL)
 		shrink_schedule(x);
 }
 
@@ -585,7 +578,8 @@ static void note_polluter(struct suite *s, const struct find *find)
 
 static void add_find(struct suite *s, struct test_record *test, struct find *find, bool is_isolated)
 {
-	const uint64_t earlier = verdict_status(find->cls) == STATUS_FAIL ? test_record_drop_unisolated(test) : 0;
+	const uint64_t earlier =
+		verdict_status(find->failure.cls) == STATUS_FAIL ? test_record_drop_unisolated(test) : 0;
 
 	find->count = MAX(earlier, (uint64_t)1);
 	if (test->suspicion == SUSPICION_ODD_CLOCK) { /* that run is decided now */
@@ -593,7 +587,8 @@ static void add_find(struct suite *s, struct test_record *test, struct find *fin
 		test->tally.done--;
 	}
 	if (test->suspicion != SUSPICION_FAILED)
-		test_record_count(test, verdict_status(find->cls) == STATUS_FAIL ? OUTCOME_FAILED : OUTCOME_ERROR, 1);
+		test_record_count(test,
+				  verdict_status(find->failure.cls) == STATUS_FAIL ? OUTCOME_FAILED : OUTCOME_ERROR, 1);
 	suite_apply_known(s, test, find);
 	note_polluter(s, find);
 	if (is_isolated || find->pin || test->unisolated)

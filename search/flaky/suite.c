@@ -2,7 +2,6 @@
 
 #include "base/array.h"
 #include "base/remove_tree.h"
-#include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "run/result/symptom/symptom.h"
 #include "search/flaky/account.h"
@@ -167,8 +166,8 @@ static void apply_pins_of(const struct suite *s, const char *name, struct find *
 	for (size_t i = 0; !find->pin && i < pins.n; i++) {
 		const struct find *pin = pins.v[i];
 
-		if (!strcmp(recorded_failure_symptom(pin->pin_failure), symptom_member(find->symptom, "key")) &&
-		    recorded_failure_has_assertion(pin->pin_failure, find->symptom) && !find_needed_faults(pin))
+		if (pin->pinned.symptom && failure_same_symptom(&pin->pinned, &find->failure) &&
+		    failure_same_assertion(&pin->pinned, &find->failure) && !find_needed_faults(pin))
 			find->pin = xstrdup(pin->pin);
 	}
 	finds_clear(&pins);
@@ -179,7 +178,7 @@ void suite_apply_known(const struct suite *s, const struct test_record *test, st
 {
 	char *together;
 
-	if (!s->o->known || !find->symptom || verdict_status(find->cls) != STATUS_FAIL)
+	if (!s->o->known || !find->failure.symptom || verdict_status(find->failure.cls) != STATUS_FAIL)
 		return;
 	together = group_name(test->batch, TOGETHER);
 	apply_pins_of(s, test->listed->name, find);
@@ -313,7 +312,7 @@ static bool says_more(const struct suite *s, const struct test_record *group)
 	for (size_t i = 0; group->finds.n == 1 && i < s->n; i++)
 		for (size_t k = 0;
 		     !s->tests[i]->is_group && s->tests[i]->batch == group->batch && k < s->tests[i]->finds.n; k++)
-			if (!strcmp(s->tests[i]->finds.v[k]->text, group->finds.v[0]->text))
+			if (!strcmp(s->tests[i]->finds.v[k]->failure.text, group->finds.v[0]->failure.text))
 				return false;
 	return group->finds.n || group->abandoned_ms;
 }

@@ -92,7 +92,8 @@ static int compare_finds(const void *a, const void *b)
 
 	if (compare_ranks(x, y))
 		return compare_ranks(x, y);
-	return x->count != y->count ? (x->count < y->count) - (x->count > y->count) : strcmp(x->text, y->text);
+	return x->count != y->count ? (x->count < y->count) - (x->count > y->count)
+				    : strcmp(x->failure.text, y->failure.text);
 }
 
 /* A test has the rank of its first find. Of two with one rank, the one that fails more often goes first. */
@@ -173,9 +174,9 @@ static json_t *find_as_json(const struct reporter *r, const struct find *find)
 
 	find_text_heading(&text, &message);
 	j = json_pack("{s:o*, s:O*, s:o, s:I, s:o*, s:b, s:o*, s:o*}", "message", text_json(message.data), "symptom",
-		      find->symptom, "causes", causes_json(&find->causes), "runs", (json_int_t)find->count, "known",
-		      text_json(find->pin), "matched_output", find->matched, "run_folder", text_json(find->dir),
-		      "reproduce", text_json(find->command.data));
+		      find->failure.symptom, "causes", causes_json(&find->causes), "runs", (json_int_t)find->count,
+		      "known", text_json(find->pin), "matched_output", find->matched, "run_folder",
+		      text_json(find->dir), "reproduce", text_json(find->command.data));
 	buf_clear(&message);
 	return j;
 }

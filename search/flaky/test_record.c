@@ -2,7 +2,6 @@
 
 #include "base/printable.h"
 #include "run/result.h"
-#include "run/result/symptom/symptom.h"
 #include "search/flaky/account.h"
 
 #include <stdlib.h>
@@ -20,21 +19,12 @@ static bool accepted_alike(const struct find *a, const struct find *b)
 	if (a->pin || b->pin)
 		return a->pin && b->pin && !strcmp(a->pin, b->pin);
 	return a->tolerated && b->tolerated && !a->stall_ns == !b->stall_ns && a->stall_ns <= b->stall_ns &&
-	       (!a->stall_ns || !strcmp(a->text, b->text));
+	       (!a->stall_ns || !strcmp(a->failure.text, b->failure.text));
 }
 
 static bool lacks_cause(const struct find *find)
 {
 	return find->shrunk && !find->causes.n && !find_is_accepted(find);
-}
-
-static bool failed_alike(const struct find *a, const struct find *b)
-{
-	if (find_is_accepted(b) || b->matched || a->cls != b->cls)
-		return false;
-	if (a->symptom && b->symptom)
-		return !strcmp(symptom_member(a->symptom, "key"), symptom_member(b->symptom, "key"));
-	return !strcmp(a->text, b->text);
 }
 
 uint64_t test_record_drop_unisolated(struct test_record *test)
@@ -63,11 +53,12 @@ void test_record_set_unconfirmed(struct test_record *test, struct find *find)
 void test_record_add_find(struct test_record *test, struct find *find)
 {
 	test->matched |= find->matched;
-	if (find_fails_command(find) && verdict_status(find->cls) == STATUS_FAIL)
+	if (find_fails_command(find) && verdict_status(find->failure.cls) == STATUS_FAIL)
 		find->count += test_record_drop_unisolated(test);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
-		const bool retried = lacks_cause(earlier) && failed_alike(earlier, find);
+		const bool retried = lacks_cause(earlier) && find_fails_command(find) &&
+				     failure_same_symptom(&earlier->failure, &find->failure);
 
 		if (!retried && !accepted_alike(earlier, find))
 			continue;
@@ -208,7 +199,8 @@ static enum exit_status status_of(const struct test_record *test)
 		struct find *find = test->finds.v[i];
 
 		if (find_fails_command(find))
-			tally_worsen(&tally, verdict_status(find->cls) == STATUS_FAIL ? STATUS_FAIL : STATUS_UNKNOWN);
+			tally_worsen(&tally,
+				     verdict_status(find->failure.cls) == STATUS_FAIL ? STATUS_FAIL : STATUS_UNKNOWN);
 		else if (find->pin && !test_record_has_passed(test))
 			tally_worsen(&tally, STATUS_FAIL);
 	}
@@ -241,7 +233,7 @@ static enum test_result name_doubt(struct test_record *test)
 	else if (test->unconfirmed)
 		buf_addf(&test->reason,
 			 "it failed under an unusual clock, and was not isolated in time; raise -for: %s",
-			 test->unconfirmed->text);
+			 test->unconfirmed->failure.text);
 	else if (test->skips && !test->tally.decided)
 		return TEST_SKIPPED;
 	else if (test->tally.count[OUTCOME_PASSED])

@@ -4,7 +4,6 @@
 #include "base/mem.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
-#include "engine/report/recorded_failure.h"
 #include "engine/report/text/find_text.h"
 #include "run/result.h"
 #include "engine/threads/race.h"
@@ -158,11 +157,11 @@ static void list_faults(struct buf *out, struct trial *t)
 		find_text_details(&t->res, out);
 }
 
-struct find *find_new(const struct failure_group *g, struct trial *t, const char *dir)
+struct find *find_new(const struct failure *failure, struct trial *t, const char *dir)
 {
 	struct find *find = xnew(struct find);
 
-	find_set_symptom(find, g);
+	failure_assign(&find->failure, failure);
 	find_set_dir(find, dir);
 	plan_copy(&find->plan, trial_applied(t));
 	find->ingredients = ingredients_of_run(t);
@@ -170,17 +169,6 @@ struct find *find_new(const struct failure_group *g, struct trial *t, const char
 	find->index = t->index;
 	list_faults(&find->needs, t);
 	return find;
-}
-
-void find_set_symptom(struct find *find, const struct failure_group *g)
-{
-	free(find->node);
-	free(find->text);
-	json_decref(find->symptom);
-	find->cls = g->cls;
-	find->node = xstrdup(g->node);
-	find->text = xstrdup(g->example);
-	find->symptom = json_incref(g->symptom);
 }
 
 void find_set_dir(struct find *find, const char *dir)
@@ -201,7 +189,8 @@ void find_suggest_dependency(struct find *find, const struct strvec *stock)
 
 		if (!node || !plan_had_effect(entry) || !strvec_has(stock, node))
 			continue;
-		if (harm == HARM_DISK || (fault_kind_has(entry->spec.kind, "downtime") && !strcmp(node, find->node))) {
+		if (harm == HARM_DISK ||
+		    (fault_kind_has(entry->spec.kind, "downtime") && !strcmp(node, find->failure.node))) {
 			buf_adds(&find->needs,
 				 "  if the recovery of this stock server is not under test, add -dependency ");
 			printable_add(&find->needs, node, strlen(node));
@@ -235,7 +224,7 @@ void find_add_group(struct find *find, size_t group)
 
 void find_add_also(struct find *find, const char *text)
 {
-	if (!strvec_has(&find->also, text) && strcmp(find->text, text) != 0)
+	if (!strvec_has(&find->also, text) && strcmp(find->failure.text, text) != 0)
 		strvec_add(&find->also, text);
 }
 
@@ -249,9 +238,7 @@ const struct cause *find_proved_cause(const struct find *find)
 
 void find_free(struct find *find)
 {
-	free(find->node);
-	free(find->text);
-	json_decref(find->symptom);
+	failure_clear(&find->failure);
 	plan_clear(&find->plan);
 	causes_clear(&find->causes);
 	buf_clear(&find->needs);
@@ -259,7 +246,7 @@ void find_free(struct find *find)
 	buf_clear(&find->command);
 	strvec_clear(&find->also);
 	free(find->pin);
-	json_decref(find->pin_failure);
+	failure_clear(&find->pinned);
 	avoidance_clear(&find->avoidance);
 	buf_clear(&find->avoided_by);
 	free(find->groups);
@@ -310,11 +297,6 @@ static bool both_have_keys(const struct cause *x, const struct cause *y)
 	return true;
 }
 
-bool find_same_remedy(const struct find *a, const struct find *b)
-{
-	return any_pair(a, b, proved_alike);
-}
-
 /* The ingredients of a find that is not shrunk are those that it had, so they cannot show that it needs the pin's. */
 static bool needs_other_faults(const struct find *pinned, const struct find *later)
 {
@@ -328,11 +310,11 @@ static bool needs_other_faults(const struct find *pinned, const struct find *lat
  * The caller has tried the remedy of the earlier one in vain. That refutes a missing sync. It does not refute a race,
  * which the scheduler can also show without a switch.
  */
-bool find_differs(const struct find *earlier, const struct find *later)
+static bool has_other_cause(const struct find *earlier, const struct find *later)
 {
 	const struct cause *proved = find_proved_cause(earlier);
 
-	if (!recorded_failure_has_assertion(earlier->pin_failure, later->symptom))
+	if (earlier->pinned.stored && !failure_same_assertion(&earlier->pinned, &later->failure))
 		return true;
 	/* A stall also shows what a shorter preemption does, but a failure without one must not hide behind it. */
 	if (earlier->stall_ns)
@@ -347,12 +329,19 @@ bool find_differs(const struct find *earlier, const struct find *later)
 	return earlier->ingredients && later->ingredients && !(earlier->ingredients & later->ingredients);
 }
 
-static bool share_group(const struct find *a, const struct find *b)
+bool find_shares_symptom(const struct find *a, const struct find *b)
 {
 	for (size_t i = 0; i < b->ngroups; i++)
 		if (find_has_group(a, b->groups[i]))
 			return true;
 	return false;
+}
+
+/* A pin file accepts only its own symptom. */
+bool find_same_cause(const struct find *earlier, const struct find *later)
+{
+	return (find_shares_symptom(earlier, later) && !has_other_cause(earlier, later)) ||
+	       (!earlier->pin && any_pair(earlier, later, proved_alike));
 }
 
 #define EXCHANGE(member)                                                                                               \
@@ -365,12 +354,10 @@ static bool share_group(const struct find *a, const struct find *b)
 bool find_take_if_simpler(struct find *find, struct find *other)
 {
 	if (find_is_accepted(find) || find_is_accepted(other) || other->harm > find->harm ||
-	    !share_group(find, other) ||
+	    !find_shares_symptom(find, other) ||
 	    plan_count_faults(&other->plan, INT64_MAX) >= plan_count_faults(&find->plan, INT64_MAX))
 		return false;
-	EXCHANGE(text);
-	EXCHANGE(node);
-	EXCHANGE(symptom);
+	EXCHANGE(failure);
 	EXCHANGE(plan);
 	EXCHANGE(causes);
 	EXCHANGE(needs);
@@ -383,8 +370,8 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 
 void find_absorb(struct find *into, struct find *other)
 {
-	if (!share_group(into, other))
-		find_add_also(into, other->text);
+	if (!find_shares_symptom(into, other))
+		find_add_also(into, other->failure.text);
 	for (size_t i = 0; i < other->also.n; i++)
 		find_add_also(into, other->also.v[i]);
 	for (size_t i = 0; i < other->ngroups; i++)
@@ -416,12 +403,13 @@ json_t *find_json(const struct find *find)
 		json_array_append_new(also, json_exact(find->also.v[i]));
 	return json_pack(
 		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b}",
-		"harm", (int)find->harm, "class", verdict_class_name(find->cls), "node", json_exact(find->node), "text",
-		json_exact(find->text), "symptom", find->symptom, "causes", causes_json(&find->causes), "ingredients",
-		(int)find->ingredients, "needs", text_json(find->needs.data), "shrunk", find->shrunk, "dir",
-		text_json(find->dir), "count", (json_int_t)find->count, "index", (json_int_t)find->index, "also", also,
-		"pin", text_json(find->pin), "avoided_by", text_json(find->avoided_by.data), "avoided_runs",
-		(json_int_t)find->avoided_runs, "stall_ns", (json_int_t)find->stall_ns, "tolerated", find->tolerated);
+		"harm", (int)find->harm, "class", verdict_class_name(find->failure.cls), "node",
+		json_exact(find->failure.node), "text", json_exact(find->failure.text), "symptom",
+		find->failure.symptom, "causes", causes_json(&find->causes), "ingredients", (int)find->ingredients,
+		"needs", text_json(find->needs.data), "shrunk", find->shrunk, "dir", text_json(find->dir), "count",
+		(json_int_t)find->count, "index", (json_int_t)find->index, "also", also, "pin", text_json(find->pin),
+		"avoided_by", text_json(find->avoided_by.data), "avoided_runs", (json_int_t)find->avoided_runs,
+		"stall_ns", (json_int_t)find->stall_ns, "tolerated", find->tolerated);
 }
 
 static void read_text(struct buf *to, const json_t *value)
@@ -444,16 +432,14 @@ struct find *find_from_json(const json_t *j)
 	struct find *find = xnew(struct find);
 	const char *class = json_string_value(json_object_get(j, "class"));
 
-	find->node = json_exact_text(json_object_get(j, "node"));
-	find->text = json_exact_text(json_object_get(j, "text"));
-	if (!class || !find->node || !find->text) {
+	find->failure.node = json_exact_text(json_object_get(j, "node"));
+	find->failure.text = json_exact_text(json_object_get(j, "text"));
+	if (!class || !find->failure.node || !find->failure.text) {
 		find_free(find);
 		return NULL;
 	}
-	for (enum verdict_class cls = 0; cls < VERDICT_CLASSES; cls++)
-		if (!strcmp(class, verdict_class_name(cls)))
-			find->cls = cls;
-	find->symptom = json_incref(json_object_get(j, "symptom"));
+	find->failure.cls = verdict_class_named(class);
+	find->failure.symptom = json_incref(json_object_get(j, "symptom"));
 	causes_from_json(&find->causes, json_object_get(j, "causes"));
 	find->ingredients = (unsigned)number(j, "ingredients");
 	find->harm = (enum harm)MIN(number(j, "harm"), (uint64_t)HARM_DISK);

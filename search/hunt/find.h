@@ -24,10 +24,8 @@ enum ingredient {
 
 struct find {
 	/* These describe the run in `dir`, which is the shrunk run if `shrunk` is set. Texts are not escaped. */
-	enum verdict_class cls;
-	char *node, *text; /* as failure_group.node and .example */
-	json_t *symptom;   /* see symptom_json(); may be NULL */
-	struct plan plan;  /* with outcomes */
+	struct failure failure;
+	struct plan plan; /* with outcomes */
 	struct causes causes;
 	unsigned ingredients;
 	enum harm harm;   /* the least with which a run has shown it */
@@ -44,8 +42,8 @@ struct find {
 	struct strvec also; /* the texts of other symptoms that its remedy removes too */
 	bool matched;       /* it is no failure, but the run that -until-output looks for */
 
-	char *pin;           /* the pin file that makes it known; NULL: it fails the command */
-	json_t *pin_failure; /* see engine/report/recorded_failure.h */
+	char *pin;             /* the pin file that makes it known; NULL: it fails the command */
+	struct failure pinned; /* the failure in that file */
 
 	struct avoidance avoidance;
 	struct buf avoided_by; /* printable, as "-durable write:log"; empty if it cannot be avoided */
@@ -78,9 +76,7 @@ unsigned find_foreign_faults(const struct find *find, unsigned ingredients);
 bool find_is_harsher(const struct find *find, enum harm harm);
 
 /* A find that needs all that the run had. It has no run counted. */
-struct find *find_new(const struct failure_group *g, struct trial *t, const char *dir);
-/* These two replace what the find had. */
-void find_set_symptom(struct find *find, const struct failure_group *g);
+struct find *find_new(const struct failure *failure, struct trial *t, const char *dir);
 void find_set_dir(struct find *find, const char *dir);
 /* Derives the ingredients and the avoidance from the plan and the causes of a shrunk run or a pin file. */
 void find_explain(struct find *find);
@@ -96,10 +92,9 @@ void find_add_also(struct find *find, const char *text);
 /* Its cause with a remedy that made the shrunk run pass, or NULL. */
 const struct cause *find_proved_cause(const struct find *find);
 
-/* Whether runs have shown that one remedy makes both pass. */
-bool find_same_remedy(const struct find *a, const struct find *b);
-/* For two finds with one symptom: whether the later one has another cause. */
-bool find_differs(const struct find *earlier, const struct find *later);
+bool find_shares_symptom(const struct find *a, const struct find *b);
+/* Whether one remedy makes both pass, or they have one symptom and their shrinking has shown no difference. */
+bool find_same_cause(const struct find *earlier, const struct find *later);
 /* If `other` needs fewer faults and does no more harm, exchanges the runs that the two describe. Returns whether it
  * did. */
 bool find_take_if_simpler(struct find *find, struct find *other);

@@ -2,7 +2,6 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "run/result/symptom/symptom.h"
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "search/hunt/hunt.h"
@@ -39,15 +38,12 @@ struct find *finds_of_group(const struct finds *f, size_t group)
 	return first;
 }
 
-/* A pin file accepts only its own symptom. */
 struct find *finds_alike(const struct finds *f, const struct find *other)
 {
-	for (size_t i = 0; other->ngroups && i < f->n; i++)
-		if (find_has_group(f->v[i], other->groups[0]) && !find_differs(f->v[i], other))
-			return f->v[i];
-	for (size_t i = 0; i < f->n; i++)
-		if (!f->v[i]->pin && find_same_remedy(f->v[i], other))
-			return f->v[i];
+	for (int same_symptom = 1; same_symptom >= 0; same_symptom--)
+		for (size_t i = 0; i < f->n; i++)
+			if (find_shares_symptom(f->v[i], other) == same_symptom && find_same_cause(f->v[i], other))
+				return f->v[i];
 	return NULL;
 }
 
@@ -56,10 +52,9 @@ struct find *finds_alike(const struct finds *f, const struct find *other)
 static void add_own_group(const struct finds *f, struct find *find, const struct run_result *res)
 {
 	for (size_t g = 0; g < f->groups.n; g++) {
-		const json_t *symptom = f->groups.v[g].symptom;
+		const struct failure *first = &f->groups.v[g].failure;
 
-		if (groups_belongs(&f->groups.v[g], res) &&
-		    (!symptom || !strcmp(symptom_member(symptom, "key"), symptom_member(find->symptom, "key"))))
+		if (failure_shown_by(first, res) && (!first->symptom || failure_same_symptom(first, &find->failure)))
 			find_add_group(find, g);
 	}
 }
@@ -69,8 +64,7 @@ static bool is_same(const struct find *earlier, const struct find *find)
 {
 	if (earlier->pin || find->pin)
 		return earlier->pin && find->pin && !strcmp(earlier->pin, find->pin);
-	return find_same_remedy(earlier, find) ||
-	       (find->ngroups && find_has_group(earlier, find->groups[0]) && !find_differs(earlier, find));
+	return find_same_cause(earlier, find);
 }
 
 void finds_merge(struct finds *f, struct find *find, const struct run_result *res)
@@ -110,12 +104,11 @@ static struct find *take_pin(struct subject *s, const char *path)
 	struct buf text = {0};
 
 	recorded_failure_describe(s->failure, &text);
-	*find = (struct find){.node = xstrdup(""),
-			      .text = text.data,
+	*find = (struct find){.failure = {.node = xstrdup(""), .text = text.data},
 			      .plan = s->plan,
 			      .causes = s->rec.causes,
 			      .pin = xstrdup(path),
-			      .pin_failure = json_incref(s->failure)};
+			      .pinned = recorded_failure_load(s->failure)};
 	s->plan = (struct plan){0};
 	s->rec.causes = (struct causes){0};
 	find_explain(find);

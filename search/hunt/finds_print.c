@@ -18,10 +18,10 @@ static void add_line(struct buf *out, const char *prefix, const char *text)
 
 struct find_text find_as_text(const struct find *find, const struct reporter *r)
 {
-	return (struct find_text){.cls = find->cls,
-				  .node = find->node,
-				  .text = find->text,
-				  .symptom = find->symptom,
+	return (struct find_text){.cls = find->failure.cls,
+				  .node = find->failure.node,
+				  .text = find->failure.text,
+				  .symptom = find->failure.symptom,
 				  .needs = find->needs.data,
 				  .dir = find->dir,
 				  .command = find->command.data,
@@ -77,7 +77,7 @@ static void print_known(const struct find *find, struct reporter *r)
 	else
 		buf_adds(out, "not seen");
 	add_line(out, ": ", find->pin);
-	add_line(out, "  ", find->text);
+	add_line(out, "  ", find->failure.text);
 	add_avoidance(find, out);
 	if (find->count && find->dir)
 		add_line(out, "  run folder: ", find->dir);

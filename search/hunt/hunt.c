@@ -145,7 +145,7 @@ static void warn_of_idle_faults(const struct hunt *h, struct trial *t)
 static void add_match(struct hunt *h, struct trial *t, const char *dir)
 {
 	static char none[] = "";
-	struct find *find = find_new(&(struct failure_group){.node = none, .example = none}, t, dir);
+	struct find *find = find_new(&(struct failure){.node = none, .text = none}, t, dir);
 
 	find->matched = true;
 	find_count(finds_append(&h->triage.finds, find), t->run);
@@ -353,11 +353,11 @@ static void add_conversations(struct hunt *h)
 {
 	for (size_t i = 0; i < h->triage.finds.n && !h->en.tally.signal; i++) {
 		const struct find *find = h->triage.finds.v[i];
-		const bool repeats =
-			find->matched || (verdict_status(find->cls) == STATUS_FAIL && find->cls != CLASS_LIMIT);
+		const bool repeats = find->matched || (verdict_status(find->failure.cls) == STATUS_FAIL &&
+						       find->failure.cls != CLASS_LIMIT);
 
 		if (repeats && find->dir && !find->shrunk && !find->pin)
-			h->en.tally.signal = replay_add_conversation(find->dir, find->cls == CLASS_LIVENESS);
+			h->en.tally.signal = replay_add_conversation(find->dir, find->failure.cls == CLASS_LIVENESS);
 	}
 }
 

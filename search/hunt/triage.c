@@ -5,8 +5,6 @@
 #include "base/remove_tree.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
-#include "run/result/symptom/symptom.h"
-#include "engine/report/recorded_failure.h"
 #include "engine/report/text/status_line.h"
 #include "run/result.h"
 #include "search/hunt/recipe.h"
@@ -29,6 +27,11 @@ struct exam {
 	bool dir_in_use;    /* a find has the run's directory, so it must stay as it is */
 };
 
+static const struct failure *failure_of_group(const struct triage *tr, size_t group)
+{
+	return &tr->finds.groups.v[group].failure;
+}
+
 /* ---- runs ---- */
 
 /*
@@ -42,7 +45,8 @@ static bool fails_with_same_losses(const struct exam *x, size_t group, bool on_e
 
 	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .disks = &x->t->res.disks, .on_ext4 = on_ext4},
 		     &res);
-	fails = outcome_of(&res) == OUTCOME_FAILED && (on_ext4 || groups_belongs(&x->tr->finds.groups.v[group], &res));
+	fails = outcome_of(&res) == OUTCOME_FAILED &&
+		(on_ext4 || failure_shown_by(failure_of_group(x->tr, group), &res));
 	run_result_clear(&res);
 	return fails;
 }
@@ -61,7 +65,7 @@ static bool remedy_helps(const struct exam *x, const struct find *find, size_t g
 		     &res);
 	helps = outcome_of(&res) == OUTCOME_PASSED ||
 		(find_has_group(find, group) && outcome_of(&res) == OUTCOME_FAILED &&
-		 !groups_belongs(&x->tr->finds.groups.v[group], &res));
+		 !failure_shown_by(failure_of_group(x->tr, group), &res));
 	run_result_clear(&res);
 	return helps;
 }
@@ -88,12 +92,10 @@ static bool exceeds_max_stall(const struct triage *tr, const struct trial *t)
 
 static bool has_pinned_assertion(const struct trial *t, const struct find *find)
 {
-	json_t *symptoms = symptoms_parse(&t->res.symptoms);
-	bool has = !json_array_size(symptoms);
+	struct failure own = failure_of(&t->res, failure_key(&find->pinned));
+	const bool has = failure_same_assertion(&find->pinned, &own);
 
-	for (size_t i = 0; i < json_array_size(symptoms); i++)
-		has |= recorded_failure_has_assertion(find->pin_failure, json_array_get(symptoms, i));
-	json_decref(symptoms);
+	failure_clear(&own);
 	return has;
 }
 
@@ -153,8 +155,7 @@ static struct find *hiding_find(const struct triage *tr, struct trial *t, size_t
  */
 static struct find *longer_find(const struct triage *tr, struct trial *t, size_t group)
 {
-	const size_t faults =
-		plan_count_faults(trial_applied(t), t->res.violation.at_ns ? t->res.violation.at_ns : INT64_MAX);
+	const size_t faults = plan_count_faults(trial_applied(t), failure_time(&t->res));
 
 	for (size_t i = 0; i < tr->finds.n && is_shrinkable(tr, t) && triage_has_time(tr); i++) {
 		struct find *find = tr->finds.v[i];
@@ -196,17 +197,12 @@ static struct find *obvious_find(const struct triage *tr, struct trial *t, size_
 /* Gives the group to the known finds that have its symptom. */
 static void match_pins(struct triage *tr, const struct trial *t, size_t group)
 {
-	json_t *symptom = tr->finds.groups.v[group].symptom;
-	struct run_result alone = t->res;
+	struct failure own = failure_of(&t->res, failure_key(failure_of_group(tr, group)));
 
-	alone.symptoms = (struct buf){0};
-	if (symptom)
-		symptoms_store(&alone.symptoms, json_pack("[O]", symptom));
 	for (size_t i = 0; i < tr->finds.n && tr->finds.v[i]->pin; i++)
-		if (verdict_status(t->res.cls) == STATUS_FAIL &&
-		    recorded_failure_matches(tr->finds.v[i]->pin_failure, &alone))
+		if (verdict_status(t->res.cls) == STATUS_FAIL && failure_same_symptom(&tr->finds.v[i]->pinned, &own))
 			find_add_group(tr->finds.v[i], group);
-	buf_clear(&alone.symptoms);
+	failure_clear(&own);
 }
 
 /* ---- the outcome ---- */
@@ -222,7 +218,7 @@ static json_t *acceptance_json(const struct find *find)
 static void attribute(struct triage *tr, struct trial *t, struct find *find, size_t group)
 {
 	if (!find->count && find->pin) {
-		find_set_symptom(find, &tr->finds.groups.v[group]);
+		failure_assign(&find->failure, failure_of_group(tr, group));
 		find->index = t->index;
 	}
 	if (!find->dir && t->dir)
@@ -243,7 +239,7 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 
 static bool is_in(const struct triage *tr, const struct trial *t, size_t group)
 {
-	return groups_belongs(&tr->finds.groups.v[group], &t->res);
+	return failure_shown_by(failure_of_group(tr, group), &t->res);
 }
 
 bool triage_add(struct triage *tr, struct trial *t, const char *dir)
@@ -330,7 +326,7 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 			if (!has_cause_of(x, find, group))
 				continue;
 			if (!same_symptom)
-				find_add_also(find, f->groups.v[group].example);
+				find_add_also(find, f->groups.v[group].failure.text);
 			find_add_group(find, group);
 			return find;
 		}
@@ -354,7 +350,7 @@ static enum recurrence repeat_without(const struct exam *x, size_t group, unsign
 	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .plan = &plan}, &res);
 	if (outcome_of(&res) == OUTCOME_ERROR)
 		recurrence = SYMPTOM_UNCLEAR;
-	else if (outcome_of(&res) == OUTCOME_FAILED && groups_belongs(&x->tr->finds.groups.v[group], &res))
+	else if (outcome_of(&res) == OUTCOME_FAILED && failure_shown_by(failure_of_group(x->tr, group), &res))
 		recurrence = SYMPTOM_STAYS;
 	run_result_clear(&res);
 	plan_clear(&plan);
@@ -402,27 +398,16 @@ static bool tolerate(const struct exam *x, struct find *find)
 	return !fails;
 }
 
-/* A group has the words of its first run, in which another assertion of the test may have failed. */
-static void take_own_symptom(struct find *find, const struct failure_group *group, const struct trial *t)
-{
-	struct groups own = {0};
-
-	groups_add(&own, t->run, &t->res);
-	for (size_t i = 0; i < own.n; i++)
-		if (!strcmp(groups_key(&own.v[i]), groups_key(group)))
-			find_set_symptom(find, &own.v[i]);
-	groups_clear(&own);
-}
-
 /* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
 static struct find *find_by_shrinking(struct exam *x, size_t group, size_t position)
 {
 	struct triage *tr = x->tr;
-	struct find *fresh = find_new(&tr->finds.groups.v[group], x->t, x->t->dir ? x->t->dir : "the run directory");
+	/* A group has the words of its first run, in which another assertion of the test may have failed. */
+	struct failure own = failure_of(&x->t->res, failure_key(failure_of_group(tr, group)));
+	struct find *fresh = find_new(&own, x->t, x->t->dir ? x->t->dir : "the run directory");
 	struct find *alike;
 
-	if (tr->o->run.cfg.test)
-		take_own_symptom(fresh, &tr->finds.groups.v[group], x->t);
+	failure_clear(&own);
 	find_add_group(fresh, group);
 	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);

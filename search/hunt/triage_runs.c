@@ -90,7 +90,7 @@ void triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 	const struct shrink_request request = {.from = find->dir,
 					       .to = to,
 					       .progress = "shrinking a find",
-					       .symptom = groups_key(&tr->finds.groups.v[group]),
+					       .symptom = failure_key(&tr->finds.groups.v[group].failure),
 					       .jobs = (unsigned)tr->o->run.jobs,
 					       .keep_inputs = tr->o->run.keep_inputs,
 					       .max_runs = tr->o->shrink_runs * (lengthens ? CHAIN_FACTOR : 1),
@@ -102,7 +102,7 @@ void triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 	if (shrink_run(&request, &report, &e) == 0) {
 		find->shrunk = true;
 		find_set_dir(find, to);
-		find_set_symptom(find, &report.failure.v[0]);
+		failure_assign(&find->failure, &report.failure);
 		buf_reset(&find->needs);
 		buf_add(&find->needs, report.lines.data, report.lines.len);
 		causes_read(&find->causes, to);

@@ -105,7 +105,7 @@ static void add_by_symptom(struct merge *m, const struct attempt *a, struct tria
 	char *needs = recorded ? json_exact_text(json_object_get(json_object_get(a->end, "finds"), recorded)) : NULL;
 
 	if (!find || find->pin) {
-		find = finds_append(&m->finds, find_new(&m->finds.groups.v[group], o, o->dir ? o->dir : ""));
+		find = finds_append(&m->finds, find_new(&m->finds.groups.v[group].failure, o, o->dir ? o->dir : ""));
 		find_add_group(find, group);
 		buf_adds(&find->needs, needs ? needs : "");
 	}
@@ -123,7 +123,7 @@ static void add_finds(struct merge *m, const struct attempt *a, const json_t *li
 	for (size_t g = 0; g < m->finds.groups.n; g++) {
 		const struct find *find;
 
-		if (!groups_belongs(&m->finds.groups.v[g], &o->res))
+		if (!failure_shown_by(&m->finds.groups.v[g].failure, &o->res))
 			continue;
 		if (!json_object_get(a->end, "find_list") && !o->known)
 			add_by_symptom(m, a, o, recorded, g);

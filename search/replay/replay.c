@@ -177,8 +177,8 @@ int replay_run(const char *word, struct run_options *o)
 		o->cfg.trace = level;
 		o->cfg.conversation = o->messages ? CONVERSATION_WHOLE : 0;
 		if (o->cfg.gdb && !o->cfg.until_ns && !o->cfg.until_event)
-			o->cfg.until_ns = rp.rec.history_fails_ns; /* a history is checked when no process is left */
-		if (o->cfg.gdb)                                    /* a session may take any time */
+			o->cfg.until_ns = rp.rec.early_failure_ns;
+		if (o->cfg.gdb) /* a session may take any time */
 			o->cfg.timeout_s = (int64_t)100 * 366 * 86400;
 		status = replay(&rp, o);
 	}

@@ -80,15 +80,18 @@ static void note_json(struct retest *r, uint64_t number, const struct trial *out
 
 static void note_in_group(struct retest *r, size_t i, uint64_t number, const struct trial *t)
 {
-	const char *recorded = recorded_failure_symptom(r->subject.failure);
+	struct failure pinned, own;
 
 	if (number > r->failures[i].number)
 		return;
 	r->failures[i].number = number;
 	json_decref(r->failures[i].switches);
 	r->failures[i].switches = json_deep_copy(t->cfg.switches);
-	r->failures[i].same = recorded_failure_matches(r->subject.failure, &t->res) &&
-			      (!*recorded || symptom_has_stored_key(r->groups.v[i].symptom, recorded));
+	pinned = recorded_failure_load(r->subject.failure);
+	own = failure_of(&t->res, failure_key(&r->groups.v[i].failure));
+	r->failures[i].same = failure_same_symptom(&pinned, &own);
+	failure_clear(&pinned);
+	failure_clear(&own);
 	copy_result(&r->failures[i].res, &t->res);
 }
 
@@ -101,7 +104,7 @@ static void note_failure(struct retest *r, uint64_t number, const struct trial *
 	for (size_t i = 0; i < r->groups.n; i++) {
 		if (i >= known)
 			r->failures[i] = (struct retest_failure){.number = UINT64_MAX};
-		if (i >= known || groups_belongs(&r->groups.v[i], &t->res))
+		if (i >= known || failure_shown_by(&r->groups.v[i].failure, &t->res))
 			note_in_group(r, i, number, t);
 	}
 }
@@ -268,7 +271,7 @@ static void name_kept(void *ctx, struct trial *t)
 	char *name = xstrdup(r->name);
 
 	treat_match_as_failure(&t->res);
-	if (groups_belongs(&r->groups.v[k->group], &t->res))
+	if (failure_shown_by(&r->groups.v[k->group].failure, &t->res))
 		t->dir = xasprintf(RUNDIR_PARENT "/%s.retest-%" PRIu64, basename(name), r->failures[k->group].number);
 	else
 		reporter_message(&r->en.reporter,
@@ -318,7 +321,7 @@ static void keep_runs(struct retest *r, const char *from)
 		size_t earlier = 0;
 		for (size_t k = 0; k < r->groups.n; k++)
 			earlier += r->failures[k].number < r->failures[i].number;
-		if (r->groups.v[i].cls != CLASS_HARNESS && (r->failures[i].same || earlier < KEPT_MAX))
+		if (r->groups.v[i].failure.cls != CLASS_HARNESS && (r->failures[i].same || earlier < KEPT_MAX))
 			keep_run(r, i, from);
 	}
 }

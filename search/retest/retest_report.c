@@ -59,8 +59,8 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 		verdict_class_name(res->cls));
 	printable_put(out, res->message);
 	/* The last line of a test runner is only its summary. The symptom has the assertion. */
-	if (*res->last_line && !*symptom_member(group->symptom, "former_key") &&
-	    strcmp(symptom_member(group->symptom, "source"), "test") != 0) {
+	if (*res->last_line && !*symptom_member(group->failure.symptom, "former_key") &&
+	    strcmp(symptom_member(group->failure.symptom, "source"), "test") != 0) {
 		fputs(": ", out);
 		printable_put(out, res->last_line);
 	}

@@ -53,14 +53,14 @@ static int64_t fired_with_later(const struct plan *plan, int64_t later)
 
 unsigned runs_for_late_faults(const struct shrinker *s)
 {
-	return plan_is_chain(s->best.plan) && fired_before(s->best.plan, INT64_MAX) > s->failed_ns;
+	return plan_is_chain(s->best.plan) && fired_before(s->best.plan, INT64_MAX) > s->failure.at_ns;
 }
 
 /* A report shows only the last faults of a chain, so those must not be the ones that came after the failure. */
 void pass_late_faults(struct shrinker *s)
 {
 	if (runs_for_late_faults(s))
-		try_without(s, s->failed_ns + 1, INT64_MAX);
+		try_without(s, s->failure.at_ns + 1, INT64_MAX);
 }
 
 struct beginning {

@@ -42,7 +42,7 @@ static enum probe_result probe(struct shrinker *s, const struct candidate *c, js
 /* Whether `op` is likelier to matter than the older `shown`, which has its class. */
 static bool is_likelier(const struct shrinker *s, const json_t *op, const json_t *shown)
 {
-	const char *failed = s->failure.v[0].node;
+	const char *failed = s->failure.node;
 	const bool on_failed = !strcmp(loss_text(op, "node"), failed), is_directory = json_object_get(op, "directory");
 
 	if (on_failed != !strcmp(loss_text(shown, "node"), failed))

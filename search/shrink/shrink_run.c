@@ -22,7 +22,7 @@ struct last_run {
 	const char *dir;
 	bool reported; /* then it is stored even if it does not fail in the same way */
 	bool differs, stored;
-	struct groups *failure; /* gets the failure of the run; may be NULL */
+	struct failure *failure; /* gets the failure of the run; may be NULL */
 };
 
 /* Messages would only bury the explanation of a race in memory, or of lost disk operations. */
@@ -49,10 +49,10 @@ static void result(void *ctx, struct trial *t)
 	struct last_run *last = ctx;
 
 	last->s->runs++;
-	last->differs = !groups_belongs(&last->s->failure.v[0], &t->res);
-	symptoms_put_first(&t->res.symptoms, groups_key(&last->s->failure.v[0]));
+	last->differs = !failure_shown_by(&last->s->failure, &t->res);
+	symptoms_put_first(&t->res.symptoms, failure_key(&last->s->failure));
 	if (last->failure)
-		groups_add(last->failure, t->cfg.seed, &t->res);
+		*last->failure = failure_of(&t->res, NULL);
 	if (last->differs) {
 		t->res.cls = CLASS_NONDETERMINISM;
 		snprintf(
@@ -82,7 +82,7 @@ static struct source last_source(struct last_run *last)
 
 /* ---- for other searches ---- */
 
-static int store(struct shrinker *s, const char *dir, struct groups *failure)
+static int store(struct shrinker *s, const char *dir, struct failure *failure)
 {
 	struct last_run last = {.s = s, .dir = dir, .failure = failure};
 	const struct source source = last_source(&last);
@@ -143,7 +143,7 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 void shrink_report_clear(struct shrink_report *report)
 {
 	buf_clear(&report->lines);
-	groups_clear(&report->failure);
+	failure_clear(&report->failure);
 }
 
 static void set_power_losses(const struct probe_request *request, struct candidate *c)

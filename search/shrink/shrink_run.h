@@ -2,7 +2,7 @@
 #ifndef CLI_SHRINK_SHRINK_RUN_H
 #define CLI_SHRINK_SHRINK_RUN_H
 
-#include "engine/report/groups.h"
+#include "run/result/symptom/failure.h"
 #include "engine/trial/settings.h"
 
 #include <stdint.h>
@@ -24,7 +24,7 @@ struct shrink_request {
 
 struct shrink_report {
 	struct buf lines;       /* indented lines: the faults needed, etc. */
-	struct groups failure;  /* of the smallest run; the first group is the one that was kept */
+	struct failure failure; /* of the smallest run: the one that was kept */
 	enum setup_state setup; /* of that run */
 	uint64_t runs;
 	int signal; /* that ended the search early, or 0; the caller should pass it to sweep_reraise() */

@@ -3,7 +3,6 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "fsfaults/selector.h"
-#include "run/result/symptom/symptom.h"
 #include "engine/report/recorded_failure.h"
 #include "engine/report/text/status_line.h"
 #include "run/result.h"
@@ -216,7 +215,7 @@ static void run(struct shrinker *s, struct attempt *a, size_t n)
 
 bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res)
 {
-	return s->failure.n && groups_belongs(&s->failure.v[0], res);
+	return failure_shown_by(&s->failure, res);
 }
 
 /*
@@ -361,17 +360,6 @@ static int explain_no_failure(struct shrinker *s, const struct rundir_record *re
 	return err_set(&s->e, 0, "there is no failure to shrink");
 }
 
-static int64_t time_of_failure(const struct run_result *res)
-{
-	json_t *symptoms = symptoms_parse(&res->symptoms);
-	const int64_t ended_ns = json_integer_value(json_object_get(json_array_get(symptoms, 0), "ended_ns"));
-
-	json_decref(symptoms);
-	if (ended_ns > 0)
-		return ended_ns;
-	return res->history_fails_ns > 0 ? res->history_fails_ns : res->virtual_ns;
-}
-
 int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 {
 	struct candidate whole = s->best;
@@ -381,9 +369,7 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 	ENSURE(prepare(s, &whole, &a));
 	run(s, &a, 1);
 	if (a.done && verdict_status(a.res.cls) == STATUS_FAIL) {
-		symptoms_put_first(&a.res.symptoms, s->symptom ? s->symptom : recorded_failure_symptom(s->recorded));
-		groups_add(&s->failure, s->seed, &a.res);
-		s->failed_ns = time_of_failure(&a.res);
+		s->failure = failure_of(&a.res, s->symptom ? s->symptom : recorded_failure_symptom(s->recorded));
 		s->ops_asked = a.res.budget_asked;
 		s->workload = a.res.workload;
 		s->real_ms = MAX(a.res.real_ms, 1);
@@ -409,7 +395,7 @@ int shrinker_close(struct shrinker *s)
 	json_decref(s->held);
 	causes_clear(&s->causes);
 	json_decref(s->recorded);
-	groups_clear(&s->failure);
+	failure_clear(&s->failure);
 	buf_clear(&s->ticks);
 	map_clear(&s->seen);
 	return s->en.o ? engine_close(&s->en) : STATUS_HARNESS;

@@ -52,13 +52,12 @@ struct shrinker {
 	struct engine en;
 	uint64_t seed;
 	size_t recorded_faults;
-	json_t *recorded;      /* recorded_failure_read() */
-	const char *symptom;   /* the key of the one to keep, if the run has several; NULL: the recorded first one */
-	struct groups failure; /* of the recorded run; the first group is the one to keep */
+	json_t *recorded;       /* recorded_failure_read() */
+	const char *symptom;    /* the key of the one to keep, if the run has several; NULL: the recorded first one */
+	struct failure failure; /* of the recorded run: the one to keep */
 	int64_t ops_asked, real_ms;
 	struct workload_record workload;
-	struct buf ticks;  /* of the recorded run */
-	int64_t failed_ns; /* when its failure had happened, which a check may notice much later */
+	struct buf ticks; /* of the recorded run */
 
 	struct candidate best; /* the smallest that fails in the same way; of its run: */
 	json_t *threads;       /* threads_result() */

@@ -3,7 +3,6 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/rng.h"
-#include "run/result/symptom/symptom.h"
 #include "engine/report/recorded_failure.h"
 #include "engine/report/text/status_line.h"
 #include "run/result.h"
@@ -75,12 +74,10 @@ static int learn_baseline(struct why *w, struct baseline *b, struct trial *t)
 	const struct run_result *res = &t->res;
 	const size_t nswitches = json_array_size(w->o->run->cfg.switches);
 
-	symptoms_put_first(&t->res.symptoms, recorded_failure_symptom(w->recorded));
-	groups_add(&w->failure, w->seed, res);
+	w->failure = failure_of(res, recorded_failure_symptom(w->recorded));
 	w->hash = res->hash;
 	w->real_ms = MAX(res->real_ms, 1);
 	w->end_ns = res->virtual_ns;
-	w->failure_ns = res->history_fails_ns && res->judged ? res->history_fails_ns : res->virtual_ns;
 	plan_take_outcomes(&w->plan, trial_applied(t));
 	w->switch_ns = xnewn(int64_t, nswitches + 1);
 	for (size_t i = 0; i < nswitches; i++)
@@ -205,7 +202,7 @@ static void sample_done(void *ctx, struct trial *t)
 	const struct run_result *res = &t->res;
 
 	s->w->runs++;
-	if (groups_belongs(&s->w->failure.v[0], res))
+	if (failure_shown_by(&s->w->failure, res))
 		s->moment.same++;
 	else if (outcome_of(res) == OUTCOME_FAILED && !verdict_by_host(res))
 		s->moment.other++;
@@ -262,13 +259,13 @@ static bool may_go_on(const struct why *w)
 static void sample_all(struct why *w)
 {
 	const int64_t first = (int64_t)MIN(w->o->max_moments, (uint64_t)WHY_FIRST_MOMENTS);
-	/* A violation in the history is complete long before the run ends, so its time is a moment too. */
-	const int64_t parts = w->failure_ns < w->end_ns && first > 1 ? first - 1 : first, from = w->o->from_ns;
-	const int64_t step = (w->failure_ns - from) / parts + 1;
+	/* A failure can happen long before the run ends. Its time then is a moment too. */
+	const int64_t parts = w->failure.at_ns < w->end_ns && first > 1 ? first - 1 : first, from = w->o->from_ns;
+	const int64_t step = (w->failure.at_ns - from) / parts + 1;
 	int64_t next;
 
-	if (from > w->failure_ns)
-		err_set(&w->en.e, 0, "-from is after the failure, which is at %.6fs", (double)w->failure_ns / 1e9);
+	if (from > w->failure.at_ns)
+		err_set(&w->en.e, 0, "-from is after the failure, which is at %.6fs", (double)w->failure.at_ns / 1e9);
 	for (int64_t i = 0; i < first && from + i * step <= w->end_ns && may_go_on(w); i++)
 		sample(w, from + i * step, false);
 	while (may_go_on(w) && (next = curve_next_moment(&w->curve)) >= 0)
@@ -295,6 +292,6 @@ void why_clear(struct why *w)
 	plan_clear(&w->plan);
 	json_decref(w->recorded);
 	free(w->switch_ns);
-	groups_clear(&w->failure);
+	failure_clear(&w->failure);
 	curve_clear(&w->curve);
 }

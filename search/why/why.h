@@ -28,8 +28,8 @@ struct why {
 
 	/* Of the stored run, made once more: */
 	uint64_t seed, hash;
-	int64_t failure_ns, end_ns, real_ms;
-	struct groups failure;
+	int64_t end_ns, real_ms;
+	struct failure failure;
 	int64_t *switch_ns; /* when each switch first held a thread; -1: never */
 	int trace_fd;
 

@@ -88,7 +88,7 @@ json_t *why_json(const struct why *w)
 		json_array_append_new(moments, moment_json(&w->curve.moment[i]));
 	return json_pack("{s:o, s:o, s:O, s:I, s:I, s:I, s:s, s:I, s:b, s:o, s:o?, s:o?, s:o*}", "seed",
 			 json_seed(w->seed), "determinism_hash", json_sprintf("%016" PRIx64, w->hash), "failure",
-			 w->recorded, "failure_ns", (json_int_t)w->failure_ns, "end_ns", (json_int_t)w->end_ns,
+			 w->recorded, "failure_ns", (json_int_t)w->failure.at_ns, "end_ns", (json_int_t)w->end_ns,
 			 "samples", (json_int_t)w->o->samples, "later", w->o->keep_later ? "keep" : "drop", "runs",
 			 (json_int_t)w->runs, "complete", !w->en.tally.signal && curve_next_moment(&w->curve) < 0,
 			 "moments", moments, "inevitable", last ? interval_json(w, last) : NULL, "rise",
@@ -215,7 +215,7 @@ void why_print(const struct why *w, const json_t *result, FILE *out)
 	struct buf failure = {0};
 
 	recorded_failure_describe(w->recorded, &failure);
-	fprintf(out, "seed %" PRIu64 " fails at %s: %s\n", w->seed, seconds(w->failure_ns).text, failure.data);
+	fprintf(out, "seed %" PRIu64 " fails at %s: %s\n", w->seed, seconds(w->failure.at_ns).text, failure.data);
 	buf_clear(&failure);
 	fprintf(out,
 		"%" PRIu64 " run%s from each moment, with fresh randomness and %s the later faults and switches\n\n",

@@ -11,6 +11,7 @@
 #include "run/result/trace/fault_spans.h"
 #include "tracer/core/sim.h"
 #include "kernel/abi/syscalls.h"
+#include "run/result/symptom/failure.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -176,7 +177,7 @@ static void name_recent_faults(struct fault_spans *spans, const struct plan *pla
 	struct buf names = {0};
 
 	fault_spans_resolve(spans, plan);
-	fault_spans_recent(spans, res->violation.at_ns ? res->violation.at_ns : res->virtual_ns, &names);
+	fault_spans_recent(spans, failure_time(res), &names);
 	snprintf(res->recent_faults, sizeof res->recent_faults, "%s", names.len ? names.data : "");
 	buf_clear(&names);
 }

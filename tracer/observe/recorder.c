@@ -9,6 +9,7 @@
 #include "run/result/trace/fault_spans.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/position.h"
+#include "run/result/symptom/failure.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -361,7 +362,7 @@ void recorder_result(struct sim *s, const struct plan *applied)
 		describe_faults(s);
 	}
 	if (verdict_status(res->cls) == STATUS_FAIL || res->matched_output)
-		add_event(r, TALK_FAILURE, res->history_fails_ns ? res->history_fails_ns : res->virtual_ns, res->node,
+		add_event(r, TALK_FAILURE, failure_time(res), res->node,
 			  xstrdup(res->cls == CLASS_PASS ? "the output matches" : "the run fails"));
 	if (!r->talk.n)
 		return;

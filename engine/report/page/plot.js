@@ -350,7 +350,7 @@ function drawMarkers() {
   const line = (name, time, width, alpha) => fill(name, xOf(time) - width / 2, AXIS_BOTTOM, width, plot.height, alpha);
   if (view.cursor !== null) line("accent", view.cursor, 1.5, 1);
   if (FAILED && run.failure >= view.from && run.failure <= view.to) {
-    const label = run.violation?.at_ns ? "violation" : "failure";
+    const label = run.violation?.at_ns === run.failure ? "violation" : "failure";
     const x = clamp(xOf(run.failure) - 28, GUTTER, plot.width - 58);
     line("bad", run.failure, 1.5, 1);
     fill("bad", x, AXIS_BOTTOM + 1, 56, 15);

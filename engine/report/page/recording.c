@@ -5,6 +5,7 @@
 #include "run/result/cause.h"
 #include "engine/report/page/run_page.h"
 #include "run/result/message.h"
+#include "run/result/symptom/failure.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -292,11 +293,7 @@ int recording_read(struct recording *r, int dir, const struct line_visitor *visi
 	plan_from_json(&r->plan, plan, &(struct err){0}); /* a page shows what there is of a damaged run */
 	json_decref(plan);
 	r->end_ns = time_member(r->result, "virtual_ns");
-	r->failure_ns = time_member(json_object_get(r->result, "violation"), "at_ns");
-	if (!r->failure_ns)
-		r->failure_ns = time_member(r->result, "history_fails_ns"); /* all that 0.1.0 records */
-	if (!r->failure_ns)
-		r->failure_ns = r->end_ns;
+	r->failure_ns = failure_time_in_json(r->result);
 	update_state(node_named(r, "driver", strlen("driver")), 0);
 	if (read_trace(r, dir, visitor, e) < 0 || read_history(r, dir, e) < 0)
 		return -1;

@@ -36,7 +36,7 @@ struct recording {
 	json_t *header, *result, *why, *causes; /* NULL if the file is missing or damaged */
 	struct plan plan;
 	int64_t end_ns;
-	int64_t failure_ns; /* of the violation in the history, or else the end */
+	int64_t failure_ns; /* see failure_time() */
 	bool has_trace;
 	int64_t malformed; /* lines of the trace and the history that were skipped */
 	struct fault_spans faults;

@@ -124,8 +124,11 @@ static int64_t first_fault_ns(const struct plan *plan)
 
 struct find_text find_text_of(const struct failure_group *g)
 {
-	return (struct find_text){
-		.cls = g->cls, .node = g->node, .text = g->example, .symptom = g->symptom, .count = g->count};
+	return (struct find_text){.cls = g->failure.cls,
+				  .node = g->failure.node,
+				  .text = g->failure.text,
+				  .symptom = g->failure.symptom,
+				  .count = g->count};
 }
 
 /* The message of a verdict such as a deadlock does not say which verdict it is. */

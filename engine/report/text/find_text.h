@@ -8,7 +8,7 @@
 
 struct find_text {
 	enum verdict_class cls;
-	const char *node, *text; /* as failure_group.node and .example */
+	const char *node, *text; /* as in struct failure */
 	const json_t *symptom;   /* may be NULL */
 	const char *needs;       /* printable, indented lines on its faults and its cause; may be NULL */
 	const char *dir;         /* the run directory; may be NULL */

@@ -291,12 +291,12 @@ static void groups_follow_symptoms(void **state)
 	assert_int_equal(groups_add(&g, 2, &runs[1]), 1);
 	assert_int_equal(g.n, 2);
 	assert_int_equal(g.v[0].count, 2);
-	assert_true(groups_belongs(&g.v[1], &runs[1]));
-	assert_false(groups_belongs(&g.v[1], &runs[0]));
-	assert_false(groups_belongs(&g.v[1], &runs[2]));
+	assert_true(failure_shown_by(&g.v[1].failure, &runs[1]));
+	assert_false(failure_shown_by(&g.v[1].failure, &runs[0]));
+	assert_false(failure_shown_by(&g.v[1].failure, &runs[2]));
 	assert_true(groups_cover(&g, &runs[1]));
 	assert_false(groups_cover(&(struct groups){.v = g.v, .n = 1}, &runs[1]));
-	symptoms_put_first(&runs[1].symptoms, groups_key(&g.v[1]));
+	symptoms_put_first(&runs[1].symptoms, failure_key(&g.v[1].failure));
 	assert_true(strstr(runs[1].symptoms.data, "no footer") < strstr(runs[1].symptoms.data, "lacks table"));
 	groups_clear(&g);
 	for (size_t i = 0; i < ARRAY_LEN(runs); i++)

@@ -1,0 +1,247 @@
+#include "run/result/symptom/failure.h"
+
+#include "base/mem.h"
+#include "run/result.h"
+#include "run/result/symptom/printed.h"
+#include "run/result/symptom/symptom.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* ---- the time ---- */
+
+static int64_t time_member(const json_t *object, const char *key)
+{
+	return MAX(json_integer_value(json_object_get(object, key)), 0);
+}
+
+static int64_t time_of(const json_t *symptom, int64_t violation_ns, int64_t end_ns)
+{
+	const int64_t died_ns = time_member(symptom, "ended_ns");
+
+	return died_ns ? died_ns : violation_ns ? violation_ns : end_ns;
+}
+
+int64_t failure_time(const struct run_result *res)
+{
+	struct failure f = failure_of(res, NULL);
+	const int64_t at_ns = f.at_ns;
+
+	failure_clear(&f);
+	return at_ns;
+}
+
+int64_t failure_time_in_json(const json_t *result)
+{
+	const int64_t violation_ns = time_member(json_object_get(result, "violation"), "at_ns"); /* not in 0.1.0 */
+
+	return time_of(json_array_get(json_object_get(result, "symptoms"), 0),
+		       violation_ns ? violation_ns : time_member(result, "history_fails_ns"),
+		       time_member(result, "virtual_ns"));
+}
+
+/* ---- the failures of a run ---- */
+
+enum verdict_class verdict_class_named(const char *name)
+{
+	for (enum verdict_class cls = 0; cls < VERDICT_CLASSES; cls++)
+		if (!strcmp(name, verdict_class_name(cls)))
+			return cls;
+	return CLASS_PASS;
+}
+
+/* Its message, in which N stands for numbers, as they change from seed to seed. */
+static char *verdict_template(const struct run_result *r)
+{
+	struct buf b = {0};
+
+	if (*r->group)
+		return xstrdup(r->group);
+	for (const char *s = result_message_past_node(r); *s && *s != '\n';) {
+		const bool hex = s[0] == '0' && s[1] == 'x';
+
+		if (!isdigit((unsigned char)*s)) {
+			buf_addc(&b, *s++);
+			continue;
+		}
+		buf_addc(&b, 'N');
+		s += hex ? 2 : 0;
+		while (hex ? isxdigit((unsigned char)*s) : isdigit((unsigned char)*s))
+			s++;
+	}
+	buf_addc(&b, 0);
+	return b.data;
+}
+
+static char *template_of(const char *line)
+{
+	struct buf b = {0};
+
+	symptom_add_template(&b, line);
+	buf_addc(&b, 0);
+	return b.data;
+}
+
+bool failure_says_more(const struct failure *f)
+{
+	const char *source = symptom_member(f->symptom, "source");
+
+	if (!strcmp(source, "last_line"))
+		return !(f->last_line && *f->last_line) && f->cls != CLASS_OUTPUT;
+	return *source && strcmp(source, "property") != 0 && strcmp(source, "verdict") != 0;
+}
+
+static struct failure new_failure(const struct run_result *r, json_t *symptom)
+{
+	const char *text = symptom_member(symptom, "text");
+	struct failure f = {.cls = r->cls,
+			    .node = xstrdup(symptom ? symptom_member(symptom, "node") : r->node),
+			    .symptom = json_incref(symptom),
+			    .at_ns = time_of(symptom, r->history_fails_ns, r->virtual_ns),
+			    .verdict_node = xstrdup(r->node),
+			    .verdict = verdict_template(r),
+			    .last_line = template_of(r->last_line)};
+
+	if (!failure_says_more(&f))
+		f.text = xasprintf("%s%s%s", r->message, *r->last_line ? ": " : "", r->last_line);
+	else
+		f.text = r->cls == CLASS_LINEARIZABILITY ? xasprintf("%s: %s", text, r->message) : xstrdup(text);
+	return f;
+}
+
+/* Only a failure has symptoms. A search may have changed the class of a result since the run. */
+struct failures failures_of(const struct run_result *res)
+{
+	json_t *symptoms = verdict_status(res->cls) == STATUS_FAIL ? symptoms_parse(&res->symptoms) : NULL;
+	struct failures list = {.n = MAX(json_array_size(symptoms), 1)};
+
+	list.v = xnewn(struct failure, list.n);
+	for (size_t i = 0; i < list.n; i++)
+		list.v[i] = new_failure(res, json_array_get(symptoms, i));
+	json_decref(symptoms);
+	return list;
+}
+
+void failures_clear(struct failures *list)
+{
+	for (size_t i = 0; i < list->n; i++)
+		failure_clear(&list->v[i]);
+	free(list->v);
+	*list = (struct failures){0};
+}
+
+struct failure failure_of(const struct run_result *res, const char *key)
+{
+	struct failures all = failures_of(res);
+	struct failure f = {0};
+	size_t i = 0;
+
+	while (key && i < all.n && !symptom_has_stored_key(all.v[i].symptom, key))
+		i++;
+	failure_assign(&f, &all.v[i < all.n ? i : 0]);
+	failures_clear(&all);
+	return f;
+}
+
+void failure_assign(struct failure *to, const struct failure *from)
+{
+	struct failure copy = *from;
+	char **texts[] = {&copy.node, &copy.text, &copy.verdict_node, &copy.verdict, &copy.last_line};
+
+	for (size_t i = 0; i < ARRAY_LEN(texts); i++)
+		*texts[i] = *texts[i] ? xstrdup(*texts[i]) : NULL;
+	json_incref(copy.symptom);
+	failure_clear(to);
+	*to = copy;
+}
+
+void failure_clear(struct failure *f)
+{
+	free(f->node);
+	free(f->text);
+	free(f->verdict_node);
+	free(f->verdict);
+	free(f->last_line);
+	json_decref(f->symptom);
+	*f = (struct failure){0};
+}
+
+const char *failure_key(const struct failure *f)
+{
+	return symptom_member(f->symptom, "key");
+}
+
+/* ---- sameness ---- */
+
+static bool same_member(const struct failure *a, const struct failure *b, const char *name)
+{
+	return !strcmp(symptom_member(a->symptom, name), symptom_member(b->symptom, name));
+}
+
+static bool same_template(const char *a, const char *b)
+{
+	char *x = template_of(a), *y = template_of(b);
+	const bool same = *x && !strcmp(x, y);
+
+	free(x);
+	free(y);
+	return same;
+}
+
+/* Scripts report many causes with one exit status, so their last line tells failures apart. */
+static bool same_verdict(const struct failure *a, const struct failure *b)
+{
+	if (!a->text || !b->text || strcmp(verdict_class_name(a->cls), verdict_class_name(b->cls)) != 0)
+		return false;
+	if (!a->verdict || !b->verdict)
+		return !strcmp(a->text, b->text);
+	return !strcmp(a->verdict_node, b->verdict_node) && !strcmp(a->verdict, b->verdict) &&
+	       (!a->last_line || !strcmp(a->last_line, b->last_line));
+}
+
+bool failure_same_symptom(const struct failure *earlier, const struct failure *later)
+{
+	ENSURE(!later->stored);
+	if (!earlier->symptom || !later->symptom)
+		return same_verdict(earlier, later);
+	if (earlier->stored)
+		return symptom_has_stored_key(later->symptom, failure_key(earlier));
+	return same_member(earlier, later, "key") &&
+	       (!json_object_get(earlier->symptom, "location") || same_member(earlier, later, "location"));
+}
+
+/* The texts are "TEST: MESSAGE (FILE:LINE)". The first word of a message is often the type of an exception. */
+static bool fails_at_same_line(const char *text, const json_t *symptom)
+{
+	const char *other = symptom_member(symptom, "text"), *location = strrchr(text, '('),
+		   *there = strrchr(other, '(');
+	const size_t name = MIN(strlen(symptom_member(symptom, "test")) + strlen(": "), strlen(other));
+
+	return *symptom_member(symptom, "location") && location && there && !strcmp(location, there) &&
+	       !strncmp(text, other, name + strcspn(other + name, " 0123456789\"'"));
+}
+
+/* Edits move an assertion, and runs change the values in its message. One of the two must stay. */
+bool failure_same_assertion(const struct failure *earlier, const struct failure *later)
+{
+	const char *text = symptom_member(earlier->symptom, "text");
+
+	if (earlier->stored)
+		return !*text || !later->symptom || fails_at_same_line(text, later->symptom) ||
+		       same_template(text, symptom_member(later->symptom, "text"));
+	return json_object_get(earlier->symptom, "location") ? same_member(earlier, later, "location")
+							     : !strcmp(earlier->text, later->text);
+}
+
+bool failure_shown_by(const struct failure *f, const struct run_result *res)
+{
+	struct failures all = failures_of(res);
+	bool shown = false;
+
+	for (size_t i = 0; i < all.n; i++)
+		shown |= failure_same_symptom(f, &all.v[i]);
+	failures_clear(&all);
+	return shown;
+}
