@@ -1,11 +1,13 @@
 #include "run/result/symptom/failure.h"
 
 #include "base/mem.h"
+#include "run/result/trace/lines.h"
 #include "run/result.h"
 #include "run/result/symptom/printed.h"
 #include "run/result/symptom/symptom.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -201,13 +203,83 @@ static bool same_verdict(const struct failure *a, const struct failure *b)
 	       (!a->last_line || !strcmp(a->last_line, b->last_line));
 }
 
+/* What a key would keep of the text. The caller frees it. */
+static char *as_in_key(const char *text, size_t n)
+{
+	struct symptom s = {.line = 1};
+	const char *words;
+	json_t *symptom;
+	char *copy;
+
+	symptom_copy(s.message, MIN(n + 1, sizeof s.message), text);
+	symptom = symptom_json(&s, NULL);
+	words = strchr(symptom_member(symptom, "key"), ' ');
+	copy = xstrdup(words ? words + 1 : "");
+	json_decref(symptom);
+	return copy;
+}
+
+/* MESSAGE of the text "NODE: MESSAGE (FILE:LINE)", as a key would have it. */
+static char *message_of_fail(const struct failure *f)
+{
+	const char *colon = text_after(f->text, f->node) ? strstr(f->text, ": ") : NULL;
+	const char *message = colon ? colon + 2 : f->text, *location = strrchr(message, '(');
+
+	return as_in_key(message, location ? (size_t)(location - message) : strlen(message));
+}
+
+/* The key of an SDK's fail() is its PATH:LINE. The file's name must stay, and either the line or the message. */
+static bool is_moved_fail(const struct failure *stored, const struct failure *later)
+{
+	static const char location[] = "^property: (.*/)?([^/]+):([0-9]+)$";
+	struct captures then, now;
+	char *x, *y;
+	bool same;
+
+	if (stored->cls != CLASS_ASSERT || later->cls != CLASS_ASSERT ||
+	    !text_matches(failure_key(stored), location, &then) || !text_matches(failure_key(later), location, &now) ||
+	    strcmp(then.group[2], now.group[2]) != 0)
+		return false;
+	x = message_of_fail(stored);
+	y = message_of_fail(later);
+	same = !strcmp(then.group[3], now.group[3]) || !strcmp(x, y);
+	free(x);
+	free(y);
+	return same;
+}
+
+/* Whether the keys differ only where `key` has a path in the working directory. N stands for a temporary directory. */
+static bool is_of_other_checkout(const char *stored, const char *key)
+{
+	char *cwd = getcwd(NULL, 0), *dir = cwd ? as_in_key(cwd, strlen(cwd)) : NULL;
+	struct buf glob = {0};
+	bool same;
+
+	buf_adds(&glob, "");
+	for (const char *at = key; *at; at++) {
+		const char *rest = dir && at > key && strchr(" '\"(=", at[-1]) ? text_after(at, dir) : NULL;
+
+		if (rest && *rest == '/') {
+			buf_adds(&glob, "[/N]*");
+			at = rest;
+		}
+		buf_addf(&glob, "%s%c", ispunct((unsigned char)*at) ? "\\" : "", *at);
+	}
+	same = !fnmatch(glob.data, stored, 0);
+	buf_clear(&glob);
+	free(dir);
+	free(cwd);
+	return same;
+}
+
 bool failure_same_symptom(const struct failure *earlier, const struct failure *later)
 {
 	ENSURE(!later->stored);
 	if (!earlier->symptom || !later->symptom)
 		return same_verdict(earlier, later);
 	if (earlier->stored)
-		return symptom_has_stored_key(later->symptom, failure_key(earlier));
+		return symptom_has_stored_key(later->symptom, failure_key(earlier)) || is_moved_fail(earlier, later) ||
+		       is_of_other_checkout(failure_key(earlier), failure_key(later));
 	return same_member(earlier, later, "key") &&
 	       (!json_object_get(earlier->symptom, "location") || same_member(earlier, later, "location"));
 }

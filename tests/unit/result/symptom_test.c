@@ -7,11 +7,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/mem.h"
 #include "run/result/symptom/formats.h"
 #include "engine/report/groups.h"
 #include "engine/report/recorded_failure.h"
+#include "run/result.h"
 
 enum { ABORTS = -1, TESTS = -2 };
 
@@ -341,6 +343,58 @@ static void stored_failures_still_match(void **state)
 	buf_clear(&other.symptoms);
 }
 
+/* A call of an SDK's fail() if `location` is not empty, and otherwise a last line. */
+static struct run_result saying(const char *node, const char *message, const char *location)
+{
+	struct symptom s = {.source = *location ? SYMPTOM_PROPERTY : SYMPTOM_LAST_LINE};
+	struct run_result r = {.cls = *location ? CLASS_ASSERT : CLASS_EXIT};
+
+	SYMPTOM_SET(r.node, node);
+	SYMPTOM_SET(s.node, node);
+	SYMPTOM_SET(s.message, message);
+	SYMPTOM_SET(s.key, location);
+	snprintf(r.message, sizeof r.message, "%s: %s (%s)", node, message, location);
+	symptoms_store(&r.symptoms, json_pack("[o]", symptom_json(&s, NULL)));
+	return r;
+}
+
+static void stored_failures_survive_edits(void **state)
+{
+	static const struct {
+		const char *then, *then_at, *now, *now_at;
+		bool same;
+	} rows[] = {
+		{"key 7 is lost", "/old/db.go:5", "key 12 is lost", "/new/db.go:9", true},
+		{"'apple' is lost", "db.c:5", "'pear' is lost", "db.c:9", true},
+		{"apple is lost", "/old/db.go:5", "pear is lost", "/new/db.go:5", true},
+		{"key 7 is lost", "db.c:5", "key 7 is stale", "db.c:9", false},
+		{"key 7 is lost", "db.c:5", "key 7 is lost", "cache.c:5", false},
+		{"cannot read /home/ann/shop/data/log", "", "cannot read /usr/lib/data/log", "", true},
+		{"cannot read /tmp/work/data/log", "", "cannot read /usr/lib/data/log", "", true},
+		{"cannot read /home/ann/shop/data/log", "", "cannot read /usr/lib/data/index", "", false},
+		{"GET /orders/new fails", "", "GET /users/new fails", "", false},
+	};
+	char *cwd = getcwd(NULL, 0);
+
+	assert_int_equal(chdir("/usr/lib"), 0);
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct run_result then = saying("east", rows[i].then, rows[i].then_at);
+		struct run_result now = saying("west", rows[i].now, rows[i].now_at);
+		struct failure f = failure_of(&then, NULL);
+		json_t *record = json_pack("{s:s, s:s, s:s, s:s}", "class", verdict_class_name(then.cls), "node",
+					   then.node, "message", then.message, "symptom", failure_key(&f));
+
+		if (recorded_failure_matches(record, &now) != rows[i].same)
+			fail_msg("row %zu", i);
+		json_decref(record);
+		failure_clear(&f);
+		buf_clear(&then.symptoms);
+		buf_clear(&now.symptoms);
+	}
+	assert_int_equal(chdir(cwd), 0);
+	free(cwd);
+}
+
 static void traces_that_programs_print(void **state)
 {
 	static const char *const cases[][2] = {
@@ -381,6 +435,7 @@ int main(void)
 		cmocka_unit_test(groups_follow_symptoms),
 		cmocka_unit_test(quoted_values_do_not_split_a_failure),
 		cmocka_unit_test(stored_failures_still_match),
+		cmocka_unit_test(stored_failures_survive_edits),
 		cmocka_unit_test(traces_that_programs_print),
 	};
 
