@@ -7,6 +7,7 @@
 #include "engine/rundir/run_list.h"
 
 #include <stdio.h>
+#include <string.h>
 
 static int set_run(void *to, const char *word, struct err *e)
 {
@@ -18,10 +19,22 @@ static int set_run(void *to, const char *word, struct err *e)
 	return 0;
 }
 
+static int add_harmless(void *to, const char *name, struct err *e)
+{
+	strvec_add(&((struct pack_options *)to)->harmless, name);
+	return *name && !strchr(name, '=') ? 0 : err_set(e, 0, "expected the name of a variable");
+}
+
 static const struct option options[] = {
 	{"o", "FILE", 0, "the archive (default: the run directory's path and " PACK_SUFFIX ")",
 	 NAME_IN(struct pack_options, output, "a file name")},
 	{"list", NULL, 0, "name every file whose content is in the archive", FLAG_IN(struct pack_options, list)},
+	{"public", NULL, 0, "leave out private files, files of credentials and secret values",
+	 FLAG_IN(struct pack_options, is_public)},
+	{"env", "NAME", 0, "treat the secret of this name as harmless", .set = add_harmless},
+	{"mask", "DIR", 0,
+	 "write no archive; overwrite the secrets of RUN and of your\nenvironment in the reports below DIR",
+	 NAME_IN(struct pack_options, mask, "a directory")},
 	OPTIONS_END,
 };
 
@@ -29,8 +42,14 @@ int cmd_pack(int argc, char **argv)
 {
 	struct pack_options o = {0};
 	struct err e = {0};
-	int rc = options_parse_mixed(options, &o, argc - 1, argv + 1, set_run, &e);
+	int rc = options_parse_mixed(options, &o, argc - 1, argv + 1, set_run, &e), status = STATUS_PASS;
 
+	if (!rc && o.mask && (o.output || o.list || o.is_public))
+		rc = err_set(&e, 0, "-mask writes no archive; use it without -o, -list and -public");
+	if (!rc && o.mask && !o.run && o.harmless.n)
+		rc = err_set(&e, 0, "-env names a secret of a run; add the run directory");
+	if (!rc && !o.run && !o.mask && !(o.run = run_list_newest(&e)))
+		rc = -1;
 	if (rc == OPTIONS_HELP) {
 		printf("usage: simrun pack [OPTIONS] [RUN]\n"
 		       "\n"
@@ -39,14 +58,12 @@ int cmd_pack(int argc, char **argv)
 		       "\n"
 		       "options:\n");
 		options_help(options, stdout);
-		return STATUS_PASS;
+	} else if (rc < 0) {
+		status = usage_error(&e);
+	} else if (pack_run(&o, &e) < 0) {
+		printable_error(e.msg);
+		status = STATUS_HARNESS;
 	}
-	if (!rc && !o.run && !(o.run = run_list_newest(&e)))
-		rc = -1;
-	if (rc < 0)
-		return usage_error(&e);
-	if (!pack_run(&o, &e))
-		return STATUS_PASS;
-	printable_error(e.msg);
-	return STATUS_HARNESS;
+	strvec_clear(&o.harmless);
+	return status;
 }

@@ -25,7 +25,8 @@ static int add_operand(void *to, const char *word, struct err *e)
 }
 
 static const struct option options[] = {
-	{"env", "NAME", 0, "store the recorded value of this variable, even if it came\nfrom the environment",
+	{"env", "NAME", 0,
+	 "store the recorded value of this variable, even if it is a\nsecret or came from the environment",
 	 .set = set_env},
 	{"o", "FILE", 0, "the same as the operand FILE", NAME_IN(struct pinning, file, "a file name")},
 	{"f", NULL, 0, "replace FILE if it exists", FLAG_IN(struct pinning, replace)},
@@ -48,7 +49,7 @@ int cmd_pin(int argc, char **argv)
 		printf("usage: simrun pin [OPTIONS] [RUN] [FILE]\n"
 		       "\n"
 		       "Writes a run as one small JSON file to commit, which simrun retest accepts in any checkout. The file\n"
-		       "holds no value from your environment. It finds the run's directory relative to its own location.\n"
+		       "names secrets instead of holding them. It finds the run's directory relative to its own location.\n"
 		       "\n"
 		       "  simrun pin seed-17.shrunk tests/lost-write.pin.json\n"
 		       "\n"

@@ -15,6 +15,8 @@
 #define PACK_RUN "run"
 #define PACK_ROOT "root"
 #define PACK_SUFFIX ".tar.zst"
+/* With -public, this member of run.json has "variables", the length of each secret, and "files", a list of paths. */
+#define PACK_WITHHELD "withheld"
 /* The environment variable that overrides pack_size_limit(), in MiB. */
 #define PACK_LIMIT_VARIABLE "SIMRUN_UNPACK_MIB"
 

@@ -6,6 +6,7 @@
 #include "run/config/json_text.h"
 #include "engine/pack/layout.h"
 #include "engine/pack/pack.h"
+#include "engine/pack/public.h"
 #include "engine/pack/stored_run.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/rundir.h"
@@ -72,7 +73,7 @@ static void print_environment(const char *dir)
 	{
 		char *text = json_exact_text(item);
 
-		if (text) {
+		if (text && !strstr(text, "=" SECRET_PLACEHOLDER)) {
 			text[strcspn(text, "=")] = 0;
 			putchar(' ');
 			printable_put(stdout, text);
@@ -84,7 +85,16 @@ static void print_environment(const char *dir)
 	free(path);
 }
 
-static void report(const struct stored_run *r, const char *archive, const struct pack_totals *totals, bool all)
+static bool is_secret(const struct run_secrets *secrets, const struct input *f)
+{
+	for (size_t i = 0; i < secrets->n_files; i++)
+		if (secrets->files[i].input == f)
+			return true;
+	return false;
+}
+
+static void report(const struct stored_run *r, const struct run_secrets *secrets, const char *archive,
+		   const struct pack_totals *totals, const struct pack_options *o)
 {
 	const struct inputs *in = &r->inputs;
 	struct buf command = {0};
@@ -96,20 +106,26 @@ static void report(const struct stored_run *r, const char *archive, const struct
 	printf(" (%.1f MiB; %.1f MiB unpacked) holds:\n", (double)totals->packed_bytes / MIB,
 	       (double)totals->bytes / MIB);
 	printf("  the run directory: %zu files, with the command line, the output and the trace\n", totals->run_files);
-	print_environment(r->dir);
+	print_environment(o->is_public ? secrets->copy.path : r->dir);
 	printf("  the names and attributes of %zu paths\n", in->n);
-	printf("  the content of %zu files%s:\n", contents, all ? "" : " (-list names all)");
-	print_files(in, all);
+	printf("  the content of %zu files%s:\n", contents, o->list ? "" : " (-list names all)");
+	print_files(in, o->list);
 	if (totals->left_out)
 		printf("left out: %zu links and special files of the run directory\n", totals->left_out);
 	for (size_t i = 0; i < in->n; i++) {
-		if (input_needs_content(in->v[i]) && !in->v[i]->has_digest) {
+		if (input_needs_content(in->v[i]) && !in->v[i]->has_digest && !is_secret(secrets, in->v[i])) {
 			fputs("left out, because it is not readable: ", stdout);
 			printable_put(stdout, in->v[i]->path);
 			putchar('\n');
 		}
 	}
-	puts("Any of these can hold secrets. Check them before you share the archive.");
+	run_secrets_print(secrets, o->is_public);
+	if (o->is_public)
+		puts("left out: the files that the run wrote; replay -copy-out makes them again\n"
+		     "simrun cannot recognise all secrets: see docs/reference/secrets.md");
+	else
+		puts("Any of these can hold secrets. Check them before you share the archive.\n"
+		     "-public leaves out those that simrun recognises.");
 	if (totals->bytes > pack_size_limit(totals->packed_bytes))
 		buf_addf(&command, PACK_LIMIT_VARIABLE "=%" PRId64 " ", totals->bytes / MIB + 1);
 	buf_adds(&command, "simrun replay ");
@@ -131,26 +147,55 @@ static int check_inputs(struct stored_run *r, const char *dir, struct err *e)
 	return stored_run_restore(r, e) < 0 ? err_wrap(e, "%s cannot be packed", dir) : 0;
 }
 
+static int write_archive(const struct pack_options *o, const char *dir, struct stored_run *r,
+			 struct run_secrets *secrets, struct err *e)
+{
+	struct pack_totals totals;
+	char *archive;
+	int rc;
+
+	if (check_inputs(r, dir, e) < 0 || run_secrets_find(secrets, r, &o->harmless, e) < 0 ||
+	    (o->is_public ? run_secrets_remove(secrets, r, e) : run_secrets_inspect(secrets, r, e)) < 0)
+		return -1;
+	archive = o->output ? xstrdup(o->output)
+			    : xasprintf("%s" PACK_SUFFIX, strchr("/.", dir[strlen(dir) - 1]) ? r->dir : dir);
+	rc = pack_write(archive, o->is_public ? secrets->copy.path : r->dir, &r->inputs, &totals, e);
+	if (!rc)
+		report(r, secrets, archive, &totals, o);
+	free(archive);
+	return rc;
+}
+
+static int mask_reports(const struct pack_options *o, struct stored_run *r, struct run_secrets *secrets, struct err *e)
+{
+	if (r->has_inputs) {
+		stored_run_compare(r);
+		stored_run_restore(r, &(struct err){0}); /* a run that cannot be packed has secrets too */
+	}
+	if (!o->run)
+		secrets_add_surroundings(&secrets->values, ".");
+	if ((o->run && run_secrets_find(secrets, r, &o->harmless, e) < 0) || run_secrets_mask(secrets, o->mask, e) < 0)
+		return -1;
+	printf("files with secrets, now masked: %zu\n", secrets->masked.n);
+	return 0;
+}
+
 int pack_run(const struct pack_options *o, struct err *e)
 {
-	char *dir = rundir_find(o->run), *archive = NULL;
-	struct pack_totals totals;
+	char *dir = o->run ? rundir_find(o->run) : NULL;
+	struct run_secrets secrets = {0};
 	struct stored_run r = {0};
 	int rc = -1;
 
-	if (stored_run_is_archive(dir)) {
+	ENSURE(dir || o->mask);
+	if (!dir)
+		rc = mask_reports(o, &r, &secrets, e);
+	else if (stored_run_is_archive(dir))
 		err_set(e, 0, "%s is a file; expected a run directory", dir);
-	} else if (!rundir_check(dir, e) && !stored_run_open(&r, dir, e) && !check_inputs(&r, dir, e)) {
-		const char last = dir[strlen(dir) - 1];
-
-		archive =
-			o->output ? xstrdup(o->output) : xasprintf("%s" PACK_SUFFIX, strchr("/.", last) ? r.dir : dir);
-		rc = pack_write(archive, r.dir, &r.inputs, &totals, e);
-	}
-	if (!rc)
-		report(&r, archive, &totals, o->list);
+	else if (!rundir_check(dir, e) && !stored_run_open(&r, dir, e))
+		rc = o->mask ? mask_reports(o, &r, &secrets, e) : write_archive(o, dir, &r, &secrets, e);
+	run_secrets_clear(&secrets);
 	stored_run_close(&r);
-	free(archive);
 	free(dir);
 	return rc;
 }

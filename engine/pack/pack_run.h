@@ -3,12 +3,15 @@
 #define PACK_PACK_RUN_H
 
 #include "base/err.h"
+#include "base/strvec.h"
 
 #include <stdbool.h>
 
 struct pack_options {
 	const char *run, *output;
-	bool list;
+	const char *mask; /* a directory to mask instead; `run` may then be NULL */
+	struct strvec harmless;
+	bool list, is_public;
 };
 
 /* Returns 0, or -1 with *e. */

@@ -280,6 +280,7 @@ int relocate(struct stored_run *r, struct run_options *o, const struct rundir_re
 	stored_run_compare(r);
 	if (!in->archive && (!in->checkout || chdir(in->checkout) < 0))
 		return err_set(e, errno, "the run was made in %s", in->directory);
+	buf_add(notes, r->notes.data, r->notes.len);
 	note_machine(in, &r->state.machine);
 	buf_add(notes, r->state.machine.data, r->state.machine.len);
 	note_processor_model(in, &r->state.machine);

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "engine/pack/unpack.h"
+#include "engine/pack/withheld.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
 #include "engine/rundir/input_store.h"
@@ -38,7 +39,7 @@ static int open_archive(struct stored_run *r, const char *archive, struct err *e
 	rc = unpack(archive, dir, &r->inputs, e);
 	close(dir);
 	r->has_inputs = r->has_store = !rc;
-	return rc;
+	return rc < 0 ? -1 : withheld_supply(r, e);
 }
 
 /* The run was derived from an archive, which has its contents. The two may have moved together. */
@@ -91,6 +92,8 @@ void stored_run_close(struct stored_run *r)
 		close(r->inputs.store);
 	inputs_clear(&r->inputs);
 	buf_clear(&r->state.machine);
+	strvec_clear(&r->state.withheld);
+	buf_clear(&r->notes);
 	free(r->dir);
 	free(r->archive);
 	*r = (struct stored_run){0};

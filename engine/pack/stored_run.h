@@ -14,6 +14,7 @@ struct stored_run {
 	bool restored;  /* by stored_run_restore() */
 	struct inputs inputs;
 	struct inputs_state state; /* after relocate() */
+	struct buf notes;          /* a line for each thing that the archive lacks */
 };
 
 /* Whether a word of the command line names an archive and not a run directory. */

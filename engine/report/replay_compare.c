@@ -268,6 +268,9 @@ void replay_compare(struct replay_comparison *c, const char *dir, const struct r
 	find_recorded_inputs(&changes, dir, &out->cfg, &c->notes);
 	c->differs = hashes_differ(rec, out, &c->notes);
 	note_version(c, rec);
+	for (size_t i = 0; c->differs && i < inputs->withheld.n; i++)
+		add_change(&changes, inputs->withheld.v[i],
+			   xasprintf("%s is not in the archive", inputs->withheld.v[i]));
 	if (c->differs && !out->cfg.mirror && !(changes.complete && changes.paths.n))
 		find_newer_files(&changes, &out->res.host_changes);
 	for (size_t i = 0; i < changes.paths.n; i++)

@@ -162,7 +162,7 @@ void input_store_trim(const char *parent)
 /* ---- adding ---- */
 
 /* People pass .simrun on, so a private file from outside the project, such as a key, stays out of it. */
-static bool is_private_elsewhere(const struct inputs *in, const struct input *f)
+bool input_is_private_elsewhere(const struct inputs *in, const struct input *f)
 {
 	const bool has_project = in->cwd[1] && !(in->home && input_path_below(in->home, in->directory));
 
@@ -180,7 +180,7 @@ static bool lacks(const struct store *s, const struct inputs *in, const struct i
 	struct stat st;
 
 	if (!input_needs_content(f) || !f->has_digest || f->unstable || input_root_at(in, f->path) ||
-	    is_private_elsewhere(in, f))
+	    input_is_private_elsewhere(in, f))
 		return false;
 	return fstatat(s->dir, name_of(f).text, &st, AT_SYMLINK_NOFOLLOW) < 0 || st.st_size != f->size;
 }

@@ -17,6 +17,8 @@
  * `was_full` skips the search for unused copies, which reads every run directory.
  */
 int input_store_keep(const char *run_dir, uint64_t limit, bool was_full, struct err *e);
+/* Whether the file is outside the project, was not executed, and other users cannot read it. It gets no copy. */
+bool input_is_private_elsewhere(const struct inputs *in, const struct input *f);
 /* Opens the copy of `f` beside the run directory or in in->checkout. -1 if there is none with the recorded content. */
 int input_store_open(const char *run_dir, const struct inputs *in, const struct input *f);
 /* Whether the user who recorded the run has a store beside it that belongs to another user. It is not entered. */

@@ -9,9 +9,10 @@
 
 /* How a stored run's inputs compare with what its guests get on this machine. */
 struct inputs_state {
-	bool as_recorded;   /* they get the recorded files */
-	bool restorable;    /* they do not, but would with -inputs recorded */
-	struct buf machine; /* a line for each difference of the processor and the kernel */
+	bool as_recorded;       /* they get the recorded files */
+	bool restorable;        /* they do not, but would with -inputs recorded */
+	struct buf machine;     /* a line for each difference of the processor and the kernel */
+	struct strvec withheld; /* what pack -public has left out: paths, and $NAME for a value */
 };
 
 /* Turns res->accesses into res->inputs, the text of inputs.json. It inspects a fresh sandbox in a child process. */

@@ -18,7 +18,10 @@ inputs:
     description: Whether a warning that something was not tested fails the step, with status 2.
     default: "true"
   upload:
-    description: Whether to upload failures. An archive holds the run's environment and every file that it read.
+    description: Whether to upload failures.
+    default: "true"
+  public:
+    description: Whether the upload leaves out the secrets that simrun recognises. With false, an archive holds the run's environment and every file that it read.
     default: "true"
 
 outputs:
@@ -64,15 +67,19 @@ runs:
         key: ${{ steps.corpus.outputs.cache-primary-key }}
 
     - name: Pack the failures
+      id: pack
       if: failure() && steps.hunt.outputs.results != '' && inputs.upload == 'true'
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:
+        HUNT_COMMAND: ${{ inputs.command }}
+        HUNT_OPTIONS: ${{ inputs.options }}
+        HUNT_PUBLIC: ${{ inputs.public }}
         HUNT_RESULTS: ${{ steps.hunt.outputs.results }}
       run: '"$GITHUB_ACTION_PATH/pack.sh"'
 
     - name: Upload the failures
-      if: failure() && steps.hunt.outputs.results != '' && inputs.upload == 'true'
+      if: failure() && steps.pack.outputs.ready == 'true'
       uses: actions/upload-artifact@v4
       with:
         name: simrun-${{ inputs.name }}-${{ github.run_attempt }}

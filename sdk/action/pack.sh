@@ -1,14 +1,32 @@
 #!/usr/bin/env bash
 # Packs each failure of the hunt into its results directory, as an archive that replays on another machine.
+# The directory is uploaded only if this script reaches its end.
 set -euo pipefail
 shopt -s lastpipe # mapfile at the end of a pipeline sets this shell's variables
 
-[ -f "$HUNT_RESULTS/runs.jsonl" ] || exit 0
-jq -r 'select(.verdict != "pass" and .verdict != "inconclusive") | .run_folder // empty' "$HUNT_RESULTS/runs.jsonl" |
-	sort -u | mapfile -t runs
-for run in "${runs[@]}"; do
-	if ! simrun pack -o "$HUNT_RESULTS/${run##*/}.tar.zst" "$run"; then
-		echo "::warning::cannot pack $run; the artifact has its run directory instead"
-		cp -r "$run" "$HUNT_RESULTS/"
-	fi
-done
+runs=()
+if [ -f "$HUNT_RESULTS/runs.jsonl" ]; then
+	jq -r 'select(.verdict != "pass" and .verdict != "inconclusive") | .run_folder // empty' "$HUNT_RESULTS/runs.jsonl" |
+		sort -u | mapfile -t runs
+fi
+
+if [ "${HUNT_PUBLIC-}" = false ]; then
+	for run in "${runs[@]}"; do
+		if ! simrun pack -o "$HUNT_RESULTS/${run##*/}.tar.zst" "$run"; then
+			echo "::warning::cannot pack $run; the artifact has its run directory instead"
+			cp -r "$run" "$HUNT_RESULTS/"
+		fi
+	done
+elif [[ $(simrun pack -h) != *' -public '* ]]; then
+	echo "::warning::this simrun cannot leave out secrets, so nothing is uploaded; upgrade it, or set public: false"
+	exit 0
+else
+	for run in "${runs[@]}"; do
+		simrun pack -mask "$HUNT_RESULTS" "$run"
+		simrun pack -public -o "$HUNT_RESULTS/${run##*/}.tar.zst" "$run" ||
+			echo "::warning::cannot pack $run; the artifact lacks it"
+	done
+	# simrun finds the secrets of the command line in HUNT_COMMAND and HUNT_OPTIONS.
+	[ ${#runs[@]} != 0 ] || simrun pack -mask "$HUNT_RESULTS"
+fi
+echo ready=true >>"$GITHUB_OUTPUT"

@@ -128,7 +128,7 @@ static int read_pin(struct finds *f, const char *path, const char *test, struct 
 	int rc;
 
 	run_options_init(&s.o);
-	rc = pin_read(&s, path, e);
+	rc = pin_read(&s, path, PIN_TO_COMPARE, e);
 	if (rc == 0 && !s.failure)
 		rc = err_set(e, 0, "%s: the pinned run did not fail, so there is nothing to accept", path);
 	if (rc == 0 && check_remedies(&s.rec.causes, &s.o.cfg, e) < 0)

@@ -10,6 +10,9 @@ enum { PIN_FORMAT = 1 };
 #define PIN_DIR "${SIMRUN_DIR}"
 #define PIN_HOME "${SIMRUN_HOME}"
 
+/* Only a pin that is to run needs its variables. */
+enum pin_purpose { PIN_TO_RUN, PIN_TO_COMPARE };
+
 struct pin_request {
 	const char *directory;          /* the run's working directory, relative to the pin file */
 	const struct strvec *variables; /* those whose recorded values are to be stored in any case */
@@ -22,7 +25,7 @@ struct pin_request {
 int pin_write(const struct subject *s, const struct pin_request *request, struct buf *out, struct buf *notes,
 	      struct err *e);
 /* Fills in *s, whose options must be initialised. Returns 0, or -1 with *e. */
-int pin_read(struct subject *s, const char *path, struct err *e);
+int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, struct err *e);
 
 /* A copy of `j` in which each string is replaced by what `change` appends. */
 json_t *pin_map_strings(const json_t *j, void (*change)(void *ctx, const char *text, struct buf *out), void *ctx);

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "engine/report/recorded_failure.h"
+#include "search/pin/variables.h"
 
 #include <errno.h>
 #include <libgen.h>
@@ -122,6 +123,7 @@ static const struct {
 	{"argv", true, NULL, NULL},
 	{"runner", false, is_object, "an object"},
 	{"env", false, all_strings, "a list of strings, each NAME=VALUE or NAME"},
+	{"secrets", false, all_strings, "a list of the names of variables"},
 	{"env_all", false, is_boolean, "true or false"},
 	{"seed", true, is_seed, "a whole number of 0 or more"},
 	{"faults", true, all_strings, "a list of strings, each as for -fault"},
@@ -192,28 +194,6 @@ static char *working_directory(const char *path, const char *relative)
 		return joined;
 	free(joined);
 	return whole;
-}
-
-static int read_env(struct run_options *o, const json_t *pin, struct err *e)
-{
-	const json_t *v;
-	size_t i;
-
-	json_array_foreach(json_object_get(pin, "env"), i, v)
-	{
-		const char *option = json_string_value(v);
-		if (!*option || *option == '=')
-			return err_set(e, 0, "env[%zu]: expected NAME=VALUE or NAME", i);
-		if (guestenv_add(&o->env_added, option, e) < 0)
-			return err_set(e, 0, "env: %s is not set here; export it, or write \"%s=VALUE\" in the pin",
-				       option, option);
-	}
-	if (json_is_true(json_object_get(pin, "env_all")))
-		guestenv_inherit(&o->env_added, environ);
-	strvec_clear(&o->env);
-	o->env = guestenv_make(&o->env_added, environ);
-	o->cfg.env = (const char *const *)o->env.v;
-	return 0;
 }
 
 /* A fault's own random choices depend on its id, so pin files keep their rule for a fault that has none. */
@@ -293,7 +273,7 @@ static int read_options(struct subject *s, const json_t *pin, const char *direct
 	return check_options(&s->o.cfg, config, e);
 }
 
-int pin_read(struct subject *s, const char *path, struct err *e)
+int pin_read(struct subject *s, const char *path, enum pin_purpose purpose, struct err *e)
 {
 	json_t *written = parse_file(path, e), *pin = NULL;
 	struct strvec defaults = {0};
@@ -302,7 +282,9 @@ int pin_read(struct subject *s, const char *path, struct err *e)
 
 	if (!written)
 		return -1;
-	rc = check_members(written, e);
+	/* A value that is not UTF-8 changes the type of its member. */
+	rc = check_members(written, e) < 0 || pin_insert_secrets(&written, purpose, e) < 0 ? -1
+											   : check_members(written, e);
 	if (!rc) {
 		defaults = guestenv_make(&defaults, environ);
 		places = (struct places){
@@ -310,7 +292,7 @@ int pin_read(struct subject *s, const char *path, struct err *e)
 			env_get(defaults.v, "HOME")};
 		pin = pin_map_strings(written, expand, &places);
 		s->failure = json_incref(json_object_get(pin, "failure"));
-		if (read_options(s, pin, places.directory, e) < 0 || read_env(&s->o, pin, e) < 0 ||
+		if (read_options(s, pin, places.directory, e) < 0 || pin_read_variables(&s->o, pin, purpose, e) < 0 ||
 		    read_plan(s, pin, e) < 0)
 			rc = -1;
 		causes_from_json(&s->rec.causes, json_object_get(pin, "causes"));

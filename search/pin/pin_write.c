@@ -3,76 +3,12 @@
 #include "base/mem.h"
 #include "run/result.h"
 #include "search/pin/test_origin.h"
+#include "search/pin/variables.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-/* ---- the environment ---- */
-
-static bool looks_secret(const char *name)
-{
-	static const char *const words[] = {"TOKEN", "SECRET", "PASSW", "CREDENTIAL", "_KEY", "APIKEY", "AUTH"};
-
-	for (size_t i = 0; i < ARRAY_LEN(words); i++)
-		if (strcasestr(name, words[i]))
-			return true;
-	return false;
-}
-
-/* The arguments of -env. A run directory that does not record them gives the names that guests do not get by default.
- */
-static struct strvec env_options(const struct run_options *o)
-{
-	struct strvec options = {0}, defaults = guestenv_make(&options, NULL);
-
-	for (size_t i = 0; i < o->env_options.n; i++)
-		strvec_add(&options, o->env_options.v[i]);
-	for (size_t i = 0; !o->env_options.n && !o->test_origin && !o->cfg.env_all && i < o->env.n; i++) {
-		char *name = xstrndup(o->env.v[i], strcspn(o->env.v[i], "="));
-		if (!env_get(defaults.v, name) && strncmp(name, "SIMRUN_", strlen("SIMRUN_")) != 0)
-			strvec_add(&options, name);
-		free(name);
-	}
-	strvec_clear(&defaults);
-	return options;
-}
-
-static int add_env(json_t *pin, const struct run_options *o, const struct strvec *wanted, struct buf *notes,
-		   struct err *e)
-{
-	struct strvec options = env_options(o);
-	json_t *list = json_array();
-	int rc = 0;
-
-	for (size_t i = 0; i < options.n; i++) {
-		char *name = xstrndup(options.v[i], strcspn(options.v[i], "="));
-		bool with_value = strchr(options.v[i], '=') && !looks_secret(name);
-		if (!strvec_has(wanted, name)) {
-			const char *text = with_value ? options.v[i] : name;
-			json_array_append_new(list, json_bytes(text, strlen(text)));
-			if (!with_value)
-				buf_addf(notes, "retest takes %s from its environment; pin -env %s stores the value\n",
-					 name, name);
-		}
-		free(name);
-	}
-	for (size_t i = 0; i < wanted->n && !rc; i++) {
-		const char *value = env_get(o->env.v, wanted->v[i]);
-		if (!value || json_array_append_new(list, json_sprintf("%s=%s", wanted->v[i], value)) < 0)
-			rc = err_set(e, 0, "-env %s: the run had no such variable, or it is not UTF-8", wanted->v[i]);
-	}
-	if (json_array_size(list))
-		json_object_set(pin, "env", list);
-	if (o->cfg.env_all) {
-		json_object_set_new(pin, "env_all", json_true());
-		buf_adds(notes, "the run used -env-all, so retest passes its own environment\n");
-	}
-	json_decref(list);
-	strvec_clear(&options);
-	return rc;
-}
 
 /* ---- faults and options ---- */
 
@@ -306,13 +242,13 @@ int pin_write(const struct subject *s, const struct pin_request *request, struct
 	json_object_set_new(pin, "directory", json_bytes(request->directory, strlen(request->directory)));
 	json_object_set(pin, "argv", json_object_get(s->rec.header, "argv"));
 	test_origin_add_to_pin(pin, s->o.test_origin);
-	if (add_env(pin, &s->o, request->variables, notes, e) == 0) {
-		json_object_set_new(pin, "seed", json_seed(s->seed));
-		add_faults(pin, &s->plan);
-		add_hidden(pin, &s->o);
-		json_object_set_new(pin, "config", portable_config(s));
+	pin_add_variables(pin, &s->o, request->variables, notes);
+	json_object_set_new(pin, "seed", json_seed(s->seed));
+	add_faults(pin, &s->plan);
+	add_hidden(pin, &s->o);
+	json_object_set_new(pin, "config", portable_config(s));
+	if (pin_remove_secrets(&pin, s, request->variables, notes, e) == 0)
 		portable = replace_paths(pin, s, notes, e);
-	}
 	json_decref(pin);
 	if (!portable)
 		return -1;

@@ -46,7 +46,7 @@ static int enter_pin(struct subject *s, const char *path, struct err *e)
 	static const char advice[] = "\"directory\" is relative to the pin file; correct it if the file was moved";
 	int status = 0;
 
-	if (pin_read(s, path, e) < 0)
+	if (pin_read(s, path, PIN_TO_RUN, e) < 0)
 		return STATUS_HARNESS;
 	if (chdir(s->rec.directory) < 0) {
 		err_set(e, errno, "%s: cannot change to %s (%s)", path, s->rec.directory, advice);

@@ -1,23 +1,7 @@
 #include "run/result/conversation/mask.h"
 
-#include "base/mem.h"
-
 #include <ctype.h>
 #include <string.h>
-
-/* Words are compared without '-' and '_'. docs/reference/conversation.md has both lists. */
-static const char *const labels_anywhere[] = {"passw", "passphrase", "secret", "credential", NULL};
-static const char *const labels_at_end[] = {"auth",       "authorization", "bearer", "cookie",    "token",
-					    "pass",       "pwd",           "apikey", "accesskey", "privatekey",
-					    "identified", "setuser",       NULL};
-
-static bool ends_with_any(const struct mask *m, const char *const *labels)
-{
-	for (; *labels; labels++)
-		if (!memcmp(m->word + sizeof m->word - strlen(*labels), *labels, strlen(*labels)))
-			return true;
-	return false;
-}
 
 /* Before a slash, a label is a part of a path, as in /auth/login. */
 static bool ends_label(struct mask *m, unsigned char c)
@@ -25,16 +9,14 @@ static bool ends_label(struct mask *m, unsigned char c)
 	bool is_label;
 
 	if (isalpha(c)) {
-		memmove(m->word, m->word + 1, sizeof m->word - 1);
-		m->word[sizeof m->word - 1] = (char)tolower(c);
-		m->labelled |= ends_with_any(m, labels_anywhere);
+		secret_word_add(&m->word, (char)c);
 		return false;
 	}
-	if (c == '-' || c == '_' || !m->word[sizeof m->word - 1])
+	if (c == '-' || c == '_')
 		return false;
-	is_label = c != '/' && (m->labelled || ends_with_any(m, labels_at_end));
-	memset(m->word, 0, sizeof m->word);
-	m->labelled = false;
+	is_label = c != '/' && secret_word_is_label(&m->word, m->in_query && c == '=');
+	m->word = (struct secret_word){0};
+	m->in_query = c == '?' || (m->in_query && c > ' ');
 	return is_label;
 }
 
@@ -62,6 +44,16 @@ static void follow_url(struct mask *m, const char *at, const char *end)
 		m->url = *at == ':' ? URL_COLON : *at == '/' && m->url ? m->url + 1 : URL_NONE;
 }
 
+static bool in_jwt(struct mask *m, unsigned char c)
+{
+	const bool in_word = m->word.last[sizeof m->word.last - 1];
+
+	if (m->jwt == strlen(JWT_START) && (isalnum(c) || c == '-' || c == '_' || c == '.'))
+		return true;
+	m->jwt = c && (char)c == JWT_START[m->jwt] && (m->jwt || !in_word) ? m->jwt + 1 : 0;
+	return false;
+}
+
 static bool hides(struct mask *m, const char *at, const char *end)
 {
 	const unsigned char c = (unsigned char)*at;
@@ -73,7 +65,7 @@ static bool hides(struct mask *m, const char *at, const char *end)
 		return m->hiding;
 	}
 	follow_url(m, at, end);
-	if (in_password && m->url == URL_PASSWORD)
+	if ((in_password && m->url == URL_PASSWORD) || in_jwt(m, c))
 		return true;
 	if (ends_label(m, c))
 		*m = (struct mask){.hiding = true};

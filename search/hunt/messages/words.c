@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/observed.h"
+#include "run/secrets/rule.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -52,18 +53,6 @@ static bool is_word(const char *token)
 	return length >= (is_upper_case(token) ? 2U : 3U);
 }
 
-static bool announces_secret(const char *token)
-{
-	static const char *const signs[] = {"auth",   "pass",   "pwd",        "secret", "token",
-					    "login",  "key",    "sasl",       "plain",  "cred",
-					    "cookie", "bearer", "identified", "acl",    "session"};
-
-	for (size_t i = 0; i < ARRAY_LEN(signs); i++)
-		if (strcasestr(token, signs[i]))
-			return true;
-	return false;
-}
-
 /* A login may consist of bare values, and a reply is mostly data. Only a keyword shows that more is there. */
 static unsigned words_to_show(const struct sent_message *m, const char *first, unsigned tokens)
 {
@@ -97,7 +86,7 @@ static void scan_words(const struct sent_message *m, unsigned wanted, struct sca
 			token[n++] = (char)m->head[at++];
 		token[n] = 0;
 		s->tokens += n > 0;
-		is_harmless &= !announces_secret(token);
+		is_harmless &= !secret_may_follow(token);
 		if (s->words < wanted && n <= WORD_LENGTH_MAX && is_word(token)) {
 			memcpy(s->word[s->words++], token, n + 1);
 			s->harmless += is_harmless;

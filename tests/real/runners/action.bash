@@ -22,7 +22,7 @@ action_jobs() {
 		[ -e flaky ] || exit 0
 		case $(simrun random) in *[05]) echo '::error::from a guest' && exit 1 ;; esac
 	EOF
-	local inputs=("command=sh test.sh 'two \$words'" 'working-directory=sub dir' 'options=-j 1 -runs 40 -until-fail')
+	local inputs=("command=sh test.sh 'two \$words'" 'working-directory=sub dir' 'options=-j 1 -runs 40 -until-fail -env DB_PASS=madeup1')
 
 	job 1 "${inputs[@]}"
 	equal 'action: a passing hunt saves its corpus and uploads nothing' "$status $(cd "$store" && echo */*)" '0 cache/simrun:hunt:1:1'
@@ -33,16 +33,20 @@ action_jobs() {
 	equal 'action: the summary has the report' "$(grep -c '^    reproduce: ' "$store/summary")" 1
 	equal 'action: guests cannot give workflow commands' "$(sed '/^::stop-commands::/,/^::[0-9a-f]*::$/d' "$log" | grep -c 'from a guest') $(($(count 'from a guest') > 0))" '0 1'
 	mv "$store/artifacts/simrun-hunt-1" "$work/artifact"
+	clean 'action: the artifact has no secret' "$(grep -rl madeup "$work/artifact"; tar -xOf "$work"/artifact/hunt-*.tar.zst | grep -ao madeup)"
 	job 3 "${inputs[@]}" upload=false
 	equal 'action: the next job reads the corpus' "$(count '^corpus .*: [1-9][0-9]* records read')" 1
 	equal 'action: upload=false uploads nothing' "$status $(ls "$store/artifacts")" '1 '
+	job 8 "${inputs[@]}" public=false
+	equal 'action: public=false keeps secrets' \
+		"$(tar -xOf "$store"/artifacts/*/hunt-*.tar.zst run/run.json | grep -om1 madeup1)" madeup1
 	job 4 "${inputs[@]}" name=../x
 	equal 'action: a bad name is refused' "$status $(count '^::error::input name')" '129 1'
 	job 5 "command=sh 'open"
 	equal 'action: an open quote is refused' "$status $(count '^::error::input command')" '129 1'
 	cd "$work" || exit 1
 	rm -r checkout
-	sim replay artifact/hunt-*.tar.zst
+	DB_PASS=madeup1 sim replay artifact/hunt-*.tar.zst
 	equal 'action: the uploaded archive replays without the checkout' "$status $(count '^FAIL.*exited with status 1')" '1 1'
 
 	# A restricted runner without simrun. The build and the settings are stand-ins, so the host does not change.

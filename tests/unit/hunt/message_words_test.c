@@ -55,6 +55,7 @@ static void test_secrets(void **state)
 		{BYTES("GET /?p=hunter HTTP/1.1\r\n"), 9, "GET"},
 		{BYTES("GET ftp://me:hunter@host"), 9, "GET.*ftp"},
 		{BYTES("SELECT crypt('hunter')"), 9, "SELECT.*crypt"},
+		{BYTES("CHECK eyJhbGc.hunter.hunter"), 9, "CHECK"},
 		{BYTES("CONFIG SET requirepass hunter"), 9, "CONFIG.*SET"},
 	};
 

@@ -52,6 +52,8 @@ static const struct sample {
 	 "HTTP/2; HEADERS stream 3 end|GOAWAY after stream 1"},
 	{{BYTES("PASS ~a\nuse db://u:1~@~@h/x http://h:80/\n"), BYTES("\33[2J\377")},
 	 "PASS ***\\nuse db://u:***/x http://h:80/\\n|\\x1b[2J\\xff"},
+	{{BYTES("get /f?a=1&sig=~a\n"), BYTES("sig=9 eyJhbGc.e30.c2ln keyJar")},
+	 "get /f?a=1&sig=***\\n|sig=9 eyJ*** keyJar"},
 	{{BYTES("GET /key\n"), BYTES("value\n")}, "GET /key\\n|value\\n"},
 };
 

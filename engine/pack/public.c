@@ -1,0 +1,328 @@
+#include "engine/pack/public.h"
+
+#include "base/array.h"
+#include "base/io.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/whole_file.h"
+#include "engine/pack/layout.h"
+#include "engine/rundir/input_store.h"
+#include "run/config/json_text.h"
+#include "run/host_files/format.h"
+#include "run/host_files/roots.h"
+#include "run/host_files/source.h"
+
+#include <errno.h>
+#include <fnmatch.h>
+#include <fts.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { PIECE = 4 << 20, OVERLAP = 128 << 10 }; /* no variable is longer than the overlap */
+
+/* ---- the files that the run read ---- */
+
+static int open_input(const struct inputs *in, const struct input *f)
+{
+	return f->stored ? fcntl(in->store, F_DUPFD_CLOEXEC, 0) : input_open_unchanged(in, f);
+}
+
+static bool read_piece(int fd, const struct input *f, int64_t at, struct buf *piece)
+{
+	const size_t n = (size_t)MIN(f->size - at, PIECE + OVERLAP);
+
+	buf_reset(piece);
+	if (pread(fd, buf_reserve(piece, n + 1), n, (f->stored ? f->offset : 0) + at) != (ssize_t)n)
+		return false;
+	piece->len = n;
+	piece->data[n] = 0;
+	return true;
+}
+
+/* The modes in an image say nothing about who may have the image. */
+static const char *reason_by_attributes(const struct inputs *in, const struct input *f)
+{
+	if (f->use == INPUT_EXECUTED)
+		return NULL;
+	if (secret_file_name(f->path))
+		return "a file of credentials";
+	if (!input_root_at(in, f->path) && (!(f->mode & S_IROTH) || input_is_private_elsewhere(in, f)))
+		return "not readable for everyone";
+	return NULL;
+}
+
+/* Libraries have examples of URLs and tokens in their comments. */
+static bool is_own_file(const struct inputs *in, const struct input *f)
+{
+	const char *rest = input_path_below(f->path, in->cwd);
+
+	return rest && !inputs_is_system_path(in, f->path) &&
+	       fnmatch("*/@(node_modules|site-packages|vendor)/*", rest, FNM_EXTMATCH) != 0;
+}
+
+/* Heap, or NULL. */
+static char *reason_by_content(const struct secrets *values, const struct buf *piece, bool is_own)
+{
+	const struct secret *x = secrets_within(values, piece->data, piece->len);
+	struct secret_scan scan = {.at = piece->data, .end = piece->data + piece->len, .syntax = SECRETS_IN_TEXT};
+
+	if (x)
+		return xasprintf("it has the value of %s", x->name);
+	if (memchr(piece->data, 0, piece->len))
+		return NULL;
+	if (secret_has_private_key(piece->data, piece->len))
+		return xstrdup("it has a private key");
+	while (is_own && secret_scan_next(&scan))
+		if (secret_is_distinctive(scan.value, scan.length) && !secrets_is_kept(values, scan.value, scan.length))
+			return xstrdup("it has a token, or a URL with a secret");
+	return NULL;
+}
+
+static void learn_values(struct run_secrets *s, const struct inputs *in, const struct input *f, struct buf *piece)
+{
+	const int fd = open_input(in, f);
+
+	if (read_piece(fd, f, 0, piece) &&
+	    (reason_by_attributes(in, f) || secret_has_private_key(piece->data, piece->len)))
+		secrets_add_file(&s->values, f->path, piece);
+	close_keeping_errno(fd);
+}
+
+static void check_input(struct run_secrets *s, const struct inputs *in, struct input *f, struct buf *piece)
+{
+	const char *known = reason_by_attributes(in, f);
+	char *reason = known ? xstrdup(known) : NULL;
+	const int fd = known ? -1 : open_input(in, f);
+
+	for (int64_t at = 0; !reason && at < f->size; at += PIECE)
+		reason = read_piece(fd, f, at, piece) ? reason_by_content(&s->values, piece, is_own_file(in, f))
+						      : xstrdup("it cannot be checked");
+	if (reason)
+		ARRAY_APPEND(s->files, s->n_files, (struct secret_file){f, reason});
+	close_keeping_errno(fd);
+}
+
+static bool has_content(const struct input *f)
+{
+	return input_needs_content(f) && f->has_digest && f->size;
+}
+
+int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct strvec *harmless, struct err *e)
+{
+	const struct inputs *in = &r->inputs;
+	char *path = xasprintf("%s/run.json", r->dir);
+	struct buf piece = {0};
+	json_t *all;
+	int rc = 0;
+
+	*s = (struct run_secrets){.header = json_load_file(path, 0, NULL)};
+	free(path);
+	if (!s->header)
+		return err_set(e, 0, "cannot read %s/run.json", r->dir);
+	all = json_pack("[{s:O*}, O, o*]", "environment", json_object_get(s->header, "environment"), s->header,
+			input_roots_json(in));
+	secrets_collect(&s->values, all, in->checkout ? in->checkout : ".");
+	json_decref(all);
+	for (size_t i = 0; i < in->n; i++)
+		if (has_content(in->v[i]) && in->v[i]->size <= OVERLAP)
+			learn_values(s, in, in->v[i], &piece);
+	for (size_t i = 0; !rc && i < harmless->n; i++)
+		if (!secrets_keep(&s->values, harmless->v[i]))
+			rc = err_set(e, 0, "-env %s: the run has no such secret; simrun pack names them",
+				     harmless->v[i]);
+	for (size_t i = 0; !rc && i < in->n; i++)
+		if (has_content(in->v[i]))
+			check_input(s, in, in->v[i], &piece);
+	buf_clear(&piece);
+	return rc;
+}
+
+/* ---- the run directory ---- */
+
+static void note_common(struct run_secrets *s, const struct buf *text)
+{
+	for (size_t i = 0; i < s->values.n; i++) {
+		const struct secret *x = s->values.v[i];
+
+		if (x->replaced && !strvec_has(&s->common, x->name) &&
+		    memmem(text->data, text->len, x->value, x->length))
+			strvec_add(&s->common, x->name);
+	}
+}
+
+static int write_text(const char *dir, const char *name, const struct buf *text, struct err *e)
+{
+	char *path = input_path_join(dir, name);
+	const int rc = whole_file_replace(AT_FDCWD, path, text->data, text->len)
+			       ? err_set(e, errno, "cannot write %s", path)
+			       : 0;
+
+	free(path);
+	return rc;
+}
+
+static int mask_entry(struct run_secrets *s, const FTSENT *entry, const char *name, const char *to, struct err *e)
+{
+	struct buf text = {0};
+	int rc = 0;
+
+	if (entry->fts_info == FTS_D && to) {
+		char *path = input_path_join(to, name);
+
+		mkdir(path, 0700); /* if this fails, so does writing its files */
+		free(path);
+	} else if (entry->fts_info == FTS_DNR || entry->fts_info == FTS_ERR || entry->fts_info == FTS_NS) {
+		rc = err_set(e, entry->fts_errno, "cannot read %s", entry->fts_path);
+	} else if (entry->fts_info == FTS_F && whole_file_read(AT_FDCWD, entry->fts_path, &text, SIZE_MAX) < 0) {
+		rc = err_set(e, errno, "cannot read %s", entry->fts_path);
+	} else if (entry->fts_info == FTS_F) {
+		if (secrets_mask(&s->values, &text))
+			strvec_add(&s->masked, name);
+		note_common(s, &text);
+		rc = to ? write_text(to, name, &text, e) : 0;
+	}
+	buf_clear(&text);
+	return rc;
+}
+
+static int by_name(const FTSENT **a, const FTSENT **b)
+{
+	return strcmp((*a)->fts_name, (*b)->fts_name);
+}
+
+/* Writes the masked files of `from` below `to`, unless that is NULL. `skipped` is a pattern of relative paths. */
+static int mask_tree(struct run_secrets *s, char *from, const char *to, const char *skipped, struct err *e)
+{
+	FTS *tree = fts_open((char *[]){from, NULL}, FTS_PHYSICAL | FTS_NOCHDIR, by_name);
+	int rc = 0;
+
+	if (!tree)
+		return err_set(e, errno, "cannot read %s", from);
+	for (FTSENT *entry; !rc && (entry = fts_read(tree));) {
+		const char *name = entry->fts_path + strlen(from) + (entry->fts_level > 0);
+
+		if (!fnmatch(skipped, name, FNM_EXTMATCH))
+			fts_set(tree, entry, FTS_SKIP);
+		else
+			rc = mask_entry(s, entry, name, to, e);
+	}
+	fts_close(tree);
+	return rc;
+}
+
+int run_secrets_mask(struct run_secrets *s, const char *dir, struct err *e)
+{
+	char *inside = xasprintf("%s/.", dir), *real = *dir ? realpath(inside, NULL) : NULL;
+	const int rc = real ? mask_tree(s, real, real, "*" PACK_SUFFIX, e) : err_set(e, errno, "-mask %s", dir);
+
+	free(inside);
+	free(real);
+	return rc;
+}
+
+/* The run's own files can have any encoding, and a replay makes them again. */
+static const char not_copied[] = "@(files|replay|run.json|" INPUTS_FILE ")";
+
+int run_secrets_inspect(struct run_secrets *s, const struct stored_run *r, struct err *e)
+{
+	json_decref(secrets_replace(&s->values, s->header));
+	for (const struct input_root *root = r->inputs.roots; root; root = root->next)
+		json_decref(secrets_replace(&s->values, root->config));
+	return mask_tree(s, r->dir, NULL, not_copied, e);
+}
+
+/* A program may have looked for a file that is named like its argument. */
+static bool is_worth_recording(struct input *f, void *values)
+{
+	return f->mode || !secrets_within(values, f->path, strlen(f->path));
+}
+
+static int write_inputs(struct run_secrets *s, struct inputs *in, struct err *e)
+{
+	const struct secret *x;
+	struct buf text = {0};
+	int rc;
+
+	for (size_t i = 0; i < s->n_files; i++)
+		s->files[i].input->has_digest = false;
+	for (struct input_root *root = in->roots; root; root = root->next) {
+		json_t *config = secrets_replace(&s->values, root->config);
+
+		json_decref(root->config);
+		root->config = config;
+	}
+	inputs_filter(in, is_worth_recording, &s->values);
+	inputs_format(in, &text);
+	x = secrets_within(&s->values, text.data, text.len);
+	rc = x ? err_set(e, 0, "the value of %s is in a path that the run used; if it is harmless, add -env %s",
+			 x->name, x->name)
+	       : write_text(s->copy.path, INPUTS_FILE, &text, e);
+	buf_clear(&text);
+	return rc;
+}
+
+static int write_header(struct run_secrets *s, struct err *e)
+{
+	json_t *header = secrets_replace(&s->values, s->header), *lengths = json_object(), *files = json_array();
+	struct buf text = {0};
+	int rc;
+
+	for (size_t i = 0; i < s->values.n; i++)
+		if (s->values.v[i]->replaced)
+			json_object_set_new(lengths, s->values.v[i]->name,
+					    json_integer((json_int_t)s->values.v[i]->length));
+	for (size_t i = 0; i < s->n_files; i++)
+		json_array_append_new(files, json_exact(s->files[i].input->path));
+	json_object_set_new(header, PACK_WITHHELD, json_pack("{s:o, s:o}", "variables", lengths, "files", files));
+	text.data = json_dumps(header, JSON_INDENT(2));
+	ENSURE(text.data);
+	text.len = strlen(text.data);
+	secrets_mask_values(&s->values, &text); /* a command may quote one in a way that no placeholder can */
+	note_common(s, &text);
+	rc = write_text(s->copy.path, "run.json", &text, e);
+	buf_clear(&text);
+	json_decref(header);
+	return rc;
+}
+
+int run_secrets_remove(struct run_secrets *s, struct stored_run *r, struct err *e)
+{
+	if (temp_dir_create(&s->copy, e) < 0 || write_inputs(s, &r->inputs, e) < 0 || write_header(s, e) < 0)
+		return -1;
+	return mask_tree(s, r->dir, s->copy.path, not_copied, e);
+}
+
+void run_secrets_print(const struct run_secrets *s, bool removed)
+{
+	const char *start = removed ? "left out:" : "warning: it holds";
+
+	for (size_t i = 0; i < s->n_files; i++) {
+		printf("%s ", start);
+		printable_put(stdout, s->files[i].input->path);
+		printf(" (%s)\n", s->files[i].reason);
+	}
+	for (size_t i = 0; i < s->values.n; i++)
+		if (s->values.v[i]->replaced || s->values.v[i]->masked)
+			printf("%s the value of %s\n", start, s->values.v[i]->name);
+	for (size_t i = 0; i < s->masked.n; i++) {
+		printf("%s secrets in ", start);
+		printable_put(stdout, s->masked.v[i]);
+		putchar('\n');
+	}
+	for (size_t i = 0; removed && i < s->common.n; i++)
+		printf("warning: the value of %s is too ordinary to search for, and still occurs without a label\n",
+		       s->common.v[i]);
+}
+
+void run_secrets_clear(struct run_secrets *s)
+{
+	for (size_t i = 0; i < s->n_files; i++)
+		free(s->files[i].reason);
+	free(s->files);
+	secrets_clear(&s->values);
+	json_decref(s->header);
+	strvec_clear(&s->masked);
+	strvec_clear(&s->common);
+	temp_dir_remove(&s->copy);
+}

@@ -1,0 +1,10 @@
+/* Supplies what pack -public has left out of an archive, as far as this machine has it. */
+#ifndef PACK_WITHHELD_H
+#define PACK_WITHHELD_H
+
+#include "engine/pack/stored_run.h"
+
+/* Rewrites the unpacked run.json, adds files to r->inputs, and says so in r->notes. Returns 0, or -1 with *e. */
+int withheld_supply(struct stored_run *r, struct err *e);
+
+#endif

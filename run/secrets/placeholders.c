@@ -1,0 +1,207 @@
+#include "run/secrets/placeholders.h"
+
+#include "base/env.h"
+#include "base/line_template.h"
+#include "base/mem.h"
+#include "run/config/fault_value.h"
+#include "run/config/json_text.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define SHAPE_PLACEHOLDER "${SIMRUN_ENV_SHAPE:"
+
+/* ---- the strings of a document ---- */
+
+/* What to do with a string, and where it is. */
+struct walk {
+	void (*change)(const struct walk *w, const char *text, struct buf *out);
+	struct secrets *secrets;
+	char *const *values;
+	const char *name; /* of the variable or option whose value it is, or NULL */
+	bool in_environment, in_symptom;
+	enum secret_syntax syntax;
+};
+
+static bool is_one_of(const char *keys, const char *key)
+{
+	return word_index(keys, key, strlen(key)) >= 0;
+}
+
+static json_t *walk_text(struct walk w, const char *text)
+{
+	const bool is_option = *text == '-' && strcspn(text, "=") < strcspn(text, " ");
+	struct buf out = {0};
+	json_t *j;
+
+	if (strchr(text, '=') && (w.in_environment ? !w.name : is_option)) {
+		const size_t n = strcspn(text, "=");
+		char *name = xstrndup(text, n);
+
+		if (w.in_environment || secret_variable(name, text + n + 1)) {
+			w.name = name;
+			buf_addf(&out, "%s=", name);
+			text += n + 1;
+		}
+		w.change(&w, text, &out);
+		free(name);
+	} else {
+		w.change(&w, text, &out);
+	}
+	j = json_exact(out.len ? out.data : "");
+	buf_clear(&out);
+	return j;
+}
+
+static json_t *walk(struct walk w, json_t *j)
+{
+	char *text = w.in_environment && json_object_size(j) > 1 ? NULL : json_exact_text(j);
+	json_t *copy = text ? walk_text(w, text) : json_copy(j), *v;
+	const char *key;
+	size_t i;
+
+	if (text) {
+		free(text);
+		return copy;
+	}
+	json_object_foreach(j, key, v)
+	{
+		struct walk inner = w;
+
+		inner.name = w.in_environment ? key : NULL;
+		inner.in_environment |= is_one_of("env|Env|environment|env_options", key);
+		inner.in_symptom = w.syntax == SECRETS_IN_TEXT && is_one_of("symptom|group", key);
+		if (is_one_of("failure|causes|faults", key))
+			inner.syntax = SECRETS_IN_TEXT;
+		json_object_set_new(copy, key, walk(inner, v));
+	}
+	json_array_foreach(j, i, v)
+	{
+		const char *before = i ? json_string_value(json_array_get(j, i - 1)) : NULL;
+
+		w.name = before && *before == '-' && !w.in_environment ? before : NULL;
+		json_array_set_new(copy, i, walk(w, v));
+	}
+	return copy;
+}
+
+/* ---- replacing ---- */
+
+static struct secret_scan scan_of(const struct walk *w, const char *text)
+{
+	return (struct secret_scan){.at = text, .end = text + strlen(text), .syntax = w->syntax};
+}
+
+/* The entry of a string that is a secret as a whole, or NULL. */
+static struct secret *whole_secret(const struct walk *w, const char *text)
+{
+	struct secret_scan scan = scan_of(w, text);
+
+	if (w->name && w->in_environment &&
+	    (secret_variable(w->name, text) || (secret_scan_next(&scan) && scan.length == strlen(text))))
+		return secrets_add(w->secrets, w->name, text, strlen(text), SECRET_VALUE);
+	if (!w->name || !secret_variable(w->name, text))
+		return NULL;
+	scan.value = text;
+	scan.length = strlen(text);
+	snprintf(scan.label, sizeof scan.label, "%s", w->name);
+	return secrets_add_found(w->secrets, &scan, NULL);
+}
+
+static void collect_variable(const struct walk *w, const char *text, struct buf *out)
+{
+	struct secret_scan scan = scan_of(w, text);
+
+	if (w->name && w->in_environment && !whole_secret(w, text) && secret_scan_next(&scan))
+		secrets_add(w->secrets, w->name, text, strlen(text), SECRET_CONTAINER);
+}
+
+static void collect_parts(const struct walk *w, const char *text, struct buf *out)
+{
+	whole_secret(w, text);
+	for (struct secret_scan scan = scan_of(w, text); !w->in_symptom && secret_scan_next(&scan);)
+		secrets_add_found(w->secrets, &scan, w->in_environment ? w->name : NULL);
+}
+
+/* A value gets the first name that is found for it, so the names that the user knows come first. */
+void secrets_collect(struct secrets *s, json_t *j, const char *directory)
+{
+	json_decref(walk((struct walk){.change = collect_variable, .secrets = s, .syntax = SECRETS_IN_COMMAND}, j));
+	secrets_add_surroundings(s, directory);
+	json_decref(walk((struct walk){.change = collect_parts, .secrets = s, .syntax = SECRETS_IN_COMMAND}, j));
+}
+
+static void add_placeholder(const struct walk *w, const struct secret *x, struct buf *out)
+{
+	secrets_named(w->secrets, x->name)->replaced = true;
+	buf_addf(out, "%s%s}", x->kind == SECRET_SHAPE ? SHAPE_PLACEHOLDER : SECRET_PLACEHOLDER, x->name);
+}
+
+static void replace(const struct walk *w, const char *text, struct buf *out)
+{
+	const struct secret *x = whole_secret(w, text);
+	struct secret_scan scan = scan_of(w, text);
+	bool more = secret_scan_next(&scan);
+
+	if (x && !x->kept) {
+		add_placeholder(w, x, out);
+		return;
+	}
+	for (size_t n; *text; text += x ? n : 1) {
+		while (more && (scan.value < text || (w->in_symptom && !secret_shape_reveals(scan.value, scan.length))))
+			more = secret_scan_next(&scan);
+		x = secrets_at(w->secrets, text, w->syntax != SECRETS_IN_TEXT, &n);
+		if (more && scan.value == text && scan.length > n && !secrets_is_kept(w->secrets, text, scan.length)) {
+			x = secrets_add_found(w->secrets, &scan, NULL);
+			n = scan.length;
+		}
+		if (x)
+			add_placeholder(w, x, out);
+		else
+			buf_addc(out, *text);
+	}
+}
+
+json_t *secrets_replace(struct secrets *s, json_t *j)
+{
+	return walk((struct walk){.change = replace, .secrets = s, .syntax = SECRETS_IN_COMMAND}, j);
+}
+
+/* ---- expanding ---- */
+
+/* The value of the placeholder at *text, which is then skipped; or NULL. */
+static const char *take_placeholder(const char **text, const char *start, char *const *values)
+{
+	const char *end = strncmp(*text, start, strlen(start)) ? NULL : strchr(*text, '}'), *value;
+	char *name;
+
+	if (!end)
+		return NULL;
+	name = xstrndup(*text + strlen(start), (size_t)(end - *text) - strlen(start));
+	value = env_get(values, name);
+	if (value)
+		*text = end + 1;
+	free(name);
+	return value;
+}
+
+static void expand(const struct walk *w, const char *text, struct buf *out)
+{
+	while (*text) {
+		const char *value = take_placeholder(&text, SHAPE_PLACEHOLDER, w->values);
+		char shape[SHAPE_BYTES];
+
+		if (value)
+			line_template(shape, sizeof shape, value);
+		value = value ? shape : take_placeholder(&text, SECRET_PLACEHOLDER, w->values);
+		if (value)
+			buf_adds(out, value);
+		else
+			buf_addc(out, *text++);
+	}
+}
+
+json_t *secrets_expand(json_t *j, char *const *values)
+{
+	return values ? walk((struct walk){.change = expand, .values = values}, j) : json_incref(j);
+}

@@ -1,0 +1,49 @@
+/* What counts as a secret, in messages, triggers, pins and archives (docs/reference/secrets.md). */
+#ifndef RUN_SECRETS_RULE_H
+#define RUN_SECRETS_RULE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* The base64 form of {" and a letter. */
+#define JWT_START "eyJ"
+
+/* A word that is read letter by letter. All zero is the empty word. */
+struct secret_word {
+	char last[16]; /* its last letters, in lower case */
+	bool has_label;
+};
+
+void secret_word_add(struct secret_word *w, char letter);
+/* Whether a secret follows the word. `in_query`: it names a parameter of a URL. */
+bool secret_word_is_label(const struct secret_word *w, bool in_query);
+/* A wider test, for text that loses little if it ends too early. */
+bool secret_may_follow(const char *token);
+
+/* Whether the whole value is a secret. A name that begins with '-' is an option. */
+bool secret_variable(const char *name, const char *value);
+/* False for a value such as "postgres", which also occurs where it is no secret. */
+bool secret_is_distinctive(const char *value, size_t n);
+bool secret_file_name(const char *path);
+bool secret_has_private_key(const char *text, size_t n);
+
+/* Each includes the ones before it. */
+enum secret_syntax {
+	SECRETS_IN_TEXT,    /* passwords and signatures in URLs, JWTs, and credentials of HTTP */
+	SECRETS_IN_COMMAND, /* password=VALUE, --password VALUE */
+	SECRETS_IN_SETTINGS /* any punctuation between a label and its value */
+};
+
+/* Set the first three members. The text may contain NUL, and must be followed by one. */
+struct secret_scan {
+	const char *at, *end;
+	enum secret_syntax syntax;
+	bool in_path, in_query;
+	const char *value; /* the secret that was found */
+	size_t length;
+	char label[64]; /* may be empty */
+};
+
+bool secret_scan_next(struct secret_scan *s);
+
+#endif

@@ -1,0 +1,62 @@
+/* The secret values of one run. Each has the name of a variable, so that a user can supply or keep it. */
+#ifndef RUN_SECRETS_VALUES_H
+#define RUN_SECRETS_VALUES_H
+
+#include "base/buf.h"
+#include "run/secrets/rule.h"
+
+enum { SHAPE_BYTES = 256 };
+
+struct secret {
+	char *name, *value;
+	size_t length;
+	enum secret_kind {
+		SECRET_VALUE,
+		SECRET_SHAPE,     /* the value as line_template() leaves it in a symptom */
+		SECRET_LINE,      /* one line of a key */
+		SECRET_CONTAINER, /* a variable that has a secret within it, such as a URL */
+	} kind;
+	bool distinctive; /* it is a secret wherever it occurs, and not only after a label */
+	bool kept;        /* the user has called it harmless */
+	bool replaced;    /* by a placeholder */
+	bool masked;
+};
+
+struct secrets {
+	struct secret **v;
+	size_t n;
+};
+
+/* Returns the entry, which may be an earlier one. A name that another value has gets a number. */
+struct secret *secrets_add(struct secrets *s, const char *name, const char *value, size_t n, enum secret_kind kind);
+/* The entry for what the scan has found, in the variable `within` unless that is NULL. */
+struct secret *secrets_add_found(struct secrets *s, const struct secret_scan *scan, const char *within);
+/* Adds the values of a file of credentials. */
+void secrets_add_file(struct secrets *s, const char *path, const struct buf *text);
+/* Adds those of this process's environment and of `directory`/.env, which a shell or Compose may have inserted. */
+void secrets_add_surroundings(struct secrets *s, const char *directory);
+/* This process's value for the name; for URL_SECRET also the only secret within $URL. Heap, or NULL. */
+char *secret_from_environment(const char *name);
+struct secret *secrets_named(const struct secrets *s, const char *name);
+/* Marks the value of this name as harmless, under every name. False if there is none. */
+bool secrets_keep(struct secrets *s, const char *name);
+/* Makes a container a secret as a whole. */
+void secrets_withhold_whole(struct secrets *s, const char *name);
+void secrets_clear(struct secrets *s);
+
+/* False for a shape such as "N-N-N", which many other values have too. */
+bool secret_shape_reveals(const char *shape, size_t n);
+bool secrets_is_kept(const struct secrets *s, const char *value, size_t n);
+/*
+ * The longest distinctive value at the start of the string, or NULL. *n is its length there. Unless `exact`, it may be
+ * escaped or cut short.
+ */
+struct secret *secrets_at(const struct secrets *s, const char *text, bool exact, size_t *n);
+/* A distinctive value that the bytes contain, or NULL. */
+struct secret *secrets_within(const struct secrets *s, const char *data, size_t n);
+/* Overwrites the values, and all that has the form of a secret, with stars. Returns whether there was any. */
+bool secrets_mask(struct secrets *s, struct buf *text);
+/* Overwrites only the distinctive values. */
+void secrets_mask_values(struct secrets *s, struct buf *text);
+
+#endif

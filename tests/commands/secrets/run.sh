@@ -1,0 +1,115 @@
+#!/usr/bin/env bash
+# Pins and public archives hold no secret, and work when it is supplied. Each secret has the word "madeup".
+# shellcheck disable=SC2016 # guests expand their variables
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+umask 022
+
+project() { # NAME
+	mkdir "$work/cwd/$1" && cd "$work/cwd/$1" || exit 1
+}
+
+test_pin() {
+	local url=postgres://app:madeup3@db/shop
+	local all=(DB_PASS=madeup1 MYSQL_PWD=madeup2 "DATABASE_URL=$url" PASSWORD=madeup4 CI_TOKEN=madeup5)
+	project pin
+	echo '[ "$2$3" = madeup4madeup5 ] || exit 0; echo "ERROR no login as $DB_PASS at $DATABASE_URL"; exit 1' >t.sh
+	exits 1 'a run with secrets' simrun -env DB_PASS=madeup1 -env MYSQL_PWD=madeup2 -env DATABASE_URL=$url \
+		-env ALLOW_EMPTY_PASSWORD=yes -fault reset:on=send,data=madeup2 sh t.sh --password madeup4 madeup5
+	mkdir pins
+	answers 0 'pin names them' 'retest takes CI_TOKEN' env CI_TOKEN=madeup5 simrun pin seed-1 pins/a.json
+	silent 'none is in variables, arguments, faults or the failure' madeup pins/a.json
+	equal 'a setting stays' "$(jq -r '.env | join(" ")' pins/a.json)" 'DB_PASS MYSQL_PWD DATABASE_URL ALLOW_EMPTY_PASSWORD=yes'
+	answers 125 'retest names the missing ones' 'not set here:.* CI_TOKEN PASSWORD;' simrun retest pins/a.json
+	answers 1 'with them, the pin fails' 'fails in the same way' env "${all[@]}" simrun retest -runs 1 pins/a.json
+	answers 1 'also with a new password' 'fails in the same way' env "${all[@]}" DB_PASS=another7 simrun retest -runs 1 pins/a.json
+	succeeds '-known reads it without them' simrun hunt -j 1 -runs 2 -known pins true
+	capture simrun pin -env DB_PASS -env MYSQL_PWD -env DATABASE_URL -env PASSWORD seed-1 kept.json
+	equal 'pin -env gives a pin like those of 0.3.0' "$(jq 'has("secrets")' kept.json)" false
+	answers 1 'whose stored values win' 'fails in the same way' env DB_PASS=other PASSWORD=other simrun retest -runs 1 kept.json
+	answers 125 'pin -env with an unknown name' 'no such variable' simrun pin -env NOTHING seed-1 other.json
+}
+
+test_nodes() {
+	project nodes
+	echo STRIPE_KEY=madeup3 >.env
+	cat >simrun.json <<-'EOF'
+		{"nodes": [{"name": "postgres", "cmd": ["sleep", "1000"],
+		  "env": {"POSTGRES_PASSWORD": "postgres", "API_TOKEN": "madeup1", "BILLING": "madeup3"},
+		  "healthcheck": {"test": ["sh", "-c", "test $API_TOKEN = madeup1"], "interval": "1s"}}],
+		 "workload": [{"name": "client", "cmd": ["sh", "-c", "test $API_TOKEN${URL#*//} != 12:34@db"],
+		  "env": {"API_TOKEN": "madeup2", "URL": "redis://:madeup4@db"}}]}
+	EOF
+	succeeds 'a scenario with secrets' simrun -keep -config simrun.json
+	answers 0 'pin says that an ordinary word remains' 'POSTGRES_PASSWORD is too ordinary' simrun pin seed-1 a.json
+	silent 'nodes and health checks have no secret' 'madeup|PASSWORD": "postgres' a.json
+	says 'a node that is named like a password keeps its name' '"name": "postgres"' a.json
+	answers 1 'each node gets its own value' client env POSTGRES_PASSWORD=p API_TOKEN=a API_TOKEN_2=12 STRIPE_KEY=s \
+		URL=redis://:34@elsewhere simrun retest -runs 1 a.json
+}
+
+test_archive() {
+	local odd='a"b\c<d>&'\''é madeup1' name
+	project archive
+	mkdir .git ../keys reports
+	(umask 077 && echo madeup2 >../keys/deploy)
+	echo 'SMTP_PASSWORD="madeup3"' >.env
+	echo '	extraheader = AUTHORIZATION: basic madeup4=' >.git/config
+	printf -- '-----BEGIN %s KEY-----\nmadeup%058d\n' PRIVATE 5 >tls.txt
+	echo 'db: mysql://app:madeup6@db' >settings.yml
+	echo 'copy madeup3' >notes
+	cat >t.sh <<-'EOF'
+		cat ../keys/deploy .env .git/config tls.txt settings.yml notes | tee copy
+		m=made
+		printf '%s\n' "$API_TOKEN" "eyJ${m}up7abcdef.e30.x" "https://h/f?a=1&sig=${m}up8" 'ordinary text'
+		exit 1
+	EOF
+	exits 1 'a run that reads and prints secrets' simrun -trace calls -env "API_TOKEN=$odd" -env DB_PASS=madeupword \
+		-json reports/runs.json -junit reports/junit.xml -html reports/page.html sh t.sh --token madeup9
+	cp "$out_file" reports/log
+	capture simrun pack -o plain.tar.zst seed-1
+	cp "$out_file" warnings
+	answers 0 'pack -public' '^left out' simrun pack -public -o ../public.tar.zst seed-1
+	for name in deploy .env .git/config tls.txt settings.yml notes API_TOKEN DB_PASS output/driver; do
+		says "plain pack warns of $name" "^warning: it holds.*$name" warnings
+		says "-public names $name" "^left out:.*$name"
+	done
+	equal 'plain pack keeps its contents' "$(tar -xOf plain.tar.zst "root$PWD/notes")" 'copy madeup3'
+	mkdir unpacked && tar -C unpacked -xf ../public.tar.zst
+	clean 'the public archive has no secret' "$(grep -rao '.\{0,30\}madeup.' unpacked)"
+	says 'it has the other output' 'ordinary text' unpacked/run/output/driver
+	clean 'its JSON is valid' "$(jq empty unpacked/run/*.json*)"
+	answers 0 'pack -mask' 'now masked: [1-9]' simrun pack -mask reports seed-1
+	clean 'the reports have no secret' "$(grep -rao '.\{0,30\}madeup.' reports; jq empty reports/runs.json)"
+	answers 125 '-mask needs a directory' 'mask notes' simrun pack -mask notes seed-1
+	answers 125 'pack -env with an unknown name' 'no such secret' simrun pack -public -env NOTHING seed-1
+	capture simrun pack -public -env SMTP_PASSWORD -o kept.tar.zst seed-1
+	equal 'pack -env keeps a harmless value' "$(tar -xOf kept.tar.zst "root$PWD/notes")" 'copy madeup3'
+
+	mv ../archive ../moved && cd "$work/cwd/moved" || exit 1
+	answers 1 'with the secrets, it replays in another checkout' "$(jq -r .determinism_hash .simrun/seed-1/result.json)" \
+		env "API_TOKEN=$odd" DB_PASS=madeupword TOKEN=madeup9 simrun replay ../public.tar.zst
+	answers 3 'without a value, replay says why it differs' 'API_TOKEN is not in the archive' simrun replay ../public.tar.zst
+	cd .. || exit 1
+	answers 3 'replay names a missing file' 'lacks /.*/\.env; replay it in a checkout' simrun replay public.tar.zst
+	says 'and does not take the failure for the recorded one' 'neither passes nor fails'
+}
+
+test_unused() {
+	project unused
+	capture env CI_TOKEN=madeup1 simrun -env-all false
+	capture simrun pack -public -o a.tar.zst seed-1
+	answers 3 'a missing value gets a stand-in' 'lacks .CI_TOKEN; guests get a stand-in' simrun replay a.tar.zst
+	says 'which is enough to see the failure' 'still fails in the same way'
+	touch madeup1
+	capture simrun -keep -env CI_TOKEN=madeup1 cat madeup1
+	answers 125 'a secret in a path is refused' 'CI_TOKEN is in a path' simrun pack -public seed-1
+}
+
+test_pin
+test_nodes
+test_archive
+test_unused
+done_testing
