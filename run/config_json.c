@@ -17,6 +17,28 @@ struct run_config config_default(void)
 	return cfg;
 }
 
+void config_copy(const struct config_row *row, struct run_config *to, const struct run_config *from)
+{
+	const struct typed_member *m = &row->option.value;
+
+	memmove((char *)to + m->offset, (const char *)from + m->offset, m->size);
+}
+
+bool config_differs(const struct config_row *row, const struct run_config *a, const struct run_config *b)
+{
+	const struct typed_member *m = &row->option.value;
+
+	return memcmp((const char *)a + m->offset, (const char *)b + m->offset, m->size) != 0;
+}
+
+void config_renew_behaviours(struct run_config *cfg)
+{
+	for (const struct config_row *row = config_table; row->key; row++)
+		if (row->flags & ROW_BEHAVIOUR)
+			member_set(&row->option.value, cfg, row->initial);
+	cfg->hook_code = NULL;
+}
+
 const struct config_row *config_row_find(const char *key)
 {
 	for (const struct config_row *row = config_table; row->key; row++)

@@ -52,6 +52,12 @@ struct run_config config_default(void);
 /* The row with this key, or NULL. */
 const struct config_row *config_row_find(const char *key);
 
+/* Copies or compares the member of one row. A pointer counts by its address. */
+void config_copy(const struct config_row *row, struct run_config *to, const struct run_config *from);
+bool config_differs(const struct config_row *row, const struct run_config *a, const struct run_config *b);
+/* Gives a stored run the behaviours of a new one. */
+void config_renew_behaviours(struct run_config *cfg);
+
 /* "config" of run.json. */
 json_t *config_json(const struct run_config *cfg);
 /*

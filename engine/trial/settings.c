@@ -1,7 +1,5 @@
 #include "engine/trial/settings.h"
 
-#include <string.h>
-
 void run_options_init(struct run_options *o)
 {
 	*o = (struct run_options){.cfg = config_default(), .jobs = 1, .keep_inputs = UINT64_C(1) << 30};
@@ -35,7 +33,7 @@ void run_options_override(struct run_options *stored, const struct run_options *
 		const struct typed_member *m = &row->option.value;
 
 		if (m->size && given->given[m->offset]) {
-			memcpy((char *)&stored->cfg + m->offset, (const char *)&given->cfg + m->offset, m->size);
+			config_copy(row, &stored->cfg, &given->cfg);
 			stored->given[m->offset] = true;
 		}
 	}

@@ -5,8 +5,9 @@
 #ifndef SEARCH_CLOCK_CLOCK_H
 #define SEARCH_CLOCK_CLOCK_H
 
-#include "engine/trial/settings.h"
+#include "base/rng.h"
 #include "run/result/cause.h"
+#include "run/run.h"
 
 /* One for each test program. It starts as zeros. */
 struct clock_search {
@@ -14,9 +15,12 @@ struct clock_search {
 	unsigned dismissed; /* failures under -ticks seconds that no real clock has shown */
 };
 
-/* Sets the clock of the program's run number n, from 0, which keeps the usual one. *cfg has the usual date. Given
- * options stay. */
-void clock_vary(const struct clock_search *cs, const struct run_options *o, uint64_t n, struct run_config *cfg);
+/* The ticks and the date of the program's run number n, from 0, which has the usual ones. *cfg has the usual date. */
+enum tick_mode clock_ticks_of(const struct clock_search *cs, uint64_t n);
+void clock_vary_date(const struct clock_search *cs, uint64_t n, struct run_config *cfg);
+/* Starts a run of this length at another fraction of the second. One that starts just before midnight crosses it. */
+void clock_shift_start(struct rng *r, int64_t length_ns, struct run_config *cfg);
+struct run_config clock_with_usual_date(struct run_config cfg);
 
 enum clock_need {
 	CLOCK_NOT_NEEDED, /* the failure has another cause */
@@ -52,8 +56,5 @@ bool clock_excuses(const struct run_config *cfg, int64_t test_ns, size_t failure
 
 /* The epoch_fraction_ns with which this tick of the wall clock also turns a second. */
 int64_t clock_fraction_for(struct tick tick);
-
-/* Copies the date and the ticks. */
-void clock_copy(struct run_config *to, const struct run_config *from);
 
 #endif

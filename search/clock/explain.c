@@ -62,7 +62,7 @@ static bool adopt(struct explanation *x, struct run_config cfg)
 {
 	if (!fails(x, &cfg))
 		return false;
-	clock_copy(x->best, &cfg);
+	*x->best = cfg;
 	copy_buf(&x->ticks, &x->last.ticks);
 	copy_buf(&x->location, &x->last.tick_location);
 	return true;
@@ -197,7 +197,7 @@ static void explain_ticks(struct explanation *x)
 
 /* ---- the date ---- */
 
-static struct run_config with_usual_date(struct run_config cfg)
+struct run_config clock_with_usual_date(struct run_config cfg)
 {
 	cfg.epoch_s = cfg.usual_epoch_s ? cfg.usual_epoch_s : cfg.epoch_s;
 	cfg.usual_epoch_s = 0;
@@ -281,9 +281,9 @@ static void explain(struct explanation *x)
 {
 	struct run_config *best = x->best;
 
-	if (adopt(x, with_ticks(with_usual_date(*best), TICKS_OFF, 0, 0)))
+	if (adopt(x, with_ticks(clock_with_usual_date(*best), TICKS_OFF, 0, 0)))
 		return;
-	if (best->ticks && best->usual_epoch_s && !adopt(x, with_usual_date(*best)))
+	if (best->ticks && best->usual_epoch_s && !adopt(x, clock_with_usual_date(*best)))
 		adopt(x, with_ticks(*best, TICKS_OFF, 0, 0));
 	if (x->spent && clock_is_ordinary(best, &x->ticks))
 		return;

@@ -10,11 +10,11 @@ enum { MINUTE = 60, HOUR = 3600, DAY = 86400, SUNDAY = 1, SATURDAY = 7 };
 enum { DISMISSALS_MAX = 2, SUSPECTS_MAX = 8, WAIT_NS = 10000000 };
 
 /* A month, day or weekday of 0 matches any. */
-static const struct variation {
+static const struct clock_choice {
 	enum tick_mode ticks;
 	int month, day, weekday;
 	int second; /* of the day; 0: the usual date */
-} variations[] = {
+} choices[] = {
 	{.ticks = TICKS_OFF},
 	{TICKS_ON, .month = 3, .day = 31, .second = 23 * HOUR + 40 * MINUTE}, /* between two shorter months */
 	{.ticks = TICKS_ON},
@@ -30,7 +30,7 @@ static const struct variation {
 };
 
 /* The beginning of the first matching day after that of `after_s`. */
-static int64_t next_day(int64_t after_s, const struct variation *v)
+static int64_t next_day(int64_t after_s, const struct clock_choice *v)
 {
 	for (time_t day = (after_s / DAY + 1) * DAY;; day += DAY) {
 		struct tm tm;
@@ -42,33 +42,47 @@ static int64_t next_day(int64_t after_s, const struct variation *v)
 	}
 }
 
-static void vary_date(const struct clock_search *cs, const struct variation *v, uint64_t n, struct run_config *cfg)
+static void cross_midnight(struct rng *r, int64_t midnight_s, int64_t length_ns, struct run_config *cfg)
 {
-	const uint64_t round = n / ARRAY_LEN(variations);
+	const int64_t before_ns = rng_range(r, 1, MIN(length_ns, MINUTE * NS_PER_S));
+
+	cfg->epoch_s = midnight_s - before_ns / NS_PER_S - 1;
+	cfg->epoch_fraction_ns = NS_PER_S - before_ns % NS_PER_S;
+}
+
+void clock_vary_date(const struct clock_search *cs, uint64_t n, struct run_config *cfg)
+{
+	const struct clock_choice *v = &choices[n % ARRAY_LEN(choices)];
+	const uint64_t round = n / ARRAY_LEN(choices);
 	struct rng r;
 
+	if (!v->second || cfg->epoch_s >= EPOCH_LATEST_FILE)
+		return;
 	rng_init(&r, cfg->seed + n, "date");
 	cfg->usual_epoch_s = cfg->epoch_s;
 	if (round % 2 && v->second != DAY)
 		cfg->epoch_s += rng_range(&r, 1, INT64_C(365) * DAY);
 	else
 		cfg->epoch_s = next_day(cfg->epoch_s, v) + v->second;
-	if (v->second == DAY && round % 2 == 0 && cs->usual_ns > 1 && !cfg->epoch_fraction_ns) {
-		const int64_t before_ns = rng_range(&r, 1, MIN(cs->usual_ns, MINUTE * NS_PER_S));
-
-		cfg->epoch_s -= before_ns / NS_PER_S + 1;
-		cfg->epoch_fraction_ns = NS_PER_S - before_ns % NS_PER_S;
-	}
+	if (v->second == DAY && round % 2 == 0 && cs->usual_ns > 1 && !cfg->epoch_fraction_ns)
+		cross_midnight(&r, cfg->epoch_s, cs->usual_ns, cfg);
 }
 
-void clock_vary(const struct clock_search *cs, const struct run_options *o, uint64_t n, struct run_config *cfg)
+void clock_shift_start(struct rng *r, int64_t length_ns, struct run_config *cfg)
 {
-	const struct variation *v = &variations[n % ARRAY_LEN(variations)];
+	const int64_t midnight_s = (cfg->epoch_s / DAY + 1) * DAY;
 
-	if (!INPUT_GIVEN(o, ticks))
-		cfg->ticks = v->ticks == TICKS_SECONDS && cs->dismissed >= DISMISSALS_MAX ? TICKS_ON : v->ticks;
-	if (v->second && !o->epoch_given && cfg->epoch_s < EPOCH_LATEST_FILE)
-		vary_date(cs, v, n, cfg);
+	if (midnight_s - cfg->epoch_s <= MINUTE + 1)
+		cross_midnight(r, midnight_s, length_ns, cfg);
+	else
+		cfg->epoch_fraction_ns = rng_range(r, 1, NS_PER_S - 1);
+}
+
+enum tick_mode clock_ticks_of(const struct clock_search *cs, uint64_t n)
+{
+	const enum tick_mode ticks = choices[n % ARRAY_LEN(choices)].ticks;
+
+	return ticks == TICKS_SECONDS && cs->dismissed >= DISMISSALS_MAX ? TICKS_ON : ticks;
 }
 
 bool clock_excuses(const struct run_config *cfg, int64_t test_ns, size_t failures)
@@ -79,14 +93,4 @@ bool clock_excuses(const struct run_config *cfg, int64_t test_ns, size_t failure
 int64_t clock_fraction_for(struct tick tick)
 {
 	return NS_PER_S - (tick.at_ns + NS_PER_MS / 2) % NS_PER_S;
-}
-
-void clock_copy(struct run_config *to, const struct run_config *from)
-{
-	to->epoch_s = from->epoch_s;
-	to->epoch_fraction_ns = from->epoch_fraction_ns;
-	to->usual_epoch_s = from->usual_epoch_s;
-	to->ticks = from->ticks;
-	to->first_tick = from->first_tick;
-	to->last_tick = from->last_tick;
 }

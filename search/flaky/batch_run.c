@@ -30,14 +30,16 @@ struct watch {
 };
 
 /* The seed chooses the scheduling policy. The number of CPUs also decides how many tests run at once. */
-static void vary_schedule(const struct run_options *o, const struct pass *pass, struct run_config *cfg)
+static void vary(const struct run_options *o, const struct pass *pass, struct run_config *cfg)
 {
-	static const unsigned counts[] = {1, 2, 3, 4, 4, 8};
+	const unsigned cpus = pass->number > 2 && (pass->batch->unit->flags & UNIT_PARALLEL) ? DIMENSION_CPUS : 0;
+	struct candidate c = {.cfg = *cfg};
 	struct rng rng;
 
 	rng_init(&rng, pass->number, "cpus");
-	if (pass->number > 2 && !INPUT_GIVEN(o, cpus) && (pass->batch->unit->flags & UNIT_PARALLEL))
-		cfg->cpus = counts[rng_below(&rng, ARRAY_LEN(counts))];
+	dimensions_vary((DIMENSIONS_OF_CLOCK | cpus) & ~dimensions_given(o),
+			&(struct variation){.rng = &rng, .number = pass->number, .clock = &pass->clock}, &c);
+	dimensions_copy(DIMENSIONS_ALL, cfg, &c.cfg);
 }
 
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
@@ -62,10 +64,9 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	if (!pass->epoch_s)
 		pass->epoch_s = test_options_epoch(o, &t->cfg);
 	t->cfg.epoch_s = pass->epoch_s;
-	clock_vary(&pass->clock, o, pass->number, &t->cfg);
+	vary(o, pass, &t->cfg);
 	if (w->run->clock)
-		clock_copy(&t->cfg, w->run->clock);
-	vary_schedule(o, pass, &t->cfg);
+		dimensions_copy(DIMENSIONS_OF_CLOCK, &t->cfg, w->run->clock);
 	w->trial = t;
 	return SOURCE_TRIAL;
 }

@@ -110,7 +110,7 @@ static void see(struct batch_run *run, struct trial *t)
 
 	if (outcome && (outcome->state == STATE_PASSED || outcome->state == STATE_SUBTEST_FAILED))
 		x->answer = ANSWER_PASSES;
-	clock_copy(&x->last_clock, &t->cfg);
+	dimensions_copy(DIMENSIONS_OF_CLOCK, &x->last_clock, &t->cfg);
 	buf_add(&x->last_ticks, t->res.ticks.data, t->res.ticks.len);
 	buf_add(&x->last_location, t->res.tick_location.data, t->res.tick_location.len);
 	if (!outcome ||
@@ -167,7 +167,7 @@ static void set_best(struct isolation *x, struct pass pass)
 static void adopt(struct isolation *x, struct pass pass)
 {
 	set_best(x, pass);
-	clock_copy(&x->clock, &x->last_clock);
+	dimensions_copy(DIMENSIONS_OF_CLOCK, &x->clock, &x->last_clock);
 	x->has_clock = true;
 	buf_reset(&x->ticks);
 	buf_add(&x->ticks, x->last_ticks.data, x->last_ticks.len);
@@ -445,6 +445,7 @@ static void shrink_schedule(struct isolation *x)
 		.to = x->find->dir,
 		.symptom = failure_key(&x->find->failure),
 		.keep_inputs = o->run.keep_inputs,
+		.varied = ~dimensions_given(&o->run),
 		.max_runs = o->shrink_runs,
 		.max_ms = x->deadline_ms ? MAX(x->deadline_ms - sweep_now_ms(), (int64_t)1) : 0};
 	struct shrink_report report;

@@ -35,7 +35,10 @@ static void choose_order(struct pass *pass)
 			tests->v[tests->n - 1 - i] = first;
 		}
 	} else if (pass->number % IN_ORDER_EVERY && (flags & UNIT_SHUFFLES) && tests->n > 1) {
-		pass->shuffle = (uint32_t)pass->seed;
+		struct candidate c = {.cfg.seed = pass->seed};
+
+		dimensions_vary(DIMENSION_ORDER, &(struct variation){.number = pass->number}, &c);
+		pass->shuffle = c.shuffle;
 	}
 }
 

@@ -4,7 +4,7 @@
 
 #include "base/map.h"
 #include "engine/engine.h"
-#include "search/clock/clock.h"
+#include "search/dimension/dimension.h"
 #include "search/flaky/test_record.h"
 #include "search/hunt/hunt.h"
 

@@ -39,6 +39,7 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 		(struct hunt_context){.options = &o->run, .feedback = o->feedback, .max_stall_ns = o->max_stall_ns};
 	if (o->feedback && !(o->feedback & FEEDBACK_OBSERVED)) /* it names only signals that no longer exist */
 		s->context.feedback = FEEDBACK_OBSERVED;
+	s->context.given = dimensions_given(&o->run);
 	s->context.profiles.series_s = o->series_s;
 	s->context.skips_long_stalls = o->skips_long_stalls;
 	rng_init(&s->context.rng, seed, "hunt");
@@ -176,6 +177,7 @@ static bool fill(struct search *s, struct recipe *t)
 struct recipe *search_next(struct search *s, struct run_config *cfg)
 {
 	static const struct store_profile_options only_births;
+	const struct run_config base = *cfg;
 	struct recipe *t = xnew(struct recipe);
 	bool own_seed = true;
 
@@ -199,6 +201,7 @@ struct recipe *search_next(struct search *s, struct run_config *cfg)
 		if (strategies[i]->configure)
 			strategies[i]->configure(s->self[i], t, cfg);
 	starts_configure(s->starts, t, own_seed, cfg);
+	ENSURE(dimensions_cover(&base, cfg));
 	return t;
 }
 

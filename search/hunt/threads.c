@@ -77,7 +77,7 @@ static struct pick pick_for(struct thread_search *ts, struct recipe *t)
 
 static bool may_vary_cpus(const struct thread_search *ts)
 {
-	return !INPUT_GIVEN(ts->h->options, cpus) && !ts->h->has_targets;
+	return !(ts->h->given & DIMENSION_CPUS) && !ts->h->has_targets;
 }
 
 static void add_switches(struct thread_search *ts, struct recipe *t)
@@ -114,10 +114,11 @@ static unsigned preempt_weight(const struct thread_search *ts)
 /* Go runs as many goroutines at once as it sees CPUs, and a held goroutine keeps its own. */
 static void vary_cpus(struct thread_search *ts, struct recipe *t)
 {
-	static const unsigned counts[] = {1, 2, 3, 4, 4, 4, 8, 8};
+	struct candidate c = {.cfg.cpus = t->cpus};
 
 	if (may_vary_cpus(ts) && percent_chance(&ts->h->rng, ts->known.goroutines ? 90 : 10))
-		t->cpus = counts[rng_below(&ts->h->rng, ARRAY_LEN(counts))];
+		dimensions_vary(DIMENSION_CPUS, &(struct variation){.rng = &ts->h->rng}, &c);
+	t->cpus = c.cfg.cpus;
 }
 
 /*

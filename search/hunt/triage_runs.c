@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/result.h"
+#include "search/dimension/dimension.h"
 
 enum { SHRINK_MS_AT_LEAST = 10000, CHAIN_FACTOR = 3 };
 
@@ -94,6 +95,7 @@ void triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 					       .jobs = (unsigned)tr->o->run.jobs,
 					       .keep_inputs = tr->o->run.keep_inputs,
 					       .max_runs = tr->o->shrink_runs * (lengthens ? CHAIN_FACTOR : 1),
+					       .varied = ~dimensions_given(&tr->o->run),
 					       .polish_until = MAX(runs_left(tr) / 2, 1),
 					       .max_ms = tr->o->run.for_s ? max_ms : 0};
 	struct shrink_report report;

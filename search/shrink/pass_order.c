@@ -26,7 +26,7 @@ enum {
 
 static bool is_plain(const struct candidate *c)
 {
-	return c->sched == SCHED_POLICY_FIFO && c->preempt == PREEMPT_OFF;
+	return c->cfg.sched == SCHED_POLICY_FIFO && c->cfg.preempt == PREEMPT_OFF;
 }
 
 /* ---- a plainer schedule ---- */
@@ -37,13 +37,13 @@ void pass_schedule(struct shrinker *s)
 
 	if (shrinker_spent(s))
 		return;
-	c.preempt = PREEMPT_OFF;
+	c.cfg.preempt = PREEMPT_OFF;
 	shrinker_try(s, &c);
 	if (shrinker_spent(s))
 		return;
 	c = s->best;
-	c.sched = SCHED_POLICY_FIFO;
-	c.sched_seed = 0;
+	c.cfg.sched = SCHED_POLICY_FIFO;
+	c.cfg.sched_seed = 0;
 	shrinker_try(s, &c);
 	s->order.plainer_tried = !s->signal;
 }
@@ -58,9 +58,9 @@ void pass_schedule_before_switches(struct shrinker *s)
 
 	if (threads_first_hold_ns(s->threads) < 0 || shrinker_needs_fault(s))
 		return;
-	c.preempt = PREEMPT_OFF;
-	c.sched = SCHED_POLICY_FIFO;
-	c.sched_seed = 0;
+	c.cfg.preempt = PREEMPT_OFF;
+	c.cfg.sched = SCHED_POLICY_FIFO;
+	c.cfg.sched_seed = 0;
 	shrinker_try(s, &c);
 }
 
@@ -81,8 +81,8 @@ static void try_other_schedules(struct shrinker *s)
 		struct run_result res;
 		bool ran, alike;
 
-		c.sched = sched_policy_in_turn(order->alike);
-		c.sched_seed = order->alike + 1;
+		c.cfg.sched = sched_policy_in_turn(order->alike);
+		c.cfg.sched_seed = order->alike + 1;
 		ran = shrinker_probe(s, &c, &res);
 		alike = ran && shrinker_is_alike(s, &res);
 		run_result_clear(&res);
@@ -91,7 +91,7 @@ static void try_other_schedules(struct shrinker *s)
 		if (alike)
 			order->alike++;
 		else
-			order->other = (struct other_schedule){true, c.sched, c.sched_seed};
+			order->other = (struct other_schedule){true, c.cfg.sched, c.cfg.sched_seed};
 	}
 }
 
@@ -103,10 +103,10 @@ json_t *shrinker_profile(struct shrinker *s, const struct candidate *schedule, j
 	struct run_result res;
 	json_t *threads;
 
-	c.sched = schedule->sched;
-	c.sched_seed = schedule->sched_seed;
-	c.preempt = schedule->preempt;
-	c.thread_profile = shrinker_hold(s, options);
+	c.cfg.sched = schedule->cfg.sched;
+	c.cfg.sched_seed = schedule->cfg.sched_seed;
+	c.cfg.preempt = schedule->cfg.preempt;
+	c.cfg.thread_profile = shrinker_hold(s, options);
 	*alike = shrinker_probe(s, &c, &res) && shrinker_is_alike(s, &res);
 	threads = threads_result(&res);
 	run_result_clear(&res);
@@ -124,10 +124,10 @@ static bool try_sets(struct shrinker *s, const struct candidate *base, json_t *s
 		const json_t *set = json_array_get(sets, i);
 
 		c[i] = *base;
-		c[i].switches = shrinker_hold(s, base->switches ? json_copy(base->switches) : json_array());
-		for (size_t k = 0; k < json_array_size(set) && json_array_size(c[i].switches) < SWITCHES_MAX; k++) {
+		c[i].cfg.switches = shrinker_hold(s, base->cfg.switches ? json_copy(base->cfg.switches) : json_array());
+		for (size_t k = 0; k < json_array_size(set) && json_array_size(c[i].cfg.switches) < SWITCHES_MAX; k++) {
 			json_object_set_new(json_array_get(set, k), "quiet", json_true());
-			json_array_append(c[i].switches, json_array_get(set, k));
+			json_array_append(c[i].cfg.switches, json_array_get(set, k));
 		}
 	}
 	found = shrinker_first(s, c, n) >= 0;
@@ -191,10 +191,10 @@ static json_t *sets_by_picker(struct shrinker *s, const struct candidate *base, 
 
 	if (!profile)
 		return sets;
-	rng_init(&rng, s->seed, "shrink switches");
-	knowledge_add(&known, profile, (struct sighting){s->seed, s->o->cfg.cpus});
+	rng_init(&rng, s->best.cfg.seed, "shrink switches");
+	knowledge_add(&known, profile, (struct sighting){s->best.cfg.seed, s->best.cfg.cpus});
 	for (unsigned i = 0; i < PICKS; i++) {
-		struct pick p = {&known, &rng, s->o->cfg.cpus, .remembers = true, .switches = json_array()};
+		struct pick p = {&known, &rng, s->best.cfg.cpus, .remembers = true, .switches = json_array()};
 
 		pick_switches(&p);
 		json_array_append_new(sets, p.switches);
@@ -222,7 +222,7 @@ static bool move_to(struct shrinker *s, const struct candidate *base)
 	if (!alike)
 		return false;
 	found = try_sets(s, base,
-			 s->best.preempt != base->preempt ? sets_for_preemptions(json_object_get(delays, "preemptions"))
+			 s->best.cfg.preempt != base->cfg.preempt ? sets_for_preemptions(json_object_get(delays, "preemptions"))
 							  : sets_for_waits(json_object_get(delays, "waits")));
 	if (!found && (shrinker_needs_fault(s) || !try_picks(s, base)))
 		return false;
@@ -234,13 +234,13 @@ static void replace_random_decisions(struct shrinker *s)
 {
 	struct candidate base = s->best;
 
-	base.preempt = PREEMPT_OFF;
-	if (s->best.preempt != PREEMPT_OFF && !move_to(s, &base))
+	base.cfg.preempt = PREEMPT_OFF;
+	if (s->best.cfg.preempt != PREEMPT_OFF && !move_to(s, &base))
 		return;
 	pass_schedule(s);
 	base = s->best;
-	base.sched = SCHED_POLICY_FIFO;
-	base.sched_seed = 0;
+	base.cfg.sched = SCHED_POLICY_FIFO;
+	base.cfg.sched_seed = 0;
 	if (!is_plain(&s->best))
 		move_to(s, &base);
 }
@@ -264,7 +264,7 @@ unsigned runs_for_order(const struct shrinker *s)
 {
 	const unsigned wanted = seeks_switches(s)                   ? REDUCING_RUNS
 				: !is_plain(&s->best)               ? PLAINER_RUNS
-				: json_array_size(s->best.switches) ? 0
+				: json_array_size(s->best.cfg.switches) ? 0
 								    : schedules_wanted(s);
 
 	if (shrinker_needs_stall(s))
@@ -281,31 +281,31 @@ void pass_order(struct shrinker *s)
 	pass_schedule(s);
 	if (seeks_switches(s))
 		replace_random_decisions(s);
-	if (!is_plain(&s->best) || json_array_size(s->best.switches))
+	if (!is_plain(&s->best) || json_array_size(s->best.cfg.switches))
 		return;
 	try_other_schedules(s);
 	/* With faults, another schedule more often changes what they hit than the order of two threads. */
 	if (!s->order.other.found || shrinker_needs_fault(s))
 		return;
 	base = s->best;
-	base.sched = s->order.other.sched;
-	base.sched_seed = s->order.other.seed;
+	base.cfg.sched = s->order.other.sched;
+	base.cfg.sched_seed = s->order.other.seed;
 	move_to(s, &base);
 }
 
 bool order_is_irrelevant(const struct shrinker *s)
 {
-	return is_plain(&s->best) && !json_array_size(s->best.switches) && !s->order.other.found &&
+	return is_plain(&s->best) && !json_array_size(s->best.cfg.switches) && !s->order.other.found &&
 	       s->order.alike == schedules_wanted(s);
 }
 
 void order_describe(const struct shrinker *s, struct buf *out)
 {
 	const struct thread_order *order = &s->order;
-	const char *plainer = s->best.preempt != PREEMPT_OFF ? "-preempt off" : "-sched fifo";
+	const char *plainer = s->best.cfg.preempt != PREEMPT_OFF ? "-preempt off" : "-sched fifo";
 
-	if (json_array_size(s->best.switches) || shrinker_needs_stall(s)) {
-		if (s->best.preempt != PREEMPT_OFF && order->plainer_tried)
+	if (json_array_size(s->best.cfg.switches) || shrinker_needs_stall(s)) {
+		if (s->best.cfg.preempt != PREEMPT_OFF && order->plainer_tried)
 			buf_adds(out, "  also needs the random preemptions of -preempt\n");
 	} else if (is_fragile(s) && (order->other.found || !is_plain(&s->best))) {
 		buf_adds(

@@ -534,10 +534,10 @@ void pass_disk(struct shrinker *s)
 {
 	struct candidate c;
 
-	if (s->best.disk != DISK_POSIX)
+	if (s->best.cfg.disk != DISK_POSIX)
 		return;
 	c = shrinker_copy(s);
-	c.disk = DISK_EXT4;
+	c.cfg.disk = DISK_EXT4;
 	plan_each(entry, c.plan)
 		if (is_plain_power_loss(&entry->spec))
 			set_policy(&entry->spec, json_array_size(s->losses) ? "all-lost" : "none-lost");

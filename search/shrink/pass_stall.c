@@ -6,7 +6,7 @@
 
 struct stall shrinker_stall(const struct shrinker *s)
 {
-	return stall_of(s->best.switches, s->best.plan);
+	return stall_of(s->best.cfg.switches, s->best.plan);
 }
 
 bool shrinker_needs_stall(const struct shrinker *s)
@@ -31,8 +31,8 @@ struct candidate shrinker_with_stall(struct shrinker *s, int64_t ns)
 		stall_set_fault_length(&c.plan->v[stall.index].spec, ns);
 		return c;
 	}
-	c.switches = shrinker_hold(s, json_deep_copy(c.switches));
-	json_object_set_new(json_array_get(c.switches, stall.index), "hold_ns", json_integer(ns));
+	c.cfg.switches = shrinker_hold(s, json_deep_copy(c.cfg.switches));
+	json_object_set_new(json_array_get(c.cfg.switches, stall.index), "hold_ns", json_integer(ns));
 	return c;
 }
 
@@ -47,7 +47,7 @@ static bool try_length(struct shrinker *s, int64_t ns)
 static bool try_one_thread(struct shrinker *s, int64_t ns, bool is_stall)
 {
 	const struct candidate c = shrinker_with_stall(s, ns);
-	json_t *changed = json_array_get(c.switches, shrinker_stall(s).index);
+	json_t *changed = json_array_get(c.cfg.switches, shrinker_stall(s).index);
 
 	json_object_del(changed, "whole_process");
 	if (!is_stall)
@@ -98,7 +98,7 @@ const json_t *shrinker_stall_victim(struct shrinker *s, const json_t *threads, j
 	if (!stall_victim_is_guessed(stall, threads))
 		return threads;
 	c = shrinker_with_stall(s, SHORT_NS);
-	c.thread_profile = options;
+	c.cfg.thread_profile = options;
 	punctual = shrinker_probe(s, &c, &res) ? threads_result(&res) : NULL;
 	run_result_clear(&res);
 	if (punctual)

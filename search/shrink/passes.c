@@ -150,7 +150,7 @@ static void pass_generated_operations(struct shrinker *s)
 
 static unsigned runs_for_throttle(const struct shrinker *s)
 {
-	return s->best.throttle;
+	return s->best.cfg.throttle;
 }
 
 /* Late refusals can break a deadline by themselves, and the faults must not get the blame for that. */
@@ -158,15 +158,15 @@ static void pass_throttle(struct shrinker *s)
 {
 	struct candidate c = s->best;
 
-	c.throttle = false;
-	s->needs_throttle = s->best.throttle && !shrinker_try(s, &c) && !s->signal;
+	c.cfg.throttle = false;
+	s->needs_throttle = s->best.cfg.throttle && !shrinker_try(s, &c) && !s->signal;
 }
 
 /* ---- a plainer file system ---- */
 
 static unsigned runs_for_disk(const struct shrinker *s)
 {
-	return s->best.disk == DISK_POSIX;
+	return s->best.cfg.disk == DISK_POSIX;
 }
 
 /* Each of the two steps that explain a power loss may claim a fifth of the budget. */
@@ -236,6 +236,7 @@ static const struct {
 	{pass_remove_faults, NULL, false},
 	{pass_throttle, runs_for_throttle, false},
 	{pass_disk, runs_for_disk, false},
+	{pass_machine, runs_for_machine, false},
 	{pass_order, runs_for_order, false},
 	{pass_lost_operations, runs_for_losses, false},
 	{pass_before_sync, runs_before_sync, false},
@@ -248,7 +249,7 @@ static void run_passes(struct shrinker *s)
 {
 	pass_clock(s);
 	/* Other schedules move a tick to another event, so the failure would look like a race. */
-	if (s->causes.n && !s->best.plan->n && !json_array_size(s->best.switches))
+	if (s->causes.n && !s->best.plan->n && !json_array_size(s->best.cfg.switches))
 		return;
 	for (size_t i = 0; i < ARRAY_LEN(passes); i++) {
 		s->granted = s->charged + (passes[i].reserve ? passes[i].reserve(s) : 0);
@@ -264,6 +265,7 @@ static void run_passes(struct shrinker *s)
 	pass_power_cause(s);
 	if (shrinker_needs_stall(s) && !s->order.explained)
 		stall_add_cause(shrinker_stall(s), NULL, s->shortest_stall, &s->causes);
+	pass_machine_cause(s);
 }
 
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
@@ -276,7 +278,7 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 	if (s->e.msg[0])
 		return -1;
 	fault_config_clear(&o->faults);
-	shrinker_configure(&s->best, &o->cfg, &o->faults, &o->scenario);
+	candidate_configure(&s->best, &o->cfg, &o->faults, &o->scenario);
 	plan_copy(&o->faults.plan, s->best.plan); /* the options own their plan */
 	o->cfg.causes = shrinker_hold(s, causes_json(&s->causes));
 	return 0;
@@ -299,5 +301,10 @@ void shrinker_describe(const struct shrinker *s, struct buf *out)
 		buf_adds(
 			out,
 			"  needs -throttle on: does not fail in the same way if connections are refused without delay\n");
+	if (s->machine && shrinker_needs_fault(s)) {
+		buf_adds(out, "  with these faults it also needs ");
+		dimensions_describe(s->machine, &s->best, out);
+		buf_addc(out, '\n');
+	}
 	order_describe(s, out);
 }

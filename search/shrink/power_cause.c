@@ -94,8 +94,8 @@ static enum probe_result with_remedy(const struct explanation *x, bool all_lost,
 {
 	struct candidate c = shrinker_copy(x->s);
 
-	c.disk = x->disk;
-	c.remedy = shrinker_hold(x->s, remedy_for(x->needed));
+	c.cfg.disk = x->disk;
+	shrinker_add_remedy(x->s, shrinker_hold(x->s, remedy_for(x->needed)), &c);
 	plan_each(entry, c.plan)
 		if (all_lost && is_plain_power_loss(&entry->spec))
 			set_plain_state(&entry->spec, EVERYTHING_LOST);
@@ -222,8 +222,9 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 {
 	struct candidate c = shrinker_copy(s);
 
-	c.disk = profile;
-	c.only_own_syncs = only_own_syncs;
+	c.cfg.disk = profile;
+	if (only_own_syncs)
+		shrinker_keep_own_syncs(s, &c);
 	plan_each(entry, c.plan) {
 		if (!is_plain_power_loss(&entry->spec))
 			continue;
@@ -244,7 +245,7 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
  */
 static void try_file_systems(struct explanation *x)
 {
-	x->on[DISK_POSIX] = x->on[x->s->best.disk] = FAILS_ALIKE;
+	x->on[DISK_POSIX] = x->on[x->s->best.cfg.disk] = FAILS_ALIKE;
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
 		if (x->on[profile] == NOT_RUN)
 			x->on[profile] = on_file_system(x->s, profile, true, NULL);
@@ -287,11 +288,11 @@ static void take_stacks(struct explanation *x)
 	json_t *losses, *op;
 	const char *class;
 
-	c.disk_stacks = shrinker_hold(x->s, json_array());
+	c.cfg.disk_stacks = shrinker_hold(x->s, json_array());
 	json_object_foreach(x->culprits, class, op)
 	{
-		json_array_append(c.disk_stacks, json_object_get(op, "number"));
-		c.until_ns = MAX(c.until_ns, loss_number(op, "lost_ns") + 1);
+		json_array_append(c.cfg.disk_stacks, json_object_get(op, "number"));
+		c.cfg.until_ns = MAX(c.cfg.until_ns, loss_number(op, "lost_ns") + 1);
 	}
 	probe(x->s, &c, &losses);
 	for (size_t i = 0; i < json_array_size(losses); i++) {
@@ -589,7 +590,7 @@ static void drop_resizes_before_writes(json_t *culprits)
 
 void pass_power_cause(struct shrinker *s)
 {
-	struct explanation x = {.s = s, .disk = s->best.disk, .culprits = json_object(), .needed = json_object()};
+	struct explanation x = {.s = s, .disk = s->best.cfg.disk, .culprits = json_object(), .needed = json_object()};
 	const json_t *op;
 
 	for (size_t next = 0; (op = power_culprit(s, &next));) {

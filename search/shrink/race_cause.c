@@ -13,8 +13,8 @@ unsigned runs_for_race(const struct shrinker *s)
 	enum { BUDGET_FOR_EXPLANATION = 6, BUDGET_FOR_PROOF = 12 };
 
 	/* pass_order() may yet add switches, except to a run with faults that fails with the plainest schedule. */
-	if (!json_array_size(s->best.switches) && !shrinker_needs_stall(s) && shrinker_needs_fault(s) &&
-	    s->best.sched == SCHED_POLICY_FIFO && s->best.preempt == PREEMPT_OFF)
+	if (!json_array_size(s->best.cfg.switches) && !shrinker_needs_stall(s) && shrinker_needs_fault(s) &&
+	    s->best.cfg.sched == SCHED_POLICY_FIFO && s->best.cfg.preempt == PREEMPT_OFF)
 		return 0;
 	return !s->max_runs || s->max_runs >= BUDGET_FOR_PROOF ? 2 : s->max_runs >= BUDGET_FOR_EXPLANATION;
 }
@@ -24,7 +24,7 @@ static void prove(struct shrinker *s, struct cause *cause)
 	struct candidate c = shrinker_copy(s);
 	struct run_result res;
 
-	c.remedy = cause->remedy;
+	shrinker_add_remedy(s, cause->remedy, &c);
 	cause->proved = shrinker_probe(s, &c, &res) && outcome_of(&res) == OUTCOME_PASSED;
 	run_result_clear(&res);
 }
@@ -38,7 +38,7 @@ void pass_race_cause(struct shrinker *s)
 	json_t *options;
 	bool alike;
 
-	if (!has_slow_disk && first_ns < 0 && (s->best.preempt == PREEMPT_OFF || !s->order.plainer_tried))
+	if (!has_slow_disk && first_ns < 0 && (s->best.cfg.preempt == PREEMPT_OFF || !s->order.plainer_tried))
 		return;
 	options = has_slow_disk || first_ns < 0 ? json_pack("{s:s}", "purpose", "delays")
 						: json_pack("{s:s,s:I}", "purpose", "explain", "from_ns",

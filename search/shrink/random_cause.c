@@ -22,7 +22,7 @@ static bool passes_with(struct shrinker *s, uint64_t random_seed)
 {
 	struct candidate c = shrinker_copy(s);
 
-	c.random_seed = random_seed;
+	c.cfg.random_seed = random_seed;
 	return probe_passes(s, &c);
 }
 
@@ -38,7 +38,7 @@ static bool passes_after_delay(struct shrinker *s, int64_t ms, struct buf *optio
 	if (scenario_runs(scenario) || scenario->duration_ns)
 		return false;
 	c = shrinker_copy(s);
-	c.switches = shrinker_hold(s, json_pack("[{s:s,s:i,s:I,s:b}]", "at", "step", "pass", 1, "hold_ns",
+	c.cfg.switches = shrinker_hold(s, json_pack("[{s:s,s:i,s:I,s:b}]", "at", "step", "pass", 1, "hold_ns",
 						(json_int_t)ms * 1000000, "stall", true));
 	buf_addf(option, "-switch at=step,stall=%" PRId64 "ms", ms);
 	return probe_passes(s, &c);
@@ -46,16 +46,12 @@ static bool passes_after_delay(struct shrinker *s, int64_t ms, struct buf *optio
 
 static bool passes_at_later_date(struct shrinker *s, int64_t seconds, struct buf *option)
 {
-	const struct candidate c = shrinker_copy(s);
-	const int64_t recorded_s = s->o->cfg.epoch_s;
-	bool passed;
+	struct candidate c = shrinker_copy(s);
 
-	s->o->cfg.epoch_s += seconds;
+	c.cfg.epoch_s += seconds;
 	buf_adds(option, "-epoch ");
-	epoch_format(option, s->o->cfg.epoch_s);
-	passed = probe_passes(s, &c);
-	s->o->cfg.epoch_s = recorded_s;
-	return passed;
+	epoch_format(option, c.cfg.epoch_s);
+	return probe_passes(s, &c);
 }
 
 /* Returns whether the run passes if it starts so much later, and then adds the cause. */
@@ -121,14 +117,14 @@ void pass_random_cause(struct shrinker *s)
 	if (shrinker_needs_fault(s) || shrinker_needs_stall(s))
 		return;
 	if (!order_is_irrelevant(s)) {
-		if (s->causes.n && s->best.preempt == PREEMPT_OFF)
+		if (s->causes.n && s->best.cfg.preempt == PREEMPT_OFF)
 			try_behind_schedule(s);
 		return;
 	}
 	for (uint64_t seed = 1; seed <= OTHER_SEEDS && !shrinker_spent(s); seed++) {
 		struct cause *cause;
 
-		if (seed == s->best.random_seed || !passes_with(s, seed))
+		if (seed == s->best.cfg.random_seed || !passes_with(s, seed))
 			continue;
 		cause = causes_add(&s->causes, "random");
 		cause_say(

@@ -22,7 +22,7 @@ static int64_t first_switch_ns(const json_t *switches)
 /* An estimate: a changed trigger may fire at any time. */
 static int64_t first_difference(const struct shrinker *s, const struct candidate *c)
 {
-	int64_t first = c->switches == s->best.switches ? VCLOCK_NEVER : first_switch_ns(s->best.switches);
+	int64_t first = c->cfg.switches == s->best.cfg.switches ? VCLOCK_NEVER : first_switch_ns(s->best.cfg.switches);
 
 	plan_each(old, s->best.plan) {
 		const struct plan_entry *own = plan_lookup(c->plan, old->spec.id);
@@ -39,14 +39,15 @@ static int64_t first_difference(const struct shrinker *s, const struct candidate
 void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *c, struct snapshot_points *points)
 {
 	const struct candidate *best = &s->best;
-	const int64_t shared = first_difference(s, c), switches = first_switch_ns(best->switches);
+	const int64_t shared = first_difference(s, c), switches = first_switch_ns(best->cfg.switches);
 	int64_t first = VCLOCK_NEVER, last = 0;
 
 	*points = (struct snapshot_points){0};
-	if (c->ops != best->ops || c->sched != best->sched || c->preempt != best->preempt || c->disk != best->disk)
+	if (c->ops != best->ops || c->clients != best->clients || c->keys != best->keys)
 		return;
-	if (c->clients != best->clients || c->keys != best->keys || c->throttle != best->throttle)
-		return;
+	for (const struct config_row *row = config_table; row->key; row++)
+		if (!(row->flags & ROW_BRANCH) && config_differs(row, &c->cfg, &best->cfg))
+			return;
 	plan_each(entry, best->plan) {
 		const int64_t ns = fired_ns(entry);
 

@@ -39,7 +39,6 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	const struct shrinker *s = ((struct last_run *)ctx)->s;
 
-	t->cfg.seed = s->seed;
 	t->cfg.conversation = is_explained(&s->causes) ? 0 : CONVERSATION_OF_FIND;
 	return SOURCE_TRIAL;
 }
@@ -113,6 +112,7 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 	struct shrinker s = {.o = &o,
 			     .max_runs = request->max_runs,
 			     .max_ms = request->max_ms,
+			     .varied = request->varied,
 			     .polish_until = request->polish_until};
 	bool out_of_time = false;
 	int rc = -1;
@@ -158,9 +158,6 @@ static void set_power_losses(const struct probe_request *request, struct candida
 		else if (losses && loses_at_random(&entry->spec))
 			lose_as_before(&entry->spec, losses);
 	}
-	if (request->on_ext4)
-		c->disk = DISK_EXT4;
-	c->only_own_syncs = request->on_ext4;
 	json_decref(losses);
 }
 
@@ -182,11 +179,15 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 			plan_clear(c.plan);
 			plan_copy(c.plan, request->plan);
 		}
-		c.remedy = request->remedy;
+		if (request->on_ext4) {
+			c.cfg.disk = DISK_EXT4;
+			shrinker_keep_own_syncs(&s, &c);
+		}
+		shrinker_add_remedy(&s, request->remedy, &c);
 		set_power_losses(request, &c);
 		if (request->has_seed) {
-			s.seed = request->seed;
-			c.sched = request->sched;
+			c.cfg.seed = request->seed;
+			c.cfg.sched = request->sched;
 		}
 		if (shrinker_probe(&s, &c, &made))
 			*res = made;
@@ -207,7 +208,7 @@ static void print_found(struct shrinker *s)
 	struct buf lines = {0};
 
 	status_line_hide();
-	fprintf(out, "%sseed %" PRIu64 " fails with ", s->signal ? "interrupted: so far, " : "", s->seed);
+	fprintf(out, "%sseed %" PRIu64 " fails with ", s->signal ? "interrupted: so far, " : "", s->best.cfg.seed);
 	if (s->recorded_faults && s->best.plan->n > s->recorded_faults)
 		fprintf(out, "%zu faults in place of its %zu", s->best.plan->n, s->recorded_faults);
 	else if (s->recorded_faults || s->best.plan->n)

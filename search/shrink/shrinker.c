@@ -99,25 +99,6 @@ bool shrinker_spent(const struct shrinker *s)
 
 /* ---- attempts ---- */
 
-void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
-			struct scenario *scenario)
-{
-	scenario->ops = c->ops;
-	scenario->max_clients = c->clients;
-	scenario->max_keys = c->keys;
-	fault_config_view(faults, c->plan);
-	cfg->faults = faults;
-	cfg->scenario = scenario;
-	cfg->sched = c->sched;
-	cfg->sched_seed = c->sched_seed;
-	cfg->random_seed = c->random_seed;
-	cfg->preempt = c->preempt;
-	cfg->disk = c->disk;
-	cfg->throttle = c->throttle;
-	cfg->switches = c->switches;
-	cfg->thread_profile = c->thread_profile;
-}
-
 /* Returns false if the candidate is no valid plan. */
 static bool prepare(const struct shrinker *s, const struct candidate *c, struct attempt *a)
 {
@@ -130,7 +111,7 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	*a = (struct attempt){.of = c};
 	if (plan_check(c->plan, &(struct err){0}) < 0)
 		return false;
-	shrinker_configure(c, &cfg, &faults, &scenario);
+	candidate_configure(c, &cfg, &faults, &scenario);
 	header = rundir_header(&cfg);
 	text = json_dumps(json_object_get(header, "config"), JSON_COMPACT);
 	a->digest = XXH3_64bits(text, strlen(text));
@@ -139,13 +120,20 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	return true;
 }
 
-/* Of the rules of -durable, the one that adds no sync to the program; or NULL. */
-static json_t *setup_rule(struct shrinker *s, const json_t *rules)
+void shrinker_keep_own_syncs(struct shrinker *s, struct candidate *c)
 {
+	const json_t *rules = c->cfg.durable;
+
+	c->cfg.durable = NULL;
 	for (size_t i = 0; i < json_array_size(rules); i++)
 		if (!strcmp(json_string_value(json_array_get(rules, i)), DURABLE_SETUP))
-			return shrinker_hold(s, json_pack("[s]", DURABLE_SETUP));
-	return NULL;
+			c->cfg.durable = shrinker_hold(s, json_pack("[s]", DURABLE_SETUP));
+}
+
+void shrinker_add_remedy(struct shrinker *s, const json_t *remedy, struct candidate *c)
+{
+	if (remedy)
+		ENSURE(shrinker_hold(s, remedy_apply(remedy, &c->cfg, &(struct err){0})));
 }
 
 static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
@@ -154,18 +142,13 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 	const struct candidate *c = b->v[n].of;
 
 	t->user = &b->v[n];
-	t->cfg.seed = b->s->seed;
 	t->scenario = b->s->o->scenario;
-	shrinker_configure(c, &t->cfg, &t->faults, &t->scenario);
+	candidate_configure(c, &t->cfg, &t->faults, &t->scenario);
 	if (!b->v[n].is_probe)
 		shrinker_snapshot_points(b->s, c, &t->points);
-	t->cfg.snapshot_points = c->disk_stacks ? NULL : &t->points; /* a snapshot has no stacks */
-	t->cfg.disk_stacks = c->disk_stacks;
-	t->cfg.until_ns = c->until_ns;
-	if (c->only_own_syncs)
-		t->cfg.durable = setup_rule(b->s, t->cfg.durable);
-	if (c->remedy)
-		ENSURE(json_array_append_new(b->s->held, remedy_apply(c->remedy, &t->cfg, &(struct err){0})) == 0);
+	t->cfg.snapshot_points = c->cfg.disk_stacks ? NULL : &t->points; /* a snapshot has no stacks */
+	t->cfg.disk_stacks = c->cfg.disk_stacks;
+	t->cfg.until_ns = c->cfg.until_ns;
 	return SOURCE_TRIAL;
 }
 
@@ -328,19 +311,8 @@ int shrinker_open(struct shrinker *s, const char *dir, struct rundir_record *rec
 		return -1;
 	s->recorded = recorded_failure_read(dir);
 	s->recorded_faults = s->plans[0]->n;
-	seeds_next(&o->seeds, &s->seed);
-	s->best = (struct candidate){.plan = s->plans[0],
-				     .ops = o->scenario.ops,
-				     .clients = o->scenario.max_clients,
-				     .keys = o->scenario.max_keys,
-				     .sched = o->cfg.sched,
-				     .sched_seed = o->cfg.sched_seed,
-				     .random_seed = o->cfg.random_seed,
-				     .preempt = o->cfg.preempt,
-				     .switches = o->cfg.switches,
-				     .thread_profile = o->cfg.thread_profile,
-				     .throttle = o->cfg.throttle,
-				     .disk = o->cfg.disk};
+	s->best = candidate_of(&o->cfg, s->plans[0]);
+	seeds_next(&o->seeds, &s->best.cfg.seed);
 	engine_open(&s->en, o, style);
 	return engine_take_error(&s->en, &s->e) ? -1 : 0;
 }

@@ -8,26 +8,9 @@
 #include "engine/report/groups.h"
 #include "engine/rundir/rundir.h"
 #include "engine/threads/stall.h"
+#include "search/dimension/dimension.h"
 
 enum { FEW_FAULTS = 3 }; /* a reader can follow so many, so merging some of them only polishes */
-
-/* What may differ from the recorded run. A plain value: the shrinker owns the JSON and plans until it is cleared. */
-struct candidate {
-	struct plan *plan;     /* that of the best candidate has the outcomes of its run */
-	int64_t ops;           /* 0: as many as the workload asks for */
-	int64_t clients, keys; /* of `simrun workload`; 0: the same */
-	enum sched_policy sched;
-	uint64_t sched_seed, random_seed;
-	enum preempt_level preempt;
-	enum disk_profile disk;
-	bool throttle;
-	json_t *switches, *thread_profile; /* may be NULL */
-	/* Only for shrinker_probe(): */
-	json_t *remedy;      /* see run/result/cause.h */
-	bool only_own_syncs; /* without the syncs that the run's -durable rules add */
-	json_t *disk_stacks; /* these two as in struct run_config */
-	int64_t until_ns;
-};
 
 /* What is known of the failure's dependence on thread order. */
 struct thread_order {
@@ -46,11 +29,11 @@ struct shrinker {
 	struct run_options *o; /* loaded from the run directory */
 	uint64_t max_runs;     /* 0: no limit */
 	int64_t max_ms;
-	uint64_t polish_until; /* see struct shrink_request */
+	uint64_t polish_until; /* these two as in struct shrink_request */
+	unsigned varied;
 	const char *progress;  /* how the progress line starts; NULL: there is none */
 
 	struct engine en;
-	uint64_t seed;
 	size_t recorded_faults;
 	json_t *recorded;       /* recorded_failure_read() */
 	const char *symptom;    /* the key of the one to keep, if the run has several; NULL: the recorded first one */
@@ -59,6 +42,7 @@ struct shrinker {
 	struct workload_record workload;
 	struct buf ticks; /* of the recorded run */
 
+	/* The shrinker owns the JSON and plans of candidates. The plan of this one has the outcomes of its run. */
 	struct candidate best; /* the smallest that fails in the same way; of its run: */
 	json_t *threads;       /* threads_result() */
 	json_t *losses;        /* losses_parse() */
@@ -69,6 +53,7 @@ struct shrinker {
 
 	struct thread_order order;
 	bool needs_posix, needs_throttle;
+	unsigned machine; /* the dimensions that pass_machine() could not reset */
 	bool had_power_loss;     /* the recorded run had one */
 	bool fewest_faults;      /* pass_remove_faults() ended within the budget */
 	bool fewest_losses;      /* pass_lost_operations() ended within the budget */
@@ -110,9 +95,9 @@ int shrinker_close(struct shrinker *s);
 
 /* Runs the recorded plan, which defines the failure. Returns 0, or -1 with s->e. */
 int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec);
-/* Sets what the candidate says in `cfg`. A view of its plan and the scenario are stored in the last two arguments. */
-void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
-			struct scenario *scenario);
+/* For a probe: adds a remedy (run/result/cause.h), which may be NULL; or leaves out the syncs that -durable adds. */
+void shrinker_add_remedy(struct shrinker *s, const json_t *remedy, struct candidate *c);
+void shrinker_keep_own_syncs(struct shrinker *s, struct candidate *c);
 /* Takes over a reference, and returns it. */
 json_t *shrinker_hold(struct shrinker *s, json_t *j);
 /* The best candidate with a plan of its own. It must be passed to shrinker_first(), which takes that over. */
@@ -180,6 +165,7 @@ void pass_stall(struct shrinker *s);
 void pass_earlier(struct shrinker *s);
 void pass_shorter(struct shrinker *s);
 void pass_disk(struct shrinker *s);
+void pass_machine(struct shrinker *s);
 void pass_order(struct shrinker *s);
 void pass_lost_operations(struct shrinker *s);
 void pass_before_sync(struct shrinker *s);
@@ -187,11 +173,13 @@ void pass_disk_without_losses(struct shrinker *s);
 void pass_race_cause(struct shrinker *s);
 void pass_random_cause(struct shrinker *s);
 void pass_power_cause(struct shrinker *s);
+void pass_machine_cause(struct shrinker *s);
 
 /* The runs that earlier passes leave to the pass of that name. It makes them even after the time limit. */
 unsigned runs_for_late_faults(const struct shrinker *s);
 unsigned runs_for_fixed_rounds(const struct shrinker *s);
 unsigned runs_for_stall(const struct shrinker *s);
+unsigned runs_for_machine(const struct shrinker *s);
 unsigned runs_for_order(const struct shrinker *s);
 unsigned runs_for_race(const struct shrinker *s);
 /* Whether runs have shown that the failure is independent of thread order. */

@@ -149,7 +149,7 @@ static void choose_machine(const struct hunt_context *h, struct draft *d)
 	else if (percent_chance(d->rng, 30)) /* the others have posix, which allows every state that ext4 does */
 		d->trial->disk = h->options->cfg.disk;
 	/* Runtimes then start fewer threads, and those spin less. */
-	if (!d->exact && h->is_expensive && !INPUT_GIVEN(h->options, cpus) && percent_chance(d->rng, 50))
+	if (!d->exact && h->is_expensive && !(h->given & DIMENSION_CPUS) && percent_chance(d->rng, 50))
 		d->trial->cpus = 1;
 }
 

@@ -1,0 +1,227 @@
+#include "search/dimension/vary.h"
+
+#include "base/mem.h"
+#include "engine/threads/stall.h"
+#include "run/config/switch_spec.h"
+#include "vclock/clock.h"
+
+static bool one_in(const struct variation *v, uint64_t n)
+{
+	return !rng_below(v->rng, n);
+}
+
+/* Up to `most` in either direction, as likely small as large. */
+static int64_t offset(const struct variation *v, int64_t most)
+{
+	int64_t by = draw_magnitude(v->rng, 10 * NS_PER_US, MAX(most, NS_PER_MS));
+
+	return one_in(v, 2) ? by : -by;
+}
+
+/* The time of a fault that may be moved; -1 if it has none. */
+static int64_t movable_time(const struct fault_spec *f)
+{
+	return f->kind->flags & (KIND_AT_START | KIND_FOR_RUN) ? -1 : fault_spec_given(f, fault_spec_time_key(f));
+}
+
+/* The time of the first fault that has one; -1 if none has. */
+static int64_t first_time(const struct plan *plan)
+{
+	int64_t first = -1;
+
+	plan_each(entry, plan) {
+		const int64_t at = movable_time(&entry->spec);
+
+		if (at >= 0 && (first < 0 || at < first))
+			first = at;
+	}
+	return first;
+}
+
+/* All faults move together, which keeps a sequence intact: by a little, or to anywhere in the run. */
+static int64_t common_shift(const struct variation *v, const struct plan *plan)
+{
+	int64_t first = first_time(plan), length = v->length_ns, by;
+
+	if (first < 0)
+		return 0;
+	if (one_in(v, 2))
+		return rng_range(v->rng, 0, length) - first;
+	by = offset(v, length);
+	return first + by < 0 ? -by : by;
+}
+
+/* From 0.75 to 2 times the stored time. */
+static void scale_time(const struct variation *v, struct fault_spec *fault, const char *key, int64_t ns)
+{
+	if (ns > 0 && ns < VCLOCK_NEVER / 2)
+		fault_spec_put(fault, key, MAX(ns / 100, 1) * rng_range(v->rng, 75, 200));
+}
+
+/* Shrinking leaves a window that barely covers one moment. Elsewhere in the run, only a much longer one hits anything.
+ */
+static void change_duration(const struct variation *v, struct fault_spec *fault)
+{
+	const char *key = fault_kind_duration(fault->kind);
+	int64_t ns = fault_spec_duration(fault), most = v->length_ns / 4;
+
+	if (!key || one_in(v, 4))
+		return;
+	if (v->ntimeouts && one_in(v, 2))
+		fault_spec_put(fault, key, v->timeouts[rng_below(v->rng, v->ntimeouts)] / 10 * rng_range(v->rng, 11, 30));
+	else if (ns >= most / 2 || one_in(v, 3))
+		scale_time(v, fault, key, ns);
+	else
+		fault_spec_put(fault, key,
+			       one_in(v, 2) ? rng_range(v->rng, ns, most) : draw_magnitude(v->rng, MAX(ns, 1), most));
+}
+
+/* A number close to the stored one, or any occurrence that today's code has. */
+static void change_count(const struct variation *v, struct fault_spec *fault, const char *key, int64_t seen)
+{
+	int64_t n = fault_spec_given(fault, key);
+
+	if (n < 1 || n > INT64_MAX / 4)
+		return;
+	n = one_in(v, 2) ? rng_range(v->rng, MAX(n - 3, 1), n + 3) : rng_range(v->rng, 1, MAX(seen, 2 * n));
+	fault_spec_put(fault, key, n);
+}
+
+static void change_fault(const struct variation *v, struct fault_spec *fault, int64_t shift, bool apart)
+{
+	const struct plan_entry *profiled = plan_lookup(v->occurrences, fault->id);
+	int64_t at = movable_time(fault);
+
+	if (at >= 0) {
+		at += shift + (apart ? offset(v, v->length_ns / 10) : 0);
+		fault_spec_put(fault, fault_spec_time_key(fault), at < 0 ? -at : at);
+	}
+	/* Without when=, a trigger fires at its first occurrence. */
+	if (profiled && profiled->outcome.has_seen && !fault->has_when && !(fault->kind->flags & KIND_CALL))
+		fault_spec_put(fault, "when", 1);
+	if (!one_in(v, 3))
+		change_count(v, fault, "when", profiled ? (int64_t)profiled->outcome.seen : 0);
+	change_count(v, fault, "syscall", 0);
+	change_duration(v, fault);
+	if (one_in(v, 2))
+		scale_time(v, fault, "lag", fault_spec_given(fault, "lag"));
+	if (fault_kind_has(fault->kind, "state") && one_in(v, 2))
+		fault_spec_drop(fault, "state|lose"); /* another state of the disk */
+}
+
+static void change_faults(const struct variation *v, struct plan *plan, bool stalls)
+{
+	int64_t shift = common_shift(v, plan);
+	bool apart = one_in(v, 3);
+
+	plan_each(entry, plan)
+		if (stall_is_fault(&entry->spec) == stalls)
+			change_fault(v, &entry->spec, shift, apart);
+}
+
+/* A thread switch is made at another pass of its location, and may hold the thread for longer. */
+static void change_switch(const struct variation *v, json_t *one)
+{
+	struct switch_spec spec;
+	int64_t pass;
+
+	if (switch_spec_read(one, &spec, &(struct err){0}) < 0)
+		return;
+	pass = one_in(v, 2) ? rng_range(v->rng, MAX(spec.pass - 3, 1), spec.pass + 3)
+			    : rng_range(v->rng, 1, 2 * spec.pass);
+	if (!one_in(v, 3) && pass - spec.pass + spec.last_pass <= SWITCH_PASS_MAX) {
+		json_object_set_new(one, "pass", json_integer(pass));
+		json_object_set_new(one, "last_pass", json_integer(pass - spec.pass + spec.last_pass));
+	}
+	if (one_in(v, 2) && spec.hold_ns < 3600 * NS_PER_S)
+		json_object_set_new(one, "hold_ns", json_integer(spec.hold_ns * rng_range(v->rng, 2, 4)));
+	if (spec.from_ns && one_in(v, 2))
+		json_object_set_new(one, "from_ns", json_integer(rng_range(v->rng, 0, v->length_ns)));
+}
+
+static void change_switches(const struct variation *v, json_t *switches, bool stalls)
+{
+	for (size_t i = 0; i < json_array_size(switches); i++)
+		if ((stall_ns_of(json_array_get(switches, i)) > 0) == stalls)
+			change_switch(v, json_array_get(switches, i));
+}
+
+void vary_faults(const struct variation *v, struct candidate *c)
+{
+	change_faults(v, c->plan, false);
+}
+
+void vary_switches(const struct variation *v, struct candidate *c)
+{
+	change_switches(v, c->cfg.switches, false);
+}
+
+void vary_stalls(const struct variation *v, struct candidate *c)
+{
+	if (stall_of(NULL, c->plan).ns)
+		change_faults(v, c->plan, true);
+	change_switches(v, c->cfg.switches, true);
+}
+
+/* Without bounds, the seed chooses among all events that can have a tick. */
+void vary_ticks(const struct variation *v, struct candidate *c)
+{
+	if (v->is_near)
+		c->cfg.first_tick = c->cfg.last_tick = 0;
+	else
+		c->cfg.ticks = clock_ticks_of(v->clock, v->number);
+}
+
+void vary_date(const struct variation *v, struct candidate *c)
+{
+	if (v->is_near)
+		clock_shift_start(v->rng, v->length_ns, &c->cfg);
+	else
+		clock_vary_date(v->clock, v->number, &c->cfg);
+}
+
+/* The costs add little to the run's duration, on which a test's own deadlines may rely. */
+void vary_costs(const struct variation *v, struct candidate *c)
+{
+	enum { DISK_MIN_NS = 20000, ADDED_SHARE = 8, ADDED_MIN_NS = 20000000 };
+	enum { CALLS_PER_SYNC = 16 }; /* an estimate: syncs are not counted */
+	const int64_t added_ns = 1 + MAX(v->length_ns / ADDED_SHARE, (int64_t)ADDED_MIN_NS) / (int64_t)(v->calls + 1);
+	const int64_t disk_max_ns = MIN(added_ns * CALLS_PER_SYNC, (int64_t)HEALTHY_DISK_MAX_NS);
+
+	dimensions_reset(DIMENSION_COSTS, c);
+	c->cfg.call_cost_ns = draw_magnitude(v->rng, HEALTHY_SYSCALL_MIN_NS,
+					     MIN(c->cfg.call_cost_ns + added_ns, (int64_t)HEALTHY_SYSCALL_MAX_NS));
+	if (disk_max_ns >= DISK_MIN_NS)
+		c->cfg.disk_cost_ns = draw_magnitude(v->rng, DISK_MIN_NS, disk_max_ns);
+}
+
+void vary_cpus(const struct variation *v, struct candidate *c)
+{
+	static const unsigned counts[] = {1, 2, 3, 4, 4, 4, 8, 8};
+
+	c->cfg.cpus = counts[rng_below(v->rng, ARRAY_LEN(counts))];
+}
+
+/* Shrinking prefers fifo, under which another seed would not change the order of threads. */
+void vary_policy(const struct variation *v, struct candidate *c)
+{
+	if (one_in(v, 2))
+		c->cfg.sched = SCHED_POLICY_AUTO;
+}
+
+/* A find names its tests and their order, so no other order is near. */
+void vary_order(const struct variation *v, struct candidate *c)
+{
+	if (!v->is_near)
+		c->shuffle = (uint32_t)c->cfg.seed;
+}
+
+/* A bug that has moved may need more of the workload than shrinking has left. */
+void vary_workload(const struct variation *v, struct candidate *c)
+{
+	if (!one_in(v, 2))
+		return;
+	c->ops = c->ops > INT64_MAX / 4 ? 0 : c->ops * rng_range(v->rng, 2, 4);
+	if (one_in(v, 2))
+		c->clients = c->keys = 0;
+}

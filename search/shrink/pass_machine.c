@@ -1,0 +1,61 @@
+/* Finds out whether a failure needs the costs or the number of CPUs that its run has. */
+#include "base/mem.h"
+#include "search/shrink/shrinker.h"
+
+static const enum dimension machine[] = {DIMENSION_COSTS, DIMENSION_CPUS};
+
+/* One for each of their options. Faults are a cause already, and get these runs only if the budget has room. */
+unsigned runs_for_machine(const struct shrinker *s)
+{
+	const struct run_config usual = config_default();
+	unsigned runs = 0;
+
+	for (size_t i = 0; i < ARRAY_LEN(machine); i++)
+		for (const struct config_row *row = NULL; (row = dimension_next_option(machine[i], row));)
+			runs += config_differs(row, &s->best.cfg, &usual);
+	return shrinker_needs_fault(s) || json_array_size(s->best.cfg.switches) ? 0 : runs;
+}
+
+static bool needs_option(struct shrinker *s, enum dimension d, const struct config_row *row)
+{
+	struct candidate plain = s->best, c;
+	struct run_result res;
+	bool needs;
+
+	dimensions_reset(d, &plain);
+	if (!config_differs(row, &plain.cfg, &s->best.cfg) || shrinker_spent(s))
+		return false;
+	c = shrinker_copy(s);
+	config_copy(row, &c.cfg, &plain.cfg);
+	if (s->varied & d)
+		return !shrinker_try(s, &c) && !s->signal;
+	needs = shrinker_probe(s, &c, &res) && !shrinker_is_alike(s, &res);
+	run_result_clear(&res);
+	return needs;
+}
+
+/* Any change of the machine makes a switch or a stall miss, which would say nothing. */
+void pass_machine(struct shrinker *s)
+{
+	if (dimensions_needed(&s->best, &s->causes) & (DIMENSION_SWITCHES | DIMENSION_STALLS))
+		return;
+	for (size_t i = 0; i < ARRAY_LEN(machine); i++)
+		for (const struct config_row *row = NULL; (row = dimension_next_option(machine[i], row));)
+			s->machine |= needs_option(s, machine[i], row) ? machine[i] : 0;
+}
+
+/* Another machine also has another schedule and other random numbers, so it is the cause only if nothing else is. */
+void pass_machine_cause(struct shrinker *s)
+{
+	if (s->causes.n || (dimensions_needed(&s->best, &s->causes) & ~DIMENSION_WORKLOAD))
+		return;
+	for (size_t i = 0; i < ARRAY_LEN(machine); i++) {
+		struct buf options = {0};
+
+		dimensions_describe(s->machine & machine[i], &s->best, &options);
+		if (options.len)
+			cause_say(causes_add(&s->causes, dimension_name(machine[i])),
+				  "depends on the machine: fails with %s, but not with the default", options.data);
+		buf_clear(&options);
+	}
+}
