@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { DEFAULT_SECONDS = 60, DEFAULT_SHRINK_RUNS = 40, DEFAULT_MAX_STALL_NS = 220000000 };
+enum { DEFAULT_SECONDS = 60, DEFAULT_SHRINK_RUNS = 40 };
 
 /* By the bits of enum feedback. The names without one are only accepted. */
 #define SIGNALS "lines|syscalls|properties|code|threads"
@@ -106,7 +106,7 @@ static void print_help(const struct option *table)
 void hunt_options_init(struct hunt_options *o)
 {
 	*o = (struct hunt_options){
-		.shrink_runs = DEFAULT_SHRINK_RUNS, .max_stall_ns = DEFAULT_MAX_STALL_NS, .feedback = ~0u};
+		.shrink_runs = DEFAULT_SHRINK_RUNS, .max_stall_ns = HUNT_MAX_STALL_NS, .feedback = ~0u};
 	run_options_init(&o->run);
 	o->run.cfg.panics = PANICS_FAIL;
 	o->run.parallel = true;

@@ -9,8 +9,6 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { RUNS_DEFAULT = 100, RUNS_MAX = 1000000 };
-
 struct command {
 	struct run_options o; /* first, for the setters of run's options */
 	struct strvec runs;
@@ -27,8 +25,8 @@ static int add_run(void *to, const char *word, struct err *e)
 
 static const struct option own_options[] = {
 	{"runs", "N", 0, "runs for each RUN, the stored plan included; default 100",
-	 NUMBER_IN(struct run_options, max_runs, 1, RUNS_MAX)},
-	{"seed", .help = "choose other neighbours; default 1"},
+	 NUMBER_IN(struct run_options, max_runs, 1, RETEST_RUNS_MAX)},
+	{"seed", .help = "choose other runs; default 1"},
 	{"until-fail", .help = "go on to the next RUN at the first failure"},
 	{"max-failures", .help = "go on to the next RUN after this many failures"},
 	{"for", .help = "go on to the next RUN after this wall-clock time"},
@@ -45,7 +43,7 @@ int cmd_retest(int argc, char **argv)
 	int rc, status = STATUS_PASS;
 
 	run_options_init(&c.o);
-	c.o.max_runs = RUNS_DEFAULT;
+	c.o.max_runs = RETEST_RUNS_DEFAULT;
 	rc = options_parse_mixed(options, &c, argc - 1, argv + 1, add_run, &e);
 	if (!rc && !c.runs.n)
 		rc = err_set(&e, 0, "nothing to retest; expected simrun retest seed-N, a run directory or a pin file");
@@ -53,8 +51,8 @@ int cmd_retest(int argc, char **argv)
 		printf("usage: simrun retest [OPTIONS] seed-N|DIR|PIN...\n"
 		       "\n"
 		       "Tests changed code against stored failures. A change shifts the timing, so retest runs the stored plan\n"
-		       "and many neighbours of it: other seeds, times, durations and occurrence counts. It exits with 0 only\n"
-		       "if none fails.\n"
+		       "and neighbours of it. Half of the runs hunt for the stored symptom anew, with the kinds of fault that it\n"
+		       "needs. Other failures of that hunt are only listed.\n"
 		       "\n"
 		       "  simrun retest seed-17.shrunk\n"
 		       "  simrun retest -j 2 -junit retest.xml tests/*.pin.json\n"

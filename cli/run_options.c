@@ -16,8 +16,6 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { JOBS_MAX = 1024 };
-
 static int set_seed(void *to, const char *v, struct err *e)
 {
 	struct run_options *o = to;

@@ -6,6 +6,8 @@
 #include "cli/options.h"
 #include "engine/trial/settings.h"
 
+enum { JOBS_MAX = 1024 };
+
 /*
  * The options of a command, which the caller frees: `own`, which may be NULL, and those of all commands. It refuses those
  * that the command does not honour. A row of `own` that stores no value only replaces the help, or the reason for the

@@ -183,6 +183,16 @@ int result_unpack(const struct buf *in, struct run_result *r)
 	return 0;
 }
 
+void result_copy(struct run_result *to, const struct run_result *from)
+{
+	struct buf packed = {0};
+
+	run_result_clear(to);
+	result_pack(&packed, from);
+	result_unpack(&packed, to);
+	buf_clear(&packed);
+}
+
 void run_result_clear(struct run_result *r)
 {
 	struct buf *b;

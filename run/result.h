@@ -30,6 +30,8 @@ void result_pack(struct buf *out, const struct run_result *r);
 bool result_complete(const struct buf *in);
 /* 0, or -1 when these are not the bytes of a result. */
 int result_unpack(const struct buf *in, struct run_result *r);
+/* Replaces *to by a copy. */
+void result_copy(struct run_result *to, const struct run_result *from);
 
 /* The object of one seed, as documented in simrun(1). The caller releases it. */
 json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct run_result *r);

@@ -294,7 +294,7 @@ static const struct param why_params[] = {
 static const struct param retest_params[] = {
 	{"targets", "run directories and pin files", TEXTS, "", true},
 	{"runs", "runs for each target; default 100", NUMBER, "-runs", false},
-	{"seed", "chooses other neighbours; default 1", NUMBER, "-seed", false},
+	{"seed", "chooses other runs; default 1", NUMBER, "-seed", false},
 	{"jobs", "number of parallel runs", NUMBER, "-j", false},
 	{"until_fail", "go on to the next target at the first failure", FLAG, "-until-fail", false},
 	OPTIONS_OF("retest"),
@@ -361,8 +361,8 @@ static const struct mcp_tool tools[] = {
 	 "parts: pass next_offset as offset.",
 	 read_params, tell_check, UTILITY, "text", mcp_read_run_file},
 	{"simrun_retest", "retest",
-	 "Tests changed code against recorded failures. Runs each stored plan and many neighbours of it, because a change shifts the "
-	 "timing. The exit status is 0 only if none fails.",
+	 "Tests changed code against recorded failures. Runs each stored plan and neighbours of it, and hunts for its symptom "
+	 "anew, because a change shifts the timing. Other failures of that hunt are only listed in the report.",
 	 retest_params, tell_search, CHECKS, "report", NULL},
 	{"simrun_pin", "pin", "Writes a recorded run as one small JSON file to commit as a regression test, for simrun_retest.",
 	 pin_params, tell_nothing, UTILITY, "report", NULL},

@@ -11,22 +11,22 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static struct candidate inspect(const struct guest_view *guest, const char *file)
+static struct path_candidate inspect(const struct guest_view *guest, const char *file)
 {
 	struct stat st;
 
 	if (guest)
 		return guest->inspect(guest->call, file);
 	if (stat(file, &st) < 0)
-		return (struct candidate){.error = errno};
-	return (struct candidate){.regular = S_ISREG(st.st_mode),
-				  .executable = S_ISREG(st.st_mode) && !access(file, X_OK)};
+		return (struct path_candidate){.error = errno};
+	return (struct path_candidate){.regular = S_ISREG(st.st_mode),
+				       .executable = S_ISREG(st.st_mode) && !access(file, X_OK)};
 }
 
 /* As in a shell, a directory of the PATH without search permission counts as empty. */
 static int probe(void *guest, const char *file)
 {
-	const struct candidate f = inspect(guest, file);
+	const struct path_candidate f = inspect(guest, file);
 
 	return f.executable ? 0 : f.error ? ENOENT : EACCES;
 }
@@ -45,7 +45,7 @@ int program_check(const struct guest_view *guest, const char *program, const cha
 	char *found = program_search(guest, program, path);
 	const bool missing = !found && errno == ENOENT;
 	const char *reason, *hint = "";
-	struct candidate here;
+	struct path_candidate here;
 
 	if (found) {
 		free(found);

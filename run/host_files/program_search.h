@@ -7,7 +7,7 @@
 
 struct call;
 
-struct candidate {
+struct path_candidate {
 	int error; /* of the lookup; 0 if the file exists */
 	bool regular, executable;
 };
@@ -15,7 +15,7 @@ struct candidate {
 /* The file system as a guest sees it during a syscall. */
 struct guest_view {
 	struct call *call;
-	struct candidate (*inspect)(struct call *c, const char *file);
+	struct path_candidate (*inspect)(struct call *c, const char *file);
 };
 
 /*

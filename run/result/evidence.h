@@ -24,6 +24,7 @@ const char *evidence_missing(const struct evidence *e);
 enum gap {
 	GAP_IDLE_FAULT,       /* the subject is the id of a fault of -fault */
 	GAP_IDLE_PIN,         /* the id of a stored fault */
+	GAP_NO_HUNT,          /* none */
 	GAP_IDLE_SWITCH,      /* the location of a switch */
 	GAP_NO_FAULT,         /* none; the user asked for faults, or only controls ran */
 	GAP_ALL_SKIPPED,      /* none */

@@ -47,6 +47,8 @@ enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober
 
 /* Whether a failure of this run counts even without clock_explain(), because a healthy machine has such a clock. */
 bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks);
+/* The same for its ticks alone. */
+bool clock_has_healthy_ticks(const struct run_config *cfg, const struct buf *ticks);
 
 /*
  * Whether the failure of a test that took so long says nothing, because it probably measures a duration with a wall

@@ -310,10 +310,15 @@ enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober
 	return need_of(out);
 }
 
-bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks)
+bool clock_has_healthy_ticks(const struct run_config *cfg, const struct buf *ticks)
 {
 	for (size_t i = 0; i < ticks_count(ticks); i++)
 		if (ticks_at(ticks, i).delay_ns && (cfg->ticks == TICKS_SECONDS || ends_burst(ticks, i)))
 			return false;
-	return !cfg->usual_epoch_s || !is_near_midnight(cfg->epoch_s);
+	return true;
+}
+
+bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks)
+{
+	return clock_has_healthy_ticks(cfg, ticks) && (!cfg->usual_epoch_s || !is_near_midnight(cfg->epoch_s));
 }

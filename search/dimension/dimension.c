@@ -31,7 +31,8 @@ static void describe_faults(const struct candidate *c, struct buf *out)
 
 static void describe_switches(const struct candidate *c, struct buf *out)
 {
-	if (c->cfg.preempt != PREEMPT_OFF || json_array_size(c->cfg.switches) > (stall_of(c->cfg.switches, NULL).ns > 0))
+	if (c->cfg.preempt != PREEMPT_OFF ||
+	    json_array_size(c->cfg.switches) > (stall_of(c->cfg.switches, NULL).ns > 0))
 		add_item(out, "thread switches");
 }
 

@@ -68,7 +68,8 @@ static void change_duration(const struct variation *v, struct fault_spec *fault)
 	if (!key || one_in(v, 4))
 		return;
 	if (v->ntimeouts && one_in(v, 2))
-		fault_spec_put(fault, key, v->timeouts[rng_below(v->rng, v->ntimeouts)] / 10 * rng_range(v->rng, 11, 30));
+		fault_spec_put(fault, key,
+			       v->timeouts[rng_below(v->rng, v->ntimeouts)] / 10 * rng_range(v->rng, 11, 30));
 	else if (ns >= most / 2 || one_in(v, 3))
 		scale_time(v, fault, key, ns);
 	else

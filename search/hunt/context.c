@@ -11,6 +11,8 @@ static void judge_startup(struct hunt_context *h)
 	if (!(end->said || h->has_long_startup) || run->first_ns + 1 >= end->time_ns)
 		return;
 	profile_after_startup(&h->after_startup, &h->profile, h->options);
+	if (h->focus)
+		focus_targets(h->focus, &h->after_startup);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		h->spares_startup |= h->after_startup.weight[kind] > 0;
 }
@@ -21,6 +23,7 @@ static void take_traits(struct hunt_context *h, uint64_t targets, bool has_histo
 
 	h->traits = (struct system_traits){.is_store = has_history,
 					   .has_own_files = has_history,
+					   .has_dependency = h->focus && focus_is_on_messages(h->focus),
 					   .is_cluster = profile_has_replicas(&h->profile, targets),
 					   .calls = h->calls - (h->has_long_startup ? seen->run.startup.calls : 0)};
 	for (unsigned i = 0; i < seen->run.nnodes; i++) {
@@ -39,6 +42,8 @@ void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_r
 	ENSURE(!h->has_profile);
 	h->has_profile = true;
 	profile_init(&h->profile, &res->observed, seed, h->options);
+	if (h->focus)
+		focus_targets(h->focus, &h->profile);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if (h->profile.weight[kind] > 0) {
 			targets |= h->profile.targets[kind];

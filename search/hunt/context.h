@@ -2,8 +2,7 @@
 #ifndef HUNT_CONTEXT_H
 #define HUNT_CONTEXT_H
 
-#include "search/dimension/dimension.h"
-#include "search/hunt/faults/profile.h"
+#include "search/hunt/focus.h"
 #include "search/hunt/profile_budget.h"
 #include "search/hunt/recipe.h"
 
@@ -28,7 +27,8 @@ enum { SEED_LIMIT = 1000000000 };
 
 struct hunt_context {
 	const struct run_options *options;
-	unsigned given; /* dimensions_given() */
+	const struct hunt_focus *focus; /* may be NULL */
+	unsigned given;                 /* dimensions_given() */
 	unsigned feedback;
 	int64_t max_stall_ns; /* -max-stall */
 	bool skips_long_stalls;

@@ -33,8 +33,10 @@ static void amend(void *self, struct recipe *t)
 	rng_init(&r, t->seed, "costs");
 	if ((h->given & DIMENSION_COSTS) || t->seed == h->profile.seed || !percent_chance(&r, VARIED_PERCENT))
 		return;
-	dimensions_vary(DIMENSION_COSTS, &(struct variation){.rng = &r, .length_ns = h->virtual_ns, .calls = h->calls}, &c);
-	json_object_set_new(t->options, "costs", json_pack("[I,I]", (json_int_t)c.cfg.call_cost_ns, (json_int_t)c.cfg.disk_cost_ns));
+	dimensions_vary(DIMENSION_COSTS, &(struct variation){.rng = &r, .length_ns = h->virtual_ns, .calls = h->calls},
+			&c);
+	json_object_set_new(t->options, "costs",
+			    json_pack("[I,I]", (json_int_t)c.cfg.call_cost_ns, (json_int_t)c.cfg.disk_cost_ns));
 }
 
 static bool costs_of(const struct recipe *t, json_int_t *syscall_ns, json_int_t *disk_ns)
@@ -77,6 +79,7 @@ static void describe(void *self, struct hunt_scope *scope)
 
 const struct strategy cost_strategy = {
 	.name = "costs",
+	.dimension = DIMENSION_COSTS,
 	.create = create,
 	.amend = amend,
 	.configure = configure,

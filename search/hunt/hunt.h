@@ -7,6 +7,7 @@
 #include "engine/trial/settings.h"
 
 struct finds;
+struct hunt_focus;
 struct tally;
 struct trial;
 
@@ -26,6 +27,8 @@ struct hunt_watcher {
 	void (*end)(void *ctx, const struct hunt_summary *summary);
 };
 
+enum { HUNT_MAX_STALL_NS = 220000000 }; /* by default */
+
 struct hunt_options {
 	struct run_options run; /* first, so that the setters of run's options work on the whole */
 	uint64_t shrink_runs;   /* for each find; 0: no shrinking */
@@ -43,6 +46,7 @@ struct hunt_options {
 	 */
 	bool shares_loading;
 	const struct hunt_watcher *watcher; /* may be NULL */
+	const struct hunt_focus *focus;     /* NULL: all dimensions */
 };
 
 /* Returns the command's exit status. Does not return if a signal ended the hunt. */

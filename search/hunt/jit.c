@@ -255,6 +255,7 @@ static void describe(void *self, struct hunt_scope *scope)
 
 const struct strategy jit_strategy = {
 	.name = "jit",
+	.dimension = DIMENSION_SWITCHES,
 	.create = create,
 	.weight = weight,
 	.choose = choose,

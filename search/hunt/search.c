@@ -39,6 +39,7 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 		(struct hunt_context){.options = &o->run, .feedback = o->feedback, .max_stall_ns = o->max_stall_ns};
 	if (o->feedback && !(o->feedback & FEEDBACK_OBSERVED)) /* it names only signals that no longer exist */
 		s->context.feedback = FEEDBACK_OBSERVED;
+	s->context.focus = o->focus;
 	s->context.given = dimensions_given(&o->run);
 	s->context.profiles.series_s = o->series_s;
 	s->context.skips_long_stalls = o->skips_long_stalls;
@@ -83,9 +84,36 @@ static void avoid(struct search *s, struct recipe *t)
 		json_object_set_new(t->options, "remedy", json_deep_copy(s->avoidance->remedy));
 }
 
+static bool is_in_focus(const struct search *s, unsigned i)
+{
+	return !s->context.focus || (s->context.focus->dimensions & strategies[i]->dimension);
+}
+
 static unsigned weight_of(const struct search *s, unsigned i)
 {
-	return strategies[i]->weight ? strategies[i]->weight(s->self[i]) : 0;
+	return strategies[i]->weight && is_in_focus(s, i) ? strategies[i]->weight(s->self[i]) : 0;
+}
+
+static double appetite_of(const struct search *s, unsigned i, enum part part)
+{
+	return strategies[i]->appetite && is_in_focus(s, i) ? strategies[i]->appetite(s->self[i], part) : 0;
+}
+
+static bool claims(const struct search *s, unsigned i, uint64_t run)
+{
+	return strategies[i]->claims && is_in_focus(s, i) && strategies[i]->claims(s->self[i], run);
+}
+
+bool search_has_work(const struct search *s)
+{
+	bool has_work = !s->context.has_profile;
+
+	for (unsigned i = 0; !has_work && i < ARRAY_LEN(strategies); i++) {
+		has_work = claims(s, i, s->trials + 1) || weight_of(s, i);
+		for (enum part part = 0; part < PART_THREADS; part++)
+			has_work |= appetite_of(s, i, part) > 0;
+	}
+	return has_work;
 }
 
 /* Takes the run from the budget, and returns the index of its strategy. */
@@ -97,8 +125,8 @@ static unsigned assign(struct search *s, struct recipe *t)
 
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++) {
 		total += weight_of(s, i);
-		for (enum part part = 0; strategies[i]->appetite && part < PART_THREADS; part++) {
-			const double own = strategies[i]->appetite(s->self[i], part);
+		for (enum part part = 0; part < PART_THREADS; part++) {
+			const double own = appetite_of(s, i, part);
 
 			ENSURE(own == 0 || appetite[part] == 0);
 			appetite[part] += own;
@@ -125,7 +153,7 @@ static void choose(struct search *s, struct recipe *t, unsigned chosen)
 	}
 	t->chosen_by->choose(s->self[chosen], t);
 	for (unsigned i = 0; i < ARRAY_LEN(strategies) && !t->chosen_by->is_exact; i++)
-		if (i != chosen && strategies[i]->amend)
+		if (i != chosen && strategies[i]->amend && is_in_focus(s, i))
 			strategies[i]->amend(s->self[i], t);
 	avoid(s, t);
 }
@@ -136,7 +164,7 @@ static bool offer(struct search *s, struct recipe *t)
 	if (json_array_size(s->failures))
 		return false;
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
-		if (strategies[i]->claims && strategies[i]->claims(s->self[i], t->number)) {
+		if (claims(s, i, t->number)) {
 			choose(s, t, i);
 			return true;
 		}
@@ -306,6 +334,11 @@ void search_release(struct search *s, struct recipe *t)
 uint64_t search_behaviours(const struct search *s)
 {
 	return s->behaviours;
+}
+
+const struct profile *search_profile(const struct search *s)
+{
+	return s->context.has_profile ? &s->context.profile : NULL;
 }
 
 bool search_has_targets(const struct search *s)

@@ -22,6 +22,8 @@ enum search_state search_state(const struct search *s);
 void search_avoid(struct search *s, const struct avoidance *avoidance);
 /* Before there is a profile: the run without faults is made again, with a seed under which it passes. */
 void search_retry(struct search *s, uint64_t seed);
+/* Whether a strategy has something to try. That is always so without a focus. */
+bool search_has_work(const struct search *s);
 /* Chooses the next run and changes *cfg to it. The trial must outlive the run, until search_release(). */
 struct recipe *search_next(struct search *s, struct run_config *cfg);
 /* Returns the number of new behaviours. `first_of_group`: a failure that a later hunt should try again. */
@@ -31,6 +33,8 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 void search_refresh(struct search *s);
 void search_release(struct search *s, struct recipe *t);
 uint64_t search_behaviours(const struct search *s);
+/* Of the run without faults; NULL until one has passed. */
+const struct profile *search_profile(const struct search *s);
 /* These two are known after the run without faults. */
 bool search_has_targets(const struct search *s);
 bool search_shares_startup(const struct search *s);

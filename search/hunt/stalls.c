@@ -17,7 +17,8 @@
 
 enum {
 	FIRST_RUN = 5,
-	PERIOD = 6, /* in runs, until each timeout has had its tries */
+	PERIOD = 6,       /* in runs, until each timeout has had its tries */
+	FOCUS_PERIOD = 3, /* with a focus, one of so many runs is left to switches */
 	TRIES = 12,
 	LATER_PERIOD = 4 * PERIOD,
 	REACH_AT_LEAST_NS = 500000000,
@@ -60,6 +61,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	ss->h = h;
 	stall_places_init(&ss->places, &h->options->cfg, first);
 	rng_init(&ss->rng, h->profile.seed, "hunt stalls");
+	if (h->focus) { /* the find has shown that a stall matters, perhaps near a much longer wait */
+		stall_places_add_timeouts(&ss->places, &seen->run, 0, DURATION_MAX);
+		return ss;
+	}
 	/* Nodes get the faults pause, pause-thread and slow instead. */
 	if (h->has_targets || has_node_under_test(seen) || !h->max_stall_ns)
 		return ss;
@@ -76,6 +81,8 @@ static bool claims(void *self, uint64_t run)
 	const struct stall_search *ss = self;
 	const uint64_t period = ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? PERIOD : LATER_PERIOD;
 
+	if (ss->h->focus)
+		return ss->places.ntimeouts && (run % FOCUS_PERIOD || !(ss->h->focus->dimensions & DIMENSION_SWITCHES));
 	return ss->places.ntimeouts && run % period == FIRST_RUN;
 }
 
@@ -88,6 +95,9 @@ static int64_t choose_length(struct stall_search *ss, const struct stall_timeout
 	const int64_t past_ns = stall_round_up(timeout->ns + timeout->ns / 10);
 	const int64_t long_ns = ss->chosen <= ss->places.ntimeouts ? ss->h->max_stall_ns : reach_ns(ss->h);
 
+	if (ss->h->focus) /* a longer one would count as a failure there */
+		return first_try || percent_chance(&ss->rng, 50) ? ss->h->max_stall_ns
+								 : MIN(past_ns, ss->h->max_stall_ns);
 	return first_try || percent_chance(&ss->rng, 50) ? MAX(past_ns, long_ns) : past_ns;
 }
 
@@ -185,6 +195,7 @@ static void describe(void *self, struct hunt_scope *scope)
 
 const struct strategy stall_strategy = {
 	.name = "stalls",
+	.dimension = DIMENSION_STALLS,
 	.is_exact = true,
 	.create = create,
 	.claims = claims,

@@ -17,7 +17,8 @@ struct hunt_scope {
 /* Functions other than create() and destroy() may be NULL; choose() only if it gets no run. */
 struct strategy {
 	const char *name; /* the prefix of its records in a corpus */
-	bool is_exact;    /* its runs get the first one's seed and start-up, and no other strategy amends them */
+	enum dimension dimension;
+	bool is_exact; /* its runs get the first one's seed and start-up, and no other strategy amends them */
 	/* After the run without faults, whose result this is. */
 	void *(*create)(struct hunt_context *h, const struct run_result *first);
 	/* A factor on the share of a part other than PART_THREADS; 0 if it has nothing to try there. */

@@ -281,6 +281,7 @@ static void describe(void *self, struct hunt_scope *scope)
 
 const struct strategy thread_strategy = {
 	.name = "threads",
+	.dimension = DIMENSION_SWITCHES,
 	.create = create,
 	.weight = weight,
 	.choose = choose,

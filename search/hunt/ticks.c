@@ -4,6 +4,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "run/tick_id.h"
 #include "search/clock/clock.h"
 #include "vclock/clock.h"
 
@@ -27,7 +28,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	struct tick_search *ts = xnew(struct tick_search);
 
 	ts->h = h;
-	ts->wants_list = first->polled_ns && !h->has_targets && !INPUT_GIVEN(h->options, ticks);
+	ts->wants_list = (first->polled_ns || h->focus) && !h->has_targets && !INPUT_GIVEN(h->options, ticks);
 	rng_init(&ts->rng, h->profile.seed, "hunt ticks");
 	return ts;
 }
@@ -37,7 +38,18 @@ static bool claims(void *self, uint64_t run)
 	const struct tick_search *ts = self;
 	const uint64_t period = ts->runs < TRIES && !ts->h->has_long_startup ? PERIOD : LATER_PERIOD;
 
-	return (ts->wants_list || ts->nuntried) && run >= FIRST_RUN && (run - FIRST_RUN) % period == 0;
+	return (ts->wants_list || ts->nuntried) &&
+	       (ts->h->focus || (run >= FIRST_RUN && (run - FIRST_RUN) % period == 0));
+}
+
+static size_t nearest_untried(const struct tick_search *ts, int64_t id)
+{
+	size_t nearest = 0;
+
+	for (size_t i = 1; i < ts->nuntried; i++)
+		if (tick_distance(ts->untried[i].id, id) < tick_distance(ts->untried[nearest].id, id))
+			nearest = i;
+	return nearest;
 }
 
 /* Every second run prefers the wall clock, because most other events are those of a runtime. */
@@ -48,6 +60,8 @@ static struct tick take_untried(struct tick_search *ts)
 
 	for (int draws = 1; ts->runs % 2 == 0 && draws < DRAWS && ts->untried[i].kind != TICK_WALL; draws++)
 		i = rng_below(&ts->rng, ts->nuntried);
+	if (ts->h->focus)
+		i = nearest_untried(ts, ts->h->focus->find.cfg.last_tick);
 	tick = ts->untried[i];
 	ts->untried[i] = ts->untried[--ts->nuntried];
 	ts->runs++;
@@ -109,6 +123,7 @@ static void destroy(void *self)
 
 const struct strategy tick_strategy = {
 	.name = "ticks",
+	.dimension = DIMENSION_TICKS,
 	.is_exact = true,
 	.create = create,
 	.claims = claims,

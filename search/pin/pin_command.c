@@ -80,10 +80,18 @@ static void print_result(const char *file, const struct buf *notes)
 	fclose(out);
 }
 
+char *pin_file_name(const struct pinning *p)
+{
+	char *dir = rundir_find(p->run);
+	char *file = p->file ? xstrdup(p->file) : xasprintf("%s.pin.json", basename(dir));
+
+	free(dir);
+	return file;
+}
+
 int pin_run(const struct pinning *p, struct err *e)
 {
-	char *dir = rundir_find(p->run), *name = xstrdup(dir);
-	char *file = p->file ? xstrdup(p->file) : xasprintf("%s.pin.json", basename(name));
+	char *dir = rundir_find(p->run), *file = pin_file_name(p);
 	char *path = target_path(file, e);
 	struct buf notes = {0};
 	int status = STATUS_HARNESS;
@@ -101,7 +109,6 @@ int pin_run(const struct pinning *p, struct err *e)
 	buf_clear(&notes);
 	free(path);
 	free(file);
-	free(name);
 	free(dir);
 	return status;
 }

@@ -13,7 +13,9 @@ struct pinning {
 	bool replace;
 };
 
-/* Returns the exit status, with *e unless it is 0. */
+/* The file that pin_run() writes. The caller frees it. */
+char *pin_file_name(const struct pinning *p);
+/* Changes the current directory. Returns the exit status, with *e unless it is 0. */
 int pin_run(const struct pinning *p, struct err *e);
 
 #endif

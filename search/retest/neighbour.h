@@ -1,14 +1,15 @@
 /*
  * The neighbours of a stored run. A change of the code shifts its timing, so the stored faults may miss a bug that is
- * still there. A neighbour has the same faults with another seed, other times, other durations or other occurrence
- * counts.
+ * still there. A close neighbour has the same faults with another seed, other times, other durations or other
+ * occurrence counts. A distant one also has today's behaviours and timeouts, and varies all that the find needs.
  */
 #ifndef CLI_RETEST_NEIGHBOUR_H
 #define CLI_RETEST_NEIGHBOUR_H
 
-#include "search/pin/subject.h"
-#include "engine/threads/stall_place.h"
 #include "engine/trial/trial.h"
+#include "search/dimension/dimension.h"
+#include "search/hunt/faults/profile.h"
+#include "search/pin/subject.h"
 
 enum {
 	NEIGHBOUR_STORED,  /* the stored run itself */
@@ -19,21 +20,16 @@ enum {
 /* What the neighbours are derived from. */
 struct neighbourhood {
 	const struct subject *subject;
-	uint64_t seed;       /* chooses the neighbours */
-	struct plan profile; /* as NEIGHBOUR_PROFILE applied it */
-	int64_t length_ns;   /* of the longer of the first two runs */
-
-	/* From these numbers on, neighbours search as a hunt does; 0: none does. */
-	uint64_t first_with_preempt;
-	uint64_t first_with_new_stall;
-	struct stall_places places; /* in today's code */
+	struct candidate stored;
+	unsigned needs;              /* dimensions_needed() */
+	uint64_t seed;               /* chooses the neighbours */
+	struct plan profile;         /* as NEIGHBOUR_PROFILE applied it */
+	int64_t length_ns;           /* the greater of the first two runs */
+	uint64_t calls;              /* likewise */
+	const struct profile *today; /* of the hunt's run without faults; may be NULL */
 };
 
 /* Changes a trial of the subject to the neighbour. The same arguments give the same neighbour. */
-void neighbour_make(const struct neighbourhood *around, uint64_t number, struct trial *out);
-/* Changes a trial of the subject, which must have a stall, to the stored run without that. */
-void neighbour_without_stall(const struct neighbourhood *around, struct trial *out);
-/* Takes the places for stalls from such a run. Returns whether it has any. */
-bool neighbour_learn_places(struct neighbourhood *around, const struct trial *observed);
+void neighbour_make(const struct neighbourhood *around, uint64_t number, bool is_distant, struct trial *out);
 
 #endif

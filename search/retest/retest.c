@@ -1,358 +1,255 @@
 #include "search/retest/retest.h"
 
 #include "base/mem.h"
-#include "engine/switch_auto.h"
 #include "engine/report/recorded_failure.h"
-#include "run/host_files/epoch.h"
 #include "engine/report/text/status_line.h"
+#include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "run/workload/host.h"
-#include "run/result/symptom/symptom.h"
+#include "search/retest/rehunt.h"
 
 #include <inttypes.h>
-#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { KEPT_MAX = 5 }; /* run directories of one retest */
-enum { PREEMPT_SHARE = 8, SWITCH_SHARE = 3 };
-
-/* Neighbours with consecutive numbers. */
-struct batch {
-	struct retest *r;
-	uint64_t first;
-	bool fresh_switches; /* -switch auto chooses them */
-};
-
 /* ---- outcomes ---- */
 
-/* What -until-output looked for is the failure of such a run. */
-static void treat_match_as_failure(struct run_result *res)
+static bool has_effective_kind(const struct plan *applied, const struct fault_kind *kind)
 {
-	if (res->matched_output && res->cls == CLASS_PASS)
-		res->cls = CLASS_OUTPUT;
+	plan_each(entry, applied)
+		if (entry->spec.kind == kind && plan_had_effect(entry))
+			return true;
+	return false;
 }
 
-static void copy_result(struct run_result *to, const struct run_result *from)
-{
-	struct buf packed = {0};
-
-	run_result_clear(to);
-	result_pack(&packed, from);
-	result_unpack(&packed, to);
-	buf_clear(&packed);
-}
-
-static bool mattered(const struct plan_entry *stored)
-{
-	return plan_had_effect(stored) && fault_spec_is_fault(&stored->spec);
-}
-
-/* A neighbour in which the recorded run's faults all miss is a control, like the one that was made so. */
-static void note_hits(struct retest *r, struct trial *t)
+/* A run in which the recorded run's faults all miss is a control, like the one that was made so. */
+static void note_hits(struct retest *r, struct trial *t, enum retest_sort sort)
 {
 	bool any_mattered = false, any_hit = false;
 
 	for (size_t i = 0; i < r->subject.plan.n; i++) {
 		const struct plan_entry *stored = &r->subject.plan.v[i];
-		const bool hit = plan_had_effect(plan_lookup(trial_applied(t), stored->spec.id));
+		const bool hit = sort == SORT_HUNTED ? has_effective_kind(trial_applied(t), stored->spec.kind)
+						     : plan_had_effect(plan_lookup(trial_applied(t), stored->spec.id));
 
-		r->hits[i] += hit;
-		any_mattered |= mattered(stored);
-		any_hit |= hit && mattered(stored);
+		r->hits[i] += hit && sort == SORT_CLOSE;
+		any_mattered |= plan_mattered(stored);
+		any_hit |= hit && plan_mattered(stored);
 	}
 	t->control |= any_mattered && !any_hit;
 }
 
-static void note_json(struct retest *r, uint64_t number, const struct trial *out)
+static void note_json(struct retest *r, const struct trial *t, enum retest_sort sort, bool same, bool listed)
 {
-	json_t *j = result_json(&out->cfg, out->cfg.seed, &out->res);
+	static const char *const names[SORTS] = {"close", "distant", "hunt"};
+	json_t *j = result_json(&t->cfg, t->cfg.seed, &t->res);
 
 	json_object_set_new(j, "retest", json_bytes(r->name, strlen(r->name)));
-	json_object_set_new(j, "neighbour", json_integer((json_int_t)number));
-	json_object_set_new(j, "same_failure", json_boolean(recorded_failure_matches(r->subject.failure, &out->res)));
-	json_object_set_new(j, "plan", plan_texts_json(&out->cfg.faults->plan));
-	while (json_array_size(r->objects) <= number)
+	json_object_set_new(j, "neighbour", json_integer((json_int_t)t->run - 1));
+	json_object_set_new(j, "chosen_as", json_string(names[sort]));
+	json_object_set_new(j, "same_failure", json_boolean(same));
+	json_object_set_new(j, "only_listed", json_boolean(listed));
+	json_object_set_new(j, "plan", plan_texts_json(&t->cfg.faults->plan));
+	while (json_array_size(r->objects) < t->run)
 		json_array_append_new(r->objects, json_null());
-	json_array_set_new(r->objects, number, j);
+	json_array_set_new(r->objects, t->run - 1, j);
 }
 
-static void note_in_group(struct retest *r, size_t i, uint64_t number, const struct trial *t)
+static void note_first_runs(struct retest *r, struct trial *t)
 {
-	struct failure pinned, own;
-
-	if (number > r->failures[i].number)
+	if (t->run - 1 == NEIGHBOUR_STORED)
+		result_copy(&r->stored, &t->res);
+	else
+		plan_copy(&r->around.profile, trial_applied(t));
+	if (verdict_by_host(&t->res)) /* where the wall-clock limit ends a run depends on the host */
 		return;
-	r->failures[i].number = number;
-	json_decref(r->failures[i].switches);
-	r->failures[i].switches = json_deep_copy(t->cfg.switches);
-	pinned = recorded_failure_load(r->subject.failure);
-	own = failure_of(&t->res, failure_key(&r->groups.v[i].failure));
-	r->failures[i].same = failure_same_symptom(&pinned, &own);
-	failure_clear(&pinned);
-	failure_clear(&own);
-	copy_result(&r->failures[i].res, &t->res);
+	r->around.length_ns = MAX(r->around.length_ns, t->res.virtual_ns);
+	r->around.calls = MAX(r->around.calls, t->res.calls);
 }
 
-static void note_failure(struct retest *r, uint64_t number, const struct trial *t)
+/* As in a hunt, a burst of ticks that no healthy machine has shows nothing. */
+static bool has_stored_symptom(const struct retest *r, const struct trial *t, enum retest_sort sort)
 {
-	const size_t known = r->groups.n;
+	return outcome_is_bad(&t->res) && recorded_failure_matches(r->subject.failure, &t->res) &&
+	       (sort == SORT_CLOSE || clock_has_healthy_ticks(&t->cfg, &t->res.ticks));
+}
 
-	groups_add(&r->groups, t->cfg.seed, &t->res);
-	r->failures = xrealloc(r->failures, r->groups.n * sizeof *r->failures);
-	for (size_t i = 0; i < r->groups.n; i++) {
-		if (i >= known)
-			r->failures[i] = (struct retest_failure){.number = UINT64_MAX};
-		if (i >= known || failure_shown_by(&r->groups.v[i].failure, &t->res))
-			note_in_group(r, i, number, t);
-	}
+/* Nondeterminism and errors of simrun always count. */
+static bool is_only_listed(const struct run_result *res)
+{
+	return outcome_is_bad(res) && res->cls != CLASS_HARNESS && verdict_status(res->cls) != STATUS_UNREPEATABLE;
 }
 
 static void result(void *ctx, struct trial *t)
 {
-	struct retest *r = ((struct batch *)ctx)->r;
+	struct retest *r = ctx;
 	const uint64_t number = t->run - 1;
+	const enum retest_sort sort = (enum retest_sort)r->sorts.data[number];
+	bool same, listed;
 
-	treat_match_as_failure(&t->res);
+	if (sort == SORT_HUNTED)
+		rehunt_result(t);
+	retest_treat_match_as_failure(&t->res);
 	pinned_test_check(&r->test, &t->res);
-	note_hits(r, t);
-	if (number == NEIGHBOUR_STORED)
-		copy_result(&r->stored, &t->res);
-	if (number == NEIGHBOUR_PROFILE)
-		plan_copy(&r->around.profile, trial_applied(t));
-	/* Where the wall-clock limit ends a run depends on the host. */
-	if (number < NEIGHBOUR_VARIED && !verdict_by_host(&t->res))
-		r->around.length_ns = MAX(r->around.length_ns, t->res.virtual_ns);
+	same = has_stored_symptom(r, t, sort);
+	listed = sort != SORT_CLOSE && !same && !t->res.matched_output && is_only_listed(&t->res);
+	note_hits(r, t, sort);
+	if (number < NEIGHBOUR_VARIED)
+		note_first_runs(r, t);
+	r->runs[sort].done++;
+	if (same && (!r->runs[sort].same++ || number < r->runs[sort].first_same))
+		r->runs[sort].first_same = number;
 	if (r->options->json_path)
-		note_json(r, number, t);
+		note_json(r, t, sort, same, listed);
 	if (outcome_is_bad(&t->res))
-		note_failure(r, number, t);
+		retest_add_failure(r, t, sort, !listed);
+	if (sort == SORT_CLOSE)
+		tally_add(&r->close, t);
+	t->known = listed && outcome_of(&t->res) == OUTCOME_FAILED;
+	if (listed && !t->known)
+		t->res.cls = CLASS_INCONCLUSIVE;
 }
 
 /* ---- runs ---- */
 
-static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
+/* The sorts take turns, so that -for and -until-fail cut none of them off. From 4 runs on, the hunt has half. */
+static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 {
-	const struct batch *b = ctx;
+	enum { DISTANT_PERIOD = 8 };
 
-	neighbour_make(&b->r->around, b->first + n, t);
-	t->run = b->first + n + 1;
+	if (!r->hunt || number < NEIGHBOUR_VARIED)
+		return SORT_CLOSE;
+	if (number % 2 == 0 || number == NEIGHBOUR_VARIED + 1)
+		return SORT_HUNTED;
+	return number % DISTANT_PERIOD == 1 ? SORT_DISTANT : SORT_CLOSE;
+}
+
+static enum source_answer next(void *ctx, uint64_t number, struct trial *t)
+{
+	struct retest *r = ctx;
+	enum retest_sort sort = sort_in_turn(r, number);
+
+	if (number >= NEIGHBOUR_VARIED && r->runs[SORT_CLOSE].done < NEIGHBOUR_VARIED)
+		return SOURCE_WAIT;
+	if (r->en.tally.worst == STATUS_HARNESS)
+		return SOURCE_END;
+	if (sort == SORT_HUNTED) {
+		const enum source_answer answer = rehunt_next(r->hunt, t);
+
+		if (answer == SOURCE_WAIT)
+			return answer;
+		sort = answer == SOURCE_END ? SORT_DISTANT : sort;
+	}
+	if (sort == SORT_CLOSE)
+		neighbour_make(&r->around, r->runs[sort].started, false, t);
+	else if (sort == SORT_DISTANT)
+		neighbour_make(&r->around, NEIGHBOUR_VARIED + r->runs[sort].started, true, t);
+	r->runs[sort].started++;
+	ENSURE(r->sorts.len == number);
+	buf_addc(&r->sorts, (char)sort);
+	t->run = number + 1;
 	t->confirm = true;
-	if (b->fresh_switches)
-		trial_set_switches(t, switch_auto_choose(&b->r->en, n, t->cfg.cpus));
 	return SOURCE_TRIAL;
 }
 
 static void progress(void *ctx)
 {
-	const struct retest *r = ((struct batch *)ctx)->r;
+	const struct retest *r = ctx;
 	const struct tally *tally = &r->en.tally;
 
-	status_line_show(status_line_left(tally->elapsed_ms, r->en.o->for_s * 1000, tally->done, r->options->max_runs),
-			 "%" PRIu64 " of %" PRIu64 " runs  %" PRIu64 " failed", tally->done, r->options->max_runs,
-			 tally_bad(tally));
+	status_line_show(
+		status_line_left(tally->elapsed_ms, r->options->for_s * 1000, tally->done, r->options->max_runs),
+		"%" PRIu64 " of %" PRIu64 " runs  %" PRIu64 " failed", tally->done, r->options->max_runs,
+		tally_bad(tally));
 }
 
-static bool is_over(const struct retest *r)
+/* Programs are then looked for in one more directory, and their stacks begin elsewhere. */
+static void lose_stored_timing(struct subject *s)
 {
-	const struct tally *tally = &r->en.tally;
+	const char *path = env_get(s->o.env.v, "PATH");
+	char *longer = xasprintf("PATH=/nonexistent/another/machine/bin:%s", path ? path : "/usr/bin:/bin");
 
-	return tally->worst == STATUS_HARNESS || tally->found || tally->enough || tally->time_over;
-}
-
-static void run_neighbours(struct retest *r, uint64_t first, uint64_t n, bool fresh_switches)
-{
-	if (!n || is_over(r))
-		return;
-	if (fresh_switches)
-		switch_auto_profile(&r->en);
-	engine_run(&r->en, &(struct source){.ctx = &(struct batch){r, first, fresh_switches},
-					    .count = n,
-					    .next = next,
-					    .result = result,
-					    .progress = progress,
-					    .keeps_snapshots = true,
-					    .until_fail = r->options->until_fail,
-					    .for_ms = r->options->for_s * 1000});
-}
-
-static enum source_answer next_observed(void *ctx, uint64_t n, struct trial *t)
-{
-	neighbour_without_stall(&((struct batch *)ctx)->r->around, t);
-	t->cfg.observe = true;
-	return SOURCE_TRIAL;
-}
-
-static void learn_places(void *ctx, struct trial *t)
-{
-	const struct batch *b = ctx;
-
-	if (!verdict_by_host(&t->res) && neighbour_learn_places(&b->r->around, t))
-		b->r->around.first_with_new_stall = b->first;
-}
-
-/* The stall of a thread may have shown a race, which new switches find where no timed wait is near. */
-static void search_with_stalls(struct retest *r, uint64_t first, uint64_t n)
-{
-	const uint64_t switched = json_array_size(r->subject.o.cfg.switches) ? n / SWITCH_SHARE : 0;
-
-	run_neighbours(r, first, switched, true);
-	first += switched;
-	n -= switched;
-	if (n && !is_over(r))
-		engine_run(&r->en, &(struct source){.ctx = &(struct batch){.r = r, .first = first},
-						    .count = 1,
-						    .next = next_observed,
-						    .result = learn_places,
-						    .aside = true});
-	run_neighbours(r, first, n, false);
-}
-
-/* The stored switches may have replaced those of -preempt, which reaches code that no profile shows. */
-static void search_with_switches(struct retest *r, uint64_t first, uint64_t n)
-{
-	const uint64_t preempted = r->subject.o.cfg.preempt == PREEMPT_OFF ? n / PREEMPT_SHARE : 0;
-
-	r->around.first_with_preempt = first + n - preempted;
-	run_neighbours(r, first, n - preempted, true);
-	run_neighbours(r, first + n - preempted, preempted, false);
+	env_put(&s->o.env, longer);
+	env_put(&s->o.env_added, longer);
+	s->o.cfg.env = (const char *const *)s->o.env.v;
+	s->seed++;
+	free(longer);
 }
 
 static int configure(struct retest *r)
 {
 	struct run_options *o = &r->subject.o;
+	struct neighbourhood *around = &r->around;
 
 	o->jobs = r->options->jobs;
 	o->check = r->options->check;
 	o->strict = r->options->strict;
 	o->max_failures = r->options->max_failures;
 	run_options_override(o, r->options);
-	r->around = (struct neighbourhood){.subject = &r->subject, .seed = r->seed, .length_ns = NS_PER_MS};
+	if (r->checks_pin)
+		lose_stored_timing(&r->subject);
+	*around = (struct neighbourhood){.subject = &r->subject, .seed = r->seed, .length_ns = NS_PER_MS};
+	around->stored = candidate_of(&o->cfg, &r->subject.plan);
+	around->stored.cfg.seed = r->subject.seed;
+	around->needs = dimensions_needed(&around->stored, &r->subject.rec.causes);
 	r->hits = xnewn(uint64_t, r->subject.plan.n + 1);
 	r->objects = json_array();
 	if (engine_open(&r->en, o, REPORT_NONE) < 0)
 		return -1;
-	/* A date that simrun chose follows rebuilt files, as in a new run. */
-	o->cfg.epoch_follows =
-		o->cfg.epoch_s >= EPOCH_EARLIEST_DEFAULT && o->cfg.epoch_s == epoch_after(o->cfg.epoch_s - 1);
+	/* A default date follows rebuilt files, as in a new run. */
+	o->cfg.epoch_follows = !(around->needs & DIMENSION_DATES) && o->cfg.epoch_s >= EPOCH_EARLIEST_DEFAULT &&
+			       o->cfg.epoch_s == epoch_after(o->cfg.epoch_s - 1);
 	if (o->cfg.epoch_follows)
-		o->cfg.epoch_s = epoch_estimate(&o->cfg, o->cfg.hidden, NULL);
+		around->stored.cfg.epoch_s = o->cfg.epoch_s = epoch_estimate(&o->cfg, o->cfg.hidden, NULL);
 	o->cfg.mirror = NULL;                           /* today's files are under test */
 	if (o->cfg.builtin_tool == TOOL_CHECKS_ALL - 1) /* it differs only in the wrong passes of its workloads */
 		o->cfg.builtin_tool = TOOL_CHECKS_ALL;
 	return 0;
 }
 
-/* ---- run directories ---- */
-
-/* The first neighbour of a group, run once more. */
-struct keeping {
-	struct retest *r;
-	size_t group;
-	const char *from; /* the directory in which the user is */
-};
-
-static enum source_answer next_kept(void *ctx, uint64_t n, struct trial *t)
-{
-	const struct keeping *k = ctx;
-	const struct retest_failure *f = &k->r->failures[k->group];
-
-	neighbour_make(&k->r->around, f->number, t);
-	trial_set_switches(t, json_incref(f->switches));
-	t->cfg.snapshot_points = NULL;
-	return SOURCE_TRIAL;
-}
-
-static void name_kept(void *ctx, struct trial *t)
-{
-	const struct keeping *k = ctx;
-	struct retest *r = k->r;
-	char *name = xstrdup(r->name);
-
-	treat_match_as_failure(&t->res);
-	if (failure_shown_by(&r->groups.v[k->group].failure, &t->res))
-		t->dir = xasprintf(RUNDIR_PARENT "/%s.retest-%" PRIu64, basename(name), r->failures[k->group].number);
-	else
-		reporter_message(&r->en.reporter,
-				 "the run did not fail in the same way again; use -check to find the difference");
-	free(name);
-}
-
-static void note_kept(void *ctx, struct trial *t)
-{
-	const struct keeping *k = ctx;
-	struct retest_failure *f = &k->r->failures[k->group];
-	char *cwd = getcwd(NULL, 0);
-
-	if (t->dir) {
-		f->dir =
-			cwd && k->from && strcmp(cwd, k->from) != 0 ? xasprintf("%s/%s", cwd, t->dir) : xstrdup(t->dir);
-		json_object_set_new(json_array_get(k->r->objects, f->number), "run_folder",
-				    json_bytes(f->dir, strlen(f->dir)));
-	}
-	free(cwd);
-}
-
-static void keep_run(struct retest *r, size_t group, const char *from)
-{
-	engine_run(&r->en, &(struct source){.ctx = &(struct keeping){r, group, from},
-					    .count = 1,
-					    .next = next_kept,
-					    .result = name_kept,
-					    .release = note_kept,
-					    .aside = true,
-					    .stores = true});
-}
-
-const struct retest_failure *retest_first_failure(const struct retest *r)
-{
-	const struct retest_failure *first = NULL;
-
-	for (const struct retest_failure *f = r->failures; f && f < r->failures + r->groups.n; f++)
-		if (!first || (f->same != first->same ? f->same : f->number < first->number))
-			first = f;
-	return first;
-}
-
-static void keep_runs(struct retest *r, const char *from)
-{
-	for (size_t i = 0; i < r->groups.n && !r->en.tally.signal; i++) {
-		size_t earlier = 0;
-		for (size_t k = 0; k < r->groups.n; k++)
-			earlier += r->failures[k].number < r->failures[i].number;
-		if (r->groups.v[i].failure.cls != CLASS_HARNESS && (r->failures[i].same || earlier < KEPT_MAX))
-			keep_run(r, i, from);
-	}
-}
-
 bool retest_misses(const struct retest *r, size_t i)
 {
 	enum { RARE = 10 }; /* in fewer than one of so many runs */
 
-	return mattered(&r->subject.plan.v[i]) && r->hits[i] * RARE < r->en.tally.done;
+	return plan_mattered(&r->subject.plan.v[i]) && r->hits[i] * RARE < r->runs[SORT_CLOSE].done;
+}
+
+/* The hunt's passes do not make up for stored faults that leave every run without a verdict. */
+static void conclude(struct retest *r)
+{
+	struct tally *tally = &r->en.tally;
+
+	for (size_t i = 0; i < r->subject.plan.n; i++)
+		if (retest_misses(r, i))
+			gap_add(&tally->gaps, GAP_IDLE_PIN, r->subject.plan.v[i].spec.id);
+	if (r->lacks_profile)
+		gap_add(&tally->gaps, GAP_NO_HUNT, "");
+	if (tally->worst == STATUS_PASS && (tally_doubts(&r->close, &r->doubt) || tally_doubts(tally, &r->doubt)))
+		tally_worsen(tally, STATUS_UNKNOWN);
+	if (tally->signal)
+		tally_worsen(tally, STATUS_UNKNOWN);
 }
 
 static void run_all(struct retest *r, const char *from)
 {
-	const uint64_t runs = r->options->max_runs, first = MIN(runs, (uint64_t)NEIGHBOUR_VARIED);
-	const bool has_stall = stall_of(r->subject.o.cfg.switches, &r->subject.plan).ns > 0;
-	/* A change of the code can move a failure away from the stored switches or stall. */
-	const uint64_t fresh = has_stall || json_array_size(r->subject.o.cfg.switches) ? (runs - first) / 2 : 0;
-
-	run_neighbours(r, NEIGHBOUR_STORED, first, false);
-	run_neighbours(r, first, runs - first - fresh, false);
-	if (has_stall)
-		search_with_stalls(r, runs - fresh, fresh);
-	else
-		search_with_switches(r, runs - fresh, fresh);
-	keep_runs(r, from);
-	for (size_t i = 0; i < r->subject.plan.n; i++)
-		if (retest_misses(r, i))
-			gap_add(&r->en.tally.gaps, GAP_IDLE_PIN, r->subject.plan.v[i].spec.id);
-	tally_doubts(&r->en.tally, &r->doubt);
-	if (r->en.tally.signal)
-		tally_worsen(&r->en.tally, STATUS_UNKNOWN);
+	if (r->subject.failure || r->subject.o.cfg.until_output)
+		r->hunt = rehunt_new(&r->around, (r->options->max_runs + 1) / 2);
+	engine_run(&r->en, &(struct source){.ctx = r,
+					    .count = r->options->max_runs,
+					    .next = next,
+					    .result = result,
+					    .progress = progress,
+					    .until_fail = r->options->until_fail,
+					    .for_ms = r->options->for_s * 1000});
+	if (r->hunt) {
+		r->lacks_profile = rehunt_lacks_profile(r->hunt);
+		rehunt_end(r->hunt, &r->tested);
+		r->hunt = NULL;
+	}
+	if (!r->checks_pin)
+		retest_keep_failures(r, from);
+	conclude(r);
 }
 
 void retest_run(struct retest *r)
@@ -376,15 +273,12 @@ void retest_run(struct retest *r)
 
 void retest_clear(struct retest *r)
 {
-	for (size_t i = 0; i < r->groups.n; i++) {
-		run_result_clear(&r->failures[i].res);
-		free(r->failures[i].dir);
-		json_decref(r->failures[i].switches);
-	}
-	free(r->failures);
+	retest_clear_failures(r);
 	free(r->hits);
 	buf_clear(&r->doubt);
-	groups_clear(&r->groups);
+	buf_clear(&r->sorts);
+	strvec_clear(&r->tested);
+	tally_clear(&r->close);
 	run_result_clear(&r->stored);
 	plan_clear(&r->around.profile);
 	json_decref(r->objects);

@@ -1,4 +1,8 @@
-/* The retest of one stored run: its plan and the neighbours of it, with today's code. */
+/*
+ * The retest of one stored run, with today's code: its plan, neighbours of it, and a hunt in the dimensions that it
+ * needs. Any failure of the plan or a close neighbour counts. The other runs reach other bugs too, so there only the
+ * stored symptom counts.
+ */
 #ifndef CLI_RETEST_RETEST_H
 #define CLI_RETEST_RETEST_H
 
@@ -8,11 +12,17 @@
 
 #include <stdio.h>
 
+enum { RETEST_RUNS_DEFAULT = 100, RETEST_RUNS_MAX = 1000000 };
+
+enum retest_sort { SORT_CLOSE, SORT_DISTANT, SORT_HUNTED, SORTS };
+
 /* The runs that did not pass, of one group. */
 struct retest_failure {
-	json_t *switches; /* of that run */
-	uint64_t number;  /* the lowest neighbour; the members below describe it */
-	bool same;        /* as the recorded failure */
+	bool counts;     /* otherwise it is only listed */
+	uint64_t number; /* the lowest run, of those that count if any does; the members below describe it */
+	bool same;       /* as the recorded failure */
+	enum retest_sort sort;
+	struct candidate run; /* it owns the plan, the switches and the thread profile */
 	struct run_result res;
 	char *dir; /* its run directory, as the user can name it; NULL: none was kept */
 };
@@ -21,19 +31,29 @@ struct retest {
 	/* Set by the caller. */
 	const char *name;                  /* the path of the run directory or pin file */
 	const struct run_options *options; /* of the command */
-	uint64_t seed;                     /* chooses the neighbours */
+	uint64_t seed;                     /* chooses the neighbours and the hunt */
+	bool checks_pin; /* the stored run gets another seed and environment, and no run directory is kept */
 
 	struct subject subject;
 	struct pinned_test test;
 	struct neighbourhood around;
-	struct engine en; /* its tally has the counts */
+	struct rehunt *hunt; /* NULL if the stored run has no symptom */
+	struct engine en;    /* its tally has the counts */
+	struct tally close;  /* of the stored plan and its close neighbours */
+	struct {
+		uint64_t started, done, same;
+		uint64_t first_same; /* the lowest number among those */
+	} runs[SORTS];
+	struct buf sorts;     /* a byte for each run that has started */
+	struct strvec tested; /* by the hunt */
+	bool lacks_profile;   /* see rehunt_lacks_profile() */
 	enum exit_status status;
 	struct buf doubt;         /* why it is no pass although no run failed */
 	struct run_result stored; /* of the stored plan */
 	struct groups groups;
 	struct retest_failure *failures; /* one for each group */
-	uint64_t *hits;                  /* for each stored fault, the runs in which it had an effect */
-	json_t *objects;                 /* for -json, by the number of the neighbour */
+	uint64_t *hits;                  /* for each stored fault, the close runs in which it had an effect */
+	json_t *objects;                 /* for -json, by the number of the run */
 	int64_t elapsed_ms;
 	struct err e; /* why it could not be done */
 };
@@ -43,11 +63,26 @@ void retest_run(struct retest *r);
 /* Whether stored fault `i` had an effect in the recorded run, and now has one in few runs or none. */
 bool retest_misses(const struct retest *r, size_t i);
 void retest_print(const struct retest *r, FILE *out);
-/* The failure that is reported first; NULL if there is none. */
-const struct retest_failure *retest_first_failure(const struct retest *r);
 void retest_clear(struct retest *r);
 
-/* `simrun retest`: tests each stored run in turn. Returns the exit status. Does not return after a signal. */
+/* ---- retest_failures.c ---- */
+
+/* What -until-output looked for is the failure of such a run. */
+void retest_treat_match_as_failure(struct run_result *res);
+void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts);
+/* Repeats the first runs of the groups, for their directories. `from` is the directory in which the user is. */
+void retest_keep_failures(struct retest *r, const char *from);
+/* Its place in reports, from 0: the stored symptom first, and those that are only listed last. */
+size_t retest_rank(const struct retest *r, const struct retest_failure *f);
+/* The failure that is reported first; NULL if none counts. */
+const struct retest_failure *retest_first_failure(const struct retest *r);
+void retest_clear_failures(struct retest *r);
+
+/* ---- commands; they return the exit status, and do not return after a signal ---- */
+
+/* `simrun retest`: tests each stored run in turn. */
 int retest_command(struct run_options *o, const struct strvec *runs);
+/* `simrun pin -check`: how often a retest shows the failure once the stored timing is lost. */
+int retest_check_pin(const struct run_options *o, const char *pin);
 
 #endif

@@ -53,42 +53,54 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 	const char *how = f->same ? " in the same way" : r->subject.failure ? " in another way" : "";
 
 	fprintf(out, "  %" PRIu64 " fail%s%s%s: %s: ", count, count == 1 ? "s" : "", how,
-		f->number    ? ""
+		!f->counts   ? " (only listed)"
+		: f->number  ? ""
 		: count == 1 ? " (the stored plan)"
 			     : " (the stored plan too)",
 		verdict_class_name(res->cls));
 	printable_put(out, res->message);
-	/* The last line of a test runner is only its summary. The symptom has the assertion. */
-	if (*res->last_line && !*symptom_member(group->failure.symptom, "former_key") &&
-	    strcmp(symptom_member(group->failure.symptom, "source"), "test") != 0) {
+	/* The last line may be a test runner's summary, or the end of a stack. */
+	if (*res->last_line && !failure_says_more(&group->failure)) {
 		fputs(": ", out);
 		printable_put(out, res->last_line);
 	}
 	fputc('\n', out);
 	groups_print_symptoms(res, group, "    ", out);
-	print_body(group, f, out);
+	if (f->counts)
+		print_body(group, f, out);
 	if (f->dir) {
-		fputs("    run folder: ", out);
+		fputs(f->counts ? "    run folder: " : "    kept as ", out);
 		printable_put(out, f->dir);
 		fputc('\n', out);
 	}
 }
 
-/* The recorded failure first, the others by their first neighbour: that order does not depend on -j. */
 static void print_failures(const struct retest *r, FILE *out)
 {
 	const struct retest_failure *first = retest_first_failure(r);
 
-	if (first->same && r->stored.cls == CLASS_PASS)
+	if (first && first->same && r->stored.cls == CLASS_PASS)
 		fputs("  the stored plan passes now, but the failure has only moved\n", out);
-	print_failure(r, first, out);
-	for (uint64_t from = 0, next; from != UINT64_MAX; from = next) {
-		next = UINT64_MAX;
-		for (const struct retest_failure *f = r->failures; f < r->failures + r->groups.n; f++)
-			if (f != first && f->number == from)
-				print_failure(r, f, out);
-			else if (f->number > from)
-				next = MIN(next, f->number);
+	for (size_t rank = 0; rank < r->groups.n; rank++)
+		for (size_t i = 0; i < r->groups.n; i++)
+			if (retest_rank(r, &r->failures[i]) == rank)
+				print_failure(r, &r->failures[i], out);
+}
+
+static void print_tried(const struct retest *r, FILE *out)
+{
+	const uint64_t hunted = r->runs[SORT_HUNTED].done, neighbours = r->en.tally.done - hunted - 1;
+	struct buf needs = {0};
+
+	fprintf(out, "  tried the stored plan, %" PRIu64 " neighbour%s and %" PRIu64 " run%s of a hunt", neighbours,
+		neighbours == 1 ? "" : "s", hunted, hunted == 1 ? "" : "s");
+	dimensions_describe(r->around.needs, &r->around.stored, &needs);
+	fprintf(out, "%s%s\n", needs.len ? "; the find needs " : "", needs.len ? needs.data : "");
+	buf_clear(&needs);
+	for (size_t i = 0; i < r->tested.n; i++) {
+		fputs("    ", out);
+		printable_put(out, r->tested.v[i]);
+		fputc('\n', out);
 	}
 }
 
@@ -102,10 +114,12 @@ static void print_warnings(const struct retest *r, FILE *out)
 			continue;
 		fprintf(out, "warning: fault %s had an effect in the recorded run, but now in ", fault->spec.id);
 		if (r->hits[i])
-			fprintf(out, "only %" PRIu64 " of %" PRIu64 " runs\n", r->hits[i], r->en.tally.done);
+			fprintf(out, "only %" PRIu64 " of %" PRIu64 " runs\n", r->hits[i], r->runs[SORT_CLOSE].done);
 		else
 			fputs("no run; search again with simrun hunt\n", out);
 	}
+	if (r->lacks_profile && !retest_first_failure(r))
+		fputs("warning: nothing was hunted, because no run without faults passes\n", out);
 	for (const char *line = r->stored.warnings.data, *end = line ? line + r->stored.warnings.len : NULL, *nl;
 	     line && (nl = memchr(line, '\n', (size_t)(end - line))); line = nl + 1)
 		fprintf(out, "warning: %.*s\n", (int)(nl - line), line);
@@ -113,7 +127,7 @@ static void print_warnings(const struct retest *r, FILE *out)
 
 static void print_doubt(const struct retest *r, FILE *out)
 {
-	const struct tally *tally = &r->en.tally;
+	const struct tally *tally = &r->close;
 
 	if (tally->decided || tally->empty || outcome_of(&r->stored) != OUTCOME_UNDECIDED) {
 		fprintf(out, "  %s\n", r->doubt.data);
@@ -131,10 +145,11 @@ void retest_print(const struct retest *r, FILE *raw)
 	struct buf command = {0};
 
 	print_counts(r, out);
-	if (first)
-		print_failures(r, out);
-	else if (r->doubt.len)
+	if (!first && r->doubt.len)
 		print_doubt(r, out);
+	if (r->status == STATUS_PASS)
+		print_tried(r, out);
+	print_failures(r, out);
 	pinned_test_print(&r->test, out);
 	print_warnings(r, out);
 	fclose(out);

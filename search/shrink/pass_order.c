@@ -222,8 +222,9 @@ static bool move_to(struct shrinker *s, const struct candidate *base)
 	if (!alike)
 		return false;
 	found = try_sets(s, base,
-			 s->best.cfg.preempt != base->cfg.preempt ? sets_for_preemptions(json_object_get(delays, "preemptions"))
-							  : sets_for_waits(json_object_get(delays, "waits")));
+			 s->best.cfg.preempt != base->cfg.preempt
+				 ? sets_for_preemptions(json_object_get(delays, "preemptions"))
+				 : sets_for_waits(json_object_get(delays, "waits")));
 	if (!found && (shrinker_needs_fault(s) || !try_picks(s, base)))
 		return false;
 	pass_switches(s);
@@ -262,10 +263,10 @@ static bool seeks_switches(const struct shrinker *s)
 
 unsigned runs_for_order(const struct shrinker *s)
 {
-	const unsigned wanted = seeks_switches(s)                   ? REDUCING_RUNS
-				: !is_plain(&s->best)               ? PLAINER_RUNS
+	const unsigned wanted = seeks_switches(s)                       ? REDUCING_RUNS
+				: !is_plain(&s->best)                   ? PLAINER_RUNS
 				: json_array_size(s->best.cfg.switches) ? 0
-								    : schedules_wanted(s);
+									: schedules_wanted(s);
 
 	if (shrinker_needs_stall(s))
 		return 0;

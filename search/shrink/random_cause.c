@@ -39,7 +39,7 @@ static bool passes_after_delay(struct shrinker *s, int64_t ms, struct buf *optio
 		return false;
 	c = shrinker_copy(s);
 	c.cfg.switches = shrinker_hold(s, json_pack("[{s:s,s:i,s:I,s:b}]", "at", "step", "pass", 1, "hold_ns",
-						(json_int_t)ms * 1000000, "stall", true));
+						    (json_int_t)ms * 1000000, "stall", true));
 	buf_addf(option, "-switch at=step,stall=%" PRId64 "ms", ms);
 	return probe_passes(s, &c);
 }

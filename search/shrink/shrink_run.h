@@ -20,7 +20,7 @@ struct shrink_request {
 	uint64_t max_runs;
 	int64_t max_ms;        /* no further candidate starts after this wall-clock time; 0: no limit */
 	uint64_t polish_until; /* after so many runs, times and counts are no longer bisected; 0: no limit */
-	unsigned varied; /* the dimensions whose values a search has chosen; the user's costs and CPUs stay */
+	unsigned varied;       /* the dimensions whose values a search has chosen; the user's costs and CPUs stay */
 };
 
 struct shrink_report {

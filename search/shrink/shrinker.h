@@ -31,7 +31,7 @@ struct shrinker {
 	int64_t max_ms;
 	uint64_t polish_until; /* these two as in struct shrink_request */
 	unsigned varied;
-	const char *progress;  /* how the progress line starts; NULL: there is none */
+	const char *progress; /* how the progress line starts; NULL: there is none */
 
 	struct engine en;
 	size_t recorded_faults;
@@ -53,7 +53,7 @@ struct shrinker {
 
 	struct thread_order order;
 	bool needs_posix, needs_throttle;
-	unsigned machine; /* the dimensions that pass_machine() could not reset */
+	unsigned machine;        /* the dimensions that pass_machine() could not reset */
 	bool had_power_loss;     /* the recorded run had one */
 	bool fewest_faults;      /* pass_remove_faults() ended within the budget */
 	bool fewest_losses;      /* pass_lost_operations() ended within the budget */

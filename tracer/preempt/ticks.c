@@ -1,6 +1,7 @@
 #include "tracer/preempt/ticks.h"
 
 #include "kernel/wall.h"
+#include "run/tick_id.h"
 #include "tracer/core/trace.h"
 #include "tracer/core/vtime.h"
 #include "tracer/debug/thread_stack.h"
@@ -15,9 +16,6 @@
  */
 enum {
 	PERIOD_NS = 50000000,
-	PERIODS_PER_OUTPUT = 10000,
-	IDS_PER_KIND = 300,
-	IDS_PER_PERIOD = 1000,
 	TRAPS_PER_PERIOD = 256, /* of one thread; its further reads stay in the vDSO */
 	TICKS_MAX = 1 << 17,
 	FRAMES_SHOWN = 3,
@@ -33,7 +31,8 @@ static void update_period(struct sim *s, struct task *t)
 	struct tick_state *ts = &s->ticks;
 
 	if (ts->saw_output || s->kern.clock.now_ns >= ts->period_end_ns) {
-		const int64_t step = ts->saw_output ? PERIODS_PER_OUTPUT - ts->period % PERIODS_PER_OUTPUT : 1;
+		const int64_t step =
+			ts->saw_output ? TICK_PERIODS_PER_OUTPUT - ts->period % TICK_PERIODS_PER_OUTPUT : 1;
 
 		*ts = (struct tick_state){.period = ts->period + step,
 					  .period_end_ns = vclock_add(s->kern.clock.now_ns, PERIOD_NS)};
@@ -192,7 +191,7 @@ void ticks_before_call(struct sim *s, struct task *t)
 	n = tick.kind == TICK_MONOTONIC ? t->time.ticks.monotonic_reads++ : s->ticks.events[tick.kind]++;
 	if (n >= rates[tick.kind].events)
 		return;
-	tick.id = s->ticks.period * IDS_PER_PERIOD + (int64_t)tick.kind * IDS_PER_KIND + n;
+	tick.id = tick_id(s->ticks.period, tick.kind, n);
 	if (is_chosen(s->cfg, &tick, n))
 		inject(s, t, &tick);
 	if (tick.delay_ns || s->cfg->first_tick == TICK_NONE)

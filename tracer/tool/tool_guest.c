@@ -67,13 +67,13 @@ bool tool_replaces(const struct sim *s, int fd, char *const *argv)
 
 /* ---- a step ---- */
 
-static struct candidate inspect_for_guest(struct call *c, const char *file)
+static struct path_candidate inspect_for_guest(struct call *c, const char *file)
 {
-	struct candidate f = {0};
+	struct path_candidate f = {0};
 	struct vpath v;
 
 	if (strlen(file) >= PATH_MAX)
-		return (struct candidate){.error = ENAMETOOLONG};
+		return (struct path_candidate){.error = ENAMETOOLONG};
 	vfs_enter_ids(c);
 	f.error = -resolve_path(c, AT_FDCWD, file, RESOLVE_F_ALIAS, &v);
 	if (!f.error) {

@@ -78,7 +78,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	fs->has_peers = draft_has_peers(&h->profile, &h->options->faults);
 	fs->has_generated_load = first->workload.clients;
 	fs->late_ns = allows_late_timers(fs) ? h->max_stall_ns : 0;
-	open_further(fs, 0);
+	open_further(fs, h->focus ? ARRAY_LEN(opening) : 0);
 	return fs;
 }
 
@@ -86,7 +86,7 @@ static unsigned weight(void *self)
 {
 	const struct fault_search *fs = self;
 
-	return fs->h->has_targets ? 0 : fs->late_ns ? LATE_TIMER_WEIGHT : 1;
+	return fs->h->has_targets ? 0 : fs->late_ns ? LATE_TIMER_WEIGHT : !fs->h->focus;
 }
 
 static bool has_something_for(const struct fault_search *fs, enum part part)
@@ -317,6 +317,7 @@ static void destroy(void *self)
 
 const struct strategy fault_strategy = {
 	.name = "faults",
+	.dimension = DIMENSION_FAULTS,
 	.create = create,
 	.appetite = appetite,
 	.weight = weight,

@@ -256,6 +256,7 @@ static void destroy(void *self)
 
 const struct strategy message_strategy = {
 	.name = "messages",
+	.dimension = DIMENSION_FAULTS,
 	.create = create,
 	.is_exact = true,
 	.appetite = appetite,

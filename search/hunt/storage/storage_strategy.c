@@ -261,6 +261,7 @@ static void destroy(void *self)
 
 const struct strategy storage_strategy = {
 	.name = "storage",
+	.dimension = DIMENSION_FAULTS,
 	.is_exact = true,
 	.create = create,
 	.appetite = appetite,

@@ -3,7 +3,8 @@
 write_server() { # SECONDS_BEFORE_THE_UPDATE FILE_TO_WRITE
 	cat >server.sh <<END
 [ -e value ] && exit
-echo 1 >value
+echo 1 >$2
+[ $2 = value ] || mv $2 value
 sleep $1
 { sleep 0.5; echo 2; } >$2
 [ $2 = value ] || mv $2 value

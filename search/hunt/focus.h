@@ -1,0 +1,23 @@
+/*
+ * Narrows a hunt to what an earlier find needs. The user may never have meant the program to survive anything else, and
+ * many bugs can have one symptom.
+ */
+#ifndef SEARCH_HUNT_FOCUS_H
+#define SEARCH_HUNT_FOCUS_H
+
+#include "search/dimension/dimension.h"
+#include "search/hunt/faults/profile.h"
+
+struct hunt_focus {
+	unsigned dimensions; /* only their strategies get runs */
+	struct candidate find;
+};
+
+/* Overwrites *out with options that allow only the find's kinds of fault. */
+void focus_faults(const struct hunt_focus *focus, struct fault_config *out);
+/* Leaves each kind the nodes that the find names for it, and their replicas; or all, if such a node is gone. */
+void focus_targets(const struct hunt_focus *focus, struct profile *p);
+/* Whether one of the find's faults is aimed at a single message. */
+bool focus_is_on_messages(const struct hunt_focus *focus);
+
+#endif

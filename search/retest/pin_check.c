@@ -1,0 +1,82 @@
+/* `simrun pin -check`: how many runs a retest needs once an edit has spoilt the stored timing. */
+#include "search/retest/retest.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/text.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+
+/*
+ * Five expected failures leave a chance under 1 % of none. The observed count is lowered by its standard deviation, and
+ * a hunt needs some runs to learn before it fails at that rate.
+ */
+static uint64_t runs_enough(uint64_t same, uint64_t done, uint64_t first_same)
+{
+	enum { EXPECTED = 5, ROUND = 10 };
+	const double lowered = fmax((double)same - sqrt((double)same), 0.5);
+	const double runs = fmax(EXPECTED * (double)done / lowered, 2 * (double)first_same);
+
+	return MIN((uint64_t)ceil(runs / ROUND) * ROUND, (uint64_t)RETEST_RUNS_MAX);
+}
+
+static void print_advice(const struct retest *r, uint64_t runs, FILE *out)
+{
+	struct buf command = {0};
+
+	shell_quote(&command, program_invocation_name);
+	buf_addf(&command, " retest -runs %" PRIu64 " ", runs);
+	shell_quote(&command, r->name);
+	fprintf(out, "enough runs: %s\n", command.data);
+	buf_clear(&command);
+}
+
+/* The hunt's rate decides if it has one, because only the hunt is independent of the stored triggers. */
+static int print_check(const struct retest *r, FILE *out)
+{
+	const uint64_t done = r->en.tally.done, hunted = r->runs[SORT_HUNTED].same;
+	const uint64_t near = r->runs[SORT_CLOSE].same + r->runs[SORT_DISTANT].same;
+
+	fprintf(out,
+		"with other seeds and another environment, %" PRIu64 " of %" PRIu64
+		" runs fail in the same way: %" PRIu64 " of %" PRIu64 " near the stored plan, and %" PRIu64
+		" of %" PRIu64 " in the hunt\n",
+		near + hunted, done, near, done - r->runs[SORT_HUNTED].done, hunted, r->runs[SORT_HUNTED].done);
+	if (!near && !hunted) {
+		fputs("the pin may pass with its bug; check it before the fix, raise -runs, or pin a simpler find\n",
+		      out);
+		return STATUS_UNKNOWN;
+	}
+	if (!hunted && r->runs[SORT_HUNTED].done > 1)
+		fputs("warning: only neighbours show the failure, so a larger edit can hide it\n", out);
+	print_advice(r,
+		     hunted ? runs_enough(hunted, done, r->runs[SORT_HUNTED].first_same) : runs_enough(near, done, 0),
+		     out);
+	return STATUS_PASS;
+}
+
+int retest_check_pin(const struct run_options *o, const char *pin)
+{
+	struct retest r = {.name = pin, .options = o, .seed = 2, .checks_pin = true};
+	FILE *out;
+	int status, sig;
+
+	fflush(stdout);
+	retest_run(&r);
+	status = r.status;
+	sig = r.en.tally.signal;
+	if (*r.e.msg) {
+		printable_error(r.e.msg);
+	} else if (status == STATUS_HARNESS) {
+		retest_print(&r, stdout);
+	} else if (!sig) {
+		out = printable_stream(stdout);
+		status = print_check(&r, out);
+		fclose(out);
+	}
+	retest_clear(&r);
+	sweep_reraise(sig);
+	return status;
+}

@@ -1,0 +1,166 @@
+/* The failures of a retest, by symptom, and their run directories. */
+#include "search/retest/retest.h"
+
+#include "base/mem.h"
+#include "engine/report/recorded_failure.h"
+#include "run/result.h"
+
+#include <inttypes.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { KEPT_MAX = 5 }; /* run directories of one retest */
+
+void retest_treat_match_as_failure(struct run_result *res)
+{
+	if (res->matched_output && res->cls == CLASS_PASS)
+		res->cls = CLASS_OUTPUT;
+}
+
+static void clear_failure(struct retest_failure *f)
+{
+	if (f->run.plan)
+		plan_clear(f->run.plan);
+	free(f->run.plan);
+	json_decref(f->run.cfg.switches);
+	json_decref(f->run.cfg.thread_profile);
+	run_result_clear(&f->res);
+	free(f->dir);
+}
+
+/* This order does not depend on -j. */
+static bool precedes(const struct retest_failure *a, const struct retest_failure *b)
+{
+	if (a->counts != b->counts)
+		return a->counts;
+	return a->same != b->same ? a->same : a->number < b->number;
+}
+
+static void offer(struct retest *r, size_t group, struct retest_failure f, const struct trial *t)
+{
+	struct failure pinned = recorded_failure_load(r->subject.failure);
+	struct failure own = failure_of(&t->res, failure_key(&r->groups.v[group].failure));
+
+	f.same = failure_same_symptom(&pinned, &own);
+	failure_clear(&pinned);
+	failure_clear(&own);
+	if (!precedes(&f, &r->failures[group]))
+		return;
+	f.run = candidate_of(&t->cfg, xnew(struct plan));
+	plan_copy(f.run.plan, &t->cfg.faults->plan);
+	json_incref(f.run.cfg.switches);
+	json_incref(f.run.cfg.thread_profile);
+	result_copy(&f.res, &t->res);
+	clear_failure(&r->failures[group]);
+	r->failures[group] = f;
+}
+
+void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts)
+{
+	const size_t known = r->groups.n;
+
+	groups_add(&r->groups, t->cfg.seed, &t->res);
+	r->failures = xrealloc(r->failures, r->groups.n * sizeof *r->failures);
+	for (size_t i = 0; i < r->groups.n; i++) {
+		if (i >= known)
+			r->failures[i] = (struct retest_failure){.number = UINT64_MAX};
+		if (i >= known || failure_shown_by(&r->groups.v[i].failure, &t->res))
+			offer(r, i, (struct retest_failure){.counts = counts, .number = t->run - 1, .sort = sort}, t);
+	}
+}
+
+size_t retest_rank(const struct retest *r, const struct retest_failure *f)
+{
+	size_t rank = 0;
+
+	for (const struct retest_failure *other = r->failures; other < r->failures + r->groups.n; other++)
+		rank += precedes(other, f) || (other < f && !precedes(f, other));
+	return rank;
+}
+
+const struct retest_failure *retest_first_failure(const struct retest *r)
+{
+	for (size_t i = 0; i < r->groups.n; i++)
+		if (r->failures[i].counts && !retest_rank(r, &r->failures[i]))
+			return &r->failures[i];
+	return NULL;
+}
+
+void retest_clear_failures(struct retest *r)
+{
+	for (size_t i = 0; i < r->groups.n; i++)
+		clear_failure(&r->failures[i]);
+	free(r->failures);
+	groups_clear(&r->groups);
+}
+
+/* ---- run directories ---- */
+
+struct keeping {
+	struct retest *r;
+	size_t group;
+	const char *from;
+};
+
+static enum source_answer next_kept(void *ctx, uint64_t n, struct trial *t)
+{
+	const struct keeping *k = ctx;
+	const struct retest_failure *f = &k->r->failures[k->group];
+
+	t->scenario = k->r->subject.o.scenario;
+	candidate_configure(&f->run, &t->cfg, &t->faults, &t->scenario);
+	if (f->sort != SORT_CLOSE)
+		config_renew_behaviours(&t->cfg);
+	return SOURCE_TRIAL;
+}
+
+static void name_kept(void *ctx, struct trial *t)
+{
+	const struct keeping *k = ctx;
+	struct retest *r = k->r;
+	char *name = xstrdup(r->name);
+
+	retest_treat_match_as_failure(&t->res);
+	if (failure_shown_by(&r->groups.v[k->group].failure, &t->res))
+		t->dir = xasprintf(RUNDIR_PARENT "/%s.retest-%" PRIu64, basename(name), r->failures[k->group].number);
+	else
+		reporter_message(&r->en.reporter,
+				 "the run did not fail in the same way again; use -check to find the difference");
+	free(name);
+}
+
+/* Readers of the JSON take an object with "run_folder" for a failure of the command. */
+static void note_kept(void *ctx, struct trial *t)
+{
+	const struct keeping *k = ctx;
+	struct retest_failure *f = &k->r->failures[k->group];
+	char *cwd = getcwd(NULL, 0);
+
+	if (t->dir) {
+		f->dir =
+			cwd && k->from && strcmp(cwd, k->from) != 0 ? xasprintf("%s/%s", cwd, t->dir) : xstrdup(t->dir);
+		json_object_set_new(json_array_get(k->r->objects, f->number),
+				    f->counts ? "run_folder" : "listed_folder", json_bytes(f->dir, strlen(f->dir)));
+	}
+	free(cwd);
+}
+
+void retest_keep_failures(struct retest *r, const char *from)
+{
+	for (size_t i = 0; i < r->groups.n && !r->en.tally.signal; i++) {
+		const struct retest_failure *f = &r->failures[i];
+
+		if (f->res.cls == CLASS_HARNESS || retest_rank(r, f) >= KEPT_MAX ||
+		    (!f->counts && verdict_by_host(&f->res)))
+			continue;
+		engine_run(&r->en, &(struct source){.ctx = &(struct keeping){r, i, from},
+						    .count = 1,
+						    .next = next_kept,
+						    .result = name_kept,
+						    .release = note_kept,
+						    .aside = true,
+						    .stores = true});
+	}
+}

@@ -1,0 +1,133 @@
+#!/usr/bin/env bash
+# The pins of 15 finds after five ordinary edits each. A pin must fail, unless a hunt of as many runs misses the bug
+# too, and it must pass after the fix. Usage: run.sh [FIND...]
+# shellcheck disable=SC2016,SC2317 # the edits are scripts of sed, and functions are called by name
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+requires edits cc python3 redis-server sqlite3
+out_file=$work/out
+runs=100
+declare -A edit
+
+# Each function below copies a project here. It sets the arguments of its hunt, its build, and each edit as FILE SCRIPT.
+
+example() { # NAME SERVER_SOURCE BUG ARGUMENT...
+	cp "$top/examples/$1"/{*.c,cluster.sh} "$top"/examples/lib/*.h .
+	edit[log]="$2 "'/^static void handle(/{n;s/$/ fprintf(stderr, "request: %s\\n", line);/}'
+	edit[timeout]='client.c s/timeout_ms = /&3 * /g'
+	edit[fix]='net.h s/return v ? atoi(v) : 0/return 0/'
+	arguments=(-env "BUG=$3" "${@:4}" ./cluster.sh)
+	build() {
+		local source
+		for source in *.c; do cc -D_GNU_SOURCE -g -I"$top/sdk/c" -o "${source%.c}" "$source" "$work/sdk.o" || return; done
+	}
+}
+
+kvlog() {
+	example kvlog server.c "$1" -model append -faults driver
+	edit[rename]='server.c s|%s/log|%s/journal|'
+	edit[work]='cluster.sh s/\$n 20/$n 35/'
+}
+
+lock() {
+	example lock server.c "$1" -model lease -faults exempt=store
+	edit[rename]='cluster.sh s/NODE=lock/NODE=leases/;s/NODE=client/NODE=worker/'
+	edit[work]='cluster.sh s/\$n 20/$n 35/'
+}
+
+batch() {
+	example batch applier.c "$1"
+	edit[rename]='cluster.sh s/NODE=applier/NODE=writer/'
+	edit[work]='cluster.sh s/7410 40/7410 60/'
+}
+
+shop() {
+	cp "$top"/examples/production-bug/* .
+	arguments=(-c simrun.json -dependency redis ./test.sh)
+	edit=([log]='shop.py s/^    while True:/    print("sending", words, flush=True)\n&/'
+		[rename]='shop.py s/RPUSH/LPUSH/;s/"tickets"/"seats"/'
+		[work]='shop.py s/^for order.*/&\n    redis("SADD", "visitors", str(order))/'
+		[timeout]='shop.py s/timeout=0.1/timeout=3/'
+		[fix]='shop.py s/RPUSH/SADD/;s/LLEN/SCARD/')
+}
+
+sqlite() {
+	cp "$top/examples/first/commit.sh" .
+	arguments=(./commit.sh)
+	edit=([log]='commit.sh s/^    sqlite3/    echo "row $n" >>inserts.log\n&/'
+		[rename]='commit.sh s/test.db/orders.sqlite/'
+		[work]='commit.sh s/create table t(n)/&; create index by_n on t(n)/;s/1 2 3/1 2 3 4 5/'
+		[timeout]='commit.sh s/sleep 1/sleep 0.2/'
+		[fix]='commit.sh s/"insert/"pragma synchronous=extra; insert/')
+}
+
+bank() {
+	cp "$top/examples/flaky/c/bank.c" .
+	arguments=(./bank)
+	edit=([log]='bank.c s/^\tstruct teller \*t = arg;/&\n\tputs("open");/'
+		[rename]='bank.c s/deposit/pay_in/;s/serve/work/'
+		[work]='bank.c s/CUSTOMERS 3/CUSTOMERS 4/'
+		[timeout]='bank.c s/^\tsetvbuf.*/&\n\tnanosleep(\&(struct timespec){1, 0}, NULL);/'
+		[fix]='bank.c 1i#define FIXED')
+	build() { cc -O1 -g -o bank bank.c -pthread; }
+}
+
+lsm() {
+	cp -r "$top"/bench/deep/bugs/planted/{common,lsm.json} .
+	cp -r "$top/bench/deep/bugs/planted/lsm" src
+	arguments=(-c lsm.json -env "BUG=lsm-$1")
+	edit=([log]='src/engine.c /^void engine_put(/{n;s/$/\n\tfprintf(stderr, "put %u\\n", key);/}'
+		[rename]='src/engine.c s/"wal"/"log"/'
+		[work]='common/client.c s/think_ms = number_argument(argv\[4\])/& * 2 \/ 3/'
+		[timeout]='common/client.c s/TIMEOUT_MS = 300/TIMEOUT_MS = 900/'
+		[fix]='common/system.c s/getenv("BUG")/NULL/')
+	build() {
+		local with=(-D_GNU_SOURCE -g -include stdio.h -I"$top/sdk/c" common/{system,net}.c "$work/sdk.o")
+		cc -o lsm src/*.c "${with[@]}" && cc -o client common/client.c "${with[@]}"
+	}
+}
+
+# Changes to a new checkout with the edit.
+apply() { # EDIT
+	cp -a "$work/$name/found" "$work/$name/$1" && cd "$work/$name/$1" || return
+	with_path=()
+	if [ "$1" = PATH ]; then
+		with_path=(env "PATH=/opt/tools/bin:/home/ci/.local/bin:$PATH")
+		return
+	fi
+	local file=${edit[$1]%% *}
+	sed -i "${edit[$1]#* }" "$file" && ! cmp -s "$file" "../found/$file" && build
+}
+
+after_edit() { # EDIT
+	local test="$name fails after the edit '$1'" status=0
+	apply "$1" || { not_ok "$test" 'the edit changes nothing, or does not build'; return; }
+	capture "${with_path[@]}" simrun retest -runs $runs -until-fail pin.json || status=$?
+	sed -n '/^\(PASS\|FAIL\|warning\)/s/^/# /p' "$out_file"
+	if [ $status != 0 ]; then
+		says "$test" 'in the same way'
+	else
+		succeeds "$name passes after the edit '$1', and so does a hunt" \
+			"${with_path[@]}" simrun hunt -j 1 -runs $runs -until-fail -shrink 0 "${arguments[@]}"
+	fi
+}
+
+cc -c -D_GNU_SOURCE -o "$work/sdk.o" "$top/sdk/c/simrun.c"
+[ $# != 0 ] || set -- kvlog-{1,2,5,6,7,10} lock-{1,2,4} batch-1 shop sqlite bank lsm-{cached-manifest,interrupted-recovery}
+for name; do
+	mkdir -p "$work/$name/found" && cd "$work/$name/found" || exit 1
+	build() { :; }
+	"${name%%-*}" "${name#*-}"
+	build
+	exits 1 "$name is found" simrun hunt -j 1 -runs 2000 -until-fail "${arguments[@]}"
+	answers 0 "$name is pinned" '^wrote' simrun pin "$(sed -n 's/^reproduce: .* replay //p' "$out_file" | head -n 1)" pin.json
+	[ -e pin.json ] || continue
+	jq -r '"# " + .faults[]' pin.json
+	rm -r .simrun
+	for kind in log PATH rename work timeout; do after_edit $kind; done
+	apply fix || not_ok "$name is fixed" 'the edit changes nothing, or does not build'
+	succeeds "$name passes after its fix" simrun retest -runs $runs pin.json
+	sed 's/^/# /' "$out_file"
+done
+done_testing

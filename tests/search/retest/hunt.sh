@@ -1,0 +1,54 @@
+#!/usr/bin/env bash
+# The hunt inside a retest: what it injects, which of its failures count, and simrun pin -check.
+# shellcheck disable=SC2016 # the scripts are the guests'
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+json=$work/runs.json
+
+# A crash of the cache has the same symptom as the bug of db, and the pin does not ask for it.
+cat >test.sh <<'END'
+echo 0 >a; echo 0 >b
+SIMRUN_NODE=cache bash -c '[ ! -e up ] || simrun fail "the value is lost"; : >up; sleep 9' &
+SIMRUN_NODE=db sh db.sh
+END
+db() { echo "[ -s a ] || simrun fail 'the value is lost'; [ -s b ] || simrun fail 'another bug'; sleep 1; $1; sleep 1" >db.sh; }
+db 'echo 1 >a'
+exits 1 'the bug' simrun -fault crash:node=db,call=write,path=a,before sh test.sh
+answers 0 'pin -check' '^with other seeds and another environment, [1-9][0-9]* of 30 runs fail .* [1-9][0-9]* of 15 in the hunt' \
+	simrun pin -check -runs 30 seed-1 pin.json
+says 'pin -check: says which -runs is enough' '^enough runs: simrun retest -runs [1-9][0-9]*0 pin.json$'
+equal 'pin -check: keeps no run' "$(echo .simrun/*-*)" .simrun/seed-1
+answers 129 '-runs needs -check' '-check' simrun pin -runs 3 seed-1 other.json
+
+db 'echo 1 >>a; echo 1 >b'
+answers 0 'another bug does not fail the pin' '^PASS pin.json  40 runs: [0-9]+ passed, 0 failed' \
+	simrun retest -strict -runs 40 -json "$json" pin.json
+says 'it is listed' 'only listed.*another bug'
+silent 'and has no line for scripts' '^reproduce: '
+equal 'half of the runs are those of the hunt' "$(jq -s 'map(select(.chosen_as == "hunt")) | length' "$json")" 20
+equal 'they have only the pinned kind and node' "$(jq -r '.plan[]' "$json" | grep -v ^reseed |
+	sed -E 's/:.*node=([a-z]+).*/ \1/' | sort -u)" 'crash db'
+answers 1 'the listed run replays' 'another bug' simrun replay "$(jq -r '.listed_folder // empty' "$json")"
+answers 2 'pin -check of a pin that no longer fails' 'may pass with its bug' simrun pin -check -runs 6 pin.json
+
+db 'echo 1 >a'
+sed -i s/NODE=db/NODE=store/ test.sh
+sed -i /cache/d test.sh
+answers 1 'the hunt finds a renamed node' 'has only moved' simrun retest -until-fail pin.json
+
+# The model of ext4 before 0.3.0 kept the data of a file that replaces another.
+echo 'rm settings; echo new >settings' >save.sh
+cat >test.sh <<'END'
+echo old >settings; sync
+SIMRUN_NODE=app sh -c '[ -e started ] || { : >started; sync; . ./save.sh; sleep 2; }'
+grep -qxE 'old|new' settings || simrun fail 'the settings are lost'
+END
+exits 1 'a lost write' simrun -seed 2 -fault power:node=app,at=1s,lose=write:settings sh test.sh
+capture simrun pin seed-2 new.json
+jq 'del(.config.ext4_zeros, .config.behaviour)' new.json >old.json
+echo 'echo new >new; mv new settings' >save.sh
+answers 1 "an old pin gets today's behaviours" 'has only moved' simrun retest -until-fail old.json
+equal 'and its run records them' "$(jq .config.ext4_zeros .simrun/old.json.retest-*/run.json)" true
+done_testing
