@@ -22,8 +22,9 @@ static int64_t time_member(const json_t *object, const char *key)
 static int64_t time_of(const json_t *symptom, int64_t violation_ns, int64_t end_ns)
 {
 	const int64_t died_ns = time_member(symptom, "ended_ns");
+	const bool is_of_history = !symptom || !strcmp(symptom_member(symptom, "source"), "checker");
 
-	return died_ns ? died_ns : violation_ns ? violation_ns : end_ns;
+	return died_ns ? died_ns : is_of_history && violation_ns ? violation_ns : end_ns;
 }
 
 int64_t failure_time(const struct run_result *res)
@@ -101,7 +102,7 @@ static struct failure new_failure(const struct run_result *r, json_t *symptom)
 	struct failure f = {.cls = r->cls,
 			    .node = xstrdup(symptom ? symptom_member(symptom, "node") : r->node),
 			    .symptom = json_incref(symptom),
-			    .at_ns = time_of(symptom, r->history_fails_ns, r->virtual_ns),
+			    .at_ns = time_of(symptom, r->violation.at_ns, r->virtual_ns),
 			    .verdict_node = xstrdup(r->node),
 			    .verdict = verdict_template(r),
 			    .last_line = template_of(r->last_line)};
@@ -257,7 +258,9 @@ static bool is_of_other_checkout(const char *stored, const char *key)
 
 	buf_adds(&glob, "");
 	for (const char *at = key; *at; at++) {
-		const char *rest = dir && at > key && strchr(" '\"(=", at[-1]) ? text_after(at, dir) : NULL;
+		const bool begins_path = dir && at > key && strchr(" '\"(=", at[-1]);
+		/* The key of a silent failure has the node's script as it is. */
+		const char *rest = begins_path ? text_after(at, text_after(at, cwd) ? cwd : dir) : NULL;
 
 		if (rest && *rest == '/') {
 			buf_adds(&glob, "[/N]*");

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# A node dies at 2 s, and the driver notices at 70 s. Every report must name the same time.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+
+cat >dies.sh <<'END'
+SIMRUN_NODE=n1 sh -c 'sleep 2; echo broken >&2; exit 1' &
+SIMRUN_NODE=n2 sh -c 'sleep 1.2; sleep 66.2; sleep 9' &
+(: </dev/tcp/n2/80) 2>/dev/null
+sleep 70
+exit 1
+END
+exits 1 'the run fails' simrun -seed 1 -fault pause:id=early,node=n2,at=1s,for=2s -fault pause:id=late,node=n2,at=69s,for=0.9s bash dies.sh
+capture jq .recent_faults .simrun/seed-1/result.json
+says 'the recent faults are those at the death' early
+silent '... and not those at the end' late
+says 'the page' '"failure":2[0-9]{9},' .simrun/seed-1/report.html
+answers 1 'the conversation' ' 2\.0[0-9]*s .*the run fails' simrun replay -messages all seed-1
+capture simrun why -samples 2 seed-1
+says 'why' '^seed 1 fails at 2\.0'
+if have 'gdb' gdb; then
+	capture simrun replay -gdb driver seed-1 </dev/null
+	says 'gdb' 'stopped at 2\.0'
+fi
+done_testing
