@@ -10,6 +10,7 @@
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
 #include "base/printable.h"
+#include "search/hunt/find_sites.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -315,6 +316,9 @@ static bool has_other_cause(const struct find *earlier, const struct find *later
 	const struct cause *proved = find_proved_cause(earlier);
 
 	if (earlier->pinned.stored && !failure_same_assertion(&earlier->pinned, &later->failure))
+		return true;
+	if (earlier->pin && !earlier->avoidance.remedy &&
+	    (earlier->refused == later->index + 1 || sites_differ(&earlier->plan, &later->plan)))
 		return true;
 	/* A stall also shows what a shorter preemption does, but a failure without one must not hide behind it. */
 	if (earlier->stall_ns)

@@ -54,6 +54,8 @@ struct find {
 	unsigned milder_probes;  /* runs that were repeated without their most harmful faults */
 	unsigned simpler_tries;  /* later runs that were shrunk because they had fewer faults */
 	uint64_t last_run;       /* that was counted */
+	uint64_t refused;        /* of a known find: trial.index + 1 of the last run with another message or file */
+	bool site_seen;          /* a run has had the message or file of its fault */
 	size_t *groups, ngroups; /* its symptoms, as indexes into finds.groups */
 };
 

@@ -10,6 +10,7 @@
 #include "search/hunt/recipe.h"
 #include "search/hunt/triage_runs.h"
 #include "run/observed.h"
+#include "search/hunt/triage_known.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -333,45 +334,16 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 	return NULL;
 }
 
-enum recurrence { SYMPTOM_STAYS, SYMPTOM_GOES, SYMPTOM_UNCLEAR };
-
-/* Unless `from` is HARM_NONE, it also leaves out the faults that do so much harm. */
-static enum recurrence repeat_without(const struct exam *x, size_t group, unsigned ingredients, enum harm from)
-{
-	enum recurrence recurrence = SYMPTOM_GOES;
-	struct run_result res;
-	struct plan plan = {0};
-
-	status_line_show(-1, "checking which faults run %" PRIu64 " needs", x->t->run);
-	plan_copy(&plan, trial_applied(x->t));
-	ingredients_remove(&plan, ingredients);
-	if (from != HARM_NONE)
-		harm_remove(&plan, from);
-	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .plan = &plan}, &res);
-	if (outcome_of(&res) == OUTCOME_ERROR)
-		recurrence = SYMPTOM_UNCLEAR;
-	else if (outcome_of(&res) == OUTCOME_FAILED && failure_shown_by(failure_of_group(x->tr, group), &res))
-		recurrence = SYMPTOM_STAYS;
-	run_result_clear(&res);
-	plan_clear(&plan);
-	return recurrence;
-}
-
-/* A pin file without a remedy accepts a run that needs a fault of its families, and no foreign one. */
 static struct find *find_by_needs(const struct exam *x, size_t group)
 {
+	const struct suspect suspect = {x->tr, x->t, failure_of_group(x->tr, group)};
 	const struct finds *f = &x->tr->finds;
 
 	for (size_t i = 0; x->t->dir && i < f->n && f->v[i]->pin; i++) {
 		struct find *find = f->v[i];
-		const unsigned needed = find_needed_faults(find);
-		const unsigned foreign = find_foreign_faults(find, ingredients_of_run(x->t));
 
-		if (!find_has_group(find, group) || find->avoidance.remedy || !fits(x->t, find))
-			continue;
-		if (foreign && repeat_without(x, group, foreign, HARM_NONE) != SYMPTOM_STAYS)
-			continue;
-		if (!needed || repeat_without(x, group, foreign | needed, HARM_NONE) == SYMPTOM_GOES)
+		if (find_has_group(find, group) && !find->avoidance.remedy && fits(x->t, find) &&
+		    triage_accepts(&suspect, find))
 			return find;
 	}
 	return NULL;
@@ -456,12 +428,13 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 /* Whether the run has a milder cause than every find of its symptom. */
 static bool has_milder_cause(const struct exam *x, size_t group)
 {
+	const struct suspect suspect = {x->tr, x->t, failure_of_group(x->tr, group)};
 	struct find *find = x->may_shrink && x->t->dir ? hiding_find(x->tr, x->t, group) : NULL;
 
 	if (!find)
 		return harsher_find(&x->tr->finds, group, harm_of_plan(trial_applied(x->t))) != NULL;
 	find->milder_probes++;
-	return repeat_without(x, group, 0, find->harm) == SYMPTOM_STAYS;
+	return triage_repeat_without(&suspect, 0, find->harm) == SYMPTOM_STAYS;
 }
 
 static void examine_symptom(struct exam *x, size_t group, size_t position)
