@@ -61,6 +61,7 @@ $(B)/simrun-debug: $(B)/cli/main.o $(B)/commit.o $(DEBUG_OBJS) $(SAN_OBJS) $(B)/
 
 $(B)/libsimrun.a: $(LIBOBJS)
 	@rm -f $@
+	$(Q)tools/file_calls.sh $(filter $(B)/tracer/%,$^)
 	$(call say,AR $@)
 	@ar qcs $@ $^
 

@@ -5,10 +5,11 @@
 #include <dirent.h>
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /* Returns 0, or the errno of the first failure. */
-static int remove_entries(int parent, const char *name, remove_entry_fn *remove_entry, void *context)
+static int remove_entries(int parent, const char *name)
 {
 	const int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 	DIR *dir = fd < 0 ? NULL : fdopendir(fd);
@@ -21,34 +22,23 @@ static int remove_entries(int parent, const char *name, remove_entry_fn *remove_
 	for (const struct dirent *entry; (entry = readdir(dir));) {
 		if (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, ".."))
 			continue;
-		if (remove_tree_with(fd, entry->d_name, remove_entry, context) < 0 && !error)
+		if (remove_tree_at(fd, entry->d_name) < 0 && !error)
 			error = errno;
 	}
 	closedir(dir);
 	return error;
 }
 
-int remove_tree_with(int dir, const char *name, remove_entry_fn *remove_entry, void *context)
+int remove_tree_at(int dir, const char *name)
 {
 	struct stat st;
 	int error;
 
 	if (fstatat(dir, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
 		return errno == ENOENT ? 0 : -1;
-	error = S_ISDIR(st.st_mode) ? remove_entries(dir, name, remove_entry, context) : 0;
-	if (!remove_entry(context, dir, name, &st))
+	error = S_ISDIR(st.st_mode) ? remove_entries(dir, name) : 0;
+	if (!unlinkat(dir, name, S_ISDIR(st.st_mode) ? AT_REMOVEDIR : 0))
 		return 0;
 	errno = error ? error : errno;
 	return -1;
-}
-
-static int unlink_entry(void *context, int dir, const char *name, const struct stat *st)
-{
-	(void)context;
-	return unlinkat(dir, name, S_ISDIR(st->st_mode) ? AT_REMOVEDIR : 0);
-}
-
-int remove_tree_at(int dir, const char *name)
-{
-	return remove_tree_with(dir, name, unlink_entry, NULL);
 }

@@ -11,10 +11,4 @@
  */
 int remove_tree_at(int dir, const char *name);
 
-/* Removes one entry; a directory comes after its entries. `st` describes the entry. Returns 0, or -1 with errno set. */
-typedef int remove_entry_fn(void *context, int dir, const char *name, const struct stat *st);
-
-/* As remove_tree_at(), with `remove_entry` in place of unlinkat(). */
-int remove_tree_with(int dir, const char *name, remove_entry_fn *remove_entry, void *context);
-
 #endif

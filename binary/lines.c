@@ -1,5 +1,6 @@
 #include "binary/lines.h"
 
+#include "base/seen_path.h"
 #include "binary/libdw.h"
 
 #include <dlfcn.h>
@@ -33,7 +34,7 @@ void lines_library(void)
 
 void lines_open(struct lines *l, const char *path)
 {
-	*l = (struct lines){.fd = dw.loaded ? open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1};
+	*l = (struct lines){.fd = dw.loaded ? open(seen_path(path), O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1};
 	if (l->fd >= 0)
 		l->dwarf = dw.begin(l->fd, DWARF_C_READ);
 }

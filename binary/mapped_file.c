@@ -1,4 +1,5 @@
 #include "binary/mapped_file.h"
+#include "base/seen_path.h"
 
 #include <fcntl.h>
 #include <stdint.h>
@@ -18,7 +19,7 @@ bool mapped_file_open_fd(struct mapped_file *f, int fd)
 
 bool mapped_file_open(struct mapped_file *f, const char *path)
 {
-	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	const int fd = open(seen_path(path), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	const bool mapped = mapped_file_open_fd(f, fd);
 
 	if (fd >= 0)

@@ -1,5 +1,6 @@
 #include "binary/simrun_note.h"
 
+#include "base/seen_path.h"
 #include "binary/elf_file.h"
 
 #include <fcntl.h>
@@ -23,7 +24,7 @@ bool tool_is_simrun(int fd)
 
 bool tool_path_is_simrun(const char *path)
 {
-	const int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const int fd = open(seen_path(path), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	const bool found = fd >= 0 && tool_is_simrun(fd);
 
 	if (fd >= 0)

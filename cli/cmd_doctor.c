@@ -17,7 +17,7 @@ static void print_finding(const struct finding *f, bool runs_work)
 		printf("     %-11s to do: %s\n", "", f->advice);
 }
 
-static const struct option table[] = {OPTIONS_END};
+static const struct option table[] = {{"sandbox", SANDBOX_WORDS, 0, SANDBOX_HELP, .set = sandbox_option}, OPTIONS_END};
 
 int cmd_doctor(int argc, char **argv)
 {
@@ -26,7 +26,7 @@ int cmd_doctor(int argc, char **argv)
 	int n = options_parse(table, NULL, argc - 1, argv + 1, NULL, &e);
 
 	if (n == OPTIONS_HELP) {
-		printf("usage: simrun doctor\n"
+		printf("usage: simrun doctor [-sandbox " SANDBOX_WORDS "]\n"
 		       "\n"
 		       "Runs a short simulation and tests the host features it needs. Each line says OK, or FAIL and what to do.\n");
 		return STATUS_PASS;
@@ -37,7 +37,8 @@ int cmd_doctor(int argc, char **argv)
 		return usage_error(&e);
 	doctor_trial_run(&run);
 	for (enum host_check c = 0; c < HOST_CHECKS; c++)
-		print_finding(doctor_check(c), run.ok);
+		if (doctor_check_applies(c))
+			print_finding(doctor_check(c), run.ok);
 	print_finding(&run, run.ok);
 	printf(run.ok ? "this machine can run simulations\n" : "this machine cannot run simulations yet\n");
 	return run.ok ? STATUS_PASS : STATUS_HARNESS;

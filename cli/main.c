@@ -3,6 +3,7 @@
 #include "cli/help/commands.h"
 #include "cli/simulator.h"
 #include "engine/engine.h"
+#include "tracer/doctor/doctor.h"
 
 #include <jansson.h>
 
@@ -12,6 +13,7 @@ int main(int argc, char **argv)
 {
 	/* Or jansson would read the clock for its seed, also in a run's process, which may not. */
 	json_object_seed(1);
+	sandbox_use_probes(&doctor_sandbox_probes);
 	engine_use(&real_simulator);
 	return command_main(argc, argv);
 }

@@ -10,6 +10,7 @@
 #include "run/config/source_range.h"
 #include "run/config/switch_spec.h"
 #include "engine/snapshots/pool.h"
+#include "run/sandbox.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -293,6 +294,7 @@ static const struct option options[] = {
 	{"epoch", "T", FOR_NEW | OPTION_REPRO,
 	 "the date at which runs start, or now; default 2027-01-01, or\n"
 	 "the first full hour after the newest file that the run reads", .set = set_epoch},
+	{"sandbox", SANDBOX_WORDS, FOR_ALL, SANDBOX_HELP, .set = sandbox_option},
 	{"hide", "PATH", FOR_NEW | OPTION_REPRO,
 	 "hide this host file or directory from guests, for example\none that changes during runs", .set = set_hide},
 	{"env", "K[=V]", FOR_NEW | OPTION_REPRO, "pass a variable to the guests, with its current value or V",

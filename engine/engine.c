@@ -10,6 +10,7 @@
 #include "engine/shard/journal.h"
 #include "engine/rundir/rundir.h"
 #include "engine/snapshots/pool.h"
+#include "run/sandbox.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -90,6 +91,7 @@ static bool start_next(struct round *r)
 	r->taken++;
 	if (json_is_string(t->cfg.switches))
 		trial_set_switches(t, switch_auto_choose(en, t->cfg.seed, t->cfg.cpus));
+	sandbox_adapt(&t->cfg);
 	confirm_ban(en, &t->cfg);
 	job_files_attach(en, r->source, job);
 	return lanes_start(r->lanes, t, &en->e) == 0;
@@ -281,13 +283,27 @@ bool engine_run(struct engine *en, const struct source *source)
 
 /* ---- the command ---- */
 
+static int choose_sandbox(struct engine *en)
+{
+	static bool told;
+
+	if (sandbox_check_variable(&en->e) < 0)
+		return -1;
+	sandbox_adapt(&en->o->cfg);
+	if (sandbox_is_fallback() && !told && !en->o->quiet)
+		reporter_message(&en->reporter,
+				 "using the plain sandbox, because this host refuses namespaces or mounts");
+	told = true;
+	return 0;
+}
+
 int engine_open(struct engine *en, struct run_options *o, enum report_style style)
 {
 	ENSURE(engine_simulator);
 	*en = (struct engine){.o = o, .tally.strict = o->strict, .trace_file = -1};
 	if (reporter_init(&en->reporter, o, style, &en->e) < 0 || files_options_prepare(o, &en->e) < 0)
 		return -1;
-	return job_files_open(en);
+	return choose_sandbox(en) < 0 ? -1 : job_files_open(en);
 }
 
 void engine_keep_journal(struct engine *en, struct journal *journal)

@@ -292,6 +292,9 @@ void family_serve(const struct family *f)
 			while (read(polled[1].fd, &info, sizeof info) > 0)
 				continue;
 	}
+	if (f->init_pid ==
+	    getpid()) /* the plain sandbox: the others end with this process, and the command reaps them */
+		return;
 	kill(f->init_pid, SIGKILL);
 	while (waitpid(-1, NULL, __WALL) > 0 || errno == EINTR)
 		continue;

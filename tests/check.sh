@@ -161,6 +161,8 @@ done <"$table"
 
 SIMRUN=$(realpath -m "${SIMRUN:-build/simrun}")
 export SIMRUN
+# The suites read this to skip what needs namespaces. It also keeps simrun from mentioning its choice in every output.
+! "$SIMRUN" doctor 2>/dev/null | grep -q '^OK *sandbox *plain' || export SIMRUN_SANDBOX=plain
 unset MAKEFLAGS MAKELEVEL MFLAGS # some tests run make themselves
 jobs=${JOBS:-$(nproc)} limit=${LIMIT:-1800}
 if [ "$tier" = soak ]; then

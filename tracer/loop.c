@@ -6,6 +6,7 @@
 #include "kernel/posix_timer.h"
 #include "kernel/wall.h"
 #include "netsim/net.h"
+#include "tracer/core/outer_filter.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/host_signals.h"
@@ -236,7 +237,7 @@ static bool on_notification(struct sim *s, const struct seccomp_notif *n)
 	t->steppable = false;
 	t->notify_id = n->id;
 	t->ip = n->data.instruction_pointer;
-	t->call.nr = n->data.nr;
+	t->call.nr = carrier_notified_number(n->data.nr);
 	if (n->data.arch != AUDIT_ARCH_X86_64)
 		t->call.nr = -1 - n->data.nr; /* int $0x80: no row has a negative number */
 	for (int i = 0; i < 6; i++)
@@ -261,7 +262,7 @@ static void on_seccomp_stop(struct sim *s, struct task *t)
 	t->steppable = false;
 	t->ip = r.rip;
 	t->sp = r.rsp;
-	t->call.nr = (long)r.orig_rax;
+	t->call.nr = carrier_traced_number(r.orig_rax);
 	t->call.arg[0] = r.rdi;
 	t->call.arg[1] = r.rsi;
 	t->call.arg[2] = r.rdx;
@@ -305,7 +306,7 @@ static bool on_stop(struct sim *s, pid_t tid, int status)
 
 	if (!t || status == -1)
 		return false; /* pid 1 of the namespace, or the template; or it is gone already */
-	if (s->gdb && gdb_claims_stop(s, t, &status))
+	if (carrier_takes_stop(s, t, status) || (s->gdb && gdb_claims_stop(s, t, &status)))
 		return false;
 	sig = WSTOPSIG(status);
 	if (!WIFSTOPPED(status)) {
@@ -361,6 +362,7 @@ static bool wall_limit_hit(struct sim *s)
 	position_sample(s);
 	now_ms = real_ms();
 	limits_check_memory(s, now_ms);
+	limits_check_files(s, now_ms);
 	if (now_ms >= s->deadline_ms && !s->finished)
 		end_at_wall_limit(s);
 	return s->finished;

@@ -4,6 +4,8 @@
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
 #include "netsim/net.h"
+#include "tracer/core/layout.h"
+#include "tracer/core/outer_filter.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/core/digest.h"
 #include "tracer/core/output.h"
@@ -329,6 +331,8 @@ static int start(struct sim *s, struct err *e)
 	s->intercepted = faults_counted(s);
 	if (filter_build(&s->filter, faults_notify(s), resident_follows_use(s), s->cfg->abi_version, e) < 0)
 		return -1;
+	outer_filter_add_traps(&s->filter);
+	maps_hide_filler(layout_filler_size(s->cfg->layout));
 	pin(s);
 	limits_begin(s);
 	init_kernel(s);
@@ -345,6 +349,7 @@ static int start(struct sim *s, struct err *e)
 	files_begin(s);
 	branch_begin(s);
 	unregister_rseq();
+	s->virtual_pids = view_is_plain();
 	s->next_pid = 3; /* after pid 1 and the template */
 	notify_sync_wakeup(s->listener);
 	return stage_begin(s, e);
@@ -352,7 +357,7 @@ static int start(struct sim *s, struct err *e)
 
 /* ---- the end ---- */
 
-/* Everything that lives is in the pid namespace of init_pid: its end takes all with it. */
+/* Everything that lives is in the pid namespace of init_pid: its end takes all with it. The plain sandbox has only tasks. */
 static void kill_all(struct sim *s)
 {
 	int status;

@@ -1,6 +1,7 @@
 #include "binary/code/code_cache.h"
 
 #include "base/mem.h"
+#include "base/seen_path.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +20,7 @@ struct code_map *code_cache_open(struct map *cache, const char *path)
 	struct stat st;
 	uint64_t key;
 
-	if (*path != '/' || stat(path, &st) < 0)
+	if (*path != '/' || stat(seen_path(path), &st) < 0)
 		return NULL;
 	key = XXH3_64bits_withSeed(path, strlen(path), code_file_id(&st));
 	m = map_get(cache, key);

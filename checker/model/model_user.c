@@ -4,6 +4,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "base/seen_path.h"
 
 #include <dlfcn.h>
 #include <signal.h>
@@ -186,7 +187,7 @@ struct model *model_of_user(const struct simrun_model *u, const char *path)
 
 const struct model *model_load(const char *path, struct err *e)
 {
-	void *so = dlopen(path, RTLD_NOW | RTLD_LOCAL);
+	void *so = dlopen(strchr(path, '/') ? seen_path(path) : path, RTLD_NOW | RTLD_LOCAL);
 	const struct simrun_model *u;
 
 	if (!so) {

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "engine/pack/mounts.h"
 #include "engine/rundir/inputs.h"
+#include "run/sandbox.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -183,6 +184,13 @@ static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *
 	start_at(&o->cfg, in->cwd);
 }
 
+/* The plain sandbox does not show the host's mounts. */
+static bool sandbox_differs(const struct inputs *in, const struct run_config *recorded)
+{
+	return recorded->sandbox != sandbox_in_use() ||
+	       (recorded->sandbox != SANDBOX_PLAIN && mounts_differ(in, recorded));
+}
+
 static bool needs_mirror(const struct stored_run *r, const struct run_options *o)
 {
 	const struct inputs *in = &r->inputs;
@@ -192,7 +200,7 @@ static bool needs_mirror(const struct stored_run *r, const struct run_options *o
 		return true;
 	/* With changed contents the hash is lost anyway, and the host's tree has the right paths and user. */
 	return !shows_changes(r, o) && (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()) ||
-					auxv_layouts_differ(&in->auxv, &auxv) || mounts_differ(in, &o->cfg));
+					auxv_layouts_differ(&in->auxv, &auxv) || sandbox_differs(in, &o->cfg));
 }
 
 /* A user's model is native code that runs in simrun's own processes, where no sandbox confines it. */
@@ -282,6 +290,9 @@ int relocate(struct stored_run *r, struct run_options *o, const struct rundir_re
 		return err_set(e, errno, "the run was made in %s", in->directory);
 	buf_add(notes, r->notes.data, r->notes.len);
 	note_machine(in, &r->state.machine);
+	if (sandbox_layout_for(o->cfg.layout) != o->cfg.layout)
+		buf_adds(&r->state.machine,
+			 "this host cannot give guests the recorded addresses, so the hash may differ\n");
 	buf_add(notes, r->state.machine.data, r->state.machine.len);
 	note_processor_model(in, &r->state.machine);
 	if (in->incomplete)

@@ -75,10 +75,10 @@ int inputs_load(const char *run_dir, struct inputs *in, struct err *e)
 
 /* ---- comparing ---- */
 
-/* An ordinary user's guests see every other owner as one. */
+/* In a user namespace, an ordinary user's guests see every other owner as one. */
 static bool same_id(const struct inputs *in, uint32_t recorded, uint32_t host, uint32_t own)
 {
-	return recorded == (!in->uid || host == own ? host : OVERFLOW_ID);
+	return recorded == host || (in->uid && host != own && recorded == OVERFLOW_ID);
 }
 
 static bool has_drifted(const struct inputs *in, const struct input *f, const struct stat *st)

@@ -6,6 +6,7 @@
 #include "run/config/paths.h"
 #include "run/image/store.h"
 #include "run/host_files/roots.h"
+#include "run/sandbox.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -114,7 +115,7 @@ bool inputs_hides(const struct inputs *in, const char *path)
 	const char *const roots[] = {in->cwd, in->directory};
 	const char *in_checkout = input_path_below(path, in->cwd);
 
-	if (image_store_has_name(strrchr(path, '/') + 1))
+	if (image_store_has_name(strrchr(path, '/') + 1) || is_scratch_name(strrchr(path, '/') + 1))
 		return true;
 	for (size_t i = 0; i < ARRAY_LEN(roots); i++) {
 		const char *rest = input_path_below(path, roots[i]);

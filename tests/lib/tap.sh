@@ -123,6 +123,11 @@ have() { # NAME PROGRAM...
 
 requires() { have "$@" || done_testing; } # NAME PROGRAM...: or skips the rest of the suite
 
+# Skips NAME, and fails, on a host that refuses namespaces and mounts.
+have_namespaces() { # NAME REASON
+	[ "${SIMRUN_SANDBOX-}" != plain ] || { skip "$1" "without namespaces: $2" && return 1; }
+}
+
 done_testing() {
 	echo "1..$tap_n"
 	[ "$tap_failed" = 0 ]

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "tracer/core/maps.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/task.h"
 
@@ -82,7 +83,7 @@ int gm_poke_open(pid_t tid, int host_proc)
 	int fd;
 
 	snprintf(path, sizeof path, "%d/mem", tid);
-	fd = openat(host_proc, path, O_RDWR | O_CLOEXEC);
+	fd = proc_file_open(host_proc, path, O_RDWR | O_CLOEXEC);
 	return fd < 0 ? -errno : fd;
 }
 

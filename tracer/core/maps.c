@@ -1,4 +1,5 @@
 #include "tracer/core/maps.h"
+#include "tracer/core/proc_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -7,13 +8,34 @@
 #include <string.h>
 #include <unistd.h>
 
+static void (*show_file)(struct mapping *m);
+static uint64_t filler_size;
+
+void maps_show_files_with(void (*show)(struct mapping *m))
+{
+	show_file = show;
+}
+
+void maps_hide_filler(uint64_t size)
+{
+	filler_size = size;
+}
+
+bool maps_present(struct mapping *m)
+{
+	if (show_file && m->ino)
+		show_file(m);
+	m->path_len = (int)strlen(m->path);
+	return m->hi - m->lo != filler_size || strcmp(m->perm, "---p") != 0;
+}
+
 void maps_open(struct maps *it, int proc, pid_t pid)
 {
 	char path[32];
 
 	if (pid)
 		snprintf(path, sizeof path, "%d/maps", pid);
-	it->fd = openat(proc, pid ? path : "/proc/self/maps", O_RDONLY | O_CLOEXEC);
+	it->fd = proc_file_open(proc, pid ? path : "/proc/self/maps", O_RDONLY | O_CLOEXEC);
 	it->at = it->len = 0;
 }
 
@@ -91,8 +113,7 @@ static bool parse(char *at, struct mapping *m)
 	m->path = at + strspn(at, " ");
 	if (!strcmp(m->path, "/memfd:" ANONYMOUS_MEMFD " (deleted)"))
 		m->path = "/dev/zero (deleted)";
-	m->path_len = (int)strlen(m->path);
-	return true;
+	return maps_present(m);
 }
 
 bool maps_next(struct maps *it)
@@ -110,7 +131,7 @@ int smaps_open(struct smaps *it, int proc, pid_t pid)
 	char path[32];
 
 	snprintf(path, sizeof path, "%d/smaps", pid);
-	it->lines.fd = openat(proc, path, O_RDONLY | O_CLOEXEC);
+	it->lines.fd = proc_file_open(proc, path, O_RDONLY | O_CLOEXEC);
 	it->lines.at = it->lines.len = 0;
 	return it->lines.fd < 0 ? -1 : 0;
 }

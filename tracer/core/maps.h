@@ -48,6 +48,13 @@ int smaps_open(struct smaps *it, int proc, pid_t pid); /* 0, or -1 with errno */
 bool smaps_next(struct smaps *it);
 void smaps_close(struct smaps *it);
 
+/* From now on, `show` gives each mapping of a file the path and identity that guests know. */
+void maps_show_files_with(void (*show)(struct mapping *m));
+/* From now on, the filler of layout.h is left out. */
+void maps_hide_filler(uint64_t size);
+/* Applies both to a mapping as the kernel has described it. False: it is left out. */
+bool maps_present(struct mapping *m);
+
 /* How long the vDSO is, and the pages of data right below it; 0 when they do not lie like that. */
 bool maps_vdso(uint64_t *vvar_len, uint64_t *vdso_len);
 

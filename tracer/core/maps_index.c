@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
 
 #include <errno.h>
@@ -40,7 +41,7 @@ static int ask_kernel(struct maps_index *x, const struct task *t, uint64_t addr,
 	int fd, rc;
 
 	snprintf(path, sizeof path, "%d/maps", t->tid);
-	fd = openat(t->sim->host_proc, path, O_RDONLY | O_CLOEXEC);
+	fd = proc_file_open(t->sim->host_proc, path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return -ESRCH;
 	q.name = (uintptr_t)x->path;
@@ -54,8 +55,7 @@ static int ask_kernel(struct maps_index *x, const struct task *t, uint64_t addr,
 	m->perm[2] = q.perm & QUERY_EXEC ? 'x' : '-';
 	m->perm[3] = q.perm & QUERY_SHARED ? 's' : 'p';
 	m->path = x->path;
-	m->path_len = (int)strlen(x->path);
-	return rc;
+	return rc || maps_present(m) ? rc : ask_kernel(x, t, q.hi, m);
 }
 
 static void read_all(struct maps_index *x, const struct task *t)
@@ -100,7 +100,7 @@ static bool file_is_mapped(struct maps_index *x, const struct task *t, const str
 	ssize_t n;
 
 	snprintf(link, sizeof link, "%d/map_files/%" PRIx64 "-%" PRIx64, t->tid, m->lo, m->hi);
-	n = readlinkat(t->sim->host_proc, link, x->path, sizeof x->path);
+	n = proc_file_readlink(t->sim->host_proc, link, x->path, sizeof x->path);
 	return n == m->path_len && !memcmp(x->path, m->path, (size_t)n);
 }
 

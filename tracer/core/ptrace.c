@@ -3,6 +3,7 @@
 #include "base/err.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/notify.h"
+#include "tracer/core/outer_filter.h"
 #include "tracer/core/sim.h"
 #include "tracer/guest/vdso_image.h"
 
@@ -281,9 +282,6 @@ int pt_restart_aside(struct task *t)
 	return pt_cont(t->tid, 0);
 }
 
-/* A call number without a row, for which the filter notifies: never made by guests with this meaning. */
-enum { NR_INSTALL = 511 };
-
 /* Has the thread, in the entry stop of a call, make another one first, for which the filter notifies. 0: it waits for the answer. */
 static int make_first(struct sim *s, pid_t tid, const struct user_regs_struct *saved, long nr, uint64_t arg)
 {
@@ -353,7 +351,7 @@ int pt_install_fd(struct sim *s, struct task *t, int host_fd, int at)
 	int rc, back;
 
 	pt_getregs(t->tid, &saved);
-	rc = make_first(s, t->tid, &saved, NR_INSTALL, saved.rdi);
+	rc = make_first(s, t->tid, &saved, CARRIER_NOTIFIED, saved.rdi);
 	if (rc)
 		return rc;
 	rc = notify_addfd(s->listener, s->notif->id, host_fd, at);

@@ -3,12 +3,14 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "kernel/cred.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/trace.h"
 #include "tracer/debug/report.h"
 #include "tracer/disk/disks.h"
 #include "tracer/core/maps.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include <elf.h>
@@ -47,7 +49,7 @@ static int open_proc(const struct core *c, const char *name)
 	char path[64];
 
 	snprintf(path, sizeof path, "%d/%s", proc_host(c->p)->tgid, name);
-	return openat(c->s->host_proc, path, O_RDONLY | O_CLOEXEC);
+	return proc_file_open(c->s->host_proc, path, O_RDONLY | O_CLOEXEC);
 }
 
 /* ---- notes ---- */
@@ -279,9 +281,9 @@ static int open_core(struct sim *s, struct proc *p)
 		return -1;
 	vfs_enter_ids(&as);
 	sim_await_file_clock(s);
-	fd = (int)WITH_COPY_UP(s, fs->cwd, openat(fs->cwd, "core", O_CREAT | O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600));
+	fd = (int)WITH_COPY_UP(s, fs->cwd, view_openat(fs->cwd, "core", O_CREAT | O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600));
 	vfs_leave_ids(&as);
-	if (fd >= 0 && (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode) || st.st_nlink != 1 || ftruncate(fd, 0) < 0)) {
+	if (fd >= 0 && (view_fstat(fd, &st) < 0 || !S_ISREG(st.st_mode) || st.st_nlink != 1 || ftruncate(fd, 0) < 0)) {
 		close(fd);
 		return -1;
 	}

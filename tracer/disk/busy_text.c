@@ -3,6 +3,7 @@
 #include "tracer/core/nodehost.h"
 #include "tracer/disk/disk_int.h"
 #include "tracer/core/ptrace.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/vfs.h"
@@ -33,7 +34,8 @@ static bool busy_text_release(struct sim *s, int fd)
 {
 	struct stat st;
 
-	if (fd < 0 || fstat(fd, &st) < 0 || !S_ISREG(st.st_mode) || !(st.st_mode & 0111) || access_of(fd) == O_RDONLY)
+	if (fd < 0 || view_fstat(fd, &st) < 0 || !S_ISREG(st.st_mode) || !(st.st_mode & 0111) ||
+	    access_of(fd) == O_RDONLY)
 		return false;
 	return !reopen_in_place(s, fd, O_RDONLY);
 }

@@ -7,6 +7,7 @@
 #include "run/host_files/record.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include <jansson.h>
@@ -18,7 +19,7 @@ static char *current_directory(void)
 {
 	char path[PATH_MAX];
 
-	return xstrdup(getcwd(path, sizeof path) ? path : "/");
+	return xstrdup(view_getcwd(path, sizeof path) ? path : "/");
 }
 
 void disk_rules_begin(struct disks *d)

@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "tracer/core/filter.h"
 #include "tracer/core/maps_index.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 
@@ -221,7 +222,7 @@ static void look(struct disks *d, struct mapped *m, uint64_t from, uint64_t to, 
 	struct look l = {.d = d, .m = m, .fd = dnode_readable(d, m->node), .settle = settle};
 	struct stat st;
 
-	if (!m->tracked || l.fd < 0 || fstat(l.fd, &st) < 0)
+	if (!m->tracked || l.fd < 0 || view_fstat(l.fd, &st) < 0)
 		return;
 	l.size = (uint64_t)st.st_size;
 	if (settle)

@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -51,7 +52,7 @@ void disks_hold_again(struct disks *d, struct disk_op *op)
 
 struct dnode *disks_hold(struct sim *s, int parent, const char *name)
 {
-	int fd = openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	int fd = view_openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
 	struct dnode *n;
 
 	if (fd < 0)
@@ -120,7 +121,7 @@ void disks_made(struct sim *s, int parent, const char *name)
 
 	if (!n)
 		return;
-	m.links = !S_ISDIR(n->mode) && !fstat(n->path_fd, &st) && st.st_nlink > 1;
+	m.links = !S_ISDIR(n->mode) && !view_fstat(n->path_fd, &st) && st.st_nlink > 1;
 	if (!m.links)
 		disk_note_maker(m.d, n);
 	change(&m, parent, name, NULL, n);

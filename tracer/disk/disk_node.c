@@ -6,6 +6,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/roots/volume.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>
@@ -32,7 +33,7 @@ struct dnode *dnode_get(struct disks *d, int fd)
 	uint64_t key;
 	int own;
 
-	if (fstat(fd, &st) < 0)
+	if (view_fstat(fd, &st) < 0)
 		return NULL;
 	key = inodes_key(st.st_dev, st.st_ino);
 	n = map_get(&d->by_key, key);
@@ -124,7 +125,7 @@ void dnode_become(struct disks *d, struct dnode *n, int path_fd)
 {
 	struct stat st;
 
-	if (fstat(path_fd, &st) < 0)
+	if (view_fstat(path_fd, &st) < 0)
 		BUG("cannot stat a recreated file: %s", strerror(errno));
 	if (map_get(&d->by_key, n->key) == n)
 		map_del(&d->by_key, n->key);

@@ -6,12 +6,13 @@
  */
 #include "tracer/disk/disk_int.h"
 
+#include "base/io.h"
 #include "base/mem.h"
-#include "base/remove_tree.h"
 #include "tracer/sandbox/acting_root.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/entries.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include <dirent.h>
@@ -41,7 +42,7 @@ static bool stands_at(const struct dnode *n, const struct dnode *dir, const char
 {
 	struct stat st;
 
-	return !fstatat(dir->path_fd, name, &st, AT_SYMLINK_NOFOLLOW) && inodes_key(st.st_dev, st.st_ino) == n->key;
+	return !view_fstatat(dir->path_fd, name, &st, AT_SYMLINK_NOFOLLOW) && inodes_key(st.st_dev, st.st_ino) == n->key;
 }
 
 static void put_aside(struct restoring *r, const struct disk_entry *e)
@@ -70,7 +71,7 @@ static void copy_bytes(int from, int to)
 	struct stat st;
 	off_t at = 0;
 
-	if (fstat(from, &st) < 0 || ftruncate(to, st.st_size) < 0)
+	if (view_fstat(from, &st) < 0 || ftruncate(to, st.st_size) < 0)
 		BUG("cannot make a file anew: %s", strerror(errno));
 	while (at < st.st_size) {
 		off_t data = lseek(from, at, SEEK_DATA), hole = data < 0 ? -1 : lseek(from, data, SEEK_HOLE);
@@ -89,18 +90,25 @@ static void copy_bytes(int from, int to)
 static void copy_xattrs(int from, int to)
 {
 	char names[4096], value[65536];
-	ssize_t n = from >= 0 && to >= 0 ? flistxattr(from, names, sizeof names) : 0;
+	struct xattr_call x = {.op = XATTR_LIST, .value = names, .size = sizeof names};
+	ssize_t n = from >= 0 && to >= 0 ? view_xattr(from, &x) : 0;
 
 	for (ssize_t at = 0; at < n; at += (ssize_t)strlen(names + at) + 1) {
-		ssize_t len = fgetxattr(from, names + at, value, sizeof value);
+		ssize_t len;
+
+		x = (struct xattr_call){.op = XATTR_GET, .value = value, .size = sizeof value};
+		snprintf(x.name, sizeof x.name, "%.*s", XATTR_NAME_MAX, names + at);
+		len = view_xattr(from, &x);
+		x.op = XATTR_SET;
+		x.size = (size_t)len;
 		if (len >= 0 && strncmp(names + at, "trusted.overlay.", 16) && strncmp(names + at, "user.overlay.", 13))
-			fsetxattr(to, names + at, value, (size_t)len, 0);
+			view_xattr(to, &x);
 	}
 }
 
 static int copy_file_anew(struct sim *s, const struct dnode *n, int dir, const char *name)
 {
-	int fd = openat(dir, name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
+	int fd = view_openat(dir, name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
 	int from = n->rw_fd >= 0 ? dup(n->rw_fd) : vfs_reopen(s, n->path_fd, O_RDONLY);
 	int rc = fd < 0 || from < 0 ? -1 : 0;
 
@@ -124,7 +132,7 @@ static int make_dir_anew(struct sim *s, const struct dnode *n, int dir, const ch
 	if (sandbox_mkdirat(s, dir, name, mode & 07777) < 0)
 		return -1;
 	from = vfs_reopen(s, n->path_fd, O_RDONLY | O_DIRECTORY);
-	to = openat(dir, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	to = view_openat(dir, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC, 0);
 	copy_xattrs(from, to);
 	if (from >= 0)
 		close(from);
@@ -136,12 +144,12 @@ static int make_dir_anew(struct sim *s, const struct dnode *n, int dir, const ch
 static int make_link_anew(const struct dnode *n, int dir, const char *name)
 {
 	char target[PATH_MAX];
-	ssize_t len = readlinkat(n->path_fd, "", target, sizeof target - 1);
+	ssize_t len = view_readlink(n->path_fd, target, sizeof target - 1);
 
 	if (len < 0)
 		return -1;
 	target[len] = 0;
-	return symlinkat(target, dir, name);
+	return view_symlinkat(target, dir, name);
 }
 
 /* A new inode as n was, at this place. A descriptor of O_PATH, or -1. */
@@ -151,7 +159,7 @@ static int make_anew(struct restoring *r, const struct dnode *n, int dir, const 
 	struct stat st, made;
 	int fd, rc;
 
-	if (fstat(n->path_fd, &st) < 0)
+	if (view_fstat(n->path_fd, &st) < 0)
 		return -1;
 	if (S_ISDIR(n->mode))
 		rc = make_dir_anew(s, n, dir, name, st.st_mode);
@@ -160,15 +168,15 @@ static int make_anew(struct restoring *r, const struct dnode *n, int dir, const 
 	else if (S_ISREG(n->mode))
 		rc = copy_file_anew(s, n, dir, name);
 	else
-		rc = mknodat(dir, name, st.st_mode, 0);
-	fd = rc < 0 ? -1 : openat(dir, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+		rc = view_mknodat(dir, name, st.st_mode);
+	fd = rc < 0 ? -1 : view_openat(dir, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
 	if (fd < 0)
 		return -1;
 	/* EINVAL: the owner or group is not mapped in an ordinary user's namespace. */
-	if ((fchownat(dir, name, st.st_uid, st.st_gid, AT_SYMLINK_NOFOLLOW) < 0 && errno != EINVAL) ||
-	    (!S_ISLNK(n->mode) && fchmodat(dir, name, st.st_mode & 07777, 0) < 0))
+	if ((view_chown(fd, st.st_uid, st.st_gid) < 0 && errno != EINVAL) ||
+	    (!S_ISLNK(n->mode) && view_chmod(fd, st.st_mode & 07777) < 0))
 		sim_warn(s, "cannot set the owner or mode of a restored file: %s", strerror(errno));
-	if (fstat(fd, &made) < 0)
+	if (view_fstat(fd, &made) < 0)
 		return fd;
 	inodes_touch(&s->vfs->inodes, &made, TOUCH_CREATED, vfs_now(s));
 	acting_root_restored(&made, &st);
@@ -188,12 +196,21 @@ static bool directory_is_there(struct restoring *r, const struct dnode *dir)
 	return !dir->removed;
 }
 
+static bool link_entry(int from_dir, const char *from, int dir, const char *name)
+{
+	const int fd = view_openat(from_dir, from, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
+	const bool linked = fd >= 0 && !view_link(fd, dir, name);
+
+	close_keeping_errno(fd);
+	return linked;
+}
+
 static bool from_aside(struct sim *s, struct dnode *n, const struct dnode *dir, const char *name)
 {
 	if (!n->spot)
 		return false;
 	if (!S_ISDIR(n->mode))
-		return !linkat(n->spot->path_fd, n->spot_name, dir->path_fd, name, 0);
+		return link_entry(n->spot->path_fd, n->spot_name, dir->path_fd, name);
 	if (sandbox_renameat(s, n->spot->path_fd, n->spot_name, dir->path_fd, name, 0) < 0)
 		return false;
 	n->spot = NULL;
@@ -207,11 +224,11 @@ static void place(struct restoring *r, size_t i)
 	int fd;
 
 	r->placed[i] = true;
-	if (!n || !dir || !directory_is_there(r, dir) || !faccessat(dir->path_fd, e->name, F_OK, AT_SYMLINK_NOFOLLOW))
+	if (!n || !dir || !directory_is_there(r, dir) || view_has_entry(dir->path_fd, e->name))
 		return;
 	if (from_aside(r->d->s, n, dir, e->name))
 		return;
-	if (!S_ISDIR(n->mode) && !linkat(r->d->s->host_proc, vfs_fd_link(n->path_fd).path, dir->path_fd, e->name, AT_SYMLINK_FOLLOW))
+	if (!S_ISDIR(n->mode) && !view_link(n->path_fd, dir->path_fd, e->name))
 		return;
 	if (S_ISDIR(n->mode) && !n->removed)
 		return; /* it stands elsewhere; a directory has one name */
@@ -224,17 +241,33 @@ static void place(struct restoring *r, size_t i)
 
 /* ---- removing ---- */
 
-static int remove_entry(void *disks, int parent, const char *name, const struct stat *st)
+static void remove_entry(struct disks *d, int parent, const char *name, const struct stat *st)
 {
-	struct disks *d = disks;
-
 	if (sandbox_unlinkat(d->s, parent, name, S_ISDIR(st->st_mode) ? AT_REMOVEDIR : 0) < 0)
 		sim_warn(d->s, "cannot roll back a directory entry: %s", strerror(errno));
 	else if (S_ISDIR(st->st_mode) || st->st_nlink <= 1)
 		vfs_unlinked(d->s, st);
 	else
 		inodes_lost_name(&d->s->vfs->inodes, st->st_dev, st->st_ino);
-	return 0;
+}
+
+static void remove_tree(struct disks *d, int parent, const char *name)
+{
+	struct vdir names = {0};
+	struct stat st;
+	int dir;
+
+	if (view_fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+		return;
+	dir = S_ISDIR(st.st_mode) ? view_openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC, 0) : -1;
+	if (dir >= 0)
+		view_list(&names, dir);
+	for (size_t i = 0; i < names.n; i++)
+		if (!vdir_is_dots(vdir_name(&names, i)))
+			remove_tree(d, dir, vdir_name(&names, i));
+	vdir_clear(&names);
+	close_keeping_errno(dir);
+	remove_entry(d, parent, name, &st);
 }
 
 static void remove_asides(struct restoring *r)
@@ -244,7 +277,7 @@ static void remove_asides(struct restoring *r)
 		if (a->node->spot && S_ISDIR(a->node->mode))
 			a->node->removed = true;
 		if (!S_ISDIR(a->node->mode) || a->node->spot)
-			remove_tree_with(a->dir->path_fd, a->name, remove_entry, r->d);
+			remove_tree(r->d, a->dir->path_fd, a->name);
 		a->node->spot = NULL;
 	}
 }

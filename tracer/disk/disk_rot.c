@@ -7,12 +7,14 @@
 #include "kernel/node.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/trace.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/bigfile.h"
 #include "run/config/fault_match.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -34,7 +36,7 @@ static bool has_name(const struct dnode *n)
 {
 	struct stat st;
 
-	return !n->removed && !fstat(n->path_fd, &st) && st.st_nlink;
+	return !n->removed && !view_fstat(n->path_fd, &st) && st.st_nlink;
 }
 
 void disk_forget_removed(struct disks *d)
@@ -86,7 +88,7 @@ static struct dnode *choose_file(struct disks *d, const struct disk_rot *r)
 	list_each(f, &d->nodes, struct dnode, link) {
 		char path[4096];
 		struct stat st;
-		if (!disk_is_file_of(f, r->node) || fstat(f->path_fd, &st) < 0 || !st.st_size)
+		if (!disk_is_file_of(f, r->node) || view_fstat(f->path_fd, &st) < 0 || !st.st_size)
 			continue;
 		dnode_path(d, f, path);
 		if (r->files && !fault_path_fits(r->files, path))
@@ -134,7 +136,7 @@ bool disks_rot(struct sim *s, struct disk_rot *r)
 	const struct past *past = n && r->how == ROT_STALE ? choose_past(d, n, r) : NULL;
 	int fd = n ? dnode_rw(d, n) : -1;
 
-	if (fd < 0 || fstat(fd, &st) < 0)
+	if (fd < 0 || view_fstat(fd, &st) < 0)
 		return false;
 	disk_map_look(d, n); /* what was stored does not become durable by this */
 	dnode_path(d, n, path);
@@ -186,7 +188,7 @@ int64_t disks_bad_pwrite(struct call *c, struct rng *r, struct realfile *rf, con
 	unsigned char *b;
 	ssize_t n = 0;
 
-	if (fstat(fd, &st) < 0)
+	if (view_fstat(fd, &st) < 0)
 		return -errno;
 	rc = pos + (int64_t)len > st.st_size ? grow_to(s, fd, pos + (int64_t)len) : 0;
 	if (rc)
@@ -250,7 +252,7 @@ static unsigned remove_directories(char **dir, size_t n, const struct launch *la
 		const char *path = dir[i] + node_root_length(dir[i]);
 		size_t len = strlen(path);
 		bool begins = launch && !strncmp(launch->cwd, path, len) && (!launch->cwd[len] || launch->cwd[len] == '/');
-		removed += !begins && !rmdir(dir[i]);
+		removed += !begins && !view_unlinkat(AT_FDCWD, dir[i], AT_REMOVEDIR);
 		free(dir[i]);
 	}
 	free(dir);
@@ -274,7 +276,7 @@ void disk_wipe(struct disks *d, const struct node *of)
 			ARRAY_APPEND(dir, ndirs, xstrdup(path));
 			continue;
 		}
-		n += !unlink(path);
+		n += !view_unlinkat(AT_FDCWD, path, 0);
 		if (f->shared)
 			sim_warn(d->s, "replacing the disk of %s removed %s, which other nodes also wrote to", of->name, path);
 	}

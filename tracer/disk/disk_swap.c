@@ -1,5 +1,6 @@
 /* Machines that come back with each other's disk. */
 #include "tracer/disk/disk_int.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include "kernel/node.h"
@@ -65,7 +66,7 @@ static bool swap(struct disks *d, const struct node *a, const struct node *b)
 		why = "one has none of its own";
 	else if (holds(one, two) || holds(two, one))
 		why = "one lies in the other";
-	else if (renameat2(AT_FDCWD, one, AT_FDCWD, two, RENAME_EXCHANGE) < 0)
+	else if (view_renameat(AT_FDCWD, one, AT_FDCWD, two, RENAME_EXCHANGE) < 0)
 		why = strerror(errno);
 	if (why)
 		sim_event(d->s, NULL, "the disks of %s (%s) and %s (%s) are not swapped: %s", a->name, one, b->name, two, why);

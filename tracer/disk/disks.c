@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "tracer/disk/disk_int.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
 #include "kernel/abi/syscalls.h"
@@ -69,7 +70,7 @@ static uint64_t host_size(void *ctx, struct disk_file *f)
 	struct dnode *n = f->host;
 	struct stat st;
 
-	return fstat(n->path_fd, &st) < 0 ? 0 : (uint64_t)st.st_size;
+	return view_fstat(n->path_fd, &st) < 0 ? 0 : (uint64_t)st.st_size;
 }
 
 static void host_forget(void *ctx, struct disk_file *f)
@@ -228,7 +229,7 @@ static void begin_edit(struct disks *d, struct dnode *n, uint64_t off, uint64_t 
 		*e = (struct edit){.node = n, .off = off, .len = len, .old_size = off}; /* or the next look would take it for a store */
 		return;
 	}
-	if (!S_ISREG(n->mode) || !is_asked(d, n) || (fd = dnode_readable(d, n)) < 0 || fstat(fd, &st) < 0) {
+	if (!S_ISREG(n->mode) || !is_asked(d, n) || (fd = dnode_readable(d, n)) < 0 || view_fstat(fd, &st) < 0) {
 		dnode_drop(d, n);
 		return;
 	}
@@ -295,7 +296,7 @@ void disks_wrote(struct sim *s, struct realfile *rf, uint64_t off, uint64_t len)
 void disks_will_resize(struct sim *s, int fd, uint64_t size)
 {
 	struct stat st;
-	uint64_t now = fstat(fd, &st) < 0 ? 0 : (uint64_t)st.st_size;
+	uint64_t now = view_fstat(fd, &st) < 0 ? 0 : (uint64_t)st.st_size;
 
 	begin_edit(s->disks, dnode_get(s->disks, fd), MIN(size, now), now > size ? now - size : 0);
 }

@@ -1,6 +1,8 @@
 #include "tracer/disk/wprotect.h"
 
 #include "base/mem.h"
+#include "tracer/core/outer_filter.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 
@@ -36,7 +38,7 @@ static bool make_async(int uffd)
 /* Tried here first: where a container's filter refuses the call, ours would never notify of a guest's (seccomp(2), precedence). */
 bool wprotect_available(void)
 {
-	int fd = (int)syscall(SYS_userfaultfd, O_CLOEXEC | USER_MODE_ONLY);
+	int fd = outer_filter_is_known() ? -1 : (int)syscall(SYS_userfaultfd, O_CLOEXEC | USER_MODE_ONLY);
 	bool can = fd >= 0 && make_async(fd);
 
 	if (fd >= 0)
@@ -72,7 +74,7 @@ bool wprotect_open(struct wprotect *w, struct task *t, bool in_call)
 	char path[32];
 
 	snprintf(path, sizeof path, "%d/pagemap", t->tid);
-	w->pagemap = openat(t->sim->host_proc, path, O_RDONLY | O_CLOEXEC);
+	w->pagemap = proc_file_open(t->sim->host_proc, path, O_RDONLY | O_CLOEXEC);
 	w->uffd = w->pagemap < 0 ? -1 : fetch_uffd(t, in_call);
 	if (w->uffd >= 0 && make_async(w->uffd))
 		return true;

@@ -64,6 +64,7 @@ static const struct rule {
 	{"seccomp", EBUSY, NULL, "allows only one listener: run simrun outside the other seccomp supervisor"},
 	{"seccomp", EINVAL, NULL, "lacks a feature: use Linux 5.19 or newer with CONFIG_SECCOMP_FILTER"},
 	{"prctl(PR_SET_TSC)", EINVAL, NULL, "is not supported: use a real Linux kernel, not gVisor or qemu-user"},
+	{"prctl(PR_SET_MM_MAP)", ANY, NULL, "is not available: use a kernel with CONFIG_CHECKPOINT_RESTORE"},
 	{"clone", EAGAIN, NULL, "exceeds the limit on processes: raise ulimit -u or the cgroup's pids.max"},
 	{"", EMFILE, NULL, "exceeds the limit on open files: raise ulimit -n"},
 	{"", ENOMEM, NULL, "needs more memory: raise ulimit -v or the cgroup's memory.max"},

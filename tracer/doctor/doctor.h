@@ -3,6 +3,7 @@
 #define TRACER_DOCTOR_DOCTOR_H
 
 #include "base/err.h"
+#include "run/sandbox.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -15,12 +16,16 @@ enum host_check {
 	CHECK_PTRACE,
 	CHECK_TSC,
 	CHECK_VDSO,
-	CHECK_NAMESPACES,
+	CHECK_NAMESPACES, /* up to CHECK_PROCESS: only for the sandbox with namespaces */
 	CHECK_OVERLAYFS,
 	CHECK_MOUNTS,
 	CHECK_PROC,
 	CHECK_PROCESS,
 	CHECK_SYSCALLS,
+	CHECK_SCRATCH, /* up to CHECK_ADDRESSES: only for the plain sandbox */
+	CHECK_LANDLOCK,
+	CHECK_ADDRESSES,
+	CHECK_SANDBOX,
 	HOST_CHECKS
 };
 
@@ -34,12 +39,16 @@ struct finding {
 /* What doctor_explain() puts between a message and the advice. */
 #define DOCTOR_ADVICE "; to do: "
 
+extern const struct sandbox_probes doctor_sandbox_probes;
+
+/* Whether the check concerns the sandbox in use. */
+bool doctor_check_applies(enum host_check check);
 /* Runs a check, once per process. Not for a supervisor: it has left the host's namespaces. */
 const struct finding *doctor_check(enum host_check check);
 
 /*
  * Before a command's first run: checks what a run would not notice at its start. Without these, guests would get wrong
- * results, or the command would hang. 0, or -1 with *e.
+ * results, or the command would hang. It also prepares the plain sandbox. 0, or -1 with *e.
  */
 int doctor_preflight(struct err *e);
 

@@ -1,10 +1,13 @@
 #include "tracer/doctor/doctor.h"
 
 #include "base/mem.h"
+#include "tracer/core/outer_filter.h"
 #include "tracer/doctor/diagnosis.h"
 #include "tracer/doctor/host_facts.h"
 #include "tracer/doctor/host_probes.h"
 #include "tracer/core/maps.h"
+#include "tracer/sandbox/plain/landlock.h"
+#include "tracer/sandbox/plain/scratch.h"
 
 #include <elf.h>
 #include <errno.h>
@@ -62,6 +65,32 @@ static void check_vdso(struct finding *f)
 	f->ok = !*advice;
 }
 
+static void check_scratch(struct finding *f)
+{
+	f->ok = scratch_parent();
+	snprintf(f->text, sizeof f->text, "a directory for the runs' files: %.200s", f->ok ? scratch_parent() : "none");
+	snprintf(f->advice, sizeof f->advice,
+		 "set TMPDIR to a local directory that is writable and not mounted with noexec");
+}
+
+static void check_landlock(struct finding *f)
+{
+	f->ok = true;
+	snprintf(f->text, sizeof f->text, "Landlock, a second guard of the host's files: %s",
+		 landlock_is_available() ? "in use" : "not available");
+}
+
+static void check_sandbox(struct finding *f)
+{
+	f->ok = true;
+	if (sandbox_in_use() != SANDBOX_PLAIN)
+		snprintf(f->text, sizeof f->text, "namespaces");
+	else
+		snprintf(f->text, sizeof f->text, "plain: no images, no archives with another libc%s%s",
+			 sandbox_layout_for(LAYOUT_KERNEL) == LAYOUT_LOWEST ? ", no ThreadSanitizer for C or C++" : "",
+			 sandbox_is_fallback() ? "; doctor -sandbox namespaces says what the host refuses" : "");
+}
+
 /* A check has either a function of its own, or a probe and a text. */
 static const struct {
 	const char *name;
@@ -81,7 +110,18 @@ static const struct {
 	[CHECK_PROC] = {"proc", NULL, probe_proc, "a /proc for the guests"},
 	[CHECK_PROCESS] = {"process", NULL, probe_process, "fixed addresses and fewer capabilities for guests"},
 	[CHECK_SYSCALLS] = {"syscalls", NULL, probe_syscalls, "other syscalls of the supervisor"},
+	[CHECK_SCRATCH] = {"scratch", check_scratch, NULL, NULL},
+	[CHECK_LANDLOCK] = {"landlock", check_landlock, NULL, NULL},
+	[CHECK_ADDRESSES] = {"addresses", NULL, probe_memory_bounds, "a stack and a heap at fixed addresses"},
+	[CHECK_SANDBOX] = {"sandbox", check_sandbox, NULL, NULL},
 };
+
+bool doctor_check_applies(enum host_check check)
+{
+	if (sandbox_in_use() == SANDBOX_PLAIN)
+		return check < CHECK_NAMESPACES || check > CHECK_PROCESS;
+	return check < CHECK_SCRATCH || check > CHECK_ADDRESSES;
+}
 
 static const char *step_failure(const struct probe_step *step)
 {
@@ -120,6 +160,11 @@ static bool probe_preflight(struct probe_step *step)
 	return probe_own_proc(step) && probe_syscalls(step);
 }
 
+static int prepare_plain_sandbox(struct err *e)
+{
+	return host_filters_syscalls() && outer_filter_probe(e) < 0 ? -1 : scratch_begin(e);
+}
+
 int doctor_preflight(struct err *e)
 {
 	struct probe_step step = {0};
@@ -127,7 +172,7 @@ int doctor_preflight(struct err *e)
 
 	/* A filter may kill the caller. */
 	if (host_filters_syscalls() ? probe_in_child(probe_preflight, &step) : probe_preflight(&step))
-		return 0;
+		return sandbox_in_use() == SANDBOX_PLAIN ? prepare_plain_sandbox(e) : 0;
 	diagnose_step(&step, advice, sizeof advice);
 	return err_set(e, 0, "cannot start a run: %s: %s" DOCTOR_ADVICE "%s", step.name, step_failure(&step), advice);
 }
@@ -137,12 +182,12 @@ static const char *first_advice(void)
 {
 	/* The order in which a run needs them. */
 	static const enum host_check order[] = {
-		CHECK_SYSCALLS, CHECK_VDSO,   CHECK_NAMESPACES, CHECK_OVERLAYFS, CHECK_MOUNTS,
-		CHECK_PROC,     CHECK_PTRACE, CHECK_TSC,        CHECK_PROCESS,   CHECK_SECCOMP,
+		CHECK_SYSCALLS, CHECK_VDSO, CHECK_NAMESPACES, CHECK_OVERLAYFS, CHECK_MOUNTS,    CHECK_PROC,
+		CHECK_PTRACE,   CHECK_TSC,  CHECK_PROCESS,    CHECK_SECCOMP,   CHECK_ADDRESSES,
 	};
 
 	for (size_t i = 0; i < ARRAY_LEN(order); i++)
-		if (!doctor_check(order[i])->ok)
+		if (doctor_check_applies(order[i]) && !doctor_check(order[i])->ok)
 			return doctor_check(order[i])->advice;
 	return NULL;
 }

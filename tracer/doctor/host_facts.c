@@ -117,6 +117,18 @@ bool host_confines_by_apparmor(void)
 	return read_line("/proc/self/attr/apparmor/current", "", label, sizeof label) && strstr(label, "(enforce)");
 }
 
+bool host_forbids_network_namespaces(void)
+{
+	return setting_is("/proc/sys/user/max_net_namespaces", "0");
+}
+
+long host_mmap_random_bits(void)
+{
+	char value[16];
+
+	return read_line("/proc/sys/vm/mmap_rnd_bits", "", value, sizeof value) ? strtol(value, NULL, 10) : 0;
+}
+
 bool host_yama_admin_only(void)
 {
 	return setting_is("/proc/sys/kernel/yama/ptrace_scope", "2") && !has_capability(CAP_SYS_PTRACE);

@@ -16,6 +16,8 @@ bool host_root_lacks_sys_admin(void);
 bool host_disables_user_namespaces(void);  /* Debian's switch */
 bool host_restricts_user_namespaces(void); /* Ubuntu's switch */
 bool host_confines_by_apparmor(void);
+bool host_forbids_network_namespaces(void);
+long host_mmap_random_bits(void); /* 0: unknown */
 bool host_yama_admin_only(void);
 bool host_yama_no_attach(void);
 

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "run/sandbox.h"
 #include "tracer/doctor/host_facts.h"
 #include "tracer/core/filter.h"
 #include "tracer/process/spawn.h"
@@ -109,14 +110,19 @@ static bool enter_user_namespace(struct probe_step *step)
 	       STEP("/proc/self/gid_map", write_text("/proc/self/gid_map", gids));
 }
 
-bool probe_namespaces(struct probe_step *step)
+static bool enter_namespaces(struct probe_step *step, bool network)
 {
 	return enter_user_namespace(step) && STEP("unshare(CLONE_NEWNS)", unshare(CLONE_NEWNS)) &&
 	       STEP("unshare(CLONE_NEWPID)", unshare(CLONE_NEWPID)) &&
-	       STEP("unshare(CLONE_NEWNET)", unshare(CLONE_NEWNET)) &&
+	       (!network || STEP("unshare(CLONE_NEWNET)", unshare(CLONE_NEWNET))) &&
 	       STEP("unshare(CLONE_NEWIPC)", unshare(CLONE_NEWIPC)) &&
 	       STEP("unshare(CLONE_NEWUTS)", unshare(CLONE_NEWUTS)) &&
 	       STEP("mount(MS_PRIVATE)", mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL));
+}
+
+bool probe_namespaces(struct probe_step *step)
+{
+	return enter_namespaces(step, true);
 }
 
 /* On /proc, as in a run: it is the one directory that must exist. */
@@ -125,29 +131,37 @@ static bool enter_scratch(struct probe_step *step)
 	return STEP("mount(tmpfs)", mount("scratch", "/proc", "tmpfs", 0, "mode=755")) && STEP("chdir", chdir("/proc"));
 }
 
-bool probe_overlayfs(struct probe_step *step)
+static bool mount_overlay(struct probe_step *step)
 {
 	const char *options = geteuid() == 0 ? "lowerdir=l,upperdir=u,workdir=w,xino=on,index=off"
 					     : "lowerdir=l,upperdir=u,workdir=w,xino=on,index=off,userxattr";
 
-	return probe_namespaces(step) && enter_scratch(step) && STEP("mkdir", mkdir("l", 0755)) &&
-	       STEP("mkdir", mkdir("u", 0755)) && STEP("mkdir", mkdir("w", 0755)) &&
+	return STEP("mkdir", mkdir("l", 0755)) && STEP("mkdir", mkdir("u", 0755)) && STEP("mkdir", mkdir("w", 0755)) &&
 	       STEP("mount(overlay)", mount("overlay", "l", "overlay", MS_NODEV, options));
 }
 
-bool probe_mounts(struct probe_step *step)
+bool probe_overlayfs(struct probe_step *step)
+{
+	return probe_namespaces(step) && enter_scratch(step) && mount_overlay(step);
+}
+
+static bool change_root(struct probe_step *step)
 {
 	struct mount_attr read_only = {.attr_set = MOUNT_ATTR_RDONLY};
 	int tree;
 
-	if (!probe_namespaces(step) ||
-	    !STEP("mount_setattr", mount_setattr(AT_FDCWD, "/", AT_RECURSIVE, &read_only, sizeof read_only)))
+	if (!STEP("mount_setattr", mount_setattr(AT_FDCWD, "/", AT_RECURSIVE, &read_only, sizeof read_only)))
 		return false;
 	step->name = "open_tree";
 	tree = open_tree(AT_FDCWD, "/proc", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
 	return succeeded(step, tree) && enter_scratch(step) && STEP("mkdir", mkdir("proc", 0755)) &&
 	       STEP("move_mount", move_mount(tree, "", AT_FDCWD, "proc", MOVE_MOUNT_F_EMPTY_PATH)) &&
 	       STEP("pivot_root", syscall(SYS_pivot_root, ".", "."));
+}
+
+bool probe_mounts(struct probe_step *step)
+{
+	return probe_namespaces(step) && change_root(step);
 }
 
 /* The supervisor writes to /proc/PID/mem. In the /proc of another PID namespace, PID would be some other process. */
@@ -178,7 +192,7 @@ static bool try_user_namespace(void)
 {
 	struct probe_step ignored;
 
-	return enter_user_namespace(&ignored);
+	return sandbox_in_use() != SANDBOX_PLAIN && enter_user_namespace(&ignored);
 }
 
 bool probe_seccomp(struct probe_step *step)
@@ -195,14 +209,42 @@ bool probe_tsc(struct probe_step *step)
 	return STEP("prctl(PR_SET_TSC)", prctl(PR_SET_TSC, PR_TSC_SIGSEGV));
 }
 
+bool probe_personality(struct probe_step *step)
+{
+	return STEP("personality(ADDR_NO_RANDOMIZE)", personality(ADDR_NO_RANDOMIZE));
+}
+
+bool probe_memory_bounds(struct probe_step *step)
+{
+	unsigned size;
+
+	return STEP("prctl(PR_SET_MM_MAP)", prctl(PR_SET_MM, PR_SET_MM_MAP_SIZE, &size, 0, 0));
+}
+
+static bool drop_capabilities(struct probe_step *step)
+{
+	return STEP("prctl(PR_CAPBSET_DROP)", spawn_drop_bounding_set()) && STEP("capset", spawn_drop_capabilities());
+}
+
 bool probe_process(struct probe_step *step)
 {
 	bool capable = try_user_namespace();
 
-	return STEP("personality(ADDR_NO_RANDOMIZE)", personality(ADDR_NO_RANDOMIZE)) &&
-	       (!capable || (STEP("prctl(PR_CAPBSET_DROP)", spawn_drop_bounding_set()) &&
-			     STEP("capset", spawn_drop_capabilities()))) &&
+	return probe_personality(step) && (!capable || drop_capabilities(step)) &&
 	       STEP("prctl(PR_SET_DUMPABLE)", prctl(PR_SET_DUMPABLE, 1));
+}
+
+static bool has_pidfd_getfd(struct probe_step *step)
+{
+	return STEP("pidfd_getfd", syscall(SYS_pidfd_getfd, -1, 0, 0)) || step->error == EBADF;
+}
+
+/* Every command pays for this. A network namespace would cost more than all the rest, and is seldom refused alone. */
+bool probe_namespace_sandbox(struct probe_step *step)
+{
+	return enter_namespaces(step, host_filters_syscalls() || host_forbids_network_namespaces()) &&
+	       change_root(step) && mount_overlay(step) && run_child(mount_proc, step) && probe_personality(step) &&
+	       has_pidfd_getfd(step) && drop_capabilities(step);
 }
 
 /* Writes to read-only memory, as the supervisor does to replace the vDSO. */
@@ -231,7 +273,8 @@ static bool inspect_tracee(struct probe_step *step, pid_t pid, int its_fd)
 		return false;
 	step->name = "pidfd_open";
 	pidfd = syscall(SYS_pidfd_open, pid, 0);
-	return succeeded(step, pidfd) && STEP("pidfd_getfd", syscall(SYS_pidfd_getfd, pidfd, its_fd, 0)) &&
+	return succeeded(step, pidfd) &&
+	       (sandbox_in_use() == SANDBOX_PLAIN || STEP("pidfd_getfd", syscall(SYS_pidfd_getfd, pidfd, its_fd, 0))) &&
 	       (!probe_own_proc(&ignored) || patch_tracee(step, pid));
 }
 
@@ -278,24 +321,41 @@ static const struct {
 			__VA_ARGS__                                                                                    \
 		}                                                                                                      \
 	}
-	NEEDED(process_vm_readv, 0), NEEDED(process_vm_writev, 0),
-	NEEDED(pidfd_open, -1),      NEEDED(pidfd_getfd, -1),
-	NEEDED(ptrace, PTRACE_CONT), NEEDED(memfd_create, 0),
-	NEEDED(openat2, -1),         NEEDED(faccessat2, -1),
-	NEEDED(statx, -1),           NEEDED(readlinkat, -1),
-	NEEDED(getdents64, -1),      NEEDED(renameat2, -1),
-	NEEDED(ioctl, -1),           NEEDED(fcntl, -1),
-	NEEDED(ftruncate, -1),       NEEDED(pwrite64, -1),
-	NEEDED(close_range, 1, 0),   NEEDED(dup2, -1, -1),
-	NEEDED(pipe2, 0, -1),        NEEDED(poll, 0),
-	NEEDED(signalfd4, -1),       NEEDED(rt_sigaction, -1),
-	NEEDED(rt_sigprocmask, -1),  NEEDED(setitimer, -1),
-	NEEDED(kill, INT32_MAX),     NEEDED(tgkill, -1),
-	NEEDED(wait4, 0, 0, -1),     NEEDED(clock_gettime, INT32_MAX),
-	NEEDED(nanosleep, 0),        NEEDED(getcwd, 0),
-	NEEDED(getppid, 0),          NEEDED(prctl, -1),
-	NEEDED(symlink, 0),          NEEDED(utimensat, -1),
-	NEEDED(lseek, -1),           NEEDED(fchdir, -1),
+	NEEDED(process_vm_readv, 0),
+	NEEDED(process_vm_writev, 0),
+	NEEDED(pidfd_open, -1),
+	NEEDED(ptrace, PTRACE_CONT),
+	NEEDED(memfd_create, 0),
+	NEEDED(openat2, -1),
+	NEEDED(faccessat2, -1),
+	NEEDED(statx, -1),
+	NEEDED(readlinkat, -1),
+	NEEDED(getdents64, -1),
+	NEEDED(renameat2, -1),
+	NEEDED(ioctl, -1),
+	NEEDED(fcntl, -1),
+	NEEDED(ftruncate, -1),
+	NEEDED(pwrite64, -1),
+	NEEDED(close_range, 1, 0),
+	NEEDED(dup2, -1, -1),
+	NEEDED(pipe2, 0, -1),
+	NEEDED(poll, 0),
+	NEEDED(signalfd4, -1),
+	NEEDED(rt_sigaction, -1),
+	NEEDED(rt_sigprocmask, -1),
+	NEEDED(setitimer, -1),
+	NEEDED(kill, INT32_MAX),
+	NEEDED(tgkill, -1),
+	NEEDED(wait4, 0, 0, -1),
+	NEEDED(clock_gettime, INT32_MAX),
+	NEEDED(nanosleep, 0),
+	NEEDED(getcwd, 0),
+	NEEDED(getppid, 0),
+	NEEDED(prctl, -1),
+	NEEDED(symlink, 0),
+	NEEDED(utimensat, -1),
+	NEEDED(lseek, -1),
+	NEEDED(fchdir, -1),
 #undef NEEDED
 };
 
@@ -309,5 +369,5 @@ bool probe_syscalls(struct probe_step *step)
 		    (step->error == EPERM || step->error == EACCES || step->error == ENOSYS))
 			return false;
 	}
-	return true;
+	return sandbox_in_use() == SANDBOX_PLAIN || has_pidfd_getfd(step);
 }

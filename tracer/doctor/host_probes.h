@@ -15,7 +15,9 @@ struct probe_step {
 typedef bool host_probe(struct probe_step *step);
 
 host_probe probe_seccomp, probe_ptrace, probe_tsc, probe_namespaces, probe_overlayfs, probe_mounts, probe_proc,
-	probe_process;
+	probe_process, probe_personality, probe_memory_bounds;
+/* All that only the sandbox with namespaces needs, in one process. */
+host_probe probe_namespace_sandbox;
 /* These two have no side effects. */
 host_probe probe_own_proc, probe_syscalls;
 

@@ -3,6 +3,7 @@
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/switches/sync.h"
 #include "tracer/vfs/realfile.h"
 #include "kernel/abi/syscalls.h"
@@ -284,7 +285,7 @@ static bool path_exists(struct call *c)
 
 	if ((flags & O_TMPFILE_ALONE) || !strncmp(n, "symlink", 7))
 		return false;
-	return !fault_call_path(c, path, sizeof path) || !lstat(path, &st);
+	return !fault_call_path(c, path, sizeof path) || !view_lstat(path, &st);
 }
 
 /* What lies on no disk. */
@@ -305,7 +306,7 @@ static uint64_t added_bytes(struct call *c, const struct file *f, uint64_t n)
 
 	if (!strncmp(c->row->name, "pwrite", 6))
 		pos = (int64_t)c->arg[3];
-	if (fstat(rf->fd, &st) < 0)
+	if (view_fstat(rf->fd, &st) < 0)
 		return 0;
 	pos = MIN(pos, (int64_t)st.st_size);
 	return (uint64_t)pos + n > (uint64_t)st.st_size ? (uint64_t)pos + n - (uint64_t)st.st_size : 0;
@@ -319,7 +320,7 @@ static uint64_t moved_most(struct call *c)
 	struct realfile *rf = in ? realfile_io(in) : NULL;
 	struct stat st;
 
-	if (rf && !fstat(rf->fd, &st))
+	if (rf && !view_fstat(rf->fd, &st))
 		return MIN(n, (uint64_t)st.st_size);
 	return in && in->ops->bytes_readable ? MIN(n, (uint64_t)in->ops->bytes_readable(c->k, in)) : n;
 }

@@ -14,8 +14,10 @@
 #include "tracer/core/sim.h"
 #include "tracer/net/hosts.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/mount_table.h"
 #include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/plain/plain.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>
@@ -176,6 +178,15 @@ static void visit_file(struct walk *w, const struct place *p)
 
 /* ---- directories ---- */
 
+static int list_view(int dir, struct vdir *out)
+{
+	int fd = view_reopen(dir, O_RDONLY | O_DIRECTORY), rc = fd < 0 ? -1 : view_list(out, fd);
+
+	close_keeping_errno(fd);
+	vdir_sort(out);
+	return rc;
+}
+
 static int list(int dir, struct vdir *out)
 {
 	int fd = reopen_fd(dir, O_RDONLY | O_DIRECTORY), rc = fd < 0 ? -1 : vdir_read(out, fd);
@@ -212,7 +223,7 @@ static void find_deleted(struct walk *w, const struct place *p)
 {
 	struct vdir gone = {0}, now = {0};
 
-	if (!list(p->host, &gone) && !list(p->view, &now))
+	if (!list(p->host, &gone) && !list_view(p->view, &now))
 		vdir_match(&gone, &now, false);
 	else
 		vdir_reset(&gone);
@@ -261,10 +272,10 @@ static void visit_entry(struct walk *w, const struct place *dir, const char *nam
 		.path = path, .view = -1, .upper = -1, .host = -1, .moved = dir->moved, .parent = dir->parent};
 
 	/* A whiteout has no mount id. Other mounts are walked by themselves. */
-	if (mount_id_at(dir->view, name) == w->mount_id) {
-		p.view = open_entry(dir->view, name);
+	if (view_mount_id(dir->view, name) == w->mount_id) {
+		p.view = view_openat(dir->view, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
 		p.upper = open_entry(dir->upper, name);
-		if (p.view < 0 || fstat(p.view, &p.st) < 0) {
+		if (p.view < 0 || view_fstat(p.view, &p.st) < 0) {
 			add(w, path, FILE_CHANGED, 0, p.parent)->entry.reason = "it cannot be read";
 		} else if (strlen(path) > PATH_LIMIT) {
 			add(w, path, FILE_CREATED, p.st.st_mode, p.parent)->entry.reason = "its path is too long";
@@ -284,14 +295,14 @@ static void visit_dir(struct walk *w, struct place *p)
 	struct stat host;
 	const bool existed = p->host >= 0 && !fstat(p->host, &host) && S_ISDIR(host.st_mode);
 
-	p->moved |= was_renamed(p->upper);
+	p->moved |= sandbox.plain ? plain_was_renamed(p->view) : was_renamed(p->upper);
 	if (existed && touched) {
 		find_deleted(w, p);
 	} else if (!existed && (touched || p->moved) && strcmp(p->path, "/dev/shm") != 0) {
 		add(w, p->path, FILE_CREATED, p->st.st_mode, p->parent);
 		p->parent = w->out->n;
 	}
-	if (list(p->upper >= 0 && !p->moved ? p->upper : p->view, &names) < 0)
+	if ((p->upper >= 0 && !p->moved ? list(p->upper, &names) : list_view(p->view, &names)) < 0)
 		add(w, p->path, FILE_CHANGED, p->st.st_mode, p->parent)->entry.reason = "it cannot be read";
 	for (size_t i = 0; i < names.n; i++)
 		if (!vdir_is_dots(vdir_name(&names, i)))
@@ -332,12 +343,41 @@ static void visit_mount(struct walk *w, const struct mount_entry *m)
 	close_place(&p);
 }
 
+/* The plain sandbox's store is the upper directory of all its mounts. */
+static void visit_plain_mount(struct walk *w, const char *path)
+{
+	char *host = host_path(w, path), *upper = xasprintf("%s%s", plain_store_path(), path);
+	struct place p = {
+		.path = path,
+		.view = view_open(path, O_PATH | O_NOFOLLOW),
+		.upper = open_below(sandbox.real_root, upper),
+		.host = path_within(path, "/dev") ? -1 : open_below(sandbox.host, w->s->cfg->mirror ? path : host)};
+
+	if (p.view >= 0 && p.upper >= 0 && !view_fstat(p.view, &p.st)) {
+		w->mount_id = view_mount_id(p.view, "");
+		visit(w, &p);
+	}
+	close_place(&p);
+	free(upper);
+	free(host);
+}
+
 int changes_find(struct changes *out, struct sim *s, const char *cwd, struct err *e)
 {
 	struct walk w = {.s = s, .out = out, .cwd = cwd};
 	struct mount_table mounts;
-	int rc = mount_table_read(&mounts, sandbox.proc, e);
+	int rc;
 
+	if (sandbox.plain) {
+		struct strvec paths = {0};
+
+		plain_list_mounts(&paths);
+		for (size_t i = 0; i < paths.n; i++)
+			visit_plain_mount(&w, strcmp(paths.v[i], "/dev") != 0 ? paths.v[i] : "/dev/shm");
+		strvec_clear(&paths);
+		return 0;
+	}
+	rc = mount_table_read(&mounts, sandbox.proc, e);
 	for (size_t i = 0; !rc && i < mounts.n; i++)
 		visit_mount(&w, &mounts.entry[i]);
 	mount_table_clear(&mounts);
@@ -357,5 +397,5 @@ void changes_clear(struct changes *c)
 int change_open(const struct change *c)
 {
 	/* Every guest has ended, so the path still has no symbolic link in it. */
-	return open(c->entry.path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	return view_open(c->entry.path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 }

@@ -11,6 +11,7 @@
 #include "tracer/debug/core.h"
 #include "tracer/files/budget.h"
 #include "tracer/files/pattern.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/vfs/vfs.h"
 
@@ -52,7 +53,7 @@ void files_begin(struct sim *s)
 	if (!want || s->cfg->unjudged)
 		return;
 	f = s->files = xnew(struct run_files);
-	if (!getcwd(f->cwd, sizeof f->cwd))
+	if (!view_getcwd(f->cwd, sizeof f->cwd))
 		f->cwd[0] = '/';
 	for (size_t i = 0; i < want->patterns->n; i++)
 		add_pattern(f, want->patterns->v[i], false);
@@ -79,7 +80,7 @@ static int add_data(struct sim *s, int archive, int fd, const struct file_entry 
 {
 	static char chunk[CHUNK];
 	struct stat st;
-	struct bigfile *big = fstat(fd, &st) < 0 ? NULL : bigfile_of(s, st.st_dev, st.st_ino);
+	struct bigfile *big = view_fstat(fd, &st) < 0 ? NULL : bigfile_of(s, st.st_dev, st.st_ino);
 
 	for (off_t at = (off_t)f->skipped, hole = big ? (off_t)f->size : 0; at < (off_t)f->size;) {
 		int64_t n;
@@ -241,10 +242,10 @@ static bool was_written(struct sim *s, const char *path)
 	char *target;
 	bool own;
 
-	if (stat(path, &st) || !S_ISREG(st.st_mode) || !st.st_size || timespec_before(st.st_mtim, s->host_start) ||
+	if (view_stat(path, &st) || !S_ISREG(st.st_mode) || !st.st_size || timespec_before(st.st_mtim, s->host_start) ||
 	    !inodes_find_times(&s->vfs->inodes, st.st_dev, st.st_ino))
 		return false;
-	target = realpath(path, NULL);
+	target = view_realpath(path);
 	own = target && changes_leave_out(s, target);
 	free(target);
 	return !own;

@@ -14,6 +14,8 @@
 #include "tracer/process/node.h"
 #include "tracer/process/spawn.h"
 #include "tracer/roots/root_launch.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/stdio_files.h"
 #include "tracer/scenario/phase.h"
 
@@ -81,7 +83,7 @@ static int start_command(struct sim *s, struct node *n, struct err *e)
 	struct proc *p;
 	int rc;
 
-	if (!getcwd(cwd, sizeof cwd))
+	if (!view_getcwd(cwd, sizeof cwd))
 		return err_set(e, errno, "-exec: cannot determine the working directory");
 	l = launch_new(shell, of && (inside || !of->root) ? of->cwd : cwd, argv, of ? of->envp : (char **)s->cfg->env);
 	if (inside) {
@@ -92,8 +94,8 @@ static int start_command(struct sim *s, struct node *n, struct err *e)
 	l->driver = true;
 	p = s->driver = proc_new(&s->kern, s->next_pid, NULL);
 	p->node = n->index ? n : NULL;
-	p->uid = p->euid = p->suid = getuid();
-	p->gid = p->egid = p->sgid = getgid();
+	p->uid = p->euid = p->suid = view_uid();
+	p->gid = p->egid = p->sgid = view_gid();
 	stdio_file(s, p, 0);
 	fdtab_set(&s->kern, p->fds, p, 1, sink_new(&s->kern, emit_out, s), false);
 	fdtab_set(&s->kern, p->fds, p, 2, sink_new(&s->kern, emit_err, s), false);

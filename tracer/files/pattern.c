@@ -1,6 +1,7 @@
 #include "tracer/files/pattern.h"
 
 #include "base/mem.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/mount_table.h"
 
 #include <fnmatch.h>
@@ -26,7 +27,7 @@ static char *descend(char *dir, const char *name, size_t n)
 	}
 	next = xasprintf("%s/%.*s", dir[1] ? dir : "", (int)n, name);
 	free(dir);
-	real = realpath(next, NULL);
+	real = view_realpath(next);
 	if (!real)
 		return next;
 	free(next);

@@ -1,6 +1,7 @@
 /* Answers the session's requests while the run is stopped. */
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/waiting.h"
 #include "tracer/gdb/state.h"
@@ -110,7 +111,7 @@ static int open_maps(const struct gdb *g)
 	char path[32];
 
 	snprintf(path, sizeof path, "%d/maps", follow_task(g, 0)->tid);
-	return openat(g->sim->host_proc, path, O_RDONLY | O_CLOEXEC);
+	return proc_file_open(g->sim->host_proc, path, O_RDONLY | O_CLOEXEC);
 }
 
 static int64_t previous_slice(struct gdb *g, const struct task *t)

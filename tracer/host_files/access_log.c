@@ -1,6 +1,7 @@
 #include "tracer/host_files/access_log.h"
 
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -24,15 +25,12 @@ static void add(struct sim *s, const struct access *a)
 	access_append(out, &(struct access){log->full ? ACCESS_OVERFLOW : a->kind, a->path, a->target});
 }
 
-static bool full_path(const struct sim *s, int dir, const char *name, char out[FULL_PATH])
+static bool full_path(int dir, const char *name, char out[FULL_PATH])
 {
 	ssize_t n = 0;
 
 	if (*name != '/') {
-		char link[32];
-
-		snprintf(link, sizeof link, "self/fd/%d", dir);
-		n = readlinkat(s->host_proc, link, out, PATH_MAX);
+		n = view_path_of(dir, out);
 		if (n <= 0 || *out != '/')
 			return false;
 		if (*name)
@@ -64,7 +62,7 @@ void access_note(struct sim *s, enum access_kind kind, int dir, const char *name
 	const int error = errno;
 	char path[FULL_PATH];
 
-	if (s->accesses && full_path(s, dir, name, path))
+	if (s->accesses && full_path(dir, name, path))
 		add(s, &(struct access){kind, path, ""});
 	errno = error;
 }
@@ -80,7 +78,7 @@ void access_lookup_at(struct sim *s, int base, const char *path)
 {
 	char full[FULL_PATH];
 
-	if (s->accesses && full_path(s, base, path, full))
+	if (s->accesses && full_path(base, path, full))
 		access_lookup(s, -1, 0, full);
 }
 
@@ -89,7 +87,7 @@ void access_alias(struct sim *s, int dir, const char *name, int target_dir, cons
 	char path[FULL_PATH], to[FULL_PATH];
 	uint64_t id;
 
-	if (!s->accesses || !full_path(s, dir, name, path) || !full_path(s, target_dir, target, to))
+	if (!s->accesses || !full_path(dir, name, path) || !full_path(target_dir, target, to))
 		return;
 	id = XXH3_64bits_withSeed(path, strlen(path), XXH3_64bits(to, strlen(to)));
 	if (access_is_first(s, ACCESS_ALIAS, id))

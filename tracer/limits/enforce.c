@@ -1,9 +1,12 @@
 #include "tracer/limits/enforce.h"
 
 #include "base/mem.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/limits/memory_use.h"
+#include "tracer/sandbox/plain/scratch.h"
 #include "tracer/sandbox/space.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/view.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -57,7 +60,7 @@ static const struct node *largest_user(const struct sim *s, const uint64_t *use)
 void limits_begin(struct sim *s)
 {
 	/* If the machine runs out of memory all the same, the kernel kills this run and not the user's other work. */
-	int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+	int fd = proc_file_open(AT_FDCWD, "/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
 
 	if (fd >= 0) {
 		if (write(fd, "1000", 4) < 0)
@@ -116,8 +119,36 @@ bool limits_allow_output(struct sim *s, const struct node *node, const void *dat
 	return false;
 }
 
+/* Stores to mappings make no syscall, and only a tmpfs would stop them. */
+void limits_check_files(struct sim *s, int64_t now_ms)
+{
+	static int64_t next_ms;
+
+	if (!view_is_plain() || !s->files_shared || now_ms < next_ms)
+		return;
+	if (view_full())
+		exceeded(s, LIMIT_FILES, running_node(s));
+	next_ms = now_ms + MAX((int64_t)(s->cfg->limits.max[LIMIT_FILES] / GROWTH_BYTES_PER_MS),
+			       (real_ms() - now_ms) * SAMPLE_COST_SHARE);
+}
+
+/* The host's disk is no part of the simulation, so nothing that follows from it is a result. */
+static bool report_full_disk(struct sim *s)
+{
+	struct err e = {0};
+
+	if (!view_is_plain() || view_full())
+		return false;
+	scratch_error(&e, ENOSPC);
+	s->finished = false;
+	sim_verdict(s, CLASS_HARNESS, "%s", e.msg);
+	return true;
+}
+
 void limits_no_space(struct sim *s, int host_errno)
 {
+	if (host_errno == ENOSPC && report_full_disk(s))
+		return;
 	/* The simulated kernel has reasons of its own for ENOSPC, such as /dev/full. */
 	if (s->cfg->limits.max[LIMIT_FILES] && (host_errno == ENOSPC || view_full()))
 		exceeded(s, LIMIT_FILES, running_node(s));
@@ -127,6 +158,8 @@ void limits_end(struct sim *s)
 {
 	const struct node *node = s->nodes[0];
 
+	if (s->res->cls != CLASS_PASS && view_is_plain() && scratch_is_full() && report_full_disk(s))
+		return;
 	if ((s->res->cls != CLASS_EXIT && s->res->cls != CLASS_CRASH && s->res->cls != CLASS_INCONCLUSIVE) ||
 	    !s->cfg->limits.max[LIMIT_FILES] || !view_full())
 		return;

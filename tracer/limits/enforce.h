@@ -14,6 +14,7 @@ void limits_begin(struct sim *s);
 void limits_check_processes(struct sim *s);
 /* On each tick of wall-clock time: takes a sample if one is due. */
 void limits_check_memory(struct sim *s, int64_t now_ms);
+void limits_check_files(struct sim *s, int64_t now_ms);
 /* Counts what a node prints. False once the limit is exceeded. */
 bool limits_allow_output(struct sim *s, const struct node *node, const void *data, uint64_t bytes);
 /* A handler returned ENOSPC; `host_errno` is what the host's last failed syscall reported. */

@@ -1,6 +1,7 @@
 #include "tracer/limits/memory_use.h"
 
 #include "base/mem.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
 
 #include <dirent.h>
@@ -24,7 +25,7 @@ static bool read_report(const struct sim *s, const char *process, const char *fi
 	int fd;
 
 	snprintf(path, sizeof path, "%s/%s", process, file);
-	fd = openat(s->host_proc, path, O_RDONLY | O_CLOEXEC);
+	fd = proc_file_open(s->host_proc, path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return false;
 	n = read(fd, text, REPORT_BYTES - 1);
@@ -71,7 +72,7 @@ uint64_t memory_private(const struct sim *s, int host_pid)
 static uint64_t memfd_bytes(const struct sim *s)
 {
 	static const char prefix[] = "/memfd:";
-	int fd = openat(s->host_proc, "self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int fd = proc_file_open(s->host_proc, "self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	DIR *dir = fd < 0 ? NULL : fdopendir(fd);
 	struct map seen = {0};
 	uint64_t bytes = 0;

@@ -1,7 +1,9 @@
 #include "tracer/limits/resident.h"
 
 #include "base/mem.h"
+#include "tracer/core/layout.h"
 #include "tracer/core/maps_index.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
 #include "tracer/limits/memory_use.h"
 
@@ -44,13 +46,14 @@ bool resident_mapped_size(const struct sim *s, const struct proc *p, struct mapp
 		return false;
 	if (h->statm < 0) {
 		snprintf(line, sizeof line, "%d/statm", h->tgid);
-		h->statm = openat(s->host_proc, line, O_RDONLY | O_CLOEXEC);
+		h->statm = proc_file_open(s->host_proc, line, O_RDONLY | O_CLOEXEC);
 	}
 	n = h->statm < 0 ? -1 : pread(h->statm, line, sizeof line - 1, 0);
 	line[MAX(n, (ssize_t)0)] = 0;
 	if (sscanf(line, "%lu %*u %*u %lu %*u %lu", &total, &text, &data) != 3) /* NOLINT(cert-err34-c) */
 		return false;
-	*out = (struct mapped_size){total * PAGE, text * PAGE, data * PAGE};
+	*out = (struct mapped_size){total * PAGE - MIN(total * PAGE, layout_filler_size(s->cfg->layout)), text * PAGE,
+				    data * PAGE};
 	return true;
 }
 

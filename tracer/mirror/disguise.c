@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/mirror/mirror.h"
 
@@ -26,7 +27,7 @@ int mirror_disguise_file(const struct input *f, struct stat *real)
 	const struct stat shown = {
 		.st_dev = makedev(UNUSED_MAJOR, f->device), .st_uid = f->uid, .st_gid = f->gid, .st_mode = f->mode};
 
-	if (lstat(f->path, real) < 0)
+	if (view_lstat(f->path, real) < 0)
 		return -1;
 	if (f->mount)
 		alias_show_device(real->st_dev, shown.st_dev);
@@ -69,12 +70,12 @@ static uint32_t recorded_entry_inode(const struct inputs *in, const struct input
 /* `inodes`: number in the record -> struct stat of a real file. */
 static void disguise_listing(struct mirror *mirror, const struct input *dir, struct map *inodes)
 {
-	const int fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const int fd = view_open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	struct vdir list = {0};
 	struct stat st = {0};
 
-	if (fd >= 0 && !fstat(fd, &st))
-		vdir_read(&list, fd);
+	if (fd >= 0 && !view_fstat(fd, &st))
+		view_list(&list, fd);
 	for (size_t i = 0; i < list.n; i++) {
 		const uint32_t number = recorded_entry_inode(mirror->in, dir, vdir_name(&list, i));
 		const struct stat shown = {.st_dev = st.st_dev, .st_ino = UNUSED_INODES + number};

@@ -6,6 +6,7 @@
 #include "binary/simrun_note.h"
 #include "run/host_files/source.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/sandbox/shared_dir.h"
@@ -137,7 +138,7 @@ static void copy_entries(struct mirror *mirror, const struct input *dir, int hos
 static void repair_copy(struct mirror *mirror, const struct input *f, int host)
 {
 	const int from = reopen_fd(host, O_RDONLY | O_NONBLOCK);
-	const int seen = open(mirror->access->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const int seen = view_open(mirror->access->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	char want[16384], have[sizeof want];
 	struct stat st = {0};
 	int to = -1;
@@ -154,12 +155,12 @@ static void repair_copy(struct mirror *mirror, const struct input *f, int host)
 			if (!have[i])
 				have[i] = want[i];
 		if (to < 0)
-			to = reopen_fd(seen, O_WRONLY);
+			to = view_reopen(seen, O_WRONLY);
 		if (pwrite(to, have, (size_t)n, at) != n)
 			cannot_copy(mirror, f->path);
 	}
 	if (to >= 0)
-		futimens(to, (struct timespec[2]){st.st_atim, st.st_mtim});
+		view_set_times(to, (struct timespec[2]){st.st_atim, st.st_mtim});
 	close_keeping_errno(to);
 	close_keeping_errno(seen);
 	close_keeping_errno(from);

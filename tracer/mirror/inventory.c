@@ -10,11 +10,13 @@
 #include "run/host_files/source.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/substitute.h"
 #include "tracer/mirror/mirror.h"
 #include "tracer/mirror/walk.h"
+#include "tracer/sandbox/view.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -54,13 +56,14 @@ static void describe(struct inventory *v, struct input *f, int fd, struct stat *
 
 	f->inode = number_of(&v->inodes, inodes_key(st->st_dev, st->st_ino));
 	if (v->in.uid) {
-		f->foreign = alias_is_foreign(st) || original_is_foreign(fd, st);
-		f->rights = original_rights(fd);
+		f->foreign = alias_is_foreign(st) ||
+			     (view_is_plain() ? st->st_uid != v->in.uid : original_is_foreign(fd, st));
+		f->rights = view_rights(fd);
 	}
-	if (S_ISDIR(st->st_mode) && (!parent || mount_id_at(fd, "") != mount_id_at(AT_FDCWD, parent->path))) {
+	if (S_ISDIR(st->st_mode) && (!parent || view_mount_id(fd, "") != view_mount_id(AT_FDCWD, parent->path))) {
 		f->mount = true;
-		f->read_only = !fstatvfs(fd, &fs) && (fs.f_flag & ST_RDONLY);
-		f->no_exec = !fstatvfs(fd, &fs) && (fs.f_flag & ST_NOEXEC);
+		f->read_only = !view_is_plain() && !fstatvfs(fd, &fs) && (fs.f_flag & ST_RDONLY);
+		f->no_exec = !view_is_plain() && !fstatvfs(fd, &fs) && (fs.f_flag & ST_NOEXEC);
 	}
 	if (S_ISLNK(st->st_mode))
 		f->target = input_link_target(fd);
@@ -79,7 +82,7 @@ static void describe(struct inventory *v, struct input *f, int fd, struct stat *
 static struct input *discover(void *ctx, const struct input *parent, const char *path)
 {
 	struct inventory *v = ctx;
-	const int fd = open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	const int fd = view_open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
 	struct input *f = NULL;
 	struct stat st;
 
@@ -87,7 +90,7 @@ static struct input *discover(void *ctx, const struct input *parent, const char 
 		inputs_find(&v->in, parent->path)->rights &= ~(uint32_t)X_OK;
 	if (fd < 0)
 		return errno == ENOENT ? inputs_add(&v->in, path) : NULL;
-	if (!fstat(fd, &st)) {
+	if (!view_fstat(fd, &st)) {
 		f = inputs_add(&v->in, path);
 		describe(v, f, fd, &st);
 	}
@@ -97,13 +100,13 @@ static struct input *discover(void *ctx, const struct input *parent, const char 
 
 static void list(struct inventory *v, struct input *dir)
 {
-	const int fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	const int fd = view_open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	struct vdir names = {0};
 	struct stat st;
 
 	if (fd < 0 && errno == EACCES)
 		dir->rights &= ~(uint32_t)R_OK;
-	if (fd >= 0 && !fstat(fd, &st) && !vdir_read(&names, fd)) {
+	if (fd >= 0 && !view_fstat(fd, &st) && !view_list(&names, fd)) {
 		vdir_sort(&names);
 		shared_dirs_filter(&v->shared, st.st_dev, st.st_ino, &names);
 		mirror_adjust_listing(v->s, st.st_dev, st.st_ino, &names);
@@ -145,7 +148,7 @@ static void keep_text(struct input *f, int fd)
 
 static void take_content(const struct inventory *v, struct input *f)
 {
-	const int fd = open(f->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	const int fd = view_open(f->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	const struct run_config *cfg = v->s->cfg;
 	struct stat st;
 
@@ -153,7 +156,7 @@ static void take_content(const struct inventory *v, struct input *f)
 		return;
 	f->has_digest = input_digest(fd, -1, &f->digest) == f->size;
 	/* The sandbox's own files are new in each run. */
-	f->unstable = !cfg->mirror && !fstat(fd, &st) && timespec_before(cfg->since, st.st_ctim) &&
+	f->unstable = !cfg->mirror && !view_fstat(fd, &st) && timespec_before(cfg->since, st.st_ctim) &&
 		      timespec_before(st.st_ctim, v->s->host_start) && input_needs_content(f) &&
 		      !node_root_unpacked(f->path);
 	if (f == v->hosts) {
@@ -205,7 +208,7 @@ static struct input *add_rewritten(struct inventory *v, const char *path)
 	struct input *f;
 
 	resolve(v, ACCESS_LOOKUP, path, "");
-	real = realpath(path, NULL);
+	real = view_realpath(path);
 	f = real ? inputs_find(&v->in, real) : NULL;
 	free(real);
 	if (!f || !S_ISREG(f->mode))
@@ -213,7 +216,7 @@ static struct input *add_rewritten(struct inventory *v, const char *path)
 	f->use = INPUT_ENTRY;
 	f->text = xstrdup("");
 	recorded = v->s->cfg->mirror ? inputs_find(v->s->cfg->mirror, f->path) : NULL;
-	f->covered = recorded ? recorded->covered : access(f->path, W_OK) < 0 && errno == EROFS;
+	f->covered = recorded ? recorded->covered : !view_is_plain() && access(f->path, W_OK) < 0 && errno == EROFS;
 	return f;
 }
 
@@ -266,8 +269,8 @@ static void describe_run(struct inventory *v)
 	uname(&host);
 	in->kernel = xstrdup(host.release);
 	in->home = home ? xstrdup(home) : NULL;
-	in->uid = getuid();
-	in->gid = getgid();
+	in->uid = view_uid();
+	in->gid = view_gid();
 	for (const char *const *path = cfg->hidden; path && *path; path++)
 		strvec_add(&in->hidden, *path);
 	for (unsigned i = 0; i < SHARED_DIRS; i++)
@@ -288,10 +291,10 @@ int inventory_take(struct sim *s, struct err *e)
 	syscall(SYS_clock_gettime, CLOCK_REALTIME_COARSE, &s->host_start);
 	v.in.cpu = *cpu_of_host();
 	v.in.auxv = auxv_layout_of_host();
-	v.in.directory = getcwd(NULL, 0);
+	v.in.directory = view_getcwd(NULL, 0);
 	if (mirror_or_host_enter(s, &v.shared, e) < 0)
 		return -1;
-	v.in.cwd = getcwd(NULL, 0);
+	v.in.cwd = view_getcwd(NULL, 0);
 	if (!v.in.directory || !v.in.cwd)
 		return err_set(e, errno, "cannot determine the current directory");
 	shared_dirs_find(&v.shared);

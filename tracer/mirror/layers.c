@@ -1,6 +1,7 @@
-/* The files and mounts of a mirror. Its lower layer is a tmpfs that only this run has. */
+/* The files and mounts of a mirror. Its lower layer is a tmpfs, or a scratch directory, that only this run has. */
 #include "tracer/mirror/state.h"
 
+#include "base/whole_file.h"
 #include "kernel/abi/node_roots.h"
 #include "base/io.h"
 #include "base/mem.h"
@@ -65,6 +66,11 @@ static int fill_with_simrun(const struct input *f)
 	return rc;
 }
 
+static int write_file(const struct input *f, const void *data, size_t size)
+{
+	return whole_file_write(sandbox.host, in_layer(f), O_CREAT | O_EXCL, 0600, data, size);
+}
+
 static int create_file(const struct mirror *mirror, struct input *f)
 {
 	const bool stored = f->stored;
@@ -72,10 +78,9 @@ static int create_file(const struct mirror *mirror, struct input *f)
 
 	f->stored = true;
 	if (f->text)
-		return put_file(sandbox.host, in_layer(f), f->text, strlen(f->text), 0600);
+		return write_file(f, f->text, strlen(f->text));
 	if (!stored && !strcmp(f->path, VOIDSTAR_DIR "/" VOIDSTAR_NAME))
-		return put_file(sandbox.host, in_layer(f), voidstar_start, (size_t)(voidstar_end - voidstar_start),
-				0600);
+		return write_file(f, voidstar_start, (size_t)(voidstar_end - voidstar_start));
 	f->stored = stored || f->simrun;
 	fd = openat(sandbox.host, in_layer(f), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	rc = fd < 0 ? -1 : ftruncate(fd, f->size);
@@ -112,6 +117,9 @@ int mirror_create(const struct mirror *mirror, struct input *f)
 	/* An ordinary user owns the whole layer, so the owner's bits are the rights that the recorded user had. */
 	if (mirror->in->uid && (f->foreign || S_ISDIR(f->mode)))
 		mode = (mode & ~(mode_t)S_IRWXU) | (f->rights & 7) << 6;
+	if (sandbox.plain) /* it takes the mode from the record, and has no capability to override the real one */
+		mode = (f->mode & ACCESSPERMS) | S_IRUSR | S_IWUSR |
+		       (S_ISDIR(f->mode) || (f->mode & 0111) ? S_IXUSR : 0);
 	if (!S_ISLNK(f->mode) && fchmodat(sandbox.host, in_layer(f), mode, 0) < 0)
 		return -1;
 	return set_times(f);
@@ -136,6 +144,16 @@ static int mount_overlay(struct builder *b, const struct input *f)
 	return rc;
 }
 
+static int make_layer(void)
+{
+	if (sandbox.plain)
+		return mkdirat(sandbox.scratch, "mirror", 0755) < 0 ? -1 : open_below(sandbox.scratch, "mirror");
+	if (mkdir(SANDBOX_ROOT, 0755) < 0 || mkdir(LOWER, 0755) < 0 ||
+	    mount("mirror", LOWER, "tmpfs", MS_NODEV | MS_NOSUID, "mode=755") < 0 || own_device_at(AT_FDCWD, LOWER) < 0)
+		return -1;
+	return open(LOWER, O_PATH | O_DIRECTORY | O_CLOEXEC);
+}
+
 int mirror_build(struct builder *b)
 {
 	static const char *const simulated[] = {"dev", "proc", "sys"};
@@ -143,18 +161,17 @@ int mirror_build(struct builder *b)
 	const struct inputs *in = mirror->in;
 
 	mirror->host = sandbox.host;
-	if (mkdir(SANDBOX_ROOT, 0755) < 0 || mkdir(LOWER, 0755) < 0 ||
-	    mount("mirror", LOWER, "tmpfs", MS_NODEV | MS_NOSUID, "mode=755") < 0 ||
-	    own_device_at(AT_FDCWD, LOWER) < 0 || (sandbox.host = open(LOWER, O_PATH | O_DIRECTORY | O_CLOEXEC)) < 0)
-		return err_set(b->e, errno, "cannot mount a tmpfs for the recorded files");
+	sandbox.host = make_layer();
+	if (sandbox.host < 0)
+		return err_set(b->e, errno, "cannot create a directory for the recorded files");
 	for (size_t i = 0; i < ARRAY_LEN(simulated); i++)
 		mkdirat(sandbox.host, simulated[i], 0755);
 	for (size_t i = 0; i < in->n; i++)
 		if (in->v[i]->mode && mirror_create(mirror, in->v[i]) < 0)
 			return err_set(b->e, errno, "cannot add the recorded %s to the sandbox", in->v[i]->path);
 	for (size_t i = 0; i < in->n; i++)
-		if (S_ISDIR(in->v[i]->mode) && (in->v[i]->mount || !i) && !node_root_length(in->v[i]->path) &&
-		    mount_overlay(b, in->v[i]) < 0)
+		if (!sandbox.plain && S_ISDIR(in->v[i]->mode) && (in->v[i]->mount || !i) &&
+		    !node_root_length(in->v[i]->path) && mount_overlay(b, in->v[i]) < 0)
 			return err_set(b->e, errno, "cannot mount the recorded %s", in->v[i]->path);
 	return 0;
 }

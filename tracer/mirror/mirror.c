@@ -5,7 +5,9 @@
 #include "base/mem.h"
 #include "run/config/scenario.h"
 #include "run/result.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/sandbox/view.h"
@@ -36,7 +38,7 @@ static int enter_mirror(struct sim *s, struct shared_dirs *shared, struct err *e
 {
 	struct mirror *mirror = xnew(struct mirror);
 	struct inputs *in = xmemdup(s->cfg->mirror, sizeof *in); /* the run is a fork, so it may change the entries */
-	const struct view_tree tree = {in->uid, in->gid, in->cwd, mirror_build, mirror};
+	const struct view_tree tree = {in->uid, in->gid, in->cwd, mirror_build, mirror, in};
 
 	*mirror = (struct mirror){.sim = s, .in = in};
 	mirror->walk = (struct input_walk){.in = in, .ctx = mirror, .discover = import_entry, .read = import_content};
@@ -60,17 +62,18 @@ int mirror_or_host_enter(struct sim *s, struct shared_dirs *shared, struct err *
 	char *host_cwd;
 	int rc;
 
-	s->host_proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	s->host_proc = proc_file_open(AT_FDCWD, "/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	if (s->host_proc < 0)
 		return err_set(e, errno, "cannot open /proc");
 	if (cfg->log_accesses || cfg->mirror)
 		s->accesses = xnew(struct access_log);
+	view_use_plain(cfg->sandbox == SANDBOX_PLAIN);
 	view_show_own_binary(cfg->builtin_tool >= TOOL_ON_EVERY_PATH, cfg->builtin_tool >= TOOL_HIDES_ITS_DIRECTORY);
 	if (cfg->mirror)
 		return enter_mirror(s, shared, e);
 	shared_dirs_init(shared, cfg->at, cfg->argv ? cfg->argv[0] : NULL);
 	view_show_root_files(cfg->root_files);
-	host_cwd = cfg->at ? getcwd(NULL, 0) : NULL;
+	host_cwd = cfg->at ? view_getcwd(NULL, 0) : NULL;
 	rc = view_enter(cfg->at, cfg->hidden, shared, e);
 	if (host_cwd)
 		mirror_note_launch_dir(host_cwd);
@@ -81,7 +84,7 @@ int mirror_or_host_enter(struct sim *s, struct shared_dirs *shared, struct err *
 static void note_model(struct sim *s)
 {
 	const char *model = s->cfg->scenario ? s->cfg->scenario->judging.model : NULL;
-	const int cwd = model && strchr(model, '/') ? open(".", O_PATH | O_CLOEXEC) : -1;
+	const int cwd = model && strchr(model, '/') ? view_open(".", O_PATH | O_CLOEXEC) : -1;
 
 	if (cwd >= 0)
 		access_note(s, ACCESS_READ, cwd, model);

@@ -6,8 +6,10 @@
 #include "tracer/core/sim.h"
 #include "tracer/mirror/mirror.h"
 #include "tracer/mirror/state.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/sandbox/remount.h"
+#include "tracer/sandbox/view.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -21,7 +23,7 @@ static char *host_cwd, *sandbox_cwd;
 void mirror_note_launch_dir(char *host)
 {
 	host_cwd = host;
-	sandbox_cwd = getcwd(NULL, 0);
+	sandbox_cwd = view_getcwd(NULL, 0);
 }
 
 static json_t *host_root(const char *path, const char *source, struct err *e)
@@ -102,5 +104,11 @@ static json_t *recorded_root(struct mirror *mirror, const char *path, const char
 
 json_t *mirror_or_host_root(struct sim *s, const char *path, const char *source, struct err *e)
 {
+	if (view_is_plain()) {
+		err_set(e, 0,
+			"images need mounts, which the plain sandbox lacks; run simrun doctor -sandbox namespaces");
+		sim_verdict(s, CLASS_HARNESS, "%s", e->msg);
+		return NULL;
+	}
 	return s->mirror ? recorded_root(s->mirror, path, source, e) : host_root(path, source, e);
 }

@@ -2,7 +2,6 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "base/whole_file.h"
 #include "run/config/host_ips.h"
 #include "run/host_files/record.h"
 #include "netsim/dns/server.h"
@@ -10,6 +9,8 @@
 #include "tracer/guest/guest_files.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/builder.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/vfs.h"
 
 #include <arpa/inet.h>
@@ -18,7 +19,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mount.h>
 #include <unistd.h>
 
 #define HOSTS "/etc/hosts"
@@ -38,10 +38,10 @@ bool hosts_wrote(const struct sim *s, const char *path)
 /* `path` may be a link, also to a device such as /dev/null, which is the host's own. */
 static void mark_target(struct sim *s, const char *path)
 {
-	char *target = realpath(path, NULL);
+	char *target = view_realpath(path);
 	struct stat st;
 
-	if (target && !stat(target, &st) && S_ISREG(st.st_mode)) {
+	if (target && !view_stat(target, &st) && S_ISREG(st.st_mode)) {
 		stamp_as_new(AT_FDCWD, target); /* or guests could see the wall-clock time */
 		if (!hosts_wrote(s, target))
 			strvec_add(&s->name_files, target);
@@ -51,7 +51,7 @@ static void mark_target(struct sim *s, const char *path)
 
 static bool write_all(struct sim *s, const char *path, const char *text, size_t len)
 {
-	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+	int fd = view_openat(AT_FDCWD, path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 	bool ok = fd >= 0 && write(fd, text, len) == (ssize_t)len;
 
 	if (ok) {
@@ -66,7 +66,7 @@ static bool write_all(struct sim *s, const char *path, const char *text, size_t 
 /* A mirror's file is writable even if the recorded one was not. */
 static bool awaits_cover(const struct sim *s, const char *path)
 {
-	char *target = s->cfg->mirror ? realpath(path, NULL) : NULL;
+	char *target = s->cfg->mirror ? view_realpath(path) : NULL;
 	const struct input *f = target && !hosts_wrote(s, target) ? inputs_find(s->cfg->mirror, target) : NULL;
 
 	free(target);
@@ -80,7 +80,7 @@ static bool replace(struct sim *s, const char *path, const char *text, size_t le
 	char *own = xasprintf(SIMRUN_DEV "/%s", strrchr(path, '/') + 1);
 	bool ok = !awaits_cover(s, path) && write_all(s, path, text, len);
 
-	if (!ok && write_all(s, own, text, len) && !mount(own, path, NULL, MS_BIND, NULL)) {
+	if (!ok && write_all(s, own, text, len) && !view_cover(path, own)) {
 		mark_target(s, path);
 		ok = true;
 	}
@@ -177,7 +177,7 @@ static void write_hosts(struct sim *s)
 	struct buf old = {0}, text = {0};
 	char *begin, *end;
 
-	whole_file_read(AT_FDCWD, HOSTS, &old, SIZE_MAX);
+	view_read(HOSTS, &old);
 	name_server_forget_hosts(s->net);
 	/* First, so that nothing of the host's hides them. What guests have written besides stays. */
 	buf_adds(&text, BLOCK_BEGIN);
@@ -250,7 +250,7 @@ static void prefer_guest_server(struct net *n)
 	static const char both[] = "nameserver 127.0.0.1\n" OUR_SERVER;
 	struct buf now = {0};
 
-	whole_file_read(AT_FDCWD, RESOLV, &now, SIZE_MAX);
+	view_read(RESOLV, &now);
 	if (!strcmp(now.data, OUR_SERVER) && !replace(n->k->host, RESOLV, both, sizeof both - 1))
 		sim_warn(n->k->host, "%s cannot be written: programs will not ask the name server on 127.0.0.1", RESOLV);
 	buf_clear(&now);

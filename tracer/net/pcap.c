@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "netsim/capture.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/plain/landlock.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -115,6 +116,7 @@ int pcap_begin(struct sim *s, struct err *e)
 	p = xnew(struct pcap);
 	p->s = s;
 	p->dir = open(s->cfg->pcap, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	landlock_allow(p->dir);
 	if (p->dir < 0) {
 		free(p);
 		return err_set(e, errno, "cannot open the directory '%s'", s->cfg->pcap);

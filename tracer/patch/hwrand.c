@@ -14,6 +14,7 @@
 #include "tracer/guest/vdso.h"
 #include "tracer/guest/vdso_image.h"
 #include "tracer/patch/state.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/mirror/processor.h"
 
@@ -64,7 +65,7 @@ static struct scanned_file *file_of(struct sim *s, int fd)
 	struct stat st;
 	uint64_t key;
 
-	if (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
+	if (view_fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
 		return NULL;
 	key = code_file_id(&st);
 	file = map_get(&s->patch->hwrand_files, key);

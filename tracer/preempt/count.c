@@ -10,6 +10,7 @@
 #include "run/config/sites.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/preempt/state.h"
+#include "tracer/sandbox/files.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -84,7 +85,7 @@ static void sites_mapped(struct sim *s, struct task *t, int host_fd, uint64_t of
 	uint64_t digest;
 	struct stat st;
 
-	if (!l || !l->n || fstat(host_fd, &st) < 0 || !S_ISREG(st.st_mode) || !size_known(l, (uint64_t)st.st_size))
+	if (!l || !l->n || view_fstat(host_fd, &st) < 0 || !S_ISREG(st.st_mode) || !size_known(l, (uint64_t)st.st_size))
 		return;
 	digest = digest_of(s, host_fd, &st);
 	for (size_t i = 0; i < l->n; i++) {
@@ -118,9 +119,9 @@ void count_exec(struct sim *s, struct task *t)
 	points_exec(s, t);
 	probes_exec(s, t);
 	count_reset(s, t);
-	if (!l || !l->n || (fd = open(h->exe, O_RDONLY | O_CLOEXEC)) < 0)
+	if (!l || !l->n || (fd = view_open(h->exe, O_RDONLY | O_CLOEXEC)) < 0)
 		return;
-	if (!fstat(fd, &st) && S_ISREG(st.st_mode) && size_known(l, (uint64_t)st.st_size))
+	if (!view_fstat(fd, &st) && S_ISREG(st.st_mode) && size_known(l, (uint64_t)st.st_size))
 		for (size_t i = 0; i < l->n; i++) {
 			if (!l->v[i].generated || l->v[i].digest != digest_of(s, fd, &st))
 				continue;

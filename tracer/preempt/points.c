@@ -10,6 +10,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/preempt/state.h"
+#include "tracer/sandbox/files.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +23,7 @@ enum { PAGE = 4096, FILE_MAX = 256 << 20, JUMP = 5, INSN_MAX = 15 };
 static bool next_code(struct maps *it, struct stat *st)
 {
 	while (maps_next(it))
-		if (it->m.perm[2] == 'x' && it->m.perm[3] == 'p' && it->m.path[0] == '/' && !stat(it->m.path, st) && S_ISREG(st->st_mode))
+		if (it->m.perm[2] == 'x' && it->m.perm[3] == 'p' && it->m.path[0] == '/' && !view_stat(it->m.path, st) && S_ISREG(st->st_mode))
 			return true;
 	return false;
 }
@@ -143,7 +144,7 @@ static char *drawn_file(struct sim *s, const struct task *t, const char *exe)
 	size_t n = 0;
 
 	rng_init(&r, s->cfg->seed, "points of libraries"); /* the same for every process of a program */
-	if (stat(exe, &program) < 0 || rng_below(&r, 2))
+	if (view_stat(exe, &program) < 0 || rng_below(&r, 2))
 		return xstrdup(exe);
 	maps_open(&it, s->host_proc, t->tid);
 	while (next_code(&it, &st))
@@ -268,7 +269,7 @@ void points_put(struct sim *s, struct task *t)
 	path = met_file(s, t, at);
 	if (!path)
 		path = drawn_file(s, t, h->exe);
-	if (!stat(path, &st) && S_ISREG(st.st_mode))
+	if (!view_stat(path, &st) && S_ISREG(st.st_mode))
 		p = find(s, t, path, &st, at);
 	free(path);
 	free(at);

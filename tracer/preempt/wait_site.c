@@ -12,6 +12,7 @@
 #include "tracer/preempt/busy.h"
 #include "tracer/preempt/count.h"
 #include "tracer/preempt/generated.h"
+#include "tracer/sandbox/files.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -188,7 +189,7 @@ static bool fill(struct sim *s, struct task *t, const struct place *p, struct si
 	int fd;
 
 	*out = (struct site){.offset = of_file ? p->rip - m.lo + m.off : p->rip, .generated = !of_file};
-	fd = open(file, O_RDONLY | O_CLOEXEC);
+	fd = view_open(file, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return false;
 	set_name(out, file);

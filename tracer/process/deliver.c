@@ -5,6 +5,7 @@
 #include "tracer/process/deliver.h"
 
 #include "tracer/core/notify.h"
+#include "tracer/core/outer_filter.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/gmem.h"
 #include "kernel/abi/siginfo.h"
@@ -173,6 +174,7 @@ bool deliver_signal(struct sim *s, struct task *t, const struct sigitem *it)
 	} while (pt_event(status) == PTRACE_EVENT_STOP);
 	if (WSTOPSIG(status) != it->sig)
 		BUG("signal %d was to be delivered to %d, but the stop shows status 0x%x", it->sig, t->tid, (unsigned)status);
+	carrier_before_handler(t);
 	siginfo_make(&si, it);
 	ptrace(PTRACE_SETSIGINFO, t->tid, 0, &si);
 	enter_handler(s, t, it->sig);

@@ -1,6 +1,7 @@
 /* The end of threads and processes. */
 #include "tracer/process/exit.h"
 
+#include "tracer/core/proc_file.h"
 #include "tracer/core/trace.h"
 #include "tracer/debug/core.h"
 #include "tracer/core/notify.h"
@@ -76,7 +77,7 @@ static void await_zombie(struct sim *s, pid_t tgid)
 
 	snprintf(path, sizeof path, "%d/task/%d/stat", tgid, tgid);
 	for (;;) {
-		int fd = openat(s->host_proc, path, O_RDONLY | O_CLOEXEC);
+		int fd = proc_file_open(s->host_proc, path, O_RDONLY | O_CLOEXEC);
 		ssize_t n = fd < 0 ? -1 : read(fd, line, sizeof line - 1);
 		const char *state;
 		if (fd >= 0)

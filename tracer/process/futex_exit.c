@@ -117,6 +117,13 @@ static void clear_tid(struct sim *s, struct task *t)
 	futex_wake(&s->kern, futex_key_of(t, addr, true), 1, FUTEX_ANY);
 }
 
+void futex_before_exec(struct sim *s, const struct proc *p)
+{
+	list_each(th, &p->threads, struct thread, in_proc)
+		if (p->mm->has_shared)
+			walk_robust_list(s, thread_task(th));
+}
+
 void futex_thread_exit(struct sim *s, struct task *t)
 {
 	futex_finish(&s->kern, t->thread);

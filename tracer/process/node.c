@@ -17,6 +17,7 @@
 #include "tracer/process/spawn.h"
 #include "tracer/process/visit.h"
 #include "tracer/roots/container.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/stdio_files.h"
 #include "tracer/vfs/vfs.h"
 
@@ -569,8 +570,8 @@ struct node *node_start(struct sim *s, const char *name, struct launch *l, int *
 	struct proc *p = proc_new(&s->kern, s->next_pid, NULL);
 
 	p->node = n;
-	l->uid = p->uid = p->euid = p->suid = l->root ? l->uid : getuid();
-	l->gid = p->gid = p->egid = p->sgid = l->root ? l->gid : getgid();
+	l->uid = p->uid = p->euid = p->suid = l->root ? l->uid : view_uid();
+	l->gid = p->gid = p->egid = p->sgid = l->root ? l->gid : view_gid();
 	stdio_files(s, p);
 	*rc = spawn_process(s, p, l);
 	if (!*rc)

@@ -6,12 +6,14 @@
 #include "tracer/process/spawn.h"
 
 #include "tracer/core/filter.h"
+#include "tracer/core/remote.h"
 #include "tracer/limits/resident.h"
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/task_life.h"
 #include "tracer/roots/root_launch.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/vfs.h"
 
 #include "base/mem.h"
@@ -198,11 +200,23 @@ static const char *const step_text[TEMPLATE_STEPS] = {
 	[STEP_FILTER] = "load its seccomp filter",
 };
 
-_Noreturn static void template_main(struct sim *s, int go, void *area)
+/*
+ * The plain sandbox has whatever capabilities the host gives it. If root kept fewer than its bounding set, exec would count
+ * as raising them, and would turn address randomization on again (cap_bprm_creds_from_file()).
+ */
+static int drop_capabilities(void)
 {
+	const int rc = spawn_drop_bounding_set();
+
+	return view_is_plain() ? 0 : rc < 0 ? rc : spawn_drop_capabilities();
+}
+
+/* It leaves the number of its listener in rbx. */
+_Noreturn static void template_main(struct sim *s, int go)
+{
+	long listener;
 	char c;
 
-	(void)area;
 	if (read(go, &c, 1) != 1)
 		_exit(STEP_START);
 	prctl(PR_SET_NAME, "template");
@@ -211,21 +225,22 @@ _Noreturn static void template_main(struct sim *s, int go, void *area)
 	leave_terminal();
 	default_signals();
 	set_limits();
-	if (place_fds(s) < 0)
+	if (!view_is_plain() && place_fds(s) < 0)
 		_exit(STEP_FDS);
-	if (personality(ADDR_NO_RANDOMIZE) < 0)
+	if (personality(ADDR_NO_RANDOMIZE) < 0 && s->cfg->layout == LAYOUT_KERNEL)
 		_exit(STEP_ADDRESSES);
 	if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) < 0)
 		_exit(STEP_TSC);
 	/* In a user namespace as well: exec would drop them, but not at once. */
-	if (spawn_drop_bounding_set() < 0 || spawn_drop_capabilities() < 0)
+	if (drop_capabilities() < 0)
 		_exit(STEP_CAPS);
 	keep_chroot_after_exec();
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 || prctl(PR_SET_DUMPABLE, 1) < 0)
 		_exit(STEP_PRIVS);
-	if (filter_load(&s->filter) != 3)
+	listener = filter_load(&s->filter);
+	if (listener < 0)
 		_exit(STEP_FILTER);
-	__asm__ volatile("jmp spawn_rest");
+	__asm__ volatile("jmp spawn_rest" : : "b"(listener));
 	__builtin_unreachable();
 }
 
@@ -242,6 +257,51 @@ static int fetch_listener(struct sim *s, struct err *e)
 	return s->listener < 0 ? -1 : 0;
 }
 
+/*
+ * Containers refuse pidfd_getfd(2). So the plain sandbox's template shares the supervisor's descriptors until it has made
+ * its listener. Here it gets those of place_fds().
+ */
+static int separate_descriptors(struct sim *s, struct err *e)
+{
+	const int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+	const struct {
+		long nr;
+		uint64_t arg[6];
+	} steps[] = {
+		{SYS_close_range, {~0u, ~0u, CLOSE_RANGE_UNSHARE}},
+		{SYS_dup2, {(uint64_t)s->clock_fd, 0}},
+		{SYS_fcntl, {0, F_SETFD}},
+		{SYS_dup2, {(uint64_t)null, 1}},
+		{SYS_dup2, {(uint64_t)null, 2}},
+		{SYS_close_range, {3, ~0u}},
+	};
+	struct user_regs_struct rest;
+	int64_t rc = 0;
+
+	if (null < 0)
+		return err_set(e, errno, "cannot open /dev/null");
+	pt_getregs(s->seed_tid, &rest);
+	s->listener = (int)rest.rbx;
+	for (size_t i = 0; rc >= 0 && i < ARRAY_LEN(steps); i++)
+		rc = remote_call(&(struct remote){s, s->seed_tid, spawn_syscall_address(), &rest}, steps[i].nr, steps[i].arg);
+	close(null);
+	pt_setregs(s->seed_tid, &rest);
+	if (rc >= 0)
+		rc = pt_repeat_call(s->seed_tid);
+	return rc < 0 ? err_set(e, (int)-rc, "the first process could not %s", step_text[STEP_FDS]) : 0;
+}
+
+/* Until it is traced, only its pid namespace or its parent-death signal would end it. */
+static pid_t fork_template(void)
+{
+	const pid_t parent = getpid();
+	const pid_t pid = view_is_plain() ? (pid_t)syscall(SYS_clone, CLONE_FILES | SIGCHLD, 0, 0, 0, 0) : fork();
+
+	if (!pid && view_is_plain() && (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != parent))
+		_exit(STEP_START);
+	return pid;
+}
+
 int spawn_template(struct sim *s, struct err *e)
 {
 	int go[2], status;
@@ -249,24 +309,22 @@ int spawn_template(struct sim *s, struct err *e)
 	s->spawn_area = mmap(NULL, ARG_AREA, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	if (s->spawn_area == MAP_FAILED || pipe2(go, O_CLOEXEC) < 0)
 		return err_set(e, errno, "cannot prepare the first process");
-	s->seed_tid = fork();
-	if (s->seed_tid == 0) {
-		close(go[1]);
-		template_main(s, go[0], s->spawn_area);
-	}
-	close(go[0]);
+	s->seed_tid = fork_template();
+	if (s->seed_tid == 0)
+		template_main(s, go[0]);
 	if (s->seed_tid < 0 || pt_seize(s->seed_tid) < 0)
 		return err_set(e, errno, "cannot trace the first process");
 	if (write(go[1], "x", 1) != 1)
 		return err_set(e, errno, "cannot start the first process");
 	close(go[1]);
 	status = pt_wait(s->seed_tid);
+	close(go[0]);
 	if (status != -1 && WIFEXITED(status) && WEXITSTATUS(status) >= STEP_START && WEXITSTATUS(status) < TEMPLATE_STEPS)
 		return err_set(e, 0, "the first process could not %s", step_text[WEXITSTATUS(status)]);
 	if (status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP)
 		return err_set(e, 0, "the first process could not enter the simulation (status 0x%x; simrun doctor says more)",
 			       (unsigned)status);
-	return fetch_listener(s, e);
+	return view_is_plain() ? separate_descriptors(s, e) : fetch_listener(s, e);
 }
 
 uint64_t spawn_syscall_address(void)

@@ -2,6 +2,7 @@
  * device and inode numbers do not and are replaced. tracer/limits/resident.h has the resident sizes. */
 #include "base/whole_file.h"
 #include "tracer/core/maps.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/limits/resident.h"
 #include "tracer/procfs/procfs_rows.h"
 
@@ -39,7 +40,7 @@ static int64_t mem_rw(const struct procctx *x, void *to, const void *from, size_
 	if (!proc_host(x->proc) || x->proc->zombie)
 		return 0;
 	snprintf(path, sizeof path, "%d/mem", proc_host(x->proc)->tgid);
-	fd = openat(x->sim->host_proc, path, (to ? O_RDONLY : O_RDWR) | O_CLOEXEC);
+	fd = proc_file_open(x->sim->host_proc, path, (to ? O_RDONLY : O_RDWR) | O_CLOEXEC);
 	if (fd < 0)
 		return -errno;
 	n = to ? pread(fd, to, len, pos) : pwrite(fd, from, len, pos);

@@ -7,6 +7,7 @@
 #include "kernel/pipe.h"
 #include "tracer/core/sim.h"
 #include "tracer/procfs/procfs.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/mapped_times.h"
 #include "tracer/vfs/pts.h"
 #include "tracer/vfs/realfile.h"
@@ -37,7 +38,7 @@ bool tool_mask_stat(struct sim *s, int fd, struct stat *st)
 	if (found)
 		st->st_mtim = (struct timespec){.tv_sec = SIMRUN_MTIME_S};
 	/* Devices are numbered as guests see them, so the one that holds simrun must not take a number. */
-	if (found && !stat(OWN_BINARY_PATH, &own) && own.st_dev == st->st_dev && own.st_ino == st->st_ino) {
+	if (found && !view_stat(OWN_BINARY_PATH, &own) && own.st_dev == st->st_dev && own.st_ino == st->st_ino) {
 		st->st_dev = s->vfs->dev_dev;
 		st->st_ino = OWN_BINARY_INODE;
 	}
@@ -105,7 +106,7 @@ static int stat_terminal(struct call *c, struct file *f, struct stat *st, struct
 	char path[32];
 
 	pts_path(f, path, sizeof path);
-	if (!tty_hung_up(f) && !lstat(path, st)) {
+	if (!tty_hung_up(f) && !view_lstat(path, st)) {
 		show_real(c, st, btime);
 		return 0;
 	}
@@ -126,7 +127,7 @@ static bool stat_device(struct call *c, struct file *f, struct stat *st, struct 
 		if (v->node[i].rdev != rdev || !v->node[i].ino)
 			continue;
 		snprintf(path, sizeof path, "/dev/%s", v->node[i].name);
-		if (lstat(path, st) < 0 || vfs_devnode(v, st) != &v->node[i])
+		if (view_lstat(path, st) < 0 || vfs_devnode(v, st) != &v->node[i])
 			return false; /* it has lost its name */
 		show_real(c, st, btime);
 		return true;
@@ -141,7 +142,7 @@ int vfs_stat_file(struct call *c, struct file *f, struct stat *st, struct timesp
 
 	*btime = (struct timespec){0};
 	if (fd >= 0) {
-		if (fstat(fd, st) < 0)
+		if (view_fstat(fd, st) < 0)
 			return -errno;
 		mapped_times_update(c->sim, fd, st);
 		tool_mask_stat(c->sim, fd, st);

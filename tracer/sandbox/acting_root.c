@@ -2,6 +2,7 @@
 
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/parts.h"
 
 #include <errno.h>
@@ -15,9 +16,9 @@ int sandbox_chown(int fd, dev_t dev, uid_t uid, gid_t gid)
 	struct stat real, shown;
 
 	if (!sandbox.acts_as_root && !alias_shows_owners(dev))
-		return fchownat(fd, "", uid, gid, AT_EMPTY_PATH);
+		return view_chown(fd, uid, gid);
 	/* This has the side effects of a chown: the copy-up, and the loss of set-id bits. */
-	if (fchownat(fd, "", geteuid(), getegid(), AT_EMPTY_PATH) < 0 || fstat(fd, &real) < 0)
+	if (view_chown(fd, geteuid(), getegid()) < 0 || view_fstat(fd, &real) < 0)
 		return -1;
 	shown = real;
 	alias_show(&shown);
@@ -61,7 +62,7 @@ void acting_root_rename_failed(struct sim *s, int from_dir, int to_dir)
 {
 	const int error = errno;
 
-	if (sandbox.acts_as_root && mount_id_at(from_dir, "") == mount_id_at(to_dir, ""))
+	if (sandbox.acts_as_root && view_mount_id(from_dir, "") == view_mount_id(to_dir, ""))
 		sim_warn(s, DIFFERENCE "renaming a directory of the host gives EXDEV; replay as root");
 	errno = error;
 }

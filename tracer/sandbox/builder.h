@@ -3,6 +3,7 @@
 #define TRACER_SANDBOX_BUILDER_H
 
 #include "tracer/sandbox/mount_table.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/shared_dir.h"
 
@@ -19,6 +20,11 @@ struct builder {
 	struct err *e;
 };
 
+/* The sandbox with namespaces: enters them and builds the tree at SANDBOX_ROOT, with an empty /dev; then enters that.
+ */
+int namespaces_build(struct builder *b);
+int namespaces_enter(struct builder *b, const char *at);
+
 /* Builds the whole tree, except /proc, /sys and /dev, at SANDBOX_ROOT. */
 int tree_build(struct builder *b);
 /* Shows the current directory at `at` too. */
@@ -28,12 +34,5 @@ int tree_add_launch_dir(struct builder *b, const char *at);
 int upper_prepare(const struct builder *b, const struct part *p, int lower, const struct stat *st);
 /* Mounts a new instance of `p` on dir/name. -1 with errno. */
 int overlay_mount(struct part *p, int dir, const char *name);
-/* Puts libvoidstar.so into a directory. */
-void put_voidstar(int dir);
-
-/* Files that the sandbox adds count as created by the run. They return -1 with errno. */
-int put_file(int dir, const char *path, const void *data, size_t size, mode_t mode);
-int put_link(int dir, const char *path, const char *target);
-int stamp_as_new(int dir, const char *path);
 
 #endif

@@ -3,6 +3,7 @@
 #include "base/io.h"
 #include "tracer/sandbox/acting_root.h"
 #include "tracer/sandbox/copy_up.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/no_xattr.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/substitute.h"
@@ -84,6 +85,8 @@ static bool unbind_file(struct sim *s, int dir, const char *name)
 
 int sandbox_mkdirat(struct sim *s, int dir, const char *name, mode_t mode)
 {
+	if (sandbox.plain)
+		return view_mkdirat(dir, name, mode);
 	if (!WITH_COPY_UP(s, dir, mkdirat(dir, name, mode)))
 		return 0;
 	return errno == EIO ? no_xattr_mkdir(s, dir, name, mode) : -1;
@@ -93,6 +96,8 @@ int sandbox_unlinkat(struct sim *s, int dir, const char *name, int flags)
 {
 	struct part *file;
 
+	if (sandbox.plain)
+		return view_unlinkat(dir, name, flags);
 	if (!WITH_COPY_UP(s, dir, unlinkat(dir, name, flags)))
 		return 0;
 	if (errno == EIO && (flags & AT_REMOVEDIR))
@@ -130,6 +135,8 @@ static bool repair_rename(struct sim *s, int from_dir, const char *from, int to_
 
 int sandbox_renameat(struct sim *s, int from_dir, const char *from, int to_dir, const char *to, unsigned flags)
 {
+	if (sandbox.plain)
+		return view_renameat(from_dir, from, to_dir, to, flags);
 	while (renameat2(from_dir, from, to_dir, to, flags) < 0) {
 		if (errno == EXDEV && !(flags & RENAME_EXCHANGE)) {
 			const int rc = no_xattr_rename(s, from_dir, from, to_dir, to);
@@ -158,8 +165,7 @@ static bool link_is_protected(int fd)
 
 int sandbox_link(struct sim *s, int fd, int dir, const char *name)
 {
-	/* Through /proc: AT_EMPTY_PATH would need a capability. */
-	while (linkat(sandbox.proc, proc_path(fd, "").text, dir, name, AT_SYMLINK_FOLLOW) < 0) {
+	while (view_link(fd, dir, name) < 0) {
 		const int error = errno;
 
 		if (error == EXDEV && copy_up_is_pending(fd, "")) {

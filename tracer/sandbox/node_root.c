@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/builder.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/remount.h"
 
 #include <errno.h>
@@ -170,7 +171,7 @@ int open_in_root(int root, const char *path)
 	int fd;
 
 	do /* EAGAIN: a rename anywhere on the machine raced with the lookup of ".." */
-		fd = (int)syscall(SYS_openat2, root, path, &how, sizeof how);
+		fd = view_openat2(root, path, &how);
 	while (fd < 0 && errno == EAGAIN);
 	return fd;
 }
@@ -178,13 +179,13 @@ int open_in_root(int root, const char *path)
 int node_root_read(int root, const char *path)
 {
 	const bool inside = !node_root_length(path) && node_root_of_fd(root);
-	const int found = inside ? open_in_root(root, path) : open(path, O_PATH | O_CLOEXEC);
+	const int found = inside ? open_in_root(root, path) : view_open(path, O_PATH | O_CLOEXEC);
 	struct stat st;
 	int fd = -1;
 
 	if (found >= 0 && !fstat(found, &st)) {
 		errno = EACCES;
-		fd = S_ISREG(st.st_mode) ? reopen_fd(found, O_RDONLY) : -1;
+		fd = S_ISREG(st.st_mode) ? view_reopen(found, O_RDONLY) : -1;
 	}
 	close_keeping_errno(found);
 	return fd;

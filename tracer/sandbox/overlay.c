@@ -14,38 +14,6 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
-int stamp_as_new(int dir, const char *path)
-{
-	/* The present would not do: the clock of file systems may not have passed the run's start yet. */
-	static const struct timespec year_2200[2] = {{.tv_sec = 7258118400}, {.tv_sec = 7258118400}};
-
-	return utimensat(dir, path, year_2200, AT_SYMLINK_NOFOLLOW);
-}
-
-int put_file(int dir, const char *path, const void *data, size_t size, mode_t mode)
-{
-	int fd = openat(dir, path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-	bool ok = fd >= 0 && write(fd, data, size) == (ssize_t)size && !fchmod(fd, mode);
-
-	close_keeping_errno(fd);
-	return ok ? stamp_as_new(dir, path) : -1;
-}
-
-int put_link(int dir, const char *path, const char *target)
-{
-	return symlinkat(target, dir, path) < 0 ? -1 : stamp_as_new(dir, path);
-}
-
-/* Where it cannot be put, programs built for Antithesis see that it is missing. */
-void put_voidstar(int dir)
-{
-	struct stat st;
-
-	if (!put_file(dir, VOIDSTAR_NAME, voidstar_start, (size_t)(voidstar_end - voidstar_start), 0755) &&
-	    !stat(VOIDSTAR_DIR, &st))
-		utimensat(dir, VOIDSTAR_NAME, (struct timespec[2]){st.st_atim, st.st_mtim}, 0);
-}
-
 /* A merged directory shows the owner and mode of the upper one. Guests see these, so they are part of a run's hash. */
 static int imitate(int dir, const char *name, int lower, const struct stat *st, bool writable)
 {

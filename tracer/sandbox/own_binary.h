@@ -9,8 +9,8 @@
 /* Opens the binary for reading. Returns -1 with errno set on failure. */
 int own_binary_open(void);
 
-/* Puts the binary at OWN_BINARY_PATH of the sandbox that is being built. With `hide_directory`, only a binary with
+/* Puts the binary at OWN_BINARY_PATH below `root`. With `hide_directory`, only a binary with
  * bundled libraries gets a link that names its directory. */
-int own_binary_install(bool hide_directory, struct err *e);
+int own_binary_install(int root, bool hide_directory, struct err *e);
 
 #endif

@@ -36,7 +36,7 @@ struct part *part_register(const struct part *p, int dir, const char *name)
 
 struct part *part_at(int dir, const char *name)
 {
-	return map_get(&sandbox.parts, mount_id_at(dir, name));
+	return sandbox.plain ? NULL : map_get(&sandbox.parts, mount_id_at(dir, name));
 }
 
 void part_remove(struct part *p)

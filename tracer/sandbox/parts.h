@@ -42,7 +42,20 @@ struct part {
 	struct restriction *restriction;
 };
 
+/* For whom the plain sandbox checks permissions. */
+struct file_caller {
+	uid_t uid;
+	gid_t gid;
+	const uint32_t *groups;
+	size_t ngroups;
+	uint64_t caps; /* a bit for each capability */
+};
+
 struct sandbox {
+	bool plain; /* it has no namespaces and no parts: plain/plain.h */
+	uid_t uid;  /* of the first guest */
+	gid_t gid;
+	struct file_caller caller;
 	bool privileged;   /* root, with mounts that are not locked */
 	bool acts_as_root; /* guests are root, in a user namespace that has no other user */
 	int proc;          /* the host's /proc */
@@ -74,7 +87,7 @@ struct proc_path {
 	char text[NAME_MAX + 32];
 };
 struct proc_path proc_path(int dir, const char *name);
-/* The absolute path of a descriptor. 0, or -1 with errno. */
+/* The real path of a descriptor. 0, or -1 with errno. */
 int path_of_fd(int fd, char out[PATH_MAX]);
 /* Opens a relative path of any length with O_PATH, following no symbolic link. "" is `dir`. -1 with errno. */
 int open_below(int dir, const char *path);

@@ -27,6 +27,8 @@ int elevation_begin(struct elevation *el)
 	el->caps = cap_get_proc();
 	if (!el->caps)
 		return -1;
+	el->caller = sandbox.caller;
+	sandbox.caller = (struct file_caller){.uid = sandbox.uid, .gid = sandbox.gid, .caps = UINT64_MAX};
 	el->fsuid = (uid_t)setfsuid(geteuid());
 	el->fsgid = (gid_t)setfsgid(getegid());
 	all = cap_dup(el->caps);
@@ -46,6 +48,7 @@ void elevation_end(struct elevation *el)
 	if (el->cwd >= 0 && fchdir(el->cwd) < 0 && chdir("/") < 0)
 		BUG("cannot leave the host's /proc: %s", strerror(errno));
 	close_keeping_errno(el->cwd);
+	sandbox.caller = el->caller;
 	setfsgid(el->fsgid);
 	setfsuid(el->fsuid);
 	if (cap_set_proc(el->caps) < 0)

@@ -19,6 +19,7 @@ struct elevation {
 	uid_t fsuid;
 	gid_t fsgid;
 	int cwd;
+	struct file_caller caller;
 };
 int elevation_begin(struct elevation *el); /* -1 with errno */
 void elevation_end(struct elevation *el);  /* preserves errno */

@@ -2,6 +2,7 @@
 
 #include "base/map.h"
 #include "base/mem.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/mount_table.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/core/sim.h"
@@ -130,7 +131,7 @@ void restriction_check(struct sim *s, int base, const char *path)
 	if (!all || !names_one(path))
 		return;
 	full[0] = 0;
-	if (*path != '/' && path_of_fd(base, full) < 0)
+	if (*path != '/' && view_path_of(base, full) < 0)
 		return;
 	append(full, path);
 	restriction_warn(s, find(full));

@@ -1,8 +1,10 @@
 #include "tracer/sandbox/shared_dir.h"
 
 #include "run/image/store.h"
+#include "run/sandbox.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/copy_up.h"
+#include "tracer/sandbox/files.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -49,7 +51,7 @@ static void find_ways(struct shared_dir *d, const char *path)
 	char cwd[PATH_MAX];
 	struct vdir all = {0};
 
-	if (!getcwd(cwd, sizeof cwd))
+	if (!view_getcwd(cwd, sizeof cwd))
 		cwd[0] = 0;
 	vdir_read(&all, d->made);
 	for (size_t i = 0; i < all.n; i++) {
@@ -68,7 +70,7 @@ void shared_dirs_find(struct shared_dirs *d)
 	struct stat st;
 
 	for (int i = 0; i < SHARED_DIRS; i++) {
-		if (d->dir[i].made < 0 || stat(shared_dir_path[i], &st) < 0)
+		if (d->dir[i].made < 0 || view_stat(shared_dir_path[i], &st) < 0)
 			continue;
 		d->dir[i].dev = st.st_dev;
 		d->dir[i].ino = st.st_ino;
@@ -76,13 +78,13 @@ void shared_dirs_find(struct shared_dirs *d)
 	}
 }
 
-/* The temporary directories of images come and go in any directory that is a command's TMPDIR. */
+/* The temporary directories of images and of plain sandboxes come and go in any directory that is a command's TMPDIR. */
 static void drop_image_stores(struct vdir *list)
 {
 	size_t kept = 0;
 
 	for (size_t i = 0; i < list->n; i++)
-		if (!image_store_has_name(vdir_name(list, i)))
+		if (!image_store_has_name(vdir_name(list, i)) && !is_scratch_name(vdir_name(list, i)))
 			list->ent[kept++] = list->ent[i];
 	list->n = kept;
 }

@@ -2,31 +2,44 @@
 
 #include "base/io.h"
 #include "base/mem.h"
-#include "base/whole_file.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/guest/guest_files.h"
 #include "run/run.h"
 #include "tracer/sandbox/builder.h"
 #include "tracer/sandbox/own_binary.h"
-#include "tracer/sandbox/unresponsive.h"
-#include "tracer/sandbox/restriction.h"
-#include "tracer/sandbox/verify.h"
+#include "tracer/sandbox/plain/plain.h"
+#include "tracer/sandbox/plain/scratch.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sched.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
-#define ROOT SANDBOX_ROOT
-
 static bool root_files, own_binary, hide_own_directory;
+
+void view_use_plain(bool on)
+{
+	sandbox.plain = on;
+}
+
+bool view_is_plain(void)
+{
+	return sandbox.plain;
+}
+
+uid_t view_uid(void)
+{
+	return sandbox.uid;
+}
+
+gid_t view_gid(void)
+{
+	return sandbox.gid;
+}
 
 void view_show_root_files(bool on)
 {
@@ -39,145 +52,50 @@ void view_show_own_binary(bool on, bool hide_directory)
 	hide_own_directory = hide_directory;
 }
 
-static int write_proc(const char *path, const char *text, struct err *e)
-{
-	return whole_file_write(AT_FDCWD, path, 0, 0, text, strlen(text)) ? err_set(e, errno, "cannot write %s", path) : 0;
-}
-
-/* The user gets these ids in a new user namespace, with full capabilities there until exec. */
-static int enter_user_ns(uid_t uid, gid_t gid, struct err *e)
-{
-	char uid_map[64], gid_map[64];
-
-	snprintf(uid_map, sizeof uid_map, "%u %u 1", uid, geteuid());
-	snprintf(gid_map, sizeof gid_map, "%u %u 1", gid, getegid());
-	if (unshare(CLONE_NEWUSER) < 0)
-		return err_set(e, errno, "cannot make a user namespace (simrun doctor says more)");
-	if (write_proc("/proc/self/uid_map", uid_map, e) < 0 || write_proc("/proc/self/setgroups", "deny", e) < 0)
-		return -1;
-	return write_proc("/proc/self/gid_map", gid_map, e);
-}
-
-static int take_identity(const struct builder *b)
-{
-	const uid_t uid = b->tree ? b->tree->uid : getuid();
-	const gid_t gid = b->tree ? b->tree->gid : getgid();
-
-	sandbox.privileged = geteuid() == 0 && (!b->tree || (uid == 0 && in_initial_user_ns()));
-	sandbox.acts_as_root = b->tree && uid == 0 && !sandbox.privileged;
-	if (!sandbox.privileged)
-		return enter_user_ns(uid, gid, b->e);
-	return gid != getgid() && setgid(gid) < 0 ? err_set(b->e, errno, "cannot change to the group %u", gid) : 0;
-}
-
 static const char *const dev_nodes[] = {"null", "zero", "full", "random", "urandom", "tty", "ptmx", "simrun/output",
 					"simrun/sdk.jsonl"};
 
 /* Device nodes are names only: the file layer serves them from the simulation. */
-static int make_dev(struct err *e)
+static bool fill_dev(int root, int dev)
 {
-	char path[64];
+	bool ok = !view_mkdirat(dev, "simrun", 0755) &&
+		  !put_file(root, &STOP_FAULTS_PATH[1], stop_faults_start, (size_t)(stop_faults_end - stop_faults_start), 0755);
+	int shm;
 
-	mkdir(ROOT "/dev", 0755);
-	if (space_mount("dev", ROOT "/dev", MS_NOSUID, e) < 0)
-		return -1;
-	if (own_device_at(AT_FDCWD, ROOT "/dev") < 0)
-		return err_set(e, errno, "cannot mount the sandbox's /dev");
-	mkdir(ROOT SIMRUN_DEV, 0755);
-	if (put_file(AT_FDCWD, ROOT STOP_FAULTS_PATH, stop_faults_start, (size_t)(stop_faults_end - stop_faults_start), 0755) < 0)
-		return err_set(e, errno, "cannot make %s", STOP_FAULTS_PATH);
-	for (size_t i = 0; i < ARRAY_LEN(dev_nodes); i++) {
-		snprintf(path, sizeof path, ROOT "/dev/%s", dev_nodes[i]);
-		if (put_file(AT_FDCWD, path, "", 0, 0666) < 0)
-			return err_set(e, errno, "cannot make %s", path);
-	}
-	mkdir(ROOT "/dev/pts", 0755);
-	mkdir(ROOT "/dev/shm", 01777);
-	chmod(ROOT "/dev/shm", 01777);
-	if (put_link(AT_FDCWD, ROOT "/dev/fd", "/proc/self/fd") < 0 ||
-	    put_link(AT_FDCWD, ROOT "/dev/stdin", "/proc/self/fd/0") < 0 ||
-	    put_link(AT_FDCWD, ROOT "/dev/stdout", "/proc/self/fd/1") < 0 ||
-	    put_link(AT_FDCWD, ROOT "/dev/stderr", "/proc/self/fd/2") < 0)
-		return err_set(e, errno, "cannot fill the sandbox's /dev");
-	return own_binary ? own_binary_install(hide_own_directory, e) : 0;
+	for (size_t i = 0; ok && i < ARRAY_LEN(dev_nodes); i++)
+		ok = !put_file(dev, dev_nodes[i], "", 0, 0666);
+	if (!ok || view_mkdirat(dev, "pts", 0755) < 0 || view_mkdirat(dev, "shm", 01777) < 0)
+		return false;
+	shm = view_openat(dev, "shm", O_PATH | O_CLOEXEC, 0);
+	ok = shm >= 0 && !view_chmod(shm, 01777);
+	close_keeping_errno(shm);
+	return ok && !put_link(dev, "fd", "/proc/self/fd") && !put_link(dev, "stdin", "/proc/self/fd/0") &&
+	       !put_link(dev, "stdout", "/proc/self/fd/1") && !put_link(dev, "stderr", "/proc/self/fd/2");
 }
 
-/* Reads the host's mounts, then makes every one of them read-only in the new namespace. */
-static int protect_host(struct builder *b)
+/* `top`: where the sandbox's root is at the moment. */
+static int make_dev(const char *top, struct err *e)
 {
-	struct mount_attr attr = {.attr_set = MOUNT_ATTR_RDONLY | MOUNT_ATTR_NODEV};
+	const int root = view_open(top, O_PATH | O_CLOEXEC), dev = view_openat(root, "dev", O_PATH | O_CLOEXEC, 0);
+	int rc = dev >= 0 && fill_dev(root, dev) ? 0 : err_set(e, errno, "cannot fill the sandbox's /dev");
 
-	if (take_identity(b) < 0)
-		return -1;
-	if (unshare(CLONE_NEWNS) < 0)
-		return err_set(b->e, errno, "cannot make namespaces (simrun doctor says more)");
-	if (mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0)
-		return err_set(b->e, errno, "cannot make the mounts private%s",
-			       errno == EINVAL ? ": / is not a mount point, as in a chroot; simrun cannot run in a chroot, but can in a "
-						 "container" : "");
-	sandbox.host = sandbox.real_root = open("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
-	if (sandbox.host < 0)
-		return err_set(b->e, errno, "cannot open /");
-	if (mount_table_read(&b->mounts, sandbox.proc, b->e) < 0)
-		return -1;
-	mount_table_link(&b->mounts, mount_id_at(sandbox.host, ""));
-	if (!mount_table_find(&b->mounts, "/"))
-		return err_set(b->e, 0, "cannot find / in /proc/self/mountinfo");
-	/* Unlike a remount, this reaches covered mounts too and keeps the flags that a user namespace has locked. */
-	if (mount_setattr(sandbox.host, "", AT_EMPTY_PATH | AT_RECURSIVE, &attr, sizeof attr) < 0)
-		return err_set(b->e, errno, "cannot make the host's mounts read-only with mount_setattr");
-	if (find_unresponsive_mounts(&b->mounts, b->e) < 0)
-		return -1;
-	if (unshare(CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS) < 0)
-		return err_set(b->e, errno, "cannot make namespaces (simrun doctor says more)");
-	return 0;
-}
-
-static int build_view(struct builder *b, const char *at)
-{
-	int host_proc = open_tree(AT_FDCWD, "/proc", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_RECURSIVE);
-
-	if (host_proc < 0 || fchdir(sandbox.proc) < 0)
-		return err_set(b->e, errno, "cannot keep the host's /proc");
-	if (space_mount("scratch", SCRATCH, 0, b->e) < 0)
-		return -1;
-	sandbox.scratch = open(SCRATCH, O_PATH | O_DIRECTORY | O_CLOEXEC);
-	if (sandbox.scratch < 0 || own_device_at(sandbox.scratch, "") < 0)
-		return err_set(b->e, errno, "cannot open the sandbox's tmpfs");
-	if ((b->tree ? b->tree->build(b) : tree_build(b)) < 0 || make_dev(b->e) < 0)
-		return -1;
-	mkdir(ROOT "/sys", 0755);
-	mkdir(ROOT "/proc", 0755);
-	/* Below the guests' own /proc, which covers it. */
-	if (move_mount(host_proc, "", AT_FDCWD, ROOT "/proc", MOVE_MOUNT_F_EMPTY_PATH) < 0)
-		return err_set(b->e, errno, "cannot keep the host's /proc");
-	close(host_proc);
-	return at ? tree_add_launch_dir(b, at) : 0;
-}
-
-/* The host's tree goes to /sys, where the guests' empty one covers it: see sandbox/parts.h. */
-static int enter(const char *cwd, struct err *e)
-{
-	const char *hidden = restriction_hiding(cwd);
-
-	if (hidden)
-		return err_set(e, 0, "cannot run in this directory: %s", hidden);
-	if (chdir(ROOT) < 0 || syscall(SYS_pivot_root, ".", "sys") < 0)
-		return err_set(e, errno, "cannot enter the sandbox");
-	if (mount("sys", "/sys", "tmpfs", MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") < 0)
-		return err_set(e, errno, "cannot mount the sandbox's /sys");
-	if (chdir(cwd) < 0)
-		return err_set(e, errno, "cannot enter %s in the sandbox", cwd);
-	return 0;
-}
-
-static int verify(struct err *e)
-{
-	struct mount_table now;
-	int rc = mount_table_read(&now, sandbox.proc, e) < 0 ? -1 : verify_mounts(&now, &sandbox.own_devices, e);
-
-	mount_table_clear(&now);
+	if (!rc && own_binary)
+		rc = own_binary_install(root, hide_own_directory, e);
+	close_keeping_errno(dev);
+	close_keeping_errno(root);
 	return rc;
+}
+
+static int enter_either(struct builder *b, const char *at)
+{
+	sandbox.uid = b->tree ? b->tree->uid : getuid();
+	sandbox.gid = b->tree ? b->tree->gid : getgid();
+	sandbox.caller = (struct file_caller){.uid = sandbox.uid, .gid = sandbox.gid, .caps = UINT64_MAX};
+	if (!sandbox.plain)
+		return namespaces_build(b) < 0 || make_dev(SANDBOX_ROOT, b->e) < 0 ? -1 : namespaces_enter(b, at);
+	if (!plain_enter(b, at) && !make_dev("/", b->e))
+		return 0;
+	return b->e->code == ENOSPC && !view_full() ? scratch_error(b->e, ENOSPC) : -1;
 }
 
 /* b->cwd is set. */
@@ -185,9 +103,9 @@ static int build_and_enter(struct builder *b, const char *at, const char *const 
 {
 	char *run_dirs;
 	size_t n = 0;
-	int rc = -1;
+	int rc;
 
-	sandbox.proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	sandbox.proc = proc_file_open(AT_FDCWD, "/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	if (sandbox.proc < 0)
 		return err_set(b->e, errno, "cannot open /proc");
 	while (hidden && hidden[n])
@@ -197,8 +115,7 @@ static int build_and_enter(struct builder *b, const char *at, const char *const 
 	b->hidden[0] = run_dirs = xasprintf("%s/" RUNDIR_PARENT, strcmp(b->cwd, "/") ? b->cwd : "");
 	for (size_t i = 0; i < n; i++)
 		b->hidden[i + 1] = hidden[i];
-	if (!protect_host(b) && !build_view(b, at) && !enter(at ? at : b->cwd, b->e))
-		rc = verify(b->e);
+	rc = enter_either(b, at);
 	mount_table_clear(&b->mounts);
 	free(b->hidden);
 	free(run_dirs);
@@ -224,65 +141,7 @@ int view_enter_tree(const struct view_tree *tree, struct shared_dirs *shared, st
 	return build_and_enter(&b, NULL, NULL);
 }
 
-void view_call_on_host(void (*function)(void))
+int view_cover(const char *path, const char *with)
 {
-	const int root = open("/", O_PATH | O_DIRECTORY | O_CLOEXEC), cwd = open(".", O_PATH | O_DIRECTORY | O_CLOEXEC);
-
-	if (root >= 0 && cwd >= 0 && !fchdir(sandbox.real_root)) {
-		if (!chroot(".")) {
-			function();
-			if (fchdir(root) < 0 || chroot(".") < 0)
-				BUG("cannot return to the sandbox: %s", strerror(errno));
-		}
-		if (fchdir(cwd) < 0)
-			BUG("cannot return to the current directory: %s", strerror(errno));
-	}
-	if (root >= 0)
-		close(root);
-	if (cwd >= 0)
-		close(cwd);
-}
-
-/*
- * Runs as pid 1 of the guests' namespace. It is no guest: nothing of the simulation depends on it. It shares the supervisor's
- * memory, which saves a copy of the address space in each run. So it runs no signal handler, and after its report it makes no
- * syscall that sets errno.
- */
-static int init_main(void *pipe_end)
-{
-	const int ready = *(int *)pipe_end;
-	char ok = 'y';
-	sigset_t all;
-
-	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, NULL);
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	prctl(PR_SET_NAME, "init");
-	if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) < 0)
-		ok = 'n';
-	if (write(ready, &ok, 1) != 1 || ok != 'y')
-		_exit(1);
-	close_range(0, ~0u, 0);
-	for (;;)
-		pause();
-	return 0;
-}
-
-pid_t view_init_process(struct err *e)
-{
-	static _Alignas(16) char stack[1 << 16];
-	int ready[2];
-	char ok = 0;
-	pid_t pid;
-
-	if (pipe2(ready, O_CLOEXEC) < 0)
-		return err_set(e, errno, "cannot make a pipe");
-	pid = clone(init_main, stack + sizeof stack, CLONE_VM | SIGCHLD, &ready[1]);
-	close(ready[1]);
-	if (pid < 0 || read(ready[0], &ok, 1) != 1 || ok != 'y') {
-		close(ready[0]);
-		return err_set(e, pid < 0 ? errno : 0, "cannot start the first process of the pid namespace");
-	}
-	close(ready[0]);
-	return pid;
+	return sandbox.plain ? plain_cover(path, with) : mount(with, path, NULL, MS_BIND, NULL);
 }

@@ -4,6 +4,8 @@
 #include "tracer/core/sim.h"
 #include "tracer/process/spawn.h"
 #include "tracer/roots/root_launch.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/simrun_alias.h"
 #include "tracer/vfs/stdio_files.h"
 
@@ -48,7 +50,7 @@ static bool directory_of(const struct program *p, char *cwd, size_t n)
 {
 	struct stat st;
 
-	if (!getcwd(cwd, n))
+	if (!view_getcwd(cwd, n))
 		snprintf(cwd, n, "/");
 	if (!p->directory)
 		return true;
@@ -56,7 +58,7 @@ static bool directory_of(const struct program *p, char *cwd, size_t n)
 		snprintf(cwd, n, "%s", p->directory);
 	else
 		snprintf(cwd + strlen(cwd), n - strlen(cwd), "/%s", p->directory);
-	return !stat(cwd, &st) && S_ISDIR(st.st_mode);
+	return !view_stat(cwd, &st) && S_ISDIR(st.st_mode);
 }
 
 static struct root_request request_of(const struct program *p)
@@ -82,7 +84,7 @@ static struct launch *launch_in_root(struct sim *s, const struct program *p)
 	struct launch *l;
 
 	request.inherited = env.v;
-	l = root_launch(s, &request, getcwd(cwd, sizeof cwd) ? cwd : "/", &e);
+	l = root_launch(s, &request, view_getcwd(cwd, sizeof cwd) ? cwd : "/", &e);
 	if (!l)
 		sim_verdict(s, CLASS_HARNESS, "%s", e.msg);
 	strvec_clear(&env);
@@ -123,7 +125,7 @@ int programs_mount(struct sim *s, struct err *e)
 		wanted |= sc->program[i].service.settings.volumes.n > 0;
 	if (!sc || !wanted)
 		return 0;
-	if (!getcwd(cwd, sizeof cwd))
+	if (!view_getcwd(cwd, sizeof cwd))
 		snprintf(cwd, sizeof cwd, "/");
 	for (enum root_step step = ROOT_IMAGE; step <= ROOT_VOLUMES; step++) {
 		for (size_t i = 0; i < sc->n; i++) {
@@ -159,14 +161,14 @@ int driver_start(struct sim *s, struct err *e)
 	struct launch *l;
 	int rc;
 
-	if (!getcwd(cwd, sizeof cwd))
+	if (!view_getcwd(cwd, sizeof cwd))
 		snprintf(cwd, sizeof cwd, "/");
 	l = launch_new(path, cwd, s->cfg->argv, (char **)(uintptr_t)s->cfg->env);
 	l->driver = true;
 	free(path);
 	s->driver = proc_new(&s->kern, s->next_pid, NULL);
-	s->driver->uid = s->driver->euid = s->driver->suid = getuid();
-	s->driver->gid = s->driver->egid = s->driver->sgid = getgid();
+	s->driver->uid = s->driver->euid = s->driver->suid = view_uid();
+	s->driver->gid = s->driver->egid = s->driver->sgid = view_gid();
 	stdio_files(s, s->driver);
 	rc = spawn_process(s, s->driver, l);
 	launch_unref(s, l);

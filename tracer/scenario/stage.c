@@ -4,7 +4,7 @@
 #include "run/result/catalog/catalog.h"
 #include "run/result/evidence.h"
 #include "run/exit_codes.h"
-#include "run/host_files/program_search.h"
+#include "tracer/vfs/simrun_alias.h"
 #include "tracer/core/trace.h"
 #include "tracer/fault/fault.h"
 #include "tracer/net/hosts.h"
@@ -357,7 +357,8 @@ static void catalog_unstarted(struct sim *s, const struct program *p)
 	const bool shell = p->argv.n == 3 && !strcmp(v[0], "/bin/sh") && !strcmp(v[1], "-c");
 	char *name = shell ? xstrndup(v[2], strcspn(v[2], " \t\n;")) : xstrdup(v[0]);
 	struct strvec env = program_environment(s, p);
-	char *path = p->directory && *name != '/' && strchr(name, '/') ? xasprintf("%s/%s", p->directory, name) : find_program(name, env.v);
+	char *path = p->directory && *name != '/' && strchr(name, '/') ? xasprintf("%s/%s", p->directory, name) :
+								   simrun_alias_find_program(s, name, env.v);
 
 	if (path)
 		catalog_elf(&s->sdk->props, path);

@@ -13,6 +13,8 @@
 #include "tracer/process/exit.h"
 #include "tracer/process/node.h"
 #include "tracer/process/spawn.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/stdio_files.h"
 #include "tracer/scenario/phase.h"
 #include "tracer/scenario/stage.h"
@@ -148,7 +150,7 @@ static const char *awaited_home(const struct templates *t)
 
 static const char *home_directory(const struct node *n, char *buffer, size_t size)
 {
-	return n->index ? node_host(n)->launch->cwd : getcwd(buffer, size) ? buffer : "/";
+	return n->index ? node_host(n)->launch->cwd : view_getcwd(buffer, size) ? buffer : "/";
 }
 
 /* On a node, a command has the root, directory, environment and user with which that node was started. */
@@ -160,8 +162,8 @@ static struct launch *command_launch(const struct sim *s, const struct node *n, 
 		launch_new(c->path, home_directory(n, cwd, sizeof cwd), argv, of ? of->envp : (char **)s->cfg->env);
 
 	l->root = of && of->root ? xstrdup(of->root) : NULL;
-	l->uid = of ? of->uid : getuid();
-	l->gid = of ? of->gid : getgid();
+	l->uid = of ? of->uid : view_uid();
+	l->gid = of ? of->gid : view_gid();
 	return l;
 }
 

@@ -6,9 +6,9 @@
 #include "run/config/guestenv.h"
 #include "tracer/host_files/access_log.h"
 #include "tracer/sandbox/builder.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/node_root.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -26,7 +26,7 @@ struct reader {
 /* An O_PATH descriptor, or -1 with errno. The path becomes an input of the run. */
 static int find(const struct reader *r, const char *path)
 {
-	const int root = open(r->root ? r->root : "/", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	const int root = view_open(r->root ? r->root : "/", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	char *full = xasprintf("%s%s", r->root ? r->root : "", path);
 	int fd;
 
@@ -42,7 +42,7 @@ static mode_t mode_of(const struct reader *r, const char *path)
 {
 	const int fd = find(r, path);
 	struct stat st;
-	const bool found = fd >= 0 && !fstat(fd, &st);
+	const bool found = fd >= 0 && !view_fstat(fd, &st);
 
 	close_keeping_errno(fd);
 	return found ? st.st_mode : 0;
@@ -56,21 +56,23 @@ static int by_name(const void *a, const void *b)
 static int read_names(const struct reader *r, const char *dir, struct strvec *names)
 {
 	const int found = find(r, dir);
-	DIR *d = NULL;
+	struct vdir all = {0};
+	int rc = -errno;
 
 	if (found >= 0) {
 		access_note(r->s, ACCESS_READ, found, "");
-		const int fd = reopen_fd(found, O_RDONLY | O_DIRECTORY);
+		const int fd = view_reopen(found, O_RDONLY | O_DIRECTORY);
 
-		d = fd < 0 ? NULL : fdopendir(fd);
+		rc = fd < 0 ? -errno : view_list(&all, fd);
+		close_keeping_errno(fd);
 	}
 	close_keeping_errno(found);
-	if (!d)
-		return err_set(r->e, errno, "cannot read the directory %.300s", dir);
-	for (const struct dirent *entry; (entry = readdir(d));)
-		if (!command_name_is_skipped(entry->d_name))
-			strvec_add(names, entry->d_name);
-	closedir(d);
+	for (size_t i = 0; i < all.n; i++)
+		if (!command_name_is_skipped(vdir_name(&all, i)))
+			strvec_add(names, vdir_name(&all, i));
+	vdir_clear(&all);
+	if (rc < 0)
+		return err_set(r->e, -rc, "cannot read the directory %.300s", dir);
 	if (names->n)
 		qsort(names->v, names->n, sizeof *names->v, by_name);
 	return 0;

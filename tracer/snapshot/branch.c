@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "binary/memo.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/snapshot/files_hash.h"
 #include "tracer/snapshot/state.h"
 #include "tracer/core/gmem.h"
@@ -159,7 +160,7 @@ static int save_files(struct sim *s, struct run_snapshot *snap, struct err *e)
 	if (save_stream(s, &snap->trace, s->cfg->trace_fd, b->trace_start, last ? &last->trace : NULL) < 0 ||
 	    save_stream(s, &snap->output, s->cfg->output_fd, b->output_start, last ? &last->output : NULL) < 0)
 		return err_set(e, errno, "cannot read the trace or the output back");
-	snap->cwd = getcwd(NULL, 0);
+	snap->cwd = view_getcwd(NULL, 0);
 	if (elevation_begin(&elevation) < 0)
 		return err_set(e, errno, "cannot read the sandbox's files");
 	tree_walk_begin(&w);
@@ -201,7 +202,7 @@ static void start_holder(struct sim *s, struct run_snapshot *snap, uint64_t byte
 	tree_close(&snap->tree);
 	b->last = snap;
 	if (!s->is_branch) {
-		s->cfg->family->init_pid = s->init_pid;
+		s->cfg->family->init_pid = s->init_pid ? s->init_pid : getpid();
 		s->virtual_pids = true; /* the images and the holder have taken the pids that guests expect next */
 	}
 }
@@ -314,7 +315,7 @@ void branch_call_failed(const struct call *c, int64_t result)
 /* The kernel releases robust mutexes at execve, and does not know the lists or the guests' thread ids here. */
 void branch_before_exec(struct sim *s, const struct proc *p)
 {
-	if (!s->virtual_pids || !p->mm->has_shared)
+	if (!s->branching || !s->branching->has_snapshots || !p->mm->has_shared)
 		return;
 	list_each(t, &p->threads, struct thread, in_proc) {
 		uint64_t first;

@@ -72,8 +72,9 @@ static int map_again(const struct remote *r, const struct saved_mapping *m, int 
 	    !gm_mapping_at(r->sim, r->tid, m->lo, &now))
 		return -EFAULT;
 	/* Before Linux 6.8 the maps show the inode of the upper layer, which has no alias yet. */
-	alias_inode(&(struct stat){.st_dev = makedev(now.major, now.minor), .st_ino = now.ino},
-		    &(struct stat){.st_dev = makedev(before.major, before.minor), .st_ino = before.ino});
+	if (!sandbox.plain)
+		alias_inode(&(struct stat){.st_dev = makedev(now.major, now.minor), .st_ino = now.ino},
+			    &(struct stat){.st_dev = makedev(before.major, before.minor), .st_ino = before.ino});
 	return (int)remote_call(r, SYS_close, (uint64_t[6]){SPARE_FD});
 }
 

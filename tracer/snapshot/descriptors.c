@@ -1,6 +1,7 @@
 /* The supervisor's descriptors in a snapshot, and those that it keeps of the guests' shared memory. */
 #include "base/io.h"
 #include "base/mem.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/snapshot/state.h"
 #include "tracer/core/gmem.h"
@@ -122,7 +123,7 @@ void branch_mapped_shared(struct task *t, int fd, uint64_t address)
 		touch(fd);
 	if (fstat(fd, &st) < 0)
 		return;
-	file.key = inodes_key(st.st_dev, st.st_ino);
+	file.key = saved_key(st);
 	/* In a straight run, the mapping might not show later writes (realfile_before_shared_map()). */
 	if (!writable && map_get(&b->big_copies, file.key))
 		branch_abandon(t->sim, "a process maps a large file of the host that another run has changed");
@@ -209,9 +210,9 @@ static int save_descriptor(struct sim *s, struct run_snapshot *snap, struct tree
 		return -1;
 	if (held.deleted && is_memfd(path))
 		return 0;
-	held.key = inodes_key(st.st_dev, st.st_ino);
+	held.key = saved_key(st);
 	if (held.deleted && S_ISDIR(st.st_mode) && !fstatat(fd, "..", &st, 0))
-		held.parent = inodes_key(st.st_dev, st.st_ino);
+		held.parent = saved_key(st);
 	held.mount_id = mount_id_at(fd, "");
 	held.path = xstrdup(name);
 	buf_add(&snap->held, &held, sizeof held);
@@ -281,7 +282,7 @@ static bool forget_in_guests(struct sim *s, int fd)
 
 		if (!h)
 			continue;
-		if (h->fs->root == fd)
+		if (h->fs->root == fd && !sandbox.plain)
 			return false;
 		s->branching->lost_directories |= h->fs->followed && h->fs->cwd == fd;
 		h->fs->followed &= h->fs->cwd != fd;
@@ -312,7 +313,7 @@ static void follow_device(struct vfs *v, ino_t before, ino_t now)
  */
 static bool spoils_mappings(struct run_snapshot *snap, const struct saved_inode *n)
 {
-	const uint64_t path = path_hash(n->path), key = inodes_key(n->st.st_dev, n->st.st_ino);
+	const uint64_t path = path_hash(view_shown_path(n->path)), key = n->key;
 	const bool by_path = map_get(&snap->private_files, path), replaced = n->ino != n->st.st_ino;
 
 	if (!by_path && !map_get(&snap->private_files, key))
@@ -331,12 +332,16 @@ static int follow_inode(struct sim *s, struct run_snapshot *snap, const struct s
 
 	s->branching->lost_tmpfiles |= n->touched && !n->st.st_nlink && !is_memfd(n->path);
 	if (n->of_host && n->st.st_size > COPY_UP_MAX)
-		map_put(&s->branching->big_copies, inodes_key(n->st.st_dev, n->st.st_ino), s);
+		map_put(&s->branching->big_copies, n->key, s);
 	if (n->touched && spoils_mappings(snap, n))
 		return err_set(e, 0, "a run has changed %s, which the snapshot has mapped privately", n->path);
 	if (!replaced)
 		return 0;
 	now.st_ino = n->ino;
+	if (n->plain) {
+		plain_restored(n->plain, &now);
+		return 0;
+	}
 	alias_inode(&now, &n->st);
 	if (now.st_dev == s->vfs->dev_dev)
 		follow_device(s->vfs, n->st.st_ino, n->ino);

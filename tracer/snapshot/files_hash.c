@@ -6,6 +6,7 @@
 #include "run/observed.h"
 #include "tracer/core/sim.h"
 #include "tracer/files/changes.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/vfs/bigfile.h"
 
@@ -19,7 +20,7 @@ static char launch_dir[PATH_MAX]; /* a process makes only one run */
 
 void files_hash_begin(struct sim *s)
 {
-	if ((s->cfg->hash_files || s->cfg->family) && !getcwd(launch_dir, sizeof launch_dir))
+	if ((s->cfg->hash_files || s->cfg->family) && !view_getcwd(launch_dir, sizeof launch_dir))
 		launch_dir[0] = '/';
 }
 
@@ -28,7 +29,7 @@ static uint64_t hash_data(struct sim *s, int fd, uint64_t hash)
 {
 	static char chunk[CHUNK], zeros[PAGE];
 	struct stat st;
-	struct bigfile *big = fstat(fd, &st) < 0 ? NULL : bigfile_of(s, st.st_dev, st.st_ino);
+	struct bigfile *big = view_fstat(fd, &st) < 0 ? NULL : bigfile_of(s, st.st_dev, st.st_ino);
 	int64_t n;
 
 	for (off_t at = 0; big || (at = lseek(fd, at, SEEK_DATA)) >= 0; at += n) {

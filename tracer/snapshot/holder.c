@@ -7,6 +7,7 @@
 #include "run/config/fault_config.h"
 #include "run/config_table.h"
 #include "run/files_request.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/snapshot/state.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/fault/fault_journal.h"
@@ -25,6 +26,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -37,15 +39,26 @@ struct order {
 	struct err problem;        /* the branch reports it */
 };
 
+pid_t family_head(const struct sim *s)
+{
+	return s->is_branch ? getppid() : getpid();
+}
+
+/* Without a pid namespace, each member of a family has to end with its parent by itself. */
 pid_t family_fork(const struct sim *s)
 {
-	return s->is_branch ? (pid_t)syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0, 0, 0, 0) : fork();
+	const pid_t parent = family_head(s);
+	const pid_t pid = s->is_branch ? (pid_t)syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0, 0, 0, 0) : fork();
+
+	if (!pid && sandbox.plain && (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != parent))
+		_exit(1);
+	return pid;
 }
 
 /* Children of the first supervisor are in the guests' pid namespace, where the host's /proc has the wrong numbers. */
 static bool settle_in(struct sim *s)
 {
-	const int proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	const int proc = proc_file_open(AT_FDCWD, "/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	const bool ok = proc >= 0 && dup3(proc, s->host_proc, O_CLOEXEC) >= 0;
 	int numbers[BRANCH_FDS];
 

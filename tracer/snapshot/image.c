@@ -1,5 +1,6 @@
 /* Saves the processes of a snapshot: the memory as a fork, the threads as data. */
 #include "base/mem.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/snapshot/state.h"
 #include "tracer/core/maps.h"
@@ -16,6 +17,7 @@
 #include <string.h>
 #include <sys/debugreg.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
@@ -209,6 +211,18 @@ static bool add_thread(struct sim *s, struct process_image *image, struct task *
 
 /* ---- forks ---- */
 
+/*
+ * An image is not traced, and the plain sandbox has no pid namespace to end it. Under Yama, a branch may trace it only
+ * by its leave, because it is not the branch's descendant. Without Yama that prctl fails.
+ */
+static bool tie_to_family(const struct remote *r)
+{
+	const pid_t head = family_head(r->sim);
+
+	remote_call(r, SYS_prctl, (uint64_t[6]){PR_SET_PTRACER, (uint64_t)head});
+	return !remote_call(r, SYS_prctl, (uint64_t[6]){PR_SET_PDEATHSIG, SIGKILL});
+}
+
 static int fork_image(struct sim *s, struct process_image *image, pid_t leader)
 {
 	const struct saved_thread *t = (const struct saved_thread *)image->threads.data;
@@ -220,6 +234,8 @@ static int fork_image(struct sim *s, struct process_image *image, pid_t leader)
 	if (pid < 0)
 		return (int)pid;
 	image->pid = (pid_t)pt_result(leader); /* as branches know it */
+	if (view_is_plain() && !tie_to_family(&(struct remote){s, (pid_t)pid, image->gadget, &t->regs}))
+		return -ESRCH;
 	if (kill((pid_t)pid, SIGSTOP) < 0 || ptrace(PTRACE_DETACH, (pid_t)pid, 0, 0) < 0)
 		return -errno;
 	return remote_fork_advice(&r, image, true) < 0 ? -ESRCH : remote_settle(leader, t);

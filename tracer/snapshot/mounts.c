@@ -60,6 +60,8 @@ int mounts_save(struct sim *s, struct tree_walk *w)
 	struct mount_table mounts;
 	int rc;
 
+	if (sandbox.plain)
+		return tree_save_store(w);
 	if (volumes_verify(w->e) < 0)
 		return -1;
 	rc = mount_table_read(&mounts, sandbox.proc, w->e);
@@ -132,7 +134,7 @@ static int bind_own_files(const struct tree *t, struct err *e)
 
 int mounts_restore(struct sim *s, struct tree_walk *w)
 {
-	const bool changed = has_changed(w->tree);
+	const bool changed = !sandbox.plain && has_changed(w->tree);
 
 	if ((changed && follow_mounts(s, w->tree, w->e) < 0) || tree_restore(w) < 0 ||
 	    (changed && bind_own_files(w->tree, w->e) < 0) || volumes_verify(w->e) < 0)

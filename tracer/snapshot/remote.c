@@ -1,4 +1,4 @@
-/* Executes syscalls in a stopped thread, unseen by the simulation. */
+/* Prepares a stopped thread for a fork, and lets it continue after one. */
 #include "kernel/abi/syscalls.h"
 #include "tracer/snapshot/state.h"
 #include "tracer/core/notify.h"
@@ -9,87 +9,6 @@
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
-
-static bool is_stop(int status)
-{
-	return status != -1 && WIFSTOPPED(status);
-}
-
-/* Up to the entry stop, which comes before the filter. A stop outside a syscall, or of another, may come first. */
-static bool enter(const struct remote *r, long nr, const uint64_t arg[6])
-{
-	struct user_regs_struct regs = *r->regs;
-	struct __ptrace_syscall_info info = {0};
-
-	regs.rip = r->gadget;
-	regs.orig_rax = (unsigned long)-1;
-	regs.rax = (unsigned long)nr;
-	regs.rsp = 0; /* sigaltstack(2) fails on the alternate stack; a new thread gets its own stack later */
-	regs.eflags &= ~(unsigned long long)0x100; /* the trap flag */
-	regs.rdi = arg[0];
-	regs.rsi = arg[1];
-	regs.rdx = arg[2];
-	regs.r10 = arg[3];
-	regs.r8 = arg[4];
-	regs.r9 = arg[5];
-	do {
-		int status;
-
-		pt_setregs(r->tid, &regs);
-		status = pt_to_exit(r->tid);
-		if (!is_stop(status) || (WSTOPSIG(status) != PT_SYSCALL_STOP && pt_event(status) != PTRACE_EVENT_STOP))
-			return false;
-		ptrace(PTRACE_GET_SYSCALL_INFO, r->tid, sizeof info, &info);
-	} while (info.op != PTRACE_SYSCALL_INFO_ENTRY);
-	return !ptrace(PTRACE_SYSCALL, r->tid, 0, 0);
-}
-
-static bool await_notification(const struct remote *r)
-{
-	static const volatile int no_flag;
-	long rc;
-
-	do
-		rc = notify_recv(r->sim->listener, r->sim->notif, &no_flag);
-	while (rc == -EINTR || rc == -ENOENT);
-	return !rc && r->sim->notif->pid == (uint32_t)r->tid;
-}
-
-static int64_t finish(const struct remote *r)
-{
-	int status = pt_wait(r->tid);
-	pid_t child = 0;
-
-	for (; is_stop(status) && pt_event(status); status = pt_to_exit(r->tid))
-		if (pt_event(status) == PTRACE_EVENT_FORK || pt_event(status) == PTRACE_EVENT_CLONE)
-			child = (pid_t)pt_message(r->tid);
-	if (!is_stop(status) || WSTOPSIG(status) != PT_SYSCALL_STOP || (child && !is_stop(pt_wait(child))))
-		return -ESRCH;
-	return child ? child : pt_result(r->tid);
-}
-
-int64_t remote_call(const struct remote *r, long nr, const uint64_t arg[6])
-{
-	const enum sys_class cls = sysrow_get(nr)->cls;
-
-	if (!enter(r, nr, arg))
-		return -ESRCH;
-	if (cls != CLS_NATIVE && cls != CLS_OBSERVE &&
-	    (!await_notification(r) || notify_continue(r->sim->listener, r->sim->notif->id) < 0))
-		return -ESRCH;
-	return finish(r);
-}
-
-int remote_install_fd(const struct remote *r, int fd)
-{
-	int rc;
-
-	if (!enter(r, SYS_close, (const uint64_t[6]){SPARE_FD}) || !await_notification(r))
-		return -ESRCH;
-	rc = notify_addfd(r->sim->listener, r->sim->notif->id, fd, SPARE_FD);
-	notify_reply(r->sim->listener, r->sim->notif->id, 0);
-	return finish(r) < 0 ? -ESRCH : rc;
-}
 
 /* The stop of PTRACE_INTERRUPT comes before the kernel restarts a syscall, as a parked thread needs it. */
 int remote_settle(pid_t tid, const struct saved_thread *t)
@@ -102,7 +21,7 @@ int remote_settle(pid_t tid, const struct saved_thread *t)
 	if (ptrace(PTRACE_INTERRUPT, tid, 0, 0) < 0 || pt_cont(tid, 0) < 0)
 		return -ESRCH;
 	status = pt_wait(tid);
-	return is_stop(status) && pt_event(status) == PTRACE_EVENT_STOP ? 0 : -ESRCH;
+	return status != -1 && WIFSTOPPED(status) && pt_event(status) == PTRACE_EVENT_STOP ? 0 : -ESRCH;
 }
 
 int remote_fork_advice(const struct remote *r, const struct process_image *image, bool on)

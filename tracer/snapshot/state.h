@@ -3,8 +3,10 @@
 #define TRACER_BRANCH_STATE_H
 
 #include "base/strvec.h"
+#include "tracer/core/remote.h"
 #include "tracer/core/sim.h"
 #include "tracer/fault/fault_journal.h"
+#include "tracer/sandbox/plain/plain.h"
 
 #include <sys/stat.h>
 #include <sys/user.h>
@@ -41,7 +43,9 @@ int contents_append(const struct contents *c, int fd);
 
 /* One inode. */
 struct saved_inode {
-	struct stat st; /* at the snapshot */
+	struct stat st;      /* at the snapshot */
+	uint64_t key;        /* saved_key() of that */
+	struct inode *plain; /* what the file stands for in the plain sandbox; else NULL */
 	struct contents contents;
 	struct buf xattrs; /* name, size_t and value of each */
 	char *target;      /* of a symbolic link */
@@ -98,6 +102,8 @@ struct tree_walk {
 	struct err *e;
 };
 
+/* The inodes_key() under which the run knows a real file. */
+uint64_t saved_key(struct stat real);
 void tree_walk_begin(struct tree_walk *w);
 /* Appends a component to w->path. Returns the length that tree_walk_up() restores. */
 size_t tree_walk_down(struct tree_walk *w, const char *name);
@@ -113,6 +119,8 @@ bool inode_is_verified(const struct saved_inode *n, const struct stat *now);
 
 /* Adds the files of a mount, if guests can write to it. */
 int tree_save_mount(struct tree_walk *w, const struct mount_entry *m);
+/* Adds the plain sandbox's store, under its real paths. The rest of that sandbox is in memory, which the holder has. */
+int tree_save_store(struct tree_walk *w);
 /* Adds a regular file that has no name. */
 int tree_save_nameless(struct tree_walk *w, int fd, const struct stat *st);
 /* Closes its descriptors. It can still serve as tree_walk.earlier. */
@@ -151,18 +159,6 @@ struct process_image {
 	struct buf mappings; /* only those that a copy may have to make again, or that fork treats specially */
 };
 
-/* A thread in a ptrace stop, in which the supervisor executes syscalls. */
-struct remote {
-	struct sim *sim;
-	pid_t tid;
-	uint64_t gadget;
-	const struct user_regs_struct *regs;
-};
-
-/* The result, or -ESRCH. A clone returns the child as the supervisor knows it, in its first stop. */
-int64_t remote_call(const struct remote *r, long nr, const uint64_t arg[6]);
-/* Puts `fd` at SPARE_FD of the process. 0 or -errno. */
-int remote_install_fd(const struct remote *r, int fd);
 /* Leaves the thread in a stop from which it continues as the saved one would. 0 or -errno. */
 int remote_settle(pid_t tid, const struct saved_thread *t);
 /* Takes MADV_DONTFORK and MADV_WIPEONFORK from the mappings that have them, or gives them back. 0 or -errno. */
@@ -265,6 +261,8 @@ uint64_t path_hash(const char *path);
 
 /* holder.c: serves requests on `socket`. It returns only in a branch. */
 void holder_serve(struct sim *s, struct run_snapshot *snap, int socket);
+/* The first supervisor of the family. In a pid namespace a branch gets 0. */
+pid_t family_head(const struct sim *s);
 /* As fork(2). The child's parent is always the first supervisor of the family, which reaps it. */
 pid_t family_fork(const struct sim *s);
 

@@ -19,6 +19,12 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+uint64_t saved_key(struct stat real)
+{
+	plain_show(&real);
+	return inodes_key(real.st_dev, real.st_ino);
+}
+
 void tree_walk_begin(struct tree_walk *w)
 {
 	syscall(SYS_clock_gettime, CLOCK_REALTIME_COARSE, &w->began);
@@ -111,13 +117,14 @@ static int save_contents(struct tree_walk *w, struct saved_inode *n, int file, c
 
 struct saved_inode *inode_save(struct tree_walk *w, int file, const struct stat *st)
 {
-	const uint64_t key = inodes_key(st->st_dev, st->st_ino);
+	const uint64_t key = saved_key(*st);
 	const struct saved_inode *earlier = w->earlier ? map_get(&w->earlier->inodes, key) : NULL;
 	struct saved_inode *n = xnew(struct saved_inode);
 	char target[PATH_MAX];
 	ssize_t rc = 0;
 
-	*n = (struct saved_inode){.st = *st, .path = xstrdup(w->path.data), .seals = -1};
+	*n = (struct saved_inode){
+		.st = *st, .key = key, .plain = plain_inode_of(st), .path = xstrdup(w->path.data), .seals = -1};
 	inode_verified(w, n, st);
 	map_put(&w->tree->inodes, key, n);
 	if (S_ISLNK(st->st_mode)) {
@@ -200,7 +207,7 @@ static int save_entry(struct tree_walk *w, struct saved_entry *entry, int view, 
 {
 	if (w->path.len >= PATH_MAX)
 		return err_set(w->e, 0, "a file's path is longer than PATH_MAX");
-	entry->inode = map_get(&w->tree->inodes, inodes_key(st->st_dev, st->st_ino));
+	entry->inode = map_get(&w->tree->inodes, saved_key(*st));
 	if (!entry->inode)
 		entry->inode = inode_save(w, view, st);
 	if (!entry->inode)
@@ -300,12 +307,25 @@ int tree_save_mount(struct tree_walk *w, const struct mount_entry *m)
 	return save_root(w, &root, m->path, &st);
 }
 
+int tree_save_store(struct tree_walk *w)
+{
+	struct saved_root root = {.view = open(plain_store_path(), O_PATH | O_CLOEXEC), .upper = -1, .lower = -1};
+	struct stat st;
+
+	if (root.view < 0 || tree_stat(w, root.view, "", &st) < 0) {
+		close_root(&root);
+		return err_set(w->e, errno, "cannot open %s", plain_store_path());
+	}
+	root.mount_id = mount_id_at(root.view, "");
+	return save_root(w, &root, plain_store_path(), &st);
+}
+
 int tree_save_nameless(struct tree_walk *w, int fd, const struct stat *st)
 {
 	struct saved_root root = {.upper = -1, .lower = -1};
 	char path[PATH_MAX];
 
-	if (map_get(&w->tree->inodes, inodes_key(st->st_dev, st->st_ino)))
+	if (map_get(&w->tree->inodes, saved_key(*st)))
 		return 0;
 	root.view = path_of_fd(fd, path) < 0 ? -1 : reopen_fd(fd, O_PATH);
 	return root.view < 0 ? err_set(w->e, errno, "cannot open a deleted file") : save_root(w, &root, path, st);

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/state.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/switches/profile.h"
 
 #include <fcntl.h>
@@ -201,7 +202,7 @@ bool sync_patch_again(struct sim *s, struct task *t)
 	maps_open(&it, s->host_proc, t->tid);
 	while (maps_next(&it)) {
 		const bool is_code = it.m.perm[2] == 'x' && it.m.perm[3] == 'p' && it.m.path[0] == '/';
-		const int fd = is_code ? open(it.m.path, O_PATH | O_CLOEXEC) : -1;
+		const int fd = is_code ? view_open(it.m.path, O_PATH | O_CLOEXEC) : -1;
 
 		if (fd < 0)
 			continue;

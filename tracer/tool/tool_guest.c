@@ -16,6 +16,7 @@
 #include "tracer/process/node.h"
 #include "tracer/process/visit.h"
 #include "tracer/roots/root_launch.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/scenario/sdk.h"
 #include "tracer/scenario/stage.h"
@@ -78,7 +79,7 @@ static struct path_candidate inspect_for_guest(struct call *c, const char *file)
 	f.error = -resolve_path(c, AT_FDCWD, file, RESOLVE_F_ALIAS, &v);
 	if (!f.error) {
 		f.regular = v.kind == VPATH_REAL && S_ISREG(v.st.st_mode) && !vfs_devnode(c->sim->vfs, &v.st);
-		f.executable = f.regular && !syscall(SYS_faccessat2, v.fd, "", X_OK, AT_EMPTY_PATH | AT_EACCESS);
+		f.executable = f.regular && !view_access(v.fd, X_OK);
 		vpath_release(&v);
 	}
 	vfs_leave_ids(c);

@@ -2,17 +2,16 @@
 
 #include "base/mem.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/space.h"
 #include "tracer/vfs/inode.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/fiemap.h>
-#include <linux/fs.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -116,11 +115,11 @@ static int fill_block(struct bigfile *b, uint64_t block)
 
 	if (is_here(b, block))
 		return 0;
-	if (look(b, buf, block * BLOCK, len) || fstat(b->fd, &st) < 0)
+	if (look(b, buf, block * BLOCK, len) || view_fstat(b->fd, &st) < 0)
 		return -EIO;
-	if (pwrite(b->fd, buf, len, (off_t)(block * BLOCK)) != (ssize_t)len)
+	if (view_pwrite(b->fd, buf, len, (off_t)(block * BLOCK)) != (ssize_t)len)
 		return -ENOSPC;
-	futimens(b->fd, (struct timespec[2]){st.st_atim, st.st_mtim}); /* the file has not changed */
+	view_set_times(b->fd, (struct timespec[2]){st.st_atim, st.st_mtim}); /* the file has not changed */
 	came(b, block);
 	return 0;
 }
@@ -161,7 +160,7 @@ static struct bigfile *of_fd(struct sim *s, int fd)
 {
 	struct stat st;
 
-	return s->vfs->big.all.len && !fstat(fd, &st) ? bigfile_of(s, st.st_dev, st.st_ino) : NULL;
+	return s->vfs->big.all.len && !view_fstat(fd, &st) ? bigfile_of(s, st.st_dev, st.st_ino) : NULL;
 }
 
 int bigfile_fill_fd(struct sim *s, int fd, uint64_t off, uint64_t len)
@@ -175,14 +174,6 @@ int bigfile_replace_fd(struct sim *s, int fd, uint64_t off, uint64_t len)
 }
 
 /* ---- the hole ---- */
-
-/* A file of a disk of the host; those of the view lie in memory, where the kernel has no extents to tell of. */
-static bool is_hosts(int fd)
-{
-	struct fiemap m = {.fm_length = UINT64_MAX};
-
-	return !ioctl(fd, FS_IOC_FIEMAP, &m);
-}
 
 static struct bigfile *make_hole(struct sim *s, int path_fd, int host, const struct stat *st)
 {
@@ -199,7 +190,7 @@ static struct bigfile *make_hole(struct sim *s, int path_fd, int host, const str
 		munmap(p, (size_t)st->st_size);
 		return NULL;
 	}
-	if (ftruncate(fd, st->st_size) < 0 || futimens(fd, times) < 0)
+	if (ftruncate(fd, st->st_size) < 0 || view_set_times(fd, times) < 0)
 		BUG("cannot set the size of a sandbox file: %s", strerror(errno));
 	b = xnew(struct bigfile);
 	*b = (struct bigfile){.data = p, .size = (uint64_t)st->st_size, .fd = fd};
@@ -210,7 +201,7 @@ static struct bigfile *make_hole(struct sim *s, int path_fd, int host, const str
 
 void bigfile_mapped(struct sim *s, int fd, const struct stat *st)
 {
-	if (is_hosts(fd))
+	if (view_is_on_host(fd))
 		map_put(&s->vfs->big.mapped, inodes_key(st->st_dev, st->st_ino), s);
 }
 
@@ -238,12 +229,12 @@ void bigfile_before_open(struct sim *s, int path_fd, const struct stat *st)
 	host = vfs_reopen(s, path_fd, O_RDONLY);
 	if (host < 0)
 		return;
-	if (is_hosts(host))
+	if (view_is_on_host(host))
 		b = make_hole(s, path_fd, host, st);
 	close(host);
 	if (!b)
 		return;
-	if (fstat(b->fd, &now) < 0)
+	if (view_fstat(b->fd, &now) < 0)
 		BUG("cannot stat an open file: %s", strerror(errno));
 	map_put(&s->vfs->big.all, inodes_key(now.st_dev, now.st_ino), b);
 }

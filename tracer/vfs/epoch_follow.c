@@ -5,6 +5,7 @@
 #include "run/host_files/epoch.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include <limits.h>
@@ -73,7 +74,7 @@ void epoch_opened(struct sim *s, int fd, const struct stat *st)
 		!w->certificate && st->st_size >= PEM_BYTES_MIN && st->st_size <= PEM_BYTES_MAX && far_from_host(s);
 	if (!future && !may_be_certificate)
 		return;
-	n = readlinkat(s->host_proc, vfs_fd_link(fd).path, path, sizeof path - 1);
+	n = view_path_of(fd, path);
 	if (n <= 0)
 		return;
 	path[n] = 0;

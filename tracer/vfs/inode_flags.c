@@ -1,6 +1,7 @@
 #include "tracer/vfs/inode_flags.h"
 
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/vfs.h"
 
@@ -25,7 +26,7 @@ uint32_t iflags_of_fd(const struct sim *s, int fd)
 {
 	struct stat st;
 
-	return s->vfs->inodes.any_flags && !fstat(fd, &st) ? iflags_of(s, &st) : 0;
+	return s->vfs->inodes.any_flags && !view_fstat(fd, &st) ? iflags_of(s, &st) : 0;
 }
 
 uint32_t iflags_of_file(const struct sim *s, const struct file *f)
@@ -47,7 +48,7 @@ void iflags_inherit(struct sim *s, int parent, const char *name)
 	uint32_t flags = iflags_of_fd(s, parent) & ~(uint32_t)(IFLAGS_PROTECTED | FS_TOPDIR_FL);
 	struct stat st;
 
-	if (!flags || fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+	if (!flags || view_fstatat(parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
 		return;
 	if (S_ISREG(st.st_mode))
 		flags &= ~(uint32_t)(FS_DIRSYNC_FL | FS_PROJINHERIT_FL);

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 #include "tracer/host_files/access_log.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/vfs/vfs.h"
@@ -109,7 +110,7 @@ static int note_program(struct call *c, int fd)
 	char path[PATH_MAX], *found = NULL;
 	struct stat st;
 
-	if (fstat(fd, &st) < 0)
+	if (view_fstat(fd, &st) < 0)
 		return -1;
 	if (!made_by_run(c, st.st_dev, st.st_ino) &&
 	    access_is_first(c->sim, ACCESS_EXECUTE, access_id(st.st_dev, st.st_ino)))

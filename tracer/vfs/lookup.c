@@ -1,6 +1,7 @@
 #include "tracer/vfs/lookup.h"
 
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/vfs/vfs.h"
 
@@ -63,7 +64,7 @@ int lookup_stat(struct call *c, int base, const char *path, struct stat *st)
 
 	if (!path[len] || (len && !is_known(c, base, path, len)))
 		return 1;
-	if (fstatat(base, path, st, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT) < 0)
+	if (view_fstatat(base, path, st, AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT) < 0)
 		return -errno;
 	return st->st_dev == v->proc_dev || st->st_dev == v->sys_dev;
 }
@@ -86,7 +87,7 @@ static bool directory_missing(struct call *c, int base, const char *path, size_t
 	}
 	if (fd < 0)
 		return false;
-	missing = fstatat(fd, name, &st, AT_SYMLINK_NOFOLLOW) < 0 && errno == ENOENT;
+	missing = view_fstatat(fd, name, &st, AT_SYMLINK_NOFOLLOW) < 0 && errno == ENOENT;
 	close(fd);
 	return missing;
 }
@@ -110,7 +111,7 @@ bool path_missing(struct call *c, int base, const char *path)
 		return false;
 	if (!strchr(name, '/'))
 		lookup_walked(c, base, path);
-	missing = fstatat(fd, *name ? name : ".", &st, AT_SYMLINK_NOFOLLOW) < 0;
+	missing = view_fstatat(fd, *name ? name : ".", &st, AT_SYMLINK_NOFOLLOW) < 0;
 	close(fd);
 	return missing;
 }

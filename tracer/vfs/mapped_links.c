@@ -1,6 +1,7 @@
 #include "tracer/vfs/mapped_links.h"
 
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/vfs/vfs.h"
 
@@ -9,7 +10,7 @@ bool mapped_links_add(struct sim *s, int fd, const struct stat *st)
 	char path[PATH_MAX];
 
 	if (!s->cfg->maps_linked_files || st->st_nlink < 2 ||
-	    inodes_find_times(&s->vfs->inodes, st->st_dev, st->st_ino) || path_of_fd(fd, path) < 0)
+	    inodes_find_times(&s->vfs->inodes, st->st_dev, st->st_ino) || view_path_of(fd, path) < 0)
 		return false;
 	if (!strvec_has(&s->vfs->mapped_links, path))
 		strvec_add(&s->vfs->mapped_links, path);
@@ -24,7 +25,7 @@ void mapped_links_check(struct sim *s, const struct stat *st)
 	struct stat now;
 
 	for (size_t i = 0; i < paths->n && !(times && times->created); i++)
-		if (stat(paths->v[i], &now) < 0 || now.st_nlink < 2 ||
+		if (view_stat(paths->v[i], &now) < 0 || now.st_nlink < 2 ||
 		    inodes_find_times(&s->vfs->inodes, now.st_dev, now.st_ino))
 			s->finished = s->res->needs_copies = true;
 }

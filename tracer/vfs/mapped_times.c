@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "kernel/wall.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include <fcntl.h>
@@ -82,7 +83,7 @@ void mapped_times_will_map(struct call *c, int fd)
 	struct inode_times *t;
 	struct stat st;
 
-	if (!c->k->abi_version || fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
+	if (!c->k->abi_version || view_fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
 		return;
 	t = inodes_times(&v->inodes, &st);
 	compare(c->sim, t, fd, &st);
@@ -96,7 +97,7 @@ void mapped_times_will_map(struct call *c, int fd)
 void mapped_times_synced(struct sim *s, const char *path)
 {
 	struct stat st;
-	struct inode_times *t = s->vfs->mappers.len && !lstat(path, &st) ? mapped_inode(s, &st) : NULL;
+	struct inode_times *t = s->vfs->mappers.len && !view_lstat(path, &st) ? mapped_inode(s, &st) : NULL;
 
 	if (t)
 		t->stores.synced = vfs_now(s);

@@ -2,12 +2,26 @@
 #include "tracer/vfs/vfs.h"
 #include "base/mem.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/remount.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/resolve.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sys/syscall.h>
 #include <unistd.h>
+
+static int read_as_supervisor(struct call *c, int file)
+{
+	struct elevation el;
+	int fd;
+
+	if (elevation_begin(&el) < 0)
+		return -EACCES;
+	fd = vfs_reopen(c->sim, file, O_RDONLY);
+	elevation_end(&el);
+	return fd;
+}
 
 static int exec_target(struct call *c, struct vpath *v, char **abs_path)
 {
@@ -16,9 +30,11 @@ static int exec_target(struct call *c, struct vpath *v, char **abs_path)
 
 	if (v->kind != VPATH_REAL || !S_ISREG(v->st.st_mode) || vfs_devnode(c->sim->vfs, &v->st))
 		return v->kind == VPATH_REAL && S_ISLNK(v->st.st_mode) ? -ELOOP : -EACCES;
-	if (syscall(SYS_faccessat2, v->fd, "", X_OK, AT_EMPTY_PATH | AT_EACCESS) < 0)
+	if (view_access(v->fd, X_OK) < 0)
 		return -errno;
 	fd = vfs_reopen(c->sim, v->fd, O_RDONLY);
+	if (fd == -EACCES && (view_is_plain() || c->sim->cfg->layout != LAYOUT_KERNEL)) /* see exec_program.h */
+		fd = read_as_supervisor(c, v->fd);
 	if (fd == -EACCES) { /* may be run, but not read */
 		fd = v->fd;
 		v->fd = -1;

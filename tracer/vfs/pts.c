@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>
@@ -26,13 +27,13 @@ static void node_path(int index, char *out, size_t n)
 static int make_node(struct vfs *v, const char *path, uint32_t uid, int index, struct stat *st)
 {
 	struct devnode *d;
-	int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, PTS_MODE);
+	int fd = view_openat(AT_FDCWD, path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, PTS_MODE);
 
 	if (fd < 0)
 		return -errno;
-	if (fchown(fd, uid, TTY_GROUP) < 0)
+	if (view_chown(fd, uid, TTY_GROUP) < 0)
 		(void)errno; /* as an ordinary user: it is the user's anyway */
-	fstat(fd, st);
+	view_fstat(fd, st);
 	close(fd);
 	d = xnew(struct devnode);
 	d->name = "pts";
@@ -65,9 +66,9 @@ void pts_gone(struct kern *k, int index)
 	struct stat st;
 
 	node_path(index, path, sizeof path);
-	if (!s->vfs || lstat(path, &st) < 0)
+	if (!s->vfs || view_lstat(path, &st) < 0)
 		return;
-	unlink(path);
+	view_unlinkat(AT_FDCWD, path, 0);
 	free(map_del(&s->vfs->pts, st.st_ino));
 	vfs_unlinked(s, &st);
 }

@@ -4,7 +4,9 @@
 #include "tracer/core/host_signals.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/node_root.h"
+#include "tracer/sandbox/space.h"
 #include "tracer/vfs/disk_ops.h"
 #include "tracer/vfs/epoch_follow.h"
 #include "tracer/vfs/inode_flags.h"
@@ -19,7 +21,6 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 enum { FIRST_INSTALL = 3 }; /* real descriptors 0 to 2 of a guest are the simulator's */
@@ -43,7 +44,7 @@ static uint64_t size_before_write(const struct realfile *rf, uint64_t pos)
 {
 	struct stat st;
 
-	return pos <= rf->written_end || fstat(rf->fd, &st) < 0 ? pos : (uint64_t)st.st_size;
+	return pos <= rf->written_end || view_fstat(rf->fd, &st) < 0 ? pos : (uint64_t)st.st_size;
 }
 
 static int64_t file_pwrite(struct kern *k, struct file *f, const void *buf, size_t len, int64_t pos)
@@ -65,7 +66,7 @@ static int64_t file_pwrite(struct kern *k, struct file *f, const void *buf, size
 		s->vfs->disk->will_write(s, rf, (uint64_t)pos, len);
 	if (bigfile_replace(bigfile_of(s, rf->dev, rf->ino), (uint64_t)pos, len))
 		return -EIO;
-	n = pwrite(rf->fd, buf, len, pos);
+	n = (rf->memfd ? pwrite : view_pwrite)(rf->fd, buf, len, pos);
 	if (n < 0)
 		return -errno;
 	if (s->disks && n > 0)
@@ -77,7 +78,7 @@ static int64_t file_pwrite(struct kern *k, struct file *f, const void *buf, size
 		if (!rf->times) {
 			struct stat st = {.st_dev = rf->dev, .st_ino = rf->ino};
 			/* The host's time is what an untouched file has shown so far. */
-			fstat(rf->fd, &st);
+			view_fstat(rf->fd, &st);
 			inodes_times(&v->inodes, &st);
 			rf->times = inodes_hold(&v->inodes, rf->dev, rf->ino);
 		}
@@ -95,7 +96,7 @@ static int64_t file_end(struct kern *k, struct file *f)
 	struct realfile *rf = f->obj;
 	struct stat st;
 
-	return fstat(rf->fd, &st) < 0 ? -errno : st.st_size;
+	return view_fstat(rf->fd, &st) < 0 ? -errno : st.st_size;
 }
 
 /* Holes are where nothing was written, in files that the run made; in others they would be the host's. */
@@ -229,7 +230,7 @@ static void note_host_change(struct sim *s, int fd)
 	struct buf *to = &s->res->host_changes;
 	ssize_t n;
 
-	if (to->len > NOTED || (n = readlinkat(s->host_proc, vfs_fd_link(fd).path, path, sizeof path - 1)) <= 0)
+	if (to->len > NOTED || (n = view_path_of(fd, path)) <= 0)
 		return;
 	path[n] = 0;
 	if (node_root_unpacked(path))
@@ -267,7 +268,7 @@ int realfile_list(struct call *c, struct realfile *rf)
 
 	use_listing(c, rf);
 	vdir_reset(&rf->dir);
-	rc = vdir_read(&rf->dir, rf->fd);
+	rc = view_list(&rf->dir, rf->fd);
 	if (rc < 0)
 		return rc;
 	vdir_sort(&rf->dir);
@@ -329,7 +330,7 @@ void realfile_before_shared_map(struct call *c, struct file *f)
 	struct stat st;
 	int fd;
 
-	if (!rf || rf->memfd || (f->flags & O_ACCMODE) != O_RDONLY || fstat(rf->fd, &st) < 0)
+	if (!rf || rf->memfd || (f->flags & O_ACCMODE) != O_RDONLY || view_fstat(rf->fd, &st) < 0)
 		return;
 	if (st.st_size > COPY_UP_MAX) {
 		bigfile_mapped(c->sim, rf->fd, &st);

@@ -3,6 +3,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "tracer/host_files/access_log.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/node_root.h"
 #include "tracer/vfs/input_use.h"
 #include "tracer/vfs/realfile.h"
@@ -18,7 +19,6 @@
 #include <linux/openat2.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 enum { LINKS_MAX = 40 }; /* MAXSYMLINKS, include/linux/namei.h */
@@ -38,7 +38,7 @@ struct walk {
 static int open_quietly(int base, const char *path, int flags, uint64_t resolve)
 {
 	struct open_how how = {.flags = (uint64_t)(unsigned)(flags | O_CLOEXEC), .resolve = resolve | RESOLVE_NO_MAGICLINKS};
-	long fd = syscall(SYS_openat2, base, path, &how, sizeof how);
+	long fd = view_openat2(base, path, &how);
 
 	return fd < 0 ? -errno : (int)fd;
 }
@@ -158,7 +158,7 @@ static void walk_to_synth(struct walk *w, const char *path)
 
 static int walk_to_view(struct walk *w)
 {
-	int fd = open("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	int fd = view_open("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
 
 	if (fd < 0)
 		return -errno;
@@ -185,7 +185,7 @@ static bool at_root(const struct walk *w)
 	const int root = call_fs(w->c)->root;
 	struct stat here, top;
 
-	return root >= 0 && !fstat(w->cur, &here) && !fstat(root, &top) && here.st_ino == top.st_ino && here.st_dev == top.st_dev;
+	return root >= 0 && !view_fstat(w->cur, &here) && !view_fstat(root, &top) && here.st_ino == top.st_ino && here.st_dev == top.st_dev;
 }
 
 /* A node's /dev is the sandbox's, but its parent is the node's root. */
@@ -193,8 +193,8 @@ static bool at_node_dev(const struct walk *w)
 {
 	struct stat here, dev;
 
-	return node_root_of_fd(call_fs(w->c)->root) && !fstat(w->cur, &here) && here.st_dev == w->c->sim->vfs->dev_dev &&
-	       !stat("/dev", &dev) && here.st_ino == dev.st_ino;
+	return node_root_of_fd(call_fs(w->c)->root) && !view_fstat(w->cur, &here) && here.st_dev == w->c->sim->vfs->dev_dev &&
+	       !view_stat("/dev", &dev) && here.st_ino == dev.st_ino;
 }
 
 /* A symbolic link was met: its target goes before what is left. */
@@ -284,7 +284,7 @@ static int walk_file(struct walk *w, struct file *f, bool last)
 	if (!last && !S_ISDIR(rf->type))
 		return -ENOTDIR;
 	fd = fcntl(rf->fd, F_DUPFD_CLOEXEC, 3);
-	if (fd < 0 || fstat(fd, &st) < 0)
+	if (fd < 0 || view_fstat(fd, &st) < 0)
 		return -errno;
 	if (last)
 		return found_real(w, fd, &st);
@@ -366,16 +366,16 @@ static int step_real(struct walk *w, const char *name, bool last, bool slash)
 	if (!strcmp(name, "..") && at_node_dev(w))
 		return walk_to_root(w);
 	access_lookup_at(w->c->sim, w->cur, shared ? shared : name);
-	fd = shared ? open(shared, O_PATH | O_CLOEXEC) : openat(w->cur, name, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	fd = shared ? view_open(shared, O_PATH | O_CLOEXEC) : view_openat(w->cur, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
 	if (fd < 0) {
 		if (errno != ENOENT || !last || !(w->flags & RESOLVE_F_MISSING))
 			return -errno;
 		return found_parent(w, VPATH_MISSING, name, false);
 	}
-	if (fstat(fd, &st) < 0)
+	if (view_fstat(fd, &st) < 0)
 		BUG("cannot stat an open file: %s", strerror(errno));
 	if (S_ISLNK(st.st_mode) && follow) {
-		n = readlinkat(fd, "", target, sizeof target - 1);
+		n = view_readlink(fd, target, sizeof target - 1);
 		close(fd);
 		if (n < 0)
 			return -errno;
@@ -425,7 +425,7 @@ static int walk_steps(struct walk *w)
 		return found_parent(w, VPATH_REAL, "/", false) < 0;
 	fd = w->cur;
 	w->cur = -1;
-	if (fstat(fd, &st) < 0)
+	if (view_fstat(fd, &st) < 0)
 		return -errno;
 	found_real(w, fd, &st);
 	return 0;
@@ -448,7 +448,7 @@ static int walk_path(struct call *c, int base, const char *synth, const char *pa
 	} else if (synth) {
 		walk_to_synth(&w, synth);
 	} else {
-		w.cur = openat(base, ".", O_PATH | O_DIRECTORY | O_CLOEXEC);
+		w.cur = view_openat(base, ".", O_PATH | O_DIRECTORY | O_CLOEXEC, 0);
 		rc = w.cur < 0 ? -errno : 0;
 	}
 	if (!rc)
@@ -484,7 +484,7 @@ int open_parent(struct call *c, int base, const char *path, const char **name)
 
 	*name = split_path(path, dir);
 	fd = open_quietly(base, dir[0] ? dir : ".", O_PATH | O_DIRECTORY, 0);
-	if (fd >= 0 && (fstat(fd, &st) < 0 || on_special_fs(c->sim->vfs, &st))) {
+	if (fd >= 0 && (view_fstat(fd, &st) < 0 || on_special_fs(c->sim->vfs, &st))) {
 		close(fd);
 		return -ELOOP;
 	}
@@ -512,7 +512,7 @@ static int resolve_whole(struct call *c, int base, const char *path, unsigned fl
 		return -ENODATA; /* final; told apart from what needs a walk */
 	if (fd < 0)
 		return fd;
-	if (fstat(fd, &out->st) < 0 || on_special_fs(c->sim->vfs, &out->st)) {
+	if (view_fstat(fd, &out->st) < 0 || on_special_fs(c->sim->vfs, &out->st)) {
 		close(fd);
 		return -ELOOP;
 	}
@@ -564,7 +564,7 @@ static int resolve_self(struct call *c, int dirfd, struct vpath *out)
 		return 0;
 	}
 	fd = fcntl(rf ? rf->fd : fs->cwd, F_DUPFD_CLOEXEC, 3);
-	if (fd < 0 || fstat(fd, &out->st) < 0)
+	if (fd < 0 || view_fstat(fd, &out->st) < 0)
 		return -errno;
 	out->kind = VPATH_REAL;
 	out->fd = fd;

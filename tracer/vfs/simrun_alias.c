@@ -1,16 +1,20 @@
 #include "tracer/vfs/simrun_alias.h"
 
+#include "base/io.h"
 #include "kernel/abi/guest_paths.h"
 #include "base/env.h"
 #include "base/mem.h"
 #include "run/host_files/program_search.h"
 #include "tracer/core/launch.h"
 #include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/vfs/vfs.h"
 
 #include <fcntl.h>
+#include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #define STANDARD_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
@@ -98,9 +102,21 @@ void simrun_alias_stat(const struct call *c, const char *alias, struct stat *st)
 		st->st_ino--;
 }
 
+static struct path_candidate inspect(struct call *unused, const char *file)
+{
+	const int fd = view_open(file, O_PATH | O_CLOEXEC);
+	struct path_candidate found = {.error = fd < 0 ? errno : 0};
+	struct stat st;
+
+	found.regular = fd >= 0 && !view_fstat(fd, &st) && S_ISREG(st.st_mode);
+	found.executable = found.regular && !view_access(fd, X_OK);
+	close_keeping_errno(fd);
+	return found;
+}
+
 char *simrun_alias_find_program(const struct sim *s, const char *program, char *const *env)
 {
 	if (s->cfg->builtin_tool >= TOOL_ON_EVERY_PATH && !strcmp(program, "simrun"))
 		return xstrdup(OWN_BINARY_PATH);
-	return find_program(program, env);
+	return program_search(&(struct guest_view){.inspect = inspect}, program, env_get(env, "PATH"));
 }

@@ -5,7 +5,10 @@
 #include "kernel/pipe.h"
 #include "kernel/wall.h"
 #include "run/host_files/record.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/node_root.h"
+#include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/pts.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/sandbox/acting_root.h"
@@ -56,6 +59,11 @@ static int drop_file_caps(void)
 	return rc;
 }
 
+static void act_as_supervisor(void)
+{
+	sandbox.caller = (struct file_caller){.uid = view_uid(), .gid = view_gid(), .caps = view_uid() ? 0 : FILE_CAPS};
+}
+
 static void raise_limits(void)
 {
 	struct rlimit r = {.rlim_cur = 1 << 20, .rlim_max = 1 << 20};
@@ -83,7 +91,7 @@ static void find_devnodes(struct vfs *v)
 	memcpy(v->node, known, sizeof v->node);
 	for (size_t i = 0; i < DEVNODES; i++) {
 		snprintf(path, sizeof path, "/dev/%s", v->node[i].name);
-		if (!lstat(path, &st) && st.st_dev == v->dev_dev)
+		if (!view_lstat(path, &st) && st.st_dev == v->dev_dev)
 			v->node[i].ino = st.st_ino;
 	}
 }
@@ -103,24 +111,25 @@ int vfs_init(struct sim *s, const struct shared_dirs *shared, struct err *e)
 	locks_init(&v->locks, s->kern.arena);
 	v->locks.still_waits = still_waits;
 	v->locks.ctx = s;
-	if (stat("/", &root) < 0 || stat("/dev", &st) < 0)
+	if (view_stat("/", &root) < 0 || view_stat("/dev", &st) < 0)
 		return err_set(e, errno, "cannot stat the sandbox's root");
 	inodes_dev(&v->inodes, root.st_dev); /* the first number, /dev the second: see mountinfo in procfs_proc.c */
 	v->dev_dev = st.st_dev;
 	inodes_dev(&v->inodes, st.st_dev);
-	if (stat("/proc", &st) < 0 || st.st_dev == root.st_dev)
+	if (view_stat("/proc", &st) < 0 || st.st_dev == root.st_dev)
 		return err_set(e, errno, "the sandbox has no /proc of its own");
 	v->proc_dev = st.st_dev;
 	v->proc_ino = st.st_ino;
-	if (stat("/sys", &st) < 0 || st.st_dev == root.st_dev)
+	if (view_stat("/sys", &st) < 0 || st.st_dev == root.st_dev)
 		return err_set(e, errno, "the sandbox has no /sys of its own");
 	v->sys_dev = st.st_dev;
 	v->sys_ino = st.st_ino;
 	find_devnodes(v);
-	v->switch_ids = geteuid() == 0;
+	v->switch_ids = view_uid() == 0;
 	v->command = getppid();
 	v->ngroups = MAX(getgroups(ARRAY_LEN(v->groups), v->groups), 0);
-	if (!v->switch_ids && drop_file_caps() < 0)
+	act_as_supervisor();
+	if (!v->switch_ids && !sandbox.plain && drop_file_caps() < 0)
 		return err_set(e, errno, "cannot drop capabilities");
 	raise_limits();
 	umask(0);
@@ -153,10 +162,10 @@ void fs_set_cwd(struct sim *s, struct fs *fs, int dir, const char *synth)
 struct fs *fs_new(struct sim *s, const char *cwd)
 {
 	struct fs *fs = xnew(struct fs);
-	int dir = open(cwd, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	int dir = view_open(cwd, O_PATH | O_DIRECTORY | O_CLOEXEC);
 
 	if (dir < 0)
-		dir = open("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
+		dir = view_open("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	if (dir < 0)
 		BUG("cannot open the root directory: %s", strerror(errno));
 	fs->refs = 1;
@@ -243,7 +252,7 @@ static int deleted_note(const char *path, int n)
 	enum { NOTE = sizeof deleted - 1 };
 	struct stat st;
 
-	return n > NOTE && !strcmp(path + n - NOTE, deleted) && lstat(path, &st) < 0 ? NOTE : 0;
+	return n > NOTE && !strcmp(path + n - NOTE, deleted) && view_lstat(path, &st) < 0 ? NOTE : 0;
 }
 
 int vfs_fd_name(struct sim *s, int fd, char out[PATH_MAX])
@@ -300,6 +309,10 @@ static void put_on(struct vfs *v, uint32_t uid, uint32_t gid, const struct cred 
 	/* setfsuid() leaves root all file capabilities, and other users none (capabilities(7)). */
 	const bool usual_caps = caps == (uid ? 0 : GUEST_FILE_CAPS);
 
+	if (sandbox.plain) {
+		sandbox.caller = (struct file_caller){uid, gid, cr->groups, cr->ngroups, caps};
+		return;
+	}
 	/* An ordinary user's guest is root only in a node's root directory, whose files the user owns. */
 	if (!v->switch_ids) {
 		v->switched = caps & CRED_CAPBIT(CAP_DAC_OVERRIDE);
@@ -336,6 +349,8 @@ void vfs_leave_ids(struct call *c)
 {
 	struct vfs *v = c->sim->vfs;
 
+	if (sandbox.plain)
+		act_as_supervisor();
 	if (!v->switched)
 		return;
 	if (!v->switch_ids) {
@@ -369,7 +384,7 @@ void vfs_touch_fd(struct sim *s, int fd, unsigned what)
 {
 	struct stat st;
 
-	if (!fstat(fd, &st))
+	if (!view_fstat(fd, &st))
 		inodes_touch(&s->vfs->inodes, &st, what, vfs_now(s));
 }
 
@@ -377,7 +392,7 @@ struct holes *vfs_holes(struct sim *s, int fd, uint64_t *size)
 {
 	struct stat st;
 
-	if (!s->kern.abi_version || fstat(fd, &st) < 0)
+	if (!s->kern.abi_version || view_fstat(fd, &st) < 0)
 		return NULL;
 	*size = (uint64_t)st.st_size;
 	return &inodes_times(&s->vfs->inodes, &st)->holes;
@@ -386,7 +401,7 @@ struct holes *vfs_holes(struct sim *s, int fd, uint64_t *size)
 void vfs_forget_holes(struct sim *s, int fd)
 {
 	struct stat st;
-	struct inode_times *t = fstat(fd, &st) < 0 ? NULL : inodes_find_times(&s->vfs->inodes, st.st_dev, st.st_ino);
+	struct inode_times *t = view_fstat(fd, &st) < 0 ? NULL : inodes_find_times(&s->vfs->inodes, st.st_dev, st.st_ino);
 
 	if (t)
 		holes_clear(&t->holes);
@@ -407,22 +422,11 @@ int vfs_host_fd(const struct file *f)
 	return rf ? rf->fd : -1;
 }
 
-struct fd_link vfs_fd_link(int fd)
-{
-	struct fd_link l;
-
-	snprintf(l.path, sizeof l.path, "self/fd/%d", fd);
-	return l;
-}
-
 int vfs_fd_path(struct sim *s, int fd, char out[PATH_MAX])
 {
-	ssize_t n = readlinkat(s->host_proc, vfs_fd_link(fd).path, out, PATH_MAX - 1);
+	const int n = view_path_of(fd, out);
 
-	if (n < 0)
-		return -errno;
-	out[n] = 0;
-	return (int)n;
+	return n < 0 ? -errno : n;
 }
 
 int vfs_reopen(struct sim *s, int fd, int flags)
@@ -430,7 +434,7 @@ int vfs_reopen(struct sim *s, int fd, int flags)
 	int n;
 
 	do
-		n = openat(s->host_proc, vfs_fd_link(fd).path, flags | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+		n = view_reopen(fd, flags | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	while (n < 0 && copy_up_after_open(s, fd, flags));
 	return n < 0 ? -errno : n;
 }

@@ -1,7 +1,7 @@
 /*
  * The guests' files: how paths and descriptors of guests lead to real files, synthetic ones and simulated objects.
  *
- * The supervisor stands in the guests' mount namespace and opens paths itself, with the caller's directory, umask and
+ * The supervisor opens the guests' paths itself (sandbox/files.h), with the caller's directory, umask and
  * identity. What lies below /proc and /sys is synthetic (procfs.h), device nodes are simulated, fifos and socket nodes are
  * names of simulated objects; only regular files and directories are real. See resolve.h for paths.
  */
@@ -107,11 +107,6 @@ int vfs_host_fd(const struct file *f);
 int vfs_fd_path(struct sim *s, int fd, char out[PATH_MAX]);
 /* The same, without the note that a removed file's name has. */
 int vfs_fd_name(struct sim *s, int fd, char out[PATH_MAX]);
-/* A path for the *at calls, relative to sim.host_proc, that leads to what fd refers to (with links followed). */
-struct fd_link {
-	char path[32];
-};
-struct fd_link vfs_fd_link(int fd);
 /* A new open file description of what fd refers to. A descriptor or -errno. */
 int vfs_reopen(struct sim *s, int fd, int flags);
 /* The simulated device behind a real inode; NULL: none. */

@@ -1,6 +1,7 @@
 #include "tracer/vfs/watch.h"
 
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
@@ -24,7 +25,7 @@ static bool directory_of(char *path, uint64_t *key, const char **name)
 		return false;
 	*slash = 0;
 	*name = slash + 1;
-	if (lstat(path[0] ? path : "/", &st) < 0)
+	if (view_lstat(path[0] ? path : "/", &st) < 0)
 		return false;
 	*key = key_of(&st);
 	return true;
@@ -37,7 +38,7 @@ void watch_fd(struct sim *s, int fd, uint32_t mask)
 	struct stat st;
 	uint64_t dir;
 
-	if (!inotify_any(&s->kern) || fstat(fd, &st) < 0)
+	if (!inotify_any(&s->kern) || view_fstat(fd, &st) < 0)
 		return;
 	if (S_ISDIR(st.st_mode))
 		mask |= IN_ISDIR;
@@ -52,7 +53,7 @@ void watch_entry(struct sim *s, int parent, const char *name, uint32_t mask, boo
 	struct stat st;
 	size_t n = strcspn(name, "/");
 
-	if (!inotify_any(&s->kern) || fstat(parent, &st) < 0 || n >= sizeof text)
+	if (!inotify_any(&s->kern) || view_fstat(parent, &st) < 0 || n >= sizeof text)
 		return;
 	memcpy(text, name, n);
 	text[n] = 0;
@@ -96,7 +97,7 @@ void watch_closing(struct sim *s, int fd, bool written)
 {
 	struct stat st;
 
-	if (!inotify_any(&s->kern) || fstat(fd, &st) < 0)
+	if (!inotify_any(&s->kern) || view_fstat(fd, &st) < 0)
 		return;
 	watch_fd(s, fd, written ? IN_CLOSE_WRITE : IN_CLOSE_NOWRITE);
 	if (!st.st_nlink && inotify_watches(&s->kern, key_of(&st)) && !open_files(s, &st))

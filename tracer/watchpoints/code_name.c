@@ -4,6 +4,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/debug/hotspot.h"
 #include "tracer/debug/places.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sandbox/node_root.h"
 
 #include <fcntl.h>
@@ -25,7 +26,7 @@ static FILE *open_perf_map(const struct proc *p)
 
 	snprintf(path, sizeof path, "/tmp/perf-%d.map", p->pid);
 	fd = node_root_read(proc_host(p)->fs->root, path);
-	if (fd >= 0 && fstat(fd, &st) == 0 && st.st_size <= MAP_MAX_BYTES)
+	if (fd >= 0 && view_fstat(fd, &st) == 0 && st.st_size <= MAP_MAX_BYTES)
 		f = fdopen(fd, "r");
 	if (fd >= 0 && !f)
 		close(fd);

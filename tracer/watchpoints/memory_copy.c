@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
+#include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
 
 #include <fcntl.h>
@@ -93,7 +94,7 @@ void memory_copy_update(struct sim *s, const struct task *t, struct memory_copy 
 	char path[32];
 
 	snprintf(path, sizeof path, "%d/pagemap", t->tid);
-	c.pagemap = openat(s->host_proc, path, O_RDONLY | O_CLOEXEC);
+	c.pagemap = proc_file_open(s->host_proc, path, O_RDONLY | O_CLOEXEC);
 	if (c.pagemap < 0) {
 		sim_warn(s, "cannot read /proc/PID/pagemap, so races in generated code are not searched for");
 		return;

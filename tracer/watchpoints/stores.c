@@ -10,6 +10,7 @@
 #include "run/store_profile.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/hooks.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/watchpoints/memory_copy.h"
 #include "tracer/preempt/state.h"
 #include "tracer/core/nodehost.h"
@@ -62,7 +63,7 @@ struct stores *stores_new(void)
 /* Go programs are large too, but their code is the program's own, which a thread profile covers. */
 static bool is_go(const char *path)
 {
-	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	const int fd = view_open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	struct elf_file file = {0};
 	const bool go = fd >= 0 && elf_file_open_fd(&file, fd) && elf_file_has_section(&file, ".go.buildinfo");
 

@@ -1,6 +1,7 @@
 #include "run/result/catalog/catalog.h"
 
 #include "base/mem.h"
+#include "base/seen_path.h"
 #include "binary/elf_file.h"
 #include "sdk/c/simrun_wire.h"
 
@@ -95,7 +96,7 @@ static void read_entries(struct properties *ps, const char *at, const char *end)
 
 void catalog_elf(struct properties *ps, const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	int fd = open(seen_path(path), O_RDONLY | O_CLOEXEC);
 	struct elf_file file;
 	struct stat st;
 
@@ -114,7 +115,7 @@ void catalog_elf(struct properties *ps, const char *path)
 static bool is_elf(const char *path)
 {
 	char magic[4] = "";
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	int fd = open(seen_path(path), O_RDONLY | O_CLOEXEC);
 	bool yes = fd >= 0 && read(fd, magic, sizeof magic) == sizeof magic && elf_file_has_magic(magic, sizeof magic);
 
 	if (fd >= 0)

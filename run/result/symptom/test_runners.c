@@ -2,6 +2,7 @@
 #include "run/result/symptom/readers.h"
 
 #include "base/mem.h"
+#include "base/seen_path.h"
 #include "base/whole_file.h"
 
 #include <stdio.h>
@@ -39,7 +40,7 @@ static bool source_only_logs(const char *file, unsigned long line)
 
 	if (strchr(file, '/') || lstat(file, &st) < 0 || !S_ISREG(st.st_mode))
 		return false;
-	whole_file_read(AT_FDCWD, file, &source, SOURCE_MAX_BYTES);
+	whole_file_read(AT_FDCWD, seen_path(file), &source, SOURCE_MAX_BYTES);
 	for (rest = source.data; line && (text = strsep(&rest, "\n"));)
 		line--;
 	logs = text && text_matches(text, "^[\t ]*[A-Za-z0-9_.()]+\\.Logf?\\(", NULL);

@@ -8,6 +8,7 @@
 #include "run/result.h"
 #include "engine/rundir/rundir.h"
 #include "engine/snapshots/pool.h"
+#include "tracer/doctor/doctor.h"
 
 #include <inttypes.h>
 #include <poll.h>
@@ -90,6 +91,10 @@ int main(int argc, char **argv)
 	run_options_init(&o);
 	if (run_options_parse(&o, FOR_RUN, argc - 1, argv + 1, &e) < 0)
 		BUG("%s", e.msg);
+	sandbox_use_probes(&doctor_sandbox_probes);
+	if (doctor_preflight(&e) < 0)
+		BUG("%s", e.msg);
+	sandbox_adapt(&o.cfg);
 	plain = o.cfg;
 	plain.trace = TRACE_OFF;
 	seeds_next(&o.seeds, &plain.seed);

@@ -5,6 +5,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/preempt/yield.h"
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sys/aio/ring.h"
 #include "tracer/vfs/realfile.h"
 
@@ -106,7 +107,7 @@ void requests_flush_file(struct sim *s, int fd)
 {
 	struct stat st;
 
-	if (list_empty(&s->kern.aio.contexts) || fstat(fd, &st) < 0)
+	if (list_empty(&s->kern.aio.contexts) || view_fstat(fd, &st) < 0)
 		return;
 	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
 		list_each_safe(r, next, &x->requests, struct aio_request, in_context) {

@@ -5,6 +5,7 @@
 #include "kernel/cred.h"
 #include "tracer/core/sim.h"
 #include "tracer/procfs/stat_file.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/vfs.h"
@@ -40,7 +41,7 @@ static struct verdict store(struct call *c, struct file *f, uint32_t flags)
 	struct timespec btime;
 	struct stat shown, st;
 
-	if (vfs_stat_file(c, f, &shown, &btime) < 0 || fstat(rf->fd, &st) < 0)
+	if (vfs_stat_file(c, f, &shown, &btime) < 0 || view_fstat(rf->fd, &st) < 0)
 		return FAIL(EIO);
 	if (shown.st_uid != cred_of(c->k, c->proc)->fsuid && !cred_capable(c->k, c->proc, CAP_FOWNER))
 		return FAIL(EPERM);

@@ -5,6 +5,7 @@
 #include "kernel/cred.h"
 #include "tracer/disk/disks.h"
 #include "tracer/procfs/procfs.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/mapped_times.h"
 #include "tracer/vfs/realfile.h"
@@ -25,7 +26,6 @@
 #include <linux/capability.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/time.h>
 #include <unistd.h>
 #include <utime.h>
@@ -46,7 +46,7 @@ static struct verdict on_file(struct call *c, uint64_t fd, bool io_only, vpath_f
 	if (node >= 0) {
 		v.kind = VPATH_REAL;
 		v.fd = node;
-		if (fstat(v.fd, &v.st) < 0)
+		if (view_fstat(v.fd, &v.st) < 0)
 			return FAIL(errno);
 	}
 	vfs_enter_ids(c);
@@ -93,7 +93,7 @@ static int64_t set_mode(struct call *c, struct vpath *v, void *arg)
 	if (has_flags(c, v, IFLAGS_PROTECTED))
 		return -EPERM;
 	if (WITH_COPY_UP(c->sim, v->fd,
-			 not_owner(v) ? -1 : fchmodat(c->sim->host_proc, vfs_fd_link(v->fd).path, *(mode_t *)arg & 07777, 0)) < 0)
+			 not_owner(v) ? -1 : view_chmod(v->fd, *(mode_t *)arg & 07777)) < 0)
 		return -errno;
 	touch(c, v, TOUCH_CTIME);
 	return 0;
@@ -216,7 +216,7 @@ static int64_t set_times(struct call *c, struct vpath *v, void *arg)
 		return -EPERM;
 	mapped_times_update(c->sim, v->fd, &v->st); /* earlier stores must not override these times */
 	/* The host's file as well: that is where the right to do so is checked. */
-	if (WITH_COPY_UP(c->sim, v->fd, !to_now && not_owner(v) ? -1 : syscall(SYS_utimensat, v->fd, "", ts, AT_EMPTY_PATH)) < 0)
+	if (WITH_COPY_UP(c->sim, v->fd, !to_now && not_owner(v) ? -1 : view_set_times(v->fd, ts)) < 0)
 		return -errno;
 	t = inodes_times(&c->sim->vfs->inodes, &v->st);
 	if (ts[0].tv_nsec != UTIME_OMIT)
@@ -390,7 +390,7 @@ struct verdict sys_ftruncate(struct call *c)
 		return FAIL(EINVAL);
 	if (iflags_of_fd(c->sim, rf->fd) & IFLAGS_PROTECTED)
 		return FAIL(EPERM);
-	if (!fstat(rf->fd, &st) && rw_size_limit(c, st.st_size, size) < 0)
+	if (!view_fstat(rf->fd, &st) && rw_size_limit(c, st.st_size, size) < 0)
 		return FAIL(EFBIG);
 	rc = file_resize(c, rf->fd, size);
 	if (!rc)

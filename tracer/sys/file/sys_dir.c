@@ -4,6 +4,8 @@
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "tracer/procfs/procfs.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/core/sim.h"
@@ -128,7 +130,7 @@ static int may_enter(const struct vpath *v)
 		return 0;
 	if (v->kind != VPATH_REAL || !S_ISDIR(v->st.st_mode))
 		return -ENOTDIR;
-	return syscall(SYS_faccessat2, v->fd, "", X_OK, AT_EMPTY_PATH | AT_EACCESS) < 0 ? -errno : 0;
+	return view_access(v->fd, X_OK) < 0 ? -errno : 0;
 }
 
 /*
@@ -159,6 +161,7 @@ struct verdict sys_chdir(struct call *c)
 		return FAIL(-rc);
 	follow = v.kind == VPATH_REAL && !call_fs(c)->apart && !path_is_special(path) && (path[0] == '/' || call_fs(c)->followed);
 	follow = follow && !(v.st.st_dev == c->sim->vfs->dev_dev && call_fs(c)->root >= 0); /* a node's /dev is no mount */
+	follow = follow && !view_is_plain(); /* there the kernel gets no path of a guest */
 	fs_set_cwd(c->sim, call_fs(c), v.fd, v.text);
 	call_fs(c)->followed = follow;
 	v.fd = -1;
@@ -195,6 +198,8 @@ struct verdict sys_fchdir(struct call *c)
 		return FAIL(-dir);
 	fs_set_cwd(c->sim, call_fs(c), dir, NULL);
 	call_fs(c)->followed = false;
+	if (view_is_plain())
+		return REPLY(0);
 	/* As for chdir: the number gets the real directory, so that the kernel's own fchdir finds it; if no other thread can
 	 * give the number to something else before. */
 	dir = guest_fd > 2 && c->proc->nthreads == 1 && !call_fs(c)->apart ? vfs_reopen(c->sim, rf->fd, O_RDONLY | O_DIRECTORY) : -1;
@@ -232,18 +237,19 @@ struct verdict sys_chroot(struct call *c)
 	vfs_leave_ids(c);
 	if (rc < 0)
 		return FAIL(-rc);
-	if (!allowed || fs->apart || v.kind != VPATH_REAL || path_is_special(path) || (path[0] != '/' && !fs->followed)) {
+	if (!allowed || v.kind != VPATH_REAL ||
+	    (!view_is_plain() && (fs->apart || path_is_special(path) || (path[0] != '/' && !fs->followed)))) {
 		vpath_release(&v);
 		return allowed ? call_refuse(c, EPERM, "chroot to %s, which the host kernel cannot resolve", path) : FAIL(EPERM);
 	}
-	if (!stat("/", &top) && top.st_ino == v.st.st_ino && top.st_dev == v.st.st_dev) {
+	if (!view_stat("/", &top) && top.st_ino == v.st.st_ino && top.st_dev == v.st.st_dev) {
 		fs_set_root(fs, -1);
 	} else {
 		fs_set_root(fs, v.fd);
 		v.fd = -1;
 	}
 	vpath_release(&v);
-	return CONTINUE(0);
+	return view_is_plain() ? REPLY(0) : CONTINUE(0);
 }
 
 struct verdict sys_umask(struct call *c)

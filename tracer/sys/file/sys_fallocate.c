@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 #include "kernel/pipe.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sys/aio/request.h"
 #include "tracer/vfs/bigfile.h"
 #include "tracer/disk/disks.h"
@@ -221,7 +222,7 @@ struct verdict sys_fallocate(struct call *c)
 	if (__builtin_add_overflow(r.off, r.len, &r.end))
 		return FAIL(EFBIG);
 	requests_flush_file(c->sim, r.rf->fd);
-	if (fstat(r.rf->fd, &st) < 0)
+	if (view_fstat(r.rf->fd, &st) < 0)
 		return FAIL(errno);
 	r.size = st.st_size;
 	r.holes = c->k->abi_version ? &inodes_times(&c->sim->vfs->inodes, &st)->holes : NULL;

@@ -2,6 +2,7 @@
 #include "tracer/vfs/watch.h"
 
 #include "tracer/sandbox/alias.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/resolve.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
@@ -9,7 +10,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 static struct verdict init(struct call *c, uint32_t flags)
@@ -56,7 +56,7 @@ static int64_t add_watch(struct call *c, struct vpath *v, void *arg)
 		return -ENOENT;
 	if ((a->mask & IN_ONLYDIR) && !S_ISDIR(v->st.st_mode))
 		return -ENOTDIR;
-	if (!S_ISLNK(v->st.st_mode) && syscall(SYS_faccessat2, v->fd, "", R_OK, AT_EMPTY_PATH | AT_EACCESS) < 0)
+	if (!S_ISLNK(v->st.st_mode) && view_access(v->fd, R_OK) < 0)
 		return -errno;
 	wd = inotify_add(c->k, a->f, inodes_key(v->st.st_dev, v->st.st_ino), a->mask);
 	if (wd >= 0)

@@ -8,6 +8,7 @@
 #include "kernel/pipe.h"
 #include "tracer/disk/disks.h"
 #include "tracer/procfs/procfs.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/pts.h"
 #include "tracer/vfs/realfile.h"
@@ -28,7 +29,6 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 /* One open in progress. */
@@ -110,7 +110,7 @@ static int take_real(struct opening *o, int fd, bool created, struct file **out)
 	struct stat st;
 	int rc = 0;
 
-	if (fstat(fd, &st) < 0)
+	if (view_fstat(fd, &st) < 0)
 		BUG("cannot stat an open file: %s", strerror(errno));
 	dev = vfs_devnode(s->vfs, &st);
 	if (st.st_dev == s->vfs->proc_dev || st.st_dev == s->vfs->sys_dev)
@@ -161,9 +161,9 @@ static int create_at(struct opening *o, int parent, const char *name, struct fil
 	if (name[strlen(name) - 1] == '/')
 		return (o->flags & O_EXCL) && path_is_dots(name) ? -EEXIST : -EISDIR;
 	if (iflags_of_fd(o->c->sim, parent) & IFLAG_IMMUTABLE)
-		return faccessat(parent, name, F_OK, AT_SYMLINK_NOFOLLOW) < 0 ? -EPERM : -EEXIST;
+		return !view_has_entry(parent, name) ? -EPERM : -EEXIST;
 	fd = (int)WITH_COPY_UP(o->c->sim, parent,
-			       openat(parent, name, (host_flags(o) & ~O_TRUNC) | O_CREAT | O_EXCL | O_NOFOLLOW, new_mode(o)));
+			       view_openat(parent, name, (host_flags(o) & ~O_TRUNC) | O_CREAT | O_EXCL | O_NOFOLLOW, new_mode(o)));
 	if (fd < 0)
 		return -errno;
 	vfs_touch_fd(o->c->sim, parent, TOUCH_MTIME | TOUCH_CTIME);
@@ -257,10 +257,10 @@ static int open_walking(struct opening *o, struct file **out)
 static int open_strictly(struct opening *o, int base, struct file **out)
 {
 	struct open_how how = {.flags = O_PATH | O_CLOEXEC | (o->flags & O_NOFOLLOW), .resolve = o->resolve | RESOLVE_NO_MAGICLINKS};
-	struct vpath v = {.kind = VPATH_REAL, .fd = (int)syscall(SYS_openat2, base, o->path, &how, sizeof how)};
+	struct vpath v = {.kind = VPATH_REAL, .fd = view_openat2(base, o->path, &how)};
 	int rc;
 
-	if (v.fd < 0 || fstat(v.fd, &v.st) < 0)
+	if (v.fd < 0 || view_fstat(v.fd, &v.st) < 0)
 		return -errno;
 	rc = reopen_real(o, &v, out);
 	if (v.fd >= 0)
@@ -277,10 +277,10 @@ static void spare_big(struct opening *o, int base)
 
 	if (!writes_into(o))
 		return;
-	fd = (int)syscall(SYS_openat2, base, o->path, &how, sizeof how);
+	fd = view_openat2(base, o->path, &how);
 	if (fd < 0)
 		return;
-	if (!fstat(fd, &st))
+	if (!view_fstat(fd, &st))
 		bigfile_before_open(o->c->sim, fd, &st);
 	close(fd);
 }
@@ -290,14 +290,14 @@ static int locate(const struct opening *o, int base)
 {
 	struct open_how how = {.flags = O_PATH | O_CLOEXEC | (o->flags & O_NOFOLLOW), .resolve = o->resolve | RESOLVE_NO_MAGICLINKS};
 
-	return (int)syscall(SYS_openat2, base, o->path, &how, sizeof how);
+	return view_openat2(base, o->path, &how);
 }
 
 static bool is_fifo(const struct opening *o, int base)
 {
 	int fd = locate(o, base);
 	struct stat st;
-	bool fifo = fd >= 0 && !fstat(fd, &st) && S_ISFIFO(st.st_mode);
+	bool fifo = fd >= 0 && !view_fstat(fd, &st) && S_ISFIFO(st.st_mode);
 
 	if (fd >= 0)
 		close(fd);
@@ -329,7 +329,7 @@ static int why_not_opened(const struct opening *o, int base, struct open_how how
 	if (!(o->flags & O_CREAT) || (reason != ENOTDIR && reason != EACCES && reason != ELOOP))
 		return reason;
 	how.flags |= O_CREAT;
-	fd = (int)syscall(SYS_openat2, base, o->path, &how, sizeof how);
+	fd = view_openat2(base, o->path, &how);
 	if (fd < 0)
 		return errno;
 	close(fd);
@@ -353,7 +353,7 @@ static int open_short(struct opening *o, struct file **out)
 		return open_strictly(o, base, out);
 	spare_big(o, base);
 	do
-		fd = (int)syscall(SYS_openat2, base, o->path, &how, sizeof how);
+		fd = view_openat2(base, o->path, &how);
 	while (fd < 0 && copied_up(o, base));
 	if (fd >= 0)
 		return take_real(o, fd, (o->flags & TMPFILE_BIT) != 0, out);
@@ -548,7 +548,7 @@ struct verdict sys_memfd_create(struct call *c)
 	fd = memfd_create(name, flags | MFD_CLOEXEC);
 	if (fd < 0)
 		return FAIL(errno);
-	fstat(fd, &st);
+	view_fstat(fd, &st);
 	inodes_touch(&c->sim->vfs->inodes, &st, TOUCH_CREATED, vfs_now(c->sim));
 	inodes_times(&c->sim->vfs->inodes, &st)->memfd = true;
 	f = realfile_new(c, fd, &st, O_RDWR);

@@ -6,6 +6,7 @@
 #include "tracer/disk/disks.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/host_files/access_log.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/input_use.h"
 #include "tracer/vfs/realfile.h"
@@ -21,7 +22,6 @@
 #include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 /* A name was added to or taken from the directory v->parent. */
@@ -41,7 +41,7 @@ static void touch_created(struct call *c, const struct vpath *v)
 	struct stat st;
 
 	touch_parent(c, v);
-	if (fstatat(v->parent, v->text, &st, AT_SYMLINK_NOFOLLOW) < 0)
+	if (view_fstatat(v->parent, v->text, &st, AT_SYMLINK_NOFOLLOW) < 0)
 		return;
 	vfs_created(c, &st);
 	iflags_inherit(c->sim, v->parent, v->text);
@@ -74,7 +74,7 @@ static int may_create(struct call *c, const struct vpath *v)
 
 	if (rc < 0 || !(iflags_of_fd(c->sim, v->parent) & IFLAG_IMMUTABLE))
 		return rc;
-	return faccessat(v->parent, v->text, F_OK, AT_SYMLINK_NOFOLLOW) < 0 ? -EPERM : 0; /* EEXIST comes first */
+	return !view_has_entry(v->parent, v->text) ? -EPERM : 0; /* EEXIST comes first */
 }
 
 /* may_delete() in fs/namei.c: inode flags protect the entry `st` of v's directory. */
@@ -99,7 +99,7 @@ static int64_t make_node(struct call *c, struct vpath *v, void *arg)
 	if (rc < 0)
 		return rc;
 	rc = S_ISDIR(mode) ? sandbox_mkdirat(c->sim, v->parent, v->text, mode & 01777) :
-			     (int)WITH_COPY_UP(c->sim, v->parent, mknodat(v->parent, v->text, mode, 0));
+			     (int)WITH_COPY_UP(c->sim, v->parent, view_mknodat(v->parent, v->text, mode));
 	if (rc < 0)
 		return -errno;
 	touch_created(c, v);
@@ -175,7 +175,7 @@ static int64_t remove_name(struct call *c, struct vpath *v, void *arg)
 	if (!v->text[strspn(v->text, "/")])
 		return flags & AT_REMOVEDIR ? -EBUSY : -EISDIR;
 	bare_name(v, name);
-	if (fstatat(v->parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+	if (view_fstatat(v->parent, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
 		return -errno;
 	if (undeletable(c, v, &st))
 		return -EPERM;
@@ -229,7 +229,7 @@ static int64_t make_symlink(struct call *c, struct vpath *v, void *arg)
 	if (rc < 0)
 		return rc;
 	c->sim->vfs->lookups.moved++;
-	if (WITH_COPY_UP(c->sim, v->parent, symlinkat(arg, v->parent, v->text)) < 0)
+	if (WITH_COPY_UP(c->sim, v->parent, view_symlinkat(arg, v->parent, v->text)) < 0)
 		return -errno;
 	access_alias(c->sim, v->parent, v->text, v->parent, arg);
 	touch_created(c, v);
@@ -315,7 +315,7 @@ static int make_link(struct call *c, struct vpath *from, struct vpath *to)
 	if (c->sim->disks)
 		disks_made(c->sim, to->parent, to->text);
 	touch_parent(c, to);
-	if (!fstat(from->fd, &st)) {
+	if (!view_fstat(from->fd, &st)) {
 		touch_stat(c, &st, TOUCH_CTIME);
 		watch_inode(c->sim, &st, IN_ATTRIB);
 		watch_entry(c->sim, to->parent, to->text, IN_CREATE, false, 0);
@@ -389,9 +389,9 @@ static int move_name(struct call *c, struct vpath *from, struct vpath *to, unsig
 	if (rc < 0)
 		return rc;
 	bare_name(from, name);
-	if (fstatat(from->parent, name, &moved, AT_SYMLINK_NOFOLLOW) < 0)
+	if (view_fstatat(from->parent, name, &moved, AT_SYMLINK_NOFOLLOW) < 0)
 		return -errno;
-	had = !fstatat(to->parent, to->text, &replaced, AT_SYMLINK_NOFOLLOW);
+	had = !view_fstatat(to->parent, to->text, &replaced, AT_SYMLINK_NOFOLLOW);
 	if (had)
 		use_emptiness(c, to, &replaced);
 	protected = undeletable(c, from, &moved) || (had ? undeletable(c, to, &replaced) : may_create(c, to) < 0);
@@ -493,7 +493,7 @@ static int64_t read_link(struct call *c, struct vpath *v, void *arg)
 	}
 	if (v->kind != VPATH_REAL || !S_ISLNK(v->st.st_mode))
 		return -EINVAL;
-	n = readlinkat(v->fd, "", out, PATH_MAX);
+	n = view_readlink(v->fd, out, PATH_MAX);
 	return n < 0 ? -errno : n;
 }
 
@@ -533,10 +533,10 @@ static int bind_at(struct call *c, struct vpath *v, mode_t mode, uint64_t key[2]
 	if (rc < 0)
 		return rc;
 	mode = S_IFSOCK | (mode & 0777 & ~(mode_t)call_fs(c)->umask);
-	if (WITH_COPY_UP(c->sim, v->parent, mknodat(v->parent, v->text, mode, 0)) < 0)
+	if (WITH_COPY_UP(c->sim, v->parent, view_mknodat(v->parent, v->text, mode)) < 0)
 		return errno == EEXIST ? -EADDRINUSE : -errno;
 	touch_created(c, v);
-	if (fstatat(v->parent, v->text, &st, AT_SYMLINK_NOFOLLOW) < 0)
+	if (view_fstatat(v->parent, v->text, &st, AT_SYMLINK_NOFOLLOW) < 0)
 		return -errno;
 	vfs_key(&st, key);
 	return 0;
@@ -562,7 +562,7 @@ static void hint_host_socket(struct call *c, const struct vpath *v, const char *
 {
 	struct stat st;
 
-	if (v->kind == VPATH_REAL && !fstat(v->fd, &st) && S_ISSOCK(st.st_mode) && timespec_before(st.st_mtim, c->sim->host_start))
+	if (v->kind == VPATH_REAL && !view_fstat(v->fd, &st) && S_ISSOCK(st.st_mode) && timespec_before(st.st_mtim, c->sim->host_start))
 		sim_hint(c->sim, "a guest tried the socket %s, but guests cannot reach the host's services; "
 				 "start that server in the run", path);
 }
@@ -576,7 +576,7 @@ int vfs_find_socket(struct call *c, const char *path, uint64_t key[2])
 	rc = resolve_path(c, AT_FDCWD, path, 0, &v);
 	if (!rc) {
 		hint_host_socket(c, &v, path);
-		if (v.kind == VPATH_REAL && syscall(SYS_faccessat2, v.fd, "", W_OK, AT_EMPTY_PATH | AT_EACCESS) < 0)
+		if (v.kind == VPATH_REAL && view_access(v.fd, W_OK) < 0)
 			rc = -errno;
 		else if (v.kind != VPATH_REAL || !S_ISSOCK(v.st.st_mode))
 			rc = -ECONNREFUSED;

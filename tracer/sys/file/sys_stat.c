@@ -8,6 +8,7 @@
 #include "kernel/pipe.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/procfs/stat_file.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/mapped_times.h"
 #include "tracer/vfs/pts.h"
@@ -26,7 +27,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
-#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
@@ -237,7 +237,7 @@ static int access_vpath(struct call *c, struct vpath *v, unsigned mode, bool rea
 		return -EPERM;
 	if (v->kind == VPATH_REAL && !vfs_devnode(c->sim->vfs, &v->st)) {
 		/* By the present file-system identity: the caller of this has put on the right one. */
-		long n = syscall(SYS_faccessat2, v->fd, "", mode, AT_EMPTY_PATH | AT_EACCESS);
+		long n = view_access(v->fd, mode);
 		rc = n < 0 ? -errno : 0;
 		return rc == -EROFS && copy_up_is_pending(v->fd, "") ? 0 : rc;
 	}

@@ -2,6 +2,7 @@
 #include "tracer/core/call.h"
 
 #include "base/mem.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode_flags.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/resolve.h"
@@ -18,53 +19,18 @@
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
-enum { NAME_BYTES = 256, VALUE_MAX = 65536 }; /* XATTR_NAME_MAX + 1, XATTR_SIZE_MAX: include/uapi/linux/limits.h */
+enum { VALUE_MAX = XATTR_SIZE_MAX };
 
-enum xattr_op { XATTR_GET, XATTR_SET, XATTR_LIST, XATTR_REMOVE };
-
-struct xattr_call {
-	enum xattr_op op;
-	char name[NAME_BYTES];
-	char *value;
-	size_t size;
-	int flags;
-};
-
-/* A descriptor opened for I/O has its own calls; an O_PATH one is reached by its path. */
-static int64_t perform(const struct xattr_call *x, int fd, const char *path)
+static int64_t on_real(struct call *c, const struct stat *st, const struct xattr_call *x, int fd)
 {
-	ssize_t n = -1;
-
-	switch (x->op) {
-	case XATTR_GET:
-		n = path ? lgetxattr(path, x->name, x->value, x->size) : fgetxattr(fd, x->name, x->value, x->size);
-		break;
-	case XATTR_SET:
-		n = path ? lsetxattr(path, x->name, x->value, x->size, x->flags) :
-			   fsetxattr(fd, x->name, x->value, x->size, x->flags);
-		break;
-	case XATTR_LIST:
-		n = path ? llistxattr(path, x->value, x->size) : flistxattr(fd, x->value, x->size);
-		break;
-	case XATTR_REMOVE:
-		n = path ? lremovexattr(path, x->name) : fremovexattr(fd, x->name);
-		break;
-	}
-	return n < 0 ? -errno : n;
-}
-
-static int64_t on_real(struct call *c, const struct stat *st, const struct xattr_call *x, int fd, bool opath)
-{
-	char path[PATH_MAX];
 	int64_t n;
 
 	if ((x->op == XATTR_SET || x->op == XATTR_REMOVE) && (iflags_of(c->sim, st) & IFLAGS_PROTECTED))
 		return -EPERM;
-	if (opath && vfs_fd_path(c->sim, fd, path) < 0)
-		return -ENOENT;
-	do
-		n = perform(x, fd, opath ? path : NULL);
-	while (n < 0 && (x->op == XATTR_SET || x->op == XATTR_REMOVE) && copy_up_after_error(c->sim, fd));
+	do {
+		n = view_xattr(fd, x);
+		n = n < 0 ? -errno : n;
+	} while (n < 0 && (x->op == XATTR_SET || x->op == XATTR_REMOVE) && copy_up_after_error(c->sim, fd));
 	if (n >= 0 && (x->op == XATTR_SET || x->op == XATTR_REMOVE)) {
 		inodes_touch(&c->sim->vfs->inodes, st, TOUCH_CTIME, vfs_now(c->sim));
 		watch_fd(c->sim, fd, IN_ATTRIB);
@@ -87,7 +53,7 @@ static int64_t on_vpath(struct call *c, struct vpath *v, void *arg)
 	const struct xattr_call *x = arg;
 
 	if (v->kind == VPATH_REAL)
-		return on_real(c, &v->st, x, v->fd, true);
+		return on_real(c, &v->st, x, v->fd);
 	return on_no_file(x);
 }
 
@@ -103,10 +69,10 @@ static int64_t on_fd(struct call *c, const struct xattr_call *x)
 	rf = realfile_io(f);
 	if (!rf)
 		return on_no_file(x);
-	if (fstat(rf->fd, &st) < 0)
+	if (view_fstat(rf->fd, &st) < 0)
 		return -errno;
 	vfs_enter_ids(c);
-	n = on_real(c, &st, x, rf->fd, false);
+	n = on_real(c, &st, x, rf->fd);
 	vfs_leave_ids(c);
 	return n;
 }

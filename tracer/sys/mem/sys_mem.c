@@ -1,5 +1,8 @@
 /* Memory that is more than private and anonymous: mappings of files, shared memory, executable pages. */
 #include "kernel/chardev.h"
+#include "tracer/core/layout.h"
+#include "tracer/core/maps.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/core/call.h"
 #include "tracer/core/filter.h"
@@ -71,6 +74,32 @@ static struct verdict map_anonymous(struct call *c, const uint64_t arg[6])
 	return v;
 }
 
+/*
+ * ext4, xfs and btrfs align large mappings for huge pages (thp_get_unmapped_area()), and overlayfs and tmpfs do not. The
+ * plain sandbox maps the host's files directly, but its addresses must not depend on their file system.
+ */
+static bool host_may_align(const uint64_t arg[6])
+{
+	const uint64_t huge_page = 2 << 20;
+
+	return view_is_plain() && !arg[0] && arg[1] > huge_page - 4096 && arg[1] < LAYOUT_END &&
+	       !(arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE | MAP_32BIT));
+}
+
+/* Chooses the highest gap below the vDSO, which exec has mapped last, as the kernel does for a small mapping. */
+static void place_unaligned(const struct call *c, uint64_t arg[6])
+{
+	const uint64_t size = (arg[1] + 4095) & ~UINT64_C(4095);
+	struct maps it;
+
+	maps_open(&it, c->sim->host_proc, c->task->tid);
+	for (uint64_t end = 1 << 16; maps_next(&it) && it.m.lo <= proc_host(c->proc)->vdso; end = it.m.hi)
+		if (end + size <= it.m.lo)
+			arg[0] = it.m.lo - size;
+	maps_close(&it);
+	arg[3] |= arg[0] ? MAP_FIXED : 0;
+}
+
 struct verdict mem_map_fd(struct call *c, int host_fd, const uint64_t arg[6])
 {
 	uint64_t a[6] = {arg[0], arg[1], arg[2], arg[3], arg[4], arg[5]};
@@ -85,6 +114,8 @@ struct verdict mem_map_fd(struct call *c, int host_fd, const uint64_t arg[6])
 		return observe_fail(c, rc);
 	hostproc_forget_fd(proc_host(c->proc), (unsigned)at);
 	a[4] = (uint64_t)at;
+	if (host_may_align(a))
+		place_unaligned(c, a);
 	v = observe_perform_other(c, SYS_mmap, a);
 	if (c->sim->branching && v.kind == V_TRACED && v.value > 0 && (a[3] & MAP_TYPE) != MAP_PRIVATE)
 		branch_mapped_shared(c->task, host_fd, (uint64_t)v.value);
@@ -172,7 +203,7 @@ static struct verdict map_file(struct call *c)
 	/* All of it: mremap(2) may make the mapping longer. */
 	if (bigfile_fill_fd(c->sim, vfs_host_fd(f), 0, UINT64_MAX))
 		return observe_fail(c, -ENOMEM);
-	if (hostproc_installed(h, (unsigned)c->arg[4]) == f && (c->arg[3] & MAP_TYPE) == MAP_PRIVATE)
+	if (hostproc_installed(h, (unsigned)c->arg[4]) == f && (c->arg[3] & MAP_TYPE) == MAP_PRIVATE && !host_may_align(c->arg))
 		return code_mapped(c, f, observe_perform(c));
 	if ((c->arg[3] & MAP_TYPE) != MAP_PRIVATE)
 		realfile_before_shared_map(c, f);

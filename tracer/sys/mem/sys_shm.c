@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "kernel/cred.h"
 #include "kernel/ipc/sysv_shm.h"
+#include "tracer/sandbox/files.h"
 #include "tracer/sys/mem/mem.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
@@ -158,7 +159,7 @@ static bool still_mapped(struct sim *s, const struct proc *p, const struct shm_a
 	maps_open(&it, s->host_proc, proc_host(p)->tgid);
 	if (it.fd < 0)
 		return true;
-	fstat((int)a->seg->handle, &st);
+	view_fstat((int)a->seg->handle, &st);
 	while (!found && maps_next(&it))
 		found = it.m.ino == st.st_ino && it.m.lo - it.m.off == a->addr;
 	maps_close(&it);

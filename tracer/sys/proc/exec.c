@@ -2,6 +2,10 @@
 #include "base/array.h"
 #include "tracer/core/call.h"
 #include "run/result/catalog/catalog.h"
+#include "tracer/core/proc_file.h"
+#include "tracer/process/futex_exit.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/view.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/trace.h"
@@ -15,6 +19,7 @@
 #include "tracer/core/ptrace.h"
 #include "tracer/process/task_life.h"
 #include "tracer/sandbox/node_root.h"
+#include "tracer/sys/proc/exec_layout.h"
 #include "tracer/vfs/simrun_alias.h"
 #include "tracer/scenario/sdk.h"
 #include "tracer/scenario/stage.h"
@@ -57,7 +62,7 @@ static int read_auxv(struct sim *s, struct task *t, struct hostproc *h)
 	int fd;
 
 	snprintf(path, sizeof path, "%d/auxv", t->tid);
-	fd = openat(s->host_proc, path, O_RDONLY | O_CLOEXEC);
+	fd = proc_file_open(s->host_proc, path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return -errno;
 	n = read(fd, b, sizeof b);
@@ -102,7 +107,7 @@ static void patch_mappings(struct sim *s, struct task *t)
 	while (maps_next(&it)) {
 		if (it.m.perm[2] != 'x' || it.m.path[0] != '/')
 			continue;
-		fd = open(it.m.path, O_RDONLY | O_CLOEXEC);
+		fd = view_open(it.m.path, O_RDONLY | O_CLOEXEC);
 		if (fd < 0)
 			continue;
 		hwrand_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
@@ -113,13 +118,15 @@ static void patch_mappings(struct sim *s, struct task *t)
 }
 
 /* In the stop right after exec: clock page, vDSO, AT_RANDOM. */
-static int exec_setup(struct sim *s, struct task *t)
+static int exec_setup(struct sim *s, struct task *t, const struct exec_program *program)
 {
 	struct hostproc *h = proc_host(t->thread->proc);
 	unsigned char random[16];
 	uint64_t at;
 	int rc = read_auxv(s, t, h);
 
+	if (!rc && program->argc)
+		rc = exec_lay_out(s, t, program);
 	if (rc)
 		return rc;
 	h->execs++;
@@ -328,12 +335,13 @@ static char *real_exe(struct sim *s, struct task *t)
 	ssize_t n;
 
 	snprintf(link, sizeof link, "%d/exe", t->tid);
-	n = readlinkat(s->host_proc, link, path, sizeof path - 1);
-	return n > 0 ? xstrndup(path, (size_t)n) : xstrdup("?");
+	n = proc_file_readlink(s->host_proc, link, path, sizeof path - 1);
+	path[MAX(n, 0)] = 0;
+	return xstrdup(n > 0 ? view_shown_path(path) : "?");
 }
 
 /* `simrun` is the path of the simrun binary if the built-in tool runs in its place, else NULL. */
-static void replaced(struct call *c, struct launch *l, const char *simrun)
+static void replaced(struct call *c, struct launch *l, const char *simrun, const struct exec_program *program)
 {
 	struct sim *s = c->sim;
 	struct task *t = c->task;
@@ -363,7 +371,7 @@ static void replaced(struct call *c, struct launch *l, const char *simrun)
 	node_on_exec(s, p, before);
 	launch_unref(s, before);
 	sim_event(s, p, "exec %s", l->path);
-	rc = exec_setup(s, t);
+	rc = exec_setup(s, t, program);
 	if (rc)
 		sim_verdict(s, CLASS_HARNESS, "cannot prepare %s for simulation: %s%s", l->path, strerror(-rc),
 			    rc == -ENOEXEC ? " (32-bit programs are not supported)" : "");
@@ -381,7 +389,7 @@ static bool by_descriptor(const struct fs *fs, int dirfd, const char *path)
 }
 
 /* Turns the call into execveat(SPARE_FD, "", argv, envp, AT_EMPTY_PATH). */
-static int aim_at_descriptor(struct call *c, int argi, const char *path, int host_fd)
+static int aim_at_descriptor(struct call *c, int argi, size_t path_length, int host_fd)
 {
 	struct user_regs_struct r;
 	int rc = pt_install_fd(c->sim, c->task, host_fd, SPARE_FD);
@@ -391,7 +399,7 @@ static int aim_at_descriptor(struct call *c, int argi, const char *path, int hos
 	pt_getregs(c->task->tid, &r);
 	r.orig_rax = SYS_execveat;
 	r.rdi = SPARE_FD;
-	r.rsi = c->arg[argi] + strlen(path); /* the path's terminator: the empty string */
+	r.rsi = c->arg[argi] + path_length; /* the path's terminator: the empty string */
 	r.rdx = c->arg[argi + 1];
 	r.r10 = c->arg[argi + 2];
 	r.r8 = AT_EMPTY_PATH;
@@ -399,18 +407,15 @@ static int aim_at_descriptor(struct call *c, int argi, const char *path, int hos
 	return 0;
 }
 
-static int aim_at_tool(struct call *c, int argi, const char *path)
+/* Replaces *fd with the built-in tool. */
+static int open_tool(struct call *c, const char *path, int *fd)
 {
-	int fd = tool_image_open(), rc;
-
-	if (fd < 0) {
+	close(*fd);
+	*fd = tool_image_open();
+	if (*fd < 0)
 		sim_verdict(c->sim, CLASS_HARNESS, "cannot run %s in the simulation: cannot create an executable memfd: %s%s", path,
-			    strerror(-fd), fd == -EACCES ? " (set the sysctl vm.memfd_noexec to 0 or 1)" : "");
-		return fd;
-	}
-	rc = aim_at_descriptor(c, argi, path, fd);
-	close(fd);
-	return rc;
+			    strerror(-*fd), *fd == -EACCES ? " (set the sysctl vm.memfd_noexec to 0 or 1)" : "");
+	return MIN(*fd, 0);
 }
 
 /* The kernel looks for a relative path where the real process is, which could not follow every chdir. */
@@ -419,7 +424,7 @@ static int catch_up(struct call *c, int dirfd, const char *path)
 	struct fs *fs = call_fs(c);
 	int rc, dir;
 
-	if (dirfd != AT_FDCWD || path[0] == '/' || fs->cwd < 0 || fs->followed)
+	if (dirfd != AT_FDCWD || path[0] == '/' || fs->cwd < 0 || fs->followed || view_is_plain())
 		return 0;
 	dir = vfs_reopen(c->sim, fs->cwd, O_RDONLY | O_DIRECTORY);
 	if (dir < 0)
@@ -467,55 +472,97 @@ static void hint_refused(struct call *c, const struct launch *l, int error)
 	sim_hint(c->sim, "%s cannot be executed: %s", l->path, why);
 }
 
+/* One execve in progress. */
+struct execution {
+	struct launch *launch;
+	int argi;           /* the index of the path among the arguments */
+	size_t path_length; /* as the guest gave it */
+	int fd;
+	char *abs;
+	bool tool, indirect;
+	struct exec_program program; /* empty if the kernel does all the work */
+};
+
+static int open_target(struct call *c, struct execution *x, int dirfd, int flags)
+{
+	struct launch *l = x->launch;
+	const char *path = simrun_alias(c, l->path);
+	int rc;
+
+	x->path_length = strlen(l->path);
+	x->fd = vfs_open_exec(c, dirfd, path, flags, &x->abs);
+	rc = x->fd < 0 ? x->fd : bigfile_fill_fd(c->sim, x->fd, 0, UINT64_MAX);
+	if (!rc)
+		rc = catch_up(c, dirfd, l->path);
+	if (rc)
+		return rc;
+	x->tool = tool_replaces(c->sim, x->fd, l->argv);
+	x->indirect = by_descriptor(call_fs(c), dirfd, path);
+	if (x->tool)
+		rc = open_tool(c, l->path, &x->fd);
+	else
+		use_program(c, x->fd);
+	if (x->indirect) {
+		free(l->path);
+		l->path = xstrdup(x->abs);
+		node_root_strip(call_fs(c)->root, l->path);
+	}
+	return rc;
+}
+
+/* Makes the syscall name the right file. */
+static int aim(struct call *c, struct execution *x)
+{
+	const bool nameless = x->tool || x->indirect;
+	char name[32];
+	int rc = 0;
+
+	snprintf(name, sizeof name, "/dev/fd/%d", SPARE_FD);
+	if (view_is_plain() || c->sim->cfg->layout != LAYOUT_KERNEL)
+		rc = exec_program_find(&x->program, c, x->launch, nameless ? name : x->launch->path, &x->fd);
+	else if (!nameless)
+		return 0;
+	if (!rc && view_is_plain())
+		futex_before_exec(c->sim, c->proc);
+	return rc ? rc : aim_at_descriptor(c, x->argi, x->path_length, x->fd);
+}
+
+static struct verdict execute(struct call *c, struct execution *x)
+{
+	const int rc = aim(c, x);
+	int64_t result = rc;
+
+	close(x->fd);
+	x->fd = -1;
+	if (!rc && (perform(c->sim, c->task, &result) ||
+		    (result == -ETXTBSY && busy_text_retry(c) && perform(c->sim, c->task, &result)))) {
+		replaced(c, launch_ref(x->launch), x->tool ? x->abs : NULL, &x->program);
+		return TRACED(0);
+	}
+	hint_refused(c, x->launch, (int)-result);
+	if (result)
+		stage_start_failed(c->sim, c->proc, launch_env(x->launch, "SIMRUN_NODE"));
+	restore_args(c);
+	return rc ? observe_fail(c, rc) : TRACED(result);
+}
+
 static struct verdict exec(struct call *c, int argi, int dirfd, int flags)
 {
-	struct launch *l;
-	const char *path;
-	char *abs = NULL;
-	int64_t result;
-	bool tool, indirect;
-	int rc = collect(c, argi, &l), fd;
+	struct execution x = {.argi = argi};
+	int rc = collect(c, argi, &x.launch);
+	struct verdict v;
 
 	if (rc < 0)
 		return observe_fail(c, rc);
 	branch_before_exec(c->sim, c->proc);
-	path = simrun_alias(c, l->path);
-	fd = vfs_open_exec(c, dirfd, path, flags, &abs);
-	rc = fd < 0 ? fd : bigfile_fill_fd(c->sim, fd, 0, UINT64_MAX);
-	if (!rc)
-		rc = catch_up(c, dirfd, l->path);
-	tool = !rc && tool_replaces(c->sim, fd, l->argv);
-	if (!rc && !tool)
-		use_program(c, fd);
-	indirect = !rc && by_descriptor(call_fs(c), dirfd, path);
-	if (tool || indirect)
-		rc = tool ? aim_at_tool(c, argi, l->path) : aim_at_descriptor(c, argi, l->path, fd);
-	if (indirect) {
-		free(l->path);
-		l->path = xstrdup(abs);
-		node_root_strip(call_fs(c)->root, l->path);
-	}
-	if (fd >= 0)
-		close(fd);
-	if (rc) {
-		struct verdict v = not_executed(c, l, rc);
-		launch_unref(c->sim, l);
-		free(abs);
-		return v;
-	}
-	if (!perform(c->sim, c->task, &result) &&
-	    !(result == -ETXTBSY && busy_text_retry(c) && perform(c->sim, c->task, &result))) {
-		hint_refused(c, l, (int)-result);
-		if (result)
-			stage_start_failed(c->sim, c->proc, launch_env(l, "SIMRUN_NODE"));
-		launch_unref(c->sim, l);
-		free(abs);
-		restore_args(c);
-		return TRACED(result);
-	}
-	replaced(c, l, tool ? abs : NULL);
-	free(abs);
-	return TRACED(0);
+	rc = open_target(c, &x, dirfd, flags);
+	v = rc ? not_executed(c, x.launch, rc) : execute(c, &x);
+	if (x.fd >= 0)
+		close(x.fd);
+	launch_unref(c->sim, x.launch);
+	buf_clear(&x.program.strings);
+	free(x.abs);
+	return v;
 }
 
 struct verdict sys_execve(struct call *c)

@@ -3,6 +3,7 @@
 #include "kernel/cred.h"
 #include "kernel/wall.h"
 #include "kernel/abi/machine.h"
+#include "tracer/core/layout.h"
 #include "tracer/limits/resident.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/core/sim.h"
@@ -111,7 +112,7 @@ struct verdict sys_times(struct call *c)
 enum { NR_OPEN = 1 << 20 /* fs.nr_open */ };
 
 /* Limits of the address space are kept by the real kernel, which makes the mappings. */
-static void enforce(const struct proc *p, unsigned res, uint64_t soft)
+static void enforce(const struct sim *s, const struct proc *p, unsigned res, uint64_t soft)
 {
 	struct rlimit r;
 	pid_t tgid = proc_host(p) ? proc_host(p)->tgid : 0;
@@ -120,6 +121,8 @@ static void enforce(const struct proc *p, unsigned res, uint64_t soft)
 		return;
 	if (prlimit(tgid, (__rlimit_resource_t)res, NULL, &r) < 0)
 		return;
+	if (res == RLIMIT_AS && soft < LAYOUT_END)
+		soft += layout_filler_size(s->cfg->layout);
 	r.rlim_cur = soft < r.rlim_max ? soft : r.rlim_max;
 	prlimit(tgid, (__rlimit_resource_t)res, &r, NULL);
 }
@@ -135,7 +138,7 @@ static int set_limit(struct call *c, struct proc *p, unsigned res, const uint64_
 		return -EPERM;
 	p->rlim[res][0] = lim[0];
 	p->rlim[res][1] = lim[1];
-	enforce(p, res, lim[0]);
+	enforce(c->sim, p, res, lim[0]);
 	return 0;
 }
 

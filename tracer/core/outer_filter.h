@@ -1,0 +1,38 @@
+/*
+ * Simulates the syscalls that a container's seccomp filter refuses, such as clone3 and those of the SDKs.
+ *
+ * Of all filters' results the kernel takes the highest (seccomp(2)). An errno ranks above a notification, so the
+ * supervisor would never hear of such a syscall. A trap ranks higher still. So simrun's filter traps them, and the
+ * thread then makes a carrier instead: a syscall that containers allow and that no kernel implements. The refused one
+ * is never executed.
+ */
+#ifndef TRACER_CORE_OUTER_FILTER_H
+#define TRACER_CORE_OUTER_FILTER_H
+
+#include "base/err.h"
+
+#include <linux/filter.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/syscall.h>
+
+struct sim;
+struct task;
+
+enum { CARRIER_NOTIFIED = SYS_epoll_ctl_old, CARRIER_TRACED = SYS_epoll_wait_old };
+
+/* In the command: finds out which syscalls the filter refuses, and executes none. Until then the others do nothing. */
+int outer_filter_probe(struct err *e);
+bool outer_filter_is_known(void);
+/* Puts the traps before the rules of simrun's filter. */
+void outer_filter_add_traps(struct sock_fprog *prog);
+
+/* True if the stop is of such a trap. The thread then runs on into the carrier. */
+bool carrier_takes_stop(struct sim *s, struct task *t, int status);
+/* The guest's syscall for the number of a notification, and for orig_rax in a seccomp stop. */
+long carrier_notified_number(long nr);
+long carrier_traced_number(uint64_t orig_rax);
+/* In a stop before a signal's handler: a restart after it must begin with the guest's own number. */
+void carrier_before_handler(const struct task *t);
+
+#endif

@@ -1,0 +1,114 @@
+/* files.h in the sandbox with namespaces. The supervisor stands in the guests' mounts, so the kernel does the work. */
+#include "tracer/sandbox/file_calls.h"
+
+#include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/substitute.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/fiemap.h>
+#include <linux/fs.h>
+#include <linux/openat2.h>
+#include <stdio.h>
+#include <sys/ioctl.h>
+#include <sys/syscall.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+/* Unlike openat2(2), openat(2) ignores flags that do not apply. */
+static int open_path(int dir, const char *path, const struct open_how *how)
+{
+	if (!how->resolve)
+		return openat(dir, path, (int)how->flags, (mode_t)how->mode);
+	return (int)syscall(SYS_openat2, dir, path, how, sizeof *how);
+}
+
+static int check_access(int fd, int mode)
+{
+	return (int)syscall(SYS_faccessat2, fd, "", mode, AT_EMPTY_PATH | AT_EACCESS);
+}
+
+/* A tmpfs has no extents. */
+static bool has_extents(int fd)
+{
+	struct fiemap m = {.fm_length = UINT64_MAX};
+
+	return !ioctl(fd, FS_IOC_FIEMAP, &m);
+}
+
+static const char *same_path(const char *real)
+{
+	return real;
+}
+
+static int make(int dir, const char *path, mode_t mode, const char *target)
+{
+	if (S_ISLNK(mode))
+		return symlinkat(target, dir, path);
+	return S_ISDIR(mode) ? mkdirat(dir, path, mode & ALLPERMS) : mknodat(dir, path, mode, 0);
+}
+
+/* Through /proc: AT_EMPTY_PATH would need a capability. */
+static int link_file(int fd, int dir, const char *path)
+{
+	return linkat(sandbox.proc, proc_path(fd, "").text, dir, path, AT_SYMLINK_FOLLOW);
+}
+
+static int set_mode(int fd, mode_t mode)
+{
+	return fchmodat(sandbox.proc, proc_path(fd, "").text, mode, 0);
+}
+
+static int set_owner(int fd, uid_t uid, gid_t gid)
+{
+	return fchownat(fd, "", uid, gid, AT_EMPTY_PATH);
+}
+
+static int set_times(int fd, const struct timespec times[2])
+{
+	return utimensat(fd, "", times, AT_EMPTY_PATH);
+}
+
+/* The syscalls for descriptors refuse one with O_PATH. */
+static ssize_t xattr(int fd, const struct xattr_call *x)
+{
+	const bool by_path = fcntl(fd, F_GETFL) & O_PATH;
+	char path[PATH_MAX];
+
+	if (by_path && path_of_fd(fd, path) < 0) {
+		errno = ENOENT;
+		return -1;
+	}
+	if (x->op == XATTR_GET)
+		return by_path ? lgetxattr(path, x->name, x->value, x->size)
+			       : fgetxattr(fd, x->name, x->value, x->size);
+	if (x->op == XATTR_LIST)
+		return by_path ? llistxattr(path, x->value, x->size) : flistxattr(fd, x->value, x->size);
+	if (x->op == XATTR_REMOVE)
+		return by_path ? lremovexattr(path, x->name) : fremovexattr(fd, x->name);
+	return by_path ? lsetxattr(path, x->name, x->value, x->size, x->flags)
+		       : fsetxattr(fd, x->name, x->value, x->size, x->flags);
+}
+
+const struct file_calls kernel_calls = {
+	.open = open_path,
+	.reopen = reopen_fd,
+	.stat = fstatat,
+	.fstat = fstat,
+	.access = check_access,
+	.rights = original_rights,
+	.list = vdir_read,
+	.mount_id = mount_id_at,
+	.is_on_host = has_extents,
+	.path_of = path_of_fd,
+	.getcwd = getcwd,
+	.shown_path = same_path,
+	.make = make,
+	.link = link_file,
+	.unlink = unlinkat,
+	.rename = renameat2,
+	.chmod = set_mode,
+	.chown = set_owner,
+	.set_times = set_times,
+	.xattr = xattr,
+};

@@ -1,0 +1,10 @@
+/* The kernel opens a program's dynamic linker by its path, so in the plain sandbox it always loads the host's. */
+#ifndef TRACER_SANDBOX_LINKER_H
+#define TRACER_SANDBOX_LINKER_H
+
+#include <stdbool.h>
+
+/* Whether the kernel finds at `path` the contents of `fd`, which is the guests' file of that name. */
+bool linker_is_loadable(const char *path, int fd);
+
+#endif

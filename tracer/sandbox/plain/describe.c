@@ -1,0 +1,104 @@
+/* Answers questions about files. */
+#include "tracer/sandbox/plain/calls.h"
+
+#include "tracer/sandbox/plain/lookup.h"
+#include "tracer/sandbox/plain/rights.h"
+#include "tracer/sandbox/plain/store.h"
+#include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/plain/source.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+void plain_show(struct stat *real)
+{
+	const struct inode *n = plain_inode_of(real);
+
+	if (n) {
+		inode_show(n, real);
+	} else if (plain.root && real->st_dev == plain.memfd_dev) {
+		real->st_uid = sandbox.uid;
+		real->st_gid = sandbox.gid;
+	}
+}
+
+int plain_fstat(int fd, struct stat *st)
+{
+	if (kernel_calls.fstat(fd, st) < 0)
+		return -1;
+	plain_show(st);
+	return 0;
+}
+
+int plain_stat(int dir, const char *path, struct stat *st, int flags)
+{
+	struct place p;
+
+	if (!*path && (flags & AT_EMPTY_PATH))
+		return plain_fstat(dir, st);
+	if (lookup_place(&p, dir, path, flags & AT_SYMLINK_NOFOLLOW ? LINK_NOFOLLOW : LINK_FOLLOW, 0) < 0 ||
+	    place_must_exist(&p) < 0 || (p.inode->stored ? store_stat(&p, st) : source_stat(p.inode->source, st)) < 0)
+		return -1;
+	inode_show(p.inode, st);
+	return 0;
+}
+
+int plain_access(int fd, int mode)
+{
+	const struct inode *n = inode_of_fd(fd);
+
+	return n ? may_access(n, mode) : kernel_calls.access(fd, mode);
+}
+
+unsigned plain_rights(int fd)
+{
+	const struct file_caller caller = sandbox.caller;
+	unsigned rights = 0;
+
+	sandbox.caller = (struct file_caller){.uid = sandbox.uid, .gid = sandbox.gid};
+	for (int right = X_OK; right <= R_OK; right <<= 1)
+		rights |= plain_access(fd, right) ? 0 : right;
+	sandbox.caller = caller;
+	return rights;
+}
+
+int plain_list(struct vdir *out, int fd)
+{
+	struct inode *dir = inode_of_fd(fd);
+
+	if (!dir || dir->removed)
+		return -ENOENT;
+	if (entries_load(dir) < 0)
+		return -errno;
+	vdir_add(out, ".", DT_DIR, dir->ino);
+	vdir_add(out, "..", DT_DIR, dir->parent->dev == dir->dev ? dir->parent->ino : dir->ino);
+	map_each(&dir->entries, i) {
+		const struct entry *e = dir->entries.vals[i];
+
+		if (e->inode)
+			vdir_add(out, e->name, IFTODT(e->inode->mode), e->inode->ino);
+	}
+	return 0;
+}
+
+uint64_t plain_mount_id(int dir, const char *name)
+{
+	struct stat st;
+
+	return plain_stat(dir, name, &st, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW) < 0 ? 0 : st.st_dev;
+}
+
+bool plain_is_on_host(int fd)
+{
+	const struct inode *n = inode_of_fd(fd);
+
+	return n && !n->stored && !plain.recorded;
+}
+
+bool plain_was_renamed(int fd)
+{
+	const struct inode *n = inode_of_fd(fd);
+
+	return n && n->source && n->renamed;
+}

@@ -1,0 +1,99 @@
+#include "tracer/sandbox/plain/descriptors.h"
+
+#include "base/err.h"
+#include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/vdir.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+static struct map inherited;
+
+/* Start with {0}, and go on to the end. */
+struct scan {
+	struct vdir numbers;
+	size_t next;
+	int fd;
+	struct stat st;
+};
+
+static bool scan_next(struct scan *s)
+{
+	if (!s->next) {
+		const int dir = openat(sandbox.proc, "self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+		if (dir < 0 || vdir_read(&s->numbers, dir) < 0)
+			BUG("cannot list the descriptors: %s", strerror(errno));
+		close(dir);
+	}
+	while (s->next < s->numbers.n) {
+		const char *number = vdir_name(&s->numbers, s->next++);
+
+		s->fd = (int)strtol(number, NULL, 10);
+		if (!vdir_is_dots(number) && !map_get(&inherited, (uint64_t)s->fd) && !fstat(s->fd, &s->st))
+			return true;
+	}
+	vdir_clear(&s->numbers);
+	return false;
+}
+
+void descriptors_begin(void)
+{
+	for (struct scan s = {0}; scan_next(&s);)
+		map_put(&inherited, (uint64_t)s.fd, &inherited);
+}
+
+/* The sandbox never opens a host's file for writing, so such a descriptor is of simrun's own output. */
+static bool next_of(struct scan *s, const struct inode *n)
+{
+	while (n->real && scan_next(s))
+		if (plain_inode_of(&s->st) == n && !(fcntl(s->fd, F_GETFL) & O_ACCMODE))
+			return true;
+	return false;
+}
+
+static int any_of(const struct inode *n, int except)
+{
+	int found = -1;
+
+	for (struct scan s = {0}; next_of(&s, n);)
+		if (s.fd != except)
+			found = s.fd;
+	return found;
+}
+
+bool descriptors_exist(const struct inode *n, int except)
+{
+	return any_of(n, except) >= 0;
+}
+
+void descriptors_move(const struct inode *n, int dir, const char *path)
+{
+	for (struct scan s = {0}; next_of(&s, n);) {
+		const int copy = openat(dir, path, (fcntl(s.fd, F_GETFL) & O_PATH) | O_NOFOLLOW | O_CLOEXEC);
+
+		if (copy < 0 || dup3(copy, s.fd, O_CLOEXEC) < 0)
+			BUG("cannot open the copy of %s: %s", n->source, strerror(errno));
+		close(copy);
+	}
+}
+
+int descriptors_reopen(const struct inode *n, int flags)
+{
+	const int fd = any_of(n, -1);
+
+	return fd < 0 ? fail_with(ENOENT) : reopen_fd(fd, flags & O_PATH);
+}
+
+uint64_t descriptors_nameless_bytes(void)
+{
+	struct map seen = {0};
+	uint64_t bytes = 0;
+
+	for (struct scan s = {0}; scan_next(&s);)
+		if (!s.st.st_nlink && plain_inode_of(&s.st) && map_increment(&seen, real_key(&s.st)) == 1)
+			bytes += (uint64_t)s.st.st_blocks * S_BLKSIZE;
+	map_clear(&seen);
+	return bytes;
+}

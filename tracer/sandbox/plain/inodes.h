@@ -1,0 +1,101 @@
+/*
+ * Internal to the plain sandbox: its tree. An entry is read from the host when it is first looked up, and from then on
+ * memory alone says what the name means. So a snapshot, which forks the supervisor, has the whole tree, and no symbolic
+ * link is ever left for the kernel to follow.
+ *
+ * Identities, owners and modes are in memory too. The supervisor thus needs no capability to act as another user, and a
+ * disk that reuses inode numbers cannot confuse two files.
+ */
+#ifndef TRACER_SANDBOX_PLAIN_INODES_H
+#define TRACER_SANDBOX_PLAIN_INODES_H
+
+#include "base/buf.h"
+#include "base/map.h"
+#include "tracer/sandbox/plain/plain.h"
+
+#include <errno.h>
+#include <limits.h>
+
+struct inputs;
+
+enum { RIGHTS_BY_MODE = -1, RIGHTS_OF_HOST = -2 };
+
+/* Each name of a host's file has its own, because a change through one name does not show under the others. */
+struct inode {
+	dev_t dev;
+	ino_t ino;
+	mode_t mode;
+	uid_t uid;
+	gid_t gid;
+	int rights;           /* what an ordinary user may do with another's file, as for access(2); or RIGHTS_... */
+	char *source;         /* the real path of the original; NULL: the run has made the file */
+	char *target;         /* of a symbolic link */
+	struct inode *parent; /* its latest place; the root is its own parent */
+	char *name;
+	struct map entries; /* of a directory: text_key() of a name -> struct entry */
+	unsigned subdirs;   /* among those */
+	uint64_t real;      /* real_key() of the file that its descriptors refer to; 0: it was never opened */
+	bool stored;        /* that file is in the store */
+	bool linked;        /* it shares its identity with other names of the original */
+	bool removed;       /* from its latest place */
+	bool renamed;
+	bool unnamed;   /* made with O_TMPFILE */
+	bool simulated; /* /proc or /sys, whose entries are not files */
+};
+
+struct entry {
+	struct inode *inode; /* NULL: the host's entry has been removed */
+	char name[];
+};
+
+/* A name in a directory. */
+struct place {
+	struct inode *dir;
+	struct inode *inode;     /* NULL: there is no such entry */
+	char name[NAME_MAX + 1]; /* "." for the root */
+	bool slash;              /* the path ends with one */
+};
+
+struct plain {
+	struct inode *root, *cwd;
+	const struct inputs *recorded; /* of a mirror; else NULL */
+	struct map hidden;             /* the set of text_key() of sources */
+	struct map by_real;            /* real_key() -> struct inode */
+	struct map by_source;          /* text_key() -> the struct inode that opened it last */
+	dev_t memfd_dev;
+};
+
+extern struct plain plain;
+
+static inline int fail_with(int error)
+{
+	errno = error;
+	return -1;
+}
+
+uint64_t text_key(const char *text);
+uint64_t real_key(const struct stat *real);
+dev_t new_device(void);
+ino_t new_identity(void);
+
+/* A file of the host that has no place yet. NULL with errno. */
+struct inode *inode_of_source(const char *source, dev_t dev);
+void inode_free(struct inode *n);
+/* From now on `real` stands for `n`. */
+void inode_bind(struct inode *n, const struct stat *real);
+/* NULL for a descriptor that is not of the tree, such as a memfd. */
+struct inode *inode_of_fd(int fd);
+/* Replaces what memory knows better in the stat of n's real file. */
+void inode_show(const struct inode *n, struct stat *st);
+/* Appends its path, which is empty for the root. */
+void inode_path(const struct inode *n, struct buf *out);
+bool inode_is_within(const struct inode *n, const struct inode *dir);
+
+/* NULL with errno. */
+struct inode *entry_find(struct inode *dir, const char *name);
+/* `n` may be NULL, which removes the entry. */
+void entry_set(struct inode *dir, const char *name, struct inode *n);
+/* Makes dir->entries complete. -1 with errno. */
+int entries_load(struct inode *dir);
+
+#endif

@@ -1,0 +1,173 @@
+#include "tracer/sys/proc/exec_program.h"
+
+#include "base/io.h"
+#include "base/mem.h"
+#include "base/strvec.h"
+#include "tracer/core/call.h"
+#include "tracer/core/launch.h"
+#include "tracer/core/sim.h"
+#include "tracer/sandbox/files.h"
+#include "tracer/sandbox/linker.h"
+#include "tracer/vfs/realfile.h"
+#include "tracer/vfs/vfs.h"
+
+#include <elf.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum { HEAD = 256 /* BINPRM_BUF_SIZE */, SCRIPTS_MAX = 5 /* exec_binprm() */, PAGE = 4096 };
+
+static int open_program(struct call *c, const char *path)
+{
+	char *found = NULL;
+	const int fd = vfs_open_exec(c, AT_FDCWD, path, 0, &found);
+	const int rc = fd < 0 ? 0 : bigfile_fill_fd(c->sim, fd, 0, UINT64_MAX);
+
+	free(found);
+	if (rc < 0)
+		close(fd);
+	return rc < 0 ? rc : fd;
+}
+
+/* ---- scripts ---- */
+
+static bool is_open_for_writing(const struct call *c, int fd)
+{
+	struct stat st;
+
+	if (view_is_on_host(fd) || view_fstat(fd, &st) < 0)
+		return false;
+	list_each(p, &c->k->proc_list, struct proc, in_kern) {
+		for (unsigned i = 0; p->fds && i < p->fds->cap; i++) {
+			const struct file *f = p->fds->ent[i].file;
+			const struct realfile *rf = f && file_writable(f) ? realfile_io(f) : NULL;
+
+			if (rf && !rf->memfd && rf->dev == st.st_dev && rf->ino == st.st_ino)
+				return true;
+		}
+	}
+	return false;
+}
+
+/* Adds the line's argument, if it has one, and then its interpreter: load_script() in fs/binfmt_script.c. */
+static bool parse_line(char head[HEAD + 1], struct strvec *words)
+{
+	char *name = head + 2 + strspn(head + 2, " \t"), *after = name + strcspn(name, " \t\n");
+	char *end = MIN(strchrnul(after, '\n'), head + HEAD - 1);
+
+	if (after == name || after == head + HEAD) /* the name may have been cut off */
+		return false;
+	while (end > after && (end[-1] == ' ' || end[-1] == '\t'))
+		end--;
+	*end = 0;
+	if (*after)
+		strvec_add(words, after + strspn(after, " \t"));
+	*after = 0;
+	strvec_add(words, name);
+	return true;
+}
+
+/* `words` gets the arguments that come before the script's path, the last one first. */
+static int follow_scripts(struct call *c, int *fd, struct strvec *words)
+{
+	for (unsigned depth = 0;; depth++) {
+		char head[HEAD + 1] = "";
+		int next;
+
+		if (pread(*fd, head, HEAD, 0) < 2 || strncmp(head, "#!", 2) != 0)
+			return 0;
+		if (is_open_for_writing(c, *fd))
+			return -ETXTBSY;
+		if (depth == SCRIPTS_MAX)
+			return -ELOOP;
+		next = parse_line(head, words) ? open_program(c, words->v[words->n - 1]) : -ENOEXEC;
+		if (next < 0)
+			return next;
+		close(*fd);
+		*fd = next;
+	}
+}
+
+/* ---- ELF files ---- */
+
+static int check_linker(struct call *c, int program, const Elf64_Phdr *segment)
+{
+	char path[PATH_MAX] = "";
+	bool usable;
+	int fd;
+
+	if (pread(program, path, MIN(segment->p_filesz, PATH_MAX - 1), (off_t)segment->p_offset) < 2)
+		return -ENOEXEC;
+	fd = open_program(c, path);
+	if (fd < 0)
+		return fd;
+	usable = linker_is_loadable(path, fd);
+	close(fd);
+	if (!usable)
+		sim_verdict(
+			c->sim, CLASS_HARNESS,
+			"the run's %.200s is not this machine's, and the plain sandbox can load no other dynamic linker; use a machine with the same libc, or -sandbox namespaces",
+			path);
+	return usable ? 0 : -ELIBBAD;
+}
+
+/* Other formats would go to the host's binfmt_misc, which opens them by their paths. */
+static int read_headers(struct exec_program *p, struct call *c, int fd)
+{
+	Elf64_Ehdr header;
+	int rc = 0;
+
+	if (pread(fd, &header, sizeof header, 0) != sizeof header || memcmp(header.e_ident, ELFMAG, SELFMAG) != 0)
+		return -ENOEXEC;
+	if (header.e_machine != EM_X86_64)
+		return header.e_machine == EM_386 ? 0 : -ENOEXEC; /* exec.c reports a 32-bit program */
+	*p = (struct exec_program){
+		.relocatable = header.e_type == ET_DYN, .entry = header.e_entry, .lo = UINT64_MAX, .align = PAGE};
+	for (unsigned i = 0; !rc && i < header.e_phnum; i++) {
+		Elf64_Phdr segment;
+
+		if (pread(fd, &segment, sizeof segment, (off_t)(header.e_phoff + i * sizeof segment)) != sizeof segment)
+			return -ENOEXEC;
+		if (segment.p_type == PT_INTERP && !p->has_linker) {
+			p->has_linker = true;
+			rc = check_linker(c, fd, &segment);
+		} else if (segment.p_type == PT_LOAD) {
+			p->lo = MIN(p->lo, segment.p_vaddr / PAGE * PAGE);
+			p->hi = MAX(p->hi, (segment.p_vaddr + segment.p_memsz + PAGE - 1) / PAGE * PAGE);
+			if (!(segment.p_align & (segment.p_align - 1)))
+				p->align = MAX(p->align, segment.p_align);
+		}
+	}
+	return rc;
+}
+
+/* ---- both ---- */
+
+static size_t add_string(struct exec_program *p, const char *text)
+{
+	buf_add(&p->strings, text, strlen(text) + 1);
+	return 1;
+}
+
+int exec_program_find(struct exec_program *p, struct call *c, const struct launch *l, const char *name, int *fd)
+{
+	struct strvec words = {0};
+	int rc = follow_scripts(c, fd, &words);
+
+	if (!rc && (fcntl(*fd, F_GETFL) & O_PATH))
+		rc = (int)call_refuse(c, EACCES, "execve of a program that simrun's user may not read").value;
+	if (!rc)
+		rc = read_headers(p, c, *fd);
+	for (size_t i = words.n; i--;)
+		p->argc += add_string(p, words.v[i]);
+	p->argc += add_string(p, words.n ? l->path : l->argv[0] ? l->argv[0] : "");
+	for (size_t i = 1; l->argv[0] && l->argv[i]; i++)
+		p->argc += add_string(p, l->argv[i]);
+	for (size_t i = 0; l->envp[i]; i++)
+		p->envc += add_string(p, l->envp[i]);
+	add_string(p, name);
+	strvec_clear(&words);
+	return rc;
+}

@@ -1,0 +1,31 @@
+/*
+ * The part of execve that depends on paths, for runs in which the kernel cannot do it: it does not know the plain
+ * sandbox's files. This follows #! lines to an ELF file, which is then executed by its descriptor. exec_layout.h gives
+ * the new program the stack that the kernel would have built.
+ */
+#ifndef TRACER_SYS_PROC_EXEC_PROGRAM_H
+#define TRACER_SYS_PROC_EXEC_PROGRAM_H
+
+#include "base/buf.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct call;
+struct launch;
+
+struct exec_program {
+	struct buf strings; /* the arguments, the environment and AT_EXECFN, each with its NUL */
+	size_t argc, envc;
+	/* From the ELF headers. */
+	bool relocatable, has_linker;
+	uint64_t entry, lo, hi, align;
+};
+
+/*
+ * Replaces *fd with the ELF file to execute. `name` is what the kernel would call the file, for AT_EXECFN. An
+ * interpreter gets l->path. 0 or -errno. Clear `strings` in either case.
+ */
+int exec_program_find(struct exec_program *p, struct call *c, const struct launch *l, const char *name, int *fd);
+
+#endif
