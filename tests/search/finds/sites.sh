@@ -54,7 +54,7 @@ for port in 6001 6002; do
 	done
 done
 END
-late=late-message:on=driver,which=reply,for=2s
+late='late-message:on=driver,which=reply,for=2s'
 pause=pause:node=east,at=1s,for=2s
 pin counts.sh "$late,peer=east,data=INCR mails:6001"
 accepts 'the message to another replica' "$late,peer=west,data=INCR.*mails"
