@@ -2,10 +2,12 @@
 # Runs a command in a copy of this checkout under Debian's own kernel in QEMU. Output and exit status are the command's;
 # status 125 means that the virtual machine failed, 124 that it timed out.
 #
-#   tests/host/vm/boot.sh [-date 2028-03-01] [-user] COMMAND...
+#   tests/host/vm/boot.sh [-date 2028-03-01] [-user] [-with DIR] [-icount] COMMAND...
 #
 #   -date   the machine's clock at boot (UTC; whatever date(1) accepts)
 #   -user   run as the user nobody, who then owns the checkout, instead of root
+#   -with   copy this directory to /vm/with
+#   -icount without KVM, use one CPU whose clock counts instructions, so that slow emulation does not look like a busy wait
 #
 #   environment: VM_CPUS (2), VM_MEMORY (4G), VM_TIMEOUT (seconds, 7200), and those of tests/host/vm/kernel.sh
 #   Debian packages: qemu-system-x86 busybox-static cpio e2fsprogs xz-utils
@@ -52,9 +54,11 @@ make_disk() { # COMMAND...
 	# Only what every user may read: the disk image is no place for the host's secrets.
 	(cd / && find etc ! -perm -o=r -prune -o -print0 | cpio --quiet -0 -pdm "$root")
 	cp -p /var/lib/dpkg/status "$root/var/lib/dpkg/"
-	tar -c --exclude=./.git --exclude=./.simrun --exclude=./build-san --exclude='./build/*.[od]' --exclude=./build/libsimrun.a . |
+	tar -c --exclude=./.git --exclude=./.simrun --exclude=./build-san --exclude=./build/compat \
+		--exclude='./build/*.[od]' --exclude=./build/libsimrun.a . |
 		tar -xp --no-same-owner -C "$root$checkout"
 	cp "$(command -v busybox)" tests/host/vm/init.sh "$kernel/modules/overlay.ko" "$root/vm/"
+	[ -z "$with" ] || cp -r "$with/." "$root/vm/with"
 	write_command "$@" >"$root/vm/command"
 	chmod -R a+rX "$root"
 	# In the user namespace the caller's files belong to root, and so they do on the disk.
@@ -63,7 +67,7 @@ make_disk() { # COMMAND...
 	rm -rf "$root"
 }
 
-clock=utc as_user=false
+clock=utc as_user=false with='' icount=false timing=()
 while [[ ${1-} == -* ]]; do
 	case $1 in
 	-date)
@@ -72,11 +76,17 @@ while [[ ${1-} == -* ]]; do
 		shift
 		;;
 	-user) as_user=true ;;
-	*) die "unknown option $1; expected -date or -user" ;;
+	-icount) icount=true ;;
+	-with)
+		[ -d "${2-}" ] || die "-with needs a directory"
+		with=$2
+		shift
+		;;
+	*) die "unknown option $1; expected -date, -user, -with or -icount" ;;
 	esac
 	shift
 done
-[ $# -gt 0 ] || die "usage: tests/host/vm/boot.sh [-date DATE] [-user] COMMAND..."
+[ $# -gt 0 ] || die "usage: tests/host/vm/boot.sh [-date DATE] [-user] [-with DIR] [-icount] COMMAND..."
 for program in qemu-system-x86_64 busybox cpio mkfs.ext4 xz; do
 	command -v "$program" >/dev/null || die "$program is missing: apt-get install qemu-system-x86 busybox-static cpio e2fsprogs xz-utils"
 done
@@ -85,6 +95,8 @@ kernel=$(tests/host/vm/kernel.sh) || exit 125
 accel=tcg cpu=max,la57=off
 if [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then
 	accel=kvm cpu=host
+elif $icount; then
+	VM_CPUS=1 timing=(-icount shift=0)
 fi
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/simrun-vm-XXXXXX")
 qemu=
@@ -106,7 +118,7 @@ done
 # QEMU ends with this script, also after SIGKILL.
 setpriv --pdeathsig TERM timeout "${VM_TIMEOUT:-7200}" qemu-system-x86_64 -accel "$accel" -cpu "$cpu" -smp "${VM_CPUS:-2}" \
 	-m "${VM_MEMORY:-4G}" -nodefaults -nic none -display none -no-reboot -rtc "base=$clock" -serial "file:$tmp/console" \
-	-kernel "$kernel/vmlinux" -initrd "$tmp/initrd" "${devices[@]}" \
+	-kernel "$kernel/vmlinux" -initrd "$tmp/initrd" "${devices[@]}" "${timing[@]}" \
 	-append 'console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests init_on_alloc=0 tsc=reliable no_timer_check' </dev/null 2>"$tmp/qemu" &
 qemu=$!
 tail -c +1 -s 0.2 -f --pid="$qemu" "$tmp/stdout" &

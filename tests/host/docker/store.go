@@ -1,0 +1,45 @@
+// A static test with one bug: its node acknowledges a file before the directory is synced.
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+func store() {
+	for i := 0; i < 2; i++ {
+		name := fmt.Sprint("file-", time.Now().UnixNano()) // a restarted node must not repair the loss
+		time.Sleep(100 * time.Millisecond)
+		f, err := os.Create(name + ".new")
+		if err != nil || f.Sync() != nil || os.Rename(f.Name(), name) != nil {
+			return
+		}
+		fmt.Println(name)
+	}
+	time.Sleep(100 * time.Millisecond)
+}
+
+func main() {
+	if len(os.Args) > 1 {
+		store()
+		return
+	}
+	// Both are mounts in a container.
+	for _, path := range []string{".", "/etc/hosts"} {
+		if _, err := os.Stat(path); err != nil {
+			panic(err)
+		}
+	}
+	node := exec.Command(os.Args[0], "node")
+	node.Env = append(os.Environ(), "SIMRUN_NODE=store")
+	acknowledged, _ := node.Output() // a fault may kill the node
+	for _, name := range strings.Fields(string(acknowledged)) {
+		if _, err := os.Stat(name); err != nil {
+			fmt.Println("an acknowledged file is lost")
+			os.Exit(1)
+		}
+	}
+}
