@@ -66,6 +66,9 @@ static const struct option options[] = {
 	{"name", "NAME", 0, "the name of the Job; default simrun", .set = set_name},
 	{"parallelism", "N", 0, "the most pods at once; default: all", .set = set_parallelism},
 	{"memory", "SIZE", 0, "the memory of each pod, as in 8G; default: no limit", .set = set_memory},
+	{"pod-security", "LEVEL", 0,
+	 "the Pod Security level that the pods meet: privileged\n(the default), baseline or restricted",
+	 CHOICE_IN(struct kubernetes_job, security, "level", "privileged|baseline|restricted")},
 	OPTIONS_END,
 };
 
@@ -73,8 +76,8 @@ static void print_help(void)
 {
 	printf("usage: simrun kubernetes -shards N -image IMAGE -claim NAME [OPTIONS] run|hunt [OPTIONS] [--] PROGRAM [ARGS]\n"
 	       "\n"
-	       "Prints a Kubernetes Indexed Job that runs a sweep or hunt in shards. It contacts no cluster. The pods run as\n"
-	       "root with CAP_SYS_ADMIN, and without seccomp and AppArmor profiles. Each requests the CPUs of -j.\n"
+	       "Prints a Kubernetes Indexed Job that runs a sweep or hunt in shards. It contacts no cluster. Each pod requests\n"
+	       "the CPUs of -j. Without -pod-security it has CAP_SYS_ADMIN, and no seccomp or AppArmor profile.\n"
 	       "\n"
 	       "  simrun kubernetes -shards 32 -image tests:1.4 -claim results hunt -for 1h -j 4 ./cluster.sh >job.json\n"
 	       "\n"

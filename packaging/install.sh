@@ -27,6 +27,7 @@ files() {
 	local file
 	printf '%s\t%s\n' \
 		bin/simrun "$B/simrun" \
+		share/simrun/apparmor/simrun packaging/apparmor/simrun \
 		include/simrun.h sdk/c/simrun.h \
 		include/simrun/model.h checker/model/model.h \
 		"$lib/libsimrun.a" "$B/sdk/libsimrun.a" \

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { RETRIES = 3 };
+enum { RETRIES = 3, RESTRICTED_ID = 1000 };
 
 #define CONTAINER "simrun"
 #define VOLUME "results"
@@ -44,19 +44,33 @@ static json_t *command(const struct kubernetes_job *job)
 	return words;
 }
 
-/* The settings of docs/reference/hosts.md for root in Docker. Runtimes differ in their default capabilities. */
-static json_t *security_context(void)
+/* Runtimes differ in their default capabilities. */
+static json_t *capabilities(enum pod_security level)
 {
-	static const char *const needed[] = {"SYS_ADMIN", "CHOWN",  "DAC_OVERRIDE", "FOWNER", "FSETID",
-					     "SETUID",    "SETGID", "SETPCAP",      "KILL",   "NET_BIND_SERVICE",
-					     "SYS_CHROOT"};
-	json_t *add = json_array();
+	static const char *const of_root[] = {"CHOWN",  "DAC_OVERRIDE", "FOWNER", "FSETID",           "SETUID",
+					      "SETGID", "SETPCAP",      "KILL",   "NET_BIND_SERVICE", "SYS_CHROOT"};
+	json_t *add = level == POD_PRIVILEGED ? json_pack("[s]", "SYS_ADMIN") : json_array();
 
-	for (size_t i = 0; i < ARRAY_LEN(needed); i++)
-		json_array_append_new(add, json_string(needed[i]));
-	return json_pack("{s:i, s:i, s:{s:[s], s:o}, s:{s:s}, s:{s:s}}", "runAsUser", 0, "runAsGroup", 0,
-			 "capabilities", "drop", "ALL", "add", add, "seccompProfile", "type", "Unconfined",
-			 "appArmorProfile", "type", "Unconfined");
+	for (size_t i = 0; level != POD_RESTRICTED && i < ARRAY_LEN(of_root); i++)
+		json_array_append_new(add, json_string(of_root[i]));
+	return json_pack("{s:[s], s:o}", "drop", "ALL", "add", add);
+}
+
+/* A node without AppArmor rejects a pod that names the default profile, and one with AppArmor applies it unasked. */
+static json_t *security_context(enum pod_security level)
+{
+	const int id = level == POD_RESTRICTED ? RESTRICTED_ID : 0;
+	json_t *j = json_pack("{s:i, s:i, s:o, s:{s:s}}", "runAsUser", id, "runAsGroup", id, "capabilities",
+			      capabilities(level), "seccompProfile", "type",
+			      level == POD_PRIVILEGED ? "Unconfined" : "RuntimeDefault");
+
+	if (level == POD_PRIVILEGED)
+		json_object_set_new(j, "appArmorProfile", json_pack("{s:s}", "type", "Unconfined"));
+	else
+		json_object_set_new(j, "allowPrivilegeEscalation", json_false());
+	if (level == POD_RESTRICTED)
+		json_object_set_new(j, "runAsNonRoot", json_true());
+	return j;
 }
 
 static json_t *resources(const struct kubernetes_job *job)
@@ -81,13 +95,15 @@ static json_t *pod_spec(const struct kubernetes_job *job)
 	json_t *container =
 		json_pack("{s:s, s:s, s:s, s:o, s:[o], s:o, s:o, s:[o]}", "name", CONTAINER, "image", job->image,
 			  "workingDir", job->workdir, "command", command(job), "env", uid, "resources", resources(job),
-			  "securityContext", security_context(), "volumeMounts", mount);
+			  "securityContext", security_context(job->security), "volumeMounts", mount);
+	json_t *volume_owner = job->security == POD_RESTRICTED ? json_pack("{s:i}", "fsGroup", RESTRICTED_ID) : NULL;
 
 	/* In a shared process namespace simrun is not pid 1, so SIGTERM ends it with a status that causes a retry. */
-	return json_pack("{s:s, s:b, s:b, s:{s:s, s:s}, s:[o], s:[{s:s, s:{s:s}}]}", "restartPolicy", "Never",
+	return json_pack("{s:s, s:b, s:b, s:{s:s, s:s}, s:[o], s:[{s:s, s:{s:s}}], s:o*}", "restartPolicy", "Never",
 			 "automountServiceAccountToken", false, "shareProcessNamespace", true, "nodeSelector",
 			 "kubernetes.io/os", "linux", "kubernetes.io/arch", "amd64", "containers", container, "volumes",
-			 "name", VOLUME, "persistentVolumeClaim", "claimName", job->claim);
+			 "name", VOLUME, "persistentVolumeClaim", "claimName", job->claim, "securityContext",
+			 volume_owner);
 }
 
 /* The API demands ascending statuses. */

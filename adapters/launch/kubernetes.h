@@ -6,10 +6,14 @@
 
 #include <jansson.h>
 
+/* The levels of the Pod Security Standards. */
+enum pod_security { POD_PRIVILEGED, POD_BASELINE, POD_RESTRICTED };
+
 struct kubernetes_job {
 	struct launch launch; /* first, for launch_set_shards() */
 	const char *name, *image, *claim, *workdir;
 	uint64_t parallelism;
+	enum pod_security security;
 	struct run_limits limits; /* for the size of -memory */
 };
 

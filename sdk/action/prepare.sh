@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds simrun unless it is on the PATH, and lets it create user namespaces (docs/reference/hosts.md).
+# Builds simrun unless it is on the PATH, and lets it create user namespaces if the job may (docs/reference/hosts.md).
 set -euo pipefail
 
 if ! command -v simrun >/dev/null; then
@@ -20,6 +20,6 @@ fi
 restriction=kernel.apparmor_restrict_unprivileged_userns
 if [ "${RUNNER_ENVIRONMENT-}" = github-hosted ] && [ "$(id -u)" != 0 ] &&
 	[ "$(sysctl -n "$restriction" 2>/dev/null)" = 1 ]; then
-	sudo -n sysctl "$restriction=0"
+	sudo -n sysctl "$restriction=0" || echo "::notice::cannot allow user namespaces without sudo; simrun uses its plain sandbox"
 fi
 simrun doctor

@@ -65,6 +65,9 @@ action_jobs() {
 	job 7 command=true 'options=-j 1 -runs 1'
 	equal 'action: lifts the restriction of a hosted runner' "$status $(grep ^sudo calls)" \
 		'0 sudo -n sysctl kernel.apparmor_restrict_unprivileged_userns=0'
+	stand_in stand-ins/sudo 'exit 1'
+	job 9 command=true 'options=-j 1 -runs 1'
+	equal 'action: goes on without sudo' "$status $(count '^::notice::.*plain sandbox')" '0 1'
 }
 
 action_lint() {

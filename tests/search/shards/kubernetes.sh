@@ -30,11 +30,23 @@ action() { jq -r "first(.spec.podFailurePolicy.rules[] | select(.onExitCodes.val
 equal 'a failure ends its index, or with -until-fail the Job; a killed pod is retried' \
 	"$(action sweep.json 1) $(action hunt.json 1) $(action sweep.json 143)" 'FailIndex FailJob retry'
 
+for level in baseline restricted; do
+	simrun kubernetes -shards 3 -image tests:1 -claim results -workdir "$PWD" -pod-security $level run "${sweep[@]}" >$level.json
+done
+privileges() {
+	jq -c '.spec.template.spec | [.securityContext.fsGroup, (.containers[0].securityContext | .runAsUser, .runAsNonRoot,
+		.allowPrivilegeEscalation, .seccompProfile.type, .appArmorProfile.type, (.capabilities.add | length, any(. == "SYS_ADMIN")))]' "$1"
+}
+equal 'pods are privileged by default' "$(privileges sweep.json)" '[null,0,null,null,"Unconfined","Unconfined",11,true]'
+equal '-pod-security baseline' "$(privileges baseline.json)" '[null,0,null,false,"RuntimeDefault",null,10,false]'
+equal '-pod-security restricted' "$(privileges restricted.json)" '[1000,1000,true,false,"RuntimeDefault",null,0,false]'
+answers 129 'an unknown level' 'baseline' simrun kubernetes -shards 2 -image tests:1 -claim results -pod-security none hunt ./test
+
 if install_validator >out 2>&1; then
 	validate=("$venv/bin/kubernetes-validate" --strict)
 	for version in 1.30 1.37; do
-		exits 0 "the Jobs are valid for Kubernetes $version" "${validate[@]}" -k "$version" sweep.json hunt.json
-		equal 'both were checked' "$(grep -c '^INFO .* passed for resource job' out)" 2
+		exits 0 "the Jobs are valid for Kubernetes $version" "${validate[@]}" -k "$version" {sweep,hunt,baseline,restricted}.json
+		equal 'all were checked' "$(grep -c '^INFO .* passed for resource job' out)" 4
 	done
 	rejects() { # NAME FILTER REGEX
 		jq "$2" sweep.json >broken.json
@@ -59,12 +71,13 @@ container() { jq -r ".spec.template.spec.containers[0] | $1" sweep.json; }
 # The kubelet expands $(NAME), and reduces $$ to $.
 mapfile -t command < <(container '.command[] | gsub("\\$(?<x>\\$|\\(JOB_UID\\))"; if .x == "$" then "$" else "uid" end)')
 capabilities=-all,$(container '.securityContext.capabilities.add | map("+" + ascii_downcase) | join(",")')
-pod() { # INDEX CAPABILITIES
+pod() { # INDEX CAPABILITIES [OPTION...]
 	JOB_COMPLETION_INDEX=$1 JOB_UID=uid unshare --mount sh -c 'mount --bind "$1" "$2" && shift 2 && exec "$@"' sh \
-		"$work/volume" "$(container '.volumeMounts[0].mountPath')" setpriv --bounding-set "$2" "${command[@]}" >out 2>&1
+		"$work/volume" "$(container '.volumeMounts[0].mountPath')" setpriv --bounding-set "$2" \
+		"${command[@]:0:4}" "${@:3}" "${command[@]:4}" >out 2>&1
 }
-pod 0 "${capabilities/,+sys_admin/}"
-equal 'without CAP_SYS_ADMIN, no run starts' $? 125
+pod 0 "${capabilities/,+sys_admin/}" -sandbox namespaces
+equal 'without CAP_SYS_ADMIN, no run with namespaces starts' $? 125
 for index in 0 1 2; do pod "$index" "$capabilities"; done
 rmdir .simrun && mv "$work/volume" .simrun
 exits 1 "with the Job's capabilities, the volume has the sweep" \
