@@ -4,7 +4,6 @@
 #include "base/relative_path.h"
 #include "search/flaky/account.h"
 #include "search/flaky/runners/runner.h"
-#include "search/pin/test_origin.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -38,17 +37,12 @@ void origin_begin(struct run_options *run, const char *start)
 
 void origin_set_variables(struct run_options *run, const struct strvec *of_runner)
 {
-	const json_t *command = json_object_get(run->test_origin, "command");
-
 	json_object_del(run->test_origin, "variables");
 	for (size_t i = 0; i < of_runner->n; i++) {
 		char *name = xstrndup(of_runner->v[i], strcspn(of_runner->v[i], "="));
-		char *reference = test_origin_reference(name);
 
-		if (strchr(of_runner->v[i], '=') && !env_get(run->env_added.v, name) &&
-		    !test_origin_lists(command, reference))
+		if (strchr(of_runner->v[i], '=') && !env_get(run->env_added.v, name))
 			add_name(run->test_origin, "variables", name);
-		free(reference);
 		free(name);
 	}
 }
@@ -58,14 +52,6 @@ static json_t *set_unit(struct run_options *run, const struct test_unit *unit, c
 {
 	json_t *old = run->test_origin, *command = json_object_get(old, "command");
 
-	for (size_t i = 0; i < json_array_size(command); i++) {
-		const char *word = json_string_value(json_array_get(command, i));
-		char *reference = word && strvec_has(&unit->assigned, word) ? test_origin_reference(word) : NULL;
-
-		if (reference)
-			json_array_set_new(command, i, json_string(reference));
-		free(reference);
-	}
 	run->test_origin = json_pack("{s:O, s:O}", "command", command, "directory", json_object_get(old, "directory"));
 	json_decref(old);
 	origin_set_variables(run, of_runner);

@@ -46,13 +46,6 @@ bool test_origin_lists(const json_t *list, const char *text)
 	return false;
 }
 
-char *test_origin_reference(const char *assignment)
-{
-	const int n = (int)strcspn(assignment, "=");
-
-	return xasprintf("%.*s=$%.*s", n, assignment, n, assignment);
-}
-
 static void keep_users_variables(struct run_options *o, const json_t *of_adapter)
 {
 	struct strvec options = {0};

@@ -39,10 +39,5 @@ int test_origin_load(struct run_options *o, const char *dir, struct err *e);
 void test_origin_add_to_pin(json_t *pin, json_t *origin);
 /* Whether the list, which may be NULL, has this string. */
 bool test_origin_lists(const json_t *list, const char *text);
-/*
- * "NAME=$NAME" for NAME=VALUE; heap. The command has that in place of an argument of env(1), so the value is stored
- * only among the run's variables, under their rule for secrets.
- */
-char *test_origin_reference(const char *assignment);
 
 #endif

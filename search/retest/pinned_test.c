@@ -73,19 +73,11 @@ static int read_origin(struct pinned_test *p, struct err *e)
 	if (test_origin_parse(&p->origin, o->test_origin, e) < 0)
 		return -1;
 	for (size_t i = 0; i < json_array_size(p->origin.command); i++) {
-		char *word = json_exact_text(json_array_get(p->origin.command, i)), *reference;
-		const char *name, *value;
+		char *word = json_exact_text(json_array_get(p->origin.command, i));
 
 		if (!word)
 			return err_set(e, 0, "invalid test command; expected a list of strings");
-		reference = test_origin_reference(word);
-		name = strchr(reference, '=') + strlen("=$");
-		value = p->origin.unit && !strcmp(word, reference) ? env_get(o->env.v, name) : NULL;
-		if (value)
-			strvec_addf(&p->command, "%s=%s", name, value);
-		else
-			strvec_add(&p->command, word);
-		free(reference);
+		strvec_add(&p->command, word);
 		free(word);
 	}
 	words_add(&p->users_env_options, o->env_options.v);
