@@ -1,7 +1,7 @@
 #include "search/flaky/origin.h"
 
 #include "base/array.h"
-#include "base/relative_path.h"
+#include "search/pin/relative_path.h"
 #include "search/flaky/account.h"
 #include "search/flaky/runners/runner.h"
 

@@ -1,6 +1,6 @@
 /* Paths that stay valid when a tree of directories moves. */
-#ifndef BASE_RELATIVE_PATH_H
-#define BASE_RELATIVE_PATH_H
+#ifndef SEARCH_PIN_RELATIVE_PATH_H
+#define SEARCH_PIN_RELATIVE_PATH_H
 
 /* The way from one absolute directory to another. Heap. */
 char *relative_path(const char *from, const char *to);

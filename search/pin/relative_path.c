@@ -1,4 +1,4 @@
-#include "base/relative_path.h"
+#include "search/pin/relative_path.h"
 
 #include "base/buf.h"
 #include "base/mem.h"
