@@ -11,6 +11,7 @@
 #include "base/io.h"
 #include "base/mem.h"
 #include "run/files_request.h"
+#include "run/sandbox.h"
 #include "tracer/core/sim.h"
 #include "tracer/net/hosts.h"
 #include "tracer/sandbox/alias.h"
@@ -76,7 +77,7 @@ static bool is_hidden(const struct walk *w, const char *path)
 {
 	char *real = host_path(w, path);
 	const char *rest = path_within(real, w->s->cfg->files->host_cwd);
-	bool hidden = rest && strcmp(rest, RUNDIR_PARENT) == 0;
+	bool hidden = (rest && strcmp(rest, RUNDIR_PARENT) == 0) || is_scratch_name(strrchr(path, '/') + 1);
 
 	for (const char *const *h = w->s->cfg->hidden; !hidden && h && *h; h++)
 		hidden = strcmp(*h, real) == 0;

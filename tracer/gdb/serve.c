@@ -1,7 +1,7 @@
 /* Answers the session's requests while the run is stopped. */
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
-#include "tracer/core/proc_file.h"
+#include "tracer/core/maps.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/waiting.h"
 #include "tracer/gdb/state.h"
@@ -10,9 +10,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <unistd.h>
 
@@ -106,12 +108,21 @@ static int read_memory(const struct gdb *g, const struct debug_message *m, struc
 	return n > 0 ? 0 : -EFAULT;
 }
 
+/* The kernel's own text could have paths that guests do not know. */
 static int open_maps(const struct gdb *g)
 {
-	char path[32];
+	const int fd = memfd_create("maps", MFD_CLOEXEC);
+	struct maps it;
 
-	snprintf(path, sizeof path, "%d/maps", follow_task(g, 0)->tid);
-	return proc_file_open(g->sim->host_proc, path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return -1;
+	maps_open(&it, g->sim->host_proc, follow_task(g, 0)->tid);
+	while (maps_next(&it))
+		dprintf(fd, "%08" PRIx64 "-%08" PRIx64 " %s %08" PRIx64 " %02x:%02x %" PRIu64 " %s\n", it.m.lo, it.m.hi,
+			it.m.perm, it.m.off, it.m.major, it.m.minor, it.m.ino, it.m.path);
+	maps_close(&it);
+	lseek(fd, 0, SEEK_SET);
+	return fd;
 }
 
 static int64_t previous_slice(struct gdb *g, const struct task *t)

@@ -21,6 +21,10 @@
 
 uint64_t saved_key(struct stat real)
 {
+	const struct inode *n = plain_inode_of(&real);
+
+	if (n && plain_shares_identity(n))
+		return (uintptr_t)n;
 	plain_show(&real);
 	return inodes_key(real.st_dev, real.st_ino);
 }

@@ -127,6 +127,7 @@ verdicts() {
 	TMPDIR=$PWD/tmp simrun -copy-out f sh -c 'echo x >f; echo started; while :; do sleep 1; done' >out 2>&1 &
 	await $! grep -q started out
 	{ kill -9 $! && wait $!; } 2>/dev/null
+	await $$ eval '! compgen -G "tmp/.simrun-scratch-*" >/dev/null' # the plain sandbox's janitor outlives the command
 	equal 'kill -9 leaves nothing' "$(head -n 1 out) $(find . -mindepth 1 | sort | xargs)" 'started ./out ./tmp'
 }
 

@@ -18,7 +18,7 @@ as() { # USER COMMAND...
 	mkdir -p "$work/home-$user"
 	"${prefix[@]}" env -i PATH="$work/bin:/usr/bin:/bin" HOME="$work/home-$user" USER="user$user" TMPDIR="$work/scratch" \
 		${SIMRUN_UNPACK_MIB:+SIMRUN_UNPACK_MIB="$SIMRUN_UNPACK_MIB"} ${SANITIZER_REPORTS:+SANITIZER_REPORTS="$SANITIZER_REPORTS"} \
-		timeout 300 "$@"
+		${SIMRUN_SANDBOX:+SIMRUN_SANDBOX="$SIMRUN_SANDBOX"} timeout 300 "$@"
 }
 
 # Makes a checkout of tests/commands/pack/project that belongs to the user, with times of its own.

@@ -96,8 +96,10 @@ test_users() {
 	checkout 0 ci/drop
 	clean "root's guests change their user, and an ordinary user replays that" "$(
 		record 0 ci/drop -faults none sh -c 'mkdir d; chown 7:8 d; setpriv --reuid 7 touch d/f; stat -c %u:%g d d/f'
-		repeats ci/drop 0 as 4001 simrun replay -q ci/drop/.simrun/seed-1 && said "keeps root's access"
+		repeats ci/drop 0 as 4001 simrun replay -q ci/drop/.simrun/seed-1
+		[ "${SIMRUN_SANDBOX-}" = plain ] || said "keeps root's access"
 	)"
+	have_namespaces "a difference between root's sandbox and a user's" 'the plain sandbox has none' || return
 	record 0 ci/drop -faults none mv data other
 	as 4001 simrun replay -q ci/drop/.simrun/seed-1 >out 2>&1
 	clean "a difference between root's sandbox and a user's is named" "$(said 'renaming a directory of the host')"
@@ -133,6 +135,7 @@ crosses_mounts() { # USER MOUNTS
 test_mounts() { # MOUNTS...
 	local mounts
 	[ "$me" = 0 ] || { skip 'replay with other mounts' 'needs root' && return; }
+	have_namespaces 'replay with other mounts' 'the test makes mounts' || return
 	for mounts; do
 		crosses_mounts 0 "$mounts"
 		crosses_mounts 4001 "$mounts"
@@ -148,7 +151,7 @@ travels() { # NAME RECORDER STATUS OPTIONS_AND_PROGRAM...
 	(cd "$dir" && as "$recorder" simrun pack seed-1) >"$dir.packed" || return
 	install -m 644 "$dir/.simrun/seed-1.tar.zst" "$dir.tar.zst"
 	rm -r "$dir"
-	if [ "$me" != 0 ]; then
+	if [[ $me != 0 || ${SIMRUN_SANDBOX-} = plain ]]; then # a bare root needs a mount namespace
 		repeats "$dir" "$status" as "$me" simrun replay -q "$dir.tar.zst"
 		return
 	fi

@@ -8,6 +8,7 @@ out_file=$work/out
 # Guests have the caller's user ID, and only root writes sysctls.
 as_root=()
 [ "$(id -u)" = 0 ] || as_root=(unshare -r)
+[ "$(id -u)" = 0 ] || have_namespaces sysctls 'an ordinary user cannot become root' || done_testing
 
 guest() { # SCRIPT [OPTION...]
 	"${as_root[@]}" "$simrun" -faults none -timeout 60s "${@:2}" sh -c "$1" >../out 2>&1

@@ -2,6 +2,7 @@
 # Sourced by the doctor tests, in the checkout: a work directory with simrun and refuse, and comparisons of doctor with a run.
 # shellcheck source=tests/lib/tap.sh
 . tests/lib/tap.sh
+have_namespaces 'hosts that lack something' 'the tests start from a host that has them' || done_testing
 export SIMRUN_SANDBOX=namespaces # or most of these hosts would get the plain one
 work=$(mktemp -d /tmp/simrun-doctor-XXXXXX)
 trap 'rm -rf "$work"' EXIT

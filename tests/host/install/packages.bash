@@ -69,6 +69,7 @@ test_bindist() {
 	use_c_sdk bindist env PKG_CONFIG_LIBDIR="$unpacked/lib/pkgconfig"
 
 	[ "$(id -u)" = 0 ] || { skip 'bindist: a root without the libraries' 'needs root' && return; }
+	have_namespaces 'bindist: a root without the libraries' 'the test makes mounts' || return
 	mkdir -p "$root"/{dev,proc,sys,old,etc,usr/{bin,lib,lib64,local/bin}} && mkdir -m 1777 "$root"/{tmp,home}
 	ln -s usr/{bin,lib,lib64} "$root"
 	add_to_root /usr/bin/{bash,sleep,env,setpriv,umount,true} /usr/lib/x86_64-linux-gnu/libm.so.6

@@ -48,7 +48,7 @@ overlay() { # DIRECTORY
 	mkdir -p "$own/upper" "$own/work" "$root$1"
 	chown --reference="$1" "$own/upper"
 	chmod --reference="$1" "$own/upper"
-	mount -t overlay -o "xino=auto,index=off,lowerdir=$1,upperdir=$own/upper,workdir=$own/work" overlay "$root$1"
+	mount -t overlay -o "volatile,xino=auto,index=off,lowerdir=$1,upperdir=$own/upper,workdir=$own/work" overlay "$root$1"
 }
 
 make_dev() {

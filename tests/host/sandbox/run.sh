@@ -322,6 +322,8 @@ for program in changes deny; do
 	${CC:-gcc} -std=gnu11 -Wall -o "$work/$program" "$here/$program.c" || exit 1
 done
 ${CC:-gcc} -std=gnu11 -Wall -D_GNU_SOURCE -shared -fPIC -o "$work/late_start.so" "$here/late_start.c" || exit 1
+have_namespaces 'mounts of the host' 'each test makes mounts' || done_testing
+export SIMRUN_SANDBOX=namespaces
 if [ "$(id -u)" = 0 ]; then real_root=yes enter=(unshare -m); else real_root='' enter=(unshare -rm); fi
 
 check() { # WHO TEST [ARGUMENT]

@@ -7,6 +7,7 @@
 set -u
 # shellcheck source=tests/commands/pack/lib.sh
 . "$(dirname "$0")/../../commands/pack/lib.sh"
+have_namespaces 'nodes in images' 'images need mounts' || done_testing
 examples=$top/examples/compose
 user=$((me ? me : 65534))
 engine=$work/engine

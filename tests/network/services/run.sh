@@ -347,5 +347,8 @@ long)
 	[ "$me" != 0 ] || user=65534
 	;;
 esac
-for part; do "part_$part"; done
+for part; do
+	[[ $part = names || $part = mistakes ]] || have_namespaces "$part" 'its nodes are in images, which need mounts' || continue
+	"part_$part"
+done
 done_testing

@@ -105,14 +105,15 @@ part_plans() { # USER
 
 # The processes whose current directory is in $work/run: simrun, its supervisors, the snapshots and the guests.
 survivors() {
-	find /proc/[0-9]*/cwd -maxdepth 0 -lname "$work/run*" 2>/dev/null | cut -d / -f 3
+	"${reader[@]}" find /proc/[0-9]*/cwd -maxdepth 0 -lname "$work/run*" 2>/dev/null | cut -d / -f 3
 }
 
 part_kill() { # USER
-	local pid i count=0
+	local pid i count=0 reader=()
 	begin "$1"
+	[ "${SIMRUN_SANDBOX-}" != plain ] || reader=("${as[@]}") # a container's root cannot inspect other users' processes
 	cd / || exit 1
-	SIMRUN_DEBUG_SNAPSHOTS=20,1,$log "${as[@]}" env -C "$work/run" "$simrun" -faults none -seed 1 \
+	SIMRUN_DEBUG_SNAPSHOTS=20,1,$log "${as[@]}" env -C "$work/run" TMPDIR="$work/run" "$simrun" -faults none -seed 1 \
 		bash -c 'sleep 99 & for ((i = 0; i < 3000; i++)); do echo >file; done' >/dev/null 2>&1 </dev/null &
 	pid=$!
 	for ((i = 0; i < 3000 && count < 30; i++)); do
@@ -122,7 +123,7 @@ part_kill() { # USER
 	done
 	{ kill -9 "$pid" && wait "$pid"; } 2>/dev/null
 	for ((i = 0; i < 300; i++)); do
-		[ -n "$(survivors)" ] || break
+		[ -n "$(survivors)$(ls -A "$work/run")" ] || break
 		sleep 0.1
 	done
 	clean "kill -9 leaves no snapshot and no file ($1)" "$(

@@ -64,20 +64,22 @@ struct inode *inode_of_source(const char *source, dev_t dev)
 	char *target = NULL;
 	struct inode *n;
 	struct stat st;
+	bool linked;
 
 	if (source_stat(source, &st) < 0 || (S_ISLNK(st.st_mode) && !(target = source_target(source))))
 		return NULL;
+	linked = !S_ISDIR(st.st_mode) && st.st_nlink > 1;
 	n = xnew(struct inode);
 	*n = (struct inode){
 		.dev = dev,
-		.ino = real_key(&st),
+		.ino = linked ? real_key(&st) : text_key(source), /* a bind mount makes two files of one */
 		.mode = st.st_mode,
 		.uid = st.st_uid,
 		.gid = st.st_gid,
 		.rights = sandbox.uid && st.st_uid != sandbox.uid ? RIGHTS_OF_HOST : RIGHTS_BY_MODE,
 		.source = xstrdup(source),
 		.target = target,
-		.linked = !S_ISDIR(st.st_mode) && st.st_nlink > 1,
+		.linked = linked,
 	};
 	if (plain.recorded)
 		apply_record(n);
@@ -95,7 +97,7 @@ void inode_free(struct inode *n)
 
 void inode_bind(struct inode *n, const struct stat *real)
 {
-	if (map_get(&plain.by_real, n->real) == n && (n->stored || !n->source))
+	if (map_get(&plain.by_real, n->real) == n && n->stored)
 		map_del(&plain.by_real, n->real);
 	n->real = real_key(real);
 	map_put(&plain.by_real, n->real, n);
@@ -110,6 +112,11 @@ void plain_restored(struct inode *n, const struct stat *real)
 struct inode *plain_inode_of(const struct stat *real)
 {
 	return plain.root ? map_get(&plain.by_real, real_key(real)) : NULL;
+}
+
+bool plain_shares_identity(const struct inode *n)
+{
+	return n->linked;
 }
 
 struct inode *inode_of_fd(int fd)

@@ -39,6 +39,7 @@ struct inode {
 	bool linked;        /* it shares its identity with other names of the original */
 	bool removed;       /* from its latest place */
 	bool renamed;
+	bool stands_in; /* plain.by_source has it under the path of another file */
 	bool unnamed;   /* made with O_TMPFILE */
 	bool simulated; /* /proc or /sys, whose entries are not files */
 };

@@ -112,8 +112,10 @@ void plain_maps_in_place_of(const char *source, int fd)
 {
 	struct inode *n = inode_of_fd(fd);
 
-	if (n)
-		map_put(&plain.by_source, text_key(source), n);
+	if (!n)
+		return;
+	n->stands_in = true;
+	map_put(&plain.by_source, text_key(source), n);
 }
 
 /* The device in /proc/PID/maps is not that of stat(2) on btrfs, nor on overlayfs before Linux 6.8. */

@@ -40,6 +40,8 @@ bool plain_was_renamed(int fd);
 struct inode *plain_inode_of(const struct stat *real);
 /* Turns the stat of a real file into that of view_fstat(). In the other sandbox it changes nothing. */
 void plain_show(struct stat *real);
+/* True for a host's file with several names. Their copies are separate files with one identity, until they change. */
+bool plain_shares_identity(const struct inode *n);
 /* The file was created again, and now is `real`. */
 void plain_restored(struct inode *n, const struct stat *real);
 

@@ -116,7 +116,7 @@ static int adopt(struct inode *n, int dir, const char *path)
 	if (S_ISREG(st.st_mode))
 		store.dev = st.st_dev;
 	/* The disk has reused its number, so it has neither a name nor a descriptor. */
-	if (earlier && earlier->removed && !earlier->source && !S_ISDIR(earlier->mode))
+	if (earlier && earlier->removed && !earlier->source && !earlier->stands_in && !S_ISDIR(earlier->mode))
 		inode_free(earlier);
 	return 0;
 }

@@ -1,0 +1,141 @@
+#!/usr/bin/env bash
+# The tests of run.sh that need only one container. It runs them there: inside.sh PART...
+# shellcheck disable=SC2016,SC2317 # guests expand their scripts; the parts are called by name
+set -u
+[ -e /.confine ] || { echo 'inside.sh: run this through container.sh' >&2 && exit 2; }
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+chmod 755 "$work" "$work/bin" "$work/cwd"
+mkdir "$work/tmp"
+export TMPDIR=$work/tmp
+
+part_choice() {
+	local addresses=(simrun -faults none cat /proc/self/maps) first
+	succeeds 'a run needs no option' simrun -keep sh -c 'echo new >made && cat made'
+	equal 'it names the sandbox once' "$(grep -c 'using the plain sandbox' "$out_file")" 1
+	equal 'run.json records it' "$(jq -r .config.sandbox .simrun/seed-1/run.json)" plain
+	equal 'the file is kept, and not made' "$(find . -name made -path './.simrun/*' -exec cat {} + -o -name made -print)" new
+	answers 0 'doctor names it' '^OK +sandbox +plain: no images' simrun doctor
+	answers 125 'namespaces can be forced' 'to do: ' simrun -sandbox namespaces true
+	answers 125 'a wrong default is refused' 'SIMRUN_SANDBOX must be' env SIMRUN_SANDBOX=none simrun true
+	answers 125 'an image is refused' 'images need mounts' simrun simrun start -root /usr n true
+	answers 125 'another dynamic linker is refused' 'no other dynamic linker' simrun sh -ec 'mkdir /new64
+		cp /lib64/ld-linux-x86-64.so.2 /new64; sed s,/lib64/ld,/new64/ld, /bin/true >t; chmod +x t; ./t'
+	capture "${addresses[@]}" && first=$(last_hash)
+	capture "${addresses[@]}"
+	equal 'addresses repeat' "$(last_hash)" "${first-}"
+	succeeds 'a copied program and a script run' simrun -check sh -ec 'cp /bin/cat /dev/shm/c; echo "#!/dev/shm/c /proc/self/maps" >s
+		chmod +x s; ./s | grep " /dev/shm/c$"'
+}
+
+part_operations() {
+	local seed count=1000 operations=(python3 -IS "$top/tests/host/plain/operations.py")
+	for seed in $(seq "${SEEDS:-3}"); do
+		mkdir "$work/tree$seed" && cd "$work/tree$seed" && mkdir -p a/b && cd a/b && "${operations[@]}" make || exit 1
+		"${operations[@]}" describe >"$work/before"
+		(cd ../../../cwd && simrun -faults none env -C "$OLDPWD" "${operations[@]}" run "$seed" "$count") >"$out_file" 2>&1 7<a
+		clean "seed $seed: the host's tree is unchanged" "$(said ^PASS && "${operations[@]}" describe | diff "$work/before" -)"
+		"${operations[@]}" run "$seed" "$count" >"$work/native"
+		clean "seed $seed: $count operations agree with the kernel" "$(said '^op ' && grep '^op ' "$out_file" | diff "$work/native" - | head -n 8)"
+		chmod -R u+rwx "$work/tree$seed"
+	done
+	cd "$work/cwd" || exit 1
+}
+
+part_users() {
+	mkdir -m 700 private && echo secret >private/file
+	succeeds 'a guest that changes its user has only the rights of that user' simrun -check sh -ec '
+		cat private/file; mkdir data; chown 7:7 data
+		setpriv --reuid 7 --regid 7 --clear-groups sh -ec "echo x >data/f; cat /proc/self/maps
+			if cat private/file || touch here || chown 8 data/f; then exit 1; fi"
+		[ "$(stat -c %u:%g data/f)" = 7:7 ]'
+}
+
+part_hunt() {
+	local find command
+	have 'the hunt of the README' sqlite3 || return
+	cp "$top/examples/first/commit.sh" .
+	answers 1 'a hunt finds a lost commit' 'a committed row is lost' simrun hunt -j 1 -runs 60 -until-fail -shrink 0 ./commit.sh
+	find=$(sed -n 's/^reproduce: .* replay //p' "$out_file")
+	answers 1 'the find replays' 'the same run as recorded' simrun replay "$find"
+	for command in replay shrink why retest; do
+		answers 125 "$command honours -sandbox" 'to do: ' simrun "$command" -sandbox namespaces "$find"
+	done
+	for command in hunt flaky; do
+		answers 125 "$command honours -sandbox" 'to do: ' simrun "$command" -sandbox namespaces ./commit.sh
+	done
+}
+
+part_snapshots() {
+	mkdir dir && echo old >dir/file && echo same >one && ln one two && ln one three
+	SIMRUN_DEBUG_SNAPSHOTS=6,1,$work/oracle capture "$simrun-debug" -faults none bash -ec 'exec 3<dir/file 4<one 5<two 6<three; echo new >>dir/file
+		for i in 1 2; do mkdir d; ln -s $i d/link; echo $i >d/f; chmod 0 d; chmod 700 d; ls -li d; rm -r d; done; rm -r dir; cat - t* <&3'
+	clean 'branches equal the straight run' "$(said ^PASS
+		awk '$1 == "differs" || $1 == "fallback" { print } { n += $3 } END { if (!n) print "no branch" }' "$work/oracle")"
+}
+
+has_written() { [ -n "$(find "$TMPDIR" -name written 2>/dev/null)" ]; }
+is_clean() { [ -z "$(ls -A "$TMPDIR")" ] && [ -z "$(ours)" ]; }
+none_left() { [ -z "$(ours)" ]; }
+# The container has a pid namespace, so these are this test's.
+ours() { ps -eo state=,comm= | grep -E '^[^Z] +(simrun|template|dash|[0-9]+$)'; }
+
+start_endless() {
+	simrun -faults none dash -c 'echo >written; while :; do echo >/dev/null; done' >"$out_file" 2>&1 &
+	pid=$!
+	disown
+	await "$pid" has_written
+}
+
+part_cleanup() {
+	local pid left
+	succeeds 'a run makes a very deep tree' simrun python3 -ISc 'import os
+for _ in range(150): os.mkdir("d" * 50); os.chdir("d" * 50)'
+	clean 'nothing is left of it' "$(ls -A "$TMPDIR")"
+	start_endless && kill -9 "$pid"
+	clean 'nothing is left after kill -9' "$(await $$ is_clean || { ours; ls -A "$TMPDIR"; })"
+
+	start_endless
+	capture simrun true
+	clean "another command leaves a running one's files" "$(has_written)"
+	kill -9 "$(pgrep -P "$pid" simrun-janitor)" "$pid" && await $$ none_left
+	left=$(echo "$TMPDIR"/.simrun-scratch-*)
+	mkdir -m 700 precious "$TMPDIR/.simrun-scratch-unmarked" && touch precious/{file,made-by-simrun}
+	ln -s "$PWD/precious" "$left/link" && ln -s "$PWD/precious" "$TMPDIR/.simrun-scratch-link"
+	capture simrun true
+	equal 'the next command removes only what was abandoned' "$(cd "$TMPDIR" && echo .simrun-* "$OLDPWD"/precious/f*)" \
+		".simrun-scratch-link .simrun-scratch-unmarked $PWD/precious/file"
+}
+
+# run.sh has prepared /small.
+part_disk() {
+	answers 125 'a full disk is no failure of the program' '/small has no space left .* set TMPDIR' \
+		env TMPDIR=/small simrun sh -c 'head -c 9000000 /dev/zero >big'
+	equal "the sweep has spared a mount and another user's directory" "$(cat /small/.simrun-scratch-*/sub/file | xargs)" 'kept kept'
+	answers 1 'the limit on files holds' 'limit of 4.* of files' simrun -max-files 4M sh -c 'head -c 9000000 /dev/zero >big'
+}
+
+part_sanitizers() {
+	echo '#include <pthread.h>
+int n; void *f(void *p) { n++; return p; }
+int main(void) { pthread_t t; pthread_create(&t, 0, f, 0); n++; return pthread_join(t, 0); }' >race.c
+	echo 'package main
+func main() { n := 0; c := make(chan int); go func() { n++; c <- 0 }(); n++; <-c }' >race.go
+	if simrun doctor 2>&1 | grep -q 'no ThreadSanitizer'; then
+		skip ThreadSanitizer 'vm.mmap_rnd_bits is above 28'
+	else
+		cc -fsanitize=thread -o tsan race.c
+		answers 1 'ThreadSanitizer reports a race' 'ThreadSanitizer: data race' simrun -check ./tsan
+	fi
+	cc -fsanitize=address -o asan race.c
+	succeeds AddressSanitizer simrun -check ./asan
+	have "Go's race detector" go || return
+	go build -race -o go-race race.go
+	answers 1 "Go's race detector reports a race" 'DATA RACE' simrun -check ./go-race
+}
+
+for part; do
+	"part_$part"
+done
+done_testing

@@ -1,0 +1,107 @@
+#!/usr/bin/env bash
+# The plain sandbox, in throwaway containers (container.sh).
+#
+#   tests/host/plain/run.sh [PART...]     default: guard root user pod replays
+#
+# For soak: "operations" tries many more seeds, "guests" runs all guest programs, "sanitizers" programs with
+# sanitizers, and "readme" the README's two commands.
+# shellcheck disable=SC2016,SC2317 # inner shells expand their scripts; the parts are called by name
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+have_namespaces 'the plain sandbox in containers' 'a container cannot be made' || done_testing
+[ "$(id -u)" = 0 ] || { skip 'the plain sandbox in containers' 'needs root' && done_testing; }
+container=$top/tests/host/plain/container.sh
+out_file=$work/out
+# An ordinary user may not reach the checkout.
+install -m 755 "$simrun-debug" "$work/bin/simrun-debug"
+share_with_users
+(cd "$top" && cp -r --parents tests/lib tests/host/plain examples/first/commit.sh "$work") && chmod -R a+rX "$work"
+inside=(env "SIMRUN=$simrun" "$work/tests/host/plain/inside.sh")
+
+# Reports the results of a suite that runs in a container.
+relay() { # NAME ARGUMENT...
+	local line status
+	"$container" "${@:2}" >"$out_file" 2>&1 </dev/null
+	status=$?
+	while IFS= read -r line; do
+		case $line in
+		'ok '*) ok "$1: ${line#* - }" ;;
+		'not ok '*) not_ok "$1: ${line#* - }" 'in the container:' ;;
+		*) echo "# ${line#\# }" ;;
+		esac
+	done <"$out_file"
+	[ "$status" = 0 ] || not_ok "$1" "status $status"
+}
+
+part_guard() {
+	mkdir -p "$work/tracer/vfs"
+	echo 'int unlink(const char *); int f(void) { return unlink("x"); }' | cc -xc -c -o "$work/tracer/vfs/new.o" -
+	answers 1 'the build rejects a direct change of a file' 'tracer/vfs/new.c calls unlink' \
+		env -C "$top" tools/file_calls.sh "$work/tracer/vfs/new.o"
+}
+
+part_root() {
+	relay root -setup 'mkdir /small && mount -t tmpfs -o size=4m small /small
+		for d in /small/.simrun-scratch-{other,mount}; do mkdir -m 700 $d $d/sub && touch $d/made-by-simrun; done
+		mount -t tmpfs sub $d/sub && echo kept | tee $d/sub/file >/small/.simrun-scratch-other/sub/file
+		chown 7 /small/.simrun-scratch-other' "${inside[@]}" choice users hunt snapshots cleanup disk
+	relay 'root without Landlock' -no-landlock "${inside[@]}" operations
+}
+
+part_user() { relay user -user "${inside[@]}" choice operations hunt snapshots cleanup; }
+part_pod() { relay pod -no-filter "${inside[@]}" choice; }
+
+on() { # HOST COMMAND...
+	case $1 in
+	'root in a container') "$container" "${@:2}" ;;
+	'a user in a container') "$container" -user "${@:2}" ;;
+	'root with namespaces') "${@:2}" ;;
+	'a user with namespaces') setpriv --reuid 1234 --regid 1234 --clear-groups env HOME=/nonexistent "${@:2}" ;;
+	esac
+}
+
+part_replays() {
+	local hosts=({root,'a user'}' '{'in a container','with namespaces'}) from to n=0
+	for from in "${hosts[@]}"; do
+		mkdir -m 777 "$work/project$((++n))" && cd "$work/project$n" && echo old >data && chmod 666 data || exit 1
+		cat >test.sh <<-'END'
+			#!/bin/sh
+			SIMRUN_NODE=db sh -c 'echo new >>data; mkdir -p d; echo x >d/f; sleep 2'
+			ls -lin . /etc/hosts
+			python3 -ISc 'import threading; threading.Thread().start(); print(*({object(): i for i in range(9)}.values()))'
+			simrun fail planted
+		END
+		chmod 755 test.sh
+		on "$from" sh -c 'exec 3>&1 >&2; simrun -fault power:node=db,at=1s ./test.sh
+			simrun pack -o find.tar .simrun/seed-1 && cat find.tar >&3' 2>"$work/made" | cat >"$work/find.tar"
+		cd "$work/cwd" || exit 1
+		for to in "${hosts[@]}"; do
+			[[ $from$to = *container* && $from != "$to" ]] || continue
+			on "$to" simrun replay "$work/find.tar" >"$out_file" 2>&1
+			equal "a find of $from replays for $to" "$? $(last_hash)" "1 $(last_hash "$work/made" | grep . || show "$work/made")"
+		done
+	done
+}
+
+part_operations() {
+	relay root -no-landlock env SEEDS=200 "${inside[@]}" operations
+	relay user -user env SEEDS=200 "${inside[@]}" operations
+}
+
+part_sanitizers() { relay root "${inside[@]}" sanitizers; }
+part_guests() { relay guests env SIMRUN_SANDBOX=plain "$top/tests/guest/programs/run.sh"; }
+
+# The container has no network, so the packages must be installed already.
+part_readme() {
+	git clone -q --no-hardlinks "$top" "$work/clone" && cd "$work/clone" || exit 1
+	time_limit=
+	answers 0 "the README's two commands" '^[1-9][0-9]* passed, 0 failed' "$container" env -u SIMRUN -u FAIL_ON_SKIP \
+		PATH="${PATH#"$work/bin:"}" bash -c "$(tools/readme_command.sh 1) && $(tools/readme_command.sh 2)"
+}
+
+[ $# != 0 ] || set -- guard root user pod replays
+for part; do
+	"part_$part"
+done
+done_testing
