@@ -231,6 +231,17 @@ static int make_clock_page(struct sim *s, struct err *e)
 	return 0;
 }
 
+static int prepare_layout(const struct sim *s, struct err *e)
+{
+	const uint64_t filler = layout_filler_size(s->cfg->layout);
+	struct rlimit limit;
+
+	if (!getrlimit(RLIMIT_AS, &limit) && limit.rlim_max < filler)
+		return err_set(e, 0, "this run's fixed addresses need terabytes of unused address space; remove the limit of ulimit -v");
+	maps_hide_filler(filler);
+	return 0;
+}
+
 /* One CPU for the supervisor and all its guests: 4 µs a call instead of 49. */
 static void pin(const struct sim *s)
 {
@@ -328,11 +339,12 @@ static int start(struct sim *s, struct err *e)
 	syscall(SYS_clock_gettime, CLOCK_REALTIME, &s->host_start); /* first, for the clock of files to pass it meanwhile */
 	if (compile_until(s, e) < 0 || look_at_vdso(s, e) < 0 || make_clock_page(s, e) < 0 || faults_init(s, e) < 0)
 		return -1;
+	if (prepare_layout(s, e) < 0)
+		return -1;
 	s->intercepted = faults_counted(s);
 	if (filter_build(&s->filter, faults_notify(s), resident_follows_use(s), s->cfg->abi_version, e) < 0)
 		return -1;
 	outer_filter_add_traps(&s->filter);
-	maps_hide_filler(layout_filler_size(s->cfg->layout));
 	pin(s);
 	limits_begin(s);
 	init_kernel(s);

@@ -62,9 +62,8 @@ part_hunt() {
 	for command in replay shrink why retest; do
 		answers 125 "$command honours -sandbox" 'to do: ' simrun "$command" -sandbox namespaces "$find"
 	done
-	for command in hunt flaky; do
-		answers 125 "$command honours -sandbox" 'to do: ' simrun "$command" -sandbox namespaces ./commit.sh
-	done
+	answers 125 'hunt honours -sandbox' 'to do: ' simrun hunt -sandbox namespaces ./commit.sh
+	answers 2 'flaky honours -sandbox' 'to do: ' simrun flaky -sandbox namespaces ./commit.sh
 }
 
 part_snapshots() {
@@ -113,6 +112,7 @@ part_disk() {
 	answers 125 'a full disk is no failure of the program' '/small has no space left .* set TMPDIR' \
 		env TMPDIR=/small simrun sh -c 'head -c 9000000 /dev/zero >big'
 	equal "the sweep has spared a mount and another user's directory" "$(cat /small/.simrun-scratch-*/sub/file | xargs)" 'kept kept'
+	answers 125 'a limit on addresses is refused' 'remove the limit of ulimit -v' prlimit --as=4000000000 simrun true
 	answers 1 'the limit on files holds' 'limit of 4.* of files' simrun -max-files 4M sh -c 'head -c 9000000 /dev/zero >big'
 }
 

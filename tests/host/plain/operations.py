@@ -107,6 +107,7 @@ def rename(old, new, flags):
     """An ordinary user cannot rename a directory of the host in either sandbox."""
     if os.getuid() and (os.path.isdir(old) or os.path.isdir(new)):
         return None
+    os.stat(os.path.dirname("./" + old.rstrip("/")) + "/.")  # of two bad paths, simrun may report the other
     return LIBC.renameat2(-100, old.encode(), -100, new.encode(), flags) and errno.errorcode[ctypes.get_errno()]
 
 
