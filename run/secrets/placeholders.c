@@ -19,7 +19,7 @@ struct walk {
 	struct secrets *secrets;
 	char *const *values;
 	const char *name; /* of the variable or option whose value it is, or NULL */
-	bool in_environment, in_symptom;
+	bool in_environment, in_symptom, in_runner;
 	enum secret_syntax syntax;
 };
 
@@ -28,13 +28,21 @@ static bool is_one_of(const char *keys, const char *key)
 	return word_index(keys, key, strlen(key)) >= 0;
 }
 
+/* An argument such as those of env(1), and not a line for a shell. */
+static bool is_assignment(const struct walk *w, const char *text)
+{
+	const char *end = text + strspn(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
+
+	return w->syntax == SECRETS_IN_COMMAND && *end == '=' && end[1] != '$' && !strpbrk(end, " \t\n");
+}
+
 static json_t *walk_text(struct walk w, const char *text)
 {
 	const bool is_option = *text == '-' && strcspn(text, "=") < strcspn(text, " ");
 	struct buf out = {0};
 	json_t *j;
 
-	if (strchr(text, '=') && (w.in_environment ? !w.name : is_option)) {
+	if (strchr(text, '=') && (w.in_environment ? !w.name : is_option || is_assignment(&w, text))) {
 		const size_t n = strcspn(text, "=");
 		char *name = xstrndup(text, n);
 
@@ -71,7 +79,9 @@ static json_t *walk(struct walk w, json_t *j)
 		inner.name = w.in_environment ? key : NULL;
 		inner.in_environment |= is_one_of("env|Env|environment|env_options", key);
 		inner.in_symptom = w.syntax == SECRETS_IN_TEXT && is_one_of("symptom|group", key);
-		if (is_one_of("failure|causes|faults", key))
+		inner.in_runner = !strcmp(key, "runner");
+		/* The name of a test, such as TestLogin/password=wrong, is no command. */
+		if (is_one_of("failure|causes|faults", key) || (w.in_runner && strcmp(key, "command") != 0))
 			inner.syntax = SECRETS_IN_TEXT;
 		json_object_set_new(copy, key, walk(inner, v));
 	}

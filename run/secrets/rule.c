@@ -109,6 +109,12 @@ static bool matches(const char *pattern, const char *text)
 	return !fnmatch(pattern, text, FNM_EXTMATCH | FNM_CASEFOLD);
 }
 
+/* A bare word may be both a password and the name of a directory. */
+static bool is_existing_path(const char *text)
+{
+	return strpbrk(text, "/.") && !access(text, F_OK);
+}
+
 /* As in PASSWORD_FILE=/run/key and ALLOW_EMPTY_PASSWORD=yes. */
 static bool is_setting(const char *name, const char *value, size_t n)
 {
@@ -116,9 +122,11 @@ static bool is_setting(const char *name, const char *value, size_t n)
 
 	snprintf(text, sizeof text, "%.*s", (int)MIN(n, sizeof text - 1), value);
 	return matches("*[-_]@(file|path|dir|sock|stdin|method|user|username|name|host|port|ttl|timeout)", name) ||
+	       matches("*[-_]@(email|date|mode|type|algorithm|provider|plugin|mechanism|converter|length)", name) ||
+	       (matches("*auth?(_*)_@(url|uri|endpoint)", name) && !contains_sign(name, WITHIN)) ||
 	       matches("@(--no-*|*public_key|gpg_key)", name) || !strcmp(name, "PWD") || !strcmp(name, "OLDPWD") ||
 	       matches("@(yes|no|true|false|on|off|none|trust)", text) ||
-	       (n <= LONGEST_COUNT && strspn(text, DIGITS) == n) || (*text == '/' && !access(text, F_OK));
+	       (n <= LONGEST_COUNT && strspn(text, DIGITS) == n) || is_existing_path(text);
 }
 
 static bool names_secret(const char *name)
@@ -233,6 +241,23 @@ static bool after_http_scheme(struct secret_scan *s, const char *word)
 	return false;
 }
 
+/* As in "password": "VALUE" and X-Api-Key: VALUE. `end` is that of the word. */
+static const char *value_after_colon(const char *word, const char *end)
+{
+	const char *value;
+
+	if (!strncmp(end, "\":", 2)) {
+		value = end + 2 + strspn(end + 2, " ");
+		return *value == '"' ? value + 1 : NULL;
+	}
+	if (*end != ':' || *word == '-' || !memchr(word, '-', (size_t)(end - word)) || end[1] != ' ')
+		return NULL;
+	value = end + 2;
+	if (!isupper((unsigned char)*word) && strncmp(word, "x-", 2) != 0)
+		return NULL;
+	return matches("@(basic|bearer|token) *", value) ? strchr(value, ' ') + 1 : value;
+}
+
 /* Where the value of the word before s->at begins, or NULL. */
 static const char *value_start(const struct secret_scan *s, const char *word)
 {
@@ -243,7 +268,7 @@ static const char *value_start(const struct secret_scan *s, const char *word)
 	if (s->syntax == SECRETS_IN_TEXT)
 		return s->in_query && *at == '=' ? at + 1 : NULL;
 	if (*at != '=' && (*word != '-' || *at != ' ' || at[1] == '-'))
-		return NULL;
+		return value_after_colon(word, at);
 	return at + 1 + (at[1] == '"' || at[1] == '\'');
 }
 
@@ -262,6 +287,11 @@ static bool after_label(struct secret_scan *s, const char *word, size_t n)
 				: value[-1] == '\'' ? "'\n"
 				: s->in_query       ? ENDS_VALUE "&;,)"
 						    : ENDS_VALUE "&;|");
+	/* In .env, a password needs no quotes for the operators of a shell. */
+	if (s->syntax == SECRETS_IN_SETTINGS && value[-1] == '=' && !s->in_query && !strpbrk(s->label, LOWER)) {
+		length = strcspn(value, ENDS_VALUE);
+		length -= length && value[length - 1] == ';';
+	}
 	return !is_setting(s->label, value, length) && found(s, value, length);
 }
 

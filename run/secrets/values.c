@@ -152,11 +152,24 @@ static void add_distinctive(struct secrets *s, const char *name, const char *val
 		secrets_add(s, name, value, n, SECRET_VALUE);
 }
 
+/* As in "# secret configuration" and [credential "URL"]. An assignment in a comment still counts. */
+static bool is_heading(const char *text, const struct secret_scan *scan)
+{
+	const char *line = scan->value, *gap = scan->value;
+
+	while (line > text && line[-1] != '\n')
+		line--;
+	while (gap > line && strchr(" \t\"',", gap[-1]))
+		gap--;
+	return *scan->label && strchr("#;[", line[strspn(line, " \t")]) && isalnum((unsigned char)gap[-1]);
+}
+
 static void add_text(struct secrets *s, const char *text, enum secret_syntax syntax, const char *within)
 {
 	for (struct secret_scan scan = {.at = text, .end = text + strlen(text), .syntax = syntax};
 	     secret_scan_next(&scan);)
-		secrets_add_found(s, &scan, *scan.label ? NULL : within);
+		if (syntax != SECRETS_IN_SETTINGS || !is_heading(text, &scan))
+			secrets_add_found(s, &scan, *scan.label ? NULL : within);
 }
 
 void secrets_add_file(struct secrets *s, const char *path, const struct buf *text)
