@@ -162,6 +162,24 @@ static int write_text(const char *dir, const char *name, const struct buf *text,
 	return rc;
 }
 
+/* A file that is masked in place keeps its mode, and is not touched if it has no secret. */
+static int mask_file(struct run_secrets *s, const FTSENT *entry, const char *name, const char *to, struct buf *text,
+		     struct err *e)
+{
+	const bool changed = secrets_mask(&s->values, text), in_place = to && to != s->copy.path;
+
+	if (changed)
+		strvec_add(&s->masked, name);
+	note_common(s, text);
+	if (!to || (in_place && !changed))
+		return 0;
+	if (write_text(to, name, text, e) < 0)
+		return -1;
+	if (in_place && chmod(entry->fts_path, entry->fts_statp->st_mode & ACCESSPERMS) < 0)
+		return err_set(e, errno, "cannot restore the mode of %s", entry->fts_path);
+	return 0;
+}
+
 static int mask_entry(struct run_secrets *s, const FTSENT *entry, const char *name, const char *to, struct err *e)
 {
 	struct buf text = {0};
@@ -177,10 +195,7 @@ static int mask_entry(struct run_secrets *s, const FTSENT *entry, const char *na
 	} else if (entry->fts_info == FTS_F && whole_file_read(AT_FDCWD, entry->fts_path, &text, SIZE_MAX) < 0) {
 		rc = err_set(e, errno, "cannot read %s", entry->fts_path);
 	} else if (entry->fts_info == FTS_F) {
-		if (secrets_mask(&s->values, &text))
-			strvec_add(&s->masked, name);
-		note_common(s, &text);
-		rc = to ? write_text(to, name, &text, e) : 0;
+		rc = mask_file(s, entry, name, to, &text, e);
 	}
 	buf_clear(&text);
 	return rc;
