@@ -16,6 +16,7 @@ enum pin_purpose { PIN_TO_RUN, PIN_TO_COMPARE };
 struct pin_request {
 	const char *directory;          /* the run's working directory, relative to the pin file */
 	const struct strvec *variables; /* those whose recorded values are to be stored in any case */
+	struct strvec *withheld;        /* gets NAME=VALUE for what the pin needs but only names; may be NULL */
 };
 
 /*

@@ -36,10 +36,21 @@ static int write_file(const char *path, const struct buf *text, struct err *e)
 									 : 0;
 }
 
+static void export_missing(const struct strvec *variables)
+{
+	for (size_t i = 0; i < variables->n; i++) {
+		char *value = xstrdup(variables->v[i]), *name = strsep(&value, "=");
+
+		setenv(name, value, 0);
+		free(name);
+	}
+}
+
 static int pin_to(const struct pinning *p, const char *dir, const char *path, struct buf *notes, struct err *e)
 {
 	char *beside = xstrdup(path), *cwd = NULL, *way = NULL;
-	struct pin_request request = {.variables = &p->variables};
+	struct strvec withheld = {0};
+	struct pin_request request = {.variables = &p->variables, .withheld = p->exports ? &withheld : NULL};
 	struct buf text = {0};
 	struct subject s;
 	struct stat st;
@@ -57,6 +68,8 @@ static int pin_to(const struct pinning *p, const char *dir, const char *path, st
 		if (!s.failure)
 			buf_adds(notes, "the recorded run did not fail\n");
 	}
+	export_missing(&withheld);
+	strvec_clear(&withheld);
 	subject_clear(&s);
 	buf_clear(&text);
 	free(way);

@@ -11,6 +11,7 @@ struct pinning {
 	const char *run, *file;
 	struct strvec variables;
 	bool replace;
+	bool exports; /* sets the variables that the pin needs and this process lacks to their recorded values */
 };
 
 /* The file that pin_run() writes. The caller frees it. */

@@ -247,7 +247,7 @@ int pin_write(const struct subject *s, const struct pin_request *request, struct
 	add_faults(pin, &s->plan);
 	add_hidden(pin, &s->o);
 	json_object_set_new(pin, "config", portable_config(s));
-	if (pin_remove_secrets(&pin, s, request->variables, notes, e) == 0)
+	if (pin_remove_secrets(&pin, s, request, notes, e) == 0)
 		portable = replace_paths(pin, s, notes, e);
 	json_decref(pin);
 	if (!portable)

@@ -8,6 +8,23 @@
 #include <string.h>
 #include <unistd.h>
 
+/* False if only the description of the failure has the secret. It may be a token that the run itself made. */
+static bool is_needed(const json_t *pin, const char *name)
+{
+	json_t *copy = json_deep_copy(pin), *failure = json_object_get(copy, "failure");
+	char *placeholder_end = xasprintf(":%s}", name), *text;
+	bool needed;
+
+	if (json_object_get(failure, "symptom"))
+		json_object_set(copy, "failure", json_object_get(failure, "symptom"));
+	text = json_dumps(copy, 0);
+	needed = !text || strstr(text, placeholder_end);
+	free(text);
+	free(placeholder_end);
+	json_decref(copy);
+	return needed;
+}
+
 /* ---- writing ---- */
 
 /* The arguments of -env. A run directory that does not record them gives the names that guests do not get by default.
@@ -112,7 +129,19 @@ static void note_taken(const json_t *pin, const struct secrets *secrets, const s
 	free(text);
 }
 
-int pin_remove_secrets(json_t **pin, const struct subject *s, const struct strvec *wanted, struct buf *notes,
+static void add_withheld(struct strvec *out, const struct strvec *taken, const struct secrets *secrets,
+			 const struct run_options *o)
+{
+	for (size_t i = 0; i < taken->n; i++) {
+		const struct secret *x = secrets_named(secrets, taken->v[i]);
+		const char *value = x && x->replaced ? x->value : env_get(o->env.v, taken->v[i]);
+
+		if (value)
+			strvec_addf(out, "%s=%s", taken->v[i], value);
+	}
+}
+
+int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_request *request, struct buf *notes,
 		       struct err *e)
 {
 	json_t *all = json_pack("[{s:O}, o]", "environment", json_object_get(s->rec.header, "environment"), *pin);
@@ -123,17 +152,19 @@ int pin_remove_secrets(json_t **pin, const struct subject *s, const struct strve
 
 	ENSURE(all);
 	secrets_collect(&secrets, all, ".");
-	rc = keep_wanted(&secrets, &s->o, wanted, e);
+	rc = keep_wanted(&secrets, &s->o, request->variables, e);
 	name_variables(json_object_get(*pin, "env"), &secrets, &s->o, &taken);
 	*pin = secrets_replace(&secrets, *pin);
 	for (size_t i = 0; i < secrets.n; i++) {
 		if (!secrets.v[i]->replaced)
 			continue;
 		json_array_append_new(names, json_string(secrets.v[i]->name));
-		if (!strvec_has(&taken, secrets.v[i]->name))
+		if (!strvec_has(&taken, secrets.v[i]->name) && is_needed(*pin, secrets.v[i]->name))
 			strvec_add(&taken, secrets.v[i]->name);
 	}
 	note_taken(*pin, &secrets, &taken, notes);
+	if (request->withheld)
+		add_withheld(request->withheld, &taken, &secrets, &s->o);
 	if (json_array_size(names))
 		json_object_set(*pin, "secrets", names);
 	strvec_clear(&taken);
@@ -157,7 +188,7 @@ int pin_insert_secrets(json_t **pin, enum pin_purpose purpose, struct err *e)
 		char *value = secret_from_environment(name);
 
 		strvec_addf(&values, "%s=%s", name, value ? value : name);
-		if (!value)
+		if (!value && is_needed(written, name))
 			buf_addf(&missing, " %s", name);
 		free(value);
 	}

@@ -7,7 +7,7 @@
 /* Adds "env" and "env_all", still with their secrets. `wanted` are the names of pin -env. */
 void pin_add_variables(json_t *pin, const struct run_options *o, const struct strvec *wanted, struct buf *notes);
 /* Replaces the complete *pin with one that has no secrets but the wanted ones. Returns 0, or -1 with *e. */
-int pin_remove_secrets(json_t **pin, const struct subject *s, const struct strvec *wanted, struct buf *notes,
+int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_request *request, struct buf *notes,
 		       struct err *e);
 
 /* Replaces *pin with one that has the environment's values. Returns 0, or -1 with *e. */
