@@ -108,7 +108,47 @@ test_unused() {
 	answers 125 'a secret in a path is refused' 'CI_TOKEN is in a path' simrun pack -public seed-1
 }
 
+test_forms() {
+	project forms
+	echo 'SMTP_PASSWORD=ab&madeup4' >.env
+	capture simrun -env 'CONF={"password": "madeup1"}' env 'DB_PASS=x&madeup2' false -H 'X-Api-Key: madeup3' 'ab&madeup4'
+	answers 0 'pin -check uses the recorded values' '8 of 8 runs fail' simrun pin -check -runs 8 seed-1 a.json
+	silent 'JSON, headers and passwords with & leave no secret' madeup a.json
+	answers 125 'a later check names what it needs' 'not set here:.* X_API_KEY' simrun pin -check a.json
+}
+
+test_harmless() {
+	project harmless
+	printf '# secret configuration\nNEXTAUTH_URL=http://localhost:3000\n' >.env
+	mkdir certs && touch certs/a.key
+	echo 'cat "$TLS_KEY"; echo "ERROR GET /x?token=$$madeup refused"; exit 1' >t.sh
+	capture simrun -env TLS_KEY=certs/a.key -env AUTH_MODE=basic sh t.sh configuration http://localhost:3000
+	answers 0 'the relative path of a key is no secret' '^ */.*certs/a.key$' simrun pack -public seed-1
+	capture simrun pin seed-1 a.json
+	silent 'a token that the run made is not in the pin' madeup a.json
+	answers 1 'retest needs neither it nor settings' 'fails in the same way' simrun retest -runs 1 a.json
+	jq '.runner = {command: .argv, subtest: "Login/password=wrong"}' .simrun/seed-1/run.json >run.json
+	mv run.json .simrun/seed-1/
+	capture simrun pack -public -o a.tar.zst seed-1
+	equal 'a test keeps its name' "$(tar -xOf a.tar.zst run/run.json | jq -r .runner.subtest)" Login/password=wrong
+}
+
+test_mask() {
+	project mask
+	mkdir reports
+	echo madeup1 | tee outside >reports/private
+	echo text >other
+	chmod 700 reports/private
+	ln other reports/ && ln -s ../outside reports/
+	answers 0 '-mask without a run' 'now masked: 1' env CI_TOKEN=madeup1 simrun pack -mask reports
+	equal 'it keeps modes, other files and the targets of links' \
+		"$(stat -c %a reports/private) $(stat -c %h other) $(cat outside)" '700 2 madeup1'
+}
+
 test_pin
+test_forms
+test_harmless
+test_mask
 test_nodes
 test_archive
 test_unused
