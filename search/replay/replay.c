@@ -7,6 +7,7 @@
 #include "run/result.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/judge.h"
+#include "run/result/symptom/symptom.h"
 #include "engine/report/replay_compare.h"
 
 #include <errno.h>
@@ -154,6 +155,20 @@ static int replay(struct replay *rp, struct run_options *o)
 	return refusal ? refusal : status;
 }
 
+/* A session of such a node starts in the thread that ended it, which is more exact than a stop at that time. */
+static bool debugs_dead_node(const struct replay *rp, const char *gdb)
+{
+	char *path = xasprintf("%s/result.json", rp->dir), *node = xstrndup(gdb, strcspn(gdb, ":"));
+	json_t *result = json_load_file(path, 0, NULL);
+	const json_t *symptom = json_array_get(json_object_get(result, "symptoms"), 0);
+	const bool dead = json_object_get(symptom, "ended_ns") && !strcmp(symptom_member(symptom, "node"), node);
+
+	json_decref(result);
+	free(node);
+	free(path);
+	return dead;
+}
+
 int replay_run(const char *word, struct run_options *o)
 {
 	char *name = rundir_find(word), *trace = NULL;
@@ -176,7 +191,7 @@ int replay_run(const char *word, struct run_options *o)
 		}
 		o->cfg.trace = level;
 		o->cfg.conversation = o->messages ? CONVERSATION_WHOLE : 0;
-		if (o->cfg.gdb && !o->cfg.until_ns && !o->cfg.until_event)
+		if (o->cfg.gdb && !o->cfg.until_ns && !o->cfg.until_event && !debugs_dead_node(&rp, o->cfg.gdb))
 			o->cfg.until_ns = rp.rec.early_failure_ns;
 		if (o->cfg.gdb) /* a session may take any time */
 			o->cfg.timeout_s = (int64_t)100 * 366 * 86400;

@@ -22,5 +22,14 @@ says 'why' '^seed 1 fails at 2\.0'
 if have 'gdb' gdb; then
 	capture simrun replay -gdb driver seed-1 </dev/null
 	says 'gdb' 'stopped at 2\.0'
+	cat >quits.c <<-'END'
+		#include <pthread.h>
+		#include <unistd.h>
+		void *give_up(void *arg) { sleep(2); _exit(1); }
+		int main(void) { pthread_t t; pthread_create(&t, 0, give_up, 0); pause(); }
+	END
+	gcc -static -pthread -o quits quits.c
+	exits 1 'a thread ends its node' simrun -seed 2 -faults none sh -c 'SIMRUN_NODE=n1 ./quits & sleep 70; exit 1'
+	answers 1 'gdb gets that thread' ' in _exit ' simrun replay -gdb n1 seed-2
 fi
 done_testing
