@@ -3,9 +3,11 @@
 #include "base/mem.h"
 #include "base/strvec.h"
 #include "fsfaults/selector.h"
+#include "run/config/plan/message_log.h"
 #include "search/shrink/losses.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -51,10 +53,17 @@ static bool has_all(const struct strvec *words, const struct strvec *wanted)
 	return true;
 }
 
+/* A wildcard may stand for a part of a word, as in tmp*. */
+static bool covers_file(struct fault_site glob, struct fault_site file)
+{
+	return glob.type != SITE_MESSAGE && !fnmatch(basename(glob.text), basename(file.text), 0);
+}
+
 static bool is_same_site(struct fault_site a, struct fault_site b)
 {
 	struct strvec x = words_of(a), y = words_of(b);
-	const bool same = a.type == b.type && (has_all(&x, &y) || has_all(&y, &x));
+	const bool same =
+		a.type == b.type && (has_all(&x, &y) || has_all(&y, &x) || covers_file(a, b) || covers_file(b, a));
 
 	strvec_clear(&x);
 	strvec_clear(&y);
@@ -154,6 +163,40 @@ bool sites_remove_others(const struct plan *pinned, struct plan *plan)
 	plan_keep(plan, keep);
 	free(keep);
 	return plan->n < before;
+}
+
+/* The last message until that time which fits the data= of a fault that acts on it; or NULL. */
+static const struct sent_message *last_message(const struct plan_entry *entry, const struct buf *log, int64_t until_ns)
+{
+	const struct sent_message *last = NULL;
+	regex_t regex;
+
+	if (!acts_on_site(entry) || site_of(entry).type != SITE_MESSAGE ||
+	    regcomp(&regex, entry->spec.trigger.text, REG_EXTENDED | REG_NOSUB))
+		return NULL;
+	for (const struct sent_message *m = NULL; (m = message_log_next(log, m)) && m->time_ns <= until_ns;)
+		if (message_fits(m, &entry->spec.trigger, &regex))
+			last = m;
+	regfree(&regex);
+	return last;
+}
+
+/* Whether the message that `b` hit fits `a` too. */
+static bool share_message(const struct plan_entry *a, const struct plan_entry *b, const struct buf *log)
+{
+	const struct sent_message *hit = last_message(b, log, b->outcome.first_ns);
+
+	return hit && last_message(a, log, hit->time_ns) == hit;
+}
+
+void sites_add_same_messages(struct plan *pinned, const struct plan *plan, const struct buf *log)
+{
+	const size_t n = pinned->n;
+
+	plan_each(entry, plan)
+		for (size_t i = 0; i < n; i++)
+			if (share_message(&pinned->v[i], entry, log))
+				plan_append_copy(pinned, entry);
 }
 
 /* An operation has the path that its file had then, and the one at the power loss. */

@@ -1,6 +1,7 @@
 /*
  * The site of a fault is the message (data=) or file (path=, lose=) that it names. -known tells bugs apart by it.
  * Two sites are the same if one has all words of the other. Numbers, directories and the node's name do not count.
+ * A file is also the same as a glob that matches its name.
  *
  * A late message or a failing write acts on its site. For a crash or a pause the site only gives the time, and one bug
  * can have many such sites.
@@ -14,6 +15,8 @@
 bool sites_differ(const struct plan *pinned, const struct plan *plan);
 /* Removes the faults that act on other sites than those of `pinned`. Returns whether there were any. */
 bool sites_remove_others(const struct plan *pinned, struct plan *plan);
+/* Appends to `pinned` the faults of `plan` whose message, in the `log` of their run, fits a data= of `pinned` too. */
+void sites_add_same_messages(struct plan *pinned, const struct plan *plan, const struct buf *log);
 /* Makes the power losses, which took run_result.disks, spare other files than those. Returns whether they took any. */
 bool sites_spare_other_files(const struct plan *pinned, struct plan *plan, const struct buf *disks);
 /* The only fault of `pinned`, if it has data= or path=, and no fault of `plan` has that site; otherwise NULL. */

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "engine/report/text/status_line.h"
+#include "run/observed.h"
 #include "search/hunt/find_sites.h"
 #include "search/hunt/triage_runs.h"
 
@@ -38,19 +39,42 @@ enum recurrence triage_repeat_without(const struct suspect *s, unsigned ingredie
 }
 
 /* Where lose= cannot describe what a power loss took, a pass with fewer losses shows nothing. */
-static bool needs_other_site(const struct suspect *s, const struct find *known)
+static bool needs_other_site(const struct suspect *s, const struct plan *pinned)
 {
 	const struct buf *disks = &s->t->res.disks;
 	struct plan plan;
 	bool needs;
 
 	plan_copy(&plan, trial_applied(s->t));
-	needs = sites_remove_others(&known->plan, &plan) && repeat_with(s, &plan, NULL) != SYMPTOM_STAYS;
-	if (!needs && sites_spare_other_files(&known->plan, &plan, disks))
+	needs = sites_remove_others(pinned, &plan) && repeat_with(s, &plan, NULL) != SYMPTOM_STAYS;
+	if (!needs && sites_spare_other_files(pinned, &plan, disks))
 		needs = repeat_with(s, &plan, NULL) != SYMPTOM_STAYS &&
 			repeat_with(s, trial_applied(s->t), disks) != SYMPTOM_GOES;
 	plan_clear(&plan);
 	return needs;
+}
+
+/* A hunt names a message by its first words, but a user's data= may name any part of it. */
+static bool has_pinned_message(const struct suspect *s, const struct find *known)
+{
+	const struct plan *applied = trial_applied(s->t);
+	struct run_result res;
+	struct observed seen;
+	struct plan named;
+	bool has = false;
+
+	plan_each(entry, &known->plan)
+		has |= entry->spec.trigger.type == TRIGGER_DATA;
+	if (!has)
+		return false;
+	triage_probe(s->tr, (struct probe_request){.dir = s->t->dir, .plan = applied, .observe = true}, &res);
+	observed_view(&res.observed, &seen);
+	plan_copy(&named, &known->plan);
+	sites_add_same_messages(&named, applied, &seen.messages);
+	has = named.n > known->plan.n && !needs_other_site(s, &named);
+	plan_clear(&named);
+	run_result_clear(&res);
+	return has;
 }
 
 /* Whether the program still has the message or file of the pinned fault: on its node, or else on any replica. */
@@ -111,7 +135,7 @@ bool triage_accepts(const struct suspect *s, struct find *known)
 {
 	const unsigned needed = find_needed_faults(known);
 	const unsigned foreign = find_foreign_faults(known, ingredients_of_run(s->t));
-	const bool other_site = needs_other_site(s, known);
+	const bool other_site = needs_other_site(s, &known->plan) && !has_pinned_message(s, known);
 
 	/* One of several faults may only set the timing of the others, which shrinking can show. */
 	if ((other_site && plan_count_faults(trial_applied(s->t), INT64_MAX) == 1) || is_elsewhere(s, known)) {

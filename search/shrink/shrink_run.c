@@ -185,6 +185,7 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 		}
 		shrinker_add_remedy(&s, request->remedy, &c);
 		set_power_losses(request, &c);
+		c.cfg.observe = request->observe;
 		if (request->has_seed) {
 			c.cfg.seed = request->seed;
 			c.cfg.sched = request->sched;

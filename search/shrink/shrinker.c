@@ -148,6 +148,7 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 		shrinker_snapshot_points(b->s, c, &t->points);
 	t->cfg.snapshot_points = c->cfg.disk_stacks ? NULL : &t->points; /* a snapshot has no stacks */
 	t->cfg.disk_stacks = c->cfg.disk_stacks;
+	t->cfg.observe = c->cfg.observe;
 	t->cfg.until_ns = c->cfg.until_ns;
 	return SOURCE_TRIAL;
 }

@@ -60,6 +60,9 @@ pin counts.sh "$late,peer=east,data=INCR mails:6001"
 accepts 'the message to another replica' "$late,peer=west,data=INCR.*mails"
 accepts 'a pause that delays the message' $pause
 refuses 'another message' "$late,peer=east,data=INCR.*charges"
+pin counts.sh "$late,peer=east,data=ails:"
+accepts 'the message, named by another part' "$late,peer=west,data=INCR.*mails"
+refuses 'a message without that part' "$late,peer=east,data=INCR.*charges"
 sed -i 's/mails //' counts.sh
 refuses 'a pause, when the pinned message is gone' $pause
 done_testing

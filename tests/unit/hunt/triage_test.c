@@ -58,6 +58,7 @@ static const struct row after_a_pin[] = {
 	{"the pinned message is gone", LATE "gone", "lost;pause:id=bug,node=db,at=1s,for=2s", OTHER},
 	{"a pin without a site", "lost;pause:id=bug,node=db,at=1s,for=2s", LATE "mails", SAME},
 	{"another file", ERROR "path=*.wal", ERROR "path=*.sst", OTHER},
+	{"a wildcard within a word", ERROR "path=tmp*", ERROR "path=data/tmpqzkw_xhv", SAME},
 	{"a replica's file", ERROR "node=east,path=a/east-01.wal", ERROR "node=west,path=b/west-[0-9]*.wal", SAME},
 	{"a crash at another message", CRASH "id=bug,data=mails", CRASH "id=bug,data=charges", SAME},
 	{"two windows", CRASH "id=edge,call=write,path=a,after", CRASH "id=edge,call=write,path=b,after", OTHER},
