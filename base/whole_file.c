@@ -2,6 +2,7 @@
 
 #include "base/io.h"
 #include "base/mem.h"
+#include "base/seen_path.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -68,4 +69,18 @@ int whole_file_replace(int dir, const char *path, const void *data, size_t n)
 	free(temporary);
 	errno = error;
 	return error ? -1 : 0;
+}
+
+/* ---- seen_path.h ---- */
+
+static const char *(*translation)(const char *path);
+
+const char *seen_path(const char *path)
+{
+	return translation ? translation(path) : path;
+}
+
+void seen_path_use(const char *(*translate)(const char *path))
+{
+	translation = translate;
 }

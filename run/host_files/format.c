@@ -333,7 +333,8 @@ static bool device_has_files(const struct inputs *in, uint32_t device)
 
 /*
  * Releases up to 0.3.0 did not record `covered` and `new_device`. A file on another device than its directory was a
- * mount. A mount with the device of its parent lay in a rebuilt directory (tracer/sandbox/tree.c), on the tmpfs of "/".
+ * mount. A mount with the device of its parent lay in a rebuilt directory (tracer/sandbox/mounts/tree.c), on the tmpfs
+ * of "/".
  */
 static void infer_mount_details(struct inputs *in)
 {

@@ -3,7 +3,7 @@
 #include "base/err.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/notify.h"
-#include "tracer/core/outer_filter.h"
+#include "tracer/filter/outer_filter.h"
 #include "tracer/core/sim.h"
 #include "tracer/guest/vdso_image.h"
 

@@ -9,7 +9,7 @@
 #include "base/arena.h"
 #include "base/array.h"
 #include "base/mem.h"
-#include "tracer/core/filter.h"
+#include "tracer/filter/filter.h"
 #include "tracer/core/maps_index.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/vfs/realfile.h"

@@ -1,7 +1,7 @@
 #include "tracer/disk/wprotect.h"
 
 #include "base/mem.h"
-#include "tracer/core/outer_filter.h"
+#include "tracer/filter/outer_filter.h"
 #include "tracer/core/proc_file.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"

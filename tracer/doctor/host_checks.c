@@ -1,7 +1,7 @@
 #include "tracer/doctor/doctor.h"
 
 #include "base/mem.h"
-#include "tracer/core/outer_filter.h"
+#include "tracer/filter/outer_filter.h"
 #include "tracer/doctor/diagnosis.h"
 #include "tracer/doctor/host_facts.h"
 #include "tracer/doctor/host_probes.h"

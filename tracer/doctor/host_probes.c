@@ -4,7 +4,7 @@
 #include "base/whole_file.h"
 #include "run/sandbox.h"
 #include "tracer/doctor/host_facts.h"
-#include "tracer/core/filter.h"
+#include "tracer/filter/filter.h"
 #include "tracer/process/spawn.h"
 
 #include <errno.h>

@@ -4,7 +4,7 @@
  * the same with and without a fault until that fault fires.
  */
 #include "kernel/abi/syscalls.h"
-#include "tracer/core/filter.h"
+#include "tracer/filter/filter.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault_engine.h"

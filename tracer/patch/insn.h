@@ -4,7 +4,7 @@
 
 #include "base/map.h"
 #include "binary/x86.h"
-#include "tracer/core/filter.h"
+#include "tracer/filter/filter.h"
 
 #include <Zydis/Zydis.h>
 #include <stdbool.h>

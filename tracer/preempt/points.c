@@ -23,7 +23,8 @@ enum { PAGE = 4096, FILE_MAX = 256 << 20, JUMP = 5, INSN_MAX = 15 };
 static bool next_code(struct maps *it, struct stat *st)
 {
 	while (maps_next(it))
-		if (it->m.perm[2] == 'x' && it->m.perm[3] == 'p' && it->m.path[0] == '/' && !view_stat(it->m.path, st) && S_ISREG(st->st_mode))
+		if (it->m.perm[2] == 'x' && it->m.perm[3] == 'p' && it->m.path[0] == '/' &&
+		    !view_stat(it->m.path, st) && S_ISREG(st->st_mode))
 			return true;
 	return false;
 }

@@ -5,7 +5,7 @@
 #include "tracer/process/deliver.h"
 
 #include "tracer/core/notify.h"
-#include "tracer/core/outer_filter.h"
+#include "tracer/filter/outer_filter.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/gmem.h"
 #include "kernel/abi/siginfo.h"

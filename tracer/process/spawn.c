@@ -5,7 +5,7 @@
  */
 #include "tracer/process/spawn.h"
 
-#include "tracer/core/filter.h"
+#include "tracer/filter/filter.h"
 #include "tracer/core/remote.h"
 #include "tracer/limits/resident.h"
 #include "tracer/process/node.h"

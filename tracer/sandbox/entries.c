@@ -4,7 +4,7 @@
 #include "tracer/sandbox/acting_root.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/sandbox/files.h"
-#include "tracer/sandbox/no_xattr.h"
+#include "tracer/sandbox/mounts/no_xattr.h"
 #include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/substitute.h"
 #include "tracer/sandbox/vdir.h"

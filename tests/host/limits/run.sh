@@ -86,6 +86,8 @@ if [ "$(id -u)" = 0 ]; then
 fi
 
 for limit in '-v 4000000' '-d 1000000'; do
+	[[ $limit != -v* ]] || setarch -R true 2>/dev/null ||
+		have_namespaces "under ulimit $limit" 'addresses are fixed by filling the address space' || continue
 	exits 0 "under ulimit $limit, with a disk model and preemption" sh -c "ulimit $limit && exec \"\$@\"" sh \
 		simrun -seeds 1-2 -preempt default -fault power:node=n1,at=100s sh -c 'SIMRUN_NODE=n1 sh -c "echo a >f; sync f"'
 done

@@ -2,7 +2,7 @@
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
 #include "run/config/fault_match.h"
-#include "tracer/core/filter.h"
+#include "tracer/filter/filter.h"
 
 #include <linux/audit.h>
 #include <linux/seccomp.h>

@@ -1,7 +1,7 @@
 /* The sandbox's view of a mount table, and the verification that precedes the first guest. */
 #include "base/mem.h"
 #include "tracer/sandbox/mount_table.h"
-#include "tracer/sandbox/verify.h"
+#include "tracer/sandbox/mounts/verify.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

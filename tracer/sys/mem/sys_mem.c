@@ -5,7 +5,7 @@
 #include "tracer/sandbox/view.h"
 #include "tracer/snapshot/branch.h"
 #include "tracer/core/call.h"
-#include "tracer/core/filter.h"
+#include "tracer/filter/filter.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/maps_index.h"
 #include "tracer/core/observe.h"

@@ -7,7 +7,7 @@
 #include "tracer/core/launch.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/files.h"
-#include "tracer/sandbox/linker.h"
+#include "tracer/sandbox/plain/linker.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/vfs/vfs.h"
 
@@ -106,10 +106,10 @@ static int check_linker(struct call *c, int program, const Elf64_Phdr *segment)
 	usable = linker_is_loadable(path, fd);
 	close(fd);
 	if (!usable)
-		sim_verdict(
-			c->sim, CLASS_HARNESS,
-			"the run's %.200s is not this machine's, and the plain sandbox can load no other dynamic linker; use a machine with the same libc, or -sandbox namespaces",
-			path);
+		sim_verdict(c->sim, CLASS_HARNESS,
+			    "the run's %.200s is not this machine's, and the plain sandbox can load no other dynamic "
+			    "linker; use a machine with the same libc, or -sandbox namespaces",
+			    path);
 	return usable ? 0 : -ELIBBAD;
 }
 

@@ -1,6 +1,6 @@
 /* The kernel opens a program's dynamic linker by its path, so in the plain sandbox it always loads the host's. */
-#ifndef TRACER_SANDBOX_LINKER_H
-#define TRACER_SANDBOX_LINKER_H
+#ifndef TRACER_SANDBOX_PLAIN_LINKER_H
+#define TRACER_SANDBOX_PLAIN_LINKER_H
 
 #include <stdbool.h>
 

@@ -4,8 +4,8 @@
  * (EIO), and to rename a new directory within one of the host's (EXDEV). These functions do that in the upper
  * directory, with whiteouts in place of the mark. If the failure has another cause they return -1 and keep errno.
  */
-#ifndef TRACER_SANDBOX_NO_XATTR_H
-#define TRACER_SANDBOX_NO_XATTR_H
+#ifndef TRACER_SANDBOX_MOUNTS_NO_XATTR_H
+#define TRACER_SANDBOX_MOUNTS_NO_XATTR_H
 
 #include <sys/types.h>
 

@@ -1,4 +1,4 @@
-#include "tracer/sandbox/no_xattr.h"
+#include "tracer/sandbox/mounts/no_xattr.h"
 
 #include "base/io.h"
 #include "tracer/sandbox/alias.h"

@@ -1,4 +1,4 @@
-#include "tracer/sandbox/verify.h"
+#include "tracer/sandbox/mounts/verify.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* The check before the first guest starts: according to the kernel's mount table, nothing of the host is writable. */
-#ifndef TRACER_SANDBOX_VERIFY_H
-#define TRACER_SANDBOX_VERIFY_H
+#ifndef TRACER_SANDBOX_MOUNTS_VERIFY_H
+#define TRACER_SANDBOX_MOUNTS_VERIFY_H
 
 #include "base/map.h"
 #include "tracer/sandbox/mount_table.h"

@@ -1,4 +1,4 @@
-#include "tracer/core/outer_filter.h"
+#include "tracer/filter/outer_filter.h"
 
 #include "base/buf.h"
 #include "base/mem.h"

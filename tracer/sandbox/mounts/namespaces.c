@@ -5,7 +5,7 @@
 #include "tracer/sandbox/builder.h"
 #include "tracer/sandbox/unresponsive.h"
 #include "tracer/sandbox/restriction.h"
-#include "tracer/sandbox/verify.h"
+#include "tracer/sandbox/mounts/verify.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -6,8 +6,8 @@
  * thread then makes a carrier instead: a syscall that containers allow and that no kernel implements. The refused one
  * is never executed.
  */
-#ifndef TRACER_CORE_OUTER_FILTER_H
-#define TRACER_CORE_OUTER_FILTER_H
+#ifndef TRACER_FILTER_OUTER_FILTER_H
+#define TRACER_FILTER_OUTER_FILTER_H
 
 #include "base/err.h"
 

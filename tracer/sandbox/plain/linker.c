@@ -1,4 +1,4 @@
-#include "tracer/sandbox/linker.h"
+#include "tracer/sandbox/plain/linker.h"
 
 #include "base/io.h"
 #include "tracer/sandbox/parts.h"

@@ -1,4 +1,4 @@
-#include "tracer/core/filter.h"
+#include "tracer/filter/filter.h"
 
 #include "base/mem.h"
 #include "run/config/fault_match.h"
