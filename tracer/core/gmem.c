@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "tracer/core/maps.h"
+#include "tracer/filter/outer_filter.h"
 #include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/task.h"
@@ -26,6 +27,61 @@ void gm_before_step(pid_t tid)
 		patches.before_step(patches.ctx, tid);
 }
 
+/* ---- hosts that refuse process_vm_readv(2) and process_vm_writev(2), such as Docker 20.10 ---- */
+
+/* Guests can use up the supervisor's descriptors. This one makes room then. */
+static int reserve = -1;
+
+/* Only the plain sandbox comes here, so /proc is the host's. -1: the process is gone, or closed to us. */
+static int open_of_process(pid_t tid, const char *name, int flags)
+{
+	char path[32];
+	int fd;
+
+	snprintf(path, sizeof path, "/proc/%d/%s", tid, name);
+	fd = proc_file_open(AT_FDCWD, path, flags | O_CLOEXEC);
+	if (fd < 0 && errno == EMFILE && reserve >= 0) {
+		close(reserve);
+		reserve = -1;
+		return open_of_process(tid, name, flags);
+	}
+	if (fd < 0 && errno != ENOENT && errno != ESRCH && errno != EACCES)
+		BUG("cannot open %s: %s", path, strerror(errno));
+	return fd;
+}
+
+/*
+ * Returns the number of bytes copied, or -1. /proc/PID/mem ignores protections, so the mappings say where to stop. Nothing is
+ * cached: the supervisor does not see mprotect, and both files belong to one address space, which exec and snapshots replace.
+ */
+static ssize_t copy_through_proc(pid_t tid, struct iovec local, uint64_t addr, bool writes)
+{
+	struct maps it = {.fd = open_of_process(tid, "maps", O_RDONLY)};
+	ssize_t copied = -1;
+	int mem;
+
+	local.iov_len = maps_permitted(&it, addr, local.iov_len, writes ? 'w' : 'r');
+	maps_close(&it);
+	mem = open_of_process(tid, "mem", writes ? O_WRONLY : O_RDONLY);
+	if (mem >= 0) {
+		copied = (writes ? pwritev : preadv)(mem, &local, 1, (off_t)addr);
+		close(mem);
+	}
+	if (reserve < 0)
+		reserve = proc_file_open(AT_FDCWD, "/proc", O_PATH | O_CLOEXEC);
+	return copied;
+}
+
+/* ---- copies ---- */
+
+/* The `count` remote vectors are adjacent. */
+static ssize_t copy(pid_t tid, struct iovec local, const struct iovec *remote, size_t count, bool writes)
+{
+	if (outer_filter_refuses(writes ? SYS_process_vm_writev : SYS_process_vm_readv))
+		return copy_through_proc(tid, local, (uintptr_t)remote->iov_base, writes);
+	return (writes ? process_vm_writev : process_vm_readv)(tid, &local, 1, remote, count, 0);
+}
+
 int gm_read(pid_t tid, void *dst, uint64_t src, size_t n)
 {
 	const int rc = gm_read_raw(tid, dst, src, n);
@@ -41,7 +97,7 @@ int gm_read_raw(pid_t tid, void *dst, uint64_t src, size_t n)
 
 	if (!n)
 		return 0;
-	return process_vm_readv(tid, &l, 1, &r, 1, 0) == (ssize_t)n ? 0 : -EFAULT;
+	return copy(tid, l, &r, 1, false) == (ssize_t)n ? 0 : -EFAULT;
 }
 
 int gm_write(pid_t tid, uint64_t dst, const void *src, size_t n)
@@ -50,7 +106,7 @@ int gm_write(pid_t tid, uint64_t dst, const void *src, size_t n)
 
 	if (!n)
 		return 0;
-	return process_vm_writev(tid, &l, 1, &r, 1, 0) == (ssize_t)n ? 0 : -EFAULT;
+	return copy(tid, l, &r, 1, true) == (ssize_t)n ? 0 : -EFAULT;
 }
 
 long gm_read_some(pid_t tid, void *dst, uint64_t src, size_t n)
@@ -71,7 +127,7 @@ long gm_read_code(pid_t tid, void *dst, uint64_t src, size_t n, unsigned hidden)
 		at += len;
 	}
 	l.iov_len = at;
-	got = process_vm_readv(tid, &l, 1, r, k, 0);
+	got = k ? copy(tid, l, r, k, false) : 0;
 	if (got > 0 && patches.ctx)
 		patches.after_read(patches.ctx, tid, src, dst, (size_t)got, hidden);
 	return got > 0 ? got : -EFAULT;

@@ -126,6 +126,20 @@ bool maps_next(struct maps *it)
 	return false;
 }
 
+size_t maps_permitted(struct maps *it, uint64_t addr, size_t n, char permission)
+{
+	uint64_t end = addr, lo, hi;
+
+	for (char *at; end - addr < n && (at = next_line(it));) {
+		if (!field(&at, 16, '-', &lo) || !field(&at, 16, ' ', &hi) || hi <= end)
+			continue;
+		if (lo > end || !memchr(at, permission, strnlen(at, 2)))
+			break;
+		end = hi;
+	}
+	return end - addr < n ? end - addr : n;
+}
+
 int smaps_open(struct smaps *it, int proc, pid_t pid)
 {
 	char path[32];

@@ -38,7 +38,10 @@ void maps_open(struct maps *it, int proc, pid_t pid);
 bool maps_next(struct maps *it);
 void maps_close(struct maps *it);
 
-/* The same from /proc/PID/smaps, which walks the page tables. smaps_close() is needed in any case. */
+/* How many of the n bytes from `addr` on have the permission 'r' or 'w', by the lines that remain. */
+size_t maps_permitted(struct maps *it, uint64_t addr, size_t n, char permission);
+
+/* The lines of /proc/PID/smaps, which walks the page tables. smaps_close() is needed in any case. */
 struct smaps {
 	struct mapping m;
 	struct maps lines;

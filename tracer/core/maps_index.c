@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "tracer/filter/outer_filter.h"
 #include "tracer/core/proc_file.h"
 #include "tracer/core/sim.h"
 
@@ -111,6 +112,8 @@ static bool pages_are_readable(const struct task *t, uint64_t lo, uint64_t hi)
 	char bytes[PROBED_PAGES];
 	struct iovec to = {bytes, 0};
 
+	if (outer_filter_refuses(SYS_process_vm_readv)) /* gm_read() would read the mappings too */
+		return false;
 	for (lo -= lo % PAGE; lo < hi && to.iov_len < PROBED_PAGES; lo += PAGE)
 		pages[to.iov_len++] = (struct iovec){(void *)(uintptr_t)lo, 1};
 	return lo >= hi && process_vm_readv(t->tid, &to, 1, pages, to.iov_len, 0) == (ssize_t)to.iov_len;

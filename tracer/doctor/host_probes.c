@@ -239,12 +239,32 @@ static bool has_pidfd_getfd(struct probe_step *step)
 	return STEP("pidfd_getfd", syscall(SYS_pidfd_getfd, -1, 0, 0)) || step->error == EBADF;
 }
 
+static bool copies_memory(struct probe_step *step, pid_t pid)
+{
+	static long word;
+	struct iovec v = {&word, sizeof word};
+
+	return STEP("process_vm_readv", process_vm_readv(pid, &v, 1, &v, 1, 0)) &&
+	       STEP("process_vm_writev", process_vm_writev(pid, &v, 1, &v, 1, 0));
+}
+
+bool probe_memory_copies(struct probe_step *step)
+{
+	return copies_memory(step, getpid());
+}
+
+/* If a filter refuses those, the plain sandbox uses /proc/PID/mem. */
+static bool reaches_memory(struct probe_step *step, pid_t pid)
+{
+	return (sandbox_in_use() == SANDBOX_PLAIN && host_filters_syscalls()) || copies_memory(step, pid);
+}
+
 /* Every command pays for this. A network namespace would cost more than all the rest, and is seldom refused alone. */
 bool probe_namespace_sandbox(struct probe_step *step)
 {
 	return enter_namespaces(step, host_filters_syscalls() || host_forbids_network_namespaces()) &&
 	       change_root(step) && mount_overlay(step) && run_child(mount_proc, step) && probe_personality(step) &&
-	       has_pidfd_getfd(step) && drop_capabilities(step);
+	       has_pidfd_getfd(step) && probe_memory_copies(step) && drop_capabilities(step);
 }
 
 /* Writes to read-only memory, as the supervisor does to replace the vDSO. */
@@ -262,14 +282,11 @@ static bool patch_tracee(struct probe_step *step, pid_t pid)
 
 static bool inspect_tracee(struct probe_step *step, pid_t pid, int its_fd)
 {
-	static long word;
-	struct iovec v = {&word, sizeof word};
 	struct probe_step ignored;
 	long pidfd;
 
 	if (!STEP("ptrace", ptrace(PTRACE_SEIZE, pid, 0, PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP)) ||
-	    !STEP("process_vm_readv", process_vm_readv(pid, &v, 1, &v, 1, 0)) ||
-	    !STEP("process_vm_writev", process_vm_writev(pid, &v, 1, &v, 1, 0)))
+	    !reaches_memory(step, pid))
 		return false;
 	step->name = "pidfd_open";
 	pidfd = syscall(SYS_pidfd_open, pid, 0);
@@ -321,8 +338,6 @@ static const struct {
 			__VA_ARGS__                                                                                    \
 		}                                                                                                      \
 	}
-	NEEDED(process_vm_readv, 0),
-	NEEDED(process_vm_writev, 0),
 	NEEDED(pidfd_open, -1),
 	NEEDED(ptrace, PTRACE_CONT),
 	NEEDED(memfd_create, 0),
@@ -369,5 +384,5 @@ bool probe_syscalls(struct probe_step *step)
 		    (step->error == EPERM || step->error == EACCES || step->error == ENOSYS))
 			return false;
 	}
-	return sandbox_in_use() == SANDBOX_PLAIN || has_pidfd_getfd(step);
+	return reaches_memory(step, getpid()) && (sandbox_in_use() == SANDBOX_PLAIN || has_pidfd_getfd(step));
 }

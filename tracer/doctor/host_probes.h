@@ -19,7 +19,7 @@ host_probe probe_seccomp, probe_ptrace, probe_tsc, probe_namespaces, probe_overl
 /* All that only the sandbox with namespaces needs, in one process. */
 host_probe probe_namespace_sandbox;
 /* These two have no side effects. */
-host_probe probe_own_proc, probe_syscalls;
+host_probe probe_own_proc, probe_syscalls, probe_memory_copies;
 
 /* Runs a probe in a child process, with a time limit. */
 bool probe_in_child(host_probe *probe, struct probe_step *step);

@@ -28,6 +28,11 @@ bool outer_filter_is_known(void)
 	return known;
 }
 
+bool outer_filter_refuses(long nr)
+{
+	return known && !allowed[nr];
+}
+
 /* ---- probing ---- */
 
 /* Those that simrun refuses are rare, and an attempt could alarm the host's audit. personality depends on its argument.

@@ -24,6 +24,7 @@ enum { CARRIER_NOTIFIED = SYS_epoll_ctl_old, CARRIER_TRACED = SYS_epoll_wait_old
 /* In the command: finds out which syscalls the filter refuses, and executes none. Until then the others do nothing. */
 int outer_filter_probe(struct err *e);
 bool outer_filter_is_known(void);
+bool outer_filter_refuses(long nr);
 /* Puts the traps before the rules of simrun's filter. */
 void outer_filter_add_traps(struct sock_fprog *prog);
 

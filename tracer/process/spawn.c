@@ -6,6 +6,7 @@
 #include "tracer/process/spawn.h"
 
 #include "tracer/filter/filter.h"
+#include "tracer/core/gmem.h"
 #include "tracer/core/remote.h"
 #include "tracer/limits/resident.h"
 #include "tracer/process/node.h"
@@ -31,7 +32,6 @@
 #include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -304,6 +304,7 @@ static pid_t fork_template(void)
 
 int spawn_template(struct sim *s, struct err *e)
 {
+	struct rlimit files;
 	int go[2], status;
 
 	s->spawn_area = mmap(NULL, ARG_AREA, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
@@ -324,6 +325,8 @@ int spawn_template(struct sim *s, struct err *e)
 	if (status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP)
 		return err_set(e, 0, "the first process could not enter the simulation (status 0x%x; simrun doctor says more)",
 			       (unsigned)status);
+	if (view_is_plain() && !prlimit(s->seed_tid, RLIMIT_NOFILE, NULL, &files) && files.rlim_cur <= SPARE_FD) /* for every exec */
+		return err_set(e, EMFILE, "the plain sandbox needs a hard limit of at least %d descriptors", SPARE_FD + 1);
 	return view_is_plain() ? separate_descriptors(s, e) : fetch_listener(s, e);
 }
 
@@ -405,7 +408,6 @@ static void aim_at_stub(struct sim *s, pid_t tid, const struct launch *l)
 {
 	struct area a = {.data = s->spawn_area, .base = (uintptr_t)s->spawn_area};
 	struct user_regs_struct r;
-	struct iovec mine, theirs;
 
 	pt_getregs(tid, &r);
 	r.rip = (uintptr_t)spawn_stub;
@@ -415,9 +417,7 @@ static void aim_at_stub(struct sim *s, pid_t tid, const struct launch *l)
 	r.rdx = put_strings(&a, l->envp);
 	r.r12 = put(&a, l->cwd, strlen(l->cwd) + 1);
 	r.r13 = l->root ? put(&a, l->root, strlen(l->root) + 1) : 0;
-	mine = (struct iovec){a.data, a.at};
-	theirs = (struct iovec){s->spawn_area, a.at};
-	if (process_vm_writev(tid, &mine, 1, &theirs, 1, 0) != (ssize_t)a.at)
+	if (gm_write(tid, a.base, a.data, a.at))
 		BUG("cannot write the arguments of process %d: %s", tid, strerror(errno));
 	pt_setregs(tid, &r);
 }

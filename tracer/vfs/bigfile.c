@@ -5,6 +5,7 @@
 #include "tracer/sandbox/files.h"
 #include "tracer/sandbox/space.h"
 #include "tracer/vfs/inode.h"
+#include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
 #include "tracer/vfs/vfs.h"
 
@@ -13,7 +14,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 enum {
@@ -68,9 +68,7 @@ uint64_t bigfile_next_in_view(const struct bigfile *b, uint64_t off)
 /* Not by the pointer: the host may have cut the file since, and to touch what is beyond its end kills. */
 static int look(struct bigfile *b, void *buf, uint64_t off, size_t len)
 {
-	struct iovec to = {.iov_base = buf, .iov_len = len}, from = {.iov_base = (char *)(uintptr_t)b->data + off, .iov_len = len};
-
-	if (process_vm_readv(getpid(), &to, 1, &from, 1, 0) != (ssize_t)len)
+	if (gm_read_raw(getpid(), buf, (uintptr_t)b->data + off, len))
 		return -EIO;
 	b->looked += len;
 	if (b->looked >= RESIDENT) {

@@ -51,7 +51,7 @@ test_container() { # NAME ID
 	equal "$who: they repeat their hashes" "$(hashes | sort -u | wc -l) $(hashes)" "3 $first"
 
 	answers 1 "$who: a hunt finds the bug" 'an acknowledged file is lost' \
-		"${inside[@]}" hunt -j 1 -runs 20 -until-fail -faults power -shrink 6 -snapshots stats ./store
+		"${inside[@]}" hunt -j 1 -runs 20 -until-fail -faults power -shrink 3 -snapshots stats ./store
 	says "$who: it uses snapshots" 'snapshots: [1-9][0-9]* of [0-9]+ runs were branches, .* 0 runs repeated'
 	find=$(sed -n 's/^ *reproduce: simrun replay //p' out | head -n 1)
 	says "$who: it has the plain sandbox" '"sandbox": *"plain"' "$project/$find/run.json"

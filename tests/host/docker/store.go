@@ -10,8 +10,12 @@ import (
 )
 
 func store() {
+	// A restarted node must not repair the loss. It gives a fault no second chance either, which keeps runs short.
+	if start, _ := time.Parse(time.RFC3339Nano, os.Args[1]); time.Since(start) >= 100*time.Millisecond {
+		return
+	}
 	for i := 0; i < 2; i++ {
-		name := fmt.Sprint("file-", time.Now().UnixNano()) // a restarted node must not repair the loss
+		name := fmt.Sprint("file-", i)
 		time.Sleep(100 * time.Millisecond)
 		f, err := os.Create(name + ".new")
 		if err != nil || f.Sync() != nil || os.Rename(f.Name(), name) != nil {
@@ -33,7 +37,7 @@ func main() {
 			panic(err)
 		}
 	}
-	node := exec.Command(os.Args[0], "node")
+	node := exec.Command(os.Args[0], time.Now().Format(time.RFC3339Nano))
 	node.Env = append(os.Environ(), "SIMRUN_NODE=store")
 	acknowledged, _ := node.Output() // a fault may kill the node
 	for _, name := range strings.Fields(string(acknowledged)) {

@@ -1,6 +1,7 @@
 /*
- * confine [-no-landlock] COMMAND...: executes the command under a seccomp allowlist like Docker's default. It allows
- * the syscalls of Linux 6.13 but for those below, and fails every other number with EPERM.
+ * confine [-no-landlock] [-old] COMMAND...: executes the command under a seccomp allowlist like Docker's default. It
+ * allows the syscalls of Linux 6.13 but for those below, and fails every other number with EPERM. -old also
+ * refuses what Docker 20.10 does.
  */
 #include <errno.h>
 #include <linux/sched.h>
@@ -82,6 +83,20 @@ static bool is_allowed(int nr, bool landlock)
 	       (landlock || !within(nr, SYS_landlock_create_ruleset, SYS_landlock_restrict_self));
 }
 
+static bool old_docker_refuses(int nr)
+{
+	return within(nr, SYS_process_vm_readv, SYS_process_vm_writev) || within(nr, SYS_pkey_mprotect, SYS_pkey_free) ||
+	       nr == SYS_name_to_handle_at || nr > SYS_futex_waitv;
+}
+
+static bool take_option(char ***words, const char *option)
+{
+	const bool given = **words && !strcmp(**words, option);
+
+	*words += given;
+	return given;
+}
+
 static int allow_if(scmp_filter_ctx filter, int nr, enum scmp_compare test, scmp_datum_t value)
 {
 	return seccomp_rule_add(filter, SCMP_ACT_ALLOW, nr, 1, SCMP_A0(test, value, 0));
@@ -90,15 +105,15 @@ static int allow_if(scmp_filter_ctx filter, int nr, enum scmp_compare test, scmp
 int main(int argc, char **argv)
 {
 	static const unsigned personas[] = {0, 8, 0x20000, 0x20008, 0xffffffff};
-	const bool landlock = argc < 2 || strcmp(argv[1], "-no-landlock") != 0;
-	char **command = argv + (landlock ? 1 : 2);
+	char **command = argv + (argc > 0);
+	const bool landlock = !take_option(&command, "-no-landlock"), old = take_option(&command, "-old");
 	scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
 	int rc = seccomp_attr_set(filter, SCMP_FLTATR_CTL_OPTIMIZE, 2);
 
 	rc |= seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ALLOW); /* Docker has the same list for i386 */
 	rc |= seccomp_attr_set(filter, SCMP_FLTATR_CTL_NNP, 0);
 	for (int nr = 0; nr <= LAST_KNOWN; nr++)
-		if (is_allowed(nr, landlock))
+		if (is_allowed(nr, landlock) && !(old && old_docker_refuses(nr)))
 			rc |= seccomp_rule_add(filter, SCMP_ACT_ALLOW, nr, 0);
 	for (size_t i = 0; i < sizeof personas / sizeof *personas; i++)
 		rc |= allow_if(filter, SYS_personality, SCMP_CMP_EQ, personas[i]);

@@ -6,6 +6,7 @@
 #   -user           as user 1000 without capabilities; default: root with Docker's
 #   -no-filter      without the allowlist of confine.c, as in a default pod
 #   -no-landlock    the allowlist refuses Landlock too
+#   -old            it also refuses what Docker 20.10 does, such as process_vm_readv; give it after -no-landlock
 #   -setup SCRIPT   shell code that runs in the container first, with all privileges
 #
 # No mount of the host is in it, so only the command's output leaves it. The current directory is a mount of its own, like
@@ -30,7 +31,7 @@ while [[ $1 = -* ]]; do
 	case $1 in
 	-user) identity=(--bounding-set -all --reuid 1000 --regid 1000 --clear-groups env HOME=/tmp) ;;
 	-no-filter) confine=() ;;
-	-no-landlock) confine+=(-no-landlock) ;;
+	-no-landlock | -old) confine+=("$1") ;;
 	-setup) setup=$2 && shift ;;
 	*) echo "container.sh: unknown option $1" >&2 && exit 125 ;;
 	esac

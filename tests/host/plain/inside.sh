@@ -74,6 +74,14 @@ part_snapshots() {
 		awk '$1 == "differs" || $1 == "fallback" { print } { n += $3 } END { if (!n) print "no branch" }' "$work/oracle")"
 }
 
+part_memory() {
+	answers 125 'the host refuses process_vm_readv' 'process_vm_readv is refused' simrun -sandbox namespaces true
+	answers 0 'doctor passes, and names the cost' '^OK +sandbox .*slower without process_vm_readv' simrun doctor
+	answers 125 'too few descriptors are refused' 'at least 902 descriptors.*ulimit -n' prlimit --nofile=901 simrun true
+	answers 0 "guests use up the supervisor's descriptors" '^Too many open files' prlimit --nofile=902 simrun -faults none \
+		perl -e 'open $f[$n++], "<", "/etc/passwd" or last for 1 .. 1000; syswrite STDOUT, "$!\n"'
+}
+
 has_written() { [ -n "$(find "$TMPDIR" -name written 2>/dev/null)" ]; }
 is_clean() { [ -z "$(ls -A "$TMPDIR")" ] && [ -z "$(ours)" ]; }
 none_left() { [ -z "$(ours)" ]; }

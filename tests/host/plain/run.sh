@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The plain sandbox, in throwaway containers (container.sh).
 #
-#   tests/host/plain/run.sh [PART...]     default: guard root user pod replays
+#   tests/host/plain/run.sh [PART...]     default: guard root user pod memory replays
 #
 # For soak: "operations" tries many more seeds, "guests" runs all guest programs, "sanitizers" programs with
 # sanitizers, and "readme" the README's two commands.
@@ -52,6 +52,19 @@ part_root() {
 part_user() { relay user -user "${inside[@]}" choice operations hunt snapshots cleanup; }
 part_pod() { relay pod -no-filter "${inside[@]}" choice; }
 
+# Without process_vm_readv and process_vm_writev.
+part_memory() {
+	local programs=(file_efault stream_efault mem_boundaries proc_peer proc_exec_errors) hash
+	local run=(simrun -faults none -at /sim sh -ec 'for p; do ./$p; done; echo new >>big; tail -c 99999 big | cksum' sh "${programs[@]}")
+	(cd "$top/build/tests/guest" && cp "${programs[@]}" "$work/cwd") && yes | head -c 17M >big
+	succeeds 'guests with bad buffers' "$container" "${run[@]}"
+	hash=$(last_hash)
+	succeeds 'old Docker: they pass too' "$container" -old "${run[@]}"
+	equal 'old Docker: their hash is the same' "$(last_hash)" "$hash"
+	rm -f "${programs[@]}" big
+	relay 'old Docker' -user -old "${inside[@]}" memory snapshots
+}
+
 on() { # HOST COMMAND...
 	case $1 in
 	'root in a container') "$container" "${@:2}" ;;
@@ -100,7 +113,7 @@ part_readme() {
 		PATH="${PATH#"$work/bin:"}" bash -c "$(tools/readme_command.sh 1) && $(tools/readme_command.sh 2)"
 }
 
-[ $# != 0 ] || set -- guard root user pod replays
+[ $# != 0 ] || set -- guard root user pod memory replays
 for part; do
 	"part_$part"
 done
