@@ -22,6 +22,10 @@ part_choice() {
 	answers 125 'an image is refused' 'images need mounts' simrun simrun start -root /usr n true
 	answers 125 'another dynamic linker is refused' 'no other dynamic linker' simrun sh -ec 'mkdir /new64
 		cp /lib64/ld-linux-x86-64.so.2 /new64; sed s,/lib64/ld,/new64/ld, /bin/true >t; chmod +x t; ./t'
+	mkdir -p unsearchable/entry && chmod 444 unsearchable
+	answers 0 'a directory that can only be read has its names' '^entry$' simrun ls unsearchable
+	chmod 755 unsearchable
+	succeeds 'an unlimited stack' simrun -check sh -c 'ulimit -s unlimited; cat /proc/self/maps'
 	capture "${addresses[@]}" && first=$(last_hash)
 	capture "${addresses[@]}"
 	equal 'addresses repeat' "$(last_hash)" "${first-}"
@@ -86,6 +90,7 @@ has_written() { [ -n "$(find "$TMPDIR" -name written 2>/dev/null)" ]; }
 is_clean() { [ -z "$(ls -A "$TMPDIR")" ] && [ -z "$(ours)" ]; }
 none_left() { [ -z "$(ours)" ]; }
 # The container has a pid namespace, so these are this test's.
+# shellcheck disable=SC2009 # pgrep refuses so long a pattern
 ours() { ps -eo state=,comm= | grep -E '^[^Z] +(simrun|template|dash|[0-9]+$)'; }
 
 start_endless() {

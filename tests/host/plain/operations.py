@@ -90,7 +90,14 @@ def attributes(s):
     return oct(s.st_mode), s.st_uid, s.st_gid, stat.S_ISREG(s.st_mode) and s.st_size
 
 
+def search_parent(name):
+    """If a call is wrong in a second way, simrun's handlers can report that before EACCES, in either sandbox."""
+    os.stat(os.path.dirname("./" + name.rstrip("/")) + "/.")
+
+
 def hold(name, flags, slot):
+    if name.endswith("/"):
+        search_parent(name)
     fd = os.open(name, flags, 0o666)
     os.dup2(fd, slot)
     os.close(fd)
@@ -107,7 +114,8 @@ def rename(old, new, flags):
     """An ordinary user cannot rename a directory of the host in either sandbox."""
     if os.getuid() and (os.path.isdir(old) or os.path.isdir(new)):
         return None
-    os.stat(os.path.dirname("./" + old.rstrip("/")) + "/.")  # of two bad paths, simrun may report the other
+    search_parent(old)
+    search_parent(new)
     return LIBC.renameat2(-100, old.encode(), -100, new.encode(), flags) and errno.errorcode[ctypes.get_errno()]
 
 

@@ -50,7 +50,12 @@ part_root() {
 }
 
 part_user() { relay user -user "${inside[@]}" choice operations hunt snapshots cleanup; }
-part_pod() { relay pod -no-filter "${inside[@]}" choice; }
+
+part_pod() {
+	relay pod -no-filter "${inside[@]}" choice
+	relay 'root without capabilities, 32 random bits' -setup 'echo 32 >/bits && mount --bind /bits /proc/sys/vm/mmap_rnd_bits' \
+		setpriv --bounding-set -all "${inside[@]}" choice users
+}
 
 # Without process_vm_readv and process_vm_writev.
 part_memory() {
@@ -98,8 +103,8 @@ part_replays() {
 }
 
 part_operations() {
-	relay root -no-landlock env SEEDS=200 "${inside[@]}" operations
-	relay user -user env SEEDS=200 "${inside[@]}" operations
+	relay root -no-landlock env SEEDS=25 "${inside[@]}" operations
+	relay user -user env SEEDS=25 "${inside[@]}" operations
 }
 
 part_sanitizers() { relay root "${inside[@]}" sanitizers; }

@@ -69,16 +69,10 @@ int plain_list(struct vdir *out, int fd)
 
 	if (!dir || dir->removed)
 		return -ENOENT;
-	if (entries_load(dir) < 0)
+	if (entries_list(dir, out) < 0)
 		return -errno;
 	vdir_add(out, ".", DT_DIR, dir->ino);
 	vdir_add(out, "..", DT_DIR, dir->parent->dev == dir->dev ? dir->parent->ino : dir->ino);
-	map_each(&dir->entries, i) {
-		const struct entry *e = dir->entries.vals[i];
-
-		if (e->inode)
-			vdir_add(out, e->name, IFTODT(e->inode->mode), e->inode->ino);
-	}
 	return 0;
 }
 

@@ -69,12 +69,12 @@ static int may_remove_as(const struct place *p, bool as_dir)
 
 static int must_be_empty(struct inode *n)
 {
-	if (S_ISDIR(n->mode) && entries_load(n) < 0)
-		return -1;
-	map_each(&n->entries, i)
-		if (((const struct entry *)n->entries.vals[i])->inode)
-			return fail_with(ENOTEMPTY);
-	return 0;
+	struct vdir names = {0};
+	const int rc = S_ISDIR(n->mode) ? entries_list(n, &names) : 0;
+	const bool empty = !names.n;
+
+	vdir_clear(&names);
+	return rc < 0 || empty ? rc : fail_with(ENOTEMPTY);
 }
 
 int plain_unlink(int dir, const char *path, int flags)

@@ -10,6 +10,7 @@
 #include "tracer/sandbox/vdir.h"
 
 #include <fcntl.h>
+#include <dirent.h>
 #include <stdlib.h>
 #include <sys/sysmacros.h>
 #include <xxhash.h>
@@ -210,7 +211,9 @@ void entry_set(struct inode *dir, const char *name, struct inode *n)
 	dir->subdirs += S_ISDIR(n->mode);
 }
 
-int entries_load(struct inode *dir)
+/* Makes dir->entries complete. A directory that may be read but not searched has only names, which go to `unreachable`.
+ */
+static int load_entries(struct inode *dir, struct vdir *unreachable)
 {
 	struct vdir names = {0};
 	int fd, rc;
@@ -221,8 +224,22 @@ int entries_load(struct inode *dir)
 	rc = fd < 0 ? -errno : vdir_read(&names, fd);
 	close_keeping_errno(fd);
 	for (size_t i = 0; i < names.n; i++)
-		if (!vdir_is_dots(vdir_name(&names, i)))
-			entry_find(dir, vdir_name(&names, i));
+		if (!vdir_is_dots(vdir_name(&names, i)) && !entry_find(dir, vdir_name(&names, i)) && errno != ENOENT)
+			vdir_add(unreachable, vdir_name(&names, i), names.ent[i].type,
+				 dir->ino ^ text_key(vdir_name(&names, i)));
 	vdir_clear(&names);
 	return rc < 0 && rc != -ENOENT ? fail_with(-rc) : 0;
+}
+
+int entries_list(struct inode *dir, struct vdir *out)
+{
+	if (load_entries(dir, out) < 0)
+		return -1;
+	map_each(&dir->entries, i) {
+		const struct entry *e = dir->entries.vals[i];
+
+		if (e->inode)
+			vdir_add(out, e->name, IFTODT(e->inode->mode), e->inode->ino);
+	}
+	return 0;
 }

@@ -17,6 +17,7 @@
 #include <limits.h>
 
 struct inputs;
+struct vdir;
 
 enum { RIGHTS_BY_MODE = -1, RIGHTS_OF_HOST = -2 };
 
@@ -96,7 +97,7 @@ bool inode_is_within(const struct inode *n, const struct inode *dir);
 struct inode *entry_find(struct inode *dir, const char *name);
 /* `n` may be NULL, which removes the entry. */
 void entry_set(struct inode *dir, const char *name, struct inode *n);
-/* Makes dir->entries complete. -1 with errno. */
-int entries_load(struct inode *dir);
+/* Adds all entries but "." and "..". -1 with errno. */
+int entries_list(struct inode *dir, struct vdir *out);
 
 #endif
