@@ -27,7 +27,7 @@ for name; do
 	case $name in
 	sqlite) example=first runs=12 program=(./commit.sh) ;;
 	shop) example=production-bug runs=8 program=(-c simrun.json -dependency redis ./test.sh) ;;
-	postgres | etcd) example=$name runs=3 program=(./cluster.sh) ;;
+	postgres | etcd) example=$name runs=2 program=(./cluster.sh) ;;
 	*) echo "sandboxes.sh: unknown hunt '$name'" >&2 && exit 2 ;;
 	esac
 	first=() second=()

@@ -15,6 +15,8 @@ simrun=$(realpath "${SIMRUN:-./simrun}")
 guests=$PWD/build/tests/guest
 skips=$PWD/tests/guest/programs/skip.tsv
 limit=${GUEST_TIMEOUT:-60} # seconds of real time for one run of one program
+# In a default container these fail natively. They must still pass under simrun.
+refused_by_containers=(prctl_arch proc_clone_flags proc_kcmp proc_peer thread_own_tables time_adjust unix_credentials)
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 130' INT TERM
@@ -115,7 +117,9 @@ run_one() { # NAME
 		*) SIMRUN_NATIVE=1 exec timeout -k 5 "$limit" "./$name" ;;
 		esac
 	) > "$work/natively.out" 2>&1 < /dev/null || rc=$?
-	if [ "$rc" -eq 77 ]; then
+	if [[ $rc != 0 && ${SIMRUN_SANDBOX-} = plain && " ${refused_by_containers[*]} " = *" $name "* ]]; then
+		echo 'a container refuses one of its syscalls' > "$tmp/$name.skip"
+	elif [ "$rc" -eq 77 ]; then
 		tail -n 1 "$work/natively.out" > "$tmp/$name.skip"
 	elif [ "$rc" -ne 0 ] || [ "$(tail -n 1 "$work/natively.out")" != ok ]; then
 		diagnose "natively: status $rc" natively

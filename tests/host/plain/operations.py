@@ -98,6 +98,8 @@ def search_parent(name):
 def hold(name, flags, slot):
     if name.endswith("/"):
         search_parent(name)
+    if name.startswith("/proc"):
+        flags &= ~os.O_CREAT  # likewise EACCES before EISDIR
     fd = os.open(name, flags, 0o666)
     os.dup2(fd, slot)
     os.close(fd)
@@ -114,6 +116,7 @@ def rename(old, new, flags):
     """An ordinary user cannot rename a directory of the host in either sandbox."""
     if os.getuid() and (os.path.isdir(old) or os.path.isdir(new)):
         return None
+    old, new = old.rstrip("/"), new.rstrip("/")  # kernels differ in when they check for a slash
     search_parent(old)
     search_parent(new)
     return LIBC.renameat2(-100, old.encode(), -100, new.encode(), flags) and errno.errorcode[ctypes.get_errno()]
