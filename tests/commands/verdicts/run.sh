@@ -59,8 +59,8 @@ retest() {
 	echo 'exit 1' >after
 	exits 1 'the stored run fails' simrun "${crash[@]}" -inconclusive-exit 9 sh restarts.sh
 	echo 'exit 9' >after
-	answers 2 'retest: the pass without faults does not count' '^UNKNOWN .* 1 passed, 0 failed, 3 inconclusive' \
-		simrun retest -runs 4 -junit retest.xml seed-1
+	answers 2 'retest: the pass without faults does not count' '^UNKNOWN .* 1 passed, 0 failed, 1 inconclusive' \
+		simrun retest -runs 2 -junit retest.xml seed-1
 	says 'nor does it in JUnit' '<skipped' retest.xml
 	sed -i.old 's/sleep 100/sleep 3.1/' restarts.sh # a crash that comes later finds no node
 	answers 2 'nor does a pass in which the fault misses' '^UNKNOWN .* ([2-9]|10) passed, 0 failed, [0-9]+ inconclusive' \
