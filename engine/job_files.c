@@ -162,6 +162,8 @@ void job_files_store(struct engine *en, struct job *job)
 
 	if (en->o->test_origin)
 		json_object_set(header, "runner", en->o->test_origin);
+	if (en->o->bounds)
+		json_object_set(header, "bounds", en->o->bounds);
 	judge_page(t->cfg.scenario, &t->res);
 	if (t->cfg.log_accesses && inputs_take(engine_simulator->run, &t->cfg, &t->res, &e) < 0)
 		reporter_message(&en->reporter, "%s has no " INPUTS_FILE ": %s", t->dir, e.msg);

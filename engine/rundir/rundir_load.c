@@ -246,6 +246,8 @@ int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *r
 	get_binaries(j, &rec->binaries);
 	json_decref(o->test_origin);
 	o->test_origin = json_deep_copy(json_object_get(j, "runner"));
+	json_decref(o->bounds);
+	o->bounds = json_incref(json_object_get(j, "bounds"));
 	o->cfg.env_all = json_is_true(json_object_get(j, "env_all"));
 	o->cfg.argv = rec->argv.n ? rec->argv.v : no_program;
 	o->cfg.env = (const char *const *)o->env.v;

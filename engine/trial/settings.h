@@ -59,6 +59,7 @@ struct run_options {
 	struct fault_config faults; /* cfg.faults, when there is something */
 	json_t *switches, *no_switch, *thread_profile, *durable; /* what cfg points to; owned */
 	json_t *test_origin;   /* "runner" of run.json, which simrun flaky writes for retest; owned; NULL: none */
+	json_t *bounds;        /* the same for "bounds", which searches write */
 	bool faults_said;      /* by -faults or -fault, not only by the file of -c */
 	config_given given;    /* see INPUT_GIVEN() */
 	bool parallel;         /* the command makes many runs, whatever `seeds` holds */

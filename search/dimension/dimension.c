@@ -98,13 +98,9 @@ static void reset_order(struct candidate *c)
 	c->shuffle = 0;
 }
 
-/* The bound on operations may be the user's, for a workload without an end. So it only becomes generous. */
 static void reset_workload(struct candidate *c)
 {
-	enum { OPS_AT_LEAST = 1000 };
-
-	c->ops = c->ops && c->ops < INT64_MAX / 4 ? MAX(4 * c->ops, (int64_t)OPS_AT_LEAST) : 0;
-	c->clients = c->keys = 0;
+	c->ops = c->clients = c->keys = 0;
 }
 
 /* ---- the table, in the order of enum dimension ---- */

@@ -12,7 +12,7 @@ static void judge_startup(struct hunt_context *h)
 		return;
 	profile_after_startup(&h->after_startup, &h->profile, h->options);
 	if (h->focus)
-		focus_targets(h->focus, &h->after_startup);
+		focus_targets(h->focus, &h->options->faults, &h->after_startup);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		h->spares_startup |= h->after_startup.weight[kind] > 0;
 }
@@ -43,7 +43,7 @@ void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_r
 	h->has_profile = true;
 	profile_init(&h->profile, &res->observed, seed, h->options);
 	if (h->focus)
-		focus_targets(h->focus, &h->profile);
+		focus_targets(h->focus, &h->options->faults, &h->profile);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if (h->profile.weight[kind] > 0) {
 			targets |= h->profile.targets[kind];

@@ -16,39 +16,62 @@ static void keep_settings(const struct fault_spec *fault, struct fault_setting *
 	const struct fault_kind *k = fault->kind;
 
 	for (int i = 0; k->params[i].name; i++) {
-		if (!fault->val[i].set ||
+		if (!fault->val[i].set || set->param[i].set ||
 		    word_index("node|for|downtime", k->params[i].name, strlen(k->params[i].name)) >= 0)
 			continue;
 		set->param[i].set = true;
 		fault_value_copy(&set->param[i].lo, &fault->val[i]);
 		set->param[i].hi.n = fault->val[i].n;
 	}
-	if (!(k->flags & KIND_CALL))
+	if (!(k->flags & KIND_CALL) || set->calls || set->path || set->peer)
 		return;
 	set->calls = fault->calls ? xstrdup(fault->calls) : NULL;
 	set->path = fault->path ? xstrdup(fault->path) : NULL;
 	set->peer = fault->peer ? xstrdup(fault->peer) : NULL;
 }
 
-void focus_faults(const struct hunt_focus *focus, struct fault_config *out)
+/* Returns whether the kind's length is bounded. */
+static bool allow(const struct fault_spec *fault, struct fault_config *faults)
 {
-	*out = (struct fault_config){.preset = LEVEL_DEFAULT, .by_default = true};
-	plan_copy_scope(&out->plan, focus->find.plan);
-	out->plan.notify = (struct callset){0};
-	/* A hunt has these two sorts only together with another kind, whose work they do. */
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		out->kind[kind].off = !(fault_kinds[kind].flags & (KIND_MESSAGE | KIND_NO_FAULT));
-	plan_each(entry, focus->find.plan) {
-		const struct fault_kind *k = entry->spec.kind;
-		struct fault_setting *set = &out->kind[k - fault_kinds];
+	const struct fault_kind *k = fault->kind;
+	struct fault_setting *set = &faults->kind[k - fault_kinds];
+	const char *key = fault_kind_duration(k);
+	const int length = key ? fault_param_index(k, key, strlen(key)) : -1;
 
-		if (!is_needed(entry) || set->on)
-			continue;
-		set->off = false;
-		set->on = k->weight == 0 && (!k->mild.setting || (k->flags & KIND_MESSAGE));
-		if (set->on && !(k->flags & KIND_MESSAGE))
-			keep_settings(&entry->spec, set);
+	/* A hunt does not make a named kind mild at messages. */
+	if ((k->flags & KIND_MESSAGE) && k->mild.setting && faults->preset == LEVEL_MILD && !set->on) {
+		ENSURE(length >= 0);
+		set->param[length].set = true;
+		set->param[length].lo = set->param[length].hi = (struct fault_value){true, k->mild.to, NULL};
 	}
+	set->off = false;
+	set->on |= k->weight == 0 && (!k->mild.setting || (k->flags & KIND_MESSAGE));
+	if (set->on && k->weight == 0 && !(k->flags & KIND_MESSAGE))
+		keep_settings(fault, set);
+	return length >= 0 && set->param[length].set;
+}
+
+bool focus_faults(const struct hunt_focus *focus, struct fault_config *faults)
+{
+	bool is_bounded = faults->preset == LEVEL_MILD, needed[FAULT_KINDS_MAX] = {0};
+
+	faults->preset = is_bounded ? LEVEL_MILD : LEVEL_DEFAULT;
+	faults->by_default = true;
+	plan_clear(&faults->plan);
+	plan_copy_scope(&faults->plan, focus->find.plan);
+	faults->plan.notify = (struct callset){0};
+	plan_each(entry, focus->find.plan) {
+		if (!is_needed(entry))
+			continue;
+		needed[entry->spec.kind - fault_kinds] = true;
+		is_bounded |= allow(&entry->spec, faults);
+	}
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		faults->kind[kind].on &= needed[kind];
+		/* A hunt has these two sorts only together with another kind, whose work they do. */
+		faults->kind[kind].off |= !needed[kind] && !(fault_kinds[kind].flags & (KIND_MESSAGE | KIND_NO_FAULT));
+	}
+	return is_bounded;
 }
 
 static uint64_t with_replicas(const struct profile *p, unsigned node)
@@ -60,7 +83,7 @@ static uint64_t with_replicas(const struct profile *p, unsigned node)
 	return profile_has_replicas(p, alike) ? alike : 1ULL << node;
 }
 
-void focus_targets(const struct hunt_focus *focus, struct profile *p)
+void focus_targets(const struct hunt_focus *focus, const struct fault_config *options, struct profile *p)
 {
 	uint64_t wanted[FAULT_KINDS_MAX] = {0};
 
@@ -69,9 +92,17 @@ void focus_targets(const struct hunt_focus *focus, struct profile *p)
 		const bool has_others = fault_kind_has(fault->kind, "with") && fault_spec_text(fault, "with");
 		const char *name = fault_kind_has(fault->kind, "node") && !has_others ? plan_target(entry) : NULL;
 		const int node = name ? profile_node(p, name) : -1;
+		const unsigned kind = (unsigned)(fault->kind - fault_kinds);
 
-		if (is_needed(entry))
-			wanted[fault->kind - fault_kinds] |= node < 0 ? UINT64_MAX : with_replicas(p, (unsigned)node);
+		if (!is_needed(entry))
+			continue;
+		wanted[kind] |= node < 0 ? UINT64_MAX : with_replicas(p, (unsigned)node);
+		/* -fault can name a node that is no target. */
+		if (node >= 0 && options->kind[kind].on && !(p->seen.node[node].kinds >> kind & 1) &&
+		    p->seen.run.last_ns > p->seen.run.first_ns && fault->trigger.type != TRIGGER_START_OF) {
+			p->targets[kind] |= 1ULL << node;
+			p->weight[kind] = profile_kind_weight(options, kind);
+		}
 	}
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		p->targets[kind] &= wanted[kind];

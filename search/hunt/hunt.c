@@ -8,6 +8,7 @@
 #include "engine/report/text/status_line.h"
 #include "engine/shard/journal.h"
 #include "run/config/hidden.h"
+#include "search/dimension/bounds.h"
 #include "search/hunt/pace.h"
 #include "search/hunt/search.h"
 #include "search/hunt/triage.h"
@@ -474,12 +475,15 @@ int hunt_run(struct hunt_options *o)
 	seeds_next(&o->run.seeds, &h.seed);
 	seeds_set(&o->run.seeds, 1,
 		  o->run.max_runs ? o->run.max_runs : UINT64_MAX); /* so that shards divide the runs */
+	bounds_record(&o->run, o->max_stall_ns);
 	h.triage = (struct triage){.o = o, .en = &h.en};
 	if (triage_open(&h.triage, &e) < 0 || open_shard(&h, &e) < 0 || open_corpus(&h, &e) < 0)
 		printable_error(e.msg);
 	else
 		status = hunt(&h);
 	triage_clear(&h.triage);
+	json_decref(o->run.bounds);
+	o->run.bounds = NULL;
 	buf_clear(&h.flaky);
 	buf_clear(&h.undecided);
 	corpus_close(&h.corpus);

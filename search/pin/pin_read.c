@@ -129,6 +129,7 @@ static const struct {
 	{"faults", true, all_strings, "a list of strings, each as for -fault"},
 	{"without_effect", false, all_strings, "a list of fault ids"},
 	{"hide", false, all_strings, "a list of absolute paths"},
+	{"bounds", false, is_object, "an object"},
 	{"plan", false, is_object, "an object"},
 	{"config", true, is_object, "an object"},
 };
@@ -249,6 +250,7 @@ static int read_options(struct subject *s, const json_t *pin, const char *direct
 				   json_string_nocheck(directory), "environment", "config", whole);
 	int rc;
 
+	json_object_set(header, "bounds", json_object_get(pin, "bounds"));
 	json_object_set(header, "env_all", json_object_get(pin, "env_all"));
 	json_object_set(header, "env_options", json_object_get(pin, "env"));
 	json_object_set(header, "runner", json_object_get(pin, "runner"));

@@ -245,6 +245,7 @@ int pin_write(const struct subject *s, const struct pin_request *request, struct
 	pin_add_variables(pin, &s->o, request->variables, notes);
 	json_object_set_new(pin, "seed", json_seed(s->seed));
 	add_faults(pin, &s->plan);
+	json_object_set(pin, "bounds", s->o.bounds);
 	add_hidden(pin, &s->o);
 	json_object_set_new(pin, "config", portable_config(s));
 	if (pin_remove_secrets(&pin, s, request, notes, e) == 0)

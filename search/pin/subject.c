@@ -2,6 +2,7 @@
 
 #include "run/host_files/program_search.h"
 #include "engine/pack/folder.h"
+#include "search/dimension/bounds.h"
 #include "search/pin/pin.h"
 #include "search/pin/test_origin.h"
 #include "engine/report/recorded_failure.h"
@@ -32,6 +33,7 @@ static int enter_run_directory(struct subject *s, const char *dir, struct err *e
 	if (rundir_load(dir, &s->o, &s->rec, e) < 0 || plan_from_dir(&s->plan, dir, e) < 0)
 		return STATUS_HARNESS;
 	s->failure = recorded_failure_read(dir);
+	bounds_derive(&s->o);
 	s->o.inputs = INPUTS_CURRENT; /* the fix may be a newer package */
 	if (s->o.test_origin && test_origin_load(&s->o, dir, e) < 0)
 		return STATUS_HARNESS;

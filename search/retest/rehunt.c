@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "engine/threads/stall.h"
 #include "run/result.h"
+#include "search/dimension/bounds.h"
 
 #include <stdlib.h>
 
@@ -25,6 +26,7 @@ struct rehunt {
 	struct unlearnt ring[UNLEARNT_MAX + 1];
 	uint64_t started, learnt;
 	int64_t usual_ms;
+	bool bounds_lengths; /* of faults, so that they must not follow timeouts */
 };
 
 /* A stall of a thread may have shown a race. So may a run that has only its seed. */
@@ -33,41 +35,64 @@ static unsigned dimensions_to_hunt(const struct neighbourhood *around)
 	const bool may_be_race = stall_of(around->stored.cfg.switches, NULL).ns ||
 				 !(around->needs & ~(DIMENSION_POLICY | DIMENSION_WORKLOAD));
 
+	if (around->needs & DIMENSION_FAULTS) /* a hunt's stalls come without faults, so neighbours move them */
+		return around->needs & ~DIMENSION_STALLS;
 	return around->needs | (may_be_race ? DIMENSION_SWITCHES : 0);
 }
 
-/* The date, the costs, the CPUs and the file system stay, because they may be the user's. */
-static void set_options(struct rehunt *h, uint64_t runs)
+/* Shrinking has left the least stall that fails, which may be more than the user has allowed. */
+static int64_t longest_stall_ns(const struct candidate *stored, int64_t bound_ns)
+{
+	const int64_t ns = MIN(stall_of(stored->cfg.switches, stored->plan).ns, 3600 * NS_PER_S);
+
+	if (bound_ns == BOUND_UNKNOWN)
+		return MAX(ns + ns / 2, (int64_t)HUNT_MAX_STALL_NS);
+	return ns <= bound_ns ? bound_ns : ns + ns / 2;
+}
+
+/* The date, the costs, the CPUs, the file system and -throttle stay, because they may be the user's. */
+static void set_plain_run(const struct candidate *stored, int64_t ops, struct run_options *run)
 {
 	const unsigned kept = DIMENSION_DATES | DIMENSION_COSTS | DIMENSION_CPUS;
-	const struct candidate *stored = &h->around->stored;
-	const int64_t stall_ns = MIN(stall_of(stored->cfg.switches, stored->plan).ns, 3600 * NS_PER_S);
-	struct run_options *run = &h->o.run;
+	json_t *switches = json_deep_copy(stored->cfg.switches);
 	struct candidate plain = *stored;
+	struct plan plan;
 
-	/* Shrinking has left the least stall that fails. */
-	h->o = (struct hunt_options){.run = h->around->subject->o,
-				     .max_stall_ns = MAX(stall_ns + stall_ns / 2, (int64_t)HUNT_MAX_STALL_NS),
-				     .feedback = ~0U,
-				     .focus = &h->focus};
-	plain.plan = &(struct plan){0};
-	plain.cfg.switches = NULL;
+	plan_copy(&plan, stored->plan);
+	plain.plan = &plan;
+	plain.cfg.switches = switches;
 	dimensions_reset(DIMENSIONS_ALL & ~kept, &plain);
+	ENSURE(!plan.n && !plain.cfg.switches);
+	json_decref(switches);
+	plan_clear(&plan);
+	plain.ops = ops != BOUND_UNKNOWN ? ops : stored->ops < INT64_MAX / 4 ? 4 * stored->ops : 0;
 	candidate_configure(&plain, &run->cfg, &run->faults, &run->scenario);
-	focus_faults(&h->focus, &run->faults);
 	config_renew_behaviours(&run->cfg);
 	dimensions_fix(kept, run);
 	INPUT_GIVEN(run, disk) = true;
-	run->max_runs = runs;
+	INPUT_GIVEN(run, throttle) = run->cfg.throttle = stored->cfg.throttle;
 }
 
-struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs)
+struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs, struct err *e)
 {
-	struct rehunt *h = xnew(struct rehunt);
+	struct bounds bounds;
+	struct rehunt *h;
 
+	if (bounds_parse(&bounds, around->subject->o.bounds, e) < 0) {
+		fault_config_clear(&bounds.faults);
+		return NULL;
+	}
+	h = xnew(struct rehunt);
 	h->around = around;
 	h->focus = (struct hunt_focus){dimensions_to_hunt(around), around->stored};
-	set_options(h, runs);
+	h->o = (struct hunt_options){.run = around->subject->o,
+				     .max_stall_ns = longest_stall_ns(&around->stored, bounds.max_stall_ns),
+				     .feedback = ~0U,
+				     .focus = &h->focus};
+	set_plain_run(&around->stored, bounds.ops, &h->o.run);
+	h->o.run.max_runs = runs;
+	h->o.run.faults = bounds.faults;
+	h->bounds_lengths = focus_faults(&h->focus, &h->o.run.faults);
 	h->search = search_new(&h->o, around->seed, NULL);
 	return h;
 }
@@ -87,8 +112,10 @@ static void learn_oldest(struct rehunt *h)
 		search_learn(h->search, run->recipe, &run->res, &applied, false);
 		plan_clear(&applied);
 	}
-	if (!h->around->today && (h->around->today = search_profile(h->search)))
+	if (!h->usual_ms && search_profile(h->search)) {
 		h->usual_ms = MAX(run->res.real_ms, 1);
+		h->around->today = h->bounds_lengths ? NULL : search_profile(h->search);
+	}
 	if (search_state(h->search) == SEARCH_BASELINE && h->learnt < FIRST_SEEDS && !verdict_by_host(&run->res))
 		search_retry(h->search, h->around->seed + h->learnt);
 	search_release(h->search, run->recipe);

@@ -98,7 +98,7 @@ static void result(void *ctx, struct trial *t)
 	if (number < NEIGHBOUR_VARIED)
 		note_first_runs(r, t);
 	r->runs[sort].done++;
-	if (same && (!r->runs[sort].same++ || number < r->runs[sort].first_same))
+	if ((same || t->res.matched_output) && (!r->runs[sort].same++ || number < r->runs[sort].first_same))
 		r->runs[sort].first_same = number;
 	if (r->options->json_path)
 		note_json(r, t, sort, same, listed);
@@ -233,8 +233,13 @@ static void conclude(struct retest *r)
 
 static void run_all(struct retest *r, const char *from)
 {
-	if (r->subject.failure || r->subject.o.cfg.until_output)
-		r->hunt = rehunt_new(&r->around, (r->options->max_runs + 1) / 2);
+	if (r->subject.failure || r->subject.o.cfg.until_output) {
+		r->hunt = rehunt_new(&r->around, (r->options->max_runs + 1) / 2, &r->en.e);
+		if (!r->hunt) {
+			err_wrap(&r->en.e, "%s", r->name);
+			return;
+		}
+	}
 	engine_run(&r->en, &(struct source){.ctx = r,
 					    .count = r->options->max_runs,
 					    .next = next,

@@ -94,6 +94,8 @@ static void print_tried(const struct retest *r, FILE *out)
 
 	fprintf(out, "  tried the stored plan, %" PRIu64 " neighbour%s and %" PRIu64 " run%s of a hunt", neighbours,
 		neighbours == 1 ? "" : "s", hunted, hunted == 1 ? "" : "s");
+	if (r->en.tally.known)
+		fprintf(out, ", of which %" PRIu64 " had other failures", r->en.tally.known);
 	dimensions_describe(r->around.needs, &r->around.stored, &needs);
 	fprintf(out, "%s%s\n", needs.len ? "; the find needs " : "", needs.len ? needs.data : "");
 	buf_clear(&needs);

@@ -6,6 +6,7 @@
 #include "engine/report/recorded_failure.h"
 #include "engine/report/text/status_line.h"
 #include "run/result.h"
+#include "search/dimension/bounds.h"
 #include "search/shrink/losses.h"
 #include "engine/threads/result.h"
 #include "run/config/plan/fault_harm.h"
@@ -312,6 +313,7 @@ int shrinker_open(struct shrinker *s, const char *dir, struct rundir_record *rec
 		return -1;
 	s->recorded = recorded_failure_read(dir);
 	s->recorded_faults = s->plans[0]->n;
+	bounds_derive(o);
 	s->best = candidate_of(&o->cfg, s->plans[0]);
 	seeds_next(&o->seeds, &s->best.cfg.seed);
 	engine_open(&s->en, o, style);

@@ -38,6 +38,30 @@ sed -i s/NODE=db/NODE=store/ test.sh
 sed -i /cache/d test.sh
 answers 1 'the hunt finds a renamed node' 'has only moved' simrun retest -until-fail pin.json
 
+lease() { # MILLISECONDS OPERATIONS
+	cat >test.sh <<END
+[ \$(simrun budget 500) -le $2 ] || simrun fail 'the lease is lost'
+start=\$(date +%s%3N)
+SIMRUN_NODE=db sleep 0.1
+[ \$((\$(date +%s%3N) - start)) -lt $1 ] || simrun fail 'the lease is lost'
+END
+}
+bounded() { # NAME SEARCH...
+	local name=$1
+	shift
+	lease 120 500
+	exits 1 "$name: a short pause" simrun "$@" -ops 10 sh test.sh
+	capture simrun pin -f short.json
+	lease 2500 100
+	succeeds "$name: bounds the hunt of its pin" simrun retest -runs 24 short.json
+}
+bounded '-faults mild' hunt -runs 40 -until-fail -faults mild
+bounded -fault -seed 3 -fault pause:node=db,at=50ms,for=200ms
+jq 'del(.bounds.faults)' short.json >long.json
+answers 1 'without that bound, long pauses fail' 'has only moved' simrun retest -until-fail long.json
+jq '.bounds.op = 1' short.json >bad.json
+answers 125 'invalid bounds' 'bad.json: invalid "bounds"' simrun retest bad.json
+
 # The model of ext4 before 0.3.0 kept the data of a file that replaces another.
 echo 'rm settings; echo new >settings' >save.sh
 cat >test.sh <<'END'

@@ -1,0 +1,60 @@
+#include "search/dimension/bounds.h"
+
+#include "base/duration.h"
+#include "base/mem.h"
+#include "vclock/clock.h"
+
+#include <string.h>
+
+/* A fault of -fault may last up to twice as long, as it does in close neighbours. */
+static void allow_length(struct fault_config *allowed, const struct fault_spec *fault)
+{
+	const char *key = fault_kind_duration(fault->kind);
+	const int64_t ns = fault_spec_duration(fault);
+	struct fault_setting *set = &allowed->kind[fault->kind - fault_kinds];
+	int i;
+
+	if (!key || !fault_spec_is_fault(fault) || ns <= 0 || ns > DURATION_MAX / 2)
+		return;
+	i = fault_param_index(fault->kind, key, strlen(key));
+	set->param[i].lo = (struct fault_value){true, set->on ? MIN(set->param[i].lo.n, ns) : ns, NULL};
+	set->param[i].hi = (struct fault_value){true, MAX(set->param[i].hi.n, 2 * ns), NULL};
+	set->param[i].set = set->on = true;
+}
+
+void bounds_record(struct run_options *o, int64_t max_stall_ns)
+{
+	struct fault_config allowed = o->faults;
+
+	allowed.plan = (struct plan){0};
+	allowed.is_plan = false;
+	plan_each(entry, &o->faults.plan)
+		if (o->faults.preset == LEVEL_NONE && !o->faults.kind[entry->spec.kind - fault_kinds].on)
+			allow_length(&allowed, &entry->spec);
+	json_decref(o->bounds);
+	o->bounds = json_pack("{s:o, s:I}", "faults", fault_config_json(&allowed), "ops", (json_int_t)o->scenario.ops);
+	if (max_stall_ns != BOUND_UNKNOWN)
+		json_object_set_new(o->bounds, "max_stall_ns", json_integer(max_stall_ns));
+}
+
+void bounds_derive(struct run_options *o)
+{
+	if (!o->bounds && !o->faults.is_plan)
+		bounds_record(o, BOUND_UNKNOWN);
+}
+
+int bounds_parse(struct bounds *b, json_t *j, struct err *e)
+{
+	json_int_t max_stall_ns = BOUND_UNKNOWN, ops = BOUND_UNKNOWN;
+	json_t *faults = NULL;
+	const int rc =
+		j ? json_unpack(j, "{s?o, s?I, s?I !}", "faults", &faults, "max_stall_ns", &max_stall_ns, "ops", &ops)
+		  : 0;
+
+	*b = (struct bounds){.max_stall_ns = max_stall_ns, .ops = ops};
+	if (rc < 0 || max_stall_ns < BOUND_UNKNOWN || max_stall_ns > 3600 * NS_PER_S || ops < BOUND_UNKNOWN)
+		return err_set(
+			e, 0,
+			"invalid \"bounds\"; expected any of \"faults\", and the numbers \"max_stall_ns\" and \"ops\"");
+	return faults && fault_config_from_json(&b->faults, faults, e) < 0 ? err_wrap(e, "bounds") : 0;
+}

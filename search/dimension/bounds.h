@@ -1,0 +1,24 @@
+/*
+ * What the user has allowed a search: the ranges of -faults, -max-stall and -ops. A find keeps only the values that it
+ * needs, so run.json and pins have these as the member "bounds", and the hunt of a retest stays within them.
+ */
+#ifndef SEARCH_DIMENSION_BOUNDS_H
+#define SEARCH_DIMENSION_BOUNDS_H
+
+#include "engine/trial/settings.h"
+
+enum { BOUND_UNKNOWN = -1 };
+
+struct bounds {
+	struct fault_config faults; /* only the preset and the settings of kinds */
+	int64_t max_stall_ns, ops;
+};
+
+/* Sets o->bounds from the options of a command. */
+void bounds_record(struct run_options *o, int64_t max_stall_ns);
+/* The same for a stored run that has none, unless a search has replaced the user's faults by a plan. */
+void bounds_derive(struct run_options *o);
+/* `j` may be NULL. Returns 0, or -1 with *e. The caller clears b->faults in both cases. */
+int bounds_parse(struct bounds *b, json_t *j, struct err *e);
+
+#endif
