@@ -85,8 +85,8 @@ static bool is_allowed(int nr, bool landlock)
 
 static bool old_docker_refuses(int nr)
 {
-	return within(nr, SYS_process_vm_readv, SYS_process_vm_writev) || within(nr, SYS_pkey_mprotect, SYS_pkey_free) ||
-	       nr == SYS_name_to_handle_at || nr > SYS_futex_waitv;
+	return within(nr, SYS_process_vm_readv, SYS_process_vm_writev) ||
+	       within(nr, SYS_pkey_mprotect, SYS_pkey_free) || nr == SYS_name_to_handle_at || nr > SYS_futex_waitv;
 }
 
 static bool take_option(char ***words, const char *option)

@@ -101,16 +101,17 @@ start_endless() {
 }
 
 part_cleanup() {
-	local pid left
+	local pid left killed=
 	succeeds 'a run makes a very deep tree' simrun python3 -ISc 'import os
 for _ in range(150): os.mkdir("d" * 50); os.chdir("d" * 50)'
-	clean 'nothing is left of it' "$(ls -A "$TMPDIR")"
-	start_endless && kill -9 "$pid"
-	clean 'nothing is left after kill -9' "$(await $$ is_clean || { ours; ls -A "$TMPDIR"; })"
+	clean 'nothing is left of it' "$(said ^PASS && ls -A "$TMPDIR")"
+	start_endless && kill -9 "$pid" && killed=yes
+	clean 'nothing is left after kill -9' "$([ "$killed" ] || echo 'no run was killed'
+		await $$ is_clean || { ours; ls -A "$TMPDIR"; })"
 
 	start_endless
 	capture simrun true
-	clean "another command leaves a running one's files" "$(has_written)"
+	clean "another command leaves a running one's files" "$(said ^PASS && has_written || echo 'they are gone')"
 	kill -9 "$(pgrep -P "$pid" simrun-janitor)" "$pid" && await $$ none_left
 	left=$(echo "$TMPDIR"/.simrun-scratch-*)
 	mkdir -m 700 precious "$TMPDIR/.simrun-scratch-unmarked" && touch precious/{file,made-by-simrun}
@@ -124,7 +125,8 @@ for _ in range(150): os.mkdir("d" * 50); os.chdir("d" * 50)'
 part_disk() {
 	answers 125 'a full disk is no failure of the program' '/small has no space left .* set TMPDIR' \
 		env TMPDIR=/small simrun sh -c 'head -c 9000000 /dev/zero >big'
-	equal "the sweep has spared a mount and another user's directory" "$(cat /small/.simrun-scratch-*/sub/file | xargs)" 'kept kept'
+	equal "the sweep has spared a mount and another user's directory" \
+		"$(said /small && cat /small/.simrun-scratch-*/sub/file | xargs)" 'kept kept'
 	answers 125 'a limit on addresses is refused' 'remove the limit of ulimit -v' prlimit --as=4000000000 simrun true
 	answers 1 'the limit on files holds' 'limit of 4.* of files' simrun -max-files 4M sh -c 'head -c 9000000 /dev/zero >big'
 }
