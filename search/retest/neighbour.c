@@ -6,15 +6,50 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 enum { SEED_MAX = 999999999 };
 
+/* What the close and the distant neighbours change, in turn. */
+enum { SEED = 1, MOVE = 2, RESEED = 4, NAMES = 8, SYNC = 16, TURNS = 8 };
+static const unsigned turns[2][TURNS] = {
+	{MOVE, SEED | MOVE, SEED, MOVE, SEED | MOVE, RESEED, SEED | MOVE, MOVE | RESEED},
+	{NAMES, MOVE, NAMES | SYNC, SEED | MOVE, NAMES | SYNC | MOVE, NAMES | SYNC | SEED, MOVE,
+	 NAMES | SYNC | SEED | MOVE},
+};
+
+/* Replaces the pattern of each ACTION:PATTERN@N of lose=. */
+static void lose_in_any_file(struct fault_spec *fault, const char *losses)
+{
+	struct buf any = {0};
+
+	for (const char *colon; (colon = strchr(losses, ':')); losses = colon + strcspn(colon, "@+"))
+		buf_addf(&any, "%.*s:*", (int)(colon - losses), losses);
+	buf_adds(&any, losses);
+	fault_spec_put_text(fault, "lose", any.data);
+	buf_clear(&any);
+}
+
+/*
+ * A file may have been renamed. And an operation is pending only until its sync, which a fixed time misses after the
+ * smallest edit. The path of a fault that acts on syscalls is its target, and stays.
+ */
+static void loosen(const struct neighbourhood *around, unsigned what, struct fault_spec *fault)
+{
+	const struct plan_entry *profiled = plan_lookup(&around->profile, fault->id);
+	const char *losses = fault_kind_has(fault->kind, "lose") ? fault_spec_text(fault, "lose") : NULL;
+
+	if ((what & NAMES) && fault->calls && profiled && !profiled->outcome.seen && !(fault->kind->flags & KIND_CALL))
+		fault_spec_drop(fault, "path");
+	if ((what & SYNC) && losses && fault->at_ns != VCLOCK_NEVER)
+		fault_spec_put_text(fault, "moment", "before-sync");
+	if ((what & NAMES) && losses)
+		lose_in_any_file(fault, losses);
+}
+
 static void vary(const struct neighbourhood *around, uint64_t number, bool is_distant, struct candidate *c)
 {
-	enum { SEED = 1, MOVE = 2, RESEED = 4 };
-	static const unsigned turns[] = {MOVE,        SEED | MOVE, SEED,        MOVE,
-					 SEED | MOVE, RESEED,      SEED | MOVE, MOVE | RESEED};
-	const unsigned what = turns[(number - NEIGHBOUR_VARIED) % ARRAY_LEN(turns)];
+	const unsigned what = turns[is_distant][(number - NEIGHBOUR_VARIED) % TURNS];
 	unsigned moved = DIMENSION_FAULTS | DIMENSION_SWITCHES | DIMENSION_STALLS;
 	struct rng rng;
 	struct variation v = {.rng = &rng,
@@ -36,6 +71,8 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 	}
 	if (what & MOVE)
 		dimensions_vary(moved, &v, c);
+	plan_each(entry, c->plan)
+		loosen(around, what, &entry->spec);
 	if (plan_check(c->plan, &(struct err){0}) < 0) { /* a value is beyond what its setting allows */
 		plan_clear(c->plan);
 		plan_copy(c->plan, around->stored.plan);
