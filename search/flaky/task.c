@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/whole_file.h"
 #include "engine/snapshots/pool.h"
+#include "search/dimension/bounds.h"
 #include "search/flaky/account.h"
 #include "search/flaky/isolate.h"
 #include "search/flaky/origin.h"
@@ -92,6 +93,7 @@ _Noreturn static void work(const struct task *task, struct suite *s)
 	free(start);
 	if (task->kind == TASK_HUNT)
 		_exit(make_hunts(task, s));
+	bounds_record(&s->o->run, s->o->max_stall_ns);
 	json_dumpfd(task->kind == TASK_PASS ? pass_run(task, s) : isolation_run(task, s), task->account, JSON_COMPACT);
 	_exit(STATUS_PASS);
 }

@@ -158,7 +158,8 @@ part_django() {
 part_unknown() {
 	file=check
 	printf '%s\n' 'echo "ok 1 - steady"' 'echo "not ok 2 - dice"; exit 1' >"$file"
-	pin_find sh check
+	pin_find -max-stall 5ms sh check
+	equal "unknown: the find of a pass has the user's bounds" "$(jq .bounds.max_stall_ns pin.json)" 5000000
 	retests 1 'it fails' 'in the same way'
 	edited '2c echo "ok 2 - dice"' 0 'the fix' '^  test: dice$'
 	edited '2c echo "ok 2 - dice # SKIP"' 2 'a skip' 'dice was skipped'
