@@ -34,8 +34,8 @@ enum {
 static int prepare_without_origin(struct pinned_test *p, struct err *e)
 {
 	const struct subject *s = p->subject;
-	bool is_compiled = s->o.cfg.test && env_get(s->o.env.v, "CARGO_MANIFEST_DIR");
 
+	p->is_prebuilt = s->o.cfg.test && env_get(s->o.env.v, "CARGO_MANIFEST_DIR");
 	p->of_flaky = s->o.cfg.test;
 	for (char *const *word = s->o.cfg.argv; *word; word++) {
 		const char *value = strchr(*word, '='), *kept = NULL;
@@ -44,14 +44,11 @@ static int prepare_without_origin(struct pinned_test *p, struct err *e)
 			kept = value + 1;
 		} else if (strstr(*word, KEPT_DIR)) {
 			kept = s->o.cfg.test ? KEPT_DIR : NULL;
-			is_compiled = true;
+			p->is_prebuilt = true;
 		}
 		if (kept && !s->o.cfg.at && access(kept, F_OK) < 0)
 			return err_set(e, 0, "it needs %s; run simrun flaky -list with the test command first", kept);
 	}
-	if (is_compiled)
-		gap_add(&p->gaps, GAP_PINNED_TEST,
-			"was not built again, because the pin has no \"runner\"; simrun flaky -list builds it");
 	for (size_t i = 0; i < s->rec.causes.n; i++)
 		if (word_in(s->rec.causes.v[i].kind, "order parallel"))
 			gap_add(&p->gaps, GAP_PINNED_TEST,
@@ -542,6 +539,9 @@ void pinned_test_print(const struct pinned_test *p, FILE *out)
 		n = strcspn(p->gaps.data + at, "\n");
 		fprintf(out, "warning: %.*s\n", (int)n, p->gaps.data + at);
 	}
+	/* It is no gap, because scripts for earlier releases build first, and then use -strict. */
+	if (p->is_prebuilt)
+		fputs("note: retest builds nothing for a pin without \"runner\"; run simrun flaky -list first\n", out);
 	if (runner == &ctest_runner || runner == &googletest_runner)
 		fprintf(out, "note: %s builds nothing; after a change, build the tests before retest\n", runner->name);
 	/* The adapter's own entry is about other tests. Those of wrappers may be steps of the build. */

@@ -21,7 +21,8 @@
 struct pinned_test {
 	struct subject *subject;
 	const char *name;
-	bool of_flaky; /* also if an earlier release has stored it, without an origin */
+	bool of_flaky;    /* also if an earlier release has stored it, without an origin */
+	bool is_prebuilt; /* it is compiled, and has no origin to build it from */
 	struct test_origin origin;
 	struct strvec command, users_env_options;
 	struct listing listing;
