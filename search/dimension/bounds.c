@@ -2,11 +2,12 @@
 
 #include "base/duration.h"
 #include "base/mem.h"
+#include "engine/threads/stall.h"
 #include "vclock/clock.h"
 
 #include <string.h>
 
-/* A fault of -fault may last up to twice as long, as it does in close neighbours. */
+/* A fault of -fault may last up to twice as long. */
 static void allow_length(struct fault_config *allowed, const struct fault_spec *fault)
 {
 	const char *key = fault_kind_duration(fault->kind);
@@ -57,4 +58,40 @@ int bounds_parse(struct bounds *b, json_t *j, struct err *e)
 			e, 0,
 			"invalid \"bounds\"; expected any of \"faults\", and the numbers \"max_stall_ns\" and \"ops\"");
 	return faults && fault_config_from_json(&b->faults, faults, e) < 0 ? err_wrap(e, "bounds") : 0;
+}
+
+static int64_t longest_ns(const struct fault_config *faults, const struct fault_kind *k, const char *key)
+{
+	const struct fault_setting *set = &faults->kind[k - fault_kinds];
+	const int i = fault_param_index(k, key, strlen(key));
+
+	if (set->param[i].set)
+		return set->param[i].hi.n;
+	return faults->preset == LEVEL_MILD && k->mild.setting && !strcmp(k->mild.setting, key) ? k->mild.to
+												: INT64_MAX;
+}
+
+void bounds_apply(const struct bounds *b, const struct candidate *stored, struct candidate *c)
+{
+	const struct stall stall = stall_of(c->cfg.switches, NULL);
+	const int64_t stall_ns = MAX(b->max_stall_ns, stall_of(stored->cfg.switches, NULL).ns);
+
+	if (b->max_stall_ns != BOUND_UNKNOWN && stall.ns > stall_ns)
+		json_object_set_new(json_array_get(c->cfg.switches, stall.index), "hold_ns", json_integer(stall_ns));
+	if (b->ops > 0 && (!c->ops || c->ops > b->ops))
+		c->ops = MAX(b->ops, stored->ops);
+	plan_each(old, stored->plan) {
+		struct fault_spec *fault = &plan_lookup(c->plan, old->spec.id)->spec;
+		const char *key = fault_kind_duration(fault->kind);
+		int64_t ns;
+
+		if (!key)
+			continue;
+		ns = stall_is_fault(fault) && b->max_stall_ns != BOUND_UNKNOWN
+			     ? 0
+			     : longest_ns(&b->faults, fault->kind, key);
+		ns = MAX(ns, fault_spec_duration(&old->spec));
+		if (fault_spec_duration(fault) > ns)
+			fault_spec_put(fault, key, ns);
+	}
 }

@@ -1,11 +1,11 @@
 /*
  * What the user has allowed a search: the ranges of -faults, -max-stall and -ops. A find keeps only the values that it
- * needs, so run.json and pins have these as the member "bounds", and the hunt of a retest stays within them.
+ * needs, so run.json and pins have these as the member "bounds", and a retest stays within them.
  */
 #ifndef SEARCH_DIMENSION_BOUNDS_H
 #define SEARCH_DIMENSION_BOUNDS_H
 
-#include "engine/trial/settings.h"
+#include "search/dimension/dimension.h"
 
 enum { BOUND_UNKNOWN = -1 };
 
@@ -20,5 +20,7 @@ void bounds_record(struct run_options *o, int64_t max_stall_ns);
 void bounds_derive(struct run_options *o);
 /* `j` may be NULL. Returns 0, or -1 with *e. The caller clears b->faults in both cases. */
 int bounds_parse(struct bounds *b, json_t *j, struct err *e);
+/* Lowers the lengths and operations of a variation of `stored` that exceed both the bounds and the stored ones. */
+void bounds_apply(const struct bounds *b, const struct candidate *stored, struct candidate *c);
 
 #endif

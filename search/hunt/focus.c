@@ -30,8 +30,7 @@ static void keep_settings(const struct fault_spec *fault, struct fault_setting *
 	set->peer = fault->peer ? xstrdup(fault->peer) : NULL;
 }
 
-/* Returns whether the kind's length is bounded. */
-static bool allow(const struct fault_spec *fault, struct fault_config *faults)
+static void allow(const struct fault_spec *fault, struct fault_config *faults)
 {
 	const struct fault_kind *k = fault->kind;
 	struct fault_setting *set = &faults->kind[k - fault_kinds];
@@ -48,14 +47,14 @@ static bool allow(const struct fault_spec *fault, struct fault_config *faults)
 	set->on |= k->weight == 0 && (!k->mild.setting || (k->flags & KIND_MESSAGE));
 	if (set->on && k->weight == 0 && !(k->flags & KIND_MESSAGE))
 		keep_settings(fault, set);
-	return length >= 0 && set->param[length].set;
 }
 
-bool focus_faults(const struct hunt_focus *focus, struct fault_config *faults)
+void focus_faults(const struct hunt_focus *focus, struct fault_config *faults)
 {
-	bool is_bounded = faults->preset == LEVEL_MILD, needed[FAULT_KINDS_MAX] = {0};
+	bool needed[FAULT_KINDS_MAX] = {0};
 
-	faults->preset = is_bounded ? LEVEL_MILD : LEVEL_DEFAULT;
+	if (faults->preset != LEVEL_MILD)
+		faults->preset = LEVEL_DEFAULT;
 	faults->by_default = true;
 	plan_clear(&faults->plan);
 	plan_copy_scope(&faults->plan, focus->find.plan);
@@ -64,14 +63,13 @@ bool focus_faults(const struct hunt_focus *focus, struct fault_config *faults)
 		if (!is_needed(entry))
 			continue;
 		needed[entry->spec.kind - fault_kinds] = true;
-		is_bounded |= allow(&entry->spec, faults);
+		allow(&entry->spec, faults);
 	}
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		faults->kind[kind].on &= needed[kind];
 		/* A hunt has these two sorts only together with another kind, whose work they do. */
 		faults->kind[kind].off |= !needed[kind] && !(fault_kinds[kind].flags & (KIND_MESSAGE | KIND_NO_FAULT));
 	}
-	return is_bounded;
 }
 
 static uint64_t with_replicas(const struct profile *p, unsigned node)

@@ -13,8 +13,8 @@ struct hunt_focus {
 	struct candidate find;
 };
 
-/* Narrows the faults that the user has allowed to the find's kinds. Returns whether their lengths are bounded. */
-bool focus_faults(const struct hunt_focus *focus, struct fault_config *faults);
+/* Narrows the faults that the user has allowed to the find's kinds. */
+void focus_faults(const struct hunt_focus *focus, struct fault_config *faults);
 /* Gives each kind the nodes that the find names for it, and their replicas; or all, if such a node is gone. */
 void focus_targets(const struct hunt_focus *focus, const struct fault_config *options, struct profile *p);
 /* Whether one of the find's faults is aimed at a single message. */

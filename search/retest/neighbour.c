@@ -64,13 +64,15 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 	rng_init(&rng, around->seed, stream);
 	seed = 1 + rng_below(&rng, SEED_MAX);
 	if (is_distant)
-		moved |= around->needs;
+		moved |= around->needs & ~DIMENSION_WORKLOAD;
 	if (is_distant && around->today) {
 		v.timeouts = around->today->timeouts;
 		v.ntimeouts = around->today->ntimeouts;
 	}
 	if (what & MOVE)
 		dimensions_vary(moved, &v, c);
+	dimensions_vary(DIMENSION_WORKLOAD, &v, c);
+	bounds_apply(&around->bounds, &around->stored, c);
 	plan_each(entry, c->plan)
 		loosen(around, what, &entry->spec);
 	if (plan_check(c->plan, &(struct err){0}) < 0) { /* a value is beyond what its setting allows */
@@ -83,7 +85,6 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 		c->cfg.seed = seed;
 		dimensions_vary(DIMENSION_POLICY, &v, c);
 	}
-	dimensions_vary(DIMENSION_WORKLOAD, &v, c);
 }
 
 /* Keeps only the faults that count occurrences, and lets them count for ever. */

@@ -7,7 +7,7 @@
 #define CLI_RETEST_NEIGHBOUR_H
 
 #include "engine/trial/trial.h"
-#include "search/dimension/dimension.h"
+#include "search/dimension/bounds.h"
 #include "search/hunt/faults/profile.h"
 #include "search/pin/subject.h"
 
@@ -21,6 +21,7 @@ enum {
 struct neighbourhood {
 	const struct subject *subject;
 	struct candidate stored;
+	struct bounds bounds;
 	unsigned needs;              /* dimensions_needed() */
 	uint64_t seed;               /* chooses the neighbours */
 	struct plan profile;         /* as NEIGHBOUR_PROFILE applied it */

@@ -26,7 +26,6 @@ struct rehunt {
 	struct unlearnt ring[UNLEARNT_MAX + 1];
 	uint64_t started, learnt;
 	int64_t usual_ms;
-	bool bounds_lengths; /* of faults, so that they must not follow timeouts */
 };
 
 /* A stall of a thread may have shown a race. So may a run that has only its seed. */
@@ -73,16 +72,12 @@ static void set_plain_run(const struct candidate *stored, int64_t ops, struct ru
 	INPUT_GIVEN(run, throttle) = run->cfg.throttle = stored->cfg.throttle;
 }
 
-struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs, struct err *e)
+struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs)
 {
-	struct bounds bounds;
-	struct rehunt *h;
+	struct rehunt *h = xnew(struct rehunt);
+	struct bounds bounds; /* a copy of its own, to narrow */
 
-	if (bounds_parse(&bounds, around->subject->o.bounds, e) < 0) {
-		fault_config_clear(&bounds.faults);
-		return NULL;
-	}
-	h = xnew(struct rehunt);
+	ENSURE(bounds_parse(&bounds, around->subject->o.bounds, &(struct err){0}) == 0);
 	h->around = around;
 	h->focus = (struct hunt_focus){dimensions_to_hunt(around), around->stored};
 	h->o = (struct hunt_options){.run = around->subject->o,
@@ -92,7 +87,7 @@ struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs, struct er
 	set_plain_run(&around->stored, bounds.ops, &h->o.run);
 	h->o.run.max_runs = runs;
 	h->o.run.faults = bounds.faults;
-	h->bounds_lengths = focus_faults(&h->focus, &h->o.run.faults);
+	focus_faults(&h->focus, &h->o.run.faults);
 	h->search = search_new(&h->o, around->seed, NULL);
 	return h;
 }
@@ -114,7 +109,7 @@ static void learn_oldest(struct rehunt *h)
 	}
 	if (!h->usual_ms && search_profile(h->search)) {
 		h->usual_ms = MAX(run->res.real_ms, 1);
-		h->around->today = h->bounds_lengths ? NULL : search_profile(h->search);
+		h->around->today = search_profile(h->search);
 	}
 	if (search_state(h->search) == SEARCH_BASELINE && h->learnt < FIRST_SEEDS && !verdict_by_host(&run->res))
 		search_retry(h->search, h->around->seed + h->learnt);

@@ -11,8 +11,8 @@
 
 struct rehunt;
 
-/* It keeps the pointer, and gives *around the timeouts of today's code. NULL with *e: the bounds are invalid. */
-struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs, struct err *e);
+/* It keeps the pointer, and gives *around the timeouts of today's code. */
+struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs);
 /*
  * Changes a trial of the subject to the next run, and sets t->user. SOURCE_END: no strategy has anything to try for
  * this turn.

@@ -197,6 +197,8 @@ static int configure(struct retest *r)
 	r->objects = json_array();
 	if (engine_open(&r->en, o, REPORT_NONE) < 0)
 		return -1;
+	if (bounds_parse(&around->bounds, o->bounds, &r->en.e) < 0)
+		return err_wrap(&r->en.e, "%s", r->name);
 	/* A default date follows rebuilt files, as in a new run. */
 	o->cfg.epoch_follows = !(around->needs & DIMENSION_DATES) && o->cfg.epoch_s >= EPOCH_EARLIEST_DEFAULT &&
 			       o->cfg.epoch_s == epoch_after(o->cfg.epoch_s - 1);
@@ -233,13 +235,8 @@ static void conclude(struct retest *r)
 
 static void run_all(struct retest *r, const char *from)
 {
-	if (r->subject.failure || r->subject.o.cfg.until_output) {
-		r->hunt = rehunt_new(&r->around, (r->options->max_runs + 1) / 2, &r->en.e);
-		if (!r->hunt) {
-			err_wrap(&r->en.e, "%s", r->name);
-			return;
-		}
-	}
+	if (r->subject.failure || r->subject.o.cfg.until_output)
+		r->hunt = rehunt_new(&r->around, (r->options->max_runs + 1) / 2);
 	engine_run(&r->en, &(struct source){.ctx = r,
 					    .count = r->options->max_runs,
 					    .next = next,
@@ -286,6 +283,7 @@ void retest_clear(struct retest *r)
 	tally_clear(&r->close);
 	run_result_clear(&r->stored);
 	plan_clear(&r->around.profile);
+	fault_config_clear(&r->around.bounds.faults);
 	json_decref(r->objects);
 	pinned_test_clear(&r->test);
 	subject_clear(&r->subject);

@@ -297,6 +297,8 @@ moved_stall() {
 		echo "exec ./$test 5000" >slow.sh
 		answers 0 "$test: a fix passes" '^PASS' simrun retest -j 1 -runs 10 slow.json
 		[ "$test" = 'late sleep' ] || continue
+		echo "exec ./$test 300" >slow.sh
+		succeeds 'so does one that outlasts -max-stall' simrun retest slow.json
 		echo 'exec ./late racy 5000' >slow.sh
 		answers 1 'a stall does not end the search for races' 'has only moved' simrun retest -j 1 -until-fail slow.json
 	done

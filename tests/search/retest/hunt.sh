@@ -52,7 +52,7 @@ bounded() { # NAME SEARCH...
 	lease 120 500
 	exits 1 "$name: a short pause" simrun "$@" -ops 10 sh test.sh
 	capture simrun pin -f short.json
-	lease 2500 100
+	lease 2500 10
 	succeeds "$name: bounds the hunt of its pin" simrun retest -runs 24 short.json
 }
 bounded '-faults mild' hunt -runs 40 -until-fail -faults mild
