@@ -106,7 +106,7 @@ static bool is_touched(const struct walk *w, const struct stat *st)
 static char *link_target(int fd)
 {
 	char text[PATH_MAX];
-	ssize_t n = readlinkat(fd, "", text, sizeof text);
+	ssize_t n = view_readlink(fd, text, sizeof text);
 
 	return xstrndup(text, (size_t)MAX(n, 0));
 }

@@ -65,8 +65,12 @@ static void describe(struct inventory *v, struct input *f, int fd, struct stat *
 		f->read_only = !view_is_plain() && !fstatvfs(fd, &fs) && (fs.f_flag & ST_RDONLY);
 		f->no_exec = !view_is_plain() && !fstatvfs(fd, &fs) && (fs.f_flag & ST_NOEXEC);
 	}
-	if (S_ISLNK(st->st_mode))
-		f->target = input_link_target(fd);
+	if (S_ISLNK(st->st_mode)) {
+		char target[PATH_MAX];
+		const ssize_t n = view_readlink(fd, target, sizeof target);
+
+		f->target = n < 0 ? NULL : xstrndup(target, (size_t)n);
+	}
 	alias_show(st);
 	input_set_stat(f, st);
 	f->device = number_of(&v->devices, alias_shown_dev(st->st_dev));

@@ -11,6 +11,7 @@ struct file_calls {
 	int (*fstat)(int fd, struct stat *st);
 	int (*access)(int fd, int mode);
 	unsigned (*rights)(int fd);
+	ssize_t (*read_link)(int fd, char *out, size_t size);
 	int (*list)(struct vdir *out, int fd);
 	uint64_t (*mount_id)(int dir, const char *name);
 	bool (*is_on_host)(int fd);

@@ -80,7 +80,7 @@ unsigned view_rights(int fd)
 
 ssize_t view_readlink(int fd, char *out, size_t size)
 {
-	return readlinkat(fd, "", out, size);
+	return calls->read_link(fd, out, size);
 }
 
 int view_list(struct vdir *out, int fd)

@@ -28,6 +28,11 @@ static int check_access(int fd, int mode)
 	return (int)syscall(SYS_faccessat2, fd, "", mode, AT_EMPTY_PATH | AT_EACCESS);
 }
 
+static ssize_t read_link(int fd, char *out, size_t size)
+{
+	return readlinkat(fd, "", out, size);
+}
+
 /* A tmpfs has no extents. */
 static bool has_extents(int fd)
 {
@@ -69,12 +74,27 @@ static int set_times(int fd, const struct timespec times[2])
 	return utimensat(fd, "", times, AT_EMPTY_PATH);
 }
 
+/* This reaches the descriptor's own file, whatever has become of its name. It needs the host's /proc at its place. */
+static ssize_t xattr_through_proc(int fd, const struct xattr_call *x)
+{
+	char path[32];
+
+	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+	if (x->op == XATTR_GET)
+		return getxattr(path, x->name, x->value, x->size);
+	if (x->op == XATTR_LIST)
+		return listxattr(path, x->value, x->size);
+	return x->op == XATTR_REMOVE ? removexattr(path, x->name) : setxattr(path, x->name, x->value, x->size, x->flags);
+}
+
 /* The syscalls for descriptors refuse one with O_PATH. */
 static ssize_t xattr(int fd, const struct xattr_call *x)
 {
 	const bool by_path = fcntl(fd, F_GETFL) & O_PATH;
 	char path[PATH_MAX];
 
+	if (by_path && sandbox.plain)
+		return xattr_through_proc(fd, x);
 	if (by_path && path_of_fd(fd, path) < 0) {
 		errno = ENOENT;
 		return -1;
@@ -97,6 +117,7 @@ const struct file_calls kernel_calls = {
 	.fstat = fstat,
 	.access = check_access,
 	.rights = original_rights,
+	.read_link = read_link,
 	.list = vdir_read,
 	.mount_id = mount_id_at,
 	.is_on_host = has_extents,

@@ -15,10 +15,12 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <linux/openat2.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/statfs.h>
+#include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <sys/sysmacros.h>
 #include <unistd.h>
@@ -234,10 +236,18 @@ int descriptors_save(struct sim *s, struct run_snapshot *snap, struct tree_walk 
 	return rc;
 }
 
+/* The path of a descriptor had no symbolic link. If it has one now, it leads to another file. */
+static int open_without_links(int dir, const char *path, int flags)
+{
+	const struct open_how how = {.flags = (unsigned)flags | O_NOFOLLOW | O_CLOEXEC, .resolve = RESOLVE_NO_SYMLINKS};
+
+	return (int)syscall(SYS_openat2, dir, path, &how, sizeof how);
+}
+
 static int open_again(int fd, int dir, const char *path)
 {
 	const int flags = fcntl(fd, F_GETFL) & (O_ACCMODE | O_PATH | O_NONBLOCK);
-	const int fresh = openat(dir, path, flags | O_NOFOLLOW | O_CLOEXEC);
+	const int fresh = open_without_links(dir, path, flags);
 	const int rc = fresh < 0 ? -1 : dup3(fresh, fd, O_CLOEXEC);
 
 	close_keeping_errno(fresh);
@@ -261,7 +271,7 @@ static int open_by_removed_name(const struct held_fd *held, const struct saved_i
 		return -1;
 	parent = xstrndup(held->path, (size_t)(name - held->path));
 	old = xstrndup(name, length - strlen(mark));
-	dir = open(parent, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	dir = open_without_links(AT_FDCWD, parent, O_PATH | O_DIRECTORY);
 	if (dir >= 0 && !fstat(dir, &st) && !linkat(AT_FDCWD, n->path, dir, old, 0)) {
 		rc = open_again(held->fd, dir, old);
 		if (unlinkat(dir, old, 0) < 0 ||

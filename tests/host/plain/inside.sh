@@ -34,17 +34,45 @@ part_choice() {
 }
 
 part_operations() {
-	local seed count=1000 operations=(python3 -IS "$top/tests/host/plain/operations.py")
+	local seed guest count=1000 operations=(python3 -IS "$top/tests/host/plain/operations.py")
 	for seed in $(seq "${SEEDS:-3}"); do
 		mkdir "$work/tree$seed" && cd "$work/tree$seed" && mkdir -p a/b && cd a/b && "${operations[@]}" make || exit 1
 		"${operations[@]}" describe >"$work/before"
-		(cd ../../../cwd && simrun -faults none env -C "$OLDPWD" "${operations[@]}" run "$seed" "$count") >"$out_file" 2>&1 7<a
+		guest=(-faults none sh -c 'cd "$0" && exec "$@" 7<a' "$PWD" "${operations[@]}" run "$seed" "$count")
+		if ((seed % 3 == 1)); then
+			capture env -C "$work/cwd" "SIMRUN_DEBUG_SNAPSHOTS=4,1,$work/oracle$seed" "$simrun-debug" "${guest[@]}"
+			clean "seed $seed: branches equal the straight run" "$(said ^PASS
+				awk '$1 == "differs" { print } { n += $3 } END { if (!n) print "no branch" }' "$work/oracle$seed" 2>&1)"
+			capture env -C "$work/cwd" simrun -fault power:node=db,at=100s \
+				sh -c 'SIMRUN_NODE=db sh -c "\"\$@\" && sleep 200" sh "$@"; echo "status $?"' sh "${guest[@]:2}"
+			says "seed $seed: the power fails after the operations" '^status 137'
+		fi
+		capture env -C "$work/cwd" simrun "${guest[@]}"
 		clean "seed $seed: the host's tree is unchanged" "$(said ^PASS && "${operations[@]}" describe | diff "$work/before" -)"
-		"${operations[@]}" run "$seed" "$count" >"$work/native"
+		"${operations[@]}" run "$seed" "$count" >"$work/native" 7<a
 		clean "seed $seed: $count operations agree with the kernel" "$(said '^op ' && grep '^op ' "$out_file" | diff "$work/native" - | head -n 8)"
 		chmod -R u+rwx "$work/tree$seed"
 	done
 	cd "$work/cwd" || exit 1
+}
+
+# A link to a directory of the host replaces the directory of a file that is still open.
+part_links() {
+	local before
+	mkdir host && echo precious >'host/f (deleted)' && before=$(stat -c '%n %z' host host/*)
+	succeeds 'a removed file takes an attribute' simrun -faults none python3 -ISc 'import os
+os.mkdir("d"); os.mknod("d/f"); f = "/proc/self/fd/%d" % os.open("d/f", os.O_PATH)
+os.unlink("d/f"); os.rmdir("d"); os.symlink(os.path.abspath("host"), "d")
+os.setxattr(f, "user.x", b"1"); assert os.listxattr(f) == ["user.x"]'
+	equal "the host's file does not" "$(stat -c '%n %z' host host/*)" "$before"
+	SIMRUN_DEBUG_SNAPSHOTS=6,1,$work/links capture "$simrun-debug" -faults none bash -ec 'mkdir d; exec 3>d/e 4>d/f; ln d/e d/f .
+		rm -r d; ln -s "$PWD/host" d; for i in {1..300}; do echo >>e; done; echo guest >&4; rm e f'
+	equal 'restoring a snapshot does not follow the link' \
+		"$(said ^PASS && grep -q 'cannot open .*/d/[ef] ' "$work/links" && stat -c '%n %z' host host/*)" "$before"
+	answers 0 'a link survives a power loss' "^4 'link' -> 'host'" simrun -keep -seed 2 -fault power:node=db,at=1s sh -c '
+		SIMRUN_NODE=db sh -c "ln -s host link; sync; echo lost >>link/f\ \(deleted\); sleep 2"; stat -c "%s %N" link'
+	equal 'the power loss leaves the host unchanged' "$(stat -c '%n %z' host host/*)" "$before"
+	equal 'the kept link has its target' "$(find .simrun/seed-2 -name link -printf %l)" host
 }
 
 part_users() {

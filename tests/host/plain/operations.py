@@ -19,7 +19,7 @@ MODES = [0o777, 0o777, 0o755, 0o644, 0o700, 0o1777, 0o555, 0o200]
 USERS = [0, 0, 7, 8] if os.getuid() == 0 else [os.getuid()]
 LIBC = ctypes.CDLL(None, use_errno=True)
 rng = random.Random(0)
-held = []
+held = [7]  # inherited through exec
 
 
 def make():
@@ -160,6 +160,7 @@ KEY = one_of(["user.a", "user.b"])
 OPERATIONS = {
     "open": (hold, path, open_flags, one_of(range(20, 26))),
     "open to read": (hold, path, lambda: os.O_RDONLY, one_of(range(26, 30))),
+    "open a path": (hold, path, lambda: os.O_PATH, one_of([30, 31])),
     "read": (lambda fd: os.pread(fd, 20, 0), descriptor),
     "write": (lambda fd, at: os.pwrite(fd, b"new", at), descriptor, SMALL),
     "truncate": (os.truncate, subject, SMALL),

@@ -46,7 +46,7 @@ part_root() {
 		for d in /small/.simrun-scratch-{other,mount}; do mkdir -m 700 $d $d/sub && touch $d/made-by-simrun; done
 		mount -t tmpfs sub $d/sub && echo kept | tee $d/sub/file >/small/.simrun-scratch-other/sub/file
 		chown 7 /small/.simrun-scratch-other' "${inside[@]}" choice users hunt snapshots cleanup disk
-	relay 'root without Landlock' -no-landlock "${inside[@]}" operations
+	relay 'root without Landlock' -no-landlock "${inside[@]}" operations links
 }
 
 part_user() { relay user -user "${inside[@]}" choice operations hunt snapshots cleanup; }

@@ -27,6 +27,7 @@ int plain_stat(int dir, const char *path, struct stat *st, int flags);
 int plain_fstat(int fd, struct stat *st);
 int plain_access(int fd, int mode);
 unsigned plain_rights(int fd);
+ssize_t plain_read_link(int fd, char *out, size_t size);
 int plain_list(struct vdir *out, int fd);
 uint64_t plain_mount_id(int dir, const char *name);
 bool plain_is_on_host(int fd);

@@ -63,6 +63,17 @@ unsigned plain_rights(int fd)
 	return rights;
 }
 
+ssize_t plain_read_link(int fd, char *out, size_t size)
+{
+	const struct inode *n = inode_of_fd(fd);
+
+	if (!n || !n->target)
+		return kernel_calls.read_link(fd, out, size);
+	size = strnlen(n->target, size);
+	memcpy(out, n->target, size);
+	return (ssize_t)size;
+}
+
 int plain_list(struct vdir *out, int fd)
 {
 	struct inode *dir = inode_of_fd(fd);

@@ -29,6 +29,7 @@ static const struct file_calls plain_calls = {
 	.fstat = plain_fstat,
 	.access = plain_access,
 	.rights = plain_rights,
+	.read_link = plain_read_link,
 	.list = plain_list,
 	.mount_id = plain_mount_id,
 	.is_on_host = plain_is_on_host,

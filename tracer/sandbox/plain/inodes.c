@@ -134,6 +134,8 @@ void inode_show(const struct inode *n, struct stat *st)
 	st->st_mode = n->mode;
 	st->st_uid = n->uid;
 	st->st_gid = n->gid;
+	if (n->target)
+		st->st_size = (off_t)strlen(n->target);
 	if (S_ISDIR(n->mode)) /* btrfs does not count them */
 		st->st_nlink = n->removed ? 0 : 2 + n->subdirs;
 }

@@ -110,6 +110,7 @@ static int adopt(struct inode *n, int dir, const char *path)
 
 	if (fstatat(dir, path, &st, AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH) < 0)
 		return -1;
+	ENSURE(!S_ISLNK(st.st_mode));
 	earlier = plain_inode_of(&st);
 	inode_bind(n, &st);
 	n->stored = true;
@@ -121,12 +122,12 @@ static int adopt(struct inode *n, int dir, const char *path)
 	return 0;
 }
 
-/* A device is only a name here. */
+/* A device or a symbolic link is an empty file here, so no path through the store leads the kernel out of it. */
 static int make_real(const struct address *a, const struct inode *n)
 {
-	const mode_t type = S_ISCHR(n->mode) || S_ISBLK(n->mode) ? S_IFREG : n->mode & S_IFMT;
+	const mode_t type = S_ISCHR(n->mode) || S_ISBLK(n->mode) || S_ISLNK(n->mode) ? S_IFREG : n->mode & S_IFMT;
 
-	return usage_add_file() < 0 ? -1 : kernel_calls.make(a->dir, a->path, type | S_IRWXU, n->target);
+	return usage_add_file() < 0 ? -1 : kernel_calls.make(a->dir, a->path, type | S_IRWXU, NULL);
 }
 
 int store_create(const struct place *p, struct inode *n)

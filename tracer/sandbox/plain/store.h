@@ -2,7 +2,7 @@
  * Internal to the plain sandbox: the store, a real directory with every file that the run has made or changed, and the
  * directories that lead to them. Only this module asks the kernel to change a file, and it has two ways to name one:
  *
- *   a stored directory and one name in it; the path to that has no symbolic link and no "..";
+ *   a stored directory and one name in it; the path to that has no "..", and the store has no symbolic link;
  *   a descriptor, which must be of a stored file or a memfd.
  *
  * It asserts both. It checks no permissions: every real file has the mode 0700. Failures return -1 with errno.
