@@ -59,11 +59,11 @@ $(B)/simrun-debug: $(B)/cli/main.o $(B)/commit.o $(DEBUG_OBJS) $(SAN_OBJS) $(B)/
 	$(call say,LD $@)
 	$(Q)$(CC) $(CFLAGS) $(SANFLAGS) -rdynamic -Wl,-z,now,--wrap=run_seed,--wrap=snapshots_start $(LDFLAGS) -o $@ $^ $(LIBS)
 
-$(B)/libsimrun.a: $(LIBOBJS)
+$(B)/libsimrun.a: $(LIBOBJS) tools/file_calls.sh tools/file_calls.txt
 	@rm -f $@
 	$(Q)tools/file_calls.sh $(filter $(B)/tracer/%,$^)
 	$(call say,AR $@)
-	@ar qcs $@ $^
+	@ar qcs $@ $(LIBOBJS)
 
 $(B)/%.o: %.c $(B)/flags
 	@mkdir -p $(@D)

@@ -79,6 +79,7 @@ full history: in a shallow clone, run git fetch --unshallow"
 mkdir -m 777 "$work/reports"
 format=1 parts=(tool options)
 if [[ ${1-} = format* ]]; then
+	have_namespaces "$1" 'the releases need them' || done_testing
 	format=${1#format} parts=(stored interface)
 	shift
 	((format < 2)) || parts+=(searches clients)

@@ -184,8 +184,10 @@ test_rebuild "$me"
 if [ "$me" = 0 ]; then
 	test_rebuild 4001
 	test_copied
-	test_system 0
-	test_system 4001
+	if have_namespaces 'changed system files' 'the tests make mounts'; then
+		test_system 0
+		test_system 4001
+	fi
 else
 	skip 'changed system files' 'needs root'
 fi

@@ -64,6 +64,7 @@ if [ "$(id -u)" != 0 ]; then
 	skip "the container's command runs" 'needs root'
 	done_testing
 fi
+have_namespaces "the container's command runs" 'the test makes mounts' || done_testing
 exits 1 'a local sweep' simrun -json local.json -junit local.xml -html local.html "${sweep[@]}"
 mv out local.txt
 rm -r .simrun && mkdir .simrun "$work/volume"
