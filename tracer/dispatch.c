@@ -18,6 +18,7 @@
 #include "tracer/process/compilers.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/task_life.h"
+#include "tracer/sandbox/plain/plain.h"
 #include "tracer/sys/aio/request.h"
 #include "kernel/abi/used_args.h"
 #include "tracer/sys/mem/mem.h"
@@ -160,9 +161,11 @@ static struct verdict handle(struct call *c, sys_handler *handler)
 static struct verdict perform(struct sim *s, struct call *c)
 {
 	sys_handler *handler = c->row ? sys_handler_of(c->row) : NULL;
+	const char *warning;
 	struct verdict v;
 
 	errno = 0;
+	plain_take_warning(); /* an earlier one is not about this call */
 	if (handler)
 		v = handle(c, handler);
 	else
@@ -171,6 +174,8 @@ static struct verdict perform(struct sim *s, struct call *c)
 		branch_call_failed(c, v.value);
 	if (v.value == -ENOSPC)
 		limits_no_space(s, errno);
+	if (v.value < 0 && (warning = plain_take_warning()))
+		sim_warn(s, "%s", warning);
 	return v;
 }
 

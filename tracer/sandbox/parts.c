@@ -112,6 +112,13 @@ int open_parent_below(int dir, const char *path, const char **name)
 
 int reopen_fd(int fd, int flags)
 {
+	if (sandbox.plain) { /* no read-only mount keeps the host's access times */
+		const int other = openat(sandbox.proc, proc_path(fd, "").text, flags | O_NOATIME | O_CLOEXEC);
+
+		if (other >= 0 || errno != EPERM)
+			return other;
+		flags &= ~O_NOATIME;
+	}
 	return openat(sandbox.proc, proc_path(fd, "").text, flags | O_CLOEXEC);
 }
 

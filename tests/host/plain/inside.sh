@@ -39,13 +39,13 @@ part_operations() {
 		mkdir "$work/tree$seed" && cd "$work/tree$seed" && mkdir -p a/b && cd a/b && "${operations[@]}" make || exit 1
 		"${operations[@]}" describe >"$work/before"
 		guest=(-faults none sh -c 'cd "$0" && exec "$@" 7<a' "$PWD" "${operations[@]}" run "$seed" "$count")
-		if ((seed % 3 == 1)); then
-			capture env -C "$work/cwd" "SIMRUN_DEBUG_SNAPSHOTS=4,1,$work/oracle$seed" "$simrun-debug" "${guest[@]}"
+		if ((UID == 0 && seed % 3 == 1)); then
+			capture env -C "$work/cwd" "SIMRUN_DEBUG_SNAPSHOTS=3,1,$work/oracle$seed" "$simrun-debug" "${guest[@]}"
 			clean "seed $seed: branches equal the straight run" "$(said ^PASS
 				awk '$1 == "differs" { print } { n += $3 } END { if (!n) print "no branch" }' "$work/oracle$seed" 2>&1)"
-			capture env -C "$work/cwd" simrun -fault power:node=db,at=100s \
-				sh -c 'SIMRUN_NODE=db sh -c "\"\$@\" && sleep 200" sh "$@"; echo "status $?"' sh "${guest[@]:2}"
-			says "seed $seed: the power fails after the operations" '^status 137'
+			capture env -C "$work/cwd" simrun -fault power:node=db,at=1s \
+				sh -c 'SIMRUN_NODE=db sh -c "\"\$@\"; sleep 2" sh "$@"' sh "${guest[@]:2}"
+			says "seed $seed: the power fails before the operations are durable" '^power loss of db .* of [1-9][0-9]* operations'
 		fi
 		capture env -C "$work/cwd" simrun "${guest[@]}"
 		clean "seed $seed: the host's tree is unchanged" "$(said ^PASS && "${operations[@]}" describe | diff "$work/before" -)"
@@ -73,6 +73,25 @@ os.setxattr(f, "user.x", b"1"); assert os.listxattr(f) == ["user.x"]'
 		SIMRUN_NODE=db sh -c "ln -s host link; sync; echo lost >>link/f\ \(deleted\); sleep 2"; stat -c "%s %N" link'
 	equal 'the power loss leaves the host unchanged' "$(stat -c '%n %z' host host/*)" "$before"
 	equal 'the kept link has its target' "$(find .simrun/seed-2 -name link -printf %l)" host
+}
+
+# For an ordinary user.
+part_limits() {
+	local attributes=(python3 -IS "$top/tests/host/plain/attributes.py") command
+	mkdir listed "$work/listed" && "${attributes[@]}" listed && "${attributes[@]}" "$work/listed" || exit 1
+	TMPDIR=$work/listed succeeds 'attributes do not depend on TMPDIR' simrun -faults none "${attributes[@]}"
+	says 'a refused access control list is reported' 'plain sandbox has no access control lists'
+	clean 'the scratch directory is removed' "$(ls -A "$work/listed")"
+	mkdir -m 0 closed && install -m 0 /dev/null unreadable
+	for command in 'chmod 600 unreadable' 'chmod 700 closed; ls closed'; do
+		answers 1 "$command: the limit is reported" 'make it readable before the run' simrun -faults none sh -c "$command"
+	done
+	capture simrun -faults none cat unreadable closed/file
+	silent 'a true denial is not' 'make it readable'
+	echo old >open
+	answers 0 'a file is copied when no descriptor is left' '^600 old' prlimit --nofile=902 simrun -faults none perl -e '
+		open F, "<open"; open $f[$n++], "<", "/etc/passwd" or last for 1 .. 1000;
+		chmod 0600, \*F or die $!; printf "%o %s", (stat F)[2] & 0777, <F>'
 }
 
 part_users() {

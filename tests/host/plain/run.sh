@@ -49,7 +49,7 @@ part_root() {
 	relay 'root without Landlock' -no-landlock "${inside[@]}" operations links
 }
 
-part_user() { relay user -user "${inside[@]}" choice operations hunt snapshots cleanup; }
+part_user() { relay user -user "${inside[@]}" choice operations limits hunt snapshots cleanup; }
 
 part_pod() {
 	relay pod -no-filter "${inside[@]}" choice

@@ -101,6 +101,14 @@ bool plain_is_on_host(int fd)
 	return n && !n->stored && !plain.recorded;
 }
 
+const char *plain_take_warning(void)
+{
+	const char *warning = plain.warning;
+
+	plain.warning = NULL;
+	return warning;
+}
+
 bool plain_was_renamed(int fd)
 {
 	const struct inode *n = inode_of_fd(fd);

@@ -9,6 +9,12 @@
 
 /* Those that are open now are not the sandbox's, and the other functions ignore them. */
 void descriptors_begin(void);
+/*
+ * Guests can use up the supervisor's descriptors. Between these two calls a few are free, which must be closed again.
+ * Pairs can be nested. Both keep errno.
+ */
+void descriptors_release_reserve(void);
+void descriptors_restore_reserve(void);
 /* `except` may be -1. */
 bool descriptors_exist(const struct inode *n, int except);
 /* Makes all descriptors of the host's file `n` refer to dir/path. */

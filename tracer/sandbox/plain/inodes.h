@@ -65,6 +65,7 @@ struct plain {
 	struct map by_real;            /* real_key() -> struct inode */
 	struct map by_source;          /* text_key() -> the struct inode that opened it last */
 	dev_t memfd_dev;
+	const char *warning; /* for plain_take_warning() */
 };
 
 extern struct plain plain;
@@ -73,6 +74,13 @@ static inline int fail_with(int error)
 {
 	errno = error;
 	return -1;
+}
+
+/* For a call that the kernel would have allowed. */
+static inline int fail_at_limit(int error, const char *warning)
+{
+	plain.warning = warning;
+	return fail_with(error);
 }
 
 uint64_t text_key(const char *text);

@@ -107,15 +107,11 @@ int plain_open(int dir, const char *path, const struct open_how *how)
 int plain_reopen(int fd, int flags)
 {
 	struct inode *n = inode_of_fd(fd);
-	int other;
 
 	flags = applicable(flags);
 	if ((flags & O_TMPFILE) == O_TMPFILE)
 		return plain_open(fd, ".", &(struct open_how){.flags = (unsigned)flags, .mode = S_IRUSR | S_IWUSR});
 	if (n && prepare(n, flags) < 0)
 		return -1;
-	if (changes(flags))
-		return store_reopen(fd, flags);
-	other = kernel_calls.reopen(fd, flags | O_NOATIME);
-	return other < 0 && errno == EPERM ? kernel_calls.reopen(fd, flags & ~O_NOATIME) : other;
+	return changes(flags) ? store_reopen(fd, flags) : kernel_calls.reopen(fd, flags);
 }

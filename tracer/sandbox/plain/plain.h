@@ -29,6 +29,9 @@ int plain_cover(const char *path, const char *with);
 /* The kernel maps the host's file `source` in place of `fd`, which has the same contents. */
 void plain_maps_in_place_of(const char *source, int fd);
 
+/* Names the limit of this sandbox that a function of files.h has met since the last call, or returns NULL. */
+const char *plain_take_warning(void);
+
 /* The real directory with all that the run has changed, under the guests' paths. */
 const char *plain_store_path(void);
 /* Adds the directories that are on a device of their own, and in which the run may have changed something. */

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/tmpdir.h"
 #include "run/sandbox.h"
+#include "tracer/sandbox/parts.h"
 #include "tracer/sandbox/vdir.h"
 
 #include <errno.h>
@@ -22,6 +23,7 @@
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #define MARK "made-by-simrun"
@@ -148,12 +150,23 @@ const char *scratch_parent(void)
 	return chosen;
 }
 
+static bool can_allocate(off_t bytes)
+{
+	const int fd = openat(sandbox.scratch, "probe", O_WRONLY | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
+	const bool ok = fd >= 0 && !unlinkat(sandbox.scratch, "probe", 0) && !posix_fallocate(fd, 0, bytes);
+
+	close_keeping_errno(fd);
+	return ok;
+}
+
+/* f_bavail leaves out the reserved blocks, which root may use. */
 bool scratch_is_full(void)
 {
 	const unsigned slack_blocks = 16;
 	struct statfs fs;
 
-	return !statfs(scratch.path, &fs) && fs.f_blocks && fs.f_bavail <= slack_blocks;
+	return !statfs(scratch.path, &fs) && fs.f_blocks && fs.f_bavail <= slack_blocks &&
+	       !can_allocate((slack_blocks + 1) * fs.f_bsize);
 }
 
 int scratch_error(struct err *e, int error)
@@ -162,6 +175,14 @@ int scratch_error(struct err *e, int error)
 		return err_set(e, 0, "%.200s has no space left for the run's files; free some, or set TMPDIR",
 			       scratch_parent());
 	return err_set(e, error, "cannot create the run's files in %.200s", scratch_parent());
+}
+
+/* An inherited access control list would pass on to every file below. */
+static int make_private(int dir)
+{
+	fremovexattr(dir, "system.posix_acl_default");
+	fremovexattr(dir, "system.posix_acl_access");
+	return fchmod(dir, S_IRWXU);
 }
 
 static int make_scratch(const char *parent, char path[PATH_MAX])
@@ -173,7 +194,7 @@ static int make_scratch(const char *parent, char path[PATH_MAX])
 	if (snprintf(path, PATH_MAX, "%s/" SCRATCH_PREFIX "XXXXXX", parent) >= PATH_MAX || !mkdtemp(path))
 		return -1;
 	dir = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-	if (dir >= 0 && !fchmod(dir, S_IRWXU) && !flock(dir, LOCK_EX) && !mknodat(dir, MARK, S_IFREG | S_IRUSR, 0))
+	if (dir >= 0 && !make_private(dir) && !flock(dir, LOCK_EX) && !mknodat(dir, MARK, S_IFREG | S_IRUSR, 0))
 		return dir;
 	error = errno;
 	close_keeping_errno(dir);

@@ -19,7 +19,7 @@ const char *scratch_parent(void);
 int scratch_begin(struct err *e);
 /* In a supervisor: a descriptor of a new directory, which holds its lock. -1 with errno. */
 int scratch_for_run(void);
-/* True if their disk has no space left. A store to a mapping then gives SIGBUS. */
+/* In a supervisor: true if their disk has no space left. A store to a mapping then gives SIGBUS. */
 bool scratch_is_full(void);
 /* The message for a failure with this errno. Returns -1. */
 int scratch_error(struct err *e, int error);

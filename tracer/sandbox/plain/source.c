@@ -5,11 +5,21 @@
 #include "run/host_files/record.h"
 #include "run/host_files/source.h"
 #include "tracer/sandbox/parts.h"
+#include "tracer/sandbox/plain/inodes.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
+
+/* The caller's rights were checked before, so a denial here is one that the guest would not meet natively. */
+static int note_denial(int result)
+{
+	if (result >= 0 || errno != EACCES)
+		return result;
+	return fail_at_limit(EACCES, "the plain sandbox cannot use a file of the host that simrun's user may not read; "
+				     "make it readable before the run");
+}
 
 int source_open(const char *source, int flags)
 {
@@ -24,7 +34,7 @@ int source_open(const char *source, int flags)
 	if (fd < 0 && errno == EPERM)
 		fd = openat(dir, source, flags & ~O_NOATIME);
 	close_keeping_errno(dir);
-	return fd;
+	return note_denial(fd);
 }
 
 int source_stat(const char *source, struct stat *st)
@@ -32,7 +42,7 @@ int source_stat(const char *source, struct stat *st)
 	int fd, rc;
 
 	if (strlen(source) < PATH_MAX)
-		return lstat(source, st);
+		return note_denial(lstat(source, st));
 	fd = source_open(source, O_PATH);
 	rc = fd < 0 ? -1 : fstat(fd, st);
 	close_keeping_errno(fd);

@@ -209,14 +209,10 @@ static int fill_copy(const struct address *a, const struct inode *n, bool with_d
 		      : utimensat(a->dir, a->path, (struct timespec[2]){st.st_atim, st.st_mtim}, AT_SYMLINK_NOFOLLOW);
 }
 
-int store_copy(struct inode *n, bool with_data)
+static int make_copy(struct inode *n, bool with_data)
 {
 	struct address a;
 
-	if (n->stored)
-		return 0;
-	if (n->removed)
-		return fail_with(ENOENT);
 	if (store_copy(n->parent, false) < 0)
 		return -1;
 	a = address_of(n->parent, n->name);
@@ -230,6 +226,20 @@ int store_copy(struct inode *n, bool with_data)
 	}
 	descriptors_move(n, a.dir, a.path);
 	return done(&a, adopt(n, a.dir, a.path));
+}
+
+int store_copy(struct inode *n, bool with_data)
+{
+	int rc;
+
+	if (n->stored)
+		return 0;
+	if (n->removed)
+		return fail_with(ENOENT);
+	descriptors_release_reserve();
+	rc = make_copy(n, with_data);
+	descriptors_restore_reserve();
+	return rc;
 }
 
 int store_claim(struct inode *n, bool with_data)

@@ -374,7 +374,8 @@ static void replaced(struct call *c, struct launch *l, const char *simrun, const
 	rc = exec_setup(s, t, program);
 	if (rc)
 		sim_verdict(s, CLASS_HARNESS, "cannot prepare %s for simulation: %s%s", l->path, strerror(-rc),
-			    rc == -ENOEXEC ? " (32-bit programs are not supported)" : "");
+			    rc == -ENOEXEC ? " (32-bit programs are not supported)" :
+			    rc == -EADDRNOTAVAIL ? " (if it has file capabilities, run a copy without them)" : "");
 	if (simrun) { /* only now, because exec_setup() inspects the file of this name */
 		free(h->exe);
 		h->exe = xstrdup(simrun);
