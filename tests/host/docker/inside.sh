@@ -41,14 +41,18 @@ hashes() { grep -o '"determinism_hash":"[0-9a-f]*"' out; }
 
 test_container() { # NAME ID
 	local who=$1 project=$work/$1 inside=(docker exec "$1" simrun) first find
-	local sweep=(-seeds 1-3 -j 1 -faults none -json - ./store)
+	local sweep=(-seeds 1-3 -j 1 -faults none -epoch 2027-01-01T00:00:00Z -json - ./store)
+	local options=(--user "$2:$2" -v "$project:/work" -w /work)
 	install -d -o "$2" -g "$2" "$project" && install -o "$2" -g "$2" $with/store "$project/"
-	exits 0 "$who: a container with the project" docker run -d --name "$who" --user "$2:$2" -v "$project:/work" -w /work tests sleep 1d
+	exits 0 "$who: a container with the project" docker run -d --name "$who" "${options[@]}" tests sleep 1d
 
+	answers 0 "$who: doctor passes, with Landlock" '^OK +landlock .*: in use' "${inside[@]}" doctor
 	succeeds "$who: three seeds pass" "${inside[@]}" "${sweep[@]}"
 	first=$(hashes)
 	capture "${inside[@]}" "${sweep[@]}"
 	equal "$who: they repeat their hashes" "$(hashes | sort -u | wc -l) $(hashes)" "3 $first"
+	capture docker run --rm --cap-add SYS_PTRACE "${options[@]}" tests sh -c "simrun doctor && simrun ${sweep[*]}"
+	equal "$who: SYS_PTRACE allows process_vm_readv, and changes no hash" "$(grep -c process_vm_readv out) $(hashes)" "0 ${first:-none}"
 
 	answers 1 "$who: a hunt finds the bug" 'an acknowledged file is lost' \
 		"${inside[@]}" hunt -j 1 -runs 20 -until-fail -faults power -shrink 3 -snapshots stats ./store

@@ -60,7 +60,8 @@ part_pod() {
 # Without process_vm_readv and process_vm_writev.
 part_memory() {
 	local programs=(file_efault stream_efault mem_boundaries proc_peer proc_exec_errors) hash
-	local run=(simrun -faults none -at /sim sh -ec 'for p; do ./$p; done; echo new >>big; tail -c 99999 big | cksum' sh "${programs[@]}")
+	local run=(simrun -faults none -epoch 2027-01-01T00:00:00Z -at /sim
+		sh -ec 'for p; do ./$p; done; echo new >>big; tail -c 99999 big | cksum' sh "${programs[@]}")
 	(cd "$top/build/tests/guest" && cp "${programs[@]}" "$work/cwd") && yes | head -c 17M >big
 	succeeds 'guests with bad buffers' "$container" "${run[@]}"
 	hash=$(last_hash)
