@@ -84,7 +84,8 @@ static ssize_t xattr_through_proc(int fd, const struct xattr_call *x)
 		return getxattr(path, x->name, x->value, x->size);
 	if (x->op == XATTR_LIST)
 		return listxattr(path, x->value, x->size);
-	return x->op == XATTR_REMOVE ? removexattr(path, x->name) : setxattr(path, x->name, x->value, x->size, x->flags);
+	return x->op == XATTR_REMOVE ? removexattr(path, x->name)
+				     : setxattr(path, x->name, x->value, x->size, x->flags);
 }
 
 /* The syscalls for descriptors refuse one with O_PATH. */

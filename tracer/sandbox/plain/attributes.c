@@ -144,7 +144,8 @@ static int change_acl(int fd, const struct inode *n, const struct xattr_call *x)
 static ssize_t list_xattrs(int fd, const struct xattr_call *x)
 {
 	static char all[XATTR_LIST_MAX];
-	const ssize_t end = kernel_calls.xattr(fd, &(struct xattr_call){.op = XATTR_LIST, .value = all, .size = sizeof all});
+	const ssize_t end =
+		kernel_calls.xattr(fd, &(struct xattr_call){.op = XATTR_LIST, .value = all, .size = sizeof all});
 	struct vdir names = {0};
 	size_t total = 0;
 
