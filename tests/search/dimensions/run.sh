@@ -53,7 +53,7 @@ walk() { # SOURCE CAUSE NEED SEARCH...
 	"$source" FOUND
 	exits 1 "$row: is found" simrun "$@"
 	run=$(sed -n 's/^reproduce: .* replay //p' "$out_file" | head -n 1)
-	[ "$1" != run ] || { capture simrun shrink seed-1; run=seed-1.shrunk; }
+	[ "$1" != run ] || { capture simrun shrink seed-1; run='seed-1.shrunk'; }
 	says "$row: its cause is named" "$cause"
 	answers 0 "$row: is pinned" '^wrote pin.json' simrun pin "$run" pin.json
 	"$source" EDITED
