@@ -3,6 +3,7 @@
 #include "cli/simulator.h"
 #include "tracer/doctor/doctor.h"
 #include "run/exit_codes.h"
+#include "run/sandbox.h"
 #include "cli/run_options.h"
 
 #include <stdio.h>
@@ -40,6 +41,8 @@ int cmd_doctor(int argc, char **argv)
 		if (doctor_check_applies(c))
 			print_finding(doctor_check(c), run.ok);
 	print_finding(&run, run.ok);
+	if (!run.ok && sandbox_in_use() != SANDBOX_PLAIN)
+		puts("these results are for -sandbox namespaces; simrun doctor -sandbox plain tries the other sandbox");
 	printf(run.ok ? "this machine can run simulations\n" : "this machine cannot run simulations yet\n");
 	return run.ok ? STATUS_PASS : STATUS_HARNESS;
 }

@@ -52,10 +52,11 @@ void acting_root_check_user(struct sim *s, uid_t uid)
 	if (!sandbox.acts_as_root || !uid || warned)
 		return;
 	warned = true;
-	sim_warn(s,
-		 DIFFERENCE
-		 "a guest that changed to user %u keeps root's access to files; replay as root if the hash differs",
-		 uid);
+	sim_warn(
+		s,
+		DIFFERENCE
+		"a guest that changed to user %u keeps root's access to files; if the hash differs, replay as root or with -sandbox plain",
+		uid);
 }
 
 void acting_root_rename_failed(struct sim *s, int from_dir, int to_dir)
