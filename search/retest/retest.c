@@ -1,7 +1,6 @@
 #include "search/retest/retest.h"
 
 #include "base/mem.h"
-#include "engine/report/recorded_failure.h"
 #include "engine/report/text/status_line.h"
 #include "run/host_files/epoch.h"
 #include "run/result.h"
@@ -71,8 +70,21 @@ static void note_first_runs(struct retest *r, struct trial *t)
 /* As in a hunt, a burst of ticks that no healthy machine has shows nothing. */
 static bool has_stored_symptom(const struct retest *r, const struct trial *t, enum retest_sort sort)
 {
-	return outcome_is_bad(&t->res) && recorded_failure_matches(r->subject.failure, &t->res) &&
+	return retest_has_stored_symptom(r, &t->res) &&
 	       (sort == SORT_CLOSE || clock_has_healthy_ticks(&t->cfg, &t->res.ticks));
+}
+
+/* A neighbour whose power loss takes other operations than the stored ones reaches other bugs, as a hunt does. */
+static bool has_other_losses(const struct retest *r, const struct trial *t)
+{
+	plan_each(stored, &r->subject.plan) {
+		const struct plan_entry *own = plan_lookup(&t->plan, stored->spec.id);
+
+		if (own && fault_kind_has(own->spec.kind, "lose") && fault_spec_text(&stored->spec, "lose") &&
+		    !fault_spec_text(&own->spec, "lose"))
+			return r->subject.failure != NULL;
+	}
+	return false;
 }
 
 /* Nondeterminism and errors of simrun always count. */
@@ -93,7 +105,8 @@ static void result(void *ctx, struct trial *t)
 	retest_treat_match_as_failure(&t->res);
 	pinned_test_check(&r->test, &t->res);
 	same = has_stored_symptom(r, t, sort);
-	listed = sort != SORT_CLOSE && !same && !t->res.matched_output && is_only_listed(&t->res);
+	listed = (sort != SORT_CLOSE || has_other_losses(r, t)) && !same && !t->res.matched_output &&
+		 is_only_listed(&t->res);
 	note_hits(r, t, sort);
 	if (number < NEIGHBOUR_VARIED)
 		note_first_runs(r, t);
@@ -104,11 +117,11 @@ static void result(void *ctx, struct trial *t)
 		note_json(r, t, sort, same, listed);
 	if (outcome_is_bad(&t->res))
 		retest_add_failure(r, t, sort, !listed);
-	if (sort == SORT_CLOSE)
-		tally_add(&r->close, t);
 	t->known = listed && outcome_of(&t->res) == OUTCOME_FAILED;
 	if (listed && !t->known)
 		t->res.cls = CLASS_INCONCLUSIVE;
+	if (sort == SORT_CLOSE)
+		tally_add(&r->close, t);
 }
 
 /* ---- runs ---- */

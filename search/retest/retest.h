@@ -69,6 +69,7 @@ void retest_clear(struct retest *r);
 
 /* What -until-output looked for is the failure of such a run. */
 void retest_treat_match_as_failure(struct run_result *res);
+bool retest_has_stored_symptom(const struct retest *r, const struct run_result *res);
 void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts);
 /* Repeats the first runs of the groups, for their directories. `from` is the directory in which the user is. */
 void retest_keep_failures(struct retest *r, const char *from);

@@ -38,13 +38,31 @@ static bool precedes(const struct retest_failure *a, const struct retest_failure
 	return a->same != b->same ? a->same : a->number < b->number;
 }
 
+static bool is_stored_symptom(const struct retest *r, const struct failure *f)
+{
+	struct failure stored = recorded_failure_load(r->subject.failure);
+	const bool same = failure_same_symptom(&stored, f) || failure_has_last_line_of(&stored, f);
+
+	failure_clear(&stored);
+	return same;
+}
+
+bool retest_has_stored_symptom(const struct retest *r, const struct run_result *res)
+{
+	struct failures all = failures_of(res);
+	bool has = false;
+
+	for (size_t i = 0; outcome_is_bad(res) && i < all.n; i++)
+		has |= is_stored_symptom(r, &all.v[i]);
+	failures_clear(&all);
+	return has;
+}
+
 static void offer(struct retest *r, size_t group, struct retest_failure f, const struct trial *t)
 {
-	struct failure pinned = recorded_failure_load(r->subject.failure);
 	struct failure own = failure_of(&t->res, failure_key(&r->groups.v[group].failure));
 
-	f.same = failure_same_symptom(&pinned, &own);
-	failure_clear(&pinned);
+	f.same = is_stored_symptom(r, &own);
 	failure_clear(&own);
 	if (!precedes(&f, &r->failures[group]))
 		return;

@@ -118,7 +118,8 @@ static void print_warnings(const struct retest *r, FILE *out)
 		if (r->hits[i])
 			fprintf(out, "only %" PRIu64 " of %" PRIu64 " runs\n", r->hits[i], r->runs[SORT_CLOSE].done);
 		else
-			fputs("no run; search again with simrun hunt\n", out);
+			fputs("no run; search again with simrun hunt, or correct its node or trigger in the pin\n",
+			      out);
 	}
 	if (r->lacks_profile && !retest_first_failure(r))
 		fputs("warning: nothing was hunted, because no run without faults passes\n", out);

@@ -287,6 +287,26 @@ bool failure_same_symptom(const struct failure *earlier, const struct failure *l
 	       (!json_object_get(earlier->symptom, "location") || same_member(earlier, later, "location"));
 }
 
+bool failure_has_last_line_of(const struct failure *stored, const struct failure *later)
+{
+	const char *source = symptom_member(later->symptom, "source"), *key = failure_key(stored);
+	const json_t *lines = json_object_get(later->symptom, "lines");
+	bool has = false;
+
+	if (!text_after(source, "last_") || !text_after(key, source) || stored->cls != later->cls)
+		return false;
+	for (size_t i = 0; i < json_array_size(lines); i++) {
+		const json_t *line = json_array_get(lines, i);
+		char *words = as_in_key(json_string_value(line), json_string_length(line));
+		char *end = xasprintf(": %s", words);
+
+		has |= *words && strlen(end) < strlen(key) && !strcmp(key + strlen(key) - strlen(end), end);
+		free(end);
+		free(words);
+	}
+	return has;
+}
+
 /* The texts are "TEST: MESSAGE (FILE:LINE)". The first word of a message is often the type of an exception. */
 static bool fails_at_same_line(const char *text, const json_t *symptom)
 {

@@ -52,6 +52,11 @@ int64_t failure_time_in_json(const json_t *result);
 
 /* Only `earlier` may be stored. It then still matches after lines have moved, and in another working directory. */
 bool failure_same_symptom(const struct failure *earlier, const struct failure *later);
+/*
+ * Whether the stored symptom is a last line, and `later` has printed that shortly before its own. A new log line does
+ * that. It is no proof, so it may fail a retest, but must not make a failure known.
+ */
+bool failure_has_last_line_of(const struct failure *stored, const struct failure *later);
 /* For two failures of one test. True if `earlier` is stored without an assertion. */
 bool failure_same_assertion(const struct failure *earlier, const struct failure *later);
 /* Whether any failure of the run has the same symptom, whatever its cause. */

@@ -38,6 +38,12 @@ sed -i s/NODE=db/NODE=store/ test.sh
 sed -i /cache/d test.sh
 answers 1 'the hunt finds a renamed node' 'has only moved' simrun retest -until-fail pin.json
 
+echo 'SIMRUN_NODE=db sh -c "echo >>starts; sleep 2"; [ $(wc -l <starts) = 1 ] || { echo started twice; exit 1; }' >test.sh
+exits 1 'a failure with only a last line' simrun -seed 4 -fault crash:node=db,at=1s sh test.sh
+sed -i "1i trap 'echo closing' EXIT" test.sh
+sed -i s/NODE=db/NODE=store/ test.sh
+answers 1 'a new last line does not hide it' 'has only moved' simrun retest -until-fail seed-4
+
 lease() { # MILLISECONDS OPERATIONS
 	cat >test.sh <<END
 [ \$(simrun budget 500) -le $2 ] || simrun fail 'the lease is lost'
@@ -75,4 +81,8 @@ jq 'del(.config.ext4_zeros, .config.behaviour)' new.json >old.json
 echo 'echo new >new; mv new settings' >save.sh
 answers 1 "an old pin gets today's behaviours" 'has only moved' simrun retest -until-fail old.json
 equal 'and its run records them' "$(jq .config.ext4_zeros .simrun/old.json.retest-*/run.json)" true
+echo 'echo new >new; sync; mv new settings; : >other; sync; echo x >>other' >save.sh
+echo '[ -s other ] || [ ! -e other ] || simrun fail "another bug"' >>test.sh
+answers 0 'other losses of a neighbour are only listed' 'only listed.*another bug' simrun retest -runs 50 -json "$json" new.json
+equal 'a close neighbour had those' "$(jq -s 'any(.chosen_as == "close" and .only_listed)' "$json")" true
 done_testing
