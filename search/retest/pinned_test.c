@@ -156,7 +156,8 @@ static int find_unit(struct pinned_test *p, const char *run_directory, struct er
 
 static int add_named(struct pinned_test *p, const json_t *ids, struct test_list *to, struct err *e)
 {
-	bool lacks_some = false;
+	struct buf gap = {0};
+	size_t missing = 0;
 
 	for (size_t i = 0; i < json_array_size(ids); i++) {
 		const char *id = json_string_value(json_array_get(ids, i));
@@ -167,10 +168,18 @@ static int add_named(struct pinned_test *p, const json_t *ids, struct test_list 
 		else if (p->origin.isolated)
 			return err_set(e, 0, "%s no longer lists %s, which the failure needs; " IF_RENAMED,
 				       p->listing.runner->name, id);
-		lacks_some |= !test;
+		if (!test && missing++ < NAMES_SHOWN) {
+			buf_adds(&gap, gap.len ? " and " : "ran without ");
+			printable_add(&gap, id, strlen(id));
+		}
 	}
-	if (lacks_some && !p->gaps.len)
-		gap_add(&p->gaps, GAP_PINNED_TEST, "ran without some tests of the recorded run, which no longer exist");
+	if (missing > NAMES_SHOWN)
+		buf_addf(&gap, " and %zu more", missing - NAMES_SHOWN);
+	if (missing) {
+		buf_addf(&gap, ", which %s no longer lists; replace old names in the pin", p->listing.runner->name);
+		gap_add(&p->gaps, GAP_PINNED_TEST, gap.data);
+	}
+	buf_clear(&gap);
 	return 0;
 }
 

@@ -139,6 +139,8 @@ part_unittest() {
 	silent 'unittest: the pin has no secret of the command, and no script' 'hunter2|SIMRUN_ONE_TEST' pin.json
 	edited 's/reads/gets/' 2 'a renamed victim' 'no longer lists test_m.T.test_reads;' "$run"
 	edited 's/import os/&, missing/' 2 'a file that does not load' "No module named 'missing'" "$run"
+	jq 'del(.runner.isolated)' pin.json >loose.json
+	API_TOKEN=hunter2 edited 's/writes/sets/' 2 'a find that is not isolated' 'ran without test_m.T.test_writes,' loose.json
 }
 
 part_pytest() {
