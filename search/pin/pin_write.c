@@ -172,13 +172,18 @@ static json_t *replace_paths(const json_t *pin, const struct subject *s, struct 
 {
 	const char *home = env_get(s->o.env.v, "HOME");
 	struct paths p = {0};
-	json_t *copy;
+	json_t *copy, *used = json_deep_copy(pin);
 
 	add_rule(&p, s->rec.directory, strlen(s->rec.directory), PIN_DIR);
 	add_checkout_rule(&p, s->rec.directory);
 	if (home)
 		add_rule(&p, home, strlen(home), PIN_HOME);
 	copy = pin_map_strings(pin, make_portable, &p);
+	/* No run needs a path that only a cause mentions. */
+	strvec_clear(&p.foreign);
+	json_object_del(used, "causes");
+	json_decref(pin_map_strings(used, make_portable, &p));
+	json_decref(used);
 	for (size_t i = 0; i < p.foreign.n; i++)
 		if (!has_foreign_below(&p, p.foreign.v[i]))
 			buf_addf(notes, "%s is outside the checkout; another machine needs it at the same path\n",

@@ -28,6 +28,11 @@ capture simrun -seed 2 -env HOME=/nowhere false "$work/tools" "$work/tools/pytho
 exits 0 'pin: paths outside the checkout' simrun pin seed-2 "$work/outside.json"
 equal 'pin: names the file, and not also its directory' "$(grep -o '[a-z]* is outside the checkout' "$out_file")" \
 	'python is outside the checkout'
+capture simrun -seed 3 -env HOME=/nowhere false
+jq -n --arg path "$work/tools/python" '[{kind: "order", sentences: [$path]}]' >.simrun/seed-3/cause.json
+capture simrun pin seed-3 "$work/cause.json"
+says 'pin: a cause keeps its path' tools/python "$work/cause.json"
+silent 'pin: which no other machine needs' 'outside the checkout'
 
 options='.config | del(.limits, .faults)'
 recorded=$(jq -S "$options" .simrun/seed-1/run.json)
