@@ -72,11 +72,15 @@ static void print_environment(const char *dir)
 	json_array_foreach(json_object_get(j, "environment"), i, item)
 	{
 		char *text = json_exact_text(item);
+		const char *secret = text ? strstr(text, SECRET_PLACEHOLDER) : NULL;
+		const size_t name = text ? strcspn(text, "=") : 0;
 
-		if (text && !strstr(text, "=" SECRET_PLACEHOLDER)) {
-			text[strcspn(text, "=")] = 0;
+		if (text && (secret != text + name + 1 || strlen(secret) > strcspn(secret, "}") + 1)) {
+			text[name] = 0;
 			putchar(' ');
 			printable_put(stdout, text);
+			if (secret)
+				fputs(" (without its secret)", stdout);
 		}
 		free(text);
 	}

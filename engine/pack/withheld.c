@@ -54,10 +54,21 @@ static int open_local(const struct inputs *in, const char *path, int64_t room)
 	return fd;
 }
 
+/* The sandbox would take it from there in any case, like every file that an archive lacks. */
+static int open_at_recorded_path(const struct inputs *in, const char *path, int64_t room)
+{
+	struct inputs unmoved = *in;
+
+	unmoved.checkout = in->cwd;
+	return open_local(&unmoved, path, room);
+}
+
 static void supply_file(struct stored_run *r, struct input *f, int64_t *room)
 {
 	struct inputs *in = &r->inputs;
-	const int fd = input_root_at(in, f->path) ? -1 : open_local(in, f->path, *room);
+	const bool of_host = !input_root_at(in, f->path), of_project = input_path_below(f->path, in->cwd);
+	const int own = of_host ? open_local(in, f->path, *room) : -1;
+	const int fd = own < 0 && of_host && of_project ? open_at_recorded_path(in, f->path, *room) : own;
 	const int64_t offset = lseek(in->store, 0, SEEK_END),
 		      size = fd < 0 ? -1 : input_digest(fd, in->store, &f->digest);
 
@@ -67,10 +78,13 @@ static void supply_file(struct stored_run *r, struct input *f, int64_t *room)
 		f->size = size;
 		*room -= size;
 	}
-	note(r, f->path,
-	     f->stored                            ? "guests get your file"
-	     : input_path_below(f->path, in->cwd) ? "replay it in a checkout that has this file"
-						  : "the run needs a file at this path");
+	if (!f->stored)
+		note(r, f->path,
+		     of_project ? "replay it in a checkout that has this file" : "the run needs a file at this path");
+	else if (of_project && own >= 0)
+		note(r, f->path, "guests get your file from the current directory");
+	else
+		note(r, f->path, "guests get your file at that path");
 	close_keeping_errno(fd);
 }
 

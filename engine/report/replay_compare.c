@@ -12,6 +12,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +23,7 @@ struct changes {
 	struct strvec paths;
 	struct buf lines;
 	bool complete; /* the run directory lists every file that the run read */
+	bool masked;   /* it is from an archive that lacks secrets */
 };
 
 /* Takes over `text`, which is one line without its end. */
@@ -138,8 +140,42 @@ static void name_new_files(struct buf *notes, struct timespec since, const struc
 
 /* ---- the verdict ---- */
 
+/* Whether `masked` has stars, and `text` differs only there. Stars stand for no blank. */
+static bool fits_mask(const char *masked, const char *text)
+{
+	struct buf glob = {0};
+	long blanks = 0;
+	bool fits;
+
+	if (!masked || !strchr(masked, '*'))
+		return false;
+	for (const char *c = masked; *c; c++) {
+		buf_addf(&glob, "%s%c", strchr("\\?[", *c) ? "\\" : "", *c);
+		blanks += *c == ' ';
+	}
+	for (const char *c = text; *c; c++)
+		blanks -= *c == ' ';
+	fits = !blanks && !fnmatch(glob.data, text, 0);
+	buf_clear(&glob);
+	return fits;
+}
+
+/* A public archive has stars where the replay has a value or a stand-in. A key may have N there, so texts count too. */
+static bool matches_masked(const json_t *failure, const struct run_result *res)
+{
+	struct failure then = recorded_failure_load(failure);
+	struct failures now = failures_of(res);
+	bool same = false;
+
+	for (size_t i = 0; then.cls == res->cls && i < now.n; i++)
+		same |= fits_mask(failure_key(&then), failure_key(&now.v[i])) || fits_mask(then.text, now.v[i].text);
+	failures_clear(&now);
+	failure_clear(&then);
+	return same;
+}
+
 /* Returns the value for JSON. */
-static const char *add_outcome(struct buf *out, const char *dir, const struct run_result *res)
+static const char *add_outcome(struct buf *out, const char *dir, bool masked, const struct run_result *res)
 {
 	json_t *failure = recorded_failure_read(dir);
 	enum exit_status status = verdict_status(res->cls);
@@ -151,7 +187,7 @@ static const char *add_outcome(struct buf *out, const char *dir, const struct ru
 	} else if (status == STATUS_PASS || status == STATUS_UNKNOWN) {
 		word = "no-verdict";
 		text = "the run neither passes nor fails now";
-	} else if (recorded_failure_matches(failure, res)) {
+	} else if (recorded_failure_matches(failure, res) || (masked && matches_masked(failure, res))) {
 		word = "same-failure";
 		text = "the run still fails in the same way";
 	} else {
@@ -179,7 +215,7 @@ static void explain_by_inputs(struct replay_comparison *c, const char *dir, cons
 	buf_adds(&details, "this is not the recorded run, because its inputs have changed:\n");
 	buf_add(&details, changes->lines.data, changes->lines.len);
 	buf_add(&details, c->notes.data, c->notes.len);
-	json_object_set_new(c->members, "replay_outcome", json_string(add_outcome(&details, dir, res)));
+	json_object_set_new(c->members, "replay_outcome", json_string(add_outcome(&details, dir, changes->masked, res)));
 	buf_add(&details, res->details.data, res->details.len);
 	buf_clear(&res->details);
 	res->details = details;
@@ -220,7 +256,7 @@ static void report_nondeterminism(struct replay_comparison *c, const char *dir, 
 		buf_adds(&res->details, "no file that the run read has changed\n");
 	else
 		name_new_files(&res->details, out->cfg.since, &res->host_changes);
-	json_object_set_new(c->members, "replay_outcome", json_string(add_outcome(&res->details, dir, res)));
+	json_object_set_new(c->members, "replay_outcome", json_string(add_outcome(&res->details, dir, changes->masked, res)));
 	res->cls = CLASS_NONDETERMINISM;
 	snprintf(res->message, sizeof res->message,
 		 "the replay differs: the run had determinism hash %016" PRIx64 " over %" PRIu64 " host calls",
@@ -260,7 +296,7 @@ static void note_version(struct replay_comparison *c, const struct rundir_record
 void replay_compare(struct replay_comparison *c, const char *dir, const struct rundir_record *rec,
 		    const struct inputs_state *inputs, struct trial *out)
 {
-	struct changes changes = {0};
+	struct changes changes = {.masked = inputs->withheld.n > 0};
 	json_t *paths = json_array();
 
 	*c = (struct replay_comparison){.members = json_pack("{s:o}", "inputs_changed", paths)};

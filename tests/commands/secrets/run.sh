@@ -108,6 +108,22 @@ test_unused() {
 	answers 125 'a secret in a path is refused' 'CI_TOKEN is in a path' simrun pack -public seed-1
 }
 
+test_stand_in() {
+	project stand_in
+	echo WHAT=lost >.env
+	capture simrun -env URL=pg://app:madeup1@db -env 'LINK=https://h/?sig=madeup2' -env CI_TOKEN=3madeup3 \
+		sh -c '. ./.env; simrun fail "$WHAT in $URL as $CI_TOKEN"'
+	answers 0 'pack says which variables lack a part' ' URL .without its secret' simrun pack -public -o ../s.tar.zst seed-1
+	says 'also after a second =' ' LINK .without its secret'
+	silent 'and does not list a wholly secret one' 'variables:.*CI_TOKEN'
+	project clone
+	answers 3 'a stand-in matches the stars' 'still fails in the same way' simrun replay ../s.tar.zst
+	says 'replay says that it uses the first checkout' 'stand_in/.env; guests get your file at that path'
+	echo WHAT=torn >.env
+	answers 3 'other words do not match' 'fails in another way' simrun replay ../s.tar.zst
+	says 'the current directory comes first' 'your file from the current directory'
+}
+
 test_forms() {
 	project forms
 	echo 'SMTP_PASSWORD=ab&madeup4' >.env
@@ -152,4 +168,5 @@ test_mask
 test_nodes
 test_archive
 test_unused
+test_stand_in
 done_testing
