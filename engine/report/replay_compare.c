@@ -215,7 +215,8 @@ static void explain_by_inputs(struct replay_comparison *c, const char *dir, cons
 	buf_adds(&details, "this is not the recorded run, because its inputs have changed:\n");
 	buf_add(&details, changes->lines.data, changes->lines.len);
 	buf_add(&details, c->notes.data, c->notes.len);
-	json_object_set_new(c->members, "replay_outcome", json_string(add_outcome(&details, dir, changes->masked, res)));
+	json_object_set_new(c->members, "replay_outcome",
+			    json_string(add_outcome(&details, dir, changes->masked, res)));
 	buf_add(&details, res->details.data, res->details.len);
 	buf_clear(&res->details);
 	res->details = details;
@@ -256,7 +257,8 @@ static void report_nondeterminism(struct replay_comparison *c, const char *dir, 
 		buf_adds(&res->details, "no file that the run read has changed\n");
 	else
 		name_new_files(&res->details, out->cfg.since, &res->host_changes);
-	json_object_set_new(c->members, "replay_outcome", json_string(add_outcome(&res->details, dir, changes->masked, res)));
+	json_object_set_new(c->members, "replay_outcome",
+			    json_string(add_outcome(&res->details, dir, changes->masked, res)));
 	res->cls = CLASS_NONDETERMINISM;
 	snprintf(res->message, sizeof res->message,
 		 "the replay differs: the run had determinism hash %016" PRIx64 " over %" PRIu64 " host calls",
