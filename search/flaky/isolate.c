@@ -31,6 +31,7 @@ struct isolation {
 	const struct listed_test *top; /* the test, or the one of which it is a subtest */
 	struct engine en;
 	int64_t deadline_ms; /* 0: none */
+	int64_t extra_ms;    /* once the test has passed alone and failed after others */
 	uint64_t runs;
 	json_t *account;
 	uint64_t spared_alone; /* runs of the test alone that have not shown the failure */
@@ -375,6 +376,7 @@ static bool needs_order(struct isolation *x)
 	}
 	if (!fails)
 		return false;
+	x->deadline_ms += x->extra_ms;
 	shrink_company(x, 1);
 	if (!fails_under_other_seeds(x))
 		return false;
@@ -517,6 +519,7 @@ static void explain(struct isolation *x)
 		if (has_time(x) || x->causes.n || odd_clock)
 			make_find(x, x->causes.n);
 		account_set_if(x->account, "unisolated", !x->causes.n);
+		account_set_if(x->account, "cut", !x->causes.n && !has_time(x));
 	}
 }
 
@@ -539,6 +542,7 @@ json_t *isolation_run(const struct task *task, const struct suite *s)
 
 	x.top = test->parent ? test->parent->listed : test->listed;
 	x.deadline_ms = task->for_s ? task->started_ms + task->for_s * 1000 : 0;
+	x.extra_ms = task->extra_s * 1000;
 	set_best(&x, *test->suspect_in);
 	if (engine_open(&x.en, &s->o->run, REPORT_NONE) == 0)
 		(test->suspicion == SUSPICION_STUCK ? repeat_abandoned : explain)(&x);

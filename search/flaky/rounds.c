@@ -104,6 +104,7 @@ static void start_next(struct rounds *r)
 			task->patience_ms = MAX(budget_s * 1000 / PATIENCE_SHARE, (int64_t)PATIENCE_AT_LEAST_MS);
 	} else if (budget_s && task->test->suspicion != SUSPICION_STUCK) {
 		task->for_s = MAX(MIN(task->for_s, budget_s / ISOLATION_SHARE), (int64_t)ISOLATION_AT_LEAST_S);
+		task->extra_s = MAX(MIN(task->for_s, left_ms(r) / 1000 - task->for_s), (int64_t)0);
 	}
 	r->running += task_start(task, r->s, &r->old_mask, &r->s->en->e) == 0;
 }

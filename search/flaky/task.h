@@ -24,7 +24,8 @@ struct task {
 	enum task_kind kind;
 	struct test_record *test; /* NULL for a pass */
 	struct pass *pass;
-	int64_t for_s; /* 0: no limit */
+	int64_t for_s;   /* 0: no limit */
+	int64_t extra_s; /* that an isolation may add to for_s to find a polluter */
 	/*
 	 * The task is abandoned if one test of a pass, or the first run of a hunt, takes longer. Unlike -timeout, this
 	 * gives no verdict. 0: no limit.
