@@ -140,17 +140,19 @@ static void name_new_files(struct buf *notes, struct timespec since, const struc
 
 /* ---- the verdict ---- */
 
-/* Whether `masked` has stars, and `text` differs only there. Stars stand for no blank. */
+/* Whether `masked` has rows of stars, and `text` differs only there. Stars stand for no blank. */
 static bool fits_mask(const char *masked, const char *text)
 {
 	struct buf glob = {0};
 	long blanks = 0;
 	bool fits;
 
-	if (!masked || !strchr(masked, '*'))
+	if (!masked || !strstr(masked, "**"))
 		return false;
 	for (const char *c = masked; *c; c++) {
-		buf_addf(&glob, "%s%c", strchr("\\?[", *c) ? "\\" : "", *c);
+		const bool is_lone_star = *c == '*' && c[1] != '*' && (c == masked || c[-1] != '*');
+
+		buf_addf(&glob, "%s%c", is_lone_star || strchr("\\?[", *c) ? "\\" : "", *c);
 		blanks += *c == ' ';
 	}
 	for (const char *c = text; *c; c++)

@@ -293,7 +293,7 @@ bool failure_has_last_line_of(const struct failure *stored, const struct failure
 	const json_t *lines = json_object_get(later->symptom, "lines");
 	bool has = false;
 
-	if (!text_after(source, "last_") || !text_after(key, source) || stored->cls != later->cls)
+	if (!text_after(source, "last_") || !text_after(key, source) || strcmp(stored->verdict, later->verdict) != 0)
 		return false;
 	for (size_t i = 0; i < json_array_size(lines); i++) {
 		const json_t *line = json_array_get(lines, i);

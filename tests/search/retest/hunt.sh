@@ -43,6 +43,8 @@ exits 1 'a failure with only a last line' simrun -seed 4 -fault crash:node=db,at
 sed -i "1i trap 'echo closing' EXIT" test.sh
 sed -i s/NODE=db/NODE=store/ test.sh
 answers 1 'a new last line does not hide it' 'has only moved' simrun retest -until-fail seed-4
+sed -i 's/exit 1/exit 7/' test.sh
+answers 0 'with another status it is another failure' 'only listed' simrun retest -runs 12 seed-4
 
 lease() { # MILLISECONDS OPERATIONS
 	cat >test.sh <<END
