@@ -78,7 +78,7 @@ test_archive() {
 	done
 	equal 'plain pack keeps its contents' "$(tar -xOf plain.tar.zst "root$PWD/notes")" 'copy madeup3'
 	mkdir unpacked && tar -C unpacked -xf ../public.tar.zst
-	clean 'the public archive has no secret' "$(grep -rao '.\{0,30\}madeup.' unpacked)"
+	clean 'the public archive has no secret' "$(ls unpacked/run >/dev/null && grep -rao '.\{0,30\}madeup.' unpacked)"
 	says 'it has the other output' 'ordinary text' unpacked/run/output/driver
 	clean 'its JSON is valid' "$(jq empty unpacked/run/*.json*)"
 	answers 0 'pack -mask' 'now masked: [1-9]' simrun pack -mask reports seed-1
@@ -158,7 +158,7 @@ test_mask() {
 	ln other reports/ && ln -s ../outside reports/
 	answers 0 '-mask without a run' 'now masked: 1' env CI_TOKEN=madeup1 simrun pack -mask reports
 	equal 'it keeps modes, other files and the targets of links' \
-		"$(stat -c %a reports/private) $(stat -c %h other) $(cat outside)" '700 2 madeup1'
+		"$(stat -c %a reports/private) $(stat -c %h other) $(cat outside) $(grep -c madeup reports/private)" '700 2 madeup1 0'
 }
 
 test_pin

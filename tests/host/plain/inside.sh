@@ -64,14 +64,14 @@ part_links() {
 os.mkdir("d"); os.mknod("d/f"); f = "/proc/self/fd/%d" % os.open("d/f", os.O_PATH)
 os.unlink("d/f"); os.rmdir("d"); os.symlink(os.path.abspath("host"), "d")
 os.setxattr(f, "user.x", b"1"); assert os.listxattr(f) == ["user.x"]'
-	equal "the host's file does not" "$(stat -c '%n %z' host host/*)" "$before"
+	equal "the host's file does not" "$(said ^PASS && stat -c '%n %z' host host/*)" "$before"
 	SIMRUN_DEBUG_SNAPSHOTS=6,1,$work/links capture "$simrun-debug" -faults none bash -ec 'mkdir d; exec 3>d/e 4>d/f; ln d/e d/f .
 		rm -r d; ln -s "$PWD/host" d; for i in {1..300}; do echo >>e; done; echo guest >&4; rm e f'
 	equal 'restoring a snapshot does not follow the link' \
 		"$(said ^PASS && grep -q 'cannot open .*/d/[ef] ' "$work/links" && stat -c '%n %z' host host/*)" "$before"
 	answers 0 'a link survives a power loss' "^4 'link' -> 'host'" simrun -keep -seed 2 -fault power:node=db,at=1s sh -c '
 		SIMRUN_NODE=db sh -c "ln -s host link; sync; echo lost >>link/f\ \(deleted\); sleep 2"; stat -c "%s %N" link'
-	equal 'the power loss leaves the host unchanged' "$(stat -c '%n %z' host host/*)" "$before"
+	equal 'the power loss leaves the host unchanged' "$(said ^PASS && stat -c '%n %z' host host/*)" "$before"
 	equal 'the kept link has its target' "$(find .simrun/seed-2 -name link -printf %l)" host
 }
 
@@ -81,7 +81,7 @@ part_limits() {
 	mkdir listed "$work/listed" && "${attributes[@]}" listed && "${attributes[@]}" "$work/listed" || exit 1
 	TMPDIR=$work/listed succeeds 'attributes do not depend on TMPDIR' simrun -faults none "${attributes[@]}"
 	says 'a refused access control list is reported' 'plain sandbox has no access control lists'
-	clean 'the scratch directory is removed' "$(ls -A "$work/listed")"
+	clean 'the scratch directory is removed' "$(said ^PASS && ls -A "$work/listed")"
 	mkdir -m 0 closed && install -m 0 /dev/null unreadable
 	for command in 'chmod 600 unreadable' 'chmod 700 closed; ls closed'; do
 		answers 1 "$command: the limit is reported" 'make it readable before the run' simrun -faults none sh -c "$command"

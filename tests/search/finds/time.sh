@@ -14,7 +14,7 @@ END
 exits 1 'the run fails' simrun -seed 1 -fault pause:id=early,node=n2,at=1s,for=2s -fault pause:id=late,node=n2,at=69s,for=0.9s bash dies.sh
 capture jq .recent_faults .simrun/seed-1/result.json
 says 'the recent faults are those at the death' early
-silent '... and not those at the end' late
+equal '... and not those at the end' "$(grep -owE 'early|late' "$out_file" | sort -u)" early
 says 'the page' '"failure":2[0-9]{9},' .simrun/seed-1/report.html
 answers 1 'the conversation' ' 2\.0[0-9]*s .*the run fails' simrun replay -messages all seed-1
 capture simrun why -samples 2 seed-1
