@@ -156,16 +156,9 @@ static int replace_entry(struct tree_walk *w, const struct saved_entry *entry, c
 }
 
 /* A disk gives the number of a removed file to a new one. That will do if restore_inode() can make it the same. */
-static bool can_stand_for(const struct saved_inode *n, int dir, const char *name, const struct stat *st)
+static bool can_stand_for(const struct saved_inode *n, const struct stat *st)
 {
-	char target[PATH_MAX];
-
-	if (st->st_ino != n->ino || (st->st_mode ^ n->st.st_mode) & S_IFMT)
-		return false;
-	if (!n->plain || !n->target)
-		return true;
-	return readlinkat(dir, name, target, sizeof target) == (ssize_t)strlen(n->target) &&
-	       !memcmp(target, n->target, strlen(n->target));
+	return st->st_ino == n->ino && !((st->st_mode ^ n->st.st_mode) & S_IFMT);
 }
 
 static int restore_entry(struct tree_walk *w, struct saved_entry *entry, const struct layers *l)
@@ -176,7 +169,7 @@ static int restore_entry(struct tree_walk *w, struct saved_entry *entry, const s
 
 	if (!n)
 		return remove_tree_at(l->view, entry->name) < 0 ? tree_walk_fail(w, "remove") : 0;
-	if ((tree_stat(w, l->view, entry->name, &st) != 0 || !can_stand_for(n, l->view, entry->name, &st)) &&
+	if ((tree_stat(w, l->view, entry->name, &st) != 0 || !can_stand_for(n, &st)) &&
 	    replace_entry(w, entry, l, &st) < 0)
 		return -1;
 	n->pass = w->tree->passes;
