@@ -221,12 +221,10 @@ static const struct failure *failure_of_test(const struct failures *all, const s
 		return all->n ? &all->v[all->n - 1] : NULL;
 	for (size_t i = 0; i < all->n; i++) {
 		const char *name = symptom_member(all->v[i].symptom, "test");
-		const size_t n = strlen(name), length = strlen(outcome->id);
 
 		if (!strcmp(name, outcome->id) || !strcmp(name, outcome->symptom->test))
 			return &all->v[i];
-		if (n && n < length && !strcmp(outcome->id + length - n, name) &&
-		    strchr(" .:/#", outcome->id[length - n - 1]))
+		if (*name && test_name_ends_with(outcome->id, name))
 			partial = &all->v[i];
 	}
 	return partial;

@@ -326,13 +326,6 @@ static bool require(struct sample *s, const char *id, const struct test_outcome 
 	return outcome && !s->skipped;
 }
 
-static bool ends_with_name(const char *text, const char *name)
-{
-	const size_t length = strlen(text), n = strlen(name);
-
-	return n < length && !strcmp(text + length - n, name) && strchr(" .:/#", text[length - n - 1]);
-}
-
 /* An unknown runner may name only the tests that fail, or give those a longer or shorter name. */
 static bool has_subtest(struct sample *s, const struct test_results *results)
 {
@@ -348,7 +341,7 @@ static bool has_subtest(struct sample *s, const struct test_results *results)
 			continue;
 		if (!strcmp(outcome->id, id))
 			return require(s, id, outcome);
-		if (is_opaque && (ends_with_name(outcome->id, id) || ends_with_name(id, outcome->id)))
+		if (is_opaque && (test_name_ends_with(outcome->id, id) || test_name_ends_with(id, outcome->id)))
 			similar = outcome;
 		names_passes |= outcome->state == STATE_PASSED;
 	}

@@ -371,3 +371,10 @@ void test_results_clear(struct test_results *r)
 	free(r->v);
 	*r = (struct test_results){0};
 }
+
+bool test_name_ends_with(const char *text, const char *name)
+{
+	const size_t length = strlen(text), n = strlen(name);
+
+	return n < length && !strcmp(text + length - n, name) && strchr(" .:/#", text[length - n - 1]);
+}

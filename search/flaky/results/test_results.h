@@ -44,5 +44,7 @@ const struct test_outcome *test_results_find(const struct test_results *r, const
 /* For the results of two listed tests in one run. */
 bool test_ran_before(const struct test_outcome *a, const struct test_outcome *b);
 void test_results_clear(struct test_results *r);
+/* Whether `text` is the name of this test after that of its file, class or suite. */
+bool test_name_ends_with(const char *text, const char *name);
 
 #endif
