@@ -29,10 +29,10 @@ static int64_t time_of(const json_t *symptom, int64_t violation_ns, int64_t end_
 
 int64_t failure_time(const struct run_result *res)
 {
-	struct failure f = failure_of(res, NULL);
-	const int64_t at_ns = f.at_ns;
+	json_t *symptoms = verdict_status(res->cls) == STATUS_FAIL ? symptoms_parse(&res->symptoms) : NULL;
+	const int64_t at_ns = time_of(json_array_get(symptoms, 0), res->violation.at_ns, res->virtual_ns);
 
-	failure_clear(&f);
+	json_decref(symptoms);
 	return at_ns;
 }
 
