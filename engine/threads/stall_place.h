@@ -1,4 +1,4 @@
-/* Where a stall can make a test miss a timeout, as one observed run shows it. Hunts and retests choose from these. */
+/* Where a stall can make a test miss a timeout, as one observed run shows it. Hunts choose from these. */
 #ifndef ENGINE_THREADS_STALL_PLACE_H
 #define ENGINE_THREADS_STALL_PLACE_H
 
