@@ -41,12 +41,6 @@ struct candidate {
 	uint32_t shuffle;      /* the seed of the order of tests; 0: the order that the command names */
 };
 
-/* Whether the entry is a fault, and had an effect. */
-static inline bool plan_mattered(const struct plan_entry *entry)
-{
-	return plan_had_effect(entry) && fault_spec_is_fault(&entry->spec);
-}
-
 /* *plan stands for cfg->faults. */
 struct candidate candidate_of(const struct run_config *cfg, struct plan *plan);
 /* Gives *cfg the seed and all dimensions. It then points to *faults, which is overwritten, and to *scenario. */

@@ -72,11 +72,6 @@ static bool is_same_site(struct fault_site a, struct fault_site b)
 
 /* ---- the sites of faults ---- */
 
-static bool counts(const struct plan_entry *entry)
-{
-	return fault_spec_is_fault(&entry->spec) && plan_had_effect(entry);
-}
-
 static struct fault_site site_of(const struct plan_entry *entry)
 {
 	const struct fault_spec *f = &entry->spec;
@@ -90,7 +85,7 @@ static bool acts_on_site(const struct plan_entry *entry)
 {
 	const struct fault_site site = site_of(entry);
 
-	if (!counts(entry) || !site.text)
+	if (!plan_mattered(entry) || !site.text)
 		return false;
 	if (site.type == SITE_MESSAGE)
 		return entry->spec.kind->flags & KIND_MESSAGE;
@@ -102,7 +97,7 @@ static struct disk_selectors lost_by(const struct plan_entry *entry)
 	const char *text = fault_kind_has(entry->spec.kind, "lose") ? fault_spec_text(&entry->spec, "lose") : NULL;
 	struct disk_selectors lost = {0};
 
-	if (text && counts(entry))
+	if (text && plan_mattered(entry))
 		disk_selectors_add_losses(&lost, text, &(struct err){0}); /* the plan has been checked */
 	return lost;
 }
@@ -236,7 +231,7 @@ static const struct plan_entry *only_fault(const struct plan *plan, bool of_rest
 	const struct plan_entry *only = NULL;
 
 	plan_each(entry, plan) {
-		if (!counts(entry) || (of_restarts && !fault_kind_has(entry->spec.kind, "downtime")))
+		if (!plan_mattered(entry) || (of_restarts && !fault_kind_has(entry->spec.kind, "downtime")))
 			continue;
 		if (only)
 			return NULL;
@@ -252,7 +247,7 @@ const struct plan_entry *sites_missed(const struct plan *pinned, const struct pl
 	if (!only || !site_of(only).text)
 		return NULL;
 	plan_each(entry, plan)
-		if (counts(entry) && site_of(entry).text && is_same_site(site_of(only), site_of(entry)))
+		if (plan_mattered(entry) && site_of(entry).text && is_same_site(site_of(only), site_of(entry)))
 			return NULL;
 	return only;
 }

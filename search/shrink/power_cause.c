@@ -559,7 +559,7 @@ static void explain_crash(struct shrinker *s)
 	plan_each(entry, s->best.plan) {
 		if (!strcmp(entry->spec.kind->name, "power") && !is_plain_power_loss(&entry->spec))
 			return;
-		if (fault_spec_is_fault(&entry->spec) && plan_had_effect(entry))
+		if (plan_mattered(entry))
 			faults += MAX(entry->outcome.applied, 1U);
 	}
 	if (has_fault(s, "crash") || has_fault(s, "power"))

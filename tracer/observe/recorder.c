@@ -293,7 +293,7 @@ static bool has_local_cause(const struct sim *s, const struct plan *applied)
 	plan_each(entry, applied) {
 		const struct fault_kind *kind = entry->spec.kind;
 
-		if (!fault_spec_is_fault(&entry->spec) || !plan_had_effect(entry))
+		if (!plan_mattered(entry))
 			continue;
 		if (kind->group == FAULT_DISKS && !(kind->flags & (KIND_DOWN | KIND_STALL)))
 			on_disk = true;

@@ -111,8 +111,7 @@ static int64_t first_fault_ns(const struct plan *plan)
 	int64_t first = -1;
 
 	plan_each(entry, plan) {
-		const int64_t at =
-			fault_spec_is_fault(&entry->spec) && plan_had_effect(entry) ? plan_fired_at(entry) : -1;
+		const int64_t at = plan_mattered(entry) ? plan_fired_at(entry) : -1;
 
 		if (at >= 0 && (first < 0 || at < first))
 			first = at;

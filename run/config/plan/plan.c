@@ -44,12 +44,17 @@ bool plan_had_effect(const struct plan_entry *entry)
 	return entry && !entry->outcome.without_effect;
 }
 
+bool plan_mattered(const struct plan_entry *entry)
+{
+	return fault_spec_is_fault(&entry->spec) && plan_had_effect(entry);
+}
+
 size_t plan_count_faults(const struct plan *p, int64_t until_ns)
 {
 	size_t n = 0;
 
 	plan_each(entry, p)
-		n += fault_spec_is_fault(&entry->spec) && plan_had_effect(entry) && plan_fired_at(entry) <= until_ns;
+		n += plan_mattered(entry) && plan_fired_at(entry) <= until_ns;
 	return n;
 }
 
