@@ -131,6 +131,7 @@ struct run_config {
 	enum survey_scope survey_scope;
 	int64_t survey_from_ns;  /* since the start */
 	bool ends_after_recovery; /* with SURVEY_RECOVERY: the run stops once the restarted node has answered a few requests */
+	bool ends_at_verdict;    /* the run may leave out a SHUTDOWN_PLAIN */
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
 	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */
 	bool log_accesses;       /* fill run_result.accesses */
@@ -195,6 +196,14 @@ struct history_violation {
 /* Whether setup has ended, and whether a fault had fired by then. */
 enum setup_state { SETUP_OPEN, SETUP_CLEAN, SETUP_FAULTED };
 
+/* What became of the nodes that were still up after the last workload and final check. */
+enum shutdown_state {
+	SHUTDOWN_NONE,    /* there were none, they have no grace period, or the run did not get that far */
+	SHUTDOWN_PLAIN,   /* they were asked to end */
+	SHUTDOWN_CHECKS,  /* likewise, and they then reported something on which a verdict can depend */
+	SHUTDOWN_SKIPPED, /* they were killed, because of run_config.ends_at_verdict */
+};
+
 /* Each struct buf needs a row in the table of run/result_fields.c. */
 struct run_result {
 	enum verdict_class cls;
@@ -241,6 +250,7 @@ struct run_result {
 	enum setup_state setup;
 	bool stopped;            /* at until_ns or until_event, or by ends_after_recovery, before its end */
 	bool ended_early;        /* by the last of those; the engine sets it */
+	enum shutdown_state shutdown;
 	bool exec_ran;           /* the command of -exec was started; then: */
 	int exec_status;         /* its exit status, as a shell gives it */
 	bool horizon;            /* it ended because its duration was over */

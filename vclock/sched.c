@@ -36,18 +36,24 @@ enum sched_policy sched_policy_in_turn(unsigned n)
 	return policies[n % ARRAY_LEN(policies)];
 }
 
-void sched_init(struct sched *s, enum sched_policy policy, uint64_t seed)
+void sched_change(struct sched *s, enum sched_policy policy, uint64_t seed)
 {
 	/* Short gaps put changes into a critical region, long ones hold a thread up for as long as a disk or a network would. */
 	static const int64_t gaps[] = {30, 300, 3000};
 	struct rng rng;
 
-	*s = (struct sched){.policy = sched_policy_for(policy, seed), .lowest = PRIO_DRAWN};
+	s->policy = sched_policy_for(policy, seed);
 	rng_init(&s->rng, seed, "schedule");
 	rng_init(&rng, seed, "schedule parameters");
 	s->stay = 500 + rng_below(&rng, 490);
 	s->gap = gaps[rng_below(&rng, ARRAY_LEN(gaps))];
-	s->next_change = 1 + (uint64_t)rng_exp(&rng, s->gap);
+	s->next_change = s->picks + 1 + (uint64_t)rng_exp(&rng, s->gap);
+}
+
+void sched_init(struct sched *s, enum sched_policy policy, uint64_t seed)
+{
+	*s = (struct sched){.lowest = PRIO_DRAWN};
+	sched_change(s, policy, seed);
 }
 
 void sched_vary(struct sched *s, uint64_t seed, uint64_t variant)

@@ -62,6 +62,8 @@ enum sched_policy sched_policy_in_turn(unsigned n);
 void sched_init(struct sched *s, enum sched_policy policy, uint64_t seed);
 /* Before any thread is added: the policy stays, but makes other choices unless `variant` is 0. */
 void sched_vary(struct sched *s, uint64_t seed, uint64_t variant);
+/* From now on it decides as sched_init() would have set it up. The caller resets the nodes' priorities. */
+void sched_change(struct sched *s, enum sched_policy policy, uint64_t seed);
 void sched_clear(struct sched *s);
 void sched_add(struct sched *s, struct sched_node *n); /* harmless when queued already */
 void sched_remove(struct sched *s, struct sched_node *n);

@@ -584,8 +584,13 @@ const struct fault_kind fault_kinds[] = {
 	{
 		.name = "reseed", .group = FAULT_RUN, .level = LEVEL_NONE, .flags = KIND_NO_FAULT,
 		.help = "all random streams of the run continue from another seed; fires in every phase",
-		.phrase = "the random choices continue from seed {seed}",
-		.params = {{.name = "seed", .type = FV_SEED, .required = true, .help = "the new seed"}},
+		.phrase = "the {streams:random|scheduler's} choices continue from seed {seed}[, with the policy {sched}]",
+		.params = {{.name = "seed", .type = FV_SEED, .required = true, .help = "the new seed"},
+			   /* After the first word, as in enum sched_policy. */
+			   {.name = "sched", .type = FV_WORD, .words = "same|random|sticky|pct|fifo",
+			    .help = "the scheduling policy from then on"},
+			   {.name = "streams", .type = FV_WORD, .words = "all|schedule",
+			    .help = "the random streams that change: all, or only the scheduler's"}},
 		.effects = {EFFECT_RESEEDS, EFFECTS},
 	},
 	{

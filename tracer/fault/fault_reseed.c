@@ -1,4 +1,4 @@
-/* The plan entry `reseed`: every random stream of the run continues from another seed. */
+/* The plan entry `reseed`: every random stream of the run, or only the scheduler's, continues from another seed. */
 #include "kernel/aio/aio.h"
 #include "netsim/net.h"
 #include "netsim/path.h"
@@ -8,9 +8,14 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-static void reseed_scheduler(struct sim *s)
+static void reseed_scheduler(struct sim *s, const struct fault_spec *spec, uint64_t seed)
 {
-	rng_init(&s->kern.sched.rng, s->seed, "schedule");
+	const int64_t policy = fault_spec_number(spec, "sched");
+
+	if (policy)
+		sched_change(&s->kern.sched, (enum sched_policy)policy, seed);
+	else
+		rng_init(&s->kern.sched.rng, seed, "schedule");
 	/* PCT chooses its priorities again. Otherwise they would fix the order of the existing threads. */
 	list_each(p, &s->kern.proc_list, struct proc, in_kern)
 		list_each(t, &p->threads, struct thread, in_proc)
@@ -45,9 +50,13 @@ static void reseed_guests(struct sim *s)
 bool fault_reseed_start(struct faults *fs, struct fault *f)
 {
 	struct sim *s = fs->s;
+	const uint64_t seed = (uint64_t)fault_spec_number(&f->spec, "seed");
 
-	s->seed = (uint64_t)fault_spec_number(&f->spec, "seed");
-	reseed_scheduler(s);
+	fault_did(f, EFFECT_RESEEDS, 1);
+	reseed_scheduler(s, &f->spec, seed);
+	if (fault_spec_number(&f->spec, "streams"))
+		return true;
+	s->seed = seed;
 	reseed_network(s);
 	reseed_guests(s);
 	aio_seed(&s->kern, s->seed);
@@ -55,6 +64,5 @@ bool fault_reseed_start(struct faults *fs, struct fault *f)
 		rng_init(&other->rng, s->seed, other->spec.id);
 	fault_redraw(fs);
 	s->hooks->reseed(s);
-	fault_did(f, EFFECT_RESEEDS, 1);
 	return true;
 }
