@@ -6,6 +6,7 @@
 #define RUN_OBSERVED_H
 
 #include "base/buf.h"
+#include "run/result/expenses.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -86,6 +87,7 @@ struct observed_summary {
 	/* When the driver made some of its syncs, and some of its writes to files; or 0. */
 	int64_t sync_ns[OBSERVED_WAIT_SAMPLES], write_ns[OBSERVED_WAIT_SAMPLES];
 	uint64_t buggify_calls;
+	struct expenses expenses;
 	bool has_replicas;   /* servers with the same command exchange messages, which observed.messages omits */
 	bool lacks_messages; /* the log was full before the end */
 	size_t nnodes, nclasses, message_bytes;

@@ -332,6 +332,7 @@ static void describe_search(const struct hunt *h, struct buf *out)
 	strvec_clear(&scope.tested);
 	strvec_clear(&scope.untested);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
+	pace_describe_expenses(&h->pace, out);
 	if (h->last_new_run && (verbose || still_learns))
 		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
 			 search_behaviours(h->search), search_behaviours(h->search) == 1 ? "" : "s", h->last_new_run,

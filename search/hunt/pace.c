@@ -2,14 +2,18 @@
 
 #include "base/duration.h"
 #include "base/mem.h"
+#include "base/printable.h"
 #include "search/hunt/faults/waste.h"
 #include "search/hunt/strategy.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
 enum { ENOUGH_RUNS = 10 };
+/* A hunt whose runs are this quick needs no advice on speed. */
+enum { QUICK_RUN_MS = 100 };
 /* Runs with faults differ much in their cost, and the estimate comes from a few of them. */
 static const double margin = 2;
 
@@ -29,6 +33,30 @@ static void add_time(struct buf *out, double ms)
 	buf_adds(out, text);
 }
 
+static void add_expense(struct expense *sum, const struct expense *one)
+{
+	if (!*sum->name)
+		memcpy(sum->name, one->name, sizeof sum->name);
+	sum->count = MAX(sum->count, one->count);
+	sum->ns += one->ns;
+}
+
+static void add_expenses(struct pace *p, const struct run_result *res)
+{
+	struct observed seen;
+	const struct expenses *run = &seen.run.expenses;
+
+	observed_view(&res->observed, &seen);
+	p->observed_ns += run->total_ns;
+	for (enum code_cache_kind kind = 0; kind < CACHE_KINDS; kind++)
+		add_expense(&p->caches[kind], &run->cache[kind]);
+	for (struct expense *sum = p->programs; sum < p->programs + PACE_PROGRAMS; sum++)
+		if (!*sum->name || !strcmp(sum->name, run->program.name)) {
+			add_expense(sum, &run->program);
+			return;
+		}
+}
+
 void pace_begin(struct pace *p, const struct run_options *o, const struct run_result *res, bool shares_startup,
 		struct buf *out)
 {
@@ -37,6 +65,7 @@ void pace_begin(struct pace *p, const struct run_options *o, const struct run_re
 
 	observed_view(&res->observed, &seen);
 	*p = (struct pace){.startup = seen.run.startup, .first_calls = res->calls, .first_ms = MAX(res->real_ms, 1)};
+	add_expenses(p, res);
 	shared = shares_startup ? (double)p->startup.calls / (double)(res->calls + 1) : 0;
 	run_ms = (double)p->first_ms * (1 - shared * 0.8 + o->check) / (double)o->jobs; /* some runs start again */
 	runs = 1 + ceil(fmax((double)o->for_s * 1000 - (double)p->first_ms, 0) / run_ms);
@@ -58,6 +87,7 @@ void pace_add(struct pace *p, struct trial *t, bool shares_startup)
 	const uint64_t skipped = MIN(t->res.branch.from_syscall, t->res.calls);
 	const uint64_t startup = MIN(p->startup.calls, t->res.calls);
 
+	add_expenses(p, &t->res);
 	p->runs++;
 	p->branches += t->res.branch.is_branch;
 	p->ms += t->res.real_ms;
@@ -116,4 +146,35 @@ void pace_describe_startups(const struct pace *p, const struct run_options *o, b
 			 "start-up seems to end after %" PRIu64 " of %" PRIu64
 			 " syscalls; if it ends later, call simrun setup-complete there\n",
 			 p->startup.calls, p->first_calls);
+}
+
+/* Begins the line on an expense, if it deserves one. */
+static bool add_share(const struct pace *p, const struct expense *x, struct buf *out)
+{
+	if (3 * x->ns <= p->observed_ns || p->first_ms + p->ms < (int64_t)(p->runs + 1) * QUICK_RUN_MS)
+		return false;
+	buf_addf(out, "slow: %.0f%% of the runs' time went into ", 100 * (double)x->ns / (double)p->observed_ns);
+	return true;
+}
+
+void pace_describe_expenses(const struct pace *p, struct buf *out)
+{
+	const struct expense *python = &p->caches[CACHE_PYTHON];
+
+	if (add_share(p, python, out)) {
+		buf_adds(out, "compiling Python files, because runs keep no .pyc files; "
+			      "run python3 -m compileall natively on the test's packages, such as ");
+		printable_add(out, python->name, strlen(python->name));
+		buf_addc(out, '\n');
+	}
+	if (add_share(p, &p->caches[CACHE_JEST], out))
+		buf_adds(out, "filling Jest's cache, which runs do not keep; "
+			      "give Jest a cacheDirectory in the project, and run it once natively\n");
+	for (const struct expense *x = p->programs; x < p->programs + PACE_PROGRAMS; x++) {
+		if (!add_share(p, x, out))
+			continue;
+		printable_add(out, x->name, strlen(x->name));
+		buf_addf(out, ", which starts up to %" PRIu64 " times in a run; let one process do those operations\n",
+			 x->count);
+	}
 }

@@ -9,6 +9,8 @@
 /* Why a run has executed a start-up again. */
 enum repetition { REPEATED_NO_BRANCH, REPEATED_BY_CHOICE, REPEATED_RESTART, REPETITIONS };
 
+enum { PACE_PROGRAMS = 8 };
+
 struct pace {
 	/* Of the run without faults. */
 	struct startup_end startup;
@@ -17,6 +19,9 @@ struct pace {
 	/* Of the later runs. */
 	uint64_t runs, branches, executed, repeated[REPETITIONS]; /* the last two count syscalls */
 	int64_t ms;
+	/* Of all observed runs. A count is the greatest of one run. */
+	int64_t observed_ns;
+	struct expense programs[PACE_PROGRAMS], caches[CACHE_KINDS];
 };
 
 /* The run without faults has passed. Appends a line without its end on what the budget allows. */
@@ -29,5 +34,7 @@ void pace_describe_shortfall(const struct pace *p, const struct run_options *o, 
 			     bool has_targets, struct buf *out);
 /* Appends a line if most of the work went into repeated start-ups, or may have. */
 void pace_describe_startups(const struct pace *p, const struct run_options *o, bool has_passed, struct buf *out);
+/* Appends a line on a program or a cold cache that took over a third of the time. */
+void pace_describe_expenses(const struct pace *p, struct buf *out);
 
 #endif

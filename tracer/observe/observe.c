@@ -188,6 +188,7 @@ void observe_end(struct sim *s)
 	struct buf messages = {0};
 
 	o->run.startup = startup_conclude(&o->startup, (struct event_class *)o->classes.data);
+	o->run.expenses = o->expenses.sum;
 	o->run.nnodes = MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX);
 	for (size_t i = 0; i < o->run.nnodes; i++) {
 		const struct node *n = s->nodes[i];

@@ -194,6 +194,8 @@ void observe_call(struct call *c)
 	const char *args;
 	struct file *f;
 
+	if (c->row)
+		expense_watch_call(&o->expenses, c);
 	if (!c->row || n->index >= OBSERVED_NODES_MAX)
 		return;
 	note_progress(c->sim, n);

@@ -6,6 +6,7 @@
 #include "base/rng.h"
 #include "run/config/fault_match.h"
 #include "run/observed.h"
+#include "tracer/observe/expense_watch.h"
 #include "tracer/observe/startup.h"
 
 struct node;
@@ -23,6 +24,7 @@ struct observer {
 	uint64_t waits[OBSERVED_TIMEOUTS];    /* so far, in each range */
 	uint64_t driver_syncs, driver_writes; /* so far */
 	struct startup_watch startup;
+	struct expense_watch expenses;
 	struct rng rng; /* for samples */
 };
 
