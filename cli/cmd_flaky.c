@@ -23,7 +23,8 @@ static const struct option own_options[] = {
 static const struct option changed_options[] = {
 	{"runs", .help = "the most runs for each test"},
 	{"for", .help = "the wall-clock time for all tests, after the build;\ndefault 1m, unless -runs is given"},
-	{"j", .help = "number of tests to hunt at once"},
+	{"j",
+	 .help = "number of tests to hunt at once; default: one for each\navailable CPU, or 1 with -runs or -seed"},
 	{"seed", .help = "varies the runs of all tests; default 1"},
 	{"shard", .help = "hunt part K of N of the tests, for simrun merge"},
 	{"until-fail", .help = "start no hunt after the first failing test"},

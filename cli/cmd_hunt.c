@@ -59,6 +59,7 @@ static const struct option own_options[] = {
 
 	/* Options of run that mean something else here, or that a hunt refuses. */
 	{"seed", .help = "the seed of the hunt and of its first run; default 1"},
+	{"j", .help = "number of parallel runs; default: one for each available CPU,\nor 1 with -runs or -seed"},
 	{"for", .help = "start no run after this wall-clock time; default 1m,\nunless -runs is given"},
 	{"shard", .help = "be part K of N of a hunt, for simrun merge; the parts divide\n-runs, and share a corpus"},
 	{"until-fail", .help = "stop at the first failure"},
@@ -96,7 +97,7 @@ static void print_help(const struct option *table)
 	       "that a correct system must survive, and continue from the runs that showed something new. Each distinct\n"
 	       "failure is shrunk and saved as a run directory, and most later runs avoid its cause.\n"
 	       "\n"
-	       "  simrun hunt -j 2 ./cluster.sh\n"
+	       "  simrun hunt ./cluster.sh\n"
 	       "  simrun hunt -for 1h -corpus .simrun/corpus -- ./test\n"
 	       "\n");
 	help_options(table, "hunt",
@@ -117,6 +118,13 @@ void hunt_options_complete(struct hunt_options *o)
 {
 	if (!o->run.max_runs && !o->run.for_s)
 		o->run.for_s = DEFAULT_SECONDS;
+	/* -runs and -seed ask for a hunt that repeats. */
+	if (!o->run.jobs_given && !o->run.max_runs && !o->run.seeds_given) {
+		const struct host_capacity host = host_capacity();
+
+		o->run.jobs = o->run.chosen_jobs = MIN(limits_jobs(host), (uint64_t)JOBS_MAX);
+		limits_default(&o->run.cfg.limits, host, o->run.jobs);
+	}
 }
 
 int cmd_hunt(int argc, char **argv)

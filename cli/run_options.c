@@ -225,7 +225,7 @@ static const struct option options[] = {
 	{"shard-dir", "DIR", FOR_RUN | FOR_HUNT, "where shards write their results; default: below " SHARDS_DIR,
 	 NAME_IN(OPTS, shard.dir, "a directory name")},
 	{"j", "N", FOR_ALL & ~FOR_REPLAY, "number of parallel runs, each on its own CPU",
-	 NUMBER_IN(OPTS, jobs, 1, JOBS_MAX)},
+	 NUMBER_IN(OPTS, jobs, 1, JOBS_MAX), .given = offsetof(OPTS, jobs_given)},
 	{"until-fail", NULL, FOR_NEW | FOR_RETEST,
 	 "stop at the first run that does not pass; without -seeds,\ntry seeds from 1 upwards",
 	 FLAG_IN(OPTS, until_fail)},

@@ -69,6 +69,33 @@ static void learn_site(struct engine *en, struct job *job, bool resampled, bool 
 	memset(cfg->echoed, 0, sizeof cfg->echoed);
 }
 
+/*
+ * Whether a run has exceeded a limit only because simrun chose to make many at once. If so, it gets a larger one, and
+ * the command fewer jobs.
+ */
+static bool raise_shared_limit(struct engine *en, struct trial *t)
+{
+	struct run_options *o = en->o;
+	const enum limit_kind kind = t->res.limit;
+	struct run_limits limits = o->cfg.limits;
+	uint64_t jobs = o->chosen_jobs;
+
+	if (t->res.cls != CLASS_LIMIT || !jobs)
+		return false;
+	while (jobs > 1 && limits.max[kind] <= t->cfg.limits.max[kind])
+		limits_default(&limits, host_capacity(), jobs /= 2);
+	if (limits.max[kind] <= t->cfg.limits.max[kind])
+		return false;
+	if (jobs < o->jobs) {
+		reporter_message(&en->reporter, "a run needs more than its share of -max-%s; going on with -j %" PRIu64,
+				 limit_name(kind), jobs);
+		o->jobs = jobs;
+	}
+	o->chosen_jobs = jobs;
+	o->cfg.limits = t->cfg.limits = limits;
+	return true;
+}
+
 bool restart_prepare(struct engine *en, const struct source *source, struct job *job)
 {
 	struct run_config *cfg = &job->trial.cfg;
@@ -80,6 +107,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 		cfg->snapshot_points = NULL;
 	} else if (res->again) {
 		learn_site(en, job, resampled, !source->aside);
+	} else if (raise_shared_limit(en, &job->trial)) {
+		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);

@@ -30,9 +30,9 @@ static json_t *literal(const char *word)
 static json_t *command(const struct kubernetes_job *job)
 {
 	const struct launch *l = &job->launch;
-	char *script = xasprintf("exec simrun %s -shard \"$((JOB_COMPLETION_INDEX + 1))/%" PRIu64 "\" -shard-dir "
+	char *script = xasprintf("exec simrun %s%s -shard \"$((JOB_COMPLETION_INDEX + 1))/%" PRIu64 "\" -shard-dir "
 				 "\"" SHARDS_DIR "/%s-$JOB_UID\" \"$@\"",
-				 l->command, l->shards, job->name);
+				 l->command, launch_default_jobs(l), l->shards, job->name);
 	json_t *words = json_pack("[s, s, o, s]", "/bin/sh", "-c", literal(script), "sh");
 
 	free(script);

@@ -5,6 +5,8 @@
 #include "search/hunt/hunt.h"
 #include "search/merge/merge.h"
 
+#include <string.h>
+
 /* The exit statuses of a shard that -until-fail has stopped: failure, nondeterminism and timeout. */
 #define LAUNCH_FOUND_STATUSES                                                                                          \
 	{                                                                                                              \
@@ -18,5 +20,11 @@ struct launch {
 	struct strvec words;        /* the arguments of each shard: those given, without the options of reports */
 	struct merge_request merge; /* has the options of reports */
 };
+
+/* A task requests the CPUs of -j. Without that option, a hunt would use all of its machine's. */
+static inline const char *launch_default_jobs(const struct launch *l)
+{
+	return l->o.run.jobs_given || strcmp(l->command, "hunt") != 0 ? "" : " -j 1";
+}
 
 #endif

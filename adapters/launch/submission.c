@@ -58,7 +58,8 @@ static void add_script(struct buf *out, const struct submission *s, const char *
 	shell_quote(out, cwd);
 	buf_addf(out, " || exit %d\n%s", STATUS_HARNESS, l->o.run.until_fail ? "" : "exec ");
 	shell_quote(out, simrun);
-	buf_addf(out, " %s -shard \"$SLURM_ARRAY_TASK_ID/%" PRIu64 "\" -shard-dir %s", l->command, l->shards, s->dir);
+	buf_addf(out, " %s%s -shard \"$SLURM_ARRAY_TASK_ID/%" PRIu64 "\" -shard-dir %s", l->command,
+		 launch_default_jobs(l), l->shards, s->dir);
 	add_words(out, &l->words);
 	buf_addc(out, '\n');
 	if (!l->o.run.until_fail)

@@ -26,6 +26,8 @@ struct run_options {
 	bool seeds_given;      /* by -seed or -seeds */
 	struct shard_options shard;
 	uint64_t jobs;         /* runs at once, >= 1 */
+	bool jobs_given;
+	uint64_t chosen_jobs;  /* that share the default limits, if simrun has chosen their number; else 0 */
 	bool until_fail;
 	uint64_t max_failures; /* 0: no limit */
 	uint64_t max_runs;     /* -runs; 0: not given */

@@ -88,6 +88,14 @@ void limits_default(struct run_limits *l, struct host_capacity host, uint64_t jo
 	}
 }
 
+uint64_t limits_jobs(struct host_capacity host)
+{
+	enum { JOB_MIB = 3072, JOB_TASKS = 512 };
+	const uint64_t room = MIN(host.memory / MIB / JOB_MIB, host.tasks / JOB_TASKS);
+
+	return MAX(MIN(host.cpus, room), (uint64_t)1);
+}
+
 json_t *limits_json(const struct run_limits *l)
 {
 	json_t *j = NULL;

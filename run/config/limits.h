@@ -20,9 +20,12 @@ struct run_limits {
 struct host_capacity {
 	uint64_t memory; /* bytes */
 	uint64_t tasks;  /* processes and threads */
+	uint64_t cpus;
 };
 
 struct host_capacity host_capacity(void);
+/* The number of runs that the host has room for at once; at least 1. */
+uint64_t limits_jobs(struct host_capacity host);
 
 /* "memory"; the option is -max-memory. */
 const char *limit_name(enum limit_kind kind);
