@@ -2,8 +2,8 @@
 
 import fcntl
 import hashlib
-import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -13,17 +13,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+
+from bench.measuring import Cause
 
 HERE = Path(__file__).resolve().parent
 CACHE = Path(os.environ.get("APPLICATIONS_DIR", Path.home() / ".cache/simrun/applications")).resolve()
 SKIP_STATUS = 77
 COMPILED = (".go", ".java")
-# The kinds of fault that end no process and no connection, and that separate no nodes.
-TIMING_KINDS = {
-    *("pause", "pause-thread", "slow", "unfair", "delay", "start-delay", "late-timer", "disk-slow"),
-    *("clog", "swizzle", "slow-link", "late-message", "loss", "short", "eintr", "eagain", "reseed"),
-}
 
 
 class MissingTool(Exception):
@@ -46,18 +42,9 @@ class Bug:
     dependencies: list[str] = field(default_factory=list)
     only: list[str] = field(default_factory=list)
 
-    def allows(self, fault: dict[str, Any]) -> bool:
-        if not self.only or not fault.get("applied") or fault.get("without_effect"):
-            return True
-        if fault["kind"] == "stop":
-            return "stop" in self.only and not fault.get("effect", {}).keys() & {"sigkills", "signals_unhandled"}
-        return "timing" in self.only and fault["kind"] in TIMING_KINDS
-
-    def is_shown_by(self, run_directory: Path) -> bool:
-        result = json.loads((run_directory / "result.json").read_text())
-        if self.symptom not in result["message"]:
-            return False
-        return all(map(self.allows, json.loads((run_directory / "plan.json").read_text())["faults"]))
+    @property
+    def expected(self) -> Cause:
+        return Cause(re.escape(self.symptom), only=self.only)
 
     def sources(self) -> list[Path]:
         own = sorted(path for path in (HERE / "tests" / self.name).iterdir() if path.is_file())
@@ -72,14 +59,17 @@ class Bug:
             directories.append(install_once("postgres", ["postgres"], []))
         return directories
 
+    def copy_to(self, work: Path, version: str) -> None:
+        subprocess.run(["cp", "-a", *(f"{directory}/." for directory in self.install(version)), work], check=True)
+        for source in self.sources():
+            shutil.copy(source, work)
+
     @contextmanager
     def workspace(self, version: str) -> Iterator[Path]:
         """A private copy of the installation, because simrun writes its run directories there."""
-        contents = [f"{directory}/." for directory in self.install(version)]
+        CACHE.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=CACHE, prefix="run-") as work:
-            subprocess.run(["cp", "-a", *contents, work], check=True)
-            for source in self.sources():
-                shutil.copy(source, work)
+            self.copy_to(Path(work), version)
             yield Path(work)
 
 

@@ -28,12 +28,12 @@ from contextlib import contextmanager
 from dataclasses import astuple, dataclass, fields
 from pathlib import Path
 
-HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.dont_write_bytecode = True
-from hunt import SIMRUN, Bug, failure_text, search_once, simrun_arguments  # type: ignore[import-not-found]  # noqa: E402
-from rates import HEADING, Result, columns  # noqa: E402
+from bench.deep.rates import HEADING, Result, columns  # noqa: E402
+from bench.measuring import SIMRUN, Bug, CannotMeasure, Cause, search_once, simrun_arguments  # noqa: E402
 
+HERE = Path(__file__).resolve().parent
 CACHE = Path(os.environ.get("DEEP_DIR", Path.home() / ".cache/simrun/deep"))
 # Hashes must not depend on where a workload was built, or on the caller's PATH.
 GUEST_SETTINGS = ["-at", "/deep", "-env", "PATH=/deep/.bin:/usr/bin:/bin:/usr/sbin:/sbin", "-q"]
@@ -124,7 +124,7 @@ def check_row(row: Row, args: argparse.Namespace) -> Iterator[tuple[bool, str, s
     """Yields whether a test passed, its name, and simrun's report."""
     with workload(row, args) as directory:
         results, report = run_all(args.simrun, directory, row.aim, row.command)
-        shown = any(r["verdict"] == "fail" and re.search(row.failure, failure_text(r)) for r in results)
+        shown = any(map(Cause(row.failure).has_symptom, results))
         yield shown, "the aimed faults show the bug", report
         passing = {
             "the workload passes without faults": ("-faults none", row.command),
@@ -198,14 +198,14 @@ def cells(row: Row, results: list[Result]) -> dict[tuple[str, str], dict[int, Re
 
 
 def make_search(row: Row, search: str, attempt: int, args: argparse.Namespace) -> Result:
-    options = [*search_options(row, search, attempt, args.cap), *GUEST_SETTINGS]
+    options = [*search_options(row, search, attempt, args.cap), *GUEST_SETTINGS, "-snapshots", "stats"]
     with workload(row, args) as directory:
-        bug = Bug(row.name, row.failure, directory, shlex.split(row.command))
+        bug = Bug(row.name, Cause(row.failure), directory, shlex.split(row.command))
         cost = search_once(bug, options, args.cpu_cap, args.simrun)
     outcome = "found in run" if cost.found else "not found up to run"
     print(f"  {row.name}, {search} {attempt}: {outcome} {cost.runs}, {cost.seconds:.1f} s", file=sys.stderr)
     key = (row.name, row.revision, args.label, search, attempt)
-    return Result(*key, cost.found, int(cost.runs), cost.syscalls, round(cost.seconds, 2), cost.other_failures)
+    return Result(*key, int(cost.found), cost.runs, cost.syscalls, round(cost.seconds, 2), cost.other_failures)
 
 
 def measure(row: Row, search: str, args: argparse.Namespace) -> None:
@@ -290,5 +290,5 @@ def main() -> int:
 if __name__ == "__main__":
     try:
         sys.exit(main())
-    except CannotBuild as reason:
+    except (CannotBuild, CannotMeasure) as reason:
         sys.exit(str(reason))

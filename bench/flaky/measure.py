@@ -5,20 +5,20 @@ import json
 import os
 import re
 import shlex
+import shutil
 import signal
 import subprocess
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from table import RowError, Version
+from bench.flaky.table import RowError, Version
+from bench.measuring import ROOT, SIMRUN, Meter
 
-ROOT = Path(__file__).resolve().parents[2]
-SIMRUN = Path(os.environ.get("SIMRUN", ROOT / "build/simrun")).resolve()
 LOOPS = 8
 POLL_SECONDS = 0.1
 HANG_SECONDS = 60  # a native run that takes this long has failed
-STOP_SECONDS = 120  # for simrun's report, after SIGINT
 
 
 @dataclass
@@ -43,23 +43,7 @@ class Result:
         return self.outcome in ("flaky", "failed", "hung")
 
 
-def tree_cpu_seconds(pid: int) -> float:
-    """Of a process and all descendants, ended or not: the fields 14 to 17 of proc_pid_stat(5).
-
-    A parent is read before its children, so a child that is reaped meanwhile is missed once and never counted twice.
-    """
-    try:
-        fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    except OSError:
-        return 0
-    seconds = sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
-    with contextlib.suppress(OSError):
-        for task in Path(f"/proc/{pid}/task").iterdir():
-            seconds += sum(tree_cpu_seconds(int(child)) for child in (task / "children").read_text().split())
-    return seconds
-
-
-class Script:
+class Script(Meter):
     """A shell script in a private network. It is reaped only by close(), so that its CPU time stays readable."""
 
     def __init__(self, version: Version, text: str, log: Path) -> None:
@@ -73,18 +57,7 @@ class Script:
                 stderr=output,
                 start_new_session=True,
             )
-
-    def has_ended(self) -> bool:
-        return os.waitid(os.P_PID, self.process.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) is not None
-
-    def cpu_seconds(self) -> float:
-        return tree_cpu_seconds(self.process.pid)
-
-    def interrupt(self) -> None:
-        os.kill(self.process.pid, signal.SIGINT)
-        deadline = time.monotonic() + STOP_SECONDS
-        while not self.has_ended() and time.monotonic() < deadline:
-            time.sleep(POLL_SECONDS)
+        super().__init__(self.process.pid)
 
     def close(self) -> None:
         os.killpg(self.process.pid, signal.SIGKILL)
@@ -95,22 +68,24 @@ def text_of(path: Path) -> str:
     return path.read_text(errors="replace") if path.exists() else ""
 
 
-def under_simrun(version: Version, budget: Budget) -> Result:
+def under_simrun(version: Version, budget: Budget, binary: str = SIMRUN, extra: Sequence[str] = ()) -> Result:
     """The cost is that of the whole command after its build, with the shrinking and the explanation of a find."""
     log, report = version.directory.with_suffix(".simrun.log"), version.directory.with_suffix(".simrun.json")
     report.unlink(missing_ok=True)
+    for earlier in list(version.directory.rglob(".simrun")):  # its history would steer this search
+        shutil.rmtree(earlier)
     options = ["-j", "1", "-until-fail", "-for", f"{budget.wall_seconds}s", "-json", str(report)]
-    simrun = shlex.join([str(SIMRUN), "flaky", *options, "--"])
+    simrun = shlex.join([binary, "flaky", *options, *extra, "--"])
     with contextlib.closing(Script(version, f"exec {simrun} {version.row.command}", log)) as script:
         while not script.has_ended() and not re.search(r"^hunting \d+ test", text_of(log), re.MULTILINE):
             time.sleep(POLL_SECONDS / 10)
-        build_seconds, started = script.cpu_seconds(), time.monotonic()
+        build_seconds, started = script.seconds(), time.monotonic()
         while not script.has_ended():
-            if script.cpu_seconds() - build_seconds >= budget.cpu_seconds:
+            if script.seconds() - build_seconds >= budget.cpu_seconds:
                 script.interrupt()
                 break
             time.sleep(POLL_SECONDS)
-        cpu_seconds, wall_seconds = script.cpu_seconds() - build_seconds, time.monotonic() - started
+        cpu_seconds, wall_seconds = script.seconds() - build_seconds, time.monotonic() - started
     tests = [json.loads(line) for line in text_of(report).splitlines()]
     if not tests:
         raise RowError(f"simrun reported no test; see {log}")
@@ -135,12 +110,12 @@ class Loop(Script):
     def __init__(self, version: Version, number: int) -> None:
         prefix = version.directory.with_name("native") / str(number)
         prefix.parent.mkdir(exist_ok=True)
-        self.dots, self.first, self.last = (prefix.with_suffix(suffix) for suffix in (".dots", ".first", ".last"))
+        self.dots, self.first, self.latest = (prefix.with_suffix(suffix) for suffix in (".dots", ".first", ".last"))
         self.first.unlink(missing_ok=True)
-        self.last.unlink(missing_ok=True)
+        self.latest.unlink(missing_ok=True)
         text = f"""log={shlex.quote(str(self.first))}
             while {{ {version.row.native}
-            }} >"$log" 2>&1; do printf .; log={shlex.quote(str(self.last))}; done"""
+            }} >"$log" 2>&1; do printf .; log={shlex.quote(str(self.latest))}; done"""
         super().__init__(version, text, self.dots)
 
     def passes(self) -> int:
@@ -157,7 +132,7 @@ def natively(version: Version, budget: Budget) -> Result:
         while True:
             time.sleep(POLL_SECONDS)
             failed = next((loop for loop in loops if loop.has_ended() or loop.has_hung()), None)
-            cpu_seconds, wall_seconds = sum(loop.cpu_seconds() for loop in loops), time.monotonic() - started
+            cpu_seconds, wall_seconds = sum(loop.seconds() for loop in loops), time.monotonic() - started
             if failed or cpu_seconds >= budget.cpu_seconds or wall_seconds >= budget.wall_seconds:
                 break
         outcome = "passed" if not failed else "failed" if failed.has_ended() else "hung"
@@ -167,5 +142,5 @@ def natively(version: Version, budget: Budget) -> Result:
         if loop.passes() and not re.search(version.row.ran, text_of(loop.first), re.MULTILINE):
             raise RowError(f"the native command passed, but did not run the test; see {loop.first}")
     runs = sum(loop.passes() for loop in loops) + bool(failed)
-    messages = [text_of(failed.last if failed.passes() else failed.first)[-2000:]] if failed else []
+    messages = [text_of(failed.latest if failed.passes() else failed.first)[-2000:]] if failed else []
     return Result(outcome, runs, cpu_seconds, wall_seconds, budget.cpu_seconds, messages)

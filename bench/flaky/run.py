@@ -12,8 +12,10 @@ import sys
 from dataclasses import asdict
 from pathlib import Path
 
-from measure import Budget, Result, natively, under_simrun
-from table import Row, RowError, prepare, read_rows
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+sys.dont_write_bytecode = True
+from bench.flaky.measure import Budget, Result, natively, under_simrun  # noqa: E402
+from bench.flaky.table import CACHE, Row, RowError, locked, prepare, read_rows  # noqa: E402
 
 PARTS = ["simrun", "native", "fixed"]
 
@@ -30,7 +32,7 @@ def measure(row: Row, part: str, args: argparse.Namespace) -> Result:
     cpu_seconds = args.fixed_budget if part == "fixed" and args.fixed_budget else args.budget
     budget = Budget(cpu_seconds, max(round(cpu_seconds * args.wall_factor), 1))
     version = prepare(row, args.cache, fixed=part == "fixed")
-    return (natively if part == "native" else under_simrun)(version, budget)
+    return natively(version, budget) if part == "native" else under_simrun(version, budget)
 
 
 def measure_row(row: Row, results: Results, args: argparse.Namespace) -> None:
@@ -80,7 +82,7 @@ def print_table(rows: list[Row], results: Results) -> None:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="?", default="", help="a regular expression for the rows")
-    parser.add_argument("--cache", type=Path, default=Path.home() / ".cache/simrun/flaky-bench")
+    parser.add_argument("--cache", type=Path, default=CACHE)
     parser.add_argument("--budget", type=float, default=60, help="CPU seconds for each measurement; default 60")
     parser.add_argument("--fixed-budget", type=float, help="CPU seconds for a fixed version; default: --budget")
     parser.add_argument("--wall-factor", type=float, default=8, help="the wall-clock limit, in budgets; default 8")
@@ -103,7 +105,8 @@ def main() -> int:
     status = 0
     for row in [] if args.table else rows:
         try:
-            measure_row(row, results, args)
+            with locked(row, args.cache):
+                measure_row(row, results, args)
         except RowError as error:
             print(f"{row.name}: {error}", file=sys.stderr)
             status = 1

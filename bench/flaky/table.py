@@ -1,14 +1,18 @@
 """The rows of the benchmark, and the directories in which their versions are built. README.md has the format."""
 
+import fcntl
 import os
 import re
 import shutil
 import subprocess
 import tomllib
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
 ROWS = Path(__file__).resolve().parent / "rows"
+CACHE = Path.home() / ".cache/simrun/flaky-bench"
 CHANGED = re.compile(r"(\S+):(\d+)-(\d+) \S.*")
 
 
@@ -73,6 +77,15 @@ def read_rows() -> list[Row]:
             except (TypeError, ValueError) as error:
                 raise SystemExit(f"{path}: [{name}]: {error}") from None
     return rows
+
+
+@contextmanager
+def locked(row: Row, cache: Path) -> Iterator[None]:
+    """A search runs in the directory of the build, so a row has one at a time."""
+    cache.mkdir(parents=True, exist_ok=True)
+    with (cache / f"{row.name}.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
 
 
 def prepare(row: Row, cache: Path, *, fixed: bool) -> Version:

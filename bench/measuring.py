@@ -1,0 +1,270 @@
+"""Measures a search: its runs and its CPU time until it has found a given bug. scoreboard/README.md has the method."""
+
+import contextlib
+import json
+import math
+import os
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parent.parent
+SIMRUN = str(Path(os.environ.get("SIMRUN", ROOT / "build/simrun")).resolve())
+STOP_SECONDS = 120  # for simrun's report, after SIGINT
+FIND = re.compile(r"^failure \d+ of \d+,.*?^reproduce: [^\n]*?(\.simrun/\S+)", re.MULTILINE | re.DOTALL)
+KIND_GROUPS = {
+    # These end no process and no connection, and separate no nodes.
+    "timing": {
+        *("pause", "pause-thread", "slow", "unfair", "delay", "start-delay", "late-timer", "disk-slow"),
+        *("clog", "swizzle", "slow-link", "late-message", "loss", "short", "eintr", "eagain", "reseed"),
+    },
+    "network": {
+        *("partition", "cut", "moving-outage", "suspend", "silence", "syn-drop", "refuse"),
+        *("reset", "half-close", "lost-message", "backlog", "full"),
+    },
+    "restart": {"crash", "crash-at-change", "stop"},
+    "power": {"power", "power-at-change"},
+    "clock": {"clock-jump", "clock-strobe", "clock-drift"},
+}
+
+Json = dict[str, Any]
+
+
+class CannotMeasure(Exception):
+    """A search says nothing about its bug."""
+
+
+# ---- causes ----
+
+
+def failure_text(result: Json) -> str:
+    return f"{result['class']}: {result['message']} {result.get('last_line', '')}"
+
+
+def is_among(fault: Json, words: list[str]) -> bool:
+    """A word is a kind or a group of kinds. `stop` means a SIGTERM that the node has handled."""
+    if fault["kind"] == "stop" and fault.get("effect", {}).keys() & {"sigkills", "signals_unhandled"}:
+        return "restart" in words
+    return any(fault["kind"] in KIND_GROUPS.get(word, {word}) for word in words)
+
+
+@dataclass
+class Cause:
+    """What tells a bug from other failures. An empty member asks for nothing."""
+
+    symptom: str  # a regular expression for failure_text()
+    needs: list[str] = field(default_factory=list)  # one fault of the plan is among these
+    only: list[str] = field(default_factory=list)  # all are
+    explanation: str = ""  # a regular expression for a line "KIND: SENTENCE" of cause.json
+
+    def has_symptom(self, result: Json) -> bool:
+        return result["verdict"] == "fail" and bool(re.search(self.symptom, failure_text(result)))
+
+    def fits(self, faults: list[Json], causes: list[Json]) -> bool:
+        faults = [fault for fault in faults if fault.get("applied") and not fault.get("without_effect")]
+        lines = [f"{cause['kind']}: {sentence}" for cause in causes for sentence in cause["sentences"]]
+        return (
+            (not self.needs or any(is_among(fault, self.needs) for fault in faults))
+            and (not self.only or all(is_among(fault, self.only) for fault in faults))
+            and (not self.explanation or any(re.search(self.explanation, line) for line in lines))
+        )
+
+    def is_shown_by(self, directory: Path) -> bool:
+        result = read_json(directory / "result.json", None)
+        faults = read_json(directory / "plan.json", {"faults": []})["faults"]
+        return bool(result) and self.has_symptom(result) and self.fits(faults, read_json(directory / "cause.json", []))
+
+
+def read_json(path: Path, absent: Any) -> Any:
+    try:
+        return json.loads(path.read_text(errors="replace"))
+    except FileNotFoundError:
+        return absent
+
+
+def shrunk_directories(work: Path, run: Json) -> Iterator[Path]:
+    """Shrinking ends by renaming its last run to the failed run's directory, or to NAME.2 for a further symptom.
+
+    That run can have the same plan and hash, but not the same microseconds of CPU time.
+    """
+    first = work / run["run_folder"]
+    for directory in (first, *first.parent.glob(f"{first.name}.[0-9]")):
+        if read_json(directory / "result.json", run)["cpu_us"] != run["cpu_us"]:
+            yield directory
+
+
+# ---- CPU time ----
+
+
+def children(pid: int) -> list[int]:
+    found: list[int] = []
+    with contextlib.suppress(OSError):
+        for task in os.listdir(f"/proc/{pid}/task"):
+            with contextlib.suppress(OSError), open(f"/proc/{pid}/task/{task}/children", "rb") as file:
+                found += map(int, file.read().split())
+    return found
+
+
+def cpu_seconds(pid: int) -> float:
+    """Of a process and all descendants, ended or not: the fields 14 to 17 of proc_pid_stat(5).
+
+    A parent is read before its children, so a child that is reaped meanwhile is missed once and never counted twice.
+    """
+    try:
+        fields = Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()
+    except OSError:
+        return 0
+    return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK") + sum(map(cpu_seconds, children(pid)))
+
+
+class Meter:
+    """The CPU time of a child process, which the caller must not reap meanwhile."""
+
+    def __init__(self, pid: int) -> None:
+        self.pid = pid
+        self.last = 0.0
+        self.lost = 0.0  # Linux forgets the time of processes that end with their PID namespace, as snapshots do
+
+    def seconds(self) -> float:
+        now = cpu_seconds(self.pid)
+        for _ in range(3):
+            if now < self.last:
+                time.sleep(0.005)
+                now = max(now, cpu_seconds(self.pid))
+        self.lost += max(self.last - now, 0)
+        self.last = now
+        return now + self.lost
+
+    def has_ended(self) -> bool:
+        return os.waitid(os.P_PID, self.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) is not None
+
+    def pause(self) -> None:
+        time.sleep(min(max(self.last / 30, 0.02), 0.25))
+
+    def interrupt(self) -> None:
+        os.kill(self.pid, signal.SIGINT)
+        deadline = time.monotonic() + STOP_SECONDS
+        while not self.has_ended() and time.monotonic() < deadline:
+            self.pause()
+
+
+# ---- searches ----
+
+
+@dataclass
+class Bug:
+    name: str
+    cause: Cause
+    directory: Path
+    command: list[str]
+
+
+@dataclass
+class Cost:
+    runs: int = 0  # up to the failure that became the find; without one, all
+    seconds: float = 0
+    found: bool = False
+    symptom_runs: int = 0  # up to the first failure with the symptom, whatever its cause; 0: none
+    symptom_seconds: float = 0
+    passes: int = 0
+    other_failures: int = 0
+    syscalls: int = 0  # executed ones
+    report: str = ""  # what simrun printed
+
+
+def executed_syscalls(report: str, total: int) -> int:
+    """Those that no snapshot skipped, from the lines of `-snapshots stats`. Release f92f6d7 gives only percentages."""
+    if counts := re.findall(r"^simrun: snapshots: .*syscalls executed: (\d+)", report, re.MULTILINE):
+        return sum(map(int, counts))
+    lines = re.findall(r"of (\d+) runs were branches, (\d+)% of the syscalls skipped.*could not branch: (\d+)", report)
+    skipped_runs = sum(int(runs) * int(percent) / 100 for runs, percent, _ in lines)
+    return round(total * (1 - skipped_runs / max(sum(int(runs) + int(others) for runs, _, others in lines), 1)))
+
+
+def simrun_arguments(options: list[str], command: list[str]) -> list[str]:
+    """Makes simrun print JSON results. A configuration file comes before the options that add to it."""
+    start = 1 if options[0] == "hunt" else 0
+    file = command[:2] if command[0] == "-c" else []
+    return [*options[:start], *file, *options[start:], "-json", "-", *command[len(file) :]]
+
+
+class Progress:
+    """What a search has shown so far."""
+
+    def __init__(self, bug: Bug, explained: bool) -> None:
+        self.bug, self.explained = bug, explained
+        self.cost = Cost()
+        self.stored: list[Json] = []
+        self.find: Path | None = None
+
+    def add(self, run: Json) -> None:
+        cost = self.cost
+        if cost.found:
+            return
+        cost.runs += 1
+        cost.syscalls += run.get("host_calls", 0)
+        cost.passes += run["verdict"] == "pass"
+        if "run_folder" in run:
+            self.stored.append(run)
+        if not self.bug.cause.has_symptom(run):
+            cost.other_failures += run["verdict"] == "fail" or run["class"] == "harness"
+        elif not cost.symptom_runs:
+            cost.symptom_runs, cost.symptom_seconds = run.get("run", cost.runs), cost.seconds
+            cost.found = not self.explained
+
+    def look_for_find(self) -> None:
+        for run in self.stored if self.explained else []:
+            for directory in filter(self.bug.cause.is_shown_by, shrunk_directories(self.bug.directory, run)):
+                self.find, self.cost.found, self.cost.runs = directory, True, run["run"]
+                return
+
+    def check_report(self) -> None:
+        """The summary is a second witness, in case a binary stores its runs in another way."""
+        if not self.cost.runs:
+            raise CannotMeasure(f"{self.bug.name}: simrun made no run\n{self.cost.report}")
+        for find in FIND.finditer(self.cost.report):
+            if self.bug.directory / find[1] == self.find and re.search(r"^  had \d+ fault", find[0], re.MULTILINE):
+                raise CannotMeasure(f"{self.bug.name}: the find's run was replaced, but is not shrunk\n{find[0]}")
+
+
+def search_once(
+    bug: Bug, options: list[str], cpu_cap: float = math.inf, simrun: str = SIMRUN, *, explained: bool = False
+) -> Cost:
+    """Ends the search at the first run with the symptom, or with `explained` at a shrunk run with the cause."""
+    progress = Progress(bug, explained)
+    cost, partial = progress.cost, b""
+    # A shell's background job ignores SIGINT, and so would simrun.
+    command = ["env", "--default-signal=INT", simrun, *simrun_arguments(options, bug.command)]
+    with (
+        tempfile.TemporaryFile("w+", errors="replace") as errors,
+        tempfile.TemporaryFile() as output,
+        open(f"/proc/self/fd/{output.fileno()}", "rb") as results,
+        subprocess.Popen(command, cwd=bug.directory, stdin=subprocess.DEVNULL, stdout=output, stderr=errors) as process,
+    ):
+        meter, has_ended = Meter(process.pid), False
+        try:
+            while not (has_ended or cost.found or cost.seconds >= cpu_cap):
+                meter.pause()
+                has_ended, cost.seconds = meter.has_ended(), meter.seconds()
+                *lines, partial = (partial + results.read()).split(b"\n")
+                for line in lines:
+                    progress.add(json.loads(line))
+                progress.look_for_find()
+        finally:
+            meter.interrupt()
+            process.kill()
+        errors.seek(0)
+        cost.report = errors.read()
+    shutil.rmtree(bug.directory / ".simrun", ignore_errors=True)
+    if has_ended and process.returncode < 0:
+        raise CannotMeasure(f"{bug.name}: simrun was killed by signal {-process.returncode}\n{cost.report}")
+    progress.check_report()
+    cost.syscalls = executed_syscalls(cost.report, cost.syscalls)
+    return cost
