@@ -1,17 +1,21 @@
 #include "search/hunt/budget.h"
 
 #include "base/err.h"
+#include "base/mem.h"
 
 #include <math.h>
 #include <string.h>
 
+/* The last part with a share holds that of all runs without faults. */
+static const enum part schedules = PART_SEEDS;
+
 /* clang-format off */
 enum { APPLICATION, STORE, CLUSTER };
 static const double shares[][PARTS] = {
-	/*             episodes series outage mild peers extension storage messages threads */
-	[APPLICATION] = {45,     22,    8,     60,  15,   22,       20,     90,      10},
-	[STORE]       = {22,     14,    5,     6,   20,   12,       80,     35,      8},
-	[CLUSTER]     = {14,     5,     18,    5,   100,  8,        10,     10,      6},
+	/*             episodes series outage mild peers extension storage messages named threads */
+	[APPLICATION] = {45,     22,    8,     60,  15,   22,       20,     90,      0,    10},
+	[STORE]       = {22,     14,    5,     6,   20,   12,       80,     35,      0,    8},
+	[CLUSTER]     = {14,     5,     18,    5,   100,  8,        10,     10,      0,    6},
 };
 /* clang-format on */
 
@@ -28,12 +32,36 @@ static const double cost_max = 8;
  */
 enum { FIRST_RUNS = 32, STALE_RUNS = 8, EARLY_THREAD_RUNS = 24, FRUITFUL_THREAD_RUNS = 64, STALE_FACTOR = 5 };
 enum { RAISED_MILD_FACTOR = 3 };
+static const double named_ratio = 0.25; /* of its share to the others together */
+/* The first pass over crash states or messages finds most. */
+static const double stale_storage = 0.5, stale_messages = 0.4;
+/* With fault targets, runs without faults have their whole share if their parts have this weight together. */
+enum { WHOLE_WEIGHT = 6 };
 
-void budget_divide(struct budget *b, const struct system_traits *traits)
+/* In runs. Ticks cannot share a start-up, so they begin late. They never fall on a run with a stall. */
+enum {
+	FIRST_STALL = 5,
+	STALL_PERIOD = 6,
+	FOCUS_PERIOD = 3, /* with a focus on stalls, one of so many runs is left to switches */
+	FIRST_TICK = 20,
+	TICK_PERIOD = 12,
+	STALE_PERIODS = 4,
+	LATER_TOUR_PERIOD = 3,
+	FIRST_LOADING_GAP = 6,
+	PLAIN_LOADINGS = 10, /* in a row, for a test without threads or timers; a job can keep 16 families */
+};
+
+void budget_divide(struct budget *b, const struct system_traits *traits, struct loading loading)
 {
 	double others = 0;
 
-	*b = (struct budget){.usual_cost = (double)traits->calls + start_calls, .may_raise_mild = !traits->is_store};
+	b->traits = *traits;
+	b->usual_cost = (double)traits->calls + start_calls;
+	b->may_raise_mild = !traits->is_store;
+	b->decided = 1;
+	b->loading = loading;
+	b->loading_gap = loading.has_work ? FIRST_LOADING_GAP : 1;
+	b->next_loading = loading.has_work ? FIRST_LOADING_GAP : 3; /* the second run is the thread profile */
 	memcpy(b->share,
 	       shares[traits->is_cluster ? CLUSTER
 		      : traits->is_store ? STORE
@@ -47,41 +75,146 @@ void budget_divide(struct budget *b, const struct system_traits *traits)
 		others += part == PART_MESSAGES ? 0 : b->share[part];
 	if (traits->has_dependency)
 		b->share[PART_MESSAGES] = 2 * others;
+	b->share[PART_NAMED] = named_ratio * (others + b->share[PART_MESSAGES]);
 	/* Every part gets a run early, but not before the large ones have had a few. */
-	for (enum part part = 0; part < PARTS; part++)
+	for (enum part part = 0; part <= schedules; part++)
 		b->spent[part] = head_start / b->share[part];
 }
 
-static double present_share(const struct budget *b, enum part part)
-{
-	const bool is_stale = b->runs >= FIRST_RUNS && b->stale_runs >= STALE_RUNS &&
-			      b->thread_runs < (b->threads_failed ? FRUITFUL_THREAD_RUNS : EARLY_THREAD_RUNS);
+/* ---- parts that take certain runs ---- */
 
-	return b->share[part] * (part == PART_THREADS && is_stale ? STALE_FACTOR : 1);
+static bool is_periodic_turn(enum work work, uint64_t run, uint64_t first, uint64_t period)
+{
+	return run >= first && (run - first) % (work == WORK_STALE ? STALE_PERIODS * period : period) == 0;
 }
 
-struct budget_ticket budget_take(struct budget *b, const double appetite[PARTS])
+static enum part turn_of(const struct budget *b, const enum work work[PARTS], uint64_t run)
+{
+	const bool has_focus = b->limits.has_focus;
+
+	if (work[PART_NAMED] == WORK_PROMISING && run % 2)
+		return PART_NAMED;
+	if (work[PART_TOUR] == WORK_PROMISING || (work[PART_TOUR] && run % LATER_TOUR_PERIOD == 0))
+		return PART_TOUR;
+	if (work[PART_STALLS] && (has_focus ? run % FOCUS_PERIOD || !work[PART_THREADS]
+					    : is_periodic_turn(work[PART_STALLS], run, FIRST_STALL, STALL_PERIOD)))
+		return PART_STALLS;
+	if (work[PART_TICKS] && (has_focus || is_periodic_turn(work[PART_TICKS], run, FIRST_TICK, TICK_PERIOD)))
+		return PART_TICKS;
+	return work[PART_LOADING] && run >= b->next_loading ? PART_LOADING : PARTS;
+}
+
+/*
+ * Loadings come often at first, and later take a third of the cost. A test without threads or timers can differ only by
+ * its random numbers, most of which the runner takes as it loads. There they take two thirds.
+ */
+static void schedule_loading(struct budget *b, uint64_t run)
+{
+	const int64_t price = b->loading.has_work ? 2 * b->loading.startup_cost : b->loading.startup_cost / 2;
+
+	b->next_loading = run + b->loading_gap;
+	if (++b->loadings >= PLAIN_LOADINGS || b->loading.has_work)
+		b->loading_gap = MIN(2 * b->loading_gap, (uint64_t)(1 + price / b->loading.rest_cost));
+}
+
+enum part budget_take_turn(struct budget *b, const enum work work[PARTS], uint64_t run)
+{
+	const enum part part = turn_of(b, work, run);
+
+	if (part == PART_LOADING)
+		schedule_loading(b, run);
+	return part;
+}
+
+/* ---- parts with a share ---- */
+
+bool budget_favours_faults(const struct budget *b)
+{
+	return b->traits.has_targets && b->traits.is_costly && b->runs < 2 * THRIFTY_RUNS;
+}
+
+/* Of a part among the runs without faults. */
+static unsigned weight_of(const struct budget *b, const enum work work[PARTS], enum part part)
+{
+	/* By enum work. */
+	static const unsigned alone[PARTS][WORK_PROMISING + 1] = {
+		[PART_SEEDS] = {0, 1, 30},
+		[PART_THREADS] = {0, 100, 100},
+		[PART_WATCHES] = {0, 0, 150, 400},
+	};
+	static const unsigned beside_faults[PARTS][WORK_PROMISING + 1] = {
+		[PART_THREADS] = {0, 1, WHOLE_WEIGHT},
+		[PART_WATCHES] = {0, 0, 2, 2},
+	};
+
+	if (b->traits.has_targets)
+		return budget_favours_faults(b) ? 0 : beside_faults[part][work[part]];
+	return alone[part][work[part]] >> (part == PART_WATCHES ? MIN(b->empty_store_profiles, 5U) : 0);
+}
+
+static unsigned total_weight(const struct budget *b, const enum work work[PARTS])
+{
+	return weight_of(b, work, PART_SEEDS) + weight_of(b, work, PART_THREADS) + weight_of(b, work, PART_WATCHES);
+}
+
+static double present_share(const struct budget *b, const enum work work[PARTS], enum part part)
+{
+	const bool is_stale = b->runs > FIRST_RUNS && b->stale_runs >= STALE_RUNS &&
+			      b->thread_runs < (b->threads_failed ? FRUITFUL_THREAD_RUNS : EARLY_THREAD_RUNS);
+
+	/* Messages have an order of their own, which also begins with the mildest. */
+	if (work[PART_OPENING] && part != PART_EPISODES && part != PART_MESSAGES && part != PART_NAMED)
+		return 0;
+	if (part == schedules)
+		return b->share[part] * (is_stale ? STALE_FACTOR : 1) * total_weight(b, work) / WHOLE_WEIGHT;
+	if (!work[part])
+		return 0;
+	if (part != PART_STORAGE && part != PART_MESSAGES)
+		return b->share[part] * b->decided;
+	return b->share[part] * (work[part] != WORK_STALE ? 1 : part == PART_STORAGE ? stale_storage : stale_messages);
+}
+
+static struct budget_ticket furthest_behind(const struct budget *b, const enum work work[PARTS])
 {
 	struct budget_ticket best = {0};
 
-	for (enum part part = 0; part < PARTS; part++) {
-		const double share = present_share(b, part) * appetite[part];
+	for (enum part part = 0; part <= schedules; part++) {
+		const double share = present_share(b, work, part);
 
 		if (share > 0 && (best.share == 0 || b->spent[part] < b->spent[best.part]))
 			best = (struct budget_ticket){part, share};
 	}
+	return best;
+}
+
+bool budget_has_work(const struct budget *b, const enum work work[PARTS], uint64_t run)
+{
+	return turn_of(b, work, run) != PARTS || furthest_behind(b, work).share > 0;
+}
+
+struct budget_ticket budget_take(struct budget *b, const enum work work[PARTS], struct rng *r)
+{
+	struct budget_ticket best = furthest_behind(b, work);
+
 	ENSURE(best.share > 0);
 	/* Otherwise a part would later take all runs until it has caught up. */
-	for (enum part part = 0; part < PARTS; part++)
-		if (appetite[part] == 0)
+	for (enum part part = 0; part <= schedules; part++)
+		if (present_share(b, work, part) == 0)
 			b->spent[part] = fmax(b->spent[part], b->spent[best.part]);
 	b->spent[best.part] += 1 / best.share;
+	if (best.part == PART_EPISODES && work[PART_OPENING])
+		best.part = PART_OPENING;
+	if (best.part == schedules)
+		for (uint64_t at = rng_below(r, total_weight(b, work)); at >= weight_of(b, work, best.part);
+		     best.part++)
+			at -= weight_of(b, work, best.part);
 	return best;
 }
 
 void budget_settle(struct budget *b, struct budget_ticket ticket, struct budget_outcome outcome)
 {
-	b->runs++;
+	const enum part payer = ticket.part == PART_OPENING ? PART_EPISODES : MIN(ticket.part, schedules);
+
 	b->stale_runs = outcome.is_new ? 0 : b->stale_runs + 1;
 	/* More harsh runs would mostly repeat that failure. What is open is whether mild faults cause it too. */
 	if (b->may_raise_mild && outcome.failed && outcome.had_harsh_faults) {
@@ -90,9 +223,54 @@ void budget_settle(struct budget *b, struct budget_ticket ticket, struct budget_
 	}
 	if (ticket.share == 0)
 		return;
-	b->spent[ticket.part] += (fmin((outcome.calls + start_calls) / b->usual_cost, cost_max) - 1) / ticket.share;
-	if (ticket.part == PART_THREADS) {
+	b->spent[payer] += (fmin((outcome.calls + start_calls) / b->usual_cost, cost_max) - 1) / ticket.share;
+	if (payer == schedules) {
 		b->thread_runs++;
 		b->threads_failed |= outcome.failed;
 	}
+}
+
+void budget_count_run(struct budget *b, uint64_t calls)
+{
+	b->runs++;
+	b->run_cost += (uint64_t)start_calls + calls;
+}
+
+/* ---- profiles ---- */
+
+enum {
+	STOPS_PER_S = 25000, /* of one job on a slow host */
+	USEFUL_STOPS = 5000, /* a smaller profile sees too little; a short hunt may spend this much */
+	USING_RUNS = 3,      /* that must follow a profile */
+};
+
+static double profile_allowance(const struct budget *b)
+{
+	const struct budget_limits *most = &b->limits;
+	const double by_runs = most->runs ? (double)b->run_cost / (double)b->runs * (double)most->runs / 4 : INFINITY;
+	const double by_time = most->job_s > 0 ? most->job_s * STOPS_PER_S / 5 : INFINITY;
+
+	return fmax(fmin(by_runs, by_time), fmax((double)most->series_s * STOPS_PER_S / 5, USEFUL_STOPS));
+}
+
+uint64_t budget_grant_profile(struct budget *b, uint64_t run, uint64_t wanted)
+{
+	const double granted = fmin(profile_allowance(b) - (double)b->profile_stops, (double)wanted);
+
+	ENSURE(b->runs && wanted >= USEFUL_STOPS);
+	if (granted < USEFUL_STOPS || (b->limits.runs && run + USING_RUNS > b->limits.runs))
+		return 0;
+	b->profile_stops += (uint64_t)granted;
+	return (uint64_t)granted;
+}
+
+void budget_settle_profile(struct budget *b, uint64_t granted, uint64_t used)
+{
+	ENSURE(b->profile_stops >= granted);
+	b->profile_stops = b->profile_stops - granted + used;
+}
+
+bool budget_affords_thread_profile(const struct budget *b, uint64_t stops, enum work work)
+{
+	return stops * (b->traits.has_targets ? 50 : work == WORK_STALE ? 25 : 4) < b->run_cost;
 }

@@ -1,15 +1,21 @@
 /*
  * Divides the cost of a hunt among its parts, by what the first run shows. Costs are counts of executed syscalls:
  * unlike CPU time they keep the hunt deterministic, and unlike runs they give an expensive part fewer runs, not more
- * time.
+ * time. Strategies only say what work they have.
  */
 #ifndef HUNT_BUDGET_H
 #define HUNT_BUDGET_H
 
+#include "base/rng.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
+/* A hunt whose runs have so many syscalls makes few of them. Its first runs put off what costs several runs. */
+enum { EXPENSIVE_RUN_CALLS = 50000, THRIFTY_RUNS = 16 };
+
 enum part {
+	/* These have a share of the cost each. */
 	PART_EPISODES,  /* independent faults of many kinds, spread over the run */
 	PART_SERIES,    /* restarts at many occurrences of one class of syscalls */
 	PART_OUTAGE,    /* one fault that outlasts every timeout, or a power loss of several nodes */
@@ -18,8 +24,26 @@ enum part {
 	PART_EXTENSION, /* the beginning of a kept run, with a fault at one of its new events */
 	PART_STORAGE,   /* one or two crash states */
 	PART_MESSAGES,  /* a fault at one message of a client */
-	PART_THREADS,   /* switches; without fault targets, every run */
+	PART_NAMED,     /* a kind that -faults names */
+	/* These have one share together; without fault targets, that is the whole hunt. */
+	PART_SEEDS,   /* only another seed, and perhaps late timers */
+	PART_THREADS, /* switches at instructions */
+	PART_WATCHES, /* switches at the words of a store profile */
+	/* These take certain runs. */
+	PART_OPENING, /* an application's first faults, the mildest first */
+	PART_TOUR,    /* the first faults of a store or a cluster */
+	PART_STALLS,
+	PART_TICKS,
+	PART_LOADING, /* a plain run that loads a test runner under a new seed */
 	PARTS,
+};
+
+/* What a part has to try. */
+enum work {
+	WORK_NONE,
+	WORK_STALE, /* only what it has tried, or what is unlikely to matter */
+	WORK_NEW,
+	WORK_PROMISING,
 };
 
 /* What the first run shows of the system. */
@@ -28,30 +52,63 @@ struct system_traits {
 	bool is_cluster;     /* replicas exchange messages */
 	bool has_own_files;  /* a history is checked, or a program that is not installed changes files */
 	bool has_dependency; /* so a client library is under test */
-	uint64_t calls;      /* that a run without faults executes */
+	bool has_targets;
+	bool is_costly; /* its runs are expensive, or have a long start-up */
+	uint64_t calls; /* that a run without faults executes */
+};
+
+/* The costs of a test whose runner loads several tests. */
+struct loading {
+	int64_t startup_cost, rest_cost;
+	bool has_work; /* as in struct startup_end */
+};
+
+/* What the command asks for. */
+struct budget_limits {
+	uint64_t runs;    /* 0: no limit */
+	double job_s;     /* -for, times the jobs; 0: no limit */
+	int64_t series_s; /* as in struct hunt_options */
+	bool has_focus;
 };
 
 struct budget {
+	struct budget_limits limits;
+	struct system_traits traits;
 	double share[PARTS];
 	double spent[PARTS]; /* in runs without faults, divided by the part's share at the time */
 	double usual_cost;
 	bool may_raise_mild;
-	uint64_t runs, stale_runs, thread_runs;
+	uint64_t runs, run_cost; /* so far, with the first run and without the profiles */
+	uint64_t stale_runs, thread_runs;
 	bool threads_failed;
+	struct loading loading;
+	uint64_t loadings, loading_gap, next_loading;
+	uint64_t profile_stops; /* a profile that is under way counts with its whole grant */
+
+	/* Strategies report these. */
+	double decided;                /* waste_factor_of_all() */
+	unsigned empty_store_profiles; /* in a row */
 };
 
 /* What a run was charged when it started. */
 struct budget_ticket {
 	enum part part;
-	double share; /* 0: the run is in no part */
+	double share; /* 0: it was not charged */
 };
 
-void budget_divide(struct budget *b, const struct system_traits *traits);
+/* After the first run. *b must be zero but for its limits. */
+void budget_divide(struct budget *b, const struct system_traits *traits, struct loading loading);
+/* The part to which this run belongs whatever the shares are, or PARTS. Such a run is not charged. */
+enum part budget_take_turn(struct budget *b, const enum work work[PARTS], uint64_t run);
 /*
- * Takes the part that is furthest below its share, and charges it one run at once, so that parallel runs differ.
- * appetite[] scales the shares, and is 0 for a part that has nothing to try. Some part must have something.
+ * For any other run: takes the part that is furthest below its share, and charges it one run at once, so that parallel
+ * runs differ. Some part must have work.
  */
-struct budget_ticket budget_take(struct budget *b, const double appetite[PARTS]);
+struct budget_ticket budget_take(struct budget *b, const enum work work[PARTS], struct rng *r);
+/* Whether one of those two functions would find a part for this run. */
+bool budget_has_work(const struct budget *b, const enum work work[PARTS], uint64_t run);
+/* Whether the hunt is still too young for runs without faults that cost a profile or a start-up of their own. */
+bool budget_favours_faults(const struct budget *b);
 
 struct budget_outcome {
 	double calls; /* that the run has executed; a strategy may weigh them */
@@ -61,5 +118,18 @@ struct budget_outcome {
 
 /* Sees every run after the first, and corrects the charge. */
 void budget_settle(struct budget *b, struct budget_ticket ticket, struct budget_outcome outcome);
+/* Sees every run, with the syscalls after its shared start-up. */
+void budget_count_run(struct budget *b, uint64_t calls);
+
+/*
+ * Thread profiles and store profiles together get a fifth of a hunt. Their costs are in stops of a guest, of which a
+ * syscall and a trap are one each.
+ */
+
+/* The stops that a profile in this run may take, at most `wanted`; or 0. They count as spent. */
+uint64_t budget_grant_profile(struct budget *b, uint64_t run, uint64_t wanted);
+void budget_settle_profile(struct budget *b, uint64_t granted, uint64_t used);
+/* Whether a further thread profile is due, if the earlier ones have taken so many stops. */
+bool budget_affords_thread_profile(const struct budget *b, uint64_t stops, enum work work);
 
 #endif

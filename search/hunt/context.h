@@ -3,7 +3,6 @@
 #define HUNT_CONTEXT_H
 
 #include "search/hunt/focus.h"
-#include "search/hunt/profile_budget.h"
 #include "search/hunt/recipe.h"
 
 /* The signals by which a run counts as new (-feedback). Shards' journals have these values. */
@@ -12,12 +11,6 @@ enum feedback {
 	FEEDBACK_PROPERTIES = 1 << 2,
 	FEEDBACK_OBSERVED = FEEDBACK_LINES | FEEDBACK_PROPERTIES, /* these need the observer */
 };
-
-/* A hunt whose runs have so many syscalls makes few of them. Its first runs put off what costs several runs. */
-enum { EXPENSIVE_RUN_CALLS = 50000, THRIFTY_RUNS = 16 };
-
-/* With fault targets, PART_THREADS has its whole share if the strategies have this weight together. */
-enum { TARGETS_THREAD_WEIGHT = 6 };
 
 /* A snapshot after start-up must let a branch skip so many syscalls. */
 enum { SNAPSHOT_GAIN = 2000 };
@@ -33,8 +26,7 @@ struct hunt_context {
 	int64_t max_stall_ns; /* -max-stall */
 	bool skips_long_stalls;
 	struct rng rng;
-	struct profile_budget profiles;
-	bool is_opening; /* the first runs with faults, the mildest first, are still to come */
+	struct budget budget;
 
 	/* Of the run without faults. */
 	bool has_profile;
@@ -54,12 +46,6 @@ struct hunt_context {
 
 /* The run without faults has passed with this seed. */
 void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_result *res);
-
-/* Whether the hunt is still too young for runs without faults that cost a profile or a start-up of their own. */
-static inline bool hunt_favours_faults(const struct hunt_context *h)
-{
-	return h->has_targets && (h->is_expensive || h->has_long_startup) && h->profiles.runs < 2 * THRIFTY_RUNS;
-}
 
 /* Whether the trial is one of the few that may have faults in a start-up that the hunt otherwise spares. */
 static inline bool hunt_exposes_startup(const struct hunt_context *h, const struct recipe *t)

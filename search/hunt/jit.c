@@ -36,7 +36,7 @@ struct jit_search {
 	struct hunt_context *h;
 	struct store_profile first; /* of the first run: its births */
 	struct aim aim;
-	unsigned profiles, profiles_running, empty_profiles; /* the last: in a row */
+	unsigned profiles, profiles_running;
 	uint64_t runs, words;
 };
 
@@ -62,18 +62,12 @@ static void release(void *self, struct recipe *t)
 	((struct jit_search *)self)->profiles_running -= profile_of(t) != NULL;
 }
 
-static unsigned weight(void *self)
+static void offer(void *self, enum work work[PARTS])
 {
 	const struct jit_search *js = self;
-	bool generated = false;
 
-	if (!js->first.nbirths || hunt_favours_faults(js->h))
-		return 0;
-	if (js->h->has_targets)
-		return 2;
-	for (unsigned i = 0; i < js->first.nbirths; i++)
-		generated |= js->first.births[i].generated;
-	return (generated ? 400u : 150u) >> MIN(js->empty_profiles, 5u);
+	for (unsigned i = 0; i < js->first.nbirths && work[PART_WATCHES] != WORK_PROMISING; i++)
+		work[PART_WATCHES] = js->first.births[i].generated ? WORK_PROMISING : WORK_NEW;
 }
 
 /* ---- profiles ---- */
@@ -204,14 +198,13 @@ static void choose(void *self, struct recipe *t)
 	struct jit_search *js = self;
 
 	if (!js->aim.profile.nwords || (!js->aim.runs_left && !js->profiles_running))
-		t->granted = profile_budget_grant(&js->h->profiles, js->h->options, t->number,
-						  STORE_COMPARED_MAX / PAGES_PER_STOP);
+		t->granted = budget_grant_profile(&js->h->budget, t->number, STORE_COMPARED_MAX / PAGES_PER_STOP);
 	if (t->granted)
 		choose_profile(js, t);
 	else if (js->aim.profile.nwords)
 		choose_switches(js, t);
 	else
-		js->empty_profiles++; /* the run only has another seed */
+		js->h->budget.empty_store_profiles++; /* the run only has another seed */
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -235,7 +228,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	t->used = js->aim.profile.compared / PAGES_PER_STOP;
 	js->profiles++;
 	js->aim.runs_left = MIN(FIRST_RUNS_PER_PROFILE * js->profiles, (unsigned)RUNS_PER_PROFILE_MAX);
-	js->empty_profiles = js->aim.profile.nwords ? 0 : js->empty_profiles + 1;
+	js->h->budget.empty_store_profiles = js->aim.profile.nwords ? 0 : js->h->budget.empty_store_profiles + 1;
 	return 0;
 }
 
@@ -257,7 +250,7 @@ const struct strategy jit_strategy = {
 	.name = "jit",
 	.dimension = DIMENSION_SWITCHES,
 	.create = create,
-	.weight = weight,
+	.work = offer,
 	.choose = choose,
 	.configure = configure,
 	.learn = learn,

@@ -16,7 +16,7 @@ struct strategy;
 /* Set by search/hunt/starts.c. The run's configuration points into it. */
 struct recipe_start {
 	size_t founds;         /* later runs share this one's start-up: the index of its shape plus one; or 0 */
-	bool renews;           /* starts_claims() has taken the trial */
+	bool renews;           /* starts_renew() has taken the trial */
 	bool is_own;           /* a strategy wants it to start under its own seed */
 	bool is_spared;        /* the strategies are to add no fault before the end of start-up */
 	uint64_t shared_calls; /* that it repeats of an earlier run, and that a branch therefore skips */
@@ -39,7 +39,7 @@ struct recipe {
 	void *state;            /* of that strategy; it is freed with the recipe */
 	json_t *thread_profile; /* its options; NULL: the run takes none */
 	json_t *stall_switches; /* all switches of the run, if the hunt has added a stall to them */
-	uint64_t granted, used; /* stops of a profile; see profile_budget.h */
+	uint64_t granted, used; /* stops of a profile; see budget.h */
 	int64_t shared_ns;      /* until then it repeats a run that others may extend too; 0: no */
 	int64_t first_fault_ns; /* an estimate, for the faults that the hunt has added; 0: none */
 	struct recipe_start start;

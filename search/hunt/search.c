@@ -21,7 +21,6 @@ static const char failure_record[] = "failure";
 struct search {
 	struct hunt_context context;
 	void *self[ARRAY_LEN(strategies)];
-	struct budget budget;
 	struct starts *starts;
 	struct corpus *corpus;
 	json_t *failures;                  /* trials of the corpus that failed, and have not been tried again yet */
@@ -41,7 +40,7 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 		s->context.feedback = FEEDBACK_OBSERVED;
 	s->context.focus = o->focus;
 	s->context.given = dimensions_given(&o->run);
-	s->context.profiles.series_s = o->series_s;
+	s->context.budget.limits.series_s = o->series_s;
 	s->context.skips_long_stalls = o->skips_long_stalls;
 	rng_init(&s->context.rng, seed, "hunt");
 	s->seed = s->first_seed = seed;
@@ -89,57 +88,35 @@ static bool is_in_focus(const struct search *s, unsigned i)
 	return !s->context.focus || (s->context.focus->dimensions & strategies[i]->dimension);
 }
 
-static unsigned weight_of(const struct search *s, unsigned i)
-{
-	return strategies[i]->weight && is_in_focus(s, i) ? strategies[i]->weight(s->self[i]) : 0;
-}
+struct offers {
+	enum work work[PARTS];
+	unsigned owner[PARTS]; /* the index of its strategy */
+};
 
-static double appetite_of(const struct search *s, unsigned i, enum part part)
+static struct offers collect_offers(const struct search *s)
 {
-	return strategies[i]->appetite && is_in_focus(s, i) ? strategies[i]->appetite(s->self[i], part) : 0;
-}
+	struct offers all = {0};
 
-static bool claims(const struct search *s, unsigned i, uint64_t run)
-{
-	return strategies[i]->claims && is_in_focus(s, i) && strategies[i]->claims(s->self[i], run);
+	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++) {
+		enum work own[PARTS] = {0};
+
+		if (strategies[i]->work && is_in_focus(s, i))
+			strategies[i]->work(s->self[i], own);
+		for (enum part part = 0; part < PARTS; part++) {
+			if (!own[part])
+				continue;
+			ENSURE(!all.work[part]);
+			all.work[part] = own[part];
+			all.owner[part] = i;
+		}
+	}
+	all.work[PART_LOADING] = starts_loading(s->starts).rest_cost ? WORK_NEW : WORK_NONE;
+	return all;
 }
 
 bool search_has_work(const struct search *s)
 {
-	bool has_work = !s->context.has_profile;
-
-	for (unsigned i = 0; !has_work && i < ARRAY_LEN(strategies); i++) {
-		has_work = claims(s, i, s->trials + 1) || weight_of(s, i);
-		for (enum part part = 0; part < PART_THREADS; part++)
-			has_work |= appetite_of(s, i, part) > 0;
-	}
-	return has_work;
-}
-
-/* Takes the run from the budget, and returns the index of its strategy. */
-static unsigned assign(struct search *s, struct recipe *t)
-{
-	double appetite[PARTS] = {0};
-	unsigned owner[PARTS] = {0}, chosen = 0;
-	uint64_t total = 0, at;
-
-	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++) {
-		total += weight_of(s, i);
-		for (enum part part = 0; part < PART_THREADS; part++) {
-			const double own = appetite_of(s, i, part);
-
-			ENSURE(own == 0 || appetite[part] == 0);
-			appetite[part] += own;
-			owner[part] = own > 0 ? i : owner[part];
-		}
-	}
-	appetite[PART_THREADS] = s->context.is_opening ? 0 : (double)total / TARGETS_THREAD_WEIGHT;
-	t->ticket = budget_take(&s->budget, appetite);
-	if (t->ticket.part != PART_THREADS)
-		return owner[t->ticket.part];
-	for (at = rng_below(&s->context.rng, total); at >= weight_of(s, chosen); chosen++)
-		at -= weight_of(s, chosen);
-	return chosen;
+	return !s->context.has_profile || budget_has_work(&s->context.budget, collect_offers(s).work, s->trials + 1);
 }
 
 static void choose(struct search *s, struct recipe *t, unsigned chosen)
@@ -156,22 +133,6 @@ static void choose(struct search *s, struct recipe *t, unsigned chosen)
 		if (i != chosen && strategies[i]->amend && is_in_focus(s, i))
 			strategies[i]->amend(s->self[i], t);
 	avoid(s, t);
-}
-
-/* Returns whether a strategy has taken the run out of turn. The failures of the corpus go first. */
-static bool offer(struct search *s, struct recipe *t)
-{
-	if (json_array_size(s->failures))
-		return false;
-	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
-		if (claims(s, i, t->number)) {
-			choose(s, t, i);
-			return true;
-		}
-	if (!starts_claims(s->starts, t))
-		return false;
-	avoid(s, t);
-	return true;
 }
 
 static bool take_failure(struct search *s, struct recipe *t)
@@ -191,15 +152,26 @@ static uint64_t fresh_seed(struct search *s)
 	return 1 + rng_below(&s->context.rng, SEED_LIMIT);
 }
 
-/* Returns whether the run keeps the new seed that it gets here. */
+/* Returns whether the run gets a new seed here, and keeps it. The failures of the corpus go first. */
 static bool fill(struct search *s, struct recipe *t)
 {
-	const uint64_t seed = t->seed = fresh_seed(s);
+	const struct offers offers = collect_offers(s);
+	uint64_t seed = 0;
 
 	if (take_failure(s, t))
 		return false;
-	choose(s, t, assign(s, t));
-	return t->seed == seed;
+	t->ticket.part = budget_take_turn(&s->context.budget, offers.work, t->number);
+	if (t->ticket.part == PART_LOADING) {
+		starts_renew(s->starts, t);
+		avoid(s, t);
+		return false;
+	}
+	if (t->ticket.part == PARTS) {
+		seed = t->seed = fresh_seed(s);
+		t->ticket = budget_take(&s->context.budget, offers.work, &s->context.rng);
+	}
+	choose(s, t, offers.owner[t->ticket.part]);
+	return seed && t->seed == seed;
 }
 
 struct recipe *search_next(struct search *s, struct run_config *cfg)
@@ -215,7 +187,7 @@ struct recipe *search_next(struct search *s, struct run_config *cfg)
 	if (s->context.has_profile) {
 		t->disk = s->context.usual_disk;
 		recipe_set_plan(t, &s->context.options->faults.plan);
-		own_seed = !offer(s, t) && fill(s, t);
+		own_seed = fill(s, t);
 	} else {
 		s->state = SEARCH_WAITS;
 	}
@@ -263,6 +235,16 @@ static void save_records(struct search *s)
 			corpus_add(s->corpus, strategies[i]->name, record);
 }
 
+static void divide(struct search *s)
+{
+	struct hunt_context *h = &s->context;
+
+	h->budget.limits.runs = h->options->max_runs;
+	h->budget.limits.job_s = (double)h->options->for_s * (double)h->options->jobs;
+	h->budget.limits.has_focus = h->focus != NULL;
+	budget_divide(&h->budget, &h->traits, starts_loading(s->starts));
+}
+
 /* The run without faults has ended. One that says nothing is repeated with another seed. */
 static bool accept_profile(struct search *s, const struct run_result *res)
 {
@@ -274,8 +256,8 @@ static bool accept_profile(struct search *s, const struct run_result *res)
 	if (res->cls != CLASS_PASS)
 		return false;
 	hunt_take_profile(&s->context, s->first_seed, res);
-	budget_divide(&s->budget, &s->context.traits);
 	starts_take_profile(s->starts);
+	divide(s);
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
 		s->self[i] = strategies[i]->create(&s->context, res);
 	return true;
@@ -291,7 +273,7 @@ static void settle(struct search *s, const struct recipe *t, const struct run_re
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
 		if (strategies[i] == t->chosen_by && strategies[i]->cost)
 			outcome.calls = strategies[i]->cost(s->self[i], t, res);
-	budget_settle(&s->budget, t->ticket, outcome);
+	budget_settle(&s->context.budget, t->ticket, outcome);
 }
 
 size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
@@ -310,7 +292,7 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 	starts_learn(s->starts, t, res);
 	if (!is_first)
 		settle(s, t, res, found > 0);
-	profile_budget_add_run(&s->context.profiles, recipe_own_calls(t, res));
+	budget_count_run(&s->context.budget, recipe_own_calls(t, res));
 	s->behaviours += found;
 	/* The corpus changes the random stream, or this hunt would repeat the runs of the last one. */
 	if (is_first && s->corpus)
@@ -326,7 +308,7 @@ void search_release(struct search *s, struct recipe *t)
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
 		if (strategies[i] == t->chosen_by && strategies[i]->release)
 			strategies[i]->release(s->self[i], t);
-	profile_budget_settle(&s->context.profiles, t->granted, t->used);
+	budget_settle_profile(&s->context.budget, t->granted, t->used);
 	recipe_clear(t);
 	free(t);
 }

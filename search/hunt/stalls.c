@@ -16,11 +16,7 @@
 #include <stdlib.h>
 
 enum {
-	FIRST_RUN = 5,
-	PERIOD = 6,       /* in runs, until each timeout has had its tries */
-	FOCUS_PERIOD = 3, /* with a focus, one of so many runs is left to switches */
-	TRIES = 12,
-	LATER_PERIOD = 4 * PERIOD,
+	TRIES = 12, /* of each timeout, after which stalls are stale */
 	REACH_AT_LEAST_NS = 500000000,
 	LONGEST_FACTOR = 10, /* timeouts are tried up to this many times the reach */
 };
@@ -76,14 +72,12 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 
 /* ---- choosing ---- */
 
-static bool claims(void *self, uint64_t run)
+static void offer(void *self, enum work work[PARTS])
 {
 	const struct stall_search *ss = self;
-	const uint64_t period = ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? PERIOD : LATER_PERIOD;
 
-	if (ss->h->focus)
-		return ss->places.ntimeouts && (run % FOCUS_PERIOD || !(ss->h->focus->dimensions & DIMENSION_SWITCHES));
-	return ss->places.ntimeouts && run % period == FIRST_RUN;
+	if (ss->places.ntimeouts)
+		work[PART_STALLS] = ss->chosen < (uint64_t)TRIES * ss->places.ntimeouts ? WORK_NEW : WORK_STALE;
 }
 
 /*
@@ -198,7 +192,7 @@ const struct strategy stall_strategy = {
 	.dimension = DIMENSION_STALLS,
 	.is_exact = true,
 	.create = create,
-	.claims = claims,
+	.work = offer,
 	.choose = choose,
 	.configure = configure,
 	.learn = learn,

@@ -22,8 +22,6 @@ enum {
 	EARLY_RENEWALS = 8,    /* they come more often than later ones */
 	LADDER_PARTS = 12,     /* at most; snapshots divide the first run into so many */
 	RENEWAL_PRICE = 4,     /* in start-ups: with fault targets, new ones get a fifth of the cost */
-	FIRST_LOADING_GAP = 6, /* in runs, between two that load a test runner under a new seed */
-	PLAIN_LOADINGS = 10,   /* in a row, for a test without threads or timers; a job can keep 16 families */
 	FIRST_EXPOSED_GAP = 8, /* in runs, between two whose start-up is not spared; later: */
 	EXPOSED_GAP = 3,
 };
@@ -57,9 +55,8 @@ struct starts {
 	uint64_t renewals;
 	uint64_t exposed_runs, last_exposed; /* that could have faults in start-up, with hunt_context.spares_startup */
 	int64_t costs_credit;                /* as in struct start, for runs with other virtual costs */
-	/* A test runner loads several tests, whose hunts can share its start-ups; see starts_claims(). */
+	/* A test runner loads several tests, whose hunts can share its start-ups; see starts_renew(). */
 	bool may_share_loading, shares_loading;
-	uint64_t loadings, loading_gap, next_loading;
 	int64_t shapes_credit; /* as in struct start, for start-ups with other numbers of CPUs */
 	struct start *start;
 	size_t n;
@@ -335,22 +332,19 @@ static void place_spared(struct starts *st, struct recipe *t, struct run_config 
 
 /*
  * The hunts of a file's tests have one seed, and so the same series of start-ups. These get no switches, so one
- * snapshot of each serves all tests. They come often at first, and later take a third of the cost. A test without
- * threads or timers can differ only by its random numbers, most of which the runner takes as it loads. There they take
- * two thirds.
+ * snapshot of each serves all tests.
  */
-bool starts_claims(struct starts *st, struct recipe *t)
+void starts_renew(const struct starts *st, struct recipe *t)
 {
-	const int64_t price = st->first.has_work ? 2 * st->startup_cost : st->startup_cost / 2;
-
-	if (!st->shares_loading || t->number < st->next_loading)
-		return false;
-	t->seed = 1 + mix_word(st->h->profile.seed, ++st->loadings) % SEED_LIMIT;
-	st->next_loading = t->number + st->loading_gap;
-	if (st->first.has_work || st->loadings >= PLAIN_LOADINGS)
-		st->loading_gap = MIN(2 * st->loading_gap, (uint64_t)(1 + price / st->rest_cost));
+	t->seed = 1 + mix_word(st->h->profile.seed, st->h->budget.loadings) % SEED_LIMIT;
 	t->start.renews = true;
-	return true;
+}
+
+struct loading starts_loading(const struct starts *st)
+{
+	if (!st->shares_loading)
+		return (struct loading){0};
+	return (struct loading){st->startup_cost, st->rest_cost, st->first.has_work};
 }
 
 /* Any other start-up would serve only this test, so the trial must have earned it. */
@@ -493,8 +487,6 @@ void starts_take_profile(struct starts *st)
 	st->rest_cost = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
 	st->pays = st->startup_cost * 2 >= st->rest_cost || st->h->has_long_startup;
 	st->shares_loading = st->may_share_loading && end.loaded && st->pays;
-	st->loading_gap = end.has_work ? FIRST_LOADING_GAP : 1;
-	st->next_loading = end.has_work ? FIRST_LOADING_GAP : 3; /* the second run is the thread profile */
 	st->free_left = FREE_COST - 2 * st->startup_cost;
 }
 

@@ -14,8 +14,10 @@ struct starts;
 
 /* `shares_loading` is that of hunt_options. It keeps the pointer. */
 struct starts *starts_new(const struct hunt_context *h, bool shares_loading);
-/* Whether the trial is to be a plain run with a new start-up, in place of a strategy's. If so, it gets its seed. */
-bool starts_claims(struct starts *st, struct recipe *t);
+/* After starts_take_profile(). The costs are 0 unless the hunt shares the loading of a test runner. */
+struct loading starts_loading(const struct starts *st);
+/* Gives a trial of PART_LOADING its seed. */
+void starts_renew(const struct starts *st, struct recipe *t);
 /* Before the strategies choose the run: sets recipe_start.is_spared. */
 void starts_prepare(const struct starts *st, struct recipe *t);
 /* After the strategies have configured the run. `own_seed`: none of them has chosen the seed of an earlier trial. */

@@ -21,12 +21,8 @@ struct strategy {
 	bool is_exact; /* its runs get the first one's seed and start-up, and no other strategy amends them */
 	/* After the run without faults, whose result this is. */
 	void *(*create)(struct hunt_context *h, const struct run_result *first);
-	/* A factor on the share of a part other than PART_THREADS; 0 if it has nothing to try there. */
-	double (*appetite)(void *self, enum part part);
-	/* Its share of the next run of PART_THREADS, relative to the others. */
-	unsigned (*weight)(void *self);
-	/* Whether it takes this run out of turn. It must be exact, and the search's stream is not used. */
-	bool (*claims)(void *self, uint64_t run);
+	/* Sets the members for its own parts, which are WORK_NONE before. */
+	void (*work)(void *self, enum work work[PARTS]);
 	/* The run is this strategy's. The trial has the command's options and faults, and a seed. */
 	void (*choose)(void *self, struct recipe *t);
 	/* Another strategy has chosen the run, and this one may add to it. */

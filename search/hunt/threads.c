@@ -52,15 +52,11 @@ static void release(void *self, struct recipe *t)
 	((struct thread_search *)self)->profiles_running -= t->thread_profile != NULL;
 }
 
-static unsigned weight(void *self)
+static void offer(void *self, enum work work[PARTS])
 {
 	const struct thread_search *ts = self;
 
-	if (!ts->h->has_targets)
-		return 100;
-	if (hunt_favours_faults(ts->h))
-		return 0;
-	return ts->known.profiles && !ts->known.nsites && !ts->known.generated ? 1 : TARGETS_THREAD_WEIGHT;
+	work[PART_THREADS] = ts->known.profiles && !ts->known.nsites && !ts->known.generated ? WORK_STALE : WORK_NEW;
 }
 
 /* ---- switches and preemption ---- */
@@ -127,19 +123,18 @@ static void vary_cpus(struct thread_search *ts, struct recipe *t)
  */
 static bool profile_is_due(const struct thread_search *ts)
 {
-	const uint64_t share = ts->h->has_targets ? 50 : ts->stale_profiles < 3 ? 4 : 25;
+	const uint64_t stops = ts->profile_cost + ts->profiles_running * ts->last_profile_cost;
 
 	if (!ts->known.profiles)
 		return !ts->profiles_running;
-	return (ts->profile_cost + ts->profiles_running * ts->last_profile_cost) * share < ts->h->profiles.run_cost;
+	return budget_affords_thread_profile(&ts->h->budget, stops, ts->stale_profiles < 3 ? WORK_NEW : WORK_STALE);
 }
 
 static void add_profile(struct thread_search *ts, struct recipe *t)
 {
 	json_t *options;
 
-	t->granted =
-		profile_budget_grant(&ts->h->profiles, ts->h->options, t->number, PROFILE_COST + PROFILE_TRAPS_MAX);
+	t->granted = budget_grant_profile(&ts->h->budget, t->number, PROFILE_COST + PROFILE_TRAPS_MAX);
 	if (!t->granted)
 		return;
 	options = t->thread_profile = recipe_hold(t, json_object());
@@ -283,7 +278,7 @@ const struct strategy thread_strategy = {
 	.name = "threads",
 	.dimension = DIMENSION_SWITCHES,
 	.create = create,
-	.weight = weight,
+	.work = offer,
 	.choose = choose,
 	.amend = amend,
 	.configure = configure,

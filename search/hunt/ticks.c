@@ -11,8 +11,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* These runs cannot share a start-up, so they begin late, and become rare. They never fall on a run with a stall. */
-enum { FIRST_RUN = 20, PERIOD = 12, TRIES = 12, LATER_PERIOD = 4 * PERIOD, DRAWS = 8 };
+enum { TRIES = 12, DRAWS = 8 };
 
 struct tick_search {
 	const struct hunt_context *h;
@@ -33,13 +32,12 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return ts;
 }
 
-static bool claims(void *self, uint64_t run)
+static void offer(void *self, enum work work[PARTS])
 {
 	const struct tick_search *ts = self;
-	const uint64_t period = ts->runs < TRIES && !ts->h->has_long_startup ? PERIOD : LATER_PERIOD;
 
-	return (ts->wants_list || ts->nuntried) &&
-	       (ts->h->focus || (run >= FIRST_RUN && (run - FIRST_RUN) % period == 0));
+	if (ts->wants_list || ts->nuntried)
+		work[PART_TICKS] = ts->runs < TRIES && !ts->h->has_long_startup ? WORK_NEW : WORK_STALE;
 }
 
 static size_t nearest_untried(const struct tick_search *ts, int64_t id)
@@ -126,7 +124,7 @@ const struct strategy tick_strategy = {
 	.dimension = DIMENSION_TICKS,
 	.is_exact = true,
 	.create = create,
-	.claims = claims,
+	.work = offer,
 	.choose = choose,
 	.configure = configure,
 	.learn = learn,

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-enum { OUTAGE_CANDIDATES = 6, EPISODES_MIN = 2, EPISODES_MAX = 14 };
+enum { OUTAGE_CANDIDATES = 6, EPISODES_MIN = 2, EPISODES_MAX = 14, NAMED_MAX = 4 };
 
 static bool is_stall(unsigned kind)
 {
@@ -155,8 +155,7 @@ const struct event_class *draft_choose_class(const struct draft *d, unsigned kin
 	return chosen;
 }
 
-/* A random time between these percentages of the workload. */
-static struct trigger at_random_time(const struct draft *d, int64_t from, int64_t to)
+struct trigger draft_random_time(const struct draft *d, int64_t from, int64_t to)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
 	const int64_t unit_ns = (run->last_ns - run->first_ns) / 100;
@@ -170,7 +169,7 @@ static struct trigger choose_trigger(const struct draft *d, unsigned kind)
 	const bool precise = restarts_node(kind) || fault_kind_has(&fault_kinds[kind], "moment");
 	const struct event_class *cls =
 		percent_chance(d->rng, precise ? 65 : 35) ? draft_choose_class(d, kind, false) : NULL;
-	struct trigger t = cls ? trigger_of_event(cls, draft_choose_sample(d, cls)) : at_random_time(d, 0, 100);
+	struct trigger t = cls ? trigger_of_event(cls, draft_choose_sample(d, cls)) : draft_random_time(d, 0, 100);
 
 	t.waits = !cls && percent_chance(d->rng, 40);
 	return t;
@@ -276,7 +275,7 @@ static void add_background(struct draft *d)
 			continue;
 		f.node = random_member(d->rng, d->profile->targets[kind]);
 		f.duration_ns = draw_magnitude(d->rng, 100 * NS_PER_US, 300 * NS_PER_MS);
-		f.when = at_random_time(d, 2, 2);
+		f.when = draft_random_time(d, 2, 2);
 		draft_add_fault(d, &f);
 	}
 }
@@ -361,7 +360,7 @@ static bool add_outage(struct draft *d, const struct trigger *when)
 void draft_from_scratch(struct draft *d)
 {
 	const int64_t episodes = draw_magnitude(d->rng, EPISODES_MIN, EPISODES_MAX);
-	const struct trigger when = at_random_time(d, 10, 90);
+	const struct trigger when = draft_random_time(d, 10, 90);
 	const uint64_t kinds = choose_kinds(d);
 
 	/* The workload must get through between the faults. */
@@ -381,6 +380,32 @@ void draft_from_scratch(struct draft *d)
 		add_one_of(d, kinds, NULL);
 	if (percent_chance(d->rng, 60))
 		add_minor_faults(d);
+}
+
+/* Most damage to files shows only when their node reads them again. */
+static void add_later_restart(struct draft *d, const struct chosen_fault *damage)
+{
+	const int kind = draft_choose_kind(d, kinds_that(restarts_node));
+	const int64_t left_ns = MAX(d->profile->seen.run.last_ns - damage->when.time_ns, (int64_t)0);
+	struct chosen_fault f = {.kind = (unsigned)kind, .node = damage->node, .duration_ns = draft_brief_ns(d)};
+
+	f.when = (struct trigger){.node = -1, .time_ns = damage->when.time_ns + rng_range(d->rng, 0, left_ns / 2)};
+	if (kind >= 0 && (d->profile->targets[kind] >> f.node & 1))
+		draft_add_fault(d, &f);
+}
+
+void draft_add_kind(struct draft *d, unsigned kind)
+{
+	const int64_t n = restarts_node(kind) && d->few_restarts ? 1 : rng_range(d->rng, 1, NAMED_MAX);
+
+	d->each_ns = d->profile->longest_ns / n;
+	for (int64_t i = 0; i < n; i++) {
+		const struct chosen_fault f = draft_choose_fault(d, kind, NULL);
+
+		draft_add_fault(d, &f);
+		if (is_of_disks(kind) && !is_outage(kind) && percent_chance(d->rng, 75))
+			add_later_restart(d, &f);
+	}
 }
 
 void draft_at_event(struct draft *d, int64_t time_ns, int node)

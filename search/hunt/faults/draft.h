@@ -33,6 +33,8 @@ struct draft {
 
 /* Adds the faults of a new run of d->part. If the options or the profile rule those out, it adds episodes. */
 void draft_from_scratch(struct draft *d);
+/* Adds a few faults of this kind, which has a target. A restart may follow damage to files. */
+void draft_add_kind(struct draft *d, unsigned kind);
 /* Adds one fault at or shortly after an event of the node, which may be -1. */
 void draft_at_event(struct draft *d, int64_t time_ns, int node);
 /* Rules out the kinds that do more harm. It does nothing and returns false if no kind would remain. */

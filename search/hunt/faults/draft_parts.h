@@ -33,6 +33,8 @@ int draft_choose_kind(const struct draft *d, uint64_t among);
 const struct event_class *draft_choose_class(const struct draft *d, unsigned kind, bool as_crash_point);
 struct occurrence draft_choose_sample(const struct draft *d, const struct event_class *cls);
 struct trigger trigger_of_event(const struct event_class *cls, struct occurrence at);
+/* A random time between these percentages of the workload. */
+struct trigger draft_random_time(const struct draft *d, int64_t from, int64_t to);
 int64_t draft_brief_ns(const struct draft *d);
 /* A random fault of the kind. `given` may be NULL. */
 struct chosen_fault draft_choose_fault(const struct draft *d, unsigned kind, const struct trigger *given);

@@ -85,8 +85,8 @@ static void add_names(struct buf *out, const struct profile *p, uint64_t nodes)
 		buf_addf(out, "%s%s", separator, p->seen.node[__builtin_ctzll(nodes)].name);
 }
 
-static void set_nodes(struct fault_spec *entry, const char *key, const struct profile *p, uint64_t first,
-		      uint64_t second)
+void fault_entry_nodes(struct fault_spec *entry, const char *key, const struct profile *p, uint64_t first,
+		       uint64_t second)
 {
 	struct buf text = {0};
 
@@ -121,7 +121,7 @@ static void set_partition(struct fault_spec *entry, const struct profile *p, con
 	if (way >= 8 && n >= 3 && !clients)
 		fault_spec_put_text(entry, "spec", way == 8 ? "ring" : "bridge");
 	else
-		set_nodes(entry, "groups", p, side, all & ~side);
+		fault_entry_nodes(entry, "groups", p, side, all & ~side);
 }
 
 static void set_links(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f, struct rng *r)
@@ -130,11 +130,12 @@ static void set_links(struct fault_spec *entry, const struct profile *p, const s
 	const bool outgoing = percent_chance(r, 50);
 
 	if (!peers || (!(entry->kind->flags & KIND_ONE_WAY) && percent_chance(r, 50))) {
-		set_nodes(entry, "nodes", p, node | (peers & p->clients), 0);
+		fault_entry_nodes(entry, "nodes", p, node | (peers & p->clients), 0);
 		return;
 	}
-	set_nodes(entry, outgoing ? "from" : "to", p, node, 0);
-	set_nodes(entry, outgoing ? "to" : "from", p, percent_chance(r, 50) ? peers : random_subset(r, peers, 1), 0);
+	fault_entry_nodes(entry, outgoing ? "from" : "to", p, node, 0);
+	fault_entry_nodes(entry, outgoing ? "to" : "from", p,
+			  percent_chance(r, 50) ? peers : random_subset(r, peers, 1), 0);
 }
 
 static void set_targets(struct fault_spec *entry, const struct profile *p, const struct chosen_fault *f, struct rng *r)
@@ -151,7 +152,8 @@ static void set_targets(struct fault_spec *entry, const struct profile *p, const
 		set_links(entry, p, f, r);
 	/* Replicas hide the loss of one disk, so half of the power losses take a majority or all nodes. */
 	if (fault_kind_has(k, "with") && (f->with_others || percent_chance(r, 50)))
-		set_nodes(entry, "with", p, random_subset(r, others, percent_chance(r, 50) ? (n + 1) / 2 : n), 0);
+		fault_entry_nodes(entry, "with", p, random_subset(r, others, percent_chance(r, 50) ? (n + 1) / 2 : n),
+				  0);
 }
 
 /* ---- triggers ---- */

@@ -31,6 +31,9 @@ struct fault_spec fault_entry(const struct profile *p, const struct fault_config
 			      struct rng *r);
 /* Overrides the settings for which -faults gives a value or a range. */
 void fault_entry_obey(struct fault_spec *entry, const struct fault_config *options, struct rng *r);
+/* Sets a list of nodes, or two groups if `second` is not empty. Without nodes it does nothing. */
+void fault_entry_nodes(struct fault_spec *entry, const char *key, const struct profile *p, uint64_t first,
+		       uint64_t second);
 /* A random one of the set bits; the set must not be empty. */
 unsigned random_member(struct rng *r, uint64_t set);
 

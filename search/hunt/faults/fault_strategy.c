@@ -5,6 +5,7 @@
 #include "search/hunt/faults/draft.h"
 #include "search/hunt/faults/fault_scope.h"
 #include "search/hunt/faults/pool.h"
+#include "search/hunt/faults/tour.h"
 #include "search/hunt/weighted.h"
 #include "run/result.h"
 
@@ -13,10 +14,8 @@
 /* New runs find shallow bugs sooner than extensions do, so the first runs of a hunt only collect feedback. */
 enum { FIRST_RUNS = 32 };
 enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
-/* The weight of runs that have only late timers, in a hunt without targets. */
-enum { LATE_TIMER_WEIGHT = 30 };
 
-/* The most harm in each of the first runs with faults. */
+/* The most harm in each of an application's first runs with faults. */
 static const enum harm opening[] = {HARM_MILD, HARM_OUTAGE, HARM_CRASH};
 
 static const double untried_factor = 0.25; /* on the charge for the first run of its sort */
@@ -30,6 +29,9 @@ struct fault_search {
 	int64_t late_ns;      /* as in struct draft */
 	enum harm most_harm;  /* of the kinds that have a target */
 	unsigned opened;      /* steps of opening[] that are done */
+	struct tour tour;
+	uint64_t named; /* the kinds of PART_NAMED */
+	uint64_t runs_with[FAULT_KINDS_MAX];
 	bool has_mild, has_peers, has_generated_load;
 	struct map tries;
 	struct waste waste;
@@ -56,7 +58,51 @@ static void open_further(struct fault_search *fs, unsigned step)
 	fs->opened = step;
 	while (fs->opened < ARRAY_LEN(opening) && opening[fs->opened] >= fs->most_harm)
 		fs->opened++;
-	fs->h->is_opening = fs->opened < ARRAY_LEN(opening);
+}
+
+static bool is_opening(const struct fault_search *fs)
+{
+	return fs->opened < ARRAY_LEN(opening);
+}
+
+static const struct profile *workload_profile(const struct hunt_context *h)
+{
+	return h->spares_startup ? &h->after_startup : &h->profile;
+}
+
+static bool gets_tour(const struct hunt_context *h)
+{
+	return (h->traits.is_store || h->traits.is_cluster) && !h->traits.has_dependency && !h->focus &&
+	       h->options->faults.preset != LEVEL_MILD;
+}
+
+/* A hunt's only kind is in every run anyway, and the messages of a dependency have the largest share. */
+static uint64_t named_kinds(const struct hunt_context *h)
+{
+	const unsigned served = KIND_FOR_RUN | KIND_AT_START | (h->traits.has_dependency ? KIND_MESSAGE : 0);
+	uint64_t named = 0, usable = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		usable |= (uint64_t)(workload_profile(h)->weight[kind] > 0) << kind;
+		named |= (uint64_t)(h->options->faults.kind[kind].on && !(fault_kinds[kind].flags & served)) << kind;
+	}
+	return h->focus || __builtin_popcountll(usable) < 2 ? 0 : named & usable;
+}
+
+/* The named kind that the fewest runs have had, and of those the mildest. -1 if most runs have each. */
+static int rarest_named(const struct fault_search *fs)
+{
+	int rarest = -1;
+
+	for (uint64_t left = fs->named; left; left &= left - 1) {
+		const int kind = __builtin_ctzll(left);
+
+		if (rarest < 0 || fs->runs_with[kind] < fs->runs_with[rarest] ||
+		    (fs->runs_with[kind] == fs->runs_with[rarest] &&
+		     harm_of_kind(&fault_kinds[kind]) < harm_of_kind(&fault_kinds[rarest])))
+			rarest = kind;
+	}
+	return rarest >= 0 && 2 * fs->runs_with[rarest] < fs->h->budget.runs ? rarest : -1;
 }
 
 static void *create(struct hunt_context *h, const struct run_result *first)
@@ -78,40 +124,39 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	fs->has_peers = draft_has_peers(&h->profile, &h->options->faults);
 	fs->has_generated_load = first->workload.clients;
 	fs->late_ns = allows_late_timers(fs) ? h->max_stall_ns : 0;
-	open_further(fs, h->focus ? ARRAY_LEN(opening) : 0);
+	fs->named = named_kinds(h);
+	if (gets_tour(h))
+		fs->tour = tour_of(workload_profile(h));
+	open_further(fs, h->focus || gets_tour(h) ? ARRAY_LEN(opening) : 0);
 	return fs;
 }
 
-static unsigned weight(void *self)
+static enum work new_if(bool has_work)
 {
-	const struct fault_search *fs = self;
-
-	return fs->h->has_targets ? 0 : fs->late_ns ? LATE_TIMER_WEIGHT : !fs->h->focus;
+	return has_work ? WORK_NEW : WORK_NONE;
 }
 
-static bool has_something_for(const struct fault_search *fs, enum part part)
+static void offer(void *self, enum work work[PARTS])
 {
-	if (fs->h->options->faults.preset == LEVEL_MILD && fs->most_harm <= HARM_MILD)
-		return part == PART_MILD;
-	if (fs->h->is_opening)
-		return part == PART_EPISODES;
-	switch (part) {
-	case PART_MILD:
-		return fs->has_mild;
-	case PART_PEERS:
-		return fs->has_peers;
-	case PART_EXTENSION:
-		return fs->pool.n && (fs->h->profiles.runs >= FIRST_RUNS || fs->has_corpus_runs);
-	default:
-		return part < PART_STORAGE;
+	const struct fault_search *fs = self;
+	const int named = rarest_named(fs);
+
+	if (!fs->h->has_targets) {
+		work[PART_SEEDS] = fs->late_ns ? WORK_NEW : fs->h->focus ? WORK_NONE : WORK_STALE;
+		return;
 	}
-}
-
-static double appetite(void *self, enum part part)
-{
-	const struct fault_search *fs = self;
-
-	return fs->h->has_targets && has_something_for(fs, part) ? waste_factor_of_all(&fs->waste) : 0;
+	if (named >= 0)
+		work[PART_NAMED] = fs->runs_with[named] ? WORK_NEW : WORK_PROMISING;
+	if (fs->h->options->faults.preset == LEVEL_MILD && fs->most_harm <= HARM_MILD) {
+		work[PART_MILD] = WORK_NEW;
+		return;
+	}
+	work[PART_EPISODES] = work[PART_SERIES] = work[PART_OUTAGE] = WORK_NEW;
+	work[PART_OPENING] = new_if(is_opening(fs));
+	work[PART_TOUR] = fs->tour.first ? WORK_PROMISING : new_if(fs->tour.later);
+	work[PART_MILD] = new_if(fs->has_mild);
+	work[PART_PEERS] = new_if(fs->has_peers);
+	work[PART_EXTENSION] = new_if(fs->pool.n && (fs->h->budget.runs >= FIRST_RUNS || fs->has_corpus_runs));
 }
 
 /* ---- choosing ---- */
@@ -141,9 +186,11 @@ static void extend(struct fault_search *fs, struct draft *d)
  */
 static void choose_machine(const struct hunt_context *h, struct draft *d)
 {
-	static const unsigned exact_percent[PARTS] = {[PART_EPISODES] = 40, [PART_OUTAGE] = 80, [PART_MILD] = 20};
+	static const unsigned exact_percent[PARTS] = {
+		[PART_EPISODES] = 40, [PART_OUTAGE] = 80, [PART_MILD] = 20, [PART_NAMED] = 40};
 
-	d->exact = percent_chance(d->rng, exact_percent[d->part]);
+	/* A run that was not charged has that seed already. */
+	d->exact = d->trial->seed == h->profile.seed || percent_chance(d->rng, exact_percent[d->part]);
 	if (d->exact)
 		d->trial->seed = h->profile.seed;
 	else if (percent_chance(d->rng, 30)) /* the others have posix, which allows every state that ext4 does */
@@ -160,7 +207,8 @@ static bool is_thrifty(const struct fault_search *fs, const struct recipe *t)
 
 	if (!h->has_long_startup)
 		return h->is_expensive && t->number <= THRIFTY_RUNS;
-	return h->is_expensive ? h->profiles.run_cost < 2 * THRIFTY_RUNS * fs->h->calls : hunt_favours_faults(h);
+	return h->is_expensive ? h->budget.run_cost < 2 * THRIFTY_RUNS * fs->h->calls
+			       : budget_favours_faults(&h->budget);
 }
 
 /* No snapshot can skip the start-up of a restarted node. Where that is expensive, restarts get half of the cost. */
@@ -183,14 +231,14 @@ static enum part choose_part(struct fault_search *fs, struct draft *d)
 		draft_spare_disks(d);
 	if (d->aims_at_startup)
 		return PART_SERIES;
-	while (fs->h->is_opening) {
+	while (is_opening(fs)) {
 		const enum harm most = opening[fs->opened];
 
 		open_further(fs, fs->opened + 1);
 		if (draft_limit_harm(d, most))
 			return most == HARM_MILD ? PART_MILD : PART_EPISODES;
 	}
-	return d->trial->ticket.part;
+	return d->trial->ticket.part == PART_OPENING ? PART_EPISODES : d->trial->ticket.part;
 }
 
 static void choose(void *self, struct recipe *t)
@@ -198,7 +246,10 @@ static void choose(void *self, struct recipe *t)
 	struct fault_search *fs = self;
 	struct rng *r = &fs->h->rng;
 	struct draft *d = t->state = xnew(struct draft);
+	const bool has_own_kind = t->ticket.part == PART_TOUR || t->ticket.part == PART_NAMED;
 
+	if (has_own_kind)
+		t->start.is_spared = fs->h->spares_startup;
 	*d = (struct draft){.profile = t->start.is_spared ? &fs->h->after_startup : &fs->h->profile,
 			    .options = &fs->h->options->faults,
 			    .waste = &fs->waste,
@@ -216,13 +267,23 @@ static void choose(void *self, struct recipe *t)
 	/* The few runs that pay for a start-up should test it. */
 	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
 	d->restarts_left = restarts_allowed(fs, d);
-	d->part = choose_part(fs, d);
+	d->part = has_own_kind ? t->ticket.part : choose_part(fs, d);
 	if (d->part == PART_EXTENSION) {
 		extend(fs, d);
 		return;
 	}
 	choose_machine(fs->h, d);
-	draft_from_scratch(d);
+	if (d->part == PART_TOUR) {
+		tour_add_step(&fs->tour, d);
+	} else if (d->part == PART_NAMED) {
+		const int kind = rarest_named(fs);
+
+		ENSURE(kind >= 0);
+		fs->runs_with[kind]++; /* also if it has no effect, or it would get every run */
+		draft_add_kind(d, (unsigned)kind);
+	} else {
+		draft_from_scratch(d);
+	}
 	/* A storm of retries can be most of a run, but a quarter of the runs keep it for the bugs that need one. */
 	if ((fs->h->is_expensive || fs->waste.costly_runs) && percent_chance(r, 75))
 		json_object_set_new(t->options, "throttle_from_ns", json_integer(t->first_fault_ns));
@@ -261,9 +322,20 @@ static double cost(void *self, const struct recipe *t, const struct run_result *
 	const struct draft *d = t->state;
 	const double empty = waste_add(&fs->waste, res, t->applied);
 
+	fs->h->budget.decided = waste_factor_of_all(&fs->waste);
 	if (d->aims_at_startup) /* starts.c limits those that test start-up */
 		return 0;
 	return (double)recipe_own_calls(t, res) * (d->untried ? untried_factor : 1) * (1 + empty * empty_penalty);
+}
+
+static void count_kinds(struct fault_search *fs, const struct plan *applied)
+{
+	uint64_t kinds = 0;
+
+	plan_each(entry, applied)
+		kinds |= (uint64_t)(plan_fired_at(entry) >= 0) << (entry->spec.kind - fault_kinds);
+	for (; kinds; kinds &= kinds - 1)
+		fs->runs_with[__builtin_ctzll(kinds)]++;
 }
 
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
@@ -272,10 +344,12 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	struct observed run;
 
 	fault_scope_add(&fs->scope, t, res, t->applied);
-	if (fs->h->profiles.runs)
+	if (fs->h->budget.runs)
 		fault_scope_add_given(&fs->scope, &fs->h->options->faults.plan, t->applied);
 	if (t->chosen_by == &fault_strategy || t->chosen_by == &storage_strategy)
 		add_debts(fs, t, res);
+	if (t->ticket.part != PART_NAMED)
+		count_kinds(fs, t->applied);
 	observed_view(&res->observed, &run);
 	return res->cls == CLASS_PASS ? pool_learn(&fs->pool, t, &run, &fs->unsaved) : 0;
 }
@@ -319,8 +393,7 @@ const struct strategy fault_strategy = {
 	.name = "faults",
 	.dimension = DIMENSION_FAULTS,
 	.create = create,
-	.appetite = appetite,
-	.weight = weight,
+	.work = offer,
 	.choose = choose,
 	.configure = configure,
 	.learn = learn,

@@ -146,7 +146,7 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 	const int pinned = fault_param_index(&fault_kinds[kind], "node", 4);
 	const double weight = profile_kind_weight(options, kind);
 
-	if (weight == 0)
+	if (weight == 0 || ((fault_kinds[kind].flags & KIND_AT_START) && p->scenario->faults_after_setup && !set->on))
 		return;
 	p->allowed |= 1ull << kind;
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++) {

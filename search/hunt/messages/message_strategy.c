@@ -114,12 +114,12 @@ static struct coverage coverage_of(const struct mover *mv)
 	return c;
 }
 
-static double appetite(void *self, enum part part)
+static void offer(void *self, enum work work[PARTS])
 {
 	const struct mover *mv = self;
-	const struct coverage c = part == PART_MESSAGES ? coverage_of(mv) : (struct coverage){0};
+	const struct coverage c = coverage_of(mv);
 
-	return c.untried_pairs ? 1 : c.pairs ? 0.4 : 0;
+	work[PART_MESSAGES] = c.untried_pairs ? WORK_NEW : c.pairs ? WORK_STALE : WORK_NONE;
 }
 
 static void choose(void *self, struct recipe *t)
@@ -259,7 +259,7 @@ const struct strategy message_strategy = {
 	.dimension = DIMENSION_FAULTS,
 	.create = create,
 	.is_exact = true,
-	.appetite = appetite,
+	.work = offer,
 	.choose = choose,
 	.amend = amend,
 	.configure = configure,

@@ -77,16 +77,12 @@ static bool needs_points(const struct storage_search *ss)
 	return !ss->is_over && !ss->is_listing && !has_states(ss, DEPTH_FIRST);
 }
 
-static double appetite(void *self, enum part part)
+static void offer(void *self, enum work work[PARTS])
 {
 	const struct storage_search *ss = self;
 
-	if (part != PART_STORAGE || !ss->restartable || ss->h->is_opening)
-		return 0;
-	/* The first pass over the states finds most. */
-	return needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)
-		       ? (ss->listings > 1 ? 0.5 : 1)
-		       : 0;
+	if (ss->restartable && (needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)))
+		work[PART_STORAGE] = ss->listings > 1 ? WORK_STALE : WORK_NEW;
 }
 
 /* ---- choosing ---- */
@@ -264,7 +260,7 @@ const struct strategy storage_strategy = {
 	.dimension = DIMENSION_FAULTS,
 	.is_exact = true,
 	.create = create,
-	.appetite = appetite,
+	.work = offer,
 	.choose = choose,
 	.configure = configure,
 	.learn = learn,

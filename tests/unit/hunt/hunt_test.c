@@ -228,18 +228,20 @@ static void test_moving_outage_has_only_allowed_kinds(void **state)
 static void test_budget_follows_its_shares(void **state)
 {
 	enum { RUNS = 2000, CALLS = 100000 };
-	double appetite[PARTS] = {[PART_PEERS] = 1, [PART_EPISODES] = 1}, cost[PARTS] = {0};
-	struct budget b;
+	enum work work[PARTS] = {[PART_PEERS] = WORK_NEW, [PART_EPISODES] = WORK_NEW};
+	double cost[PARTS] = {0};
+	struct budget b = {0};
 
-	budget_divide(&b, &(struct system_traits){.is_store = true, .is_cluster = true, .calls = CALLS});
+	budget_divide(&b, &(struct system_traits){.is_store = true, .is_cluster = true, .calls = CALLS},
+		      (struct loading){0});
 	for (unsigned run = 0; run < 2 * RUNS; run++) {
-		const struct budget_ticket ticket = budget_take(&b, appetite);
+		const struct budget_ticket ticket = budget_take(&b, work, NULL);
 		const double calls = ticket.part == PART_PEERS ? 4 * CALLS : CALLS;
 
-		assert_true(appetite[ticket.part] > 0);
+		assert_true(work[ticket.part]);
 		budget_settle(&b, ticket, (struct budget_outcome){.calls = calls, .is_new = true});
 		cost[ticket.part] += run >= RUNS ? calls : 0;
-		appetite[PART_STORAGE] = run + 1 >= RUNS;
+		work[PART_STORAGE] = run + 1 >= RUNS ? WORK_NEW : WORK_NONE;
 	}
 	assert_true(b.share[PART_PEERS] > 4 * b.share[PART_EPISODES]);
 	for (enum part part = PART_PEERS; part <= PART_STORAGE; part += PART_STORAGE - PART_PEERS) {
