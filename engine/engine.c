@@ -1,5 +1,6 @@
 #include "engine/engine.h"
 
+#include "base/array.h"
 #include "base/mem.h"
 #include "binary/lines.h"
 #include "binary/memo.h"
@@ -30,13 +31,21 @@ struct round {
 	struct engine *en;
 	const struct source *source;
 	struct lanes *lanes;
-	unsigned width;     /* the number of lanes */
-	uint64_t taken;     /* trials of the source */
-	bool closed;        /* no further trial starts */
-	uint64_t drop_from; /* trials from this index on are of no interest any more */
-	int64_t earlier_ms; /* that earlier sources have taken */
+	unsigned nlanes;
+	unsigned width, running; /* the most trials in lanes, and those that are */
+	uint64_t taken;          /* trials of the source */
+	bool closed;             /* no further trial starts */
+	uint64_t drop_from;      /* trials from this index on are of no interest any more */
+	int64_t earlier_ms;      /* that earlier sources have taken */
 	int64_t started_ms, shown_ms;
+	struct job *ready; /* waits for a lane; or NULL */
+	int64_t ready_ms;  /* since then */
+	struct job **deferred;
+	size_t ndeferred;
 };
+
+/* The round whose source.explain() is running, or NULL. It lends its lanes, of which a process has one set. */
+static struct round *lender;
 
 void engine_use(const struct simulator *simulator)
 {
@@ -57,13 +66,15 @@ int64_t engine_time_limit_s(const struct run_options *o, int64_t usual_ms)
 
 /* ---- the start of a trial ---- */
 
-static struct job *new_job(const struct round *r)
+static struct job *new_job(struct round *r)
 {
 	struct job *job = xnew(struct job);
 	struct run_config *cfg = &job->trial.cfg;
 
-	*job = (struct job){
-		.trial = {.index = r->en->started, .cfg = r->en->o->cfg}, .sites = r->en->sites, .own_trace = -1};
+	*job = (struct job){.trial = {.index = r->en->started, .cfg = r->en->o->cfg},
+			    .round = r,
+			    .sites = r->en->sites,
+			    .own_trace = -1};
 	cfg->timeout_s = engine_time_limit_s(r->en->o, r->source->usual_ms);
 	cfg->sites = &job->sites;
 	cfg->find_sites = true;
@@ -72,8 +83,8 @@ static struct job *new_job(const struct round *r)
 	return job;
 }
 
-/* Returns whether a trial has started. */
-static bool start_next(struct round *r)
+/* Returns whether the source had a trial, which is then r->ready. */
+static bool take_next(struct round *r)
 {
 	struct engine *en = r->en;
 	struct job *job = new_job(r);
@@ -94,7 +105,41 @@ static bool start_next(struct round *r)
 	sandbox_adapt(&t->cfg);
 	confirm_ban(en, &t->cfg);
 	job_files_attach(en, r->source, job);
-	return lanes_start(r->lanes, t, &en->e) == 0;
+	r->ready = job;
+	r->ready_ms = sweep_now_ms();
+	return true;
+}
+
+static void start(struct round *r, struct job *job)
+{
+	r->running++;
+	lanes_start(r->lanes, &job->trial, r->en->o->check, &r->en->e);
+}
+
+static struct job *job_in(const struct round *r, unsigned lane)
+{
+	struct trial *t = lanes_trial(r->lanes, lane);
+
+	return t ? container_of(t, struct job, trial) : NULL;
+}
+
+/* A trial waits for the lender's run in a lane that has its snapshot, but no longer than a whole run would take. */
+static bool awaits_snapshot(const struct round *r)
+{
+	bool awaits = false;
+	uint64_t family;
+
+	if (!lender || lender == r || sweep_now_ms() - r->ready_ms >= lender->source->usual_ms)
+		return false;
+	family = snapshots_family(&r->ready->trial.cfg);
+	for (unsigned lane = 0; lane < r->nlanes; lane++) {
+		if (!snapshots_may_serve(lane, family))
+			continue;
+		if (!job_in(r, lane))
+			return false;
+		awaits |= job_in(r, lane)->round == lender;
+	}
+	return awaits;
 }
 
 static int64_t elapsed_ms_at(const struct round *r, int64_t now_ms)
@@ -102,21 +147,31 @@ static int64_t elapsed_ms_at(const struct round *r, int64_t now_ms)
 	return r->earlier_ms + now_ms - r->started_ms;
 }
 
+static void close_at_limit(struct round *r)
+{
+	const int64_t for_ms = r->source->for_ms, elapsed_ms = elapsed_ms_at(r, sweep_now_ms());
+
+	if (r->closed)
+		return;
+	if (r->taken == r->source->count || journal_failed(r->en->journal)) {
+		r->closed = true;
+	} else if (r->taken && for_ms && elapsed_ms >= for_ms) {
+		r->closed = r->en->tally.time_over = true;
+		r->en->tally.elapsed_ms = elapsed_ms;
+	}
+}
+
 static void fill_lanes(struct round *r)
 {
-	const int64_t for_ms = r->source->for_ms;
-
-	while (!r->closed && may_go_on(r->en) && lanes_busy(r->lanes) < r->width) {
-		const int64_t elapsed_ms = elapsed_ms_at(r, sweep_now_ms());
-
-		if (r->taken == r->source->count || journal_failed(r->en->journal)) {
-			r->closed = true;
-		} else if (r->taken && for_ms && elapsed_ms >= for_ms) {
-			r->closed = r->en->tally.time_over = true;
-			r->en->tally.elapsed_ms = elapsed_ms;
-		} else if (!start_next(r)) {
+	if (r->ndeferred && r->ndeferred >= r->source->deferred_max)
+		return;
+	while (may_go_on(r->en) && r->running < r->width) {
+		close_at_limit(r);
+		if (lanes_busy(r->lanes) == r->nlanes || (!r->ready && (r->closed || !take_next(r))) ||
+		    awaits_snapshot(r))
 			return;
-		}
+		start(r, r->ready);
+		r->ready = NULL;
 	}
 }
 
@@ -132,10 +187,21 @@ static void release(const struct round *r, struct job *job)
 	free(job);
 }
 
-static void drop_trials(const struct round *r, uint64_t from_index)
+static void drop_trials(struct round *r, uint64_t from_index)
 {
-	for (struct trial *t; (t = lanes_drop(r->lanes, from_index));)
-		release(r, container_of(t, struct job, trial));
+	for (unsigned lane = 0; lane < r->nlanes; lane++) {
+		struct job *job = job_in(r, lane);
+
+		if (!job || job->round != r || job->trial.index < from_index)
+			continue;
+		lanes_drop(r->lanes, lane);
+		r->running--;
+		release(r, job);
+	}
+	if (r->ready && r->ready->trial.index >= from_index) {
+		release(r, r->ready);
+		r->ready = NULL;
+	}
 }
 
 static void count(struct round *r, const struct trial *t)
@@ -179,35 +245,60 @@ static void finish(struct round *r, struct job *job)
 		job_files_store(en, job);
 	if (!r->source->aside && !t->postponed)
 		report(r, t);
+	if (!t->kept)
+		release(r, job);
+	drop_trials(r, r->drop_from);
 }
 
-void engine_settle(struct engine *en, const struct source *source, struct trial *t)
+void engine_settle(struct engine *en, struct trial *t)
 {
-	struct round r = {.en = en, .source = source};
+	struct job *job = container_of(t, struct job, trial);
+	struct round *r = job->round;
 
-	ENSURE(t->kept);
+	ENSURE(t->kept && r == lender && r->en == en);
 	if (t->postponed) {
-		count(&r, t);
-		report(&r, t);
+		count(r, t);
+		report(r, t);
 	}
-	release(&r, container_of(t, struct job, trial));
+	release(r, job);
+	drop_trials(r, r->drop_from);
 }
 
-static void run_ended(struct round *r, struct job *job)
+static bool is_deferred(const struct round *r, const struct job *job)
 {
+	return r->source->defers && r->source->defers(r->source->ctx, &job->trial);
+}
+
+static void run_ended(struct job *job)
+{
+	struct round *r = job->round;
+
+	r->running--;
 	if (restart_prepare(r->en, r->source, job)) {
-		lanes_start(r->lanes, &job->trial, &r->en->e);
+		start(r, job);
 	} else if (confirm_begin(r->en, job)) {
 		job_files_attach(r->en, r->source, job);
-		lanes_start(r->lanes, &job->trial, &r->en->e);
+		start(r, job);
 	} else {
 		if (job->suspect)
 			confirm_end(r->en, job);
-		finish(r, job);
-		if (!job->trial.kept)
-			release(r, job);
-		drop_trials(r, r->drop_from);
+		if (is_deferred(r, job))
+			ARRAY_APPEND(r->deferred, r->ndeferred, job);
+		else
+			finish(r, job);
 	}
+}
+
+static void finish_deferred(struct round *r)
+{
+	size_t left = 0;
+
+	for (size_t i = 0; i < r->ndeferred; i++)
+		if (is_deferred(r, r->deferred[i]))
+			r->deferred[left++] = r->deferred[i];
+		else
+			finish(r, r->deferred[i]);
+	r->ndeferred = left;
 }
 
 /* ---- all trials of a source ---- */
@@ -223,25 +314,71 @@ static void show_position(struct round *r)
 	buf_clear(&position);
 }
 
+static void note_time(struct round *r)
+{
+	r->en->tally.elapsed_ms = elapsed_ms_at(r, sweep_now_ms());
+}
+
+static void show_progress(struct round *r)
+{
+	const int64_t now = sweep_now_ms();
+
+	if (r->source->progress && now - r->shown_ms >= PROGRESS_MS) {
+		r->shown_ms = now;
+		r->source->progress(r->source->ctx);
+	}
+}
+
+/* It goes on after a signal or an error, so that every failure that was seen is reported. */
+static void explain(struct round *r)
+{
+	if (!r->source->explain)
+		return;
+	ENSURE(!lender);
+	lender = r;
+	while (r->source->explain(r->source->ctx)) {
+		note_time(r);
+		finish_deferred(r);
+	}
+	lender = NULL;
+	ENSURE(!r->ndeferred);
+}
+
+/* Called only while the borrower waits, so the lane that its last trial has left stays free for its next one. */
+static void serve_lender(void)
+{
+	fill_lanes(lender);
+	if (!may_go_on(lender->en)) /* a trial that could not be started would hold its lane for ever */
+		drop_trials(lender, 0);
+	show_progress(lender);
+}
+
 static void run_round(struct round *r)
 {
 	struct engine *en = r->en;
 
-	for (fill_lanes(r); may_go_on(en) && lanes_busy(r->lanes); fill_lanes(r)) {
-		struct trial *t = lanes_wait(r->lanes, &en->tally.signal);
-		const int64_t now = sweep_now_ms();
+	for (fill_lanes(r); may_go_on(en) && (r->running || r->ready || !r->closed); fill_lanes(r)) {
+		struct trial *t;
 
-		en->tally.elapsed_ms = elapsed_ms_at(r, now);
+		if (lender)
+			serve_lender();
+		t = lanes_wait(r->lanes, &en->tally.signal);
+		note_time(r);
+		if (lender)
+			note_time(lender);
 		if (t)
-			run_ended(r, container_of(t, struct job, trial));
-		if (r->source->progress && now - r->shown_ms >= PROGRESS_MS) {
-			r->shown_ms = now;
-			r->source->progress(r->source->ctx);
-		}
+			run_ended(container_of(t, struct job, trial));
+		explain(r);
+		show_progress(r);
+	}
+	if (lender && en->tally.signal) {
+		lender->en->tally.signal = en->tally.signal;
+		drop_trials(lender, 0);
 	}
 	if (en->tally.signal == SIGINT && !en->o->cfg.gdb)
 		show_position(r);
 	drop_trials(r, 0);
+	free(r->deferred);
 }
 
 /* What supervisors inherit is prepared once, here. */
@@ -272,7 +409,14 @@ bool engine_run(struct engine *en, const struct source *source)
 	r.width = (unsigned)MIN(en->o->jobs, source->count);
 	r.earlier_ms = en->tally.elapsed_ms;
 	r.started_ms = r.shown_ms = sweep_now_ms();
-	r.lanes = lanes_open(engine_simulator, r.width, en->o->check, &en->e);
+	if (lender) {
+		r.lanes = lender->lanes;
+		r.nlanes = lender->nlanes;
+		run_round(&r);
+		return may_go_on(en);
+	}
+	r.nlanes = source->explain ? (unsigned)en->o->jobs : r.width;
+	r.lanes = lanes_open(engine_simulator, r.nlanes, &en->e);
 	if (!r.lanes)
 		return false;
 	run_round(&r);
@@ -328,9 +472,9 @@ int engine_close(struct engine *en)
 	struct tally *tally = &en->tally;
 	int status;
 
-	if (en->more_tests && may_go_on(en))
+	if (!lender && en->more_tests && may_go_on(en))
 		snapshots_end_test();
-	else
+	else if (!lender)
 		snapshots_end();
 	if (*en->e.msg) {
 		reporter_message(&en->reporter, "%s", en->e.msg);

@@ -34,6 +34,15 @@ struct source {
 	void (*release)(void *ctx, struct trial *t);
 	/* Calls status_line_show(). May be NULL. */
 	void (*progress)(void *ctx);
+	/*
+	 * Does one piece of work that needs further runs, and returns false if there was none. It may run other
+	 * engines. Their trials go first, and this source keeps the remaining lanes, so its other functions are called
+	 * meanwhile. May be NULL.
+	 */
+	bool (*explain)(void *ctx);
+	/* Whether result() must not see the trial until explain() has done more. May be NULL. */
+	bool (*defers)(void *ctx, const struct trial *t);
+	size_t deferred_max; /* no trial starts while so many are deferred */
 
 	bool aside;           /* its trials only serve the search: they are neither counted nor reported */
 	bool stores;          /* its trials may get run directories, so they record a trace and their inputs */
@@ -78,10 +87,10 @@ void engine_keep_journal(struct engine *en, struct journal *journal);
 /* Runs the source's trials, -j at a time. Returns false if a signal or an error has ended the command. */
 bool engine_run(struct engine *en, const struct source *source);
 /*
- * Ends a trial that source.result() has marked as kept, once engine_run() has returned. Its run directory was written
+ * Ends a trial that source.result() has marked as kept, from within source.explain(). Its run directory was written
  * when its run ended. A postponed trial is counted and reported now.
  */
-void engine_settle(struct engine *en, const struct source *source, struct trial *t);
+void engine_settle(struct engine *en, struct trial *t);
 /* Moves an error to *e, for a caller that reports it in its own way. Returns whether there was one. */
 bool engine_take_error(struct engine *en, struct err *e);
 /*

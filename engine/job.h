@@ -6,6 +6,7 @@
 
 struct job {
 	struct trial trial;
+	struct round *round;
 	struct sites sites;       /* what cfg.sites points to */
 	struct site first_choice; /* the first sample's site, while the second is taken */
 	unsigned site_restarts, date_restarts;

@@ -111,6 +111,21 @@ static struct lane *open_lane(struct lane_run where, const struct run_config *cf
 
 /* ---- starting a run ---- */
 
+uint64_t snapshots_family(const struct run_config *cfg)
+{
+	return cfg->snapshot_points ? family_key(cfg, NULL) : 0;
+}
+
+bool snapshots_may_serve(unsigned index, uint64_t family)
+{
+	const struct lane *lane = find_lane(index);
+
+	for (unsigned i = 0; lane && i < lane->shelf.n; i++)
+		if (lane->shelf.kept[i].family->key == family)
+			return true;
+	return false;
+}
+
 static bool start_branch(struct shelf *s, uint64_t key, uint64_t before, const struct run_config *cfg, int result_fd)
 {
 	bool foreign[SHELF_FAMILIES_MAX] = {0};

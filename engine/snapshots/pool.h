@@ -22,6 +22,9 @@ struct lane_run {
 	uint64_t before_moment; /* of a gdb session: only earlier snapshots may be used; 0: any */
 };
 
+/* The run's family, or 0; and whether a lane has a snapshot of it. */
+uint64_t snapshots_family(const struct run_config *cfg);
+bool snapshots_may_serve(unsigned lane, uint64_t family);
 /* As worker_start(). Afterwards the caller ends the run with snapshots_finish() or snapshots_cancel(). */
 int snapshots_start(struct lane_run where, struct worker *w, run_fn *run, const struct run_config *cfg, struct err *e);
 /* Takes in the snapshots that the lane's run has made so far, and keeps the lane within its memory. */

@@ -31,6 +31,7 @@ enum phase { RUN_FIRST, RUN_AGAIN, RECORD_FIRST, RECORD_AGAIN, RECORD_LAST = REC
 struct lane {
 	unsigned number;
 	struct trial *trial; /* NULL: the lane is free */
+	bool check;
 	enum phase phase;
 	struct worker w;
 	int64_t started_ms, deadline_ms;
@@ -42,7 +43,6 @@ struct lane {
 
 struct lanes {
 	const struct simulator *simulator;
-	bool check;
 	struct lane *v;
 	unsigned n;
 	struct pollfd *polled;
@@ -84,7 +84,7 @@ static int start_phase(struct lanes *l, struct lane *lane, enum phase phase, str
 		cfg.observe = false;
 		cfg.snapshot_points = NULL; /* and that a branch is the straight run */
 		cfg.hash_files = phase == RUN_AGAIN && lane->res[RUN_FIRST].branch.is_branch;
-	} else if (l->check && cfg.snapshot_points) {
+	} else if (lane->check && cfg.snapshot_points) {
 		cfg.hash_files = true;
 	}
 	if (phase == RUN_AGAIN && lane->trial->cfg.trace_fd >= 0 &&
@@ -117,13 +117,33 @@ unsigned lanes_busy(const struct lanes *l)
 	return busy;
 }
 
-int lanes_start(struct lanes *l, struct trial *t, struct err *e)
+struct trial *lanes_trial(const struct lanes *l, unsigned lane)
 {
-	struct lane *lane = l->v;
+	ENSURE(lane < l->n);
+	return l->v[lane].trial;
+}
 
-	ENSURE(lanes_busy(l) < l->n);
-	while (lane->trial)
-		lane++;
+static struct lane *free_lane(const struct lanes *l, const struct trial *t)
+{
+	const uint64_t family = l->n - lanes_busy(l) > 1 ? snapshots_family(&t->cfg) : 0;
+	struct lane *first = NULL;
+
+	for (struct lane *lane = l->v; lane < l->v + l->n; lane++) {
+		if (lane->trial)
+			continue;
+		if (snapshots_may_serve(lane->number, family))
+			return lane;
+		first = first ? first : lane;
+	}
+	return first;
+}
+
+int lanes_start(struct lanes *l, struct trial *t, bool check, struct err *e)
+{
+	struct lane *lane = free_lane(l, t);
+
+	ENSURE(lane);
+	lane->check = check;
 	lane->trial = t;
 	t->cfg.pin_cpu = cpu_of(l, lane);
 	return start_phase(l, lane, RUN_FIRST, e);
@@ -236,7 +256,7 @@ static struct trial *end_phase(struct lanes *l, struct lane *lane)
 	}
 	if (res->cls == CLASS_HARNESS && l->simulator->explain)
 		l->simulator->explain(res->message, sizeof res->message);
-	if (l->check && check_goes_on(lane)) {
+	if (lane->check && check_goes_on(lane)) {
 		if (start_phase(l, lane, lane->phase + 1, &e) == 0)
 			return NULL;
 		res = &lane->res[lane->phase];
@@ -257,19 +277,17 @@ static void kill_run(struct lane *lane)
 	snapshots_cancel(lane->number);
 }
 
-struct trial *lanes_drop(struct lanes *l, uint64_t from_index)
+struct trial *lanes_drop(struct lanes *l, unsigned number)
 {
-	for (struct lane *lane = l->v; lane < l->v + l->n; lane++) {
-		if (!lane->trial || lane->trial->index < from_index)
-			continue;
-		kill_run(lane);
-		if (lane->w.pid && !lane->w.ended)
-			waitpid(lane->w.pid, &lane->w.status, 0);
-		if (lane->w.pid || lane->w.pipe >= 0 || lane->w.ended)
-			worker_result(&lane->w, &lane->res[lane->phase]);
-		return hand_over(lane, lane->phase);
-	}
-	return NULL;
+	struct lane *lane = &l->v[number];
+
+	ENSURE(lanes_trial(l, number));
+	kill_run(lane);
+	if (lane->w.pid && !lane->w.ended)
+		waitpid(lane->w.pid, &lane->w.status, 0);
+	if (lane->w.pid || lane->w.pipe >= 0 || lane->w.ended)
+		worker_result(&lane->w, &lane->res[lane->phase]);
+	return hand_over(lane, lane->phase);
 }
 
 /* ---- waiting ---- */
@@ -358,12 +376,12 @@ void lanes_interrupt(struct lanes *l, int64_t age_ms, struct buf *position)
 
 const struct simulator *engine_simulator;
 
-struct lanes *lanes_open(const struct simulator *simulator, unsigned n, bool check, struct err *e)
+struct lanes *lanes_open(const struct simulator *simulator, unsigned n, struct err *e)
 {
 	struct lanes *l = xnew(struct lanes);
 	sigset_t mask;
 
-	*l = (struct lanes){.simulator = simulator, .check = check, .v = xnewn(struct lane, n), .n = n, .signals = -1};
+	*l = (struct lanes){.simulator = simulator, .v = xnewn(struct lane, n), .n = n, .signals = -1};
 	l->polled = xnewn(struct pollfd, 1 + 2 * (size_t)n);
 	for (unsigned i = 0; i < n; i++)
 		l->v[i] = (struct lane){.number = i, .trace = -1, .w = {.pidfd = -1, .pipe = -1}};

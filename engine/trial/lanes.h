@@ -24,10 +24,15 @@ extern const struct simulator *engine_simulator; /* set by engine_use() */
 struct lanes;
 
 /* SIGINT, SIGTERM and SIGHUP are blocked until lanes_close(). Returns NULL with *e. */
-struct lanes *lanes_open(const struct simulator *simulator, unsigned n, bool check, struct err *e);
+struct lanes *lanes_open(const struct simulator *simulator, unsigned n, struct err *e);
 unsigned lanes_busy(const struct lanes *l);
-/* Needs a free lane, which the trial occupies even if it cannot be started. Returns 0, or -1 with *e. */
-int lanes_start(struct lanes *l, struct trial *t, struct err *e);
+/* The trial in this lane, or NULL. */
+struct trial *lanes_trial(const struct lanes *l, unsigned lane);
+/*
+ * Needs a free lane, which the trial occupies even if it cannot be started. One with a snapshot for it goes first.
+ * Returns 0, or -1 with *e.
+ */
+int lanes_start(struct lanes *l, struct trial *t, bool check, struct err *e);
 /*
  * Returns a trial that has ended, with its result, which may ask for a restart. Returns NULL after a quarter of a
  * second at most, and sets *sig if a signal has arrived.
@@ -38,8 +43,8 @@ struct trial *lanes_wait(struct lanes *l, int *sig);
  * dropped.
  */
 void lanes_interrupt(struct lanes *l, int64_t age_ms, struct buf *position);
-/* Kills and returns one running trial with at least this index; NULL if there is none. */
-struct trial *lanes_drop(struct lanes *l, uint64_t from_index);
+/* Kills and returns the trial in this lane. */
+struct trial *lanes_drop(struct lanes *l, unsigned number);
 /* All lanes must be free. Snapshots that are kept last until snapshots_end(). */
 void lanes_close(struct lanes *l, bool keep_snapshots);
 

@@ -110,7 +110,7 @@ static void see_end(void *ctx, const struct hunt_summary *s)
 	account_set_number(a->j, "runs", tally.done);
 	account_set_number(a->j, "passed", tally.count[OUTCOME_PASSED]);
 	account_set_number(a->j, "failed", tally.count[OUTCOME_FAILED]);
-	account_set_number(a->j, "search_ms", (uint64_t)tally.elapsed_ms);
+	account_set_number(a->j, "search_ms", (uint64_t)s->search_ms);
 	account_set_number(a->j, "last_new_run", s->last_new_run);
 	account_set_number(a->j, "other_seeds", s->other_seeds);
 	account_set_if(a->j, "other_seed_passed", s->other_seed_passed);

@@ -274,3 +274,51 @@ bool budget_affords_thread_profile(const struct budget *b, uint64_t stops, enum 
 {
 	return stops * (b->traits.has_targets ? 50 : work == WORK_STALE ? 25 : 4) < b->run_cost;
 }
+
+/* ---- searching and explaining ---- */
+
+enum {
+	DROPPING_RUNS = 8, /* usually enough to drop the faults that a failure does not need */
+	OVERRUN_MS = 5000,
+	POLISH_PARTS = 20,
+	REVISIT_PARTS = 3,
+	JOBS_PARTS = 4,
+};
+
+/* The search has no share against a new failure, because a further find would stay unexplained too. */
+bool budget_may_explain(const struct explaining *x)
+{
+	const bool is_minor = x->needs_posix || !x->is_first;
+	const int64_t parts = 1 + (int64_t)x->waiting + (is_minor && x->holds_search);
+
+	if (!x->for_ms || ((x->is_first || x->may_overrun) && x->runs < DROPPING_RUNS) ||
+	    (x->may_overrun && x->spent_ms < OVERRUN_MS))
+		return true;
+	return !(is_minor && x->waiting) && x->spent_ms < (x->for_ms - x->began_ms) / parts;
+}
+
+bool budget_may_polish(const struct explaining *x)
+{
+	return !x->for_ms || (!x->waiting && x->spent_ms < (x->may_overrun ? OVERRUN_MS : x->for_ms / POLISH_PARTS));
+}
+
+bool budget_may_resume(int64_t left_ms, int64_t run_ms)
+{
+	return left_ms > run_ms * 2 * DROPPING_RUNS;
+}
+
+/* Most candidates of a wide batch are wasted, while every run of the search counts. */
+unsigned budget_explaining_jobs(unsigned jobs, bool beside_search)
+{
+	return beside_search ? (jobs + JOBS_PARTS - 1) / JOBS_PARTS : jobs;
+}
+
+uint64_t budget_optional_runs(uint64_t planned, uint64_t made)
+{
+	return planned / 2 > made ? planned / 2 - made : 0;
+}
+
+bool budget_may_revisit(int64_t for_ms, int64_t elapsed_ms, int64_t spent_ms)
+{
+	return !for_ms || (elapsed_ms < for_ms && spent_ms < for_ms / REVISIT_PARTS);
+}

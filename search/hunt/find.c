@@ -111,6 +111,17 @@ static void describe_avoidance(struct find *find)
 	avoidance_describe(&find->avoidance, &find->avoided_by);
 }
 
+static bool strikes_often(const struct plan *plan)
+{
+	enum { FEW_STRIKES = 5 };
+	uint64_t strikes = 0;
+
+	plan_each(entry, plan)
+		if (fault_spec_is_fault(&entry->spec))
+			strikes += fault_kind_has(entry->spec.kind, "downtime") ? entry->outcome.fired : 1;
+	return strikes > FEW_STRIKES;
+}
+
 /* A power loss is both a restart and a loss. The cause says which of the two matters. */
 void find_explain(struct find *find)
 {
@@ -128,6 +139,7 @@ void find_explain(struct find *find)
 	find->harm = harm_of_plan(&find->plan);
 	if (!(find->ingredients & (INGREDIENT_LOST_OPERATION | INGREDIENT_DISK_ERROR)))
 		find->harm = MIN(find->harm, HARM_CRASH);
+	find->is_diffuse = !find_proved_cause(find) && strikes_often(&find->plan);
 	find->stall_ns = causes_stall_ns(&find->causes);
 	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;
 	avoidance_learn(&find->avoidance, &find->causes, &find->plan);
@@ -365,6 +377,8 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 	EXCHANGE(plan);
 	EXCHANGE(causes);
 	EXCHANGE(needs);
+	EXCHANGE(is_diffuse);
+	EXCHANGE(cut_short);
 	EXCHANGE(dir);
 	EXCHANGE(command);
 	EXCHANGE(index);
@@ -406,14 +420,15 @@ json_t *find_json(const struct find *find)
 	for (size_t i = 0; i < find->also.n; i++)
 		json_array_append_new(also, json_exact(find->also.v[i]));
 	return json_pack(
-		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b}",
+		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:b}",
 		"harm", (int)find->harm, "class", verdict_class_name(find->failure.cls), "node",
 		json_exact(find->failure.node), "text", json_exact(find->failure.text), "symptom",
 		find->failure.symptom, "causes", causes_json(&find->causes), "ingredients", (int)find->ingredients,
 		"needs", text_json(find->needs.data), "shrunk", find->shrunk, "dir", text_json(find->dir), "count",
 		(json_int_t)find->count, "index", (json_int_t)find->index, "also", also, "pin", text_json(find->pin),
 		"avoided_by", text_json(find->avoided_by.data), "avoided_runs", (json_int_t)find->avoided_runs,
-		"stall_ns", (json_int_t)find->stall_ns, "tolerated", find->tolerated);
+		"stall_ns", (json_int_t)find->stall_ns, "tolerated", find->tolerated, "cut_short", find->cut_short,
+		"diffuse", find->is_diffuse);
 }
 
 static void read_text(struct buf *to, const json_t *value)
@@ -449,6 +464,8 @@ struct find *find_from_json(const json_t *j)
 	find->harm = (enum harm)MIN(number(j, "harm"), (uint64_t)HARM_DISK);
 	read_text(&find->needs, json_object_get(j, "needs"));
 	find->shrunk = json_is_true(json_object_get(j, "shrunk"));
+	find->cut_short = json_is_true(json_object_get(j, "cut_short"));
+	find->is_diffuse = json_is_true(json_object_get(j, "diffuse"));
 	find->dir = json_exact_text(json_object_get(j, "dir"));
 	find->count = number(j, "count");
 	find->index = number(j, "index");

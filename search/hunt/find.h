@@ -33,6 +33,8 @@ struct find {
 	bool tolerated;   /* that is longer than -max-stall, so the find does not fail the command */
 	struct buf needs; /* printable, indented lines: its faults, its causes, and what else it depends on */
 	bool shrunk;
+	bool is_diffuse;    /* it has no proved cause, and its faults strike too often for a reader to follow */
+	bool cut_short;     /* its shrinking ran out of time */
 	char *dir;          /* NULL only for a known find that no run has shown */
 	struct buf command; /* that reproduces it */
 
@@ -54,6 +56,8 @@ struct find {
 	unsigned milder_probes;  /* runs that were repeated without their most harmful faults */
 	unsigned simpler_tries;  /* later runs that were shrunk because they had fewer faults */
 	uint64_t last_run;       /* that was counted */
+	uint64_t examined_run;   /* the same among the runs that waited for triage */
+	bool resumed;            /* it was shrunk again after it was cut short */
 	uint64_t refused;        /* of a known find: trial.index + 1 of the last run with another message or file */
 	bool site_seen;          /* a run has had the message or file of its fault */
 	size_t *groups, ngroups; /* its symptoms, as indexes into finds.groups */

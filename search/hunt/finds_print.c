@@ -106,9 +106,15 @@ static void print_match(const struct find *find, struct reporter *r)
 	find_text_command(&text, &r->hunt_finds);
 }
 
+/* 0 for a find that is explained. */
+static unsigned obscurity(const struct find *find)
+{
+	return !find->shrunk ? 2 : find->cut_short || find->is_diffuse;
+}
+
 /*
- * The mildest cause comes first. The finds that need -disk posix follow the others, because the common file systems do
- * not show them. Those that need a slow machine come last, the shortest stall first.
+ * Explained finds come first, and among them the mildest cause. The finds that need -disk posix follow the others,
+ * because the common file systems do not show them. Those that need a slow machine come last, the shortest stall first.
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
@@ -116,6 +122,8 @@ static bool goes_before(const struct find *a, const struct find *b)
 		return a->stall_ns < b->stall_ns;
 	if (causes_need_posix(&a->causes) != causes_need_posix(&b->causes))
 		return causes_need_posix(&b->causes);
+	if (obscurity(a) != obscurity(b))
+		return obscurity(a) < obscurity(b);
 	return a->harm < b->harm;
 }
 

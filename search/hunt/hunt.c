@@ -1,6 +1,5 @@
 #include "search/hunt/hunt.h"
 
-#include "base/array.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/engine.h"
@@ -30,6 +29,9 @@ enum { REFRESH_MS = 1000, REFRESH_COST_FACTOR = 20 };
 /* A failure that half of all seeds show is taken for a permanent one in 1 of 256 hunts. */
 enum { OTHER_SEEDS = 8 };
 
+/* So many repetitions of unexplained failures, besides one for each job, show that searching on is of little use. */
+enum { REPETITIONS_MAX = 8 };
+
 enum { TEST_NAME_MAX = 48 };
 
 struct hunt {
@@ -40,8 +42,9 @@ struct hunt {
 	struct corpus corpus;
 	struct triage triage;
 	struct pace pace;
-	struct trial **kept; /* failed runs that wait for triage_examine() */
-	size_t nkept;
+	bool explains;           /* explain() is running */
+	int64_t held_ms;         /* for which that has held up the search */
+	size_t completed;        /* the finds that add_conversation() has seen */
 	char *baseline;          /* the directory of a run without faults that has just failed; or NULL */
 	uint64_t other_seeds;    /* that were tried because the run without faults failed */
 	struct buf flaky;        /* the line on that, if one of them passed */
@@ -69,7 +72,9 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	struct hunt *h = ctx;
 	struct recipe *recipe;
 
-	if (h->nkept || h->en.tally.enough)
+	if (h->explains && (h->baseline || !triage_is_beside_search(&h->triage)))
+		return SOURCE_WAIT;
+	if (h->en.tally.enough)
 		return SOURCE_END;
 	if (search_state(h->search) != SEARCH_READY)
 		return search_state(h->search) == SEARCH_WAITS ? SOURCE_WAIT : SOURCE_END;
@@ -210,7 +215,7 @@ static void result(void *ctx, struct trial *t)
 		t->members = json_pack("{s:b}", "ended_early", true);
 	t->behaviours = search_behaviours(h->search);
 	if (t->run == 1)
-		h->source.usual_ms = MAX(t->res.real_ms, 1);
+		h->source.usual_ms = h->triage.usual_ms = MAX(t->res.real_ms, 1);
 	if (!t->dir && (t->res.matched_output || h->o->run.keep || search_state(h->search) == SEARCH_BASELINE))
 		t->dir = xstrdup(dir);
 	if (search_state(h->search) == SEARCH_BASELINE && !outcome_is_bad(&t->res) && !h->undecided.len)
@@ -220,10 +225,6 @@ static void result(void *ctx, struct trial *t)
 			verdict_status(t->res.cls) == STATUS_FAIL && !verdict_by_host(&t->res) ? xstrdup(dir) : NULL;
 	if (h->o->watcher && !h->o->watcher->run(h->o->watcher->ctx, t))
 		h->en.tally.enough = true;
-	if (t->kept) {
-		h->kept = array_grow(h->kept, h->nkept + 1, sizeof(struct trial *));
-		h->kept[h->nkept++] = t;
-	}
 	free(dir);
 }
 
@@ -232,13 +233,25 @@ static void release(void *ctx, struct trial *t)
 	search_release(((struct hunt *)ctx)->search, t->user);
 }
 
+/* Only -for gives a countdown: an estimate from -runs would go up with every find. */
 static void progress(void *ctx)
 {
 	struct hunt *h = ctx;
 	const struct tally *tally = &h->en.tally;
 	const size_t finds = finds_failures(&h->triage.finds);
-	const int64_t left_ms = status_line_left(tally->elapsed_ms, h->source.for_ms, tally->done, tally->total);
+	const int64_t left_ms = status_line_left(tally->elapsed_ms, h->source.for_ms, 0, 0);
 
+	if (h->baseline) {
+		status_line_show(left_ms, "the run without faults fails; trying seed %" PRIu64,
+				 h->seed + h->other_seeds);
+		return;
+	}
+	if (h->triage.examined) {
+		status_line_show(left_ms, "%" PRIu64 " run%s  %zu find%s  explaining the failure of run %" PRIu64,
+				 tally->done, tally->done == 1 ? "" : "s", finds, finds == 1 ? "" : "s",
+				 h->triage.examined->run);
+		return;
+	}
 	if (!tally->done) {
 		status_line_show(left_ms, "profiling a run without faults");
 		return;
@@ -248,13 +261,7 @@ static void progress(void *ctx)
 			 (tally->elapsed_ms - h->last_new_ms) / 1000);
 }
 
-/* ---- the rounds: runs until one fails in a new way, and then its triage ---- */
-
-/* The time for the search's own runs. */
-static int64_t search_ms(const struct hunt *h)
-{
-	return h->o->run.for_s * 1000 - MIN(h->triage.ms, triage_share_ms(&h->triage));
-}
+/* ---- explaining ---- */
 
 static bool may_go_on(struct hunt *h)
 {
@@ -263,20 +270,16 @@ static bool may_go_on(struct hunt *h)
 	if (tally->signal || *h->en.e.msg || tally->found || tally->enough || journal_failed(h->journal) ||
 	    h->triage.started >= tally->total)
 		return false;
-	tally->time_over |= h->o->run.for_s && tally->elapsed_ms >= search_ms(h);
+	tally->time_over |= h->o->run.for_s && tally->elapsed_ms >= h->source.for_ms;
 	return !tally->time_over;
 }
 
 /* A failure without faults may depend on the schedule. The hunt then goes on from a seed that passes. */
 static void try_other_seeds(struct hunt *h)
 {
-	const int64_t end_ms = sweep_now_ms() + search_ms(h) - h->en.tally.elapsed_ms;
-
-	while (!h->flaky.len && h->other_seeds < OTHER_SEEDS && may_go_on(h) &&
-	       (!h->o->run.for_s || sweep_now_ms() < end_ms)) {
+	while (!h->flaky.len && h->other_seeds < OTHER_SEEDS && may_go_on(h)) {
 		const uint64_t seed = h->seed + ++h->other_seeds;
 
-		status_line_show(-1, "the run without faults fails; trying seed %" PRIu64, seed);
 		if (!triage_passes_with_seed(&h->triage, h->baseline, seed))
 			continue;
 		buf_addf(&h->flaky,
@@ -287,23 +290,56 @@ static void try_other_seeds(struct hunt *h)
 	}
 }
 
-static void run_rounds(struct hunt *h)
+/* A run that the host has ended would take as long again. */
+static void add_conversation(struct hunt *h, const struct find *find)
 {
-	do {
-		h->source.count = h->en.tally.total - h->triage.started;
-		h->source.for_ms = search_ms(h);
-		engine_run(&h->en, &h->source);
-		if (h->baseline)
-			try_other_seeds(h);
+	const bool repeats =
+		find->matched || (verdict_status(find->failure.cls) == STATUS_FAIL && find->failure.cls != CLASS_LIMIT);
+
+	if (repeats && find->dir && !find->shrunk && !find->pin && !h->en.tally.signal)
+		h->en.tally.signal = replay_add_conversation(find->dir, find->failure.cls == CLASS_LIVENESS);
+}
+
+static bool explain_next(struct hunt *h)
+{
+	struct trial *t;
+
+	if (h->baseline) {
+		try_other_seeds(h);
 		free(h->baseline);
 		h->baseline = NULL;
-		for (size_t i = 0; i < h->nkept; i++) {
-			triage_examine(&h->triage, h->kept[i], search_state(h->search) != SEARCH_BASELINE);
-			engine_settle(&h->en, &h->source, h->kept[i]);
-		}
-		h->nkept = 0;
-	} while (search_state(h->search) == SEARCH_READY && may_go_on(h));
-	free(h->kept);
+		return true;
+	}
+	h->triage.search_ended = search_state(h->search) == SEARCH_BASELINE;
+	t = triage_examine(&h->triage);
+	if (t)
+		engine_settle(&h->en, t);
+	if (t || triage_resume(&h->triage))
+		return true;
+	if (h->completed == h->triage.finds.n)
+		return false;
+	add_conversation(h, h->triage.finds.v[h->completed++]);
+	return true;
+}
+
+static bool explain(void *ctx)
+{
+	struct hunt *h = ctx;
+	const int64_t before_ms = h->en.tally.elapsed_ms;
+	const uint64_t started = h->triage.started;
+	bool worked;
+
+	h->explains = true;
+	worked = explain_next(h);
+	h->explains = false;
+	if (h->triage.started == started)
+		h->held_ms += h->en.tally.elapsed_ms - before_ms;
+	return worked;
+}
+
+static bool defers(void *ctx, const struct trial *t)
+{
+	return triage_defers(&((struct hunt *)ctx)->triage, t);
 }
 
 /* ---- the summary ---- */
@@ -350,19 +386,6 @@ static void describe_search(const struct hunt *h, struct buf *out)
 		buf_addf(out, "warning: cannot write to the corpus: %s\n", strerror(c->error));
 }
 
-/* A run that the host has ended would take as long again. */
-static void add_conversations(struct hunt *h)
-{
-	for (size_t i = 0; i < h->triage.finds.n && !h->en.tally.signal; i++) {
-		const struct find *find = h->triage.finds.v[i];
-		const bool repeats = find->matched || (verdict_status(find->failure.cls) == STATUS_FAIL &&
-						       find->failure.cls != CLASS_LIMIT);
-
-		if (repeats && find->dir && !find->shrunk && !find->pin)
-			h->en.tally.signal = replay_add_conversation(find->dir, find->failure.cls == CLASS_LIVENESS);
-	}
-}
-
 static void conclude(struct hunt *h)
 {
 	struct tally *tally = &h->en.tally;
@@ -389,8 +412,8 @@ static void conclude(struct hunt *h)
 		journal_add_find(h->journal, find_json(finds->v[i]));
 	if (h->o->watcher)
 		h->o->watcher->end(h->o->watcher->ctx,
-				   &(struct hunt_summary){finds, tally, h->en.e.msg, h->last_new_run, h->other_seeds,
-							  h->flaky.len > 0});
+				   &(struct hunt_summary){finds, tally, h->en.e.msg, tally->elapsed_ms - h->held_ms,
+							  h->last_new_run, h->other_seeds, h->flaky.len > 0});
 }
 
 /* Each shard is a hunt with its own seed. The first has the seed of the command. */
@@ -440,25 +463,30 @@ static int hunt(struct hunt *h)
 
 	if (engine_open(&h->en, o, REPORT_HUNT) < 0)
 		return engine_close(&h->en);
-	/* Between two rounds, Ctrl-C would otherwise end the hunt without its finds. */
+	/* After the last run, Ctrl-C would otherwise end the hunt without its finds. */
 	sweep_hold_interrupts(&held, &old_mask);
 	h->source = (struct source){.ctx = h,
 				    .next = next,
 				    .result = result,
 				    .release = release,
 				    .progress = progress,
+				    .explain = explain,
+				    .defers = defers,
+				    /* Each run that a pin file may accept needs further runs, also after -for. */
+				    .deferred_max = o->jobs + (h->o->known ? 0 : REPETITIONS_MAX),
+				    .count = seeds_count(&o->seeds),
+				    .for_ms = o->for_s * 1000,
 				    .stores = true,
 				    .keeps_snapshots = h->o->shares_loading,
 				    .until_fail = o->until_fail};
 	h->en.more_tests = h->o->shares_loading;
-	h->en.tally.total = seeds_count(&o->seeds);
+	h->en.tally.total = h->source.count;
 	h->en.tally.needs_match = o->cfg.until_output;
 	h->en.tally.wants_faults = options_ask_for_faults(o);
 	h->search = search_new(h->o, h->seed, h->corpus.path ? &h->corpus : NULL);
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);
-	run_rounds(h);
-	add_conversations(h);
+	engine_run(&h->en, &h->source);
 	conclude(h);
 	search_free(h->search);
 	status = engine_close(&h->en);

@@ -15,6 +15,7 @@ struct hunt_summary {
 	const struct finds *finds;
 	const struct tally *tally;
 	const char *error;      /* that ended the hunt; or empty */
+	int64_t search_ms;      /* the tally's time without that of explaining */
 	uint64_t last_new_run;  /* the last run that showed a new behaviour */
 	uint64_t other_seeds;   /* that were tried because the first run failed; the tally does not count them */
 	bool other_seed_passed; /* the last of them */

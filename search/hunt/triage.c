@@ -5,7 +5,6 @@
 #include "base/remove_tree.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
-#include "engine/report/text/status_line.h"
 #include "run/result.h"
 #include "search/hunt/recipe.h"
 #include "search/hunt/triage_runs.h"
@@ -13,7 +12,6 @@
 #include "search/hunt/triage_known.h"
 
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,6 +26,7 @@ struct exam {
 	bool dir_in_use;    /* a find has the run's directory, so it must stay as it is */
 };
 
+/* The groups may move during any run, but not what their failures point to. */
 static const struct failure *failure_of_group(const struct triage *tr, size_t group)
 {
 	return &tr->finds.groups.v[group].failure;
@@ -61,7 +60,6 @@ static bool remedy_helps(const struct exam *x, const struct find *find, size_t g
 	struct run_result res;
 	bool helps;
 
-	status_line_show(-1, "trying a known remedy on run %" PRIu64, x->t->run);
 	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .disks = disks},
 		     &res);
 	helps = outcome_of(&res) == OUTCOME_PASSED ||
@@ -168,10 +166,15 @@ static struct find *longer_find(const struct triage *tr, struct trial *t, size_t
 	return NULL;
 }
 
+static bool wants_sample(const struct triage *tr, size_t group)
+{
+	return tr->samples[group] < SAMPLES_MAX && triage_left_ms(tr) > 0;
+}
+
 /* A run that does not fit a known find is examined however many were before it, or it would be accepted unseen. */
 static struct find *obvious_find(const struct triage *tr, struct trial *t, size_t group)
 {
-	const bool may_sample = is_shrinkable(tr, t) && tr->samples[group] < SAMPLES_MAX;
+	const bool may_sample = is_shrinkable(tr, t) && wants_sample(tr, group);
 	struct find *fitting = NULL, *first = finds_of_group(&tr->finds, group);
 	unsigned remedies = 0;
 
@@ -224,7 +227,10 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 	}
 	if (!find->dir && t->dir)
 		find_set_dir(find, t->dir);
-	find_count(find, t->run);
+	if (find->examined_run != t->run)
+		find_count(find, t->run);
+	if (t->kept)
+		find->examined_run = t->run;
 	if (avoidance_is_empty(&find->avoidance))
 		find->avoided_after = tr->started;
 	find_learn(find, trial_applied(t));
@@ -241,6 +247,24 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 static bool is_in(const struct triage *tr, const struct trial *t, size_t group)
 {
 	return failure_shown_by(failure_of_group(tr, group), &t->res);
+}
+
+static bool is_pending(const struct triage *tr, size_t group)
+{
+	for (size_t i = 0; i < tr->nqueued; i++)
+		if (is_in(tr, tr->queue[i], group))
+			return true;
+	return tr->examined && is_in(tr, tr->examined, group);
+}
+
+bool triage_defers(const struct triage *tr, const struct trial *t)
+{
+	if (!outcome_is_bad(&t->res) || t->res.matched_output || (!tr->examined && !tr->nqueued))
+		return false;
+	for (size_t g = 0; g < tr->finds.groups.n; g++)
+		if (is_in(tr, t, g) && is_pending(tr, g))
+			return groups_cover(&tr->finds.groups, &t->res);
+	return false;
 }
 
 bool triage_add(struct triage *tr, struct trial *t, const char *dir)
@@ -273,6 +297,8 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 	for (size_t g = 0; !t->kept && g < groups->n; g++)
 		if (is_in(tr, t, g))
 			attribute(tr, t, obvious_find(tr, t, g), g);
+	if (t->kept)
+		ARRAY_APPEND(tr->queue, tr->nqueued, t);
 	return groups->n > before;
 }
 
@@ -336,7 +362,8 @@ static struct find *find_by_remedy(const struct exam *x, size_t group)
 
 static struct find *find_by_needs(const struct exam *x, size_t group)
 {
-	const struct suspect suspect = {x->tr, x->t, failure_of_group(x->tr, group)};
+	const struct failure failure = *failure_of_group(x->tr, group);
+	const struct suspect suspect = {x->tr, x->t, &failure};
 	const struct finds *f = &x->tr->finds;
 
 	for (size_t i = 0; x->t->dir && i < f->n && f->v[i]->pin; i++) {
@@ -370,6 +397,25 @@ static bool tolerate(const struct exam *x, struct find *find)
 	return !fails;
 }
 
+/* It takes a run to tell, which is made only if shrinking could take much of the time that other finds need. */
+static bool seems_to_need_posix(const struct exam *x, size_t group)
+{
+	const struct triage *tr = x->tr;
+
+	return x->t->cfg.disk == DISK_POSIX && x->t->res.disks.len && tr->o->run.for_s && triage_search_goes_on(tr) &&
+	       (uint64_t)(triage_left_ms(tr) / 2 / MAX(tr->usual_ms, 1)) < tr->o->shrink_runs &&
+	       !fails_with_same_losses(x, group, true);
+}
+
+static struct explaining urgency(const struct exam *x, size_t group)
+{
+	const struct find *earlier = finds_of_group(&x->tr->finds, group);
+
+	return (struct explaining){.is_first = !earlier || find_is_accepted(earlier),
+				   .needs_posix = !earlier && seems_to_need_posix(x, group),
+				   .may_overrun = (earlier && earlier->pin) || exceeds_max_stall(x->tr, x->t)};
+}
+
 /* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
 static struct find *find_by_shrinking(struct exam *x, size_t group, size_t position)
 {
@@ -388,7 +434,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 
 		tr->samples[group] += !x->seeks_simpler;
-		triage_shrink(tr, fresh, group, to);
+		triage_shrink(tr, fresh, group, to, urgency(x, group));
 		free(to);
 	}
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
@@ -413,7 +459,7 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 	const struct finds *f = &x->tr->finds;
 	struct find *chosen = NULL;
 
-	if (x->may_shrink && x->tr->samples[group] < SAMPLES_MAX)
+	if (x->may_shrink && wants_sample(x->tr, group))
 		return NULL;
 	for (size_t i = 0; i < f->n; i++) {
 		struct find *find = f->v[i];
@@ -428,7 +474,8 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 /* Whether the run has a milder cause than every find of its symptom. */
 static bool has_milder_cause(const struct exam *x, size_t group)
 {
-	const struct suspect suspect = {x->tr, x->t, failure_of_group(x->tr, group)};
+	const struct failure failure = *failure_of_group(x->tr, group);
+	const struct suspect suspect = {x->tr, x->t, &failure};
 	struct find *find = x->may_shrink && x->t->dir ? hiding_find(x->tr, x->t, group) : NULL;
 
 	if (!find)
@@ -458,24 +505,81 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 	x->dir_in_use |= x->t->dir && find->dir && !strcmp(find->dir, x->t->dir);
 }
 
-void triage_examine(struct triage *tr, struct trial *t, bool may_shrink)
+static void examine(struct triage *tr, struct trial *t)
 {
+	const size_t groups = tr->finds.groups.n;
 	struct exam x = {.tr = tr,
 			 .t = t,
-			 .may_shrink = may_shrink && is_shrinkable(tr, t),
+			 .may_shrink = !tr->search_ended && is_shrinkable(tr, t),
 			 .dir_in_use = t->res.matched_output};
-	size_t left = 0;
 
-	for (size_t g = 0; g < tr->finds.groups.n; g++)
-		left += is_in(tr, t, g);
-	for (size_t g = 0; g < tr->finds.groups.n; g++)
+	for (size_t g = 0; g < groups; g++)
+		tr->further_symptoms += is_in(tr, t, g);
+	for (size_t g = 0; g < groups; g++)
 		if (is_in(tr, t, g))
-			examine_symptom(&x, g, --left);
+			examine_symptom(&x, g, --tr->further_symptoms);
 	if (t->postponed && t->dir && !x.dir_in_use && !tr->o->run.keep) {
 		remove_tree_at(AT_FDCWD, t->dir);
 		free(t->dir);
 		t->dir = NULL;
 	}
+}
+
+/* The first run with a new symptom, or else the first. */
+static struct trial *dequeue(struct triage *tr)
+{
+	size_t at = 0;
+	struct trial *t;
+
+	for (size_t i = tr->nqueued; i--;)
+		if (!tr->queue[i]->postponed)
+			at = i;
+	t = tr->queue[at];
+	memmove(&tr->queue[at], &tr->queue[at + 1], (--tr->nqueued - at) * sizeof(struct trial *));
+	return t;
+}
+
+struct trial *triage_examine(struct triage *tr)
+{
+	struct trial *t = tr->nqueued ? dequeue(tr) : NULL;
+
+	tr->examined = t;
+	if (t)
+		examine(tr, t);
+	tr->examined = NULL;
+	return t;
+}
+
+/* A find with a stall stays as it is, because its length has decided the verdicts of runs. */
+static bool may_resume(const struct triage *tr, const struct find *find)
+{
+	return find->cut_short && !find->resumed && !find->stall_ns && !tr->en->tally.signal &&
+	       budget_may_resume(triage_left_ms(tr), tr->usual_ms) &&
+	       (!causes_need_posix(&find->causes) || triage_is_beside_search(tr));
+}
+
+static void resume(struct triage *tr, struct find *find)
+{
+	const enum harm harm = find->harm;
+	char *dir = xstrdup(find->dir);
+
+	find->resumed = true;
+	if (triage_shrink(tr, find, find->groups[0], dir,
+			  (struct explaining){.is_first = true, .needs_posix = causes_need_posix(&find->causes)}))
+		find_suggest_dependency(find, &tr->stock);
+	find->harm = MIN(find->harm, harm);
+	avoidance_merge(&tr->avoidance, &find->avoidance);
+	free(dir);
+}
+
+bool triage_resume(struct triage *tr)
+{
+	for (size_t i = 0; i < tr->finds.n; i++)
+		if (may_resume(tr, tr->finds.v[i])) {
+			resume(tr, tr->finds.v[i]);
+			return true;
+		}
+	return false;
 }
 
 /* ---- the whole ---- */
@@ -513,4 +617,5 @@ void triage_clear(struct triage *tr)
 	avoidance_clear(&tr->avoidance);
 	strvec_clear(&tr->stock);
 	free(tr->samples);
+	free(tr->queue);
 }

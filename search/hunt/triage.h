@@ -14,7 +14,9 @@ struct triage {
 	const struct hunt_options *o;
 	struct engine *en;
 	struct finds finds;
-	uint64_t started; /* the runs of the hunt so far */
+	uint64_t started;  /* the runs of the hunt so far */
+	int64_t usual_ms;  /* what its first run took */
+	bool search_ended; /* there is no run without faults to go on from */
 
 	bool declares_setup; /* the run without faults has reported setup-complete */
 	struct strvec stock; /* the nodes that may be dependencies; see triage_take_profile() */
@@ -23,22 +25,34 @@ struct triage {
 	uint64_t runs;              /* that shrinking and remedies have taken, */
 	int64_t ms;                 /* and their time */
 	unsigned *samples;          /* for each group, the number of its runs that were shrunk */
+
+	struct trial **queue; /* failed runs that wait for triage_examine() */
+	size_t nqueued;
+	struct trial *examined;  /* the one that it has taken; or NULL */
+	size_t further_symptoms; /* of that run, after the present one */
 };
 
 /* Reads the pin files of -known. Returns 0, or -1 with *e. */
 int triage_open(struct triage *tr, struct err *e);
 /* Takes what it needs from the run without faults. */
 void triage_take_profile(struct triage *tr, const struct run_result *res);
-/* The time that shrinking may take in a hunt with -for, and that is part of it. */
-int64_t triage_share_ms(const struct triage *tr);
+/* Whether the search may start runs during triage_examine(). */
+bool triage_is_beside_search(const struct triage *tr);
+/* For source.defers(): the run has no new symptom, and an earlier run with one of its symptoms is not yet explained. */
+bool triage_defers(const struct triage *tr, const struct trial *t);
 /*
  * For source.result() of a bad run. It sets t->dir to a copy of `dir` if the run must be stored. If further runs must
- * decide, it sets t->kept, and the caller passes the trial to triage_examine() when the engine is idle.
+ * decide, it sets t->kept, and queues the trial.
  * Returns whether the run is the first with one of its symptoms.
  */
 bool triage_add(struct triage *tr, struct trial *t, const char *dir);
-/* `may_shrink` is false for a run that fails whatever a search does. */
-void triage_examine(struct triage *tr, struct trial *t, bool may_shrink);
+/*
+ * For source.explain(): decides on a queued run and returns it, or NULL. New symptoms go first.
+ * triage_add() may be called meanwhile. It adds groups and counts runs, but adds no find.
+ */
+struct trial *triage_examine(struct triage *tr);
+/* Goes on with a find whose shrinking had to yield to another. Returns whether there was one, and time for it. */
+bool triage_resume(struct triage *tr);
 /* Repeats the stored run with another seed. Returns whether it passes. */
 bool triage_passes_with_seed(struct triage *tr, const char *dir, uint64_t seed);
 /* Counts a finished run, of any outcome, for the finds that it avoided. */

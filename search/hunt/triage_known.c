@@ -1,12 +1,9 @@
 #include "search/hunt/triage_known.h"
 
 #include "base/mem.h"
-#include "engine/report/text/status_line.h"
 #include "run/observed.h"
 #include "search/hunt/find_sites.h"
 #include "search/hunt/triage_runs.h"
-
-#include <inttypes.h>
 
 /* `disks` is as in struct probe_request. */
 static enum recurrence repeat_with(const struct suspect *s, const struct plan *plan, const struct buf *disks)
@@ -14,7 +11,6 @@ static enum recurrence repeat_with(const struct suspect *s, const struct plan *p
 	enum recurrence recurrence = SYMPTOM_GOES;
 	struct run_result res;
 
-	status_line_show(-1, "checking which faults run %" PRIu64 " needs", s->t->run);
 	triage_probe(s->tr, (struct probe_request){.dir = s->t->dir, .plan = plan, .disks = disks}, &res);
 	if (outcome_of(&res) == OUTCOME_ERROR)
 		recurrence = SYMPTOM_UNCLEAR;

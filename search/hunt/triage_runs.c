@@ -4,43 +4,89 @@
 #include "run/result.h"
 #include "search/dimension/dimension.h"
 
-enum { SHRINK_MS_AT_LEAST = 10000, CHAIN_FACTOR = 3 };
+enum { CHAIN_FACTOR = 3 };
 
 /* ---- the budget ---- */
 
-int64_t triage_share_ms(const struct triage *tr)
+int64_t triage_left_ms(const struct triage *tr)
 {
-	return tr->o->run.for_s * 1000 / 3;
+	return tr->o->run.for_s ? tr->o->run.for_s * 1000 - tr->en->tally.elapsed_ms : INT64_MAX;
 }
 
-static int64_t allowed_ms(const struct triage *tr)
+bool triage_search_goes_on(const struct triage *tr)
 {
-	return MAX(triage_share_ms(tr), (int64_t)SHRINK_MS_AT_LEAST);
+	const struct tally *tally = &tr->en->tally;
+
+	return !tr->search_ended && !tally->found && !tally->enough && tr->started < tally->total &&
+	       triage_left_ms(tr) > 0;
 }
 
-/* Half as many as the search makes. Without -for this must not depend on the time. */
+/* A limited number of runs or failures must not be spent on a cause that is about to be avoided. */
+bool triage_is_beside_search(const struct triage *tr)
+{
+	const struct run_options *o = &tr->o->run;
+
+	return o->jobs > 1 && !o->max_runs && !o->max_failures && triage_search_goes_on(tr);
+}
+
+/* Without -for this must not depend on the time. */
 static uint64_t runs_left(const struct triage *tr)
 {
 	const struct tally *tally = &tr->en->tally;
-	const int64_t search_ms = tr->o->run.for_s * 1000 - triage_share_ms(tr);
+	const double for_ms = (double)tr->o->run.for_s * 1000;
 	uint64_t planned = tally->total;
 
 	if (tally->found || tally->enough)
 		planned = tr->started;
-	else if (search_ms)
-		planned = MIN(planned,
-			      (uint64_t)((double)tr->started * (double)search_ms / (double)MAX(tally->elapsed_ms, 1)));
-	return planned / 2 - MIN(tr->runs, planned / 2);
+	else if (tr->o->run.for_s)
+		planned = MIN(planned, (uint64_t)((double)tr->started * for_ms / (double)MAX(tally->elapsed_ms, 1)));
+	return budget_optional_runs(planned, tr->runs);
 }
 
 bool triage_has_time(const struct triage *tr)
 {
-	return !tr->o->run.for_s || tr->ms < allowed_ms(tr);
+	return budget_may_revisit(tr->o->run.for_s * 1000, tr->en->tally.elapsed_ms, tr->ms);
 }
 
 bool triage_affords_a_run(const struct triage *tr)
 {
-	return runs_left(tr) && (!tr->o->run.for_s || tr->ms < allowed_ms(tr) / 2);
+	return runs_left(tr) && triage_has_time(tr);
+}
+
+/* One shrink's claim to the hunt's time. */
+struct claim {
+	const struct triage *tr;
+	struct explaining x;
+};
+
+static const struct explaining *update(struct claim *c)
+{
+	c->x.spent_ms = c->tr->en->tally.elapsed_ms - c->x.began_ms;
+	c->x.waiting = 0;
+	for (size_t i = 0; i < c->tr->nqueued; i++)
+		c->x.waiting += !c->tr->queue[i]->postponed;
+	c->x.waiting += c->tr->further_symptoms;
+	return &c->x;
+}
+
+static bool may_go_on(void *ctx, uint64_t runs)
+{
+	((struct claim *)ctx)->x.runs = runs;
+	return budget_may_explain(update(ctx));
+}
+
+static bool may_polish(void *ctx)
+{
+	return budget_may_polish(update(ctx));
+}
+
+static struct claim claim_time(const struct triage *tr, struct explaining x)
+{
+	x.for_ms = tr->o->run.for_s * 1000;
+	x.began_ms = tr->en->tally.elapsed_ms;
+	x.holds_search = triage_search_goes_on(tr) && !triage_is_beside_search(tr);
+	x.may_overrun |= tr->o->watcher != NULL;
+	return (struct claim){tr, x};
 }
 
 /* ---- runs ---- */
@@ -76,6 +122,8 @@ bool triage_passes_with_seed(struct triage *tr, const char *dir, uint64_t seed)
 
 void triage_note_setup(const struct triage *tr, struct find *find, enum setup_state setup)
 {
+	if (tr->o->run.scenario.faults_after_setup)
+		return;
 	if (tr->declares_setup && setup != SETUP_CLEAN && find_needed_faults(find))
 		buf_addf(
 			&find->needs,
@@ -83,30 +131,34 @@ void triage_note_setup(const struct triage *tr, struct find *find, enum setup_st
 			find->shrunk ? "needs" : "has");
 }
 
-/* Each find may take half of what is left, because it is not known how many will follow. */
-void triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to)
+bool triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to, struct explaining x)
 {
-	const int64_t start = sweep_now_ms(), max_ms = MAX((allowed_ms(tr) - tr->ms) / 2, allowed_ms(tr) / 10);
+	const int64_t start = sweep_now_ms();
+	struct claim claim = claim_time(tr, x);
+	const struct shrink_clock clock = {&claim, may_go_on, may_polish};
+	const unsigned jobs = budget_explaining_jobs((unsigned)tr->o->run.jobs, triage_is_beside_search(tr));
 	const bool lengthens = !tr->o->shrink_given && plan_is_chain(&find->plan);
 	const struct shrink_request request = {.from = find->dir,
 					       .to = to,
-					       .progress = "shrinking a find",
 					       .symptom = failure_key(&tr->finds.groups.v[group].failure),
-					       .jobs = (unsigned)tr->o->run.jobs,
+					       .jobs = jobs,
 					       .keep_inputs = tr->o->run.keep_inputs,
 					       .max_runs = tr->o->shrink_runs * (lengthens ? CHAIN_FACTOR : 1),
 					       .varied = ~dimensions_given(&tr->o->run),
 					       .polish_until = MAX(runs_left(tr) / 2, 1),
-					       .max_ms = tr->o->run.for_s ? max_ms : 0};
-	struct shrink_report report;
+					       .clock = &clock};
+	struct shrink_report report = {.signal = tr->en->tally.signal};
 	struct err e = {0};
+	const bool shrunk = !tr->en->tally.signal && shrink_run(&request, &report, &e) == 0;
 
-	if (shrink_run(&request, &report, &e) == 0) {
+	if (shrunk) {
 		find->shrunk = true;
+		find->cut_short = report.out_of_time || report.signal;
 		find_set_dir(find, to);
 		failure_assign(&find->failure, &report.failure);
 		buf_reset(&find->needs);
 		buf_add(&find->needs, report.lines.data, report.lines.len);
+		causes_clear(&find->causes);
 		causes_read(&find->causes, to);
 		plan_clear(&find->plan);
 		if (plan_from_dir(&find->plan, to, &e) == 0)
@@ -119,4 +171,5 @@ void triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 	tr->runs += report.runs;
 	tr->ms += sweep_now_ms() - start;
 	shrink_report_clear(&report);
+	return shrunk;
 }

@@ -4,7 +4,6 @@
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
 #include "search/shrink/shrink.h"
-#include "engine/snapshots/pool.h"
 #include "run/config/plan/fault_harm.h"
 
 #include <inttypes.h>
@@ -274,7 +273,6 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 
 	if (shrinker_baseline(s, rec) == 0)
 		run_passes(s);
-	snapshots_end();
 	if (s->e.msg[0])
 		return -1;
 	fault_config_clear(&o->faults);

@@ -112,6 +112,7 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 	struct shrinker s = {.o = &o,
 			     .max_runs = request->max_runs,
 			     .max_ms = request->max_ms,
+			     .clock = request->clock,
 			     .varied = request->varied,
 			     .polish_until = request->polish_until};
 	bool out_of_time = false;
@@ -119,7 +120,6 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 
 	*report = (struct shrink_report){0};
 	s.symptom = request->symptom;
-	s.progress = request->progress;
 	run_options_init(&o);
 	o.jobs = MAX(request->jobs, 1);
 	o.keep_inputs = request->keep_inputs;
@@ -132,6 +132,7 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 	else
 		*e = s.e;
 	report->setup = s.setup;
+	report->out_of_time = out_of_time;
 	report->runs = s.runs;
 	report->signal = s.signal;
 	shrinker_close(&s);

@@ -7,10 +7,16 @@
 
 #include <stdint.h>
 
+/* For a caller whose time for the shrink changes meanwhile. `runs` have been made. */
+struct shrink_clock {
+	void *ctx;
+	bool (*may_go_on)(void *ctx, uint64_t runs);
+	bool (*may_polish)(void *ctx);
+};
+
 struct shrink_request {
 	const char *from, *to; /* run directories; may be equal */
 	const char *symptom;   /* the key of the symptom to keep; NULL: the run's first */
-	const char *progress;  /* how the progress line starts; NULL: there is none */
 	unsigned jobs;
 	uint64_t keep_inputs; /* as in struct run_options */
 	/*
@@ -18,9 +24,10 @@ struct shrink_request {
 	 * With several jobs, runs that one job would not have made do not count.
 	 */
 	uint64_t max_runs;
-	int64_t max_ms;        /* no further candidate starts after this wall-clock time; 0: no limit */
-	uint64_t polish_until; /* after so many runs, times and counts are no longer bisected; 0: no limit */
-	unsigned varied;       /* the dimensions whose values a search has chosen; the user's costs and CPUs stay */
+	int64_t max_ms;                   /* no further candidate starts after this wall-clock time; 0: no limit */
+	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
+	uint64_t polish_until;            /* after so many runs, times and counts are no longer bisected; 0: no limit */
+	unsigned varied; /* the dimensions whose values a search has chosen; the user's costs and CPUs stay */
 };
 
 struct shrink_report {
@@ -28,14 +35,15 @@ struct shrink_report {
 	struct failure failure; /* of the smallest run: the one that was kept */
 	enum setup_state setup; /* of that run */
 	uint64_t runs;
+	bool out_of_time;
 	int signal; /* that ended the search early, or 0; the caller should pass it to sweep_reraise() */
 };
 
 /*
- * The current directory must be the one in which the run was made. Without max_ms the result is deterministic, and does
- * not depend on `jobs`. Returns 0 if `to` holds the smallest run found, which is also so after a signal during the
- * search. Returns -1 with *e if the run does not fail again or a signal ends one of the two runs above; `to` is then
- * unchanged.
+ * The current directory must be the one in which the run was made. Without a time limit the result is deterministic,
+ * and does not depend on `jobs`. Returns 0 if `to` holds the smallest run found, which is also so after a signal during
+ * the search. Returns -1 with *e if the run does not fail again or a signal ends one of the two runs above; `to` is
+ * then unchanged.
  */
 int shrink_run(const struct shrink_request *request, struct shrink_report *report, struct err *e);
 void shrink_report_clear(struct shrink_report *report);

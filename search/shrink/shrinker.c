@@ -77,6 +77,8 @@ bool shrinker_needs_fault(const struct shrinker *s)
 
 bool shrinker_out_of_time(const struct shrinker *s)
 {
+	if (s->clock)
+		return !s->clock->may_go_on(s->clock->ctx, s->charged);
 	return s->max_ms && sweep_now_ms() - s->started_ms >= s->max_ms;
 }
 

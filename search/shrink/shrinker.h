@@ -9,6 +9,7 @@
 #include "engine/rundir/rundir.h"
 #include "engine/threads/stall.h"
 #include "search/dimension/dimension.h"
+#include "search/shrink/shrink_run.h"
 
 enum { FEW_FAULTS = 3 }; /* a reader can follow so many, so merging some of them only polishes */
 
@@ -29,7 +30,8 @@ struct shrinker {
 	struct run_options *o; /* loaded from the run directory */
 	uint64_t max_runs;     /* 0: no limit */
 	int64_t max_ms;
-	uint64_t polish_until; /* these two as in struct shrink_request */
+	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
+	uint64_t polish_until;            /* these two as in struct shrink_request */
 	unsigned varied;
 	const char *progress; /* how the progress line starts; NULL: there is none */
 
@@ -142,7 +144,8 @@ bool shrinker_out_of_time(const struct shrinker *s);
 /* Whether it may make runs that would only improve a number, and not change what the failure is seen to need. */
 static inline bool shrinker_may_polish(const struct shrinker *s)
 {
-	return !shrinker_spent(s) && (!s->polish_until || s->charged < s->polish_until);
+	return !shrinker_spent(s) && (!s->polish_until || s->charged < s->polish_until) &&
+	       (!s->clock || s->clock->may_polish(s->clock->ctx));
 }
 
 /* ---- the passes, in the order of passes.c ---- */

@@ -105,6 +105,21 @@ static struct run_result run_with(const struct plan *given)
 	return res;
 }
 
+int64_t triage_left_ms(const struct triage *tr)
+{
+	return INT64_MAX;
+}
+
+bool triage_search_goes_on(const struct triage *tr)
+{
+	return true;
+}
+
+bool triage_is_beside_search(const struct triage *tr)
+{
+	return true;
+}
+
 bool triage_has_time(const struct triage *tr)
 {
 	return true;
@@ -127,13 +142,14 @@ bool triage_passes(struct triage *tr, struct probe_request request)
 	return false;
 }
 
-void triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to)
+bool triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to, struct explaining x)
 {
 	for (size_t i = find->plan.n; i--;)
 		if (!is_needed(&find->plan.v[i].spec))
 			plan_remove(&find->plan, i);
 	find->shrunk = true;
 	find_explain(find);
+	return true;
 }
 
 void triage_note_setup(const struct triage *tr, struct find *find, enum setup_state setup)
@@ -186,8 +202,7 @@ static bool add_run(struct triage *tr, const char *failure)
 	t.run = ++tr->started;
 	t.res = run_with(&t.plan);
 	triage_add(tr, &t, "/nonexistent/run");
-	if (t.kept)
-		triage_examine(tr, &t, true);
+	triage_examine(tr);
 	known = t.known;
 	trial_clear(&t);
 	return known;
