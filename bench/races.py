@@ -1,12 +1,16 @@
 """Prints one row of the table of bench/races.sh: races.py SIMRUN NAME COMMAND..."""
 
 import os
-import re
 import resource
 import statistics
 import subprocess
 import sys
 from collections.abc import Callable
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+sys.dont_write_bytecode = True
+from bench.measuring import Bug, Cause, search_once  # noqa: E402
 
 STARTS = int(os.environ.get("STARTS", "5"))
 RUNS = int(os.environ.get("RUNS", "300"))
@@ -23,13 +27,11 @@ def cpu_seconds() -> float:
     return usage.ru_utime + usage.ru_stime
 
 
-def search(command: list[str]) -> Sample:
-    before = cpu_seconds()
-    done = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
-    total = re.search(r"^(\d+) (?:run|seed)s?: ", done.stdout + done.stderr, re.MULTILINE)
-    if done.returncode not in (0, 1) or not total:
-        sys.exit(f"{' '.join(command)}: status {done.returncode}\n{done.stderr}")
-    return done.returncode == 1, int(total.group(1)), cpu_seconds() - before
+def search(simrun: str, bug: Bug, options: list[str]) -> Sample:
+    cost = search_once(bug, options, simrun=simrun)
+    if cost.other_failures:
+        sys.exit(f"{bug.name}: simrun reported an error\n{cost.report}")
+    return cost.found, cost.runs, cost.seconds
 
 
 def natively(command: list[str]) -> Sample:
@@ -59,12 +61,13 @@ def median_cells(sample: Callable[[int], Sample]) -> str:
 
 def main() -> None:
     simrun, name, *command = sys.argv[1:]
-    hunt = [simrun, "hunt", "-q", "-until-fail", "-shrink", "0", "-runs", str(RUNS), "-feedback", FEEDBACK]
-    sweep = [simrun, "-q", "-until-fail", "-preempt", "default"]
-    cells = [median_cells(lambda k: search([*hunt, "-seed", str(k + 1), *command]))]
+    bug = Bug(name, Cause(""), Path.cwd(), command)
+    hunt = ["hunt", "-q", "-until-fail", "-shrink", "0", "-runs", str(RUNS), "-feedback", FEEDBACK]
+    sweep = ["-q", "-until-fail", "-preempt", "default"]
+    cells = [median_cells(lambda k: search(simrun, bug, [*hunt, "-seed", str(k + 1)]))]
     if "FEEDBACK" not in os.environ:
         cells += [
-            median_cells(lambda k: search([*sweep, "-seeds", f"{k * RUNS + 1}-{(k + 1) * RUNS}", *command])),
+            median_cells(lambda k: search(simrun, bug, [*sweep, "-seeds", f"{k * RUNS + 1}-{(k + 1) * RUNS}"])),
             median_cells(lambda _: natively(command)),
         ]
     print(f"| {name} | {' | '.join(cells)} |", flush=True)

@@ -238,7 +238,7 @@ whole startup redis-server 'six servers of redis become a cluster and end'
 
 if wanted busy; then SIMRUN=$simrun bench/busy.sh || missed=$((missed + 1)); fi
 if wanted races; then SIMRUN=$simrun bench/races.sh; fi
-if wanted hunt; then SIMRUN=$simrun bench/hunt.py --cpu-cap 30 ${BUGS:+--bugs "$BUGS"}; fi
+if wanted hunt; then SIMRUN=$simrun bench/scoreboard/run.py --family shallow --sweep; fi
 if wanted snapshots; then SIMRUN=$simrun bench/snapshots.py; fi
 if wanted straight; then SIMRUN=$simrun bench/straight.py; fi
 if wanted examples; then SIMRUN=$simrun bench/examples.sh ${json:+"$json"}; fi

@@ -2,7 +2,7 @@
 """What snapshots save, in CPU time: with them, with `-snapshots off`, and under release 0.1.0.
 
 Release 0.1.0 has no hunt, so it runs `-seeds`. It is built from git unless OLD_SIMRUN names a binary or is empty.
-The workloads of stock servers are measured if BUGS names their folder (see hunt.py).
+The workloads of stock servers are measured if BUGS names their folder (see scoreboard/README.md).
 """
 
 import argparse
@@ -13,14 +13,17 @@ import re
 import shutil
 import statistics
 import subprocess
+import sys
 import tempfile
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-import hunt
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+sys.dont_write_bytecode = True
+from bench.measuring import ROOT, SIMRUN, Bug, Cost, search_once  # noqa: E402
+from bench.scoreboard.rows import SYSTEM_PATH, Skipped, stock_rows  # noqa: E402
 
-ROOT = hunt.ROOT
 SOURCES = ROOT / "bench/snapshots"
 RELEASE = "0fea339"
 JUNIT = "/usr/share/java/junit4.jar"
@@ -44,7 +47,7 @@ class Bench:
     work: Path
     old: str | None
     scale: float
-    bugs: list[hunt.Bug]
+    bugs: list[Bug]
 
     def runs(self, full: int) -> int:
         return max(round(full * self.scale), 2)
@@ -90,7 +93,7 @@ def rates(bench: Bench, name: str, directory: Path, command: list[str], runs: in
         return n / usage.seconds, usage
 
     def hunting(mode: str, n: int) -> tuple[float, Usage]:
-        return rate(hunt.SIMRUN, ["hunt", "-runs", str(n), "-shrink", "0", "-snapshots", mode], n)
+        return rate(SIMRUN, ["hunt", "-runs", str(n), "-shrink", "0", "-snapshots", mode], n)
 
     on, usage = hunting("stats", runs)
     off = hunting("off", straight_runs)[0]
@@ -141,7 +144,7 @@ def part_flaky(bench: Bench, wanted: re.Pattern[str]) -> None:
     pytest = ["pytest-3", "-q", "-p", "no:cacheprovider"]
     native = 1 / statistics.median(checked([*pytest, "test_one.py"], bench.work, 0).seconds for _ in range(5))
     for file, tests, runs in ("test_one.py", 1, bench.runs(1000)), ("test_twenty.py", 20, 4):
-        usage = checked([hunt.SIMRUN, "flaky", "-runs", str(runs), *pytest, file], bench.work, 0)
+        usage = checked([SIMRUN, "flaky", "-runs", str(runs), *pytest, file], bench.work, 0)
         rate = tests * runs / usage.seconds
         print(f"{'test-flaky':24} {rate:8.3g} with {tests} x {runs} runs, {rate / native:.2f} times native", flush=True)
 
@@ -153,6 +156,16 @@ def part_stock(bench: Bench, wanted: re.Pattern[str]) -> None:
             rates(bench, bug.name, bug.directory, bug.command, runs, runs)
 
 
+def stock_bugs(work: Path) -> Iterator[Bug]:
+    work.chmod(0o755)  # PostgreSQL runs as its own user
+    for row in stock_rows():
+        row.options += ["-env", f"PATH={SYSTEM_PATH}"]
+        try:
+            yield row.bug(work / "stock")
+        except Skipped as reason:
+            print(f"skipped: {row.name}: {reason}")
+
+
 def part_bugs(bench: Bench, wanted: re.Pattern[str]) -> None:
     """Both hunts make the same runs, so their ratio is exact even though a single search is a matter of luck."""
     for bug in bench.bugs:
@@ -160,24 +173,24 @@ def part_bugs(bench: Bench, wanted: re.Pattern[str]) -> None:
             continue
         cap = bench.runs(100)
         options = ["hunt", "-runs", str(cap), "-shrink", "0", "-snapshots"]
-        costs = {mode: hunt.search_once(bug, [*options, mode], math.inf) for mode in ("on", "off")}
+        costs = {mode: search_once(bug, [*options, mode], math.inf) for mode in ("on", "off")}
         if bench.old:
             at = bug.command.index("-inconclusive-exit")
-            plain = hunt.Bug(bug.name, bug.pattern, bug.directory, bug.command[:at] + bug.command[at + 2 :])
+            plain = Bug(bug.name, bug.cause, bug.directory, bug.command[:at] + bug.command[at + 2 :])
             costs["0.1.0"] = old_search(bench.old, plain, cap)
         cells = [f"{'' if c.found else '>'}{c.seconds:.1f} s in {c.runs:.0f} runs {mode}" for mode, c in costs.items()]
         print(f"{bug.name:24} CPU time to the bug: {', '.join(cells)}", flush=True)
 
 
-def old_search(binary: str, bug: hunt.Bug, cap: int) -> hunt.Cost:
+def old_search(binary: str, bug: Bug, cap: int) -> Cost:
     """That release does not report a script's last line in JSON, so each seed runs alone and shows its output."""
     seconds = 0.0
     for seed in range(1, cap + 1):
         usage = measure([binary, "-seed", str(seed), *bug.command], bug.directory)
         seconds += usage.seconds
-        if usage.status == 1 and re.search(bug.pattern, usage.output):
-            return hunt.Cost(seed, seconds, 1)
-    return hunt.Cost(cap, seconds, 0)
+        if usage.status == 1 and re.search(bug.cause.symptom, usage.output):
+            return Cost(seed, seconds, found=True)
+    return Cost(cap, seconds)
 
 
 # ---- crash points ----
@@ -188,7 +201,7 @@ def part_explore(bench: Bench, wanted: re.Pattern[str]) -> None:
     if not wanted.search("explore") or not shutil.which("sqlite3"):
         return
     command = ["-explore", "crashes:1", "-seed", "1", str(ROOT / "examples/sqlite-wal/cluster.sh")]
-    contenders = {mode: [hunt.SIMRUN, "-snapshots", mode] for mode in ("on", "off")}
+    contenders = {mode: [SIMRUN, "-snapshots", mode] for mode in ("on", "off")}
     if bench.old:
         contenders["0.1.0"] = [bench.old]
     cells = []
@@ -204,9 +217,9 @@ def part_explore(bench: Bench, wanted: re.Pattern[str]) -> None:
 
 def branch_cost(bench: Bench, name: str, command: list[str], samples: int) -> None:
     """Branches just before the end of a failing run. Two numbers of samples cancel the cost of getting there."""
-    straight = checked([hunt.SIMRUN, "-q", "-faults", "none", *command], bench.work, 1).seconds
+    straight = checked([SIMRUN, "-q", "-faults", "none", *command], bench.work, 1).seconds
     end_ns = json.loads((bench.work / ".simrun/seed-1/result.json").read_text())["virtual_ns"]
-    why = [hunt.SIMRUN, "why", "seed-1", "-moments", "1", "-from", f"{end_ns // 1000 - 1000}us", "-snapshots", "stats"]
+    why = [SIMRUN, "why", "seed-1", "-moments", "1", "-from", f"{end_ns // 1000 - 1000}us", "-snapshots", "stats"]
     few, many = (checked([*why, "-samples", str(n)], bench.work, 0) for n in (1, 1 + samples))
     branches, kib = many.stats()
     each = (many.seconds - few.seconds) / samples
@@ -244,7 +257,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as directory:
         work = Path(directory)
         folder = os.environ.get("BUGS")
-        bugs = hunt.stock_bugs(work, Path(folder), re.compile("")) if folder else []
+        bugs = list(stock_bugs(work)) if folder else []
         bench = Bench(work, old_simrun(), args.scale, bugs)
         print("runs per CPU second, unless a line says otherwise")
         for part in parts:

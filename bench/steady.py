@@ -14,7 +14,7 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from hunt import SIMRUN, children, cpu_seconds, simrun_arguments  # noqa: E402
+from measuring import SIMRUN, children, cpu_seconds, simrun_arguments  # noqa: E402
 
 SAMPLE_SECONDS = 5
 

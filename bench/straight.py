@@ -13,10 +13,10 @@ import statistics
 import tempfile
 from pathlib import Path
 
-import hunt
-import snapshots
+import snapshots  # adds the root of the source tree to sys.path
+from bench.measuring import ROOT, SIMRUN
 
-EXAMPLES = hunt.ROOT / "examples"
+EXAMPLES = ROOT / "examples"
 MODELS = {"kvlog": "append", "lock": "lease"}
 GOAL = 0.5
 
@@ -67,7 +67,7 @@ def main() -> None:
     for script in sorted(EXAMPLES.glob("*/cluster.sh")):
         if re.search(args.names, script.parent.name):
             with tempfile.TemporaryDirectory() as directory:
-                ratios.append(compare(script.parent, [hunt.SIMRUN, old], Path(directory), args.rounds))
+                ratios.append(compare(script.parent, [SIMRUN, old], Path(directory), args.rounds))
     if measured := [ratio for ratio in ratios if ratio]:
         mean = statistics.geometric_mean(measured)
         print(f"geometric mean of {len(measured)}: {mean:.2f}  goal {GOAL}: {'met' if mean <= GOAL else 'MISSED'}")

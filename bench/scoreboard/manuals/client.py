@@ -1,4 +1,4 @@
-"""The clients of this folder's scripts. Server N has the port 7000 + N. Only a reply can fail a test, never a timeout."""
+"""The clients of this folder's scripts. Server N has the port 7000 + N. A timeout never fails a test."""
 
 import os
 import socket
