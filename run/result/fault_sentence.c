@@ -16,6 +16,7 @@
 #include "run/result/fault_sentence.h"
 
 #include "base/mem.h"
+#include "run/config/plan/setup_time.h"
 #include "run/config/plan/fault_selector.h"
 #include "vclock/clock.h"
 
@@ -422,6 +423,10 @@ static void add_cue(const struct sentence *s)
 		buf_addf(s->out, "the run has made %" PRIu64 " syscall%s", t->syscall, t->syscall == 1 ? "" : "s");
 		return;
 	case TRIGGER_EVENT:
+		if (fault_follows_setup(s->f)) {
+			buf_adds(s->out, "the end of set-up");
+			return;
+		}
 		add_source(s, "a program");
 		buf_addf(s->out, "reports the event %s", t->text);
 		break;

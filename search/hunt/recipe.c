@@ -3,7 +3,9 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "engine/threads/stall.h"
+#include "run/config/plan/setup_time.h"
 #include "run/config/switch_spec.h"
+#include "vclock/clock.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -50,6 +52,26 @@ void recipe_configure(struct recipe *t, struct run_config *cfg)
 	cfg->sched = t->sched;
 	cfg->disk = t->disk;
 	cfg->cpus = t->cpus;
+}
+
+void recipe_count_from_setup(struct recipe *t, size_t first, int64_t end_ns)
+{
+	for (size_t i = first; i < t->plan.n; i++) {
+		struct fault_spec *timed = &t->plan.v[i].spec, moved;
+
+		if (timed->at_ns == VCLOCK_NEVER || fault_kind_has(timed->kind, "seed"))
+			continue;
+		fault_spec_copy(&moved, timed);
+		moved.at_ns = VCLOCK_NEVER;
+		moved.trigger = (struct fault_trigger){.type = TRIGGER_EVENT, .text = xstrdup(SETUP_EVENT)};
+		fault_spec_put(&moved, "lag", (MAX(timed->at_ns - end_ns, (int64_t)0) / NS_PER_US + 1) * NS_PER_US);
+		if (fault_spec_check(&moved, &(struct err){0}) < 0) { /* it takes no such trigger */
+			fault_spec_clear(&moved);
+			continue;
+		}
+		fault_spec_clear(timed);
+		*timed = moved;
+	}
 }
 
 json_t *recipe_hold(struct recipe *t, json_t *value)

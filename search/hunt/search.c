@@ -174,6 +174,15 @@ static bool fill(struct search *s, struct recipe *t)
 	return seed && t->seed == seed;
 }
 
+/* Strategies choose times in the first run. When a new seed's set-up will end, only its own run can tell. */
+static void follow_setup(const struct hunt_context *h, struct recipe *t)
+{
+	const struct startup_end *end = &h->profile.seen.run.startup;
+
+	if (end->said && (h->options->scenario.faults_after_setup || h->options->scenario.templates.dir))
+		recipe_count_from_setup(t, h->options->faults.plan.n, end->time_ns);
+}
+
 struct recipe *search_next(struct search *s, struct run_config *cfg)
 {
 	static const struct store_profile_options only_births;
@@ -201,6 +210,8 @@ struct recipe *search_next(struct search *s, struct run_config *cfg)
 		if (strategies[i]->configure)
 			strategies[i]->configure(s->self[i], t, cfg);
 	starts_configure(s->starts, t, own_seed, cfg);
+	if (own_seed && cfg->seed == t->seed)
+		follow_setup(&s->context, t);
 	ENSURE(dimensions_cover(&base, cfg));
 	return t;
 }

@@ -1,5 +1,6 @@
 /* The passes that move faults earlier and shorten them. Both prefer round numbers. */
 #include "base/mem.h"
+#include "run/config/plan/setup_time.h"
 #include "search/shrink/shrinker.h"
 #include "search/shrink/shrink.h"
 #include "vclock/clock.h"
@@ -18,11 +19,12 @@ static bool try_value(const struct setting *at, int64_t value)
 {
 	struct candidate c = shrinker_copy(at->s);
 	struct fault_spec *fault = &c.plan->v[at->index].spec;
-	const int64_t from_ns = fault->at_ns;
+	const int64_t from_ns = *fault_planned_time(fault);
 
 	plan_each(entry, c.plan)
-		if (at->moves_later_faults && entry->spec.at_ns >= from_ns && entry->spec.at_ns != VCLOCK_NEVER)
-			entry->spec.at_ns += value - from_ns;
+		if (at->moves_later_faults && *fault_planned_time(&entry->spec) >= from_ns &&
+		    *fault_planned_time(&entry->spec) != VCLOCK_NEVER)
+			*fault_planned_time(&entry->spec) += value - from_ns;
 	fault_spec_put(fault, at->key, value);
 	return shrinker_try(at->s, &c);
 }
@@ -80,12 +82,13 @@ static void all_earlier(struct shrinker *s)
 	size_t timed = 0;
 
 	for (size_t i = 0; i < s->best.plan->n; i++) {
-		const int64_t ns = s->best.plan->v[i].spec.at_ns;
+		const int64_t ns = *fault_planned_time(&s->best.plan->v[i].spec);
 
 		timed += ns != VCLOCK_NEVER;
 		if (ns < first) {
 			first = ns;
 			at.index = i;
+			at.key = fault_follows_setup(&s->best.plan->v[i].spec) ? "lag" : "at";
 		}
 	}
 	if (timed > 1)
@@ -110,9 +113,12 @@ static bool try_without_delay(struct shrinker *s, size_t index)
 	free(keep);
 	plan_each(entry, c.plan) {
 		struct fault_spec *later = &entry->spec;
+		const int64_t due_ns =
+			fault_follows_setup(later) ? plan_fired_at(plan_lookup(s->best.plan, later->id)) : later->at_ns;
 
-		if (fault_spec_is_fault(later) && later->at_ns != VCLOCK_NEVER && later->at_ns - from_ns >= length_ns) {
-			later->at_ns -= length_ns;
+		if (fault_spec_is_fault(later) && due_ns != VCLOCK_NEVER && due_ns - from_ns >= length_ns &&
+		    *fault_planned_time(later) >= length_ns) {
+			*fault_planned_time(later) -= length_ns;
 			moved = true;
 		}
 	}

@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "run/config/plan/setup_time.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault_effects.h"
@@ -528,8 +529,10 @@ void fault_phase(struct sim *s, enum fault_phase p)
 		fault_reckon(fs);
 	}
 	sim_event_of(s, NULL, EVENT_TURN, "phase %s: %u faults healed, %u nodes restarted", names[p], healed, restarted);
-	if (ends_setup)
-		fault_event(s, s->nodes[0], "setup_complete");
+	if (ends_setup) {
+		fs->setup_ns = fault_now(fs) - fs->origin_ns;
+		fault_event(s, s->nodes[0], SETUP_EVENT);
+	}
 	if (p == PHASE_FAULTS && !fs->drawing)
 		for (unsigned i = 1; i < s->nnodes; i++)
 			if (s->nodes[i]->up) {

@@ -92,6 +92,7 @@ struct faults {
 	unsigned ngen;
 	int64_t next_ns;     /* when something starts */
 	enum fault_phase phase;
+	int64_t setup_ns; /* how long set-up took; 0: it has not ended, or there is none */
 	int64_t quiet_until_ns; /* 0: not quiet */
 	bool drawing;        /* generators run */
 	struct callset watched; /* calls that some waiting or active fault matches */

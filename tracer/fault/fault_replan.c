@@ -2,6 +2,7 @@
 
 #include "kernel/abi/syscalls.h"
 #include "base/mem.h"
+#include "run/config/plan/setup_time.h"
 #include "run/config/plan/fault_selector.h"
 #include "tracer/fault/fault_engine.h"
 
@@ -144,6 +145,8 @@ static bool is_untriggered(const struct faults *fs, const struct fault_spec *spe
 {
 	if (spec->kind->flags & KIND_AT_START)
 		return false;
+	if (fault_follows_setup(spec) && fs->setup_ns && f->cues == 1)
+		return vclock_add(fs->setup_ns, spec->trigger.lag_ns) >= from.time_ns;
 	switch (spec->trigger.type) {
 	case TRIGGER_SYSCALL:
 		return spec->trigger.syscall >= from.syscall;
@@ -181,6 +184,9 @@ static bool can_add(const struct faults *fs, const struct fault_spec *spec, stru
 	known = fault_journal_count(fs, &counts);
 	if (has_regex)
 		regfree(&counts.regex);
+	/* fault_cue() would have noted the driver's current thread. */
+	if (fault_follows_setup(spec) && counts.cues && fault_takes_part(fs, fs->s->nodes[0], spec->kind))
+		return false;
 	return known && is_untriggered(fs, spec, &counts, from) &&
 	       (!has_selector(spec) || fault_journal_has_all_lines(fs));
 }
@@ -224,6 +230,16 @@ static void remove_entry(struct faults *fs, struct fault *f)
 	fault_discard(f);
 }
 
+static int64_t due_after_setup(const struct fault *f)
+{
+	return vclock_add(f->fs->origin_ns + f->fs->setup_ns, f->spec.trigger.lag_ns);
+}
+
+static bool later_from_setup(const struct fault *f)
+{
+	return fault_follows_setup(&f->spec) && f->later_ns == due_after_setup(f);
+}
+
 static struct fault *add_entry(struct faults *fs, const struct fault_config *next, unsigned index)
 {
 	struct fault *f = fault_add_spec(fs, &next->plan.v[index].spec);
@@ -231,6 +247,8 @@ static struct fault *add_entry(struct faults *fs, const struct fault_config *nex
 	rng_init(&f->rng, fs->s->seed, f->spec.id); /* a reseed would have reached it */
 	f->step = 0;
 	ENSURE(fault_journal_count(fs, f));
+	if (fault_follows_setup(&f->spec) && f->cues)
+		fault_postpone(fs, f, due_after_setup(f));
 	return f;
 }
 
@@ -307,6 +325,7 @@ void fault_replan(struct sim *s, const struct fault_config *next)
 	order_list(&fs->all, offsetof(struct fault, link), m.kept, next->plan.n, always);
 	order_list(&fs->cued, offsetof(struct fault, in_cued), m.kept, next->plan.n, always);
 	order_list(&fs->live, offsetof(struct fault, in_live), m.kept, next->plan.n, live_from_start);
+	order_list(&fs->later, offsetof(struct fault, in_later), m.kept, next->plan.n, later_from_setup);
 	order_list(&fs->later, offsetof(struct fault, in_later), m.kept, next->plan.n, later_from_start);
 	order_timed(fs, m.kept, next->plan.n);
 	fault_reckon(fs);

@@ -156,6 +156,15 @@ void class_set_trigger(const struct message_class *cls, const struct sent_messag
 	fault_spec_put(fault, "when", nth);
 }
 
+bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
+			   const struct sent_message *m)
+{
+	const struct message_words own_words = message_words(own), words = message_words(m);
+
+	return m->place.from == own->place.from && m->place.to == own->place.to &&
+	       key_of(cls, m, &words, true) == key_of(cls, own, &own_words, true);
+}
+
 void classes_clear(struct message_classes *all)
 {
 	for (size_t i = 0; i < all->n; i++)

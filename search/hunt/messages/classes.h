@@ -50,10 +50,14 @@ struct message_class {
 	const struct sent_message **messages; /* in its log */
 	size_t nmessages;
 	bool is_answered;
-	int64_t timeout_ns; /* after which the sender gave up on a reply; 0: unknown */
-	int64_t retry_ns;   /* after which it sent the request again on another connection; 0: it did not */
-	unsigned tries[MOVES];
-	unsigned hits; /* a bit for each move that has had an effect */
+	int64_t timeout_ns;    /* after which the sender gave up on a reply; 0: unknown */
+	int64_t retry_ns;      /* after which it sent the request again on another connection; 0: it did not */
+	unsigned tries[MOVES]; /* alone in a run */
+	/* A bit for each move. */
+	unsigned hits;        /* it has had an effect alone */
+	unsigned grouped;     /* it has been tried in a group, or that run is under way */
+	unsigned group_hits;  /* it has had an effect in a group that passed */
+	unsigned stays_alone; /* a group has shown nothing about it */
 };
 
 struct message_classes {
@@ -71,6 +75,9 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 /* Gives the fault the trigger that fires at this message of the class. */
 void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
 		       struct fault_spec *fault);
+/* Whether a message of any run has the ends, and the words or the size, of this one of the class. */
+bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
+			   const struct sent_message *m);
 void classes_clear(struct message_classes *all);
 
 #endif

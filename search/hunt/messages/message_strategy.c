@@ -15,7 +15,9 @@ enum {
 	RUN_COST = 400,        /* besides its syscalls */
 	SILENCE_COST = 100000, /* that idle nodes may spend during a silence */
 	REPEAT_FACTOR = 16,    /* a move is repeated early only if it is this much cheaper than the untried ones */
-	STALL_PERCENT = 20,    /* of the other strategies' runs with faults */
+	ALONE_FACTOR = 4,      /* the same for its first run alone, after one in a group */
+	GROUP_MAX = 6,
+	STALL_PERCENT = 20, /* of the other strategies' runs with faults */
 };
 
 /* About as long as TCP retransmits. A test whose deadline is later does not fail, and no hang is left to guess at. */
@@ -28,6 +30,13 @@ struct attempt {
 	enum move move;
 	const struct sent_message *message;
 	char id[sizeof((struct fault_spec){0}).id];
+	bool has_stall;
+};
+
+/* recipe.state */
+struct attempts {
+	struct attempt v[GROUP_MAX];
+	unsigned n;
 };
 
 static void *create(struct hunt_context *h, const struct run_result *first)
@@ -65,11 +74,37 @@ static const struct sent_message *first_choice(const struct mover *mv, const str
 	return cls->messages[cls->nmessages > 1 && startup_cost(mv, cls->messages[0]) > 0];
 }
 
+static bool may_be_grouped(const struct mover *mv, const struct message_class *cls, enum move move)
+{
+	return !mv->h->focus && !cls->tries[move] && !((cls->grouped | cls->stays_alone) >> move & 1) &&
+	       cls->conversation->plan.n == mv->h->options->faults.plan.n;
+}
+
+/* A message at which the move can join the group, or NULL. The client gets time to recover between two faults. */
+static const struct sent_message *place_in(const struct mover *mv, const struct attempts *g,
+					   const struct message_class *cls, enum move move)
+{
+	const struct observed_summary *run = &mv->h->profile.seen.run;
+	const int64_t gap_ns = MIN((run->last_ns - run->first_ns) / (2 * GROUP_MAX), NS_PER_S);
+
+	if (!may_be_grouped(mv, cls, move) || !moves_go_together(g->v[0].move, move))
+		return NULL;
+	for (size_t i = 0; i < cls->nmessages; i++) {
+		bool is_free = startup_cost(mv, cls->messages[i]) == 0;
+
+		for (unsigned k = 0; k < g->n; k++)
+			is_free &= llabs(cls->messages[i]->time_ns - g->v[k].message->time_ns) > gap_ns;
+		if (is_free)
+			return cls->messages[i];
+	}
+	return NULL;
+}
+
 /*
  * The moves of each route share the cost evenly, so neither a chatty route nor an expensive restart delays the rest. A
- * move takes its least tried class. Returns false if nothing is possible.
+ * move takes its least tried class. Returns false if nothing can join the group, which may be empty.
  */
-static bool pick(const struct mover *mv, struct attempt *best)
+static bool pick(const struct mover *mv, const struct attempts *g, struct attempt *best)
 {
 	double least = -1;
 
@@ -79,9 +114,11 @@ static bool pick(const struct mover *mv, struct attempt *best)
 			const unsigned tries = cls->tries[move];
 			const double cost =
 				mv->classes.routes[cls->route].spent[move] + startup_cost(mv, first_choice(mv, cls));
-			const double score = cost * (tries ? REPEAT_FACTOR : 1) + tries;
+			const double score = tries ? cost * REPEAT_FACTOR + tries
+						   : cost * (cls->grouped >> move & 1 ? ALONE_FACTOR : 1);
 
-			if ((least >= 0 && score >= least) || !move_is_possible(mv, cls, move))
+			if ((least >= 0 && score >= least) || !move_is_possible(mv, cls, move) ||
+			    (g->n && !place_in(mv, g, cls, move)))
 				continue;
 			least = score;
 			*best = (struct attempt){.cls = i, .move = move};
@@ -90,7 +127,7 @@ static bool pick(const struct mover *mv, struct attempt *best)
 }
 
 struct coverage {
-	size_t classes, hit_classes, pairs, hit_pairs, untried_pairs;
+	size_t classes, hit_classes, pairs, hit_pairs, only_grouped_pairs, untried_pairs;
 };
 
 static struct coverage coverage_of(const struct mover *mv)
@@ -105,11 +142,12 @@ static struct coverage coverage_of(const struct mover *mv)
 			if (!move_is_possible(mv, cls, move))
 				continue;
 			c.pairs++;
-			c.hit_pairs += cls->hits >> move & 1;
+			c.hit_pairs += (cls->hits | cls->group_hits) >> move & 1;
+			c.only_grouped_pairs += (cls->group_hits & ~cls->hits) >> move & 1;
 			c.untried_pairs += !cls->tries[move];
 		}
 		c.classes += c.pairs > earlier_pairs;
-		c.hit_classes += cls->hits != 0;
+		c.hit_classes += cls->hits || cls->group_hits;
 	}
 	return c;
 }
@@ -122,21 +160,41 @@ static void offer(void *self, enum work work[PARTS])
 	work[PART_MESSAGES] = c.untried_pairs ? WORK_NEW : c.pairs ? WORK_STALE : WORK_NONE;
 }
 
+/* Adds g->v[g->n] to the group and the plan. Returns the length of its fault. */
+static int64_t add_attempt(struct mover *mv, struct attempts *g, const struct sent_message *m, struct recipe *t)
+{
+	struct attempt *a = &g->v[g->n++];
+	struct message_class *cls = &mv->classes.v[a->cls];
+	const size_t entry = t->plan.n;
+
+	a->message = m;
+	move_add(mv, cls, m, a->move, &t->plan);
+	a->has_stall = t->plan.n > entry + 1;
+	memcpy(a->id, t->plan.v[entry].spec.id, sizeof a->id);
+	t->first_fault_ns = g->n > 1 ? MIN(t->first_fault_ns, m->time_ns) : m->time_ns;
+	cls->grouped |= 1U << a->move;
+	mv->classes.routes[cls->route].spent[a->move] += mv->usual_cost; /* until the result is there */
+	return fault_spec_duration(&t->plan.v[entry].spec);
+}
+
 static void choose(void *self, struct recipe *t)
 {
 	struct mover *mv = self;
-	struct attempt *a = t->state = xnew(struct attempt);
+	struct attempts *g = t->state = xnew(struct attempts);
+	int64_t left_ns = mv->h->profile.longest_ns * 2; /* so that the delays do not add up to a test's deadline */
 	struct message_class *cls;
+	bool takes_more;
 
-	ENSURE(pick(mv, a));
-	cls = &mv->classes.v[a->cls];
-	a->message = cls->tries[a->move] ? cls->messages[rng_below(&mv->rng, cls->nmessages)] : first_choice(mv, cls);
-	t->first_fault_ns = a->message->time_ns;
+	ENSURE(pick(mv, g, g->v));
+	cls = &mv->classes.v[g->v->cls];
+	takes_more = may_be_grouped(mv, cls, g->v->move);
 	recipe_set_plan(t, &cls->conversation->plan);
-	move_add(mv, cls, a->message, a->move, &t->plan);
-	memcpy(a->id, t->plan.v[cls->conversation->plan.n].spec.id, sizeof a->id);
-	cls->tries[a->move]++;
-	mv->classes.routes[cls->route].spent[a->move] += mv->usual_cost; /* until the result is there */
+	left_ns -= add_attempt(
+		mv, g,
+		cls->tries[g->v->move] ? cls->messages[rng_below(&mv->rng, cls->nmessages)] : first_choice(mv, cls), t);
+	while (takes_more && left_ns > 0 && g->n < GROUP_MAX && pick(mv, g, &g->v[g->n]))
+		left_ns -= add_attempt(mv, g, place_in(mv, g, &mv->classes.v[g->v[g->n].cls], g->v[g->n].move), t);
+	cls->tries[g->v->move] += g->n == 1;
 }
 
 /* A run that extends another must keep its beginning. */
@@ -176,8 +234,10 @@ static void learn_timeout(struct mover *mv, const struct attempt *a, const struc
 		    waited_ns < least_timeout_ns || waited_ns >= fault_spec_duration(&fault->spec))
 			continue;
 		cls->timeout_ns = (waited_ns + NS_PER_MS / 2) / NS_PER_MS * NS_PER_MS;
-		if (llabs(cls->timeout_ns - route->timeout_ns) > cls->timeout_ns / 20) /* those used the route's */
+		if (llabs(cls->timeout_ns - route->timeout_ns) > cls->timeout_ns / 20) { /* those used the route's */
 			cls->tries[MOVE_LATE_REPLY] = cls->tries[MOVE_TIE] = 0;
+			cls->grouped &= ~(1U << MOVE_LATE_REPLY | 1U << MOVE_TIE);
+		}
 		route->timeout_ns = cls->timeout_ns;
 	}
 }
@@ -192,41 +252,108 @@ static void learn_retry(struct message_class *cls, const struct sent_message *re
 			cls->retry_ns = m->time_ns - request->time_ns;
 }
 
-static void learn_attempt(struct mover *mv, const struct recipe *t, const struct run_result *res, double cost)
+/* After an earlier fault, the trigger may have counted up to a message of another class. Then this returns NULL. */
+static const struct sent_message *message_hit(const struct message_class *cls, const struct attempt *a,
+					      int64_t fired_ns, const struct buf *log)
 {
-	const struct attempt *a = t->state;
-	const struct plan_entry *fault = plan_lookup(t->applied, a->id);
-	struct message_class *cls = &mv->classes.v[a->cls];
-	double *spent = &mv->classes.routes[cls->route].spent[a->move];
+	const struct sent_message *last = NULL;
+
+	for (const struct sent_message *m = NULL; (m = message_log_next(log, m)) && m->time_ns <= fired_ns;)
+		if (m->size && m->place.from == a->message->place.from && m->place.to == a->message->place.to)
+			last = m;
+	return last && class_message_is_like(cls, a->message, last) ? last : NULL;
+}
+
+/* When the group's first fault after this time fired, or VCLOCK_NEVER. */
+static int64_t next_fault_ns(const struct recipe *t, int64_t after_ns)
+{
+	const struct attempts *g = t->state;
+	int64_t next_ns = VCLOCK_NEVER;
+
+	for (unsigned i = 0; i < g->n; i++) {
+		const int64_t ns = plan_fired_at(plan_lookup(t->applied, g->v[i].id));
+
+		if (ns > after_ns)
+			next_ns = MIN(next_ns, ns);
+	}
+	return next_ns;
+}
+
+/* Reconnects and retries have messages of their own, which get a second fault. */
+static void learn_classes(struct mover *mv, const struct recipe *t, const struct plan_entry *fault, struct observed run)
+{
+	const int64_t until_ns = next_fault_ns(t, plan_fired_at(fault));
+	const struct sent_message *m = NULL;
+	struct plan alone = {0};
+
+	/* Until a group's second fault, the run equals one that has only the first. */
+	while ((m = message_log_next(&run.messages, m)) && m->time_ns <= until_ns)
+		;
+	if (m)
+		run.messages.len = (size_t)((const char *)m - run.messages.data);
+	plan_copy(&alone, &mv->h->options->faults.plan);
+	plan_append_copy(&alone, plan_lookup(&t->plan, fault->spec.id));
+	classes_add(&mv->classes, &mv->h->profile.seen, &run, &alone, plan_fired_at(fault) + 1);
+	plan_clear(&alone);
+}
+
+/* Returns whether the run has tested the pair. */
+static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attempt a, const struct run_result *res)
+{
+	const bool is_alone = ((const struct attempts *)t->state)->n == 1;
+	const struct plan_entry *fault = plan_lookup(t->applied, a.id);
+	struct message_class *cls = &mv->classes.v[a.cls];
 	struct observed run;
 
-	/* The move's other classes are likely to show the same failure. */
-	*spent += res->cls == CLASS_PASS ? cost - mv->usual_cost : cost + 2 * mv->usual_cost;
-	if (plan_fired_at(fault) < 0 || !plan_had_effect(fault))
-		return;
-	cls->hits |= 1U << a->move;
+	if (plan_fired_at(fault) < 0 || !plan_had_effect(fault) || (!is_alone && res->cls != CLASS_PASS))
+		return false;
 	observed_view(&res->observed, &run);
-	if (cls->role == MESSAGE_REQUEST && (a->move == MOVE_OVERDUE_REPLY || a->move == MOVE_SILENCE)) {
-		learn_timeout(mv, a, fault, &run.messages);
-		learn_retry(cls, a->message, &run.messages);
+	if (!is_alone)
+		a.message = message_hit(cls, &a, plan_fired_at(fault), &run.messages);
+	if (!a.message)
+		return false;
+	if (cls->role == MESSAGE_REQUEST && (a.move == MOVE_OVERDUE_REPLY || a.move == MOVE_SILENCE)) {
+		learn_timeout(mv, &a, fault, &run.messages);
+		learn_retry(cls, a.message, &run.messages);
 	}
-	/* Reconnects and retries have messages of their own, which get a second fault. */
-	if (res->cls == CLASS_PASS && a->move != MOVE_SILENCE && t->plan.n == mv->h->options->faults.plan.n + 1)
-		classes_add(&mv->classes, &mv->h->profile.seen, &run, &t->plan, plan_fired_at(fault) + 1);
+	if (res->cls == CLASS_PASS && a.move != MOVE_SILENCE && !a.has_stall &&
+	    cls->conversation->plan.n == mv->h->options->faults.plan.n && next_fault_ns(t, -1) == plan_fired_at(fault))
+		learn_classes(mv, t, fault, run);
+	return true;
 }
 
 static double cost_of_run(void *self, const struct recipe *t, const struct run_result *res)
 {
 	const struct mover *mv = self;
-	const struct attempt *a = t->state;
+	const struct attempts *g = t->state;
 
-	return (double)recipe_own_calls(t, res) + startup_cost(mv, a->message);
+	return (double)recipe_own_calls(t, res) + startup_cost(mv, g->v->message);
 }
 
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 {
-	if (t->chosen_by == &message_strategy)
-		learn_attempt(self, t, res, RUN_COST + cost_of_run(self, t, res));
+	struct mover *mv = self;
+	const struct attempts *g = t->state;
+	double cost;
+
+	if (t->chosen_by != &message_strategy)
+		return 0;
+	/* A move's other classes are likely to show the same failure. */
+	cost = RUN_COST + cost_of_run(mv, t, res) + (res->cls == CLASS_PASS ? 0 : 3 * mv->usual_cost);
+	for (const struct attempt *a = g->v; a < g->v + g->n; a++) {
+		const bool is_tested = learn_attempt(mv, t, *a, res);
+		struct message_class *cls = &mv->classes.v[a->cls];
+		const unsigned bit = 1U << a->move;
+
+		mv->classes.routes[cls->route].spent[a->move] += cost / g->n - mv->usual_cost;
+		if (is_tested) {
+			*(g->n == 1 ? &cls->hits : &cls->group_hits) |= bit;
+			continue;
+		}
+		cls->grouped &= ~bit;
+		if (a == g->v || res->cls != CLASS_PASS) /* or the same group would come again */
+			cls->stays_alone |= bit;
+	}
 	return 0;
 }
 
@@ -240,6 +367,10 @@ static void describe(void *self, struct hunt_scope *scope)
 	strvec_addf(c.hit_classes ? &scope->tested : &scope->untested,
 		    "single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault", c.hit_classes,
 		    c.classes, c.hit_pairs, c.pairs);
+	if (c.only_grouped_pairs)
+		strvec_addf(&scope->untested,
+			    "%zu of the tested message faults alone (one fault of a run can hide another)",
+			    c.only_grouped_pairs);
 	if (mv->h->profile.seen.run.has_replicas)
 		strvec_add(&scope->untested, "single messages between servers that have the same command");
 	if (mv->h->profile.seen.run.lacks_messages || mv->classes.is_full)

@@ -104,6 +104,11 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 				: allows_on_node(mv, moves[move].kind, node_of(move, m));
 }
 
+bool moves_go_together(enum move a, enum move b)
+{
+	return a != MOVE_SILENCE && !strcmp(moves[a].kind, moves[b].kind);
+}
+
 /* ---- entries ---- */
 
 static void append(struct mover *mv, struct plan *plan, struct fault_spec *fault)

@@ -14,6 +14,8 @@ struct mover {
 };
 
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);
+/* Whether they may share a run. They must do equal harm, or the harsher would hide what the milder shows. */
+bool moves_go_together(enum move a, enum move b);
 /* Appends the move's fault, and then perhaps a stall. A first try has fixed settings, and later ones random ones. */
 void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
 	      struct plan *plan);

@@ -84,6 +84,10 @@ answers 1 'a timer and a reply fall due in a stall of the driver' 'driver is pau
 answers 1 'a client without a timeout misses its deadline' 'connection goes silent' ./hunt './shop persist 600'
 exits 0 'one with a timeout does not' ./hunt './shop persist 600' -env FIXED=1
 answers 0 'without a deadline, a silence is no hang' 'silence [0-9]' ./hunt './shop persist 0'
+answers 0 'a short hunt says which faults were never alone' 'faults alone' ./hunt './shop persist 0' -faults late-message -runs 2
+says 'because they share a run' '"late-message":\{"applied":[2-6]' runs.json
+answers 0 'a longer one tries all pairs' '([0-9]+) of \1 pairs' ./hunt './shop persist 0' -faults late-message -runs 24
+silent 'and each alone' 'faults alone'
 for faults in -silence -cut crash,cut exempt=driver; do
 	answers 0 "with -faults $faults, messages are tried" 'single messages: [1-9]' ./hunt './shop persist 600' -faults $faults -runs 24
 	silent 'but no silence' '"silence"' runs.json

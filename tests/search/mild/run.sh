@@ -73,7 +73,7 @@ milder_after_crash 'a jump' "$jump"
 # Only a further run shows that the crash is harmless, and triage may make half as many runs as the search.
 milder_after_crash 'a jump with a harmless crash' "$idle_crash, $jump" -runs 40
 
-exits 0 'the first runs' "${hunt[@]}" -runs 12 sh test.sh store anything
+exits 0 'the first runs' "${hunt[@]}" -runs 12 sh test.sh drains anything
 grep -m1 '"faults":{"' runs.json >first.json
 silent 'the first runs: begin with mild faults' "$harsh" first.json
 answers 1 'a reseed is no fault' 'had 1 fault: web crashes' \

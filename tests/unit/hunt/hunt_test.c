@@ -4,10 +4,12 @@
 #include "run/result.h"
 #include "search/hunt/faults/draft.h"
 #include "search/hunt/faults/pool.h"
+#include "search/hunt/faults/tour.h"
 #include "search/hunt/search.h"
 #include "vclock/clock.h"
 
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -222,6 +224,44 @@ static void test_moving_outage_has_only_allowed_kinds(void **state)
 	fixture_free(x);
 	assert_true(has_peers(3, NULL));
 	assert_false(has_peers(1, NULL) || has_peers(3, "crash,power") || has_peers(3, "pause:node=n1"));
+}
+
+/* n2 sends most, and reads the wall clock. */
+static void check_tour(const char *faults, const char *const *expected)
+{
+	struct fixture *x = fixture_new(3, faults);
+	struct profile p;
+	struct tour tour;
+
+	x->profile.seen.node[2].sends = x->profile.seen.node[2].wall_reads = 99;
+	profile_init(&p, &x->profile.bytes, 1, &x->o);
+	for (tour = tour_of(&p); *expected; expected++) {
+		struct recipe t;
+		struct draft d = {.profile = &p, .options = &x->o.faults, .rng = &x->rng, .trial = &t};
+		struct buf text = {0};
+
+		recipe_init(&t, &x->o.cfg, 1);
+		assert_true(tour.first);
+		tour_add_step(&tour, &d);
+		assert_int_equal(fault_spec_check(&t.plan.v->spec, &(struct err){0}), 0);
+		fault_spec_print(&t.plan.v->spec, &text);
+		if (fnmatch(*expected, text.data, 0))
+			fail_msg("%s is not %s", text.data, *expected);
+		buf_clear(&text);
+		recipe_clear(&t);
+	}
+	assert_false(tour.first);
+	profile_clear(&p);
+	fixture_free(x);
+}
+
+static void test_tour_of_a_cluster(void **state)
+{
+	check_tour(NULL, (const char *[]){"power:*with=n1+n3*lose=write:*", "pause:*node=n[13]*for=10s*",
+					  "crash:*node=n2*", "partition:*n2|n1+n3*", "slow-link:*from=n2*to=n1+n3*",
+					  "disk-slow:*node=n2*", "clock-jump:*node=n2*", NULL});
+	check_tour("pause:for=1s,slow-link:delay=5ms",
+		   (const char *[]){"pause:*for=1s*", "slow-link:*delay=5ms*", NULL});
 }
 
 /* Runs of the peers cost four times as much as the others, and storage has nothing to try in the first half. */
@@ -463,6 +503,7 @@ int main(void)
 		cmocka_unit_test(test_drafts_obey_ranges),
 		cmocka_unit_test(test_second_outage_is_a_blackout),
 		cmocka_unit_test(test_moving_outage_has_only_allowed_kinds),
+		cmocka_unit_test(test_tour_of_a_cluster),
 		cmocka_unit_test(test_budget_follows_its_shares),
 		cmocka_unit_test(test_no_restart_at_a_file_that_is_only_read),
 		cmocka_unit_test(test_wasteful_kinds_lose_their_share),

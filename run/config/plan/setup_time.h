@@ -1,0 +1,23 @@
+/* Faults whose time counts from the end of set-up: event=setup_complete,lag=TIME. */
+#ifndef CONFIG_PLAN_SETUP_TIME_H
+#define CONFIG_PLAN_SETUP_TIME_H
+
+#include "run/config/fault_spec.h"
+
+#include <string.h>
+
+#define SETUP_EVENT "setup_complete"
+
+static inline bool fault_follows_setup(const struct fault_spec *f)
+{
+	return f->trigger.type == TRIGGER_EVENT && !strcmp(f->trigger.text, SETUP_EVENT) && f->trigger.lag_ns &&
+	       !f->on && !f->has_when;
+}
+
+/* The lag of such a fault, and at_ns of any other. */
+static inline int64_t *fault_planned_time(struct fault_spec *f)
+{
+	return fault_follows_setup(f) ? &f->trigger.lag_ns : &f->at_ns;
+}
+
+#endif

@@ -1,0 +1,52 @@
+#!/usr/bin/env bash
+# What a short hunt tries: a store's power loss, a kind that -faults names, and times that follow set-up.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+${CC:-gcc} -O1 -static -o shop "$top/tests/search/messages/shop.c" || exit 1
+echo '{"faults_after_setup": true}' >setup.json
+hunt=(simrun hunt -c setup.json -j 1 -json runs.json)
+runs_with() { grep -c "\"$1\":{\"applied\":[1-9]" runs.json; }
+
+cat >store.sh <<'END'
+SIMRUN_NODE=db sh -c ': >>log; sleep 0.1; sync log .; while echo x >>log; do sleep 0.5; done' &
+simrun setup-complete
+sleep 1.9; before=$(wc -l <log); sleep 2
+[ "$(wc -l <log)" -ge $((before + 3)) ] || [ "$1" = anything ] || simrun fail 'lost lines'
+END
+for seed in 1 2 3; do
+	answers 1 "seed $seed: a store loses power at once" 'db loses power' "${hunt[@]}" -seed $seed -runs 2 -shrink 0 sh store.sh checked
+done
+answers 1 'the find names the file' 'durable .?write:(\./)?log' "${hunt[@]}" -runs 2 sh store.sh checked
+silent 'and does not need posix' 'disk posix'
+exits 0 'a hunt with a named kind' "${hunt[@]}" -runs 30 -faults default,bit-rot sh store.sh anything
+holds 'has it in several runs' "$(runs_with bit-rot) >= 4"
+sed -i 3q runs.json
+holds 'and in one of the first' "$(runs_with bit-rot) == 1"
+
+# Set-up takes 1 to 8 s, and little of the cost, so most runs have their own.
+cat >election.sh <<'END'
+SIMRUN_NODE=db sh -c 'while sleep 0.5; do echo tick; done' &
+sleep $((1 + SRANDOM % 8))
+simrun setup-complete
+for _ in 1 2 3 4; do sleep 0.5; done
+END
+exits 0 'a set-up of varying length' "${hunt[@]}" -runs 30 -faults pause bash election.sh
+holds 'leaves the faults in the workload' "$(runs_with pause) >= 24"
+grep -o '"determinism_hash":"[^"]*"' runs.json >branched
+capture "${hunt[@]}" -runs 30 -faults pause -snapshots off bash election.sh
+equal 'branches equal runs from the beginning' "$(grep -o '"determinism_hash":"[^"]*"' runs.json)" "$(cat branched)"
+
+cat >late.sh <<'END'
+SIMRUN_NODE=db ./shop &
+sleep 3
+simrun setup-complete
+sleep 1
+SIMRUN_NODE=client ./shop talk PING | grep -q 'after 0' || [ "$1" = anything ] || simrun fail late
+END
+exits 1 'two faults that follow set-up' simrun -c setup.json -fault pause:node=db,event=setup_complete,lag=876ms,for=5s \
+	-fault clock-jump:node=db,event=setup_complete,lag=300ms,by=1s sh late.sh checked
+answers 1 'shrink to one' 'needs 1 fault: db is paused' simrun shrink -j 1 seed-1
+exits 0 'a hunt of two nodes' "${hunt[@]}" -runs 40 -faults -late-message,-lost-message,-silence,-crash,-stop sh late.sh anything
+silent 'starts none late' start-delay runs.json
+done_testing
