@@ -101,7 +101,9 @@ static void propose(struct merge *m, const struct plan_entry *replacement, int64
 	plan_keep(plan, m->keep);
 	plan_append_copy(plan, replacement);
 	added = &plan->v[plan->n - 1];
-	plan_fix_at(added, m->from_ns);
+	/* A time would not say which message matters. */
+	if (!(added->spec.kind->flags & KIND_MESSAGE) || added->spec.trigger.type != TRIGGER_DATA)
+		plan_fix_at(added, m->from_ns);
 	fault_spec_put(&added->spec, fault_kind_duration(added->spec.kind), MAX(for_ns, 1));
 }
 
