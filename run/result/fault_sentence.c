@@ -417,16 +417,17 @@ static void add_cue(const struct sentence *s)
 {
 	const struct fault_trigger *t = &s->f->trigger;
 
+	if (t->type == TRIGGER_EVENT && !strcmp(t->text, SETUP_EVENT) && !s->f->has_when) {
+		add_lag(s, "at ");
+		buf_adds(s->out, "the end of set-up");
+		return;
+	}
 	add_lag(s, "when ");
 	switch (t->type) {
 	case TRIGGER_SYSCALL:
 		buf_addf(s->out, "the run has made %" PRIu64 " syscall%s", t->syscall, t->syscall == 1 ? "" : "s");
 		return;
 	case TRIGGER_EVENT:
-		if (fault_follows_setup(s->f)) {
-			buf_adds(s->out, "the end of set-up");
-			return;
-		}
 		add_source(s, "a program");
 		buf_addf(s->out, "reports the event %s", t->text);
 		break;

@@ -33,9 +33,6 @@ for _ in 1 2 3 4; do sleep 0.5; done
 END
 exits 0 'a set-up of varying length' "${hunt[@]}" -runs 30 -faults pause bash election.sh
 holds 'leaves the faults in the workload' "$(runs_with pause) >= 24"
-grep -o '"determinism_hash":"[^"]*"' runs.json >branched
-capture "${hunt[@]}" -runs 30 -faults pause -snapshots off bash election.sh
-equal 'branches equal runs from the beginning' "$(grep -o '"determinism_hash":"[^"]*"' runs.json)" "$(cat branched)"
 
 cat >late.sh <<'END'
 SIMRUN_NODE=db ./shop &
@@ -46,7 +43,18 @@ SIMRUN_NODE=client ./shop talk PING | grep -q 'after 0' || [ "$1" = anything ] |
 END
 exits 1 'two faults that follow set-up' simrun -c setup.json -fault pause:node=db,event=setup_complete,lag=876ms,for=5s \
 	-fault clock-jump:node=db,event=setup_complete,lag=300ms,by=1s sh late.sh checked
-answers 1 'shrink to one' 'needs 1 fault: db is paused' simrun shrink -j 1 seed-1
+answers 1 'shrink to one' 'needs 1 fault: db is paused .* the end of set-up' simrun shrink -j 1 seed-1
+exits 0 'which is pinned' simrun pin seed-1 late.pin.json
+says 'with its trigger' setup_complete late.pin.json
+for snapshots in off stats; do
+	rm -r .simrun
+	capture simrun -c setup.json -fault pause:node=db,event=setup_complete,lag=987654us,for=2s sh -c \
+		'dd if=/dev/zero of=f bs=1 count=1500; . ./late.sh' sh checked
+	capture simrun shrink -j 1 -snapshots $snapshots seed-1
+	jq -r .determinism_hash .simrun/*/result.json >$snapshots.hashes
+done
+says 'a branch can change such a fault' 'snapshots: [1-9][0-9]* of .* 0 runs repeated'
+equal 'and equals a run from the beginning' "$(cat stats.hashes)" "$(cat off.hashes)"
 exits 0 'a hunt of two nodes' "${hunt[@]}" -runs 40 -faults -late-message,-lost-message,-silence,-crash,-stop sh late.sh anything
 silent 'starts none late' start-delay runs.json
 done_testing

@@ -260,8 +260,7 @@ static void test_tour_of_a_cluster(void **state)
 	check_tour(NULL, (const char *[]){"power:*with=n1+n3*lose=write:*", "pause:*node=n[13]*for=10s*",
 					  "crash:*node=n2*", "partition:*n2|n1+n3*", "slow-link:*from=n2*to=n1+n3*",
 					  "disk-slow:*node=n2*", "clock-jump:*node=n2*", NULL});
-	check_tour("pause:for=1s,slow-link:delay=5ms",
-		   (const char *[]){"pause:*for=1s*", "slow-link:*delay=5ms*", NULL});
+	check_tour("slow-link:delay=5ms", (const char *[]){"slow-link:*delay=5ms*", NULL});
 }
 
 /* Runs of the peers cost four times as much as the others, and storage has nothing to try in the first half. */
