@@ -123,6 +123,7 @@ struct how {
 	unsigned jobs;
 	uint64_t max_failures;
 	bool check, until_fail, strict, aside;
+	bool explains; /* the first result, and defers those from seed 5 on meanwhile */
 	bool waits;    /* for each result */
 	bool profiled; /* the trials have a thread profile, and ask for confirmation */
 	const char *until_output;
@@ -139,6 +140,8 @@ struct log {
 	struct run_result last;
 	int status;
 	bool warned_of_site;
+	bool explains;
+	unsigned begun_beside, results_beside; /* when on_explain() ended */
 };
 
 static enum source_answer on_next(void *ctx, uint64_t n, struct trial *t)
@@ -182,6 +185,47 @@ static void on_release(void *ctx, struct trial *t)
 	((struct log *)ctx)->released++;
 }
 
+static enum source_answer next_probe(void *ctx, uint64_t n, struct trial *t)
+{
+	t->cfg.seed = 1000;
+	return SOURCE_TRIAL;
+}
+
+static void probe_ended(void *ctx, struct trial *t)
+{
+	assert_int_equal(t->res.hash, 3000);
+}
+
+/* With several jobs it goes on until the search has filled its queue, and for some runs more. */
+static bool on_explain(void *ctx)
+{
+	static char name[] = "program", *argv[] = {name, NULL};
+	struct log *l = ctx;
+	struct run_options o;
+	struct engine en;
+
+	if (!l->results || l->begun_beside)
+		return false;
+	run_options_init(&o);
+	o.cfg.argv = argv;
+	o.jobs = 1;
+	l->explains = true;
+	assert_int_equal(engine_open(&en, &o, REPORT_NONE), 0);
+	for (unsigned n = 0, more = 0; more < 10 && n < 10000; n++, more += l->how.jobs == 1 || l->begun >= 7)
+		assert_true(engine_run(&en, &(struct source){.count = 1, .next = next_probe, .result = probe_ended, .aside = true}));
+	engine_close(&en);
+	run_options_clear(&o);
+	l->explains = false;
+	l->begun_beside = l->begun;
+	l->results_beside = l->results;
+	return true;
+}
+
+static bool on_defers(void *ctx, const struct trial *t)
+{
+	return ((struct log *)ctx)->explains && t->cfg.seed >= 5;
+}
+
 static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct how how)
 {
 	static char name[] = "program", *argv[] = {name, NULL};
@@ -195,6 +239,9 @@ static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct 
 	source.count = seeds_count(&l->seeds);
 	source.until_fail = how.until_fail;
 	source.aside = how.aside;
+	source.explain = how.explains ? on_explain : NULL;
+	source.defers = on_defers;
+	source.deferred_max = 3;
 	run_options_init(&o);
 	o.cfg.argv = argv;
 	o.cfg.until_output = how.until_output;
@@ -235,6 +282,19 @@ static void test_one_after_another(void **state)
 	assert_true(st.done == 6 && st.total == 6 && tally_bad(&st) == 2 && tally_status(&st) == STATUS_FAIL && !st.signal && !st.found);
 	assert_true(l.last.hash == 39 && l.last.calls == 13 && l.last.virtual_ns == 5);
 	assert_string_equal(l.last.warnings.data, "warning of seed 13\n");
+	log_clear(&l);
+}
+
+static void test_explaining(void **state)
+{
+	struct log l;
+
+	assert_int_equal(sweep(&l, run_plain, "1-12", (struct how){.jobs = 2, .explains = true}).done, 12);
+	assert_int_equal(l.results_beside, 4);
+	assert_int_equal(l.begun_beside, 4 + 3);
+	log_clear(&l);
+	assert_int_equal(sweep(&l, run_plain, "1-12", (struct how){.jobs = 1, .explains = true}).done, 12);
+	assert_int_equal(l.begun_beside, 1);
 	log_clear(&l);
 }
 
@@ -614,6 +674,7 @@ int main(void)
 		T(test_max_failures),
 		T(test_source_waits),
 		T(test_aside),
+		T(test_explaining),
 		T(test_restarts),
 		T(test_second_sample),
 		T(test_use_of_site),

@@ -1,0 +1,87 @@
+/* How finds share the time of a hunt, and the order in which they are listed. */
+#include "base/mem.h"
+#include "search/hunt/budget.h"
+#include "search/hunt/finds.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+/* For a failure at 20 s of a minute, whose runs take a second. */
+static unsigned runs_allowed(struct explaining x)
+{
+	x.for_ms = 60000;
+	x.began_ms = x.began_ms ? x.began_ms : 20000;
+	for (; budget_may_explain(&x); x.runs++)
+		x.spent_ms += 1000;
+	return (unsigned)x.runs;
+}
+
+#define RUNS(...) runs_allowed((struct explaining){__VA_ARGS__})
+
+static void finds_share_the_time(void **state)
+{
+	assert_int_equal(RUNS(.is_first = true, .holds_search = true), 40);
+	assert_int_equal(RUNS(.is_first = true, .waiting = 1), 20);
+	assert_int_equal(RUNS(.is_first = true, .needs_posix = true), 40);
+	assert_int_equal(RUNS(.is_first = true, .needs_posix = true, .holds_search = true), 20);
+	assert_int_equal(RUNS(.is_first = true, .needs_posix = true, .waiting = 1), 8);
+	assert_int_equal(RUNS(.is_first = true, .began_ms = 61000), 8);
+	assert_int_equal(RUNS(.began_ms = 61000), 0);
+	assert_true(budget_may_polish(&(struct explaining){.for_ms = 60000}));
+	assert_false(budget_may_polish(&(struct explaining){.for_ms = 60000, .waiting = 1}));
+}
+
+static void time_does_not_matter_without_a_limit(void **state)
+{
+	const struct explaining x = {.spent_ms = INT32_MAX, .runs = 99, .waiting = 3};
+
+	assert_true(budget_may_explain(&x) && budget_may_polish(&x));
+}
+
+static struct find *add(struct finds *f, const char *text, struct find like)
+{
+	struct find *find = finds_append(f, xnew(struct find));
+
+	*find = like;
+	find->failure = (struct failure){.node = xstrdup(""), .text = xstrdup(text)};
+	find->dir = xstrdup("/nonexistent");
+	return find;
+}
+
+static void explained_finds_come_first(void **state)
+{
+	static const char *const order[] = {"explained", "series", "cut short", "unshrunk", "posix"};
+	struct run_options o = {0};
+	struct reporter r = {.o = &o};
+	struct finds f = {0};
+	struct find *posix = add(&f, "posix", (struct find){.shrunk = true});
+	const char *at;
+
+	posix->causes = (struct causes){.v = xnew(struct cause), .n = 1};
+	posix->causes.v->needs_posix = true;
+	add(&f, "unshrunk", (struct find){.harm = HARM_MILD});
+	add(&f, "cut short", (struct find){.shrunk = true, .cut_short = true, .harm = HARM_CRASH});
+	add(&f, "series", (struct find){.shrunk = true, .is_diffuse = true, .harm = HARM_STOP});
+	add(&f, "explained", (struct find){.shrunk = true, .harm = HARM_DISK});
+	finds_print(&f, &r);
+	at = r.hunt_finds.data;
+	for (size_t i = 0; at && i < ARRAY_LEN(order); i++)
+		at = strstr(at, order[i]);
+	assert_non_null(at);
+	reporter_clear(&r);
+	finds_clear(&f);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(finds_share_the_time),
+		cmocka_unit_test(time_does_not_matter_without_a_limit),
+		cmocka_unit_test(explained_finds_come_first),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
