@@ -118,7 +118,7 @@ static bool strikes_often(const struct plan *plan)
 
 	plan_each(entry, plan)
 		if (fault_spec_is_fault(&entry->spec))
-			strikes += fault_kind_has(entry->spec.kind, "downtime") ? entry->outcome.fired : 1;
+			strikes += fault_kind_has(entry->spec.kind, "downtime") ? entry->outcome.applied : 1;
 	return strikes > FEW_STRIKES;
 }
 

@@ -93,6 +93,20 @@ static int store(struct shrinker *s, const char *dir, struct failure *failure)
 	return last.stored ? 0 : err_set(&s->e, 0, "%s was not written", dir);
 }
 
+/* Whether more time could only polish the result: it has a proved cause, or one fault that struck once. */
+static bool is_complete(const struct shrinker *s)
+{
+	uint64_t strikes = 0;
+
+	for (size_t i = 0; i < s->causes.n; i++)
+		if (s->causes.v[i].proved)
+			return s->fewest_faults;
+	plan_each(entry, s->best.plan)
+		strikes += fault_spec_is_fault(&entry->spec) ? MAX(entry->outcome.applied, 1) : 0;
+	return s->fewest_faults && strikes == 1 && !json_array_size(s->losses) &&
+	       !json_array_size(s->best.cfg.switches);
+}
+
 static void describe(const struct shrinker *s, bool out_of_time, struct buf *out)
 {
 	if (!shrinker_needs_fault(s))
@@ -124,7 +138,7 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 	o.jobs = MAX(request->jobs, 1);
 	o.keep_inputs = request->keep_inputs;
 	if (shrinker_open(&s, request->from, &rec, REPORT_NONE) == 0 && shrinker_search(&s, &rec) == 0) {
-		out_of_time = shrinker_out_of_time(&s);
+		out_of_time = shrinker_out_of_time(&s) && !is_complete(&s);
 		rc = store(&s, request->to, &report->failure);
 	}
 	if (rc == 0)

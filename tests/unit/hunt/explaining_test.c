@@ -51,6 +51,15 @@ static struct find *add(struct finds *f, const char *text, struct find like)
 	return find;
 }
 
+static void add_series(struct finds *f)
+{
+	struct find *find = add(f, "series", (struct find){.shrunk = true});
+
+	assert_int_equal(plan_add_text(&find->plan, "stop:node=db,call=write", &(struct err){0}), 0);
+	find->plan.v[0].outcome = (struct fault_outcome){.fired = true, .applied = 12};
+	find_explain(find);
+}
+
 static void explained_finds_come_first(void **state)
 {
 	static const char *const order[] = {"explained", "series", "cut short", "unshrunk", "posix"};
@@ -64,14 +73,14 @@ static void explained_finds_come_first(void **state)
 	posix->causes.v->needs_posix = true;
 	add(&f, "unshrunk", (struct find){.harm = HARM_MILD});
 	add(&f, "cut short", (struct find){.shrunk = true, .cut_short = true, .harm = HARM_CRASH});
-	add(&f, "series", (struct find){.shrunk = true, .is_diffuse = true, .harm = HARM_STOP});
+	add_series(&f);
 	add(&f, "explained", (struct find){.shrunk = true, .harm = HARM_DISK});
 	finds_print(&f, &r);
 	at = r.hunt_finds.data;
 	for (size_t i = 0; at && i < ARRAY_LEN(order); i++)
 		at = strstr(at, order[i]);
 	assert_non_null(at);
-	reporter_clear(&r);
+	buf_clear(&r.hunt_finds);
 	finds_clear(&f);
 }
 
