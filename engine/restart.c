@@ -96,6 +96,11 @@ static bool raise_shared_limit(struct engine *en, struct trial *t)
 	return true;
 }
 
+static bool is_cut_short(const struct trial *t)
+{
+	return (t->cfg.ends_after_recovery && t->res.stopped) || t->res.shutdown == SHUTDOWN_SKIPPED;
+}
+
 bool restart_prepare(struct engine *en, const struct source *source, struct job *job)
 {
 	struct run_config *cfg = &job->trial.cfg;
@@ -112,9 +117,9 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->needs_copies) { /* it writes a hard link that a reader has mapped */
 		cfg->maps_linked_files = false;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
-	} else if (cfg->ends_after_recovery && res->stopped &&
-		   (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {
-		cfg->ends_after_recovery = false; /* a replay would go on, so only the whole run can be a find */
+	} else if (is_cut_short(&job->trial) && (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {
+		/* A replay would go on, so only the whole run can be a find. */
+		cfg->ends_after_recovery = cfg->ends_at_verdict = false;
 	} else if (res->later_epoch_s) {          /* it met a file that is newer than its date */
 		cfg->epoch_s = res->later_epoch_s;
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;

@@ -213,6 +213,8 @@ static void result(void *ctx, struct trial *t)
 	}
 	if (t->res.ended_early)
 		t->members = json_pack("{s:b}", "ended_early", true);
+	else if (t->res.shutdown == SHUTDOWN_SKIPPED)
+		t->members = json_pack("{s:b}", "skipped_shutdown", true);
 	t->behaviours = search_behaviours(h->search);
 	if (t->run == 1)
 		h->source.usual_ms = h->triage.usual_ms = MAX(t->res.real_ms, 1);

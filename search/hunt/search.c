@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "binary/lines.h"
+#include "search/hunt/endings/endings.h"
 #include "search/hunt/starts.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/result.h"
@@ -22,6 +23,7 @@ struct search {
 	struct hunt_context context;
 	void *self[ARRAY_LEN(strategies)];
 	struct starts *starts;
+	struct endings endings;
 	struct corpus *corpus;
 	json_t *failures;                  /* trials of the corpus that failed, and have not been tried again yet */
 	const struct avoidance *avoidance; /* may be NULL */
@@ -212,6 +214,7 @@ struct recipe *search_next(struct search *s, struct run_config *cfg)
 	starts_configure(s->starts, t, own_seed, cfg);
 	if (own_seed && cfg->seed == t->seed)
 		follow_setup(&s->context, t);
+	endings_configure(&s->endings, &s->context, t, cfg);
 	ENSURE(dimensions_cover(&base, cfg));
 	return t;
 }
@@ -301,6 +304,7 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 		if (strategies[i]->learn)
 			found += strategies[i]->learn(s->self[i], t, res);
 	starts_learn(s->starts, t, res);
+	endings_learn(&s->endings, res);
 	if (!is_first)
 		settle(s, t, res, found > 0);
 	budget_count_run(&s->context.budget, recipe_own_calls(t, res));
@@ -350,6 +354,7 @@ void search_describe(const struct search *s, struct hunt_scope *scope)
 		if (strategies[i]->describe)
 			strategies[i]->describe(s->self[i], scope);
 	starts_describe(s->starts, scope);
+	endings_describe(&s->endings, scope);
 }
 
 void search_free(struct search *s)

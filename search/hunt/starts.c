@@ -428,7 +428,7 @@ static void place_own_seed(struct starts *st, struct recipe *t, struct run_confi
 		place_new_trial(st, t, cfg);
 }
 
-/* Nothing is known about the program yet, so the run takes a snapshot wherever a long start-up may end. */
+/* Nothing is known about the program yet, so the run takes a snapshot wherever start-up may end. */
 static void snapshot_first_run(const struct starts *st, struct snapshot_points *points, struct run_config *cfg)
 {
 	const bool has_setup = st->options->scenario.faults_after_setup;
@@ -438,7 +438,6 @@ static void snapshot_first_run(const struct starts *st, struct snapshot_points *
 		return;
 	points->after_setup = true;
 	points->after_startup = !has_setup;
-	points->min_syscalls = has_setup ? 0 : SNAPSHOT_GAIN;
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		if (profile_kind_weight(&st->options->faults, kind) == 0)
 			continue;
@@ -481,13 +480,17 @@ void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct
 void starts_take_profile(struct starts *st)
 {
 	const struct startup_end end = st->first = st->h->profile.seen.run.startup;
+	const bool is_known = end.said || end.served;
 
 	st->start[st->n - 1].shape.disk = st->h->usual_disk; /* the run had no fault that could tell */
 	st->startup_cost = SANDBOX_COST + (int64_t)end.calls;
 	st->rest_cost = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
-	st->pays = st->startup_cost * 2 >= st->rest_cost || st->h->has_long_startup;
+	/* Syscalls do not show what a start-up computes, so one with a known end counts as half of the run. */
+	if (is_known && !st->h->has_long_startup)
+		st->startup_cost = st->rest_cost;
+	st->pays = is_known || st->startup_cost * 2 >= st->rest_cost;
 	st->shares_loading = st->may_share_loading && end.loaded && st->pays;
-	st->free_left = FREE_COST - 2 * st->startup_cost;
+	st->free_left = is_known ? 0 : FREE_COST - 2 * st->startup_cost;
 }
 
 /* A branch also pays for copying processes and files, which grow with start-up. */

@@ -19,6 +19,7 @@
 #include "run/config/scenario.h"
 #include "netsim/machine.h"
 #include "tracer/scenario/sdk.h"
+#include "tracer/scenario/shutdown.h"
 #include "tracer/core/sim.h"
 #include "tracer/scenario/template.h"
 
@@ -252,6 +253,8 @@ static void part(struct sim *s)
 {
 	struct stage *st = s->stage;
 	const int64_t grace_ns = scenario_grace_ns(s->cfg->scenario);
+	const bool is_optional = shutdown_is_optional(s, st->checked);
+	bool is_handled = false; /* otherwise the shutdown costs nothing */
 
 	stage_note_undone(s);
 	if (!grace_ns || !any_node_up(s)) {
@@ -263,7 +266,10 @@ static void part(struct sim *s)
 	timer_arm(&s->kern.clock, &st->grace, vclock_add(s->kern.clock.now_ns, grace_ns), on_grace_over);
 	for (unsigned i = 1; i < s->nnodes; i++)
 		if (s->nodes[i]->up && node_host(s->nodes[i])->root)
-			node_terminate(s, s->nodes[i]);
+			is_handled |= node_terminate(s, s->nodes[i]);
+	s->res->shutdown = is_optional && is_handled ? SHUTDOWN_SKIPPED : SHUTDOWN_PLAIN;
+	if (s->res->shutdown == SHUTDOWN_SKIPPED)
+		sim_verdict(s, CLASS_PASS, "%s", "");
 }
 
 static bool is_due_finally(const struct stage *st, const struct actor *a)
@@ -553,6 +559,8 @@ void stage_start_failed(struct sim *s, const struct proc *p, const char *name)
 void stage_checked(struct sim *s, const struct proc *p)
 {
 	s->stage->checked[sim_node_of(s, p)->index] = true;
+	if (s->res->shutdown == SHUTDOWN_PLAIN)
+		s->res->shutdown = SHUTDOWN_CHECKS;
 }
 
 /* A failed exec alone means nothing, since a search of the PATH makes several before the one that succeeds. */

@@ -179,7 +179,12 @@ early=$(line early) late=$(line late)
 try 'reseed fires during setup' 'near(t[0], 0.5)' -c setup.json -fault reseed:seed=18446744073709551615,at=500ms
 equal 'it keeps the prefix' "$(line early)" "$early"
 clean 'and changes the rest' "$(differ "$(line late)" "$late")"
-late=$(line late)
+scheduled() { hash_of -c setup.json -sched random -fault "reseed:at=0,streams=schedule,$1"; }
+usual=$late late=$(line late)
+equal 'after sched=fifo, no seed changes the order' "$(scheduled seed=1,sched=fifo)" "$(scheduled seed=2,sched=fifo)"
+clean 'after sched=pct, it does' "$(differ "$(scheduled seed=1,sched=pct)" "$(scheduled seed=2,sched=pct)")"
+equal 'streams=schedule keeps the random numbers' "$(line late)" "$usual"
+clean 'a change of the policy replays' "$(replays)"
 run -c setup.json -fault reseed:seed=2,at=500ms -fault reseed:seed=3,at=9999s
 clean 'another seed gives another rest' "$(differ "$(line late)" "$late")"
 clean 'it is never without effect' "$(grep -h 'no effect\|without.effect' out "$dir/plan.json")"

@@ -29,6 +29,18 @@ ends() {
 	shares 'setup-complete' 3000 3500 "$a 7001 3000 & sleep 1; simrun setup-complete; ./server ask 7001 10"
 }
 
+# Such a start-up may compute for most of the run.
+few_syscalls() {
+	local a='SIMRUN_NODE=a ./server serve 7001 0 &'
+	shares 'few syscalls before setup-complete' 1 500 "$a sleep 1; simrun setup-complete; ./server ask 7001 150"
+	succeeds 'few syscalls before a request' simrun hunt -j 1 -runs 10 -faults pause -snapshots stats sh -c "$a ./server ask 7001 150"
+	holds 'few syscalls before a request: are shared' "$(branches) >= 5"
+	answers 1 'a bug that needs other random numbers in start-up' '^failure 1' simrun hunt -j 1 -runs 16 -until-fail -shrink 0 \
+		-faults pause sh -c "n=\$(simrun random); $a simrun setup-complete; ./server ask 7001 1
+		[ \$n = $(simrun -seed 1 simrun random 2>/dev/null | grep -xE '[0-9]+') ]"
+	silent 'its first run passes' 'without faults does not pass|fails without faults'
+}
+
 all_faults() {
 	local script='SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10'
 	succeeds 'default faults' simrun hunt -j 1 -runs 12 -check -snapshots stats sh -c "$script"
@@ -134,6 +146,7 @@ ln linked other_name
 touch -d 2020-01-01 large
 chmod 666 large linked
 ends
+few_syscalls
 all_faults
 similar_events
 killed_process
