@@ -113,7 +113,8 @@ static bool take_next(struct round *r)
 static void start(struct round *r, struct job *job)
 {
 	r->running++;
-	lanes_start(r->lanes, &job->trial, r->en->o->check, &r->en->e);
+	job->copies = 0;
+	lanes_start(r->lanes, &job->trial, r->en->o->check && !job->is_copy, &r->en->e);
 }
 
 static struct job *job_in(const struct round *r, unsigned lane)
@@ -161,12 +162,48 @@ static void close_at_limit(struct round *r)
 	}
 }
 
+static unsigned first_free_lane(const struct round *r)
+{
+	unsigned lane = 0;
+
+	while (lane < r->nlanes && job_in(r, lane))
+		lane++;
+	return lane;
+}
+
+/* The copy's configuration points into the original, which may end first. So it is never restarted or checked. */
+static void start_copy(struct round *r, struct job *original)
+{
+	struct job *job = new_job(r);
+	struct run_config *cfg = &job->trial.cfg;
+
+	memcpy(cfg, &original->trial.cfg, sizeof *cfg); /* family_key() hashes the padding too */
+	cfg->trace_fd = cfg->output_fd = -1;
+	cfg->files = NULL;
+	job->is_copy = true;
+	original->copies++;
+	job_files_attach(r->en, r->source, job);
+	start(r, job);
+}
+
+static void warm_lanes(struct round *r)
+{
+	for (unsigned lane = 0; r->source->warms_lanes && !r->closed && lane < r->nlanes; lane++) {
+		struct job *job = job_in(r, lane);
+
+		while (job && job->trial.control && job->copies + 1 < r->width && r->running < r->width &&
+		       may_go_on(r->en) && snapshots_family(&job->trial.cfg))
+			start_copy(r, job);
+	}
+}
+
 static void fill_lanes(struct round *r)
 {
 	if (r->ndeferred && r->ndeferred >= r->source->deferred_max)
 		return;
 	while (may_go_on(r->en) && r->running < r->width) {
 		close_at_limit(r);
+		r->en->lane = first_free_lane(r);
 		if (lanes_busy(r->lanes) == r->nlanes || (!r->ready && (r->closed || !take_next(r))) ||
 		    awaits_snapshot(r))
 			return;
@@ -179,7 +216,7 @@ static void fill_lanes(struct round *r)
 
 static void release(const struct round *r, struct job *job)
 {
-	if (r->source->release)
+	if (r->source->release && !job->is_copy)
 		r->source->release(r->source->ctx, &job->trial);
 	confirm_release(r->en, job);
 	job_files_release(r->en, job);
@@ -274,7 +311,9 @@ static void run_ended(struct job *job)
 	struct round *r = job->round;
 
 	r->running--;
-	if (restart_prepare(r->en, r->source, job)) {
+	if (job->is_copy) {
+		release(r, job);
+	} else if (restart_prepare(r->en, r->source, job)) {
 		start(r, job);
 	} else if (confirm_begin(r->en, job)) {
 		job_files_attach(r->en, r->source, job);
@@ -362,6 +401,10 @@ static void run_round(struct round *r)
 
 		if (lender)
 			serve_lender();
+		else
+			warm_lanes(r);
+		if (!may_go_on(en))
+			break;
 		t = lanes_wait(r->lanes, &en->tally.signal);
 		note_time(r);
 		if (lender)

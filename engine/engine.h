@@ -47,6 +47,7 @@ struct source {
 	bool aside;           /* its trials only serve the search: they are neither counted nor reported */
 	bool stores;          /* its trials may get run directories, so they record a trace and their inputs */
 	bool keeps_snapshots; /* for the next source */
+	bool warms_lanes;     /* idle lanes repeat a control trial beside it, only to have its snapshots too */
 	bool until_fail;
 	int64_t for_ms;   /* no trial starts once the command's runs have taken this wall-clock time; 0: no limit */
 	int64_t usual_ms; /* what a normal run takes, which limits the others unless -timeout is given; 0: not known */
@@ -58,6 +59,7 @@ struct engine {
 	struct tally tally;
 	struct err e;    /* ends the command; sources may set it too */
 	bool more_tests; /* engine_close() leaves the snapshots that other tests can use; the caller ends those */
+	unsigned lane;   /* for source.next(): the free lane that the trial is likely to get */
 
 	/* Private. */
 	struct journal *journal;

@@ -113,7 +113,7 @@ static struct lane *open_lane(struct lane_run where, const struct run_config *cf
 
 uint64_t snapshots_family(const struct run_config *cfg)
 {
-	return cfg->snapshot_points ? family_key(cfg, NULL) : 0;
+	return cfg->snapshot_points && pool.mode != MODE_OFF ? family_key(cfg, NULL) : 0;
 }
 
 bool snapshots_may_serve(unsigned index, uint64_t family)

@@ -81,6 +81,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	refresh(h);
 	/* Only now, because the run that has shown the workload must be stored with the scenario that it had. */
 	h->o->run.scenario.faults_after_setup |= h->has_workload;
+	search_use_job(h->search, h->en.lane);
 	t->user = recipe = search_next(h->search, &t->cfg);
 	t->run = h->triage.started = recipe->number;
 	t->control = search_state(h->search) == SEARCH_WAITS;
@@ -479,6 +480,7 @@ static int hunt(struct hunt *h)
 				    .count = seeds_count(&o->seeds),
 				    .for_ms = o->for_s * 1000,
 				    .stores = true,
+				    .warms_lanes = true,
 				    .keeps_snapshots = h->o->shares_loading,
 				    .until_fail = o->until_fail};
 	h->en.more_tests = h->o->shares_loading;

@@ -63,6 +63,11 @@ void search_avoid(struct search *s, const struct avoidance *avoidance)
 	s->avoidance = avoidance;
 }
 
+void search_use_job(struct search *s, unsigned job)
+{
+	starts_use_job(s->starts, job);
+}
+
 void search_retry(struct search *s, uint64_t seed)
 {
 	ENSURE(!s->context.has_profile);

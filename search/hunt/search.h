@@ -26,6 +26,8 @@ void search_retry(struct search *s, uint64_t seed);
 bool search_has_work(const struct search *s);
 /* Chooses the next run and changes *cfg to it. The trial must outlive the run, until search_release(). */
 struct recipe *search_next(struct search *s, struct run_config *cfg);
+/* The next trials are for this job of -j, from 0. Each job has its own snapshots, and so its own starts. */
+void search_use_job(struct search *s, unsigned job);
 /* Returns the number of new behaviours. `first_of_group`: a failure that a later hunt should try again. */
 size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
 		    bool first_of_group);

@@ -37,8 +37,9 @@ struct shape {
 	unsigned runtime_hooks;
 };
 
-/* The start that new trials of one shape share at present. */
+/* The start that new trials of one job and shape share at present. */
 struct start {
+	unsigned job;
 	struct shape shape;
 	json_t *shared; /* {"seed", "end_ns"}, as in trial.options; NULL: none yet */
 	int64_t credit; /* earned by runs, and spent on start-ups */
@@ -58,6 +59,8 @@ struct starts {
 	/* A test runner loads several tests, whose hunts can share its start-ups; see starts_renew(). */
 	bool may_share_loading, shares_loading;
 	int64_t shapes_credit; /* as in struct start, for start-ups with other numbers of CPUs */
+	unsigned job;
+	struct start of_first_run; /* every job begins with it */
 	struct start *start;
 	size_t n;
 	json_t *by_seed;                      /* the starts of trials whose seed a strategy may choose again */
@@ -80,8 +83,14 @@ void starts_free(struct starts *st)
 	for (size_t i = 0; i < st->n; i++)
 		json_decref(st->start[i].shared);
 	free(st->start);
+	json_decref(st->of_first_run.shared);
 	json_decref(st->by_seed);
 	free(st);
+}
+
+void starts_use_job(struct starts *st, unsigned job)
+{
+	st->job = st->h->has_profile ? job : 0;
 }
 
 static size_t start_of(struct starts *st, const struct run_config *cfg)
@@ -89,10 +98,12 @@ static size_t start_of(struct starts *st, const struct run_config *cfg)
 	const struct shape shape = {cfg->sched, cfg->preempt, cfg->disk, cfg->cpus, cfg->runtime_hooks};
 
 	for (size_t i = 0; i < st->n; i++)
-		if (!memcmp(&st->start[i].shape, &shape, sizeof shape))
+		if (st->start[i].job == st->job && !memcmp(&st->start[i].shape, &shape, sizeof shape))
 			return i;
 	st->start = array_grow(st->start, st->n + 1, sizeof *st->start);
-	st->start[st->n] = (struct start){.shape = shape};
+	st->start[st->n] = (struct start){.job = st->job, .shape = shape};
+	if (!memcmp(&st->of_first_run.shape, &shape, sizeof shape))
+		st->start[st->n].shared = json_incref(st->of_first_run.shared);
 	return st->n++;
 }
 
@@ -521,6 +532,8 @@ void starts_learn(struct starts *st, const struct recipe *t, const struct run_re
 	json_decref(s->shared);
 	s->shared =
 		json_pack("{s:o, s:I}", "seed", json_sprintf("%" PRIu64, t->seed), "end_ns", (json_int_t)end.time_ns);
+	if (!st->of_first_run.shared)
+		st->of_first_run = (struct start){.shape = s->shape, .shared = json_incref(s->shared)};
 }
 
 bool starts_are_shared(const struct starts *st)

@@ -18,6 +18,8 @@ struct starts *starts_new(const struct hunt_context *h, bool shares_loading);
 struct loading starts_loading(const struct starts *st);
 /* Gives a trial of PART_LOADING its seed. */
 void starts_renew(const struct starts *st, struct recipe *t);
+/* See search_use_job(). */
+void starts_use_job(struct starts *st, unsigned job);
 /* Before the strategies choose the run: sets recipe_start.is_spared. */
 void starts_prepare(const struct starts *st, struct recipe *t);
 /* After the strategies have configured the run. `own_seed`: none of them has chosen the seed of an earlier trial. */

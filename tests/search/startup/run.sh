@@ -41,6 +41,13 @@ few_syscalls() {
 	silent 'its first run passes' 'without faults does not pass|fails without faults'
 }
 
+# The statistics also count the second job's copy of the first run.
+two_jobs() {
+	answers 0 'two jobs' '^6 runs: 6 passed' simrun hunt -j 2 -runs 6 -faults pause -snapshots stats \
+		sh -c 'SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10'
+	says 'two jobs: every later run is a branch' '^simrun: snapshots: 5 of 7 runs'
+}
+
 all_faults() {
 	local script='SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10'
 	succeeds 'default faults' simrun hunt -j 1 -runs 12 -check -snapshots stats sh -c "$script"
@@ -147,6 +154,7 @@ touch -d 2020-01-01 large
 chmod 666 large linked
 ends
 few_syscalls
+two_jobs
 all_faults
 similar_events
 killed_process
