@@ -12,6 +12,7 @@ sleep 5
 END
 hunt=(simrun hunt -j 3 -for 5m -max-stall 0 -fault 'crash:node=a,at=1s,downtime=1ms' -json "$work/runs.json" sh restarts.sh)
 failures() { grep -sc '"verdict":"fail"' "$work/runs.json"; }
+# shellcheck disable=SC2317 # await calls it
 has_failures() { (($(failures) + 0 >= $1)); }
 start() { # FAILURES
 	rm -rf .simrun "$work/runs.json"
