@@ -4,6 +4,8 @@
 #include "search/hunt/faults/draft_parts.h"
 #include "vclock/clock.h"
 
+#include <stdlib.h>
+
 static bool loses_power(unsigned kind)
 {
 	return fault_kind_has(&fault_kinds[kind], "lose");
@@ -63,6 +65,7 @@ static const struct step steps[] = {
 	{loses_power, LEADER, BOTH, 50, 90, "lose", .text = "write:*"},
 	{pauses, FOLLOWER, REPLICATED, .from = 5, .to = 25},
 	{loses_power, LEADER, SINGLE, 30, 90, "policy", "posix-random", .needs_posix = true},
+	{loses_power, LEADER, SINGLE, 30, 90, "lose", "head:*", .needs_posix = true},
 	{kills, LEADER, BOTH, .from = 50, .to = 90},
 	{partitions, LEADER, REPLICATED, .from = 20, .to = 60},
 	{slows_link, LEADER, REPLICATED, 10, 40, "delay", .ns = 700 * NS_PER_MS},
@@ -135,6 +138,26 @@ static void aim(struct fault_spec *spec, const struct profile *p, const struct c
 	}
 }
 
+/* An idle node has often synced all. This is soon after the nearest known one of its most frequent file changes. */
+static int64_t busy_time_ns(const struct draft *d, const struct chosen_fault *f)
+{
+	const struct observed *seen = &d->profile->seen;
+	const struct event_class *most = NULL;
+	int64_t ns;
+
+	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++)
+		if (cls->node == f->node && cls->kind == EVENT_FILE &&
+		    cls->sampled > (most ? most->sampled : OBSERVED_SAMPLES))
+			most = cls;
+	if (!most)
+		return f->when.time_ns;
+	ns = most->sample[0].time_ns;
+	for (unsigned i = 1; i < OBSERVED_SAMPLES; i++)
+		if (llabs(most->sample[i].time_ns - f->when.time_ns) < llabs(ns - f->when.time_ns))
+			ns = most->sample[i].time_ns;
+	return (ns + draft_brief_ns(d)) / NS_PER_US * NS_PER_US;
+}
+
 void tour_add_step(struct tour *tour, struct draft *d)
 {
 	unsigned *left = tour->first ? &tour->first : &tour->later;
@@ -145,6 +168,8 @@ void tour_add_step(struct tour *tour, struct draft *d)
 
 	*left &= *left - 1;
 	f.when = draft_random_time(d, step->from, step->to);
+	if (loses_power(f.kind))
+		f.when.time_ns = busy_time_ns(d, &f);
 	f.duration_ns = restarts_node(f.kind) ? draft_brief_ns(d) : d->profile->longest_ns;
 	draft_add_fault(d, &f);
 	if (!profile_takes_any_setting(d->profile, d->options, f.kind))
