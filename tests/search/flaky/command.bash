@@ -111,6 +111,6 @@ for night in 1 2; do
 done
 equal 'it begins with the test that was not reached' "$(results)" 'wrong-2:always-fails wrong-1:not-reached'
 
-answers 2 'the budget ends' '^tests that were not reached \(1\)' "${flaky[@]}" -for 1s -timeout 2s ./ctest endless healthy
+answers 2 'the budget ends' '^tests that were not reached \(1\)' "${flaky[@]}" -j 1 -for 1s -timeout 2s ./ctest endless healthy
 says 'the advice' 'raise -for or -j'
 answers 2 'a very long test' 'endless: a run was abandoned after 2\.0s' "${flaky[@]}" -for 4s -runs 2 ./ctest endless healthy
