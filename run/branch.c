@@ -105,9 +105,10 @@ static uint64_t mix_files(uint64_t key, const struct files_request *files)
 {
 	if (!files)
 		return key;
-	const uint64_t words[] = {files->when_passing, (uintptr_t)files->patterns,     files->copy_args,
-				  files->notice_args,  (uintptr_t)files->exec.command, files->test_reports};
+	const uint64_t words[] = {files->when_passing, files->copy_args, files->notice_args,
+				  (uintptr_t)files->exec.command, files->test_reports};
 
+	key = mix_strings(key, files->patterns ? (const char *const *)files->patterns->v : NULL);
 	return mix(key, words, sizeof words);
 }
 
@@ -153,6 +154,7 @@ uint64_t family_key(const struct run_config *cfg, const char **why)
 	key = mix_row(mix_row(mix_row(key, cfg, "scenario"), cfg, "durable"), cfg, "no_switch");
 	memcpy(&fixed, cfg, sizeof fixed);
 	config_clear_branch_members(&fixed);
+	fixed.sched = sched_policy_for(cfg->sched, cfg->seed); /* as in run.json */
 	/* The key has the contents of these, or only whether they exist. */
 	fixed.argv = NULL;
 	fixed.env = fixed.hidden = NULL;

@@ -333,6 +333,7 @@ const struct config_row config_table[] = {
 	{"survey_from_ns", ROW_UNRECORDED | ROW_BRANCH, .option = {TIME_IN(CFG, survey_from_ns, 0, INT64_MAX)}},
 	{"ends_after_recovery", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, ends_after_recovery)}},
 	{"ends_at_verdict", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, ends_at_verdict)}},
+	{"epoch_follows", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, epoch_follows)}},
 	{"unjudged", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, unjudged)}},
 	{"hash_files", ROW_UNRECORDED | ROW_BRANCH, .option = {FLAG_IN(CFG, hash_files)}},
 	{"pin_cpu", ROW_UNRECORDED | ROW_BRANCH, .initial = -1, .absent = -1,

@@ -318,6 +318,15 @@ uint64_t budget_optional_runs(uint64_t planned, uint64_t made)
 	return planned / 2 > made ? planned / 2 - made : 0;
 }
 
+/* Polish delays a find and does not change its cause. So it gets many runs only while they are cheap. */
+uint64_t budget_polishing_runs(uint64_t optional, uint64_t run_calls)
+{
+	enum { CHEAP_CALLS = 30000, EXPENSIVE_PARTS = 16 };
+	const uint64_t cheap = MIN(optional / 2, CHEAP_CALLS / (run_calls + 1));
+
+	return MAX(MAX(cheap, optional / EXPENSIVE_PARTS), (uint64_t)1);
+}
+
 bool budget_may_revisit(int64_t for_ms, int64_t elapsed_ms, int64_t spent_ms)
 {
 	return !for_ms || (elapsed_ms < for_ms && spent_ms < for_ms / REVISIT_PARTS);

@@ -157,6 +157,8 @@ bool budget_may_resume(int64_t left_ms, int64_t run_ms);
 unsigned budget_explaining_jobs(unsigned jobs, bool beside_search);
 /* The runs that are left for polish and for better counts, if the search makes `planned` and triage has made `made`. */
 uint64_t budget_optional_runs(uint64_t planned, uint64_t made);
+/* A shrink stops polishing after so many runs. Each executes about `run_calls` syscalls; 0: that does not matter. */
+uint64_t budget_polishing_runs(uint64_t optional, uint64_t run_calls);
 /* Whether triage, which has taken `spent_ms` so far, has time for a symptom that already has a find. */
 bool budget_may_revisit(int64_t for_ms, int64_t elapsed_ms, int64_t spent_ms);
 

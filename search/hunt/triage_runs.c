@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "run/result.h"
 #include "search/dimension/dimension.h"
+#include "search/hunt/recipe.h"
 
 enum { CHAIN_FACTOR = 3 };
 
@@ -98,6 +99,7 @@ void triage_probe(struct triage *tr, struct probe_request request, struct run_re
 	*res = (struct run_result){.cls = CLASS_HARNESS};
 	if (tr->en->tally.signal)
 		return;
+	request.origin = tr->examined;
 	tr->en->tally.signal = shrink_probe(&request, res);
 	tr->runs++;
 	tr->ms += sweep_now_ms() - start;
@@ -137,15 +139,17 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 	struct claim claim = claim_time(tr, x);
 	const struct shrink_clock clock = {&claim, may_go_on, may_polish};
 	const unsigned jobs = budget_explaining_jobs((unsigned)tr->o->run.jobs, triage_is_beside_search(tr));
+	const uint64_t run_calls = tr->examined ? recipe_own_calls(tr->examined->user, &tr->examined->res) : 0;
 	const bool lengthens = !tr->o->shrink_given && plan_is_chain(&find->plan);
 	const struct shrink_request request = {.from = find->dir,
 					       .to = to,
+					       .origin = tr->examined,
 					       .symptom = failure_key(&tr->finds.groups.v[group].failure),
 					       .jobs = jobs,
 					       .keep_inputs = tr->o->run.keep_inputs,
 					       .max_runs = tr->o->shrink_runs * (lengthens ? CHAIN_FACTOR : 1),
 					       .varied = ~dimensions_given(&tr->o->run),
-					       .polish_until = MAX(runs_left(tr) / 2, 1),
+					       .polish_until = budget_polishing_runs(runs_left(tr), run_calls),
 					       .clock = &clock};
 	struct shrink_report report = {.signal = tr->en->tally.signal};
 	struct err e = {0};

@@ -1,10 +1,10 @@
 /*
  * Shrinks a chain: the many faults that a generator chose during a run. Each of them decides which node the next one
  * hits and when, so delta debugging fails with nearly every set that it removes. Removing a late fault leaves the run
- * before it unchanged, so this pass works from the end.
+ * before it unchanged, so these passes work from the end. That is also the shortest way to the one fault of a few that
+ * matters.
  */
 #include "base/mem.h"
-#include "search/shrink/shrink.h"
 #include "search/shrink/shrinker.h"
 
 #include <stdlib.h>
@@ -14,8 +14,8 @@ static bool is_link(const struct plan_entry *entry)
 	return fault_spec_is_fault(&entry->spec) && entry->outcome.fired;
 }
 
-/* Tries the best run without the faults that fired in this period, both ends included. */
-static bool try_without(struct shrinker *s, int64_t from_ns, int64_t to_ns)
+/* The best run without the faults that fired in this period, both ends included. */
+static struct candidate without(struct shrinker *s, int64_t from_ns, int64_t to_ns)
 {
 	const struct candidate c = shrinker_copy(s);
 	bool *keep = xnewn(bool, c.plan->n + 1);
@@ -27,6 +27,13 @@ static bool try_without(struct shrinker *s, int64_t from_ns, int64_t to_ns)
 	}
 	plan_keep(c.plan, keep);
 	free(keep);
+	return c;
+}
+
+static bool try_without(struct shrinker *s, int64_t from_ns, int64_t to_ns)
+{
+	const struct candidate c = without(s, from_ns, to_ns);
+
 	return shrinker_try(s, &c);
 }
 
@@ -69,12 +76,54 @@ struct beginning {
 	int64_t faults;
 };
 
-static bool test_beginning(void *ctx, int64_t n, bool *happens)
+static struct candidate with_beginning(void *ctx, int64_t n)
 {
 	const struct beginning *b = ctx;
 
-	*happens = try_without(b->s, fired_with_later(b->plan, b->faults - n) + 1, INT64_MAX);
-	return !shrinker_spent(b->s);
+	return without(b->s, fired_with_later(b->plan, b->faults - n) + 1, INT64_MAX);
+}
+
+/* The faults that fired in this period. Those that never fired go too, because they might once others are gone. */
+static struct candidate with_only(struct shrinker *s, int64_t from_ns, int64_t to_ns)
+{
+	const struct candidate c = shrinker_copy(s);
+	bool *keep = xnewn(bool, c.plan->n + 1);
+
+	for (size_t i = 0; i < c.plan->n; i++) {
+		const struct plan_entry *entry = &c.plan->v[i];
+
+		keep[i] = !fault_spec_is_fault(&entry->spec) ||
+			  (is_link(entry) && entry->outcome.first_ns >= from_ns && entry->outcome.first_ns <= to_ns);
+	}
+	plan_keep(c.plan, keep);
+	free(keep);
+	return c;
+}
+
+static struct candidate with_only_beginning(void *ctx, int64_t n)
+{
+	const struct beginning *b = ctx;
+
+	return with_only(b->s, 0, fired_with_later(b->plan, b->faults - n));
+}
+
+/* The shortest beginning that fails ends with a fault that is needed. Mostly that fault is enough. */
+void pass_one_fault(struct shrinker *s)
+{
+	struct beginning b = {s, s->best.plan, 0};
+	struct candidate alone;
+	int64_t needed = 0, ns = INT64_MAX;
+
+	while ((ns = fired_before(b.plan, ns)) >= 0) {
+		b.faults++;
+		needed += ns <= s->failure.at_ns;
+	}
+	if (b.faults < FEW_FAULTS || !needed || plan_is_chain(b.plan) ||
+	    !shrinker_bisect(s, &(struct bisection){&b, with_only_beginning, false}, &needed))
+		return;
+	ns = fired_with_later(b.plan, b.faults - needed);
+	alone = with_only(s, ns, ns);
+	shrinker_try(s, &alone);
 }
 
 void pass_chain(struct shrinker *s)
@@ -85,7 +134,7 @@ void pass_chain(struct shrinker *s)
 
 	if (!plan_is_chain(s->best.plan))
 		return;
-	shrink_number(&needed, test_beginning, &b);
+	shrinker_bisect(s, &(struct bisection){&b, with_beginning, false}, &needed);
 	/* The system may have been in the same state without the early faults. */
 	for (int64_t last = 2; fired_with_later(s->best.plan, last) >= 0; last += last / 2)
 		if (try_without(s, 0, fired_with_later(s->best.plan, last)))

@@ -31,7 +31,14 @@ static bool is_plain(const struct candidate *c)
 
 /* ---- a plainer schedule ---- */
 
-void pass_schedule(struct shrinker *s)
+/* Whether the faults are the cause of a search's find, so that other schedules only add to its description. */
+static bool is_polish(const struct shrinker *s)
+{
+	return s->polish_until && shrinker_needs_fault(s) && !shrinker_needs_stall(s) &&
+	       !json_array_size(s->best.cfg.switches) && s->best.cfg.preempt == PREEMPT_OFF;
+}
+
+static void try_plainer(struct shrinker *s)
 {
 	struct candidate c = s->best;
 
@@ -46,6 +53,13 @@ void pass_schedule(struct shrinker *s)
 	c.cfg.sched_seed = 0;
 	shrinker_try(s, &c);
 	s->order.plainer_tried = !s->signal;
+}
+
+/* A run with another policy loses the search's snapshots, and so would all that follow it. */
+void pass_schedule(struct shrinker *s)
+{
+	if (!is_polish(s))
+		try_plainer(s);
 }
 
 /*
@@ -71,28 +85,66 @@ static unsigned schedules_wanted(const struct shrinker *s)
 	return shrinker_needs_fault(s) ? SCHEDULES_WITH_FAULTS : SCHEDULES;
 }
 
+static struct candidate with_schedule(struct shrinker *s, enum sched_policy policy, uint64_t seed)
+{
+	struct candidate c = shrinker_copy(s);
+	struct fault_spec *reseed;
+
+	if (!s->order.is_late) {
+		c.cfg.sched = policy;
+		c.cfg.sched_seed = seed;
+		return c;
+	}
+	reseed = &plan_insert_reseed(c.plan, c.plan->n, "schedule", seed, s->startup.time_ns)->spec;
+	fault_spec_put_text(reseed, "sched", sched_policy_name(policy));
+	fault_spec_put_text(reseed, "streams", "schedule");
+	return c;
+}
+
+/* Returns whether the run fails in the same way with this schedule. */
+static bool probe_schedule(struct shrinker *s, enum sched_policy policy, uint64_t seed)
+{
+	const struct candidate c = with_schedule(s, policy, seed);
+	struct run_result res;
+	const bool ran = shrinker_probe(s, &c, &res), alike = ran && shrinker_is_alike(s, &res);
+
+	run_result_clear(&res);
+	if (ran && !alike)
+		s->order.other = (struct other_schedule){true, policy, seed};
+	return alike;
+}
+
 /* Stops at the first random schedule that does not show the failure. */
 static void try_other_schedules(struct shrinker *s)
 {
-	struct thread_order *order = &s->order;
+	for (unsigned *alike = &s->order.alike; *alike < schedules_wanted(s); ++*alike) {
+		struct candidate next[SCHEDULES];
+		size_t n = 0;
 
-	while (!order->other.found && order->alike < schedules_wanted(s)) {
-		struct candidate c = shrinker_copy(s);
-		struct run_result res;
-		bool ran, alike;
-
-		c.cfg.sched = sched_policy_in_turn(order->alike);
-		c.cfg.sched_seed = order->alike + 1;
-		ran = shrinker_probe(s, &c, &res);
-		alike = ran && shrinker_is_alike(s, &res);
-		run_result_clear(&res);
-		if (!ran)
+		for (unsigned i = *alike; i < schedules_wanted(s); i++)
+			next[n++] = with_schedule(s, sched_policy_in_turn(i), i + 1);
+		shrinker_foresee(s, next, n);
+		if (!probe_schedule(s, sched_policy_in_turn(*alike), *alike + 1))
 			return;
-		if (alike)
-			order->alike++;
-		else
-			order->other = (struct other_schedule){true, c.cfg.sched, c.cfg.sched_seed};
 	}
+}
+
+/* Whether the schedules may begin where start-up ends, so that they continue from its snapshot. */
+static bool may_skip_startup(const struct shrinker *s)
+{
+	plan_each(entry, s->best.plan)
+		if (plan_mattered(entry) && plan_fired_at(entry) < s->startup.time_ns)
+			return false;
+	return s->startup.time_ns > 0;
+}
+
+/* Returns false if one of them does not show the failure. */
+static bool try_late_schedules(struct shrinker *s)
+{
+	s->order.is_late = true;
+	if (is_plain(&s->best) || probe_schedule(s, SCHED_POLICY_FIFO, 1))
+		try_other_schedules(s);
+	return !s->order.other.found;
 }
 
 /* ---- switches in place of random decisions ---- */
@@ -238,7 +290,7 @@ static void replace_random_decisions(struct shrinker *s)
 	base.cfg.preempt = PREEMPT_OFF;
 	if (s->best.cfg.preempt != PREEMPT_OFF && !move_to(s, &base))
 		return;
-	pass_schedule(s);
+	try_plainer(s);
 	base = s->best;
 	base.cfg.sched = SCHED_POLICY_FIFO;
 	base.cfg.sched_seed = 0;
@@ -268,7 +320,7 @@ unsigned runs_for_order(const struct shrinker *s)
 				: json_array_size(s->best.cfg.switches) ? 0
 									: schedules_wanted(s);
 
-	if (shrinker_needs_stall(s))
+	if (shrinker_needs_stall(s) || is_polish(s))
 		return 0;
 	return s->max_runs ? (unsigned)MIN((uint64_t)wanted, s->max_runs / (shrinker_needs_fault(s) ? 8 : 4)) : wanted;
 }
@@ -279,7 +331,14 @@ void pass_order(struct shrinker *s)
 
 	if (shrinker_needs_stall(s)) /* another schedule would give the stall to another time slice */
 		return;
-	pass_schedule(s);
+	if (is_polish(s) && !shrinker_may_polish(s))
+		return;
+	if (is_polish(s) && may_skip_startup(s)) {
+		if (try_late_schedules(s) || !shrinker_may_polish(s) || json_array_size(s->losses))
+			return;
+		s->order = (struct thread_order){0};
+	}
+	try_plainer(s);
 	if (seeks_switches(s))
 		replace_random_decisions(s);
 	if (!is_plain(&s->best) || json_array_size(s->best.cfg.switches))
@@ -308,10 +367,19 @@ void order_describe(const struct shrinker *s, struct buf *out)
 	if (json_array_size(s->best.cfg.switches) || shrinker_needs_stall(s)) {
 		if (s->best.cfg.preempt != PREEMPT_OFF && order->plainer_tried)
 			buf_adds(out, "  also needs the random preemptions of -preempt\n");
+	} else if (order->is_late && order->alike == schedules_wanted(s)) {
+		buf_addf(
+			out,
+			"  independent of thread order: also fails with -sched fifo and %u random schedules after start-up\n",
+			order->alike);
 	} else if (is_fragile(s) && (order->other.found || !is_plain(&s->best))) {
 		buf_adds(
 			out,
 			"  sensitive to timing: a fault or a lost write may matter only because it moves later events\n");
+	} else if (order->is_late) {
+		if (order->other.found)
+			buf_addf(out, "  depends on thread order: does not fail with a %s schedule after start-up\n",
+				 sched_policy_name(order->other.sched));
 	} else if (!is_plain(&s->best)) {
 		if (order->plainer_tried)
 			buf_addf(out, "  depends on thread order: does not fail with %s\n", plainer);
@@ -324,7 +392,7 @@ void order_describe(const struct shrinker *s, struct buf *out)
 	} else if (order_is_irrelevant(s)) {
 		buf_addf(out, "  independent of thread order: also fails with -sched fifo and %u random schedules\n",
 			 order->alike);
-	} else {
+	} else if (order->plainer_tried || !is_polish(s)) {
 		buf_adds(out, "  also fails with -sched fifo; too few random schedules were tried to say more\n");
 	}
 }

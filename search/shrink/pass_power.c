@@ -534,7 +534,8 @@ void pass_disk(struct shrinker *s)
 {
 	struct candidate c;
 
-	if (s->best.cfg.disk != DISK_POSIX)
+	s->needs_posix &= shrinker_needs_disk(s);
+	if (s->best.cfg.disk != DISK_POSIX || !shrinker_needs_disk(s))
 		return;
 	c = shrinker_copy(s);
 	c.cfg.disk = DISK_EXT4;

@@ -2,7 +2,6 @@
 #include "base/mem.h"
 #include "run/config/plan/fault_selector.h"
 #include "search/shrink/losses.h"
-#include "search/shrink/shrink.h"
 #include "search/shrink/shrinker.h"
 
 #include <string.h>
@@ -57,20 +56,16 @@ static bool try_alone(const struct series *r, int64_t nth)
 	return shrinker_first(r->s, c, 1 + states) >= 0;
 }
 
-static bool test_first_few(void *ctx, int64_t n, bool *happens)
+static struct candidate with_first_few(void *ctx, int64_t n)
 {
-	const struct series *r = ctx;
-
-	*happens = try_range(r, 0, n - 1);
-	return !shrinker_spent(r->s);
+	return with_range(ctx, 0, n - 1);
 }
 
-static bool test_last_few(void *ctx, int64_t n, bool *happens)
+static struct candidate with_last_few(void *ctx, int64_t n)
 {
 	const struct series *r = ctx;
 
-	*happens = try_range(r, r->count - n, r->count - 1);
-	return !shrinker_spent(r->s);
+	return with_range(r, r->count - n, r->count - 1);
 }
 
 /*
@@ -81,13 +76,13 @@ static void narrow(struct series *r)
 {
 	int64_t needed;
 
-	if (try_alone(r, 0) || !shrink_number(&r->count, test_first_few, r))
+	if (try_alone(r, 0) || !shrinker_bisect(r->s, &(struct bisection){r, with_first_few, false}, &r->count))
 		return;
 	for (int64_t nth = r->count - 1; nth > 0 && nth >= r->count - SINGLES_MAX; nth--)
 		if (try_alone(r, nth))
 			return;
 	needed = r->count;
-	shrink_number(&needed, test_last_few, r);
+	shrinker_bisect(r->s, &(struct bisection){r, with_last_few, false}, &needed);
 	/* The range may still reach beyond the last occurrence. */
 	try_range(r, r->count - needed, r->count - 1);
 }

@@ -2,7 +2,6 @@
 #include "base/mem.h"
 #include "run/config/plan/setup_time.h"
 #include "search/shrink/shrinker.h"
-#include "search/shrink/shrink.h"
 #include "vclock/clock.h"
 
 #include <stdlib.h>
@@ -15,8 +14,9 @@ struct setting {
 	bool moves_later_faults; /* by the same amount as the time of this one */
 };
 
-static bool try_value(const struct setting *at, int64_t value)
+static struct candidate with_value(void *ctx, int64_t value)
 {
+	const struct setting *at = ctx;
 	struct candidate c = shrinker_copy(at->s);
 	struct fault_spec *fault = &c.plan->v[at->index].spec;
 	const int64_t from_ns = *fault_planned_time(fault);
@@ -26,6 +26,13 @@ static bool try_value(const struct setting *at, int64_t value)
 		    *fault_planned_time(&entry->spec) != VCLOCK_NEVER)
 			*fault_planned_time(&entry->spec) += value - from_ns;
 	fault_spec_put(fault, at->key, value);
+	return c;
+}
+
+static bool try_value(struct setting *at, int64_t value)
+{
+	const struct candidate c = with_value(at, value);
+
 	return shrinker_try(at->s, &c);
 }
 
@@ -39,12 +46,9 @@ static int64_t round_time(int64_t n)
 	return ns;
 }
 
-static bool test_round_time(void *ctx, int64_t n, bool *happens)
+static struct candidate with_round_time(void *ctx, int64_t n)
 {
-	const struct setting *at = ctx;
-
-	*happens = try_value(at, round_time(n));
-	return shrinker_may_polish(at->s);
+	return with_value(ctx, round_time(n));
 }
 
 /* Looks for the least round time below `ns`. If there is none, tries `ns` with fewer digits. */
@@ -58,20 +62,12 @@ static void lower_time(struct setting *at, int64_t ns)
 	while (above < ROUND_TIMES && round_time(above) < ns)
 		above++;
 	least = above;
-	if (!shrink_number(&least, test_round_time, at) || least < above)
+	if (!shrinker_bisect(at->s, &(struct bisection){at, with_round_time, true}, &least) || least < above)
 		return;
 	while (ns / unit >= 100)
 		unit *= 10;
 	if (ns % unit && !try_value(at, ns - ns % unit) && unit >= 100)
 		try_value(at, ns - ns % (unit / 100));
-}
-
-static bool test_count(void *ctx, int64_t n, bool *happens)
-{
-	const struct setting *at = ctx;
-
-	*happens = try_value(at, n);
-	return shrinker_may_polish(at->s);
 }
 
 /* Faults often have to keep their distance, so they first move together. */
@@ -153,7 +149,7 @@ void pass_earlier(struct shrinker *s)
 		lower_setting(s, i, fault_spec_time_key(fault), fault_spec_given(fault, fault_spec_time_key(fault)));
 		lower_setting(s, i, "lag", lag_ns);
 		if (when > 1 && !try_value(&count, 1) && shrinker_may_polish(s))
-			shrink_number(&when, test_count, &count);
+			shrinker_bisect(s, &(struct bisection){&count, with_value, true}, &when);
 	}
 }
 

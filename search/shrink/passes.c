@@ -96,14 +96,15 @@ static bool test_operations(void *ctx, int64_t n, bool *happens)
 
 	c.ops = n;
 	*happens = shrinker_try(s, &c);
-	return !shrinker_spent(s);
+	return shrinker_may_polish(s);
 }
 
 static void pass_operations(struct shrinker *s)
 {
 	int64_t most = s->best.ops ? MIN(s->best.ops, s->ops_asked) : s->ops_asked;
 
-	shrink_number(&most, test_operations, s);
+	if (shrinker_may_polish(s))
+		shrink_number(&most, test_operations, s);
 }
 
 /* ---- a smaller generated workload ---- */
@@ -115,7 +116,7 @@ static bool test_clients(void *ctx, int64_t n, bool *happens)
 
 	c.clients = n;
 	*happens = shrinker_try(s, &c);
-	return !shrinker_spent(s);
+	return shrinker_may_polish(s);
 }
 
 static bool test_keys(void *ctx, int64_t n, bool *happens)
@@ -125,7 +126,7 @@ static bool test_keys(void *ctx, int64_t n, bool *happens)
 
 	c.keys = n;
 	*happens = n >= s->workload.fewest_keys && shrinker_try(s, &c);
-	return !shrinker_spent(s);
+	return shrinker_may_polish(s);
 }
 
 /* Fewer keys or clients give other operations, so these come first, while there are enough to fail again. */
@@ -134,7 +135,7 @@ static void pass_keys_and_clients(struct shrinker *s)
 	int64_t keys = s->best.keys ? MIN(s->best.keys, s->workload.keys) : s->workload.keys;
 	int64_t clients = s->best.clients ? MIN(s->best.clients, s->workload.clients) : s->workload.clients;
 
-	if (shrink_number(&keys, test_keys, s))
+	if (shrinker_may_polish(s) && shrink_number(&keys, test_keys, s))
 		shrink_number(&clients, test_clients, s);
 }
 
@@ -165,7 +166,7 @@ static void pass_throttle(struct shrinker *s)
 
 static unsigned runs_for_disk(const struct shrinker *s)
 {
-	return s->best.cfg.disk == DISK_POSIX;
+	return s->best.cfg.disk == DISK_POSIX && shrinker_needs_disk(s);
 }
 
 /* Each of the two steps that explain a power loss may claim a fifth of the budget. */
@@ -213,6 +214,7 @@ static const struct {
 	{pass_schedule_before_switches, NULL, false},
 	{pass_switches, NULL, false},
 	{pass_harmful_faults, NULL, false},
+	{pass_one_fault, NULL, false},
 	{pass_idle_faults, NULL, false},
 	{pass_chain, NULL, false},
 	{pass_remove_faults, NULL, false},
@@ -275,6 +277,9 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 		run_passes(s);
 	if (s->e.msg[0])
 		return -1;
+	/* Only now, because the snapshots have the recorded file system. The last run checks it. */
+	if (s->best.cfg.disk == DISK_POSIX && !shrinker_needs_disk(s))
+		s->best.cfg.disk = DISK_EXT4;
 	fault_config_clear(&o->faults);
 	candidate_configure(&s->best, &o->cfg, &o->faults, &o->scenario);
 	plan_copy(&o->faults.plan, s->best.plan); /* the options own their plan */

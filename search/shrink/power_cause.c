@@ -90,7 +90,7 @@ static json_t *remedy_for(json_t *classes)
 }
 
 /* The best run with the needed classes durable. With `all_lost`, each power loss takes all that it can. */
-static enum probe_result with_remedy(const struct explanation *x, bool all_lost, json_t **losses)
+static struct candidate remedied(const struct explanation *x, bool all_lost)
 {
 	struct candidate c = shrinker_copy(x->s);
 
@@ -99,6 +99,14 @@ static enum probe_result with_remedy(const struct explanation *x, bool all_lost,
 	plan_each(entry, c.plan)
 		if (all_lost && is_plain_power_loss(&entry->spec))
 			set_plain_state(&entry->spec, EVERYTHING_LOST);
+	return c;
+}
+
+static enum probe_result with_remedy(const struct explanation *x, bool all_lost, json_t **losses)
+{
+	const struct candidate c = remedied(x, all_lost);
+
+	shrinker_foresee(x->s, (struct candidate[]){remedied(x, all_lost), remedied(x, true)}, 2);
 	return probe(x->s, &c, losses);
 }
 
@@ -217,8 +225,8 @@ static void complete_remedy_on_posix(struct explanation *x)
 /* ---- file systems and stacks ---- */
 
 /* `portion` is that of lose_of_writes(), or NULL for the losses of the best run. */
-static enum probe_result on_file_system(struct shrinker *s, enum disk_profile profile, bool only_own_syncs,
-					const char *portion)
+static struct candidate with_file_system(struct shrinker *s, enum disk_profile profile, bool only_own_syncs,
+					 const char *portion)
 {
 	struct candidate c = shrinker_copy(s);
 
@@ -236,6 +244,14 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
 		if (portion)
 			lose_of_writes(&entry->spec, s->losses, portion);
 	}
+	return c;
+}
+
+static enum probe_result on_file_system(struct shrinker *s, enum disk_profile profile, bool only_own_syncs,
+					const char *portion)
+{
+	const struct candidate c = with_file_system(s, profile, only_own_syncs, portion);
+
 	return probe(s, &c, NULL);
 }
 
@@ -245,7 +261,14 @@ static enum probe_result on_file_system(struct shrinker *s, enum disk_profile pr
  */
 static void try_file_systems(struct explanation *x)
 {
+	struct candidate all[DISK_PROFILES];
+	size_t n = 0;
+
 	x->on[DISK_POSIX] = x->on[x->s->best.cfg.disk] = FAILS_ALIKE;
+	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
+		if (x->on[profile] == NOT_RUN)
+			all[n++] = with_file_system(x->s, profile, true, NULL);
+	shrinker_foresee(x->s, all, n);
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
 		if (x->on[profile] == NOT_RUN)
 			x->on[profile] = on_file_system(x->s, profile, true, NULL);

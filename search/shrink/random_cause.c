@@ -18,11 +18,24 @@ static bool probe_passes(struct shrinker *s, const struct candidate *c)
 	return passed;
 }
 
-static bool passes_with(struct shrinker *s, uint64_t random_seed)
+static struct candidate with_random_seed(struct shrinker *s, uint64_t random_seed)
 {
 	struct candidate c = shrinker_copy(s);
 
 	c.cfg.random_seed = random_seed;
+	return c;
+}
+
+/* The seeds up to `last` may follow. */
+static bool passes_with(struct shrinker *s, uint64_t random_seed, uint64_t last)
+{
+	const struct candidate c = with_random_seed(s, random_seed);
+	struct candidate next[OTHER_SEEDS];
+	size_t n = 0;
+
+	for (uint64_t seed = random_seed; seed <= last && n < ARRAY_LEN(next); seed++)
+		next[n++] = with_random_seed(s, seed);
+	shrinker_foresee(s, next, n);
 	return probe_passes(s, &c);
 }
 
@@ -99,7 +112,7 @@ static void try_behind_schedule(struct shrinker *s)
 	for (uint64_t seed = 1; passes < PASSES; seed++) {
 		if (seed - 1 - passes > SEEDS - PASSES || shrinker_spent(s))
 			return;
-		if (passes_with(s, seed)) {
+		if (passes_with(s, seed, SEEDS)) {
 			passes++;
 			passing_seed = seed;
 		}
@@ -124,7 +137,7 @@ void pass_random_cause(struct shrinker *s)
 	for (uint64_t seed = 1; seed <= OTHER_SEEDS && !shrinker_spent(s); seed++) {
 		struct cause *cause;
 
-		if (seed == s->best.cfg.random_seed || !passes_with(s, seed))
+		if (seed == s->best.cfg.random_seed || !passes_with(s, seed, OTHER_SEEDS))
 			continue;
 		cause = causes_add(&s->causes, "random");
 		cause_say(

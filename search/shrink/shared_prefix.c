@@ -4,6 +4,30 @@
 #include "engine/snapshots/pool.h"
 #include "vclock/clock.h"
 
+#include <string.h>
+
+/*
+ * The options of a run directory describe the same run as the trial did, but have another family_key(): they lack its
+ * observers, and have their texts at other addresses.
+ */
+void shrinker_join_family(const struct shrinker *s, struct run_config *cfg)
+{
+	const struct run_config own = *cfg;
+
+	if (!s->origin)
+		return;
+	memcpy(cfg, &s->origin->cfg, sizeof *cfg);
+	for (const struct config_row *row = config_table; row->key; row++)
+		if (row->flags & (ROW_BRANCH | ROW_BEHAVIOUR))
+			config_copy(row, cfg, &own);
+	cfg->sites = own.sites;
+	cfg->trace_fd = cfg->output_fd = cfg->guest_out = cfg->guest_err = -1;
+	cfg->files = NULL;
+	cfg->pcap = NULL;
+	cfg->store_profile = NULL;
+	cfg->conversation = 0;
+}
+
 static int64_t fired_ns(const struct plan_entry *entry)
 {
 	return entry->outcome.fired ? entry->outcome.first_ns : VCLOCK_NEVER;
@@ -45,18 +69,23 @@ void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *
 	*points = (struct snapshot_points){0};
 	if (c->ops != best->ops || c->clients != best->clients || c->keys != best->keys)
 		return;
+	/* A candidate with another start-up may become the best run, or be tried with other faults. */
+	points->after_setup = true;
+	points->min_syscalls = SNAPSHOT_GAIN_MIN;
+	if (!s->startup.said)
+		snapshot_points_add(points, s->startup.time_ns);
 	for (const struct config_row *row = config_table; row->key; row++)
 		if (!(row->flags & ROW_BRANCH) && config_differs(row, &c->cfg, &best->cfg))
 			return;
 	plan_each(entry, best->plan) {
 		const int64_t ns = fired_ns(entry);
 
+		if (!fault_spec_is_fault(&entry->spec))
+			continue;
 		first = MIN(first, ns);
 		if (ns <= shared && ns != VCLOCK_NEVER)
 			last = MAX(last, entry->spec.trigger.since_ns ? entry->spec.trigger.since_ns - 1 : ns);
 	}
-	points->after_setup = s->setup != SETUP_OPEN;
-	points->min_syscalls = SNAPSHOT_GAIN_MIN;
 	/* Faults move earlier, so the first snapshot keeps a distance. */
 	first = MIN(MIN(first, shared) / 2, switches);
 	if (first < VCLOCK_NEVER / 2)

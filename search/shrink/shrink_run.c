@@ -124,6 +124,7 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 	struct run_options o;
 	struct rundir_record rec;
 	struct shrinker s = {.o = &o,
+			     .origin = request->origin,
 			     .max_runs = request->max_runs,
 			     .max_ms = request->max_ms,
 			     .clock = request->clock,
@@ -180,7 +181,7 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 {
 	struct run_options o;
 	struct rundir_record rec;
-	struct shrinker s = {.o = &o};
+	struct shrinker s = {.o = &o, .origin = request->origin};
 
 	run_options_init(&o);
 	o.jobs = 1;

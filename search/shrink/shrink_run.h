@@ -4,6 +4,7 @@
 
 #include "run/result/symptom/failure.h"
 #include "engine/trial/settings.h"
+#include "engine/trial/trial.h"
 
 #include <stdint.h>
 
@@ -18,9 +19,11 @@ struct shrink_request {
 	const char *from, *to; /* run directories; may be equal */
 	const char *symptom;   /* the key of the symptom to keep; NULL: the run's first */
 	unsigned jobs;
+	/* The search's trial that has just made the run. Further runs use its result and its snapshots. May be NULL. */
+	const struct trial *origin;
 	uint64_t keep_inputs; /* as in struct run_options */
 	/*
-	 * 0: no limit. Two runs are always made and count too: the recorded run, and the smallest once more for `to`.
+	 * 0: no limit. Two runs always count: the recorded run, and the smallest once more for `to`.
 	 * With several jobs, runs that one job would not have made do not count.
 	 */
 	uint64_t max_runs;
@@ -49,10 +52,11 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 void shrink_report_clear(struct shrink_report *report);
 
 struct probe_request {
-	const char *dir;         /* a run directory */
-	json_t *remedy;          /* see run/result/cause.h; may be NULL */
-	const struct buf *disks; /* run_result.disks: each random power loss takes the same again; may be NULL */
-	const struct plan *plan; /* in place of the recorded faults; may be NULL */
+	const struct trial *origin; /* as in struct shrink_request */
+	const char *dir;            /* a run directory */
+	json_t *remedy;             /* see run/result/cause.h; may be NULL */
+	const struct buf *disks;    /* run_result.disks: each random power loss takes the same again; may be NULL */
+	const struct plan *plan;    /* in place of the recorded faults; may be NULL */
 	bool on_ext4;
 	bool observe;     /* fills run_result.observed */
 	bool all_lost;    /* each power loss takes all that it can, in place of a random choice */

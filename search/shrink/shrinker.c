@@ -26,9 +26,17 @@ struct attempt {
 	struct plan applied;
 };
 
+/* The result of an attempt, for a pass that asks for the same run. */
+struct made_run {
+	uint64_t digest;
+	struct buf packed;
+};
+
+enum { MADE_BYTES_MAX = 32 << 20 };
+
 struct batch {
 	struct shrinker *s;
-	struct attempt *v;
+	struct attempt **v;
 };
 
 json_t *shrinker_hold(struct shrinker *s, json_t *j)
@@ -73,6 +81,14 @@ bool shrinker_needs_fault(const struct shrinker *s)
 	return false;
 }
 
+bool shrinker_needs_disk(const struct shrinker *s)
+{
+	plan_each(entry, s->best.plan)
+		if (entry->spec.kind->flags & KIND_DISK)
+			return true;
+	return s->loses_power;
+}
+
 /* ---- the budget ---- */
 
 bool shrinker_out_of_time(const struct shrinker *s)
@@ -100,7 +116,74 @@ bool shrinker_spent(const struct shrinker *s)
 	return !runs_left(s);
 }
 
+/* ---- results that are known ---- */
+
+/* The digest does not cover these. */
+static bool has_observer(const struct candidate *c)
+{
+	return c->cfg.disk_stacks || c->cfg.observe || c->cfg.until_ns;
+}
+
+static const struct made_run *find_made(const struct shrinker *s, const struct attempt *a)
+{
+	for (size_t i = 0; i < s->nmade && !has_observer(a->of); i++)
+		if (s->made[i].digest == a->digest)
+			return &s->made[i];
+	return NULL;
+}
+
+static void remember(struct shrinker *s, const struct attempt *a, struct run_result res)
+{
+	struct made_run made = {.digest = a->digest};
+
+	if (has_observer(a->of))
+		return;
+	res.observed = res.accesses = res.inputs = (struct buf){0};
+	result_pack(&made.packed, &res);
+	s->made_bytes += made.packed.len;
+	while (s->nmade && s->made_bytes > MADE_BYTES_MAX) {
+		s->made_bytes -= s->made[0].packed.len;
+		buf_clear(&s->made[0].packed);
+		memmove(s->made, s->made + 1, --s->nmade * sizeof *s->made);
+	}
+	ARRAY_APPEND(s->made, s->nmade, made);
+}
+
+static bool recall(const struct shrinker *s, struct attempt *a)
+{
+	const struct made_run *made = find_made(s, a);
+
+	if (!made)
+		return false;
+	a->done = result_unpack(&made->packed, &a->res) == 0;
+	ENSURE(a->done);
+	plan_from_result(&a->applied, &a->res.plan);
+	return true;
+}
+
 /* ---- attempts ---- */
+
+static void attempt_clear(struct attempt *a)
+{
+	run_result_clear(&a->res);
+	plan_clear(&a->applied);
+}
+
+/* judge() would refuse such a run, which could not use a snapshot either. */
+static bool moves_fault_into_setup(const struct shrinker *s, const struct candidate *c)
+{
+	if (s->setup != SETUP_CLEAN || !s->startup.said)
+		return false;
+	plan_each(entry, c->plan) {
+		const struct fault_spec *f = &entry->spec;
+		const struct plan_entry *before = plan_lookup(s->best.plan, f->id);
+
+		if (before && before->spec.at_ns >= s->startup.time_ns &&
+		    f->at_ns < s->startup.time_ns - f->trigger.lag_ns)
+			return true;
+	}
+	return false;
+}
 
 /* Returns false if the candidate is no valid plan. */
 static bool prepare(const struct shrinker *s, const struct candidate *c, struct attempt *a)
@@ -142,16 +225,18 @@ void shrinker_add_remedy(struct shrinker *s, const json_t *remedy, struct candid
 static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 {
 	const struct batch *b = ctx;
-	const struct candidate *c = b->v[n].of;
+	const struct candidate *c = b->v[n]->of;
 
-	t->user = &b->v[n];
+	t->user = b->v[n];
+	shrinker_join_family(b->s, &t->cfg);
 	t->scenario = b->s->o->scenario;
 	candidate_configure(c, &t->cfg, &t->faults, &t->scenario);
-	if (!b->v[n].is_probe)
+	/* A remedy is tried with several states of the disk. */
+	if (!b->v[n]->is_probe || (b->s->accepted && c->cfg.durable != b->s->best.cfg.durable))
 		shrinker_snapshot_points(b->s, c, &t->points);
 	t->cfg.snapshot_points = c->cfg.disk_stacks ? NULL : &t->points; /* a snapshot has no stacks */
 	t->cfg.disk_stacks = c->cfg.disk_stacks;
-	t->cfg.observe = c->cfg.observe;
+	t->cfg.observe |= c->cfg.observe;
 	t->cfg.until_ns = c->cfg.until_ns;
 	return SOURCE_TRIAL;
 }
@@ -159,8 +244,10 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 static void attempted(void *ctx, struct trial *t)
 {
 	struct attempt *a = t->user;
+	struct shrinker *s = ((struct batch *)ctx)->s;
 
-	((struct batch *)ctx)->s->runs++;
+	s->runs++;
+	remember(s, a, t->res);
 	a->done = true;
 	plan_copy(&a->applied, trial_applied(t));
 	a->res = t->res;
@@ -190,14 +277,22 @@ static void show_progress(void *ctx)
 
 static void run(struct shrinker *s, struct attempt *a, size_t n)
 {
-	shrinker_run(s, &(struct source){.ctx = &(struct batch){s, a},
-					 .count = n,
+	struct attempt **unknown = xnewn(struct attempt *, n);
+	size_t count = 0;
+
+	for (size_t i = 0; i < n; i++)
+		if (!recall(s, &a[i]))
+			unknown[count++] = &a[i];
+	shrinker_run(s, &(struct source){.ctx = &(struct batch){s, unknown},
+					 .count = count,
+					 .stores = s->origin != NULL, /* as the runs of its family */
 					 .next = next_attempt,
 					 .result = attempted,
 					 .progress = s->progress ? show_progress : NULL,
 					 .aside = true,
 					 .keeps_snapshots = true,
 					 .usual_ms = s->real_ms});
+	free(unknown);
 }
 
 bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res)
@@ -238,6 +333,7 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	s->best = *a->of;
 	s->setup = a->res.setup;
 	s->accepted++;
+	s->loses_power = a->res.disks.len;
 	s->virtual_ns = a->res.virtual_ns;
 	if (!is_held(s, s->best.plan))
 		ARRAY_APPEND(s->plans, s->nplans, s->best.plan);
@@ -251,12 +347,12 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	return true;
 }
 
-static bool is_new(const struct shrinker *s, const struct attempt *batch, size_t n)
+static bool is_worth_a_run(const struct shrinker *s, const struct attempt *batch, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
 		if (batch[i].digest == batch[n].digest)
 			return false;
-	return !map_get(&s->seen, batch[n].digest);
+	return !map_get(&s->seen, batch[n].digest) && !moves_fault_into_setup(s, batch[n].of);
 }
 
 int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
@@ -268,7 +364,7 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 	while (found < 0 && next < n && (room = MIN(runs_left(s), s->o->jobs))) {
 		size_t count = 0;
 		while (next < n && count < room) {
-			if (prepare(s, &c[next++], &batch[count]) && is_new(s, batch, count))
+			if (prepare(s, &c[next++], &batch[count]) && is_worth_a_run(s, batch, count))
 				count++;
 		}
 		if (count)
@@ -276,8 +372,7 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 		for (size_t i = 0; i < count; i++) {
 			if (found < 0 && judge(s, &batch[i]))
 				found = (int)(batch[i].of - c);
-			run_result_clear(&batch[i].res);
-			plan_clear(&batch[i].applied);
+			attempt_clear(&batch[i]);
 		}
 	}
 	for (size_t i = 0; i < n; i++)
@@ -285,6 +380,27 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 			free_plan(c[i].plan);
 	free(batch);
 	return found;
+}
+
+void shrinker_foresee(struct shrinker *s, const struct candidate *c, size_t n)
+{
+	const size_t room = MIN(MIN(runs_left(s), s->o->jobs), n);
+	struct attempt *batch = xnewn(struct attempt, room + 1);
+	size_t count = 0;
+
+	for (size_t i = 0; room > 1 && i < n && count < room; i++) {
+		if (prepare(s, &c[i], &batch[count]) && is_worth_a_run(s, batch, count) && !find_made(s, &batch[count]))
+			batch[count++].is_probe = true;
+		else if (!i)
+			break; /* the pass can go on without waiting */
+	}
+	if (count > 1)
+		run(s, batch, count);
+	for (size_t i = 0; i < count; i++)
+		attempt_clear(&batch[i]);
+	for (size_t i = 0; i < n; i++)
+		shrinker_discard(&c[i]);
+	free(batch);
 }
 
 bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_result *res)
@@ -319,6 +435,10 @@ int shrinker_open(struct shrinker *s, const char *dir, struct rundir_record *rec
 	s->best = candidate_of(&o->cfg, s->plans[0]);
 	seeds_next(&o->seeds, &s->best.cfg.seed);
 	engine_open(&s->en, o, style);
+	if (s->origin && s->origin->cfg.files) { /* the runs of a family must agree on these */
+		o->keep = s->origin->cfg.files->when_passing;
+		o->files.many = !s->origin->cfg.files->notice_args;
+	}
 	return engine_take_error(&s->en, &s->e) ? -1 : 0;
 }
 
@@ -337,6 +457,20 @@ static int explain_no_failure(struct shrinker *s, const struct rundir_record *re
 	return err_set(&s->e, 0, "there is no failure to shrink");
 }
 
+/* The search's run is the baseline, unless its recorded plan has other faults, such as those that a generator chose. */
+static void learn_from_origin(struct shrinker *s, const struct rundir_record *rec, const struct attempt *a)
+{
+	const struct trial *t = s->origin;
+	struct observed seen;
+
+	if (!t || t->res.hash != rec->hash)
+		return;
+	observed_view(&t->res.observed, &seen);
+	s->startup = seen.run.startup;
+	if (t->cfg.faults && plan_same_faults(&t->cfg.faults->plan, a->of->plan))
+		remember(s, a, t->res);
+}
+
 int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 {
 	struct candidate whole = s->best;
@@ -344,20 +478,20 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 	int rc = 0;
 
 	ENSURE(prepare(s, &whole, &a));
+	learn_from_origin(s, rec, &a);
 	run(s, &a, 1);
 	if (a.done && verdict_status(a.res.cls) == STATUS_FAIL) {
 		s->failure = failure_of(&a.res, s->symptom ? s->symptom : recorded_failure_symptom(s->recorded));
 		s->ops_asked = a.res.budget_asked;
 		s->workload = a.res.workload;
-		s->real_ms = MAX(a.res.real_ms, 1);
+		s->real_ms = a.res.branch.is_branch ? 0 : MAX(a.res.real_ms, 1); /* 0: the recorded limit stays */
 	}
 	if (!judge(s, &a))
 		rc = explain_no_failure(s, rec, &a);
 	s->had_power_loss = a.res.disks.len;
 	s->ticks = a.res.ticks;
 	a.res.ticks = (struct buf){0};
-	run_result_clear(&a.res);
-	plan_clear(&a.applied);
+	attempt_clear(&a);
 	return rc;
 }
 
@@ -366,6 +500,9 @@ int shrinker_close(struct shrinker *s)
 	for (size_t i = 0; i < s->nplans; i++)
 		free_plan(s->plans[i]);
 	free(s->plans);
+	for (size_t i = 0; i < s->nmade; i++)
+		buf_clear(&s->made[i].packed);
+	free(s->made);
 	json_decref(s->threads);
 	json_decref(s->losses);
 	json_decref(s->rounds);

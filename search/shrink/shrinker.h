@@ -4,6 +4,7 @@
 
 #include "base/map.h"
 #include "engine/engine.h"
+#include "run/observed.h"
 #include "run/result/cause.h"
 #include "engine/report/groups.h"
 #include "engine/rundir/rundir.h"
@@ -22,6 +23,7 @@ struct thread_order {
 		enum sched_policy sched;
 		uint64_t seed;
 	} other;        /* one that does not */
+	bool is_late;   /* those schedules began after start-up, and the first was fifo */
 	bool explained; /* a cause describes the switches */
 };
 
@@ -33,7 +35,8 @@ struct shrinker {
 	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
 	uint64_t polish_until;            /* these two as in struct shrink_request */
 	unsigned varied;
-	const char *progress; /* how the progress line starts; NULL: there is none */
+	const char *progress;       /* how the progress line starts; NULL: there is none */
+	const struct trial *origin; /* as in struct shrink_request */
 
 	struct engine en;
 	size_t recorded_faults;
@@ -42,13 +45,15 @@ struct shrinker {
 	struct failure failure; /* of the recorded run: the one to keep */
 	int64_t ops_asked, real_ms;
 	struct workload_record workload;
-	struct buf ticks; /* of the recorded run */
+	struct buf ticks;           /* of the recorded run */
+	struct startup_end startup; /* likewise; zero unless a search has observed it */
 
 	/* The shrinker owns the JSON and plans of candidates. The plan of this one has the outcomes of its run. */
 	struct candidate best; /* the smallest that fails in the same way; of its run: */
 	json_t *threads;       /* threads_result() */
 	json_t *losses;        /* losses_parse() */
 	json_t *rounds;        /* rounds_parse() */
+	bool loses_power;
 	int64_t virtual_ns;
 	enum setup_state setup;
 	uint64_t accepted; /* candidates so far */
@@ -72,6 +77,8 @@ struct shrinker {
 	int signal;
 	struct err e;    /* ends the search */
 	struct map seen; /* digests of the candidates that were tried */
+	struct made_run *made;
+	size_t nmade, made_bytes;
 	json_t *held;
 	struct plan **plans; /* of the candidates that have been the best */
 	size_t nplans;
@@ -116,12 +123,30 @@ static inline bool shrinker_try(struct shrinker *s, const struct candidate *c)
 /* Releases a candidate of shrinker_copy() that is not run. */
 void shrinker_discard(const struct candidate *c);
 /*
- * Runs a candidate of shrinker_copy(), even if it was tried before, and releases it. It never becomes the best. Returns
- * false if the budget allows no run, or if the host has ended it, as by a timeout. The caller always clears *res.
+ * Gets the result of a candidate of shrinker_copy(), even if it was tried before, and releases it. It never becomes the
+ * best. Returns false if the budget allows no run, or if the host has ended it, as by a timeout. The caller always
+ * clears *res.
  */
 bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_result *res);
+/*
+ * Says that the pass will probably try or probe these candidates of shrinker_copy() next, in this order, and releases
+ * them. With several jobs, the first few run now, together. They are charged and judged only when the pass asks for
+ * them, so this changes no result.
+ */
+void shrinker_foresee(struct shrinker *s, const struct candidate *c, size_t n);
+
+struct bisection {
+	void *ctx;
+	struct candidate (*candidate)(void *ctx, int64_t n); /* from shrinker_copy() */
+	bool polishes;                                       /* it ends with shrinker_may_polish() */
+};
+
+/* As shrink_number(), for the least number whose candidate fails in the same way. */
+bool shrinker_bisect(struct shrinker *s, const struct bisection *b, int64_t *most);
 /* Whether the plan of the best run has a fault. */
 bool shrinker_needs_fault(const struct shrinker *s);
+/* Whether the file system can matter to it. */
+bool shrinker_needs_disk(const struct shrinker *s);
 /* Its stall, whether it has one, and shrinker_copy() with another length of that. */
 struct stall shrinker_stall(const struct shrinker *s);
 bool shrinker_needs_stall(const struct shrinker *s);
@@ -135,6 +160,8 @@ bool shrinker_is_alike(const struct shrinker *s, const struct run_result *res);
  * threads_result(), which the shrinker holds, or NULL. *alike: the run failed in the same way.
  */
 json_t *shrinker_profile(struct shrinker *s, const struct candidate *schedule, json_t *options, bool *alike);
+/* Gives a trial, before it becomes a candidate, what it needs to continue from the snapshots of s->origin. */
+void shrinker_join_family(const struct shrinker *s, struct run_config *cfg);
 /* Fills in where the run of a candidate takes snapshots. */
 void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *c, struct snapshot_points *points);
 /* Whether the present pass may make no more runs. */
@@ -154,6 +181,7 @@ void pass_clock(struct shrinker *s);
 void pass_late_faults(struct shrinker *s);
 void pass_schedule_before_switches(struct shrinker *s);
 void pass_switches(struct shrinker *s);
+void pass_one_fault(struct shrinker *s);
 void pass_chain(struct shrinker *s);
 void pass_remove_faults(struct shrinker *s);
 void pass_one_occurrence(struct shrinker *s);

@@ -1,0 +1,59 @@
+#!/usr/bin/env bash
+# A hunt explains a find from its snapshots, and in few runs.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+
+cat >test.sh <<'END'
+dd if=/dev/zero of=/dev/null bs=1 count=3000 status=none
+SIMRUN_NODE=server sh -c 'echo up >>starts; exec sleep 99' &
+sleep 0.1
+simrun setup-complete
+sleep 8
+[ "$(wc -l <starts)" = 1 ] || simrun fail 'the server has restarted'
+END
+echo '{"faults_after_setup": true}' >setup.json
+
+# The runs of the last command that began from nothing.
+whole_runs() { grep '^simrun: snapshots: ' "$out_file" | tr -c '0-9\n' ' ' | awk '{ n += $2 - $1 + $7 } END { print n }'; }
+further_runs() { sed -n 's/^shrinking and remedies took \([0-9]*\) .*/\1/p' "$out_file"; }
+find_dir() { sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1; }
+find_hash() { jq -r .determinism_hash "$(find_dir)/result.json"; }
+
+hunt() { # NAME OPTION...
+	rm -rf .simrun
+	exits 1 "$1" simrun hunt -c setup.json -j 1 -seed 1 -v -faults crash -snapshots stats "${@:2}" sh test.sh
+}
+
+# One run from nothing records the messages of a find, whether it is shrunk or not.
+hunt 'a find that is not shrunk' -runs 20 -until-fail -shrink 0
+unshrunk=$(whole_runs)
+hunt 'a find' -runs 20 -until-fail
+says 'has one fault' '^  needs 1 fault: server crashes'
+equal 'shrinking repeats no start-up' "$(whole_runs)" "$unshrunk"
+holds 'it takes few runs' "$(further_runs) <= 10"
+hash=$(find_hash)
+equal 'it is stored with the usual file system' "$(jq -r .config.disk "$(find_dir)/run.json")" ext4
+answers 1 'and replays' "determinism hash $hash" simrun replay "$(find_dir)"
+hunt 'without snapshots' -runs 20 -until-fail -snapshots off
+equal 'the find is the same' "$(find_hash)" "$hash"
+
+hunt 'a hunt that can afford polish' -runs 60
+says 'tries schedules from the snapshot' '^  independent of thread order: .* 4 random schedules after start-up$'
+
+sed -i '1c SIMRUN_NODE=other sleep 99 \&' test.sh
+for culprit in 1 4 6; do
+	faults=()
+	for i in 1 2 3 4 5 6; do
+		if ((i == culprit)); then node=server; else node=other; fi
+		faults+=(-fault "crash:node=$node,at=${i}s,downtime=1ms")
+	done
+	exits 1 "fault $culprit of 6 matters" simrun -q -seed 1 -sched fifo "${faults[@]}" sh test.sh
+	# The recorded run and the stored one count too.
+	answers 1 'four runs find it' 'fails with 1 of its 6 faults' simrun shrink -j 1 -runs 6 seed-1
+done
+exits 1 'a shrink with one job' simrun shrink -j 1 seed-1
+hash=$(last_hash)
+exits 1 'and with seven' simrun shrink -j 7 seed-1
+equal 'have the same result' "$(last_hash)" "$hash"
+done_testing
