@@ -120,7 +120,7 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (is_cut_short(&job->trial) && (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {
 		/* A replay would go on, so only the whole run can be a find. */
 		cfg->ends_after_recovery = cfg->ends_at_verdict = false;
-	} else if (res->later_epoch_s) {          /* it met a file that is newer than its date */
+	} else if (res->later_epoch_s) { /* it met a file that is newer than its date */
 		cfg->epoch_s = res->later_epoch_s;
 		cfg->epoch_follows = ++job->date_restarts < DATE_RESTARTS_MAX;
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);

@@ -38,6 +38,7 @@ void endings_describe(const struct endings *en, struct hunt_scope *scope)
 {
 	if (en->skipped)
 		strvec_addf(&scope->untested,
-			    "the nodes' shutdown in %" PRIu64 " of %" PRIu64 " runs, which ended after their last check",
+			    "the nodes' shutdown in %" PRIu64 " of %" PRIu64
+			    " runs, which ended after their last check",
 			    en->skipped, en->runs);
 }
