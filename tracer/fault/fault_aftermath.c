@@ -37,6 +37,17 @@ bool fault_may_have_lost_message(const struct sim *s, int64_t since_ns)
 	return false;
 }
 
+bool fault_any_in_effect(const struct sim *s)
+{
+	if (!s->faults)
+		return false;
+	list_each(f, &s->faults->all, struct fault, link)
+		for (int e = 0; f->state == FAULT_ACTIVE && fault_spec_is_fault(&f->spec) && e < EFFECTS; e++)
+			if (f->effect[e])
+				return true;
+	return false;
+}
+
 size_t fault_window_timers(const struct sim *s)
 {
 	size_t count = 0;

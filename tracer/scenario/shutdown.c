@@ -33,7 +33,7 @@ static bool is_recovering(struct sim *s)
 		if (s->nodes[i]->up && s->nodes[i]->incarnation &&
 		    now_ns - node_host(s->nodes[i])->up_since_ns < scenario_grace_ns(s->cfg->scenario))
 			return true;
-	return stage_nodes_down(s) || fault_window_timers(s) || fault_may_have_lost_message(s, now_ns);
+	return stage_nodes_down(s) || fault_any_in_effect(s);
 }
 
 static bool is_held(const struct proc *p)
