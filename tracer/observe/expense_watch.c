@@ -50,7 +50,7 @@ static void free_entries(struct map *m)
 /* The longest process does not count: it may be the script that starts the others, with the same interpreter. */
 static void note_exit(struct expense_watch *w, const struct call *c, int64_t ns)
 {
-	const uint64_t key = mix_text(sim_node_of(c->sim, c->proc)->index, c->proc->comm);
+	const uint64_t key = mix_text(sim_node_of(c->sim, c->proc)->index, c->thread->comm);
 	struct program_time *p = entry_of(&w->programs, key, sizeof *p);
 
 	p->starts++;
@@ -59,7 +59,7 @@ static void note_exit(struct expense_watch *w, const struct call *c, int64_t ns)
 	if (p->starts < MANY_STARTS || p->ns - p->longest_ns < w->sum.program.ns)
 		return;
 	w->sum.program = (struct expense){.count = p->starts, .ns = p->ns - p->longest_ns};
-	snprintf(w->sum.program.name, sizeof w->sum.program.name, "%s", c->proc->comm);
+	snprintf(w->sum.program.name, sizeof w->sum.program.name, "%s", c->thread->comm);
 }
 
 /* A miss lasts from the lookup of an entry until its file is created. */

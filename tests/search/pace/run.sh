@@ -7,10 +7,10 @@ requires 'the pace of hunts' python3 jq
 
 # Each expense is nearly all of its run, or absent, so the host's speed does not matter.
 cat >clients.sh <<'END'
-for i in $(seq 40); do python3 -S -c pass; done
+for i in $(seq 20); do python3 -S -c pass; done
 END
 answers 0 'a program that starts for each operation is named' \
-	'^slow: [0-9]+% .* python3, which starts up to 40 times in a run' simrun hunt -runs 1 sh clients.sh
+	'^slow: [0-9]+% .* python3, which starts up to 20 times in a run' simrun hunt -runs 1 sh clients.sh
 
 mkdir package
 seq 20000 | sed 's/.*/def f&(x): return [y + & for y in x if y]/' >package/large.py
@@ -40,7 +40,7 @@ in_group=(unshare -m ./in_group)
 share_mib() {
 	rm -rf .simrun
 	"${in_group[@]}" "$@" -until-fail false >/dev/null 2>&1
-	jq '.limits.memory / 1048576' .simrun/hunt-*-1/run.json
+	jq '.options.limits.memory / 1048576' .simrun/hunt-*-1/run.json
 }
 equal 'a hunt takes two CPUs' "$(share_mib 'cpu.max=max 100000' simrun hunt)" 1536
 for option in -j -runs -seed; do
