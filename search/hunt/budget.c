@@ -3,6 +3,7 @@
 #include "base/err.h"
 #include "base/mem.h"
 
+#include <limits.h>
 #include <math.h>
 #include <string.h>
 
@@ -32,6 +33,8 @@ static const double cost_max = 8;
  */
 enum { FIRST_RUNS = 32, STALE_RUNS = 8, EARLY_THREAD_RUNS = 24, FRUITFUL_THREAD_RUNS = 64, STALE_FACTOR = 5 };
 enum { RAISED_MILD_FACTOR = 3 };
+enum { THRIFTY_RUNS = 16 }; /* so many expensive runs put off what costs several runs */
+enum { FREE_STARTUP_COST = 12000 };
 static const double named_ratio = 0.25; /* of its share to the others together */
 /* The first pass over crash states or messages finds most. */
 static const double stale_storage = 0.5, stale_messages = 0.4;
@@ -51,7 +54,7 @@ enum {
 	PLAIN_LOADINGS = 10, /* in a row, for a test without threads or timers; a job can keep 16 families */
 };
 
-void budget_divide(struct budget *b, const struct system_traits *traits, struct loading loading)
+void budget_divide(struct budget *b, const struct system_traits *traits, struct startup_costs costs)
 {
 	double others = 0;
 
@@ -59,9 +62,10 @@ void budget_divide(struct budget *b, const struct system_traits *traits, struct 
 	b->usual_cost = (double)traits->calls + start_calls;
 	b->may_raise_mild = !traits->is_store;
 	b->decided = 1;
-	b->loading = loading;
-	b->loading_gap = loading.has_work ? FIRST_LOADING_GAP : 1;
-	b->next_loading = loading.has_work ? FIRST_LOADING_GAP : 3; /* the second run is the thread profile */
+	b->costs = costs;
+	b->free_credit = costs.has_known_end ? 0 : FREE_STARTUP_COST - 2 * costs.startup;
+	b->loading_gap = costs.has_work ? FIRST_LOADING_GAP : 1;
+	b->next_loading = costs.has_work ? FIRST_LOADING_GAP : 3; /* the second run is the thread profile */
 	memcpy(b->share,
 	       shares[traits->is_cluster ? CLUSTER
 		      : traits->is_store ? STORE
@@ -110,11 +114,11 @@ static enum part turn_of(const struct budget *b, const enum work work[PARTS], ui
  */
 static void schedule_loading(struct budget *b, uint64_t run)
 {
-	const int64_t price = b->loading.has_work ? 2 * b->loading.startup_cost : b->loading.startup_cost / 2;
+	const int64_t price = b->costs.has_work ? 2 * b->costs.startup : b->costs.startup / 2;
 
 	b->next_loading = run + b->loading_gap;
-	if (++b->loadings >= PLAIN_LOADINGS || b->loading.has_work)
-		b->loading_gap = MIN(2 * b->loading_gap, (uint64_t)(1 + price / b->loading.rest_cost));
+	if (++b->loadings >= PLAIN_LOADINGS || b->costs.has_work)
+		b->loading_gap = MIN(2 * b->loading_gap, (uint64_t)(1 + price / b->costs.rest));
 }
 
 enum part budget_take_turn(struct budget *b, const enum work work[PARTS], uint64_t run)
@@ -128,9 +132,11 @@ enum part budget_take_turn(struct budget *b, const enum work work[PARTS], uint64
 
 /* ---- parts with a share ---- */
 
-bool budget_favours_faults(const struct budget *b)
+/* Whether the hunt is still too young for runs without faults that cost a profile or a start-up of their own. */
+static bool favours_faults(const struct budget *b)
 {
-	return b->traits.has_targets && b->traits.is_costly && b->runs < 2 * THRIFTY_RUNS;
+	return b->traits.has_targets && (b->traits.is_expensive || b->traits.has_long_startup) &&
+	       b->runs < 2 * THRIFTY_RUNS;
 }
 
 /* Of a part among the runs without faults. */
@@ -148,7 +154,7 @@ static unsigned weight_of(const struct budget *b, const enum work work[PARTS], e
 	};
 
 	if (b->traits.has_targets)
-		return budget_favours_faults(b) ? 0 : beside_faults[part][work[part]];
+		return favours_faults(b) ? 0 : beside_faults[part][work[part]];
 	return alone[part][work[part]] >> (part == PART_WATCHES ? MIN(b->empty_store_profiles, 5U) : 0);
 }
 
@@ -234,6 +240,148 @@ void budget_count_run(struct budget *b, uint64_t calls)
 {
 	b->runs++;
 	b->run_cost += (uint64_t)start_calls + calls;
+}
+
+/* ---- faults ---- */
+
+enum work budget_named_work(const struct budget *b, uint64_t runs_with_kind)
+{
+	return 2 * runs_with_kind >= b->runs ? WORK_NONE : runs_with_kind ? WORK_NEW : WORK_PROMISING;
+}
+
+/* New runs find shallow bugs sooner than extensions do, so the first runs of a hunt only collect feedback. */
+bool budget_may_extend(const struct budget *b)
+{
+	return b->runs >= FIRST_RUNS;
+}
+
+/* A run may have dozens of restarts, which must not take longer than the hunt so far. */
+bool budget_is_thrifty(const struct budget *b, uint64_t run, uint64_t whole_calls)
+{
+	if (!b->traits.has_long_startup)
+		return b->traits.is_expensive && run <= THRIFTY_RUNS;
+	return b->traits.is_expensive ? b->run_cost < 2 * THRIFTY_RUNS * whole_calls : favours_faults(b);
+}
+
+/* No snapshot can skip the start-up of a restarted node. Where that is expensive, restarts get half of the cost. */
+int budget_restarts(const struct budget *b, bool is_thrifty, bool can_do_without)
+{
+	if (!b->traits.has_long_startup || !(b->traits.is_expensive || is_thrifty))
+		return INT_MAX;
+	if (b->restart_debt > 0 && can_do_without)
+		return 0;
+	return is_thrifty ? 1 : INT_MAX;
+}
+
+bool budget_affords_disk_faults(const struct budget *b)
+{
+	return b->disk_debt <= 0;
+}
+
+void budget_count_faults(struct budget *b, uint64_t calls, uint64_t restart_calls, bool had_disk_fault)
+{
+	b->disk_debt += had_disk_fault ? (int64_t)calls : -(int64_t)calls;
+	b->restart_debt += 2 * (int64_t)restart_calls - (int64_t)calls;
+}
+
+/* ---- start-ups ---- */
+
+enum {
+	BRANCHES_PER_STARTUP = 32,
+	EARLY_RENEWALS = 8,    /* they come more often than later ones */
+	RENEWAL_PRICE = 4,     /* in start-ups: with fault targets, new ones get a fifth of the cost */
+	FIRST_EXPOSED_GAP = 8, /* in runs, between two whose start-up is not spared; later: */
+	EXPOSED_GAP = 3,
+};
+
+bool budget_take_free_startup(struct budget *b)
+{
+	if (b->free_credit <= 0)
+		return false;
+	b->free_credit -= b->costs.startup;
+	return true;
+}
+
+/* Such runs spend half of their cost on start-up, or go without. */
+bool budget_take_other_costs(struct budget *b)
+{
+	b->costs_credit += b->costs.rest;
+	if (b->costs_credit < b->costs.startup)
+		return false;
+	b->costs_credit -= b->costs.startup;
+	return true;
+}
+
+/*
+ * Start-up gets a fifth of the cost at first, and later a tenth. It gets half where a reseed leaves much unchanged: the
+ * mechanisms of -preempt, or everything in a program that has taken its random numbers and never starts a thread.
+ */
+static int64_t renewal_price(const struct budget *b, const struct startup_account *a, bool preempts)
+{
+	if (preempts || !b->costs.has_work)
+		return b->costs.startup;
+	return b->costs.startup * (a->renewals < EARLY_RENEWALS ? 4 : 9);
+}
+
+bool budget_earn_renewal(const struct budget *b, struct startup_account *a, bool preempts)
+{
+	const int64_t price = renewal_price(b, a, preempts);
+
+	a->credit = MIN(a->credit + b->costs.rest, 2 * price);
+	return a->credit >= price;
+}
+
+void budget_charge_renewal(const struct budget *b, struct startup_account *a, bool preempts)
+{
+	a->credit = MAX(a->credit - renewal_price(b, a, preempts), (int64_t)0);
+}
+
+bool budget_earn_shape(struct budget *b)
+{
+	b->shapes_credit += b->costs.rest;
+	return b->shapes_credit >= 2 * b->costs.startup;
+}
+
+void budget_charge_shape(struct budget *b)
+{
+	b->shapes_credit = 0;
+}
+
+static int64_t price_among_faults(const struct budget *b)
+{
+	return RENEWAL_PRICE * b->costs.startup;
+}
+
+/* A branch also pays for copying processes and files, which grow with start-up. */
+void budget_earn_startups(struct budget *b, bool was_spared, uint64_t calls)
+{
+	const int64_t earned = was_spared ? (int64_t)calls + b->costs.startup / BRANCHES_PER_STARTUP : b->costs.rest;
+
+	b->among_faults.credit = MIN(b->among_faults.credit + earned, 2 * price_among_faults(b));
+}
+
+/* Every second start-up waits a while for a special run, because no other can test what that does. */
+bool budget_affords_startup(const struct budget *b, bool is_special)
+{
+	return b->among_faults.credit >= (b->among_faults.renewals % 2 && !is_special ? 2 : 1) * price_among_faults(b);
+}
+
+void budget_charge_startup(struct budget *b)
+{
+	b->among_faults.credit = MAX(b->among_faults.credit, (int64_t)0) - price_among_faults(b);
+	b->among_faults.renewals++;
+}
+
+bool budget_affords_exposure(const struct budget *b, uint64_t run)
+{
+	return run >= b->last_exposed + (run <= 2 * THRIFTY_RUNS ? FIRST_EXPOSED_GAP : EXPOSED_GAP) &&
+	       (!b->traits.is_expensive || b->among_faults.credit >= price_among_faults(b));
+}
+
+void budget_charge_exposure(struct budget *b, uint64_t run)
+{
+	b->last_exposed = run;
+	b->among_faults.credit -= price_among_faults(b);
 }
 
 /* ---- profiles ---- */

@@ -11,8 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A hunt whose runs have so many syscalls makes few of them. Its first runs put off what costs several runs. */
-enum { EXPENSIVE_RUN_CALLS = 50000, THRIFTY_RUNS = 16 };
+/* A hunt whose runs have so many syscalls makes few of them. */
+enum { EXPENSIVE_RUN_CALLS = 50000 };
 
 enum part {
 	/* These have a share of the cost each. */
@@ -53,14 +53,21 @@ struct system_traits {
 	bool has_own_files;  /* a history is checked, or a program that is not installed changes files */
 	bool has_dependency; /* so a client library is under test */
 	bool has_targets;
-	bool is_costly; /* its runs are expensive, or have a long start-up */
-	uint64_t calls; /* that a run without faults executes */
+	bool is_expensive, has_long_startup; /* as in struct hunt_context */
+	uint64_t calls;                      /* that a run without faults executes */
 };
 
-/* The costs of a test whose runner loads several tests. */
-struct loading {
-	int64_t startup_cost, rest_cost;
+/* Of the first run. */
+struct startup_costs {
+	int64_t startup, rest;
+	bool has_known_end;
 	bool has_work; /* as in struct startup_end */
+};
+
+/* Runs earn credit, and new start-ups spend it. */
+struct startup_account {
+	int64_t credit;
+	uint64_t renewals;
 };
 
 /* What the command asks for. */
@@ -81,7 +88,12 @@ struct budget {
 	uint64_t runs, run_cost; /* so far, with the first run and without the profiles */
 	uint64_t stale_runs, thread_runs;
 	bool threads_failed;
-	struct loading loading;
+	int64_t restart_debt; /* the syscalls of restarts, less the others that runs with faults have executed */
+	int64_t disk_debt;    /* the syscalls of runs with disk faults, less those of runs with other faults */
+	struct startup_costs costs;
+	struct startup_account among_faults; /* all start-ups of a hunt with fault targets */
+	int64_t free_credit, costs_credit, shapes_credit;
+	uint64_t last_exposed; /* a run */
 	uint64_t loadings, loading_gap, next_loading;
 	uint64_t profile_stops; /* a profile that is under way counts with its whole grant */
 
@@ -97,7 +109,7 @@ struct budget_ticket {
 };
 
 /* After the first run. *b must be zero but for its limits. */
-void budget_divide(struct budget *b, const struct system_traits *traits, struct loading loading);
+void budget_divide(struct budget *b, const struct system_traits *traits, struct startup_costs costs);
 /* The part to which this run belongs whatever the shares are, or PARTS. Such a run is not charged. */
 enum part budget_take_turn(struct budget *b, const enum work work[PARTS], uint64_t run);
 /*
@@ -107,8 +119,6 @@ enum part budget_take_turn(struct budget *b, const enum work work[PARTS], uint64
 struct budget_ticket budget_take(struct budget *b, const enum work work[PARTS], struct rng *r);
 /* Whether one of those two functions would find a part for this run. */
 bool budget_has_work(const struct budget *b, const enum work work[PARTS], uint64_t run);
-/* Whether the hunt is still too young for runs without faults that cost a profile or a start-up of their own. */
-bool budget_favours_faults(const struct budget *b);
 
 struct budget_outcome {
 	double calls; /* that the run has executed; a strategy may weigh them */
@@ -120,6 +130,41 @@ struct budget_outcome {
 void budget_settle(struct budget *b, struct budget_ticket ticket, struct budget_outcome outcome);
 /* Sees every run, with the syscalls after its shared start-up. */
 void budget_count_run(struct budget *b, uint64_t calls);
+
+/* ---- faults ---- */
+
+/* The work of PART_NAMED, if so many runs have had the rarest of its kinds. */
+enum work budget_named_work(const struct budget *b, uint64_t runs_with_kind);
+/* Whether new runs have had their head start over extensions. */
+bool budget_may_extend(const struct budget *b);
+/* Whether this run should have few restarts. `whole_calls`: of the first run, with its start-up. */
+bool budget_is_thrifty(const struct budget *b, uint64_t run, uint64_t whole_calls);
+/* The restarts that a run may have, or INT_MAX. It is 0 only if the run `can_do_without`. */
+int budget_restarts(const struct budget *b, bool is_thrifty, bool can_do_without);
+/* Whether runs with disk faults have had at most half of the cost. */
+bool budget_affords_disk_faults(const struct budget *b);
+void budget_count_faults(struct budget *b, uint64_t calls, uint64_t restart_calls, bool had_disk_fault);
+
+/* ---- start-ups ---- */
+
+/* The first cheap runs share no start-up, and so have their full variety. */
+bool budget_take_free_startup(struct budget *b);
+/* Whether a run may have other virtual costs, which apply from the first syscall on. */
+bool budget_take_other_costs(struct budget *b);
+/* Without fault targets, each shared start has an account. This credits a run, and says whether a new start is due. */
+bool budget_earn_renewal(const struct budget *b, struct startup_account *a, bool preempts);
+void budget_charge_renewal(const struct budget *b, struct startup_account *a, bool preempts);
+/* The same for a start with another number of CPUs, if tests share the loading of their runner. */
+bool budget_earn_shape(struct budget *b);
+void budget_charge_shape(struct budget *b);
+/* With fault targets, all start-ups have one account. `calls`: of the run, after its start-up. */
+void budget_earn_startups(struct budget *b, bool was_spared, uint64_t calls);
+/* `is_special`: the run has a fault in start-up, or other costs. */
+bool budget_affords_startup(const struct budget *b, bool is_special);
+void budget_charge_startup(struct budget *b);
+/* Whether this run may have faults in a start-up that the hunt otherwise spares. */
+bool budget_affords_exposure(const struct budget *b, uint64_t run);
+void budget_charge_exposure(struct budget *b, uint64_t run);
 
 /*
  * Thread profiles and store profiles together get a fifth of a hunt. Their costs are in stops of a guest, of which a

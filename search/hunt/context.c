@@ -24,7 +24,8 @@ static void take_traits(struct hunt_context *h, uint64_t targets, bool has_histo
 	h->traits = (struct system_traits){.is_store = has_history,
 					   .has_own_files = has_history,
 					   .has_targets = h->has_targets,
-					   .is_costly = h->is_expensive || h->has_long_startup,
+					   .is_expensive = h->is_expensive,
+					   .has_long_startup = h->has_long_startup,
 					   .has_dependency = h->focus && focus_is_on_messages(h->focus),
 					   .is_cluster = profile_has_replicas(&h->profile, targets),
 					   .calls = h->calls - (h->has_long_startup ? seen->run.startup.calls : 0)};

@@ -117,7 +117,7 @@ static struct offers collect_offers(const struct search *s)
 			all.owner[part] = i;
 		}
 	}
-	all.work[PART_LOADING] = starts_loading(s->starts).rest_cost ? WORK_NEW : WORK_NONE;
+	all.work[PART_LOADING] = starts_share_loading(s->starts) ? WORK_NEW : WORK_NONE;
 	return all;
 }
 
@@ -261,7 +261,7 @@ static void divide(struct search *s)
 	h->budget.limits.runs = h->options->max_runs;
 	h->budget.limits.job_s = (double)h->options->for_s * (double)h->options->jobs;
 	h->budget.limits.has_focus = h->focus != NULL;
-	budget_divide(&h->budget, &h->traits, starts_loading(s->starts));
+	budget_divide(&h->budget, &h->traits, starts_costs(s->starts));
 }
 
 /* The run without faults has ended. One that says nothing is repeated with another seed. */

@@ -17,13 +17,7 @@
 enum {
 	SANDBOX_COST = 400, /* of a run from the beginning, before its first syscall */
 	BRANCH_COST = 100,
-	BRANCHES_PER_STARTUP = 32,
-	FREE_COST = 12000,     /* so much start-up is not shared at all: cheap runs first get their full variety */
-	EARLY_RENEWALS = 8,    /* they come more often than later ones */
-	LADDER_PARTS = 12,     /* at most; snapshots divide the first run into so many */
-	RENEWAL_PRICE = 4,     /* in start-ups: with fault targets, new ones get a fifth of the cost */
-	FIRST_EXPOSED_GAP = 8, /* in runs, between two whose start-up is not spared; later: */
-	EXPOSED_GAP = 3,
+	LADDER_PARTS = 12, /* at most; snapshots divide the first run into so many */
 };
 
 static const char entry_id[] = "after-start-up";
@@ -42,23 +36,19 @@ struct start {
 	unsigned job;
 	struct shape shape;
 	json_t *shared; /* {"seed", "end_ns"}, as in trial.options; NULL: none yet */
-	int64_t credit; /* earned by runs, and spent on start-ups */
-	uint64_t renewals;
+	struct startup_account account;
 };
 
 struct starts {
 	const struct hunt_context *h;
+	struct budget *budget;
 	const struct run_options *options;
 	bool pays, had_thread_profile;
 	struct startup_end first; /* of the run without faults */
-	int64_t startup_cost, rest_cost, free_left;
-	int64_t credit; /* as in struct start, for all start-ups of a hunt with fault targets */
-	uint64_t renewals;
-	uint64_t exposed_runs, last_exposed; /* that could have faults in start-up, with hunt_context.spares_startup */
-	int64_t costs_credit;                /* as in struct start, for runs with other virtual costs */
+	struct startup_costs costs;
+	uint64_t exposed_runs; /* that could have faults in start-up, with hunt_context.spares_startup */
 	/* A test runner loads several tests, whose hunts can share its start-ups; see starts_renew(). */
 	bool may_share_loading, shares_loading;
-	int64_t shapes_credit; /* as in struct start, for start-ups with other numbers of CPUs */
 	unsigned job;
 	struct start of_first_run; /* every job begins with it */
 	struct start *start;
@@ -67,11 +57,12 @@ struct starts {
 	uint64_t runs, shared_runs, own_runs; /* own: with a start-up that no earlier run had */
 };
 
-struct starts *starts_new(const struct hunt_context *h, bool shares_loading)
+struct starts *starts_new(struct hunt_context *h, bool shares_loading)
 {
 	struct starts *st = xnew(struct starts);
 
 	st->h = h;
+	st->budget = &h->budget;
 	st->options = h->options;
 	st->may_share_loading = shares_loading;
 	st->by_seed = json_object();
@@ -205,17 +196,6 @@ static bool tests_startup(const struct starts *st, const struct recipe *t, const
 	return has_fault_in_startup(st, t) || (cfg->thread_profile && !st->had_thread_profile);
 }
 
-/*
- * Start-up gets a fifth of the cost at first, and later a tenth. It gets half where a reseed leaves much unchanged: the
- * mechanisms of -preempt, or everything in a program that has taken its random numbers and never starts a thread.
- */
-static int64_t renewal_price(const struct starts *st, const struct start *s)
-{
-	if (s->shape.preempt != PREEMPT_OFF || !st->first.has_work)
-		return st->startup_cost;
-	return st->startup_cost * (s->renewals < EARLY_RENEWALS ? 4 : 9);
-}
-
 /* The run keeps its seed, and later runs share its start-up. */
 static void found(const struct starts *st, struct recipe *t, size_t index, struct run_config *cfg)
 {
@@ -228,39 +208,23 @@ static void found(const struct starts *st, struct recipe *t, size_t index, struc
 	snapshot_after_startup(st, t, earliest_end_ns(st));
 }
 
-/* Other virtual costs apply from the first syscall on. Such runs spend half of their cost on start-up, or go without.
- */
-static bool affords_other_costs(struct starts *st)
-{
-	st->costs_credit += st->rest_cost;
-	if (st->costs_credit < st->startup_cost)
-		return false;
-	st->costs_credit -= st->startup_cost;
-	return true;
-}
-
 static void place_new_trial(struct starts *st, struct recipe *t, struct run_config *cfg)
 {
 	const size_t index = start_of(st, cfg);
 	struct start *s = &st->start[index];
-	const int64_t price = renewal_price(st, s);
+	const bool preempts = s->shape.preempt != PREEMPT_OFF;
 	const bool in_startup = tests_startup(st, t, cfg), has_costs = json_object_get(t->options, "costs");
 
-	if (st->free_left > 0) {
-		st->free_left -= st->startup_cost;
+	if (has_costs && (!s->shared || budget_take_other_costs(st->budget)))
 		return;
-	}
-	if (has_costs && (!s->shared || affords_other_costs(st)))
-		return;
-	s->credit = MIN(s->credit + st->rest_cost, 2 * price);
-	if (s->shared && (s->credit < price || has_costs) && !in_startup) {
+	if ((!budget_earn_renewal(st->budget, &s->account, preempts) || has_costs) && s->shared && !in_startup) {
 		move_faults(st, t, json_integer_value(json_object_get(s->shared, "end_ns")) - st->first.time_ns);
 		share(st, t, s->shared, cfg);
 		return;
 	}
-	s->credit = MAX(s->credit - price, (int64_t)0);
+	budget_charge_renewal(st->budget, &s->account, preempts);
 	/* Every third run from the beginning has its switches in start-up too. */
-	if (!in_startup && (!s->shared || ++s->renewals % 3))
+	if (!in_startup && (!s->shared || ++s->account.renewals % 3))
 		found(st, t, index, cfg);
 }
 
@@ -283,15 +247,10 @@ static size_t conform(struct starts *st, struct recipe *t, struct run_config *cf
 	return index;
 }
 
-/*
- * All new start-ups draw on one credit, whatever their reason. Every second one waits a while for a trial that has a
- * fault in start-up or other costs, because no other run can test those.
- */
 static void place_among_faults(struct starts *st, struct recipe *t, struct run_config *cfg)
 {
-	const int64_t price = RENEWAL_PRICE * st->startup_cost;
 	const bool is_special = tests_startup(st, t, cfg) || json_object_get(t->options, "costs");
-	const bool affords = st->credit >= (st->renewals % 2 && !is_special ? 2 * price : price);
+	const bool affords = budget_affords_startup(st->budget, is_special);
 	const size_t index = affords ? start_of(st, cfg) : conform(st, t, cfg);
 	json_t *shared = st->start[index].shared;
 
@@ -300,8 +259,7 @@ static void place_among_faults(struct starts *st, struct recipe *t, struct run_c
 		share(st, t, shared, cfg);
 		return;
 	}
-	st->credit = MAX(st->credit - price, -price);
-	st->renewals++;
+	budget_charge_startup(st->budget);
 	if (!tests_startup(st, t, cfg) && !json_object_get(t->options, "costs"))
 		found(st, t, index, cfg);
 }
@@ -310,17 +268,13 @@ static void place_among_faults(struct starts *st, struct recipe *t, struct run_c
 
 void starts_prepare(const struct starts *st, struct recipe *t)
 {
-	const uint64_t gap = t->number <= 2 * THRIFTY_RUNS ? FIRST_EXPOSED_GAP : EXPOSED_GAP;
-	const bool affords = !st->h->is_expensive || st->credit >= RENEWAL_PRICE * st->startup_cost;
-
-	t->start.is_spared = st->h->spares_startup && (t->number < st->last_exposed + gap || !affords);
+	t->start.is_spared = st->h->spares_startup && !budget_affords_exposure(st->budget, t->number);
 }
 
 static void charge_exposed(struct starts *st, const struct recipe *t)
 {
 	st->exposed_runs++;
-	st->last_exposed = t->number;
-	st->credit -= RENEWAL_PRICE * st->startup_cost;
+	budget_charge_exposure(st->budget, t->number);
 }
 
 /*
@@ -351,11 +305,9 @@ void starts_renew(const struct starts *st, struct recipe *t)
 	t->start.renews = true;
 }
 
-struct loading starts_loading(const struct starts *st)
+bool starts_share_loading(const struct starts *st)
 {
-	if (!st->shares_loading)
-		return (struct loading){0};
-	return (struct loading){st->startup_cost, st->rest_cost, st->first.has_work};
+	return st->shares_loading;
 }
 
 /* Any other start-up would serve only this test, so the trial must have earned it. */
@@ -363,10 +315,10 @@ static void place_after_loading(struct starts *st, struct recipe *t, struct run_
 {
 	size_t index = start_of(st, cfg);
 
-	if (has_fault_in_startup(st, t) || (json_object_get(t->options, "costs") && affords_other_costs(st)))
+	if (has_fault_in_startup(st, t) ||
+	    (json_object_get(t->options, "costs") && budget_take_other_costs(st->budget)))
 		return;
-	st->shapes_credit += st->rest_cost;
-	if (!st->start[index].shared && st->shapes_credit < 2 * st->startup_cost) {
+	if (!budget_earn_shape(st->budget) && !st->start[index].shared) {
 		t->cpus = cfg->cpus = st->options->cfg.cpus;
 		index = start_of(st, cfg);
 	}
@@ -375,7 +327,7 @@ static void place_after_loading(struct starts *st, struct recipe *t, struct run_
 			    json_integer_value(json_object_get(st->start[index].shared, "end_ns")) - st->first.time_ns);
 		share(st, t, st->start[index].shared, cfg);
 	} else if (!json_object_get(t->options, "costs")) {
-		st->shapes_credit = 0;
+		budget_charge_shape(st->budget);
 		found(st, t, index, cfg);
 	}
 }
@@ -389,7 +341,7 @@ static bool is_worth_a_snapshot(const struct starts *st, int64_t length_ns)
 
 static void snapshot_later_states(const struct starts *st, struct recipe *t)
 {
-	const int64_t parts = MIN(st->rest_cost / SNAPSHOT_GAIN, (int64_t)LADDER_PARTS);
+	const int64_t parts = MIN(st->costs.rest / SNAPSHOT_GAIN, (int64_t)LADDER_PARTS);
 
 	if (t->shared_ns) {
 		if (is_worth_a_snapshot(st, t->shared_ns - st->first.time_ns))
@@ -410,7 +362,7 @@ static void place_repeating_trial(struct starts *st, struct recipe *t, const cha
 	json_t *shared = json_object_get(t->options, "start");
 
 	if (!share(st, t, shared ? shared : json_object_get(st->by_seed, seed), cfg) &&
-	    (st->pays || st->startup_cost >= SNAPSHOT_GAIN)) {
+	    (st->pays || st->costs.startup >= SNAPSHOT_GAIN)) {
 		snapshot_after_startup(st, t, t->seed == st->h->profile.seed ? st->first.time_ns : earliest_end_ns(st));
 		if (t->seed == st->h->profile.seed && !tests_startup(st, t, cfg) && !hunt_exposes_startup(st->h, t))
 			t->start.shared_calls = st->first.calls;
@@ -433,7 +385,9 @@ static void place_own_seed(struct starts *st, struct recipe *t, struct run_confi
 		place_after_loading(st, t, cfg);
 	else if (t->start.is_spared)
 		place_spared(st, t, cfg);
-	else if (st->h->has_targets && st->free_left <= 0)
+	else if (budget_take_free_startup(st->budget))
+		return;
+	else if (st->h->has_targets)
 		place_among_faults(st, t, cfg);
 	else
 		place_new_trial(st, t, cfg);
@@ -494,22 +448,20 @@ void starts_take_profile(struct starts *st)
 	const bool is_known = end.said || end.served;
 
 	st->start[st->n - 1].shape.disk = st->h->usual_disk; /* the run had no fault that could tell */
-	st->startup_cost = SANDBOX_COST + (int64_t)end.calls;
-	st->rest_cost = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
+	st->costs.startup = SANDBOX_COST + (int64_t)end.calls;
+	st->costs.rest = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
 	/* Syscalls do not show what a start-up computes, so one with a known end counts as half of the run. */
 	if (is_known && !st->h->has_long_startup)
-		st->startup_cost = st->rest_cost;
-	st->pays = is_known || st->startup_cost * 2 >= st->rest_cost;
+		st->costs.startup = st->costs.rest;
+	st->pays = is_known || st->costs.startup * 2 >= st->costs.rest;
 	st->shares_loading = st->may_share_loading && end.loaded && st->pays;
-	st->free_left = is_known ? 0 : FREE_COST - 2 * st->startup_cost;
+	st->costs.has_known_end = is_known;
+	st->costs.has_work = end.has_work;
 }
 
-/* A branch also pays for copying processes and files, which grow with start-up. */
-static int64_t earned_by(const struct starts *st, const struct recipe *t, const struct run_result *res)
+struct startup_costs starts_costs(const struct starts *st)
 {
-	if (!t->start.is_spared)
-		return st->rest_cost;
-	return (int64_t)(res->calls - MIN(st->first.calls, res->calls)) + st->startup_cost / BRANCHES_PER_STARTUP;
+	return st->costs;
 }
 
 void starts_learn(struct starts *st, const struct recipe *t, const struct run_result *res)
@@ -520,7 +472,7 @@ void starts_learn(struct starts *st, const struct recipe *t, const struct run_re
 
 	observed_view(&res->observed, &run);
 	end = run.run.startup;
-	st->credit = MIN(st->credit + earned_by(st, t, res), 2 * RENEWAL_PRICE * st->startup_cost);
+	budget_earn_startups(st->budget, t->start.is_spared, res->calls - MIN(st->first.calls, res->calls));
 	if (!t->start.founds || !end.time_ns || end.said != st->first.said || res->cls == CLASS_SETUP)
 		return;
 	if (end.loaded != st->first.loaded || (t->start.renews && res->cls != CLASS_PASS))

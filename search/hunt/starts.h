@@ -13,9 +13,10 @@
 struct starts;
 
 /* `shares_loading` is that of hunt_options. It keeps the pointer. */
-struct starts *starts_new(const struct hunt_context *h, bool shares_loading);
-/* After starts_take_profile(). The costs are 0 unless the hunt shares the loading of a test runner. */
-struct loading starts_loading(const struct starts *st);
+struct starts *starts_new(struct hunt_context *h, bool shares_loading);
+/* Both after starts_take_profile(). */
+struct startup_costs starts_costs(const struct starts *st);
+bool starts_share_loading(const struct starts *st);
 /* Gives a trial of PART_LOADING its seed. */
 void starts_renew(const struct starts *st, struct recipe *t);
 /* See search_use_job(). */

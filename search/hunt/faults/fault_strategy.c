@@ -11,8 +11,7 @@
 
 #include <stdlib.h>
 
-/* New runs find shallow bugs sooner than extensions do, so the first runs of a hunt only collect feedback. */
-enum { FIRST_RUNS = 32 };
+enum { AIMING_RUNS = 32 }; /* until then, each run with an exposed start-up aims at it */
 enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
 
 /* The most harm in each of an application's first runs with faults. */
@@ -23,12 +22,10 @@ static const double empty_penalty = 2;     /* further charges for a run that say
 
 struct fault_search {
 	struct hunt_context *h;
-	int64_t restart_debt; /* the syscalls of restarts, less the others that runs have executed */
-	int64_t disk_debt;    /* the syscalls of runs with disk faults, less those of other runs */
-	bool limits_disks;    /* to half of the cost, because there are messages to test too */
-	int64_t late_ns;      /* as in struct draft */
-	enum harm most_harm;  /* of the kinds that have a target */
-	unsigned opened;      /* steps of opening[] that are done */
+	bool limits_disks;   /* to half of the cost, because there are messages to test too */
+	int64_t late_ns;     /* as in struct draft */
+	enum harm most_harm; /* of the kinds that have a target */
+	unsigned opened;     /* steps of opening[] that are done */
 	struct tour tour;
 	uint64_t named; /* the kinds of PART_NAMED */
 	uint64_t runs_with[FAULT_KINDS_MAX];
@@ -89,7 +86,7 @@ static uint64_t named_kinds(const struct hunt_context *h)
 	return h->focus || __builtin_popcountll(usable) < 2 ? 0 : named & usable;
 }
 
-/* The named kind that the fewest runs have had, and of those the mildest. -1 if most runs have each. */
+/* The named kind that the fewest runs have had, and of those the mildest. -1 if none is named. */
 static int rarest_named(const struct fault_search *fs)
 {
 	int rarest = -1;
@@ -102,7 +99,7 @@ static int rarest_named(const struct fault_search *fs)
 		     harm_of_kind(&fault_kinds[kind]) < harm_of_kind(&fault_kinds[rarest])))
 			rarest = kind;
 	}
-	return rarest >= 0 && 2 * fs->runs_with[rarest] < fs->h->budget.runs ? rarest : -1;
+	return rarest;
 }
 
 static void *create(struct hunt_context *h, const struct run_result *first)
@@ -146,7 +143,7 @@ static void offer(void *self, enum work work[PARTS])
 		return;
 	}
 	if (named >= 0)
-		work[PART_NAMED] = fs->runs_with[named] ? WORK_NEW : WORK_PROMISING;
+		work[PART_NAMED] = budget_named_work(&fs->h->budget, fs->runs_with[named]);
 	if (fs->h->options->faults.preset == LEVEL_MILD && fs->most_harm <= HARM_MILD) {
 		work[PART_MILD] = WORK_NEW;
 		return;
@@ -156,7 +153,7 @@ static void offer(void *self, enum work work[PARTS])
 	work[PART_TOUR] = fs->tour.first ? WORK_PROMISING : new_if(fs->tour.later);
 	work[PART_MILD] = new_if(fs->has_mild);
 	work[PART_PEERS] = new_if(fs->has_peers);
-	work[PART_EXTENSION] = new_if(fs->pool.n && (fs->h->budget.runs >= FIRST_RUNS || fs->has_corpus_runs));
+	work[PART_EXTENSION] = new_if(fs->pool.n && (budget_may_extend(&fs->h->budget) || fs->has_corpus_runs));
 }
 
 /* ---- choosing ---- */
@@ -200,25 +197,11 @@ static void choose_machine(const struct hunt_context *h, struct draft *d)
 		d->trial->cpus = 1;
 }
 
-/* A run may have dozens of restarts, which must not take longer than the hunt so far. */
-static bool is_thrifty(const struct fault_search *fs, const struct recipe *t)
-{
-	const struct hunt_context *h = fs->h;
-
-	if (!h->has_long_startup)
-		return h->is_expensive && t->number <= THRIFTY_RUNS;
-	return h->is_expensive ? h->budget.run_cost < 2 * THRIFTY_RUNS * fs->h->calls
-			       : budget_favours_faults(&h->budget);
-}
-
-/* No snapshot can skip the start-up of a restarted node. Where that is expensive, restarts get half of the cost. */
 static int restarts_allowed(const struct fault_search *fs, const struct draft *d)
 {
-	if (!fs->h->has_long_startup || !(fs->h->is_expensive || d->few_restarts))
-		return DRAFT_FAULTS_MAX;
-	if (fs->restart_debt > 0 && !d->aims_at_startup && draft_can_avoid_restarts(d->profile))
-		return 0;
-	return d->few_restarts ? 1 : DRAFT_FAULTS_MAX;
+	const bool can_do_without = !d->aims_at_startup && draft_can_avoid_restarts(d->profile);
+
+	return MIN(budget_restarts(&fs->h->budget, d->few_restarts, can_do_without), (int)DRAFT_FAULTS_MAX);
 }
 
 /* Usually that for which the run is charged. */
@@ -227,7 +210,7 @@ static enum part choose_part(struct fault_search *fs, struct draft *d)
 	const struct system_traits *traits = &fs->h->traits;
 	const bool tests_store = d->trial->ticket.part == PART_SERIES && traits->is_store && traits->has_own_files;
 
-	if (fs->limits_disks && fs->disk_debt > 0 && !tests_store)
+	if (fs->limits_disks && !budget_affords_disk_faults(&fs->h->budget) && !tests_store)
 		draft_spare_disks(d);
 	if (d->aims_at_startup)
 		return PART_SERIES;
@@ -256,7 +239,7 @@ static void choose(void *self, struct recipe *t)
 			    .tries = &fs->tries,
 			    .rng = r,
 			    .trial = t,
-			    .few_restarts = is_thrifty(fs, t),
+			    .few_restarts = budget_is_thrifty(&fs->h->budget, t->number, fs->h->calls),
 			    .has_generated_load = fs->has_generated_load,
 			    .late_ns = fs->late_ns};
 	if (!fs->h->has_targets) {
@@ -265,7 +248,7 @@ static void choose(void *self, struct recipe *t)
 	}
 	d->affords_startup = fs->late_ns && fs->h->profile.seen.run.startup.calls < CHEAP_STARTUP_CALLS;
 	/* The few runs that pay for a start-up should test it. */
-	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= FIRST_RUNS || percent_chance(r, 30));
+	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= AIMING_RUNS || percent_chance(r, 30));
 	d->restarts_left = restarts_allowed(fs, d);
 	d->part = has_own_kind ? t->ticket.part : choose_part(fs, d);
 	if (d->part == PART_EXTENSION) {
@@ -303,17 +286,15 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 
 /* ---- learning ---- */
 
-static void add_debts(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
+static void count_faults(struct fault_search *fs, const struct recipe *t, const struct run_result *res)
 {
-	const int64_t calls = (int64_t)recipe_own_calls(t, res);
 	const uint64_t restarts =
 		waste_of_restarts(res, t->applied, fs->h->calls, fs->h->profile.seen.run.startup.calls);
 	bool has_disk_fault = false;
 
 	plan_each(entry, t->applied)
 		has_disk_fault |= entry->spec.kind->group == FAULT_DISKS && plan_fired_at(entry) >= 0;
-	fs->disk_debt += has_disk_fault ? calls : -calls;
-	fs->restart_debt += 2 * (int64_t)restarts - calls;
+	budget_count_faults(&fs->h->budget, recipe_own_calls(t, res), restarts, has_disk_fault);
 }
 
 static double cost(void *self, const struct recipe *t, const struct run_result *res)
@@ -323,7 +304,7 @@ static double cost(void *self, const struct recipe *t, const struct run_result *
 	const double empty = waste_add(&fs->waste, res, t->applied);
 
 	fs->h->budget.decided = waste_factor_of_all(&fs->waste);
-	if (d->aims_at_startup) /* starts.c limits those that test start-up */
+	if (d->aims_at_startup) /* budget_charge_exposure() has charged it */
 		return 0;
 	return (double)recipe_own_calls(t, res) * (d->untried ? untried_factor : 1) * (1 + empty * empty_penalty);
 }
@@ -347,7 +328,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	if (fs->h->budget.runs)
 		fault_scope_add_given(&fs->scope, &fs->h->options->faults.plan, t->applied);
 	if (t->chosen_by == &fault_strategy || t->chosen_by == &storage_strategy)
-		add_debts(fs, t, res);
+		count_faults(fs, t, res);
 	if (t->ticket.part != PART_NAMED)
 		count_kinds(fs, t->applied);
 	observed_view(&res->observed, &run);

@@ -272,7 +272,7 @@ static void test_budget_follows_its_shares(void **state)
 	struct budget b = {0};
 
 	budget_divide(&b, &(struct system_traits){.is_store = true, .is_cluster = true, .calls = CALLS},
-		      (struct loading){0});
+		      (struct startup_costs){0});
 	for (unsigned run = 0; run < 2 * RUNS; run++) {
 		const struct budget_ticket ticket = budget_take(&b, work, NULL);
 		const double calls = ticket.part == PART_PEERS ? 4 * CALLS : CALLS;
