@@ -7,6 +7,7 @@
 #include "engine/threads/race.h"
 #include "vclock/clock.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -20,6 +21,7 @@ static const struct {
 	[STALL_THREAD] = {"thread", "a thread"},
 	[STALL_PROCESS] = {"process", "a process"},
 	[STALL_DISK] = {"disk", "the disk"},
+	[STALL_REPLY] = {"reply", "a reply"},
 };
 
 const char *stall_subject(enum stall_kind kind)
@@ -34,16 +36,23 @@ int64_t stall_ns_of(const json_t *spec)
 	return spec && switch_spec_read(spec, &read, &(struct err){0}) == 0 && read.stall ? read.hold_ns : 0;
 }
 
+static bool is_late_reply(const struct fault_spec *fault)
+{
+	return !strcmp(fault->id, STALL_REPLY_ID) && !strcmp(fault->kind->name, "late-message") &&
+	       fault->trigger.type == TRIGGER_DATA;
+}
+
 bool stall_is_fault(const struct fault_spec *fault)
 {
-	return (fault->kind->flags & KIND_STALL) && !strcmp(fault->id, fault_id);
+	return is_late_reply(fault) || ((fault->kind->flags & KIND_STALL) && !strcmp(fault->id, fault_id));
 }
 
 /* A syscall that begins in the window ends after it, so no thread is delayed twice. */
 void stall_set_fault_length(struct fault_spec *fault, int64_t ns)
 {
 	fault_spec_put(fault, "for", ns);
-	fault_spec_put(fault, "by", ns);
+	if (!is_late_reply(fault))
+		fault_spec_put(fault, "by", ns);
 }
 
 void stall_add_fault(struct plan *plan, int64_t at_ns, int64_t ns)
@@ -70,13 +79,15 @@ struct stall stall_of(const json_t *switches, const struct plan *plan)
 		const bool is_process = json_is_true(json_object_get(spec, "whole_process"));
 
 		if (stall_ns_of(spec) > longest.ns)
-			longest = (struct stall){stall_ns_of(spec), is_process ? STALL_PROCESS : STALL_THREAD, i};
+			longest = (struct stall){stall_ns_of(spec), is_process ? STALL_PROCESS : STALL_THREAD, i, NULL};
 	}
 	for (size_t i = 0; plan && i < plan->n; i++) {
-		const int64_t ns = stall_is_fault(&plan->v[i].spec) ? fault_spec_number(&plan->v[i].spec, "by") : 0;
+		const struct fault_spec *fault = &plan->v[i].spec;
+		const bool is_reply = is_late_reply(fault);
+		const int64_t ns = stall_is_fault(fault) ? fault_spec_number(fault, is_reply ? "for" : "by") : 0;
 
 		if (ns > longest.ns && ns != VCLOCK_NEVER)
-			longest = (struct stall){ns, STALL_DISK, i};
+			longest = (struct stall){ns, is_reply ? STALL_REPLY : STALL_DISK, i, fault};
 	}
 	return longest;
 }
@@ -156,6 +167,45 @@ static void add_location(const json_t *hold, struct buf *out)
 	stack_clear(&stack);
 }
 
+/* Turns an expression of search/hunt/messages/words.h back into words. */
+static void add_words(const char *regex, struct buf *out)
+{
+	static const char *const plain[][2] = {{"[^ ]*", "*"}, {"[ ?]", ""}, {".*", " "}, {"^", ""}};
+
+	while (*regex) {
+		size_t i = 0;
+
+		while (i < ARRAY_LEN(plain) && strncmp(regex, plain[i][0], strlen(plain[i][0])) != 0)
+			i++;
+		if (i == ARRAY_LEN(plain)) {
+			buf_addc(out, *regex++);
+			continue;
+		}
+		buf_adds(out, plain[i][1]);
+		regex += strlen(plain[i][0]);
+	}
+}
+
+static void say_late_reply(struct stall stall, struct cause *cause)
+{
+	const struct fault_spec *fault = stall.fault;
+	const bool is_reply = fault_spec_number(fault, "which");
+	const char *server = is_reply ? fault->peer : fault->on;
+	struct buf text = {0};
+
+	if (strcmp(fault->trigger.text, DATA_ANY) != 0) {
+		buf_adds(&text, is_reply ? "the reply to " : "the server's message ");
+		add_words(fault->trigger.text, &text);
+		if (fault->when.first > 1)
+			buf_addf(&text, " (occurrence %" PRIu64 ")", fault->when.first);
+	} else {
+		buf_addf(&text, "a %s of %s", is_reply ? "reply" : "message",
+			 server && strcmp(server, "driver") != 0 ? server : "the test's server");
+	}
+	cause_say(cause, "fails if %s is %g ms late", text.data, (double)stall.ns / NS_PER_MS);
+	buf_clear(&text);
+}
+
 void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, struct causes *out)
 {
 	const json_t *hold = hold_of(stall, threads);
@@ -168,7 +218,10 @@ void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, s
 	add_subject(stall.kind, hold, &text);
 	buf_addf(&text, " is %s late", duration);
 	add_location(hold, &text);
-	cause_say(cause, "needs a slow machine: fails if %s", text.data);
+	if (stall.kind == STALL_REPLY)
+		say_late_reply(stall, cause);
+	else
+		cause_say(cause, "needs a slow machine: fails if %s", text.data);
 	race_say_creator(cause, hold);
 	if (!is_least)
 		cause_say(cause, "  a shorter stall may be enough; simrun shrink continues");

@@ -1,6 +1,6 @@
 /*
- * A stall stands for a slow machine: a thread, a process or the disk is late once. The first two are switches
- * (run/config/switch_spec.h), and the third is a fault of the kind disk-slow. This file makes the three alike to hunts
+ * A stall stands for a slow machine: a thread, a process, the disk or a reply is late once. The first two are switches
+ * (run/config/switch_spec.h), and the others are faults (disk-slow, late-message). This file makes them alike to hunts
  * and shrinking, and describes them as a cause.
  */
 #ifndef SWEEP_THREADS_STALL_H
@@ -12,16 +12,19 @@
 #include <stdint.h>
 
 #define CAUSE_SLOW_MACHINE "slow-machine"
+/* The id of a late-message fault that is a stall. */
+#define STALL_REPLY_ID "slow-server"
 
 /* An ordinary preemption lasts this long, so a failure that needs no more is a race. */
 #define STALL_LEAST_NS INT64_C(9000000)
 
-enum stall_kind { STALL_THREAD, STALL_PROCESS, STALL_DISK, STALL_KINDS };
+enum stall_kind { STALL_THREAD, STALL_PROCESS, STALL_DISK, STALL_REPLY, STALL_KINDS };
 
 struct stall {
 	int64_t ns; /* 0: there is none */
 	enum stall_kind kind;
-	size_t index; /* among the switches, or in the plan */
+	size_t index;                   /* among the switches, or in the plan */
+	const struct fault_spec *fault; /* in that plan; NULL for a switch */
 };
 
 /* The longest stall of a run. Both arguments may be NULL. */
@@ -33,7 +36,7 @@ bool stall_is_fault(const struct fault_spec *fault);
 /* Appends a stall of the driver's disk to a plan. */
 void stall_add_fault(struct plan *plan, int64_t at_ns, int64_t ns);
 void stall_set_fault_length(struct fault_spec *fault, int64_t ns);
-/* "a thread", "a process" or "the disk" */
+/* "a thread", "a process", "the disk" or "a reply" */
 const char *stall_subject(enum stall_kind kind);
 /* The next duration with at most two significant digits. */
 int64_t stall_round_up(int64_t ns);

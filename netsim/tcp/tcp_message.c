@@ -15,7 +15,7 @@ void tcp_note_message(struct tcp *t, const void *data, size_t size)
 				   .to = node_index(conn_node(c, !t->side)),
 				   .position = ++tcp_out(t)->messages,
 				   .from_server = t->side};
-	if (m.from != m.to && c->answered)
+	if (c->answered)
 		c->net->message(c->net, &m, data, size);
 }
 

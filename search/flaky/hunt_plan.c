@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "search/flaky/runners/runner.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -58,7 +59,7 @@ static bool may_hunt(const struct suite *s, const struct test_record *test)
 static bool needs_hunt(const struct suite *s, const struct test_record *test)
 {
 	return test->leaves_passes || test->failed_before || !plan_passes_allowed(s, test->batch) ||
-	       batch_is_lone(s, test->batch);
+	       batch_is_lone(s, test->batch) || test->batch->unit->runner->hunts_first;
 }
 
 /* Passes vary the random numbers and the clock of the other tests at less cost. */

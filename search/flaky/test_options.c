@@ -19,10 +19,20 @@ static bool is_awaited(const struct scenario *sc, const struct program *node)
 	return node->service.health.wanted;
 }
 
+/* A server that a test starts becomes a node too. Only the faults that a program offers by itself remain. */
+static void drop_default_faults(struct fault_config *faults)
+{
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (fault_kinds[kind].need != NEED_BUGGIFY_SITES && !(fault_kinds[kind].flags & KIND_NO_FAULT))
+			faults->kind[kind].off = true;
+}
+
 void test_options_use_services(struct run_options *run, struct reporter *r)
 {
 	struct scenario *sc = &run->scenario;
 
+	if (run->faults_by_default && !run->faults.plan.driver)
+		drop_default_faults(&run->faults);
 	if (!scenario_has(sc, ROLE_NODE))
 		return;
 	for (const struct program *p = sc->program; p < sc->program + sc->n; p++)

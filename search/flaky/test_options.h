@@ -5,7 +5,7 @@
 #include "engine/report/report_run.h"
 #include "engine/trial/settings.h"
 
-/* The nodes of -c or -compose become services: tests wait for them, and they get only faults that the user names. */
+/* The nodes of -c or -compose become services, for which tests wait. No server gets faults unless the user asks. */
 void test_options_use_services(struct run_options *run, struct reporter *r);
 /* Changes to the tests' directory, and drops what concerns the whole command. Returns 0, or -1 with *e. */
 int test_options_enter(struct run_options *run, const char *dir, struct err *e);

@@ -46,6 +46,7 @@ enum {
 	FIRST_STALL = 5,
 	STALL_PERIOD = 6,
 	FOCUS_PERIOD = 3, /* with a focus on stalls, one of so many runs is left to switches */
+	REPLY_PERIOD = 3,
 	FIRST_TICK = 20,
 	TICK_PERIOD = 12,
 	STALE_PERIODS = 4,
@@ -92,6 +93,15 @@ static bool is_periodic_turn(enum work work, uint64_t run, uint64_t first, uint6
 	return run >= first && (run - first) % (work == WORK_STALE ? STALE_PERIODS * period : period) == 0;
 }
 
+/* A browser's threads are not under test, so replies leave runs only to stalls there. */
+static bool is_turn_of_replies(const struct budget *b, const enum work work[PARTS], uint64_t run)
+{
+	if (b->traits.has_browser)
+		return work[PART_REPLIES] == WORK_NEW || !work[PART_STALLS] ||
+		       !is_periodic_turn(work[PART_STALLS], run, FIRST_STALL, STALL_PERIOD);
+	return b->limits.has_focus || is_periodic_turn(work[PART_REPLIES], run, REPLY_PERIOD, REPLY_PERIOD);
+}
+
 static enum part turn_of(const struct budget *b, const enum work work[PARTS], uint64_t run)
 {
 	const bool has_focus = b->limits.has_focus;
@@ -100,6 +110,8 @@ static enum part turn_of(const struct budget *b, const enum work work[PARTS], ui
 		return PART_NAMED;
 	if (work[PART_TOUR] == WORK_PROMISING || (work[PART_TOUR] && run % LATER_TOUR_PERIOD == 0))
 		return PART_TOUR;
+	if (work[PART_REPLIES] && is_turn_of_replies(b, work, run))
+		return PART_REPLIES;
 	if (work[PART_STALLS] && (has_focus ? run % FOCUS_PERIOD || !work[PART_THREADS]
 					    : is_periodic_turn(work[PART_STALLS], run, FIRST_STALL, STALL_PERIOD)))
 		return PART_STALLS;

@@ -33,6 +33,7 @@ enum part {
 	PART_OPENING, /* an application's first faults, the mildest first */
 	PART_TOUR,    /* the first faults of a store or a cluster */
 	PART_STALLS,
+	PART_REPLIES, /* one late reply of a test's server */
 	PART_TICKS,
 	PART_LOADING, /* a plain run that loads a test runner under a new seed */
 	PARTS,
@@ -52,6 +53,7 @@ struct system_traits {
 	bool is_cluster;     /* replicas exchange messages */
 	bool has_own_files;  /* a history is checked, or a program that is not installed changes files */
 	bool has_dependency; /* so a client library is under test */
+	bool has_browser;    /* that a test drives; the strategy of late replies reports it */
 	bool has_targets;
 	bool is_expensive, has_long_startup; /* as in struct hunt_context */
 	uint64_t calls;                      /* that a run without faults executes */

@@ -13,9 +13,9 @@
 enum { BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5 };
 
 /* They amend and configure a run in this order. */
-static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy, &jit_strategy,
-						    &cost_strategy,  &stall_strategy,  &message_strategy,
-						    &tick_strategy,  &storage_strategy};
+static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy,  &jit_strategy,
+						    &cost_strategy,  &stall_strategy,   &message_strategy,
+						    &tick_strategy,  &storage_strategy, &reply_strategy};
 
 static const char failure_record[] = "failure";
 

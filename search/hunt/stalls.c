@@ -61,8 +61,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		stall_places_add_timeouts(&ss->places, &seen->run, 0, DURATION_MAX);
 		return ss;
 	}
-	/* Nodes get the faults pause, pause-thread and slow instead. */
-	if (h->has_targets || has_node_under_test(seen) || !h->max_stall_ns)
+	/* Nodes get the faults pause, pause-thread and slow instead, unless they only serve a test. */
+	if (h->has_targets || (has_node_under_test(seen) && !h->options->cfg.test) || !h->max_stall_ns)
 		return ss;
 	stall_places_add_timeouts(&ss->places, &seen->run, 0, h->max_stall_ns);
 	if (!h->skips_long_stalls)
@@ -162,7 +162,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	struct stall_search *ss = self;
 	const struct stall stall = stall_of(t->stall_switches, &t->plan);
 
-	if (stall.ns && has_held(stall, t, res)) {
+	if (stall.ns && stall.kind != STALL_REPLY && has_held(stall, t, res)) {
 		ss->held[stall.kind].runs++;
 		ss->held[stall.kind].longest_ns = MAX(ss->held[stall.kind].longest_ns, stall.ns);
 	}

@@ -44,7 +44,7 @@ struct strategy {
 	void (*destroy)(void *self);
 };
 
-extern const struct strategy fault_strategy, storage_strategy, message_strategy;
+extern const struct strategy fault_strategy, storage_strategy, message_strategy, reply_strategy;
 extern const struct strategy thread_strategy, jit_strategy, stall_strategy, tick_strategy, cost_strategy;
 
 #endif

@@ -3,6 +3,7 @@
 #include "search/shrink/shrinker.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
+#include "vclock/clock.h"
 
 struct stall shrinker_stall(const struct shrinker *s)
 {
@@ -27,7 +28,7 @@ struct candidate shrinker_with_stall(struct shrinker *s, int64_t ns)
 	struct candidate c = shrinker_copy(s);
 
 	ENSURE(stall.ns > 0);
-	if (stall.kind == STALL_DISK) {
+	if (stall.fault) {
 		stall_set_fault_length(&c.plan->v[stall.index].spec, ns);
 		return c;
 	}
@@ -63,11 +64,30 @@ static int64_t between(int64_t passes_ns, int64_t fails_ns)
 	return middle_ns < fails_ns ? middle_ns : MIN(stall_round_up(passes_ns + 1), fails_ns);
 }
 
+/* To a millisecond, or to an eighth. A browser's runs are expensive, and its frames are coarser than that. */
+static void shorten_reply(struct shrinker *s)
+{
+	int64_t passes_ms = 0, fails_ms = shrinker_stall(s).ns / NS_PER_MS;
+
+	while (fails_ms - passes_ms > MAX(fails_ms / 8, (int64_t)1)) {
+		const int64_t ms = (passes_ms + fails_ms) / 2;
+
+		if (shrinker_spent(s))
+			return;
+		*(try_length(s, ms * NS_PER_MS) ? &fails_ms : &passes_ms) = ms;
+	}
+	s->shortest_stall = !s->signal;
+}
+
 void pass_stall(struct shrinker *s)
 {
 	const struct stall stall = shrinker_stall(s);
 	int64_t passes_ns = MIN(STALL_LEAST_NS, stall.ns), fails_ns = stall.ns, ns;
 
+	if (stall.kind == STALL_REPLY) {
+		shorten_reply(s);
+		return;
+	}
 	if (!stall.ns || (stall.kind != STALL_DISK && try_one_thread(s, passes_ns, false)))
 		return;
 	if (stall.kind == STALL_PROCESS)

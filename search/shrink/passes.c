@@ -208,7 +208,7 @@ static unsigned runs_before_sync(const struct shrinker *s)
 static const struct {
 	void (*run)(struct shrinker *s);
 	unsigned (*reserve)(const struct shrinker *s); /* runs that earlier passes must leave to it; may be NULL */
-	bool edits_faults; /* pass_stall() alone changes a stall of the disk, or it would no longer be one */
+	bool edits_faults; /* pass_stall() alone changes a fault that is a stall, or it would no longer be one */
 } passes[] = {
 	{pass_late_faults, runs_for_late_faults, false},
 	{pass_schedule_before_switches, NULL, false},
@@ -246,8 +246,21 @@ static const struct {
 	{pass_random_cause, NULL, false},
 };
 
+/* A hunt has added that to a run that passed, so only its length is open. */
+static bool has_only_late_reply(const struct shrinker *s)
+{
+	return shrinker_stall(s).kind == STALL_REPLY && s->best.plan->n == 1 && !json_array_size(s->best.cfg.switches);
+}
+
 static void run_passes(struct shrinker *s)
 {
+	if (has_only_late_reply(s)) {
+		s->granted = s->charged + runs_for_stall(s);
+		s->fewest_faults = true;
+		pass_stall(s);
+		stall_add_cause(shrinker_stall(s), NULL, s->shortest_stall, &s->causes);
+		return;
+	}
 	pass_clock(s);
 	/* Other schedules move a tick to another event, so the failure would look like a race. */
 	if (s->causes.n && !s->best.plan->n && !json_array_size(s->best.cfg.switches))
@@ -257,7 +270,7 @@ static void run_passes(struct shrinker *s)
 		s->reserved = runs_for_power(s);
 		for (size_t later = i + 1; later < ARRAY_LEN(passes); later++)
 			s->reserved += passes[later].reserve ? passes[later].reserve(s) : 0;
-		if (!shrinker_spent(s) && !(passes[i].edits_faults && shrinker_stall(s).kind == STALL_DISK))
+		if (!shrinker_spent(s) && !(passes[i].edits_faults && shrinker_stall(s).fault))
 			passes[i].run(s);
 	}
 	/* It also speaks without a budget, and then says what it could not prove. */
@@ -289,7 +302,7 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 
 void shrinker_describe(const struct shrinker *s, struct buf *out)
 {
-	if (shrinker_needs_fault(s)) /* a reseed alone is no fault */
+	if (shrinker_needs_fault(s) && !has_only_late_reply(s)) /* a reseed alone is no fault */
 		find_text_faults(s->best.plan, s->fewest_faults ? FAULTS_ALL_NEEDED : FAULTS_SUFFICE, out);
 	causes_print(&s->causes, "  ", out);
 	if (!s->order.explained)

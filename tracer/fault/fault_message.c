@@ -17,12 +17,25 @@ static bool is_spared(const struct faults *fs, const struct fault *f, const stru
 	return (f->spec.kind->flags & KIND_MESSAGE) && plan_exempts(&fs->cfg->plan, n->name);
 }
 
+static bool counts_local(const struct fault *f)
+{
+	return fault_kind_has(f->spec.kind, "local") && fault_spec_number(&f->spec, "local");
+}
+
+/* Only simrun flaky delays messages within a node. In other hunts they would just fill the log. */
+static bool logs_local(const struct faults *fs)
+{
+	return fs->s->cfg->test;
+}
+
 static bool is_trigger(const struct faults *fs, const struct fault *f, const struct sent_message *m)
 {
 	const struct fault_spec *spec = &f->written;
 	const struct node *from = fs->s->nodes[m->place.from], *to = fs->s->nodes[m->place.to];
 	const char *target = fault_kind_has(spec->kind, "node") ? fault_spec_text(spec, "node") : NULL;
 
+	if (from == to && !counts_local(f))
+		return false;
 	if (spec->on ? !fault_names_node(fs, f, spec->on, from) : is_spared(fs, f, from))
 		return false;
 	if (spec->peer ? strcmp(spec->peer, to->name) != 0 : is_spared(fs, f, to))
@@ -43,6 +56,8 @@ bool fault_count_messages(const struct faults *fs, struct fault *f)
 	/* A selector stood for other nodes earlier, and the log has only the periods that allow faults. */
 	if (!fault_log_has_all_messages(fs) || selector_used(f->spec.on) || !fault_spec_is_fault(&f->spec))
 		return false;
+	if (counts_local(f) && !logs_local(fs))
+		return false;
 	for (const struct sent_message *m = NULL; (m = message_log_next(&fs->messages, m));)
 		f->cues += is_trigger(fs, f, m);
 	return true;
@@ -62,6 +77,8 @@ static bool is_awaited(const struct faults *fs, const struct fault *f, const str
 {
 	const struct node *from = fs->s->nodes[m->from], *to = fs->s->nodes[m->to];
 
+	if (from == to && !counts_local(f))
+		return false;
 	if (f->spec.trigger.type == TRIGGER_DATA)
 		return m->connection == f->message.connection && m->from_server != f->message.from_server;
 	if (is_spared(fs, f, from) || is_spared(fs, f, to) || (fault_spec_number(&f->spec, "which") && !m->from_server))
@@ -88,7 +105,8 @@ void fault_message(struct net *n, const struct message_place *place, const void 
 {
 	struct sim *s = n->k->host;
 	struct faults *fs = s->faults;
-	const bool keeps = (fs->journal || s->observer) && !fault_forbidden(fs) && fault_log_has_all_messages(fs);
+	const bool keeps = (fs->journal || s->observer) && !fault_forbidden(fs) && fault_log_has_all_messages(fs) &&
+			   (place->from != place->to || logs_local(fs));
 	const size_t log_size = fs->messages.len;
 	const struct sent_message *m;
 

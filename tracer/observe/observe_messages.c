@@ -5,7 +5,8 @@
 
 static bool are_replicas(const struct observer *o, unsigned a, unsigned b)
 {
-	return o->node[a].command == o->node[b].command && (o->startup.servers >> a & o->startup.servers >> b & 1);
+	return a != b && o->node[a].command == o->node[b].command &&
+	       (o->startup.servers >> a & o->startup.servers >> b & 1);
 }
 
 /* The hunt reads them only in a run without faults, and in one with a fault at a message. */

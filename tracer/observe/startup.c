@@ -117,6 +117,8 @@ struct startup_end startup_conclude(const struct startup_watch *w, struct event_
 
 		if (!c->end.said && 4 * of_clients(w, c->earlier_requests) >= 3 * of_clients(w, w->requests))
 			continue;
+		if (!c->end.said && c->end.calls < w->loading.runner.calls) /* a test runner has probed its server */
+			break;
 		for (size_t k = 0; k < c->nclasses; k++)
 			classes[k].after_startup = c->events[k];
 		return c->end;

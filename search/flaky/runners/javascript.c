@@ -1,6 +1,7 @@
 /*
- * node --test, Jest, Vitest and Mocha. Each gets a script that lists its tests, and reports their results in a run. To
- * list, Mocha's script exits before the first test. The other runners get a pattern that matches no test.
+ * node --test, Jest, Vitest, Mocha and Playwright. Each gets a script that lists its tests, and reports their results
+ * in a run. To list, Mocha's script exits before the first test, and Playwright has an option. The other runners get a
+ * pattern that matches no test.
  */
 #include "base/mem.h"
 #include "run/observed.h"
@@ -214,7 +215,55 @@ static void select_mocha(const struct choice *c, struct unit_command *command)
 		choice_add_list(c, &command->env);
 }
 
+/* ---- Playwright ---- */
+
+static bool is_playwright(char *const *command)
+{
+	const size_t at = word_position(command, "test");
+
+	return at && starts(command, "playwright cli.js") && strstr(command[at - 1], "playwright");
+}
+
+static int list_playwright(struct listing *l, struct err *e)
+{
+	static const struct framework playwright = {playwright_js,
+						    "--reporter",
+						    "",
+						    "-- --ui --debug --list",
+						    "--reporter --add-reporter",
+						    .added = {"--list", "--pass-with-no-tests"}};
+
+	return list(l, &playwright, e);
+}
+
+/* --grep sees the titles with spaces between them, each followed by its tags. A title may have a " > " of its own. */
+static void select_playwright(const struct choice *c, struct unit_command *command)
+{
+	struct buf pattern = {0};
+
+	if (c->unfiltered)
+		return;
+	for (size_t i = 0; i < c->n; i++) {
+		char *name = regex_around(i ? "|" : "", c->tests[i]->id, ""), *rest = name;
+
+		for (char *end; (end = strstr(rest, " > ")); rest = end + strlen(" > "))
+			buf_addf(&pattern, "%.*s( [@>]\\S*)* ", (int)(end - rest), rest);
+		buf_adds(&pattern, rest);
+		free(name);
+	}
+	words_addf(&command->argv, "--grep=/ (%s)( @\\S+)*$/", c->n ? pattern.data : "?!");
+	if (!c->native)
+		choice_add_list(c, &command->env);
+	buf_clear(&pattern);
+}
+
 const struct runner node_runner = {"node --test", false, VARIABLES, is_node_test, list_node, .select = select_node};
 const struct runner jest_runner = {"Jest", false, VARIABLES, is_jest, list_jest, .select = select_jest};
 const struct runner vitest_runner = {"Vitest", false, VARIABLES, is_vitest, list_vitest, .select = select_vitest};
 const struct runner mocha_runner = {"Mocha", false, VARIABLES, is_mocha, list_mocha, .select = select_mocha};
+const struct runner playwright_runner = {.name = "Playwright",
+					 .variables = VARIABLES " CI",
+					 .recognizes = is_playwright,
+					 .list = list_playwright,
+					 .select = select_playwright,
+					 .hunts_first = true};

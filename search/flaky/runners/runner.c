@@ -11,9 +11,10 @@
 #include <unistd.h>
 
 /* The last two are recognized by the program's content. */
-static const struct runner *const runners[] = {&go_runner,    &cargo_runner, &pytest_runner, &unittest_runner,
-					       &maven_runner, &node_runner,  &jest_runner,   &vitest_runner,
-					       &mocha_runner, &ctest_runner, &django_runner, &googletest_runner};
+static const struct runner *const runners[] = {&go_runner,        &cargo_runner,      &pytest_runner, &unittest_runner,
+					       &maven_runner,     &node_runner,       &jest_runner,   &vitest_runner,
+					       &mocha_runner,     &playwright_runner, &ctest_runner,  &django_runner,
+					       &googletest_runner};
 
 static int list_whole(struct listing *l, struct err *e)
 {

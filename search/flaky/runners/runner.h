@@ -28,12 +28,13 @@ struct runner {
 	/* Completes the command of a unit that is not opaque. */
 	void (*select)(const struct choice *c, struct unit_command *command);
 	bool selects_subtests; /* else a choice has their parents */
+	bool hunts_first;      /* its tests mostly fail by late replies, which only a hunt has */
 	enum progress_format progress;
 	const char *left_out; /* what the runner would do, but the adapter does not; may be NULL */
 };
 
 extern const struct runner go_runner, cargo_runner, pytest_runner, unittest_runner, django_runner, maven_runner,
-	node_runner, jest_runner, vitest_runner, mocha_runner, ctest_runner, googletest_runner;
+	node_runner, jest_runner, vitest_runner, mocha_runner, playwright_runner, ctest_runner, googletest_runner;
 /* For every other command. It executes nothing natively, and lists the command as one opaque unit. */
 extern const struct runner any_runner;
 
@@ -62,6 +63,7 @@ void unit_set_command_of(struct listed_test *test);
 
 /* The files of scripts/; see scripts.embed.S. */
 extern const char intercept_sh[], list_tests_py[], one_pytest_py[], one_unittest_py[], many_tests_py[], events_js[],
-	node_test_js[], jest_js[], vitest_js[], mocha_js[], launcher_java[], junit4_java[], extension_java[];
+	node_test_js[], jest_js[], vitest_js[], mocha_js[], playwright_js[], launcher_java[], junit4_java[],
+	extension_java[];
 
 #endif

@@ -17,6 +17,7 @@
 	script jest_js, jest.cjs
 	script vitest_js, vitest.cjs
 	script mocha_js, mocha.cjs
+	script playwright_js, playwright.cjs
 	script launcher_java, SimrunLauncher.java
 	script junit4_java, SimrunJunit4.java
 	script extension_java, SimrunExtension.java

@@ -113,8 +113,8 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 	plan_copy(&c->plan, plan);
 	buf_add(&c->log, run->messages.data, run->messages.len);
 	for (const struct sent_message *m = NULL; (m = message_log_next(&c->log, m));) {
-		if (!m->size || m->time_ns < from_ns || !is_same_node(first, run, m->place.from) ||
-		    !is_same_node(first, run, m->place.to))
+		if (!m->size || m->place.from == m->place.to || m->time_ns < from_ns ||
+		    !is_same_node(first, run, m->place.from) || !is_same_node(first, run, m->place.to))
 			continue;
 		if (!map_get(&connections, m->place.connection))
 			map_put(&connections, m->place.connection, xnew(struct latest));
@@ -130,23 +130,22 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 		conversation_free(c);
 }
 
-void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
-		       struct fault_spec *fault)
+void message_set_trigger(const struct buf *log, const struct sent_message *m, const char *words,
+			 const struct observed *first, struct fault_spec *fault)
 {
-	const struct message_words words = message_words(m);
 	struct fault_trigger *t = &fault->trigger;
 	const struct sent_message *other = NULL;
 	int64_t nth = 0;
 	regex_t regex;
 
-	*t = (struct fault_trigger){.type = TRIGGER_DATA, .text = xstrdup(*words.regex ? words.regex : DATA_ANY)};
-	if (!*words.regex && m->place.position <= HANDSHAKE_MESSAGES)
+	*t = (struct fault_trigger){.type = TRIGGER_DATA, .text = xstrdup(*words ? words : DATA_ANY)};
+	if (!*words && m->place.position <= HANDSHAKE_MESSAGES)
 		t->position = m->place.position;
-	else if (!*words.regex)
+	else if (!*words)
 		t->size = m->size;
 	ENSURE(!regcomp(&regex, t->text, REG_EXTENDED | REG_NOSUB) && message_fits(m, t, &regex));
 	do {
-		other = message_log_next(&cls->conversation->log, other);
+		other = message_log_next(log, other);
 		nth += other->place.from == m->place.from && other->place.to == m->place.to &&
 		       message_fits(other, t, &regex);
 	} while (other != m);

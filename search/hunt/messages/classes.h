@@ -72,9 +72,9 @@ struct message_classes {
 /* Adds the new classes among a run's messages from `from_ns` on. `first` is the run without faults. */
 void classes_add(struct message_classes *all, const struct observed *first, const struct observed *run,
 		 const struct plan *plan, int64_t from_ns);
-/* Gives the fault the trigger that fires at this message of the class. */
-void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
-		       struct fault_spec *fault);
+/* Gives the fault the trigger that fires at this message of the log. `words` matches it, or is empty. */
+void message_set_trigger(const struct buf *log, const struct sent_message *m, const char *words,
+			 const struct observed *first, struct fault_spec *fault);
 /* Whether a message of any run has the ends, and the words or the size, of this one of the class. */
 bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
 			   const struct sent_message *m);

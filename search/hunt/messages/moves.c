@@ -4,6 +4,7 @@
 #include "engine/threads/stall.h"
 #include "run/config/plan/fault_harm.h"
 #include "search/hunt/faults/fault_entry.h"
+#include "search/hunt/messages/words.h"
 #include "search/hunt/weighted.h"
 
 #include <string.h>
@@ -183,7 +184,7 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	const char *duration = fault_kind_duration(fault.kind);
 	const bool varies = cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
 
-	class_set_trigger(cls, m, &mv->h->profile.seen, &fault);
+	message_set_trigger(&cls->conversation->log, m, message_words(m).regex, &mv->h->profile.seen, &fault);
 	if (moves[move].at_reply || (move == MOVE_SILENCE && has_reply(cls)))
 		fault_spec_put_text(&fault, "which", "reply");
 	if (!moves[move].like)

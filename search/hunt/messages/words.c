@@ -115,3 +115,40 @@ struct message_words message_words(const struct sent_message *m)
 		end = stpcpy(stpcpy(end, i ? ".*" : ""), s.word[i]);
 	return w;
 }
+
+/* Appends the segments of a path. A generated one, and all after the sign of a secret, become wildcards. */
+static void add_path(char *path, struct buf *out)
+{
+	enum { SHORT = 3 }; /* such as v2 */
+	bool is_harmless = true;
+
+	for (char *segment; (segment = strsep(&path, "/"));) {
+		const size_t length = strlen(segment);
+		bool is_plain = is_harmless && length <= WORD_LENGTH_MAX;
+
+		for (const char *c = segment; *c; c++)
+			is_plain &= isalpha((unsigned char)*c) || strchr("-_.", *c) ||
+				    (isdigit((unsigned char)*c) && length <= SHORT);
+		buf_addf(out, "/%s", is_plain ? segment : "[^ ]*");
+		is_harmless &= !secret_may_follow(segment);
+	}
+}
+
+void message_http_regex(const struct sent_message *m, struct buf *out)
+{
+	char head[MESSAGE_HEAD_MAX + 1] = "", *path, *end;
+
+	memcpy(head, m->head, message_head_size(m));
+	path = head + strspn(head, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+	if (path == head || strncmp(path, " /", 2) != 0)
+		return;
+	for (end = path + 1; *end > ' ' && *end <= '~';)
+		end++;
+	if (strncmp(end, " HTTP/", strlen(" HTTP/")) != 0)
+		return;
+	buf_addf(out, "^%.*s ", (int)(path - head), head);
+	path += 2;
+	path[strcspn(path, " ?")] = 0;
+	add_path(path, out);
+	buf_adds(out, "[ ?]");
+}

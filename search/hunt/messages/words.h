@@ -15,5 +15,7 @@ struct message_words {
 };
 
 struct message_words message_words(const struct sent_message *m);
+/* Appends an expression for the method and path of an HTTP request, without ids. Nothing for another message. */
+void message_http_regex(const struct sent_message *m, struct buf *out);
 
 #endif
