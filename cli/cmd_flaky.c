@@ -13,6 +13,9 @@
 #include <unistd.h>
 
 static const struct option own_options[] = {
+	{"fail-on", "WHICH", 0,
+	 "the flaky tests that fail the command: any (the default),\nor only those with a likely find",
+	 CHOICE_IN(struct flaky_options, fail_on, "value", "any|likely")},
 	{"list", NULL, 0, "build the tests and print their names; hunt none", FLAG_IN(struct flaky_options, list)},
 	{"failed", "FILE", 0,
 	 "hunt only the tests that failed in this JUnit XML file,\nalone and after their predecessors",
@@ -73,12 +76,12 @@ static void print_help(const struct option *table)
 	       "fails. It then hunts single tests. It ranks the failures, with causes and replay commands.\n"
 	       "\n"
 	       "  simrun flaky go test ./...\n"
-	       "  simrun flaky -for 10m -j 8 -junit flaky.xml pytest tests -k queue\n"
+	       "  simrun flaky -for 10m -fail-on likely -junit flaky.xml pytest tests -k queue\n"
 	       "\n"
 	       "The status is 1 if a test is flaky or always fails. It is 2 if none is, but some could\n"
 	       "not run or were not reached.\n"
 	       "\n");
-	help_options(table, "flaky", "list failed runs corpus known c compose shard j for env json junit html");
+	help_options(table, "flaky", "list fail-on failed runs corpus known c compose shard j for env json junit html");
 }
 
 /* Returns the adapter, or NULL with *e. */

@@ -113,6 +113,7 @@ static void take_shard(struct flaky *f, const struct test_list *only)
 	const struct shard_options *shard = &f->o->run.shard;
 	size_t runnable = 0;
 
+	f->suite.limits.failed_natively = only;
 	for (size_t i = 0; i < f->listing.n; i++) {
 		const struct listed_test *listed = f->listing.v[i];
 
@@ -152,10 +153,11 @@ static int open_journal(struct flaky *f, struct err *e)
 	for (size_t i = 0; i < f->listing.n; i++)
 		names = mix_text(names, f->listing.v[i]->name);
 	f->journal = journal_open(run,
-				  json_pack("{s:o, s:I, s:I, s:I, s:o*}", "names", json_hash(names), "feedback",
+				  json_pack("{s:o, s:I, s:I, s:I, s:o*, s:s*}", "names", json_hash(names), "feedback",
 					    (json_int_t)f->o->feedback, "runs", (json_int_t)run->max_runs,
 					    "max_stall_ns", (json_int_t)f->o->max_stall_ns, "until_output",
-					    run->cfg.until_output ? json_exact(run->cfg.until_output) : NULL),
+					    run->cfg.until_output ? json_exact(run->cfg.until_output) : NULL, "fail_on",
+					    f->suite.fail_on == FAIL_ON_LIKELY ? "likely" : NULL),
 				  e);
 	if (!f->journal)
 		return -1;
@@ -239,7 +241,8 @@ int flaky_run(struct flaky_options *o, const struct runner *runner)
 	struct flaky f = {.o = &o->hunt, .runner = runner, .failed = o->failed, .keeps_history = o->hunt.corpus};
 	int status;
 
-	f.suite = (struct suite){.en = &f.en, .o = f.o};
+	f.suite =
+		(struct suite){.en = &f.en, .o = f.o, .limits.max_stall_ns = f.o->max_stall_ns, .fail_on = o->fail_on};
 	if (engine_open(&f.en, &f.o->run, REPORT_SEARCH) == 0)
 		flaky(&f, o->list);
 	status = engine_close(&f.en);

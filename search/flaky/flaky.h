@@ -6,6 +6,7 @@
 #define FLAKY_FLAKY_H
 
 #include "search/flaky/runners/runner.h"
+#include "search/flaky/test_record.h"
 #include "search/hunt/hunt.h"
 
 struct flaky_options {
@@ -14,6 +15,7 @@ struct flaky_options {
 	 * those that concern the whole command: the budget, -j, the shard, the reports, and when to stop.
 	 */
 	struct hunt_options hunt;
+	enum fail_on fail_on;
 	bool list;          /* only build and list */
 	const char *failed; /* a JUnit file, whose failed tests alone are searched; may be NULL */
 };

@@ -44,7 +44,8 @@ static uint64_t runs_left(const struct suite *s, const struct test_record *test)
 static bool is_huntable_whole(const struct test_record *test)
 {
 	for (size_t i = 0; i < test->nsubtests; i++)
-		if (test->subtests[i]->result < TEST_NOT_REACHED || test->subtests[i]->abandoned_ms)
+		if ((test->subtests[i]->result < TEST_NOT_REACHED && !test_record_is_open(test->subtests[i])) ||
+		    test->subtests[i]->abandoned_ms)
 			return false;
 	return !test->unhuntable;
 }
@@ -215,6 +216,8 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	const struct test_record *test = h->test;
 	int64_t ms;
 
+	/* A first hunt has few stalls, so it leaves the long ones to the next, if -runs allows one. */
+	h->likely = test_record_likely_search(test, !test->hunts && runs_left(s, test) >= h->runs + FIRST_RUNS);
 	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */
 	h->skips_long_stalls = (!test->hunts && run->for_s) || test_record_has_tolerated(test);
 	if (!run->for_s)

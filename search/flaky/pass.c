@@ -87,14 +87,30 @@ struct pass *pass_like(const struct pass *pass)
 	return other;
 }
 
+/* Whether the project's command cannot run the test as the pass does. Parallel tests have no fixed order. */
+static bool is_reordered(const struct pass *pass, const struct test_record *test)
+{
+	const struct batch *batch = pass->batch;
+	size_t in_order = 0;
+
+	if ((batch->unit->flags & UNIT_ANY_ORDER) ||
+	    test_list_has(&batch->parallel, (test->parent ? test->parent : test)->listed))
+		return false;
+	for (size_t i = 0; i < batch->tests.n && in_order < pass->tests.n; i++)
+		in_order += batch->tests.v[i] == pass->tests.v[in_order];
+	return pass->shuffle || in_order < pass->tests.n;
+}
+
 /* Passes may end in any order, and the one that is isolated must not depend on that. */
 static bool is_better_evidence(const struct test_record *test, const struct pass *pass, enum suspicion suspicion)
 {
 	if (suspicion == SUSPICION_ODD_CLOCK && test->isolations >= ODD_CLOCK_ISOLATIONS)
 		return false;
+	if (test->suspicion == suspicion && test->suspect_reordered != is_reordered(pass, test))
+		return test->suspect_reordered;
 	if (test->suspicion == suspicion)
 		return pass->number < test->suspect_in->number;
-	return suspicion > test->suspicion && !finds_failures(&test->finds);
+	return suspicion > test->suspicion && test_record_wants_failure(test, is_reordered(pass, test));
 }
 
 /* Whether it is known to fail from some date on. */
@@ -300,6 +316,7 @@ static void suspect(struct test_record *test, struct pass *pass, enum suspicion 
 {
 	test->suspicion = suspicion;
 	test->suspect_in = pass;
+	test->suspect_reordered = is_reordered(pass, test);
 	pass->is_evidence = true;
 }
 
@@ -311,8 +328,10 @@ static void add_failure(struct suite *s, struct pass *pass, struct test_record *
 
 	ENSURE(find);
 	suite_apply_known(s, test, find);
-	test_record_count(
-		test, odd_clock && !find->pin && !finds_failures(&test->finds) ? OUTCOME_UNDECIDED : OUTCOME_FAILED, 1);
+	test_record_count(test,
+			  odd_clock && !find->pin && (is_better || !finds_failures(&test->finds)) ? OUTCOME_UNDECIDED
+												  : OUTCOME_FAILED,
+			  1);
 	if (is_better && (!find->pin || (!odd_clock && !test_record_has_passed(test) && !test->isolations)))
 		suspect(test, pass, suspicion);
 	if (!find->pin && odd_clock && is_better) {

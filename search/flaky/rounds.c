@@ -7,6 +7,7 @@
 #include "search/flaky/hunt_plan.h"
 #include "search/flaky/isolate.h"
 #include "search/flaky/pass.h"
+#include "search/flaky/suite_report.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -62,7 +63,7 @@ static size_t count_failing(const struct suite *s)
 	size_t n = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		n += s->tests[i]->result <= TEST_ALWAYS_FAILS && !s->tests[i]->suspicion;
+		n += test_fails_command(s->tests[i], s->fail_on) && !s->tests[i]->suspicion;
 	return n;
 }
 

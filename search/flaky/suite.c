@@ -31,6 +31,7 @@ struct test_record *suite_add(struct suite *s, const struct listed_test *listed)
 		return test;
 	test = xnew(struct test_record);
 	test->listed = listed;
+	test->limits = s->limits;
 	test->has_suite = listed->unit && !listed->parent && listed->unit->runner != &any_runner;
 	if (listed->problem)
 		buf_adds(&test->problem, listed->problem);
@@ -147,9 +148,10 @@ bool batch_is_lone(const struct suite *s, const struct batch *batch)
 void suite_update(struct suite *s, struct test_record *test)
 {
 	const enum test_result before = test->result;
+	const enum likelihood likelihood = test->likelihood;
 
 	test_record_settle(test);
-	if (test->result == before || test->is_group)
+	if ((test->result == before && test->likelihood == likelihood) || test->is_group)
 		return;
 	test_journal_add(s->en, test);
 	if (!test->suspicion)
@@ -248,9 +250,11 @@ static void add_hunts_find(struct suite *s, struct test_record *hunted, const js
 	}
 	if (hunted->is_group)
 		buf_adds(&find->needs, "  found while it ran in parallel with other tests\n");
-	hunted->unhuntable |= find_fails_command(find); /* each further hunt would shrink that failure again */
+	/* Each further hunt would shrink that failure again. */
+	hunted->unhuntable |=
+		find_fails_command(find) && rate_find(find, owner->limits).likelihood != LIKELIHOOD_POSSIBLE;
 	test_record_count(owner, OUTCOME_FAILED, find->count);
-	if (owner->result > TEST_DEPENDS || owner->unisolated || !finds_failures(&owner->finds))
+	if (owner->result > TEST_DEPENDS || owner->unisolated || test_record_wants_failure(owner, false))
 		test_record_add_find(owner, find);
 	else
 		find_free(find);
@@ -293,6 +297,8 @@ static void fold(struct test_record *test)
 	for (size_t i = 0; i < test->nsubtests; i++) {
 		const struct test_record *subtest = test->subtests[i];
 
+		if (subtest->result == TEST_FLAKY)
+			test->likelihood = MIN(test->likelihood, subtest->likelihood);
 		if (subtest->result != TEST_SKIPPED)
 			test->result = MIN(test->result, subtest->result);
 		for (size_t k = 0; k < subtest->finds.n; k++) {
@@ -347,7 +353,7 @@ void suite_conclude(struct suite *s)
 	for (size_t i = 0; !s->o->run.keep && i < s->dirs.n; i++)
 		if (!is_used(s->dirs.v[i], shown, n))
 			remove_tree_at(AT_FDCWD, s->dirs.v[i]);
-	suite_report(&s->en->reporter, &s->en->tally, shown, n);
+	suite_report(&s->en->reporter, &s->en->tally, s->fail_on, shown, n);
 	free(shown);
 }
 

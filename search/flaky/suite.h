@@ -43,8 +43,10 @@ struct pass {
 };
 
 struct suite {
-	struct engine *en;      /* makes no run; it has the reports and the tally */
-	struct hunt_options *o; /* with absolute paths */
+	struct engine *en;           /* makes no run; it has the reports and the tally */
+	struct hunt_options *o;      /* with absolute paths */
+	struct likely_limits limits; /* of all tests */
+	enum fail_on fail_on;
 	uint64_t seed;
 	struct test_record **tests; /* grows as runs reveal subtests */
 	size_t n;

@@ -10,7 +10,7 @@
 
 enum { NAMES_SHOWN = 20 };
 
-static const struct {
+static const struct result_row {
 	const char *key;     /* for -json and -junit */
 	const char *words;   /* for the reader */
 	const char *heading; /* of the list of such tests; NULL: they are only counted */
@@ -27,6 +27,8 @@ static const struct {
 			     STATUS_UNKNOWN},
 	[TEST_NOT_REACHED] = {"not-reached", "not reached", "tests that were not reached", OUTCOME_ERROR,
 			      STATUS_UNKNOWN},
+	[TEST_UNDECIDED] = {"undecided", "undecided", "tests that failed, and were not decided in time", OUTCOME_ERROR,
+			    STATUS_UNKNOWN},
 	[TEST_SLOW] = {"beyond-max-stall", "beyond -max-stall", "tests that fail only with stalls beyond -max-stall",
 		       OUTCOME_PASSED, STATUS_PASS},
 	[TEST_RARE_DATE] = {"rare-date", "failing at a rare date",
@@ -36,6 +38,28 @@ static const struct {
 	[TEST_SKIPPED] = {"skipped", "skipped", "tests that skipped themselves", OUTCOME_UNDECIDED, STATUS_PASS},
 	[TEST_PASSED] = {"passed", "passed", NULL, OUTCOME_PASSED, STATUS_PASS},
 };
+
+/* Flaky tests without a likely find. Their outcome and status are those of -fail-on likely. */
+static const struct result_row unlikely[LIKELIHOODS] = {
+	[LIKELIHOOD_UNDECIDED] = {"undecided", "flaky, and perhaps likely",
+				  "of those, undecided; raise -for or -shrink to tell whether they are likely",
+				  OUTCOME_ERROR, STATUS_UNKNOWN},
+	[LIKELIHOOD_POSSIBLE] = {"possible", "possibly flaky", "of those, only possible", OUTCOME_UNDECIDED,
+				 STATUS_PASS},
+};
+
+static const struct result_row *row_of(const struct test_record *test, enum fail_on fail_on)
+{
+	if (test->result != TEST_FLAKY || fail_on == FAIL_ON_ANY || test->likelihood == LIKELIHOOD_LIKELY)
+		return &results[test->result];
+	ENSURE(test->likelihood < LIKELIHOODS);
+	return &unlikely[test->likelihood];
+}
+
+bool test_fails_command(const struct test_record *test, enum fail_on fail_on)
+{
+	return row_of(test, fail_on)->status == STATUS_FAIL;
+}
 
 const char *test_result_key(enum test_result result)
 {
@@ -52,10 +76,13 @@ static void add_printable(struct buf *out, const char *text)
 	printable_add(out, text, strlen(text));
 }
 
-void suite_report_news(struct reporter *r, const struct test_record *test)
+void suite_report_news(struct reporter *r, struct test_record *test)
 {
 	struct buf name = {0};
 
+	if (test->announced >> test->result & 1)
+		return;
+	test->announced |= 1U << test->result;
 	add_printable(&name, test->listed->name);
 	if (test->result == TEST_ALWAYS_FAILS) /* it may yet pass in its suite */
 		reporter_say(r, "failing by itself: %s\n", name.data);
@@ -86,10 +113,19 @@ static int compare_ranks(struct find *x, struct find *y)
 	return (x->stall_ns > y->stall_ns) - (x->stall_ns < y->stall_ns);
 }
 
-static int compare_finds(const void *a, const void *b)
+/* LIKELIHOODS if the find is not rated. */
+static enum likelihood likelihood_of(const struct test_record *test, struct find *find)
+{
+	return test->result == TEST_FLAKY && find_fails_command(find) ? rate_find(find, test->limits).likelihood
+								      : LIKELIHOODS;
+}
+
+static int compare_finds(const void *a, const void *b, void *test)
 {
 	struct find *x = *(struct find *const *)a, *y = *(struct find *const *)b;
 
+	if (likelihood_of(test, x) != likelihood_of(test, y))
+		return (int)likelihood_of(test, x) - (int)likelihood_of(test, y);
 	if (compare_ranks(x, y))
 		return compare_ranks(x, y);
 	return x->count != y->count ? (x->count < y->count) - (x->count > y->count)
@@ -105,6 +141,8 @@ static int compare_tests(const void *a, const void *b)
 		return x->folded - y->folded;
 	if (x->result != y->result)
 		return (int)x->result - (int)y->result;
+	if (x->result == TEST_FLAKY && x->likelihood != y->likelihood)
+		return (int)x->likelihood - (int)y->likelihood;
 	if ((x->result == TEST_FLAKY || x->result == TEST_SLOW) && compare_ranks(x->finds.v[0], y->finds.v[0]))
 		return compare_ranks(x->finds.v[0], y->finds.v[0]);
 	if (x->result == TEST_FLAKY &&
@@ -137,10 +175,21 @@ static void add_headline(const struct test_record *test, struct buf *out)
 	}
 	if (test->result == TEST_ALWAYS_FAILS && test->has_suite && !test->suite_tried)
 		buf_adds(out, "; not tried in its suite");
+	if (test->result == TEST_FLAKY && test->likelihood < test_record_likeliest(test))
+		buf_adds(out, "; another run did not pass, and is not explained");
 	buf_addc(out, '\n');
 }
 
-static void add_find(const struct reporter *r, const struct find *find, struct buf *out)
+/* A fault is no cause, so only `needs` has its sentence. */
+static void add_cause(const struct find *find, struct buf *out)
+{
+	if (find_needed_faults(find) || !find->causes.n)
+		buf_add(out, find->needs.data, find->needs.len);
+	else
+		causes_print(&find->causes, "  ", out);
+}
+
+static void add_find(const struct reporter *r, const struct test_record *test, struct find *find, struct buf *out)
 {
 	const struct find_text text = text_of(r, find);
 
@@ -157,7 +206,11 @@ static void add_find(const struct reporter *r, const struct find *find, struct b
 	else
 		find_text_heading(&text, out);
 	buf_addc(out, '\n');
-	if (!find->pin)
+	if (likelihood_of(test, find) != LIKELIHOODS)
+		rating_describe(rate_find(find, test->limits), out);
+	if (likelihood_of(test, find) == LIKELIHOOD_POSSIBLE && !text.verbose)
+		add_cause(find, out);
+	else if (!find->pin)
 		find_text_body(&text, out);
 }
 
@@ -166,7 +219,7 @@ static json_t *text_json(const char *text)
 	return text ? json_bytes(text, strlen(text)) : NULL;
 }
 
-static json_t *find_as_json(const struct reporter *r, const struct find *find)
+static json_t *find_as_json(const struct reporter *r, const struct test_record *test, struct find *find)
 {
 	const struct find_text text = text_of(r, find);
 	struct buf message = {0};
@@ -177,6 +230,10 @@ static json_t *find_as_json(const struct reporter *r, const struct find *find)
 		      find->failure.symptom, "causes", causes_json(&find->causes), "runs", (json_int_t)find->count,
 		      "known", text_json(find->pin), "matched_output", find->matched, "run_folder",
 		      text_json(find->dir), "reproduce", text_json(find->command.data));
+	if (likelihood_of(test, find) != LIKELIHOODS) {
+		json_object_set_new(j, "likelihood", json_string(likelihood_key(likelihood_of(test, find))));
+		json_object_set_new(j, "delay_ns", json_integer(rate_find(find, test->limits).delay_ns));
+	}
 	buf_clear(&message);
 	return j;
 }
@@ -186,24 +243,26 @@ static void write_json(struct reporter *r, const struct test_record *test)
 	json_t *finds = json_array(), *j;
 
 	for (size_t i = 0; i < test->finds.n; i++)
-		json_array_append_new(finds, find_as_json(r, test->finds.v[i]));
+		json_array_append_new(finds, find_as_json(r, test, test->finds.v[i]));
 	j = json_pack("{s:o, s:s, s:o*, s:I, s:I, s:I, s:I, s:o}", "test", text_json(test->listed->name), "result",
 		      results[test->result].key, "reason", text_json(test->reason.len ? test->reason.data : NULL),
 		      "runs", (json_int_t)test->tally.done, "failed_runs",
 		      (json_int_t)test->tally.count[OUTCOME_FAILED], "hunts", (json_int_t)test->hunts, "real_ms",
 		      (json_int_t)test->ms, "finds", finds);
+	if (test->result == TEST_FLAKY)
+		json_object_set_new(j, "likelihood", json_string(likelihood_key(test->likelihood)));
 	if (test->folded)
 		json_object_set_new(j, "of_subtests", json_true());
 	reporter_json(r, j);
 	json_decref(j);
 }
 
-static void write_junit(struct reporter *r, const struct test_record *test)
+static void write_junit(struct reporter *r, const struct test_record *test, const struct result_row *row)
 {
 	const bool doubted = r->o->strict && test->result == TEST_PASSED && test->reason.len;
 	struct buf message = {0}, body = {0};
 
-	buf_adds(&message, test->reason.len ? test->reason.data : results[test->result].words);
+	buf_adds(&message, test->reason.len ? test->reason.data : row->words);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		const struct find_text text = text_of(r, test->finds.v[i]);
 
@@ -211,13 +270,13 @@ static void write_junit(struct reporter *r, const struct test_record *test)
 			buf_adds(&message, ": ");
 			find_text_heading(&text, &message);
 		}
-		add_find(r, test->finds.v[i], &body);
+		add_find(r, test, test->finds.v[i], &body);
 		if (text.dir)
 			find_text_command(&text, &body);
 	}
 	junit_test(&r->junit, &(struct junit_test){.name = test->listed->name,
-						   .outcome = doubted ? OUTCOME_ERROR : results[test->result].outcome,
-						   .type = doubted ? "unknown" : results[test->result].key,
+						   .outcome = doubted ? OUTCOME_ERROR : row->outcome,
+						   .type = doubted ? "unknown" : row->key,
 						   .message = message.data,
 						   .text = body.data,
 						   .ms = test->ms});
@@ -229,7 +288,8 @@ static void write_page(struct reporter *r, const struct test_record *test)
 {
 	for (size_t i = 0; results[test->result].outcome == OUTCOME_FAILED && i < test->finds.n; i++) {
 		struct find_text text = text_of(r, test->finds.v[i]);
-		char *named = xasprintf("%s (%s): %s", test->listed->name, results[test->result].words, text.text);
+		char *named =
+			xasprintf("%s (%s): %s", test->listed->name, row_of(test, FAIL_ON_LIKELY)->words, text.text);
 
 		text.text = named;
 		page_find(&r->page, &text);
@@ -250,10 +310,10 @@ static void print_test(struct reporter *r, const struct test_record *test, size_
 		buf_add(&out, test->notes.data, test->notes.len);
 	reporter_say(r, "%s", out.data);
 	for (size_t i = 0; i < test->finds.n; i++) {
-		const struct find *find = test->finds.v[i];
+		struct find *find = test->finds.v[i];
 
 		buf_reset(&out);
-		add_find(r, find, &out);
+		add_find(r, test, find, &out);
 		reporter_say(r, "%s", out.data);
 		if (find->dir)
 			reporter_say_command(r, find->command.data);
@@ -281,6 +341,9 @@ static void print_list(struct reporter *r, const struct test_record *tests, size
 				     !strcmp(tests[i].reason.data, tests[i - 1].reason.data);
 		const bool says_more = !repeats && (tests[i].finds.n || tests[i].reason.len);
 
+		if (tests->result == TEST_FLAKY &&
+		    tests[i].likelihood != (i ? tests[i - 1].likelihood : LIKELIHOOD_LIKELY))
+			reporter_say(r, "\n%s:\n", row_of(&tests[i], FAIL_ON_LIKELY)->heading);
 		if (says_more || ((heading || repeats) && plain++ < NAMES_SHOWN))
 			print_test(r, &tests[i], tests->result == TEST_FLAKY ? i + 1 : 0);
 	}
@@ -288,7 +351,7 @@ static void print_list(struct reporter *r, const struct test_record *tests, size
 		reporter_say(r, "  and %zu more; -json lists them all\n", plain - NAMES_SHOWN);
 }
 
-static void count(struct tally *tally, const struct test_record *test)
+static void count(struct tally *tally, const struct test_record *test, const struct result_row *row)
 {
 	const bool stopped_early = test->result == TEST_NOT_REACHED && tally->found;
 
@@ -296,10 +359,10 @@ static void count(struct tally *tally, const struct test_record *test)
 	tally->decided += test->tally.done;
 	tally->count[OUTCOME_PASSED] += test->tally.count[OUTCOME_PASSED];
 	tally->count[OUTCOME_FAILED] += test->tally.count[OUTCOME_FAILED];
-	if (results[test->result].outcome != OUTCOME_FAILED)
+	if (row->outcome != OUTCOME_FAILED)
 		tally->known += test->tally.count[OUTCOME_FAILED];
 	if (!stopped_early)
-		tally_worsen(tally, results[test->result].status);
+		tally_worsen(tally, row->status);
 	if (tally->strict && (test->reason.len || test->result == TEST_SKIPPED))
 		tally_worsen(tally, STATUS_UNKNOWN);
 }
@@ -324,13 +387,27 @@ static void print_summary(struct reporter *r, const struct tally *tally, const s
 		reporter_say(r, "every test was skipped; guests get none of your variables without -env or -env-all\n");
 }
 
-void suite_report(struct reporter *r, struct tally *tally, struct test_record *tests, size_t n)
+/* The flaky tests come first. */
+static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const struct test_record *tests, size_t flaky)
+{
+	size_t counts[LIKELIHOODS] = {0};
+
+	for (size_t i = 0; i < flaky; i++)
+		counts[tests[i].likelihood]++;
+	if (counts[LIKELIHOOD_LIKELY] == flaky)
+		return;
+	reporter_say(r, "\nof the flaky tests: %zu likely, %zu undecided, %zu only possible%s\n",
+		     counts[LIKELIHOOD_LIKELY], counts[LIKELIHOOD_UNDECIDED], counts[LIKELIHOOD_POSSIBLE],
+		     fail_on == FAIL_ON_ANY && counts[LIKELIHOOD_POSSIBLE] ? ", which -fail-on likely accepts" : "");
+}
+
+void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on, struct test_record *tests, size_t n)
 {
 	size_t counts[TEST_RESULTS] = {0}, unhunted = 0;
 
 	for (size_t i = 0; i < n; i++)
 		if (tests[i].finds.n)
-			qsort(tests[i].finds.v, tests[i].finds.n, sizeof(struct find *), compare_finds);
+			qsort_r(tests[i].finds.v, tests[i].finds.n, sizeof(struct find *), compare_finds, &tests[i]);
 	qsort(tests, n, sizeof *tests, compare_tests);
 	r->page.hunt = true;
 	for (size_t i = 0; i < n; i++)
@@ -340,12 +417,13 @@ void suite_report(struct reporter *r, struct tally *tally, struct test_record *t
 	for (size_t i = 0; i < n; i++) {
 		counts[tests[i].result]++;
 		unhunted += tests[i].result == TEST_PASSED && tests[i].lacks_hunt;
-		count(tally, &tests[i]);
-		write_junit(r, &tests[i]);
+		count(tally, &tests[i], row_of(&tests[i], fail_on));
+		write_junit(r, &tests[i], row_of(&tests[i], fail_on));
 		write_page(r, &tests[i]);
 	}
 	for (size_t i = 0; i < n; i += counts[tests[i].result])
 		print_list(r, &tests[i], counts[tests[i].result]);
+	print_likelihoods(r, fail_on, tests, counts[TEST_FLAKY]);
 	print_summary(r, tally, counts, n, unhunted);
 	if (counts[TEST_SKIPPED] == n)
 		tally_worsen(tally, STATUS_UNKNOWN);

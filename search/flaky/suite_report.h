@@ -7,9 +7,10 @@
 
 /* As in -json. */
 const char *test_result_key(enum test_result result);
+bool test_fails_command(const struct test_record *test, enum fail_on fail_on);
 /* Prints a line for a test that has just turned out not to pass. */
-void suite_report_news(struct reporter *r, const struct test_record *test);
+void suite_report_news(struct reporter *r, struct test_record *test);
 /* Sorts the tests by their rank, reports them, and adds them to the tally. */
-void suite_report(struct reporter *r, struct tally *tally, struct test_record *tests, size_t n);
+void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on, struct test_record *tests, size_t n);
 
 #endif

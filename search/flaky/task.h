@@ -34,6 +34,7 @@ struct task {
 	uint64_t runs, jobs;    /* of a hunt */
 	bool skips_long_stalls; /* these two as in struct hunt_options */
 	int64_t series_s;
+	struct likely_search likely;
 
 	pid_t pid; /* 0: not running */
 	int account, messages;

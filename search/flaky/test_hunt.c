@@ -5,6 +5,7 @@
 #include "search/flaky/account.h"
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/origin.h"
+#include "search/hunt/recipe.h"
 
 #include <string.h>
 #include <time.h>
@@ -40,12 +41,14 @@ static bool has_patience(struct account *a, const struct trial *t)
 
 /*
  * After a new failure, the rest of a later round's time is worth more to the other tests. The failure is still shrunk.
- * A first run that fails is not enough, because its hunt has yet to try other seeds.
+ * A first run that fails is not enough, because its hunt has yet to try other seeds. Nor is a failure that may
+ * turn out to need a long stall or a fault.
  */
 static bool settles_test(const struct task *h, const struct trial *t)
 {
 	return h->for_s && h->test->hunts && t->run > 1 && t->kept && !t->known &&
-	       outcome_of(&t->res) == OUTCOME_FAILED;
+	       outcome_of(&t->res) == OUTCOME_FAILED && recipe_stall_ns(t->user) <= LIKELY_DELAY_NS &&
+	       !((const struct recipe *)t->user)->plan.n;
 }
 
 static bool see_run(void *ctx, const struct trial *t)
@@ -146,6 +149,7 @@ int test_hunt(const struct task *h, const struct suite *s)
 	o->run.files.stored = 0;
 	o->watcher = &watcher;
 	o->skips_long_stalls = h->skips_long_stalls;
+	o->likely = &h->likely;
 	o->series_s = h->series_s;
 	account.has_timer = !timer_create(CLOCK_MONOTONIC, &end, &account.patience);
 	set_patience(&account, h->patience_ms);
@@ -153,6 +157,7 @@ int test_hunt(const struct task *h, const struct suite *s)
 	if (account.has_timer)
 		timer_delete(account.patience);
 	o->watcher = NULL;
+	o->likely = NULL;
 	json_decref(account.j);
 	return status;
 }

@@ -30,17 +30,20 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 {
 	if (!en->journal)
 		return;
-	journal_add_test(en->journal,
-			 json_pack("{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b}",
-				   "name", json_exact(test->listed->name), "result", test_result_key(test->result),
-				   "flaky", test->result == TEST_FLAKY, "finds", finds_json(&test->finds), "reason",
-				   text_json(&test->reason), "notes", text_json(&test->notes), "hunts",
-				   (json_int_t)test->hunts, "runs", (json_int_t)test->tally.done, "passed",
-				   (json_int_t)test->tally.count[OUTCOME_PASSED], "failed",
-				   (json_int_t)test->tally.count[OUTCOME_FAILED], "ms", (json_int_t)test->ms, "matched",
-				   test->matched, "has_suite", test->has_suite, "folded", test->folded, "suite_tried",
-				   test->suite_tried, "lacks_hunt", test->lacks_hunt),
-			 &en->tally);
+	journal_add_test(
+		en->journal,
+		json_pack(
+			"{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b, s:I, s:b, s:b}",
+			"name", json_exact(test->listed->name), "result", test_result_key(test->result), "flaky",
+			test->result == TEST_FLAKY, "finds", finds_json(&test->finds), "reason",
+			text_json(&test->reason), "notes", text_json(&test->notes), "hunts", (json_int_t)test->hunts,
+			"runs", (json_int_t)test->tally.done, "passed", (json_int_t)test->tally.count[OUTCOME_PASSED],
+			"failed", (json_int_t)test->tally.count[OUTCOME_FAILED], "ms", (json_int_t)test->ms, "matched",
+			test->matched, "has_suite", test->has_suite, "folded", test->folded, "suite_tried",
+			test->suite_tried, "lacks_hunt", test->lacks_hunt, "max_stall_ns",
+			(json_int_t)test->limits.max_stall_ns, "failed_natively", test->limits.failed_natively,
+			"undecided", test->likelihood == LIKELIHOOD_UNDECIDED),
+		&en->tally);
 }
 
 static void load_text(struct buf *to, const json_t *value)
@@ -99,6 +102,11 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 		return false;
 	}
 	test->result = result;
+	test->limits =
+		(struct likely_limits){(int64_t)account_number(j, "max_stall_ns"), account_flag(j, "failed_natively")};
+	test->likelihood = test_record_likeliest(test);
+	if (account_flag(j, "undecided") || test->likelihood == LIKELIHOODS)
+		test->likelihood = LIKELIHOOD_UNDECIDED;
 	test->listed = listing_add_name(l, name);
 	load_text(&test->reason, json_object_get(j, "reason"));
 	load_text(&test->notes, json_object_get(j, "notes"));

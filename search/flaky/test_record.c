@@ -27,6 +27,30 @@ static bool lacks_cause(const struct find *find)
 	return find->shrunk && !find->causes.n && !find_is_accepted(find);
 }
 
+static bool is_likely(const struct test_record *test, struct find *find)
+{
+	return find_fails_command(find) && rate_find(find, test->limits).likelihood == LIKELIHOOD_LIKELY;
+}
+
+static bool needs_order(const struct find *find)
+{
+	for (size_t i = 0; i < find->causes.n; i++)
+		if (!strcmp(find->causes.v[i].kind, "order") &&
+		    json_array_size(json_object_get(find->causes.v[i].details, "tests")))
+			return true;
+	return false;
+}
+
+/* Whether the two are not likely, for the same reason. */
+static bool unlikely_alike(const struct test_record *test, struct find *a, struct find *b)
+{
+	const struct rating x = rate_find(a, test->limits), y = rate_find(b, test->limits);
+
+	return find_fails_command(a) && find_fails_command(b) && a != test->unisolated &&
+	       x.likelihood != LIKELIHOOD_LIKELY && x.likelihood == y.likelihood && x.obstacle == y.obstacle &&
+	       failure_same_symptom(&a->failure, &b->failure) && failure_same_assertion(&a->failure, &b->failure);
+}
+
 uint64_t test_record_drop_unisolated(struct test_record *test)
 {
 	uint64_t count = 0;
@@ -49,21 +73,25 @@ void test_record_set_unconfirmed(struct test_record *test, struct find *find)
 	test->unconfirmed = find;
 }
 
-/* Each round finds an accepted or unexplained failure again. A shrunk run of the latter may have its cause. */
+/* Each round finds an accepted, unlikely or unexplained failure again. A shrunk run of the last may have its cause. */
 void test_record_add_find(struct test_record *test, struct find *find)
 {
 	test->matched |= find->matched;
-	if (find_fails_command(find) && verdict_status(find->failure.cls) == STATUS_FAIL)
+	find->demands.reordered = test->suspect_reordered && needs_order(find);
+	if (is_likely(test, find))
 		find->count += test_record_drop_unisolated(test);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
-		const bool retried = lacks_cause(earlier) && find_fails_command(find) &&
+		const bool retried = lacks_cause(earlier) && is_likely(test, earlier) && is_likely(test, find) &&
 				     failure_same_symptom(&earlier->failure, &find->failure);
+		const bool repeated = unlikely_alike(test, earlier, find);
+		const bool is_shorter =
+			rate_find(find, test->limits).delay_ns < rate_find(earlier, test->limits).delay_ns;
 
-		if (!retried && !accepted_alike(earlier, find))
+		if (!retried && !repeated && !accepted_alike(earlier, find))
 			continue;
 		earlier->count = find->count += earlier->count;
-		test->finds.v[i] = retried && find->shrunk ? find : earlier;
+		test->finds.v[i] = (retried || (repeated && is_shorter)) && find->shrunk ? find : earlier;
 		find_free(test->finds.v[i] == find ? earlier : find);
 		return;
 	}
@@ -76,6 +104,38 @@ bool test_record_has_tolerated(const struct test_record *test)
 		if (test->finds.v[i]->tolerated && test->finds.v[i]->stall_ns)
 			return true;
 	return false;
+}
+
+enum likelihood test_record_likeliest(const struct test_record *test)
+{
+	enum likelihood best = LIKELIHOODS;
+
+	for (size_t i = 0; i < test->finds.n; i++)
+		if (find_fails_command(test->finds.v[i]))
+			best = MIN(best, rate_find(test->finds.v[i], test->limits).likelihood);
+	return best;
+}
+
+/* A victim of order would be isolated again after each shuffle. */
+bool test_record_wants_failure(const struct test_record *test, bool reordered)
+{
+	for (size_t i = 0; reordered && i < test->finds.n; i++)
+		if (test->finds.v[i]->demands.reordered && find_fails_command(test->finds.v[i]))
+			return false;
+	return !finds_failures(&test->finds) || (test->result == TEST_FLAKY && test_record_is_open(test));
+}
+
+struct likely_search test_record_likely_search(const struct test_record *test, bool may_begin_short)
+{
+	struct likely_search search = {test->limits, may_begin_short && !test->limits.failed_natively, false};
+
+	for (size_t i = 0; i < test->finds.n; i++) {
+		struct find *find = test->finds.v[i];
+
+		search.knows_margin |= find->stall_ns && find_fails_command(find) &&
+				       rate_find(find, test->limits).likelihood == LIKELIHOOD_POSSIBLE;
+	}
+	return search;
 }
 
 /* ---- runs ---- */
@@ -226,7 +286,7 @@ static enum test_result name_doubt(struct test_record *test)
 	buf_add(&test->reason, test->problem.data, test->problem.len);
 	if (test->problem.len || finds_failures(&test->finds))
 		return TEST_CANNOT_RUN;
-	if (test->abandoned_ms)
+	if (test->abandoned_ms && !test->unconfirmed)
 		buf_addf(&test->reason,
 			 "a run was abandoned after %.1fs, to leave time for the other tests; raise -for",
 			 (double)test->abandoned_ms / 1000);
@@ -236,9 +296,9 @@ static enum test_result name_doubt(struct test_record *test)
 			 test->unconfirmed->failure.text);
 	else if (test->skips && !test->tally.decided)
 		return TEST_SKIPPED;
-	else if (test->tally.count[OUTCOME_PASSED])
+	else if (test->tally.count[OUTCOME_PASSED] && !test->tally.count[OUTCOME_FAILED])
 		buf_adds(&test->reason, "it passed a plain run, and got no other");
-	return TEST_NOT_REACHED;
+	return test->unconfirmed || test->tally.count[OUTCOME_FAILED] ? TEST_UNDECIDED : TEST_NOT_REACHED;
 }
 
 static enum test_result name_pass(struct test_record *test)
@@ -260,6 +320,11 @@ void test_record_settle(struct test_record *test)
 {
 	const enum exit_status status = status_of(test);
 
+	if (test->unisolated && (test->suspicion == SUSPICION_FAILED || !test->unconfirmed))
+		test->unisolated->demands.reordered = test->suspect_reordered;
+	test->likelihood = test_record_likeliest(test);
+	if (test->unconfirmed || test->abandoned_ms || test->problem.len)
+		test->likelihood = MIN(test->likelihood, LIKELIHOOD_UNDECIDED);
 	buf_reset(&test->reason);
 	if (status == STATUS_FAIL)
 		test->result = name_failure(test);
@@ -269,6 +334,8 @@ void test_record_settle(struct test_record *test)
 
 bool test_record_is_open(const struct test_record *test)
 {
+	if (test->result == TEST_FLAKY)
+		return test->likelihood != LIKELIHOOD_LIKELY && !test->problem.len;
 	return test->result >= TEST_NOT_REACHED && test->result != TEST_SKIPPED;
 }
 
@@ -287,8 +354,7 @@ static bool needs_cause(const struct test_record *test)
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *find = test->finds.v[i];
 
-		if (find_fails_command(find) && !lacks_cause(find) && find != test->unisolated &&
-		    !may_be_race(test, find))
+		if (is_likely(test, find) && !lacks_cause(find) && find != test->unisolated && !may_be_race(test, find))
 			return false;
 	}
 	return test->result == TEST_FLAKY && test->hunts < HUNTS_MAX;

@@ -5,6 +5,7 @@
 #include "engine/trial/tally.h"
 #include "search/flaky/runners/listing.h"
 #include "search/hunt/finds.h"
+#include "search/hunt/likely/likelihood.h"
 
 /* In the order of the report. */
 enum test_result {
@@ -13,6 +14,7 @@ enum test_result {
 	TEST_DEPENDS, /* it fails alone, and passes after the other tests of its suite */
 	TEST_CANNOT_RUN,
 	TEST_NOT_REACHED,
+	TEST_UNDECIDED, /* it has failed, and the search ended before it was clear whether that counts */
 	TEST_SLOW,      /* it has failed only with stalls beyond -max-stall */
 	TEST_RARE_DATE, /* it has failed only at the instant of midnight, or from some late date on */
 	TEST_KNOWN,     /* it has failed only in ways that -known accepts */
@@ -20,6 +22,9 @@ enum test_result {
 	TEST_PASSED,
 	TEST_RESULTS,
 };
+
+/* -fail-on: which flaky tests fail the command. */
+enum fail_on { FAIL_ON_ANY, FAIL_ON_LIKELY };
 
 /* Each hunt begins with the plain run and a thread profile, which can cost as much as dozens of other runs. */
 enum { TEST_OPENING_RUNS = 2 };
@@ -37,12 +42,15 @@ struct test_record {
 	struct batch *batch; /* NULL: it is only hunted */
 	struct test_record *parent, **subtests;
 	size_t nsubtests;
-	bool is_group; /* it stands for several tests, and is reported only for a failure that none of them has */
-	bool folded;   /* it has the result of its worst subtest, and only -json lists it */
+	struct likely_limits limits;
+	unsigned announced; /* a bit for each result that suite_report_news() has printed */
+	bool is_group;      /* it stands for several tests, and is reported only for a failure that none of them has */
+	bool folded;        /* it has the result of its worst subtest, and only -json lists it */
 
 	/* test_record_settle() derives these from the evidence. */
 	enum test_result result;
-	struct buf reason; /* one line: why it cannot run or always fails, or what -strict objects to */
+	enum likelihood likelihood; /* of a flaky test: that of its likeliest find, or of a failure without a find */
+	struct buf reason;          /* one line: why it cannot run or always fails, or what -strict objects to */
 
 	/* The evidence. */
 	struct tally tally;       /* only its counts are kept up to date */
@@ -67,6 +75,7 @@ struct test_record {
 
 	enum suspicion suspicion;
 	const struct pass *suspect_in;
+	bool suspect_reordered; /* the project's command does not produce the order of that pass */
 	unsigned isolations;
 	bool isolation_cut; /* the last one ran out of time */
 
@@ -91,13 +100,18 @@ bool find_fails_command(struct find *find);
 /* Whether it has a find that needs a stall beyond -max-stall. */
 bool test_record_has_tolerated(const struct test_record *test);
 bool test_record_has_passed(const struct test_record *test);
-/* Whether further runs could change its result. */
+/* That of its likeliest find that fails a hunt; LIKELIHOODS if it has none. */
+enum likelihood test_record_likeliest(const struct test_record *test);
+/* Whether a failure in a pass could give it a likelier find than it has. */
+bool test_record_wants_failure(const struct test_record *test, bool reordered);
+struct likely_search test_record_likely_search(const struct test_record *test, bool may_begin_short);
+/* Whether further runs could change its result, or make it likely. */
 bool test_record_is_open(const struct test_record *test);
 /* Whether a further hunt could change its result, or explain its failure. */
 bool test_record_wants_hunt(const struct test_record *test);
 
 void test_record_count(struct test_record *test, enum outcome outcome, uint64_t runs);
-/* Takes over the find. It may become one with an earlier find, and replaces test->unisolated if it is a failure. */
+/* Takes over the find. It may become one with an earlier find, and replaces test->unisolated if it is likely. */
 void test_record_add_find(struct test_record *test, struct find *find);
 /* Frees test->unisolated. Returns the number of its runs. */
 uint64_t test_record_drop_unisolated(struct test_record *test);

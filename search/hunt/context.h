@@ -25,6 +25,7 @@ struct hunt_context {
 	unsigned feedback;
 	int64_t max_stall_ns; /* -max-stall */
 	bool skips_long_stalls;
+	const struct likely_search *likely; /* may be NULL */
 	struct rng rng;
 	struct budget budget;
 

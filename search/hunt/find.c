@@ -140,6 +140,7 @@ void find_explain(struct find *find)
 	if (!(find->ingredients & (INGREDIENT_LOST_OPERATION | INGREDIENT_DISK_ERROR)))
 		find->harm = MIN(find->harm, HARM_CRASH);
 	find->is_diffuse = !find_proved_cause(find) && strikes_often(&find->plan);
+	demands_shrink(&find->demands, &find->plan, &find->causes);
 	find->stall_ns = causes_stall_ns(&find->causes);
 	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;
 	avoidance_learn(&find->avoidance, &find->causes, &find->plan);
@@ -179,6 +180,7 @@ struct find *find_new(const struct failure *failure, struct trial *t, const char
 	plan_copy(&find->plan, trial_applied(t));
 	find->ingredients = ingredients_of_run(t);
 	find->harm = harm_of_plan(&find->plan);
+	find->demands = demands_of_run(t);
 	find->index = t->index;
 	list_faults(&find->needs, t);
 	return find;
@@ -376,6 +378,7 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 	EXCHANGE(failure);
 	EXCHANGE(plan);
 	EXCHANGE(causes);
+	EXCHANGE(demands);
 	EXCHANGE(needs);
 	EXCHANGE(is_diffuse);
 	EXCHANGE(cut_short);
@@ -420,7 +423,7 @@ json_t *find_json(const struct find *find)
 	for (size_t i = 0; i < find->also.n; i++)
 		json_array_append_new(also, json_exact(find->also.v[i]));
 	return json_pack(
-		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:b}",
+		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:b, s:o}",
 		"harm", (int)find->harm, "class", verdict_class_name(find->failure.cls), "node",
 		json_exact(find->failure.node), "text", json_exact(find->failure.text), "symptom",
 		find->failure.symptom, "causes", causes_json(&find->causes), "ingredients", (int)find->ingredients,
@@ -428,7 +431,7 @@ json_t *find_json(const struct find *find)
 		(json_int_t)find->count, "index", (json_int_t)find->index, "also", also, "pin", text_json(find->pin),
 		"avoided_by", text_json(find->avoided_by.data), "avoided_runs", (json_int_t)find->avoided_runs,
 		"stall_ns", (json_int_t)find->stall_ns, "tolerated", find->tolerated, "cut_short", find->cut_short,
-		"diffuse", find->is_diffuse);
+		"diffuse", find->is_diffuse, "demands", demands_json(&find->demands));
 }
 
 static void read_text(struct buf *to, const json_t *value)
@@ -480,6 +483,7 @@ struct find *find_from_json(const json_t *j)
 	read_text(&find->avoided_by, json_object_get(j, "avoided_by"));
 	find->avoided_runs = number(j, "avoided_runs");
 	find->stall_ns = (int64_t)number(j, "stall_ns");
+	find->demands = demands_from_json(json_object_get(j, "demands"));
 	find->tolerated = json_is_true(json_object_get(j, "tolerated"));
 	return find;
 }

@@ -5,6 +5,7 @@
 #include "run/result/cause.h"
 #include "engine/report/groups.h"
 #include "search/hunt/avoidance.h"
+#include "search/hunt/likely/demands.h"
 #include "engine/trial/trial.h"
 #include "run/config/plan/fault_harm.h"
 
@@ -27,6 +28,7 @@ struct find {
 	struct failure failure;
 	struct plan plan; /* with outcomes */
 	struct causes causes;
+	struct demands demands;
 	unsigned ingredients;
 	enum harm harm;   /* the least with which a run has shown it */
 	int64_t stall_ns; /* that it needs; 0: none */

@@ -8,6 +8,7 @@
 
 struct finds;
 struct hunt_focus;
+struct likely_search;
 struct tally;
 struct trial;
 
@@ -47,6 +48,7 @@ struct hunt_options {
 	 */
 	bool shares_loading;
 	const struct hunt_watcher *watcher; /* may be NULL */
+	const struct likely_search *likely; /* NULL: finds are not rated */
 	const struct hunt_focus *focus;     /* NULL: all dimensions */
 };
 

@@ -43,6 +43,7 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 	s->context.focus = o->focus;
 	s->context.given = dimensions_given(&o->run);
 	s->context.budget.limits.series_s = o->series_s;
+	s->context.likely = o->likely;
 	s->context.skips_long_stalls = o->skips_long_stalls;
 	rng_init(&s->context.rng, seed, "hunt");
 	s->seed = s->first_seed = seed;

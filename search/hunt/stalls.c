@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "run/config/fault_value.h"
 #include "run/observed.h"
+#include "search/hunt/likely/likelihood.h"
 #include "search/hunt/weighted.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall_place.h"
@@ -16,7 +17,8 @@
 #include <stdlib.h>
 
 enum {
-	TRIES = 12, /* of each timeout, after which stalls are stale */
+	TRIES = 12,         /* of each timeout, after which stalls are stale */
+	SHORT_PERCENT = 60, /* of the stalls of a test that is known to fail with a long one */
 	REACH_AT_LEAST_NS = 500000000,
 	LONGEST_FACTOR = 10, /* timeouts are tried up to this many times the reach */
 };
@@ -29,6 +31,7 @@ struct stall_search {
 	struct rng rng; /* its own stream, so that the other strategies choose the same with and without stalls */
 	struct stall_places places; /* of the first run; the timeouts beyond -max-stall come last */
 	uint64_t chosen;            /* runs with a stall */
+	size_t short_left;          /* the timeouts, from the first on, that get a short stall before all others */
 	struct {
 		uint64_t runs;
 		int64_t longest_ns;
@@ -39,6 +42,11 @@ struct stall_search {
 static int64_t reach_ns(const struct hunt_context *h)
 {
 	return h->skips_long_stalls ? h->max_stall_ns : MAX(h->max_stall_ns, (int64_t)REACH_AT_LEAST_NS);
+}
+
+static int64_t short_ns(const struct hunt_context *h)
+{
+	return MIN(h->max_stall_ns, (int64_t)LIKELY_DELAY_NS);
 }
 
 static bool has_node_under_test(const struct observed *seen)
@@ -64,7 +72,10 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	/* Nodes get the faults pause, pause-thread and slow instead, unless they only serve a test. */
 	if (h->has_targets || (has_node_under_test(seen) && !h->options->cfg.test) || !h->max_stall_ns)
 		return ss;
-	stall_places_add_timeouts(&ss->places, &seen->run, 0, h->max_stall_ns);
+	if (h->likely && h->likely->begins_short)
+		stall_places_add_timeouts(&ss->places, &seen->run, 0, short_ns(h));
+	ss->short_left = ss->places.ntimeouts;
+	stall_places_add_timeouts(&ss->places, &seen->run, ss->short_left ? short_ns(h) : 0, h->max_stall_ns);
 	if (!h->skips_long_stalls)
 		stall_places_add_timeouts(&ss->places, &seen->run, h->max_stall_ns, LONGEST_FACTOR * reach_ns(h));
 	return ss;
@@ -89,6 +100,9 @@ static int64_t choose_length(struct stall_search *ss, const struct stall_timeout
 	const int64_t past_ns = stall_round_up(timeout->ns + timeout->ns / 10);
 	const int64_t long_ns = ss->chosen <= ss->places.ntimeouts ? ss->h->max_stall_ns : reach_ns(ss->h);
 
+	/* A long stall can still show a crash. */
+	if (ss->short_left || (ss->h->likely && ss->h->likely->knows_margin && percent_chance(&ss->rng, SHORT_PERCENT)))
+		return short_ns(ss->h);
 	if (ss->h->focus) /* a longer one would count as a failure there */
 		return first_try || percent_chance(&ss->rng, 50) ? ss->h->max_stall_ns
 								 : MIN(past_ns, ss->h->max_stall_ns);
@@ -124,8 +138,14 @@ static void choose(void *self, struct recipe *t)
 {
 	struct stall_search *ss = self;
 	const struct stall_timeout *timeout = &ss->places.timeouts[ss->chosen % ss->places.ntimeouts];
-	const uint64_t turn = ss->chosen++ / ss->places.ntimeouts;
+	const uint64_t turn = ss->chosen / ss->places.ntimeouts;
 
+	if (ss->short_left) {
+		stall_threads(ss, &ss->places.timeouts[ss->short_left - 1], 0, t);
+		ss->short_left--;
+		return;
+	}
+	ss->chosen++;
 	if (choose_kind(ss, turn) == STALL_DISK)
 		stall_disk(ss, timeout, t);
 	else

@@ -6,6 +6,7 @@
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
 #include "run/result.h"
+#include "search/hunt/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
 #include "search/hunt/triage_runs.h"
 #include "run/observed.h"
@@ -186,7 +187,8 @@ static struct find *obvious_find(const struct triage *tr, struct trial *t, size_
 		if (needs_proof(t, find))
 			return NULL;
 		remedies += fitting && (find->avoidance.remedy || fitting->avoidance.remedy);
-		if (!fitting || (find_is_accepted(fitting) && !find_is_accepted(find)))
+		if (!fitting || (find_is_accepted(fitting) && !find_is_accepted(find)) ||
+		    triage_find_is_likelier(tr, find, fitting))
 			fitting = find;
 	}
 	if (remedies && triage_affords_a_run(tr))
@@ -282,7 +284,9 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		if (!is_in(tr, t, g))
 			continue;
 		match_pins(tr, t, g);
-		find = hiding_find(tr, t, g) || longer_find(tr, t, g) ? NULL : obvious_find(tr, t, g);
+		find = hiding_find(tr, t, g) || longer_find(tr, t, g) || triage_run_is_likelier(tr, t, g)
+			       ? NULL
+			       : obvious_find(tr, t, g);
 		t->kept |= !find;
 		needs_dir |= !find || !find->dir;
 		has_new_find |= !finds_of_group(&tr->finds, g) && !exceeds_max_stall(tr, t);
@@ -429,7 +433,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	find_add_group(fresh, group);
 	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
-	if (x->may_shrink && x->t->dir && !tr->en->tally.signal) {
+	if (x->may_shrink && x->t->dir && !tr->en->tally.signal && !triage_repeats_margin(tr, fresh)) {
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 
@@ -440,9 +444,10 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = tolerate(x, fresh);
+	triage_rate(tr, fresh);
 	fresh->avoided_after = tr->started;
 	alike = finds_alike(&tr->finds, fresh);
-	if (!alike)
+	if (!alike || triage_find_is_likelier(tr, fresh, alike))
 		return finds_append(&tr->finds, fresh);
 	if (avoidance_is_empty(&alike->avoidance))
 		alike->avoided_after = tr->started;
@@ -491,8 +496,9 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 	x->seeks_simpler = find != NULL;
 	if (find)
 		find->simpler_tries++;
-	find = find || has_milder_cause(x, group) ? find_by_shrinking(x, group, position)
-						  : obvious_find(x->tr, x->t, group);
+	find = find || triage_run_is_likelier(x->tr, x->t, group) || has_milder_cause(x, group)
+		       ? find_by_shrinking(x, group, position)
+		       : obvious_find(x->tr, x->t, group);
 	if (!find)
 		find = find_by_needs(x, group);
 	if (!find)
@@ -568,6 +574,7 @@ static void resume(struct triage *tr, struct find *find)
 			  (struct explaining){.is_first = true, .needs_posix = causes_need_posix(&find->causes)}))
 		find_suggest_dependency(find, &tr->stock);
 	find->harm = MIN(find->harm, harm);
+	triage_rate(tr, find);
 	avoidance_merge(&tr->avoidance, &find->avoidance);
 	free(dir);
 }

@@ -214,7 +214,7 @@ static void report_tests(struct merge *m)
 		json_decref(line);
 	}
 	if (n)
-		suite_report(&m->reporter, &m->tally, tests, n);
+		suite_report(&m->reporter, &m->tally, s->fails_on_likely ? FAIL_ON_LIKELY : FAIL_ON_ANY, tests, n);
 	else
 		reporter_say(&m->reporter, "the shards have no test\n");
 	while (n)

@@ -190,6 +190,7 @@ int selection_make(struct selection *s, struct attempts *list, struct err *e)
 	*s = (struct selection){.hunt = json_is_object(json_object_get(list->v[0]->identity, "hunt")),
 				.suite = json_is_object(json_object_get(list->v[0]->identity, "tests")),
 				.shards = list->v[0]->shards};
+	s->fails_on_likely = json_object_get(json_object_get(list->v[0]->identity, "tests"), "fail_on");
 	s->needs_match = json_object_get(json_object_get(list->v[0]->identity, "tests"), "until_output");
 	for (size_t i = 0; i < list->n; i++) {
 		if (check_identity(list->v[0], list->v[i], e) < 0)

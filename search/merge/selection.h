@@ -7,7 +7,8 @@
 
 struct selection {
 	bool hunt;
-	bool suite;       /* of `simrun flaky`; then `runs` has the last state of each test */
+	bool suite; /* of `simrun flaky`; then `runs` has the last state of each test */
+	bool fails_on_likely;
 	bool needs_match; /* that command had -until-output */
 	uint64_t shards;
 	const struct attempt **counted;  /* of each shard, from index 0; NULL: it is missing */

@@ -177,6 +177,17 @@ static void set_power_losses(const struct probe_request *request, struct candida
 	json_decref(losses);
 }
 
+static void scale_holds(struct shrinker *s, struct candidate *c, double factor)
+{
+	c->cfg.switches = shrinker_hold(s, json_deep_copy(c->cfg.switches));
+	for (size_t i = 0; i < json_array_size(c->cfg.switches); i++) {
+		json_t *spec = json_array_get(c->cfg.switches, i), *ns = json_object_get(spec, "hold_ns");
+
+		if (!stall_ns_of(spec))
+			json_integer_set(ns, MAX((json_int_t)(json_number_value(ns) * factor), (json_int_t)1));
+	}
+}
+
 int shrink_probe(const struct probe_request *request, struct run_result *res)
 {
 	struct run_options o;
@@ -195,6 +206,8 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 			plan_clear(c.plan);
 			plan_copy(c.plan, request->plan);
 		}
+		if (request->hold_factor > 0 && json_array_size(c.cfg.switches))
+			scale_holds(&s, &c, request->hold_factor);
 		if (request->on_ext4) {
 			c.cfg.disk = DISK_EXT4;
 			shrinker_keep_own_syncs(&s, &c);

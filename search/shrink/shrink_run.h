@@ -58,9 +58,10 @@ struct probe_request {
 	const struct buf *disks;    /* run_result.disks: each random power loss takes the same again; may be NULL */
 	const struct plan *plan;    /* in place of the recorded faults; may be NULL */
 	bool on_ext4;
-	bool observe;     /* fills run_result.observed */
-	bool all_lost;    /* each power loss takes all that it can, in place of a random choice */
-	int64_t stall_ns; /* the length of its stall; 0: as recorded */
+	bool observe;       /* fills run_result.observed */
+	bool all_lost;      /* each power loss takes all that it can, in place of a random choice */
+	int64_t stall_ns;   /* the length of its stall; 0: as recorded */
+	double hold_factor; /* for the holds of its other switches; 0: as recorded */
 	bool has_seed;
 	uint64_t seed;           /* in place of the recorded one; */
 	enum sched_policy sched; /* and its policy, because a run directory has the one that its seed chose */

@@ -63,7 +63,7 @@ static void add_unit(struct listing *l, const struct test_program *program, cons
 		unit->is_filtered = true;
 	}
 	if (!word_in(threads, "1"))
-		unit->flags |= UNIT_PARALLEL;
+		unit->flags |= UNIT_PARALLEL | UNIT_ANY_ORDER;
 	if (file_mentions(program->argv.v[0], "shuffle-seed"))
 		unit->flags |= UNIT_SHUFFLES;
 	add_command(&unit->argv, program);

@@ -12,10 +12,11 @@
 #define KEPT_DIR ".simrun-tests"
 
 enum unit_flags {
-	UNIT_SHUFFLES = 1, /* it takes a seed for the order of its tests */
-	UNIT_ORDERS = 2,   /* it takes an explicit order */
-	UNIT_PARALLEL = 4, /* its tests may run at the same time */
-	UNIT_OPAQUE = 8,   /* it is listed as one test, and always runs whole */
+	UNIT_SHUFFLES = 1,    /* it takes a seed for the order of its tests */
+	UNIT_ORDERS = 2,      /* it takes an explicit order */
+	UNIT_PARALLEL = 4,    /* its tests may run at the same time */
+	UNIT_OPAQUE = 8,      /* it is listed as one test, and always runs whole */
+	UNIT_ANY_ORDER = 256, /* the user's own command varies the order of its tests */
 };
 
 /*

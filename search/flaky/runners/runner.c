@@ -5,6 +5,7 @@
 #include "base/whole_file.h"
 #include "search/flaky/runners/wrappers.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -61,10 +62,27 @@ static int list_unwrapped(struct listing *l, const struct unwrapped *u, struct e
 	return rc;
 }
 
+/* Adapters drop or override these options and variables. Workers of pytest-xdist each get other tests every time. */
+static bool varies_order(char *const *words)
+{
+	static const char *const patterns[] = {
+		"-*shuffle*", "--randomize*", "--random-order*", "--randomly-*",       "-D*runOrder=random",
+		"-n",         "-n[1-9al]*",   "--numprocesses*", "GOFLAGS=*-shuffle*", "GTEST_SHUFFLE=*"};
+
+	for (; words && *words; words++)
+		for (size_t i = 0; i < ARRAY_LEN(patterns); i++)
+			if (!fnmatch(patterns[i], *words, 0) && fnmatch("*=@(off|false|0)", *words, FNM_EXTMATCH))
+				return true;
+	return false;
+}
+
 static void complete_unit(struct test_unit *unit, const struct unwrapped *u)
 {
 	char *names = xstrdup(unit->runner->variables), *rest = NULL;
 
+	if (varies_order(u->command.v) || varies_order(unit->native.v) || varies_order(u->env.v) ||
+	    varies_order(environ))
+		unit->flags |= UNIT_ANY_ORDER;
 	words_add(&unit->assigned, u->assigned.v);
 	words_add(&unit->inherited, u->env.v);
 	for (char *name = strtok_r(names, " ", &rest); name; name = strtok_r(NULL, " ", &rest))

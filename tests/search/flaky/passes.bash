@@ -76,7 +76,7 @@ cut_isolation() { # TEST
 
 no_failure_is_lost() {
 	cut_isolation CutStep
-	equal 'an undecided failure is no pass' "$(results)" 'CutOther:passed CutStep:not-reached'
+	equal 'an undecided failure is no pass' "$(results)" 'CutOther:passed CutStep:undecided'
 	says 'its assertion' 'unusual clock.*the clock has stepped'
 	cut_isolation CutBurst
 	equal 'a failure that one run confirms counts' "$(member burst .result)" flaky

@@ -1,0 +1,16 @@
+/* The part of triage that keeps likely finds apart from the others. It does nothing without hunt_options.likely. */
+#ifndef HUNT_LIKELY_TRIAGE_LIKELY_H
+#define HUNT_LIKELY_TRIAGE_LIKELY_H
+
+#include "search/hunt/triage.h"
+
+/* Decides an undecided find in one run, which has no outage and only the delays of a likely find. */
+void triage_rate(struct triage *tr, struct find *find);
+/* Whether the unshrunk find only shows again that its test fails with a long stall. It may take a run. */
+bool triage_repeats_margin(struct triage *tr, struct find *find);
+/* Whether the failed run is likely as it is, and the symptom has finds, none of which is likely or known. */
+bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t group);
+/* Whether `find` would be hidden as a part of the earlier one. */
+bool triage_find_is_likelier(const struct triage *tr, const struct find *find, const struct find *earlier);
+
+#endif
