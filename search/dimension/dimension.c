@@ -95,7 +95,11 @@ static void reset_date(struct candidate *c)
 
 static void reset_order(struct candidate *c)
 {
-	c->shuffle = 0;
+	if (c->order.victim) {
+		c->order.tests = c->order.victim;
+		c->order.n = 1;
+	}
+	c->order.shuffle = 0;
 }
 
 static void reset_workload(struct candidate *c)

@@ -32,13 +32,22 @@ enum dimension {
 /* The costs of a healthy machine, with which a correct system has to cope. */
 enum { HEALTHY_SYSCALL_MIN_NS = 250, HEALTHY_SYSCALL_MAX_NS = 5000, HEALTHY_DISK_MAX_NS = 1000000 };
 
+/* The tests of a run. Only `simrun flaky` knows what a test is; other searches leave this zero. */
+struct test_order {
+	const struct listed_test **tests;
+	size_t n;
+	const struct listed_test **victim; /* a list of one: the test that a reset leaves; may be NULL */
+	uint32_t shuffle;                  /* the seed with which the runner reorders them; 0: it does not */
+	bool serial;                       /* no two run at once */
+};
+
 /* A run with a value in each dimension. It owns nothing. */
 struct candidate {
 	struct run_config cfg; /* the members below replace its faults, and the bounds of its scenario */
 	struct plan *plan;
 	int64_t ops;           /* 0: as many as the workload asks for */
 	int64_t clients, keys; /* of `simrun workload`; 0: the same */
-	uint32_t shuffle;      /* the seed of the order of tests; 0: the order that the command names */
+	struct test_order order;
 };
 
 /* *plan stands for cfg->faults. */
@@ -53,6 +62,7 @@ struct variation {
 	bool is_near;                     /* the values are to stay close to the present ones */
 	uint64_t number;                  /* otherwise this selects the ticks and the date, with: */
 	const struct clock_search *clock; /* what earlier runs have shown of the clock */
+	bool can_order, can_shuffle;      /* the runner takes a list of tests in any order, or a seed */
 
 	/* Of a run without faults. Each may be zero. */
 	int64_t length_ns;
@@ -62,7 +72,7 @@ struct variation {
 	unsigned ntimeouts;
 };
 
-/* These two change the candidate's plan and switches in place, if the set has faults, switches or stalls. */
+/* These two change the candidate's plan, switches and list of tests in place, if the set has their dimensions. */
 void dimensions_vary(unsigned set, const struct variation *v, struct candidate *c);
 void dimensions_reset(unsigned set, struct candidate *c);
 /* Appends the values as a list: "crash, a tick, -cpus 8". */

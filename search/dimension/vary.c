@@ -210,11 +210,27 @@ void vary_policy(const struct variation *v, struct candidate *c)
 		c->cfg.sched = SCHED_POLICY_AUTO;
 }
 
-/* A find names its tests and their order, so no other order is near. */
+/*
+ * The second run is the first in reverse, so each test has then run after each other one. A find names its tests and
+ * their order, so no other order is near.
+ */
 void vary_order(const struct variation *v, struct candidate *c)
 {
-	if (!v->is_near)
-		c->shuffle = (uint32_t)c->cfg.seed;
+	enum { IN_ORDER_EVERY = 4 };
+	struct test_order *order = &c->order;
+
+	if (v->is_near || order->n < 2)
+		return;
+	if (v->number == 1 && v->can_order) {
+		for (size_t i = 0; i < order->n / 2; i++) {
+			const struct listed_test *first = order->tests[i];
+
+			order->tests[i] = order->tests[order->n - 1 - i];
+			order->tests[order->n - 1 - i] = first;
+		}
+	} else if (v->number % IN_ORDER_EVERY && v->can_shuffle) {
+		order->shuffle = (uint32_t)c->cfg.seed;
+	}
 }
 
 /* A bug that has moved may need more of the workload than shrinking has left. */

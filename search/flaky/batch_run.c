@@ -42,6 +42,16 @@ static void vary(const struct run_options *o, const struct pass *pass, struct ru
 	dimensions_copy(DIMENSIONS_ALL, cfg, &c.cfg);
 }
 
+struct run_config batch_run_config(const struct run_options *o, const struct pass *pass)
+{
+	struct run_config cfg = o->cfg;
+
+	cfg.seed = pass->seed;
+	cfg.epoch_s = pass->epoch_s;
+	vary(o, pass, &cfg);
+	return cfg;
+}
+
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct watch *w = ctx;
@@ -66,7 +76,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->cfg.epoch_s = pass->epoch_s;
 	vary(o, pass, &t->cfg);
 	if (w->run->clock)
-		dimensions_copy(DIMENSIONS_OF_CLOCK, &t->cfg, w->run->clock);
+		dimensions_copy(DIMENSIONS_OF_CLOCK | DIMENSION_CPUS, &t->cfg, w->run->clock);
 	w->trial = t;
 	return SOURCE_TRIAL;
 }

@@ -14,7 +14,7 @@ enum batch_end {
 struct batch_run {
 	/* Set by the caller. */
 	struct pass *pass;              /* gets its usual date, if it has none */
-	const struct run_config *clock; /* in place of the pass's; may be NULL */
+	const struct run_config *clock; /* its clock and CPUs replace those of the pass; may be NULL */
 	int64_t patience_ms;            /* for one test; 0: -timeout */
 	int64_t deadline_ms;            /* as sweep_now_ms(); 0: none */
 	int64_t timeout_s;              /* for the whole run, in place of `patience_ms`; 0: none */
@@ -32,6 +32,8 @@ struct batch_run {
 };
 
 void batch_run(struct engine *en, struct batch_run *run);
+/* The options with the seed, the clock and the CPUs of a pass that has run. */
+struct run_config batch_run_config(const struct run_options *o, const struct pass *pass);
 /* Whether the test has failed, or was the only one under way when the run crashed or hung. */
 bool batch_run_blames(const struct batch_run *run, const struct trial *t, const struct test_outcome *outcome);
 /* Has the run stored under the name of a test or unit, unless it is stored already. */

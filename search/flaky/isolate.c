@@ -1,79 +1,65 @@
 #include "search/flaky/isolate.h"
 
-#include "base/printable.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
 #include "search/flaky/batch_run.h"
+#include "search/flaky/company.h"
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/runners/runner.h"
-#include "search/flaky/runners/unit.h"
 #include "search/flaky/suite_report.h"
-#include "search/shrink/shrink.h"
-#include "search/shrink/shrink_run.h"
+#include "search/shrink/subject.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* A test that fails under half of all seeds is taken for a victim of order, or for broken, in 1 of 256 cases. */
-enum { FEW_SEEDS = 4, ALL_SEEDS = 9, NAMES_SHOWN = 3 };
-
-enum answer {
-	ANSWER_NONE,
-	ANSWER_PASSES,
-	ANSWER_FAILS,
-	ANSWER_KNOWN, /* it has failed at another assertion, which -known accepts */
-};
+enum { FIRST_SEEDS = 2, FEW_SEEDS = 4, ALL_SEEDS = 9 };
 
 struct isolation {
 	const struct suite *s;
 	const struct test_record *test;
 	const struct listed_test *top; /* the test, or the one of which it is a subtest */
 	struct engine en;
-	int64_t deadline_ms; /* 0: none */
-	int64_t extra_ms;    /* once the test has passed alone and failed after others */
-	uint64_t runs;
+	struct shrinker sh;
+	struct shrink_subject subject;
+	struct candidate failed; /* the pass */
+	struct candidate control; /* the same with the usual clock */
+	struct run_config usual; /* its options with the clock and the CPUs of a plain run */
+	int64_t extra_ms;        /* once the test has passed alone and failed after others */
 	json_t *account;
-	uint64_t spared_alone; /* runs of the test alone that have not shown the failure */
-	struct find *witness;  /* of the first run that has failed under an ordinary clock; it has no directory */
-	bool is_spent;         /* a run of clock_explain() was not made in time */
-	bool is_dismissed;
-
-	/* The smallest run in which the test has failed. */
-	struct pass best; /* owns its tests */
-	struct run_config clock;
-	struct buf ticks;
-	bool has_clock;
-	bool needs_company; /* a cause names its other tests */
-	struct causes causes;
-
-	/* The run under way. */
-	bool stores;
-	enum answer answer;
-	struct run_config last_clock;
-	struct buf last_ticks, last_location;
+	uint64_t passed_alone;
+	bool needs_company; /* a cause names the other tests of the best run */
 	struct find *find;
-	json_t *causes_json;
+};
+
+/* One run, while it is being read. */
+struct reading {
+	struct isolation *x;
+	struct run_result *res; /* for the shrinker; NULL: a failure becomes the find */
+	json_t *causes;
+	bool is_interim; /* the find is not explained yet, so it counts only under an ordinary clock */
+	bool is_control; /* it is the pass with the usual clock */
+	enum answer answer;
 };
 
 /* ---- runs ---- */
 
-static bool has_time(const struct isolation *x)
+static int64_t deadline_ms(const struct isolation *x)
 {
-	return !x->en.tally.signal && !*x->en.e.msg && (!x->deadline_ms || sweep_now_ms() < x->deadline_ms);
+	return x->sh.max_ms ? x->sh.started_ms + x->sh.max_ms : 0;
 }
 
 /* Some runners name a subtest only when it fails. */
-static const struct test_outcome *own_outcome(const struct isolation *x, const struct test_results *results)
+static const struct test_outcome *outcome_of_test(const struct test_record *test, const struct test_results *results)
 {
 	const struct test_outcome *whole = NULL;
 
 	for (size_t i = 0; i < results->n; i++) {
 		const struct test_outcome *outcome = &results->v[i];
 
-		if (outcome->listed != x->top)
+		if (outcome->listed != (test->parent ?: test)->listed)
 			continue;
-		if (x->test->parent ? outcome->is_subtest && !strcmp(outcome->id, x->test->listed->id)
+		if (test->parent ? outcome->is_subtest && !strcmp(outcome->id, test->listed->id)
 				    : !outcome->is_subtest)
 			return outcome;
 		if (!outcome->is_subtest && outcome->state == STATE_PASSED)
@@ -83,49 +69,73 @@ static const struct test_outcome *own_outcome(const struct isolation *x, const s
 }
 
 /* A known failure must not take the place of the new one that is being isolated. */
-static enum answer take_failure(struct isolation *x, const struct batch_run *run, struct trial *t,
-				const struct test_outcome *outcome)
+static bool is_known(const struct isolation *x, struct trial *t, const struct test_outcome *outcome)
 {
-	const struct find *suspected = x->test->unisolated ? x->test->unisolated : x->test->unconfirmed;
-	enum answer answer = ANSWER_FAILS;
-	struct find *find;
+	const struct find *suspected = x->test->unisolated ?: x->test->unconfirmed;
+	struct find *find = batch_run_find(t, outcome);
+	bool known;
 
-	if (run->end != BATCH_ENDED || !suspected)
-		return answer;
-	find = batch_run_find(t, outcome);
 	suite_apply_known(x->s, x->test, find);
-	if (find->pin && !failure_same_assertion(&find->failure, &suspected->failure))
-		answer = ANSWER_KNOWN;
-	if (!x->witness && !find->pin && verdict_status(find->failure.cls) == STATUS_FAIL &&
-	    clock_is_ordinary(&t->cfg, &t->res.ticks))
-		x->witness = find;
-	else
+	known = suspected && find->pin && !failure_same_assertion(&find->failure, &suspected->failure);
+	find_free(find);
+	return known;
+}
+
+/* One run with the usual clock shows for all suspects of the pass whether their failures count. */
+static void confirm_suspects(const struct isolation *x, const struct batch_run *run, struct trial *t)
+{
+	json_t *confirmed = json_array();
+
+	for (size_t i = 0; i < x->s->n; i++) {
+		const struct test_record *test = x->s->tests[i];
+		const bool waits = test->suspicion == SUSPICION_ODD_CLOCK && test->suspect_in == x->test->suspect_in;
+		const struct test_outcome *outcome = waits ? outcome_of_test(test, &run->results) : NULL;
+		struct find *find;
+		json_t *j;
+
+		if (!outcome || !batch_run_blames(run, t, outcome))
+			continue;
+		if (x->sh.max_ms) /* their isolations may not end */
+			batch_run_store(t, test->batch->unit->name);
+		find = batch_run_find(t, outcome);
+		j = json_object();
+		account_set_number(j, "position", i);
+		json_object_set_new(j, "find", find_json(find));
+		json_array_append_new(confirmed, j);
 		find_free(find);
-	return answer;
+	}
+	json_object_set_new(x->account, "confirmed", confirmed);
 }
 
 static void see(struct batch_run *run, struct trial *t)
 {
-	struct isolation *x = run->ctx;
-	const struct test_outcome *outcome = own_outcome(x, &run->results);
+	struct reading *r = run->ctx;
+	struct isolation *x = r->x;
+	const struct test_outcome *outcome = outcome_of_test(x->test, &run->results);
+	const bool has_ended = run->end == BATCH_ENDED;
 
+	if (r->res) {
+		buf_add(&r->res->ticks, t->res.ticks.data, t->res.ticks.len);
+		buf_add(&r->res->tick_location, t->res.tick_location.data, t->res.tick_location.len);
+	}
+	if (r->is_control && has_ended && clock_is_ordinary(&t->cfg, &t->res.ticks))
+		confirm_suspects(x, run, t);
 	if (outcome && (outcome->state == STATE_PASSED || outcome->state == STATE_SUBTEST_FAILED))
-		x->answer = ANSWER_PASSES;
-	dimensions_copy(DIMENSIONS_OF_CLOCK, &x->last_clock, &t->cfg);
-	buf_add(&x->last_ticks, t->res.ticks.data, t->res.ticks.len);
-	buf_add(&x->last_location, t->res.tick_location.data, t->res.tick_location.len);
+		r->answer = ANSWER_PASSES;
 	if (!outcome ||
 	    !(batch_run_blames(run, t, outcome) || (outcome->state == STATE_RUNNING && t->res.cls == CLASS_TIMEOUT)))
 		return;
-	x->answer = take_failure(x, run, t, outcome);
-	if (x->answer == ANSWER_KNOWN)
+	r->answer = has_ended && is_known(x, t, outcome) ? ANSWER_OTHER : ANSWER_FAILS;
+	if (r->answer == ANSWER_OTHER)
 		return;
 	if (run->pass->tests.n == 1 && !json_object_get(x->account, "warnings"))
 		likely_reason_of_run(x->account, t);
-	if (!x->stores || run->end != BATCH_ENDED)
+	if (r->res || !has_ended)
+		return;
+	if (r->is_interim && !clock_is_ordinary(&t->cfg, &t->res.ticks))
 		return;
 	t->cfg.test = x->test->listed->name;
-	t->cfg.causes = x->causes_json;
+	t->cfg.causes = r->causes;
 	run->victim = outcome;
 	run->is_isolated = x->needs_company;
 	batch_run_store(t, t->cfg.test);
@@ -133,77 +143,64 @@ static void see(struct batch_run *run, struct trial *t)
 	symptoms_put_first(&t->res.symptoms, failure_key(&x->find->failure));
 }
 
-static enum answer make_run(struct isolation *x, struct batch_run run)
+/* `run` has the time limits. */
+static enum answer make_run(struct reading r, const struct candidate *c, struct batch_run run)
 {
-	run.ctx = x;
+	struct pass pass = *r.x->test->suspect_in;
+
+	if (r.x->en.tally.signal || *r.x->en.e.msg)
+		return ANSWER_CUT;
+	pass.tests = (struct test_list){c->order.tests, c->order.n};
+	pass.shuffle = c->order.shuffle;
+	pass.serial = c->order.serial;
+	pass.seed = c->cfg.seed;
+	run.pass = &pass;
+	run.clock = &c->cfg;
+	run.ctx = &r;
 	run.see = see;
-	x->answer = ANSWER_NONE;
-	x->runs++;
-	buf_reset(&x->last_ticks);
-	buf_reset(&x->last_location);
-	batch_run(&x->en, &run);
-	return x->answer;
+	batch_run(&r.x->en, &run);
+	/* Only a run that has ended reports its ticks. */
+	return run.end == BATCH_CUT && (r.answer == ANSWER_NONE || (r.res && c->cfg.ticks)) ? ANSWER_CUT : r.answer;
 }
 
-/* With NULL, the run has the clock of the pass. */
-static enum answer probe(struct isolation *x, struct pass pass, const struct run_config *clock)
+static enum answer run_candidate(void *ctx, const struct candidate *c, struct run_result *res)
 {
-	if (!has_time(x))
-		return ANSWER_NONE;
-	return make_run(x, (struct batch_run){.pass = &pass, .clock = clock, .deadline_ms = x->deadline_ms});
+	struct isolation *x = ctx;
+
+	return make_run((struct reading){.x = x, .res = res, .is_control = c == &x->control}, c,
+			(struct batch_run){.deadline_ms = deadline_ms(x)});
 }
 
-static void set_best(struct isolation *x, struct pass pass)
+/* ---- which dimension matters ---- */
+
+/* If time is short, the cheaper runs of the test alone come first. */
+static bool fails_with_usual_clock(struct isolation *x)
 {
-	struct test_list tests = {0};
+	const struct pass *pass = x->test->suspect_in;
 
-	for (size_t i = 0; i < pass.tests.n; i++)
-		test_list_add(&tests, pass.tests.v[i]);
-	free(x->best.tests.v);
-	x->best = pass;
-	x->best.tests = tests;
+	if (x->test->confirmed_in == pass)
+		return true;
+	return x->test->suspicion == SUSPICION_ODD_CLOCK && (!x->sh.max_ms || 2 * pass->ms < x->sh.max_ms) &&
+	       subject_probe(&x->sh, &x->control) == ANSWER_FAILS;
 }
 
-/* The last run, which was of this pass, has failed. */
-static void adopt(struct isolation *x, struct pass pass)
-{
-	set_best(x, pass);
-	dimensions_copy(DIMENSIONS_OF_CLOCK, &x->clock, &x->last_clock);
-	x->has_clock = true;
-	buf_reset(&x->ticks);
-	buf_add(&x->ticks, x->last_ticks.data, x->last_ticks.len);
-}
-
-/* Tries so many seeds from that of the pass on, and adopts the first run that fails. */
-static bool fails_sometimes(struct isolation *x, struct pass pass, unsigned seeds)
-{
-	for (; seeds--; pass.seed++) {
-		const enum answer answer = probe(x, pass, x->has_clock ? &x->clock : NULL);
-
-		if (answer == ANSWER_FAILS)
-			adopt(x, pass);
-		if (answer == ANSWER_FAILS || answer == ANSWER_NONE)
-			return answer == ANSWER_FAILS;
-		if (pass.tests.n > 1 || pass.tests.v[0] != x->test->listed)
-			continue;
-		x->spared_alone++;
-		if (answer == ANSWER_PASSES)
-			account_set_number(x->account, "passed_alone", account_number(x->account, "passed_alone") + 1);
-	}
-	return false;
-}
-
-/* `number` is that of a pass, whose clock the runs get. */
-static bool fails_alone(struct isolation *x, uint64_t number, unsigned first_seed, unsigned seeds)
+/* Tries the seeds of *cfg plus `first` to `end`. ANSWER_PASSES: no run has shown the failure, and each had a result. */
+static enum answer try_alone(struct isolation *x, const struct run_config *cfg, unsigned first, unsigned end)
 {
 	const struct listed_test *listed = x->test->listed;
-	struct pass alone = x->best;
+	struct candidate c = x->failed;
 
-	alone.tests = (struct test_list){&listed, 1};
-	alone.shuffle = 0;
-	alone.number = number;
-	alone.seed += first_seed;
-	return fails_sometimes(x, alone, seeds);
+	dimensions_reset(DIMENSION_ORDER, &c);
+	c.order.tests = &listed; /* a subtest also loses its siblings */
+	c.cfg = *cfg;
+	for (c.cfg.seed += first; first < end; first++, c.cfg.seed++) {
+		const enum answer answer = subject_try(&x->sh, &c);
+
+		if (answer != ANSWER_PASSES && answer != ANSWER_OTHER)
+			return answer;
+		x->passed_alone += answer == ANSWER_PASSES;
+	}
+	return ANSWER_PASSES;
 }
 
 /* Returns whether the test, which fails alone, also passes alone. Passes in which it has failed count as tries. */
@@ -211,230 +208,116 @@ static bool passes_alone(struct isolation *x)
 {
 	const uint64_t earlier = test_record_has_passed(x->test) ? 0 : x->test->tally.count[OUTCOME_FAILED];
 	const bool has_reason = earlier && account_flag(x->account, "needs_host");
-	struct pass plain = x->best;
+	struct candidate c = x->sh.best;
+	enum answer answer = ANSWER_NONE;
 	uint64_t failed = 1;
 
-	if (x->test->passed_alone || account_number(x->account, "passed_alone"))
+	if (x->test->passed_alone || x->passed_alone)
 		return true;
-	plain.number = 0;
-	for (plain.seed++; !has_reason && (failed < 2 || failed + earlier < ALL_SEEDS); plain.seed++, failed++)
-		if (probe(x, plain, NULL) != ANSWER_FAILS)
+	c.cfg = x->usual;
+	for (; !has_reason && (failed < 2 || failed + earlier < ALL_SEEDS); failed++) {
+		c.cfg.seed = x->sh.best.cfg.seed + failed;
+		answer = subject_probe(&x->sh, &c);
+		if (answer != ANSWER_FAILS)
 			break;
+	}
 	account_set_number(x->account, "failed_alone", failed);
-	account_set_number(x->account, "passed_alone", x->answer == ANSWER_PASSES);
-	return x->answer == ANSWER_PASSES;
-}
-
-/* ---- other tests ---- */
-
-struct company {
-	struct isolation *x;
-	struct pass all;
-	unsigned seeds; /* for each candidate */
-	uint64_t last_run;
-};
-
-static bool try_company(void *ctx, bool *const *keep, size_t count, bool *happens)
-{
-	const struct company *c = ctx;
-	struct pass pass = c->all;
-
-	if (c->x->runs >= c->last_run)
-		return false;
-	pass.tests = (struct test_list){0};
-	for (size_t i = 0, other = 0; i < c->all.tests.n; i++)
-		if (c->all.tests.v[i] == c->x->top || keep[0][other++])
-			test_list_add(&pass.tests, c->all.tests.v[i]);
-	*happens = pass.tests.n > 1 && fails_sometimes(c->x, pass, c->seeds);
-	free(pass.tests.v);
-	return has_time(c->x);
-}
-
-static void shrink_company(struct isolation *x, unsigned seeds)
-{
-	struct company c = {x, x->best, seeds, x->runs + x->s->o->shrink_runs};
-	bool *keep = xnewn(bool, c.all.tests.n);
-
-	x->best.tests.v = NULL; /* c.all owns them now */
-	set_best(x, c.all);
-	memset(keep, true, c.all.tests.n);
-	shrink_set(&(struct shrink){.n = c.all.tests.n - 1, .batch = 1, .ctx = &c, .test = try_company}, keep);
-	free(c.all.tests.v);
-	free(keep);
-}
-
-static void add_company_cause(struct isolation *x, const char *kind, const char *relation)
-{
-	const struct pass *best = &x->best;
-	struct cause *cause = causes_add(&x->causes, kind);
-	json_t *others = json_array();
-	struct buf names = {0}, native = {0};
-
-	for (size_t i = 0; i < best->tests.n; i++) {
-		const char *name = best->tests.v[i]->name;
-
-		if (best->tests.v[i] == x->top)
-			continue;
-		if (json_array_size(others) < NAMES_SHOWN)
-			buf_addf(&names, "%s%s", names.len ? " and " : "", name);
-		json_array_append_new(others, json_bytes(name, strlen(name)));
-	}
-	if (json_array_size(others) > NAMES_SHOWN)
-		buf_addf(&names, " and %zu more", json_array_size(others) - NAMES_SHOWN);
-	unit_native_command(
-		best->batch->unit,
-		&(struct selection){
-			.tests = best->tests.v, .n = best->tests.n, .shuffle = best->shuffle, .serial = best->serial},
-		&native);
-	cause_say(cause, "fails %s %s %s, and passed %" PRIu64 " runs alone", relation,
-		  best->tests.n > 2 ? "tests" : "test", names.data, account_number(x->account, "passed_alone"));
-	if (native.len && json_array_size(others) <= NAMES_SHOWN)
-		cause_say(cause, "natively: %s", native.data);
-	cause->details = json_pack("{s:o}", "tests", others);
-	json_object_set_new(cause->details, "victim", json_bytes(x->test->listed->name, strlen(x->test->listed->name)));
-	x->needs_company = true;
-	account_set_text(cause->details, "native_command", &native);
-	buf_clear(&names);
-	buf_clear(&native);
-}
-
-enum suspects { KNOWN_POLLUTERS, PREDECESSORS, ALL_TESTS }; /* a later test can pollute as its file is loaded */
-
-static struct pass in_order(const struct isolation *x, enum suspects suspects)
-{
-	const struct pass *failed = x->test->suspect_in;
-	struct pass pass = *failed;
-
-	pass.tests = (struct test_list){0};
-	pass.number = 0;
-	pass.seed++;
-	pass.serial = failed->batch->parallel.n > 0;
-	if (failed->batch->unit->flags & UNIT_ORDERS)
-		pass.shuffle = 0;
-	for (size_t i = 0; i < failed->started.n; i++) {
-		const struct test_record *other = suite_record(x->s, failed->started.v[i]);
-
-		if (suspects != KNOWN_POLLUTERS || failed->started.v[i] == x->top || (other && other->pollutes))
-			test_list_add(&pass.tests, failed->started.v[i]);
-		if (failed->started.v[i] == x->top && suspects != ALL_TESTS)
-			break;
-	}
-	return pass;
+	x->passed_alone = answer == ANSWER_PASSES;
+	return x->passed_alone;
 }
 
 static bool fails_under_other_seeds(struct isolation *x)
 {
-	struct pass pass = x->best;
+	struct candidate c = x->sh.best;
 
 	for (unsigned i = 1; i < FEW_SEEDS; i++) {
-		pass.seed++;
-		if (probe(x, pass, NULL) == ANSWER_PASSES || !has_time(x))
+		c.cfg.seed++;
+		if (subject_probe(&x->sh, &c) == ANSWER_PASSES)
 			return false;
 	}
-	return true;
+	return !x->subject.is_cut;
 }
+
+/* ---- other tests ---- */
 
 /* Runs of other tests beside it would include its siblings, and blame any of those tests. */
-static bool needs_siblings(struct isolation *x)
+static bool try_siblings(struct isolation *x)
 {
-	struct pass pass = x->best;
-	const struct listed_test *top = x->top;
-	struct buf native = {0};
-	struct cause *cause;
+	struct candidate c = x->failed;
 
-	if (!x->test->parent || !pass.batch->unit->runner->selects_subtests)
-		return false;
-	pass.tests = (struct test_list){&top, 1};
-	pass.shuffle = 0;
-	pass.number = 0;
-	if (!fails_sometimes(x, pass, FEW_SEEDS))
-		return false;
-	if (!fails_under_other_seeds(x))
+	c.cfg = x->usual;
+	dimensions_reset(DIMENSION_ORDER, &c);
+	return x->test->parent && x->top->unit->runner->selects_subtests && subject_try_seeds(&x->sh, c, FEW_SEEDS);
+}
+
+/* Frees the list. */
+static bool try_tests(struct isolation *x, struct candidate c, struct test_list tests, unsigned seeds)
+{
+	bool fails;
+
+	c.order.tests = tests.v;
+	c.order.n = tests.n;
+	fails = tests.n > 1 && test_list_has(&tests, x->top) && subject_try_seeds(&x->sh, c, seeds);
+	free(tests.v);
+	return fails;
+}
+
+enum suspects { KNOWN_POLLUTERS, PREDECESSORS, ALL_TESTS }; /* a later test can pollute as its file is loaded */
+
+static struct test_list suspects_of(const struct isolation *x, enum suspects suspects)
+{
+	const struct test_list *started = &x->test->suspect_in->started;
+	struct test_list tests = {0};
+
+	for (size_t i = 0; i < started->n; i++) {
+		const struct test_record *other = suite_record(x->s, started->v[i]);
+
+		if (suspects != KNOWN_POLLUTERS || started->v[i] == x->top || (other && other->pollutes))
+			test_list_add(&tests, started->v[i]);
+		if (started->v[i] == x->top && suspects != ALL_TESTS)
+			break;
+	}
+	return tests;
+}
+
+/* These runs keep only the order of the pass: they have the clock of *cfg, another seed, and one test at a time. */
+static bool try_order(struct isolation *x, const struct run_config *cfg)
+{
+	struct candidate c = x->failed;
+
+	c.cfg = *cfg;
+	c.cfg.seed++;
+	c.order.serial = x->test->batch->parallel.n > 0;
+	if (x->top->unit->flags & UNIT_ORDERS)
+		c.order.shuffle = 0;
+	for (enum suspects suspects = KNOWN_POLLUTERS; suspects <= ALL_TESTS; suspects++) {
+		if (!try_tests(x, c, suspects_of(x, suspects), 1))
+			continue;
+		x->sh.max_ms += x->extra_ms;
+		pass_other_tests(&x->sh, 1, x->s->o->shrink_runs);
 		return true;
-	unit_native_command(pass.batch->unit, &(struct selection){.tests = &top, .n = 1}, &native);
-	cause = causes_add(&x->causes, "order");
-	cause_say(cause, "fails with the other subtests of %s, and passed %" PRIu64 " runs alone", top->name,
-		  account_number(x->account, "passed_alone"));
-	cause_say(cause, "natively: %s", native.data);
-	cause->details = json_pack("{s:[]}", "tests");
-	account_set_text(cause->details, "native_command", &native);
-	buf_clear(&native);
+	}
+	return false;
+}
+
+static bool try_parallel_tests(struct isolation *x)
+{
+	const struct test_order *order = &x->sh.best.order;
+	struct test_list tests = {0};
+
+	for (size_t i = 0; !order->serial && i < order->n; i++)
+		if (test_list_has(&x->test->batch->parallel, order->tests[i]))
+			test_list_add(&tests, order->tests[i]);
+	if (!try_tests(x, x->sh.best, tests, ALL_SEEDS))
+		return false;
+	pass_other_tests(&x->sh, FEW_SEEDS, x->s->o->shrink_runs);
 	return true;
 }
 
-static bool needs_order(struct isolation *x)
+static void blame_others(struct isolation *x, enum company company)
 {
-	bool fails = false;
-	size_t tried = 1;
-
-	for (enum suspects suspects = KNOWN_POLLUTERS; !fails && suspects <= ALL_TESTS; suspects++) {
-		const struct pass pass = in_order(x, suspects);
-
-		fails = pass.tests.n > tried && test_list_has(&pass.tests, x->top) && fails_sometimes(x, pass, 1);
-		tried = pass.tests.n;
-		free(pass.tests.v);
-	}
-	if (!fails)
-		return false;
-	x->deadline_ms += x->extra_ms;
-	shrink_company(x, 1);
-	if (!fails_under_other_seeds(x))
-		return false;
-	add_company_cause(x, "order", x->best.tests.v[x->best.tests.n - 1] == x->top ? "after" : "in one process with");
-	return true;
-}
-
-static void try_parallel_tests(struct isolation *x)
-{
-	const struct test_list *parallel = &x->best.batch->parallel;
-	struct pass pass = x->best;
-
-	if (!test_list_has(parallel, x->top) || x->best.serial || x->best.tests.n < 2)
-		return;
-	pass.tests = (struct test_list){0};
-	for (size_t i = 0; i < x->best.tests.n; i++)
-		if (test_list_has(parallel, x->best.tests.v[i]))
-			test_list_add(&pass.tests, x->best.tests.v[i]);
-	if (pass.tests.n > 1 && fails_sometimes(x, pass, ALL_SEEDS)) {
-		shrink_company(x, FEW_SEEDS);
-		add_company_cause(x, "parallel", "in parallel with");
-	}
-	free(pass.tests.v);
-}
-
-/* ---- the clock ---- */
-
-static enum clock_answer try_clock(void *ctx, const struct run_config *cfg, struct run_result *res)
-{
-	struct isolation *x = ctx;
-	const enum answer answer = probe(x, x->best, cfg);
-
-	buf_add(&res->tick_location, x->last_location.data, x->last_location.len);
-	buf_add(&res->ticks, x->last_ticks.data, x->last_ticks.len);
-	x->is_spent |= answer == ANSWER_NONE && !has_time(x);
-	return answer == ANSWER_FAILS ? CLOCK_FAILS : answer == ANSWER_NONE ? CLOCK_NO_BUDGET : CLOCK_PASSES;
-}
-
-static enum clock_need explain_clock(struct isolation *x)
-{
-	struct clock_search search = x->best.clock;
-	enum clock_need need;
-
-	x->clock.seed = x->best.seed;
-	need = clock_explain(&search, &(struct clock_prober){x, try_clock}, &x->clock, &x->ticks, &x->causes);
-	account_set_number(x->account, "dismissed", search.dismissed - x->best.clock.dismissed);
-	x->answer = ANSWER_NONE;
-	return need;
-}
-
-/* One run can show that the failure counts. If time is short, the cheaper runs of the test alone come first. */
-static void try_usual_clock(struct isolation *x)
-{
-	struct pass pass = x->best;
-
-	pass.number = 0;
-	if (!x->deadline_ms || 2 * pass.ms < x->deadline_ms - sweep_now_ms())
-		probe(x, pass, NULL);
+	company_add_cause(company, x->test, &x->sh.best.order, x->passed_alone, &x->sh.causes);
+	x->needs_company = x->sh.best.order.n > 1;
 }
 
 /* ---- the find ---- */
@@ -449,7 +332,7 @@ static void shrink_schedule(struct isolation *x)
 		.keep_inputs = o->run.keep_inputs,
 		.varied = ~dimensions_given(&o->run),
 		.max_runs = o->shrink_runs,
-		.max_ms = x->deadline_ms ? MAX(x->deadline_ms - sweep_now_ms(), (int64_t)1) : 0};
+		.max_ms = deadline_ms(x) ? MAX(deadline_ms(x) - sweep_now_ms(), (int64_t)1) : 0};
 	struct shrink_report report;
 
 	if (shrink_run(&request, &report, &(struct err){0}) == 0) {
@@ -460,112 +343,161 @@ static void shrink_schedule(struct isolation *x)
 	shrink_report_clear(&report);
 }
 
-/* This run is made even after the deadline. */
-static void make_find(struct isolation *x, bool shrinks)
+/* This run is made even after the deadline. Returns false if it was interrupted. */
+static bool make_find(struct isolation *x, bool shrinks)
 {
-	x->stores = true;
-	x->causes_json = x->causes.n ? causes_json(&x->causes) : NULL;
-	make_run(x, (struct batch_run){.pass = &x->best, .clock = &x->clock});
-	if (!x->find)
-		return;
-	buf_reset(&x->find->needs);
-	causes_print(&x->causes, "  ", &x->find->needs);
-	causes_from_json(&x->find->causes, x->causes_json);
-	x->find->shrunk = x->causes.n;
-	if (shrinks && x->s->o->shrink_runs && has_time(x) && verdict_status(x->find->failure.cls) == STATUS_FAIL)
-		shrink_schedule(x);
+	const struct causes *causes = &x->sh.causes;
+	const struct reading r = {.x = x, .causes = causes->n ? causes_json(causes) : NULL};
+	const enum answer answer = make_run(r, &x->sh.best, (struct batch_run){0});
+
+	if (x->find) {
+		buf_reset(&x->find->needs);
+		causes_print(causes, "  ", &x->find->needs);
+		causes_from_json(&x->find->causes, r.causes);
+		x->find->shrunk = causes->n;
+		if (shrinks && x->s->o->shrink_runs && !shrinker_out_of_time(&x->sh) && !x->en.tally.signal &&
+		    verdict_status(x->find->failure.cls) == STATUS_FAIL)
+			shrink_schedule(x);
+	}
+	json_decref(r.causes);
+	return x->find || (answer != ANSWER_CUT && !x->en.tally.signal);
 }
 
-static void explain(struct isolation *x)
+/* Stores what an isolation has so far, if that says more than the pass does. */
+static void make_interim_find(struct isolation *x)
 {
-	const bool is_whole = x->best.batch->unit->flags & UNIT_OPAQUE;
-	const bool odd_clock = x->test->suspicion == SUSPICION_ODD_CLOCK;
-	const uint64_t number = x->best.number;
-	bool alone, has_control;
+	const struct test_order *order = &x->sh.best.order;
+
+	if (!x->sh.accepted || !x->sh.runs || (!x->test->unconfirmed && 2 * order->n > x->failed.order.n + 1))
+		return;
+	make_run((struct reading){.x = x, .is_interim = true}, &x->sh.best, (struct batch_run){0});
+	account_set_if(x->account, "unisolated", true);
+	if (x->find && order->n > 1)
+		company_describe_suspects(order, &x->find->needs);
+}
+
+/* For a failure that order alone does not explain. `alone` is the answer for the test by itself. */
+static bool explain_rest(struct isolation *x, enum answer alone)
+{
+	const struct clock_search *before = &x->test->suspect_in->clock;
+	const struct candidate *best = &x->sh.best;
+	struct clock_search search = *before;
 	enum clock_need need;
 
-	if (odd_clock && !is_whole)
-		try_usual_clock(x);
-	alone = !is_whole && fails_alone(x, 0, 0, FEW_SEEDS);
-	has_control = x->spared_alone == FEW_SEEDS;
-	if (has_control && number)
-		alone = fails_alone(x, number, 0, 1);
-	if (has_control && !alone && needs_siblings(x)) {
-		make_find(x, !x->causes.n);
-		return;
-	}
-	if (has_control && !alone && needs_order(x)) {
-		make_find(x, false);
-		return;
-	}
-	if (has_control && !alone)
-		alone = fails_alone(x, number, FEW_SEEDS, ALL_SEEDS - FEW_SEEDS);
-	if (!x->has_clock && !fails_sometimes(x, x->best, 1))
-		return;
-	need = explain_clock(x);
-	x->is_dismissed = need == CLOCK_DISMISSED && !x->is_spent;
-	if (need == CLOCK_DISMISSED || (need == CLOCK_LISTED && x->is_spent))
-		return;
+	if (x->subject.is_cut || (!x->sh.accepted && subject_try(&x->sh, &x->failed) != ANSWER_FAILS))
+		return !x->subject.is_cut;
+	need = subject_explain_clock(&x->sh, &search);
+	/* Further runs would only leave fewer ticks, but they decide whether a date counts. */
+	if (x->subject.is_cut && (need != CLOCK_NEEDED || best->cfg.usual_epoch_s))
+		return false;
+	account_set_number(x->account, "dismissed", search.dismissed - before->dismissed);
+	if (need == CLOCK_DISMISSED)
+		return true;
 	if (need != CLOCK_NOT_NEEDED) {
+		/* Without another test, a tick or midnight would only come elsewhere. */
+		if (need == CLOCK_NEEDED && alone == ANSWER_PASSES && !best->cfg.ticks && best->order.n > 1) {
+			if (try_order(x, &best->cfg) && fails_under_other_seeds(x))
+				blame_others(x, COMPANY_ORDER);
+		}
 		account_set_if(x->account, "passes", true);
-		make_find(x, false);
+		if (!make_find(x, false))
+			return false;
 		if (x->find)
 			x->find->tolerated = need == CLOCK_LISTED;
-	} else if (alone || is_whole) {
-		make_find(x, (is_whole && test_record_has_passed(x->test)) || passes_alone(x));
-	} else {
-		if (has_control)
-			try_parallel_tests(x);
-		if (has_time(x) || x->causes.n || odd_clock)
-			make_find(x, x->causes.n);
-		account_set_if(x->account, "unisolated", !x->causes.n);
-		account_set_if(x->account, "cut", !x->causes.n && !has_time(x));
+		return true;
 	}
+	if (alone == ANSWER_FAILS)
+		return make_find(x, ((x->top->unit->flags & UNIT_OPAQUE) && test_record_has_passed(x->test)) ||
+					    passes_alone(x));
+	if (alone == ANSWER_PASSES && try_parallel_tests(x))
+		blame_others(x, COMPANY_PARALLEL);
+	else if (x->subject.is_cut)
+		return false;
+	account_set_if(x->account, "unisolated", !x->sh.causes.n);
+	return make_find(x, x->sh.causes.n);
+}
+
+/* Returns whether it has come to an end. The runs that suggest a cause come before those that rule out chance. */
+static bool explain(struct isolation *x)
+{
+	bool may_be_clock, has_clock, has_company;
+	enum answer alone;
+
+	if (x->top->unit->flags & UNIT_OPAQUE)
+		return explain_rest(x, ANSWER_FAILS);
+	may_be_clock = !fails_with_usual_clock(x) && x->test->suspect_in->number;
+	alone = try_alone(x, &x->usual, 0, FIRST_SEEDS);
+	if (alone != ANSWER_PASSES)
+		return explain_rest(x, alone);
+	has_clock = may_be_clock && try_alone(x, &x->failed.cfg, 0, 1) == ANSWER_FAILS;
+	has_company = !has_clock && (try_siblings(x) || try_order(x, &x->usual));
+
+	alone = try_alone(x, &x->usual, FIRST_SEEDS, FEW_SEEDS);
+	if (has_clock || alone != ANSWER_PASSES)
+		return explain_rest(x, has_clock ? ANSWER_FAILS : alone);
+	if (has_company && fails_under_other_seeds(x)) {
+		blame_others(x, COMPANY_ORDER);
+		return make_find(x, false);
+	}
+	if (has_company && x->sh.best.order.n == 1) /* it needs its siblings and a schedule */
+		return !x->subject.is_cut && make_find(x, true);
+	if (try_alone(x, has_company ? &x->usual : may_be_clock ? &x->failed.cfg : &x->control.cfg, FEW_SEEDS,
+		      ALL_SEEDS) == ANSWER_FAILS)
+		alone = ANSWER_FAILS;
+	return explain_rest(x, alone);
 }
 
 /* Only the same run can show whether the test was slow or would never have ended. */
-static void repeat_abandoned(struct isolation *x)
+static bool repeat_abandoned(struct isolation *x)
 {
-	const int64_t before_s = (x->best.ms - x->test->abandoned_ms) / 1000;
+	const int64_t before_s = (x->test->suspect_in->ms - x->test->abandoned_ms) / 1000;
 	const int64_t own_s = MAX(x->s->o->run.cfg.timeout_s, x->test->abandoned_ms / 1000);
+	const struct batch_run limits = {.deadline_ms = deadline_ms(x), .timeout_s = 2 * before_s + own_s};
+	const enum answer answer = make_run((struct reading){.x = x}, &x->failed, limits);
 
-	x->stores = true;
-	make_run(x, (struct batch_run){
-			    .pass = &x->best, .deadline_ms = x->deadline_ms, .timeout_s = 2 * before_s + own_s});
-	account_set_if(x->account, "passes", x->answer == ANSWER_PASSES);
+	account_set_if(x->account, "passes", answer == ANSWER_PASSES);
+	return answer != ANSWER_CUT;
+}
+
+static void open_shrinker(struct isolation *x, const struct task *task)
+{
+	struct run_options *o = &x->s->o->run;
+	struct pass pass = *x->test->suspect_in;
+	const struct run_config failed = batch_run_config(o, &pass);
+	struct test_order order = {pass.tests.v, pass.tests.n, &x->top, pass.shuffle, pass.serial};
+
+	x->sh = (struct shrinker){.o = o, .started_ms = task->started_ms, .max_ms = task->for_s * 1000};
+	x->subject = (struct shrink_subject){
+		.ctx = x, .run = run_candidate, .answers = json_copy(x->test->answers) ?: json_object()};
+	subject_open(&x->sh, &x->subject, &failed, order);
+	pass.number = 0;
+	x->usual = batch_run_config(o, &pass);
+	x->failed = x->control = x->sh.best;
+	dimensions_copy(DIMENSIONS_OF_CLOCK, &x->control.cfg, &x->usual);
 }
 
 json_t *isolation_run(const struct task *task, const struct suite *s)
 {
 	const struct test_record *test = task->test;
-	struct isolation x = {.s = s, .test = test, .account = json_object(), .clock = s->o->run.cfg};
+	struct isolation x = {.s = s, .test = test, .account = json_object(), .extra_ms = task->extra_s * 1000};
+	const bool is_open = engine_open(&x.en, &s->o->run, REPORT_NONE) == 0;
 
-	x.top = test->parent ? test->parent->listed : test->listed;
-	x.deadline_ms = task->for_s ? task->started_ms + task->for_s * 1000 : 0;
-	x.extra_ms = task->extra_s * 1000;
-	set_best(&x, *test->suspect_in);
-	if (engine_open(&x.en, &s->o->run, REPORT_NONE) == 0)
-		(test->suspicion == SUSPICION_STUCK ? repeat_abandoned : explain)(&x);
-	if (!x.find && !x.is_dismissed && !has_time(&x)) {
+	x.top = (test->parent ?: test)->listed;
+	open_shrinker(&x, task);
+	if (!is_open || !(test->suspicion == SUSPICION_STUCK ? repeat_abandoned : explain)(&x)) {
+		make_interim_find(&x);
 		account_set_if(x.account, "cut", true);
-		if (x.witness && test->suspicion == SUSPICION_ODD_CLOCK) {
-			json_object_set_new(x.account, "find", find_json(x.witness));
-			account_set_if(x.account, "unisolated", true);
-		}
+		if (x.sh.runs && !*x.en.e.msg) /* otherwise the next attempt would end in the same run */
+			json_object_set_new(x.account, "answers", json_incref(x.subject.answers));
 	}
+	account_set_number(x.account, "passed_alone", x.passed_alone);
 	batch_run_close(&x.en, x.account);
-	if (x.witness)
-		find_free(x.witness);
 	if (x.find) {
 		json_object_set_new(x.account, "find", find_json(x.find));
 		find_free(x.find);
 	}
-	free(x.best.tests.v);
-	buf_clear(&x.ticks);
-	buf_clear(&x.last_ticks);
-	buf_clear(&x.last_location);
-	causes_clear(&x.causes);
-	json_decref(x.causes_json);
+	shrinker_close(&x.sh);
+	json_decref(x.subject.answers);
 	return x.account;
 }
 
@@ -602,12 +534,49 @@ static void add_find(struct suite *s, struct test_record *test, struct find *fin
 		test->unisolated = finds_append(&test->finds, find);
 }
 
+static void add_confirmed(struct suite *s, const struct pass *pass, const json_t *confirmed)
+{
+	for (size_t i = 0; i < json_array_size(confirmed); i++) {
+		const json_t *j = json_array_get(confirmed, i);
+		struct test_record *test = s->tests[account_number(j, "position")];
+		struct find *find = suite_read_find(s, pass->batch->unit->dir, json_object_get(j, "find"));
+
+		suite_apply_known(s, test, find);
+		if (test->suspicion != SUSPICION_ODD_CLOCK || find->pin ||
+		    verdict_status(find->failure.cls) != STATUS_FAIL) {
+			find_free(find);
+			continue;
+		}
+		add_find(s, test, find, false);
+		test_record_set_unconfirmed(test, NULL);
+		test->suspicion = SUSPICION_FAILED;
+		test->confirmed_in = pass;
+		suite_update(s, test);
+	}
+}
+
+bool isolation_resume(struct test_record *test)
+{
+	if (test->suspicion || !test->answers)
+		return false;
+	if (test->unisolated)
+		test->suspicion = SUSPICION_FAILED;
+	else if (test->unconfirmed && !finds_failures(&test->finds))
+		test->suspicion = SUSPICION_ODD_CLOCK;
+	return test->suspicion;
+}
+
 void isolation_add(struct suite *s, struct test_record *test, const json_t *account)
 {
 	struct find *find = suite_read_find(s, test->batch->unit->dir, json_object_get(account, "find"));
 	const bool passes = account_flag(account, "passes");
+	const bool is_reported = test->isolation_cut && test->unisolated;
+	const enum test_result before = test->result;
 
-	test->isolations++;
+	add_confirmed(s, test->suspect_in, json_object_get(account, "confirmed"));
+	test->isolations += !test->answers;
+	json_decref(test->answers);
+	test->answers = json_incref(json_object_get(account, "answers"));
 	test->isolation_cut = account_flag(account, "cut");
 	if (test->suspicion != SUSPICION_STUCK && (find || !test->isolation_cut))
 		test_record_set_unconfirmed(test, NULL);
@@ -630,5 +599,6 @@ void isolation_add(struct suite *s, struct test_record *test, const json_t *acco
 		buf_adds(&test->problem, account_text(account, "error"));
 	suite_update(s, test);
 	test->suspicion = SUSPICION_NONE;
-	suite_report_news(&s->en->reporter, test);
+	if (!is_reported || test->result != before)
+		suite_report_news(&s->en->reporter, test);
 }

@@ -12,7 +12,6 @@
 
 enum {
 	SEED_LIMIT = 1000000,
-	IN_ORDER_EVERY = 4,
 	SLOWER_AT_MOST = 5,
 	STUCK_AT_LEAST_MS = 3000,
 	ODD_CLOCK_ISOLATIONS = 3, /* for each test */
@@ -21,25 +20,15 @@ enum {
 
 /* ---- planning ---- */
 
-/* The second pass is the first in reverse, so each test has then run after each other one. */
 static void choose_order(struct pass *pass)
 {
 	const unsigned flags = pass->batch->unit->flags;
-	struct test_list *tests = &pass->tests;
+	const struct variation v = {
+		.number = pass->number, .can_order = flags & UNIT_ORDERS, .can_shuffle = flags & UNIT_SHUFFLES};
+	struct candidate c = {.cfg.seed = pass->seed, .order = {.tests = pass->tests.v, .n = pass->tests.n}};
 
-	if (pass->number == 1 && (flags & UNIT_ORDERS)) {
-		for (size_t i = 0; i < tests->n / 2; i++) {
-			const struct listed_test *first = tests->v[i];
-
-			tests->v[i] = tests->v[tests->n - 1 - i];
-			tests->v[tests->n - 1 - i] = first;
-		}
-	} else if (pass->number % IN_ORDER_EVERY && (flags & UNIT_SHUFFLES) && tests->n > 1) {
-		struct candidate c = {.cfg.seed = pass->seed};
-
-		dimensions_vary(DIMENSION_ORDER, &(struct variation){.number = pass->number}, &c);
-		pass->shuffle = c.shuffle;
-	}
+	dimensions_vary(DIMENSION_ORDER, &v, &c);
+	pass->shuffle = c.order.shuffle;
 }
 
 static bool may_learn(const struct test_record *test)

@@ -104,7 +104,10 @@ static void start_next(struct rounds *r)
 		if (r->s->n > 1)
 			task->patience_ms = MAX(budget_s * 1000 / PATIENCE_SHARE, (int64_t)PATIENCE_AT_LEAST_MS);
 	} else if (budget_s && task->test->suspicion != SUSPICION_STUCK) {
-		task->for_s = MAX(MIN(task->for_s, budget_s / ISOLATION_SHARE), (int64_t)ISOLATION_AT_LEAST_S);
+		/* One that is resumed does not exceed the budget. */
+		const int64_t least_s = MIN(task->test->answers ? task->for_s : NO_LIMIT, (int64_t)ISOLATION_AT_LEAST_S);
+
+		task->for_s = MAX(MIN(task->for_s, budget_s / ISOLATION_SHARE), least_s);
 		task->extra_s = MAX(MIN(task->for_s, left_ms(r) / 1000 - task->for_s), (int64_t)0);
 	}
 	r->running += task_start(task, r->s, &r->old_mask, &r->s->en->e) == 0;
@@ -246,6 +249,10 @@ static void isolate_suspects(struct rounds *r, bool all, int64_t limit_ms)
 		plan_isolations(r, SUSPICION_ODD_CLOCK, false);
 		plan_isolations(r, SUSPICION_STUCK, true);
 		plan_isolations(r, SUSPICION_STUCK, false);
+		for (size_t i = 0; i < r->s->n; i++)
+			if (isolation_resume(r->s->tests[i]))
+				ARRAY_APPEND(r->tasks.v, r->tasks.n,
+					     (struct task){.kind = TASK_ISOLATION, .test = r->s->tests[i]});
 	}
 	run_tasks(r, limit_ms);
 }

@@ -3,6 +3,7 @@
 #include "base/printable.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
+#include "search/flaky/suite.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -292,7 +293,9 @@ static enum test_result name_doubt(struct test_record *test)
 			 (double)test->abandoned_ms / 1000);
 	else if (test->unconfirmed)
 		buf_addf(&test->reason,
-			 "it failed under an unusual clock, and was not isolated in time; raise -for: %s",
+			 "it failed %s, and was not isolated in time; raise -for: %s",
+			 test->suspect_in->tests.n > 1 ? "because of other tests, its seed or an unusual clock"
+						       : "because of its seed or an unusual clock",
 			 test->unconfirmed->failure.text);
 	else if (test->skips && !test->tally.decided)
 		return TEST_SKIPPED;
@@ -375,5 +378,6 @@ void test_record_clear(struct test_record *test)
 	buf_clear(&test->likely);
 	buf_clear(&test->doubt);
 	buf_clear(&test->notes);
+	json_decref(test->answers);
 	free(test->subtests);
 }

@@ -78,6 +78,8 @@ struct test_record {
 	bool suspect_reordered; /* the project's command does not produce the order of that pass */
 	unsigned isolations;
 	bool isolation_cut; /* the last one ran out of time */
+	json_t *answers;    /* with which that one can go on (search/shrink/subject.h); or NULL */
+	const struct pass *confirmed_in; /* it also fails in this pass with the usual clock; or NULL */
 
 	/* What decides its share of the budget. */
 	bool unhuntable;    /* no run of its last hunt has passed */

@@ -206,6 +206,14 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	return true;
 }
 
+uint64_t shrinker_digest(const struct shrinker *s, const struct candidate *c)
+{
+	struct attempt a;
+
+	ENSURE(prepare(s, c, &a));
+	return a.digest;
+}
+
 void shrinker_keep_own_syncs(struct shrinker *s, struct candidate *c)
 {
 	const json_t *rules = c->cfg.durable;
@@ -500,6 +508,9 @@ int shrinker_close(struct shrinker *s)
 	for (size_t i = 0; i < s->nplans; i++)
 		free_plan(s->plans[i]);
 	free(s->plans);
+	for (size_t i = 0; i < s->norders; i++)
+		free(s->orders[i]);
+	free(s->orders);
 	for (size_t i = 0; i < s->nmade; i++)
 		buf_clear(&s->made[i].packed);
 	free(s->made);

@@ -82,6 +82,9 @@ struct shrinker {
 	json_t *held;
 	struct plan **plans; /* of the candidates that have been the best */
 	size_t nplans;
+	struct shrink_subject *subject; /* makes the runs in place of `en`; see subject.h */
+	void **orders;                  /* the lists of tests of the candidates that have been the best */
+	size_t norders;
 };
 
 /* ---- for commands ---- */
@@ -120,6 +123,8 @@ static inline bool shrinker_try(struct shrinker *s, const struct candidate *c)
 {
 	return shrinker_first(s, c, 1) == 0;
 }
+/* Of the options and the plan, which must be valid. */
+uint64_t shrinker_digest(const struct shrinker *s, const struct candidate *c);
 /* Releases a candidate of shrinker_copy() that is not run. */
 void shrinker_discard(const struct candidate *c);
 /*

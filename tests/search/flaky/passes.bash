@@ -103,6 +103,18 @@ dates() {
 	says 'the date is named' 'depends on the date: fails on .* 29 February'
 }
 
+which_dimension() {
+	exits 1 'victims in a pass with an unusual clock' "${flaky[@]}" -j 1 -runs 2 -until-fail python3 -m unittest -k Burst
+	says 'the first has its polluter' '^  fails after test .*test_c_polluter, and passed 4 runs'
+	equal 'the same runs confirm the second' "$(member b_victim '"\(.result) \(.failed_runs) \(.runs)"')" 'flaky 1 2'
+	equal 'the command never has that order' "$(member a_victim '.finds[0].causes[0].details.own_order')" false
+
+	exits 1 'other victims' "${flaky[@]}" -j 1 -runs 2 python3 -m unittest -k Month -k Plain
+	equal 'a date and a polluter' "$(member a_victim '.finds[0].causes | "\(.[0].kind) \(.[1].details.tests[])"')" \
+		'calendar test_victims.Month.test_c_polluter'
+	equal 'the order of the command' "$(member b_victim '.finds[0].causes[0].details.own_order')" true
+}
+
 failed_in_ci() {
 	cat >ci.xml <<'END'
 <testsuite><testcase classname="test_shop.Cart" name="test_fill"/><testcase classname="test_shop.Cart" name="test_other"/>
@@ -155,5 +167,6 @@ known_assertions() {
 case $name in
 together) have together go && enter together && for part in other_tests ended_runs dates unhunted_tests; do $part; done ;;
 losses) have losses go && enter together && no_failure_is_lost ;;
+victims) have victims python3 && enter victims && which_dimension ;;
 shop) have shop python3 && enter shop && for part in failed_in_ci services known_assertions; do $part; done ;;
 esac

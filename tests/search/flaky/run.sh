@@ -3,8 +3,8 @@
 #
 #   run.sh           the command's options, reports and statuses
 #   run.sh NAME...   the adapters go, cargo, pytest, unittest, node, ctest, googletest and maven; `loading` is a
-#                    short test of the snapshot that pytest's tests share; `together`, `losses` and `shop` are
-#                    in passes.bash
+#                    short test of the snapshot that pytest's tests share; `together`, `victims`, `losses` and
+#                    `shop` are in passes.bash
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -223,7 +223,7 @@ adapter() { # NAME
 		suite maven 12 mvn -o test
 		filtered maven mvn -o test '-Dtest=SuiteTest#heal*'
 		;;
-	together | losses | shop)
+	together | victims | losses | shop)
 		# shellcheck source=tests/search/flaky/passes.bash
 		. "$here/passes.bash"
 		;;

@@ -1,0 +1,45 @@
+/*
+ * Shrinks the failure of one test among others. Such a shrinker has no run directory: each order of tests needs another
+ * command, and the run's verdict may be that of another test. A subject therefore makes and judges the runs.
+ *
+ * Runs are deterministic. A shrink that was cut short goes on if it is repeated with the answers that it has got.
+ */
+#ifndef SEARCH_SHRINK_SUBJECT_H
+#define SEARCH_SHRINK_SUBJECT_H
+
+#include "search/shrink/shrinker.h"
+
+enum answer {
+	ANSWER_NONE, /* the run has no result for the test */
+	ANSWER_PASSES,
+	ANSWER_FAILS,
+	ANSWER_OTHER, /* it has failed, but in a way that does not count */
+	ANSWER_CUT,   /* by the time limit, a signal or an error */
+};
+
+struct shrink_subject {
+	void *ctx;
+	/* Of *res, it fills in only `ticks` and `tick_location`. */
+	enum answer (*run)(void *ctx, const struct candidate *c, struct run_result *res);
+	json_t *answers; /* an object of the caller, which gains a member with each run */
+	bool is_cut;     /* an answer was ANSWER_CUT, and so are all later ones */
+};
+
+/* In place of shrinker_open(). The caller has set s->o, and perhaps s->started_ms and s->max_ms. */
+void subject_open(struct shrinker *s, struct shrink_subject *subject, const struct run_config *failed,
+		  struct test_order order);
+/* Candidates are plain copies of s->best, and the caller keeps their lists of tests. No candidate runs twice. */
+enum answer subject_probe(struct shrinker *s, const struct candidate *c);
+/* The same, but a candidate that fails becomes the best. */
+enum answer subject_try(struct shrinker *s, const struct candidate *c);
+/* Tries so many seeds from that of the candidate on, until one fails or has no result. */
+bool subject_try_seeds(struct shrinker *s, struct candidate c, unsigned seeds);
+/* clock_explain() for the best candidate, which must have been tried. */
+enum clock_need subject_explain_clock(struct shrinker *s, struct clock_search *search);
+/*
+ * Removes the other tests that the failure does not need, but never the last. Each candidate gets `seeds` tries, and
+ * none starts after `max_runs`.
+ */
+void pass_other_tests(struct shrinker *s, unsigned seeds, uint64_t max_runs);
+
+#endif
