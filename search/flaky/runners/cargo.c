@@ -2,6 +2,7 @@
 #include "base/env.h"
 #include "base/mem.h"
 #include "run/config/json_text.h"
+#include "run/result/symptom/printed.h"
 #include "search/flaky/runners/intercept.h"
 #include "search/flaky/runners/runner.h"
 
@@ -22,15 +23,29 @@ static bool recognizes(char *const *command)
 	return program_is(command[0], "cargo") && subcommand && !strcmp(subcommand, "test");
 }
 
+/* What Cargo has added to the caller's variables, as from [env] or a build script. The caller may be Cargo too. */
 static void add_variables(struct strvec *env, const struct test_program *program)
 {
-	static const char *const prefixes[] = {"CARGO_MANIFEST_", "CARGO_PKG_NAME=", "CARGO_PKG_VERSION=",
-					       "CARGO_BIN_EXE_",  "OUT_DIR=",        "LD_LIBRARY_PATH="};
+	for (size_t i = 0; i < program->env.n; i++) {
+		const char *variable = program->env.v[i], *value = strchrnul(variable, '=');
+		char *name = xstrndup(variable, (size_t)(value - variable));
+		const char *callers = getenv(name);
+		const bool is_cargos = text_matches(name, "^(CARGO(_(MANIFEST|PKG|BIN_EXE)_.*)?|OUT_DIR|LD_LIBRARY_PATH)$", NULL);
 
-	for (size_t i = 0; i < program->env.n; i++)
-		for (size_t k = 0; k < ARRAY_LEN(prefixes); k++)
-			if (starts_with(program->env.v[i], prefixes[k]))
-				strvec_add(env, program->env.v[i]);
+		if (*value && !word_in(name, "SIMRUN_LISTING CARGO_MAKEFLAGS PWD OLDPWD SHLVL _") &&
+		    (is_cargos || !callers || strcmp(callers, value + 1) != 0))
+			strvec_add(env, variable);
+		free(name);
+	}
+}
+
+/* A command for the user leaves out the many variables that describe the package and the toolchain. */
+static void add_native_variables(struct strvec *env, const struct test_unit *unit)
+{
+	for (size_t i = 0; i < unit->env.n; i++)
+		if (!text_matches(unit->env.v[i], "^(CARGO_PKG_|CARGO_HOME=|RUSTUP_|RUST_RECURSION_|SSL_CERT_)", NULL) ||
+		    option_length(unit->env.v + i, "CARGO_PKG_NAME CARGO_PKG_VERSION"))
+			strvec_add(env, unit->env.v[i]);
 }
 
 /* The user's filters have done their work in the listing. */
@@ -67,6 +82,7 @@ static void add_unit(struct listing *l, const struct test_program *program, cons
 	if (file_mentions(program->argv.v[0], "shuffle-seed"))
 		unit->flags |= UNIT_SHUFFLES;
 	add_command(&unit->argv, program);
+	add_command(&unit->native, program);
 	add_variables(&unit->env, program);
 }
 
@@ -163,6 +179,8 @@ static int list(struct listing *l, struct err *e)
 
 static void select_tests(const struct choice *c, struct unit_command *command)
 {
+	if (c->native)
+		add_native_variables(&command->env, c->unit);
 	if (c->serial || !(c->unit->flags & UNIT_PARALLEL))
 		strvec_add(&command->argv, "--test-threads=1");
 	if (c->shuffle) {

@@ -48,6 +48,19 @@ static void add_strings(struct strvec *to, const json_t *array)
 			strvec_add(to, json_string_value(json_array_get(array, i)));
 }
 
+/* A retry would hide a failure. */
+static void add_without_retries(struct strvec *to, char *const *command)
+{
+	while (*command) {
+		const size_t n = option_length(command, "--repeat");
+
+		if (n && !strstr(command[n - 1], "until-fail"))
+			command += n;
+		else
+			strvec_add(to, *command++);
+	}
+}
+
 /* Each test is a process, and so a unit. */
 static void add_test(struct listing *l, const json_t *j, const char *name)
 {
@@ -60,12 +73,12 @@ static void add_test(struct listing *l, const json_t *j, const char *name)
 		add_strings(&unit->argv, json_object_get(j, "command"));
 		add_strings(&unit->env, property(j, "ENVIRONMENT"));
 	} else {
-		words_add(&unit->argv, l->command);
+		add_without_retries(&unit->argv, l->command);
 		words_add(&unit->argv, (char *[]){"--output-on-failure", "-R", only, NULL});
 	}
 	if (*unit->dir && cwd)
 		words_add(&unit->all, (char *[]){"env", "-C", cwd, NULL});
-	words_add(&unit->all, l->command);
+	add_without_retries(&unit->all, l->command);
 	free(cwd);
 	free(only);
 }

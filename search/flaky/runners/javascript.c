@@ -93,10 +93,14 @@ static void select_by_pattern(const struct choice *c, struct unit_command *comma
 	if (c->unfiltered || (c->all && !c->unit->is_filtered))
 		return;
 	for (size_t i = 0; i < c->n; i++) {
-		char *name = regex_around(i ? "|" : "", c->tests[i]->id, "");
+		const struct strvec *spellings = &c->tests[i]->spellings;
 
-		buf_adds(&pattern, name);
-		free(name);
+		for (size_t k = 0; k < MAX(spellings->n, (size_t)1); k++) {
+			char *name = regex_around(i || k ? "|" : "", spellings->n ? spellings->v[k] : c->tests[i]->id, "");
+
+			buf_adds(&pattern, name);
+			free(name);
+		}
 	}
 	words_addf(&command->argv, "%s=^ ?(%s)$", option, c->n ? pattern.data : "?!");
 	if (!c->native)

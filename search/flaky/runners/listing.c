@@ -159,6 +159,7 @@ static void test_free(struct listed_test *test)
 {
 	free(test->id);
 	strvec_clear(&test->groups);
+	strvec_clear(&test->spellings);
 	free(test->subtest_filter);
 	free(test->name);
 	free(test->dir);
@@ -372,6 +373,7 @@ static void read_test(struct listing *l, const json_t *j)
 	read_words(&test->argv, json_object_get(j, "argv"));
 	read_words(&test->env, json_object_get(j, "env"));
 	read_words(&test->groups, json_object_get(j, "groups"));
+	read_words(&test->spellings, json_object_get(j, "spellings"));
 	test->may_be_left_out = has_flag(j, "may_be_left_out");
 	test->loads = text_of(j, "loads") ? xstrdup(text_of(j, "loads")) : NULL;
 }

@@ -47,6 +47,7 @@ struct listed_test {
 	const struct listed_test *parent; /* of a subtest; else NULL */
 	char *id;                         /* the runner's name for it, within the unit */
 	struct strvec groups;             /* its file, class and so on, which a shuffle keeps together */
+	struct strvec spellings;          /* what the runner's pattern must match to select it; empty: its id */
 	char *subtest_filter;             /* the user's pattern for its subtests; may be NULL */
 	char *name;                       /* unique in the listing */
 	char *dir;            /* its working directory, relative to the command's if it is below; "" for that one */

@@ -67,6 +67,7 @@ static int list(struct listing *l, struct err *e)
 	words_addf(&env, "PYTHONPATH=%s%s%s", l->scratch, path && *path ? ":" : "", path ? path : "");
 	words_addf(&env, "SIMRUN_ONE_TEST=%s", is_pytest(l->command) ? one_pytest_py : one_unittest_py);
 	if (is_pytest(l->command)) {
+		words_addf(&env, "SIMRUN_PLUGIN=%s", no_retries_py);
 		words_add(&argv, l->command);
 		words_add(&argv, (char *[]){"-psimrun_list_tests", "--collect-only", NULL});
 	} else {

@@ -25,16 +25,22 @@ function list(unit, tests = []) {
 }
 
 // Lists a file of Jest or Vitest. Its command is that of this process, with `selector` in place of the user's `paths`.
-function listFile(file, ids, { paths, selector, flags, shuffles }) {
+// `names` has, for each id, the text to which the runner applies a pattern.
+function listFile(file, ids, { paths, selector, flags, shuffles, names = ids }) {
   const words = process.argv.slice(2).filter((word) => word !== '--testNamePattern=(?!)');
   for (const word of paths) if (words.includes(word)) words.splice(words.lastIndexOf(word), 1);
   const shard = words.findIndex((word) => /^--shard(=|$)/.test(word));
   if (shard >= 0) words.splice(shard, words[shard].includes('=') ? 1 : 2);
   const argv = [process.execPath, ...process.execArgv, relative(process.argv[1]), ...words, ...selector];
   const native = argv.filter((word) => !word.endsWith('/simrun.cjs'));
-  const selected = ids.filter((id) => patterns.every((pattern) => new RegExp(pattern, flags).test(id)));
+  const selected = new Map();
+  ids.forEach((id, i) => {
+    if (patterns.every((pattern) => new RegExp(pattern, flags).test(names[i]))) {
+      selected.set(id, (selected.get(id) ?? new Set()).add(names[i]));
+    }
+  });
   list({ unit: relative(file), argv, native, shuffles, is_filtered: patterns.length > 0 },
-    selected.map((id) => ({ id, prefix: relative(file) })));
+    [...selected].map(([id, spellings]) => ({ id, prefix: relative(file), spellings: [...spellings] })));
 }
 
 // At once, so that a crash loses nothing. Node.js may have made the descriptor non-blocking.

@@ -16,8 +16,20 @@ module.exports = class {
 
   onTestCaseResult(file, test) {
     if (events.isListing) return;
+    if (test.invocations > 1 && test.status === 'passed') this.reportRetry(test);
     this.seen.add(`${test.status} ${idOf(test)}`);
     events.report(['passed', 'failed'].includes(test.status) ? test.status : 'skipped', idOf(test), test.failureMessages[0]);
+  }
+
+  reportRetry(test) {
+    if (!events.isWanted(idOf(test))) return;
+    this.error = 'it passed only on a retry';
+    if (!this.seen.has(`failed ${idOf(test)}`)) events.report('failed', idOf(test), test.retryReasons?.[0] ?? this.error);
+  }
+
+  // Jest fails if a reporter has an error.
+  getLastError() {
+    return this.error && new Error(this.error);
   }
 
   // Only this has the skipped tests.

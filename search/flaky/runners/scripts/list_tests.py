@@ -62,19 +62,20 @@ def pytest_collection_finish(session: Any) -> None:
     first_path = "" if as_module else os.path.dirname(os.path.realpath(sys.argv[0]))
     one_test = [*interpreter(), *ONE_TEST, first_path, *options]
     in_order = ["--randomly-dont-reorganize"] if hasattr(session.config.option, "randomly_reorganize") else []
+    plugin = "SIMRUN_PLUGIN=" + os.environ["SIMRUN_PLUGIN"]  # no_retries.py
     to_the_end = ["--maxfail=0", "--continue-on-collection-errors"]
     add(
         unit="pytest",
         orders=True,
         argv=[*interpreter(), *ONE_TEST, "pytest", first_path, *options, *in_order, *to_the_end],
-        env=[MANY_TESTS_VARIABLE],
+        env=[MANY_TESTS_VARIABLE, plugin],
         native=[*command, *in_order],
         all=session.config.option.file_or_dir,
     )
     for item in session.items:
         path = os.path.relpath(item.fspath)
         groups = [node.name for node in item.listchain()[1:-1]]
-        add(id=item_id(item), groups=groups, argv=[*one_test, path], env=[ONE_TEST_VARIABLE], loads=path)
+        add(id=item_id(item), groups=groups, argv=[*one_test, path], env=[ONE_TEST_VARIABLE, plugin], loads=path)
 
 
 def same_value(x: object, y: object, seen: set[tuple[int, int]]) -> bool:

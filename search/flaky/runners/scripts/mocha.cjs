@@ -33,6 +33,10 @@ module.exports = function report(runner) {
   runner.on('test', (test) => events.send('started', idOf(test)));
   runner.on('pass', (test) => events.report('passed', idOf(test)));
   runner.on('pending', (test) => test.type === 'test' && events.report('skipped', idOf(test)));
+  runner.on('retry', (test, error) => {
+    runner.failures++; // Mocha's exit status
+    events.report('failed', idOf(test), error);
+  });
   runner.on('fail', (failed, error) => {
     let tests = failed.type === 'test' ? [failed] : [failed.ctx?.currentTest].filter(Boolean);
     if (failed.type === 'hook' && /^"(before|after) all"/.test(failed.title)) tests = selected(failed.parent);

@@ -196,7 +196,8 @@ def main() -> None:
             sys.path[0] = sys.argv[2] or os.getcwd()
         sys.argv[:3] = ["pytest"]
         plugin = pytest_plugin()
-        sys.exit(sys.modules["pytest"].main(plugins=[plugin]))
+        exec(compile(os.environ.pop("SIMRUN_PLUGIN"), "<frozen simrun>", "exec"), globals())  # no_retries.py
+        sys.exit(sys.modules["pytest"].main(plugins=[plugin, globals()["NoRetries"]()]))
     UnittestEvents().install()
     run_program(sys.argv[2:])
 

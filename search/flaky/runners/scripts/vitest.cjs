@@ -22,6 +22,7 @@ module.exports = class {
   report(test) {
     const error = test.result && errorOf(test);
     this.seen.add(test.id);
+    if (error) process.exitCode = 1; // a test that has passed on a retry keeps its errors
     events.report(error ? 'failed' : test.result?.state === 'pass' ? 'passed' : 'skipped', idOf(test), error);
   }
 
@@ -37,7 +38,8 @@ module.exports = class {
   list(file) {
     if (errorOf(file)) return events.problem(file.filepath, errorOf(file));
     const paths = [this.vitest.filenamePattern ?? []].flat();
-    return events.listFile(file.filepath, testsOf(file).map(idOf), { paths, selector: [file.filepath], shuffles: true });
+    const names = testsOf(file).map(parseInt(this.vitest.version, 10) >= 5 ? (test) => test.fullTestName : idOf);
+    return events.listFile(file.filepath, testsOf(file).map(idOf), { paths, selector: [file.filepath], shuffles: true, names });
   }
 
   onTestRunEnd(modules, errors) {
