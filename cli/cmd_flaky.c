@@ -18,8 +18,8 @@ static const struct option own_options[] = {
 	 CHOICE_IN(struct flaky_options, fail_on, "value", "any|likely")},
 	{"list", NULL, 0, "build the tests and print their names; hunt none", FLAG_IN(struct flaky_options, list)},
 	{"failed", "FILE", 0,
-	 "hunt only the tests that failed in this JUnit XML file,\nalone and after their predecessors",
-	 TEXT_IN(struct flaky_options, failed)},
+	 "hunt only the tests that failed in this JUnit XML file,\ndirectory or pattern, alone and after their predecessors;\nmay be repeated",
+	 LIST_IN(struct flaky_options, failed)},
 };
 
 /* Options of hunt that mean something else here, or that this command refuses. */
@@ -119,6 +119,9 @@ int cmd_flaky(int argc, char **argv)
 	} else if (!run->cfg.argv[0]) {
 		err_set(&e, 0, "no test command; usage: simrun flaky [OPTIONS] PROGRAM [ARGS]");
 		status = usage_error(&e);
+	} else if (o.failed.n && word_in(strrchr(run->cfg.argv[0], '.'), ".xml")) {
+		err_set(&e, 0, "'%s' is no test command; quote the pattern of -failed, or repeat the option", run->cfg.argv[0]);
+		status = usage_error(&e);
 	} else if (check_program(run->cfg.argv[0], environ, &status) == 0) {
 		note_runner_options(run, argv);
 		hunt_options_complete(&o.hunt);
@@ -126,6 +129,7 @@ int cmd_flaky(int argc, char **argv)
 		status = runner ? flaky_run(&o, runner) : usage_error(&e);
 	}
 	run_options_clear(run);
+	strvec_clear(&o.failed);
 	free(table);
 	return status;
 }

@@ -14,6 +14,7 @@
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault.h"
 #include "tracer/files/collect.h"
+#include "tracer/files/test_reports.h"
 #include "tracer/files/exec_command.h"
 #include "tracer/filter/filter.h"
 #include "run/result/judge.h"
@@ -521,6 +522,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	if (!rc) {
 		judge(s);
 		symptoms_result(s);
+		test_reports_check_retries(s);
 		recorder_result(s, &applied);
 	}
 	if (verdict_status(res->cls) == STATUS_FAIL)

@@ -8,6 +8,7 @@
 #include "run/observed.h"
 #include "search/flaky/rounds.h"
 #include "search/flaky/history.h"
+#include "search/flaky/results/report_files.h"
 #include "search/flaky/test_options.h"
 #include "binary/memo.h"
 #include "search/flaky/test_journal.h"
@@ -30,7 +31,8 @@ struct flaky {
 	struct listing listing;
 	char *scratch, *corpus, *known; /* absolute, because each hunt has its test's working directory */
 	struct suite suite;             /* of this shard */
-	const char *failed;             /* of -failed; or NULL */
+	const struct strvec *failed;    /* of -failed; or NULL */
+	struct reported_tests reported; /* by those files */
 	bool keeps_history;
 	struct journal *journal; /* of a shard; or NULL */
 };
@@ -108,7 +110,7 @@ static int list_tests(struct flaky *f, struct err *e)
 }
 
 /* Neighbours in the listing tend to cost the same, so shards take the tests in turn. Each reports a failed listing. */
-static void take_shard(struct flaky *f, const struct test_list *only)
+static void take_shard(struct flaky *f, const struct map *only)
 {
 	const struct shard_options *shard = &f->o->run.shard;
 	size_t runnable = 0;
@@ -117,19 +119,20 @@ static void take_shard(struct flaky *f, const struct test_list *only)
 	for (size_t i = 0; i < f->listing.n; i++) {
 		const struct listed_test *listed = f->listing.v[i];
 
-		if (only && !test_list_has(only, listed) && strcmp(listed->name, f->runner->name) != 0)
+		if (only && !map_get(only, (uintptr_t)listed) && strcmp(listed->name, f->runner->name) != 0)
 			continue;
 		if (listed->problem || !shard->count || runnable++ % shard->count + 1 == shard->number)
 			suite_add(&f->suite, listed)->failed_before = only;
 	}
 }
 
-static int select_tests(struct flaky *f, struct err *e)
+static void select_tests(struct flaky *f)
 {
 	struct failed_job job = {0};
 
-	if (f->failed && history_read_job(&job, &f->listing, f->failed, e) < 0)
-		return -1;
+	if (f->failed)
+		job = history_match_job(&f->listing, &f->reported);
+	reported_tests_clear(&f->reported);
 	take_shard(f, f->failed ? &job.failed : NULL);
 	for (size_t i = 0; i < job.ran.n; i++)
 		suite_enlist(&f->suite, job.ran.v[i]);
@@ -138,8 +141,7 @@ static int select_tests(struct flaky *f, struct err *e)
 			if (suite_record(&f->suite, f->listing.units[i]->tests[k]))
 				suite_enlist(&f->suite, f->listing.units[i]->tests[k]);
 	free(job.ran.v);
-	free(job.failed.v);
-	return 0;
+	map_clear(&job.failed);
 }
 
 /* The journal begins with every test of the shard, so a merge names those that a killed shard has not reached. */
@@ -218,14 +220,19 @@ static void flaky(struct flaky *f, bool only_list)
 {
 	struct err *e = &f->en.e;
 
+	if (f->failed && report_files_read(&f->reported, f->failed, e) < 0) {
+		err_wrap(e, "-failed");
+		return;
+	}
 	if (check_known(f, e) < 0 || open_scratch(f, e) < 0 || open_corpus(f, e) < 0 || list_tests(f, e) < 0)
 		return;
-	if (select_tests(f, e) < 0 || (!only_list && open_journal(f, e) < 0))
+	select_tests(f);
+	if (!only_list && open_journal(f, e) < 0)
 		return;
 	if (!f->suite.n) {
 		reporter_say(&f->en.reporter, f->listing.n && f->o->run.shard.count
 						      ? "this shard has no test; use fewer shards\n"
-					      : f->failed ? "the file of -failed has no failed test\n"
+					      : f->failed ? "the reports of -failed have no failed test\n"
 							  : "the command selects no test\n");
 		junit_case(&f->en.reporter.junit, "verdict", OUTCOME_ERROR, "unknown", "no test was selected");
 		tally_worsen(&f->en.tally, STATUS_UNKNOWN);
@@ -238,7 +245,7 @@ static void flaky(struct flaky *f, bool only_list)
 
 int flaky_run(struct flaky_options *o, const struct runner *runner)
 {
-	struct flaky f = {.o = &o->hunt, .runner = runner, .failed = o->failed, .keeps_history = o->hunt.corpus};
+	struct flaky f = {.o = &o->hunt, .runner = runner, .failed = o->failed.n ? &o->failed : NULL, .keeps_history = o->hunt.corpus};
 	int status;
 
 	f.suite =
@@ -249,6 +256,7 @@ int flaky_run(struct flaky_options *o, const struct runner *runner)
 	journal_close(f.journal);
 	suite_clear(&f.suite);
 	listing_clear(&f.listing);
+	reported_tests_clear(&f.reported);
 	if (f.scratch)
 		remove_tree_at(AT_FDCWD, f.scratch);
 	free(f.scratch);

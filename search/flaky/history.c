@@ -3,7 +3,7 @@
 #include "base/whole_file.h"
 #include "run/observed.h"
 #include "search/flaky/account.h"
-#include "search/flaky/results/junit_xml.h"
+#include "search/flaky/results/junit_names.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -77,44 +77,47 @@ int history_save(const struct suite *s, const char *corpus, struct err *e)
 	return rc;
 }
 
-static void add_unlisted(struct failed_job *job, struct listing *l, const struct reported_test *test)
+/* `names` has those that were added. */
+static void add_unlisted(struct failed_job *job, struct listing *l, const struct reported_test *test, struct map *names)
 {
 	char *name = xasprintf("%s%s%s", test->classname, *test->classname ? " " : "", test->name);
 
-	listing_add_problem(l, name, "-failed names it, but the command does not list exactly one such test");
-	test_list_add(&job->failed, l->v[l->n - 1]);
+	if (map_increment(names, mix_text(0, name)) == 1) {
+		listing_add_problem(l, name, "-failed names it, but the command does not list exactly one such test");
+		map_increment(&job->failed, (uintptr_t)l->v[l->n - 1]);
+	}
 	free(name);
 }
 
-int history_read_job(struct failed_job *job, struct listing *l, const char *path, struct err *e)
+struct failed_job history_match_job(struct listing *l, const struct reported_tests *reported)
 {
-	struct reported_tests reported = {0};
+	struct failed_job job = {0};
 	struct test_list matches = {0};
 	struct map last_failure = {0}; /* by unit */
-	const int rc = junit_xml_read(&reported, path, e);
+	struct map unlisted = {0}, ran = {0};
 
-	for (size_t i = 0; !rc && i < reported.n; i++)
-		test_list_add(&matches, junit_xml_match(l, &reported.v[i]));
+	junit_names_match(l, reported, &matches);
 	for (size_t i = 0; i < matches.n; i++) {
-		if (reported.v[i].state != STATE_FAILED)
+		if (reported->v[i].state != REPORTED_FAILED)
 			continue;
 		if (!matches.v[i]) {
-			add_unlisted(job, l, &reported.v[i]);
+			add_unlisted(&job, l, &reported->v[i], &unlisted);
 			continue;
 		}
-		test_list_add(&job->failed, matches.v[i]);
-		map_put(&last_failure, (uintptr_t)matches.v[i]->unit, &reported.v[i]);
+		map_increment(&job.failed, (uintptr_t)matches.v[i]);
+		map_put(&last_failure, (uintptr_t)matches.v[i]->unit, &reported->v[i]);
 	}
 	for (size_t i = 0; i < matches.n; i++) {
 		const struct listed_test *test = matches.v[i];
 		const struct reported_test *last =
 			test && !test->problem ? map_get(&last_failure, (uintptr_t)test->unit) : NULL;
 
-		if (last && &reported.v[i] <= last && !test_list_has(&job->ran, test))
-			test_list_add(&job->ran, test);
+		if (last && &reported->v[i] <= last && map_increment(&ran, (uintptr_t)test) == 1)
+			test_list_add(&job.ran, test);
 	}
 	map_clear(&last_failure);
+	map_clear(&unlisted);
+	map_clear(&ran);
 	free(matches.v);
-	reported_tests_clear(&reported);
-	return rc < 0 ? err_wrap(e, "-failed") : 0;
+	return job;
 }

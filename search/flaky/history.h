@@ -2,6 +2,7 @@
 #ifndef FLAKY_HISTORY_H
 #define FLAKY_HISTORY_H
 
+#include "run/result/junit_report.h"
 #include "search/flaky/suite.h"
 
 /* Reads how often each test was tried from the directory of -corpus. A missing or damaged file counts as empty. */
@@ -11,10 +12,10 @@ int history_save(const struct suite *s, const char *corpus, struct err *e);
 
 struct failed_job {
 	struct test_list ran;    /* in that order, up to the last failure of each unit */
-	struct test_list failed; /* with an entry that has a problem for each that the listing lacks */
+	struct map failed; /* by their addresses, with an entry that has a problem for each that the listing lacks */
 };
 
-/* Reads the JUnit XML of -failed. The caller frees both lists. Returns 0, or -1 with *e. */
-int history_read_job(struct failed_job *job, struct listing *l, const char *path, struct err *e);
+/* Finds the tests of the reports of -failed in the listing. The caller frees both members. */
+struct failed_job history_match_job(struct listing *l, const struct reported_tests *reported);
 
 #endif

@@ -5,7 +5,7 @@
 #include "search/flaky/account.h"
 #include "search/flaky/batch_run.h"
 #include "search/flaky/likely_reason.h"
-#include "search/flaky/runners/unit.h"
+#include "search/flaky/runners/runner.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -428,6 +428,13 @@ static void add_unfiltered(struct suite *s, const struct pass *pass, const json_
 	}
 }
 
+/* Whether the run has passed, and would have named any test that ran. A GoogleTest program may have its own printer. */
+static bool names_every_test(const struct test_unit *unit, const json_t *account)
+{
+	return account_flag(account, "clean") && !account_flag(account, "in_test") && !(unit->flags & UNIT_OPAQUE) &&
+	       unit->runner->progress != PROGRESS_GOOGLETEST;
+}
+
 /* If no test gets a result in a run, the tests are left to their hunts, which show why. */
 static struct pass *rest_of(struct suite *s, const struct pass *pass, const struct map *done, const json_t *account)
 {
@@ -447,6 +454,7 @@ static struct pass *rest_of(struct suite *s, const struct pass *pass, const stru
 		if (!test || advances || account_flag(account, "odd_clock"))
 			continue;
 		test->leaves_passes = true;
+		test->unreported = !test->passes && names_every_test(pass->batch->unit, account);
 		if (!test->problem.len)
 			buf_adds(&test->problem, account_text(account, "error"));
 		suite_update(s, test);

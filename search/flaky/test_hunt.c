@@ -6,6 +6,7 @@
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/origin.h"
 #include "search/hunt/recipe.h"
+#include "search/flaky/results/test_results.h"
 
 #include <string.h>
 #include <time.h>
@@ -56,8 +57,10 @@ static bool see_run(void *ctx, const struct trial *t)
 	json_t *j = ((struct account *)ctx)->j, *threads = threads_result(&t->res);
 	const enum outcome outcome = outcome_of(&t->res);
 	const bool first_passed = t->run == 1 && outcome == OUTCOME_PASSED;
+	const struct test_record *test = ((struct account *)ctx)->hunt->test;
+	const enum test_state state = first_passed ? test_state_alone(test->listed, &t->cfg, &t->res) : STATE_PASSED;
 	const bool no_test = first_passed && gaps_have(&t->res.gaps, GAP_NO_TEST);
-	const bool skipped = no_test || (first_passed && gaps_have(&t->res.gaps, GAP_ALL_SKIPPED));
+	const bool skipped = no_test || state == STATE_SKIPPED || (state == STATE_WAITING && test->passes) || (first_passed && gaps_have(&t->res.gaps, GAP_ALL_SKIPPED));
 	struct buf why = {0};
 
 	if (t->run == 1) {
@@ -78,6 +81,7 @@ static bool see_run(void *ctx, const struct trial *t)
 				   json_integer_value(json_object_get(j, "opening_ms")) + t->res.real_ms);
 	account_set_if(j, "matched", t->res.matched_output);
 	account_set_if(j, "skipped", skipped);
+	account_set_if(j, "unreported", state == STATE_WAITING && !test->passes);
 	account_set_if(j, "no_test", no_test);
 	buf_clear(&why);
 	json_decref(threads);

@@ -202,6 +202,8 @@ static void count_hunt(struct test_record *test, const json_t *account)
 	test->unhuntable = !passed;
 	if (!test->tally.decided)
 		set_line(&test->problem, account_text(account, "undecided"));
+	else if (test->unreported && !test->failed_alone) /* a hunt sees only the exit status */
+		set_line(&test->problem, "the runner lists it, but reports no result for it; it may not have run");
 	for (size_t i = 0; i < test->nsubtests; i++)
 		if (!test->subtests[i]->skips)
 			test_record_count(test->subtests[i], OUTCOME_PASSED, passed);
@@ -215,7 +217,7 @@ static void count_skip(struct test_record *test, const json_t *account)
 		return;
 	test->skips++;
 	test_record_count(test, OUTCOME_UNDECIDED, 1);
-	if (account_flag(account, "no_test") && !test->listed->may_be_left_out)
+	if ((account_flag(account, "no_test") || test->unreported) && !test->listed->may_be_left_out)
 		set_line(&test->problem, "the runner lists it, but runs no test when it is selected by that name");
 }
 
@@ -225,6 +227,7 @@ void test_record_add_hunt(struct test_record *test, const json_t *account)
 
 	if (!test->hunts++)
 		test_record_add_notes(test, account);
+	test->unreported |= account_flag(account, "unreported");
 	if (account_flag(account, "skipped"))
 		count_skip(test, account);
 	else

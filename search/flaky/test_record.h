@@ -68,6 +68,7 @@ struct test_record {
 	bool searched;        /* it has had a run other than the plain one */
 	bool needs_host;      /* `likely` names a server of the host */
 	bool matched;         /* a run printed what -until-output looks for */
+	bool unreported;      /* a run that selected it has passed without a word about it */
 	bool has_suite;       /* it can be run among other tests, */
 	bool suite_tried;     /* and has been */
 	bool pollutes;        /* another test fails after it */

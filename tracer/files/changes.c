@@ -34,7 +34,7 @@ enum { PATH_LIMIT = PATH_MAX / 2, CHUNK = 32768 };
 struct walk {
 	struct sim *s;
 	struct changes *out;
-	const char *cwd;
+	const char *cwd, *host_cwd;
 	uint64_t mount_id;
 };
 
@@ -68,7 +68,7 @@ static char *join(const char *dir, const char *name)
 static char *host_path(const struct walk *w, const char *path)
 {
 	const char *rest = w->s->cfg->at ? path_within(path, w->cwd) : NULL;
-	const char *launch = w->s->cfg->files->host_cwd;
+	const char *launch = w->host_cwd;
 
 	return !rest ? xstrdup(path) : *rest ? join(launch, rest) : xstrdup(launch);
 }
@@ -76,7 +76,7 @@ static char *host_path(const struct walk *w, const char *path)
 static bool is_hidden(const struct walk *w, const char *path)
 {
 	char *real = host_path(w, path);
-	const char *rest = path_within(real, w->s->cfg->files->host_cwd);
+	const char *rest = path_within(real, w->host_cwd);
 	bool hidden = (rest && strcmp(rest, RUNDIR_PARENT) == 0) || is_scratch_name(strrchr(path, '/') + 1);
 
 	for (const char *const *h = w->s->cfg->hidden; !hidden && h && *h; h++)
@@ -365,7 +365,7 @@ static void visit_plain_mount(struct walk *w, const char *path)
 
 int changes_find(struct changes *out, struct sim *s, const char *cwd, struct err *e)
 {
-	struct walk w = {.s = s, .out = out, .cwd = cwd};
+	struct walk w = {.s = s, .out = out, .cwd = cwd, .host_cwd = s->cfg->files ? s->cfg->files->host_cwd : cwd};
 	struct mount_table mounts;
 	int rc;
 

@@ -11,6 +11,7 @@
 #include "tracer/debug/core.h"
 #include "tracer/files/budget.h"
 #include "tracer/files/pattern.h"
+#include "tracer/files/test_reports.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/sandbox/remount.h"
 #include "tracer/vfs/vfs.h"
@@ -223,15 +224,9 @@ static void add_for_pattern(struct sim *s, const struct changes *all, size_t i)
 
 static void add_test_reports(struct sim *s, const struct changes *all)
 {
-	enum { REPORT_BYTES_MAX = 64 << 20 };
-
-	for (const struct change *c = all->v; c < all->v + all->n; c++) {
-		const char *suffix = strrchr(c->entry.path, '.');
-
-		if (suffix && !strcmp(suffix, ".xml") && c->entry.change != FILE_DELETED && S_ISREG(c->entry.mode) &&
-		    c->entry.size <= REPORT_BYTES_MAX)
+	for (const struct change *c = all->v; c < all->v + all->n; c++)
+		if (change_may_be_test_report(c))
 			add_copy(s, c, FOR_TEST_REPORT, "");
-	}
 }
 
 /* ---- discarded results ---- */

@@ -89,13 +89,24 @@ static void add_forbidden_line(struct choice *c)
 	add(c, &symptom);
 }
 
+static void set_former_last_line(const struct choice *c, struct symptom *symptom)
+{
+	char *former = xasprintf("%s: %s", c->sim->res->group, c->sim->res->last_line);
+
+	SYMPTOM_SET(symptom->former, former);
+	free(former);
+}
+
 static bool add_tests(struct choice *c)
 {
 	struct symptom *tests = xnewn(struct symptom, SYMPTOMS_MAX);
 	const size_t n = formats_failing_tests(&c->output, tests);
 
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++) {
+		if (format_was_last_line(tests[i].format))
+			set_former_last_line(c, &tests[i]);
 		add(c, &tests[i]);
+	}
 	free(tests);
 	return n;
 }
@@ -184,10 +195,7 @@ static bool add_reason_of_exit(struct choice *c)
 	if (!(has_crash && is_assertion(&crash)) && add_dead_node(c))
 		return true;
 	if (!has_crash && formats_final_trace(&c->output, &crash)) {
-		char *former = xasprintf("%s: %s", c->sim->res->group, c->sim->res->last_line);
-
-		SYMPTOM_SET(crash.former, former);
-		free(former);
+		set_former_last_line(c, &crash);
 		has_crash = true;
 	}
 	if (has_crash)
@@ -254,7 +262,7 @@ static void warn_if_no_test_ran(struct sim *s)
 	struct printed lines;
 
 	if (!output_mentions(
-		    s, (const char *const[]){"skip", " ignored", "no test", "0 tests", " deselected", "1..0", NULL}))
+		    s, (const char *const[]){"skip", " ignored", "no test", "0 tests", " deselected", "1..0", "0 examples", " pending", "0 passing", NULL}))
 		return;
 	output_recent(s, &text);
 	printed_split(&lines, text.data, text.len);

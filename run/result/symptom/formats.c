@@ -8,6 +8,7 @@
 enum {
 	IS_TEST = 1,         /* a test runner prints it */
 	SIGNAL_RAISES = 2,   /* a request to end often becomes such a report, which is then no crash */
+	WAS_LAST_LINE = 4, /* release 0.3.0 did not read it */
 	ANY_STATUS = -1,     /* every status but 0 */
 	BY_SIGNAL = -2,      /* the program aborts after it */
 	CONTEXT_BEFORE = 20, /* lines that are kept around the opening line of an old report */
@@ -49,18 +50,32 @@ static const struct format {
 	{"Surefire", 0, IS_TEST, "<<< ", "^(\\[ERROR\\] )?(.+) Time elapsed: .*<<< (FAILURE|ERROR)!", read_surefire},
 	{"GoogleTest", 0, IS_TEST, "[  FAILED  ] ", "\\[  FAILED  \\] ([^ ,]+).* \\([0-9]+ ms\\)$", read_googletest},
 	{"TAP", 0, IS_TEST, "not ok", "^ *not ok( [0-9]+)?( - | |$)(.*)", read_tap},
+	{"Minitest", 0, IS_TEST | WAS_LAST_LINE, "#test_", "^([^ ].*#test_.*):$", read_minitest},
+	{"RSpec", 0, IS_TEST | WAS_LAST_LINE, ") ", "^  [0-9]+\\) (.+)", read_rspec},
 };
+
+/* The summaries of Minitest, RSpec and Mocha. */
+#define COUNTS_TESTS "^([1-9][0-9]*) (runs|examples?), [0-9]|^  [1-9][0-9]* passing"
 
 /* The last lines of a runner that has skipped tests and has run none. */
 static const char *const all_skipped[] = {
 	"^(=+ )?[0-9]+ skipped(, [0-9]+ (deselected|warnings?))* in [0-9.]+s", /* pytest */
 	"^1\\.\\.0 # *[Ss][Kk][Ii][Pp]",                                       /* TAP */
+	"^ *Tests:? +[0-9]+ skipped(, [0-9]+ total| \\([0-9]+\\))$", /* Jest, Vitest */
 	"^test result: ok\\. 0 passed; 0 failed; [1-9][0-9]* ignored",         /* libtest */
 };
 
 const char *format_name(size_t i)
 {
 	return i < ARRAY_LEN(formats) ? formats[i].name : NULL;
+}
+
+bool format_was_last_line(const char *name)
+{
+	for (const struct format *f = formats; f < formats + ARRAY_LEN(formats); f++)
+		if (!strcmp(f->name, name))
+			return f->flags & WAS_LAST_LINE;
+	return false;
 }
 
 static bool opens(const struct format *f, const char *line, struct captures *c)
@@ -218,6 +233,10 @@ bool formats_all_skipped(const struct printed *p)
 			    strcmp(ran.group[1], rest.group[1]) != 0)
 				return false;
 			skipped = true;
+		} else if (text_matches(line, COUNTS_TESTS, &ran)) {
+			if (!text_matches(line, ", ([0-9]+) (skips|pending)$", &rest) || strcmp(ran.group[1], rest.group[1]) != 0)
+				return false;
+			skipped = true;
 		}
 		for (size_t i = 0; i < ARRAY_LEN(all_skipped) && at + CONTEXT_BEFORE >= p->n; i++)
 			skipped |= text_matches(line, all_skipped[i], NULL);
@@ -233,6 +252,8 @@ static const char *const no_test[] = {
 	"^Ran 0 tests in ",                                           /* unittest */
 	"^(=+ )?(no tests ran|[0-9]+ deselected)(, .*)? in [0-9.]+s", /* pytest */
 	"^\\[==========\\] 0 tests from ",                            /* GoogleTest */
+	"^0 (runs, 0 assertions|examples, 0 failures)", /* Minitest, RSpec */
+	"^  0 passing \\(", /* Mocha */
 	"^OK \\(0 tests\\)$",                                         /* JUnit 4 */
 	"^1\\.\\.0$",                                                 /* TAP */
 };
@@ -241,6 +262,7 @@ static const char *const no_test[] = {
 static const char *const some_test[] = {
 	"^ *--- (PASS|FAIL): |^(ok +|FAIL)\t",                         /* Go */
 	"(^|[ =])[1-9][0-9]* (passed|failed|measured)",                /* libtest, pytest */
+	COUNTS_TESTS,
 	"^Ran [1-9][0-9]* test",                                       /* unittest */
 	"^\\[==========\\] [1-9]",                                     /* GoogleTest */
 	"^OK \\([1-9]|Tests run: [1-9]| [1-9][0-9]* tests successful", /* JUnit, Surefire */

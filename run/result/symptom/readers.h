@@ -16,7 +16,7 @@ format_reader read_assertion, read_terminate, read_sanitizer, read_undefined_beh
 
 /* test_runners.c */
 format_reader read_go_test, read_libtest, read_pytest, read_unittest, read_junit4, read_junit5, read_surefire;
-format_reader read_googletest, read_tap;
+format_reader read_googletest, read_tap, read_minitest, read_rspec;
 
 /* Parts of the runtimes' reports that test runners print too. `at` is the first line of the report. */
 void read_java_trace(const struct printed *p, size_t at, const char *exception, struct symptom *s);

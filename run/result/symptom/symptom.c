@@ -204,7 +204,7 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	add_key(s, replicas, &text);
 	move_text(j, "key", &text);
 	if (*s->former) {
-		struct symptom former = {.source = s->source == SYMPTOM_CRASH ? SYMPTOM_LAST_LINE : s->source};
+		struct symptom former = {.source = s->source == SYMPTOM_LAST_WORDS ? s->source : SYMPTOM_LAST_LINE};
 
 		SYMPTOM_SET(former.message, s->former);
 		add_key(&former, replicas, &text);

@@ -358,3 +358,59 @@ bool read_tap(const struct printed *p, size_t at, const struct captures *c, stru
 	}
 	return true;
 }
+
+/* ---- Ruby ---- */
+
+/* Returns whether the line is a frame. The symptom gets the first that is outside Ruby's libraries. */
+static bool read_ruby_frame(const char *line, struct symptom *s)
+{
+	struct captures m;
+
+	if (!text_matches(line, "^ +(# )?(.+):([0-9]+):in [`']", &m))
+		return false;
+	if (!s->line && !text_matches(m.group[2], "/gems/|/lib/ruby/|^<", NULL))
+		symptom_set_frame(s, "", m.group[2], m.group[3]);
+	return true;
+}
+
+/* Rails does not number the failures. */
+bool read_minitest(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	struct captures m;
+
+	if (!text_matches(printed_at(p, at - 1), "^( *[0-9]+\\) )?(Failure|Error):$", NULL))
+		return false;
+	SYMPTOM_SET(s->test, c->group[1]);
+	if (text_matches(c->group[1], "^(.*) \\[(.*):([0-9]+)\\]$", &m)) {
+		SYMPTOM_SET(s->test, m.group[1]);
+		symptom_set_frame(s, "", m.group[2], m.group[3]);
+	}
+	symptom_quote(s, printed_at(p, at));
+	for (size_t i = at + 1, taken = 0; i < at + REPORT_LINES && *printed_at(p, i); i++) {
+		const char *line = printed_at(p, i);
+
+		if (!read_ruby_frame(line, s) && !text_matches(line, "^(--- expected|\\+\\+\\+ actual|@@ )", NULL) && taken++ < MESSAGE_LINES)
+			add_message_line(s, line);
+	}
+	return true;
+}
+
+/* A pending example has the same heading, but then its reason. The line "Failure/Error:" quotes the source. */
+bool read_rspec(const struct printed *p, size_t at, const struct captures *c, struct symptom *s)
+{
+	if (!text_matches(printed_at(p, at + 1), "^ +(Failure/Error:|Got [0-9]+ failure|Expected pending )", NULL))
+		return false;
+	SYMPTOM_SET(s->test, c->group[1]);
+	symptom_quote(s, printed_at(p, at));
+	for (size_t i = at + 1, taken = 0; i < MIN(at + REPORT_LINES, p->n) && !s->line; i++) {
+		const char *line = printed_at(p, i);
+
+		if (*line && strncmp(line, "    ", 4) != 0)
+			break;
+		if (strstr(line, "Failure/Error:"))
+			symptom_quote(s, line);
+		else if (!read_ruby_frame(line, s) && !text_matches(line, "^ *(\\(compared using |# |$)", NULL) && taken++ < MESSAGE_LINES)
+			add_message_line(s, line);
+	}
+	return true;
+}

@@ -32,7 +32,10 @@ static const struct pattern {
 	{NO_ADAPTER, ".py::", "^([^ ]+\\.py::.*) (PASSED|FAILED|ERROR|SKIPPED)", 1, 2},
 	{NO_ADAPTER, ") ... ", "^[^ ]+ \\(([^ ]+\\.test[^ .]*)\\) \\.\\.\\. (ok|FAIL|ERROR|skipped)", 1, 2},
 	{NO_ADAPTER, ": ", "^(PASS|FAIL|SKIP): ([^ ]+)$", 2, 1},
+	/* Minitest with -v */
+	{NO_ADAPTER, " s = ", "^(.+#.+) = [0-9.]+ s = ([.FES])$", 1, 2},
 	/* Jest, Vitest and Mocha */
+	{NO_ADAPTER, "(retry x", "^ +(✓|×) (.*[^ ]) +[0-9]+ms \\(retry x[0-9]+\\)", 2, 1},
 	{NO_ADAPTER, "ms", "^ +(✓|✔|✕|×) (.*) \\(?[0-9.]+ ?ms\\)?$", 2, 1},
 	{NO_ADAPTER, " ", "^ +(✓|✔|✕|×) (.+)", 2, 1},
 	{NO_ADAPTER, ") ", "^    +[0-9]+(\\)) (.+)", 2, 1},
@@ -44,9 +47,9 @@ static enum test_state state_of(const char *word)
 		return STATE_RUNNING;
 	if (word_in(word, "PAUSE"))
 		return STATE_WAITING;
-	if (word_in(word, "passed Passed PASSED PASS ok OK ✓ ✔"))
+	if (word_in(word, "passed Passed PASSED PASS ok OK ✓ ✔ ."))
 		return STATE_PASSED;
-	return word_in(word, "skipped Skipped SKIPPED skip SKIP todo TODO ignored DISABLED") ? STATE_SKIPPED
+	return word_in(word, "skipped Skipped SKIPPED skip SKIP todo TODO ignored DISABLED S") ? STATE_SKIPPED
 											     : STATE_FAILED;
 }
 

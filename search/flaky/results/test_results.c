@@ -11,7 +11,8 @@
 #include "run/result/symptom/formats.h"
 #include "run/spool.h"
 #include "run/result.h"
-#include "search/flaky/results/junit_xml.h"
+#include "run/result/junit_report.h"
+#include "run/result/symptom/retries.h"
 #include "search/flaky/results/progress.h"
 #include "search/flaky/runners/runner.h"
 
@@ -24,7 +25,7 @@ struct entry {
 	struct test_outcome o;
 	struct entry *parent; /* the listed test around a subtest */
 	bool implied;         /* only its subtests are reported */
-	bool paused, has_passed, subtest_failed;
+	bool paused, has_passed, subtest_failed, retried;
 };
 
 struct reader {
@@ -36,6 +37,7 @@ struct reader {
 	struct entry **v, **running;
 	size_t n, nrunning;
 	struct map by_id;
+	bool has_retries; /* the command has passed, and only they have failed the run */
 	struct symptom described; /* the last failure in a known format, since a test has started or passed */
 };
 
@@ -204,12 +206,13 @@ static void read_output(struct reader *r)
 
 static void add_reported(struct reader *r, const struct reported_test *test)
 {
-	char *id = xasprintf("%s%s%s", test->classname, *test->classname ? "." : "", test->name);
+	static const enum test_state states[] = {[REPORTED_PASSED] = STATE_PASSED, [REPORTED_FAILED] = STATE_FAILED, [REPORTED_SKIPPED] = STATE_SKIPPED};
+	char *id = reported_test_id(test);
 	struct symptom s = {.source = SYMPTOM_TEST};
 
 	SYMPTOM_SET(s.test, id);
 	SYMPTOM_SET(s.message, test->message);
-	apply(r, &(struct progress){.id = id, .state = test->state, .symptom = &s});
+	apply(r, &(struct progress){.id = id, .state = states[test->state], .symptom = &s});
 	free(id);
 }
 
@@ -227,14 +230,32 @@ static void read_reports(struct reader *r, int archive)
 			continue;
 		if (!file_reader_copy(&files, &f, fd) && !lseek(fd, 0, SEEK_SET))
 			whole_file_read_fd(fd, &xml, SIZE_MAX);
-		junit_xml_parse(&tests, xml.data, xml.len, &(struct err){0});
+		junit_report_parse(&tests, xml.data, xml.len, &(struct err){0});
 		buf_clear(&xml);
 		close(fd);
 	}
+	reported_tests_find_retries(&tests);
 	for (size_t i = 0; i < tests.n; i++)
 		add_reported(r, &tests.v[i]);
 	reported_tests_clear(&tests);
 	file_reader_clear(&files);
+}
+
+static void read_retries(struct reader *r, const struct run_result *res)
+{
+	json_t *symptoms = symptoms_parse(&res->symptoms);
+
+	for (size_t i = 0; i < json_array_size(symptoms); i++) {
+		const json_t *j = json_array_get(symptoms, i);
+		struct symptom s = {.source = SYMPTOM_TEST, .message = RETRY_MESSAGE};
+
+		if (!word_in(symptom_member(j, "format"), RETRY_FORMAT))
+			continue;
+		SYMPTOM_SET(s.test, symptom_member(j, "test"));
+		apply(r, &(struct progress){.id = s.test, .state = STATE_FAILED, .symptom = &s});
+		r->has_retries = entry_of(r, s.test)->retried = true;
+	}
+	json_decref(symptoms);
 }
 
 /* ---- results ---- */
@@ -304,7 +325,7 @@ static void add_opaque(struct test_results *out, const struct reader *r, const s
 		whole.state = find(r, test->id)->o.state;
 	add_outcome(out, whole, test, false);
 	for (size_t i = 0; i < subtests; i++)
-		if (status != STATUS_PASS || r->v[i]->o.state == STATE_PASSED || r->v[i]->o.state == STATE_SKIPPED)
+		if ((status != STATUS_PASS && !r->has_retries) || r->v[i]->retried || r->v[i]->o.state == STATE_PASSED || r->v[i]->o.state == STATE_SKIPPED)
 			add_outcome(out, r->v[i]->o, test, true);
 }
 
@@ -324,6 +345,8 @@ void test_results_read(struct test_results *out, const struct test_unit *unit, c
 		read_reports(&r, cfg->files->archive);
 	if (!r.n)
 		read_output(&r);
+	if (progress_is_unknown(unit))
+		read_retries(&r, res);
 	if (res->cls == CLASS_PASS && unit->runner->progress != PROGRESS_EVENTS && !progress_is_unknown(unit))
 		dismiss_failures(&r);
 	settle_parents(&r);
@@ -352,6 +375,27 @@ const struct test_outcome *test_results_find(const struct test_results *r, const
 		if (r->v[i].listed == test && !r->v[i].is_subtest)
 			return &r->v[i];
 	return NULL;
+}
+
+enum test_state test_state_alone(const struct listed_test *test, const struct run_config *cfg, const struct run_result *res)
+{
+	enum test_state state = STATE_WAITING;
+	struct test_results results;
+	struct test_unit unit;
+
+	if (!test->unit || test->unit->flags & UNIT_OPAQUE || test->parent || cfg->output_fd < 0 || res->stopped)
+		return STATE_PASSED;
+	unit = *test->unit;
+	if (unit.runner == &node_runner && strlen(test->id) < PRINTED_LINE_MAX / 2 && !text_matches(test->id, "[#\\[:cntrl:]]|^ | $", NULL))
+		unit.flags |= UNIT_OPAQUE; /* it prints only TAP, which changes such names */
+	else if (unit.runner->progress != PROGRESS_GO && unit.runner->progress != PROGRESS_LIBTEST)
+		return STATE_PASSED;
+	test_results_read(&results, &unit, cfg, res);
+	for (size_t i = 0; i < results.n; i++)
+		if (!strcmp(results.v[i].id, test->id) && results.v[i].is_subtest == progress_is_unknown(&unit))
+			state = results.v[i].state;
+	test_results_clear(&results);
+	return state;
 }
 
 /* Go starts a parallel test, and runs it after the others. Other runners report a failure again at their end. */

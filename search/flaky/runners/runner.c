@@ -3,6 +3,7 @@
 #include "base/env.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "run/result/symptom/retries.h"
 #include "search/flaky/runners/wrappers.h"
 
 #include <fnmatch.h>
@@ -20,9 +21,12 @@ static const struct runner *const runners[] = {&go_runner,        &cargo_runner,
 static int list_whole(struct listing *l, struct err *e)
 {
 	struct buf name = {0};
+	struct test_unit *unit;
 
 	words_quote(&name, l->command);
-	words_add(&listing_add_opaque(l, NULL, name.data)->unit->argv, l->command);
+	unit = listing_add_opaque(l, NULL, name.data)->unit;
+	words_add(&unit->argv, l->command);
+	strvec_add(&unit->env, RETRIES_FAIL);
 	buf_clear(&name);
 	return 0;
 }

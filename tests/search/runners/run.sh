@@ -59,12 +59,122 @@ touch ran
 case $1 in
 tap) printf 'ok 1 - steady\n%sok 2 - dice\n' "${bad:+not }" ;;
 xml) echo "<testsuite><testcase name='steady'/><testcase name='dice'>${bad:+<failure/>}</testcase></testsuite>" >r.xml ;;
+retry) echo "<testsuite><testcase name='expected'><failure/></testcase>
+	<testcase name='dice'>${bad:+<flakyFailure message='odd'/>}</testcase></testsuite>" >r.xml; exit ;;
 esac
 exit "${bad:-0}"
 END
 	runs=20 finds 'names from TAP' 'dice:flaky,sh check tap:flaky,steady:passed' sh check tap
 	runs=20 finds 'names from JUnit XML' 'dice:flaky,sh check xml:flaky,steady:passed' sh check xml
 	runs=20 finds 'no names' 'sh check:flaky' sh check
+	runs=20 finds 'a retry in JUnit XML' 'dice:flaky,sh check retry:flaky' sh check retry
+	local found
+	found=$(jq -r 'select(.test == "dice") | .finds[0].run_folder' "$json")
+	answers 1 'its replay fails' '^the same run as recorded$' simrun replay "$found"
+	capture simrun pin "$found" dice.json
+	answers 1 'and so does its pin' 'dice: odd' simrun retest -j 1 -runs 8 dice.json
+	runs=8 finds 'retries may be accepted' 'dice:passed,sh check retry:passed' -env SIMRUN_RETRIES=pass sh check retry
+	answers 1 'a retry in the output of a plain run' 'tried it again' simrun -check -env SIMRUN_RETRIES=fail echo 't.py::a RERUN'
+}
+
+part_failed() {
+	have failed python3 || return
+	printf 'import unittest\nclass A(unittest.TestCase):\n def test(self): pass\nclass B(A): pass\nclass C(A): pass\n' >t.py
+	mkdir -p 'ci/job [1]' ci/.old none
+	ln -s .. ci/loop
+	echo '<testsuite><testcase classname="t.A" name="test"><failure/></testcase></testsuite>' >ci/a.xml
+	sed 's/t\.A/t.B/; s/failure/flakyFailure/' ci/a.xml >'ci/job [1]/b.xml'
+	sed 's/t\.A/t.C/' ci/a.xml >ci/.old/c.xml
+	echo '<coverage/>' | tee none/coverage.xml >ci/coverage.xml
+	set -- python3 -m unittest t
+	lists '-failed: two files' t.A.test,t.B.test -failed ci/a.xml -failed 'ci/job [1]/b.xml' "$@"
+	lists '-failed: a directory, and a file in it' t.A.test,t.B.test -failed ci -failed ci/a.xml "$@"
+	lists '-failed: a pattern' t.A.test -failed 'ci/*.xml' "$@"
+	lists '-failed: a pattern for any depth' t.B.test -failed '**/job*' "$@"
+	lists '-failed: a pipe' t.A.test -failed <(cat ci/a.xml) "$@"
+	answers 125 '-failed: no report' "'none' has no JUnit report" simrun flaky -failed ci -failed none "$@"
+	answers 125 '-failed: no match' 'has no JUnit report' simrun flaky -failed 'ci/**/x*.xml' "$@"
+	answers 129 '-failed: a pattern without quotes' 'quote the pattern' simrun flaky -failed ci/*.xml "$@"
+	head -c 30 ci/a.xml >ci/cut.xml
+	answers 125 '-failed: a damaged report' 'ci/cut.xml: line 1' simrun flaky -failed ci "$@"
+}
+
+# The first try of a test always fails. The run itself must fail, or hunts and retest would pass.
+retry_fails() { # NAME
+	says "$1: the failure before a retry" 'the first try'
+	equal "$1: it fails the run" "$(jq -r .class "$(jq -r '.finds[]?.run_folder' "$json" | head -1)/result.json")" exit
+}
+
+part_pytest() {
+	have pytest pytest || return
+	cat >conftest.py <<'END'
+from _pytest.runner import runtestprotocol
+def pytest_runtest_protocol(item, nextitem):
+    runtestprotocol(item, nextitem=nextitem, log=False)
+END
+	cat >test_a.py <<'END'
+tries = []
+def test_retried():
+    tries.append(1)
+    assert len(tries) > 1, "the first try"
+def test_writes(): open("ran", "w")
+END
+	finds 'pytest: a plug-in that tries again' test_a.py::test_retried:always-fails,test_a.py::test_writes:passed pytest
+	retry_fails pytest
+}
+
+part_reruns() {
+	part_pytest
+	rm conftest.py
+	capture pytest --reruns 1 --junitxml=ci.xml -k retried
+	lists "reruns: pytest's report" test_a.py::test_retried -failed ci.xml pytest
+	answers 1 "reruns: pytest's output" 'test_retried: it passed only' simrun -env SIMRUN_RETRIES=fail pytest -v --reruns 1
+}
+
+# A runner passes if a pattern selects nothing.
+part_node() {
+	have node node || return
+	cat >a.test.js <<'END'
+const { describe, it } = require('node:test');
+describe('S', () => {
+  it('writes', () => require('fs').writeFileSync('ran', ''));
+  it(process.env.OF_HOST ?? 'guest', () => {});
+});
+END
+	OF_HOST=host finds 'node: a test that runs do not have' 'a.test.js host:cannot-run,a.test.js writes:passed' node --test
+	sed -i /writes/d a.test.js
+	sed 's/ it([^,]*/ it.skip("x"/' a.test.js >b.test.js
+	OF_HOST=host finds "node: a file's only test" 'a.test.js host:cannot-run,b.test.js x:skipped' node --test
+}
+
+part_go() {
+	have go go || return
+	mkdir a b
+	echo 'module m' >go.mod
+	echo 'package p; import "testing"; func TestA(t *testing.T) { t.Run("x", func(t *testing.T) { t.Fail() }) }' |
+		tee a/a_test.go >b/a_test.go
+	echo 'package p; import ("os"; "testing"); func TestMain(m *testing.M) { if os.Getenv("DB") != "" { m.Run() } }' >b/m_test.go
+	DB=1 finds 'go: TestMain runs no test' 'a TestA/x:always-fails,a TestA:always-fails,b TestA:cannot-run' go test -vet=off ./...
+}
+
+part_ctest() {
+	have ctest ctest || return
+	cat >CTestTestfile.cmake <<'END'
+add_test(retried /bin/sh -c "test -e ran || ! touch ran")
+set_tests_properties(retried PROPERTIES SKIP_RETURN_CODE 77)
+END
+	finds 'ctest: a retry' retried:always-fails ctest --repeat until-pass:2
+	answers 1 'ctest: a retry in its output' 'retried: it passed only' simrun -env SIMRUN_RETRIES=fail ctest --repeat until-pass:2
+}
+
+part_ruby() {
+	have ruby ruby rspec || return
+	echo 'require "minitest/autorun"; class T < Minitest::Test; def test_a; end; def test_b; flunk "odd"; end; end' >t.rb
+	answers 1 minitest 'T#test_b: odd \(t\.rb:1\)' simrun ruby t.rb
+	equal 'minitest: earlier pins know its last line' \
+		"$(jq '.symptoms[0].former_key | test("^last_line.*assertions")' .simrun/*/result.json | uniq)" true
+	echo 'describe("Cart") { it("adds") { expect(1).to eq 2 } }' >a_spec.rb
+	answers 1 rspec 'Cart adds: expected: 2 got: 1 \(a_spec\.rb:1\)' simrun -env-all rspec a_spec.rb
 }
 
 part_unittest() {
@@ -87,10 +197,13 @@ t.A.test_parts (i=1):always-fails,t.A.test_parts:always-fails,t.B.test:skipped" 
 
 part_cargo() {
 	have cargo cargo || return
-	mkdir tests
-	printf '[package]\nname = "p"\nversion = "0.1.0"\n[[test]]\nname = "own"\nharness = false\n' >Cargo.toml
+	mkdir tests .cargo
+	printf '[env]\nFIXTURES = { value = "data", relative = true }\n' >.cargo/config.toml
+	printf '[package]\nname = "p"\nversion = "0.1.0"\nedition = "2018"\n[[test]]\nname = "own"\nharness = false\n' >Cargo.toml
 	echo 'fn main() { std::fs::write("ran", "").unwrap() }' >tests/own.rs
-	finds 'cargo: a program without a harness' own:passed cargo test --offline
+	echo '#[test] fn set() { for name in ["CARGO", "CARGO_PKG_VERSION_MINOR", "FIXTURES", "OF_HOST"].iter() {
+		assert_eq!(std::env::var(name).is_ok(), *name != "OF_HOST") } }' >tests/variables.rs
+	OF_HOST=1 finds "cargo: a program without a harness, and Cargo's variables" 'own:passed,variables set:passed' cargo test --offline
 }
 
 part_maven() {
@@ -117,7 +230,7 @@ part_maven() {
 part_junit5() {
 	have junit5 mvn || return
 	mkdir -p src/test/java
-	sed 's|Id>junit</g|Id>org.junit.jupiter</g|; s|Id>junit<|Id>junit-jupiter<|; s|4\.x|5.10.2|; s|2\.22\.3|3.2.5|' \
+	sed 's|Id>junit</g|Id>org.junit.jupiter</g|; s|Id>junit<|Id>junit-jupiter<|; '"s|4\.x|${JUPITER_VERSION:-5.10.2}|; s|2\.22\.3|${SUREFIRE_VERSION:-3.2.5}|" \
 		"$top/tests/search/flaky/projects/maven/pom.xml" >pom.xml
 	cat >src/test/java/ATest.java <<'END'
 import java.lang.annotation.*;
@@ -163,6 +276,19 @@ END
 	PATH=$PWD/node_modules/.bin:$PATH finds "$1" 'a.test.js S writes:passed,a.test.js S x:skipped' "$@"
 }
 
+javascript_retry() { # COMMAND...
+	cat >a.test.js <<'END'
+let tries = 0;
+if (typeof jest === 'object') jest.retryTimes(1);
+describe('S', function () {
+  this?.retries?.(1);
+  it('retried', ...(globalThis.vi ? [{ retry: 1 }] : []), () => require('assert').ok(tries++, 'the first try'));
+});
+END
+	PATH=$PWD/node_modules/.bin:$PATH finds "$1: a retry" 'a.test.js S retried:always-fails' "$@"
+	retry_fails "$1"
+}
+
 javascript() { # 'PACKAGE...' FILTER COMMAND...
 	have "$3" npm || return
 	echo '{}' >package.json
@@ -172,7 +298,7 @@ javascript() { # 'PACKAGE...' FILTER COMMAND...
 		return
 	fi
 	if [ -n "$sample" ]; then
-		javascript_sample "${@:3}"
+		javascript_sample "${@:3}" "$2" S
 		return
 	fi
 	cat >a.test.js <<'END'
@@ -186,6 +312,7 @@ END
 	lists "$3: a filter" 'a.test.js S writes' npx "${@:3}" "$2" writ
 	runs=6 finds "$3: order" 'a.test.js S reads (1):flaky,a.test.js S writes:passed,a.test.js S x:skipped' npx "${@:3}"
 	says "$3: the assertion" 'the limit has changed.*\(a\.test\.js:3\)'
+	javascript_retry "${@:3}"
 	echo 'missing()' >a.test.js
 	answers 2 "$3: a file that does not load" 'missing is not defined' simrun flaky -list npx "${@:3}"
 }

@@ -1,7 +1,9 @@
 /* The commands of units, and the results that are read from their output and from JUnit XML. */
 #include "base/mem.h"
+#include "run/result/symptom/retries.h"
 #include "run/spool.h"
-#include "search/flaky/results/junit_xml.h"
+#include "search/flaky/results/junit_names.h"
+#include "search/flaky/results/test_results.h"
 #include "search/flaky/runners/runner.h"
 
 #include <setjmp.h>
@@ -112,6 +114,12 @@ static void unknown_commands(void **state)
 	expect_results(CLASS_EXIT, tap, "make=below a=passed b=failed(wrong) c=skipped");
 	expect_results(CLASS_PASS, tap, "make=passed a=passed c=skipped");
 	expect_results(CLASS_PASS, "1..0\n", "");
+	expect_results(CLASS_PASS, "0 examples, 0 failures\n", "");
+	expect_results(CLASS_PASS, "0 examples, 0 failures\n  3 passing (1ms)\n", "make=passed");
+	expect_results(CLASS_PASS, "2 runs, 0 assertions, 0 failures, 0 errors, 2 skips\n", "make=skipped");
+	expect_results(CLASS_PASS, "2 examples, 0 failures, 1 pending\n", "make=passed");
+	expect_results(CLASS_PASS, "Tests:       2 skipped, 2 total\n", "make=skipped");
+	expect_results(CLASS_EXIT, "T#test_a = 0.00 s = .\nT#test_b = 0.00 s = F\nFailure:\nT#test_b [t.rb:3]:\nwrong\n", "make=below T#test_a=passed T#test_b=failed(wrong)");
 	expect_results(CLASS_EXIT, "PASS: a.sh\n", "make=failed() a.sh=passed");
 	expect_results(CLASS_EXIT, "    ✓ a b (12ms)\n    ✓ c (3 ms)\n    1) d\n",
 		       "make=below a b=passed c=passed d=failed()");
@@ -146,10 +154,43 @@ static void shuffles(void **state)
 
 static const char *match(char *classname, char *name)
 {
-	const struct listed_test *test =
-		junit_xml_match(&listing, &(struct reported_test){classname, name, .file = ""});
+	struct reported_test reported = {classname, name, .file = ""};
+	struct test_list matches = {0};
+	const char *found;
 
-	return test ? test->name : "none";
+	junit_names_match(&listing, &(struct reported_tests){&reported, .n = 1}, &matches);
+	found = matches.v[0] ? matches.v[0]->name : "none";
+	free(matches.v);
+	return found;
+}
+
+/* All have one name. The class or the file tells them apart, or nothing does. */
+static void many_names(void **state)
+{
+	enum { TESTS = 3000 };
+	struct reported_tests r = {0};
+	struct test_list matches = {0};
+	struct buf xml = {0};
+
+	list(&go_runner, 0, WORDS("other"));
+	buf_adds(&xml, "<testsuite>");
+	for (int i = 0; i < TESTS; i++) {
+		char *name = xasprintf("t/f%d.py::C::test", i);
+
+		listing_add(&listing, NULL, name);
+		buf_addf(&xml, "<testcase classname='t.f%d.C' name='test'/>", i);
+		buf_addf(&xml, "<testcase classname='C' file='t/f%d.py' name='test[1]'/>", i);
+		buf_addf(&xml, "<testcase classname='Gone%d' name='test'/>", i);
+		free(name);
+	}
+	buf_adds(&xml, "</testsuite>");
+	assert_int_equal(junit_report_parse(&r, xml.data, xml.len, &(struct err){0}), 0);
+	assert_in_range(junit_names_match(&listing, &r, &matches), TESTS, r.n);
+	for (size_t i = 0; i < r.n; i++)
+		assert_ptr_equal(matches.v[i], i % 3 == 2 ? NULL : listing.v[1 + i / 3]);
+	reported_tests_clear(&r);
+	free(matches.v);
+	buf_clear(&xml);
 }
 
 static void junit_names(void **state)
@@ -175,16 +216,47 @@ static void junit_documents(void **state)
 		"<testcase name='c'><flakyFailure>\n<![CDATA[wrong]]></flakyFailure></testcase></testsuite>";
 	struct reported_tests r = {0};
 
-	assert_int_equal(junit_xml_parse(&r, xml, strlen(xml), &(struct err){0}), 0);
+	assert_int_equal(junit_report_parse(&r, xml, strlen(xml), &(struct err){0}), 0);
 	assert_int_equal(r.n, 3);
 	assert_string_equal(r.v[0].name, "a<");
-	assert_int_equal(r.v[1].state, STATE_SKIPPED);
-	assert_int_equal(r.v[2].state, STATE_FAILED);
+	assert_int_equal(r.v[1].state, REPORTED_SKIPPED);
+	assert_int_equal(r.v[2].state, REPORTED_FAILED);
 	assert_string_equal(r.v[2].message, "wrong");
 	for (size_t cut = 0; cut < strlen(xml); cut++)
-		assert_int_equal(junit_xml_parse(&r, xml, cut, &(struct err){0}), -1);
-	assert_int_equal(junit_xml_parse(&r, "<html/>", 7, &(struct err){0}), -1);
+		assert_int_equal(junit_report_parse(&r, xml, cut, &(struct err){0}), -1);
+	assert_int_equal(junit_report_parse(&r, "<html/>", 7, &(struct err){0}), -1);
 	reported_tests_clear(&r);
+}
+
+static void expect_retried(const char *xml, const char *output, const char *test)
+{
+	struct reported_tests r = {0};
+	struct printed p;
+	json_t *found;
+
+	junit_report_parse(&r, xml, strlen(xml), &(struct err){0});
+	reported_tests_find_retries(&r);
+	printed_split(&p, output, strlen(output));
+	found = retries_find(&r, &p);
+	assert_int_equal(json_array_size(found), *test != 0);
+	assert_string_equal(symptom_member(json_array_get(found, 0), "test"), test);
+	json_decref(found);
+	printed_clear(&p);
+	reported_tests_clear(&r);
+}
+
+static void retries(void **state)
+{
+	expect_retried("<testsuite><testcase name='a'><error/></testcase><testcase name='a'/></testsuite>", "", "a");
+	expect_retried("<testsuite><testcase name='a'><error/></testcase><testcase name='b'/></testsuite>", "", "");
+	expect_retried("<testsuite name='pytest'><testcase name='a'/><testcase name='a'/></testsuite>", "", "a");
+	expect_retried("<testsuite name='jest'><testcase name='a'/><testcase name='a'/></testsuite>", "", "");
+	expect_retried("", "t.py::a RERUN  [50%]\nRERUN t.py::a\n== 1 passed, 1 rerun in 0.1s ==\n", "t.py::a");
+	expect_retried("", "1 passed, 2 rerun in 0.1s\n", "a test of pytest");
+	expect_retried("", " ✓ a.js > b 3ms (retry x1)\n", "a.js > b");
+	expect_retried("", "   FLAKY 2/3 [   0.004s] (1/2) p a::b\n", "p a::b");
+	expect_retried("", "1/1 Test #1: a ....***Failed  0.00 sec\n    Test #1: a ....   Passed  0.00 sec\n", "a");
+	expect_retried("", "1/2 Test #1: a ....***Failed  0.00 sec\n2/2 Test #2: b ....   Passed  0.00 sec\n", "");
 }
 
 int main(void)
@@ -192,7 +264,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {cmocka_unit_test(go_results),       cmocka_unit_test(other_results),
 					   cmocka_unit_test(unknown_commands), cmocka_unit_test(shuffles),
 					   cmocka_unit_test(junit_names),      cmocka_unit_test(junit_documents),
-					   cmocka_unit_test(quoted_results)};
+					   cmocka_unit_test(quoted_results), cmocka_unit_test(many_names), cmocka_unit_test(retries)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

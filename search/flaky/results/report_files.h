@@ -1,0 +1,15 @@
+/* The JUnit reports that the user names by files, directories and patterns. */
+#ifndef FLAKY_RESULTS_REPORT_FILES_H
+#define FLAKY_RESULTS_REPORT_FILES_H
+
+#include "base/strvec.h"
+#include "run/result/junit_report.h"
+
+/*
+ * Reads each file once. A directory stands for the *.xml below it, outside hidden directories. A name that does not
+ * exist is a pattern of glob(3), in which ** stands for any directories. Both may match XML that is no report, but each
+ * name must give one. Returns 0, or -1 with *e. The caller clears *out in both cases.
+ */
+int report_files_read(struct reported_tests *out, const struct strvec *names, struct err *e);
+
+#endif
