@@ -37,7 +37,7 @@ ci=(lintian pkg-config
 # Other builds of the nodejs package include npm, and conflict with Debian's npm package.
 [ -e /usr/bin/npm ] || ci+=(npm)
 soak=(mariadb-server rsync xz-utils valgrind qemu-system-x86 busybox-static cpio e2fsprogs dosfstools debootstrap
-	skopeo umoci socat strace fio xfsprogs btrfs-progs)
+	skopeo umoci socat strace fio xfsprogs btrfs-progs ruby ruby-rspec)
 services=(fio redis-server etcd nats-server memcached nginx mosquitto postgresql mariadb munge slurmctld slurmd)
 
 die() { # STATUS MESSAGE

@@ -2,7 +2,6 @@
 
 #include "base/io.h"
 #include "base/mem.h"
-#include "run/files_request.h"
 #include "run/observed.h"
 #include "tracer/core/sim.h"
 #include "tracer/files/changes.h"
@@ -61,21 +60,14 @@ static uint64_t hash_change(struct sim *s, const struct change *c, uint64_t hash
 
 uint64_t files_hash(struct sim *s)
 {
-	const struct run_config *own = s->cfg;
-	struct files_request request = {.host_cwd = launch_dir};
-	struct run_config cfg = *own;
 	struct changes all = {0};
 	struct elevation elevation;
 	uint64_t hash = 1;
 
 	if (elevation_begin(&elevation) < 0)
 		return 0;
-	if (!cfg.files) /* changes_find() takes the launch directory from it */
-		cfg.files = &request;
-	s->cfg = &cfg;
 	if (changes_find(&all, s, launch_dir, &(struct err){0}) < 0)
 		hash = 0;
-	s->cfg = own;
 	for (size_t i = 0; i < all.n; i++)
 		hash = hash_change(s, &all.v[i], hash);
 	changes_clear(&all);
