@@ -33,27 +33,6 @@ static const char *relation(enum company company, const struct test_order *order
 	return order->tests[order->n - 1] == *order->victim ? "after" : "in one process with";
 }
 
-/* The whole pass counts, because a test between the polluter and its victim may clean up. */
-static bool has_plain_order(const struct pass *pass)
-{
-	const struct test_list *plain = &pass->batch->tests;
-	size_t matched = 0;
-
-	for (size_t i = 0; i < plain->n && matched < pass->tests.n; i++)
-		matched += plain->v[i] == pass->tests.v[matched];
-	return !pass->shuffle && matched == pass->tests.n;
-}
-
-/* The schedule orders parallel tests. */
-static bool is_own_order(const struct test_record *test, const struct test_order *order)
-{
-	size_t parallel = 0;
-
-	for (size_t i = 0; i < order->n; i++)
-		parallel += test_list_has(&test->batch->parallel, order->tests[i]);
-	return order->n == 1 || parallel == order->n || has_plain_order(test->suspect_in);
-}
-
 void company_add_cause(enum company company, const struct test_record *test, const struct test_order *order,
 		       uint64_t passed_alone, struct causes *causes)
 {
@@ -76,9 +55,9 @@ void company_add_cause(enum company company, const struct test_record *test, con
 	cause_say(cause, "fails %s, and passed %" PRIu64 " runs alone", how.data, passed_alone);
 	if (native.len && order->n - 1 <= NAMES_SHOWN && causes->n == 1) /* the command has no date */
 		cause_say(cause, "natively: %s", native.data);
-	cause->details = json_pack("{s:o, s:o*, s:o, s:b}", "tests", others, "victim",
+	cause->details = json_pack("{s:o, s:o*, s:o}", "tests", others, "victim",
 				   order->n > 1 ? text_json(test->listed->name) : NULL, "native_command",
-				   text_json(native.data ?: ""), "own_order", is_own_order(test, order));
+				   text_json(native.data ?: ""));
 	buf_clear(&how);
 	buf_clear(&native);
 }

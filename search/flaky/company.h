@@ -6,11 +6,7 @@
 
 enum company { COMPANY_ORDER, COMPANY_PARALLEL };
 
-/*
- * The test fails in a run of `order`. If that has no other test, it is a subtest that needs its siblings.
- *
- * The details of the cause have "own_order": whether the project's own command can run the tests in this way.
- */
+/* The test fails in a run of `order`. If that has no other test, it is a subtest that needs its siblings. */
 void company_add_cause(enum company company, const struct test_record *test, const struct test_order *order,
 		       uint64_t passed_alone, struct causes *causes);
 /* Appends an indented line on the other tests of an unfinished isolation. */

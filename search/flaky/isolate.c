@@ -28,6 +28,7 @@ struct isolation {
 	int64_t extra_ms;        /* once the test has passed alone and failed after others */
 	json_t *account;
 	uint64_t passed_alone;
+	bool is_confirmed; /* the pass also fails with the usual clock */
 	bool needs_company; /* a cause names the other tests of the best run */
 	struct find *find;
 };
@@ -367,8 +368,9 @@ static bool make_find(struct isolation *x, bool shrinks)
 static void make_interim_find(struct isolation *x)
 {
 	const struct test_order *order = &x->sh.best.order;
+	const bool has_find = !x->test->unconfirmed || x->is_confirmed;
 
-	if (!x->sh.accepted || !x->sh.runs || (!x->test->unconfirmed && 2 * order->n > x->failed.order.n + 1))
+	if (!x->sh.accepted || !x->sh.runs || (has_find && 2 * order->n > x->failed.order.n + 1))
 		return;
 	make_run((struct reading){.x = x, .is_interim = true}, &x->sh.best, (struct batch_run){0});
 	account_set_if(x->account, "unisolated", true);
@@ -425,7 +427,8 @@ static bool explain(struct isolation *x)
 
 	if (x->top->unit->flags & UNIT_OPAQUE)
 		return explain_rest(x, ANSWER_FAILS);
-	may_be_clock = !fails_with_usual_clock(x) && x->test->suspect_in->number;
+	x->is_confirmed = fails_with_usual_clock(x);
+	may_be_clock = !x->is_confirmed && x->test->suspect_in->number;
 	alone = try_alone(x, &x->usual, 0, FIRST_SEEDS);
 	if (alone != ANSWER_PASSES)
 		return explain_rest(x, alone);
@@ -559,10 +562,10 @@ bool isolation_resume(struct test_record *test)
 {
 	if (test->suspicion || !test->answers)
 		return false;
-	if (test->unisolated)
-		test->suspicion = SUSPICION_FAILED;
-	else if (test->unconfirmed && !finds_failures(&test->finds))
+	if (test->unconfirmed && test_record_wants_failure(test, test->suspect_reordered))
 		test->suspicion = SUSPICION_ODD_CLOCK;
+	else if (test->unisolated && !test->unconfirmed)
+		test->suspicion = SUSPICION_FAILED;
 	return test->suspicion;
 }
 
@@ -570,8 +573,6 @@ void isolation_add(struct suite *s, struct test_record *test, const json_t *acco
 {
 	struct find *find = suite_read_find(s, test->batch->unit->dir, json_object_get(account, "find"));
 	const bool passes = account_flag(account, "passes");
-	const bool is_reported = test->isolation_cut && test->unisolated;
-	const enum test_result before = test->result;
 
 	add_confirmed(s, test->suspect_in, json_object_get(account, "confirmed"));
 	test->isolations += !test->answers;
@@ -599,6 +600,5 @@ void isolation_add(struct suite *s, struct test_record *test, const json_t *acco
 		buf_adds(&test->problem, account_text(account, "error"));
 	suite_update(s, test);
 	test->suspicion = SUSPICION_NONE;
-	if (!is_reported || test->result != before)
-		suite_report_news(&s->en->reporter, test);
+	suite_report_news(&s->en->reporter, test);
 }

@@ -107,12 +107,12 @@ which_dimension() {
 	exits 1 'victims in a pass with an unusual clock' "${flaky[@]}" -j 1 -runs 2 -until-fail python3 -m unittest -k Burst
 	says 'the first has its polluter' '^  fails after test .*test_c_polluter, and passed 4 runs'
 	equal 'the same runs confirm the second' "$(member b_victim '"\(.result) \(.failed_runs) \(.runs)"')" 'flaky 1 2'
-	equal 'the command never has that order' "$(member a_victim '.finds[0].causes[0].details.own_order')" false
+	equal 'the command never has that order' "$(member a_victim .likelihood)" possible
 
 	exits 1 'other victims' "${flaky[@]}" -j 1 -runs 2 python3 -m unittest -k Month -k Plain
 	equal 'a date and a polluter' "$(member a_victim '.finds[0].causes | "\(.[0].kind) \(.[1].details.tests[])"')" \
 		'calendar test_victims.Month.test_c_polluter'
-	equal 'the order of the command' "$(member b_victim '.finds[0].causes[0].details.own_order')" true
+	equal 'the order of the command' "$(member b_victim .likelihood)" likely
 }
 
 failed_in_ci() {
