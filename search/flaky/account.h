@@ -1,45 +1,115 @@
-/* The members of the JSON object in which a task (task.h) reports to the command. An absent one is 0, false or "". */
+/* The JSON objects in which a task (task.h) reports to the command. An absent member is 0, false, "" or NULL. */
 #ifndef FLAKY_ACCOUNT_H
 #define FLAKY_ACCOUNT_H
 
-#include "base/buf.h"
-#include "base/mem.h"
-#include "run/config/json_text.h"
+#include "search/flaky/stored.h"
 
-#include <stdbool.h>
-#include <stdint.h>
+/* A type of its own, so that a misspelt key does not compile. */
+struct account_key {
+	const char *name;
+};
 
-static inline uint64_t account_number(const json_t *j, const char *name)
+#define ACCOUNT_KEY(name) ((struct account_key){name})
+
+/* Of any task. */
+#define ACCOUNT_ERROR ACCOUNT_KEY("error")
+#define ACCOUNT_DOUBT ACCOUNT_KEY("doubt")
+
+/* Of one test's run; see likely_reason.h. */
+#define ACCOUNT_WARNINGS ACCOUNT_KEY("warnings")
+#define ACCOUNT_HINTS ACCOUNT_KEY("hints")
+#define ACCOUNT_LIKELY ACCOUNT_KEY("likely")
+#define ACCOUNT_NEEDS_HOST ACCOUNT_KEY("needs_host")
+
+/* Of a pass. */
+#define ACCOUNT_TESTS ACCOUNT_KEY("tests")
+#define ACCOUNT_OUTSIDE ACCOUNT_KEY("outside")
+#define ACCOUNT_END ACCOUNT_KEY("end")
+#define ACCOUNT_WAITED_MS ACCOUNT_KEY("waited_ms")
+#define ACCOUNT_CLEAN ACCOUNT_KEY("clean")
+#define ACCOUNT_IN_TEST ACCOUNT_KEY("in_test")
+#define ACCOUNT_IN_SETUP ACCOUNT_KEY("in_setup")
+#define ACCOUNT_LATER_DATE ACCOUNT_KEY("later_date")
+#define ACCOUNT_ODD_CLOCK ACCOUNT_KEY("odd_clock")
+#define ACCOUNT_EPOCH_S ACCOUNT_KEY("epoch_s")
+#define ACCOUNT_VIRTUAL_NS ACCOUNT_KEY("virtual_ns")
+
+/* Of one test, as in the list of a pass. */
+#define ACCOUNT_POSITION ACCOUNT_KEY("position")
+#define ACCOUNT_SUBTEST ACCOUNT_KEY("subtest")
+#define ACCOUNT_STATE ACCOUNT_KEY("state")
+#define ACCOUNT_FIND ACCOUNT_KEY("find")
+#define ACCOUNT_EXCUSED ACCOUNT_KEY("excused")
+#define ACCOUNT_OVERLAPPED ACCOUNT_KEY("overlapped")
+#define ACCOUNT_HAS_THREADS ACCOUNT_KEY("has_threads")
+#define ACCOUNT_HAS_TIMERS ACCOUNT_KEY("has_timers")
+
+/* Of an isolation. */
+#define ACCOUNT_CONFIRMED ACCOUNT_KEY("confirmed")
+#define ACCOUNT_PASSES ACCOUNT_KEY("passes")
+#define ACCOUNT_PASSED_ALONE ACCOUNT_KEY("passed_alone")
+#define ACCOUNT_FAILED_ALONE ACCOUNT_KEY("failed_alone")
+#define ACCOUNT_DISMISSED ACCOUNT_KEY("dismissed")
+#define ACCOUNT_UNISOLATED ACCOUNT_KEY("unisolated")
+#define ACCOUNT_CUT ACCOUNT_KEY("cut")
+#define ACCOUNT_ANSWERS ACCOUNT_KEY("answers")
+
+/* Of a hunt. */
+#define ACCOUNT_FAILED ACCOUNT_KEY("failed")
+#define ACCOUNT_FINDS ACCOUNT_KEY("finds")
+#define ACCOUNT_HAS_CONFLICTS ACCOUNT_KEY("has_conflicts")
+#define ACCOUNT_LAST_NEW_RUN ACCOUNT_KEY("last_new_run")
+#define ACCOUNT_MATCHED ACCOUNT_KEY("matched")
+#define ACCOUNT_NO_TEST ACCOUNT_KEY("no_test")
+#define ACCOUNT_OPENING_MS ACCOUNT_KEY("opening_ms")
+#define ACCOUNT_OTHER_SEEDS ACCOUNT_KEY("other_seeds")
+#define ACCOUNT_OTHER_SEED_PASSED ACCOUNT_KEY("other_seed_passed")
+#define ACCOUNT_PASSED ACCOUNT_KEY("passed")
+#define ACCOUNT_RUNS ACCOUNT_KEY("runs")
+#define ACCOUNT_SEARCH_MS ACCOUNT_KEY("search_ms")
+#define ACCOUNT_SKIPPED ACCOUNT_KEY("skipped")
+#define ACCOUNT_UNDECIDED ACCOUNT_KEY("undecided")
+#define ACCOUNT_UNREPORTED ACCOUNT_KEY("unreported")
+
+static inline json_t *account_get(const json_t *j, struct account_key key)
 {
-	return (uint64_t)MAX(json_integer_value(json_object_get(j, name)), (json_int_t)0);
+	return json_object_get(j, key.name);
 }
 
-static inline bool account_flag(const json_t *j, const char *name)
+static inline uint64_t account_number(const json_t *j, struct account_key key)
 {
-	return json_is_true(json_object_get(j, name));
+	return stored_number(j, key.name);
 }
 
-static inline const char *account_text(const json_t *j, const char *name)
+static inline bool account_flag(const json_t *j, struct account_key key)
 {
-	const char *value = json_string_value(json_object_get(j, name));
-
-	return value ? value : "";
+	return stored_flag(j, key.name);
 }
 
-static inline void account_set_number(json_t *j, const char *name, uint64_t value)
+static inline const char *account_text(const json_t *j, struct account_key key)
 {
-	json_object_set_new(j, name, json_integer((json_int_t)value));
+	return stored_text(j, key.name);
 }
 
-static inline void account_set_if(json_t *j, const char *name, bool holds)
+/* Takes over the value. */
+static inline void account_set(json_t *j, struct account_key key, json_t *value)
 {
-	if (holds)
-		json_object_set_new(j, name, json_true());
+	json_object_set_new(j, key.name, value);
 }
 
-static inline void account_set_text(json_t *j, const char *name, const struct buf *text)
+static inline void account_set_number(json_t *j, struct account_key key, uint64_t value)
 {
-	json_object_set_new(j, name, json_bytes(text->len ? text->data : "", text->len));
+	stored_set_number(j, key.name, value);
+}
+
+static inline void account_set_if(json_t *j, struct account_key key, bool holds)
+{
+	stored_set_if(j, key.name, holds);
+}
+
+static inline void account_set_text(json_t *j, struct account_key key, const struct buf *text)
+{
+	stored_set_text(j, key.name, text);
 }
 
 #endif

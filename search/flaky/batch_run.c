@@ -195,7 +195,7 @@ void batch_run_close(struct engine *en, json_t *account)
 	struct err e = {0};
 
 	if (engine_take_error(en, &e))
-		json_object_set_new(account, "error", json_bytes(e.msg, strlen(e.msg)));
+		account_set(account, ACCOUNT_ERROR, json_bytes(e.msg, strlen(e.msg)));
 	engine_close(en);
 }
 

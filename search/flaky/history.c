@@ -2,7 +2,7 @@
 
 #include "base/whole_file.h"
 #include "run/observed.h"
-#include "search/flaky/account.h"
+#include "search/flaky/stored.h"
 #include "search/flaky/results/junit_names.h"
 
 #include <errno.h>
@@ -40,9 +40,9 @@ void history_load(struct suite *s, const char *corpus)
 		struct test_record *test = s->tests[i];
 		const json_t *tried = json_object_get(all, key_of(test, key));
 
-		test->earlier_passes = account_number(tried, "passes") % TRIES_MAX;
-		test->earlier_hunts = account_number(tried, "hunts") % TRIES_MAX;
-		test->failed_before |= account_flag(tried, "flaky");
+		test->earlier_passes = stored_number(tried, "passes") % TRIES_MAX;
+		test->earlier_hunts = stored_number(tried, "hunts") % TRIES_MAX;
+		test->failed_before |= stored_flag(tried, "flaky");
 		if (test->batch)
 			test->batch->earlier_passes = MAX(test->batch->earlier_passes, test->earlier_passes);
 	}

@@ -22,13 +22,13 @@ struct isolation {
 	struct engine en;
 	struct shrinker sh;
 	struct shrink_subject subject;
-	struct candidate failed; /* the pass */
+	struct candidate failed;  /* the pass */
 	struct candidate control; /* the same with the usual clock */
-	struct run_config usual; /* its options with the clock and the CPUs of a plain run */
-	int64_t extra_ms;        /* once the test has passed alone and failed after others */
+	struct run_config usual;  /* its options with the clock and the CPUs of a plain run */
+	int64_t extra_ms;         /* once the test has passed alone and failed after others */
 	json_t *account;
 	uint64_t passed_alone;
-	bool is_confirmed; /* the pass also fails with the usual clock */
+	bool is_confirmed;  /* the pass also fails with the usual clock */
 	bool needs_company; /* a cause names the other tests of the best run */
 	struct find *find;
 };
@@ -60,8 +60,7 @@ static const struct test_outcome *outcome_of_test(const struct test_record *test
 
 		if (outcome->listed != (test->parent ?: test)->listed)
 			continue;
-		if (test->parent ? outcome->is_subtest && !strcmp(outcome->id, test->listed->id)
-				    : !outcome->is_subtest)
+		if (test->parent ? outcome->is_subtest && !strcmp(outcome->id, test->listed->id) : !outcome->is_subtest)
 			return outcome;
 		if (!outcome->is_subtest && outcome->state == STATE_PASSED)
 			whole = outcome;
@@ -100,12 +99,12 @@ static void confirm_suspects(const struct isolation *x, const struct batch_run *
 			batch_run_store(t, test->batch->unit->name);
 		find = batch_run_find(t, outcome);
 		j = json_object();
-		account_set_number(j, "position", i);
-		json_object_set_new(j, "find", find_json(find));
+		account_set_number(j, ACCOUNT_POSITION, i);
+		account_set(j, ACCOUNT_FIND, find_json(find));
 		json_array_append_new(confirmed, j);
 		find_free(find);
 	}
-	json_object_set_new(x->account, "confirmed", confirmed);
+	account_set(x->account, ACCOUNT_CONFIRMED, confirmed);
 }
 
 static void see(struct batch_run *run, struct trial *t)
@@ -129,7 +128,7 @@ static void see(struct batch_run *run, struct trial *t)
 	r->answer = has_ended && is_known(x, t, outcome) ? ANSWER_OTHER : ANSWER_FAILS;
 	if (r->answer == ANSWER_OTHER)
 		return;
-	if (run->pass->tests.n == 1 && !json_object_get(x->account, "warnings"))
+	if (run->pass->tests.n == 1 && !account_get(x->account, ACCOUNT_WARNINGS))
 		likely_reason_of_run(x->account, t);
 	if (r->res || !has_ended)
 		return;
@@ -208,7 +207,7 @@ static enum answer try_alone(struct isolation *x, const struct run_config *cfg, 
 static bool passes_alone(struct isolation *x)
 {
 	const uint64_t earlier = test_record_has_passed(x->test) ? 0 : x->test->tally.count[OUTCOME_FAILED];
-	const bool has_reason = earlier && account_flag(x->account, "needs_host");
+	const bool has_reason = earlier && account_flag(x->account, ACCOUNT_NEEDS_HOST);
 	struct candidate c = x->sh.best;
 	enum answer answer = ANSWER_NONE;
 	uint64_t failed = 1;
@@ -222,7 +221,7 @@ static bool passes_alone(struct isolation *x)
 		if (answer != ANSWER_FAILS)
 			break;
 	}
-	account_set_number(x->account, "failed_alone", failed);
+	account_set_number(x->account, ACCOUNT_FAILED_ALONE, failed);
 	x->passed_alone = answer == ANSWER_PASSES;
 	return x->passed_alone;
 }
@@ -373,7 +372,7 @@ static void make_interim_find(struct isolation *x)
 	if (!x->sh.accepted || !x->sh.runs || (has_find && 2 * order->n > x->failed.order.n + 1))
 		return;
 	make_run((struct reading){.x = x, .is_interim = true}, &x->sh.best, (struct batch_run){0});
-	account_set_if(x->account, "unisolated", true);
+	account_set_if(x->account, ACCOUNT_UNISOLATED, true);
 	if (x->find && order->n > 1)
 		company_describe_suspects(order, &x->find->needs);
 }
@@ -392,7 +391,7 @@ static bool explain_rest(struct isolation *x, enum answer alone)
 	/* Further runs would only leave fewer ticks, but they decide whether a date counts. */
 	if (x->subject.is_cut && (need != CLOCK_NEEDED || best->cfg.usual_epoch_s))
 		return false;
-	account_set_number(x->account, "dismissed", search.dismissed - before->dismissed);
+	account_set_number(x->account, ACCOUNT_DISMISSED, search.dismissed - before->dismissed);
 	if (need == CLOCK_DISMISSED)
 		return true;
 	if (need != CLOCK_NOT_NEEDED) {
@@ -401,7 +400,7 @@ static bool explain_rest(struct isolation *x, enum answer alone)
 			if (try_order(x, &best->cfg) && fails_under_other_seeds(x))
 				blame_others(x, COMPANY_ORDER);
 		}
-		account_set_if(x->account, "passes", true);
+		account_set_if(x->account, ACCOUNT_PASSES, true);
 		if (!make_find(x, false))
 			return false;
 		if (x->find)
@@ -415,7 +414,7 @@ static bool explain_rest(struct isolation *x, enum answer alone)
 		blame_others(x, COMPANY_PARALLEL);
 	else if (x->subject.is_cut)
 		return false;
-	account_set_if(x->account, "unisolated", !x->sh.causes.n);
+	account_set_if(x->account, ACCOUNT_UNISOLATED, !x->sh.causes.n);
 	return make_find(x, x->sh.causes.n);
 }
 
@@ -444,8 +443,11 @@ static bool explain(struct isolation *x)
 	}
 	if (has_company && x->sh.best.order.n == 1) /* it needs its siblings and a schedule */
 		return !x->subject.is_cut && make_find(x, true);
-	if (try_alone(x, has_company ? &x->usual : may_be_clock ? &x->failed.cfg : &x->control.cfg, FEW_SEEDS,
-		      ALL_SEEDS) == ANSWER_FAILS)
+	if (try_alone(x,
+		      has_company    ? &x->usual
+		      : may_be_clock ? &x->failed.cfg
+				     : &x->control.cfg,
+		      FEW_SEEDS, ALL_SEEDS) == ANSWER_FAILS)
 		alone = ANSWER_FAILS;
 	return explain_rest(x, alone);
 }
@@ -458,7 +460,7 @@ static bool repeat_abandoned(struct isolation *x)
 	const struct batch_run limits = {.deadline_ms = deadline_ms(x), .timeout_s = 2 * before_s + own_s};
 	const enum answer answer = make_run((struct reading){.x = x}, &x->failed, limits);
 
-	account_set_if(x->account, "passes", answer == ANSWER_PASSES);
+	account_set_if(x->account, ACCOUNT_PASSES, answer == ANSWER_PASSES);
 	return answer != ANSWER_CUT;
 }
 
@@ -489,14 +491,14 @@ json_t *isolation_run(const struct task *task, const struct suite *s)
 	open_shrinker(&x, task);
 	if (!is_open || !(test->suspicion == SUSPICION_STUCK ? repeat_abandoned : explain)(&x)) {
 		make_interim_find(&x);
-		account_set_if(x.account, "cut", true);
+		account_set_if(x.account, ACCOUNT_CUT, true);
 		if (x.sh.runs && !*x.en.e.msg) /* otherwise the next attempt would end in the same run */
-			json_object_set_new(x.account, "answers", json_incref(x.subject.answers));
+			account_set(x.account, ACCOUNT_ANSWERS, json_incref(x.subject.answers));
 	}
-	account_set_number(x.account, "passed_alone", x.passed_alone);
+	account_set_number(x.account, ACCOUNT_PASSED_ALONE, x.passed_alone);
 	batch_run_close(&x.en, x.account);
 	if (x.find) {
-		json_object_set_new(x.account, "find", find_json(x.find));
+		account_set(x.account, ACCOUNT_FIND, find_json(x.find));
 		find_free(x.find);
 	}
 	shrinker_close(&x.sh);
@@ -541,8 +543,8 @@ static void add_confirmed(struct suite *s, const struct pass *pass, const json_t
 {
 	for (size_t i = 0; i < json_array_size(confirmed); i++) {
 		const json_t *j = json_array_get(confirmed, i);
-		struct test_record *test = s->tests[account_number(j, "position")];
-		struct find *find = suite_read_find(s, pass->batch->unit->dir, json_object_get(j, "find"));
+		struct test_record *test = s->tests[account_number(j, ACCOUNT_POSITION)];
+		struct find *find = suite_read_find(s, pass->batch->unit->dir, account_get(j, ACCOUNT_FIND));
 
 		suite_apply_known(s, test, find);
 		if (test->suspicion != SUSPICION_ODD_CLOCK || find->pin ||
@@ -571,33 +573,33 @@ bool isolation_resume(struct test_record *test)
 
 void isolation_add(struct suite *s, struct test_record *test, const json_t *account)
 {
-	struct find *find = suite_read_find(s, test->batch->unit->dir, json_object_get(account, "find"));
-	const bool passes = account_flag(account, "passes");
+	struct find *find = suite_read_find(s, test->batch->unit->dir, account_get(account, ACCOUNT_FIND));
+	const bool passes = account_flag(account, ACCOUNT_PASSES);
 
-	add_confirmed(s, test->suspect_in, json_object_get(account, "confirmed"));
+	add_confirmed(s, test->suspect_in, account_get(account, ACCOUNT_CONFIRMED));
 	test->isolations += !test->answers;
 	json_decref(test->answers);
-	test->answers = json_incref(json_object_get(account, "answers"));
-	test->isolation_cut = account_flag(account, "cut");
+	test->answers = json_incref(account_get(account, ACCOUNT_ANSWERS));
+	test->isolation_cut = account_flag(account, ACCOUNT_CUT);
 	if (test->suspicion != SUSPICION_STUCK && (find || !test->isolation_cut))
 		test_record_set_unconfirmed(test, NULL);
-	test->batch->clock.dismissed += (unsigned)account_number(account, "dismissed");
-	test->passed_alone += account_number(account, "passed_alone");
-	test->failed_alone += account_number(account, "failed_alone");
+	test->batch->clock.dismissed += (unsigned)account_number(account, ACCOUNT_DISMISSED);
+	test->passed_alone += account_number(account, ACCOUNT_PASSED_ALONE);
+	test->failed_alone += account_number(account, ACCOUNT_FAILED_ALONE);
 	if (!test_record_has_passed(test)) {
-		test_record_count(test, OUTCOME_FAILED, account_number(account, "failed_alone"));
+		test_record_count(test, OUTCOME_FAILED, account_number(account, ACCOUNT_FAILED_ALONE));
 		test_record_count(test, OUTCOME_PASSED, passes);
 	}
-	if (json_object_get(account, "warnings"))
+	if (account_get(account, ACCOUNT_WARNINGS))
 		test_record_add_notes(test, account);
 	if (find || passes)
 		test->abandoned_ms = 0;
 	else if (test->suspicion == SUSPICION_STUCK) /* no other run may make it a pass */
 		test->unhuntable = true;
 	if (find)
-		add_find(s, test, find, !account_flag(account, "unisolated"));
+		add_find(s, test, find, !account_flag(account, ACCOUNT_UNISOLATED));
 	if (!test->problem.len)
-		buf_adds(&test->problem, account_text(account, "error"));
+		buf_adds(&test->problem, account_text(account, ACCOUNT_ERROR));
 	suite_update(s, test);
 	test->suspicion = SUSPICION_NONE;
 	suite_report_news(&s->en->reporter, test);

@@ -77,8 +77,8 @@ void likely_reason(json_t *account, const struct trial *t, const struct run_even
 	if (!reason.len && port)
 		buf_addf(&reason,
 			 "a connection to local port %u was refused; start a server for it with -c or -compose", port);
-	account_set_text(account, "likely", &reason);
-	account_set_if(account, "needs_host", on_host);
+	account_set_text(account, ACCOUNT_LIKELY, &reason);
+	account_set_if(account, ACCOUNT_NEEDS_HOST, on_host);
 	buf_clear(&reason);
 }
 
@@ -93,8 +93,8 @@ void likely_reason_of_run(json_t *account, const struct trial *t)
 	struct run_events events;
 	struct buf text = {0};
 
-	account_set_text(account, "warnings", &t->res.warnings);
-	account_set_text(account, "hints", &t->res.hints);
+	account_set_text(account, ACCOUNT_WARNINGS, &t->res.warnings);
+	account_set_text(account, ACCOUNT_HINTS, &t->res.hints);
 	if (t->res.cls == CLASS_PASS)
 		return;
 	events = run_events_read(t->cfg.trace_fd);

@@ -2,7 +2,7 @@
 
 #include "base/array.h"
 #include "search/pin/relative_path.h"
-#include "search/flaky/account.h"
+#include "search/flaky/stored.h"
 #include "search/flaky/runners/runner.h"
 
 #include <stdlib.h>
@@ -72,7 +72,7 @@ static void set_test(json_t *j, const struct listed_test *test, const char *subt
 static void set_only_test(json_t *j, const struct listed_test *test)
 {
 	set_test(j, test->parent ?: test, test->parent ? test->id : NULL);
-	account_set_if(j, "only_subtest", test->parent);
+	stored_set_if(j, "only_subtest", test->parent);
 }
 
 void origin_set_hunt(struct run_options *run, const struct test_record *test)
@@ -83,7 +83,7 @@ void origin_set_hunt(struct run_options *run, const struct test_record *test)
 		set_only_test(j, test->listed);
 	for (size_t i = 0; test->is_group && i < test->batch->grouped.n; i++)
 		add_name(j, "with", test->batch->grouped.v[i]->id);
-	account_set_if(j, "hunted", true);
+	stored_set_if(j, "hunted", true);
 }
 
 static const struct test_outcome *victim_of(const struct batch_run *batch, const struct trial *t)
@@ -142,9 +142,9 @@ void origin_set_batch(struct run_options *run, const struct batch_run *batch, co
 		set_only_test(j, pass->tests.v[0]);
 	else
 		add_other_tests(j, batch, victim ? victim->listed : NULL);
-	account_set_if(j, "isolated", batch->is_isolated);
+	stored_set_if(j, "isolated", batch->is_isolated);
 	if (pass->shuffle && !(victim && pass->batch->unit->flags & UNIT_ORDERS))
-		account_set_number(j, "shuffle", pass->shuffle);
-	account_set_if(j, "serial", pass->serial);
-	account_set_if(j, "unfiltered", pass->unfiltered);
+		stored_set_number(j, "shuffle", pass->shuffle);
+	stored_set_if(j, "serial", pass->serial);
+	stored_set_if(j, "unfiltered", pass->unfiltered);
 }

@@ -151,29 +151,30 @@ static json_t *outcome_json(const struct reading *r, const struct batch_run *run
 {
 	struct listed_test **position = map_get(&r->positions, (uintptr_t)outcome->listed);
 	const bool is_timed = outcome->ended_ns > outcome->started_ns;
-	json_t *j = json_pack("{s:I,s:i}", "position", (json_int_t)(position - run->pass->batch->unit->tests), "state",
-			      (int)outcome->state);
+	json_t *j = json_object();
 	char *text;
 
+	account_set_number(j, ACCOUNT_POSITION, (uint64_t)(position - run->pass->batch->unit->tests));
+	account_set_number(j, ACCOUNT_STATE, outcome->state);
 	if (outcome->is_subtest)
-		json_object_set_new(j, "subtest", json_exact(outcome->id));
-	account_set_if(j, "overlapped", outcome->overlapped);
-	account_set_if(j, "has_threads",
+		account_set(j, ACCOUNT_SUBTEST, json_exact(outcome->id));
+	account_set_if(j, ACCOUNT_OVERLAPPED, outcome->overlapped);
+	account_set_if(j, ACCOUNT_HAS_THREADS,
 		       !is_timed || run_events_have_threads(&r->events, outcome->started_ns, outcome->ended_ns));
-	account_set_if(j, "has_timers", !run->pass->number && outcome->ended_ns - outcome->started_ns >= TIMER_NS);
+	account_set_if(j, ACCOUNT_HAS_TIMERS,
+		       !run->pass->number && outcome->ended_ns - outcome->started_ns >= TIMER_NS);
 	if (run->pass->unfiltered || !suite_record(r->s, outcome->listed) || !batch_run_blames(run, t, outcome))
 		return j;
 	if (outcome->state == STATE_FAILED && !INPUT_GIVEN(&r->s->o->run, ticks) &&
 	    !(run->pass->batch->unit->flags & UNIT_OPAQUE) &&
 	    clock_excuses(&t->cfg, outcome->ended_ns - outcome->started_ns, r->new_failures)) {
-		account_set_if(j, "excused", true);
+		account_set_if(j, ACCOUNT_EXCUSED, true);
 		return j;
 	}
-	json_object_set_new(
-		j, "find",
-		failure_json(r, run, t, outcome,
-			     suite_record(r->s, outcome->is_subtest ? unit_subtest(outcome->listed, outcome->id)
-								    : outcome->listed)));
+	account_set(j, ACCOUNT_FIND,
+		    failure_json(r, run, t, outcome,
+				 suite_record(r->s, outcome->is_subtest ? unit_subtest(outcome->listed, outcome->id)
+									: outcome->listed)));
 	text = outcome->symptom ? xasprintf("%s\n%s", outcome->symptom->message, outcome->symptom->lines) : xstrdup("");
 	likely_reason(j, t, &r->events, is_timed ? outcome->ended_ns : INT64_MAX, text);
 	free(text);
@@ -257,19 +258,19 @@ static void see(struct batch_run *run, struct trial *t)
 	/* On a later date, a certificate may have expired, or the tests may have other names. */
 	if (is_bad && !is_explained && (json_array_size(tests) || (is_in_setup && !t->cfg.usual_epoch_s)) &&
 	    r->is_ordinary && !run->pass->unfiltered)
-		json_object_set_new(r->account, "outside", outside_json(r, run, t));
+		account_set(r->account, ACCOUNT_OUTSIDE, outside_json(r, run, t));
 	if (run->end == BATCH_ENDED && r->s->o->run.keep)
 		batch_run_store(t, run->pass->batch->unit->name);
 	if (!json_array_size(tests) && run->end == BATCH_ENDED && t->res.cls == CLASS_SETUP)
-		json_object_set_new(r->account, "error", json_bytes(t->res.message, strlen(t->res.message)));
-	json_object_set_new(r->account, "tests", tests);
-	account_set_if(r->account, "later_date", t->cfg.usual_epoch_s);
-	account_set_if(r->account, "odd_clock", !r->is_ordinary);
-	account_set_if(r->account, "in_test", is_in_test);
-	account_set_if(r->account, "in_setup", is_in_setup);
-	account_set_if(r->account, "clean", run->end == BATCH_ENDED && t->res.cls == CLASS_PASS);
-	account_set_number(r->account, "epoch_s", (uint64_t)run->pass->epoch_s);
-	account_set_number(r->account, "virtual_ns", (uint64_t)t->res.virtual_ns);
+		account_set(r->account, ACCOUNT_ERROR, json_bytes(t->res.message, strlen(t->res.message)));
+	account_set(r->account, ACCOUNT_TESTS, tests);
+	account_set_if(r->account, ACCOUNT_LATER_DATE, t->cfg.usual_epoch_s);
+	account_set_if(r->account, ACCOUNT_ODD_CLOCK, !r->is_ordinary);
+	account_set_if(r->account, ACCOUNT_IN_TEST, is_in_test);
+	account_set_if(r->account, ACCOUNT_IN_SETUP, is_in_setup);
+	account_set_if(r->account, ACCOUNT_CLEAN, run->end == BATCH_ENDED && t->res.cls == CLASS_PASS);
+	account_set_number(r->account, ACCOUNT_EPOCH_S, (uint64_t)run->pass->epoch_s);
+	account_set_number(r->account, ACCOUNT_VIRTUAL_NS, (uint64_t)t->res.virtual_ns);
 	free(r->events.v);
 }
 
@@ -288,11 +289,11 @@ json_t *pass_run(const struct task *task, const struct suite *s)
 	if (engine_open(&en, &s->o->run, REPORT_NONE) == 0)
 		batch_run(&en, &run);
 	if (en.tally.strict && tally_doubts(&en.tally, &doubt))
-		account_set_text(r.account, "doubt", &doubt);
+		account_set_text(r.account, ACCOUNT_DOUBT, &doubt);
 	if (run.end == BATCH_CUT && usual_ms && run.waited_ms > SLOWER_AT_MOST * usual_ms + STUCK_AT_LEAST_MS)
 		run.end = BATCH_STUCK; /* the end of the budget must not hide a hang */
-	account_set_number(r.account, "end", run.end);
-	account_set_number(r.account, "waited_ms", (uint64_t)run.waited_ms);
+	account_set_number(r.account, ACCOUNT_END, run.end);
+	account_set_number(r.account, ACCOUNT_WAITED_MS, (uint64_t)run.waited_ms);
 	batch_run_close(&en, r.account);
 	map_clear(&r.positions);
 	buf_clear(&doubt);
@@ -311,7 +312,7 @@ static void suspect(struct test_record *test, struct pass *pass, enum suspicion 
 
 static void add_failure(struct suite *s, struct pass *pass, struct test_record *test, const json_t *j, bool odd_clock)
 {
-	struct find *find = suite_read_find(s, pass->batch->unit->dir, json_object_get(j, "find"));
+	struct find *find = suite_read_find(s, pass->batch->unit->dir, account_get(j, ACCOUNT_FIND));
 	const enum suspicion suspicion = odd_clock ? SUSPICION_ODD_CLOCK : SUSPICION_FAILED;
 	const bool is_better = is_better_evidence(test, pass, suspicion);
 
@@ -349,25 +350,25 @@ static void add_success(const struct pass *pass, struct test_record *test, bool 
 static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *test, const json_t *j,
 			const json_t *account)
 {
-	const enum test_state state = (enum test_state)account_number(j, "state");
-	const bool odd_clock = account_flag(account, "odd_clock");
+	const enum test_state state = (enum test_state)account_number(j, ACCOUNT_STATE);
+	const bool odd_clock = account_flag(account, ACCOUNT_ODD_CLOCK);
 	struct test_record *top = test->parent ? test->parent : test;
 
-	if (json_object_get(j, "find") && account_flag(account, "later_date") && has_expired(test)) {
+	if (account_get(j, ACCOUNT_FIND) && account_flag(account, ACCOUNT_LATER_DATE) && has_expired(test)) {
 		test_record_count(test, OUTCOME_FAILED, 1);
-	} else if (json_object_get(j, "find")) {
+	} else if (account_get(j, ACCOUNT_FIND)) {
 		add_failure(s, pass, test, j, odd_clock);
-	} else if (account_flag(j, "excused")) {
+	} else if (account_flag(j, ACCOUNT_EXCUSED)) {
 		test_record_count(test, OUTCOME_UNDECIDED, 1);
 		pass->batch->clock.dismissed++;
 	} else if (state == STATE_PASSED || state == STATE_SUBTEST_FAILED) {
 		add_success(pass, test, state == STATE_PASSED);
 	} else if (state == STATE_SKIPPED) {
 		test_record_count(test, OUTCOME_UNDECIDED, !test->skips++);
-	} else if (state == STATE_RUNNING && account_number(account, "end") == BATCH_STUCK) {
+	} else if (state == STATE_RUNNING && account_number(account, ACCOUNT_END) == BATCH_STUCK) {
 		if (is_better_evidence(test, pass, SUSPICION_STUCK)) {
 			suspect(test, pass, SUSPICION_STUCK);
-			test->abandoned_ms = (int64_t)account_number(account, "waited_ms");
+			test->abandoned_ms = (int64_t)account_number(account, ACCOUNT_WAITED_MS);
 		}
 	} else {
 		return false;
@@ -375,11 +376,11 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	top->leaves_passes |= state == STATE_RUNNING && (!odd_clock || test->abandoned_ms) &&
 			      !(pass->batch->unit->flags & UNIT_OPAQUE);
 	test->searched |= ++test->passes > 1 || test->earlier_passes;
-	test->has_threads |= account_flag(j, "has_threads");
-	test->has_timers |= account_flag(j, "has_timers");
-	test->ms += pass->ms / (int64_t)json_array_size(json_object_get(account, "tests"));
+	test->has_threads |= account_flag(j, ACCOUNT_HAS_THREADS);
+	test->has_timers |= account_flag(j, ACCOUNT_HAS_TIMERS);
+	test->ms += pass->ms / (int64_t)json_array_size(account_get(account, ACCOUNT_TESTS));
 	if (test->passes == 1 && !test->hunts)
-		buf_adds(&test->doubt, account_text(account, "doubt"));
+		buf_adds(&test->doubt, account_text(account, ACCOUNT_DOUBT));
 	suite_update(s, test);
 	return !test->parent || state == STATE_RUNNING;
 }
@@ -387,18 +388,18 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 /* As the runner loads or exits, or in a test whose start it does not report. */
 static bool is_stuck_outside(const json_t *account)
 {
-	return account_number(account, "end") == BATCH_STUCK && !account_flag(account, "in_test");
+	return account_number(account, ACCOUNT_END) == BATCH_STUCK && !account_flag(account, ACCOUNT_IN_TEST);
 }
 
 static void add_outside(struct suite *s, struct batch *batch, const json_t *account)
 {
-	struct find *find = suite_read_find(s, batch->unit->dir, json_object_get(account, "outside"));
+	struct find *find = suite_read_find(s, batch->unit->dir, account_get(account, ACCOUNT_OUTSIDE));
 
-	batch->clean_runs += account_flag(account, "clean");
+	batch->clean_runs += account_flag(account, ACCOUNT_CLEAN);
 	if (batch->outside)
-		test_record_count(batch->outside, OUTCOME_PASSED, account_flag(account, "clean"));
+		test_record_count(batch->outside, OUTCOME_PASSED, account_flag(account, ACCOUNT_CLEAN));
 	if (is_stuck_outside(account))
-		suite_outside(s, batch)->abandoned_ms = (int64_t)account_number(account, "waited_ms");
+		suite_outside(s, batch)->abandoned_ms = (int64_t)account_number(account, ACCOUNT_WAITED_MS);
 	if (!find)
 		return;
 	test_record_count(suite_outside(s, batch), OUTCOME_FAILED, 1);
@@ -412,15 +413,15 @@ static void add_outside(struct suite *s, struct batch *batch, const json_t *acco
 
 static void add_unfiltered(struct suite *s, const struct pass *pass, const json_t *account)
 {
-	const json_t *tests = json_object_get(account, "tests");
+	const json_t *tests = account_get(account, ACCOUNT_TESTS);
 
 	for (size_t i = 0; i < pass->tests.n; i++)
-		suite_record(s, pass->tests.v[i])->suite_tried = account_number(account, "end") != BATCH_CUT;
+		suite_record(s, pass->tests.v[i])->suite_tried = account_number(account, ACCOUNT_END) != BATCH_CUT;
 	for (size_t i = 0; i < json_array_size(tests); i++) {
 		const json_t *j = json_array_get(tests, i);
-		const struct listed_test *listed = pass->batch->unit->tests[account_number(j, "position")];
+		const struct listed_test *listed = pass->batch->unit->tests[account_number(j, ACCOUNT_POSITION)];
 
-		if (account_number(j, "state") != STATE_PASSED || json_object_get(j, "subtest") ||
+		if (account_number(j, ACCOUNT_STATE) != STATE_PASSED || account_get(j, ACCOUNT_SUBTEST) ||
 		    !test_list_has(&pass->tests, listed))
 			continue;
 		suite_record(s, listed)->passed_in_order = true;
@@ -431,8 +432,8 @@ static void add_unfiltered(struct suite *s, const struct pass *pass, const json_
 /* Whether the run has passed, and would have named any test that ran. A GoogleTest program may have its own printer. */
 static bool names_every_test(const struct test_unit *unit, const json_t *account)
 {
-	return account_flag(account, "clean") && !account_flag(account, "in_test") && !(unit->flags & UNIT_OPAQUE) &&
-	       unit->runner->progress != PROGRESS_GOOGLETEST;
+	return account_flag(account, ACCOUNT_CLEAN) && !account_flag(account, ACCOUNT_IN_TEST) &&
+	       !(unit->flags & UNIT_OPAQUE) && unit->runner->progress != PROGRESS_GOOGLETEST;
 }
 
 /* If no test gets a result in a run, the tests are left to their hunts, which show why. */
@@ -441,7 +442,7 @@ static struct pass *rest_of(struct suite *s, const struct pass *pass, const stru
 	struct pass *rest = pass_like(pass);
 	bool is_wanted = false, advances;
 
-	rest->serial |= (json_object_get(account, "outside") || is_stuck_outside(account)) &&
+	rest->serial |= (account_get(account, ACCOUNT_OUTSIDE) || is_stuck_outside(account)) &&
 			(pass->batch->unit->flags & UNIT_PARALLEL);
 	for (size_t i = 0; i < pass->tests.n; i++)
 		if (!map_get(done, (uintptr_t)pass->tests.v[i]))
@@ -451,12 +452,12 @@ static struct pass *rest_of(struct suite *s, const struct pass *pass, const stru
 		struct test_record *test = suite_record(s, rest->tests.v[i]);
 
 		is_wanted |= test != NULL;
-		if (!test || advances || account_flag(account, "odd_clock"))
+		if (!test || advances || account_flag(account, ACCOUNT_ODD_CLOCK))
 			continue;
 		test->leaves_passes = true;
 		test->unreported = !test->passes && names_every_test(pass->batch->unit, account);
 		if (!test->problem.len)
-			buf_adds(&test->problem, account_text(account, "error"));
+			buf_adds(&test->problem, account_text(account, ACCOUNT_ERROR));
 		suite_update(s, test);
 	}
 	if (advances && is_wanted)
@@ -467,13 +468,13 @@ static struct pass *rest_of(struct suite *s, const struct pass *pass, const stru
 
 static void add_entry(struct suite *s, struct pass *pass, const json_t *j, const json_t *account, struct map *done)
 {
-	const struct listed_test *listed = pass->batch->unit->tests[account_number(j, "position")];
-	char *subtest = json_exact_text(json_object_get(j, "subtest"));
+	const struct listed_test *listed = pass->batch->unit->tests[account_number(j, ACCOUNT_POSITION)];
+	char *subtest = json_exact_text(account_get(j, ACCOUNT_SUBTEST));
 	struct test_record *test = suite_record(s, listed);
 
 	if (!subtest)
 		test_list_add(&pass->started, listed);
-	if (account_flag(j, "overlapped") && !test_list_has(&pass->batch->parallel, listed))
+	if (account_flag(j, ACCOUNT_OVERLAPPED) && !test_list_has(&pass->batch->parallel, listed))
 		test_list_add(&pass->batch->parallel, listed);
 	if (!test || add_outcome(s, pass, subtest ? suite_subtest(s, test, subtest) : test, j, account))
 		map_put(done, (uintptr_t)listed, pass);
@@ -482,7 +483,7 @@ static void add_entry(struct suite *s, struct pass *pass, const json_t *j, const
 
 struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account)
 {
-	const json_t *tests = json_object_get(account, "tests");
+	const json_t *tests = account_get(account, ACCOUNT_TESTS);
 	struct pass *rest = NULL;
 	struct map done = {0};
 
@@ -490,17 +491,17 @@ struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account)
 		add_unfiltered(s, pass, account);
 		return NULL;
 	}
-	pass->epoch_s = (int64_t)account_number(account, "epoch_s");
+	pass->epoch_s = (int64_t)account_number(account, ACCOUNT_EPOCH_S);
 	if (!pass->number) {
 		pass->batch->epoch_s = MAX(pass->batch->epoch_s, pass->epoch_s);
 		pass->batch->usual_ms += pass->ms;
-		pass->batch->clock.usual_ns += (int64_t)account_number(account, "virtual_ns");
+		pass->batch->clock.usual_ns += (int64_t)account_number(account, ACCOUNT_VIRTUAL_NS);
 	}
 	for (size_t i = 0; i < json_array_size(tests); i++)
 		add_entry(s, pass, json_array_get(tests, i), account, &done);
 	add_outside(s, pass->batch, account);
-	if ((account_number(account, "end") != BATCH_CUT || *account_text(account, "error")) &&
-	    !account_flag(account, "in_setup"))
+	if ((account_number(account, ACCOUNT_END) != BATCH_CUT || *account_text(account, ACCOUNT_ERROR)) &&
+	    !account_flag(account, ACCOUNT_IN_SETUP))
 		rest = rest_of(s, pass, &done, account);
 	map_clear(&done);
 	return rest;

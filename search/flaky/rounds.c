@@ -105,7 +105,8 @@ static void start_next(struct rounds *r)
 			task->patience_ms = MAX(budget_s * 1000 / PATIENCE_SHARE, (int64_t)PATIENCE_AT_LEAST_MS);
 	} else if (budget_s && task->test->suspicion != SUSPICION_STUCK) {
 		/* One that is resumed does not exceed the budget. */
-		const int64_t least_s = MIN(task->test->answers ? task->for_s : NO_LIMIT, (int64_t)ISOLATION_AT_LEAST_S);
+		const int64_t least_s =
+			MIN(task->test->answers ? task->for_s : NO_LIMIT, (int64_t)ISOLATION_AT_LEAST_S);
 
 		task->for_s = MAX(MIN(task->for_s, budget_s / ISOLATION_SHARE), least_s);
 		task->extra_s = MAX(MIN(task->for_s, left_ms(r) / 1000 - task->for_s), (int64_t)0);

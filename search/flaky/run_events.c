@@ -2,7 +2,7 @@
 
 #include "base/array.h"
 #include "run/result/trace/lines.h"
-#include "search/flaky/account.h"
+#include "search/flaky/stored.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,13 +29,13 @@ static unsigned refused_port(const char *text)
 
 static void add_event(struct run_events *events, const json_t *j)
 {
-	const char *text = account_text(j, "text");
+	const char *text = stored_text(j, "text");
 	const bool starts = is_numbered(text, "thread ", ""), ends = is_numbered(text, "thread ", " exited");
 	const int before = events->n ? events->v[events->n - 1].threads : 0;
-	const struct run_event event = {(int64_t)account_number(j, "t"), MAX(before + starts - ends, 0),
+	const struct run_event event = {(int64_t)stored_number(j, "t"), MAX(before + starts - ends, 0),
 					starts || is_numbered(text, "process ", ""), refused_port(text)};
 
-	if (!strcmp(account_text(j, "node"), "driver") && (event.is_start || ends || event.refused_port))
+	if (!strcmp(stored_text(j, "node"), "driver") && (event.is_start || ends || event.refused_port))
 		ARRAY_APPEND(events->v, events->n, event);
 }
 

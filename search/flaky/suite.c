@@ -196,7 +196,7 @@ struct find *suite_read_find(struct suite *s, const char *cwd, const json_t *j)
 
 	if (!find)
 		return NULL;
-	find->matched = account_flag(j, "matched");
+	find->matched = account_flag(j, ACCOUNT_MATCHED);
 	if (find->dir) {
 		char *dir = xasprintf("%s%s%s", cwd, *cwd ? "/" : "", find->dir);
 
@@ -263,7 +263,7 @@ static void add_hunts_find(struct suite *s, struct test_record *hunted, const js
 
 void suite_add_hunt(struct suite *s, struct test_record *test, const json_t *account)
 {
-	const json_t *finds = json_object_get(account, "finds");
+	const json_t *finds = account_get(account, ACCOUNT_FINDS);
 
 	for (size_t i = 0; i < json_array_size(finds); i++)
 		owner_of(s, test, json_array_get(finds, i)); /* so that a new subtest gets the runs that passed */

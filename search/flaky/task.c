@@ -229,7 +229,7 @@ static json_t *account_of_error(const struct task *task, int status)
 	else
 		error = json_sprintf("its search ended with status %d", WEXITSTATUS(status));
 	buf_clear(&messages);
-	return json_pack("{s:o}", "error", error);
+	return json_pack("{s:o}", ACCOUNT_ERROR.name, error);
 }
 
 json_t *task_finish(struct task *task, int status, bool interrupted)
@@ -241,7 +241,7 @@ json_t *task_finish(struct task *task, int status, bool interrupted)
 	account = json_loadfd(task->account, JSON_ALLOW_NUL, NULL);
 	if (!account && !stopped)
 		account = account_of_error(task, status);
-	if (stopped && task->kind == TASK_HUNT && !account_number(account, "runs")) {
+	if (stopped && task->kind == TASK_HUNT && !account_number(account, ACCOUNT_RUNS)) {
 		json_decref(account);
 		account = NULL;
 	}

@@ -60,29 +60,30 @@ static bool see_run(void *ctx, const struct trial *t)
 	const struct test_record *test = ((struct account *)ctx)->hunt->test;
 	const enum test_state state = first_passed ? test_state_alone(test->listed, &t->cfg, &t->res) : STATE_PASSED;
 	const bool no_test = first_passed && gaps_have(&t->res.gaps, GAP_NO_TEST);
-	const bool skipped = no_test || state == STATE_SKIPPED || (state == STATE_WAITING && test->passes) || (first_passed && gaps_have(&t->res.gaps, GAP_ALL_SKIPPED));
+	const bool skipped = no_test || state == STATE_SKIPPED || (state == STATE_WAITING && test->passes) ||
+			     (first_passed && gaps_have(&t->res.gaps, GAP_ALL_SKIPPED));
 	struct buf why = {0};
 
 	if (t->run == 1) {
 		likely_reason_of_run(j, t);
 		/* Syscalls and computation account for the virtual time of a test that never waits. */
-		account_set_if(j, "has_timers",
+		account_set_if(j, ACCOUNT_HAS_TIMERS,
 			       t->res.virtual_ns > 2 * (int64_t)t->res.calls * t->cfg.call_cost_ns + SLEEP_NS);
 	}
 	if (outcome == OUTCOME_UNDECIDED || outcome == OUTCOME_ERROR) {
 		outcome_describe(&t->res, &why);
-		account_set_text(j, "undecided", &why);
+		account_set_text(j, ACCOUNT_UNDECIDED, &why);
 	}
-	account_set_if(j, "has_threads", threads_first_hold_ns(threads) >= 0);
-	account_set_if(j, "has_conflicts",
+	account_set_if(j, ACCOUNT_HAS_THREADS, threads_first_hold_ns(threads) >= 0);
+	account_set_if(j, ACCOUNT_HAS_CONFLICTS,
 		       json_array_size(json_object_get(json_object_get(threads, "profile"), "conflicts")));
 	if (t->run <= TEST_OPENING_RUNS)
-		account_set_number(j, "opening_ms",
-				   json_integer_value(json_object_get(j, "opening_ms")) + t->res.real_ms);
-	account_set_if(j, "matched", t->res.matched_output);
-	account_set_if(j, "skipped", skipped);
-	account_set_if(j, "unreported", state == STATE_WAITING && !test->passes);
-	account_set_if(j, "no_test", no_test);
+		account_set_number(j, ACCOUNT_OPENING_MS,
+				   account_number(j, ACCOUNT_OPENING_MS) + (uint64_t)t->res.real_ms);
+	account_set_if(j, ACCOUNT_MATCHED, t->res.matched_output);
+	account_set_if(j, ACCOUNT_SKIPPED, skipped);
+	account_set_if(j, ACCOUNT_UNREPORTED, state == STATE_WAITING && !test->passes);
+	account_set_if(j, ACCOUNT_NO_TEST, no_test);
 	buf_clear(&why);
 	json_decref(threads);
 	return has_patience(ctx, t) && !skipped && !settles_test(((struct account *)ctx)->hunt, t);
@@ -95,12 +96,12 @@ static void add_finds(const struct account *a, const struct finds *finds)
 	for (size_t i = 0; i < finds->n; i++) {
 		json_t *find = find_json(finds->v[i]);
 
-		account_set_if(find, "matched", finds->v[i]->matched);
+		account_set_if(find, ACCOUNT_MATCHED, finds->v[i]->matched);
 		if (finds->v[i]->count)
 			json_array_append(list, find);
 		json_decref(find);
 	}
-	json_object_set_new(a->j, "finds", list);
+	account_set(a->j, ACCOUNT_FINDS, list);
 }
 
 static void see_end(void *ctx, const struct hunt_summary *s)
@@ -112,16 +113,16 @@ static void see_end(void *ctx, const struct hunt_summary *s)
 	set_patience(a, 0);
 	tally.needs_match = false; /* another test may print the line */
 	if (tally.strict && tally_doubts(&tally, &doubt))
-		account_set_text(a->j, "doubt", &doubt);
+		account_set_text(a->j, ACCOUNT_DOUBT, &doubt);
 	buf_clear(&doubt);
-	account_set_number(a->j, "runs", tally.done);
-	account_set_number(a->j, "passed", tally.count[OUTCOME_PASSED]);
-	account_set_number(a->j, "failed", tally.count[OUTCOME_FAILED]);
-	account_set_number(a->j, "search_ms", (uint64_t)s->search_ms);
-	account_set_number(a->j, "last_new_run", s->last_new_run);
-	account_set_number(a->j, "other_seeds", s->other_seeds);
-	account_set_if(a->j, "other_seed_passed", s->other_seed_passed);
-	json_object_set_new(a->j, "error", json_bytes(s->error, strlen(s->error)));
+	account_set_number(a->j, ACCOUNT_RUNS, tally.done);
+	account_set_number(a->j, ACCOUNT_PASSED, tally.count[OUTCOME_PASSED]);
+	account_set_number(a->j, ACCOUNT_FAILED, tally.count[OUTCOME_FAILED]);
+	account_set_number(a->j, ACCOUNT_SEARCH_MS, (uint64_t)s->search_ms);
+	account_set_number(a->j, ACCOUNT_LAST_NEW_RUN, s->last_new_run);
+	account_set_number(a->j, ACCOUNT_OTHER_SEEDS, s->other_seeds);
+	account_set_if(a->j, ACCOUNT_OTHER_SEED_PASSED, s->other_seed_passed);
+	account_set(a->j, ACCOUNT_ERROR, json_bytes(s->error, strlen(s->error)));
 	add_finds(a, s->finds);
 	json_dumpfd(a->j, a->hunt->account, JSON_COMPACT);
 }

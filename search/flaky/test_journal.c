@@ -1,6 +1,6 @@
 #include "search/flaky/test_journal.h"
 
-#include "search/flaky/account.h"
+#include "search/flaky/stored.h"
 #include "run/config/json_text.h"
 #include "search/flaky/suite_report.h"
 #include "engine/shard/journal.h"
@@ -63,7 +63,7 @@ static bool load_finds(struct finds *finds, const json_t *list)
 
 		if (!find)
 			return false;
-		find->matched = account_flag(json_array_get(list, i), "matched");
+		find->matched = stored_flag(json_array_get(list, i), "matched");
 		finds_append(finds, find);
 	}
 	return true;
@@ -85,16 +85,16 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 	const bool is_ranked = result == TEST_FLAKY || result == TEST_SLOW; /* by its first find */
 	char *name = json_exact_text(json_object_get(j, "name"));
 
-	*test = (struct test_record){.hunts = account_number(j, "hunts"),
-				     .tally.done = account_number(j, "runs"),
-				     .tally.count[OUTCOME_PASSED] = account_number(j, "passed"),
-				     .tally.count[OUTCOME_FAILED] = account_number(j, "failed"),
-				     .ms = (int64_t)account_number(j, "ms"),
-				     .matched = account_flag(j, "matched"),
-				     .has_suite = account_flag(j, "has_suite"),
-				     .folded = account_flag(j, "folded"),
-				     .lacks_hunt = account_flag(j, "lacks_hunt"),
-				     .suite_tried = account_flag(j, "suite_tried")};
+	*test = (struct test_record){.hunts = stored_number(j, "hunts"),
+				     .tally.done = stored_number(j, "runs"),
+				     .tally.count[OUTCOME_PASSED] = stored_number(j, "passed"),
+				     .tally.count[OUTCOME_FAILED] = stored_number(j, "failed"),
+				     .ms = (int64_t)stored_number(j, "ms"),
+				     .matched = stored_flag(j, "matched"),
+				     .has_suite = stored_flag(j, "has_suite"),
+				     .folded = stored_flag(j, "folded"),
+				     .lacks_hunt = stored_flag(j, "lacks_hunt"),
+				     .suite_tried = stored_flag(j, "suite_tried")};
 	if (!name || result == TEST_RESULTS || !load_finds(&test->finds, json_object_get(j, "finds")) ||
 	    (is_ranked && !test->finds.n)) {
 		test_record_clear(test);
@@ -103,9 +103,9 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 	}
 	test->result = result;
 	test->limits =
-		(struct likely_limits){(int64_t)account_number(j, "max_stall_ns"), account_flag(j, "failed_natively")};
+		(struct likely_limits){(int64_t)stored_number(j, "max_stall_ns"), stored_flag(j, "failed_natively")};
 	test->likelihood = test_record_likeliest(test);
-	if (account_flag(j, "undecided") || test->likelihood == LIKELIHOODS)
+	if (stored_flag(j, "undecided") || test->likelihood == LIKELIHOODS)
 		test->likelihood = LIKELIHOOD_UNDECIDED;
 	test->listed = listing_add_name(l, name);
 	load_text(&test->reason, json_object_get(j, "reason"));

@@ -168,29 +168,31 @@ static void add_lines(struct buf *notes, const char *kind, const char *lines)
 void test_record_add_notes(struct test_record *test, const json_t *account)
 {
 	buf_reset(&test->notes);
-	add_lines(&test->notes, "warning", account_text(account, "warnings"));
-	add_lines(&test->notes, "hint", account_text(account, "hints"));
-	set_line(&test->likely, account_text(account, "likely"));
-	test->needs_host = account_flag(account, "needs_host");
+	add_lines(&test->notes, "warning", account_text(account, ACCOUNT_WARNINGS));
+	add_lines(&test->notes, "hint", account_text(account, ACCOUNT_HINTS));
+	set_line(&test->likely, account_text(account, ACCOUNT_LIKELY));
+	test->needs_host = account_flag(account, ACCOUNT_NEEDS_HOST);
 }
 
 static void take_costs(struct test_record *test, const json_t *account, int64_t runs)
 {
 	enum { CHEAPER_AT_MOST = 10 }; /* several jobs overlap the opening runs with the others */
-	const int64_t all_us = (int64_t)account_number(account, "search_ms") * 1000, later = runs - TEST_OPENING_RUNS;
+	const int64_t all_us = (int64_t)account_number(account, ACCOUNT_SEARCH_MS) * 1000,
+		      later = runs - TEST_OPENING_RUNS;
 
-	test->opening_us = MIN((int64_t)account_number(account, "opening_ms") * 1000, all_us);
+	test->opening_us = MIN((int64_t)account_number(account, ACCOUNT_OPENING_MS) * 1000, all_us);
 	test->run_us = later > 0 ? (all_us - test->opening_us) / later : all_us / runs;
 	test->run_us = MAX(test->run_us, all_us / runs / CHEAPER_AT_MOST + 1);
 }
 
 static void count_hunt(struct test_record *test, const json_t *account)
 {
-	const uint64_t other_seeds = account_number(account, "other_seeds");
-	const uint64_t runs = account_number(account, "runs") + other_seeds;
-	const uint64_t passed = account_number(account, "passed") + account_flag(account, "other_seed_passed");
-	const uint64_t failed =
-		account_number(account, "failed") + other_seeds - account_flag(account, "other_seed_passed");
+	const uint64_t other_seeds = account_number(account, ACCOUNT_OTHER_SEEDS);
+	const uint64_t runs = account_number(account, ACCOUNT_RUNS) + other_seeds;
+	const uint64_t passed =
+		account_number(account, ACCOUNT_PASSED) + account_flag(account, ACCOUNT_OTHER_SEED_PASSED);
+	const uint64_t failed = account_number(account, ACCOUNT_FAILED) + other_seeds -
+				account_flag(account, ACCOUNT_OTHER_SEED_PASSED);
 
 	test_record_count(test, OUTCOME_PASSED, passed);
 	test_record_count(test, OUTCOME_FAILED, failed);
@@ -201,7 +203,7 @@ static void count_hunt(struct test_record *test, const json_t *account)
 	test->searched |= runs > 1;
 	test->unhuntable = !passed;
 	if (!test->tally.decided)
-		set_line(&test->problem, account_text(account, "undecided"));
+		set_line(&test->problem, account_text(account, ACCOUNT_UNDECIDED));
 	else if (test->unreported && !test->failed_alone) /* a hunt sees only the exit status */
 		set_line(&test->problem, "the runner lists it, but reports no result for it; it may not have run");
 	for (size_t i = 0; i < test->nsubtests; i++)
@@ -217,32 +219,32 @@ static void count_skip(struct test_record *test, const json_t *account)
 		return;
 	test->skips++;
 	test_record_count(test, OUTCOME_UNDECIDED, 1);
-	if ((account_flag(account, "no_test") || test->unreported) && !test->listed->may_be_left_out)
+	if ((account_flag(account, ACCOUNT_NO_TEST) || test->unreported) && !test->listed->may_be_left_out)
 		set_line(&test->problem, "the runner lists it, but runs no test when it is selected by that name");
 }
 
 void test_record_add_hunt(struct test_record *test, const json_t *account)
 {
-	const uint64_t runs = account_number(account, "runs");
+	const uint64_t runs = account_number(account, ACCOUNT_RUNS);
 
 	if (!test->hunts++)
 		test_record_add_notes(test, account);
-	test->unreported |= account_flag(account, "unreported");
-	if (account_flag(account, "skipped"))
+	test->unreported |= account_flag(account, ACCOUNT_UNREPORTED);
+	if (account_flag(account, ACCOUNT_SKIPPED))
 		count_skip(test, account);
 	else
 		count_hunt(test, account);
-	test->has_threads |= account_flag(account, "has_threads");
-	test->has_timers |= account_flag(account, "has_timers");
-	test->has_conflicts |= account_flag(account, "has_conflicts");
-	test->learns = account_number(account, "last_new_run") * 2 > runs;
+	test->has_threads |= account_flag(account, ACCOUNT_HAS_THREADS);
+	test->has_timers |= account_flag(account, ACCOUNT_HAS_TIMERS);
+	test->has_conflicts |= account_flag(account, ACCOUNT_HAS_CONFLICTS);
+	test->learns = account_number(account, ACCOUNT_LAST_NEW_RUN) * 2 > runs;
 	if (runs) {
 		take_costs(test, account, (int64_t)runs);
 		test->abandoned_ms = 0;
 	}
-	set_line(&test->doubt, account_text(account, "doubt"));
-	if (*account_text(account, "error"))
-		set_line(&test->problem, account_text(account, "error"));
+	set_line(&test->doubt, account_text(account, ACCOUNT_DOUBT));
+	if (*account_text(account, ACCOUNT_ERROR))
+		set_line(&test->problem, account_text(account, ACCOUNT_ERROR));
 }
 
 /* ---- the verdict ---- */
@@ -295,8 +297,7 @@ static enum test_result name_doubt(struct test_record *test)
 			 "a run was abandoned after %.1fs, to leave time for the other tests; raise -for",
 			 (double)test->abandoned_ms / 1000);
 	else if (test->unconfirmed)
-		buf_addf(&test->reason,
-			 "it failed %s, and was not isolated in time; raise -for: %s",
+		buf_addf(&test->reason, "it failed %s, and was not isolated in time; raise -for: %s",
 			 test->suspect_in->tests.n > 1 ? "because of other tests, its seed or an unusual clock"
 						       : "because of its seed or an unusual clock",
 			 test->unconfirmed->failure.text);

@@ -78,8 +78,8 @@ struct test_record {
 	const struct pass *suspect_in;
 	bool suspect_reordered; /* the project's command does not produce the order of that pass */
 	unsigned isolations;
-	bool isolation_cut; /* the last one ran out of time */
-	json_t *answers;    /* with which that one can go on (search/shrink/subject.h); or NULL */
+	bool isolation_cut;              /* the last one ran out of time */
+	json_t *answers;                 /* with which that one can go on (search/shrink/subject.h); or NULL */
 	const struct pass *confirmed_in; /* it also fails in this pass with the usual clock; or NULL */
 
 	/* What decides its share of the budget. */
@@ -120,7 +120,7 @@ void test_record_add_find(struct test_record *test, struct find *find);
 uint64_t test_record_drop_unisolated(struct test_record *test);
 /* Takes over the find, which may be NULL, and frees the earlier one. */
 void test_record_set_unconfirmed(struct test_record *test, struct find *find);
-/* Takes "warnings", "hints", "likely" and "needs_host" from the account of a plain run. */
+/* Takes the warnings, the hints and the likely reason from the account of a plain run. */
 void test_record_add_notes(struct test_record *test, const json_t *account);
 /* Adds the account of a hunt (test_hunt.h), without its finds. */
 void test_record_add_hunt(struct test_record *test, const json_t *account);

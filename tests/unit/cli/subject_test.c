@@ -52,7 +52,8 @@ static bool shrink(struct victim *v, json_t *answers)
 	run_options_init(&o);
 	o.cfg.argv = (char *[]){(char[]){"tests"}, NULL};
 	cfg = o.cfg;
-	subject_open(&s, &subject, &cfg, (struct test_order){.tests = tests, .n = OTHERS + 1, .victim = &tests[OTHERS]});
+	subject_open(&s, &subject, &cfg,
+		     (struct test_order){.tests = tests, .n = OTHERS + 1, .victim = &tests[OTHERS]});
 	pass_other_tests(&s, 1, 100);
 	if (!subject.is_cut) {
 		assert_int_equal(others_of(&s.best.order), v->polluters);

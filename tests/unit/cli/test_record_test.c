@@ -1,3 +1,4 @@
+#include "search/flaky/account.h"
 #include "search/flaky/test_record.h"
 
 #include "run/result.h"
@@ -12,12 +13,13 @@
 /* A hunt of four runs, one of which has failed for no known cause. */
 static void add_hunt(struct test_record *test, const char *text, bool shrunk)
 {
-	json_t *account = json_pack("{s:i,s:i,s:i,s:[{s:s,s:s,s:s,s:i,s:b}]}", "runs", 4, "passed", 3, "failed", 1,
-				    "finds", "class", verdict_class_name(CLASS_EXIT), "node", "driver", "text", text,
-				    "count", 1, "shrunk", shrunk);
+	json_t *account =
+		json_pack("{s:i,s:i,s:i,s:[{s:s,s:s,s:s,s:i,s:b}]}", ACCOUNT_RUNS.name, 4, ACCOUNT_PASSED.name, 3,
+			  ACCOUNT_FAILED.name, 1, ACCOUNT_FINDS.name, "class", verdict_class_name(CLASS_EXIT), "node",
+			  "driver", "text", text, "count", 1, "shrunk", shrunk);
 
 	test_record_add_hunt(test, account);
-	test_record_add_find(test, find_from_json(json_array_get(json_object_get(account, "finds"), 0)));
+	test_record_add_find(test, find_from_json(json_array_get(account_get(account, ACCOUNT_FINDS), 0)));
 	test_record_settle(test);
 	json_decref(account);
 }
@@ -51,7 +53,7 @@ static void another_failure_is_kept_unshrunk(void **state)
 
 static enum test_result after_passing_hunt(struct test_record *test, int runs)
 {
-	json_t *account = json_pack("{s:i,s:i}", "runs", runs, "passed", runs);
+	json_t *account = json_pack("{s:i,s:i}", ACCOUNT_RUNS.name, runs, ACCOUNT_PASSED.name, runs);
 
 	test_record_add_hunt(test, account);
 	json_decref(account);
