@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "engine/threads/stall.h"
+#include "run/config/plan/setup_time.h"
 #include "run/config/switch_spec.h"
 #include "vclock/clock.h"
 
@@ -21,7 +22,9 @@ static int64_t offset(const struct variation *v, int64_t most)
 /* The time of a fault that may be moved; -1 if it has none. */
 static int64_t movable_time(const struct fault_spec *f)
 {
-	return f->kind->flags & (KIND_AT_START | KIND_FOR_RUN) ? -1 : fault_spec_given(f, fault_spec_time_key(f));
+	if (f->kind->flags & (KIND_AT_START | KIND_FOR_RUN))
+		return -1;
+	return fault_counts_from_setup(f) ? f->trigger.lag_ns : fault_spec_given(f, fault_spec_time_key(f));
 }
 
 /* The time of the first fault that has one; -1 if none has. */
@@ -91,11 +94,12 @@ static void change_count(const struct variation *v, struct fault_spec *fault, co
 static void change_fault(const struct variation *v, struct fault_spec *fault, int64_t shift, bool apart)
 {
 	const struct plan_entry *profiled = plan_lookup(v->occurrences, fault->id);
+	const bool lag_is_time = fault_counts_from_setup(fault);
 	int64_t at = movable_time(fault);
 
 	if (at >= 0) {
 		at += shift + (apart ? offset(v, v->length_ns / 10) : 0);
-		fault_spec_put(fault, fault_spec_time_key(fault), at < 0 ? -at : at);
+		fault_spec_put(fault, lag_is_time ? "lag" : fault_spec_time_key(fault), at < 0 ? -at : at);
 	}
 	/* Without when=, a trigger fires at its first occurrence. */
 	if (profiled && profiled->outcome.has_seen && !fault->has_when && !(fault->kind->flags & KIND_CALL))
@@ -104,7 +108,7 @@ static void change_fault(const struct variation *v, struct fault_spec *fault, in
 		change_count(v, fault, "when", profiled ? (int64_t)profiled->outcome.seen : 0);
 	change_count(v, fault, "syscall", 0);
 	change_duration(v, fault);
-	if (one_in(v, 2))
+	if (one_in(v, 2) && !lag_is_time)
 		scale_time(v, fault, "lag", fault_spec_given(fault, "lag"));
 	if (fault_kind_has(fault->kind, "state") && one_in(v, 2))
 		fault_spec_drop(fault, "state|lose"); /* another state of the disk */

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "engine/snapshots/pool.h"
+#include "run/config/plan/setup_time.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
@@ -17,6 +18,11 @@ static const unsigned turns[2][TURNS] = {
 	{NAMES, MOVE, NAMES | SYNC, SEED | MOVE, NAMES | SYNC | MOVE, NAMES | SYNC | SEED, MOVE,
 	 NAMES | SYNC | SEED | MOVE},
 };
+
+static bool has_fixed_time(const struct fault_spec *fault)
+{
+	return fault->at_ns != VCLOCK_NEVER || fault_counts_from_setup(fault);
+}
 
 /* Replaces the pattern of each ACTION:PATTERN@N of lose=. */
 static void lose_in_any_file(struct fault_spec *fault, const char *losses)
@@ -41,7 +47,7 @@ static void loosen(const struct neighbourhood *around, unsigned what, struct fau
 
 	if ((what & NAMES) && fault->calls && profiled && !profiled->outcome.seen && !(fault->kind->flags & KIND_CALL))
 		fault_spec_drop(fault, "path");
-	if ((what & SYNC) && losses && fault->at_ns != VCLOCK_NEVER)
+	if ((what & SYNC) && losses && has_fixed_time(fault))
 		fault_spec_put_text(fault, "moment", "before-sync");
 	if ((what & NAMES) && losses)
 		lose_in_any_file(fault, losses);
@@ -94,10 +100,10 @@ static void disarm(struct candidate *c)
 		c->cfg.seed++; /* or it would be the stored run again */
 	for (size_t i = c->plan->n; i--;) {
 		struct fault_spec *fault = &c->plan->v[i].spec;
+		const bool counts = !has_fixed_time(fault) && fault->trigger.type != TRIGGER_SYSCALL;
 
 		fault_spec_put(fault, "when", INT32_MAX);
-		if (fault->at_ns != VCLOCK_NEVER || fault->trigger.type == TRIGGER_SYSCALL ||
-		    fault_spec_check(fault, &(struct err){0}) < 0)
+		if (!counts || fault_spec_check(fault, &(struct err){0}) < 0)
 			plan_remove(c->plan, i);
 	}
 }

@@ -8,10 +8,15 @@
 
 #define SETUP_EVENT "setup_complete"
 
+/* Its lag may be 0. */
+static inline bool fault_counts_from_setup(const struct fault_spec *f)
+{
+	return f->trigger.type == TRIGGER_EVENT && !strcmp(f->trigger.text, SETUP_EVENT) && !f->on && !f->has_when;
+}
+
 static inline bool fault_follows_setup(const struct fault_spec *f)
 {
-	return f->trigger.type == TRIGGER_EVENT && !strcmp(f->trigger.text, SETUP_EVENT) && f->trigger.lag_ns &&
-	       !f->on && !f->has_when;
+	return fault_counts_from_setup(f) && f->trigger.lag_ns;
 }
 
 /* The lag of such a fault, and at_ns of any other. */

@@ -46,6 +46,21 @@ exits 1 'two faults that follow set-up' simrun -c setup.json -fault pause:node=d
 answers 1 'shrink to one' 'needs 1 fault: db is paused .* the end of set-up' simrun shrink -j 1 seed-1
 exits 0 'which is pinned' simrun pin seed-1 late.pin.json
 says 'with its trigger' setup_complete late.pin.json
+
+# The edit moves the time at which a restart does harm from the first second after set-up to the last four.
+cat >window.sh <<'END'
+SIMRUN_NODE=db sh -c '[ ! -e open ] || simrun fail restarted; sleep 99' &
+sleep 0.1
+simrun setup-complete
+sleep 0; : >open; sleep 4
+END
+exits 1 'a restart soon after set-up' simrun -c setup.json -fault crash:node=db,event=setup_complete,lag=100ms,downtime=1ms sh window.sh
+capture simrun pin seed-1 window.pin.json
+sed -i 's/^sleep 0;/sleep 1;/' window.sh
+exits 1 'fails its retest after an edit' simrun retest -j 1 -runs 30 -json runs.json window.pin.json
+holds 'whose neighbours move it' "$(jq -s 'map(select(.chosen_as == "close" and .same_failure)) | length' runs.json) > 0"
+silent 'and wait for no second set-up' 'crash\.1[^"]*when=' runs.json
+
 for snapshots in off stats; do
 	rm -r .simrun
 	capture simrun -c setup.json -fault pause:node=db,event=setup_complete,lag=987654us,for=2s sh -c \
