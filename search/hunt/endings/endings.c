@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-enum { WHOLE_EVERY = 4 };
+enum { WHOLE_EVERY = 4 }; /* from the first on, so that the shortest hunt tests a shutdown after faults */
 
 /* A kept run must replay, nodes complete their files as they exit, and a pinned bug may be in the shutdown. */
 static bool wants_whole_runs(const struct hunt_context *h)
@@ -22,7 +22,7 @@ void endings_configure(struct endings *en, const struct hunt_context *h, const s
 {
 	if (t->chosen_by && t->start.shared_calls && !en->all_whole && !wants_whole_runs(h) &&
 	    !may_aim_at_shutdown(cfg))
-		cfg->ends_at_verdict = ++en->candidates % WHOLE_EVERY != 0;
+		cfg->ends_at_verdict = en->candidates++ % WHOLE_EVERY != 0;
 }
 
 /* A run that fails so late has either failed in its shutdown, or had to be made twice. More are likely to follow. */
