@@ -156,7 +156,7 @@ setup_phase() {
 	cat >setup.sh <<'END'
 SIMRUN_NODE=n1 sh -c 'while :; do echo x >>log; sleep 0.2; done' &
 ./slow_start safe; ./slow_start safe
-sleep "0.$(simrun random 9)"
+sleep "0.$(simrun random | tail -c 2)"
 simrun setup-complete
 sleep 1
 END
