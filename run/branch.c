@@ -153,11 +153,11 @@ uint64_t family_key(const struct run_config *cfg, const char **why)
 		key = mix(key, &cfg->sites->v[i], offsetof(struct site, generated) + 1);
 	key = mix_row(mix_row(mix_row(key, cfg, "scenario"), cfg, "durable"), cfg, "no_switch");
 	memcpy(&fixed, cfg, sizeof fixed);
-	config_clear_branch_members(&fixed);
 	fixed.sched = sched_policy_for(cfg->sched, cfg->seed); /* as in run.json */
+	config_clear_branch_members(&fixed);
 	/* The key has the contents of these, or only whether they exist. */
 	fixed.argv = NULL;
-	fixed.env = fixed.hidden = NULL;
+	fixed.env = fixed.env_options = fixed.hidden = NULL;
 	fixed.files = NULL;
 	fixed.sites = NULL;
 	fixed.scenario = NULL;

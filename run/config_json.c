@@ -47,14 +47,14 @@ const struct config_row *config_row_find(const char *key)
 	return NULL;
 }
 
-static bool is_recorded(const struct config_row *row)
+static bool is_recorded(const struct config_row *row, const struct run_config *cfg)
 {
 	return !(row->flags & ROW_UNRECORDED);
 }
 
-static bool is_of_branch(const struct config_row *row)
+static bool is_of_branch(const struct config_row *row, const struct run_config *cfg)
 {
-	return row->flags & ROW_BRANCH;
+	return row->flags & ROW_BRANCH || (row->flags & ROW_AFTER_LOADING && cfg->loading_epoch_s);
 }
 
 /* ---- writing ---- */
@@ -82,12 +82,13 @@ static json_t *write_row(const struct config_row *row, const struct run_config *
 	return json_stringn(text, len);
 }
 
-static json_t *write_rows(const struct run_config *cfg, bool (*wanted)(const struct config_row *row))
+static json_t *write_rows(const struct run_config *cfg,
+			  bool (*wanted)(const struct config_row *row, const struct run_config *cfg))
 {
 	json_t *j = json_object(), *value;
 
 	for (const struct config_row *row = config_table; row->key; row++)
-		if (wanted(row) && (value = write_row(row, cfg)))
+		if (wanted(row, cfg) && (value = write_row(row, cfg)))
 			json_object_set_new(j, row->key, value);
 	return j;
 }
@@ -160,7 +161,7 @@ int config_from_json(struct run_config *cfg, json_t *j, const bool *given, const
 		struct run_config ignored = {0};
 		struct run_config *into = given && m->size && given[m->offset] ? &ignored : cfg;
 
-		if (is_recorded(row) && read_row(row, json_object_get(j, row->key), into, to, e) < 0)
+		if (is_recorded(row, cfg) && read_row(row, json_object_get(j, row->key), into, to, e) < 0)
 			return -1;
 	}
 	return 0;
@@ -172,9 +173,9 @@ int config_from_branch_json(struct run_config *cfg, json_t *j, const struct conf
 		json_t *value = json_object_get(j, row->key);
 
 		/* The command wrote the numbers, and may use one outside the range of stored runs. */
-		if (is_of_branch(row) && json_is_integer(value) && member_is_integer(&row->option.value))
+		if (is_of_branch(row, cfg) && json_is_integer(value) && member_is_integer(&row->option.value))
 			member_set(&row->option.value, cfg, json_integer_value(value));
-		else if (is_of_branch(row) && read_row(row, value, cfg, to, e) < 0)
+		else if (is_of_branch(row, cfg) && read_row(row, value, cfg, to, e) < 0)
 			return -1;
 	}
 	return 0;
@@ -183,6 +184,6 @@ int config_from_branch_json(struct run_config *cfg, json_t *j, const struct conf
 void config_clear_branch_members(struct run_config *cfg)
 {
 	for (const struct config_row *row = config_table; row->key; row++)
-		if (is_of_branch(row))
+		if (is_of_branch(row, cfg))
 			memset((char *)cfg + row->option.value.offset, 0, row->option.value.size);
 }

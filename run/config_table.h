@@ -16,6 +16,8 @@ enum row_flags {
 	ROW_UNRECORDED = 1 << 2, /* it cannot change a run, and is not in run.json */
 	ROW_LOCAL = 1 << 3,      /* it describes the machine or follows from others, and is not in pin files */
 	ROW_BEHAVIOUR = 1 << 4,  /* it selects rows of behaviours.def */
+	/* As ROW_BRANCH, in a run with loading_epoch_s (run/after_loading.h). */
+	ROW_AFTER_LOADING = 1 << 5,
 };
 
 /* Where config_from_json() puts the values that run_config only points to. */

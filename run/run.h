@@ -63,6 +63,9 @@ struct run_config {
 	const char *const *hidden; /* files that are not in the view, NULL-terminated; NULL: all are */
 	unsigned hidden_given;   /* the first so many of `hidden` are from -hide */
 	const char *test;        /* the one test of a suite that the run is for; guests can read it; NULL: none */
+	const char *test_order;  /* the tests of a pass, which guests read in place of `test`; NULL: none */
+	uint64_t pass_seed;      /* these two: run/after_loading.h; 0: none */
+	int64_t loading_epoch_s;
 	const char *at;          /* -at DIR, NULL: real path */
 	const struct scenario *scenario; /* NULL: nothing but the driver */
 	const struct fault_config *faults; /* what is injected; NULL: nothing */
@@ -134,6 +137,7 @@ struct run_config {
 	bool ends_at_verdict;    /* the run may leave out a SHUTDOWN_PLAIN */
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
 	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */
+	bool log_turns;          /* fills run_result.turns */
 	bool log_accesses;       /* fill run_result.accesses */
 	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
 	uint64_t record_from, record_to; /* call numbers to record as text (divergence search); 0,0: none */
@@ -236,6 +240,8 @@ struct run_result {
 	struct buf hook_code;    /* JSON: run_config.hook_code for a replay, or empty; owned */
 	struct buf ticks;        /* see run/ticks.h; owned */
 	struct buf tick_location; /* the innermost frames at a tick that is both first_tick and last_tick; owned */
+	struct buf turns;        /* see run/result/turns.h; owned */
+	bool test_was_read;      /* a guest has read run_config.test or .test_order */
 	struct buf stores;       /* a struct store_profile, or empty; owned */
 	struct buf survey;       /* see run/crash_points.h; owned */
 	struct buf host_changes; /* files and directories that it opened and the host had changed after `since`, one per line; owned */

@@ -281,6 +281,8 @@ void dispatch_call(struct sim *s, struct task *t)
 	if (c->proc->doomed)
 		return; /* a timer of the CPU clock ended it */
 	ticks_before_call(s, t);
+	if (s->cfg->log_turns)
+		observe_turn(c);
 	if (s->observer)
 		observe_call(c);
 	if ((s->faults && faulted(s, t)) || sync_holds_call(s, t) || wait_while_busy(s, t))

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
 #include "netsim/net.h"
+#include "tracer/core/vtime.h"
 #include "tracer/core/layout.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/snapshot/branch.h"
@@ -17,6 +18,7 @@
 #include "tracer/files/test_reports.h"
 #include "tracer/files/exec_command.h"
 #include "tracer/filter/filter.h"
+#include "run/after_loading.h"
 #include "run/result/judge.h"
 #include "tracer/core/maps.h"
 #include "tracer/hooks/hooks.h"
@@ -257,9 +259,7 @@ static void pin(const struct sim *s)
 
 static void init_kernel(struct sim *s)
 {
-	struct rng epoch;
-
-	kern_init(&s->kern, s->cfg->seed, s->cfg->sched);
+	kern_init(&s->kern, s->cfg->seed, begins_after_loading(s->cfg) ? SCHED_POLICY_STICKY : s->cfg->sched);
 	rng_init(&s->kern.guest_rng, guest_seed(s->cfg, s->cfg->seed), "guest");
 	sched_vary(&s->kern.sched, s->cfg->seed, s->cfg->sched_seed);
 	s->kern.host = s;
@@ -272,9 +272,10 @@ static void init_kernel(struct sim *s)
 	s->kern.tty_gone = pts_gone;
 	s->kern.defers_deadline = fault_defers_deadline;
 	s->kern.shm_destroyed = shm_memory_gone;
-	rng_init(&epoch, s->cfg->seed, "epoch");
-	s->kern.wall_offset_ns = s->cfg->epoch_s * NS_PER_S - s->kern.clock.now_ns +
-				 (s->cfg->epoch_fraction_ns ? s->cfg->epoch_fraction_ns : (int64_t)rng_below(&epoch, NS_PER_S));
+	if (s->cfg->loading_epoch_s)
+		s->kern.wall_offset_ns = s->cfg->loading_epoch_s * NS_PER_S - s->boot_ns;
+	else
+		set_run_date(s);
 	runhash_init(&s->hash, s->cfg->seed);
 	s->net = xnew(struct net);
 	net_init(s->net, &s->kern, s->cfg->seed);

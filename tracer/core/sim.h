@@ -115,6 +115,8 @@ struct sim {
 	struct sock_fprog filter;
 	const struct callset *intercepted; /* native syscalls that count as intercepted ones; NULL: none */
 	uint64_t seed;               /* of new random streams: cfg->seed, or that of the last reseed */
+	uint64_t schedule_seed;      /* of the last reseed of the scheduler; 0: there was none */
+	bool policy_was_set;         /* by a reseed */
 	bool wants_log_lines;        /* hooks->log_line is called */
 	struct task *current;        /* whose call is being served, or who runs */
 	struct proc *driver;         /* NULL: it has ended */

@@ -1,5 +1,6 @@
 #include "tracer/core/vtime.h"
 
+#include "run/after_loading.h"
 #include "kernel/abi/syscalls.h"
 #include "base/mem.h"
 #include "kernel/posix_timer.h"
@@ -285,4 +286,13 @@ void dispatch_pause(struct sim *s, struct task *t, int64_t ns)
 	ns = row_cost(s, t, ns, CLOCK_TRAP_MAX_NS);
 	hash_event(s, t, UINT32_MAX - 4, reads);
 	go_round(s, t, ns, WORK_SYSCALL_NS, "a moment to be over (it pauses)");
+}
+
+void set_run_date(struct sim *s)
+{
+	struct rng epoch;
+
+	rng_init(&epoch, seed_after_loading(s->cfg, s->cfg->seed), "epoch");
+	s->kern.wall_offset_ns =
+		s->cfg->epoch_s * NS_PER_S - s->boot_ns + (s->cfg->epoch_fraction_ns ?: (int64_t)rng_below(&epoch, NS_PER_S));
 }

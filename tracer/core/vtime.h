@@ -68,4 +68,7 @@ void go_round(struct sim *s, struct task *t, int64_t wait_ns, int64_t work_ns, c
 /* The thread has computed for so long that its node is starved. */
 void note_starved(struct sim *s, const struct task *t);
 
+/* Sets the wall clock to the run's date, plus the time since its start. */
+void set_run_date(struct sim *s);
+
 #endif

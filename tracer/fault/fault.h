@@ -108,4 +108,7 @@ struct realfile;
 int64_t fault_bad_pwrite(struct call *c, struct realfile *rf, const void *buf, size_t len, int64_t pos);
 void fault_spoil_read(struct call *c, struct realfile *rf, void *buf, size_t len, int64_t pos);
 
+/* A test runner asks for its tests, and the pass begins (run/after_loading.h). */
+void reseed_after_loading(struct sim *s);
+
 #endif

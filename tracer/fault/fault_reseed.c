@@ -2,18 +2,22 @@
 #include "kernel/aio/aio.h"
 #include "netsim/net.h"
 #include "netsim/path.h"
+#include "run/after_loading.h"
+#include "tracer/core/vtime.h"
+#include "tracer/fault/fault.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-static void reseed_scheduler(struct sim *s, const struct fault_spec *spec, uint64_t seed)
+/* SCHED_POLICY_AUTO keeps the policy. */
+static void reseed_scheduler(struct sim *s, enum sched_policy policy, uint64_t seed)
 {
-	const int64_t policy = fault_spec_number(spec, "sched");
-
-	if (policy)
-		sched_change(&s->kern.sched, (enum sched_policy)policy, seed);
+	s->schedule_seed = seed;
+	s->policy_was_set |= policy != SCHED_POLICY_AUTO;
+	if (policy != SCHED_POLICY_AUTO)
+		sched_change(&s->kern.sched, policy, seed);
 	else
 		rng_init(&s->kern.sched.rng, seed, "schedule");
 	/* PCT chooses its priorities again. Otherwise they would fix the order of the existing threads. */
@@ -47,22 +51,41 @@ static void reseed_guests(struct sim *s)
 	}
 }
 
+static void reseed_others(struct sim *s, uint64_t seed)
+{
+	s->seed = seed;
+	reseed_network(s);
+	reseed_guests(s);
+	aio_seed(&s->kern, s->seed);
+	if (s->faults) {
+		list_each(other, &s->faults->all, struct fault, link)
+			rng_init(&other->rng, s->seed, other->spec.id);
+		fault_redraw(s->faults);
+	}
+	s->hooks->reseed(s);
+}
+
 bool fault_reseed_start(struct faults *fs, struct fault *f)
 {
 	struct sim *s = fs->s;
 	const uint64_t seed = (uint64_t)fault_spec_number(&f->spec, "seed");
 
 	fault_did(f, EFFECT_RESEEDS, 1);
-	reseed_scheduler(s, &f->spec, seed);
+	reseed_scheduler(s, (enum sched_policy)fault_spec_number(&f->spec, "sched"), seed);
 	if (fault_spec_number(&f->spec, "streams"))
 		return true;
-	s->seed = seed;
-	reseed_network(s);
-	reseed_guests(s);
-	aio_seed(&s->kern, s->seed);
-	list_each(other, &fs->all, struct fault, link)
-		rng_init(&other->rng, s->seed, other->spec.id);
-	fault_redraw(fs);
-	s->hooks->reseed(s);
+	reseed_others(s, seed);
 	return true;
+}
+
+/* An earlier entry, or -sched-seed, must still have its effect afterwards. */
+void reseed_after_loading(struct sim *s)
+{
+	const struct run_config *cfg = s->cfg;
+
+	reseed_scheduler(s, s->policy_was_set ? SCHED_POLICY_AUTO : sched_policy_for(cfg->sched, cfg->seed),
+			 seed_after_loading(cfg, s->schedule_seed ?: cfg->seed) ^ cfg->sched_seed << 32);
+	reseed_others(s, seed_after_loading(cfg, s->seed));
+	if (cfg->loading_epoch_s)
+		set_run_date(s);
 }

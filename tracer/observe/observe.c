@@ -1,6 +1,7 @@
 /* Classes of events, with samples of their occurrences. */
 #include "tracer/observe/observe.h"
 
+#include "run/result/turns.h"
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "run/result/property.h"
@@ -154,6 +155,18 @@ void observe_property(struct sim *s, const struct node *n, const struct property
 void observe_setup_end(struct sim *s)
 {
 	startup_setup_ends(&s->observer->startup, s);
+}
+
+void observe_turn(const struct call *c)
+{
+	struct buf *turns = &c->sim->res->turns;
+	const struct thread_turn turn = {sim_elapsed_ns(c->sim), c->thread->tid}, *earlier = (void *)turns->data;
+	const size_t n = turns->len / sizeof turn;
+
+	if (sim_node_of(c->sim, c->proc)->index || c->thread->run.urgent) /* a service, or a JIT compiler */
+		return;
+	if (n < THREAD_TURNS_MAX && (!n || earlier[n - 1].tid != turn.tid))
+		buf_add(turns, &turn, sizeof turn);
 }
 
 void observe_loaded(struct sim *s)

@@ -1,6 +1,7 @@
 #include "tracer/preempt/ticks.h"
 
 #include "kernel/wall.h"
+#include "run/after_loading.h"
 #include "run/tick_id.h"
 #include "tracer/core/trace.h"
 #include "tracer/core/vtime.h"
@@ -41,9 +42,14 @@ static void update_period(struct sim *s, struct task *t)
 		t->time.ticks = (struct task_ticks){.period = ts->period};
 }
 
+static bool has_ticks(const struct sim *s)
+{
+	return s->cfg->ticks && (s->res->test_was_read || !begins_after_loading(s->cfg));
+}
+
 void ticks_load(struct sim *s, struct task *t)
 {
-	if (!s->cfg->ticks)
+	if (!has_ticks(s))
 		return;
 	update_period(s, t);
 	s->reads_trap = t->time.ticks.traps < TRAPS_PER_PERIOD;
@@ -115,7 +121,7 @@ static bool has_only_wall_ticks(const struct run_config *cfg)
 {
 	struct rng r;
 
-	rng_init(&r, cfg->seed, "kinds of ticks");
+	rng_init(&r, seed_after_loading(cfg, cfg->seed), "kinds of ticks");
 	return rng_below(&r, 2);
 }
 
@@ -131,7 +137,7 @@ static bool is_chosen(const struct run_config *cfg, const struct tick *tick, uns
 		return true;
 	if (tick->kind != TICK_WALL && has_only_wall_ticks(cfg))
 		return false;
-	rng_init(&r, cfg->seed ^ (uint64_t)tick->id << 20, "ticks");
+	rng_init(&r, seed_after_loading(cfg, cfg->seed) ^ (uint64_t)tick->id << 20, "ticks");
 	return !rng_below(&r, rates[tick->kind].odds + n / 4);
 }
 
@@ -177,7 +183,7 @@ void ticks_before_call(struct sim *s, struct task *t)
 	struct tick tick;
 	unsigned n;
 
-	if (!s->cfg->ticks)
+	if (!has_ticks(s))
 		return;
 	if (is_output(&t->call)) {
 		s->ticks.saw_output = true;

@@ -29,7 +29,6 @@ struct sdk {
 	int64_t budget_asked;   /* -1: never */
 	bool budget_capped;
 	bool loaded;            /* a test runner has sent that message */
-	bool test_was_read;     /* so the run depends on run_config.test */
 	struct guest_workload *workload; /* of `simrun workload` (tracer/tool/); NULL: none has started */
 };
 

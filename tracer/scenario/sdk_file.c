@@ -3,7 +3,9 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "sdk/c/simrun_wire.h"
+#include "run/after_loading.h"
 #include "run/result/message.h"
+#include "tracer/fault/fault.h"
 #include "tracer/vfs/vfs.h"
 #include "tracer/scenario/sdk.h"
 #include "tracer/core/sim.h"
@@ -68,11 +70,13 @@ static int64_t read_none(struct kern *k, struct file *f, void *buf, size_t len)
 
 static int64_t read_test(struct kern *k, struct file *f, void *buf, size_t len)
 {
-	const struct sim *s = ((struct lines *)f->obj)->s;
-	const char *name = s->cfg->test ? s->cfg->test : "";
+	struct sim *s = ((struct lines *)f->obj)->s;
+	const char *name = s->cfg->test_order ?: s->cfg->test ?: "";
 	const size_t done = MIN((size_t)f->pos, strlen(name)), n = MIN(len, strlen(name) - done);
 
-	s->sdk->test_was_read = true;
+	if (!s->res->test_was_read && begins_after_loading(s->cfg))
+		reseed_after_loading(s);
+	s->res->test_was_read = true;
 	memcpy(buf, name + done, n);
 	f->pos += (int64_t)n;
 	return (int64_t)n;

@@ -178,7 +178,7 @@ static void start_holder(struct sim *s, struct run_snapshot *snap, uint64_t byte
 	const struct snapshot news = {.syscalls = s->hash.calls,
 				      .time_ns = sim_elapsed_ns(s),
 				      .moment = s->gdb ? gdb_snapshot_moment(s) : 0,
-				      .any_test = s->sdk->loaded && !s->sdk->test_was_read,
+				      .any_test = s->sdk->loaded && !s->res->test_was_read,
 				      .bytes = bytes};
 	int ends[2];
 	pid_t pid;

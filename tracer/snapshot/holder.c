@@ -19,7 +19,6 @@
 #include "tracer/sandbox/view.h"
 #include "tracer/switches/sync.h"
 #include "tracer/vfs/vfs.h"
-#include "tracer/scenario/sdk.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -116,7 +115,10 @@ static struct run_config configuration_of(const struct order *o)
 
 static bool same_test(const struct run_config *a, const struct run_config *b)
 {
-	return !strcmp(a->test ? a->test : "", b->test ? b->test : "");
+	for (const struct config_row *row = config_table; row->key; row++)
+		if (row->flags & ROW_AFTER_LOADING && config_differs(row, a, b))
+			return false;
+	return !strcmp(a->test ?: "", b->test ?: "") && !strcmp(a->test_order ?: "", b->test_order ?: "");
 }
 
 static enum branch_answer decide(struct sim *s, struct order *o)
@@ -133,7 +135,7 @@ static enum branch_answer decide(struct sim *s, struct order *o)
 		return answer;
 	if (cfg.until_ns && cfg.until_ns <= sim_elapsed_ns(s))
 		return BRANCH_TOO_LATE;
-	if ((s->sdk->test_was_read && !same_test(&cfg, s->cfg)) || !jit_can_replan(s, &cfg))
+	if ((s->res->test_was_read && !same_test(&cfg, s->cfg)) || !jit_can_replan(s, &cfg))
 		return BRANCH_TOO_LATE;
 	if (cfg.survey && !s->disks)
 		return BRANCH_OTHER_FAMILY;

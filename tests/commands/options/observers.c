@@ -66,6 +66,7 @@ static void observe_each(void)
 	OBSERVE("survey", res.survey.len, cfg.survey = SURVEY_STATES);
 	OBSERVE("conversation", true, cfg.conversation = 16);
 	OBSERVE("log_accesses", res.accesses.len, cfg.log_accesses = true);
+	OBSERVE("log_turns", res.turns.len, cfg.log_turns = true);
 	OBSERVE("since", res.host_changes.len, cfg.since.tv_sec = 1);
 	OBSERVE("record_to", res.recorded.len, cfg.record_from = 1, cfg.record_to = SNAPSHOT_SYSCALLS);
 	OBSERVE("hash_files", res.branch.files_hash, cfg.hash_files = true);

@@ -95,7 +95,8 @@ static void test_others_round_trip(void **state)
 	run_options_init(&given);
 	assert_int_equal(run_options_parse(&given, FOR_RUN, ARRAY_LEN(words) - 1, (char **)(uintptr_t)words, &e), 0);
 	given.cfg.sites = &sites;
-	given.cfg.test = "test_a";                                 /* only simrun flaky sets it */
+	given.cfg.test = "test_a"; /* only simrun flaky sets it */
+	given.cfg.test_order = "{}";
 	given.cfg.hook_code = json_pack("{s:s}", "cpython", "c3"); /* only a stored run has it */
 	first = config_json(&given.cfg);
 	json_decref(given.cfg.hook_code);
