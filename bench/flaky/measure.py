@@ -37,6 +37,7 @@ class Result:
     messages: list[str] = field(default_factory=list)
     kinds: list[str] = field(default_factory=list)  # of the causes
     explanation: list[str] = field(default_factory=list)  # the sentences of the causes, without the assertion
+    likelihood: str = ""  # of the likeliest find
 
     @property
     def found(self) -> bool:
@@ -101,6 +102,7 @@ def under_simrun(version: Version, budget: Budget, binary: str = SIMRUN, extra: 
         messages=[find.get("message", "") for find in finds],
         kinds=list(dict.fromkeys(cause["kind"] for cause in causes)),
         explanation=[sentence for cause in causes for sentence in cause["sentences"]],
+        likelihood=tests[0].get("likelihood", ""),
     )
 
 

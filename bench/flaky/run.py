@@ -32,7 +32,8 @@ def measure(row: Row, part: str, args: argparse.Namespace) -> Result:
     cpu_seconds = args.fixed_budget if part == "fixed" and args.fixed_budget else args.budget
     budget = Budget(cpu_seconds, max(round(cpu_seconds * args.wall_factor), 1))
     version = prepare(row, args.cache, fixed=part == "fixed")
-    return natively(version, budget) if part == "native" else under_simrun(version, budget)
+    extra = ["-fail-on", "likely"] if args.likely else []
+    return natively(version, budget) if part == "native" else under_simrun(version, budget, extra=extra)
 
 
 def measure_row(row: Row, results: Results, args: argparse.Namespace) -> None:
@@ -52,6 +53,8 @@ def cell(result: Result | None) -> str:
     if not result:
         return "not measured"
     word = "**found**" if result.found else "none" if result.outcome == "passed" else f"`{result.outcome}`"
+    if result.likelihood:
+        word += f" ({result.likelihood})"
     return f"{word}, {result.cpu_seconds:.1f} s, {result.runs:,} run{'' if result.runs == 1 else 's'}"
 
 
@@ -75,7 +78,8 @@ def print_table(rows: list[Row], results: Results) -> None:
     print()
     for part in PARTS:
         measured = [results[row.name, part] for row in rows if (row.name, part) in results]
-        print(f"{part}: {sum(result.found for result in measured)} found of {len(measured)}")
+        likely = "" if part == "native" else f", {sum(result.likelihood == 'likely' for result in measured)} likely"
+        print(f"{part}: {sum(result.found for result in measured)} found of {len(measured)}{likely}")
     print(f"finds of simrun that name a function that the fix changed: {named}")
 
 
@@ -87,6 +91,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--fixed-budget", type=float, help="CPU seconds for a fixed version; default: --budget")
     parser.add_argument("--wall-factor", type=float, default=8, help="the wall-clock limit, in budgets; default 8")
     parser.add_argument("--part", dest="parts", action="append", choices=PARTS, help="measure only this; repeatable")
+    parser.add_argument("--likely", action="store_true", help="go on after a find that is not likely")
     parser.add_argument("--again", action="store_true", help="also repeat the measurements that have results")
     parser.add_argument("--prepare", action="store_true", help="only download and build")
     parser.add_argument("--table", action="store_true", help="only print the results so far")

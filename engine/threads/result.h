@@ -9,6 +9,8 @@
  *              "stack_of" says that the stack is that of the "calling goroutine" or of the "next goroutine" to run.
  *              "waiting" lists the goroutines that waited throughout a stall, if none was runnable.
  *              A stack without the program's own code is followed by that of the thread's "creator".
+ *              A stall then also has the thread's "next_stack" with such code. If the profile's options include the
+ *              member "after" of a stall's entry in "switches", its hold has the "syscall" and the "syscall_pass".
  *     delays   "waits": switches that repeat the longest delays by the scheduling policy. "preemptions": the last
  *              instructions at which -preempt parked a thread, each with a "stack" and, unless generated, a "place".
  *              "delayed_call": the "thread" and "stack" of the first syscall that a slow disk delayed.

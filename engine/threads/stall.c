@@ -114,6 +114,20 @@ static const json_t *hold_of(struct stall stall, const json_t *threads)
 	return NULL;
 }
 
+/* A member of what the run reports of the stall's switch; or NULL. */
+static json_t *switch_member(struct stall stall, const json_t *threads, const char *name)
+{
+	if (!stall.ns || stall.fault)
+		return NULL;
+	return json_object_get(json_array_get(json_object_get(threads, "switches"), stall.index), name);
+}
+
+void stall_ask_for_pass(struct stall stall, const json_t *threads, json_t *options)
+{
+	if (switch_member(stall, threads, "after"))
+		json_object_update(options, switch_member(stall, threads, "after"));
+}
+
 bool stall_victim_is_guessed(struct stall stall, const json_t *threads)
 {
 	return json_object_get(hold_of(stall, threads), "waiting");
@@ -151,20 +165,45 @@ static bool is_telling(const struct stack_frame *f)
 	return f->managed || f->is_go;
 }
 
-static void add_location(const json_t *hold, struct buf *out)
+/* Returns whether it has named the hold's own stack. An address in a system library would not help the reader. */
+static bool add_location(const json_t *hold, struct buf *out)
 {
-	struct stack stack = {0};
-	bool has_own;
+	const char *syscall = json_string_value(json_object_get(hold, "syscall"));
+	struct stack stack = {0}, next = {0};
+	bool has_own, is_named;
 
 	stack_from_json(&stack, json_object_get(hold, "stack"));
+	stack_from_json(&next, json_object_get(hold, "next_stack"));
 	has_own = stack_first_own(&stack);
 	for (size_t i = 0; !has_own && i < stack.n; i++)
 		stack.v[i].own = is_telling(&stack.v[i]);
-	if (stack.n) {
+	is_named = !next.n && (stack_first_own(&stack) || (stack.n && stack.v->is_go));
+	if (is_named) {
 		buf_adds(out, " in ");
 		stack_short(&stack, has_own ? FRAMES_SHOWN : LIBRARY_FRAMES_SHOWN, out);
+	} else if (next.n) {
+		buf_adds(out, " on its way to ");
+		stack_short(&next, FRAMES_SHOWN, out);
+	} else if (syscall) {
+		buf_addf(out, " after %s", syscall);
 	}
 	stack_clear(&stack);
+	stack_clear(&next);
+	return is_named;
+}
+
+/* Without the pass, the time tells the passes of a loop apart. */
+static void say_when(struct cause *cause, const json_t *named_hold, const json_t *at)
+{
+	enum { MILLISECOND_NS = 1000000 };
+	const char *syscall = json_string_value(json_object_get(named_hold, "syscall"));
+
+	if (syscall)
+		cause_say(cause, "  the stall follows pass %lld of %s there",
+			  (long long)json_integer_value(json_object_get(named_hold, "syscall_pass")), syscall);
+	else if (at)
+		cause_say(cause, "  the stall begins %lldms into the run",
+			  (long long)json_integer_value(at) / MILLISECOND_NS);
 }
 
 /* Turns an expression of search/hunt/messages/words.h back into words. */
@@ -212,22 +251,24 @@ void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, s
 	struct cause *cause = causes_add(out, CAUSE_SLOW_MACHINE);
 	struct buf text = {0};
 	char duration[32];
+	bool is_named;
 
 	ENSURE(stall.ns > 0);
 	duration_print(stall.ns, duration, sizeof duration);
 	add_subject(stall.kind, hold, &text);
 	buf_addf(&text, " is %s late", duration);
-	add_location(hold, &text);
+	is_named = add_location(hold, &text);
 	if (stall.kind == STALL_REPLY)
 		say_late_reply(stall, cause);
 	else
 		cause_say(cause, "needs a slow machine: fails if %s", text.data);
+	say_when(cause, is_named ? hold : NULL, switch_member(stall, threads, "first_ns"));
 	race_say_creator(cause, hold);
 	if (!is_least)
 		cause_say(cause, "  a shorter stall may be enough; simrun shrink continues");
-	cause->details =
-		json_pack("{s:I,s:s,s:O*,s:O*}", "stall_ns", (json_int_t)stall.ns, "late", kinds[stall.kind].key,
-			  "thread", json_object_get(hold, "thread"), "stack", json_object_get(hold, "stack"));
+	cause->details = json_pack("{s:I,s:s,s:O*,s:O*,s:O*}", "stall_ns", (json_int_t)stall.ns, "late",
+				   kinds[stall.kind].key, "thread", json_object_get(hold, "thread"), "stack",
+				   json_object_get(hold, "stack"), "pass", json_object_get(hold, "syscall_pass"));
 	buf_clear(&text);
 }
 

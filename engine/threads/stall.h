@@ -45,6 +45,8 @@ int64_t stall_round_up(int64_t ns);
  * disk one of delays; or NULL. `is_least`: a slightly shorter stall does not fail.
  */
 void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, struct causes *out);
+/* Makes the options of an explaining profile count the passes of the stall that an earlier run has reported. */
+void stall_ask_for_pass(struct stall stall, const json_t *threads, json_t *options);
 /* Whether `threads` names a goroutine only because it was the first to run after the stall. */
 bool stall_victim_is_guessed(struct stall stall, const json_t *threads);
 /* Whether the goroutine that another run names has waited throughout the stall of `threads`. */

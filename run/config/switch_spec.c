@@ -149,14 +149,15 @@ enum profile_purpose thread_profile_purpose(const json_t *options)
 int thread_profile_check(const json_t *options, struct err *e)
 {
 	const char *purpose = "explain";
-	json_int_t from_ns, max_traps = 1;
+	json_int_t from_ns, thread, syscall, max_traps = 1;
 	int deep;
 
-	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s!}", "from_ns", &from_ns, "max_traps", &max_traps, "deep",
-			&deep, "purpose", &purpose) ||
+	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s,s?I,s?I!}", "from_ns", &from_ns, "max_traps", &max_traps,
+			"deep", &deep, "purpose", &purpose, "thread", &thread, "syscall", &syscall) ||
 	    max_traps < 1 || (strcmp(purpose, "explain") != 0 && strcmp(purpose, "delays") != 0))
 		return err_set(e, 0,
-			       "expected an object with at most the integer 'from_ns', a positive 'max_traps', "
+			       "expected an object with at most the integers 'from_ns', 'thread' and 'syscall', "
+			       "a positive 'max_traps', "
 			       "the boolean 'deep', and the 'purpose' explain or delays");
 	return 0;
 }

@@ -133,7 +133,7 @@ struct likely_search test_record_likely_search(const struct test_record *test, b
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *find = test->finds.v[i];
 
-		search.knows_margin |= find->stall_ns && find_fails_command(find) &&
+		search.knows_margin |= find->stall_ns && !find->demands.stalls_reply && find_fails_command(find) &&
 				       rate_find(find, test->limits).likelihood == LIKELIHOOD_POSSIBLE;
 	}
 	return search;

@@ -20,9 +20,13 @@ enum {
 	CREATORS_MAX = 256,
 };
 
-struct explain *explain_new(void)
+struct explain *explain_new(const json_t *options)
 {
-	return xnew(struct explain);
+	struct explain *x = xnew(struct explain);
+
+	x->passes.thread = json_integer_value(json_object_get(options, "thread"));
+	x->passes.syscall = json_integer_value(json_object_get(options, "syscall"));
+	return x;
 }
 
 static uint64_t key_of(const uint64_t *words, size_t n)
@@ -197,6 +201,7 @@ static struct hold *hold_of(const struct explain *x, const struct switch_state *
 static void hold_clear(struct hold *h)
 {
 	raw_stack_clear(&h->stack);
+	raw_stack_clear(&h->next_stack);
 	hold_end_search(h);
 	map_clear(&h->meanwhile_keys);
 	free(h->meanwhile);
@@ -275,6 +280,8 @@ void explain_hold(struct sim *s, struct task *t, const struct switch_state *by, 
 
 	if (h && !point)
 		hold_find_goroutine(s, t, h);
+	if (h && by->spec.stall)
+		stall_begins(t, &s->preempt->sync->explain->passes, h);
 	if (h && point && point->site && !h->stack.managed.n)
 		site_add_frame(point->site, &h->stack.managed);
 	if (!h || !p)
@@ -289,9 +296,14 @@ void explain_slice(struct sim *s, struct task *t)
 {
 	const struct sync_state *y = s->preempt->sync;
 
-	for (struct hold *h = y->explain ? y->explain->holds : NULL; h; h = h->next)
+	if (!y->explain)
+		return;
+	stall_count_pass(s, t, &y->explain->passes);
+	for (struct hold *h = y->explain->holds; h; h = h->next) {
+		stall_follow(s, t, h);
 		if (hold_search_goroutine(s, t, h) && y->profile)
 			follow_actor(y->profile, t, h);
+	}
 }
 
 /* ---- watchpoints ---- */

@@ -59,6 +59,11 @@ struct hold {
 	struct map meanwhile_keys;
 	unsigned resumed; /* accesses of the thread since the hold */
 	bool incomplete;  /* some accesses of the other threads were not observed */
+	/* Of a stall. */
+	const char *syscall;         /* that it follows; NULL: not known */
+	int64_t syscall_pass;        /* among the thread's syscalls of that name and stack */
+	struct raw_stack next_stack; /* the thread's first with the program's own code, if `stack` has none */
+	unsigned slices_left;        /* in which that is looked for */
 	/* Of a switch with at=access, whose code may be generated. */
 	struct {
 		char *code, *other_code;
@@ -70,7 +75,17 @@ struct hold {
 	} watched;
 };
 
+/* The stacks of one thread after one syscall. The profile's options name both, from an earlier run. */
+struct stall_passes {
+	int64_t thread, syscall;
+	bool has_called;       /* since its last time slice */
+	bool is_counted;       /* the last stack is that of its present slice */
+	uint64_t stacks[1024]; /* digests; each costs about a millisecond */
+	size_t n;
+};
+
 struct explain {
+	struct stall_passes passes;
 	struct hold *holds;
 	struct map stacks; /* by hold, instruction, call and actor */
 	struct raw_stack **all_stacks;
@@ -81,7 +96,7 @@ struct explain {
 
 /* ---- explain.c ---- */
 
-struct explain *explain_new(void);
+struct explain *explain_new(const json_t *options);
 /* The switch has parked the thread: at `point`, or at no instruction if that is NULL. */
 void explain_hold(struct sim *s, struct task *t, const struct switch_state *by, const struct point *point);
 /* The thread has entered a syscall that starts a thread or a process, and that one now exists. */
@@ -109,6 +124,16 @@ void hold_find_goroutine(struct sim *s, const struct task *t, struct hold *h);
 /* A later time slice begins. True: the hold is now that of another goroutine, which has not continued yet. */
 bool hold_search_goroutine(struct sim *s, const struct task *t, struct hold *h);
 void hold_end_search(struct hold *h);
+
+/* ---- explain_stall.c ---- */
+
+/* The thread has entered a syscall. */
+void explain_call(struct sim *s, const struct task *t);
+/* For each time slice, before a switch can hold it. */
+void stall_count_pass(struct sim *s, struct task *t, struct stall_passes *p);
+void stall_follow(struct sim *s, struct task *t, struct hold *h);
+/* The hold is a stall, and has its stack. */
+void stall_begins(const struct task *t, struct stall_passes *p, struct hold *h);
 
 /* ---- explain_result.c ---- */
 

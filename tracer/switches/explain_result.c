@@ -230,12 +230,12 @@ static void set_watched(json_t *j, const struct hold *h)
 	json_decref(other);
 }
 
-static void set_creator(json_t *j, const struct raw_stack *raw)
+static void set_stack(json_t *j, const char *name, const struct raw_stack *raw)
 {
 	struct stack stack = {0};
 
 	raw_stack_symbolise(raw, &stack);
-	json_object_set_new(j, "creator", stack_to_json(&stack));
+	json_object_set_new(j, name, stack_to_json(&stack));
 	stack_clear(&stack);
 }
 
@@ -265,7 +265,12 @@ json_t *hold_json(const struct sync_state *y, const struct hold *h)
 	if (h->nwaiting)
 		set_waiting(j, h);
 	if (h->creator && !stack_first_own(&stack))
-		set_creator(j, h->creator);
+		set_stack(j, "creator", h->creator);
+	if (h->next_stack.n || h->next_stack.managed.n)
+		set_stack(j, "next_stack", &h->next_stack);
+	set_text(j, "syscall", h->syscall);
+	if (h->syscall)
+		json_object_set_new(j, "syscall_pass", json_integer(h->syscall_pass));
 	set_text(j, "node", h->node);
 	if (h->watched.code)
 		set_watched(j, h);

@@ -35,13 +35,15 @@ struct switch_state {
 	int64_t seen;    /* passes so far, up to the last that is held */
 	bool counting;   /* for the running thread */
 	int64_t holds;
-	char *first_hold; /* its line in the trace */
-	int64_t first_ns; /* when that was */
-	bool exempted;    /* -no-switch has cancelled a hold */
-	bool asked;       /* hooks have made a syscall to ask whether it is due */
-	bool file_seen;   /* a file with the name in the spec was mapped */
-	bool as_stored;   /* hooks have defined a site in its function, which has the stored digest */
-	bool edited;      /* and one in a function of that name with another digest */
+	char *first_hold;   /* its line in the trace */
+	int64_t first_ns;   /* when that was */
+	int first_thread;   /* that was held, */
+	long first_syscall; /* and its last syscall */
+	bool exempted;      /* -no-switch has cancelled a hold */
+	bool asked;         /* hooks have made a syscall to ask whether it is due */
+	bool file_seen;     /* a file with the name in the spec was mapped */
+	bool as_stored;     /* hooks have defined a site in its function, which has the stored digest */
+	bool edited;        /* and one in a function of that name with another digest */
 };
 
 /* A point in one process. */

@@ -233,6 +233,8 @@ static void note_hold(struct sim *s, struct task *t, struct switch_state *due, c
 		due->first_hold =
 			t->thread->proc->node ? xasprintf("%s: %s", t->thread->proc->node->name, text) : xstrdup(text);
 		due->first_ns = sim_elapsed_ns(s);
+		due->first_thread = t->thread->tid;
+		due->first_syscall = t->call.nr;
 	}
 	free(text);
 }
@@ -523,6 +525,10 @@ json_t *switch_result(struct sim *s)
 			json_object_set_new(j, "first", json_bytes(w->first_hold, strlen(w->first_hold)));
 			json_object_set_new(j, "first_ns", json_integer(w->first_ns));
 		}
+		if (w->first_hold && w->spec.stall)
+			json_object_set_new(j, "after",
+					    json_pack("{s:i,s:I}", "thread", w->first_thread, "syscall",
+						      (json_int_t)w->first_syscall));
 		if (w->exempted)
 			json_object_set_new(j, "exempted", json_true());
 		json_array_append_new(list, j);

@@ -23,7 +23,7 @@ static void start_profile(struct sync_state *y, const struct run_config *cfg)
 	if (purpose == PROFILE_DELAYS)
 		y->delays = delays_new();
 	if (purpose == PROFILE_EXPLAIN)
-		y->explain = explain_new();
+		y->explain = explain_new(cfg->thread_profile);
 	/* A watchpoint or a stall needs no sites, and they would change where -preempt puts its points. */
 	for (size_t i = 0; y->explain && cfg->preempt == PREEMPT_OFF && i < y->nswitches; i++)
 		needs_sites |= y->switches[i].spec.at != SWITCH_AT_ACCESS && !y->switches[i].spec.stall;
@@ -242,6 +242,8 @@ bool sync_holds_call(struct sim *s, struct task *t)
 		return true;
 	if (y && y->profile)
 		profile_syscall(s, t);
+	if (y)
+		explain_call(s, t);
 	if (y && (t->call.nr == SYS_clone || t->call.nr == SYS_clone3))
 		explain_clone(s, t);
 	return y && t->call.nr == SYS_exit_group && t->thread->proc->nthreads > 1 &&

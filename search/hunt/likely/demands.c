@@ -22,6 +22,7 @@ static const char *delay_setting(const struct fault_kind *kind)
 
 static void take_plan(struct demands *d, const struct plan *plan)
 {
+	d->stalls_reply = stall_of(NULL, plan).kind == STALL_REPLY;
 	plan_each(entry, plan) {
 		const struct fault_spec *fault = &entry->spec;
 		int64_t *longest_ns = fault->kind->flags & KIND_MESSAGE ? &d->message_ns : &d->fault_ns;
@@ -94,9 +95,9 @@ void demands_limit_plan(struct plan *plan, int64_t delay_ns, int64_t message_ns)
 
 json_t *demands_json(const struct demands *d)
 {
-	return json_pack("{s:I,s:I,s:I,s:b,s:b,s:b}", "holds_ns", (json_int_t)d->holds_ns, "message_ns",
+	return json_pack("{s:I,s:I,s:I,s:b,s:b,s:b,s:b}", "holds_ns", (json_int_t)d->holds_ns, "message_ns",
 			 (json_int_t)d->message_ns, "fault_ns", (json_int_t)d->fault_ns, "outage", d->outage,
-			 "reordered", d->reordered, "needed", d->are_needed);
+			 "reordered", d->reordered, "needed", d->are_needed, "stalls_reply", d->stalls_reply);
 }
 
 struct demands demands_from_json(const json_t *j)
@@ -104,6 +105,7 @@ struct demands demands_from_json(const json_t *j)
 	return (struct demands){.holds_ns = number(j, "holds_ns"),
 				.message_ns = number(j, "message_ns"),
 				.fault_ns = number(j, "fault_ns"),
+				.stalls_reply = json_is_true(json_object_get(j, "stalls_reply")),
 				.outage = json_is_true(json_object_get(j, "outage")),
 				.reordered = json_is_true(json_object_get(j, "reordered")),
 				.are_needed = json_is_true(json_object_get(j, "needed"))};

@@ -9,6 +9,7 @@ struct demands {
 	int64_t holds_ns;   /* the sum of its switches' holds */
 	int64_t message_ns; /* the longest delay of one message */
 	int64_t fault_ns;   /* the longest delay by another fault */
+	bool stalls_reply;  /* its stall is that of a reply */
 	bool outage;        /* a fault that is no delay */
 	bool reordered;     /* an order of tests that the project's command does not produce */
 	bool are_needed;    /* the run has passed without outages, and with the delays of a likely find */

@@ -35,17 +35,19 @@ static bool is_crash_or_deadlock(const struct failure *failure)
 	return names_crash(failure->text);
 }
 
-struct likely_delays likely_delays(const struct failure *failure, struct likely_limits limits)
+struct likely_delays likely_delays(const struct find *find, struct likely_limits limits)
 {
-	const int64_t any_ns = limits.failed_natively || is_crash_or_deadlock(failure) ? limits.max_stall_ns : 0;
+	const int64_t any_ns = limits.failed_natively || is_crash_or_deadlock(&find->failure) ? limits.max_stall_ns : 0;
+	const int64_t delay_ns = MAX(any_ns, (int64_t)LIKELY_DELAY_NS);
+	const int64_t reply_ns = MAX(any_ns, (int64_t)LIKELY_REPLY_NS);
 
-	return (struct likely_delays){MAX(any_ns, (int64_t)LIKELY_DELAY_NS), MAX(any_ns, (int64_t)LIKELY_REPLY_NS)};
+	return (struct likely_delays){delay_ns, reply_ns, find->demands.stalls_reply ? reply_ns : delay_ns};
 }
 
 struct rating rate_find(const struct find *find, struct likely_limits limits)
 {
 	const struct demands *d = &find->demands;
-	const struct likely_delays most = likely_delays(&find->failure, limits);
+	const struct likely_delays most = likely_delays(find, limits);
 	/* A run with many switches or faults can pass by luck once they change. A stall comes alone. */
 	const bool is_proved = d->are_needed && find->shrunk && !find->cut_short;
 	const int64_t longest_ns = MAX(MAX(find->stall_ns, d->holds_ns), MAX(d->fault_ns, d->message_ns));
@@ -56,7 +58,8 @@ struct rating rate_find(const struct find *find, struct likely_limits limits)
 	} rows[] = {
 		{OBSTACLE_OUTAGE, d->outage, is_proved, longest_ns, 0},
 		{OBSTACLE_ORDER, d->reordered, find->causes.n > 0, longest_ns, 0},
-		{OBSTACLE_DELAY, find->stall_ns > most.delay_ns, d->are_needed, find->stall_ns, most.delay_ns},
+		{d->stalls_reply ? OBSTACLE_REPLY : OBSTACLE_DELAY, find->stall_ns > most.stall_ns, d->are_needed,
+		 find->stall_ns, most.stall_ns},
 		{OBSTACLE_DELAY, d->holds_ns > most.delay_ns, is_proved, d->holds_ns, most.delay_ns},
 		{OBSTACLE_DELAY, d->fault_ns > most.delay_ns, is_proved, d->fault_ns, most.delay_ns},
 		{OBSTACLE_REPLY, d->message_ns > most.reply_ns, is_proved, d->message_ns, most.reply_ns},

@@ -38,9 +38,10 @@ struct likely_search {
 			    */
 };
 
-/* The longest delays with which a failure is likely. */
+/* The longest delays with which a find is likely. */
 struct likely_delays {
 	int64_t delay_ns, reply_ns;
+	int64_t stall_ns; /* the one of the two that applies to its stall */
 };
 
 struct rating {
@@ -50,7 +51,7 @@ struct rating {
 	int64_t limit_ns;
 };
 
-struct likely_delays likely_delays(const struct failure *failure, struct likely_limits limits);
+struct likely_delays likely_delays(const struct find *find, struct likely_limits limits);
 /* For a find that fails a hunt. */
 struct rating rate_find(const struct find *find, struct likely_limits limits);
 /* Appends an indented line that says why the find is not likely. */

@@ -17,7 +17,7 @@ static void lower_demands(struct find *find, struct likely_delays most, struct r
 	struct demands *d = &find->demands;
 	char limit[32];
 
-	find->stall_ns = MIN(find->stall_ns, most.delay_ns);
+	find->stall_ns = MIN(find->stall_ns, most.stall_ns);
 	d->holds_ns = MIN(d->holds_ns, most.delay_ns);
 	d->fault_ns = MIN(d->fault_ns, most.delay_ns);
 	d->message_ns = MIN(d->message_ns, most.reply_ns);
@@ -31,14 +31,14 @@ static void lower_demands(struct find *find, struct likely_delays most, struct r
 
 static void try_short_delays(struct triage *tr, struct find *find, struct rating rating)
 {
-	const struct likely_delays most = likely_delays(&find->failure, tr->o->likely->limits);
+	const struct likely_delays most = likely_delays(find, tr->o->likely->limits);
 	struct plan plan = {0};
 	struct probe_request request = {.dir = find->dir, .plan = &plan};
 	struct run_result res;
 
 	plan_copy(&plan, &find->plan);
 	demands_limit_plan(&plan, most.delay_ns, most.reply_ns);
-	request.stall_ns = MIN(find->stall_ns, most.delay_ns);
+	request.stall_ns = MIN(find->stall_ns, most.stall_ns);
 	if (find->demands.holds_ns > most.delay_ns)
 		request.hold_factor = (double)most.delay_ns / (double)find->demands.holds_ns;
 	triage_probe(tr, request, &res);
@@ -62,7 +62,8 @@ void triage_rate(struct triage *tr, struct find *find)
 
 bool triage_repeats_margin(struct triage *tr, struct find *find)
 {
-	if (!tr->o->likely || !tr->o->likely->knows_margin || !find->stall_ns || find->stall_ns > tr->o->max_stall_ns)
+	if (!tr->o->likely || !tr->o->likely->knows_margin || !find->stall_ns || find->demands.stalls_reply ||
+	    find->stall_ns > tr->o->max_stall_ns)
 		return false;
 	triage_rate(tr, find);
 	return rating_of(tr, find).likelihood == LIKELIHOOD_POSSIBLE;

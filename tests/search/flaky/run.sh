@@ -4,7 +4,7 @@
 #   run.sh           the command's options, reports and statuses
 #   run.sh NAME...   the adapters go, cargo, pytest, unittest, node, ctest, googletest and maven; `loading` is a
 #                    short test of the snapshot that pytest's tests share; `together`, `victims`, `losses` and
-#                    `shop` are in passes.bash
+#                    `shop` are in passes.bash; `likely` tests likely and possible finds
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -226,6 +226,10 @@ adapter() { # NAME
 	together | victims | losses | shop)
 		# shellcheck source=tests/search/flaky/passes.bash
 		. "$here/passes.bash"
+		;;
+	likely)
+		# shellcheck source=tests/search/flaky/likely.bash
+		. "$here/likely.bash"
 		;;
 	*) not_ok "$1" 'no such adapter' ;;
 	esac

@@ -1,0 +1,3 @@
+module margins
+
+go 1.19
