@@ -23,7 +23,8 @@ static bool is_awaited(const struct scenario *sc, const struct program *node)
 static void drop_default_faults(struct fault_config *faults)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (fault_kinds[kind].need != NEED_BUGGIFY_SITES && !(fault_kinds[kind].flags & KIND_NO_FAULT))
+		if (fault_kinds[kind].level != LEVEL_NONE && fault_kinds[kind].need != NEED_BUGGIFY_SITES &&
+		    !(fault_kinds[kind].flags & KIND_NO_FAULT))
 			faults->kind[kind].off = true;
 }
 
