@@ -32,11 +32,11 @@ struct round {
 	const struct source *source;
 	struct lanes *lanes;
 	unsigned nlanes;
-	unsigned width, running; /* the most trials in lanes, and those that are */
-	uint64_t taken;          /* trials of the source */
-	bool closed;             /* no further trial starts */
-	uint64_t drop_from;      /* trials from this index on are of no interest any more */
-	int64_t earlier_ms;      /* that earlier sources have taken */
+	unsigned running;   /* its trials in lanes */
+	uint64_t taken;     /* trials of the source */
+	bool closed;        /* no further trial starts */
+	uint64_t drop_from; /* trials from this index on are of no interest any more */
+	int64_t earlier_ms; /* that earlier sources have taken */
 	int64_t started_ms, shown_ms;
 	struct job *ready; /* waits for a lane; or NULL */
 	int64_t ready_ms;  /* since then */
@@ -117,6 +117,17 @@ static void start(struct round *r, struct job *job)
 	lanes_start(r->lanes, &job->trial, r->en->o->check && !job->is_copy, &r->en->e);
 }
 
+/* The most trials that it may have in lanes. restart_prepare() can lower the jobs at any time. */
+static unsigned width(const struct round *r)
+{
+	return (unsigned)MIN(r->en->o->jobs, r->source->count);
+}
+
+static bool has_room(const struct round *r)
+{
+	return lanes_busy(r->lanes) < (lender ? lender : r)->en->o->jobs;
+}
+
 static struct job *job_in(const struct round *r, unsigned lane)
 {
 	struct trial *t = lanes_trial(r->lanes, lane);
@@ -191,21 +202,28 @@ static void warm_lanes(struct round *r)
 	for (unsigned lane = 0; r->source->warms_lanes && !r->closed && lane < r->nlanes; lane++) {
 		struct job *job = job_in(r, lane);
 
-		while (job && job->trial.control && job->copies + 1 < r->width && r->running < r->width &&
+		while (job && job->trial.control && job->copies + 1 < width(r) && r->running < width(r) &&
 		       may_go_on(r->en) && snapshots_family(&job->trial.cfg))
 			start_copy(r, job);
 	}
 }
 
+static bool is_paused(const struct round *r)
+{
+	return r->ndeferred && r->ndeferred >= r->source->deferred_max;
+}
+
+bool engine_is_paused(const struct engine *en)
+{
+	return lender && lender->en == en && is_paused(lender);
+}
+
 static void fill_lanes(struct round *r)
 {
-	if (r->ndeferred && r->ndeferred >= r->source->deferred_max)
-		return;
-	while (may_go_on(r->en) && r->running < r->width) {
+	while (may_go_on(r->en) && !is_paused(r) && r->running < width(r)) {
 		close_at_limit(r);
 		r->en->lane = first_free_lane(r);
-		if (lanes_busy(r->lanes) == r->nlanes || (!r->ready && (r->closed || !take_next(r))) ||
-		    awaits_snapshot(r))
+		if (!has_room(r) || (!r->ready && (r->closed || !take_next(r))) || awaits_snapshot(r))
 			return;
 		start(r, r->ready);
 		r->ready = NULL;
@@ -449,7 +467,6 @@ bool engine_run(struct engine *en, const struct source *source)
 	if (!may_go_on(en) || !source->count)
 		return may_go_on(en);
 	prepare_round(en, source);
-	r.width = (unsigned)MIN(en->o->jobs, source->count);
 	r.earlier_ms = en->tally.elapsed_ms;
 	r.started_ms = r.shown_ms = sweep_now_ms();
 	if (lender) {
@@ -458,7 +475,7 @@ bool engine_run(struct engine *en, const struct source *source)
 		run_round(&r);
 		return may_go_on(en);
 	}
-	r.nlanes = source->explain ? (unsigned)en->o->jobs : r.width;
+	r.nlanes = source->explain ? (unsigned)en->o->jobs : width(&r);
 	r.lanes = lanes_open(engine_simulator, r.nlanes, &en->e);
 	if (!r.lanes)
 		return false;

@@ -1,7 +1,7 @@
 /*
  * The engine makes the runs of every command. A source says which trial comes next and sees each result; the engine
- *does the rest: hidden files, time limits, restarts, the confirmation of failures, run directories, reports and the
- *tally.
+ * does the rest: hidden files, time limits, restarts, the confirmation of failures, run directories, reports and the
+ * tally.
  *
  *	engine_open(), then engine_run() with one source after another, then engine_close()
  */
@@ -93,6 +93,8 @@ bool engine_run(struct engine *en, const struct source *source);
  * when its run ended. A postponed trial is counted and reported now.
  */
 void engine_settle(struct engine *en, struct trial *t);
+/* Whether its source starts no trial, because source.deferred_max are deferred. */
+bool engine_is_paused(const struct engine *en);
 /* Moves an error to *e, for a caller that reports it in its own way. Returns whether there was one. */
 bool engine_take_error(struct engine *en, struct err *e);
 /*

@@ -40,7 +40,7 @@ in_group=(unshare -m ./in_group)
 share_mib() {
 	rm -rf .simrun
 	"${in_group[@]}" "$@" -until-fail false >/dev/null 2>&1
-	jq '.options.limits.memory / 1048576' .simrun/hunt-*-1/run.json
+	jq '.config.limits.memory / 1048576' .simrun/hunt-*-1/run.json
 }
 equal 'a hunt takes two CPUs' "$(share_mib 'cpu.max=max 100000' simrun hunt)" 1536
 for option in -j -runs -seed; do
@@ -53,7 +53,7 @@ equal 'and one with 4 GiB' "$(share_mib "memory.max=$((4 << 30))" simrun hunt)" 
 first_cpu=$(awk -F '[\t,-]' '/Cpus_allowed_list/ {print $2}' /proc/self/status)
 equal 'and one with that affinity' "$(share_mib '' taskset -c "$first_cpu" simrun hunt)" 3072
 
-large=(-for 1s sh -c 'head -c 800M /dev/zero >large')
+large=(-for 1s dd if=/dev/zero of=large bs=8M count=100 status=none)
 answers 0 'a run that needs more than its share gets it' 'its share of -max-files; going on with -j 1' \
 	"${in_group[@]}" '' simrun hunt "${large[@]}"
 answers 1 'but not more than the user allows' 'exceeded its limit of 8M' \

@@ -124,6 +124,7 @@ struct how {
 	uint64_t max_failures;
 	bool check, until_fail, strict, aside;
 	bool explains; /* the first result, and defers those from seed 5 on meanwhile */
+	bool narrows;  /* to one job, at the first result */
 	bool waits;    /* for each result */
 	bool profiled; /* the trials have a thread profile, and ask for confirmation */
 	const char *until_output;
@@ -140,7 +141,8 @@ struct log {
 	struct run_result last;
 	int status;
 	bool warned_of_site;
-	bool explains;
+	bool explains, was_paused;
+	struct engine *en;
 	unsigned begun_beside, results_beside; /* when on_explain() ended */
 };
 
@@ -170,7 +172,10 @@ static void on_result(void *ctx, struct trial *t)
 	struct buf packed = {0};
 
 	assert_ptr_equal(t->user, l);
-	l->results++;
+	if (!l->results++ && l->how.narrows) {
+		l->en->o->jobs = 1;
+		l->most_running = 0;
+	}
 	buf_addf(&l->text, "%" PRIu64 ":%d ", t->cfg.seed, verdict_status(t->res.cls));
 	if (outcome_is_bad(&t->res))
 		l->lowest_bad = MIN(l->lowest_bad, t->cfg.seed);
@@ -211,11 +216,12 @@ static bool on_explain(void *ctx)
 	o.jobs = 1;
 	l->explains = true;
 	assert_int_equal(engine_open(&en, &o, REPORT_NONE), 0);
-	for (unsigned n = 0, more = 0; more < 10 && n < 10000; n++, more += l->how.jobs == 1 || l->begun >= 7)
+	for (unsigned n = 0, more = 0; more < 10 && n < 10000; n++, more += l->how.jobs == 1 || engine_is_paused(l->en))
 		assert_true(engine_run(&en, &(struct source){.count = 1, .next = next_probe, .result = probe_ended, .aside = true}));
 	engine_close(&en);
 	run_options_clear(&o);
 	l->explains = false;
+	l->was_paused = engine_is_paused(l->en);
 	l->begun_beside = l->begun;
 	l->results_beside = l->results;
 	return true;
@@ -242,6 +248,7 @@ static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct 
 	source.explain = how.explains ? on_explain : NULL;
 	source.defers = on_defers;
 	source.deferred_max = 3;
+	l->en = &en;
 	run_options_init(&o);
 	o.cfg.argv = argv;
 	o.cfg.until_output = how.until_output;
@@ -257,6 +264,7 @@ static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct 
 	assert_string_equal(en.e.msg, "");
 	l->warned_of_site = en.warned_of_site;
 	l->status = engine_close(&en);
+	l->en = NULL;
 	/* Every trial is released, and no process is left. */
 	assert_int_equal(l->released, l->begun);
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
@@ -292,9 +300,20 @@ static void test_explaining(void **state)
 	assert_int_equal(sweep(&l, run_plain, "1-12", (struct how){.jobs = 2, .explains = true}).done, 12);
 	assert_int_equal(l.results_beside, 4);
 	assert_int_equal(l.begun_beside, 4 + 3);
+	assert_true(l.was_paused);
 	log_clear(&l);
 	assert_int_equal(sweep(&l, run_plain, "1-12", (struct how){.jobs = 1, .explains = true}).done, 12);
 	assert_int_equal(l.begun_beside, 1);
+	assert_false(l.was_paused);
+	log_clear(&l);
+}
+
+static void test_fewer_jobs(void **state)
+{
+	struct log l;
+
+	assert_int_equal(sweep(&l, run_plain, "1-12", (struct how){.jobs = 4, .narrows = true}).done, 12);
+	assert_int_equal(l.most_running, 1);
 	log_clear(&l);
 }
 
@@ -675,6 +694,7 @@ int main(void)
 		T(test_source_waits),
 		T(test_aside),
 		T(test_explaining),
+		T(test_fewer_jobs),
 		T(test_restarts),
 		T(test_second_sample),
 		T(test_use_of_site),
