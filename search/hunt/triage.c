@@ -567,6 +567,7 @@ static bool may_resume(const struct triage *tr, const struct find *find)
 static void resume(struct triage *tr, struct find *find)
 {
 	const enum harm harm = find->harm;
+	const bool was_avoided = !avoidance_is_empty(&find->avoidance);
 	char *dir = xstrdup(find->dir);
 
 	find->resumed = true;
@@ -575,6 +576,8 @@ static void resume(struct triage *tr, struct find *find)
 		find_suggest_dependency(find, &tr->stock);
 	find->harm = MIN(find->harm, harm);
 	triage_rate(tr, find);
+	if (!was_avoided)
+		find->avoided_after = tr->started;
 	avoidance_merge(&tr->avoidance, &find->avoidance);
 	free(dir);
 }

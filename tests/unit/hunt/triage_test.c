@@ -71,6 +71,7 @@ static const struct row after_a_pin[] = {
 /* ---- the program ---- */
 
 static const char *current; /* the failure that is examined */
+static bool out_of_time;    /* a shrink removes nothing */
 
 static bool is_needed(const struct fault_spec *f)
 {
@@ -144,6 +145,9 @@ bool triage_passes(struct triage *tr, struct probe_request request)
 
 bool triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to, struct explaining x)
 {
+	find->cut_short = out_of_time;
+	if (out_of_time)
+		return true;
 	for (size_t i = find->plan.n; i--;)
 		if (!is_needed(&find->plan.v[i].spec))
 			plan_remove(&find->plan, i);
@@ -243,12 +247,36 @@ static void pins_do_so_without_shrinking(void **state)
 	check_rows(after_a_pin, ARRAY_LEN(after_a_pin), true, 0);
 }
 
+static void a_find_that_was_cut_short_is_resumed_once(void **state)
+{
+	const struct hunt_options o = {.shrink_runs = 30, .max_stall_ns = INT64_MAX, .run.keep = true};
+
+	for (int again = 0; again < 2; again++) {
+		struct triage tr = {.o = &o, .en = &(struct engine){0}};
+		struct trial earlier = {.run = 5, .user = &(struct recipe){.avoids = true}};
+
+		out_of_time = true;
+		add_run(&tr, CRASH "id=bug,call=write,path=a;disk-error:call=write");
+		tr.started = earlier.run;
+		out_of_time = again;
+		assert_true(triage_resume(&tr));
+		assert_false(triage_resume(&tr));
+		assert_int_equal(tr.finds.v[0]->plan.n, again ? 2 : 1);
+		assert_int_equal(avoidance_is_empty(&tr.avoidance), again);
+		triage_count_avoided(&tr, &earlier); /* it began before the cause was known */
+		assert_int_equal(tr.finds.v[0]->avoided_runs, 0);
+		triage_clear(&tr);
+	}
+	out_of_time = false;
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(runs_join_the_find_of_their_cause),
 		cmocka_unit_test(pins_accept_only_their_bug),
 		cmocka_unit_test(pins_do_so_without_shrinking),
+		cmocka_unit_test(a_find_that_was_cut_short_is_resumed_once),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
