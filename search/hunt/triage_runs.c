@@ -81,6 +81,14 @@ static bool may_polish(void *ctx)
 	return budget_may_polish(update(ctx));
 }
 
+static unsigned jobs(void *ctx)
+{
+	const struct triage *tr = ((struct claim *)ctx)->tr;
+
+	return budget_explaining_jobs((unsigned)tr->o->run.jobs,
+				      triage_is_beside_search(tr) && !engine_is_paused(tr->en));
+}
+
 static struct claim claim_time(const struct triage *tr, struct explaining x)
 {
 	x.for_ms = tr->o->run.for_s * 1000;
@@ -137,15 +145,14 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 {
 	const int64_t start = sweep_now_ms();
 	struct claim claim = claim_time(tr, x);
-	const struct shrink_clock clock = {&claim, may_go_on, may_polish};
-	const unsigned jobs = budget_explaining_jobs((unsigned)tr->o->run.jobs, triage_is_beside_search(tr));
+	const struct shrink_clock clock = {&claim, may_go_on, may_polish, jobs};
 	const uint64_t run_calls = tr->examined ? recipe_own_calls(tr->examined->user, &tr->examined->res) : 0;
 	const bool lengthens = !tr->o->shrink_given && plan_is_chain(&find->plan);
 	const struct shrink_request request = {.from = find->dir,
 					       .to = to,
 					       .origin = tr->examined,
 					       .symptom = failure_key(&tr->finds.groups.v[group].failure),
-					       .jobs = jobs,
+					       .jobs = (unsigned)tr->o->run.jobs,
 					       .keep_inputs = tr->o->run.keep_inputs,
 					       .max_runs = tr->o->shrink_runs * (lengthens ? CHAIN_FACTOR : 1),
 					       .varied = ~dimensions_given(&tr->o->run),

@@ -22,7 +22,7 @@ static void look_ahead(const struct bisector *p)
 	struct candidate c[AHEAD_MAX];
 	size_t nodes = AHEAD_MAX, n = 0;
 
-	while (nodes > p->s->o->jobs)
+	while (nodes > shrinker_jobs(p->s))
 		nodes /= 2;
 	for (size_t i = 0; nodes > 1 && i < nodes; i++) {
 		const int64_t middle = tree[i].passes + (tree[i].fails - tree[i].passes) / 2;

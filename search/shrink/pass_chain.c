@@ -126,6 +126,35 @@ void pass_one_fault(struct shrinker *s)
 	shrinker_try(s, &alone);
 }
 
+/* A harmless fault can cause a retry, and then seems needed only because the last fault counts that message too. */
+void pass_one_message(struct shrinker *s)
+{
+	const int64_t ns = fired_before(s->best.plan, INT64_MAX);
+	const size_t faults = plan_count_faults(s->best.plan, INT64_MAX);
+	struct candidate c[FEW_FAULTS];
+	size_t n = 0;
+
+	for (uint64_t retries = 1; faults <= FEW_FAULTS && retries < faults; retries++) {
+		bool lowered = false;
+
+		c[n] = with_only(s, ns, ns);
+		plan_each(entry, c[n].plan) {
+			struct fault_spec *f = &entry->spec;
+
+			if (f->trigger.type != TRIGGER_DATA || f->when.first != f->when.last ||
+			    f->when.first <= retries)
+				continue;
+			fault_spec_put(f, "when", (int64_t)(f->when.first - retries));
+			lowered = true;
+		}
+		if (lowered)
+			n++;
+		else
+			shrinker_discard(&c[n]);
+	}
+	shrinker_first(s, c, n);
+}
+
 void pass_chain(struct shrinker *s)
 {
 	struct beginning b = {s, s->best.plan, (int64_t)plan_count_faults(s->best.plan, INT64_MAX)};

@@ -220,6 +220,7 @@ static const struct {
 	{pass_remove_faults, NULL, false},
 	{pass_one_occurrence, NULL, true},
 	{pass_remove_faults, NULL, false},
+	{pass_one_message, NULL, true},
 	{pass_one_power_loss, NULL, false},
 	{pass_fixed_rounds, runs_for_fixed_rounds, false},
 	{pass_delays, NULL, true},

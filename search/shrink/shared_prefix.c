@@ -60,6 +60,19 @@ static int64_t first_difference(const struct shrinker *s, const struct candidate
 	return first;
 }
 
+static bool has_same_workload(const struct candidate *a, const struct candidate *b)
+{
+	return a->ops == b->ops && a->clients == b->clients && a->keys == b->keys;
+}
+
+bool shrinker_shares_startup(const struct shrinker *s, const struct candidate *c)
+{
+	for (const struct config_row *row = config_table; row->key; row++)
+		if (!(row->flags & ROW_BRANCH) && config_differs(row, &c->cfg, &s->best.cfg))
+			return false;
+	return has_same_workload(c, &s->best);
+}
+
 void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *c, struct snapshot_points *points)
 {
 	const struct candidate *best = &s->best;
@@ -67,16 +80,15 @@ void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *
 	int64_t first = VCLOCK_NEVER, last = 0;
 
 	*points = (struct snapshot_points){0};
-	if (c->ops != best->ops || c->clients != best->clients || c->keys != best->keys)
+	if (!has_same_workload(c, best))
 		return;
 	/* A candidate with another start-up may become the best run, or be tried with other faults. */
 	points->after_setup = true;
 	points->min_syscalls = SNAPSHOT_GAIN_MIN;
 	if (!s->startup.said)
 		snapshot_points_add(points, s->startup.time_ns);
-	for (const struct config_row *row = config_table; row->key; row++)
-		if (!(row->flags & ROW_BRANCH) && config_differs(row, &c->cfg, &best->cfg))
-			return;
+	if (!shrinker_shares_startup(s, c))
+		return;
 	plan_each(entry, best->plan) {
 		const int64_t ns = fired_ns(entry);
 

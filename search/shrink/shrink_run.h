@@ -8,11 +8,12 @@
 
 #include <stdint.h>
 
-/* For a caller whose time for the shrink changes meanwhile. `runs` have been made. */
+/* For a caller whose time and jobs for the shrink change meanwhile. `runs` have been made. */
 struct shrink_clock {
 	void *ctx;
 	bool (*may_go_on)(void *ctx, uint64_t runs);
 	bool (*may_polish)(void *ctx);
+	unsigned (*jobs)(void *ctx);
 };
 
 struct shrink_request {

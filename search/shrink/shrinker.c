@@ -116,6 +116,11 @@ bool shrinker_spent(const struct shrinker *s)
 	return !runs_left(s);
 }
 
+uint64_t shrinker_jobs(const struct shrinker *s)
+{
+	return s->clock ? MIN(s->o->jobs, (uint64_t)s->clock->jobs(s->clock->ctx)) : s->o->jobs;
+}
+
 /* ---- results that are known ---- */
 
 /* The digest does not cover these. */
@@ -246,6 +251,9 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 	t->cfg.disk_stacks = c->cfg.disk_stacks;
 	t->cfg.observe |= c->cfg.observe;
 	t->cfg.until_ns = c->cfg.until_ns;
+	/* A remedy has another start-up, so only a whole run proves it. */
+	t->cfg.ends_at_verdict =
+		b->s->skips_shutdown && shrinker_shares_startup(b->s, c) && !has_observer(c) && !c->cfg.thread_profile;
 	return SOURCE_TRIAL;
 }
 
@@ -369,7 +377,7 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 	size_t next = 0, room;
 	int found = -1;
 
-	while (found < 0 && next < n && (room = MIN(runs_left(s), s->o->jobs))) {
+	while (found < 0 && next < n && (room = MIN(runs_left(s), shrinker_jobs(s)))) {
 		size_t count = 0;
 		while (next < n && count < room) {
 			if (prepare(s, &c[next++], &batch[count]) && is_worth_a_run(s, batch, count))
@@ -392,13 +400,14 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 
 void shrinker_foresee(struct shrinker *s, const struct candidate *c, size_t n)
 {
-	const size_t room = MIN(MIN(runs_left(s), s->o->jobs), n);
+	const size_t room = MIN(MIN(runs_left(s), shrinker_jobs(s)), n);
 	struct attempt *batch = xnewn(struct attempt, room + 1);
 	size_t count = 0;
 
 	for (size_t i = 0; room > 1 && i < n && count < room; i++) {
 		if (prepare(s, &c[i], &batch[count]) && is_worth_a_run(s, batch, count) && !find_made(s, &batch[count]))
-			batch[count++].is_probe = true;
+			batch[count++].is_probe =
+				!shrinker_shares_startup(s, &c[i]); /* its lane may lack the snapshot */
 		else if (!i)
 			break; /* the pass can go on without waiting */
 	}
@@ -492,6 +501,7 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 		s->failure = failure_of(&a.res, s->symptom ? s->symptom : recorded_failure_symptom(s->recorded));
 		s->ops_asked = a.res.budget_asked;
 		s->workload = a.res.workload;
+		s->skips_shutdown = s->origin && a.res.shutdown == SHUTDOWN_NONE && !strcmp(a.res.node, "driver");
 		s->real_ms = a.res.branch.is_branch ? 0 : MAX(a.res.real_ms, 1); /* 0: the recorded limit stays */
 	}
 	if (!judge(s, &a))

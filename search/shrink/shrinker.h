@@ -47,6 +47,7 @@ struct shrinker {
 	struct workload_record workload;
 	struct buf ticks;           /* of the recorded run */
 	struct startup_end startup; /* likewise; zero unless a search has observed it */
+	bool skips_shutdown;        /* the failure cannot occur there, so passing candidates may end at their verdict */
 
 	/* The shrinker owns the JSON and plans of candidates. The plan of this one has the outcomes of its run. */
 	struct candidate best; /* the smallest that fails in the same way; of its run: */
@@ -169,6 +170,10 @@ json_t *shrinker_profile(struct shrinker *s, const struct candidate *schedule, j
 void shrinker_join_family(const struct shrinker *s, struct run_config *cfg);
 /* Fills in where the run of a candidate takes snapshots. */
 void shrinker_snapshot_points(const struct shrinker *s, const struct candidate *c, struct snapshot_points *points);
+/* Whether it differs from the best run only in what a branch can change. */
+bool shrinker_shares_startup(const struct shrinker *s, const struct candidate *c);
+/* How many runs it may make at once now; at most s->o->jobs. */
+uint64_t shrinker_jobs(const struct shrinker *s);
 /* Whether the present pass may make no more runs. */
 bool shrinker_spent(const struct shrinker *s);
 /* Whether max_ms has passed. */
@@ -190,6 +195,7 @@ void pass_one_fault(struct shrinker *s);
 void pass_chain(struct shrinker *s);
 void pass_remove_faults(struct shrinker *s);
 void pass_one_occurrence(struct shrinker *s);
+void pass_one_message(struct shrinker *s);
 void pass_one_power_loss(struct shrinker *s);
 void pass_fixed_rounds(struct shrinker *s);
 void pass_fewer_settings(struct shrinker *s);

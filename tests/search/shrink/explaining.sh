@@ -38,6 +38,19 @@ answers 1 'and replays' "determinism hash $hash" simrun replay "$(find_dir)"
 hunt 'without snapshots' -runs 20 -until-fail -snapshots off
 equal 'the find is the same' "$(find_hash)" "$hash"
 
+# Only the shutdown differs between the two hunts.
+executed() { sed -n 's/.*syscalls executed: //p' "$out_file"; }
+{ sed 's/exec sleep 99/exec sh server.sh/' test.sh && echo ': >over'; } >exit.sh
+slow_exit() { # BYTES
+	echo "trap '[ ! -e over ] || dd if=/dev/zero of=/dev/null bs=1 count=$1; exit' TERM; sleep 99 & wait" >server.sh
+	exits 1 "a shutdown that copies $1 bytes" simrun hunt -c setup.json -runs 2 -snapshots stats \
+		-fault crash:node=server,at=1s,downtime=1ms sh exit.sh
+}
+slow_exit 1000
+short=$(executed)
+slow_exit 2000
+equal 'only the first run has that shutdown' "$((($(executed) - short + 1000) / 2000))" 1
+
 hunt 'a hunt that can afford polish' -runs 60
 says 'tries schedules from the snapshot' '^  independent of thread order: .* 4 random schedules after start-up$'
 
@@ -56,4 +69,32 @@ exits 1 'a shrink with one job' simrun shrink -j 1 seed-1
 hash=$(last_hash)
 exits 1 'and with seven' simrun shrink -j 7 seed-1
 equal 'have the same result' "$(last_hash)" "$hash"
+
+if have 'a retry' python3; then
+	cat >retry.py <<-'END'
+		import socket, sys, time
+		if sys.argv[1:]:
+		    server = socket.create_server(("", 7000))
+		    while True:
+		        try:
+		            peer = server.accept()[0]
+		            peer.send(peer.recv(9))
+		        except OSError:
+		            pass
+		def put():
+		    try:
+		        peer = socket.create_connection(("127.0.0.1", 7000))
+		        peer.send(b"put")
+		        return peer.recv(9)
+		    except OSError:
+		        return None
+		time.sleep(1)
+		put() or put()
+		sys.exit(0 if put() else "the second put is lost")
+	END
+	lose=lost-message:on=driver,data=put
+	exits 1 'a harmless fault shifts the count of another' simrun -q -seed 2 -sched fifo -fault $lose,when=1 -fault $lose,when=3 \
+		sh -c 'SIMRUN_NODE=db python3 -S retry.py server & python3 -S retry.py'
+	answers 1 'and is removed' 'needs 1 fault: .* for the 2nd time' simrun shrink -j 1 -runs 8 seed-2
+fi
 done_testing
