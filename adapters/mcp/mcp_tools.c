@@ -251,7 +251,7 @@ static const struct param hunt_params[] = {
 	{"faults", "narrows or widens the kinds of fault, as in \"crash,partition\" or \"default,fsync-error\"", TEXT, "-faults", false},
 	{"model", "the model for checking the recorded history; default kv", TEXT, "-model", false},
 	{"corpus", "a directory that keeps what was learnt for the next hunt", TEXT, "-corpus", false},
-	{"jobs", "number of parallel runs", NUMBER, "-j", false},
+	{"jobs", "number of parallel runs; default: one for each available CPU, or 1 with runs or seed", NUMBER, "-j", false},
 	{"until_fail", "stop at the first failure", FLAG, "-until-fail", false},
 	OPTIONS_OF("hunt"),
 	DIRECTORY,

@@ -50,7 +50,7 @@ ended_runs() {
 		'EndsBefore:passed EndsByExit:always-fails EndsByPanic:always-fails EndsLater:passed'
 	go_tests 2 Stuck -runs 2 -timeout 3s
 	equal 'so does a hang' "$(results)" 'Stuck:cannot-run StuckLater:passed'
-	go_tests 2 Stuck -for 6s
+	go_tests 2 Stuck -j 1 -for 6s
 	equal 'an abandoned run is no pass' "$(member 'stuck$' .result)" not-reached
 	go_tests 1 Leak -runs 2
 	equal 'a failure after the last test counts' "$(member 'outside its tests' .result)" always-fails

@@ -111,7 +111,7 @@ says 'outlives the retry' 'shard 1 has 2 attempts; counted: retry/shard-1-of-2.2
 cat >safe.sh <<'EOF'
 SIMRUN_NODE=n1 bash -c '[ ! -e started ] || echo restarted; : >started; sleep 1.5'
 EOF
-live=(-shard-dir live -for 1h -faults crash sh safe.sh)
+live=(-j 1 -shard-dir live -for 1h -faults crash sh safe.sh)
 simrun hunt -shard 1/2 "${live[@]}" >live.txt 2>&1 &
 first=$!
 await "$first" has_lines live/shard-1-of-2.1.jsonl 2
