@@ -13,7 +13,7 @@ prefix=$work/newest
 export RUNNERS_PATH=$prefix/venv/bin:$prefix/node_modules/.bin:$prefix/conda/bin${TOOLCHAINS_PATH:+:$TOOLCHAINS_PATH}
 PATH=$RUNNERS_PATH:$PATH
 sample=()
-[ "${1-}" != sample ] || { sample=(sample) && shift; }
+[ "${1-}" != sample ] || { sample=(retry) && shift; }
 runner=${1:?usage: run.sh [sample] RUNNER}
 
 # An older release on the PATH must not stand in for one that could not be installed.
