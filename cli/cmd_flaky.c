@@ -120,7 +120,8 @@ int cmd_flaky(int argc, char **argv)
 		err_set(&e, 0, "no test command; usage: simrun flaky [OPTIONS] PROGRAM [ARGS]");
 		status = usage_error(&e);
 	} else if (o.failed.n && word_in(strrchr(run->cfg.argv[0], '.'), ".xml")) {
-		err_set(&e, 0, "'%s' is no test command; quote the pattern of -failed, or repeat the option", run->cfg.argv[0]);
+		err_set(&e, 0, "'%s' is no test command; quote the pattern of -failed, or repeat the option",
+			run->cfg.argv[0]);
 		status = usage_error(&e);
 	} else if (check_program(run->cfg.argv[0], environ, &status) == 0) {
 		note_runner_options(run, argv);

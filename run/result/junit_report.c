@@ -15,7 +15,7 @@
 
 struct parser {
 	struct reported_tests *out;
-	char *suite;     /* the file or name of the last suite; NULL before the first */
+	char *suite; /* the file or name of the last suite; NULL before the first */
 	bool has_element;
 	bool in_test;    /* the last of `out` */
 	bool in_failure; /* that has no message */
@@ -56,7 +56,9 @@ static void begin_element(void *ctx, const char *element, const char **attribute
 			     (struct reported_test){xstrdup(attribute(attributes, "classname", "")),
 						    xstrdup(attribute(attributes, "name", "")),
 						    xstrdup(attribute(attributes, "file", p->suite)), xstrdup(""),
-						    ran ? REPORTED_PASSED : REPORTED_SKIPPED, .document = p->out->documents, .of_pytest = !strcmp(p->suite, "pytest")});
+						    ran ? REPORTED_PASSED : REPORTED_SKIPPED,
+						    .document = p->out->documents,
+						    .of_pytest = !strcmp(p->suite, "pytest")});
 		p->in_test = true;
 	} else if (!test || test->state == REPORTED_FAILED) {
 		return;
@@ -170,7 +172,8 @@ void reported_tests_find_retries(struct reported_tests *r)
 			continue;
 		map_put(&passed, key_of(test), test);
 		/* pytest-rerunfailures writes an element without a result for each try that has failed. */
-		if (test->of_pytest && i + 1 < r->n && test[1].document == test->document && key_of(test + 1) == key_of(test))
+		if (test->of_pytest && i + 1 < r->n && test[1].document == test->document &&
+		    key_of(test + 1) == key_of(test))
 			test->state = REPORTED_FAILED;
 	}
 	for (size_t i = 0; i < r->n; i++)

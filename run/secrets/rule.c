@@ -122,7 +122,8 @@ static bool is_setting(const char *name, const char *value, size_t n)
 
 	snprintf(text, sizeof text, "%.*s", (int)MIN(n, sizeof text - 1), value);
 	return matches("*[-_]@(file|path|dir|sock|stdin|method|user|username|name|host|port|ttl|timeout)", name) ||
-	       matches("*[-_]@(authors|email|date|mode|type|algorithm|provider|plugin|mechanism|converter|length)", name) ||
+	       matches("*[-_]@(authors|email|date|mode|type|algorithm|provider|plugin|mechanism|converter|length)",
+		       name) ||
 	       (matches("*auth?(_*)_@(url|uri|endpoint)", name) && !contains_sign(name, WITHIN)) ||
 	       matches("@(--no-*|*public_key|gpg_key)", name) || !strcmp(name, "PWD") || !strcmp(name, "OLDPWD") ||
 	       matches("@(yes|no|true|false|on|off|none|trust)", text) ||

@@ -245,7 +245,10 @@ static void flaky(struct flaky *f, bool only_list)
 
 int flaky_run(struct flaky_options *o, const struct runner *runner)
 {
-	struct flaky f = {.o = &o->hunt, .runner = runner, .failed = o->failed.n ? &o->failed : NULL, .keeps_history = o->hunt.corpus};
+	struct flaky f = {.o = &o->hunt,
+			  .runner = runner,
+			  .failed = o->failed.n ? &o->failed : NULL,
+			  .keeps_history = o->hunt.corpus};
 	int status;
 
 	f.suite =

@@ -16,7 +16,7 @@ struct flaky_options {
 	 */
 	struct hunt_options hunt;
 	enum fail_on fail_on;
-	bool list;          /* only build and list */
+	bool list;            /* only build and list */
 	struct strvec failed; /* names of JUnit reports, whose failed tests alone are searched */
 };
 

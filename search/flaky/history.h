@@ -11,8 +11,8 @@ void history_load(struct suite *s, const char *corpus);
 int history_save(const struct suite *s, const char *corpus, struct err *e);
 
 struct failed_job {
-	struct test_list ran;    /* in that order, up to the last failure of each unit */
-	struct map failed; /* by their addresses, with an entry that has a problem for each that the listing lacks */
+	struct test_list ran; /* in that order, up to the last failure of each unit */
+	struct map failed;    /* by their addresses, with an entry that has a problem for each that the listing lacks */
 };
 
 /* Finds the tests of the reports of -failed in the listing. The caller frees both members. */

@@ -79,7 +79,8 @@ void test_reports_check_retries(struct sim *s)
 		r->cls = CLASS_OUTPUT;
 		SYMPTOM_SET(r->node, "driver");
 		SYMPTOM_SET(r->message, "a test passed only when its runner tried it again");
-		buf_adds(&r->hints, "the command exited with 0 after a retry; -env " RETRIES_VARIABLE "=pass accepts that\n");
+		buf_adds(&r->hints,
+			 "the command exited with 0 after a retry; -env " RETRIES_VARIABLE "=pass accepts that\n");
 		symptoms_store(&r->symptoms, json_incref(retried));
 	}
 	json_decref(retried);

@@ -261,8 +261,8 @@ static void warn_if_no_test_ran(struct sim *s)
 	struct buf text = {0};
 	struct printed lines;
 
-	if (!output_mentions(
-		    s, (const char *const[]){"skip", " ignored", "no test", "0 tests", " deselected", "1..0", "0 examples", " pending", "0 passing", NULL}))
+	if (!output_mentions(s, (const char *const[]){"skip", " ignored", "no test", "0 tests", " deselected", "1..0",
+						      "0 examples", " pending", "0 passing", NULL}))
 		return;
 	output_recent(s, &text);
 	printed_split(&lines, text.data, text.len);

@@ -8,7 +8,7 @@
 enum {
 	IS_TEST = 1,         /* a test runner prints it */
 	SIGNAL_RAISES = 2,   /* a request to end often becomes such a report, which is then no crash */
-	WAS_LAST_LINE = 4, /* release 0.3.0 did not read it */
+	WAS_LAST_LINE = 4,   /* release 0.3.0 did not read it */
 	ANY_STATUS = -1,     /* every status but 0 */
 	BY_SIGNAL = -2,      /* the program aborts after it */
 	CONTEXT_BEFORE = 20, /* lines that are kept around the opening line of an old report */
@@ -61,7 +61,7 @@ static const struct format {
 static const char *const all_skipped[] = {
 	"^(=+ )?[0-9]+ skipped(, [0-9]+ (deselected|warnings?))* in [0-9.]+s", /* pytest */
 	"^1\\.\\.0 # *[Ss][Kk][Ii][Pp]",                                       /* TAP */
-	"^ *Tests:? +[0-9]+ skipped(, [0-9]+ total| \\([0-9]+\\))$", /* Jest, Vitest */
+	"^ *Tests:? +[0-9]+ skipped(, [0-9]+ total| \\([0-9]+\\))$",           /* Jest, Vitest */
 	"^test result: ok\\. 0 passed; 0 failed; [1-9][0-9]* ignored",         /* libtest */
 };
 
@@ -234,7 +234,8 @@ bool formats_all_skipped(const struct printed *p)
 				return false;
 			skipped = true;
 		} else if (text_matches(line, COUNTS_TESTS, &ran)) {
-			if (!text_matches(line, ", ([0-9]+) (skips|pending)$", &rest) || strcmp(ran.group[1], rest.group[1]) != 0)
+			if (!text_matches(line, ", ([0-9]+) (skips|pending)$", &rest) ||
+			    strcmp(ran.group[1], rest.group[1]) != 0)
 				return false;
 			skipped = true;
 		}
@@ -252,16 +253,16 @@ static const char *const no_test[] = {
 	"^Ran 0 tests in ",                                           /* unittest */
 	"^(=+ )?(no tests ran|[0-9]+ deselected)(, .*)? in [0-9.]+s", /* pytest */
 	"^\\[==========\\] 0 tests from ",                            /* GoogleTest */
-	"^0 (runs, 0 assertions|examples, 0 failures)", /* Minitest, RSpec */
-	"^  0 passing \\(", /* Mocha */
+	"^0 (runs, 0 assertions|examples, 0 failures)",               /* Minitest, RSpec */
+	"^  0 passing \\(",                                           /* Mocha */
 	"^OK \\(0 tests\\)$",                                         /* JUnit 4 */
 	"^1\\.\\.0$",                                                 /* TAP */
 };
 
 /* What a runner prints if it has run a test. */
 static const char *const some_test[] = {
-	"^ *--- (PASS|FAIL): |^(ok +|FAIL)\t",                         /* Go */
-	"(^|[ =])[1-9][0-9]* (passed|failed|measured)",                /* libtest, pytest */
+	"^ *--- (PASS|FAIL): |^(ok +|FAIL)\t",          /* Go */
+	"(^|[ =])[1-9][0-9]* (passed|failed|measured)", /* libtest, pytest */
 	COUNTS_TESTS,
 	"^Ran [1-9][0-9]* test",                                       /* unittest */
 	"^\\[==========\\] [1-9]",                                     /* GoogleTest */

@@ -15,8 +15,8 @@ static const struct notice {
 	const char *clue; /* text in every such line, which is faster to look for */
 	const char *regex;
 } notices[] = {
-	{"RERUN", "^([^ ]+\\.py::.*) RERUN"}, /* pytest-rerunfailures */
-	{"RERUN", "RERUN ([^ ]+\\.py::.*[^ ])"}, /* with xdist, or -rR */
+	{"RERUN", "^([^ ]+\\.py::.*) RERUN"},                     /* pytest-rerunfailures */
+	{"RERUN", "RERUN ([^ ]+\\.py::.*[^ ])"},                  /* with xdist, or -rR */
 	{"(retry x", "✓ (.*[^ ]) +[0-9]+ms \\(retry x[0-9]+\\)"}, /* Vitest */
 	{"(retry x", "✓ (.*[^ ]) \\(retry x[0-9]+\\)"},
 	{"FLAKY ", "^ +FLAKY [0-9]+/[0-9]+ \\[[^]]*\\] \\([^)]*\\) (.+)"}, /* nextest */
@@ -61,7 +61,8 @@ static void read_notice(json_t *list, const char *line)
 		}
 	}
 	/* Without -v, pytest only counts them. */
-	if (!json_array_size(list) && strstr(line, " rerun") && text_matches(line, "[0-9] passed.*, [0-9]+ reruns? in [0-9.]+s", NULL))
+	if (!json_array_size(list) && strstr(line, " rerun") &&
+	    text_matches(line, "[0-9] passed.*, [0-9]+ reruns? in [0-9.]+s", NULL))
 		add(list, "a test of pytest", RETRY_MESSAGE "; pytest -v names it", line);
 }
 

@@ -389,7 +389,8 @@ bool read_minitest(const struct printed *p, size_t at, const struct captures *c,
 	for (size_t i = at + 1, taken = 0; i < at + REPORT_LINES && *printed_at(p, i); i++) {
 		const char *line = printed_at(p, i);
 
-		if (!read_ruby_frame(line, s) && !text_matches(line, "^(--- expected|\\+\\+\\+ actual|@@ )", NULL) && taken++ < MESSAGE_LINES)
+		if (!read_ruby_frame(line, s) && !text_matches(line, "^(--- expected|\\+\\+\\+ actual|@@ )", NULL) &&
+		    taken++ < MESSAGE_LINES)
 			add_message_line(s, line);
 	}
 	return true;
@@ -409,7 +410,8 @@ bool read_rspec(const struct printed *p, size_t at, const struct captures *c, st
 			break;
 		if (strstr(line, "Failure/Error:"))
 			symptom_quote(s, line);
-		else if (!read_ruby_frame(line, s) && !text_matches(line, "^ *(\\(compared using |# |$)", NULL) && taken++ < MESSAGE_LINES)
+		else if (!read_ruby_frame(line, s) && !text_matches(line, "^ *(\\(compared using |# |$)", NULL) &&
+			 taken++ < MESSAGE_LINES)
 			add_message_line(s, line);
 	}
 	return true;

@@ -120,7 +120,8 @@ struct endings {
 	size_t n;
 };
 
-/* The longest endings that put words of the class, and then of the file, before `key`. Only their tests can fit best. */
+/* The longest endings that put words of the class, and then of the file, before `key`. Only their tests can fit best.
+ */
 static struct endings longest_endings(const struct index *x, const struct reported_test *reported, uint64_t key)
 {
 	size_t in_class = strlen(reported->classname), most = 0;
@@ -145,7 +146,8 @@ static struct endings longest_endings(const struct index *x, const struct report
 	return longest;
 }
 
-static struct match best_of(struct index *x, const struct endings *endings, const struct reported_test *reported, size_t len)
+static struct match best_of(struct index *x, const struct endings *endings, const struct reported_test *reported,
+			    size_t len)
 {
 	struct match best = {0};
 

@@ -50,7 +50,7 @@ static enum test_state state_of(const char *word)
 	if (word_in(word, "passed Passed PASSED PASS ok OK ✓ ✔ ."))
 		return STATE_PASSED;
 	return word_in(word, "skipped Skipped SKIPPED skip SKIP todo TODO ignored DISABLED S") ? STATE_SKIPPED
-											     : STATE_FAILED;
+											       : STATE_FAILED;
 }
 
 static bool read_event(const char *line, struct progress *out)

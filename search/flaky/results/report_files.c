@@ -78,7 +78,9 @@ static const char *find_globstar(const char *pattern)
 static int read_pattern(struct reader *r, const char *pattern)
 {
 	const char *stars = find_globstar(pattern);
-	char *head = stars == pattern ? xstrdup(".") : stars ? xstrndup(pattern, (size_t)(stars - pattern)) : xstrdup(pattern);
+	char *head = stars == pattern ? xstrdup(".")
+		     : stars          ? xstrndup(pattern, (size_t)(stars - pattern))
+				      : xstrdup(pattern);
 	glob_t matches = {0};
 	int rc = 0;
 

@@ -37,7 +37,7 @@ struct reader {
 	struct entry **v, **running;
 	size_t n, nrunning;
 	struct map by_id;
-	bool has_retries; /* the command has passed, and only they have failed the run */
+	bool has_retries;         /* the command has passed, and only they have failed the run */
 	struct symptom described; /* the last failure in a known format, since a test has started or passed */
 };
 
@@ -206,7 +206,8 @@ static void read_output(struct reader *r)
 
 static void add_reported(struct reader *r, const struct reported_test *test)
 {
-	static const enum test_state states[] = {[REPORTED_PASSED] = STATE_PASSED, [REPORTED_FAILED] = STATE_FAILED, [REPORTED_SKIPPED] = STATE_SKIPPED};
+	static const enum test_state states[] = {
+		[REPORTED_PASSED] = STATE_PASSED, [REPORTED_FAILED] = STATE_FAILED, [REPORTED_SKIPPED] = STATE_SKIPPED};
 	char *id = reported_test_id(test);
 	struct symptom s = {.source = SYMPTOM_TEST};
 
@@ -325,7 +326,8 @@ static void add_opaque(struct test_results *out, const struct reader *r, const s
 		whole.state = find(r, test->id)->o.state;
 	add_outcome(out, whole, test, false);
 	for (size_t i = 0; i < subtests; i++)
-		if ((status != STATUS_PASS && !r->has_retries) || r->v[i]->retried || r->v[i]->o.state == STATE_PASSED || r->v[i]->o.state == STATE_SKIPPED)
+		if ((status != STATUS_PASS && !r->has_retries) || r->v[i]->retried ||
+		    r->v[i]->o.state == STATE_PASSED || r->v[i]->o.state == STATE_SKIPPED)
 			add_outcome(out, r->v[i]->o, test, true);
 }
 
@@ -377,7 +379,8 @@ const struct test_outcome *test_results_find(const struct test_results *r, const
 	return NULL;
 }
 
-enum test_state test_state_alone(const struct listed_test *test, const struct run_config *cfg, const struct run_result *res)
+enum test_state test_state_alone(const struct listed_test *test, const struct run_config *cfg,
+				 const struct run_result *res)
 {
 	enum test_state state = STATE_WAITING;
 	struct test_results results;
@@ -386,7 +389,8 @@ enum test_state test_state_alone(const struct listed_test *test, const struct ru
 	if (!test->unit || test->unit->flags & UNIT_OPAQUE || test->parent || cfg->output_fd < 0 || res->stopped)
 		return STATE_PASSED;
 	unit = *test->unit;
-	if (unit.runner == &node_runner && strlen(test->id) < PRINTED_LINE_MAX / 2 && !text_matches(test->id, "[#\\[:cntrl:]]|^ | $", NULL))
+	if (unit.runner == &node_runner && strlen(test->id) < PRINTED_LINE_MAX / 2 &&
+	    !text_matches(test->id, "[#\\[:cntrl:]]|^ | $", NULL))
 		unit.flags |= UNIT_OPAQUE; /* it prints only TAP, which changes such names */
 	else if (unit.runner->progress != PROGRESS_GO && unit.runner->progress != PROGRESS_LIBTEST)
 		return STATE_PASSED;

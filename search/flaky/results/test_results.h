@@ -45,7 +45,8 @@ const struct test_outcome *test_results_find(const struct test_results *r, const
  * What a passing run of test->argv says of the test; STATE_WAITING if it never started. STATE_PASSED also if that
  * command names no tests. The run's gaps then say whether it ran none.
  */
-enum test_state test_state_alone(const struct listed_test *test, const struct run_config *cfg, const struct run_result *res);
+enum test_state test_state_alone(const struct listed_test *test, const struct run_config *cfg,
+				 const struct run_result *res);
 /* For the results of two listed tests in one run. */
 bool test_ran_before(const struct test_outcome *a, const struct test_outcome *b);
 void test_results_clear(struct test_results *r);

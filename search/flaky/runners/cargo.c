@@ -30,7 +30,8 @@ static void add_variables(struct strvec *env, const struct test_program *program
 		const char *variable = program->env.v[i], *value = strchrnul(variable, '=');
 		char *name = xstrndup(variable, (size_t)(value - variable));
 		const char *callers = getenv(name);
-		const bool is_cargos = text_matches(name, "^(CARGO(_(MANIFEST|PKG|BIN_EXE)_.*)?|OUT_DIR|LD_LIBRARY_PATH)$", NULL);
+		const bool is_cargos =
+			text_matches(name, "^(CARGO(_(MANIFEST|PKG|BIN_EXE)_.*)?|OUT_DIR|LD_LIBRARY_PATH)$", NULL);
 
 		if (*value && !word_in(name, "SIMRUN_LISTING CARGO_MAKEFLAGS PWD OLDPWD SHLVL _") &&
 		    (is_cargos || !callers || strcmp(callers, value + 1) != 0))
@@ -43,7 +44,8 @@ static void add_variables(struct strvec *env, const struct test_program *program
 static void add_native_variables(struct strvec *env, const struct test_unit *unit)
 {
 	for (size_t i = 0; i < unit->env.n; i++)
-		if (!text_matches(unit->env.v[i], "^(CARGO_PKG_|CARGO_HOME=|RUSTUP_|RUST_RECURSION_|SSL_CERT_)", NULL) ||
+		if (!text_matches(unit->env.v[i], "^(CARGO_PKG_|CARGO_HOME=|RUSTUP_|RUST_RECURSION_|SSL_CERT_)",
+				  NULL) ||
 		    option_length(unit->env.v + i, "CARGO_PKG_NAME CARGO_PKG_VERSION"))
 			strvec_add(env, unit->env.v[i]);
 }

@@ -96,7 +96,8 @@ static void select_by_pattern(const struct choice *c, struct unit_command *comma
 		const struct strvec *spellings = &c->tests[i]->spellings;
 
 		for (size_t k = 0; k < MAX(spellings->n, (size_t)1); k++) {
-			char *name = regex_around(i || k ? "|" : "", spellings->n ? spellings->v[k] : c->tests[i]->id, "");
+			char *name =
+				regex_around(i || k ? "|" : "", spellings->n ? spellings->v[k] : c->tests[i]->id, "");
 
 			buf_adds(&pattern, name);
 			free(name);

@@ -119,7 +119,9 @@ static void unknown_commands(void **state)
 	expect_results(CLASS_PASS, "2 runs, 0 assertions, 0 failures, 0 errors, 2 skips\n", "make=skipped");
 	expect_results(CLASS_PASS, "2 examples, 0 failures, 1 pending\n", "make=passed");
 	expect_results(CLASS_PASS, "Tests:       2 skipped, 2 total\n", "make=skipped");
-	expect_results(CLASS_EXIT, "T#test_a = 0.00 s = .\nT#test_b = 0.00 s = F\nFailure:\nT#test_b [t.rb:3]:\nwrong\n", "make=below T#test_a=passed T#test_b=failed(wrong)");
+	expect_results(CLASS_EXIT,
+		       "T#test_a = 0.00 s = .\nT#test_b = 0.00 s = F\nFailure:\nT#test_b [t.rb:3]:\nwrong\n",
+		       "make=below T#test_a=passed T#test_b=failed(wrong)");
 	expect_results(CLASS_EXIT, "PASS: a.sh\n", "make=failed() a.sh=passed");
 	expect_results(CLASS_EXIT, "    ✓ a b (12ms)\n    ✓ c (3 ms)\n    1) d\n",
 		       "make=below a b=passed c=passed d=failed()");
@@ -261,10 +263,10 @@ static void retries(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(go_results),       cmocka_unit_test(other_results),
-					   cmocka_unit_test(unknown_commands), cmocka_unit_test(shuffles),
-					   cmocka_unit_test(junit_names),      cmocka_unit_test(junit_documents),
-					   cmocka_unit_test(quoted_results), cmocka_unit_test(many_names), cmocka_unit_test(retries)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(go_results),     cmocka_unit_test(other_results), cmocka_unit_test(unknown_commands),
+		cmocka_unit_test(shuffles),       cmocka_unit_test(junit_names),   cmocka_unit_test(junit_documents),
+		cmocka_unit_test(quoted_results), cmocka_unit_test(many_names),    cmocka_unit_test(retries)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

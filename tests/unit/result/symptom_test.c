@@ -67,12 +67,14 @@ static const struct sample {
 	{"gtest", TESTS,
 	 "Fruit.Apples: Expected equality of these values: n Which is: 2 3 (g.cc:2)|Fruit.Pears: Failed out of order (g.cc:4)"},
 	{"tap-node", TESTS, "apples: Expected values to be strictly equal: 2 !== 3 (fruit.test.js:2)"},
-	{"minitest", TESTS, "T#test_coin: Expected: 0 Actual: 1 (t.rb:3)|"
-	"T#test_err: ArgumentError: invalid value for Integer(): \"x\" (t.rb:4)|"
-	"a cart#test_0001_adds up: -\"c\" +\"a +b\" (t.rb:7)"},
-	{"rspec", TESTS, "Cart adds: expected: 2 got: 1 (a_spec.rb:2)|"
-	"Cart raises: ArgumentError: invalid value for Integer(): \"x\" (a_spec.rb:3)|"
-	"Cart many: Got 2 failures: expected: 2 got: 1 (a_spec.rb:5)"},
+	{"minitest", TESTS,
+	 "T#test_coin: Expected: 0 Actual: 1 (t.rb:3)|"
+	 "T#test_err: ArgumentError: invalid value for Integer(): \"x\" (t.rb:4)|"
+	 "a cart#test_0001_adds up: -\"c\" +\"a +b\" (t.rb:7)"},
+	{"rspec", TESTS,
+	 "Cart adds: expected: 2 got: 1 (a_spec.rb:2)|"
+	 "Cart raises: ArgumentError: invalid value for Integer(): \"x\" (a_spec.rb:3)|"
+	 "Cart many: Got 2 failures: expected: 2 got: 1 (a_spec.rb:5)"},
 	{"tap-perl", TESTS, "apples: got: '2' expected: '3' (-e:1)"},
 };
 
