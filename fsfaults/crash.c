@@ -316,13 +316,15 @@ static void rebase(struct replay *r, struct disk_op *op)
 /* Bytes [from, to) of the operation, as far as the file reaches. */
 static uint64_t put_bytes(struct replay *r, const struct disk_op *op, const unsigned char *new, uint64_t from, uint64_t to)
 {
-	const struct disk_loss *l = loss_of(r->c, op);
+	struct disk_loss *l = loss_of(r->c, op);
 	uint64_t end = l && l->unwritten ? MIN(r->size, (l->unwritten - 1) * DISK_PAGE) : r->size;
 	uint64_t most = end > op->off ? end - op->off : 0;
 
 	to = MIN(to, most);
 	if (from >= to)
 		return 0;
+	if (l && !from)
+		l->start_kept = true;
 	host_write(r, op->off + from, new + from, to - from);
 	return to - from;
 }

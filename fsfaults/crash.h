@@ -47,6 +47,7 @@ struct disk_loss {
 	struct disk_op *op;
 	enum disk_fate fate;
 	uint64_t kept;     /* bytes of it that are there */
+	bool start_kept;   /* its first byte is there */
 	bool size_kept;    /* all that is there of it is its size */
 	bool size_lost;    /* it made the file longer or shorter, and that is lost */
 	bool out_of_order; /* it is there, and an earlier one is not */

@@ -4,6 +4,7 @@
 #include "fsfaults/crash.h"
 #include "fsfaults/selector.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 const char *loss_text(const json_t *op, const char *key)
@@ -64,10 +65,26 @@ bool loss_is_partial(const json_t *op)
 	return strncmp(class, word, strlen(word)) != 0;
 }
 
+/* An operation's number counts within its class, so only a selector without a range can have another pattern. */
+static bool selects(const struct disk_selector *selector, const json_t *op, const char *class_pattern)
+{
+	const uint64_t nth = (uint64_t)loss_number(op, "nth");
+	char *name;
+	bool fits;
+
+	if (!strcmp(selector->pattern, class_pattern))
+		return nth >= selector->first && nth <= selector->last;
+	if (selector->last != UINT64_MAX)
+		return false;
+	name = xasprintf("/%s", loss_text(op, "name"));
+	fits = disk_pattern_fits(selector->pattern, "/", *selector->pattern == '/' ? loss_text(op, "path") : name);
+	free(name);
+	return fits;
+}
+
 bool loss_is_chosen(const json_t *op, const struct fault_spec *fault)
 {
 	const char *lose = fault_spec_text(fault, "lose"), *class = loss_text(op, "class");
-	const uint64_t nth = (uint64_t)loss_number(op, "nth");
 	struct disk_selectors chosen = {0}, own = {0};
 	bool found = false;
 
@@ -75,8 +92,7 @@ bool loss_is_chosen(const json_t *op, const struct fault_spec *fault)
 	    disk_selectors_add_rule(&own, class, &(struct err){0}) == 0) {
 		disk_selectors_keep_round(&chosen, (uint64_t)MAX(loss_number(op, "round"), 1));
 		for (size_t i = 0; i < chosen.n; i++)
-			found |= chosen.v[i].action == own.v->action && !strcmp(chosen.v[i].pattern, own.v->pattern) &&
-				 nth >= chosen.v[i].first && nth <= chosen.v[i].last;
+			found |= chosen.v[i].action == own.v->action && selects(&chosen.v[i], op, own.v->pattern);
 	}
 	disk_selectors_clear(&chosen);
 	disk_selectors_clear(&own);

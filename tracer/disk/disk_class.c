@@ -27,7 +27,7 @@ static enum disk_portion portion_of(const struct disk_loss *l)
 		return PORTION_ALL;
 	if (l->fate == DISK_LOST)
 		return l->size_kept && l->op->resizes ? PORTION_DATA : PORTION_ALL;
-	if (l->from)
+	if (l->kept && !l->start_kept)
 		return PORTION_HEAD;
 	if (l->size_lost && !l->size)
 		return PORTION_ALL;

@@ -24,6 +24,18 @@ holds 'has it in several runs' "$(runs_with bit-rot) >= 4"
 sed -i 3q runs.json
 holds 'and in one of the first' "$(runs_with bit-rot) == 1"
 
+# The first power losses select all files.
+cat >record.sh <<'END'
+SIMRUN_NODE=db sh -c '[ -e log ] || { : >log; sync log .; printf "one%3000s" x >>log; }; sleep 9' &
+sleep 2
+grep -q one log || { [ "$1" = torn ] && [ ! -s log ]; }
+END
+capture simrun -seed 2 -disk ext4 -fault 'power:node=db,at=1s,downtime=1ms,lose=write:*' sh record.sh lost
+answers 1 'a short shrink of lose=write:* names the write' 'write of 3003 bytes .* of log' simrun shrink -j 1 -runs 3 seed-2
+capture simrun -seed 3 -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lose=head:*' sh record.sh torn
+answers 1 'a shrink of lose=head:* says what is left' 'of log was torn \(only its end survived\)$' simrun shrink -j 1 seed-3
+says 'and recommends no sync' 'no sync helps'
+
 # Set-up takes 1 to 8 s, and little of the cost, so most runs have their own.
 cat >election.sh <<'END'
 SIMRUN_NODE=db sh -c 'while sleep 0.5; do echo tick; done' &
