@@ -299,11 +299,9 @@ void explain_slice(struct sim *s, struct task *t)
 	if (!y->explain)
 		return;
 	stall_count_pass(s, t, &y->explain->passes);
-	for (struct hold *h = y->explain->holds; h; h = h->next) {
-		stall_follow(s, t, h);
+	for (struct hold *h = y->explain->holds; h; h = h->next)
 		if (hold_search_goroutine(s, t, h) && y->profile)
 			follow_actor(y->profile, t, h);
-	}
 }
 
 /* ---- watchpoints ---- */

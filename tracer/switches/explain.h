@@ -63,7 +63,7 @@ struct hold {
 	const char *syscall;         /* that it follows; NULL: not known */
 	int64_t syscall_pass;        /* among the thread's syscalls of that name and stack */
 	struct raw_stack next_stack; /* the thread's first with the program's own code, if `stack` has none */
-	unsigned slices_left;        /* in which that is looked for */
+	unsigned calls_left;         /* in which that is looked for */
 	/* Of a switch with at=access, whose code may be generated. */
 	struct {
 		char *code, *other_code;
@@ -128,10 +128,9 @@ void hold_end_search(struct hold *h);
 /* ---- explain_stall.c ---- */
 
 /* The thread has entered a syscall. */
-void explain_call(struct sim *s, const struct task *t);
+void explain_call(struct sim *s, struct task *t);
 /* For each time slice, before a switch can hold it. */
 void stall_count_pass(struct sim *s, struct task *t, struct stall_passes *p);
-void stall_follow(struct sim *s, struct task *t, struct hold *h);
 /* The hold is a stall, and has its stack. */
 void stall_begins(const struct task *t, struct stall_passes *p, struct hold *h);
 

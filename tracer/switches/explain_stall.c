@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-enum { SLICES_AFTER = 64 };
+enum { CALLS_AFTER = 64 };
 
 static uint64_t digest_of(const struct raw_stack *stack)
 {
@@ -37,10 +37,24 @@ static bool has_own_frame(const struct raw_stack *raw)
 	return has;
 }
 
-void explain_call(struct sim *s, const struct task *t)
+static void follow(struct sim *s, struct task *t, struct hold *h)
+{
+	if (!h->calls_left || t->thread->tid != h->thread)
+		return;
+	h->calls_left--;
+	raw_stack_take(s, t, &h->next_stack);
+	if (has_own_frame(&h->next_stack))
+		h->calls_left = 0;
+	else
+		raw_stack_clear(&h->next_stack);
+}
+
+void explain_call(struct sim *s, struct task *t)
 {
 	struct explain *x = s->preempt->sync->explain;
 
+	for (struct hold *h = x ? x->holds : NULL; h; h = h->next)
+		follow(s, t, h);
 	if (x && t->thread->tid == x->passes.thread)
 		x->passes.has_called = t->call.nr == x->passes.syscall;
 }
@@ -65,23 +79,11 @@ void stall_count_pass(struct sim *s, struct task *t, struct stall_passes *p)
 void stall_begins(const struct task *t, struct stall_passes *p, struct hold *h)
 {
 	if (!h->stack.goroutine && !has_own_frame(&h->stack))
-		h->slices_left = SLICES_AFTER;
+		h->calls_left = CALLS_AFTER;
 	if (t->thread->tid != p->thread || !p->is_counted || !t->call.row)
 		return;
 	h->syscall = t->call.row->name;
 	for (size_t i = 0; i < p->n; i++)
 		h->syscall_pass += p->stacks[i] == p->stacks[p->n - 1];
 	p->thread = 0;
-}
-
-void stall_follow(struct sim *s, struct task *t, struct hold *h)
-{
-	if (!h->slices_left || t->thread->tid != h->thread)
-		return;
-	h->slices_left--;
-	raw_stack_take(s, t, &h->next_stack);
-	if (has_own_frame(&h->next_stack))
-		h->slices_left = 0;
-	else
-		raw_stack_clear(&h->next_stack);
 }

@@ -21,7 +21,8 @@ switches() {
 	capture simrun -sched fifo -switch at=start,stall=1s ./late sleep 245
 	answers 1 'a thread without a frame of the program is named by its creator' \
 		'^    thread 4 was started in main \(late.c:[0-9]+\)' simrun shrink -runs 8 seed-1
-	says '... and by the next line that it reaches' 'late on its way to work \(late.c:[0-9]+\)$'
+	capture simrun -sched fifo -switch at=start,stall=244500us ./late sleep 245
+	answers 1 '... and by the next line that it reaches' 'late on its way to work \(late.c:[0-9]+\)$' simrun shrink -runs 8 seed-1
 }
 
 within_the_limit() {
