@@ -307,6 +307,8 @@ static void suspect(struct test_record *test, struct pass *pass, enum suspicion 
 	test->suspicion = suspicion;
 	test->suspect_in = pass;
 	test->suspect_reordered = is_reordered(pass, test);
+	json_decref(test->answers); /* they hold only for the earlier pass */
+	test->answers = NULL;
 	pass->is_evidence = true;
 }
 
