@@ -67,10 +67,14 @@ static const struct profile *workload_profile(const struct hunt_context *h)
 	return h->spares_startup ? &h->after_startup : &h->profile;
 }
 
+static bool allows_tour(const struct hunt_context *h)
+{
+	return !h->traits.has_dependency && !h->focus && h->options->faults.preset != LEVEL_MILD;
+}
+
 static bool gets_tour(const struct hunt_context *h)
 {
-	return (h->traits.is_store || h->traits.is_cluster) && !h->traits.has_dependency && !h->focus &&
-	       h->options->faults.preset != LEVEL_MILD;
+	return (h->traits.is_store || h->traits.is_cluster) && allows_tour(h);
 }
 
 /* A hunt's only kind is in every run anyway, and the messages of a dependency have the largest share. */
@@ -124,6 +128,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	fs->named = named_kinds(h);
 	if (gets_tour(h))
 		fs->tour = tour_of(workload_profile(h));
+	else if (allows_tour(h) && h->traits.has_own_files) /* it may be a store that never syncs */
+		fs->tour = tour_of_one_loss(workload_profile(h));
 	open_further(fs, h->focus || gets_tour(h) ? ARRAY_LEN(opening) : 0);
 	return fs;
 }
@@ -150,7 +156,7 @@ static void offer(void *self, enum work work[PARTS])
 	}
 	work[PART_EPISODES] = work[PART_SERIES] = work[PART_OUTAGE] = WORK_NEW;
 	work[PART_OPENING] = new_if(is_opening(fs));
-	work[PART_TOUR] = fs->tour.first ? WORK_PROMISING : new_if(fs->tour.later);
+	work[PART_TOUR] = fs->tour.first ? WORK_PROMISING : new_if(fs->tour.later && !is_opening(fs));
 	work[PART_MILD] = new_if(fs->has_mild);
 	work[PART_PEERS] = new_if(fs->has_peers);
 	work[PART_EXTENSION] = new_if(fs->pool.n && (budget_may_extend(&fs->h->budget) || fs->has_corpus_runs));

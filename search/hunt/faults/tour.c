@@ -121,6 +121,14 @@ struct tour tour_of(const struct profile *p)
 	return tour;
 }
 
+struct tour tour_of_one_loss(const struct profile *p)
+{
+	const unsigned last = ARRAY_LEN(steps) - 1;
+
+	ENSURE(steps[last].fits == loses_power);
+	return (struct tour){.later = tour_of(p).later & 1U << last};
+}
+
 /* Replaces the random choice of further nodes. */
 static void aim(struct fault_spec *spec, const struct profile *p, const struct chosen_fault *f)
 {

@@ -11,6 +11,8 @@ struct tour {
 
 /* The steps that the options allow, and that have a target. */
 struct tour tour_of(const struct profile *p);
+/* Only the total power loss, as a later step. */
+struct tour tour_of_one_loss(const struct profile *p);
 /* Takes the next step, and adds its fault. The draft must have the tour's profile, and its seed. */
 void tour_add_step(struct tour *tour, struct draft *d);
 

@@ -19,6 +19,9 @@ for seed in 1 2 3; do
 done
 answers 1 'the find names the file' 'durable .?write:(\./)?log' "${hunt[@]}" -runs 2 sh store.sh checked
 silent 'and does not need posix' 'disk posix'
+sed 's/sync log \.;//' store.sh >unsynced.sh
+exits 0 'a program that never syncs' "${hunt[@]}" -runs 10 -keep sh unsynced.sh anything
+holds 'soon loses all that it wrote' "$(grep -l all-lost .simrun/hunt-1-*/plan.json | wc -l) >= 1"
 exits 0 'a hunt with a named kind' "${hunt[@]}" -runs 30 -faults default,bit-rot sh store.sh anything
 holds 'has it in several runs' "$(runs_with bit-rot) >= 4"
 sed -i 3q runs.json
