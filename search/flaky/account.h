@@ -33,6 +33,11 @@ struct account_key {
 #define ACCOUNT_ODD_CLOCK ACCOUNT_KEY("odd_clock")
 #define ACCOUNT_EPOCH_S ACCOUNT_KEY("epoch_s")
 #define ACCOUNT_VIRTUAL_NS ACCOUNT_KEY("virtual_ns")
+#define ACCOUNT_MS ACCOUNT_KEY("ms")
+#define ACCOUNT_FOLLOWERS ACCOUNT_KEY("followers")
+#define ACCOUNT_MAY_SHARE ACCOUNT_KEY("may_share")
+#define ACCOUNT_ENDS_SHARING ACCOUNT_KEY("ends_sharing")
+#define ACCOUNT_NEVER_ASKED ACCOUNT_KEY("never_asked")
 
 /* Of one test, as in the list of a pass. */
 #define ACCOUNT_POSITION ACCOUNT_KEY("position")
@@ -43,6 +48,8 @@ struct account_key {
 #define ACCOUNT_OVERLAPPED ACCOUNT_KEY("overlapped")
 #define ACCOUNT_HAS_THREADS ACCOUNT_KEY("has_threads")
 #define ACCOUNT_HAS_TIMERS ACCOUNT_KEY("has_timers")
+#define ACCOUNT_ACTIVITIES ACCOUNT_KEY("activities")
+#define ACCOUNT_TURNS ACCOUNT_KEY("turns")
 
 /* Of an isolation. */
 #define ACCOUNT_CONFIRMED ACCOUNT_KEY("confirmed")

@@ -1,6 +1,7 @@
 #include "search/flaky/batch_run.h"
 
 #include "base/rng.h"
+#include "run/after_loading.h"
 #include "run/observed.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
@@ -52,6 +53,18 @@ struct run_config batch_run_config(const struct run_options *o, const struct pas
 	return cfg;
 }
 
+static void begin_after_loading(const struct watch *w, struct trial *t)
+{
+	t->cfg.pass_seed = w->run->pass->pass_seed;
+	t->cfg.test_order = w->command.order.data;
+	t->cfg.sched = sched_policy_for(t->cfg.sched, seed_after_loading(&t->cfg, t->cfg.seed));
+	if (!w->run->shares_loading)
+		return;
+	t->cfg.loading_epoch_s = w->run->pass->epoch_s;
+	t->points.after_loading = true;
+	t->cfg.snapshot_points = &t->points;
+}
+
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct watch *w = ctx;
@@ -77,6 +90,9 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	vary(o, pass, &t->cfg);
 	if (w->run->clock)
 		dimensions_copy(DIMENSIONS_OF_CLOCK | DIMENSION_CPUS, &t->cfg, w->run->clock);
+	if (pass->pass_seed)
+		begin_after_loading(w, t);
+	t->cfg.log_turns = w->run->logs_turns;
 	w->trial = t;
 	return SOURCE_TRIAL;
 }
@@ -162,6 +178,7 @@ static struct selection selection_of(const struct pass *pass)
 				  .n = all ? 0 : pass->tests.n,
 				  .shuffle = pass->shuffle,
 				  .serial = pass->serial,
+				  .asks = pass->pass_seed != 0,
 				  .unfiltered = pass->unfiltered};
 }
 
@@ -182,6 +199,7 @@ void batch_run(struct engine *en, struct batch_run *run)
 					.result = result,
 					.release = release,
 					.progress = progress,
+					.keeps_snapshots = run->keeps_snapshots,
 					.stores = true});
 	if (w.stopped)
 		engine_take_error(en, &(struct err){0});

@@ -18,6 +18,11 @@ struct batch_run {
 	int64_t patience_ms;            /* for one test; 0: -timeout */
 	int64_t deadline_ms;            /* as sweep_now_ms(); 0: none */
 	int64_t timeout_s;              /* for the whole run, in place of `patience_ms`; 0: none */
+	/* With pass_seed: the run is a branch if it can be. Its date then changes after loading, so a failure is void.
+	 */
+	bool shares_loading;
+	bool keeps_snapshots; /* until the engine closes */
+	bool logs_turns;
 	void *ctx;
 	/* Called once, while the run's files are open. With BATCH_ENDED it may call batch_run_find(). */
 	void (*see)(struct batch_run *run, struct trial *t);

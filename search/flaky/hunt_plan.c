@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "search/flaky/run_events.h"
 #include "search/flaky/runners/runner.h"
 
 #include <stdlib.h>
@@ -51,10 +52,15 @@ static bool is_huntable_whole(const struct test_record *test)
 }
 
 /* One hunt covers all subtests of a test, until one of them fails. */
+static bool is_hunted_itself(const struct test_record *test)
+{
+	return test_record_wants_hunt(test) && is_huntable_whole(test) &&
+	       !(test->parent && is_huntable_whole(test->parent));
+}
+
 static bool may_hunt(const struct suite *s, const struct test_record *test)
 {
-	return test_record_wants_hunt(test) && runs_left(s, test) >= HURRIED_RUNS && is_huntable_whole(test) &&
-	       !(test->parent && is_huntable_whole(test->parent));
+	return is_hunted_itself(test) && runs_left(s, test) >= HURRIED_RUNS;
 }
 
 static bool needs_hunt(const struct suite *s, const struct test_record *test)
@@ -63,10 +69,24 @@ static bool needs_hunt(const struct suite *s, const struct test_record *test)
 	       batch_is_lone(s, test->batch) || test->batch->unit->runner->hunts_first;
 }
 
-/* Passes vary the random numbers and the clock of the other tests at less cost. */
-static bool deserves_hunt(const struct suite *s, const struct test_record *test)
+static unsigned activities_of(const struct test_record *test)
 {
-	return test->has_threads || test->has_timers || test->finds.n || !s->o->run.for_s || needs_hunt(s, test);
+	return test->activities | (test->has_timers ? ACTIVITY_TIMERS : 0);
+}
+
+bool plan_is_suspect(const struct test_record *test)
+{
+	return (activities_of(test) || test->is_group) && is_hunted_itself(test);
+}
+
+/* Passes vary the random numbers and the clock of the other tests at less cost. */
+static enum claim claim_of(const struct suite *s, const struct test_record *test)
+{
+	if (needs_hunt(s, test))
+		return CLAIM_NEEDED;
+	if (plan_is_suspect(test) || test->finds.n)
+		return CLAIM_SUSPECT;
+	return test->has_threads || !s->o->run.for_s ? CLAIM_POSSIBLE : CLAIM_NONE;
 }
 
 static void add_hunt(struct tasks *out, const struct suite *s, struct test_record *test, uint64_t runs)
@@ -86,17 +106,19 @@ static int by_promise(const void *a, const void *b)
 		return y_first - x_first;
 	if (x->earlier_hunts != y->earlier_hunts)
 		return x->earlier_hunts < y->earlier_hunts ? -1 : 1;
-	return x->has_timers != y->has_timers ? y->has_timers - x->has_timers
-					      : strcmp(x->listed->name, y->listed->name);
+	if (activities_of(x) != activities_of(y))
+		return activities_of(x) > activities_of(y) ? -1 : 1;
+	if (x->turns != y->turns)
+		return x->turns > y->turns ? -1 : 1;
+	return strcmp(x->listed->name, y->listed->name);
 }
 
-void plan_first_hunts(struct tasks *out, const struct suite *s, bool only_needed)
+void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least)
 {
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];
 
-		if (!test->hunts && !test->abandoned_ms && may_hunt(s, test) &&
-		    (only_needed ? needs_hunt : deserves_hunt)(s, test))
+		if (!test->hunts && !test->abandoned_ms && may_hunt(s, test) && claim_of(s, test) >= least)
 			add_hunt(out, s, test, FIRST_RUNS);
 	}
 	if (out->n)
@@ -122,7 +144,8 @@ static int64_t weight(const struct suite *s, const struct test_record *test, int
 {
 	if (!test->run_us || test->abandoned_ms || !may_hunt(s, test) || cost_us(test, HURRIED_RUNS + 1) > left_us)
 		return 0;
-	return (1 + test->has_threads + 12 * (test->has_conflicts || test->unisolated) + 2 * test->has_timers) *
+	return (1 + test->has_threads + 4 * (test->activities != 0) + 12 * (test->has_conflicts || test->unisolated) +
+		2 * test->has_timers) *
 	       (test->learns ? 2 : 1);
 }
 
@@ -206,7 +229,8 @@ static int64_t count_hunted(const struct suite *s)
 	int64_t n = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		n += !s->tests[i]->parent && test_record_wants_hunt(s->tests[i]) && deserves_hunt(s, s->tests[i]);
+		n += !s->tests[i]->parent && test_record_wants_hunt(s->tests[i]) &&
+		     claim_of(s, s->tests[i]) != CLAIM_NONE;
 	return MAX(n, (int64_t)1);
 }
 

@@ -12,10 +12,20 @@ struct tasks {
 /* The fewest runs of a hunt. Tests get so few if the budget would not reach them all otherwise. */
 enum { HURRIED_RUNS = 2 };
 
+/* Why a test gets a hunt. */
+enum claim {
+	CLAIM_NONE,
+	CLAIM_POSSIBLE, /* its process has threads, and a pass does not see all that they do */
+	CLAIM_SUSPECT,
+	CLAIM_NEEDED, /* no pass will search it */
+};
+
 /* The most passes that the options allow the batch. */
 uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch);
-/* The first hunts, the most promising first: of the tests that no pass will search, or of all that deserve one. */
-void plan_first_hunts(struct tasks *out, const struct suite *s, bool only_needed);
+/* Whether the test has used threads, timers, sockets or processes itself, and a hunt could change its result. */
+bool plan_is_suspect(const struct test_record *test);
+/* The first hunts of the tests with at least this claim, the most promising first. */
+void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least);
 /* The same for the tests whose first run was abandoned. */
 void plan_retries(struct tasks *out, const struct suite *s, int64_t left_ms);
 /* Divides so much time of each job among the tests that have had a hunt. Without -for they get all their runs. */

@@ -1,6 +1,6 @@
 #include "search/flaky/pass.h"
 
-#include "run/observed.h"
+#include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
 #include "search/flaky/batch_run.h"
@@ -11,70 +11,12 @@
 #include <string.h>
 
 enum {
-	SEED_LIMIT = 1000000,
+	SHARED_CALLS_MIN = 2000, /* a shorter run gains little by a snapshot */
 	SLOWER_AT_MOST = 5,
 	STUCK_AT_LEAST_MS = 3000,
 	ODD_CLOCK_ISOLATIONS = 3, /* for each test */
 	TIMER_NS = 10000000,      /* few tests have so many syscalls that they take this long without waiting */
 };
-
-/* ---- planning ---- */
-
-static void choose_order(struct pass *pass)
-{
-	const unsigned flags = pass->batch->unit->flags;
-	const struct variation v = {
-		.number = pass->number, .can_order = flags & UNIT_ORDERS, .can_shuffle = flags & UNIT_SHUFFLES};
-	struct candidate c = {.cfg.seed = pass->seed, .order = {.tests = pass->tests.v, .n = pass->tests.n}};
-
-	dimensions_vary(DIMENSION_ORDER, &v, &c);
-	pass->shuffle = c.order.shuffle;
-}
-
-static bool may_learn(const struct test_record *test)
-{
-	return test_record_is_open(test) || test->nsubtests ||
-	       (test->suspicion && !test_record_has_passed(test) && !test->needs_host);
-}
-
-struct pass *pass_next(const struct suite *s, struct batch *batch)
-{
-	const uint64_t ordinal = batch->earlier_passes + batch->passes;
-	struct pass *pass = xnew(struct pass);
-	bool is_useful = false;
-
-	*pass = (struct pass){.batch = batch,
-			      .number = batch->passes ? ordinal : 0,
-			      .clock = batch->clock,
-			      .epoch_s = batch->epoch_s};
-	pass->seed = 1 + mix_text(mix_word(mix_text(s->seed, "pass"), ordinal), batch->unit->name) % SEED_LIMIT;
-	for (size_t i = 0; i < batch->tests.n; i++) {
-		const struct test_record *test = suite_record(s, batch->tests.v[i]);
-
-		if (test && (test->leaves_passes || test->abandoned_ms))
-			continue;
-		test_list_add(&pass->tests, batch->tests.v[i]);
-		is_useful |= test && may_learn(test);
-	}
-	if (!is_useful) {
-		free(pass->tests.v);
-		free(pass);
-		return NULL;
-	}
-	choose_order(pass);
-	batch->passes++;
-	return pass;
-}
-
-struct pass *pass_like(const struct pass *pass)
-{
-	struct pass *other = xnew(struct pass);
-
-	*other = *pass;
-	other->tests = other->started = (struct test_list){0};
-	other->is_evidence = false;
-	return other;
-}
 
 /* Whether the project's command cannot run the test as the pass does. Parallel tests have no fixed order. */
 static bool is_reordered(const struct pass *pass, const struct test_record *test)
@@ -121,14 +63,18 @@ struct reading {
 	struct run_events events;
 	bool is_ordinary;
 	size_t new_failures;
+	size_t usual_turns; /* of threads during a test that does nothing with them */
+	bool has_news;      /* the records will change, so the task's copy of them is out of date */
+	bool never_asked;   /* the runner has run its tests without the order and seed of the pass */
 };
 
 /* A run is stored only for a failure that is new. */
-static json_t *failure_json(const struct reading *r, const struct batch_run *run, struct trial *t,
+static json_t *failure_json(struct reading *r, const struct batch_run *run, struct trial *t,
 			    const struct test_outcome *outcome, const struct test_record *test)
 {
 	struct find *find = batch_run_find(t, outcome);
-	bool is_new = r->is_ordinary && (!test || is_better_evidence(test, run->pass, SUSPICION_FAILED));
+	bool is_new =
+		!test || is_better_evidence(test, run->pass, r->is_ordinary ? SUSPICION_FAILED : SUSPICION_ODD_CLOCK);
 	json_t *j;
 
 	if (test)
@@ -137,7 +83,8 @@ static json_t *failure_json(const struct reading *r, const struct batch_run *run
 		is_new = false;
 	else if (test && find->pin)
 		is_new = !test->finds.n;
-	if (run->end == BATCH_ENDED && is_new) {
+	r->has_news |= is_new;
+	if (run->end == BATCH_ENDED && is_new && (r->is_ordinary || find->pin) && !run->shares_loading) {
 		batch_run_store(t, run->pass->batch->unit->name);
 		find_set_dir(find, t->dir);
 	}
@@ -146,7 +93,7 @@ static json_t *failure_json(const struct reading *r, const struct batch_run *run
 	return j;
 }
 
-static json_t *outcome_json(const struct reading *r, const struct batch_run *run, struct trial *t,
+static json_t *outcome_json(struct reading *r, const struct batch_run *run, struct trial *t,
 			    const struct test_outcome *outcome)
 {
 	struct listed_test **position = map_get(&r->positions, (uintptr_t)outcome->listed);
@@ -163,6 +110,14 @@ static json_t *outcome_json(const struct reading *r, const struct batch_run *run
 		       !is_timed || run_events_have_threads(&r->events, outcome->started_ns, outcome->ended_ns));
 	account_set_if(j, ACCOUNT_HAS_TIMERS,
 		       !run->pass->number && outcome->ended_ns - outcome->started_ns >= TIMER_NS);
+	if (run->logs_turns) {
+		const size_t turns = run_turns_between(&t->res.turns, outcome->started_ns, outcome->ended_ns);
+
+		account_set_number(j, ACCOUNT_TURNS, turns);
+		account_set_number(j, ACCOUNT_ACTIVITIES,
+				   run_events_activities(&r->events, outcome->started_ns, outcome->ended_ns) |
+					   (turns > 2 * r->usual_turns + 1 ? ACTIVITY_WAKES : 0));
+	}
 	if (run->pass->unfiltered || !suite_record(r->s, outcome->listed) || !batch_run_blames(run, t, outcome))
 		return j;
 	if (outcome->state == STATE_FAILED && !INPUT_GIVEN(&r->s->o->run, ticks) &&
@@ -208,7 +163,7 @@ static bool explains_end(const struct batch_run *run, const struct trial *t, con
 }
 
 /* If a test has failed, the run's symptoms do not describe a later crash. */
-static json_t *outside_json(const struct reading *r, const struct batch_run *run, struct trial *t)
+static json_t *outside_json(struct reading *r, const struct batch_run *run, struct trial *t)
 {
 	struct symptom symptom = {.source = SYMPTOM_VERDICT};
 	char id[] = "(outside its tests)";
@@ -233,6 +188,40 @@ static bool has_started_before(const struct suite *s, const struct pass *pass)
 	return pass->number > 0;
 }
 
+static int by_size(const void *a, const void *b)
+{
+	return (*(const size_t *)a > *(const size_t *)b) - (*(const size_t *)a < *(const size_t *)b);
+}
+
+/* The runner's own threads take turns in every test. The lower quartile shows how often. */
+static size_t count_usual_turns(const struct test_results *results, const struct buf *turns)
+{
+	size_t *counts = xnewn(size_t, results->n + 1), n = 0, usual;
+
+	for (const struct test_outcome *test = results->v; test < results->v + results->n; test++)
+		if (test->state != STATE_SKIPPED)
+			counts[n++] = run_turns_between(turns, test->started_ns, test->ended_ns);
+	qsort(counts, n, sizeof *counts, by_size);
+	usual = counts[n / 4];
+	free(counts);
+	return usual;
+}
+
+/* It counts syscalls, so that -runs makes the same passes on every machine. */
+static void judge_sharing(struct reading *r, const struct batch_run *run, const struct trial *t)
+{
+	const struct test_unit *unit = run->pass->batch->unit;
+
+	if (run->end != BATCH_ENDED)
+		return;
+	r->never_asked = run->shares_loading && !t->res.test_was_read;
+	account_set_if(r->account, ACCOUNT_MAY_SHARE,
+		       !run->pass->number && unit->runner->asks && !(unit->flags & UNIT_OPAQUE) &&
+			       t->res.calls >= SHARED_CALLS_MIN && t->cfg.epoch_s < EPOCH_LATEST_FILE);
+	account_set_if(r->account, ACCOUNT_ENDS_SHARING,
+		       t->res.branch.is_branch && !t->cfg.ticks && t->res.branch.from_syscall < t->res.calls / 3);
+}
+
 static void see(struct batch_run *run, struct trial *t)
 {
 	struct reading *r = run->ctx;
@@ -246,6 +235,8 @@ static void see(struct batch_run *run, struct trial *t)
 	r->is_ordinary = clock_is_ordinary(&t->cfg, &t->res.ticks) && (run->end == BATCH_ENDED || !t->cfg.ticks);
 	r->new_failures = count_new_failures(r->s, &run->results);
 	r->events = run_events_read(t->cfg.trace_fd);
+	r->usual_turns = count_usual_turns(&run->results, &t->res.turns);
+	judge_sharing(r, run, t);
 	for (size_t i = 0; i < run->results.n; i++) {
 		const struct test_outcome *outcome = &run->results.v[i];
 
@@ -274,30 +265,85 @@ static void see(struct batch_run *run, struct trial *t)
 	free(r->events.v);
 }
 
+/* Replaces r->account. */
+static void make_run(struct engine *en, struct reading *r, struct batch_run run)
+{
+	const int64_t usual_ms = run.pass->number ? run.pass->batch->usual_ms : 0, started_ms = sweep_now_ms();
+	struct buf doubt = {0};
+
+	json_decref(r->account);
+	r->account = json_object();
+	r->has_news = r->never_asked = false;
+	batch_run(en, &run);
+	if (en->tally.strict && tally_doubts(&en->tally, &doubt))
+		account_set_text(r->account, ACCOUNT_DOUBT, &doubt);
+	if (run.end == BATCH_CUT && usual_ms && run.waited_ms > SLOWER_AT_MOST * usual_ms + STUCK_AT_LEAST_MS)
+		run.end = BATCH_STUCK; /* the end of the budget must not hide a hang */
+	account_set_number(r->account, ACCOUNT_END, run.end);
+	account_set_number(r->account, ACCOUNT_WAITED_MS, (uint64_t)run.waited_ms);
+	account_set_number(r->account, ACCOUNT_MS, (uint64_t)(sweep_now_ms() - started_ms));
+	buf_clear(&doubt);
+}
+
+/*
+ * A correct test may fail because the date has changed since its import. So a pass with a new failure is repeated from
+ * nothing, with one date, and only that run counts. Returns whether a follower can come next.
+ */
+static bool make_pass(struct engine *en, struct reading *r, const struct task *task, struct pass *pass)
+{
+	struct batch_run run = {.pass = pass,
+				.patience_ms = task->patience_ms,
+				.deadline_ms = task->for_s ? task->started_ms + task->for_s * 1000 : 0,
+				.shares_loading = task->pass->followers > 0,
+				.keeps_snapshots = task->pass->followers > 0,
+				.logs_turns = !pass->number,
+				.ctx = r,
+				.see = see};
+
+	make_run(en, r, run);
+	/* Without any test, it has failed as it was loading. */
+	if (r->never_asked && json_array_size(account_get(r->account, ACCOUNT_TESTS)))
+		pass->pass_seed = 0;
+	if (run.shares_loading && (r->has_news || !pass->pass_seed)) {
+		run.shares_loading = false;
+		if (run.deadline_ms && r->has_news)
+			run.deadline_ms += SLOWER_AT_MOST * pass->batch->usual_ms + STUCK_AT_LEAST_MS;
+		make_run(en, r, run);
+		account_set_if(r->account, ACCOUNT_NEVER_ASKED, !pass->pass_seed);
+		account_set_if(r->account, ACCOUNT_ENDS_SHARING, !pass->pass_seed);
+	}
+	return account_number(r->account, ACCOUNT_END) == BATCH_ENDED && !r->has_news && !r->never_asked &&
+	       !account_flag(r->account, ACCOUNT_ENDS_SHARING) && !account_flag(r->account, ACCOUNT_IN_TEST);
+}
+
 json_t *pass_run(const struct task *task, const struct suite *s)
 {
 	const struct test_unit *unit = task->pass->batch->unit;
-	const int64_t usual_ms = task->pass->number ? task->pass->batch->usual_ms : 0;
 	struct reading r = {.s = s, .account = json_object()};
-	struct batch_run run = {.pass = task->pass, .patience_ms = task->patience_ms, .ctx = &r, .see = see};
-	struct buf doubt = {0};
+	json_t *account, *followers = json_array();
 	struct engine en;
+	bool goes_on;
 
-	run.deadline_ms = task->for_s ? task->started_ms + task->for_s * 1000 : 0;
 	for (size_t i = 0; i < unit->n; i++)
 		map_put(&r.positions, (uintptr_t)unit->tests[i], &unit->tests[i]);
-	if (engine_open(&en, &s->o->run, REPORT_NONE) == 0)
-		batch_run(&en, &run);
-	if (en.tally.strict && tally_doubts(&en.tally, &doubt))
-		account_set_text(r.account, ACCOUNT_DOUBT, &doubt);
-	if (run.end == BATCH_CUT && usual_ms && run.waited_ms > SLOWER_AT_MOST * usual_ms + STUCK_AT_LEAST_MS)
-		run.end = BATCH_STUCK; /* the end of the budget must not hide a hang */
-	account_set_number(r.account, ACCOUNT_END, run.end);
-	account_set_number(r.account, ACCOUNT_WAITED_MS, (uint64_t)run.waited_ms);
+	goes_on = engine_open(&en, &s->o->run, REPORT_NONE) == 0 && make_pass(&en, &r, task, task->pass);
+	account = json_incref(r.account);
+	for (uint64_t n = 1; goes_on && n <= task->pass->followers; n++) {
+		struct pass *pass;
+
+		if (task->followers_ms && sweep_now_ms() - task->started_ms >= task->followers_ms)
+			break;
+		pass = pass_follower(task->pass, n);
+		goes_on = make_pass(&en, &r, task, pass);
+		json_array_append(followers, r.account);
+		free(pass->tests.v);
+		free(pass);
+	}
+	account_set(account, ACCOUNT_FOLLOWERS, followers);
 	batch_run_close(&en, r.account);
+	json_decref(r.account);
 	map_clear(&r.positions);
-	buf_clear(&doubt);
-	return r.account;
+	return account;
 }
 
 /* ---- in the command's process ---- */
@@ -379,6 +425,8 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 			      !(pass->batch->unit->flags & UNIT_OPAQUE);
 	test->searched |= ++test->passes > 1 || test->earlier_passes;
 	test->has_threads |= account_flag(j, ACCOUNT_HAS_THREADS);
+	test->activities |= (unsigned)account_number(j, ACCOUNT_ACTIVITIES);
+	test->turns = MAX(test->turns, account_number(j, ACCOUNT_TURNS));
 	test->has_timers |= account_flag(j, ACCOUNT_HAS_TIMERS);
 	test->ms += pass->ms / (int64_t)json_array_size(account_get(account, ACCOUNT_TESTS));
 	if (test->passes == 1 && !test->hunts)
@@ -493,6 +541,10 @@ struct pass *pass_add(struct suite *s, struct pass *pass, const json_t *account)
 		add_unfiltered(s, pass, account);
 		return NULL;
 	}
+	if (account_flag(account, ACCOUNT_MAY_SHARE) || account_flag(account, ACCOUNT_ENDS_SHARING))
+		pass->batch->shares_loading = account_flag(account, ACCOUNT_MAY_SHARE);
+	if (account_flag(account, ACCOUNT_NEVER_ASKED))
+		pass->pass_seed = 0;
 	pass->epoch_s = (int64_t)account_number(account, ACCOUNT_EPOCH_S);
 	if (!pass->number) {
 		pass->batch->epoch_s = MAX(pass->batch->epoch_s, pass->epoch_s);

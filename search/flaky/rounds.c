@@ -4,6 +4,7 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "engine/report/text/status_line.h"
+#include "search/flaky/account.h"
 #include "search/flaky/hunt_plan.h"
 #include "search/flaky/isolate.h"
 #include "search/flaky/pass.h"
@@ -14,6 +15,7 @@
 
 enum {
 	OPENING_PASSES = 10,
+	FOLLOWERS_SHARE = 4,  /* a pass and its followers may take as long as so many plain runs */
 	GROWTH = 3,           /* a round gets this many times what all earlier ones took */
 	PASS_SHARE = 4,       /* of a round's time */
 	LONE_PASS_SHARE = 12, /* the same if passes only vary the clock of single tests */
@@ -38,6 +40,7 @@ struct rounds {
 	bool estimates, hurried;
 	bool overtime; /* tasks may start after the budget */
 	int64_t started_ms, tasks_started_ms;
+	int64_t owed_ms; /* to hunts */
 	sigset_t awaited, old_mask;
 };
 
@@ -56,6 +59,20 @@ static int64_t left_ms(const struct rounds *r)
 static int64_t after_ms(const struct rounds *r, int64_t ms)
 {
 	return r->run->for_s ? elapsed_ms(r) + MAX(ms, (int64_t)100) : NO_LIMIT;
+}
+
+static bool has_suspects(const struct suite *s)
+{
+	for (size_t i = 0; i < s->n; i++)
+		if (plan_is_suspect(s->tests[i]))
+			return true;
+	return false;
+}
+
+/* The time that is left for other tasks than hunts. */
+static int64_t spare_ms(const struct rounds *r)
+{
+	return left_ms(r) - (has_suspects(r->s) ? MAX(r->owed_ms, (int64_t)0) : 0);
 }
 
 static size_t count_failing(const struct suite *s)
@@ -101,6 +118,7 @@ static void start_next(struct rounds *r)
 		if (!plan_limit_hunt(task, r->s, left_ms(r)))
 			return;
 	} else if (budget_s && task->kind == TASK_PASS) {
+		task->followers_ms = MAX(MIN(FOLLOWERS_SHARE * task->pass->batch->usual_ms, spare_ms(r)), (int64_t)1);
 		if (r->s->n > 1)
 			task->patience_ms = MAX(budget_s * 1000 / PATIENCE_SHARE, (int64_t)PATIENCE_AT_LEAST_MS);
 	} else if (budget_s && task->test->suspicion != SUSPICION_STUCK) {
@@ -138,6 +156,22 @@ static void signal_tasks(const struct rounds *r, int sig)
 			kill(r->tasks.v[i].pid, sig);
 }
 
+static void finish_pass(struct rounds *r, struct pass *first, const json_t *account)
+{
+	const json_t *followers = account_get(account, ACCOUNT_FOLLOWERS);
+
+	for (size_t n = 0; n <= json_array_size(followers); n++) {
+		const json_t *own = n ? json_array_get(followers, n - 1) : account;
+		struct pass *pass = n ? pass_follower(first, n) : first;
+
+		pass->ms = (int64_t)account_number(own, ACCOUNT_MS);
+		add_pass(r, pass_add(r->s, pass, own));
+		if (n)
+			suite_release_pass(r->s, pass);
+	}
+	pass_return_numbers(first, 1 + json_array_size(followers));
+}
+
 /* It may add a task, and so move this one. */
 static void finish(struct rounds *r, struct task *task, int status)
 {
@@ -148,9 +182,8 @@ static void finish(struct rounds *r, struct task *task, int status)
 	struct test_record *test = task->test;
 
 	if (task->kind == TASK_PASS) {
-		task->pass->ms = ms;
 		if (account)
-			add_pass(r, pass_add(r->s, task->pass, account));
+			finish_pass(r, task->pass, account);
 	} else {
 		test->ms += ms;
 		if (account)
@@ -203,6 +236,11 @@ static bool run_tasks(struct rounds *r, int64_t limit_ms)
 			break;
 		await_news(r);
 	}
+	if (planned && r->tasks.v[0].kind == TASK_HUNT)
+		r->owed_ms -= elapsed_ms(r) - r->tasks_started_ms;
+	for (size_t i = r->tasks.n; i-- > r->started;)
+		if (r->tasks.v[i].pass)
+			pass_return_numbers(r->tasks.v[i].pass, 0);
 	for (size_t i = 0; i < r->tasks.n; i++)
 		if (r->tasks.v[i].pass)
 			suite_release_pass(r->s, r->tasks.v[i].pass);
@@ -281,6 +319,8 @@ static int by_tries(const void *a, const void *b, void *s)
 	const struct pass *x = ((const struct task *)a)->pass, *y = ((const struct task *)b)->pass;
 	const uint64_t of_x = least_tried(s, x), of_y = least_tried(s, y);
 
+	if (x->number != y->number) /* a limit may have ended the last passes */
+		return x->number < y->number ? -1 : 1;
 	return of_x != of_y ? (of_x > of_y) - (of_x < of_y) : strcmp(x->batch->unit->name, y->batch->unit->name);
 }
 
@@ -313,7 +353,7 @@ static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 		if (batch->passes >= MIN(most, plan_passes_allowed(r->s, batch)) ||
 		    (!also_lone && batch_is_lone(r->s, batch)) || (before && !batch->epoch_s))
 			continue;
-		pass = pass_next(r->s, batch);
+		pass = pass_next(r->s, batch, plan_passes_allowed(r->s, batch));
 		if (pass && !pass->number)
 			add_first_pass(r, pass);
 		else
@@ -332,22 +372,40 @@ static void run_passes(struct rounds *r, uint64_t most, bool also_lone, int64_t 
 
 		while (r->run->for_s && r->tasks.n < r->run->jobs && plan_passes(r, most, also_lone))
 			;
-		run_tasks(r, NO_LIMIT);
+		run_tasks(r, limit_ms);
 		isolate_suspects(r, false, after_ms(r, MAX(elapsed_ms(r) - before_ms, left_ms(r) / 8)));
 	}
 }
 
 /* ---- the rounds ---- */
 
+/* Whether a second pass of all batches would end within the budget. A test needs it, or a hunt, to pass. */
+static bool has_time_for_second_passes(const struct rounds *r)
+{
+	int64_t sum_ms = 0, longest_ms = 0;
+
+	for (size_t i = 0; i < r->s->nbatches; i++) {
+		sum_ms += r->s->batches[i]->usual_ms;
+		longest_ms = MAX(longest_ms, r->s->batches[i]->usual_ms);
+	}
+	return !r->run->for_s || MAX(sum_ms / (int64_t)r->run->jobs, longest_ms) < left_ms(r);
+}
+
 static void first_round(struct rounds *r)
 {
 	run_passes(r, 1, false, NO_LIMIT);
-	plan_first_hunts(&r->tasks, r->s, true);
+	plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
 	r->estimates = true;
 	run_tasks(r, NO_LIMIT);
 	r->estimates = false;
+	r->owed_ms = left_ms(r) / 2;
+	if (!has_time_for_second_passes(r)) {
+		plan_first_hunts(&r->tasks, r->s, CLAIM_SUSPECT);
+		run_tasks(r, after_ms(r, r->owed_ms));
+	}
 	run_passes(r, 2, false, NO_LIMIT);
-	run_passes(r, OPENING_PASSES, false, after_ms(r, left_ms(r) / 2));
+	if (!r->run->for_s || spare_ms(r) > 0)
+		run_passes(r, OPENING_PASSES, false, after_ms(r, MIN(spare_ms(r), left_ms(r) / 2)));
 }
 
 static int64_t pass_share(const struct suite *s)
@@ -375,27 +433,32 @@ static int64_t retry(struct rounds *r)
 
 static void later_round(struct rounds *r)
 {
-	int64_t round_ms, end_ms;
+	int64_t round_ms, end_ms, first_hunts_end_ms;
 
-	isolate_suspects(r, true, after_ms(r, left_ms(r) / 2));
+	isolate_suspects(r, true, after_ms(r, MIN(MAX(spare_ms(r), left_ms(r) / 8), left_ms(r) / 2)));
 	try_in_suites(r);
 	round_ms = retry(r);
 	end_ms = elapsed_ms(r) + round_ms;
-	run_passes(r, UINT64_MAX, true, after_ms(r, round_ms / pass_share(r->s)));
+	if (!r->run->for_s || spare_ms(r) > 0)
+		run_passes(r, UINT64_MAX, true, after_ms(r, MIN(spare_ms(r), round_ms / pass_share(r->s))));
 	for (size_t i = 0; i < r->s->nbatches; i++)
 		suite_group_parallel(r->s, r->s->batches[i]);
-	plan_first_hunts(&r->tasks, r->s, false);
-	run_tasks(r, after_ms(r, round_ms / 2));
+	first_hunts_end_ms = after_ms(r, round_ms / 2);
+	plan_first_hunts(&r->tasks, r->s, CLAIM_SUSPECT);
+	run_tasks(r, first_hunts_end_ms);
+	plan_first_hunts(&r->tasks, r->s, CLAIM_POSSIBLE);
+	run_tasks(r, MIN(first_hunts_end_ms, has_suspects(r->s) ? after_ms(r, round_ms / 4) : NO_LIMIT));
 	plan_later_hunts(&r->tasks, r->s, MAX(end_ms - elapsed_ms(r), round_ms / 4), left_ms(r));
 	run_tasks(r, NO_LIMIT);
 }
 
-static void mark_unhunted(struct rounds *r)
+static void mark_unhunted(const struct suite *s)
 {
-	plan_first_hunts(&r->tasks, r->s, false);
-	for (size_t i = 0; i < r->tasks.n; i++) {
-		struct test_record *test = r->tasks.v[i].test;
+	for (size_t i = 0; i < s->n; i++) {
+		struct test_record *test = s->tests[i];
 
+		if (test->hunts || !plan_is_suspect(test))
+			continue;
 		test->lacks_hunt = true;
 		for (size_t k = 0; k < test->nsubtests; k++)
 			test->subtests[k]->lacks_hunt = true;
@@ -413,12 +476,16 @@ void rounds_run(struct suite *s)
 	for (uint64_t before = 0; may_go_on(&r) && r.finished > before;) {
 		before = r.finished;
 		later_round(&r);
+		if (r.finished == before && r.owed_ms > 0) { /* no hunt can use that time */
+			r.owed_ms = 0;
+			later_round(&r);
+		}
 	}
 	/* A failure in the last pass would have no cause, and no run directory if that pass was cut short. */
 	r.overtime = true;
 	isolate_suspects(&r, false, after_ms(&r, r.run->for_s * 1000 / OVERTIME_SHARE));
 	tasks_end();
-	mark_unhunted(&r);
+	mark_unhunted(s);
 	sigprocmask(SIG_SETMASK, &r.old_mask, NULL);
 	s->en->tally.elapsed_ms = elapsed_ms(&r);
 	free(r.tasks.v);

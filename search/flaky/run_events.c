@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "run/result/trace/lines.h"
+#include "run/result/turns.h"
 #include "search/flaky/stored.h"
 
 #include <stdio.h>
@@ -32,10 +33,14 @@ static void add_event(struct run_events *events, const json_t *j)
 	const char *text = stored_text(j, "text");
 	const bool starts = is_numbered(text, "thread ", ""), ends = is_numbered(text, "thread ", " exited");
 	const int before = events->n ? events->v[events->n - 1].threads : 0;
-	const struct run_event event = {(int64_t)stored_number(j, "t"), MAX(before + starts - ends, 0),
-					starts || is_numbered(text, "process ", ""), refused_port(text)};
+	const unsigned activity = starts                                          ? ACTIVITY_THREADS
+				  : is_numbered(text, "process ", "")             ? ACTIVITY_PROCESSES
+				  : !strcmp(stored_text(j, "type"), "connection") ? ACTIVITY_SOCKETS
+										  : 0;
+	const struct run_event event = {(int64_t)stored_number(j, "t"), MAX(before + starts - ends, 0), activity,
+					refused_port(text)};
 
-	if (!strcmp(stored_text(j, "node"), "driver") && (event.is_start || ends || event.refused_port))
+	if (!strcmp(stored_text(j, "node"), "driver") && (activity || ends))
 		ARRAY_APPEND(events->v, events->n, event);
 }
 
@@ -67,6 +72,39 @@ bool run_events_have_threads(const struct run_events *events, int64_t from_ns, i
 	bool has = false;
 
 	for (size_t i = 0; i < events->n && events->v[i].ns <= to_ns; i++)
-		has = events->v[i].ns < from_ns ? events->v[i].threads > 0 : has || events->v[i].is_start;
+		has = events->v[i].ns < from_ns
+			      ? events->v[i].threads > 0
+			      : has || (events->v[i].activity & (ACTIVITY_THREADS | ACTIVITY_PROCESSES));
 	return has;
+}
+
+unsigned run_events_activities(const struct run_events *events, int64_t from_ns, int64_t to_ns)
+{
+	unsigned sum = 0;
+
+	for (size_t i = 0; i < events->n && events->v[i].ns <= to_ns; i++)
+		if (events->v[i].ns >= from_ns)
+			sum |= events->v[i].activity;
+	return sum;
+}
+
+static size_t turns_until(const struct buf *turns, int64_t ns)
+{
+	const struct thread_turn *v = (const void *)turns->data;
+	size_t low = 0, high = turns->len / sizeof *v;
+
+	while (low < high) {
+		const size_t middle = (low + high) / 2;
+
+		if (v[middle].ns <= ns)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+size_t run_turns_between(const struct buf *turns, int64_t from_ns, int64_t to_ns)
+{
+	return turns_until(turns, MAX(from_ns, to_ns)) - turns_until(turns, from_ns);
 }

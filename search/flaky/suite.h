@@ -22,6 +22,7 @@ struct batch {
 	uint64_t passes;         /* that were planned */
 	uint64_t earlier_passes; /* by the corpus */
 	uint64_t clean_runs;     /* without a failure outside the tests */
+	bool shares_loading;     /* its passes gain by a snapshot after loading */
 };
 
 /* One run of a batch. */
@@ -30,7 +31,10 @@ struct pass {
 	struct test_list tests;
 	uint64_t number; /* selects the clock and the schedule; 0: a plain run */
 	uint64_t seed;
+	uint64_t pass_seed; /* as in run_config; 0: the runner gets its order at its start */
+	uint64_t followers; /* the next numbers are reserved for so many passes that share its loading */
 	uint32_t shuffle;
+	bool is_planned; /* by pass_next(), so its number is its own */
 	bool serial;
 	bool unfiltered; /* it only shows whether the tests, which fail alone, pass among all those of their unit */
 	struct clock_search clock; /* these two as in the batch, when the pass was planned */

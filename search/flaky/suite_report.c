@@ -379,10 +379,12 @@ static void print_summary(struct reporter *r, const struct tally *tally, const s
 		     (double)tally->elapsed_ms / 1000);
 	if (counts[TEST_NOT_REACHED] && tally->time_over)
 		reporter_say(r, "the budget ended before every test was reached; raise -for or -j\n");
-	else if (unhunted && tally->time_over)
+	if (unhunted && tally->time_over)
 		reporter_say(
 			r, "the budget ended before the hunts of %zu test%s with threads or timers; raise -for or -j\n",
 			unhunted, plural(unhunted));
+	else if (unhunted)
+		reporter_say(r, "%zu test%s with threads or timers had no hunt\n", unhunted, plural(unhunted));
 	if (counts[TEST_SKIPPED] == n)
 		reporter_say(r, "every test was skipped; guests get none of your variables without -env or -env-all\n");
 }
@@ -416,7 +418,7 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 		n--;
 	for (size_t i = 0; i < n; i++) {
 		counts[tests[i].result]++;
-		unhunted += tests[i].result == TEST_PASSED && tests[i].lacks_hunt;
+		unhunted += test_record_is_open(&tests[i]) && tests[i].lacks_hunt;
 		count(tally, &tests[i], row_of(&tests[i], fail_on));
 		write_junit(r, &tests[i], row_of(&tests[i], fail_on));
 		write_page(r, &tests[i]);

@@ -86,8 +86,11 @@ struct test_record {
 	bool unhuntable;    /* no run of its last hunt has passed */
 	bool leaves_passes; /* it ends or delays the runs of its batch, or they do not report it */
 	bool failed_before; /* by -failed or the corpus */
-	bool has_threads, has_timers;
-	bool lacks_hunt;                        /* it deserved one when the search ended */
+	bool has_threads;   /* its process has, if only those of a runtime */
+	bool has_timers;
+	unsigned activities;                    /* of run_events.h, in its first pass */
+	uint64_t turns;                         /* of threads, in that pass */
+	bool lacks_hunt;                        /* it is a suspect, and the search has ended */
 	bool has_conflicts;                     /* between accesses of its own code */
 	bool learns;                            /* the second half of its last hunt showed a new behaviour */
 	uint64_t passes;                        /* that have reported it */

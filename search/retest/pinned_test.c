@@ -5,6 +5,7 @@
 #include "base/remove_tree.h"
 #include "engine/report/recorded_failure.h"
 #include "engine/rundir/inputs.h"
+#include "run/after_loading.h"
 #include "run/config/hidden.h"
 #include "run/config/json_text.h"
 #include "run/host_files/program_search.h"
@@ -250,6 +251,7 @@ static struct unit_command command_of_unit(const struct pinned_test *p, uint32_t
 						      .n = all ? 0 : p->selected.n,
 						      .shuffle = shuffle,
 						      .serial = p->origin.serial,
+						      .asks = begins_after_loading(&p->subject->o.cfg),
 						      .unfiltered = p->origin.unfiltered});
 }
 
@@ -270,6 +272,10 @@ static void use_unit(struct pinned_test *p, uint32_t shuffle)
 	struct unit_command command = command_of_unit(p, shuffle);
 
 	set_command(p, &command.argv, &command.env);
+	buf_clear(&p->order);
+	p->order = command.order;
+	command.order = (struct buf){0};
+	p->subject->o.cfg.test_order = p->order.data;
 	unit_command_clear(&command);
 }
 
@@ -505,6 +511,8 @@ void pinned_test_check(const struct pinned_test *p, struct run_result *res)
 		why = "the pinned test was skipped";
 	else if (gaps_have(&res->gaps, GAP_NO_TEST))
 		why = "the pinned test did not run";
+	else if (begins_after_loading(&p->subject->o.cfg) && !res->test_was_read)
+		why = "this version of the test runner did not ask for the pinned order";
 	if (why)
 		snprintf(res->no_evidence, sizeof res->no_evidence, "%s", why);
 }
@@ -562,6 +570,7 @@ void pinned_test_clear(struct pinned_test *p)
 	listing_clear(&p->listing);
 	free(p->selected.v);
 	free(p->after.v);
+	buf_clear(&p->order);
 	buf_clear(&p->unproven);
 	buf_clear(&p->gaps);
 }

@@ -25,6 +25,7 @@ struct pinned_test {
 	bool is_prebuilt; /* it is compiled, and has no origin to build it from */
 	struct test_origin origin;
 	struct strvec command, users_env_options;
+	struct buf order; /* for run_config.test_order */
 	struct listing listing;
 	const struct test_unit *unit;     /* NULL: the stored command runs */
 	const struct listed_test *victim; /* may be NULL */

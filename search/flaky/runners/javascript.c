@@ -263,9 +263,11 @@ static void select_playwright(const struct choice *c, struct unit_command *comma
 }
 
 const struct runner node_runner = {"node --test", false, VARIABLES, is_node_test, list_node, .select = select_node};
-const struct runner jest_runner = {"Jest", false, VARIABLES, is_jest, list_jest, .select = select_jest};
-const struct runner vitest_runner = {"Vitest", false, VARIABLES, is_vitest, list_vitest, .select = select_vitest};
-const struct runner mocha_runner = {"Mocha", false, VARIABLES, is_mocha, list_mocha, .select = select_mocha};
+const struct runner jest_runner = {"Jest", false, VARIABLES, is_jest, list_jest, .select = select_jest, .asks = true};
+const struct runner vitest_runner = {"Vitest",    false, VARIABLES, is_vitest, list_vitest, .select = select_vitest,
+				     .asks = true};
+const struct runner mocha_runner = {"Mocha",     false, VARIABLES, is_mocha, list_mocha, .select = select_mocha,
+				    .asks = true};
 const struct runner playwright_runner = {.name = "Playwright",
 					 .variables = VARIABLES " CI",
 					 .recognizes = is_playwright,

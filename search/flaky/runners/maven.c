@@ -31,13 +31,14 @@ static const char jvm_script[] =
 	/* for the pin files of other versions, in a new checkout */
 	"[ -e " KEPT_DIR "/SimrunLauncher.class ] || cp \"$SIMRUN_CLASSES\"/* " KEPT_DIR "\n";
 
-/* Its argument is Maven's program. The extension needs the libraries of that very Maven. */
-static const char compile_script[] =
-	"set -e\n"
-	"home=$(\"$1\" --batch-mode --version | sed -n 's/^Maven home: //p')\n"
-	"cd \"$SIMRUN_LISTING\"\n"
-	"\"${SIMRUN_JDK:+$SIMRUN_JDK/bin/}javac\" -J" QUICK_JVM " -proc:none -cp \"$home/lib/*\" -d . "
-	"SimrunExtension.java SimrunLauncher.java\n";
+/* Its argument is Maven's program. The extension needs the libraries of that very Maven. Without stringConcat, each run
+ * would link every concatenation of the launcher. */
+static const char compile_script[] = "set -e\n"
+				     "home=$(\"$1\" --batch-mode --version | sed -n 's/^Maven home: //p')\n"
+				     "cd \"$SIMRUN_LISTING\"\n"
+				     "\"${SIMRUN_JDK:+$SIMRUN_JDK/bin/}javac\" -J" QUICK_JVM
+				     " -XDstringConcat=inline -proc:none -cp \"$home/lib/*\" -d . "
+				     "SimrunExtension.java SimrunLauncher.java\n";
 
 static const char components_xml[] =
 	"<component-set><components><component><role>org.apache.maven.AbstractMavenLifecycleParticipant</role>"
@@ -129,4 +130,5 @@ const struct runner maven_runner = {
 	recognizes,
 	list,
 	select_tests,
+	.asks = true,
 	.left_out = "Surefire's jvm, groups, properties and environment variables, and the tests of other plug-ins"};

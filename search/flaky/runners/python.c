@@ -111,7 +111,9 @@ static void select_pytest(const struct choice *c, struct unit_command *command)
 	strvec_clear(&files);
 }
 
-const struct runner pytest_runner = {"pytest", false, VARIABLES, is_pytest, list, .select = select_pytest};
-const struct runner unittest_runner = {"python -m unittest", false, VARIABLES,
-				       is_unittest,          list,  .select = select_unittest};
-const struct runner django_runner = {"Django", false, VARIABLES, is_django, list, .select = select_unittest};
+const struct runner pytest_runner = {"pytest",    false, VARIABLES, is_pytest, list, .select = select_pytest,
+				     .asks = true};
+const struct runner unittest_runner = {"python -m unittest",      false,       VARIABLES, is_unittest, list,
+				       .select = select_unittest, .asks = true};
+const struct runner django_runner = {"Django",    false, VARIABLES, is_django, list, .select = select_unittest,
+				     .asks = true};

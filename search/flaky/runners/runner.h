@@ -29,6 +29,7 @@ struct runner {
 	void (*select)(const struct choice *c, struct unit_command *command);
 	bool selects_subtests; /* else a choice has their parents */
 	bool hunts_first;      /* its tests mostly fail by late replies, which only a hunt has */
+	bool asks;             /* its script can ask for the order after loading */
 	enum progress_format progress;
 	const char *left_out; /* what the runner would do, but the adapter does not; may be NULL */
 };

@@ -90,6 +90,33 @@ static struct choice choose(const struct test_unit *unit, const struct selection
 	return c;
 }
 
+static int by_id(const void *a, const void *b)
+{
+	return strcmp((*(const struct listed_test *const *)a)->id, (*(const struct listed_test *const *)b)->id);
+}
+
+/* Moves the order from the choice to command->order. */
+static void postpone_order(struct choice *c, struct unit_command *command)
+{
+	if (c->unit->flags & UNIT_ORDERS) {
+		const struct listed_test **sorted = xmemdup(c->tests, c->n * sizeof(void *));
+
+		qsort(sorted, c->n, sizeof(void *), by_id);
+		for (size_t i = 0; i < c->n; i++) {
+			const struct listed_test **at = bsearch(&c->tests[i], sorted, c->n, sizeof(void *), by_id);
+
+			buf_addf(&command->order, "%s%td", i ? " " : "", at - sorted);
+		}
+		free(c->tests);
+		c->tests = sorted;
+		c->all = false;
+	} else {
+		buf_addf(&command->order, "%" PRIu32, c->shuffle);
+	}
+	c->shuffle = 0;
+	strvec_add(&command->env, "SIMRUN_ASKS=1");
+}
+
 /* ---- for adapters ---- */
 
 void choice_add_list(const struct choice *c, struct strvec *env)
@@ -126,6 +153,8 @@ static struct unit_command make_command(const struct test_unit *unit, const stru
 	words_add(&command.env, c.native ? NULL : unit->env.v);
 	words_add(&command.env, native ? unit->assigned.v : unit->inherited.v);
 	if (!(unit->flags & UNIT_OPAQUE)) {
+		if (s->asks && !native && c.n)
+			postpone_order(&c, &command);
 		unit->runner->select(&c, &command);
 	} else if (c.unfiltered && unit->all.n) {
 		strvec_clear(&command.argv);
@@ -144,6 +173,7 @@ void unit_command_clear(struct unit_command *c)
 {
 	strvec_clear(&c->argv);
 	strvec_clear(&c->env);
+	buf_clear(&c->order);
 }
 
 void unit_native_command(const struct test_unit *unit, const struct selection *s, struct buf *out)

@@ -18,12 +18,16 @@ struct selection {
 	uint32_t shuffle;
 	bool serial;     /* one test at a time, with UNIT_PARALLEL */
 	bool unfiltered; /* without `tests`: also the tests that the user's filter leaves out, if the runner can */
+	/* With runner.asks: all orders have one command, and the runner asks for the order after loading. */
+	bool asks;
 };
 
 /* It runs in the unit's directory. */
 struct unit_command {
 	struct strvec argv;
 	struct strvec env; /* arguments of -env */
+	/* With selection.asks, for run_config.test_order: positions in its list with UNIT_ORDERS, and else the seed. */
+	struct buf order;
 };
 
 /*

@@ -5,6 +5,7 @@
 #   run.sh NAME...   the adapters go, cargo, pytest, unittest, node, ctest, googletest and maven; `loading` is a
 #                    short test of the snapshot that pytest's tests share; `together`, `victims`, `losses` and
 #                    `shop` are in passes.bash; `likely` tests likely and possible finds
+#   run.sh sharing   passes that share a loading, and the order of the hunts
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -222,6 +223,10 @@ adapter() { # NAME
 		have maven mvn && enter maven || return
 		suite maven 12 mvn -o test
 		filtered maven mvn -o test '-Dtest=SuiteTest#heal*'
+		;;
+	sharing)
+		# shellcheck source=tests/search/flaky/sharing.bash
+		. "$here/sharing.bash"
 		;;
 	together | victims | losses | shop)
 		# shellcheck source=tests/search/flaky/passes.bash

@@ -314,6 +314,9 @@ END
 	runs=6 finds "$3: order" 'a.test.js S reads (1):flaky,a.test.js S writes:passed,a.test.js S x:skipped' npx "${@:3}"
 	says "$3: the assertion" 'the limit has changed.*\(a\.test\.js:3\)'
 	javascript_retry "${@:3}"
+	echo "for (const name of 'ab') it(name, () => {})" >a.test.js
+	answers 0 "$3: passes share their loading" ' 1 of 2 runs were branches' \
+		simrun flaky -j 1 -runs 12 -timeout 5m -v -snapshots stats npx "${@:3}"
 	echo 'missing()' >a.test.js
 	answers 2 "$3: a file that does not load" 'missing is not defined' simrun flaky -list npx "${@:3}"
 }

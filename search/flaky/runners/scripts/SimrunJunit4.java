@@ -1,5 +1,7 @@
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import org.junit.Test;
 import org.junit.runner.Description;
 import org.junit.runner.JUnitCore;
 import org.junit.runner.Request;
@@ -12,8 +14,22 @@ public final class SimrunJunit4 extends RunListener {
     private Throwable thrown;
     private boolean skipped;
 
+    /** Its run loads JUnit's classes. */
+    public static final class Empty {
+        @Test
+        public void nothing() {}
+    }
+
+    public static void preload() {
+        runWith(new RunListener(), Empty.class, Arrays.asList("nothing"));
+    }
+
     /** Runs these methods in this order, or all if there are none. */
     public static void run(Class<?> tests, List<String> methods) {
+        runWith(new SimrunJunit4(), tests, methods);
+    }
+
+    private static void runWith(RunListener listener, Class<?> tests, List<String> methods) {
         Request request = Request.aClass(tests);
         if (!methods.isEmpty()) {
             request = request.filterWith(new Filter() {
@@ -32,7 +48,7 @@ public final class SimrunJunit4 extends RunListener {
             request = request.sortWith(Comparator.comparingInt(test -> methods.indexOf(methodOf(test))));
         }
         JUnitCore core = new JUnitCore();
-        core.addListener(new SimrunJunit4());
+        core.addListener(listener);
         core.run(request);
     }
 

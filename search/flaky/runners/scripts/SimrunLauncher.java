@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
@@ -60,7 +61,12 @@ public final class SimrunLauncher {
         }
         printsEvents = args[1].startsWith("--");
         Map<String, List<String>> classes = new LinkedHashMap<>();
-        for (String id : printsEvents ? rest.subList(1, rest.size()) : Arrays.asList(String.join("#", rest))) {
+        List<String> ids = printsEvents ? rest.subList(1, rest.size()) : Arrays.asList(String.join("#", rest));
+        if (System.getenv("SIMRUN_ASKS") != null) {
+            preload(args[0].equals("junit5"), ids);
+            ids = endLoading(ids);
+        }
+        for (String id : ids) {
             List<String> parts = Arrays.asList(id.split("#", 2));
             classes.computeIfAbsent(parts.get(0), name -> new ArrayList<>()).addAll(parts.subList(1, parts.size()));
         }
@@ -77,6 +83,49 @@ public final class SimrunLauncher {
         }
         OUT.println("1.." + reported);
         System.exit(failed ? 1 : 0);
+    }
+
+    // ---- what passes share ----
+
+    /** It initializes no class of the tests. */
+    private static void preload(boolean junit5, List<String> ids) throws Exception {
+        Set<String> names = new HashSet<>();
+        List<Object> selected = new ArrayList<>();
+        for (String id : ids) {
+            String name = id.replaceFirst("#.*", "");
+            if (names.add(name)) {
+                Class<?> tests = Class.forName(name, false, SimrunLauncher.class.getClassLoader());
+                methodsOf(tests).forEach(SimrunLauncher::isTest);
+                if (junit5) {
+                    selected.add(call(PLATFORM + "engine.discovery.DiscoverySelectors", null, "selectClass", tests));
+                }
+            }
+        }
+        if (junit5) {
+            call(PLATFORM + "launcher.Launcher", newLauncher(), "discover", requestFor(selected));
+        } else {
+            call("SimrunJunit4", null, "preload");
+        }
+    }
+
+    /** Returns the tests in the order of this pass. */
+    private static List<String> endLoading(List<String> ids) throws IOException {
+        StringBuilder order = new StringBuilder();
+        byte[] bytes = new byte[4096];
+        List<String> ordered = new ArrayList<>();
+        try (OutputStream out = new FileOutputStream("/dev/simrun/output");
+                InputStream in = new FileInputStream("/dev/simrun/output");
+                InputStream random = new FileInputStream("/dev/urandom")) {
+            out.write("{\"simrun\":\"loaded\"}\n".getBytes(StandardCharsets.UTF_8));
+            for (int n; (n = in.read(bytes)) > 0;) { // a Reader would seek, which rewinds this device
+                order.append(new String(bytes, 0, n, StandardCharsets.UTF_8));
+            }
+            for (String position : order.toString().split(" ")) {
+                ordered.add(ids.get(Integer.parseInt(position)));
+            }
+            LockSupport.parkNanos(random.read() << 12 | random.read() << 4); // Java seeds its generators from the clock
+        }
+        return ordered;
     }
 
     // ---- listing ----
@@ -335,10 +384,18 @@ public final class SimrunLauncher {
         }
     }
 
+    private static Object newLauncher() throws Exception {
+        return call(PLATFORM + "launcher.core.LauncherFactory", null, "create");
+    }
+
+    private static Object requestFor(List<Object> selectors) throws Exception {
+        String builder = PLATFORM + "launcher.core.LauncherDiscoveryRequestBuilder";
+        return call(builder, call(builder, call(builder, null, "request"), "selectors", selectors), "build");
+    }
+
     /** Jupiter keeps the order of the selectors, unless the class asks for another. */
     private static void runJunit5(Class<?> tests, List<String> methods) throws Exception {
         String selectors = PLATFORM + "engine.discovery.DiscoverySelectors";
-        String builder = PLATFORM + "launcher.core.LauncherDiscoveryRequestBuilder";
         String listener = PLATFORM + "launcher.TestExecutionListener";
         List<Object> selected = new ArrayList<>();
         if (methods.isEmpty()) {
@@ -352,7 +409,6 @@ public final class SimrunLauncher {
                 }
             }
         }
-        Object request = call(builder, call(builder, call(builder, null, "request"), "selectors", selected), "build");
         Object reporter = Proxy.newProxyInstance(tests.getClassLoader(), new Class<?>[] {Class.forName(listener)},
                 (proxy, called, args) -> {
                     if (called.getName().startsWith("execution")) {
@@ -360,7 +416,6 @@ public final class SimrunLauncher {
                     }
                     return called.getDeclaringClass() == Object.class ? called.invoke(listener, args) : null;
                 });
-        call(PLATFORM + "launcher.Launcher", call(PLATFORM + "launcher.core.LauncherFactory", null, "create"), "execute",
-                request, arrayOf(listener, reporter));
+        call(PLATFORM + "launcher.Launcher", newLauncher(), "execute", requestFor(selected), arrayOf(listener, reporter));
     }
 }

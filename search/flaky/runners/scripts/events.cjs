@@ -1,7 +1,7 @@
 // What the scripts for JavaScript's runners share. They list tests in the format of listing_read() if SIMRUN_LISTING is
 // set, and otherwise print the events of results/progress.h.
 'use strict';
-const { appendFileSync, writeSync } = require('fs');
+const { appendFileSync, closeSync, openSync, readFileSync, readSync, writeSync } = require('fs');
 const path = require('path');
 
 const { stringify } = JSON; // a test may replace it
@@ -17,6 +17,37 @@ for (let i = 0; !unfiltered && process.env[`SIMRUN_TESTS_${i}`]; i++) {
 }
 const isWanted = (id) => !wanted.size || wanted.has(id);
 const relative = (file) => path.relative(cwd, file);
+
+const asks = Boolean(process.env.SIMRUN_ASKS);
+const { createCipheriv } = asks ? require('crypto') : {};
+
+// V8 cannot give Math.random another seed. A generator or seed of the project stays.
+function renewRandom(math) {
+  const isOriginal = String(math.random) === 'function random() { [native code] }';
+  if (!isOriginal || process.execArgv.some((word) => /^--random[-_]seed/.test(word))) return;
+  const key = Buffer.alloc(16);
+  const device = openSync('/dev/urandom');
+  readSync(device, key);
+  closeSync(device);
+  const stream = createCipheriv('aes-128-ctr', key, Buffer.alloc(16));
+  const zeros = Buffer.alloc(6 * 256);
+  let bytes;
+  let at = 0;
+  math.random = function random() {
+    if (!at) bytes = stream.update(zeros);
+    const value = bytes.readUIntLE(at, 6) / 2 ** 48;
+    at = (at + 6) % zeros.length;
+    return value;
+  };
+}
+
+// Passes share what precedes this call. Returns the numbers of unit_command.order. `math` is the tests' Math.
+function endLoading(math) {
+  appendFileSync('/dev/simrun/output', '{"simrun":"loaded"}\n');
+  const order = readFileSync('/dev/simrun/output', 'utf8').split(' ').map(Number);
+  if (math) renewRandom(math);
+  return order;
+}
 
 // Tests with one id are one test.
 function list(unit, tests = []) {
@@ -87,6 +118,7 @@ function report(state, id, error) {
 }
 
 module.exports = {
+  asks, endLoading,
   isListing: Boolean(scratch), unfiltered, patterns, wanted, isWanted, relative, list, listFile, send, report,
   problem: (file, error) => list({ id: relative(file), problem: describe(error).message }),
   printError: (error) => print(error?.stack || error),

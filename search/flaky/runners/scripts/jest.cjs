@@ -4,10 +4,37 @@ const events = require('./events.cjs');
 
 const idOf = (test) => [...test.ancestorTitles, test.title].join(' ');
 
+// jest-circus reads these two members of its state once the file has loaded.
+function askForSeed(global) {
+  const state = global[Object.getOwnPropertySymbols(global).find((key) => key.description === 'JEST_STATE_SYMBOL')];
+  if (!state) return;
+  const { seed, randomize } = state;
+  let answer;
+  const shuffle = () => (answer ??= events.endLoading(global.Math))[0];
+  Object.defineProperties(state, {
+    seed: { enumerable: false, get: () => shuffle() || seed, set() {} },
+    randomize: { enumerable: false, get: () => shuffle() > 0 || randomize, set() {} },
+  });
+}
+
+// A setup file would reach that state too, but would change the keys of Jest's cache.
+function watchRuntime() {
+  for (const [file, { exports }] of Object.entries(require.cache)) {
+    const runtime = file.endsWith('/jest-runtime/build/index.js') && exports.default?.prototype;
+    const original = runtime?.setGlobalsForRuntime;
+    if (!original) continue;
+    runtime.setGlobalsForRuntime = function setGlobalsForRuntime(...args) {
+      askForSeed(this._environment?.global ?? {});
+      return original.apply(this, args);
+    };
+  }
+}
+
 module.exports = class {
   constructor(config) {
     this.config = config;
     this.seen = new Set();
+    if (events.asks) watchRuntime();
   }
 
   onTestCaseStart(file, test) {

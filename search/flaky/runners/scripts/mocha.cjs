@@ -28,6 +28,10 @@ module.exports = function report(runner) {
       exit(0);
     }
     if (events.unfiltered) runner.grep(/.*/, false);
+    if (events.asks) {
+      const ids = [...events.wanted.keys()];
+      events.endLoading(Math).forEach((position, i) => events.wanted.set(ids[position], i));
+    }
     arrange(runner.suite);
   });
   runner.on('test', (test) => events.send('started', idOf(test)));

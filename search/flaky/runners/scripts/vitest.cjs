@@ -12,6 +12,9 @@ module.exports = class {
   onInit(vitest) {
     this.vitest = vitest;
     this.seen = new Set();
+    // A worker imports the tests later, so passes share only the start of Vitest and Vite.
+    const [seed] = events.asks ? events.endLoading() : [];
+    for (const { config } of seed ? [vitest, ...vitest.projects ?? []] : []) Object.assign(config.sequence, { shuffle: true, seed });
   }
 
   // Vitest also runs the files whose names only begin with that of the unit.

@@ -1,0 +1,103 @@
+/* Chooses the tests, seed and order of each pass, and which passes share a loading. */
+#include "search/flaky/pass.h"
+
+#include "base/mem.h"
+#include "run/observed.h"
+
+#include <stdlib.h>
+
+enum {
+	SEED_LIMIT = 1000000,
+	/*
+	 * Only a fresh pass has its date, and its order of files, while it loads. The period is a prime, so these
+	 * passes get every clock in turn.
+	 */
+	FRESH_AT_FIRST = 2,
+	FRESH_AGAIN_AT = 17,
+	FRESH_EVERY = 29,
+};
+
+static void choose_order(struct pass *pass)
+{
+	const unsigned flags = pass->batch->unit->flags;
+	const struct variation v = {
+		.number = pass->number, .can_order = flags & UNIT_ORDERS, .can_shuffle = flags & UNIT_SHUFFLES};
+	struct candidate c = {.cfg.seed = pass->seed + pass->pass_seed,
+			      .order = {.tests = pass->tests.v, .n = pass->tests.n}};
+
+	dimensions_vary(DIMENSION_ORDER, &v, &c);
+	pass->shuffle = c.order.shuffle;
+}
+
+static bool may_learn(const struct test_record *test)
+{
+	return test_record_is_open(test) || test->nsubtests ||
+	       (test->suspicion && !test_record_has_passed(test) && !test->needs_host);
+}
+
+struct pass *pass_next(const struct suite *s, struct batch *batch, uint64_t most)
+{
+	const uint64_t ordinal = batch->earlier_passes + batch->passes;
+	const uint64_t until_fresh = (FRESH_EVERY + FRESH_AGAIN_AT - ordinal % FRESH_EVERY) % FRESH_EVERY;
+	struct pass *pass = xnew(struct pass);
+	bool is_useful = false;
+
+	*pass = (struct pass){.batch = batch,
+			      .is_planned = true,
+			      .number = batch->passes ? ordinal : 0,
+			      .clock = batch->clock,
+			      .epoch_s = batch->epoch_s};
+	pass->seed = 1 + mix_text(mix_word(mix_text(s->seed, "pass"), ordinal), batch->unit->name) % SEED_LIMIT;
+	for (size_t i = 0; i < batch->tests.n; i++) {
+		const struct test_record *test = suite_record(s, batch->tests.v[i]);
+
+		if (test && (test->leaves_passes || test->abandoned_ms))
+			continue;
+		test_list_add(&pass->tests, batch->tests.v[i]);
+		is_useful |= test && may_learn(test);
+	}
+	if (!is_useful) {
+		free(pass->tests.v);
+		free(pass);
+		return NULL;
+	}
+	if (batch->shares_loading && batch->passes >= FRESH_AT_FIRST && until_fresh)
+		pass->followers = MIN(until_fresh, most - batch->passes) - 1;
+	pass->pass_seed = pass->followers > 0;
+	choose_order(pass);
+	batch->passes += 1 + pass->followers;
+	return pass;
+}
+
+struct pass *pass_like(const struct pass *pass)
+{
+	struct pass *other = xnew(struct pass);
+
+	*other = *pass;
+	other->tests = other->started = (struct test_list){0};
+	other->is_evidence = other->is_planned = false;
+	other->followers = 0;
+	return other;
+}
+
+struct pass *pass_follower(const struct pass *first, uint64_t n)
+{
+	struct pass *pass = pass_like(first);
+
+	ENSURE(n && n <= first->followers);
+	pass->number += n;
+	pass->pass_seed += n;
+	pass->shuffle = 0;
+	for (size_t i = 0; i < first->tests.n; i++)
+		test_list_add(&pass->tests, first->tests.v[i]);
+	choose_order(pass);
+	return pass;
+}
+
+void pass_return_numbers(const struct pass *first, uint64_t used)
+{
+	struct batch *batch = first->batch;
+
+	if (first->is_planned && batch->earlier_passes + batch->passes == first->number + first->followers + 1)
+		batch->passes -= first->followers + 1 - used;
+}
