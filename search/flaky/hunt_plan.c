@@ -9,12 +9,19 @@
 #include <string.h>
 
 enum {
-	FIRST_RUNS = 5, /* the plain run, a thread profile, two runs that use it, and the first stall */
-	LATER_RUNS = 8, /* at least, because each hunt repeats the plain run and the profile */
-	PASS_SHARE = 3, /* of -runs */
+	FIRST_RUNS = 5,           /* the plain run, a thread profile, two runs that use it, and the first stall */
+	LATER_RUNS = 8,           /* at least, because each hunt repeats the plain run and the profile */
+	PASS_SHARE = 3,           /* of -runs */
+	PASSES_PER_HASH_SEED = 5, /* if no hunt tries other ones */
 	PATIENCE_AT_LEAST_MS = 2000,
 	PATIENCE_RUNS = 10, /* a run may take this many times as long as usual */
 };
+
+/* Whether its passes get all of -runs. With -for, its tests would have no hunts either. */
+static bool has_only_passes(const struct suite *s, const struct batch *batch)
+{
+	return s->o->run.max_runs && batch->shares_loading && !batch->wants_hunts && !batch_is_lone(s, batch);
+}
 
 /* Passes inject no fault, and do not stop at a line of output. */
 uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch)
@@ -25,9 +32,17 @@ uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch)
 		return 0;
 	if (!run->max_runs)
 		return UINT64_MAX;
+	if (has_only_passes(s, batch))
+		return run->max_runs;
 	if (batch_is_lone(s, batch))
 		return run->max_runs > FIRST_RUNS + LATER_RUNS ? run->max_runs / PASS_SHARE : 0;
 	return run->max_runs < 2 + HURRIED_RUNS ? run->max_runs : MAX(run->max_runs / PASS_SHARE, (uint64_t)2);
+}
+
+uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch)
+{
+	return MIN(plan_passes_allowed(s, batch),
+		   has_only_passes(s, batch) ? batch->passes + PASSES_PER_HASH_SEED : UINT64_MAX);
 }
 
 static uint64_t runs_left(const struct suite *s, const struct test_record *test)

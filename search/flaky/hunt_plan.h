@@ -22,6 +22,8 @@ enum claim {
 
 /* The most passes that the options allow the batch. */
 uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch);
+/* The most that it may have had when its next pass and the followers of that have run. */
+uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch);
 /* Whether the test has used threads, timers, sockets or processes itself, and a hunt could change its result. */
 bool plan_is_suspect(const struct test_record *test);
 /* The first hunts of the tests with at least this claim, the most promising first. */

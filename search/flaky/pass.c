@@ -428,6 +428,8 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	test->activities |= (unsigned)account_number(j, ACCOUNT_ACTIVITIES);
 	test->turns = MAX(test->turns, account_number(j, ACCOUNT_TURNS));
 	test->has_timers |= account_flag(j, ACCOUNT_HAS_TIMERS);
+	pass->batch->wants_hunts |=
+		test->has_threads || test->has_timers || test->activities || test->finds.n || test->failed_before;
 	test->ms += pass->ms / (int64_t)json_array_size(account_get(account, ACCOUNT_TESTS));
 	if (test->passes == 1 && !test->hunts)
 		buf_adds(&test->doubt, account_text(account, ACCOUNT_DOUBT));

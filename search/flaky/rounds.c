@@ -353,7 +353,7 @@ static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 		if (batch->passes >= MIN(most, plan_passes_allowed(r->s, batch)) ||
 		    (!also_lone && batch_is_lone(r->s, batch)) || (before && !batch->epoch_s))
 			continue;
-		pass = pass_next(r->s, batch, plan_passes_allowed(r->s, batch));
+		pass = pass_next(r->s, batch, plan_end_of_loading(r->s, batch));
 		if (pass && !pass->number)
 			add_first_pass(r, pass);
 		else

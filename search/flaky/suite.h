@@ -23,6 +23,7 @@ struct batch {
 	uint64_t earlier_passes; /* by the corpus */
 	uint64_t clean_runs;     /* without a failure outside the tests */
 	bool shares_loading;     /* its passes gain by a snapshot after loading */
+	bool wants_hunts;        /* a test has failed, or has had threads, timers or sockets */
 };
 
 /* One run of a batch. */

@@ -33,19 +33,19 @@ different() { # REGEX
 }
 
 shared_passes() {
-	exits 0 'passes of a slow import' "${flaky[@]}" -runs 21 -keep -v -snapshots stats python3 -m unittest -k Quiet
+	exits 0 'passes of a slow import' "${flaky[@]}" -runs 7 -keep -v -snapshots stats python3 -m unittest -k Quiet
 	says 'after two fresh passes, the others load once' ' 4 of 5 runs were branches'
 	equal 'each has its own random numbers' "$(different 'number 0.*')" 5
 	equal 'three have another date' "$(different 'date 2.*')" 4
 	holds 'their orders differ' "$(different 'started.*test_.') > 1"
 	answers 0 'a branch replays from nothing' '^the same run as recorded$' simrun replay "$(shared_runs | tail -n 1)"
 	rm -r .simrun
-	exits 0 'a project with a seed' "${flaky[@]}" -runs 12 -keep -env SEEDED=1 python3 -m unittest -k test_a -k test_b
+	exits 0 'a project with a seed' "${flaky[@]}" -runs 4 -keep -env SEEDED=1 python3 -m unittest -k test_a -k test_b
 	equal 'it keeps its numbers' "$(shared_runs | wc -l) $(different 'number 0.*')" '2 1'
 }
 
 failures_of_branches() {
-	exits 1 'a failure in a branch' "${flaky[@]}" -runs 18 python3 -m unittest -k Dates
+	exits 1 'a failure in a branch' "${flaky[@]}" -runs 6 python3 -m unittest -k Dates
 	equal 'the step of the date after loading is no cause' "$(member import .result)" passed
 	says 'the date itself is' 'depends on the date: fails on .* 29 February'
 	answers 1 'its replay' '^the same run as recorded$' sh -c "$(member leap '.finds[0].reproduce')"
