@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# simrun flaky finds three races of web pages with Playwright, and passes their fixed tests. The first is
+# examples/playwright, and shop/ adds the others to it. With the argument `list` it starts no browser.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+# shellcheck source=tests/lib/npm.bash
+. "$top/tests/lib/npm.bash"
+requires browser jq node npm chromium
+out_file=$work/out json=$work/tests.json time_limit=3600
+mkdir shop && cd shop || exit 1
+cp -r "$top/examples/playwright/." "$top/tests/search/browser/shop/." .
+if ! install_packages @playwright/test; then
+	skip browser 'npm cannot install Playwright'
+	done_testing
+	exit
+fi
+
+race() { # FILE REQUEST
+	says "$1: the cause" "fails if the reply to $2 is [0-9]{1,2} ms late"
+	equal "$1: the fixed and the racy test" \
+		"$(jq -r --arg file "$1" 'select(.test | startswith($file)) | .result' "$json" | xargs)" 'passed flaky'
+}
+
+answers 0 'npx playwright test' 'with Playwright' simrun flaky -list -json "$json" npx playwright test notes -g racy
+equal 'its filters apply' "$(jq -r .test "$json")" 'notes.spec.js > a note > racy: is saved'
+if [ "${1-}" != list ]; then
+	exits 1 'npm test' simrun flaky -runs 6 -timeout 10m -fail-on likely -json "$json" npm test
+	race cart 'GET /api/price'
+	race notes 'POST /api/notes'
+	race theme 'GET /api/defaults'
+	answers 1 'a find replays' '^the same run as recorded$' sh -c "$(jq -rs '[.[].finds[]][0].reproduce' "$json")"
+fi
+done_testing
