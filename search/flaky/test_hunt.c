@@ -1,6 +1,7 @@
 #include "search/flaky/test_hunt.h"
 
 #include "engine/threads/result.h"
+#include "engine/threads/stall.h"
 #include "run/observed.h"
 #include "search/flaky/account.h"
 #include "search/flaky/likely_reason.h"
@@ -52,6 +53,15 @@ static bool settles_test(const struct task *h, const struct trial *t)
 	       !((const struct recipe *)t->user)->plan.n;
 }
 
+/* Further runs would only delay the same reply for longer, and a browser's are expensive. */
+static bool needs_likely_reply(const struct trial *t)
+{
+	const struct stall stall = stall_of(NULL, &((const struct recipe *)t->user)->plan);
+
+	return t->kept && !t->known && outcome_of(&t->res) == OUTCOME_FAILED && stall.kind == STALL_REPLY &&
+	       stall.ns <= LIKELY_REPLY_NS;
+}
+
 static bool see_run(void *ctx, const struct trial *t)
 {
 	json_t *j = ((struct account *)ctx)->j, *threads = threads_result(&t->res);
@@ -86,7 +96,8 @@ static bool see_run(void *ctx, const struct trial *t)
 	account_set_if(j, ACCOUNT_NO_TEST, no_test);
 	buf_clear(&why);
 	json_decref(threads);
-	return has_patience(ctx, t) && !skipped && !settles_test(((struct account *)ctx)->hunt, t);
+	return has_patience(ctx, t) && !skipped && !needs_likely_reply(t) &&
+	       !settles_test(((struct account *)ctx)->hunt, t);
 }
 
 static void add_finds(const struct account *a, const struct finds *finds)

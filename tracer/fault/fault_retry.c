@@ -91,6 +91,8 @@ void fault_hint_retry(struct sim *s)
 	/* A node that has ended by itself would not answer a retry either. */
 	if (!fs || s->res->cls != CLASS_EXIT || strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
 		return;
+	if (s->cfg->test) /* a test of simrun flaky is no script for faults, and should wait for a late reply */
+		return;
 	if (fs->request.unanswered && fs->request.last_ns - fs->request.first_ns < ONE_REQUEST_NS &&
 	    request_met_fault(fs))
 		sim_hint(s, "%s", CAUSE_HINT_NO_RETRY);
