@@ -24,9 +24,9 @@ read -t 0 -u 3
 END
 echo '{"nodes": [{"name": "db", "cmd": ["redis-server"], "healthcheck": {"test": "redis-cli ping"}}]}' >db.json
 answers 1 "a service's reply is late" 'fails if the reply to GET colour is 2[0-4] ms late' \
-	simrun flaky -runs 4 -c db.json bash hasty.sh
+	simrun flaky -runs 9 -c db.json bash hasty.sh
 silent 'a retry would not help' 'must retry'
-answers 0 'but no later than -max-stall' '0 flaky' simrun flaky -runs 4 -max-stall 10ms -c db.json bash hasty.sh
+answers 0 'but no later than -max-stall' '0 flaky' simrun flaky -runs 9 -max-stall 10ms -c db.json bash hasty.sh
 
 python=(/usr/bin/python3 -S server.py)
 late=late-message:data=GET,which=reply,on=driver,peer=driver,for=1s
