@@ -13,7 +13,6 @@ cp -r "$top/examples/playwright/." "$top/tests/search/browser/shop/." .
 if ! install_packages @playwright/test; then
 	skip browser 'npm cannot install Playwright'
 	done_testing
-	exit
 fi
 
 race() { # FILE REQUEST

@@ -29,7 +29,7 @@ silent 'a retry would not help' 'must retry'
 answers 0 'but no later than -max-stall' '0 flaky' simrun flaky -runs 9 -max-stall 10ms -c db.json bash hasty.sh
 
 python=(/usr/bin/python3 -S server.py)
-late=late-message:data=GET,which=reply,on=driver,peer=driver,for=1s
+late='late-message:data=GET,which=reply,on=driver,peer=driver,for=1s'
 answers 0 'data= ignores messages within a node' '^PASS' simrun -fault "$late" "${python[@]}" sleeps
 answers 1 'except with local=yes' overtaken simrun -fault "$late,local=yes" "${python[@]}" sleeps
 answers 1 'a reply is overtaken within one process, which is likely' \
