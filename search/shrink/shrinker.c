@@ -205,7 +205,7 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	candidate_configure(c, &cfg, &faults, &scenario);
 	header = rundir_header(&cfg);
 	text = json_dumps(json_object_get(header, "config"), JSON_COMPACT);
-	a->digest = XXH3_64bits(text, strlen(text));
+	a->digest = XXH3_64bits_withSeed(text, strlen(text), cfg.seed);
 	free(text);
 	json_decref(header);
 	return true;

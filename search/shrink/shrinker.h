@@ -124,7 +124,7 @@ static inline bool shrinker_try(struct shrinker *s, const struct candidate *c)
 {
 	return shrinker_first(s, c, 1) == 0;
 }
-/* Of the options and the plan, which must be valid. */
+/* Of the seed, the options and the plan, which must be valid. */
 uint64_t shrinker_digest(const struct shrinker *s, const struct candidate *c);
 /* Releases a candidate of shrinker_copy() that is not run. */
 void shrinker_discard(const struct candidate *c);

@@ -15,6 +15,7 @@ static const struct tick tick = {INT64_C(1) << 60, 2, 3, TICK_IO};
 struct victim {
 	unsigned polluters; /* a set; it needs all of them */
 	unsigned runs, last_run;
+	unsigned seeds_alone; /* after the shrink */
 };
 
 static unsigned others_of(const struct test_order *order)
@@ -60,6 +61,12 @@ static bool shrink(struct victim *v, json_t *answers)
 		assert_int_equal(s.ticks.len, sizeof tick);
 		assert_memory_equal(s.ticks.data, &tick, sizeof tick);
 	}
+	if (v->seeds_alone) {
+		struct candidate alone = s.best;
+
+		dimensions_reset(DIMENSION_ORDER, &alone);
+		assert_false(subject_try_seeds(&s, alone, v->seeds_alone));
+	}
 	shrinker_close(&s);
 	run_options_clear(&o);
 	return !subject.is_cut;
@@ -90,9 +97,20 @@ static void a_cut_loses_no_run(void **state)
 		assert_int_equal(runs_for(1U << i | 1U << 5, 1), runs_for(1U << i | 1U << 5, 100));
 }
 
+static void each_seed_gets_its_run(void **state)
+{
+	struct victim v = {.polluters = 1, .last_run = 100, .seeds_alone = 20};
+	json_t *answers = json_object();
+
+	assert_true(shrink(&v, answers));
+	assert_int_equal(v.runs, runs_for(1, 100) + v.seeds_alone);
+	json_decref(answers);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(one_polluter), cmocka_unit_test(a_cut_loses_no_run)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(one_polluter), cmocka_unit_test(a_cut_loses_no_run),
+					   cmocka_unit_test(each_seed_gets_its_run)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
