@@ -68,7 +68,7 @@ void test_reports_check_retries(struct sim *s)
 	struct err e = {0};
 	json_t *retried;
 
-	if (!wish || strcmp(wish, "fail") != 0 || r->cls != CLASS_PASS || r->stopped || run_wants_restart(r))
+	if (!wish || !strcmp(wish, "pass") || r->cls != CLASS_PASS || r->stopped || run_wants_restart(r))
 		return;
 	if (read_reports(s, &reports, &e) < 0)
 		buf_addf(&r->warnings, "cannot look for retries in the run's test reports: %s\n", e.msg);

@@ -76,6 +76,7 @@ END
 	answers 1 'and so does its pin' 'dice: odd' simrun retest -j 1 -runs 8 dice.json
 	runs=8 finds 'retries may be accepted' 'dice:passed,sh check retry:passed' -env SIMRUN_RETRIES=pass sh check retry
 	answers 1 'a retry in the output of a plain run' 'tried it again' simrun -check -env SIMRUN_RETRIES=fail echo 't.py::a RERUN'
+	exits 1 'a misspelt value accepts none' simrun -env SIMRUN_RETRIES=Fail echo 't.py::a RERUN'
 }
 
 part_failed() {
@@ -122,6 +123,18 @@ def test_writes(): open("ran", "w")
 END
 	finds 'pytest: a plug-in that tries again' test_a.py::test_retried:always-fails,test_a.py::test_writes:passed pytest
 	retry_fails pytest
+	cat >objects.py <<'END'
+import gc, pytest, weakref
+class Lock: pass
+held = weakref.WeakSet()
+def test_a():
+    held.add(lock := Lock())
+    pytest.skip()
+def test_b():
+    gc.collect()
+    assert not held
+END
+	finds 'pytest: a skipped test frees its objects' objects.py::test_a:skipped,objects.py::test_b:passed pytest --noconftest objects.py
 }
 
 part_reruns() {

@@ -9,6 +9,12 @@ import pytest
 
 
 class NoRetries:
+    # The traceback of a skip or an expected failure would keep the test's objects alive for later tests.
+    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
+    def pytest_runtest_protocol(self, item: Any) -> Any:
+        yield
+        vars(item).pop("simrun_error", None)
+
     # The innermost wrapper, because pytest-retry tries again within its own.
     @pytest.hookimpl(hookwrapper=True, trylast=True)
     def pytest_runtest_makereport(self, item: Any, call: Any) -> Any:
