@@ -95,8 +95,9 @@ static void confirm_suspects(const struct isolation *x, const struct batch_run *
 
 		if (!outcome || !batch_run_blames(run, t, outcome))
 			continue;
-		if (x->sh.max_ms) /* their isolations may not end */
-			batch_run_store(t, test->batch->unit->name);
+		/* Its isolation may never end, or start. Others may be storing the same run now, under their names. */
+		if (x->sh.max_ms || test != x->test)
+			batch_run_store(t, x->test->listed->name);
 		find = batch_run_find(t, outcome);
 		j = json_object();
 		account_set_number(j, ACCOUNT_POSITION, i);
@@ -564,7 +565,7 @@ bool isolation_resume(struct test_record *test)
 {
 	if (test->suspicion || !test->answers)
 		return false;
-	if (test->unconfirmed && test_record_wants_failure(test, test->suspect_reordered))
+	if (test->unconfirmed && test_record_wants_failure(test, test->unconfirmed, test->suspect_reordered))
 		test->suspicion = SUSPICION_ODD_CLOCK;
 	else if (test->unisolated && !test->unconfirmed)
 		test->suspicion = SUSPICION_FAILED;

@@ -33,7 +33,8 @@ static bool is_reordered(const struct pass *pass, const struct test_record *test
 }
 
 /* Passes may end in any order, and the one that is isolated must not depend on that. */
-static bool is_better_evidence(const struct test_record *test, const struct pass *pass, enum suspicion suspicion)
+static bool is_better_evidence(const struct test_record *test, const struct pass *pass, const struct find *find,
+			       enum suspicion suspicion)
 {
 	if (suspicion == SUSPICION_ODD_CLOCK && test->isolations >= ODD_CLOCK_ISOLATIONS)
 		return false;
@@ -41,7 +42,7 @@ static bool is_better_evidence(const struct test_record *test, const struct pass
 		return test->suspect_reordered;
 	if (test->suspicion == suspicion)
 		return pass->number < test->suspect_in->number;
-	return suspicion > test->suspicion && test_record_wants_failure(test, is_reordered(pass, test));
+	return suspicion > test->suspicion && test_record_wants_failure(test, find, is_reordered(pass, test));
 }
 
 /* Whether it is known to fail from some date on. */
@@ -73,8 +74,8 @@ static json_t *failure_json(struct reading *r, const struct batch_run *run, stru
 			    const struct test_outcome *outcome, const struct test_record *test)
 {
 	struct find *find = batch_run_find(t, outcome);
-	bool is_new =
-		!test || is_better_evidence(test, run->pass, r->is_ordinary ? SUSPICION_FAILED : SUSPICION_ODD_CLOCK);
+	bool is_new = !test || is_better_evidence(test, run->pass, find,
+						  r->is_ordinary ? SUSPICION_FAILED : SUSPICION_ODD_CLOCK);
 	json_t *j;
 
 	if (test)
@@ -348,13 +349,9 @@ json_t *pass_run(const struct task *task, const struct suite *s)
 
 /* ---- in the command's process ---- */
 
-static void suspect(struct test_record *test, struct pass *pass, enum suspicion suspicion)
+static void suspect(struct test_record *test, struct pass *pass, const struct find *find, enum suspicion suspicion)
 {
-	test->suspicion = suspicion;
-	test->suspect_in = pass;
-	test->suspect_reordered = is_reordered(pass, test);
-	json_decref(test->answers); /* they hold only for the earlier pass */
-	test->answers = NULL;
+	test_record_suspect(test, pass, find, suspicion, is_reordered(pass, test));
 	pass->is_evidence = true;
 }
 
@@ -362,7 +359,7 @@ static void add_failure(struct suite *s, struct pass *pass, struct test_record *
 {
 	struct find *find = suite_read_find(s, pass->batch->unit->dir, account_get(j, ACCOUNT_FIND));
 	const enum suspicion suspicion = odd_clock ? SUSPICION_ODD_CLOCK : SUSPICION_FAILED;
-	const bool is_better = is_better_evidence(test, pass, suspicion);
+	const bool is_better = is_better_evidence(test, pass, find, suspicion);
 
 	ENSURE(find);
 	suite_apply_known(s, test, find);
@@ -371,7 +368,7 @@ static void add_failure(struct suite *s, struct pass *pass, struct test_record *
 												  : OUTCOME_FAILED,
 			  1);
 	if (is_better && (!find->pin || (!odd_clock && !test_record_has_passed(test) && !test->isolations)))
-		suspect(test, pass, suspicion);
+		suspect(test, pass, find, suspicion);
 	if (!find->pin && odd_clock && is_better) {
 		test_record_set_unconfirmed(test, find);
 	} else if (!find->pin && !is_better) {
@@ -414,8 +411,8 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	} else if (state == STATE_SKIPPED) {
 		test_record_count(test, OUTCOME_UNDECIDED, !test->skips++);
 	} else if (state == STATE_RUNNING && account_number(account, ACCOUNT_END) == BATCH_STUCK) {
-		if (is_better_evidence(test, pass, SUSPICION_STUCK)) {
-			suspect(test, pass, SUSPICION_STUCK);
+		if (is_better_evidence(test, pass, NULL, SUSPICION_STUCK)) {
+			suspect(test, pass, NULL, SUSPICION_STUCK);
 			test->abandoned_ms = (int64_t)account_number(account, ACCOUNT_WAITED_MS);
 		}
 	} else {

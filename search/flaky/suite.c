@@ -254,7 +254,7 @@ static void add_hunts_find(struct suite *s, struct test_record *hunted, const js
 	hunted->unhuntable |=
 		find_fails_command(find) && rate_find(find, owner->limits).likelihood != LIKELIHOOD_POSSIBLE;
 	test_record_count(owner, OUTCOME_FAILED, find->count);
-	if (owner->result > TEST_DEPENDS || owner->unisolated || test_record_wants_failure(owner, false))
+	if (owner->result > TEST_DEPENDS || owner->unisolated || test_record_wants_failure(owner, find, false))
 		test_record_add_find(owner, find);
 	else
 		find_free(find);
@@ -315,11 +315,10 @@ static void fold(struct test_record *test)
 /* A crash among parallel tests may have been traced to one of them since. */
 static bool says_more(const struct suite *s, const struct test_record *group)
 {
-	for (size_t i = 0; group->finds.n == 1 && i < s->n; i++)
-		for (size_t k = 0;
-		     !s->tests[i]->is_group && s->tests[i]->batch == group->batch && k < s->tests[i]->finds.n; k++)
-			if (!strcmp(s->tests[i]->finds.v[k]->failure.text, group->finds.v[0]->failure.text))
-				return false;
+	for (size_t i = 0; i < s->n; i++)
+		if (!s->tests[i]->is_group && s->tests[i]->batch == group->batch &&
+		    test_record_covers(s->tests[i], group))
+			return false;
 	return group->finds.n || group->abandoned_ms;
 }
 
@@ -345,7 +344,8 @@ void suite_conclude(struct suite *s)
 		if (test->is_group && !says_more(s, test))
 			continue;
 		if (test->unisolated && (test->suspicion || test->isolation_cut))
-			buf_adds(&test->unisolated->needs, "  its share of -for ended before this test was isolated\n");
+			buf_addf(&test->unisolated->needs, "  %s ended before this test was isolated\n",
+				 s->o->run.for_s ? "its share of -for" : "the search");
 		fold(test);
 		test_journal_add(s->en, test);
 		shown[n++] = *test;

@@ -27,8 +27,9 @@ static const struct result_row {
 			     STATUS_UNKNOWN},
 	[TEST_NOT_REACHED] = {"not-reached", "not reached", "tests that were not reached", OUTCOME_ERROR,
 			      STATUS_UNKNOWN},
-	[TEST_UNDECIDED] = {"undecided", "undecided", "tests that failed, and were not decided in time", OUTCOME_ERROR,
-			    STATUS_UNKNOWN},
+	/* Release 0.3.0 gave these tests that key too. */
+	[TEST_UNDECIDED] = {"not-reached", "undecided", "tests that failed, and were not decided in time",
+			    OUTCOME_ERROR, STATUS_UNKNOWN},
 	[TEST_SLOW] = {"beyond-max-stall", "beyond -max-stall", "tests that fail only with stalls beyond -max-stall",
 		       OUTCOME_PASSED, STATUS_PASS},
 	[TEST_RARE_DATE] = {"rare-date", "failing at a rare date",

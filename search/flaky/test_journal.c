@@ -26,6 +26,11 @@ static json_t *finds_json(const struct finds *finds)
 	return list;
 }
 
+static bool is_undecided(const struct test_record *test)
+{
+	return test->result == TEST_FLAKY ? test->likelihood == LIKELIHOOD_UNDECIDED : test->result == TEST_UNDECIDED;
+}
+
 void test_journal_add(struct engine *en, const struct test_record *test)
 {
 	if (!en->journal)
@@ -42,7 +47,7 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 			test->matched, "has_suite", test->has_suite, "folded", test->folded, "suite_tried",
 			test->suite_tried, "lacks_hunt", test->lacks_hunt, "max_stall_ns",
 			(json_int_t)test->limits.max_stall_ns, "failed_natively", test->limits.failed_natively,
-			"undecided", test->likelihood == LIKELIHOOD_UNDECIDED),
+			"undecided", is_undecided(test)),
 		&en->tally);
 }
 
@@ -101,7 +106,7 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 		free(name);
 		return false;
 	}
-	test->result = result;
+	test->result = result == TEST_NOT_REACHED && stored_flag(j, "undecided") ? TEST_UNDECIDED : result;
 	test->limits =
 		(struct likely_limits){(int64_t)stored_number(j, "max_stall_ns"), stored_flag(j, "failed_natively")};
 	test->likelihood = test_record_likeliest(test);

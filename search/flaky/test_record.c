@@ -33,12 +33,27 @@ static bool is_likely(const struct test_record *test, struct find *find)
 	return find_fails_command(find) && rate_find(find, test->limits).likelihood == LIKELIHOOD_LIKELY;
 }
 
-static bool needs_order(const struct find *find)
+/* Whether the project's command runs the named tests in this order, and then the test. */
+static bool comes_after(const struct test_record *test, const json_t *names)
 {
-	for (size_t i = 0; i < find->causes.n; i++)
-		if (!strcmp(find->causes.v[i].kind, "order") &&
-		    json_array_size(json_object_get(find->causes.v[i].details, "tests")))
-			return true;
+	const struct test_list *tests = &test->batch->tests;
+	size_t seen = 0;
+
+	for (size_t i = 0; i < tests->n && tests->v[i] != (test->parent ?: test)->listed; i++)
+		seen += seen < json_array_size(names) &&
+			!strcmp(tests->v[i]->name, json_string_value(json_array_get(names, seen)));
+	return seen == json_array_size(names);
+}
+
+/* The plain pass has tried the project's order, but not together with a further cause, such as a date. */
+static bool needs_other_order(const struct test_record *test, const struct find *find)
+{
+	for (size_t i = 0; i < find->causes.n; i++) {
+		const json_t *names = json_object_get(find->causes.v[i].details, "tests");
+
+		if (!strcmp(find->causes.v[i].kind, "order") && json_array_size(names))
+			return find->causes.n == 1 || !comes_after(test, names);
+	}
 	return false;
 }
 
@@ -50,6 +65,21 @@ static bool unlikely_alike(const struct test_record *test, struct find *a, struc
 	return find_fails_command(a) && find_fails_command(b) && a != test->unisolated &&
 	       x.likelihood != LIKELIHOOD_LIKELY && x.likelihood == y.likelihood && x.obstacle == y.obstacle &&
 	       failure_same_symptom(&a->failure, &b->failure) && failure_same_assertion(&a->failure, &b->failure);
+}
+
+void test_record_suspect(struct test_record *test, const struct pass *pass, const struct find *find,
+			 enum suspicion suspicion, bool reordered)
+{
+	/* An isolation's find replaces test->unisolated, and may be accepted. So an earlier, other failure stays apart.
+	 */
+	if (test->unisolated && !test->suspicion &&
+	    (suspicion != SUSPICION_FAILED || !failure_same_assertion(&test->unisolated->failure, &find->failure)))
+		test->unisolated = NULL;
+	test->suspicion = suspicion;
+	test->suspect_in = pass;
+	test->suspect_reordered = reordered;
+	json_decref(test->answers); /* they hold only for the earlier pass */
+	test->answers = NULL;
 }
 
 uint64_t test_record_drop_unisolated(struct test_record *test)
@@ -78,7 +108,7 @@ void test_record_set_unconfirmed(struct test_record *test, struct find *find)
 void test_record_add_find(struct test_record *test, struct find *find)
 {
 	test->matched |= find->matched;
-	find->demands.reordered = test->suspect_reordered && needs_order(find);
+	find->demands.reordered = test->suspect_reordered && needs_other_order(test, find);
 	if (is_likely(test, find))
 		find->count += test_record_drop_unisolated(test);
 	for (size_t i = 0; i < test->finds.n; i++) {
@@ -117,13 +147,29 @@ enum likelihood test_record_likeliest(const struct test_record *test)
 	return best;
 }
 
-/* A victim of order would be isolated again after each shuffle. */
-bool test_record_wants_failure(const struct test_record *test, bool reordered)
+/* A victim of order would be isolated again after each shuffle. Its message may be another each time. */
+bool test_record_wants_failure(const struct test_record *test, const struct find *find, bool reordered)
 {
-	for (size_t i = 0; reordered && i < test->finds.n; i++)
-		if (test->finds.v[i]->demands.reordered && find_fails_command(test->finds.v[i]))
+	enum { ISOLATIONS_MAX = 4 };
+
+	for (size_t i = 0; find && reordered && i < test->finds.n; i++) {
+		struct find *earlier = test->finds.v[i];
+
+		if (earlier->demands.reordered && find_fails_command(earlier) &&
+		    (test->isolations >= ISOLATIONS_MAX || failure_same_assertion(&earlier->failure, &find->failure)))
 			return false;
+	}
 	return !finds_failures(&test->finds) || (test->result == TEST_FLAKY && test_record_is_open(test));
+}
+
+bool test_record_covers(const struct test_record *test, const struct test_record *group)
+{
+	if (test->result == TEST_FLAKY && test->likelihood > group->likelihood)
+		return false;
+	for (size_t i = 0; group->finds.n == 1 && i < test->finds.n; i++)
+		if (!strcmp(test->finds.v[i]->failure.text, group->finds.v[0]->failure.text))
+			return true;
+	return false;
 }
 
 struct likely_search test_record_likely_search(const struct test_record *test, bool may_begin_short)

@@ -108,8 +108,10 @@ bool test_record_has_tolerated(const struct test_record *test);
 bool test_record_has_passed(const struct test_record *test);
 /* That of its likeliest find that fails a hunt; LIKELIHOODS if it has none. */
 enum likelihood test_record_likeliest(const struct test_record *test);
-/* Whether a failure in a pass could give it a likelier find than it has. */
-bool test_record_wants_failure(const struct test_record *test, bool reordered);
+/* Whether a failure in a pass could give it a likelier find than it has. `find` is NULL for a hang. */
+bool test_record_wants_failure(const struct test_record *test, const struct find *find, bool reordered);
+/* Whether the only find of the group is also one of the test, and the test is not less likely to fail. */
+bool test_record_covers(const struct test_record *test, const struct test_record *group);
 struct likely_search test_record_likely_search(const struct test_record *test, bool may_begin_short);
 /* Whether further runs could change its result, or make it likely. */
 bool test_record_is_open(const struct test_record *test);
@@ -119,6 +121,9 @@ bool test_record_wants_hunt(const struct test_record *test);
 void test_record_count(struct test_record *test, enum outcome outcome, uint64_t runs);
 /* Takes over the find. It may become one with an earlier find, and replaces test->unisolated if it is likely. */
 void test_record_add_find(struct test_record *test, struct find *find);
+/* Makes the failure in this pass the one to isolate. `find` is NULL for a hang. */
+void test_record_suspect(struct test_record *test, const struct pass *pass, const struct find *find,
+			 enum suspicion suspicion, bool reordered);
 /* Frees test->unisolated. Returns the number of its runs. */
 uint64_t test_record_drop_unisolated(struct test_record *test);
 /* Takes over the find, which may be NULL, and frees the earlier one. */

@@ -76,7 +76,8 @@ cut_isolation() { # TEST
 
 no_failure_is_lost() {
 	cut_isolation CutStep
-	equal 'an undecided failure is no pass' "$(results)" 'CutOther:passed CutStep:undecided'
+	equal 'an undecided failure is no pass' "$(results)" 'CutOther:passed CutStep:not-reached'
+	says 'it has its own list' '^tests that failed, and were not decided in time'
 	says 'its assertion' 'unusual clock.*the clock has stepped'
 	cut_isolation CutBurst
 	equal 'a failure that one run confirms counts' "$(member burst .result)" flaky
@@ -107,6 +108,7 @@ which_dimension() {
 	exits 1 'victims in a pass with an unusual clock' "${flaky[@]}" -j 1 -runs 2 -until-fail python3 -m unittest -k Burst
 	says 'the first has its polluter' '^  fails after test .*test_c_polluter, and passed 4 runs'
 	equal 'the same runs confirm the second' "$(member b_victim '"\(.result) \(.failed_runs) \(.runs)"')" 'flaky 1 2'
+	answers 1 'which replays without an isolation' '^the same run as recorded$' sh -c "$(member b_victim '.finds[0].reproduce')"
 	equal 'the command never has that order' "$(member a_victim .likelihood)" possible
 
 	exits 1 'other victims' "${flaky[@]}" -j 1 -runs 2 python3 -m unittest -k Month -k Plain
