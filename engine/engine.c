@@ -191,6 +191,8 @@ static void start_copy(struct round *r, struct job *original)
 	memcpy(cfg, &original->trial.cfg, sizeof *cfg); /* family_key() hashes the padding too */
 	cfg->trace_fd = cfg->output_fd = -1;
 	cfg->files = NULL;
+	if (r->source->for_ms) /* after that time, no run would use its snapshot */
+		cfg->timeout_s = MIN(cfg->timeout_s, r->source->for_ms / 1000 + 1);
 	job->is_copy = true;
 	original->copies++;
 	job_files_attach(r->en, r->source, job);

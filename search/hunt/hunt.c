@@ -32,7 +32,7 @@ enum { OTHER_SEEDS = 8 };
 /* So many repetitions of unexplained failures, besides one for each job, show that searching on is of little use. */
 enum { REPETITIONS_MAX = 8 };
 
-enum { TEST_NAME_MAX = 48 };
+enum { TEST_NAME_MAX = 48, LONG_FIRST_RUN_MS = 3000 };
 
 struct hunt {
 	struct hunt_options *o;
@@ -52,6 +52,7 @@ struct hunt {
 	struct journal *journal; /* of a shard; NULL */
 	bool has_workload;       /* a run without faults has shown that the command runs simrun workload */
 	int64_t refresh_ms;      /* when a shard reads the corpus next */
+	bool warned_of_first_run;
 	uint64_t seed;
 	uint64_t last_new_run; /* the last run that showed a new behaviour, */
 	int64_t last_new_ms;   /* and when it ended */
@@ -237,6 +238,19 @@ static void release(void *ctx, struct trial *t)
 }
 
 /* Only -for gives a countdown: an estimate from -runs would go up with every find. */
+/* The usual cause is a script that waits without a deadline for a server that has not started. */
+static void warn_of_long_first_run(struct hunt *h)
+{
+	if (h->warned_of_first_run || h->o->watcher || h->o->run.quiet || !h->source.for_ms ||
+	    h->en.tally.elapsed_ms < MAX(h->source.for_ms, (int64_t)LONG_FIRST_RUN_MS))
+		return;
+	h->warned_of_first_run = true;
+	reporter_message(&h->en.reporter,
+			 "the run without faults outlasts -for, and may go on until -timeout %" PRId64
+			 "s; to see its output, run the test with simrun -faults none",
+			 h->o->run.cfg.timeout_s);
+}
+
 static void progress(void *ctx)
 {
 	struct hunt *h = ctx;
@@ -256,6 +270,7 @@ static void progress(void *ctx)
 		return;
 	}
 	if (!tally->done) {
+		warn_of_long_first_run(h);
 		status_line_show(left_ms, "profiling a run without faults");
 		return;
 	}

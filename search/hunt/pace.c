@@ -103,7 +103,7 @@ void pace_describe_shortfall(const struct pace *p, const struct run_options *o, 
 	const double run_ms = done ? (double)p->ms / (double)done : (double)MAX(p->first_ms, p->ms);
 	double needed_ms;
 
-	if (!tally->time_over || done >= ENOUGH_RUNS || tally_bad(tally))
+	if (!tally->time_over || !tally->done || done >= ENOUGH_RUNS || tally_bad(tally))
 		return;
 	needed_ms = (double)tally->elapsed_ms + margin * run_ms * ceil((double)(ENOUGH_RUNS - done) / (double)o->jobs);
 	buf_addf(out, "little was tested: the time ran out after %" PRIu64 " run%s %s; -for ", done,

@@ -19,6 +19,13 @@ python3 -m compileall -q package
 succeeds 'the hunt passes after that advice' simrun hunt -runs 1 python3 -S -c 'import package.large'
 silent 'and nothing is slow' '^slow:'
 
+simrun hunt -j 1 -for 1s sh -c 'until false; do sleep 0.01; done' >endless 2>&1 &
+await $! grep -q outlasts endless
+kill $!
+wait
+says 'a first run that does not end is reported' 'the run without faults outlasts -for' endless
+silent 'without advice of a longer hunt' 'should allow' endless
+
 if [ "$(nproc)" -lt 2 ] || [ "$(awk '/MemTotal/ {print $2}' /proc/meminfo)" -lt $((6 << 20)) ] || ! unshare -rm true; then
 	skip 'the default jobs' 'needs two CPUs, 6 GiB and a mount namespace'
 	done_testing
