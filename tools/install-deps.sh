@@ -30,14 +30,14 @@ test=(libcmocka-dev ca-certificates git curl procps iproute2 bsdextrautils bsdut
 	bash-completion zsh fish redis-server redis-tools)
 ci=(lintian pkg-config
 	etcd-server etcd-client nats-server memcached nginx-light mosquitto mosquitto-clients postgresql postgresql-client
-	libzookeeper-java slurm-wlm munge chromium chromium-headless-shell expect tmux libpython@python3@-testsuite
+	libzookeeper-java slurm-wlm munge chromium expect tmux libpython@python3@-testsuite
 	cmake libgtest-dev python3-coverage
 	python3-psycopg2 cargo maven junit4 libsurefire-java libmaven-compiler-plugin-java
 	libmaven-resources-plugin-java clang-format clang-tidy python3-venv python3-django)
 # Other builds of the nodejs package include npm, and conflict with Debian's npm package.
 [ -e /usr/bin/npm ] || ci+=(npm)
 soak=(mariadb-server rsync xz-utils valgrind qemu-system-x86 busybox-static cpio e2fsprogs dosfstools debootstrap
-	skopeo umoci socat strace fio xfsprogs btrfs-progs ruby ruby-rspec)
+	skopeo umoci socat strace fio xfsprogs btrfs-progs ruby ruby-rspec chromium-headless-shell)
 services=(fio redis-server etcd nats-server memcached nginx mosquitto postgresql mariadb munge slurmctld slurmd)
 
 die() { # STATUS MESSAGE

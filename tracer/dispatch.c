@@ -224,7 +224,7 @@ static void run_handler(struct sim *s, struct task *t)
 		complete(s, t, REPLY(v.value));
 		return;
 	}
-	if (s->observer)
+	if (s->observer || s->cfg->log_turns)
 		observe_wait(c);
 	if (t->thread->state == THREAD_RUNNING)
 		thread_block(&s->kern, t->thread);
@@ -285,6 +285,8 @@ void dispatch_call(struct sim *s, struct task *t)
 		observe_turn(c);
 	if (s->observer)
 		observe_call(c);
+	else if (s->cfg->log_turns)
+		observe_timer(c);
 	if ((s->faults && faulted(s, t)) || sync_holds_call(s, t) || wait_while_busy(s, t))
 		return;
 	run_handler(s, t);

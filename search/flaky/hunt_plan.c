@@ -94,6 +94,19 @@ bool plan_is_suspect(const struct test_record *test)
 	return (activities_of(test) || test->is_group) && is_hunted_itself(test);
 }
 
+void plan_mark_unhunted(const struct suite *s)
+{
+	for (size_t i = 0; i < s->n; i++) {
+		struct test_record *test = s->tests[i];
+		const struct test_record *hunted = test->parent && !is_hunted_itself(test) ? test->parent : test;
+
+		if (hunted->was_hunted || !is_hunted_itself(hunted))
+			continue;
+		test->lacks_hunt = plan_is_suspect(hunted);
+		test->may_lack_hunt = !test->lacks_hunt && hunted->has_threads;
+	}
+}
+
 /* Passes vary the random numbers and the clock of the other tests at less cost. */
 static enum claim claim_of(const struct suite *s, const struct test_record *test)
 {

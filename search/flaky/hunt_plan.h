@@ -26,6 +26,8 @@ uint64_t plan_passes_allowed(const struct suite *s, const struct batch *batch);
 uint64_t plan_end_of_loading(const struct suite *s, const struct batch *batch);
 /* Whether the test has used threads, timers, sockets or processes itself, and a hunt could change its result. */
 bool plan_is_suspect(const struct test_record *test);
+/* After the search: sets lacks_hunt and may_lack_hunt. */
+void plan_mark_unhunted(const struct suite *s);
 /* The first hunts of the tests with at least this claim, the most promising first. */
 void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least);
 /* The same for the tests whose first run was abandoned. */

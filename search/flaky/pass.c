@@ -114,6 +114,9 @@ static json_t *outcome_json(struct reading *r, const struct batch_run *run, stru
 	if (run->logs_turns) {
 		const size_t turns = run_turns_between(&t->res.turns, outcome->started_ns, outcome->ended_ns);
 
+		/* A runtime's threads have timeouts in any test. */
+		if (!turns && run_leads_between(&t->res.turns, outcome->started_ns, outcome->ended_ns))
+			account_set_if(j, ACCOUNT_HAS_TIMERS, true);
 		account_set_number(j, ACCOUNT_TURNS, turns);
 		account_set_number(j, ACCOUNT_ACTIVITIES,
 				   run_events_activities(&r->events, outcome->started_ns, outcome->ended_ns) |
@@ -288,7 +291,8 @@ static void make_run(struct engine *en, struct reading *r, struct batch_run run)
 
 /*
  * A correct test may fail because the date has changed since its import. So a pass with a new failure is repeated from
- * nothing, with one date, and only that run counts. Returns whether a follower can come next.
+ * nothing, with one date, and only that run counts. If a failure on the usual date then disappears, further branches
+ * could lose failures too, so the batch gets no more. Returns whether a follower can come next.
  */
 static bool make_pass(struct engine *en, struct reading *r, const struct task *task, struct pass *pass)
 {
@@ -306,12 +310,14 @@ static bool make_pass(struct engine *en, struct reading *r, const struct task *t
 	if (r->never_asked && json_array_size(account_get(r->account, ACCOUNT_TESTS)))
 		pass->pass_seed = 0;
 	if (run.shares_loading && (r->has_news || !pass->pass_seed)) {
+		const bool has_usual_date = !account_flag(r->account, ACCOUNT_LATER_DATE);
+
 		run.shares_loading = false;
 		if (run.deadline_ms && r->has_news)
 			run.deadline_ms += SLOWER_AT_MOST * pass->batch->usual_ms + STUCK_AT_LEAST_MS;
 		make_run(en, r, run);
 		account_set_if(r->account, ACCOUNT_NEVER_ASKED, !pass->pass_seed);
-		account_set_if(r->account, ACCOUNT_ENDS_SHARING, !pass->pass_seed);
+		account_set_if(r->account, ACCOUNT_ENDS_SHARING, !pass->pass_seed || (has_usual_date && !r->has_news));
 	}
 	return account_number(r->account, ACCOUNT_END) == BATCH_ENDED && !r->has_news && !r->never_asked &&
 	       !account_flag(r->account, ACCOUNT_ENDS_SHARING) && !account_flag(r->account, ACCOUNT_IN_TEST);

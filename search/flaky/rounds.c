@@ -452,19 +452,6 @@ static void later_round(struct rounds *r)
 	run_tasks(r, NO_LIMIT);
 }
 
-static void mark_unhunted(const struct suite *s)
-{
-	for (size_t i = 0; i < s->n; i++) {
-		struct test_record *test = s->tests[i];
-
-		if (test->hunts || !plan_is_suspect(test))
-			continue;
-		test->lacks_hunt = true;
-		for (size_t k = 0; k < test->nsubtests; k++)
-			test->subtests[k]->lacks_hunt = true;
-	}
-}
-
 void rounds_run(struct suite *s)
 {
 	struct rounds r = {.s = s, .run = &s->o->run, .started_ms = sweep_now_ms()};
@@ -485,7 +472,7 @@ void rounds_run(struct suite *s)
 	r.overtime = true;
 	isolate_suspects(&r, false, after_ms(&r, r.run->for_s * 1000 / OVERTIME_SHARE));
 	tasks_end();
-	mark_unhunted(s);
+	plan_mark_unhunted(s);
 	sigprocmask(SIG_SETMASK, &r.old_mask, NULL);
 	s->en->tally.elapsed_ms = elapsed_ms(&r);
 	free(r.tasks.v);

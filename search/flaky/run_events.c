@@ -104,7 +104,16 @@ static size_t turns_until(const struct buf *turns, int64_t ns)
 	return low;
 }
 
+size_t run_leads_between(const struct buf *turns, int64_t from_ns, int64_t to_ns)
+{
+	const struct thread_turn *v = (const void *)turns->data;
+	const size_t first = turns_until(turns, from_ns), end = turns_until(turns, to_ns);
+
+	return end > first ? v[end - 1].leads - (first ? v[first - 1].leads : 0) : 0;
+}
+
 size_t run_turns_between(const struct buf *turns, int64_t from_ns, int64_t to_ns)
 {
-	return turns_until(turns, MAX(from_ns, to_ns)) - turns_until(turns, from_ns);
+	return turns_until(turns, MAX(from_ns, to_ns)) - turns_until(turns, from_ns) -
+	       run_leads_between(turns, from_ns, to_ns);
 }

@@ -35,7 +35,8 @@ struct run_events run_events_read(int fd);
 bool run_events_have_threads(const struct run_events *events, int64_t from_ns, int64_t to_ns);
 /* The sum of the activities that the events of the period show. */
 unsigned run_events_activities(const struct run_events *events, int64_t from_ns, int64_t to_ns);
-/* Counts those of run_result.turns in the period. */
+/* These count the two kinds of run_result.turns in the period. */
+size_t run_leads_between(const struct buf *turns, int64_t from_ns, int64_t to_ns);
 size_t run_turns_between(const struct buf *turns, int64_t from_ns, int64_t to_ns);
 
 #endif

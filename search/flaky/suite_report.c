@@ -369,8 +369,11 @@ static void count(struct tally *tally, const struct test_record *test, const str
 }
 
 static void print_summary(struct reporter *r, const struct tally *tally, const size_t *counts, size_t n,
-			  size_t unhunted)
+			  size_t unhunted, size_t other_unhunted)
 {
+	reporter_say(r, "\nwithout a hunt: %zu suspect%s", unhunted, plural(unhunted));
+	if (other_unhunted)
+		reporter_say(r, ", %zu other test%s whose process has threads", other_unhunted, plural(other_unhunted));
 	reporter_say(r, "\n%s%zu test%s: %zu passed", tally->signal ? "interrupted: " : "", n, plural(n),
 		     counts[TEST_PASSED]);
 	for (enum test_result result = 0; result < TEST_PASSED; result++)
@@ -384,8 +387,6 @@ static void print_summary(struct reporter *r, const struct tally *tally, const s
 		reporter_say(
 			r, "the budget ended before the hunts of %zu test%s with threads or timers; raise -for or -j\n",
 			unhunted, plural(unhunted));
-	else if (unhunted)
-		reporter_say(r, "%zu test%s with threads or timers had no hunt\n", unhunted, plural(unhunted));
 	if (counts[TEST_SKIPPED] == n)
 		reporter_say(r, "every test was skipped; guests get none of your variables without -env or -env-all\n");
 }
@@ -406,7 +407,7 @@ static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const st
 
 void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on, struct test_record *tests, size_t n)
 {
-	size_t counts[TEST_RESULTS] = {0}, unhunted = 0;
+	size_t counts[TEST_RESULTS] = {0}, unhunted = 0, other_unhunted = 0;
 
 	for (size_t i = 0; i < n; i++)
 		if (tests[i].finds.n)
@@ -420,6 +421,7 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 	for (size_t i = 0; i < n; i++) {
 		counts[tests[i].result]++;
 		unhunted += test_record_is_open(&tests[i]) && tests[i].lacks_hunt;
+		other_unhunted += test_record_is_open(&tests[i]) && tests[i].may_lack_hunt;
 		count(tally, &tests[i], row_of(&tests[i], fail_on));
 		write_junit(r, &tests[i], row_of(&tests[i], fail_on));
 		write_page(r, &tests[i]);
@@ -427,7 +429,7 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 	for (size_t i = 0; i < n; i += counts[tests[i].result])
 		print_list(r, &tests[i], counts[tests[i].result]);
 	print_likelihoods(r, fail_on, tests, counts[TEST_FLAKY]);
-	print_summary(r, tally, counts, n, unhunted);
+	print_summary(r, tally, counts, n, unhunted, other_unhunted);
 	if (counts[TEST_SKIPPED] == n)
 		tally_worsen(tally, STATUS_UNKNOWN);
 }

@@ -38,7 +38,7 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 	journal_add_test(
 		en->journal,
 		json_pack(
-			"{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b, s:I, s:b, s:b}",
+			"{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b, s:I, s:b, s:b, s:b}",
 			"name", json_exact(test->listed->name), "result", test_result_key(test->result), "flaky",
 			test->result == TEST_FLAKY, "finds", finds_json(&test->finds), "reason",
 			text_json(&test->reason), "notes", text_json(&test->notes), "hunts", (json_int_t)test->hunts,
@@ -47,7 +47,7 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 			test->matched, "has_suite", test->has_suite, "folded", test->folded, "suite_tried",
 			test->suite_tried, "lacks_hunt", test->lacks_hunt, "max_stall_ns",
 			(json_int_t)test->limits.max_stall_ns, "failed_natively", test->limits.failed_natively,
-			"undecided", is_undecided(test)),
+			"undecided", is_undecided(test), "may_lack_hunt", test->may_lack_hunt),
 		&en->tally);
 }
 
@@ -99,6 +99,7 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 				     .has_suite = stored_flag(j, "has_suite"),
 				     .folded = stored_flag(j, "folded"),
 				     .lacks_hunt = stored_flag(j, "lacks_hunt"),
+				     .may_lack_hunt = stored_flag(j, "may_lack_hunt"),
 				     .suite_tried = stored_flag(j, "suite_tried")};
 	if (!name || result == TEST_RESULTS || !load_finds(&test->finds, json_object_get(j, "finds")) ||
 	    (is_ranked && !test->finds.n)) {

@@ -283,6 +283,7 @@ void test_record_add_hunt(struct test_record *test, const json_t *account)
 	test->has_threads |= account_flag(account, ACCOUNT_HAS_THREADS);
 	test->has_timers |= account_flag(account, ACCOUNT_HAS_TIMERS);
 	test->has_conflicts |= account_flag(account, ACCOUNT_HAS_CONFLICTS);
+	test->was_hunted |= runs > 1;
 	test->learns = account_number(account, ACCOUNT_LAST_NEW_RUN) * 2 > runs;
 	if (runs) {
 		take_costs(test, account, (int64_t)runs);

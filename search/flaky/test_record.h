@@ -90,7 +90,9 @@ struct test_record {
 	bool has_timers;
 	unsigned activities;                    /* of run_events.h, in its first pass */
 	uint64_t turns;                         /* of threads, in that pass */
+	bool was_hunted;                        /* beyond the plain run with which a hunt begins */
 	bool lacks_hunt;                        /* it is a suspect, and the search has ended */
+	bool may_lack_hunt;                     /* the same for another test with has_threads */
 	bool has_conflicts;                     /* between accesses of its own code */
 	bool learns;                            /* the second half of its last hunt showed a new behaviour */
 	uint64_t passes;                        /* that have reported it */

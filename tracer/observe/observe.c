@@ -157,16 +157,28 @@ void observe_setup_end(struct sim *s)
 	startup_setup_ends(&s->observer->startup, s);
 }
 
+static void log_turn(struct sim *s, const struct thread *thread, bool is_lead)
+{
+	struct buf *turns = &s->res->turns;
+	const struct thread_turn *earlier = (void *)turns->data;
+	const size_t n = turns->len / sizeof *earlier;
+	const struct thread_turn turn = {sim_elapsed_ns(s), thread->tid, (n ? earlier[n - 1].leads : 0) + is_lead};
+
+	if (sim_node_of(s, thread->proc)->index || thread->run.urgent) /* a service, or a JIT compiler */
+		return;
+	if (n < THREAD_TURNS_MAX && (is_lead || !n || earlier[n - 1].tid != turn.tid))
+		buf_add(turns, &turn, sizeof turn);
+}
+
 void observe_turn(const struct call *c)
 {
-	struct buf *turns = &c->sim->res->turns;
-	const struct thread_turn turn = {sim_elapsed_ns(c->sim), c->thread->tid}, *earlier = (void *)turns->data;
-	const size_t n = turns->len / sizeof turn;
+	log_turn(c->sim, c->thread, false);
+}
 
-	if (sim_node_of(c->sim, c->proc)->index || c->thread->run.urgent) /* a service, or a JIT compiler */
-		return;
-	if (n < THREAD_TURNS_MAX && (!n || earlier[n - 1].tid != turn.tid))
-		buf_add(turns, &turn, sizeof turn);
+void observe_lead(struct sim *s)
+{
+	if (s->cfg->log_turns && s->current)
+		log_turn(s, s->current->thread, true);
 }
 
 void observe_loaded(struct sim *s)

@@ -16,8 +16,11 @@ struct sim;
 void observe_begin(struct sim *s);
 /* A syscall is about to be handled for the first time. */
 void observe_call(struct call *c);
-/* With run_config.log_turns, which needs no observer. */
+/* The next four also serve run_config.log_turns (run/result/turns.h), and need no observer. */
 void observe_turn(const struct call *c);
+void observe_lead(struct sim *s);
+/* The syscall may set a timer. observe_call() includes this. */
+void observe_timer(struct call *c);
 /* Its handler has blocked the thread. */
 void observe_wait(const struct call *c);
 void observe_line(struct sim *s, const struct node *n, const char *line);

@@ -21,6 +21,8 @@
 
 /* ---- timeouts ---- */
 
+#define LEAD_MAX_NS (5 * NS_PER_S) /* a longer timeout is rather the limit that a runner gives every test */
+
 /* Notes the time of the event that has `n` before it. Each is equally likely to be among the samples. */
 static void sample_time(const struct sim *s, int64_t samples[OBSERVED_WAIT_SAMPLES], uint64_t salt, uint64_t n)
 {
@@ -35,8 +37,10 @@ static void note_timeout(const struct call *c, int64_t ns)
 	struct observer *o = c->sim->observer;
 	unsigned range = 0;
 
+	if (ns >= NS_PER_MS && ns <= LEAD_MAX_NS)
+		observe_lead(c->sim);
 	/* The timeouts of a dependency that gets no faults could only hide those of the test. */
-	if (ns < NS_PER_MS || (node_is_dependency(c->proc->node) && node_host(c->proc->node)->exempt))
+	if (!o || ns < NS_PER_MS || (node_is_dependency(c->proc->node) && node_host(c->proc->node)->exempt))
 		return;
 	for (int64_t limit = NS_PER_MS * 99 / 70; limit <= ns; limit = limit * 99 / 70) /* the square root of two */
 		if (++range == OBSERVED_TIMEOUTS)
@@ -62,7 +66,7 @@ static void note_timer(struct call *c, uint64_t setting, int64_t unit_ns)
 		note_timeout(c, v[2] * NS_PER_S + v[3] * unit_ns);
 }
 
-static void observe_timer(struct call *c)
+void observe_timer(struct call *c)
 {
 	if (c->nr == SYS_alarm)
 		note_timeout(c, (int64_t)(unsigned)c->arg[0] * NS_PER_S);

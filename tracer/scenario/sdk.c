@@ -346,6 +346,7 @@ static int64_t take_buggify(struct sender *from, const struct message *m, struct
 		return err_set(e, 0, "\"site\" is a string");
 	if (from->s->observer)
 		observe_buggify(from->s);
+	observe_lead(from->s);
 	fires = fault_buggify(from->s, sim_node_of(from->s, from->p), site);
 	free(site);
 	return fires;

@@ -4,12 +4,13 @@ flaky=(simrun flaky -j 1 -timeout 5m -json "$json")
 
 write_slow_import() {
 	cat >test_shared.py <<'END'
-import datetime, os, random, unittest
+import datetime, os, random, signal, time, unittest
 for _ in range(2000):  # stands for the imports of a framework
     os.stat("/")
 if "SEEDED" in os.environ:
     random.seed(7)
 TODAY = datetime.date.today()
+BOOT = time.time() - time.monotonic()
 class Quiet(unittest.TestCase):
     def test_a(self): print("number", random.random())
     def test_b(self): print("date", datetime.date.today())
@@ -17,6 +18,15 @@ class Quiet(unittest.TestCase):
 class Dates(unittest.TestCase):
     def test_import(self): self.assertEqual(TODAY, datetime.date.today())
     def test_leap_day(self): datetime.date.today().replace(year=2001)
+class Others(unittest.TestCase):
+    def test_step(self): self.assertAlmostEqual(BOOT, time.time() - time.monotonic(), 3)
+    def test_nap(self): time.sleep(0.002)
+    def test_site(self): os.write(os.open("/dev/simrun/output", os.O_WRONLY), b'{"simrun":"buggify","site":"x"}\n')
+    def test_timer(self):
+        signal.signal(signal.SIGALRM, lambda *_: self.fail("too late"))
+        signal.setitimer(signal.ITIMER_REAL, 0.02)
+        os.stat("/")
+        signal.setitimer(signal.ITIMER_REAL, 0)
 END
 }
 
@@ -34,6 +44,7 @@ different() { # REGEX
 
 shared_passes() {
 	exits 0 'passes of a slow import' "${flaky[@]}" -runs 7 -keep -v -snapshots stats python3 -m unittest -k Quiet
+	says 'the summary also counts no suspect' '^without a hunt: 0 suspects$'
 	says 'after two fresh passes, the others load once' ' 4 of 5 runs were branches'
 	equal 'each has its own random numbers' "$(different 'number 0.*')" 5
 	equal 'three have another date' "$(different 'date 2.*')" 4
@@ -53,6 +64,15 @@ failures_of_branches() {
 	answers 1 'its retest' 'out of range' simrun retest -runs 2 leap.json
 	sed -i 's/year=2001/year=2004/' test_shared.py
 	exits 0 'its retest after the fix' simrun retest -runs 2 leap.json
+}
+
+beyond_branches() {
+	answers 0 'short timeouts and buggify sites make suspects' '^without a hunt: 3 suspects$' \
+		"${flaky[@]}" -runs 2 -ticks off python3 -m unittest -k Others
+	answers 1 'and they are hunted' 'too late' "${flaky[@]}" -runs 8 -until-fail -shrink 0 python3 -m unittest -k test_c -k test_timer
+	rm -r .simrun
+	exits 0 'a failure that only a branch has' "${flaky[@]}" -runs 4 -keep -ticks off -epoch 2030-01-01 python3 -m unittest -k test_c -k test_step
+	equal 'ends the sharing' "$(shared_runs | wc -l)" 1
 }
 
 suspects() {
@@ -76,7 +96,7 @@ class T(unittest.TestCase):
 for i in range(4):
     setattr(T, f"test_sum_{i}", lambda self: None)
 END
-	answers 0 'an idle thread makes no suspect' '^5 tests with threads or timers had no hunt$' \
+	answers 0 'an idle thread makes no suspect' '^without a hunt: 5 suspects, 4 other tests whose process has threads$' \
 		"${flaky[@]}" -runs 2 python3 -m unittest test_suspects
 	sed -i 's/^class T.*/&\n    def setUp(self): len(sys.argv) == 2 and "T." in sys.argv[1] and print("hunt of", self.id())/; 1s/$/, sys/' test_suspects.py
 	exits 0 'hunts of all tests' "${flaky[@]}" -runs 4 -v python3 -m unittest test_suspects
@@ -84,4 +104,4 @@ END
 }
 
 have sharing python3 && mkdir "$work/sharing" && cd "$work/sharing" && write_slow_import &&
-	for part in shared_passes failures_of_branches suspects; do $part; done
+	for part in shared_passes failures_of_branches beyond_branches suspects; do $part; done
