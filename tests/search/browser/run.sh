@@ -29,5 +29,7 @@ if [ "${1-}" != list ]; then
 	race notes 'POST /api/notes'
 	race theme 'GET /api/defaults'
 	answers 1 'a find replays' '^the same run as recorded$' sh -c "$(jq -rs '[.[].finds[]][0].reproduce' "$json")"
+	answers 0 'branches equal runs from the beginning' '^1 test: 1 passed' \
+		simrun flaky -check -runs 4 -timeout 10m npx playwright test cart -g fixed
 fi
 done_testing

@@ -271,10 +271,11 @@ faulted_oracle() { # SNAPSHOTS ARGUMENT...
 
 # One run of each row of examples.tsv, in which random faults have an effect.
 # The programs of systems/ must be installed first, so its check.sh compares their branches, with hunt -check.
+# tests/search/browser does the same for playwright/.
 part_examples() { # USER
 	local folder needs arguments args
 	clean 'every folder of examples/ has a run' "$(
-		diff <(find "$top/examples" -mindepth 1 -maxdepth 1 -type d ! -name lib ! -name systems -printf '%f\n' | sort) \
+		diff <(find "$top/examples" -mindepth 1 -maxdepth 1 -type d ! -name lib ! -name systems ! -name playwright -printf '%f\n' | sort) \
 			<(grep -v '^#' "$top/tests/search/snapshots/examples.tsv" | cut -f 1 | sort -u)
 	)"
 	[ "$tier" = soak ] || return 0
