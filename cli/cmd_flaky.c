@@ -18,7 +18,9 @@ static const struct option own_options[] = {
 	 CHOICE_IN(struct flaky_options, fail_on, "value", "any|likely")},
 	{"list", NULL, 0, "build the tests and print their names; hunt none", FLAG_IN(struct flaky_options, list)},
 	{"failed", "FILE", 0,
-	 "hunt only the tests that failed in this JUnit XML file,\ndirectory or pattern, alone and after their predecessors;\nmay be repeated",
+	 "hunt only the tests that failed in this JUnit XML file,\n"
+	 "directory or pattern, alone and after their predecessors;\n"
+	 "may be repeated",
 	 LIST_IN(struct flaky_options, failed)},
 };
 

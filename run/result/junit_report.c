@@ -22,9 +22,9 @@ struct parser {
 	struct buf text; /* of that failure */
 };
 
-static bool is_one_of(const char *word, const char *list)
+static bool is_one_of(const char *name, const char *words)
 {
-	return word_index(list, word, strlen(word)) >= 0;
+	return word_index(words, name, strlen(name)) >= 0;
 }
 
 static const char *attribute(const char **attributes, const char *name, const char *absent)

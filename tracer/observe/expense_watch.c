@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
-#include <time.h>
 
 enum { MANY_STARTS = 8 };
 
@@ -91,10 +90,8 @@ static void note_path(struct expense_watch *w, struct call *c, struct process_ti
 static int64_t take_time(struct expense_watch *w)
 {
 	const int64_t before = w->last_ns;
-	struct timespec now;
 
-	clock_gettime(CLOCK_MONOTONIC_COARSE, &now); /* unlike the exact clocks, it does not read the TSC */
-	w->last_ns = now.tv_sec * NS_PER_S + now.tv_nsec;
+	w->last_ns = real_ms() * NS_PER_MS;
 	return before ? w->last_ns - before : 0;
 }
 

@@ -1,6 +1,6 @@
 /*
  * Measures struct expenses. One guest runs at a time, so the real time between two syscalls goes to the process that
- * makes the second. The clock is the coarse one, which makes this a sampling profiler that costs no syscall.
+ * makes the second. The clock counts milliseconds, so shorter times are sampled.
  */
 #ifndef TRACER_OBSERVE_EXPENSE_WATCH_H
 #define TRACER_OBSERVE_EXPENSE_WATCH_H
