@@ -237,7 +237,6 @@ static void release(void *ctx, struct trial *t)
 	search_release(((struct hunt *)ctx)->search, t->user);
 }
 
-/* Only -for gives a countdown: an estimate from -runs would go up with every find. */
 /* The usual cause is a script that waits without a deadline for a server that has not started. */
 static void warn_of_long_first_run(struct hunt *h)
 {
@@ -251,6 +250,7 @@ static void warn_of_long_first_run(struct hunt *h)
 			 h->o->run.cfg.timeout_s);
 }
 
+/* Only -for gives a countdown: an estimate from -runs would go up with every find. */
 static void progress(void *ctx)
 {
 	struct hunt *h = ctx;

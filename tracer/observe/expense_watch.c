@@ -49,7 +49,7 @@ static void free_entries(struct map *m)
 /* The longest process does not count: it may be the script that starts the others, with the same interpreter. */
 static void note_exit(struct expense_watch *w, const struct call *c, int64_t ns)
 {
-	const uint64_t key = mix_text(0, c->thread->comm);
+	const uint64_t key = mix_text(sim_node_of(c->sim, c->proc)->index, c->thread->comm);
 	struct program_time *p = entry_of(&w->programs, key, sizeof *p);
 
 	p->starts++;

@@ -16,7 +16,7 @@ struct expense_watch {
 	int64_t last_ns;       /* 0: there was no syscall yet */
 	int64_t longest_miss_ns[CACHE_KINDS];
 	struct map processes; /* by pid */
-	struct map programs;  /* by name */
+	struct map programs;  /* by node and name */
 };
 
 void expense_watch_call(struct expense_watch *w, struct call *c);
