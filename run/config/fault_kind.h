@@ -34,6 +34,7 @@ enum fault_flags {
 	KIND_MESSAGE = 1 << 13, /* hits one TCP message and its connection */
 	KIND_NAMED_DRIVER = 1 << 14, /* despite KIND_NODES_ONLY, node=driver is possible */
 	KIND_GENERATOR = 1 << 15, /* with KIND_NO_FAULT: it adds faults as the run goes, and plan.json has those in its place */
+	KIND_REQUEST = 1 << 16, /* with KIND_MESSAGE: that message must begin a request of a protocol that simrun knows */
 };
 
 /* What a node must do in the run without faults for a hunt to make it a target. */
@@ -81,6 +82,8 @@ enum fault_effect {
 	EFFECT_SIGKILLS,        /* a node had not exited when its grace period ended */
 	EFFECT_FAULTS_CHOSEN,
 	EFFECT_LOADS_LENGTHENED,
+	EFFECT_ERROR_REPLIES,
+	EFFECT_REQUESTS_REPEATED,
 	EFFECTS,
 };
 const char *fault_effect_name(enum fault_effect e); /* "processes_killed" */
