@@ -21,6 +21,8 @@ struct machine {
 	bool dark;         /* without power: it answers nothing */
 	bool has[2];       /* by ip_is_v4() */
 	struct ip ip[2];
+	unsigned moves;    /* by machine_move() */
+	bool found_by_name, found_by_number; /* by some program: tracer/fault/fault_address.c */
 	struct list groups; /* struct membership.in_machine */
 	struct list aliases;   /* struct machine_alias */
 	struct list published; /* private to machine.c */
@@ -39,6 +41,8 @@ struct machine *machine_get(struct net *n, const char *name);
  * shared one: that takes another address), -EINVAL when no machine can have it. *shared_changed: the shared machine has
  * got an address, or another one. */
 int machine_set_ip(struct net *n, struct machine *m, const struct ip *ip, bool *shared_changed);
+/* Gives it other addresses in the same networks. False: none is free. */
+bool machine_move(struct net *n, struct machine *m);
 /* No network's own or broadcast address, nor one with a meaning of its own. */
 bool machine_may_have(const struct ip *ip);
 /* The machine with that address; NULL: none. Loopback addresses belong to nobody. */

@@ -17,6 +17,8 @@ enum {
 	OBSERVED_SAMPLES = 6,
 	OBSERVED_TIMEOUTS = 64, /* one for each half octave, from 1 ms up */
 	OBSERVED_WAIT_SAMPLES = 8,
+	OBSERVED_ZONES = 4,
+	OBSERVED_ZONE_BYTES = 64,
 };
 
 struct observed_node {
@@ -31,6 +33,7 @@ struct observed_node {
 	bool maps_files;    /* shared and writable */
 	bool is_dependency; /* it is not under test */
 	bool is_stock;      /* an installed program listens in it, and not an interpreter */
+	bool is_movable;    /* its clients find it by name */
 };
 
 enum event_kind {
@@ -87,6 +90,9 @@ struct observed_summary {
 	/* When the driver made some of its syncs, and some of its writes to files; or 0. */
 	int64_t sync_ns[OBSERVED_WAIT_SAMPLES], write_ns[OBSERVED_WAIT_SAMPLES];
 	uint64_t buggify_calls;
+	int64_t epoch_s;                                 /* the run's date */
+	char zones[OBSERVED_ZONES][OBSERVED_ZONE_BYTES]; /* the time zones that guests use, as values of TZ; or empty */
+	bool lacks_zones;                                /* there are more */
 	struct expenses expenses;
 	bool has_replicas;   /* servers with the same command exchange messages, which observed.messages omits */
 	bool lacks_messages; /* the log was full before the end */

@@ -168,6 +168,7 @@ struct run_config {
 	struct echoed echoed[2]; /* what they got from an earlier attempt at this seed */
 	int output_fd;           /* the spool of what all guests print, -1: none */
 	bool verbose;            /* -v: "12.345678s node | line" on guest_err for every node */
+	bool shows_early_deaths; /* a node that dies during set-up is reported on standard error, also without guest_err */
 	struct files_request *files; /* the files to hand over, and -exec; NULL: neither */
 	const struct debug_target *debug; /* set by the gdb session for its supervisors: debug_link.h */
 };

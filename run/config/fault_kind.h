@@ -46,6 +46,7 @@ enum fault_need {
 	NEED_WALL_CLOCK,
 	NEED_BUGGIFY_SITES,
 	NEED_OTHER_NODES,
+	NEED_NAME, /* its clients find its address by name */
 };
 
 /* What was done, counted where it was done. */
@@ -84,6 +85,7 @@ enum fault_effect {
 	EFFECT_LOADS_LENGTHENED,
 	EFFECT_ERROR_REPLIES,
 	EFFECT_REQUESTS_REPEATED,
+	EFFECT_ADDRESSES_CHANGED,
 	EFFECTS,
 };
 const char *fault_effect_name(enum fault_effect e); /* "processes_killed" */

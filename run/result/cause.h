@@ -17,6 +17,10 @@
 /* A run's hint that its failure may be the script's own. A hunt shows it in the find. */
 #define CAUSE_HINT_NO_RETRY                                                                                            \
 	"the driver gave up at its first request without a reply after a fault; a script must retry its requests"
+#define CAUSE_HINT_ERROR_REPLY                                                                                         \
+	"the driver gave up at its first error reply during an outage; a script must retry its requests"
+/* Whether these `n` bytes have one of the two. */
+bool cause_hints_at_retry(const char *hints, size_t n);
 
 struct run_config;
 

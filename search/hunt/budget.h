@@ -35,6 +35,7 @@ enum part {
 	PART_STALLS,
 	PART_REPLIES, /* one late reply of a test's server */
 	PART_TICKS,
+	PART_DATES,   /* the first run again, across a boundary of the calendar */
 	PART_LOADING, /* a plain run that loads a test runner under a new seed */
 	PARTS,
 };

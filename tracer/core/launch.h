@@ -37,6 +37,8 @@ struct launch {
 	size_t nfiles;
 	uint64_t first_own_file;    /* files with a lower id existed before the exec */
 	bool took_input;            /* its tree has read from such a pipe or socket */
+	bool resolves_names;        /* these two: tracer/fault/fault_address.c */
+	uint64_t read_addresses;    /* bit n: a file that it has opened has the address of machine number n */
 	struct listener_tree *tree; /* auto_node.h; NULL: it has no socket that could listen */
 };
 

@@ -41,6 +41,8 @@ enum fault_phase {
 	PHASE_FINALLY,  /* likewise, for the programs that check the end */
 };
 void fault_phase(struct sim *s, enum fault_phase p);
+/* Fires the faults that wait for the end of set-up. fault_phase() includes this. */
+void fault_setup_ends(struct sim *s);
 /* Nothing starts for so long, and what is under way ends; nodes that are down come back when they would have. */
 void fault_quiet(struct sim *s, int64_t for_ns);
 /* Takes part or not, whatever the configuration says: workloads and programs that check the end do not. Of the kinds in

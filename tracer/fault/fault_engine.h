@@ -77,6 +77,7 @@ struct driver_request {
 	int64_t broken_ns;         /* when a receive last failed or met the end of the stream */
 	bool begun;                /* there is one */
 	bool unanswered;           /* it has connected, or a connection has broken */
+	bool got_error;            /* the reply is an HTTP server error, during an outage */
 };
 
 struct faults {
@@ -185,6 +186,9 @@ void fault_announce(struct faults *fs, const struct fault *of, enum trigger_type
 /* A syscall is about to be performed, and it has completed. */
 void dependency_before(struct call *c);
 void dependency_after(struct call *c, int64_t result);
+/* fault_address.c: notes how programs learn the addresses of nodes. */
+void fault_watch_addresses(struct call *c, int64_t result);
+bool fault_is_movable(const struct faults *fs, const struct node *n);
 /* Whether the node is a dependency that is not up yet. */
 bool dependency_is_starting(const struct node *n);
 /* Whether the fault, whose targets are settled, would hit such a node. */
