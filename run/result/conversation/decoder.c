@@ -1,6 +1,8 @@
 #include "run/result/conversation/decoder.h"
 
 #include "base/mem.h"
+#include "base/printable.h"
+#include "base/utf8.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -89,16 +91,15 @@ static void read_tokens(struct decoder *d, struct decoder_stream *s)
 
 static void add_escaped(const struct buf *text, struct buf *out)
 {
-	const size_t limit = out->len + DECODED_MAX - strlen("\\xff");
+	const size_t limit = out->len + DECODED_MAX - strlen("\\uffff");
 	size_t i = 0;
 
-	for (; i < text->len && out->len <= limit; i++) {
-		const unsigned char c = (unsigned char)text->data[i];
-
-		if (c == '\n' || c == '\r')
-			buf_adds(out, c == '\n' ? "\\n" : "\\r");
+	for (size_t n; i < text->len && out->len <= limit; i += n) {
+		n = MAX(utf8_decode(text->data + i, text->len - i, NULL), (size_t)1);
+		if (text->data[i] == '\t')
+			buf_adds(out, "\\x09");
 		else
-			buf_addf(out, c < ' ' || c > '~' ? "\\x%02x" : "%c", c);
+			printable_add(out, text->data + i, n);
 	}
 	buf_adds(out, i < text->len ? "..." : "");
 }
@@ -143,5 +144,6 @@ void decoder_clear(struct decoder *d)
 		buf_clear(&d->side[i].pending);
 		buf_clear(&d->side[i].message);
 	}
+	statements_clear(&d->statements);
 	*d = (struct decoder){0};
 }

@@ -6,6 +6,7 @@
 #define CONVERSATION_DECODER_H
 
 #include "run/result/conversation/mask.h"
+#include "run/result/conversation/statements.h"
 
 #include <stdint.h>
 
@@ -34,11 +35,12 @@ struct decoder_stream {
 struct decoder {
 	struct decoder_stream side[2]; /* [0]: what the client sends */
 	bool hides_values;             /* an SQL statement has named a secret */
-	struct buf text;               /* of the current write */
+	struct statements statements;
+	struct buf text; /* of the current write */
 };
 
 /*
- * Appends the messages that these bytes complete, as printable ASCII; nothing if they complete none. `data` is NULL if
+ * Appends the messages that these bytes complete, as printable UTF-8; nothing if they complete none. `data` is NULL if
  * the bytes are not known. The connection then shows no further text.
  */
 void decoder_feed(struct decoder *d, unsigned side, const char *data, size_t n, struct buf *out);

@@ -1,5 +1,7 @@
 #include "run/result/conversation/mask.h"
 
+#include "base/utf8.h"
+
 #include <ctype.h>
 #include <string.h>
 
@@ -80,7 +82,7 @@ void mask_add(struct mask *m, const char *text, size_t n, size_t width, struct b
 	for (size_t i = 0; i < n; i++) {
 		const bool hidden = hides(m, text + i, text + n);
 
-		if (out->len >= limit)
+		if (cut || out->len >= limit || out->len + utf8_decode(text + i, n - i, NULL) > limit)
 			cut = true;
 		else if (!hidden)
 			buf_addc(out, text[i]);

@@ -2,11 +2,15 @@
 #include "run/result/conversation/decoder.h"
 
 #include "base/mem.h"
+#include "run/result/conversation/sql_text.h"
 
 #include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <xxhash.h>
 
 enum { ROW_HTTP1, ROW_RESP, ROW_POSTGRES, ROW_HTTP2, ROW_TLS, ROW_PLAIN };
 enum { VALUE_WIDTH = 48, BINARY_WIDTH = 16 };
@@ -173,16 +177,16 @@ static int64_t step_resp(struct decoder *d, struct decoder_stream *s, const char
 enum { PG_STARTUP, PG_ASKED_FOR_TLS, PG_MESSAGES };
 
 /*
- * Fields: s a string, _ a string that is not shown, f format codes, v values, e the fields of an error, z the state of
- * the transaction. Routine messages have no name.
+ * Fields: s a string, q SQL, e the fields of an error, z the state of the transaction. Routine messages have no name.
+ * pg_request() and pg_reply() read the messages that depend on prepared statements.
  */
 static const struct pg_message {
 	char side, type;
 	const char *name, *fields;
 } pg_messages[] = {
-	{0, 'Q', "Query", "s"},
-	{0, 'P', "Parse", "ss"},
-	{0, 'B', "Bind", "_sfv"},
+	{0, 'Q', "Query", "q"},
+	{0, 'P', "Parse", ""},
+	{0, 'B', "Bind", ""},
 	{0, 'E', "Execute", ""},
 	{0, 'S', "Sync", ""},
 	{0, 'X', "Terminate", ""},
@@ -190,7 +194,7 @@ static const struct pg_message {
 	{0, 'd', "CopyData", ""},
 	{1, 'd', "CopyData", ""},
 	{1, 'R', "Authentication", ""},
-	{1, 'D', "Row", "v"},
+	{1, 'D', "Row", ""},
 	{1, 'C', "", "s"},
 	{1, 'E', "", "e"},
 	{1, 'N', "", "e"},
@@ -229,31 +233,93 @@ static void pg_string(struct decoder_stream *s, struct cursor *c, bool shown)
 	take(c, 1);
 }
 
-static void pg_values(const struct decoder *d, struct decoder_stream *s, struct cursor *c)
+/* Returns the masked text, which is valid until the message grows. */
+static const char *pg_sql(struct decoder_stream *s, struct cursor *c)
 {
-	uint32_t count = take_number(c, 2);
+	const struct cursor sql = take(c, strnlen(c->p, c->n));
+	const size_t start = s->message.len + (sql.n > 0);
 
-	if (count && d->hides_values)
+	take(c, 1);
+	buf_adds(&s->message, sql.n ? " " : "");
+	sql_add_masked(sql.p, sql.n, TOKEN_MAX, &s->message);
+	*buf_reserve(&s->message, 1) = 0;
+	return s->message.data + start;
+}
+
+static uint64_t take_name(struct cursor *c)
+{
+	const struct cursor name = take(c, strnlen(c->p, c->n));
+
+	take(c, 1);
+	return name.n ? XXH3_64bits(name.p, name.n) : 0;
+}
+
+static uint64_t bit(uint32_t i)
+{
+	return i < 64 ? (uint64_t)1 << i : 0;
+}
+
+/* A bit for each binary value. A single code applies to all. */
+static uint64_t take_formats(struct cursor *c)
+{
+	const uint32_t count = take_number(c, 2);
+	uint64_t binary = 0;
+
+	for (uint32_t i = 0; i < count && c->n; i++)
+		binary |= take_number(c, 2) ? bit(i) : 0;
+	return count == 1 && binary ? UINT64_MAX : binary;
+}
+
+/* A bit for each integer in a list of types or columns. */
+static uint64_t take_types(struct cursor *c, bool of_columns)
+{
+	enum { INT8_OID = 20, INT2_OID = 21, INT4_OID = 23, BEFORE_TYPE = 6, AFTER_TYPE = 8 };
+	uint64_t integers = 0;
+
+	for (uint32_t i = 0, count = take_number(c, 2), type; i < count && c->n; i++) {
+		take(c, of_columns ? strnlen(c->p, c->n) + 1 + BEFORE_TYPE : 0);
+		type = take_number(c, 4);
+		take(c, of_columns ? AFTER_TYPE : 0);
+		integers |= type == INT8_OID || type == INT2_OID || type == INT4_OID ? bit(i) : 0;
+	}
+	return integers;
+}
+
+static int64_t integer_in(struct cursor v)
+{
+	uint64_t value = *v.p & 0x80 ? UINT64_MAX : 0;
+
+	while (v.n)
+		value = value << 8 | take_number(&v, 1);
+	return (int64_t)value;
+}
+
+static void pg_values(struct decoder_stream *s, struct cursor *c, bool hidden, uint64_t binary_integers)
+{
+	const uint32_t count = take_number(c, 2);
+
+	if (count && hidden)
 		buf_adds(&s->message, " ***");
-	for (; count && c->n && !d->hides_values; count--) {
+	for (uint32_t i = 0; i < count && c->n; i++) {
 		const uint32_t length = take_number(c, 4);
-		const struct cursor v =
-			length == UINT32_MAX ? (struct cursor){"NULL", strlen("NULL")} : take(c, length);
+		struct cursor v = length == UINT32_MAX ? (struct cursor){"NULL", strlen("NULL")} : take(c, length);
+		char digits[24];
 
-		decoder_value(s, v.p, v.n, width_for(v.p, v.n, VALUE_WIDTH));
+		if (binary_integers & bit(i) && v.n == length && (length == 2 || length == 4 || length == 8))
+			v = (struct cursor){digits, (size_t)snprintf(digits, sizeof digits, "%" PRId64, integer_in(v))};
+		if (!hidden)
+			decoder_value(s, v.p, v.n, width_for(v.p, v.n, VALUE_WIDTH));
 	}
 }
 
-static void pg_field(const struct decoder *d, struct decoder_stream *s, char field, struct cursor *c)
+static void pg_field(struct decoder_stream *s, char field, struct cursor *c)
 {
 	uint32_t code;
 
-	if (field == 's' || field == '_')
-		pg_string(s, c, field == 's');
-	else if (field == 'f')
-		take(c, 2 * (size_t)take_number(c, 2));
-	else if (field == 'v')
-		pg_values(d, s, c);
+	if (field == 's')
+		pg_string(s, c, true);
+	else if (field == 'q')
+		pg_sql(s, c);
 	else if (field == 'z' && (code = take_number(c, 1)) != 'I')
 		buf_adds(&s->message, code == 'T' ? " (in a transaction)" : " (in a failed transaction)");
 	while (field == 'e' && (code = take_number(c, 1)))
@@ -276,6 +342,7 @@ static int64_t pg_startup(struct decoder *d, struct decoder_stream *s, const cha
 		buf_adds(&s->message, code == CANCEL ? "CancelRequest" : "Startup");
 		for (struct cursor c = {p + HEADER, length - HEADER}; c.n && code != CANCEL;)
 			pg_string(s, &c, true);
+		statements_request(&d->statements, USE_SYNC, (struct statement_use){0});
 		s->state = PG_MESSAGES;
 	}
 	decoder_end_message(d, s);
@@ -289,6 +356,73 @@ static bool names_secret(struct cursor c)
 	for (size_t i = 0; i < c.n && !m.hiding; i++)
 		mask_add(&m, c.p + i, 1, 0, &(struct buf){0});
 	return m.hiding;
+}
+
+static void pg_parse(struct decoder *d, struct decoder_stream *s, struct cursor c)
+{
+	struct cursor name = c;
+	struct statement *statement = statements_prepare(&d->statements, take_name(&name));
+
+	statement->is_secret |= names_secret(c) || c.n > PENDING_MAX / 2; /* a long one may have been cut */
+	pg_string(s, &c, true);
+	/* FETCH and EXECUTE return the rows of an earlier statement. */
+	statement->is_secret |= d->hides_values && !sql_is_on_tables(c.p, c.n);
+	sql_summary(pg_sql(s, &c), statement->summary, sizeof statement->summary);
+	statement->integer_parameters = take_types(&c, false);
+}
+
+static void pg_bind(struct decoder *d, struct decoder_stream *s, struct cursor c)
+{
+	struct statements *all = &d->statements;
+	const struct statement *of;
+	uint64_t binary;
+
+	all->portal = take_name(&c);
+	all->bound = statements_named(all, take_name(&c));
+	binary = take_formats(&c);
+	of = all->bound.of;
+	if (of && *of->summary)
+		buf_addf(&s->message, " (%s)", of->summary);
+	pg_values(s, &c, of ? of->is_secret : d->hides_values, of ? of->integer_parameters & binary : 0);
+	all->bound.binary_columns = take_formats(&c);
+}
+
+static void pg_request(struct decoder *d, struct decoder_stream *s, char type, struct cursor c)
+{
+	struct statements *all = &d->statements;
+
+	if (type == 'P')
+		pg_parse(d, s, c);
+	else if (type == 'B')
+		pg_bind(d, s, c);
+	else if (type == 'D' && take_number(&c, 1) == 'S')
+		statements_request(all, USE_DESCRIBE, statements_named(all, take_name(&c)));
+	else if (type == 'D' || type == 'E')
+		statements_request(all, type == 'D' ? USE_DESCRIBE : USE_EXECUTE,
+				   statements_of_portal(all, take_name(&c)));
+	else if (strchr("SQF", type))
+		statements_request(all, USE_SYNC, (struct statement_use){0});
+}
+
+static void pg_reply(struct decoder *d, struct decoder_stream *s, char type, struct cursor c)
+{
+	struct statements *all = &d->statements;
+	const struct statement_use use = statements_answered(all, type == 'D' ? USE_EXECUTE : USE_DESCRIBE);
+
+	if (type == 'D') {
+		pg_values(s, &c,
+			  use.of ? use.of->is_secret || (d->hides_values && !use.of->has_columns) : d->hides_values,
+			  use.of ? use.of->integer_columns & use.binary_columns : 0);
+	} else if (type == 't' && use.of) {
+		use.of->integer_parameters = take_types(&c, false);
+	} else if (type == 'T' && use.of) {
+		use.of->has_columns = true;
+		use.of->is_secret |= names_secret(c);
+		use.of->integer_columns = take_types(&c, true);
+	}
+	if (strchr("TnCIsZ", type))
+		statements_end_reply(all, type == 'Z' ? USE_SYNC : strchr("Tn", type) ? USE_DESCRIBE : USE_EXECUTE);
+	all->is_lost |= type == 'G' || type == 'W'; /* during COPY, the server ignores a Sync */
 }
 
 static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
@@ -313,7 +447,7 @@ static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const 
 	if (n < head)
 		return STEP_MORE;
 	body = (struct cursor){p + HEADER, head - HEADER};
-	/* A prepared statement can be used at any later time. 'T' has the names of a result's columns. */
+	/* For values whose statement is not known. 'T' has the names of a result's columns. */
 	if (*p == 'P' || *p == 'T')
 		d->hides_values |= names_secret(body);
 	for (const struct pg_message *m = pg_messages; m < pg_messages + ARRAY_LEN(pg_messages); m++) {
@@ -321,8 +455,9 @@ static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const 
 			continue;
 		buf_adds(&s->message, m->name);
 		for (const char *field = m->fields; *field; field++)
-			pg_field(d, s, *field, &body);
+			pg_field(s, *field, &body);
 	}
+	(s == d->side ? pg_request : pg_reply)(d, s, *p, body);
 	decoder_end_message(d, s);
 	return (int64_t)length;
 }

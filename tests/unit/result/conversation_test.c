@@ -7,9 +7,11 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/printable.h"
 #include "base/rng.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/decoder.h"
+#include "run/result/conversation/sql_text.h"
 
 #define BYTES(text)                                                                                                    \
 	{                                                                                                              \
@@ -45,7 +47,7 @@ static const struct sample {
 	 "Startup user u; Password ***; Query password ***; Bind x|ERROR 40001 no; Ready (in a failed transaction)"},
 	{{BYTES(STARTUP "P\0\0\0\21\0passwd=$1\0\0\0B\0\0\0\21\0\0\0\0\0\1\0\0\0\1~\0\0"),
 	  BYTES("D\0\0\0\13\0\1\0\0\0\1~")},
-	 "Startup user u; Parse passwd=***; Bind ***|Row ***"},
+	 "Startup user u; Parse passwd=***; Bind (passwd=***) ***|Row ***"},
 	{{BYTES("\0\0\0\10\4\322\26\57"), BYTES("S\26\3\3\0\2~~")},
 	 "SSLRequest|encryption follows; TLS handshake, 2 bytes"},
 	{{BYTES("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\2\1\5\0\0\0\3~~"), BYTES("\0\0\10\7\0\0\0\0\0\0\0\0\1\0\0\0\0")},
@@ -54,6 +56,7 @@ static const struct sample {
 	 "PASS ***\\nuse db://u:***/x http://h:80/\\n|\\x1b[2J\\xff"},
 	{{BYTES("get /f?a=1&sig=~a\n"), BYTES("sig=9 eyJhbGc.e30.c2ln keyJar")},
 	 "get /f?a=1&sig=***\\n|sig=9 eyJ*** keyJar"},
+	{{BYTES("Zoë 日本"), BYTES("\302\233 \342\200\250 \300\257")}, "Zoë 日本|\\u009b \\u2028 \\xc0\\xaf"},
 	{{BYTES("GET /key\n"), BYTES("value\n")}, "GET /key\\n|value\\n"},
 };
 
@@ -120,6 +123,7 @@ static void damaged_streams_stay_printable(void **state)
 	rng_init(&rng, 1, "damage");
 	for (size_t i = 0; i < 20000; i++) {
 		struct sample s = samples[i % ARRAY_LEN(samples)];
+		struct buf escaped = {0};
 		char copy[2][256];
 
 		for (unsigned side = 0; side < 2; side++) {
@@ -127,9 +131,81 @@ static void damaged_streams_stay_printable(void **state)
 			copy[side][rng_below(&rng, s.side[side].n)] = (char)rng_below(&rng, 256);
 		}
 		decode(&s, 1 + rng_below(&rng, 99), 1 + rng_below(&rng, 99), &text);
-		for (size_t k = 0; k < text.len; k++)
-			assert_in_range(text.data[k], ' ', '~');
+		printable_add(&escaped, text.data, text.len);
+		assert_int_equal(escaped.len, text.len);
+		buf_clear(&escaped);
 	}
+	buf_clear(&text);
+}
+
+static void sql_keeps_its_names(void **state)
+{
+	static const char *const cases[][2] = {
+		{"\n UPDATE \"access_token\"\n\tSET a = false, b=$1", "UPDATE \"access_token\" SET a = false, b=$1"},
+		{"update u set n=7, password='~''~', pin=12 where x",
+		 "update u set n=7, password=***, pin=*** where x"},
+		{"insert into secrets values ($a$~$$ ~$a$) -- ~\nx", "insert into secrets values (***) ***x"},
+		{"select token, E'\\' ~ ' from t", "select token, E***"},
+		{"select token /* /* */ ~ */", "select token ***"},
+		{"select 'password ~', \"it's\", '~'", "select 'password ***, \"it's\", ***"},
+		{"select token = \"~\", a = \"t\".b", "select token = ***, a = \"t\".b"},
+		{"select 1; set app.token to ~", "select 1; set app.token ***"},
+		{"select 'db://u:~@h/x'", "select 'db://u:***/x'"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct buf text = {0};
+
+		sql_add_masked(cases[i][0], strlen(cases[i][0]), DECODED_MAX, &text);
+		buf_addc(&text, 0);
+		assert_string_equal(text.data, cases[i][1]);
+		buf_clear(&text);
+	}
+}
+
+/* Two statements are executed before the first reply. The second has an int4 and a text of the same length. */
+static void values_follow_their_statement(void **state)
+{
+#define VALUES "\0\2\0\0\0\4\377\377\377\376\0\0\0\4mine"
+#define COLUMN(type) "c\0\0\0\0\0\0\0\0\0\0" type "\0\0\0\0\0\0\0\0"
+	static const struct {
+		unsigned side;
+		char type;
+		struct {
+			const char *data;
+			size_t n;
+		} body;
+		const char *text;
+	} steps[] = {
+		{1, 'Z', BYTES("I"), "Ready"},
+		{0, 'P', BYTES("a\0select token from u\0\0\0"), "Parse a select token from u"},
+		{0, 'P', BYTES("b\0select * from t\0\0\0"), "Parse b select * from t"},
+		{0, 'D', BYTES("Sb\0"), ""},
+		{1, 't', BYTES("\0\2\0\0\0\27\0\0\0\31"), ""},
+		{1, 'T', BYTES("\0\2" COLUMN("\27") COLUMN("\31")), ""},
+		{0, 'B', BYTES("\0a\0\0\1\0\1" VALUES "\0\1\0\1"), "Bind (select u) ***"},
+		{0, 'E', BYTES("\0"), "Execute"},
+		{0, 'B', BYTES("\0b\0\0\1\0\1" VALUES "\0\1\0\1"), "Bind (select t) -2 mine"},
+		{0, 'E', BYTES("\0"), "Execute"},
+		{1, 'D', BYTES(VALUES), "Row ***"},
+		{1, 'C', BYTES("SELECT 1\0"), "SELECT 1"},
+		{1, 'D', BYTES(VALUES), "Row -2 mine"},
+		{1, 'C', BYTES("SELECT 1\0"), "SELECT 1"},
+		{1, 'D', BYTES(VALUES), "Row ***"},
+	};
+	struct decoder d = {0};
+	struct buf text = {0};
+
+	decoder_feed(&d, 0, STARTUP, sizeof STARTUP - 1, &text);
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+		const char header[] = {steps[i].type, 0, 0, 0, (char)(steps[i].body.n + 4)};
+
+		buf_reset(&text);
+		decoder_feed(&d, steps[i].side, header, sizeof header, &text);
+		decoder_feed(&d, steps[i].side, steps[i].body.data, steps[i].body.n, &text);
+		assert_string_equal(text.data, steps[i].text);
+	}
+	decoder_clear(&d);
 	buf_clear(&text);
 }
 
@@ -216,6 +292,8 @@ int main(void)
 		cmocka_unit_test(no_split_shows_a_secret),
 		cmocka_unit_test(a_long_value_keeps_the_framing),
 		cmocka_unit_test(damaged_streams_stay_printable),
+		cmocka_unit_test(sql_keeps_its_names),
+		cmocka_unit_test(values_follow_their_statement),
 		cmocka_unit_test(an_abandoned_request_is_in_the_excerpt),
 		cmocka_unit_test(the_other_half_of_a_race_is_in_the_excerpt),
 		cmocka_unit_test(a_concurrent_request_is_no_retry),
