@@ -2,6 +2,7 @@
 # Runs the scripts of README.md, and each command of the table in docs/guides/commands.md in an empty directory. The
 # suite supplies the programs and the RUN that a command names, and cuts its budget. A row without a test fails.
 # run.sh [REGEX]: only the commands that match; "README" selects the scripts.
+# WHOLE=1 adds the hunt of the README's cluster, which takes a minute of all CPUs.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -57,6 +58,7 @@ readme_cluster() {
 	chmod +x cluster.sh
 	answers 1 'README: the cluster is not linearizable' '^FAIL .* linearizability: ' \
 		simrun -fault cut:from=primary,to=replica,at=500ms,for=3s ./cluster.sh
+	[ -n "${WHOLE-}" ] || return 0
 	answers 1 'README: its hunt shows that' '^failure [0-9]+ of .* is not linearizable' bash -c "$command"
 	says 'README: that hunt also has runs that pass' '^[0-9]+ runs: [1-9][0-9]* passed'
 	grep -aoE '^(FAIL run [0-9]+|[0-9]+ runs: .*)' "$out_file" | sed 's/^/# /'

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Faults that a run chooses (moving-outage, crash-at-change, power-at-change), the trigger since=, and their finds.
+# run.sh soak: also a hunt for a deep bug.
 # shellcheck disable=SC2016 # jq and the guests' shells expand their own variables
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -89,6 +90,7 @@ equal 'and makes the same runs without snapshots' "$(jq -r .determinism_hash on.
 jq '.nodes[0].cmd |= ["timeout", "{n}.5s"] + . | .workload = {name: "wait", cmd: ["sleep", "3"]} | del(.faults_after_setup)' raft.json >ending.json
 succeeds 'a hunt of servers that end before the run' simrun hunt -c ending.json -j 1 -runs 12
 silent 'takes them for replicas, and not for clients' 'single messages'
+[ "${1-}" = soak ] || done_testing
 rm -rf .simrun
 exits 1 'a hunt finds a bug of leader changes' "${hunt[@]}" -env BUG=raft-unchecked-tail -seed 2 -runs 400 -until-fail
 says 'its faults are aimed at messages' 'just before (it|raft.) sends to raft. at [0-9.]+ s$'
