@@ -67,6 +67,8 @@ struct flow {
 	int64_t lost_since_ns;      /* when it was lost first */
 	uint32_t messages;          /* see tcp_message.h */
 	uint64_t *late, late_from;  /* a fault holds the data from this byte on, and counts there; NULL: none does */
+	uint64_t cut_at;            /* a fault ends the connection when this many bytes have arrived; 0: none does */
+	uint64_t *cuts;             /* it counts that there, unless this is NULL */
 };
 
 struct conn {
@@ -78,6 +80,8 @@ struct conn {
 	bool answered;        /* a SYN+ACK was sent */
 	uint64_t number;      /* of the run's connections */
 	uint64_t *silenced;   /* a fault drops all its packets, and counts them there; NULL: none does */
+	struct gateway *gateway; /* see gateway/gateway.h; NULL before the first message */
+	bool is_repeat;       /* of gateway/repeat.h: its writes are no messages */
 	struct endpoint who[2]; /* also when they are gone */
 };
 
@@ -211,6 +215,7 @@ void tcp_on_timeout(struct tcp *t, int err); /* what it sent was never acknowled
 void tcp_give_up(struct tcp *t);           /* the same, and it says so */
 void tcp_break(struct conn *c);            /* something between the ends resets both */
 bool tcp_end(struct tcp *t);               /* something tells t that the other end has ended; false: it knows */
+void tcp_cut(struct tcp *t);               /* flow.cut_at is reached: t reads EOF there, and the other end is reset */
 bool tcp_refuses_data(const struct tcp *t); /* nobody will read what arrives */
 void tcp_reset_both(struct tcp *t);        /* answers with a reset and fails itself */
 void tcp_finish(struct tcp *t);            /* to CLOSE; frees when closed by the program */

@@ -3,6 +3,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "netsim/gateway/gateway.h"
 #include "netsim/machine.h"
 #include "netsim/path.h"
 
@@ -61,6 +62,7 @@ static void conn_free_if_unused(struct conn *c)
 		flow_drop_segments(&c->flow[i]);
 		bytes_clear(c->net->k->arena, &c->flow[i].buf);
 	}
+	gateway_free(c);
 	arena_release_of(c->net->k->arena, c);
 }
 
@@ -475,6 +477,7 @@ static void on_data(struct tcp *t, const struct segment *g)
 {
 	struct flow *in = tcp_in(t);
 	bool more = g->upto > in->arrived, fin;
+	const bool is_cut = in->cut_at && g->upto >= in->cut_at && in->end_at == UINT64_MAX;
 	struct conn *c = t->conn;
 	bool faults = more && !list_empty(&c->net->link_faults);
 	struct node *a = conn_node(c, !t->side), *b = conn_node(c, t->side);
@@ -497,8 +500,14 @@ static void on_data(struct tcp *t, const struct segment *g)
 		suffer(t, g->upto, a, b);
 	t->bytes_in += g->upto - in->arrived;
 	in->arrived = g->upto;
+	if (is_cut)
+		tcp_cut(t);
+	if (more && t->side && !gateway_on_arrival(c)) {
+		tcp_break(c);
+		return;
+	}
 	discard_behind_end(in);
-	fin = g->fin && !in->fin_arrived;
+	fin = (g->fin || is_cut) && !in->fin_arrived;
 	in->fin_arrived |= g->fin;
 	flow_send_ack(t, SEG_ACK);
 	if (more)

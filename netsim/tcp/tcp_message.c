@@ -1,20 +1,26 @@
 #include "netsim/tcp/tcp_message.h"
 
+#include "base/mem.h"
+#include "netsim/gateway/gateway.h"
 #include "netsim/tcp/tcp.h"
 
 void tcp_note_message(struct tcp *t, const void *data, size_t size)
 {
 	struct conn *c = t->conn;
 	struct message_place m;
+	unsigned fates;
 
-	if (!c || !c->net->message)
+	if (!c || !c->net->message || c->is_repeat)
 		return;
+	fates = size ? gateway_on_write(c, t->side, data, size) : 0;
 	m = (struct message_place){.connection = c->number,
 				   .offset = tcp_out(t)->written,
+				   .end = tcp_out(t)->written + size,
 				   .from = node_index(conn_node(c, t->side)),
 				   .to = node_index(conn_node(c, !t->side)),
 				   .position = ++tcp_out(t)->messages,
-				   .from_server = t->side};
+				   .from_server = t->side,
+				   .fates = (uint8_t)fates};
 	if (c->answered)
 		c->net->message(c->net, &m, data, size);
 }
@@ -34,6 +40,28 @@ static struct conn *find(struct net *n, const struct message_place *m)
 bool connection_is_open(struct net *n, const struct message_place *m)
 {
 	return find(n, m);
+}
+
+struct conn *connection_of_unarrived(struct net *n, const struct message_place *m)
+{
+	struct conn *c = find(n, m);
+
+	if (!c || !c->end[!m->from_server] || c->end[0] == c->end[1])
+		return NULL;
+	return c->flow[m->from_server].arrived <= m->offset && c->flow[m->from_server].written >= m->end ? c : NULL;
+}
+
+bool connection_cut(struct net *n, const struct message_place *m, uint64_t bytes, uint64_t *count)
+{
+	struct conn *c = connection_of_unarrived(n, m);
+	const uint64_t size = m->end - m->offset;
+
+	/* No client can tell that a response without a length is incomplete. */
+	if (!c || size < 2 || c->flow[m->from_server].cut_at || (m->from_server && gateway_reply_has_no_length(c)))
+		return false;
+	c->flow[m->from_server].cut_at = m->offset + (bytes ? MIN(bytes, size - 1) : size / 2);
+	c->flow[m->from_server].cuts = count;
+	return true;
 }
 
 bool connection_hold_from(struct net *n, const struct message_place *m, uint64_t *count)

@@ -7,24 +7,30 @@
 
 #include "netsim/net.h"
 
+struct conn;
 struct tcp;
 
 struct message_place {
 	uint64_t connection;
-	uint64_t offset;   /* in its direction's stream */
-	uint32_t from, to; /* indices of nodes */
-	uint32_t position; /* among the messages of its direction, from 1 */
-	bool from_server;  /* the sender has accepted the connection */
+	uint64_t offset, end; /* in its direction's stream */
+	uint32_t from, to;    /* indices of nodes */
+	uint32_t position;    /* among the messages of its direction, from 1 */
+	bool from_server;     /* the sender has accepted the connection */
+	uint8_t fates; /* if it begins a request, a bit for each possible enum request_fate (gateway/exchange.h) */
 };
 
 /* Reports a write to net.message before it enters the stream, or with size 0 a close. */
 void tcp_note_message(struct tcp *t, const void *data, size_t size);
 
 bool connection_is_open(struct net *n, const struct message_place *m);
+/* The connection, if all of the message is still on its way to an open socket. Otherwise NULL. */
+struct conn *connection_of_unarrived(struct net *n, const struct message_place *m);
 /* These three return false if the connection is gone, or already has such a fault. They count packets in *count. */
 bool connection_hold_from(struct net *n, const struct message_place *m, uint64_t *count);
 bool connection_silence(struct net *n, const struct message_place *m, uint64_t *count);
 bool connection_reset(struct net *n, const struct message_place *m);
+/* Only `bytes` of the message arrive, at most all but one; 0 stands for half. False if that is not possible. */
+bool connection_cut(struct net *n, const struct message_place *m, uint64_t bytes, uint64_t *count);
 /* Ends connection_hold_from(). */
 void connection_release(struct net *n, const struct message_place *m);
 

@@ -299,6 +299,24 @@ bool tcp_end(struct tcp *t)
 	return true;
 }
 
+void tcp_cut(struct tcp *t)
+{
+	struct flow *in = tcp_in(t);
+	struct tcp *sender = t->conn->end[!t->side];
+
+	ENSURE(t->conn->delivering && sender != t);
+	in->end_at = MIN(in->end_at, in->cut_at);
+	in->cut_at = 0;
+	if (in->cuts)
+		++*in->cuts;
+	if (t->conn->net->capture) {
+		capture_tcp_forged(in, false);
+		capture_tcp_forged(tcp_out(t), true);
+	}
+	if (sender)
+		tcp_on_reset(sender);
+}
+
 bool tcp_refuses_data(const struct tcp *t)
 {
 	return (t->sock.shut & SOCK_SHUT_RCV) && (t->state == TCP_FIN_WAIT1 || t->state == TCP_FIN_WAIT2);

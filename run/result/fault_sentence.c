@@ -152,7 +152,10 @@ static void add_target(const struct sentence *s, const char *unused)
 static void add_message(const struct sentence *s, const char *unused)
 {
 	buf_adds(s->out, s->f->trigger.type == TRIGGER_DATA ? "the " : "the next ");
-	add_value(s, "which");
+	if (s->f->kind->flags & KIND_REQUEST)
+		buf_adds(s->out, "request");
+	else
+		add_value(s, "which");
 }
 
 static void add_call_names(const struct sentence *s)

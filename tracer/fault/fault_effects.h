@@ -45,6 +45,8 @@ FAULT_STOP(fault_late_message_stop);
 FAULT_START(fault_lost_message_start);
 FAULT_START(fault_silence_start);
 FAULT_STOP(fault_silence_stop);
+FAULT_START(fault_partial_message_start);
+FAULT_START(fault_request_start);
 
 /* fault_call.c */
 FAULT_START(fault_call_start);

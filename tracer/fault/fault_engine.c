@@ -408,7 +408,7 @@ void fault_start(struct faults *fs, struct fault *f)
 		return;
 	}
 	if (!fault_ops_of(k)->start(fs, f)) {
-		not_now(fs, f, "it is not possible now");
+		not_now(fs, f, k->flags & KIND_REQUEST ? "the message begins no request that can get it" : "it is not possible now");
 		return;
 	}
 	f->suppressed = NULL;

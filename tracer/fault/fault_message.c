@@ -2,6 +2,8 @@
  * The trigger data=, and the kinds that hit one message. Such a fault that has no message yet, because it has another
  * trigger or wants the reply, is armed until one is sent.
  */
+#include "base/mem.h"
+#include "netsim/gateway/gateway.h"
 #include "run/config/plan/fault_selector.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
@@ -20,6 +22,17 @@ static bool is_spared(const struct faults *fs, const struct fault *f, const stru
 static bool counts_local(const struct fault *f)
 {
 	return fault_kind_has(f->spec.kind, "local") && fault_spec_number(&f->spec, "local");
+}
+
+static bool wants_reply(const struct fault *f)
+{
+	return fault_spec_given(&f->spec, "which") > 0;
+}
+
+static enum request_fate fate_of(const struct fault *f)
+{
+	return fault_kind_has(f->spec.kind, "error") ? (enum request_fate)fault_spec_number(&f->spec, "error")
+						     : FATE_REPEATED;
 }
 
 /* Only simrun flaky delays messages within a node. In other hunts they would just fill the log. */
@@ -81,7 +94,10 @@ static bool is_awaited(const struct faults *fs, const struct fault *f, const str
 		return false;
 	if (f->spec.trigger.type == TRIGGER_DATA)
 		return m->connection == f->message.connection && m->from_server != f->message.from_server;
-	if (is_spared(fs, f, from) || is_spared(fs, f, to) || (fault_spec_number(&f->spec, "which") && !m->from_server))
+	if (is_spared(fs, f, from) || is_spared(fs, f, to) || (wants_reply(f) && !m->from_server))
+		return false;
+	if ((f->spec.kind->flags & KIND_REQUEST) &&
+	    (!(m->fates >> fate_of(f) & 1) || (fate_of(f) == FATE_REPEATED && node_is_dependency(to))))
 		return false;
 	return fault_takes_part(fs, from, f->spec.kind) || fault_takes_part(fs, to, f->spec.kind);
 }
@@ -128,8 +144,7 @@ bool fault_has_message(const struct fault *f)
 {
 	if (f->armed)
 		return !f->awaits_message;
-	return f->state == FAULT_ACTIVE ||
-	       (f->spec.trigger.type == TRIGGER_DATA && !fault_spec_number(&f->spec, "which"));
+	return f->state == FAULT_ACTIVE || (f->spec.trigger.type == TRIGGER_DATA && !wants_reply(f));
 }
 
 /* Arms the fault unless it has its message. */
@@ -169,4 +184,27 @@ bool fault_silence_start(struct faults *fs, struct fault *f)
 void fault_silence_stop(struct faults *fs, struct fault *f)
 {
 	fault_did(f, EFFECT_CONNECTIONS_RESET, connection_reset(fs->s->net, &f->message));
+}
+
+bool fault_partial_message_start(struct faults *fs, struct fault *f)
+{
+	return waits(fs, f) || connection_cut(fs->s->net, &f->message, (uint64_t)fault_spec_number(&f->spec, "bytes"),
+					      &f->effect[EFFECT_CONNECTIONS_ENDED]);
+}
+
+static bool allows_faults(const struct net *n)
+{
+	const struct sim *s = n->k->host;
+
+	return !fault_forbidden(s->faults);
+}
+
+bool fault_request_start(struct faults *fs, struct fault *f)
+{
+	const struct gateway_order order = {.fate = fate_of(f),
+					    .count = &f->effect[f->spec.kind->effects[0]],
+					    .delay_ns = MAX(fault_spec_given(&f->spec, "gap"), 0),
+					    .may_repeat = allows_faults};
+
+	return waits(fs, f) || gateway_take(fs->s->net, &f->message, &order);
 }

@@ -163,7 +163,7 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 	} else if (f->applied && (f->spec.kind->flags & KIND_GENERATOR)) {
 		buf_adds(out, " (it chose no fault: the targets sent too little to each other, or changed too few files)");
 	} else if (f->awaits_message) {
-		buf_adds(out, " (no message followed its trigger)");
+		buf_addf(out, " (no %s followed its trigger)", f->spec.kind->flags & KIND_REQUEST ? "suitable request" : "message");
 	} else if (!f->applied && spared_the_driver(fs, f)) {
 		buf_adds(out, " (only the driver ran, which is a target only with node=driver)");
 	} else if (!f->applied && !f->cues && f->spec.trigger.type == TRIGGER_DATA) {

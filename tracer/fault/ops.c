@@ -82,6 +82,9 @@ static const struct fault_ops ops[] = {
 	{.name = "crash-at-change", .start = fault_at_change_start},
 	{.name = "power-at-change", .start = fault_at_change_start},
 	{.name = "longer-load", .start = fault_longer_load_start},
+	{.name = "partial-message", .start = fault_partial_message_start},
+	{.name = "error-reply", .start = fault_request_start},
+	{.name = "repeated-request", .start = fault_request_start},
 };
 
 const struct fault_ops *fault_ops_of(const struct fault_kind *k)

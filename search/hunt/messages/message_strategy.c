@@ -362,6 +362,7 @@ static void describe(void *self, struct hunt_scope *scope)
 	const struct mover *mv = self;
 	const struct coverage c = coverage_of(mv);
 
+	moves_describe_unused(mv, scope);
 	if (!c.classes)
 		return;
 	strvec_addf(c.hit_classes ? &scope->tested : &scope->untested,

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "engine/threads/stall.h"
+#include "netsim/gateway/exchange.h"
 #include "run/config/plan/fault_harm.h"
 #include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/messages/words.h"
@@ -10,6 +11,7 @@
 #include <string.h>
 
 static const int64_t usual_hold_ns = 1100 * NS_PER_MS, usual_downtime_ns = NS_PER_S;
+static const int64_t longest_gap_ns = 3600 * NS_PER_S;
 
 enum { REPEATS_MAX = 8 };
 
@@ -17,13 +19,29 @@ static const struct {
 	const char *kind;
 	const char *like; /* the fault of a whole link with which the kind is in a hunt */
 	bool at_reply;
+	bool needs_dependency;  /* as the server, unless -faults names the kind */
+	enum request_fate fate; /* of KIND_REQUEST */
 } moves[MOVES] = {
-	[MOVE_HOLD] = {"late-message", "clog", false},         [MOVE_LATE_REPLY] = {"late-message", "clog", true},
-	[MOVE_OVERDUE_REPLY] = {"late-message", "clog", true}, [MOVE_TIE] = {"late-message", "clog", true},
-	[MOVE_OVERTAKE] = {"late-message", "clog", false},     [MOVE_LOSE_REPLY] = {"lost-message", "reset", true},
-	[MOVE_LOSE] = {"lost-message", "reset", false},        [MOVE_SILENCE] = {"silence", "cut", false},
-	[MOVE_CRASH_RECEIVER] = {"crash", NULL, false},        [MOVE_CRASH_SENDER] = {"crash", NULL, false},
+	[MOVE_HOLD] = {"late-message", "clog", false},
+	[MOVE_LATE_REPLY] = {"late-message", "clog", true},
+	[MOVE_OVERDUE_REPLY] = {"late-message", "clog", true},
+	[MOVE_TIE] = {"late-message", "clog", true},
+	[MOVE_OVERTAKE] = {"late-message", "clog", false},
+	[MOVE_LOSE_REPLY] = {"lost-message", "reset", true},
+	[MOVE_LOSE] = {"lost-message", "reset", false},
+	[MOVE_SILENCE] = {"silence", "cut", false},
+	[MOVE_CRASH_RECEIVER] = {"crash", NULL, false},
+	[MOVE_CRASH_SENDER] = {"crash", NULL, false},
 	[MOVE_STALE_REPLY] = {"pause", NULL, false},
+	[MOVE_CUT_REPLY] = {"partial-message", "half-close", true, true},
+	[MOVE_CUT] = {"partial-message", "half-close", false, true},
+	[MOVE_503] = {"error-reply", "reset", false, true, FATE_503},
+	[MOVE_504] = {"error-reply", "reset", false, true, FATE_504},
+	[MOVE_429] = {"error-reply", "reset", false, true, FATE_429},
+	[MOVE_LOADING] = {"error-reply", "reset", false, true, FATE_LOADING},
+	[MOVE_READONLY] = {"error-reply", "reset", false, true, FATE_READONLY},
+	[MOVE_REPEAT] = {"repeated-request", "repeated-request", .fate = FATE_REPEATED},
+	[MOVE_REPEAT_LATER] = {"repeated-request", "repeated-request", .fate = FATE_REPEATED},
 };
 
 static unsigned client_of(const struct sent_message *m)
@@ -54,17 +72,47 @@ static bool reaches_link(const struct profile *p, unsigned kind, const struct me
 	       (p->targets[kind] >> m->to & profile_peers(p, kind, m->to) >> m->from & 1);
 }
 
+static bool serves_as_dependency(const struct profile *p, const struct message_place *m)
+{
+	return p->seen.node[m->from_server ? m->from : m->to].is_dependency;
+}
+
+static bool allows_setting(const struct fault_config *options, unsigned kind, const char *name, int64_t value)
+{
+	const int i = fault_param_index(&fault_kinds[kind], name, strlen(name));
+
+	return i < 0 || !options->kind[kind].param[i].set || options->kind[kind].param[i].lo.n == value;
+}
+
+/* The sender does not notice the copy, so its link need not be one that gets faults. */
+static bool allows_repeat(const struct mover *mv, unsigned kind, const struct message_place *m)
+{
+	const struct observed_node *from = &mv->h->profile.seen.node[m->from], *to = &mv->h->profile.seen.node[m->to];
+	const struct fault_config *options = &mv->h->options->faults;
+
+	return options->kind[kind].on && !to->is_dependency && ((m->to ? to : from)->kinds >> kind & 1) &&
+	       !plan_exempts(&options->plan, from->name) && !plan_exempts(&options->plan, to->name);
+}
+
 static bool allows_on_link(const struct mover *mv, enum move move, const struct message_place *m)
 {
 	const struct fault_config *options = &mv->h->options->faults;
 	const unsigned kind = kind_named(moves[move].kind), like = kind_named(moves[move].like);
 	const struct fault_setting *set = &options->kind[kind];
-	const int which = fault_param_index(&fault_kinds[kind], "which", strlen("which"));
 
-	if (set->param[which].set && move != MOVE_SILENCE && set->param[which].lo.n != moves[move].at_reply)
+	if (move != MOVE_SILENCE && !allows_setting(options, kind, "which", moves[move].at_reply))
 		return false;
+	if ((fault_kinds[kind].flags & KIND_REQUEST) &&
+	    (!(m->fates >> moves[move].fate & 1) || !allows_setting(options, kind, "error", moves[move].fate)))
+		return false;
+	if (moves[move].fate == FATE_REPEATED)
+		return allows_repeat(mv, kind, m);
 	if (set->on)
 		return reaches_link(&mv->h->profile, kind, m);
+	/* A dependency's handling of half a request is not under test. */
+	if (moves[move].needs_dependency &&
+	    (!serves_as_dependency(&mv->h->profile, m) || (move == MOVE_CUT && !m->from_server)))
+		return false;
 	/* A kind that -faults names brings no other with it. */
 	return !set->off && !options->kind[like].on && reaches_link(&mv->h->profile, like, m);
 }
@@ -177,6 +225,34 @@ static void repeat(struct mover *mv, struct fault_spec *fault)
 	fault->when.last += fault->when.step * (uint64_t)rng_range(&mv->rng, 1, REPEATS_MAX);
 }
 
+/* The reply to the message, or the message itself if the log has none. */
+static const struct sent_message *reply_to(const struct message_class *cls, const struct sent_message *m)
+{
+	for (const struct sent_message *next = m; (next = message_log_next(&cls->conversation->log, next));)
+		if (next->size && next->place.connection == m->place.connection && next->place.from_server)
+			return next;
+	return m;
+}
+
+/* Headers are short, so half of the cuts favour the beginning. */
+static int64_t random_cut(struct mover *mv, const struct sent_message *m)
+{
+	const int64_t most = MAX((int64_t)m->size - 1, 1);
+
+	return percent_chance(&mv->rng, 50) ? draw_magnitude(&mv->rng, 1, most) : rng_range(&mv->rng, 1, most);
+}
+
+/* The copy must be sent while the test still allows faults. */
+static int64_t gap_of(struct mover *mv, const struct message_class *cls, const struct sent_message *m)
+{
+	const int64_t left_ns = MIN(MAX(mv->h->profile.seen.run.last_ns - m->time_ns, NS_PER_MS), longest_gap_ns);
+
+	if (!cls->tries[MOVE_REPEAT_LATER])
+		return stall_round_up(MIN(left_ns / 2, usual_hold_ns));
+	return stall_round_up(percent_chance(&mv->rng, 50) ? draw_magnitude(&mv->rng, NS_PER_MS, left_ns)
+							   : rng_range(&mv->rng, NS_PER_MS, left_ns));
+}
+
 void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
 	      struct plan *plan)
 {
@@ -191,6 +267,12 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		fault_spec_put_text(&fault, "node", mv->h->profile.seen.node[node_of(move, m)].name);
 	if (duration)
 		fault_spec_put(&fault, duration, duration_of(mv, cls, move));
+	if (fault_kind_has(fault.kind, "error"))
+		fault_spec_put(&fault, "error", moves[move].fate);
+	if (varies && fault_kind_has(fault.kind, "bytes"))
+		fault_spec_put(&fault, "bytes", random_cut(mv, moves[move].at_reply ? reply_to(cls, m) : m));
+	if (move == MOVE_REPEAT_LATER)
+		fault_spec_put(&fault, "gap", gap_of(mv, cls, m));
 	if (varies && fault_spec_duration(&fault) <= mv->h->profile.longest_ns / REPEATS_MAX &&
 	    percent_chance(&mv->rng, 30))
 		repeat(mv, &fault);
@@ -201,5 +283,20 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		add_pause(mv, client_of(m), timeout_ns - stall_ns / 2, stall_ns, plan);
 	} else if (varies && percent_chance(&mv->rng, 50)) {
 		move_add_stall(mv, m, plan);
+	}
+}
+
+void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope)
+{
+	const struct fault_setting *set = &mv->h->options->faults.kind[kind_named(moves[MOVE_REPEAT].kind)];
+
+	for (size_t i = 0; i < mv->classes.n && !set->on && !set->off && !mv->h->focus; i++) {
+		const struct message_place *m = &mv->classes.v[i].messages[0]->place;
+
+		if ((m->fates >> FATE_REPEATED & 1) && !serves_as_dependency(&mv->h->profile, m)) {
+			strvec_add(&scope->untested,
+				   "HTTP requests that arrive twice (-faults default,repeated-request)");
+			return;
+		}
 	}
 }

@@ -21,5 +21,7 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	      struct plan *plan);
 /* Appends a short stall of the message's client, at the start or the end of the plan's last fault. */
 void move_add_stall(struct mover *mv, const struct sent_message *m, struct plan *plan);
+/* Names the moves that would be possible if the user turned them on. */
+void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope);
 
 #endif

@@ -1,0 +1,56 @@
+/* The settings that several fault kinds share. Only fault_kinds.c includes this. */
+#ifndef CONFIG_PLAN_KIND_SETTINGS_H
+#define CONFIG_PLAN_KIND_SETTINGS_H
+
+#include "run/config/fault_kind.h"
+#include "vclock/clock.h"
+
+#define US NS_PER_US
+#define MS NS_PER_MS
+#define SEC NS_PER_S
+#define PERCENT 10000ll /* of FV_CHANCE */
+#define ALL_OF_IT (100 * PERCENT)
+
+/* Settings: TIME(name, allowed min, max, drawn from, to, default, help) and so on. */
+#define TIME(n, lo, hi, a, b, d, h) {.name = n, .type = FV_TIME, .min = lo, .max = hi, .from = a, .to = b, .def = d, .help = h}
+#define FOR(a, b, d) TIME("for", 1, VCLOCK_NEVER, a, b, d, "how long")
+#define NODE {.name = "node", .type = FV_NODE, .help = "the target node; default: a random one"}
+#define WHOSE {.name = "node", .type = FV_NODE, .help = "the node whose syscalls are affected; default: any"}
+#define FROM {.name = "from", .type = FV_NODES, .help = "the senders; default: all"}
+#define TO {.name = "to", .type = FV_NODES, .help = "the receivers; default: all"}
+#define NODES {.name = "nodes", .type = FV_NODES, .help = "one node: all its links; several: the links between them, in both directions"}
+#define YEAR (365 * 86400 * NS_PER_S)
+#define CHANCE(a, b, d, h) \
+	{.name = "p", .type = FV_CHANCE, .min = 1, .max = ALL_OF_IT, .from = (a) * PERCENT, .to = (b) * PERCENT, \
+	 .def = (d) * PERCENT, .help = h}
+#define BURST {.name = "burst", .type = FV_COUNT, .min = 1, .max = 100000, .from = 1, .to = 32, .def = 1, \
+	       .help = "mean number of consecutive packets; 1: independent"}
+#define CONNECTIONS {.name = "count", .type = FV_COUNT, .min = 1, .max = 1 << 20, .from = 1, .to = 8, .def = 1 << 20, \
+		     .help = "maximum number of connections"}
+#define AT_BYTE {.name = "bytes", .type = FV_BYTES, .min = 0, .max = 1ll << 40, .from = 1, .to = 64 << 10, .def = 0, \
+		 .help = "after this many bytes in one direction; 0: at once"}
+#define ERRNO(d) {.name = "errno", .type = FV_ERRNO, .def = d, .help = "the errno that the syscall fails with"}
+
+#define BRIEF(setting) {setting, 1 * MS, 250 * MS}
+#define DOCKER_GRACE (10 * SEC)
+
+/* As enum disk_policy has them, after the draw. */
+#define DISK_POLICY_WORDS "any|none-lost|all-lost|prefix|ext4-ordered|posix-random|adversary|each"
+#define DOWNTIME TIME("downtime", 0, VCLOCK_NEVER, 20 * MS, 5 * SEC, 1 * SEC, "time until the restart")
+
+#define MOMENT {.name = "moment", .type = FV_WORD, .to = 1, .words = "now|at-write", \
+		.help = "the trigger once the fault is due: at once, or around one of the node's next write, send or sync syscalls"}
+
+#define WHICH {.name = "which", .type = FV_WORD, .to = 1, .words = "message|reply", \
+	       .help = "the message that data= matches, or the reply to it; after another trigger, the next message or reply"}
+
+#define GENERATOR (KIND_NO_FAULT | KIND_GENERATOR | KIND_FOR_RUN)
+#define MOST_FAULTS {.name = "count", .type = FV_COUNT, .min = 1, .max = 10000, .def = 40, .help = "maximum number of faults"}
+#define AT_CHANGE_PARAMS \
+	{{.name = "changes", .type = FV_COUNT, .min = 1, .max = 1 << 30, .def = 150, \
+	  .help = "mean number of file changes between two restarts"}, \
+	 TIME("down", 0, 3600 * SEC, 1 * MS, 30 * MS, 10 * MS, "time until each restart"), \
+	 {.name = "again", .type = FV_CHANCE, .min = 0, .max = ALL_OF_IT, .def = 70 * PERCENT, \
+	  .help = "the probability that the node goes down again soon after its restart"}, MOST_FAULTS}
+
+#endif
