@@ -33,7 +33,8 @@ static const double cost_max = 8;
  */
 enum { FIRST_RUNS = 32, STALE_RUNS = 8, EARLY_THREAD_RUNS = 24, FRUITFUL_THREAD_RUNS = 64, STALE_FACTOR = 5 };
 enum { RAISED_MILD_FACTOR = 3 };
-enum { THRIFTY_RUNS = 16 }; /* so many expensive runs put off what costs several runs */
+enum { FIRST_PASS_FACTOR = 3 }; /* until each class of messages has had a fault */
+enum { THRIFTY_RUNS = 16 };     /* so many expensive runs put off what costs several runs */
 enum { FREE_STARTUP_COST = 12000 };
 static const double named_ratio = 0.25; /* of its share to the others together */
 /* The first pass over crash states or messages finds most. */
@@ -54,6 +55,11 @@ enum {
 	FIRST_LOADING_GAP = 6,
 	PLAIN_LOADINGS = 10, /* in a row, for a test without threads or timers; a job can keep 16 families */
 };
+
+static bool is_about_messages(const struct system_traits *traits)
+{
+	return traits->has_dependency || traits->embeds_store;
+}
 
 void budget_divide(struct budget *b, const struct system_traits *traits, struct startup_costs costs)
 {
@@ -78,7 +84,7 @@ void budget_divide(struct budget *b, const struct system_traits *traits, struct 
 		b->share[PART_STORAGE] = fmin(b->share[PART_STORAGE], stock_storage_share);
 	for (enum part part = 0; part < PARTS; part++)
 		others += part == PART_MESSAGES ? 0 : b->share[part];
-	if (traits->has_dependency)
+	if (is_about_messages(traits))
 		b->share[PART_MESSAGES] = 2 * others;
 	b->share[PART_NAMED] = named_ratio * (others + b->share[PART_MESSAGES]);
 	/* Every part gets a run early, but not before the large ones have had a few. */
@@ -187,6 +193,8 @@ static double present_share(const struct budget *b, const enum work work[PARTS],
 		return b->share[part] * (is_stale ? STALE_FACTOR : 1) * total_weight(b, work) / WHOLE_WEIGHT;
 	if (!work[part])
 		return 0;
+	if (part == PART_MESSAGES && work[part] == WORK_PROMISING && is_about_messages(&b->traits))
+		return b->share[part] * FIRST_PASS_FACTOR;
 	if (part != PART_STORAGE && part != PART_MESSAGES)
 		return b->share[part] * b->decided;
 	return b->share[part] * (work[part] != WORK_STALE ? 1 : part == PART_STORAGE ? stale_storage : stale_messages);

@@ -2,6 +2,8 @@
 
 #include "base/mem.h"
 
+#include <string.h>
+
 static void judge_startup(struct hunt_context *h)
 {
 	const struct observed_summary *run = &h->profile.seen.run;
@@ -15,6 +17,51 @@ static void judge_startup(struct hunt_context *h)
 		focus_targets(h->focus, &h->options->faults, &h->after_startup);
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		h->spares_startup |= h->after_startup.weight[kind] > 0;
+}
+
+/* Whether the node writes to the file whose name is the first n bytes of the class's, and the suffix. */
+static bool writes_file(const struct observed *seen, const struct event_class *of, size_t n, const char *suffix)
+{
+	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++)
+		if (cls->node == of->node && cls->kind == EVENT_FILE && !strncmp(cls->text, of->text, n) &&
+		    !strcmp(cls->text + n, suffix) && strstr(cls->call, "write"))
+			return true;
+	return false;
+}
+
+/* SQLite keeps NAME-journal, or NAME-wal and NAME-shm, beside the database NAME. */
+static bool is_of_sqlite(const struct observed *seen, const struct event_class *cls)
+{
+	const char *dash = strrchr(cls->text, '-');
+	const bool is_log = dash && (!strcmp(dash, "-wal") || !strcmp(dash, "-journal"));
+	const size_t n = is_log ? (size_t)(dash - cls->text) : strlen(cls->text);
+
+	return (writes_file(seen, cls, n, "-journal") && writes_file(seen, cls, n, "")) ||
+	       (writes_file(seen, cls, n, "-wal") && writes_file(seen, cls, n, "-shm"));
+}
+
+/* What is synced and never written is taken for a directory. */
+static bool syncs_only_sqlite(const struct observed *seen, uint64_t targets)
+{
+	bool has_sqlite = false;
+
+	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++) {
+		if (cls->kind != EVENT_SYNC || !(targets >> cls->node & 1))
+			continue;
+		if (is_of_sqlite(seen, cls))
+			has_sqlite = true;
+		else if (!strcmp(cls->call, "msync") || writes_file(seen, cls, strlen(cls->text), ""))
+			return false;
+	}
+	return has_sqlite;
+}
+
+static bool tests_messages(const struct profile *p)
+{
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (fault_kinds[kind].group == FAULT_NETWORK && p->weight[kind] > 0)
+			return p->seen.messages.len > 0;
+	return false;
 }
 
 static void take_traits(struct hunt_context *h, uint64_t targets, bool has_history)
@@ -36,6 +83,9 @@ static void take_traits(struct hunt_context *h, uint64_t targets, bool has_histo
 		h->traits.is_store |= n->syncs && (targets >> i & 1);
 		h->traits.has_own_files |= n->changes_files && !n->is_stock && (targets >> i & 1);
 	}
+	h->traits.embeds_store = !has_history && !h->traits.is_cluster && tests_messages(&h->profile) &&
+				 syncs_only_sqlite(seen, targets);
+	h->traits.is_store &= !h->traits.embeds_store;
 }
 
 void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_result *res)

@@ -31,12 +31,17 @@ struct decoder_stream {
 	bool chunked;
 };
 
+enum decoder_token { TOKEN_HTTP_START, TOKEN_RESP_LIST, TOKEN_RESP_STRING, TOKEN_POSTGRES };
+
 /* All zero is a new connection. */
 struct decoder {
 	struct decoder_stream side[2]; /* [0]: what the client sends */
 	bool hides_values;             /* an SQL statement has named a secret */
 	struct statements statements;
 	struct buf text; /* of the current write */
+	/* May be NULL. It sees tokens unmasked, and an incomplete one again with each write. */
+	void (*on_token)(void *ctx, enum decoder_token token, const char *p, size_t n);
+	void *ctx;
 };
 
 /*

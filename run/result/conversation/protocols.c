@@ -54,6 +54,12 @@ static size_t width_for(const char *p, size_t n, size_t of_text)
 	return of_text;
 }
 
+static void report(const struct decoder *d, enum decoder_token token, const char *p, size_t n)
+{
+	if (d->on_token)
+		d->on_token(d->ctx, token, p, n);
+}
+
 static int64_t step_plain(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
 {
 	mask_add(&s->mask, p, n, width_for(p, n, DECODED_MAX), &s->message);
@@ -102,6 +108,7 @@ static int64_t http_start(struct decoder *d, struct decoder_stream *s, const cha
 	if (is_request && (text <= suffix || !starts_with(p + text - suffix + 1, suffix - 1, version)))
 		return STEP_OTHER;
 	decoder_end_message(d, s);
+	report(d, TOKEN_HTTP_START, p, text);
 	decoder_value(s, p, is_request ? text - suffix : text, DECODED_MAX / 2);
 	s->state = HTTP_HEADERS;
 	s->left = s->chunked = 0;
@@ -155,12 +162,14 @@ static int64_t step_resp(struct decoder *d, struct decoder_stream *s, const char
 	} else if (is_bulk) {
 		const size_t head = MIN(count, (size_t)TOKEN_MAX);
 
+		report(d, TOKEN_RESP_STRING, p + length, MIN(head, n - length));
 		if (n < length + head)
 			return STEP_MORE;
 		decoder_value(s, count ? p + length : "\"\"", count ? head : 2,
 			      width_for(p + length, head, VALUE_WIDTH));
 		length += count + strlen("\r\n");
 	} else if (is_list) {
+		report(d, TOKEN_RESP_LIST, p, text);
 		s->left = MAX(s->left, 1) + (*p == '%' || *p == '|' ? 2 * count : count);
 		if (!count)
 			decoder_value(s, "(empty)", strlen("(empty)"), VALUE_WIDTH);
@@ -444,6 +453,7 @@ static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const 
 	}
 	if (length < HEADER || !isalnum((unsigned char)*p))
 		return STEP_OTHER;
+	report(d, TOKEN_POSTGRES, p, MIN(n, head));
 	if (n < head)
 		return STEP_MORE;
 	body = (struct cursor){p + HEADER, head - HEADER};

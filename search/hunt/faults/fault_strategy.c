@@ -128,7 +128,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	fs->named = named_kinds(h);
 	if (gets_tour(h))
 		fs->tour = tour_of(workload_profile(h));
-	else if (allows_tour(h) && h->traits.has_own_files) /* it may be a store that never syncs */
+	else if (allows_tour(h) && (h->traits.has_own_files || h->traits.embeds_store)) /* it may sync too little */
 		fs->tour = tour_of_one_loss(workload_profile(h));
 	open_further(fs, h->focus || gets_tour(h) ? ARRAY_LEN(opening) : 0);
 	return fs;

@@ -30,41 +30,80 @@ static size_t route_of(struct message_classes *all, const struct observed *first
 	return all->nroutes - 1;
 }
 
-static uint64_t key_of(const struct message_class *cls, const struct sent_message *m, const struct message_words *words,
-		       bool is_fine)
+static struct request_operation read_operation(struct operation_reader *r, const struct sent_message *m)
 {
-	const uint64_t key = mix_word(mix_word(cls->route, cls->role), is_fine);
+	return operation_read(r, m->place.from_server, (const char *)m->head, message_head_size(m));
+}
 
-	if (words->all)
-		return mix_word(mix_word(key, m->place.position == 1), is_fine ? words->all : words->first);
+static struct request_operation operation_in(const struct buf *log, const struct sent_message *m)
+{
+	struct operation_reader reader = {0};
+	struct request_operation op = {0};
+
+	for (const struct sent_message *at = NULL; at != m;) {
+		at = message_log_next(log, at);
+		if (at->size && at->place.connection == m->place.connection)
+			op = read_operation(&reader, at);
+	}
+	operation_reader_clear(&reader);
+	return op;
+}
+
+static uint64_t key_of(const struct message_class *cls, const struct sent_message *m,
+		       const struct request_operation *op)
+{
+	const struct message_words words = message_words(m);
+	const bool is_fine = !cls->is_coarse;
+	const uint64_t key =
+		mix_word(mix_word(mix_word(cls->route, cls->role), is_fine), is_fine ? op->key : op->changes);
+
+	if (is_fine && op->kind >= OPERATION_HTTP)
+		return mix_word(key, m->place.position == 1);
+	if (words.all)
+		return mix_word(mix_word(key, m->place.position == 1), is_fine ? words.all : words.first);
 	return mix_word(mix_word(key, MIN(m->place.position, HANDSHAKE_MESSAGES + 1U)),
 			is_fine ? m->size / SIZE_STEP : (uint64_t)__builtin_clzll(m->size));
 }
 
 /* Returns the index of its class plus one, or 0 if there is no room. `like` is what a new class would be. */
-static size_t classify(struct message_classes *all, const struct message_class *like, const struct sent_message *m)
+static size_t classify(struct message_classes *all, struct message_class *like, const struct sent_message *m)
 {
-	const struct message_words words = message_words(m);
-	uint64_t key = key_of(like, m, &words, true);
+	/* Data can make endless paths and keys, but only code makes statements and names of operations. */
+	const bool may_be_data = like->operation.kind < OPERATION_SQL || all->n >= CLASSES_MAX / 2;
+	unsigned *count = &all->routes[like->route].nclasses[like->operation.changes];
+	uint64_t key = key_of(like, m, &like->operation);
 
-	if (!map_get(&all->by_key, key) && all->routes[like->route].nclasses >= FINE_CLASSES)
-		key = key_of(like, m, &words, false);
+	like->is_coarse = !map_get(&all->by_key, key) && may_be_data && *count >= FINE_CLASSES;
+	if (like->is_coarse)
+		key = key_of(like, m, &like->operation);
 	if (map_get(&all->by_key, key))
 		return (uintptr_t)map_get(&all->by_key, key);
 	if (all->n == CLASSES_MAX || all->nconversations == CONVERSATIONS_MAX) {
 		all->is_full = true;
 		return 0;
 	}
+	like->has_words = message_words(m).all;
 	ARRAY_APPEND(all->v, all->n, *like);
-	all->routes[like->route].nclasses++;
+	*count += may_be_data;
 	map_put(&all->by_key, key, (void *)(uintptr_t)all->n);
 	return all->n;
+}
+
+/* The reply to a request that a fault has held is late, but it is nothing new. */
+static bool is_known_reply(const struct message_classes *all, struct message_class like, const struct sent_message *m)
+{
+	size_t known;
+
+	like.role = MESSAGE_REPLY;
+	known = (uintptr_t)map_get(&all->by_key, key_of(&like, m, &like.operation));
+	return known && all->v[known - 1].conversation != like.conversation;
 }
 
 /* The latest message of a connection. */
 struct latest {
 	const struct sent_message *message;
 	size_t class_plus_one;
+	struct operation_reader reader;
 };
 
 static void add_message(struct message_classes *all, struct message_class like, const struct sent_message *m,
@@ -76,12 +115,12 @@ static void add_message(struct message_classes *all, struct message_class like, 
 	struct message_class *cls;
 
 	latest->message = m;
-	if (at_once && !answers && before.message->size > MESSAGE_HEAD_MAX) /* the middle of a long message */
-		return;
+	if (at_once && !answers && before.message->size > MESSAGE_HEAD_MAX && !like.operation.kind)
+		return; /* the middle of a long message */
 	if (answers && before.class_plus_one)
 		all->v[before.class_plus_one - 1].is_answered = true;
 	if (m->place.from_server)
-		like.role = answers && at_once ? MESSAGE_REPLY : MESSAGE_PUSH;
+		like.role = (answers && at_once) || is_known_reply(all, like, m) ? MESSAGE_REPLY : MESSAGE_PUSH;
 	latest->class_plus_one = classify(all, &like, m);
 	cls = latest->class_plus_one ? &all->v[latest->class_plus_one - 1] : NULL;
 	if (cls && cls->conversation == like.conversation)
@@ -113,16 +152,26 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 	plan_copy(&c->plan, plan);
 	buf_add(&c->log, run->messages.data, run->messages.len);
 	for (const struct sent_message *m = NULL; (m = message_log_next(&c->log, m));) {
-		if (!m->size || m->place.from == m->place.to || m->time_ns < from_ns ||
-		    !is_same_node(first, run, m->place.from) || !is_same_node(first, run, m->place.to))
+		struct latest *latest = map_get(&connections, m->place.connection);
+		struct message_class like = {.conversation = c};
+
+		if (!m->size || m->place.from == m->place.to || !is_same_node(first, run, m->place.from) ||
+		    !is_same_node(first, run, m->place.to))
 			continue;
-		if (!map_get(&connections, m->place.connection))
-			map_put(&connections, m->place.connection, xnew(struct latest));
-		add_message(all, (struct message_class){.route = route_of(all, first, &m->place), .conversation = c}, m,
-			    map_get(&connections, m->place.connection));
+		if (!latest) {
+			latest = xnew(struct latest);
+			map_put(&connections, m->place.connection, latest);
+		}
+		like.operation = read_operation(&latest->reader, m); /* an earlier message may prepare a statement */
+		if (m->time_ns < from_ns)
+			continue;
+		like.route = route_of(all, first, &m->place);
+		add_message(all, like, m, latest);
 	}
-	map_each(&connections, i)
+	map_each(&connections, i) {
+		operation_reader_clear(&((struct latest *)connections.vals[i])->reader);
 		free(connections.vals[i]);
+	}
 	map_clear(&connections);
 	if (all->n > known)
 		ARRAY_APPEND(all->conversations, all->nconversations, c);
@@ -155,13 +204,49 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 	fault_spec_put(fault, "when", nth);
 }
 
-bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
+void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
+		       struct fault_spec *fault)
+{
+	const struct buf *log = &cls->conversation->log;
+	const struct request_operation op = operation_in(log, m);
+	const struct message_words words = message_words(m);
+
+	message_set_trigger(log, m, *op.regex ? op.regex : words.regex, first, fault);
+}
+
+const struct sent_message *class_request_of(const struct message_class *cls, const struct sent_message *reply)
+{
+	const struct sent_message *request = NULL;
+
+	for (const struct sent_message *m = NULL; (m = message_log_next(&cls->conversation->log, m)) != reply;)
+		if (m->size && m->place.connection == reply->place.connection)
+			request = m;
+	ENSURE(request && !request->place.from_server);
+	return request;
+}
+
+bool class_message_is_like(const struct message_class *cls, const struct sent_message *own, const struct buf *log,
 			   const struct sent_message *m)
 {
-	const struct message_words own_words = message_words(own), words = message_words(m);
+	const struct request_operation op = operation_in(log, m);
 
 	return m->place.from == own->place.from && m->place.to == own->place.to &&
-	       key_of(cls, m, &words, true) == key_of(cls, own, &own_words, true);
+	       key_of(cls, m, &op) == key_of(cls, own, &cls->operation);
+}
+
+const char *class_criterion(const struct message_class *cls)
+{
+	static const char *const of_kind[OPERATION_KINDS] = {
+		[OPERATION_REDIS] = "Redis command",      [OPERATION_HTTP] = "HTTP method and path",
+		[OPERATION_SQL] = "SQL statement",        [OPERATION_GRAPHQL] = "GraphQL operation",
+		[OPERATION_JSON_RPC] = "JSON-RPC method",
+	};
+
+	if (cls->is_coarse)
+		return "a single word or a rough size";
+	return cls->operation.kind ? of_kind[cls->operation.kind]
+	       : cls->has_words    ? "first words"
+				   : "position and size";
 }
 
 void classes_clear(struct message_classes *all)

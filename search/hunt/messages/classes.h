@@ -6,6 +6,7 @@
 #include "run/config/plan/message_log.h"
 #include "run/config/plan/plan.h"
 #include "run/observed.h"
+#include "run/result/conversation/operation.h"
 
 /* What is tried at a message, the mildest first. */
 enum move {
@@ -34,7 +35,7 @@ enum move {
 
 enum message_role {
 	MESSAGE_REQUEST,
-	MESSAGE_REPLY, /* follows a request at once, so the moves at that request cover it */
+	MESSAGE_REPLY, /* follows a request at once, so the moves at that request cover most of it */
 	MESSAGE_PUSH,  /* any other message of a server */
 };
 
@@ -47,14 +48,17 @@ struct conversation {
 /* The classes of one direction between two commands. */
 struct route {
 	uint64_t key;
-	unsigned nclasses;
-	int64_t timeout_ns; /* the latest of its classes */
+	unsigned nclasses[2]; /* by request_operation.changes; without those of SQL and JSON */
+	int64_t timeout_ns;   /* the latest of its classes */
 	double spent[MOVES];
 };
 
 struct message_class {
 	size_t route;
 	enum message_role role;
+	struct request_operation operation; /* of its first message */
+	bool has_words;
+	bool is_coarse; /* its route had too many classes, so it may have several operations */
 	const struct conversation *conversation;
 	const struct sent_message **messages; /* in its log */
 	size_t nmessages;
@@ -84,9 +88,16 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 /* Gives the fault the trigger that fires at this message of the log. `words` matches it, or is empty. */
 void message_set_trigger(const struct buf *log, const struct sent_message *m, const char *words,
 			 const struct observed *first, struct fault_spec *fault);
-/* Whether a message of any run has the ends, and the words or the size, of this one of the class. */
-bool class_message_is_like(const struct message_class *cls, const struct sent_message *own,
+/* Gives the fault the trigger that fires at this message of the class's conversation. */
+void class_set_trigger(const struct message_class *cls, const struct sent_message *m, const struct observed *first,
+		       struct fault_spec *fault);
+/* The request that this message of a class of replies follows. */
+const struct sent_message *class_request_of(const struct message_class *cls, const struct sent_message *reply);
+/* Whether `m`, in the log of any run, has the ends of `own` and belongs to its class. */
+bool class_message_is_like(const struct message_class *cls, const struct sent_message *own, const struct buf *log,
 			   const struct sent_message *m);
+/* What tells the class from others, as in "classes go by ...". */
+const char *class_criterion(const struct message_class *cls);
 void classes_clear(struct message_classes *all);
 
 #endif

@@ -17,7 +17,8 @@ enum {
 	REPEAT_FACTOR = 16,    /* a move is repeated early only if it is this much cheaper than the untried ones */
 	ALONE_FACTOR = 4,      /* the same for its first run alone, after one in a group */
 	GROUP_MAX = 6,
-	STALL_PERCENT = 20, /* of the other strategies' runs with faults */
+	LATER_CLASS_PERIOD = 4, /* in runs: a first fault for a class that needs a run of its own */
+	STALL_PERCENT = 20,     /* of the other strategies' runs with faults */
 };
 
 /* About as long as TCP retransmits. A test whose deadline is later does not fail, and no hang is left to guess at. */
@@ -37,6 +38,7 @@ struct attempt {
 struct attempts {
 	struct attempt v[GROUP_MAX];
 	unsigned n;
+	bool is_first_pass; /* its classes have had no fault */
 };
 
 static void *create(struct hunt_context *h, const struct run_result *first)
@@ -74,10 +76,15 @@ static const struct sent_message *first_choice(const struct mover *mv, const str
 	return cls->messages[cls->nmessages > 1 && startup_cost(mv, cls->messages[0]) > 0];
 }
 
+static bool needs_earlier_fault(const struct mover *mv, const struct message_class *cls)
+{
+	return cls->conversation->plan.n != mv->h->options->faults.plan.n;
+}
+
 static bool may_be_grouped(const struct mover *mv, const struct message_class *cls, enum move move)
 {
 	return !mv->h->focus && !cls->tries[move] && !((cls->grouped | cls->stays_alone) >> move & 1) &&
-	       cls->conversation->plan.n == mv->h->options->faults.plan.n;
+	       !needs_earlier_fault(mv, cls);
 }
 
 /* A message at which the move can join the group, or NULL. The client gets time to recover between two faults. */
@@ -85,7 +92,10 @@ static const struct sent_message *place_in(const struct mover *mv, const struct 
 					   const struct message_class *cls, enum move move)
 {
 	const struct observed_summary *run = &mv->h->profile.seen.run;
-	const int64_t gap_ns = MIN((run->last_ns - run->first_ns) / (2 * GROUP_MAX), NS_PER_S);
+	/* A hold needs no recovery. But it can hide the race of a nearby write, and several in a row are not mild. */
+	const bool is_dense = g->is_first_pass && move == MOVE_HOLD && !cls->operation.changes &&
+			      mv->h->options->faults.preset != LEVEL_MILD;
+	const int64_t gap_ns = is_dense ? 0 : MIN((run->last_ns - run->first_ns) / (2 * GROUP_MAX), NS_PER_S);
 
 	if (!may_be_grouped(mv, cls, move) || !moves_go_together(g->v[0].move, move))
 		return NULL;
@@ -100,25 +110,99 @@ static const struct sent_message *place_in(const struct mover *mv, const struct 
 	return NULL;
 }
 
+/* The moves that the class has had. */
+static unsigned depth_of(const struct message_class *cls)
+{
+	unsigned depth = 0;
+
+	for (enum move move = 0; move < MOVES; move++)
+		depth += cls->tries[move] || (cls->grouped >> move & 1);
+	return depth;
+}
+
+/* A lower rank goes first. */
+enum rank { RANK_WRITE, RANK_OTHER, RANK_REPLY, RANK_LATER, RANKS };
+
+static enum rank rank_of(const struct mover *mv, const struct message_class *cls)
+{
+	if (needs_earlier_fault(mv, cls) || startup_cost(mv, first_choice(mv, cls)) > 0)
+		return RANK_LATER;
+	return cls->operation.changes ? RANK_WRITE : cls->role == MESSAGE_REPLY ? RANK_REPLY : RANK_OTHER;
+}
+
+/* MOVES if there is none. */
+static enum move mildest_move(const struct mover *mv, const struct message_class *cls)
+{
+	enum move move = 0;
+
+	while (move < MOVES && !move_is_possible(mv, cls, move))
+		move++;
+	return move;
+}
+
+/* The same for the first pass. A restart for each class of replies would delay everything else. */
+static enum move first_move(const struct mover *mv, const struct message_class *cls)
+{
+	const enum move move = mildest_move(mv, cls);
+
+	return cls->role == MESSAGE_REPLY && move != MOVE_HOLD ? MOVES : move;
+}
+
+/* The first pass: the mildest move for a class below this rank that has had none. Writes share runs only with writes.
+ */
+static bool pick_first(const struct mover *mv, const struct attempts *g, enum rank below, struct attempt *best)
+{
+	enum rank least = below;
+
+	for (size_t i = 0; i < mv->classes.n && !mv->h->focus; i++) {
+		const struct message_class *cls = &mv->classes.v[i];
+		const enum move move = depth_of(cls) || rank_of(mv, cls) >= least ? MOVES : first_move(mv, cls);
+
+		if (move == MOVES || (g->n && (cls->operation.changes != mv->classes.v[g->v->cls].operation.changes ||
+					       !place_in(mv, g, cls, move))))
+			continue;
+		least = rank_of(mv, cls);
+		*best = (struct attempt){.cls = i, .move = move};
+	}
+	return least < below;
+}
+
+static double score_of(const struct mover *mv, const struct message_class *cls, enum move move)
+{
+	const double cost = mv->classes.routes[cls->route].spent[move] + startup_cost(mv, first_choice(mv, cls));
+
+	if (cls->tries[move])
+		return cost * REPEAT_FACTOR + cls->tries[move];
+	/* A race depends on the timing that the group's earlier holds have changed. */
+	if (move == MOVE_HOLD && rank_of(mv, cls) == RANK_WRITE)
+		return cost / ALONE_FACTOR;
+	return cost * (cls->grouped >> move & 1 ? ALONE_FACTOR : 1);
+}
+
+static bool goes_before(const struct mover *mv, const struct message_class *a, const struct message_class *b)
+{
+	return rank_of(mv, a) != rank_of(mv, b) ? rank_of(mv, a) < rank_of(mv, b) : depth_of(a) < depth_of(b);
+}
+
 /*
- * The moves of each route share the cost evenly, so neither a chatty route nor an expensive restart delays the rest. A
- * move takes its least tried class. Returns false if nothing can join the group, which may be empty.
+ * After the first pass, the moves of each route share the cost evenly, so neither a chatty route nor an expensive
+ * restart delays the rest. Returns false if nothing can join the group, which may be empty.
  */
 static bool pick(const struct mover *mv, const struct attempts *g, struct attempt *best)
 {
 	double least = -1;
 
+	if (g->is_first_pass)
+		return pick_first(mv, g, RANKS, best);
 	for (enum move move = 0; move < MOVES; move++)
 		for (size_t i = 0; i < mv->classes.n; i++) {
 			const struct message_class *cls = &mv->classes.v[i];
-			const unsigned tries = cls->tries[move];
-			const double cost =
-				mv->classes.routes[cls->route].spent[move] + startup_cost(mv, first_choice(mv, cls));
-			const double score = tries ? cost * REPEAT_FACTOR + tries
-						   : cost * (cls->grouped >> move & 1 ? ALONE_FACTOR : 1);
+			const double score = score_of(mv, cls, move);
+			const bool is_better = least < 0 || score < least ||
+					       (score == least && move == best->move &&
+						goes_before(mv, cls, &mv->classes.v[best->cls]));
 
-			if ((least >= 0 && score >= least) || !move_is_possible(mv, cls, move) ||
-			    (g->n && !place_in(mv, g, cls, move)))
+			if (!is_better || !move_is_possible(mv, cls, move) || (g->n && !place_in(mv, g, cls, move)))
 				continue;
 			least = score;
 			*best = (struct attempt){.cls = i, .move = move};
@@ -126,8 +210,14 @@ static bool pick(const struct mover *mv, const struct attempts *g, struct attemp
 	return least >= 0;
 }
 
+static bool has_first_pass(const struct mover *mv, enum rank below)
+{
+	return pick_first(mv, &(struct attempts){0}, below, &(struct attempt){0});
+}
+
 struct coverage {
 	size_t classes, hit_classes, pairs, hit_pairs, only_grouped_pairs, untried_pairs;
+	size_t missed_later_classes;
 };
 
 static struct coverage coverage_of(const struct mover *mv)
@@ -148,6 +238,7 @@ static struct coverage coverage_of(const struct mover *mv)
 		}
 		c.classes += c.pairs > earlier_pairs;
 		c.hit_classes += cls->hits || cls->group_hits;
+		c.missed_later_classes += c.pairs > earlier_pairs && !cls->hits && needs_earlier_fault(mv, cls);
 	}
 	return c;
 }
@@ -157,7 +248,10 @@ static void offer(void *self, enum work work[PARTS])
 	const struct mover *mv = self;
 	const struct coverage c = coverage_of(mv);
 
-	work[PART_MESSAGES] = c.untried_pairs ? WORK_NEW : c.pairs ? WORK_STALE : WORK_NONE;
+	if (has_first_pass(mv, RANK_LATER))
+		work[PART_MESSAGES] = WORK_PROMISING;
+	else
+		work[PART_MESSAGES] = c.untried_pairs ? WORK_NEW : c.pairs ? WORK_STALE : WORK_NONE;
 }
 
 /* Adds g->v[g->n] to the group and the plan. Returns the length of its fault. */
@@ -165,6 +259,7 @@ static int64_t add_attempt(struct mover *mv, struct attempts *g, const struct se
 {
 	struct attempt *a = &g->v[g->n++];
 	struct message_class *cls = &mv->classes.v[a->cls];
+	double *spent = &mv->classes.routes[cls->route].spent[a->move];
 	const size_t entry = t->plan.n;
 
 	a->message = m;
@@ -173,7 +268,8 @@ static int64_t add_attempt(struct mover *mv, struct attempts *g, const struct se
 	memcpy(a->id, t->plan.v[entry].spec.id, sizeof a->id);
 	t->first_fault_ns = g->n > 1 ? MIN(t->first_fault_ns, m->time_ns) : m->time_ns;
 	cls->grouped |= 1U << a->move;
-	mv->classes.routes[cls->route].spent[a->move] += mv->usual_cost; /* until the result is there */
+	/* The whole first pass counts as one run. learn() corrects the other charges. */
+	*spent = g->is_first_pass ? MAX(*spent, mv->usual_cost) : *spent + mv->usual_cost;
 	return fault_spec_duration(&t->plan.v[entry].spec);
 }
 
@@ -185,6 +281,7 @@ static void choose(void *self, struct recipe *t)
 	struct message_class *cls;
 	bool takes_more;
 
+	g->is_first_pass = has_first_pass(mv, ++mv->runs % LATER_CLASS_PERIOD ? RANK_LATER : RANKS);
 	ENSURE(pick(mv, g, g->v));
 	cls = &mv->classes.v[g->v->cls];
 	takes_more = may_be_grouped(mv, cls, g->v->move);
@@ -256,12 +353,18 @@ static void learn_retry(struct message_class *cls, const struct sent_message *re
 static const struct sent_message *message_hit(const struct message_class *cls, const struct attempt *a,
 					      int64_t fired_ns, const struct buf *log)
 {
-	const struct sent_message *last = NULL;
+	const bool is_reply = move_holds_reply(cls, a->move);
+	const struct message_place *ends = is_reply ? &class_request_of(cls, a->message)->place : &a->message->place;
+	const struct sent_message *trigger = NULL, *hit;
 
 	for (const struct sent_message *m = NULL; (m = message_log_next(log, m)) && m->time_ns <= fired_ns;)
-		if (m->size && m->place.from == a->message->place.from && m->place.to == a->message->place.to)
-			last = m;
-	return last && class_message_is_like(cls, a->message, last) ? last : NULL;
+		if (m->size && m->place.from == ends->from && m->place.to == ends->to)
+			trigger = m;
+	hit = trigger;
+	while (is_reply && hit &&
+	       !(hit->size && hit->place.from_server && hit->place.connection == trigger->place.connection))
+		hit = message_log_next(log, hit);
+	return hit && class_message_is_like(cls, a->message, log, hit) ? hit : NULL;
 }
 
 /* When the group's first fault after this time fired, or VCLOCK_NEVER. */
@@ -316,8 +419,8 @@ static bool learn_attempt(struct mover *mv, const struct recipe *t, struct attem
 		learn_timeout(mv, &a, fault, &run.messages);
 		learn_retry(cls, a.message, &run.messages);
 	}
-	if (res->cls == CLASS_PASS && a.move != MOVE_SILENCE && !a.has_stall &&
-	    cls->conversation->plan.n == mv->h->options->faults.plan.n && next_fault_ns(t, -1) == plan_fired_at(fault))
+	if (res->cls == CLASS_PASS && a.move != MOVE_SILENCE && !a.has_stall && !needs_earlier_fault(mv, cls) &&
+	    next_fault_ns(t, -1) == plan_fired_at(fault))
 		learn_classes(mv, t, fault, run);
 	return true;
 }
@@ -345,7 +448,8 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 		struct message_class *cls = &mv->classes.v[a->cls];
 		const unsigned bit = 1U << a->move;
 
-		mv->classes.routes[cls->route].spent[a->move] += cost / g->n - mv->usual_cost;
+		if (!g->is_first_pass)
+			mv->classes.routes[cls->route].spent[a->move] += cost / g->n - mv->usual_cost;
 		if (is_tested) {
 			*(g->n == 1 ? &cls->hits : &cls->group_hits) |= bit;
 			continue;
@@ -357,17 +461,42 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	return 0;
 }
 
+/* Appends a list such as "SQL statement (12), first words (3)". */
+static void add_criteria(const struct mover *mv, struct buf *out)
+{
+	struct map counts = {0};
+
+	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
+		if (mildest_move(mv, cls) < MOVES)
+			map_increment(&counts, mix_text(0, class_criterion(cls)));
+	for (size_t i = 0; counts.len; i++) {
+		const char *criterion = class_criterion(&mv->classes.v[i]);
+		const size_t count = (uintptr_t)map_del(&counts, mix_text(0, criterion));
+
+		if (count)
+			buf_addf(out, "%s (%zu)%s", criterion, count, counts.len ? ", " : "");
+	}
+	map_clear(&counts);
+}
+
 static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct mover *mv = self;
 	const struct coverage c = coverage_of(mv);
+	struct buf criteria = {0};
 
 	moves_describe_unused(mv, scope);
 	if (!c.classes)
 		return;
-	strvec_addf(c.hit_classes ? &scope->tested : &scope->untested,
-		    "single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault", c.hit_classes,
-		    c.classes, c.hit_pairs, c.pairs);
+	add_criteria(mv, &criteria);
+	strvec_addf(
+		c.hit_classes ? &scope->tested : &scope->untested,
+		"single messages: %zu of %zu classes, and %zu of %zu pairs of a class and a fault; classes go by %s",
+		c.hit_classes, c.classes, c.hit_pairs, c.pairs, criteria.data);
+	buf_clear(&criteria);
+	if (c.missed_later_classes)
+		strvec_addf(&scope->untested, "%zu of the classes of messages that occur only after a fault",
+			    c.missed_later_classes);
 	if (c.only_grouped_pairs)
 		strvec_addf(&scope->untested,
 			    "%zu of the tested message faults alone (one fault of a run can hide another)",

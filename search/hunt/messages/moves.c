@@ -5,7 +5,6 @@
 #include "netsim/gateway/exchange.h"
 #include "run/config/plan/fault_harm.h"
 #include "search/hunt/faults/fault_entry.h"
-#include "search/hunt/messages/words.h"
 #include "search/hunt/weighted.h"
 
 #include <string.h>
@@ -62,6 +61,11 @@ static int64_t timeout_of(const struct mover *mv, const struct message_class *cl
 static bool has_reply(const struct message_class *cls)
 {
 	return cls->role == MESSAGE_REQUEST && cls->is_answered;
+}
+
+bool move_holds_reply(const struct message_class *cls, enum move move)
+{
+	return cls->role == MESSAGE_REPLY && move == MOVE_HOLD;
 }
 
 /* ---- what the options allow ---- */
@@ -141,6 +145,8 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 {
 	const struct sent_message *m = cls->messages[0];
 
+	if (move_holds_reply(cls, move))
+		return allows_on_link(mv, MOVE_LATE_REPLY, &m->place);
 	if ((cls->role == MESSAGE_REPLY && move != MOVE_CRASH_SENDER) || (moves[move].at_reply && !has_reply(cls)))
 		return false;
 	if (move == MOVE_STALE_REPLY && !has_reply(cls))
@@ -260,8 +266,9 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	const char *duration = fault_kind_duration(fault.kind);
 	const bool varies = cls->tries[move] && move != MOVE_SILENCE && move != MOVE_TIE;
 
-	message_set_trigger(&cls->conversation->log, m, message_words(m).regex, &mv->h->profile.seen, &fault);
-	if (moves[move].at_reply || (move == MOVE_SILENCE && has_reply(cls)))
+	class_set_trigger(cls, move_holds_reply(cls, move) ? class_request_of(cls, m) : m, &mv->h->profile.seen,
+			  &fault);
+	if (moves[move].at_reply || move_holds_reply(cls, move) || (move == MOVE_SILENCE && has_reply(cls)))
 		fault_spec_put_text(&fault, "which", "reply");
 	if (!moves[move].like)
 		fault_spec_put_text(&fault, "node", mv->h->profile.seen.node[node_of(move, m)].name);

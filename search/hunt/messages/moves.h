@@ -9,11 +9,14 @@ struct mover {
 	const struct hunt_context *h;
 	struct message_classes classes;
 	struct rng rng; /* its own stream, so that the other strategies choose what they would without messages */
+	uint64_t runs;
 	int64_t silence_ns;
 	double usual_cost; /* of a run after start-up, in syscalls */
 };
 
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);
+/* Such a fault has its trigger at the request, because the words of a reply are mostly data. */
+bool move_holds_reply(const struct message_class *cls, enum move move);
 /* Whether they may share a run. They must do equal harm, or the harsher would hide what the milder shows. */
 bool moves_go_together(enum move a, enum move b);
 /* Appends the move's fault, and then perhaps a stall. A first try has fixed settings, and later ones random ones. */

@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# A hunt tells operations apart, gives each class of messages a fault early, and spends an application's runs on them.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+${CC:-gcc} -O1 -static -o shop "$top/tests/search/messages/shop.c" || exit 1
+hunt=(simrun hunt -j 1 -seed 1 -shrink 0 -until-fail -json runs.json)
+start='SIMRUN_NODE=db ./shop & sleep 0.1; simrun setup-complete'
+reads='./shop talk "GET "{user,role,group,plan}_{name,limit,owner,state,flags}'
+
+race="$start; $reads; ./shop work & sleep 0.5; ./shop work; wait \$!
+	./shop talk SELECT | grep -q ^2 || simrun fail 'lost update'"
+answers 1 'a write after twenty reads is held first' 'lost update' "${hunt[@]}" -runs 3 -dependency db bash -c "$race"
+answers 0 'forty classes have a fault within twelve runs' 'messages: 40 of 40 classes.* go by first words \(40\)' \
+	"${hunt[@]}" -runs 12 -dependency db bash -c "$start; $reads"
+
+# The server echoes lines, so the client only needs the first one back.
+cat >post <<'END'
+#!/bin/bash
+body="{\"query\":\"$1\"}"
+./shop talk "$(printf 'POST /graphql HTTP/1.1\r\nHost: api\r\nContent-Length: %d\r\n\r\n%s' $((${#body} + 1)) "$body")"
+END
+chmod +x post
+api="$start; for i in 1 2 3; do ./post '{ products }'; done; ./post 'mutation { charge }' | grep -q POST"
+answers 1 'a mutation among queries to one path gets the first fault' 'sends "mutation\.\*charge"' \
+	"${hunt[@]}" -runs 2 -dependency db -faults lost-message bash -c "$api"
+answers 0 'the summary says what tells them apart' 'GraphQL operation \(2\)' \
+	"${hunt[@]}" -runs 2 -dependency db -faults late-message bash -c "$api"
+
+# message_runs NAME COMMAND: the server's node runs the command first. Sets $n to the runs with a late message.
+message_runs() {
+	succeeds "$1" "${hunt[@]}" -runs 10 bash -c "SIMRUN_NODE=db sh -c '$2; exec ./shop' & sleep 1; simrun setup-complete; $reads"
+	n=$(grep -c '"late-message"' runs.json)
+}
+if have 'an application with SQLite' sqlite3; then
+	for mode in delete wal; do
+		sql="sqlite3 app.db \"pragma journal_mode=$mode; create table t(a); insert into t values(1)\""
+		message_runs "an application with SQLite in the mode $mode" "$sql"
+		holds 'mostly gets faults at messages' "$n >= 5"
+	done
+	message_runs 'one that also syncs a file of its own' "$sql; echo 1 >state; sync state"
+	holds 'is a store' "$(grep -c '"power"' runs.json) >= 3 && $n < 3"
+fi
+
+done_testing

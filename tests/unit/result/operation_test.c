@@ -1,0 +1,112 @@
+/* The operations by which a hunt sorts requests. */
+#include "base/mem.h"
+#include "run/result/conversation/operation.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define BYTES(literal) literal, sizeof(literal) - 1
+#define POST "POST /api HTTP/1.1\r\nContent-Length: 99\r\n\r\n"
+#define QUERY "Q\0\0\1\0"
+
+/* Rows with the same number are one operation. */
+static const struct row {
+	int number;
+	enum operation_kind kind;
+	bool changes;
+	const char *data;
+	size_t size;
+} rows[] = {
+	{1, OPERATION_HTTP, false, BYTES("GET /api/v2/shop/eu/orders/7?x=a HTTP/1.1\r\n")},
+	{1, OPERATION_HTTP, false, BYTES("GET /api/v2/shop/eu/orders/0f3a-beef HTTP/1.1\r\nHost: b\r\n\r\n")},
+	{2, OPERATION_HTTP, false, BYTES("GET /api/v2/shop/eu/users/7 HTTP/1.1\r\n")},
+	{3, OPERATION_HTTP, true, BYTES("DELETE /api/v2/shop/eu/users/7 HTTP/1.1\r\n")},
+	{4, OPERATION_HTTP, true, BYTES(POST "{\"query\":\"red shoes\",\"method\":\"card\"}")},
+	{5, OPERATION_GRAPHQL, false, BYTES(POST "{\"query\":\"query { products }\"}")},
+	{5, OPERATION_GRAPHQL, false, BYTES(POST "{\"query\": \"\\n {products(first: 3)}\"}")},
+	{6, OPERATION_GRAPHQL, true, BYTES(POST "{\"query\":\"mutation($n: Int) { charge(n: $n) }\"}")},
+	{7, OPERATION_GRAPHQL, true, BYTES(POST "{\"query\":\"mutation Refund { charge }\"}")},
+	{8, OPERATION_JSON_RPC, true, BYTES(POST "{\"method\":\"jobs/start\",\"jsonrpc\":\"2.0\"}")},
+	{9, OPERATION_JSON_RPC, false, BYTES("{\"jsonrpc\":\"2.0\",\"method\":\"jobs/list\"}")},
+	{10, OPERATION_SQL, false, BYTES(QUERY "SELECT a, b, c, d FROM jobs WHERE e IN ('update', 1)\0")},
+	{10, OPERATION_SQL, false,
+	 BYTES(QUERY "/* delete */ SELECT a, b, c, d FROM jobs WHERE e IN ('it''s'::text, NULL)\0")},
+	{11, OPERATION_SQL, false, BYTES(QUERY "SELECT a, b, c, d FROM feeds WHERE e IN (1)\0")},
+	{12, OPERATION_SQL, true, BYTES(QUERY "with old as (delete from jobs) select 1\0")},
+	{13, OPERATION_REDIS, false, BYTES("*2\r\n$3\r\nGET\r\n$3\r\nset\r\n")},
+	{14, OPERATION_REDIS, true, BYTES("*2\r\n$3\r\nGET\r\n$1\r\na\r\n*2\r\n$4\r\nINCR\r\n$1\r\na\r\n")},
+	{15, OPERATION_REDIS, true, BYTES("*2\r\n$7\r\nevalsha\r\n$3\r\n1a2\r\n")},
+	{16, OPERATION_REDIS, true, BYTES("*2\r\n$7\r\nevalsha\r\n$3\r\n3b4\r\n")},
+	{0, OPERATION_UNKNOWN, true, BYTES("A\0\0\0\3UPDATE jobs")},
+	{0, OPERATION_UNKNOWN, false, BYTES("EXISTS update\n")},
+};
+
+/* The copy lets a sanitizer see a read past the end. */
+static struct request_operation read_prefix(const struct row *row, size_t n)
+{
+	char *copy = memcpy(xmalloc(n), row->data, n);
+	struct operation_reader r = {0};
+	const struct request_operation op = operation_read(&r, false, copy, n);
+
+	operation_reader_clear(&r);
+	free(copy);
+	return op;
+}
+
+static void test_single_writes(void **state)
+{
+	for (const struct row *a = rows; a < rows + ARRAY_LEN(rows); a++) {
+		const struct request_operation op = read_prefix(a, a->size);
+
+		assert_int_equal(op.kind, a->kind);
+		assert_int_equal(op.changes, a->changes);
+		for (const struct row *b = rows; b < a; b++)
+			assert_int_equal(read_prefix(b, b->size).key == op.key, a->number == b->number);
+		for (size_t n = 1; n < a->size; n++)
+			assert_true(read_prefix(a, n).kind <= a->kind);
+	}
+}
+
+static void test_prepared_statements(void **state)
+{
+	struct operation_reader r = {0};
+	struct request_operation first;
+
+	operation_read(&r, false, BYTES("P\0\0\0\20\0UPDATE a\0\0\0P\0\0\0\21s\0SELECT a\0\0\0"));
+	first = operation_read(&r, false, BYTES("B\0\0\0\6\0\0"));
+	assert_true(first.changes);
+	assert_false(operation_read(&r, false, BYTES("B\0\0\0\7\0s\0")).changes);
+	operation_read(&r, false, BYTES("P\0\0\0\20\0UPDATE b\0\0\0"));
+	assert_int_not_equal(operation_read(&r, false, BYTES("B\0\0\0\6\0\0")).key, first.key);
+	operation_reader_clear(&r);
+}
+
+static void test_body_in_its_own_write(void **state)
+{
+	struct operation_reader r = {0};
+
+	operation_read(&r, false, BYTES(POST));
+	assert_true(operation_read(&r, false, BYTES("n=1")).changes);
+	assert_string_equal(operation_read(&r, false, BYTES("{\"query\":\"mutation{pay(pin:1)}\"}")).regex,
+			    "mutation.*pay");
+	assert_string_equal(operation_read(&r, false, BYTES("{\"jsonrpc\":\"2.0\",\"method\":\"a(b\"}")).regex,
+			    "method.*a.b");
+	operation_read(&r, true, BYTES("HTTP/1.1 101 Switching Protocols\r\n\r\n"));
+	assert_false(operation_read(&r, false, BYTES("n=1")).changes);
+	operation_reader_clear(&r);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_single_writes),
+		cmocka_unit_test(test_prepared_statements),
+		cmocka_unit_test(test_body_in_its_own_write),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
