@@ -153,6 +153,34 @@ int machine_set_ip(struct net *n, struct machine *m, const struct ip *ip, bool *
 	return 0;
 }
 
+/* Scripts number their nodes upwards, so this counts down. An address recurs only after all others. */
+static bool find_free(struct net *n, struct ip *ip)
+{
+	enum { HIGHEST = 253, CHOICES = 200 };
+	unsigned moves = 0;
+
+	list_each(m, &n->machines, struct machine, in_net)
+		moves += m->moves;
+	for (unsigned i = 0; i < CHOICES; i++) {
+		ip->b[15] = (uint8_t)(HIGHEST - (moves + i) % CHOICES);
+		if (!machine_at(n, ip))
+			return true;
+	}
+	return false;
+}
+
+bool machine_move(struct net *n, struct machine *m)
+{
+	struct ip ip[2] = {m->ip[0], m->ip[1]};
+
+	for (int v4 = 0; v4 < 2; v4++)
+		if (m->has[v4] && !find_free(n, &ip[v4]))
+			return false;
+	memcpy(m->ip, ip, sizeof ip);
+	m->moves++;
+	return true;
+}
+
 struct ip machine_address(const struct machine *m, int iface, bool v4)
 {
 	if (iface == IFACE_LO)

@@ -26,7 +26,7 @@ done <"$(dirname "$0")/libraries.tsv"
 test=(libcmocka-dev ca-certificates git curl procps iproute2 bsdextrautils bsdutils netcat-openbsd openssl perl python3
 	zstd musl python3-numpy libopenblas0-pthread
 	python3-pip python3-setuptools python3-wheel python3-yaml python3-pytest python3-pytest-xdist
-	g++ clang libclang-rt-@clang@-dev gdb golang-go default-jdk-headless nodejs rustc tshark jq shellcheck mandoc
+	g++ clang libclang-rt-@clang@-dev gdb golang-go default-jdk-headless nodejs rustc tshark jq tzdata shellcheck mandoc
 	bash-completion zsh fish redis-server redis-tools)
 ci=(lintian pkg-config
 	etcd-server etcd-client nats-server memcached nginx-light mosquitto mosquitto-clients postgresql postgresql-client

@@ -144,7 +144,7 @@ void reporter_position(struct reporter *r, const struct buf *position)
 
 static void print_hint(struct reporter *r, const char *line, size_t n)
 {
-	if (r->hunt && n == strlen(CAUSE_HINT_NO_RETRY) && !memcmp(line, CAUSE_HINT_NO_RETRY, n))
+	if (r->hunt && cause_hints_at_retry(line, n))
 		return; /* the find has it */
 	fprintf(r->out, "hint: %.*s\n", (int)n, line);
 }

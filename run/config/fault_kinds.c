@@ -608,6 +608,14 @@ const struct fault_kind fault_kinds[] = {
 		.params = {TIME("gap", 0, 86400 * SEC, 100 * US, 5 * SEC, 0, "time from the request's arrival until its copy is sent")},
 		.effects = {EFFECT_REQUESTS_REPEATED, EFFECTS},
 	},
+	{
+		.name = "new-address", .group = FAULT_NODES, .level = LEVEL_NAMED, .flags = KIND_DOWN | KIND_NODES_ONLY | KIND_WHOLE_NODE,
+		.help = "a crash after which the node has another IP address; its names follow, and nothing answers at the old one",
+		.phrase = "{node} crashes{for} and comes back at another address",
+		.params = {NODE, DOWNTIME},
+		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_ADDRESSES_CHANGED, EFFECTS},
+		.weight = 3, .need = NEED_NAME, .milder = "crash",
+	},
 };
 
 unsigned fault_nkinds(void)

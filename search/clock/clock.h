@@ -9,6 +9,9 @@
 #include "run/result/cause.h"
 #include "run/run.h"
 
+/* A hunt lets a test of this virtual length cross the boundaries of the calendar. */
+enum { CLOCK_LONG_RUN_S = 120 };
+
 /* One for each test program. It starts as zeros. */
 struct clock_search {
 	int64_t usual_ns;   /* the virtual duration of a plain run, if the caller knows it */
@@ -44,6 +47,10 @@ struct clock_prober {
  */
 enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober *prober, struct run_config *cfg,
 			      const struct buf *ticks, struct causes *out);
+
+/* Whether clock_explain() has blamed the date; and whether any late date would do. */
+bool clock_blames_date(const struct causes *causes);
+bool clock_blames_expiry(const struct causes *causes);
 
 /* Whether a failure of this run counts even without clock_explain(), because a healthy machine has such a clock. */
 bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks);

@@ -36,6 +36,7 @@ struct explanation {
 	struct buf ticks, location; /* as in struct run_result */
 	struct run_result last;     /* of any run */
 	bool spent;                 /* so a run that has not failed proves nothing */
+	int64_t length_s;           /* of the run with the usual clock */
 	struct causes *out;
 };
 
@@ -235,7 +236,9 @@ static enum kind classify_date(struct explanation *x, const char **words)
 	/* The control has the usual weekday, time and season. One alone could fail by a seed that the clock gives. */
 	control_s = usual_s + ((at_s - usual_s) / WEEKS_OF_YEAR + 1) * WEEKS_OF_YEAR;
 	*words = "needs a later date, as if a certificate or a fixed date has expired";
-	if (fails_at(x, control_s) && fails_at(x, control_s + WEEKS_OF_YEAR))
+	/* A long run may cross the same boundary in the controls, but not if it starts after that boundary. */
+	if (fails_at(x, control_s) && fails_at(x, control_s + WEEKS_OF_YEAR) &&
+	    (x->length_s < CLOCK_LONG_RUN_S || fails_at(x, at_s + x->length_s)))
 		return EXPIRY;
 	if (fails_at(x, at_s - at_s % DAY + usual_s % DAY))
 		*words = "depends on the date";
@@ -266,14 +269,31 @@ static void explain_date(struct explanation *x)
 
 /* ---- both ---- */
 
+static bool has_kind(const struct causes *causes, enum kind kind)
+{
+	for (size_t i = 0; i < causes->n; i++)
+		if (!strcmp(causes->v[i].kind, kinds[kind].name))
+			return true;
+	return false;
+}
+
+bool clock_blames_expiry(const struct causes *causes)
+{
+	return has_kind(causes, EXPIRY);
+}
+
+bool clock_blames_date(const struct causes *causes)
+{
+	return has_kind(causes, CALENDAR) || has_kind(causes, MIDNIGHT) || has_kind(causes, EXPIRY);
+}
+
 static enum clock_need need_of(const struct causes *causes)
 {
 	enum clock_need need = CLOCK_NOT_NEEDED;
 
-	for (size_t i = 0; i < causes->n; i++)
-		for (enum kind kind = 0; kind < KINDS; kind++)
-			if (!strcmp(causes->v[i].kind, kinds[kind].name))
-				need = MAX(need, kinds[kind].need);
+	for (enum kind kind = 0; kind < KINDS; kind++)
+		if (has_kind(causes, kind))
+			need = MAX(need, kinds[kind].need);
 	return need;
 }
 
@@ -283,6 +303,7 @@ static void explain(struct explanation *x)
 
 	if (adopt(x, with_ticks(clock_with_usual_date(*best), TICKS_OFF, 0, 0)))
 		return;
+	x->length_s = x->last.virtual_ns / NS_PER_S;
 	if (best->ticks && best->usual_epoch_s && !adopt(x, clock_with_usual_date(*best)))
 		adopt(x, with_ticks(*best, TICKS_OFF, 0, 0));
 	if (x->spent && clock_is_ordinary(best, &x->ticks))

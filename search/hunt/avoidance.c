@@ -4,6 +4,7 @@
 #include "base/printable.h"
 #include "base/text.h"
 #include "run/config/plan/fault_harm.h"
+#include "run/config/plan/fault_selector.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -42,6 +43,58 @@ static void add_crash_point(struct avoidance *a, const struct plan_entry *entry)
 {
 	if (!has_crash_point(a, &entry->spec))
 		plan_append_copy(&a->crash_points, entry);
+}
+
+/* Whether `f` is of the same kind, names the same nodes, and lasts as long or longer. */
+static bool covers_outage(const struct fault_spec *known, const struct fault_spec *f)
+{
+	bool names_nodes = false;
+
+	if (known->kind != f->kind || fault_spec_duration(f) < fault_spec_duration(known))
+		return false;
+	for (int i = 0; f->kind->params[i].name; i++) {
+		if (!fault_value_is_nodes(f->kind->params[i].type))
+			continue;
+		if (!covers_text(known->val[i].text, f->val[i].text))
+			return false;
+		names_nodes |= known->val[i].text != NULL;
+	}
+	return names_nodes;
+}
+
+static bool has_outage(const struct avoidance *a, const struct fault_spec *f)
+{
+	plan_each(outage, &a->outages)
+		if (covers_outage(&outage->spec, f))
+			return true;
+	return false;
+}
+
+static void add_outage(struct avoidance *a, const struct plan_entry *entry)
+{
+	if (has_outage(a, &entry->spec))
+		return;
+	for (size_t i = a->outages.n; i--;)
+		if (covers_outage(&entry->spec, &a->outages.v[i].spec))
+			plan_remove(&a->outages, i);
+	plan_append_copy(&a->outages, entry);
+}
+
+void avoidance_learn_outage(struct avoidance *a, const struct plan *applied)
+{
+	plan_each(entry, applied)
+		if (plan_mattered(entry) && plan_count_faults(applied, INT64_MAX) == 1 &&
+		    (entry->spec.kind->flags & (KIND_DOWN | KIND_MESSAGE)) == KIND_DOWN &&
+		    covers_outage(&entry->spec, &entry->spec))
+			add_outage(a, entry);
+}
+
+bool avoidance_leaves_nothing(const struct avoidance *a, const struct plan *plan, const struct plan *given)
+{
+	plan_each(entry, plan)
+		if (!plan_lookup(given, entry->spec.id) && !has_outage(a, &entry->spec))
+			return false;
+	return plan->n > given->n;
 }
 
 static void add_remedy(struct avoidance *a, const json_t *remedy)
@@ -93,11 +146,13 @@ void avoidance_merge(struct avoidance *into, const struct avoidance *other)
 	add_remedy(into, other->remedy);
 	plan_each(entry, &other->crash_points)
 		add_crash_point(into, entry);
+	plan_each(entry, &other->outages)
+		add_outage(into, entry);
 }
 
 bool avoidance_is_empty(const struct avoidance *a)
 {
-	return !a->remedy && !a->crash_points.n;
+	return !a->remedy && !a->crash_points.n && !a->outages.n;
 }
 
 void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct plan *given)
@@ -109,7 +164,7 @@ void avoidance_prune(const struct avoidance *a, struct plan *plan, const struct 
 		const bool may_choose_one =
 			a->crash_points.n && (f->kind->flags & KIND_GENERATOR) && fault_kind_has(f->kind, "down");
 
-		keep[i] = !(may_choose_one || has_crash_point(a, f)) || plan_lookup(given, f->id);
+		keep[i] = !(may_choose_one || has_crash_point(a, f) || has_outage(a, f)) || plan_lookup(given, f->id);
 		all &= keep[i];
 	}
 	if (!all)
@@ -148,6 +203,8 @@ void avoidance_describe(const struct avoidance *a, struct buf *out)
 		if (f->peer)
 			buf_addf(&text, " with %s", f->peer);
 	}
+	if (a->outages.n)
+		buf_addf(&text, "%sno outages like those that the script did not survive", text.len ? ", " : "");
 	if (text.len)
 		printable_add(out, text.data, text.len);
 	buf_clear(&text);
@@ -156,6 +213,7 @@ void avoidance_describe(const struct avoidance *a, struct buf *out)
 void avoidance_clear(struct avoidance *a)
 {
 	json_decref(a->remedy);
+	plan_clear(&a->outages);
 	plan_clear(&a->crash_points);
 	*a = (struct avoidance){0};
 }

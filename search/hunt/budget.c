@@ -50,6 +50,8 @@ enum {
 	REPLY_PERIOD = 3,
 	FIRST_TICK = 20,
 	TICK_PERIOD = 12,
+	FIRST_DATE = 10,
+	DATE_PERIOD = 6,
 	STALE_PERIODS = 4,
 	LATER_TOUR_PERIOD = 3,
 	FIRST_LOADING_GAP = 6,
@@ -123,6 +125,8 @@ static enum part turn_of(const struct budget *b, const enum work work[PARTS], ui
 		return PART_STALLS;
 	if (work[PART_TICKS] && (has_focus || is_periodic_turn(work[PART_TICKS], run, FIRST_TICK, TICK_PERIOD)))
 		return PART_TICKS;
+	if (work[PART_DATES] && is_periodic_turn(work[PART_DATES], run, FIRST_DATE, DATE_PERIOD))
+		return PART_DATES;
 	return work[PART_LOADING] && run >= b->next_loading ? PART_LOADING : PARTS;
 }
 

@@ -10,6 +10,7 @@
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
 #include "base/printable.h"
+#include "search/clock/clock.h"
 #include "search/hunt/find_sites.h"
 
 #include <stdlib.h>
@@ -149,6 +150,14 @@ void find_explain(struct find *find)
 
 void find_learn(struct find *find, const struct plan *applied)
 {
+	enum { OFTEN = 2, RUNS_PER_FAILURE = 20 };
+
+	/* A script that lacks only one retry gets past most outages, and those must still be tested. */
+	if (find->lacks_retry && find->count >= OFTEN && find->count * RUNS_PER_FAILURE >= find->last_run) {
+		avoidance_learn_outage(&find->avoidance, &find->plan);
+		avoidance_learn_outage(&find->avoidance, applied);
+		describe_avoidance(find);
+	}
 	if (!(find->shrunk || find->pin) || find->avoidance.remedy || !(find->ingredients & INGREDIENT_RESTART) ||
 	    plan_is_chain(&find->plan))
 		return;
@@ -334,9 +343,15 @@ static bool has_other_cause(const struct find *earlier, const struct find *later
 	if (earlier->pin && !earlier->avoidance.remedy &&
 	    (earlier->refused == later->index + 1 || sites_differ(&earlier->plan, &later->plan)))
 		return true;
+	if ((earlier->lacks_retry && !later->lacks_retry && later->shrunk) ||
+	    (clock_blames_date(&earlier->causes) && find_needed_faults(later) && !clock_blames_date(&later->causes)) ||
+	    (clock_blames_date(&later->causes) && find_needed_faults(earlier) &&
+	     !clock_blames_date(&earlier->causes)) ||
+	    (earlier->tolerated && !later->tolerated))
+		return true;
 	/* A stall also shows what a shorter preemption does, but a failure without one must not hide behind it. */
 	if (earlier->stall_ns)
-		return !later->stall_ns || (earlier->tolerated && !later->tolerated);
+		return !later->stall_ns;
 	if (later->stall_ns && !(earlier->ingredients & ~INGREDIENT_SWITCH))
 		return false;
 	if (any_pair(earlier, later, both_have_keys))
@@ -381,6 +396,7 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 	EXCHANGE(demands);
 	EXCHANGE(needs);
 	EXCHANGE(is_diffuse);
+	EXCHANGE(lacks_retry);
 	EXCHANGE(cut_short);
 	EXCHANGE(dir);
 	EXCHANGE(command);
@@ -423,7 +439,7 @@ json_t *find_json(const struct find *find)
 	for (size_t i = 0; i < find->also.n; i++)
 		json_array_append_new(also, json_exact(find->also.v[i]));
 	return json_pack(
-		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:b, s:o}",
+		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:b, s:b, s:o}",
 		"harm", (int)find->harm, "class", verdict_class_name(find->failure.cls), "node",
 		json_exact(find->failure.node), "text", json_exact(find->failure.text), "symptom",
 		find->failure.symptom, "causes", causes_json(&find->causes), "ingredients", (int)find->ingredients,
@@ -431,7 +447,7 @@ json_t *find_json(const struct find *find)
 		(json_int_t)find->count, "index", (json_int_t)find->index, "also", also, "pin", text_json(find->pin),
 		"avoided_by", text_json(find->avoided_by.data), "avoided_runs", (json_int_t)find->avoided_runs,
 		"stall_ns", (json_int_t)find->stall_ns, "tolerated", find->tolerated, "cut_short", find->cut_short,
-		"diffuse", find->is_diffuse, "demands", demands_json(&find->demands));
+		"diffuse", find->is_diffuse, "lacks_retry", find->lacks_retry, "demands", demands_json(&find->demands));
 }
 
 static void read_text(struct buf *to, const json_t *value)
@@ -469,6 +485,7 @@ struct find *find_from_json(const json_t *j)
 	find->shrunk = json_is_true(json_object_get(j, "shrunk"));
 	find->cut_short = json_is_true(json_object_get(j, "cut_short"));
 	find->is_diffuse = json_is_true(json_object_get(j, "diffuse"));
+	find->lacks_retry = json_is_true(json_object_get(j, "lacks_retry"));
 	find->dir = json_exact_text(json_object_get(j, "dir"));
 	find->count = number(j, "count");
 	find->index = number(j, "index");

@@ -32,10 +32,11 @@ struct find {
 	unsigned ingredients;
 	enum harm harm;   /* the least with which a run has shown it */
 	int64_t stall_ns; /* that it needs; 0: none */
-	bool tolerated;   /* that is longer than -max-stall, so the find does not fail the command */
+	bool tolerated;   /* that exceeds -max-stall, or something has expired; it does not fail the command */
 	struct buf needs; /* printable, indented lines: its faults, its causes, and what else it depends on */
 	bool shrunk;
 	bool is_diffuse;    /* it has no proved cause, and its faults strike too often for a reader to follow */
+	bool lacks_retry;   /* the driver gave up when its own request met an outage */
 	bool cut_short;     /* its shrinking ran out of time */
 	char *dir;          /* NULL only for a known find that no run has shown */
 	struct buf command; /* that reproduces it */
@@ -88,7 +89,8 @@ struct find *find_new(const struct failure *failure, struct trial *t, const char
 void find_set_dir(struct find *find, const char *dir);
 /* Derives the ingredients and the avoidance from the plan and the causes of a shrunk run or a pin file. */
 void find_explain(struct find *find);
-/* A find that needs a restart and has no remedy learns further crash points from the runs that show it. */
+/* A find that needs a restart and has no remedy learns further crash points from the runs that show it. One that lacks
+ * a retry learns outages. */
 void find_learn(struct find *find, const struct plan *applied);
 /* Adds a line to its needs if it seems to lie in the recovery of one of these nodes. */
 void find_suggest_dependency(struct find *find, const struct strvec *stock);

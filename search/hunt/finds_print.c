@@ -88,7 +88,7 @@ static void print_tolerated(const struct find *find, struct reporter *r)
 	const struct find_text text = find_as_text(find, r);
 	struct buf *out = &r->hunt_finds;
 
-	buf_adds(out, "\nbeyond -max-stall, ");
+	buf_adds(out, find->stall_ns ? "\nbeyond -max-stall, " : "\nonly at a later date, ");
 	add_runs(&text, out);
 	buf_adds(out, ": ");
 	find_text_heading(&text, out);
@@ -114,10 +114,13 @@ static unsigned obscurity(const struct find *find)
 
 /*
  * Explained finds come first, and among them the mildest cause. The finds that need -disk posix follow the others,
- * because the common file systems do not show them. Those that need a slow machine come last, the shortest stall first.
+ * because the common file systems do not show them. Those that need a slow machine follow, the shortest stall first.
+ * Those that only show a script without retries come last.
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
+	if (a->lacks_retry != b->lacks_retry)
+		return b->lacks_retry;
 	if (a->stall_ns != b->stall_ns)
 		return a->stall_ns < b->stall_ns;
 	if (causes_need_posix(&a->causes) != causes_need_posix(&b->causes))

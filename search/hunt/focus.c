@@ -44,6 +44,7 @@ static void allow(const struct fault_spec *fault, struct fault_config *faults)
 		set->param[length].lo = set->param[length].hi = (struct fault_value){true, k->mild.to, NULL};
 	}
 	set->off = false;
+	set->on |= k->need == NEED_NAME; /* or it would go with crashes */
 	set->on |= k->weight == 0 && (!k->mild.setting || (k->flags & KIND_MESSAGE));
 	if (set->on && k->weight == 0 && !(k->flags & KIND_MESSAGE))
 		keep_settings(fault, set);

@@ -86,6 +86,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	t->user = recipe = search_next(h->search, &t->cfg);
 	t->run = h->triage.started = recipe->number;
 	t->control = search_state(h->search) == SEARCH_WAITS;
+	t->cfg.shows_early_deaths = t->run == 1 && !h->o->watcher && !h->o->run.quiet;
 	t->confirm = true;
 	/* A family knows its scenario only by the address, which the next hunt may use again. */
 	h->en.more_tests &= !h->has_workload;

@@ -54,12 +54,12 @@ void recipe_configure(struct recipe *t, struct run_config *cfg)
 	cfg->cpus = t->cpus;
 }
 
-void recipe_count_from_setup(struct recipe *t, size_t first, int64_t end_ns)
+void recipe_count_from_setup(struct recipe *t, size_t first, int64_t from_ns, int64_t end_ns)
 {
 	for (size_t i = first; i < t->plan.n; i++) {
 		struct fault_spec *timed = &t->plan.v[i].spec, moved;
 
-		if (timed->at_ns == VCLOCK_NEVER || fault_kind_has(timed->kind, "seed"))
+		if (timed->at_ns == VCLOCK_NEVER || timed->at_ns < from_ns || fault_kind_has(timed->kind, "seed"))
 			continue;
 		fault_spec_copy(&moved, timed);
 		moved.at_ns = VCLOCK_NEVER;

@@ -33,6 +33,7 @@ struct recipe {
 	struct plan plan;
 	json_t *options; /* an object: what other strategies add. Each applies its own members in configure(). */
 	bool avoids;     /* the causes that were known when it started */
+	bool is_futile;  /* that has left it none of its faults */
 	json_t *held;    /* see recipe_hold() */
 	const struct strategy *chosen_by; /* NULL: the first run, or one from the corpus */
 	struct budget_ticket ticket;
@@ -55,8 +56,11 @@ void recipe_set_plan(struct recipe *t, const struct plan *faults);
 const char *recipe_add_fault(struct recipe *t, struct fault_spec *spec, int64_t time_ns);
 /* Sets the seed, options and plan of *cfg, which then points into *t. Invalid faults are removed from t->plan. */
 void recipe_configure(struct recipe *t, struct run_config *cfg);
-/* Lets the times of the faults from index `first` on count from the end of set-up, which they take for `end_ns`. */
-void recipe_count_from_setup(struct recipe *t, size_t first, int64_t end_ns);
+/*
+ * Lets the times of the faults from index `first` on count from the end of set-up, which they take for `end_ns`. Times
+ * before `from_ns` stay as they are.
+ */
+void recipe_count_from_setup(struct recipe *t, size_t first, int64_t from_ns, int64_t end_ns);
 /* Takes over a value to which the run's configuration points, and returns it. */
 json_t *recipe_hold(struct recipe *t, json_t *value);
 /* Appends a list to the run's switches, as far as they have room. An invalid one, as from a corpus, is ignored. */

@@ -2,20 +2,22 @@
 
 #include "base/mem.h"
 #include "binary/lines.h"
+#include "search/hunt/dates/dates.h"
 #include "search/hunt/endings/endings.h"
 #include "search/hunt/starts.h"
+#include "run/behaviour.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/result.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5 };
+enum { BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5, CHOICES_MAX = 4 };
 
 /* They amend and configure a run in this order. */
-static const struct strategy *const strategies[] = {&fault_strategy, &thread_strategy,  &jit_strategy,
-						    &cost_strategy,  &stall_strategy,   &message_strategy,
-						    &tick_strategy,  &storage_strategy, &reply_strategy};
+static const struct strategy *const strategies[] = {
+	&fault_strategy,   &thread_strategy, &jit_strategy,     &cost_strategy,  &stall_strategy,
+	&message_strategy, &tick_strategy,   &storage_strategy, &reply_strategy, &date_strategy};
 
 static const char failure_record[] = "failure";
 
@@ -86,6 +88,7 @@ static void avoid(struct search *s, struct recipe *t)
 	t->avoids = s->avoidance && t->number % PLAIN_RUN_EVERY;
 	if (!t->avoids)
 		return;
+	t->is_futile = avoidance_leaves_nothing(s->avoidance, &t->plan, &s->context.options->faults.plan);
 	avoidance_prune(s->avoidance, &t->plan, &s->context.options->faults.plan);
 	if (s->avoidance->remedy)
 		json_object_set_new(t->options, "remedy", json_deep_copy(s->avoidance->remedy));
@@ -186,28 +189,44 @@ static bool fill(struct search *s, struct recipe *t)
 static void follow_setup(const struct hunt_context *h, struct recipe *t)
 {
 	const struct startup_end *end = &h->profile.seen.run.startup;
+	const bool is_spared = h->options->scenario.faults_after_setup || h->options->scenario.templates.dir;
 
-	if (end->said && (h->options->scenario.faults_after_setup || h->options->scenario.templates.dir))
-		recipe_count_from_setup(t, h->options->faults.plan.n, end->time_ns);
+	if (end->said && (is_spared || run_has(&h->options->cfg, BEHAVIOUR_SETUP_EVENT_ALWAYS)))
+		recipe_count_from_setup(t, h->options->faults.plan.n, is_spared ? 0 : end->time_ns, end->time_ns);
+}
+
+/* Chooses again in place of a futile run. Its part keeps the charge, so other parts get more runs. */
+static struct recipe *new_recipe(struct search *s, const struct run_config *cfg, bool *own_seed)
+{
+	for (unsigned choices = 1;; choices++) {
+		struct recipe *t = xnew(struct recipe);
+
+		recipe_init(t, cfg, s->first_seed);
+		t->number = s->trials;
+		if (!s->context.has_profile)
+			return t;
+		t->disk = s->context.usual_disk;
+		recipe_set_plan(t, &s->context.options->faults.plan);
+		*own_seed = fill(s, t);
+		if (!t->is_futile || choices == CHOICES_MAX ||
+		    !budget_has_work(&s->context.budget, collect_offers(s).work, t->number))
+			return t;
+		search_release(s, t);
+	}
 }
 
 struct recipe *search_next(struct search *s, struct run_config *cfg)
 {
 	static const struct store_profile_options only_births;
 	const struct run_config base = *cfg;
-	struct recipe *t = xnew(struct recipe);
+	struct recipe *t;
 	bool own_seed = true;
 
 	ENSURE(s->state == SEARCH_READY);
-	recipe_init(t, cfg, s->first_seed);
-	t->number = ++s->trials;
-	if (s->context.has_profile) {
-		t->disk = s->context.usual_disk;
-		recipe_set_plan(t, &s->context.options->faults.plan);
-		own_seed = fill(s, t);
-	} else {
+	s->trials++;
+	t = new_recipe(s, cfg, &own_seed);
+	if (!s->context.has_profile)
 		s->state = SEARCH_WAITS;
-	}
 	recipe_configure(t, cfg);
 	recipe_add_switches(t, json_object_get(t->options, "switches"), cfg);
 	cfg->observe = !s->context.has_profile || (s->context.feedback & FEEDBACK_OBSERVED);

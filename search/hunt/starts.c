@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "run/observed.h"
 #include "engine/snapshots/pool.h"
+#include "search/hunt/dates/dates.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>
@@ -417,6 +418,10 @@ void starts_configure(struct starts *st, struct recipe *t, bool own_seed, struct
 {
 	char seed[24];
 
+	if (recipe_has_date(t)) { /* no other run could use its snapshots */
+		st->runs++;
+		return;
+	}
 	snprintf(seed, sizeof seed, "%" PRIu64, t->seed);
 	if (hunt_exposes_startup(st->h, t))
 		charge_exposed(st, t);

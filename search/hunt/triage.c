@@ -6,6 +6,8 @@
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
 #include "run/result.h"
+#include "search/clock/clock.h"
+#include "search/hunt/dates/dates.h"
 #include "search/hunt/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
 #include "search/hunt/triage_runs.h"
@@ -85,9 +87,10 @@ static bool has_ingredients(struct trial *t, const struct find *find)
 }
 
 /* Only shrinking can tell whether the failure of such a run counts. */
-static bool exceeds_max_stall(const struct triage *tr, const struct trial *t)
+static bool may_be_tolerated(const struct triage *tr, const struct trial *t)
 {
-	return recipe_stall_ns(t->user) > tr->o->max_stall_ns && verdict_status(t->res.cls) == STATUS_FAIL;
+	return (recipe_stall_ns(t->user) > tr->o->max_stall_ns || recipe_has_date(t->user)) &&
+	       verdict_status(t->res.cls) == STATUS_FAIL;
 }
 
 static bool has_pinned_assertion(const struct trial *t, const struct find *find)
@@ -105,6 +108,9 @@ static bool fits(struct trial *t, const struct find *find)
 	if (find->pin && !has_pinned_assertion(t, find))
 		return false;
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
+		return false;
+	if ((clock_blames_date(&find->causes) && !t->cfg.usual_epoch_s) ||
+	    (find->lacks_retry && !cause_hints_at_retry(t->res.hints.data, t->res.hints.len)))
 		return false;
 	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))
 		return false;
@@ -217,6 +223,8 @@ static json_t *acceptance_json(const struct find *find)
 {
 	if (find->pin)
 		return json_pack("{s:o}", "known", json_bytes(find->pin, strlen(find->pin)));
+	if (clock_blames_expiry(&find->causes))
+		return json_pack("{s:b}", "tolerated_expiry", true);
 	return json_pack("{s:I}", "tolerated_stall_ns", (json_int_t)find->stall_ns);
 }
 
@@ -289,7 +297,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 			       : obvious_find(tr, t, g);
 		t->kept |= !find;
 		needs_dir |= !find || !find->dir;
-		has_new_find |= !finds_of_group(&tr->finds, g) && !exceeds_max_stall(tr, t);
+		has_new_find |= !finds_of_group(&tr->finds, g) && !may_be_tolerated(tr, t);
 	}
 	if (needs_dir)
 		t->dir = xstrdup(dir);
@@ -387,7 +395,9 @@ static bool tolerate(const struct exam *x, struct find *find)
 	struct run_result res;
 	bool fails;
 
-	if (!exceeds_max_stall(x->tr, x->t) || find->stall_ns <= limit_ns)
+	if (recipe_has_date(x->t->user))
+		return clock_blames_expiry(&find->causes);
+	if (!may_be_tolerated(x->tr, x->t) || find->stall_ns <= limit_ns)
 		return false;
 	if (!limit_ns || !x->t->dir)
 		return true;
@@ -417,7 +427,7 @@ static struct explaining urgency(const struct exam *x, size_t group)
 
 	return (struct explaining){.is_first = !earlier || find_is_accepted(earlier),
 				   .needs_posix = !earlier && seems_to_need_posix(x, group),
-				   .may_overrun = (earlier && earlier->pin) || exceeds_max_stall(x->tr, x->t)};
+				   .may_overrun = (earlier && earlier->pin) || may_be_tolerated(x->tr, x->t)};
 }
 
 /* The finds of one run each need a directory. The one that is examined last gets the run's own, if that is free. */
@@ -444,6 +454,8 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = tolerate(x, fresh);
+	if (!fresh->tolerated && (!fresh->shrunk || clock_blames_date(&fresh->causes)))
+		recipe_describe_date(x->t->user, &fresh->needs);
 	triage_rate(tr, fresh);
 	fresh->avoided_after = tr->started;
 	alike = finds_alike(&tr->finds, fresh);

@@ -1,6 +1,7 @@
 #include "search/hunt/triage_runs.h"
 
 #include "base/mem.h"
+#include "engine/report/text/find_text.h"
 #include "run/result.h"
 #include "search/dimension/dimension.h"
 #include "search/hunt/recipe.h"
@@ -174,6 +175,7 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 		plan_clear(&find->plan);
 		if (plan_from_dir(&find->plan, to, &e) == 0)
 			find_explain(find);
+		find->lacks_retry = find->harm > HARM_JITTER && find_text_lacks_retry(to);
 		triage_note_setup(tr, find, report.setup);
 	} else if (!report.signal) {
 		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->dir, e.msg);

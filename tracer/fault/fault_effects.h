@@ -15,6 +15,8 @@ FAULT_CHOOSE(fault_choose_node);
 /* fault_node.c */
 FAULT_START(fault_crash_start);
 FAULT_STOP(fault_crash_stop);
+FAULT_START(fault_new_address_start);
+FAULT_STOP(fault_new_address_stop);
 FAULT_START(fault_stop_start);
 FAULT_STOP(fault_stop_stop);
 FAULT_START(fault_pause_start);

@@ -509,6 +509,14 @@ static unsigned fault_restart_all(struct sim *s)
 	return n;
 }
 
+void fault_setup_ends(struct sim *s)
+{
+	if (!s->faults)
+		return;
+	s->faults->setup_ns = fault_now(s->faults) - s->faults->origin_ns;
+	fault_event(s, s->nodes[0], SETUP_EVENT);
+}
+
 void fault_phase(struct sim *s, enum fault_phase p)
 {
 	static const char *const names[] = {[PHASE_SETUP] = "setup", [PHASE_FAULTS] = "faults", [PHASE_RECOVERY] = "recovery",
@@ -529,10 +537,8 @@ void fault_phase(struct sim *s, enum fault_phase p)
 		fault_reckon(fs);
 	}
 	sim_event_of(s, NULL, EVENT_TURN, "phase %s: %u faults healed, %u nodes restarted", names[p], healed, restarted);
-	if (ends_setup) {
-		fs->setup_ns = fault_now(fs) - fs->origin_ns;
-		fault_event(s, s->nodes[0], SETUP_EVENT);
-	}
+	if (ends_setup)
+		fault_setup_ends(s);
 	if (p == PHASE_FAULTS && !fs->drawing)
 		for (unsigned i = 1; i < s->nnodes; i++)
 			if (s->nodes[i]->up) {

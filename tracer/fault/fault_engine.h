@@ -77,7 +77,8 @@ struct driver_request {
 	int64_t broken_ns;         /* when a receive last failed or met the end of the stream */
 	bool begun;                /* there is one */
 	bool unanswered;           /* it has connected, or a connection has broken */
-	bool got_error;            /* the reply is an HTTP server error, during an outage */
+	bool got_error;            /* the reply is an injected error, or an HTTP server error during an outage */
+	unsigned status_bytes;     /* so much of the reply has been read, and all of it fits such an HTTP error */
 };
 
 struct faults {

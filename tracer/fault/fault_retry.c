@@ -4,8 +4,10 @@
  */
 #include "tracer/fault/fault_engine.h"
 
+#include "base/mem.h"
 #include "netsim/sock.h"
 #include "run/result/cause.h"
+#include "tracer/core/gmem.h"
 
 #include <errno.h>
 #include <string.h>
@@ -45,6 +47,53 @@ static bool is_on_tcp(struct call *c)
 	return sock && (sock->family == AF_INET || sock->family == AF_INET6) && sock->type == SOCK_STREAM;
 }
 
+/* A fault of one connection does not count: a client that hangs on that connection may have a bug. */
+static bool is_in_outage(const struct faults *fs)
+{
+	list_each(f, &fs->all, struct fault, link)
+		if (f->state == FAULT_ACTIVE && (f->spec.kind->flags & (KIND_DOWN | KIND_MESSAGE)) == KIND_DOWN)
+			return true;
+	return false;
+}
+
+static bool has_injected_error(const struct faults *fs)
+{
+	list_each(f, &fs->all, struct fault, link)
+		if (f->effect[EFFECT_ERROR_REPLIES] && !f->message.from &&
+		    f->first_ns >= fs->request.last_ns - fs->s->cfg->call_cost_ns)
+			return true;
+	return false;
+}
+
+/* Whether the reply so far fits the status line of a server error. A shell reads it byte by byte. */
+static bool follow_status(struct driver_request *r, struct call *c, size_t size)
+{
+	static const char pattern[] = "HTTP/1.? 5";
+	const size_t n = MIN(size, strlen(pattern) - r->status_bytes);
+	char text[sizeof pattern];
+
+	if ((c->nr != SYS_read && c->nr != SYS_recvfrom) || gm_read(c->task->tid, text, c->arg[1], n))
+		return false;
+	for (size_t i = 0; i < n; i++, r->status_bytes++)
+		if (pattern[r->status_bytes] != '?' && pattern[r->status_bytes] != text[i])
+			return false;
+	r->got_error = r->status_bytes == strlen(pattern);
+	return true;
+}
+
+static void take_reply(struct faults *fs, struct call *c, size_t size)
+{
+	struct driver_request *r = &fs->request;
+
+	r->got_error = r->begun && has_injected_error(fs);
+	if (r->got_error || (r->begun && is_in_outage(fs) && follow_status(r, c, size))) {
+		r->unanswered = r->got_error;
+		r->broken_ns = fault_now(fs);
+	} else {
+		*r = (struct driver_request){.reply_ns = fault_now(fs)};
+	}
+}
+
 void fault_watch_request(struct faults *fs, struct call *c, int64_t result)
 {
 	const enum step step = step_of(c->nr);
@@ -54,8 +103,10 @@ void fault_watch_request(struct faults *fs, struct call *c, int64_t result)
 
 	if (step == STEP_NONE || sim_node_of(fs->s, c->proc)->index || !is_on_tcp(c))
 		return;
+	if (step == STEP_RECEIVE && r->got_error) /* the rest of that reply */
+		return;
 	if (step == STEP_RECEIVE && result > 0) {
-		*r = (struct driver_request){.reply_ns = fault_now(fs)};
+		take_reply(fs, c, (size_t)result);
 	} else if (step == STEP_RECEIVE) {
 		if (r->begun && (failed || !result)) {
 			r->unanswered = true;
@@ -66,6 +117,8 @@ void fault_watch_request(struct faults *fs, struct call *c, int64_t result)
 			r->first_ns = fault_now(fs);
 		r->last_ns = fault_now(fs);
 		r->begun = true;
+		r->got_error = false;
+		r->status_bytes = 0;
 		/* A send alone may be a goodbye that expects no reply. */
 		r->unanswered |= failed || step == STEP_CONNECT;
 	}
@@ -84,16 +137,26 @@ static bool request_met_fault(const struct faults *fs)
 	return false;
 }
 
+/* A check that fails long after the request, when every node can answer again, is about something else. */
+static bool gave_up(const struct sim *s)
+{
+	const struct faults *fs = s->faults;
+	const int64_t ended_ns = MAX(fs->request.last_ns, fs->request.broken_ns);
+
+	return s->res->cls == CLASS_EXIT ||
+	       (s->res->cls == CLASS_ASSERT && (fault_now(fs) - ended_ns < ONE_REQUEST_NS || is_in_outage(fs)));
+}
+
 void fault_hint_retry(struct sim *s)
 {
 	const struct faults *fs = s->faults;
 
 	/* A node that has ended by itself would not answer a retry either. */
-	if (!fs || s->res->cls != CLASS_EXIT || strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
+	if (!fs || !gave_up(s) || strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
 		return;
 	if (s->cfg->test) /* a test of simrun flaky is no script for faults, and should wait for a late reply */
 		return;
 	if (fs->request.unanswered && fs->request.last_ns - fs->request.first_ns < ONE_REQUEST_NS &&
 	    request_met_fault(fs))
-		sim_hint(s, "%s", CAUSE_HINT_NO_RETRY);
+		sim_hint(s, "%s", fs->request.got_error ? CAUSE_HINT_ERROR_REPLY : CAUSE_HINT_NO_RETRY);
 }

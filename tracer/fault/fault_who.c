@@ -70,7 +70,8 @@ unsigned fault_nodes_up(const struct faults *fs, const struct fault_kind *k, str
 	unsigned n = 0;
 
 	for (unsigned i = driver ? 0 : 1; i < s->nnodes && n < max; i++)
-		if (s->nodes[i]->up && !dependency_is_starting(s->nodes[i]) && fault_takes_part(fs, s->nodes[i], k))
+		if (s->nodes[i]->up && !dependency_is_starting(s->nodes[i]) && fault_takes_part(fs, s->nodes[i], k) &&
+		    (!k || k->need != NEED_NAME || fault_is_movable(fs, s->nodes[i])))
 			out[n++] = s->nodes[i];
 	return n;
 }

@@ -85,6 +85,8 @@ static const struct fault_ops ops[] = {
 	{.name = "partial-message", .start = fault_partial_message_start},
 	{.name = "error-reply", .start = fault_request_start},
 	{.name = "repeated-request", .start = fault_request_start},
+	{.name = "new-address", .choose = fault_choose_node, .start = fault_new_address_start,
+	 .stop = fault_new_address_stop},
 };
 
 const struct fault_ops *fault_ops_of(const struct fault_kind *k)

@@ -88,12 +88,17 @@ static bool replace(struct sim *s, const char *path, const char *text, size_t le
 	return ok;
 }
 
+struct ip_text hosts_ip_text(const struct ip *ip)
+{
+	struct ip_text t;
+
+	inet_ntop(ip_is_v4(ip) ? AF_INET : AF_INET6, ip_is_v4(ip) ? ip->b + 12 : ip->b, t.text, sizeof t.text);
+	return t;
+}
+
 static void add_line(struct sim *s, struct buf *out, const struct ip *ip, const char *name)
 {
-	char text[INET6_ADDRSTRLEN];
-
-	inet_ntop(ip_is_v4(ip) ? AF_INET : AF_INET6, ip_is_v4(ip) ? ip->b + 12 : ip->b, text, sizeof text);
-	buf_addf(out, "%s\t%s\n", text, name);
+	buf_addf(out, "%s\t%s\n", hosts_ip_text(ip).text, name);
 	name_server_add_host(s->net, name, ip);
 }
 
@@ -232,7 +237,7 @@ static struct machine *give(struct sim *s, const char *name, const char *ips)
 			sim_warn(s, "node %s was given the address of %s: it runs on the same machine", name, other->name);
 			return other;
 		}
-		if (m->has[v4]) {
+		if (m->has[v4] && !m->moves) {
 			sim_warn(s, "node %s was given a different address, which replaces its previous one", name);
 		}
 		if (machine_set_ip(s->net, m, &ip[i], &changed) < 0)
@@ -266,6 +271,14 @@ void hosts_begin(struct sim *s)
 void hosts_give(struct sim *s, const char *name, const char *ips)
 {
 	give(s, name, ips);
+}
+
+bool hosts_move(struct sim *s, struct machine *m)
+{
+	if (!machine_move(s->net, m))
+		return false;
+	write_hosts(s);
+	return true;
 }
 
 void hosts_alias(struct sim *s, struct machine *m, const char *name)

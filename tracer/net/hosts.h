@@ -12,6 +12,11 @@ struct machine;
 struct sim;
 struct node;
 
+struct ip_text {
+	char text[48];
+};
+
+struct ip_text hosts_ip_text(const struct ip *ip);
 /* The driver finds itself by its name; once, before any program runs. */
 void hosts_begin(struct sim *s);
 /* The machine `name` has these addresses, whether its node was started or not. A name is known from here on. */
@@ -20,6 +25,8 @@ void hosts_give(struct sim *s, const char *name, const char *ips);
 void hosts_node(struct sim *s, struct node *n, const char *ips);
 /* The machine's addresses have this name too. For the shared machine without one, it is 127.0.0.1. */
 void hosts_alias(struct sim *s, struct machine *m, const char *name);
+/* machine_move(), and the machine's names follow. */
+bool hosts_move(struct sim *s, struct machine *m);
 /* Whether simrun wrote /etc/hosts or /etc/resolv.conf to this canonical path. Either can be a symbolic link. */
 bool hosts_wrote(const struct sim *s, const char *path);
 

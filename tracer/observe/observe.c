@@ -213,6 +213,7 @@ void observe_end(struct sim *s)
 	struct buf messages = {0};
 
 	o->run.startup = startup_conclude(&o->startup, (struct event_class *)o->classes.data);
+	o->run.epoch_s = s->cfg->epoch_s;
 	o->run.expenses = o->expenses.sum;
 	o->run.nnodes = MIN(s->nnodes, (unsigned)OBSERVED_NODES_MAX);
 	for (size_t i = 0; i < o->run.nnodes; i++) {
@@ -221,6 +222,7 @@ void observe_end(struct sim *s)
 		memcpy(o->node[i].name, n->name, sizeof n->name);
 		o->node[i].program = program_of(n);
 		o->node[i].is_dependency = node_is_dependency(n);
+		o->node[i].is_movable = s->faults && fault_is_movable(s->faults, n);
 		for (unsigned k = 0; s->faults && k < fault_nkinds(); k++)
 			if (fault_takes_part(s->faults, n, &fault_kinds[k]) &&
 			    (i || !(fault_kinds[k].flags & KIND_NODES_ONLY)))

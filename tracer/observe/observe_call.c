@@ -204,6 +204,7 @@ void observe_call(struct call *c)
 		return;
 	note_progress(c->sim, n);
 	startup_call(&o->startup, c);
+	observer_note_zones(c);
 	observe_timer(c);
 	if (!o->node[n->index].maps_files)
 		o->node[n->index].maps_files = maps_file_for_stores(c);

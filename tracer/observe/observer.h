@@ -25,7 +25,8 @@ struct observer {
 	uint64_t driver_syncs, driver_writes; /* so far */
 	struct startup_watch startup;
 	struct expense_watch expenses;
-	struct rng rng; /* for samples */
+	struct map opened_zones; /* by thread: the name of the zone whose file it has just opened */
+	struct rng rng;          /* for samples */
 };
 
 /* Finds or adds the class. `name` is what identifies it across nodes. NO_CLASS if there are too many. */
@@ -35,6 +36,8 @@ long observer_class(struct sim *s, const struct node *n, enum event_kind kind, c
 void observer_count(struct sim *s, long index, bool notable);
 /* At the end of the run: fills observed.messages. */
 void observer_take_messages(struct sim *s, struct buf *log);
+/* Fills observed_summary.zones. */
+void observer_note_zones(struct call *c);
 bool observer_faults_allowed(const struct sim *s);
 
 #endif

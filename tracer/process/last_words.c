@@ -1,13 +1,16 @@
 #include "tracer/process/last_words.h"
 
+#include "base/io.h"
 #include "base/line_template.h"
 #include "base/mem.h"
+#include "base/printable.h"
 #include "binary/code/code_map.h"
 #include "binary/code/stack.h"
 #include "run/result/symptom/formats.h"
 #include "tracer/core/call.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/thread_stack.h"
+#include "tracer/process/exit.h"
 #include "tracer/process/node.h"
 #include "tracer/process/visit.h"
 
@@ -15,6 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 enum {
 	STDERR_BYTES = 32 << 10,
@@ -29,7 +33,7 @@ static const int64_t recovery_ns = 10 * NS_PER_S; /* a restarted node that has r
 
 struct last_words {
 	struct process_failure last, death;
-	bool has_last, has_died;
+	bool has_last, has_died, was_shown;
 	struct launch *server; /* a copy of the command that listened last, or NULL */
 };
 
@@ -312,4 +316,31 @@ const struct process_failure *last_words_death(const struct sim *s, const struct
 	    !timer_armed(&h->restart_timer))
 		return NULL;
 	return &w->death;
+}
+
+void last_words_show(struct sim *s, const struct node *n)
+{
+	struct last_words *w = words_of(n);
+	struct buf text = {0};
+
+	if (!w->has_died || w->was_shown)
+		return;
+	w->was_shown = true;
+	buf_adds(&text, "simrun: node ");
+	printable_add(&text, n->name, strlen(n->name));
+	buf_addf(&text, " %s before any fault%s\n", ending_of(w->death.status).text,
+		 *w->death.symptom.lines ? "; its last lines:" : "");
+	for (const char *line = w->death.symptom.lines; *line; line += *line == '\n') {
+		const size_t length = strcspn(line, "\n");
+
+		buf_adds(&text, "  > ");
+		printable_add(&text, line, length);
+		buf_addc(&text, '\n');
+		line += length;
+	}
+	if (s->cfg->shows_early_deaths && !s->res->branch.from_syscall)
+		write_fully(STDERR_FILENO, text.data, text.len);
+	else if (!s->cfg->verbose)
+		echo_write(&s->echo[1], text.data, text.len);
+	buf_clear(&text);
 }

@@ -2,6 +2,7 @@
 
 #include "run/result/evidence.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "run/config/scenario.h"
 #include "run/result.h"
 #include "tracer/core/trace.h"
@@ -220,6 +221,8 @@ void phase_setup_complete(struct sim *s, const struct proc *p)
 	line(s, p, "setup is complete, %s%s", why, ph->now == PHASE_SETUP ? "; faults begin" : "");
 	if (ph->now == PHASE_SETUP)
 		begin_faults(s);
+	else if (run_has(s->cfg, BEHAVIOUR_SETUP_EVENT_ALWAYS))
+		fault_setup_ends(s);
 }
 
 void phase_faults(struct sim *s)

@@ -449,6 +449,10 @@ void stage_proc_ended(struct sim *s, struct proc *p)
 	if (program && s->cfg->scenario->check_exits && node_host(n)->root == p && !s->finished &&
 	    !s->stage->parting && phase_now(s) != PHASE_SETUP && is_error_exit(n, p->exit_status) && !stage_nodes_provoked(s))
 		s->stage->actor[program - s->cfg->scenario->program].failed_ns = sim_elapsed_ns(s);
+	/* The script may wait for it for ever, so the report would come too late. */
+	if (last_words_death(s, n) && !s->finished && !s->stage->parting && s->res->setup == SETUP_OPEN &&
+	    (!program || program->role == ROLE_NODE) && !stage_nodes_provoked(s))
+		last_words_show(s, n);
 	if (!crash || (program && program->role != ROLE_NODE))
 		return;
 	symptom_text(crash, &text);

@@ -263,13 +263,26 @@ static void add_retry_hint(const char *dir, struct buf *out)
 	for (size_t i = 0; i < json_array_size(hints); i++) {
 		const char *hint = json_string_value(json_array_get(hints, i));
 
-		if (hint && !strcmp(hint, CAUSE_HINT_NO_RETRY))
+		if (hint && cause_hints_at_retry(hint, strlen(hint))) {
+			buf_adds(out, "  hint: ");
+			add_printable(out, hint);
 			buf_adds(
 				out,
-				"  hint: " CAUSE_HINT_NO_RETRY "\n"
-				"  if a library sent the request and your code cannot catch the error, the bug is the library's\n");
+				"\n  if a library sent the request and your code cannot catch the error, the bug is the library's\n");
+		}
 	}
 	json_decref(result);
+}
+
+bool find_text_lacks_retry(const char *dir)
+{
+	struct buf hint = {0};
+	bool lacks;
+
+	add_retry_hint(dir, &hint);
+	lacks = hint.len > 0;
+	buf_clear(&hint);
+	return lacks;
 }
 
 static void add_next_steps(const struct find_text *f, const char *node, const json_t *run, struct buf *out)

@@ -42,5 +42,7 @@ void find_text_details(const struct run_result *res, struct buf *out);
 void find_text_faults(const struct plan *plan, enum fault_claim claim, struct buf *out);
 /* Appends an indented line in the syntax of -fault for each of those faults. */
 void find_text_specs(const struct plan *plan, struct buf *out);
+/* Whether the find with this run directory gets the hint that its script must retry. */
+bool find_text_lacks_retry(const char *dir);
 
 #endif

@@ -113,6 +113,8 @@ static bool is_met(const struct profile *p, unsigned kind, unsigned node)
 		return n->wall_reads > 0;
 	case NEED_BUGGIFY_SITES:
 		return p->seen.run.buggify_calls > 0;
+	case NEED_NAME:
+		return n->is_movable;
 	case NEED_OTHER_NODES:
 		return node && profile_peers(p, kind, node);
 	default:
@@ -125,7 +127,10 @@ double profile_kind_weight(const struct fault_config *options, unsigned kind)
 	const struct fault_kind *k = &fault_kinds[kind];
 	const struct fault_setting *set = &options->kind[kind];
 	const bool in_preset = options->by_default || fault_kind_in_preset(k, options->preset);
-	const double weight = in_preset && !set->off ? k->weight : 0;
+	/* A move includes a crash. */
+	const bool lacks_crash =
+		k->need == NEED_NAME && options->kind[fault_kind_find(k->milder, strlen(k->milder)) - fault_kinds].off;
+	const double weight = in_preset && !set->off && !lacks_crash ? k->weight : 0;
 
 	return set->on ? MAX(weight, named_weight) : weight;
 }
@@ -155,7 +160,8 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 					       ? !strcmp(set->param[pinned].lo.text, n->name)
 					       : n->kinds >> kind & 1;
 
-		if (is_target && is_met(p, kind, i))
+		if (is_target &&
+		    (is_met(p, kind, i) || (fault_kinds[kind].need == NEED_NAME && set->param[pinned].set)))
 			p->targets[kind] |= 1ull << i;
 	}
 	if (p->targets[kind] && p->seen.run.last_ns > p->seen.run.first_ns)

@@ -1,0 +1,158 @@
+#include "search/hunt/dates/dates.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+#include "run/host_files/epoch.h"
+#include "search/clock/calendar.h"
+#include "search/clock/clock.h"
+#include "vclock/clock.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* No such run can share a start-up, so each boundary gets only so many if that is long. */
+enum { EXPENSIVE_ROUNDS = 2 };
+
+struct date_search {
+	const struct hunt_context *h;
+	struct rng rng;
+	struct calendar calendar;
+	struct strvec unknown_zones;
+	int64_t first_s, last_s; /* the workload, since the start of the run */
+	uint64_t runs;
+};
+
+/* `flaky` chooses the dates of its tests itself. */
+static bool may_vary(const struct hunt_context *h)
+{
+	return !(h->given & DIMENSION_DATES) && !h->focus && !h->likely && !h->options->cfg.test;
+}
+
+static void *create(struct hunt_context *h, const struct run_result *first)
+{
+	const struct observed_summary *run = &h->profile.seen.run;
+	struct date_search *ds = xnew(struct date_search);
+	int64_t from_s;
+
+	ds->h = h;
+	ds->first_s = run->startup.said ? run->startup.time_ns / NS_PER_S : 0;
+	ds->last_s = h->virtual_ns / NS_PER_S;
+	rng_init(&ds->rng, h->profile.seed, "hunt dates");
+	if (!may_vary(h) || ds->last_s - ds->first_s < CLOCK_LONG_RUN_S)
+		return ds;
+	from_s = run->epoch_s + ds->last_s; /* no run may start before the newest of its files */
+	for (unsigned i = 0; i < OBSERVED_ZONES && *run->zones[i]; i++)
+		if (!calendar_add_zone(&ds->calendar, run->zones[i], from_s))
+			strvec_add(&ds->unknown_zones, run->zones[i]);
+	ENSURE(calendar_add_zone(&ds->calendar, "UTC", from_s));
+	while (ds->calendar.n && ds->calendar.v[ds->calendar.n - 1].at_s > EPOCH_LATEST_FILE)
+		ds->calendar.n--;
+	return ds;
+}
+
+static void offer(void *self, enum work work[PARTS])
+{
+	const struct date_search *ds = self;
+
+	if (ds->runs < ds->calendar.n)
+		work[PART_DATES] = WORK_NEW;
+	else if (ds->calendar.n && (!ds->h->has_long_startup || ds->runs < EXPENSIVE_ROUNDS * ds->calendar.n))
+		work[PART_DATES] = WORK_STALE;
+}
+
+/* The first round has each boundary in the middle third of the workload. */
+static void choose(void *self, struct recipe *t)
+{
+	struct date_search *ds = self;
+	const int64_t margin_s = ds->runs < ds->calendar.n ? (ds->last_s - ds->first_s) / 3 : 1;
+	const int64_t after_s = rng_range(&ds->rng, ds->first_s + margin_s, ds->last_s - margin_s);
+	const struct boundary *b = &ds->calendar.v[ds->runs++ % ds->calendar.n];
+
+	json_object_set_new(t->options, "date",
+			    json_pack("[I,o]", (json_int_t)(b->at_s - after_s),
+				      json_sprintf("%s after about %" PRId64 " s", b->text, after_s)));
+}
+
+/* A trial from a corpus may be damaged, or older than the program's files. */
+static void configure(void *self, struct recipe *t, struct run_config *cfg)
+{
+	const struct hunt_context *h = ((const struct date_search *)self)->h;
+	const bool extends = t->chosen_by && t->chosen_by != &date_strategy;
+	json_int_t epoch_s;
+	const char *text;
+
+	if (extends || !may_vary(h) || json_unpack(t->options, "{s:[I,s]}", "date", &epoch_s, &text) ||
+	    epoch_s <= h->profile.seen.run.epoch_s || epoch_s > EPOCH_LATEST_FILE) {
+		json_object_del(t->options, "date");
+		return;
+	}
+	cfg->usual_epoch_s = h->profile.seen.run.epoch_s;
+	cfg->epoch_s = epoch_s;
+}
+
+bool recipe_has_date(const struct recipe *t)
+{
+	return json_object_get(t->options, "date") != NULL;
+}
+
+void recipe_describe_date(const struct recipe *t, struct buf *out)
+{
+	const char *text = json_string_value(json_array_get(json_object_get(t->options, "date"), 1));
+
+	if (!text)
+		return;
+	buf_adds(out, "  its date reaches ");
+	printable_add(out, text, strlen(text));
+	buf_addc(out, '\n');
+}
+
+static void list_boundaries(const struct calendar *c, size_t from, size_t to, struct strvec *phrases)
+{
+	struct buf list = {0};
+
+	for (size_t i = from; i < to; i++)
+		buf_addf(&list, "%s%s", list.len ? ", " : "", c->v[i].text);
+	if (list.len)
+		strvec_addf(phrases, "the calendar: %s", list.data);
+	buf_clear(&list);
+}
+
+static void describe(void *self, struct hunt_scope *scope)
+{
+	const struct date_search *ds = self;
+	const size_t tried = MIN(ds->runs, ds->calendar.n);
+
+	list_boundaries(&ds->calendar, 0, tried, &scope->tested);
+	list_boundaries(&ds->calendar, tried, ds->calendar.n, &scope->untested);
+	for (size_t i = 0; i < ds->unknown_zones.n; i++) {
+		struct buf name = {0};
+
+		printable_add(&name, ds->unknown_zones.v[i], strlen(ds->unknown_zones.v[i]));
+		strvec_addf(&scope->untested, "the time zone %s (it is not in the host's tzdata)", name.data);
+		buf_clear(&name);
+	}
+	if (ds->calendar.n && ds->h->profile.seen.run.lacks_zones)
+		strvec_addf(&scope->untested, "time zones after the first %d", OBSERVED_ZONES);
+}
+
+static void destroy(void *self)
+{
+	struct date_search *ds = self;
+
+	free(ds->calendar.v);
+	strvec_clear(&ds->unknown_zones);
+	free(ds);
+}
+
+const struct strategy date_strategy = {
+	.name = "dates",
+	.dimension = DIMENSION_DATES,
+	.is_exact = true,
+	.create = create,
+	.work = offer,
+	.choose = choose,
+	.configure = configure,
+	.describe = describe,
+	.destroy = destroy,
+};

@@ -1,0 +1,14 @@
+/* Repeats the first run of a long test at dates at which it crosses a boundary of the calendar. */
+#ifndef HUNT_DATES_DATES_H
+#define HUNT_DATES_DATES_H
+
+#include "search/hunt/strategy.h"
+
+extern const struct strategy date_strategy;
+
+/* Whether the hunt has given the run another date. */
+bool recipe_has_date(const struct recipe *t);
+/* If so, appends an indented line on what the run crosses. */
+void recipe_describe_date(const struct recipe *t, struct buf *out);
+
+#endif

@@ -1,0 +1,160 @@
+#!/usr/bin/env bash
+# What surrounds an application: its set-up, its servers' addresses, the calendar, and a script without retries.
+# shellcheck disable=SC2016 # guests expand these
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+# shellcheck source=tests/lib/ordered_hunt.bash
+. "$top/tests/lib/ordered_hunt.bash"
+${CC:-gcc} -O1 -o server "$top/tests/search/surroundings/server.c" || exit 1
+hunt=(simrun hunt -j 1 -json runs.json)
+cat >lib.sh <<'END'
+ask() { read -r -t 2 reply <"/dev/tcp/$1/8000" && [[ $reply = *200* ]]; } 2>/dev/null
+await() { for _ in {1..60}; do ask "$1" && return; sleep 5; done; simrun fail 'no answer'; }
+END
+
+part_setup() {
+	cat >restart.sh <<'END'
+SIMRUN_NODE=app sh -c 'echo >>starts; exec sleep 100' &
+sleep 1; simrun setup-complete; sleep 10
+echo "$(wc -l <starts) starts"
+END
+	answers 0 'the end of set-up is always an event' '^2 starts' \
+		simrun -keep -fault crash:node=app,event=setup_complete sh restart.sh
+	jq 'del(.config.behaviour)' .simrun/seed-1/run.json >old.json && mv old.json .simrun/seed-1/run.json
+	capture simrun replay .simrun/seed-1
+	says 'but not in a run of an earlier release' '1 starts'
+	exits 0 'a hunt' "${hunt[@]}" -runs 45 -keep -faults pause sh restart.sh
+	cat .simrun/hunt-*/plan.json >plans.json
+	says 'counts from it under new seeds' setup_complete plans.json
+
+	cat >dead.sh <<'END'
+[ "$1" = late ] && simrun setup-complete
+SIMRUN_NODE=web sh -c 'printf "no \033settings\n" >&2; exit 3' &
+sleep 1; echo 'still waiting' >&2
+END
+	answers 0 'a node dies during set-up' '^simrun: node web exited with status 3' simrun -faults none sh dead.sh
+	equal 'its escaped line comes at once' "$(grep -B1 'still waiting' "$out_file" | head -n 1)" '  > no \x1bsettings'
+	capture "${hunt[@]}" -runs 4 sh dead.sh
+	equal 'a hunt shows it once' "$(grep -c '^simrun: node web' "$out_file")" 1
+	capture simrun -faults none sh dead.sh late
+	silent 'a later death is left to the report' '^simrun: node web'
+}
+
+part_address() {
+	cat >client.sh <<'END'
+. ./lib.sh
+await db
+case $1 in
+caches) read -r host _ < <(getent hosts db) ;;
+file) read -r host <address.txt ;;
+*) host=$1 ;;
+esac
+simrun setup-complete
+for _ in 1 2 3; do ask "$host"; sleep 1; done
+simrun quiet 1h
+await "$host"
+END
+	echo 10.0.0.2 >address.txt
+	echo 'simrun start db -ip 10.0.0.2 -dependency ./server 8000 & sleep 1; bash client.sh "$1"' >address.sh
+	answers 1 'a client that keeps an address' 'needs 1 fault: db crashes.* comes back at another address' \
+		"${hunt[@]}" -runs 100 -until-fail sh address.sh caches
+	exits 0 'is pinned' simrun pin "$(sed -n 's/^reproduce: .* //p' "$out_file" | tail -n 1)" moved.json
+	answers 1 'and fails its retest' 'no answer' simrun retest -j 1 -runs 4 moved.json
+	answers 0 'a client that resolves again' 'new-address [1-9]' "${hunt[@]}" -runs 40 sh address.sh db
+	for way in 10.0.0.2 file; do
+		answers 0 "no move if a client has the number: $way" 'new-address \(no target' \
+			"${hunt[@]}" -runs 2 sh address.sh "$way"
+	done
+	capture "${hunt[@]}" -runs 2 -faults -crash sh address.sh caches
+	silent 'nor without crashes' new-address
+	answers 0 'names and SIMRUN_IP follow' '^10.0.0.253,fd00::fd 10.0.0.253 ' simrun -check -fault new-address:node=db,at=1s sh -c \
+		'simrun start db -ip 10.0.0.2,fd00::2 -alias store sh -c "echo \$SIMRUN_IP >own; sleep 9" & sleep 5
+		echo $(cat own; getent ahostsv4 store)'
+	capture simrun -fault new-address:node=db,at=1s sh -c 'SIMRUN_NODE=db sleep 2; exit'
+	says 'a node without an address' 'has no address of its own'
+}
+
+part_calendar() {
+	# The times of a log must increase. The argument is their format.
+	cat >log.sh <<'END'
+for _ in 1 2 3; do
+	now=$(date "+$1")
+	[[ $now > $last ]] || simrun fail 'the log is out of order'
+	[ "$2" != expires ] || [ "$now" -lt "$3" ] || simrun fail 'the licence has expired'
+	last=$now
+	sleep "${PAUSE:-60}"
+done
+END
+	local berlin=(-env 'TZ=CET-1CEST,M3.5.0,M10.5.0/3') until=("${hunt[@]}" -runs 60 -until-fail) now
+	answers 1 'a time without its day' 'its date reaches (midnight|the end of a .*) in UTC' "${until[@]}" bash log.sh %T
+	answers 1 'a day without its month' 'its date reaches the end of a (month|year)' "${until[@]}" bash log.sh %d%T
+	answers 1 'local time' 'its date reaches the end of summer time in CET' "${until[@]}" "${berlin[@]}" bash log.sh %F%T
+	exits 0 'is pinned' simrun pin "$(sed -n 's/^reproduce: .* //p' "$out_file" | tail -n 1)" date.json
+	answers 1 'and fails its retest' 'out of order' simrun retest -j 1 -runs 4 date.json
+	answers 0 'seconds since 1970' 'the calendar: .*the end of summer time' "${until[@]}" "${berlin[@]}" bash log.sh %s
+	equal 'have crossed every boundary' "$(grep -c 'the calendar:' "$out_file")" 1
+	answers 0 'a zone whose file is read' 'summer time in America/New_York' \
+		"${hunt[@]}" -runs 2 sh -c 'date -d "TZ=\"America/New_York\" 12:00"; sleep 200'
+	succeeds '-epoch turns it off' "${hunt[@]}" -runs 12 -epoch 2027-05-05 bash log.sh %T
+	succeeds 'so does a short test' "${hunt[@]}" -runs 12 -env PAUSE=2 bash log.sh %T
+	now=$(simrun bash -c 'date +%s <log.sh' | head -n 1)
+	answers 0 'what expires does not fail the hunt' '^only at a later date.*expired' \
+		"${hunt[@]}" -runs 24 bash log.sh %s expires "$((now + 7200))"
+}
+
+part_retries() {
+	cat >once.sh <<'END'
+. ./lib.sh
+SIMRUN_NODE=db ./server 8001 &
+SIMRUN_NODE=web ./server 8000 8001 &
+sleep 1; simrun setup-complete
+for _ in 1 2 3; do
+	sleep 1
+	case $1 in
+	once) ask 127.0.0.1 ;;
+	whole) [[ $(head -n 1 </dev/tcp/127.0.0.1/8000) = *200* ]] ;;
+	twice) ask 127.0.0.1 || { sleep 1; ask 127.0.0.1; } ;;
+	esac || simrun fail 'a request failed'
+done
+END
+	local web=(-fault 'crash:node=web,at=1500ms,downtime=5s')
+	answers 1 'simrun fail after one request' '^hint: .*first request without a reply' simrun "${web[@]}" bash once.sh once
+	exits 1 'after a retry' simrun "${web[@]}" bash once.sh twice
+	silent 'has no hint' 'must retry'
+	for way in once whole; do
+		answers 1 "an outage behind the server: $way" '^hint: .*first error reply' \
+			simrun -fault crash:node=db,at=1500ms,downtime=5s bash once.sh "$way"
+	done
+	if have 'a client of HTTP' curl python3; then
+		local script='SIMRUN_NODE=web python3 -m http.server -b 127.0.0.1 8000 & sleep 2
+			curl -sSf -o /dev/null "$@" 127.0.0.1:8000/lib.sh || simrun fail "no page"'
+		answers 1 'an injected error' '^hint: .*first error reply' simrun -fault error-reply:on=driver,data=GET sh -c "$script"
+		succeeds "the guide's retries" simrun "${web[@]}" -fault error-reply:on=driver,data=GET,when=1 sh -c "$script" sh \
+			--max-time 10 --retry 60 --retry-delay 5 --retry-all-errors
+	fi
+	answers 1 'a hunt searches elsewhere' 'avoided in .*no outages like' "${hunt[@]}" -runs 30 -faults crash,pause bash once.sh once
+	says 'and still finds the milder cause' 'needs 1 fault: web is paused'
+
+	cat >two.sh <<'END'
+. ./lib.sh
+SIMRUN_NODE=web sh -c 'echo >>starts; exec ./server 8000' &
+sleep 3
+ask 127.0.0.1 && [ "$(wc -l <starts)" = 1 ] || simrun fail wrong
+END
+	ordered_hunt 'a bug with the same symptom' '{kind: "pause", node: "web", at: "2s", for: "9s"}' \
+		'{kind: "crash", node: "web", at: "1s", downtime: "1ms"}' bash two.sh
+	equal 'is listed before the missing retry' "$(grep -oE '^failure [12]|must retry' "$out_file" | xargs)" \
+		'failure 1 failure 2 must retry'
+}
+
+for part in ${*:-setup address calendar retries}; do
+	case $part in
+	setup) part_setup ;;
+	address) part_address ;;
+	calendar) part_calendar ;;
+	retries) part_retries ;;
+	*) not_ok "$part" 'no such part' ;;
+	esac
+done
+done_testing
