@@ -1,6 +1,6 @@
 /*
- * bank serve            an HTTP server on port 80: POST /KEY books a payment, and every response has their number
- * bank talk PORT PART…  writes each part, with | for CRLF, and prints all replies; an empty part waits for a second
+ * bank serve            an HTTP server on port 8080: POST /KEY books a payment, and every response has their number
+ * bank talk PORT PARTS  writes each part, with | for CRLF, and prints all replies; an empty part waits for a second
  * bank pay              makes three payments, with retries
  *
  * BUG selects a planted bug.
@@ -14,7 +14,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-enum { KEYS = 256, PAYMENTS = 3 };
+enum { PORT = 8080, KEYS = 256, PAYMENTS = 3 };
 
 static struct {
 	int total, booked[KEYS];
@@ -75,7 +75,7 @@ static bool serve_request(FILE *in)
 
 static int serve(void)
 {
-	const struct sockaddr_in a = address(80);
+	const struct sockaddr_in a = address(PORT);
 	const int listener = socket(AF_INET, SOCK_STREAM, 0);
 
 	books = mmap(NULL, sizeof *books, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -125,7 +125,7 @@ static int talk(int fd, char **parts)
 /* Returns the number of payments, or -1. */
 static long request(const char *method, int key, long *status)
 {
-	const int fd = dial(80);
+	const int fd = dial(PORT);
 	char reply[400] = "";
 	const char *body;
 	size_t len = 0;

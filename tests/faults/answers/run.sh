@@ -10,7 +10,7 @@ redis='SIMRUN_NODE=redis redis-server --save "" --hz 1 >/dev/null & sleep 0.5; s
 
 # http NAME EXPECTED FAULT PARTS...: the last "200 n=" is of a second connection, and shows what the server has done.
 http() {
-	capture simrun -keep -fault "$3" sh -c "$bank"'; ./bank talk 80 "$@"; ./bank talk 80 "GET / HTTP/1.1||"' sh "${@:4}"
+	capture simrun -keep -fault "$3" sh -c "$bank"'; ./bank talk 8080 "$@"; ./bank talk 8080 "GET / HTTP/1.1||"' sh "${@:4}"
 	equal "$1" "$(grep -oP '^HTTP/1.. \K\d+|^n=\d|EOF$|^\d{3} \K[A-Z]\w+' "$out_file" | xargs)" "$2"
 }
 get='GET / HTTP/1.1||' post='POST / HTTP/1.1|Content-Length: 2||ab' error=error-reply:data=^POST
@@ -41,7 +41,7 @@ http 'chunks arrive twice, and the copy is no trigger' '200 n=1 200 n=2' $twice,
 http 'a later copy' '200 n=1 200 n=1 200 n=2' $twice,gap=1500ms "$post" '' "$get"
 http 'one request of a pipeline' '200 n=1 200 n=2 200 n=3' $twice,gap=100ms "$post$post"
 answers 0 'no copy in a quiet period' '^n=1' simrun -fault $twice,gap=2s \
-	sh -c "$bank; ./bank talk 80 '$post' >/dev/null; simrun quiet 1h; sleep 5; ./bank talk 80 '$get'"
+	sh -c "$bank; ./bank talk 8080 '$post' >/dev/null; simrun quiet 1h; sleep 5; ./bank talk 8080 '$get'"
 
 http 'a reply ends after 11 bytes' '20 EOF 200 n=1' partial-message:data=^POST,which=reply,bytes=11 "$post"
 http 'a cut request lacks at least a byte' '200 n=0' partial-message:data=^POST,bytes=999 "$post"
@@ -52,9 +52,11 @@ pay=(sh -c "$bank; ./bank pay || simrun fail 'wrong total'")
 # The bank keeps its books in memory, so it must not restart.
 client=("${hunt[@]}" -dependency bank -faults '-crash,-stop')
 for status in 503 429 504; do
-	answers 1 "a hunt finds a client that mishandles $status" "needs 1 fault: the request .* HTTP $status" "${client[@]}" -env BUG=$status "${pay[@]}"
+	answers 1 "a hunt finds a client that mishandles $status" "needs 1 fault: the request .* HTTP $status" \
+		"${client[@]}" -env BUG=$status "${pay[@]}"
 done
-answers 1 'and one that accepts half a reply' 'needs 1 fault: the connection ends inside the reply' "${client[@]}" -env BUG=partial "${pay[@]}"
+answers 1 'and one that accepts half a reply' 'needs 1 fault: the connection ends inside the reply' \
+	"${client[@]}" -env BUG=partial "${pay[@]}"
 answers 0 'the correct client passes' 'error-reply [1-9]' "${client[@]}" "${pay[@]}"
 says 'also with cut replies' 'partial-message [1-9]'
 server=("${hunt[@]}" -runs 20 -faults repeated-request)
