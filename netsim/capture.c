@@ -266,6 +266,12 @@ static void report_segment(struct flow *f, enum traffic_stage stage, const struc
 		report_tcp(f, stage, TRAFFIC_CLOSE, 0, 0);
 }
 
+void capture_tcp_written(struct flow *f, size_t n)
+{
+	if (!f->conn->net->capture->forges_write)
+		report_tcp(f, TRAFFIC_WRITTEN, TRAFFIC_DATA, f->written - n, f->written);
+}
+
 void capture_tcp_read(struct flow *f)
 {
 	report_tcp(f, TRAFFIC_READ, TRAFFIC_DATA, f->read, f->read);

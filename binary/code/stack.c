@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/code/code_role.h"
+#include "binary/code/package.h"
 #include "binary/demangle.h"
 
 #include <inttypes.h>
@@ -55,6 +56,8 @@ static void name_frame(struct stack_frame *f, const struct code_map *m, const st
 	f->file = stack_printable(base_name(m->path));
 	f->own = f->is_go ? code_own_in_go(function, at->path)
 			  : code_own_file(m->path) && code_own_in_native(function, at->path);
+	if (f->own)
+		f->package = f->is_go ? package_in_go(m, function, at->path) : package_in_native(m, at->path);
 	free(plain);
 }
 
@@ -99,6 +102,7 @@ void stack_add_source(struct stack *s, const char *function, const char *path, i
 	f->source = stack_printable(base_name(path));
 	f->line = f->source ? line : 0;
 	f->own = own;
+	f->package = package_in_managed(function, path);
 	f->managed = f->function != NULL;
 }
 
@@ -240,6 +244,34 @@ void stack_short(const struct stack *s, unsigned max, struct buf *out)
 			stack_frame_short(f, out);
 			shown++;
 		}
+}
+
+static bool has_own_line(const struct stack_frame *f)
+{
+	return f->own && f->source && f->line;
+}
+
+static bool is_first_of_package(const struct stack *s, const struct stack_frame *f)
+{
+	for (const struct stack_frame *inner = s->v; inner < f; inner++)
+		if (has_own_line(inner) && inner->package == f->package)
+			return false;
+	return true;
+}
+
+void stack_program_lines(const struct stack *s, struct buf *out)
+{
+	enum { OF_PROGRAM = 2, OF_PACKAGES = 5 };
+	bool has_program = false;
+
+	for (size_t i = 0; i < s->n; i++)
+		has_program |= has_own_line(&s->v[i]) && !s->v[i].package;
+	for (size_t i = 0, shown = 0; i < s->n && shown < (has_program ? OF_PROGRAM : OF_PACKAGES); i++) {
+		const struct stack_frame *f = &s->v[i];
+
+		if (has_own_line(f) && (has_program ? !f->package : is_first_of_package(s, f)))
+			buf_addf(out, "%s%s:%d", shown++ ? ", from " : "", f->source, f->line);
+	}
 }
 
 void stack_frame_long(const struct stack_frame *f, struct buf *out)

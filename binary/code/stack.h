@@ -23,6 +23,7 @@ struct stack_frame {
 	uint64_t address; /* in that file, as addr2line takes it */
 	uint64_t offset;  /* of the address in the function that has the code */
 	uint64_t pc;      /* in the process */
+	uint64_t package; /* of own code: see package.h */
 	bool inlined;     /* into the next frame, whose address it shares */
 	bool own;         /* the program's own code: no standard library and no runtime */
 	bool is_go;
@@ -61,6 +62,11 @@ void stack_frame_short(const struct stack_frame *f, struct buf *out);
  * (buffer.cc:69)". A stack without any gives its innermost frame, and an empty one gives "an unknown location".
  */
 void stack_short(const struct stack *s, unsigned max, struct buf *out);
+/*
+ * Appends the two innermost lines outside installed packages: "shop.py:13, from shop.py:20". If there are none, appends
+ * the innermost line of each package.
+ */
+void stack_program_lines(const struct stack *s, struct buf *out);
 /* Appends "work+0x12 in counter.c:31 (counter+0x1234)", or "add in counter.c:9 (inlined)". */
 void stack_frame_long(const struct stack_frame *f, struct buf *out);
 /* Appends a backtrace: an indented line for each frame, up to `max` frames that are not inlined. */

@@ -3,6 +3,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "netsim/capture.h"
 #include "netsim/inet.h"
 #include "netsim/path.h"
 #include "netsim/port.h"
@@ -184,6 +185,8 @@ static int64_t tcp_send(struct sock *s, struct sock_msg *m)
 	tcp_note_message(t, m->data, n);
 	bytes_put(sock_arena(s), &tcp_out(t)->buf, m->data, n);
 	tcp_out(t)->written += n;
+	if (s->net->capture)
+		capture_tcp_written(tcp_out(t), n);
 	tcp_push(t, m->flags & K_MSG_MORE);
 	return (int64_t)n;
 }

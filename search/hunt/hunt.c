@@ -16,6 +16,7 @@
 #include "run/config/paths.h"
 #include "engine/trial/reproduce.h"
 #include "search/replay/add_conversation.h"
+#include "search/replay/control.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -319,6 +320,20 @@ static void add_conversation(struct hunt *h, const struct find *find)
 		h->en.tally.signal = replay_add_conversation(find->dir, find->failure.cls == CLASS_LIVENESS);
 }
 
+/* Only at the end, since a find may still get another run before. Finds with the same seed share one control. */
+static void compare_conversations(struct hunt *h)
+{
+	json_t *controls = json_object();
+
+	for (size_t i = 0; i < h->triage.finds.n && !h->en.tally.signal; i++) {
+		const struct find *find = h->triage.finds.v[i];
+
+		if (find->dir && !find_is_accepted(find))
+			h->en.tally.signal = control_compare_dir(find->dir, controls);
+	}
+	json_decref(controls);
+}
+
 static bool explain_next(struct hunt *h)
 {
 	struct trial *t;
@@ -507,6 +522,7 @@ static int hunt(struct hunt *h)
 	engine_keep_journal(&h->en, h->journal);
 	search_avoid(h->search, &h->triage.avoidance);
 	engine_run(&h->en, &h->source);
+	compare_conversations(h);
 	conclude(h);
 	search_free(h->search);
 	status = engine_close(&h->en);

@@ -39,7 +39,7 @@ static void note_node(void *ctx, const struct traced_line *line)
 	*(bool *)ctx |= line->kind == LINE_NODE;
 }
 
-static bool may_have_nodes(const char *dir)
+bool replay_may_have_nodes(const char *dir)
 {
 	char *path = xasprintf("%s/trace.jsonl", dir);
 	const int fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -58,7 +58,7 @@ int replay_add_conversation(const char *dir, bool missed_deadline)
 	struct addition a = {.dir = dir};
 	struct engine en = {0};
 
-	if (!missed_deadline && !may_have_nodes(dir)) /* the excerpt would be empty */
+	if (!missed_deadline && !replay_may_have_nodes(dir)) /* the excerpt would be empty */
 		return 0;
 	run_options_init(&a.o);
 	a.o.jobs = 1;

@@ -9,5 +9,7 @@
  * directory must be the one in which the run was made. Returns the signal that ended the replay, or 0.
  */
 int replay_add_conversation(const char *dir, bool missed_deadline);
+/* False if the trace of the run directory shows only the driver. */
+bool replay_may_have_nodes(const char *dir);
 
 #endif

@@ -5,7 +5,7 @@
 #include "engine/engine.h"
 #include "engine/pack/folder.h"
 #include "run/result.h"
-#include "run/result/conversation/conversation.h"
+#include "run/result/conversation/compare.h"
 #include "run/result/judge.h"
 #include "run/result/symptom/symptom.h"
 #include "engine/report/replay_compare.h"
@@ -44,6 +44,17 @@ static void clear_replay_dir(const char *path)
 	close(dir);
 }
 
+static void keep_comparison(const char *dir, struct buf *lines)
+{
+	json_t *earlier = conversation_load(AT_FDCWD, dir, NULL);
+	json_t *events = json_array_size(earlier) ? conversation_parse(lines, "all") : NULL;
+
+	if (conversation_keep_comparison(events, earlier))
+		conversation_replace(lines, events);
+	json_decref(events);
+	json_decref(earlier);
+}
+
 static void store(struct replay *rp, struct trial *o)
 {
 	const char *aside = rp->aside;
@@ -61,6 +72,8 @@ static void store(struct replay *rp, struct trial *o)
 		mkdir(aside, 0777);
 	if (o->res.history.len && rundir_add_history(in_place ? rp->dir : aside, &o->res, &e) < 0)
 		buf_addf(notes, "no history: %s\n", e.msg);
+	if (o->as_recorded && o->res.conversation.len)
+		keep_comparison(rp->dir, &o->res.conversation);
 	if (o->as_recorded && o->res.conversation.len && rundir_add_conversation(rp->dir, rp->name, &o->res, &e) < 0)
 		buf_addf(notes, "the conversation is not stored: %s\n", e.msg);
 	if (rmdir(aside) < 0 && errno == ENOTEMPTY && !in_place)

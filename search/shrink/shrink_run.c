@@ -4,9 +4,11 @@
 #include "base/printable.h"
 #include "engine/pack/folder.h"
 #include "engine/threads/race.h"
-#include "run/result/conversation/conversation.h"
+#include "run/result/conversation/compare.h"
 #include "run/result/symptom/symptom.h"
 #include "engine/report/text/status_line.h"
+#include "search/replay/add_conversation.h"
+#include "search/replay/control.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrinker.h"
 
@@ -23,6 +25,7 @@ struct last_run {
 	bool reported; /* then it is stored even if it does not fail in the same way */
 	bool differs, stored;
 	struct failure *failure; /* gets the failure of the run; may be NULL */
+	json_t *control;         /* the events of the run without faults, or NULL */
 };
 
 /* Messages would only bury the explanation of a race in memory, or of lost disk operations. */
@@ -43,6 +46,17 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	return SOURCE_TRIAL;
 }
 
+static void compare(struct buf *lines, const json_t *control)
+{
+	json_t *events = conversation_parse(lines, "all");
+
+	if (conversation_compared_until(events)) {
+		conversation_compare(events, control);
+		conversation_replace(lines, events);
+	}
+	json_decref(events);
+}
+
 static void result(void *ctx, struct trial *t)
 {
 	struct last_run *last = ctx;
@@ -52,6 +66,8 @@ static void result(void *ctx, struct trial *t)
 	symptoms_put_first(&t->res.symptoms, failure_key(&last->s->failure));
 	if (last->failure)
 		*last->failure = failure_of(&t->res, NULL);
+	if (last->control)
+		compare(&t->res.conversation, last->control);
 	if (last->differs) {
 		t->res.cls = CLASS_NONDETERMINISM;
 		snprintf(
@@ -287,6 +303,9 @@ int shrink_command(const char *word, struct run_options *o)
 	}
 	if (to && !refusal && shrinker_search(&s, &rec) == 0) {
 		print_found(&s);
+		if (!s.signal && shrinker_needs_fault(&s) && !is_explained(&s.causes) && replay_may_have_nodes(from))
+			last.control = control_conversation(&s.en, s.best.plan, s.virtual_ns, NULL);
+		s.en.tally.signal = 0; /* as during the search, the result is still stored */
 		s.en.tally.total = 1;
 		engine_run(&s.en, &source);
 	}
@@ -295,6 +314,7 @@ int shrink_command(const char *word, struct run_options *o)
 	if (*s.e.msg)
 		printable_error(s.e.msg);
 	rundir_record_clear(&rec);
+	json_decref(last.control);
 	free(to);
 	free(from);
 	return refusal ? refusal : *s.e.msg ? STATUS_HARNESS : status;

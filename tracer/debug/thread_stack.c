@@ -332,6 +332,7 @@ void raw_stack_symbolise(const struct raw_stack *raw, struct stack *out)
 		const struct stack_frame *f = &raw->managed.v[i];
 
 		stack_add_source(out, f->function, f->source, f->line, f->own);
+		out->v[out->n - 1].package = f->package;
 	}
 }
 

@@ -9,6 +9,7 @@
 #include "run/result/trace/fault_spans.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/position.h"
+#include "tracer/observe/sender.h"
 #include "run/result/symptom/failure.h"
 
 #include <stdlib.h>
@@ -23,6 +24,11 @@ struct direction {
 	} * v;
 	size_t n, arrived, read;   /* the last two are indexes */
 	uint64_t last[TALK_FAULT]; /* the latest event of each kind */
+	struct unsent {
+		uint64_t from, upto;
+		char *source;
+	} * unsent; /* the writes to TCP that have a source location */
+	size_t nunsent;
 };
 
 struct connection {
@@ -37,6 +43,7 @@ struct recorder {
 	struct map connections; /* by capture_traffic.key */
 	struct map datagrams;   /* the same, to an event's id on the heap */
 	struct map servers;     /* by port: the node that was last reached there */
+	struct senders senders;
 	uint64_t last_id;
 	size_t faults; /* the spans that have an event */
 	bool stopped;
@@ -85,6 +92,7 @@ static void make_room(struct conversation *c)
 			c->v[n++] = (struct talk_event){e.id, TALK_OMITTED, e.time_ns, .from = "", .to = ""};
 		c->v[n - 1].count += e.kind == TALK_OMITTED ? e.count : 1;
 		free(e.text);
+		free(e.source);
 	}
 	c->n = n;
 	free(keep);
@@ -97,6 +105,7 @@ static void add_new_faults(struct sim *s)
 		const struct fault_span *span = &s->fault_spans->v[r->faults];
 
 		add_event(r, TALK_FAULT, span->from_ns, span->target, NULL)->span = r->faults;
+		senders_note_fault(&r->senders);
 	}
 }
 
@@ -115,6 +124,31 @@ static struct talk_event *add_traffic(struct sim *s, const struct capture_traffi
 	if (t->via == VIA_UNIX || t->stage == TRAFFIC_FORGED)
 		e->arrived_ns = e->time_ns;
 	return e;
+}
+
+static char *source_of_write(struct sim *s, const struct capture_traffic *t)
+{
+	return sender_location(s, &s->recorder->senders, t->from, t->data, t->len);
+}
+
+static void note_write(struct sim *s, struct direction *d, const struct capture_traffic *t)
+{
+	char *source = source_of_write(s, t);
+
+	if (source)
+		ARRAY_APPEND(d->unsent, d->nunsent, (struct unsent){t->upto - t->len, t->upto, source});
+}
+
+/* That of its first byte. */
+static char *source_of_segment(struct direction *d, const struct capture_traffic *t)
+{
+	const uint64_t first = t->upto - t->len;
+
+	while (d->nunsent && d->unsent->upto <= first) {
+		free(d->unsent->source);
+		memmove(d->unsent, d->unsent + 1, --d->nunsent * sizeof *d->unsent);
+	}
+	return d->nunsent && d->unsent->from <= first ? xstrdup(d->unsent->source) : NULL;
 }
 
 static void note_arrival(struct sim *s, uint64_t id)
@@ -142,6 +176,7 @@ static void take_datagram(struct sim *s, const struct capture_traffic *t)
 		decoder_clear(&decoder);
 		id = xnew(uint64_t);
 		*id = add_traffic(s, t, TALK_DATA, text.data)->id;
+		event_of(s->recorder, *id)->source = source_of_write(s, t);
 	}
 	map_put(&s->recorder->datagrams, t->key, id);
 }
@@ -162,6 +197,7 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 		e->bytes += t->len;
 	} else {
 		e = add_traffic(s, t, TALK_DATA, text.data);
+		e->source = t->via == VIA_TCP ? source_of_segment(d, t) : source_of_write(s, t);
 	}
 	d->last[TALK_DATA] = e->id;
 	if (t->via != VIA_TCP)
@@ -252,6 +288,8 @@ static void take_traffic(struct net *net, const struct capture_traffic *t)
 	}
 	if (t->what != TRAFFIC_DATA)
 		take_control(s, c, t);
+	else if (t->stage == TRAFFIC_WRITTEN)
+		note_write(s, &c->side[t->side], t);
 	else if (t->stage == TRAFFIC_SENT)
 		send_data(s, c, t);
 	else

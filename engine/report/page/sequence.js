@@ -1,7 +1,8 @@
 // The conversation as a sequence diagram: a lifeline for each node, and a row for each event.
 // run.conversation has the objects of conversation.jsonl.
 
-const talk = listOf(run.conversation).map((e) => ({ ...e, text: String(e.text ?? ""), note: String(e.note ?? "") }));
+const notesOf = (e) => [e.note, e.kind === "missing" ? "sent only without faults" : e.difference].filter(Boolean).join("; ");
+const talk = listOf(run.conversation).map((e) => ({ ...e, text: String(e.text ?? ""), note: notesOf(e) }));
 const traffic = talk.filter((e) => e.to);
 const sequence = { whole: !traffic.some((e) => e.excerpt) };
 
@@ -18,7 +19,7 @@ function lifelines(events) {
 
 function describeMessage({ event: e }) {
   const after = (what, ns) => ns >= 0 && `${what} ${formatDuration(ns - e.time_ns)} after it was sent`;
-  const facts = [e.connection && `connection ${e.connection}`, e.bytes && count(e.bytes, "byte")].filter(Boolean);
+  const facts = [e.connection && `connection ${e.connection}`, e.bytes && count(e.bytes, "byte"), e.source && `at ${e.source}`].filter(Boolean);
   return [`${formatTime(e.time_ns)} ${e.to ? `${e.from} to ${e.to}` : ""}`, e.text, facts.join(", "), after("arrived", e.arrived_ns), after("read", e.read_ns), e.note];
 }
 
@@ -30,7 +31,7 @@ function arrowOf(e, percentOf) {
   if (e.connection) arrow.append(element("span", "dim", `#${e.connection}`));
   arrow.append(element("span", "label", from === to ? `within ${e.from}: ${e.text}` : e.text));
   if (e.note) arrow.append(element("span", "note", e.note));
-  arrow.classList.toggle("lost", e.note === "never arrives");
+  arrow.classList.toggle("lost", e.kind === "missing" || e.note.startsWith("never arrives"));
   return arrow;
 }
 

@@ -14,6 +14,11 @@ static bool is_wait(const json_t *event)
 	return !strcmp(talk_member(event, "kind"), "wait");
 }
 
+static bool is_missing(const json_t *event)
+{
+	return !strcmp(talk_member(event, "kind"), "missing");
+}
+
 static void add_route(const json_t *event, struct buf *out)
 {
 	buf_addf(out, "%.*s -> %.*s", NAME_WIDTH, talk_member(event, "from"), NAME_WIDTH, talk_member(event, "to"));
@@ -61,18 +66,43 @@ static void move_line(struct buf *line, struct buf *out)
 	buf_clear(line);
 }
 
+/* Cuts between characters. */
+static void add_text(const char *text, size_t width, struct buf *line)
+{
+	size_t n = strnlen(text, width);
+
+	while (n && (text[n] & 0xc0) == 0x80)
+		n--;
+	buf_addf(line, "%.*s%s", (int)n, text, text[n] ? "..." : "");
+}
+
+static void add_notes(const json_t *event, struct buf *line)
+{
+	const char *note = talk_member(event, "note"), *difference = talk_member(event, "difference");
+
+	if (*note)
+		buf_addf(line, "  [%.*s]", WHOLE_WIDTH, note);
+	if (*difference)
+		buf_addf(line, "  [%.*s]", WHOLE_WIDTH, difference);
+	if (*talk_member(event, "source"))
+		buf_addf(line, "  at %.*s", WHOLE_WIDTH, talk_member(event, "source"));
+}
+
 void conversation_text_messages(const json_t *events, bool is_excerpt, struct buf *out)
 {
 	const int times = width_of(events, add_time), routes = width_of(events, add_route);
-	const int width = is_excerpt ? EXCERPT_WIDTH : WHOLE_WIDTH;
+	const size_t width = is_excerpt ? EXCERPT_WIDTH : WHOLE_WIDTH;
 	const json_t *event, *previous = NULL;
 
-	for (size_t i = 0; (event = json_array_get(events, i)) && !is_wait(event); i++, previous = event) {
-		const char *text = talk_member(event, "text");
+	for (size_t i = 0; (event = json_array_get(events, i)); i++, previous = event) {
 		const int64_t distance = talk_number(event, "index") - talk_number(previous, "index");
 		struct buf line = {0};
 
-		if (!previous)
+		if (is_wait(event))
+			continue;
+		if (is_missing(event))
+			buf_adds(out, is_missing(previous) ? "" : "  sent only without faults:\n");
+		else if (!previous)
 			buf_adds(out, "  messages:\n");
 		else if (is_excerpt && distance > 1)
 			buf_addf(out, "    %*s %" PRId64 " more\n", times, "...", distance - 1);
@@ -81,9 +111,8 @@ void conversation_text_messages(const json_t *events, bool is_excerpt, struct bu
 			add_cell(event, add_route, -routes - 1, &line);
 		else
 			buf_adds(&line, "== ");
-		buf_addf(&line, "%.*s%s", width, text, strlen(text) > (size_t)width ? "..." : "");
-		if (*talk_member(event, "note"))
-			buf_addf(&line, "  [%.*s]", width, talk_member(event, "note"));
+		add_text(talk_member(event, "text"), width, &line);
+		add_notes(event, &line);
 		move_line(&line, out);
 	}
 }

@@ -89,9 +89,23 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
 		if (e->kind == TALK_DATA && !*e->text)
 			buf_addf(out, ",\"text\":\"(%" PRIu64 " byte%s)\"", e->bytes, e->bytes == 1 ? "" : "s");
 		add_member(out, "text", e->text);
+		add_member(out, "source", e->source);
+		if (e->kind == TALK_DATA && !e->from_client)
+			buf_adds(out, ",\"reply\":true");
 		if (talk_is_traffic(e))
 			add_delivery(e, end_ns, out);
 		buf_adds(out, e->in_excerpt ? "," EXCERPT_MEMBER "}\n" : "}\n");
+	}
+}
+
+void conversation_replace(struct buf *lines, const json_t *events)
+{
+	buf_reset(lines);
+	for (size_t i = 0; i < json_array_size(events); i++) {
+		char *line = json_dumps(json_array_get(events, i), JSON_COMPACT);
+
+		buf_addf(lines, "%s\n", line);
+		free(line);
 	}
 }
 

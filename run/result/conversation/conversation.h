@@ -45,6 +45,7 @@ struct talk_event {
 		size_t span;    /* of a fault: its index in struct fault_spans */
 	};
 	char *text;       /* owned */
+	char *source;     /* owned: the lines that have sent it; or NULL */
 	uint64_t repeats; /* the connection on which a fault has hit a request that looks the same; or 0 */
 	bool from_client;
 	bool awaits_read;  /* reads are observed only for TCP */
@@ -76,6 +77,8 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
 json_t *conversation_parse(const struct buf *lines, const char *nodes);
 /* The same for the run directory `path`, relative to `dir`. The array is empty if that has no conversation. */
 json_t *conversation_load(int dir, const char *path, const char *nodes);
+/* The reverse of conversation_parse(). */
+void conversation_replace(struct buf *lines, const json_t *events);
 /* A string member of an event; "" if it is absent. */
 const char *talk_member(const json_t *event, const char *name);
 int64_t talk_number(const json_t *event, const char *name);

@@ -333,6 +333,17 @@ struct request_operation operation_read(struct operation_reader *r, bool from_se
 	return *op;
 }
 
+bool operation_text_changes(const char *text)
+{
+	struct span s = {text, text + strlen(text)};
+
+	if (!skip_past(&s, "Bind ("))
+		s.at = text;
+	if (!take_text(&s, "Query "))
+		take_text(&s, "Parse ");
+	return begins_with_write(s);
+}
+
 void operation_reader_clear(struct operation_reader *r)
 {
 	map_each(&r->statements, i)

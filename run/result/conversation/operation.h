@@ -35,5 +35,7 @@ struct operation_reader {
 /* `data` is the beginning of a write. The result for a server's is all zero. */
 struct request_operation operation_read(struct operation_reader *r, bool from_server, const char *data, size_t n);
 void operation_reader_clear(struct operation_reader *r);
+/* The same guess as `changes`, for the text that the decoder gives a request. */
+bool operation_text_changes(const char *text);
 
 #endif

@@ -1,0 +1,503 @@
+#include "run/result/conversation/compare.h"
+
+#include "base/duration.h"
+#include "base/line_template.h"
+#include "base/map.h"
+#include "base/mem.h"
+#include "run/result/conversation/operation.h"
+
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <xxhash.h>
+
+enum {
+	ERRORS_SHOWN = 12,
+	OF_EACH_KIND = 2,
+	USUAL_LINES = 24,
+	SHORT_REPLY = 24,
+	SHAPE_BYTES = 64,
+	HABIT = 4,   /* so many requests make a period */
+	REACH = 400, /* events between two that have changed their order */
+};
+
+/*
+ * Two writes of one row may differ only in masked values, and in their source lines. And a fault changes later times
+ * and ids, so messages that are not equal are also compared by their shape.
+ */
+enum likeness { EQUAL_WITH_SOURCE, EQUAL, SAME_SHAPE, LIKENESSES };
+
+struct item {
+	json_t *event;
+	const char *text;
+	int64_t ns, effect_ns; /* of sending and of reading */
+	uint64_t receiver, route, key[LIKENESSES];
+	bool is_request, is_reply, is_write;
+	bool is_needed;                /* in the excerpt */
+	struct item *other;            /* a request's first reply, or a reply's request */
+	struct item *twin;             /* in the other run */
+	struct item *next[LIKENESSES]; /* the next request with the same key */
+};
+
+struct side {
+	struct item *v, *end;
+	struct map first[LIKENESSES], count[LIKENESSES]; /* of the requests, by key */
+};
+
+struct comparison {
+	struct side found, control;
+	int64_t fault_ns, failure_ns;
+	int64_t from_ns; /* from then on, neither run has omitted events */
+	const char *failed_node;
+	struct map shown; /* shapes */
+};
+
+#define each_item(i, side) for (struct item *i = (side)->v; i < (side)->end; i++)
+
+static bool is_kind(const json_t *event, const char *kind)
+{
+	return !strcmp(talk_member(event, "kind"), kind);
+}
+
+static bool has_flag(const json_t *event, const char *name)
+{
+	return json_is_true(json_object_get(event, name));
+}
+
+static json_t *first_of_kind(const json_t *events, const char *kind)
+{
+	for (size_t i = 0; i < json_array_size(events); i++)
+		if (is_kind(json_array_get(events, i), kind))
+			return json_array_get(events, i);
+	return NULL;
+}
+
+static uint64_t hash_of(const char *text, uint64_t seed)
+{
+	return XXH3_64bits_withSeed(text, strlen(text), seed);
+}
+
+static uint64_t shape_of(const char *text, uint64_t seed)
+{
+	char shape[SHAPE_BYTES];
+
+	line_template(shape, sizeof shape, text);
+	return hash_of(shape, seed);
+}
+
+/* ---- matching ---- */
+
+static void index_requests(struct side *s, int64_t from_ns)
+{
+	for (size_t at = (size_t)(s->end - s->v); at-- > 0;) {
+		struct item *i = &s->v[at];
+
+		i->is_request &= i->ns >= from_ns;
+		for (int k = 0; k < LIKENESSES && i->is_request; k++) {
+			i->next[k] = map_get(&s->first[k], i->key[k]);
+			map_put(&s->first[k], i->key[k], i);
+			map_increment(&s->count[k], i->key[k]);
+		}
+	}
+}
+
+/* Sizes, and the first bytes of a binary message, do not identify a request. */
+static bool is_readable(const char *text)
+{
+	enum { COMMAND_BYTES = 10 };
+
+	return *text != '(' && strncmp(text, "TLS ", strlen("TLS ")) != 0 && fnmatch("*[AES] stream [1-9]*", text, 0) &&
+	       !memmem(text, strnlen(text, COMMAND_BYTES), "\\x", 2);
+}
+
+static void read_side(struct comparison *c, struct side *s, const json_t *events)
+{
+	struct map latest = {0}; /* the request of each connection */
+	json_t *e;
+
+	s->v = s->end = xnewn(struct item, json_array_size(events) + 1);
+	for (size_t at = 0; (e = json_array_get(events, at)) && !is_kind(e, "failure"); at++) {
+		const uint64_t connection = (uint64_t)talk_number(e, "connection");
+		struct item *i = s->end++;
+
+		*i = (struct item){.event = e, .text = talk_member(e, "text"), .ns = talk_number(e, "time_ns")};
+		if (at && is_kind(i[-1].event, "omitted")) {
+			c->from_ns = MAX(c->from_ns, i->ns + 1);
+			map_clear(&latest);
+		}
+		if (!is_kind(e, "data") || !strcmp(talk_member(e, "from"), talk_member(e, "to")))
+			continue;
+		i->effect_ns = MAX(talk_number(e, "arrived_ns"), talk_number(e, "read_ns"));
+		i->receiver = hash_of(talk_member(e, "to"), 0);
+		i->route = hash_of(talk_member(e, "from"), i->receiver);
+		i->key[EQUAL] = hash_of(i->text, i->route);
+		i->key[EQUAL_WITH_SOURCE] = hash_of(talk_member(e, "source"), i->key[EQUAL]);
+		i->key[SAME_SHAPE] = shape_of(i->text, i->route);
+		i->is_reply = has_flag(e, "reply");
+		i->is_request = !i->is_reply && is_readable(i->text);
+		i->is_write = i->is_request && operation_text_changes(i->text);
+		if (!i->is_reply)
+			map_put(&latest, connection, i);
+		else if ((i->other = map_get(&latest, connection)) && !i->other->other)
+			i->other->other = i;
+	}
+	map_clear(&latest);
+}
+
+static void side_clear(struct side *s)
+{
+	for (int k = 0; k < LIKENESSES; k++) {
+		map_clear(&s->first[k]);
+		map_clear(&s->count[k]);
+	}
+	free(s->v);
+}
+
+static unsigned count_like(const struct side *s, const struct item *i, enum likeness k)
+{
+	return (unsigned)map_count(&s->count[k], i->key[k]);
+}
+
+static bool is_first(const struct side *s, const struct item *i, enum likeness k)
+{
+	return i->is_request && map_get(&s->first[k], i->key[k]) == i;
+}
+
+/* In the order of sending. The repetition of "order-1" must not pass for "order-2". */
+static void match(struct comparison *c, enum likeness k)
+{
+	each_item(first, &c->found) {
+		struct item *twin = is_first(&c->found, first, k) ? map_get(&c->control.first[k], first->key[k]) : NULL;
+
+		if (k == EQUAL_WITH_SOURCE && !*talk_member(first->event, "source"))
+			continue;
+		for (struct item *i = first; i && twin; i = i->next[k]) {
+			if (i->twin || (k == SAME_SHAPE && count_like(&c->control, i, EQUAL)))
+				continue;
+			while (twin && twin->twin)
+				twin = twin->next[k];
+			i->twin = twin;
+			if (twin)
+				twin->twin = i;
+		}
+	}
+}
+
+/* ---- differences ---- */
+
+static void need(struct item *i)
+{
+	if (!i)
+		return;
+	i->is_needed = true;
+	json_object_set_new(i->event, "excerpt", json_true());
+}
+
+/* Takes over `difference`. */
+static void show(struct item *i, json_t *difference)
+{
+	need(i);
+	need(i->other);
+	json_object_set_new(i->event, "difference", difference);
+}
+
+/* The first error among the messages of a reply, or NULL. */
+static const char *error_in(const struct item *i)
+{
+	static const char *const forms[] = {
+		"-[A-Z][A-Z][A-Z]*", "HTTP/1.? [45]*", "ERR*",          "FATAL *",
+		"RST_STREAM *",      "SERVER_ERROR*",  "CLIENT_ERROR*", "{*\"error\":[{\"][!}\"]*",
+		"{\"errors\":[[]{*"};
+
+	for (const char *at = i->text; i->is_reply && at; at = strstr(at, "; ")) {
+		at += strspn(at, "; ");
+		for (size_t k = 0; k < ARRAY_LEN(forms); k++)
+			if (!fnmatch(forms[k], at, 0))
+				return at;
+	}
+	return NULL;
+}
+
+/* The shape alone would lose a status or an SQLSTATE. */
+static uint64_t error_key(const struct item *i, bool with_request)
+{
+	const char *error = error_in(i);
+	const uint64_t seed = with_request && i->other ? i->other->key[SAME_SHAPE] : i->route;
+
+	return shape_of(error, XXH3_64bits_withSeed(error, strnlen(error, strlen("HTTP/1.1 500")), seed));
+}
+
+static void show_errors(struct comparison *c)
+{
+	struct map usual = {0}, seen = {0};
+
+	each_item(i, &c->control)
+		if (error_in(i))
+			map_increment(&usual, error_key(i, true));
+	each_item(i, &c->found)
+		if (error_in(i) && i->ns >= c->fault_ns && !map_count(&usual, error_key(i, true)) &&
+		    seen.len < ERRORS_SHOWN && map_increment(&seen, error_key(i, false)) == 1)
+			show(i, json_string("new error"));
+	map_clear(&usual);
+	map_clear(&seen);
+}
+
+static struct item *last_like(struct item *i)
+{
+	while (i->next[SAME_SHAPE])
+		i = i->next[SAME_SHAPE];
+	return i;
+}
+
+/* How often the control sends such a request; 0 if it does not do so regularly. */
+static int64_t period_of(const struct comparison *c, const struct item *like)
+{
+	struct item *first = map_get(&c->control.first[SAME_SHAPE], like->key[SAME_SHAPE]);
+	const unsigned count = count_like(&c->control, like, SAME_SHAPE);
+	const int64_t period = count < HABIT ? 0 : (last_like(first)->ns - first->ns) / (count - 1);
+
+	for (const struct item *i = first; period && i->next[SAME_SHAPE]; i = i->next[SAME_SHAPE])
+		if ((i->next[SAME_SHAPE]->ns - i->ns) / 3 > period)
+			return 0;
+	return period < TALK_LATE_NS ? 0 : period;
+}
+
+/* conversation_choose() guesses which requests stop. A rare one that is the last without faults too does not. */
+static void withdraw_guesses(struct comparison *c)
+{
+	each_item(i, &c->found)
+		if (i->twin && !i->twin->next[SAME_SHAPE] && count_like(&c->control, i, SAME_SHAPE) < HABIT &&
+		    !fnmatch("the last *", talk_member(i->event, "note"), 0))
+			json_object_del(i->event, "note");
+}
+
+static void show_stopped(struct comparison *c)
+{
+	unsigned shown = 0;
+
+	each_item(i, &c->found) {
+		const int64_t period = i->is_request && !i->next[SAME_SHAPE] ? period_of(c, i) : 0;
+		char text[32];
+
+		if (!period || (c->failure_ns - i->ns) / HABIT < period)
+			continue;
+		/* A loop may simply have ended. */
+		if (count_like(&c->found, i, SAME_SHAPE) >= count_like(&c->control, i, SAME_SHAPE))
+			continue;
+		map_increment(&c->shown, i->key[SAME_SHAPE]);
+		duration_print(period / TALK_LATE_NS * TALK_LATE_NS, text, sizeof text);
+		if (shown++ < OF_EACH_KIND)
+			show(i, json_sprintf("the last one; every %s without faults", text));
+	}
+}
+
+/* The length of the common beginning, which has the command and its table, key or path. */
+static size_t rivalry(const struct item *a, const struct item *b)
+{
+	size_t n = 0;
+
+	while (n < SHAPE_BYTES && a->text[n] && a->text[n] == b->text[n])
+		n++;
+	return 1 + n + (size_t)(a->is_write + b->is_write) * SHAPE_BYTES;
+}
+
+static bool has_overtaken(const struct item *early, const struct item *late)
+{
+	return early->twin && early->receiver == late->receiver && early->effect_ns && late->twin->effect_ns &&
+	       early->effect_ns < late->effect_ns && early->twin->effect_ns > late->twin->effect_ns;
+}
+
+/* A delay reorders many requests. Two writes of the same thing are most likely to matter. */
+static void show_order(struct comparison *c)
+{
+	struct item *first = NULL, *second = NULL;
+	size_t best = 0;
+	int64_t ns;
+
+	each_item(late, &c->found)
+		for (struct item *early = late - MIN(late - c->found.v, REACH);
+		     late->twin && early < c->found.end && early - late < REACH; early++)
+			if (has_overtaken(early, late) && rivalry(early, late) > best) {
+				best = rivalry(early, late);
+				first = early;
+				second = late;
+			}
+	if (!first)
+		return;
+	ns = first->ns;
+	need(first);
+	need(first->other);
+	show(second, json_sprintf("overtaken by the request of %lld.%06llds", (long long)(ns / 1000000000),
+				  (long long)(ns / 1000 % 1000000)));
+}
+
+/* A longer run has more polls, which is no difference. */
+static void show_surplus(struct comparison *c, bool writes, unsigned shown[2])
+{
+	each_item(i, &c->found) {
+		const unsigned sent = count_like(&c->found, i, EQUAL), usual = count_like(&c->control, i, EQUAL);
+		const bool is_new = !count_like(&c->control, i, SAME_SHAPE);
+
+		if (!i->is_request || i->twin || i->is_write != writes || i->ns < c->fault_ns ||
+		    shown[is_new] == OF_EACH_KIND || map_increment(&c->shown, i->key[SAME_SHAPE]) > 1 ||
+		    (!writes && usual != 1 && period_of(c, i)))
+			continue;
+		shown[is_new]++;
+		if (usual == 1 && writes)
+			need(map_get(&c->found.first[EQUAL], i->key[EQUAL]));
+		show(i, usual ? json_sprintf("sent %u times, %u without faults", sent, usual) : json_string("new"));
+	}
+}
+
+/* What the failed node would have sent after its last request is only a result of the failure. */
+static void add_missing(struct comparison *c, json_t *events)
+{
+	const struct item *reached = c->control.v;
+	unsigned shown = 0;
+
+	each_item(i, &c->control)
+		if (i->twin && !strcmp(talk_member(i->event, "from"), c->failed_node))
+			reached = i;
+	for (int writes = 1; writes >= 0 && !shown; writes--)
+		each_item(i, &c->control) {
+			const char *from = talk_member(i->event, "from");
+
+			if (!i->is_request || i->twin || i->is_write != writes || i->ns < c->fault_ns ||
+			    i->ns >= c->failure_ns || (i > reached && !strcmp(from, c->failed_node)) ||
+			    shown == OF_EACH_KIND || map_increment(&c->shown, i->key[SAME_SHAPE]) > 1 ||
+			    (!writes && period_of(c, i)))
+				continue;
+			shown++;
+			json_array_append_new(events, json_pack("{s:I, s:s, s:s, s:s, s:s, s:O*, s:s, s:b}", "time_ns",
+								(json_int_t)i->ns, "kind", "missing", "from", from,
+								"to", talk_member(i->event, "to"), "text", i->text,
+								"source", json_object_get(i->event, "source"),
+								"difference", "missing", "excerpt", true));
+		}
+}
+
+/* Longer replies differ in times and ids. */
+static void note_other_replies(struct comparison *c)
+{
+	each_item(i, &c->found) {
+		const struct item *usual = i->twin && i->twin->key[EQUAL] == i->key[EQUAL] ? i->twin->other : NULL;
+		struct item *reply = i->other;
+
+		if (usual && reply && has_flag(reply->event, "excerpt") && !*talk_member(reply->event, "difference") &&
+		    strlen(usual->text) <= SHORT_REPLY && strcmp(usual->text, reply->text) != 0)
+			show(reply, json_sprintf("without faults: %s", usual->text));
+	}
+}
+
+/* ---- the excerpt ---- */
+
+/* A message that is there only because it is near a fault or the failure. */
+static bool is_filler(const struct item *i)
+{
+	return !i->is_needed && !i->is_write && is_kind(i->event, "data") && !*talk_member(i->event, "note");
+}
+
+/* Removes the filler that is farthest from any other line, if the excerpt is long. */
+static bool trim(struct side *s)
+{
+	struct item *worst = NULL;
+	size_t lines = 2;
+	ptrdiff_t farthest = 1;
+
+	each_item(i, s) {
+		ptrdiff_t distance = s->end - i;
+
+		if (!has_flag(i->event, "excerpt"))
+			continue;
+		lines += i > s->v && !has_flag(i[-1].event, "excerpt") ? 2 : 1;
+		if (!is_filler(i) || (i->other && !is_filler(i->other)))
+			continue;
+		each_item(k, s)
+			if (labs(k - i) < distance && has_flag(k->event, "excerpt") && !is_filler(k))
+				distance = labs(k - i);
+		if (distance > farthest) {
+			farthest = distance;
+			worst = i;
+		}
+	}
+	if (lines <= USUAL_LINES || !worst)
+		return false;
+	json_object_del(worst->event, "excerpt");
+	if (worst->other && worst->other->other == worst)
+		json_object_del(worst->other->event, "excerpt");
+	return true;
+}
+
+int64_t conversation_compared_until(const json_t *events)
+{
+	const json_t *failure = first_of_kind(events, "failure"), *fault = first_of_kind(events, "fault");
+	const int64_t ns = talk_number(failure, "time_ns");
+
+	return fault && talk_number(fault, "time_ns") <= ns && has_flag(failure, "excerpt") ? ns : 0;
+}
+
+void conversation_compare(json_t *events, const json_t *control)
+{
+	json_t *failure = first_of_kind(events, "failure");
+	struct comparison c = {.fault_ns = talk_number(first_of_kind(events, "fault"), "time_ns"),
+			       .failure_ns = talk_number(failure, "time_ns"),
+			       .failed_node = *talk_member(failure, "node") ? talk_member(failure, "node") : "driver"};
+	unsigned surplus[2] = {0};
+	bool differs = false;
+
+	read_side(&c, &c.found, events);
+	read_side(&c, &c.control, control);
+	if (c.from_ns <= c.fault_ns) { /* otherwise the counts are not known */
+		index_requests(&c.found, c.from_ns);
+		index_requests(&c.control, c.from_ns);
+		match(&c, EQUAL_WITH_SOURCE);
+		match(&c, EQUAL);
+		match(&c, SAME_SHAPE);
+		show_order(&c);
+		withdraw_guesses(&c);
+		show_stopped(&c);
+		show_surplus(&c, true, surplus);
+		show_surplus(&c, false, surplus);
+		add_missing(&c, events);
+	}
+	show_errors(&c);
+	note_other_replies(&c);
+	each_item(i, &c.found)
+		differs |= i->is_needed;
+	while (differs && trim(&c.found))
+		;
+	json_object_set_new(failure, "compared", json_true());
+	side_clear(&c.found);
+	side_clear(&c.control);
+	map_clear(&c.shown);
+}
+
+bool conversation_keep_comparison(json_t *events, const json_t *earlier)
+{
+	static const char *const members[] = {"excerpt", "difference", "compared"};
+	const size_t n = json_array_size(events);
+	struct map by_index = {0};
+	json_t *e;
+
+	if (!has_flag(first_of_kind(earlier, "failure"), "compared"))
+		return false;
+	for (size_t i = 0; (e = json_array_get(earlier, i)); i++)
+		if (is_kind(e, "missing"))
+			json_array_append(events, e);
+		else
+			map_put(&by_index, (uint64_t)talk_number(e, "index"), e);
+	for (size_t i = 0; i < n; i++) {
+		e = json_array_get(events, i);
+		for (size_t k = 0; k < ARRAY_LEN(members); k++) {
+			json_t *value =
+				json_object_get(map_get(&by_index, (uint64_t)talk_number(e, "index")), members[k]);
+
+			json_object_del(e, members[k]);
+			if (value)
+				json_object_set(e, members[k], value);
+		}
+	}
+	map_clear(&by_index);
+	return true;
+}

@@ -1,0 +1,125 @@
+#include "search/replay/control.h"
+
+#include "base/duration.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "engine/rundir/rundir.h"
+#include "run/result.h"
+#include "run/result/conversation/compare.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+enum { MARGIN_NS = 2000000000 };
+
+struct control {
+	const struct plan *plan;
+	int64_t until_ns;
+	json_t *known, *events;
+	char *key;
+};
+
+static char *key_of(const struct run_config *cfg)
+{
+	json_t *header = rundir_header(cfg);
+	char *config = json_dumps(json_object_get(header, "config"), JSON_COMPACT);
+	char *key = xasprintf("%" PRIu64 " %s", cfg->seed, config);
+
+	free(config);
+	json_decref(header);
+	return key;
+}
+
+static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
+{
+	struct control *c = ctx;
+	bool *keep = xnewn(bool, c->plan->n + 1);
+	const json_t *made;
+
+	for (size_t i = 0; i < c->plan->n; i++)
+		keep[i] = !fault_spec_is_fault(&c->plan->v[i].spec);
+	plan_copy(&t->plan, c->plan);
+	plan_keep(&t->plan, keep);
+	free(keep);
+	if (plan_check(&t->plan, &(struct err){0}) < 0)
+		return SOURCE_END;
+	trial_use_plan(t);
+	c->key = key_of(&t->cfg);
+	made = json_object_get(c->known, c->key);
+	if (made && talk_number(made, "until_ns") >= c->until_ns) {
+		c->events = json_incref(json_object_get(made, "events"));
+		return SOURCE_END;
+	}
+	/* A fault can also make a program send a request earlier, which must not look new. */
+	t->cfg.until_ns = 2 * MIN(c->until_ns, DURATION_MAX / 4) + MARGIN_NS;
+	t->cfg.conversation = 2 * CONVERSATION_OF_FIND;
+	t->cfg.ends_at_verdict = t->cfg.unjudged = true;
+	return SOURCE_TRIAL;
+}
+
+static void result(void *ctx, struct trial *t)
+{
+	struct control *c = ctx;
+
+	if (verdict_by_host(&t->res) || !t->res.conversation.len)
+		return;
+	c->events = conversation_parse(&t->res.conversation, "all");
+	if (c->known)
+		json_object_set_new(c->known, c->key,
+				    json_pack("{s:O, s:I}", "events", c->events, "until_ns",
+					      (json_int_t)(t->res.stopped ? t->cfg.until_ns - MARGIN_NS : INT64_MAX)));
+}
+
+json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t until_ns, json_t *known)
+{
+	struct control c = {.plan = plan, .until_ns = until_ns, .known = known};
+
+	engine_run(en, &(struct source){.ctx = &c, .count = 1, .next = next, .result = result, .aside = true});
+	free(c.key);
+	return c.events;
+}
+
+static json_t *control_of_dir(const char *dir, int64_t until_ns, json_t *known, int *signal)
+{
+	struct rundir_record rec = {0};
+	struct run_options o;
+	struct engine en = {0};
+	struct plan plan = {0};
+	json_t *events = NULL;
+
+	run_options_init(&o);
+	o.jobs = 1;
+	if (rundir_load(dir, &o, &rec, &(struct err){0}) == 0 && plan_from_dir(&plan, dir, &(struct err){0}) == 0 &&
+	    plan_count_faults(&plan, INT64_MAX)) {
+		seeds_next(&o.seeds, &o.cfg.seed);
+		if (engine_open(&en, &o, REPORT_NONE) == 0)
+			events = control_conversation(&en, &plan, until_ns, known);
+		engine_close(&en);
+	}
+	*signal = en.tally.signal;
+	plan_clear(&plan);
+	rundir_record_clear(&rec);
+	run_options_clear(&o);
+	return events;
+}
+
+int control_compare_dir(const char *dir, json_t *known)
+{
+	json_t *events = conversation_load(AT_FDCWD, dir, "all"), *control = NULL;
+	const int64_t until_ns = conversation_compared_until(events);
+	struct run_result res = {0};
+	struct err e = {0};
+	int signal = 0;
+
+	if (until_ns && (control = control_of_dir(dir, until_ns, known, &signal))) {
+		conversation_compare(events, control);
+		conversation_replace(&res.conversation, events);
+		if (rundir_add_conversation(dir, dir, &res, &e) < 0)
+			printable_error(e.msg);
+	}
+	buf_clear(&res.conversation);
+	json_decref(control);
+	json_decref(events);
+	return signal;
+}

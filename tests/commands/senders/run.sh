@@ -1,0 +1,95 @@
+#!/usr/bin/env bash
+# The source lines of messages in each language, and a find's comparison with its run without faults. Usage: run.sh [soak]
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+requires 'source lines' redis-server
+redis="SIMRUN_NODE=redis redis-server --save '' --hz 1 >/dev/null & sleep 1;"
+out_file=$work/out
+
+sends() { # NAME COMMAND REGEX
+	capture simrun -keep -faults none sh -c "$redis $2"
+	answers 0 "$1: stacks keep the hash" '^the same run as recorded' simrun replay -messages all seed-1
+	says "$1: the line" "$3"
+}
+
+in_python() {
+	mkdir site-packages
+	echo 'def send(c, data): c.send(data)' >site-packages/client.py
+	cat >app.py <<-'E'
+		import client, socket, time
+		c = socket.create_connection(("127.0.0.1", 6379))
+		client.send(c, "ECHO Zoë\n".encode())
+		c.send(b"ECHO corked\n", socket.MSG_MORE)
+		time.sleep(1)
+	E
+	sends Python 'PYTHONPATH=site-packages python3 -S app.py' 'ECHO Zoë\\n  at app.py:3$'
+	says 'data that TCP sends later has the line that wrote it' 'ECHO corked.*  at app.py:4$'
+}
+
+in_c() {
+	printf '%s\n' '#include <unistd.h>' 'static void ask(void) { write(1, "PING\n", 5); }' 'int main(void) { ask(); }' >app.c
+	cc -g -o app app.c
+	sends C 'bash -c "./app >/dev/tcp/127.0.0.1/6379"' 'PING.*  at app.c:2, from app.c:3$'
+}
+
+in_go() {
+	mkdir -p go/client
+	printf '%s\n' 'module a.test/app' 'go 1.19' 'require a.test/client.go v1.0.0' 'replace a.test/client.go => ./client' >go/go.mod
+	echo 'module a.test/client.go' >go/client/go.mod
+	echo 'package client; import "net"; func Ask() { c, _ := net.Dial("tcp", ":6379"); c.Write([]byte("PING\n")) }' >go/client/c.go
+	printf '%s\n' 'package main; import ("a.test/client.go"; "net/http")' 'func main() { client.Ask()' \
+		'http.Get("http://127.0.0.1:6379/a") }' >go/app.go
+	(cd go && GOPROXY=off go build -ldflags=-s -o ../app .)
+	sends Go ./app 'PING.*  at app.go:2$'
+	says 'Go: the caller of net/http' 'GET /a.*  at app.go:3$'
+}
+
+in_java() {
+	printf '%s\n' 'package com.shop; class App { public static void main(String[] a) throws Exception {' 'org.db.Client.ask(); } }' >App.java
+	printf '%s\n' 'package org.db; public class Client { public static void ask() throws Exception { send(); }' \
+		'static void send() throws Exception {' 'new java.net.Socket("127.0.0.1", 6379).getOutputStream().write("PING\n".getBytes()); } }' >Client.java
+	javac -d . App.java Client.java
+	sends Java 'java com.shop.App' 'PING.*  at Client.java:3, from App.java:2$'
+}
+
+in_rust() {
+	mkdir -p registry/src/index/client-1.0
+	echo 'use std::io::Write; pub fn ask() { std::net::TcpStream::connect("127.0.0.1:6379").unwrap().write(b"PING\n").unwrap(); }' \
+		>registry/src/index/client-1.0/lib.rs
+	printf '%s\n' '#[path = "registry/src/index/client-1.0/lib.rs"] mod client;' 'fn main() { client::ask(); }' >app.rs
+	rustc -g app.rs
+	sends Rust ./app 'PING.*  at app.rs:2$'
+}
+
+# The key expires during the fault. The error is far from both the fault and the failure.
+comparison() {
+	local dir
+	cat >lease.sh <<-'E'
+		exec 3<>/dev/tcp/127.0.0.1/6379
+		ask() { echo "$*" >&3; read -r reply <&3; }
+		routine() { for key in {a..k}; do ask EXISTS $key; done; }
+		ask SET lease 1 EX 2; ask PING; routine; ask USUAL; routine
+		ask RENAME lease job; renamed=$reply
+		[[ $renamed == +* ]] && ask SET done 1
+		routine
+		[[ $renamed == +* ]] || simrun fail 'no job'
+	E
+	answers 1 'a find shows a new error' 'no such key.*\[new error\]' \
+		simrun hunt -j 1 -runs 3 -shrink 0 -until-fail -dependency redis -fault late-message:data=PING,for=3s sh -c "$redis bash lease.sh"
+	says 'and a missing request' 'SET done.*\[missing\]'
+	silent 'but no error that also occurs without faults' USUAL
+	dir=$(sed -n 's/^reproduce: simrun replay //p' "$out_file")
+	answers 1 'a replay keeps the comparison' '\[new error\]' simrun replay -messages all "$dir"
+	answers 1 'shrink compares too' '\[new error\]' simrun shrink -j 1 -runs 3 "$dir"
+}
+
+in_python
+in_c
+comparison
+if [ "${1-}" = soak ]; then
+	have Go go && in_go
+	have Java javac && in_java
+	have Rust rustc && in_rust
+fi
+done_testing

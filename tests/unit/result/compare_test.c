@@ -1,0 +1,85 @@
+/* What differs between the conversations of a find and of its control. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+#include <string.h>
+
+#include "run/result/conversation/compare.h"
+
+/* One event a second, separated by commas: a request, <a reply, ! the fault, ? omitted events, or . for none. @ begins
+ * a source. */
+static json_t *events_of(const char *script, bool fails)
+{
+	json_t *events = json_array();
+	json_int_t ns = 0;
+
+	for (size_t n; (n = strcspn(script, ",")); script += n + (script[n] != 0)) {
+		const bool reply = *script == '<';
+		const char *kind = *script == '!' ? "fault" : *script == '?' ? "omitted" : "data";
+		const size_t text = strcspn(script, ",@");
+
+		ns += 1000000000;
+		if (*script != '.')
+			json_array_append_new(events,
+					      json_pack("{s:I, s:I, s:I, s:s, s:s, s:s, s:b, s:s%, s:s%}", "index", ns,
+							"time_ns", ns, "read_ns", ns, "kind", kind, "from",
+							reply ? "db" : "app", "to", reply ? "app" : "db", "reply",
+							reply, "text", script + reply, text - reply, "source",
+							script + text, n - text));
+	}
+	if (fails)
+		json_array_append_new(events, json_pack("{s:I, s:s}", "time_ns", ns + 1, "kind", "failure"));
+	return events;
+}
+
+static void expect(const char *found, const char *without_faults, const char *differences)
+{
+	json_t *events = events_of(found, true), *again = events_of(found, true), *e;
+	json_t *control = events_of(without_faults, false);
+	struct buf text = {0};
+
+	conversation_compare(events, control);
+	for (size_t i = 0; (e = json_array_get(events, i)); i++)
+		if (json_object_get(e, "excerpt"))
+			buf_addf(&text, "%s [%s] ", talk_member(e, "text"), talk_member(e, "difference"));
+	assert_string_equal(text.len ? text.data : "", differences);
+	assert_true(conversation_keep_comparison(again, events) && json_equal(again, events));
+	buf_clear(&text);
+	json_decref(events);
+	json_decref(again);
+	json_decref(control);
+}
+
+static void differences_are_shown(void **state)
+{
+	expect("!,GET a,UNDO,<ok", ".,GET a", "UNDO [new] ok [] ");
+	expect("!,GET a,GET b", ".,SET a,GET a,GET b", "SET a [missing] ");
+	expect("POST 1,!,POST 1", "POST 1,.,.,POST 2", "POST 1 [] POST 1 [sent 2 times, 1 without faults] ");
+	expect("!,GET a,SET a y,GET b,SET b,SET a x", ".,SET b,SET a x,GET b,GET a,SET a y",
+	       "SET a y [] SET a x [overtaken by the request of 3.000000s] ");
+	expect("!,SET a@2,SET a@1", ".,SET a@1,SET a@2", "SET a [] SET a [overtaken by the request of 2.000000s] ");
+	expect("POP,POP,!,.,.,.,.", "POP,POP,POP,POP,POP", "POP [the last one; every 1s without faults] ");
+	expect("!,A,<-ERR x,B,<-ERR x", ".,A,<-ERR x,B,<+OK", "B [] -ERR x [new error] ");
+	expect("!,A,<HTTP/1.1 500", ".,A,<HTTP/1.1 404", "A [] HTTP/1.1 500 [new error] ");
+}
+
+static void noise_is_not_shown(void **state)
+{
+	expect("!,SET t 1700", ".,SET t 1500", "");
+	expect("PING,!,PING,PING,PING,PING,PING", "PING,PING,PING,PING", "");
+	expect("!,A,A,A,A,.,.,.,.,.,.", ".,A,A,A,A", "");
+	expect("!,?,B", ".,A,B", "");
+	expect("!,TLS data,TLS data", ".,TLS data", "");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(differences_are_shown),
+		cmocka_unit_test(noise_is_not_shown),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,146 @@
+#include "tracer/observe/sender.h"
+
+#include "base/line_template.h"
+#include "base/mem.h"
+#include "netsim/net.h"
+#include "tracer/core/sim.h"
+#include "tracer/debug/goroutines.h"
+#include "tracer/debug/thread_stack.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <xxhash.h>
+
+enum { ALIKE_MAX = 100, SINCE_FAULT_MAX = 2000, TOTAL_MAX = 6000, TRIES = 4, GOROUTINES_MAX = 200, HEAD_BYTES = 48 };
+
+struct sending_process {
+	unsigned stacks;
+	bool has_lines;
+	uint64_t goroutines_at;
+};
+
+/* ---- Go's HTTP client writes in one goroutine, while its caller waits in another ---- */
+
+static bool has_function(const struct stack *stack, const char *name)
+{
+	for (size_t i = 0; i < stack->n; i++)
+		if (stack->v[i].function && !strcmp(stack->v[i].function, name))
+			return true;
+	return false;
+}
+
+struct callers {
+	struct buf location;
+	bool differ;
+};
+
+/* Clears the stack. */
+static void add_if_caller(struct callers *c, struct stack *stack)
+{
+	struct buf location = {0};
+
+	if (has_function(stack, "net/http.(*persistConn).roundTrip")) {
+		stack_program_lines(stack, &location);
+		c->differ |= !location.len || (c->location.len && strcmp(c->location.data, location.data) != 0);
+		buf_clear(&c->location);
+		c->location = location;
+	}
+	stack_clear(stack);
+}
+
+static void add_thread(struct sim *s, struct task *t, struct callers *c)
+{
+	struct stack stack = {0};
+	struct raw_stack raw;
+	struct goroutine g;
+
+	raw_stack_take(s, t, &raw);
+	if (raw.goroutine && goroutine_of_system_stack(t, raw.goroutine, &g))
+		goroutine_stack(s, t, &g, &stack);
+	else
+		raw_stack_symbolise(&raw, &stack);
+	raw_stack_clear(&raw);
+	add_if_caller(c, &stack);
+}
+
+/* Nothing cheap ties a caller to its connection, so all callers must agree. Returns the number of stacks taken. */
+static unsigned find_http_caller(struct sim *s, struct task *t, struct sending_process *p, struct buf *out)
+{
+	struct goroutine *all;
+	const size_t n = goroutines_off_threads(s, t, &p->goroutines_at, &all);
+	struct callers c = {.differ = n > GOROUTINES_MAX};
+	unsigned stacks = 0;
+
+	for (; stacks < n && !c.differ; stacks++) {
+		struct stack stack = {0};
+
+		goroutine_stack(s, t, &all[stacks], &stack);
+		add_if_caller(&c, &stack);
+	}
+	map_each(&s->kern.threads, i) {
+		struct thread *other = s->kern.threads.vals[i];
+
+		if (other->proc == t->thread->proc && other != t->thread && thread_task(other))
+			add_thread(s, thread_task(other), &c);
+	}
+	if (!c.differ && c.location.len)
+		buf_adds(out, c.location.data);
+	buf_clear(&c.location);
+	free(all);
+	return stacks;
+}
+
+/* ---- any program ---- */
+
+static uint64_t kind_of_write(const struct node *from, const char *data, size_t n)
+{
+	char head[HEAD_BYTES + 1] = "", shape[sizeof head];
+
+	for (size_t i = 0; data && i < MIN(n, (size_t)HEAD_BYTES); i++)
+		head[i] = isalnum((unsigned char)data[i]) ? data[i] : ' ';
+	return XXH3_64bits_withSeed(shape, line_template(shape, sizeof shape, head), node_index(from));
+}
+
+static struct sending_process *process_of(struct senders *all, const struct proc *proc)
+{
+	const uint64_t key = (uint64_t)proc->pid << 32 | proc_host(proc)->execs;
+
+	if (!map_get(&all->processes, key))
+		map_put(&all->processes, key, xnew(struct sending_process));
+	return map_get(&all->processes, key);
+}
+
+char *sender_location(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n)
+{
+	struct task *t = s->current;
+	struct sending_process *p;
+	struct stack stack = {0};
+	struct buf location = {0};
+	unsigned stacks = 1;
+
+	if (!t || !t->in_call || t->call.aio || t->thread->proc->doomed ||
+	    node_index(t->thread->proc->node) != node_index(from))
+		return NULL;
+	p = process_of(all, t->thread->proc);
+	if ((p->stacks >= TRIES && !p->has_lines) || all->since_fault >= SINCE_FAULT_MAX || all->total >= TOTAL_MAX ||
+	    map_increment(&all->alike, kind_of_write(from, data, n)) > ALIKE_MAX)
+		return NULL;
+	thread_stack(s, t, &stack);
+	if (has_function(&stack, "net/http.(*persistConn).writeLoop"))
+		stacks += find_http_caller(s, t, p, &location);
+	else
+		stack_program_lines(&stack, &location);
+	p->stacks++;
+	p->has_lines |= location.len || stack.goroutine || (stack.n && stack.v[stack.n - 1].managed);
+	all->since_fault += stacks;
+	all->total += stacks;
+	stack_clear(&stack);
+	return location.data;
+}
+
+void senders_note_fault(struct senders *all)
+{
+	map_clear(&all->alike);
+	all->since_fault = 0;
+}

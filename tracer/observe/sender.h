@@ -1,0 +1,25 @@
+/* The source location that has written a message, for the recorder. */
+#ifndef TRACER_OBSERVE_SENDER_H
+#define TRACER_OBSERVE_SENDER_H
+
+#include "base/map.h"
+
+struct node;
+struct sim;
+
+/* A stack costs as much as dozens of syscalls, so a long run gets only some. All zero is the start of a run. */
+struct senders {
+	struct map processes;
+	struct map alike; /* since the last fault: the number of stacks for each kind of write */
+	unsigned since_fault, total;
+};
+
+/*
+ * Call it while the syscall that writes the bytes is handled. Returns "shop.py:13, from shop.py:20" on the heap, or
+ * NULL.
+ */
+char *sender_location(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n);
+/* The messages after a fault matter most, so they get a new allowance. */
+void senders_note_fault(struct senders *all);
+
+#endif
