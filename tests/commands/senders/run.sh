@@ -37,7 +37,7 @@ in_go() {
 	mkdir -p go/client
 	printf '%s\n' 'module a.test/app' 'go 1.19' 'require a.test/client.go v1.0.0' 'replace a.test/client.go => ./client' >go/go.mod
 	echo 'module a.test/client.go' >go/client/go.mod
-	echo 'package client; import "net"; func Ask() { c, _ := net.Dial("tcp", ":6379"); c.Write([]byte("PING\n")) }' >go/client/c.go
+	printf %s 'package client; import "net"; func Ask() { c, _ := net.Dial("tcp", ":6379"); c.Write([]byte("PING\n")) }' >go/client/c.go
 	printf '%s\n' 'package main; import ("a.test/client.go"; "net/http")' 'func main() { client.Ask()' \
 		'http.Get("http://127.0.0.1:6379/a") }' >go/app.go
 	(cd go && GOPROXY=off go build -ldflags=-s -o ../app .)
@@ -54,11 +54,13 @@ in_java() {
 }
 
 in_rust() {
-	mkdir -p registry/src/index/client-1.0
-	echo 'use std::io::Write; pub fn ask() { std::net::TcpStream::connect("127.0.0.1:6379").unwrap().write(b"PING\n").unwrap(); }' \
-		>registry/src/index/client-1.0/lib.rs
-	printf '%s\n' '#[path = "registry/src/index/client-1.0/lib.rs"] mod client;' 'fn main() { client::ask(); }' >app.rs
-	rustc -g app.rs
+	mkdir -p registry/src/index/client-1.0/src
+	printf %s 'use std::io::Write; pub fn ask() { std::net::TcpStream::connect("127.0.0.1:6379").unwrap().write(b"PING\n").unwrap(); }' \
+		>registry/src/index/client-1.0/src/lib.rs
+	printf '%s\n' 'extern crate client;' 'fn main() { client::ask(); }' >app.rs
+	# As Cargo does: in the crate's directory, with an absolute path.
+	(cd registry/src/index/client-1.0 && rustc -g --crate-type lib --crate-name client --out-dir "$OLDPWD" "$PWD/src/lib.rs")
+	rustc -g -L . app.rs
 	sends Rust ./app 'PING.*  at app.rs:2$'
 }
 

@@ -36,18 +36,18 @@ static json_t *events_of(const char *script, bool fails)
 
 static void expect(const char *found, const char *without_faults, const char *differences)
 {
-	json_t *events = events_of(found, true), *again = events_of(found, true), *e;
+	json_t *first = events_of(found, true), *again = events_of(found, true), *e;
 	json_t *control = events_of(without_faults, false);
 	struct buf text = {0};
 
-	conversation_compare(events, control);
-	for (size_t i = 0; (e = json_array_get(events, i)); i++)
+	conversation_compare(first, control);
+	for (size_t i = 0; (e = json_array_get(first, i)); i++)
 		if (json_object_get(e, "excerpt"))
 			buf_addf(&text, "%s [%s] ", talk_member(e, "text"), talk_member(e, "difference"));
 	assert_string_equal(text.len ? text.data : "", differences);
-	assert_true(conversation_keep_comparison(again, events) && json_equal(again, events));
+	assert_true(conversation_keep_comparison(again, first) && json_equal(again, first));
 	buf_clear(&text);
-	json_decref(events);
+	json_decref(first);
 	json_decref(again);
 	json_decref(control);
 }
