@@ -60,8 +60,8 @@ answers 1 'and one that accepts half a reply' 'needs 1 fault: the connection end
 answers 0 'the correct client passes' 'error-reply [1-9]' "${client[@]}" "${pay[@]}"
 says 'also with cut replies' 'partial-message [1-9]'
 server=("${hunt[@]}" -runs 20 -faults repeated-request)
-answers 1 'a hunt finds a race with a copy' 'the request arrives twice, (when|at)' "${server[@]}" -env BUG=race "${pay[@]}"
-answers 1 'and a server that forgets its keys' 'the request arrives twice, .* apart' "${server[@]}" -env BUG=forgets "${pay[@]}"
+answers 1 'a hunt finds a race with a copy' 'request arrives twice, (when|at)' "${server[@]}" -env BUG=race "${pay[@]}"
+answers 1 'and a server that forgets its keys' 'request arrives twice, .* apart' "${server[@]}" -env BUG=forgets "${pay[@]}"
 answers 0 'the correct server passes' 'repeated-request [1-9]' "${server[@]}" "${pay[@]}"
 answers 0 'other hunts name the kind' 'default,repeated-request' "${hunt[@]}" -runs 3 -faults mild,-stop -env BUG=race "${pay[@]}"
 
