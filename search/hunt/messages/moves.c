@@ -68,6 +68,15 @@ bool move_holds_reply(const struct message_class *cls, enum move move)
 	return cls->role == MESSAGE_REPLY && move == MOVE_HOLD;
 }
 
+/* The reply to the message, or the message itself if the log has none. */
+static const struct sent_message *reply_to(const struct message_class *cls, const struct sent_message *m)
+{
+	for (const struct sent_message *next = m; (next = message_log_next(&cls->conversation->log, next));)
+		if (next->size && next->place.connection == m->place.connection && next->place.from_server)
+			return next;
+	return m;
+}
+
 /* ---- what the options allow ---- */
 
 static bool reaches_link(const struct profile *p, unsigned kind, const struct message_place *m)
@@ -149,6 +158,8 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 		return allows_on_link(mv, MOVE_LATE_REPLY, &m->place);
 	if ((cls->role == MESSAGE_REPLY && move != MOVE_CRASH_SENDER) || (moves[move].at_reply && !has_reply(cls)))
 		return false;
+	if ((move == MOVE_CUT && m->size < 2) || (move == MOVE_CUT_REPLY && reply_to(cls, m)->size < 2))
+		return false;
 	if (move == MOVE_STALE_REPLY && !has_reply(cls))
 		return false;
 	if ((move == MOVE_LATE_REPLY || move == MOVE_TIE) && !timeout_of(mv, cls))
@@ -229,15 +240,6 @@ static void repeat(struct mover *mv, struct fault_spec *fault)
 {
 	fault->when.step = (uint64_t)rng_range(&mv->rng, 1, 2);
 	fault->when.last += fault->when.step * (uint64_t)rng_range(&mv->rng, 1, REPEATS_MAX);
-}
-
-/* The reply to the message, or the message itself if the log has none. */
-static const struct sent_message *reply_to(const struct message_class *cls, const struct sent_message *m)
-{
-	for (const struct sent_message *next = m; (next = message_log_next(&cls->conversation->log, next));)
-		if (next->size && next->place.connection == m->place.connection && next->place.from_server)
-			return next;
-	return m;
 }
 
 /* Headers are short, so half of the cuts favour the beginning. */
