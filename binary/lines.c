@@ -72,6 +72,13 @@ static bool line_at(const struct lines *l, uint64_t addr, Dwarf_Die *unit, struc
 	return true;
 }
 
+const char *lines_directory(const struct lines *l, uint64_t addr)
+{
+	Dwarf_Die unit;
+
+	return l->dwarf && unit_of(l->dwarf, addr, &unit) ? die_text(&unit, DW_AT_comp_dir) : NULL;
+}
+
 bool lines_find(const struct lines *l, uint64_t addr, const char **file, int *line)
 {
 	struct source_location at;

@@ -35,5 +35,7 @@ bool lines_find(const struct lines *l, uint64_t addr, const char **file, int *li
  * Returns their number, which is 0 if the address has no line.
  */
 size_t lines_inlined(const struct lines *l, uint64_t addr, struct source_location *out, size_t max);
+/* The directory at which the relative paths of this address begin, or NULL. */
+const char *lines_directory(const struct lines *l, uint64_t addr);
 
 #endif

@@ -53,8 +53,10 @@ uint64_t package_in_go(const struct code_map *m, const char *function, const cha
 	return 0;
 }
 
-uint64_t package_in_native(const struct code_map *m, const char *path)
+uint64_t package_in_native(const struct code_map *m, uint64_t address, const char *path)
 {
+	if (path && *path != '/' && !strstr(path, "/vendor/")) /* Cargo compiles each crate in its own directory */
+		path = lines_directory(&m->lines, address);
 	return package_below(path, "/registry/src/", 2) | package_below(path, "/git/checkouts/", 1) |
 	       package_below(path, "/vendor/", 1) | package_below(m->path, "-packages/", 1);
 }

@@ -10,7 +10,7 @@
 struct code_map;
 
 uint64_t package_in_go(const struct code_map *m, const char *function, const char *path);
-uint64_t package_in_native(const struct code_map *m, const char *path);
+uint64_t package_in_native(const struct code_map *m, uint64_t address, const char *path);
 /* Python or Java. A class does not show where it came from, so only one without a package gives 0. */
 uint64_t package_in_managed(const char *function, const char *path);
 

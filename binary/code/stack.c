@@ -57,7 +57,8 @@ static void name_frame(struct stack_frame *f, const struct code_map *m, const st
 	f->own = f->is_go ? code_own_in_go(function, at->path)
 			  : code_own_file(m->path) && code_own_in_native(function, at->path);
 	if (f->own)
-		f->package = f->is_go ? package_in_go(m, function, at->path) : package_in_native(m, at->path);
+		f->package =
+			f->is_go ? package_in_go(m, function, at->path) : package_in_native(m, f->address, at->path);
 	free(plain);
 }
 

@@ -46,7 +46,7 @@ struct recorder {
 	struct senders senders;
 	uint64_t last_id;
 	size_t faults; /* the spans that have an event */
-	bool stopped;
+	bool stopped, is_set_up;
 };
 
 static struct talk_event *add_event(struct recorder *r, enum talk_kind kind, int64_t ns, const char *from, char *text)
@@ -105,7 +105,7 @@ static void add_new_faults(struct sim *s)
 		const struct fault_span *span = &s->fault_spans->v[r->faults];
 
 		add_event(r, TALK_FAULT, span->from_ns, span->target, NULL)->span = r->faults;
-		senders_note_fault(&r->senders);
+		senders_renew(&r->senders);
 	}
 }
 
@@ -128,6 +128,10 @@ static struct talk_event *add_traffic(struct sim *s, const struct capture_traffi
 
 static char *source_of_write(struct sim *s, const struct capture_traffic *t)
 {
+	if (!s->recorder->is_set_up && s->res->setup != SETUP_OPEN) {
+		s->recorder->is_set_up = true;
+		senders_renew(&s->recorder->senders);
+	}
 	return sender_location(s, &s->recorder->senders, t->from, t->data, t->len);
 }
 

@@ -139,7 +139,7 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	return location.data;
 }
 
-void senders_note_fault(struct senders *all)
+void senders_renew(struct senders *all)
 {
 	map_clear(&all->alike);
 	all->since_fault = 0;

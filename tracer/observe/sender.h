@@ -19,7 +19,7 @@ struct senders {
  * NULL.
  */
 char *sender_location(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n);
-/* The messages after a fault matter most, so they get a new allowance. */
-void senders_note_fault(struct senders *all);
+/* The messages after set-up and after a fault matter most, so they get a new allowance. */
+void senders_renew(struct senders *all);
 
 #endif

@@ -17,14 +17,18 @@ in_python() {
 	mkdir site-packages
 	echo 'def send(c, data): c.send(data)' >site-packages/client.py
 	cat >app.py <<-'E'
-		import client, socket, time
+		import client, os, socket, time
 		c = socket.create_connection(("127.0.0.1", 6379))
 		client.send(c, "ECHO Zoë\n".encode())
 		c.send(b"ECHO corked\n", socket.MSG_MORE)
 		time.sleep(1)
+		for n in range(110): c.send(b"ECHO %d\n" % n); c.recv(999)
+		os.system("simrun setup-complete"); c.send(b"ECHO 999\n")
 	E
 	sends Python 'PYTHONPATH=site-packages python3 -S app.py' 'ECHO Zoë\\n  at app.py:3$'
 	says 'data that TCP sends later has the line that wrote it' 'ECHO corked.*  at app.py:4$'
+	says 'frequent writes lose their lines' 'ECHO 109\\n$'
+	says 'until set-up ends' 'ECHO 999.*  at app.py:7$'
 }
 
 in_c() {
