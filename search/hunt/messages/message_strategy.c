@@ -7,6 +7,7 @@
 #include "search/hunt/messages/moves.h"
 #include "search/hunt/weighted.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,7 +18,7 @@ enum {
 	REPEAT_FACTOR = 16,    /* a move is repeated early only if it is this much cheaper than the untried ones */
 	ALONE_FACTOR = 4,      /* the same for its first run alone, after one in a group */
 	GROUP_MAX = 6,
-	LATER_CLASS_PERIOD = 4, /* in runs: a first fault for a class that needs a run of its own */
+	LATER_CLASS_PERIOD = 4, /* in runs: first faults for classes of RANK_LATER */
 	STALL_PERCENT = 20,     /* of the other strategies' runs with faults */
 };
 
@@ -81,10 +82,12 @@ static bool needs_earlier_fault(const struct mover *mv, const struct message_cla
 	return cls->conversation->plan.n != mv->h->options->faults.plan.n;
 }
 
-static bool may_be_grouped(const struct mover *mv, const struct message_class *cls, enum move move)
+static bool may_be_grouped(const struct mover *mv, const struct attempts *g, const struct message_class *cls,
+			   enum move move)
 {
 	return !mv->h->focus && !cls->tries[move] && !((cls->grouped | cls->stays_alone) >> move & 1) &&
-	       !needs_earlier_fault(mv, cls);
+	       (g->is_first_pass || !needs_earlier_fault(mv, cls)) &&
+	       cls->conversation == mv->classes.v[g->v->cls].conversation;
 }
 
 /* A message at which the move can join the group, or NULL. The client gets time to recover between two faults. */
@@ -97,7 +100,7 @@ static const struct sent_message *place_in(const struct mover *mv, const struct 
 			      mv->h->options->faults.preset != LEVEL_MILD;
 	const int64_t gap_ns = is_dense ? 0 : MIN((run->last_ns - run->first_ns) / (2 * GROUP_MAX), NS_PER_S);
 
-	if (!may_be_grouped(mv, cls, move) || !moves_go_together(g->v[0].move, move))
+	if (!may_be_grouped(mv, g, cls, move) || !moves_go_together(g->v[0].move, move))
 		return NULL;
 	for (size_t i = 0; i < cls->nmessages; i++) {
 		bool is_free = startup_cost(mv, cls->messages[i]) == 0;
@@ -152,19 +155,21 @@ static enum move first_move(const struct mover *mv, const struct message_class *
  */
 static bool pick_first(const struct mover *mv, const struct attempts *g, enum rank below, struct attempt *best)
 {
-	enum rank least = below;
+	unsigned least = UINT_MAX;
 
 	for (size_t i = 0; i < mv->classes.n && !mv->h->focus; i++) {
 		const struct message_class *cls = &mv->classes.v[i];
-		const enum move move = depth_of(cls) || rank_of(mv, cls) >= least ? MOVES : first_move(mv, cls);
+		const enum move move = depth_of(cls) || rank_of(mv, cls) >= below ? MOVES : first_move(mv, cls);
+		const unsigned order = ((rank_of(mv, cls) == RANK_LATER ? MOVES : 0) + move) * RANKS + rank_of(mv, cls);
 
-		if (move == MOVES || (g->n && (cls->operation.changes != mv->classes.v[g->v->cls].operation.changes ||
-					       !place_in(mv, g, cls, move))))
+		if (move == MOVES || order >= least ||
+		    (g->n && (cls->operation.changes != mv->classes.v[g->v->cls].operation.changes ||
+			      !place_in(mv, g, cls, move))))
 			continue;
-		least = rank_of(mv, cls);
+		least = order;
 		*best = (struct attempt){.cls = i, .move = move};
 	}
-	return least < below;
+	return least != UINT_MAX;
 }
 
 static double score_of(const struct mover *mv, const struct message_class *cls, enum move move)
@@ -238,7 +243,8 @@ static struct coverage coverage_of(const struct mover *mv)
 		}
 		c.classes += c.pairs > earlier_pairs;
 		c.hit_classes += cls->hits || cls->group_hits;
-		c.missed_later_classes += c.pairs > earlier_pairs && !cls->hits && needs_earlier_fault(mv, cls);
+		c.missed_later_classes +=
+			c.pairs > earlier_pairs && !(cls->hits | cls->group_hits) && needs_earlier_fault(mv, cls);
 	}
 	return c;
 }
@@ -284,7 +290,7 @@ static void choose(void *self, struct recipe *t)
 	g->is_first_pass = has_first_pass(mv, ++mv->runs % LATER_CLASS_PERIOD ? RANK_LATER : RANKS);
 	ENSURE(pick(mv, g, g->v));
 	cls = &mv->classes.v[g->v->cls];
-	takes_more = may_be_grouped(mv, cls, g->v->move);
+	takes_more = may_be_grouped(mv, g, cls, g->v->move);
 	recipe_set_plan(t, &cls->conversation->plan);
 	left_ns -= add_attempt(
 		mv, g,
