@@ -69,6 +69,8 @@ exit(a != c)' || why+=" the plan of the plan is another one;"
 quit() { sed -n 's/.*"text":"\(fault[^"]*\|phase[^"]*\|quiet[^"]*\)".*/\1/p' run/.simrun/*/trace.jsonl; }
 
 # ---- nodes ----
+script 'SIMRUN_IP=10.0.0.2 SIMRUN_NODE=n1 sleep 9 & sleep 3; getent hosts n1'
+try 'new-address: the name follows' "e['addresses_changed'] == 1 and a == 1" '^10.0.0.253 ' -fault new-address:node=n1,at=1s
 script 'n n1 log log 20 100; sleep 5; wait; cat log'
 try 'crash: killed and started again, with its files' "e['processes_killed'] == 1 and a == 1" '^line 20$' -fault crash:node=n1,at=450ms,downtime=1s
 equal 'crash: it began anew' "$(grep -c '^line 1$' a.out)" 2

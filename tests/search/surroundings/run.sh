@@ -81,12 +81,11 @@ part_calendar() {
 for _ in 1 2 3; do
 	now=$(date "+$1")
 	[[ $now > $last ]] || simrun fail 'the log is out of order'
-	[ "$2" != expires ] || [ "$now" -lt "$3" ] || simrun fail 'the licence has expired'
 	last=$now
 	sleep "${PAUSE:-60}"
 done
 END
-	local berlin=(-env 'TZ=CET-1CEST,M3.5.0,M10.5.0/3') until=("${hunt[@]}" -runs 60 -until-fail) now
+	local berlin=(-env 'TZ=CET-1CEST,M3.5.0,M10.5.0/3') until=("${hunt[@]}" -runs 60 -until-fail)
 	answers 1 'a time without its day' 'its date reaches (midnight|the end of a .*) in UTC' "${until[@]}" bash log.sh %T
 	answers 1 'a day without its month' 'its date reaches the end of a (month|year)' "${until[@]}" bash log.sh %d%T
 	answers 1 'local time' 'its date reaches the end of summer time in CET' "${until[@]}" "${berlin[@]}" bash log.sh %F%T
@@ -98,9 +97,14 @@ END
 		"${hunt[@]}" -runs 2 sh -c 'date -d "TZ=\"America/New_York\" 12:00"; sleep 200'
 	succeeds '-epoch turns it off' "${hunt[@]}" -runs 12 -epoch 2027-05-05 bash log.sh %T
 	succeeds 'so does a short test' "${hunt[@]}" -runs 12 -env PAUSE=2 bash log.sh %T
-	now=$(simrun bash -c 'date +%s <log.sh' | head -n 1)
+}
+
+part_expiry() {
+	local now
+	echo 'sleep 200; [ "$(date +%s | tee /dev/stderr)" -lt "$1" ] || simrun fail "the licence has expired"' >licence.sh
+	now=$(simrun sh licence.sh 9999999999 2>&1 | grep -m 1 -xE '[0-9]+')
 	answers 0 'what expires does not fail the hunt' '^only at a later date.*expired' \
-		"${hunt[@]}" -runs 24 bash log.sh %s expires "$((now + 7200))"
+		"${hunt[@]}" -runs 17 sh licence.sh "$((now + 1000))"
 }
 
 part_retries() {
@@ -148,11 +152,13 @@ END
 		'failure 1 failure 2 must retry'
 }
 
-for part in ${*:-setup address calendar retries}; do
+[ $# -gt 0 ] || set -- setup address calendar expiry retries
+for part; do
 	case $part in
 	setup) part_setup ;;
 	address) part_address ;;
 	calendar) part_calendar ;;
+	expiry) part_expiry ;;
 	retries) part_retries ;;
 	*) not_ok "$part" 'no such part' ;;
 	esac
