@@ -5,28 +5,33 @@ VERSION := 0.3.0
 PREFIX ?= /usr/local
 DESTDIR ?=
 CC ?= gcc
+# The compiler's target selects a folder of arch/. tools/check-libraries.sh reports a missing compiler.
+ARCH := $(firstword $(subst -, ,$(shell $(CC) -dumpmachine 2>/dev/null || uname -m)))
+-include arch/$(ARCH)/flags.mk
 
 B := build$(if $(SAN),-san)
 # A new compiler or library brings new warnings, so only CI and make lint set this to -Werror.
 WERROR ?=
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wno-unused-parameter $(WERROR)
-LIBS := -lseccomp -lunwind-x86_64 -lunwind -lcap -ljansson -lxxhash -lZydis -lexpat -lm
+LIBS := -lseccomp -lunwind-generic -lunwind -lcap -ljansson -lxxhash -lZydis -lexpat -lm
 # A sanitizer's report needs only line numbers, and the rest of -g takes a quarter of the build time.
 CFLAGS ?= $(if $(SAN),-O0 -g1,-O2 -g)
 # With sanitizers, optimising repays its time only in the folders that compute.
-$(foreach d,base vclock netsim fsfaults checker binary tests/unit,build-san/$(d)/%): private CFLAGS += -O1
+$(foreach d,base arch vclock netsim fsfaults checker binary tests/unit,build-san/$(d)/%): private CFLAGS += -O1
 comma := ,
 SANFLAGS := $(if $(SAN),-fsanitize=address$(comma)undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer -DSIMRUN_SAN)
-SIMCFLAGS := -std=gnu11 -I. -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DSIMRUN_VERSION='"$(VERSION)"' $(WARN) $(SANFLAGS) -MMD -MP
+SIMCFLAGS := -std=gnu11 -I. -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DSIMRUN_VERSION='"$(VERSION)"' $(WARN) $(SANFLAGS) -MMD -MP$(if $(ARCH_CFLAGS), $(ARCH_CFLAGS))
 ALLCFLAGS = $(CFLAGS) $(SIMCFLAGS) $(CPPFLAGS)
 
-DIRS := base vclock kernel netsim fsfaults checker binary run tracer engine search adapters cli
+DIRS := base arch vclock kernel netsim fsfaults checker binary run tracer engine search adapters cli
 # Sources that run inside guests have rules of their own, here or in the rules.mk of their folder.
 GUEST_SRCS := tracer/guest/vdso/vdso.c
+GUEST_HEADERS := sdk/c/simrun_wire.h $(wildcard arch/*.h arch/$(ARCH)/*.h)
+OTHER_ARCHS := $(filter-out arch/$(ARCH)/,$(dir $(wildcard arch/*/abi.h)))
 EMBEDDED_OBJS := $(B)/tracer/guest/vdso_blob.o $(B)/tracer/guest/guest_files.o
 .DEFAULT_GOAL := all
 -include $(sort $(shell find $(DIRS) -name rules.mk))
-SRCS := $(filter-out $(GUEST_SRCS),$(foreach d,$(DIRS),$(sort $(shell find $(d) -name '*.c'))))
+SRCS := $(filter-out $(GUEST_SRCS) $(OTHER_ARCHS:=%),$(foreach d,$(DIRS),$(sort $(shell find $(d) -name '*.c'))))
 OBJS := $(SRCS:%.c=$(B)/%.o) $(EMBEDDED_OBJS) $(B)/sdk/c/simrun.o
 SAN_OBJS := $(if $(SAN),$(B)/tests/lib/sanitizers/reports.o)
 LIBOBJS := $(filter-out $(B)/cli/main.o,$(OBJS))
@@ -72,19 +77,20 @@ $(B)/%.o: %.c $(B)/flags
 
 # A change of compiler or flags checks the libraries, and rebuilds everything.
 $(B)/flags: FORCE
+	$(if $(wildcard arch/$(ARCH)/*.c),,$(error simrun is not ported to $(ARCH); see arch/README.md))
 	@mkdir -p $(B)
 	@echo '$(CC) $(ALLCFLAGS)' | cmp -s - $@ || \
 		{ tools/check-libraries.sh $(CC) $(CFLAGS) $(CPPFLAGS) $(LDFLAGS) && echo '$(CC) $(ALLCFLAGS)' > $@; }
 
-# The vDSO that guests get: freestanding, one segment, no relocations (see tracer/guest/vdso/vdso.lds).
-VDSO_CFLAGS := -O2 -fPIC -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables -fcf-protection=none \
-	-fno-builtin -mno-sse -I. -Wall -Wextra -Wno-unused-parameter
-$(B)/vdso.so: tracer/guest/vdso/vdso.c tracer/guest/vdso/vdso.map tracer/guest/vdso/vdso.lds tracer/guest/vdso.h sdk/c/simrun_wire.h
+# The vDSO that guests get: freestanding, one segment, no relocations (see vdso.lds in arch/).
+VDSO_CFLAGS := -O2 -fPIC -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables $(ARCH_GUEST_CFLAGS) \
+	-fno-builtin $(ARCH_VDSO_CFLAGS) -I. -Wall -Wextra -Wno-unused-parameter
+$(B)/vdso.so: tracer/guest/vdso/vdso.c $(wildcard arch/$(ARCH)/vdso.*) tracer/guest/vdso.h $(GUEST_HEADERS)
 	@mkdir -p $(B)
 	$(call say,CC $<)
-	$(Q)$(CC) $(VDSO_CFLAGS) -nostdlib -shared -Wl,-soname,linux-vdso.so.1 -Wl,--version-script=tracer/guest/vdso/vdso.map \
+	$(Q)$(CC) $(VDSO_CFLAGS) -nostdlib -shared -Wl,-soname,linux-vdso.so.1 -Wl,--version-script=arch/$(ARCH)/vdso.map \
 		-Wl,--hash-style=both -Wl,-z,max-page-size=4096 -Wl,--build-id=none -Wl,-Bsymbolic \
-		-Wl,-T,tracer/guest/vdso/vdso.lds -o $@ tracer/guest/vdso/vdso.c
+		-Wl,-T,arch/$(ARCH)/vdso.lds -o $@ tracer/guest/vdso/vdso.c
 
 $(B)/tracer/guest/vdso_blob.o: tracer/guest/vdso_blob.S $(B)/vdso.so
 	@mkdir -p $(@D)
@@ -92,14 +98,14 @@ $(B)/tracer/guest/vdso_blob.o: tracer/guest/vdso_blob.S $(B)/vdso.so
 	$(Q)$(CC) -DVDSO_SO='"$(B)/vdso.so"' -c -o $@ $<
 
 # Files of every run's view: freestanding too, since they must suit any libc, or none.
-GUESTFILE_CFLAGS := -O2 -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables -fcf-protection=none -I. -Wall -Wextra
-$(B)/voidstar.so: sdk/antithesis/voidstar.c sdk/c/simrun_wire.h
+GUESTFILE_CFLAGS := -O2 -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables $(ARCH_GUEST_CFLAGS) -I. -Wall -Wextra
+$(B)/voidstar.so: sdk/antithesis/voidstar.c $(GUEST_HEADERS)
 	@mkdir -p $(B)
 	$(call say,CC $<)
 	$(Q)$(CC) $(GUESTFILE_CFLAGS) -fPIC -nostdlib -shared -Wl,-soname,libvoidstar.so -Wl,--hash-style=both -Wl,-z,noexecstack \
 		-Wl,--build-id=none -s -o $@ $<
 
-$(B)/stop_faults: sdk/antithesis/stop_faults.c sdk/c/simrun_wire.h
+$(B)/stop_faults: sdk/antithesis/stop_faults.c $(GUEST_HEADERS)
 	@mkdir -p $(B)
 	$(call say,CC $<)
 	$(Q)$(CC) $(GUESTFILE_CFLAGS) -fno-pie -nostdlib -static -Wl,-z,noexecstack -Wl,--build-id=none -s -o $@ $<

@@ -1,5 +1,6 @@
 #include "binary/delay.h"
 
+#include "arch/x86_code.h"
 #include "binary/x86.h"
 
 #include <string.h>
@@ -101,10 +102,10 @@ static bool pass(const struct delay_loop *l, unsigned from, struct state *s)
 	return taken(l->op[l->n - 1].what, s->f);
 }
 
-uint64_t delay_pass(const struct delay_loop *l, struct user_regs_struct *r, uint64_t most)
+uint64_t delay_pass(const struct delay_loop *l, struct regs *r, uint64_t most)
 {
 	enum { CF = 1, ZF = 0x40, SF = 0x80, OF = 0x800 };
-	struct state s = {.f = {r->eflags & ZF, r->eflags & SF, r->eflags & CF, r->eflags & OF}}, last;
+	struct state s = {.f = {X86_REG(r, eflags) & ZF, X86_REG(r, eflags) & SF, X86_REG(r, eflags) & CF, X86_REG(r, eflags) & OF}}, last;
 	uint64_t passes = 1;
 	bool on;
 
@@ -118,7 +119,7 @@ uint64_t delay_pass(const struct delay_loop *l, struct user_regs_struct *r, uint
 		on = pass(l, 0, &s);
 	}
 	if (passes == 1) {
-		r->rip += DELAY_PAUSE_LEN;
+		r->pc += DELAY_PAUSE_LEN;
 		return 1;
 	}
 	/* Flags are not set here: where they matter the last pass is executed from its head, and traps once more. */
@@ -127,7 +128,7 @@ uint64_t delay_pass(const struct delay_loop *l, struct user_regs_struct *r, uint
 			follow(&l->op[i], &last);
 	for (unsigned i = 0; i < GPRS; i++)
 		*insn_reg(r, i) = last.reg[i];
-	r->rip = l->flags_live ? r->rip - l->head : r->rip + DELAY_PAUSE_LEN;
+	r->pc = l->flags_live ? r->pc - l->head : r->pc + DELAY_PAUSE_LEN;
 	return passes - l->flags_live;
 }
 
@@ -232,6 +233,7 @@ static bool read_pass(struct reading *x, size_t from, size_t pause, struct delay
 	ZydisDecodedInstruction i;
 	ZydisDecoder dec;
 
+	X86_ONLY();
 	ZydisDecoderInit(&dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
 	x->flags = F_NONE;
 	l->pause = DELAY_OPS;

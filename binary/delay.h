@@ -9,11 +9,12 @@
 #ifndef TRACER_DELAY_H
 #define TRACER_DELAY_H
 
+#include "arch/regs.h"
+
 #include <Zydis/Zydis.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <sys/user.h>
 
 /* The bytes of the instruction. */
 #define DELAY_PAUSE 0xf3, 0x90
@@ -51,6 +52,6 @@ bool delay_loop(const unsigned char *code, size_t n, size_t at, struct delay_loo
  * r: the thread stands at the PAUSE. Makes at most so many passes, at least one, and says how many they were. The thread is put where
  * it goes on by itself: into the last pass, whose rest it executes.
  */
-uint64_t delay_pass(const struct delay_loop *l, struct user_regs_struct *r, uint64_t most);
+uint64_t delay_pass(const struct delay_loop *l, struct regs *r, uint64_t most);
 
 #endif

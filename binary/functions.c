@@ -1,5 +1,6 @@
 #include "binary/functions.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 
 #include <Zydis/Zydis.h>
@@ -36,7 +37,7 @@ static void find_table(struct functions *f)
 bool functions_open(struct functions *f, const unsigned char *data, size_t size)
 {
 	*f = (struct functions){.data = data, .size = size};
-	if (!elf_file_open_memory(&f->file, data, size) || f->file.header.e_machine != EM_X86_64 || !f->file.nsegments) {
+	if (!elf_file_open_memory(&f->file, data, size) || f->file.header.e_machine != ARCH_ELF_MACHINE || !f->file.nsegments) {
 		functions_close(f);
 		return false;
 	}
@@ -105,6 +106,7 @@ static bool is_padding(const unsigned char *code, const unsigned char *end)
 	ZydisDecodedInstruction i;
 	ZydisDecoder dec;
 
+	X86_ONLY();
 	ZydisDecoderInit(&dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
 	for (; code < end; code += i.length)
 		if (ZYAN_FAILED(ZydisDecoderDecodeInstruction(&dec, NULL, code, (size_t)(end - code), &i)) ||

@@ -1,12 +1,12 @@
 #include "binary/hwrand_scan.h"
 
+#include "arch/x86_code.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/delay.h"
 #include "binary/functions.h"
 
 #include <Zydis/Zydis.h>
-#include <emmintrin.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -37,26 +37,6 @@ static enum hwrand_kind confirmed(const struct functions *e, const ZydisDecoder 
 	case ZYDIS_MNEMONIC_XSAVEC: return at == hit + 5 ? HW_XSAVEC : HW_NONE;
 	default: return HW_NONE;
 	}
-}
-
-/* The next 0f c7, 0f ae, 0f a2 or f3 90, with three more bytes behind; NULL: none. A gigabyte takes about 0.1 s. */
-static const unsigned char *next_opcode(const unsigned char *c, const unsigned char *end)
-{
-	const __m128i first = _mm_set1_epi8(0x0f), c7 = _mm_set1_epi8((char)0xc7), ae = _mm_set1_epi8((char)0xae),
-		      a2 = _mm_set1_epi8((char)0xa2), f3 = _mm_set1_epi8((char)0xf3), nop = _mm_set1_epi8((char)0x90);
-
-	for (; end - c >= 20; c += 16) {
-		__m128i here = _mm_loadu_si128((const void *)c), next = _mm_loadu_si128((const void *)(c + 1));
-		__m128i second = _mm_or_si128(_mm_or_si128(_mm_cmpeq_epi8(next, c7), _mm_cmpeq_epi8(next, ae)), _mm_cmpeq_epi8(next, a2));
-		__m128i pause = _mm_and_si128(_mm_cmpeq_epi8(here, f3), _mm_cmpeq_epi8(next, nop));
-		int bits = _mm_movemask_epi8(_mm_or_si128(_mm_and_si128(_mm_cmpeq_epi8(here, first), second), pause));
-		if (bits)
-			return c + __builtin_ctz((unsigned)bits);
-	}
-	for (; end - c >= 5; c++)
-		if ((c[0] == 0x0f && (c[1] == 0xc7 || c[1] == 0xae || c[1] == 0xa2)) || (c[0] == 0xf3 && c[1] == 0x90))
-			return c;
-	return NULL;
 }
 
 /* What the bytes may be, before anything is decoded. */
@@ -97,7 +77,7 @@ static void scan_segment(const struct functions *e, const ZydisDecoder *dec, con
 	uint64_t known = 0;
 	bool linker = false;
 
-	for (; (c = next_opcode(c, end)); c++) {
+	for (; (c = x86_next_opcode(c, end)); c++) {
 		uint64_t hit = (uint64_t)(c - e->data);
 		enum hwrand_kind kind;
 		if (!likely(from, c, end))
@@ -121,6 +101,7 @@ void hwrand_scan(const unsigned char *data, size_t size, struct hwrand_sites *ou
 	*out = (struct hwrand_sites){0};
 	if (!functions_open(&e, data, size))
 		return;
+	X86_ONLY();
 	ZydisDecoderInit(&dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
 	for (unsigned i = 0; i < e.file.nsegments; i++)
 		if (functions_code(&e, e.file.segments + i))

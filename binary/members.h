@@ -2,10 +2,11 @@
 #ifndef BINARY_MEMBERS_H
 #define BINARY_MEMBERS_H
 
+#include "arch/arch.h"
 #include "base/buf.h"
 #include "binary/lines.h"
 
-enum { FRAME_REGISTERS = 16 };
+enum { FRAME_REGISTERS = ARCH_DWARF_REGISTERS };
 
 /* What is known of a function's variables. */
 struct frame_values {

@@ -1,5 +1,6 @@
 #include "binary/points_scan.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "binary/x86.h"
 #include "binary/functions.h"
@@ -231,6 +232,7 @@ void points_scan(struct symbols *names, struct memo_digest digest, unsigned arou
 
 	if (!names->image.data || !functions_open(&c.f, names->image.data, names->image.size))
 		return;
+	X86_ONLY();
 	ZydisDecoderInit(&c.dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
 	for (c.code = c.f.file.segments; c.code < c.f.file.segments + c.f.file.nsegments; c.code++)
 		if (functions_code(&c.f, c.code))

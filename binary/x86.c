@@ -1,9 +1,12 @@
 #include "binary/x86.h"
 
+#include "arch/x86_code.h"
+
 bool insn_decode(const unsigned char *code, size_t n, ZydisDecodedInstruction *i, ZydisDecodedOperand *op)
 {
 	ZydisDecoder dec;
 
+	X86_ONLY();
 	ZydisDecoderInit(&dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
 	return ZYAN_SUCCESS(ZydisDecoderDecodeFull(&dec, code, n, i, op));
 }

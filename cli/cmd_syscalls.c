@@ -1,4 +1,5 @@
 /* simrun syscalls [-json FILE] [NAME ...]: the table of system calls, for people and for programs. */
+#include "arch/arch.h"
 #include "kernel/abi/syscalls.h"
 #include "cli/cmd.h"
 #include "engine/report/reference/syscall_list.h"
@@ -17,7 +18,7 @@ static void help(void)
 {
 	printf("usage: simrun syscalls [OPTIONS] [NAME ...]\n"
 	       "\n"
-	       "Lists the x86-64 Linux syscalls and how simrun handles each:\n"
+	       "Lists the " ARCH_TITLE " Linux syscalls and how simrun handles each:\n"
 	       "  EMULATE  the supervisor emulates it; the kernel never runs it\n"
 	       "  PROXY    the supervisor runs it on the real file, on behalf of the caller\n"
 	       "  OBSERVE  the kernel runs it in the caller, and the supervisor observes the result\n"

@@ -1,10 +1,12 @@
 /*
- * Numbers of the Linux x86-64 ABI that the simulated kernel needs. The C library's POSIX headers (errno.h, fcntl.h,
+ * Numbers of the Linux ABI that the simulated kernel needs. The C library's POSIX headers (errno.h, fcntl.h,
  * poll.h, signal.h, time.h) give the common ones; what lives in <sys/…> or <linux/…> is repeated here, so that nothing
  * below tracer includes those. Sources: include/uapi of Linux 6.18.
  */
 #ifndef KERNEL_ABI_H
 #define KERNEL_ABI_H
+
+#include "arch/arch.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -38,7 +40,7 @@ enum { K_EPOLL_CTL_ADD = 1, K_EPOLL_CTL_DEL = 2, K_EPOLL_CTL_MOD = 3 };
 struct k_epoll_event {
 	uint32_t events;
 	uint64_t data;
-} __attribute__((packed));
+} ARCH_EPOLL_PACKING;
 
 enum { K_NSIG = 64 };
 #define K_SIGBIT(sig) (1ull << ((sig)-1))
@@ -48,7 +50,7 @@ enum { K_NSIG = 64 };
 #define K_SA_NODEFER 0x40000000u
 #define K_SA_RESETHAND 0x80000000u
 
-/* struct kernel_sigaction of the x86-64 ABI. */
+/* struct kernel_sigaction. */
 struct k_sigaction {
 	uint64_t handler; /* 0 SIG_DFL, 1 SIG_IGN, else a guest address */
 	uint64_t flags;

@@ -1,5 +1,6 @@
 #include "kernel/chardev.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "kernel/node.h"
 #include "kernel/task.h"
@@ -126,7 +127,7 @@ bool chardev_is_random(const struct file *f)
 
 struct file *eof_new(struct kern *k)
 {
-	enum { LARGEFILE = 0100000 }; /* the kernel adds it to every open */
+	enum { LARGEFILE = ARCH_O_LARGEFILE }; /* the kernel adds it to every open */
 
 	return chardev_open(k, "null", O_RDONLY | LARGEFILE);
 }

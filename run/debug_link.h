@@ -11,12 +11,12 @@
 #ifndef RUN_DEBUG_LINK_H
 #define RUN_DEBUG_LINK_H
 
+#include "arch/regs.h"
 #include "base/buf.h"
 
 #include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
-#include <sys/user.h>
 
 enum { DEBUG_CONDITION_MAX = 256, DEBUG_TRAIL_MAX = 256, DEBUG_TRANSFER_MAX = 1 << 16 };
 
@@ -61,8 +61,8 @@ struct debug_thread {
 };
 
 struct debug_registers {
-	struct user_regs_struct general;
-	struct user_fpregs_struct fp;
+	struct regs general;
+	struct fp_regs fp;
 };
 
 struct debug_code {

@@ -238,7 +238,7 @@ static bool on_notification(struct sim *s, const struct seccomp_notif *n)
 	t->notify_id = n->id;
 	t->ip = n->data.instruction_pointer;
 	t->call.nr = carrier_notified_number(n->data.nr);
-	if (n->data.arch != AUDIT_ARCH_X86_64)
+	if (n->data.arch != ARCH_AUDIT)
 		t->call.nr = -1 - n->data.nr; /* int $0x80: no row has a negative number */
 	for (int i = 0; i < 6; i++)
 		t->call.arg[i] = n->data.args[i];
@@ -253,22 +253,17 @@ static bool on_notification(struct sim *s, const struct seccomp_notif *n)
 
 static void on_seccomp_stop(struct sim *s, struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	if (s->gdb)
 		gdb_slice_ends(s);
 	pt_getregs(t->tid, &r);
 	t->park = PARK_STOP;
 	t->steppable = false;
-	t->ip = r.rip;
-	t->sp = r.rsp;
-	t->call.nr = carrier_traced_number(r.orig_rax);
-	t->call.arg[0] = r.rdi;
-	t->call.arg[1] = r.rsi;
-	t->call.arg[2] = r.rdx;
-	t->call.arg[3] = r.r10;
-	t->call.arg[4] = r.r8;
-	t->call.arg[5] = r.r9;
+	t->ip = r.pc;
+	t->sp = r.sp;
+	t->call.nr = carrier_traced_number(&r);
+	regs_get_args(&r, t->call.arg);
 	signal_stops(false);
 	watchdog_cancel_in_call(s, t);
 	dispatch_call(s, t);

@@ -1,6 +1,7 @@
 /* The program of a service, and when it starts and stops. The parser of simrun.json checks the copied values. */
 #include "adapters/compose/translation.h"
 
+#include "arch/arch.h"
 #include "base/duration.h"
 #include "base/mem.h"
 #include "run/config/node/settings.h"
@@ -45,8 +46,10 @@ static int translate_image(struct container *c)
 	json_t *root;
 
 	if (platform && strcmp(platform, "linux") != 0 &&
-	    strncmp(platform, "linux/amd64", strlen("linux/amd64")) != 0 && strcmp(platform, "linux/x86_64") != 0)
-		return keys_refuse(c->t, c->name, "platform", "simrun runs only linux/amd64, not %.100s", platform);
+	    strncmp(platform, "linux/" ARCH_OCI_NAME, strlen("linux/" ARCH_OCI_NAME)) != 0 &&
+	    strcmp(platform, "linux/" ARCH_NAME) != 0)
+		return keys_refuse(c->t, c->name, "platform", "simrun runs only linux/" ARCH_OCI_NAME ", not %.100s",
+				   platform);
 	if (!image && !(project && json_object_get(c->service, "build")))
 		return keys_refuse(c->t, c->name, "image", "missing; name the service's image");
 	name = image ? xstrdup(image) : xasprintf("%s-%s", project, c->name);

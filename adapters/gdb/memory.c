@@ -1,4 +1,5 @@
 /* The packets for memory, registers and thread-local variables. */
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "adapters/gdb/server.h"
@@ -64,39 +65,6 @@ void memory_write(struct server *sv, const char *args)
 
 /* ---- registers ---- */
 
-/* `count` registers of gdb's default description for x86-64 Linux. */
-struct register_run {
-	size_t offset;   /* in struct debug_registers */
-	unsigned stored; /* bytes there; 0: the x87 tag word, which is stored in an abridged form */
-	unsigned size;   /* bytes in a packet */
-	unsigned count, stride;
-};
-
-/* clang-format off */
-#define WORD(name) {offsetof(struct debug_registers, general.name), 8, 8, 1, 0}
-#define HALF(name) {offsetof(struct debug_registers, general.name), 4, 4, 1, 0}
-#define FP(name, skip, bytes) {offsetof(struct debug_registers, fp.name) + (skip), bytes, 4, 1, 0}
-static const struct register_run layout[] = {
-	WORD(rax), WORD(rbx), WORD(rcx), WORD(rdx), WORD(rsi), WORD(rdi), WORD(rbp), WORD(rsp),
-	WORD(r8), WORD(r9), WORD(r10), WORD(r11), WORD(r12), WORD(r13), WORD(r14), WORD(r15), WORD(rip),
-	HALF(eflags), HALF(cs), HALF(ss), HALF(ds), HALF(es), HALF(fs), HALF(gs),
-	{offsetof(struct debug_registers, fp.st_space), 10, 10, 8, 16},
-	FP(cwd, 0, 2), FP(swd, 0, 2), FP(ftw, 0, 0), FP(rip, 4, 4), FP(rip, 0, 4), FP(rdp, 4, 4), FP(rdp, 0, 4), FP(fop, 0, 2),
-	{offsetof(struct debug_registers, fp.xmm_space), 16, 16, 16, 16},
-	FP(mxcsr, 0, 4), WORD(orig_rax), WORD(fs_base), WORD(gs_base),
-};
-/* clang-format on */
-
-/* Two bits for each x87 register: 3 if it is empty. */
-static uint32_t full_tag_word(unsigned abridged)
-{
-	uint32_t word = 0;
-
-	for (unsigned i = 0; i < 8; i++)
-		word |= abridged & 1U << i ? 0 : 3U << 2 * i;
-	return word;
-}
-
 static bool fetch_registers(struct server *sv, int tid, struct debug_registers *r)
 {
 	struct buf data = {0};
@@ -114,16 +82,13 @@ static bool fetch_registers(struct server *sv, int tid, struct debug_registers *
 void memory_read_registers(struct server *sv, const char *args)
 {
 	struct debug_registers r;
+	struct buf bytes = {0};
 
 	if (!fetch_registers(sv, sv->thread, &r))
 		return;
-	for (const struct register_run *run = layout; run < layout + ARRAY_LEN(layout); run++)
-		for (size_t i = 0; i < run->count; i++) {
-			uint32_t value[4] = {run->stored ? 0 : full_tag_word(r.fp.ftw)};
-
-			memcpy(value, (const char *)&r + run->offset + i * run->stride, run->stored);
-			hex_add(&sv->reply, value, run->size);
-		}
+	x86_gdb_encode(&r.general, &r.fp, &bytes);
+	hex_add(&sv->reply, bytes.data, bytes.len);
+	buf_clear(&bytes);
 }
 
 void memory_write_registers(struct server *sv, const char *args)
@@ -136,19 +101,14 @@ void memory_write_registers(struct server *sv, const char *args)
 	if (!may_write(sv) || !fetch_registers(sv, sv->thread, &r))
 		return;
 	if (!sv->call_tid) {
-		sv->run_pc = r.general.rip;
-		sv->run_sp = r.general.rsp;
+		sv->run_pc = r.general.pc;
+		sv->run_sp = r.general.sp;
 		sv->call_tid = sv->thread;
 	}
-	for (const struct register_run *run = layout; run < layout + ARRAY_LEN(layout); run++)
-		for (size_t i = 0; i < run->count; i++) {
-			buf_reset(&value);
-			hex_decode(&value, &args, run->size);
-			if (value.len == run->size)
-				memcpy((char *)&r + run->offset + i * run->stride, value.data, run->stored);
-		}
+	hex_decode(&value, &args, strlen(args) / 2);
+	x86_gdb_decode(&r.general, &r.fp, &value);
 	/* gdb restores the registers when the function has returned. */
-	if (sv->thread == sv->call_tid && r.general.rip == sv->run_pc && r.general.rsp == sv->run_sp)
+	if (sv->thread == sv->call_tid && r.general.pc == sv->run_pc && r.general.sp == sv->run_sp)
 		sv->call_tid = 0;
 	buf_adds(&sv->reply, timeline_request(sv->timeline, m, &r, NULL, NULL) ? "E03" : "OK");
 	buf_clear(&value);
@@ -191,7 +151,7 @@ void memory_thread_local(struct server *sv, const char *args)
 	if (link_map &&
 	    !(sv->knows_module_id && memory_fetch(sv, link_map + sv->module_id_offset, &module, sizeof module)))
 		module = 0;
-	if (module && memory_fetch(sv, r.general.fs_base + 8, &vector, sizeof vector) &&
+	if (module && memory_fetch(sv, X86_REG(&r.general, fs_base) + 8, &vector, sizeof vector) &&
 	    memory_fetch(sv, vector + 16 * module, &block, sizeof block) && block && block != UINT64_MAX)
 		buf_addf(&sv->reply, "%" PRIx64, block + offset);
 	else

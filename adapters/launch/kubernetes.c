@@ -1,5 +1,6 @@
 #include "adapters/launch/kubernetes.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "run/exit_codes.h"
 #include "engine/shard/options.h"
@@ -101,8 +102,8 @@ static json_t *pod_spec(const struct kubernetes_job *job)
 	/* In a shared process namespace simrun is not pid 1, so SIGTERM ends it with a status that causes a retry. */
 	return json_pack("{s:s, s:b, s:b, s:{s:s, s:s}, s:[o], s:[{s:s, s:{s:s}}], s:o*}", "restartPolicy", "Never",
 			 "automountServiceAccountToken", false, "shareProcessNamespace", true, "nodeSelector",
-			 "kubernetes.io/os", "linux", "kubernetes.io/arch", "amd64", "containers", container, "volumes",
-			 "name", VOLUME, "persistentVolumeClaim", "claimName", job->claim, "securityContext",
+			 "kubernetes.io/os", "linux", "kubernetes.io/arch", ARCH_OCI_NAME, "containers", container,
+			 "volumes", "name", VOLUME, "persistentVolumeClaim", "claimName", job->claim, "securityContext",
 			 volume_owner);
 }
 

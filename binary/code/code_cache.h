@@ -11,7 +11,7 @@
 uint64_t code_file_id(const struct stat *st);
 
 /*
- * The file that is now at the absolute path; NULL if that is no x86-64 ELF file. The result lives until
+ * The file that is now at the absolute path; NULL if that is no native ELF file. The result lives until
  * code_cache_clear(). Each hard link has its own, because a code_map has a name. An empty map is an empty cache.
  */
 struct code_map *code_cache_open(struct map *cache, const char *path);

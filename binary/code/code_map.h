@@ -46,7 +46,7 @@ struct code_function {
 	size_t go_index;
 };
 
-/* False, with *m empty, if the file is no x86-64 ELF file. code_cache.h keeps the files of a run open. */
+/* False, with *m empty, if the file is no native ELF file. code_cache.h keeps the files of a run open. */
 bool code_map_open(struct code_map *m, const char *path);
 void code_map_close(struct code_map *m);
 /* The key of the file's contents in the analysis cache. */

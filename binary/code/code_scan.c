@@ -1,5 +1,6 @@
 #include "binary/code/code_scan.h"
 
+#include "arch/arch.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/memo.h"
@@ -183,6 +184,8 @@ bool code_scan(struct code_map *m, const struct code_function *f, struct code_bo
 	uint64_t at = 0;
 
 	*out = (struct code_body){.function = *f};
+	if (!ARCH_X86_CODE)
+		return false;
 	ZydisDecoderInit(&decoder, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
 	for (; at < f->size; at += d.i.length) {
 		if (ZYAN_FAILED(ZydisDecoderDecodeInstruction(&decoder, &context, f->bytes + at, f->size - at, &d.i)))

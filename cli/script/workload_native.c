@@ -1,6 +1,7 @@
 /* Runs a workload outside a simulation: in real time, without faults, and with the same check of its history. */
 #include "cli/script/tool_commands.h"
 
+#include "arch/syscall.h"
 #include "base/mem.h"
 #include "run/config/scenario.h"
 #include "run/result/judge.h"
@@ -13,7 +14,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -93,7 +93,7 @@ static void run(struct workload *w, const struct native_host *native)
 
 	while (workload_step(w, result, now_ns(), &call)) {
 		result = perform(&call);
-		for (size_t i = 0; call.nr == SYS_fork && !result && i < ARRAY_LEN(script->call); i++)
+		for (size_t i = 0; call.nr == ARCH_SYS_FORK && !result && i < ARRAY_LEN(script->call); i++)
 			perform(&script->call[i]);
 	}
 }

@@ -1,5 +1,6 @@
 #include "kernel/abi/syscalls.h"
 
+#include "arch/syscall.h"
 #include "base/mem.h"
 
 #include <errno.h>
@@ -24,6 +25,8 @@ enum {
 	AIO = SYSF_AIO,
 };
 
+_Static_assert(ARCH_SYSCALL_SLOTS >= SYSROW_MAX, "sysrow_get() indexes the rows");
+
 #define UNUSED "no call has this number"
 
 #define SYS(nr, name, cls, args, flags, reason)                                                                    \
@@ -32,7 +35,7 @@ enum {
 	[nr] = {nr, #name, CLS_##cls, args, flags, 0, reason, argf},
 #define NATIVE(nr, name, args, reason) [nr] = {nr, #name, CLS_NATIVE, args, 0, 0, reason, ARGF_NONE},
 #define REFUSE(nr, name, args, err, flags, reason) [nr] = {nr, #name, CLS_REFUSE, args, HASH | (flags), err, reason, ARGF_NONE},
-static const struct sysrow rows[SYSROW_MAX] = {
+static const struct sysrow rows[ARCH_SYSCALL_SLOTS] = {
 #include "kernel/abi/syscalls.def"
 };
 #undef SYS

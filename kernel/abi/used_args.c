@@ -1,6 +1,8 @@
 /* An argument that only has to be zero counts as unused: the result shows whether it was. */
 #include "kernel/abi/used_args.h"
 
+#include "arch/syscall.h"
+
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <linux/kcmp.h>
@@ -12,7 +14,6 @@
 #include <sys/sem.h>
 #include <sys/shm.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 
 /* Sets of arguments, which are numbered from 0. */
@@ -141,7 +142,8 @@ static unsigned unused_by_semctl(int command)
 static unsigned unused_by_clone(uint64_t flags)
 {
 	return (flags & (CLONE_PARENT_SETTID | CLONE_PIDFD) ? 0 : ARG(2)) |
-	       (flags & (CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID) ? 0 : ARG(3)) | (flags & CLONE_SETTLS ? 0 : ARG(4));
+	       (flags & (CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID) ? 0 : ARG(ARCH_CLONE_CHILD_TID)) |
+	       (flags & CLONE_SETTLS ? 0 : ARG(ARCH_CLONE_TLS));
 }
 
 static unsigned unused_by(long nr, const uint64_t arg[6])

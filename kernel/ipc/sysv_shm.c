@@ -1,10 +1,10 @@
 #include "kernel/ipc/sysv_shm.h"
 
-enum { PAGE = 4096 };
+#include "arch/arch.h"
 
 static uint64_t pages(uint64_t size)
 {
-	return size / PAGE + (size % PAGE != 0);
+	return size / ARCH_PAGE + (size % ARCH_PAGE != 0);
 }
 
 static int new_segment(struct kern *k, struct proc *p, int key, uint64_t size, uint32_t flags, struct shm_segment **out)
@@ -15,7 +15,7 @@ static int new_segment(struct kern *k, struct proc *p, int key, uint64_t size, u
 
 	if (size < 1 || size > SYSV_SHM_MAX)
 		return -EINVAL;
-	if (pages(size) > UINT64_MAX / PAGE || s->shm_pages + pages(size) > SYSV_SHM_MAX)
+	if (pages(size) > UINT64_MAX / ARCH_PAGE || s->shm_pages + pages(size) > SYSV_SHM_MAX)
 		return -ENOSPC;
 	seg = arena_new_of(k->arena, struct shm_segment);
 	id = sysv_add(k, &s->shm, &seg->perm, p, key, flags, SYSV_SHM_MNI);

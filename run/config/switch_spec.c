@@ -1,5 +1,6 @@
 #include "run/config/switch_spec.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "binary/demangle.h"
@@ -12,7 +13,7 @@
 #include <string.h>
 
 #define DEFAULT_HOLD_NS INT64_C(5000000)
-#define USER_ADDRESS_MAX INT64_C(0x7fffffffefff)
+#define USER_ADDRESS_MAX ((int64_t)ARCH_ADDRESS_END - 1)
 #define HOLD_MAX_NS (INT64_C(86400) * 1000000000)
 
 static const char *const at_names[] = {"code", "start", "exit", "step", "access"};

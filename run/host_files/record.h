@@ -6,12 +6,12 @@
 #ifndef RUN_INPUTS_RECORD_H
 #define RUN_INPUTS_RECORD_H
 
+#include "arch/cpu.h"
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/map.h"
 #include "base/strvec.h"
 #include "run/host_files/auxv.h"
-#include "run/host_files/cpu.h"
 
 #include <stdbool.h>
 #include <stdint.h>

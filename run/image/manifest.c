@@ -1,5 +1,6 @@
 #include "run/image/manifest.h"
 
+#include "arch/arch.h"
 #include "base/buf.h"
 #include "base/mem.h"
 #include "run/image/digest.h"
@@ -11,7 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define PLATFORM "linux/amd64"
+#define PLATFORM "linux/" ARCH_OCI_NAME
 
 enum { DOCUMENTS_MAX = 1000, NAMES_SHOWN = 300 /* bytes */ };
 
@@ -84,7 +85,7 @@ static bool has_digest(const struct search *s, const json_t *descriptor)
 static bool runs_here(struct search *s, const json_t *j)
 {
 	const char *os = text_of(j, "os"), *architecture = text_of(j, "architecture");
-	char *platform = xasprintf("%s/%s", *os ? os : "linux", *architecture ? architecture : "amd64");
+	char *platform = xasprintf("%s/%s", *os ? os : "linux", *architecture ? architecture : ARCH_OCI_NAME);
 	const bool runs = !strcmp(platform, PLATFORM);
 
 	if (!runs && strcmp(os, "unknown") != 0) /* an attestation */

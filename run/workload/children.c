@@ -1,5 +1,6 @@
 #include "run/workload/children.h"
 
+#include "arch/syscall.h"
 #include "base/err.h"
 #include "base/mem.h"
 #include "vclock/clock.h"
@@ -10,7 +11,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -139,8 +139,8 @@ static void put_child_script(struct workload_host *host, const struct child *chi
 {
 	struct child_script script = {{
 		{SYS_setpgid, {0, 0}},
-		{SYS_dup2, {(uint64_t)child->in[0], STDIN_FILENO}},
-		{SYS_dup2, {(uint64_t)child->out[1], STDOUT_FILENO}},
+		{ARCH_SYS_DUP2, {(uint64_t)child->in[0], STDIN_FILENO}},
+		{ARCH_SYS_DUP2, {(uint64_t)child->out[1], STDOUT_FILENO}},
 		{SYS_execve, {host->memory + sizeof script}},
 		{SYS_exit_group, {STATUS_CANNOT_EXECUTE}},
 	}};
@@ -176,7 +176,7 @@ static bool work_for(struct children *all, struct child *child, struct workload_
 		*call = (struct workload_syscall){SYS_pipe2, {memory, O_CLOEXEC}};
 		return true;
 	case CHILD_FORK:
-		*call = (struct workload_syscall){.nr = SYS_fork};
+		*call = (struct workload_syscall){ARCH_SYS_FORK, {ARCH_FORK_ARGUMENT}};
 		put_child_script(all->host, child);
 		return true;
 	case CHILD_PIDFD:
@@ -285,7 +285,7 @@ static void after_success(struct children *all, struct child *child, int64_t res
 		all->host->get(all->host, child->step == CHILD_INPUT_PIPE ? child->in : child->out, sizeof child->in);
 		child->step = child->step == CHILD_INPUT_PIPE ? CHILD_OUTPUT_PIPE : CHILD_FORK;
 		break;
-	case SYS_fork:
+	case ARCH_SYS_FORK:
 		after_fork(all, child, (int)result);
 		break;
 	case SYS_pidfd_open:

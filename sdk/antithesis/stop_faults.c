@@ -1,14 +1,15 @@
 /* What ANTITHESIS_STOP_FAULTS names in a run: "$ANTITHESIS_STOP_FAULTS" SECONDS begins a quiet period. Without libc. */
+#include "arch/guest.h"
 #include "sdk/c/simrun_wire.h"
 
 #include <stddef.h>
+#include <sys/syscall.h>
 
 static long call3(long nr, long a, const void *b, long c)
 {
-	register long r10 __asm__("r10") = 0, r8 __asm__("r8") = 0;
 	long ret;
 
-	__asm__ volatile("syscall" : "=a"(ret) : "a"(nr), "D"(a), "S"(b), "d"(c), "r"(r10), "r"(r8) : "rcx", "r11", "memory");
+	GUEST_SYSCALL5(ret, nr, a, b, c, 0L, 0L);
 	return ret;
 }
 
@@ -40,7 +41,7 @@ __attribute__((used)) int stop_faults(long *stack)
 	unsigned long ns = stack[0] == 2 ? nanoseconds(argv[1]) : 0;
 
 	if (!ns) {
-		call3(1, 2, usage, sizeof usage - 1);
+		call3(SYS_write, 2, usage, sizeof usage - 1);
 		return 1;
 	}
 	for (const char *p = before; *p; p++)
@@ -51,5 +52,4 @@ __attribute__((used)) int stop_faults(long *stack)
 	return call3(SIMRUN_NR, SIMRUN_WIRE, msg, at - msg) < 0;
 }
 
-__asm__(".globl _start\n_start:\n\txor %ebp, %ebp\n\tmov %rsp, %rdi\n\tand $-16, %rsp\n\tcall stop_faults\n"
-	"\tmov %eax, %edi\n\tmov $231, %eax\n\tsyscall\n\thlt\n");
+GUEST_START(stop_faults);

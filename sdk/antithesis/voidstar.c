@@ -3,6 +3,7 @@
  * what programs say goes to the simulation. Freestanding, so that it suits any libc; it exists nowhere else, so it need
  * not ask whether there is a simulation.
  */
+#include "arch/guest.h"
 #include "sdk/c/simrun_wire.h"
 
 #include <stdbool.h>
@@ -11,12 +12,9 @@
 
 static long call(long wire, const void *msg, size_t n, void *reply, size_t room)
 {
-	register void *r10 __asm__("r10") = reply;
-	register size_t r8 __asm__("r8") = room;
 	long ret;
 
-	__asm__ volatile("syscall" : "=a"(ret) : "a"(SIMRUN_NR), "D"(wire), "S"(msg), "d"(n), "r"(r10), "r"(r8)
-			 : "rcx", "r11", "memory");
+	GUEST_SYSCALL5(ret, SIMRUN_NR, wire, msg, n, reply, room);
 	return ret;
 }
 
@@ -111,7 +109,7 @@ uint64_t init_coverage_module(size_t num_edges, const char *symbols)
 {
 	long first;
 
-	__asm__ volatile("syscall" : "=a"(first) : "a"(SIMRUN_NR_EDGES), "D"(num_edges), "S"(0), "d"(symbols) : "rcx", "r11", "memory");
+	GUEST_SYSCALL3(first, SIMRUN_NR_EDGES, num_edges, 0, symbols);
 	return first < 0 ? (uint64_t)1 << EDGE_BITS : (uint64_t)first;
 }
 

@@ -10,9 +10,10 @@
 #ifndef TRACER_CORE_LAYOUT_H
 #define TRACER_CORE_LAYOUT_H
 
+#include "arch/arch.h"
 #include "run/run.h"
 
-#define LAYOUT_END UINT64_C(0x7ffffffff000)
+#define LAYOUT_END ARCH_ADDRESS_END
 
 /*
  * The base varies by 2^(12 + vm.mmap_rnd_bits) bytes, and by 16 GiB for the stack. LAYOUT_LOWER covers the usual 28
@@ -31,7 +32,7 @@ static inline uint64_t layout_base(uint64_t stack_limit)
 			     : stack_limit < least - guard ? least
 							   : stack_limit + guard;
 
-	return (LAYOUT_END - gap + 4095) & ~UINT64_C(4095);
+	return arch_page_up(LAYOUT_END - gap);
 }
 
 #endif

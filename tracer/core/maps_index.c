@@ -1,5 +1,6 @@
 #include "tracer/core/maps_index.h"
 
+#include "arch/arch.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "tracer/filter/outer_filter.h"
@@ -15,7 +16,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-enum { PAGE = 4096, PROBED_PAGES = 256 };
+enum { PAGE = ARCH_PAGE_MIN, PROBED_PAGES = 256 };
 
 /* The ABI of PROCMAP_QUERY, which the build's headers may lack: include/uapi/linux/fs.h. */
 struct query {

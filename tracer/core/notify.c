@@ -1,9 +1,10 @@
 #include "tracer/core/notify.h"
 
+#include "arch/stubs.h"
+
 #include <errno.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <ucontext.h>
 
 #ifndef SECCOMP_IOCTL_NOTIF_SET_FLAGS
 #define SECCOMP_IOCTL_NOTIF_SET_FLAGS SECCOMP_IOW(4, uint64_t)
@@ -12,39 +13,15 @@
 #define SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP (1UL << 0)
 #endif
 
-/* Arguments: rdi listener, rsi request, rdx notification, rcx flag. */
-__asm__(".text\n"
-	".type notify_recv_asm,@function\n"
-	"notify_recv_asm:\n"
-	"	mov %rcx, %r8\n"
-	"notify_recv_window:\n"
-	"	cmpl $0, (%r8)\n"
-	"	jne notify_recv_cancel\n"
-	"	mov $16, %eax\n" /* __NR_ioctl */
-	"notify_recv_syscall:\n"
-	"	syscall\n"
-	"	ret\n"
-	"notify_recv_cancel:\n"
-	"	mov $-4, %rax\n" /* -EINTR */
-	"	ret\n"
-	".size notify_recv_asm, . - notify_recv_asm\n");
-
-long notify_recv_asm(long fd, unsigned long req, void *n, const volatile int *flag);
-extern const char notify_recv_window[], notify_recv_syscall[], notify_recv_cancel[];
-
 void notify_fixup(void *ucontext)
 {
-	ucontext_t *uc = ucontext;
-	uintptr_t ip = (uintptr_t)uc->uc_mcontext.gregs[REG_RIP];
-
-	if (ip >= (uintptr_t)notify_recv_window && ip <= (uintptr_t)notify_recv_syscall)
-		uc->uc_mcontext.gregs[REG_RIP] = (greg_t)(uintptr_t)notify_recv_cancel;
+	stub_cancel_ioctl(ucontext);
 }
 
 long notify_recv(int listener, struct seccomp_notif *n, const volatile int *flag)
 {
 	memset(n, 0, sizeof *n); /* the kernel refuses anything else */
-	return notify_recv_asm(listener, SECCOMP_IOCTL_NOTIF_RECV, n, flag);
+	return stub_ioctl_unless(listener, SECCOMP_IOCTL_NOTIF_RECV, n, flag);
 }
 
 static int answer(int listener, struct seccomp_notif_resp *r)

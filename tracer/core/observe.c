@@ -23,29 +23,18 @@ struct verdict observe_perform(struct call *c)
 struct verdict observe_perform_other(struct call *c, long nr, const uint64_t arg[6])
 {
 	pid_t tid = c->task->tid;
-	struct user_regs_struct saved, r;
+	struct regs saved, r;
 	struct verdict v;
 
 	pt_getregs(tid, &saved);
 	r = saved;
-	r.orig_rax = (unsigned long)nr;
-	r.rdi = arg[0];
-	r.rsi = arg[1];
-	r.rdx = arg[2];
-	r.r10 = arg[3];
-	r.r8 = arg[4];
-	r.r9 = arg[5];
+	regs_replace_syscall(&r, nr, arg, 6);
 	pt_setregs(tid, &r);
 	v = observe_perform(c);
 	if (v.kind != V_TRACED)
 		return v;
 	pt_getregs(tid, &r);
-	r.rdi = saved.rdi;
-	r.rsi = saved.rsi;
-	r.rdx = saved.rdx;
-	r.r10 = saved.r10;
-	r.r8 = saved.r8;
-	r.r9 = saved.r9;
+	regs_restore_args(&r, &saved);
 	pt_setregs(tid, &r);
 	return v;
 }

@@ -1,5 +1,6 @@
 #include "tracer/core/ptrace.h"
 
+#include "arch/x86_code.h"
 #include "base/err.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/notify.h"
@@ -7,13 +8,11 @@
 #include "tracer/core/sim.h"
 #include "tracer/guest/vdso_image.h"
 
-#include <elf.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -43,30 +42,26 @@ int pt_wait(pid_t tid)
 	return got == tid ? status : -1;
 }
 
-void pt_getregs(pid_t tid, struct user_regs_struct *r)
+void pt_getregs(pid_t tid, struct regs *r)
 {
-	struct iovec v = {r, sizeof *r};
-
 	memset(r, 0, sizeof *r);
-	if (ptrace(PTRACE_GETREGSET, tid, NT_PRSTATUS, &v) < 0 && errno != ESRCH)
+	if (!arch_get_regs(tid, r) && errno != ESRCH)
 		BUG("cannot read the registers of %d: %s", tid, strerror(errno));
 }
 
 int64_t pt_result(pid_t tid)
 {
-	return ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rax), 0);
+	return arch_result(tid);
 }
 
 void pt_set_result(pid_t tid, int64_t result)
 {
-	ptrace(PTRACE_POKEUSER, tid, offsetof(struct user, regs.rax), result);
+	arch_set_result(tid, result);
 }
 
-void pt_setregs(pid_t tid, const struct user_regs_struct *r)
+void pt_setregs(pid_t tid, const struct regs *r)
 {
-	struct iovec v = {(void *)(uintptr_t)r, sizeof *r};
-
-	if (ptrace(PTRACE_SETREGSET, tid, NT_PRSTATUS, &v) < 0 && errno != ESRCH)
+	if (!arch_set_regs(tid, r) && errno != ESRCH)
 		BUG("cannot set the registers of %d: %s", tid, strerror(errno));
 }
 
@@ -87,7 +82,7 @@ enum { PUSHF = 0x9c, POPF = 0x9d, INT3 = 0xcc, TRAP_FLAG = 0x100 };
 /* PUSHF or POPF when the next instruction is one, and how long it is; else 0. Removes observers' breakpoints from it. */
 static unsigned char flag_insn(pid_t tid, unsigned *len)
 {
-	long rip = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rip), 0);
+	long rip = x86_peek(tid, offsetof(struct regs, pc));
 	long code = ptrace(PTRACE_PEEKTEXT, tid, rip, 0);
 	unsigned char b[sizeof code];
 
@@ -103,7 +98,7 @@ static unsigned char flag_insn(pid_t tid, unsigned *len)
 /* The flag that a stepped PUSHF has pushed is the step's, not the guest's; the kernel hides it in registers only. */
 static void hide_trap_flag(pid_t tid)
 {
-	long rsp = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rsp), 0);
+	long rsp = x86_peek(tid, offsetof(struct regs, sp));
 	unsigned long flags = (unsigned long)ptrace(PTRACE_PEEKDATA, tid, rsp, 0);
 
 	ptrace(PTRACE_POKEDATA, tid, rsp, flags & ~(unsigned long)TRAP_FLAG);
@@ -116,17 +111,17 @@ static void hide_trap_flag(pid_t tid)
 static bool pop_flags(pid_t tid, unsigned len)
 {
 	const unsigned long long by_hand = 0x44cd5; /* CF PF AF ZF SF DF OF NT AC */
-	struct user_regs_struct r;
+	struct regs r;
 	unsigned long long v;
 
 	pt_getregs(tid, &r);
 	errno = 0;
-	v = (unsigned long long)ptrace(PTRACE_PEEKDATA, tid, r.rsp, 0);
-	if (errno || (v & TRAP_FLAG) || ((v ^ r.eflags) & 0x200000)) /* ID */
+	v = (unsigned long long)ptrace(PTRACE_PEEKDATA, tid, r.sp, 0);
+	if (errno || (v & TRAP_FLAG) || ((v ^ X86_REG(&r, eflags)) & 0x200000)) /* ID */
 		return false;
-	r.eflags = (r.eflags & ~by_hand) | (v & by_hand);
-	r.rsp += 8;
-	r.rip += len;
+	X86_REG(&r, eflags) = (X86_REG(&r, eflags) & ~by_hand) | (v & by_hand);
+	r.sp += 8;
+	r.pc += len;
 	pt_setregs(tid, &r);
 	return true;
 }
@@ -191,23 +186,16 @@ uint64_t pt_message(pid_t tid)
 	return m;
 }
 
-static void aim_remote(struct task *t, long nr, const uint64_t arg[6], const struct user_regs_struct *saved)
+static void aim_remote(struct task *t, long nr, const uint64_t arg[6], const struct regs *saved)
 {
-	struct user_regs_struct r = *saved;
+	struct regs r = *saved;
 
-	r.rip = proc_host(t->thread->proc)->vdso + vdso_image_symbol("__simrun_syscall");
-	r.orig_rax = (unsigned long)-1; /* no restart logic on the way */
-	r.rax = (unsigned long)nr;
-	r.rdi = arg[0];
-	r.rsi = arg[1];
-	r.rdx = arg[2];
-	r.r10 = arg[3];
-	r.r8 = arg[4];
-	r.r9 = arg[5];
+	regs_aim_syscall(&r, proc_host(t->thread->proc)->vdso + vdso_image_symbol("__simrun_syscall"), nr);
+	regs_set_args(&r, arg, 6);
 	pt_setregs(t->tid, &r);
 }
 
-static int64_t remote_result(struct sim *s, struct task *t, long nr, int status, const struct user_regs_struct *saved)
+static int64_t remote_result(struct sim *s, struct task *t, long nr, int status, const struct regs *saved)
 {
 	int64_t result;
 
@@ -224,7 +212,7 @@ static int64_t remote_result(struct sim *s, struct task *t, long nr, int status,
 
 int64_t pt_remote_call(struct sim *s, struct task *t, long nr, const uint64_t arg[6])
 {
-	struct user_regs_struct saved;
+	struct regs saved;
 	int status;
 
 	pt_getregs(t->tid, &saved);
@@ -250,7 +238,7 @@ static int next_notification(struct sim *s)
 
 int64_t pt_remote_notified(struct sim *s, struct task *t, long nr, const uint64_t arg[6])
 {
-	struct user_regs_struct saved;
+	struct regs saved;
 	long rc;
 
 	pt_getregs(t->tid, &saved);
@@ -267,7 +255,7 @@ int64_t pt_remote_notified(struct sim *s, struct task *t, long nr, const uint64_
 
 int pt_restart_aside(struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 	int status;
 
 	pt_getregs(t->tid, &r);
@@ -275,66 +263,55 @@ int pt_restart_aside(struct task *t)
 	status = pt_to_exit(t->tid); /* from outside of a call that is its entry, before the filter */
 	if (status == -1 || !WIFSTOPPED(status))
 		return -ESRCH;
-	r.rip = t->ip;
-	r.orig_rax = (unsigned long)t->call.nr;
-	r.eflags &= ~(unsigned long long)RESUME_FLAG; /* a fault sets it */
+	r.pc = t->ip;
+	regs_set_syscall(&r, t->call.nr);
+	regs_forget_fault(&r);
 	pt_setregs(t->tid, &r);
 	return pt_cont(t->tid, 0);
 }
 
 /* Has the thread, in the entry stop of a call, make another one first, for which the filter notifies. 0: it waits for the answer. */
-static int make_first(struct sim *s, pid_t tid, const struct user_regs_struct *saved, long nr, uint64_t arg)
+static int make_first(struct sim *s, pid_t tid, const struct regs *saved, long nr, uint64_t arg)
 {
-	struct user_regs_struct r = *saved;
+	struct regs r = *saved;
 
-	r.orig_rax = (unsigned long)nr;
-	r.rdi = arg;
+	regs_replace_syscall(&r, nr, &arg, 1);
 	pt_setregs(tid, &r);
 	pt_cont(tid, 0);
 	return next_notification(s);
 }
 
-static int rewind_to_entry(pid_t tid, const struct user_regs_struct *saved)
+int pt_repeat_call(pid_t tid, const struct regs *entry)
 {
-	struct user_regs_struct r = *saved;
+	struct regs r = *entry;
 	int status;
 
-	r.rip -= 2; /* the length of the syscall instruction */
-	r.rax = saved->orig_rax;
-	r.orig_rax = (unsigned long)-1;
+	regs_aim_syscall(&r, entry->pc - ARCH_SYSCALL_LENGTH, regs_syscall(entry));
 	pt_setregs(tid, &r);
 	pt_cont(tid, 0);
 	status = pt_wait(tid);
 	return status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP ? -ESRCH : 0;
 }
 
-int pt_repeat_call(pid_t tid)
-{
-	struct user_regs_struct r;
-
-	pt_getregs(tid, &r);
-	return rewind_to_entry(tid, &r);
-}
-
 /* That one is answered: the thread is put back to the entry stop it was in. result: of that one, if it is asked for. */
-static int enter_again(pid_t tid, const struct user_regs_struct *saved, int64_t *result)
+static int enter_again(pid_t tid, const struct regs *saved, int64_t *result)
 {
 	int status = pt_wait(tid);
 
 	if (status == -1 || !WIFSTOPPED(status))
 		return -ESRCH;
 	if (result)
-		*result = ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, regs.rax), 0);
-	return rewind_to_entry(tid, saved);
+		*result = arch_result(tid);
+	return pt_repeat_call(tid, saved);
 }
 
 /* The call is skipped, as by observe_fail(), and made anew behind the interrupt's stop. */
 int pt_shed_interrupt(pid_t tid)
 {
-	struct user_regs_struct saved;
+	struct regs saved;
 
 	pt_getregs(tid, &saved);
-	ptrace(PTRACE_POKEUSER, tid, offsetof(struct user, regs.orig_rax), -1L);
+	arch_set_syscall(tid, NO_SYSCALL);
 	ptrace(PTRACE_INTERRUPT, tid, 0, 0);
 	pt_cont(tid, 0);
 	return enter_again(tid, &saved, NULL);
@@ -347,11 +324,11 @@ int pt_shed_interrupt(pid_t tid)
  */
 int pt_install_fd(struct sim *s, struct task *t, int host_fd, int at)
 {
-	struct user_regs_struct saved;
+	struct regs saved;
 	int rc, back;
 
 	pt_getregs(t->tid, &saved);
-	rc = make_first(s, t->tid, &saved, CARRIER_NOTIFIED, saved.rdi);
+	rc = make_first(s, t->tid, &saved, CARRIER_NOTIFIED, regs_arg(&saved, 0));
 	if (rc)
 		return rc;
 	rc = notify_addfd(s->listener, s->notif->id, host_fd, at);
@@ -363,7 +340,7 @@ int pt_install_fd(struct sim *s, struct task *t, int host_fd, int at)
 
 static int perform_first(struct sim *s, struct task *t, long nr, uint64_t arg, int64_t *result)
 {
-	struct user_regs_struct saved;
+	struct regs saved;
 	int rc;
 
 	pt_getregs(t->tid, &saved);
@@ -392,12 +369,10 @@ int64_t pt_call_first(struct sim *s, struct task *t, long nr, uint64_t arg)
 
 struct verdict observe_fail(struct call *c, int64_t result)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
-	/* A call number of -1 is skipped, and rax is what the caller sees (seccomp(2), SECCOMP_RET_TRACE). */
 	pt_getregs(c->task->tid, &r);
-	r.orig_rax = (unsigned long)-1;
-	r.rax = (unsigned long)result;
+	regs_skip_syscall(&r, result);
 	pt_setregs(c->task->tid, &r);
 	return TRACED(result);
 }

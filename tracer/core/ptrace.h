@@ -2,12 +2,12 @@
 #ifndef TRACER_PTRACE_H
 #define TRACER_PTRACE_H
 
+#include "arch/thread.h"
 #include "tracer/core/call.h"
 
 #include <signal.h>
 #include <stdint.h>
 #include <sys/types.h>
-#include <sys/user.h>
 
 struct sim;
 struct task;
@@ -20,8 +20,6 @@ static inline int pt_event(int status)
 	return status >> 16;
 }
 enum { PT_SYSCALL_STOP = SIGTRAP | 0x80 };
-/* Set in eflags, the next instruction passes its breakpoint: hw_breakpoint_handler() in arch/x86/kernel/hw_breakpoint.c. */
-enum { RESUME_FLAG = 0x10000 };
 
 /*
  * The debugger (tracer/gdb) controls every instruction of one thread. pt_cont() of that thread is deferred: it happens when the
@@ -38,8 +36,8 @@ extern struct pt_observer {
 int pt_seize(pid_t tid);
 /* Waits for the thread's next stop or end; the status, or -1 when it is gone already. */
 int pt_wait(pid_t tid);
-void pt_getregs(pid_t tid, struct user_regs_struct *r);
-void pt_setregs(pid_t tid, const struct user_regs_struct *r);
+void pt_getregs(pid_t tid, struct regs *r);
+void pt_setregs(pid_t tid, const struct regs *r);
 int64_t pt_result(pid_t tid); /* of a call, in its exit stop: cheaper than all registers */
 void pt_set_result(pid_t tid, int64_t result);
 int pt_cont(pid_t tid, int sig);       /* 0 or -errno */
@@ -63,8 +61,8 @@ int pt_enter_dir(struct sim *s, struct task *t, int host_fd);
 int64_t pt_call_first(struct sim *s, struct task *t, long nr, uint64_t arg);
 /* Likewise: no PTRACE_INTERRUPT is pending any more. */
 int pt_shed_interrupt(pid_t tid);
-/* From the exit stop of a traced syscall back to its entry stop. 0 or -errno. */
-int pt_repeat_call(pid_t tid);
+/* From the exit stop of a traced syscall back to its entry stop, which had these registers. 0 or -errno. */
+int pt_repeat_call(pid_t tid, const struct regs *entry);
 /* Lets a thread that is about to restart its call make it from the vDSO; it returns to t->ip all the same. 0 or -errno. */
 int pt_restart_aside(struct task *t);
 /* An OBSERVE handler answers without letting the kernel perform the call: skips it, with this result. */

@@ -18,20 +18,13 @@ static bool is_stop(int status)
 /* Up to the entry stop, which comes before the filter. A stop outside a syscall, or of another, may come first. */
 static bool enter(const struct remote *r, long nr, const uint64_t arg[6])
 {
-	struct user_regs_struct regs = *r->regs;
+	struct regs regs = *r->regs;
 	struct __ptrace_syscall_info info = {0};
 
-	regs.rip = r->gadget;
-	regs.orig_rax = (unsigned long)-1;
-	regs.rax = (unsigned long)nr;
-	regs.rsp = 0; /* sigaltstack(2) fails on the alternate stack; a new thread gets its own stack later */
-	regs.eflags &= ~(unsigned long long)0x100; /* the trap flag */
-	regs.rdi = arg[0];
-	regs.rsi = arg[1];
-	regs.rdx = arg[2];
-	regs.r10 = arg[3];
-	regs.r8 = arg[4];
-	regs.r9 = arg[5];
+	regs_aim_syscall(&regs, r->gadget, nr);
+	regs_set_args(&regs, arg, 6);
+	regs_stop_stepping(&regs);
+	regs.sp = 0; /* sigaltstack(2) fails on the alternate stack; a new thread gets its own stack later */
 	do {
 		int status;
 

@@ -2,9 +2,10 @@
 #ifndef TRACER_CORE_REMOTE_H
 #define TRACER_CORE_REMOTE_H
 
+#include "arch/regs.h"
+
 #include <stdint.h>
 #include <sys/types.h>
-#include <sys/user.h>
 
 struct sim;
 
@@ -13,7 +14,7 @@ struct remote {
 	struct sim *sim;
 	pid_t tid;
 	uint64_t gadget;
-	const struct user_regs_struct *regs;
+	const struct regs *regs;
 };
 
 /* The result, or -ESRCH. A clone returns the child as the supervisor knows it, in its first stop. */

@@ -1,12 +1,11 @@
 #include "tracer/core/vtime.h"
 
+#include "arch/syscall.h"
 #include "run/after_loading.h"
 #include "kernel/abi/syscalls.h"
 #include "base/mem.h"
 #include "kernel/posix_timer.h"
 #include "tracer/core/nodehost.h"
-
-#include <sys/syscall.h>
 
 enum {
 	CLOCK_CALLS_SHIFT = 10,

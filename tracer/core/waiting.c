@@ -60,9 +60,9 @@ void waiting_hold_idle(struct sim *s)
 /* A restart executes the call's instruction again, which others may have unmapped or overwritten meanwhile. */
 static bool restart(struct task *t)
 {
-	unsigned char code[2];
+	unsigned char code[ARCH_SYSCALL_LENGTH];
 
-	if (gm_read(t->tid, code, t->ip - sizeof code, sizeof code) || code[0] != 0x0f || code[1] != 0x05)
+	if (gm_read(t->tid, code, t->ip - sizeof code, sizeof code) || memcmp(code, ARCH_SYSCALL_CODE, sizeof code))
 		return !pt_restart_aside(t);
 	return !pt_cont(t->tid, 0);
 }

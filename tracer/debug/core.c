@@ -1,5 +1,6 @@
 #include "tracer/debug/core.h"
 
+#include "arch/thread.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "kernel/cred.h"
@@ -21,14 +22,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/procfs.h>
-#include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { PAGE = 4096, LOOKED_AT = 512 /* entries of pagemap at once: 2 MiB of memory */ };
+enum { LOOKED_AT = 512 /* entries of pagemap at once: 2 MiB of memory */ };
 /* Longer mappings are shadows of sanitizers and their like, which ask to be left out (MADV_DONTDUMP). */
 #define LONGEST (64ull << 30)
 
@@ -67,11 +66,11 @@ static void note(struct buf *b, unsigned type, const void *data, size_t n)
 static void note_thread(struct core *c, struct thread *th)
 {
 	struct elf_prstatus st = {.pr_fpvalid = 1};
-	struct user_fpregs_struct fp;
-	struct user_regs_struct r;
+	struct fp_regs fp;
+	struct regs r;
 	struct task *t = thread_task(th);
 
-	if (!t || !report_stop_thread(c->s, t) || ptrace(PTRACE_GETREGS, t->tid, 0, &r) || ptrace(PTRACE_GETFPREGS, t->tid, 0, &fp))
+	if (!t || !report_stop_thread(c->s, t) || !arch_get_regs(t->tid, &r) || !arch_get_fp_regs(t->tid, &fp))
 		return;
 	st.pr_info.si_signo = st.pr_cursig = WTERMSIG(c->p->exit_status);
 	st.pr_sighold = th->sigmask;
@@ -129,11 +128,11 @@ static void note_files(struct core *c)
 {
 	struct buf places = {0}, names = {0}, all = {0};
 	struct maps it;
-	uint64_t head[2] = {0, PAGE};
+	uint64_t head[2] = {0, ARCH_PAGE};
 
 	maps_open(&it, c->s->host_proc, proc_host(c->p)->tgid);
 	while (maps_next(&it)) {
-		const uint64_t place[3] = {it.m.lo, it.m.hi, it.m.off / PAGE};
+		const uint64_t place[3] = {it.m.lo, it.m.hi, it.m.off / ARCH_PAGE};
 		if (it.m.path[0] != '/' || is_clock_page(&it.m))
 			continue;
 		head[0]++;
@@ -156,21 +155,21 @@ static void note_files(struct core *c)
 static bool own_page(struct core *c, uint64_t addr)
 {
 	const uint64_t present = 3ull << 62, of_file = 1ull << 61;
-	uint64_t from = addr - addr % (PAGE * LOOKED_AT), e;
+	uint64_t from = addr - addr % (ARCH_PAGE * LOOKED_AT), e;
 
 	if (from != c->pages_at || !from) {
 		memset(c->pages, 0, sizeof c->pages);
-		if (pread(c->pagemap, c->pages, sizeof c->pages, (off_t)(from / PAGE * sizeof e)) <= 0)
+		if (pread(c->pagemap, c->pages, sizeof c->pages, (off_t)(from / ARCH_PAGE * sizeof e)) <= 0)
 			return false;
 		c->pages_at = from;
 	}
-	e = c->pages[(addr - from) / PAGE];
+	e = c->pages[(addr - from) / ARCH_PAGE];
 	return (e & present) && !(e & of_file);
 }
 
 static bool any_own_page(struct core *c, const struct mapping *m)
 {
-	for (uint64_t at = m->lo; at < m->hi; at += PAGE)
+	for (uint64_t at = m->lo; at < m->hi; at += ARCH_PAGE)
 		if (own_page(c, at))
 			return true;
 	return false;
@@ -194,7 +193,7 @@ static uint64_t dumped_size(struct core *c, const struct mapping *m)
 	if (!(filter & DUMP_ELF_HEADERS))
 		return 0;
 	if (!m->off && m->perm[0] == 'r' && pread(c->mem, magic, SELFMAG, (off_t)m->lo) == SELFMAG && !memcmp(magic, ELFMAG, SELFMAG))
-		return PAGE;
+		return ARCH_PAGE;
 	return 0;
 }
 
@@ -211,7 +210,7 @@ static void find_segments(struct core *c)
 			.p_vaddr = it.m.lo,
 			.p_memsz = it.m.hi - it.m.lo,
 			.p_filesz = dumped_size(c, &it.m),
-			.p_align = PAGE,
+			.p_align = ARCH_PAGE,
 		};
 		ARRAY_APPEND(c->segments, c->nsegments, ph);
 		buf_addc(&c->sparse, it.m.perm[3] == 'p' && it.m.path[0] != '/');
@@ -228,14 +227,15 @@ static bool emit(struct core *c, const void *data, size_t n, uint64_t at)
 /* Pages of zeros are holes. */
 static bool emit_memory(struct core *c, const Elf64_Phdr *ph, bool sparse)
 {
-	static const char zeros[PAGE];
-	char page[PAGE];
+	static const char zeros[ARCH_PAGE_MAX];
+	char page[ARCH_PAGE_MAX];
 
-	for (uint64_t i = 0; i < ph->p_filesz; i += PAGE) {
+	for (uint64_t i = 0; i < ph->p_filesz; i += ARCH_PAGE) {
 		uint64_t at = ph->p_vaddr + i;
-		if ((sparse && !own_page(c, at)) || pread(c->mem, page, PAGE, (off_t)at) != PAGE || !memcmp(page, zeros, PAGE))
+		if ((sparse && !own_page(c, at)) || pread(c->mem, page, ARCH_PAGE, (off_t)at) != ARCH_PAGE ||
+		    !memcmp(page, zeros, ARCH_PAGE))
 			continue;
-		if (!emit(c, page, PAGE, ph->p_offset + i))
+		if (!emit(c, page, ARCH_PAGE, ph->p_offset + i))
 			return false;
 	}
 	return true;
@@ -247,7 +247,7 @@ static void write_core(struct core *c)
 	size_t n = c->nsegments;
 	const Elf64_Ehdr eh = {
 		.e_ident = {ELFMAG0, ELFMAG1, ELFMAG2, ELFMAG3, ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
-		.e_type = ET_CORE, .e_machine = EM_X86_64, .e_version = EV_CURRENT, .e_phoff = sizeof eh,
+		.e_type = ET_CORE, .e_machine = ARCH_ELF_MACHINE, .e_version = EV_CURRENT, .e_phoff = sizeof eh,
 		.e_ehsize = sizeof eh, .e_phentsize = sizeof *ph, .e_phnum = (Elf64_Half)n,
 	};
 	uint64_t end = sizeof eh + n * sizeof *ph;
@@ -256,7 +256,7 @@ static void write_core(struct core *c)
 	ph[0].p_filesz = c->notes.len;
 	end += c->notes.len;
 	for (size_t i = 1; i < n; i++) {
-		end = (end + PAGE - 1) / PAGE * PAGE;
+		end = (end + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE;
 		ph[i].p_offset = end;
 		end += ph[i].p_filesz;
 	}
@@ -296,7 +296,7 @@ bool core_dump(struct sim *s, struct proc *p)
 	const Elf64_Phdr notes = {.p_type = PT_NOTE};
 	bool done;
 
-	if (!WIFSIGNALED(p->exit_status) || sig_default_action(WTERMSIG(p->exit_status)) != SIG_DEF_CORE || c.limit < PAGE ||
+	if (!WIFSIGNALED(p->exit_status) || sig_default_action(WTERMSIG(p->exit_status)) != SIG_DEF_CORE || c.limit < (uint64_t)ARCH_PAGE ||
 	    cred_of(&s->kern, p)->dumpable != 1)
 		return false;
 	c.fd = open_core(s, p);

@@ -1,6 +1,7 @@
 /* asyncio registers its tasks differently in each version, but the garbage collector's lists have every coroutine. */
 #include "tracer/debug/coroutines.h"
 
+#include "arch/thread.h"
 #include "base/array.h"
 #include "base/map.h"
 #include "base/mem.h"
@@ -9,8 +10,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ptrace.h>
-#include <sys/user.h>
 
 /* These hold for all versions of the table in cpython.c. */
 enum {
@@ -56,7 +55,7 @@ struct walk {
 	struct coroutine *v;
 	size_t n, steps;
 	uint64_t cached_from, cached_to;
-	unsigned char cache[PAGE_SIZE + sizeof(struct tracked)];
+	unsigned char cache[ARCH_PAGE_MIN + sizeof(struct tracked)];
 };
 
 static uint64_t pointer_at(const struct walk *w, uint64_t address)
@@ -93,9 +92,9 @@ static void add_if_suspended(struct walk *w, uint64_t object, bool may_be_root)
 static bool read_tracked(struct walk *w, uint64_t at, struct tracked *out)
 {
 	if (at < w->cached_from || at >= w->cached_to || w->cached_to - at < sizeof *out) {
-		const long n = gm_read_some(w->task->tid, w->cache, at & PAGE_MASK, sizeof w->cache);
+		const long n = gm_read_some(w->task->tid, w->cache, at - at % ARCH_PAGE_MIN, sizeof w->cache);
 
-		w->cached_from = at & PAGE_MASK;
+		w->cached_from = at - at % ARCH_PAGE_MIN;
 		w->cached_to = w->cached_from + (uint64_t)MAX(n, 0L);
 		if (at >= w->cached_to || w->cached_to - at < sizeof *out)
 			return false;
@@ -203,12 +202,12 @@ static struct stack stack_of(const struct walk *w, const struct coroutine *root)
 
 static uint64_t running_loop(const struct cpython *py, const struct walk *w)
 {
-	struct user_regs_struct r;
+	struct regs r;
 	uint64_t frame;
 
-	if (ptrace(PTRACE_GETREGS, w->task->tid, 0, &r))
+	if (!arch_get_regs(w->task->tid, &r))
 		return 0;
-	frame = cpython_frame_of(py, w->task, r.fs_base, "BaseEventLoop._run_once");
+	frame = cpython_frame_of(py, w->task, arch_pthread(w->task->tid, &r), "BaseEventLoop._run_once");
 	return frame ? argument_of(w, frame, 0) : 0;
 }
 

@@ -1,5 +1,6 @@
 #include "tracer/debug/dead_end.h"
 
+#include "arch/syscall.h"
 #include "base/mem.h"
 #include "kernel/eventfd.h"
 #include "kernel/pidfd.h"
@@ -15,7 +16,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
 
 /* What a process's threads wait for. */
 enum sign {

@@ -1,5 +1,6 @@
 #include "tracer/debug/hang.h"
 
+#include "arch/syscall.h"
 #include "base/mem.h"
 #include "binary/code/code_map.h"
 #include "kernel/aio/aio.h"
@@ -12,7 +13,6 @@
 #include "tracer/debug/wait_graph.h"
 
 #include <string.h>
-#include <sys/syscall.h>
 
 enum { RUNTIME_THREADS_MIN = 3 };
 

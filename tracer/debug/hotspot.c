@@ -1,6 +1,7 @@
 /* Only the layout of the interpreter's frames and the encodings of two tables are built in. */
 #include "tracer/debug/hotspot.h"
 
+#include "arch/regs.h"
 #include "base/mem.h"
 #include "binary/code/java_packages.h"
 #include "binary/code/stack.h"
@@ -8,7 +9,6 @@
 #include "tracer/debug/hotspot_vm.h"
 
 #include <string.h>
-#include <sys/user.h>
 
 enum { WORD = 8, SYMBOL_BYTES = 256 };
 /* A guest's memory may hold anything, so every loop has a bound. */
@@ -414,14 +414,14 @@ bool hotspot_stack(struct sim *s, const struct task *t, struct hotspot_frame top
 	return out->n > before;
 }
 
-bool hotspot_method(struct sim *s, const struct task *t, const struct user_regs_struct *r, struct buf *out)
+bool hotspot_method(struct sim *s, const struct task *t, const struct regs *r, struct buf *out)
 {
 	const struct vm *vm = vm_of(s, t);
 	struct stack stack = {0};
 	bool found;
 
 	if (vm)
-		add_frame(vm, (struct hotspot_frame){r->rip, r->rsp, r->rbp}, false, &stack);
+		add_frame(vm, (struct hotspot_frame){r->pc, r->sp, regs_dwarf(r, ARCH_DWARF_FP)}, false, &stack);
 	found = stack.n && stack.v->function;
 	if (found)
 		buf_adds(out, stack.v->function);

@@ -13,7 +13,7 @@
 struct sim;
 struct stack;
 struct task;
-struct user_regs_struct;
+struct regs;
 
 struct hotspot_frame {
 	uint64_t pc, sp, fp;
@@ -25,7 +25,7 @@ struct hotspot_frame {
  */
 bool hotspot_stack(struct sim *s, const struct task *t, struct hotspot_frame top, struct stack *out);
 /* Appends "java.util.ArrayList.add". False if the thread is in no method. */
-bool hotspot_method(struct sim *s, const struct task *t, const struct user_regs_struct *r, struct buf *out);
+bool hotspot_method(struct sim *s, const struct task *t, const struct regs *r, struct buf *out);
 
 /* Whether the thread is blocked as it enters a monitor. */
 bool hotspot_wants_monitor(struct sim *s, const struct task *t);

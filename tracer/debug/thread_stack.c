@@ -1,5 +1,6 @@
 #include "tracer/debug/thread_stack.h"
 
+#include "arch/thread.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/code/code_map.h"
@@ -13,14 +14,13 @@
 #include "tracer/debug/places.h"
 #include "tracer/guest/vdso_image.h"
 
-#include <libunwind-x86_64.h>
+#include <libunwind.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 
-enum { RED_ZONE = 128, MEMORY_BYTES = 2048, NAMING_FRAMES = 6 };
+enum { MEMORY_BYTES = 2048, NAMING_FRAMES = 6 };
+_Static_assert(UNW_REG_SP < ARCH_DWARF_REGISTERS && UNW_REG_IP <= ARCH_DWARF_REGISTERS, "see read_register()");
 enum { DEPTH = 64, BLOCK_BYTES = 512, BLOCKS = 64 };
 
 struct raw_frame {
@@ -36,7 +36,7 @@ struct raw_frame {
 struct guest {
 	struct sim *sim;
 	const struct task *task;
-	const struct user_regs_struct *regs;
+	const struct regs *regs;
 	struct {
 		uint64_t at;
 		unsigned char bytes[BLOCK_BYTES];
@@ -89,35 +89,37 @@ static int read_word(unw_addr_space_t space, unw_word_t at, unw_word_t *value, i
 	return 0;
 }
 
-static struct frame_values in_dwarf_order(const struct user_regs_struct *r)
+static struct frame_values in_dwarf_order(const struct regs *r)
 {
-	return (struct frame_values){.reg = {r->rax, r->rdx, r->rcx, r->rbx, r->rsi, r->rdi, r->rbp, r->rsp, r->r8,
-					     r->r9, r->r10, r->r11, r->r12, r->r13, r->r14, r->r15}};
+	struct frame_values values = {0};
+
+	for (unsigned i = 0; i < FRAME_REGISTERS; i++)
+		values.reg[i] = regs_dwarf(r, i);
+	return values;
 }
 
 static int read_register(unw_addr_space_t space, unw_regnum_t number, unw_word_t *value, int writes, void *context)
 {
-	const struct user_regs_struct *r = ((const struct guest *)context)->regs;
+	const struct regs *r = ((const struct guest *)context)->regs;
 
-	if (writes || number < 0 || number > UNW_X86_64_RIP)
+	if (writes || number < 0 || number > ARCH_DWARF_REGISTERS)
 		return -UNW_EBADREG;
-	*value = number == UNW_X86_64_RIP ? r->rip : in_dwarf_order(r).reg[number];
+	*value = regs_dwarf(r, (unsigned)number);
 	return 0;
 }
 
 /* In a caller's frame, only the registers that a call preserves have their values. */
 static struct frame_values registers_of(unw_cursor_t *cursor, bool returns)
 {
-	enum { PRESERVED = 1 << UNW_X86_64_RBX | 1 << UNW_X86_64_RBP | 1 << UNW_X86_64_RSP | 0xf << UNW_X86_64_R12 };
 	struct frame_values values = {0};
 
 	for (int i = 0; i < FRAME_REGISTERS; i++)
-		if (!returns || (PRESERVED >> i & 1))
+		if (!returns || (ARCH_DWARF_PRESERVED >> i & 1))
 			unw_get_reg(cursor, i, &values.reg[i]);
 	return values;
 }
 
-static unsigned unwind(struct sim *s, const struct task *t, const struct user_regs_struct *r, struct raw_frame *f)
+static unsigned unwind(struct sim *s, const struct task *t, const struct regs *r, struct raw_frame *f)
 {
 	unw_accessors_t accessors = {.find_proc_info = find_function,
 				     .put_unwind_info = release_function,
@@ -150,6 +152,15 @@ static unsigned unwind(struct sim *s, const struct task *t, const struct user_re
 	return n;
 }
 
+static bool return_address(const struct task *t, uint64_t sp, uint64_t frame_size, const struct frame_values *values,
+			   uint64_t *out)
+{
+	const uint64_t slot = frame_return_slot(sp, frame_size);
+
+	*out = frame_link(values->reg);
+	return slot ? !gm_read(t->tid, out, slot, sizeof *out) : *out != 0;
+}
+
 /* Go has no unwind tables, and its frame pointers skip the caller of a function without a frame. False: it is not Go.
  */
 static bool add_go_frames(struct sim *s, const struct task *t, struct raw_frame f, struct raw_stack *out)
@@ -167,9 +178,9 @@ static bool add_go_frames(struct sim *s, const struct task *t, struct raw_frame 
 		if (function == m->go.n)
 			break;
 		size = go_table_frame_size(&m->go, function, inside);
-		f.values.cfa = size < 0 ? 0 : f.sp + (uint64_t)size + sizeof f.ip;
+		f.values.cfa = size < 0 ? 0 : f.sp + (uint64_t)size + ARCH_CALL_PUSHES;
 		ARRAY_APPEND(out->v, out->n, (struct code_address){m, f.ip - bias, f.ip, f.returns, f.values});
-		if (size < 0 || gm_read(t->tid, &f.ip, f.sp + (uint64_t)size, sizeof f.ip))
+		if (size < 0 || !return_address(t, f.sp, (uint64_t)size, &f.values, &f.ip))
 			break;
 		f = (struct raw_frame){.ip = f.ip, .sp = f.values.cfa, .returns = true};
 	}
@@ -189,22 +200,23 @@ static bool has_unwind_rules(struct sim *s, const struct task *t, uint64_t pc)
  * through a null pointer, for a syscall of the vDSO, and for the parent in glibc's clone(), whose rules end before the
  * syscall.
  */
-static void skip_frameless(struct sim *s, const struct task *t, struct user_regs_struct *r, struct raw_stack *out)
+static void skip_frameless(struct sim *s, const struct task *t, struct regs *r, struct raw_stack *out)
 {
-	const bool vdso_call = t->in_call && r->rip - proc_host(t->thread->proc)->vdso < vdso_image_size();
-	struct code_address top = {.pc = r->rip};
+	const bool vdso_call = t->in_call && r->pc - proc_host(t->thread->proc)->vdso < vdso_image_size();
+	struct code_address top = {.pc = r->pc};
+	const struct frame_values values = in_dwarf_order(r);
 	uint64_t caller;
 
 	top.file = place_file(s, t, top.pc, &top.address);
 	if ((!top.file && top.pc && !vdso_call) || has_unwind_rules(s, t, top.pc) ||
-	    gm_read(t->tid, &caller, r->rsp, sizeof caller) || !has_unwind_rules(s, t, caller))
+	    !return_address(t, r->sp, 0, &values, &caller) || !has_unwind_rules(s, t, caller))
 		return;
 	if (vdso_call)
 		caller--; /* it becomes the innermost frame, which is taken for no return address */
 	else
 		ARRAY_APPEND(out->v, out->n, top);
-	r->rip = caller;
-	r->rsp += sizeof caller;
+	r->pc = caller;
+	r->sp += ARCH_CALL_PUSHES;
 }
 
 static void copy_memory(const struct task *t, uint64_t at, struct raw_stack *out)
@@ -234,7 +246,7 @@ static void add_java_frames(struct sim *s, const struct task *t, const struct ra
 		return;
 	for (unsigned i = n; i--;)
 		if (f[i].ip == out->v[native].pc)
-			top = (struct hotspot_frame){f[i].ip, f[i].sp, f[i].values.reg[UNW_X86_64_RBP]};
+			top = (struct hotspot_frame){f[i].ip, f[i].sp, f[i].values.reg[ARCH_DWARF_FP]};
 	if (hotspot_stack(s, t, top, &out->managed))
 		out->n = shows_native ? native : 0;
 }
@@ -277,15 +289,15 @@ static bool add_python_frames(struct sim *s, const struct task *t, uint64_t pthr
 static void add_frames(struct sim *s, const struct task *t, struct raw_stack *out)
 {
 	struct raw_frame f[DEPTH];
-	struct user_regs_struct r;
+	struct regs r;
 	unsigned n;
 
-	if (ptrace(PTRACE_GETREGS, t->tid, 0, &r) < 0)
+	if (!arch_get_regs(t->tid, &r))
 		return;
-	copy_memory(t, r.rsp - RED_ZONE, out);
-	if (add_go_frames(s, t, (struct raw_frame){r.rip, r.rsp, false, in_dwarf_order(&r)}, out)) {
-		out->goroutine = r.r14;
-		out->goroutine_id = goroutine_id(t, r.r14);
+	copy_memory(t, r.sp - ARCH_RED_ZONE, out);
+	if (add_go_frames(s, t, (struct raw_frame){r.pc, r.sp, false, in_dwarf_order(&r)}, out)) {
+		out->goroutine = regs_dwarf(&r, ARCH_DWARF_GOROUTINE);
+		out->goroutine_id = goroutine_id(t, out->goroutine);
 		return;
 	}
 	skip_frameless(s, t, &r, out);
@@ -297,7 +309,7 @@ static void add_frames(struct sim *s, const struct task *t, struct raw_stack *ou
 		at.file = place_file(s, t, at.pc, &at.address);
 		ARRAY_APPEND(out->v, out->n, at);
 	}
-	if (!add_python_frames(s, t, r.fs_base, out))
+	if (!add_python_frames(s, t, arch_pthread(t->tid, &r), out))
 		add_java_frames(s, t, f, n, out);
 }
 
@@ -390,12 +402,12 @@ void raw_stack_leave_vdso(struct sim *s, const struct task *t, struct raw_stack 
 	struct raw_frame caller = {.returns = true};
 	struct raw_stack go = {0};
 
-	if (!top || gm_read(t->tid, &caller.ip, top->reg[UNW_X86_64_RBP] + sizeof caller.ip, sizeof caller.ip))
+	if (!top || gm_read(t->tid, &caller.ip, top->reg[ARCH_DWARF_FP] + sizeof caller.ip, sizeof caller.ip))
 		return;
-	caller.sp = top->reg[UNW_X86_64_RBP] + 2 * sizeof caller.ip;
+	caller.sp = top->reg[ARCH_DWARF_FP] + 2 * sizeof caller.ip;
 	if (!add_go_frames(s, t, caller, &go))
 		return;
-	go.goroutine = top->reg[UNW_X86_64_R14];
+	go.goroutine = top->reg[ARCH_DWARF_GOROUTINE];
 	go.goroutine_id = goroutine_id(t, go.goroutine);
 	raw_stack_clear(raw);
 	*raw = go;

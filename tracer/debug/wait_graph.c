@@ -1,5 +1,6 @@
 #include "tracer/debug/wait_graph.h"
 
+#include "arch/syscall.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "kernel/inotify.h"
@@ -14,7 +15,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
 
 /* A runtime handles the signals of crashes without being asked. */
 bool proc_expects_signal(const struct proc *p)

@@ -113,9 +113,9 @@ static bool release_saved_files(struct sim *s)
 	return any;
 }
 
-bool busy_text_retry(struct call *c)
+bool busy_text_retry(struct call *c, const struct regs *entry)
 {
 	bool of_disks = release_disk_files(c->sim), of_launches = release_saved_files(c->sim);
 
-	return (of_disks || of_launches) && !pt_repeat_call(c->task->tid);
+	return (of_disks || of_launches) && !pt_repeat_call(c->task->tid, entry);
 }

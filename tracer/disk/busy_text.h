@@ -8,6 +8,7 @@
 #include <stdbool.h>
 
 struct call;
+struct regs;
 struct file;
 struct sim;
 
@@ -15,7 +16,7 @@ struct sim;
  * The caller's execve has just failed with ETXTBSY. Makes the supervisor's own descriptors of executable files
  * read-only. Returns true if there were any; the thread is then at the entry stop of its execve again.
  */
-bool busy_text_retry(struct call *c);
+bool busy_text_retry(struct call *c, const struct regs *entry);
 /* Undoes busy_text_release(). Returns 0 or -errno: -ETXTBSY while the file is being executed. */
 int busy_text_regain(struct sim *s, int fd, int access);
 /* The same for a file that a restarted node inherits. */

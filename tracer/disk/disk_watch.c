@@ -1,5 +1,6 @@
 #include "tracer/disk/disk_watch.h"
 
+#include "arch/arch.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "tracer/sandbox/alias.h"
@@ -10,7 +11,7 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
-enum { PAGE = 4096, SPACES_MAX = 128 /* each takes two of our descriptors */ };
+enum { SPACES_MAX = 128 /* each takes two of our descriptors */ };
 
 struct space {
 	struct list link;
@@ -26,7 +27,7 @@ struct watched {
 
 static uint64_t page_up(uint64_t n)
 {
-	return (n + PAGE - 1) / PAGE * PAGE;
+	return (n + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE;
 }
 
 struct maps_file maps_file_of(const struct mapping *line)

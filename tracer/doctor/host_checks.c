@@ -1,5 +1,6 @@
 #include "tracer/doctor/doctor.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/filter/outer_filter.h"
 #include "tracer/doctor/diagnosis.h"
@@ -30,8 +31,9 @@ static void check_kernel(struct finding *f)
 	major = strtol(u.release, &end, 10);
 	minor = *end == '.' ? strtol(end + 1, NULL, 10) : 0;
 	snprintf(f->text, sizeof f->text, "Linux %s on %s", u.release, u.machine);
-	snprintf(f->advice, sizeof f->advice, "simrun needs Linux 5.19 or newer on x86_64; 6.6 and newer are faster");
-	f->ok = (major > 5 || (major == 5 && minor >= 19)) && !strcmp(u.machine, "x86_64");
+	snprintf(f->advice, sizeof f->advice,
+		 "simrun needs Linux 5.19 or newer on " ARCH_NAME "; 6.6 and newer are faster");
+	f->ok = (major > 5 || (major == 5 && minor >= 19)) && !strcmp(u.machine, ARCH_NAME);
 }
 
 static void check_cpus(struct finding *f)

@@ -1,5 +1,6 @@
 #include "tracer/doctor/host_probes.h"
 
+#include "arch/syscall.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "run/sandbox.h"
@@ -22,7 +23,6 @@
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -338,6 +338,7 @@ static const struct {
 			__VA_ARGS__                                                                                    \
 		}                                                                                                      \
 	}
+#define NEEDED_AS(macro, ...) NEEDED(macro, __VA_ARGS__)
 	NEEDED(pidfd_open, -1),
 	NEEDED(ptrace, PTRACE_CONT),
 	NEEDED(memfd_create, 0),
@@ -352,9 +353,9 @@ static const struct {
 	NEEDED(ftruncate, -1),
 	NEEDED(pwrite64, -1),
 	NEEDED(close_range, 1, 0),
-	NEEDED(dup2, -1, -1),
+	NEEDED_AS(ARCH_LIBC_DUP2, -1, -1),
 	NEEDED(pipe2, 0, -1),
-	NEEDED(poll, 0),
+	NEEDED_AS(ARCH_LIBC_POLL, 0, -1),
 	NEEDED(signalfd4, -1),
 	NEEDED(rt_sigaction, -1),
 	NEEDED(rt_sigprocmask, -1),
@@ -367,10 +368,11 @@ static const struct {
 	NEEDED(getcwd, 0),
 	NEEDED(getppid, 0),
 	NEEDED(prctl, -1),
-	NEEDED(symlink, 0),
+	NEEDED_AS(ARCH_LIBC_SYMLINK, 0),
 	NEEDED(utimensat, -1),
 	NEEDED(lseek, -1),
 	NEEDED(fchdir, -1),
+#undef NEEDED_AS
 #undef NEEDED
 };
 

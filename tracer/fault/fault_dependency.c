@@ -2,6 +2,7 @@
  * When a dependency is up: it has opened a socket, has then begun to wait for input, and has passed its health check.
  * A server often listens before it loads its files, and a fault at that time would test its recovery.
  */
+#include "arch/syscall.h"
 #include "netsim/sock.h"
 #include "run/config/plan/fault_harm.h"
 #include "tracer/fault/fault_engine.h"
@@ -9,7 +10,6 @@
 
 #include <errno.h>
 #include <string.h>
-#include <sys/syscall.h>
 
 static bool waits_for_input(struct call *c)
 {

@@ -1,4 +1,5 @@
 /* Faults of disks: losses of power, errors, full and slow disks, what a disk does silently. */
+#include "arch/arch.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_effects.h"
@@ -211,7 +212,7 @@ void fault_fsync_error_act(struct faults *fs, struct fault *f, struct call *c)
 	uint64_t n;
 
 	if (mapped)
-		n = c->arg[2] & MS_SYNC ? disks_msync_fails(fs->s, c->task, c->arg[0], (c->arg[1] + 4095) & ~4095ull, error) : 0;
+		n = c->arg[2] & MS_SYNC ? disks_msync_fails(fs->s, c->task, c->arg[0], arch_page_up(c->arg[1]), error) : 0;
 	else if (rf)
 		n = disks_sync_fails(fs->s, rf, error);
 	else

@@ -22,22 +22,22 @@ const struct callset *faults_counted(const struct sim *s)
 
 bool fault_silent_call(struct sim *s, struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 	struct call c;
 
 	if (!s->faults || !s->cfg->silent_intercepts)
 		return false;
 	pt_getregs(t->tid, &r);
-	if (!filter_allows(faults_counted(s), r.orig_rax, r.rdx, r.r10))
+	if (!filter_allows(faults_counted(s), regs_syscall(&r), regs_arg(&r, 2), regs_arg(&r, 3)))
 		return false;
 	c = (struct call){.sim = s,
 			  .k = &s->kern,
 			  .task = t,
 			  .thread = t->thread,
 			  .proc = t->thread->proc,
-			  .row = sysrow_get((long)r.orig_rax),
-			  .nr = (long)r.orig_rax,
-			  .arg = {r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9}};
+			  .row = sysrow_get(regs_syscall(&r)),
+			  .nr = regs_syscall(&r)};
+	regs_get_args(&r, c.arg);
 	if (fault_fires_at(&c))
 		return false;
 	/* Counts the syscall for when=, and starts lags. */

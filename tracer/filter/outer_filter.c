@@ -1,5 +1,6 @@
 #include "tracer/filter/outer_filter.h"
 
+#include "arch/stubs.h"
 #include "base/buf.h"
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
@@ -58,21 +59,20 @@ _Noreturn static void prober_main(void)
 	for (long nr = 0; nr < SYSROW_MAX; nr++)
 		if (is_probed(nr))
 			syscall(nr, nr == SYS_socket ? (long)AF_UNIX : 0L, 0L, 0L, 0L, 0L, 0L);
-	__builtin_trap();
+	stub_illegal_instruction();
 }
 
 /* Returns the prober's last status. It has been reaped. */
 static int trace_prober(pid_t pid)
 {
-	const size_t number = offsetof(struct user, regs.orig_rax);
 	int status = pt_wait(pid);
 
 	ptrace(PTRACE_SETOPTIONS, pid, 0, PTRACE_O_TRACESECCOMP | PTRACE_O_EXITKILL);
 	while (WIFSTOPPED(status) && WSTOPSIG(status) != SIGILL) {
 		if (pt_event(status) == PTRACE_EVENT_SECCOMP) {
-			const unsigned long nr = (unsigned long)ptrace(PTRACE_PEEKUSER, pid, number, 0);
+			const unsigned long nr = (unsigned long)arch_syscall(pid);
 
-			if (nr >= SYSROW_MAX || ptrace(PTRACE_POKEUSER, pid, number, -1L) < 0) /* which skips it */
+			if (nr >= SYSROW_MAX || !arch_set_syscall(pid, NO_SYSCALL))
 				break;
 			allowed[nr] = true;
 		}
@@ -139,7 +139,7 @@ int outer_filter_probe(struct err *e)
 /* It leaves the syscall's number in the accumulator. Containers refuse clone and socket only for some arguments. */
 /* clang-format off */
 static const struct sock_filter prologue[] = {
-	LOAD(arch), IF(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0), RETURN(SECCOMP_RET_TRAP),
+	LOAD(arch), IF(BPF_JEQ, ARCH_AUDIT, 1, 0), RETURN(SECCOMP_RET_TRAP),
 	LOAD(nr), IF(BPF_JEQ, SYS_clone, 0, 3), LOAD(args), IF(BPF_JSET, NEW_NAMESPACES, 0, 1), RETURN(SECCOMP_RET_TRAP),
 	LOAD(nr), IF(BPF_JEQ, SYS_socket, 0, 3), LOAD(args), IF(BPF_JGT, AF_INET6, 0, 1), RETURN(SECCOMP_RET_TRAP),
 	LOAD(nr), IF(BPF_JEQ, CARRIER_TRACED, 0, 1), RETURN(SECCOMP_RET_TRACE),
@@ -174,10 +174,7 @@ void outer_filter_add_traps(struct sock_fprog *prog)
 
 /* ---- carriers ---- */
 
-/*
- * The guest's number travels in the upper half of rax, which the kernel ignores and keeps. A notification shows no
- * registers, but it is the next one: only one thread runs.
- */
+/* A notification shows no registers, but it is the next one: only one thread runs. */
 static long next_notified = CARRIER_NOTIFIED;
 
 static bool is_traced(long nr)
@@ -198,15 +195,13 @@ static void enter_carrier(struct sim *s, struct task *t, long nr)
 	const struct sysrow *row = sysrow_in_version(nr, s->cfg->abi_version);
 	const bool traced = row && row->cls == CLS_OBSERVE;
 	const uint64_t vdso = proc_host(t->thread->proc)->vdso;
-	struct user_regs_struct own, aside;
+	struct regs own, aside;
 
 	pt_getregs(t->tid, &own);
-	own.orig_rax = (uint64_t)nr << 32 | (traced ? CARRIER_TRACED : CARRIER_NOTIFIED);
-	own.rax = (uint64_t)-ENOSYS;
+	arch_carry(&own, traced ? CARRIER_TRACED : CARRIER_NOTIFIED, nr);
 	aside = own;
-	aside.rip = vdso ? vdso + vdso_image_symbol("__simrun_syscall") : own.rip - 2;
-	aside.rax = own.orig_rax;
-	aside.orig_rax = (uint64_t)-1;
+	regs_aim_syscall(&aside, vdso ? vdso + vdso_image_symbol("__simrun_syscall") : own.pc - ARCH_SYSCALL_LENGTH,
+			 regs_syscall(&own));
 	pt_setregs(t->tid, &aside);
 	pt_to_exit(t->tid); /* from outside a syscall this is its entry, before the filters */
 	pt_setregs(t->tid, &own);
@@ -234,7 +229,7 @@ bool carrier_takes_stop(struct sim *s, struct task *t, int status)
 		pt_cont(t->tid, 0);
 	} else {
 		restore_forced(s, t, SIGSYS);
-		enter_carrier(s, t, si.si_arch == AUDIT_ARCH_X86_64 ? si.si_syscall : -1 - si.si_syscall);
+		enter_carrier(s, t, si.si_arch == ARCH_AUDIT ? si.si_syscall : -1 - si.si_syscall);
 	}
 	pt_observer.tid = observed;
 	return true;
@@ -248,18 +243,15 @@ long carrier_notified_number(long nr)
 	return nr == CARRIER_NOTIFIED ? carried : nr;
 }
 
-long carrier_traced_number(uint64_t orig_rax)
+long carrier_traced_number(const struct regs *r)
 {
-	if ((uint32_t)orig_rax != CARRIER_TRACED)
-		return (long)orig_rax;
-	return is_traced((long)(orig_rax >> 32)) ? (long)(orig_rax >> 32) : CARRIER_TRACED;
+	if ((uint32_t)regs_syscall(r) != CARRIER_TRACED)
+		return regs_syscall(r);
+	return is_traced(arch_carried(r)) ? arch_carried(r) : CARRIER_TRACED;
 }
 
 void carrier_before_handler(const struct task *t)
 {
-	const size_t number = offsetof(struct user, regs.orig_rax);
-	const long orig_rax = known ? ptrace(PTRACE_PEEKUSER, t->tid, number, 0) : 0;
-
-	if ((uint32_t)orig_rax == CARRIER_NOTIFIED && orig_rax >> 32)
-		ptrace(PTRACE_POKEUSER, t->tid, number, orig_rax >> 32);
+	if (known)
+		arch_drop_carrier(t->tid, CARRIER_NOTIFIED);
 }

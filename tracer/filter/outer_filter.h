@@ -9,17 +9,18 @@
 #ifndef TRACER_FILTER_OUTER_FILTER_H
 #define TRACER_FILTER_OUTER_FILTER_H
 
+#include "arch/syscall.h"
 #include "base/err.h"
 
 #include <linux/filter.h>
 #include <stdbool.h>
 #include <stdint.h>
-#include <sys/syscall.h>
 
+struct regs;
 struct sim;
 struct task;
 
-enum { CARRIER_NOTIFIED = SYS_epoll_ctl_old, CARRIER_TRACED = SYS_epoll_wait_old };
+enum { CARRIER_NOTIFIED = ARCH_CARRIER_NOTIFIED, CARRIER_TRACED = ARCH_CARRIER_TRACED };
 
 /* In the command: finds out which syscalls the filter refuses, and executes none. Until then the others do nothing. */
 int outer_filter_probe(struct err *e);
@@ -30,9 +31,9 @@ void outer_filter_add_traps(struct sock_fprog *prog);
 
 /* True if the stop is of such a trap. The thread then runs on into the carrier. */
 bool carrier_takes_stop(struct sim *s, struct task *t, int status);
-/* The guest's syscall for the number of a notification, and for orig_rax in a seccomp stop. */
+/* The guest's syscall for the number of a notification, and for the registers of a seccomp stop. */
 long carrier_notified_number(long nr);
-long carrier_traced_number(uint64_t orig_rax);
+long carrier_traced_number(const struct regs *r);
 /* In a stop before a signal's handler: a restart after it must begin with the guest's own number. */
 void carrier_before_handler(const struct task *t);
 

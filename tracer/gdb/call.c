@@ -38,12 +38,12 @@ static int64_t emulate(const struct task *t, const struct seccomp_data *call)
 
 static void skip_syscall(const struct task *t, bool fail)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(t->tid, &r);
-	r.orig_rax = (unsigned long long)-1;
+	regs_set_syscall(&r, NO_SYSCALL);
 	if (fail)
-		r.rax = (unsigned long long)-ENOSYS;
+		regs_set_result(&r, -ENOSYS);
 	pt_setregs(t->tid, &r);
 }
 
@@ -79,7 +79,7 @@ void call_run(struct gdb *g, struct task *t)
 {
 	enum __ptrace_request how = g->plan.step_tid ? PTRACE_SINGLESTEP : PTRACE_CONT;
 	struct debug_stop *st = &g->stop;
-	struct user_regs_struct r = {0};
+	struct regs r = {0};
 	int status;
 
 	st->reason = DEBUG_INTERRUPTED;
@@ -97,11 +97,11 @@ void call_run(struct gdb *g, struct task *t)
 		return;
 	}
 	pt_getregs(t->tid, &r);
-	if (traps_remove_breakpoints(g, t, r.rip - 1) && WSTOPSIG(status) == SIGTRAP && !pt_event(status)) {
-		r.rip--;
+	if (traps_remove_breakpoints(g, t, r.pc - 1) && WSTOPSIG(status) == SIGTRAP && !pt_event(status)) {
+		r.pc--;
 		pt_setregs(t->tid, &r);
 		st->reason = DEBUG_HIT;
-		st->point = (struct debug_leg){.kind = DEBUG_BREAK, .address = r.rip};
+		st->point = (struct debug_leg){.kind = DEBUG_BREAK, .address = r.pc};
 	} else if (!pt_event(status)) {
 		st->reason = DEBUG_SIGNALLED;
 		st->signal = WSTOPSIG(status);

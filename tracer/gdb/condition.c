@@ -3,6 +3,7 @@
  * Without this, reverse-continue would replay the run for each hit whose condition is false.
  * gdb evaluates the condition again at a reported hit, so whatever cannot be evaluated here counts as true.
  */
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/gdb/state.h"
 
@@ -136,17 +137,32 @@ static uint64_t extend(struct machine *m, bool with_sign)
 	return with_sign ? (uint64_t)((int64_t)v >> (64 - bits)) : v >> (64 - bits);
 }
 
-static uint64_t read_register(struct machine *m, const struct user_regs_struct *r)
+static uint64_t read_register(struct machine *m, const struct regs *r)
 {
-	const uint64_t values[] = {r->rax, r->rbx, r->rcx, r->rdx, r->rsi, r->rdi, r->rbp, r->rsp, r->r8,
-				   r->r9,  r->r10, r->r11, r->r12, r->r13, r->r14, r->r15, r->rip};
+	const uint64_t values[] = {X86_REG(r, rax),
+				   X86_REG(r, rbx),
+				   X86_REG(r, rcx),
+				   X86_REG(r, rdx),
+				   X86_REG(r, rsi),
+				   X86_REG(r, rdi),
+				   X86_REG(r, rbp),
+				   r->sp,
+				   X86_REG(r, r8),
+				   X86_REG(r, r9),
+				   X86_REG(r, r10),
+				   X86_REG(r, r11),
+				   X86_REG(r, r12),
+				   X86_REG(r, r13),
+				   X86_REG(r, r14),
+				   X86_REG(r, r15),
+				   r->pc};
 	uint64_t n = operand(m, 2);
 
 	m->failed |= n >= ARRAY_LEN(values);
 	return m->failed ? 0 : values[n];
 }
 
-static void execute(struct machine *m, unsigned op, int mem, const struct user_regs_struct *r)
+static void execute(struct machine *m, unsigned op, int mem, const struct regs *r)
 {
 	uint64_t v = 0;
 
@@ -191,7 +207,7 @@ static void execute(struct machine *m, unsigned op, int mem, const struct user_r
 	}
 }
 
-static bool may_be_true(const unsigned char *code, size_t length, int mem, const struct user_regs_struct *r)
+static bool may_be_true(const unsigned char *code, size_t length, int mem, const struct regs *r)
 {
 	struct machine m = {.code = code, .length = length};
 
@@ -205,7 +221,7 @@ static bool may_be_true(const unsigned char *code, size_t length, int mem, const
 	return true;
 }
 
-bool condition_holds(const struct gdb *g, const struct debug_point *p, const struct user_regs_struct *r)
+bool condition_holds(const struct gdb *g, const struct debug_point *p, const struct regs *r)
 {
 	for (uint32_t at = 0; at < p->condition_length; at += 1U + p->condition[at])
 		if (may_be_true(p->condition + at + 1, p->condition[at], g->followed.mem, r))

@@ -269,12 +269,12 @@ static void remember_hit(struct gdb *g, const struct point *p)
 
 /* ---- events in a time slice ---- */
 
-static const struct point *breakpoint_hit(struct gdb *g, const struct user_regs_struct *r)
+static const struct point *breakpoint_hit(struct gdb *g, const struct regs *r)
 {
 	const struct point *hit = NULL;
 
 	for (struct point *p = g->points; p < g->points + g->plan.npoints; p++) {
-		if (!p->on || p->def.kind != DEBUG_BREAK || p->def.address != r->rip)
+		if (!p->on || p->def.kind != DEBUG_BREAK || p->def.address != r->pc)
 			continue;
 		p->hits++;
 		if (condition_holds(g, &p->def, r))
@@ -295,7 +295,7 @@ static const struct point *watchpoint_hit(struct gdb *g)
 	return hit;
 }
 
-void event_arrival(struct gdb *g, const struct user_regs_struct *r)
+void event_arrival(struct gdb *g, const struct regs *r)
 {
 	const struct debug_leg *leg = current_leg(g);
 	const struct point *hit = breakpoint_hit(g, r);
@@ -304,13 +304,13 @@ void event_arrival(struct gdb *g, const struct user_regs_struct *r)
 	g->at_arrival = true;
 	g->slice.steps++;
 	if (g->plan.mode == DEBUG_SEEK) {
-		bool matches = leg && (leg->kind == DEBUG_STEP || (leg->kind == DEBUG_BREAK && leg->address == r->rip));
+		bool matches = leg && (leg->kind == DEBUG_STEP || (leg->kind == DEBUG_BREAK && leg->address == r->pc));
 
 		if (!reaches_goal(g, matches)) {
 			if (hit)
 				remember_hit(g, hit);
 			if (on_trail(g))
-				note_arrival_on_trail(g, r->rip);
+				note_arrival_on_trail(g, r->pc);
 		}
 		next_leg_if_done(g);
 	} else if (stepping && g->step_begun) {

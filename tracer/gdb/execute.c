@@ -1,4 +1,5 @@
 /* Runs a thread of the debugged process through its time slice, and turns its stops into events. */
+#include "arch/x86_code.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/ptrace.h"
@@ -74,18 +75,18 @@ static bool takes_control(const struct gdb *g)
 }
 
 /* Reports the arrival at the next instruction, once. False: a hardware breakpoint of simrun comes first. */
-static bool arrive(struct gdb *g, const struct user_regs_struct *r)
+static bool arrive(struct gdb *g, const struct regs *r)
 {
-	struct user_regs_struct seen = *r;
+	struct regs seen = *r;
 
-	if (!(r->eflags & RESUME_FLAG) && debugreg_breaks_at(g->slice.task, ~0U, r->rip))
+	if (!(X86_REG(r, eflags) & RESUME_FLAG) && debugreg_breaks_at(g->slice.task, ~0U, r->pc))
 		return false;
-	if (g->slice.announced && g->slice.pc == r->rip)
+	if (g->slice.announced && g->slice.pc == r->pc)
 		return true;
 	g->slice.announced = true;
-	g->slice.pc = r->rip;
-	seen.rip = visible_address(g, r->rip);
-	if (seen.rip && !address_is_patch(g->slice.task, r->rip, instruction_at(g, r->rip)))
+	g->slice.pc = r->pc;
+	seen.pc = visible_address(g, r->pc);
+	if (seen.pc && !address_is_patch(g->slice.task, r->pc, instruction_at(g, r->pc)))
 		event_arrival(g, &seen);
 	return true;
 }
@@ -94,16 +95,16 @@ static bool arrive(struct gdb *g, const struct user_regs_struct *r)
 static void executed(struct gdb *g)
 {
 	struct slice *sl = &g->slice;
-	struct user_regs_struct r;
+	struct regs r;
 	bool before_string;
 
 	pt_getregs(sl->task->tid, &r);
-	before_string = repeats(instruction_at(g, r.rip));
-	if (before_string && sl->announced && r.rip == sl->pc)
+	before_string = repeats(instruction_at(g, r.pc));
+	if (before_string && sl->announced && r.pc == sl->pc)
 		return;
 	sl->on_island = sl->announced && is_patched_rdtsc(sl->task, sl->pc);
 	sl->announced = false;
-	if (!visible_address(g, r.rip) || at_first_copy(g, r.rip))
+	if (!visible_address(g, r.pc) || at_first_copy(g, r.pc))
 		return;
 	/* The processor reports the stores of a string instruction at no fixed round, so they count at its end. */
 	sl->watch_due &= before_string;
@@ -115,7 +116,7 @@ static void executed(struct gdb *g)
 static bool before_step(void *context)
 {
 	struct gdb *g = context;
-	struct user_regs_struct r;
+	struct regs r;
 
 	if (g->quit || !takes_control(g)) {
 		g->slice.announced = false;
@@ -123,7 +124,7 @@ static bool before_step(void *context)
 	}
 	pt_getregs(g->slice.task->tid, &r);
 	if (arrive(g, &r))
-		traps_note_accesses(g, instruction_at(g, r.rip), &r);
+		traps_note_accesses(g, instruction_at(g, r.pc), &r);
 	else
 		g->slice.announced = false;
 	return !g->quit;
@@ -227,7 +228,7 @@ static int step_syscall(const struct task *t)
 }
 
 /* Whether the instruction may wait for the supervisor, which then must not wait for the thread. */
-static bool may_notify(const struct gdb *g, const struct insn *i, const struct user_regs_struct *r)
+static bool may_notify(const struct gdb *g, const struct insn *i, const struct regs *r)
 {
 	switch (i->ins.mnemonic) {
 	case ZYDIS_MNEMONIC_SYSCALL:
@@ -242,19 +243,19 @@ static bool may_notify(const struct gdb *g, const struct insn *i, const struct u
 }
 
 /* Executes one instruction. Returns 0, RUNS, or the status of a stop that is not the debugger's. */
-static int step(struct gdb *g, const struct user_regs_struct *r)
+static int step(struct gdb *g, const struct regs *r)
 {
 	struct task *t = g->slice.task;
-	const struct insn *i = instruction_at(g, r->rip);
+	const struct insn *i = instruction_at(g, r->pc);
 	int status;
 
 	if (may_notify(g, i, r))
-		return run_freely(g, r->rip);
+		return run_freely(g, r->pc);
 	traps_note_accesses(g, i, r);
 	patch_observe(t);
 	if (i->ins.mnemonic == ZYDIS_MNEMONIC_SYSCALL) {
 		status = step_syscall(t);
-	} else if (!(repeats(i) && patch_run_to(t, r->rip + i->ins.length, &status)) && /* all rounds at full speed */
+	} else if (!(repeats(i) && patch_run_to(t, r->pc + i->ins.length, &status)) && /* all rounds at full speed */
 		   pt_step(t->tid, &status)) {
 		if (i->ends && trap_code(t) != TRAP_TRACE)
 			return W_STOPCODE(SIGTRAP); /* an int3 of simrun or of the program */
@@ -302,16 +303,16 @@ static bool breakpoint_at(const struct gdb *g, uint64_t pc)
 
 static int advance(struct gdb *g)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(g->slice.task->tid, &r);
 	if (!arrive(g, &r))
-		return run_freely(g, r.rip);
+		return run_freely(g, r.pc);
 	if (g->quit)
 		return RUNS;
 	if (!events_counting(g))
 		watchdog_tick(g->sim); /* the event loop gets no chance while traps follow each other closely */
-	if (events_need_steps(g) || g->slice.watch_due || breakpoint_at(g, r.rip) || !traps_load_watchpoints(g))
+	if (events_need_steps(g) || g->slice.watch_due || breakpoint_at(g, r.pc) || !traps_load_watchpoints(g))
 		return step(g, &r);
 	g->slice.announced = g->slice.on_island = false;
 	return run_freely(g, 0);
@@ -357,13 +358,13 @@ static bool on_trap(struct gdb *g)
 	int code = trap_code(t);
 	unsigned hits = code == TRAP_HWBKPT ? debugreg_hits(t, DEBUGREG_GDB) : 0;
 	bool shared = hits && debugreg_any_hit(t, DEBUGREG_ALL_BUT(DEBUGREG_GDB));
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(t->tid, &r);
-	if (remove_traps(g, code == SI_KERNEL ? r.rip - 1 : 0, hits)) {
-		r.rip--;
-		if (debugreg_breaks_at(g->slice.task, ~0U, r.rip))
-			r.eflags |= RESUME_FLAG; /* simrun has counted this arrival already */
+	if (remove_traps(g, code == SI_KERNEL ? r.pc - 1 : 0, hits)) {
+		r.pc--;
+		if (debugreg_breaks_at(g->slice.task, ~0U, r.pc))
+			X86_REG(&r, eflags) |= RESUME_FLAG; /* simrun has counted this arrival already */
 		pt_setregs(t->tid, &r);
 		restore_forced(g->sim, t, SIGTRAP);
 		g->slice.announced = false;

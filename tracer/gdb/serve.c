@@ -1,4 +1,5 @@
 /* Answers the session's requests while the run is stopped. */
+#include "arch/thread.h"
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
@@ -72,20 +73,18 @@ static int get_registers(const struct task *t, struct buf *out)
 	struct debug_registers r;
 	uint64_t address;
 
-	if (!t || ptrace(PTRACE_GETREGS, t->tid, 0, &r.general) || ptrace(PTRACE_GETFPREGS, t->tid, 0, &r.fp))
+	if (!t || !arch_get_regs(t->tid, &r.general) || !arch_get_fp_regs(t->tid, &r.fp))
 		return -ESRCH;
-	address = address_in_program(t, r.general.rip);
+	address = address_in_program(t, r.general.pc);
 	if (address)
-		r.general.rip = address;
+		r.general.pc = address;
 	buf_add(out, &r, sizeof r);
 	return 0;
 }
 
 static int set_registers(const struct task *t, const struct debug_registers *r)
 {
-	return !t || ptrace(PTRACE_SETREGS, t->tid, 0, &r->general) || ptrace(PTRACE_SETFPREGS, t->tid, 0, &r->fp)
-		       ? -ESRCH
-		       : 0;
+	return !t || !arch_set_regs(t->tid, &r->general) || !arch_set_fp_regs(t->tid, &r->fp) ? -ESRCH : 0;
 }
 
 static void get_siginfo(const struct gdb *g, const struct task *t, struct buf *out)

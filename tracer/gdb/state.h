@@ -93,7 +93,7 @@ void follow_list_processes(const struct gdb *g, struct buf *out);
 struct thread_record *follow_record(struct gdb *g, const struct task *t);
 
 /* events.c */
-void event_arrival(struct gdb *g, const struct user_regs_struct *r);
+void event_arrival(struct gdb *g, const struct regs *r);
 void event_executed(struct gdb *g, bool check_watchpoints);
 void events_load_plan(struct gdb *g, const struct buf *data);
 bool events_need_steps(const struct gdb *g);
@@ -123,12 +123,12 @@ void traps_mappings_changed(struct gdb *g);
 bool traps_load_watchpoints(struct gdb *g);
 /* `hits`: the requests that have trapped. */
 void traps_unload_watchpoints(struct gdb *g, unsigned hits);
-void traps_note_accesses(struct gdb *g, const struct insn *i, const struct user_regs_struct *r);
+void traps_note_accesses(struct gdb *g, const struct insn *i, const struct regs *r);
 /* Whether the watchpoint has triggered since the last call. */
 bool traps_watch_triggered(struct gdb *g, struct point *p);
 
 /* condition.c */
-bool condition_holds(const struct gdb *g, const struct debug_point *p, const struct user_regs_struct *r);
+bool condition_holds(const struct gdb *g, const struct debug_point *p, const struct regs *r);
 
 /* serve.c: answers requests until a plan comes or the session ends. */
 void serve_requests(struct gdb *g);

@@ -1,4 +1,5 @@
 /* Breakpoints are int3 instructions. Watchpoints borrow the debug registers that simrun leaves free. */
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/gdb/state.h"
@@ -144,7 +145,7 @@ void traps_unload_watchpoints(struct gdb *g, unsigned hits)
 }
 
 /* What a debug register would report for the instruction that is about to be single-stepped. */
-void traps_note_accesses(struct gdb *g, const struct insn *i, const struct user_regs_struct *r)
+void traps_note_accesses(struct gdb *g, const struct insn *i, const struct regs *r)
 {
 	enum { DIRECTION_FLAG = 0x400 };
 
@@ -160,8 +161,8 @@ void traps_note_accesses(struct gdb *g, const struct insn *i, const struct user_
 		    !insn_address(i, o, r, &at))
 			continue;
 		if (i->ins.attributes & ZYDIS_ATTRIB_HAS_REP) {
-			at -= r->eflags & DIRECTION_FLAG ? size * (r->rcx - 1) : 0;
-			size *= r->rcx;
+			at -= X86_REG(r, eflags) & DIRECTION_FLAG ? size * (X86_REG(r, rcx) - 1) : 0;
+			size *= X86_REG(r, rcx);
 		}
 		p->touched |= size && at < p->def.address + p->def.length && p->def.address < at + size;
 	}

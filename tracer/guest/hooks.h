@@ -9,6 +9,7 @@
 #ifndef TRACER_GUEST_HOOKS_H
 #define TRACER_GUEST_HOOKS_H
 
+#include "arch/guest.h"
 #include "sdk/c/simrun_wire.h"
 #include "tracer/guest/vdso.h"
 
@@ -73,10 +74,7 @@ static inline long hook_call(enum hook_request request, const void *pointer, uin
 {
 	long result = SIMRUN_NR_HOOKS;
 
-	__asm__ volatile("syscall"
-			 : "+a"(result)
-			 : "D"((long)request), "S"(pointer), "d"(number)
-			 : "rcx", "r11", "memory");
+	GUEST_SYSCALL3_IN_PLACE(result, (long)request, pointer, number);
 	return result;
 }
 
@@ -118,8 +116,8 @@ static inline bool hook_due(struct hook_link *link, struct hook_site *site, uint
 	counter = site->counter;
 	if (!counter)
 		return false;
-	/* One instruction, because the supervisor may preempt the thread and reload the counter. */
-	__asm__ volatile("decq %0" : "+m"(link->page->switch_left[counter - 1]), "=@ccle"(last));
+	/* Indivisible, because the supervisor may preempt the thread and reload the counter. */
+	GUEST_COUNT_DOWN(link->page->switch_left[counter - 1], last);
 	return last && hook_call(HOOK_DUE, site, object) == 1;
 }
 
@@ -135,7 +133,7 @@ static inline void hook_log(struct hook_link *link, const struct hook_site *site
 
 	if (link->page->hook_events >= link->page->hook_events_max)
 		return;
-	__asm__ volatile("xaddq %0, %1" : "+r"(n), "+m"(link->page->hook_events));
+	GUEST_EXCHANGE_ADD(link->page->hook_events, n);
 	link->log[n % HOOK_LOG_EVENTS] = (struct hook_event){site, object};
 }
 

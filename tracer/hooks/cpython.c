@@ -4,6 +4,7 @@
  */
 #include "tracer/debug/cpython.h"
 
+#include "arch/regs.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/guest/cpython/image.h"
@@ -12,9 +13,8 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 
-enum { RED_ZONE = 128, IMPORTS_MAX = 64 };
+enum { IMPORTS_MAX = 64 };
 
 /* The code may come from a damaged run.json. */
 static bool read_header(const struct buf *code, struct cpython_image *out)
@@ -50,13 +50,13 @@ static const char *load_image(struct sim *s, struct task *t, const struct cpytho
 /* The thread returns from its syscall by way of this function. */
 static void call_on_return(const struct task *t, uint64_t function)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(t->tid, &r);
-	r.rsp -= RED_ZONE + sizeof r.rip;
-	if (gm_write(t->tid, r.rsp, &r.rip, sizeof r.rip))
+	r.sp -= ARCH_RED_ZONE + ARCH_STACK_SLOT;
+	if (gm_write(t->tid, r.sp, &r.pc, sizeof r.pc))
 		return;
-	r.rip = function;
+	r.pc = function;
 	pt_setregs(t->tid, &r);
 }
 

@@ -4,6 +4,7 @@
  */
 #include "tracer/hooks/jvm.h"
 
+#include "arch/regs.h"
 #include "kernel/abi/guest_paths.h"
 #include "base/array.h"
 #include "binary/code/code_cache.h"
@@ -17,7 +18,6 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/user.h>
 
 extern const unsigned char jvm_agent_start[], jvm_agent_end[]; /* tracer/guest/jvm/blob.S */
 
@@ -70,24 +70,24 @@ static bool insert_option(const struct task *t)
 {
 	enum { HEAD = 2 }; /* argc and argv[0] */
 	const size_t room = (WORD + sizeof option + STACK_ALIGNMENT - 1) / STACK_ALIGNMENT * STACK_ALIGNMENT;
-	struct user_regs_struct r;
+	struct regs r;
 	struct buf stack = {0};
 	uint64_t *words, text;
 	size_t n;
 	bool done;
 
 	pt_getregs(t->tid, &r);
-	words = read_vectors(t, r.rsp, &n);
+	words = read_vectors(t, r.sp, &n);
 	done = words && is_option(t, words[HEAD]);
 	if (words && !done) {
-		r.rsp -= room;
-		text = r.rsp + (n + 1) * WORD;
+		r.sp -= room;
+		text = r.sp + (n + 1) * WORD;
 		words[0]++;
 		buf_add(&stack, words, HEAD * WORD);
 		buf_add(&stack, &text, WORD);
 		buf_add(&stack, words + HEAD, (n - HEAD) * WORD);
 		buf_add(&stack, option, sizeof option);
-		done = !gm_write(t->tid, r.rsp, stack.data, stack.len);
+		done = !gm_write(t->tid, r.sp, stack.data, stack.len);
 		if (done)
 			pt_setregs(t->tid, &r);
 	}

@@ -1,5 +1,6 @@
 #include "tracer/limits/resident.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/core/layout.h"
 #include "tracer/core/maps_index.h"
@@ -13,7 +14,6 @@
 #include <unistd.h>
 
 enum {
-	PAGE = 4096,
 	GRAIN = 256
 		<< 10,    /* another kernel may change a process by a few pages, and a stored run should still replay */
 	CHANGE = 1 << 20, /* a smaller change of size leaves a process steady */
@@ -52,8 +52,8 @@ bool resident_mapped_size(const struct sim *s, const struct proc *p, struct mapp
 	line[MAX(n, (ssize_t)0)] = 0;
 	if (sscanf(line, "%lu %*u %*u %lu %*u %lu", &total, &text, &data) != 3) /* NOLINT(cert-err34-c) */
 		return false;
-	*out = (struct mapped_size){total * PAGE - MIN(total * PAGE, layout_filler_size(s->cfg->layout)), text * PAGE,
-				    data * PAGE};
+	*out = (struct mapped_size){total * ARCH_PAGE - MIN(total * ARCH_PAGE, layout_filler_size(s->cfg->layout)),
+				    text * ARCH_PAGE, data * ARCH_PAGE};
 	return true;
 }
 
@@ -182,7 +182,7 @@ void resident_process_ends(const struct sim *s, struct proc *p)
 static void note_peak(const struct sim *s, const struct task *t)
 {
 	struct proc *p = t->thread->proc;
-	const uint64_t lag = (4 << 20) + (uint64_t)p->nthreads * 64 * PAGE;
+	const uint64_t lag = (4 << 20) + (uint64_t)p->nthreads * 64 * ARCH_PAGE;
 	const uint64_t needed = MAX(proc_host(p)->resident.peak, (uint64_t)RESIDENT_FILES) + PEAK_STEP;
 	uint64_t size;
 
@@ -199,7 +199,7 @@ static bool is_private_anonymous(const struct task *t, uint64_t address, uint64_
 	const uint64_t end = address + length;
 	struct mapping m;
 
-	if (address % PAGE || end <= address)
+	if (address % ARCH_PAGE || end <= address)
 		return false;
 	for (uint64_t at = address; at < end; at = m.hi)
 		if (!maps_find(t, at, end, &m) || m.lo > at || m.ino)

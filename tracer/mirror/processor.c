@@ -1,5 +1,7 @@
 #include "tracer/mirror/processor.h"
 
+#include "arch/syscall.h"
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/gmem.h"
@@ -8,18 +10,16 @@
 #include "tracer/mirror/stack.h"
 #include "tracer/mirror/state.h"
 
-#include <asm/prctl.h>
-#include <cpuid.h>
 #include <elf.h>
 #include <errno.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
-#include <sys/syscall.h>
 
 static bool presents_cpuid(const struct sim *s)
 {
-	return s->mirror && s->mirror->cpuid_faults;
+	return ARCH_X86_CODE && s->mirror && s->mirror->cpuid_faults;
 }
 
 static int present_auxv(const struct cpu_record *cpu, const struct task *t, struct hostproc *h)
@@ -44,11 +44,15 @@ static int present_auxv(const struct cpu_record *cpu, const struct task *t, stru
 
 int processor_exec(struct sim *s, struct task *t)
 {
-	const uint64_t disable[6] = {ARCH_SET_CPUID, 0};
-	int rc;
+	const uint64_t disable[6] = {X86_SET_CPUID, 0};
+	int rc = arch_after_exec(t->tid);
 
+	if (!rc && ARCH_EXEC_RESETS_COUNTER)
+		rc = (int)pt_remote_notified(s, t, SYS_prctl, (uint64_t[6]){PR_SET_TSC, PR_TSC_SIGSEGV});
+	if (rc)
+		return rc;
 	if (!s->mirror)
-		return 0;
+		return ARCH_HIDES_HWCAPS ? present_auxv(cpu_of_host(), t, proc_host(t->thread->proc)) : 0;
 	rc = stack_present_layout(s, t);
 	if (!rc)
 		rc = present_auxv(&s->mirror->cpu, t, proc_host(t->thread->proc));
@@ -56,29 +60,15 @@ int processor_exec(struct sim *s, struct task *t)
 	return !rc && presents_cpuid(s) ? (int)pt_remote_notified(s, t, SYS_arch_prctl, disable) : rc;
 }
 
-/* Every new program asks for leaf 1, and in a virtual machine CPUID exits to the hypervisor. */
-static void host_leaf_1(uint32_t reg[4])
-{
-	static uint32_t known[4];
-
-	if (!known[0])
-		__cpuid(1, known[0], known[1], known[2], known[3]);
-	memcpy(reg, known, sizeof known);
-}
-
 void processor_cpuid(const struct sim *s, uint32_t leaf, uint32_t subleaf, uint32_t reg[4])
 {
-	if (presents_cpuid(s) && cpu_records_leaf(leaf))
-		cpu_query(&s->mirror->cpu, leaf, subleaf, reg);
-	else if (leaf == 1)
-		host_leaf_1(reg);
-	else
-		__cpuid_count(leaf, subleaf, reg[0], reg[1], reg[2], reg[3]);
+	if (!presents_cpuid(s) || !x86_recorded_cpuid(&s->mirror->cpu, leaf, subleaf, reg))
+		x86_cpuid(leaf, subleaf, reg);
 }
 
 bool processor_trap(struct sim *s, struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 	unsigned char code[2];
 	uint32_t reg[4];
 	siginfo_t si;
@@ -86,14 +76,14 @@ bool processor_trap(struct sim *s, struct task *t)
 	if (!presents_cpuid(s) || ptrace(PTRACE_GETSIGINFO, t->tid, 0, &si) < 0 || si.si_code != SI_KERNEL)
 		return false;
 	pt_getregs(t->tid, &r);
-	if (gm_read(t->tid, code, r.rip, sizeof code) || code[0] != 0x0f || code[1] != 0xa2)
+	if (gm_read(t->tid, code, r.pc, sizeof code) || code[0] != 0x0f || code[1] != 0xa2)
 		return false;
-	processor_cpuid(s, (uint32_t)r.rax, (uint32_t)r.rcx, reg);
-	r.rax = reg[0];
-	r.rbx = reg[1];
-	r.rcx = reg[2];
-	r.rdx = reg[3];
-	r.rip += sizeof code;
+	processor_cpuid(s, (uint32_t)X86_REG(&r, rax), (uint32_t)X86_REG(&r, rcx), reg);
+	X86_REG(&r, rax) = reg[0];
+	X86_REG(&r, rbx) = reg[1];
+	X86_REG(&r, rcx) = reg[2];
+	X86_REG(&r, rdx) = reg[3];
+	r.pc += sizeof code;
 	pt_setregs(t->tid, &r);
 	restore_forced(s, t, SIGSEGV);
 	t->park = PARK_RUNNING;

@@ -1,4 +1,4 @@
-/* Presents the recorded processor to the guests of a mirror, as far as the host allows (run/host_files/cpu.h). */
+/* Presents the recorded processor to the guests of a mirror, as far as the host allows (arch/cpu.h). */
 #ifndef TRACER_MIRROR_PROCESSOR_H
 #define TRACER_MIRROR_PROCESSOR_H
 
@@ -8,7 +8,7 @@
 struct sim;
 struct task;
 
-/* In the stop after an exec: rewrites the auxiliary vector, and makes CPUID fault. 0 or -errno. */
+/* In the stop after an exec: rewrites the auxiliary vector, and makes CPUID and the counter fault. 0 or -errno. */
 int processor_exec(struct sim *s, struct task *t);
 /* A thread stopped with SIGSEGV. True: it was at a CPUID, and runs again. That takes no virtual time. */
 bool processor_trap(struct sim *s, struct task *t);

@@ -20,18 +20,18 @@ uint64_t stack_find_auxv(const struct task *t)
 {
 	const struct hostproc *h = proc_host(t->thread->proc);
 	const uint64_t end = hostproc_aux(h, AT_RANDOM);
-	struct user_regs_struct r;
+	struct regs r;
 	const char *found = NULL;
 	char *stack;
 	uint64_t at;
 
 	pt_getregs(t->tid, &r);
-	if (end <= r.rsp)
+	if (end <= r.sp)
 		return 0;
-	stack = xmalloc(end - r.rsp);
-	if (!gm_read(t->tid, stack, r.rsp, end - r.rsp))
-		found = memmem(stack, end - r.rsp, h->auxv, MIN(h->auxv_len, 4 * sizeof(Elf64_auxv_t)));
-	at = found ? r.rsp + (uint64_t)(found - stack) : 0;
+	stack = xmalloc(end - r.sp);
+	if (!gm_read(t->tid, stack, r.sp, end - r.sp))
+		found = memmem(stack, end - r.sp, h->auxv, MIN(h->auxv_len, 4 * sizeof(Elf64_auxv_t)));
+	at = found ? r.sp + (uint64_t)(found - stack) : 0;
 	free(stack);
 	return at;
 }
@@ -64,7 +64,7 @@ static int replace_auxv(const struct sim *s, const struct task *t, const Elf64_a
 {
 	const size_t old_len = proc_host(t->thread->proc)->auxv_len;
 	const uint64_t at = stack_find_auxv(t);
-	struct user_regs_struct r;
+	struct regs r;
 	size_t pointers, size;
 	char *image;
 	int rc;
@@ -72,17 +72,17 @@ static int replace_auxv(const struct sim *s, const struct task *t, const Elf64_a
 	if (!at)
 		return -EFAULT;
 	pt_getregs(t->tid, &r);
-	pointers = at - r.rsp;
+	pointers = at - r.sp;
 	size = pointers + MAX(len, old_len);
 	image = xcalloc(1, size); /* what a shorter vector frees is zero, as on a new stack */
 	memcpy(image + size - len, auxv, len);
-	rc = gm_read(t->tid, image + size - len - pointers, r.rsp, pointers);
+	rc = gm_read(t->tid, image + size - len - pointers, r.sp, pointers);
 	if (!rc) /* unlike gm_write(), this grows the stack */
 		rc = gm_poke(t->tid, s->host_proc, at + old_len - size, image, size);
 	free(image);
 	if (rc)
 		return rc;
-	r.rsp = r.rsp + old_len - len;
+	r.sp = r.sp + old_len - len;
 	pt_setregs(t->tid, &r);
 	return 0;
 }

@@ -1,5 +1,6 @@
 #include "tracer/observe/expense_watch.h"
 
+#include "arch/syscall.h"
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
 #include "run/observed.h"
@@ -10,7 +11,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
 
 enum { MANY_STARTS = 8 };
 

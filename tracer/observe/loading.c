@@ -7,6 +7,7 @@
  */
 #include "tracer/observe/loading.h"
 
+#include "arch/syscall.h"
 #include "kernel/abi/syscalls.h"
 #include "base/array.h"
 #include "base/mem.h"
@@ -18,7 +19,6 @@
 #include "tracer/vfs/realfile.h"
 
 #include <fcntl.h>
-#include <sys/syscall.h>
 
 enum { MARKS_MAX = 1 << 16 };
 

@@ -1,6 +1,7 @@
 /* Sorts syscalls into classes that a fault's `call`, `path` and `peer` can name, and notes the timeouts of waits. */
 #include "tracer/observe/observe.h"
 
+#include "arch/syscall.h"
 #include "kernel/abi/syscalls.h"
 #include "base/mem.h"
 #include "run/config/fault_config.h"
@@ -17,7 +18,6 @@
 #include <limits.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/syscall.h>
 
 /* ---- timeouts ---- */
 

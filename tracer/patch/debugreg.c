@@ -1,5 +1,6 @@
 #include "tracer/patch/debugreg.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 
@@ -7,9 +8,10 @@
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/debugreg.h>
-#include <sys/ptrace.h>
-#include <sys/user.h>
+
+/* The fields of DR_CONTROL. */
+enum { DR_RW_EXECUTE = 0, DR_RW_WRITE = 1, DR_RW_READ = 3, DR_LEN_1 = 0, DR_LEN_2 = 4, DR_LEN_4 = 12, DR_LEN_8 = 8 };
+enum { DR_ENABLE_SIZE = 2, DR_CONTROL_SHIFT = 16, DR_CONTROL_SIZE = 4 };
 
 static const enum debugreg_owner priority[] = {DEBUGREG_SITES, DEBUGREG_WATCHES, DEBUGREG_PROBES, DEBUGREG_GDB};
 
@@ -23,19 +25,14 @@ struct debugregs {
 	unsigned n;
 };
 
-static size_t offset_of(unsigned n)
-{
-	return offsetof(struct user, u_debugreg) + n * sizeof(uint64_t);
-}
-
 static bool poke(const struct task *t, unsigned n, uint64_t v)
 {
-	return ptrace(PTRACE_POKEUSER, t->tid, offset_of(n), v) == 0;
+	return x86_set_debugreg(t->tid, n, v);
 }
 
 static unsigned read_status(const struct task *t)
 {
-	return (unsigned)ptrace(PTRACE_PEEKUSER, t->tid, offset_of(DR_STATUS), 0);
+	return (unsigned)x86_debugreg(t->tid, DR_STATUS);
 }
 
 static const struct debugreg *request_in(const struct debugregs *d, unsigned reg)

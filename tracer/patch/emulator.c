@@ -1,11 +1,12 @@
 #include "tracer/patch/emulator.h"
 
+#include "arch/arch.h"
 #include "binary/elf_file.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/task.h"
 #include "tracer/patch/state.h"
 
-enum { PAGE = 4096 };
+enum { PAGE = ARCH_PAGE_MIN };
 
 /* The caller is linked statically to a fixed address. The dynamic linker as a program of its own, which runs what it maps, is not,
  * nor is what dlopen() is used in as a rule. */

@@ -1,5 +1,6 @@
 #include "tracer/patch/hwrand.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/launch.h"
 #include "tracer/patch/edges.h"
@@ -18,7 +19,6 @@
 #include "tracer/vfs/vfs.h"
 #include "tracer/mirror/processor.h"
 
-#include <cpuid.h>
 #include <elf.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -26,7 +26,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/user.h>
 #include <unistd.h>
 
 /* ---- which places: once per file and command ---- */
@@ -125,7 +124,7 @@ static void drop_stopwatch(const struct task *t, uint64_t at, uint64_t base)
 
 void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
 {
-	struct scanned_file *file = file_of(s, host_fd);
+	struct scanned_file *file = ARCH_X86_CODE ? file_of(s, host_fd) : NULL;
 	const struct hwrand_sites *sites = file ? &file->sites : NULL;
 
 	patch_forget(t, addr, len);
@@ -151,41 +150,27 @@ void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uin
 
 void hwrand_xsave_layout(uint64_t *parts, uint64_t *size)
 {
-	unsigned a, b, c, d, lo, hi;
-
-	*parts = 0;
-	*size = 576; /* the legacy region and the header */
-	if (!__get_cpuid(1, &a, &b, &c, &d) || !(c & bit_OSXSAVE))
-		return;
-	__asm__("xgetbv" : "=a"(lo), "=d"(hi) : "c"(0));
-	*parts = lo & XSAVE_PARTS;
-	for (unsigned i = 2; i < 8; i++) {
-		if (!(*parts & 1u << i))
-			continue;
-		__cpuid_count(13, i, a, b, c, d); /* OSXSAVE implies this leaf */
-		if (c & 2)
-			*size = (*size + 63) & ~63ull;
-		*size += a;
-	}
+	if (ARCH_X86_CODE)
+		x86_xsave_layout(XSAVE_PARTS, parts, size);
 }
 
 /* ---- the trap ---- */
 
 /* What this processor says, but for the number of the CPU (Intel SDM, volume 2, CPUID). */
-static void emulate_cpuid(struct sim *s, struct user_regs_struct *r)
+static void emulate_cpuid(struct sim *s, struct regs *r)
 {
-	const unsigned leaf = (unsigned)r->rax, cpu = (unsigned)s->page->cpu;
+	const unsigned leaf = (unsigned)X86_REG(r, rax), cpu = (unsigned)s->page->cpu;
 	uint32_t reg[4];
 
-	processor_cpuid(s, leaf, (unsigned)r->rcx, reg);
-	r->rax = reg[0];
-	r->rbx = leaf == 1 ? (reg[1] & 0xffffff) | cpu << 24 : reg[1];
-	r->rcx = reg[2];
-	r->rdx = reg[3];
-	r->rip += 2;
+	processor_cpuid(s, leaf, (unsigned)X86_REG(r, rcx), reg);
+	X86_REG(r, rax) = reg[0];
+	X86_REG(r, rbx) = leaf == 1 ? (reg[1] & 0xffffff) | cpu << 24 : reg[1];
+	X86_REG(r, rcx) = reg[2];
+	X86_REG(r, rdx) = reg[3];
+	r->pc += 2;
 }
 
-bool hwrand_emulate(struct sim *s, struct task *t, struct user_regs_struct *r)
+bool hwrand_emulate(struct sim *s, struct task *t, struct regs *r)
 {
 	enum { CF = 1, PF = 4, AF = 0x10, ZF = 0x40, SF = 0x80, OF = 0x800 };
 	unsigned char b[6] = {0};
@@ -193,11 +178,11 @@ bool hwrand_emulate(struct sim *s, struct task *t, struct user_regs_struct *r)
 	bool word = false, cpu = false;
 	uint64_t v;
 
-	if (patch_owner_at(t, r->rip, NULL) == PATCH_CPUID) {
+	if (patch_owner_at(t, r->pc, NULL) == PATCH_CPUID) {
 		emulate_cpuid(s, r);
 		return true;
 	}
-	if (gm_read_code(t->tid, b, r->rip, sizeof b, 0) < 3)
+	if (gm_read_code(t->tid, b, r->pc, sizeof b, 0) < 3)
 		return false;
 	for (; b[i] == 0x66 || b[i] == 0xf3; i++) {
 		word |= b[i] == 0x66;
@@ -207,12 +192,12 @@ bool hwrand_emulate(struct sim *s, struct task *t, struct user_regs_struct *r)
 	}
 	if ((b[i] & 0xf0) == 0x40)
 		rex = b[i++];
-	if (b[i] != 0x0f || b[i + 1] != 0x0b || b[i + 2] < 0xf0 || patch_owner_at(t, r->rip + i, NULL) != PATCH_RANDOM)
+	if (b[i] != 0x0f || b[i + 1] != 0x0b || b[i + 2] < 0xf0 || patch_owner_at(t, r->pc + i, NULL) != PATCH_RANDOM)
 		return false;
 	unsigned long long *to = insn_reg(r, (b[i + 2] & 7u) | (rex & 1u) << 3);
 	if (cpu) { /* RDPID changes no flag */
 		*to = (uint64_t)s->page->cpu;
-		r->rip += i + 3;
+		r->pc += i + 3;
 		return true;
 	}
 	v = rng_u64(&sim_node_of(s, t->thread->proc)->rng);
@@ -222,7 +207,7 @@ bool hwrand_emulate(struct sim *s, struct task *t, struct user_regs_struct *r)
 		*to = (*to & ~0xffffull) | (v & 0xffff);
 	else
 		*to = v & 0xffffffff;
-	r->eflags = (r->eflags & ~(unsigned long long)(PF | AF | ZF | SF | OF)) | CF; /* a value was there */
-	r->rip += i + 3;
+	X86_REG(r, eflags) = (X86_REG(r, eflags) & ~(unsigned long long)(PF | AF | ZF | SF | OF)) | CF; /* a value was there */
+	r->pc += i + 3;
 	return true;
 }

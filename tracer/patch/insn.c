@@ -1,5 +1,6 @@
 #include "tracer/patch/insn.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 
@@ -11,6 +12,7 @@ enum { INSN_MAX = 15 };
 void insns_init(struct insns *x)
 {
 	*x = (struct insns){0};
+	X86_ONLY();
 	ZydisDecoderInit(&x->dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
 }
 
@@ -58,7 +60,7 @@ const struct insn *insns_get(struct insns *x, pid_t tid, uint64_t rip)
 	return i;
 }
 
-static void fill_context(ZydisRegisterContext *c, const struct user_regs_struct *r)
+static void fill_context(ZydisRegisterContext *c, const struct regs *r)
 {
 	memset(c, 0, sizeof *c);
 	for (unsigned i = 0; i < 16; i++) {
@@ -67,7 +69,7 @@ static void fill_context(ZydisRegisterContext *c, const struct user_regs_struct 
 	}
 }
 
-bool insn_address(const struct insn *i, const ZydisDecodedOperand *o, const struct user_regs_struct *r, uint64_t *addr)
+bool insn_address(const struct insn *i, const ZydisDecodedOperand *o, const struct regs *r, uint64_t *addr)
 {
 	ZydisRegisterContext c;
 	ZyanU64 a;
@@ -75,12 +77,12 @@ bool insn_address(const struct insn *i, const ZydisDecodedOperand *o, const stru
 	if (o->mem.type == ZYDIS_MEMOP_TYPE_VSIB)
 		return false;
 	fill_context(&c, r);
-	if (ZYAN_FAILED(ZydisCalcAbsoluteAddressEx(&i->ins, o, r->rip, &c, &a)))
+	if (ZYAN_FAILED(ZydisCalcAbsoluteAddressEx(&i->ins, o, r->pc, &c, &a)))
 		return false;
 	if (o->mem.segment == ZYDIS_REGISTER_FS)
-		a += r->fs_base;
+		a += X86_REG(r, fs_base);
 	else if (o->mem.segment == ZYDIS_REGISTER_GS)
-		a += r->gs_base;
+		a += X86_REG(r, gs_base);
 	/* Zydis says [rsp] as it is before the instruction: what is pushed goes below, and POP stores when rsp has moved on. */
 	if (o->mem.base == ZYDIS_REGISTER_RSP && (o->actions & ZYDIS_OPERAND_ACTION_MASK_WRITE)) {
 		if (o->visibility == ZYDIS_OPERAND_VISIBILITY_HIDDEN)
@@ -92,9 +94,9 @@ bool insn_address(const struct insn *i, const ZydisDecodedOperand *o, const stru
 	return true;
 }
 
-bool insn_unseen_call(const struct insn *i, const struct user_regs_struct *r, const struct callset *seen)
+bool insn_unseen_call(const struct insn *i, const struct regs *r, const struct callset *seen)
 {
-	return i->ins.mnemonic == ZYDIS_MNEMONIC_SYSCALL && filter_allows(seen, r->rax, r->rdx, r->r10);
+	return i->ins.mnemonic == ZYDIS_MNEMONIC_SYSCALL && filter_allows(seen, X86_REG(r, rax), X86_REG(r, rdx), X86_REG(r, r10));
 }
 
 bool insn_is_atomic(const struct insn *i)

@@ -2,6 +2,7 @@
 #ifndef TRACER_INSN_H
 #define TRACER_INSN_H
 
+#include "arch/regs.h"
 #include "base/map.h"
 #include "binary/x86.h"
 #include "tracer/filter/filter.h"
@@ -11,7 +12,6 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
-#include <sys/user.h>
 
 struct insn {
 	ZydisDecodedInstruction ins;
@@ -30,12 +30,12 @@ void insns_init(struct insns *x);
 void insns_clear(struct insns *x);
 const struct insn *insns_get(struct insns *x, pid_t tid, uint64_t rip);
 /* A call that the filter lets through (filter.c), as malloc makes them: stepped over like any instruction. */
-bool insn_unseen_call(const struct insn *i, const struct user_regs_struct *r, const struct callset *seen);
+bool insn_unseen_call(const struct insn *i, const struct regs *r, const struct callset *seen);
 /* It reads and writes memory in one step, as the acquisition of a lock does. */
 bool insn_is_atomic(const struct insn *i);
 /* The same of the program's instruction at `rip`, also if a jump to a trampoline has replaced it. */
 bool insns_atomic_at(struct insns *x, pid_t tid, uint64_t rip);
 /* The address of a memory operand, segment base included; false for what has no single one. */
-bool insn_address(const struct insn *i, const ZydisDecodedOperand *o, const struct user_regs_struct *r, uint64_t *addr);
+bool insn_address(const struct insn *i, const ZydisDecodedOperand *o, const struct regs *r, uint64_t *addr);
 
 #endif

@@ -28,17 +28,17 @@ static bool read_around(const struct task *t, uint64_t rip, unsigned char code[2
 bool pause_trap(struct sim *s, struct task *t)
 {
 	unsigned char code[2 * DELAY_REACH];
-	struct user_regs_struct r;
+	struct regs r;
 	struct delay_loop l;
 	uint64_t pauses = 1;
 
 	pt_getregs(t->tid, &r);
-	if (patch_owner_at(t, r.rip, NULL) != PATCH_PAUSE)
+	if (patch_owner_at(t, r.pc, NULL) != PATCH_PAUSE)
 		return false;
-	if (read_around(t, r.rip, code) && delay_loop(code, sizeof code, DELAY_REACH, &l))
+	if (read_around(t, r.pc, code) && delay_loop(code, sizeof code, DELAY_REACH, &l))
 		pauses = (delay_pass(&l, &r, PASSES) - 1) * l.pauses + 1;
 	else /* the guest has written other code since: the PAUSE alone is passed */
-		r.rip += DELAY_PAUSE_LEN;
+		r.pc += DELAY_PAUSE_LEN;
 	pt_setregs(t->tid, &r);
 	restore_forced(s, t, SIGILL);
 	dispatch_pause(s, t, (int64_t)pauses * DELAY_PAUSE_NS);

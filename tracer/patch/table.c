@@ -4,6 +4,7 @@
  */
 #include "tracer/patch/table.h"
 
+#include "arch/x86_code.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
@@ -13,7 +14,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { PAGE = 4096, SAMPLE = 32, INT3 = 0xcc };
+enum { PAGE = ARCH_PAGE_MIN, SAMPLE = 32, INT3 = 0xcc };
 
 struct patched_byte {
 	uint16_t offset; /* in its page */
@@ -419,6 +420,7 @@ static bool change_breakpoint(const struct task *t, enum patch_owner owner, uint
 
 bool patch_set_breakpoint(const struct task *t, enum patch_owner owner, uint64_t at)
 {
+	X86_ONLY();
 	return change_breakpoint(t, owner, at, true);
 }
 

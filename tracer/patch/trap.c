@@ -1,5 +1,6 @@
 #include "tracer/patch/trap.h"
 
+#include "arch/x86_code.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/ptrace.h"
@@ -15,22 +16,22 @@ static unsigned seen_by_steps(const struct sim *s)
 	return ~PATCH_BREAKPOINTS | PATCH_BIT(PATCH_SWITCH) | (patches_cooperate(s) ? 0 : PATCH_BIT(PATCH_PROFILE));
 }
 
-static void call_observers(struct task *t, const struct user_regs_struct *r, unsigned owners)
+static void call_observers(struct task *t, const struct regs *r, unsigned owners)
 {
 	for (owners &= PATCH_OBSERVERS; owners; owners &= owners - 1) {
 		const enum patch_owner owner = (enum patch_owner)__builtin_ctz(owners);
 
 		t->sim->patch->handlers->observe[owner](t->sim, t, r);
-		patch_clear_breakpoint(t, owner, r->rip);
+		patch_clear_breakpoint(t, owner, r->pc);
 	}
 }
 
 void patch_observe(struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(t->tid, &r);
-	call_observers(t, &r, patch_breakpoints_at(t, r.rip) & ~seen_by_steps(t->sim));
+	call_observers(t, &r, patch_breakpoints_at(t, r.pc) & ~seen_by_steps(t->sim));
 }
 
 void trap_resume(struct task *t)
@@ -42,7 +43,7 @@ void trap_resume(struct task *t)
 bool patch_trap(struct sim *s, struct task *t, int *status)
 {
 	const struct trap_handlers *handlers = s->patch->handlers;
-	struct user_regs_struct r;
+	struct regs r;
 	const struct detour *d;
 	enum patch_owner owner;
 	siginfo_t info = {0};
@@ -55,15 +56,15 @@ bool patch_trap(struct sim *s, struct task *t, int *status)
 	if (ptrace(PTRACE_GETSIGINFO, t->tid, 0, &info) < 0 || info.si_code != SI_KERNEL)
 		return false;
 	pt_getregs(t->tid, &r);
-	d = detour_of(t, r.rip);
-	d = d && r.rip == d->trap ? d : NULL;
-	r.rip = d ? d->at : r.rip - 1;
-	breakpoints = d ? 0 : patch_breakpoints_at(t, r.rip);
+	d = detour_of(t, r.pc);
+	d = d && r.pc == d->trap ? d : NULL;
+	r.pc = d ? d->at : r.pc - 1;
+	breakpoints = d ? 0 : patch_breakpoints_at(t, r.pc);
 	owner = d ? detour_owner(d) : breakpoints & PATCH_BIT(PATCH_SWITCH) ? PATCH_SWITCH : PATCH_NONE;
 	if (!handlers->trap[owner] && !(breakpoints & PATCH_OBSERVERS))
 		return false;
 	if (!owner && (breakpoints & ~seen_by_steps(s)))
-		r.eflags |= RESUME_FLAG; /* a hardware breakpoint at this address has fired already */
+		X86_REG(&r, eflags) |= RESUME_FLAG; /* a hardware breakpoint at this address has fired already */
 	pt_setregs(t->tid, &r);
 	restore_forced(s, t, SIGTRAP);
 	call_observers(t, &r, breakpoints);
@@ -76,7 +77,7 @@ bool patch_trap(struct sim *s, struct task *t, int *status)
 
 bool patch_run_to(struct task *t, uint64_t at, int *status)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	if (!patch_set_breakpoint(t, PATCH_RUN_TO, at))
 		return false;
@@ -85,7 +86,7 @@ bool patch_run_to(struct task *t, uint64_t at, int *status)
 	if (*status == -1 || !WIFSTOPPED(*status) || WSTOPSIG(*status) != SIGTRAP || pt_event(*status))
 		return true;
 	pt_getregs(t->tid, &r);
-	if (r.rip-- == at + 1) {
+	if (r.pc-- == at + 1) {
 		pt_setregs(t->tid, &r);
 		*status = 0;
 	}

@@ -6,18 +6,17 @@
 #include "tracer/patch/table.h"
 
 struct detour;
-struct user_regs_struct;
+struct regs;
 
 /* tracer/run.c fills this, because the owners are in later layers. */
 struct trap_handlers {
-	/* The thread is about to execute the instruction at r->rip. The breakpoint is removed afterwards. */
-	void (*observe[PATCH_OWNERS])(struct sim *s, struct task *t, const struct user_regs_struct *r);
+	/* The thread is about to execute the instruction at r->pc. The breakpoint is removed afterwards. */
+	void (*observe[PATCH_OWNERS])(struct sim *s, struct task *t, const struct regs *r);
 	/*
 	 * The thread has trapped at a breakpoint, or in the trampoline `d`, and is back at the program's instruction.
 	 * The handler resumes or parks it, or sets *status to another stop.
 	 */
-	void (*trap[PATCH_OWNERS])(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d,
-				   int *status);
+	void (*trap[PATCH_OWNERS])(struct sim *s, struct task *t, struct regs *r, const struct detour *d, int *status);
 	/* Likewise for an owner that has debug registers. False: they did not cause the trap. */
 	bool (*hit[DEBUGREG_OWNERS])(struct sim *s, struct task *t, int *status);
 };

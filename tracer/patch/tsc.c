@@ -1,5 +1,6 @@
 #include "tracer/patch/tsc.h"
 
+#include "arch/cpu.h"
 #include "base/mem.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/vtime.h"
@@ -14,8 +15,6 @@
 
 #include <string.h>
 
-/* The simulated TSC runs at 2 GHz from boot; tracer/guest/vdso/vdso.c knows it, too. */
-enum { TSC_PER_NS = 2 };
 enum { OFTEN = 32, SHORT = 2, JMP = 5, RED_ZONE = 128 };
 enum { CALLED = 11 }; /* where the vDSO's function returns to, in the stub */
 
@@ -115,54 +114,45 @@ static void passed(struct sim *s, struct task *t, uint64_t at, unsigned len)
  * The vDSO's function has trapped, since it may not read on: the thread is put behind the place that it was called for. Signal
  * handlers see an ordinary place, from which the stack can be unwound.
  */
-static bool leave_function(const struct task *t, struct user_regs_struct *r, unsigned len)
+static bool leave_function(const struct task *t, struct regs *r, unsigned len)
 {
 	const struct tsc_sites *ts = &task_patch(t)->tsc;
 	uint64_t back;
 
-	if (r->rip - proc_host(t->thread->proc)->vdso >= vdso_image_size() || gm_read(t->tid, &back, r->rsp, sizeof back))
+	if (r->pc - proc_host(t->thread->proc)->vdso >= vdso_image_size() || gm_read(t->tid, &back, r->sp, sizeof back))
 		return false;
 	for (unsigned i = 0; i < ts->n; i++) {
 		if (!ts->v[i].stub || ts->v[i].stub + CALLED != back)
 			continue;
-		r->rip = ts->v[i].at + len;
-		r->rsp += sizeof back + RED_ZONE;
+		r->pc = ts->v[i].at + len;
+		r->sp += sizeof back + RED_ZONE;
 		return true;
 	}
 	return false;
 }
 
-/* rdtsc: 0f 31; rdtscp: 0f 01 f9. Anything else is a fault. */
 bool tsc_emulate(struct sim *s, struct task *t)
 {
-	struct user_regs_struct r;
-	unsigned char op[3] = {0};
-	uint64_t tsc, at;
+	struct regs r;
+	unsigned char op[COUNTER_CODE_MAX] = {0};
+	uint64_t at;
 	unsigned len;
 
 	pt_getregs(t->tid, &r);
-	if (gm_read(t->tid, op, r.rip, sizeof op) && gm_read(t->tid, op, r.rip, 2))
-		return false;
-	if (op[0] == 0x0f && op[1] == 0x31)
-		len = 2;
-	else if (op[0] == 0x0f && op[1] == 0x01 && op[2] == 0xf9)
-		len = 3;
-	else
+	gm_read_some(t->tid, op, r.pc, sizeof op);
+	len = counter_instruction(op);
+	if (!len)
 		return false;
 	dispatch_clock_insn(s, t);
-	tsc = (uint64_t)s->kern.clock.now_ns * TSC_PER_NS;
-	r.rax = tsc & 0xffffffff;
-	r.rdx = tsc >> 32;
-	if (len == 3)
-		r.rcx = (uint64_t)s->page->cpu; /* IA32_TSC_AUX: as getcpu says */
-	at = r.rip;
+	counter_answer(op, &r, (uint64_t)s->kern.clock.now_ns, (unsigned)s->page->cpu);
+	at = r.pc;
 	if (leave_function(t, &r, len))
 		at = 0;
 	else
-		r.rip += len;
+		r.pc += len;
 	pt_setregs(t->tid, &r);
 	restore_forced(s, t, SIGSEGV);
-	if (at)
+	if (at && ARCH_X86_CODE)
 		passed(s, t, at, len);
 	return true;
 }

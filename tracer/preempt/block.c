@@ -1,5 +1,6 @@
 #include "tracer/preempt/block.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/preempt/state.h"
@@ -48,13 +49,13 @@ static uint64_t word_at(const struct block_runner *b, uint64_t address)
 	return gm_read(b->task->tid, &word, address, sizeof word) ? 0 : word;
 }
 
-static uint64_t indirect_target(const struct block_runner *b, const struct insn *i, const struct user_regs_struct *r)
+static uint64_t indirect_target(const struct block_runner *b, const struct insn *i, const struct regs *r)
 {
 	const ZydisDecodedOperand *o = &i->op[0];
 	uint64_t slot;
 
 	if (i->ins.mnemonic == ZYDIS_MNEMONIC_RET)
-		return word_at(b, r->rsp);
+		return word_at(b, r->sp);
 	if (o->type == ZYDIS_OPERAND_TYPE_REGISTER && o->size == 64)
 		return insn_reg_value(r, (unsigned)(o->reg.value - ZYDIS_REGISTER_RAX));
 	return o->type == ZYDIS_OPERAND_TYPE_MEMORY && insn_address(i, o, r, &slot) ? word_at(b, slot) : 0;
@@ -72,7 +73,7 @@ static bool needs_step(const ZydisDecodedInstruction *i)
 }
 
 /* The address of the instruction after the one at `at`; 0 if it is not known. `r` is NULL inside a block. */
-static uint64_t successor(const struct block_runner *b, uint64_t at, const struct user_regs_struct *r)
+static uint64_t successor(const struct block_runner *b, uint64_t at, const struct regs *r)
 {
 	const struct insn *i = insns_get(b->insns, b->task->tid, at);
 	const uint64_t next = at + i->ins.length, target = next + (uint64_t)i->ins.raw.imm[0].value.s;
@@ -94,7 +95,7 @@ static uint64_t successor(const struct block_runner *b, uint64_t at, const struc
 	if (!r || category != ZYDIS_CATEGORY_COND_BR ||
 	    ((i->ins.opcode & 0xf0) != 0x70 && (i->ins.opcode & 0xf0) != 0x80))
 		return 0;
-	return condition_holds(i->ins.opcode, r->eflags) ? target : next;
+	return condition_holds(i->ins.opcode, X86_REG(r, eflags)) ? target : next;
 }
 
 /*
@@ -131,12 +132,12 @@ static bool is_guest_code(struct block_runner *b, uint64_t at)
 	return at && !detour_is_ours(b->task, at) && is_constant(b, at);
 }
 
-static unsigned plan(struct block_runner *b, const struct user_regs_struct *r, unsigned max)
+static unsigned plan(struct block_runner *b, const struct regs *r, unsigned max)
 {
 	unsigned n = 0;
 
-	b->at[0] = r->rip;
-	if ((r->eflags & TRAP_FLAG) || !is_guest_code(b, r->rip))
+	b->at[0] = r->pc;
+	if ((X86_REG(r, eflags) & TRAP_FLAG) || !is_guest_code(b, r->pc))
 		return 0;
 	for (; n < max && !patch_breakpoints_at(b->task, b->at[n]); n++) {
 		b->at[n + 1] = past_trampolines(b, successor(b, b->at[n], n ? NULL : r));
@@ -148,7 +149,7 @@ static unsigned plan(struct block_runner *b, const struct user_regs_struct *r, u
 
 /* ---- running ---- */
 
-unsigned block_run(struct block_runner *b, const struct user_regs_struct *r, unsigned max, int *status)
+unsigned block_run(struct block_runner *b, const struct regs *r, unsigned max, int *status)
 {
 	const unsigned n = b->enabled ? plan(b, r, MIN(max, (unsigned)BLOCK_INSNS_MAX)) : 0;
 
@@ -156,11 +157,11 @@ unsigned block_run(struct block_runner *b, const struct user_regs_struct *r, uns
 	return n && patch_run_to(b->task, b->at[n], status) ? n : 0;
 }
 
-bool block_run_function(struct block_runner *b, const struct user_regs_struct *r, int *status)
+bool block_run_function(struct block_runner *b, const struct regs *r, int *status)
 {
-	const uint64_t caller = word_at(b, r->rsp);
+	const uint64_t caller = word_at(b, r->sp);
 
 	*status = 0;
-	return b->enabled && !(r->eflags & TRAP_FLAG) && is_guest_code(b, caller) &&
+	return b->enabled && !(X86_REG(r, eflags) & TRAP_FLAG) && is_guest_code(b, caller) &&
 	       patch_run_to(b->task, caller, status);
 }

@@ -28,11 +28,11 @@ struct block_runner {
 
 void block_begin(struct block_runner *b, struct task *t, struct insns *insns);
 /*
- * Executes at most `max` instructions from r->rip on, none of which is simrun's own or has insn.ends set. Returns their
+ * Executes at most `max` instructions from r->pc on, none of which is simrun's own or has insn.ends set. Returns their
  * number; 0: the next one must be single-stepped. *status is 0, or another stop that came up.
  */
-unsigned block_run(struct block_runner *b, const struct user_regs_struct *r, unsigned max, int *status);
-/* Executes the whole function that begins at r->rip, which must make no syscall. False: it must be single-stepped. */
-bool block_run_function(struct block_runner *b, const struct user_regs_struct *r, int *status);
+unsigned block_run(struct block_runner *b, const struct regs *r, unsigned max, int *status);
+/* Executes the whole function that begins at r->pc, which must make no syscall. False: it must be single-stepped. */
+bool block_run_function(struct block_runner *b, const struct regs *r, int *status);
 
 #endif

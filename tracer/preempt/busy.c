@@ -1,5 +1,6 @@
 #include "tracer/preempt/busy.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "run/config/sites.h"
 #include "tracer/core/ptrace.h"
@@ -39,7 +40,7 @@ bool busy_has_one_rule(const struct sim *s)
 	return s->cfg->time_model >= 2;
 }
 
-unsigned busy_work_of(const struct insn *i, const struct user_regs_struct *r, bool least)
+unsigned busy_work_of(const struct insn *i, const struct regs *r, bool least)
 {
 	/* An atomic instruction takes at least eight cycles, a syscall 50 ns, and a ptrace stop 0.8 µs. */
 	enum { SLOW = 128, SLOW_LEAST = 32, SYSCALL = 4096, STOPPING_SYSCALL = 65536 };
@@ -48,7 +49,9 @@ unsigned busy_work_of(const struct insn *i, const struct user_regs_struct *r, bo
 	if (insn_is_atomic(i) || m == ZYDIS_MNEMONIC_PAUSE || m == ZYDIS_MNEMONIC_MFENCE)
 		return least ? SLOW_LEAST : SLOW;
 	if (m == ZYDIS_MNEMONIC_SYSCALL)
-		return (filter_watches_memory(r->rax, r->rsi, r->rdx) ? STOPPING_SYSCALL : SYSCALL) / (least ? 4 : 1);
+		return (filter_watches_memory(X86_REG(r, rax), X86_REG(r, rsi), X86_REG(r, rdx)) ? STOPPING_SYSCALL
+												 : SYSCALL) /
+		       (least ? 4 : 1);
 	return 1;
 }
 
@@ -112,14 +115,14 @@ static bool step_to_atomic(struct sim *s, struct task *t, int *status)
 		return false;
 	insns_init(&insns);
 	for (unsigned steps = 0;;) {
-		struct user_regs_struct r;
+		struct regs r;
 		const struct insn *i;
 
 		pt_getregs(t->tid, &r);
-		i = insns_get(&insns, t->tid, r.rip);
-		if (!detour_is_ours(t, r.rip))
+		i = insns_get(&insns, t->tid, r.pc);
+		if (!detour_is_ours(t, r.pc))
 			arrived = i->ends || steps++ == ATOMIC_REACH ||
-				  (insns_atomic_at(&insns, t->tid, r.rip) && !skip--);
+				  (insns_atomic_at(&insns, t->tid, r.pc) && !skip--);
 		if (arrived || i->ends || !count_pass(s, t, status))
 			break;
 	}

@@ -22,7 +22,7 @@
 struct insn;
 struct sim;
 struct task;
-struct user_regs_struct;
+struct regs;
 
 /* In the units of busy_work_of(). */
 #define BUSY_WORK (1ull << 33)
@@ -52,7 +52,7 @@ struct busy_site {
 /* False for the runs of earlier time models, which busy_v1.h handles. */
 bool busy_has_one_rule(const struct sim *s);
 /* The work of an instruction; 1 for a plain one. `least`: on the fastest machine, and not on a typical one. */
-unsigned busy_work_of(const struct insn *i, const struct user_regs_struct *r, bool least);
+unsigned busy_work_of(const struct insn *i, const struct regs *r, bool least);
 /* BUSY_SPIN_STEPS, or more after a long spin loop was found. */
 unsigned busy_spin_steps(const struct sim *s);
 /* The work of recognising a spin loop of so many instructions. */

@@ -1,5 +1,6 @@
 #include "tracer/preempt/count.h"
 
+#include "arch/regs.h"
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
 #include "tracer/core/forced_signal.h"
@@ -18,7 +19,6 @@
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
-#include <sys/user.h>
 #include <unistd.h>
 
 enum { HIT_CODE = 4 }; /* TRAP_HWBKPT of siginfo */
@@ -292,13 +292,13 @@ enum { PLENTY = 1 << 30 };
 static bool settle(const struct task *t, int *status)
 {
 	const struct detour *d;
-	struct user_regs_struct r;
+	struct regs r;
 
 	*status = 0;
 	for (;;) {
 		pt_getregs(t->tid, &r);
-		d = detour_of(t, r.rip);
-		if (!d || r.rip == d->stub || r.rip >= d->moved)
+		d = detour_of(t, r.pc);
+		if (!d || r.pc == d->stub || r.pc >= d->moved)
 			return true;
 		if (!pt_step(t->tid, status))
 			return false;
@@ -425,9 +425,9 @@ bool count_breakpoint(struct sim *s, struct task *t, int *status)
 	return true;
 }
 
-void count_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status)
+void count_trap(struct sim *s, struct task *t, struct regs *r, const struct detour *d, int *status)
 {
-	meter_undo_pass(s, t, r->rip);
+	meter_undo_pass(s, t, r->pc);
 	if (detour_owner(d) == PATCH_POINT)
 		preempt_point(s, t, status);
 	else
@@ -444,14 +444,14 @@ bool count_step(struct sim *s, struct task *t, bool *passed)
 
 void count_unmask(struct sim *s, struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 	const struct detour *d;
 
 	if (!task_patch(t)->detours.n && !proc_host(t->thread->proc)->preempt->points.at)
 		return;
 	pt_getregs(t->tid, &r);
-	if (!(d = detour_of(t, r.rip)))
+	if (!(d = detour_of(t, r.pc)))
 		return;
-	r.rip = d->at;
+	r.pc = d->at;
 	pt_setregs(t->tid, &r);
 }

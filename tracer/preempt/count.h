@@ -16,7 +16,7 @@
 
 struct sim;
 struct task;
-struct user_regs_struct;
+struct regs;
 
 /* What hostproc carries. */
 struct counting {
@@ -61,7 +61,7 @@ void count_load_sites(struct sim *s, const struct task *t);
 void count_save(struct sim *s, struct task *t);
 /* The handlers (tracer/patch/trap.h) of a site's hardware breakpoint, and of the trampoline of a site or a point. */
 bool count_breakpoint(struct sim *s, struct task *t, int *status);
-void count_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status);
+void count_trap(struct sim *s, struct task *t, struct regs *r, const struct detour *d, int *status);
 /* *passed: stepping has come to a breakpoint instead of executing the instruction. Counted; true: some count is used up. */
 bool count_step(struct sim *s, struct task *t, bool *passed);
 /*

@@ -27,7 +27,7 @@ static void note_byte(struct spin_bytes *b, uint64_t address, unsigned char valu
 	map_put(&b->at, address, x.in_map);
 }
 
-void handover_note(struct spin_bytes *b, pid_t tid, const struct insn *i, const struct user_regs_struct *r)
+void handover_note(struct spin_bytes *b, pid_t tid, const struct insn *i, const struct regs *r)
 {
 	for (const ZydisDecodedOperand *o = i->op; o < i->op + i->ins.operand_count; o++) {
 		const unsigned size = MIN(o->size / 8u, (unsigned)OPERAND_MAX);

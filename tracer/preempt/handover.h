@@ -14,7 +14,7 @@ struct spin_bytes {
 };
 
 /* The thread is about to execute this instruction of the loop. */
-void handover_note(struct spin_bytes *b, pid_t tid, const struct insn *i, const struct user_regs_struct *r);
+void handover_note(struct spin_bytes *b, pid_t tid, const struct insn *i, const struct regs *r);
 /* The thread is parked in the loop, and later picked again. */
 void handover_wait_begins(struct spin_bytes *b, pid_t tid);
 void handover_wait_ends(struct spin_bytes *b, pid_t tid);

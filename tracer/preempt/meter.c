@@ -1,5 +1,6 @@
 #include "tracer/preempt/meter.h"
 
+#include "arch/syscall.h"
 #include "base/mem.h"
 #include "binary/x86.h"
 #include "tracer/core/gmem.h"
@@ -15,7 +16,6 @@
 
 #include <stddef.h>
 #include <stdlib.h>
-#include <sys/syscall.h>
 #include <time.h>
 
 enum {
@@ -66,6 +66,8 @@ static const char *why_unmetered(const struct sim *s, const struct task *t)
 {
 	const struct tsc_sites *tsc = &task_patch(t)->tsc;
 
+	if (!ARCH_X86_CODE)
+		return "on " ARCH_TITLE;
 	if (s->cfg->preempt && !patches_cooperate(s))
 		return "with -preempt";
 	if (s->preempt->sync && !patches_cooperate(s))
@@ -324,21 +326,21 @@ static uint64_t counted_address(const struct task *t, uint64_t rip)
 }
 
 /* The thread is entering a clock_gettime() that the vDSO will answer without a syscall. */
-static bool begins_quick_read(const struct task *t, const struct user_regs_struct *r)
+static bool begins_quick_read(const struct task *t, const struct regs *r)
 {
 	const struct clock_page *p = t->sim->page;
-	const struct call c = {.nr = SYS_clock_gettime, .arg = {r->rdi}};
+	const struct call c = {.nr = SYS_clock_gettime, .arg = {regs_arg(r, 0)}};
 	int64_t offset_ns;
 	bool is_wall;
 
-	return r->rip == proc_host(t->thread->proc)->vdso + vdso_image_symbol("__vdso_clock_gettime") &&
+	return r->pc == proc_host(t->thread->proc)->vdso + vdso_image_symbol("__vdso_clock_gettime") &&
 	       offset_of(p, &c, &offset_ns, &is_wall) && clock_page_next(p) <= p->limit_ns;
 }
 
 static enum sample_end walk(struct task *t, struct sample *x, int *status)
 {
 	const unsigned lead_in = t->preempt->metered.lead_in;
-	struct user_regs_struct r;
+	struct regs r;
 
 	for (unsigned steps = 0;;) {
 		uint64_t at;
@@ -346,7 +348,7 @@ static enum sample_end walk(struct task *t, struct sample *x, int *status)
 		bool ends;
 
 		pt_getregs(t->tid, &r);
-		if (steps && in_vdso(t, r.rip)) {
+		if (steps && in_vdso(t, r.pc)) {
 			x->skipped += steps;
 			return SAMPLE_CLOCK_READ;
 		}
@@ -363,15 +365,15 @@ static enum sample_end walk(struct task *t, struct sample *x, int *status)
 				note_visit(x, x->block.at[i], steps);
 		if (n)
 			continue;
-		at = counted_address(t, r.rip);
+		at = counted_address(t, r.pc);
 		if (at && steps == lead_in + SAMPLE_STEPS)
 			return SAMPLE_FULL;
 		if (at && steps++ >= lead_in)
 			note_visit(x, at, steps);
-		ends = insns_get(&x->insns, t->tid, r.rip)->ends;
-		if (ends && !detour_of(t, r.rip))
+		ends = insns_get(&x->insns, t->tid, r.pc)->ends;
+		if (ends && !detour_of(t, r.pc))
 			return SAMPLE_SYSCALL;
-		if (ends || (patch_breakpoints_at(t, r.rip) & PATCH_BIT(PATCH_SWITCH))
+		if (ends || (patch_breakpoints_at(t, r.pc) & PATCH_BIT(PATCH_SWITCH))
 			    ? !switch_step(t->sim, t, &r, status)
 			    : !count_pass(t->sim, t, status))
 			return *status ? SAMPLE_STOP : SAMPLE_SYSCALL;
@@ -547,14 +549,14 @@ static bool outruns_clock(const struct sim *s, const struct task *t)
 static const char *why_uncounted_here(struct sim *s, struct task *t)
 {
 	const char *why = why_unmetered(s, t);
-	struct user_regs_struct r;
+	struct regs r;
 
 	if (t->park != PARK_STOP)
 		return NULL;
 	pt_getregs(t->tid, &r);
-	if ((int64_t)r.orig_rax >= 0 || in_vdso(t, r.rip))
+	if (regs_syscall(&r) >= 0 || in_vdso(t, r.pc))
 		return NULL;
-	return why || detour_is_ours(t, r.rip) || is_file_code(s, t, r.rip) ? why : "in generated code";
+	return why || detour_is_ours(t, r.pc) || is_file_code(s, t, r.pc) ? why : "in generated code";
 }
 
 static const char *why_outrunning(const struct sim *s, const struct task *t)

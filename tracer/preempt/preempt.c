@@ -101,7 +101,7 @@ enum {
 };
 
 /* Reads or writes memory that another thread could know: neither the stack nor thread-local. Then it says where, and how. */
-static bool shared_access(const struct insn *i, const struct user_regs_struct *r, uint64_t *word, bool *stores)
+static bool shared_access(const struct insn *i, const struct regs *r, uint64_t *word, bool *stores)
 {
 	for (unsigned k = 0; k < i->ins.operand_count; k++) {
 		const ZydisDecodedOperand *o = &i->op[k];
@@ -109,7 +109,7 @@ static bool shared_access(const struct insn *i, const struct user_regs_struct *r
 		if (o->type != ZYDIS_OPERAND_TYPE_MEMORY || !o->actions || o->mem.type == ZYDIS_MEMOP_TYPE_AGEN ||
 		    o->mem.segment == ZYDIS_REGISTER_FS || !insn_address(i, o, r, &addr))
 			continue;
-		if (addr - (r->rsp - OWN_STACK) > 2 * OWN_STACK) {
+		if (addr - (r->sp - OWN_STACK) > 2 * OWN_STACK) {
 			*word = addr;
 			*stores = o->actions & ZYDIS_OPERAND_ACTION_MASK_WRITE;
 			return true;
@@ -153,38 +153,38 @@ static enum preempt_end walk(struct sim *s, struct task *t, struct insns *x, uns
 {
 	uint64_t left = (uint64_t)accesses * PATIENCE;
 	enum preempt_end end = PREEMPT_SWITCH;
-	struct user_regs_struct r;
+	struct regs r;
 
 	while (end == PREEMPT_SWITCH) {
 		const struct detour *d;
 		const struct insn *i;
 		bool ours;
 		pt_getregs(t->tid, &r);
-		d = detour_of(t, r.rip);
-		ours = detour_is_ours(t, r.rip);
+		d = detour_of(t, r.pc);
+		ours = detour_is_ours(t, r.pc);
 		/* neither a stub nor a read of the clock is left in its middle */
 		if (!ours && (!accesses || !left || !s->preempt->drawn.budget))
 			break;
-		i = insns_get(x, t->tid, r.rip);
+		i = insns_get(x, t->tid, r.pc);
 		if (i->ends && !insn_unseen_call(i, &r, s->intercepted))
 			return PREEMPT_CALL;
-		if (!ours || (d && detour_is_moved(d, r.rip))) { /* what a stub does otherwise is nobody's business */
+		if (!ours || (d && detour_is_moved(d, r.pc))) { /* what a stub does otherwise is nobody's business */
 			uint64_t word = 0;
 			bool stores = false;
 			const bool touches = accesses && shared_access(i, &r, &word, &stores);
 			if (s->preempt->drawn.probes && !ours)
-				probes_meet(s, t, i, r.rip, word, stores);
+				probes_meet(s, t, i, r.pc, word, stores);
 			if (touches && s->preempt->met.looks_on && !ours)
-				points_meet(s, r.rip, i->ins.length);
+				points_meet(s, r.pc, i->ins.length);
 			accesses -= touches;
 			left -= left > 0;
 		}
-		end = one_step(s, t, r.rip, status);
+		end = one_step(s, t, r.pc, status);
 	}
 	if (end != PREEMPT_SWITCH)
 		return end;
 	pt_getregs(t->tid, &r);
-	return accesses || insns_get(x, t->tid, r.rip)->ends ? PREEMPT_CALL : PREEMPT_SWITCH;
+	return accesses || insns_get(x, t->tid, r.pc)->ends ? PREEMPT_CALL : PREEMPT_SWITCH;
 }
 
 enum preempt_end preempt_step(struct sim *s, struct task *t, unsigned accesses, int *status)

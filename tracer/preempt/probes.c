@@ -1,5 +1,6 @@
 #include "tracer/preempt/probes.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/patch/insn.h"
@@ -22,7 +23,7 @@ enum {
 };
 
 /* Beyond it no debug register may point (arch_check_bp_in_kernelspace()); an access that faults may. */
-#define USER_END 0x7ffffffff000ull
+#define USER_END ARCH_ADDRESS_END
 
 /* ---- where ---- */
 
@@ -225,22 +226,22 @@ bool probes_turn(struct sim *s, struct task *t, int *status)
 
 /* ---- hits ---- */
 
-static void set_resume_flag(const struct task *t, struct user_regs_struct *r, bool on)
+static void set_resume_flag(const struct task *t, struct regs *r, bool on)
 {
-	r->eflags = (r->eflags & ~(unsigned long long)RESUME_FLAG) | (on ? RESUME_FLAG : 0);
+	X86_REG(r, eflags) = (X86_REG(r, eflags) & ~(unsigned long long)RESUME_FLAG) | (on ? RESUME_FLAG : 0);
 	pt_setregs(t->tid, r);
 }
 
 bool probes_step(struct task *t, int *status)
 {
 	struct probed *p = &t->preempt->probed;
-	struct user_regs_struct r;
+	struct regs r;
 
 	if (!p->regs)
 		return pt_step_task(t, status);
 	pt_getregs(t->tid, &r);
 	/* Not left to the processor, which does not see every instruction of pt_step(). */
-	p->reached = debugreg_breaks_at(t, 1u << DEBUGREG_PROBES, r.rip) && !(r.eflags & RESUME_FLAG);
+	p->reached = debugreg_breaks_at(t, 1u << DEBUGREG_PROBES, r.pc) && !(X86_REG(&r, eflags) & RESUME_FLAG);
 	if (p->reached)
 		set_resume_flag(t, &r, true);
 	else if (!pt_step_task(t, status))
@@ -252,7 +253,7 @@ bool probes_step(struct task *t, int *status)
 }
 
 /* False: it is to go on, for a call comes first. */
-static bool give_way(struct sim *s, struct task *t, struct user_regs_struct *r, int *status)
+static bool give_way(struct sim *s, struct task *t, struct regs *r, int *status)
 {
 	const unsigned drawn = (unsigned)rng_below(&s->preempt->preempt_rng, 1ull << rng_below(&s->preempt->preempt_rng, REACH));
 	const unsigned accesses = s->preempt->drawn.budget >= LOOK_LEAST ? drawn : 0;
@@ -280,7 +281,7 @@ static bool give_way(struct sim *s, struct task *t, struct user_regs_struct *r, 
 }
 
 /* False: the thread is to go on. */
-static bool hit(struct sim *s, struct task *t, struct user_regs_struct *r, const struct insn *next, int *status)
+static bool hit(struct sim *s, struct task *t, struct regs *r, const struct insn *next, int *status)
 {
 	struct probed *p = &t->preempt->probed;
 
@@ -298,7 +299,7 @@ static bool hit(struct sim *s, struct task *t, struct user_regs_struct *r, const
 	 * How far a string instruction gets before its store is reported is not fixed (Intel SDM vol. 3, "Data Memory and I/O
 	 * Breakpoint Exception Conditions"): the switch is behind it.
 	 */
-	p->at[0] = r->rip + next->ins.length;
+	p->at[0] = r->pc + next->ins.length;
 	load(s, t);
 	return false;
 }
@@ -306,7 +307,7 @@ static bool hit(struct sim *s, struct task *t, struct user_regs_struct *r, const
 bool probes_trap(struct sim *s, struct task *t, int *status)
 {
 	struct probed *p = &t->preempt->probed;
-	struct user_regs_struct r;
+	struct regs r;
 	struct insns x;
 
 	if (!p->reached && !debugreg_hits(t, DEBUGREG_PROBES))
@@ -316,7 +317,7 @@ bool probes_trap(struct sim *s, struct task *t, int *status)
 	restore_forced(s, t, SIGTRAP);
 	pt_getregs(t->tid, &r);
 	insns_init(&x);
-	if (!hit(s, t, &r, insns_get(&x, t->tid, r.rip), status))
+	if (!hit(s, t, &r, insns_get(&x, t->tid, r.pc), status))
 		trap_resume(t);
 	insns_clear(&x);
 	return true;

@@ -1,5 +1,6 @@
 #include "tracer/preempt/spin.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/patch/insn.h"
@@ -37,7 +38,7 @@ struct exam {
 	struct writes w;
 	struct spin_bytes bytes;
 	bool knows_memory; /* the period is found, and the time model looks at what it accesses */
-	struct user_regs_struct now, ref;
+	struct regs now, ref;
 	unsigned steps;
 	unsigned atomics; /* atomic instructions of one period */
 	const struct count_held *sample; /* the counters, if wall-clock time chose the moment; else NULL */
@@ -47,10 +48,8 @@ struct exam {
 
 static size_t get_xstate(pid_t tid, unsigned char *x)
 {
-	struct iovec v = {x, XSTATE_MAX};
-
 	memset(x, 0, XSTATE_MAX);
-	return ptrace(PTRACE_GETREGSET, tid, NT_X86_XSTATE, &v) < 0 ? 0 : v.iov_len;
+	return x86_xstate(tid, x, XSTATE_MAX);
 }
 
 static void forget_writes(struct writes *w)
@@ -89,7 +88,7 @@ static bool note_operand(struct exam *x, const struct insn *i, const ZydisDecode
 	uint64_t addr;
 
 	if (o->visibility == ZYDIS_OPERAND_VISIBILITY_HIDDEN && o->mem.base == ZYDIS_REGISTER_RSP)
-		return note_write(x, x->now.rsp - STACK_WRITE, STACK_WRITE);
+		return note_write(x, x->now.sp - STACK_WRITE, STACK_WRITE);
 	if (!insn_address(i, o, &x->now, &addr))
 		return false;
 	/* State-saving instructions have no fixed size. */
@@ -109,7 +108,7 @@ static bool note_operands(struct exam *x, const struct insn *i)
 
 static bool go(struct exam *x)
 {
-	if (x->sample && count_ends_sample(x->t->sim, x->t, x->sample, x->now.rip))
+	if (x->sample && count_ends_sample(x->t->sim, x->t, x->sample, x->now.pc))
 		return false;
 	x->steps++;
 	if (!count_pass(x->t->sim, x->t, &x->status))
@@ -126,9 +125,9 @@ static bool leave_stub(struct exam *x)
 {
 	const struct detour *d;
 
-	while ((d = detour_of(x->t, x->now.rip))) {
-		const struct insn *i = insns_get(&x->insns, x->t->tid, x->now.rip);
-		if (i->ends || (detour_is_moved(d, x->now.rip) && !note_operands(x, i)))
+	while ((d = detour_of(x->t, x->now.pc))) {
+		const struct insn *i = insns_get(&x->insns, x->t->tid, x->now.pc);
+		if (i->ends || (detour_is_moved(d, x->now.pc) && !note_operands(x, i)))
 			return false;
 		if (!go(x))
 			return false;
@@ -139,21 +138,21 @@ static bool leave_stub(struct exam *x)
 /* Executes one instruction of the guest. False: the examination is over (x->status is the other stop, or 0). */
 static bool step(struct exam *x)
 {
-	const struct insn *i = insns_get(&x->insns, x->t->tid, x->now.rip);
+	const struct insn *i = insns_get(&x->insns, x->t->tid, x->now.pc);
 
 	return !i->ends && note_operands(x, i) && go(x) && leave_stub(x);
 }
 
-static int compare(const struct user_regs_struct *a, const struct user_regs_struct *b)
+static int compare(const struct regs *a, const struct regs *b)
 {
-	struct user_regs_struct u = *a, v = *b;
+	struct regs u = *a, v = *b;
 
-	if (u.rip != v.rip)
-		return u.rip < v.rip ? -1 : 1;
-	u.orig_rax = v.orig_rax = 0;
+	if (u.pc != v.pc)
+		return u.pc < v.pc ? -1 : 1;
+	X86_REG(&u, orig_rax) = X86_REG(&v, orig_rax) = 0;
 	/* Bit 16 and 8 of the flags come and go with stepping itself. */
-	u.eflags &= ~0x10100ull;
-	v.eflags &= ~0x10100ull;
+	X86_REG(&u, eflags) &= ~0x10100ull;
+	X86_REG(&v, eflags) &= ~0x10100ull;
 	return memcmp(&u, &v, sizeof u);
 }
 
@@ -195,7 +194,7 @@ static unsigned find_period(struct exam *x, unsigned budget)
 
 static bool at_atomic(struct exam *x)
 {
-	return insns_atomic_at(&x->insns, x->t->tid, x->now.rip);
+	return insns_atomic_at(&x->insns, x->t->tid, x->now.pc);
 }
 
 /* The general registers are those of the reference state. The lowest word that differs decides, or else the other registers. */
@@ -268,14 +267,14 @@ static void skip_periods(struct sim *s, struct exam *x, unsigned period)
 }
 
 /* A thread that now spins elsewhere, or with other values, has got on since its last spin: it waits for something new. */
-static void note_progress(struct task *t, const struct user_regs_struct *now, struct spin_bytes *bytes)
+static void note_progress(struct task *t, const struct regs *now, struct spin_bytes *bytes)
 {
 	const struct spin_bytes last = t->preempt->spin_bytes;
-	struct user_regs_struct r = *now;
+	struct regs r = *now;
 	uint64_t state;
 
-	r.orig_rax = 0;
-	r.eflags &= ~0x10100ull;
+	X86_REG(&r, orig_rax) = 0;
+	X86_REG(&r, eflags) &= ~0x10100ull;
 	state = XXH3_64bits(&r, sizeof r);
 	t->preempt->spins_as_before = state == t->preempt->spin_state;
 	if (!t->preempt->spins_as_before || handover_between(&last, bytes))
@@ -288,7 +287,7 @@ static void note_progress(struct task *t, const struct user_regs_struct *now, st
 static enum spin examine(struct sim *s, struct task *t, unsigned steps, bool sample, int *status)
 {
 	const int64_t points = s->page->point_left;
-	struct user_regs_struct least;
+	struct regs least;
 	struct count_held held;
 	struct exam *x;
 	int64_t countdown;

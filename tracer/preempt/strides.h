@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 struct insn;
-struct user_regs_struct;
+struct regs;
 
 struct stride {
 	uint64_t by;
@@ -30,7 +30,7 @@ struct strides {
 /* An executed instruction, and which of its inputs differ between rounds. The address of its operand does not. */
 struct stride_step {
 	const struct insn *insn;
-	const struct user_regs_struct *regs;
+	const struct regs *regs;
 	uint32_t differing_gprs;
 	bool memory_differs;
 };

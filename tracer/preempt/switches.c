@@ -25,7 +25,7 @@ static void keep(struct sim *s, const struct task *t, const char *text)
 
 void switch_note(struct sim *s, struct task *t, bool spin, const char *why, ...)
 {
-	struct user_regs_struct r;
+	struct regs r;
 	struct buf text = {0};
 	char reason[128];
 	va_list ap;
@@ -35,8 +35,8 @@ void switch_note(struct sim *s, struct task *t, bool spin, const char *why, ...)
 	va_end(ap);
 	pt_getregs(t->tid, &r);
 	buf_addf(&text, "thread %d %s at ", t->thread->tid, reason);
-	if (!place_describe(s, t, r.rip, false, &text))
-		buf_addf(&text, "0x%llx, no file's code", r.rip);
+	if (!place_describe(s, t, r.pc, false, &text))
+		buf_addf(&text, "0x%llx, no file's code", r.pc);
 	buf_addc(&text, 0);
 	sim_event(s, t->thread->proc, "%s", text.data);
 	if (!spin)

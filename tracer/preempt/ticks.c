@@ -1,5 +1,6 @@
 #include "tracer/preempt/ticks.h"
 
+#include "arch/syscall.h"
 #include "kernel/wall.h"
 #include "run/after_loading.h"
 #include "run/tick_id.h"
@@ -8,7 +9,6 @@
 #include "tracer/debug/thread_stack.h"
 
 #include <inttypes.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 /*

@@ -1,5 +1,6 @@
 #include "tracer/preempt/wait_proof.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/patch/detour.h"
@@ -31,7 +32,7 @@ enum {
 /* One executed instruction, and the registers before it. */
 struct step {
 	const struct insn *insn;
-	struct user_regs_struct r;
+	struct regs r;
 	uint64_t at, next; /* address_now() before and after it */
 };
 
@@ -46,7 +47,7 @@ struct walk {
 	const struct count_held *sample;
 	bool passes_switches; /* a switch that parks no thread makes no difference to the walk */
 	struct insns insns;
-	struct user_regs_struct now;
+	struct regs now;
 	struct step step[STEPS];
 	struct stored stored[STEPS * 2];
 	unsigned n, nstored;
@@ -131,37 +132,37 @@ static const struct detour *switch_detour(const struct walk *w, uint64_t rip)
 /* The address of the next instruction. One that a switch has moved keeps its address in the program. */
 static uint64_t address_now(const struct walk *w)
 {
-	const struct detour *d = switch_detour(w, w->now.rip);
+	const struct detour *d = switch_detour(w, w->now.pc);
 
 	for (unsigned k = 0; d && k < ARRAY_LEN(d->copy); k++)
-		if (w->now.rip == d->moved + d->copy[k])
+		if (w->now.pc == d->moved + d->copy[k])
 			return d->at + k;
-	return w->now.rip;
+	return w->now.pc;
 }
 
 /* Whether the next instruction only serves a switch's counter: the jump, or the trampoline's own code. */
 static bool serves_switch(const struct walk *w, const struct insn *i)
 {
-	const struct detour *d = switch_detour(w, w->now.rip);
+	const struct detour *d = switch_detour(w, w->now.pc);
 
 	if (d)
-		return !detour_is_moved(d, w->now.rip);
+		return !detour_is_moved(d, w->now.pc);
 	return i->ins.mnemonic == ZYDIS_MNEMONIC_JMP && i->ins.raw.imm[0].is_relative &&
-	       switch_detour(w, w->now.rip + i->ins.length + (uint64_t)i->ins.raw.imm[0].value.s);
+	       switch_detour(w, w->now.pc + i->ins.length + (uint64_t)i->ins.raw.imm[0].value.s);
 }
 
 /* Executes the next instruction, also under a switch's trap. False: that switch is due, or another stop came up. */
 static bool execute(struct walk *w, const struct insn *i, struct wait_proof *out)
 {
 	const bool traps =
-		w->passes_switches && (i->ends || (patch_breakpoints_at(w->t, w->now.rip) & PATCH_BIT(PATCH_SWITCH)));
+		w->passes_switches && (i->ends || (patch_breakpoints_at(w->t, w->now.pc) & PATCH_BIT(PATCH_SWITCH)));
 	const struct detour *d;
 
 	if (!(traps ? switch_step(w->t->sim, w->t, &w->now, &out->status) : step_on(w, out)))
 		return false;
 	pt_getregs(w->t->tid, &w->now);
-	d = switch_detour(w, w->now.rip);
-	if (!d || w->now.rip != d->back)
+	d = switch_detour(w, w->now.pc);
+	if (!d || w->now.pc != d->back)
 		return true;
 	if (!step_on(w, out)) /* a walk must not end at the jump back, which has no address in the program */
 		return false;
@@ -172,15 +173,15 @@ static bool execute(struct walk *w, const struct insn *i, struct wait_proof *out
 /* False: it is over, by something that cannot be followed. */
 static bool walk_one(struct walk *w, uint64_t site, struct wait_proof *out)
 {
-	const struct detour *d = detour_of(w->t, w->now.rip);
-	const struct insn *i = insns_get(&w->insns, w->t->tid, w->now.rip);
+	const struct detour *d = detour_of(w->t, w->now.pc);
+	const struct insn *i = insns_get(&w->insns, w->t->tid, w->now.pc);
 	const unsigned n = w->n;
 
-	if (w->sample && count_ends_sample(w->t->sim, w->t, w->sample, w->now.rip))
+	if (w->sample && count_ends_sample(w->t->sim, w->t, w->sample, w->now.pc))
 		return false;
 	if (serves_switch(w, i))
 		return execute(w, i, out);
-	if (d ? detour_is_moved(d, w->now.rip) : w->now.rip != site && !detour_is_ours(w->t, w->now.rip)) {
+	if (d ? detour_is_moved(d, w->now.pc) : w->now.pc != site && !detour_is_ours(w->t, w->now.pc)) {
 		out->work += busy_work_of(i, &w->now, false);
 		out->least_work += busy_work_of(i, &w->now, true);
 		out->atomics += insn_is_atomic(i);
@@ -188,13 +189,13 @@ static bool walk_one(struct walk *w, uint64_t site, struct wait_proof *out)
 	if (i->ends)
 		return false;
 	/* Of a stub, only the instruction that was moved there is the guest's. */
-	if (!d || detour_is_moved(d, w->now.rip)) {
+	if (!d || detour_is_moved(d, w->now.pc)) {
 		if (w->n < STEPS && !note_stores(w, i))
 			return false;
 		if (w->n < STEPS)
 			w->step[w->n++] = (struct step){.insn = i, .r = w->now, .at = address_now(w)};
 	}
-	if (w->now.rip == site)
+	if (w->now.pc == site)
 		pass(w, out);
 	out->steps++;
 	if (!execute(w, i, out))
@@ -490,7 +491,7 @@ static bool proven(const struct walk *w, unsigned period, bool with_strides, boo
 	struct differs *d = xnew(struct differs), *round = xnew(struct differs);
 	bool ok;
 
-	*d = (struct differs){.flags = (st->r.eflags ^ w->now.eflags) & FLAGS_STATUS, .with_strides = with_strides};
+	*d = (struct differs){.flags = (X86_REG(&st->r, eflags) ^ X86_REG(&w->now, eflags)) & FLAGS_STATUS, .with_strides = with_strides};
 	for (unsigned i = 0; i < 16; i++) {
 		d->strides.gpr[i] = (struct stride){insn_reg_value(&w->now, i) - insn_reg_value(&st->r, i), 64};
 		if (d->strides.gpr[i].by)
@@ -566,9 +567,9 @@ static bool go_to_least(struct walk *w, struct wait_proof *out)
 	for (unsigned i = w->n - out->period; i < w->n; i++)
 		if (!busy_has_one_rule(w->t->sim) || !detour_is_ours(w->t, w->step[i].at))
 			least = MIN(least, w->step[i].at);
-	for (unsigned i = 0; on && w->now.rip != least && i < 2 * STEPS; i++)
+	for (unsigned i = 0; on && w->now.pc != least && i < 2 * STEPS; i++)
 		on = walk_one(w, 0, out);
-	return on && w->now.rip == least;
+	return on && w->now.pc == least;
 }
 
 void wait_proof(struct sim *s, struct task *t, const struct wait_question *q, struct wait_proof *out)

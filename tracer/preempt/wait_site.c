@@ -38,7 +38,7 @@ enum {
 };
 
 struct place {
-	uint64_t rip;
+	uint64_t pc;
 	unsigned times;
 	unsigned last;    /* 1 + its latest index in the path */
 	unsigned covered; /* steps between passes that follow each other closely */
@@ -80,11 +80,11 @@ int64_t task_cpu_ms(const struct task *t)
 }
 
 /* Executes one instruction; false: the walk is over. */
-static bool one_step(struct walk *w, const struct user_regs_struct *r)
+static bool one_step(struct walk *w, const struct regs *r)
 {
-	const struct insn *i = insns_get(&w->insns, w->t->tid, r->rip);
+	const struct insn *i = insns_get(&w->insns, w->t->tid, r->pc);
 
-	if (count_ends_sample(w->t->sim, w->t, w->held, r->rip))
+	if (count_ends_sample(w->t->sim, w->t, w->held, r->pc))
 		return false;
 	return (!i->ends || insn_unseen_call(i, r, w->t->sim->intercepted)) && count_pass(w->t->sim, w->t, &w->status);
 }
@@ -97,11 +97,11 @@ static bool file_of(struct sim *s, pid_t tid, uint64_t rip, struct gm_mapping *m
 
 bool task_in_file_code(struct sim *s, const struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 	struct gm_mapping m;
 
 	pt_getregs(t->tid, &r);
-	return file_of(s, t->tid, r.rip, &m);
+	return file_of(s, t->tid, r.pc, &m);
 }
 
 /* Generated code is not touched. */
@@ -146,7 +146,7 @@ static bool note(struct walk *w, uint64_t rip)
 	if (!i) {
 		if (w->n == PLACES_MAX)
 			return false;
-		w->place[w->n] = (struct place){.rip = rip};
+		w->place[w->n] = (struct place){.pc = rip};
 		i = ++w->n;
 		map_put(&w->at, rip, (void *)i);
 	}
@@ -161,13 +161,13 @@ static bool note(struct walk *w, uint64_t rip)
 static bool go_round(struct walk *w, unsigned steps)
 {
 	enum { OFTEN_ENOUGH = 4096 };
-	struct user_regs_struct r;
+	struct regs r;
 
 	for (unsigned i = 0; i < steps; i++) {
 		if (!(i % OFTEN_ENOUGH) && real_ms() >= w->t->sim->deadline_ms)
 			return false;
 		pt_getregs(w->t->tid, &r);
-		if (!note(w, r.rip) || !one_step(w, &r))
+		if (!note(w, r.pc) || !one_step(w, &r))
 			return false;
 	}
 	return true;
@@ -184,11 +184,11 @@ static void set_name(struct site *out, const char *path)
 static bool fill(struct sim *s, struct task *t, const struct place *p, struct site *out)
 {
 	struct gm_mapping m;
-	bool ok, of_file = file_of(s, t->tid, p->rip, &m);
+	bool ok, of_file = file_of(s, t->tid, p->pc, &m);
 	const char *file = of_file ? m.file : proc_host(t->thread->proc)->exe;
 	int fd;
 
-	*out = (struct site){.offset = of_file ? p->rip - m.lo + m.off : p->rip, .generated = !of_file};
+	*out = (struct site){.offset = of_file ? p->pc - m.lo + m.off : p->pc, .generated = !of_file};
 	fd = view_open(file, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return false;
@@ -213,7 +213,7 @@ static int by_worth(const void *a, const void *b)
 		return x->entry ? -1 : 1;
 	if (x->fits != y->fits)
 		return x->fits ? -1 : 1;
-	return x->rip < y->rip ? -1 : 1;
+	return x->pc < y->pc ? -1 : 1;
 }
 
 static int by_rarity(const void *a, const void *b)
@@ -232,10 +232,10 @@ static bool choose(struct sim *s, const struct walk *w, unsigned often, bool wai
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
-		if (w->place[i].times < (w->place[i].entry ? OFTEN_ENTRY : often) || detour_of(w->t, w->place[i].rip))
+		if (w->place[i].times < (w->place[i].entry ? OFTEN_ENTRY : often) || detour_of(w->t, w->place[i].pc))
 			continue;
 		p[n] = w->place[i];
-		p[n].fits = takes_detour(s, w->t, p[n].rip);
+		p[n].fits = takes_detour(s, w->t, p[n].pc);
 		n += p[n].fits || waits;
 	}
 	qsort(p, n, sizeof *p, often == OFTEN_FAR ? by_rarity : by_worth);
@@ -319,7 +319,7 @@ static int by_times(const void *a, const void *b)
 
 	if (x->times != y->times)
 		return x->times > y->times ? -1 : 1;
-	return x->rip < y->rip ? -1 : 1;
+	return x->pc < y->pc ? -1 : 1;
 }
 
 /* How well a line below p[i] separates the most frequent instructions from the rest: a wide gap is best, and an early one. */
@@ -358,7 +358,7 @@ static struct line draw_line(const struct place *p, size_t n)
 static bool line_matters(const struct place *p, size_t n, const struct line *line, uint64_t lowest)
 {
 	for (size_t i = 0; i < n; i++)
-		if (p[i].times >= line->low && p[i].times < line->high && p[i].rip <= lowest)
+		if (p[i].times >= line->low && p[i].times < line->high && p[i].pc <= lowest)
 			return true;
 	return false;
 }
@@ -375,10 +375,10 @@ static bool choose_frequent(struct sim *s, struct walk *w, const struct place *p
 	unsigned best_window = 0, window, tried = 0;
 
 	for (size_t i = 0; i < n && p[i].times >= line.least && (way != WAY_WINDOW || tried < WINDOWS_MAX); i++) {
-		if (best && p[i].rip > best->rip)
+		if (best && p[i].pc > best->pc)
 			continue;
 		tried++;
-		if (!can_count(s, w->t, p[i].rip, way, &window))
+		if (!can_count(s, w->t, p[i].pc, way, &window))
 			continue;
 		line = best ? line : draw_line(p + i, n - i);
 		best = &p[i];
@@ -387,8 +387,8 @@ static bool choose_frequent(struct sim *s, struct walk *w, const struct place *p
 	if (!best || !fill(s, w->t, best, out))
 		return false;
 	out->window = best_window;
-	w->close_call = line_matters(p, n, &line, best->rip);
-	s->res->sample = (struct loop_sample){.turn = s->turn, .address = best->rip, .passes = best->times};
+	w->close_call = line_matters(p, n, &line, best->pc);
+	s->res->sample = (struct loop_sample){.turn = s->turn, .address = best->pc, .passes = best->times};
 	return true;
 }
 
@@ -399,10 +399,10 @@ static enum wait_site choose_any_way(struct sim *s, struct walk *w, unsigned oft
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
-		if (w->place[i].times < often || w->place[i].covered < covered || detour_is_ours(w->t, w->place[i].rip))
+		if (w->place[i].times < often || w->place[i].covered < covered || detour_is_ours(w->t, w->place[i].pc))
 			continue;
 		p[n++] = w->place[i];
-		if (count_site_at(w->t, w->place[i].rip) >= 0)
+		if (count_site_at(w->t, w->place[i].pc) >= 0)
 			found = WAIT_SITE_NONE;
 	}
 	qsort(p, n, sizeof *p, by_times);
@@ -548,7 +548,7 @@ enum wait_site wait_site_find(struct sim *s, struct task *t, const struct count_
 static bool lead_in(struct walk *w)
 {
 	struct block_runner block;
-	struct user_regs_struct r;
+	struct regs r;
 
 	block_begin(&block, w->t, &w->insns);
 	for (unsigned left = LEAD_IN_STEPS; left;) {
@@ -559,7 +559,7 @@ static bool lead_in(struct walk *w)
 		n = left < LEAD_IN_STEPS ? block_run(&block, &r, left, &w->status) : 0;
 		if (w->status || (!n && !one_step(w, &r)))
 			return false;
-		left -= n ? n : !detour_is_ours(w->t, r.rip);
+		left -= n ? n : !detour_is_ours(w->t, r.pc);
 	}
 	return true;
 }

@@ -211,10 +211,10 @@ static bool long_wait(struct sim *s, struct task *t, int *status)
 /* The interrupt has driven it out of a notification that nobody had received yet: let go, it makes its call again. */
 bool watchdog_amid_call(const struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(t->tid, &r);
-	return (int64_t)r.orig_rax >= 0 && (int64_t)r.rax <= -K_ERESTARTSYS && (int64_t)r.rax >= -K_ERESTART_RESTARTBLOCK;
+	return arch_restarts_syscall(t->tid, &r);
 }
 
 /*

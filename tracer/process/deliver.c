@@ -20,8 +20,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { UC_ERR_TRAPNO = 192, UC_SIGMASK = 296 }; /* offsets in struct ucontext of the x86-64 ABI */
-
 /* The mask that the kernel sets while the handler runs. */
 static void enter_handler(struct sim *s, struct task *t, int sig)
 {
@@ -99,7 +97,7 @@ static int enter_temp_mask(struct sim *s, struct task *t)
  */
 static uint64_t build_frame(struct sim *s, struct task *t, int sig)
 {
-	struct user_regs_struct before, r;
+	struct regs before, r;
 
 	pt_getregs(t->tid, &before);
 	ptrace(PTRACE_INTERRUPT, t->tid, 0, 0);
@@ -107,8 +105,8 @@ static uint64_t build_frame(struct sim *s, struct task *t, int sig)
 	if (wait_stop(s, t, "handler entry") < 0)
 		return 0;
 	pt_getregs(t->tid, &r);
-	if (r.rsp != before.rsp || r.rip != before.rip)
-		return r.rdx;
+	if (r.sp != before.sp || r.pc != before.pc)
+		return regs_signal_context(&r);
 	pt_cont(t->tid, 0);
 	return 0;
 }
@@ -184,9 +182,10 @@ bool deliver_signal(struct sim *s, struct task *t, const struct sigitem *it)
 	if (!context)
 		return false;
 	/* Every frame tells of the thread's last trap (__unsafe_setup_sigcontext()), which may be a step of the watchdog. */
-	gm_write(t->tid, context + UC_ERR_TRAPNO, (const uint64_t[2]){0}, sizeof(uint64_t[2]));
+	if (ARCH_CONTEXT_TRAP_SIZE)
+		gm_write(t->tid, context + ARCH_CONTEXT_TRAP, (const char[ARCH_CONTEXT_TRAP_SIZE + 1]){0}, ARCH_CONTEXT_TRAP_SIZE);
 	if (temp)
-		gm_write(t->tid, context + UC_SIGMASK, &own_mask, sizeof own_mask);
+		gm_write(t->tid, context + ARCH_CONTEXT_MASK, &own_mask, sizeof own_mask);
 	if (more) {
 		t->park = PARK_STOP;
 		t->steppable = true;

@@ -5,6 +5,8 @@
  */
 #include "tracer/process/spawn.h"
 
+#include "arch/stubs.h"
+#include "arch/syscall.h"
 #include "tracer/filter/filter.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/remote.h"
@@ -31,46 +33,11 @@
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 /* Arguments for a copy are written here; the template maps it before the filter is loaded. */
 enum { ARG_AREA = 4 << 20 };
-
-/* rdi path, rsi argv, rdx envp, r12 directory, r13 root or 0. */
-__asm__(".text\n"
-	"spawn_stub:\n"
-	"	push %rdi\n"
-	"	mov %r13, %rdi\n"
-	"	mov $161, %eax\n" /* chroot */
-	"	test %rdi, %rdi\n"
-	"	jz 2f\n"
-	"	syscall\n"
-	"2:\n"
-	"	mov %r12, %rdi\n"
-	"	mov $80, %eax\n" /* chdir */
-	"	syscall\n"
-	"	pop %rdi\n"
-	"	mov $59, %eax\n" /* execve */
-	"	syscall\n"
-	"	mov %eax, %edi\n"
-	"	neg %edi\n"
-	"	cmp $2, %edi\n" /* ENOENT: 127, anything else: 126, as a shell */
-	"	mov $126, %edi\n"
-	"	jne 1f\n"
-	"	mov $127, %edi\n"
-	"1:	mov $231, %eax\n" /* exit_group */
-	"	syscall\n"
-	"	hlt\n"
-	/* The template's own resting place: any call that the filter traces. */
-	"spawn_rest:\n"
-	"	xor %edi, %edi\n"
-	"	mov $59, %eax\n"
-	"spawn_rest_syscall:\n"
-	"	syscall\n"
-	"	jmp spawn_rest\n");
-extern const char spawn_stub[], spawn_rest[], spawn_rest_syscall[];
 
 #define KEPT_CAPS(X) X(CHOWN) X(DAC_OVERRIDE) X(FOWNER) X(FSETID) X(SETUID) X(SETGID) X(SETPCAP) X(KILL) X(NET_BIND_SERVICE) X(SYS_CHROOT)
 #define CAP_VALUE(name) CAP_##name,
@@ -211,7 +178,7 @@ static int drop_capabilities(void)
 	return view_is_plain() ? 0 : rc < 0 ? rc : spawn_drop_capabilities();
 }
 
-/* It leaves the number of its listener in rbx. */
+/* It leaves the number of its listener in a register. */
 _Noreturn static void template_main(struct sim *s, int go)
 {
 	long listener;
@@ -240,8 +207,7 @@ _Noreturn static void template_main(struct sim *s, int go)
 	listener = filter_load(&s->filter);
 	if (listener < 0)
 		_exit(STEP_FILTER);
-	__asm__ volatile("jmp spawn_rest" : : "b"(listener));
-	__builtin_unreachable();
+	stub_rest(listener);
 }
 
 static int fetch_listener(struct sim *s, struct err *e)
@@ -269,25 +235,24 @@ static int separate_descriptors(struct sim *s, struct err *e)
 		uint64_t arg[6];
 	} steps[] = {
 		{SYS_close_range, {~0u, ~0u, CLOSE_RANGE_UNSHARE}},
-		{SYS_dup2, {(uint64_t)s->clock_fd, 0}},
+		{ARCH_SYS_DUP2, {(uint64_t)s->clock_fd, 0}},
 		{SYS_fcntl, {0, F_SETFD}},
-		{SYS_dup2, {(uint64_t)null, 1}},
-		{SYS_dup2, {(uint64_t)null, 2}},
+		{ARCH_SYS_DUP2, {(uint64_t)null, 1}},
+		{ARCH_SYS_DUP2, {(uint64_t)null, 2}},
 		{SYS_close_range, {3, ~0u}},
 	};
-	struct user_regs_struct rest;
+	struct regs rest;
 	int64_t rc = 0;
 
 	if (null < 0)
 		return err_set(e, errno, "cannot open /dev/null");
 	pt_getregs(s->seed_tid, &rest);
-	s->listener = (int)rest.rbx;
+	s->listener = (int)stub_rest_kept(&rest);
 	for (size_t i = 0; rc >= 0 && i < ARRAY_LEN(steps); i++)
 		rc = remote_call(&(struct remote){s, s->seed_tid, spawn_syscall_address(), &rest}, steps[i].nr, steps[i].arg);
 	close(null);
-	pt_setregs(s->seed_tid, &rest);
 	if (rc >= 0)
-		rc = pt_repeat_call(s->seed_tid);
+		rc = pt_repeat_call(s->seed_tid, &rest);
 	return rc < 0 ? err_set(e, (int)-rc, "the first process could not %s", step_text[STEP_FDS]) : 0;
 }
 
@@ -332,7 +297,7 @@ int spawn_template(struct sim *s, struct err *e)
 
 uint64_t spawn_syscall_address(void)
 {
-	return (uintptr_t)spawn_rest_syscall;
+	return stub_rest_syscall();
 }
 
 /* ---- copies ---- */
@@ -372,7 +337,7 @@ static uint64_t put_strings(struct area *a, char **v)
 /* Makes the template clone itself; the copy's tid, or -errno. Both end in a stop. */
 static int64_t clone_template(struct sim *s)
 {
-	struct user_regs_struct r, rest;
+	struct regs r, rest;
 	int64_t tid;
 	int status;
 
@@ -382,21 +347,17 @@ static int64_t clone_template(struct sim *s)
 		return -ESRCH;
 	pt_getregs(s->seed_tid, &rest);
 	r = rest;
-	r.orig_rax = SYS_clone;
-	r.rdi = CLONE_PARENT | SIGCHLD;
-	r.rsi = r.rdx = r.r10 = r.r8 = 0;
+	regs_replace_syscall(&r, SYS_clone, (uint64_t[5]){CLONE_PARENT | SIGCHLD}, 5);
 	pt_setregs(s->seed_tid, &r);
 	status = pt_to_exit(s->seed_tid);
 	if (status == -1 || !WIFSTOPPED(status))
 		return -ESRCH;
-	if (!pt_event(status)) {
-		pt_getregs(s->seed_tid, &r);
-		return (int64_t)r.rax;
-	}
+	if (!pt_event(status))
+		return pt_result(s->seed_tid);
 	tid = (int64_t)pt_message(s->seed_tid);
 	pt_to_exit(s->seed_tid);
 	pt_getregs(s->seed_tid, &r);
-	r.rip = (uintptr_t)spawn_rest;
+	r.pc = stub_rest_loop();
 	pt_setregs(s->seed_tid, &r);
 	pt_cont(s->seed_tid, 0);
 	pt_wait(s->seed_tid); /* back in the entry stop */
@@ -407,18 +368,18 @@ static int64_t clone_template(struct sim *s)
 static void aim_at_stub(struct sim *s, pid_t tid, const struct launch *l)
 {
 	struct area a = {.data = s->spawn_area, .base = (uintptr_t)s->spawn_area};
-	struct user_regs_struct r;
+	struct stub_launch to;
+	struct regs r;
 
 	pt_getregs(tid, &r);
-	r.rip = (uintptr_t)spawn_stub;
-	r.orig_rax = (unsigned long)-1;
-	r.rdi = put(&a, l->path, strlen(l->path) + 1);
-	r.rsi = put_strings(&a, l->argv);
-	r.rdx = put_strings(&a, l->envp);
-	r.r12 = put(&a, l->cwd, strlen(l->cwd) + 1);
-	r.r13 = l->root ? put(&a, l->root, strlen(l->root) + 1) : 0;
+	to.path = put(&a, l->path, strlen(l->path) + 1);
+	to.argv = put_strings(&a, l->argv);
+	to.envp = put_strings(&a, l->envp);
+	to.directory = put(&a, l->cwd, strlen(l->cwd) + 1);
+	to.root = l->root ? put(&a, l->root, strlen(l->root) + 1) : 0;
 	if (gm_write(tid, a.base, a.data, a.at))
 		BUG("cannot write the arguments of process %d: %s", tid, strerror(errno));
+	stub_aim_launch(&r, &to);
 	pt_setregs(tid, &r);
 }
 

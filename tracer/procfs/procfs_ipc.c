@@ -1,6 +1,7 @@
 /* /proc/sysvipc: all objects by index, one a line, in the layout of ipc/{shm,sem,msg}.c. */
 #include "tracer/procfs/procfs_rows.h"
 
+#include "arch/arch.h"
 #include "kernel/ipc/sysv_msg.h"
 #include "kernel/ipc/sysv_sem.h"
 #include "kernel/ipc/sysv_shm.h"
@@ -20,7 +21,7 @@ void procfs_show_sysv_shm(struct procctx *x, struct buf *out)
 		buf_addf(out, "%10d %10d  %4o %21lu %5u %5u  %5u %5u %5u %5u %5u %10lld %10lld %10lld %21lu %21lu\n", p->key, p->id,
 			 p->mode, (unsigned long)s->size, (unsigned)s->creator, (unsigned)s->last, s->attached, p->uid, p->gid,
 			 p->cuid, p->cgid, (long long)s->atime, (long long)s->dtime, (long long)s->ctime,
-			 (unsigned long)(s->size + 4095) & ~4095ul, 0ul);
+			 (unsigned long)arch_page_up(s->size), 0ul);
 	}
 }
 

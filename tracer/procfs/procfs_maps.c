@@ -1,5 +1,6 @@
 /* /proc/PID/maps and what is derived from it. Addresses repeat, since the address space is laid out the same every time;
  * device and inode numbers do not and are replaced. tracer/limits/resident.h has the resident sizes. */
+#include "arch/arch.h"
 #include "base/whole_file.h"
 #include "tracer/core/maps.h"
 #include "tracer/core/proc_file.h"
@@ -307,8 +308,8 @@ static void show_smap(struct procctx *x, const struct mapping *m, void *arg)
 	struct buf *out = sum->out;
 
 	show_line(x, m, out);
-	buf_addf(out, "Size:           %8" PRIu64 " kB\nKernelPageSize:        4 kB\nMMUPageSize:           4 kB\n",
-		 (m->hi - m->lo) / 1024);
+	buf_addf(out, "Size:           %8" PRIu64 " kB\nKernelPageSize: %8d kB\nMMUPageSize:    %8d kB\n",
+		 (m->hi - m->lo) / 1024, ARCH_PAGE / 1024, ARCH_PAGE / 1024);
 	smaps_numbers(out, own.dirty, own.clean, !m->ino);
 	buf_addf(out, "THPeligible:           0\nVmFlags:%s%s%s%s mr mw me \n", m->perm[0] == 'r' ? " rd" : "",
 		 m->perm[1] == 'w' ? " wr" : "", m->perm[2] == 'x' ? " ex" : "", m->perm[3] == 's' ? " sh" : "");

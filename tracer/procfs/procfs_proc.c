@@ -1,6 +1,7 @@
 /* /proc/PID: what the simulation knows about its processes, in the formats of proc(5). */
 #include "tracer/procfs/procfs_rows.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "kernel/tty/tty.h"
@@ -78,7 +79,7 @@ static void show_stat(struct procctx *x, struct buf *out)
 	/* minflt cminflt majflt cmajflt utime stime cutime cstime */
 	buf_addf(out, "0 0 0 0 %" PRId64 " 0 %" PRId64 " 0 ", cpu, ticks(p->child_cpu_ns));
 	buf_addf(out, "%d %d %u 0 %" PRId64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " ", priority, a.nice, p->nthreads,
-		 ticks(p->start_ns), v.total, v.resident / 4096, p->rlim[5][0]);
+		 ticks(p->start_ns), v.total, v.resident / ARCH_PAGE, p->rlim[5][0]);
 	/* From startcode on: addresses, and signal sets that status shows better. */
 	buf_addf(out, "0 0 0 0 0 0 0 0 0 0 0 0 %d 0 %d %d 0 0 0 0 0 0 0 0 0 0 %d\n", p->exit_signal ? p->exit_signal : SIGCHLD,
 		 a.rt_prio, a.policy, p->zombie ? p->exit_status : 0);
@@ -91,8 +92,8 @@ static void show_statm(struct procctx *x, struct buf *out)
 
 	procfs_vm_counts(x, false, &v);
 	shared = resident_follows_use(x->sim) ? v.resident - v.anonymous : MIN(v.resident, v.text);
-	buf_addf(out, "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " 0 %" PRIu64 " 0\n", v.total / 4096, v.resident / 4096,
-		 shared / 4096, v.text / 4096, (v.data + v.stack) / 4096);
+	buf_addf(out, "%" PRIu64 " %" PRIu64 " %" PRIu64 " %" PRIu64 " 0 %" PRIu64 " 0\n", v.total / ARCH_PAGE,
+		 v.resident / ARCH_PAGE, shared / ARCH_PAGE, v.text / ARCH_PAGE, (v.data + v.stack) / ARCH_PAGE);
 }
 
 static void status_memory(struct procctx *x, struct buf *out)

@@ -1,6 +1,8 @@
 /* /proc and /sys outside of processes: a fixed machine, the run's clock, and the settings that programs look up. */
 #include "tracer/procfs/procfs_rows.h"
 
+#include "arch/arch.h"
+#include "arch/cpu.h"
 #include "base/mem.h"
 #include "base/rng.h"
 #include "kernel/wall.h"
@@ -14,25 +16,9 @@
 
 /* --- the machine --- */
 
-/* What every x86-64 processor of the last decade has; programs ask CPUID for the truth. */
-static const char cpu_flags[] =
-	"fpu vme de pse tsc msr pae mce cx8 apic sep mtrr pge mca cmov pat pse36 clflush mmx fxsr sse sse2 ht syscall nx rdtscp lm "
-	"constant_tsc rep_good nopl xtopology cpuid pni pclmulqdq ssse3 fma cx16 sse4_1 sse4_2 movbe popcnt aes xsave avx f16c "
-	"hypervisor lahf_lm abm bmi1 avx2 bmi2";
-
 static void show_cpuinfo(struct procctx *x, struct buf *out)
 {
-	unsigned cpus = sim_cpus(x->sim);
-
-	for (unsigned i = 0; i < cpus; i++) {
-		buf_addf(out, "processor\t: %u\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 85\n", i);
-		buf_adds(out, "model name\t: Simulated CPU @ 2.00GHz\nstepping\t: 7\nmicrocode\t: 0x1\ncpu MHz\t\t: 2000.000\n");
-		buf_addf(out, "cache size\t: 4096 KB\nphysical id\t: 0\nsiblings\t: %u\ncore id\t\t: %u\ncpu cores\t: %u\n", cpus, i, cpus);
-		buf_addf(out, "apicid\t\t: %u\ninitial apicid\t: %u\nfpu\t\t: yes\nfpu_exception\t: yes\n", i, i);
-		buf_addf(out, "cpuid level\t: 13\nwp\t\t: yes\nflags\t\t: %s\nbugs\t\t:\nbogomips\t: 4000.00\n", cpu_flags);
-		buf_adds(out, "clflush size\t: 64\ncache_alignment\t: 64\naddress sizes\t: 46 bits physical, 48 bits virtual\n");
-		buf_adds(out, "power management:\n\n");
-	}
+	cpu_simulated_info(sim_cpus(x->sim), out);
 }
 
 static void show_meminfo(struct procctx *x, struct buf *out)
@@ -233,7 +219,7 @@ const struct procrow procfs_sys_rows[] = {
 	PROC_TEXT("/proc/sys/kernel/ostype", "Linux\n"),
 	PROC_TEXT("/proc/sys/kernel/osrelease", MACHINE_RELEASE "\n"),
 	PROC_TEXT("/proc/sys/kernel/version", MACHINE_VERSION "\n"),
-	PROC_TEXT("/proc/sys/kernel/arch", "x86_64\n"),
+	PROC_TEXT("/proc/sys/kernel/arch", ARCH_NAME "\n"),
 	KERNEL("pid_max", "4194304\n"),
 	KERNEL("threads-max", "31457\n"),
 	PROC_TEXT("/proc/sys/kernel/cap_last_cap", "40\n"),

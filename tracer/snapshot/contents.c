@@ -1,4 +1,5 @@
 /* Saves and restores the bytes of one file. Guests can see holes with SEEK_HOLE, so those are kept as they are. */
+#include "arch/arch.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "tracer/snapshot/state.h"
@@ -111,7 +112,7 @@ static int writer_of(struct target *t)
 
 static int restore_hole(struct target *t, off_t from, off_t to)
 {
-	const off_t page = 4096, data = from < to ? lseek(t->reader, from, SEEK_DATA) : -1;
+	const off_t page = ARCH_PAGE, data = from < to ? lseek(t->reader, from, SEEK_DATA) : -1;
 
 	if (data < 0 || data >= to)
 		return 0;

@@ -15,7 +15,6 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <string.h>
-#include <sys/debugreg.h>
 #include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
@@ -134,30 +133,15 @@ static bool set_altstack(struct sim *s, const struct process_image *image, const
 	return !rc;
 }
 
-static bool set_debug_registers(const struct saved_thread *t, pid_t tid)
-{
-	static const unsigned order[] = {0, 1, 2, 3, DR_STATUS, DR_CONTROL};
-
-	for (size_t i = 0; t->debug[DR_CONTROL] && i < sizeof order / sizeof *order; i++) {
-		const size_t at = offsetof(struct user, u_debugreg) + order[i] * sizeof(long);
-
-		if (t->debug[order[i]] && ptrace(PTRACE_POKEUSER, tid, at, t->debug[order[i]]) < 0)
-			return false;
-	}
-	return true;
-}
-
 /* `unused`: the thread is still in its first stop, which is as good as that of remote_settle(). */
 static bool load_thread(const struct saved_thread *t, pid_t tid, bool unused)
 {
-	const struct iovec area = {t->xstate.data, t->xstate.len};
-
 	if (unused && !t->in_entry)
 		pt_setregs(tid, &t->regs);
 	else if (remote_settle(tid, t) < 0)
 		return false;
-	return !ptrace(PTRACE_SETREGSET, tid, NT_X86_XSTATE, &area) &&
-	       !ptrace(PTRACE_SETSIGMASK, tid, sizeof t->sigmask, &t->sigmask) && set_debug_registers(t, tid);
+	return arch_load_thread(tid, &t->regs, &t->rest) &&
+	       !ptrace(PTRACE_SETSIGMASK, tid, sizeof t->sigmask, &t->sigmask);
 }
 
 static void attach_task(struct sim *s, struct task *t, pid_t tid, pid_t tgid)

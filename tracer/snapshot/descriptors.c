@@ -1,4 +1,5 @@
 /* The supervisor's descriptors in a snapshot, and those that it keeps of the guests' shared memory. */
+#include "arch/arch.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "tracer/sandbox/files.h"
@@ -35,7 +36,7 @@ uint64_t path_hash(const char *path)
 
 int branch_anonymous_file(struct sim *s, const uint64_t arg[6])
 {
-	const uint64_t page = 4096;
+	const uint64_t page = ARCH_PAGE;
 	struct sysinfo host;
 	int fd;
 

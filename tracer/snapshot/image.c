@@ -15,7 +15,6 @@
 #include <sched.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/debugreg.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -164,23 +163,16 @@ void branch_image_ran(struct sim *s)
 
 static bool save_thread(struct saved_thread *t, pid_t tid)
 {
-	static char xstate[1 << 15];
-	struct iovec area = {xstate, sizeof xstate};
 	struct __ptrace_peeksiginfo_args first = {.nr = 1};
 	struct __ptrace_syscall_info info = {0};
 	siginfo_t pending;
 
-	pt_getregs(tid, &t->regs);
-	if (ptrace(PTRACE_GETREGSET, tid, NT_X86_XSTATE, &area) < 0 ||
+	if (!arch_save_thread(tid, &t->regs, &t->rest) ||
 	    ptrace(PTRACE_GETSIGMASK, tid, sizeof t->sigmask, &t->sigmask) < 0 ||
 	    ptrace(PTRACE_GET_SYSCALL_INFO, tid, sizeof info, &info) < 0 ||
 	    ptrace(PTRACE_PEEKSIGINFO, tid, &first, &pending))
 		return false;
-	buf_add(&t->xstate, xstate, area.iov_len);
-	t->in_entry = info.op == PTRACE_SYSCALL_INFO_SECCOMP && (int64_t)t->regs.orig_rax >= 0;
-	for (unsigned i = DR_CONTROL + 1; i-- && (i == DR_CONTROL || t->debug[DR_CONTROL]);)
-		t->debug[i] =
-			(uint64_t)ptrace(PTRACE_PEEKUSER, tid, offsetof(struct user, u_debugreg) + i * sizeof(long), 0);
+	t->in_entry = info.op == PTRACE_SYSCALL_INFO_SECCOMP && regs_syscall(&t->regs) >= 0;
 	return true;
 }
 

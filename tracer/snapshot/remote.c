@@ -15,9 +15,9 @@ int remote_settle(pid_t tid, const struct saved_thread *t)
 {
 	int status;
 
-	pt_setregs(tid, &t->regs);
 	if (t->in_entry)
-		return pt_repeat_call(tid);
+		return pt_repeat_call(tid, &t->regs);
+	pt_setregs(tid, &t->regs);
 	if (ptrace(PTRACE_INTERRUPT, tid, 0, 0) < 0 || pt_cont(tid, 0) < 0)
 		return -ESRCH;
 	status = pt_wait(tid);

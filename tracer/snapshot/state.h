@@ -2,6 +2,7 @@
 #ifndef TRACER_BRANCH_STATE_H
 #define TRACER_BRANCH_STATE_H
 
+#include "arch/regs.h"
 #include "base/strvec.h"
 #include "tracer/core/remote.h"
 #include "tracer/core/sim.h"
@@ -9,7 +10,6 @@
 #include "tracer/sandbox/plain/plain.h"
 
 #include <sys/stat.h>
-#include <sys/user.h>
 
 struct mount_entry;
 
@@ -137,9 +137,9 @@ int mounts_restore(struct sim *s, struct tree_walk *w);
 
 struct saved_thread {
 	struct task *task; /* NULL for the template */
-	struct user_regs_struct regs;
-	struct buf xstate;
-	uint64_t sigmask, debug[8], altstack[3];
+	struct regs regs;
+	struct buf rest; /* of arch_save_thread() */
+	uint64_t sigmask, altstack[3];
 	bool in_entry; /* in the seccomp stop of a syscall that the kernel has yet to perform */
 };
 

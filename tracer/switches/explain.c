@@ -245,7 +245,7 @@ static void add_pending(struct sim *s, struct task *t, struct hold *h, const str
 				.instruction = point->insn.address,
 				.thread = h->thread,
 				.actor = h->actor};
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(t->tid, &r);
 	if (!profile_operand(t, point->file, &point->insn, &r, &a.operand))

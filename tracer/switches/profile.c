@@ -1,11 +1,11 @@
 /* The profile's actors and counts. */
 #include "tracer/switches/profile.h"
 
+#include "arch/regs.h"
 #include "base/array.h"
 #include "base/mem.h"
 
 #include <stdlib.h>
-#include <sys/user.h>
 
 enum { COUNTS_MAX = 64, GOROUTINES_MAX = 1 << 16 };
 
@@ -90,9 +90,9 @@ struct actor *profile_goroutine(struct profile *p, const struct task *t, uint64_
 
 /* Go keeps the running goroutine in R14. */
 struct actor *profile_actor(struct profile *p, const struct task *t, const struct profile_site *site,
-			    const struct user_regs_struct *r)
+			    const struct regs *r)
 {
-	return profile_goroutine(p, t, site->is_go ? r->r14 : 0);
+	return profile_goroutine(p, t, site->is_go ? regs_dwarf(r, ARCH_DWARF_GOROUTINE) : 0);
 }
 
 bool profile_started_after(const struct actor *later, const struct actor *earlier, uint64_t event)

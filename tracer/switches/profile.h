@@ -120,7 +120,7 @@ struct actor *profile_thread_starts(struct profile *p, const struct task *t);
 /* For a profile that begins in a branch: each thread gets the actor that it would have got at its start. */
 void profile_adopt_threads(struct profile *p, struct sim *s);
 struct actor *profile_actor(struct profile *p, const struct task *t, const struct profile_site *site,
-			    const struct user_regs_struct *r);
+			    const struct regs *r);
 /* The goroutine with this address, or the thread if that is 0. */
 struct actor *profile_goroutine(struct profile *p, const struct task *t, uint64_t goroutine);
 /* Whether `later` was started by `earlier`, or by one that it started, after the event. */
@@ -177,7 +177,7 @@ uint64_t profile_location(const struct task *t, uint64_t address);
 void profile_load(struct sim *s, const struct task *t);
 void profile_syscall(struct sim *s, const struct task *t);
 /* The thread is about to execute an instruction that a switch has patched. */
-void profile_observe(struct sim *s, struct task *t, const struct user_regs_struct *r);
+void profile_observe(struct sim *s, struct task *t, const struct regs *r);
 /* Forgets the hits so far, so that every site is observed again. */
 void profile_refresh(struct sim *s, const struct task *t);
 
@@ -198,7 +198,7 @@ struct operand {
 
 /* Fills the operand of the access that the thread is about to make. False: the instruction has none. */
 bool profile_operand(const struct task *t, const struct sync_file *file, const struct code_insn *insn,
-		     const struct user_regs_struct *r, struct operand *out);
+		     const struct regs *r, struct operand *out);
 
 /* ---- profile_races.c ---- */
 

@@ -226,12 +226,12 @@ static void expand_callers(struct sim *s, const struct task *t, const struct tas
 {
 	const struct profile_proc *proc = sync_proc_of(t)->profile;
 	uint64_t *words = xnewn(uint64_t, STACK_WORDS + 1);
-	struct user_regs_struct r;
+	struct regs r;
 	struct code_function f;
 
 	pt_getregs(stopped->tid, &r);
-	words[0] = r.rip;
-	gm_read_some(stopped->tid, words + 1, r.rsp, STACK_WORDS * sizeof *words);
+	words[0] = r.pc;
+	gm_read_some(stopped->tid, words + 1, r.sp, STACK_WORDS * sizeof *words);
 	for (size_t i = 0; i <= STACK_WORDS; i++) {
 		const struct module *m = profile_module(proc, words[i]);
 		if (m && code_map_find(m->file->map, words[i] - m->bias, &f) && role_of(m, &f) == CODE_OWN)

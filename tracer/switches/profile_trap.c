@@ -1,4 +1,5 @@
 /* What the profile does when a thread hits one of its int3s. */
+#include "arch/x86_code.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/x86.h"
@@ -129,20 +130,20 @@ static bool decode(const struct sync_file *file, const struct code_insn *insn, s
 	return insn_decode(code_map_bytes(file->map, insn->address, insn->length), insn->length, &out->ins, out->op);
 }
 
-static uint64_t register_value(const struct user_regs_struct *r, ZydisRegister reg)
+static uint64_t register_value(const struct regs *r, ZydisRegister reg)
 {
 	const ZydisRegister whole = ZydisRegisterGetLargestEnclosing(ZYDIS_MACHINE_MODE_LONG_64, reg);
 
 	return insn_reg_value(r, (unsigned)(whole - ZYDIS_REGISTER_RAX) % 16);
 }
 
-static uint64_t call_target(const struct task *t, const struct profile_site *site, const struct user_regs_struct *r)
+static uint64_t call_target(const struct task *t, const struct profile_site *site, const struct regs *r)
 {
 	uint64_t target = 0, slot;
 	struct insn i;
 
 	if (site->insn.target)
-		return r->rip + (site->insn.target - site->insn.address);
+		return r->pc + (site->insn.target - site->insn.address);
 	if (!decode(site->file, &site->insn, &i))
 		return 0;
 	if (i.op[0].type == ZYDIS_OPERAND_TYPE_REGISTER)
@@ -153,8 +154,7 @@ static uint64_t call_target(const struct task *t, const struct profile_site *sit
 }
 
 /* The standard library of a static program is observed only where the code under test leads into it. */
-static void follow_call(struct sim *s, const struct task *t, const struct profile_site *site,
-			const struct user_regs_struct *r)
+static void follow_call(struct sim *s, const struct task *t, const struct profile_site *site, const struct regs *r)
 {
 	const uint64_t target = site->spawns ? 0 : call_target(t, site, r);
 	const struct module *m = profile_module(sync_proc_of(t)->profile, target);
@@ -165,7 +165,7 @@ static void follow_call(struct sim *s, const struct task *t, const struct profil
 }
 
 /* Whether the atomic instruction would change a word that is zero to something else. */
-static bool tries_lock(const struct insn *i, const struct user_regs_struct *r, unsigned bytes)
+static bool tries_lock(const struct insn *i, const struct regs *r, unsigned bytes)
 {
 	const ZydisDecodedOperand *stored = &i->op[i->op[0].type == ZYDIS_OPERAND_TYPE_MEMORY];
 	const uint64_t mask = bytes ? UINT64_MAX >> (64 - 8 * bytes) : 0;
@@ -173,12 +173,12 @@ static bool tries_lock(const struct insn *i, const struct user_regs_struct *r, u
 
 	if (m == ZYDIS_MNEMONIC_BTS)
 		return true;
-	return (m == ZYDIS_MNEMONIC_XCHG || (m == ZYDIS_MNEMONIC_CMPXCHG && !(r->rax & mask))) &&
+	return (m == ZYDIS_MNEMONIC_XCHG || (m == ZYDIS_MNEMONIC_CMPXCHG && !(X86_REG(r, rax) & mask))) &&
 	       (register_value(r, stored->reg.value) & mask);
 }
 
 bool profile_operand(const struct task *t, const struct sync_file *file, const struct code_insn *insn,
-		     const struct user_regs_struct *r, struct operand *out)
+		     const struct regs *r, struct operand *out)
 {
 	const ZydisDecodedOperand *o;
 	uint64_t value = 0;
@@ -198,7 +198,7 @@ bool profile_operand(const struct task *t, const struct sync_file *file, const s
 	return true;
 }
 
-static void record_access(struct sim *s, struct task *t, const struct user_regs_struct *r, struct access *a)
+static void record_access(struct sim *s, struct task *t, const struct regs *r, struct access *a)
 {
 	struct profile *p = s->preempt->sync->profile;
 	struct operand o;
@@ -221,17 +221,17 @@ static void record_access(struct sim *s, struct task *t, const struct user_regs_
 }
 
 /* The call by which the code under test entered the library in which the actor is now; NULL if it is not known. */
-static const struct site_pass *current_call(const struct actor *actor, const struct user_regs_struct *r)
+static const struct site_pass *current_call(const struct actor *actor, const struct regs *r)
 {
 	const struct profile_site *last = actor->last.site;
 
 	/* A goroutine's stack moves, so its depth says nothing. A tail call leaves the stack pointer where it is. */
-	return last && last->insn.kind == CODE_CALL && (!actor->thread || r->rsp <= actor->last_sp) ? &actor->last
-												    : NULL;
+	return last && last->insn.kind == CODE_CALL && (!actor->thread || r->sp <= actor->last_sp) ? &actor->last
+												   : NULL;
 }
 
 /* Returns the actor's hits of the site so far. */
-static unsigned record(struct sim *s, struct task *t, struct profile_site *site, const struct user_regs_struct *r)
+static unsigned record(struct sim *s, struct task *t, struct profile_site *site, const struct regs *r)
 {
 	struct profile *p = s->preempt->sync->profile;
 	/* An explanation also needs the accesses of a thread that resumes after the others have ended. */
@@ -253,7 +253,7 @@ static unsigned record(struct sim *s, struct task *t, struct profile_site *site,
 	}
 	if (site->own) {
 		profile_follow(a.actor, &a.cause);
-		a.actor->last_sp = r->rsp;
+		a.actor->last_sp = r->sp;
 	}
 	if (call)
 		a.cause = *call;
@@ -263,11 +263,11 @@ static unsigned record(struct sim *s, struct task *t, struct profile_site *site,
 	return hits;
 }
 
-static void hit(struct sim *s, struct task *t, struct profile_site *site, const struct user_regs_struct *r)
+static void hit(struct sim *s, struct task *t, struct profile_site *site, const struct regs *r)
 {
 	struct profile *p = s->preempt->sync->profile;
 	struct profile_proc *proc = sync_proc_of(t)->profile;
-	const struct armed_site here = {site, r->rip};
+	const struct armed_site here = {site, r->pc};
 	const unsigned hits = record(s, t, site, r);
 
 	if (!is_retired(p, site) && wants_hit(p, t, site, hits)) {
@@ -281,10 +281,10 @@ static void hit(struct sim *s, struct task *t, struct profile_site *site, const 
 	ARRAY_APPEND(proc->resting, proc->nresting, here);
 }
 
-void profile_observe(struct sim *s, struct task *t, const struct user_regs_struct *r)
+void profile_observe(struct sim *s, struct task *t, const struct regs *r)
 {
-	const struct module *m = profile_module(sync_proc_of(t)->profile, r->rip);
-	struct profile_site *site = m ? map_get(&m->file->sites, r->rip - m->bias) : NULL;
+	const struct module *m = profile_module(sync_proc_of(t)->profile, r->pc);
+	struct profile_site *site = m ? map_get(&m->file->sites, r->pc - m->bias) : NULL;
 
 	arm_stepped(s, t);
 	if (site)
@@ -299,10 +299,10 @@ static bool spend_trap(struct sim *s, struct profile *p)
 	return !p->exhausted_ns;
 }
 
-void profile_hit(struct sim *s, struct task *t, const struct user_regs_struct *r)
+void profile_hit(struct sim *s, struct task *t, const struct regs *r)
 {
 	struct profile *p = s->preempt->sync->profile;
-	const struct module *m = profile_module(sync_proc_of(t)->profile, r->rip);
+	const struct module *m = profile_module(sync_proc_of(t)->profile, r->pc);
 	struct profile_site *site;
 	struct code_function f;
 
@@ -311,11 +311,11 @@ void profile_hit(struct sim *s, struct task *t, const struct user_regs_struct *r
 	if (!spend_trap(s, p) || !m)
 		return;
 	/* An entry that is also a site is armed again by its expansion, and counts as a second trap. */
-	if (code_map_find(m->file->map, r->rip - m->bias, &f) && f.address == r->rip - m->bias &&
+	if (code_map_find(m->file->map, r->pc - m->bias, &f) && f.address == r->pc - m->bias &&
 	    profile_expand(s, t, m, &f, DEPTH_UNKNOWN) &&
-	    (!(patch_breakpoints_at(t, r->rip) & PATCH_BIT(PATCH_PROFILE)) || !spend_trap(s, p)))
+	    (!(patch_breakpoints_at(t, r->pc) & PATCH_BIT(PATCH_PROFILE)) || !spend_trap(s, p)))
 		return;
-	site = map_get(&m->file->sites, r->rip - m->bias);
+	site = map_get(&m->file->sites, r->pc - m->bias);
 	if (site)
 		hit(s, t, site, r);
 }

@@ -360,8 +360,7 @@ static bool step_over(struct sim *s, struct task *t, uint64_t at, int *status)
 }
 
 /* The thread is not parked at this pass. In a trampoline, it moves to the copy of the instruction. */
-static void pass(struct sim *s, struct task *t, const struct point_patch *patch, struct user_regs_struct *r,
-		 const struct detour *d)
+static void pass(struct sim *s, struct task *t, const struct point_patch *patch, struct regs *r, const struct detour *d)
 {
 	struct sync_state *y = s->preempt->sync;
 	struct point *point = &y->points[patch->point];
@@ -374,7 +373,7 @@ static void pass(struct sim *s, struct task *t, const struct point_patch *patch,
 		profile_observe(s, t, r);
 	switch_load(s, t);
 	if (d) {
-		r->rip = d->moved;
+		r->pc = d->moved;
 		pt_setregs(t->tid, r);
 	}
 }
@@ -393,13 +392,13 @@ static struct switch_state *count_arrival(struct sim *s, struct task *t, const s
 	return NULL;
 }
 
-bool switch_step(struct sim *s, struct task *t, struct user_regs_struct *r, int *status)
+bool switch_step(struct sim *s, struct task *t, struct regs *r, int *status)
 {
 	const struct sync_state *y = s->preempt->sync;
-	const struct detour *d = detour_of(t, r->rip);
-	const struct point_patch *patch = d ? patch_at(t, d->at, true) : patch_at(t, r->rip, false);
+	const struct detour *d = detour_of(t, r->pc);
+	const struct point_patch *patch = d ? patch_at(t, d->at, true) : patch_at(t, r->pc, false);
 
-	if (!patch || (d && (detour_owner(d) != PATCH_SWITCH_JUMP || r->rip + 1 != d->trap)))
+	if (!patch || (d && (detour_owner(d) != PATCH_SWITCH_JUMP || r->pc + 1 != d->trap)))
 		return false;
 	switch_settle(s);
 	for (const struct switch_state *w = y->switches; w < y->switches + y->nswitches; w++)
@@ -407,22 +406,22 @@ bool switch_step(struct sim *s, struct task *t, struct user_regs_struct *r, int 
 		    y->repass != patch->point + 1)
 			return false;
 	count_arrival(s, t, patch);
-	r->rip = patch->at;
+	r->pc = patch->at;
 	pass(s, t, patch, r, d);
 	return d || (is_armed(t, patch->at) ? step_over(s, t, patch->at, status) : count_pass(s, t, status));
 }
 
-void switch_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status)
+void switch_trap(struct sim *s, struct task *t, struct regs *r, const struct detour *d, int *status)
 {
 	struct sync_state *y = s->preempt->sync;
-	const struct point_patch *patch = patch_at(t, r->rip, d != NULL);
+	const struct point_patch *patch = patch_at(t, r->pc, d != NULL);
 	struct switch_state *due;
 
 	watchdog_begin(s); /* the traps are finite, and their time says nothing about a busy wait */
 	t->park = PARK_RUNNING;
 	if (!patch) { /* another process in the same address space has mapped the file */
-		patch_clear_breakpoint(t, PATCH_SWITCH, r->rip);
-		r->rip = d ? d->moved : r->rip;
+		patch_clear_breakpoint(t, PATCH_SWITCH, r->pc);
+		r->pc = d ? d->moved : r->pc;
 		pt_setregs(t->tid, r);
 		trap_resume(t);
 		return;

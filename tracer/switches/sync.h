@@ -15,7 +15,7 @@ struct detour;
 struct sim;
 struct sync_proc;
 struct task;
-struct user_regs_struct;
+struct regs;
 
 struct sync_task {
 	unsigned repass;      /* 1 + the point at which it was held; that pass is already counted */
@@ -61,13 +61,13 @@ void sync_load(struct sim *s, struct task *t);
 /* It has entered a syscall. True: a switch has parked it, and dispatch_retry() performs the syscall later. */
 bool sync_holds_call(struct sim *s, struct task *t);
 /* The handlers of a switch's breakpoint or trampoline, and of a profile's breakpoint (tracer/patch/trap.h). */
-void switch_trap(struct sim *s, struct task *t, struct user_regs_struct *r, const struct detour *d, int *status);
-void profile_hit(struct sim *s, struct task *t, const struct user_regs_struct *r);
+void switch_trap(struct sim *s, struct task *t, struct regs *r, const struct detour *d, int *status);
+void profile_hit(struct sim *s, struct task *t, const struct regs *r);
 /*
  * A thread that is being single-stepped is about to execute an int3. If that is a switch's, and this pass parks no
  * thread, counts the pass and steps over the int3. False: it has not, or another stop came up, *status.
  */
-bool switch_step(struct sim *s, struct task *t, struct user_regs_struct *r, int *status);
+bool switch_step(struct sim *s, struct task *t, struct regs *r, int *status);
 /* Changes whenever the running thread passes a location whose count will end in a switch, or a profile's site. */
 int64_t sync_countdown(const struct sim *s);
 

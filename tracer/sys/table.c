@@ -1,5 +1,7 @@
 #include "tracer/sys/table.h"
 
+#include "arch/syscall.h"
+
 #include <stddef.h>
 
 #define SYS_ARGF(nr, name, cls, args, flags, argf, reason) SYS(nr, name, cls, args, flags, reason)
@@ -8,7 +10,7 @@
 
 #define SYS(nr, name, cls, args, flags, reason) [nr] = sys_##name,
 #define HYPER(nr, name, cls, args, flags, reason)
-static sys_handler *const handlers[SYSROW_MAX] = {
+static sys_handler *const handlers[ARCH_SYSCALL_SLOTS] = {
 #include "kernel/abi/syscalls.def"
 };
 #undef SYS

@@ -6,6 +6,7 @@
  */
 #include "tracer/tool/tool_guest.h"
 
+#include "arch/syscall.h"
 #include "base/mem.h"
 #include "binary/simrun_note.h"
 #include "kernel/wall.h"
@@ -32,7 +33,6 @@
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -356,7 +356,7 @@ static bool begin_action(struct mailbox *m, int64_t *result)
 		return m->cwd ? choose(m, SYS_chdir, m->cwd, 0, 0, 0) : begin_exec(m, result);
 	case TOOL_FORK:
 	case TOOL_RUN:
-		return choose(m, SYS_fork, 0, 0, 0, 0);
+		return choose(m, ARCH_SYS_FORK, ARCH_FORK_ARGUMENT, 0, 0, 0);
 	case TOOL_WORKLOAD:
 		return true; /* tool_next_syscall() asks the workload */
 	case TOOL_SLEEP:
@@ -395,7 +395,7 @@ static bool continue_action(struct mailbox *m, int64_t *result)
 		if (rc == -ENOEXEC && m->last.arg[0] != m->shell)
 			return choose(m, SYS_execve, m->shell, m->shell_argv, m->envp, 0);
 		return exec_failed(m, -rc, result);
-	case SYS_fork:
+	case ARCH_SYS_FORK:
 		if (m->state.done == TOOL_FORK && rc <= 0) {
 			*result = rc ? W_EXITCODE(STATUS_HARNESS, 0) : TOOL_IN_CHILD;
 			return false;

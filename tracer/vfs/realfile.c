@@ -1,5 +1,6 @@
 #include "tracer/vfs/realfile.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/sim.h"
@@ -215,7 +216,7 @@ struct realfile *realfile_io(const struct file *f)
 /* What F_GETFL shows: the kernel adds O_LARGEFILE and forgets what only opening is about (fs/open.c, do_dentry_open()). */
 uint32_t realfile_shown_flags(uint32_t flags)
 {
-	enum { LARGEFILE = 0100000 };
+	enum { LARGEFILE = ARCH_O_LARGEFILE };
 
 	if (flags & O_PATH)
 		return flags & (O_PATH | O_DIRECTORY | O_NOFOLLOW);

@@ -1,5 +1,6 @@
 #include "tracer/watchpoints/code_name.h"
 
+#include "arch/regs.h"
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/hotspot.h"
@@ -12,7 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/user.h>
 #include <unistd.h>
 
 enum { NAME_MAX_BYTES = 200, MAP_MAX_BYTES = 64 << 20 };
@@ -54,17 +54,17 @@ static bool name_from_perf_map(const struct proc *p, uint64_t address, struct bu
 	return name->len > 0;
 }
 
-void code_name(struct sim *s, const struct task *t, const struct user_regs_struct *r, struct buf *out)
+void code_name(struct sim *s, const struct task *t, const struct regs *r, struct buf *out)
 {
 	struct buf name = {0};
 
-	if (place_describe(s, t, r->rip, true, out))
+	if (place_describe(s, t, r->pc, true, out))
 		return;
-	if (name_from_perf_map(t->thread->proc, r->rip - 1, &name) || hotspot_method(s, t, r, &name)) {
+	if (name_from_perf_map(t->thread->proc, r->pc - 1, &name) || hotspot_method(s, t, r, &name)) {
 		buf_add_escaped(out, name.data, MIN(name.len, (size_t)NAME_MAX_BYTES));
-		buf_addf(out, " (generated code at 0x%llx)", r->rip);
+		buf_addf(out, " (generated code at 0x%llx)", r->pc);
 	} else {
-		buf_addf(out, "0x%llx in generated code", r->rip);
+		buf_addf(out, "0x%llx in generated code", r->pc);
 	}
 	buf_clear(&name);
 }

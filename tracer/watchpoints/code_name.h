@@ -6,9 +6,9 @@
 
 struct sim;
 struct task;
-struct user_regs_struct;
+struct regs;
 
 /* Appends a function with its file, a method with "(generated code at ADDRESS)", or only the address. */
-void code_name(struct sim *s, const struct task *t, const struct user_regs_struct *r, struct buf *out);
+void code_name(struct sim *s, const struct task *t, const struct regs *r, struct buf *out);
 
 #endif

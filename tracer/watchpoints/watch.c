@@ -6,6 +6,7 @@
  */
 #include "tracer/watchpoints/jit.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/gmem.h"
@@ -138,7 +139,7 @@ static struct switch_state *count_hits(struct sim *s, const struct task *t, unsi
 }
 
 /* Names the code of the accesses that an explanation waits for. */
-static void explain_hits(struct sim *s, struct task *t, unsigned hits, const struct user_regs_struct *r)
+static void explain_hits(struct sim *s, struct task *t, unsigned hits, const struct regs *r)
 {
 	const struct sync_state *y = s->preempt->sync;
 
@@ -155,14 +156,14 @@ static void explain_hits(struct sim *s, struct task *t, unsigned hits, const str
 		}
 }
 
-static void hold(struct sim *s, struct task *t, struct switch_state *due, struct user_regs_struct *r, int *status)
+static void hold(struct sim *s, struct task *t, struct switch_state *due, struct regs *r, int *status)
 {
 	struct buf where = {0};
 	size_t name;
 
-	r->eflags &= ~(unsigned long long)RESUME_FLAG; /* a signal's frame would show it */
+	X86_REG(r, eflags) &= ~(unsigned long long)RESUME_FLAG; /* a signal's frame would show it */
 	pt_setregs(t->tid, r);
-	if (detour_is_ours(t, r->rip)) { /* no thread waits in a trampoline or in the vDSO */
+	if (detour_is_ours(t, r->pc)) { /* no thread waits in a trampoline or in the vDSO */
 		enum preempt_end end;
 
 		t->park = PARK_STOP;
@@ -192,7 +193,7 @@ bool jit_trap(struct sim *s, struct task *t, int *status)
 	const unsigned hits = debugreg_hits(t, DEBUGREG_WATCHES);
 	struct switch_state *due = NULL;
 	uint64_t address[DEBUG_REGS];
-	struct user_regs_struct r;
+	struct regs r;
 	siginfo_t info = {0};
 
 	/* An int3 leaves the status register as the last single step of -preempt has set it. */
@@ -201,15 +202,15 @@ bool jit_trap(struct sim *s, struct task *t, int *status)
 	restore_forced(s, t, SIGTRAP);
 	watchdog_begin(s); /* the hits are finite, and their time says nothing about a busy wait */
 	pt_getregs(t->tid, &r);
-	if ((r.eflags & RESUME_FLAG) && debugreg_breaks_at(t, ~0u, r.rip)) {
+	if ((X86_REG(&r, eflags) & RESUME_FLAG) && debugreg_breaks_at(t, ~0u, r.pc)) {
 		/* The CPU has reported the next instruction's breakpoint too. It traps again, as after a single step.
 		 */
-		r.eflags &= ~(unsigned long long)RESUME_FLAG;
+		X86_REG(&r, eflags) &= ~(unsigned long long)RESUME_FLAG;
 		pt_setregs(t->tid, &r);
 	}
 	debugreg_forget_hits(t);
 	explain_hits(s, t, hits, &r);
-	if (!near_string_instruction(t, r.rip))
+	if (!near_string_instruction(t, r.pc))
 		due = count_hits(s, t, hits);
 	if (!due) {
 		trap_resume(t);

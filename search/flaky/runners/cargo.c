@@ -1,4 +1,5 @@
 /* cargo test, with the standard test harness. Its programs stay in the target directory. */
+#include "arch/arch.h"
 #include "base/env.h"
 #include "base/mem.h"
 #include "run/config/json_text.h"
@@ -165,7 +166,7 @@ static int list(struct listing *l, struct err *e)
 	for (size_t i = 0; i <= subcommand; i++)
 		strvec_add(&argv, l->command[i]);
 	strvec_add(&argv, "--config");
-	words_addf(&argv, "target.x86_64-unknown-linux-gnu.runner=%s", runner);
+	words_addf(&argv, "target." ARCH_NAME "-unknown-linux-gnu.runner=%s", runner);
 	strvec_add(&argv, "--config"); /* for any other target, whose tests would run natively */
 	words_addf(&argv, "target.'cfg(all())'.runner=%s", runner);
 	if (!selects_targets(l->command))

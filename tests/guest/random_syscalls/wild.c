@@ -4,6 +4,7 @@
  * always be refused, pools.h says which are known. Each of the processes, one after the other, has objects of every kind
  * open, sometimes a second thread and a child of its own, and ends after its calls, or dies of them. It fails only when a process cannot be ended.
  */
+#include "arch/syscall.h"
 #include "pools.h"
 
 #include <errno.h>

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include <string.h>
 
-struct regs {
+struct loop_regs {
 	uint64_t rax, rcx, rdx, flags;
 };
 
@@ -25,7 +25,7 @@ struct regs {
 		#name "_before:\n" LOAD before SAVE "ret\n"                                                                        \
 		#name "_rest:\n" LOAD behind " 1f\n" SAVE "xor %eax, %eax\n ret\n 1: " SAVE "mov $1, %eax\n ret\n");                \
 	extern const unsigned char name##_code[], name##_pause[], name##_end[];                                                     \
-	uint64_t name##_all(struct regs *), name##_before(struct regs *), name##_rest(struct regs *)
+	uint64_t name##_all(struct loop_regs *), name##_before(struct loop_regs *), name##_rest(struct loop_regs *)
 
 LOOP(down, "", "dec %eax\n jne");
 LOOP(down64, "", "dec %rax\n jne");
@@ -51,7 +51,7 @@ LOOP(shifted, "", "dec %eax\n shl $1, %edx\n jne");
 #define FORM(name) {name##_code, name##_pause, name##_end, name##_all, name##_before, name##_rest}
 static const struct form {
 	const unsigned char *code, *pause, *end;
-	uint64_t (*all)(struct regs *), (*before)(struct regs *), (*rest)(struct regs *);
+	uint64_t (*all)(struct loop_regs *), (*before)(struct loop_regs *), (*rest)(struct loop_regs *);
 } good[] = {FORM(down), FORM(down64), FORM(sub), FORM(sub_test), FORM(up_to), FORM(up_below), FORM(by_three), FORM(until_negative),
 	    FORM(not_above), FORM(wraps), FORM(doubling), FORM(early), FORM(old_carry), FORM(between)},
   bad[] = {FORM(stale_carry), FORM(memory), FORM(small), FORM(parity), FORM(shifted)};
@@ -62,21 +62,21 @@ static bool read_loop(const struct form *f, struct delay_loop *l)
 }
 
 /* As a thread that traps at the PAUSE each time it comes there. */
-static uint64_t with_traps(const struct form *f, const struct delay_loop *l, struct regs *x, uint64_t most, unsigned *traps)
+static uint64_t with_traps(const struct form *f, const struct delay_loop *l, struct loop_regs *x, uint64_t most, unsigned *traps)
 {
 	const uint64_t pause = 0x1000;
 	uint64_t passes = 0;
 
 	f->before(x);
 	for (*traps = 1;; ++*traps) {
-		struct user_regs_struct r = {.rax = x->rax, .rcx = x->rcx, .rdx = x->rdx, .eflags = x->flags, .rip = pause};
+		struct regs r = {.rax = x->rax, .rcx = x->rcx, .rdx = x->rdx, .eflags = x->flags, .pc = pause};
 		passes += delay_pass(l, &r, most);
 		x->rax = r.rax, x->rcx = r.rcx, x->rdx = r.rdx;
-		if (r.rip == pause + DELAY_PAUSE_LEN) {
+		if (r.pc == pause + DELAY_PAUSE_LEN) {
 			if (!f->rest(x))
 				return passes;
 		} else {
-			assert_int_equal(r.rip, pause - (uint64_t)(f->pause - f->code));
+			assert_int_equal(r.pc, pause - (uint64_t)(f->pause - f->code));
 		}
 		f->before(x);
 	}
@@ -91,8 +91,8 @@ static void as_the_processor(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof good / sizeof *good; i++)
 		for (size_t k = 0; k < sizeof from / sizeof *from; k++) {
-			const struct regs begin = {from[k][0], from[k][1], 77, 0x202};
-			struct regs real = begin, one = begin, many = begin;
+			const struct loop_regs begin = {from[k][0], from[k][1], 77, 0x202};
+			struct loop_regs real = begin, one = begin, many = begin;
 			struct delay_loop l;
 			uint64_t passes;
 			unsigned traps;
@@ -104,8 +104,8 @@ static void as_the_processor(void **state)
 			assert_true(traps <= 2);
 			assert_int_equal(with_traps(&good[i], &l, &many, passes / 7 + 1, &traps), passes);
 			assert_true(traps >= passes / (passes / 7 + 1));
-			assert_memory_equal(&one, &real, offsetof(struct regs, flags));
-			assert_memory_equal(&many, &real, offsetof(struct regs, flags));
+			assert_memory_equal(&one, &real, offsetof(struct loop_regs, flags));
+			assert_memory_equal(&many, &real, offsetof(struct loop_regs, flags));
 			assert_int_equal((one.flags ^ real.flags) & FLAGS, 0);
 			assert_int_equal((many.flags ^ real.flags) & FLAGS, 0);
 		}

@@ -16,7 +16,7 @@
 
 enum { SITES_MAX = 1 << 16, SLOTS = 2 * SITES_MAX, TRACERS_MAX = 4, METHODS_MAX = 16 };
 
-/* start.S refers to these. */
+/* cpython_start.S refers to these. */
 #define IMPORT_MEMBER(result, name, ...) result (*name)(__VA_ARGS__); /* NOLINT(bugprone-macro-parentheses) */
 #define IMPORT_NAME(result, name, ...) #name "\0"
 struct {

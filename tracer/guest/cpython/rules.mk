@@ -1,12 +1,12 @@
 # The hooks for CPython. They need neither Python's headers nor a C library.
 # The image must need no relocations, but jump tables and gcc's vectorizer put addresses into its data.
-CPYTHON_HOOKS_SRCS := tracer/guest/cpython/start.S tracer/guest/cpython/hooks.c
+CPYTHON_HOOKS_SRCS := arch/$(ARCH)/cpython_start.S tracer/guest/cpython/hooks.c
 GUEST_SRCS += $(CPYTHON_HOOKS_SRCS)
 EMBEDDED_OBJS += $(B)/tracer/guest/cpython/blob.o
-OBJCOPY ?= objcopy
+OBJCOPY ?= $(shell $(CC) -print-prog-name=objcopy)
 
 $(B)/cpython_hooks.bin: $(CPYTHON_HOOKS_SRCS) tracer/guest/cpython/image.lds $(wildcard tracer/guest/cpython/*.h) \
-		tracer/guest/hooks.h tracer/guest/vdso.h sdk/c/simrun_wire.h binary/code/python_paths.h
+		tracer/guest/hooks.h tracer/guest/vdso.h $(GUEST_HEADERS) binary/code/python_paths.h
 	@mkdir -p $(B)
 	$(call say,CC tracer/guest/cpython/hooks.c)
 	$(Q)$(CC) -std=gnu11 $(GUESTFILE_CFLAGS) -Wno-unused-parameter -fPIE -fvisibility=hidden -fno-jump-tables \

@@ -5,10 +5,10 @@ GUEST_SRCS += $(JVM_AGENT_SRCS)
 EMBEDDED_OBJS += $(B)/tracer/guest/jvm/blob.o
 
 $(B)/libsimrun-jvm.so: $(JVM_AGENT_SRCS) $(wildcard tracer/guest/jvm/*.h) tracer/guest/hooks.h tracer/guest/vdso.h \
-		sdk/c/simrun_wire.h binary/code/java_packages.h
+		$(GUEST_HEADERS) binary/code/java_packages.h
 	@mkdir -p $(B)
 	$(call say,CC $<)
-	$(Q)$(CC) -std=gnu11 -O2 -I. $(WARN) -U_FORTIFY_SOURCE -fno-stack-protector -fcf-protection=none -fPIC \
+	$(Q)$(CC) -std=gnu11 -O2 -I. $(WARN) -U_FORTIFY_SOURCE -fno-stack-protector $(ARCH_GUEST_CFLAGS) -fPIC \
 		-fvisibility=hidden -nostdlib -shared -Wl,-z,noexecstack,-z,noseparate-code,--hash-style=both,--build-id=none -s \
 		-o $@ $(JVM_AGENT_SRCS)
 

@@ -1,12 +1,11 @@
 #include "tracer/sys/aio/ring.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/sim.h"
 
 #define RING_MAGIC 0xa10a10a1u
-
-enum { PAGE = 4096 };
 
 struct header {
 	uint32_t id, slots, head, tail;
@@ -15,7 +14,7 @@ struct header {
 
 uint64_t aio_ring_bytes(uint32_t slots)
 {
-	return (sizeof(struct header) + slots * sizeof(struct io_event) + PAGE - 1) / PAGE * PAGE;
+	return (sizeof(struct header) + slots * sizeof(struct io_event) + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE;
 }
 
 /* aio_setup_ring() */

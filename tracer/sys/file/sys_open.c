@@ -1,6 +1,7 @@
 /* open(2) and its relatives. */
 #include "tracer/core/call.h"
 
+#include "arch/arch.h"
 #include "kernel/abi/guest_paths.h"
 #include "base/err.h"
 #include "base/mem.h"
@@ -484,7 +485,7 @@ static struct verdict do_open(struct call *c, int dirfd, uint64_t path, uint64_t
 /* What open and openat know of; they ignore the rest (include/linux/fcntl.h, VALID_OPEN_FLAGS). */
 #define OPEN_FLAGS                                                                                                 \
 	((uint64_t)(O_ACCMODE | O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC | O_APPEND | O_NONBLOCK | O_SYNC | O_DSYNC | O_ASYNC | \
-		    O_DIRECT | O_DIRECTORY | O_NOFOLLOW | O_NOATIME | O_CLOEXEC | O_PATH | O_TMPFILE | 0100000))
+		    O_DIRECT | O_DIRECTORY | O_NOFOLLOW | O_NOATIME | O_CLOEXEC | O_PATH | O_TMPFILE | ARCH_O_LARGEFILE))
 
 struct verdict sys_open(struct call *c)
 {

@@ -2,6 +2,7 @@
  * is the simulator's business (disks.h), so nothing is asked of the host. */
 #include "tracer/core/call.h"
 
+#include "arch/arch.h"
 #include "base/buf.h"
 #include "kernel/pipe.h"
 #include "tracer/disk/disks.h"
@@ -100,11 +101,11 @@ struct verdict sys_readahead(struct call *c)
 
 struct verdict sys_msync(struct call *c)
 {
-	uint64_t addr = c->arg[0], len = (c->arg[1] + 4095) & ~4095ull;
+	uint64_t addr = c->arg[0], len = arch_page_up(c->arg[1]);
 	int flags = (int)c->arg[2];
 	struct mapping m;
 
-	if ((flags & ~(MS_ASYNC | MS_INVALIDATE | MS_SYNC)) || (addr & 4095) || (flags & (MS_ASYNC | MS_SYNC)) == (MS_ASYNC | MS_SYNC))
+	if ((flags & ~(MS_ASYNC | MS_INVALIDATE | MS_SYNC)) || addr % ARCH_PAGE || (flags & (MS_ASYNC | MS_SYNC)) == (MS_ASYNC | MS_SYNC))
 		return FAIL(EINVAL);
 	if (addr + len < addr || len < c->arg[1])
 		return FAIL(ENOMEM);

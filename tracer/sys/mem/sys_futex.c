@@ -4,6 +4,7 @@
  */
 #include "tracer/sys/mem/sys_futex.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "kernel/futex.h"
 #include "kernel/wall.h"
@@ -17,7 +18,7 @@
 #include <errno.h>
 #include <linux/futex.h>
 
-#define ADDRESS_END 0x7ffffffff000ull
+#define ADDRESS_END ARCH_ADDRESS_END
 
 /* A futex operation of one call. */
 struct op {

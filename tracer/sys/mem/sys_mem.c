@@ -80,16 +80,16 @@ static struct verdict map_anonymous(struct call *c, const uint64_t arg[6])
  */
 static bool host_may_align(const uint64_t arg[6])
 {
-	const uint64_t huge_page = 2 << 20;
+	const uint64_t huge_page = ARCH_PAGE / sizeof(uint64_t) * ARCH_PAGE; /* what one page table maps */
 
-	return view_is_plain() && !arg[0] && arg[1] > huge_page - 4096 && arg[1] < LAYOUT_END &&
-	       !(arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE | MAP_32BIT));
+	return view_is_plain() && !arg[0] && arg[1] > huge_page - ARCH_PAGE && arg[1] < LAYOUT_END &&
+	       !(arg[3] & (MAP_FIXED | MAP_FIXED_NOREPLACE | ARCH_MAP_32BIT));
 }
 
 /* Chooses the highest gap below the vDSO, which exec has mapped last, as the kernel does for a small mapping. */
 static void place_unaligned(const struct call *c, uint64_t arg[6])
 {
-	const uint64_t size = (arg[1] + 4095) & ~UINT64_C(4095);
+	const uint64_t size = arch_page_up(arg[1]);
 	struct maps it;
 
 	maps_open(&it, c->sim->host_proc, c->task->tid);
@@ -187,7 +187,7 @@ static struct verdict map_file(struct call *c)
 	bool shared_writer = f && (c->arg[3] & MAP_TYPE) != MAP_PRIVATE && file_writable(f), modelled;
 	int rc;
 
-	if (c->arg[5] % 4096)
+	if (c->arg[5] % ARCH_PAGE)
 		return observe_fail(c, -EINVAL);
 	if (!f)
 		return observe_fail(c, -EBADF);
@@ -223,10 +223,11 @@ static struct verdict map_file(struct call *c)
 
 static void set_flags(struct call *c, uint64_t flags)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(c->task->tid, &r);
-	r.r10 = c->arg[3] = flags;
+	c->arg[3] = flags;
+	regs_set_arg(&r, 3, flags);
 	pt_setregs(c->task->tid, &r);
 }
 
@@ -268,19 +269,18 @@ struct verdict sys_mmap(struct call *c)
 
 bool mem_silent_call(struct sim *s, struct task *t)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	if (!resident_follows_use(s))
 		return fault_silent_call(s, t);
 	pt_getregs(t->tid, &r);
-	if (!filter_watches_memory(r.orig_rax, r.rsi, r.rdx))
+	if (!filter_watches_memory(regs_syscall(&r), regs_arg(&r, 1), regs_arg(&r, 2)))
 		return fault_silent_call(s, t);
-	if (!filter_allows(faults_notify(s), r.orig_rax, r.rdx, r.r10) && !fault_silent_call(s, t))
+	if (!filter_allows(faults_notify(s), regs_syscall(&r), regs_arg(&r, 2), regs_arg(&r, 3)) && !fault_silent_call(s, t))
 		return false;
-	if (resident_takes_call(s, t, r.orig_rax, r.rdi, r.rsi)) {
+	if (resident_takes_call(s, t, regs_syscall(&r), regs_arg(&r, 0), regs_arg(&r, 1))) {
 		watchdog_cancel_in_call(s, t); /* first, because that enters the syscall again */
-		r.orig_rax = (unsigned long long)-1; /* the kernel skips it */
-		r.rax = 0;
+		regs_skip_syscall(&r, 0);
 		pt_setregs(t->tid, &r);
 	}
 	return true;

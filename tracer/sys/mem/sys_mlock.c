@@ -5,6 +5,7 @@
  */
 #include "tracer/core/call.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "tracer/core/maps.h"
@@ -17,8 +18,6 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-enum { PAGE = 4096 };
-
 /* can_do_mlock(), and then what is allowed of `bytes`. 0 or -errno. */
 static int check_limit(const struct call *c, uint64_t bytes, int too_much)
 {
@@ -28,7 +27,7 @@ static int check_limit(const struct call *c, uint64_t bytes, int too_much)
 		return 0;
 	if (!limit)
 		return -EPERM;
-	return bytes > limit / PAGE * PAGE ? -too_much : 0;
+	return bytes > limit / ARCH_PAGE * ARCH_PAGE ? -too_much : 0;
 }
 
 /* All of it is mapped and, to be brought into memory, accessible (populate_vma_page_range()). */
@@ -49,7 +48,7 @@ static bool lockable(const struct call *c, uint64_t lo, uint64_t hi, bool access
 
 static struct verdict lock(struct call *c, bool locks)
 {
-	uint64_t lo = c->arg[0] / PAGE * PAGE, hi = (c->arg[0] + c->arg[1] + PAGE - 1) / PAGE * PAGE;
+	uint64_t lo = c->arg[0] / ARCH_PAGE * ARCH_PAGE, hi = (c->arg[0] + c->arg[1] + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE;
 	int rc = locks ? check_limit(c, hi - lo, ENOMEM) : 0;
 
 	if (rc)

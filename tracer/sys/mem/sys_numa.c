@@ -4,6 +4,7 @@
  */
 #include "tracer/core/call.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/core/maps_index.h"
 #include "tracer/core/sim.h"
@@ -15,21 +16,21 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { PAGE = 4096, MASK_BITS_MAX = PAGE * 8, MODES = 7 /* MPOL_DEFAULT to MPOL_WEIGHTED_INTERLEAVE */ };
+enum { MASK_BITS_MAX = ARCH_PAGE_MIN * 8, MODES = 7 /* MPOL_DEFAULT to MPOL_WEIGHTED_INTERLEAVE */ };
 
 struct verdict sys_mincore(struct call *c)
 {
 	uint64_t addr = c->arg[0], len = c->arg[1], pages;
 	void *all;
 
-	if (addr % PAGE)
+	if (addr % ARCH_PAGE)
 		return FAIL(EINVAL);
-	pages = len / PAGE + (len % PAGE != 0);
-	if (addr + len < addr || addr + len > 0x7ffffffff000ull)
+	pages = len / ARCH_PAGE + (len % ARCH_PAGE != 0);
+	if (addr + len < addr || addr + len > ARCH_ADDRESS_END)
 		return FAIL(ENOMEM);
 	if (pages > (1u << 26))
 		return FAIL(ENOMEM); /* more than the machine has */
-	if (pages && !maps_cover(c->task, addr, addr + pages * PAGE))
+	if (pages && !maps_cover(c->task, addr, addr + pages * ARCH_PAGE))
 		return FAIL(ENOMEM);
 	all = call_scratch(c, pages);
 	memset(all, 1, pages);
@@ -140,10 +141,10 @@ struct verdict sys_get_mempolicy(struct call *c)
 
 struct verdict sys_mbind(struct call *c)
 {
-	uint64_t addr = c->arg[0], len = (c->arg[1] + PAGE - 1) & ~(uint64_t)(PAGE - 1);
+	uint64_t addr = c->arg[0], len = (c->arg[1] + ARCH_PAGE - 1) & ~(uint64_t)(ARCH_PAGE - 1);
 	int rc;
 
-	if ((uint32_t)c->arg[5] & ~(uint32_t)MPOL_MF_VALID || addr % PAGE)
+	if ((uint32_t)c->arg[5] & ~(uint32_t)MPOL_MF_VALID || addr % ARCH_PAGE)
 		return FAIL(EINVAL);
 	rc = check_policy(c, (uint32_t)c->arg[2], c->arg[3], c->arg[4]);
 	if (rc)
@@ -155,7 +156,7 @@ struct verdict sys_mbind(struct call *c)
 
 struct verdict sys_set_mempolicy_home_node(struct call *c)
 {
-	if (c->arg[0] % PAGE || c->arg[3] || c->arg[2])
+	if (c->arg[0] % ARCH_PAGE || c->arg[3] || c->arg[2])
 		return FAIL(EINVAL);
 	return REPLY(0);
 }

@@ -28,8 +28,6 @@
 #define SHM_STAT_ANY 15
 #endif
 
-enum { PAGE = 4096 };
-
 void shm_memory_gone(struct kern *k, int64_t handle)
 {
 	(void)k;
@@ -82,11 +80,11 @@ static int check_address(uint64_t *addr, uint32_t flags)
 {
 	if (!*addr)
 		return flags & SHM_REMAP ? -EINVAL : 0;
-	if (*addr % PAGE == 0)
+	if (*addr % ARCH_PAGE == 0)
 		return 0;
 	if (!(flags & SHM_RND))
 		return -EINVAL;
-	*addr -= *addr % PAGE;
+	*addr -= *addr % ARCH_PAGE;
 	return !*addr && (flags & SHM_REMAP) ? -EINVAL : 0;
 }
 
@@ -116,7 +114,7 @@ static struct verdict attach(struct call *c, struct shm_segment *seg, uint64_t a
 		return v;
 	if (v.value == -EEXIST)
 		return observe_fail(c, -EINVAL);
-	if (v.value < 0 && v.value > -PAGE)
+	if (v.value < 0 && v.value >= -4095)
 		return v;
 	/* SHM_REMAP over itself: refresh() could not tell the two apart. */
 	replaced = shm_attached_at(c->proc, (uint64_t)v.value);
@@ -186,7 +184,7 @@ struct verdict sys_shmdt(struct call *c)
 	struct verdict v;
 
 	refresh(c);
-	a = c->arg[0] % PAGE ? NULL : shm_attached_at(c->proc, c->arg[0]);
+	a = c->arg[0] % ARCH_PAGE ? NULL : shm_attached_at(c->proc, c->arg[0]);
 	if (!a)
 		return observe_fail(c, -EINVAL);
 	v = mem_unmap(c, a->addr, a->seg->size);

@@ -1,4 +1,5 @@
 /* execve: the kernel replaces the program; the simulator keeps up and puts its clock page and vDSO into the new one. */
+#include "arch/stubs.h"
 #include "base/array.h"
 #include "tracer/core/call.h"
 #include "run/result/catalog/catalog.h"
@@ -50,7 +51,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { ARG_BYTES_MAX = 2 << 20, PAGE_BYTES = 4096 };
+enum { ARG_BYTES_MAX = 2 << 20, PAGE_BYTES = ARCH_PAGE_MIN };
 
 /* ---- the new program ---- */
 
@@ -83,6 +84,7 @@ static int put_vdso(struct sim *s, struct task *t, uint64_t vdso, uint64_t page)
 
 	memcpy(image, vdso_image_start, vdso_image_size());
 	memcpy(image + vdso_image_slot(), &page, sizeof page);
+	stub_complete_vdso(image, s->vdso_len);
 	rc = gm_poke(t->tid, s->host_proc, vdso, image, s->vdso_len);
 	free(image);
 	return rc;
@@ -392,18 +394,15 @@ static bool by_descriptor(const struct fs *fs, int dirfd, const char *path)
 /* Turns the call into execveat(SPARE_FD, "", argv, envp, AT_EMPTY_PATH). */
 static int aim_at_descriptor(struct call *c, int argi, size_t path_length, int host_fd)
 {
-	struct user_regs_struct r;
+	const uint64_t empty = c->arg[argi] + path_length; /* the path's terminator */
+	const uint64_t arg[] = {SPARE_FD, empty, c->arg[argi + 1], c->arg[argi + 2], AT_EMPTY_PATH};
+	struct regs r;
 	int rc = pt_install_fd(c->sim, c->task, host_fd, SPARE_FD);
 
 	if (rc)
 		return rc;
 	pt_getregs(c->task->tid, &r);
-	r.orig_rax = SYS_execveat;
-	r.rdi = SPARE_FD;
-	r.rsi = c->arg[argi] + path_length; /* the path's terminator: the empty string */
-	r.rdx = c->arg[argi + 1];
-	r.r10 = c->arg[argi + 2];
-	r.r8 = AT_EMPTY_PATH;
+	regs_replace_syscall(&r, SYS_execveat, arg, ARRAY_LEN(arg));
 	pt_setregs(c->task->tid, &r);
 	return 0;
 }
@@ -439,14 +438,13 @@ static int catch_up(struct call *c, int dirfd, const char *path)
 /* A failed exec leaves the registers of arguments as they were. */
 static void restore_args(struct call *c)
 {
-	struct user_regs_struct r;
+	int64_t result;
+	struct regs r;
 
 	pt_getregs(c->task->tid, &r);
-	r.rdi = c->arg[0];
-	r.rsi = c->arg[1];
-	r.rdx = c->arg[2];
-	r.r10 = c->arg[3];
-	r.r8 = c->arg[4];
+	result = regs_result(&r);
+	regs_set_args(&r, c->arg, 5);
+	regs_set_result(&r, result);
 	pt_setregs(c->task->tid, &r);
 }
 
@@ -469,7 +467,7 @@ static void hint_refused(struct call *c, const struct launch *l, int error)
 	if (error == ENOENT)
 		why = "its interpreter or dynamic linker is missing; check its #! line, which must not end with CR LF";
 	else if (error == ENOEXEC)
-		why = "it is no x86-64 program, and has no #! line";
+		why = "it is no " ARCH_TITLE " program, and has no #! line";
 	sim_hint(c->sim, "%s cannot be executed: %s", l->path, why);
 }
 
@@ -532,11 +530,13 @@ static struct verdict execute(struct call *c, struct execution *x)
 {
 	const int rc = aim(c, x);
 	int64_t result = rc;
+	struct regs entry;
 
+	pt_getregs(c->task->tid, &entry);
 	close(x->fd);
 	x->fd = -1;
 	if (!rc && (perform(c->sim, c->task, &result) ||
-		    (result == -ETXTBSY && busy_text_retry(c) && perform(c->sim, c->task, &result)))) {
+		    (result == -ETXTBSY && busy_text_retry(c, &entry) && perform(c->sim, c->task, &result)))) {
 		replaced(c, launch_ref(x->launch), x->tool ? x->abs : NULL, &x->program);
 		return TRACED(0);
 	}

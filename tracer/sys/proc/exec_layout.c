@@ -24,7 +24,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define PAGE UINT64_C(4096)
+#define PAGE ((uint64_t)ARCH_PAGE)
 #define PROGRAM_BASE (LAYOUT_END / 3 * 2) /* ELF_ET_DYN_BASE */
 #define DETOUR (UINT64_C(1) << 38)        /* an address that nothing has yet */
 #define ANONYMOUS (MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE)
@@ -216,7 +216,7 @@ static void update_auxv(const struct arrangement *a, uint64_t random, uint64_t p
 
 static void build_stack(struct arrangement *a)
 {
-	static const char machine[] = "x86_64";
+	static const char machine[] = ARCH_NAME;
 	const struct exec_program *p = a->program;
 	const uint64_t strings = LAYOUT_END - sizeof(uint64_t) - p->strings.len, spare = 128 << 10;
 	const uint64_t platform = strings / 16 * 16 - sizeof machine, random = platform - 16;
@@ -257,16 +257,15 @@ static void tell_kernel(struct arrangement *a)
 
 int exec_lay_out(struct sim *s, struct task *t, const struct exec_program *p)
 {
-	static const char syscall_instruction[2] = {0x0f, 0x05};
 	struct hostproc *h = proc_host(t->thread->proc);
-	struct user_regs_struct regs;
+	struct regs regs;
 	struct arrangement a = {
 		.program = p, .host = h, .remote = {s, t->tid, hostproc_aux(h, AT_SYSINFO_EHDR), &regs}};
 
 	if (!a.remote.gadget)
 		return -ENOEXEC;
 	pt_getregs(t->tid, &regs);
-	a.error = gm_poke(t->tid, s->host_proc, a.remote.gadget, syscall_instruction, sizeof syscall_instruction);
+	a.error = gm_poke(t->tid, s->host_proc, a.remote.gadget, ARCH_SYSCALL_CODE, ARCH_SYSCALL_LENGTH);
 	read_mappings(&a);
 	read_bounds(&a);
 	perform(&a, SYS_munmap, (uint64_t[6]){a.from[STACK].lo, size_of(a.from[STACK])});
@@ -277,8 +276,8 @@ int exec_lay_out(struct sim *s, struct task *t, const struct exec_program *p)
 		a.error = -EADDRNOTAVAIL;
 	build_stack(&a);
 	tell_kernel(&a);
-	regs.rsp = a.bounds.start_stack;
-	regs.rip = moved(&a, regs.rip);
+	regs.sp = a.bounds.start_stack;
+	regs.pc = moved(&a, regs.pc);
 	pt_setregs(t->tid, &regs);
 	free(a.mappings);
 	return a.error;

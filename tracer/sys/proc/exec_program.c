@@ -1,5 +1,6 @@
 #include "tracer/sys/proc/exec_program.h"
 
+#include "arch/arch.h"
 #include "base/io.h"
 #include "base/mem.h"
 #include "base/strvec.h"
@@ -17,7 +18,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-enum { HEAD = 256 /* BINPRM_BUF_SIZE */, SCRIPTS_MAX = 5 /* exec_binprm() */, PAGE = 4096 };
+enum { HEAD = 256 /* BINPRM_BUF_SIZE */, SCRIPTS_MAX = 5 /* exec_binprm() */ };
 
 static int open_program(struct call *c, const char *path)
 {
@@ -121,10 +122,10 @@ static int read_headers(struct exec_program *p, struct call *c, int fd)
 
 	if (pread(fd, &header, sizeof header, 0) != sizeof header || memcmp(header.e_ident, ELFMAG, SELFMAG) != 0)
 		return -ENOEXEC;
-	if (header.e_machine != EM_X86_64)
-		return header.e_machine == EM_386 ? 0 : -ENOEXEC; /* exec.c reports a 32-bit program */
+	if (header.e_machine != ARCH_ELF_MACHINE)
+		return header.e_machine == ARCH_ELF_MACHINE_32 ? 0 : -ENOEXEC; /* exec.c reports a 32-bit program */
 	*p = (struct exec_program){
-		.relocatable = header.e_type == ET_DYN, .entry = header.e_entry, .lo = UINT64_MAX, .align = PAGE};
+		.relocatable = header.e_type == ET_DYN, .entry = header.e_entry, .lo = UINT64_MAX, .align = ARCH_PAGE};
 	for (unsigned i = 0; !rc && i < header.e_phnum; i++) {
 		Elf64_Phdr segment;
 
@@ -134,8 +135,8 @@ static int read_headers(struct exec_program *p, struct call *c, int fd)
 			p->has_linker = true;
 			rc = check_linker(c, fd, &segment);
 		} else if (segment.p_type == PT_LOAD) {
-			p->lo = MIN(p->lo, segment.p_vaddr / PAGE * PAGE);
-			p->hi = MAX(p->hi, (segment.p_vaddr + segment.p_memsz + PAGE - 1) / PAGE * PAGE);
+			p->lo = MIN(p->lo, segment.p_vaddr / ARCH_PAGE * ARCH_PAGE);
+			p->hi = MAX(p->hi, (segment.p_vaddr + segment.p_memsz + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE);
 			if (!(segment.p_align & (segment.p_align - 1)))
 				p->align = MAX(p->align, segment.p_align);
 		}

@@ -55,9 +55,9 @@ static int check(const struct spawn *sp)
 }
 
 /* Lets the call happen with the registers for clone(2); the new thread's tid as the supervisor sees it, or -errno. */
-static int64_t perform(struct sim *s, struct task *t, const struct spawn *sp, struct user_regs_struct *saved)
+static int64_t perform(struct sim *s, struct task *t, const struct spawn *sp, struct regs *saved)
 {
-	struct user_regs_struct r;
+	struct regs r;
 	uint64_t flags = sp->flags & ~(uint64_t)(CLONE_PIDFD | CLONE_UNTRACED | CLONE_PTRACE);
 	int status;
 
@@ -73,12 +73,9 @@ static int64_t perform(struct sim *s, struct task *t, const struct spawn *sp, st
 		if (s->virtual_pids)
 			flags &= ~(uint64_t)CLONE_CHILD_CLEARTID; /* the kernel would miss a later set_tid_address */
 	}
-	r.orig_rax = SYS_clone;
-	r.rdi = flags;
-	r.rsi = sp->stack;
-	r.rdx = sp->parent_tid;
-	r.r10 = sp->child_tid;
-	r.r8 = sp->tls;
+	regs_replace_syscall(&r, SYS_clone, (uint64_t[]){flags, sp->stack, sp->parent_tid}, 3);
+	regs_set_arg(&r, ARCH_CLONE_CHILD_TID, sp->child_tid);
+	regs_set_arg(&r, ARCH_CLONE_TLS, sp->tls);
 	pt_setregs(t->tid, &r);
 	status = pt_to_exit(t->tid);
 	if (status == -1 || !WIFSTOPPED(status)) {
@@ -88,20 +85,15 @@ static int64_t perform(struct sim *s, struct task *t, const struct spawn *sp, st
 	if (pt_event(status) == PTRACE_EVENT_CLONE || pt_event(status) == PTRACE_EVENT_FORK ||
 	    pt_event(status) == PTRACE_EVENT_VFORK)
 		return (int64_t)pt_message(t->tid);
-	pt_getregs(t->tid, &r);
-	return (int64_t)r.rax;
+	return pt_result(t->tid);
 }
 
-static void restore_regs(pid_t tid, const struct user_regs_struct *saved)
+static void restore_regs(pid_t tid, const struct regs *saved)
 {
-	struct user_regs_struct r;
+	struct regs r;
 
 	pt_getregs(tid, &r);
-	r.rdi = saved->rdi;
-	r.rsi = saved->rsi;
-	r.rdx = saved->rdx;
-	r.r10 = saved->r10;
-	r.r8 = saved->r8;
+	regs_restore_args(&r, saved);
 	pt_setregs(tid, &r);
 }
 
@@ -136,7 +128,7 @@ static struct task *child_task(struct sim *s, struct call *c, const struct spawn
 }
 
 /* The child's first stop, which attaching makes; nothing of it has run. */
-static void await_birth(struct sim *s, pid_t tid, const struct user_regs_struct *saved)
+static void await_birth(struct sim *s, pid_t tid, const struct regs *saved)
 {
 	int status = pt_wait(tid);
 
@@ -188,7 +180,7 @@ static struct verdict spawn(struct call *c, const struct spawn *sp)
 {
 	struct sim *s = c->sim;
 	struct task *t = c->task, *child;
-	struct user_regs_struct saved;
+	struct regs saved;
 	int pid = s->next_pid, rc = check(sp);
 	int64_t tid;
 
@@ -254,8 +246,8 @@ struct verdict sys_clone(struct call *c)
 			   .exit_signal = (int)(c->arg[0] & 0xff),
 			   .stack = c->arg[1],
 			   .parent_tid = c->arg[2],
-			   .child_tid = c->arg[3],
-			   .tls = c->arg[4],
+			   .child_tid = c->arg[ARCH_CLONE_CHILD_TID],
+			   .tls = c->arg[ARCH_CLONE_TLS],
 			   .pidfd = c->arg[2]};
 
 	return spawn(c, &sp);
@@ -288,7 +280,7 @@ struct verdict sys_clone3(struct call *c)
 
 	if (c->arg[1] < CLONE_ARGS_SIZE_VER0)
 		return observe_fail(c, -EINVAL);
-	if (c->arg[1] > 4096)
+	if (c->arg[1] > (uint64_t)ARCH_PAGE)
 		return observe_fail(c, -E2BIG);
 	if (copy_in_raw(c, &a, c->arg[0], MIN(c->arg[1], sizeof a)))
 		return observe_fail(c, -EFAULT);

@@ -1,4 +1,5 @@
 /* What the machine is and what it has counted: the same everywhere, derived from virtual time where it must move. */
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "kernel/wall.h"
@@ -23,7 +24,7 @@ struct verdict sys_uname(struct call *c)
 	struct utsname u = {.sysname = "Linux",
 			    .release = MACHINE_RELEASE,
 			    .version = MACHINE_VERSION,
-			    .machine = "x86_64"};
+			    .machine = ARCH_NAME};
 	const char *domain = procfs_domainname(c->sim);
 
 	snprintf(u.domainname, sizeof u.domainname, "%.*s", (int)strcspn(domain, "\n"), domain);

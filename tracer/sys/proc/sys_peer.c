@@ -5,6 +5,7 @@
  */
 #include "tracer/core/call.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "kernel/cred.h"
 #include "kernel/pidfd.h"
@@ -15,7 +16,7 @@
 #include <errno.h>
 #include <linux/kcmp.h>
 
-enum { CHUNK = 65536, PAGE = 4096, DUMP_USER = 1 };
+enum { CHUNK = 65536, PAGE = ARCH_PAGE_MIN, DUMP_USER = 1 };
 
 /* __ptrace_may_access() in kernel/ptrace.c, with real credentials. */
 static bool may_access(struct call *c, struct proc *p)

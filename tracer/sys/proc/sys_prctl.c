@@ -1,4 +1,5 @@
 /* prctl, arch_prctl, personality: each a family of its own behind one number, option by option. */
+#include "arch/arch.h"
 #include "kernel/cred.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/compilers.h"
@@ -267,7 +268,7 @@ enum {
 	ARCH_CET_FIRST = 0x3001, ARCH_CET_LAST = 0x3004,     /* never merged; glibc before 2.39 asks */
 	ARCH_SHSTK_FIRST = 0x5001, ARCH_SHSTK_LAST = 0x5005, /* glibc asks at every start */
 };
-#define TASK_SIZE_MAX 0x7ffffffff000ull
+#define TASK_SIZE_MAX ARCH_ADDRESS_END
 
 static struct verdict get_base(struct call *c)
 {

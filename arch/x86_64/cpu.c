@@ -1,12 +1,10 @@
 /* Leaves and bits are those of the Intel SDM, volume 2, CPUID; the names are those of /proc/cpuinfo. */
-#include "run/host_files/cpu.h"
+#include "arch/cpu.h"
 
+#include "arch/x86_code.h"
 #include "base/mem.h"
 
-#include <asm/prctl.h>
 #include <cpuid.h>
-#include <elf.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -74,23 +72,12 @@ static void add_range(struct cpu_record *cpu, uint32_t first)
 			add_leaf(cpu, leaf, subleaf);
 }
 
-/* getauxval() would give glibc's own value for AT_HWCAP. */
-static void read_auxv(struct cpu_record *cpu)
+static void cpu_query(const struct cpu_record *cpu, uint32_t leaf, uint32_t subleaf, uint32_t reg[4])
 {
-	FILE *f = fopen("/proc/self/auxv", "re");
-	uint64_t pair[2];
-
-	if (!f)
-		return;
-	while (fread(pair, sizeof pair, 1, f) == 1) {
-		if (pair[0] == AT_HWCAP)
-			cpu->hwcap = pair[1];
-		if (pair[0] == AT_HWCAP2)
-			cpu->hwcap2 = pair[1];
-		if (pair[0] == AT_MINSIGSTKSZ)
-			cpu->min_signal_stack = pair[1];
-	}
-	fclose(f);
+	memset(reg, 0, sizeof cpu->leaf->reg);
+	for (unsigned i = 0; i < cpu->n; i++)
+		if (cpu->leaf[i].leaf == leaf && (!subleaves(leaf) || cpu->leaf[i].subleaf == subleaf))
+			memcpy(reg, cpu->leaf[i].reg, sizeof cpu->leaf->reg);
 }
 
 const struct cpu_record *cpu_of_host(void)
@@ -107,16 +94,8 @@ const struct cpu_record *cpu_of_host(void)
 		__asm__("xgetbv" : "=a"(reg[EAX]), "=d"(reg[EDX]) : "c"(0));
 		cpu.xcr0 = (uint64_t)reg[EDX] << 32 | reg[EAX];
 	}
-	read_auxv(&cpu);
+	cpu_read_auxv(&cpu);
 	return &cpu;
-}
-
-void cpu_query(const struct cpu_record *cpu, uint32_t leaf, uint32_t subleaf, uint32_t reg[4])
-{
-	memset(reg, 0, sizeof cpu->leaf->reg);
-	for (unsigned i = 0; i < cpu->n; i++)
-		if (cpu->leaf[i].leaf == leaf && (!subleaves(leaf) || cpu->leaf[i].subleaf == subleaf))
-			memcpy(reg, cpu->leaf[i].reg, sizeof cpu->leaf->reg);
 }
 
 unsigned cpu_features_beyond(const struct cpu_record *a, const struct cpu_record *b, struct buf *names)
@@ -140,31 +119,56 @@ unsigned cpu_features_beyond(const struct cpu_record *a, const struct cpu_record
 	return count;
 }
 
-static bool has_more(const struct cpu_record *a, const struct cpu_record *b)
+bool x86_recorded_cpuid(const struct cpu_record *cpu, uint32_t leaf, uint32_t subleaf, uint32_t reg[4])
 {
-	struct buf names = {0};
-	const unsigned n = cpu_features_beyond(a, b, &names);
-
-	buf_clear(&names);
-	return n > 0;
-}
-
-bool cpu_features_differ(const struct cpu_record *a, const struct cpu_record *b)
-{
-	return has_more(a, b) || has_more(b, a);
-}
-
-bool cpu_records_leaf(uint32_t leaf)
-{
+	cpu_query(cpu, leaf, subleaf, reg);
 	return (leaf & ~EXTENDED) <= RANGE && leaf != XSAVE_LAYOUT;
+}
+
+/* Every new program asks for leaf 1, and in a virtual machine CPUID exits to the hypervisor. */
+static void host_leaf_1(uint32_t reg[4])
+{
+	static uint32_t known[4];
+
+	if (!known[0])
+		__cpuid(1, known[0], known[1], known[2], known[3]);
+	memcpy(reg, known, sizeof known);
+}
+
+void x86_cpuid(uint32_t leaf, uint32_t subleaf, uint32_t reg[4])
+{
+	if (leaf == 1)
+		host_leaf_1(reg);
+	else
+		__cpuid_count(leaf, subleaf, reg[0], reg[1], reg[2], reg[3]);
+}
+
+void x86_xsave_layout(unsigned wanted, uint64_t *parts, uint64_t *size)
+{
+	unsigned a, b, c, d, lo, hi;
+
+	*parts = 0;
+	*size = 576; /* the legacy region and the header */
+	if (!__get_cpuid(1, &a, &b, &c, &d) || !(c & bit_OSXSAVE))
+		return;
+	__asm__("xgetbv" : "=a"(lo), "=d"(hi) : "c"(0));
+	*parts = lo & wanted;
+	for (unsigned i = 2; i < 8; i++) {
+		if (!(*parts & 1u << i))
+			continue;
+		__cpuid_count(13, i, a, b, c, d); /* OSXSAVE implies this leaf */
+		if (c & 2)
+			*size = (*size + 63) & ~63ull;
+		*size += a;
+	}
 }
 
 bool cpu_presented(const struct cpu_record *recorded, struct cpu_record *shown)
 {
 	const struct cpu_record *host = cpu_of_host();
 	/* Enabling CPUID changes nothing, and fails without CPUID faulting. */
-	const bool cpuid =
-		has_more(host, recorded) && !has_more(recorded, host) && !syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1);
+	const bool cpuid = cpu_has_more(host, recorded) && !cpu_has_more(recorded, host) &&
+			   !syscall(SYS_arch_prctl, X86_SET_CPUID, 1);
 
 	*shown = cpuid ? *recorded : *host;
 	shown->hwcap = recorded->hwcap;

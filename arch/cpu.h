@@ -1,14 +1,17 @@
-/* What CPUID and the auxiliary vector tell a program about the processor. */
-#ifndef RUN_INPUTS_CPU_H
-#define RUN_INPUTS_CPU_H
+/* What a program can learn about the processor: its identification, the auxiliary vector, and its counter. */
+#ifndef ARCH_CPU_H
+#define ARCH_CPU_H
 
 #include "base/buf.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
+struct regs;
+
 enum { CPU_LEAVES_MAX = 192 };
 
+/* One result of CPUID, or one ID register. */
 struct cpu_leaf {
 	uint32_t leaf, subleaf;
 	uint32_t reg[4]; /* eax, ebx, ecx, edx */
@@ -23,13 +26,10 @@ struct cpu_record {
 
 /* This processor, without the numbers that tell its cores apart. The first call executes CPUID. */
 const struct cpu_record *cpu_of_host(void);
-/* The registers after CPUID on the recorded processor. */
-void cpu_query(const struct cpu_record *cpu, uint32_t leaf, uint32_t subleaf, uint32_t reg[4]);
 /* Appends the names of the instruction set extensions that `a` has and `b` lacks. Returns their number. */
 unsigned cpu_features_beyond(const struct cpu_record *a, const struct cpu_record *b, struct buf *names);
+bool cpu_has_more(const struct cpu_record *a, const struct cpu_record *b);
 bool cpu_features_differ(const struct cpu_record *a, const struct cpu_record *b);
-/* False for leaves that a record never has, such as a hypervisor's. */
-bool cpu_records_leaf(uint32_t leaf);
 /*
  * Fills *shown with what a replay on this host presents of `recorded`. True if that includes CPUID, which needs CPUID
  * faulting and every recorded feature; it is also left alone if the features are the same.
@@ -37,5 +37,18 @@ bool cpu_records_leaf(uint32_t leaf);
 bool cpu_presented(const struct cpu_record *recorded, struct cpu_record *shown);
 /* Appends the brand string. */
 void cpu_name(const struct cpu_record *cpu, struct buf *out);
+/* For cpu_of_host(): fills in what the auxiliary vector has. */
+void cpu_read_auxv(struct cpu_record *cpu);
+/* Appends the simulated machine's /proc/cpuinfo. */
+void cpu_simulated_info(unsigned cpus, struct buf *out);
+
+/* ---- the counter, whose instructions trap after PR_SET_TSC ---- */
+
+enum { COUNTER_CODE_MAX = 4 };
+
+/* The length of the instruction if it is one of those; otherwise 0. */
+unsigned counter_instruction(const unsigned char code[COUNTER_CODE_MAX]);
+/* Puts its results into the registers, and leaves the program counter alone. */
+void counter_answer(const unsigned char code[COUNTER_CODE_MAX], struct regs *r, uint64_t boot_ns, unsigned cpu);
 
 #endif

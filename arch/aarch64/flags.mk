@@ -1,0 +1,4 @@
+# For simrun, for all code that runs inside guests, and for the vDSO besides.
+ARCH_CFLAGS := -fsigned-char
+ARCH_GUEST_CFLAGS := -fsigned-char -mbranch-protection=none -mno-outline-atomics
+ARCH_VDSO_CFLAGS := -mgeneral-regs-only -mcmodel=tiny
