@@ -33,6 +33,9 @@ fi
 clean 'sources: the Makefile builds every folder of tools/layers.txt' \
 	"$(diff <(printf '%s\n' sdk "${dirs[@]}" | sort) <(awk '!/^#/ && NF { print $1 }' tools/layers.txt | tr , '\n' | cut -d/ -f1 | sort -u))"
 
+clean 'arch: no other folder names a register or an architecture' \
+	"$(printf '%s\n' "${all_c[@]}" "${all_h[@]}" sdk/antithesis/*.c | grep -v ^sdk/c/ | xargs tools/arch_rule.sh)"
+
 # ---- tests: one folder for each suite ----
 mapfile -t test_files < <(find tests -type f ! -name '*.pyc' | sort)
 clean 'tests: no folder has more than 42 files' \
@@ -81,7 +84,9 @@ clean 'form: no function that cannot be used safely' \
 flags=(-std=gnu11 -I. -D_GNU_SOURCE '-DSIMRUN_VERSION="lint"' -Wall -Wextra -Wno-unused-parameter -Wno-unused-function
 	-fsyntax-only)
 bad=
+other_archs=" $(make_variable OTHER_ARCHS) "
 for h in "${all_h[@]}"; do
+	[[ $other_archs != *" ${h%/*}/ "* ]] || continue
 	out=$(printf '#include "%s"\n#include "%s"\n' "$h" "$h" | $CC "${flags[@]}" -x c - 2>&1) || bad+="$h: $out"$'\n'
 done
 clean 'headers: each compiles alone, and twice' "$bad"
