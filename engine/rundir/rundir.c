@@ -1,5 +1,6 @@
 #include "engine/rundir/rundir.h"
 
+#include "arch/arch.h"
 #include "base/commit.h"
 #include "base/io.h"
 #include "base/mem.h"
@@ -48,6 +49,7 @@ json_t *rundir_header(const struct run_config *cfg)
 	json_object_set_new(j, "version", json_string(SIMRUN_VERSION));
 	if (build_commit())
 		json_object_set_new(j, "commit", json_string(build_commit()));
+	json_object_set_new(j, "architecture", json_string(ARCH_NAME));
 	json_object_set_new(j, "seed", json_seed(cfg->seed));
 	json_object_set_new(j, "argv", strings_json((const char *const *)cfg->argv));
 	json_object_set_new(j, "directory", json_bytes(cwd, cwd ? strlen(cwd) : 0));

@@ -55,10 +55,10 @@ struct rundir_record {
 char *rundir_find(const char *word);
 /*
  * Fills in o->cfg, o->env and o->seeds, and *rec, which must live as long as *o is used. What the command line has set
- * stays. It fails if run.json, result.json, plan.json or inputs.json is damaged.
+ * stays. It fails if run.json, result.json, plan.json or inputs.json is damaged, or if the run is of another architecture.
  */
 int rundir_load(const char *dir, struct run_options *o, struct rundir_record *rec, struct err *e);
-/* Only that check, for a command that makes no run. */
+/* Only the check for damage, for a command that makes no run. */
 int rundir_check(const char *dir, struct err *e);
 /* rundir_load() from the contents of run.json alone. *rec must be zero. */
 int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e);

@@ -1,6 +1,7 @@
 /* Reads a run directory, and refuses one that is damaged. */
 #include "engine/rundir/rundir.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "run/config/json_text.h"
@@ -223,10 +224,15 @@ static struct timespec written_at(const char *dir)
 int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *rec, struct err *e)
 {
 	static const struct member_type types[] = {
-		{"version", JSON_STRING, true},  {"directory", JSON_STRING, true},
-		{"config", JSON_OBJECT, true},   {"runner", JSON_OBJECT, false},
-		{"env_all", JSON_TRUE, false},   {"hidden_given", JSON_INTEGER, false},
-		{"binaries", JSON_ARRAY, false}, {0},
+		{"version", JSON_STRING, true},
+		{"directory", JSON_STRING, true},
+		{"config", JSON_OBJECT, true},
+		{"runner", JSON_OBJECT, false},
+		{"env_all", JSON_TRUE, false},
+		{"hidden_given", JSON_INTEGER, false},
+		{"binaries", JSON_ARRAY, false},
+		{"architecture", JSON_STRING, false},
+		{0},
 	};
 	const struct config_storage storage = {&o->faults, &o->scenario, &rec->sites};
 	uint64_t seed = 0;
@@ -258,7 +264,7 @@ int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *r
 	return 0;
 }
 
-int rundir_load(const char *dir, struct run_options *o, struct rundir_record *rec, struct err *e)
+static int load(const char *dir, struct run_options *o, struct rundir_record *rec, struct err *e)
 {
 	struct stat st;
 	json_t *j;
@@ -283,6 +289,24 @@ int rundir_load(const char *dir, struct run_options *o, struct rundir_record *re
 	return 0;
 }
 
+int rundir_load(const char *dir, struct run_options *o, struct rundir_record *rec, struct err *e)
+{
+	struct buf name = {0};
+	const char *recorded;
+
+	if (load(dir, o, rec, e) < 0)
+		return -1;
+	recorded = json_string_value(json_object_get(rec->header, "architecture")) ?: ARCH_NAME_OF_OLD_RUNS;
+	if (!strcmp(recorded, ARCH_NAME))
+		return 0;
+	buf_add_escaped(&name, recorded, strnlen(recorded, 40));
+	err_set(e, 0,
+		"%s: the run was recorded on '%s', and this host is " ARCH_NAME "; use a host of that architecture",
+		dir, name.len ? name.data : "");
+	buf_clear(&name);
+	return -1;
+}
+
 int rundir_check(const char *dir, struct err *e)
 {
 	struct rundir_record rec;
@@ -290,7 +314,7 @@ int rundir_check(const char *dir, struct err *e)
 	int rc;
 
 	run_options_init(&o);
-	rc = rundir_load(dir, &o, &rec, e);
+	rc = load(dir, &o, &rec, e);
 	rundir_record_clear(&rec);
 	run_options_clear(&o);
 	return rc;

@@ -236,6 +236,8 @@ static void test_damaged(void **state)
 	damage("\"argv\"", "\"argw\"", "run.json: 'argv' is missing");
 	damage("\"A=1\"", "1", "'environment' is not a list of strings");
 	damage("\"seed\": 3", "\"seed\": {}", "'seed' is not a number");
+	damage("\"architecture\": \"", "\"architecture\": \"other\\n", "was recorded on 'other\\n");
+	damage("\"architecture\":", "\"architecture\": 1, \"x\":", "'architecture'");
 	damage("{", "[", "run.json");
 	run_options_init(&o);
 	assert_int_equal(rundir_load("nowhere", &o, &rec, &e), -1);
