@@ -20,7 +20,7 @@ void arch_set_result(pid_t tid, int64_t result);
 long arch_syscall(pid_t tid);
 bool arch_set_syscall(pid_t tid, long nr);
 
-/* What pthread_self() returns in the thread, whose registers are `r`. */
+/* The thread pointer of the thread, whose registers are `r`. See pthread_reach in arch/linux.h. */
 uint64_t arch_pthread(pid_t tid, const struct regs *r);
 /* In the stop of PTRACE_INTERRUPT: whether the thread will make an interrupted syscall again. */
 bool arch_restarts_syscall(pid_t tid, const struct regs *r);
@@ -36,7 +36,7 @@ bool arch_load_thread(pid_t tid, const struct regs *r, const struct buf *rest);
 
 /* ---- carriers (tracer/filter/outer_filter.h) ---- */
 
-/* Turns the registers of a trapped syscall `nr` into those of the carrier's entry stop. A restart makes the carrier. */
+/* Turns the registers of a trapped syscall `nr` into those of the carrier's entry stop. A restart may make either. */
 void arch_carry(struct regs *r, long carrier, long nr);
 /* In a seccomp stop of the carrier: that `nr`. */
 long arch_carried(const struct regs *r);

@@ -1,5 +1,6 @@
 #include "binary/hwrand_scan.h"
 
+#include "arch/sysreg.h"
 #include "arch/x86_code.h"
 #include "base/array.h"
 #include "base/mem.h"
@@ -93,6 +94,27 @@ static void scan_segment(const struct functions *e, const ZydisDecoder *dec, con
 		scan_stopwatches(e, dec, p, out);
 }
 
+/* Constants share the segment with code. Go and assembly have no unwind tables, and even .text may hold constants. */
+static void scan_sysregs(const struct functions *e, const Elf64_Phdr *p, struct hwrand_sites *out)
+{
+	size_t text_size = 0;
+	const char *text = elf_file_section(&e->file, ".text", &text_size);
+	const uint32_t *code, *end;
+
+	if (p->p_offset % sizeof *code)
+		return;
+	code = (const uint32_t *)(e->data + p->p_offset);
+	for (end = code + p->p_filesz / sizeof *code; (code = sysreg_next(code, end)); code++) {
+		const uint64_t hit = (uint64_t)((const unsigned char *)code - e->data);
+
+		if (functions_of(e, p->p_vaddr + hit - p->p_offset) ||
+		    (text && (uintptr_t)code - (uintptr_t)text < text_size && sysreg_precedes_return(code, end)))
+			add(out, hit, HW_TRAPS);
+		else
+			out->unconfirmed++;
+	}
+}
+
 void hwrand_scan(const unsigned char *data, size_t size, struct hwrand_sites *out)
 {
 	struct functions e;
@@ -101,11 +123,15 @@ void hwrand_scan(const unsigned char *data, size_t size, struct hwrand_sites *ou
 	*out = (struct hwrand_sites){0};
 	if (!functions_open(&e, data, size))
 		return;
-	X86_ONLY();
 	ZydisDecoderInit(&dec, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
-	for (unsigned i = 0; i < e.file.nsegments; i++)
-		if (functions_code(&e, e.file.segments + i))
+	for (unsigned i = 0; i < e.file.nsegments; i++) {
+		if (!functions_code(&e, e.file.segments + i))
+			continue;
+		if (ARCH_X86_CODE)
 			scan_segment(&e, &dec, e.file.segments + i, out);
+		else
+			scan_sysregs(&e, e.file.segments + i, out);
+	}
 	functions_close(&e);
 }
 

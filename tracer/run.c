@@ -1,4 +1,6 @@
 /* The start and the end of a run. This file also fills the tables by which the lower folders call the higher ones. */
+#include "arch/cpu.h"
+#include "arch/linux.h"
 #include "base/array.h"
 #include "base/env.h"
 #include "base/mem.h"
@@ -216,7 +218,7 @@ static int look_at_vdso(struct sim *s, struct err *e)
 {
 	if (!maps_vdso(&s->vvar_len, &s->vdso_len))
 		return err_set(e, 0, "the kernel's vDSO is not directly after its data pages");
-	if (vdso_image_size() > s->vdso_len)
+	if (vdso_image_size() > s->vdso_len || !arch_vdso_fits(vdso_image_start, s->vdso_len))
 		return err_set(e, 0, "the kernel's vDSO has no room for simrun's");
 	return 0;
 }
@@ -343,6 +345,8 @@ static int start(struct sim *s, struct err *e)
 		return -1;
 	if (prepare_layout(s, e) < 0)
 		return -1;
+	if (ARCH_HIDES_HWCAPS)
+		cpu_of_host(); /* it reads the host's /proc, which the sandbox hides */
 	s->intercepted = faults_counted(s);
 	if (filter_build(&s->filter, faults_notify(s), resident_follows_use(s), s->cfg->abi_version, e) < 0)
 		return -1;

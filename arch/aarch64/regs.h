@@ -7,6 +7,7 @@
 struct regs {
 	unsigned long long x[31], sp, pc, pstate; /* NT_PRSTATUS */
 	long syscall;                             /* NT_ARM_SYSTEM_CALL */
+	long x7_hidden;                           /* x[7] is not the guest's, and is not written back */
 };
 
 /* NT_PRFPREG */

@@ -11,23 +11,28 @@
 #define TRACER_CORE_LAYOUT_H
 
 #include "arch/arch.h"
+#include "arch/linux.h"
 #include "run/run.h"
 
-#define LAYOUT_END ARCH_ADDRESS_END
+#define LAYOUT_END arch_stack_top()
+
+enum { LAYOUT_LOWER_BITS = 40 };
 
 /*
- * The base varies by 2^(12 + vm.mmap_rnd_bits) bytes, and by 16 GiB for the stack. LAYOUT_LOWER covers the usual 28
- * bits, and stays in the range that ThreadSanitizer expects. LAYOUT_LOWEST covers the greatest value, 32.
+ * The base varies by 2^vm.mmap_rnd_bits pages, and by 16 GiB for the stack. LAYOUT_LOWER covers the usual 28
+ * bits, and stays in the range that ThreadSanitizer expects. LAYOUT_LOWEST covers the greatest value.
  */
 static inline uint64_t layout_filler_size(enum address_layout layout)
 {
-	return layout == LAYOUT_KERNEL ? 0 : (UINT64_C(1) << (layout == LAYOUT_LOWER ? 40 : 44)) + (UINT64_C(1) << 36);
+	const unsigned bits = layout == LAYOUT_LOWER ? LAYOUT_LOWER_BITS : arch_linux.random_base_bits;
+
+	return layout == LAYOUT_KERNEL ? 0 : (UINT64_C(1) << bits) + (UINT64_C(1) << 36);
 }
 
-/* The base without randomization, for this RLIMIT_STACK: mmap_base() in arch/x86/mm/mmap.c. */
+/* The base without randomization, for this RLIMIT_STACK: mmap_base() in arch/x86/mm/mmap.c and mm/util.c. */
 static inline uint64_t layout_base(uint64_t stack_limit)
 {
-	const uint64_t guard = 1 << 20, least = 128 << 20, most = LAYOUT_END / 6 * 5;
+	const uint64_t guard = UINT64_C(256) * ARCH_PAGE, least = 128 << 20, most = LAYOUT_END / 6 * 5;
 	const uint64_t gap = stack_limit > most - guard    ? most
 			     : stack_limit < least - guard ? least
 							   : stack_limit + guard;

@@ -1,5 +1,6 @@
 #include "tracer/core/ptrace.h"
 
+#include "arch/linux.h"
 #include "arch/x86_code.h"
 #include "base/err.h"
 #include "tracer/core/gmem.h"
@@ -290,7 +291,11 @@ int pt_repeat_call(pid_t tid, const struct regs *entry)
 	pt_setregs(tid, &r);
 	pt_cont(tid, 0);
 	status = pt_wait(tid);
-	return status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP ? -ESRCH : 0;
+	if (status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP)
+		return -ESRCH;
+	if (arch_linux.keeps_number) /* the guest's own, if this syscall has replaced it */
+		pt_setregs(tid, entry);
+	return 0;
 }
 
 /* That one is answered: the thread is put back to the entry stop it was in. result: of that one, if it is asked for. */

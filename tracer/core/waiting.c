@@ -6,6 +6,7 @@
 #include "tracer/core/notify.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
+#include "tracer/filter/outer_filter.h"
 
 #include <errno.h>
 #include <string.h>
@@ -67,9 +68,13 @@ static bool restart(struct task *t)
 	return !pt_cont(t->tid, 0);
 }
 
-/* That it is no longer executable shows only when it is tried. */
+/* That it is no longer executable shows only when it is tried. A syscall that needs a carrier may trap again. */
 static bool restart_after_fault(struct sim *s, struct task *t, int status)
 {
+	if (carrier_takes_stop(s, t, status)) {
+		carrier_notified_number(CARRIER_NOTIFIED); /* the task has the number already */
+		return true;
+	}
 	if (!WIFSTOPPED(status) || WSTOPSIG(status) != SIGSEGV)
 		return false;
 	restore_forced(s, t, SIGSEGV);

@@ -1,5 +1,6 @@
 #include "tracer/debug/cpython.h"
 
+#include "arch/linux.h"
 #include "base/mem.h"
 #include "base/utf8.h"
 #include "binary/code/code_map.h"
@@ -137,7 +138,8 @@ static uint64_t current_frame(const struct cpython *py, const struct task *t, ui
 	     in = word_at(t, in + l.next_interpreter))
 		for (uint64_t th = word_at(t, in + l.first_thread); th && steps++ < THREADS_MAX;
 		     th = word_at(t, th + THREAD_NEXT)) {
-			uint64_t frame = word_at(t, th + l.thread_id) == pthread ? word_at(t, th + l.frame) : 0;
+			const bool matches = pthread - word_at(t, th + l.thread_id) <= arch_linux.pthread_reach;
+			uint64_t frame = matches ? word_at(t, th + l.frame) : 0;
 
 			if (frame && l.c_frame >= 0)
 				frame = word_at(t, frame + (unsigned)l.c_frame);

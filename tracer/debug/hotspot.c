@@ -1,6 +1,7 @@
 /* Only the layout of the interpreter's frames and the encodings of two tables are built in. */
 #include "tracer/debug/hotspot.h"
 
+#include "arch/linux.h"
 #include "arch/regs.h"
 #include "base/mem.h"
 #include "binary/code/java_packages.h"
@@ -15,7 +16,9 @@ enum { WORD = 8, SYMBOL_BYTES = 256 };
 enum { HEAPS_MAX = 8, SEGMENT_HOPS_MAX = 1 << 16, THREADS_MAX = 1 << 16, DEPTH = 128, ROWS_MAX = 1 << 16 };
 enum { CLASSES_MAX = 1 << 18 };
 /* From the frame pointer of the interpreter. The last is in the frame by which the JVM calls Java code. */
-enum { FRAME_SENDER_SP = -1 * WORD, FRAME_METHOD = -3 * WORD, FRAME_BYTECODE = -8 * WORD, FRAME_WRAPPER = -6 * WORD };
+enum { FRAME_SENDER_SP = -1 * WORD, FRAME_METHOD = -3 * WORD };
+#define FRAME_BYTECODE ((int64_t)arch_linux.hotspot_bytecode * WORD)
+#define FRAME_WRAPPER ((int64_t)arch_linux.hotspot_wrapper * WORD)
 enum { NO_OFFSET = -1 }; /* in a method's bytecode */
 
 static int32_t int_field(const struct vm *vm, uint64_t object, const char *name)

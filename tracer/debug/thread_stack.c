@@ -405,6 +405,9 @@ void raw_stack_leave_vdso(struct sim *s, const struct task *t, struct raw_stack 
 	if (!top || gm_read(t->tid, &caller.ip, top->reg[ARCH_DWARF_FP] + sizeof caller.ip, sizeof caller.ip))
 		return;
 	caller.sp = top->reg[ARCH_DWARF_FP] + 2 * sizeof caller.ip;
+	/* With a link register, Go keeps each frame pointer one word below its frame. */
+	if (!ARCH_CALL_PUSHES && !gm_read(t->tid, &caller.sp, top->reg[ARCH_DWARF_FP], sizeof caller.sp))
+		caller.sp += sizeof caller.sp;
 	if (!add_go_frames(s, t, caller, &go))
 		return;
 	go.goroutine = top->reg[ARCH_DWARF_GOROUTINE];

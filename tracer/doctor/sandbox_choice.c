@@ -63,7 +63,7 @@ static bool samples_fit_lower_layout(void)
 
 static enum address_layout best_layout(void)
 {
-	const long bits = host_mmap_random_bits(), usual_bits = 28;
+	const long bits = host_mmap_random_bits(), usual_bits = LAYOUT_LOWER_BITS - __builtin_ctz(ARCH_PAGE);
 	struct probe_step step;
 
 	if (probe_in_child(probe_personality, &step))

@@ -22,10 +22,16 @@ static bool presents_cpuid(const struct sim *s)
 	return ARCH_X86_CODE && s->mirror && s->mirror->cpuid_faults;
 }
 
+const struct cpu_record *processor_shown(const struct sim *s)
+{
+	return s->mirror ? &s->mirror->cpu : cpu_of_host();
+}
+
 static int present_auxv(const struct cpu_record *cpu, const struct task *t, struct hostproc *h)
 {
+	enum { HWCAP3 = 29, HWCAP4 }; /* a record has none of their features */
 	const Elf64_auxv_t shown[] = {
-		{AT_HWCAP, {cpu->hwcap}}, {AT_HWCAP2, {cpu->hwcap2}}, {AT_MINSIGSTKSZ, {cpu->min_signal_stack}}};
+		{AT_HWCAP, {cpu->hwcap}}, {AT_HWCAP2, {cpu->hwcap2}}, {AT_MINSIGSTKSZ, {cpu->min_signal_stack}}, {HWCAP3, {0}}, {HWCAP4, {0}}};
 	Elf64_auxv_t *auxv = (Elf64_auxv_t *)h->auxv;
 	uint64_t at = 0;
 

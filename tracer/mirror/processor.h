@@ -14,5 +14,7 @@ int processor_exec(struct sim *s, struct task *t);
 bool processor_trap(struct sim *s, struct task *t);
 /* The registers eax to edx after a guest's CPUID. */
 void processor_cpuid(const struct sim *s, uint32_t leaf, uint32_t subleaf, uint32_t reg[4]);
+/* The recorded processor in a replay that presents one; otherwise the host's. */
+const struct cpu_record *processor_shown(const struct sim *s);
 
 #endif

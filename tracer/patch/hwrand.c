@@ -1,5 +1,6 @@
 #include "tracer/patch/hwrand.h"
 
+#include "arch/sysreg.h"
 #include "arch/x86_code.h"
 #include "base/mem.h"
 #include "tracer/core/launch.h"
@@ -52,7 +53,8 @@ static void scan_fd(struct sim *s, int fd, struct hwrand_sites *sites)
 		sites->n = len / sizeof *sites->at;
 	} else {
 		hwrand_scan(f.data, f.size, sites);
-		edges_scan(f.data, f.size, sites);
+		if (ARCH_X86_CODE)
+			edges_scan(f.data, f.size, sites);
 		memo_put(&key, sites->at, sites->n * sizeof *sites->at);
 	}
 	mapped_file_close(&f);
@@ -82,8 +84,9 @@ static void make_trap(struct sim *s, struct task *t, uint64_t at, enum hwrand_ki
 {
 	const enum patch_owner owner = kind == HW_CPUID ? PATCH_CPUID : kind == HW_PAUSE ? PATCH_PAUSE : PATCH_RANDOM;
 	const unsigned char ud2[2] = {0x0f, 0x0b};
+	const uint32_t word = SYSREG_TRAP;
 
-	if (!patch_replace(t, owner, at, ud2, sizeof ud2))
+	if (!(ARCH_X86_CODE ? patch_replace(t, owner, at, ud2, sizeof ud2) : patch_replace(t, owner, at, &word, sizeof word)))
 		sim_warn(s, "cannot patch an instruction that reads hardware state");
 }
 
@@ -124,13 +127,13 @@ static void drop_stopwatch(const struct task *t, uint64_t at, uint64_t base)
 
 void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uint64_t len, uint64_t addr)
 {
-	struct scanned_file *file = ARCH_X86_CODE ? file_of(s, host_fd) : NULL;
+	struct scanned_file *file = file_of(s, host_fd);
 	const struct hwrand_sites *sites = file ? &file->sites : NULL;
 
 	patch_forget(t, addr, len);
 	if (!sites || !sites->n)
 		return;
-	if (addr - off == hostproc_aux(proc_host(t->thread->proc), AT_BASE))
+	if (ARCH_X86_CODE && addr - off == hostproc_aux(proc_host(t->thread->proc), AT_BASE))
 		linker_cpuid_patch(s, &file->cpuid, sites, &(struct linker_mapping){t, host_fd, off, len, addr});
 	for (size_t i = 0; i < sites->n; i++) {
 		const struct hwrand_site *site = sites->at + i;
@@ -170,6 +173,14 @@ static void emulate_cpuid(struct sim *s, struct regs *r)
 	r->pc += 2;
 }
 
+static bool emulate_sysreg(struct sim *s, struct task *t, struct regs *r)
+{
+	uint32_t original;
+
+	return !gm_read(t->tid, &original, r->pc, sizeof original) &&
+	       sysreg_emulate(original, processor_shown(s), &sim_node_of(s, t->thread->proc)->rng, r);
+}
+
 bool hwrand_emulate(struct sim *s, struct task *t, struct regs *r)
 {
 	enum { CF = 1, PF = 4, AF = 0x10, ZF = 0x40, SF = 0x80, OF = 0x800 };
@@ -178,6 +189,8 @@ bool hwrand_emulate(struct sim *s, struct task *t, struct regs *r)
 	bool word = false, cpu = false;
 	uint64_t v;
 
+	if (!ARCH_X86_CODE)
+		return emulate_sysreg(s, t, r);
 	if (patch_owner_at(t, r->pc, NULL) == PATCH_CPUID) {
 		emulate_cpuid(s, r);
 		return true;

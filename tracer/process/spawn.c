@@ -5,6 +5,7 @@
  */
 #include "tracer/process/spawn.h"
 
+#include "arch/linux.h"
 #include "arch/stubs.h"
 #include "arch/syscall.h"
 #include "tracer/filter/filter.h"
@@ -249,7 +250,8 @@ static int separate_descriptors(struct sim *s, struct err *e)
 	pt_getregs(s->seed_tid, &rest);
 	s->listener = (int)stub_rest_kept(&rest);
 	for (size_t i = 0; rc >= 0 && i < ARRAY_LEN(steps); i++)
-		rc = remote_call(&(struct remote){s, s->seed_tid, spawn_syscall_address(), &rest}, steps[i].nr, steps[i].arg);
+		if (steps[i].nr != ARCH_SYS_DUP2 || steps[i].arg[0] != steps[i].arg[1])
+			rc = remote_call(&(struct remote){s, s->seed_tid, spawn_syscall_address(), &rest}, steps[i].nr, steps[i].arg);
 	close(null);
 	if (rc >= 0)
 		rc = pt_repeat_call(s->seed_tid, &rest);
@@ -285,6 +287,8 @@ int spawn_template(struct sim *s, struct err *e)
 	close(go[1]);
 	status = pt_wait(s->seed_tid);
 	close(go[0]);
+	if (status == W_EXITCODE(STEP_TSC, 0))
+		return err_set(e, 0, "the first process could not %s; %s", step_text[STEP_TSC], arch_linux.counter_advice);
 	if (status != -1 && WIFEXITED(status) && WEXITSTATUS(status) >= STEP_START && WEXITSTATUS(status) < TEMPLATE_STEPS)
 		return err_set(e, 0, "the first process could not %s", step_text[WEXITSTATUS(status)]);
 	if (status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP)

@@ -102,7 +102,7 @@ void guest_fault(struct sim *s, struct task *t, int sig)
 	siginfo_t si = {0};
 
 	if ((sig == SIGSEGV && (processor_trap(s, t) || tsc_emulate(s, t))) ||
-	    (sig == SIGILL && ARCH_X86_CODE && (pause_trap(s, t) || emulate_random(s, t))))
+	    (sig == SIGILL && ((ARCH_X86_CODE && pause_trap(s, t)) || emulate_random(s, t))))
 		return;
 	ptrace(PTRACE_GETSIGINFO, t->tid, 0, &si);
 	if (si.si_code <= 0) {

@@ -7,6 +7,7 @@
 #include "tracer/limits/resident.h"
 #include "tracer/procfs/procfs_rows.h"
 
+#include "arch/linux.h"
 #include "base/mem.h"
 #include "kernel/abi/machine.h"
 #include "tracer/core/sim.h"
@@ -259,16 +260,18 @@ void procfs_vm_counts(struct procctx *x, bool lazily, struct vm_sizes *v)
 	add_resident(x, lazily, v);
 }
 
-static void smaps_numbers(struct buf *out, uint64_t dirty, uint64_t clean, bool anon)
+static void smaps_numbers(const struct procctx *x, struct buf *out, uint64_t dirty, uint64_t clean, bool anon)
 {
 	static const char *const zero[] = {"LazyFree", "AnonHugePages", "ShmemPmdMapped", "FilePmdMapped", "Shared_Hugetlb",
 					   "Private_Hugetlb", "Swap", "SwapPss", "Locked"};
 	uint64_t rss = dirty + clean;
+	/* What is really shared depends on snapshots, so a fork counts as sharing everything until its exec. */
+	const uint64_t shared = arch_linux.shows_shared_dirty && !x->proc->exec_done ? dirty : 0;
 
 	buf_addf(out, "Rss:            %8" PRIu64 " kB\nPss:            %8" PRIu64 " kB\nPss_Dirty:      %8" PRIu64 " kB\n",
 		 rss, rss, dirty);
-	buf_addf(out, "Shared_Clean:   %8" PRIu64 " kB\nShared_Dirty:   %8d kB\n", clean, 0);
-	buf_addf(out, "Private_Clean:  %8d kB\nPrivate_Dirty:  %8" PRIu64 " kB\n", 0, dirty);
+	buf_addf(out, "Shared_Clean:   %8" PRIu64 " kB\nShared_Dirty:   %8" PRIu64 " kB\n", clean, shared);
+	buf_addf(out, "Private_Clean:  %8d kB\nPrivate_Dirty:  %8" PRIu64 " kB\n", 0, dirty - shared);
 	buf_addf(out, "Referenced:     %8" PRIu64 " kB\nAnonymous:      %8" PRIu64 " kB\n", rss, anon ? dirty : 0);
 	for (size_t i = 0; i < ARRAY_LEN(zero); i++)
 		buf_addf(out, "%s:%*d kB\n", zero[i], 23 - (int)strlen(zero[i]), 0);
@@ -310,7 +313,7 @@ static void show_smap(struct procctx *x, const struct mapping *m, void *arg)
 	show_line(x, m, out);
 	buf_addf(out, "Size:           %8" PRIu64 " kB\nKernelPageSize: %8d kB\nMMUPageSize:    %8d kB\n",
 		 (m->hi - m->lo) / 1024, ARCH_PAGE / 1024, ARCH_PAGE / 1024);
-	smaps_numbers(out, own.dirty, own.clean, !m->ino);
+	smaps_numbers(x, out, own.dirty, own.clean, !m->ino);
 	buf_addf(out, "THPeligible:           0\nVmFlags:%s%s%s%s mr mw me \n", m->perm[0] == 'r' ? " rd" : "",
 		 m->perm[1] == 'w' ? " wr" : "", m->perm[2] == 'x' ? " ex" : "", m->perm[3] == 's' ? " sh" : "");
 }
@@ -337,5 +340,5 @@ void procfs_show_smaps_rollup(struct procctx *x, struct buf *out)
 		each_mapping(x, false, sum_smap, &sum);
 	}
 	buf_addf(out, "00400000-7ffffffff000 ---p 00000000 00:00 0                              [rollup]\n");
-	smaps_numbers(out, sum.dirty, sum.clean, true);
+	smaps_numbers(x, out, sum.dirty, sum.clean, true);
 }

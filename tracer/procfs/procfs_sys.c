@@ -41,9 +41,9 @@ static void show_meminfo(struct procctx *x, struct buf *out)
 	(void)x;
 	for (size_t i = 0; i < ARRAY_LEN(row); i++)
 		buf_addf(out, "%s:%*" PRIu64 " kB\n", row[i].name, 24 - (int)strlen(row[i].name), row[i].bytes / 1024);
-	buf_adds(out, "HugePages_Total:       0\nHugePages_Free:        0\nHugePages_Rsvd:        0\nHugePages_Surp:        0\n"
-		      "Hugepagesize:       2048 kB\nHugetlb:               0 kB\nDirectMap4k:      131072 kB\n"
-		      "DirectMap2M:     4063232 kB\n");
+	buf_addf(out, "HugePages_Total:       0\nHugePages_Free:        0\nHugePages_Rsvd:        0\nHugePages_Surp:        0\n"
+		      "Hugepagesize:   %8d kB\nHugetlb:               0 kB\nDirectMap4k:      131072 kB\n"
+		      "DirectMap2M:     4063232 kB\n", ARCH_PAGE / 8 * (ARCH_PAGE / 1024));
 }
 
 static int64_t now_ns(const struct procctx *x)

@@ -3,6 +3,7 @@
 #include "tracer/core/gmem.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
+#include "tracer/filter/outer_filter.h"
 #include "tracer/hooks/hooks.h"
 #include "tracer/process/node.h"
 #include "tracer/core/ptrace.h"
@@ -13,6 +14,7 @@
 #include "tracer/sys/table.h"
 #include "tracer/vfs/vfs.h"
 
+#include "arch/linux.h"
 #include "base/mem.h"
 #include "kernel/cred.h"
 
@@ -77,6 +79,9 @@ static int64_t perform(struct sim *s, struct task *t, const struct spawn *sp, st
 	regs_set_arg(&r, ARCH_CLONE_CHILD_TID, sp->child_tid);
 	regs_set_arg(&r, ARCH_CLONE_TLS, sp->tls);
 	pt_setregs(t->tid, &r);
+	/* A container's filter would take the pointer of clone3 for flags, unless the thread enters the syscall again. */
+	if (arch_linux.filters_old_argument && t->call.nr == SYS_clone3 && outer_filter_is_known())
+		pt_shed_interrupt(t->tid);
 	status = pt_to_exit(t->tid);
 	if (status == -1 || !WIFSTOPPED(status)) {
 		sim_verdict(s, CLASS_HARNESS, "process %d ended inside clone", t->thread->proc->pid);
