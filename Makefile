@@ -8,6 +8,10 @@ CC ?= gcc
 # The compiler's target selects a folder of arch/. tools/check-libraries.sh reports a missing compiler.
 ARCH := $(firstword $(subst -, ,$(shell $(CC) -dumpmachine 2>/dev/null || uname -m)))
 -include arch/$(ARCH)/flags.mk
+ifeq ($(origin AR),default)
+AR = $(shell $(CC) -print-prog-name=ar)
+endif
+NM ?= $(shell $(CC) -print-prog-name=nm)
 
 B := build$(if $(SAN),-san)
 # A new compiler or library brings new warnings, so only CI and make lint set this to -Werror.
@@ -38,7 +42,8 @@ LIBOBJS := $(filter-out $(B)/cli/main.o,$(OBJS))
 UNITS := $(patsubst %.c,$(B)/%,$(wildcard tests/unit/*/*_test.c))
 # Guest programs are named without their folder.
 GUEST_TESTS := $(wildcard tests/guest/programs/*/*.c)
-GUESTS := $(patsubst %.c,build/tests/guest/%,$(notdir $(GUEST_TESTS)))
+GUEST_DIR := build/tests/guest
+GUESTS := $(patsubst %.c,$(GUEST_DIR)/%,$(notdir $(GUEST_TESTS)))
 
 # Short lines, unless V=1.
 Q := $(if $(V),,@)
@@ -47,7 +52,7 @@ say = @$(if $(V),:,echo '  $(1)')
 .DELETE_ON_ERROR:
 .SUFFIXES:
 .PHONY: all check check-long check-san soak bench lint fuzz clean units guests FORCE
-all: $(if $(SAN),$(B)/simrun,simrun)
+all: $(if $(filter build,$(B)),simrun,$(B)/simrun)
 
 simrun: $(B)/simrun
 	cp $< $@.tmp && mv $@.tmp $@
@@ -66,9 +71,9 @@ $(B)/simrun-debug: $(B)/cli/main.o $(B)/commit.o $(DEBUG_OBJS) $(SAN_OBJS) $(B)/
 
 $(B)/libsimrun.a: $(LIBOBJS) tools/file_calls.sh tools/file_calls.txt
 	@rm -f $@
-	$(Q)tools/file_calls.sh $(filter $(B)/tracer/%,$^)
+	$(Q)NM='$(NM)' tools/file_calls.sh $(filter $(B)/tracer/%,$^)
 	$(call say,AR $@)
-	@ar qcs $@ $(LIBOBJS)
+	@$(AR) qcs $@ $(LIBOBJS)
 
 $(B)/%.o: %.c $(B)/flags
 	@mkdir -p $(@D)
@@ -121,8 +126,8 @@ $(UNITS) $(B)/tests/commands/options/observers: $(B)/%: %.c $(B)/libsimrun.a
 	$(Q)$(CC) $(ALLCFLAGS) -o $@ $< $(B)/libsimrun.a $(LIBS) -lcmocka
 
 # Guests are plain programs of plain users: no flags of ours. NAME_static.c is linked statically.
-$(foreach c,$(GUEST_TESTS),$(eval build/tests/guest/$(notdir $(c:.c=)): $(c)))
-$(GUESTS): build/tests/guest/%: $(wildcard tests/guest/programs/*.h)
+$(foreach c,$(GUEST_TESTS),$(eval $(GUEST_DIR)/$(notdir $(c:.c=)): $(c)))
+$(GUESTS): $(GUEST_DIR)/%: $(wildcard tests/guest/programs/*.h)
 	@mkdir -p $(@D)
 	$(call say,CC $(filter %.c,$^))
 	$(Q)$(CC) -O1 -g -std=gnu11 -Itests/guest/programs -D_GNU_SOURCE -Wall -Wextra -Wno-unused-parameter -pthread $(if $(filter %_static,$*),-static) \
@@ -133,7 +138,7 @@ $(B)/sdk/libsimrun.a: sdk/c/simrun.c $(wildcard sdk/c/*.h)
 	@mkdir -p $(@D)
 	$(call say,CC $<)
 	$(Q)$(CC) -O2 -g -fPIC -std=gnu11 -Wall -Wextra -Isdk/c -c -o $(@D)/simrun.o $<
-	@rm -f $@ && ar rcs $@ $(@D)/simrun.o
+	@rm -f $@ && $(AR) rcs $@ $(@D)/simrun.o
 
 units: $(UNITS)
 	$(if $^,,$(error tests/unit has no tests))

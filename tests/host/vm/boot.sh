@@ -9,12 +9,13 @@
 #   -with   copy this directory to /vm/with
 #   -icount without KVM, use one CPU whose clock counts instructions, so that slow emulation does not look like a busy wait
 #
-#   environment: VM_CPUS (2), VM_MEMORY (4G), VM_TIMEOUT (seconds, 7200), and those of tests/host/vm/kernel.sh
+#   environment: VM_CPUS (2), VM_CPU (QEMU's -cpu), VM_MEMORY (4G), VM_TIMEOUT (seconds, 7200), and those of tests/host/vm/kernel.sh
 #   Debian packages: qemu-system-x86 busybox-static cpio e2fsprogs xz-utils
 #
 # The root file system is a temporary ext4 disk with a copy of /etc and, in /home/simrun, of the checkout (with build/, without .git
 # and object files). /usr and /opt are the host's, read-only over 9p. The machine has no network device, standard input is empty,
 # and the environment is PATH, HOME and SIMRUN_VM (kvm or tcg). Nothing that the command writes is kept.
+# With VM_ARM, which tests/host/arm/boot.sh sets, /etc and /usr are those of tests/host/arm/packages.sh.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 PATH=$PATH:/usr/sbin:/sbin
@@ -27,7 +28,7 @@ die() {
 
 make_initramfs() {
 	mkdir -p "$tmp"/initramfs/{bin,dev,root}
-	cp "$(command -v busybox)" "$tmp/initramfs/bin/"
+	cp "$busybox" "$tmp/initramfs/bin/"
 	cp tests/host/vm/init.sh "$tmp/initramfs/init"
 	cp -r "$kernel/modules" "$tmp/initramfs/"
 	(cd "$tmp/initramfs" && find . | cpio --quiet -o -H newc -R 0:0) >"$tmp/initrd"
@@ -43,21 +44,27 @@ write_command() { # COMMAND...
 	printf '%q ' exec /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME="$home" SIMRUN_VM="$accel" "${prefix[@]}" "$@"
 }
 
+copy_checkout() { # TO
+	tar -c --exclude=./{.git,.simrun,build,build-san,simrun} . | tar -xp --no-same-owner -C "$1"
+	[ -d "$build" ] || return 0
+	mkdir "$1/build"
+	tar -c -C "$build" --exclude=./{arm,compat,libsimrun.a} --exclude='*.[od]' . | tar -xp --no-same-owner -C "$1/build"
+	[ ! -e "$binary" ] || cp -p "$binary" "$1/simrun"
+}
+
 make_disk() { # COMMAND...
 	local root=$tmp/root link as_root=()
 	mkdir -p "$root"/{dev,proc,sys,run,root,mnt,boot,usr,vm,tmp,var/tmp,var/lib/dpkg} "$root$checkout"
-	[ ! -d /opt ] || mkdir "$root/opt"
+	[ ! -d "$system/opt" ] || mkdir "$root/opt"
 	chmod 1777 "$root/tmp" "$root/var/tmp"
 	for link in bin sbin lib lib64; do
 		ln -s "usr/$link" "$root/$link"
 	done
 	# Only what every user may read: the disk image is no place for the host's secrets.
-	(cd / && find etc ! -perm -o=r -prune -o -print0 | cpio --quiet -0 -pdm "$root")
-	cp -p /var/lib/dpkg/status "$root/var/lib/dpkg/"
-	tar -c --exclude=./.git --exclude=./.simrun --exclude=./build-san --exclude=./build/compat \
-		--exclude='./build/*.[od]' --exclude=./build/libsimrun.a . |
-		tar -xp --no-same-owner -C "$root$checkout"
-	cp "$(command -v busybox)" tests/host/vm/init.sh "$kernel/modules/overlay.ko" "$root/vm/"
+	(cd "$system/" && find etc ! -perm -o=r -prune -o -print0 | cpio --quiet -0 -pdm "$root")
+	cp -p "$system/var/lib/dpkg/status" "$root/var/lib/dpkg/"
+	copy_checkout "$root$checkout"
+	cp "$busybox" tests/host/vm/init.sh "$kernel/modules/overlay.ko" "$root/vm/"
 	[ -z "$with" ] || cp -r "$with/." "$root/vm/with"
 	write_command "$@" >"$root/vm/command"
 	chmod -R a+rX "$root"
@@ -87,13 +94,24 @@ while [[ ${1-} == -* ]]; do
 	shift
 done
 [ $# -gt 0 ] || die "usage: tests/host/vm/boot.sh [-date DATE] [-user] [-with DIR] [-icount] COMMAND..."
-for program in qemu-system-x86_64 busybox cpio mkfs.ext4 xz; do
-	command -v "$program" >/dev/null || die "$program is missing: apt-get install qemu-system-x86 busybox-static cpio e2fsprogs xz-utils"
+emulator=qemu-system-x86_64
+[ -z "${VM_ARM-}" ] || emulator=qemu-system-aarch64
+for program in "$emulator" busybox cpio mkfs.ext4 xz; do
+	command -v "$program" >/dev/null || die "$program is missing; run tools/install-deps.sh soak"
 done
 kernel=$(tests/host/vm/kernel.sh) || exit 125
 
-accel=tcg cpu=max,la57=off
-if [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then
+accel=tcg
+if [ -n "${VM_ARM-}" ]; then
+	system=$(tests/host/arm/packages.sh root) || exit 125
+	# QEMU's own algorithm for pointer authentication is much faster than the architecture's.
+	machine=virt,gic-version=3 cpu=max,pauth-impdef=on console=ttyAMA0
+	busybox=$system/bin/busybox build=build/arm binary=build/arm/simrun
+else
+	machine=pc cpu=max,la57=off console=ttyS0
+	system='' busybox=$(command -v busybox) build=build binary=simrun
+fi
+if [ -z "${VM_ARM-}" ] && [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then
 	accel=kvm cpu=host
 elif $icount; then
 	VM_CPUS=1 timing=(-icount shift=0)
@@ -109,17 +127,19 @@ trap - ERR
 
 devices=(-drive "file=$tmp/disk,format=raw,if=virtio,cache=unsafe" -device virtio-serial-pci)
 for dir in usr opt; do
-	[ ! -d "/$dir" ] || devices+=(-virtfs "local,path=/$dir,mount_tag=$dir,security_model=none,readonly=on,multidevs=remap")
+	[ ! -d "$system/$dir" ] ||
+		devices+=(-virtfs "local,path=$system/$dir,mount_tag=$dir,security_model=none,readonly=on,multidevs=remap")
 done
 for port in stdout stderr status; do
 	devices+=(-chardev "file,id=$port,path=$tmp/$port" -device "virtserialport,chardev=$port,name=$port")
 	: >"$tmp/$port"
 done
 # QEMU ends with this script, also after SIGKILL.
-setpriv --pdeathsig TERM timeout "${VM_TIMEOUT:-7200}" qemu-system-x86_64 -accel "$accel" -cpu "$cpu" -smp "${VM_CPUS:-2}" \
+setpriv --pdeathsig TERM timeout "${VM_TIMEOUT:-7200}" "$emulator" -M "$machine" -accel "$accel" -cpu "${VM_CPU:-$cpu}" -smp "${VM_CPUS:-2}" \
 	-m "${VM_MEMORY:-4G}" -nodefaults -nic none -display none -no-reboot -rtc "base=$clock" -serial "file:$tmp/console" \
 	-kernel "$kernel/vmlinux" -initrd "$tmp/initrd" "${devices[@]}" "${timing[@]}" \
-	-append 'console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests init_on_alloc=0 tsc=reliable no_timer_check' </dev/null 2>"$tmp/qemu" &
+	-append "console=$console nokaslr quiet panic=-1 mitigations=off cryptomgr.notests init_on_alloc=0 tsc=reliable no_timer_check" \
+	</dev/null 2>"$tmp/qemu" &
 qemu=$!
 tail -c +1 -s 0.2 -f --pid="$qemu" "$tmp/stdout" &
 tail -c +1 -s 0.2 -f --pid="$qemu" "$tmp/stderr" >&2 &

@@ -4,6 +4,7 @@
 #
 #   environment: VM_KERNEL   the package (default: the one that linux-image-amd64 depends on)
 #                VM_CACHE    default: $XDG_CACHE_HOME/simrun-vm
+#                VM_ARM      4k or 16k: Debian 13's kernel for 64-bit Arm, with pages of this size
 set -euo pipefail
 cache=${VM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun-vm}
 modules=(virtio_pci virtio_blk virtio_console 9pnet_virtio 9p crc32c_generic ext4 overlay loop fuse
@@ -20,7 +21,7 @@ add_module() { # NAME
 	[ ! -e "$work/out/modules/$name.ko" ] || return 0
 	file=$(find "$work/package" -name "${name//[-_]/[-_]}.ko*" -print -quit)
 	if [ -z "$file" ]; then
-		grep -q "/${name//[-_]/[-_]}.ko" "$work"/package/lib/modules/*/modules.builtin || die "$package has no module $name"
+		grep -q "/${name//[-_]/[-_]}.ko" "$(find "$work/package" -name modules.builtin)" || die "$package has no module $name"
 		return 0
 	fi
 	xz -dcf "$file" >"$work/out/modules/$name.ko"
@@ -41,6 +42,10 @@ extract_vmlinux() { # BZIMAGE
 	dd if="$1" iflag=skip_bytes,count_bytes skip="$offset" count=$((length - 4)) bs=1M status=none | "${unpack[@]}"
 }
 
+if [ -n "${VM_ARM-}" ]; then
+	downloaded=$("$(dirname "$0")/../arm/packages.sh" "kernel-$VM_ARM")
+	VM_KERNEL=arm64-${downloaded##*/}
+fi
 package=${VM_KERNEL:-$(apt-cache depends linux-image-amd64 2>/dev/null | awk '/Depends:/ { print $2; exit }' || true)}
 [ -n "$package" ] || die "apt does not know linux-image-amd64; run apt-get update"
 dir=$cache/$package-$(cksum <<<"${modules[*]}" | cut -d' ' -f1)
@@ -50,10 +55,15 @@ flock 9
 if [ ! -d "$dir" ]; then
 	work=$(mktemp -d "$cache/unpack-XXXXXX")
 	trap 'rm -rf "$work"' EXIT
-	(cd "$work" && apt-get -qq download "$package" 2>log) || die "cannot download $package: $(tail -n 1 "$work/log")"
-	dpkg-deb -x "$work"/*.deb "$work/package"
 	mkdir -p "$work/out/modules"
-	extract_vmlinux "$work"/package/boot/vmlinuz-* >"$work/out/vmlinux"
+	if [ -n "${VM_ARM-}" ]; then
+		dpkg-deb -x "$downloaded/kernel.deb" "$work/package"
+		cp "$work"/package/boot/vmlinuz-* "$work/out/vmlinux"
+	else
+		(cd "$work" && apt-get -qq download "$package" 2>log) || die "cannot download $package: $(tail -n 1 "$work/log")"
+		dpkg-deb -x "$work"/*.deb "$work/package"
+		extract_vmlinux "$work"/package/boot/vmlinuz-* >"$work/out/vmlinux"
+	fi
 	for name in "${modules[@]}"; do
 		add_module "$name"
 	done
