@@ -1,5 +1,7 @@
 #include "engine/engine.h"
 
+#include "arch/arch.h"
+#include "run/config/switch_spec.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/lines.h"
@@ -454,6 +456,11 @@ static void prepare_round(struct engine *en, const struct source *source)
 		en->sites = *cfg->sites;
 	else if (sites_load(&en->sites, &e) < 0 && !en->started)
 		reporter_message(&en->reporter, "%s", e.msg);
+	if (!ARCH_X86_CODE && en->sites.n) { /* a checkout may be shared with another host */
+		if (!en->started)
+			reporter_message(&en->reporter, "stored busy-wait sites are ignored on " ARCH_NAME);
+		en->sites.n = 0;
+	}
 	if (source->count > 1) /* a single run would pay for digests, and find nothing */
 		memo_open();
 	if (cfg->preempt != PREEMPT_OFF || cfg->switches || cfg->thread_profile || en->sites.n)
@@ -503,11 +510,37 @@ static int choose_sandbox(struct engine *en)
 	return 0;
 }
 
+/* Refuses what would decode or patch instructions, whether an option or a pin asks for it. */
+static int refuse_instructions(const struct run_config *cfg, struct err *e)
+{
+	const char *what = NULL;
+
+	for (size_t i = 0; i < json_array_size(cfg->switches); i++) {
+		struct switch_spec spec;
+
+		if (switch_spec_read(json_array_get(cfg->switches, i), &spec, e) < 0)
+			return -1;
+		if (spec.at == SWITCH_AT_ACCESS)
+			what = "-switch at=access";
+		else if (spec.at == SWITCH_AT_CODE && spec.place.file)
+			what = "-switch in native code";
+	}
+	if (json_is_true(json_object_get(cfg->thread_profile, "deep")))
+		what = "-thread-profile deep";
+	if (cfg->preempt != PREEMPT_OFF)
+		what = "-preempt";
+	if (cfg->gdb)
+		what = "-gdb";
+	return what ? err_set(e, 0, "%s is not supported on " ARCH_NAME "; use an x86-64 host for it", what) : 0;
+}
+
 int engine_open(struct engine *en, struct run_options *o, enum report_style style)
 {
 	ENSURE(engine_simulator);
 	*en = (struct engine){.o = o, .tally.strict = o->strict, .trace_file = -1};
 	if (reporter_init(&en->reporter, o, style, &en->e) < 0 || files_options_prepare(o, &en->e) < 0)
+		return -1;
+	if (!ARCH_X86_CODE && refuse_instructions(&o->cfg, &en->e) < 0)
 		return -1;
 	return choose_sandbox(en) < 0 ? -1 : job_files_open(en);
 }

@@ -4,7 +4,8 @@
 . packaging/common.bash
 command -v dpkg-query >/dev/null || die "this system has no dpkg, which supplies the libraries' licences; build on Debian or Ubuntu"
 identify
-name=simrun-$full_version-linux-x86_64
+machine=$(uname -m)
+name=simrun-$full_version-linux-$machine
 make_stage bindist
 root=$stage/$name
 bundle=$root/lib/simrun
@@ -48,7 +49,7 @@ while IFS= read -r path; do
 	install -m 644 "$notice" "$licences/$package.copyright"
 	# shellcheck disable=SC2016 # dpkg-query expands them
 	printf '%-24s %-16s %s\n' "${path##*/}" "$package" \
-		"$(dpkg-query -W -f '${source:Package}=${source:Version}' "$package:amd64")" >>"$licences/README"
+		"$(dpkg-query -W -f '${source:Package}=${source:Version}' "$package:$(dpkg --print-architecture)")" >>"$licences/README"
 done <<<"$paths"
 printf '\nbin/simrun is linked statically with the demanglers of libiberty; see libiberty-dev.copyright.\n' >>"$licences/README"
 install -m 644 /usr/share/doc/libiberty-dev/copyright "$licences/libiberty-dev.copyright"
@@ -59,7 +60,7 @@ done
 
 glibc=$(find "$root/bin/simrun" "$bundle" -type f -exec objdump -p {} + | grep -oE 'GLIBC_[0-9.]+' | sort -V | tail -n 1)
 cat >"$root/README" <<END
-simrun $full_version for x86-64 Linux, with glibc ${glibc#GLIBC_} or later.
+simrun $full_version for ${machine/_/-} Linux, with glibc ${glibc#GLIBC_} or later.
 
 Put this directory anywhere, and add its bin/ to the PATH, or make a symbolic link to bin/simrun.
 "simrun doctor" checks the host. The documentation starts at share/doc/simrun/README.md.

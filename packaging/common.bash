@@ -42,7 +42,8 @@ loaded_libraries=(libarchive.so.13 libdw.so.1 libnettle.so.8)
 
 library_path() { # SONAME
 	local path
-	path=$(PATH=$PATH:/usr/sbin:/sbin ldconfig -p | awk -v name="$1" '$1 == name && /x86-64/ && !n++ { print $NF }')
+	path=$(PATH=$PATH:/usr/sbin:/sbin ldconfig -p |
+		awk -v name="$1" -v machine="$(uname -m | tr _ -)" '$1 == name && index(tolower($2), machine) && !n++ { print $NF }')
 	[ -n "$path" ] || die "$1 is not installed; run tools/install-deps.sh build"
 	echo "$path"
 }

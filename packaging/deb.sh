@@ -17,7 +17,8 @@ version=${VERSION//-/\~}${commit:++$(date -u -d "@$commit_time" +%Y%m%d%H%M%S).$
 make_stage deb
 root=$stage/debian/simrun
 doc=$root/usr/share/doc/simrun
-lib=lib/x86_64-linux-gnu
+lib=lib/$(dpkg-architecture -q DEB_HOST_MULTIARCH)
+architecture=$(dpkg --print-architecture)
 LIB_SUBDIR=$lib ZSH_SUBDIR=share/zsh/vendor-completions packaging/install.sh stage "$root" /usr
 strip --strip-unneeded --remove-section=.comment "$root/usr/bin/simrun"
 strip --strip-debug --remove-section=.comment --enable-deterministic-archives "$root/usr/$lib/libsimrun.a"
@@ -45,10 +46,11 @@ done
 {
 	printf '%s: %s\n' Package simrun Version "$version" Maintainer "$maintainer" Depends "$depends" \
 		Installed-Size "$(find "$root/usr" -printf '%y %s\n' | awk '{ k += $1 == "f" ? int(($2 + 1023) / 1024) : 1 } END { print k }')"
+	echo "Architecture: $architecture"
 	cat packaging/debian/control
 } >"$root/DEBIAN/control"
 (cd "$root" && find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums)
 
 chmod -R g-s "$root" # inherited from a setgid checkout
-dpkg-deb --root-owner-group --build "$root" "$stage/simrun_${version}_amd64.deb" >/dev/null
-publish "simrun_${version}_amd64.deb"
+dpkg-deb --root-owner-group --build "$root" "$stage/simrun_${version}_$architecture.deb" >/dev/null
+publish "simrun_${version}_$architecture.deb"

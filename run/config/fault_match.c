@@ -72,20 +72,6 @@ static bool is_served(const struct sysrow *r)
 	return r && r->cls != CLS_REFUSE;
 }
 
-static int add_call(const char *name, struct callset *out, struct err *e)
-{
-	const struct sysrow *r = sysrow_find(name);
-
-	if (!r)
-		return err_set(e, 0, "unknown syscall '%s'; simrun syscalls lists them", name);
-	if (!is_served(r))
-		return err_set(e, 0, "the syscall '%s' is always refused: %s", name, r->reason);
-	if (r->nr >= SYSROW_MAX)
-		return err_set(e, 0, "the syscall '%s' is internal to simrun", name);
-	callset_add(out, r->nr);
-	return 0;
-}
-
 static bool is_listed(const char *list, const char *name)
 {
 	size_t len = strlen(name);
@@ -97,6 +83,41 @@ static bool is_listed(const char *list, const char *name)
 		s += n + (s[n] == ' ');
 	}
 	return false;
+}
+
+/* Newer architectures lack the old syscalls. There, such a name means the syscall that the C library makes instead. */
+static const struct sysrow *successor_of(const char *name)
+{
+	static const struct {
+		const char *old, *successor;
+	} table[] = {
+		{"open creat", "openat"}, {"stat lstat", "newfstatat"}, {"access", "faccessat"}, {"getdents", "getdents64"},
+		{"rename", "renameat"}, {"mkdir", "mkdirat"}, {"mknod", "mknodat"}, {"unlink rmdir", "unlinkat"},
+		{"link", "linkat"}, {"symlink", "symlinkat"}, {"readlink", "readlinkat"}, {"chmod", "fchmodat"},
+		{"chown lchown", "fchownat"}, {"utime utimes futimesat", "utimensat"}, {"pipe", "pipe2"}, {"dup2", "dup3"},
+		{"poll pause", "ppoll"}, {"select", "pselect6"}, {"epoll_create", "epoll_create1"}, {"epoll_wait", "epoll_pwait"},
+		{"inotify_init", "inotify_init1"}, {"signalfd", "signalfd4"}, {"eventfd", "eventfd2"}, {"fork vfork", "clone"},
+		{"alarm", "setitimer"}, {"getpgrp", "getpgid"}, {"time", "clock_gettime"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(table); i++)
+		if (is_listed(table[i].old, name))
+			return sysrow_find(table[i].successor);
+	return NULL;
+}
+
+static int add_call(const char *name, struct callset *out, struct err *e)
+{
+	const struct sysrow *r = sysrow_find(name) ?: successor_of(name);
+
+	if (!r)
+		return err_set(e, 0, "unknown syscall '%s'; simrun syscalls lists them", name);
+	if (!is_served(r))
+		return err_set(e, 0, "the syscall '%s' is always refused: %s", name, r->reason);
+	if (r->nr >= SYSROW_MAX)
+		return err_set(e, 0, "the syscall '%s' is internal to simrun", name);
+	callset_add(out, r->nr);
+	return 0;
 }
 
 /* Noticed in any run: a fault that is about it changes nothing else. */

@@ -94,10 +94,10 @@ static bool runs_here(struct search *s, const json_t *j)
 	return runs;
 }
 
-/* Takes over `m`. An image for every x86-64 processor is preferred to the variants v2 and later. */
+/* Takes over `m`. An image for every processor (v1; on Arm, v8) is preferred to later variants. */
 static void offer(struct search *s, struct manifest *m, const char *variant)
 {
-	const bool baseline = !*variant || !strcmp(variant, "v1");
+	const bool baseline = !*variant || !strcmp(variant, "v1") || !strcmp(variant, "v8");
 
 	if (!runs_here(s, m->config)) {
 		manifest_clear(m);

@@ -5,7 +5,7 @@
  * stand in the trace. Anywhere else nothing is sent to anybody: properties that are violated end the program (as assert(3)
  * does), everything else does nothing. So the same source runs in both, and in ordinary tests.
  *
- * C99 and C++11, x86-64 Linux, gcc or clang. Messages must be string literals: they name the property, and the source's
+ * C99 and C++11, x86-64 or AArch64 Linux, gcc or clang. Messages must be string literals: they name the property, and the source's
  * properties are listed in a section of the program, so that one that never runs is known all the same. What changes
  * from run to run belongs into the details, which are printf arguments after the message:
  *

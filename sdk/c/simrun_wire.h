@@ -22,7 +22,11 @@
 /* Reserved for the hooks that simrun injects into managed runtimes. */
 #define SIMRUN_NR_HOOKS 0x7355
 /* The body of a function that simrun replaces in a run by its own: room for the jump there (EDGES_JUMP of tracer/patch/edges.h). */
+#ifdef __x86_64__
 #define SIMRUN_REPLACED __asm__ volatile("jmp 1f\n.skip 12, 0xcc\n1:" ::: "memory")
+#else
+#define SIMRUN_REPLACED ((void)0)
+#endif
 
 /* The section of a program in which C and C++ sources catalogue their properties: see simrun.h. */
 #define SIMRUN_SECTION "simrun_catalog"

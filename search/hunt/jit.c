@@ -1,6 +1,7 @@
 /* The search for races in managed runtimes: it takes store profiles, and holds threads at the words that they share. */
 #include "search/hunt/strategy.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "run/config/switch_spec.h"
 #include "search/hunt/weighted.h"
@@ -48,6 +49,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	if (first->stores.len == sizeof js->first)
 		memcpy(&js->first, first->stores.data, sizeof js->first);
 	h->has_hooks = js->first.has_hooks;
+	if (!ARCH_X86_CODE) /* without watchpoints there is no work */
+		js->first.nbirths = 0;
 	return js;
 }
 

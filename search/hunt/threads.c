@@ -1,6 +1,7 @@
 /* The strategy for thread bugs: it profiles some runs, and chooses switches and CPU counts for the others. */
 #include "search/hunt/strategy.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "search/hunt/weighted.h"
 #include "engine/threads/knowledge.h"
@@ -96,7 +97,7 @@ static unsigned preempt_weight(const struct thread_search *ts)
 {
 	enum { WARM_UP = 20 };
 
-	if (!ts->known.arrivals[SWITCH_AT_START] || ts->h->options->cfg.preempt != PREEMPT_OFF)
+	if (!ARCH_X86_CODE || !ts->known.arrivals[SWITCH_AT_START] || ts->h->options->cfg.preempt != PREEMPT_OFF)
 		return 0;
 	if (ts->known.generated)
 		return 150;
@@ -142,7 +143,7 @@ static void add_profile(struct thread_search *ts, struct recipe *t)
 		json_object_set_new(options, "max_traps", json_integer((json_int_t)t->granted - PROFILE_COST));
 	ts->profiles_running++;
 	/* Only a deep profile sees what the system's libraries do in shared mappings. */
-	if (ts->known.profiles % 4 == (ts->known.shared_mappings ? 1 : 3))
+	if (ARCH_X86_CODE && ts->known.profiles % 4 == (ts->known.shared_mappings ? 1 : 3))
 		json_object_set_new(options, "deep", json_true());
 	/* A large program uses up the budget while it starts. */
 	if (ts->exhausted_ns && percent_chance(&ts->h->rng, 80))
@@ -245,7 +246,12 @@ static void describe(void *self, struct hunt_scope *scope)
 		shared += conflicts;
 		tried += conflicts && ts->known.sites[i]->used;
 	}
-	if (ts->runs_with_switches && !shared)
+	if (!ARCH_X86_CODE)
+		strvec_add(&scope->untested, "switches in native code, -preempt and watchpoints: not supported on " ARCH_NAME);
+	if (!ARCH_X86_CODE && ts->runs_with_switches && !ts->known.nsites)
+		strvec_addf(&scope->tested, "thread switches at syscalls in %" PRIu64 " run%s", ts->runs_with_switches,
+			    ts->runs_with_switches == 1 ? "" : "s");
+	else if (ts->runs_with_switches && !shared)
 		strvec_addf(&scope->tested, "thread switches in %" PRIu64 " run%s; no conflicting accesses were seen",
 			    ts->runs_with_switches, ts->runs_with_switches == 1 ? "" : "s");
 	else if (ts->runs_with_switches)

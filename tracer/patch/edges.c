@@ -1,5 +1,6 @@
 #include "tracer/patch/edges.h"
 
+#include "arch/arch.h"
 #include "base/array.h"
 #include "base/mem.h"
 #include "binary/elf_file.h"
@@ -33,7 +34,7 @@ void edges_scan(const unsigned char *elf, size_t size, struct hwrand_sites *out)
 	const bool instrumented = elf_file_open_memory(&file, elf, size) && elf_file_has_section(&file, "__sancov_guards");
 
 	/* What is not instrumented, nearly everything, is not looked at any further. */
-	for (size_t i = 0; instrumented && i < ARRAY_LEN(functions); i++) {
+	for (size_t i = 0; ARCH_X86_CODE && instrumented && i < ARRAY_LEN(functions); i++) {
 		uint64_t at = elf_file_weak_function(&file, functions[i].name, EDGES_JUMP);
 		if (!at)
 			continue;
@@ -95,8 +96,11 @@ static struct verdict map_bytes(struct call *c)
 struct verdict edges_add(struct call *c, const char *name, uint32_t n)
 {
 	const struct edge_file *f;
-	int rc = make_bytes(c->sim);
+	int rc;
 
+	if (!ARCH_X86_CODE)
+		return observe_fail(c, call_refuse(c, ENOSYS, "coverage edges on " ARCH_NAME).value);
+	rc = make_bytes(c->sim);
 	if (rc)
 		return observe_fail(c, rc);
 	f = find(&c->sim->patch->edges, name, n);

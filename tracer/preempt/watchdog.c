@@ -1,10 +1,12 @@
 #include "tracer/preempt/watchdog.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/report.h"
+#include "tracer/preempt/sampling/recurrence.h"
 #include "tracer/preempt/spin.h"
 #include "tracer/preempt/state.h"
 #include "tracer/preempt/wait_proof.h"
@@ -248,6 +250,8 @@ bool watchdog_stop(struct sim *s, struct task *t, int *status)
 		return false;
 	}
 	s->interrupt_wanted = false;
+	if (!ARCH_X86_CODE)
+		return recurrence_sample(s, t);
 	s->preempt->watch.looks += !s->preempt->watch.waits;
 	found = spin_sample(s, t, steps, status);
 	s->preempt->spin_ticks += (uint64_t)(sim_ticks() - began);
@@ -267,17 +271,20 @@ bool watchdog_stop(struct sim *s, struct task *t, int *status)
 	return false;
 }
 
-void watchdog_tick(struct sim *s)
+static bool inspection_is_due(struct sim *s)
 {
 	const int ticks = sim_ticks();
 
-	if (s->interrupt_wanted)
-		return;
 	if (ticks - s->preempt->watch.asked >= (busy_has_one_rule(s) ? ASK_TICKS : WAIT_TICKS)) {
 		s->preempt->watch.asked = ticks;
 		s->preempt->watch.waits = waits_long(s, s->current);
 	}
-	if ((s->preempt->watch.waits || (uint64_t)(ticks - s->preempt->watch.since) > spin_pause(s)) &&
+	return s->preempt->watch.waits || (uint64_t)(ticks - s->preempt->watch.since) > spin_pause(s);
+}
+
+void watchdog_tick(struct sim *s)
+{
+	if (!s->interrupt_wanted && (ARCH_X86_CODE ? inspection_is_due(s) : recurrence_is_due(s)) &&
 	    ptrace(PTRACE_INTERRUPT, s->current->tid, 0, 0) == 0)
 		s->interrupt_wanted = true;
 }

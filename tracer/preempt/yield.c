@@ -1,8 +1,10 @@
 #include "tracer/preempt/yield.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/vtime.h"
+#include "tracer/preempt/sampling/recurrence.h"
 #include "tracer/preempt/state.h"
 
 /*
@@ -102,6 +104,8 @@ static bool has_looped(const struct task *t)
 
 bool yield_hint_timeout(struct sim *s, const struct task *t)
 {
+	if (!ARCH_X86_CODE)
+		return recurrence_hint_timeout(s);
 	if (t->exited || (count_alone(s) && cpu_time_left(s, t) == VCLOCK_NEVER) || !has_looped(t))
 		return false;
 	sim_hint(s, "thread %d loops without a syscall, which is slow under simrun; if it waits, make it sleep or call "

@@ -490,7 +490,12 @@ static void warn_if_idle(struct sim *s, const struct switch_state *w, size_t num
 	else
 		buf_adds(&where, switch_at_name(w->spec.at));
 	gap_add(&s->res->gaps, GAP_IDLE_SWITCH, where.data);
-	if (lost)
+	if (lost && !ARCH_X86_CODE)
+		buf_addf(&s->res->warnings,
+			 "switch %zu had no effect: no Python or Java code reached %s, and switches in native code "
+			 "are not supported on " ARCH_NAME "\n",
+			 number, where.data);
+	else if (lost)
 		buf_addf(&s->res->warnings, "switch %zu had no effect: %s %s%s\n", number,
 			 s->preempt->hooks ? "no mapped file has, and no hooked thread reached," : "no mapped file has",
 			 where.data, is_line ? "; a line needs debug information, and a memory access or a call" : "");

@@ -1,5 +1,6 @@
 #include "tracer/switches/sync.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "binary/code/code_cache.h"
 #include "tracer/hooks/state.h"
@@ -228,7 +229,7 @@ void sync_load(struct sim *s, struct task *t)
 	}
 	if (y && y->npoints)
 		switch_load(s, t);
-	if (y && y->profile && !hooks_proc_of(t))
+	if (ARCH_X86_CODE && y && y->profile && !hooks_proc_of(t))
 		profile_load(s, t);
 }
 

@@ -19,7 +19,7 @@ Duration = float | timedelta
 
 def _connect() -> Callable[[bytes], tuple[int, int]] | None:
     """Returns the function that makes the syscall if the vDSO is simrun's, which names the marker symbol."""
-    if sys.platform != "linux" or os.uname().machine != "x86_64" or sys.maxsize < 2**32:
+    if sys.platform != "linux" or os.uname().machine not in ("x86_64", "aarch64") or sys.maxsize < 2**32:
         return None
     import ctypes
 
