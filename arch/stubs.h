@@ -1,4 +1,9 @@
-/* Machine code that the supervisor runs, or gives to guests. */
+/*
+ * Machine code that the supervisor runs, or gives to guests.
+ *
+ * No function here may be _Noreturn. AddressSanitizer makes a syscall before it calls one, and the callers have
+ * loaded a seccomp filter.
+ */
 #ifndef ARCH_STUBS_H
 #define ARCH_STUBS_H
 
@@ -11,14 +16,14 @@ long stub_ioctl_unless(long fd, unsigned long request, void *argument, const vol
 /* For a signal handler that sets the flag: that also holds if the signal came between the test and the syscall. */
 void stub_cancel_ioctl(void *ucontext);
 /* Raises SIGILL without a syscall. */
-_Noreturn void stub_illegal_instruction(void);
+void stub_illegal_instruction(void);
 /* Adds to a copy of simrun's vDSO what the kernel expects at fixed offsets of its own, which has `size` bytes. */
 void stub_complete_vdso(void *image, size_t size);
 
 /* ---- the template (tracer/process/spawn.c) ---- */
 
 /* Makes execve(NULL) for ever, and keeps a number in a register. */
-_Noreturn void stub_rest(long kept);
+void stub_rest(long kept);
 long stub_rest_kept(const struct regs *r);
 /* The addresses of that loop and of its syscall instruction. */
 uint64_t stub_rest_loop(void);

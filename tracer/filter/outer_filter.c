@@ -60,6 +60,7 @@ _Noreturn static void prober_main(void)
 		if (is_probed(nr))
 			syscall(nr, nr == SYS_socket ? (long)AF_UNIX : 0L, 0L, 0L, 0L, 0L, 0L);
 	stub_illegal_instruction();
+	__builtin_unreachable();
 }
 
 /* Returns the prober's last status. It has been reaped. */

@@ -209,6 +209,7 @@ _Noreturn static void template_main(struct sim *s, int go)
 	if (listener < 0)
 		_exit(STEP_FILTER);
 	stub_rest(listener);
+	__builtin_unreachable();
 }
 
 static int fetch_listener(struct sim *s, struct err *e)
