@@ -291,14 +291,15 @@ static int load(const char *dir, struct run_options *o, struct rundir_record *re
 
 int rundir_load(const char *dir, struct run_options *o, struct rundir_record *rec, struct err *e)
 {
+	const int rc = load(dir, o, rec, e);
+	const json_t *key = json_object_get(rec->header, "architecture");
 	struct buf name = {0};
 	const char *recorded;
 
-	if (load(dir, o, rec, e) < 0)
-		return -1;
-	recorded = json_string_value(json_object_get(rec->header, "architecture")) ?: ARCH_NAME_OF_OLD_RUNS;
-	if (!strcmp(recorded, ARCH_NAME))
-		return 0;
+	/* Another architecture's configuration may be invalid here, so this error replaces that of load(). */
+	recorded = key ? json_string_value(key) : ARCH_NAME_OF_OLD_RUNS;
+	if (!rec->header || !recorded || !strcmp(recorded, ARCH_NAME))
+		return rc;
 	buf_add_escaped(&name, recorded, strnlen(recorded, 40));
 	err_set(e, 0,
 		"%s: the run was recorded on '%s', and this host is " ARCH_NAME "; use a host of that architecture",

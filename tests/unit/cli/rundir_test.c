@@ -238,6 +238,7 @@ static void test_damaged(void **state)
 	damage("\"seed\": 3", "\"seed\": {}", "'seed' is not a number");
 	damage("\"architecture\": \"", "\"architecture\": \"other\\n", "was recorded on 'other\\n");
 	damage("\"architecture\":", "\"architecture\": 1, \"x\":", "'architecture'");
+	damage("\"architecture\": \"", "\"runner\": 1, \"architecture\": \"other", "was recorded on 'other");
 	damage("{", "[", "run.json");
 	run_options_init(&o);
 	assert_int_equal(rundir_load("nowhere", &o, &rec, &e), -1);
