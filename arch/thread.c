@@ -10,6 +10,7 @@ _Static_assert(sizeof(struct fp_regs) == sizeof(elf_fpregset_t), "it is NT_PRFPR
 
 bool arch_get_fp_regs(pid_t tid, struct fp_regs *fp)
 {
+	*fp = (struct fp_regs){0}; /* the kernel fills only a part for a thread in 32-bit mode */
 	return !ptrace(PTRACE_GETREGSET, tid, NT_PRFPREG, &(struct iovec){fp, sizeof *fp});
 }
 

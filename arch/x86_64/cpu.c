@@ -65,7 +65,7 @@ static void add_leaf(struct cpu_record *cpu, uint32_t leaf, uint32_t subleaf)
 
 static void add_range(struct cpu_record *cpu, uint32_t first)
 {
-	const uint32_t last = MIN(__get_cpuid_max(first, NULL), first + RANGE);
+	const uint32_t last = MIN((uint32_t)__get_cpuid_max(first, NULL), first + RANGE);
 
 	for (uint32_t leaf = first; leaf <= last; leaf++)
 		for (uint32_t subleaf = 0; subleaf < MAX(subleaves(leaf), 1); subleaf++)

@@ -17,6 +17,7 @@ _Static_assert(sizeof(struct regs) == sizeof(struct user_regs_struct) &&
 
 bool arch_get_regs(pid_t tid, struct regs *r)
 {
+	*r = (struct regs){0}; /* the kernel fills only a part for a thread in 32-bit mode */
 	return !ptrace(PTRACE_GETREGSET, tid, NT_PRSTATUS, &(struct iovec){r, sizeof *r});
 }
 

@@ -256,7 +256,7 @@ static void write_core(struct core *c)
 	ph[0].p_filesz = c->notes.len;
 	end += c->notes.len;
 	for (size_t i = 1; i < n; i++) {
-		end = (end + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE;
+		end = arch_page_up(end);
 		ph[i].p_offset = end;
 		end += ph[i].p_filesz;
 	}

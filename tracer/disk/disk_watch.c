@@ -25,11 +25,6 @@ struct watched {
 	uint64_t lo, hi, off;
 };
 
-static uint64_t page_up(uint64_t n)
-{
-	return (n + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE;
-}
-
 struct maps_file maps_file_of(const struct mapping *line)
 {
 	dev_t dev = makedev(line->major, line->minor);
@@ -252,7 +247,7 @@ static uint64_t address_of(const struct watched *m, uint64_t off)
 void disk_watch_compared(struct disk_watch *w, uint64_t from, uint64_t to)
 {
 	for (size_t i = 0; i < w->n; i++) {
-		uint64_t lo = address_of(&w->v[i], from), hi = address_of(&w->v[i], page_up(to));
+		uint64_t lo = address_of(&w->v[i], from), hi = address_of(&w->v[i], arch_page_up(to));
 		if (lo < hi && !wprotect_set(&w->v[i].space->wp, lo, hi))
 			disk_watch_end(w); /* it has been unmapped */
 	}
@@ -276,7 +271,7 @@ bool disk_watch_suspects(struct disk_watches *all, struct disk_watch *w, uint64_
 		drop_dead_spaces(all);
 	for (size_t i = 0; i < w->n; i++) {
 		struct suspects s = {&w->v[i], out};
-		wprotect_each_lost(&s.in->space->wp, s.in->lo, address_of(s.in, page_up(size)), suspect, &s);
+		wprotect_each_lost(&s.in->space->wp, s.in->lo, address_of(s.in, arch_page_up(size)), suspect, &s);
 	}
 	join(out);
 	return w->active;

@@ -14,7 +14,7 @@ struct header {
 
 uint64_t aio_ring_bytes(uint32_t slots)
 {
-	return (sizeof(struct header) + slots * sizeof(struct io_event) + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE;
+	return arch_page_up(sizeof(struct header) + slots * sizeof(struct io_event));
 }
 
 /* aio_setup_ring() */

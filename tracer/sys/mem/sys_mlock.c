@@ -48,7 +48,7 @@ static bool lockable(const struct call *c, uint64_t lo, uint64_t hi, bool access
 
 static struct verdict lock(struct call *c, bool locks)
 {
-	uint64_t lo = c->arg[0] / ARCH_PAGE * ARCH_PAGE, hi = (c->arg[0] + c->arg[1] + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE;
+	uint64_t lo = c->arg[0] / ARCH_PAGE * ARCH_PAGE, hi = arch_page_up(c->arg[0] + c->arg[1]);
 	int rc = locks ? check_limit(c, hi - lo, ENOMEM) : 0;
 
 	if (rc)

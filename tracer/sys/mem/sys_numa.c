@@ -141,7 +141,7 @@ struct verdict sys_get_mempolicy(struct call *c)
 
 struct verdict sys_mbind(struct call *c)
 {
-	uint64_t addr = c->arg[0], len = (c->arg[1] + ARCH_PAGE - 1) & ~(uint64_t)(ARCH_PAGE - 1);
+	uint64_t addr = c->arg[0], len = arch_page_up(c->arg[1]);
 	int rc;
 
 	if ((uint32_t)c->arg[5] & ~(uint32_t)MPOL_MF_VALID || addr % ARCH_PAGE)

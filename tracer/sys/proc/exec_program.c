@@ -136,7 +136,7 @@ static int read_headers(struct exec_program *p, struct call *c, int fd)
 			rc = check_linker(c, fd, &segment);
 		} else if (segment.p_type == PT_LOAD) {
 			p->lo = MIN(p->lo, segment.p_vaddr / ARCH_PAGE * ARCH_PAGE);
-			p->hi = MAX(p->hi, (segment.p_vaddr + segment.p_memsz + ARCH_PAGE - 1) / ARCH_PAGE * ARCH_PAGE);
+			p->hi = MAX(p->hi, arch_page_up(segment.p_vaddr + segment.p_memsz));
 			if (!(segment.p_align & (segment.p_align - 1)))
 				p->align = MAX(p->align, segment.p_align);
 		}
