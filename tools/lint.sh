@@ -35,6 +35,14 @@ clean 'sources: the Makefile builds every folder of tools/layers.txt' \
 
 clean 'arch: no other folder names a register or an architecture' \
 	"$(printf '%s\n' "${all_c[@]}" "${all_h[@]}" sdk/antithesis/*.c | grep -v ^sdk/c/ | xargs tools/arch_rule.sh)"
+clean 'arch: that rule reports each kind of line' \
+	"$(sample=$(mktemp)
+	for line in 'r->rax = 0;' 'r.x[8] = 0;' 'ptrace(PTRACE_GETREGS);' '#ifdef __aarch64__' '#ifdef ARCH_X86_CODE' \
+		'puts("amd64");' '#include <cpuid.h>' '__asm__ __volatile__("nop");' '__builtin_ia32_pause();'; do
+		echo "$line" >"$sample"
+		[ -n "$(tools/arch_rule.sh "$sample")" ] || echo "$line"
+	done
+	rm "$sample")"
 
 # ---- tests: one folder for each suite ----
 mapfile -t test_files < <(find tests -type f ! -name '*.pyc' | sort)
