@@ -39,9 +39,10 @@ SRCS := $(filter-out $(GUEST_SRCS) $(OTHER_ARCHS:=%),$(foreach d,$(DIRS),$(sort 
 OBJS := $(SRCS:%.c=$(B)/%.o) $(EMBEDDED_OBJS) $(B)/sdk/c/simrun.o
 SAN_OBJS := $(if $(SAN),$(B)/tests/lib/sanitizers/reports.o)
 LIBOBJS := $(filter-out $(B)/cli/main.o,$(OBJS))
-UNITS := $(patsubst %.c,$(B)/%,$(wildcard tests/unit/*/*_test.c))
+OTHER_ARCHS_TESTS := $(shell awk '/^(guest|unit)/ { print "%/" $$2 ".c" }' /dev/null $(wildcard tests/skip-$(ARCH).tsv))
+UNITS := $(patsubst %.c,$(B)/%,$(filter-out $(OTHER_ARCHS_TESTS),$(wildcard tests/unit/*/*_test.c)))
 # Guest programs are named without their folder.
-GUEST_TESTS := $(wildcard tests/guest/programs/*/*.c)
+GUEST_TESTS := $(filter-out $(OTHER_ARCHS_TESTS),$(wildcard tests/guest/programs/*/*.c))
 GUEST_DIR := build/tests/guest
 GUESTS := $(patsubst %.c,$(GUEST_DIR)/%,$(notdir $(GUEST_TESTS)))
 

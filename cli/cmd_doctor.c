@@ -1,4 +1,5 @@
 /* simrun doctor: makes a run, tries out one by one what it needs of the machine, and says what to do where it fails. */
+#include "arch/sources.h"
 #include "cli/cmd.h"
 #include "cli/simulator.h"
 #include "tracer/doctor/doctor.h"
@@ -16,6 +17,19 @@ static void print_finding(const struct finding *f, bool runs_work)
 	printf("%-5s%-11s %s%s\n", ok ? "OK" : "FAIL", f->name, f->text, ok && !f->ok ? " (runs still work)" : "");
 	if (!ok)
 		printf("     %-11s to do: %s\n", "", f->advice);
+}
+
+static bool sources_repeat(void)
+{
+	struct finding sources[SOURCES_MAX];
+	bool all = true;
+
+	doctor_try_sources(sources);
+	for (unsigned i = 0; i < SOURCES_MAX; i++) {
+		print_finding(&sources[i], false);
+		all &= sources[i].ok;
+	}
+	return all;
 }
 
 static const struct option table[] = {{"sandbox", SANDBOX_WORDS, 0, SANDBOX_HELP, .set = sandbox_option}, OPTIONS_END};
@@ -43,6 +57,10 @@ int cmd_doctor(int argc, char **argv)
 	print_finding(&run, run.ok);
 	if (!run.ok && sandbox_in_use() != SANDBOX_PLAIN)
 		puts("these results are for -sandbox namespaces; simrun doctor -sandbox plain tries the other sandbox");
+	if (arch_sources().caveat) {
+		run.ok = run.ok && sources_repeat();
+		puts(arch_sources().caveat);
+	}
 	printf(run.ok ? "this machine can run simulations\n" : "this machine cannot run simulations yet\n");
 	return run.ok ? STATUS_PASS : STATUS_HARNESS;
 }

@@ -1,5 +1,6 @@
 #include "tracer/doctor/doctor.h"
 
+#include "arch/sources.h"
 #include "base/mem.h"
 #include "cli/run_options.h"
 #include "cli/simulator.h"
@@ -33,20 +34,28 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	return SOURCE_TRIAL;
 }
 
+struct attempt {
+	struct finding *finding;
+	enum verdict_class expected;
+	char last_line[sizeof((struct run_result *)0)->last_line];
+};
+
 static void result(void *ctx, struct trial *t)
 {
-	struct finding *f = ctx;
+	struct attempt *a = ctx;
 
-	f->ok = true;
-	if (t->res.cls != CLASS_PASS)
-		set_failure(f, t->res.message);
+	a->finding->ok = true;
+	memcpy(a->last_line, t->res.last_line, sizeof a->last_line);
+	if (t->res.cls != a->expected)
+		set_failure(a->finding, t->res.message);
 }
 
-void doctor_trial_run(struct finding *f)
+static void simulate(char *script, struct attempt *a)
 {
-	char timeout[] = "-timeout", seconds[] = "60", shell[] = "/bin/sh", c[] = "-c", script[] = SCRIPT;
+	struct finding *f = a->finding;
+	char timeout[] = "-timeout", seconds[] = "60", shell[] = "/bin/sh", c[] = "-c";
 	char *argv[] = {timeout, seconds, shell, c, script, NULL};
-	const struct source source = {.ctx = f, .count = 1, .next = next, .result = result, .aside = true};
+	const struct source source = {.ctx = a, .count = 1, .next = next, .result = result, .aside = true};
 	struct engine en;
 	struct run_options o;
 	struct err e = {0};
@@ -66,4 +75,49 @@ void doctor_trial_run(struct finding *f)
 	engine_close(&en);
 	run_options_clear(&o);
 	sweep_reraise(en.tally.signal);
+}
+
+void doctor_trial_run(struct finding *f)
+{
+	char script[] = SCRIPT;
+
+	simulate(script, &(struct attempt){.finding = f, .expected = CLASS_PASS});
+}
+
+/* The script carries the program, so that no file of the host is written. */
+static void write_script(const struct arch_sources *sources, struct buf *script)
+{
+	buf_adds(script, "cd /dev/shm && printf '");
+	for (const unsigned char *byte = sources->program; byte < sources->program_end; byte++)
+		buf_addf(script, "\\%o", *byte);
+	buf_addf(script, "' >sources && chmod +x sources && exec ./sources %s", sources->argument);
+}
+
+void doctor_try_sources(struct finding *f)
+{
+	const struct arch_sources sources = arch_sources();
+	struct finding run;
+	struct attempt first = {.finding = &run, .expected = CLASS_EXIT}, second = first;
+	char *words = first.last_line, *words_again = second.last_line;
+	struct buf script = {0};
+
+	write_script(&sources, &script);
+	simulate(script.data, &first);
+	if (run.ok)
+		simulate(script.data, &second);
+	if (run.ok && *words != '=')
+		set_failure(&run, words);
+	for (unsigned i = 0; i < SOURCES_MAX; i++) {
+		const char *word = strsep(&words, " "), *again = strsep(&words_again, " ");
+
+		f[i] = run;
+		f[i].name = sources.v[i].name;
+		if (!run.ok)
+			continue;
+		f[i].ok = word && again && *word == '=' && !strcmp(word, again);
+		snprintf(f[i].text, sizeof f[i].text, "%s: %s", sources.v[i].text,
+			 f[i].ok ? "the same in two runs" : "guests see the host's values");
+		snprintf(f[i].advice, sizeof f[i].advice, "runs may not repeat here; report it with this output and /proc/cpuinfo");
+	}
+	buf_clear(&script);
 }

@@ -180,6 +180,9 @@ trap 'kill "${!running[@]}" 2>/dev/null; wait; exit 130' INT TERM HUP
 check_table
 for suite in "${suites[@]}"; do
 	wait_for $((jobs - 1))
+	if reason=$(grep -soP "^suite\t$suite\t\K.*" "tests/skip-$(uname -m).tsv"); then
+		commands[$suite]="echo '1..0 # SKIP' ${reason@Q}"
+	fi
 	start "$suite" "${commands[$suite]}"
 done
 wait_for 0

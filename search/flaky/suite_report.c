@@ -1,5 +1,6 @@
 #include "search/flaky/suite_report.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/config/json_text.h"
@@ -371,6 +372,8 @@ static void count(struct tally *tally, const struct test_record *test, const str
 static void print_summary(struct reporter *r, const struct tally *tally, const size_t *counts, size_t n,
 			  size_t unhunted, size_t other_unhunted)
 {
+	if (!ARCH_X86_CODE)
+		reporter_say(r, "\nnot tested: switches in native code, which are not supported on " ARCH_NAME);
 	reporter_say(r, "\nwithout a hunt: %zu suspect%s", unhunted, plural(unhunted));
 	if (other_unhunted)
 		reporter_say(r, ", %zu other test%s whose process has threads", other_unhunted, plural(other_unhunted));

@@ -1,6 +1,7 @@
 /* The human-readable report of one retest. */
 #include "search/retest/retest.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/pack/folder.h"
@@ -104,6 +105,8 @@ static void print_tried(const struct retest *r, FILE *out)
 		printable_put(out, r->tested.v[i]);
 		fputc('\n', out);
 	}
+	if (!ARCH_X86_CODE)
+		fputs("  not tested: switches in native code, which are not supported on " ARCH_NAME "\n", out);
 }
 
 /* A pass says little if the faults that caused the failure hit nothing. */

@@ -25,7 +25,15 @@ ok() { # NAME
 }
 
 # The text on standard input, or in the second argument, says why.
+# On Arm, a test of something that simrun refuses there is skipped.
+tap_skips_refusals=false
+[ "$HOSTTYPE" != aarch64 ] || tap_skips_refusals=true
+
 not_ok() { # NAME [WHY]
+	if $tap_skips_refusals && [[ ${2-} = *' not supported on aarch64; use '* ]]; then
+		skip "$1" 'simrun refuses this on aarch64'
+		return
+	fi
 	tap_n=$((tap_n + 1))
 	tap_failed=$((tap_failed + 1))
 	tap_names+=$1$'\n'

@@ -8,6 +8,10 @@ cd "$(dirname "$0")/../.." || exit 1
 
 for source in tests/unit/*/*_test.c; do
 	name=$(basename "$source" .c)
+	if reason=$(grep -soP "^unit\t$name\t\K.*" "tests/skip-$(uname -m).tsv"); then
+		skip "$name" "$reason"
+		continue
+	fi
 	log=$(timeout -k 10 300 "${BUILD:-build}/${source%.c}" 2>&1)
 	status=$?
 	before=$tap_n

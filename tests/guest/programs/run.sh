@@ -13,13 +13,14 @@ set -u
 cd "$(dirname "$0")/../../.." || exit 1
 simrun=$(realpath "${SIMRUN:-./simrun}")
 guests=$PWD/build/tests/guest
-skips=$PWD/tests/guest/programs/skip.tsv
 limit=${GUEST_TIMEOUT:-60} # seconds of real time for one run of one program
 # In a default container these fail natively. They must still pass under simrun.
 refused_by_containers=(prctl_arch proc_clone_flags proc_kcmp proc_peer thread_own_tables time_adjust unix_credentials)
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 130' INT TERM
+skips=$tmp/skips
+{ cat tests/guest/programs/skip.tsv; sed -n 's/^guest\t//p' "tests/skip-$(uname -m).tsv" 2> /dev/null; } > "$skips"
 gcc -O2 -o "$tmp/alarms" tests/lib/alarms.c || exit 1
 
 # Natively sockets live in a network of their own, where that is allowed: no other's ports, no way out.

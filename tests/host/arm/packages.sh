@@ -29,6 +29,9 @@ start_apt() {
 	local mirror
 	# shellcheck disable=SC2016
 	mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+	# A fresh system has no package lists, and so no labels.
+	# shellcheck disable=SC2016
+	[ -n "$mirror" ] || mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' "Release: $own_release" | sed -n 1p)
 	[ -n "$mirror" ] || die "apt knows no mirror of Debian; run apt-get update"
 	mkdir -p "$cache/lists-$release/partial" "$work/archives/partial" "$work/out"
 	echo "deb [target=Packages signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $release main" >"$work/sources.list"
@@ -82,7 +85,8 @@ download_kernel() {
 }
 
 set=$*
-release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+own_release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+release=$own_release
 mapfile -t packages < <(awk -F '\t' '!/^#/ { print $3 }' tools/libraries.tsv)
 packages+=(libcmocka-dev)
 case $set in

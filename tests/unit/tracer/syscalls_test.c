@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "tracer/sys/table.h"
 
@@ -33,14 +34,14 @@ static void every_number_has_a_row(void **state)
 /* Against the headers of the machine that builds: one line "#define __NR_read 0" for each call. */
 static void names_are_the_kernels(void **state)
 {
-	FILE *f = popen("echo '#include <asm/unistd_64.h>' | ${CC:-cc} -E -dM -", "r");
+	FILE *f = popen("echo '#include <asm/unistd.h>' | ${CC:-cc} -E -dM -", "r");
 	char line[256], name[128];
 	long nr;
 	int seen = 0;
 
 	assert_non_null(f);
 	while (fgets(line, sizeof line, f)) {
-		if (sscanf(line, "#define __NR_%127s %ld", name, &nr) != 2)
+		if (sscanf(line, "#define __NR_%127s %ld", name, &nr) != 2 || !strcmp(name, "syscalls") || !strcmp(name, "arch_specific_syscall"))
 			continue;
 		seen++;
 		if (!sysrow_get(nr))
@@ -48,7 +49,7 @@ static void names_are_the_kernels(void **state)
 		assert_string_equal(sysrow_get(nr)->name, name);
 	}
 	assert_int_equal(pclose(f), 0);
-	assert_true(seen > 350);
+	assert_true(seen > (ARCH_X86_CODE ? 350 : 280));
 }
 
 static void handlers_go_with_classes(void **state)

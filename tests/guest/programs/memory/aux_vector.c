@@ -1,5 +1,6 @@
 /* The auxiliary vector: page size, ids, program headers, entry, file name; /proc/self/auxv is the same one. */
 #include "guest.h"
+#include "machine.h"
 
 #include <elf.h>
 #include <sys/auxv.h>
@@ -23,7 +24,7 @@ int main(int argc, char **argv)
 	CHECK(getauxval(AT_BASE) != 0);
 	const char *file = (const char *)getauxval(AT_EXECFN);
 	CHECK(file && strstr(file, "aux_vector"));
-	CHECK(strcmp((const char *)getauxval(AT_PLATFORM), "x86_64") == 0);
+	CHECK(strcmp((const char *)getauxval(AT_PLATFORM), MACHINE) == 0);
 	CHECK(getauxval(AT_HWCAP) != 0);
 
 	int fd = OK(open("/proc/self/auxv", O_RDONLY));

@@ -1,5 +1,6 @@
 /* A program that maps others to translate them, as valgrind does, finds their code as it stands in the files. */
 #include "guest.h"
+#include "machine.h"
 
 #include <elf.h>
 #include <sys/mman.h>
@@ -29,6 +30,6 @@ static void compare(const char *path)
 int main(void)
 {
 	compare("/bin/sh");
-	compare("/lib64/ld-linux-x86-64.so.2");
+	compare(DYNAMIC_LINKER);
 	return guest_ok();
 }

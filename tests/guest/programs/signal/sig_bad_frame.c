@@ -1,5 +1,6 @@
 /* A handler spoils the frame that it returns through, while another signal waits to be let in: SIGSEGV comes first. */
 #include "guest.h"
+#include "machine.h"
 
 #include <setjmp.h>
 #include <ucontext.h>
@@ -23,7 +24,7 @@ static void spoil(int sig, siginfo_t *si, void *context)
 	ucontext_t *u = context;
 
 	raise(SIGUSR2); /* blocked here, and let in by the return */
-	u->uc_mcontext.fpregs = (void *)8;
+	CORRUPT_CONTEXT(u);
 	strcat(order, "s");
 }
 

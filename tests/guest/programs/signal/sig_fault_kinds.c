@@ -1,5 +1,6 @@
 /* SIGFPE of a division, SIGILL of ud2, SIGTRAP of int3, SIGBUS beyond the end of a mapped file. */
 #include "guest.h"
+#include "machine.h"
 
 #include <setjmp.h>
 #include <sys/mman.h>
@@ -20,16 +21,18 @@ int main(void)
 
 	for (int i = 0; i < 4; i++)
 		on_siginfo(sigs[i], handler, 0);
+#ifdef __x86_64__ /* Arm's division does not trap */
 	if (sigsetjmp(back, 1) == 0)
 		__asm__ volatile("xor %%edx, %%edx; xor %%ecx, %%ecx; div %%ecx" ::: "eax", "edx", "ecx");
 	CHECK_EQ(sig_seen, SIGFPE);
 	CHECK_EQ(code, FPE_INTDIV);
+#endif
 	if (sigsetjmp(back, 1) == 0)
-		__asm__ volatile("ud2");
+		__asm__ volatile(ILLEGAL_INSTRUCTION);
 	CHECK_EQ(sig_seen, SIGILL);
-	CHECK_EQ(code, ILL_ILLOPN);
+	CHECK_EQ(code, ILLEGAL_CODE);
 	if (sigsetjmp(back, 1) == 0)
-		__asm__ volatile("int3");
+		__asm__ volatile(BREAKPOINT);
 	CHECK_EQ(sig_seen, SIGTRAP);
 
 	workdir();

@@ -1,5 +1,6 @@
 /* siginfo of kill, tgkill, sigqueue and of a child; the context is there. */
 #include "guest.h"
+#include "machine.h"
 
 #include <ucontext.h>
 
@@ -9,7 +10,7 @@ static volatile sig_atomic_t hits, has_context;
 static void handler(int sig, siginfo_t *si, void *uc)
 {
 	info = *si;
-	has_context = uc && ((ucontext_t *)uc)->uc_mcontext.gregs[REG_RIP] != 0;
+	has_context = uc && CONTEXT_PC((ucontext_t *)uc) != 0;
 	hits++;
 }
 

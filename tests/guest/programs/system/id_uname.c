@@ -1,5 +1,6 @@
 /* uname, gethostname, sysinfo: Linux on x86_64, one host name everywhere, repeatable numbers. */
 #include "guest.h"
+#include "machine.h"
 
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
@@ -12,7 +13,7 @@ int main(void)
 
 	OK(uname(&u));
 	CHECK(strcmp(u.sysname, "Linux") == 0);
-	CHECK(strcmp(u.machine, "x86_64") == 0);
+	CHECK(strcmp(u.machine, MACHINE) == 0);
 	CHECK(atoi(u.release) >= 3);
 	OK(gethostname(host, sizeof host));
 	CHECK(strcmp(host, u.nodename) == 0);

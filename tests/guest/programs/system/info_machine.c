@@ -1,5 +1,6 @@
 /* uname, sysinfo, gethostname: present and consistent. */
 #include "guest.h"
+#include "machine.h"
 
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
@@ -12,7 +13,7 @@ int main(void)
 
 	OK(uname(&u));
 	CHECK_EQ(strcmp(u.sysname, "Linux"), 0);
-	CHECK_EQ(strcmp(u.machine, "x86_64"), 0);
+	CHECK_EQ(strcmp(u.machine, MACHINE), 0);
 	CHECK(u.release[0] >= '5' && u.nodename[0]);
 	OK(gethostname(host, sizeof host));
 	CHECK_EQ(strcmp(host, u.nodename), 0);

@@ -17,9 +17,14 @@ static void *other(void *arg)
 /* for (long i = 0; i < 40000000; i++); as -O0 has it. */
 static void count(void)
 {
+#ifdef __x86_64__
 	long i = 0;
 
 	__asm__ volatile("1: addq $1, %0; cmpq $40000000, %0; jl 1b" : "+m"(i) : : "cc");
+#else
+	for (volatile long i = 0; i < 40000000; i++)
+		;
+#endif
 }
 
 static void copy(void)

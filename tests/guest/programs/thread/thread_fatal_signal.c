@@ -1,5 +1,6 @@
 /* A fatal signal in any thread ends the whole process; the status names it. */
 #include "guest.h"
+#include "machine.h"
 
 #include <sys/resource.h>
 
@@ -15,7 +16,7 @@ static void *victim(void *arg)
 	if (how == 2)
 		pthread_kill(pthread_self(), SIGTERM);
 	if (how == 3)
-		__asm__ volatile("ud2");
+		__asm__ volatile(ILLEGAL_INSTRUCTION);
 	sleep_forever();
 	return NULL;
 }

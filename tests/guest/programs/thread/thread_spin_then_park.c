@@ -1,5 +1,6 @@
 /* Locks whose waiters look a hundred times before they sleep: one made of a futex, and the adaptive mutex of glibc. */
 #include "guest.h"
+#include "machine.h"
 
 #include <linux/futex.h>
 #include <stdatomic.h>
@@ -17,7 +18,7 @@ static void futex_lock(void)
 		int unheld = 0;
 		if (atomic_compare_exchange_strong(&word, &unheld, 1))
 			return;
-		__builtin_ia32_pause();
+		__asm__ volatile(SPIN_HINT ::: "memory");
 	}
 	while (atomic_exchange(&word, 2))
 		syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 2, NULL, NULL, 0);

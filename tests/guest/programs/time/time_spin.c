@@ -1,8 +1,8 @@
 /* A loop that only reads the clock ends: with each way to read it. */
 #include "guest.h"
+#include "machine.h"
 
 #include <sys/time.h>
-#include <x86intrin.h>
 
 int main(void)
 {
@@ -23,8 +23,8 @@ int main(void)
 		;
 
 	/* By the time stamp counter: about 10 ms of any processor's cycles. */
-	uint64_t c = __rdtsc();
-	while (__rdtsc() - c < 20000000)
+	uint64_t c = read_counter();
+	while (read_counter() - c < 20000000)
 		;
 	return guest_ok();
 }

@@ -1,0 +1,86 @@
+#!/usr/bin/env bash
+# The parts of tests/host/arm/run.sh that run on the Arm machine. Their programs and stored runs are in /vm/with.
+# shellcheck disable=SC2317 # the parts are called by name
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out time_limit=3600
+tap_skips_refusals=false
+cp -r /vm/with/. .
+
+part_doctor() {
+	local source
+	answers 0 'doctor calls the port experimental' 'experimental.*only under emulation' simrun doctor
+	for source in counter random cpu-id pointers; do
+		says "doctor: $source repeats" "^OK +$source "
+	done
+	empty 'without simrun, no source passes that test' \
+		"$({ "$top/build/read_sources" pacga; "$top/build/read_sources" pacga; } | tr ' ' '\n' | grep '^=' | sort | uniq -d)"
+}
+
+part_waits() {
+	answers 2 'a busy wait has no verdict' 'is in a busy wait' simrun -timeout 2m ./loops spin
+	says 'with its location' 'spin.*loops\.c:[0-9]+'
+	answers 124 'a busy wait with side effects ends at the limit' 'cannot preempt it' simrun -timeout 30s ./loops count
+	says 'with its location' 'count.*loops\.c:[0-9]+'
+	succeeds 'a computation whose registers recur is no busy wait' simrun ./loops compute
+}
+
+refuses() { # WHAT ARGUMENTS...
+	answers 125 "$1 is refused" "$1 is not supported on aarch64" simrun "${@:2}"
+}
+
+part_refusals() {
+	refuses -preempt -preempt light true
+	refuses -preempt hunt -j 1 -runs 2 -preempt light true
+	refuses '-switch in native code' -switch at=spin,file=loops true
+	refuses '-switch at=access' -switch at=access,data=4096 true
+	refuses '-thread-profile deep' -thread-profile deep true
+	answers 0 'a switch that may be for Python gets a warning' 'native code are not supported' simrun -keep -switch at=main true
+	refuses -gdb replay -gdb driver .simrun/*/
+	answers 0 'a hunt says what it left out' 'switches in native code.*not supported' simrun hunt -j 1 -runs 6 ./thread_create_join
+}
+
+part_pins() {
+	answers 125 'a run from x86 does not replay' "recorded on 'x86_64'" simrun replay x86-run
+	answers 1 'a pin from x86, at a syscall that Arm lacks, still fails' 'No space left' simrun retest -j 1 -runs 2 x86.pin.json
+}
+
+finds() { # NAME REGEX ARGUMENTS...
+	answers 1 "$1: the hunt finds the bug" "$2" simrun hunt -j 1 -seed 1 -runs 100 -shrink 0 -until-fail "${@:3}"
+	answers 1 "$1: the find replays" "$2" simrun replay "$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | tail -n 1)"
+}
+
+part_readme() {
+	cp "$top/examples/first/commit.sh" .
+	finds commit.sh 'a committed row is lost' ./commit.sh
+}
+
+part_shop() {
+	cp "$top"/examples/production-bug/* .
+	finds shop 'ERROR oversold' -c simrun.json -dependency redis ./test.sh
+}
+
+repeats() { # NAME COMMAND...
+	local first
+	answers 0 "$1 runs" '^seen ' simrun -seed 1 -timeout 30m "${@:2}"
+	first=$(hash_line)
+	answers 0 "$1 runs under load" '^seen ' env LOAD_NICE=5 "$top/tests/lib/load.sh" simrun -seed 1 -timeout 30m "${@:2}"
+	equal "$1 repeats its hash" "$(hash_line)" "$first"
+}
+
+part_go() { repeats Go ./repeat; }
+part_java() { repeats Java java -cp . Repeat; }
+part_node() { repeats Node.js node -e 'require("fs").stat(".", () => console.log("seen", Math.random(), process.hrtime()))'; }
+
+part_python() {
+	repeats Python python3 -c 'import os, threading, time
+threading.Thread(target=print, args=("seen", os.urandom(8), hash("a"), time.time())).start()'
+	answers 1 'Python has switch points' 'a deposit was lost' simrun -switch at=account.py:15 python3 "$top/tests/threads/python/account.py"
+}
+
+for part; do
+	"part_$part"
+	[ $? != 127 ] || not_ok "$part" 'unknown part'
+done
+done_testing

@@ -1,0 +1,61 @@
+#!/bin/bash
+# Cross-compiles simrun for 64-bit Arm, and tests it under QEMU. Prints TAP. The host is x86-64, and has built its own simrun.
+#
+#   tests/host/arm/run.sh build                     only compile and link, with warnings as errors
+#   tests/host/arm/run.sh guests [NAME...]          the guest programs; SAMPLE selects some
+#   tests/host/arm/run.sh [-16k] [-plain] PART...   doctor waits refusals pins readme shop go python node java
+#
+#   -16k     pages of 16 KiB
+#   -plain   the plain sandbox, as an ordinary user
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+here=$top/tests/host/arm
+out_file=$work/out time_limit=''
+export VM_CPUS=${VM_CPUS:-1} VM_TIMEOUT=${VM_TIMEOUT:-14400}
+
+needs() { # COMMAND...
+	capture "$@" && return
+	not_ok "$*" "$(grep -v '^  CC ' "$out_file" | tail -n 40)"
+	done_testing
+	exit
+}
+
+build() { needs "$here/build.sh" -k -j "${JOBS:-$(nproc)}" build/arm/simrun "$@"; }
+
+record_on_x86() {
+	capture simrun -keep -fault 'errno:errno=ENOSPC,node=db,call=mkdir' sh -c 'SIMRUN_NODE=db mkdir directory 2>&1'
+	needs simrun pin .simrun/*/ x86.pin.json
+	mv .simrun/*/ x86-run
+	rm -r .simrun
+}
+
+case ${1-} in
+build)
+	ARM_CFLAGS=${ARM_CFLAGS:--O0} build
+	answers 0 'simrun links for Arm without warnings' 'Machine: +AArch64' readelf -h "$top/build/arm/simrun"
+	done_testing
+	exit
+	;;
+guests)
+	shift
+	if [ $# = 0 ]; then build guests; else build "${@/#/build/arm/tests/guest/}"; fi
+	"$here/boot.sh" env GUEST_TIMEOUT=900 LOAD_NICE=10 SAMPLE="${SAMPLE:-1/1}" tests/guest/programs/run.sh "$@"
+	exit
+	;;
+esac
+options=() sandbox=namespaces
+[ "${1-}" != -16k ] || { options+=(-16k) && shift; }
+[ "${1-}" != -plain ] || { options+=(-user) && sandbox=plain && shift; }
+[ $# -gt 0 ] || { echo 'usage: tests/host/arm/run.sh build | guests [NAME...] | [-16k] [-plain] PART...' >&2 && exit 2; }
+build build/arm/tests/guest/thread_create_join
+for part; do
+	case $part in
+	waits) needs aarch64-linux-gnu-gcc --sysroot="$("$here/packages.sh" sysroot)" -g -pthread -o loops "$here/loops.c" ;;
+	refusals) cp "$top/build/arm/tests/guest/thread_create_join" . ;;
+	pins) record_on_x86 ;;
+	go) needs env GOARCH=arm64 CGO_ENABLED=0 go build -o repeat "$here/repeat.go" ;;
+	java) needs javac -d . "$here/Repeat.java" ;;
+	esac
+done
+"$here/boot.sh" "${options[@]}" -with "$PWD" env SIMRUN_SANDBOX=$sandbox tests/host/arm/inside.sh "$@"
