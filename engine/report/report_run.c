@@ -89,9 +89,11 @@ static void print_rate(const struct reporter *r, FILE *out, const struct tally *
 /* "refused ioctl 0x5413 on tcp (12 times)" without the count, which differs from seed to seed. */
 static size_t without_count(const char *line, size_t n)
 {
-	static const char times[] = " times)";
+	static const char times[] = " times)", once[] = " (1 time)";
 	const char *open;
 
+	if (n >= sizeof once && !memcmp(line + n - (sizeof once - 1), once, sizeof once - 1))
+		return n - (sizeof once - 1);
 	if (n < sizeof times || memcmp(line + n - (sizeof times - 1), times, sizeof times - 1))
 		return n;
 	open = memrchr(line, '(', n);

@@ -126,21 +126,25 @@ static void describe_given(const struct fault_scope *s, const struct plan *given
 static void describe_clients(const struct fault_scope *s, const struct profile *p, struct hunt_scope *out)
 {
 	struct buf list = {0};
-	bool hit = false;
+	bool hit = false, are_all_servers = true;
 
+	for (size_t i = 0; i < p->seen.run.nnodes; i++)
+		are_all_servers &= p->servers >> i & 1;
+	if (p->clients)
+		buf_addf(&list, "the links between the %s and ", are_all_servers ? "nodes" : "dependencies");
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		hit |= fault_kinds[kind].group == FAULT_NETWORK && s->tally.kind[kind].effective;
 	for (uint64_t left = p->clients; left; left &= left - 1)
-		buf_addf(&list, "%s%s", list.len ? ", " : "the links between the nodes and ",
-			 p->seen.node[__builtin_ctzll(left)].name);
+		buf_addf(&list, "%s%s", left == p->clients ? "" : ", ", p->seen.node[__builtin_ctzll(left)].name);
 	if (hit)
 		add_phrase(&out->tested, &list, " (-faults exempt=NAME spares a client)");
 	else
 		add_phrase(&out->untested, &list, " (no network fault has had an effect)");
 	if (p->spares_clients)
-		strvec_add(&out->untested,
-			   "the links between the nodes and their clients (-faults driver; for a workload, "
-			   "\"faults\": true)");
+		strvec_addf(&out->untested,
+			    "the %slinks between the nodes and their clients (-faults driver; for a workload, "
+			    "\"faults\": true)",
+			    p->clients ? "other " : "");
 }
 
 static void describe_dependencies(const struct profile *p, struct hunt_scope *out)

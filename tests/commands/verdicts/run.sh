@@ -126,6 +126,7 @@ nodes() {
 		simrun -strict -faults none sh -c "$clash"
 	says 'it has a warning' '^warning: node b ended by itself'
 	answers 2 'also in a hunt' 'not tested.*node b exited with an error' simrun hunt -runs 4 -strict sh -c "$clash"
+	says 'which counts runs, not times' '^warning: node b ended by itself[^(]*\(in [0-9]+ runs?\)$'
 	succeeds 'not after a fault' simrun -strict -fault crash:node=a,at=100ms sh -c "$clash"
 	succeeds 'not if it comes back' simrun -strict -faults none sh -c 'SIMRUN_NODE=a /bin/false; SIMRUN_NODE=a sleep 9 & sleep 1'
 	succeeds 'not after the script has stopped its peer' simrun -strict -faults none \

@@ -4,6 +4,7 @@ set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
 ${CC:-gcc} -O1 -static -o shop "$top/tests/search/messages/shop.c" || exit 1
+${CC:-gcc} -static -o bank "$top/tests/faults/answers/bank.c" || exit 1
 hunt=(simrun hunt -j 1 -seed 1 -shrink 0 -until-fail -json runs.json)
 start='SIMRUN_NODE=db ./shop & sleep 0.1; simrun setup-complete'
 reads='./shop talk "GET "{user,role,group,plan}_{name,limit,owner,state,flags}'
@@ -26,6 +27,12 @@ answers 1 'a mutation among queries to one path gets the first fault' 'sends "mu
 	"${hunt[@]}" -runs 2 -dependency db -faults lost-message bash -c "$api"
 answers 0 'the summary says what tells them apart' 'GraphQL operation \(2\)' \
 	"${hunt[@]}" -runs 2 -dependency db -faults late-message bash -c "$api"
+
+# Only the driver's link to the dependency gets faults, since two nodes have a link.
+answers 0 'the summary names the tested links' '^  the links between the dependencies and driver' "${hunt[@]}" -runs 2 -dependency db \
+	bash -c "$start; SIMRUN_NODE=app sh -c './shop talk A; exec ./bank serve' & sleep 0.1
+	./shop talk B; ./bank talk 8080 'GET / HTTP/1.1||'"
+says 'and the others' '^  the other links between the nodes and their clients'
 
 # message_runs NAME COMMAND: the server's node runs the command first. Sets $n to the runs with a late message.
 message_runs() {
