@@ -242,13 +242,13 @@ static void report_tcp(struct flow *f, enum traffic_stage stage, enum traffic_ki
 	struct conn *c = f->conn;
 	const unsigned side = side_of(f);
 	struct capture_traffic t = {VIA_TCP, stage, what, 2 * c->number, side, conn_node(c, side), conn_node(c, !side),
-				    .port = c->who[1].port, .upto = upto, .len = (size_t)(upto - from)};
+				    .port = c->who[1].port, .upto = upto, .end_at = f->end_at, .len = (size_t)(upto - from)};
 	char *data;
 
 	if (!c->net->capture->traffic)
 		return;
 	data = arena_alloc(c->net->k->arena, t.len + 1);
-	if (t.len && payload(f, from, upto, (uint8_t *)data))
+	if (t.len && stage != TRAFFIC_DROPPED && payload(f, from, upto, (uint8_t *)data))
 		t.data = data;
 	c->net->capture->traffic(c->net, &t);
 	arena_release(c->net->k->arena, data, t.len + 1);
@@ -266,10 +266,14 @@ static void report_segment(struct flow *f, enum traffic_stage stage, const struc
 		report_tcp(f, stage, TRAFFIC_CLOSE, 0, 0);
 }
 
-void capture_tcp_written(struct flow *f, size_t n)
+void capture_tcp_written(struct flow *f, size_t n, bool is_forged)
 {
-	if (!f->conn->net->capture->forges_write)
-		report_tcp(f, TRAFFIC_WRITTEN, TRAFFIC_DATA, f->written - n, f->written);
+	report_tcp(f, is_forged ? TRAFFIC_FORGED : TRAFFIC_WRITTEN, TRAFFIC_DATA, f->written - n, f->written);
+}
+
+void capture_tcp_dropped(struct flow *f, uint64_t from, uint64_t upto)
+{
+	report_tcp(f, TRAFFIC_DROPPED, TRAFFIC_DATA, from, upto);
 }
 
 void capture_tcp_read(struct flow *f)

@@ -20,13 +20,14 @@ struct segment;
 struct capture_traffic {
 	enum { VIA_TCP, VIA_UNIX, VIA_UDP } via;
 	/* Unix has only the first. TCP may send data long after the syscall that has written it. */
-	enum traffic_stage { TRAFFIC_SENT, TRAFFIC_ARRIVED, TRAFFIC_READ, TRAFFIC_FORGED, TRAFFIC_WRITTEN } stage;
+	enum traffic_stage { TRAFFIC_SENT, TRAFFIC_ARRIVED, TRAFFIC_READ, TRAFFIC_FORGED, TRAFFIC_WRITTEN, TRAFFIC_DROPPED } stage;
 	enum traffic_kind { TRAFFIC_CONNECT, TRAFFIC_DATA, TRAFFIC_CLOSE, TRAFFIC_RESET, TRAFFIC_REFUSAL } what;
 	uint64_t key;  /* of the connection, or of the datagram */
 	unsigned side; /* of the sender; 0: the client */
 	const struct node *from, *to;
 	uint16_t port;    /* TCP: the server's */
 	uint64_t upto;    /* TCP: the position in the stream after the data */
+	uint64_t end_at;  /* TCP: flow.end_at */
 	const char *data; /* that is sent; NULL if the bytes are not kept any more */
 	size_t len;
 };
@@ -36,7 +37,6 @@ struct capture {
 	void (*frame)(struct capture *c, const struct node *node, int64_t at_ns, const uint8_t *data, size_t len, size_t full);
 	void (*traffic)(struct net *n, const struct capture_traffic *t);
 	struct list later; /* struct capture_later: what is known to be sent in the future, in order */
-	bool forges_write; /* the present write is not a guest's */
 	uint8_t *scratch;  /* for a packet */
 };
 
@@ -60,7 +60,10 @@ void capture_tcp_again(struct flow *f, const struct segment *g, int64_t at_ns);
 void capture_forget(struct net *n, const void *owner);
 /* Something between the ends made up a segment for the receiver of f: a reset, or the end of the stream. */
 void capture_tcp_forged(struct flow *f, bool reset);
-void capture_tcp_written(struct flow *f, size_t n);
+/* The last n bytes of the stream are a guest's write, or a fault's. */
+void capture_tcp_written(struct flow *f, size_t n, bool is_forged);
+/* A fault has taken these bytes out of the stream. */
+void capture_tcp_dropped(struct flow *f, uint64_t from, uint64_t upto);
 void capture_tcp_read(struct flow *f);
 void capture_unix(const struct sock *from, const struct sock *to, enum traffic_kind what, const void *data, size_t len);
 

@@ -2,6 +2,7 @@
 
 #include "base/err.h"
 #include "base/mem.h"
+#include "netsim/capture.h"
 #include "netsim/gateway/repeat.h"
 #include "netsim/tcp/tcp.h"
 
@@ -112,6 +113,8 @@ static void answer(struct conn *c)
 	bytes_put(arena_of(c), &out->buf, text, size);
 	arena_release(arena_of(c), text, size);
 	out->written += size;
+	if (c->net->capture)
+		capture_tcp_written(out, size, true);
 	if (!j->framing.is_resp)
 		out->cut_at = out->written;
 	tcp_push_all(c->end[1]);
@@ -151,6 +154,8 @@ static void read_requests(struct conn *c, struct job *j)
 			continue;
 		bytes_drop(arena_of(c), &in->buf, n);
 		in->read += n;
+		if (c->net->capture)
+			capture_tcp_dropped(in, in->read - n, in->read);
 		if (j->framing.expects_continue && j->framing.state != FRAMING_HEADERS) /* no body will come */
 			j->left = 0;
 	}
@@ -184,6 +189,8 @@ bool gateway_on_arrival(struct conn *c)
 	}
 	if (!j->framing.is_resp) /* RFC 9112, section 9.6: no request is processed after "Connection: close" */
 		c->flow[0].end_at = j->at;
+	if (!j->framing.is_resp && c->net->capture)
+		capture_tcp_dropped(&c->flow[0], j->at, c->flow[0].written);
 	if (replaces_request(j->order.fate))
 		answer(c);
 	return true;

@@ -1,7 +1,6 @@
 #include "netsim/gateway/repeat.h"
 
 #include "base/mem.h"
-#include "netsim/capture.h"
 #include "netsim/machine.h"
 #include "netsim/tcp/tcp.h"
 
@@ -43,11 +42,7 @@ static int64_t send_some(struct repeat *r, struct sock *s)
 	int64_t n;
 
 	bytes_peek(&r->request, piece, m.len);
-	if (s->net->capture)
-		s->net->capture->forges_write = true;
 	n = s->ops->send(s, &m);
-	if (s->net->capture)
-		s->net->capture->forges_write = false;
 	if (n > 0)
 		bytes_drop(sock_arena(s), &r->request, (size_t)n);
 	*r->order.count += !r->request.len;

@@ -186,7 +186,7 @@ static int64_t tcp_send(struct sock *s, struct sock_msg *m)
 	bytes_put(sock_arena(s), &tcp_out(t)->buf, m->data, n);
 	tcp_out(t)->written += n;
 	if (s->net->capture)
-		capture_tcp_written(tcp_out(t), n);
+		capture_tcp_written(tcp_out(t), n, t->conn->is_repeat && !t->side);
 	tcp_push(t, m->flags & K_MSG_MORE);
 	return (int64_t)n;
 }

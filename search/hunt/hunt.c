@@ -323,14 +323,26 @@ static void add_conversation(struct hunt *h, const struct find *find)
 /* Only at the end, since a find may still get another run before. Finds with the same seed share one control. */
 static void compare_conversations(struct hunt *h)
 {
+	const int64_t began_ms = sweep_now_ms(), timeout_s = engine_time_limit_s(&h->o->run, h->source.usual_ms);
 	json_t *controls = json_object();
+	int64_t spent_ms;
 
-	for (size_t i = 0; i < h->triage.finds.n && !h->en.tally.signal; i++) {
+	for (size_t i = 0; i < h->triage.finds.n; i++) {
 		const struct find *find = h->triage.finds.v[i];
 
-		if (find->dir && !find_is_accepted(find))
-			h->en.tally.signal = control_compare_dir(find->dir, controls);
+		if (!find->dir || find_is_accepted(find) || !control_is_needed(find->dir))
+			continue;
+		if (!h->en.tally.signal)
+			h->en.tally.signal = control_compare_dir(find->dir, timeout_s, controls);
+		if (control_is_needed(find->dir))
+			buf_addf(
+				&h->en.reporter.hunt_scope,
+				"the messages of %s are not compared with a run without faults; simrun shrink does that\n",
+				find->dir);
 	}
+	spent_ms = sweep_now_ms() - began_ms;
+	h->en.tally.elapsed_ms += spent_ms;
+	h->held_ms += spent_ms;
 	json_decref(controls);
 }
 

@@ -3,7 +3,9 @@
 #include "base/duration.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/report/text/status_line.h"
 #include "engine/rundir/rundir.h"
+#include "engine/snapshots/pool.h"
 #include "run/result.h"
 #include "run/result/conversation/compare.h"
 
@@ -62,25 +64,35 @@ static void result(void *ctx, struct trial *t)
 {
 	struct control *c = ctx;
 
-	if (verdict_by_host(&t->res) || !t->res.conversation.len)
-		return;
-	c->events = conversation_parse(&t->res.conversation, "all");
-	if (c->known)
+	if (!verdict_by_host(&t->res) && t->res.conversation.len)
+		c->events = conversation_parse(&t->res.conversation, "all");
+	if (c->known) /* also if the host has ended the run, which would take as long again */
 		json_object_set_new(c->known, c->key,
-				    json_pack("{s:O, s:I}", "events", c->events, "until_ns",
+				    json_pack("{s:O*, s:I}", "events", c->events, "until_ns",
 					      (json_int_t)(t->res.stopped ? t->cfg.until_ns - MARGIN_NS : INT64_MAX)));
+}
+
+static void progress(void *ctx)
+{
+	status_line_show(-1, "comparing a find with its run without faults");
 }
 
 json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t until_ns, json_t *known)
 {
 	struct control c = {.plan = plan, .until_ns = until_ns, .known = known};
 
-	engine_run(en, &(struct source){.ctx = &c, .count = 1, .next = next, .result = result, .aside = true});
+	engine_run(en, &(struct source){.ctx = &c,
+					.count = 1,
+					.next = next,
+					.result = result,
+					.progress = progress,
+					.keeps_snapshots = en->more_tests,
+					.aside = true});
 	free(c.key);
 	return c.events;
 }
 
-static json_t *control_of_dir(const char *dir, int64_t until_ns, json_t *known, int *signal)
+static json_t *control_of_dir(const char *dir, int64_t until_ns, int64_t timeout_s, json_t *known, int *signal)
 {
 	struct rundir_record rec = {0};
 	struct run_options o;
@@ -90,11 +102,13 @@ static json_t *control_of_dir(const char *dir, int64_t until_ns, json_t *known, 
 
 	run_options_init(&o);
 	o.jobs = 1;
-	if (rundir_load(dir, &o, &rec, &(struct err){0}) == 0 && plan_from_dir(&plan, dir, &(struct err){0}) == 0 &&
-	    plan_count_faults(&plan, INT64_MAX)) {
+	if (rundir_load(dir, &o, &rec, &(struct err){0}) == 0 && plan_from_dir(&plan, dir, &(struct err){0}) == 0) {
 		seeds_next(&o.seeds, &o.cfg.seed);
-		if (engine_open(&en, &o, REPORT_NONE) == 0)
+		o.cfg.timeout_s = timeout_s;
+		if (engine_open(&en, &o, REPORT_NONE) == 0) {
+			en.more_tests = snapshots_remain(); /* flaky keeps a runner's loading for its next test */
 			events = control_conversation(&en, &plan, until_ns, known);
+		}
 		engine_close(&en);
 	}
 	*signal = en.tally.signal;
@@ -104,7 +118,19 @@ static json_t *control_of_dir(const char *dir, int64_t until_ns, json_t *known, 
 	return events;
 }
 
-int control_compare_dir(const char *dir, json_t *known)
+bool control_is_needed(const char *dir)
+{
+	json_t *events = conversation_load(AT_FDCWD, dir, "all");
+	struct plan plan = {0};
+	const bool is_needed = conversation_compared_until(events) &&
+			       plan_from_dir(&plan, dir, &(struct err){0}) == 0 && plan_count_faults(&plan, INT64_MAX);
+
+	plan_clear(&plan);
+	json_decref(events);
+	return is_needed;
+}
+
+int control_compare_dir(const char *dir, int64_t timeout_s, json_t *known)
 {
 	json_t *events = conversation_load(AT_FDCWD, dir, "all"), *control = NULL;
 	const int64_t until_ns = conversation_compared_until(events);
@@ -112,7 +138,7 @@ int control_compare_dir(const char *dir, json_t *known)
 	struct err e = {0};
 	int signal = 0;
 
-	if (until_ns && (control = control_of_dir(dir, until_ns, known, &signal))) {
+	if (until_ns && (control = control_of_dir(dir, until_ns, timeout_s, known, &signal))) {
 		conversation_compare(events, control);
 		conversation_replace(&res.conversation, events);
 		if (rundir_add_conversation(dir, dir, &res, &e) < 0)

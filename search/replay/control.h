@@ -9,7 +9,9 @@
  * NULL if the run broke off. `known` is an object in which finds share their controls, or NULL.
  */
 json_t *control_conversation(struct engine *en, const struct plan *plan, int64_t until_ns, json_t *known);
-/* Compares the conversation of a run directory, if it shows messages. As replay_add_conversation() otherwise. */
-int control_compare_dir(const char *dir, json_t *known);
+/* Whether the run directory has faults, and shows messages that are not compared. */
+bool control_is_needed(const char *dir);
+/* Compares the conversation of such a directory. As replay_add_conversation() otherwise. */
+int control_compare_dir(const char *dir, int64_t timeout_s, json_t *known);
 
 #endif

@@ -26,8 +26,8 @@ struct direction {
 	uint64_t last[TALK_FAULT]; /* the latest event of each kind */
 	struct unsent {
 		uint64_t from, upto;
-		char *source;
-	} * unsent; /* the writes to TCP that have a source location */
+		char *source; /* NULL: a fault has written it */
+	} * unsent;           /* the writes to TCP whose sender is known */
 	size_t nunsent;
 };
 
@@ -137,14 +137,14 @@ static char *source_of_write(struct sim *s, const struct capture_traffic *t)
 
 static void note_write(struct sim *s, struct direction *d, const struct capture_traffic *t)
 {
-	char *source = source_of_write(s, t);
+	char *source = t->stage == TRAFFIC_FORGED ? NULL : source_of_write(s, t);
 
-	if (source)
+	if (source || t->stage == TRAFFIC_FORGED)
 		ARRAY_APPEND(d->unsent, d->nunsent, (struct unsent){t->upto - t->len, t->upto, source});
 }
 
-/* That of its first byte. */
-static char *source_of_segment(struct direction *d, const struct capture_traffic *t)
+/* A segment has the sender of its first byte. */
+static void name_sender(struct talk_event *e, struct direction *d, const struct capture_traffic *t)
 {
 	const uint64_t first = t->upto - t->len;
 
@@ -152,7 +152,10 @@ static char *source_of_segment(struct direction *d, const struct capture_traffic
 		free(d->unsent->source);
 		memmove(d->unsent, d->unsent + 1, --d->nunsent * sizeof *d->unsent);
 	}
-	return d->nunsent && d->unsent->from <= first ? xstrdup(d->unsent->source) : NULL;
+	if (!d->nunsent || d->unsent->from > first)
+		return;
+	e->is_forged = !d->unsent->source;
+	e->source = e->is_forged ? NULL : xstrdup(d->unsent->source);
 }
 
 static void note_arrival(struct sim *s, uint64_t id)
@@ -201,7 +204,10 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 		e->bytes += t->len;
 	} else {
 		e = add_traffic(s, t, TALK_DATA, text.data);
-		e->source = t->via == VIA_TCP ? source_of_segment(d, t) : source_of_write(s, t);
+		if (t->via == VIA_TCP)
+			name_sender(e, d, t);
+		else
+			e->source = source_of_write(s, t);
 	}
 	d->last[TALK_DATA] = e->id;
 	if (t->via != VIA_TCP)
@@ -228,6 +234,26 @@ static void receive_data(struct sim *s, struct direction *d, const struct captur
 	}
 	if (d->read == d->n)
 		d->n = d->arrived = d->read = 0;
+}
+
+/* The receiver never gets these bytes, although TCP may deliver them. */
+static void drop_data(struct recorder *r, struct direction *d, uint64_t from, uint64_t upto)
+{
+	for (size_t i = d->n; i-- > d->read && d->v[i].upto > from;) {
+		struct talk_event *e = event_of(r, d->v[i].id);
+		const uint64_t first = e ? d->v[i].upto - e->bytes : upto;
+
+		if (first >= upto)
+			continue;
+		if (first < from && !e->is_dropped) {
+			e->cut_after = from - first;
+			d->v[i].upto = from;
+		} else {
+			e->is_dropped = true;
+			e->arrived_ns = TALK_NEVER;
+			d->v[i] = (struct unread){.upto = from};
+		}
+	}
 }
 
 /* If no node listens on a loopback port, the client's own node refuses. A reader expects the server that is down. */
@@ -292,12 +318,16 @@ static void take_traffic(struct net *net, const struct capture_traffic *t)
 	}
 	if (t->what != TRAFFIC_DATA)
 		take_control(s, c, t);
-	else if (t->stage == TRAFFIC_WRITTEN)
+	else if (t->stage == TRAFFIC_WRITTEN || t->stage == TRAFFIC_FORGED)
 		note_write(s, &c->side[t->side], t);
+	else if (t->stage == TRAFFIC_DROPPED)
+		drop_data(r, &c->side[t->side], t->upto - t->len, t->upto);
 	else if (t->stage == TRAFFIC_SENT)
 		send_data(s, c, t);
 	else
 		receive_data(s, &c->side[t->side], t);
+	if (t->via == VIA_TCP)
+		drop_data(r, &c->side[t->side], t->end_at, UINT64_MAX);
 }
 
 void recorder_begin(struct sim *s)

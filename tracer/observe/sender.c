@@ -3,6 +3,7 @@
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "netsim/net.h"
+#include "run/result/conversation/conversation.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/goroutines.h"
 #include "tracer/debug/thread_stack.h"
@@ -123,9 +124,11 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	    node_index(t->thread->proc->node) != node_index(from))
 		return NULL;
 	p = process_of(all, t->thread->proc);
-	if ((p->stacks >= TRIES && !p->has_lines) || all->since_fault >= SINCE_FAULT_MAX || all->total >= TOTAL_MAX ||
-	    map_increment(&all->alike, kind_of_write(from, data, n)) > ALIKE_MAX)
+	if (p->stacks >= TRIES && !p->has_lines)
 		return NULL;
+	if (all->since_fault >= SINCE_FAULT_MAX || all->total >= TOTAL_MAX ||
+	    map_increment(&all->alike, kind_of_write(from, data, n)) > ALIKE_MAX)
+		return xstrdup(TALK_SOURCE_OMITTED);
 	thread_stack(s, t, &stack);
 	if (has_function(&stack, "net/http.(*persistConn).writeLoop"))
 		stacks += find_http_caller(s, t, p, &location);

@@ -15,8 +15,8 @@ struct senders {
 };
 
 /*
- * Call it while the syscall that writes the bytes is handled. Returns "shop.py:13, from shop.py:20" on the heap, or
- * NULL.
+ * Call it while the syscall that writes the bytes is handled. Returns "shop.py:13, from shop.py:20" or
+ * TALK_SOURCE_OMITTED on the heap, or NULL.
  */
 char *sender_location(struct sim *s, struct senders *all, const struct node *from, const char *data, size_t n);
 /* The messages after set-up and after a fault matter most, so they get a new allowance. */

@@ -166,6 +166,23 @@ static void choose_if_abandoned(struct conversation *c, struct talk_event *reque
 		last->in_excerpt = last->is_abandoned = true;
 }
 
+/* Whether the client has read the server's reply before `later`, and then that to a further request. */
+static bool has_gone_on(const struct talk_event *request, const struct talk_event *later)
+{
+	unsigned answered = 0;
+	bool is_open = true;
+
+	for (const struct talk_event *e = request; e < later && answered < 2; e++) {
+		if (e->connection != request->connection || e->kind != TALK_DATA)
+			continue;
+		if (e->is_forged || e->awaits_read || e->read_ns > later->time_ns)
+			return false;
+		answered += is_open && !e->from_client;
+		is_open = e->from_client;
+	}
+	return answered == 2;
+}
+
 /* The same request once more after the fault, and its reply. */
 static void choose_retry(struct conversation *c, const struct talk_event *request, const struct talk_event *fault)
 {
@@ -175,6 +192,8 @@ static void choose_retry(struct conversation *c, const struct talk_event *reques
 	while (*request->text && (e = advance(c, &s)))
 		if (is_request(e) && e->connection != request->connection && e->bytes == request->bytes &&
 		    are_alike(e, request)) {
+			if (has_gone_on(request, e))
+				return;
 			e->in_excerpt = true;
 			e->repeats = request->connection;
 			if (is_reply(reply = neighbour(c, e, 1)))

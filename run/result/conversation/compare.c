@@ -114,6 +114,7 @@ static bool is_readable(const char *text)
 static void read_side(struct comparison *c, struct side *s, const json_t *events)
 {
 	struct map latest = {0}; /* the request of each connection */
+	struct map gaps = {0};   /* texts that have lacked a source: a later source would match the wrong occurrence */
 	json_t *e;
 
 	s->v = s->end = xnewn(struct item, json_array_size(events) + 1);
@@ -132,7 +133,10 @@ static void read_side(struct comparison *c, struct side *s, const json_t *events
 		i->receiver = hash_of(talk_member(e, "to"), 0);
 		i->route = hash_of(talk_member(e, "from"), i->receiver);
 		i->key[EQUAL] = hash_of(i->text, i->route);
-		i->key[EQUAL_WITH_SOURCE] = hash_of(talk_member(e, "source"), i->key[EQUAL]);
+		if (!strcmp(talk_member(e, "source"), TALK_SOURCE_OMITTED))
+			map_increment(&gaps, i->key[EQUAL]);
+		if (*talk_member(e, "source") && !map_count(&gaps, i->key[EQUAL]))
+			i->key[EQUAL_WITH_SOURCE] = hash_of(talk_member(e, "source"), i->key[EQUAL]);
 		i->key[SAME_SHAPE] = shape_of(i->text, i->route);
 		i->is_reply = has_flag(e, "reply");
 		i->is_request = !i->is_reply && is_readable(i->text);
@@ -143,6 +147,7 @@ static void read_side(struct comparison *c, struct side *s, const json_t *events
 			i->other->other = i;
 	}
 	map_clear(&latest);
+	map_clear(&gaps);
 }
 
 static void side_clear(struct side *s)
@@ -170,7 +175,7 @@ static void match(struct comparison *c, enum likeness k)
 	each_item(first, &c->found) {
 		struct item *twin = is_first(&c->found, first, k) ? map_get(&c->control.first[k], first->key[k]) : NULL;
 
-		if (k == EQUAL_WITH_SOURCE && !*talk_member(first->event, "source"))
+		if (!first->key[k])
 			continue;
 		for (struct item *i = first; i && twin; i = i->next[k]) {
 			if (i->twin || (k == SAME_SHAPE && count_like(&c->control, i, EQUAL)))
@@ -434,7 +439,9 @@ int64_t conversation_compared_until(const json_t *events)
 	const json_t *failure = first_of_kind(events, "failure"), *fault = first_of_kind(events, "fault");
 	const int64_t ns = talk_number(failure, "time_ns");
 
-	return fault && talk_number(fault, "time_ns") <= ns && has_flag(failure, "excerpt") ? ns : 0;
+	if (!has_flag(failure, "excerpt") || has_flag(failure, "compared"))
+		return 0;
+	return fault && talk_number(fault, "time_ns") <= ns ? ns : 0;
 }
 
 void conversation_compare(json_t *events, const json_t *control)
@@ -473,11 +480,20 @@ void conversation_compare(json_t *events, const json_t *control)
 	map_clear(&c.shown);
 }
 
+/* An index will not do: a recording that has omitted a fault does not count the fault's end. */
+static uint64_t identity_of(const json_t *e)
+{
+	const uint64_t place = hash_of(talk_member(e, "from"), (uint64_t)talk_number(e, "connection"));
+
+	return hash_of(talk_member(e, "text"),
+		       hash_of(talk_member(e, "node"), place) + (uint64_t)talk_number(e, "time_ns"));
+}
+
 bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 {
 	static const char *const members[] = {"excerpt", "difference", "compared"};
 	const size_t n = json_array_size(events);
-	struct map by_index = {0};
+	struct map known = {0};
 	json_t *e;
 
 	if (!has_flag(first_of_kind(earlier, "failure"), "compared"))
@@ -486,18 +502,20 @@ bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 		if (is_kind(e, "missing"))
 			json_array_append(events, e);
 		else
-			map_put(&by_index, (uint64_t)talk_number(e, "index"), e);
+			map_put(&known, identity_of(e), e);
 	for (size_t i = 0; i < n; i++) {
-		e = json_array_get(events, i);
+		const json_t *same = map_get(&known, identity_of(e = json_array_get(events, i)));
+
+		if (same && !*talk_member(same, "note")) /* see withdraw_guesses() */
+			json_object_del(e, "note");
 		for (size_t k = 0; k < ARRAY_LEN(members); k++) {
-			json_t *value =
-				json_object_get(map_get(&by_index, (uint64_t)talk_number(e, "index")), members[k]);
+			json_t *value = json_object_get(same, members[k]);
 
 			json_object_del(e, members[k]);
 			if (value)
 				json_object_set(e, members[k], value);
 		}
 	}
-	map_clear(&by_index);
+	map_clear(&known);
 	return true;
 }

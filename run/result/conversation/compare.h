@@ -7,7 +7,7 @@
 
 #include "run/result/conversation/conversation.h"
 
-/* The time of the failure; 0 if no control is needed, because the excerpt has no messages or no fault precedes it. */
+/* The time of the failure; 0 if no fault precedes it, or if the excerpt has no messages or is already compared. */
 int64_t conversation_compared_until(const json_t *events);
 /* The control must not have been stopped before that time. */
 void conversation_compare(json_t *events, const json_t *control);

@@ -53,12 +53,17 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 	if (e->arrived_ns - e->time_ns >= TALK_LATE_NS)
 		add_time(&note, "arrives", e->arrived_ns);
 	if (e->arrived_ns == TALK_NEVER)
-		buf_adds(&note, end_ns - e->time_ns > JUST_SENT_NS ? "never arrives" : "");
+		buf_adds(&note, e->is_dropped || end_ns - e->time_ns > JUST_SENT_NS ? "never arrives" : "");
 	else if (e->read_ns - e->arrived_ns >= TALK_LATE_NS)
 		add_time(&note, "read", e->read_ns);
 	else if (e->awaits_read && end_ns - e->arrived_ns > JUST_SENT_NS)
 		buf_adds(&note, note.len ? ", never read" : "never read");
-	if (e->repeats)
+	if (e->cut_after)
+		buf_addf(&note, "%scut after %" PRIu64 " of %" PRIu64 " bytes", note.len ? ", " : "", e->cut_after,
+			 e->bytes);
+	if (e->is_forged)
+		buf_addf(&note, "%ssent by the fault", note.len ? ", " : "");
+	else if (e->repeats)
 		buf_addf(&note, "%sas on #%" PRIu64, note.len ? ", " : "", e->repeats);
 	if (e->is_abandoned)
 		buf_addf(&note, "%sthe last %.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "), e->text,

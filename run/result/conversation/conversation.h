@@ -13,6 +13,8 @@
 #include <stdint.h>
 
 #define CONVERSATION_FILE "conversation.jsonl"
+/* In place of a source location. */
+#define TALK_SOURCE_OMITTED "an unrecorded line (too many writes)"
 
 /* Values of run_config.conversation. */
 enum { CONVERSATION_OF_FIND = 10000, CONVERSATION_WHOLE = 200000 };
@@ -44,9 +46,12 @@ struct talk_event {
 		uint64_t count; /* of omitted events */
 		size_t span;    /* of a fault: its index in struct fault_spans */
 	};
-	char *text;       /* owned */
-	char *source;     /* owned: the lines that have sent it; or NULL */
-	uint64_t repeats; /* the connection on which a fault has hit a request that looks the same; or 0 */
+	char *text;         /* owned */
+	char *source;       /* owned: the lines that have sent it; or NULL */
+	uint64_t repeats;   /* the connection on which a fault has hit a request that looks the same; or 0 */
+	uint64_t cut_after; /* a fault lets only so many of its bytes through; or 0 */
+	bool is_dropped;    /* a fault lets none through */
+	bool is_forged;     /* a fault has sent it, not the node */
 	bool from_client;
 	bool awaits_read;  /* reads are observed only for TCP */
 	bool is_abandoned; /* its sender goes on, but never again begins a request with this word */

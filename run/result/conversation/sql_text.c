@@ -84,12 +84,14 @@ void sql_add_masked(const char *sql, size_t n, size_t width, struct buf *out)
 	bool on_tables = false;
 	char previous = ';';
 
+	while (end > sql && isspace((unsigned char)end[-1]))
+		end--;
 	for (const char *p = sql; p < end && out->len <= limit; p = next) {
 		const char *value = value_end(p, end, previous);
 		const bool is_blank = isspace((unsigned char)*p);
 
 		next = value ? value : *p == '"' ? after(p + 1, end, "\"", 1) : MAX(word_end(p, end, true), p + 1);
-		if (is_blank && (p == sql || next == end || isspace((unsigned char)p[-1])))
+		if (is_blank && (p == sql || isspace((unsigned char)p[-1])))
 			continue;
 		if (previous == ';')
 			on_tables = sql_is_on_tables(p, (size_t)(end - p));

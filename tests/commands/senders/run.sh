@@ -27,7 +27,7 @@ in_python() {
 	E
 	sends Python 'PYTHONPATH=site-packages python3 -S app.py' 'ECHO Zoë\\n  at app.py:3$'
 	says 'data that TCP sends later has the line that wrote it' 'ECHO corked.*  at app.py:4$'
-	says 'frequent writes lose their lines' 'ECHO 109\\n$'
+	says 'frequent writes lose their lines, and say so' 'ECHO 109.*  at an unrecorded line \(too many writes\)$'
 	says 'until set-up ends' 'ECHO 999.*  at app.py:7$'
 }
 
@@ -88,11 +88,38 @@ comparison() {
 	dir=$(sed -n 's/^reproduce: simrun replay //p' "$out_file")
 	answers 1 'a replay keeps the comparison' '\[new error\]' simrun replay -messages all "$dir"
 	answers 1 'shrink compares too' '\[new error\]' simrun shrink -j 1 -runs 3 "$dir"
+
+	rm -r .simrun
+	simrun hunt -j 1 -for 5m -shrink 0 -dependency redis -fault late-message:data=PING,for=3s \
+		sh -c "$redis bash lease.sh" >"$out_file" 2>&1 &
+	await $! test -s "$dir/conversation.jsonl"
+	kill $!
+	wait $!
+	says 'an interrupted hunt says what it has not compared' '^the messages of .* are not compared'
+}
+
+# notes NAME EXPECTED FAULT REQUEST: the first word and the note of each message.
+notes() {
+	capture simrun -keep -fault "$3,data=^POST" sh -c "SIMRUN_NODE=bank ./bank serve & sleep 0.1; ./bank talk 8080 '$4'; sleep 1"
+	capture simrun replay -messages all seed-1
+	equal "$1" "$(jq -r 'select(.kind == "data") | "\(.text | ltrimstr("HTTP/1.1 ") | split(" ")[0]) [\(.note // "")]"' \
+		.simrun/seed-1/conversation.jsonl | sed -E 's/read at [0-9.]+s(, )?//' | paste -sd ' ')" "$2"
+}
+
+faults_at_requests() {
+	local post='POST / HTTP/1.1|Content-Length: 2||ab'
+	cc -static -o bank "$top/tests/faults/answers/bank.c"
+	notes 'a request that an error replaces' 'POST [never arrives] 503 [sent by the fault]' error-reply:error=503 "$post"
+	notes 'a reply that an error replaces' 'POST [] 504 [sent by the fault]' error-reply:error=504 "$post"
+	notes 'the rest of a pipeline' 'POST [cut after 40 of 80 bytes] 504 [sent by the fault]' error-reply:error=504 "$post$post"
+	notes 'a copy' 'POST [] 200 [] POST [sent by the fault] 200 []' repeated-request:gap=500ms "$post"
+	notes 'a cut request' 'POST [cut after 11 of 40 bytes]' partial-message:bytes=11 "$post"
 }
 
 in_python
 in_c
 comparison
+faults_at_requests
 if [ "${1-}" = soak ]; then
 	have Go go && in_go
 	have Java javac && in_java

@@ -18,7 +18,7 @@ static json_t *events_of(const char *script, bool fails)
 	for (size_t n; (n = strcspn(script, ",")); script += n + (script[n] != 0)) {
 		const bool reply = *script == '<';
 		const char *kind = *script == '!' ? "fault" : *script == '?' ? "omitted" : "data";
-		const size_t text = strcspn(script, ",@");
+		const size_t text = strcspn(script, ",@"), source = text + (text < n);
 
 		ns += 1000000000;
 		if (*script != '.')
@@ -27,7 +27,7 @@ static json_t *events_of(const char *script, bool fails)
 							"time_ns", ns, "read_ns", ns, "kind", kind, "from",
 							reply ? "db" : "app", "to", reply ? "app" : "db", "reply",
 							reply, "text", script + reply, text - reply, "source",
-							script + text, n - text));
+							script + source, n - source));
 	}
 	if (fails)
 		json_array_append_new(events, json_pack("{s:I, s:s}", "time_ns", ns + 1, "kind", "failure"));
@@ -45,7 +45,13 @@ static void expect(const char *found, const char *without_faults, const char *di
 		if (json_object_get(e, "excerpt"))
 			buf_addf(&text, "%s [%s] ", talk_member(e, "text"), talk_member(e, "difference"));
 	assert_string_equal(text.len ? text.data : "", differences);
-	assert_true(conversation_keep_comparison(again, first) && json_equal(again, first));
+	/* A longer recording can number the events differently. */
+	for (size_t i = 0; (e = json_array_get(again, i)); i++)
+		json_object_del(e, "index");
+	assert_true(conversation_keep_comparison(again, first));
+	for (size_t i = 0; (e = json_array_get(first, i)); i++)
+		json_object_del(e, "index");
+	assert_true(json_equal(again, first));
 	buf_clear(&text);
 	json_decref(first);
 	json_decref(again);
@@ -70,6 +76,7 @@ static void noise_is_not_shown(void **state)
 	expect("!,SET t 1700", ".,SET t 1500", "");
 	expect("PING,!,PING,PING,PING,PING,PING", "PING,PING,PING,PING", "");
 	expect("!,A,A,A,A,.,.,.,.,.,.", ".,A,A,A,A", "");
+	expect("!,A@" TALK_SOURCE_OMITTED ",!,A@1", ".,A@1,.,A@1", "");
 	expect("!,?,B", ".,A,B", "");
 	expect("!,TLS data,TLS data", ".,TLS data", "");
 }

@@ -150,6 +150,7 @@ static void sql_keeps_its_names(void **state)
 		{"select 'password ~', \"it's\", '~'", "select 'password ***, \"it's\", ***"},
 		{"select token = \"~\", a = \"t\".b", "select token = ***, a = \"t\".b"},
 		{"select 1; set app.token to ~", "select 1; set app.token ***"},
+		{"select token;\n\t", "select token;"},
 		{"select 'db://u:~@h/x'", "select 'db://u:***/x'"},
 	};
 
@@ -285,6 +286,33 @@ static void a_concurrent_request_is_no_retry(void **state)
 	assert_true(!v[1].repeats && v[3].repeats);
 }
 
+/* After two exchanges on one connection, a pool sends the same request on another. */
+static void a_request_that_succeeded_has_no_retry(void **state)
+{
+	char text[] = "INSERT";
+	struct talk_event v[7];
+
+	for (unsigned is_error = 0; is_error < 2; is_error++) {
+		for (size_t i = 0; i < ARRAY_LEN(v); i++) {
+			const bool is_reply = i == 2 || i == 4;
+
+			v[i] = (struct talk_event){.kind = TALK_DATA,
+						   .from = is_reply ? "db" : "a",
+						   .to = is_reply ? "a" : "db",
+						   .connection = i < 5 ? 1 : 2,
+						   .from_client = !is_reply,
+						   .text = text};
+		}
+		v[1] = (struct talk_event){.kind = TALK_FAULT, .from = "db", .to = ""};
+		v[2].is_forged = is_error;
+		v[3].bytes = 1;
+		v[2].arrived_ns = TALK_LATE_NS;
+		v[6] = (struct talk_event){.kind = TALK_FAILURE, .from = "", .to = ""};
+		conversation_choose(&(struct conversation){v, ARRAY_LEN(v)}, true, false);
+		assert_int_equal(v[5].repeats, is_error);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -297,6 +325,7 @@ int main(void)
 		cmocka_unit_test(an_abandoned_request_is_in_the_excerpt),
 		cmocka_unit_test(the_other_half_of_a_race_is_in_the_excerpt),
 		cmocka_unit_test(a_concurrent_request_is_no_retry),
+		cmocka_unit_test(a_request_that_succeeded_has_no_retry),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
