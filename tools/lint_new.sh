@@ -143,7 +143,7 @@ if [ ${#c[@]} != 0 ]; then
 	lint "clang-format: ${#c[@]} files" "$format" --dry-run --Werror "${c[@]}"
 	[[ $# != 0 || -n ${LINT_ALL-} ]] || mapfile -d '' c < <(changed_since_release "${c[@]}")
 	# The files of other architectures need their system headers.
-	mapfile -t c < <(printf '%s\n' "${c[@]}" | grep -vP "^$|^arch/(?!$(uname -m)/).*/")
+	mapfile -t c < <(printf '%s\n' "${c[@]}" | grep -vP "^$|^arch/(?!$(uname -m)/).*/|^tests/host/arm/programs/")
 	[ ${#c[@]} = 0 ] || lint "clang-tidy: ${#c[@]} files" clang_tidy "${c[@]}"
 fi
 if [ ${#python[@]} != 0 ]; then

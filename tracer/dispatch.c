@@ -12,6 +12,7 @@
 #include "tracer/core/vtime.h"
 #include "tracer/disk/latency.h"
 #include "tracer/fault/fault.h"
+#include "tracer/filter/outer_filter.h"
 #include "tracer/limits/enforce.h"
 #include "tracer/observe/observe.h"
 #include "tracer/preempt/life.h"
@@ -83,6 +84,8 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 
 	t->in_call = false;
 	t->reply = v;
+	if (v.kind == V_CONTINUE && outer_filter_refuses(t->call.nr)) /* the kernel would perform the carrier */
+		t->reply = FAIL(ENOSYS);
 	compilers_call_done(t);
 	record_result(s, &t->call, v.value);
 	t->thread->wait_what = NULL;

@@ -266,6 +266,10 @@ static void on_seccomp_stop(struct sim *s, struct task *t)
 	regs_get_args(&r, t->call.arg);
 	signal_stops(false);
 	watchdog_cancel_in_call(s, t);
+	if (t->call.nr == CARRIER_TRACED) { /* the guest's own syscall, which simrun refuses */
+		regs_skip_syscall(&r, -ENOSYS);
+		pt_setregs(t->tid, &r);
+	}
 	dispatch_call(s, t);
 	signal_stops(true);
 }

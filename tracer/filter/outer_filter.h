@@ -3,8 +3,8 @@
  *
  * Of all filters' results the kernel takes the highest (seccomp(2)). An errno ranks above a notification, so the
  * supervisor would never hear of such a syscall. A trap ranks higher still. So simrun's filter traps them, and the
- * thread then makes a carrier instead: a syscall that containers allow and that no kernel implements. The refused one
- * is never executed.
+ * thread then makes a carrier instead: a syscall that containers allow and that simrun refuses. The kernel
+ * executes neither.
  */
 #ifndef TRACER_FILTER_OUTER_FILTER_H
 #define TRACER_FILTER_OUTER_FILTER_H

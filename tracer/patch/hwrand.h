@@ -13,6 +13,8 @@
  * that variable they are replaced by NOPs.
  *
  * On the same way the PAUSEs of loops that only pause are made to trap: pause.h. And the functions that count edges are replaced: edges.h.
+ *
+ * Without ARCH_X86_CODE, only the instructions of arch/sysreg.h are replaced.
  */
 #ifndef TRACER_HWRAND_H
 #define TRACER_HWRAND_H

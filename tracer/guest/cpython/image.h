@@ -13,7 +13,7 @@
 /* The start of the image. Offsets count from here. */
 struct cpython_image {
 	uint32_t size;           /* with the variables that follow the image's bytes */
-	uint32_t entry;          /* it preserves the registers, and returns with "ret $128" to skip the red zone */
+	uint32_t entry;          /* it preserves the registers, and pops its return address and the red zone */
 	uint32_t names;          /* of the interpreter's functions that it calls; an empty one ends them */
 	uint32_t imports;        /* the supervisor stores their addresses there */
 	uint32_t trace_function; /* set by the supervisor: offsetof(PyThreadState, c_tracefunc) */
