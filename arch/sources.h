@@ -11,8 +11,8 @@ struct arch_sources {
 		const char *name, *text;
 	} v[SOURCES_MAX];
 	/*
-	 * A static program that prints a line with a word for each source, and exits with 1. The word is '=' and the value
-	 * that it has read. It begins with '!' instead if the program can tell that the value is the host's.
+	 * A static program that prints a line with a word for each source, and exits with 1. The word is '=' and the
+	 * value that it has read. It begins with '!' instead if the program can tell that the value is the host's.
 	 */
 	const unsigned char *program, *program_end;
 	const char *argument;

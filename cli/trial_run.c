@@ -117,7 +117,8 @@ void doctor_try_sources(struct finding *f)
 		f[i].ok = word && again && *word == '=' && !strcmp(word, again);
 		snprintf(f[i].text, sizeof f[i].text, "%s: %s", sources.v[i].text,
 			 f[i].ok ? "the same in two runs" : "guests see the host's values");
-		snprintf(f[i].advice, sizeof f[i].advice, "runs may not repeat here; report it with this output and /proc/cpuinfo");
+		snprintf(f[i].advice, sizeof f[i].advice,
+			 "runs may not repeat here; report it with this output and /proc/cpuinfo");
 	}
 	buf_clear(&script);
 }

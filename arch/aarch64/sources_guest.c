@@ -4,11 +4,11 @@
 #include <stdint.h>
 #include <sys/syscall.h>
 
-#define MIX_IN(sum, name) \
-	do { \
-		uint64_t value; \
-		__asm__ volatile("mrs %0, " name : "=r"(value) : : "cc"); \
-		(sum) = 31 * (sum) + value; \
+#define MIX_IN(sum, name)                                                                                              \
+	do {                                                                                                           \
+		uint64_t value;                                                                                        \
+		__asm__ volatile("mrs %0, " name : "=r"(value) : : "cc");                                              \
+		(sum) = 31 * (sum) + value;                                                                            \
 	} while (0)
 
 static void print(char first, uint64_t value, char last)
@@ -27,8 +27,11 @@ static uint64_t sign(uint64_t pointer, int generic)
 	uint64_t sum, code = 0;
 
 	/* Without the feature these do nothing. */
-	__asm__ volatile("mov x16, #1\n mov x17, %1\n pacia1716\n mov %0, x17\n mov x17, %1\n pacib1716\n add %0, %0, x17"
-			 : "=&r"(sum) : "r"(pointer) : "x16", "x17");
+	__asm__ volatile(
+		"mov x16, #1\n mov x17, %1\n pacia1716\n mov %0, x17\n mov x17, %1\n pacib1716\n add %0, %0, x17"
+		: "=&r"(sum)
+		: "r"(pointer)
+		: "x16", "x17");
 	if (generic)
 		__asm__ volatile(".arch armv8.3-a\n pacga %0, %1, %1" : "=r"(code) : "r"(pointer));
 	return sum + code;

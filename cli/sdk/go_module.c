@@ -53,8 +53,9 @@ static int write_file(const char *name, const char *text, struct err *e)
 	if (!*text) {
 		if (unlink(path) < 0 && errno != ENOENT)
 			rc = err_set(e, errno, "cannot remove '%s'", path);
-	} else if (whole_file_write(AT_FDCWD, temporary, O_CREAT | O_TRUNC | O_NOFOLLOW, 0666, text, strlen(text)) < 0 ||
-	    rename(temporary, path) < 0) {
+	} else if (whole_file_write(AT_FDCWD, temporary, O_CREAT | O_TRUNC | O_NOFOLLOW, 0666, text, strlen(text)) <
+			   0 ||
+		   rename(temporary, path) < 0) {
 		rc = err_set(e, errno, "cannot write '%s'", path);
 		unlink(temporary);
 	}

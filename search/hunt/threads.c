@@ -247,7 +247,8 @@ static void describe(void *self, struct hunt_scope *scope)
 		tried += conflicts && ts->known.sites[i]->used;
 	}
 	if (!ARCH_X86_CODE)
-		strvec_add(&scope->untested, "switches in native code, -preempt and watchpoints: not supported on " ARCH_NAME);
+		strvec_add(&scope->untested,
+			   "switches in native code, -preempt and watchpoints: not supported on " ARCH_NAME);
 	if (!ARCH_X86_CODE && ts->runs_with_switches && !ts->known.nsites)
 		strvec_addf(&scope->tested, "thread switches at syscalls in %" PRIu64 " run%s", ts->runs_with_switches,
 			    ts->runs_with_switches == 1 ? "" : "s");

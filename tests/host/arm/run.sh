@@ -18,7 +18,6 @@ needs() { # COMMAND...
 	capture "$@" && return
 	not_ok "$*" "$(grep -v '^  CC ' "$out_file" | tail -n 40)"
 	done_testing
-	exit
 }
 
 build() { needs "$here/build.sh" -k -j "${JOBS:-$(nproc)}" build/arm/simrun "$@"; }
@@ -35,7 +34,6 @@ build)
 	ARM_CFLAGS=${ARM_CFLAGS:--O0} build
 	answers 0 'simrun links for Arm without warnings' 'Machine: +AArch64' readelf -h "$top/build/arm/simrun"
 	done_testing
-	exit
 	;;
 guests)
 	shift

@@ -94,8 +94,8 @@ while [[ ${1-} == -* ]]; do
 	shift
 done
 [ $# -gt 0 ] || die "usage: tests/host/vm/boot.sh [-date DATE] [-user] [-with DIR] [-icount] COMMAND..."
-emulator=qemu-system-x86_64
-[ -z "${VM_ARM-}" ] || emulator=qemu-system-aarch64
+emulator='qemu-system-x86_64'
+[ -z "${VM_ARM-}" ] || emulator='qemu-system-aarch64'
 for program in "$emulator" busybox cpio mkfs.ext4 xz; do
 	command -v "$program" >/dev/null || die "$program is missing; run tools/install-deps.sh soak"
 done

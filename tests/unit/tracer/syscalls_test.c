@@ -41,7 +41,8 @@ static void names_are_the_kernels(void **state)
 
 	assert_non_null(f);
 	while (fgets(line, sizeof line, f)) {
-		if (sscanf(line, "#define __NR_%127s %ld", name, &nr) != 2 || !strcmp(name, "syscalls") || !strcmp(name, "arch_specific_syscall"))
+		if (sscanf(line, "#define __NR_%127s %ld", name, &nr) != 2 || !strcmp(name, "syscalls") ||
+		    !strcmp(name, "arch_specific_syscall"))
 			continue;
 		seen++;
 		if (!sysrow_get(nr))
