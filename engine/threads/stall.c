@@ -199,7 +199,7 @@ static void say_when(struct cause *cause, const json_t *named_hold, const json_t
 	const char *syscall = json_string_value(json_object_get(named_hold, "syscall"));
 
 	if (syscall)
-		cause_say(cause, "  the stall follows pass %lld of %s there",
+		cause_say(cause, "  the stall follows call %lld of %s there",
 			  (long long)json_integer_value(json_object_get(named_hold, "syscall_pass")), syscall);
 	else if (at)
 		cause_say(cause, "  the stall begins %lldms into the run",

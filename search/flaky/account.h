@@ -75,6 +75,7 @@ struct account_key {
 #define ACCOUNT_RUNS ACCOUNT_KEY("runs")
 #define ACCOUNT_SEARCH_MS ACCOUNT_KEY("search_ms")
 #define ACCOUNT_SKIPPED ACCOUNT_KEY("skipped")
+#define ACCOUNT_STUCK_ON_ONE_CPU ACCOUNT_KEY("stuck_on_one_cpu")
 #define ACCOUNT_UNDECIDED ACCOUNT_KEY("undecided")
 #define ACCOUNT_UNREPORTED ACCOUNT_KEY("unreported")
 

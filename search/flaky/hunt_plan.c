@@ -94,6 +94,16 @@ bool plan_is_suspect(const struct test_record *test)
 	return (activities_of(test) || test->is_group) && is_hunted_itself(test);
 }
 
+static bool is_only_possible(const struct test_record *test)
+{
+	return test->result == TEST_FLAKY && test->likelihood == LIKELIHOOD_POSSIBLE;
+}
+
+static bool awaits_first_hunt(const struct suite *s, const struct test_record *test)
+{
+	return !test->hunts && !test->abandoned_ms && may_hunt(s, test);
+}
+
 void plan_mark_unhunted(const struct suite *s)
 {
 	for (size_t i = 0; i < s->n; i++) {
@@ -117,6 +127,16 @@ static enum claim claim_of(const struct suite *s, const struct test_record *test
 	return test->has_threads || !s->o->run.for_s ? CLAIM_POSSIBLE : CLAIM_NONE;
 }
 
+/* Whether the budget could end before the first hunt of a suspect other than `except`, which may be NULL. */
+static bool suspects_wait(const struct suite *s, const struct test_record *except)
+{
+	for (size_t i = 0; s->o->run.for_s && i < s->n; i++)
+		if (s->tests[i] != except && awaits_first_hunt(s, s->tests[i]) &&
+		    claim_of(s, s->tests[i]) >= CLAIM_SUSPECT)
+			return true;
+	return false;
+}
+
 static void add_hunt(struct tasks *out, const struct suite *s, struct test_record *test, uint64_t runs)
 {
 	const uint64_t left = runs_left(s, test);
@@ -130,6 +150,8 @@ static int by_promise(const void *a, const void *b)
 	const bool x_first = x->finds.n || x->failed_before || x->is_group;
 	const bool y_first = y->finds.n || y->failed_before || y->is_group;
 
+	if (is_only_possible(x) != is_only_possible(y))
+		return is_only_possible(x) - is_only_possible(y);
 	if (x_first != y_first)
 		return y_first - x_first;
 	if (x->earlier_hunts != y->earlier_hunts)
@@ -146,7 +168,7 @@ void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];
 
-		if (!test->hunts && !test->abandoned_ms && may_hunt(s, test) && claim_of(s, test) >= least)
+		if (awaits_first_hunt(s, test) && claim_of(s, test) >= least)
 			add_hunt(out, s, test, FIRST_RUNS);
 	}
 	if (out->n)
@@ -171,6 +193,8 @@ static int64_t cost_us(const struct test_record *test, uint64_t runs)
 static int64_t weight(const struct suite *s, const struct test_record *test, int64_t left_us)
 {
 	if (!test->run_us || test->abandoned_ms || !may_hunt(s, test) || cost_us(test, HURRIED_RUNS + 1) > left_us)
+		return 0;
+	if (is_only_possible(test) && suspects_wait(s, NULL))
 		return 0;
 	return (1 + test->has_threads + 4 * (test->activities != 0) + 12 * (test->has_conflicts || test->unisolated) +
 		2 * test->has_timers) *
@@ -270,6 +294,7 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 
 	/* A first hunt has few stalls, so it leaves the long ones to the next, if -runs allows one. */
 	h->likely = test_record_likely_search(test, !test->hunts && runs_left(s, test) >= h->runs + FIRST_RUNS);
+	h->likely.suspects_wait = suspects_wait(s, test);
 	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */
 	h->skips_long_stalls = (!test->hunts && run->for_s) || test_record_has_tolerated(test);
 	if (!run->for_s)

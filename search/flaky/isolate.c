@@ -593,6 +593,7 @@ void isolation_add(struct suite *s, struct test_record *test, const json_t *acco
 	}
 	if (account_get(account, ACCOUNT_WARNINGS))
 		test_record_add_notes(test, account);
+	test->stuck_on_one_cpu &= !passes || test->suspicion != SUSPICION_STUCK;
 	if (find || passes)
 		test->abandoned_ms = 0;
 	else if (test->suspicion == SUSPICION_STUCK) /* no other run may make it a pass */

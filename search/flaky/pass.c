@@ -419,6 +419,7 @@ static bool add_outcome(struct suite *s, struct pass *pass, struct test_record *
 	} else if (state == STATE_RUNNING && account_number(account, ACCOUNT_END) == BATCH_STUCK) {
 		if (is_better_evidence(test, pass, NULL, SUSPICION_STUCK)) {
 			suspect(test, pass, NULL, SUSPICION_STUCK);
+			test->stuck_on_one_cpu = batch_run_config(&s->o->run, pass).cpus == 1 && s->o->run.cfg.cpus > 1;
 			test->abandoned_ms = (int64_t)account_number(account, ACCOUNT_WAITED_MS);
 		}
 	} else {

@@ -44,9 +44,9 @@ static const struct result_row {
 /* Flaky tests without a likely find. Their outcome and status are those of -fail-on likely. */
 static const struct result_row unlikely[LIKELIHOODS] = {
 	[LIKELIHOOD_UNDECIDED] = {"undecided", "flaky, and perhaps likely",
-				  "of those, undecided; raise -for or -shrink to tell whether they are likely",
-				  OUTCOME_ERROR, STATUS_UNKNOWN},
-	[LIKELIHOOD_POSSIBLE] = {"possible", "possibly flaky", "of those, only possible", OUTCOME_UNDECIDED,
+				  "undecided; raise -for or -shrink to tell whether they are likely", OUTCOME_ERROR,
+				  STATUS_UNKNOWN},
+	[LIKELIHOOD_POSSIBLE] = {"possible", "possibly flaky", "not likely, only possible", OUTCOME_UNDECIDED,
 				 STATUS_PASS},
 };
 
@@ -401,7 +401,7 @@ static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const st
 
 	for (size_t i = 0; i < flaky; i++)
 		counts[tests[i].likelihood]++;
-	if (counts[LIKELIHOOD_LIKELY] == flaky)
+	if (!flaky)
 		return;
 	reporter_say(r, "\nof the flaky tests: %zu likely, %zu undecided, %zu only possible%s\n",
 		     counts[LIKELIHOOD_LIKELY], counts[LIKELIHOOD_UNDECIDED], counts[LIKELIHOOD_POSSIBLE],

@@ -17,6 +17,7 @@ enum { SEED_LIMIT = 1000000, SLEEP_NS = 1000000 };
 struct account {
 	const struct task *hunt;
 	json_t *j;
+	unsigned usual_cpus;
 	timer_t patience; /* sends SIGTERM, which ends a hunt in good order */
 	bool has_timer, has_failed;
 };
@@ -90,6 +91,8 @@ static bool see_run(void *ctx, const struct trial *t)
 	if (t->run <= TEST_OPENING_RUNS)
 		account_set_number(j, ACCOUNT_OPENING_MS,
 				   account_number(j, ACCOUNT_OPENING_MS) + (uint64_t)t->res.real_ms);
+	account_set_if(j, ACCOUNT_STUCK_ON_ONE_CPU,
+		       t->res.cls == CLASS_TIMEOUT && t->cfg.cpus == 1 && ((struct account *)ctx)->usual_cpus > 1);
 	account_set_if(j, ACCOUNT_MATCHED, t->res.matched_output);
 	account_set_if(j, ACCOUNT_SKIPPED, skipped);
 	account_set_if(j, ACCOUNT_UNREPORTED, state == STATE_WAITING && !test->passes);
@@ -154,7 +157,7 @@ static void set_budget(struct run_options *run, const struct task *h, uint64_t g
 int test_hunt(const struct task *h, const struct suite *s)
 {
 	struct hunt_options *o = s->o;
-	struct account account = {.hunt = h, .j = json_object()};
+	struct account account = {.hunt = h, .j = json_object(), .usual_cpus = o->run.cfg.cpus};
 	struct sigevent end = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGTERM};
 	const struct hunt_watcher watcher = {&account, see_run, see_end};
 	int status;

@@ -116,13 +116,13 @@ void test_record_add_find(struct test_record *test, struct find *find)
 		const bool retried = lacks_cause(earlier) && is_likely(test, earlier) && is_likely(test, find) &&
 				     failure_same_symptom(&earlier->failure, &find->failure);
 		const bool repeated = unlikely_alike(test, earlier, find);
-		const bool is_shorter =
-			rate_find(find, test->limits).delay_ns < rate_find(earlier, test->limits).delay_ns;
+		const bool says_more = !earlier->shrunk || rate_find(find, test->limits).delay_ns <
+								   rate_find(earlier, test->limits).delay_ns;
 
 		if (!retried && !repeated && !accepted_alike(earlier, find))
 			continue;
 		earlier->count = find->count += earlier->count;
-		test->finds.v[i] = (retried || (repeated && is_shorter)) && find->shrunk ? find : earlier;
+		test->finds.v[i] = (retried || (repeated && says_more)) && find->shrunk ? find : earlier;
 		find_free(test->finds.v[i] == find ? earlier : find);
 		return;
 	}
@@ -174,13 +174,16 @@ bool test_record_covers(const struct test_record *test, const struct test_record
 
 struct likely_search test_record_likely_search(const struct test_record *test, bool may_begin_short)
 {
-	struct likely_search search = {test->limits, may_begin_short && !test->limits.failed_natively, false};
+	struct likely_search search = {.limits = test->limits,
+				       .begins_short = may_begin_short && !test->limits.failed_natively};
 
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *find = test->finds.v[i];
-
-		search.knows_margin |= find->stall_ns && !find->demands.stalls_reply && find_fails_command(find) &&
+		const bool is_margin = find->stall_ns && !find->demands.stalls_reply && find_fails_command(find) &&
 				       rate_find(find, test->limits).likelihood == LIKELIHOOD_POSSIBLE;
+
+		search.knows_margin |= is_margin;
+		search.margin_is_shrunk |= is_margin && find->shrunk;
 	}
 	return search;
 }
@@ -283,6 +286,7 @@ void test_record_add_hunt(struct test_record *test, const json_t *account)
 	test->has_threads |= account_flag(account, ACCOUNT_HAS_THREADS);
 	test->has_timers |= account_flag(account, ACCOUNT_HAS_TIMERS);
 	test->has_conflicts |= account_flag(account, ACCOUNT_HAS_CONFLICTS);
+	test->stuck_on_one_cpu |= account_flag(account, ACCOUNT_STUCK_ON_ONE_CPU);
 	test->was_hunted |= runs > 1;
 	test->learns = account_number(account, ACCOUNT_LAST_NEW_RUN) * 2 > runs;
 	if (runs) {
@@ -336,13 +340,16 @@ static enum test_result name_failure(struct test_record *test)
 
 static enum test_result name_doubt(struct test_record *test)
 {
+	static const char one_cpu[] = "it had one CPU, on which a busy loop can be very slow; -cpus 2 avoids such runs";
+
 	buf_add(&test->reason, test->problem.data, test->problem.len);
+	if (!test->problem.len && finds_failures(&test->finds) && test->stuck_on_one_cpu)
+		buf_addf(&test->reason, "a run exceeded -timeout; %s", one_cpu);
 	if (test->problem.len || finds_failures(&test->finds))
 		return TEST_CANNOT_RUN;
 	if (test->abandoned_ms && !test->unconfirmed)
-		buf_addf(&test->reason,
-			 "a run was abandoned after %.1fs, to leave time for the other tests; raise -for",
-			 (double)test->abandoned_ms / 1000);
+		buf_addf(&test->reason, "a run was abandoned after %.1fs, to leave time for the other tests; %s",
+			 (double)test->abandoned_ms / 1000, test->stuck_on_one_cpu ? one_cpu : "raise -for");
 	else if (test->unconfirmed)
 		buf_addf(&test->reason, "it failed %s, and was not isolated in time; raise -for: %s",
 			 test->suspect_in->tests.n > 1 ? "because of other tests, its seed or an unusual clock"

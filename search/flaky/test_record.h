@@ -63,16 +63,17 @@ struct test_record {
 	struct buf notes;         /* printable, indented lines: the warnings and hints of its first run */
 	uint64_t hunts, skips;
 	uint64_t passed_alone, failed_alone;
-	bool passed_in_order; /* among the other tests, in the runner's order */
-	bool passed_whole;    /* with all its subtests */
-	bool searched;        /* it has had a run other than the plain one */
-	bool needs_host;      /* `likely` names a server of the host */
-	bool matched;         /* a run printed what -until-output looks for */
-	bool unreported;      /* a run that selected it has passed without a word about it */
-	bool has_suite;       /* it can be run among other tests, */
-	bool suite_tried;     /* and has been */
-	bool pollutes;        /* another test fails after it */
-	int64_t abandoned_ms; /* how long a run had lasted that is yet to be repeated; 0: there is none */
+	bool passed_in_order;  /* among the other tests, in the runner's order */
+	bool passed_whole;     /* with all its subtests */
+	bool searched;         /* it has had a run other than the plain one */
+	bool needs_host;       /* `likely` names a server of the host */
+	bool matched;          /* a run printed what -until-output looks for */
+	bool unreported;       /* a run that selected it has passed without a word about it */
+	bool has_suite;        /* it can be run among other tests, */
+	bool suite_tried;      /* and has been */
+	bool pollutes;         /* another test fails after it */
+	bool stuck_on_one_cpu; /* a run to which the search gave one CPU has timed out, or was abandoned */
+	int64_t abandoned_ms;  /* how long a run had lasted that is yet to be repeated; 0: there is none */
 
 	enum suspicion suspicion;
 	const struct pass *suspect_in;

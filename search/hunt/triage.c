@@ -443,7 +443,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	find_add_group(fresh, group);
 	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
-	if (x->may_shrink && x->t->dir && !tr->en->tally.signal && !triage_repeats_margin(tr, fresh)) {
+	if (x->may_shrink && x->t->dir && !tr->en->tally.signal && !triage_skips_margin(tr, fresh)) {
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 

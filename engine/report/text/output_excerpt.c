@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/result/conversation/conversation.h"
+#include "run/result/symptom/printed.h"
 #include "run/result/symptom/symptom.h"
 #include "run/result/trace/lines.h"
 
@@ -116,8 +117,19 @@ static bool is_client(const struct output_excerpt *x, const char *node)
 	return false;
 }
 
-static int take_line(void *ctx, const struct spool_line *line)
+static struct spool_line without_test_event(struct spool_line line)
 {
+	static const char mark[] = TEST_EVENT_MARK "{";
+	const char *event = line.len ? memmem(line.text, line.len, mark, strlen(mark)) : NULL;
+
+	if (event)
+		line.len = (size_t)(event - line.text);
+	return line;
+}
+
+static int take_line(void *ctx, const struct spool_line *whole)
+{
+	const struct spool_line shown = without_test_event(*whole), *line = &shown;
 	struct picker *p = ctx;
 	struct other_node *other = other_node(p, line->node);
 

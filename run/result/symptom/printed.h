@@ -35,4 +35,7 @@ bool text_matches(const char *text, const char *pattern, struct captures *c);
 size_t printed_find(const struct printed *p, size_t from, size_t to, const char *pattern, struct captures *c);
 const char *past_blanks(const char *text);
 
+/* Begins an event that simrun's own script prints in a test runner. It may follow a test's unfinished line. */
+#define TEST_EVENT_MARK "simrun-test: "
+
 #endif

@@ -7,8 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define EVENT_MARK "simrun-test: "
-
 enum { NO_ADAPTER = -1 };
 
 /* A test's output may lack its last newline, so not every pattern is anchored. The first that matches counts. */
@@ -55,8 +53,9 @@ static enum test_state state_of(const char *word)
 
 static bool read_event(const char *line, struct progress *out)
 {
-	const char *mark = strstr(line, EVENT_MARK "{");
-	json_t *j = mark ? json_loads(mark + strlen(EVENT_MARK), JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, NULL) : NULL;
+	const char *mark = strstr(line, TEST_EVENT_MARK "{");
+	json_t *j =
+		mark ? json_loads(mark + strlen(TEST_EVENT_MARK), JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, NULL) : NULL;
 	const char *state = json_object_iter_key(json_object_iter(j));
 
 	if (word_in(state, "started passed failed skipped")) {

@@ -97,7 +97,7 @@ void rating_describe(struct rating rating, struct buf *out)
 	if (!is_decided)
 		buf_adds(out, ", but may not need that");
 	else if (rating.limit_ns)
-		buf_addf(out, ", and not with %s", limit);
+		buf_addf(out, ", and not with %s, the limit for a likely find", limit);
 	buf_addc(out, '\n');
 }
 

@@ -34,8 +34,8 @@ struct likely_limits {
 struct likely_search {
 	struct likely_limits limits;
 	bool begins_short; /* its first stalls are those of a likely find, for the timeouts that these exceed */
-	bool knows_margin; /* the test has a possible find with a stall: most stalls are short, and long ones not shrunk
-			    */
+	bool knows_margin; /* the test has a possible find with a stall, so most stalls are short */
+	bool margin_is_shrunk, suspects_wait; /* that find is shrunk; other tests have yet to get a hunt */
 };
 
 /* The longest delays with which a find is likely. */

@@ -60,10 +60,14 @@ void triage_rate(struct triage *tr, struct find *find)
 		try_short_delays(tr, find, rating);
 }
 
-bool triage_repeats_margin(struct triage *tr, struct find *find)
+bool triage_skips_margin(struct triage *tr, struct find *find)
 {
-	if (!tr->o->likely || !tr->o->likely->knows_margin || !find->stall_ns || find->demands.stalls_reply ||
-	    find->stall_ns > tr->o->max_stall_ns)
+	const struct likely_search *search = tr->o->likely;
+
+	if (!search || !find->stall_ns || find->demands.stalls_reply || find->stall_ns > tr->o->max_stall_ns)
+		return false;
+	if (!search->margin_is_shrunk &&
+	    (!search->suspects_wait || budget_may_resume(triage_left_ms(tr), tr->usual_ms)))
 		return false;
 	triage_rate(tr, find);
 	return rating_of(tr, find).likelihood == LIKELIHOOD_POSSIBLE;

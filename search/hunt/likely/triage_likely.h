@@ -6,8 +6,11 @@
 
 /* Decides an undecided find in one run, which has no outage and only the delays of a likely find. */
 void triage_rate(struct triage *tr, struct find *find);
-/* Whether the unshrunk find only shows again that its test fails with a long stall. It may take a run. */
-bool triage_repeats_margin(struct triage *tr, struct find *find);
+/*
+ * Whether the find stays unshrunk: it needs a long stall, and its test has such a find, or shrinking would take the
+ * time of other tests. It may take a run.
+ */
+bool triage_skips_margin(struct triage *tr, struct find *find);
 /* Whether the failed run is likely as it is, and the symptom has finds, none of which is likely or known. */
 bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t group);
 /* Whether `find` would be hidden as a part of the earlier one. */

@@ -9,7 +9,8 @@ ratings() {
 stalls() {
 	capture cc -g margins.c -o margins
 	for test in ample crash hidden short third tight; do echo "add_test($test ./margins $test)"; done >CTestTestfile.cmake
-	answers 1 'a possible find fails by default' '^  only possible: .* 100ms, and not with 30ms$' "${flaky[@]}" -runs 30 ctest -R ample
+	answers 1 'a possible find fails by default' '^  only possible: .* 100ms, and not with 30ms, the limit for a likely find$' \
+		"${flaky[@]}" -runs 30 ctest -R ample
 	silent 'it is short' 'page:|debug:'
 	says 'it keeps the line for scripts' '^reproduce: simrun replay '
 	equal 'its test gets all runs, and has the find once' "$(member ample '"\(.runs) \(.finds | length)"')" '30 1'
@@ -17,6 +18,7 @@ stalls() {
 
 	exits 1 'likely finds fail -fail-on likely' "${likely[@]}" -runs 5 ctest -R 'ample|crash|tight'
 	equal 'they come first' "$(ratings)" 'tight:likely crash:likely ample:possible'
+	says 'the others have a heading' '^not likely, only possible:$'
 	says 'JUnit fails only those' 'tests="3" failures="2" errors="0" skipped="1"' "$work/junit.xml"
 	exits 1 'without shrinking' "${likely[@]}" -runs 5 -shrink 0 -until-fail ctest -R 'ample|tight'
 	equal 'one run decides, and -until-fail waits for a likely find' "$(ratings)" 'tight:likely ample:possible'
@@ -24,8 +26,9 @@ stalls() {
 	exits 1 'a stall hides no crash' "${likely[@]}" -runs 60 ctest -R hidden
 	equal 'the crash is first' "$(member hidden '[.finds[] | .message[:7], .likelihood] | join(" ")')" 'SIGSEGV likely Asserti possible'
 	answers 1 'nor a shorter stall at the same assertion' 'is 2[01]ms late in oversleep_ms' "${likely[@]}" -runs 150 ctest -R third
-	says 'the pass is named' 'the stall follows pass 3 of clock_nanosleep there'
+	says 'the call is named' 'the stall follows call 3 of clock_nanosleep there'
 	answers 1 'a short stall comes first' 'short: failed in 1 of 5 runs' "${likely[@]}" -runs 30 ctest -R short
+	says 'likely tests alone are counted too' '^of the flaky tests: 1 likely, 0 undecided, 0 only possible$'
 
 	answers 0 'a shard accepts a possible find' '0 likely, 0 undecided, 1 only possible$' "${likely[@]}" -runs 5 -shard 1/1 ctest -R ample
 	answers 0 'so does the merge' '^1 test: 0 passed, 1 flaky' simrun merge -junit "$work/merged.xml"
@@ -53,7 +56,14 @@ orders() {
 	equal 'it is likely' "$(member panic '.finds[0] | "\(.likelihood) \(.delay_ns > 30000000)"')" 'likely true'
 }
 
+events() {
+	printf 'wrong\nsimrun-test: {"failed":"a"}\nhalf simrun-test: {"passed":"b"}\nlast\n' >printed
+	answers 1 "an excerpt keeps the text before a runner's event" 'driver \| half $' "${flaky[@]}" -runs 2 -shrink 0 sh -c 'cat printed; exit 1'
+	silent 'and has no event' 'simrun-test'
+}
+
 enter margins
+events
 have stalls ctest && stalls
 outages
 have orders go && cd go && orders

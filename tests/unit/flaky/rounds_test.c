@@ -2,6 +2,7 @@
 #define sweep_now_ms simulated_now_ms
 #include "search/flaky/rounds.c" // NOLINT(bugprone-suspicious-include)
 
+#include "search/flaky/batch_run.h"
 #include "search/flaky/runners/runner.h"
 
 #include <setjmp.h>
@@ -52,19 +53,22 @@ void tasks_end(void)
 {
 }
 
-static int64_t time_of_hunts(int64_t one_pass_ms)
+/* Each test is a suspect that has passed once. */
+static struct suite open_suite(size_t n)
 {
-	char name[] = "test";
-	struct test_unit unit = {.name = name, .runner = &unittest_runner};
-	struct listed_test listed[TESTS];
-	struct hunt_options o = {0};
-	struct engine en = {0};
+	static char name[] = "test";
+	static struct listed_test listed[TESTS], *first = listed;
+	static struct test_unit unit = {
+		.name = name, .runner = &unittest_runner, .tests = &first, .flags = UNIT_PARALLEL};
+	static struct hunt_options o;
+	static struct engine en;
 	struct suite s = {.en = &en, .o = &o};
 
+	en = (struct engine){0};
 	run_options_init(&o.run);
 	o.run.for_s = BUDGET_MS / 1000;
 	o.run.jobs = 1;
-	for (size_t i = 0; i < TESTS; i++) {
+	for (size_t i = 0; i < n; i++) {
 		struct test_record *test;
 
 		listed[i] = (struct listed_test){.name = name, .unit = &unit};
@@ -74,12 +78,26 @@ static int64_t time_of_hunts(int64_t one_pass_ms)
 		test_record_count(test, OUTCOME_PASSED, 1);
 		test_record_settle(test);
 	}
+	return s;
+}
+
+static void close_suite(struct suite *s)
+{
+	struct run_options *run = &s->o->run;
+
+	suite_clear(s);
+	run_options_clear(run);
+}
+
+static int64_t time_of_hunts(int64_t one_pass_ms)
+{
+	struct suite s = open_suite(TESTS);
+
 	now_ms = hunts_ms = 0;
 	pass_ms = one_pass_ms;
 	rounds_run(&s);
 	assert_true(s.batches[0]->passes >= 2);
-	suite_clear(&s);
-	run_options_clear(&o.run);
+	close_suite(&s);
 	return hunts_ms;
 }
 
@@ -95,10 +113,61 @@ static void hunts_precede_a_pass_that_cannot_end(void **state)
 	assert_in_range(time_of_hunts(40000), 10000, 11000);
 }
 
+static void suspects_precede_a_possible_find(void **state)
+{
+	struct suite s = open_suite(2);
+	struct test_record *possible = s.tests[0], *suspect = s.tests[1];
+	struct tasks tasks = {0};
+
+	possible->result = TEST_FLAKY;
+	possible->likelihood = LIKELIHOOD_POSSIBLE;
+	possible->turns = 1;
+	plan_first_hunts(&tasks, &s, CLAIM_SUSPECT);
+	assert_true(tasks.n == 2 && tasks.v[0].test == suspect);
+	assert_true(plan_limit_hunt(&tasks.v[1], &s, BUDGET_MS) && tasks.v[1].likely.suspects_wait);
+
+	tasks.n = 0;
+	possible->hunts = 1;
+	possible->run_us = RUN_MS * INT64_C(1000);
+	plan_later_hunts(&tasks, &s, BUDGET_MS, BUDGET_MS);
+	assert_int_equal(tasks.n, 0);
+	suspect->hunts = 1;
+	plan_later_hunts(&tasks, &s, BUDGET_MS, BUDGET_MS);
+	assert_true(tasks.n == 1 && tasks.v[0].test == possible);
+	assert_true(plan_limit_hunt(tasks.v, &s, BUDGET_MS) && !tasks.v->likely.suspects_wait);
+	free(tasks.v);
+	close_suite(&s);
+}
+
+static void an_abandoned_pass_names_its_one_cpu(void **state)
+{
+	json_t *account =
+		json_pack("{s:i, s:i, s:b, s:[{s:i}]}", ACCOUNT_END.name, BATCH_STUCK, ACCOUNT_WAITED_MS.name, 3000,
+			  ACCOUNT_IN_TEST.name, true, ACCOUNT_TESTS.name, ACCOUNT_STATE.name, STATE_RUNNING);
+	unsigned named = 0;
+
+	for (uint64_t number = 1; number <= 40; number++) {
+		struct suite s = open_suite(1);
+		struct pass *pass = pass_like(&(struct pass){.batch = s.batches[0], .number = number});
+		const bool has_one = batch_run_config(&s.o->run, pass).cpus == 1;
+
+		assert_null(pass_add(&s, pass, account));
+		assert_int_equal(s.tests[0]->result, TEST_NOT_REACHED);
+		assert_non_null(strstr(s.tests[0]->reason.data, has_one ? "-cpus 2 avoids" : "raise -for"));
+		named += has_one;
+		suite_release_pass(&s, pass);
+		close_suite(&s);
+	}
+	assert_in_range(named, 1, 20);
+	json_decref(account);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(hunts_get_half),
-					   cmocka_unit_test(hunts_precede_a_pass_that_cannot_end)};
+					   cmocka_unit_test(hunts_precede_a_pass_that_cannot_end),
+					   cmocka_unit_test(suspects_precede_a_possible_find),
+					   cmocka_unit_test(an_abandoned_pass_names_its_one_cpu)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
