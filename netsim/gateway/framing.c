@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { CRLF = 2 };
+/* Lines cost time for each byte, so a stream of another protocol must not pass for an endless one. */
+enum { CRLF = 2, LONGEST_LINE = 16 << 10 };
 
 static const uint64_t number_max = 1ULL << 40;
 
@@ -187,13 +188,14 @@ static void take_of_line(struct framing *f, char byte)
 		f->state = f->is_resp ? resp_line(f) : http_line(f);
 		f->line_len = 0;
 		f->line_end[last] = 0;
-	} else if (!byte) {
+	} else if (!byte || f->line_len == LONGEST_LINE) {
 		f->state = FRAMING_LOST;
 	} else if (byte != '\r') {
 		memmove(f->line_end, f->line_end + 1, last);
 		f->line_end[last] = (char)toupper((unsigned char)byte);
 		if (f->line_len < sizeof f->line)
-			f->line[f->line_len++] = f->line_end[last];
+			f->line[f->line_len] = f->line_end[last];
+		f->line_len++;
 	}
 }
 

@@ -33,6 +33,7 @@ http 'the rest of a pipeline is not executed' '504 Gateway EOF 200 n=1' $error,e
 http 'an error does not overtake a response' '200 n=1 200 n=2 200 n=2' $error,when=2 "$post" "$post"
 says 'and the warning says so' 'begins no request that can get it'
 http 'a body is no request' '200 n=1 200 n=1' error-reply:data=^GET 'POST / HTTP/1.1|Content-Length: 18||' "$get"
+http 'a very long line ends the framing' '200 n=0 200 n=1 200 n=1' $error "GET / HTTP/1.1|X: $(printf %017000d 0)||" '' "$post"
 http 'HTTP gets no error of Redis' '200 n=1 200 n=1' $error,error=loading "$post"
 http 'a timed error waits for a request' '200 n=1 503 Service EOF' error-reply:at=500ms "${post%b}" '' b
 
