@@ -24,11 +24,23 @@ func listArticles(db *sql.DB) error {
 	return rows.Err()
 }
 
+// Faults can hit the set-up too.
+func createArticles(db *sql.DB) (err error) {
+	for i := 0; i < 60; i++ {
+		_, err = db.Exec("CREATE TABLE IF NOT EXISTS articles AS " +
+			"SELECT id, repeat('text ', 100) AS body FROM generate_series(1, 50) id")
+		if err == nil {
+			break
+		}
+		time.Sleep(5 * time.Second)
+	}
+	return err
+}
+
 func main() {
 	db, err := sql.Open("postgres", "sslmode=disable connect_timeout=5")
 	must(err)
-	_, err = db.Exec("CREATE TABLE articles AS SELECT id, repeat('text ', 100) AS body FROM generate_series(1, 50) id")
-	must(err)
+	must(createArticles(db))
 	simrun("setup-complete")
 	for i := 0; i < 10; i++ {
 		if err := listArticles(db); err != nil {
