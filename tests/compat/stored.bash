@@ -81,6 +81,12 @@ equal 'the release has stored the site' 1 "$(grep -c '"file": *"spin"' .simrun/s
 run "$new" -keep -seed 2 ./spin
 equal 'sites.json is used' "$sites" "$(jq -cS .config.counting_sites .simrun/seed-2/run.json)"
 
+if ((format == 4)); then
+	enter_with setup
+	recorded 'no event at the end of set-up' 'all(.verdict == "pass")' -fault crash:node=app,event=setup_complete \
+		sh -c 'SIMRUN_NODE=app sh -c "mkdir once || simrun fail restarted; sleep 9" & sleep 1; simrun setup-complete; sleep 5'
+fi
+
 # A refused syscall does not count for %any.
 enter_with aio
 gcc -D_GNU_SOURCE -pthread -o steps "$top/tests/faults/aio/steps.c" || exit 1
