@@ -16,6 +16,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault.h"
+#include "tracer/fault/fault_engine.h"
 #include "tracer/files/collect.h"
 #include "tracer/files/test_reports.h"
 #include "tracer/files/exec_command.h"
@@ -124,6 +125,8 @@ static void on_reseed(struct sim *s)
 
 static void on_proc_ended(struct sim *s, struct proc *p)
 {
+	if (s->faults)
+		fault_watch_exit(s->faults, p);
 	stage_proc_ended(s, p);
 	if (s->templates)
 		templates_proc_ended(s, p);

@@ -51,6 +51,8 @@ enum clock_need clock_explain(struct clock_search *cs, const struct clock_prober
 /* Whether clock_explain() has blamed the date; and whether any late date would do. */
 bool clock_blames_date(const struct causes *causes);
 bool clock_blames_expiry(const struct causes *causes);
+/* Whether it has blamed an expiry, but shown that only for later dates than this. */
+bool clock_precedes_expiry(const struct causes *causes, int64_t epoch_s);
 
 /* Whether a failure of this run counts even without clock_explain(), because a healthy machine has such a clock. */
 bool clock_is_ordinary(const struct run_config *cfg, const struct buf *ticks);

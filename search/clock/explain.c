@@ -218,6 +218,16 @@ static bool is_near_midnight(int64_t epoch_s)
 	return (epoch_s % DAY + NEARBY_S / 2) % DAY < NEARBY_S;
 }
 
+/* The first time after `after_s` that has the month, day and time of `epoch_s`. */
+static int64_t anniversary(time_t epoch_s, int64_t after_s)
+{
+	struct tm tm = {0};
+
+	for (gmtime_r(&epoch_s, &tm); epoch_s <= after_s; epoch_s = timegm(&tm))
+		tm.tm_year++;
+	return epoch_s;
+}
+
 /* Returns the kind of cause, and the beginning of its sentence. */
 static enum kind classify_date(struct explanation *x, const char **words)
 {
@@ -233,11 +243,11 @@ static enum kind classify_date(struct explanation *x, const char **words)
 		else
 			return MIDNIGHT;
 	}
-	/* The control has the usual weekday, time and season. One alone could fail by a seed that the clock gives. */
+	/* One control has the usual weekday, and the other the usual month and day. Both have the usual time. */
 	control_s = usual_s + ((at_s - usual_s) / WEEKS_OF_YEAR + 1) * WEEKS_OF_YEAR;
 	*words = "needs a later date, as if a certificate or a fixed date has expired";
 	/* A long run may cross the same boundary in the controls, but not if it starts after that boundary. */
-	if (fails_at(x, control_s) && fails_at(x, control_s + WEEKS_OF_YEAR) &&
+	if (fails_at(x, control_s) && fails_at(x, anniversary(usual_s, control_s)) &&
 	    (x->length_s < CLOCK_LONG_RUN_S || fails_at(x, at_s + x->length_s)))
 		return EXPIRY;
 	if (fails_at(x, at_s - at_s % DAY + usual_s % DAY))
@@ -280,6 +290,15 @@ static bool has_kind(const struct causes *causes, enum kind kind)
 bool clock_blames_expiry(const struct causes *causes)
 {
 	return has_kind(causes, EXPIRY);
+}
+
+bool clock_precedes_expiry(const struct causes *causes, int64_t epoch_s)
+{
+	/* The runs across one boundary start at different times of its eve. */
+	for (size_t i = 0; i < causes->n; i++)
+		if (!strcmp(causes->v[i].kind, kinds[EXPIRY].name))
+			return epoch_s + DAY < json_integer_value(json_object_get(causes->v[i].details, "epoch_s"));
+	return false;
 }
 
 bool clock_blames_date(const struct causes *causes)

@@ -500,7 +500,7 @@ bool starts_are_shared(const struct starts *st)
 
 void starts_describe(const struct starts *st, struct hunt_scope *scope)
 {
-	char end[32];
+	char end[32], except[48] = "";
 
 	if (st->shared_runs)
 		strvec_addf(&scope->tested,
@@ -510,7 +510,9 @@ void starts_describe(const struct starts *st, struct hunt_scope *scope)
 	if (!st->h->spares_startup)
 		return;
 	duration_print(st->first.time_ns / NS_PER_MS * NS_PER_MS, end, sizeof end);
-	strvec_addf(&scope->untested, "faults during start-up, except in %" PRIu64 " run%s; it ends at %s, with %s",
-		    st->exposed_runs, st->exposed_runs == 1 ? "" : "s", end,
+	if (st->exposed_runs)
+		snprintf(except, sizeof except, ", except in %" PRIu64 " run%s", st->exposed_runs,
+			 st->exposed_runs == 1 ? "" : "s");
+	strvec_addf(&scope->untested, "faults during start-up%s; it ends at %s, with %s", except, end,
 		    st->first.said ? "setup-complete" : "a client's request (simrun setup-complete sets another end)");
 }

@@ -110,6 +110,7 @@ static bool fits(struct trial *t, const struct find *find)
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
 		return false;
 	if ((clock_blames_date(&find->causes) && !t->cfg.usual_epoch_s) ||
+	    clock_precedes_expiry(&find->causes, t->cfg.epoch_s) ||
 	    (find->lacks_retry && !cause_hints_at_retry(t->res.hints.data, t->res.hints.len)))
 		return false;
 	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))

@@ -70,17 +70,6 @@ struct generator {
 	struct rng rng;
 };
 
-/* What the driver has done on TCP sockets since it last received data. See fault_retry.c. */
-struct driver_request {
-	int64_t reply_ns;          /* when that was */
-	int64_t first_ns, last_ns; /* of its connects and sends since then */
-	int64_t broken_ns;         /* when a receive last failed or met the end of the stream */
-	bool begun;                /* there is one */
-	bool unanswered;           /* it has connected, or a connection has broken */
-	bool got_error;            /* the reply is an injected error, or an HTTP server error during an outage */
-	unsigned status_bytes;     /* so much of the reply has been read, and all of it fits such an HTTP error */
-};
-
 struct faults {
 	struct sim *s;
 	const struct fault_config *cfg;
@@ -108,7 +97,7 @@ struct faults {
 	struct fault_journal *journal; /* NULL: the plan cannot change. See fault_journal.h */
 	int64_t head_start_ns; /* fault_draw_since() */
 	int64_t origin_ns;   /* the run's start, on its clock */
-	struct driver_request request;
+	struct retry_watch *retries; /* fault_retry.c; NULL until the driver has used TCP */
 	struct buf messages; /* a log, for the journal and the observer */
 	bool awaits_message; /* some fault may */
 };
@@ -209,6 +198,8 @@ bool fault_log_has_all_messages(const struct faults *fs);
 
 /* A syscall has completed. */
 void fault_watch_request(struct faults *fs, struct call *c, int64_t result);
+/* A process has ended. */
+void fault_watch_exit(struct faults *fs, struct proc *p);
 
 /* ---- fault_select.c ---- */
 

@@ -17,6 +17,41 @@
 /* Attempts within this time are one request: a client may try each address of a name, or send in pieces. */
 enum { ONE_REQUEST_NS = 50 * 1000 * 1000 };
 
+/* A restarted server needs about this long until it serves again. */
+static const int64_t restart_ns = 2 * NS_PER_S;
+
+/* A shell reads its script from a descriptor that is at least this. */
+enum { FIRST_SCRIPT_FD = 10, JOBS_MAX = 16 };
+
+/* What some of the driver's processes have done on TCP sockets since they last received data. */
+struct driver_request {
+	int64_t reply_ns;          /* when that was */
+	int64_t first_ns, last_ns; /* of their connects and sends since then */
+	int64_t broken_ns;         /* when a receive last failed or met the end of the stream */
+	bool begun;                /* there is one */
+	bool unanswered;           /* it has connected, or a connection has broken */
+	bool got_error;            /* the reply is an injected error, or an HTTP server error that a fault explains */
+	unsigned status_bytes;     /* so much of the reply has been read, and all of it fits such an HTTP error */
+};
+
+/*
+ * A background job of a shell. No syscall shows whether the script tests its status. So a job that gave up explains a
+ * failure only if the shell has learnt nothing else since: it has read no data, and its other commands have succeeded.
+ */
+struct job {
+	int pid, shell; /* 0: the slot is free */
+	int reader;     /* another command of the shell that has read data and still runs; or 0 */
+	bool gave_up, shell_knows_more;
+	struct driver_request request;
+};
+
+struct retry_watch {
+	struct driver_request all, foreground;
+	struct job jobs[JOBS_MAX];
+};
+
+/* ---- requests ---- */
+
 enum step { STEP_NONE, STEP_CONNECT, STEP_SEND, STEP_RECEIVE };
 
 static enum step step_of(long nr)
@@ -56,11 +91,26 @@ static bool is_in_outage(const struct faults *fs)
 	return false;
 }
 
-static bool has_injected_error(const struct faults *fs)
+/* Whether the server may have lost one of its own requests. An error after a mere delay can be a race. */
+static bool explains_server_error(const struct faults *fs, const struct driver_request *r)
+{
+	list_each(f, &fs->all, struct fault, link) {
+		const bool broke_request = f->effect[EFFECT_CONNECTIONS_RESET] || f->effect[EFFECT_CONNECTIONS_ENDED] ||
+					   f->effect[EFFECT_ERROR_REPLIES];
+
+		if (broke_request && MAX(f->first_ns, f->ended_ns) >= r->first_ns)
+			return true;
+		if (fault_kind_has(f->spec.kind, "downtime") && f->ended_ns && f->ended_ns + restart_ns >= r->first_ns)
+			return true;
+	}
+	return is_in_outage(fs);
+}
+
+static bool has_injected_error(const struct faults *fs, const struct driver_request *r)
 {
 	list_each(f, &fs->all, struct fault, link)
 		if (f->effect[EFFECT_ERROR_REPLIES] && !f->message.from &&
-		    f->first_ns >= fs->request.last_ns - fs->s->cfg->call_cost_ns)
+		    f->first_ns >= r->last_ns - fs->s->cfg->call_cost_ns)
 			return true;
 	return false;
 }
@@ -81,12 +131,10 @@ static bool follow_status(struct driver_request *r, struct call *c, size_t size)
 	return true;
 }
 
-static void take_reply(struct faults *fs, struct call *c, size_t size)
+static void take_reply(const struct faults *fs, struct driver_request *r, struct call *c, size_t size)
 {
-	struct driver_request *r = &fs->request;
-
-	r->got_error = r->begun && has_injected_error(fs);
-	if (r->got_error || (r->begun && is_in_outage(fs) && follow_status(r, c, size))) {
+	r->got_error = r->begun && has_injected_error(fs, r);
+	if (r->got_error || (r->begun && explains_server_error(fs, r) && follow_status(r, c, size))) {
 		r->unanswered = r->got_error;
 		r->broken_ns = fault_now(fs);
 	} else {
@@ -94,19 +142,16 @@ static void take_reply(struct faults *fs, struct call *c, size_t size)
 	}
 }
 
-void fault_watch_request(struct faults *fs, struct call *c, int64_t result)
+static void follow_request(const struct faults *fs, struct driver_request *r, struct call *c, int64_t result)
 {
 	const enum step step = step_of(c->nr);
 	const bool failed =
 		result == -ECONNRESET || result == -EPIPE || result == -ETIMEDOUT || result == -EHOSTUNREACH;
-	struct driver_request *r = &fs->request;
 
-	if (step == STEP_NONE || sim_node_of(fs->s, c->proc)->index || !is_on_tcp(c))
-		return;
 	if (step == STEP_RECEIVE && r->got_error) /* the rest of that reply */
 		return;
 	if (step == STEP_RECEIVE && result > 0) {
-		take_reply(fs, c, (size_t)result);
+		take_reply(fs, r, c, (size_t)result);
 	} else if (step == STEP_RECEIVE) {
 		if (r->begun && (failed || !result)) {
 			r->unanswered = true;
@@ -125,9 +170,8 @@ void fault_watch_request(struct faults *fs, struct call *c, int64_t result)
 }
 
 /* A fault that began after the request had ended is not its cause. The request may only have probed the port. */
-static bool request_met_fault(const struct faults *fs)
+static bool request_met_fault(const struct faults *fs, const struct driver_request *r)
 {
-	const struct driver_request *r = &fs->request;
 	const int64_t end_ns = (r->broken_ns > r->last_ns ? r->broken_ns : r->last_ns) + ONE_REQUEST_NS;
 
 	list_each(f, &fs->all, struct fault, link)
@@ -137,26 +181,134 @@ static bool request_met_fault(const struct faults *fs)
 	return false;
 }
 
-/* A check that fails long after the request, when every node can answer again, is about something else. */
-static bool gave_up(const struct sim *s)
+static bool failed_at_first_try(const struct faults *fs, const struct driver_request *r)
 {
-	const struct faults *fs = s->faults;
-	const int64_t ended_ns = MAX(fs->request.last_ns, fs->request.broken_ns);
+	return r->unanswered && r->last_ns - r->first_ns < ONE_REQUEST_NS && (r->got_error || request_met_fault(fs, r));
+}
 
-	return s->res->cls == CLASS_EXIT ||
-	       (s->res->cls == CLASS_ASSERT && (fault_now(fs) - ended_ns < ONE_REQUEST_NS || is_in_outage(fs)));
+/* A check that fails long after the request, when every node can answer again, is about something else. */
+static bool is_recent(const struct faults *fs, const struct driver_request *r)
+{
+	return fault_now(fs) - MAX(r->last_ns, r->broken_ns) < ONE_REQUEST_NS || is_in_outage(fs);
+}
+
+/* ---- background jobs ---- */
+
+/* A shell gives such a job another standard input, unlike the head of a pipeline, and starts its next command. */
+static bool is_in_background(const struct proc *p)
+{
+	return p->parent && p->sibling.next != &p->parent->children && p->fds && p->parent->fds &&
+	       fdtab_get(p->fds, 0) != fdtab_get(p->parent->fds, 0);
+}
+
+static struct job *job_with_pid(struct retry_watch *w, int pid)
+{
+	for (struct job *j = w->jobs; j < w->jobs + JOBS_MAX; j++)
+		if (j->pid == pid)
+			return j;
+	return NULL;
+}
+
+/* That of the outermost job that the process belongs to, so a loop of retries is one job. */
+static struct driver_request *request_of(struct retry_watch *w, const struct proc *p)
+{
+	const struct proc *top = NULL;
+	struct job *j;
+
+	for (; p; p = p->parent)
+		if (job_with_pid(w, p->pid) || is_in_background(p))
+			top = p;
+	if (!top)
+		return &w->foreground;
+	j = job_with_pid(w, top->pid);
+	if (j)
+		return &j->request;
+	j = job_with_pid(w, 0);
+	if (!j)
+		return &w->foreground;
+	*j = (struct job){.pid = top->pid, .shell = top->parent->pid, .request.reply_ns = w->all.reply_ns};
+	return &j->request;
+}
+
+static void note_reader(struct job *j, const struct proc *p)
+{
+	j->shell_knows_more |= p->pid == j->shell;
+	for (; p->parent && !j->reader; p = p->parent)
+		if (p->parent->pid == j->shell && p->pid != j->pid)
+			j->reader = p->pid;
+}
+
+void fault_watch_request(struct faults *fs, struct call *c, int64_t result)
+{
+	const enum step step = step_of(c->nr);
+
+	if (step == STEP_NONE || sim_node_of(fs->s, c->proc)->index)
+		return;
+	for (unsigned i = 0; fs->retries && step == STEP_RECEIVE && (int)c->arg[0] < FIRST_SCRIPT_FD && i < JOBS_MAX;
+	     i++)
+		if (fs->retries->jobs[i].pid)
+			note_reader(&fs->retries->jobs[i], c->proc);
+	if (!is_on_tcp(c))
+		return;
+	if (!fs->retries)
+		fs->retries = arena_new_of(fs->s->kern.arena, struct retry_watch);
+	follow_request(fs, request_of(fs->retries, c->proc), c, result);
+	follow_request(fs, &fs->retries->all, c, result);
+}
+
+void fault_watch_exit(struct faults *fs, struct proc *p)
+{
+	if (!fs->retries || fs->s->finished || sim_node_of(fs->s, p)->index)
+		return;
+	for (struct job *j = fs->retries->jobs; j < fs->retries->jobs + JOBS_MAX; j++) {
+		if (j->pid == p->pid) {
+			j->gave_up =
+				p->exit_status && failed_at_first_try(fs, &j->request) && is_recent(fs, &j->request);
+			if (!j->gave_up)
+				*j = (struct job){0};
+		} else if (j->shell == p->pid && !p->exit_status) {
+			*j = (struct job){0};
+		} else if (p->parent && p->parent->pid == j->shell) {
+			j->shell_knows_more |= p->exit_status != 0;
+			if (j->reader == p->pid)
+				j->reader = 0;
+		}
+	}
+}
+
+/* ---- the hint ---- */
+
+static bool gave_up_at(const struct sim *s, const struct driver_request *r)
+{
+	return failed_at_first_try(s->faults, r) && (s->res->cls == CLASS_EXIT || is_recent(s->faults, r));
+}
+
+static const struct driver_request *abandoned_request(const struct sim *s)
+{
+	const struct retry_watch *w = s->faults->retries;
+
+	if (gave_up_at(s, &w->all))
+		return &w->all;
+	if (w->foreground.last_ns == w->all.last_ns && gave_up_at(s, &w->foreground))
+		return &w->foreground;
+	for (const struct job *j = w->jobs; j < w->jobs + JOBS_MAX; j++)
+		if (j->gave_up && !j->shell_knows_more && !j->reader)
+			return &j->request;
+	return NULL;
 }
 
 void fault_hint_retry(struct sim *s)
 {
-	const struct faults *fs = s->faults;
+	const struct driver_request *r;
 
+	if (!s->faults || !s->faults->retries || (s->res->cls != CLASS_EXIT && s->res->cls != CLASS_ASSERT))
+		return;
 	/* A node that has ended by itself would not answer a retry either. */
-	if (!fs || !gave_up(s) || strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
+	if (strcmp(s->res->node, s->nodes[0]->name) != 0 || *s->lost_node)
 		return;
 	if (s->cfg->test) /* a test of simrun flaky is no script for faults, and should wait for a late reply */
 		return;
-	if (fs->request.unanswered && fs->request.last_ns - fs->request.first_ns < ONE_REQUEST_NS &&
-	    request_met_fault(fs))
-		sim_hint(s, "%s", fs->request.got_error ? CAUSE_HINT_ERROR_REPLY : CAUSE_HINT_NO_RETRY);
+	r = abandoned_request(s);
+	if (r)
+		sim_hint(s, "%s", r->got_error ? CAUSE_HINT_ERROR_REPLY : CAUSE_HINT_NO_RETRY);
 }

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/host_files/epoch.h"
+#include "run/result.h"
 #include "search/clock/calendar.h"
 #include "search/clock/clock.h"
 #include "vclock/clock.h"
@@ -21,6 +22,7 @@ struct date_search {
 	struct strvec unknown_zones;
 	int64_t first_s, last_s; /* the workload, since the start of the run */
 	uint64_t runs;
+	uint64_t crossed; /* a bit for each boundary that a passing run has crossed */
 };
 
 /* `flaky` chooses the dates of its tests itself. */
@@ -48,6 +50,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	ENSURE(calendar_add_zone(&ds->calendar, "UTC", from_s));
 	while (ds->calendar.n && ds->calendar.v[ds->calendar.n - 1].at_s > EPOCH_LATEST_FILE)
 		ds->calendar.n--;
+	ENSURE(ds->calendar.n <= 64);
 	return ds;
 }
 
@@ -91,6 +94,18 @@ static void configure(void *self, struct recipe *t, struct run_config *cfg)
 	cfg->epoch_s = epoch_s;
 }
 
+/* A run that fails because something has expired has not tested its boundary. */
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
+{
+	struct date_search *ds = self;
+	const int64_t start_s = json_integer_value(json_array_get(json_object_get(t->options, "date"), 0));
+
+	for (size_t i = 0; i < ds->calendar.n && start_s && res->cls == CLASS_PASS; i++)
+		if (start_s < ds->calendar.v[i].at_s && ds->calendar.v[i].at_s <= start_s + res->virtual_ns / NS_PER_S)
+			ds->crossed |= UINT64_C(1) << i;
+	return 0;
+}
+
 bool recipe_has_date(const struct recipe *t)
 {
 	return json_object_get(t->options, "date") != NULL;
@@ -107,12 +122,13 @@ void recipe_describe_date(const struct recipe *t, struct buf *out)
 	buf_addc(out, '\n');
 }
 
-static void list_boundaries(const struct calendar *c, size_t from, size_t to, struct strvec *phrases)
+static void list_boundaries(const struct calendar *c, uint64_t which, struct strvec *phrases)
 {
 	struct buf list = {0};
 
-	for (size_t i = from; i < to; i++)
-		buf_addf(&list, "%s%s", list.len ? ", " : "", c->v[i].text);
+	for (size_t i = 0; i < c->n; i++)
+		if (which >> i & 1)
+			buf_addf(&list, "%s%s", list.len ? ", " : "", c->v[i].text);
 	if (list.len)
 		strvec_addf(phrases, "the calendar: %s", list.data);
 	buf_clear(&list);
@@ -121,10 +137,9 @@ static void list_boundaries(const struct calendar *c, size_t from, size_t to, st
 static void describe(void *self, struct hunt_scope *scope)
 {
 	const struct date_search *ds = self;
-	const size_t tried = MIN(ds->runs, ds->calendar.n);
 
-	list_boundaries(&ds->calendar, 0, tried, &scope->tested);
-	list_boundaries(&ds->calendar, tried, ds->calendar.n, &scope->untested);
+	list_boundaries(&ds->calendar, ds->crossed, &scope->tested);
+	list_boundaries(&ds->calendar, ~ds->crossed, &scope->untested);
 	for (size_t i = 0; i < ds->unknown_zones.n; i++) {
 		struct buf name = {0};
 
@@ -153,6 +168,7 @@ const struct strategy date_strategy = {
 	.work = offer,
 	.choose = choose,
 	.configure = configure,
+	.learn = learn,
 	.describe = describe,
 	.destroy = destroy,
 };

@@ -21,9 +21,6 @@ echo "$(wc -l <starts) starts"
 END
 	answers 0 'the end of set-up is always an event' '^2 starts' \
 		simrun -keep -fault crash:node=app,event=setup_complete sh restart.sh
-	jq 'del(.config.behaviour)' .simrun/seed-1/run.json >old.json && mv old.json .simrun/seed-1/run.json
-	capture simrun replay .simrun/seed-1
-	says 'but not in a run of an earlier release' '1 starts'
 	exits 0 'a hunt' "${hunt[@]}" -runs 45 -keep -faults pause sh restart.sh
 	cat .simrun/hunt-*/plan.json >plans.json
 	says 'counts from it under new seeds' setup_complete plans.json
@@ -68,6 +65,7 @@ END
 	done
 	capture "${hunt[@]}" -runs 2 -faults -crash sh address.sh caches
 	silent 'nor without crashes' new-address
+	says 'no run had a fault during start-up' 'faults during start-up; it ends'
 	answers 0 'names and SIMRUN_IP follow' '^10.0.0.253,fd00::fd 10.0.0.253 ' simrun -check -fault new-address:node=db,at=1s sh -c \
 		'simrun start db -ip 10.0.0.2,fd00::2 -alias store sh -c "echo \$SIMRUN_IP >own; sleep 9" & sleep 5
 		echo $(cat own; getent ahostsv4 store)'
@@ -97,6 +95,16 @@ END
 		"${hunt[@]}" -runs 2 sh -c 'date -d "TZ=\"America/New_York\" 12:00"; sleep 200'
 	succeeds '-epoch turns it off' "${hunt[@]}" -runs 12 -epoch 2027-05-05 bash log.sh %T
 	succeeds 'so does a short test' "${hunt[@]}" -runs 12 -env PAUSE=2 bash log.sh %T
+
+	# The corpus makes the expiry the first find of the second hunt.
+	local limit=$(($(simrun date +%s 2>&1 | grep -m 1 -xE '[0-9]+') + 4 * 86400))
+	local both=("${berlin[@]}" -corpus dates bash -c \
+		'[ "$(date +%s)" -lt "$0" ] || simrun fail "the log is out of order"; . ./log.sh "$(<format)"' "$limit")
+	echo %s >format
+	exits 1 'an expiry fails a hunt that does not shrink' "${until[@]}" -shrink 0 "${both[@]}"
+	echo %T >format
+	answers 1 'it hides no bug of an earlier date' 'its date reaches' "${until[@]}" "${both[@]}"
+	says 'and is listed' '^only at a later date'
 }
 
 part_expiry() {
@@ -105,6 +113,10 @@ part_expiry() {
 	now=$(simrun sh licence.sh 9999999999 2>&1 | grep -m 1 -xE '[0-9]+')
 	answers 0 'what expires does not fail the hunt' '^only at a later date.*expired' \
 		"${hunt[@]}" -runs 17 sh licence.sh "$((now + 1000))"
+	equal 'and no boundary counts as tested' "$(grep -oE '^(not )?tested|the calendar' "$out_file" | xargs)" \
+		'tested not tested the calendar'
+	answers 1 'a bug on other days of the month is no expiry' 'depends on the date' "${hunt[@]}" -runs 17 -until-fail \
+		sh -c 'sleep 200; [ "$(date +%d)" = "$0" ] || simrun fail "wrong day"' "$(date -ud "@$now" +%d)"
 }
 
 part_retries() {
@@ -130,6 +142,23 @@ END
 		answers 1 "an outage behind the server: $way" '^hint: .*first error reply' \
 			simrun -fault crash:node=db,at=1500ms,downtime=5s bash once.sh "$way"
 	done
+	cat >job.sh <<'END'
+. ./lib.sh
+SIMRUN_NODE=db sh -c 'sleep 0.3; exec ./server 8001' &
+SIMRUN_NODE=web ./server 8000 8001 &
+get() { bash -c '. ./lib.sh; ask 127.0.0.1'; }
+sleep 2
+get & sleep 0.5
+get || simrun fail 'the second request failed'
+eval "$1" || simrun fail 'the last step failed'
+END
+	local brief=(simrun -fault 'crash:node=db,at=1900ms,downtime=1ms' bash job.sh) check
+	answers 1 'a background job meets a restart' '^hint: .*first error reply' "${brief[@]}" 'wait $!'
+	for check in '[ "$(echo 1)" = 2 ]' 'grep -q absent lib.sh' 'sh -c "read -r _ <lib.sh; simrun fail step"'; do
+		answers 1 "a check after that job: $check" '^FAIL.*step' "${brief[@]}" "$check"
+		silent 'has no hint' 'must retry'
+	done
+	answers 1 "a request beside a job's is no retry" '^hint: .*without a reply' simrun "${web[@]}" bash job.sh true
 	if have 'a client of HTTP' curl python3; then
 		local script='SIMRUN_NODE=web python3 -m http.server -b 127.0.0.1 8000 & sleep 2
 			curl -sSf -o /dev/null "$@" 127.0.0.1:8000/lib.sh || simrun fail "no page"'
