@@ -15,19 +15,19 @@
 
 enum { FIRST_LSM_CALL = 459, LAST_LSM_CALL = 461, LAST_KNOWN = 466 };
 
-/* The first four get rules of their own. */
+/* The first four get rules of their own. SCMP_SYS() is negative for a syscall that the architecture lacks. */
 static const int left_out[] = {
 	SYS_socket,
 	SYS_clone,
 	SYS_clone3,
 	SYS_personality,
 	SYS_syslog,
-	SYS_uselib,
-	SYS_ustat,
-	SYS_sysfs,
+	SCMP_SYS(uselib),
+	SCMP_SYS(ustat),
+	SCMP_SYS(sysfs),
 	SYS_vhangup,
 	SYS_pivot_root,
-	SYS__sysctl,
+	SCMP_SYS(_sysctl),
 	SYS_acct,
 	SYS_settimeofday,
 	SYS_mount,
@@ -37,11 +37,11 @@ static const int left_out[] = {
 	SYS_reboot,
 	SYS_sethostname,
 	SYS_setdomainname,
-	SYS_iopl,
-	SYS_ioperm,
+	SCMP_SYS(iopl),
+	SCMP_SYS(ioperm),
 	SYS_lookup_dcookie,
 	SYS_clock_settime,
-	SYS_vserver,
+	SCMP_SYS(vserver),
 	SYS_mbind,
 	SYS_set_mempolicy,
 	SYS_get_mempolicy,
@@ -78,7 +78,7 @@ static bool is_allowed(int nr, bool landlock)
 	for (size_t i = 0; i < sizeof left_out / sizeof *left_out; i++)
 		if (nr == left_out[i])
 			return false;
-	return !within(nr, SYS_create_module, SYS_security) && !within(nr, SYS_rseq + 1, SYS_pidfd_send_signal - 1) &&
+	return !within(nr, SCMP_SYS(create_module), SCMP_SYS(security)) && !within(nr, SYS_rseq + 1, SYS_pidfd_send_signal - 1) &&
 	       !within(nr, SYS_io_uring_setup, SYS_fspick) && !within(nr, FIRST_LSM_CALL, LAST_LSM_CALL) &&
 	       (landlock || !within(nr, SYS_landlock_create_ruleset, SYS_landlock_restrict_self));
 }
