@@ -1,7 +1,7 @@
 /*
  * Guests see only the features of the table below, so a new one stays hidden until it is known to be deterministic.
- * Left out are random numbers, timed waits, pointer authentication and memory tags, and also SVE and SME, whose state in
- * a signal frame depends on the host's context switches. Without HWCAP_CPUID, few programs read ID registers.
+ * Left out are random numbers, timed waits, pointer authentication and memory tags, and also SVE and SME, whose state
+ * in a signal frame depends on the host's context switches. Without HWCAP_CPUID, few programs read ID registers.
  */
 #include "arch/aarch64/features.h"
 #include "arch/arch.h"

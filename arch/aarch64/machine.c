@@ -73,7 +73,8 @@ static bool is_identification(uint32_t source)
 const uint32_t *sysreg_next(const uint32_t *code, const uint32_t *end)
 {
 	for (; code < end; code++)
-		if (*code >> 20 == MIDR >> 20 && (is_random(*code & ~MRS_TARGET) || is_identification(*code & ~MRS_TARGET)))
+		if (*code >> 20 == MIDR >> 20 &&
+		    (is_random(*code & ~MRS_TARGET) || is_identification(*code & ~MRS_TARGET)))
 			return code;
 	return NULL;
 }

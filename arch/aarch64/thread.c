@@ -51,7 +51,8 @@ bool arch_set_regs(pid_t tid, const struct regs *r)
 			return false;
 		wanted.x[7] = now[7];
 	}
-	return write_set(tid, NT_PRSTATUS, &wanted, offsetof(struct regs, syscall)) && arch_set_syscall(tid, r->syscall);
+	return write_set(tid, NT_PRSTATUS, &wanted, offsetof(struct regs, syscall)) &&
+	       arch_set_syscall(tid, r->syscall);
 }
 
 int64_t arch_result(pid_t tid)
@@ -170,7 +171,8 @@ bool arch_load_thread(pid_t tid, const struct regs *r, const struct buf *rest)
 	memcpy(&saved, rest->data, sizeof saved);
 	return arch_set_regs(tid, r) && write_set(tid, NT_ARM_TLS, saved.tls, sizeof saved.tls) &&
 	       arch_set_fp_regs(tid, &saved.fp) &&
-	       (rest->len == sizeof saved || write_set(tid, NT_ARM_SVE, rest->data + sizeof saved, rest->len - sizeof saved));
+	       (rest->len == sizeof saved ||
+		write_set(tid, NT_ARM_SVE, rest->data + sizeof saved, rest->len - sizeof saved));
 }
 
 /* ---- carriers: the guest's number stays in x8, so a restart makes the guest's syscall, which traps again ---- */

@@ -41,8 +41,8 @@ static const char *load_image(struct sim *s, struct task *t, const struct cpytho
 			return "the interpreter does not export its C interface";
 	header->trace_function = py->layout->trace_function;
 	/* Only gm_poke() makes the kernel update the instruction cache. */
-	if (pt_remote_call(s, t, SYS_mmap, arg) != (int64_t)at || gm_poke(t->tid, s->host_proc, at, code->data, code->len) ||
-	    gm_write(t->tid, at, header, sizeof *header) ||
+	if (pt_remote_call(s, t, SYS_mmap, arg) != (int64_t)at ||
+	    gm_poke(t->tid, s->host_proc, at, code->data, code->len) || gm_write(t->tid, at, header, sizeof *header) ||
 	    gm_write(t->tid, at + header->imports, imports, n * sizeof *imports))
 		return "they cannot be mapped";
 	return NULL;

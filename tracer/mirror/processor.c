@@ -30,8 +30,11 @@ const struct cpu_record *processor_shown(const struct sim *s)
 static int present_auxv(const struct cpu_record *cpu, const struct task *t, struct hostproc *h)
 {
 	enum { HWCAP3 = 29, HWCAP4 }; /* a record has none of their features */
-	const Elf64_auxv_t shown[] = {
-		{AT_HWCAP, {cpu->hwcap}}, {AT_HWCAP2, {cpu->hwcap2}}, {AT_MINSIGSTKSZ, {cpu->min_signal_stack}}, {HWCAP3, {0}}, {HWCAP4, {0}}};
+	const Elf64_auxv_t shown[] = {{AT_HWCAP, {cpu->hwcap}},
+				      {AT_HWCAP2, {cpu->hwcap2}},
+				      {AT_MINSIGSTKSZ, {cpu->min_signal_stack}},
+				      {HWCAP3, {0}},
+				      {HWCAP4, {0}}};
 	Elf64_auxv_t *auxv = (Elf64_auxv_t *)h->auxv;
 	uint64_t at = 0;
 

@@ -79,6 +79,27 @@ threading.Thread(target=print, args=("seen", os.urandom(8), hash("a"), time.time
 	answers 1 'Python has switch points' 'a deposit was lost' simrun -switch at=account.py:15 python3 "$top/tests/threads/python/account.py"
 }
 
+part_sources() { succeeds 'each source repeats, also in a thread and after an exec' simrun -check ./sources; }
+part_carriers() { succeeds "registers survive a container's filter" ./confine simrun -sandbox plain ./registers; }
+
+part_snapshots() {
+	succeeds 'registers survive snapshots' env SIMRUN_DEBUG_SNAPSHOTS="4,1,$work/branches" "$top/build/simrun-debug" ./registers
+	says 'branches equal the straight run' '^same [1-9][0-9]* [1-9]' "$work/branches"
+}
+
+part_stacks() {
+	answers 1 'a Python deadlock has its line' 'deadlock in transfer \(stuck\.py:11\)' \
+		simrun python3 -S "$top/tests/threads/python/stuck.py" twice
+}
+
+part_jvm() {
+	local sale
+	sale=$(grep -nF -m 1 'tickets--' "$top/tests/threads/java/races/CheckAct.java" | cut -d: -f1)
+	answers 1 'a Java deadlock has its line' 'deadlock in Deadlocks\.route \(Deadlocks\.java:[0-9]+\)' \
+		simrun -timeout 30m java -cp classes Deadlocks always
+	answers 1 'Java has switch points' 'sold twice' simrun -timeout 30m -switch "at=CheckAct.java:$sale" java -cp classes CheckAct
+}
+
 for part; do
 	"part_$part"
 	[ $? != 127 ] || not_ok "$part" 'unknown part'

@@ -4,6 +4,7 @@
 #   tests/host/arm/run.sh build                     only compile and link, with warnings as errors
 #   tests/host/arm/run.sh guests [NAME...]          the guest programs; SAMPLE selects some
 #   tests/host/arm/run.sh [-16k] [-plain] PART...   doctor waits refusals pins readme shop go python node java
+#                                                   sources snapshots carriers stacks jvm
 #
 #   -16k     pages of 16 KiB
 #   -plain   the plain sandbox, as an ordinary user
@@ -21,6 +22,11 @@ needs() { # COMMAND...
 }
 
 build() { needs "$here/build.sh" -k -j "${JOBS:-$(nproc)}" build/arm/simrun "$@"; }
+
+compile() { # SOURCE [LIBRARY]
+	needs aarch64-linux-gnu-gcc --sysroot="$("$here/packages.sh" sysroot)" -O1 -g -D_GNU_SOURCE -I"$top/tests/guest/programs" \
+		-o "$(basename "$1" .c)" "$@"
+}
 
 record_on_x86() {
 	capture simrun -keep -fault 'errno:errno=ENOSPC,node=db,call=mkdir' sh -c 'SIMRUN_NODE=db mkdir directory 2>&1'
@@ -51,6 +57,10 @@ for part; do
 	case $part in
 	waits) needs aarch64-linux-gnu-gcc --sysroot="$("$here/packages.sh" sysroot)" -g -pthread -o loops "$here/loops.c" ;;
 	refusals) cp "$top/build/arm/tests/guest/thread_create_join" . ;;
+	sources) compile "$here/programs/sources.c" ;;
+	snapshots) compile "$here/programs/registers.c" && build build/arm/simrun-debug ;;
+	carriers) compile "$here/programs/registers.c" && compile "$top/tests/host/plain/confine.c" -lseccomp ;;
+	jvm) needs javac --release 17 -d classes "$top"/tests/threads/java/{Deadlocks,races/CheckAct,races/Race}.java ;;
 	pins) record_on_x86 ;;
 	go) needs env GOARCH=arm64 CGO_ENABLED=0 go build -o repeat "$here/repeat.go" ;;
 	java) needs javac -d . "$here/Repeat.java" ;;

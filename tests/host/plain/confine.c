@@ -78,8 +78,9 @@ static bool is_allowed(int nr, bool landlock)
 	for (size_t i = 0; i < sizeof left_out / sizeof *left_out; i++)
 		if (nr == left_out[i])
 			return false;
-	return !within(nr, SCMP_SYS(create_module), SCMP_SYS(security)) && !within(nr, SYS_rseq + 1, SYS_pidfd_send_signal - 1) &&
-	       !within(nr, SYS_io_uring_setup, SYS_fspick) && !within(nr, FIRST_LSM_CALL, LAST_LSM_CALL) &&
+	return !within(nr, SCMP_SYS(create_module), SCMP_SYS(security)) &&
+	       !within(nr, SYS_rseq + 1, SYS_pidfd_send_signal - 1) && !within(nr, SYS_io_uring_setup, SYS_fspick) &&
+	       !within(nr, FIRST_LSM_CALL, LAST_LSM_CALL) &&
 	       (landlock || !within(nr, SYS_landlock_create_ruleset, SYS_landlock_restrict_self));
 }
 

@@ -3,7 +3,12 @@
 
 #include <sys/auxv.h>
 
-#define READ(name) ({ uint64_t value_; __asm__ volatile("mrs %0, " name : "=r"(value_) : : "cc"); value_; })
+#define READ(name)                                                                                                     \
+	({                                                                                                             \
+		uint64_t value_;                                                                                       \
+		__asm__ volatile("mrs %0, " name : "=r"(value_) : : "cc");                                             \
+		value_;                                                                                                \
+	})
 
 /* RNDR in assembly without unwind tables. It returns 0 if the flags report a failure. */
 uint64_t bare_random(void);
@@ -50,7 +55,8 @@ static void authentication(void)
 {
 	uint64_t pointer, code;
 
-	__asm__ volatile(".arch_extension pauth\n mov %0, #4096\n paciza %0\n pacdzb %0\n pacga %1, %0, %0" : "=&r"(pointer), "=r"(code));
+	__asm__ volatile(".arch_extension pauth\n mov %0, #4096\n paciza %0\n pacdzb %0\n pacga %1, %0, %0"
+			 : "=&r"(pointer), "=r"(code));
 	CHECK_EQ(pointer, 4096);
 	printf("authentication %lx\n", code);
 }
