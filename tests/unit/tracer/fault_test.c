@@ -9,6 +9,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -292,7 +293,7 @@ static void test_json(void **state)
 		"{\"preset\":\"heavy\",\"swarm\":false,\"driver\":true,\"max_down\":1,\"exempt\":[\"a\",\"b\"]}",
 		"{\"disk-error\":{\"rate\":\"1/s\",\"p\":\"1%..2%\",\"call\":\"%write\",\"path\":\"*.wal\"},\"power\":{\"path\":\"*.wal\"}}",
 		"{\"crash\":{\"rate\":\"0.1/s\",\"downtime\":\"1s..5s\"},\"stop\":false,\"at\":[\"crash:id=z,at=1s\"]}",
-		"{\"plan\":{\"notify\":[\"mmap\",\"brk\"],\"faults\":[{\"id\":\"crash-1\",\"kind\":\"crash\",\"node\":\"a\",\"at\":\"1s\"}]}}",
+		"{\"plan\":{\"notify\":[\"mmap\",\"madvise\"],\"faults\":[{\"id\":\"crash-1\",\"kind\":\"crash\",\"node\":\"a\",\"at\":\"1s\"}]}}",
 	};
 	static const char *const bad[][2] = {
 		{"7", "must be an object or a string"},
@@ -349,7 +350,7 @@ static void test_plan_file(void **state)
 	assert_int_equal(write(fd, plan, sizeof plan - 1), sizeof plan - 1);
 	if (fault_config_load_plan(&c, name, &e) < 0)
 		fail_msg("%s", e.msg);
-	assert_true(c.is_plan && c.plan.n == 2 && c.plan.driver && callset_has(&c.plan.notify, 9));
+	assert_true(c.is_plan && c.plan.n == 2 && c.plan.driver && callset_has(&c.plan.notify, SYS_mmap));
 	assert_string_equal(c.plan.exempt[0], "x");
 	assert_int_equal(fault_config_add(&c, "crash", &e), -1);
 	assert_int_equal(fault_config_add_spec(&c, "crash:at=1s", &e), -1);
@@ -430,9 +431,9 @@ static void test_sets(void **state)
 		assert_false(callset_empty(&s));
 	}
 	assert_int_equal(callset_parse("%file", &s, &e), 0);
-	assert_true(callset_has(&s, 257) && callset_has(&s, 82) && !callset_has(&s, 0)); /* openat, rename, not read */
+	assert_true(callset_has(&s, SYS_openat) && callset_has(&s, SYS_renameat) && !callset_has(&s, SYS_read));
 	assert_int_equal(callset_parse("%net+read", &t, &e), 0);
-	assert_true(callset_has(&t, 42) && callset_has(&t, 0) && !callset_has(&t, 1));
+	assert_true(callset_has(&t, SYS_connect) && callset_has(&t, SYS_read) && !callset_has(&t, SYS_write));
 	assert_false(callset_has(&t, -1) || callset_has(&t, 512));
 }
 
