@@ -38,7 +38,7 @@ ci=(lintian pkg-config
 [ -e /usr/bin/npm ] || ci+=(npm)
 soak=(mariadb-server rsync xz-utils valgrind qemu-system-x86 busybox-static cpio e2fsprogs dosfstools debootstrap
 	skopeo umoci socat strace fio xfsprogs btrfs-progs ruby ruby-rspec chromium-headless-shell)
-if [ "$(uname -m)" = x86_64 ]; then
+if [ "$HOSTTYPE" = x86_64 ]; then
 	ci+=(gcc-aarch64-linux-gnu libc6-dev-arm64-cross)
 	soak+=(qemu-system-arm)
 fi

@@ -88,6 +88,8 @@ $1 == "symbol" && $3 !~ /^(__odr_asan|_GLOBAL_OFFSET_TABLE_)/ {
 
 $1 == "tested" { used[$2] = 1 }
 
+$1 == "call" && ($3 in home) && home[$3] != $2 { used[$3] = 1 }
+
 END {
 	for (f in has_source) {
 		if (!(f in headers))

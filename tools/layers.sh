@@ -31,6 +31,9 @@ symbols() {
 	(cd "$build" && nm -A -g -P "${objects[@]}" || echo 'error nm failed') | sed '/^error /!s/^/symbol /'
 	find tests -name '*.[ch]' \( -path 'tests/unit/*' -o -path 'tests/fuzz/*' -o -path 'tests/commands/options/*' -o -path tests/search/snapshots/oracle.c \) -exec grep -ohE '\w+' {} + |
 		sort -u | sed 's/^/tested /'
+	# The compiler drops the calls that only another architecture makes, so these files' text is read too.
+	grep -lw --include='*.c' ARCH_X86_CODE "${sources[@]}" | xargs -r grep -oHP '^\s*(/\*|\* ).*(*SKIP)(*F)|\b\w+(?=\()' |
+		sed 's/^/call /; s/c:/o /'
 }
 
 {
