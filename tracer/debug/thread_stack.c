@@ -119,6 +119,26 @@ static struct frame_values registers_of(unw_cursor_t *cursor, bool returns)
 	return values;
 }
 
+/*
+ * Where libunwind cannot read a function's rules, it takes the link register for the caller, which repeats the frame.
+ * Version 1.6 does so in code that signs its return addresses. Such code keeps frame pointers, so they give the rest.
+ */
+static unsigned follow_frame_pointers(const struct task *t, struct raw_frame *f, unsigned n)
+{
+	uint64_t at, record[2];
+	unsigned i = 1;
+
+	while (i < n && (f[i].ip != f[i - 1].ip || f[i].sp != f[i - 1].sp))
+		i++;
+	if (i >= n)
+		return n;
+	f[i - 1].values.cfa = 0;
+	at = f[i - 1].values.reg[ARCH_DWARF_FP];
+	for (; i < DEPTH && at >= f[i - 1].sp && !gm_read(t->tid, record, at, sizeof record); at = record[0])
+		f[i++] = (struct raw_frame){.ip = record[1], .sp = at + sizeof record, .returns = true};
+	return i;
+}
+
 static unsigned unwind(struct sim *s, const struct task *t, const struct regs *r, struct raw_frame *f)
 {
 	unw_accessors_t accessors = {.find_proc_info = find_function,
@@ -149,7 +169,7 @@ static unsigned unwind(struct sim *s, const struct task *t, const struct regs *r
 	if (space)
 		unw_destroy_addr_space(space);
 	free(g);
-	return n;
+	return ARCH_CALL_PUSHES ? n : follow_frame_pointers(t, f, n);
 }
 
 static bool return_address(const struct task *t, uint64_t sp, uint64_t frame_size, const struct frame_values *values,

@@ -88,6 +88,7 @@ part_snapshots() {
 }
 
 part_stacks() {
+	answers 1 'code that signs return addresses has all its frames' '#[0-9]+ .* main.* in crash\.c:' simrun ./crash
 	answers 1 'a Python deadlock has its line' 'deadlock in transfer \(stuck\.py:11\)' \
 		simrun python3 -S "$top/tests/threads/python/stuck.py" twice
 }

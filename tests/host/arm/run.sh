@@ -23,7 +23,7 @@ needs() { # COMMAND...
 
 build() { needs "$here/build.sh" -k -j "${JOBS:-$(nproc)}" build/arm/simrun "$@"; }
 
-compile() { # SOURCE [LIBRARY]
+compile() { # SOURCE [OPTION]
 	needs aarch64-linux-gnu-gcc --sysroot="$("$here/packages.sh" sysroot)" -O1 -g -D_GNU_SOURCE -I"$top/tests/guest/programs" \
 		-o "$(basename "$1" .c)" "$@"
 }
@@ -60,6 +60,7 @@ for part; do
 	sources) compile "$here/programs/sources.c" ;;
 	snapshots) compile "$here/programs/registers.c" && build build/arm/simrun-debug ;;
 	carriers) compile "$here/programs/registers.c" && compile "$top/tests/host/plain/confine.c" -lseccomp ;;
+	stacks) compile "$here/programs/crash.c" -mbranch-protection=standard ;;
 	jvm) needs javac --release 17 -d classes "$top"/tests/threads/java/{Deadlocks,races/CheckAct,races/Race}.java ;;
 	pins) record_on_x86 ;;
 	go) needs env GOARCH=arm64 CGO_ENABLED=0 go build -o repeat "$here/repeat.go" ;;
