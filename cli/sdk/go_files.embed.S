@@ -8,12 +8,9 @@
 	.section .rodata
 	.globl go_sdk_files
 go_sdk_files:
-	.irp name, go.mod, call_linux.go, call_other.go, doc.go, history.go, serve.go, simrun.go, wire.go
+	.irp name, go.mod, call_linux_amd64.go, call_linux_arm64.go, call_other.go, doc.go, history.go, serve.go, simrun.go, wire.go
 	embed "sdk/go", \name
 	.endr
 	embed ".", LICENSE
-	/* Files of earlier releases have no contents, and are removed from a copy. */
-	.asciz "call_linux_amd64.go"
-	.byte 0
 	.byte 0
 	.section .note.GNU-stack,"",@progbits

@@ -50,12 +50,8 @@ static int write_file(const char *name, const char *text, struct err *e)
 	char *path = xasprintf(GO_SDK_COPY "/%s", name);
 	int rc = 0;
 
-	if (!*text) {
-		if (unlink(path) < 0 && errno != ENOENT)
-			rc = err_set(e, errno, "cannot remove '%s'", path);
-	} else if (whole_file_write(AT_FDCWD, temporary, O_CREAT | O_TRUNC | O_NOFOLLOW, 0666, text, strlen(text)) <
-			   0 ||
-		   rename(temporary, path) < 0) {
+	if (whole_file_write(AT_FDCWD, temporary, O_CREAT | O_TRUNC | O_NOFOLLOW, 0666, text, strlen(text)) < 0 ||
+	    rename(temporary, path) < 0) {
 		rc = err_set(e, errno, "cannot write '%s'", path);
 		unlink(temporary);
 	}

@@ -25,10 +25,10 @@ printf 'package main\n\nimport "simrun"\n\nfunc main() { simrun.Always(!simrun.A
 answers 0 'adds the SDK from a subdirectory' '^added' env -C cmd "$simrun" sdk go
 cp go.mod "$work/go.mod"
 echo stale >third_party/simrun/wire.go
-cp third_party/simrun/call_linux{,_amd64}.go # its name in release 0.3.0
 answers 0 'a second call' '^added' "$simrun" sdk go
 clean 'it updates the copy and leaves go.mod alone' \
 	"$(diff go.mod "$work/go.mod"; diff -x history -x '*_test.go' -x LICENSE "$top/sdk/go" third_party/simrun)"
+clean 'both architectures make the same call' "$(diff third_party/simrun/call_linux_{amd64,arm64}.go)"
 clean 'the module builds' "$(go mod tidy && go build -o program ./cmd)"
 answers 1 'its property is checked' 'always "native" is false' "$simrun" ./program
 done_testing
