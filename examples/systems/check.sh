@@ -28,7 +28,9 @@ native() { # NAME
 }
 
 repeat() { # NAME
-	capture simrun hunt -c simrun.json -check -runs 10 -shrink 0
+	local driver=()
+	[ ! -f test.sh ] || driver=(./test.sh)
+	capture simrun hunt -c simrun.json -check -runs 10 -shrink 0 "${driver[@]}"
 	says "$1: hunt -check makes 10 runs" '^10 runs: [1-9]'
 	silent "$1: each repeats" 'nondetermini|disturbed'
 }

@@ -14,4 +14,5 @@ cd "$here/$1"
 shift
 ../lib/install.sh
 [[ ${1-} != *.pin.json ]] || exec "$simrun" retest "$@"
+[ ! -f test.sh ] || set -- "$@" ./test.sh
 exec "$simrun" hunt -c simrun.json "$@"

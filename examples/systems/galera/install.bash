@@ -1,8 +1,7 @@
 # shellcheck shell=bash
-# Debian 12 has MariaDB 10.11 and Galera 26.4. The packages are only unpacked, so they start no service.
-need apt-get dpkg ps ss
-(cd build && apt-get -qq -o APT::Sandbox::User=root download mariadb-{server,server-core,client-core} galera-4 rsync lib{popt0,aio1,uring2})
-for package in build/*.deb; do dpkg -x "$package" build && rm "$package"; done
+# Debian 12 has MariaDB 10.11 and Galera 26.4.
+need ps ss
+debian_packages mariadb-{server,server-core,client-core} galera-4 rsync lib{popt0,aio1,uring2}
 go_build client . github.com/go-sql-driver/mysql@v1.9.3
 
 # Small files and few threads make a start cheap.

@@ -12,6 +12,18 @@ need() { # PROGRAM...
 	done
 }
 
+need_root() {
+	[ "$(id -u)" != 0 ] || return 0
+	echo "${PWD##*/} needs root: see examples/systems/README.md" >&2
+	exit 77
+}
+
+debian_packages() { # NAME...; they are only unpacked, so they start no service
+	need apt-get dpkg
+	(cd build && apt-get -qq -o APT::Sandbox::User=root download "$@")
+	for package in build/*.deb; do dpkg -x "$package" build && rm "$package"; done
+}
+
 go_build() { # PROGRAM PACKAGE MODULE@VERSION...
 	need go
 	printf 'module systems\nrequire simrun v0.0.0\nreplace simrun => ../../sdk/go\ngo 1.26.0\n%s\n' \

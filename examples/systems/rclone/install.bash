@@ -1,0 +1,3 @@
+# shellcheck shell=bash
+need curl
+conda_package rclone=1.73.3
