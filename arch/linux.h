@@ -18,7 +18,7 @@ struct arch_linux {
 	unsigned pthread_reach;
 	/* In words from HotSpot's frame pointer: the interpreter's bytecode pointer, and the JavaCallWrapper. */
 	int hotspot_bytecode, hotspot_wrapper;
-	/* What to do if PR_SET_TSC fails. */
+	/* What to do if the kernel lacks PR_SET_TSC. */
 	const char *counter_advice;
 };
 

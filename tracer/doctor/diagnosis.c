@@ -1,5 +1,6 @@
 #include "tracer/doctor/diagnosis.h"
 
+#include "arch/linux.h"
 #include "tracer/doctor/host_facts.h"
 #include "tracer/process/spawn.h"
 
@@ -63,7 +64,6 @@ static const struct rule {
 	{"ptrace", EPERM, host_traces_us, "fails because a tracer follows simrun's children: run it without strace -f"},
 	{"seccomp", EBUSY, NULL, "allows only one listener: run simrun outside the other seccomp supervisor"},
 	{"seccomp", EINVAL, NULL, "lacks a feature: use Linux 5.19 or newer with CONFIG_SECCOMP_FILTER"},
-	{"prctl(PR_SET_TSC)", EINVAL, NULL, "is not supported: use a real Linux kernel, not gVisor or qemu-user"},
 	{"prctl(PR_SET_MM_MAP)", ANY, NULL, "is not available: use a kernel with CONFIG_CHECKPOINT_RESTORE"},
 	{"clone", EAGAIN, NULL, "exceeds the limit on processes: raise ulimit -u or the cgroup's pids.max"},
 	{"", EMFILE, NULL, "exceeds the limit on open files: raise ulimit -n"},
@@ -99,6 +99,8 @@ void diagnose_step(const struct probe_step *step, char *advice, size_t size)
 	} else if (missing) {
 		snprintf(advice, size, "%s needs CAP_%s: grant it (Docker: --cap-add %s)", step->name, missing,
 			 missing);
+	} else if (!strcmp(step->name, "prctl(PR_SET_TSC)") && step->error == EINVAL) {
+		snprintf(advice, size, "%s is not supported: %s", step->name, arch_linux.counter_advice);
 	} else {
 		while (!matches(r, step))
 			r++;

@@ -5,7 +5,6 @@
  */
 #include "tracer/process/spawn.h"
 
-#include "arch/linux.h"
 #include "arch/stubs.h"
 #include "arch/syscall.h"
 #include "tracer/filter/filter.h"
@@ -288,8 +287,6 @@ int spawn_template(struct sim *s, struct err *e)
 	close(go[1]);
 	status = pt_wait(s->seed_tid);
 	close(go[0]);
-	if (status == W_EXITCODE(STEP_TSC, 0))
-		return err_set(e, 0, "the first process could not %s; %s", step_text[STEP_TSC], arch_linux.counter_advice);
 	if (status != -1 && WIFEXITED(status) && WEXITSTATUS(status) >= STEP_START && WEXITSTATUS(status) < TEMPLATE_STEPS)
 		return err_set(e, 0, "the first process could not %s", step_text[WEXITSTATUS(status)]);
 	if (status == -1 || !WIFSTOPPED(status) || pt_event(status) != PTRACE_EVENT_SECCOMP)

@@ -1,7 +1,7 @@
 /*
  * Runs a command under a seccomp filter, as a container does:
  *
- *   refuse EPERM|EACCES|ENOSYS|KILL|LISTEN SYSCALL[=FIRST_ARGUMENT|&BITS_OF_IT][,...] COMMAND...
+ *   refuse EPERM|EACCES|EINVAL|ENOSYS|KILL|LISTEN SYSCALL[=FIRST_ARGUMENT|&BITS_OF_IT][,...] COMMAND...
  *
  * LISTEN installs a listener for the syscalls and leaves it open in the command.
  */
@@ -38,11 +38,9 @@ int main(int argc, char **argv)
 	static const struct {
 		const char *name;
 		uint32_t action;
-	} actions[] = {{"EPERM", SCMP_ACT_ERRNO(EPERM)},
-		       {"EACCES", SCMP_ACT_ERRNO(EACCES)},
-		       {"ENOSYS", SCMP_ACT_ERRNO(ENOSYS)},
-		       {"KILL", SCMP_ACT_KILL_PROCESS},
-		       {"LISTEN", SCMP_ACT_NOTIFY}};
+	} actions[] = {{"EPERM", SCMP_ACT_ERRNO(EPERM)},   {"EACCES", SCMP_ACT_ERRNO(EACCES)},
+		       {"EINVAL", SCMP_ACT_ERRNO(EINVAL)}, {"ENOSYS", SCMP_ACT_ERRNO(ENOSYS)},
+		       {"KILL", SCMP_ACT_KILL_PROCESS},    {"LISTEN", SCMP_ACT_NOTIFY}};
 	scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
 	uint32_t action = 0;
 

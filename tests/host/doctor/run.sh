@@ -58,6 +58,7 @@ filters() {
 		works "$syscall gives ENOSYS" ./refuse ENOSYS "$syscall"
 	done
 	fails 'only PR_SET_TSC is refused' 'prctl\(PR_SET_TSC\) .*seccomp' ./refuse EPERM prctl=26
+	fails 'the kernel lacks PR_SET_TSC' 'prctl\(PR_SET_TSC\) is not supported: use .*Linux' ./refuse EINVAL prctl=26
 	fails 'only PR_CAPBSET_DROP is refused' 'prctl\(PR_CAPBSET_DROP\) .*seccomp' ./refuse EPERM prctl=24
 	fails 'another seccomp listener' 'seccomp allows only one listener' ./refuse LISTEN acct
 }
