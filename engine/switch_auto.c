@@ -1,5 +1,6 @@
 #include "engine/switch_auto.h"
 
+#include "arch/arch.h"
 #include "engine/threads/pick.h"
 #include "engine/threads/result.h"
 
@@ -49,6 +50,8 @@ void switch_auto_profile(struct engine *en)
 	if (en->profiled)
 		return;
 	en->profiled = true;
+	if (!ARCH_X86_CODE)
+		reporter_message(&en->reporter, "-switch auto makes no switches in native code on " ARCH_NAME);
 	p.options = json_object();
 	engine_run(en, &(struct source){.ctx = &p, .count = PROFILES, .next = next, .result = result, .aside = true});
 	if (p.busy)

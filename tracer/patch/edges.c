@@ -33,6 +33,8 @@ void edges_scan(const unsigned char *elf, size_t size, struct hwrand_sites *out)
 	struct elf_file file;
 	const bool instrumented = elf_file_open_memory(&file, elf, size) && elf_file_has_section(&file, "__sancov_guards");
 
+	if (!ARCH_X86_CODE && instrumented) /* only for the warning in hwrand_mapped() */
+		ARRAY_APPEND(out->at, out->n, (struct hwrand_site){UINT64_MAX, HW_EDGES});
 	/* What is not instrumented, nearly everything, is not looked at any further. */
 	for (size_t i = 0; ARCH_X86_CODE && instrumented && i < ARRAY_LEN(functions); i++) {
 		uint64_t at = elf_file_weak_function(&file, functions[i].name, EDGES_JUMP);

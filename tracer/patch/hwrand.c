@@ -53,8 +53,7 @@ static void scan_fd(struct sim *s, int fd, struct hwrand_sites *sites)
 		sites->n = len / sizeof *sites->at;
 	} else {
 		hwrand_scan(f.data, f.size, sites);
-		if (ARCH_X86_CODE)
-			edges_scan(f.data, f.size, sites);
+		edges_scan(f.data, f.size, sites);
 		memo_put(&key, sites->at, sites->n * sizeof *sites->at);
 	}
 	mapped_file_close(&f);
@@ -138,6 +137,8 @@ void hwrand_mapped(struct sim *s, struct task *t, int host_fd, uint64_t off, uin
 	for (size_t i = 0; i < sites->n; i++) {
 		const struct hwrand_site *site = sites->at + i;
 		uint64_t at = addr + (site->off - off);
+		if (!ARCH_X86_CODE && site->kind == HW_EDGES)
+			sim_warn(s, "coverage edges are not counted on " ARCH_NAME);
 		if (site->off < off || site->off >= off + len)
 			continue;
 		if (site->kind == HW_TRAPS || site->kind == HW_CPUID || site->kind == HW_PAUSE)

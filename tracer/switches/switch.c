@@ -20,6 +20,7 @@
 #include "tracer/core/nodehost.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -477,6 +478,16 @@ bool switch_hook_park(struct sim *s, struct task *t)
 
 /* ---- the result ---- */
 
+/* A function or line may be Python's or Java's, so only the end of a run shows that it was not. A failure stays. */
+static void refuse_if_native(struct sim *s, const struct switch_spec *spec)
+{
+	if (s->preempt->hooks || switch_place_is_hooked(&spec->place) || s->res->cls != CLASS_PASS)
+		return;
+	s->res->cls = CLASS_HARNESS;
+	snprintf(s->res->message, sizeof s->res->message,
+		 "-switch in native code is not supported on " ARCH_NAME "; use an x86-64 host for it");
+}
+
 static void warn_if_idle(struct sim *s, const struct switch_state *w, size_t number)
 {
 	const bool lost = w->spec.at == SWITCH_AT_CODE && !w->points;
@@ -490,6 +501,8 @@ static void warn_if_idle(struct sim *s, const struct switch_state *w, size_t num
 	else
 		buf_adds(&where, switch_at_name(w->spec.at));
 	gap_add(&s->res->gaps, GAP_IDLE_SWITCH, where.data);
+	if (lost && !ARCH_X86_CODE)
+		refuse_if_native(s, &w->spec);
 	if (lost && !ARCH_X86_CODE)
 		buf_addf(&s->res->warnings,
 			 "switch %zu had no effect: no Python or Java code reached %s, and switches in native code "

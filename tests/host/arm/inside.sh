@@ -14,8 +14,8 @@ part_doctor() {
 	for source in counter random cpu-id pointers; do
 		says "doctor: $source repeats" "^OK +$source "
 	done
-	empty 'without simrun, no source passes that test' \
-		"$({ "$top/build/read_sources" pacga; "$top/build/read_sources" pacga; } | tr ' ' '\n' | grep '^=' | sort | uniq -d)"
+	{ "$top/build/read_sources" pacga; "$top/build/read_sources" pacga; } | tr ' ' '\n' >native
+	equal 'without simrun, no source passes that test' "$(wc -l <native) $(grep '^=' native | sort | uniq -d | wc -l)" '8 0'
 }
 
 part_waits() {
@@ -36,8 +36,10 @@ part_refusals() {
 	refuses '-switch in native code' -switch at=spin,file=loops true
 	refuses '-switch at=access' -switch at=access,data=4096 true
 	refuses '-thread-profile deep' -thread-profile deep true
-	answers 0 'a switch that may be for Python gets a warning' 'native code are not supported' simrun -keep -switch at=main true
+	answers 0 '-switch auto says what it leaves out' 'no switches in native code' simrun -keep -switch auto true
 	refuses -gdb replay -gdb driver .simrun/*/
+	answers 125 'a switch at a native function is refused' '-switch in native code is not supported' simrun -switch at=main true
+	answers 0 'coverage edges get a warning' 'coverage edges are not counted' simrun ./guards
 	answers 0 'a hunt says what it left out' 'switches in native code.*not supported' simrun hunt -j 1 -runs 6 ./thread_create_join
 }
 

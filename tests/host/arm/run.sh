@@ -56,7 +56,7 @@ build build/arm/tests/guest/thread_create_join
 for part; do
 	case $part in
 	waits) needs aarch64-linux-gnu-gcc --sysroot="$("$here/packages.sh" sysroot)" -g -pthread -o loops "$here/loops.c" ;;
-	refusals) cp "$top/build/arm/tests/guest/thread_create_join" . ;;
+	refusals) cp "$top/build/arm/tests/guest/thread_create_join" . && compile "$here/programs/guards.c" ;;
 	sources) compile "$here/programs/sources.c" ;;
 	snapshots) compile "$here/programs/registers.c" && build build/arm/simrun-debug ;;
 	carriers) compile "$here/programs/registers.c" && compile "$top/tests/host/plain/confine.c" -lseccomp ;;
