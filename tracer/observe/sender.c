@@ -9,6 +9,7 @@
 #include "tracer/debug/thread_stack.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>
@@ -94,6 +95,16 @@ static unsigned find_http_caller(struct sim *s, struct task *t, struct sending_p
 
 /* ---- any program ---- */
 
+/* Stacks have no frames of JavaScript, and those of Node.js and its libuv are not the program's. */
+static bool is_of_node_js(const struct stack *stack)
+{
+	for (size_t i = 0; i < stack->n; i++)
+		if (!fnmatch("node::@(LibuvStreamWrap|UDPWrap|SpinEventLoop)*", stack->v[i].function ?: "",
+			     FNM_EXTMATCH))
+			return true;
+	return false;
+}
+
 static uint64_t kind_of_write(const struct node *from, const char *data, size_t n)
 {
 	char head[HEAD_BYTES + 1] = "", shape[sizeof head];
@@ -132,7 +143,7 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	thread_stack(s, t, &stack);
 	if (has_function(&stack, "net/http.(*persistConn).writeLoop"))
 		stacks += find_http_caller(s, t, p, &location);
-	else
+	else if (!is_of_node_js(&stack))
 		stack_program_lines(&stack, &location);
 	p->stacks++;
 	p->has_lines |= location.len || stack.goroutine || (stack.n && stack.v[stack.n - 1].managed);

@@ -57,6 +57,11 @@ in_java() {
 	sends Java 'java com.shop.App' 'PING.*  at Client.java:3, from App.java:2$'
 }
 
+in_node() {
+	echo 'const c = require("net").connect(6379, "127.0.0.1", () => c.end("PING\n").resume())' >app.js
+	sends 'Node.js, without a location in libuv' 'node app.js' 'PING\\n$'
+}
+
 in_rust() {
 	mkdir -p registry/src/index/client-1.0/src
 	printf %s 'use std::io::Write; pub fn ask() { std::net::TcpStream::connect("127.0.0.1:6379").unwrap().write(b"PING\n").unwrap(); }' \
@@ -124,5 +129,6 @@ if [ "${1-}" = soak ]; then
 	have Go go && in_go
 	have Java javac && in_java
 	have Rust rustc && in_rust
+	have Node.js node && in_node
 fi
 done_testing
