@@ -18,7 +18,7 @@ fi
 race() { # FILE REQUEST
 	says "$1: the cause" "fails if the reply to $2 is [0-9]{1,2} ms late"
 	equal "$1: the fixed and the racy test" \
-		"$(jq -r --arg file "$1" 'select(.test | startswith($file)) | .result' "$json" | xargs)" 'passed flaky'
+		"$(jq -rs --arg file "$1" 'sort_by(.test)[] | select(.test | startswith($file)) | .result' "$json" | xargs)" 'passed flaky'
 }
 
 answers 0 'npx playwright test' 'with Playwright' simrun flaky -list -json "$json" npx playwright test notes -g racy
