@@ -85,6 +85,9 @@ if ((format == 4)); then
 	enter_with setup
 	recorded 'no event at the end of set-up' 'all(.verdict == "pass")' -fault crash:node=app,event=setup_complete \
 		sh -c 'SIMRUN_NODE=app sh -c "mkdir once || simrun fail restarted; sleep 9" & sleep 1; simrun setup-complete; sleep 5'
+	enter_with restored
+	recorded 'a restored file has new times' 'all(.verdict == "pass")' -fault power:node=db,at=1s,policy=all-lost \
+		sh -c 'touch f; sync; SIMRUN_NODE=db sh -c "[ -e g ] || { rm f; sleep 2; }" & sleep 0.5; touch g; wait; [ f -nt g ]'
 fi
 
 # A refused syscall does not count for %any.

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/files.h"
+#include "tracer/vfs/vfs.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -59,6 +60,8 @@ struct dnode *disks_hold(struct sim *s, int parent, const char *name)
 		return NULL;
 	n = dnode_get(s->disks, fd);
 	close(fd);
+	if (n)
+		n->identity = inodes_identity(&s->vfs->inodes, n->key);
 	return n;
 }
 

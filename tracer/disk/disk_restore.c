@@ -8,6 +8,7 @@
 
 #include "base/io.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "tracer/sandbox/acting_root.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/entries.h"
@@ -179,6 +180,8 @@ static int make_anew(struct restoring *r, const struct dnode *n, int dir, const 
 	if (view_fstat(fd, &made) < 0)
 		return fd;
 	inodes_touch(&s->vfs->inodes, &made, TOUCH_CREATED, vfs_now(s));
+	if (run_has(s->cfg, BEHAVIOUR_RESTORED_INODES))
+		inodes_restored(&s->vfs->inodes, &made, &st, &n->identity);
 	acting_root_restored(&made, &st);
 	return fd;
 }

@@ -15,6 +15,20 @@ wait
 chmod -R u+rwx d
 echo "left:" $(find d host -type f | sort | while read -r f; do echo "$f=$(head -c 9 "$f" | tr '\0' 0)"; done)
 END
+cat >restored.sh <<'END'
+for f in removed replaced; do echo old >$f; done
+mkdir directory && ln -s removed link
+names='removed replaced directory link dated'
+stat -c '%n %i %y %w' $names >before
+sync && sleep 0.2
+SIMRUN_NODE=db sh -c '[ -e started ] && exit; rm -r removed directory link dated; echo new >new; mv new replaced; sleep 2' &
+sleep 0.5
+[ ! -e removed ] || exit 1
+touch started
+wait
+stat -c '%n %i %y %w' $names | diff before -
+END
+touch -d @1000000000 dated
 mkdir host
 power=power:node=db,at=1s,policy=all-lost
 
@@ -33,6 +47,7 @@ faults() { # USER
 	leaves 'a name in a read-only directory is lost' '' $power ': >d/f; chmod 555 d'
 	leaves 'a removed file returns to one' ' d/f=old' $power 'umask 777; echo old >d/f; sync; rm -f d/f; chmod 0 d'
 	leaves "a directory of the host's returns" '' $power 'mv host d/moved; chmod 555 d'
+	succeeds "$user: restored files keep their times and inode numbers" "${as[@]}" "$simrun" -check -disk posix -fault $power sh restored.sh
 	leaves 'an empty disk' '' $power,disk=wipe 'echo old >d/f; sync; chmod 555 d'
 	leaves 'bit-rot' ' d/f=00d' bit-rot:node=db,at=1s,how=zero,offset=0,bytes=2 'umask 222; echo old >d/f'
 }
