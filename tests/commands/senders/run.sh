@@ -58,7 +58,7 @@ in_java() {
 }
 
 in_node() {
-	echo 'const c = require("net").connect(6379, "127.0.0.1", () => c.end("PING\n").resume())' >app.js
+	printf %s 'const c = require("net").connect(6379, "127.0.0.1", () => c.end("PING\n").resume())' >app.js
 	sends 'Node.js, without a location in libuv' 'node app.js' 'PING\\n$'
 }
 
