@@ -89,14 +89,10 @@ static void print_rate(const struct reporter *r, FILE *out, const struct tally *
 /* "refused ioctl 0x5413 on tcp (12 times)" without the count, which differs from seed to seed. */
 static size_t without_count(const char *line, size_t n)
 {
-	static const char times[] = " times)", once[] = " (1 time)";
-	const char *open;
+	const char *open = memrchr(line, '(', n);
 
-	if (n >= sizeof once && !memcmp(line + n - (sizeof once - 1), once, sizeof once - 1))
-		return n - (sizeof once - 1);
-	if (n < sizeof times || memcmp(line + n - (sizeof times - 1), times, sizeof times - 1))
+	if (n < 8 || (memcmp(line + n - 7, " times)", 7) && memcmp(line + n - 8, "(1 time)", 8)))
 		return n;
-	open = memrchr(line, '(', n);
 	return open && open > line && open[-1] == ' ' ? (size_t)(open - line) - 1 : n;
 }
 
