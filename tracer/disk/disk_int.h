@@ -8,7 +8,6 @@
 #include "tracer/disk/disk_watch.h"
 #include "tracer/disk/disks.h"
 #include "tracer/sandbox/remount.h"
-#include "tracer/vfs/inode.h"
 
 #include <jansson.h>
 #include <sys/types.h>
@@ -38,7 +37,7 @@ struct dnode {
 	bool removed;        /* a directory without a name */
 	unsigned maker;      /* whose disk it is on: the first node that has made it or written to it in this run; 0: none has */
 	bool shared;         /* others have written to it since */
-	struct inode_identity identity; /* as of the last change of its names */
+	struct inode_times *times; /* held once its names change, so that they outlast its removal; or NULL */
 	struct disk_error error;
 	struct mapped *map;  /* stores without calls, see disk_map.c; NULL: none */
 	struct dnode *spot;  /* while names are set back: where it lies, out of the way; the directory, and */

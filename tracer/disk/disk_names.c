@@ -2,8 +2,10 @@
 #include "tracer/disk/disk_int.h"
 
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/files.h"
+#include "tracer/vfs/mapped_times.h"
 #include "tracer/vfs/vfs.h"
 
 #include <fcntl.h>
@@ -51,6 +53,16 @@ void disks_hold_again(struct disks *d, struct disk_op *op)
 
 /* ---- what happened ---- */
 
+static void hold_times(struct sim *s, struct dnode *n)
+{
+	struct stat st;
+
+	if (!n->times)
+		n->times = inodes_hold(&s->vfs->inodes, n->dev, n->ino);
+	if (n->times && !view_fstat(n->path_fd, &st))
+		mapped_times_update(s, n->path_fd, &st);
+}
+
 struct dnode *disks_hold(struct sim *s, int parent, const char *name)
 {
 	int fd = view_openat(parent, name, O_PATH | O_NOFOLLOW | O_CLOEXEC, 0);
@@ -60,8 +72,8 @@ struct dnode *disks_hold(struct sim *s, int parent, const char *name)
 		return NULL;
 	n = dnode_get(s->disks, fd);
 	close(fd);
-	if (n)
-		n->identity = inodes_identity(&s->vfs->inodes, n->key);
+	if (n && run_has(s->cfg, BEHAVIOUR_RESTORED_INODES))
+		hold_times(s, n);
 	return n;
 }
 

@@ -139,6 +139,8 @@ void dnode_become(struct disks *d, struct dnode *n, int path_fd)
 	n->ino = st.st_ino;
 	n->key = inodes_key(st.st_dev, st.st_ino);
 	map_put(&d->by_key, n->key, n);
+	inodes_drop(&d->s->vfs->inodes, n->times);
+	n->times = NULL;
 }
 
 void dnode_drop(struct disks *d, struct dnode *n)
@@ -150,6 +152,7 @@ void dnode_drop(struct disks *d, struct dnode *n)
 	map_del(&d->by_id, n->id);
 	list_del(&n->link);
 	disk_map_free(d, n);
+	inodes_drop(&d->s->vfs->inodes, n->times);
 	json_decref(n->mapped_from);
 	close(n->path_fd);
 	if (n->rw_fd >= 0)

@@ -181,7 +181,7 @@ static int make_anew(struct restoring *r, const struct dnode *n, int dir, const 
 		return fd;
 	inodes_touch(&s->vfs->inodes, &made, TOUCH_CREATED, vfs_now(s));
 	if (run_has(s->cfg, BEHAVIOUR_RESTORED_INODES))
-		inodes_restored(&s->vfs->inodes, &made, &st, &n->identity);
+		inodes_restored(&s->vfs->inodes, &made, n->key);
 	acting_root_restored(&made, &st);
 	return fd;
 }

@@ -151,28 +151,21 @@ void inodes_unlinked(struct inodes *in, dev_t dev, ino_t ino)
 		forget(in, t);
 }
 
-struct inode_identity inodes_identity(const struct inodes *in, uint64_t key)
+void inodes_restored(struct inodes *in, const struct stat *made, uint64_t old_key)
 {
-	const struct inode_times *t = map_get(&in->times, key);
-	const uint64_t number = (uintptr_t)map_get(&in->numbers, key);
-
-	if (!t)
-		return (struct inode_identity){.number = number};
-	return (struct inode_identity){t->atime, t->mtime, t->ctime, t->btime, number, true};
-}
-
-void inodes_restored(struct inodes *in, const struct stat *made, const struct stat *old, const struct inode_identity *was)
-{
+	const struct inode_times *was = map_get(&in->times, old_key);
 	struct inode_times *t = inodes_times(in, made);
+	void *number = map_get(&in->numbers, old_key);
 
+	if (!was)
+		return;
 	t->atime = was->atime;
 	t->mtime = was->mtime;
 	t->ctime = was->ctime;
 	t->btime = was->btime;
-	if (!was->has_times)
-		t->atime = t->mtime = t->ctime = t->btime = host_mtime(in, old);
-	if (was->number)
-		map_put(&in->numbers, t->key, (void *)(uintptr_t)was->number);
+	/* A host's file may have other names, which keep the number and do not lead to this copy. */
+	if (number && was->created)
+		map_put(&in->numbers, t->key, number);
 }
 
 void inodes_linked(struct inodes *in, dev_t dev, ino_t ino)

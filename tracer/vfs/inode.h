@@ -53,13 +53,6 @@ struct inode_times {
 	struct mapped_stores stores;
 };
 
-/* What the tables forget of a removed inode, and need again if it is restored. */
-struct inode_identity {
-	struct timespec atime, mtime, ctime, btime;
-	uint64_t number; /* 0: no guest has seen it */
-	bool has_times;  /* false: they are the host's */
-};
-
 enum { TOUCH_ATIME = 1, TOUCH_MTIME = 2, TOUCH_CTIME = 4, TOUCH_CREATED = 15 };
 
 void inodes_init(struct inodes *in);
@@ -76,9 +69,8 @@ struct inode_times *inodes_hold(struct inodes *in, dev_t dev, ino_t ino);
 void inodes_drop(struct inodes *in, struct inode_times *t); /* NULL is allowed */
 /* The last name of an inode is gone. */
 void inodes_unlinked(struct inodes *in, dev_t dev, ino_t ino);
-struct inode_identity inodes_identity(const struct inodes *in, uint64_t key);
-/* The new inode `made` takes the place of the removed one `old`. Both are as the host shows them. */
-void inodes_restored(struct inodes *in, const struct stat *made, const struct stat *old, const struct inode_identity *was);
+/* The new inode `made` takes the place of the removed one with this key, whose times must be held. */
+void inodes_restored(struct inodes *in, const struct stat *made, uint64_t old_key);
 /* An inode whose times are kept here got one more name; it lost one that was not its last. */
 void inodes_linked(struct inodes *in, dev_t dev, ino_t ino);
 void inodes_lost_name(struct inodes *in, dev_t dev, ino_t ino);

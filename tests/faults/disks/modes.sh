@@ -16,19 +16,20 @@ chmod -R u+rwx d
 echo "left:" $(find d host -type f | sort | while read -r f; do echo "$f=$(head -c 9 "$f" | tr '\0' 0)"; done)
 END
 cat >restored.sh <<'END'
-for f in removed replaced; do echo old >$f; done
+for f in removed replaced mapped; do echo old >$f; done
 mkdir directory && ln -s removed link
-names='removed replaced directory link dated'
-stat -c '%n %i %y %w' $names >before
+show() { stat -c '%n %i %y %w' removed replaced directory link; stat -c %y dated; }
+show >before
 sync && sleep 0.2
-SIMRUN_NODE=db sh -c '[ -e started ] && exit; rm -r removed directory link dated; echo new >new; mv new replaced; sleep 2' &
+SIMRUN_NODE=db sh -c '[ -e started ] && exit; python3 -S store.py; rm -r removed directory link dated; echo new >new; mv new replaced; sleep 2' &
 sleep 0.5
 [ ! -e removed ] || exit 1
 touch started
 wait
-stat -c '%n %i %y %w' $names | diff before -
+show | diff before - && [ mapped -nt before ]
 END
 touch -d @1000000000 dated
+echo 'import mmap, os; m = mmap.mmap(os.open("mapped", os.O_RDWR), 0); m[0] = 1; m.flush(); os.unlink("mapped")' >store.py
 mkdir host
 power=power:node=db,at=1s,policy=all-lost
 
