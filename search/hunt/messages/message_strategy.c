@@ -72,9 +72,16 @@ static double startup_cost(const struct mover *mv, const struct sent_message *m)
 		       : 0;
 }
 
+/* A hold of a reply has its trigger at the request. */
+static bool may_need_startup(const struct mover *mv, const struct message_class *cls, const struct sent_message *m)
+{
+	return mv->h->spares_startup &&
+	       startup_cost(mv, move_holds_reply(cls, MOVE_HOLD) ? class_request_of(cls, m) : m) > 0;
+}
+
 static const struct sent_message *first_choice(const struct mover *mv, const struct message_class *cls)
 {
-	return cls->messages[cls->nmessages > 1 && startup_cost(mv, cls->messages[0]) > 0];
+	return cls->messages[cls->nmessages > 1 && may_need_startup(mv, cls, cls->messages[0])];
 }
 
 static bool needs_earlier_fault(const struct mover *mv, const struct message_class *cls)
@@ -103,7 +110,7 @@ static const struct sent_message *place_in(const struct mover *mv, const struct 
 	if (!may_be_grouped(mv, g, cls, move) || !moves_go_together(g->v[0].move, move))
 		return NULL;
 	for (size_t i = 0; i < cls->nmessages; i++) {
-		bool is_free = startup_cost(mv, cls->messages[i]) == 0;
+		bool is_free = !may_need_startup(mv, cls, cls->messages[i]);
 
 		for (unsigned k = 0; k < g->n; k++)
 			is_free &= llabs(cls->messages[i]->time_ns - g->v[k].message->time_ns) > gap_ns;
