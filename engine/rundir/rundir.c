@@ -26,6 +26,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <xxhash.h>
 
 char *rundir_path(uint64_t seed)
 {
@@ -65,6 +66,17 @@ json_t *rundir_header(const struct run_config *cfg)
 		json_object_set_new(j, "hidden", strings_json(cfg->hidden));
 	free(cwd);
 	return j;
+}
+
+uint64_t rundir_config_digest(const struct run_config *cfg)
+{
+	json_t *header = rundir_header(cfg);
+	char *text = json_dumps(json_object_get(header, "config"), JSON_COMPACT);
+	const uint64_t digest = XXH3_64bits_withSeed(text, strlen(text), cfg->seed);
+
+	free(text);
+	json_decref(header);
+	return digest;
 }
 
 /* "path digest" lines as objects; the digest is the last word. */

@@ -25,6 +25,8 @@ enum { RUNDIR_RUNAWAY_BYTES = 4 << 20 };
 char *rundir_path(uint64_t seed);
 /* What run.json says before the run. The caller releases it. */
 json_t *rundir_header(const struct run_config *cfg);
+/* Of the seed, the options and the plan in that header. */
+uint64_t rundir_config_digest(const struct run_config *cfg);
 /* Writes a folder with nothing but run.json. */
 int rundir_begin(const char *path, const json_t *header, struct err *e);
 /* Writes the whole folder in place of an older one. trace_fd: a file with the trace, or -1. */

@@ -42,15 +42,6 @@ static bool has_patience(struct account *a, const struct trial *t)
 	       sweep_now_ms() - h->started_ms < h->patience_ms;
 }
 
-/* A run that shares a start-up has a reseed in its plan. */
-static bool has_fault(const struct recipe *recipe)
-{
-	plan_each(entry, &recipe->plan)
-		if (fault_spec_is_fault(&entry->spec))
-			return true;
-	return false;
-}
-
 /*
  * After a new failure, the rest of a later round's time is worth more to the other tests. The failure is still shrunk.
  * A first run that fails is not enough, because its hunt has yet to try other seeds. Nor is a failure that may
@@ -60,7 +51,7 @@ static bool settles_test(const struct task *h, const struct trial *t)
 {
 	return h->for_s && h->test->hunts && t->run > 1 && t->kept && !t->known &&
 	       outcome_of(&t->res) == OUTCOME_FAILED && recipe_stall_ns(t->user) <= LIKELY_DELAY_NS &&
-	       !has_fault(t->user);
+	       !plan_has_fault(&((const struct recipe *)t->user)->plan);
 }
 
 /* Further runs would only delay the same reply for longer, and a browser's are expensive. */

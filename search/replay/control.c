@@ -22,17 +22,6 @@ struct control {
 	char *key;
 };
 
-static char *key_of(const struct run_config *cfg)
-{
-	json_t *header = rundir_header(cfg);
-	char *config = json_dumps(json_object_get(header, "config"), JSON_COMPACT);
-	char *key = xasprintf("%" PRIu64 " %s", cfg->seed, config);
-
-	free(config);
-	json_decref(header);
-	return key;
-}
-
 static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 {
 	struct control *c = ctx;
@@ -47,7 +36,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	if (plan_check(&t->plan, &(struct err){0}) < 0)
 		return SOURCE_END;
 	trial_use_plan(t);
-	c->key = key_of(&t->cfg);
+	c->key = xasprintf("%" PRIx64, rundir_config_digest(&t->cfg));
 	made = json_object_get(c->known, c->key);
 	if (made && talk_number(made, "until_ns") >= c->until_ns) {
 		c->events = json_incref(json_object_get(made, "events"));

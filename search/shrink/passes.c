@@ -27,9 +27,8 @@ static bool try_without_harm(struct shrinker *s, enum harm from)
 	struct candidate c = shrinker_copy(s);
 
 	harm_remove(c.plan, from);
-	plan_each(entry, c.plan)
-		if (fault_spec_is_fault(&entry->spec))
-			return shrinker_try(s, &c);
+	if (plan_has_fault(c.plan))
+		return shrinker_try(s, &c);
 	shrinker_discard(&c);
 	return false;
 }

@@ -14,7 +14,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <xxhash.h>
 
 /* One run of a candidate. */
 struct attempt {
@@ -75,10 +74,7 @@ void shrinker_discard(const struct candidate *c)
 
 bool shrinker_needs_fault(const struct shrinker *s)
 {
-	plan_each(entry, s->best.plan)
-		if (fault_spec_is_fault(&entry->spec))
-			return true;
-	return false;
+	return plan_has_fault(s->best.plan);
 }
 
 bool shrinker_needs_disk(const struct shrinker *s)
@@ -196,18 +192,12 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	struct run_config cfg = s->o->cfg;
 	struct scenario scenario = s->o->scenario;
 	struct fault_config faults;
-	json_t *header;
-	char *text;
 
 	*a = (struct attempt){.of = c};
 	if (plan_check(c->plan, &(struct err){0}) < 0)
 		return false;
 	candidate_configure(c, &cfg, &faults, &scenario);
-	header = rundir_header(&cfg);
-	text = json_dumps(json_object_get(header, "config"), JSON_COMPACT);
-	a->digest = XXH3_64bits_withSeed(text, strlen(text), cfg.seed);
-	free(text);
-	json_decref(header);
+	a->digest = rundir_config_digest(&cfg);
 	return true;
 }
 

@@ -49,6 +49,14 @@ bool plan_mattered(const struct plan_entry *entry)
 	return fault_spec_is_fault(&entry->spec) && plan_had_effect(entry);
 }
 
+bool plan_has_fault(const struct plan *p)
+{
+	plan_each(entry, p)
+		if (fault_spec_is_fault(&entry->spec))
+			return true;
+	return false;
+}
+
 size_t plan_count_faults(const struct plan *p, int64_t until_ns)
 {
 	size_t n = 0;

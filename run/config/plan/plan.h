@@ -85,6 +85,8 @@ int64_t plan_fired_at(const struct plan_entry *entry);
 bool plan_had_effect(const struct plan_entry *entry);
 /* Whether the entry is a fault, and had an effect. */
 bool plan_mattered(const struct plan_entry *entry);
+/* Whether some entry is a fault, unlike a reseed. */
+bool plan_has_fault(const struct plan *p);
 /* The faults that fired by this time and had an effect. */
 size_t plan_count_faults(const struct plan *p, int64_t until_ns);
 /* Whether it has more than a few faults, and several of them were chosen at a syscall of a run (since=). */

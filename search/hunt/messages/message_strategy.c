@@ -166,8 +166,9 @@ static bool pick_first(const struct mover *mv, const struct attempts *g, enum ra
 
 	for (size_t i = 0; i < mv->classes.n && !mv->h->focus; i++) {
 		const struct message_class *cls = &mv->classes.v[i];
-		const enum move move = depth_of(cls) || rank_of(mv, cls) >= below ? MOVES : first_move(mv, cls);
-		const unsigned order = ((rank_of(mv, cls) == RANK_LATER ? MOVES : 0) + move) * RANKS + rank_of(mv, cls);
+		const enum rank rank = depth_of(cls) ? RANKS : rank_of(mv, cls);
+		const enum move move = rank >= below ? MOVES : first_move(mv, cls);
+		const unsigned order = ((rank == RANK_LATER ? MOVES : 0) + move) * RANKS + rank;
 
 		if (move == MOVES || order >= least ||
 		    (g->n && (cls->operation.changes != mv->classes.v[g->v->cls].operation.changes ||
