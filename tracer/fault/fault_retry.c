@@ -83,10 +83,15 @@ static bool is_on_tcp(struct call *c)
 }
 
 /* A fault of one connection does not count: a client that hangs on that connection may have a bug. */
+static bool is_outage(const struct fault *f)
+{
+	return (f->spec.kind->flags & (KIND_DOWN | KIND_MESSAGE)) == KIND_DOWN;
+}
+
 static bool is_in_outage(const struct faults *fs)
 {
 	list_each(f, &fs->all, struct fault, link)
-		if (f->state == FAULT_ACTIVE && (f->spec.kind->flags & (KIND_DOWN | KIND_MESSAGE)) == KIND_DOWN)
+		if (f->state == FAULT_ACTIVE && is_outage(f))
 			return true;
 	return false;
 }
@@ -176,7 +181,8 @@ static bool request_met_fault(const struct faults *fs, const struct driver_reque
 
 	list_each(f, &fs->all, struct fault, link)
 		if (f->applied && !(f->spec.kind->flags & KIND_NO_FAULT) && f->first_ns <= end_ns &&
-		    (f->state == FAULT_ACTIVE || f->first_ns >= r->reply_ns))
+		    (f->state == FAULT_ACTIVE || f->first_ns >= r->reply_ns ||
+		     (is_outage(f) && f->ended_ns > r->reply_ns)))
 			return true;
 	return false;
 }

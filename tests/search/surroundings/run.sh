@@ -142,6 +142,17 @@ END
 		answers 1 "an outage behind the server: $way" '^hint: .*first error reply' \
 			simrun -fault crash:node=db,at=1500ms,downtime=5s bash once.sh "$way"
 	done
+	cat >between.sh <<'END'
+. ./lib.sh
+SIMRUN_NODE=db ./server 8001 &
+SIMRUN_NODE=web sh -c 'sleep 0.5; exec ./server 8000' &
+sleep 2; head -n 1 </dev/tcp/127.0.0.1/8001
+sleep 0.2; ask 127.0.0.1 || simrun fail 'a request failed'
+END
+	for kind in crash stop power; do
+		answers 1 "a $kind that spans the last reply" '^hint: .*first request without a reply' \
+			simrun -fault "$kind:node=web,at=1900ms,downtime=200ms" bash between.sh
+	done
 	cat >job.sh <<'END'
 . ./lib.sh
 SIMRUN_NODE=db sh -c 'sleep 0.3; exec ./server 8001' &
