@@ -1,0 +1,80 @@
+#!/usr/bin/env bash
+# Runs the jobs of docs/guides/ci.md from its text, each in a new checkout. Only their budgets are replaced.
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+steps=$work/steps
+project=$work/project
+secret=Zq81secretValue42
+mkdir -p "$steps" "$project"/{known,pins}
+
+awk -v out="$steps" -f "$top/tests/commands/tutorial/steps.awk" "$top/docs/guides/ci.md"
+equal 'every block of the guide has a test' "$(sed 's/ (line .*//' "$steps"/*.name | paste -sd,)" \
+	'Install,On every change,At night,After a red job,What is safe to upload'
+begin=$steps/01.sh change=$steps/02.sh night=$steps/03.sh red=$steps/04.sh collect=$steps/05.sh
+sed -i 's/simrun retest/& -runs 4/' "$change"
+sed -i 's/-for 1h/-runs 12 -faults crash/' "$night"
+sed -i 's/-for 5m/-runs 2/' "$red"
+
+# The node sends its mail again after any restart. The test prints a secret, which must not be uploaded.
+echo "API_TOKEN=$secret" >"$project/.env"
+cat >"$project/test.sh" <<'END'
+#!/bin/sh
+. ./.env
+mails=$(SIMRUN_NODE=mailer sh -c 'echo mail; exec sleep 5' | wc -l)
+echo "sent with $API_TOKEN"
+[ "$mails" = 1 ] || simrun fail 'a mail is sent twice'
+END
+chmod +x "$project/test.sh"
+
+checkout() { # NAME
+	cp -r "$project" "$work/$1" && cd "$work/$1" && mkdir -p known .simrun/results || exit 1
+}
+
+first_night() {
+	checkout first
+	rm -r known .simrun
+	exits 0 'a job begins' bash -e "$begin"
+	answers 1 'the hunt finds the bug' 'a mail is sent twice' bash -e "$night"
+	says_text 'its report has the secret' "$secret" .simrun/results/hunt.xml
+	exits 0 'the results are collected' bash "$collect"
+	says 'the uploaded report is masked' 'sent with \*+' upload/hunt.xml
+	says 'the page is uploaded' 'a mail is sent twice' upload/hunt.html
+	empty 'neither the upload nor the corpus has the secret' "$(grep -rlF "$secret" upload .simrun/corpus 2>&1)"
+}
+
+second_night() {
+	local archives=("$work"/first/upload/*.tar.zst)
+	cp "$work"/first/upload/*.pin.json "$project/known"
+	checkout second
+	answers 1 'the archive replays' '^the same run as recorded' simrun replay "${archives[0]}"
+	says 'the archive is public' 'lacks.*\.env'
+	cp -r "$work/first/.simrun/corpus" .simrun
+	answers 0 'the uploaded pin makes the find known' 'known, in [1-9]' bash -e "$night"
+	says 'the hunt continues from the corpus' ' [1-9][0-9]* records? read'
+}
+
+changes() {
+	mv "$project"/known/* "$project/pins"
+	checkout unfixed
+	answers 1 'the pin fails without the fix' '^FAIL pins/' bash -e "$change"
+	sed -i 's/| wc/| uniq &/' "$project/test.sh"
+	checkout fixed
+	answers 0 'the pin passes with the fix' '^PASS pins/' bash -e "$change"
+	exits 0 'a job without a failure is collected' bash "$collect"
+	equal 'it uploads its report' "$(ls upload)" pins.xml
+}
+
+# Guests do not get the variable, so the search passes.
+red_job() {
+	checkout red
+	printf '%s\n' 'import os' 'def test_green(): pass' 'def test_red(): assert not os.getenv("BAD_DAY")' >test_day.py
+	answers 1 'flaky searches only the failed test, and the job stays red' '^1 test: 1 passed' env BAD_DAY=1 bash -e "$red"
+}
+
+first_night
+second_night
+changes
+if command -v pytest >/dev/null; then red_job; else skip 'a red job' 'pytest is not installed'; fi
+done_testing
