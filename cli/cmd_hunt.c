@@ -70,7 +70,16 @@ static const struct option own_options[] = {
 			   "default,fsync-error; also driver, exempt=NODE, max_down=N"},
 	{"preempt", .help = "preempt threads in every run; default: in some runs"},
 	{"panics", .help = "whether a node's uncaught panic or exception fails the run;\ndefault fail"},
-	{"disk", .help = "the nodes' file system; default: mostly posix, which has all states of ext4"},
+	{"disk", .help = "the nodes' file system; default: posix in most runs, because\n"
+			 "it can lose all that ext4 can"},
+	{"ticks", .help = "let a millisecond pass before some clock reads and I/O;\n"
+			  "seconds steps the wall clock instead; default: in some runs"},
+	{"cpus", .help = "the number of CPUs that guests see; default 2, varied in some runs"},
+	{"syscall-cost", .help = "the virtual time that a syscall takes;\ndefault 1us, varied in some runs"},
+	{"disk-cost", .help = "the virtual time that a sync or direct I/O takes;\ndefault 0, varied in some runs"},
+	{"throttle", .help = "slow down storms of refused TCP connections; default: in some runs"},
+	{"epoch", .help = "the date at which runs start, or now; default 2027-01-01, or just\n"
+			  "after the newest file that the run reads; varied in long tests"},
 	{"timeout",
 	 .help = "wall-clock time limit for each run; default: 30s more than\n20 times the run without faults"},
 	{"json", .help = "write one JSON object per run; - is standard output"},
@@ -93,15 +102,15 @@ static void print_help(const struct option *table)
 {
 	printf("usage: simrun hunt [OPTIONS] [--] PROGRAM [ARGS]\n"
 	       "\n"
-	       "Looks for bugs. The first run has no faults and gives a profile. Later runs inject faults and thread switches\n"
-	       "that a correct system must survive, and continue from the runs that showed something new. Each distinct\n"
-	       "failure is shrunk and saved as a run directory, and most later runs avoid its cause.\n"
+	       "Looks for bugs. The first run has no faults, and shows what the program does. Later runs get\n"
+	       "faults and thread switches that a correct system must survive. Each distinct failure is\n"
+	       "shrunk and saved as a run directory, and most later runs avoid its cause.\n"
 	       "\n"
 	       "  simrun hunt ./cluster.sh\n"
 	       "  simrun hunt -for 1h -corpus .simrun/corpus -- ./test\n"
 	       "\n");
 	help_options(table, "hunt",
-		     "runs corpus known c compose seed j until-fail for strict faults env json junit html");
+		     "runs corpus known c compose seed j until-fail for strict faults dependency env json junit html");
 }
 
 void hunt_options_init(struct hunt_options *o)

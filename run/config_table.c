@@ -325,7 +325,7 @@ const struct config_row config_table[] = {
 	/* What cannot change a run needs a row only if an option sets it, or if a branch may change it. */
 	{"fast_path", ROW_UNRECORDED,
 	 .option = {"fast-path", "on|off|stats", FOR_ALL,
-		    "off steps or runs code that is otherwise sampled in\nblocks or skipped; same results; default on",
+		    "off disables the shortcuts by which simrun examines busy\nloops; same results; default on",
 		    CHOICE_IN(CFG, fast_path, "value", "on|off|stats"), .group = GROUP_LIMITS}},
 	{"debug_stores", ROW_UNRECORDED,
 	 .option = {"debug-stores", "compare|verify", FOR_NEW | OPTION_HIDDEN | OPTION_REPRO, "",

@@ -15,7 +15,11 @@ clean 'each -h fits on a screen' "$(too_long -h && for name in "${names[@]}"; do
 exits 0 '-h' simrun -h
 clean '-h names every command' "$(for name in hunt "${names[@]}"; do grep -qw -- "$name" out || echo "$name"; done)"
 answers 0 'hunt -h says where the rest is' '^simrun help hunt lists [0-9]+ more options' simrun hunt -h
+says 'hunt -h has -dependency' '^  -dependency '
 answers 0 'help hunt has the rest' '^  -feedback ' simrun help hunt
+says 'a hunt has ticks by default' 'wall clock instead; default: in some runs$'
+answers 0 'so has flaky' 'wall clock instead; default: in some runs$' simrun help flaky
+answers 0 'a plain run has none' 'wall clock instead; default off$' simrun help run
 answers 0 'a topic' '^  -preempt ' simrun help threads
 silent 'it has only its own options' '^  -seeds '
 answers 0 'the exit statuses' '^  124 ' simrun help status
