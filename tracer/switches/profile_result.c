@@ -1,4 +1,4 @@
-/* The profile as JSON. docs/reference/scheduling.md describes the members. */
+/* The profile as JSON. docs/reference/scheduling.md describes the main members. */
 #include "base/mem.h"
 #include "tracer/hooks/state.h"
 #include "tracer/switches/profile.h"
