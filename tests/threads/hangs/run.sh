@@ -466,6 +466,7 @@ part_pools() {
 	done
 	is_undecided 'a read under a lock, in a stripped server' './pool reads'
 	ends_warned 'a spin lock that is taken twice' './pool spins'
+	# With Debian 13's rustc, two tests of Rust's pools fail: without -g, such a deadlock gives only a warning.
 	have 'a pool in Rust' rustc || return 0
 	rustc -O -o pool "$programs/pool.rs"
 	is_idle 'inlined workers that share a receiver' ./pool
