@@ -162,9 +162,10 @@ static void shell(void)
 	CHECK_EXIT(job, 0);
 	/* A new size is told to the foreground group. */
 	on_signal(SIGWINCH, on_winch, 0);
+	block_signal(SIGWINCH);
 	dprintf(tty, "resize\n");
 	while (!winch)
-		pause();
+		sigsuspend(&(sigset_t){0});
 	signal(SIGHUP, SIG_IGN);
 	dprintf(tty, "resized\n");
 	/* The master goes: SIGHUP, and everything on the terminal ends. */
@@ -193,9 +194,9 @@ static void hangup_by_leader(void)
 		if (!pid) {
 			setpgid(0, 0);
 			signal(SIGTTOU, SIG_IGN);
-			OK(tcsetpgrp(tty, getpid()));
 			pid = getpid();
 			CHECK_EQ(write(fd[1], &pid, sizeof pid), sizeof pid);
+			OK(tcsetpgrp(tty, pid)); /* last: the leader then exits, which kills this process */
 			sleep_forever();
 		}
 		while (tcgetpgrp(tty) != pid)

@@ -20,9 +20,13 @@ static void send_all(pid_t pid)
 
 static void waits(void *ready)
 {
+	sigset_t all, old;
+
+	sigfillset(&all);
+	sigprocmask(SIG_BLOCK, &all, &old);
 	tell(*(int *)ready);
 	while (!order[0])
-		pause();
+		sigsuspend(&old);
 	CHECK_EQ(strcmp(order, "d)c)b)a)"), 0);
 }
 
