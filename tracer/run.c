@@ -509,6 +509,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 		recorder_stop(s);
 		output_end(s);
 		epoch_end(s);
+		output_end_line(s);
 		pcap_end(s);
 		fill_result(s);
 		branch_end(s);

@@ -18,6 +18,7 @@
 #include "engine/report/slow_run.h"
 #include "engine/trial/reproduce.h"
 #include "run/result.h"
+#include "run/result/wording.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -79,9 +80,9 @@ static const char *unit(const struct reporter *r)
 
 static void print_rate(const struct reporter *r, FILE *out, const struct tally *tally)
 {
-	int64_t ms = MAX(tally->elapsed_ms, 1);
+	double rate = (double)tally->done * 1000 / (double)MAX(tally->elapsed_ms, 1);
 
-	fprintf(out, "%.1f %ss/s", (double)tally->done * 1000 / (double)ms, unit(r));
+	fprintf(out, "%.*f %ss/s", rate >= 0.1 || !tally->done ? 1 : rate >= 0.01 ? 3 : 5, rate, unit(r));
 }
 
 /* ---- warnings ---- */
@@ -190,15 +191,15 @@ static void print_verdict(const struct trial *o, FILE *out)
 	print_duration(out, res->real_ms);
 	fputs(" real", out);
 	if (res->horizon && !*class)
-		fputs("  hit the time horizon", out);
+		fputs("  hit the time horizon (the scenario's duration is over)", out);
 	if (*res->no_evidence && !*class)
-		fputs("  no evidence", out);
+		fputs("  no evidence that anything was tested", out);
 	if (*class)
 		fprintf(out, "  %s: ", class);
 	if (res->cls == CLASS_NONDETERMINISM) /* its message has several lines */
 		fputs(res->message, out);
 	else if (*class)
-		printable_put(out, res->message);
+		wording_put(WORDING_FAILURE, res->message, out);
 	else if (res->matched_output)
 		fputs("  output matched", out);
 	else if (o->checked)
@@ -235,7 +236,7 @@ static void print_repro(struct reporter *r)
 	each_line(r, &r->culprit_hints, print_hint);
 	if (r->culprit_shrinks) {
 		shell_quote(&b, program_invocation_name);
-		fprintf(r->out, "which faults it takes: %s shrink seed-%" PRIu64 "%s\n", b.data, r->culprit,
+		fprintf(r->out, "to see which faults it needs: %s shrink seed-%" PRIu64 "%s\n", b.data, r->culprit,
 			r->o->faults_by_default ? "; -faults none injects none" : "");
 		buf_clear(&b);
 	}

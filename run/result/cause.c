@@ -2,9 +2,9 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "base/printable.h"
 #include "run/config/json_text.h"
 #include "run/config_table.h"
+#include "run/result/wording.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -31,7 +31,7 @@ void causes_print(const struct causes *list, const char *indent, struct buf *out
 			const char *sentence = list->v[i].sentences.v[k];
 
 			buf_adds(out, indent);
-			printable_add(out, sentence, strlen(sentence));
+			wording_add(WORDING_CAUSE, sentence, out);
 			buf_addc(out, '\n');
 		}
 }

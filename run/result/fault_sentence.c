@@ -516,8 +516,14 @@ void fault_sentence(const struct plan *plan, const struct plan_entry *entry, str
 	const struct sentence s = {plan, entry, &entry->spec, out};
 
 	ENSURE(entry->spec.kind->phrase);
-	add_phrase(&s);
-	add_trigger(&s);
+	if ((s.f->kind->flags & KIND_MESSAGE) && s.f->trigger.type == TRIGGER_DATA) {
+		add_cue(&s); /* it names the message of which the phrase speaks */
+		buf_adds(out, ", ");
+		add_phrase(&s);
+	} else {
+		add_phrase(&s);
+		add_trigger(&s);
+	}
 	add_outcome(&entry->outcome, out);
 	add_sigkill(&s);
 }

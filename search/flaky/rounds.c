@@ -202,7 +202,7 @@ static void finish(struct rounds *r, struct task *task, int status)
 static void await_news(struct rounds *r)
 {
 	static const char *const names[] = {
-		[TASK_HUNT] = "hunts", [TASK_PASS] = "suite runs", [TASK_ISOLATION] = "isolations"};
+		[TASK_HUNT] = "hunts", [TASK_PASS] = "suite runs", [TASK_ISOLATION] = "failures examined"};
 	const int sig = sigtimedwait(&r->awaited, NULL, &(struct timespec){.tv_nsec = POLL_NS});
 
 	if (sig > 0 && sig != SIGCHLD) {

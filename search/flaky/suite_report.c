@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/config/json_text.h"
+#include "run/result/wording.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -170,7 +171,7 @@ static void add_headline(const struct test_record *test, struct buf *out)
 	add_printable(out, test->listed->name);
 	if (test->reason.len) {
 		buf_adds(out, ": ");
-		add_printable(out, test->reason.data);
+		wording_add(WORDING_CAUSE, test->reason.data, out);
 	} else if (test->tally.count[OUTCOME_FAILED]) {
 		buf_addf(out, ": failed in %" PRIu64 " of %" PRIu64 " run%s", test->tally.count[OUTCOME_FAILED],
 			 test->tally.done, plural(test->tally.done));
@@ -191,10 +192,11 @@ static void add_cause(const struct find *find, struct buf *out)
 		causes_print(&find->causes, "  ", out);
 }
 
-static void add_find(const struct reporter *r, const struct test_record *test, struct find *find, struct buf *out)
+static void add_find(const struct reporter *r, const struct test_record *test, struct find *find, FILE *terminal, struct buf *out)
 {
-	const struct find_text text = text_of(r, find);
+	struct find_text text = text_of(r, find);
 
+	text.terminal = terminal;
 	buf_adds(out, "  ");
 	if (find->pin) {
 		buf_adds(out, "known by ");
@@ -223,10 +225,11 @@ static json_t *text_json(const char *text)
 
 static json_t *find_as_json(const struct reporter *r, const struct test_record *test, struct find *find)
 {
-	const struct find_text text = text_of(r, find);
+	struct find_text text = text_of(r, find);
 	struct buf message = {0};
 	json_t *j;
 
+	text.as_stored = true;
 	find_text_heading(&text, &message);
 	j = json_pack("{s:o*, s:O*, s:o, s:I, s:o*, s:b, s:o*, s:o*}", "message", text_json(message.data), "symptom",
 		      find->failure.symptom, "causes", causes_json(&find->causes), "runs", (json_int_t)find->count,
@@ -272,7 +275,7 @@ static void write_junit(struct reporter *r, const struct test_record *test, cons
 			buf_adds(&message, ": ");
 			find_text_heading(&text, &message);
 		}
-		add_find(r, test, test->finds.v[i], &body);
+		add_find(r, test, test->finds.v[i], NULL, &body);
 		if (text.dir)
 			find_text_command(&text, &body);
 	}
@@ -310,13 +313,14 @@ static void print_test(struct reporter *r, const struct test_record *test, size_
 	add_headline(test, &out);
 	if (test->result != TEST_FLAKY && test->finds.n)
 		buf_add(&out, test->notes.data, test->notes.len);
-	reporter_say(r, "%s", out.data);
+	if (!test->finds.n)
+		reporter_say(r, "%s", out.data);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *find = test->finds.v[i];
 
-		buf_reset(&out);
-		add_find(r, test, find, &out);
+		add_find(r, test, find, r->raw, &out);
 		reporter_say(r, "%s", out.data);
+		buf_reset(&out);
 		if (find->dir)
 			reporter_say_command(r, find->command.data);
 	}
@@ -374,7 +378,7 @@ static void print_summary(struct reporter *r, const struct tally *tally, const s
 {
 	if (!ARCH_X86_CODE)
 		reporter_say(r, "\nnot tested: switches in native code, which are not supported on " ARCH_NAME);
-	reporter_say(r, "\nwithout a hunt: %zu suspect%s", unhunted, plural(unhunted));
+	reporter_say(r, "\nnot hunted: %zu test%s using threads or timers", unhunted, plural(unhunted));
 	if (other_unhunted)
 		reporter_say(r, ", %zu other test%s whose process has threads", other_unhunted, plural(other_unhunted));
 	reporter_say(r, "\n%s%zu test%s: %zu passed", tally->signal ? "interrupted: " : "", n, plural(n),

@@ -2,8 +2,8 @@
 #include "search/hunt/finds.h"
 
 #include "base/mem.h"
-#include "base/printable.h"
 #include "engine/report/text/find_text.h"
+#include "run/result/wording.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -12,7 +12,7 @@
 static void add_line(struct buf *out, const char *prefix, const char *text)
 {
 	buf_adds(out, prefix);
-	printable_add(out, text, strlen(text));
+	wording_add(WORDING_FAILURE, text, out);
 	buf_addc(out, '\n');
 }
 
@@ -45,6 +45,12 @@ static void add_avoidance(const struct find *find, struct buf *out)
 			 find->avoided_runs == 1 ? "" : "s", find->avoided_by.data);
 }
 
+static void add_body(struct find_text text, struct reporter *r)
+{
+	text.terminal = r->raw;
+	find_text_body(&text, &r->hunt_finds);
+}
+
 static void print_failure(const struct find *find, size_t number, size_t total, struct reporter *r)
 {
 	struct find_text text = find_as_text(find, r);
@@ -60,7 +66,7 @@ static void print_failure(const struct find *find, size_t number, size_t total, 
 	buf_adds(out, ": ");
 	find_text_heading(&text, out);
 	buf_addc(out, '\n');
-	find_text_body(&text, out);
+	add_body(text, r);
 	find_text_command(&text, out);
 	reporter_find(r, &text);
 	buf_clear(&needs);
@@ -93,7 +99,7 @@ static void print_tolerated(const struct find *find, struct reporter *r)
 	buf_adds(out, ": ");
 	find_text_heading(&text, out);
 	buf_addc(out, '\n');
-	find_text_body(&text, out);
+	add_body(text, r);
 	add_line(out, "  replay: ", find->command.len ? find->command.data : "");
 }
 
@@ -102,7 +108,7 @@ static void print_match(const struct find *find, struct reporter *r)
 	const struct find_text text = find_as_text(find, r);
 
 	buf_addf(&r->hunt_finds, "\noutput matched in run %" PRIu64 "\n", find->run);
-	find_text_body(&text, &r->hunt_finds);
+	add_body(text, r);
 	find_text_command(&text, &r->hunt_finds);
 }
 

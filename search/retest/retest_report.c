@@ -9,6 +9,7 @@
 #include "engine/report/recorded_failure.h"
 #include "engine/report/text/terminal.h"
 #include "run/result.h"
+#include "run/result/wording.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -59,7 +60,7 @@ static void print_failure(const struct retest *r, const struct retest_failure *f
 		: count == 1 ? " (the stored plan)"
 			     : " (the stored plan too)",
 		verdict_class_name(res->cls));
-	printable_put(out, res->message);
+	wording_put(WORDING_FAILURE, res->message, out);
 	/* The last line may be a test runner's summary, or the end of a stack. */
 	if (*res->last_line && !failure_says_more(&group->failure)) {
 		fputs(": ", out);

@@ -125,9 +125,15 @@ static bool is_complete(const struct shrinker *s)
 
 static void describe(const struct shrinker *s, bool out_of_time, struct buf *out)
 {
-	if (!shrinker_needs_fault(s))
+	struct buf lines = {0};
+
+	buf_adds(&lines, "");
+	shrinker_describe(s, &lines);
+	/* To a reader, a slow machine or a tick is a fault too. */
+	if (!shrinker_needs_fault(s) && !shrinker_needs_stall(s) && strncmp(lines.data, "  needs ", 8) != 0)
 		buf_adds(out, "  needs no fault\n");
-	shrinker_describe(s, out);
+	buf_adds(out, lines.data);
+	buf_clear(&lines);
 	if (s->best.ops)
 		buf_addf(out, "  needs %" PRId64 " of %" PRId64 " operations\n", s->best.ops, s->ops_asked);
 	if (out_of_time)

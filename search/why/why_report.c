@@ -6,6 +6,7 @@
 #include "engine/report/recorded_failure.h"
 #include "run/result.h"
 #include "run/result/trace/lines.h"
+#include "run/result/wording.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -215,7 +216,9 @@ void why_print(const struct why *w, const json_t *result, FILE *out)
 	struct buf failure = {0};
 
 	recorded_failure_describe(w->recorded, &failure);
-	fprintf(out, "seed %" PRIu64 " fails at %s: %s\n", w->seed, seconds(w->failure.at_ns).text, failure.data);
+	fprintf(out, "seed %" PRIu64 " fails at %s: ", w->seed, seconds(w->failure.at_ns).text);
+	wording_put(WORDING_FAILURE, failure.data, out);
+	fputc('\n', out);
 	buf_clear(&failure);
 	fprintf(out,
 		"%" PRIu64 " run%s from each moment, with fresh randomness and %s the later faults and switches\n\n",

@@ -14,11 +14,34 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 enum { KEPT_BYTES = 256 << 10 }; /* of each node's output, for the symptoms */
 
+/* The verdict follows the driver's output in the file of guest_out, and must begin a line. */
+static struct {
+	bool gets_stderr, in_line;
+} report_file;
+
+static bool is_same_file(int a, int b)
+{
+	struct stat x, y;
+
+	return !fstat(a, &x) && !fstat(b, &y) && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
+}
+
+/* Another attempt at the seed would continue the line (engine/restart.c). */
+void output_end_line(struct sim *s)
+{
+	const struct run_result *res = s->res;
+
+	if (report_file.in_line && !res->again && !res->later_epoch_s && !res->needs_copies)
+		echo_write(&s->echo[0], "\n", 1);
+}
+
 void output_begin(struct sim *s)
 {
+	report_file.gets_stderr = is_same_file(s->cfg->guest_out, s->cfg->guest_err);
 	s->spool.fd = s->cfg->output_fd;
 	echo_init(&s->echo[0], s->cfg->guest_out, s->cfg->echoed[0]);
 	echo_init(&s->echo[1], s->cfg->guest_err, s->cfg->echoed[1]);
@@ -60,8 +83,11 @@ void output_emit(struct sim *s, struct proc *p, bool err, const void *data, size
 	if (!s->hooks->output_allowed(s, nd, data, n))
 		return;
 	s->ticks.saw_output = true;
-	if (!s->cfg->verbose && nd->index == 0)
+	if (!s->cfg->verbose && nd->index == 0) {
 		echo_write(&s->echo[err], data, n);
+		if (n && (!err || report_file.gets_stderr))
+			report_file.in_line = end[-1] != '\n';
+	}
 	while (at < end) {
 		size_t piece = MIN((size_t)(end - at), SPOOL_LINE_MAX - part->len);
 		nl = memchr(at, '\n', piece);

@@ -13,6 +13,8 @@ void output_emit(struct sim *s, struct proc *p, bool err, const void *buf, size_
 void output_begin(struct sim *s);
 void output_finish(struct sim *s);
 void output_end(struct sim *s);
+/* Ends an unfinished line of the driver on the command's output. It follows epoch_end(). */
+void output_end_line(struct sim *s);
 /* Whether a node has printed one of these words lately, in any case. The list ends with NULL. */
 bool output_mentions(const struct sim *s, const char *const *words);
 /* Appends what every node has printed lately, and leaves `out` a string. */

@@ -9,6 +9,7 @@
 #include "engine/report/page/recording.h"
 #include "run/result/message.h"
 #include "run/spool.h"
+#include "run/result/wording.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -226,6 +227,15 @@ static void add_ops(struct buf *b, const struct recording *r)
 	buf_addf(b, "\"opsOmitted\":%zu,", r->nops - kept);
 }
 
+static void reword(json_t *string, enum wording kind)
+{
+	char *text = json_is_string(string) ? wording_of(kind, json_string_value(string)) : NULL;
+
+	if (text)
+		json_string_set(string, text);
+	free(text);
+}
+
 /* Of run.json only the command line is shown: the environment may hold secrets. */
 static void add_summary(struct buf *b, const struct recording *r, int dir, const char *path)
 {
@@ -246,6 +256,13 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 	buf_addf(b, ",\"end\":%" PRId64 ",\"failure\":%" PRId64 ",\"hasTrace\":%d,\"hasTimeline\":%d,", r->end_ns,
 		 r->failure_ns, r->has_trace, !faccessat(dir, "timeline.html", F_OK, 0));
 	add_json(b, "why", r->why);
+	reword(json_object_get(r->result, "message"), WORDING_FAILURE);
+	for (size_t i = 0; i < json_array_size(r->causes); i++) {
+		const json_t *sentences = json_object_get(json_array_get(r->causes, i), "sentences");
+
+		for (size_t k = 0; k < json_array_size(sentences); k++)
+			reword(json_array_get(sentences, k), WORDING_CAUSE);
+	}
 	add_json(b, "causes", r->causes);
 	add_json(b, "argv", json_object_get(r->header, "argv"));
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
@@ -264,6 +281,10 @@ static void add_conversation(struct buf *b, int dir)
 			continue;
 		for (next = MAX(next, i - MIN(i, (size_t)NEAR)); next < MIN(i + NEAR, n); next++)
 			json_array_append(kept, json_array_get(all, next));
+	}
+	for (size_t i = 0; i < json_array_size(kept); i++) {
+		reword(json_object_get(json_array_get(kept, i), "note"), WORDING_NOTE);
+		reword(json_object_get(json_array_get(kept, i), "difference"), WORDING_DIFFERENCE);
 	}
 	add_json(b, "conversation", kept);
 	json_decref(kept);

@@ -4,7 +4,12 @@
 const notesOf = (e) => [e.note, e.kind === "missing" ? "sent only without faults" : e.difference].filter(Boolean).join("; ");
 const talk = listOf(run.conversation).map((e) => ({ ...e, text: String(e.text ?? ""), note: notesOf(e) }));
 const traffic = talk.filter((e) => e.to);
-const sequence = { whole: !traffic.some((e) => e.excerpt) };
+const sequence = { whole: !traffic.some((e) => e.excerpt), slopes: [] };
+
+// A message is late if it takes TALK_LATE_NS, or a tenth of that and is in flight when a fault ends.
+const faultEnds = talk.filter((e) => e.kind === "fault_end").map((e) => e.time_ns);
+const spansFaultEnd = (e) => faultEnds.some((ns) => e.time_ns < ns && ns <= e.arrived_ns);
+const isLate = (e) => Boolean(e.to) && e.arrived_ns - e.time_ns >= (spansFaultEnd(e) ? 1e6 : 1e7);
 
 const nodesIn = (events) => [...new Set(events.flatMap((e) => (e.to ? [String(e.from), String(e.to)] : [])))];
 
@@ -32,6 +37,7 @@ function arrowOf(e, percentOf) {
   arrow.append(element("span", "label", from === to ? `within ${e.from}: ${e.text}` : e.text));
   if (e.note) arrow.append(element("span", "note", e.note));
   arrow.classList.toggle("lost", e.kind === "missing" || e.note.startsWith("never arrives"));
+  arrow.classList.toggle("late", isLate(e));
   return arrow;
 }
 
@@ -56,23 +62,71 @@ function eventStep(e, percentOf) {
   return step;
 }
 
+function svgElement(tag, attributes) {
+  const e = document.createElementNS($("slopes").content.firstElementChild.namespaceURI, tag);
+  for (const [name, value] of Object.entries(attributes)) e.setAttribute(name, value);
+  return e;
+}
+
+// The row in which a late message arrives. A line leads there from the row `sent`.
+function arrivalStep({ e, sent }, percentOf) {
+  const text = `arrives after ${formatDuration(e.arrived_ns - e.time_ns)}: ${e.text}`;
+  const label = arrowOf({ ...e, text, note: "" }, percentOf);
+  label.classList.replace("arrow", "arrival");
+  const step = Object.assign(stepOf("arrival", formatTime(e.arrived_ns), label), { title: sent.title, onclick: sent.onclick });
+  const line = svgElement("line", { class: "slope", x1: `${percentOf(e.from)}%`, x2: `${percentOf(e.to)}%` });
+  sequence.slopes.push({ line, sent, step });
+  return step;
+}
+
+// Rows wrap, so their positions depend on the window. All are read before the first change, which needs one layout.
+function placeSlopes() {
+  const ends = sequence.slopes.map(({ sent, step }) => [sent.offsetTop + sent.offsetHeight - 4, step.offsetTop + 2]);
+  sequence.slopes.forEach(({ line }, i) => {
+    line.setAttribute("y1", ends[i][0]);
+    line.setAttribute("y2", ends[i][1]);
+  });
+}
+
+function stepsOf(events, marksGaps, percentOf) {
+  const steps = [];
+  const inFlight = [];
+  const arriveUntil = (ns) => {
+    while (inFlight[0]?.e.arrived_ns <= ns) steps.push(arrivalStep(inFlight.shift(), percentOf));
+  };
+  sequence.slopes = [];
+  events.forEach((e, i) => {
+    const isAppendix = e.kind === "wait" || e.kind === "missing";
+    const skipped = i && marksGaps && !isAppendix && events[i - 1].kind !== "omitted" ? e.index - events[i - 1].index - 1 : 0;
+    // The end of a fault precedes the arrivals that it releases.
+    arriveUntil(isAppendix ? Infinity : e.time_ns - (e.kind === "fault_end" ? 1 : 0));
+    if (skipped > 0) steps.push(stepOf("gap", `⋮ ${skipped} more`));
+    steps.push(eventStep(e, percentOf));
+    if (!isLate(e)) return;
+    inFlight.push({ e, sent: steps.at(-1) });
+    inFlight.sort((a, b) => a.e.arrived_ns - b.e.arrived_ns);
+  });
+  arriveUntil(Infinity);
+  return steps;
+}
+
 function drawSequence() {
   const node = $("talk-node").value;
   const events = talk.filter((e) => (sequence.whole || e.excerpt) && (!node || !e.to || e.from === node || e.to === node));
   const names = lifelines(events);
   const percentOf = (name) => (100 * names.indexOf(name)) / Math.max(names.length - 1, 1);
   const placed = (className, name, text) => Object.assign(element("span", className, text), { style: `left: ${percentOf(name)}%` });
-  const steps = events.flatMap((e, i) => {
-    const skipped = i && !node && e.kind !== "wait" && events[i - 1].kind !== "omitted" ? e.index - events[i - 1].index - 1 : 0;
-    return [...(skipped > 0 ? [stepOf("gap", `⋮ ${skipped} more`)] : []), eventStep(e, percentOf)];
-  });
+  const steps = stepsOf(events, !node, percentOf);
+  const slopes = $("slopes").content.firstElementChild.cloneNode(true);
+  slopes.append(...sequence.slopes.map(({ line }) => line));
   $("steps").style.minWidth = `${200 * names.length}px`;
   $("steps").style.maxWidth = `${300 + 750 * Math.max(names.length - 1, 1)}px`;
   $("steps").replaceChildren(
-    stepOf("lifelines", "", ...names.map((name) => placed("lifeline", name))),
+    stepOf("lifelines", "", ...names.map((name) => placed("lifeline", name)), slopes),
     stepOf("actors", "", ...names.map((name) => placed("actor", name, name))),
     ...steps,
   );
+  placeSlopes();
   $("talk-count").textContent = `${events.filter((e) => e.to).length} of ${count(traffic.length, "event")}`;
 }
 
@@ -87,4 +141,5 @@ function fillSequence() {
     drawSequence();
   });
   drawSequence();
+  new ResizeObserver(placeSlopes).observe($("steps"));
 }

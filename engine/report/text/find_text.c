@@ -9,6 +9,8 @@
 #include "engine/report/page/run_page.h"
 #include "engine/report/text/conversation_text.h"
 #include "run/result.h"
+#include "engine/report/text/terminal.h"
+#include "run/result/wording.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -148,7 +150,10 @@ void find_text_heading(const struct find_text *f, struct buf *out)
 		add_printable(out, f->node);
 		buf_adds(out, ": ");
 	}
-	add_printable(out, f->text);
+	if (f->as_stored)
+		add_printable(out, f->text);
+	else
+		wording_add(WORDING_FAILURE, f->text, out);
 }
 
 void find_text_heading_of_run(const struct run_result *res, struct buf *out)
@@ -305,38 +310,143 @@ static void add_next_steps(const struct find_text *f, const char *node, const js
 	buf_clear(&debug);
 }
 
-void find_text_body(const struct find_text *f, struct buf *out)
+/* The parts of a body, in their order. */
+struct body {
+	struct buf cause, output;
+	json_t *talk;
+	struct buf hint, next_steps;
+	char *output_mark; /* in the failed node's lines of output */
+};
+
+static const char *string_of(const struct buf *b)
 {
+	return b->len ? b->data : "";
+}
+
+static void read_body(const struct find_text *f, struct body *b)
+{
+	json_t *run = load(f->dir, "run.json");
+	char *busiest = busiest_node(f);
 	struct plan plan = {0};
 	struct output_excerpt excerpt;
-	json_t *run, *talk;
-	char *busiest;
 
-	buf_adds(out, f->needs ? f->needs : "");
-	if (!is_stored(f))
-		return;
+	buf_adds(&b->cause, f->needs ? f->needs : "");
 	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
 	if (f->verbose)
-		find_text_specs(&plan, out);
-	run = load(f->dir, "run.json");
-	busiest = busiest_node(f);
-	talk = conversation_load(AT_FDCWD, f->dir, NULL);
+		find_text_specs(&plan, &b->cause);
+	b->talk = conversation_load(AT_FDCWD, f->dir, NULL);
 	excerpt = (struct output_excerpt){busiest ? busiest : failed_node(f),     f->symptom,
 					  f->shrunk ? first_fault_ns(&plan) : -1, "    ",
-					  programs_of(run, "workload"),           talk};
-	output_excerpt_of_dir(&excerpt, f->dir, out);
+					  programs_of(run, "workload"),           b->talk};
+	b->output_mark = xasprintf(" %s | ", excerpt.node ? excerpt.node : "driver");
+	output_excerpt_of_dir(&excerpt, f->dir, &b->output);
 	if (f->cls == CLASS_TIMEOUT && (!excerpt.node || strcmp(excerpt.node, "driver") != 0)) {
 		excerpt.node = "driver"; /* its last lines say how far the test has got */
-		output_excerpt_of_dir(&excerpt, f->dir, out);
+		output_excerpt_of_dir(&excerpt, f->dir, &b->output);
 	}
-	conversation_text_messages(talk, true, out);
-	conversation_text_waits(talk, out);
-	json_decref(talk);
-	add_retry_hint(f->dir, out);
-	add_next_steps(f, busiest ? busiest : f->node, run, out);
+	add_retry_hint(f->dir, &b->hint);
+	add_next_steps(f, busiest ? busiest : f->node, run, &b->next_steps);
 	free(busiest);
 	json_decref(run);
 	plan_clear(&plan);
+}
+
+static void body_clear(struct body *b)
+{
+	buf_clear(&b->cause);
+	buf_clear(&b->output);
+	json_decref(b->talk);
+	buf_clear(&b->hint);
+	buf_clear(&b->next_steps);
+	free(b->output_mark);
+}
+
+/* ---- on one screen ---- */
+
+/* What the heading, the command and the shell's prompt leave of a screen. */
+static size_t rows_for_body(const struct find_text *f, const char *before, size_t columns, size_t rows)
+{
+	struct buf others = {0};
+	size_t taken;
+
+	for (const char *gap; (gap = strstr(before, "\n\n"));)
+		before = gap + 1;
+	buf_addf(&others, "%sreproduce: %s\n", before + (*before == '\n'), f->command ? f->command : "");
+	taken = terminal_rows(others.data, columns) + 1;
+	buf_clear(&others);
+	return rows - MIN(taken, rows);
+}
+
+/* A long cause leaves half of the rows to the deciding messages. Scripts read the line about a race. */
+static void offer_cause(const char *lines, size_t rows, struct screen *screen)
+{
+	size_t used = 0;
+
+	for (const char *end; (end = strchr(lines, '\n')); lines = end + 1) {
+		const enum line_rank rank = used < rows / 2 ? RANK_CAUSE : RANK_MORE_CAUSE;
+		struct buf line = {0};
+		bool stays;
+
+		buf_addf(&line, "%.*s\n", (int)(end - lines), lines);
+		stays = !used || strstr(line.data, "is preempted");
+		used += terminal_rows(line.data, screen->columns);
+		screen_offer(screen, stays ? RANK_ALWAYS : rank, "", &line);
+	}
+}
+
+static void offer_output(const struct body *b, struct screen *screen)
+{
+	enum { FIRST_LINES = 2 };
+	size_t own = 0;
+
+	for (const char *lines = string_of(&b->output), *end; (end = strchr(lines, '\n')); lines = end + 1) {
+		const bool is_own = memmem(lines, (size_t)(end - lines), b->output_mark, strlen(b->output_mark));
+		const bool is_first = is_own && own++ < FIRST_LINES;
+		struct buf line = {0};
+
+		terminal_add_cut(lines, (is_first ? 2 : 1) * screen->columns, &line);
+		buf_addc(&line, '\n');
+		screen_offer(screen, is_first ? RANK_SYMPTOM : is_own ? RANK_REACTION : RANK_CONTEXT, "", &line);
+	}
+}
+
+static void add_shortened(const struct body *b, size_t columns, size_t rows, struct buf *out)
+{
+	struct screen screen = {.columns = columns};
+	struct buf end = {0};
+
+	buf_addf(&end, "%s  shortened to fit the screen; the page has the rest\n%s", string_of(&b->hint),
+		 b->next_steps.data);
+	offer_cause(string_of(&b->cause), rows - MIN(rows, terminal_rows(end.data, columns)), &screen);
+	offer_output(b, &screen);
+	conversation_text_offer(b->talk, &screen);
+	screen_offer(&screen, RANK_ALWAYS, "", &end);
+	screen_fill(&screen, rows, out);
+}
+
+void find_text_body(const struct find_text *f, struct buf *out)
+{
+	size_t columns = 0, rows = 0;
+	struct body b = {0};
+	struct buf whole = {0};
+
+	if (!is_stored(f)) {
+		buf_adds(out, f->needs ? f->needs : "");
+		return;
+	}
+	read_body(f, &b);
+	buf_addf(&whole, "%s%s", string_of(&b.cause), string_of(&b.output));
+	conversation_text_messages(b.talk, true, &whole);
+	conversation_text_waits(b.talk, &whole);
+	buf_addf(&whole, "%s%s", string_of(&b.hint), b.next_steps.data);
+	if (f->terminal && !f->verbose && terminal_size(f->terminal, &columns, &rows))
+		rows = rows_for_body(f, string_of(out), columns, rows);
+	if (columns && terminal_rows(whole.data, columns) > rows)
+		add_shortened(&b, columns, rows, out);
+	else
+		buf_adds(out, whole.data);
+	buf_clear(&whole);
+	body_clear(&b);
 }
 
 void find_text_command(const struct find_text *f, struct buf *out)

@@ -16,6 +16,8 @@ struct find_text {
 	uint64_t count, run;     /* the number of runs that showed it, and the first of them */
 	bool shrunk;
 	bool verbose; /* adds the specifications of the faults */
+	bool as_stored; /* the heading is for JSON, whose values do not follow run/result/wording.h */
+	FILE *terminal; /* where the text will be printed; if that is a terminal, the find fits it; may be NULL */
 };
 
 /* What shrinking has shown about the faults of a plan. */
@@ -27,7 +29,10 @@ struct find_text find_text_of(const struct failure_group *g);
 void find_text_heading(const struct find_text *f, struct buf *out);
 /* The same for the first symptom of a run. */
 void find_text_heading_of_run(const struct run_result *res, struct buf *out);
-/* Appends the indented lines: what it needs, its output, its page, and how to debug it. */
+/*
+ * Appends the indented lines: what it needs, its output, its page, and how to debug it. On a terminal they leave room
+ * for the command, and for the heading, which is what `out` has after its last empty line.
+ */
 void find_text_body(const struct find_text *f, struct buf *out);
 /* Appends the line "reproduce: COMMAND", or why there is no command. */
 void find_text_command(const struct find_text *f, struct buf *out);

@@ -9,7 +9,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-enum { WIDTH_MIN = 30, HANGING_INDENT = 2 };
+enum { WIDTH_MIN = 30, HANGING_INDENT = 2, USUAL_COLUMNS = 80, USUAL_ROWS = 24, TAB_COLUMNS = 8 };
 
 #define RED "\033[1;31m"
 #define GREEN "\033[1;32m"
@@ -37,6 +37,8 @@ static const struct line_style {
 	{"failures:", RED, 0},
 	{"known, ", BOLD, WHOLE | OPENS_PROSE},
 	{"output matched ", BOLD, WHOLE | OPENS_PROSE},
+	{"beyond -max-stall, ", NULL, OPENS_PROSE},
+	{"only at a later date, ", NULL, OPENS_PROSE},
 	{"reproduce:", BOLD, 0},
 	{"tested:", BOLD, OPENS_PROSE},
 	{"not tested:", BOLD, PROSE | OPENS_PROSE},
@@ -67,6 +69,42 @@ size_t terminal_width(FILE *stream)
 	return ioctl(fileno(stream), TIOCGWINSZ, &size) < 0 ? 0 : size.ws_col;
 }
 
+bool terminal_size(FILE *stream, size_t *columns, size_t *rows)
+{
+	struct winsize size;
+
+	if (ioctl(fileno(stream), TIOCGWINSZ, &size) < 0)
+		return false;
+	*columns = MAX((size_t)size.ws_col, (size_t)USUAL_COLUMNS);
+	*rows = MAX((size_t)size.ws_row, (size_t)USUAL_ROWS);
+	return true;
+}
+
+/* An upper bound that needs no locale: every wide character has at least three bytes in UTF-8. */
+static size_t columns_of(char byte)
+{
+	const unsigned char c = (unsigned char)byte;
+
+	return c == '\t' ? TAB_COLUMNS : c >= 0xe0 ? 2 : (c & 0xc0) != 0x80;
+}
+
+/* The number of bytes of the first line that fit. */
+static size_t within(const char *text, size_t columns)
+{
+	size_t n = 0;
+
+	for (; text[n] && text[n] != '\n' && columns_of(text[n]) <= columns; n++)
+		columns -= columns_of(text[n]);
+	return n;
+}
+
+void terminal_add_cut(const char *text, size_t columns, struct buf *out)
+{
+	const char *mark = within(text, columns) < strcspn(text, "\n") ? "..." : "";
+
+	buf_addf(out, "%.*s%s", (int)within(text, columns - strlen(mark)), text, mark);
+}
+
 static bool starts_with(const char *text, const char *start)
 {
 	return !strncmp(text, start, strlen(start));
@@ -74,10 +112,12 @@ static bool starts_with(const char *text, const char *start)
 
 static const struct line_style *style_of(const char *line)
 {
-	static const struct line_style none = {"", NULL, 0}, shrunk = {"", NULL, OPENS_PROSE};
+	static const struct line_style none = {"", NULL, 0}, find = {"", NULL, OPENS_PROSE};
 
 	if (starts_with(line, "seed ") && strstr(line, " fails with "))
-		return &shrunk;
+		return &find;
+	if (starts_with(line + strspn(line, "0123456789"), ". ")) /* a flaky test */
+		return &find;
 	for (size_t i = 0; i < ARRAY_LEN(styles); i++)
 		if (starts_with(line, styles[i].start))
 			return &styles[i];
@@ -96,7 +136,7 @@ static bool must_stay_whole(const char *line)
 	return false;
 }
 
-/* The length of the longest run of whole words that fits, or of the first word. It counts characters of UTF-8. */
+/* The length of the longest run of whole words that fits, or of the first word. */
 static size_t fitting(const char *text, size_t columns)
 {
 	size_t at = strspn(text, " "), end = 0;
@@ -104,7 +144,7 @@ static size_t fitting(const char *text, size_t columns)
 	for (size_t used = at; text[at]; at++) {
 		if (text[at] == ' ' && text[at - 1] != ' ')
 			end = at;
-		used += ((unsigned char)text[at] & 0xc0) != 0x80;
+		used += columns_of(text[at]);
 		if (used > columns && end)
 			return end;
 	}
@@ -123,6 +163,38 @@ static void add_wrapped(struct buf *out, const char *line, size_t width)
 		buf_addf(out, "\n%*s", (int)indent, "");
 		printable_add(out, line, n);
 	}
+}
+
+static size_t rows_unwrapped(const char *text, size_t columns)
+{
+	size_t rows = 0;
+
+	do {
+		text += within(text, columns);
+		text += *text == '\n';
+		rows++;
+	} while (*text);
+	return rows;
+}
+
+size_t terminal_rows(const char *lines, size_t columns)
+{
+	size_t rows = 0;
+
+	ENSURE(columns >= WIDTH_MIN);
+	while (*lines) {
+		const size_t n = strcspn(lines, "\n");
+		char *line = xstrndup(lines, n);
+		struct buf wrapped = {0};
+
+		if (*line == ' ' && !must_stay_whole(line))
+			add_wrapped(&wrapped, line, columns);
+		rows += MAX(rows_unwrapped(line, columns), rows_unwrapped(wrapped.len ? wrapped.data : "", columns));
+		buf_clear(&wrapped);
+		free(line);
+		lines += n + (lines[n] != 0);
+	}
+	return rows;
 }
 
 /* `line` is escaped already. */

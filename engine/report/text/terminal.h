@@ -2,6 +2,8 @@
 #ifndef REPORT_TEXT_TERMINAL_H
 #define REPORT_TEXT_TERMINAL_H
 
+#include "base/buf.h"
+
 #include <stdbool.h>
 #include <stdio.h>
 
@@ -9,6 +11,12 @@
 bool terminal_is_capable(FILE *stream);
 /* The number of columns; 0 if it is unknown, or if the stream is no terminal. */
 size_t terminal_width(FILE *stream);
+/* The size that a find must fit, which is at least 80 by 24. False if the stream is no terminal. */
+bool terminal_size(FILE *stream, size_t *columns, size_t *rows);
+/* The most rows that escaped lines take, whether simrun or the terminal wraps them. */
+size_t terminal_rows(const char *lines, size_t columns);
+/* Appends the first line of escaped text without its newline. If that is wider than `columns`, it ends with "...". */
+void terminal_add_cut(const char *text, size_t columns, struct buf *out);
 /* A printable_stream() that also colours and wraps the lines of a report if `out` is a terminal. */
 FILE *terminal_stream(FILE *out);
 

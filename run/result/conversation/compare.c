@@ -333,7 +333,7 @@ static void show_order(struct comparison *c)
 	ns = first->ns;
 	need(first);
 	need(first->other);
-	show(second, json_sprintf("overtaken by the request of %lld.%06llds", (long long)(ns / 1000000000),
+	show(second, json_sprintf(TALK_OVERTAKEN "%lld.%06llds", (long long)(ns / 1000000000),
 				  (long long)(ns / 1000 % 1000000)));
 }
 

@@ -64,7 +64,7 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 	if (e->is_forged)
 		buf_addf(&note, "%ssent by the fault", note.len ? ", " : "");
 	else if (e->repeats)
-		buf_addf(&note, "%sas on #%" PRIu64, note.len ? ", " : "", e->repeats);
+		buf_addf(&note, "%s" TALK_REPEATS "%" PRIu64, note.len ? ", " : "", e->repeats);
 	if (e->is_abandoned)
 		buf_addf(&note, "%sthe last %.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "), e->text,
 			 e->from);

@@ -15,6 +15,8 @@
 #define CONVERSATION_FILE "conversation.jsonl"
 /* In place of a source location. */
 #define TALK_SOURCE_OMITTED "an unrecorded line (too many writes)"
+/* In a note, before talk_event.repeats. */
+#define TALK_REPEATS "as on #"
 
 /* Values of run_config.conversation. */
 enum { CONVERSATION_OF_FIND = 10000, CONVERSATION_WHOLE = 200000 };

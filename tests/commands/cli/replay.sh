@@ -62,7 +62,7 @@ faults=(-fault 'crash:node=n1,at=1s,downtime=10ms' -fault 'pause:node=n1,at=0.5s
 export SIMRUN=$simrun
 "$simrun" -q -seed 9 -sched random -preempt light -env SIMRUN "${faults[@]}" sh ./twice.sh >out 2>&1
 says 'a run with five faults fails' '^FAIL seed 9 .* exit: '
-says 'a run with five faults fails: what to do about them' '^which faults it takes: .*simrun shrink seed-9$'
+says 'a run with five faults fails: what to do about them' '^to see which faults it needs: .*simrun shrink seed-9$'
 shrink() { # STATUS WHAT ARGS...
 	local want=$1 what=$2 got
 	shift 2

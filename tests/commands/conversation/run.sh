@@ -35,7 +35,7 @@ finds() {
 	local runs
 	for runs in 8 0; do
 		exits 1 "a hunt with -shrink $runs" simrun hunt -j 1 -runs 60 -until-fail -shrink "$runs" -faults pause sh -c "$server $shop pay"
-		clean "its find has messages, the server's lines and its thread" "$(said '== pause on shop$' 'driver -> shop .*POST' \
+		clean "its find has messages, the server's lines and its thread" "$(said '== fault: pause on shop$' 'driver -> shop .*POST' \
 			'shop \| payment [2-9]' 'shop waits for .* in serve \(shop.py:' '== the run fails' 2>&1)"
 		holds 'and is short' "$(sed -n '/^failure 1/,/^reproduce/p' "$out_file" | wc -l) <= 40"
 	done
@@ -52,7 +52,7 @@ finds() {
 	exits 1 'a crash' simrun -seed 4 -fault crash:node=shop,at=1s bash -c "$server cat </dev/tcp/127.0.0.1/8000; : </dev/tcp/127.0.0.1/8000; exit 1"
 	capture simrun shrink -j 1 -runs 2 seed-4
 	says 'a refusal comes from the node that had the port' 'shop -> driver .*refuses'
-	says 'a crash precedes the close that it causes' 'shop -> driver .*closes' "$(grep -A1 '== crash on shop$' "$out_file" >after; echo after)"
+	says 'a crash precedes the close that it causes' 'shop -> driver .*closes' "$(grep -A1 '== fault: crash on shop$' "$out_file" >after; echo after)"
 
 	exits 1 'a lost file' simrun -seed 5 -fault power:node=db,at=3s,policy=all-lost sh -c \
 		"$server SIMRUN_NODE=db sh -c '[ -e /tmp/up ] || echo x >data; sleep 99' & $shop pay; : >/tmp/up; sleep 5; test -s data"
@@ -61,6 +61,28 @@ finds() {
 
 	echo '{"duration": "1s", "liveness": {"within": "1s"}, "workload": [{"name": "w", "cmd": ["python3", "-IS", "'"$here"'/shop.py", "serve"]}]}' >late.json
 	answers 1 'the find of a missed deadline has its threads' '^    w waits for .* in serve ' simrun hunt -j 1 -runs 1 -c late.json
+}
+
+# The rows of the find that begins with REGEX, on a terminal of 80 columns. $wide takes two columns.
+wide=$'\xe5\xad\x97'
+rows_of() { # REGEX
+	sed -n "/$1/,/^reproduce:/p" "$out_file" | sed "s/$wide/xx/g" | fold -w 80 | wc -l
+}
+
+screens() {
+	local terminal=(env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py") long
+	long=$(printf "$wide%.0s" {1..90})
+	local search=(-j 1 -runs 2 -shrink 0 -faults none "${late[@]}" -junit "$work/junit.xml"
+		sh -c "$server echo $long; echo $long; $shop pay")
+
+	exits 1 'a find on a tall terminal' "${terminal[@]}" 80x200 simrun hunt "${search[@]}"
+	holds 'is longer than a usual screen' "$(rows_of '^failure 1') > 24"
+	silent 'and is whole' 'shortened'
+	exits 1 'a find on a usual terminal' "${terminal[@]}" 80x24 simrun hunt "${search[@]}"
+	holds 'leaves a row for the prompt' "$(rows_of '^failure 1') <= 23"
+	clean 'keeps what decides, and says where the rest is' "$(said '^  had 1 fault' '== fault: clog' 'arrives at 4\.' \
+		'same request as on' "driver \| $wide" 'the page has the rest' '^  page: ' '^reproduce: ' 2>&1)"
+	says 'JUnit has the whole find' ';  messages:' "$work/junit.xml"
 }
 
 mcp() { # TOOL ARGUMENTS
@@ -112,5 +134,6 @@ replays
 finds
 tools
 page
+screens
 stack_traces
 done_testing

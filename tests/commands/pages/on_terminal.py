@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""on_terminal.py COLUMNS COMMAND...: runs a command with its output on a terminal, and copies that output."""
+"""on_terminal.py COLUMNS[xROWS] COMMAND...: runs a command with its output on a terminal, and copies that output."""
 
 import fcntl
 import os
@@ -9,9 +9,10 @@ import sys
 import termios
 import tty
 
+columns, _, rows = sys.argv[1].partition("x")
 master, terminal = os.openpty()
 tty.setraw(terminal)
-fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("4H", 24, int(sys.argv[1]), 0, 0))
+fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("4H", int(rows or 24), int(columns), 0, 0))
 with subprocess.Popen(sys.argv[2:], stdout=terminal) as command:
     os.close(terminal)
     try:

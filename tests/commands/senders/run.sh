@@ -87,13 +87,13 @@ comparison() {
 		routine
 		[[ $renamed == +* ]] || simrun fail 'no job'
 	E
-	answers 1 'a find shows a new error' 'no such key.*\[new error\]' \
+	answers 1 'a find shows a new error' 'no such key.*\[this error occurs only with faults\]' \
 		simrun hunt -j 1 -runs 3 -shrink 0 -until-fail -dependency redis -fault late-message:data=PING,for=3s sh -c "$redis bash lease.sh"
-	says 'and a missing request' 'SET done.*\[missing\]'
+	says 'and a missing request' 'SET done.*\[not sent in this run\]'
 	silent 'but no error that also occurs without faults' USUAL
 	dir=$(sed -n 's/^reproduce: simrun replay //p' "$out_file")
-	answers 1 'a replay keeps the comparison' '\[new error\]' simrun replay -messages all "$dir"
-	answers 1 'shrink compares too' '\[new error\]' simrun shrink -j 1 -runs 3 "$dir"
+	answers 1 'a replay keeps the comparison' '\[this error occurs only with faults\]' simrun replay -messages all "$dir"
+	answers 1 'shrink compares too' '\[this error occurs only with faults\]' simrun shrink -j 1 -runs 3 "$dir"
 
 	rm -r .simrun
 	simrun hunt -j 1 -for 5m -shrink 0 -dependency redis -fault late-message:data=PING,for=3s \

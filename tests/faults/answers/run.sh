@@ -53,15 +53,15 @@ pay=(sh -c "$bank; ./bank pay || simrun fail 'wrong total'")
 # The bank keeps its books in memory, so it must not restart.
 client=("${hunt[@]}" -dependency bank -faults '-crash,-stop')
 for status in 503 429 504; do
-	answers 1 "a hunt finds a client that mishandles $status" "needs 1 fault: the request .* HTTP $status" \
+	answers 1 "a hunt finds a client that mishandles $status" "needs 1 fault: when .* sends .*, the request .* HTTP $status" \
 		"${client[@]}" -env BUG=$status "${pay[@]}"
 done
-answers 1 'and one that accepts half a reply' 'needs 1 fault: the connection ends inside the reply' \
+answers 1 'and one that accepts half a reply' 'needs 1 fault: when .* sends .*, the connection ends inside the reply' \
 	"${client[@]}" -env BUG=partial "${pay[@]}"
 answers 0 'the correct client passes' 'error-reply [1-9]' "${client[@]}" "${pay[@]}"
 says 'also with cut replies' 'partial-message [1-9]'
 server=("${hunt[@]}" -runs 20 -faults repeated-request)
-answers 1 'a hunt finds a race with a copy' 'request arrives twice, (when|at)' "${server[@]}" -env BUG=race "${pay[@]}"
+answers 1 'a hunt finds a race with a copy' 'request arrives twice($|, at)' "${server[@]}" -env BUG=race "${pay[@]}"
 answers 1 'and a server that forgets its keys' 'request arrives twice, .* apart' "${server[@]}" -env BUG=forgets "${pay[@]}"
 answers 0 'the correct server passes' 'repeated-request [1-9]' "${server[@]}" "${pay[@]}"
 answers 0 'other hunts name the kind' 'default,repeated-request' "${hunt[@]}" -runs 3 -faults mild,-stop -env BUG=race "${pay[@]}"

@@ -26,7 +26,7 @@ stalls() {
 	exits 1 'a stall hides no crash' "${likely[@]}" -runs 60 ctest -R hidden
 	equal 'the crash is first' "$(member hidden '[.finds[] | .message[:7], .likelihood] | join(" ")')" 'SIGSEGV likely Asserti possible'
 	answers 1 'nor a shorter stall at the same assertion' 'is 2[01]ms late in oversleep_ms' "${likely[@]}" -runs 150 ctest -R third
-	says 'the call is named' 'the stall follows call 3 of clock_nanosleep there'
+	says 'the call is named' 'the delay begins after 3 clock_nanosleep syscalls at that location'
 	answers 1 'a short stall comes first' 'short: failed in 1 of 5 runs' "${likely[@]}" -runs 30 ctest -R short
 	says 'likely tests alone are counted too' '^of the flaky tests: 1 likely, 0 undecided, 0 only possible$'
 

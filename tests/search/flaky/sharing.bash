@@ -44,7 +44,7 @@ different() { # REGEX
 
 shared_passes() {
 	exits 0 'passes of a slow import' "${flaky[@]}" -runs 7 -keep -v -snapshots stats python3 -m unittest -k Quiet
-	says 'the summary also counts no suspect' '^without a hunt: 0 suspects$'
+	says 'the summary also counts no suspect' '^not hunted: 0 tests using threads or timers$'
 	says 'after two fresh passes, the others load once' ' 4 of 5 runs were branches'
 	equal 'each has its own random numbers' "$(different 'number 0.*')" 5
 	equal 'three have another date' "$(different 'date 2.*')" 4
@@ -67,7 +67,7 @@ failures_of_branches() {
 }
 
 beyond_branches() {
-	answers 0 'short timeouts and buggify sites make suspects' '^without a hunt: 3 suspects$' \
+	answers 0 'short timeouts and buggify sites make suspects' '^not hunted: 3 tests using threads or timers$' \
 		"${flaky[@]}" -runs 2 -ticks off python3 -m unittest -k Others
 	answers 1 'and they are hunted' 'too late' "${flaky[@]}" -runs 8 -until-fail -shrink 0 python3 -m unittest -k test_c -k test_timer
 	rm -r .simrun
@@ -96,7 +96,7 @@ class T(unittest.TestCase):
 for i in range(4):
     setattr(T, f"test_sum_{i}", lambda self: None)
 END
-	answers 0 'an idle thread makes no suspect' '^without a hunt: 5 suspects, 4 other tests whose process has threads$' \
+	answers 0 'an idle thread makes no suspect' '^not hunted: 5 tests using threads or timers, 4 other tests whose process has threads$' \
 		"${flaky[@]}" -runs 2 python3 -m unittest test_suspects
 	sed -i 's/^class T.*/&\n    def setUp(self): len(sys.argv) == 2 and "T." in sys.argv[1] and print("hunt of", self.id())/; 1s/$/, sys/' test_suspects.py
 	exits 0 'hunts of all tests' "${flaky[@]}" -runs 4 -v python3 -m unittest test_suspects

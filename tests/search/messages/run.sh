@@ -64,9 +64,9 @@ exec simrun hunt -j 1 -seed 1 -runs 60 -until-fail -dependency db -json runs.jso
 END
 chmod +x hunt
 answers 1 'a hunt finds a late reply in a handshake' 'the reply to another request' ./hunt './shop handshake'
-says 'and names the message' 'is held back for .*, when driver first sends "CLIENT.\*name.\*shop" to db'
+says 'and names the message' 'when driver first sends "CLIENT.\*name.\*shop" to db, the (message|reply) is held back for '
 answers 1 'the find replays' 'the reply to another request' simrun replay "$(dirname "$(find .simrun -name run.json | head -n 1)")"
-answers 1 'without words it goes by position' "held back .* connection's 2nd message to db" ./hunt './shop handshake' -env OPAQUE=1
+answers 1 'without words it goes by position' "connection's 2nd message to db.* held back" ./hunt './shop handshake' -env OPAQUE=1
 answers 0 'the fixed client passes, with all classes tried' 'single messages: ([0-9]+) of \1 classes' ./hunt './shop handshake' -env FIXED=1 -runs 90
 grep -o '"determinism_hash":"[^"]*"' runs.json >branched
 capture ./hunt './shop handshake' -env FIXED=1 -runs 90 -snapshots off
@@ -75,7 +75,7 @@ answers 1 'a login is found without its words' "connection's 1st message" ./hunt
 clean 'and no plan has the password' "$(find .simrun -name plan.json -exec cat {} + >plans; grep -q late-message plans || echo 'no plan'; grep swordfish plans)"
 
 race='./shop work & sleep 0.5; ./shop work; wait $!; ./shop talk SELECT | grep -q ^2 || simrun fail "lost update"'
-answers 1 'a held statement shows a race of two workers' 'held back .* sends "(UPDATE|SELECT)' ./hunt "$race" -faults late-message
+answers 1 'a held statement shows a race of two workers' 'sends "(UPDATE|SELECT).* held back' ./hunt "$race" -faults late-message
 exits 0 'an atomic update passes' ./hunt "$race" -faults late-message -env FIXED=1 -runs 30
 answers 1 'so does a pause between a reply and its use' 'worker is paused .* sends "SELECT' ./hunt "SIMRUN_NODE=worker $race" -faults pause -runs 12
 answers 1 'a request arrives just after its retry' 'driver: a stale value' ./hunt './shop overwrite' -faults late-message -runs 16
