@@ -189,6 +189,11 @@ static json_t *tell_search(const json_t *args, const struct mcp_tally *tally)
 			 inconclusive(tally), "failures", failures, "properties", properties(&tally->properties));
 }
 
+static json_t *tell_tests(const json_t *args, const struct mcp_tally *tally)
+{
+	return json_pack("{s:O, s:O}", "results", tally->test_counts, "tests", tally->tests);
+}
+
 /* The report says all. */
 static json_t *tell_nothing(const json_t *args, const struct mcp_tally *tally)
 {
@@ -256,6 +261,22 @@ static const struct param hunt_params[] = {
 	OPTIONS_OF("hunt"),
 	DIRECTORY,
 	{"command", "the program and its arguments; it may start a whole cluster; not needed with config", TEXTS, NULL, false},
+	{0},
+};
+
+static const struct param flaky_params[] = {
+	{"for", "the wall-clock budget after the build, as in \"30s\"; default 1m, unless runs_per_test is given", TEXT, "-for", false},
+	{"runs_per_test", "the most runs for each test", NUMBER, "-runs", false},
+	{"seed", "varies the runs of all tests; default 1", NUMBER, "-seed", false},
+	{"failed", "JUnit XML files, directories or patterns; only the tests that failed in them are hunted", TEXTS, "-failed", false},
+	{"fail_on", "the flaky tests that give exit status 1: any (default) or likely", TEXT, "-fail-on", false},
+	{"config", "a simrun.json whose nodes are the services of the tests", TEXT, "-c", false},
+	{"list", "only build the tests, and name them in the report", FLAG, "-list", false},
+	{"jobs", "number of parallel tests; default: one for each available CPU, or 1 with runs_per_test or seed", NUMBER, "-j", false},
+	{"until_fail", "start no hunt after the first failing test", FLAG, "-until-fail", false},
+	OPTIONS_OF("flaky"),
+	DIRECTORY,
+	{"command", "the test command, as in [\"go\", \"test\", \"./...\"] or [\"pytest\"]", TEXTS, NULL, true},
 	{0},
 };
 
@@ -347,6 +368,10 @@ static const struct mcp_tool tools[] = {
 	 "Looks for bugs in an unmodified program, or a script that starts a cluster. Chooses faults and thread switches by itself, and "
 	 "learns from each run. Reports each distinct failure, shrunk, with its run directory, and says what was and was not tested.",
 	 hunt_params, tell_search, CHECKS, "report", NULL},
+	{"simrun_flaky", "flaky",
+	 "Finds the flaky tests of a suite of go test, cargo test, pytest or another runner. It first builds and lists the tests outside "
+	 "the sandbox. Reports how many tests have each result, and the failing tests with their causes and run directories.",
+	 flaky_params, tell_tests, CHECKS, "report", NULL},
 	{"simrun_why", "why",
 	 "Finds the moment at which a recorded failure became inevitable. Continues the run from successive moments with fresh "
 	 "randomness, and counts how often the same failure follows. Reports the interval and the events in it.",

@@ -23,7 +23,7 @@ static const char instructions[] =
 	"simrun runs unmodified programs and clusters in a deterministic simulation: the same seed gives the same run. "
 	"Check a new test with simrun_run and faults \"none\", then look for bugs with simrun_hunt. Inspect a failure "
 	"with simrun_read, simrun_replay, simrun_why and simrun_exec. After a fix, use simrun_retest, and keep the "
-	"failure as a regression test with simrun_pin.";
+	"failure as a regression test with simrun_pin. For an existing test suite, use simrun_flaky.";
 
 struct mcp_batch {
 	json_t *responses;

@@ -14,6 +14,9 @@ struct mcp_tally {
 	json_t *failures;     /* the first runs that neither passed nor were inconclusive */
 	json_t *finds;        /* the first of those that have a run directory */
 	struct coverage properties;
+	/* The objects of simrun flaky are tests, and count only here. */
+	json_t *test_counts; /* by result */
+	json_t *tests;       /* the first that neither passed nor were skipped; the command writes the worst first */
 };
 
 void mcp_tally_init(struct mcp_tally *t);

@@ -43,7 +43,8 @@ test('the newest version of release 0.1.0', r['protocolVersion'] == '2025-06-18'
 say(json.dumps(dict(jsonrpc='2.0', method='notifications/initialized')))
 tools = {t['name']: t for t in ask('tools/list')['tools']}
 test('the tools', set(tools) == {'simrun_run', 'simrun_replay', 'simrun_shrink', 'simrun_check', 'simrun_hunt', 'simrun_exec',
-                                 'simrun_read', 'simrun_retest', 'simrun_pin', 'simrun_pack', 'simrun_export', 'simrun_why'} and
+                                 'simrun_read', 'simrun_retest', 'simrun_pin', 'simrun_pack', 'simrun_export', 'simrun_why',
+                                 'simrun_flaky'} and
      all(t['inputSchema']['type'] == 'object' and t['description'] for t in tools.values()), tools)
 test('ping', ask('ping') == {})
 
@@ -145,6 +146,18 @@ s = in_sub('simrun_retest', targets=['bug.json', run], runs=4)
 test('retest after the fix', (s['exit_status'], s['runs'], s['passed'], s['failures']) == (0, 8, 8, []), s)
 s = in_sub('simrun_replay', run='bug.tar.zst')
 test('the archive still has the bug', s['determinism_hash'] == find['determinism_hash'] and s['exit_status'] == 1, s)
+
+coin = ['bash', '-c', '((SRANDOM % 2))']
+s = in_sub('simrun_flaky', command=coin, runs_per_test=30, options=['-shrink', '0'])
+test('flaky', (s['exit_status'], s['error'], s['results']) == (1, False, {'flaky': 1}) and 'flaky' in s['report'], s)
+s = in_sub('simrun_replay', run=s['tests'][0]['finds'][0]['run_folder'])
+test('flaky: the find replays', (s['exit_status'], s['class']) == (1, 'exit'), s)
+s = in_sub('simrun_flaky', command=['echo', 'fine'], runs_per_test=2)
+test('flaky only counts a test that passes', (s['exit_status'], s['results'], s['tests']) == (0, {'passed': 1}, []), s)
+s = in_sub('simrun_flaky', command=coin, list=True)
+test('flaky lists tests', (s['exit_status'], s['results']) == (0, {}) and 'bash' in s['report'], s)
+s = in_sub('simrun_flaky', command=coin, fail_on='some')
+test('flaky with a wrong value', s['error'] and s['exit_status'] == 129 and 'likely' in s['report'], s)
 
 r = call('simrun_run', command=['./nothing'])
 test('a program that is not there', r['isError'] and r['structuredContent']['exit_status'] == 127 and 'no such file' in r['content'][0]['text'], r)
