@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034 # the scripts that source this file use its variables
-# Shared by the scripts that packaging/rules.mk runs, at the top of the source tree, with B, VERSION and DISTDIR set.
+# Shared by the scripts that packaging/rules.mk runs, at the top of the source tree, with the variables of PACKAGING.
 set -euo pipefail
 shopt -s inherit_errexit
 umask 022

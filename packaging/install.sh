@@ -35,6 +35,7 @@ files() {
 		share/bash-completion/completions/simrun "$B/completion.bash" \
 		"${ZSH_SUBDIR:-share/zsh/site-functions}/_simrun" "$B/completion.zsh" \
 		share/fish/vendor_completions.d/simrun.fish "$B/completion.fish"
+	for file in ${SCHEMAS:?}; do printf '%s\t%s\n' "share/simrun/schemas/${file##*/}" "$file"; done
 	sources sdk docs examples ./*.md LICENSE | while IFS= read -r file; do
 		file=${file#./}
 		[ -e "$file" ] || continue

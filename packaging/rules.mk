@@ -1,5 +1,5 @@
 # Installation, packages and archives. docs/guides/install.md describes the targets.
-.PHONY: install uninstall deb dist bindist
+.PHONY: schemas install uninstall deb dist bindist
 
 # Only the program links this object. It takes the place of the library's base/commit.o, which names no commit. A new
 # commit thus changes neither the library nor the unit tests.
@@ -25,9 +25,20 @@ $(COMPLETIONS): $(B)/completion.%: packaging/completion/simrun.% $(B)/completion
 	@rm -f $@
 	$(Q)sed -e '/^@TABLE@$$/{r $(B)/completion.table' -e 'd;}' $< >$@
 
-INSTALLED := $(B)/simrun $(B)/sdk/libsimrun.a $(COMPLETIONS)
+$(B)/write-schema: $(wildcard tools/schemas/*.[ch]) $(B)/libsimrun.a
+	$(call say,CC $@)
+	$(Q)$(CC) $(filter-out -MMD -MP,$(ALLCFLAGS)) $(LDFLAGS) -o $@ $(filter-out %.h,$^) $(LIBS)
+
+SCHEMAS := $(patsubst %,$(B)/%.schema.json,config pin result flaky why check catalog syscalls)
+$(SCHEMAS): $(B)/%.schema.json: $(B)/write-schema tools/schemas/types.txt
+	@rm -f $@
+	$(Q)$^ $* >$@
+
+schemas check check-long soak: $(SCHEMAS)
+
+INSTALLED := $(B)/simrun $(B)/sdk/libsimrun.a $(COMPLETIONS) $(SCHEMAS)
 DISTDIR ?= $(B)/dist
-PACKAGING := B='$(B)' VERSION='$(VERSION)' DISTDIR='$(DISTDIR)'
+PACKAGING := B='$(B)' VERSION='$(VERSION)' DISTDIR='$(DISTDIR)' SCHEMAS='$(SCHEMAS)'
 
 install: $(INSTALLED)
 	$(Q)$(PACKAGING) packaging/install.sh install '$(DESTDIR)' '$(PREFIX)'

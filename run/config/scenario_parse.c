@@ -357,6 +357,11 @@ static int top_durable(struct parser *p, const json_t *j, void *to)
 	return 0;
 }
 
+static int top_schema(struct parser *p, const json_t *j, void *to)
+{
+	return json_is_string(j) ? 0 : json_wrong_type(p, j, "a string");
+}
+
 /* The last member is in force, as that of a program is. */
 static const struct field scenario_fields[] = {
 	{"nodes", top_nodes, "[{\"name\": \"n1\", \"cmd\": [\"./server\"]}]", .help = "the servers", .objects = &program_schema,
@@ -424,6 +429,8 @@ static const struct field scenario_fields[] = {
 	{"durable", top_durable, "[\"setup\"]", .help = "what simrun syncs in the programs' place, as `-durable`",
 	 .more = "`setup` makes everything durable that was written before a program reports that setup is complete. It hides real bugs."},
 	{"epoch", take_option, "\"2027-01-01\"", .help = "the date at which runs begin, as `-epoch`"},
+	{"$schema", top_schema, "\"config.schema.json\"", .help = "the location of the JSON Schema, for editors; simrun ignores it",
+	 .init = INIT_NONE},
 	{"timeout", take_option, "\"60s\"", .help = "wall-clock time limit for a run", .init = INIT_ON},
 	{0},
 };

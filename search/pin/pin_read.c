@@ -116,6 +116,7 @@ static const struct {
 	bool (*valid)(const json_t *j); /* NULL: checked elsewhere */
 	const char *expected;
 } members[] = {
+	{"$schema", false, is_text, "the location of a JSON Schema"},
 	{"simrun_pin", true, NULL, NULL},
 	{"failure", false, is_failure, "an object of strings with \"class\", and any of " RECORDED_FAILURE_KEYS},
 	{"causes", false, is_array, "a list of objects, as in " CAUSE_FILE},

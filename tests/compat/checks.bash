@@ -18,10 +18,16 @@ keys() { # FILE...
 	python3 "$here/keys.py" "$@" || echo "unreadable in process $BASHPID" # unique, so that the comparison fails
 }
 
+# Keeps a file of the release for schemas.bash.
+keep_for_schema() { # SCHEMA FILE
+	cat "$2" >>"$work/reports/all.$1"
+}
+
 # The release records the runs, and the present build replays them. FILTER is true of the results, or the runs test nothing.
 recorded() { # NAME FILTER ARGS...
 	rm -rf .simrun "$work/reports/runs.json"
 	run "$old" -q -keep -json "$work/reports/runs.json" "${@:3}"
+	keep_for_schema result "$work/reports/runs.json"
 	if ((status > 1)) || ! jq -es "$2" "$work/reports/runs.json" >/dev/null; then
 		not_ok "$1: replays" "$RELEASE ended with status $status, and expected is $2"$'\n'"$(tail -n 20 "$out")"
 	else
@@ -34,6 +40,8 @@ store_find() {
 	rm -f "$work"/reports/find.*
 	run "$old" pack -o "$work/reports/find.tar.zst" "$find"
 	run "$old" pin "$find" "$work/reports/find.pin.json"
+	keep_for_schema pin "$work/reports/find.pin.json"
+	keep_for_schema result "$find/result.json"
 }
 
 # The release hunts until a failure, and stores it in every form. Sets $find. FILTER is true of its run.json and
@@ -49,6 +57,7 @@ hunted() { # NAME FILTER ARGS...
 found_flaky() { # NAME TEXT ARGS...
 	run "$old" flaky -timeout 5m -json "$work/reports/tests.json" "${@:3}"
 	ended "$1: the release finds it" 1 "$2"
+	keep_for_schema flaky "$work/reports/tests.json"
 	find=$(jq -rs 'map(.finds[]?)[0].run_folder' "$work/reports/tests.json")
 	store_find
 }

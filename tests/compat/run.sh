@@ -85,6 +85,7 @@ if [[ ${1-} = format* ]]; then
 	((format < 2)) || parts+=(searches clients)
 	((format < 3)) || parts+=(scenarios threads flaky)
 	((format < 4)) || parts+=(finds inputs)
+	parts+=(schemas)
 fi
 if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/releases.tsv"); then
 	not_ok "format$format" 'tools/releases.tsv has no such release'

@@ -220,7 +220,7 @@ static int member_from_json(struct plan *p, const char *name, const json_t *valu
 
 	if (fault_text_check(name, e) < 0)
 		return -1;
-	if (!strcmp(name, "faults"))
+	if (!strcmp(name, "faults") || !strcmp(name, "$schema"))
 		return 0;
 	if (!strcmp(name, "notify"))
 		return notify_from_json(p, value, e);

@@ -19,6 +19,7 @@ test_deb() {
 	local dpkg=(env PATH="$PATH:/usr/sbin:/sbin" dpkg --root="$root" --log=/dev/null --force-depends --force-not-root)
 	run "${dpkg[@]}" --install "$deb"
 	ended_with 'deb: dpkg installs it' 0
+	says_text 'deb: it has the schemas' '"simrun_pin"' "$root/usr/share/simrun/schemas/pin.schema.json"
 	clean 'deb: its links work' "$("$top/tools/doc_paths.py" --installed "$root/usr")"
 	hunt_as_user deb "$root/usr/bin"
 	use_c_sdk deb env PKG_CONFIG_SYSROOT_DIR="$root" PKG_CONFIG_LIBDIR="$root/usr/lib/x86_64-linux-gnu/pkgconfig"
@@ -57,6 +58,7 @@ test_bindist() {
 	ended_with 'make bindist' 0 linux-x86_64.tar.gz
 	archive=$(tail -n 1 "$out")
 	mkdir -p "$unpacked" && tar -C "$unpacked" --strip-components=1 -xf "$archive"
+	says_text 'bindist: it has the schemas' '"simrun_pin"' "$unpacked/share/simrun/schemas/pin.schema.json"
 	clean 'bindist: each library has its licence and its source' "$(
 		cd "$unpacked/share/doc/simrun/bundled" || exit
 		for library in "$unpacked"/lib/simrun/{,fallback/}lib*; do

@@ -32,6 +32,7 @@ test_prefix() {
 	clean 'install: the program, the manuals, the docs and the SDKs' "$(
 		for file in bin/simrun share/man/man{1/simrun.1,5/simrun-config.5} \
 			share/doc/simrun/{README.md,docs/guides/install.md} \
+			share/simrun/schemas/{config,pin,result}.schema.json \
 			include/simrun{.h,/model.h} lib/{libsimrun.a,pkgconfig/simrun.pc}; do
 			[ -s "$prefix/$file" ] || echo "no $file"
 		done
