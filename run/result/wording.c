@@ -15,7 +15,8 @@ static const struct rule {
 	const char *stored, *shown;
 } rules[] = {
 	{WORDING_FAILURE, "? printed what \"*\" forbids: *", "$1 printed a forbidden line (it matches \"$2\"): $3"},
-	{WORDING_FAILURE, "output: ? printed what \"*\" forbids: *", "output: $1 printed a forbidden line (it matches \"$2\"): $3"},
+	{WORDING_FAILURE, "output: ? printed what \"*\" forbids: *",
+	 "output: $1 printed a forbidden line (it matches \"$2\"): $3"},
 	{WORDING_CAUSE, "  the stall follows call 1 of ? there",
 	 "  the delay begins after the first $1 syscall at that location"},
 	{WORDING_CAUSE, "  the stall follows call ? of ? there",

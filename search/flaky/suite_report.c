@@ -192,7 +192,8 @@ static void add_cause(const struct find *find, struct buf *out)
 		causes_print(&find->causes, "  ", out);
 }
 
-static void add_find(const struct reporter *r, const struct test_record *test, struct find *find, FILE *terminal, struct buf *out)
+static void add_find(const struct reporter *r, const struct test_record *test, struct find *find, FILE *terminal,
+		     struct buf *out)
 {
 	struct find_text text = text_of(r, find);
 

@@ -15,7 +15,7 @@ struct find_text {
 	const char *command;     /* that reproduces it; may be NULL */
 	uint64_t count, run;     /* the number of runs that showed it, and the first of them */
 	bool shrunk;
-	bool verbose; /* adds the specifications of the faults */
+	bool verbose;   /* adds the specifications of the faults */
 	bool as_stored; /* the heading is for JSON, whose values do not follow run/result/wording.h */
 	FILE *terminal; /* where the text will be printed; if that is a terminal, the find fits it; may be NULL */
 };

@@ -19,7 +19,7 @@ ARROWS = """[...document.querySelectorAll('.arrow:not(.self)')].map((e) => {
 # For each slope: the nodes and the rows at its two ends.
 SLOPES = """[...document.querySelectorAll('.slope')].map((line) => {
   const origin = line.ownerSVGElement.getBoundingClientRect();
-  const find = (selector, test) => [...document.querySelectorAll(selector)].find((e) => test(e.getBoundingClientRect()));
+  const find = (css, test) => [...document.querySelectorAll(css)].find((e) => test(e.getBoundingClientRect()));
   return [1, 2].map((end) => {
     const [x, y] = ['x', 'y'].map((axis) => origin[axis] + line[axis + end].baseVal.value);
     const actor = find('.actor', (box) => Math.abs(box.x + box.width / 2 - x) < 2);
