@@ -573,6 +573,7 @@ int engine_close(struct engine *en)
 		snapshots_end();
 	if (*en->e.msg) {
 		reporter_message(&en->reporter, "%s", en->e.msg);
+		buf_addf(&en->reporter.summary.alerts, "%s\n", en->e.msg);
 		tally_worsen(tally, STATUS_HARNESS);
 	}
 	if (en->journal)

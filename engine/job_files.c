@@ -46,6 +46,8 @@ int job_files_open(struct engine *en)
 	if (open_trace(en) < 0)
 		return -1;
 	hide_written_files(&o->hidden);
+	if (en->reporter.page.folder && !hide_path(&o->hidden, en->reporter.page.folder, &en->e))
+		return err_wrap(&en->e, "-html");
 	hide_state_of_others(&o->hidden);
 	if (prepare_captures(o, &en->e) < 0)
 		return -1;

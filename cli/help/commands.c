@@ -64,15 +64,10 @@ const struct cli_command *command_find(const char *name)
 	return c->name ? c : NULL;
 }
 
-/* Scripts expect one line of two words, so the commit is the build metadata of a semantic version. */
+/* Scripts expect one line of two words. */
 static void print_version(void)
 {
-	const char *commit = build_commit();
-
-	printf("simrun %s", SIMRUN_VERSION);
-	if (commit)
-		printf("+g%.12s%s", commit, strchrnul(commit, '.'));
-	putchar('\n');
+	printf("simrun %s\n", build_version());
 }
 
 /* "-version" and "--version"; likewise -h and -help. */

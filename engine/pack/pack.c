@@ -7,6 +7,7 @@
 #include "run/host_files/source.h"
 #include "engine/rundir/inputs.h"
 #include "engine/rundir/private_file.h"
+#include "engine/report/page/run_page.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -53,8 +54,9 @@ static int list_directory(struct packer *p, const char *dir, struct strvec *queu
 	for (int i = 0; i < n; i++) {
 		const char *name = names[i]->d_name;
 		char *path = input_path_join(dir, name);
-		/* replay/ is not of the recorded run. */
-		const bool wanted = strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && strcmp(path, "/replay") != 0;
+		/* replay/ and the page of the command are not of the recorded run. */
+		const bool wanted = strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && strcmp(path, "/replay") != 0 &&
+				    strcmp(path, "/" SUMMARY_PAGE_NAME) != 0;
 		struct stat st;
 
 		if (!rc && wanted && !inputs_find(&p->run, path) &&

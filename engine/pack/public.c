@@ -11,6 +11,7 @@
 #include "run/host_files/format.h"
 #include "run/host_files/roots.h"
 #include "run/host_files/source.h"
+#include "engine/report/page/run_page.h"
 
 #include <errno.h>
 #include <fnmatch.h>
@@ -237,7 +238,7 @@ int run_secrets_mask(struct run_secrets *s, const char *dir, struct err *e)
 }
 
 /* The run's own files can have any encoding, and a replay makes them again. */
-static const char not_copied[] = "@(files|replay|run.json|" INPUTS_FILE ")";
+static const char not_copied[] = "@(files|replay|run.json|" SUMMARY_PAGE_NAME "|" INPUTS_FILE ")";
 
 int run_secrets_inspect(struct run_secrets *s, const struct stored_run *r, struct err *e)
 {

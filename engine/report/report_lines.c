@@ -1,4 +1,4 @@
-/* The reporter's lines that are not about a run: messages, finds, and a search's own text. */
+/* The reporter's lines that are not about a run: messages, and a search's own text. */
 #include "engine/report/report_run.h"
 
 #include "base/printable.h"
@@ -41,10 +41,4 @@ void reporter_say_command(struct reporter *r, const char *command)
 	fflush(r->out);
 	fprintf(r->raw, "reproduce: %s\n", command);
 	fflush(r->raw);
-}
-
-void reporter_find(struct reporter *r, const struct find_text *find)
-{
-	junit_find(&r->junit, find);
-	page_find(&r->page, find);
 }

@@ -92,7 +92,8 @@ void progress_html(const struct progress *p, const char *unit, struct buf *out)
 {
 	buf_adds(out, "<div class=\"plots\">\n");
 	add_plot(p, SERIES_RUNS, unit, out);
-	add_plot(p, SERIES_FAILURES, "failed", out);
+	if (p->now.total[SERIES_FAILURES])
+		add_plot(p, SERIES_FAILURES, "failed", out);
 	if (p->now.total[SERIES_BEHAVIOURS])
 		add_plot(p, SERIES_BEHAVIOURS, "behaviours seen", out);
 	buf_adds(out, "</div>\n");

@@ -11,7 +11,7 @@
 #include "run/result/cause.h"
 #include "engine/report/report_output.h"
 #include "engine/report/report_disk.h"
-#include "engine/report/report_untested.h"
+#include "engine/report/summary/ci.h"
 #include "engine/report/text/conversation_text.h"
 #include "engine/report/text/status_line.h"
 #include "engine/report/text/terminal.h"
@@ -19,6 +19,8 @@
 #include "engine/trial/reproduce.h"
 #include "run/result.h"
 #include "run/result/wording.h"
+#include "engine/trial/worker.h"
+#include "engine/report/report_parts.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -26,7 +28,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { VERDICT_LINES = 20, AUTO_NODE_LINES = 10 };
+enum { AUTO_NODE_LINES = 10 };
 
 static const char *what_runs(const struct run_options *o)
 {
@@ -44,6 +46,9 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 	r->hunt = style == REPORT_HUNT;
 	r->silent = style == REPORT_NONE;
 	r->own_text = style == REPORT_SEARCH;
+	r->summary.kind = r->hunt ? SUMMARY_HUNT : SUMMARY_SWEEP;
+	r->summary.program = what_runs(o);
+	r->summary.start_ms = sweep_now_ms();
 	r->out = terminal_stream(r->raw);
 	status_line_start();
 	for (size_t i = 0; i < o->scenario.catalog.n; i++) {
@@ -53,7 +58,9 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 		coverage_know(&r->coverage, &ps);
 		properties_clear(&ps);
 	}
-	if (junit_open(&r->junit, o->junit_path, what_runs(o), e) < 0 || page_open(&r->page, o->html_path, e) < 0)
+	if (o->junit_path && !(r->junit = fopen(o->junit_path, "we")))
+		return err_set(e, errno, "cannot write '%s'", o->junit_path);
+	if (page_files_open(&r->page, o->html_path, e) < 0)
 		return -1;
 	if (!o->json_path)
 		return 0;
@@ -61,7 +68,7 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 	return r->json ? 0 : err_set(e, errno, "cannot write '%s'", o->json_path);
 }
 
-static void print_duration(FILE *out, int64_t ms)
+void reporter_print_duration(FILE *out, int64_t ms)
 {
 	int64_t s = ms / 1000;
 
@@ -73,16 +80,9 @@ static void print_duration(FILE *out, int64_t ms)
 		fprintf(out, "%" PRId64 "h%02" PRId64 "m", s / 3600, s / 60 % 60);
 }
 
-static const char *unit(const struct reporter *r)
+const char *reporter_unit(const struct reporter *r)
 {
 	return r->hunt ? "run" : "seed";
-}
-
-static void print_rate(const struct reporter *r, FILE *out, const struct tally *tally)
-{
-	double rate = (double)tally->done * 1000 / (double)MAX(tally->elapsed_ms, 1);
-
-	fprintf(out, "%.*f %ss/s", rate >= 0.1 || !tally->done ? 1 : rate >= 0.01 ? 3 : 5, rate, unit(r));
 }
 
 /* ---- warnings ---- */
@@ -160,7 +160,7 @@ static void note_auto_node(struct reporter *r, const char *line, size_t n)
 	free(text);
 }
 
-static void print_auto_nodes(struct reporter *r)
+void reporter_print_auto_nodes(struct reporter *r)
 {
 	for (size_t i = 0; i < r->auto_nodes.n; i++)
 		fprintf(r->out, "listening process became node %s\n", r->auto_nodes.v[i]);
@@ -188,7 +188,7 @@ static void print_verdict(const struct trial *o, FILE *out)
 
 	fprintf(out, "%s %s %" PRIu64 "  %" PRId64 ".%06" PRId64 "s virtual, ", verdict_word(res), o->run ? "run" : "seed",
 		o->run ? o->run : o->cfg.seed, res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000);
-	print_duration(out, res->real_ms);
+	reporter_print_duration(out, res->real_ms);
 	fputs(" real", out);
 	if (res->horizon && !*class)
 		fputs("  hit the time horizon (the scenario's duration is over)", out);
@@ -213,7 +213,7 @@ static void print_hash(struct reporter *r, const struct run_result *res)
 	fprintf(r->out, "determinism hash %016" PRIx64 " over %" PRIu64 " host calls\n", res->hash, res->calls);
 }
 
-static void print_operations(struct reporter *r, const struct op_counts *ops)
+void reporter_print_operations(struct reporter *r, const struct op_counts *ops)
 {
 	fprintf(r->out, "%" PRIu64 " operations: %" PRIu64 " ok, %" PRIu64 " failed, %" PRIu64 " unknown", ops->all, ops->ok, ops->failed,
 		ops->all - ops->ok - ops->failed);
@@ -224,16 +224,21 @@ static void report_history(struct reporter *r, const struct run_result *res)
 {
 	if (!res->ops.all || res->cls != CLASS_PASS || res->stopped || *res->no_evidence)
 		return;
-	print_operations(r, &res->ops);
+	reporter_print_operations(r, &res->ops);
 	fputs(res->inconclusive ? "; inconclusive: the history check exceeded its budget\n" : "; the history has no violation\n",
 	      r->out);
 }
 
-static void print_repro(struct reporter *r)
+void reporter_print_hints(struct reporter *r)
+{
+	each_line(r, &r->culprit_hints, print_hint);
+}
+
+void reporter_print_repro(struct reporter *r)
 {
 	struct buf b = {0};
 
-	each_line(r, &r->culprit_hints, print_hint);
+	reporter_print_hints(r);
 	if (r->culprit_shrinks) {
 		shell_quote(&b, program_invocation_name);
 		fprintf(r->out, "to see which faults it needs: %s shrink seed-%" PRIu64 "%s\n", b.data, r->culprit,
@@ -269,9 +274,6 @@ static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
 	r->culprit_shrinks = folder && !o->command.len && o->res.faults.len && verdict_status(o->res.cls) == STATUS_FAIL;
 }
 
-/* Why that may be. */
-static const char nobody_takes_part[] = ": none was due, or only the driver ran, which is a target only with -faults driver";
-
 /* What ran alone has shown its output already; of several, -v shows each when it is done. */
 static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
 {
@@ -285,18 +287,18 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 	report_durable(r->out, o->cfg.durable);
 	report_links(r->out, &o->res.links);
 	conversation_print(&o->res.conversation, r->o->messages, r->out);
-	print_auto_nodes(r);
+	reporter_print_auto_nodes(r);
 	each_line(r, &o->res.warnings, print_warning);
 	if ((culprit || o->res.stopped) && o->res.tail.len && !r->o->messages) {
 		fputs("trace:\n", r->out);
 		fwrite(o->res.tail.data, 1, o->res.tail.len, r->out);
 	}
 	if (!cause_print_run(r->o, &o->res, r->out) && options_ask_for_faults(r->o) && !o->res.stopped)
-		fprintf(r->out, "faults: none was injected%s\n", nobody_takes_part);
+		fprintf(r->out, "faults: none was injected%s\n", WHY_NO_FAULT);
 	if (dir)
 		fprintf(r->out, "run folder: %s\npage: %s/" RUN_PAGE_NAME "\n", dir, dir);
 	if (culprit)
-		print_repro(r);
+		reporter_print_repro(r);
 	if (o->as_recorded)
 		fputs("the same run as recorded\n", r->out);
 	print_hash(r, &o->res);
@@ -364,7 +366,7 @@ static void add_files(json_t *j, const char *dir, const struct run_result *res)
 }
 
 /* For those who read no terminal. */
-static void note_for_others(struct reporter *r, const struct trial *o, const char *dir)
+static void note_for_others(struct reporter *r, const struct trial *o)
 {
 	struct buf command = {0};
 	char *text = NULL;
@@ -372,9 +374,10 @@ static void note_for_others(struct reporter *r, const struct trial *o, const cha
 	FILE *f;
 
 	add_command(r, o, &command);
-	if (!r->own_cases)
-		junit_seed(&r->junit, o, command.data);
-	page_seed(&r->page, &r->groups, o, dir, command.data);
+	if (r->junit && !r->own_cases)
+		summary_add_run_as_test(&r->summary, o, command.len ? command.data : "");
+	if (r->page.file || r->announces_page)
+		summary_add_run(&r->summary, &r->groups, o, command.data);
 	buf_clear(&command);
 	if (r->own_text || o->known || (r->many && !reporter_is_culprit(r, &o->res)))
 		return;
@@ -410,7 +413,7 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 		return;
 	status_line_hide();
 	alike = note_coverage(r, o->run ? o->run : o->cfg.seed, &o->res);
-	note_for_others(r, o, dir);
+	note_for_others(r, o);
 	report_slow_run(r, &o->res);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
 	if (culprit)
@@ -440,184 +443,6 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 	}
 }
 
-/* ---- all of them ---- */
-
-static void print_summary(struct reporter *r, const struct tally *tally)
-{
-	for (size_t i = 0; i < r->nwarnings; i++)
-		if (!tally_refutes(tally, r->warnings[i].text))
-			fprintf(r->out, "warning: %s (in %" PRIu64 " %s%s)\n", r->warnings[i].text, r->warnings[i].seeds, unit(r),
-				r->warnings[i].seeds == 1 ? "" : "s");
-	if (tally->signal)
-		fprintf(r->out, "interrupted: ");
-	if (tally->signal && tally->total != UINT64_MAX)
-		fprintf(r->out, "%" PRIu64 " of %" PRIu64 " %ss: ", tally->done, tally->total, unit(r));
-	else
-		fprintf(r->out, "%" PRIu64 " %s%s: ", tally->done, unit(r), tally->done == 1 ? "" : "s");
-	fprintf(r->out, "%" PRIu64 " passed", tally->count[OUTCOME_PASSED]);
-	if (r->o->scenario.duration_ns)
-		fprintf(r->out, " (%" PRIu64 " hit the time horizon)", tally->horizons);
-	fprintf(r->out, ", %" PRIu64 " failed", tally_bad(tally));
-	if (tally->known)
-		fprintf(r->out, ", %" PRIu64 " known", tally->known);
-	if (tally->invalid)
-		fprintf(r->out, ", %" PRIu64 " invalid", tally->invalid);
-	if (tally->gave_up)
-		fprintf(r->out, ", %" PRIu64 " inconclusive", tally->gave_up);
-	if (tally->unchecked)
-		fprintf(r->out, ", %" PRIu64 " unknown", tally->unchecked);
-	if (tally->empty)
-		fprintf(r->out, ", %" PRIu64 " without evidence", tally->empty);
-	fputs(" in ", r->out);
-	print_duration(r->out, tally->elapsed_ms);
-	fputs(" (", r->out);
-	print_rate(r, r->out, tally);
-	fputs(")\n", r->out);
-	if (r->ops.all) {
-		print_operations(r, &r->ops);
-		fputc('\n', r->out);
-	}
-	if (tally->unchecked)
-		fprintf(r->out, "%" PRIu64 " inconclusive: the history check exceeded its budget\n", tally->unchecked);
-	if (r->hunt && tally->thin)
-		fprintf(r->out, "%" PRIu64 " of the passes %s thin, with under a fifth of the first run's %" PRIu64 " ok operations\n",
-			tally->thin, tally->thin == 1 ? "is" : "are", tally->control_ops);
-	if (tally->ended_early)
-		fprintf(r->out, "%" PRIu64 " of the passes ended as soon as a restarted node had answered a few requests\n",
-			tally->ended_early);
-	if (tally->needs_match && !tally->found && tally->worst != STATUS_PASS)
-		fputs("no seed printed a line that matches\n", r->out);
-}
-
-size_t reporter_unreached(const struct reporter *r)
-{
-	return r->many && !r->own_text && !r->silent ? coverage_missing(&r->coverage) : 0;
-}
-
-/*
- * Says why the command does not pass although no run failed. For a single run that goes to standard error, once, since
- * its report ends with the hash. The line of an undecided run needs no addition.
- */
-static void print_doubt(struct reporter *r, const struct tally *tally)
-{
-	struct buf why = {0};
-
-	if (tally_misses_properties(tally))
-		fprintf(r->out, "FAIL %zu propert%s never reached or never true in %" PRIu64 " %ss\n", tally->unreached,
-			tally->unreached == 1 ? "y was" : "ies were", r->coverage.seeds, unit(r));
-	if (tally_doubts(tally, &why) && r->many)
-		fprintf(r->out, "%s\n", why.data);
-	else if (why.len && r->out != r->raw && (tally->empty || tally->count[OUTCOME_PASSED]))
-		reporter_message(r, "%s", why.data);
-	buf_clear(&why);
-}
-
-/* The counts are evidence for a sweep that passes. A hunt that passes has its list "tested". */
-static void print_faults(struct reporter *r, const struct tally *tally)
-{
-	if (!cause_tally_is_empty(&r->faults) && (r->o->cfg.verbose || r->o->fault_counts || (!r->hunt && !tally_bad(tally))))
-		cause_print_tally(&r->faults, r->o->fault_counts, r->out);
-	else if (cause_tally_is_empty(&r->faults) && options_ask_for_faults(r->o) && tally->done && !r->hunt)
-		fprintf(r->out, "no fault was injected in any seed%s\n", nobody_takes_part);
-}
-
-static void report_end(struct reporter *r, const struct tally *tally)
-{
-	fputs(r->hunt_caveat.len ? r->hunt_caveat.data : "", r->out);
-	if (r->own_text || r->many)
-		report_durable(r->out, r->o->cfg.durable);
-	if (r->own_text) {
-		r->coverage.counts_runs = true;
-		if (r->o->scenario.catalog.n)
-			coverage_print(&r->coverage, r->out);
-		print_doubt(r, tally);
-		return;
-	}
-	if (r->many) {
-		print_auto_nodes(r);
-		print_faults(r, tally);
-		r->coverage.counts_runs = r->hunt;
-		coverage_print(&r->coverage, r->out);
-		edges_seen_print(&r->edges, r->out);
-		groups_print_as(&r->gave_up, "inconclusive runs", unit(r), r->out);
-		if (!tally->decided)
-			groups_print_example(&r->gave_up, unit(r), r->out);
-		if (!r->hunt)
-			groups_print(&r->groups, r->out);
-		else if (r->hunt_scope.len)
-			fputs(r->hunt_scope.data, r->out);
-	}
-	if (r->many || tally->signal)
-		print_summary(r, tally);
-	fputs(r->incomplete.len ? r->incomplete.data : "", r->out);
-	print_doubt(r, tally);
-	if (r->hunt) {
-		each_line(r, &r->culprit_hints, print_hint);
-		fputs(r->hunt_finds.len ? r->hunt_finds.data : "", r->out);
-	} else if (r->many && r->has_culprit) {
-		print_repro(r);
-	} else if (r->many && tally_status(tally) == STATUS_PASS && !tally->signal) {
-		report_untested(r->out, r->o, &r->faults, tally->done - tally->faulted, tally->done);
-	}
-}
-
-/* The same report once more, as text; on the heap, NULL when it could not be made. */
-static char *report_as_text(struct reporter *r, const struct tally *tally)
-{
-	FILE *out = r->out, *raw = r->raw;
-	char *text = NULL;
-	size_t n = 0;
-
-	r->raw = r->out = open_memstream(&text, &n);
-	if (r->out) {
-		fputs(r->said.len ? r->said.data : "", r->out);
-		report_end(r, tally);
-		fclose(r->out);
-	}
-	r->out = out;
-	r->raw = raw;
-	return text;
-}
-
-/* Where GitHub shows it. */
-static void summarize_step(struct reporter *r, const struct tally *tally, const char *text)
-{
-	struct buf report = {0};
-	char *heading;
-
-	buf_add(&report, r->verdicts.data, r->verdicts.len);
-	if (r->nverdicts > VERDICT_LINES)
-		buf_addf(&report, "… and %" PRIu64 " more\n", r->nverdicts - VERDICT_LINES);
-	buf_adds(&report, text);
-	heading = xasprintf("simrun: %s, %" PRIu64 " of %" PRIu64 " seed%s failed", what_runs(r->o), tally_bad(tally), tally->done,
-			    tally->done == 1 ? "" : "s");
-	step_summary(heading, &report);
-	free(heading);
-	buf_clear(&report);
-}
-
-void reporter_end(struct reporter *r, const struct tally *tally)
-{
-	struct page_totals totals;
-	char *text;
-
-	if (r->silent)
-		return;
-	status_line_hide();
-	report_end(r, tally);
-	fflush(r->out);
-	junit_verdict(&r->junit, tally, &r->coverage);
-	r->elapsed_ms = tally->elapsed_ms;
-	if (!r->page.file && (!getenv("GITHUB_STEP_SUMMARY") || !tally->done))
-		return;
-	text = report_as_text(r, tally);
-	summarize_step(r, tally, text ? text : "");
-	totals = (struct page_totals){.program = what_runs(r->o), .tally = tally, .groups = &r->groups, .coverage = &r->coverage,
-				      .faults = &r->faults, .summary = text ? text : "", .incomplete = &r->incomplete};
-	r->page_lost = !page_close(&r->page, &totals);
-	free(text);
-}
-
 bool reporter_clear(struct reporter *r)
 {
 	bool ok = true;
@@ -631,14 +456,16 @@ bool reporter_clear(struct reporter *r)
 	groups_clear(&r->gave_up);
 	buf_clear(&r->hunt_caveat);
 	buf_clear(&r->hunt_scope);
-	buf_clear(&r->hunt_finds);
+	buf_clear(&r->totals);
 	buf_clear(&r->said);
 	buf_clear(&r->incomplete);
 	buf_clear(&r->verdicts);
 	buf_clear(&r->culprit_command);
 	buf_clear(&r->culprit_hints);
 	strvec_clear(&r->auto_nodes);
-	ok = junit_close(&r->junit, r->elapsed_ms) && !r->page_lost;
+	ok = (!r->junit || summary_write_junit(&r->summary, r->junit)) && !r->page_lost;
+	summary_clear(&r->summary);
+	page_files_clear(&r->page);
 	if (r->json)
 		ok = ok && !ferror(r->json) && !(r->json == stdout ? fflush(r->json) : fclose(r->json));
 	ok = !fclose(r->out) && ok;

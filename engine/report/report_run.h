@@ -8,8 +8,8 @@
 #include "run/edges_seen.h"
 #include "run/fault_tally.h"
 #include "engine/report/groups.h"
-#include "engine/report/report_ci.h"
-#include "engine/report/report_page.h"
+#include "engine/report/summary/page_files.h"
+#include "engine/report/summary/summary.h"
 #include "engine/trial/settings.h"
 #include "engine/trial/tally.h"
 
@@ -37,10 +37,12 @@ struct reporter {
 	FILE *json;            /* NULL: none */
 	bool many;             /* more than one seed */
 	bool hunt;             /* the runs are those of a hunt, which supplies these parts of the summary: */
-	struct buf hunt_caveat, hunt_scope, hunt_finds;
+	struct buf hunt_caveat, hunt_scope;
+	size_t lists_from, lists_to; /* the part of hunt_scope, or of `said`, that repeats the summary's lists */
 	bool silent;           /* REPORT_NONE */
 	bool own_text;         /* REPORT_SEARCH; then: */
 	struct buf said;       /* what it has printed, for the page */
+	struct buf totals;     /* its last lines, which follow the path of the page */
 	bool own_cases;        /* the command writes its JUnit test cases itself, in place of one for each run */
 	struct buf incomplete; /* the lines on the shards that a merge lacks */
 	struct coverage coverage;
@@ -49,12 +51,13 @@ struct reporter {
 	struct fault_tally faults;
 	struct edges_seen edges; /* of instrumented programs, in all seeds */
 	struct op_counts ops; /* of all histories */
-	struct junit junit;
-	struct page page;
+	struct summary summary;
+	FILE *junit;           /* NULL: none */
+	struct page_files page;
+	bool announces_page;   /* a stored find gets the command a page without -html too, and its path is printed */
 	bool page_lost;        /* could not be written */
 	struct buf verdicts;   /* the lines of the first seeds that did not pass, for the summary of a step */
 	uint64_t nverdicts;
-	int64_t elapsed_ms;
 	struct warning *warnings;
 	size_t nwarnings;
 	struct strvec auto_nodes; /* the first that any seed had */
@@ -77,8 +80,6 @@ void reporter_json(struct reporter *r, const json_t *object);
 void reporter_say(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* The same for the line "reproduce: COMMAND". */
 void reporter_say_command(struct reporter *r, const char *command);
-/* Gives JUnit and the page a find of a hunt, which is known only after its runs have been reported. */
-void reporter_find(struct reporter *r, const struct find_text *find);
 /* The properties that fail a whole sweep or hunt, for tally.unreached. */
 size_t reporter_unreached(const struct reporter *r);
 /* After the last trial: the summary, and the command that reproduces. */

@@ -33,7 +33,7 @@ char *rundir_path(uint64_t seed)
 	return xasprintf(RUNDIR_PARENT "/seed-%" PRIu64, seed);
 }
 
-static json_t *strings_json(const char *const *v)
+json_t *strings_json(const char *const *v)
 {
 	json_t *list = json_array();
 

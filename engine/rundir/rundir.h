@@ -70,5 +70,7 @@ void rundir_record_clear(struct rundir_record *rec);
 int unnamed_file(struct err *e);
 /* Appends the file `from`, from offset `at` on, to the descriptor `to`. */
 int copy_file(int from, off_t at, int to, struct err *e);
+/* An array of json_exact() strings. `v` ends with NULL, or is NULL. */
+json_t *strings_json(const char *const *v);
 
 #endif

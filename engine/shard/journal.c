@@ -12,6 +12,7 @@
 #include "run/observed.h"
 #include "run/result.h"
 #include "run/config/paths.h"
+#include "engine/rundir/rundir.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -219,6 +220,10 @@ void journal_end(struct journal *j, struct reporter *r, const struct tally *tall
 		json_object_set_new(line, "can_finish", json_true());
 	if (r->hunt_scope.len)
 		json_object_set_new(line, "scope", json_exact(r->hunt_scope.data));
+	if (r->hunt) {
+		json_object_set_new(line, "tested", strings_json((const char *const *)r->summary.tested.v));
+		json_object_set_new(line, "untested", strings_json((const char *const *)r->summary.untested.v));
+	}
 	write_line(j, line);
 	/* A network file system may report a full disk only here. */
 	if (!j->error && fsync(j->fd) < 0 && errno != EINVAL)

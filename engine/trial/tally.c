@@ -193,15 +193,20 @@ bool tally_refutes(const struct tally *t, const char *warning)
 	return refuted;
 }
 
+void tally_gaps(const struct tally *t, struct buf *lines)
+{
+	buf_add(lines, t->gaps.data, t->gaps.len);
+	buf_add(lines, t->shared_gaps.data, t->shared_gaps.len);
+	if ((t->wants_faults && !t->faulted) || (t->time_over && t->done == t->controls))
+		gap_add(lines, GAP_NO_FAULT, "");
+}
+
 static bool has_gaps(const struct tally *t, struct buf *why)
 {
 	struct buf lines = {0};
 	bool any;
 
-	buf_add(&lines, t->gaps.data, t->gaps.len);
-	buf_add(&lines, t->shared_gaps.data, t->shared_gaps.len);
-	if ((t->wants_faults && !t->faulted) || (t->time_over && t->done == t->controls))
-		gap_add(&lines, GAP_NO_FAULT, "");
+	tally_gaps(t, &lines);
 	for (size_t at = 0, n; at < lines.len; at += n + 1) {
 		n = strcspn(lines.data + at, "\n");
 		buf_adds(why, at ? "; " : "not tested (-strict): ");

@@ -73,6 +73,8 @@ bool tally_refutes(const struct tally *t, const char *warning);
 bool tally_needs_control(const struct tally *t);
 /* Notes whether a run without faults has finished. It does not count the run. */
 void tally_add_spared(struct tally *t, const struct run_result *res);
+/* Appends a line for each warning that -strict objects to. */
+void tally_gaps(const struct tally *t, struct buf *lines);
 /* Whether the runs are no pass although none failed. If so, appends the reason as one line without its end. */
 bool tally_doubts(const struct tally *t, struct buf *why);
 enum exit_status tally_status(const struct tally *t);

@@ -29,7 +29,7 @@ outputs:
     description: The exit status of simrun hunt.
     value: ${{ steps.hunt.outputs.status }}
   results:
-    description: A directory with junit.xml, report.html, runs.jsonl and hunt.log.
+    description: A directory with junit.xml, report.html, the pages of the finds in report.html.runs, runs.jsonl and hunt.log.
     value: ${{ steps.hunt.outputs.results }}
 
 runs:

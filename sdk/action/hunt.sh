@@ -33,15 +33,18 @@ echo "results=$results" >>"$GITHUB_OUTPUT"
 token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' ')
 echo "::stop-commands::$token"
 status=0
+touch "$GITHUB_STEP_SUMMARY"
+summary_size=$(wc -c <"$GITHUB_STEP_SUMMARY")
 simrun hunt -j "$(nproc)" -corpus "$directory/corpus" -junit "$results/junit.xml" \
 	-html "$results/report.html" "${options[@]}" -json "$results/runs.jsonl" -- "${command[@]}" 2>&1 |
 	tee "$results/hunt.log" || status=$?
 echo "::$token::"
 
 echo "status=$status" >>"$GITHUB_OUTPUT"
-{
-	printf '### simrun: %s ended with status %s\n\n' "$HUNT_NAME" "$status"
+# simrun writes the summary itself. Only the log says why it could not start or go on.
+if ((status > 2 || $(wc -c <"$GITHUB_STEP_SUMMARY") == summary_size)); then
 	# Indented text is a code block, whatever it contains.
-	tail -n 100 "$results/hunt.log" | cut -c 1-500 | sed 's/^/    /'
-} >>"$GITHUB_STEP_SUMMARY"
+	tail -n 100 "$results/hunt.log" | cut -c 1-500 | sed 's/^/    /' >>"$GITHUB_STEP_SUMMARY"
+fi
+printf '\nsimrun: %s ended with status %s\n' "$HUNT_NAME" "$status" >>"$GITHUB_STEP_SUMMARY"
 exit "$status"

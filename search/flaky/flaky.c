@@ -98,8 +98,10 @@ static int list_tests(struct flaky *f, struct err *e)
 	signal(SIGCHLD, SIG_DFL); /* or wait(2) would not report the ends of children */
 	if (runner_list(f->runner, l, e) < 0)
 		return -1;
-	for (size_t i = 0; i < l->left_out.n; i++)
+	for (size_t i = 0; i < l->left_out.n; i++) {
 		reporter_say(&f->en.reporter, "left out: %s\n", l->left_out.v[i]);
+		strvec_add(&f->en.reporter.summary.gaps, l->left_out.v[i]);
+	}
 	if (l->output.len) {
 		reporter_say(&f->en.reporter, "%s%s", l->output.data,
 			     l->output.data[l->output.len - 1] == '\n' ? "" : "\n");
@@ -220,6 +222,8 @@ static void flaky(struct flaky *f, bool only_list)
 {
 	struct err *e = &f->en.e;
 
+	f->en.reporter.summary.kind = SUMMARY_SUITE;
+	f->en.reporter.announces_page = true;
 	if (f->failed && report_files_read(&f->reported, f->failed, e) < 0) {
 		err_wrap(e, "-failed");
 		return;
@@ -234,7 +238,7 @@ static void flaky(struct flaky *f, bool only_list)
 						      ? "this shard has no test; use fewer shards\n"
 					      : f->failed ? "the reports of -failed have no failed test\n"
 							  : "the command selects no test\n");
-		junit_case(&f->en.reporter.junit, "verdict", OUTCOME_ERROR, "unknown", "no test was selected");
+		summary_add_test(&f->en.reporter.summary, "verdict", OUTCOME_ERROR, "unknown", "no test was selected");
 		tally_worsen(&f->en.tally, STATUS_UNKNOWN);
 	} else if (only_list) {
 		print_names(f);

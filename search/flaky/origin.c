@@ -1,7 +1,7 @@
 #include "search/flaky/origin.h"
 
 #include "base/array.h"
-#include "search/pin/relative_path.h"
+#include "engine/rundir/relative_path.h"
 #include "search/flaky/stored.h"
 #include "search/flaky/runners/runner.h"
 

@@ -5,6 +5,7 @@
 #include "base/printable.h"
 #include "run/config/json_text.h"
 #include "run/result/wording.h"
+#include "engine/report/summary/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -192,31 +193,21 @@ static void add_cause(const struct find *find, struct buf *out)
 		causes_print(&find->causes, "  ", out);
 }
 
-static void add_find(const struct reporter *r, const struct test_record *test, struct find *find, FILE *terminal,
-		     struct buf *out)
+/* It belongs to the last test of the summary. */
+static void add_find(struct reporter *r, const struct test_record *test, struct find *find)
 {
-	struct find_text text = text_of(r, find);
+	const struct find_text text = text_of(r, find);
+	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), &text);
 
-	text.terminal = terminal;
-	buf_adds(out, "  ");
-	if (find->pin) {
-		buf_adds(out, "known by ");
-		add_printable(out, strrchr(find->pin, '/') + 1);
-		buf_adds(out, ": ");
-	}
-	if (find->tolerated && find->stall_ns)
-		buf_adds(out, "beyond -max-stall: ");
-	if (find->matched)
-		buf_adds(out, "output matched");
-	else
-		find_text_heading(&text, out);
-	buf_addc(out, '\n');
+	entry->test = r->summary.ntests - 1;
+	entry->pin = find->pin ? xstrdup(basename(find->pin)) : NULL;
+	entry->label = find->tolerated && find->stall_ns ? "beyond -max-stall" : NULL;
 	if (likelihood_of(test, find) != LIKELIHOODS)
-		rating_describe(rate_find(find, test->limits), out);
+		rating_describe(rate_find(find, test->limits), &entry->body);
 	if (likelihood_of(test, find) == LIKELIHOOD_POSSIBLE && !text.verbose)
-		add_cause(find, out);
-	else if (!find->pin)
-		find_text_body(&text, out);
+		add_cause(find, &entry->body);
+	else
+		summary_find_add_body(entry, &text);
 }
 
 static json_t *text_json(const char *text)
@@ -263,48 +254,41 @@ static void write_json(struct reporter *r, const struct test_record *test)
 	json_decref(j);
 }
 
-static void write_junit(struct reporter *r, const struct test_record *test, const struct result_row *row)
+static void add_test(struct reporter *r, const struct test_record *test, const struct result_row *row)
 {
 	const bool doubted = r->o->strict && test->result == TEST_PASSED && test->reason.len;
-	struct buf message = {0}, body = {0};
+	struct summary *s = &r->summary;
+	struct summary_test *entry = summary_add_test(s, test->listed->name, doubted ? OUTCOME_ERROR : row->outcome,
+						      doubted ? "unknown" : row->key, NULL);
+	struct buf reason = {0};
 
-	buf_adds(&message, test->reason.len ? test->reason.data : row->words);
-	for (size_t i = 0; i < test->finds.n; i++) {
-		const struct find_text text = text_of(r, test->finds.v[i]);
-
-		if (!i && !test->reason.len) {
-			buf_adds(&message, ": ");
-			find_text_heading(&text, &message);
-		}
-		add_find(r, test, test->finds.v[i], NULL, &body);
-		if (text.dir)
-			find_text_command(&text, &body);
-	}
-	junit_test(&r->junit, &(struct junit_test){.name = test->listed->name,
-						   .outcome = doubted ? OUTCOME_ERROR : row->outcome,
-						   .type = doubted ? "unknown" : row->key,
-						   .message = message.data,
-						   .text = body.data,
-						   .ms = test->ms});
-	buf_clear(&message);
-	buf_clear(&body);
-}
-
-static void write_page(struct reporter *r, const struct test_record *test)
-{
-	for (size_t i = 0; results[test->result].outcome == OUTCOME_FAILED && i < test->finds.n; i++) {
-		struct find_text text = text_of(r, test->finds.v[i]);
-		char *named =
-			xasprintf("%s (%s): %s", test->listed->name, row_of(test, FAIL_ON_LIKELY)->words, text.text);
-
-		text.text = named;
-		page_find(&r->page, &text);
-		free(named);
-	}
+	entry->result = row_of(test, FAIL_ON_LIKELY)->words;
+	entry->ms = test->ms;
+	entry->runs = test->tally.done;
+	entry->failed_runs = test->tally.count[OUTCOME_FAILED];
+	entry->first_find = s->nfinds;
+	entry->nfinds = test->finds.n;
+	for (size_t i = 0; i < test->finds.n; i++)
+		add_find(r, test, test->finds.v[i]);
+	if (test->finds.n && test->result != TEST_FLAKY)
+		buf_add(&s->finds[entry->first_find].remark, test->notes.data, test->notes.len);
+	if (test->reason.len)
+		wording_add(WORDING_CAUSE, test->reason.data, &reason);
+	entry->reason = reason.data;
+	if (test->finds.n && !reason.len)
+		entry->message = xasprintf("%s: %s", row->words, s->finds[entry->first_find].heading.data);
+	else
+		entry->message = xstrdup(reason.len ? reason.data : row->words);
+	if (test_record_is_open(test) && test->lacks_hunt)
+		entry->untested = "it uses threads or timers, and got no hunt";
+	else if (test_record_is_open(test) && test->may_lack_hunt)
+		entry->untested = "its process has threads, and it got no hunt";
+	entry->hunts = entry->untested ? 0 : test->hunts; /* the record also counts a hunt of one plain run */
 }
 
 /* `rank` is 0 in a list without ranks. */
-static void print_test(struct reporter *r, const struct test_record *test, size_t rank)
+static void print_test(struct reporter *r, const struct test_record *test, const struct summary_test *entry,
+		       size_t rank)
 {
 	struct buf out = {0};
 
@@ -317,13 +301,13 @@ static void print_test(struct reporter *r, const struct test_record *test, size_
 	if (!test->finds.n)
 		reporter_say(r, "%s", out.data);
 	for (size_t i = 0; i < test->finds.n; i++) {
-		struct find *find = test->finds.v[i];
+		const struct summary_find *find = &r->summary.finds[entry->first_find + i];
 
-		add_find(r, test, find, r->raw, &out);
+		summary_text_find_of_test(find, r->raw, &out);
 		reporter_say(r, "%s", out.data);
 		buf_reset(&out);
 		if (find->dir)
-			reporter_say_command(r, find->command.data);
+			reporter_say_command(r, find->command);
 	}
 	buf_clear(&out);
 }
@@ -331,7 +315,8 @@ static void print_test(struct reporter *r, const struct test_record *test, size_
 /* ---- all tests ---- */
 
 /* The tests have one result. Those with only a name, or with the reason of the one before, are cut short. */
-static void print_list(struct reporter *r, const struct test_record *tests, size_t n)
+static void print_list(struct reporter *r, const struct test_record *tests, const struct summary_test *entries,
+		       size_t n)
 {
 	const char *heading = results[tests->result].heading;
 	size_t plain = 0;
@@ -352,7 +337,7 @@ static void print_list(struct reporter *r, const struct test_record *tests, size
 		    tests[i].likelihood != (i ? tests[i - 1].likelihood : LIKELIHOOD_LIKELY))
 			reporter_say(r, "\n%s:\n", row_of(&tests[i], FAIL_ON_LIKELY)->heading);
 		if (says_more || ((heading || repeats) && plain++ < NAMES_SHOWN))
-			print_test(r, &tests[i], tests->result == TEST_FLAKY ? i + 1 : 0);
+			print_test(r, &tests[i], &entries[i], tests->result == TEST_FLAKY ? i + 1 : 0);
 	}
 	if (plain > NAMES_SHOWN)
 		reporter_say(r, "  and %zu more; -json lists them all\n", plain - NAMES_SHOWN);
@@ -374,29 +359,64 @@ static void count(struct tally *tally, const struct test_record *test, const str
 		tally_worsen(tally, STATUS_UNKNOWN);
 }
 
-static void print_summary(struct reporter *r, const struct tally *tally, const size_t *counts, size_t n,
-			  size_t unhunted, size_t other_unhunted)
+static void add_gap(struct summary *s, size_t tests, const char *what)
 {
+	if (tests)
+		strvec_addf(&s->gaps, "%zu test%s %s", tests, plural(tests), what);
+}
+
+static void add_coverage(struct summary *s, const struct test_record *tests, const size_t *counts, size_t unhunted,
+			 size_t other_unhunted)
+{
+	uint64_t ran = 0, runs = 0, hunts = 0;
+
+	for (size_t i = 0; i < s->ntests; i++) {
+		const uint64_t decided = tests[i].tally.count[OUTCOME_PASSED] + tests[i].tally.count[OUTCOME_FAILED];
+
+		ran += decided > 0;
+		runs += decided;
+		hunts += decided ? s->tests[i].hunts : 0;
+	}
+	if (ran)
+		strvec_addf(&s->tested,
+			    "%" PRIu64 " of %zu test%s, with %" PRIu64 " run%s and %" PRIu64 " hunt%s in all", ran,
+			    s->ntests, plural(s->ntests), runs, plural(runs), hunts, plural(hunts));
+	add_gap(s, counts[TEST_CANNOT_RUN], "that simrun cannot run");
+	add_gap(s, counts[TEST_DEPENDS], "that cannot pass without other tests");
+	add_gap(s, counts[TEST_NOT_REACHED], "that the search did not reach");
+	add_gap(s, counts[TEST_UNDECIDED], "whose failure was not decided in time");
+	add_gap(s, counts[TEST_SKIPPED], "that the runner skipped");
+	add_gap(s, unhunted, "with threads or timers got no hunt");
+	add_gap(s, other_unhunted, "whose process has threads got no hunt");
 	if (!ARCH_X86_CODE)
-		reporter_say(r, "\nnot tested: switches in native code, which are not supported on " ARCH_NAME);
-	reporter_say(r, "\nnot hunted: %zu test%s using threads or timers", unhunted, plural(unhunted));
+		strvec_add(&s->gaps, "switches in native code, which are not supported on " ARCH_NAME);
+}
+
+static void add_totals(struct reporter *r, const struct tally *tally, const size_t *counts, size_t n, size_t unhunted,
+		       size_t other_unhunted)
+{
+	struct buf *line = &r->summary.counts, *out = &r->totals;
+
+	if (!ARCH_X86_CODE)
+		buf_addf(out, "\nnot tested: switches in native code, which are not supported on " ARCH_NAME);
+	buf_addf(out, "\nnot hunted: %zu test%s using threads or timers", unhunted, plural(unhunted));
 	if (other_unhunted)
-		reporter_say(r, ", %zu other test%s whose process has threads", other_unhunted, plural(other_unhunted));
-	reporter_say(r, "\n%s%zu test%s: %zu passed", tally->signal ? "interrupted: " : "", n, plural(n),
-		     counts[TEST_PASSED]);
+		buf_addf(out, ", %zu other test%s whose process has threads", other_unhunted, plural(other_unhunted));
+	buf_addf(line, "%s%zu test%s: %zu passed", tally->signal ? "interrupted: " : "", n, plural(n),
+		 counts[TEST_PASSED]);
 	for (enum test_result result = 0; result < TEST_PASSED; result++)
 		if (counts[result] || result == TEST_FLAKY)
-			reporter_say(r, ", %zu %s", counts[result], results[result].words);
-	reporter_say(r, "; %" PRIu64 " run%s in %.1fs\n", tally->done, plural(tally->done),
-		     (double)tally->elapsed_ms / 1000);
+			buf_addf(line, ", %zu %s", counts[result], results[result].words);
+	buf_addf(out, "\n%s; %" PRIu64 " run%s in %.1fs\n", line->data, tally->done, plural(tally->done),
+		 (double)tally->elapsed_ms / 1000);
 	if (counts[TEST_NOT_REACHED] && tally->time_over)
-		reporter_say(r, "the budget ended before every test was reached; raise -for or -j\n");
+		buf_addf(out, "the budget ended before every test was reached; raise -for or -j\n");
 	if (unhunted && tally->time_over)
-		reporter_say(
-			r, "the budget ended before the hunts of %zu test%s with threads or timers; raise -for or -j\n",
-			unhunted, plural(unhunted));
+		buf_addf(out,
+			 "the budget ended before the hunts of %zu test%s with threads or timers; raise -for or -j\n",
+			 unhunted, plural(unhunted));
 	if (counts[TEST_SKIPPED] == n)
-		reporter_say(r, "every test was skipped; guests get none of your variables without -env or -env-all\n");
+		buf_addf(out, "every test was skipped; guests get none of your variables without -env or -env-all\n");
 }
 
 /* The flaky tests come first. */
@@ -421,7 +441,8 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 		if (tests[i].finds.n)
 			qsort_r(tests[i].finds.v, tests[i].finds.n, sizeof(struct find *), compare_finds, &tests[i]);
 	qsort(tests, n, sizeof *tests, compare_tests);
-	r->page.hunt = true;
+	ENSURE(!r->summary.ntests);
+	r->summary.kind = SUMMARY_SUITE;
 	for (size_t i = 0; i < n; i++)
 		write_json(r, &tests[i]);
 	while (n && tests[n - 1].folded)
@@ -431,13 +452,15 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 		unhunted += test_record_is_open(&tests[i]) && tests[i].lacks_hunt;
 		other_unhunted += test_record_is_open(&tests[i]) && tests[i].may_lack_hunt;
 		count(tally, &tests[i], row_of(&tests[i], fail_on));
-		write_junit(r, &tests[i], row_of(&tests[i], fail_on));
-		write_page(r, &tests[i]);
+		add_test(r, &tests[i], row_of(&tests[i], fail_on));
 	}
+	r->lists_from = r->said.len;
 	for (size_t i = 0; i < n; i += counts[tests[i].result])
-		print_list(r, &tests[i], counts[tests[i].result]);
+		print_list(r, &tests[i], &r->summary.tests[i], counts[tests[i].result]);
+	r->lists_to = r->said.len;
 	print_likelihoods(r, fail_on, tests, counts[TEST_FLAKY]);
-	print_summary(r, tally, counts, n, unhunted, other_unhunted);
+	add_coverage(&r->summary, tests, counts, unhunted, other_unhunted);
+	add_totals(r, tally, counts, n, unhunted, other_unhunted);
 	if (counts[TEST_SKIPPED] == n)
 		tally_worsen(tally, STATUS_UNKNOWN);
 }

@@ -35,7 +35,8 @@ void finds_clear(struct finds *f);
 
 /* The result points into the find. */
 struct find_text find_as_text(const struct find *find, const struct reporter *r);
-/* Gives the reporter the finds, for the end of its report. */
-void finds_print(const struct finds *f, struct reporter *r);
+enum find_status find_status_of(const struct find *find);
+/* Adds the finds to the reporter's summary, in the order of their rank. */
+void finds_report(const struct finds *f, struct reporter *r);
 
 #endif

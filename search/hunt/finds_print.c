@@ -31,13 +31,6 @@ struct find_text find_as_text(const struct find *find, const struct reporter *r)
 				  .verbose = r->o->cfg.verbose};
 }
 
-static void add_runs(const struct find_text *find, struct buf *out)
-{
-	buf_addf(out, "in %" PRIu64 " run%s", find->count, find->count == 1 ? "" : "s");
-	if (find->verbose)
-		buf_addf(out, ", first in run %" PRIu64, find->run);
-}
-
 static void add_avoidance(const struct find *find, struct buf *out)
 {
 	if (find->avoided_runs)
@@ -45,71 +38,31 @@ static void add_avoidance(const struct find *find, struct buf *out)
 			 find->avoided_runs == 1 ? "" : "s", find->avoided_by.data);
 }
 
-static void add_body(struct find_text text, struct reporter *r)
+enum find_status find_status_of(const struct find *find)
 {
-	text.terminal = r->raw;
-	find_text_body(&text, &r->hunt_finds);
+	return find->pin ? FIND_KNOWN : find->tolerated ? FIND_TOLERATED : find->matched ? FIND_MATCH : FIND_NEW;
 }
 
-static void print_failure(const struct find *find, size_t number, size_t total, struct reporter *r)
+static void report_find(const struct find *find, struct reporter *r)
 {
 	struct find_text text = find_as_text(find, r);
-	struct buf *out = &r->hunt_finds, needs = {0};
+	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), &text);
+	struct buf needs = {0};
 
-	buf_adds(&needs, find->needs.len ? find->needs.data : "");
-	for (size_t i = 0; i < find->also.n; i++)
-		add_line(&needs, "  the same remedy removes: ", find->also.v[i]);
-	add_avoidance(find, &needs);
+	buf_add(&needs, find->needs.data, find->needs.len);
+	if (entry->status == FIND_KNOWN) {
+		entry->pin = xstrdup(find->pin);
+		add_avoidance(find, &entry->remark);
+	} else if (entry->status == FIND_TOLERATED) {
+		entry->label = find->stall_ns ? "beyond -max-stall" : "only at a later date";
+	} else {
+		for (size_t i = 0; i < find->also.n; i++)
+			add_line(&needs, "  the same remedy removes: ", find->also.v[i]);
+		add_avoidance(find, &needs);
+	}
 	text.needs = needs.data;
-	buf_addf(out, "\nfailure %zu of %zu, ", number, total);
-	add_runs(&text, out);
-	buf_adds(out, ": ");
-	find_text_heading(&text, out);
-	buf_addc(out, '\n');
-	add_body(text, r);
-	find_text_command(&text, out);
-	reporter_find(r, &text);
+	summary_find_add_body(entry, &text);
 	buf_clear(&needs);
-}
-
-static void print_known(const struct find *find, struct reporter *r)
-{
-	const struct find_text text = find_as_text(find, r);
-	struct buf *out = &r->hunt_finds;
-
-	buf_adds(out, "\nknown, ");
-	if (find->count)
-		add_runs(&text, out);
-	else
-		buf_adds(out, "not seen");
-	add_line(out, ": ", find->pin);
-	add_line(out, "  ", find->failure.text);
-	add_avoidance(find, out);
-	if (find->count && find->dir)
-		add_line(out, "  run folder: ", find->dir);
-}
-
-static void print_tolerated(const struct find *find, struct reporter *r)
-{
-	const struct find_text text = find_as_text(find, r);
-	struct buf *out = &r->hunt_finds;
-
-	buf_adds(out, find->stall_ns ? "\nbeyond -max-stall, " : "\nonly at a later date, ");
-	add_runs(&text, out);
-	buf_adds(out, ": ");
-	find_text_heading(&text, out);
-	buf_addc(out, '\n');
-	add_body(text, r);
-	add_line(out, "  replay: ", find->command.len ? find->command.data : "");
-}
-
-static void print_match(const struct find *find, struct reporter *r)
-{
-	const struct find_text text = find_as_text(find, r);
-
-	buf_addf(&r->hunt_finds, "\noutput matched in run %" PRIu64 "\n", find->run);
-	add_body(text, r);
-	find_text_command(&text, &r->hunt_finds);
 }
 
 /* 0 for a find that is explained. */
@@ -151,22 +104,15 @@ static const struct find **ranked(const struct finds *f)
 	return v;
 }
 
-void finds_print(const struct finds *f, struct reporter *r)
+void finds_report(const struct finds *f, struct reporter *r)
 {
 	const struct find **v = ranked(f);
-	size_t number = 0;
 
 	for (size_t i = 0; i < f->n; i++)
+		if (!v[i]->pin)
+			report_find(v[i], r);
+	for (size_t i = 0; i < f->n; i++)
 		if (f->v[i]->pin)
-			print_known(f->v[i], r);
-	for (size_t i = 0; i < f->n; i++)
-		if (v[i]->tolerated)
-			print_tolerated(v[i], r);
-	for (size_t i = 0; i < f->n; i++)
-		if (!find_is_accepted(v[i]) && !v[i]->matched)
-			print_failure(v[i], ++number, finds_failures(f), r);
-	for (size_t i = 0; i < f->n; i++)
-		if (f->v[i]->matched)
-			print_match(f->v[i], r);
+			report_find(f->v[i], r);
 	free(v);
 }

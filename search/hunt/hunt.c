@@ -17,6 +17,7 @@
 #include "engine/trial/reproduce.h"
 #include "search/replay/add_conversation.h"
 #include "search/replay/control.h"
+#include "engine/report/summary/text.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -390,16 +391,9 @@ static bool defers(void *ctx, const struct trial *t)
 
 /* ---- the summary ---- */
 
-static void add_phrases(struct buf *out, const char *heading, const struct strvec *phrases)
+static void describe_search(const struct hunt *h, struct reporter *r)
 {
-	if (phrases->n)
-		buf_addf(out, "%s:\n", heading);
-	for (size_t i = 0; i < phrases->n; i++)
-		buf_addf(out, "  %s\n", phrases->v[i]);
-}
-
-static void describe_search(const struct hunt *h, struct buf *out)
-{
+	struct buf *out = &r->hunt_scope;
 	const struct tally *tally = &h->en.tally;
 	const struct corpus *c = &h->corpus;
 	const bool verbose = h->o->run.cfg.verbose;
@@ -407,12 +401,13 @@ static void describe_search(const struct hunt *h, struct buf *out)
 	struct hunt_scope scope = {0};
 
 	buf_add(out, h->flaky.data, h->flaky.len);
+	search_describe(h->search, &scope);
+	r->summary.tested = scope.tested;
+	r->summary.untested = scope.untested;
+	r->lists_from = out->len;
 	if (verbose || !tally_bad(tally))
-		search_describe(h->search, &scope);
-	add_phrases(out, "tested", &scope.tested);
-	add_phrases(out, "not tested", &scope.untested);
-	strvec_clear(&scope.tested);
-	strvec_clear(&scope.untested);
+		summary_text_scope(&r->summary, out);
+	r->lists_to = out->len;
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	pace_describe_expenses(&h->pace, out);
 	if (h->last_new_run && (verbose || still_learns))
@@ -440,10 +435,11 @@ static void conclude(struct hunt *h)
 
 	if (search_state(h->search) != SEARCH_BASELINE) {
 		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &r->hunt_caveat);
-		describe_search(h, &r->hunt_scope);
+		describe_search(h, r);
 	} else if (tally->worst != STATUS_HARNESS) {
 		buf_addf(&r->hunt_scope, "the run without faults %s, so nothing else was tested\n",
 			 tally_bad(tally) || tally->known ? "does not pass" : "is inconclusive");
+		strvec_add(&r->summary.untested, "any fault or schedule, because the run without faults did not pass");
 		if (h->undecided.len)
 			buf_addf(&r->hunt_scope, "see what it did: %s\n", h->undecided.data);
 		if (h->other_seeds && !h->flaky.len && !tally->signal)
@@ -453,7 +449,7 @@ static void conclude(struct hunt *h)
 			tally_worsen(tally, STATUS_UNKNOWN);
 		tally->enough = true;
 	}
-	finds_print(finds, r);
+	finds_report(finds, r);
 	for (size_t i = 0; h->journal && i < finds->n; i++)
 		journal_add_find(h->journal, find_json(finds->v[i]));
 	if (h->o->watcher)
@@ -527,6 +523,7 @@ static int hunt(struct hunt *h)
 				    .keeps_snapshots = h->o->shares_loading,
 				    .until_fail = o->until_fail};
 	h->en.more_tests = h->o->shares_loading;
+	h->en.reporter.announces_page = !h->o->watcher;
 	h->en.tally.total = h->source.count;
 	h->en.tally.needs_match = o->cfg.until_output;
 	h->en.tally.wants_faults = options_ask_for_faults(o);

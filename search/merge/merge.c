@@ -147,7 +147,7 @@ static void report_run(struct merge *m, const struct journal_run *run, const jso
 	o->members = json_incref(json_object_get(line, "result"));
 	tally_add(&m->tally, o);
 	m->tally.elapsed_ms = MAX(m->tally.elapsed_ms, run->ms);
-	r->page.start_ms = sweep_now_ms() - m->tally.elapsed_ms;
+	r->summary.start_ms = sweep_now_ms() - m->tally.elapsed_ms;
 	if (r->hunt) {
 		o->run = m->tally.done;
 		o->behaviours = m->behaviours = MAX(m->behaviours, o->behaviours);
@@ -300,13 +300,24 @@ static void report_open_shards(struct merge *m, struct buf *open)
 		if (a)
 			describe_unfinished(s, a, &text);
 		snprintf(name, sizeof name, "shard %" PRIu64, k + 1);
-		junit_case(&m->reporter.junit, name, OUTCOME_ERROR, "incomplete", a ? text.data : "missing");
+		summary_add_test(&m->reporter.summary, name, OUTCOME_ERROR, "incomplete", a ? text.data : "missing");
 		if (a && lines++ < UNFINISHED_LINES)
 			buf_addf(out, "  %s is %s\n", name, text.data);
 		tally_worsen(&m->tally, a && attempt_ended_by(a, "error") ? STATUS_HARNESS : STATUS_UNKNOWN);
 	}
 	m->tally.partial = true;
 	buf_clear(&text);
+}
+
+static void load_phrases(struct strvec *to, const json_t *list)
+{
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		char *phrase = json_exact_text(json_array_get(list, i));
+
+		if (phrase)
+			strvec_add(to, phrase);
+		free(phrase);
+	}
 }
 
 /* Each shard has its own account of what it tested. They differ little, so the report has that of the longest. */
@@ -324,10 +335,17 @@ static void describe_hunt(struct merge *m)
 		buf_addf(&m->reporter.hunt_scope, "from shard %" PRIu64 ", which made %zu of the runs:\n%s",
 			 longest->shard, longest->nruns, scope);
 	free(scope);
+	if (longest) {
+		strvec_addf(&m->reporter.summary.tested,
+			    "these lists are those of shard %" PRIu64 ", which made %zu of the runs", longest->shard,
+			    longest->nruns);
+		load_phrases(&m->reporter.summary.tested, json_object_get(longest->end, "tested"));
+		load_phrases(&m->reporter.summary.untested, json_object_get(longest->end, "untested"));
+	}
 	for (uint64_t k = 0; k < s->shards; k++)
 		if (s->counted[k])
 			add_unseen_finds(m, s->counted[k]);
-	finds_print(&m->finds, &m->reporter);
+	finds_report(&m->finds, &m->reporter);
 }
 
 static void add_gaps(struct tally *tally, const struct attempt *a)
@@ -362,8 +380,6 @@ static void conclude(struct merge *m, struct buf *open)
 	report_open_shards(m, open);
 	if (s->hunt)
 		describe_hunt(m);
-	if (s->suite && m->reporter.incomplete.len)
-		reporter_say(&m->reporter, "%s", m->reporter.incomplete.data);
 	for (size_t i = 0; i < s->notes.n; i++)
 		reporter_message(&m->reporter, "%s", s->notes.v[i]);
 	if (m->absent_dirs)

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
-#include "search/pin/relative_path.h"
+#include "engine/rundir/relative_path.h"
 #include "base/text.h"
 #include "base/whole_file.h"
 #include "run/exit_codes.h"

@@ -32,11 +32,10 @@ static struct run_result shown_result(const struct retest *r)
 }
 
 /* One test case, whose name stays the same whichever neighbour fails. */
-static void write_junit(struct junit *junit, const struct retest *r)
+static void add_test(struct summary *summary, const struct retest *r)
 {
 	const struct retest_failure *failure = retest_first_failure(r);
 	struct trial shown = {.cfg.seed = r->subject.seed, .res = shown_result(r)};
-	char *suite = junit->name;
 
 	shown.res.real_ms = r->elapsed_ms;
 	if (failure && failure->dir) {
@@ -45,10 +44,7 @@ static void write_junit(struct junit *junit, const struct retest *r)
 		buf_adds(&shown.command, "simrun retest ");
 		shell_quote(&shown.command, r->name);
 	}
-	junit->name = xstrdup(r->name);
-	junit_seed(junit, &shown, shown.command.data);
-	free(junit->name);
-	junit->name = suite;
+	summary_add_run_as_test(summary, &shown, shown.command.data)->group = xstrdup(r->name);
 	buf_clear(&shown.command);
 }
 
@@ -61,8 +57,8 @@ static void report(struct reporter *reporter, const struct retest *r)
 	for (size_t i = 0; i < json_array_size(r->objects); i++)
 		if (json_is_object(json_array_get(r->objects, i)))
 			reporter_json(reporter, json_array_get(r->objects, i));
-	write_junit(&reporter->junit, r);
-	reporter->elapsed_ms += r->elapsed_ms;
+	add_test(&reporter->summary, r);
+	reporter->summary.elapsed_ms += r->elapsed_ms;
 }
 
 int retest_command(struct run_options *o, const struct strvec *runs)

@@ -6,7 +6,8 @@
 #include "base/err.h"
 
 #define RUN_PAGE_NAME "report.html"
-#define RUN_WHY_NAME "why.json" /* written by simrun why; the page plots it */
+#define SUMMARY_PAGE_NAME "summary.html" /* the page of the whole command, in the directory of its first find */
+#define RUN_WHY_NAME "why.json"          /* written by simrun why; the page plots it */
 
 /*
  * Appends the page of the run directory `dir`, which the user knows as `path`. If the run has no trace, its output is

@@ -361,7 +361,7 @@ class Page(HTMLParser):
 p = Page()
 p.feed(open('r.html').read())
 failed = len(re.findall(r'^FAIL seed', open('out').read(), re.M))
-print([s for s, _ in p.seeds] == list(range(1, 41)), sum(c == 'fail' for _, c in p.seeds) == failed > 0, len(p.ids) == min(failed, 3),
+print([s for s, _ in p.seeds] == list(range(1, 41)), sum(c == 'fail' for _, c in p.seeds) == failed > 0, sum(i.startswith('#seed-') for i in p.ids) == min(failed, 3),
     all(l in p.ids if l[0] == '#' else os.path.exists(l) for l in p.links))
 PY
 )" 'True True True True'

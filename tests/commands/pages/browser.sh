@@ -27,6 +27,27 @@ case $(($(od -An -N1 -tu1 /dev/urandom) % 4)) in 0) simrun fail 'a <b>rare</b> f
 END
 exits 1 'a sweep' simrun -seeds 11-40 -fault crash:node=a,at=1s -html sweep.html sh -c 'SIMRUN_NODE=a sleep 9 & sleep 3; sh luck.sh'
 
+mkdir job job/reports && cp shop.sh job && cd job || exit 1
+exits 1 'a hunt with three finds' "${hunt[@]}" -html reports/hunt.html sh shop.sh 3
+exits 0 'a hunt that passes' "${hunt[@]}" -html reports/pass.html sh shop.sh 0
+cat >ctest <<'END'
+#!/bin/sh
+case $* in *--show-only*) ;; *) exit 1 ;; esac
+jq -n '{tests: [{name: "healthy", command: ["true"]}, {name: "missing"},
+	{name: "</div><img src=x onerror=\"window.injected=1\">", command: ["false"]}]}'
+END
+chmod +x ctest
+exits 1 'a suite' simrun flaky -j 1 -runs 2 -shard 1/1 -html reports/suite.html ./ctest
+# The large suite is a merge of that journal, with many copies of the test that passed.
+jq -cs '(map(select(.test.name == "healthy")) | last) as $line |
+	.[:-1] + [range(24997) as $i | $line | .test += {name: "case \($i)", ms: ($i * 1000), lacks_hunt: ($i < 7)}] + .[-1:] |
+	(length - 2) as $states | to_entries[] | .key as $n | .value | if has("done") then .done = ([$n, $states] | min) else . end' \
+	.simrun/shards/*/*.jsonl >journal
+mv journal .simrun/shards/*/*.jsonl
+answers 1 'a suite of 25,000 tests' '^25000 tests: ' simrun merge -html reports/large.html -junit large.xml
+equal 'JUnit names those that got no hunt' "$(grep -c '^    <system-out>not tested: it uses threads' large.xml)" 7
+cd .. && mv job/reports moved && rm -r job
+
 mkdir -p "$top/build/pages"
 python3 "$top/tests/commands/pages/browser_test.py" "$top/build/pages" >browser.out 2>&1
 status=$?

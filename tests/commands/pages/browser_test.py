@@ -1,5 +1,6 @@
 """Uses the pages that browser.sh has made, as a reader would. Prints "ok" or "failed", a name and a reason."""
 
+import re
 import sys
 
 from browser import Browser
@@ -159,7 +160,7 @@ def sweep(b):
     for scheme in "dark", "light":
         b.scheme(scheme)
         b.screenshot(f"{SCREENSHOTS}/sweep-{scheme}.png")
-    check("a sweep's first screen has a command", b.centre_of("article code")[1] < 300)
+    check("a sweep's first screen has a command", b.centre_of("article code")[1] < 400)
     check("stories are closed at first", b.value("document.querySelectorAll('details[open]').length"), 0)
     b.click("summary")
     check("a click opens one with its trace", "fault crash.1 starts" in text(b, "details pre"))
@@ -168,12 +169,66 @@ def sweep(b):
     check("a link leads to the page of that run", text(b, "#facts").split(" · ")[0], seed)
 
 
+def texts(b, selector):
+    return b.value(f"[...document.querySelectorAll({selector!r})].map((e) => e.textContent)")
+
+
+def open_moved(b, name, verdict):
+    b.open(f"moved/{name}.html")
+    check(f"{name}: the verdict", text(b, "h1 span"), verdict)
+    check(f"{name}: the command", f"-html reports/{name}.html" in text(b, "header code"))
+    check(f"{name}: the time and the version", bool(re.match(r"\d.*s wall-clock.*simrun \d", text(b, ".facts"))))
+    check(f"{name}: guests' text stays text", b.value("!window.injected && !document.images.length"))
+    b.screenshot(f"{SCREENSHOTS}/summary-{name}.png")
+    b.resize(380, 800)
+    check(f"{name}: it fits a narrow window", b.value("document.documentElement.scrollWidth"), 380)
+    b.resize(1400, 900)
+
+
+def hunts(b):
+    open_moved(b, "hunt", "FAILED")
+    lines = [f"shop_test.go:{line}" for line in (31, 58, 74)]
+    check("each find has its source line", sorted(texts(b, "h3 mark")), lines)
+    check("and is shown once", [text(b, "body").count(heading) for heading in texts(b, ".find h3")], [1, 1, 1])
+    check("with its cause", ["db crashes" in find for find in texts(b, ".find.new")], [True] * 3)
+    check("and its commands", texts(b, "#find-3 dt"), ["reproduce", "debug", "open"])
+    check("the terminal's path of the page is left out", "report.html" in text(b, "#find-3"), False)
+    directory = text(b, "#find-3 code").split()[-1]
+    b.navigate(lambda: b.press("#find-3 .links a"))
+    check("its link works after the move", text(b, "#command").split()[-1], directory)
+    open_moved(b, "pass", "PASSED")
+    check("a pass has no find, and says what it covered", texts(b, "h3"), ["Tested", "Not tested"])
+
+
+def suites(b):
+    open_moved(b, "suite", "FAILED")
+    check("a suite lists all tests", texts(b, ".result"), ["always failing", "not runnable", "passed"])
+    b.click("#shown a")
+    check("a test leads to its find", text(b, "#shown a") in text(b, ".find:target"))
+    b.navigate(lambda: b.press(".links a"))
+    check("and that to its run", text(b, "#verdict"), "FAIL")
+    open_moved(b, "large", "FAILED")
+    check(
+        "the document has few of 25,000 rows", [text(b, "#range"), len(texts(b, ".name"))], ["1\u2013100 of 25000", 100]
+    )
+    b.click("[data-key=ms]")
+    check("a click sorts all of them", text(b, ".name"), "case 24996")
+    b.click("#next")
+    check("the next rows", text(b, ".name"), "case 24896")
+    b.click("[data-key=ms]")
+    b.type("#filter", "1234 CASE")
+    check("the filter keeps the reversed order", texts(b, ".name")[:3], ["case 1234", "case 11234", "case 12340"])
+    b.type("#filter", "case")
+    b.value("$('result').value = 'not hunted'; $('result').dispatchEvent(new Event('change'))")
+    check("a filter for the tests that got no hunt", texts(b, ".name"), [f"case {i}" for i in range(7)])
+
+
 with Browser() as browser:
     browser.open(".simrun/seed-1/report.html")
     for part in picture, axis, selection, log:
         part(browser)
     browser.open(".simrun/seed-1/report.html")
-    for part in hostile, large, switches, sweep:
+    for part in hostile, large, switches, sweep, hunts, suites:
         part(browser)
     check("no script fails", browser.errors, [])
     check("the pages load nothing else", [url for url in browser.requests if not url.endswith(".html")], [])

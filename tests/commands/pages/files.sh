@@ -87,13 +87,13 @@ case $(($(od -An -N1 -tu1 /dev/urandom) % 4)) in 0) simrun fail rare ;; 1 | 2) e
 END
 mkdir 'a #b' && cd 'a #b' && mv ../mixed.sh . || exit 1
 exits 1 'a sweep' simrun -seeds 1-30 -fault crash:node=a,at=1s -html ./sweep.html sh mixed.sh
-equal 'its page leads with the failures' "$(sections sweep.html)" 'Failures,Properties,Progress,Report,Fault counts'
-equal 'its groups are those of the terminal' "$(sed -n 's/.*class="count">\([0-9]*\) seeds<.span> \([a-z]*\).*/\1 \2/p' sweep.html)" \
+equal 'its page leads with the failures' "$(sections sweep.html)" 'Finds,Coverage,Properties,Progress,Fault counts,Notes'
+equal 'its groups are those of the terminal' "$(sed -n 's/.*class="badge">\([a-z]*\)<.span> in \([0-9]*\) seeds.*/\2 \1/p' sweep.html)" \
 	"$(sed -n '/^failures:/,/ seeds: /s/^  *\([0-9]*\)  \([a-z]*\) .*/\1 \2/p' out)"
 equal 'its plots end at the totals' "$(sed -n 's/.*<figcaption><b>\([0-9]*\)<.b> \([a-z ]*\)<.*/\1 \2/p' sweep.html | paste -sd,)" \
 	"30 seeds,$(grep -c '^FAIL seed' out) failed"
 says 'it names the faults' '<dt>faults<dd><span>crash.1 on a ended 1.0s before<' sweep.html
-says 'its links are URLs' 'href="/[^"]*/a%20%23b/.simrun/seed-[0-9]+/report.html"' sweep.html
+says 'its links are relative' 'href="sweep.html.runs/1/report.html"' sweep.html
 exits 1 'its first command reproduces' sh -c "$(sed -n 's/<dt>reproduce<dd><code>\(.*\)<.code>/\1/p' sweep.html | head -n 1)"
 
 cat >fragile.sh <<'END'
@@ -105,7 +105,8 @@ exits 1 'a hunt' simrun hunt -runs 40 -faults crash -html hunt.html sh fragile.s
 says 'its page counts runs' '<figcaption><b>[0-9]+</b> runs<' hunt.html
 says 'and plots the behaviours' '<figcaption><b>[1-9][0-9]*</b> behaviours seen<' hunt.html
 says 'its command is a replay' '<dt>reproduce<dd><code>simrun replay ' hunt.html
+stored=$(sed -n 's/^reproduce: simrun replay //p' out | head -n 1)
 found=$(sed -n 's/.*href="\([^"]*report.html\)".*/\1/p' hunt.html | head -n 1)
 equal 'it links to the page of the shrunk run' "$(data "$found" '[.class, (.faults | length), .determinism_hash]')" \
-	"[\"exit\",1,$(jq .determinism_hash "${found%/*}/result.json")]"
+	"[\"exit\",1,$(jq .determinism_hash "$stored/result.json")]"
 done_testing

@@ -30,10 +30,12 @@ action_jobs() {
 	job 2 "${inputs[@]}"
 	equal 'action: a job fails with its hunt' "$status $(count '^corpus .*: 0 records read, [1-9]')" '1 1'
 	equal 'action: a failed job saves its corpus too' "$(cd "$store/cache" && echo *)" 'simrun:hunt:1:1 simrun:hunt:2:1'
-	equal 'action: the summary has the report' "$(grep -c '^    reproduce: ' "$store/summary")" 1
+	equal 'action: the summary has the report once' "$(grep -c '^ *reproduce: ' "$store/summary")" 1
 	equal 'action: guests cannot give workflow commands' "$(sed '/^::stop-commands::/,/^::[0-9a-f]*::$/d' "$log" | grep -c 'from a guest') $(($(count 'from a guest') > 0))" '0 1'
 	mv "$store/artifacts/simrun-hunt-1" "$work/artifact"
 	clean 'action: the artifact has no secret' "$(grep -rl madeup "$work/artifact"; tar -xOf "$work"/artifact/hunt-*.tar.zst | grep -ao madeup)"
+	equal "action: the report's link stays within the artifact" \
+		"$(cd "$work/artifact" && grep -o 'href="[^"#]\+' report.html | cut -c7- | xargs ls 2>&1)" report.html.runs/1/report.html
 	job 3 "${inputs[@]}" upload=false
 	equal 'action: the next job reads the corpus' "$(count '^corpus .*: [1-9][0-9]* records read')" 1
 	equal 'action: upload=false uploads nothing' "$status $(ls "$store/artifacts")" '1 '

@@ -97,7 +97,8 @@ for i in range(4):
     setattr(T, f"test_sum_{i}", lambda self: None)
 END
 	answers 0 'an idle thread makes no suspect' '^not hunted: 5 tests using threads or timers, 4 other tests whose process has threads$' \
-		"${flaky[@]}" -runs 2 python3 -m unittest test_suspects
+		"${flaky[@]}" -runs 2 -junit "$work/junit.xml" python3 -m unittest test_suspects
+	equal 'JUnit marks each of them' "$(grep -c '^    <system-out>not tested: .*no hunt' "$work/junit.xml")" 9
 	sed -i 's/^class T.*/&\n    def setUp(self): len(sys.argv) == 2 and "T." in sys.argv[1] and print("hunt of", self.id())/; 1s/$/, sys/' test_suspects.py
 	exits 0 'hunts of all tests' "${flaky[@]}" -runs 4 -v python3 -m unittest test_suspects
 	equal 'suspects come first' "$(sed -n 's/.*hunt of .*T.test_\(.\).*/\1/p' "$out_file" | uniq | xargs)" 'z y x w v s'

@@ -2,6 +2,7 @@
 #include "base/mem.h"
 #include "search/hunt/budget.h"
 #include "search/hunt/finds.h"
+#include "engine/report/summary/text.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -67,6 +68,7 @@ static void explained_finds_come_first(void **state)
 	struct reporter r = {.o = &o};
 	struct finds f = {0};
 	struct find *posix = add(&f, "posix", (struct find){.shrunk = true});
+	struct buf text = {0};
 	const char *at;
 
 	posix->causes = (struct causes){.v = xnew(struct cause), .n = 1};
@@ -75,12 +77,14 @@ static void explained_finds_come_first(void **state)
 	add(&f, "cut short", (struct find){.shrunk = true, .cut_short = true, .harm = HARM_CRASH});
 	add_series(&f);
 	add(&f, "explained", (struct find){.shrunk = true, .harm = HARM_DISK});
-	finds_print(&f, &r);
-	at = r.hunt_finds.data;
+	finds_report(&f, &r);
+	summary_text_finds(&r.summary, false, NULL, &text);
+	at = text.data;
 	for (size_t i = 0; at && i < ARRAY_LEN(order); i++)
 		at = strstr(at, order[i]);
 	assert_non_null(at);
-	buf_clear(&r.hunt_finds);
+	buf_clear(&text);
+	summary_clear(&r.summary);
 	finds_clear(&f);
 }
 

@@ -1,4 +1,4 @@
-#include "search/pin/relative_path.h"
+#include "engine/rundir/relative_path.h"
 
 #include "base/buf.h"
 #include "base/mem.h"

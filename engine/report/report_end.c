@@ -1,0 +1,266 @@
+/* The end of a command: its closing text, its page and its job summary. */
+#include "engine/report/report_parts.h"
+
+#include "base/mem.h"
+#include "engine/report/report_cause.h"
+#include "engine/report/report_disk.h"
+#include "engine/report/summary/ci.h"
+#include "engine/report/summary/page.h"
+#include "engine/report/summary/text.h"
+#include "engine/report/text/status_line.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+static void print_rate(const struct reporter *r, FILE *out, const struct tally *tally)
+{
+	double rate = (double)tally->done * 1000 / (double)MAX(tally->elapsed_ms, 1);
+
+	fprintf(out, "%.*f %ss/s", rate >= 0.1 || !tally->done ? 1 : rate >= 0.01 ? 3 : 5, rate, reporter_unit(r));
+}
+
+static void add_counts(const struct reporter *r, const struct tally *tally, struct buf *out)
+{
+	if (tally->signal)
+		buf_addf(out, "interrupted: ");
+	if (tally->signal && tally->total != UINT64_MAX)
+		buf_addf(out, "%" PRIu64 " of %" PRIu64 " %ss: ", tally->done, tally->total, reporter_unit(r));
+	else
+		buf_addf(out, "%" PRIu64 " %s%s: ", tally->done, reporter_unit(r), tally->done == 1 ? "" : "s");
+	buf_addf(out, "%" PRIu64 " passed", tally->count[OUTCOME_PASSED]);
+	if (r->o->scenario.duration_ns)
+		buf_addf(out, " (%" PRIu64 " hit the time horizon)", tally->horizons);
+	buf_addf(out, ", %" PRIu64 " failed", tally_bad(tally));
+	if (tally->known)
+		buf_addf(out, ", %" PRIu64 " known", tally->known);
+	if (tally->invalid)
+		buf_addf(out, ", %" PRIu64 " invalid", tally->invalid);
+	if (tally->gave_up)
+		buf_addf(out, ", %" PRIu64 " inconclusive", tally->gave_up);
+	if (tally->unchecked)
+		buf_addf(out, ", %" PRIu64 " unknown", tally->unchecked);
+	if (tally->empty)
+		buf_addf(out, ", %" PRIu64 " without evidence", tally->empty);
+}
+
+static void print_summary(struct reporter *r, const struct tally *tally)
+{
+	for (size_t i = 0; i < r->nwarnings; i++)
+		if (!tally_refutes(tally, r->warnings[i].text))
+			fprintf(r->out, "warning: %s (in %" PRIu64 " %s%s)\n", r->warnings[i].text,
+				r->warnings[i].seeds, reporter_unit(r), r->warnings[i].seeds == 1 ? "" : "s");
+	fprintf(r->out, "%s in ", r->summary.counts.data);
+	reporter_print_duration(r->out, tally->elapsed_ms);
+	fputs(" (", r->out);
+	print_rate(r, r->out, tally);
+	fputs(")\n", r->out);
+	if (r->ops.all) {
+		reporter_print_operations(r, &r->ops);
+		fputc('\n', r->out);
+	}
+	if (tally->unchecked)
+		fprintf(r->out, "%" PRIu64 " inconclusive: the history check exceeded its budget\n", tally->unchecked);
+	if (r->hunt && tally->thin)
+		fprintf(r->out,
+			"%" PRIu64 " of the passes %s thin, with under a fifth of the first run's %" PRIu64
+			" ok operations\n",
+			tally->thin, tally->thin == 1 ? "is" : "are", tally->control_ops);
+	if (tally->ended_early)
+		fprintf(r->out,
+			"%" PRIu64 " of the passes ended as soon as a restarted node had answered a few requests\n",
+			tally->ended_early);
+	if (tally->needs_match && !tally->found && tally->worst != STATUS_PASS)
+		fputs("no seed printed a line that matches\n", r->out);
+}
+
+size_t reporter_unreached(const struct reporter *r)
+{
+	return r->many && !r->own_text && !r->silent ? coverage_missing(&r->coverage) : 0;
+}
+
+/*
+ * Says why the command does not pass although no run failed. For a single run that goes to standard error, once, since
+ * its report ends with the hash. The line of an undecided run needs no addition.
+ */
+static void print_doubt(struct reporter *r, const struct tally *tally)
+{
+	struct buf why = {0};
+
+	if (tally_misses_properties(tally))
+		fprintf(r->out, "FAIL %zu propert%s never reached or never true in %" PRIu64 " %ss\n", tally->unreached,
+			tally->unreached == 1 ? "y was" : "ies were", r->coverage.seeds, reporter_unit(r));
+	if (tally_doubts(tally, &why) && r->many)
+		fprintf(r->out, "%s\n", why.data);
+	else if (why.len && r->out != r->raw && (tally->empty || tally->count[OUTCOME_PASSED]))
+		reporter_message(r, "%s", why.data);
+	buf_clear(&why);
+}
+
+/* The counts are evidence for a sweep that passes. A hunt that passes has its list "tested". */
+static void print_faults(struct reporter *r, const struct tally *tally)
+{
+	if (!cause_tally_is_empty(&r->faults) &&
+	    (r->o->cfg.verbose || r->o->fault_counts || (!r->hunt && !tally_bad(tally))))
+		cause_print_tally(&r->faults, r->o->fault_counts, r->out);
+	else if (cause_tally_is_empty(&r->faults) && options_ask_for_faults(r->o) && tally->done && !r->hunt)
+		fprintf(r->out, "no fault was injected in any seed%s\n", WHY_NO_FAULT);
+}
+
+/* The page leaves out what it shows elsewhere. */
+enum audience { TO_READER, TO_PAGE };
+
+static void print_text(struct reporter *r, const struct buf *text)
+{
+	fputs(text->len ? text->data : "", r->out);
+}
+
+static void print_with_lists(struct reporter *r, const struct buf *text, enum audience audience)
+{
+	if (audience == TO_PAGE && text->len)
+		fprintf(r->out, "%.*s%s", (int)r->lists_from, text->data, text->data + r->lists_to);
+	else
+		print_text(r, text);
+}
+
+static void print_totals(struct reporter *r, const struct tally *tally, enum audience audience)
+{
+	if (r->own_text || r->many)
+		report_durable(r->out, r->o->cfg.durable);
+	r->coverage.counts_runs = r->own_text || r->hunt;
+	if (r->own_text) {
+		if (r->o->scenario.catalog.n && audience == TO_READER)
+			coverage_print(&r->coverage, r->out);
+		return;
+	}
+	if (r->many) {
+		reporter_print_auto_nodes(r);
+		print_faults(r, tally);
+		if (audience == TO_READER)
+			coverage_print(&r->coverage, r->out);
+		edges_seen_print(&r->edges, r->out);
+		groups_print_as(&r->gave_up, "inconclusive runs", reporter_unit(r), r->out);
+		if (!tally->decided)
+			groups_print_example(&r->gave_up, reporter_unit(r), r->out);
+		if (!r->hunt && audience == TO_READER)
+			groups_print(&r->groups, r->out);
+		print_with_lists(r, &r->hunt_scope, audience);
+	}
+	if (r->many || tally->signal)
+		print_summary(r, tally);
+}
+
+/* Scripts read the last lines, so the path of the page precedes them. On a terminal it would scroll away. */
+static void print_closing(struct reporter *r, const struct tally *tally, const char *page)
+{
+	const bool page_is_last = page && isatty(fileno(r->raw));
+	struct buf text = {0};
+
+	if (page && !page_is_last && r->own_text)
+		fprintf(r->out, "\nreport: %s\n", page);
+	print_text(r, &r->totals);
+	print_text(r, &r->hunt_caveat);
+	print_totals(r, tally, TO_READER);
+	print_text(r, &r->incomplete);
+	print_doubt(r, tally);
+	if (r->hunt) {
+		reporter_print_hints(r);
+		if (page && !page_is_last)
+			fprintf(r->out, "report: %s\n", page);
+		summary_text_finds(&r->summary, r->o->cfg.verbose, r->raw, &text);
+	} else if (r->many && !r->own_text && r->has_culprit) {
+		reporter_print_repro(r);
+	} else if (tally_status(tally) == STATUS_PASS && !tally->signal) {
+		summary_text_sweep_limits(&r->summary, &text);
+	}
+	print_text(r, &text);
+	if (page_is_last)
+		fprintf(r->out, "report: %s\n", page);
+	buf_clear(&text);
+}
+
+static void print_alerts(struct reporter *r, const struct tally *tally)
+{
+	print_text(r, &r->hunt_caveat);
+	print_text(r, &r->incomplete);
+	print_doubt(r, tally);
+}
+
+static void print_notes(struct reporter *r, const struct tally *tally)
+{
+	print_with_lists(r, &r->said, TO_PAGE);
+	print_text(r, &r->totals);
+	print_totals(r, tally, TO_PAGE);
+	reporter_print_hints(r);
+}
+
+static void print_step(struct reporter *r, const struct tally *tally)
+{
+	if (!r->hunt) /* its finds stand for these runs */
+		print_text(r, &r->verdicts);
+	if (!r->hunt && r->nverdicts > VERDICT_LINES)
+		fprintf(r->out, "… and %" PRIu64 " more\n", r->nverdicts - VERDICT_LINES);
+	print_text(r, &r->said);
+	print_closing(r, tally, NULL);
+}
+
+/* What the function prints. The caller frees it. */
+static char *captured(struct reporter *r, const struct tally *tally,
+		      void (*print)(struct reporter *, const struct tally *))
+{
+	FILE *out = r->out, *raw = r->raw;
+	char *text = NULL;
+	size_t n = 0;
+
+	r->raw = r->out = open_memstream(&text, &n);
+	ENSURE(r->out);
+	print(r, tally);
+	fclose(r->out);
+	r->out = out;
+	r->raw = raw;
+	return text;
+}
+
+/* Only the loss of a page that the user has asked for changes the exit status. */
+static bool write_page(struct reporter *r, const struct tally *tally, const char *dir)
+{
+	char *alerts, *notes;
+	bool written;
+
+	if (!page_files_begin(&r->page, dir))
+		return false;
+	alerts = captured(r, tally, print_alerts);
+	notes = captured(r, tally, print_notes);
+	buf_adds(&r->summary.alerts, alerts);
+	written = summary_write_page(
+		&(struct summary_page){&r->summary, tally, &r->coverage, &r->faults, notes, &r->page});
+	r->page_lost = !written && r->o->html_path;
+	free(alerts);
+	free(notes);
+	return written;
+}
+
+void reporter_end(struct reporter *r, const struct tally *tally)
+{
+	struct summary *s = &r->summary;
+	const char *dir = r->announces_page ? summary_first_dir(s) : NULL;
+
+	if (r->silent)
+		return;
+	status_line_hide();
+	if (s->kind != SUMMARY_SUITE)
+		add_counts(r, tally, &s->counts);
+	if (s->kind == SUMMARY_SWEEP)
+		summary_end_sweep(s, &r->groups);
+	if (r->many && !r->hunt && !r->own_text)
+		summary_add_sweep_limits(s, r->o, &r->faults, tally);
+	summary_add_verdict(s, tally, &r->coverage);
+	print_closing(r, tally, write_page(r, tally, dir) && dir ? r->page.path : NULL);
+	fflush(r->out);
+	if (getenv("GITHUB_STEP_SUMMARY") && (tally->done || r->o->html_path)) {
+		char *text = captured(r, tally, print_step);
+
+		summary_write_step(s, tally, text);
+		free(text);
+	}
+}

@@ -1,0 +1,12 @@
+/* The summary for continuous integration: JUnit's XML (-junit), and GitHub's job summary ($GITHUB_STEP_SUMMARY). */
+#ifndef REPORT_SUMMARY_CI_H
+#define REPORT_SUMMARY_CI_H
+
+#include "engine/report/summary/summary.h"
+
+/* Closes the file. Returns false if it could not be written. */
+bool summary_write_junit(const struct summary *s, FILE *file);
+/* Appends a section with the closing text to the job summary, if there is one. */
+void summary_write_step(const struct summary *s, const struct tally *tally, const char *text);
+
+#endif

@@ -1,0 +1,490 @@
+#include "engine/report/summary/page.h"
+
+#include "base/commit.h"
+#include "base/duration.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/text.h"
+#include "base/whole_file.h"
+#include "engine/report/markup.h"
+#include "engine/report/page/run_page.h"
+#include "engine/report/summary/text.h"
+#include "run/result.h"
+#include "run/secrets/rule.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { FINDS_UNFOLDED = 20 };
+
+/* See page.embed.S. */
+extern const char summary_page_html[], summary_page_css[], summary_tests_html[], summary_tests_js[];
+
+static const char *unit(const struct summary_page *p)
+{
+	return p->summary->kind == SUMMARY_SWEEP ? "seed" : "run";
+}
+
+static const char *colour(enum outcome outcome)
+{
+	return outcome == OUTCOME_PASSED ? "pass" : outcome == OUTCOME_FAILED ? "fail" : "";
+}
+
+/* Appends nothing if the text is NULL or empty. */
+static void add_between(struct buf *b, const char *open, const char *text, const char *close)
+{
+	struct buf lines = {0};
+
+	if (!text || !*text)
+		return;
+	for (size_t n; *text; text += n + (text[n] == '\n')) {
+		n = strcspn(text, "\n");
+		printable_add(&lines, text, n);
+		buf_adds(&lines, text[n] ? "\n" : "");
+	}
+	buf_adds(b, open);
+	markup_add(b, lines.data, lines.len);
+	buf_adds(b, close);
+	buf_clear(&lines);
+}
+
+/* ---- the first screen ---- */
+
+/* The command line is the only place where a hunt's page could show the values of -env. */
+static void mask_word(const char *previous, char *word)
+{
+	char *plain = xstrdup(word), *value = plain;
+	struct secret_scan scan = {.at = plain, .end = plain + strlen(plain), .syntax = SECRETS_IN_COMMAND};
+
+	if (*previous == '-' && !strchr(previous, '=') && *word != '-' && secret_variable(previous, word))
+		memset(word, '*', strlen(word));
+	while (secret_scan_next(&scan))
+		memset(word + (scan.value - plain), '*', scan.length);
+	for (const char *name; (name = strsep(&value, "=")) && value && !strpbrk(name, " \n/");)
+		if (secret_variable(name, value))
+			memset(word + (value - plain), '*', strlen(value));
+	free(plain);
+}
+
+static void add_command_line(struct buf *b)
+{
+	struct buf words = {0}, line = {0};
+
+	whole_file_read(AT_FDCWD, "/proc/self/cmdline", &words, SIZE_MAX);
+	buf_adds(&line, "simrun");
+	for (char *previous = words.data, *word; (word = previous + strlen(previous) + 1) < words.data + words.len;
+	     previous = word) {
+		mask_word(previous, word);
+		buf_addc(&line, ' ');
+		shell_quote(&line, word);
+	}
+	add_between(b, "<p class=\"command\"><code>", line.data, "</code></p>\n");
+	buf_clear(&words);
+	buf_clear(&line);
+}
+
+static void add_facts(const struct summary *s, struct buf *b)
+{
+	const int64_t step_ms = s->elapsed_ms < 1000 ? 1 : s->elapsed_ms < 60000 ? 100 : 1000;
+	const time_t now = time(NULL);
+	char took[32], date[32] = "";
+	struct tm tm;
+
+	duration_print(s->elapsed_ms / step_ms * step_ms * 1000000, took, sizeof took);
+	if (gmtime_r(&now, &tm))
+		strftime(date, sizeof date, "%F %R UTC", &tm);
+	buf_addf(b, "<p class=\"facts dim\">%s wall-clock time · ended %s · simrun %s</p>\n", took, date,
+		 build_version());
+}
+
+static const char *verdict(const struct tally *tally)
+{
+	const enum exit_status status = tally_status(tally);
+
+	if (status == STATUS_FAIL || (status != STATUS_PASS && tally_bad(tally)))
+		return "<span class=\"bad\">failed</span>";
+	if (tally->signal)
+		return "<span>interrupted</span>";
+	return status == STATUS_PASS ? "<span class=\"good\">passed</span>" : "<span>unknown</span>";
+}
+
+static bool has_table(const struct summary *s)
+{
+	return s->ntests && s->tests->result;
+}
+
+static void add_header(const struct summary_page *p, struct buf *b)
+{
+	const struct summary *s = p->summary;
+	const size_t untested = s->untested.n + s->gaps.n;
+
+	buf_adds(b, "<header>\n<h1>");
+	add_between(b, "", s->program, " ");
+	buf_addf(b, "%s</h1>\n<p class=\"totals\"><b>", verdict(p->tally));
+	summary_text_find_counts(s, b);
+	buf_adds(b, "</b>");
+	add_between(b, " · ", s->counts.data, "");
+	if (untested)
+		buf_adds(b, " · <a href=\"#coverage\">what was not tested</a>");
+	if (has_table(s))
+		buf_adds(b, " · <a href=\"#tests\">all tests</a>");
+	buf_adds(b, "</p>\n");
+	add_command_line(b);
+	add_facts(s, b);
+	add_between(b, "<p class=\"panel alert\">", s->alerts.data, "</p>\n");
+	buf_adds(b, "</header>\n");
+}
+
+/* ---- finds ---- */
+
+/* The length of a source location such as "db.c:7" at the start of a word, or 0. */
+static size_t location_length(const char *word)
+{
+	const size_t name = strcspn(word, " \n:(),\"");
+	const char *dot = memrchr(word, '.', name);
+	size_t n;
+
+	if (!dot || !isalpha((unsigned char)dot[1]) || word[name] != ':' || !isdigit((unsigned char)word[name + 1]))
+		return 0;
+	n = name + 1 + strspn(word + name + 1, "0123456789");
+	n += strspn(word + n, ":0123456789");
+	n -= word[n - 1] == ':';
+	/* A tag within a word could hide a secret from `pack -mask`. */
+	return strchr(" ", word[n + strspn(word + n, "):,;")]) ? n : 0;
+}
+
+static void add_marking_locations(struct buf *b, const char *text)
+{
+	const char *from = text;
+
+	for (const char *c = text; *c; c++) {
+		const size_t n = c == text || strchr(" (", c[-1]) ? location_length(c) : 0;
+
+		if (!n)
+			continue;
+		markup_add(b, from, (size_t)(c - from));
+		buf_adds(b, "<mark>");
+		markup_add(b, c, n);
+		buf_adds(b, "</mark>");
+		from = c + n;
+	}
+	markup_adds(b, from);
+}
+
+/* Sentences become paragraphs, and deeper lines keep their columns. The command for the debugger goes to *debug. */
+static void add_body(struct buf *b, const struct buf *body, struct buf *debug)
+{
+	static const char page_lead[] = "  page:", debug_lead[] = "  debug: ";
+	char *lines = xstrndup(body->len ? body->data : "", body->len), *rest = lines;
+	bool in_block = false;
+
+	for (const char *line; (line = strsep(&rest, "\n"));) {
+		const bool is_deep = strspn(line, " ") >= 4;
+
+		buf_adds(b, is_deep ? (in_block ? "\n" : "<pre>") : in_block ? "</pre>\n" : "");
+		in_block = is_deep;
+		if (is_deep) {
+			add_marking_locations(b, line + 4);
+		} else if (!strncmp(line, debug_lead, strlen(debug_lead))) {
+			buf_adds(debug, line + strlen(debug_lead));
+		} else if (*line && strncmp(line, page_lead, strlen(page_lead)) != 0) {
+			buf_adds(b, "<p>");
+			add_marking_locations(b, line + strspn(line, " "));
+			buf_adds(b, "</p>\n");
+		}
+	}
+	buf_adds(b, in_block ? "</pre>\n" : "");
+	free(lines);
+}
+
+static void add_links(const struct summary_page *p, struct buf *b, const char *dir)
+{
+	struct buf url = {0};
+	char *timeline;
+
+	if (!dir || !page_files_link(p->files, dir, &url)) {
+		add_between(b, "<dt>directory<dd>", dir, dir && access(dir, F_OK) ? " is missing\n" : "\n");
+		return;
+	}
+	timeline = xasprintf("%s/timeline.html", dir);
+	buf_addf(b, "<dt>open<dd class=\"links\"><a href=\"%s" RUN_PAGE_NAME "\">page of the run</a>\n", url.data);
+	if (!access(timeline, F_OK))
+		buf_addf(b, "<a href=\"%stimeline.html\">timeline of the history</a>\n", url.data);
+	free(timeline);
+	buf_clear(&url);
+}
+
+static void add_circumstances(struct buf *b, const struct summary_run *run)
+{
+	add_between(b, "<dt>also<dd><span>", run->also, "</span>\n");
+	add_between(b, "<dt>faults<dd><span>", run->faults, "</span>\n");
+}
+
+/* `is_lead`: its find already shows its faults, its command and its links. */
+static void add_sample(const struct summary_page *p, struct buf *b, const struct summary_run *run, bool is_lead)
+{
+	buf_addf(b, "<details id=\"%s-%" PRIu64 "\"><summary><b>%s %" PRIu64 "</b>", unit(p), run->number, unit(p),
+		 run->number);
+	add_between(b, " ", run->verdict, "");
+	buf_addf(b, "</summary>\n<p class=\"dim\">%s</p>\n", run->facts);
+	if (!is_lead) {
+		buf_adds(b, "<dl>\n");
+		add_circumstances(b, run);
+		add_between(b, "<dt>reproduce<dd><code>", run->command, "</code>\n");
+		add_links(p, b, run->dir);
+		buf_adds(b, "</dl>\n");
+	}
+	add_between(b, "<pre>", run->details, "</pre>\n");
+	buf_adds(b, "</details>\n");
+}
+
+static void add_find_heading(const struct summary_page *p, struct buf *b, const struct summary_find *find,
+			     size_t number)
+{
+	static const char *const names[FIND_STATUSES] = {"new", "match", "tolerated", "known"};
+	const struct summary *s = p->summary;
+
+	buf_addf(b, "<article class=\"panel find %s\" id=\"find-%td\">\n<p class=\"about\">", names[find->status],
+		 find - s->finds + 1);
+	buf_addf(b, "<span class=\"badge\">%s</span> ", find->label ?: names[find->status]);
+	if (s->kind == SUMMARY_HUNT && find->status == FIND_NEW)
+		buf_addf(b, "<b>failure %zu of %zu</b> ", number, summary_count(s, FIND_NEW));
+	if (s->kind == SUMMARY_SUITE) {
+		const struct summary_test *test = &s->tests[find->test];
+
+		add_between(b, "<b>", test->name, " ");
+		buf_addf(b, "(%s)</b> failed in %" PRIu64 " of %" PRIu64 " run%s", test->result, test->failed_runs,
+			 test->runs, test->runs == 1 ? "" : "s");
+		add_between(b, "; ", test->reason, "");
+	} else if (find->count) {
+		buf_addf(b, "in %" PRIu64 " %s%s", find->count, unit(p), find->count == 1 ? "" : "s");
+	} else {
+		buf_adds(b, "not seen");
+	}
+	buf_adds(b, "</p>\n<h3>");
+	add_marking_locations(b, find->heading.data);
+	buf_adds(b, "</h3>\n");
+}
+
+static void add_find(const struct summary_page *p, struct buf *b, const struct summary_find *find, size_t number)
+{
+	const bool has_lead = find->samples.n && find->samples.v->number == find->run;
+	struct buf debug = {0};
+
+	add_find_heading(p, b, find, number);
+	add_body(b, &find->body, &debug);
+	add_body(b, &find->remark, &debug);
+	buf_adds(b, "<dl>\n");
+	if (has_lead)
+		add_circumstances(b, find->samples.v);
+	if (find->location && !strstr(find->heading.data, find->location))
+		add_between(b, "<dt>source<dd><mark>", find->location, "</mark>\n");
+	add_between(b, "<dt>pin<dd>", find->pin, "\n");
+	add_between(b, "<dt>reproduce<dd><code>", find->command, "</code>\n");
+	add_between(b, "<dt>debug<dd><code>", debug.data, "</code>\n");
+	add_links(p, b, find->dir);
+	buf_adds(b, "</dl>\n");
+	for (size_t i = 0; i < find->samples.n; i++)
+		add_sample(p, b, &find->samples.v[i], has_lead && !i);
+	buf_adds(b, "</article>\n");
+	buf_clear(&debug);
+}
+
+static void add_finds(const struct summary_page *p, struct buf *b)
+{
+	const struct summary *s = p->summary;
+	size_t shown = 0;
+
+	if (s->nfinds)
+		buf_adds(b, "<h2>Finds</h2>\n");
+	for (enum find_status status = 0; status < FIND_STATUSES; status++)
+		for (size_t i = 0; i < s->nfinds; i++) {
+			if (s->finds[i].status != status)
+				continue;
+			if (shown++ == FINDS_UNFOLDED)
+				buf_addf(b, "<details class=\"rest\"><summary>%zu more</summary>\n",
+					 s->nfinds - FINDS_UNFOLDED);
+			add_find(p, b, &s->finds[i], shown);
+		}
+	if (shown > FINDS_UNFOLDED)
+		buf_adds(b, "</details>\n");
+}
+
+/* ---- what was covered ---- */
+
+static void add_items(struct buf *b, const struct strvec *phrases)
+{
+	for (size_t i = 0; i < phrases->n; i++)
+		add_between(b, "<li>", phrases->v[i], "\n");
+}
+
+static void add_coverage(const struct summary *s, struct buf *b)
+{
+	if (!s->tested.n && !s->untested.n && !s->gaps.n)
+		return;
+	buf_adds(b, "<section id=\"coverage\"><h2>Coverage</h2>\n<div class=\"columns\">\n");
+	if (s->tested.n) {
+		buf_adds(b, "<div class=\"panel tested\"><h3>Tested</h3><ul>\n");
+		add_items(b, &s->tested);
+		buf_adds(b, "</ul></div>\n");
+	}
+	if (s->untested.n || s->gaps.n) {
+		buf_adds(b, "<div class=\"panel untested\"><h3>Not tested</h3><ul>\n");
+		add_items(b, &s->gaps);
+		add_items(b, &s->untested);
+		buf_adds(b, "</ul></div>\n");
+	}
+	buf_adds(b, "</div></section>\n");
+}
+
+/* Appends a field of a row, and its tab. */
+static void add_field(struct buf *b, const char *text)
+{
+	struct buf field = {0};
+
+	printable_add(&field, text, strlen(text));
+	for (size_t i = 0; i < field.len; i++)
+		if (field.data[i] == '\t')
+			field.data[i] = ' ';
+	add_between(b, "", field.data, "");
+	buf_addc(b, '\t');
+	buf_clear(&field);
+}
+
+/* tests.js reads these rows. They are plain text, which stays valid whatever `pack -mask` overwrites. */
+static void add_tests(const struct summary *s, struct buf *b)
+{
+	const char *rest = summary_tests_html;
+
+	template_copy_to(b, &rest, "{{rows}}");
+	for (const struct summary_test *test = s->tests; test < s->tests + s->ntests && test->result; test++) {
+		add_field(b, test->name);
+		add_field(b, test->result);
+		add_field(b, colour(test->outcome));
+		add_field(b, test->reason ?: "");
+		add_field(b, test->untested ?: "");
+		buf_addf(b, "%" PRIu64 "\t%" PRIu64 "\t%" PRIu64 "\t%" PRId64 "\t%zu\n", test->runs, test->failed_runs,
+			 test->hunts, test->ms, test->nfinds ? test->first_find + 1 : 0);
+	}
+	template_copy_to(b, &rest, "{{script}}");
+	buf_adds(b, summary_tests_js);
+	buf_adds(b, rest);
+}
+
+static void add_properties(const struct summary_page *p, struct buf *b, const struct coverage *c)
+{
+	if (!c->n)
+		return;
+	buf_addf(b,
+		 "<h2>Properties</h2>\n<div class=\"panel\"><table><tr><th>property<th class=\"n\">%ss reached"
+		 "<th class=\"n\">%ss true<th class=\"n\">margin<th>message<th>where</tr>\n",
+		 unit(p), unit(p));
+	for (size_t i = 0; i < c->n; i++) {
+		const struct covered *v = &c->v[i];
+		const char *missing = coverage_missing_how(v);
+
+		buf_addf(b, "<tr><td>%s<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "<td class=\"n\">",
+			 property_kind_name(v->p.kind), v->seeds_reached, v->seeds_true);
+		if (v->p.has_margin)
+			property_print_margin(&v->p, b);
+		buf_adds(b, "<td>");
+		markup_adds(b, v->p.message);
+		if (missing)
+			buf_addf(b, " <b class=\"bad\">%s</b>", missing);
+		buf_adds(b, "<td class=\"dim\">");
+		markup_adds(b, v->p.location ? short_location(v->p.location) : "");
+		buf_adds(b, "</tr>\n");
+	}
+	buf_adds(b, "</table></div>\n");
+}
+
+static void add_faults(const struct summary_page *p, struct buf *b, const struct fault_tally *t)
+{
+	bool any = false;
+
+	for (unsigned i = 0; i < fault_nkinds(); i++) {
+		if (!t->kind[i].applied)
+			continue;
+		if (!any)
+			buf_addf(
+				b,
+				"<h2>Fault counts</h2>\n<div class=\"panel narrow\"><table><tr><th>fault<th class=\"n\">%ss"
+				"<th class=\"n\">applied<th class=\"n\">with effect</tr>\n",
+				unit(p));
+		any = true;
+		buf_addf(b,
+			 "<tr><td>%s<td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "<td "
+			 "class=\"n\">%" PRIu64 "</tr>\n",
+			 fault_kinds[i].name, t->kind[i].seeds, t->kind[i].applied, t->kind[i].effective);
+	}
+	if (any)
+		buf_adds(b, "</table></div>\n");
+}
+
+static void add_progress(const struct summary_page *p, struct buf *b)
+{
+	const struct summary *s = p->summary;
+
+	if (!s->ncells) /* a suite's runs are made by other processes */
+		return;
+	buf_adds(b, "<h2>Progress</h2>\n");
+	progress_html(&s->progress, s->kind == SUMMARY_SWEEP ? "seeds" : "runs", b);
+	buf_adds(b, "<div class=\"cells\">\n");
+	for (const struct summary_cell *cell = s->cells; cell < s->cells + s->ncells; cell++) {
+		buf_addf(b, "<a class=\"%s\"", colour(cell->outcome));
+		if (cell->is_sample)
+			buf_addf(b, " href=\"#%s-%" PRIu64 "\"", unit(p), cell->number);
+		buf_addf(b, " title=\"%s %" PRIu64, unit(p), cell->number);
+		add_between(b, ": ", cell->verdict, "\"></a>\n");
+	}
+	buf_adds(b, "</div>\n");
+	if (p->tally->done > s->ncells)
+		buf_addf(b, "<p class=\"dim\">the first %zu %ss</p>\n", s->ncells, unit(p));
+	buf_addf(
+		b,
+		"<p class=\"dim\">Each square is a %s: green passed, red failed, and amber did neither or is accepted.</p>\n",
+		unit(p));
+}
+
+static void add_others(const struct summary_page *p, struct buf *b)
+{
+	const struct summary_runs *others = &p->summary->others;
+
+	if (!others->n)
+		return;
+	buf_addf(b, "<h2>Other %ss</h2>\n<div class=\"panel\">\n", unit(p));
+	for (size_t i = 0; i < others->n; i++)
+		add_sample(p, b, &others->v[i], false);
+	buf_adds(b, "</div>\n");
+}
+
+bool summary_write_page(const struct summary_page *p)
+{
+	const char *rest = summary_page_html;
+	struct buf b = {0};
+	bool ok;
+
+	template_copy_to(&b, &rest, "{{program}}");
+	add_between(&b, "", p->summary->program, "");
+	template_copy_to(&b, &rest, "{{style}}");
+	buf_adds(&b, summary_page_css);
+	template_copy_to(&b, &rest, "{{body}}");
+	add_header(p, &b);
+	add_finds(p, &b);
+	add_coverage(p->summary, &b);
+	if (has_table(p->summary))
+		add_tests(p->summary, &b);
+	add_properties(p, &b, p->coverage);
+	add_others(p, &b);
+	add_progress(p, &b);
+	add_faults(p, &b, p->faults);
+	add_between(&b, "<h2>Notes</h2>\n<pre class=\"panel notes\">", p->log, "</pre>\n");
+	buf_adds(&b, rest);
+	ok = page_files_end(p->files, &b);
+	buf_clear(&b);
+	return ok;
+}

@@ -1,0 +1,17 @@
+/* The source files of a command's page, as NUL-terminated strings. */
+	.section .rodata
+	.globl summary_page_html, summary_page_css, summary_tests_html, summary_tests_js
+summary_page_html:
+	.incbin "engine/report/summary/page.html"
+	.byte 0
+summary_page_css:
+	.incbin "engine/report/page/theme.css"
+	.incbin "engine/report/summary/page.css"
+	.byte 0
+summary_tests_html:
+	.incbin "engine/report/summary/tests.html"
+	.byte 0
+summary_tests_js:
+	.incbin "engine/report/summary/tests.js"
+	.byte 0
+	.section .note.GNU-stack,"",@progbits

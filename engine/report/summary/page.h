@@ -1,0 +1,20 @@
+/* The summary as a page for a browser. It loads nothing, and only a suite's table needs a script. */
+#ifndef REPORT_SUMMARY_PAGE_H
+#define REPORT_SUMMARY_PAGE_H
+
+#include "engine/report/summary/page_files.h"
+#include "engine/report/summary/summary.h"
+
+struct summary_page {
+	const struct summary *summary;
+	const struct tally *tally;
+	const struct coverage *coverage;
+	const struct fault_tally *faults;
+	const char *log;          /* the closing text, without the finds */
+	struct page_files *files; /* after page_files_begin() */
+};
+
+/* Returns false, after a message, if the page could not be written. */
+bool summary_write_page(const struct summary_page *p);
+
+#endif

@@ -1,0 +1,238 @@
+#include "engine/report/summary/page_files.h"
+
+#include "base/io.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/whole_file.h"
+#include "engine/report/page/run_page.h"
+#include "engine/rundir/relative_path.h"
+
+#include <ctype.h>
+#include <dirent.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* Not a hidden name, which uploads of artifacts leave out. */
+#define MARKER "made-by-simrun.txt"
+
+enum { COPIES_MAX_MIB = 256 };
+
+static const char *const page_names[] = {RUN_PAGE_NAME, "timeline.html"};
+
+static int open_directory(int dir, const char *name)
+{
+	return openat(dir, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+}
+
+static size_t count_entries(DIR *d)
+{
+	size_t n = 0;
+
+	rewinddir(d);
+	for (const struct dirent *entry; (entry = readdir(d));)
+		n += strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
+	rewinddir(d);
+	return n;
+}
+
+/* NULL with errno if the folder is not simrun's. An empty one is, since a kill may precede the marker. */
+static DIR *open_own(const char *folder)
+{
+	const int fd = open_directory(AT_FDCWD, folder);
+	DIR *d = fd < 0 ? NULL : fdopendir(fd);
+
+	if (!d || !faccessat(fd, MARKER, F_OK, 0) || !count_entries(d))
+		return d;
+	closedir(d);
+	errno = EEXIST;
+	return NULL;
+}
+
+static void stop_copying(struct page_files *f, const char *why)
+{
+	char *message = xasprintf("warning: the report lacks links to the pages of runs: %s: %s", f->folder, why);
+
+	printable_error(message);
+	free(message);
+	f->stopped = true;
+}
+
+int page_files_open(struct page_files *f, const char *path, struct err *e)
+{
+	struct stat st;
+	char *real;
+	DIR *d;
+
+	*f = (struct page_files){0};
+	if (!path)
+		return 0;
+	f->file = fopen(path, "we");
+	if (!f->file)
+		return err_set(e, errno, "cannot write '%s'", path);
+	f->path = xstrdup(path);
+	if (fstat(fileno(f->file), &st) < 0 || !S_ISREG(st.st_mode) || !(real = realpath(path, NULL)))
+		return 0;
+	f->folder = xasprintf("%s.runs", real);
+	free(real);
+	d = open_own(f->folder);
+	if (d) {
+		closedir(d);
+	} else if (errno != ENOENT) {
+		stop_copying(f, errno == EEXIST || errno == ENOTDIR
+					? "simrun did not make it; move it, or give -html another name"
+					: strerror(errno));
+		free(f->folder);
+		f->folder = NULL;
+	}
+	return 0;
+}
+
+/* Files that the user has added stay, and so do their directories. */
+static void remove_copies(const char *folder)
+{
+	DIR *d = open_own(folder);
+
+	if (!d)
+		return;
+	for (const struct dirent *entry; (entry = readdir(d));) {
+		const char *name = entry->d_name;
+		const int dir = name[strspn(name, "0123456789")] ? -1 : open_directory(dirfd(d), name);
+
+		if (dir < 0)
+			continue;
+		for (size_t i = 0; i < ARRAY_LEN(page_names); i++)
+			unlinkat(dir, page_names[i], 0);
+		close(dir);
+		unlinkat(dirfd(d), name, AT_REMOVEDIR);
+	}
+	if (count_entries(d) == 1 && !unlinkat(dirfd(d), MARKER, 0))
+		rmdir(folder);
+	closedir(d);
+}
+
+bool page_files_begin(struct page_files *f, const char *dir)
+{
+	if (f->folder) {
+		/* Of two commands with the same FILE, the later one replaces both the page and the copies. */
+		flock(fileno(f->file), LOCK_EX);
+		if (!ftruncate(fileno(f->file), 0))
+			remove_copies(f->folder);
+	}
+	if (!f->file && dir && (f->home = realpath(dir, NULL)))
+		f->path = xasprintf("%s/" SUMMARY_PAGE_NAME, dir);
+	return f->path;
+}
+
+/* Returns the descriptor of the next numbered directory, or -1 with errno. */
+static int make_numbered(const struct page_files *f)
+{
+	static const char note[] = "These pages belong to the report beside this folder. simrun -html replaces them.\n";
+	DIR *d = mkdir(f->folder, 0777) < 0 && errno != EEXIST ? NULL : open_own(f->folder);
+	int dir = -1, error;
+	char name[24];
+
+	if (!d)
+		return -1;
+	snprintf(name, sizeof name, "%zu", f->copied.n + 1);
+	if ((!whole_file_write(dirfd(d), MARKER, O_CREAT | O_EXCL, 0666, note, strlen(note)) || errno == EEXIST) &&
+	    (!mkdirat(dirfd(d), name, 0777) || errno == EEXIST))
+		dir = open_directory(dirfd(d), name);
+	error = errno;
+	closedir(d);
+	errno = error;
+	return dir;
+}
+
+static int copy_pages(struct page_files *f, const char *from)
+{
+	const int to = make_numbered(f);
+	int rc = to < 0 ? -1 : 0;
+
+	for (size_t i = 0; !rc && i < ARRAY_LEN(page_names); i++) {
+		char *path = xasprintf("%s/%s", from, page_names[i]);
+		const int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
+		struct buf text = {0};
+
+		if (fd >= 0 && !whole_file_read_fd(fd, &text, SIZE_MAX))
+			rc = whole_file_write(to, page_names[i], O_CREAT | O_EXCL, 0666, text.data, text.len);
+		else if (errno != ENOENT)
+			rc = -1;
+		f->bytes += text.len;
+		close_keeping_errno(fd);
+		buf_clear(&text);
+		free(path);
+	}
+	close_keeping_errno(to);
+	return rc;
+}
+
+/* The number of the run directory's copy, or 0. */
+static size_t copy_once(struct page_files *f, const char *dir)
+{
+	for (size_t i = 0; i < f->copied.n; i++)
+		if (!strcmp(f->copied.v[i], dir))
+			return i + 1;
+	if (!f->stopped && f->bytes >> 20 >= COPIES_MAX_MIB)
+		stop_copying(f, "it has reached its size limit; the run directories have the other pages");
+	if (!f->stopped && copy_pages(f, dir) < 0)
+		stop_copying(f, strerror(errno));
+	if (f->stopped)
+		return 0;
+	strvec_add(&f->copied, dir);
+	return f->copied.n;
+}
+
+bool page_files_link(struct page_files *f, const char *dir, struct buf *url)
+{
+	char *page = xasprintf("%s/" RUN_PAGE_NAME, dir), *path = NULL;
+	char *real = access(page, R_OK) ? NULL : realpath(dir, NULL);
+	const size_t number = real && f->folder ? copy_once(f, real) : 0;
+
+	if (number)
+		path = xasprintf("%s/%zu", basename(f->folder), number);
+	else if (real && f->home)
+		path = relative_path(f->home, real);
+	free(page);
+	free(real);
+	if (!path)
+		return false;
+	for (const unsigned char *c = (const unsigned char *)path; *c; c++)
+		buf_addf(url, isalnum(*c) || strchr("/._-", *c) ? "%c" : "%%%02X", *c);
+	buf_addc(url, '/');
+	free(path);
+	return true;
+}
+
+bool page_files_end(struct page_files *f, const struct buf *page)
+{
+	struct err e = {0};
+	bool ok;
+
+	if (f->file) {
+		ok = !write_fully(fileno(f->file), page->data, page->len);
+		ok = !fclose(f->file) && ok;
+		f->file = NULL;
+	} else {
+		ok = !whole_file_replace(AT_FDCWD, f->path, page->data, page->len);
+	}
+	if (!ok) {
+		err_set(&e, errno, "cannot write '%s'", f->path);
+		printable_error(e.msg);
+	}
+	return ok;
+}
+
+void page_files_clear(struct page_files *f)
+{
+	if (f->file)
+		fclose(f->file);
+	free(f->path);
+	free(f->folder);
+	free(f->home);
+	strvec_clear(&f->copied);
+	*f = (struct page_files){0};
+}

@@ -1,0 +1,39 @@
+/*
+ * Where a command's page goes, and how it links to the pages of runs. All links are relative.
+ *
+ * -html FILE gets copies of those pages in FILE.runs/N/. A marker file shows that the folder is simrun's.
+ * Without -html the page goes into a run directory. There guests do not see it, no other command has the same path, no
+ * pattern for run directories matches it, and it is removed with the run.
+ */
+#ifndef REPORT_SUMMARY_PAGE_FILES_H
+#define REPORT_SUMMARY_PAGE_FILES_H
+
+#include "base/buf.h"
+#include "base/err.h"
+#include "base/strvec.h"
+
+#include <stdio.h>
+
+struct page_files {
+	char *path;   /* of the page; NULL: there is none yet */
+	FILE *file;   /* of -html; or NULL */
+	char *folder; /* absolute; NULL if FILE is no regular file, or the folder is not simrun's */
+	char *home;   /* without -html, the absolute path of the run directory */
+
+	/* Private. */
+	struct strvec copied; /* run directories, in the order of their numbers */
+	size_t bytes;
+	bool stopped; /* nothing more is copied */
+};
+
+/* Opens the file of -html, unless `path` is NULL. Returns 0, or -1 with *e. */
+int page_files_open(struct page_files *f, const char *path, struct err *e);
+/* Returns whether there is a place for the page. `dir` is the run directory to use without -html, or NULL. */
+bool page_files_begin(struct page_files *f, const char *dir);
+/* Appends the URL of a run directory's pages, up to its last slash. Returns false if they cannot be linked. */
+bool page_files_link(struct page_files *f, const char *dir, struct buf *url);
+/* Returns false, after a message, if the page could not be written. */
+bool page_files_end(struct page_files *f, const struct buf *page);
+void page_files_clear(struct page_files *f);
+
+#endif

@@ -1,0 +1,123 @@
+/*
+ * The summary of a command: one list of its finds, its tests and what it has not tested. Searches fill it. The closing
+ * text (text.h), JUnit and the job summary (ci.h) and the page (page.h) only render it.
+ */
+#ifndef REPORT_SUMMARY_SUMMARY_H
+#define REPORT_SUMMARY_SUMMARY_H
+
+#include "engine/report/coverage.h"
+#include "engine/report/report_progress.h"
+#include "engine/report/text/find_text.h"
+#include "engine/trial/settings.h"
+#include "engine/trial/tally.h"
+#include "run/fault_tally.h"
+
+enum summary_kind { SUMMARY_SWEEP, SUMMARY_HUNT, SUMMARY_SUITE };
+
+/* In the order of the page. */
+enum find_status {
+	FIND_NEW,
+	FIND_MATCH,     /* the run that -until-output looks for */
+	FIND_TOLERATED, /* it needs more than the command's bounds allow */
+	FIND_KNOWN,     /* a pin accepts it */
+	FIND_STATUSES,
+};
+
+/* One run, described at length. Any text may be NULL. */
+struct summary_run {
+	uint64_t number;
+	char *verdict, *facts, *faults, *also, *details, *command, *dir;
+};
+
+struct summary_runs {
+	struct summary_run *v;
+	size_t n;
+};
+
+struct summary_find {
+	enum find_status status;
+	const char *label;  /* static; why it is tolerated, or a sweep's class of failure; or NULL */
+	struct buf heading; /* printable */
+	struct buf body;    /* printable, indented lines */
+	struct buf remark;  /* more of those; the text of a known find has only these */
+	char *location;     /* the symptom's source line; this and the next three may be NULL */
+	char *pin, *dir, *command;
+	uint64_t count, run;         /* of the runs that showed it, and the first of them */
+	size_t test;                 /* in a suite, its index in `tests` */
+	struct summary_runs samples; /* in a sweep, its first runs */
+
+	/* The body from `source_at` on is the text of `source`, which a terminal gets in a form that fits it. */
+	struct find_text *source; /* owns its members; may be NULL */
+	size_t source_at;
+};
+
+/* A test of a suite, a run, or another thing that JUnit has a test case for. */
+struct summary_test {
+	char *name;
+	char *group; /* NULL: the program */
+	enum outcome outcome;
+	const char *type;     /* static */
+	char *message, *text; /* may be NULL */
+	int64_t ms;
+
+	uint64_t run; /* of a hunt; this or the command leads to its find */
+	char *command;
+
+	const char *result;   /* static; NULL unless it is a test of a suite */
+	const char *untested; /* static; what it did not get; or NULL */
+	char *reason;         /* for its result; or NULL */
+	uint64_t runs, failed_runs, hunts;
+	size_t first_find, nfinds;
+};
+
+struct summary {
+	enum summary_kind kind;
+	const char *program;
+	struct summary_find *finds;
+	struct summary_test *tests;
+	size_t nfinds, ntests;
+	struct strvec tested, untested; /* phrases */
+	struct strvec gaps;             /* further untested things, which the closing text has as warnings or counts */
+	struct buf counts;              /* "5 runs: 4 passed, 1 failed" */
+	struct buf alerts;              /* lines that qualify the verdict */
+	int64_t elapsed_ms;
+
+	/* summary_add_run() fills these. */
+	struct summary_runs others; /* that neither passed nor failed, or that were looked for */
+	struct summary_cell {
+		uint64_t index, number; /* runs do not end in their order */
+		enum outcome outcome;
+		bool is_sample;
+		char *verdict;
+	} * cells;
+	size_t ncells;
+	struct progress progress;
+	int64_t start_ms;
+};
+
+/* These return the new entry, which is valid until the next one is added. The caller adds a find's body. */
+struct summary_find *summary_add_find(struct summary *s, enum find_status status, const struct find_text *text);
+struct summary_test *summary_add_test(struct summary *s, const char *name, enum outcome outcome, const char *type,
+				      const char *message);
+/* Appends the find's whole text to its body. */
+void summary_find_add_body(struct summary_find *find, const struct find_text *text);
+/* `command` reproduces the run. */
+struct summary_test *summary_add_run_as_test(struct summary *s, const struct trial *t, const char *command);
+
+/* `groups` includes the run. In a sweep, each group becomes a find. */
+void summary_add_run(struct summary *s, const struct groups *groups, const struct trial *t, const char *command);
+/* Completes those finds, and puts the most frequent first. */
+void summary_end_sweep(struct summary *s, const struct groups *groups);
+/* Adds what a sweep with these faults has not tested. */
+void summary_add_sweep_limits(struct summary *s, const struct run_options *o, const struct fault_tally *faults,
+			      const struct tally *tally);
+/* Adds the tally's gaps, and a test for each reason other than a run why the command does not pass. */
+void summary_add_verdict(struct summary *s, const struct tally *tally, const struct coverage *c);
+
+/* Leaves out the known finds that no run has shown. */
+size_t summary_count(const struct summary *s, enum find_status status);
+/* The run directory of the most important find that has one, or NULL. */
+const char *summary_first_dir(const struct summary *s);
+void summary_clear(struct summary *s);
+
+#endif

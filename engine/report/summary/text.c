@@ -1,0 +1,147 @@
+#include "engine/report/summary/text.h"
+
+#include "base/mem.h"
+#include "base/printable.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+static void add_line(struct buf *out, const char *prefix, const char *text)
+{
+	buf_adds(out, prefix);
+	printable_add(out, text, strlen(text));
+	buf_addc(out, '\n');
+}
+
+static void add_runs(const struct summary_find *find, bool verbose, struct buf *out)
+{
+	buf_addf(out, "in %" PRIu64 " run%s", find->count, find->count == 1 ? "" : "s");
+	if (verbose)
+		buf_addf(out, ", first in run %" PRIu64, find->run);
+}
+
+static void add_body(const struct summary_find *find, FILE *terminal, struct buf *out)
+{
+	struct find_text text;
+
+	if (!find->source || !terminal || !isatty(fileno(terminal))) {
+		buf_add(out, find->body.data, find->body.len);
+		return;
+	}
+	text = *find->source;
+	text.terminal = terminal;
+	buf_add(out, find->body.data, find->source_at);
+	find_text_body(&text, out);
+}
+
+void summary_text_command(const struct summary_find *find, struct buf *out)
+{
+	find_text_command(&(struct find_text){.dir = find->dir ?: "its run directory", .command = find->command}, out);
+}
+
+static void add_known(const struct summary_find *find, bool verbose, struct buf *out)
+{
+	buf_adds(out, "\nknown, ");
+	if (find->count)
+		add_runs(find, verbose, out);
+	else
+		buf_adds(out, "not seen");
+	add_line(out, ": ", find->pin);
+	add_line(out, "  ", find->heading.data);
+	buf_add(out, find->remark.data, find->remark.len);
+	if (find->count && find->dir)
+		add_line(out, "  run folder: ", find->dir);
+}
+
+static void add_find(const struct summary *s, const struct summary_find *find, size_t number, bool verbose,
+		     FILE *terminal, struct buf *out)
+{
+	if (find->status == FIND_MATCH) {
+		buf_addf(out, "\n%s in run %" PRIu64 "\n", find->heading.data, find->run);
+	} else {
+		if (find->status == FIND_NEW)
+			buf_addf(out, "\nfailure %zu of %zu, ", number, summary_count(s, FIND_NEW));
+		else
+			buf_addf(out, "\n%s, ", find->label);
+		add_runs(find, verbose, out);
+		add_line(out, ": ", find->heading.data);
+	}
+	add_body(find, terminal, out);
+	if (find->status == FIND_TOLERATED)
+		add_line(out, "  replay: ", find->command ?: "");
+	else
+		summary_text_command(find, out);
+}
+
+void summary_text_finds(const struct summary *s, bool verbose, FILE *terminal, struct buf *out)
+{
+	static const enum find_status order[] = {FIND_TOLERATED, FIND_NEW, FIND_MATCH};
+
+	for (size_t i = 0; i < s->nfinds; i++)
+		if (s->finds[i].status == FIND_KNOWN)
+			add_known(&s->finds[i], verbose, out);
+	for (size_t k = 0; k < ARRAY_LEN(order); k++)
+		for (size_t i = 0, number = 0; i < s->nfinds; i++)
+			if (s->finds[i].status == order[k])
+				add_find(s, &s->finds[i], ++number, verbose, terminal, out);
+}
+
+void summary_text_find_of_test(const struct summary_find *find, FILE *terminal, struct buf *out)
+{
+	buf_adds(out, "  ");
+	if (find->pin) {
+		buf_adds(out, "known by ");
+		printable_add(out, find->pin, strlen(find->pin));
+		buf_adds(out, ": ");
+	}
+	if (find->label)
+		buf_addf(out, "%s: ", find->label);
+	add_line(out, "", find->heading.data);
+	if (!find->pin)
+		add_body(find, terminal, out);
+}
+
+void summary_text_find_counts(const struct summary *s, struct buf *out)
+{
+	const size_t n = summary_count(s, FIND_NEW), known = summary_count(s, FIND_KNOWN);
+	const size_t tolerated = summary_count(s, FIND_TOLERATED);
+
+	buf_addf(out, "%zu %sfind%s", n, s->kind == SUMMARY_SWEEP ? "" : "new ", n == 1 ? "" : "s");
+	if (known)
+		buf_addf(out, ", %zu known", known);
+	if (tolerated)
+		buf_addf(out, ", %zu tolerated", tolerated);
+}
+
+static void add_phrases(struct buf *out, const char *heading, const struct strvec *phrases)
+{
+	if (phrases->n)
+		buf_addf(out, "%s:\n", heading);
+	for (size_t i = 0; i < phrases->n; i++)
+		buf_addf(out, "  %s\n", phrases->v[i]);
+}
+
+void summary_text_scope(const struct summary *s, struct buf *out)
+{
+	add_phrases(out, "tested", &s->tested);
+	add_phrases(out, "not tested", &s->untested);
+}
+
+void summary_text_sweep_limits(const struct summary *s, struct buf *out)
+{
+	for (size_t i = 0; i < s->untested.n; i++)
+		buf_addf(out, "%s%s", i ? ", " : "not tested: ", s->untested.v[i]);
+	if (s->untested.n)
+		buf_adds(out, "; simrun hunt searches further\n");
+}
+
+void summary_text_untested(const struct summary *s, const char *said, struct buf *out)
+{
+	for (size_t i = 0; i < s->gaps.n + s->untested.n; i++) {
+		const char *phrase = i < s->gaps.n ? s->gaps.v[i] : s->untested.v[i - s->gaps.n];
+
+		if (!strstr(said, phrase))
+			add_line(out, "not tested: ", phrase);
+	}
+}
