@@ -6,7 +6,7 @@
 
 #include <sys/file.h>
 
-static int p[2];
+static int p[2], go_on[2];
 
 static void holds(void *arg)
 {
@@ -14,6 +14,7 @@ static void holds(void *arg)
 
 	OK(flock(fd, (int)(intptr_t)arg));
 	tell(p[1]);
+	await(go_on[0]);
 	nap_ms(50);
 }
 
@@ -30,6 +31,7 @@ int main(void)
 {
 	workdir();
 	OK(pipe(p));
+	OK(pipe(go_on));
 	int fd = file_with("f", "");
 
 	pid_t pid = child(holds, (void *)LOCK_SH);
@@ -37,6 +39,7 @@ int main(void)
 	OK(flock(fd, LOCK_SH | LOCK_NB));
 	CHECK_ERR(flock(fd, LOCK_EX | LOCK_NB), EWOULDBLOCK);
 	int64_t start = mono_ns();
+	tell(go_on[1]);
 	OK(flock(fd, LOCK_EX)); /* until the child has ended */
 	CHECK(mono_ns() - start >= 10 * NS_PER_MS);
 	CHECK_EXIT(pid, 0);

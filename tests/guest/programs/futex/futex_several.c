@@ -30,9 +30,9 @@ static long waitv(struct waitv *v, unsigned n, const struct timespec *t)
 static void *wakes_third(void *arg)
 {
 	nap_ms(20);
-	word[2] = 1;
 	while (syscall(SYS_futex, &word[2], FUTEX_WAKE_PRIVATE, 1, NULL, NULL, 0) == 0)
 		nap_ms(5);
+	word[2] = 1;
 	return NULL;
 }
 
@@ -106,7 +106,7 @@ static void single(void)
 	CHECK_ERR(syscall(NR_WAIT, &word[0], 0ul, 1ul, U32, &t, CLOCK_REALTIME), ETIMEDOUT);
 	a = thread(waits_masked, (void *)1);
 	b = thread(waits_masked, (void *)2);
-	nap_ms(50);
+	settle();
 	word[0] = 1;
 	CHECK_EQ(syscall(NR_WAKE, &word[0], 2ul, 10, U32 | PRIVATE), 1);
 	CHECK_EQ(syscall(NR_WAKE, &word[0], 3ul, 10, U32 | PRIVATE), 1);
@@ -115,7 +115,7 @@ static void single(void)
 	CHECK_EQ(woken, 2);
 	word[0] = 0;
 	a = thread(waits_masked, (void *)1);
-	nap_ms(50);
+	settle();
 	v = all(U32 | PRIVATE);
 	v[0].val = 7;
 	CHECK_ERR(syscall(NR_REQUEUE, v, 0, 0, 1), EAGAIN);
