@@ -50,17 +50,19 @@ repeats() { # RECORDED_DIR STATUS COMMAND...
 	fi
 }
 
+dynamic_linker=$(ldd /bin/sh | grep -o 'ld-linux[^ ]*')
+
 # A root file system with simrun and musl, and without glibc at its usual paths. It has no other program.
 make_bare_root() {
 	local libarchive
 	[ ! -d "$work/bare" ] || return 0
-	libarchive=$(PATH=$PATH:/sbin:/usr/sbin ldconfig -p | awk '/libarchive.so.13 .*x86-64/ { print $NF; exit }')
+	libarchive=$(PATH=$PATH:/sbin:/usr/sbin ldconfig -p | awk '/libarchive.so.13 .*(x86-64|AArch64)/ { print $NF; exit }')
 	mkdir -p "$work"/bare/{proc,dev,sys,tmp,lib,etc,old,opt/simrun,work}
 	chmod 1777 "$work/bare/tmp" "$work/bare/work"
 	# shellcheck disable=SC2046
 	cp "$work/bin/simrun" "$libarchive" $(ldd "$work/bin/simrun" "$libarchive" | grep -oE '/[^ ]+ \(' | cut -d' ' -f1 | sort -u) \
 		"$work/bare/opt/simrun/"
-	[ ! -e /lib/ld-musl-x86_64.so.1 ] || cp /lib/ld-musl-x86_64.so.1 "$work/bare/lib/"
+	[ ! -e "/lib/ld-musl-$HOSTTYPE.so.1" ] || cp "/lib/ld-musl-$HOSTTYPE.so.1" "$work/bare/lib/"
 }
 
 # Runs simrun in /work of that root, into which the archive is copied as run.tar.zst.
@@ -68,5 +70,5 @@ in_bare_root() { # USER ARCHIVE SIMRUN_ARGUMENTS...
 	make_bare_root
 	install -m 644 "$2" "$work/bare/work/run.tar.zst"
 	timeout 300 unshare -m /usr/bin/python3 -S "$here/enter_root.py" "$work/bare" "$1" \
-		/opt/simrun/ld-linux-x86-64.so.2 --library-path /opt/simrun /opt/simrun/simrun "${@:3}"
+		"/opt/simrun/$dynamic_linker" --library-path /opt/simrun /opt/simrun/simrun "${@:3}"
 }

@@ -28,7 +28,7 @@ test_inputs() {
 	clean 'a run is recorded' "$(record "$me" ci/a -faults none ./test.sh)"
 	uses ci/a/.simrun/seed-1 >out
 	clean 'inputs.json has what was executed, read, looked up, listed and missing' "$(
-		for want in 'test.sh executed digest' 'ld-linux-x86-64.so.2 executed digest' 'first.txt read digest' \
+		for want in 'test.sh executed digest' "$dynamic_linker executed digest" 'first.txt read digest' \
 			'same.txt read digest' 'renamed.txt read digest' 'linked.txt stat' 'stat-only.txt stat' 'link stat' \
 			'sub read' 'listed.txt entry' 'missing.conf absent'; do
 			said "^$want\$"

@@ -48,9 +48,11 @@ part_pins() {
 	answers 1 'a pin from x86, at a syscall that Arm lacks, still fails' 'No space left' simrun retest -j 1 -runs 2 x86.pin.json
 }
 
+last_find() { sed -n 's/^ *reproduce: simrun replay //p' "$out_file" | tail -n 1; }
+
 finds() { # NAME REGEX ARGUMENTS...
 	answers 1 "$1: the hunt finds the bug" "$2" simrun hunt -j 1 -seed 1 -runs 100 -shrink 0 -until-fail "${@:3}"
-	answers 1 "$1: the find replays" "$2" simrun replay "$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | tail -n 1)"
+	answers 1 "$1: the find replays" "$2" simrun replay "$(last_find)"
 }
 
 part_readme() {
@@ -101,6 +103,40 @@ part_jvm() {
 	answers 1 'a Java deadlock has its line' 'deadlock in Deadlocks\.route \(Deadlocks\.java:[0-9]+\)' \
 		simrun -timeout 30m java -cp classes Deadlocks always
 	answers 1 'Java has switch points' 'sold twice' simrun -timeout 30m -switch "at=CheckAct.java:$sale" java -cp classes CheckAct
+}
+
+part_flaky() {
+	local found
+	echo ': >ready & sleep 0.01; [ -e ready ] || { echo the job is late; exit 1; }' >test.sh
+	answers 1 'flaky finds a failure' 'the job is late' simrun flaky -j 1 -runs 30 -shrink 0 -until-fail sh test.sh
+	found=$(last_find)
+	succeeds 'its find is packed' simrun pack -o find.tar.zst "$found"
+	succeeds 'and pinned' simrun pin "$found" find.pin.json
+	answers 1 'the pin fails' 'the job is late' simrun retest -j 1 -runs 2 find.pin.json
+	rm test.sh
+	answers 1 'the archive replays without the test' 'the job is late' simrun replay find.tar.zst
+}
+
+part_sdks() {
+	answers 1 'the C SDK reports a property' '^FAIL.*has an argument' simrun ./property
+	answers 1 'the Go SDK reports a property' '^FAIL.*has an argument' simrun ./property-go
+	answers 1 'the Python SDK records a history, and the checker rejects it' 'not linearizable' \
+		simrun -model kv -env "PYTHONPATH=$top/sdk/python/src" python3 -S -c 'import simrun
+simrun.put(1, "x", "new").ok()
+simrun.get(2, "x").ok("")'
+}
+
+# The programs are cross-compiled, so make must take them as they are (-o).
+part_packages() {
+	ldconfig
+	succeeds 'the package and the archive are built' make -s -C "$top" DISTDIR="$PWD" \
+		-o build/simrun -o build/relocatable/simrun -o build/sdk/libsimrun.a deb bindist
+	answers 0 'the package is for Arm' '^Architecture: arm64' dpkg-deb --field simrun_*_arm64.deb
+	says 'and names its libraries' '^Depends: .*libseccomp2'
+	dpkg-deb --extract simrun_*_arm64.deb deb
+	answers 0 "the package's simrun runs" '^PASS' deb/usr/bin/simrun true
+	tar -xf simrun-*-linux-aarch64.tar.gz
+	answers 0 "the archive's simrun runs" '^PASS' simrun-*/bin/simrun true
 }
 
 for part; do

@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../../.."
 umask 022
 cache=$(realpath -m "${VM_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/simrun-vm}/arm64")
 programs=(base-files base-passwd busybox-static bash dash coreutils diffutils findutils grep sed mawk tar gzip zstd util-linux mount
-	libc-bin hostname procps iproute2 netbase tzdata perl-base curl jq netcat-openbsd strace gcc make
+	libc-bin hostname procps iproute2 netbase tzdata perl-base curl jq netcat-openbsd strace gcc make dpkg dpkg-dev
 	sqlite3 redis-server python3 python3-pytest nodejs default-jre-headless)
 
 die() {
@@ -56,11 +56,29 @@ unpack() {
 		ln -s "usr/$name" .
 	done
 	for name in "$work"/archives/*.deb; do
-		dpkg-deb --fsys-tarfile "$name" | tar -x --keep-directory-symlink --exclude=./usr/share/{doc,info,locale,man}
+		dpkg-deb --fsys-tarfile "$name" | tar -x --keep-directory-symlink --exclude=./usr/share/{info,locale,man}
 	done
 	# The cross linker would follow an absolute link to the host's file.
 	find usr/lib/aarch64-linux-gnu -maxdepth 1 -lname '/*' -printf '%p %l\n' | while read -r name target; do
 		ln -sfn "../../..$target" "$name"
+	done
+}
+
+# dpkg's database, from which simrun's package gets its dependencies.
+register() {
+	local deb name file info=var/lib/dpkg/info
+	mkdir -p "$info"
+	echo 1 >"$info/format"
+	for deb in "$work"/archives/*.deb; do
+		rm -rf "$work/control"
+		dpkg-deb --control "$deb" "$work/control"
+		name=$(sed -n 's/^Package: //p' "$work/control/control")
+		! grep -qx 'Multi-Arch: same' "$work/control/control" || name+=:arm64
+		printf '%s\nStatus: install ok installed\n\n' "$(<"$work/control/control")" >>var/lib/dpkg/status
+		dpkg-deb --fsys-tarfile "$deb" | tar -t | sed 's,^\./$,./.,; s,^\.,,; s,/$,,' >"$info/$name.list"
+		for file in shlibs symbols; do
+			[ ! -e "$work/control/$file" ] || cp "$work/control/$file" "$info/$name.$file"
+		done
 	done
 }
 
@@ -70,7 +88,6 @@ configure() {
 	cp usr/share/base-passwd/group.master etc/group
 	cp usr/share/libc-bin/nsswitch.conf etc/
 	echo '127.0.0.1 localhost vm' >etc/hosts
-	: >var/lib/dpkg/status
 	ln -s mawk usr/bin/awk
 	ln -s gcc usr/bin/cc
 	ln -s nc.openbsd usr/bin/nc
@@ -91,7 +108,7 @@ mapfile -t packages < <(awk -F '\t' '!/^#/ { print $3 }' tools/libraries.tsv)
 packages+=(libcmocka-dev)
 case $set in
 sysroot) steps=(unpack) ;;
-root) steps=(unpack configure) packages+=("${programs[@]}") ;;
+root) steps=(unpack register configure) packages+=("${programs[@]}") ;;
 kernel-4k) steps=(download_kernel) release=trixie packages=(linux-image-arm64) ;;
 kernel-16k) steps=(download_kernel) release=trixie packages=(linux-image-arm64-16k) ;;
 *) die "usage: tests/host/arm/packages.sh sysroot|root|kernel-4k|kernel-16k" ;;

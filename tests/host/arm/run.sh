@@ -4,7 +4,7 @@
 #   tests/host/arm/run.sh build                     only compile and link, with warnings as errors
 #   tests/host/arm/run.sh guests [NAME...]          the guest programs; SAMPLE selects some
 #   tests/host/arm/run.sh [-16k] [-plain] PART...   doctor waits refusals pins readme shop go python node java
-#                                                   sources snapshots carriers stacks jvm
+#                                                   sources snapshots carriers stacks jvm flaky sdks packages
 #
 #   -16k     pages of 16 KiB
 #   -plain   the plain sandbox, as an ordinary user
@@ -62,6 +62,11 @@ for part; do
 	carriers) compile "$here/programs/registers.c" && compile "$top/tests/host/plain/confine.c" -lseccomp ;;
 	stacks) compile "$here/programs/crash.c" -mbranch-protection=standard ;;
 	jvm) needs javac --release 17 -d classes "$top"/tests/threads/java/{Deadlocks,races/CheckAct,races/Race}.java ;;
+	sdks)
+		compile "$here/programs/property.c" -I"$top/sdk/c" "$top/sdk/c/simrun.c"
+		needs env -C "$here/programs/property" GOARCH=arm64 CGO_ENABLED=0 go build -buildvcs=false -o "$PWD/property-go"
+		;;
+	packages) build build/arm/{relocatable/simrun,sdk/libsimrun.a} ;;
 	pins) record_on_x86 ;;
 	go) needs env GOARCH=arm64 CGO_ENABLED=0 go build -o repeat "$here/repeat.go" ;;
 	java) needs javac -d . "$here/Repeat.java" ;;

@@ -7,7 +7,7 @@ test_deb() {
 	DEBEMAIL='no address' run_make deb
 	ended_with 'deb: an invalid DEBEMAIL is refused' 2 'invalid DEBEMAIL'
 	DEBEMAIL='' DEBFULLNAME='' run_make deb
-	ended_with 'make deb' 0 _amd64.deb
+	ended_with 'make deb' 0 "_$(dpkg --print-architecture).deb"
 	deb=$(tail -n 1 "$out")
 	run lintian --allow-root --no-cfg --fail-on error,warning "$deb"
 	ended_with 'deb: lintian has no errors or warnings' 0
@@ -22,7 +22,7 @@ test_deb() {
 	says_text 'deb: it has the schemas' '"simrun_pin"' "$root/usr/share/simrun/schemas/pin.schema.json"
 	clean 'deb: its links work' "$("$top/tools/doc_paths.py" --installed "$root/usr")"
 	hunt_as_user deb "$root/usr/bin"
-	use_c_sdk deb env PKG_CONFIG_SYSROOT_DIR="$root" PKG_CONFIG_LIBDIR="$root/usr/lib/x86_64-linux-gnu/pkgconfig"
+	use_c_sdk deb env PKG_CONFIG_SYSROOT_DIR="$root" PKG_CONFIG_LIBDIR="$root/usr/lib/$HOSTTYPE-linux-gnu/pkgconfig"
 	run "${dpkg[@]}" --remove simrun
 	clean 'deb: dpkg removes all of it' "$(find "$root" -path "$root/usr/*")"
 }
@@ -55,7 +55,7 @@ test_bindist() {
 	local root=$work/root archive library
 	local unpacked=$root/opt/moved
 	run_make bindist
-	ended_with 'make bindist' 0 linux-x86_64.tar.gz
+	ended_with 'make bindist' 0 "linux-$HOSTTYPE.tar.gz"
 	archive=$(tail -n 1 "$out")
 	mkdir -p "$unpacked" && tar -C "$unpacked" --strip-components=1 -xf "$archive"
 	says_text 'bindist: it has the schemas' '"simrun_pin"' "$unpacked/share/simrun/schemas/pin.schema.json"
@@ -74,7 +74,7 @@ test_bindist() {
 	have_namespaces 'bindist: a root without the libraries' 'the test makes mounts' || return
 	mkdir -p "$root"/{dev,proc,sys,old,etc,usr/{bin,lib,lib64,local/bin}} && mkdir -m 1777 "$root"/{tmp,home}
 	ln -s usr/{bin,lib,lib64} "$root"
-	add_to_root /usr/bin/{bash,sleep,env,setpriv,umount,true} /usr/lib/x86_64-linux-gnu/libm.so.6
+	add_to_root /usr/bin/{bash,sleep,env,setpriv,umount,true} "/usr/lib/$HOSTTYPE-linux-gnu/libm.so.6"
 	ln -s /opt/moved/bin/simrun "$root/usr/local/bin"
 	clean 'bindist: the root has none of the bundled libraries' \
 		"$(for library in "$unpacked"/lib/simrun/{,fallback/}lib*; do find "$root/usr" -name "${library##*/}"; done)"

@@ -63,6 +63,7 @@ make_disk() { # COMMAND...
 	# Only what every user may read: the disk image is no place for the host's secrets.
 	(cd "$system/" && find etc ! -perm -o=r -prune -o -print0 | cpio --quiet -0 -pdm "$root")
 	cp -p "$system/var/lib/dpkg/status" "$root/var/lib/dpkg/"
+	[ -z "$system" ] || cp -r "$system/var/lib/dpkg/info" "$root/var/lib/dpkg/"
 	copy_checkout "$root$checkout"
 	cp "$busybox" tests/host/vm/init.sh "$kernel/modules/overlay.ko" "$root/vm/"
 	[ -z "$with" ] || cp -r "$with/." "$root/vm/with"

@@ -19,11 +19,16 @@ install "$top/tests/network/images/engine.sh" "$work/bin/podman"
 
 build_images() { python3 "$here/example_images.py" "$work/images.tar" "$@" || exit 1; }
 
+# The files name the platform of x86-64 as the host's, and Arm's as the other one.
+for_host=''
+[ "$HOSTTYPE" != aarch64 ] || for_host='s,linux/amd64,linux/HOST,g; s,linux/arm64,linux/amd64,g; s,linux/HOST,linux/arm64,g'
+
 # Enters a copy of a project that belongs to the ordinary user.
 project() { # DIRECTORY
 	local copy
 	copy=$(mktemp -d "$work/project-XXXXXX")
 	cp -r "$1/." "$copy" && chmod 755 "$copy" && chown -R "$user" "$copy" && cd "$copy" || exit 1
+	[ -z "$for_host" ] || sed -i "$for_host" compose.*
 }
 
 ends() { # STATUS REGEX SIMRUN_ARGUMENTS...
@@ -65,7 +70,7 @@ test_refusals() {
 	while IFS=$'\t' read -r change message; do
 		one_service "$change"
 		clean "refused: $change" "$(ends 129 "$message" -compose one.json "${images[@]}" true)"
-	done <"$here/refused.tsv"
+	done < <(sed "$for_host" "$here/refused.tsv")
 	one_service .
 	echo '{"services": ' >cut.json
 	clean 'a missing file' "$(ends 129 "cannot read 'none.yaml'" -compose none.yaml)"

@@ -9,6 +9,8 @@ import os
 import subprocess
 import tarfile
 
+NATIVE, FOREIGN = ("arm64", "amd64") if os.uname().machine == "aarch64" else ("amd64", "arm64")
+
 MEDIA = "application/vnd.oci.image."
 MTIME = 1700000000
 COMPRESS = {
@@ -52,7 +54,7 @@ def write(path, data):
         out.write(data)
 
 
-def configuration(layers, config, architecture="amd64"):
+def configuration(layers, config, architecture=NATIVE):
     rootfs = {"type": "layers", "diff_ids": [digest(layer) for layer in layers]}
     return json.dumps({"architecture": architecture, "os": "linux", "config": config, "rootfs": rootfs}).encode()
 
@@ -72,7 +74,7 @@ class Layout:
     def document(self, media, **members):
         return self.blob(media, json.dumps({"schemaVersion": 2, "mediaType": MEDIA + media, **members}).encode())
 
-    def image(self, layers, config, compressions=(), architecture="amd64"):
+    def image(self, layers, config, compressions=(), architecture=NATIVE):
         kinds = [*compressions, *[""] * len(layers)]
         blobs = [self.blob("layer.v1.tar" + kinds[i], COMPRESS[kinds[i]](layer)) for i, layer in enumerate(layers)]
         described = self.blob("config.v1+json", configuration(layers, config, architecture))

@@ -7,7 +7,7 @@ import os
 import random
 import sys
 
-from formats import Layout, digest, docker_save, docker_save_all, entry, tar, write
+from formats import NATIVE, Layout, digest, docker_save, docker_save_all, entry, tar, write
 
 with open(sys.argv[1], "rb") as source:
     BASE = tar(entry("echo", source.read(), mode=0o755))
@@ -22,7 +22,7 @@ def variants(path, present):
     image = layout.image([BASE], config(path))
     absent = {**image, "digest": digest(b"absent")}
     platforms = [
-        {**(image if variant == present else absent), "platform": {"os": "linux", "architecture": "amd64", **variant}}
+        {**(image if variant == present else absent), "platform": {"os": "linux", "architecture": NATIVE, **variant}}
         for variant in ({}, {"variant": "v2"})
     ]
     index = layout.document("index.v1+json", manifests=platforms)

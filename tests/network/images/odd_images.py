@@ -7,7 +7,7 @@ import os
 import sys
 import tarfile
 
-from formats import COMPRESS, Layout, digest, docker_save, entry, link, tar, write
+from formats import COMPRESS, FOREIGN, NATIVE, Layout, digest, docker_save, entry, link, tar, write
 
 OUTSIDE = sys.argv[1]
 with open(sys.argv[2], "rb") as source:
@@ -71,7 +71,7 @@ def damaged():
 
 
 def unusable():
-    refused("arm", "no image for linux/amd64, only for linux/arm64", architecture="arm64")
+    refused("arm", f"no image for linux/{NATIVE}, only for linux/{FOREIGN}", architecture=FOREIGN)
     refused("type", "'Cmd' of its configuration", config={"Cmd": "/ok"})
     refused("no-command", "it has no command", config={})
     refused("no-program", "it has no program '/ok'")

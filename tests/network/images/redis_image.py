@@ -8,7 +8,7 @@ import subprocess
 import sys
 import tarfile
 
-from formats import Layout, directory, docker_save, entry, link, tar
+from formats import FOREIGN, NATIVE, Layout, directory, docker_save, entry, link, tar
 from host_packages import MERGED_USR, programs, with_libraries
 
 PROGRAMS = {
@@ -71,9 +71,9 @@ def main():
     native = layout.image(layers, CONFIG, ["", "+gzip", "", "+zstd"])
     # The blobs of other platforms are missing, as after `docker save`.
     platforms = [
-        {**native, "digest": "sha256:" + "0" * 64, "platform": {"os": "linux", "architecture": "arm64"}},
+        {**native, "digest": "sha256:" + "0" * 64, "platform": {"os": "linux", "architecture": FOREIGN}},
         {**native, "digest": "sha256:" + "1" * 64, "platform": {"os": "unknown", "architecture": "unknown"}},
-        {**native, "platform": {"os": "linux", "architecture": "amd64"}},
+        {**native, "platform": {"os": "linux", "architecture": NATIVE}},
     ]
     layout.index(latest=layout.document("index.v1+json", manifests=platforms))
     docker_save("saved.tar", layers, CONFIG, "example/redis:7")

@@ -14,7 +14,8 @@ power=(-fault 'power:node=db,at=500ms,policy=all-lost')
 cd "$images" || exit 1
 cp "$here/durable.sh" "$work/bin/"
 # shellcheck disable=SC2016
-echo 'void _start(void) { __asm__("mov $60, %eax; xor %edi, %edi; syscall"); }' | cc -nostdlib -static -xc -o ok - &&
+declare -A exit_code=([x86_64]='mov $60, %eax; xor %edi, %edi; syscall' [aarch64]='mov x8, 93; mov x0, 0; svc 0')
+echo "void _start(void) { __asm__(\"${exit_code[$HOSTTYPE]}\"); }" | cc -nostdlib -static -xc -o ok - &&
 	cc -g -o crash "$here/crash.c" && python3 "$here/redis_image.py" crash &&
 	python3 "$here/odd_images.py" "$work/outside" ok >odd.txt || exit 1
 echo victim >"$work/outside/victim"

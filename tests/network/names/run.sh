@@ -71,8 +71,8 @@ if [ "${1:-quick}" = long ]; then
 	CGO_ENABLED=0 go build -o lookup lookup.go
 	prints "Go's pure resolver" '[10.0.0.2 fd00::2] [old.example.] true' -- sh -c ': >/etc/hosts; ./lookup'
 	prints "glibc's getaddrinfo" 10.0.0.3 -- sh -c ': >/etc/hosts; getent ahostsv4 old.example | sed -n "1s/ .*//p"'
-	cc -o query-musl -nostdlib -xc - -xnone -Wl,-dynamic-linker,/lib/ld-musl-x86_64.so.1 \
-		/lib/ld-musl-x86_64.so.1 <<-'END'
+	cc -o query-musl -nostdlib -xc - -xnone -Wl,-dynamic-linker,"/lib/ld-musl-$HOSTTYPE.so.1" \
+		"/lib/ld-musl-$HOSTTYPE.so.1" <<-'END'
 			#include <netdb.h>
 			#include <stdio.h>
 			#include <stdlib.h>
@@ -84,8 +84,13 @@ if [ "${1:-quick}" = long ]; then
 					getnameinfo(a->ai_addr, a->ai_addrlen, text, sizeof text, NULL, 0, NI_NUMERICHOST);
 				return puts(text) < 0;
 			}
+			#ifdef __aarch64__
+			__asm__(".pushsection .text; .globl _start; _start: adr x0, main; ldr x1, [sp]; add x2, sp, 8;"
+				"bl __libc_start_main; .popsection");
+			#else
 			__asm__(".pushsection .text; .globl _start; _start: lea main(%rip), %rdi; pop %rsi; mov %rsp, %rdx;"
 				"and $-16, %rsp; call __libc_start_main; .popsection");
+			#endif
 		END
 	prints 'musl' 10.0.0.3 -- sh -c ': >/etc/hosts; ./query-musl'
 
