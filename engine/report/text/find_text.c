@@ -363,7 +363,7 @@ static void body_clear(struct body *b)
 
 /* ---- on one screen ---- */
 
-/* What the heading, the command and the shell's prompt leave of a screen. */
+/* What the heading, the command, the path of the report and the shell's prompt leave of a screen. */
 static size_t rows_for_body(const struct find_text *f, const char *before, size_t columns, size_t rows)
 {
 	struct buf others = {0};
@@ -372,7 +372,7 @@ static size_t rows_for_body(const struct find_text *f, const char *before, size_
 	for (const char *gap; (gap = strstr(before, "\n\n"));)
 		before = gap + 1;
 	buf_addf(&others, "%sreproduce: %s\n", before + (*before == '\n'), f->command ? f->command : "");
-	taken = terminal_rows(others.data, columns) + 1;
+	taken = terminal_rows(others.data, columns) + 2;
 	buf_clear(&others);
 	return rows - MIN(taken, rows);
 }

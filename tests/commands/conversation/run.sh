@@ -79,7 +79,7 @@ screens() {
 	holds 'is longer than a usual screen' "$(rows_of '^failure 1') > 24"
 	silent 'and is whole' 'shortened'
 	exits 1 'a find on a usual terminal' "${terminal[@]}" 80x24 simrun hunt "${search[@]}"
-	holds 'leaves a row for the prompt' "$(rows_of '^failure 1') <= 23"
+	holds "leaves rows for the report's path and the prompt" "$(rows_of '^failure 1') <= 22"
 	clean 'keeps what decides, and says where the rest is' "$(said '^  had 1 fault' '== fault: clog' 'arrives at 4\.' \
 		'same request as on' "driver \| $wide" 'the page has the rest' '^  page: ' '^reproduce: ' 2>&1)"
 	says 'JUnit has the whole find' ';  messages:' "$work/junit.xml"
