@@ -66,6 +66,18 @@ changes() {
 	equal 'it uploads its report' "$(ls upload)" pins.xml
 }
 
+# Only pack learns the values of db.env, so the pin has the secret until it is masked.
+secret_in_a_message() {
+	checkout message
+	mv .env db.env
+	# shellcheck disable=SC2016
+	exits 1 'a failure quotes a secret' simrun sh -c '. ./db.env; simrun fail "refused $API_TOKEN"' --password=Kx73otherValue
+	exits 0 'that failure is collected' bash "$collect"
+	says 'its pin is masked' 'refused \*+' upload/seed-1.pin.json
+	says_text 'the pin keeps its placeholder' 'SIMRUN_ENV:PASSWORD' upload/seed-1.pin.json
+	empty 'the upload lacks the secret' "$(grep -rlF "$secret" upload 2>&1)"
+}
+
 # Guests do not get the variable, so the search passes.
 red_job() {
 	checkout red
@@ -76,5 +88,6 @@ red_job() {
 first_night
 second_night
 changes
+secret_in_a_message
 if command -v pytest >/dev/null; then red_job; else skip 'a red job' 'pytest is not installed'; fi
 done_testing
