@@ -1,4 +1,4 @@
-/* The checks of Jepsen's workloads that do not demand linearizability. docs/reference/checkers.md defines them. */
+/* The checks of Jepsen's workloads that do not demand linearizability. `simrun help check` defines them. */
 #ifndef CHECKER_WORKLOAD_H
 #define CHECKER_WORKLOAD_H
 
