@@ -110,8 +110,8 @@ part_flaky() {
 	echo ': >ready & sleep 0.01; [ -e ready ] || { echo the job is late; exit 1; }' >test.sh
 	answers 1 'flaky finds a failure' 'the job is late' simrun flaky -j 1 -runs 30 -shrink 0 -until-fail sh test.sh
 	found=$(last_find)
-	succeeds 'its find is packed' simrun pack -o find.tar.zst "$found"
-	succeeds 'and pinned' simrun pin "$found" find.pin.json
+	exits 0 'its find is packed' simrun pack -o find.tar.zst "$found"
+	exits 0 'and pinned' simrun pin "$found" find.pin.json
 	answers 1 'the pin fails' 'the job is late' simrun retest -j 1 -runs 2 find.pin.json
 	rm test.sh
 	answers 1 'the archive replays without the test' 'the job is late' simrun replay find.tar.zst
@@ -129,7 +129,7 @@ simrun.get(2, "x").ok("")'
 # The programs are cross-compiled, so make must take them as they are (-o).
 part_packages() {
 	ldconfig
-	succeeds 'the package and the archive are built' make -s -C "$top" DISTDIR="$PWD" \
+	exits 0 'the package and the archive are built' make -s -C "$top" DISTDIR="$PWD" \
 		-o build/simrun -o build/relocatable/simrun -o build/sdk/libsimrun.a deb bindist
 	answers 0 'the package is for Arm' '^Architecture: arm64' dpkg-deb --field simrun_*_arm64.deb
 	says 'and names its libraries' '^Depends: .*libseccomp2'
