@@ -130,7 +130,7 @@ simrun.get(2, "x").ok("")'
 part_packages() {
 	ldconfig
 	exits 0 'the package and the archive are built' make -s -C "$top" DISTDIR="$PWD" \
-		-o build/simrun -o build/relocatable/simrun -o build/sdk/libsimrun.a deb bindist
+		-o build/simrun -o build/relocatable/simrun -o build/sdk/libsimrun.a -o build/write-schema deb bindist
 	answers 0 'the package is for Arm' '^Architecture: arm64' dpkg-deb --field simrun_*_arm64.deb
 	says 'and names its libraries' '^Depends: .*libseccomp2'
 	dpkg-deb --extract simrun_*_arm64.deb deb

@@ -66,7 +66,7 @@ for part; do
 		compile "$here/programs/property.c" -I"$top/sdk/c" "$top/sdk/c/simrun.c"
 		needs env -C "$here/programs/property" GOARCH=arm64 CGO_ENABLED=0 go build -buildvcs=false -o "$PWD/property-go"
 		;;
-	packages) build build/arm/{relocatable/simrun,sdk/libsimrun.a} ;;
+	packages) build build/arm/{relocatable/simrun,sdk/libsimrun.a,write-schema} ;;
 	pins) record_on_x86 ;;
 	go) needs env GOARCH=arm64 CGO_ENABLED=0 go build -o repeat "$here/repeat.go" ;;
 	java) needs javac -d . "$here/Repeat.java" ;;
