@@ -36,9 +36,20 @@ json_t *pin_map_strings(const json_t *j, void (*change)(void *ctx, const char *t
 
 /* ---- the file ---- */
 
+/* The magic numbers of zstd and gzip. */
+static bool is_compressed(const char *text)
+{
+	return !strncmp(text, "\x28\xb5\x2f\xfd", 4) || !strncmp(text, "\x1f\x8b", 2);
+}
+
 static int read_text(const char *path, struct buf *text, struct err *e)
 {
-	if (whole_file_read(AT_FDCWD, path, text, PIN_MAX_BYTES) < 0)
+	const int rc = whole_file_read(AT_FDCWD, path, text, PIN_MAX_BYTES);
+
+	if (is_compressed(text->data))
+		return err_set(e, 0, "%s is an archive; shrink it, and pin that run directory from where the test runs",
+			       path);
+	if (rc < 0)
 		return errno == EFBIG ? err_set(e, 0, "%s: too large for a pin file", path)
 				      : err_set(e, errno, "cannot open %s", path);
 	if (memchr(text->data, 0, text->len))

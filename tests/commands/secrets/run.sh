@@ -103,6 +103,7 @@ test_unused() {
 	capture simrun pack -public -o a.tar.zst seed-1
 	answers 3 'a missing value gets a stand-in' 'lacks .CI_TOKEN; guests get a stand-in' simrun replay a.tar.zst
 	says 'which is enough to see the failure' 'still fails in the same way'
+	answers 125 'pin refuses an archive, with advice' 'a.tar.zst is an archive; shrink it' simrun pin a.tar.zst
 	touch madeup1
 	capture simrun -keep -env CI_TOKEN=madeup1 cat madeup1
 	answers 125 'a secret in a path is refused' 'CI_TOKEN is in a path' simrun pack -public seed-1
