@@ -123,17 +123,23 @@ static bool is_complete(const struct shrinker *s)
 	       !json_array_size(s->best.cfg.switches);
 }
 
+/* To a reader, a slow machine, a tick or a later date is a fault too. */
+static bool needs_disturbance(const struct shrinker *s)
+{
+	for (size_t i = 0; i < s->causes.n; i++) {
+		const struct strvec *sentences = &s->causes.v[i].sentences;
+
+		if (sentences->n && !strncmp(sentences->v[0], "needs ", strlen("needs ")))
+			return true;
+	}
+	return shrinker_needs_fault(s) || shrinker_needs_stall(s);
+}
+
 static void describe(const struct shrinker *s, bool out_of_time, struct buf *out)
 {
-	struct buf lines = {0};
-
-	buf_adds(&lines, "");
-	shrinker_describe(s, &lines);
-	/* To a reader, a slow machine or a tick is a fault too. */
-	if (!shrinker_needs_fault(s) && !shrinker_needs_stall(s) && strncmp(lines.data, "  needs ", 8) != 0)
+	if (!needs_disturbance(s))
 		buf_adds(out, "  needs no fault\n");
-	buf_adds(out, lines.data);
-	buf_clear(&lines);
+	shrinker_describe(s, out);
 	if (s->best.ops)
 		buf_addf(out, "  needs %" PRId64 " of %" PRId64 " operations\n", s->best.ops, s->ops_asked);
 	if (out_of_time)

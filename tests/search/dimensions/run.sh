@@ -55,6 +55,10 @@ walk() { # SOURCE CAUSE NEED SEARCH...
 	run=$(sed -n 's/^reproduce: .* replay //p' "$out_file" | head -n 1)
 	[ "$1" != run ] || { capture simrun shrink seed-1; run='seed-1.shrunk'; }
 	says "$row: its cause is named" "$cause"
+	case $row in
+	switches) says "$row: needs no fault" '^  needs no fault$' ;;
+	faults | stalls | ticks) silent "$row: counts as a fault" 'needs no fault' ;;
+	esac
 	answers 0 "$row: is pinned" '^wrote pin.json' simrun pin "$run" pin.json
 	"$source" EDITED
 	answers 1 "$row: fails after an edit" 'in the same way' simrun retest -until-fail pin.json
