@@ -181,8 +181,10 @@ static const char *verdict_word(const struct run_result *res)
 	return status_word(outcome_of(res) == OUTCOME_UNDECIDED ? STATUS_UNKNOWN : verdict_status(res->cls));
 }
 
-static void print_verdict(const struct trial *o, FILE *out)
+/* Scripts read this line, so only a terminal gets plainer words than those of the releases. */
+static void print_verdict(const struct reporter *r, const struct trial *o, FILE *out)
 {
+	const bool plainer = isatty(fileno(r->raw));
 	const struct run_result *res = &o->res;
 	const char *class = verdict_class_name(res->cls);
 
@@ -191,15 +193,17 @@ static void print_verdict(const struct trial *o, FILE *out)
 	reporter_print_duration(out, res->real_ms);
 	fputs(" real", out);
 	if (res->horizon && !*class)
-		fputs("  hit the time horizon (the scenario's duration is over)", out);
+		fprintf(out, "  hit the time horizon%s", plainer ? " (the scenario's duration is over)" : "");
 	if (*res->no_evidence && !*class)
-		fputs("  no evidence that anything was tested", out);
+		fprintf(out, "  no evidence%s", plainer ? " that anything was tested" : "");
 	if (*class)
 		fprintf(out, "  %s: ", class);
 	if (res->cls == CLASS_NONDETERMINISM) /* its message has several lines */
 		fputs(res->message, out);
-	else if (*class)
+	else if (*class && plainer)
 		wording_put(WORDING_FAILURE, res->message, out);
+	else if (*class)
+		printable_put(out, res->message);
 	else if (res->matched_output)
 		fputs("  output matched", out);
 	else if (o->checked)
@@ -277,7 +281,7 @@ static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
 /* What ran alone has shown its output already; of several, -v shows each when it is done. */
 static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
 {
-	print_verdict(o, r->out);
+	print_verdict(r, o, r->out);
 	if (!o->res.judged) /* the checker's report begins with it */
 		groups_print_symptoms(&o->res, NULL, "", r->out);
 	each_line(r, &o->res.details, print_detail);
@@ -318,7 +322,7 @@ static void report_among_many(struct reporter *r, const struct trial *o, const c
 	if ((!culprit || (r->hunt && alike > 1)) && !r->o->cfg.verbose)
 		return;
 	fflush(stderr);
-	print_verdict(o, r->out);
+	print_verdict(r, o, r->out);
 	if (r->o->cfg.verbose)
 		each_line(r, &o->res.details, print_detail);
 	if (alike > SHOWN_OF_A_GROUP && !r->o->cfg.verbose)
@@ -383,7 +387,7 @@ static void note_for_others(struct reporter *r, const struct trial *o)
 		return;
 	if (r->nverdicts++ >= VERDICT_LINES || !(f = open_memstream(&text, &n)))
 		return;
-	print_verdict(o, f);
+	print_verdict(r, o, f);
 	fclose(f);
 	buf_add(&r->verdicts, text, n);
 	free(text);

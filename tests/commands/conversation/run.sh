@@ -75,6 +75,9 @@ screens() {
 	local search=(-j 1 -runs 2 -shrink 0 -faults none "${late[@]}" -junit "$work/junit.xml"
 		sh -c "$server echo $long; echo $long; $shop pay")
 
+	echo '{"forbid_output": ["ERROR"]}' >forbid.json
+	answers 1 'a terminal gets a plainer verdict' '^FAIL seed 6 .* printed a forbidden line' \
+		"${terminal[@]}" 80 simrun -seed 6 -c forbid.json echo ERROR
 	exits 1 'a find on a tall terminal' "${terminal[@]}" 80x200 simrun hunt "${search[@]}"
 	holds 'is longer than a usual screen' "$(rows_of '^failure 1') > 24"
 	silent 'and is whole' 'shortened'

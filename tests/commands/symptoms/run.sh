@@ -179,7 +179,7 @@ part_checker() {
 
 part_forbidden() {
 	echo '{"forbid_output": ["panic:"]}' >forbid.json
-	answers 1 'a forbidden line' 'printed a forbidden line \(it matches "panic:"\)' "${run[@]}" -c forbid.json sh -c \
+	answers 1 'a forbidden line' '^FAIL seed 1 .* printed what "panic:" forbids' "${run[@]}" -c forbid.json sh -c \
 		"while read -r line; do echo \"\$line\"; done <$outputs/go-map.txt; sleep 1; echo later"
 	says 'the stack trace is kept' 'main\.go:18' .simrun/seed-1/output/driver
 	silent 'the run ends after it' later .simrun/seed-1/output/driver
