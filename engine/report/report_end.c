@@ -233,7 +233,7 @@ static bool write_page(struct reporter *r, const struct tally *tally, const char
 	notes = captured(r, tally, print_notes);
 	buf_adds(&r->summary.alerts, alerts);
 	written = summary_write_page(
-		&(struct summary_page){&r->summary, tally, &r->coverage, &r->faults, notes, &r->page});
+		&(struct summary_page){&r->summary, tally, &r->coverage, &r->faults, notes, &r->page, r->o->cfg.argv});
 	r->page_lost = !written && r->o->html_path;
 	free(alerts);
 	free(notes);
@@ -244,6 +244,7 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 {
 	struct summary *s = &r->summary;
 	const char *dir = r->announces_page ? summary_first_dir(s) : NULL;
+	const bool text_first = page_files_shared_with(&r->page, r->raw); /* or it would overwrite the page */
 
 	if (r->silent)
 		return;
@@ -255,8 +256,12 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 	if (r->many && !r->hunt && !r->own_text)
 		summary_add_sweep_limits(s, r->o, &r->faults, tally);
 	summary_add_verdict(s, tally, &r->coverage);
-	print_closing(r, tally, write_page(r, tally, dir) && dir ? r->page.path : NULL);
+	print_closing(r, tally, !text_first && write_page(r, tally, dir) && dir ? r->page.path : NULL);
 	fflush(r->out);
+	if (text_first) {
+		fflush(r->raw);
+		write_page(r, tally, dir);
+	}
 	if (getenv("GITHUB_STEP_SUMMARY") && (tally->done || r->o->html_path)) {
 		char *text = captured(r, tally, print_step);
 

@@ -82,7 +82,7 @@ void reporter_print_duration(FILE *out, int64_t ms)
 
 const char *reporter_unit(const struct reporter *r)
 {
-	return r->hunt ? "run" : "seed";
+	return summary_unit(&r->summary);
 }
 
 /* ---- warnings ---- */

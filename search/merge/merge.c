@@ -335,7 +335,7 @@ static void describe_hunt(struct merge *m)
 		buf_addf(&m->reporter.hunt_scope, "from shard %" PRIu64 ", which made %zu of the runs:\n%s",
 			 longest->shard, longest->nruns, scope);
 	free(scope);
-	if (longest) {
+	if (longest && json_object_get(longest->end, "tested")) { /* journals of earlier releases lack the lists */
 		strvec_addf(&m->reporter.summary.tested,
 			    "these lists are those of shard %" PRIu64 ", which made %zu of the runs", longest->shard,
 			    longest->nruns);

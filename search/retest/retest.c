@@ -240,6 +240,7 @@ static void conclude(struct retest *r)
 			gap_add(&tally->gaps, GAP_IDLE_PIN, r->subject.plan.v[i].spec.id);
 	if (r->lacks_profile)
 		gap_add(&tally->gaps, GAP_NO_HUNT, "");
+	tally_gaps(tally, &r->gaps);
 	if (tally->worst == STATUS_PASS && (tally_doubts(&r->close, &r->doubt) || tally_doubts(tally, &r->doubt)))
 		tally_worsen(tally, STATUS_UNKNOWN);
 	if (tally->signal)
@@ -291,6 +292,7 @@ void retest_clear(struct retest *r)
 	retest_clear_failures(r);
 	free(r->hits);
 	buf_clear(&r->doubt);
+	buf_clear(&r->gaps);
 	buf_clear(&r->sorts);
 	strvec_clear(&r->tested);
 	tally_clear(&r->close);

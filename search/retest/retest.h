@@ -49,6 +49,7 @@ struct retest {
 	bool lacks_profile;   /* see rehunt_lacks_profile() */
 	enum exit_status status;
 	struct buf doubt;         /* why it is no pass although no run failed */
+	struct buf gaps;          /* a line for each thing that it has not tested */
 	struct run_result stored; /* of the stored plan */
 	struct groups groups;
 	struct retest_failure *failures; /* one for each group */

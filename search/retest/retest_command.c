@@ -45,6 +45,7 @@ static void add_test(struct summary *summary, const struct retest *r)
 		shell_quote(&shown.command, r->name);
 	}
 	summary_add_run_as_test(summary, &shown, shown.command.data)->group = xstrdup(r->name);
+	summary_add_gaps(summary, r->name, &r->gaps);
 	buf_clear(&shown.command);
 }
 

@@ -24,16 +24,22 @@ static void add_time(struct buf *out, int64_t ms)
 	buf_addf(out, " time=\"%" PRId64 ".%03" PRId64 "\"", ms / 1000, ms % 1000);
 }
 
-static const struct summary_find *find_of_run(const struct summary *s, const struct summary_test *test)
+/* One run of a hunt can be the first of several finds. */
+static void add_finds_of_run(const struct summary *s, const struct summary_test *test, struct buf *text)
 {
 	for (size_t i = 0; s->kind == SUMMARY_HUNT && test->run && i < s->nfinds; i++) {
 		const struct summary_find *find = &s->finds[i];
+		const bool same_command = find->command && test->command && !strcmp(find->command, test->command);
 
-		if (find->status == FIND_NEW && (find->run == test->run || (find->command && test->command &&
-									    !strcmp(find->command, test->command))))
-			return find;
+		if (find->status != FIND_NEW || (find->run != test->run && !same_command))
+			continue;
+		buf_addf(text, "%s\n%s", find->heading.data, find->body.len ? find->body.data : "");
+		if (!same_command)
+			summary_text_command(find, text);
+		buf_addc(text, '\n');
 	}
-	return NULL;
+	if (text->len)
+		buf_adds(text, "this run, which is not shrunk:\n");
 }
 
 /* A failure is the program's, an error is simrun's, and a test without a verdict is skipped. */
@@ -42,12 +48,9 @@ static void add_result(const struct summary *s, const struct summary_test *test,
 	const char *element = test->outcome == OUTCOME_FAILED  ? "failure"
 			      : test->outcome == OUTCOME_ERROR ? "error"
 							       : "skipped";
-	const struct summary_find *find = find_of_run(s, test);
 	struct buf text = {0};
 
-	if (find)
-		buf_addf(&text, "%s\n%s\nthis run, which is not shrunk:\n", find->heading.data,
-			 find->body.len ? find->body.data : "");
+	add_finds_of_run(s, test, &text);
 	for (size_t i = test->first_find; i < test->first_find + test->nfinds; i++) {
 		summary_text_find_of_test(&s->finds[i], NULL, &text);
 		if (s->finds[i].dir)

@@ -19,14 +19,14 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { FINDS_UNFOLDED = 20 };
+enum { FINDS_UNFOLDED = 20, TITLE_BYTES = 60 };
 
 /* See page.embed.S. */
 extern const char summary_page_html[], summary_page_css[], summary_tests_html[], summary_tests_js[];
 
 static const char *unit(const struct summary_page *p)
 {
-	return p->summary->kind == SUMMARY_SWEEP ? "seed" : "run";
+	return summary_unit(p->summary);
 }
 
 static const char *colour(enum outcome outcome)
@@ -87,6 +87,29 @@ static void add_command_line(struct buf *b)
 	buf_clear(&line);
 }
 
+/* It has only whole words, because `pack -mask` would miss a part of a secret. */
+static void add_title(const struct summary_page *p, struct buf *b)
+{
+	struct buf title = {0};
+
+	buf_adds(&title, p->summary->program);
+	for (char *const *arg = p->argv; arg[0] && arg[1]; arg++) {
+		char *word;
+
+		if (title.len + strlen(arg[1]) >= TITLE_BYTES) {
+			buf_adds(&title, " …");
+			break;
+		}
+		word = xstrdup(arg[1]);
+		mask_word(arg[0], word);
+		buf_addc(&title, ' ');
+		shell_quote(&title, word);
+		free(word);
+	}
+	add_between(b, "", title.data, "");
+	buf_clear(&title);
+}
+
 static void add_facts(const struct summary *s, struct buf *b)
 {
 	const int64_t step_ms = s->elapsed_ms < 1000 ? 1 : s->elapsed_ms < 60000 ? 100 : 1000;
@@ -123,8 +146,8 @@ static void add_header(const struct summary_page *p, struct buf *b)
 	const size_t untested = s->untested.n + s->gaps.n;
 
 	buf_adds(b, "<header>\n<h1>");
-	add_between(b, "", s->program, " ");
-	buf_addf(b, "%s</h1>\n<p class=\"totals\"><b>", verdict(p->tally));
+	add_title(p, b);
+	buf_addf(b, " %s</h1>\n<p class=\"totals\"><b>", verdict(p->tally));
 	summary_text_find_counts(s, b);
 	buf_adds(b, "</b>");
 	add_between(b, " · ", s->counts.data, "");
@@ -428,11 +451,13 @@ static void add_faults(const struct summary_page *p, struct buf *b, const struct
 static void add_progress(const struct summary_page *p, struct buf *b)
 {
 	const struct summary *s = p->summary;
+	char units[8];
 
 	if (!s->ncells) /* a suite's runs are made by other processes */
 		return;
 	buf_adds(b, "<h2>Progress</h2>\n");
-	progress_html(&s->progress, s->kind == SUMMARY_SWEEP ? "seeds" : "runs", b);
+	snprintf(units, sizeof units, "%ss", unit(p));
+	progress_html(&s->progress, units, b);
 	buf_adds(b, "<div class=\"cells\">\n");
 	for (const struct summary_cell *cell = s->cells; cell < s->cells + s->ncells; cell++) {
 		buf_addf(b, "<a class=\"%s\"", colour(cell->outcome));
@@ -469,7 +494,7 @@ bool summary_write_page(const struct summary_page *p)
 	bool ok;
 
 	template_copy_to(&b, &rest, "{{program}}");
-	add_between(&b, "", p->summary->program, "");
+	add_title(p, &b);
 	template_copy_to(&b, &rest, "{{style}}");
 	buf_adds(&b, summary_page_css);
 	template_copy_to(&b, &rest, "{{body}}");

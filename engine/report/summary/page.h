@@ -12,6 +12,7 @@ struct summary_page {
 	const struct fault_tally *faults;
 	const char *log;          /* the closing text, without the finds */
 	struct page_files *files; /* after page_files_begin() */
+	char *const *argv;        /* of the driver; may be empty */
 };
 
 /* Returns false, after a message, if the page could not be written. */

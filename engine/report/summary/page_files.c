@@ -91,6 +91,14 @@ int page_files_open(struct page_files *f, const char *path, struct err *e)
 	return 0;
 }
 
+bool page_files_shared_with(const struct page_files *f, FILE *stream)
+{
+	struct stat own, other;
+
+	return f->file && !fstat(fileno(f->file), &own) && !fstat(fileno(stream), &other) &&
+	       own.st_dev == other.st_dev && own.st_ino == other.st_ino;
+}
+
 /* Files that the user has added stay, and so do their directories. */
 static void remove_copies(const char *folder)
 {

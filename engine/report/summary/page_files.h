@@ -28,6 +28,8 @@ struct page_files {
 
 /* Opens the file of -html, unless `path` is NULL. Returns 0, or -1 with *e. */
 int page_files_open(struct page_files *f, const char *path, struct err *e);
+/* Whether the stream writes to the file of -html too, as with -html /dev/stdout. */
+bool page_files_shared_with(const struct page_files *f, FILE *stream);
 /* Returns whether there is a place for the page. `dir` is the run directory to use without -html, or NULL. */
 bool page_files_begin(struct page_files *f, const char *dir);
 /* Appends the URL of a run directory's pages, up to its last slash. Returns false if they cannot be linked. */

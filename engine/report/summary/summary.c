@@ -184,6 +184,7 @@ void summary_add_run(struct summary *s, const struct groups *groups, const struc
 	const struct run_result *res = &t->res;
 	struct summary_cell cell = {.index = t->index, .number = number_of(t), .outcome = outcome_as_test(t)};
 
+	s->numbers_runs |= t->run != 0;
 	while (s->kind == SUMMARY_SWEEP && s->nfinds < groups->n) {
 		struct find_text text = find_text_of(&groups->v[s->nfinds]);
 
@@ -226,7 +227,7 @@ void summary_end_sweep(struct summary *s, const struct groups *groups)
 
 		summary_find_add_body(&find, &text);
 		find.count = text.count;
-		if (find.count > SAMPLES_OF_A_FIND && groups->v[i].seed[0] != groups->v[i].seed[1]) /* as in -explore */
+		if (find.count > SAMPLES_OF_A_FIND && !s->numbers_runs)
 			add_seeds(&groups->v[i], &find.remark);
 		for (; at && s->finds[at - 1].count < find.count; at--)
 			s->finds[at] = s->finds[at - 1];
@@ -276,12 +277,22 @@ void summary_add_verdict(struct summary *s, const struct tally *tally, const str
 	if (tally_doubts(tally, &why) && tally->count[OUTCOME_PASSED])
 		summary_add_test(s, "verdict", OUTCOME_ERROR, "unknown", why.data);
 	tally_gaps(tally, &gaps);
-	for (size_t at = 0, n; at < gaps.len; at += n + 1) {
-		n = strcspn(gaps.data + at, "\n");
-		strvec_addf(&s->gaps, "%.*s", (int)n, gaps.data + at);
-	}
+	summary_add_gaps(s, NULL, &gaps);
 	buf_clear(&why);
 	buf_clear(&gaps);
+}
+
+void summary_add_gaps(struct summary *s, const char *subject, const struct buf *lines)
+{
+	for (size_t at = 0, n; at < lines->len; at += n + 1) {
+		n = strcspn(lines->data + at, "\n");
+		strvec_addf(&s->gaps, "%s%s%.*s", subject ?: "", subject ? ": " : "", (int)n, lines->data + at);
+	}
+}
+
+const char *summary_unit(const struct summary *s)
+{
+	return s->kind == SUMMARY_SWEEP && !s->numbers_runs ? "seed" : "run";
 }
 
 size_t summary_count(const struct summary *s, enum find_status status)

@@ -91,6 +91,7 @@ struct summary {
 		char *verdict;
 	} * cells;
 	size_t ncells;
+	bool numbers_runs; /* their numbers are not seeds, as with -explore */
 	struct progress progress;
 	int64_t start_ms;
 };
@@ -113,7 +114,11 @@ void summary_add_sweep_limits(struct summary *s, const struct run_options *o, co
 			      const struct tally *tally);
 /* Adds the tally's gaps, and a test for each reason other than a run why the command does not pass. */
 void summary_add_verdict(struct summary *s, const struct tally *tally, const struct coverage *c);
+/* Adds each of the lines as a gap. `subject` may be NULL. */
+void summary_add_gaps(struct summary *s, const char *subject, const struct buf *lines);
 
+/* "run" or "seed". */
+const char *summary_unit(const struct summary *s);
 /* Leaves out the known finds that no run has shown. */
 size_t summary_count(const struct summary *s, enum find_status status);
 /* The run directory of the most important find that has one, or NULL. */

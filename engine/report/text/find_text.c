@@ -1,5 +1,6 @@
 #include "engine/report/text/find_text.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"
@@ -296,7 +297,10 @@ static void add_next_steps(const struct find_text *f, const char *node, const js
 
 	buf_adds(out, "  page:  ");
 	add_printable(out, f->dir);
-	buf_adds(out, "/" RUN_PAGE_NAME "\n  debug: ");
+	buf_adds(out, "/" RUN_PAGE_NAME "\n");
+	if (!ARCH_X86_CODE) /* -gdb is refused */
+		return;
+	buf_adds(out, "  debug: ");
 	shell_quote(&debug, program_invocation_name);
 	buf_adds(&debug, " replay -gdb ");
 	if (*node)

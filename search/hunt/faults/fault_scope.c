@@ -63,8 +63,8 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 
 		if (!s->tally.kind[kind].effective)
 			continue;
-		add_item(&list, fault_kinds[kind].name);
-		buf_addf(&list, " %" PRIu64, s->tally.kind[kind].effective);
+		buf_addf(&list, "%s%s %" PRIu64, list.len ? ", " : "faults with an effect: ", fault_kinds[kind].name,
+			 s->tally.kind[kind].effective);
 		for (unsigned left = loses_writes ? s->disks : 0; left; left &= left - 1) {
 			buf_addf(&list, "%s%s", separator, disk_profile_name((enum disk_profile)__builtin_ctz(left)));
 			separator = " and ";

@@ -29,6 +29,8 @@ equal 'its last line is still a command' "$(tail -n 1 "$out_file" | cut -d: -f1)
 equal 'the page links to both' "$(links "$first")" '2 2'
 says 'it has the command' 'simrun hunt .*API_KEY=\*+.* shop.sh 2' "$first"
 silent 'without its secrets' madeup "$first"
+says "its title is the guest's command" '<title>simrun: sh shop.sh 2 ' "$first"
+says 'JUnit has both finds of the one run' '>TestOrders: an order is lost .*;TestStock: the stock is negative ' "$work/xml"
 untested=$(sed -n '/<h3>Not tested/,/<.ul>/s/^<li>//p' "$first")
 equal 'JUnit has the same untested things' "$(sed 's/&#10;/\n/g' "$work/xml" | sed -n 's/.*not tested: //p')" "$untested"
 equal 'and so has the job summary' "$(sed -n 's/^not tested: //p' "$work/step")" "$untested"
@@ -85,4 +87,13 @@ for how in 'cp -r' 'ln -s'; do
 done
 simrun -q -html /dev/fd/3 false 3>&1 >/dev/null | cat >piped.html
 equal 'a pipe gets a page without links' "$(tail -n 1 piped.html) $(links piped.html)" '</html> 0 0'
+simrun -seeds 1-2 -html /dev/stdout false >stdout.html
+equal 'the closing text does not overwrite a page on standard output' "$(sed -n '1p;$p' stdout.html | xargs)" '<!doctype html> </html>'
+
+mkdir masked
+# shellcheck disable=SC2016 # the guest expands it
+capture simrun -seed 1 -env API_KEY=madeup4x9q -html masked/r.html sh -c 'echo "got $API_KEY"; exit 1'
+says "a copy has the guest's output" 'got madeup' masked/r.html.runs/1/report.html
+capture simrun pack -mask masked .simrun/seed-1
+clean 'pack -mask reaches the copies' "$(grep -rl madeup masked)"
 done_testing
