@@ -2,7 +2,7 @@
 # Runs and CPU seconds to each thread bug, for simrun hunt, for -preempt default and for native repetition.
 # Each cell is the median of STARTS (5) searches. A search ends after RUNS (300) runs, or natively after NATIVE_SECONDS (2).
 # FEEDBACK is the value of -feedback for the hunts; with it, only they are measured.
-# bench/races.sh [NAME...]: prints the table of bench/README.md.
+# bench/races.sh [NAME...]: prints a table in Markdown.
 set -eu
 cd "$(dirname "$0")/.."
 top=$PWD
