@@ -130,7 +130,9 @@ void pass_random_cause(struct shrinker *s)
 	if (shrinker_needs_fault(s) || shrinker_needs_stall(s))
 		return;
 	if (!order_is_irrelevant(s)) {
-		if (s->causes.n && s->best.cfg.preempt == PREEMPT_OFF)
+		const bool needs_policy = s->order.plainer_tried && s->best.cfg.sched != SCHED_POLICY_FIFO;
+
+		if ((s->causes.n || needs_policy) && s->best.cfg.preempt == PREEMPT_OFF)
 			try_behind_schedule(s);
 		return;
 	}

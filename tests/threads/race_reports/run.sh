@@ -100,6 +100,15 @@ no_conflict() {
 	capture simrun "$@" sh -c "$script" none
 	capture simrun "$@" sh -c "$script" "$(sed -n 's/^number //p' "$out_file")"
 	answers 1 'random numbers behind a switch are named' '^  may depend on random numbers instead' simrun shrink seed-1
+
+	# This one needs one order of 24 lines, which no few switches give.
+	# shellcheck disable=SC2016
+	script='n=$({ for p in a b c; do for i in 1 2 3 4 5 6 7 8; do echo $p; done & done; wait; head -c2 /dev/urandom; } | cksum)
+		[ "$n" != "$0" ] && echo number $n'
+	capture simrun -sched random sh -c "$script" none
+	capture simrun -sched random sh -c "$script" "$(sed -n 's/^number //p' "$out_file")"
+	answers 1 'so are those behind a random schedule' '^  may depend on random numbers instead' simrun shrink seed-1
+	says 'which no switch replaces' 'does not fail with -sched fifo'
 }
 
 go_locks() {
