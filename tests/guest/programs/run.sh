@@ -9,6 +9,9 @@
 # be the same; if they are not, it runs with nothing changed, and with each change by itself, to name the one that matters.
 # tests/guest/programs/skip.tsv (name, reason) is the visible list of programs that are left out. Status 77 natively means that the
 # host lacks something: the program must still pass under simrun, and counts as skipped.
+#
+# GUEST_LIGHT=1 is for an emulated machine, where a syscall takes milliseconds and a process a tenth of a second. Each program
+# must pass with seed 1 and -check, which runs it twice and compares the hashes. It runs natively only to diagnose a failure.
 set -u
 cd "$(dirname "$0")/../../.." || exit 1
 simrun=$(realpath "${SIMRUN:-./simrun}")
@@ -16,12 +19,18 @@ guests=$PWD/build/tests/guest
 limit=${GUEST_TIMEOUT:-60} # seconds of real time for one run of one program
 # In a default container these fail natively. They must still pass under simrun.
 refused_by_containers=(prctl_arch proc_clone_flags proc_kcmp proc_peer thread_own_tables time_adjust unix_credentials)
+light=${GUEST_LIGHT-}
+# These make syscalls until 10 to 200 ms have passed. With GUEST_LIGHT a syscall takes more virtual time, so they make fewer.
+wait_with_syscalls=(info_usage sig_main_thread sig_nested thread_cancel thread_exit_group thread_yield_spin
+	time_cpu_sleep time_cpu_timers)
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 130' INT TERM
 skips=$tmp/skips
 { cat tests/guest/programs/skip.tsv; sed -n 's/^guest\t//p' "tests/skip-$(uname -m).tsv" 2> /dev/null; } > "$skips"
-gcc -O2 -o "$tmp/alarms" tests/lib/alarms.c || exit 1
+[ -n "$light" ] || gcc -O2 -o "$tmp/alarms" tests/lib/alarms.c || exit 1
+echo 'lower content' > "$tmp/lower.txt"
+touch -d @1000000000 "$tmp/lower.txt"
 
 # Natively sockets live in a network of their own, where that is allowed: no other's ports, no way out.
 private=()
@@ -31,11 +40,9 @@ fi
 
 # A directory with the program and the file that file_copy_up expects to be there before the run.
 fresh_dir() { # DIR NAME
-	rm -rf "$1"
+	[ ! -e "$1" ] || rm -rf "$1"
 	mkdir -p "$1"
-	cp -p "$guests/$2" "$1/"
-	echo 'lower content' > "$1/lower.txt"
-	touch -d @1000000000 "$1/lower.txt"
+	cp -p "$guests/$2" "$tmp/lower.txt" "$1/"
 }
 
 diagnose() { # WHAT LABEL
@@ -45,13 +52,17 @@ diagnose() { # WHAT LABEL
 
 # One run under simrun. The changes of what must not matter are words among env, cpu, cwd, load, alarms.
 sim() { # LABEL SEED CHANGE...
-	local label=$1 seed=$2 dir=$work/dir rc=0 prefix=() faults=()
+	local label=$1 seed=$2 dir=$work/dir rc=0 prefix=() faults=() options=(-json "$work/$1.json")
 	shift 2
 	# How tests/guest/programs/lan.h silences its peer.
 	case $name in lan_*)
 		faults=(-fault 'partition:on=driver,call=access,path=/lan-partition,groups=driver|peer,for=1h'
 			-fault 'power:on=driver,call=access,path=/lan-power,node=peer,downtime=1h') ;;
 	esac
+	if [ -n "$light" ]; then
+		options=(-check)
+		[[ " ${wait_with_syscalls[*]} " != *" $name "* ]] || options+=(-syscall-cost 50us)
+	fi
 	case " $* " in *" cwd "*) dir="$work/quite another/directory/with a longer name" ;; esac
 	fresh_dir "$dir" "$name"
 	case " $* " in *" env "*)
@@ -63,17 +74,20 @@ sim() { # LABEL SEED CHANGE...
 	case " $* " in *" load "*) prefix=("$PWD/tests/lib/load.sh" "${prefix[@]}") ;; esac
 	(
 		cd "$dir" || exit 1
-		exec "${prefix[@]}" env -u SIMRUN_NATIVE timeout -k 5 "$limit" \
-			"$simrun" -faults none "${faults[@]}" -seed "$seed" -at /sim -json "$work/$label.json" "./$name"
+		unset SIMRUN_NATIVE
+		exec "${prefix[@]}" timeout -k 5 "$limit" \
+			"$simrun" -faults none "${faults[@]}" -seed "$seed" -at /sim "${options[@]}" "./$name"
 	) > "$work/$label.out" 2>&1 < /dev/null || rc=$?
 	if [ "$rc" -ne 0 ] || ! grep -qx ok "$work/$label.out"; then
 		diagnose "$label: status $rc" "$label"
 		return 1
 	fi
 	# The host's speed decides whether simrun records a busy-wait site. The hash must not depend on that.
-	rm -f "$dir/.simrun/sites.json" "$dir/.simrun/.gitignore"
-	rmdir "$dir/.simrun" 2> /dev/null
-	if [ "$(cat "$dir/lower.txt")" != 'lower content' ] || [ "$(find "$dir" | wc -l)" != 3 ]; then
+	if [ -e "$dir/.simrun" ]; then
+		rm -f "$dir/.simrun/sites.json" "$dir/.simrun/.gitignore"
+		rmdir "$dir/.simrun" 2> /dev/null
+	fi
+	if [ "$(< "$dir/lower.txt")" != 'lower content' ] || [ "$(find "$dir" -printf x)" != xxx ]; then
 		diagnose "$label: the run changed files outside its view" "$label"
 		return 1
 	fi
@@ -100,15 +114,7 @@ runs_agree() { # LABEL LABEL
 	return 1
 }
 
-# Prints the diagnosis; 0 passed.
-run_one() { # NAME
-	name=$1
-	work=$tmp/$name
-	mkdir -p "$work"
-	if ! [ -x "$guests/$name" ]; then
-		echo "# $guests/$name is not built: make guests"
-		return 1
-	fi
+run_natively() {
 	fresh_dir "$work/native" "$name"
 	local rc=0
 	(
@@ -126,6 +132,22 @@ run_one() { # NAME
 		diagnose "natively: status $rc" natively
 		return 1
 	fi
+}
+
+# Prints the diagnosis; 0 passed.
+run_one() { # NAME
+	name=$1
+	work=$tmp/$name
+	if ! [ -x "$guests/$name" ]; then
+		echo "# $guests/$name is not built: make guests"
+		return 1
+	fi
+	if [ -n "$light" ]; then
+		sim twice 1 && return 0
+		run_natively && echo '# it does not fail natively'
+		return 1
+	fi
+	run_natively || return 1
 	sim first 1 && sim seed2 2 || return 1
 	# The second run with one seed, with all that must not matter changed at once; if it differs, one by one.
 	if sim changed 1 env cpu cwd load alarms && runs_agree first changed; then
@@ -176,14 +198,14 @@ emit() { # the next result, in order
 }
 
 for n in "${names[@]}"; do
-	if grep -qP "^$n\t" "$skips" 2> /dev/null; then
+	if [[ $'\n'$(< "$skips") = *$'\n'"$n"$'\t'* ]]; then
 		pids+=(skip)
 	else
 		run_one "$n" > "$tmp/$n.tap" 2>&1 &
 		pids+=($!)
 	fi
-	# At most two at once.
-	while [ $((${#pids[@]} - printed)) -ge 2 ]; do
+	# At most two at once. An emulator pays for each context switch.
+	while [ $((${#pids[@]} - printed)) -ge $((${#light} ? 1 : 2)) ]; do
 		emit
 	done
 done

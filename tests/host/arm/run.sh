@@ -2,7 +2,7 @@
 # Cross-compiles simrun for 64-bit Arm, and tests it under QEMU. Prints TAP. The host is x86-64, and has built its own simrun.
 #
 #   tests/host/arm/run.sh build                     only compile and link, with warnings as errors
-#   tests/host/arm/run.sh guests [NAME...]          the guest programs; SAMPLE selects some
+#   tests/host/arm/run.sh guests [-16k] [NAME...]   the guest programs, with GUEST_LIGHT; SAMPLE selects some
 #   tests/host/arm/run.sh [-16k] [-plain] PART...   doctor waits refusals pins readme shop go python node java
 #                                                   sources snapshots carriers stacks jvm flaky sdks packages
 #
@@ -43,15 +43,22 @@ build)
 	;;
 guests)
 	shift
-	if [ $# = 0 ]; then build guests; else build "${@/#/build/arm/tests/guest/}"; fi
-	"$here/boot.sh" env GUEST_TIMEOUT=900 LOAD_NICE=10 SAMPLE="${SAMPLE:-1/1}" tests/guest/programs/run.sh "$@"
+	options=() targets=()
+	[ "${1-}" != -16k ] || { options=(-16k) && shift; }
+	for name; do
+		grep -qP "^guest\t$name\t" "$top/tests/skip-aarch64.tsv" || targets+=("build/arm/tests/guest/$name")
+	done
+	build "${targets[@]:-guests}"
+	# QEMU is faster without SVE and pointer authentication, and translates a library again for each address that it gets.
+	VM_CPU=${VM_CPU:-neoverse-n1} "$here/boot.sh" "${options[@]}" setarch -R \
+		env GUEST_LIGHT=1 GUEST_TIMEOUT="${GUEST_TIMEOUT:-300}" SAMPLE="${SAMPLE:-1/1}" tests/guest/programs/run.sh "$@"
 	exit
 	;;
 esac
 options=() sandbox=namespaces
 [ "${1-}" != -16k ] || { options+=(-16k) && shift; }
 [ "${1-}" != -plain ] || { options+=(-user) && sandbox=plain && shift; }
-[ $# -gt 0 ] || { echo 'usage: tests/host/arm/run.sh build | guests [NAME...] | [-16k] [-plain] PART...' >&2 && exit 2; }
+[ $# -gt 0 ] || { echo 'usage: tests/host/arm/run.sh build | guests [-16k] [NAME...] | [-16k] [-plain] PART...' >&2 && exit 2; }
 build build/arm/tests/guest/thread_create_join
 for part; do
 	case $part in
