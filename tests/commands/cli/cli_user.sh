@@ -11,6 +11,6 @@ fi
 home=$(mktemp -d /tmp/simrun-user-XXXXXX)
 trap 'rm -rf "$home"' EXIT
 cp "${SIMRUN:-build/simrun}" "$home/simrun" &&
-	cp --parents tests/commands/cli/cli.sh tests/lib/{tap,command}.sh tests/guest/programs/{thread/thread_idle.c,guest.h} "$home" &&
+	cp --parents tests/commands/cli/cli.sh tests/lib/{tap,command}.sh tests/guest/programs/{thread/thread_idle.c,guest.h,machine.h} "$home" &&
 	chown -R 65534:65534 "$home" &&
 	setpriv --reuid=65534 --regid=65534 --clear-groups env "SIMRUN=$home/simrun" "HOME=$home" USER=nobody "$home/tests/commands/cli/cli.sh"

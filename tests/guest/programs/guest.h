@@ -28,6 +28,7 @@
 
 #define NS_PER_S INT64_C(1000000000)
 #define NS_PER_MS INT64_C(1000000)
+#define PAGE ((long)getpagesize())
 
 #define CHECK(c) ((c) ? (void)0 : guest_fail(__FILE__, __LINE__, #c))
 
@@ -103,6 +104,13 @@ static inline bool native(void)
 	const char *v = getenv("SIMRUN_NATIVE");
 
 	return v && *v;
+}
+
+/* A pipe holds 16 pages. Those of a simulated pipe always have 4 KiB. */
+static inline void needs_pipes_of_64k(void)
+{
+	if (native() && PAGE != 4096)
+		guest_skip("this host's pipes are larger than 64 KiB");
 }
 
 static inline int64_t clock_ns(clockid_t id)

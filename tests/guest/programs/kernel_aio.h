@@ -3,6 +3,7 @@
 #define TESTS_KERNEL_AIO_H
 
 #include "guest.h"
+#include "machine.h"
 
 #include <linux/aio_abi.h>
 #include <poll.h>
@@ -97,7 +98,8 @@ static inline struct io_event reap(aio_context_t context)
 	struct io_event event;
 
 	while (__atomic_load_n(&ring->tail, __ATOMIC_ACQUIRE) == ring->head)
-		;
+		if (!MAY_SPIN)
+			nap_ms(100);
 	event = ring->events[ring->head];
 	__atomic_store_n(&ring->head, (ring->head + 1) % ring->slots, __ATOMIC_RELEASE);
 	return event;

@@ -3,6 +3,7 @@
 #define TESTS_MACHINE_H
 
 #include <stdint.h>
+#include <string.h>
 
 #ifdef __x86_64__
 #define MACHINE "x86_64"
@@ -13,6 +14,11 @@
 #define ILLEGAL_CODE ILL_ILLOPN
 #define BREAKPOINT "int3"
 #define SPIN_HINT "pause"
+#define MAY_SPIN 1
+#define ELF_MACHINE EM_X86_64
+#define VDSO_PREFIX "__vdso_"
+#define RAW_CLONE(flags, parent_tid, child_tid) syscall(SYS_clone, flags, 0, parent_tid, child_tid, 0)
+#define IS_PAGE_SIZE(n) ((n) == 4096)
 
 static inline uint64_t read_counter(void)
 {
@@ -27,6 +33,11 @@ static inline uint64_t read_counter(void)
 #define ILLEGAL_CODE ILL_ILLOPC
 #define BREAKPOINT "brk #0"
 #define SPIN_HINT "yield"
+#define MAY_SPIN 0 /* simrun cannot preempt a busy wait */
+#define ELF_MACHINE EM_AARCH64
+#define VDSO_PREFIX "__kernel_"
+#define RAW_CLONE(flags, parent_tid, child_tid) syscall(SYS_clone, flags, 0, parent_tid, 0, child_tid)
+#define IS_PAGE_SIZE(n) ((n) == 4096 || (n) == 16384 || (n) == 65536)
 
 static inline uint64_t read_counter(void)
 {
@@ -36,5 +47,11 @@ static inline uint64_t read_counter(void)
 	return value;
 }
 #endif
+
+static inline void copy_code(void *to, const void *code, size_t size)
+{
+	memcpy(to, code, size);
+	__builtin___clear_cache(to, (char *)to + size);
+}
 
 #endif

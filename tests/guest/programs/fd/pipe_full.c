@@ -24,6 +24,7 @@ int main(void)
 	char buf[8192];
 	long total = 0;
 
+	needs_pipes_of_64k();
 	memset(big, 'z', sizeof big);
 	OK(pipe2(p, O_NONBLOCK));
 	CHECK_EQ(fcntl(p[0], F_GETPIPE_SZ), 65536);

@@ -38,6 +38,7 @@ int main(void)
 	int p[2];
 	static char big[65536];
 
+	needs_pipes_of_64k();
 	OK(pipe(p));
 	CHECK_EQ(events(p[0], POLLIN, 0), 0);
 	CHECK_EQ(events(p[1], POLLOUT, 0), POLLOUT);

@@ -29,6 +29,7 @@ int main(void)
 	off_t off = 0;
 	loff_t from = 100, to = 7;
 
+	needs_pipes_of_64k();
 	workdir();
 	for (int i = 0; i < SIZE; i++)
 		data[i] = (char)(i * 7 + i / 251);

@@ -10,10 +10,10 @@ int main(void)
 	char line[PATH_MAX + 100], perms[8], path[PATH_MAX];
 	int program = 0, heap = 0, stack = 0, mine = 0, readonly = 0;
 	void *volatile block = malloc(1000);
-	char *map = mmap(NULL, 3 * 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	char *map = mmap(NULL, 3 * PAGE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
 	CHECK(map != MAP_FAILED);
-	OK(mprotect(map + 4096, 4096, PROT_READ));
+	OK(mprotect(map + PAGE, PAGE, PROT_READ));
 	FILE *f = fopen("/proc/self/maps", "r");
 	CHECK(f);
 	while (fgets(line, sizeof line, f)) {
@@ -30,8 +30,8 @@ int main(void)
 			stack += strcmp(path, "[stack]") == 0;
 		if ((uintptr_t)map >= lo && (uintptr_t)map < hi)
 			mine += strcmp(perms, "rw-p") == 0;
-		if ((uintptr_t)(map + 4096) == lo)
-			readonly += hi - lo == 4096 && strcmp(perms, "r--p") == 0;
+		if ((uintptr_t)(map + PAGE) == lo)
+			readonly += hi == lo + PAGE && strcmp(perms, "r--p") == 0;
 	}
 	fclose(f);
 	CHECK_EQ(program, 1);

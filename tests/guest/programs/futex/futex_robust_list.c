@@ -1,5 +1,6 @@
 /* get_robust_list and set_tid_address: the library's list is there; clear_child_tid is zeroed and woken at the end. */
 #include "guest.h"
+#include "machine.h"
 
 #include <linux/futex.h>
 #include <linux/sched.h>
@@ -21,7 +22,7 @@ int main(void)
 	int *tid = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	CHECK(tid != MAP_FAILED);
 	*tid = -1;
-	pid_t pid = (pid_t)syscall(SYS_clone, CLONE_CHILD_CLEARTID | CLONE_CHILD_SETTID | SIGCHLD, 0, NULL, tid, 0);
+	pid_t pid = (pid_t)RAW_CLONE(CLONE_CHILD_CLEARTID | CLONE_CHILD_SETTID | SIGCHLD, NULL, tid);
 	if (pid == 0) {
 		nap_ms(20);
 		_exit(0);

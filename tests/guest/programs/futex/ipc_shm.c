@@ -45,24 +45,25 @@ static void keys(void)
 
 static void attaching(void)
 {
-	int id = OK(shmget(IPC_PRIVATE, 10000, 0600));
+	const long size = 2 * PAGE + 1808;
+	int id = OK(shmget(IPC_PRIVATE, size, 0600));
 	char *p = shmat(id, NULL, 0), *q;
 
 	CHECK(p != (void *)-1);
-	CHECK_EQ((uintptr_t)p % 4096, 0);
-	for (int i = 0; i < 10000; i++)
+	CHECK_EQ((uintptr_t)p % PAGE, 0);
+	for (int i = 0; i < size; i++)
 		CHECK_EQ(p[i], 0);
 	strcpy(p, "hello");
-	p[9999] = 'x';
+	p[size - 1] = 'x';
 	q = shmat(id, NULL, SHM_RDONLY);
 	CHECK(q != (void *)-1 && q != p);
-	CHECK(!strcmp(q, "hello") && q[9999] == 'x');
-	CHECK_ERR(mprotect(q, 4096, PROT_READ | PROT_WRITE), EACCES);
+	CHECK(!strcmp(q, "hello") && q[size - 1] == 'x');
+	CHECK_ERR(mprotect(q, PAGE, PROT_READ | PROT_WRITE), EACCES);
 	CHECK_EQ(stat_of(id).shm_nattch, 2);
 	CHECK_EQ(stat_of(id).shm_lpid, getpid());
 	CHECK(stat_of(id).shm_atime != 0);
 	CHECK_EQ(stat_of(id).shm_dtime, 0);
-	CHECK_ERR(shmdt(p + 4096), EINVAL);
+	CHECK_ERR(shmdt(p + PAGE), EINVAL);
 	CHECK_ERR(shmdt(p + 1), EINVAL);
 	OK(shmdt(p));
 	CHECK_ERR(shmdt(p), EINVAL);
@@ -86,7 +87,7 @@ static void attaching(void)
 	OK(shmdt(p));
 
 	/* munmap detaches as well. */
-	OK(munmap(q, 12288));
+	OK(munmap(q, 3 * PAGE));
 	CHECK_EQ(stat_of(id).shm_nattch, 0);
 	OK(shmctl(id, IPC_RMID, NULL));
 	CHECK_EQ((intptr_t)shmat(id, NULL, 0), -1);
@@ -124,7 +125,7 @@ static void removal(void)
 
 static void settings(void)
 {
-	int id = OK(shmget(IPC_PRIVATE, 5000, 0600));
+	int id = OK(shmget(IPC_PRIVATE, PAGE + 904, 0600));
 	struct shmid_ds ds = stat_of(id);
 	struct shm_info used;
 	struct shminfo limits;

@@ -1,5 +1,6 @@
-/* The vDSO is there: AT_SYSINFO_EHDR points to an ELF image with __vdso_clock_gettime, which agrees with the call. */
+/* The vDSO is there: AT_SYSINFO_EHDR points to an ELF image with clock_gettime, which agrees with the call. */
 #include "guest.h"
+#include "machine.h"
 
 #include <elf.h>
 #include <link.h>
@@ -47,7 +48,7 @@ int main(void)
 	CHECK(base);
 	CHECK(memcmp(base, ELFMAG, SELFMAG) == 0);
 	int (*gettime)(clockid_t, struct timespec *) =
-		(int (*)(clockid_t, struct timespec *))(uintptr_t)symbol(base, "__vdso_clock_gettime");
+		(int (*)(clockid_t, struct timespec *))(uintptr_t)symbol(base, VDSO_PREFIX "clock_gettime");
 	if (!gettime)
 		return native() ? guest_ok() : 1;
 	for (int i = 0; i < 20; i++) {

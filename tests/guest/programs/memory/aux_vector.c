@@ -11,7 +11,7 @@ int main(int argc, char **argv)
 {
 	Elf64_auxv_t v[64];
 
-	CHECK_EQ(getauxval(AT_PAGESZ), 4096);
+	CHECK(IS_PAGE_SIZE(getauxval(AT_PAGESZ)));
 	CHECK_EQ(getauxval(AT_PAGESZ), sysconf(_SC_PAGESIZE));
 	CHECK_EQ(getauxval(AT_CLKTCK), 100);
 	CHECK_EQ(getauxval(AT_UID), getuid());

@@ -4,8 +4,6 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-enum { PAGE = 4096 };
-
 static void without_a_limit(void *arg)
 {
 	struct rlimit none = {0, 0};

@@ -25,7 +25,7 @@ static long pages(const char *path, int field)
 	slurp(path, text, sizeof text);
 	while (--field)
 		at = strchr(at, ' ') + 1;
-	return strtol(at, NULL, 10) * 4096;
+	return strtol(at, NULL, 10) * PAGE;
 }
 
 static long resident(void)
@@ -69,7 +69,7 @@ static volatile char *map(long size)
 /* A page counts although it holds only zeros. */
 static void *fill(volatile char *p, long size)
 {
-	for (long i = 0; i < size; i += 4096)
+	for (long i = 0; i < size; i += PAGE)
 		p[i] = 0;
 	return (void *)(uintptr_t)p;
 }
@@ -80,7 +80,7 @@ static void follows_use(void)
 	volatile char *p = map(AREA);
 	void *area;
 
-	for (long i = 0; i < AREA; i += 4096)
+	for (long i = 0; i < AREA; i += PAGE)
 		CHECK_EQ(p[i], 0);
 	NEAR(resident(), before);
 	area = fill(p, AREA);
@@ -98,7 +98,7 @@ static void follows_use(void)
 static void frees_lazily(void)
 {
 	char *p = fill(map(AREA), AREA);
-	void *shared = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	void *shared = mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
 	p[0] = 1;
 	OK(madvise(p, AREA, MADV_FREE));
@@ -107,10 +107,10 @@ static void frees_lazily(void)
 		CHECK_EQ(kilobytes("/proc/self/smaps_rollup", "\nLazyFree:"), 0);
 		CHECK(resident() > AREA);
 	}
-	CHECK_ERR(madvise(p + 1, 4096, MADV_FREE), EINVAL);
-	CHECK_ERR(madvise(shared, 4096, MADV_FREE), EINVAL);
+	CHECK_ERR(madvise(p + 1, PAGE, MADV_FREE), EINVAL);
+	CHECK_ERR(madvise(shared, PAGE, MADV_FREE), EINVAL);
 	OK(munmap(p, AREA));
-	CHECK_ERR(madvise(p, 4096, MADV_FREE), ENOMEM);
+	CHECK_ERR(madvise(p, PAGE, MADV_FREE), ENOMEM);
 }
 
 /* A process that has asked very often still sees growth within memory that it mapped long ago. */

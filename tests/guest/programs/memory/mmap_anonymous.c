@@ -3,8 +3,6 @@
 
 #include <sys/mman.h>
 
-enum { PAGE = 4096 };
-
 int main(void)
 {
 	char *p = mmap(NULL, 10 * PAGE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);

@@ -3,8 +3,6 @@
 
 #include <sys/mman.h>
 
-enum { PAGE = 4096 };
-
 int main(void)
 {
 	char buf[16];

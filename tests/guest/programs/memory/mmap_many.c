@@ -3,8 +3,6 @@
 
 #include <sys/mman.h>
 
-#define PAGE ((size_t)4096)
-
 static void check(char *p, size_t pages, bool mapped)
 {
 	unsigned char resident[3];

@@ -3,7 +3,7 @@
 
 #include <sys/mman.h>
 
-enum { PAGE = 4096, RW = PROT_READ | PROT_WRITE };
+enum { RW = PROT_READ | PROT_WRITE };
 
 static char *map(int fd, int prot, int flags)
 {

@@ -118,6 +118,7 @@ int main(void)
 {
 	int p[2];
 
+	needs_pipes_of_64k();
 	on_signal(SIGALRM, handler, SA_RESTART);
 	OK(pipe(p));
 	never_restarted(p[0]);

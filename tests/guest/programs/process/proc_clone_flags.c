@@ -1,5 +1,6 @@
 /* The clone calls themselves: SETTID flags, exit signals other than SIGCHLD, shared descriptors and memory. */
 #include "guest.h"
+#include "machine.h"
 
 #include <linux/sched.h>
 #include <sched.h>
@@ -22,7 +23,7 @@ int main(void)
 	int st;
 
 	/* fork-like, with both tids stored. */
-	pid_t pid = (pid_t)syscall(SYS_clone, CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | SIGCHLD, 0, &ptid, &ctid, 0);
+	pid_t pid = (pid_t)RAW_CLONE(CLONE_PARENT_SETTID | CLONE_CHILD_SETTID | SIGCHLD, &ptid, &ctid);
 	if (pid == 0)
 		_exit(ctid == (pid_t)syscall(SYS_getpid) ? 0 : 1);
 	CHECK_EQ(ptid, pid);

@@ -5,7 +5,7 @@
 #include <sys/syscall.h>
 #include <sys/uio.h>
 
-enum { PAGE = 4096, FAR = 60 };
+enum { FAR = 60 };
 
 static int ready[2], done[2];
 static char *area; /* at one address in both, private to each */

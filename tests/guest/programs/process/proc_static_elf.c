@@ -1,5 +1,6 @@
 /* A static executable without any library, no vDSO use: a handful of instructions. */
 #include "guest.h"
+#include "machine.h"
 
 #include <elf.h>
 #include <stddef.h>
@@ -13,6 +14,7 @@ struct image {
 int main(void)
 {
 	/* write(1, argv[0], 4); exit_group(getpid() ? 21 : 0) */
+#ifdef __x86_64__
 	static const unsigned char code[] = {
 		0xb8, 1,    0,    0,    0,          /* mov eax, SYS_write */
 		0xbf, 1,    0,    0,    0,          /* mov edi, 1 */
@@ -28,11 +30,26 @@ int main(void)
 		0xb8, 231,  0,    0,    0,          /* mov eax, SYS_exit_group */
 		0x0f, 0x05,                         /* syscall */
 	};
+#else
+	static const uint32_t code[] = {
+		0xd2800020, /* mov x0, 1 */
+		0xf94007e1, /* ldr x1, [sp, 8]: argv[0] */
+		0xd2800082, /* mov x2, 4 */
+		0xd2800808, /* mov x8, SYS_write */
+		0xd4000001, /* svc 0 */
+		0xd2801588, /* mov x8, SYS_getpid */
+		0xd4000001, /* svc 0 */
+		0xb4000040, /* cbz x0, +8 */
+		0xd28002a0, /* mov x0, 21 */
+		0xd2800bc8, /* mov x8, SYS_exit_group */
+		0xd4000001, /* svc 0 */
+	};
+#endif
 	struct image im = {
 		.e = {
 			.e_ident = {0x7f, 'E', 'L', 'F', ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
 			.e_type = ET_EXEC,
-			.e_machine = EM_X86_64,
+			.e_machine = ELF_MACHINE,
 			.e_version = EV_CURRENT,
 			.e_entry = 0x400000 + offsetof(struct image, code),
 			.e_phoff = offsetof(struct image, p),
@@ -47,7 +64,7 @@ int main(void)
 			.p_paddr = 0x400000,
 			.p_filesz = sizeof im,
 			.p_memsz = sizeof im,
-			.p_align = 0x1000,
+			.p_align = PAGE,
 		},
 	};
 	int p[2];

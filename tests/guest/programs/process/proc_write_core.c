@@ -5,7 +5,7 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-enum { PAGE = 4096, KINDS = 4 };
+enum { KINDS = 4 };
 
 static void dies(void *filter)
 {

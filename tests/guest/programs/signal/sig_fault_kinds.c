@@ -37,12 +37,12 @@ int main(void)
 
 	workdir();
 	int fd = file_with("f", "x");
-	char *p = mmap(NULL, 8192, PROT_READ, MAP_SHARED, fd, 0);
+	char *p = mmap(NULL, 2 * PAGE, PROT_READ, MAP_SHARED, fd, 0);
 	CHECK(p != MAP_FAILED);
 	CHECK_EQ(p[0], 'x');
-	CHECK_EQ(p[4095], 0);
+	CHECK_EQ(p[PAGE - 1], 0);
 	if (sigsetjmp(back, 1) == 0)
-		CHECK_EQ(*(volatile char *)(p + 4096), 0);
+		CHECK_EQ(*(volatile char *)(p + PAGE), 0);
 	CHECK_EQ(sig_seen, SIGBUS);
 	CHECK_EQ(code, BUS_ADRERR);
 	return guest_ok();

@@ -22,7 +22,7 @@ int main(void)
 	OK(sysinfo(&si));
 	CHECK(si.totalram * si.mem_unit >= 64u << 20 && si.freeram <= si.totalram);
 	CHECK(si.procs > 0 && si.uptime > 0);
-	CHECK_EQ(sysconf(_SC_PAGESIZE), 4096);
+	CHECK(IS_PAGE_SIZE(sysconf(_SC_PAGESIZE)));
 	CHECK(sysconf(_SC_NPROCESSORS_ONLN) > 0);
 	CHECK_EQ(sysconf(_SC_CLK_TCK), 100);
 	nap_ms(2000);

@@ -1,6 +1,8 @@
 /* Two hundred threads alive at once, and a queue that they work off. */
 #include "guest.h"
 
+#include <sys/param.h>
+
 enum { THREADS = 200, JOBS = 1000 };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -29,7 +31,7 @@ int main(void)
 	pthread_attr_t a;
 
 	PT(pthread_attr_init(&a));
-	PT(pthread_attr_setstacksize(&a, 64 * 1024));
+	PT(pthread_attr_setstacksize(&a, MAX(64 * 1024, PTHREAD_STACK_MIN)));
 	for (int i = 0; i < THREADS; i++)
 		PT(pthread_create(&t[i], &a, worker, NULL));
 	for (int i = 0; i < JOBS; i++) {
