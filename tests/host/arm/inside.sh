@@ -126,10 +126,10 @@ simrun.put(1, "x", "new").ok()
 simrun.get(2, "x").ok("")'
 }
 
-# The programs are cross-compiled, so make must take them as they are (-o).
+# The programs are cross-compiled, so make must take them as they are (-o). Without ASLR, QEMU translates each tool only once.
 part_packages() {
 	ldconfig
-	exits 0 'the package and the archive are built' make -s -C "$top" DISTDIR="$PWD" \
+	exits 0 'the package and the archive are built' setarch -R make -s -C "$top" DISTDIR="$PWD" \
 		-o build/simrun -o build/relocatable/simrun -o build/sdk/libsimrun.a -o build/write-schema deb bindist
 	answers 0 'the package is for Arm' '^Architecture: arm64' dpkg-deb --field simrun_*_arm64.deb
 	says 'and names its libraries' '^Depends: .*libseccomp2'
