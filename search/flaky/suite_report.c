@@ -389,7 +389,7 @@ static void add_coverage(struct summary *s, const struct test_record *tests, con
 	add_gap(s, unhunted, "with threads or timers got no hunt");
 	add_gap(s, other_unhunted, "whose process has threads got no hunt");
 	if (!ARCH_X86_CODE)
-		strvec_add(&s->gaps, "switches in native code, which are not supported on " ARCH_NAME);
+		strvec_add(&s->gaps, UNTESTED_SWITCHES);
 }
 
 static void add_totals(struct reporter *r, const struct tally *tally, const size_t *counts, size_t n, size_t unhunted,
@@ -398,7 +398,7 @@ static void add_totals(struct reporter *r, const struct tally *tally, const size
 	struct buf *line = &r->summary.counts, *out = &r->totals;
 
 	if (!ARCH_X86_CODE)
-		buf_addf(out, "\nnot tested: switches in native code, which are not supported on " ARCH_NAME);
+		buf_addf(out, "\nnot tested: " UNTESTED_SWITCHES);
 	buf_addf(out, "\nnot hunted: %zu test%s using threads or timers", unhunted, plural(unhunted));
 	if (other_unhunted)
 		buf_addf(out, ", %zu other test%s whose process has threads", other_unhunted, plural(other_unhunted));

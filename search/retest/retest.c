@@ -1,5 +1,6 @@
 #include "search/retest/retest.h"
 
+#include "arch/arch.h"
 #include "base/mem.h"
 #include "engine/report/text/status_line.h"
 #include "run/host_files/epoch.h"
@@ -241,6 +242,8 @@ static void conclude(struct retest *r)
 	if (r->lacks_profile)
 		gap_add(&tally->gaps, GAP_NO_HUNT, "");
 	tally_gaps(tally, &r->gaps);
+	if (!ARCH_X86_CODE)
+		buf_adds(&r->gaps, UNTESTED_SWITCHES "\n");
 	if (tally->worst == STATUS_PASS && (tally_doubts(&r->close, &r->doubt) || tally_doubts(tally, &r->doubt)))
 		tally_worsen(tally, STATUS_UNKNOWN);
 	if (tally->signal)

@@ -107,7 +107,7 @@ static void print_tried(const struct retest *r, FILE *out)
 		fputc('\n', out);
 	}
 	if (!ARCH_X86_CODE)
-		fputs("  not tested: switches in native code, which are not supported on " ARCH_NAME "\n", out);
+		fputs("  not tested: " UNTESTED_SWITCHES "\n", out);
 }
 
 /* A pass says little if the faults that caused the failure hit nothing. */

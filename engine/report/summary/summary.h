@@ -116,6 +116,8 @@ void summary_add_sweep_limits(struct summary *s, const struct run_options *o, co
 void summary_add_verdict(struct summary *s, const struct tally *tally, const struct coverage *c);
 /* Adds each of the lines as a gap. `subject` may be NULL. */
 void summary_add_gaps(struct summary *s, const char *subject, const struct buf *lines);
+/* What every search leaves out without ARCH_X86_CODE. */
+#define UNTESTED_SWITCHES "switches in native code, which are not supported on " ARCH_NAME
 
 /* "run" or "seed". */
 const char *summary_unit(const struct summary *s);
