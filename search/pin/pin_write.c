@@ -167,6 +167,20 @@ static bool has_foreign_below(const struct paths *p, const char *dir)
 	return false;
 }
 
+/* Temporary files do not move with such a home, which containers often have. */
+static bool holds_temporary_files(const char *home, const char *tmpdir)
+{
+	const char *const dirs[] = {"/tmp", "/var/tmp", tmpdir};
+	size_t len = strlen(home);
+
+	while (len && home[len - 1] == '/')
+		len--;
+	for (size_t i = 0; i < ARRAY_LEN(dirs); i++)
+		if (dirs[i] && !strncmp(dirs[i], home, len) && (!dirs[i][len] || dirs[i][len] == '/'))
+			return true;
+	return false;
+}
+
 /* Returns a copy with placeholders, or NULL with *e. */
 static json_t *replace_paths(const json_t *pin, const struct subject *s, struct buf *notes, struct err *e)
 {
@@ -176,7 +190,7 @@ static json_t *replace_paths(const json_t *pin, const struct subject *s, struct 
 
 	add_rule(&p, s->rec.directory, strlen(s->rec.directory), PIN_DIR);
 	add_checkout_rule(&p, s->rec.directory);
-	if (home)
+	if (home && !holds_temporary_files(home, env_get(s->o.env.v, "TMPDIR")))
 		add_rule(&p, home, strlen(home), PIN_HOME);
 	copy = pin_map_strings(pin, make_portable, &p);
 	/* No run needs a path that only a cause mentions. */

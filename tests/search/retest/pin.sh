@@ -34,6 +34,17 @@ capture simrun pin seed-3 "$work/cause.json"
 says 'pin: a cause keeps its path' tools/python "$work/cause.json"
 silent 'pin: which no other machine needs' 'outside the checkout'
 
+pinned_path() { # HOME PATH
+	HOME=$1 capture simrun -seed 9 -env TMPDIR=/scratch/tmp false "$2"
+	capture simrun pin -f seed-9 "$work/home.json"
+	jq -r '.argv[1]' "$work/home.json"
+	rm -r .simrun/seed-9 "$work/home.json"
+}
+for row in /:/tmp/x /tmp:/tmp/x /var:/var/tmp/x /scratch:/scratch/tmp/x; do
+	equal "pin: a temporary file does not move with HOME=${row%:*}" "$(pinned_path "${row%:*}" "${row#*:}")" "${row#*:}"
+done
+equal 'pin: a home below /tmp moves' "$(pinned_path /tmp/me /tmp/me/x)" '${SIMRUN_HOME}/x'
+
 options='.config | del(.limits, .faults)'
 recorded=$(jq -S "$options" .simrun/seed-1/run.json)
 rm -r .simrun
