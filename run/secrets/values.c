@@ -13,8 +13,9 @@
 #include <unistd.h>
 
 #define PART_SUFFIX "_SECRET"
+#define ELLIPSIS "\xe2\x80\xa6"
 
-enum { SHORTEST_SHAPE = 5, SHORTEST_PREFIX = 12, SHORTEST_KEY_LINE = 20, SETTINGS_BYTES_MAX = 64 << 10 };
+enum { SHORTEST_SHAPE = 5, SHORTEST_PIECE = 12, SHORTEST_KEY_LINE = 20, SETTINGS_BYTES_MAX = 64 << 10 };
 
 /* ---- collecting ---- */
 
@@ -276,9 +277,10 @@ static size_t escaped_length(const char *text, char c)
 	return *rest == c || (slashes && c == '\n' && *rest == 'n') ? slashes + 1 : 0;
 }
 
-static size_t loose_length(const struct secret *x, const char *text)
+/* The length at `text` of the value from its byte `from` on, which may be escaped and cut short; or 0. */
+static size_t loose_length(const struct secret *x, size_t from, const char *text)
 {
-	size_t done = 0, length = 0;
+	size_t done = from, length = 0;
 
 	for (; done < x->length; done++) {
 		const char c = x->value[done];
@@ -288,7 +290,9 @@ static size_t loose_length(const struct secret *x, const char *text)
 			break;
 		length += n;
 	}
-	return done == x->length || (done >= SHORTEST_PREFIX && strchr("\"\\.\n<", text[length])) ? length : 0;
+	if (done == x->length)
+		return length;
+	return done - from >= SHORTEST_PIECE && strchr("\"\\.\n<[" ELLIPSIS, text[length]) ? length : 0;
 }
 
 struct secret *secrets_at(const struct secrets *s, const char *text, bool exact, size_t *n)
@@ -304,7 +308,7 @@ struct secret *secrets_at(const struct secrets *s, const char *text, bool exact,
 			continue;
 		length = !strncmp(text, x->value, x->length) ? x->length : 0;
 		if (!exact)
-			length = MAX(length, loose_length(x, text));
+			length = MAX(length, loose_length(x, 0, text));
 		if (length > *n) {
 			*n = length;
 			best = x;
@@ -351,6 +355,37 @@ void secrets_mask_values(struct secrets *s, struct buf *text)
 	mask_values(s, text, text->data);
 }
 
+static void mask_tail_at(struct secrets *s, const char *text, char *masked)
+{
+	for (size_t i = 0; i < s->n; i++) {
+		const struct secret *x = s->v[i];
+
+		for (size_t from = 1; is_sought(x) && from + SHORTEST_PIECE <= x->length; from++) {
+			const size_t n = loose_length(x, from, text);
+
+			if (n) {
+				secrets_named(s, x->name)->masked = true;
+				memset(masked, '*', n);
+			}
+		}
+	}
+}
+
+/* Test runners abbreviate a long value, as in "abc...xyz" and "abc[20 chars]xyz". */
+static void mask_tails(struct secrets *s, const struct buf *text, char *masked)
+{
+	static const char *const marks[] = {"...", ELLIPSIS, "\\u2026", " chars]"};
+	const char *end = text->data + text->len;
+
+	for (size_t i = 0; i < ARRAY_LEN(marks); i++) {
+		const size_t n = strlen(marks[i]);
+
+		for (const char *at = text->data; (at = memmem(at, (size_t)(end - at), marks[i], n)); at++)
+			if (strncmp(at + n, marks[i], n) != 0) /* a row of dots is common */
+				mask_tail_at(s, at + n, masked + (at + n - text->data));
+	}
+}
+
 /* A label alone is not enough in JSON or in a page's script, so the value must be a known one. */
 static void mask_labelled(struct secrets *s, const struct buf *text, char *masked)
 {
@@ -359,7 +394,7 @@ static void mask_labelled(struct secrets *s, const struct buf *text, char *maske
 	while (s->n && secret_scan_next(&scan)) {
 		for (size_t i = 0; i < s->n; i++) {
 			struct secret *x = s->v[i];
-			const size_t n = x->kept || x->kind != SECRET_VALUE ? 0 : loose_length(x, scan.value);
+			const size_t n = x->kept || x->kind != SECRET_VALUE ? 0 : loose_length(x, 0, scan.value);
 
 			if (n && !isalnum((unsigned char)scan.value[n])) {
 				x->masked = true;
@@ -377,6 +412,7 @@ bool secrets_mask(struct secrets *s, struct buf *text)
 	bool any;
 
 	mask_values(s, text, masked);
+	mask_tails(s, text, masked);
 	mask_labelled(s, text, masked);
 	while (secret_scan_next(&scan))
 		if (!secrets_is_kept(s, scan.value, scan.length))

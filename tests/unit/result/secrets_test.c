@@ -70,6 +70,28 @@ static void escaped_and_cut_values_are_masked(void **state)
 	secrets_clear(&s);
 }
 
+static void abbreviated_values_are_masked(void **state)
+{
+	static const char value[] = "abcdefghijklmnopqrstuvwxyz<ABCDEF";
+	static const char *const rows[][2] = {
+		{"'abcdefghijkl...uvwxyz<ABCDEF'", "'************...*************'"},
+		{"abcdefghijkl[9 chars]vwxyz&lt;ABCDEF", "************[9 chars]***************"},
+		{"\u2026cdefghijklmn\u2026", "\u2026************\u2026"},
+		{"...wxyz<ABCDEF ...", "...wxyz<ABCDEF ..."},
+	};
+	struct secrets s = {0};
+	struct buf text = {0};
+
+	secrets_add(&s, "A", value, strlen(value), SECRET_VALUE);
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		buf_adds(&text, rows[i][0]);
+		secrets_mask(&s, &text);
+		assert_string_equal(text.data, rows[i][1]);
+		buf_clear(&text);
+	}
+	secrets_clear(&s);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -77,6 +99,7 @@ int main(void)
 		cmocka_unit_test(files),
 		cmocka_unit_test(commands),
 		cmocka_unit_test(escaped_and_cut_values_are_masked),
+		cmocka_unit_test(abbreviated_values_are_masked),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
