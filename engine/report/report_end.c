@@ -244,6 +244,7 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 {
 	struct summary *s = &r->summary;
 	const char *dir = r->announces_page ? summary_first_dir(s) : NULL;
+	const bool names_page = dir || (r->announces_page && s->kind == SUMMARY_SUITE);
 	const bool text_first = page_files_shared_with(&r->page, r->raw); /* or it would overwrite the page */
 
 	if (r->silent)
@@ -256,7 +257,7 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 	if (r->many && !r->hunt && !r->own_text)
 		summary_add_sweep_limits(s, r->o, &r->faults, tally);
 	summary_add_verdict(s, tally, &r->coverage);
-	print_closing(r, tally, !text_first && write_page(r, tally, dir) && dir ? r->page.path : NULL);
+	print_closing(r, tally, !text_first && write_page(r, tally, dir) && names_page ? r->page.path : NULL);
 	fflush(r->out);
 	if (text_first) {
 		fflush(r->raw);

@@ -95,6 +95,7 @@ void progress_html(const struct progress *p, const char *unit, struct buf *out)
 	if (p->now.total[SERIES_FAILURES])
 		add_plot(p, SERIES_FAILURES, "failed", out);
 	if (p->now.total[SERIES_BEHAVIOURS])
-		add_plot(p, SERIES_BEHAVIOURS, "behaviours seen", out);
+		add_plot(p, SERIES_BEHAVIOURS,
+			 p->now.total[SERIES_BEHAVIOURS] == 1 ? "behaviour seen" : "behaviours seen", out);
 	buf_adds(out, "</div>\n");
 }

@@ -399,9 +399,12 @@ static void add_totals(struct reporter *r, const struct tally *tally, const size
 
 	if (!ARCH_X86_CODE)
 		buf_addf(out, "\nnot tested: " UNTESTED_SWITCHES);
-	buf_addf(out, "\nnot hunted: %zu test%s using threads or timers", unhunted, plural(unhunted));
+	if (unhunted)
+		buf_addf(out, "\nnot hunted: %zu test%s using threads or timers", unhunted, plural(unhunted));
 	if (other_unhunted)
-		buf_addf(out, ", %zu other test%s whose process has threads", other_unhunted, plural(other_unhunted));
+		buf_addf(out, "%s %zu %stest%s whose process has threads",
+			 unhunted ? "," : "\nnot hunted:", other_unhunted, unhunted ? "other " : "",
+			 plural(other_unhunted));
 	buf_addf(line, "%s%zu test%s: %zu passed", tally->signal ? "interrupted: " : "", n, plural(n),
 		 counts[TEST_PASSED]);
 	for (enum test_result result = 0; result < TEST_PASSED; result++)

@@ -418,7 +418,8 @@ static void describe_search(const struct hunt *h, struct reporter *r)
 		buf_addf(out, "shrinking and remedies took %" PRIu64 " further run%s\n", h->triage.runs,
 			 h->triage.runs == 1 ? "" : "s");
 	if (c->path)
-		buf_addf(out, "corpus %s: %" PRIu64 " records read, %" PRIu64 " added\n", c->path, c->loaded, c->added);
+		buf_addf(out, "corpus %s: %" PRIu64 " record%s read, %" PRIu64 " added\n", c->path, c->loaded,
+			 c->loaded == 1 ? "" : "s", c->added);
 	if (c->damaged)
 		buf_addf(out,
 			 "warning: %" PRIu64 " files of the corpus are damaged or not simrun's, and were ignored\n",

@@ -5,10 +5,13 @@
 #include "base/printable.h"
 #include "base/text.h"
 #include "engine/pack/folder.h"
+#include "run/result.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 /* The result that stands for the whole retest. It shares its memory with *r. */
@@ -31,6 +34,26 @@ static struct run_result shown_result(const struct retest *r)
 	return res;
 }
 
+/* Such runs may have ended before the stored failure could show. */
+static void add_other_failures(struct summary *summary, const struct retest *r)
+{
+	struct buf lines = {0};
+
+	for (size_t i = 0; i < r->groups.n; i++) {
+		const struct run_result *res = &r->failures[i].res;
+		const uint64_t count = r->groups.v[i].count;
+
+		if (r->failures[i].counts)
+			continue;
+		buf_addf(&lines, "%" PRIu64 " run%s ended with another failure: %s: ", count, count == 1 ? "" : "s",
+			 verdict_class_name(res->cls));
+		printable_add(&lines, res->message, strcspn(res->message, "\n"));
+		buf_addc(&lines, '\n');
+	}
+	summary_add_gaps(summary, r->name, &lines);
+	buf_clear(&lines);
+}
+
 /* One test case, whose name stays the same whichever neighbour fails. */
 static void add_test(struct summary *summary, const struct retest *r)
 {
@@ -46,6 +69,7 @@ static void add_test(struct summary *summary, const struct retest *r)
 	}
 	summary_add_run_as_test(summary, &shown, shown.command.data)->group = xstrdup(r->name);
 	summary_add_gaps(summary, r->name, &r->gaps);
+	add_other_failures(summary, r);
 	buf_clear(&shown.command);
 }
 

@@ -22,7 +22,7 @@ flaky_find() { # NAME COMMAND...
 	opens "$1"
 	accepted "$1" 'known by find.pin.json' flaky -shrink 4 "${budget[@]}" "${@:2}"
 	continues "$1" "$work/flaky-corpus" flaky "${@:2}"
-	says "$1: its corpus is read" 'corpus .*: [1-9][0-9]* records read'
+	says "$1: its corpus is read" 'corpus .*: [1-9][0-9]* records? read'
 }
 
 if [ -n "${EVERY_FIND-}" ]; then

@@ -23,7 +23,7 @@ hunted 'a power loss' '.[1].faults | length > 0' -timeout 5m -corpus "$work/corp
 accepted 'a power loss' 'known, in ' hunt -runs 40 "${unsynced[@]}"
 records=("$work"/corpus/*/*.json)
 continues 'a power loss' "$work/corpus" hunt "${unsynced[@]}"
-says 'every record of the corpus is read' "^corpus .*: ${#records[@]} records read"
+says 'every record of the corpus is read' "^corpus .*: ${#records[@]} records? read"
 
 # Most runs of this hunt share the long start-up, and reseed after it.
 enter_with reseed

@@ -24,9 +24,11 @@ static void add_time(struct buf *out, int64_t ms)
 	buf_addf(out, " time=\"%" PRId64 ".%03" PRId64 "\"", ms / 1000, ms % 1000);
 }
 
-/* One run of a hunt can be the first of several finds. */
-static void add_finds_of_run(const struct summary *s, const struct summary_test *test, struct buf *text)
+/* One run of a hunt can be the first of several finds. Returns whether its command now replays one of them. */
+static bool add_finds_of_run(const struct summary *s, const struct summary_test *test, struct buf *text)
 {
+	bool replaced = false;
+
 	for (size_t i = 0; s->kind == SUMMARY_HUNT && test->run && i < s->nfinds; i++) {
 		const struct summary_find *find = &s->finds[i];
 		const bool same_command = find->command && test->command && !strcmp(find->command, test->command);
@@ -34,12 +36,25 @@ static void add_finds_of_run(const struct summary *s, const struct summary_test 
 		if (find->status != FIND_NEW || (find->run != test->run && !same_command))
 			continue;
 		buf_addf(text, "%s\n%s", find->heading.data, find->body.len ? find->body.data : "");
-		if (!same_command)
-			summary_text_command(find, text);
+		summary_text_command(find, text);
+		replaced |= same_command;
 		buf_addc(text, '\n');
 	}
 	if (text->len)
 		buf_adds(text, "this run, which is not shrunk:\n");
+	return replaced;
+}
+
+/* The hash in a run's text is not that of the shrunk run which has taken its directory. */
+static void add_text_without_command(const struct summary_test *test, struct buf *text)
+{
+	char *line = xasprintf("reproduce: %s\n", test->command);
+	const char *rest = test->text;
+
+	for (const char *at; (at = strstr(rest, line)); rest = at + strlen(line))
+		buf_add(text, rest, (size_t)(at - rest));
+	buf_adds(text, rest);
+	free(line);
 }
 
 /* A failure is the program's, an error is simrun's, and a test without a verdict is skipped. */
@@ -49,14 +64,16 @@ static void add_result(const struct summary *s, const struct summary_test *test,
 			      : test->outcome == OUTCOME_ERROR ? "error"
 							       : "skipped";
 	struct buf text = {0};
+	const bool replaced = add_finds_of_run(s, test, &text);
 
-	add_finds_of_run(s, test, &text);
 	for (size_t i = test->first_find; i < test->first_find + test->nfinds; i++) {
 		summary_text_find_of_test(&s->finds[i], NULL, &text);
 		if (s->finds[i].dir)
 			summary_text_command(&s->finds[i], &text);
 	}
-	if (test->text)
+	if (test->text && replaced)
+		add_text_without_command(test, &text);
+	else if (test->text)
 		buf_addf(&text, "%s", test->text);
 	buf_addf(out, "    <%s", element);
 	add_attribute(out, "type", test->type);

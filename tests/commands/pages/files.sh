@@ -103,7 +103,7 @@ sleep 10
 END
 exits 1 'a hunt' simrun hunt -runs 40 -faults crash -html hunt.html sh fragile.sh
 says 'its page counts runs' '<figcaption><b>[0-9]+</b> runs<' hunt.html
-says 'and plots the behaviours' '<figcaption><b>[1-9][0-9]*</b> behaviours seen<' hunt.html
+says 'and plots the behaviours' '<figcaption><b>[1-9][0-9]*</b> behaviours? seen<' hunt.html
 says 'its command is a replay' '<dt>reproduce<dd><code>simrun replay ' hunt.html
 stored=$(sed -n 's/^reproduce: simrun replay //p' out | head -n 1)
 found=$(sed -n 's/.*href="\([^"]*report.html\)".*/\1/p' hunt.html | head -n 1)

@@ -57,6 +57,7 @@ equal 'its page links to its find' "$(links "$(printed_page)")" '1 1'
 silent 'and has no plot of 0 runs' '<b>0</b> runs' "$(printed_page)"
 
 # ---- with -html ----
+answers 0 'a suite without a find names its page' '^report: .*/suite.html$' simrun flaky -j 1 -runs 2 -html "$work/suite.html" true
 mkdir reports
 page='reports/a:b #?%"é.html'
 exits 1 '-html in a folder' "${hunt[@]}" -json "$work/json" -html "$page" sh shop.sh 3

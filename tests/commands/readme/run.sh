@@ -126,7 +126,7 @@ test_search() {
 		buggy_cluster
 		row_gives 1 "$lost" '-for 1h' '-for 1h -runs 25 -shrink 4'
 		capture bash -c "${row/-for 1h/-runs 2 -shrink 0}"
-		says "$row: the next hunt continues" '^corpus .*: [1-9][0-9]* records read'
+		says "$row: the next hunt continues" '^corpus .*: [1-9][0-9]* records? read'
 		;;
 	'simrun hunt -until-fail ./program')
 		"${CC:-cc}" -O1 -g -pthread -o program "$top/tests/threads/switches/programs/lock_order.c"

@@ -37,7 +37,7 @@ action_jobs() {
 	equal "action: the report's link stays within the artifact" \
 		"$(cd "$work/artifact" && grep -o 'href="[^"#]\+' report.html | cut -c7- | xargs ls 2>&1)" report.html.runs/1/report.html
 	job 3 "${inputs[@]}" upload=false
-	equal 'action: the next job reads the corpus' "$(count '^corpus .*: [1-9][0-9]* records read')" 1
+	equal 'action: the next job reads the corpus' "$(count '^corpus .*: [1-9][0-9]* records? read')" 1
 	equal 'action: upload=false uploads nothing' "$status $(ls "$store/artifacts")" '1 '
 	job 8 "${inputs[@]}" public=false
 	equal 'action: public=false keeps secrets' \

@@ -44,7 +44,7 @@ different() { # REGEX
 
 shared_passes() {
 	exits 0 'passes of a slow import' "${flaky[@]}" -runs 7 -keep -v -snapshots stats python3 -m unittest -k Quiet
-	says 'the summary also counts no suspect' '^not hunted: 0 tests using threads or timers$'
+	silent 'there is no suspect' '^not hunted:'
 	says 'after two fresh passes, the others load once' ' 4 of 5 runs were branches'
 	equal 'each has its own random numbers' "$(different 'number 0.*')" 5
 	equal 'three have another date' "$(different 'date 2.*')" 4

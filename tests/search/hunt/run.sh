@@ -33,6 +33,9 @@ says 'unsynced data: the fault' '^  power:.*node=n1'
 says 'the summary names what was tested' '^tested:'
 says 'and what was not' '^  I/O errors and corruption'
 says 'JUnit has the command' "reproduce: simrun replay \.simrun/hunt-$seed-" a.xml
+equal 'the command is under the find, and the hash under the unshrunk run' \
+	"$(grep -m1 'not shrunk:' a.xml | grep -oE 'reproduce:|not shrunk:|determinism hash:' | uniq | xargs)" \
+	'reproduce: not shrunk: determinism hash:'
 says 'the page has the command' "simrun replay \.simrun/hunt-$seed-" a.html
 dir=$(find_dir)
 equal 'one run directory is kept' "$(echo .simrun/hunt-*)" "$dir"
@@ -48,7 +51,7 @@ lossy=(-corpus corpus -shrink 0 -env SYNC=nothing sh store.sh)
 exits 1 'corpus: a first hunt' simrun hunt -until-fail -runs 200 "${lossy[@]}"
 says 'corpus: its search finds the unsynced data' '^failure 1 of 1, .*: record [0-9-]+ is lost'
 exits 1 'corpus: the next tries its failure first' simrun hunt -seed 9 -runs 2 "${lossy[@]}"
-says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records read'
+says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records? read'
 [ "${1-}" != sample ] || done_testing
 
 for delay in pause:for=2s crash:downtime=2s; do
@@ -128,7 +131,7 @@ until [ "$(wc -l 2>/dev/null <killed.json)" -ge 4 ] 2>/dev/null || ! kill -0 $! 
 kill -9 $!
 wait $! 2>/dev/null
 exits 0 'corpus: after kill -9' simrun hunt -runs 3 -corpus corpus "${safe[@]}"
-says 'corpus: the records of those hunts are read' '^corpus .*: [1-9][0-9]* records read'
+says 'corpus: the records of those hunts are read' '^corpus .*: [1-9][0-9]* records? read'
 silent 'corpus: no record is damaged' 'damaged'
 for record in corpus/*/*.json; do truncate -s 20 "$record"; done
 exits 0 'corpus: truncated records' simrun hunt -runs 3 -corpus corpus "${safe[@]}"

@@ -24,7 +24,10 @@ answers 129 '-runs needs -check' '-check' simrun pin -runs 3 seed-1 other.json
 
 db 'echo 1 >>a; echo 1 >b'
 answers 0 'another bug does not fail the pin' '^PASS pin.json  40 runs: [0-9]+ passed, 0 failed' \
-	simrun retest -strict -runs 40 -json "$json" pin.json
+	simrun retest -strict -runs 40 -json "$json" -junit "$work/xml" pin.json
+others=$(jq -s 'map(select(.only_listed)) | length' "$json")
+says 'the counts add up' " $((40 - others)) passed, 0 failed, $others with other failures in "
+says 'JUnit has the other failure' "pin.json: $others runs? ended with another failure: .*another bug" "$work/xml"
 says 'it is listed' 'only listed.*another bug'
 silent 'and has no line for scripts' '^reproduce: '
 equal 'half of the runs are those of the hunt' "$(jq -s 'map(select(.chosen_as == "hunt")) | length' "$json")" 20

@@ -91,7 +91,7 @@ EOF
 hunt=(-shard-dir h -runs 100 -until-fail -shrink 4 -faults power sh store.sh)
 exits 1 'a shard of a hunt' simrun hunt -shard 1/2 "${hunt[@]}"
 exits 1 'a second one' simrun hunt -shard 2/2 "${hunt[@]}"
-says 'reads the corpus of the first' '^corpus h/corpus/[0-9a-f]+: [1-9][0-9]* records read'
+says 'reads the corpus of the first' '^corpus h/corpus/[0-9a-f]+: [1-9][0-9]* records? read'
 exits 1 'the merged hunt' simrun merge h -json h.json
 says 'has one find of both' '^failure 1 of 1, in 2 runs'
 says 'with its faults' '^ +(needs 1 fault: )?n1 loses power'
@@ -125,7 +125,7 @@ lines=$(wc -l <live/shard-1-of-2.1.jsonl)
 kill -CONT "$first"
 await "$first" has_lines live/shard-1-of-2.1.jsonl $((lines + 3))
 kill "$first" && wait "$first"
-says 'a running shard reads what another adds' '^corpus .*: [1-9][0-9]* records read' live.txt
+says 'a running shard reads what another adds' '^corpus .*: [1-9][0-9]* records? read' live.txt
 
 # ---- a directory that machines share ----
 mkdir .simrun/.new-99999999-seed-1@00000000 .simrun/.new-99999999-seed-2@00000000
