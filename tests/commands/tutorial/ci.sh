@@ -40,6 +40,7 @@ first_night() {
 	says_text 'its report has the secret' "$secret" .simrun/results/hunt.xml
 	exits 0 'the results are collected' bash "$collect"
 	says 'the uploaded report is masked' 'sent with \*+' upload/hunt.xml
+	empty 'another user can upload' "$(find upload ! -perm -o=r)"
 	says 'the page is uploaded' 'a mail is sent twice' upload/hunt.html
 	empty 'neither the upload nor the corpus has the secret' "$(grep -rlF "$secret" upload .simrun/corpus 2>&1)"
 }
@@ -64,6 +65,9 @@ changes() {
 	answers 0 'the pin passes with the fix' '^PASS pins/' bash -e "$change"
 	exits 0 'a job without a failure is collected' bash "$collect"
 	equal 'it uploads its report' "$(ls upload)" pins.xml
+	rm -r .simrun
+	exits 0 'a job that ended before it began is collected' bash "$collect"
+	empty 'it uploads nothing of the last job' "$(ls upload 2>&1)"
 }
 
 # Only pack learns the values of db.env, so the pin has the secret until it is masked.
