@@ -530,7 +530,8 @@ static int refuse_instructions(const struct run_config *cfg, struct err *e)
 	if (cfg->preempt != PREEMPT_OFF)
 		what = "-preempt";
 	if (cfg->gdb)
-		what = "-gdb";
+		return err_set(e, 0,
+			       "-gdb is not supported on " ARCH_NAME "; use pin, and retest the pin on an x86-64 host");
 	return what ? err_set(e, 0, "%s is not supported on " ARCH_NAME "; use an x86-64 host for it", what) : 0;
 }
 

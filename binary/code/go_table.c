@@ -6,7 +6,7 @@
 #define MAGIC_1_20 0xfffffff1u
 
 /* Offsets in the header, in a function's record, and in runtime.moduledata. */
-enum { HEADER_COUNT = 8, HEADER_TEXT = 24, HEADER_TABLES = 32, HEADER_SIZE = 72 };
+enum { HEADER_QUANTUM = 6, HEADER_COUNT = 8, HEADER_TEXT = 24, HEADER_TABLES = 32, HEADER_SIZE = 72 };
 enum { RECORD_NAME = 4, RECORD_FILES = 20, RECORD_LINES = 24, RECORD_UNIT = 32, FLAG_1_18 = 37, FLAG_1_20 = 41 };
 enum { RECORD_FRAME_SIZES = 16, RECORD_TABLE_COUNT = 28 };
 enum { MODULE_MIN_PC = 160, MODULE_TEXT = 176, MODULE_DATA_1_18 = 304, MODULE_DATA_1_20 = 320, MODULE_SIZE = 328 };
@@ -115,10 +115,11 @@ static uint32_t varint(const struct go_table *g, uint64_t *at)
 	return value;
 }
 
-/* A table of pairs: the change of the value, zigzag encoded, and the bytes of code for which it holds. -1: none. */
+/* A table of pairs: the change of the value, zigzag encoded, and the length of code for which it holds. -1: none. */
 static int32_t value_at(const struct go_table *g, size_t i, unsigned table, uint64_t address)
 {
 	const uint64_t offset = field(g, i, table, 4), start = go_table_address(g, i);
+	const uint64_t quantum = number(g, HEADER_QUANTUM, 1); /* the unit of those lengths: the shortest instruction */
 	uint64_t at = g->values + offset, pc = start;
 	uint32_t value = UINT32_MAX;
 
@@ -127,7 +128,7 @@ static int32_t value_at(const struct go_table *g, size_t i, unsigned table, uint
 		if (!change && pc != start)
 			break;
 		value += change & 1 ? ~(change >> 1) : change >> 1;
-		pc += varint(g, &at);
+		pc += varint(g, &at) * quantum;
 		if (address < pc)
 			return (int32_t)value;
 	}

@@ -93,6 +93,8 @@ part_snapshots() {
 
 part_stacks() {
 	answers 1 'code that signs return addresses has all its frames' '#[0-9]+ .* main.* in crash\.c:' simrun ./crash
+	answers 1 'a Go hang is recognised, with its line' 'main\.main.*stuck\.go:14' simrun -timeout 5m ./stuck
+	says 'a goroutine without a thread has its line' 'main\.receive.*stuck\.go:6'
 	answers 1 'a Python deadlock has its line' 'deadlock in transfer \(stuck\.py:11\)' \
 		simrun python3 -S "$top/tests/threads/python/stuck.py" twice
 }

@@ -67,7 +67,10 @@ for part; do
 	sources) compile "$here/programs/sources.c" ;;
 	snapshots) compile "$here/programs/registers.c" && build build/arm/simrun-debug ;;
 	carriers) compile "$here/programs/registers.c" && compile "$top/tests/host/plain/confine.c" -lseccomp ;;
-	stacks) compile "$here/programs/crash.c" -mbranch-protection=standard ;;
+	stacks)
+		compile "$here/programs/crash.c" -mbranch-protection=standard
+		needs env GOARCH=arm64 CGO_ENABLED=0 go build -o stuck "$here/stuck.go"
+		;;
 	jvm) needs javac --release 17 -d classes "$top"/tests/threads/java/{Deadlocks,races/CheckAct,races/Race}.java ;;
 	sdks)
 		compile "$here/programs/property.c" -I"$top/sdk/c" "$top/sdk/c/simrun.c"
