@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "base/whole_file.h"
 #include "engine/report/markup.h"
+#include "run/host_files/epoch.h"
 #include "engine/report/page/run_page.h"
 #include "engine/report/summary/text.h"
 #include "run/result.h"
@@ -113,7 +114,7 @@ static void add_title(const struct summary_page *p, struct buf *b)
 static void add_facts(const struct summary *s, struct buf *b)
 {
 	const int64_t step_ms = s->elapsed_ms < 1000 ? 1 : s->elapsed_ms < 60000 ? 100 : 1000;
-	const time_t now = time(NULL);
+	const time_t now = epoch_now();
 	char took[32], date[32] = "";
 	struct tm tm;
 
