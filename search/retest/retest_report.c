@@ -23,8 +23,6 @@ static void print_counts(const struct retest *r, FILE *out)
 	fprintf(out, "  %s%" PRIu64 " run%s: %" PRIu64 " passed, %" PRIu64 " failed",
 		tally->signal ? "interrupted: " : "", tally->done, tally->done == 1 ? "" : "s",
 		tally->count[OUTCOME_PASSED], tally_bad(tally));
-	if (tally->known)
-		fprintf(out, ", %" PRIu64 " with other failures", tally->known);
 	if (tally->count[OUTCOME_UNDECIDED])
 		fprintf(out, ", %" PRIu64 " inconclusive", tally->count[OUTCOME_UNDECIDED]);
 	fprintf(out, " in %" PRId64 ".%" PRId64 "s\n", r->elapsed_ms / 1000, r->elapsed_ms % 1000 / 100);
@@ -98,6 +96,8 @@ static void print_tried(const struct retest *r, FILE *out)
 
 	fprintf(out, "  tried the stored plan, %" PRIu64 " neighbour%s and %" PRIu64 " run%s of a hunt", neighbours,
 		neighbours == 1 ? "" : "s", hunted, hunted == 1 ? "" : "s");
+	if (r->en.tally.known)
+		fprintf(out, ", of which %" PRIu64 " had other failures", r->en.tally.known);
 	dimensions_describe(r->around.needs, &r->around.stored, &needs);
 	fprintf(out, "%s%s\n", needs.len ? "; the find needs " : "", needs.len ? needs.data : "");
 	buf_clear(&needs);

@@ -26,7 +26,8 @@ db 'echo 1 >>a; echo 1 >b'
 answers 0 'another bug does not fail the pin' '^PASS pin.json  40 runs: [0-9]+ passed, 0 failed' \
 	simrun retest -strict -runs 40 -json "$json" -junit "$work/xml" pin.json
 others=$(jq -s 'map(select(.only_listed)) | length' "$json")
-says 'the counts add up' " $((40 - others)) passed, 0 failed, $others with other failures in "
+says 'the count of runs has the form of the releases' " $((40 - others)) passed, 0 failed in "
+says 'the next line has the rest' "^  tried .*, of which $others had other failures"
 says 'JUnit has the other failure' "pin.json: $others runs? ended with another failure: .*another bug" "$work/xml"
 says 'it is listed' 'only listed.*another bug'
 silent 'and has no line for scripts' '^reproduce: '
