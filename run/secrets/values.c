@@ -350,11 +350,6 @@ static void mask_values(struct secrets *s, const struct buf *text, char *masked)
 	}
 }
 
-void secrets_mask_values(struct secrets *s, struct buf *text)
-{
-	mask_values(s, text, text->data);
-}
-
 static void mask_tail_at(struct secrets *s, const char *text, char *masked)
 {
 	for (size_t i = 0; i < s->n; i++) {
@@ -384,6 +379,12 @@ static void mask_tails(struct secrets *s, const struct buf *text, char *masked)
 			if (strncmp(at + n, marks[i], n) != 0) /* a row of dots is common */
 				mask_tail_at(s, at + n, masked + (at + n - text->data));
 	}
+}
+
+void secrets_mask_values(struct secrets *s, struct buf *text)
+{
+	mask_values(s, text, text->data);
+	mask_tails(s, text, text->data);
 }
 
 /* A label alone is not enough in JSON or in a page's script, so the value must be a known one. */

@@ -105,15 +105,26 @@ static void name_variables(json_t *list, struct secrets *secrets, const struct r
 	}
 }
 
-static void note_taken(const json_t *pin, const struct secrets *secrets, const struct strvec *taken, struct buf *notes)
+static const struct secret *remaining_secret(struct secrets *secrets, const char *text)
+{
+	struct buf copy = {0};
+
+	buf_adds(&copy, text);
+	secrets_mask_values(secrets, &copy);
+	buf_clear(&copy);
+	for (size_t i = 0; i < secrets->n; i++)
+		if (secrets->v[i]->masked)
+			return secrets->v[i];
+	return NULL;
+}
+
+static void note_taken(const json_t *pin, struct secrets *secrets, const struct strvec *taken, struct buf *notes)
 {
 	char *text = json_dumps(pin, 0);
-	const struct secret *x = NULL;
-	size_t n;
+	const struct secret *x;
 
 	ENSURE(text);
-	for (const char *at = text; *at && !x; at++)
-		x = secrets_at(secrets, at, false, &n);
+	x = remaining_secret(secrets, text);
 	if (x)
 		buf_addf(notes,
 			 "the pin still has the value of %s, quoted or in part; remove it before you commit the pin\n",

@@ -130,8 +130,11 @@ test_forms() {
 	echo 'SMTP_PASSWORD=ab&madeup4' >.env
 	capture simrun -env 'CONF={"password": "madeup1"}' env 'DB_PASS=x&madeup2' false -H 'X-Api-Key: madeup3' 'ab&madeup4'
 	answers 0 'pin -check uses the recorded values' '8 of 8 runs fail' simrun pin -check -runs 8 seed-1 a.json
+	silent 'and warns of no secret' 'still has the value'
 	silent 'JSON, headers and passwords with & leave no secret' madeup a.json
 	answers 125 'a later check names what it needs' 'not set here:.* X_API_KEY' simrun pin -check a.json
+	capture simrun -env CI_TOKEN=Zq81abcdefghijklmadeup5 sh -c 'echo "Zq...${CI_TOKEN#Zq81}"; exit 1'
+	answers 0 'pin warns of the end of an abbreviated secret' 'still has the value of CI_TOKEN' simrun pin seed-1 b.json
 }
 
 test_harmless() {
