@@ -39,15 +39,15 @@ first_night() {
 	answers 1 'the hunt finds the bug' 'a mail is sent twice' bash -e "$night"
 	says_text 'its report has the secret' "$secret" .simrun/results/hunt.xml
 	exits 0 'the results are collected' bash "$collect"
-	says 'the uploaded report is masked' 'sent with \*+' upload/hunt.xml
-	empty 'another user can upload' "$(find upload ! -perm -o=r)"
-	says 'the page is uploaded' 'a mail is sent twice' upload/hunt.html
-	empty 'neither the upload nor the corpus has the secret' "$(grep -rlF "$secret" upload .simrun/corpus 2>&1)"
+	says 'the uploaded report is masked' 'sent with \*+' simrun-upload/hunt.xml
+	empty 'another user can upload' "$(find simrun-upload ! -perm -o=r)"
+	says 'the page is uploaded' 'a mail is sent twice' simrun-upload/hunt.html
+	empty 'neither the upload nor the corpus has the secret' "$(grep -rlF "$secret" simrun-upload .simrun/corpus 2>&1)"
 }
 
 second_night() {
-	local archives=("$work"/first/upload/*.tar.zst)
-	cp "$work"/first/upload/*.pin.json "$project/known"
+	local archives=("$work"/first/simrun-upload/*.tar.zst)
+	cp "$work"/first/simrun-upload/*.pin.json "$project/known"
 	checkout second
 	answers 1 'the archive replays' '^the same run as recorded' simrun replay "${archives[0]}"
 	says 'the archive is public' 'lacks.*\.env'
@@ -63,11 +63,13 @@ changes() {
 	sed -i 's/| wc/| uniq &/' "$project/test.sh"
 	checkout fixed
 	answers 0 'the pin passes with the fix' '^PASS pins/' bash -e "$change"
+	mkdir upload unmasked
 	exits 0 'a job without a failure is collected' bash "$collect"
-	equal 'it uploads its report' "$(ls upload)" pins.xml
+	exits 0 "the project's own directories stay" rmdir upload unmasked
+	equal 'it uploads its report' "$(ls simrun-upload)" pins.xml
 	rm -r .simrun
 	exits 0 'a job that ended before it began is collected' bash "$collect"
-	empty 'it uploads nothing of the last job' "$(ls upload 2>&1)"
+	empty 'it uploads nothing of the last job' "$(ls simrun-upload 2>&1)"
 }
 
 # Only pack learns the values of db.env, so the pin has the secret until it is masked.
@@ -77,9 +79,9 @@ secret_in_a_message() {
 	# shellcheck disable=SC2016
 	exits 1 'a failure quotes a secret' simrun sh -c '. ./db.env; simrun fail "refused $API_TOKEN"' --password=Kx73otherValue
 	exits 0 'that failure is collected' bash "$collect"
-	says 'its pin is masked' 'refused \*+' upload/seed-1.pin.json
-	says_text 'the pin keeps its placeholder' 'SIMRUN_ENV:PASSWORD' upload/seed-1.pin.json
-	empty 'the upload lacks the secret' "$(grep -rlF "$secret" upload 2>&1)"
+	says 'its pin is masked' 'refused \*+' simrun-upload/seed-1.pin.json
+	says_text 'the pin keeps its placeholder' 'SIMRUN_ENV:PASSWORD' simrun-upload/seed-1.pin.json
+	empty 'the upload lacks the secret' "$(grep -rlF "$secret" simrun-upload 2>&1)"
 }
 
 # Guests do not get the variable, so the search passes.
