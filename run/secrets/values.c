@@ -352,11 +352,13 @@ static void mask_values(struct secrets *s, const struct buf *text, char *masked)
 
 static void mask_tail_at(struct secrets *s, const char *text, char *masked)
 {
+	const bool may_be_escape = strchr("\\%&", *text);
+
 	for (size_t i = 0; i < s->n; i++) {
 		const struct secret *x = s->v[i];
 
 		for (size_t from = 1; is_sought(x) && from + SHORTEST_PIECE <= x->length; from++) {
-			const size_t n = loose_length(x, from, text);
+			const size_t n = may_be_escape || *text == x->value[from] ? loose_length(x, from, text) : 0;
 
 			if (n) {
 				secrets_named(s, x->name)->masked = true;
