@@ -34,7 +34,7 @@ static const char *what_runs(const struct run_options *o)
 {
 	if (!o->cfg.argv) /* its stored runs each have a program of their own */
 		return "simrun retest";
-	return o->cfg.argv[0] ? o->cfg.argv[0] : o->scenario_path;
+	return o->cfg.argv[0] ?: o->scenario_path ?: "templates"; /* -templates needs neither a command nor a file */
 }
 
 int reporter_init(struct reporter *r, const struct run_options *o, enum report_style style, struct err *e)

@@ -149,7 +149,7 @@ int report_options_load(struct report_options *r, const json_t *j, struct err *e
 	o->strict = json_is_true(json_object_get(j, "strict"));
 	o->epoch_given = json_is_true(json_object_get(j, "epoch_given"));
 	o->epoch_now = json_is_true(json_object_get(j, "epoch_now"));
-	if (!preempt || !preempt_parse(preempt, &o->cfg.preempt) || (!r->argv.n && !r->scenario_path))
+	if (!preempt || !preempt_parse(preempt, &o->cfg.preempt) || !json_is_array(json_object_get(j, "argv")))
 		return err_set(e, 0, "the first line is damaged");
 	if (!json_is_object(faults))
 		return 0;

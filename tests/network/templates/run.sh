@@ -105,6 +105,9 @@ fi
 command_file race/parallel_driver_a 'mkdir /tmp/lock || exit 1; rmdir /tmp/lock'
 clean 'hunt finds a race between parallel drivers' \
 	"$(ends 1 'parallel_driver_a exited with status 1' hunt -j 1 -runs 200 -max-failures 1 -templates race)"
+clean 'without a command, the reports have a name' "$(ends 1 '^FAIL' -seeds 1-2 -junit ../race.xml -html ../race.html -templates race
+	grep -L 'testsuite name="templates"' ../race.xml; grep -L '<title>.*templates' ../race.html)"
+clean 'and the shards merge' "$(ends 1 '^FAIL' -seeds 1-2 -shard 1/1 -templates race; ends 1 '^2 seeds: ' merge)"
 
 mkdir empty
 command_file only/first_a :
