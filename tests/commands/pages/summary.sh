@@ -96,5 +96,5 @@ mkdir masked
 capture simrun -seed 1 -env API_KEY=madeup4x9q -html masked/r.html sh -c 'echo "got $API_KEY"; exit 1'
 says "a copy has the guest's output" 'got madeup' masked/r.html.runs/1/report.html
 capture simrun pack -mask masked .simrun/seed-1
-clean 'pack -mask reaches the copies' "$(grep -rl madeup masked)"
+clean 'pack -mask reaches the copies' "$(grep -rl madeup masked{,/r.html.runs} 2>&1)"
 done_testing

@@ -40,7 +40,7 @@ first_night() {
 	says_text 'its report has the secret' "$secret" .simrun/results/hunt.xml
 	exits 0 'the results are collected' bash "$collect"
 	says 'the uploaded report is masked' 'sent with \*+' simrun-upload/hunt.xml
-	empty 'another user can upload' "$(find simrun-upload ! -perm -o=r)"
+	empty 'another user can upload' "$(find simrun-upload simrun-upload/*.tar.zst ! -perm -o=r 2>&1)"
 	says 'the page is uploaded' 'a mail is sent twice' simrun-upload/hunt.html
 	empty 'neither the upload nor the corpus has the secret' "$(grep -rlF "$secret" simrun-upload .simrun/corpus 2>&1)"
 }
@@ -81,7 +81,7 @@ secret_in_a_message() {
 	exits 0 'that failure is collected' bash "$collect"
 	says 'its pin is masked' 'refused \*+' simrun-upload/seed-1.pin.json
 	says_text 'the pin keeps its placeholder' 'SIMRUN_ENV:PASSWORD' simrun-upload/seed-1.pin.json
-	empty 'the upload lacks the secret' "$(grep -rlF "$secret" simrun-upload 2>&1)"
+	empty 'the upload lacks the secret' "$(grep -rlF "$secret" simrun-upload{,/seed-1.pin.json} 2>&1)"
 }
 
 # Guests do not get the variable, so the search passes.
