@@ -1,6 +1,7 @@
 #include "base/io.h"
 
 #include <errno.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 int write_fully(int fd, const void *data, size_t n)
@@ -27,4 +28,11 @@ void close_keeping_errno(int fd)
 	if (fd >= 0)
 		close(fd);
 	errno = error;
+}
+
+bool fds_share_file(int a, int b)
+{
+	struct stat x, y;
+
+	return !fstat(a, &x) && !fstat(b, &y) && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
 }

@@ -7,6 +7,7 @@
 #include "run/result/symptom/formats.h"
 #include "tracer/core/sim.h"
 
+#include "base/io.h"
 #include "base/mem.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/trace.h"
@@ -14,7 +15,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 enum { KEPT_BYTES = 256 << 10 }; /* of each node's output, for the symptoms */
 
@@ -22,13 +22,6 @@ enum { KEPT_BYTES = 256 << 10 }; /* of each node's output, for the symptoms */
 static struct {
 	bool gets_stderr, in_line;
 } report_file;
-
-static bool is_same_file(int a, int b)
-{
-	struct stat x, y;
-
-	return !fstat(a, &x) && !fstat(b, &y) && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
-}
 
 /* Another attempt at the seed would continue the line (engine/restart.c). */
 void output_end_line(struct sim *s)
@@ -41,7 +34,7 @@ void output_end_line(struct sim *s)
 
 void output_begin(struct sim *s)
 {
-	report_file.gets_stderr = is_same_file(s->cfg->guest_out, s->cfg->guest_err);
+	report_file.gets_stderr = fds_share_file(s->cfg->guest_out, s->cfg->guest_err);
 	s->spool.fd = s->cfg->output_fd;
 	echo_init(&s->echo[0], s->cfg->guest_out, s->cfg->echoed[0]);
 	echo_init(&s->echo[1], s->cfg->guest_err, s->cfg->echoed[1]);

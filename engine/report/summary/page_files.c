@@ -93,10 +93,7 @@ int page_files_open(struct page_files *f, const char *path, struct err *e)
 
 bool page_files_shared_with(const struct page_files *f, FILE *stream)
 {
-	struct stat own, other;
-
-	return f->file && !fstat(fileno(f->file), &own) && !fstat(fileno(stream), &other) &&
-	       own.st_dev == other.st_dev && own.st_ino == other.st_ino;
+	return f->file && fds_share_file(fileno(f->file), fileno(stream));
 }
 
 /* Files that the user has added stay, and so do their directories. */
