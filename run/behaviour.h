@@ -24,7 +24,8 @@ enum release {
 	RELEASE_0_2_0 = 3,
 	RELEASE_0_3_0 = 4,
 	RELEASE_0_4_0 = 5,
-	RELEASE_NEWEST = RELEASE_0_4_0,
+	RELEASE_0_5_0 = 6,
+	RELEASE_NEWEST = RELEASE_0_5_0,
 };
 
 enum behaviour {
