@@ -39,8 +39,9 @@ struct hunt_options {
 	bool skips_long_stalls; /* timeouts beyond that limit are not tried */
 	int64_t series_s;       /* the time of a series of hunts of this program, which pays for profiles; or 0 */
 	unsigned feedback;
-	const char *corpus; /* NULL: none */
-	const char *known;  /* a directory of pin files; NULL: none */
+	uint32_t without_parts; /* a bit for each enum part that gets no run; only simrun-debug sets it */
+	const char *corpus;     /* NULL: none */
+	const char *known;      /* a directory of pin files; NULL: none */
 
 	/*
 	 * The program loads several tests before it reads run.cfg.test. The hunt leaves its snapshots of that state to

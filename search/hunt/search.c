@@ -31,6 +31,7 @@ struct search {
 	const struct avoidance *avoidance; /* may be NULL */
 	uint64_t seed, trials, behaviours;
 	uint64_t first_seed; /* of the run without faults */
+	uint32_t without_parts;
 	enum search_state state;
 };
 
@@ -51,6 +52,7 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 	s->seed = s->first_seed = seed;
 	s->starts = starts_new(&s->context, o->shares_loading);
 	s->corpus = corpus;
+	s->without_parts = o->without_parts;
 	s->failures = json_array();
 	lines_library(); /* loaded once, so that no run has to */
 	return s;
@@ -122,6 +124,9 @@ static struct offers collect_offers(const struct search *s)
 		}
 	}
 	all.work[PART_LOADING] = starts_share_loading(s->starts) ? WORK_NEW : WORK_NONE;
+	for (enum part part = 0; part < PARTS; part++)
+		if (s->without_parts >> part & 1)
+			all.work[part] = WORK_NONE;
 	return all;
 }
 
