@@ -6,6 +6,7 @@
 #define RUN_OBSERVED_H
 
 #include "base/buf.h"
+#include "run/config/kind_set.h"
 #include "run/result/expenses.h"
 
 #include <stdbool.h>
@@ -25,7 +26,7 @@ struct observed_node {
 	char name[64];
 	uint64_t program; /* equal for nodes that run the same program */
 	uint64_t command; /* equal if their arguments also differ only in numbers; set with observed.messages */
-	uint64_t kinds;   /* bit i: the node is a target of fault_kinds[i] */
+	kind_set kinds;   /* of which the node is a target */
 	uint64_t peers;   /* bit i: it sent to node i over the network */
 	uint64_t sends, wall_reads;
 	int64_t first_ns; /* its first syscall */

@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { FAULT_KINDS_MAX = 64 };
+enum { FAULT_KINDS_MAX = 72 };
 
 /* What -faults or the configuration says of one kind. */
 struct fault_setting {

@@ -2,6 +2,8 @@
 
 #include "base/mem.h"
 #include "fsfaults/selector.h"
+#include "run/config/fault_config.h"
+#include "run/config/kind_set.h"
 #include "run/config/plan/kind_settings.h"
 
 #include <errno.h>
@@ -617,6 +619,9 @@ const struct fault_kind fault_kinds[] = {
 		.weight = 3, .need = NEED_NAME, .milder = "crash",
 	},
 };
+
+_Static_assert(ARRAY_LEN(fault_kinds) <= FAULT_KINDS_MAX, "raise FAULT_KINDS_MAX");
+_Static_assert((int)FAULT_KINDS_MAX <= KIND_SET_BITS, "a kind_set has no room for so many kinds");
 
 unsigned fault_nkinds(void)
 {

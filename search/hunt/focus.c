@@ -97,7 +97,7 @@ void focus_targets(const struct hunt_focus *focus, const struct fault_config *op
 			continue;
 		wanted[kind] |= node < 0 ? UINT64_MAX : with_replicas(p, (unsigned)node);
 		/* -fault can name a node that is no target. */
-		if (node >= 0 && options->kind[kind].on && !(p->seen.node[node].kinds >> kind & 1) &&
+		if (node >= 0 && options->kind[kind].on && !kind_set_has(p->seen.node[node].kinds, kind) &&
 		    p->seen.run.last_ns > p->seen.run.first_ns && fault->trigger.type != TRIGGER_START_OF) {
 			p->targets[kind] |= 1ULL << node;
 			p->weight[kind] = profile_kind_weight(options, kind);

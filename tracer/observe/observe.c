@@ -226,7 +226,7 @@ void observe_end(struct sim *s)
 		for (unsigned k = 0; s->faults && k < fault_nkinds(); k++)
 			if (fault_takes_part(s->faults, n, &fault_kinds[k]) &&
 			    (i || !(fault_kinds[k].flags & KIND_NODES_ONLY)))
-				o->node[i].kinds |= 1ull << k;
+				o->node[i].kinds |= kind_bit(k);
 	}
 	observer_take_messages(s, &messages);
 	observed_pack(&s->res->observed,

@@ -27,7 +27,7 @@ static bool is_background(unsigned kind)
 
 static double weight_of(const struct draft *d, unsigned kind)
 {
-	if ((d->barred >> kind & 1) || (d->restarts_left <= 0 && restarts_node(kind)))
+	if (kind_set_has(d->barred, kind) || (d->restarts_left <= 0 && restarts_node(kind)))
 		return 0;
 	return d->profile->weight[kind] * waste_factor(d->waste, kind);
 }
@@ -40,21 +40,22 @@ bool draft_can_avoid_restarts(const struct profile *p)
 	return false;
 }
 
-int draft_choose_kind(const struct draft *d, uint64_t among)
+int draft_choose_kind(const struct draft *d, kind_set among)
 {
 	double total = 0;
 	int chosen = -1;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if ((among >> kind & 1) && !is_background(kind) && weighted_offer(d->rng, &total, weight_of(d, kind)))
+		if (kind_set_has(among, kind) && !is_background(kind) &&
+		    weighted_offer(d->rng, &total, weight_of(d, kind)))
 			chosen = (int)kind;
 	return chosen;
 }
 
-static bool bar(struct draft *d, uint64_t kinds)
+static bool bar(struct draft *d, kind_set kinds)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (!(kinds >> kind & 1) && !is_background(kind) && weight_of(d, kind) > 0) {
+		if (!kind_set_has(kinds, kind) && !is_background(kind) && weight_of(d, kind) > 0) {
 			d->barred |= kinds;
 			return true;
 		}
@@ -63,10 +64,11 @@ static bool bar(struct draft *d, uint64_t kinds)
 
 bool draft_limit_harm(struct draft *d, enum harm most)
 {
-	uint64_t kinds = 0;
+	kind_set kinds = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		kinds |= (uint64_t)(harm_of_kind(&fault_kinds[kind]) > most) << kind;
+		if (harm_of_kind(&fault_kinds[kind]) > most)
+			kinds |= kind_bit(kind);
 	return bar(d, kinds);
 }
 
@@ -227,7 +229,7 @@ const char *draft_add_fault(struct draft *d, const struct chosen_fault *f)
 }
 
 /* Adds a random fault of one of the kinds, if any has a target and the plan has room. `given` may be NULL. */
-static void add_one_of(struct draft *d, uint64_t kinds, const struct trigger *given)
+static void add_one_of(struct draft *d, kind_set kinds, const struct trigger *given)
 {
 	const int kind = draft_choose_kind(d, kinds);
 
@@ -241,14 +243,14 @@ static void add_one_of(struct draft *d, uint64_t kinds, const struct trigger *gi
 /* ---- episodes ---- */
 
 /* Swarm testing: half of the trials have only two or three kinds, and more faults of each. */
-static uint64_t choose_kinds(const struct draft *d)
+static kind_set choose_kinds(const struct draft *d)
 {
-	uint64_t kinds = percent_chance(d->rng, 50) ? UINT64_MAX : 0;
+	kind_set kinds = percent_chance(d->rng, 50) ? ALL_KINDS : 0;
 
 	for (uint64_t n = 2 + rng_below(d->rng, 2); n; n--) {
-		const int kind = draft_choose_kind(d, UINT64_MAX);
+		const int kind = draft_choose_kind(d, ALL_KINDS);
 
-		kinds |= kind < 0 ? 0 : 1ull << kind;
+		kinds |= kind < 0 ? 0 : kind_bit((unsigned)kind);
 	}
 	return kinds;
 }
@@ -259,12 +261,12 @@ static void add_minor_faults(struct draft *d)
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if (!is_outage(kind) && percent_chance(d->rng, (unsigned)MIN(weight_of(d, kind) * 40, 50.0)))
 			for (int64_t n = rng_range(d->rng, 1, 4); n; n--)
-				add_one_of(d, 1ull << kind, NULL);
+				add_one_of(d, kind_bit(kind), NULL);
 }
 
 static void add_background(struct draft *d)
 {
-	const bool is_all = draft_choose_kind(d, UINT64_MAX) < 0;
+	const bool is_all = draft_choose_kind(d, ALL_KINDS) < 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		const unsigned percent = fault_kinds[kind].flags & KIND_FOR_RUN ? 50 : d->exact ? 0 : 25;
@@ -361,7 +363,7 @@ void draft_from_scratch(struct draft *d)
 {
 	const int64_t episodes = draw_magnitude(d->rng, EPISODES_MIN, EPISODES_MAX);
 	const struct trigger when = draft_random_time(d, 10, 90);
-	const uint64_t kinds = choose_kinds(d);
+	const kind_set kinds = choose_kinds(d);
 
 	/* The workload must get through between the faults. */
 	d->each_ns = d->profile->longest_ns * 3 / 2 / episodes;

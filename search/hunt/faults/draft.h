@@ -25,7 +25,7 @@ struct draft {
 	bool affords_startup;    /* a mild run need not share one */
 	bool has_generated_load; /* simrun workload makes the operations */
 	bool exact;      /* the trial has the profile's seed, so the profile's times hold until its first fault */
-	uint64_t barred; /* kinds that it must not have */
+	kind_set barred; /* kinds that it must not have */
 	int64_t late_ns; /* how late its timers may be; 0: not at all */
 	int64_t each_ns; /* the longest duration of the next fault */
 	unsigned nadded;

@@ -11,12 +11,13 @@ static inline bool restarts_node(unsigned kind)
 	return fault_kind_has(&fault_kinds[kind], "downtime");
 }
 
-static inline uint64_t kinds_that(bool (*test)(unsigned kind))
+static inline kind_set kinds_that(bool (*test)(unsigned kind))
 {
-	uint64_t kinds = 0;
+	kind_set kinds = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		kinds |= (uint64_t)test(kind) << kind;
+		if (test(kind))
+			kinds |= kind_bit(kind);
 	return kinds;
 }
 
@@ -28,7 +29,7 @@ static inline bool draft_is_full(const struct draft *d)
 /* ---- draft.c ---- */
 
 /* One of the set, by weight; -1 if none has a target. */
-int draft_choose_kind(const struct draft *d, uint64_t among);
+int draft_choose_kind(const struct draft *d, kind_set among);
 /* A class of the profile, or NULL. Each is as likely as the next, however rare its events are. */
 const struct event_class *draft_choose_class(const struct draft *d, unsigned kind, bool as_crash_point);
 struct occurrence draft_choose_sample(const struct draft *d, const struct event_class *cls);

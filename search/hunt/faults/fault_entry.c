@@ -15,6 +15,12 @@ unsigned random_member(struct rng *r, uint64_t set)
 	return (unsigned)__builtin_ctzll(set);
 }
 
+unsigned random_kind(struct rng *r, kind_set set)
+{
+	ENSURE(set);
+	return kind_set_nth(set, (unsigned)rng_below(r, kind_set_count(set)));
+}
+
 /* Two significant digits are easier to read in a report. */
 static int64_t rounded(int64_t n)
 {

@@ -36,5 +36,6 @@ void fault_entry_nodes(struct fault_spec *entry, const char *key, const struct p
 		       uint64_t second);
 /* A random one of the set bits; the set must not be empty. */
 unsigned random_member(struct rng *r, uint64_t set);
+unsigned random_kind(struct rng *r, kind_set set);
 
 #endif

@@ -87,14 +87,14 @@ static void describe_kinds(const struct fault_scope *s, const struct profile *p,
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
 		network |= fault_kinds[kind].group == FAULT_NETWORK && p->weight[kind] > 0;
-		no_links |= fault_kinds[kind].group == FAULT_NETWORK && (p->allowed >> kind & 1) &&
+		no_links |= fault_kinds[kind].group == FAULT_NETWORK && kind_set_has(p->allowed, kind) &&
 			    fault_kinds[kind].need == NEED_OF_GROUP;
-		errors |= fault_kinds[kind].group == FAULT_DISKS && (p->allowed >> kind & 1) &&
+		errors |= fault_kinds[kind].group == FAULT_DISKS && kind_set_has(p->allowed, kind) &&
 			  fault_kinds[kind].weight == 0;
 	}
 	no_links &= !network; /* only a kind that any link would serve shows that there is none */
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		if (!(p->allowed >> kind & 1) || s->tally.kind[kind].effective ||
+		if (!kind_set_has(p->allowed, kind) || s->tally.kind[kind].effective ||
 		    (fault_kinds[kind].flags & KIND_NO_FAULT))
 			continue;
 		if (p->weight[kind] > 0)

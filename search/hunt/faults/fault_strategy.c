@@ -27,7 +27,7 @@ struct fault_search {
 	enum harm most_harm; /* of the kinds that have a target */
 	unsigned opened;     /* steps of opening[] that are done */
 	struct tour tour;
-	uint64_t named; /* the kinds of PART_NAMED */
+	kind_set named; /* the kinds of PART_NAMED */
 	uint64_t runs_with[FAULT_KINDS_MAX];
 	bool has_mild, has_peers, has_generated_load;
 	struct map tries;
@@ -78,16 +78,18 @@ static bool gets_tour(const struct hunt_context *h)
 }
 
 /* A hunt's only kind is in every run anyway, and the messages of a dependency have the largest share. */
-static uint64_t named_kinds(const struct hunt_context *h)
+static kind_set named_kinds(const struct hunt_context *h)
 {
 	const unsigned served = KIND_FOR_RUN | KIND_AT_START | (h->traits.has_dependency ? KIND_MESSAGE : 0);
-	uint64_t named = 0, usable = 0;
+	kind_set named = 0, usable = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		usable |= (uint64_t)(workload_profile(h)->weight[kind] > 0) << kind;
-		named |= (uint64_t)(h->options->faults.kind[kind].on && !(fault_kinds[kind].flags & served)) << kind;
+		if (workload_profile(h)->weight[kind] > 0)
+			usable |= kind_bit(kind);
+		if (h->options->faults.kind[kind].on && !(fault_kinds[kind].flags & served))
+			named |= kind_bit(kind);
 	}
-	return h->focus || __builtin_popcountll(usable) < 2 ? 0 : named & usable;
+	return h->focus || kind_set_count(usable) < 2 ? 0 : named & usable;
 }
 
 /* The named kind that the fewest runs have had, and of those the mildest. -1 if none is named. */
@@ -95,8 +97,8 @@ static int rarest_named(const struct fault_search *fs)
 {
 	int rarest = -1;
 
-	for (uint64_t left = fs->named; left; left &= left - 1) {
-		const int kind = __builtin_ctzll(left);
+	for (kind_set left = fs->named; left; left &= left - 1) {
+		const int kind = (int)kind_set_nth(left, 0);
 
 		if (rarest < 0 || fs->runs_with[kind] < fs->runs_with[rarest] ||
 		    (fs->runs_with[kind] == fs->runs_with[rarest] &&
@@ -317,12 +319,13 @@ static double cost(void *self, const struct recipe *t, const struct run_result *
 
 static void count_kinds(struct fault_search *fs, const struct plan *applied)
 {
-	uint64_t kinds = 0;
+	kind_set kinds = 0;
 
 	plan_each(entry, applied)
-		kinds |= (uint64_t)(plan_fired_at(entry) >= 0) << (entry->spec.kind - fault_kinds);
+		if (plan_fired_at(entry) >= 0)
+			kinds |= kind_bit((unsigned)(entry->spec.kind - fault_kinds));
 	for (; kinds; kinds &= kinds - 1)
-		fs->runs_with[__builtin_ctzll(kinds)]++;
+		fs->runs_with[kind_set_nth(kinds, 0)]++;
 }
 
 static size_t learn(void *self, struct recipe *t, const struct run_result *res)

@@ -24,7 +24,7 @@ static uint64_t nodes_with_timers(const struct draft *d, const struct fault_kind
 		const bool is_client = !i || (program && program->role == ROLE_WORKLOAD);
 
 		if (is_client ? !plan_exempts(&d->options->plan, seen->node[i].name)
-			      : seen->node[i].kinds >> (kind - fault_kinds) & 1)
+			      : kind_set_has(seen->node[i].kinds, (unsigned)(kind - fault_kinds)))
 			nodes |= 1ull << i;
 	}
 	return nodes;
@@ -113,7 +113,8 @@ static void add_stops(struct draft *d, unsigned kind)
 /* The two sorts take turns, and jitter begins. */
 void draft_add_mild(struct draft *d)
 {
-	const uint64_t graceful = kinds_that(is_graceful), jitter = mix_text(0, "jitter"), stops = mix_text(0, "stops");
+	const kind_set graceful = kinds_that(is_graceful);
+	const uint64_t jitter = mix_text(0, "jitter"), stops = mix_text(0, "stops");
 	const int stop = draft_choose_kind(d, graceful);
 
 	if (stop >= 0 &&

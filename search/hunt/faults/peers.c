@@ -17,10 +17,10 @@ enum {
 };
 
 /* The kinds of outage that can move, because two of their targets exchange packets. */
-static uint64_t movable_kinds(const struct profile *p, const struct fault_config *options)
+static kind_set movable_kinds(const struct profile *p, const struct fault_config *options)
 {
 	static const char *const outages[] = {"partition", "clog", "pause"};
-	uint64_t kinds = 0;
+	kind_set kinds = 0;
 
 	for (size_t i = 0; i < ARRAY_LEN(outages); i++) {
 		const unsigned kind = kind_named(outages[i]);
@@ -30,7 +30,7 @@ static uint64_t movable_kinds(const struct profile *p, const struct fault_config
 			nodes &= ~((uint64_t)p->seen.node[node].is_dependency << node);
 		for (uint64_t left = nodes; left; left &= left - 1)
 			if (profile_peers(p, kind, (unsigned)__builtin_ctzll(left)) & nodes)
-				kinds |= 1ull << kind;
+				kinds |= kind_bit(kind);
 	}
 	return kinds;
 }
@@ -94,7 +94,7 @@ static bool add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
 	fault_spec_put_text(&spec, "outage", fault_kinds[kind].name);
 	fault_spec_put(&spec, "sends", draw_magnitude(d->rng, SENDS_MIN, MAX(sends / SENDS_PART, (int64_t)SENDS_MAX)));
 	fault_spec_put(&spec, "longest", MAX(length_of(d, kind, longest_ns), NS_PER_MS));
-	if (profile_takes_any_setting(d->profile, d->options, reset) && !(d->barred >> reset & 1) &&
+	if (profile_takes_any_setting(d->profile, d->options, reset) && !kind_set_has(d->barred, reset) &&
 	    !has_own_length(d->options, reset) && percent_chance(d->rng, 50))
 		fault_spec_put_text(&spec, "resets", "half");
 	outlasts_load = fault_spec_number(&spec, "sends") * fault_spec_number(&spec, "count") > sends / 2;
@@ -105,11 +105,11 @@ static bool add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
 static void add_restarts(struct draft *d)
 {
 	const unsigned crash = kind_named("crash"), power = kind_named("power");
-	const uint64_t usable = (uint64_t)profile_takes_any_setting(d->profile, d->options, crash) << crash |
-				(uint64_t)profile_takes_any_setting(d->profile, d->options, power) << power;
+	const kind_set usable = (profile_takes_any_setting(d->profile, d->options, crash) ? kind_bit(crash) : 0) |
+				(profile_takes_any_setting(d->profile, d->options, power) ? kind_bit(power) : 0);
 	/* A crash is the milder cause, and a replica hides most of what one power loss takes. */
-	const int kind =
-		draft_choose_kind(d, (usable >> crash & 1) && percent_chance(d->rng, 60) ? 1ull << crash : usable);
+	const int kind = draft_choose_kind(
+		d, kind_set_has(usable, crash) && percent_chance(d->rng, 60) ? kind_bit(crash) : usable);
 	struct fault_spec spec;
 	int64_t changes;
 
@@ -126,12 +126,12 @@ bool draft_add_peers(struct draft *d)
 {
 	const struct observed_summary *run = &d->profile->seen.run;
 	const int64_t length_ns = MAX(run->last_ns - run->first_ns, NS_PER_MS);
-	const uint64_t kinds = movable_kinds(d->profile, d->options) & ~d->barred;
+	const kind_set kinds = movable_kinds(d->profile, d->options) & ~d->barred;
 	bool outlasts_load;
 
 	if (!kinds)
 		return false;
-	outlasts_load = add_moving_outage(d, random_member(d->rng, kinds), length_ns);
+	outlasts_load = add_moving_outage(d, random_kind(d->rng, kinds), length_ns);
 	if (percent_chance(d->rng, 70))
 		add_restarts(d);
 	if (outlasts_load && d->has_generated_load && !d->few_restarts && percent_chance(d->rng, 50)) {

@@ -7,8 +7,6 @@
 #include <fnmatch.h>
 #include <string.h>
 
-_Static_assert(FAULT_KINDS_MAX <= 64, "sets of kinds are 64-bit words");
-
 static const double named_weight = 2;
 static const int64_t longest_at_least_ns = 10 * NS_PER_S;
 
@@ -27,7 +25,7 @@ uint64_t profile_peers(const struct profile *p, unsigned kind, unsigned node)
 	uint64_t peers = 0;
 
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
-		if (((p->seen.node[i].kinds >> kind | clients >> i) & 1) && exchange_packets(p, node, i))
+		if ((kind_set_has(p->seen.node[i].kinds, kind) || (clients >> i & 1)) && exchange_packets(p, node, i))
 			peers |= 1ull << i;
 	return peers;
 }
@@ -50,7 +48,7 @@ bool profile_has_replicas(const struct profile *p, uint64_t nodes)
 static bool is_link_target(const struct profile *p, unsigned node)
 {
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (fault_kinds[kind].group == FAULT_NETWORK && (p->seen.node[node].kinds >> kind & 1))
+		if (fault_kinds[kind].group == FAULT_NETWORK && kind_set_has(p->seen.node[node].kinds, kind))
 			return true;
 	return false;
 }
@@ -153,12 +151,12 @@ static void consider_kind(struct profile *p, unsigned kind, const struct fault_c
 
 	if (weight == 0 || ((fault_kinds[kind].flags & KIND_AT_START) && p->scenario->faults_after_setup && !set->on))
 		return;
-	p->allowed |= 1ull << kind;
+	p->allowed |= kind_bit(kind);
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++) {
 		const struct observed_node *n = &p->seen.node[i];
 		const bool is_target = pinned >= 0 && set->param[pinned].set
 					       ? !strcmp(set->param[pinned].lo.text, n->name)
-					       : n->kinds >> kind & 1;
+					       : kind_set_has(n->kinds, kind);
 
 		if (is_target &&
 		    (is_met(p, kind, i) || (fault_kinds[kind].need == NEED_NAME && set->param[pinned].set)))

@@ -13,7 +13,7 @@ struct profile {
 	uint64_t seed;
 	const struct scenario *scenario;
 	bool after_startup;                /* `seen` has only the period and the samples after start-up */
-	uint64_t allowed;                  /* bit i: the options allow fault_kinds[i] */
+	kind_set allowed;                  /* by the options */
 	double weight[FAULT_KINDS_MAX];    /* how often to choose each kind; 0: not allowed, or without effect */
 	uint64_t targets[FAULT_KINDS_MAX]; /* bit i: the kind can affect node i */
 	uint64_t clients;    /* no targets, but faults of links may cut them off from the targets: see find_clients() */

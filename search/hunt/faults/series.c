@@ -13,13 +13,13 @@
 enum { SERIES_CANDIDATES = 4, SERIES_FAULTS = 16, REPEATS_MAX = 8, FEW_REPEATS = 2 };
 
 /* The kinds that restart a node at once, as far as a trigger can aim them. */
-static uint64_t instant_restarts(const struct draft *d)
+static kind_set instant_restarts(const struct draft *d)
 {
-	uint64_t kinds = 0;
+	kind_set kinds = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
 		if (restarts_node(kind) && !(fault_kinds[kind].flags & KIND_GRACEFUL) && !d->options->kind[kind].path)
-			kinds |= 1ull << kind;
+			kinds |= kind_bit(kind);
 	return kinds;
 }
 

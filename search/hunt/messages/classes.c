@@ -16,12 +16,18 @@ enum {
 	AT_ONCE_NS = 10000000,
 };
 
+/* An exempt node must not stand for one that is not. */
+static uint64_t role_of(const struct observed_node *node)
+{
+	const uint64_t role = mix_word(node->command, (uint64_t)node->kinds), high = (uint64_t)(node->kinds >> 64);
+
+	return high ? mix_word(role, high) : role;
+}
+
 static size_t route_of(struct message_classes *all, const struct observed *first, const struct message_place *m)
 {
-	const struct observed_node *from = &first->node[m->from], *to = &first->node[m->to];
-	/* An exempt node must not stand for one that is not. */
-	const uint64_t key = mix_word(mix_word(mix_word(from->command, from->kinds), mix_word(to->command, to->kinds)),
-				      m->from_server);
+	const uint64_t key =
+		mix_word(mix_word(role_of(&first->node[m->from]), role_of(&first->node[m->to])), m->from_server);
 
 	for (size_t i = 0; i < all->nroutes; i++)
 		if (all->routes[i].key == key)

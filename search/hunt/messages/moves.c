@@ -103,7 +103,7 @@ static bool allows_repeat(const struct mover *mv, unsigned kind, const struct me
 	const struct observed_node *from = &mv->h->profile.seen.node[m->from], *to = &mv->h->profile.seen.node[m->to];
 	const struct fault_config *options = &mv->h->options->faults;
 
-	return options->kind[kind].on && !to->is_dependency && ((m->to ? to : from)->kinds >> kind & 1) &&
+	return options->kind[kind].on && !to->is_dependency && kind_set_has((m->to ? to : from)->kinds, kind) &&
 	       !plan_exempts(&options->plan, from->name) && !plan_exempts(&options->plan, to->name);
 }
 
@@ -147,7 +147,7 @@ static bool allows_stall(const struct mover *mv, unsigned node)
 		return false;
 	if (node)
 		return allows_on_node(mv, "pause", node);
-	return (mv->h->profile.allowed >> pause & 1) && ((mv->h->profile.clients & 1) || options->plan.driver);
+	return kind_set_has(mv->h->profile.allowed, pause) && ((mv->h->profile.clients & 1) || options->plan.driver);
 }
 
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move)

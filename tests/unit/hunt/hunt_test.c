@@ -37,7 +37,7 @@ static void observe(struct buf *out, unsigned servers)
 	struct event_class cls[3];
 
 	for (unsigned i = 1; i <= servers; i++) {
-		node[i] = (struct observed_node){.program = 1, .kinds = UINT64_MAX, .sends = 9, .syncs = true};
+		node[i] = (struct observed_node){.program = 1, .kinds = ALL_KINDS, .sends = 9, .syncs = true};
 		node[i].peers = i < servers ? 2U << i : 1;
 		snprintf(node[i].name, sizeof node[i].name, "n%u", i);
 		cls[i - 1] =
@@ -134,6 +134,21 @@ static unsigned survey(unsigned servers, const char *faults, unsigned count[FAUL
 static unsigned of_kind(const unsigned *count, const char *name)
 {
 	return count[fault_kind_find(name, strlen(name)) - fault_kinds];
+}
+
+static void test_kinds_beyond_one_word(void **state)
+{
+	const kind_set set = kind_bit(0) | kind_bit(63) | kind_bit(64) | kind_bit(KIND_SET_BITS - 1);
+	kind_set chosen = 0;
+	struct rng rng;
+
+	rng_init(&rng, 1, "test");
+	assert_int_equal(random_kind(&rng, kind_bit(64)), 64);
+	assert_false(kind_set_has(kind_bit(64), 0));
+	assert_int_equal(kind_set_count(set), 4);
+	for (unsigned i = 0; i < DRAFTS; i++)
+		chosen |= kind_bit(random_kind(&rng, set));
+	assert_true(chosen == set);
 }
 
 static void test_drafts_of_a_cluster(void **state)
@@ -497,6 +512,7 @@ static void test_search_stops_at_a_failing_first_run(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_kinds_beyond_one_word),
 		cmocka_unit_test(test_drafts_of_a_cluster),
 		cmocka_unit_test(test_drafts_of_one_server),
 		cmocka_unit_test(test_drafts_obey_ranges),

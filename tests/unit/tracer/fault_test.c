@@ -393,7 +393,6 @@ static void check_param(const struct fault_kind *k, const struct fault_param *p)
 
 static void test_table(void **state)
 {
-	assert_true(fault_nkinds() <= FAULT_KINDS_MAX);
 	assert_true(fault_ops_complete());
 	for (unsigned i = 0; i < fault_nkinds(); i++) {
 		const struct fault_kind *k = &fault_kinds[i];
