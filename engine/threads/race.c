@@ -298,19 +298,7 @@ static void add_remedy(json_t *list, const struct parked *p)
 
 /* ---- the two locations ---- */
 
-/* A location in the program's own code. Its strings belong to the cause. */
-struct race_side {
-	const char *function; /* NULL: the side is not known */
-	const char *source;   /* NULL: the program has no debug information */
-	int line;
-};
-
-/* The two accesses whose order matters. The key of the cause names them, and is the same if they change roles. */
-struct race {
-	struct race_side parked; /* by the thread that was preempted; without a conflict, where that happened */
-	struct race_side other;
-};
-
+/* One side of a race, in the program's own code. It is empty if the side is not known. */
 static json_t *side_json(const struct stack_frame *f)
 {
 	struct buf name = {0};
@@ -335,6 +323,7 @@ static json_t *code_side_json(const char *code)
 	return address ? json_pack("{s:s%}", "function", code, (size_t)(address - code)) : json_object();
 }
 
+/* The two accesses whose order matters. Without a conflict, "parked" is where the thread was preempted. */
 static void set_sides(json_t *details, const struct parked *p)
 {
 	const struct event *own = &p->own[main_side(p)];
@@ -349,35 +338,16 @@ static void set_sides(json_t *details, const struct parked *p)
 				    : side_json(p->other[main_side(p)].at));
 }
 
-static struct race_side read_side(const json_t *j)
+/* It is the same if the sides change roles. */
+static char *key_of(const struct strvec *places)
 {
-	return (struct race_side){.function = json_string_value(json_object_get(j, "function")),
-				  .source = json_string_value(json_object_get(j, "source")),
-				  .line = (int)number_of(j, "line")};
-}
+	const char *a, *b;
 
-static struct race race_of(const struct cause *cause)
-{
-	return (struct race){read_side(json_object_get(cause->details, "parked")),
-			     read_side(json_object_get(cause->details, "other"))};
-}
-
-static char *side_key(const struct race_side *side)
-{
-	return side->source ? xasprintf("%s:%d", side->source, side->line)
-			    : xstrdup(side->function ? side->function : "?");
-}
-
-static char *key_of(const struct race *race)
-{
-	char *a = side_key(&race->parked), *b = side_key(&race->other), *key = NULL;
-	const bool in_order = strcmp(a, b) <= 0;
-
-	if (race->parked.function)
-		key = xasprintf(CAUSE_RACE " %s %s", in_order ? a : b, in_order ? b : a);
-	free(a);
-	free(b);
-	return key;
+	if (!places->n)
+		return NULL;
+	a = places->v[0];
+	b = places->n > 1 ? places->v[1] : "?";
+	return strcmp(a, b) <= 0 ? xasprintf(CAUSE_RACE " %s %s", a, b) : xasprintf(CAUSE_RACE " %s %s", b, a);
 }
 
 /* Of the random preemptions of -preempt, only the locations are known. */
@@ -415,7 +385,6 @@ void race_add_cause(const json_t *threads, struct causes *out)
 	json_t *holds = json_object_get(threads, "holds"), *ranges;
 	bool has_conflict = false, incomplete = false;
 	struct cause *cause;
-	struct race race;
 
 	if (json_array_size(json_object_get(threads, "preemptions")))
 		add_preemptions(json_object_get(threads, "preemptions"), out);
@@ -448,6 +417,6 @@ void race_add_cause(const json_t *threads, struct causes *out)
 	if (json_array_size(ranges))
 		cause->remedy = json_pack("{s:O}", "no_switch", ranges);
 	json_decref(ranges);
-	race = race_of(cause);
-	cause->key = key_of(&race);
+	cause_place_race(cause);
+	cause->key = key_of(&cause->places);
 }

@@ -16,6 +16,33 @@ struct cause *causes_add(struct causes *list, const char *kind)
 	return &list->v[list->n++];
 }
 
+static bool add_side(struct cause *cause, const char *name)
+{
+	const json_t *side = json_object_get(cause->details, name);
+	const char *function = json_string_value(json_object_get(side, "function"));
+	const char *source = json_string_value(json_object_get(side, "source"));
+
+	if (source)
+		strvec_addf(&cause->places, "%s:%d", source, (int)json_integer_value(json_object_get(side, "line")));
+	else if (function)
+		strvec_add(&cause->places, function);
+	return source || function;
+}
+
+void cause_place_race(struct cause *cause)
+{
+	if (add_side(cause, "parked"))
+		add_side(cause, "other");
+}
+
+bool cause_shares_place(const struct cause *a, const struct cause *b)
+{
+	for (size_t i = 0; i < a->places.n; i++)
+		if (strvec_has(&b->places, a->places.v[i]))
+			return true;
+	return false;
+}
+
 bool causes_need_posix(const struct causes *list)
 {
 	for (size_t i = 0; i < list->n; i++)
@@ -41,6 +68,7 @@ void causes_clear(struct causes *list)
 	for (size_t i = 0; i < list->n; i++) {
 		free(list->v[i].kind);
 		free(list->v[i].key);
+		strvec_clear(&list->v[i].places);
 		strvec_clear(&list->v[i].sentences);
 		json_decref(list->v[i].remedy);
 		json_decref(list->v[i].details);
@@ -49,16 +77,22 @@ void causes_clear(struct causes *list)
 	*list = (struct causes){0};
 }
 
+static json_t *texts_json(const struct strvec *texts)
+{
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < texts->n; i++)
+		json_array_append_new(array, json_bytes(texts->v[i], strlen(texts->v[i])));
+	return array;
+}
+
 static json_t *cause_json(const struct cause *cause)
 {
-	json_t *sentences = json_array();
-
-	for (size_t i = 0; i < cause->sentences.n; i++)
-		json_array_append_new(sentences, json_bytes(cause->sentences.v[i], strlen(cause->sentences.v[i])));
-	return json_pack("{s:s, s:o*, s:o, s:O*, s:b, s:b, s:O*}", "kind", cause->kind, "key",
-			 cause->key ? json_bytes(cause->key, strlen(cause->key)) : NULL, "sentences", sentences,
-			 "remedy", cause->remedy, "proved", cause->proved, "needs_posix", cause->needs_posix, "details",
-			 cause->details);
+	return json_pack("{s:s, s:o*, s:o*, s:o, s:O*, s:b, s:b, s:O*}", "kind", cause->kind, "key",
+			 cause->key ? json_bytes(cause->key, strlen(cause->key)) : NULL, "places",
+			 cause->places.n ? texts_json(&cause->places) : NULL, "sentences",
+			 texts_json(&cause->sentences), "remedy", cause->remedy, "proved", cause->proved, "needs_posix",
+			 cause->needs_posix, "details", cause->details);
 }
 
 json_t *causes_json(const struct causes *list)
@@ -77,10 +111,39 @@ static json_t *object_member(const json_t *object, const char *name)
 	return json_is_object(member) ? json_incref(member) : NULL;
 }
 
+static void read_texts(struct strvec *out, const json_t *array)
+{
+	for (size_t i = 0; i < json_array_size(array); i++)
+		if (json_is_string(json_array_get(array, i)))
+			strvec_add(out, json_string_value(json_array_get(array, i)));
+}
+
+/*
+ * Releases up to 0.4.0 stored no places. A key cannot be split into them, because they may have blanks. The key of a
+ * missing sync lists those rules of the remedy that real file systems need too.
+ */
+static void derive_places(struct cause *cause)
+{
+	char *key = xasprintf("%s ", cause->key);
+	struct strvec rules = {0};
+
+	cause_place_race(cause);
+	read_texts(&rules, json_object_get(cause->remedy, "durable"));
+	for (size_t i = 0; i < rules.n; i++) {
+		char *listed = xasprintf(" %s ", rules.v[i]);
+
+		if (strstr(key, listed))
+			strvec_add(&cause->places, rules.v[i]);
+		free(listed);
+	}
+	strvec_clear(&rules);
+	free(key);
+}
+
 void causes_from_json(struct causes *list, const json_t *array)
 {
 	for (size_t i = 0; i < json_array_size(array); i++) {
-		const json_t *object = json_array_get(array, i), *sentences = json_object_get(object, "sentences");
+		const json_t *object = json_array_get(array, i);
 		const char *kind = json_string_value(json_object_get(object, "kind"));
 		const char *key = json_string_value(json_object_get(object, "key"));
 		struct cause *cause;
@@ -89,13 +152,14 @@ void causes_from_json(struct causes *list, const json_t *array)
 			continue;
 		cause = causes_add(list, kind);
 		cause->key = key ? xstrdup(key) : NULL;
-		for (size_t k = 0; k < json_array_size(sentences); k++)
-			if (json_is_string(json_array_get(sentences, k)))
-				strvec_add(&cause->sentences, json_string_value(json_array_get(sentences, k)));
+		read_texts(&cause->places, json_object_get(object, "places"));
+		read_texts(&cause->sentences, json_object_get(object, "sentences"));
 		cause->remedy = object_member(object, "remedy");
 		cause->details = object_member(object, "details");
 		cause->proved = json_is_true(json_object_get(object, "proved"));
 		cause->needs_posix = json_is_true(json_object_get(object, "needs_posix"));
+		if (cause->key && !cause->places.n)
+			derive_places(cause);
 	}
 }
 

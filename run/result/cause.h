@@ -31,6 +31,7 @@ struct cause {
 	 * the remedy decides. NULL: the cause has no identity.
 	 */
 	char *key;
+	struct strvec places; /* what the key names: the known sides of a race, or rules of -durable */
 	/*
 	 * The first is the headline. One that starts with blanks belongs to the one before it. They hold guests' text,
 	 * unescaped.
@@ -55,6 +56,10 @@ struct causes {
 /* Appends an empty cause. The pointer is valid until the next call. */
 struct cause *causes_add(struct causes *list, const char *kind);
 #define cause_say(cause, ...) strvec_addf(&(cause)->sentences, __VA_ARGS__)
+/* Sets the places of a race from "parked" and "other" in its details. It has none unless the first is known. */
+void cause_place_race(struct cause *cause);
+/* Whether they have a place in common. One race shows as many pairs of source locations. */
+bool cause_shares_place(const struct cause *a, const struct cause *b);
 bool causes_need_posix(const struct causes *list);
 /* Appends each sentence as a line after `indent`, escaped for a terminal. */
 void causes_print(const struct causes *list, const char *indent, struct buf *out);

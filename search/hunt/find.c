@@ -297,25 +297,6 @@ static bool proved_alike(const struct cause *x, const struct cause *y)
 	return x->proved && y->proved && json_equal(x->remedy, y->remedy) && (!x->needs_posix || y->needs_posix);
 }
 
-static bool has_word(const char *text, const char *word, size_t n)
-{
-	for (const char *at = text; (at = strchr(at, ' '));)
-		if (strcspn(++at, " ") == n && !memcmp(at, word, n))
-			return true;
-	return false;
-}
-
-/* The words of a key after the first are rules of -durable, or source locations. One race has many pairs of those. */
-static bool overlap(const struct cause *x, const struct cause *y)
-{
-	for (const char *at = x->key; (at = strchr(at, ' '));) {
-		at++;
-		if (has_word(y->key, at, strcspn(at, " ")))
-			return true;
-	}
-	return false;
-}
-
 static bool both_have_keys(const struct cause *x, const struct cause *y)
 {
 	return true;
@@ -355,7 +336,7 @@ static bool has_other_cause(const struct find *earlier, const struct find *later
 	if (later->stall_ns && !(earlier->ingredients & ~INGREDIENT_SWITCH))
 		return false;
 	if (any_pair(earlier, later, both_have_keys))
-		return !any_pair(earlier, later, overlap);
+		return !any_pair(earlier, later, cause_shares_place);
 	if (find_is_harsher(earlier, later->harm) || (proved && !is_race(proved)) ||
 	    (earlier->pin && needs_other_faults(earlier, later)))
 		return true;

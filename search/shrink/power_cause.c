@@ -414,8 +414,11 @@ static void say_proof(const struct explanation *x, struct cause *cause)
 
 		buf_adds(&options, " -durable ");
 		shell_quote(&options, rule);
-		if (!needs_posix(json_object_get(x->needed, rule))) /* a run on ext4 must get the same key */
+		/* A run on ext4 must get the same key. */
+		if (is_avoided(x->with_remedy) && !needs_posix(json_object_get(x->needed, rule))) {
 			buf_addf(&key, "%s %s", key.len ? "" : "durable", rule);
+			strvec_add(&cause->places, rule);
+		}
 	}
 	cause_say(cause, "%s%s",
 		  x->has_budget ? results[x->with_remedy] : "not proved: the shrink ended before a run with",
