@@ -98,6 +98,8 @@ if ((format < 4)); then
 	recorded 'a refused io_setup' "$fails" "${delayed[@]}"
 else
 	recorded 'kernel AIO' 'all(.verdict == "pass")' "${delayed[@]}"
+	recorded 'a generator that sees no AIO' 'length == 1' -fault crash-at-change:at=500ms,changes=4 \
+		sh -c "SIMRUN_NODE=db ./steps nap $(printf 'write wait %.0s' {1..20}); true"
 fi
 
 # Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of the release.

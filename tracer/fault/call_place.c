@@ -102,6 +102,7 @@ void call_place_note(struct call_history *h, struct call *c, struct call_place *
 			last_ns = MAX(last_ns, sort->last_ns);
 	}
 	out->since_ns = MIN(halfway(last_ns, now_ns), now_ns);
+	out->is_first_now = last_ns < now_ns && !h->is_full;
 	h->is_full |= !own && h->n == SORTS_MAX;
 	if (h->is_full)
 		return;

@@ -26,6 +26,7 @@ struct call_place {
 	char pattern[NAME_PATTERN_MAX]; /* for path=; empty if the syscall has no path */
 	const char *peer;               /* or NULL */
 	int64_t since_ns;               /* halfway back to the last syscall that the trigger would match too */
+	bool is_first_now;              /* no such syscall has had the present time */
 };
 
 /* Adds the syscall to the history, and fills *out. */

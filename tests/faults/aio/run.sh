@@ -64,6 +64,18 @@ says 'and the stack of its io_submit' 'submit_at .*from submit '
 exits 1 '-explore finds it' simrun -j 1 -explore crashes sh check.sh 'write wait'
 exits 0 'but not with O_DSYNC' simrun -j 1 -explore crashes sh check.sh 'O_DSYNC write wait'
 
+writes="nap $(printf 'write write write wait %.0s' {1..12})"
+for mode in '' buffered; do
+	rm -rf .simrun
+	capture simrun -keep -fault crash-at-change:at=500ms,changes=4 sh node.sh "$mode $writes"
+	chosen=$(hash_line)
+	holds "a generator restarts a node at a ${mode:-direct} request" \
+		"$(jq '[.faults[] | select(.call == "pwrite64" and .applied > 0)] | length' .simrun/seed-1/plan.json) > 0"
+	cp .simrun/seed-1/plan.json plan.json
+	capture simrun -plan plan.json sh node.sh "$mode $writes"
+	equal 'and its plan gives the same run' "$(hash_line)" "$chosen"
+done
+
 branches_agree() { # NAME ARGUMENT...
 	rm -f "$work/oracle"
 	SIMRUN_DEBUG_SNAPSHOTS=20,1,$work/oracle capture "$debug" -faults none "${@:2}"

@@ -70,6 +70,8 @@ static void step(const char *name, int64_t start_ns)
 		OK(fsync(fd));
 	else if (!strcmp(name, "wait"))
 		wait_for_all();
+	else if (!strcmp(name, "nap"))
+		nap_ms(1000);
 	else if (!strcmp(name, "serve"))
 		serve();
 	else if (!strcmp(name, "unmap"))

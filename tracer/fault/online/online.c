@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
+#include "run/behaviour.h"
 #include "tracer/fault/fault_engine.h"
 
 #include <stdio.h>
@@ -31,8 +32,8 @@ void online_call(struct faults *fs, struct call *c)
 		if (!callset_has(&o->calls, c->nr) || is_spent(o))
 			continue;
 		call_place_note(&o->history, c, &place);
-		/* The requests of one io_submit have the same time, so since= could not tell them apart. */
-		if (!c->aio)
+		/* The requests of one io_submit can have the same time, and since= selects only the first of those. */
+		if (!c->aio || (place.is_first_now && run_has(fs->s->cfg, BEHAVIOUR_GENERATORS_SEE_AIO)))
 			o->call(o, c, &place);
 	}
 }
