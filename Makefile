@@ -91,7 +91,7 @@ $(B)/flags: FORCE
 # The vDSO that guests get: freestanding, one segment, no relocations (see vdso.lds in arch/).
 VDSO_CFLAGS := -O2 -fPIC -ffreestanding -fno-stack-protector -fno-asynchronous-unwind-tables $(ARCH_GUEST_CFLAGS) \
 	-fno-builtin $(ARCH_VDSO_CFLAGS) -I. -Wall -Wextra -Wno-unused-parameter
-$(B)/vdso.so: tracer/guest/vdso/vdso.c $(wildcard arch/$(ARCH)/vdso.*) tracer/guest/vdso.h $(GUEST_HEADERS)
+$(B)/vdso.so: tracer/guest/vdso/vdso.c $(wildcard arch/$(ARCH)/vdso.*) arch/counter_noise.h tracer/guest/vdso.h $(GUEST_HEADERS)
 	@mkdir -p $(B)
 	$(call say,CC $<)
 	$(Q)$(CC) $(VDSO_CFLAGS) -nostdlib -shared -Wl,-soname,linux-vdso.so.1 -Wl,--version-script=arch/$(ARCH)/vdso.map \

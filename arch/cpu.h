@@ -48,7 +48,8 @@ enum { COUNTER_CODE_MAX = 4 };
 
 /* The length of the instruction if it is one of those; otherwise 0. */
 unsigned counter_instruction(const unsigned char code[COUNTER_CODE_MAX]);
-/* Puts its results into the registers, and leaves the program counter alone. */
-void counter_answer(const unsigned char code[COUNTER_CODE_MAX], struct regs *r, uint64_t boot_ns, unsigned cpu);
+/* Puts its results into the registers, and leaves the program counter alone. `noise` is in ticks (counter_noise.h). */
+void counter_answer(const unsigned char code[COUNTER_CODE_MAX], struct regs *r, uint64_t boot_ns, unsigned noise,
+		    unsigned cpu);
 
 #endif

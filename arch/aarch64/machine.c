@@ -49,11 +49,12 @@ unsigned counter_instruction(const unsigned char code[COUNTER_CODE_MAX])
 	return source == CNTFRQ || source == CNTVCT || source == CNTVCTSS ? sizeof source : 0;
 }
 
-void counter_answer(const unsigned char code[COUNTER_CODE_MAX], struct regs *r, uint64_t boot_ns, unsigned cpu)
+void counter_answer(const unsigned char code[COUNTER_CODE_MAX], struct regs *r, uint64_t boot_ns, unsigned noise,
+		    unsigned cpu)
 {
 	enum { HERTZ = 1000000000 };
 
-	set_target(r, word_of(code), (word_of(code) & ~MRS_TARGET) == CNTFRQ ? HERTZ : boot_ns);
+	set_target(r, word_of(code), (word_of(code) & ~MRS_TARGET) == CNTFRQ ? HERTZ : boot_ns + noise);
 }
 
 /* ---- random numbers and identification ---- */

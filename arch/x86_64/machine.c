@@ -39,9 +39,10 @@ unsigned counter_instruction(const unsigned char code[COUNTER_CODE_MAX])
 	return code[0] == 0x0f && code[1] == 0x01 && code[2] == 0xf9 ? 3 : 0;
 }
 
-void counter_answer(const unsigned char code[COUNTER_CODE_MAX], struct regs *r, uint64_t boot_ns, unsigned cpu)
+void counter_answer(const unsigned char code[COUNTER_CODE_MAX], struct regs *r, uint64_t boot_ns, unsigned noise,
+		    unsigned cpu)
 {
-	const uint64_t tsc = boot_ns * TSC_PER_NS;
+	const uint64_t tsc = boot_ns * TSC_PER_NS + noise;
 
 	r->rax = tsc & 0xffffffff;
 	r->rdx = tsc >> 32;

@@ -1,4 +1,5 @@
 /* The part of tracer/guest/vdso/vdso.c that only x86-64 has. Stored runs depend on the order of its functions. */
+#include "arch/counter_noise.h"
 
 time_t __vdso_time(time_t *t)
 {
@@ -88,8 +89,8 @@ XSAVE_STUB("__simrun_xsavec", "xsavec",
  * In the place of RDTSC and RDTSCP that are passed often (tracer/patch/tsc.h): one read of the clock, as tick() has it, at 2 GHz. Flags and
  * the other registers stay: the flags without PUSHF, as above. Where the supervisor must be asked, the real one traps.
  */
-#define TSC_STUB(name, insn, cpu)                                                                                       \
-	__asm__(".section .text\n.globl " name "\n.type " name ",@function\n" name ":\n"                                \
+#define TSC_STUB(section, name, ticks, insn, cpu)                                                                       \
+	__asm__(".pushsection " section "\n.globl " name "\n.type " name ",@function\n" name ":\n"                      \
 		"push %rcx\n push %rsi\n lahf\n seto %al\n push %rax\n mov page_slot(%rip), %rcx\n"                      \
 		"mov " STR(STEP_AT) "(%rcx), %rsi\n mov (%rcx), %rdx\n add %rsi, %rdx\n"                                 \
 		"mov " STR(READS_AT) "(%rcx), %rax\n not %rax\n test $" STR(OFTEN) ", %al\n jne 5f\n"                     \
@@ -99,9 +100,10 @@ XSAVE_STUB("__simrun_xsavec", "xsavec",
 		"incq " STR(READS_AT) "(%rcx)\n testl $" STR(READS_MASK) ", " STR(READS_AT) "(%rcx)\n jne 1f\n"           \
 		"cmp $" STR(STEP_MAX) ", %rsi\n jge 1f\n mov " STR(ROW_AT) "(%rcx), %rax\n shr $" STR(ROW_SHIFT) ", %rax\n" \
 		"cmp %rsi, %rax\n jle 1f\n mov %rax, " STR(STEP_AT) "(%rcx)\n"                                          \
-		"1: lea (%rdx,%rdx), %rsi\n mov %rsi, %rdx\n shr $32, %rdx\n mov %esi, %esi\n"                           \
+		"1: " ticks " mov %rsi, %rdx\n shr $32, %rdx\n mov %esi, %esi\n"                           \
 		"pop %rax\n add $0x7f, %al\n sahf\n mov %rsi, %rax\n pop %rsi\n pop %rcx\n" cpu " ret\n"                \
-		"3: pop %rax\n add $0x7f, %al\n sahf\n pop %rsi\n pop %rcx\n" insn "\n ret\n.size " name ", . - " name "\n")
+		"3: pop %rax\n add $0x7f, %al\n sahf\n pop %rsi\n pop %rcx\n" insn "\n ret\n.size " name ", . - " name "\n" \
+		".popsection\n")
 #define STEP_AT 24
 #define READS_AT 32
 #define LIMIT_AT 40
@@ -119,8 +121,18 @@ _Static_assert(!offsetof(struct clock_page, boot_ns) && offsetof(struct clock_pa
 	       CLOCK_READS_PER_STEP == READS_MASK + 1 && CLOCK_ROW_SHIFT == ROW_SHIFT && CLOCK_STEP_MAX_NS == STEP_MAX &&
 		       CLOCK_DELAY_NS == DELAY && CLOCK_DELAY_OFTEN == OFTEN && CLOCK_DELAY_SELDOM == SELDOM && CLOCK_DELAY_LONG == LONG,
 	       "assembly cannot ask");
-TSC_STUB("__simrun_tsc", "rdtsc", "");
-TSC_STUB("__simrun_tscp", "rdtscp", "mov page_slot(%rip), %rcx\n mov 48(%rcx), %rcx\n");
+/* From the time in %rdx to the counter in %rsi. */
+#define EXACT_TICKS "lea (%rdx,%rdx), %rsi\n"
+#define NOISY_TICKS                                                                                \
+	"movabs $" STR(COUNTER_NOISE_FACTOR) ", %rcx\n mov %rdx, %rax\n imul %rcx, %rax\n"          \
+	"mov %rax, %rsi\n shr $32, %rsi\n xor %rsi, %rax\n imul %rcx, %rax\n"                       \
+	"shr $" STR(COUNTER_NOISE_SHIFT) ", %rax\n lea (%rax,%rdx,2), %rsi\n"
+#define LOAD_CPU "mov page_slot(%rip), %rcx\n mov 48(%rcx), %rcx\n"
+TSC_STUB(".text", "__simrun_tsc", EXACT_TICKS, "rdtsc", "");
+TSC_STUB(".text", "__simrun_tscp", EXACT_TICKS, "rdtscp", LOAD_CPU);
+/* These come last and are not exported, so all other functions have the addresses that they had in stored runs. */
+TSC_STUB(".text.last", "__simrun_noisy_tsc", NOISY_TICKS, "rdtsc", "");
+TSC_STUB(".text.last", "__simrun_noisy_tscp", NOISY_TICKS, "rdtscp", LOAD_CPU);
 
 /*
  * In the place of __sanitizer_cov_trace_pc_guard: an edge is passed. It counts down like a counting point (points.h), and traps

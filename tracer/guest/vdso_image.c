@@ -16,20 +16,28 @@ uint64_t vdso_image_slot(void)
 }
 
 /* The image's only segment starts at address 0, so an address is an offset. */
-const struct elf_symbols *vdso_image_symbols(void)
+static const struct elf_symbols *symbols(unsigned type, struct elf_symbols *table)
 {
 	static struct elf_file image; /* stays open */
-	static struct elf_symbols table;
+	static bool is_open;
 
-	if (!table.n && (!elf_file_open_memory(&image, vdso_image_start, vdso_image_size()) ||
-			 !elf_file_symbols(&image, SHT_DYNSYM, &table)))
-		BUG("the vDSO image has no dynamic symbols");
-	return &table;
+	is_open = is_open || elf_file_open_memory(&image, vdso_image_start, vdso_image_size());
+	if (!table->n && (!is_open || !elf_file_symbols(&image, type, table)))
+		BUG("the vDSO image lacks a symbol table");
+	return table;
+}
+
+const struct elf_symbols *vdso_image_symbols(void)
+{
+	static struct elf_symbols exported;
+
+	return symbols(SHT_DYNSYM, &exported);
 }
 
 uint64_t vdso_image_symbol(const char *name)
 {
-	const struct elf_symbols *table = vdso_image_symbols();
+	static struct elf_symbols all;
+	const struct elf_symbols *table = symbols(SHT_SYMTAB, &all);
 
 	for (size_t i = 0; i < table->n; i++)
 		if (!strcmp(elf_symbol_name(table, &table->v[i]), name))

@@ -1,7 +1,9 @@
 #include "tracer/patch/tsc.h"
 
+#include "arch/counter_noise.h"
 #include "arch/cpu.h"
 #include "base/mem.h"
+#include "run/behaviour.h"
 #include "tracer/core/forced_signal.h"
 #include "tracer/core/vtime.h"
 #include "tracer/patch/detour.h"
@@ -63,9 +65,16 @@ static void emit_stub(struct emitter *e, uint64_t function, uint64_t back)
 	emit_fill(e, EMIT_INT3);
 }
 
+static const char *function_name(const struct sim *s, unsigned len)
+{
+	if (run_has(s->cfg, BEHAVIOUR_COUNTER_NOISE))
+		return len == SHORT ? "__simrun_noisy_tsc" : "__simrun_noisy_tscp";
+	return len == SHORT ? "__simrun_tsc" : "__simrun_tscp";
+}
+
 static void replace(struct sim *s, struct task *t, struct tsc_site *x, unsigned len)
 {
-	const uint64_t function = vdso_image_symbol(len == SHORT ? "__simrun_tsc" : "__simrun_tscp");
+	const uint64_t function = vdso_image_symbol(function_name(s, len));
 	unsigned char stub[STUB_SIZE], far[JMP], near[3];
 	struct emitter trampoline = {.bytes = stub, .room = sizeof stub}, jump = {.bytes = far, .room = sizeof far};
 	struct emitter hop = {.bytes = near, .room = len, .address = x->at};
@@ -135,7 +144,7 @@ bool tsc_emulate(struct sim *s, struct task *t)
 {
 	struct regs r;
 	unsigned char op[COUNTER_CODE_MAX] = {0};
-	uint64_t at;
+	uint64_t at, now;
 	unsigned len;
 
 	pt_getregs(t->tid, &r);
@@ -144,7 +153,8 @@ bool tsc_emulate(struct sim *s, struct task *t)
 	if (!len)
 		return false;
 	dispatch_clock_insn(s, t);
-	counter_answer(op, &r, (uint64_t)s->kern.clock.now_ns, (unsigned)s->page->cpu);
+	now = (uint64_t)s->kern.clock.now_ns;
+	counter_answer(op, &r, now, run_has(s->cfg, BEHAVIOUR_COUNTER_NOISE) ? counter_noise(now) : 0, (unsigned)s->page->cpu);
 	at = r.pc;
 	if (leave_function(t, &r, len))
 		at = 0;
