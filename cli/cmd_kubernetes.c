@@ -113,8 +113,8 @@ static int check_job(const struct kubernetes_job *job, struct err *e)
 		return err_set(e, 0, "no image; give -image IMAGE");
 	if (!job->claim)
 		return err_set(e, 0, "the pods need a shared volume for their results; give -claim NAME");
-	if (reports->json_path || reports->junit_path || reports->html_path)
-		return err_set(e, 0, "the Job writes no report; give -json, -junit and -html to simrun merge");
+	if (reports->json_path || reports->junit_path || reports->html_path || reports->finds_path)
+		return err_set(e, 0, "the Job writes no report; give -json, -junit, -html and -finds to simrun merge");
 	return 0;
 }
 

@@ -52,8 +52,8 @@ int cmd_slurm(int argc, char **argv)
 
 	if (rc >= 0)
 		rc = launch_parse(&s.launch, argc - 1 - rc, argv + 1 + rc, &e);
-	if (!rc && s.detach && (reports->json_path || reports->junit_path || reports->html_path))
-		rc = err_set(&e, 0, "-detach writes no report; give -json, -junit and -html to simrun merge");
+	if (!rc && s.detach && (reports->json_path || reports->junit_path || reports->html_path || reports->finds_path))
+		rc = err_set(&e, 0, "-detach writes no report; give -json, -junit, -html and -finds to simrun merge");
 	if (rc == OPTIONS_HELP)
 		print_help();
 	else if (rc < 0)

@@ -15,7 +15,7 @@ int launch_set_shards(void *to, const char *value, struct err *e)
 static bool is_report_option(const struct option *o)
 {
 	return !strcmp(o->name, "json") || !strcmp(o->name, "junit") || !strcmp(o->name, "html") ||
-	       !strcmp(o->name, "fault-counts");
+	       !strcmp(o->name, "finds") || !strcmp(o->name, "fault-counts");
 }
 
 /* The words are known to be valid. */
@@ -62,6 +62,7 @@ int launch_parse(struct launch *l, int argc, char **argv, struct err *e)
 		l->merge = (struct merge_request){.json_path = o->json_path,
 						  .junit_path = o->junit_path,
 						  .html_path = o->html_path,
+						  .finds_path = o->finds_path,
 						  .fault_counts = o->fault_counts,
 						  .strict = o->strict};
 	}

@@ -306,6 +306,7 @@ static const struct option options[] = {
 	{"json", "FILE", FOR_ALL, "write one JSON object per seed; - is standard output", TEXT_IN(OPTS, json_path)},
 	{"junit", "FILE", FOR_NEW | FOR_RETEST, "write the results as JUnit XML", TEXT_IN(OPTS, junit_path)},
 	{"html", "FILE", FOR_NEW, "write the report as an HTML page", TEXT_IN(OPTS, html_path)},
+	{"finds", "FILE", FOR_HUNT, "write one JSON object per find, with its causes", TEXT_IN(OPTS, finds_path)},
 	{"fault-counts", NULL, FOR_RUN | FOR_HUNT, "after a sweep, print a table of the injected faults",
 	 FLAG_IN(OPTS, fault_counts)},
 	{"trace", "off|events|calls|bytes[:FILE]", FOR_NEW | FOR_REPLAY,

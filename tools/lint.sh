@@ -88,6 +88,19 @@ clean 'form: a source file includes its own header first' \
 clean 'form: no function that cannot be used safely' \
 	"$(grep -nHE '(^|[^_a-z])(gets|sprintf|vsprintf|strcat|strtok|alloca|tmpnam|mktemp)\(' "${all_c[@]}" "${all_h[@]}")"
 
+# ---- simrun does not parse its own sentences ----
+# These files read other programs' text, or sentences that earlier releases have stored without their facts.
+parsers='search/(flaky/runners/[a-z]*|hunt/messages/words|retest/pinned_test|shrink/loss_words|flaky/run_events)'
+parsers+='|engine/(report/page/recording|report/text/terminal|threads/race|find/describe)'
+clean 'text: no search or report looks for a phrase; give the fact a member' \
+	"$(grep -rnE --include='*.[ch]' '\b(strstr|strncmp)\([^"]*"[^"]* [^"]*"' search engine | grep -vE "^($parsers)\.c:")"
+# The trace has only sentences. Some are put together from a subject and the rest. The others are of old releases.
+clean 'text: the supervisor still writes each event that run/result/trace/lines.c looks for' \
+	"$(sed -n '/events\[\] = /,/};/s/^\t*{"\([^"]*\)".*/\1/p' run/result/trace/lines.c |
+		grep -vxE 'fault # in thread|thread # yields' |
+		sed -E 's/^SIG[A-Z]+ /SIG%s /; s/ SIGKILL$//; s/\$$/"/; s/^(thread|process) # (.*)/(\1 # )?\2/; s/#/%d/' |
+		while IFS= read -r event; do grep -rqE --include='*.c' "\"$event" tracer || echo "$event"; done)"
+
 # ---- every header compiles alone ----
 flags=(-std=gnu11 -I. -D_GNU_SOURCE '-DSIMRUN_VERSION="lint"' -Wall -Wextra -Wno-unused-parameter -Wno-unused-function
 	-fsyntax-only)

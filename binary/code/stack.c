@@ -1,6 +1,7 @@
 #include "binary/code/stack.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "binary/code/code_role.h"
 #include "binary/code/package.h"
@@ -330,11 +331,6 @@ static char *text_member(const json_t *j, const char *key)
 	return stack_printable(json_string_value(json_object_get(j, key)));
 }
 
-static uint64_t number_member(const json_t *j, const char *key)
-{
-	return (uint64_t)json_integer_value(json_object_get(j, key));
-}
-
 void stack_from_json(struct stack *s, const json_t *frames)
 {
 	for (size_t i = 0; i < json_array_size(frames); i++) {
@@ -342,11 +338,11 @@ void stack_from_json(struct stack *s, const json_t *frames)
 		if (json_is_object(j))
 			*new_frame(s) = (struct stack_frame){.function = text_member(j, "function"),
 							     .source = text_member(j, "source"),
-							     .line = (int)number_member(j, "line"),
+							     .line = (int)(uint64_t)json_number_at(j, "line"),
 							     .file = text_member(j, "file"),
-							     .address = number_member(j, "address"),
-							     .offset = number_member(j, "offset"),
-							     .pc = number_member(j, "pc"),
+							     .address = (uint64_t)json_number_at(j, "address"),
+							     .offset = (uint64_t)json_number_at(j, "offset"),
+							     .pc = (uint64_t)json_number_at(j, "pc"),
 							     .inlined = json_is_true(json_object_get(j, "inlined")),
 							     .own = json_is_true(json_object_get(j, "own")),
 							     .is_go = json_is_true(json_object_get(j, "go"))};

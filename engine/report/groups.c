@@ -1,6 +1,7 @@
 #include "engine/report/groups.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/result/symptom/symptom.h"
@@ -24,7 +25,7 @@ static struct failure_group *add_group(struct groups *g, const struct failure *f
 
 	failure_assign(&group.failure, f);
 	if (failure_says_more(f) || (f->cls == CLASS_OUTPUT && f->symptom))
-		group.what = xstrdup(symptom_member(f->symptom, "text"));
+		group.what = xstrdup(json_text_at(f->symptom, "text"));
 	else
 		group.what = xasprintf("%s%s%s", f->verdict, *f->last_line ? ":" : "", f->last_line);
 	ARRAY_APPEND(g->v, g->n, group);
@@ -79,7 +80,7 @@ void groups_print_symptoms(const struct run_result *r, const struct failure_grou
 	struct failures all = failures_of(r);
 
 	for (const struct failure *f = all.v; f < all.v + all.n; f++) {
-		const char *text = symptom_member(f->symptom, "text");
+		const char *text = json_text_at(f->symptom, "text");
 
 		if ((only && !failure_same_symptom(&only->failure, f)) || !failure_says_more(f) || strstr(r->message, text))
 			continue;

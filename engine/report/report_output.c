@@ -1,6 +1,6 @@
 #include "engine/report/report_output.h"
 
-#include "engine/report/text/find_text.h"
+#include "engine/find/describe.h"
 #include "run/spool.h"
 
 static int print_line(void *out, const struct spool_line *line)
@@ -22,7 +22,7 @@ void report_failure_output(FILE *out, const struct run_result *res, int spool)
 {
 	struct buf lines = {0};
 
-	find_text_output_of_run(res, spool, &lines);
+	find_output_of_run(res, spool, &lines);
 	fputs(lines.len ? lines.data : "", out);
 	buf_clear(&lines);
 }

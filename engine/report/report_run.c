@@ -60,6 +60,8 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 	}
 	if (o->junit_path && !(r->junit = fopen(o->junit_path, "we")))
 		return err_set(e, errno, "cannot write '%s'", o->junit_path);
+	if (o->finds_path && !(r->finds = fopen(o->finds_path, "we")))
+		return err_set(e, errno, "cannot write '%s'", o->finds_path);
 	if (page_files_open(&r->page, o->html_path, e) < 0)
 		return -1;
 	if (!o->json_path)
@@ -472,6 +474,8 @@ bool reporter_clear(struct reporter *r)
 	page_files_clear(&r->page);
 	if (r->json)
 		ok = ok && !ferror(r->json) && !(r->json == stdout ? fflush(r->json) : fclose(r->json));
+	if (r->finds)
+		ok = !(ferror(r->finds) | fclose(r->finds)) && ok;
 	ok = !fclose(r->out) && ok;
 	ok = !fflush(r->raw) && !ferror(r->raw) && ok;
 	*r = (struct reporter){0};

@@ -4,7 +4,6 @@
 
 #include "base/buf.h"
 #include "engine/report/coverage.h"
-#include "engine/report/text/find_text.h"
 #include "run/edges_seen.h"
 #include "run/fault_tally.h"
 #include "engine/report/groups.h"
@@ -34,7 +33,7 @@ struct reporter {
 	const struct run_options *o;
 	FILE *raw;             /* standard output or error */
 	FILE *out;             /* the same, with guests' text escaped: see printable.h */
-	FILE *json;            /* NULL: none */
+	FILE *json, *finds;    /* NULL: none */
 	bool many;             /* more than one seed */
 	bool hunt;             /* the runs are those of a hunt, which supplies these parts of the summary: */
 	struct buf hunt_caveat, hunt_scope;

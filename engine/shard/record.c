@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "engine/report/text/find_text.h"
+#include "engine/find/describe.h"
 #include "run/result.h"
 #include "run/result_fields.h"
 #include "run/spool.h"
@@ -112,7 +112,7 @@ void record_store(json_t *record, const struct trial *o, bool with_edges)
 	if (verdict_status(o->res.cls) == STATUS_FAIL) {
 		json_t *lines = json_array();
 
-		find_text_each_output(&o->res, o->cfg.output_fd, keep_line, lines);
+		find_each_output(&o->res, o->cfg.output_fd, keep_line, lines);
 		json_object_set_new(record, "output", lines);
 	}
 }

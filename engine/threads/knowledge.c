@@ -1,28 +1,17 @@
 #include "engine/threads/knowledge.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>
 
-static const char *text_of(const json_t *j, const char *name)
-{
-	const char *text = json_string_value(json_object_get(j, name));
-
-	return text ? text : "";
-}
-
-static int64_t number_of(const json_t *j, const char *name)
-{
-	return json_integer_value(json_object_get(j, name));
-}
-
 static enum site_class class_of(const json_t *site)
 {
-	const char *role = text_of(site, "role"), *sharing = text_of(site, "sharing");
-	const char *kind = text_of(json_object_get(site, "place"), "kind");
+	const char *role = json_text_at(site, "role"), *sharing = json_text_at(site, "sharing");
+	const char *kind = json_text_at(json_object_get(site, "place"), "kind");
 	const bool conflict = !strcmp(sharing, "conflict");
 
 	/* A library that shares memory between processes has a protocol of its own there, which no lock of libc guards.
@@ -40,16 +29,17 @@ static enum site_class class_of(const json_t *site)
 
 static uint64_t mix_text(uint64_t key, const json_t *place, const char *name)
 {
-	return XXH3_64bits_withSeed(text_of(place, name), strlen(text_of(place, name)), key);
+	return XXH3_64bits_withSeed(json_text_at(place, name), strlen(json_text_at(place, name)), key);
 }
 
 /* The site of a managed runtime has no file and no address. */
 static uint64_t place_key(const json_t *place)
 {
-	const uint64_t line = (uint64_t)number_of(place, "line") << 32 | (uint64_t)number_of(place, "ordinal");
+	const uint64_t line =
+		(uint64_t)json_number_at(place, "line") << 32 | (uint64_t)json_number_at(place, "ordinal");
 
 	if (json_object_get(place, "file"))
-		return mix_text((uint64_t)number_of(place, "address"), place, "file");
+		return mix_text((uint64_t)json_number_at(place, "address"), place, "file");
 	return mix_text(mix_text(mix_text(line, place, "function"), place, "source"), place, "kind");
 }
 
@@ -69,9 +59,9 @@ static void read_threads(struct known_site *site, const json_t *pairs)
 static struct known_site *add_site(struct thread_knowledge *k, const json_t *j, int64_t from_ns)
 {
 	const json_t *place = json_object_get(j, "place");
-	const char *kind = text_of(place, "kind");
+	const char *kind = json_text_at(place, "kind");
 	const uint64_t key = place_key(place);
-	const unsigned passes = (unsigned)MAX(number_of(j, "passes"), (int64_t)1);
+	const unsigned passes = (unsigned)MAX(json_number_at(j, "passes"), (int64_t)1);
 	struct known_site *site = map_get(&k->site_keys, key);
 
 	if (!site) {
@@ -86,7 +76,7 @@ static struct known_site *add_site(struct thread_knowledge *k, const json_t *j, 
 		map_put(&k->site_keys, key, site);
 	}
 	site->cls = MIN(site->cls, class_of(j));
-	site->actors = MAX(site->actors, (unsigned)number_of(j, "actors"));
+	site->actors = MAX(site->actors, (unsigned)json_number_at(j, "actors"));
 	site->capped |= json_is_true(json_object_get(j, "capped"));
 	if (from_ns == site->from_ns && passes > site->passes) {
 		site->passes = passes;
@@ -194,7 +184,7 @@ static void add_actor(struct thread_knowledge *k, const struct added *a, const j
 	actor = actor_at(k, start);
 	if (!actor)
 		return;
-	actor->passes = MAX(actor->passes, (unsigned)number_of(j, "passes"));
+	actor->passes = MAX(actor->passes, (unsigned)json_number_at(j, "passes"));
 	for (size_t i = 0; i < json_array_size(sites); i++) {
 		const size_t index = (size_t)json_integer_value(json_array_get(sites, i));
 		size_t known = 0;
@@ -211,7 +201,7 @@ size_t knowledge_add(struct thread_knowledge *k, const json_t *profile, struct s
 	const json_t *sites = json_object_get(profile, "sites"), *conflicts = json_object_get(profile, "conflicts");
 	const json_t *cycles = json_object_get(profile, "lock_cycles"), *actors = json_object_get(profile, "actors");
 	struct added a = {xnewn(struct known_site *, json_array_size(sites) + 1), json_array_size(sites), seen};
-	const int64_t from_ns = number_of(profile, "from_ns");
+	const int64_t from_ns = json_number_at(profile, "from_ns");
 	size_t news = 0;
 
 	if (!profile) {
@@ -233,8 +223,8 @@ size_t knowledge_add(struct thread_knowledge *k, const json_t *profile, struct s
 		add_actor(k, &a, actors, i, from_ns);
 	for (enum switch_at at = SWITCH_AT_START; (!from_ns || !k->profiles) && at <= SWITCH_AT_STEP; at++)
 		if (!k->arrivals[at] || at != SWITCH_AT_STEP) /* holds make a run longer */
-			k->arrivals[at] = MAX(k->arrivals[at], (uint64_t)number_of(profile, switch_at_name(at)));
-	k->goroutines |= number_of(profile, "goroutines") > 0;
+			k->arrivals[at] = MAX(k->arrivals[at], (uint64_t)json_number_at(profile, switch_at_name(at)));
+	k->goroutines |= json_number_at(profile, "goroutines") > 0;
 	k->generated |= json_is_true(json_object_get(profile, "generated"));
 	k->shared_mappings |= json_is_true(json_object_get(profile, "shared_mappings"));
 	k->profiles++;

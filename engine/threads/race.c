@@ -1,6 +1,7 @@
 #include "engine/threads/race.h"
 
 #include "base/duration.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "binary/code/stack.h"
 
@@ -22,21 +23,9 @@ struct parked {
 	struct event hold, own[SIDES], other[SIDES];
 };
 
-static const char *text_of(const json_t *j, const char *key)
-{
-	const char *text = json_string_value(json_object_get(j, key));
-
-	return text ? text : "";
-}
-
-static json_int_t number_of(const json_t *j, const char *key)
-{
-	return json_integer_value(json_object_get(j, key));
-}
-
 static bool has(const json_t *j, const char *key, const char *text)
 {
-	return !strcmp(text_of(j, key), text);
+	return !strcmp(json_text_at(j, key), text);
 }
 
 static bool same_text(const char *a, const char *b)
@@ -95,30 +84,30 @@ static bool same_function(const struct stack_frame *a, const struct stack_frame 
 
 static void add_actor(const json_t *event, struct buf *out)
 {
-	const char *kind = number_of(event, "goroutine") ? "goroutine" : "thread";
+	const char *kind = json_number_at(event, "goroutine") ? "goroutine" : "thread";
 
-	buf_addf(out, "%s %lld", kind, (long long)number_of(event, kind));
+	buf_addf(out, "%s %lld", kind, (long long)json_number_at(event, kind));
 }
 
 static void add_object(const json_t *access, struct buf *out)
 {
-	const char *variable = text_of(access, "variable"), *verb = text_of(access, "verb");
+	const char *variable = json_text_at(access, "variable"), *verb = json_text_at(access, "verb");
 	const char *slash = strrchr(variable, '/'); /* Go's import path */
 
 	if (!*variable)
 		buf_addf(out, "the %s at 0x%llx",
 			 strstr(verb, "lock") || !strcmp(verb, "waits for") ? "lock" : "memory",
-			 (unsigned long long)number_of(access, "address"));
+			 (unsigned long long)json_number_at(access, "address"));
 	else
 		buf_adds(out, slash ? slash + 1 : variable);
-	if (number_of(access, "offset"))
-		buf_addf(out, "+%lld", (long long)number_of(access, "offset"));
+	if (json_number_at(access, "offset"))
+		buf_addf(out, "+%lld", (long long)json_number_at(access, "offset"));
 }
 
 /* Adds only as much of the access's location as differs from the hold's. */
 static void add_own_access(const struct parked *p, const struct event *own, struct buf *out)
 {
-	buf_addf(out, " it %s ", has(own->json, "verb", "waits for") ? "locks" : text_of(own->json, "verb"));
+	buf_addf(out, " it %s ", has(own->json, "verb", "waits for") ? "locks" : json_text_at(own->json, "verb"));
 	add_object(own->json, out);
 	if (same_function(own->at, p->hold.at)) {
 		if (own->at->line != p->hold.at->line)
@@ -136,7 +125,7 @@ static void add_hold_location(const struct parked *p, struct buf *out)
 	if (has(hold, "at", "access")) {
 		buf_adds(out, " after it accesses ");
 		add_object(hold, out);
-		buf_addf(out, " in %s", text_of(hold, "code"));
+		buf_addf(out, " in %s", json_text_at(hold, "code"));
 	} else if (has(hold, "at", "start") && !json_object_get(hold, "stack_of")) {
 		buf_adds(out, " as it starts");
 	} else if (has(hold, "at", "exit") && !p->hold.at) {
@@ -155,7 +144,7 @@ void race_say_creator(struct cause *cause, const json_t *hold)
 	stack_from_json(&stack, json_object_get(hold, "creator"));
 	if (stack_first_own(&stack)) {
 		stack_short(&stack, FRAMES_SHOWN, &text);
-		cause_say(cause, "  thread %d was started in %s", (int)number_of(hold, "thread"), text.data);
+		cause_say(cause, "  thread %d was started in %s", (int)json_number_at(hold, "thread"), text.data);
 	}
 	buf_clear(&text);
 	stack_clear(&stack);
@@ -164,12 +153,12 @@ void race_say_creator(struct cause *cause, const json_t *hold)
 static void say_hold(struct cause *cause, const struct parked *p)
 {
 	const json_t *hold = p->hold.json;
-	const char *node = text_of(hold, "node");
+	const char *node = json_text_at(hold, "node");
 	const bool is_indirect = has(hold, "stack_of", "next goroutine");
 	struct buf text = {0};
 	char duration[32];
 
-	duration_print(number_of(hold, "hold_ns"), duration, sizeof duration);
+	duration_print(json_number_at(hold, "hold_ns"), duration, sizeof duration);
 	buf_addf(&text, "%s%s", node, *node ? ": " : "");
 	add_actor(hold, &text);
 	if (is_indirect)
@@ -183,10 +172,10 @@ static void say_hold(struct cause *cause, const struct parked *p)
 			add_own_access(p, &p->own[side], &text);
 		}
 	if (is_indirect)
-		buf_addf(&text, ", because the idle thread %d is preempted for %s", (int)number_of(hold, "thread"),
+		buf_addf(&text, ", because the idle thread %d is preempted for %s", (int)json_number_at(hold, "thread"),
 			 duration);
-	if (number_of(hold, "holds") > 1)
-		buf_addf(&text, " (one of %d such preemptions)", (int)number_of(hold, "holds"));
+	if (json_number_at(hold, "holds") > 1)
+		buf_addf(&text, " (one of %d such preemptions)", (int)json_number_at(hold, "holds"));
 	cause_say(cause, "%s", text.data);
 	buf_clear(&text);
 }
@@ -196,7 +185,7 @@ static void add_library_call(const struct event *e, struct buf *out)
 {
 	const struct stack_frame *called = e->at && e->at > e->stack.v ? e->at - 1 : NULL;
 
-	if (!called || !called->function || strstr(text_of(e->json, "verb"), "lock") ||
+	if (!called || !called->function || strstr(json_text_at(e->json, "verb"), "lock") ||
 	    has(e->json, "verb", "waits for"))
 		return;
 	if (called->inlined && strstr(called->function, "atomic"))
@@ -210,7 +199,7 @@ static void say_other(struct cause *cause, const struct event *other)
 	struct buf text = {0};
 
 	add_actor(other->json, &text);
-	buf_addf(&text, " meanwhile %s ", text_of(other->json, "verb"));
+	buf_addf(&text, " meanwhile %s ", json_text_at(other->json, "verb"));
 	add_object(other->json, &text);
 	add_library_call(other, &text);
 	buf_adds(&text, " in ");
@@ -234,11 +223,11 @@ static bool say_others(struct cause *cause, const struct parked *p)
 	const json_t *watched = json_object_get(p->hold.json, "watched");
 
 	if (watched)
-		cause_say(cause, "thread %d meanwhile %s it in %s", (int)number_of(watched, "thread"),
-			  text_of(watched, "verb"), text_of(watched, "code"));
+		cause_say(cause, "thread %d meanwhile %s it in %s", (int)json_number_at(watched, "thread"),
+			  json_text_at(watched, "verb"), json_text_at(watched, "code"));
 	if (first->json)
 		say_other(cause, first);
-	if (second->json && number_of(first->json, "address") != number_of(second->json, "address"))
+	if (second->json && json_number_at(first->json, "address") != json_number_at(second->json, "address"))
 		say_other(cause, second);
 	return watched || first->json;
 }
@@ -331,10 +320,10 @@ static void set_sides(json_t *details, const struct parked *p)
 	const bool watched = has(hold, "at", "access");
 
 	json_object_set_new(details, "parked",
-			    watched ? code_side_json(text_of(hold, "code"))
+			    watched ? code_side_json(json_text_at(hold, "code"))
 				    : side_json(own->at ? own->at : p->hold.at));
 	json_object_set_new(details, "other",
-			    watched ? code_side_json(text_of(json_object_get(hold, "watched"), "code"))
+			    watched ? code_side_json(json_text_at(json_object_get(hold, "watched"), "code"))
 				    : side_json(p->other[main_side(p)].at));
 }
 

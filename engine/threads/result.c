@@ -1,9 +1,5 @@
 #include "engine/threads/result.h"
 
-#include "base/printable.h"
-
-#include <string.h>
-
 json_t *threads_result(const struct run_result *res)
 {
 	return res->threads.len ? json_loadb(res->threads.data, res->threads.len, 0, NULL) : NULL;
@@ -29,20 +25,4 @@ int64_t threads_first_hold_ns(const json_t *result)
 			first_ns = at_ns;
 	}
 	return first_ns;
-}
-
-void threads_describe_switches(const json_t *result, struct buf *out)
-{
-	for (size_t i = 0; i < json_array_size(json_object_get(result, "switches")); i++) {
-		const char *text = json_string_value(member(result, i, "first"));
-		const json_int_t more = json_integer_value(member(result, i, "holds")) - 1;
-		if (!text)
-			continue;
-		buf_adds(out, "  ");
-		printable_add(out, text, strlen(text));
-		if (more > 0)
-			buf_addf(out, "; so are the threads of the next %" JSON_INTEGER_FORMAT " pass%s", more,
-				 more > 1 ? "es" : "");
-		buf_addc(out, '\n');
-	}
 }

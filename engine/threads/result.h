@@ -28,7 +28,5 @@ json_t *threads_result(const struct run_result *res);
 bool threads_switch_fired(const json_t *result, size_t index);
 /* The virtual time at which a switch first held a thread; -1 if none did. */
 int64_t threads_first_hold_ns(const json_t *result);
-/* Appends an indented line for each switch that held a thread. */
-void threads_describe_switches(const json_t *result, struct buf *out);
 
 #endif

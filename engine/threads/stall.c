@@ -262,6 +262,7 @@ void stall_add_cause(struct stall stall, const json_t *threads, bool is_least, s
 		say_late_reply(stall, cause);
 	else
 		cause_say(cause, "needs a slow machine: fails if %s", text.data);
+	cause->disturbs = true;
 	say_when(cause, is_named ? hold : NULL, switch_member(stall, threads, "first_ns"));
 	race_say_creator(cause, hold);
 	if (!is_least)

@@ -50,6 +50,7 @@ struct run_options {
 	struct scenario scenario;  /* of -c, and of the options that say the same; cfg.scenario points to it */
 	const char *json_path; /* "-": standard output; NULL: none */
 	const char *junit_path; /* NULL: none */
+	const char *finds_path; /* NULL: none */
 	const char *html_path;  /* NULL: none */
 	const char *messages;   /* of -messages: "all", or nodes joined by +; NULL: none */
 	const char *pcap_dir;   /* of -pcap; NULL: none */

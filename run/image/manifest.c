@@ -2,6 +2,7 @@
 
 #include "arch/arch.h"
 #include "base/buf.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "run/image/digest.h"
 #include "run/image/name.h"
@@ -37,13 +38,6 @@ struct search {
 	struct err *e;
 };
 
-static const char *text_of(const json_t *j, const char *key)
-{
-	const char *text = json_string_value(json_object_get(j, key));
-
-	return text ? text : "";
-}
-
 static void add_name(struct buf *list, const char *name)
 {
 	if (*name && list->len < NAMES_SHOWN)
@@ -78,13 +72,13 @@ static bool has_digest(const struct search *s, const json_t *descriptor)
 {
 	const char *at = s->tag ? strchr(s->tag, '@') : NULL;
 
-	return at && !strcmp(at + 1, text_of(descriptor, "digest"));
+	return at && !strcmp(at + 1, json_text_at(descriptor, "digest"));
 }
 
 /* `j` is a descriptor's platform, or a configuration. */
 static bool runs_here(struct search *s, const json_t *j)
 {
-	const char *os = text_of(j, "os"), *architecture = text_of(j, "architecture");
+	const char *os = json_text_at(j, "os"), *architecture = json_text_at(j, "architecture");
 	char *platform = xasprintf("%s/%s", *os ? os : "linux", *architecture ? architecture : ARCH_OCI_NAME);
 	const bool runs = !strcmp(platform, PLATFORM);
 
@@ -115,7 +109,7 @@ static void offer(struct search *s, struct manifest *m, const char *variant)
 
 static json_t *load_described(struct search *s, const json_t *descriptor)
 {
-	const char *digest = text_of(descriptor, "digest");
+	const char *digest = json_text_at(descriptor, "digest");
 	char *path = blob_path(digest, s->e);
 	json_t *j = NULL;
 
@@ -134,9 +128,9 @@ static int visit_manifest(struct search *s, const json_t *j, const char *variant
 
 	if (!m.config)
 		return -1;
-	m.id = xstrdup(text_of(json_object_get(j, "config"), "digest"));
+	m.id = xstrdup(json_text_at(json_object_get(j, "config"), "digest"));
 	for (size_t i = 0; i < json_array_size(layers); i++) {
-		const char *digest = text_of(json_array_get(layers, i), "digest");
+		const char *digest = json_text_at(json_array_get(layers, i), "digest");
 		char *path = blob_path(digest, s->e);
 
 		if (!path) {
@@ -163,7 +157,7 @@ static int visit_descriptor(struct search *s, const json_t *descriptor)
 
 	/* An archive may lack the blobs of other platforms, and those of manifests that only refer to an image. */
 	if (!runs_here(s, platform) || json_object_get(descriptor, "artifactType") ||
-	    *text_of(json_object_get(descriptor, "annotations"), "io.containerd.manifest.subject"))
+	    *json_text_at(json_object_get(descriptor, "annotations"), "io.containerd.manifest.subject"))
 		return 0;
 	j = load_described(s, descriptor);
 	if (!j)
@@ -178,7 +172,7 @@ static int visit_descriptor(struct search *s, const json_t *descriptor)
 		}
 	}
 	if (!entries)
-		rc = visit_manifest(s, j, text_of(platform, "variant"));
+		rc = visit_manifest(s, j, json_text_at(platform, "variant"));
 	json_decref(j);
 	return rc;
 }
@@ -188,8 +182,8 @@ static int visit_index(struct search *s, const json_t *entries)
 	for (size_t i = 0; i < json_array_size(entries); i++) {
 		const json_t *descriptor = json_array_get(entries, i);
 		const json_t *annotations = json_object_get(descriptor, "annotations");
-		const char *name = text_of(annotations, "io.containerd.image.name");
-		const char *reference = text_of(annotations, "org.opencontainers.image.ref.name");
+		const char *name = json_text_at(annotations, "io.containerd.image.name");
+		const char *reference = json_text_at(annotations, "org.opencontainers.image.ref.name");
 
 		add_name(&s->tags, *name ? name : reference);
 		if (!has_tag(s, name) && !has_tag(s, reference) && !has_digest(s, descriptor))
@@ -236,7 +230,7 @@ static int visit_saved(struct search *s, const json_t *image)
 	if (!wanted)
 		return 0;
 	s->tag_exists = true;
-	if (load_saved_config(s, text_of(image, "Config"), &m) < 0)
+	if (load_saved_config(s, json_text_at(image, "Config"), &m) < 0)
 		return -1;
 	for (size_t i = 0; i < json_array_size(layers); i++) {
 		const char *path = json_string_value(json_array_get(layers, i));

@@ -44,6 +44,7 @@ struct cause {
 	json_t *remedy;
 	bool proved;      /* the shrunk run passed with the remedy */
 	bool needs_posix; /* it did not fail on ext4, xfs or btrfs */
+	bool disturbs;    /* to a reader it is a fault too, as a slow machine or a tick is; not stored */
 	json_t *details;  /* an object for programs, whose members depend on the kind; may be NULL */
 };
 

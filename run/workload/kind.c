@@ -61,11 +61,6 @@ bool request_is(const json_t *request, const char *type)
 	return !strcmp(json_string_value(json_object_get(request, "type")), type);
 }
 
-int64_t request_number(const json_t *request, const char *member)
-{
-	return json_integer_value(json_object_get(request, member));
-}
-
 json_t *result_number(const json_t *value)
 {
 	const char *text = json_string_value(value);

@@ -108,7 +108,6 @@ void generator_clear(struct generator *g);
 /* Chooses at random whether the next operation, or step of a transaction, is a read. */
 bool chooses_read(struct generator *g);
 bool request_is(const json_t *request, const char *type);
-int64_t request_number(const json_t *request, const char *member);
 /* A whole number, which may also be given as a string of digits. NULL: the value is none. */
 json_t *result_number(const json_t *value);
 /* The same, but null and no value give null. */

@@ -1,6 +1,7 @@
 /* The workloads of single objects: register, set, counter, queue and ids. */
 #include "run/workload/kind.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 
 #include <inttypes.h>
@@ -49,14 +50,14 @@ static json_t *register_result(const json_t *request, const json_t *value)
 static void register_completed(struct generator *g, const json_t *request, enum op_outcome outcome,
 			       const json_t *result)
 {
-	const int64_t key = request_number(request, "key");
+	const int64_t key = json_number_at(request, "key");
 
 	if (outcome != OUTCOME_OK || key >= g->keys)
 		return;
 	if (request_is(request, "read"))
 		g->key[key].seen = json_integer_value(result);
 	else
-		g->key[key].seen = request_number(request, request_is(request, "cas") ? "to" : "value");
+		g->key[key].seen = json_number_at(request, request_is(request, "cas") ? "to" : "value");
 }
 
 /* It has a key of its own, so it hides no lost write, and no late write can hide it. */
@@ -83,17 +84,17 @@ static bool register_lacks(const struct generator *g, const json_t *results, str
 static void register_track(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,
 			   const json_t *result)
 {
-	const int64_t key = request_number(request, "key");
+	const int64_t key = json_number_at(request, "key");
 
 	if (outcome != OUTCOME_OK)
 		return;
 	if (request_is(request, "read")) {
 		overwrites_read(&g->overwrites, process, key, json_integer_value(result));
 	} else if (request_is(request, "cas")) {
-		overwrites_read(&g->overwrites, process, key, request_number(request, "from"));
-		overwrites_write(&g->overwrites, process, key, request_number(request, "to"));
+		overwrites_read(&g->overwrites, process, key, json_number_at(request, "from"));
+		overwrites_write(&g->overwrites, process, key, json_number_at(request, "to"));
 	} else {
-		overwrites_write(&g->overwrites, process, key, request_number(request, "value"));
+		overwrites_write(&g->overwrites, process, key, json_number_at(request, "value"));
 	}
 }
 
@@ -178,7 +179,7 @@ static json_t *set_result(const json_t *request, const json_t *value)
 static void set_completed(struct generator *g, const json_t *request, enum op_outcome outcome, const json_t *result)
 {
 	if (outcome == OUTCOME_OK && request_is(request, "add"))
-		writes_add(g->acknowledged, NO_KEY, request_number(request, "element"));
+		writes_add(g->acknowledged, NO_KEY, json_number_at(request, "element"));
 }
 
 static bool set_lacks(const struct generator *g, const json_t *results, struct buf *what)
@@ -311,7 +312,7 @@ static void queue_completed(struct generator *g, const json_t *request, enum op_
 {
 	/* A dequeue may return an element before its enqueue is acknowledged, and it is then no longer due. */
 	if (request_is(request, "enqueue")) {
-		const int64_t value = request_number(request, "value");
+		const int64_t value = json_number_at(request, "value");
 
 		if (outcome == OUTCOME_OK && !writes_have(g->delivered, NO_KEY, value))
 			writes_add(g->acknowledged, NO_KEY, value);

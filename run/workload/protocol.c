@@ -1,6 +1,7 @@
 #include "run/workload/protocol.h"
 
 #include "base/env.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 
 #include <ctype.h>
@@ -59,7 +60,7 @@ void request_variables(const json_t *request, struct strvec *env)
 		if (!json_object_get(request, names[i].member))
 			continue;
 		snprintf(assignment, sizeof assignment, "%s=%" PRId64, names[i].variable,
-			 request_number(request, names[i].member));
+			 json_number_at(request, names[i].member));
 		env_put(env, assignment);
 	}
 }

@@ -1,6 +1,7 @@
 /* The workloads of transactions: list-append, rw-register and bank. */
 #include "run/workload/kind.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 
 #include <inttypes.h>
@@ -349,8 +350,8 @@ static json_t *bank_final_read(struct generator *g, const json_t *results)
 static void bank_track(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,
 		       const json_t *result)
 {
-	const struct transfer asked = {request_number(request, "from"), request_number(request, "to"),
-				       request_number(request, "amount")};
+	const struct transfer asked = {json_number_at(request, "from"), json_number_at(request, "to"),
+				       json_number_at(request, "amount")};
 
 	if (request_is(request, "transfer") && outcome != OUTCOME_FAILED)
 		ledger_add(&g->ledger, asked, outcome == OUTCOME_OK);

@@ -152,6 +152,7 @@ static void say_tick(struct explanation *x, struct tick tick)
 	const int length = (int)x->location.len;
 	struct cause *cause = causes_add(x->out, kinds[TICK].name);
 
+	cause->disturbs = true;
 	if (!is_alone)
 		cause_say(cause, "needs ticks: fails if up to a millisecond passes before some clock reads or I/O");
 	else if (tick.kind == TICK_IO)
@@ -272,6 +273,7 @@ static void explain_date(struct explanation *x)
 	gmtime_r(&start, &tm);
 	strftime(day, sizeof day, "%A, %-d %B, at %H:%M UTC", &tm);
 	epoch_format(&option, start);
+	cause->disturbs = kind != CALENDAR;
 	cause_say(cause, "%s: fails on %s (-epoch %s)", words, day, option.data);
 	cause->details = json_pack("{s:I}", "epoch_s", (json_int_t)start);
 	buf_clear(&option);

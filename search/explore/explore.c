@@ -169,10 +169,10 @@ static void print_point(struct explorer *x, const struct trial *t, const char *c
 	buf_reset(&why);
 	if (groups_says_more(&t->res)) {
 		buf_adds(&why, "  symptom: ");
-		find_text_heading_of_run(&t->res, &why);
+		find_heading_of_run(&t->res, &why);
 		buf_addc(&why, '\n');
 	}
-	find_text_output_of_run(&t->res, t->cfg.output_fd, &why);
+	find_output_of_run(&t->res, t->cfg.output_fd, &why);
 	if (why.len)
 		reporter_say(&x->en.reporter, "%s", why.data);
 	report_disks(x->en.reporter.out, &t->res.disks, "the run directory that the command below creates");

@@ -2,6 +2,7 @@
 #ifndef FLAKY_ACCOUNT_H
 #define FLAKY_ACCOUNT_H
 
+#include "base/json_get.h"
 #include "search/flaky/stored.h"
 
 /* A type of its own, so that a misspelt key does not compile. */
@@ -86,17 +87,17 @@ static inline json_t *account_get(const json_t *j, struct account_key key)
 
 static inline uint64_t account_number(const json_t *j, struct account_key key)
 {
-	return stored_number(j, key.name);
+	return (uint64_t)json_count_at(j, key.name);
 }
 
 static inline bool account_flag(const json_t *j, struct account_key key)
 {
-	return stored_flag(j, key.name);
+	return json_flag_at(j, key.name);
 }
 
 static inline const char *account_text(const json_t *j, struct account_key key)
 {
-	return stored_text(j, key.name);
+	return json_text_at(j, key.name);
 }
 
 /* Takes over the value. */

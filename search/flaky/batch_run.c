@@ -1,5 +1,6 @@
 #include "search/flaky/batch_run.h"
 
+#include "base/json_get.h"
 #include "base/rng.h"
 #include "run/after_loading.h"
 #include "run/observed.h"
@@ -248,7 +249,7 @@ static const struct failure *failure_of_test(const struct failures *all, const s
 	if (!outcome || !outcome->symptom)
 		return all->n ? &all->v[all->n - 1] : NULL;
 	for (size_t i = 0; i < all->n; i++) {
-		const char *name = symptom_member(all->v[i].symptom, "test");
+		const char *name = json_text_at(all->v[i].symptom, "test");
 
 		if (!strcmp(name, outcome->id) || !strcmp(name, outcome->symptom->test))
 			return &all->v[i];
@@ -282,8 +283,8 @@ struct find *batch_run_find(struct trial *t, const struct test_outcome *outcome)
 	find = find_new(failure, t, t->dir ? t->dir : "");
 	find->count = 1;
 	if (!t->dir) {
-		free(find->dir);
-		find->dir = NULL;
+		free(find->record.dir);
+		find->record.dir = NULL;
 	}
 	failures_clear(&all);
 	return find;

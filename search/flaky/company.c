@@ -62,13 +62,11 @@ void company_add_cause(enum company company, const struct test_record *test, con
 	buf_clear(&native);
 }
 
-void company_describe_suspects(const struct test_order *order, struct buf *out)
+void company_describe_suspects(const struct test_order *order, struct find_lines *out)
 {
 	struct buf names = {0};
 
 	name_others(order, &names);
-	buf_adds(out, "  its smallest failing run so far also has ");
-	printable_add(out, names.data, names.len);
-	buf_addc(out, '\n');
+	find_say(out, "its smallest failing run so far also has %s", names.len ? names.data : "");
 	buf_clear(&names);
 }

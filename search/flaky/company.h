@@ -2,6 +2,7 @@
 #ifndef FLAKY_COMPANY_H
 #define FLAKY_COMPANY_H
 
+#include "engine/find/lines.h"
 #include "search/flaky/suite.h"
 
 enum company { COMPANY_ORDER, COMPANY_PARALLEL };
@@ -10,6 +11,6 @@ enum company { COMPANY_ORDER, COMPANY_PARALLEL };
 void company_add_cause(enum company company, const struct test_record *test, const struct test_order *order,
 		       uint64_t passed_alone, struct causes *causes);
 /* Appends an indented line on the other tests of an unfinished isolation. */
-void company_describe_suspects(const struct test_order *order, struct buf *out);
+void company_describe_suspects(const struct test_order *order, struct find_lines *out);
 
 #endif

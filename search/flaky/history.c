@@ -1,5 +1,6 @@
 #include "search/flaky/history.h"
 
+#include "base/json_get.h"
 #include "base/whole_file.h"
 #include "run/observed.h"
 #include "search/flaky/stored.h"
@@ -40,9 +41,9 @@ void history_load(struct suite *s, const char *corpus)
 		struct test_record *test = s->tests[i];
 		const json_t *tried = json_object_get(all, key_of(test, key));
 
-		test->earlier_passes = stored_number(tried, "passes") % TRIES_MAX;
-		test->earlier_hunts = stored_number(tried, "hunts") % TRIES_MAX;
-		test->failed_before |= stored_flag(tried, "flaky");
+		test->earlier_passes = (uint64_t)json_count_at(tried, "passes") % TRIES_MAX;
+		test->earlier_hunts = (uint64_t)json_count_at(tried, "hunts") % TRIES_MAX;
+		test->failed_before |= json_flag_at(tried, "flaky");
 		if (test->batch)
 			test->batch->earlier_passes = MAX(test->batch->earlier_passes, test->earlier_passes);
 	}

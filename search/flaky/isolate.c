@@ -76,7 +76,7 @@ static bool is_known(const struct isolation *x, struct trial *t, const struct te
 	bool known;
 
 	suite_apply_known(x->s, x->test, find);
-	known = suspected && find->pin && !failure_same_assertion(&find->failure, &suspected->failure);
+	known = suspected && find->pin && !failure_same_assertion(&find->record.failure, &suspected->record.failure);
 	find_free(find);
 	return known;
 }
@@ -141,7 +141,7 @@ static void see(struct batch_run *run, struct trial *t)
 	run->is_isolated = x->needs_company;
 	batch_run_store(t, t->cfg.test);
 	x->find = batch_run_find(t, outcome);
-	symptoms_put_first(&t->res.symptoms, failure_key(&x->find->failure));
+	symptoms_put_first(&t->res.symptoms, failure_key(&x->find->record.failure));
 }
 
 /* `run` has the time limits. */
@@ -323,25 +323,22 @@ static void blame_others(struct isolation *x, enum company company)
 
 /* ---- the find ---- */
 
-static void shrink_schedule(struct isolation *x)
+/* Appends what the shrinker finds, which knows nothing of the other tests. */
+static void shrink_schedule(struct isolation *x, struct find_lines *notes, struct causes *causes)
 {
 	const struct hunt_options *o = x->s->o;
 	const struct shrink_request request = {
-		.from = x->find->dir,
-		.to = x->find->dir,
-		.symptom = failure_key(&x->find->failure),
+		.to = x->find->record.dir,
+		.symptom = failure_key(&x->find->record.failure),
 		.keep_inputs = o->run.keep_inputs,
 		.varied = ~dimensions_given(&o->run),
 		.max_runs = o->shrink_runs,
 		.max_ms = deadline_ms(x) ? MAX(deadline_ms(x) - sweep_now_ms(), (int64_t)1) : 0};
-	struct shrink_report report;
 
-	if (shrink_run(&request, &report, &(struct err){0}) == 0) {
-		x->find->shrunk = true;
-		buf_add(&x->find->needs, report.lines.data, report.lines.len);
-		causes_read(&x->find->causes, x->find->dir);
-	}
-	shrink_report_clear(&report);
+	if (shrink_run(&request, &x->find->record, &(struct shrink_report){0}, &(struct err){0}) < 0)
+		return;
+	find_lines_copy(notes, &x->find->record.notes);
+	causes_read(causes, x->find->record.dir);
 }
 
 /* This run is made even after the deadline. Returns false if it was interrupted. */
@@ -352,13 +349,19 @@ static bool make_find(struct isolation *x, bool shrinks)
 	const enum answer answer = make_run(r, &x->sh.best, (struct batch_run){0});
 
 	if (x->find) {
-		buf_reset(&x->find->needs);
-		causes_print(causes, "  ", &x->find->needs);
-		causes_from_json(&x->find->causes, r.causes);
-		x->find->shrunk = causes->n;
+		struct find_lines notes = {0};
+		struct causes all = {0};
+
+		find_say_causes(&notes, causes);
+		causes_from_json(&all, r.causes);
+		x->find->record.shrunk = causes->n;
 		if (shrinks && x->s->o->shrink_runs && !shrinker_out_of_time(&x->sh) && !x->en.tally.signal &&
-		    verdict_status(x->find->failure.cls) == STATUS_FAIL)
-			shrink_schedule(x);
+		    verdict_status(x->find->record.failure.cls) == STATUS_FAIL)
+			shrink_schedule(x, &notes, &all);
+		find_lines_clear(&x->find->record.notes);
+		causes_clear(&x->find->record.causes);
+		x->find->record.notes = notes;
+		x->find->record.causes = all;
 	}
 	json_decref(r.causes);
 	return x->find || (answer != ANSWER_CUT && !x->en.tally.signal);
@@ -375,7 +378,7 @@ static void make_interim_find(struct isolation *x)
 	make_run((struct reading){.x = x, .is_interim = true}, &x->sh.best, (struct batch_run){0});
 	account_set_if(x->account, ACCOUNT_UNISOLATED, true);
 	if (x->find && order->n > 1)
-		company_describe_suspects(order, &x->find->needs);
+		company_describe_suspects(order, &x->find->record.notes);
 }
 
 /* For a failure that order alone does not explain. `alone` is the answer for the test by itself. */
@@ -512,7 +515,7 @@ json_t *isolation_run(const struct task *task, const struct suite *s)
 /* One polluter often has many victims. */
 static void note_polluter(struct suite *s, const struct find *find)
 {
-	const json_t *names = find->causes.n ? json_object_get(find->causes.v[0].details, "tests") : NULL;
+	const json_t *names = find->record.causes.n ? json_object_get(find->record.causes.v[0].details, "tests") : NULL;
 
 	for (size_t i = 0; json_array_size(names) == 1 && i < s->n; i++)
 		s->tests[i]->pollutes |=
@@ -522,7 +525,7 @@ static void note_polluter(struct suite *s, const struct find *find)
 static void add_find(struct suite *s, struct test_record *test, struct find *find, bool is_isolated)
 {
 	const uint64_t earlier =
-		verdict_status(find->failure.cls) == STATUS_FAIL ? test_record_drop_unisolated(test) : 0;
+		verdict_status(find->record.failure.cls) == STATUS_FAIL ? test_record_drop_unisolated(test) : 0;
 
 	find->count = MAX(earlier, (uint64_t)1);
 	if (test->suspicion == SUSPICION_ODD_CLOCK) { /* that run is decided now */
@@ -530,8 +533,9 @@ static void add_find(struct suite *s, struct test_record *test, struct find *fin
 		test->tally.done--;
 	}
 	if (test->suspicion != SUSPICION_FAILED)
-		test_record_count(test,
-				  verdict_status(find->failure.cls) == STATUS_FAIL ? OUTCOME_FAILED : OUTCOME_ERROR, 1);
+		test_record_count(
+			test, verdict_status(find->record.failure.cls) == STATUS_FAIL ? OUTCOME_FAILED : OUTCOME_ERROR,
+			1);
 	suite_apply_known(s, test, find);
 	note_polluter(s, find);
 	if (is_isolated || find->pin || test->unisolated)
@@ -549,7 +553,7 @@ static void add_confirmed(struct suite *s, const struct pass *pass, const json_t
 
 		suite_apply_known(s, test, find);
 		if (test->suspicion != SUSPICION_ODD_CLOCK || find->pin ||
-		    verdict_status(find->failure.cls) != STATUS_FAIL) {
+		    verdict_status(find->record.failure.cls) != STATUS_FAIL) {
 			find_free(find);
 			continue;
 		}

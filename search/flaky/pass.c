@@ -49,8 +49,8 @@ static bool is_better_evidence(const struct test_record *test, const struct pass
 static bool has_expired(const struct test_record *test)
 {
 	for (size_t i = 0; i < test->finds.n; i++)
-		for (size_t k = 0; k < test->finds.v[i]->causes.n; k++)
-			if (!strcmp(test->finds.v[i]->causes.v[k].kind, "expiry"))
+		for (size_t k = 0; k < test->finds.v[i]->record.causes.n; k++)
+			if (!strcmp(test->finds.v[i]->record.causes.v[k].kind, "expiry"))
 				return true;
 	return false;
 }

@@ -1,6 +1,8 @@
 #include "search/flaky/run_events.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
+#include "base/prefix.h"
 #include "run/result/trace/lines.h"
 #include "run/result/turns.h"
 #include "search/flaky/stored.h"
@@ -30,17 +32,17 @@ static unsigned refused_port(const char *text)
 
 static void add_event(struct run_events *events, const json_t *j)
 {
-	const char *text = stored_text(j, "text");
+	const char *text = json_text_at(j, "text");
 	const bool starts = is_numbered(text, "thread ", ""), ends = is_numbered(text, "thread ", " exited");
 	const int before = events->n ? events->v[events->n - 1].threads : 0;
-	const unsigned activity = starts                                          ? ACTIVITY_THREADS
-				  : is_numbered(text, "process ", "")             ? ACTIVITY_PROCESSES
-				  : !strcmp(stored_text(j, "type"), "connection") ? ACTIVITY_SOCKETS
-										  : 0;
-	const struct run_event event = {(int64_t)stored_number(j, "t"), MAX(before + starts - ends, 0), activity,
-					refused_port(text)};
+	const unsigned activity = starts                                           ? ACTIVITY_THREADS
+				  : is_numbered(text, "process ", "")              ? ACTIVITY_PROCESSES
+				  : !strcmp(json_text_at(j, "type"), "connection") ? ACTIVITY_SOCKETS
+										   : 0;
+	const struct run_event event = {(int64_t)(uint64_t)json_count_at(j, "t"), MAX(before + starts - ends, 0),
+					activity, refused_port(text)};
 
-	if (!strcmp(stored_text(j, "node"), "driver") && (activity || ends))
+	if (!strcmp(json_text_at(j, "node"), "driver") && (activity || ends))
 		ARRAY_APPEND(events->v, events->n, event);
 }
 

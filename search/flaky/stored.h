@@ -1,4 +1,4 @@
-/* Members of stored JSON objects, whose names are part of a format. An absent one is 0, false or "". */
+/* Sets members of stored JSON objects, whose names are part of a format. */
 #ifndef FLAKY_STORED_H
 #define FLAKY_STORED_H
 
@@ -8,23 +8,6 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-
-static inline uint64_t stored_number(const json_t *j, const char *name)
-{
-	return (uint64_t)MAX(json_integer_value(json_object_get(j, name)), (json_int_t)0);
-}
-
-static inline bool stored_flag(const json_t *j, const char *name)
-{
-	return json_is_true(json_object_get(j, name));
-}
-
-static inline const char *stored_text(const json_t *j, const char *name)
-{
-	const char *value = json_string_value(json_object_get(j, name));
-
-	return value ? value : "";
-}
 
 static inline void stored_set_number(json_t *j, const char *name, uint64_t value)
 {

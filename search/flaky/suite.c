@@ -1,6 +1,7 @@
 #include "search/flaky/suite.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/remove_tree.h"
 #include "run/result.h"
 #include "run/result/symptom/symptom.h"
@@ -168,8 +169,8 @@ static void apply_pins_of(const struct suite *s, const char *name, struct find *
 	for (size_t i = 0; !find->pin && i < pins.n; i++) {
 		const struct find *pin = pins.v[i];
 
-		if (pin->pinned.symptom && failure_same_symptom(&pin->pinned, &find->failure) &&
-		    failure_same_assertion(&pin->pinned, &find->failure) && !find_needed_faults(pin))
+		if (pin->pinned.symptom && failure_same_symptom(&pin->pinned, &find->record.failure) &&
+		    failure_same_assertion(&pin->pinned, &find->record.failure) && !find_needed_faults(pin))
 			find->pin = xstrdup(pin->pin);
 	}
 	finds_clear(&pins);
@@ -180,7 +181,7 @@ void suite_apply_known(const struct suite *s, const struct test_record *test, st
 {
 	char *together;
 
-	if (!s->o->known || !find->failure.symptom || verdict_status(find->failure.cls) != STATUS_FAIL)
+	if (!s->o->known || !find->record.failure.symptom || verdict_status(find->record.failure.cls) != STATUS_FAIL)
 		return;
 	together = group_name(test->batch, TOGETHER);
 	apply_pins_of(s, test->listed->name, find);
@@ -197,8 +198,8 @@ struct find *suite_read_find(struct suite *s, const char *cwd, const json_t *j)
 	if (!find)
 		return NULL;
 	find->matched = account_flag(j, ACCOUNT_MATCHED);
-	if (find->dir) {
-		char *dir = xasprintf("%s%s%s", cwd, *cwd ? "/" : "", find->dir);
+	if (find->record.dir) {
+		char *dir = xasprintf("%s%s%s", cwd, *cwd ? "/" : "", find->record.dir);
 
 		find_set_dir(find, dir);
 		if (!strvec_has(&s->dirs, dir))
@@ -225,7 +226,7 @@ static struct test_record *named_within(struct suite *s, struct test_record *tes
 
 static struct test_record *owner_of(struct suite *s, struct test_record *hunted, const json_t *find)
 {
-	const char *name = symptom_member(json_object_get(find, "symptom"), "test");
+	const char *name = json_text_at(json_object_get(find, "symptom"), "test");
 	struct test_record *owner = NULL;
 
 	if (*name && !hunted->is_group)
@@ -249,7 +250,7 @@ static void add_hunts_find(struct suite *s, struct test_record *hunted, const js
 		return;
 	}
 	if (hunted->is_group)
-		buf_adds(&find->needs, "  found while it ran in parallel with other tests\n");
+		find_say(&find->record.notes, "found while it ran in parallel with other tests");
 	/* Each further hunt would shrink that failure again. */
 	hunted->unhuntable |=
 		find_fails_command(find) && rate_find(find, owner->limits).likelihood != LIKELIHOOD_POSSIBLE;
@@ -305,8 +306,8 @@ static void fold(struct test_record *test)
 			json_t *j = find_json(subtest->finds.v[k]);
 			struct find *copy = finds_append(&test->finds, find_from_json(j));
 
-			if (copy->dir)
-				find_set_dir(copy, copy->dir);
+			if (copy->record.dir)
+				find_set_dir(copy, copy->record.dir);
 			json_decref(j);
 		}
 	}
@@ -326,7 +327,7 @@ static bool is_used(const char *dir, const struct test_record *tests, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = 0; k < tests[i].finds.n; k++)
-			if (tests[i].finds.v[k]->dir && !strcmp(tests[i].finds.v[k]->dir, dir))
+			if (tests[i].finds.v[k]->record.dir && !strcmp(tests[i].finds.v[k]->record.dir, dir))
 				return true;
 	return false;
 }
@@ -344,7 +345,7 @@ void suite_conclude(struct suite *s)
 		if (test->is_group && !says_more(s, test))
 			continue;
 		if (test->unisolated && (test->suspicion || test->isolation_cut))
-			buf_addf(&test->unisolated->needs, "  %s ended before this test was isolated\n",
+			find_say(&test->unisolated->record.notes, "%s ended before this test was isolated",
 				 s->o->run.for_s ? "its share of -for" : "the search");
 		fold(test);
 		test_journal_add(s->en, test);

@@ -98,15 +98,15 @@ void suite_report_news(struct reporter *r, struct test_record *test)
 /* ---- the rank ---- */
 
 /* What the hunt says of a find's cause, the most useful first. */
-enum find_rank { RANK_PROVED_CAUSE, RANK_CAUSE, RANK_NO_CAUSE, RANK_SLOW_MACHINE, RANK_NO_FAILURE };
+enum find_rank { HAS_PROVED_CAUSE, HAS_CAUSE, HAS_NO_CAUSE, HAS_SLOW_MACHINE, HAS_NO_FAILURE };
 
 static enum find_rank rank_of_find(struct find *find)
 {
 	if (!find_fails_command(find))
-		return RANK_NO_FAILURE;
+		return HAS_NO_FAILURE;
 	if (find->stall_ns)
-		return RANK_SLOW_MACHINE;
-	return find_proved_cause(find) ? RANK_PROVED_CAUSE : find->causes.n ? RANK_CAUSE : RANK_NO_CAUSE;
+		return HAS_SLOW_MACHINE;
+	return find_proved_cause(find) ? HAS_PROVED_CAUSE : find->record.causes.n ? HAS_CAUSE : HAS_NO_CAUSE;
 }
 
 /* Of two finds that need a slow machine, the one with the shorter stall goes first. */
@@ -133,7 +133,7 @@ static int compare_finds(const void *a, const void *b, void *test)
 	if (compare_ranks(x, y))
 		return compare_ranks(x, y);
 	return x->count != y->count ? (x->count < y->count) - (x->count > y->count)
-				    : strcmp(x->failure.text, y->failure.text);
+				    : strcmp(x->record.failure.text, y->record.failure.text);
 }
 
 /* A test has the rank of its first find. Of two with one rank, the one that fails more often goes first. */
@@ -159,14 +159,6 @@ static int compare_tests(const void *a, const void *b)
 
 /* ---- one test ---- */
 
-static struct find_text text_of(const struct reporter *r, const struct find *find)
-{
-	struct find_text text = find_as_text(find, r);
-
-	text.run = 0; /* a run's number belongs to one round */
-	return text;
-}
-
 static void add_headline(const struct test_record *test, struct buf *out)
 {
 	add_printable(out, test->listed->name);
@@ -184,30 +176,25 @@ static void add_headline(const struct test_record *test, struct buf *out)
 	buf_addc(out, '\n');
 }
 
-/* A fault is no cause, so only `needs` has its sentence. */
-static void add_cause(const struct find *find, struct buf *out)
-{
-	if (find_needed_faults(find) || !find->causes.n)
-		buf_add(out, find->needs.data, find->needs.len);
-	else
-		causes_print(&find->causes, "  ", out);
-}
-
 /* It belongs to the last test of the summary. */
 static void add_find(struct reporter *r, const struct test_record *test, struct find *find)
 {
-	const struct find_text text = text_of(r, find);
-	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), &text);
+	const struct find_record *record = &find->record;
+	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), record);
+	const bool is_brief = likelihood_of(test, find) == LIKELIHOOD_POSSIBLE && !r->o->cfg.verbose;
 
+	entry->count = find->count;
 	entry->test = r->summary.ntests - 1;
 	entry->pin = find->pin ? xstrdup(basename(find->pin)) : NULL;
 	entry->label = find->tolerated && find->stall_ns ? "beyond -max-stall" : NULL;
 	if (likelihood_of(test, find) != LIKELIHOODS)
 		rating_describe(rate_find(find, test->limits), &entry->body);
-	if (likelihood_of(test, find) == LIKELIHOOD_POSSIBLE && !text.verbose)
-		add_cause(find, &entry->body);
+	if (is_brief && !find_needed_faults(find) && record->causes.n) /* only the notes have a fault's sentence */
+		find_say_causes(&entry->body, &record->causes);
 	else
-		summary_find_add_body(entry, &text);
+		find_lines_copy(&entry->body, &record->notes);
+	if (!is_brief)
+		find_record_lines(record, r->o->cfg.verbose, &entry->body);
 }
 
 static json_t *text_json(const char *text)
@@ -215,23 +202,14 @@ static json_t *text_json(const char *text)
 	return text ? json_bytes(text, strlen(text)) : NULL;
 }
 
-static json_t *find_as_json(const struct reporter *r, const struct test_record *test, struct find *find)
+static json_t *find_as_json(const struct test_record *test, struct find *find)
 {
-	struct find_text text = text_of(r, find);
-	struct buf message = {0};
-	json_t *j;
+	json_t *j = find_public_json(find);
 
-	text.as_stored = true;
-	find_text_heading(&text, &message);
-	j = json_pack("{s:o*, s:O*, s:o, s:I, s:o*, s:b, s:o*, s:o*}", "message", text_json(message.data), "symptom",
-		      find->failure.symptom, "causes", causes_json(&find->causes), "runs", (json_int_t)find->count,
-		      "known", text_json(find->pin), "matched_output", find->matched, "run_folder",
-		      text_json(find->dir), "reproduce", text_json(find->command.data));
 	if (likelihood_of(test, find) != LIKELIHOODS) {
 		json_object_set_new(j, "likelihood", json_string(likelihood_key(likelihood_of(test, find))));
 		json_object_set_new(j, "delay_ns", json_integer(rate_find(find, test->limits).delay_ns));
 	}
-	buf_clear(&message);
 	return j;
 }
 
@@ -240,7 +218,7 @@ static void write_json(struct reporter *r, const struct test_record *test)
 	json_t *finds = json_array(), *j;
 
 	for (size_t i = 0; i < test->finds.n; i++)
-		json_array_append_new(finds, find_as_json(r, test, test->finds.v[i]));
+		json_array_append_new(finds, find_as_json(test, test->finds.v[i]));
 	j = json_pack("{s:o, s:s, s:o*, s:I, s:I, s:I, s:I, s:o}", "test", text_json(test->listed->name), "result",
 		      results[test->result].key, "reason", text_json(test->reason.len ? test->reason.data : NULL),
 		      "runs", (json_int_t)test->tally.done, "failed_runs",
@@ -271,7 +249,7 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 	for (size_t i = 0; i < test->finds.n; i++)
 		add_find(r, test, test->finds.v[i]);
 	if (test->finds.n && test->result != TEST_FLAKY)
-		buf_add(&s->finds[entry->first_find].remark, test->notes.data, test->notes.len);
+		find_say_each(&s->finds[entry->first_find].remark, test->notes.data, 2);
 	if (test->reason.len)
 		wording_add(WORDING_CAUSE, test->reason.data, &reason);
 	entry->reason = reason.data;
@@ -303,7 +281,7 @@ static void print_test(struct reporter *r, const struct test_record *test, const
 	for (size_t i = 0; i < test->finds.n; i++) {
 		const struct summary_find *find = &r->summary.finds[entry->first_find + i];
 
-		summary_text_find_of_test(find, r->raw, &out);
+		summary_text_find_of_test(find, r->o->cfg.verbose ? NULL : r->raw, &out);
 		reporter_say(r, "%s", out.data);
 		buf_reset(&out);
 		if (find->dir)

@@ -1,5 +1,6 @@
 #include "search/flaky/test_journal.h"
 
+#include "base/json_get.h"
 #include "search/flaky/stored.h"
 #include "run/config/json_text.h"
 #include "search/flaky/suite_report.h"
@@ -68,7 +69,7 @@ static bool load_finds(struct finds *finds, const json_t *list)
 
 		if (!find)
 			return false;
-		find->matched = stored_flag(json_array_get(list, i), "matched");
+		find->matched = json_flag_at(json_array_get(list, i), "matched");
 		finds_append(finds, find);
 	}
 	return true;
@@ -90,28 +91,28 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 	const bool is_ranked = result == TEST_FLAKY || result == TEST_SLOW; /* by its first find */
 	char *name = json_exact_text(json_object_get(j, "name"));
 
-	*test = (struct test_record){.hunts = stored_number(j, "hunts"),
-				     .tally.done = stored_number(j, "runs"),
-				     .tally.count[OUTCOME_PASSED] = stored_number(j, "passed"),
-				     .tally.count[OUTCOME_FAILED] = stored_number(j, "failed"),
-				     .ms = (int64_t)stored_number(j, "ms"),
-				     .matched = stored_flag(j, "matched"),
-				     .has_suite = stored_flag(j, "has_suite"),
-				     .folded = stored_flag(j, "folded"),
-				     .lacks_hunt = stored_flag(j, "lacks_hunt"),
-				     .may_lack_hunt = stored_flag(j, "may_lack_hunt"),
-				     .suite_tried = stored_flag(j, "suite_tried")};
+	*test = (struct test_record){.hunts = (uint64_t)json_count_at(j, "hunts"),
+				     .tally.done = (uint64_t)json_count_at(j, "runs"),
+				     .tally.count[OUTCOME_PASSED] = (uint64_t)json_count_at(j, "passed"),
+				     .tally.count[OUTCOME_FAILED] = (uint64_t)json_count_at(j, "failed"),
+				     .ms = (int64_t)(uint64_t)json_count_at(j, "ms"),
+				     .matched = json_flag_at(j, "matched"),
+				     .has_suite = json_flag_at(j, "has_suite"),
+				     .folded = json_flag_at(j, "folded"),
+				     .lacks_hunt = json_flag_at(j, "lacks_hunt"),
+				     .may_lack_hunt = json_flag_at(j, "may_lack_hunt"),
+				     .suite_tried = json_flag_at(j, "suite_tried")};
 	if (!name || result == TEST_RESULTS || !load_finds(&test->finds, json_object_get(j, "finds")) ||
 	    (is_ranked && !test->finds.n)) {
 		test_record_clear(test);
 		free(name);
 		return false;
 	}
-	test->result = result == TEST_NOT_REACHED && stored_flag(j, "undecided") ? TEST_UNDECIDED : result;
-	test->limits =
-		(struct likely_limits){(int64_t)stored_number(j, "max_stall_ns"), stored_flag(j, "failed_natively")};
+	test->result = result == TEST_NOT_REACHED && json_flag_at(j, "undecided") ? TEST_UNDECIDED : result;
+	test->limits = (struct likely_limits){(int64_t)(uint64_t)json_count_at(j, "max_stall_ns"),
+					      json_flag_at(j, "failed_natively")};
 	test->likelihood = test_record_likeliest(test);
-	if (stored_flag(j, "undecided") || test->likelihood == LIKELIHOODS)
+	if (json_flag_at(j, "undecided") || test->likelihood == LIKELIHOODS)
 		test->likelihood = LIKELIHOOD_UNDECIDED;
 	test->listed = listing_add_name(l, name);
 	load_text(&test->reason, json_object_get(j, "reason"));

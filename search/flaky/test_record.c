@@ -20,12 +20,12 @@ static bool accepted_alike(const struct find *a, const struct find *b)
 	if (a->pin || b->pin)
 		return a->pin && b->pin && !strcmp(a->pin, b->pin);
 	return a->tolerated && b->tolerated && !a->stall_ns == !b->stall_ns && a->stall_ns <= b->stall_ns &&
-	       (!a->stall_ns || !strcmp(a->failure.text, b->failure.text));
+	       (!a->stall_ns || !strcmp(a->record.failure.text, b->record.failure.text));
 }
 
 static bool lacks_cause(const struct find *find)
 {
-	return find->shrunk && !find->causes.n && !find_is_accepted(find);
+	return find->record.shrunk && !find->record.causes.n && !find_is_accepted(find);
 }
 
 static bool is_likely(const struct test_record *test, struct find *find)
@@ -48,11 +48,11 @@ static bool comes_after(const struct test_record *test, const json_t *names)
 /* The plain pass has tried the project's order, but not together with a further cause, such as a date. */
 static bool needs_other_order(const struct test_record *test, const struct find *find)
 {
-	for (size_t i = 0; i < find->causes.n; i++) {
-		const json_t *names = json_object_get(find->causes.v[i].details, "tests");
+	for (size_t i = 0; i < find->record.causes.n; i++) {
+		const json_t *names = json_object_get(find->record.causes.v[i].details, "tests");
 
-		if (!strcmp(find->causes.v[i].kind, "order") && json_array_size(names))
-			return find->causes.n == 1 || !comes_after(test, names);
+		if (!strcmp(find->record.causes.v[i].kind, "order") && json_array_size(names))
+			return find->record.causes.n == 1 || !comes_after(test, names);
 	}
 	return false;
 }
@@ -64,7 +64,8 @@ static bool unlikely_alike(const struct test_record *test, struct find *a, struc
 
 	return find_fails_command(a) && find_fails_command(b) && a != test->unisolated &&
 	       x.likelihood != LIKELIHOOD_LIKELY && x.likelihood == y.likelihood && x.obstacle == y.obstacle &&
-	       failure_same_symptom(&a->failure, &b->failure) && failure_same_assertion(&a->failure, &b->failure);
+	       failure_same_symptom(&a->record.failure, &b->record.failure) &&
+	       failure_same_assertion(&a->record.failure, &b->record.failure);
 }
 
 void test_record_suspect(struct test_record *test, const struct pass *pass, const struct find *find,
@@ -73,7 +74,8 @@ void test_record_suspect(struct test_record *test, const struct pass *pass, cons
 	/* An isolation's find replaces test->unisolated, and may be accepted. So an earlier, other failure stays apart.
 	 */
 	if (test->unisolated && !test->suspicion &&
-	    (suspicion != SUSPICION_FAILED || !failure_same_assertion(&test->unisolated->failure, &find->failure)))
+	    (suspicion != SUSPICION_FAILED ||
+	     !failure_same_assertion(&test->unisolated->record.failure, &find->record.failure)))
 		test->unisolated = NULL;
 	test->suspicion = suspicion;
 	test->suspect_in = pass;
@@ -114,15 +116,15 @@ void test_record_add_find(struct test_record *test, struct find *find)
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
 		const bool retried = lacks_cause(earlier) && is_likely(test, earlier) && is_likely(test, find) &&
-				     failure_same_symptom(&earlier->failure, &find->failure);
+				     failure_same_symptom(&earlier->record.failure, &find->record.failure);
 		const bool repeated = unlikely_alike(test, earlier, find);
-		const bool says_more = !earlier->shrunk || rate_find(find, test->limits).delay_ns <
-								   rate_find(earlier, test->limits).delay_ns;
+		const bool says_more = !earlier->record.shrunk || rate_find(find, test->limits).delay_ns <
+									  rate_find(earlier, test->limits).delay_ns;
 
 		if (!retried && !repeated && !accepted_alike(earlier, find))
 			continue;
 		earlier->count = find->count += earlier->count;
-		test->finds.v[i] = (retried || (repeated && says_more)) && find->shrunk ? find : earlier;
+		test->finds.v[i] = (retried || (repeated && says_more)) && find->record.shrunk ? find : earlier;
 		find_free(test->finds.v[i] == find ? earlier : find);
 		return;
 	}
@@ -156,7 +158,8 @@ bool test_record_wants_failure(const struct test_record *test, const struct find
 		struct find *earlier = test->finds.v[i];
 
 		if (earlier->demands.reordered && find_fails_command(earlier) &&
-		    (test->isolations >= ISOLATIONS_MAX || failure_same_assertion(&earlier->failure, &find->failure)))
+		    (test->isolations >= ISOLATIONS_MAX ||
+		     failure_same_assertion(&earlier->record.failure, &find->record.failure)))
 			return false;
 	}
 	return !finds_failures(&test->finds) || (test->result == TEST_FLAKY && test_record_is_open(test));
@@ -167,7 +170,7 @@ bool test_record_covers(const struct test_record *test, const struct test_record
 	if (test->result == TEST_FLAKY && test->likelihood > group->likelihood)
 		return false;
 	for (size_t i = 0; group->finds.n == 1 && i < test->finds.n; i++)
-		if (!strcmp(test->finds.v[i]->failure.text, group->finds.v[0]->failure.text))
+		if (!strcmp(test->finds.v[i]->record.failure.text, group->finds.v[0]->record.failure.text))
 			return true;
 	return false;
 }
@@ -183,7 +186,7 @@ struct likely_search test_record_likely_search(const struct test_record *test, b
 				       rate_find(find, test->limits).likelihood == LIKELIHOOD_POSSIBLE;
 
 		search.knows_margin |= is_margin;
-		search.margin_is_shrunk |= is_margin && find->shrunk;
+		search.margin_is_shrunk |= is_margin && find->record.shrunk;
 	}
 	return search;
 }
@@ -316,8 +319,8 @@ static enum exit_status status_of(const struct test_record *test)
 		struct find *find = test->finds.v[i];
 
 		if (find_fails_command(find))
-			tally_worsen(&tally,
-				     verdict_status(find->failure.cls) == STATUS_FAIL ? STATUS_FAIL : STATUS_UNKNOWN);
+			tally_worsen(&tally, verdict_status(find->record.failure.cls) == STATUS_FAIL ? STATUS_FAIL
+												     : STATUS_UNKNOWN);
 		else if (find->pin && !test_record_has_passed(test))
 			tally_worsen(&tally, STATUS_FAIL);
 	}
@@ -354,7 +357,7 @@ static enum test_result name_doubt(struct test_record *test)
 		buf_addf(&test->reason, "it failed %s, and was not isolated in time; raise -for: %s",
 			 test->suspect_in->tests.n > 1 ? "because of other tests, its seed or an unusual clock"
 						       : "because of its seed or an unusual clock",
-			 test->unconfirmed->failure.text);
+			 test->unconfirmed->record.failure.text);
 	else if (test->skips && !test->tally.decided)
 		return TEST_SKIPPED;
 	else if (test->tally.count[OUTCOME_PASSED] && !test->tally.count[OUTCOME_FAILED])
@@ -403,8 +406,8 @@ bool test_record_is_open(const struct test_record *test)
 /* A tick also delays its thread. */
 static bool may_be_race(const struct test_record *test, const struct find *find)
 {
-	return test->has_threads && !test->failed_alone && find->causes.n == 1 &&
-	       !strcmp(find->causes.v[0].kind, "tick");
+	return test->has_threads && !test->failed_alone && find->record.causes.n == 1 &&
+	       !strcmp(find->record.causes.v[0].kind, "tick");
 }
 
 /* Shrinking may fail to replace a random schedule by switches. Another failing run is another chance. */

@@ -1,15 +1,15 @@
 #include "search/hunt/find.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"
-#include "engine/report/text/find_text.h"
+#include "engine/find/describe.h"
 #include "run/result.h"
 #include "engine/threads/race.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
-#include "base/printable.h"
 #include "search/clock/clock.h"
 #include "search/hunt/find_sites.h"
 
@@ -98,7 +98,7 @@ bool find_is_harsher(const struct find *find, enum harm harm)
 {
 	if (find->pin && harm == HARM_ABRUPT_STOP && find->harm == HARM_CRASH)
 		return false; /* to the program, that is the accepted crash */
-	return find->shrunk || find->pin ? harm < find->harm : harm <= HARM_MILD && find->harm > HARM_MILD;
+	return find->record.shrunk || find->pin ? harm < find->harm : harm <= HARM_MILD && find->harm > HARM_MILD;
 }
 
 static bool is_race(const struct cause *cause)
@@ -126,9 +126,9 @@ static bool strikes_often(const struct plan *plan)
 /* A power loss is both a restart and a loss. The cause says which of the two matters. */
 void find_explain(struct find *find)
 {
-	find->ingredients = ingredients_of_plan(&find->plan);
-	for (size_t i = 0; i < find->causes.n; i++) {
-		const struct cause *cause = &find->causes.v[i];
+	find->ingredients = ingredients_of_plan(&find->record.plan);
+	for (size_t i = 0; i < find->record.causes.n; i++) {
+		const struct cause *cause = &find->record.causes.v[i];
 
 		if (is_race(cause))
 			find->ingredients |= INGREDIENT_SWITCH;
@@ -137,14 +137,14 @@ void find_explain(struct find *find)
 		else if (find->ingredients & INGREDIENT_LOST_OPERATION)
 			find->ingredients &= ~INGREDIENT_RESTART;
 	}
-	find->harm = harm_of_plan(&find->plan);
+	find->harm = harm_of_plan(&find->record.plan);
 	if (!(find->ingredients & (INGREDIENT_LOST_OPERATION | INGREDIENT_DISK_ERROR)))
 		find->harm = MIN(find->harm, HARM_CRASH);
-	find->is_diffuse = !find_proved_cause(find) && strikes_often(&find->plan);
-	demands_shrink(&find->demands, &find->plan, &find->causes);
-	find->stall_ns = causes_stall_ns(&find->causes);
+	find->is_diffuse = !find_proved_cause(find) && strikes_often(&find->record.plan);
+	demands_shrink(&find->demands, &find->record.plan, &find->record.causes);
+	find->stall_ns = causes_stall_ns(&find->record.causes);
 	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;
-	avoidance_learn(&find->avoidance, &find->causes, &find->plan);
+	avoidance_learn(&find->avoidance, &find->record.causes, &find->record.plan);
 	describe_avoidance(find);
 }
 
@@ -153,13 +153,13 @@ void find_learn(struct find *find, const struct plan *applied)
 	enum { OFTEN = 2, RUNS_PER_FAILURE = 20 };
 
 	/* A script that lacks only one retry gets past most outages, and those must still be tested. */
-	if (find->lacks_retry && find->count >= OFTEN && find->count * RUNS_PER_FAILURE >= find->last_run) {
-		avoidance_learn_outage(&find->avoidance, &find->plan);
+	if (find->record.lacks_retry && find->count >= OFTEN && find->count * RUNS_PER_FAILURE >= find->last_run) {
+		avoidance_learn_outage(&find->avoidance, &find->record.plan);
 		avoidance_learn_outage(&find->avoidance, applied);
 		describe_avoidance(find);
 	}
-	if (!(find->shrunk || find->pin) || find->avoidance.remedy || !(find->ingredients & INGREDIENT_RESTART) ||
-	    plan_is_chain(&find->plan))
+	if (!(find->record.shrunk || find->pin) || find->avoidance.remedy ||
+	    !(find->ingredients & INGREDIENT_RESTART) || plan_is_chain(&find->record.plan))
 		return;
 	avoidance_learn_only_point(&find->avoidance, applied);
 	describe_avoidance(find);
@@ -167,31 +167,31 @@ void find_learn(struct find *find, const struct plan *applied)
 
 /* ---- one find ---- */
 
-static void list_faults(struct buf *out, struct trial *t)
+static void list_faults(struct find_lines *out, struct trial *t)
 {
 	json_t *threads = threads_result(&t->res);
 
-	find_text_faults(trial_applied(t), FAULTS_UNSHRUNK, out);
+	find_say_faults(out, trial_applied(t), FAULTS_UNSHRUNK);
 	if (t->cfg.disk == DISK_POSIX && t->res.disks.len)
-		buf_adds(out, "  found with -disk posix\n");
-	threads_describe_switches(threads, out);
+		find_say(out, "found with -disk posix");
+	find_say_switches(out, threads);
 	json_decref(threads);
-	if (t->res.cls == CLASS_TIMEOUT) /* it is never shrunk, so its only explanation is where it stood */
-		find_text_details(&t->res, out);
+	if (t->res.cls == CLASS_TIMEOUT && t->res.details.len) /* it is never shrunk, so only this explains it */
+		find_say_each(out, t->res.details.data, 0);
 }
 
 struct find *find_new(const struct failure *failure, struct trial *t, const char *dir)
 {
 	struct find *find = xnew(struct find);
 
-	failure_assign(&find->failure, failure);
+	failure_assign(&find->record.failure, failure);
 	find_set_dir(find, dir);
-	plan_copy(&find->plan, trial_applied(t));
+	plan_copy(&find->record.plan, trial_applied(t));
 	find->ingredients = ingredients_of_run(t);
-	find->harm = harm_of_plan(&find->plan);
+	find->harm = harm_of_plan(&find->record.plan);
 	find->demands = demands_of_run(t);
 	find->index = t->index;
-	list_faults(&find->needs, t);
+	list_faults(&find->record.notes, t);
 	return find;
 }
 
@@ -199,26 +199,24 @@ void find_set_dir(struct find *find, const char *dir)
 {
 	char *copy = xstrdup(dir);
 
-	free(find->dir);
-	find->dir = copy;
-	buf_reset(&find->command);
-	folder_replay_command(&find->command, copy);
+	free(find->record.dir);
+	find->record.dir = copy;
+	buf_reset(&find->record.command);
+	folder_replay_command(&find->record.command, copy);
 }
 
 void find_suggest_dependency(struct find *find, const struct strvec *stock)
 {
-	plan_each(entry, &find->plan) {
+	plan_each(entry, &find->record.plan) {
 		const char *node = plan_target(entry);
 		const enum harm harm = MIN(harm_of_fault(entry), find->harm);
 
 		if (!node || !plan_had_effect(entry) || !strvec_has(stock, node))
 			continue;
 		if (harm == HARM_DISK ||
-		    (fault_kind_has(entry->spec.kind, "downtime") && !strcmp(node, find->failure.node))) {
-			buf_adds(&find->needs,
-				 "  if the recovery of this stock server is not under test, add -dependency ");
-			printable_add(&find->needs, node, strlen(node));
-			buf_addc(&find->needs, '\n');
+		    (fault_kind_has(entry->spec.kind, "downtime") && !strcmp(node, find->record.failure.node))) {
+			find_say(&find->record.notes,
+				 "if the recovery of this stock server is not under test, add -dependency %s", node);
 			return;
 		}
 	}
@@ -248,26 +246,21 @@ void find_add_group(struct find *find, size_t group)
 
 void find_add_also(struct find *find, const char *text)
 {
-	if (!strvec_has(&find->also, text) && strcmp(find->failure.text, text) != 0)
+	if (!strvec_has(&find->also, text) && strcmp(find->record.failure.text, text) != 0)
 		strvec_add(&find->also, text);
 }
 
 const struct cause *find_proved_cause(const struct find *find)
 {
-	for (size_t i = 0; i < find->causes.n; i++)
-		if (find->causes.v[i].proved && find->causes.v[i].remedy)
-			return &find->causes.v[i];
+	for (size_t i = 0; i < find->record.causes.n; i++)
+		if (find->record.causes.v[i].proved && find->record.causes.v[i].remedy)
+			return &find->record.causes.v[i];
 	return NULL;
 }
 
 void find_free(struct find *find)
 {
-	failure_clear(&find->failure);
-	plan_clear(&find->plan);
-	causes_clear(&find->causes);
-	buf_clear(&find->needs);
-	free(find->dir);
-	buf_clear(&find->command);
+	find_record_clear(&find->record);
 	strvec_clear(&find->also);
 	free(find->pin);
 	failure_clear(&find->pinned);
@@ -282,9 +275,10 @@ void find_free(struct find *find)
 static bool any_pair(const struct find *a, const struct find *b,
 		     bool (*holds)(const struct cause *x, const struct cause *y))
 {
-	for (size_t i = 0; i < a->causes.n; i++)
-		for (size_t k = 0; k < b->causes.n; k++)
-			if (a->causes.v[i].key && b->causes.v[k].key && holds(&a->causes.v[i], &b->causes.v[k]))
+	for (size_t i = 0; i < a->record.causes.n; i++)
+		for (size_t k = 0; k < b->record.causes.n; k++)
+			if (a->record.causes.v[i].key && b->record.causes.v[k].key &&
+			    holds(&a->record.causes.v[i], &b->record.causes.v[k]))
 				return true;
 	return false;
 }
@@ -308,7 +302,7 @@ static bool needs_other_faults(const struct find *pinned, const struct find *lat
 	const unsigned needed = find_needed_faults(pinned);
 
 	return find_foreign_faults(pinned, later->ingredients) ||
-	       (needed && !(later->shrunk && (later->ingredients & needed)));
+	       (needed && !(later->record.shrunk && (later->ingredients & needed)));
 }
 
 /*
@@ -319,15 +313,16 @@ static bool has_other_cause(const struct find *earlier, const struct find *later
 {
 	const struct cause *proved = find_proved_cause(earlier);
 
-	if (earlier->pinned.stored && !failure_same_assertion(&earlier->pinned, &later->failure))
+	if (earlier->pinned.stored && !failure_same_assertion(&earlier->pinned, &later->record.failure))
 		return true;
 	if (earlier->pin && !earlier->avoidance.remedy &&
-	    (earlier->refused == later->index + 1 || sites_differ(&earlier->plan, &later->plan)))
+	    (earlier->refused == later->index + 1 || sites_differ(&earlier->record.plan, &later->record.plan)))
 		return true;
-	if ((earlier->lacks_retry && !later->lacks_retry && later->shrunk) ||
-	    (clock_blames_date(&earlier->causes) && find_needed_faults(later) && !clock_blames_date(&later->causes)) ||
-	    (clock_blames_date(&later->causes) && find_needed_faults(earlier) &&
-	     !clock_blames_date(&earlier->causes)) ||
+	if ((earlier->record.lacks_retry && !later->record.lacks_retry && later->record.shrunk) ||
+	    (clock_blames_date(&earlier->record.causes) && find_needed_faults(later) &&
+	     !clock_blames_date(&later->record.causes)) ||
+	    (clock_blames_date(&later->record.causes) && find_needed_faults(earlier) &&
+	     !clock_blames_date(&earlier->record.causes)) ||
 	    (earlier->tolerated && !later->tolerated))
 		return true;
 	/* A stall also shows what a shorter preemption does, but a failure without one must not hide behind it. */
@@ -358,30 +353,19 @@ bool find_same_cause(const struct find *earlier, const struct find *later)
 	       (!earlier->pin && any_pair(earlier, later, proved_alike));
 }
 
-#define EXCHANGE(member)                                                                                               \
-	do {                                                                                                           \
-		const __typeof__(find->member) own = find->member;                                                     \
-		find->member = other->member;                                                                          \
-		other->member = own;                                                                                   \
-	} while (0)
-
 bool find_take_if_simpler(struct find *find, struct find *other)
 {
+	const struct find_record own = find->record;
+
 	if (find_is_accepted(find) || find_is_accepted(other) || other->harm > find->harm ||
 	    !find_shares_symptom(find, other) ||
-	    plan_count_faults(&other->plan, INT64_MAX) >= plan_count_faults(&find->plan, INT64_MAX))
+	    plan_count_faults(&other->record.plan, INT64_MAX) >= plan_count_faults(&find->record.plan, INT64_MAX))
 		return false;
-	EXCHANGE(failure);
-	EXCHANGE(plan);
-	EXCHANGE(causes);
-	EXCHANGE(demands);
-	EXCHANGE(needs);
-	EXCHANGE(is_diffuse);
-	EXCHANGE(lacks_retry);
-	EXCHANGE(cut_short);
-	EXCHANGE(dir);
-	EXCHANGE(command);
-	EXCHANGE(index);
+	find->record = other->record;
+	other->record = own;
+	find->demands = other->demands;
+	find->is_diffuse = other->is_diffuse;
+	find->index = other->index;
 	find->stall_ns = other->stall_ns;
 	return true;
 }
@@ -389,7 +373,7 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 void find_absorb(struct find *into, struct find *other)
 {
 	if (!find_shares_symptom(into, other))
-		find_add_also(into, other->failure.text);
+		find_add_also(into, other->record.failure.text);
 	for (size_t i = 0; i < other->also.n; i++)
 		find_add_also(into, other->also.v[i]);
 	for (size_t i = 0; i < other->ngroups; i++)
@@ -415,20 +399,18 @@ static json_t *text_json(const char *text)
 
 json_t *find_json(const struct find *find)
 {
-	json_t *also = json_array();
+	json_t *j = find_record_json(&find->record), *also = json_array();
 
 	for (size_t i = 0; i < find->also.n; i++)
 		json_array_append_new(also, json_exact(find->also.v[i]));
-	return json_pack(
-		"{s:i, s:s, s:o, s:o, s:O*, s:o, s:i, s:o*, s:b, s:o*, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:b, s:b, s:o}",
-		"harm", (int)find->harm, "class", verdict_class_name(find->failure.cls), "node",
-		json_exact(find->failure.node), "text", json_exact(find->failure.text), "symptom",
-		find->failure.symptom, "causes", causes_json(&find->causes), "ingredients", (int)find->ingredients,
-		"needs", text_json(find->needs.data), "shrunk", find->shrunk, "dir", text_json(find->dir), "count",
-		(json_int_t)find->count, "index", (json_int_t)find->index, "also", also, "pin", text_json(find->pin),
-		"avoided_by", text_json(find->avoided_by.data), "avoided_runs", (json_int_t)find->avoided_runs,
-		"stall_ns", (json_int_t)find->stall_ns, "tolerated", find->tolerated, "cut_short", find->cut_short,
-		"diffuse", find->is_diffuse, "lacks_retry", find->lacks_retry, "demands", demands_json(&find->demands));
+	json_object_update_new(j, json_pack("{s:i, s:i, s:I, s:I, s:o, s:o*, s:o*, s:I, s:I, s:b, s:b, s:o}", "harm",
+					    (int)find->harm, "ingredients", (int)find->ingredients, "count",
+					    (json_int_t)find->count, "index", (json_int_t)find->index, "also", also,
+					    "pin", text_json(find->pin), "avoided_by", text_json(find->avoided_by.data),
+					    "avoided_runs", (json_int_t)find->avoided_runs, "stall_ns",
+					    (json_int_t)find->stall_ns, "tolerated", find->tolerated, "diffuse",
+					    find->is_diffuse, "demands", demands_json(&find->demands)));
+	return j;
 }
 
 static void read_text(struct buf *to, const json_t *value)
@@ -440,36 +422,20 @@ static void read_text(struct buf *to, const json_t *value)
 	free(text);
 }
 
-static uint64_t number(const json_t *j, const char *name)
-{
-	return (uint64_t)json_integer_value(json_object_get(j, name));
-}
-
 struct find *find_from_json(const json_t *j)
 {
 	const json_t *also = json_object_get(j, "also");
 	struct find *find = xnew(struct find);
-	const char *class = json_string_value(json_object_get(j, "class"));
 
-	find->failure.node = json_exact_text(json_object_get(j, "node"));
-	find->failure.text = json_exact_text(json_object_get(j, "text"));
-	if (!class || !find->failure.node || !find->failure.text) {
+	if (!find_record_from_json(&find->record, j)) {
 		find_free(find);
 		return NULL;
 	}
-	find->failure.cls = verdict_class_named(class);
-	find->failure.symptom = json_incref(json_object_get(j, "symptom"));
-	causes_from_json(&find->causes, json_object_get(j, "causes"));
-	find->ingredients = (unsigned)number(j, "ingredients");
-	find->harm = (enum harm)MIN(number(j, "harm"), (uint64_t)HARM_DISK);
-	read_text(&find->needs, json_object_get(j, "needs"));
-	find->shrunk = json_is_true(json_object_get(j, "shrunk"));
-	find->cut_short = json_is_true(json_object_get(j, "cut_short"));
+	find->ingredients = (unsigned)(uint64_t)json_number_at(j, "ingredients");
+	find->harm = (enum harm)MIN((uint64_t)json_number_at(j, "harm"), (uint64_t)HARM_DISK);
 	find->is_diffuse = json_is_true(json_object_get(j, "diffuse"));
-	find->lacks_retry = json_is_true(json_object_get(j, "lacks_retry"));
-	find->dir = json_exact_text(json_object_get(j, "dir"));
-	find->count = number(j, "count");
-	find->index = number(j, "index");
+	find->count = (uint64_t)json_number_at(j, "count");
+	find->index = (uint64_t)json_number_at(j, "index");
 	for (size_t i = 0; i < json_array_size(also); i++) {
 		char *text = json_exact_text(json_array_get(also, i));
 
@@ -479,8 +445,8 @@ struct find *find_from_json(const json_t *j)
 	}
 	find->pin = json_exact_text(json_object_get(j, "pin"));
 	read_text(&find->avoided_by, json_object_get(j, "avoided_by"));
-	find->avoided_runs = number(j, "avoided_runs");
-	find->stall_ns = (int64_t)number(j, "stall_ns");
+	find->avoided_runs = (uint64_t)json_number_at(j, "avoided_runs");
+	find->stall_ns = (int64_t)(uint64_t)json_number_at(j, "stall_ns");
 	find->demands = demands_from_json(json_object_get(j, "demands"));
 	find->tolerated = json_is_true(json_object_get(j, "tolerated"));
 	return find;

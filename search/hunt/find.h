@@ -2,7 +2,7 @@
 #ifndef HUNT_FIND_H
 #define HUNT_FIND_H
 
-#include "run/result/cause.h"
+#include "engine/find/record.h"
 #include "engine/report/groups.h"
 #include "search/hunt/avoidance.h"
 #include "search/hunt/likely/demands.h"
@@ -24,26 +24,17 @@ enum ingredient {
 };
 
 struct find {
-	/* These describe the run in `dir`, which is the shrunk run if `shrunk` is set. Texts are not escaped. */
-	struct failure failure;
-	struct plan plan; /* with outcomes */
-	struct causes causes;
+	struct find_record record; /* it lacks a directory only for a known find that no run has shown */
 	struct demands demands;
 	unsigned ingredients;
 	enum harm harm;   /* the least with which a run has shown it */
 	int64_t stall_ns; /* that it needs; 0: none */
 	bool tolerated;   /* that exceeds -max-stall, or something has expired; it does not fail the command */
-	struct buf needs; /* printable, indented lines: its faults, its causes, and what else it depends on */
-	bool shrunk;
-	bool is_diffuse;    /* it has no proved cause, and its faults strike too often for a reader to follow */
-	bool lacks_retry;   /* the driver gave up when its own request met an outage */
-	bool cut_short;     /* its shrinking ran out of time */
-	char *dir;          /* NULL only for a known find that no run has shown */
-	struct buf command; /* that reproduces it */
+	bool is_diffuse;  /* it has no proved cause, and its faults strike too often for a reader to follow */
 
 	uint64_t count;     /* of the runs that showed it */
 	uint64_t run;       /* the first of them */
-	uint64_t index;     /* trial.index of the run that `dir` comes from */
+	uint64_t index;     /* trial.index of the run that its record comes from */
 	struct strvec also; /* the texts of other symptoms that its remedy removes too */
 	bool matched;       /* it is no failure, but the run that -until-output looks for */
 
@@ -92,7 +83,7 @@ void find_explain(struct find *find);
 /* A find that needs a restart and has no remedy learns further crash points from the runs that show it. One that lacks
  * a retry learns outages. */
 void find_learn(struct find *find, const struct plan *applied);
-/* Adds a line to its needs if it seems to lie in the recovery of one of these nodes. */
+/* Adds a note if it seems to lie in the recovery of one of these nodes. */
 void find_suggest_dependency(struct find *find, const struct strvec *stock);
 void find_count(struct find *find, uint64_t run);
 bool find_has_group(const struct find *find, size_t group);

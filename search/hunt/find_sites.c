@@ -1,5 +1,6 @@
 #include "search/hunt/find_sites.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "base/strvec.h"
 #include "fsfaults/selector.h"
@@ -200,12 +201,12 @@ static bool is_of_other_file(const struct plan *pinned, const json_t *op)
 	static const char *const members[] = {"name", "path"};
 
 	for (size_t i = 0; i < ARRAY_LEN(members); i++) {
-		const struct fault_site site = {SITE_LOST_FILE, loss_text(op, members[i]), loss_text(op, "node")};
+		const struct fault_site site = {SITE_LOST_FILE, json_text_at(op, members[i]), json_text_at(op, "node")};
 
 		if (*site.text && !is_other(pinned, site))
 			return false;
 	}
-	return *loss_text(op, "path");
+	return *json_text_at(op, "path");
 }
 
 bool sites_spare_other_files(const struct plan *pinned, struct plan *plan, const struct buf *disks)

@@ -54,7 +54,8 @@ static void add_own_group(const struct finds *f, struct find *find, const struct
 	for (size_t g = 0; g < f->groups.n; g++) {
 		const struct failure *first = &f->groups.v[g].failure;
 
-		if (failure_shown_by(first, res) && (!first->symptom || failure_same_symptom(first, &find->failure)))
+		if (failure_shown_by(first, res) &&
+		    (!first->symptom || failure_same_symptom(first, &find->record.failure)))
 			find_add_group(find, g);
 	}
 }
@@ -104,9 +105,9 @@ static struct find *take_pin(struct subject *s, const char *path)
 	struct buf text = {0};
 
 	recorded_failure_describe(s->failure, &text);
-	*find = (struct find){.failure = {.node = xstrdup(""), .text = text.data},
-			      .plan = s->plan,
-			      .causes = s->rec.causes,
+	*find = (struct find){.record = {.failure = {.node = xstrdup(""), .text = text.data},
+					 .plan = s->plan,
+					 .causes = s->rec.causes},
 			      .pin = xstrdup(path),
 			      .pinned = recorded_failure_load(s->failure)};
 	s->plan = (struct plan){0};

@@ -2,7 +2,6 @@
 #ifndef CLI_HUNT_FINDS_H
 #define CLI_HUNT_FINDS_H
 
-#include "engine/report/text/find_text.h"
 #include "search/hunt/find.h"
 #include "engine/report/report_run.h"
 
@@ -33,10 +32,10 @@ void finds_merge(struct finds *f, struct find *find, const struct run_result *re
 int finds_read_known(struct finds *f, const char *dir, const char *test, struct err *e);
 void finds_clear(struct finds *f);
 
-/* The result points into the find. */
-struct find_text find_as_text(const struct find *find, const struct reporter *r);
+/* As -finds and the -json of flaky have it. */
+json_t *find_public_json(const struct find *find);
 enum find_status find_status_of(const struct find *find);
-/* Adds the finds to the reporter's summary, in the order of their rank. */
+/* Adds the finds to the reporter's summary, and to the file of -finds, in the order of their rank. */
 void finds_report(const struct finds *f, struct reporter *r);
 
 #endif

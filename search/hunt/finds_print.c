@@ -1,41 +1,19 @@
-/* The order of a hunt's finds, and the lines that only a hunt adds to their text. */
+/* The order of a hunt's finds, and the lines that only a hunt adds to their text and JSON. */
 #include "search/hunt/finds.h"
 
 #include "base/mem.h"
-#include "engine/report/text/find_text.h"
+#include "run/config/json_text.h"
 #include "run/result/wording.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-static void add_line(struct buf *out, const char *prefix, const char *text)
-{
-	buf_adds(out, prefix);
-	wording_add(WORDING_FAILURE, text, out);
-	buf_addc(out, '\n');
-}
-
-struct find_text find_as_text(const struct find *find, const struct reporter *r)
-{
-	return (struct find_text){.cls = find->failure.cls,
-				  .node = find->failure.node,
-				  .text = find->failure.text,
-				  .symptom = find->failure.symptom,
-				  .needs = find->needs.data,
-				  .dir = find->dir,
-				  .command = find->command.data,
-				  .count = find->count,
-				  .run = find->run,
-				  .shrunk = find->shrunk,
-				  .verbose = r->o->cfg.verbose};
-}
-
-static void add_avoidance(const struct find *find, struct buf *out)
+static void add_avoidance(const struct find *find, struct find_lines *out)
 {
 	if (find->avoided_runs)
-		buf_addf(out, "  avoided in %" PRIu64 " run%s: %s\n", find->avoided_runs,
-			 find->avoided_runs == 1 ? "" : "s", find->avoided_by.data);
+		find_say(out, "avoided in %" PRIu64 " run%s: %s", find->avoided_runs,
+			 find->avoided_runs == 1 ? "" : "s", find->avoided_by.len ? find->avoided_by.data : "");
 }
 
 enum find_status find_status_of(const struct find *find)
@@ -43,32 +21,74 @@ enum find_status find_status_of(const struct find *find)
 	return find->pin ? FIND_KNOWN : find->tolerated ? FIND_TOLERATED : find->matched ? FIND_MATCH : FIND_NEW;
 }
 
+static json_t *text_json(const char *text)
+{
+	return text ? json_bytes(text, strlen(text)) : NULL;
+}
+
+json_t *find_public_json(const struct find *find)
+{
+	const struct find_record *f = &find->record;
+	struct buf message = {0}, notes = {0};
+	json_t *j;
+
+	find_heading(&f->failure, true, &message);
+	find_lines_text(&f->notes, &notes);
+	j = json_pack("{s:o*, s:O*, s:o, s:I, s:o*, s:b, s:o*, s:o*, s:o*, s:b, s:b, s:b}", "message",
+		      text_json(message.data), "symptom", f->failure.symptom, "causes", causes_json(&f->causes), "runs",
+		      (json_int_t)find->count, "known", text_json(find->pin), "matched_output", find->matched,
+		      "run_folder", text_json(f->dir), "reproduce", text_json(f->command.data), "explanation",
+		      text_json(notes.data), "shrunk", f->shrunk, "lacks_retry", f->lacks_retry, "tolerated",
+		      find->tolerated);
+	buf_clear(&message);
+	buf_clear(&notes);
+	return j;
+}
+
+/* A find of a merge has its faults only in its run directory. */
+static void write_find(const struct find *find, FILE *file)
+{
+	json_t *j = find_public_json(find);
+	struct plan plan = {0};
+
+	if (find->record.dir && plan_from_dir(&plan, find->record.dir, &(struct err){0}) == 0)
+		json_object_set_new(j, "faults", plan_texts_json(&plan));
+	json_dumpf(j, file, JSON_COMPACT);
+	fputc('\n', file);
+	plan_clear(&plan);
+	json_decref(j);
+}
+
 static void report_find(const struct find *find, struct reporter *r)
 {
-	struct find_text text = find_as_text(find, r);
-	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), &text);
-	struct buf needs = {0};
+	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), &find->record);
 
-	buf_add(&needs, find->needs.data, find->needs.len);
+	entry->count = find->count;
+	entry->run = find->run;
+	find_lines_copy(&entry->body, &find->record.notes);
 	if (entry->status == FIND_KNOWN) {
 		entry->pin = xstrdup(find->pin);
 		add_avoidance(find, &entry->remark);
 	} else if (entry->status == FIND_TOLERATED) {
 		entry->label = find->stall_ns ? "beyond -max-stall" : "only at a later date";
 	} else {
-		for (size_t i = 0; i < find->also.n; i++)
-			add_line(&needs, "  the same remedy removes: ", find->also.v[i]);
-		add_avoidance(find, &needs);
+		for (size_t i = 0; i < find->also.n; i++) {
+			char *text = wording_of(WORDING_FAILURE, find->also.v[i]);
+
+			find_say(&entry->body, "the same remedy removes: %s", text);
+			free(text);
+		}
+		add_avoidance(find, &entry->body);
 	}
-	text.needs = needs.data;
-	summary_find_add_body(entry, &text);
-	buf_clear(&needs);
+	find_record_lines(&find->record, r->o->cfg.verbose, &entry->body);
+	if (r->finds)
+		write_find(find, r->finds);
 }
 
 /* 0 for a find that is explained. */
 static unsigned obscurity(const struct find *find)
 {
-	return !find->shrunk ? 2 : find->cut_short || find->is_diffuse;
+	return !find->record.shrunk ? 2 : find->record.cut_short || find->is_diffuse;
 }
 
 /*
@@ -78,12 +98,12 @@ static unsigned obscurity(const struct find *find)
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
-	if (a->lacks_retry != b->lacks_retry)
-		return b->lacks_retry;
+	if (a->record.lacks_retry != b->record.lacks_retry)
+		return b->record.lacks_retry;
 	if (a->stall_ns != b->stall_ns)
 		return a->stall_ns < b->stall_ns;
-	if (causes_need_posix(&a->causes) != causes_need_posix(&b->causes))
-		return causes_need_posix(&b->causes);
+	if (causes_need_posix(&a->record.causes) != causes_need_posix(&b->record.causes))
+		return causes_need_posix(&b->record.causes);
 	if (obscurity(a) != obscurity(b))
 		return obscurity(a) < obscurity(b);
 	return a->harm < b->harm;

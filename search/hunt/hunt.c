@@ -314,11 +314,12 @@ static void try_other_seeds(struct hunt *h)
 /* A run that the host has ended would take as long again. */
 static void add_conversation(struct hunt *h, const struct find *find)
 {
-	const bool repeats =
-		find->matched || (verdict_status(find->failure.cls) == STATUS_FAIL && find->failure.cls != CLASS_LIMIT);
+	const bool repeats = find->matched || (verdict_status(find->record.failure.cls) == STATUS_FAIL &&
+					       find->record.failure.cls != CLASS_LIMIT);
 
-	if (repeats && find->dir && !find->shrunk && !find->pin && !h->en.tally.signal)
-		h->en.tally.signal = replay_add_conversation(find->dir, find->failure.cls == CLASS_LIVENESS);
+	if (repeats && find->record.dir && !find->record.shrunk && !find->pin && !h->en.tally.signal)
+		h->en.tally.signal =
+			replay_add_conversation(find->record.dir, find->record.failure.cls == CLASS_LIVENESS);
 }
 
 /* Only at the end, since a find may still get another run before. Finds with the same seed share one control. */
@@ -331,15 +332,15 @@ static void compare_conversations(struct hunt *h)
 	for (size_t i = 0; i < h->triage.finds.n; i++) {
 		const struct find *find = h->triage.finds.v[i];
 
-		if (!find->dir || find_is_accepted(find) || !control_is_needed(find->dir))
+		if (!find->record.dir || find_is_accepted(find) || !control_is_needed(find->record.dir))
 			continue;
 		if (!h->en.tally.signal)
-			h->en.tally.signal = control_compare_dir(find->dir, timeout_s, controls);
-		if (control_is_needed(find->dir))
+			h->en.tally.signal = control_compare_dir(find->record.dir, timeout_s, controls);
+		if (control_is_needed(find->record.dir))
 			buf_addf(
 				&h->en.reporter.hunt_scope,
 				"the messages of %s are not compared with a run without faults; simrun shrink does that\n",
-				find->dir);
+				find->record.dir);
 	}
 	spent_ms = sweep_now_ms() - began_ms;
 	h->en.tally.elapsed_ms += spent_ms;

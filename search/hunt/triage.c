@@ -109,9 +109,9 @@ static bool fits(struct trial *t, const struct find *find)
 		return false;
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
 		return false;
-	if ((clock_blames_date(&find->causes) && !t->cfg.usual_epoch_s) ||
-	    clock_precedes_expiry(&find->causes, t->cfg.epoch_s) ||
-	    (find->lacks_retry && !cause_hints_at_retry(t->res.hints.data, t->res.hints.len)))
+	if ((clock_blames_date(&find->record.causes) && !t->cfg.usual_epoch_s) ||
+	    clock_precedes_expiry(&find->record.causes, t->cfg.epoch_s) ||
+	    (find->record.lacks_retry && !cause_hints_at_retry(t->res.hints.data, t->res.hints.len)))
 		return false;
 	if (find_is_harsher(find, harm_of_plan(trial_applied(t))))
 		return false;
@@ -167,8 +167,9 @@ static struct find *longer_find(const struct triage *tr, struct trial *t, size_t
 	for (size_t i = 0; i < tr->finds.n && is_shrinkable(tr, t) && triage_has_time(tr); i++) {
 		struct find *find = tr->finds.v[i];
 
-		if (find_has_group(find, group) && find->shrunk && plan_is_chain(&find->plan) && fits(t, find) &&
-		    find->simpler_tries < SIMPLER_TRIES && faults <= plan_count_faults(&find->plan, INT64_MAX))
+		if (find_has_group(find, group) && find->record.shrunk && plan_is_chain(&find->record.plan) &&
+		    fits(t, find) && find->simpler_tries < SIMPLER_TRIES &&
+		    faults <= plan_count_faults(&find->record.plan, INT64_MAX))
 			return find;
 	}
 	return NULL;
@@ -224,7 +225,7 @@ static json_t *acceptance_json(const struct find *find)
 {
 	if (find->pin)
 		return json_pack("{s:o}", "known", json_bytes(find->pin, strlen(find->pin)));
-	if (clock_blames_expiry(&find->causes))
+	if (clock_blames_expiry(&find->record.causes))
 		return json_pack("{s:b}", "tolerated_expiry", true);
 	return json_pack("{s:I}", "tolerated_stall_ns", (json_int_t)find->stall_ns);
 }
@@ -233,10 +234,10 @@ static json_t *acceptance_json(const struct find *find)
 static void attribute(struct triage *tr, struct trial *t, struct find *find, size_t group)
 {
 	if (!find->count && find->pin) {
-		failure_assign(&find->failure, failure_of_group(tr, group));
+		failure_assign(&find->record.failure, failure_of_group(tr, group));
 		find->index = t->index;
 	}
-	if (!find->dir && t->dir)
+	if (!find->record.dir && t->dir)
 		find_set_dir(find, t->dir);
 	if (find->examined_run != t->run)
 		find_count(find, t->run);
@@ -248,7 +249,7 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 	avoidance_merge(&tr->avoidance, &find->avoidance);
 	if (!find_is_accepted(find) || t->known) {
 		buf_reset(&t->command);
-		buf_add(&t->command, find->command.data, find->command.len);
+		buf_add(&t->command, find->record.command.data, find->record.command.len);
 	}
 	t->known &= find_is_accepted(find);
 	json_decref(t->members);
@@ -297,7 +298,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 			       ? NULL
 			       : obvious_find(tr, t, g);
 		t->kept |= !find;
-		needs_dir |= !find || !find->dir;
+		needs_dir |= !find || !find->record.dir;
 		has_new_find |= !finds_of_group(&tr->finds, g) && !may_be_tolerated(tr, t);
 	}
 	if (needs_dir)
@@ -344,7 +345,7 @@ static bool has_cause_of(const struct exam *x, const struct find *find, size_t g
 	if (same_symptom)
 		return true;
 	/* One rule can remove several bugs, and readers skip a find that needs posix. */
-	if (causes_need_posix(&find->causes) && fails_with_same_losses(x, group, true))
+	if (causes_need_posix(&find->record.causes) && fails_with_same_losses(x, group, true))
 		return false;
 	return triage_passes(
 		x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .all_lost = true});
@@ -397,17 +398,17 @@ static bool tolerate(const struct exam *x, struct find *find)
 	bool fails;
 
 	if (recipe_has_date(x->t->user))
-		return clock_blames_expiry(&find->causes);
+		return clock_blames_expiry(&find->record.causes);
 	if (!may_be_tolerated(x->tr, x->t) || find->stall_ns <= limit_ns)
 		return false;
 	if (!limit_ns || !x->t->dir)
 		return true;
-	triage_probe(x->tr, (struct probe_request){.dir = find->dir, .stall_ns = limit_ns}, &res);
+	triage_probe(x->tr, (struct probe_request){.dir = find->record.dir, .stall_ns = limit_ns}, &res);
 	fails = verdict_status(res.cls) == STATUS_FAIL;
 	run_result_clear(&res);
 	if (fails) {
 		find->stall_ns = limit_ns;
-		buf_adds(&find->needs, "  also fails with a stall as short as -max-stall\n");
+		find_say(&find->record.notes, "also fails with a stall as short as -max-stall");
 	}
 	return !fails;
 }
@@ -455,8 +456,8 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);
 	fresh->tolerated = tolerate(x, fresh);
-	if (!fresh->tolerated && (!fresh->shrunk || clock_blames_date(&fresh->causes)))
-		recipe_describe_date(x->t->user, &fresh->needs);
+	if (!fresh->tolerated && (!fresh->record.shrunk || clock_blames_date(&fresh->record.causes)))
+		recipe_describe_date(x->t->user, &fresh->record.notes);
 	triage_rate(tr, fresh);
 	fresh->avoided_after = tr->started;
 	alike = finds_alike(&tr->finds, fresh);
@@ -464,9 +465,9 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		return finds_append(&tr->finds, fresh);
 	if (avoidance_is_empty(&alike->avoidance))
 		alike->avoided_after = tr->started;
-	if (fresh->shrunk && !(x->seeks_simpler && find_take_if_simpler(alike, fresh)) &&
-	    strcmp(fresh->dir, x->t->dir) != 0)
-		remove_tree_at(AT_FDCWD, fresh->dir);
+	if (fresh->record.shrunk && !(x->seeks_simpler && find_take_if_simpler(alike, fresh)) &&
+	    strcmp(fresh->record.dir, x->t->dir) != 0)
+		remove_tree_at(AT_FDCWD, fresh->record.dir);
 	find_absorb(alike, fresh);
 	return alike;
 }
@@ -521,7 +522,7 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 	if (!find)
 		find = find_by_shrinking(x, group, position);
 	attribute(x->tr, x->t, find, group);
-	x->dir_in_use |= x->t->dir && find->dir && !strcmp(find->dir, x->t->dir);
+	x->dir_in_use |= x->t->dir && find->record.dir && !strcmp(find->record.dir, x->t->dir);
 }
 
 static void examine(struct triage *tr, struct trial *t)
@@ -572,20 +573,21 @@ struct trial *triage_examine(struct triage *tr)
 /* A find with a stall stays as it is, because its length has decided the verdicts of runs. */
 static bool may_resume(const struct triage *tr, const struct find *find)
 {
-	return find->cut_short && !find->resumed && !find->stall_ns && !tr->en->tally.signal &&
+	return find->record.cut_short && !find->resumed && !find->stall_ns && !tr->en->tally.signal &&
 	       budget_may_resume(triage_left_ms(tr), tr->usual_ms) &&
-	       (!causes_need_posix(&find->causes) || triage_is_beside_search(tr));
+	       (!causes_need_posix(&find->record.causes) || triage_is_beside_search(tr));
 }
 
 static void resume(struct triage *tr, struct find *find)
 {
 	const enum harm harm = find->harm;
 	const bool was_avoided = !avoidance_is_empty(&find->avoidance);
-	char *dir = xstrdup(find->dir);
+	char *dir = xstrdup(find->record.dir);
 
 	find->resumed = true;
-	if (triage_shrink(tr, find, find->groups[0], dir,
-			  (struct explaining){.is_first = true, .needs_posix = causes_need_posix(&find->causes)}))
+	if (triage_shrink(
+		    tr, find, find->groups[0], dir,
+		    (struct explaining){.is_first = true, .needs_posix = causes_need_posix(&find->record.causes)}))
 		find_suggest_dependency(find, &tr->stock);
 	find->harm = MIN(find->harm, harm);
 	triage_rate(tr, find);

@@ -59,15 +59,15 @@ static bool has_pinned_message(const struct suspect *s, const struct find *known
 	struct plan named;
 	bool has = false;
 
-	plan_each(entry, &known->plan)
+	plan_each(entry, &known->record.plan)
 		has |= entry->spec.trigger.type == TRIGGER_DATA;
 	if (!has)
 		return false;
 	triage_probe(s->tr, (struct probe_request){.dir = s->t->dir, .plan = applied, .observe = true}, &res);
 	observed_view(&res.observed, &seen);
-	plan_copy(&named, &known->plan);
+	plan_copy(&named, &known->record.plan);
 	sites_add_same_messages(&named, applied, &seen.messages);
-	has = named.n > known->plan.n && !needs_other_site(s, &named);
+	has = named.n > known->record.plan.n && !needs_other_site(s, &named);
 	plan_clear(&named);
 	run_result_clear(&res);
 	return has;
@@ -120,18 +120,18 @@ static bool is_at_edge(const struct suspect *s, const struct plan *of, const str
 static bool is_elsewhere(const struct suspect *s, struct find *known)
 {
 	const struct plan *applied = trial_applied(s->t);
-	const struct plan_entry *pinned = sites_missed(&known->plan, applied);
+	const struct plan_entry *pinned = sites_missed(&known->record.plan, applied);
 	const struct plan_entry *crash = pinned ? sites_other_crash_point(pinned, applied) : NULL;
 
 	return (pinned && !site_occurs(s, known, pinned)) ||
-	       (crash && is_at_edge(s, applied, crash) && is_at_edge(s, &known->plan, pinned));
+	       (crash && is_at_edge(s, applied, crash) && is_at_edge(s, &known->record.plan, pinned));
 }
 
 bool triage_accepts(const struct suspect *s, struct find *known)
 {
 	const unsigned needed = find_needed_faults(known);
 	const unsigned foreign = find_foreign_faults(known, ingredients_of_run(s->t));
-	const bool other_site = needs_other_site(s, &known->plan) && !has_pinned_message(s, known);
+	const bool other_site = needs_other_site(s, &known->record.plan) && !has_pinned_message(s, known);
 
 	/* One of several faults may only set the timing of the others, which shrinking can show. */
 	if ((other_site && plan_count_faults(trial_applied(s->t), INT64_MAX) == 1) || is_elsewhere(s, known)) {

@@ -1,7 +1,6 @@
 #include "search/hunt/triage_runs.h"
 
 #include "base/mem.h"
-#include "engine/report/text/find_text.h"
 #include "run/result.h"
 #include "search/dimension/dimension.h"
 #include "search/hunt/recipe.h"
@@ -136,10 +135,9 @@ void triage_note_setup(const struct triage *tr, struct find *find, enum setup_st
 	if (tr->o->run.scenario.faults_after_setup)
 		return;
 	if (tr->declares_setup && setup != SETUP_CLEAN && find_needed_faults(find))
-		buf_addf(
-			&find->needs,
-			"  %s a fault before setup-complete; \"faults_after_setup\": true in simrun.json excludes those\n",
-			find->shrunk ? "needs" : "has");
+		find_say(&find->record.notes,
+			 "%s a fault before setup-complete; \"faults_after_setup\": true in simrun.json excludes those",
+			 find->record.shrunk ? "needs" : "has");
 }
 
 bool triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to, struct explaining x)
@@ -148,9 +146,8 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 	struct claim claim = claim_time(tr, x);
 	const struct shrink_clock clock = {&claim, may_go_on, may_polish, jobs};
 	const uint64_t run_calls = tr->examined ? recipe_own_calls(tr->examined->user, &tr->examined->res) : 0;
-	const bool lengthens = !tr->o->shrink_given && plan_is_chain(&find->plan);
-	const struct shrink_request request = {.from = find->dir,
-					       .to = to,
+	const bool lengthens = !tr->o->shrink_given && plan_is_chain(&find->record.plan);
+	const struct shrink_request request = {.to = to,
 					       .origin = tr->examined,
 					       .symptom = failure_key(&tr->finds.groups.v[group].failure),
 					       .jobs = (unsigned)tr->o->run.jobs,
@@ -161,28 +158,17 @@ bool triage_shrink(struct triage *tr, struct find *find, size_t group, const cha
 					       .clock = &clock};
 	struct shrink_report report = {.signal = tr->en->tally.signal};
 	struct err e = {0};
-	const bool shrunk = !tr->en->tally.signal && shrink_run(&request, &report, &e) == 0;
+	const bool shrunk = !tr->en->tally.signal && shrink_run(&request, &find->record, &report, &e) == 0;
 
 	if (shrunk) {
-		find->shrunk = true;
-		find->cut_short = report.out_of_time || report.signal;
-		find_set_dir(find, to);
-		failure_assign(&find->failure, &report.failure);
-		buf_reset(&find->needs);
-		buf_add(&find->needs, report.lines.data, report.lines.len);
-		causes_clear(&find->causes);
-		causes_read(&find->causes, to);
-		plan_clear(&find->plan);
-		if (plan_from_dir(&find->plan, to, &e) == 0)
-			find_explain(find);
-		find->lacks_retry = find->harm > HARM_JITTER && find_text_lacks_retry(to);
+		find_explain(find);
+		find->record.lacks_retry &= find->harm > HARM_JITTER;
 		triage_note_setup(tr, find, report.setup);
 	} else if (!report.signal) {
-		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->dir, e.msg);
+		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->record.dir, e.msg);
 	}
 	tr->en->tally.signal = report.signal;
 	tr->runs += report.runs;
 	tr->ms += sweep_now_ms() - start;
-	shrink_report_clear(&report);
 	return shrunk;
 }

@@ -1,6 +1,7 @@
 #include "search/merge/attempt.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "engine/shard/header.h"
 #include "engine/shard/journal.h"
@@ -31,11 +32,6 @@ json_t *attempt_line(const struct journal_run *run)
 	return parse_line(run->attempt, run->offset, run->length);
 }
 
-static json_int_t number_in(const json_t *j, const char *key)
-{
-	return json_integer_value(json_object_get(j, key));
-}
-
 static bool has_valid_shard(const struct attempt *a)
 {
 	return a->shard && a->shard <= a->shards && a->shards <= SHARDS_MAX;
@@ -51,11 +47,11 @@ static int read_header(struct attempt *a, size_t length, struct err *e)
 {
 	a->header = parse_line(a, 0, length);
 	a->identity = json_object_get(a->header, "sweep");
-	a->shard = (uint64_t)number_in(a->header, "shard");
-	a->shards = (uint64_t)number_in(a->identity, "shards");
-	a->number = (uint64_t)number_in(a->header, "attempt");
-	a->started_s = number_in(a->header, "started");
-	if (number_in(a->header, "format") > JOURNAL_FORMAT)
+	a->shard = (uint64_t)json_number_at(a->header, "shard");
+	a->shards = (uint64_t)json_number_at(a->identity, "shards");
+	a->number = (uint64_t)json_number_at(a->header, "attempt");
+	a->started_s = json_number_at(a->header, "started");
+	if (json_number_at(a->header, "format") > JOURNAL_FORMAT)
 		return err_set(e, 0, "'%s' is from a later version of simrun; merge it with that version", a->path);
 	if (has_valid_shard(a) && json_is_object(json_object_get(a->header, "report")))
 		return 0;
@@ -98,8 +94,8 @@ static bool add_run(struct attempt *a, const json_t *line, size_t offset, size_t
 			.attempt = a,
 			.offset = offset,
 			.length = length,
-			.index = (uint64_t)number_in(line, "index") * a->shards + a->shard - 1,
-			.ms = MAX(number_in(line, "ms"), 0),
+			.index = (uint64_t)json_number_at(line, "index") * a->shards + a->shard - 1,
+			.ms = MAX(json_number_at(line, "ms"), 0),
 			.failed = outcome_of(&o.res) == OUTCOME_FAILED && !verdict_by_host(&o.res)};
 		json_object_update(a->programs, json_object_get(line, "programs"));
 	}
@@ -119,7 +115,7 @@ static void read_runs(struct attempt *a, size_t offset)
 	for (size_t number = 2; (newline = memchr(a->data + offset, '\n', a->size - offset)); number++) {
 		const size_t length = (size_t)(newline - a->data) - offset;
 		json_t *line = parse_line(a, offset, length);
-		const json_int_t done = number_in(line, "done");
+		const json_int_t done = json_number_at(line, "done");
 		const bool is_end = json_is_string(json_object_get(line, "end"));
 
 		if (a->end || done != before + !is_end)

@@ -72,7 +72,7 @@ static void add_listed_finds(struct merge *m, const struct attempt *a, const jso
 		if (!json_equal(json_object_get(entry, "index"), json_object_get(line, "index")) ||
 		    !json_integer_value(json_object_get(entry, "count")) || !(find = find_from_json(entry)))
 			continue;
-		dir = find->dir ? locate_run_directory(a->path, find->dir) : xstrdup("");
+		dir = find->record.dir ? locate_run_directory(a->path, find->record.dir) : xstrdup("");
 		find_set_dir(find, dir);
 		find->run = o->run;
 		finds_merge(&m->finds, find, &o->res);
@@ -107,7 +107,7 @@ static void add_by_symptom(struct merge *m, const struct attempt *a, struct tria
 	if (!find || find->pin) {
 		find = finds_append(&m->finds, find_new(&m->finds.groups.v[group].failure, o, o->dir ? o->dir : ""));
 		find_add_group(find, group);
-		buf_adds(&find->needs, needs ? needs : "");
+		find_say_each(&find->record.notes, needs, 2);
 	}
 	find_count(find, o->run);
 	free(needs);
@@ -129,7 +129,7 @@ static void add_finds(struct merge *m, const struct attempt *a, const json_t *li
 			add_by_symptom(m, a, o, recorded, g);
 		find = finds_of_group(&m->finds, g);
 		if (find && !o->command.len)
-			buf_add(&o->command, find->command.data, find->command.len);
+			buf_add(&o->command, find->record.command.data, find->record.command.len);
 	}
 }
 
@@ -184,7 +184,7 @@ static void report_runs(struct merge *m)
 static void locate_finds(struct merge *m, const struct attempt *a, const struct finds *finds)
 {
 	for (size_t i = 0; i < finds->n; i++) {
-		char *dir = finds->v[i]->dir ? locate_run_directory(a->path, finds->v[i]->dir) : NULL;
+		char *dir = finds->v[i]->record.dir ? locate_run_directory(a->path, finds->v[i]->record.dir) : NULL;
 
 		if (dir)
 			find_set_dir(finds->v[i], dir);
@@ -431,6 +431,7 @@ static int merge_attempts(const struct merge_request *request, struct attempts *
 			options.run.json_path = request->json_path;
 			options.run.junit_path = request->junit_path;
 			options.run.html_path = request->html_path;
+			options.run.finds_path = request->finds_path;
 			options.run.fault_counts = request->fault_counts;
 			options.run.strict |= request->strict;
 			status = report(&selection, &options, open, e);

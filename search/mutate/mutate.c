@@ -95,7 +95,7 @@ static void result(void *ctx, struct trial *t)
 	buf_reset(&r->why);
 	if (groups_says_more(&t->res)) {
 		buf_addf(&r->why, "%s: ", verdict_class_name(t->res.cls));
-		find_text_heading_of_run(&t->res, &r->why);
+		find_heading_of_run(&t->res, &r->why);
 	} else {
 		outcome_describe(&t->res, &r->why);
 	}

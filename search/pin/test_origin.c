@@ -1,5 +1,6 @@
 #include "search/pin/test_origin.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "run/result/symptom/symptom.h"
 
@@ -76,7 +77,7 @@ static void name_failed_part(json_t *j, const struct test_origin *origin, const 
 {
 	char *path = xasprintf("%s/result.json", dir);
 	json_t *result = json_load_file(path, 0, NULL);
-	const char *name = symptom_member(json_array_get(json_object_get(result, "symptoms"), 0), "test");
+	const char *name = json_text_at(json_array_get(json_object_get(result, "symptoms"), 0), "test");
 	char *top = xstrndup(name, strcspn(name, "/"));
 	const bool is_own = origin->test ? !strcmp(origin->test, top) : test_origin_lists(origin->with, top);
 

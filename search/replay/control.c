@@ -1,6 +1,7 @@
 #include "search/replay/control.h"
 
 #include "base/duration.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/report/text/status_line.h"
@@ -38,7 +39,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	trial_use_plan(t);
 	c->key = xasprintf("%" PRIx64, rundir_config_digest(&t->cfg));
 	made = json_object_get(c->known, c->key);
-	if (made && talk_number(made, "until_ns") >= c->until_ns) {
+	if (made && json_count_at(made, "until_ns") >= c->until_ns) {
 		c->events = json_incref(json_object_get(made, "events"));
 		return SOURCE_END;
 	}

@@ -1,5 +1,6 @@
 #include "search/replay/replay.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/engine.h"
@@ -174,7 +175,7 @@ static bool debugs_dead_node(const struct replay *rp, const char *gdb)
 	char *path = xasprintf("%s/result.json", rp->dir), *node = xstrndup(gdb, strcspn(gdb, ":"));
 	json_t *result = json_load_file(path, 0, NULL);
 	const json_t *symptom = json_array_get(json_object_get(result, "symptoms"), 0);
-	const bool dead = json_object_get(symptom, "ended_ns") && !strcmp(symptom_member(symptom, "node"), node);
+	const bool dead = json_object_get(symptom, "ended_ns") && !strcmp(json_text_at(symptom, "node"), node);
 
 	json_decref(result);
 	free(node);

@@ -31,15 +31,16 @@ static void print_counts(const struct retest *r, FILE *out)
 /* The faults, output and next steps of the run, one level deeper than in a hunt. */
 static void print_body(const struct failure_group *group, const struct retest_failure *f, FILE *out)
 {
-	struct find_text find = find_text_of(group);
+	struct find_lines lines = {0};
 	struct buf text = {0};
 	struct plan plan;
 
 	plan_from_result(&plan, &f->res.plan);
-	find_text_faults(&plan, FAULTS_UNSHRUNK, &text);
+	find_say_faults(&lines, &plan, FAULTS_UNSHRUNK);
 	plan_clear(&plan);
-	find.dir = f->dir;
-	find_text_body(&find, &text);
+	find_record_lines(&(struct find_record){.failure = group->failure, .dir = f->dir}, false, &lines);
+	find_lines_text(&lines, &text);
+	find_lines_clear(&lines);
 	for (size_t at = 0, n; at < text.len; at += n + 1) {
 		n = strcspn(text.data + at, "\n");
 		fprintf(out, "  %.*s\n", (int)n, text.data + at);

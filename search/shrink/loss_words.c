@@ -1,6 +1,7 @@
 /* The sentences about an operation that a power loss took. */
 #include "search/shrink/losses.h"
 
+#include "base/json_get.h"
 #include "binary/code/stack.h"
 
 #include <inttypes.h>
@@ -8,37 +9,37 @@
 
 static bool is_of(const json_t *op, const char *action)
 {
-	return !strncmp(loss_text(op, "class"), action, strlen(action));
+	return !strncmp(json_text_at(op, "class"), action, strlen(action));
 }
 
 static bool is_store(const json_t *op)
 {
-	return !strcmp(loss_text(op, "call"), "store");
+	return !strcmp(json_text_at(op, "call"), "store");
 }
 
 static void add_write(const json_t *op, struct buf *out)
 {
-	const char *what = !strcmp(loss_text(op, "what"), "punch") ? "hole" : is_store(op) ? "change" : "write";
-	const int64_t length = loss_number(op, "length");
+	const char *what = !strcmp(json_text_at(op, "what"), "punch") ? "hole" : is_store(op) ? "change" : "write";
+	const int64_t length = json_number_at(op, "length");
 
 	buf_addf(out, "the %s of %" PRId64 " byte%s at offset %" PRId64 " of %s%s", what, length,
-		 length == 1 ? "" : "s", loss_number(op, "offset"), is_store(op) ? "the mapped file " : "",
-		 loss_text(op, "name"));
+		 length == 1 ? "" : "s", json_number_at(op, "offset"), is_store(op) ? "the mapped file " : "",
+		 json_text_at(op, "name"));
 }
 
 static void add_subject(const json_t *op, struct buf *out)
 {
-	const char *name = loss_text(op, "name");
+	const char *name = json_text_at(op, "name");
 
 	if (is_of(op, "create"))
 		buf_addf(out, "the %s %s", json_object_get(op, "directory") ? "new directory" : "name", name);
 	else if (is_of(op, "rename"))
-		buf_addf(out, "the rename of %s to %s", loss_text(op, "old_name"), name);
+		buf_addf(out, "the rename of %s to %s", json_text_at(op, "old_name"), name);
 	else if (is_of(op, "remove"))
 		buf_addf(out, "the removal of %s", name);
 	else if (json_object_get(op, "to"))
-		buf_addf(out, "the new size of %s (%" PRId64 " bytes, from %" PRId64 ")", name, loss_number(op, "to"),
-			 loss_number(op, "from"));
+		buf_addf(out, "the new size of %s (%" PRId64 " bytes, from %" PRId64 ")", name,
+			 json_number_at(op, "to"), json_number_at(op, "from"));
 	else if (is_of(op, "resize"))
 		buf_addf(out, "the new size of %s", name);
 	else
@@ -57,7 +58,7 @@ static const char *remains_of(const json_t *op)
 	};
 
 	for (size_t i = 0; i < sizeof remains / sizeof *remains; i++)
-		if (!strcmp(loss_text(op, "selector"), remains[i][0]))
+		if (!strcmp(json_text_at(op, "selector"), remains[i][0]))
 			return remains[i][1];
 	return "only a part survived";
 }
@@ -95,7 +96,7 @@ static void add_directory(const char *path, struct buf *out)
 /* "name" is the path at the time of the operation, and "path" that at the time of the power loss. */
 static bool was_renamed(const json_t *op)
 {
-	const char *then = loss_text(op, "name"), *now = loss_text(op, "path");
+	const char *then = json_text_at(op, "name"), *now = json_text_at(op, "path");
 
 	return *now == '/' && !strstr(now, " (deleted)") &&
 	       strcmp(then + directory_length(then), now + directory_length(now)) != 0;
@@ -103,10 +104,10 @@ static bool was_renamed(const json_t *op)
 
 void loss_add_sync(const json_t *op, struct buf *out)
 {
-	const char *name = loss_text(op, "name"), *old = loss_text(op, "old_name");
+	const char *name = json_text_at(op, "name"), *old = json_text_at(op, "old_name");
 
 	buf_adds(out, is_store(op) ? "msync " : "fsync ");
-	if (strcmp(loss_text(op, "what"), "names") != 0) {
+	if (strcmp(json_text_at(op, "what"), "names") != 0) {
 		buf_addf(out, "%s%s", name, was_renamed(op) ? " before the rename" : "");
 		return;
 	}

@@ -1,23 +1,12 @@
 #include "search/shrink/losses.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "fsfaults/crash.h"
 #include "fsfaults/selector.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-const char *loss_text(const json_t *op, const char *key)
-{
-	const char *text = json_string_value(json_object_get(op, key));
-
-	return text ? text : "";
-}
-
-int64_t loss_number(const json_t *op, const char *key)
-{
-	return json_integer_value(json_object_get(op, key));
-}
 
 json_t *rounds_parse(const struct buf *disks)
 {
@@ -35,13 +24,13 @@ json_t *losses_parse(const struct buf *disks)
 	for (size_t k = 0; k < json_array_size(records); k++) {
 		const json_t *loss = json_array_get(records, k);
 		const json_t *ops = json_object_get(loss, "operations");
-		const int64_t round = loss_number(rounds, loss_text(loss, "fault")) + 1;
+		const int64_t round = json_number_at(rounds, json_text_at(loss, "fault")) + 1;
 
-		json_object_set_new(rounds, loss_text(loss, "fault"), json_integer(round));
+		json_object_set_new(rounds, json_text_at(loss, "fault"), json_integer(round));
 		for (size_t i = 0; i < json_array_size(ops); i++) {
 			json_t *op = json_array_get(ops, i);
 
-			if (!strcmp(loss_text(op, "fate"), "reordered"))
+			if (!strcmp(json_text_at(op, "fate"), "reordered"))
 				continue;
 			json_object_set(op, "fault", json_object_get(loss, "fault"));
 			json_object_set(op, "node", json_object_get(loss, "node"));
@@ -52,7 +41,7 @@ json_t *losses_parse(const struct buf *disks)
 	}
 	json_decref(records);
 	for (size_t i = 0; i < json_array_size(all); i++)
-		if (loss_number(rounds, loss_text(json_array_get(all, i), "fault")) == 1)
+		if (json_number_at(rounds, json_text_at(json_array_get(all, i), "fault")) == 1)
 			json_object_del(json_array_get(all, i), "round");
 	json_decref(rounds);
 	return all;
@@ -60,7 +49,7 @@ json_t *losses_parse(const struct buf *disks)
 
 bool loss_is_partial(const json_t *op)
 {
-	const char *class = loss_text(op, "class"), *word = loss_text(op, "selector");
+	const char *class = json_text_at(op, "class"), *word = json_text_at(op, "selector");
 
 	return strncmp(class, word, strlen(word)) != 0;
 }
@@ -68,7 +57,7 @@ bool loss_is_partial(const json_t *op)
 /* An operation's number counts within its class, so only a selector without a range can have another pattern. */
 static bool selects(const struct disk_selector *selector, const json_t *op, const char *class_pattern)
 {
-	const uint64_t nth = (uint64_t)loss_number(op, "nth");
+	const uint64_t nth = (uint64_t)json_number_at(op, "nth");
 	char *name;
 	bool fits;
 
@@ -76,21 +65,21 @@ static bool selects(const struct disk_selector *selector, const json_t *op, cons
 		return nth >= selector->first && nth <= selector->last;
 	if (selector->last != UINT64_MAX)
 		return false;
-	name = xasprintf("/%s", loss_text(op, "name"));
-	fits = disk_pattern_fits(selector->pattern, "/", *selector->pattern == '/' ? loss_text(op, "path") : name);
+	name = xasprintf("/%s", json_text_at(op, "name"));
+	fits = disk_pattern_fits(selector->pattern, "/", *selector->pattern == '/' ? json_text_at(op, "path") : name);
 	free(name);
 	return fits;
 }
 
 bool loss_is_chosen(const json_t *op, const struct fault_spec *fault)
 {
-	const char *lose = fault_spec_text(fault, "lose"), *class = loss_text(op, "class");
+	const char *lose = fault_spec_text(fault, "lose"), *class = json_text_at(op, "class");
 	struct disk_selectors chosen = {0}, own = {0};
 	bool found = false;
 
 	if (lose && disk_selectors_add_losses(&chosen, lose, &(struct err){0}) == 0 &&
 	    disk_selectors_add_rule(&own, class, &(struct err){0}) == 0) {
-		disk_selectors_keep_round(&chosen, (uint64_t)MAX(loss_number(op, "round"), 1));
+		disk_selectors_keep_round(&chosen, (uint64_t)MAX(json_number_at(op, "round"), 1));
 		for (size_t i = 0; i < chosen.n; i++)
 			found |= chosen.v[i].action == own.v->action && selects(&chosen.v[i], op, own.v->pattern);
 	}

@@ -18,9 +18,6 @@ json_t *rounds_parse(const struct buf *disks);
  * time "lost_ns" of its power loss, and the "round" (see struct disk_selector) if its fault had several.
  */
 json_t *losses_parse(const struct buf *disks);
-/* Members of an operation. A missing text is empty, and a missing number is 0. */
-const char *loss_text(const json_t *op, const char *key);
-int64_t loss_number(const json_t *op, const char *key);
 /* Whether a part of the operation survived. */
 bool loss_is_partial(const json_t *op);
 /* Whether the fault's lose= names the operation. Others are lost only because they need one that it names. */

@@ -359,40 +359,37 @@ bool order_is_irrelevant(const struct shrinker *s)
 	       s->order.alike == schedules_wanted(s);
 }
 
-void order_describe(const struct shrinker *s, struct buf *out)
+void order_describe(const struct shrinker *s, struct find_lines *out)
 {
 	const struct thread_order *order = &s->order;
 	const char *plainer = s->best.cfg.preempt != PREEMPT_OFF ? "-preempt off" : "-sched fifo";
 
 	if (json_array_size(s->best.cfg.switches) || shrinker_needs_stall(s)) {
 		if (s->best.cfg.preempt != PREEMPT_OFF && order->plainer_tried)
-			buf_adds(out, "  also needs the random preemptions of -preempt\n");
+			find_say(out, "also needs the random preemptions of -preempt");
 	} else if (order->is_late && order->alike == schedules_wanted(s)) {
-		buf_addf(
+		find_say(
 			out,
-			"  independent of thread order: also fails with -sched fifo and %u random schedules after start-up\n",
+			"independent of thread order: also fails with -sched fifo and %u random schedules after start-up",
 			order->alike);
 	} else if (is_fragile(s) && (order->other.found || !is_plain(&s->best))) {
-		buf_adds(
-			out,
-			"  sensitive to timing: a fault or a lost write may matter only because it moves later events\n");
+		find_say(out,
+			 "sensitive to timing: a fault or a lost write may matter only because it moves later events");
 	} else if (order->is_late) {
 		if (order->other.found)
-			buf_addf(out, "  depends on thread order: does not fail with a %s schedule after start-up\n",
+			find_say(out, "depends on thread order: does not fail with a %s schedule after start-up",
 				 sched_policy_name(order->other.sched));
 	} else if (!is_plain(&s->best)) {
 		if (order->plainer_tried)
-			buf_addf(out, "  depends on thread order: does not fail with %s\n", plainer);
+			find_say(out, "depends on thread order: does not fail with %s", plainer);
 	} else if (order->other.found) {
-		buf_addf(
-			out,
-			"  depends on thread order: fails with -sched fifo, but not with -sched %s -sched-seed %" PRIu64
-			"\n",
-			sched_policy_name(order->other.sched), order->other.seed);
+		find_say(out,
+			 "depends on thread order: fails with -sched fifo, but not with -sched %s -sched-seed %" PRIu64,
+			 sched_policy_name(order->other.sched), order->other.seed);
 	} else if (order_is_irrelevant(s)) {
-		buf_addf(out, "  independent of thread order: also fails with -sched fifo and %u random schedules\n",
+		find_say(out, "independent of thread order: also fails with -sched fifo and %u random schedules",
 			 order->alike);
 	} else if (order->plainer_tried || !is_polish(s)) {
-		buf_adds(out, "  also fails with -sched fifo; too few random schedules were tried to say more\n");
+		find_say(out, "also fails with -sched fifo; too few random schedules were tried to say more");
 	}
 }

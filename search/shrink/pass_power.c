@@ -1,5 +1,6 @@
 /* Shrinks what each power loss takes to the fewest operations that matter, with the setting lose=. */
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrink.h"
@@ -78,13 +79,13 @@ static bool still_fails(const struct reduction *r)
 
 static void add_operation(struct reduction *r, const json_t *op)
 {
-	const struct stretch one = {loss_text(op, "class"),
-				    loss_text(op, "selector"),
-				    loss_number(op, "nth"),
-				    loss_number(op, "nth"),
+	const struct stretch one = {json_text_at(op, "class"),
+				    json_text_at(op, "selector"),
+				    json_number_at(op, "nth"),
+				    json_number_at(op, "nth"),
 				    0,
 				    true,
-				    loss_number(op, "round")};
+				    json_number_at(op, "round")};
 
 	for (struct stretch *x = r->v; r->n && x < r->v + r->n; x++)
 		if (!strcmp(x->class, one.class) && !strcmp(x->word, one.word) && x->round == one.round &&
@@ -103,8 +104,8 @@ static void collect(struct reduction *r, const char *fault, const json_t *losses
 		for (size_t i = 0; i < json_array_size(losses); i++) {
 			const json_t *op = json_array_get(losses, i);
 
-			if (!strcmp(loss_text(op, "fault"), fault) && *loss_text(op, "class") &&
-			    (strcmp(loss_text(op, "what"), "names") == 0) == names)
+			if (!strcmp(json_text_at(op, "fault"), fault) && *json_text_at(op, "class") &&
+			    (strcmp(json_text_at(op, "what"), "names") == 0) == names)
 				add_operation(r, op);
 		}
 }
@@ -292,10 +293,10 @@ static unsigned count_power_losses(const struct plan *plan)
 static struct candidate alone(struct shrinker *s, const json_t *op, enum plain_state state)
 {
 	const struct candidate c = shrinker_copy(s);
-	struct plan_entry *entry = plan_lookup(c.plan, loss_text(op, "fault"));
+	struct plan_entry *entry = plan_lookup(c.plan, json_text_at(op, "fault"));
 	bool *keep = xnewn(bool, c.plan->n + 1);
 
-	plan_fix_at(entry, loss_number(op, "lost_ns"));
+	plan_fix_at(entry, json_number_at(op, "lost_ns"));
 	fault_spec_drop(&entry->spec, "lag");
 	set_plain_state(&entry->spec, state);
 	for (size_t i = 0; i < c.plan->n; i++)
@@ -320,11 +321,11 @@ void pass_one_power_loss(struct shrinker *s)
 		return;
 	for (size_t i = json_array_size(s->losses); i-- > 0 && n < ARRAY_LEN(c);) {
 		const json_t *op = json_array_get(s->losses, i);
-		const struct plan_entry *entry = plan_lookup(s->best.plan, loss_text(op, "fault"));
+		const struct plan_entry *entry = plan_lookup(s->best.plan, json_text_at(op, "fault"));
 
-		if (!entry || !is_plain_power_loss(&entry->spec) || loss_number(op, "lost_ns") == tried_ns)
+		if (!entry || !is_plain_power_loss(&entry->spec) || json_number_at(op, "lost_ns") == tried_ns)
 			continue;
-		tried_ns = loss_number(op, "lost_ns");
+		tried_ns = json_number_at(op, "lost_ns");
 		for (enum plain_state state = 0; state < PLAIN_STATES; state++)
 			c[n++] = alone(s, op, state);
 	}
@@ -344,13 +345,13 @@ static struct fault_spec *add_power_loss(const struct shrinker *s, struct plan *
 {
 	struct plan_entry *added;
 
-	plan_append_copy(plan, plan_lookup(s->best.plan, loss_text(of, "fault")));
+	plan_append_copy(plan, plan_lookup(s->best.plan, json_text_at(of, "fault")));
 	added = &plan->v[plan->n - 1];
 	plan_name(plan, &added->spec, "power");
 	added->has_default_id = false;
 	move_to(added, at_ns);
 	fault_spec_drop(&added->spec, "with|spec");
-	fault_spec_put_text(&added->spec, "node", loss_text(of, "node"));
+	fault_spec_put_text(&added->spec, "node", json_text_at(of, "node"));
 	return &added->spec;
 }
 
@@ -379,12 +380,12 @@ static struct candidate with_fixed_rounds(struct shrinker *s, bool with_losses, 
 		const char *time = i + 1 == json_array_size(s->rounds) ? last_time : "at_ns";
 		struct reduction r = {0};
 
-		if (!has_shifting_rounds(plan_lookup(s->best.plan, loss_text(round, "fault"))))
+		if (!has_shifting_rounds(plan_lookup(s->best.plan, json_text_at(round, "fault"))))
 			continue;
 		for (size_t k = 0; with_losses && k < json_array_size(ops); k++)
-			if (*loss_text(json_array_get(ops, k), "class"))
+			if (*json_text_at(json_array_get(ops, k), "class"))
 				add_operation(&r, json_array_get(ops, k));
-		set_stretches(add_power_loss(s, c.plan, round, loss_number(round, time)), &r, NULL);
+		set_stretches(add_power_loss(s, c.plan, round, json_number_at(round, time)), &r, NULL);
 		free(r.v);
 	}
 	return c;
@@ -419,9 +420,9 @@ const json_t *power_culprit(const struct shrinker *s, size_t *next)
 {
 	while (*next < json_array_size(s->losses)) {
 		const json_t *op = json_array_get(s->losses, (*next)++);
-		const struct plan_entry *entry = plan_lookup(s->best.plan, loss_text(op, "fault"));
+		const struct plan_entry *entry = plan_lookup(s->best.plan, json_text_at(op, "fault"));
 
-		if (entry && is_plain_power_loss(&entry->spec) && *loss_text(op, "class") &&
+		if (entry && is_plain_power_loss(&entry->spec) && *json_text_at(op, "class") &&
 		    (!fault_spec_text(&entry->spec, "lose") || loss_is_chosen(op, &entry->spec)))
 			return op;
 	}
@@ -440,7 +441,7 @@ unsigned count_restarts(const struct shrinker *s)
 /* Makes the power loss tear the node's newest operation as `torn` was torn, or lose nothing if that is NULL. */
 static void set_tear(struct fault_spec *fault, const json_t *torn, int64_t round)
 {
-	struct stretch x = {loss_text(torn, "class"), loss_text(torn, "selector"), 1, 1, 0, true, round};
+	struct stretch x = {json_text_at(torn, "class"), json_text_at(torn, "selector"), 1, 1, 0, true, round};
 
 	set_stretches(fault, &(struct reduction){.v = &x, .n = torn != NULL}, NULL);
 }
@@ -449,10 +450,10 @@ static void set_tear(struct fault_spec *fault, const json_t *torn, int64_t round
 static bool try_moved(struct shrinker *s, const json_t *op, int64_t at_ns, bool torn)
 {
 	const struct candidate c = shrinker_copy(s);
-	struct plan_entry *entry = plan_lookup(c.plan, loss_text(op, "fault"));
+	struct plan_entry *entry = plan_lookup(c.plan, json_text_at(op, "fault"));
 
 	move_to(entry, at_ns);
-	set_tear(&entry->spec, torn ? op : NULL, entry->outcome.applied == 1 ? loss_number(op, "round") : 0);
+	set_tear(&entry->spec, torn ? op : NULL, entry->outcome.applied == 1 ? json_number_at(op, "round") : 0);
 	return fails_with(s, &c);
 }
 
@@ -476,7 +477,7 @@ static bool try_added(struct shrinker *s, const json_t *op, int64_t at_ns, bool 
 /* The time of a store is not known, and a failed fsync has its own explanation. */
 static bool has_known_gap(const json_t *op)
 {
-	return op && strcmp(loss_text(op, "call"), "store") != 0 && !json_object_get(op, "fsync_failed");
+	return op && strcmp(json_text_at(op, "call"), "store") != 0 && !json_object_get(op, "fsync_failed");
 }
 
 /*
@@ -495,11 +496,11 @@ static bool try_random_tear(struct shrinker *s)
 			torn = op;
 	if (!s->inexact_losses || tears != 1 || !has_known_gap(torn))
 		return false;
-	entry = plan_lookup(s->best.plan, loss_text(torn, "fault"));
+	entry = plan_lookup(s->best.plan, json_text_at(torn, "fault"));
 	if (!loses_at_random(&entry->spec))
 		return false;
 	c = shrinker_copy(s);
-	move_to(plan_lookup(c.plan, entry->spec.id), loss_number(torn, "at_ns"));
+	move_to(plan_lookup(c.plan, entry->spec.id), json_number_at(torn, "at_ns"));
 	return fails_with(s, &c);
 }
 
@@ -514,14 +515,14 @@ void pass_before_sync(struct shrinker *s)
 {
 	const json_t *op = power_culprit(s, &(size_t){0});
 	const bool torn = op && loss_is_partial(op), several = count_restarts(s) > 1;
-	const int64_t at_ns = loss_number(op, torn ? "at_ns" : "previous_ns");
+	const int64_t at_ns = json_number_at(op, torn ? "at_ns" : "previous_ns");
 
 	s->tear_needs_no_sync = try_random_tear(s);
 	if (s->tear_needs_no_sync || !has_known_gap(op))
 		return;
 	if (at_ns && (try_moved(s, op, at_ns, torn) || (several && try_added(s, op, at_ns, torn))))
 		s->tear_needs_no_sync = torn;
-	else if (!several || !try_added(s, op, loss_number(op, "at_ns"), false))
+	else if (!several || !try_added(s, op, json_number_at(op, "at_ns"), false))
 		return;
 	if (!s->tear_needs_no_sync)
 		pass_plainer_faults(s);
@@ -559,7 +560,7 @@ void pass_lost_operations(struct shrinker *s)
 
 	for (size_t i = 0; i < json_array_size(s->losses) && !shrinker_spent(s);) {
 		const struct plan_entry *entry =
-			plan_lookup(s->best.plan, loss_text(json_array_get(s->losses, i), "fault"));
+			plan_lookup(s->best.plan, json_text_at(json_array_get(s->losses, i), "fault"));
 		const size_t fault = entry ? (size_t)(entry - s->best.plan->v) : 0;
 
 		i++;

@@ -300,27 +300,28 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 	return 0;
 }
 
-void shrinker_describe(const struct shrinker *s, struct buf *out)
+void shrinker_describe(const struct shrinker *s, struct find_lines *out)
 {
 	if (shrinker_needs_fault(s) && !has_only_late_reply(s)) /* a reseed alone is no fault */
-		find_text_faults(s->best.plan, s->fewest_faults ? FAULTS_ALL_NEEDED : FAULTS_SUFFICE, out);
-	causes_print(&s->causes, "  ", out);
+		find_say_faults(out, s->best.plan, s->fewest_faults ? FAULTS_ALL_NEEDED : FAULTS_SUFFICE);
+	find_say_causes(out, &s->causes);
 	if (!s->order.explained)
-		threads_describe_switches(s->threads, out);
+		find_say_switches(out, s->threads);
 	if (s->best.clients)
-		buf_addf(out, "  needs %" PRId64 " of %" PRId64 " clients\n", s->best.clients, s->workload.clients);
+		find_say(out, "needs %" PRId64 " of %" PRId64 " clients", s->best.clients, s->workload.clients);
 	if (s->best.keys)
-		buf_addf(out, "  needs %" PRId64 " of %" PRId64 " keys\n", s->best.keys, s->workload.keys);
+		find_say(out, "needs %" PRId64 " of %" PRId64 " keys", s->best.keys, s->workload.keys);
 	if (s->needs_posix)
-		buf_adds(out, "  needs -disk posix: does not fail with -disk ext4\n");
+		find_say(out, "needs -disk posix: does not fail with -disk ext4");
 	if (s->needs_throttle)
-		buf_adds(
-			out,
-			"  needs -throttle on: does not fail in the same way if connections are refused without delay\n");
+		find_say(out,
+			 "needs -throttle on: does not fail in the same way if connections are refused without delay");
 	if (s->machine && shrinker_needs_fault(s)) {
-		buf_adds(out, "  with these faults it also needs ");
-		dimensions_describe(s->machine, &s->best, out);
-		buf_addc(out, '\n');
+		struct buf options = {0};
+
+		dimensions_describe(s->machine, &s->best, &options);
+		find_say(out, "with these faults it also needs %s", options.len ? options.data : "");
+		buf_clear(&options);
 	}
 	order_describe(s, out);
 }

@@ -1,4 +1,5 @@
 /* Explains the power losses of the smallest run: names the missing sync, proves it, and tries the file systems. */
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "fsfaults/crash.h"
@@ -43,25 +44,26 @@ static enum probe_result probe(struct shrinker *s, const struct candidate *c, js
 static bool is_likelier(const struct shrinker *s, const json_t *op, const json_t *shown)
 {
 	const char *failed = s->failure.node;
-	const bool on_failed = !strcmp(loss_text(op, "node"), failed), is_directory = json_object_get(op, "directory");
+	const bool on_failed = !strcmp(json_text_at(op, "node"), failed),
+		   is_directory = json_object_get(op, "directory");
 
-	if (on_failed != !strcmp(loss_text(shown, "node"), failed))
+	if (on_failed != !strcmp(json_text_at(shown, "node"), failed))
 		return on_failed;
 	/* A directory takes its files along, and a temporary file beside it has the same class. */
 	if (is_directory != (json_object_get(shown, "directory") != NULL))
 		return is_directory;
 	/* The program got past the earlier power loss. */
-	return loss_number(op, "lost_ns") > loss_number(shown, "lost_ns");
+	return json_number_at(op, "lost_ns") > json_number_at(shown, "lost_ns");
 }
 
 static void add_to_class(const struct shrinker *s, json_t *classes, const json_t *op)
 {
-	json_t *shown = json_object_get(classes, loss_text(op, "class"));
-	const int64_t count = loss_number(shown, "count") + 1;
+	json_t *shown = json_object_get(classes, json_text_at(op, "class"));
+	const int64_t count = json_number_at(shown, "count") + 1;
 
 	if (!shown || is_likelier(s, op, shown)) {
 		shown = json_deep_copy(op);
-		json_object_set_new(classes, loss_text(op, "class"), shown);
+		json_object_set_new(classes, json_text_at(op, "class"), shown);
 	}
 	json_object_set_new(shown, "count", json_integer(count));
 }
@@ -128,7 +130,7 @@ static enum probe_result widen_remedy(struct explanation *x, bool all_lost, cons
 
 	for (size_t i = 0; i < json_array_size(losses); i++) {
 		op = json_array_get(losses, i);
-		if (*loss_text(op, "class") && !json_object_get(x->needed, loss_text(op, "class")))
+		if (*json_text_at(op, "class") && !json_object_get(x->needed, json_text_at(op, "class")))
 			add_to_class(x->s, added, op);
 	}
 	json_object_update(x->needed, added);
@@ -159,12 +161,12 @@ static void correct_culprits(struct explanation *x)
 	json_t *first = json_incref(json_object_iter_value(json_object_iter(x->needed)));
 	enum probe_result without;
 
-	json_object_del(x->needed, loss_text(first, "class"));
+	json_object_del(x->needed, json_text_at(first, "class"));
 	without = with_remedy(x, false, NULL);
 	if (is_avoided(without))
 		x->with_remedy = without;
 	else
-		json_object_set(x->needed, loss_text(first, "class"), first);
+		json_object_set(x->needed, json_text_at(first, "class"), first);
 	json_decref(first);
 	if (without == NOT_RUN) /* the budget has ended, so the remedy is not known to be better */
 		return;
@@ -315,13 +317,13 @@ static void take_stacks(struct explanation *x)
 	json_object_foreach(x->culprits, class, op)
 	{
 		json_array_append(c.cfg.disk_stacks, json_object_get(op, "number"));
-		c.cfg.until_ns = MAX(c.cfg.until_ns, loss_number(op, "lost_ns") + 1);
+		c.cfg.until_ns = MAX(c.cfg.until_ns, json_number_at(op, "lost_ns") + 1);
 	}
 	probe(x->s, &c, &losses);
 	for (size_t i = 0; i < json_array_size(losses); i++) {
 		const json_t *again = json_array_get(losses, i);
 
-		op = json_object_get(x->culprits, loss_text(again, "class"));
+		op = json_object_get(x->culprits, json_text_at(again, "class"));
 		if (op && json_object_get(again, "stack"))
 			json_object_set(op, "stack", json_object_get(again, "stack"));
 	}
@@ -339,7 +341,7 @@ static void say_operation(struct cause *cause, const char *prefix, const json_t 
 {
 	struct buf text = {0};
 
-	loss_add_event(op, (size_t)loss_number(op, "count"), &text);
+	loss_add_event(op, (size_t)json_number_at(op, "count"), &text);
 	if (with_sync) {
 		buf_adds(&text, ": ");
 		loss_add_sync(op, &text);
@@ -452,13 +454,13 @@ static json_t *add_file_systems(const struct explanation *x, bool failing, const
 
 static bool has_restart_after(const struct shrinker *s, const json_t *op)
 {
-	const char *node = loss_text(op, "node");
-	const int64_t lost_ns = loss_number(op, "lost_ns");
+	const char *node = json_text_at(op, "node");
+	const int64_t lost_ns = json_number_at(op, "lost_ns");
 
 	for (size_t i = 0; i < json_array_size(s->rounds); i++) {
 		const json_t *round = json_array_get(s->rounds, i);
 
-		if (!strcmp(loss_text(round, "node"), node) && loss_number(round, "at_ns") > lost_ns)
+		if (!strcmp(json_text_at(round, "node"), node) && json_number_at(round, "at_ns") > lost_ns)
 			return true;
 	}
 	plan_each(entry, s->best.plan) {
@@ -480,7 +482,7 @@ static bool may_only_repeat_creation(const struct explanation *x)
 	const json_t *op = json_object_iter_value(json_object_iter(x->culprits));
 
 	return x->s->fewest_faults && json_object_size(x->culprits) == 1 &&
-	       !strcmp(loss_text(op, "selector"), "create") && has_restart_after(x->s, op);
+	       !strcmp(json_text_at(op, "selector"), "create") && has_restart_after(x->s, op);
 }
 
 static void say_file_systems(const struct explanation *x, struct cause *cause)
@@ -608,7 +610,8 @@ static void drop_resizes_before_writes(json_t *culprits)
 		char *writes = xasprintf("write%s", strchr(class, ':'));
 		const json_t *write = json_object_get(culprits, writes);
 
-		if (!strncmp(class, "resize:", 7) && write && loss_number(write, "number") > loss_number(op, "number"))
+		if (!strncmp(class, "resize:", 7) && write &&
+		    json_number_at(write, "number") > json_number_at(op, "number"))
 			json_object_del(culprits, class);
 		free(writes);
 	}
@@ -621,7 +624,7 @@ void pass_power_cause(struct shrinker *s)
 
 	for (size_t next = 0; (op = power_culprit(s, &next));) {
 		add_to_class(s, x.culprits, op);
-		x.is_random |= loses_at_random(&plan_lookup(s->best.plan, loss_text(op, "fault"))->spec);
+		x.is_random |= loses_at_random(&plan_lookup(s->best.plan, json_text_at(op, "fault"))->spec);
 	}
 	drop_resizes_before_writes(x.culprits);
 	s->needs_posix &= !may_leave_zeros(&x); /* pass_disk() has tried no state with zeros */

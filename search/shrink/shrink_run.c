@@ -123,31 +123,38 @@ static bool is_complete(const struct shrinker *s)
 	       !json_array_size(s->best.cfg.switches);
 }
 
-/* To a reader, a slow machine, a tick or a later date is a fault too. */
 static bool needs_disturbance(const struct shrinker *s)
 {
-	for (size_t i = 0; i < s->causes.n; i++) {
-		const struct strvec *sentences = &s->causes.v[i].sentences;
-
-		if (sentences->n && !strncmp(sentences->v[0], "needs ", strlen("needs ")))
+	for (size_t i = 0; i < s->causes.n; i++)
+		if (s->causes.v[i].disturbs)
 			return true;
-	}
 	return shrinker_needs_fault(s) || shrinker_needs_stall(s);
 }
 
-static void describe(const struct shrinker *s, bool out_of_time, struct buf *out)
+static void describe(const struct shrinker *s, bool out_of_time, struct find_lines *out)
 {
 	if (!needs_disturbance(s))
-		buf_adds(out, "  needs no fault\n");
+		find_say(out, "needs no fault");
 	shrinker_describe(s, out);
 	if (s->best.ops)
-		buf_addf(out, "  needs %" PRId64 " of %" PRId64 " operations\n", s->best.ops, s->ops_asked);
+		find_say(out, "needs %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
 	if (out_of_time)
-		buf_adds(out,
-			 "  shrinking ran out of time, so the cause may be incomplete; run simrun shrink to go on\n");
+		find_say(out, "shrinking ran out of time, so the cause may be incomplete; run simrun shrink to go on");
 }
 
-int shrink_run(const struct shrink_request *request, struct shrink_report *report, struct err *e)
+static void complete_record(const struct shrinker *s, const char *to, struct find_record *made)
+{
+	made->shrunk = true;
+	made->dir = xstrdup(to);
+	made->lacks_retry = find_lacks_retry(to);
+	folder_replay_command(&made->command, to);
+	plan_from_dir(&made->plan, to, &(struct err){0}); /* a run without faults has no plan */
+	causes_read(&made->causes, to);
+	describe(s, made->cut_short, &made->notes);
+	made->cut_short |= s->signal != 0;
+}
+
+int shrink_run(const struct shrink_request *request, struct find_record *f, struct shrink_report *report, struct err *e)
 {
 	struct run_options o;
 	struct rundir_record rec;
@@ -158,36 +165,29 @@ int shrink_run(const struct shrink_request *request, struct shrink_report *repor
 			     .clock = request->clock,
 			     .varied = request->varied,
 			     .polish_until = request->polish_until};
-	bool out_of_time = false;
+	struct find_record made = {0};
 	int rc = -1;
 
-	*report = (struct shrink_report){0};
 	s.symptom = request->symptom;
 	run_options_init(&o);
 	o.jobs = MAX(request->jobs, 1);
 	o.keep_inputs = request->keep_inputs;
-	if (shrinker_open(&s, request->from, &rec, REPORT_NONE) == 0 && shrinker_search(&s, &rec) == 0) {
-		out_of_time = shrinker_out_of_time(&s) && !is_complete(&s);
-		rc = store(&s, request->to, &report->failure);
+	if (shrinker_open(&s, f->dir, &rec, REPORT_NONE) == 0 && shrinker_search(&s, &rec) == 0) {
+		made.cut_short = shrinker_out_of_time(&s) && !is_complete(&s);
+		rc = store(&s, request->to, &made.failure);
 	}
 	if (rc == 0)
-		describe(&s, out_of_time, &report->lines);
+		complete_record(&s, request->to, &made);
 	else
 		*e = s.e;
-	report->setup = s.setup;
-	report->out_of_time = out_of_time;
-	report->runs = s.runs;
-	report->signal = s.signal;
+	*report = (struct shrink_report){s.setup, s.runs, s.signal};
 	shrinker_close(&s);
+	find_record_clear(rc == 0 ? f : &made);
+	if (rc == 0)
+		*f = made;
 	rundir_record_clear(&rec);
 	run_options_clear(&o);
 	return rc;
-}
-
-void shrink_report_clear(struct shrink_report *report)
-{
-	buf_clear(&report->lines);
-	failure_clear(&report->failure);
 }
 
 static void set_power_losses(const struct probe_request *request, struct candidate *c)
@@ -263,7 +263,7 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 static void print_found(struct shrinker *s)
 {
 	FILE *out = s->en.reporter.out;
-	struct buf lines = {0};
+	struct find_lines lines = {0};
 
 	status_line_hide();
 	fprintf(out, "%sseed %" PRIu64 " fails with ", s->signal ? "interrupted: so far, " : "", s->best.cfg.seed);
@@ -279,11 +279,11 @@ static void print_found(struct shrinker *s)
 	fprintf(out, " (%" PRIu64 " run%s)\n", s->runs, s->runs == 1 ? "" : "s");
 	shrinker_describe(s, &lines);
 	if (s->o->cfg.verbose)
-		find_text_specs(s->best.plan, &lines);
+		find_say_specs(&lines, s->best.plan);
 	if (!s->signal && shrinker_spent(s))
-		buf_adds(&lines, "  stopped at the limit of -runs or -for; shrink the result to continue\n");
-	fputs(lines.data ? lines.data : "", out);
-	buf_clear(&lines);
+		find_say(&lines, "stopped at the limit of -runs or -for; shrink the result to continue");
+	find_lines_print(&lines, out);
+	find_lines_clear(&lines);
 	fflush(out);
 }
 

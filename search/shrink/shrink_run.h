@@ -2,7 +2,7 @@
 #ifndef CLI_SHRINK_SHRINK_RUN_H
 #define CLI_SHRINK_SHRINK_RUN_H
 
-#include "run/result/symptom/failure.h"
+#include "engine/find/record.h"
 #include "engine/trial/settings.h"
 #include "engine/trial/trial.h"
 
@@ -17,8 +17,8 @@ struct shrink_clock {
 };
 
 struct shrink_request {
-	const char *from, *to; /* run directories; may be equal */
-	const char *symptom;   /* the key of the symptom to keep; NULL: the run's first */
+	const char *to;      /* a run directory; may be that of the find */
+	const char *symptom; /* the key of the symptom to keep; NULL: the run's first */
 	unsigned jobs;
 	/* The search's trial that has just made the run. Further runs use its result and its snapshots. May be NULL. */
 	const struct trial *origin;
@@ -35,22 +35,19 @@ struct shrink_request {
 };
 
 struct shrink_report {
-	struct buf lines;       /* indented lines: the faults needed, etc. */
-	struct failure failure; /* of the smallest run: the one that was kept */
-	enum setup_state setup; /* of that run */
+	enum setup_state setup; /* of the smallest run */
 	uint64_t runs;
-	bool out_of_time;
 	int signal; /* that ended the search early, or 0; the caller should pass it to sweep_reraise() */
 };
 
 /*
  * The current directory must be the one in which the run was made. Without a time limit the result is deterministic,
- * and does not depend on `jobs`. Returns 0 if `to` holds the smallest run found, which is also so after a signal during
- * the search. Returns -1 with *e if the run does not fail again or a signal ends one of the two runs above; `to` is
- * then unchanged.
+ * and does not depend on `jobs`. Returns 0 if `to` holds the smallest run found and *f describes it, which is also so
+ * after a signal during the search. Returns -1 with *e if the run does not fail again or a signal ends one of the two
+ * runs above; `to` and *f are then unchanged.
  */
-int shrink_run(const struct shrink_request *request, struct shrink_report *report, struct err *e);
-void shrink_report_clear(struct shrink_report *report);
+int shrink_run(const struct shrink_request *request, struct find_record *f, struct shrink_report *report,
+	       struct err *e);
 
 struct probe_request {
 	const struct trial *origin; /* as in struct shrink_request */

@@ -98,7 +98,7 @@ int shrinker_open(struct shrinker *s, const char *dir, struct rundir_record *rec
  */
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec);
 /* Appends indented lines: the faults of the smallest run, and what else it depends on. */
-void shrinker_describe(const struct shrinker *s, struct buf *out);
+void shrinker_describe(const struct shrinker *s, struct find_lines *out);
 /* Runs a source. A signal or an error ends up in s->signal or s->e, so that the engine can still make the last run. */
 void shrinker_run(struct shrinker *s, const struct source *source);
 /* Closes the engine, and returns its exit status. */
@@ -227,7 +227,7 @@ unsigned runs_for_race(const struct shrinker *s);
 /* Whether runs have shown that the failure is independent of thread order. */
 bool order_is_irrelevant(const struct shrinker *s);
 /* Appends the line on thread order, if there is something to say. */
-void order_describe(const struct shrinker *s, struct buf *out);
+void order_describe(const struct shrinker *s, struct find_lines *out);
 
 /* How often the faults of the best run took nodes down. */
 unsigned count_restarts(const struct shrinker *s);

@@ -1,4 +1,5 @@
 /* The result of simrun why as JSON and as text. */
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "search/why/why.h"
@@ -111,18 +112,6 @@ static struct seconds seconds(int64_t ns)
 	return s;
 }
 
-static json_int_t number(const json_t *j, const char *key)
-{
-	return json_integer_value(json_object_get(j, key));
-}
-
-static const char *text(const json_t *j, const char *key)
-{
-	const char *value = json_string_value(json_object_get(j, key));
-
-	return value ? value : "";
-}
-
 static void print_moment(const struct moment *m, const json_t *j, FILE *out)
 {
 	const unsigned filled = m->same ? MAX((unsigned)(moment_share(m) * BAR), 1u) : 0;
@@ -130,7 +119,7 @@ static void print_moment(const struct moment *m, const json_t *j, FILE *out)
 	fprintf(out, "%15s  %4u of %-4u ", seconds(m->time_ns).text, m->same, moment_decided(m));
 	for (unsigned i = 0; i < BAR; i++)
 		fputc(i < filled ? '#' : '.', out);
-	fprintf(out, "  %3d to %3d%%", (int)number(j, "low_percent"), (int)number(j, "high_percent"));
+	fprintf(out, "  %3d to %3d%%", (int)json_number_at(j, "low_percent"), (int)json_number_at(j, "high_percent"));
 	if (m->other)
 		fprintf(out, "  %u failed in another way", m->other);
 	if (m->undecided)
@@ -147,18 +136,19 @@ static void print_events(const json_t *interval, FILE *out)
 		const json_t *event = json_array_get(events, i);
 
 		buf_reset(&line);
-		buf_addf(&line, "%15s  ", seconds(number(event, "time_ns")).text);
-		printable_add(&line, text(event, "node"), strlen(text(event, "node")));
-		if (!strcmp(text(event, "kind"), line_kind_name(LINE_SYSCALL)))
-			buf_addf(&line, " [%" JSON_INTEGER_FORMAT "]", number(event, "tid"));
-		if (*text(event, "node"))
-			buf_adds(&line, strcmp(text(event, "kind"), line_kind_name(LINE_OUTPUT)) ? ": " : " | ");
-		printable_add(&line, text(event, "text"), strlen(text(event, "text")));
+		buf_addf(&line, "%15s  ", seconds(json_number_at(event, "time_ns")).text);
+		printable_add(&line, json_text_at(event, "node"), strlen(json_text_at(event, "node")));
+		if (!strcmp(json_text_at(event, "kind"), line_kind_name(LINE_SYSCALL)))
+			buf_addf(&line, " [%" PRId64 "]", json_number_at(event, "tid"));
+		if (*json_text_at(event, "node"))
+			buf_adds(&line,
+				 strcmp(json_text_at(event, "kind"), line_kind_name(LINE_OUTPUT)) ? ": " : " | ");
+		printable_add(&line, json_text_at(event, "text"), strlen(json_text_at(event, "text")));
 		fprintf(out, "%s\n", line.data);
 	}
-	if (number(interval, "events_omitted"))
-		fprintf(out, "%15s  and %" JSON_INTEGER_FORMAT " more syscalls and events\n", "",
-			number(interval, "events_omitted"));
+	if (json_number_at(interval, "events_omitted"))
+		fprintf(out, "%15s  and %" PRId64 " more syscalls and events\n", "",
+			json_number_at(interval, "events_omitted"));
 	else if (!json_array_size(events))
 		fprintf(out, "%15s  no event is traced in this interval\n", "");
 	buf_clear(&line);
@@ -204,7 +194,7 @@ static void print_conclusion(const struct why *w, const json_t *result, FILE *ou
 	if (!m->is_end && w->schedules.same == moment_decided(&w->schedules))
 		fprintf(out, "\"inevitable\" means %u of %u runs; the probability there may be as low as %d%%\n",
 			m->same, m->same,
-			(int)number(json_array_get(json_object_get(result, "moments"), last), "low_percent"));
+			(int)json_number_at(json_array_get(json_object_get(result, "moments"), last), "low_percent"));
 	if (!json_is_true(json_object_get(result, "complete")))
 		fputs(w->en.tally.signal ? "interrupted, so the intervals are wider than they could be\n"
 					 : "stopped at the limit of -moments; more would narrow the intervals\n",

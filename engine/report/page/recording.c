@@ -1,7 +1,9 @@
 #include "engine/report/page/recording.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
+#include "base/prefix.h"
 #include "run/result/cause.h"
 #include "engine/report/page/run_page.h"
 #include "run/result/message.h"
@@ -274,11 +276,6 @@ static int read_history(struct recording *r, int dir, struct err *e)
 	return rc;
 }
 
-static int64_t time_member(const json_t *object, const char *key)
-{
-	return MAX(json_integer_value(json_object_get(object, key)), 0);
-}
-
 int recording_read(struct recording *r, int dir, const struct line_visitor *visitor, struct err *e)
 {
 	json_t *plan = json_at(dir, "plan.json");
@@ -292,7 +289,7 @@ int recording_read(struct recording *r, int dir, const struct line_visitor *visi
 	};
 	plan_from_json(&r->plan, plan, &(struct err){0}); /* a page shows what there is of a damaged run */
 	json_decref(plan);
-	r->end_ns = time_member(r->result, "virtual_ns");
+	r->end_ns = json_count_at(r->result, "virtual_ns");
 	r->failure_ns = failure_time_in_json(r->result);
 	update_state(node_named(r, "driver", strlen("driver")), 0);
 	if (read_trace(r, dir, visitor, e) < 0 || read_history(r, dir, e) < 0)

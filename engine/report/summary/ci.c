@@ -35,7 +35,8 @@ static bool add_finds_of_run(const struct summary *s, const struct summary_test 
 
 		if (find->status != FIND_NEW || (find->run != test->run && !same_command))
 			continue;
-		buf_addf(text, "%s\n%s", find->heading.data, find->body.len ? find->body.data : "");
+		buf_addf(text, "%s\n", find->heading.data);
+		find_lines_text(&find->body, text);
 		summary_text_command(find, text);
 		replaced |= same_command;
 		buf_addc(text, '\n');
@@ -43,18 +44,6 @@ static bool add_finds_of_run(const struct summary *s, const struct summary_test 
 	if (text->len)
 		buf_adds(text, "this run, which is not shrunk:\n");
 	return replaced;
-}
-
-/* The hash in a run's text is not that of the shrunk run which has taken its directory. */
-static void add_text_without_command(const struct summary_test *test, struct buf *text)
-{
-	char *line = xasprintf("reproduce: %s\n", test->command);
-	const char *rest = test->text;
-
-	for (const char *at; (at = strstr(rest, line)); rest = at + strlen(line))
-		buf_add(text, rest, (size_t)(at - rest));
-	buf_adds(text, rest);
-	free(line);
 }
 
 /* A failure is the program's, an error is simrun's, and a test without a verdict is skipped. */
@@ -71,10 +60,12 @@ static void add_result(const struct summary *s, const struct summary_test *test,
 		if (s->finds[i].dir)
 			summary_text_command(&s->finds[i], &text);
 	}
-	if (test->text && replaced)
-		add_text_without_command(test, &text);
-	else if (test->text)
+	if (test->text)
 		buf_addf(&text, "%s", test->text);
+	if (test->command && !replaced) /* the hash is not that of the shrunk run which has taken its directory */
+		buf_addf(&text, "reproduce: %s\n", test->command);
+	if (test->command)
+		buf_addf(&text, "determinism hash: %016" PRIx64, test->hash);
 	buf_addf(out, "    <%s", element);
 	add_attribute(out, "type", test->type);
 	add_attribute(out, "message", test->message);

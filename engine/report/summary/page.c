@@ -199,30 +199,27 @@ static void add_marking_locations(struct buf *b, const char *text)
 	markup_adds(b, from);
 }
 
-/* Sentences become paragraphs, and deeper lines keep their columns. The command for the debugger goes to *debug. */
-static void add_body(struct buf *b, const struct buf *body, struct buf *debug)
+/* Sentences become paragraphs, and deep lines keep their columns. Returns the command for the debugger, or NULL. */
+static const char *add_body(struct buf *b, const struct find_lines *body)
 {
-	static const char page_lead[] = "  page:", debug_lead[] = "  debug: ";
-	char *lines = xstrndup(body->len ? body->data : "", body->len), *rest = lines;
+	const char *debug = NULL;
 	bool in_block = false;
 
-	for (const char *line; (line = strsep(&rest, "\n"));) {
-		const bool is_deep = strspn(line, " ") >= 4;
-
-		buf_adds(b, is_deep ? (in_block ? "\n" : "<pre>") : in_block ? "</pre>\n" : "");
-		in_block = is_deep;
-		if (is_deep) {
-			add_marking_locations(b, line + 4);
-		} else if (!strncmp(line, debug_lead, strlen(debug_lead))) {
-			buf_adds(debug, line + strlen(debug_lead));
-		} else if (*line && strncmp(line, page_lead, strlen(page_lead)) != 0) {
+	for (const struct find_line *line = body->v; line < body->v + body->n; line++) {
+		buf_adds(b, line->is_deep ? (in_block ? "\n" : "<pre>") : in_block ? "</pre>\n" : "");
+		in_block = line->is_deep;
+		if (line->is_deep) {
+			add_marking_locations(b, line->text);
+		} else if (line->role == ROLE_DEBUG) {
+			debug = line->text;
+		} else if (*line->text && line->role != ROLE_PAGE) {
 			buf_adds(b, "<p>");
-			add_marking_locations(b, line + strspn(line, " "));
+			add_marking_locations(b, line->text);
 			buf_adds(b, "</p>\n");
 		}
 	}
 	buf_adds(b, in_block ? "</pre>\n" : "");
-	free(lines);
+	return debug;
 }
 
 static void add_links(const struct summary_page *p, struct buf *b, const char *dir)
@@ -297,11 +294,11 @@ static void add_find_heading(const struct summary_page *p, struct buf *b, const 
 static void add_find(const struct summary_page *p, struct buf *b, const struct summary_find *find, size_t number)
 {
 	const bool has_lead = find->samples.n && find->samples.v->number == find->run;
-	struct buf debug = {0};
+	const char *debug;
 
 	add_find_heading(p, b, find, number);
-	add_body(b, &find->body, &debug);
-	add_body(b, &find->remark, &debug);
+	debug = add_body(b, &find->body);
+	add_body(b, &find->remark);
 	buf_adds(b, "<dl>\n");
 	if (has_lead)
 		add_circumstances(b, find->samples.v);
@@ -309,13 +306,12 @@ static void add_find(const struct summary_page *p, struct buf *b, const struct s
 		add_between(b, "<dt>source<dd><mark>", find->location, "</mark>\n");
 	add_between(b, "<dt>pin<dd>", find->pin, "\n");
 	add_between(b, "<dt>reproduce<dd><code>", find->command, "</code>\n");
-	add_between(b, "<dt>debug<dd><code>", debug.data, "</code>\n");
+	add_between(b, "<dt>debug<dd><code>", debug, "</code>\n");
 	add_links(p, b, find->dir);
 	buf_adds(b, "</dl>\n");
 	for (size_t i = 0; i < find->samples.n; i++)
 		add_sample(p, b, &find->samples.v[i], has_lead && !i);
 	buf_adds(b, "</article>\n");
-	buf_clear(&debug);
 }
 
 static void add_finds(const struct summary_page *p, struct buf *b)

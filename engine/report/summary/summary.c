@@ -1,6 +1,7 @@
 #include "engine/report/summary/summary.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "engine/report/report_cause.h"
 #include "engine/trial/worker.h"
@@ -19,34 +20,18 @@ static char *copy(const char *text)
 	return text && *text ? xstrdup(text) : NULL;
 }
 
-struct summary_find *summary_add_find(struct summary *s, enum find_status status, const struct find_text *text)
+struct summary_find *summary_add_find(struct summary *s, enum find_status status, const struct find_record *record)
 {
 	struct summary_find find = {.status = status,
-				    .location = copy(symptom_member(text->symptom, "location")),
-				    .dir = copy(text->dir),
-				    .command = copy(text->command),
-				    .count = text->count,
-				    .run = text->run};
+				    .location = copy(json_text_at(record->failure.symptom, "location")),
+				    .dir = copy(record->dir),
+				    .command = copy(record->command.data)};
 
 	buf_addf(&find.heading, "%s", status == FIND_MATCH ? "output matched" : "");
 	if (status != FIND_MATCH)
-		find_text_heading(text, &find.heading);
+		find_heading(&record->failure, false, &find.heading);
 	ARRAY_APPEND(s->finds, s->nfinds, find);
 	return &s->finds[s->nfinds - 1];
-}
-
-void summary_find_add_body(struct summary_find *find, const struct find_text *text)
-{
-	ENSURE(!find->source);
-	find->source = xmemdup(text, sizeof *text);
-	find->source->node = xstrdup(text->node);
-	find->source->text = xstrdup(text->text);
-	find->source->needs = copy(text->needs);
-	find->source->symptom = json_deep_copy(text->symptom);
-	find->source->dir = find->dir;
-	find->source->command = find->command;
-	find->source_at = find->body.len;
-	find_text_body(find->source, &find->body);
 }
 
 struct summary_test *summary_add_test(struct summary *s, const char *name, enum outcome outcome, const char *type,
@@ -85,7 +70,7 @@ static void add_details(const struct run_result *res, struct buf *out)
 			out->data[i] = '?';
 }
 
-static char *text_of_run(const struct run_result *res, const char *command)
+static char *text_of_run(const struct run_result *res)
 {
 	char *faults = faults_of(res);
 	struct buf text = {0};
@@ -97,8 +82,8 @@ static char *text_of_run(const struct run_result *res, const char *command)
 	if (*res->node)
 		buf_addf(&text, "node: %s\n", res->node);
 	add_details(res, &text);
-	buf_addf(&text, "reproduce: %s\ndeterminism hash: %016" PRIx64, command, res->hash);
 	free(faults);
+	buf_addc(&text, 0);
 	return text.data;
 }
 
@@ -125,14 +110,15 @@ struct summary_test *summary_add_run_as_test(struct summary *s, const struct tri
 	if (res->cls == CLASS_PASS)
 		outcome_describe(res, &message);
 	else if (groups_says_more(res))
-		find_text_heading_of_run(res, &message);
+		find_heading_of_run(res, &message);
 	buf_adds(&message, message.len ? "" : res->message);
 	test->outcome = outcome_as_test(t);
 	test->type = t->known ? "known" : verdict_class_name(res->cls);
 	test->message = message.data;
-	test->text = text_of_run(res, command);
+	test->text = text_of_run(res);
 	test->run = t->run;
-	test->command = copy(command);
+	test->command = xstrdup(command);
+	test->hash = res->hash;
 	return test;
 }
 
@@ -186,12 +172,12 @@ void summary_add_run(struct summary *s, const struct groups *groups, const struc
 
 	s->numbers_runs |= t->run != 0;
 	while (s->kind == SUMMARY_SWEEP && s->nfinds < groups->n) {
-		struct find_text text = find_text_of(&groups->v[s->nfinds]);
+		const struct find_record record = {.failure = groups->v[s->nfinds].failure, .dir = t->dir};
+		struct summary_find *find = summary_add_find(s, FIND_NEW, &record);
 
-		text.dir = t->dir;
-		text.command = command;
-		text.run = cell.number;
-		summary_add_find(s, FIND_NEW, &text)->label = verdict_class_name(text.cls);
+		find->label = verdict_class_name(record.failure.cls);
+		find->command = copy(command);
+		find->run = cell.number;
 	}
 	progress_add(&s->progress, sweep_now_ms() - s->start_ms, outcome_is_bad(res) && !t->known, t->behaviours);
 	if (cell.outcome != OUTCOME_PASSED || res->matched_output)
@@ -208,13 +194,16 @@ void summary_add_run(struct summary *s, const struct groups *groups, const struc
 
 /* ---- the end of the command ---- */
 
-static void add_seeds(const struct failure_group *group, struct buf *out)
+static void add_seeds(const struct failure_group *group, struct find_lines *out)
 {
+	struct buf seeds = {0};
+
 	for (uint64_t k = 0; k < MIN(group->count, (uint64_t)ARRAY_LEN(group->seed)); k++)
-		buf_addf(out, "%s %" PRIu64, k ? "," : "  seen with seeds", group->seed[k]);
+		buf_addf(&seeds, "%s %" PRIu64, k ? "," : "", group->seed[k]);
 	if (group->count > ARRAY_LEN(group->seed))
-		buf_addf(out, " and %" PRIu64 " more", group->count - ARRAY_LEN(group->seed));
-	buf_addc(out, '\n');
+		buf_addf(&seeds, " and %" PRIu64 " more", group->count - ARRAY_LEN(group->seed));
+	find_say(out, "seen with seeds%s", seeds.data);
+	buf_clear(&seeds);
 }
 
 void summary_end_sweep(struct summary *s, const struct groups *groups)
@@ -222,11 +211,9 @@ void summary_end_sweep(struct summary *s, const struct groups *groups)
 	ENSURE(s->kind == SUMMARY_SWEEP && s->nfinds <= groups->n);
 	for (size_t i = 0; i < s->nfinds; i++) {
 		struct summary_find find = s->finds[i];
-		struct find_text text = find_text_of(&groups->v[i]);
 		size_t at = i;
 
-		summary_find_add_body(&find, &text);
-		find.count = text.count;
+		find.count = groups->v[i].count;
 		if (find.count > SAMPLES_OF_A_FIND && !s->numbers_runs)
 			add_seeds(&groups->v[i], &find.remark);
 		for (; at && s->finds[at - 1].count < find.count; at--)
@@ -327,24 +314,12 @@ static void clear_runs(struct summary_runs *runs)
 	free(runs->v);
 }
 
-static void free_source(struct find_text *source)
-{
-	if (!source)
-		return;
-	free((char *)source->node);
-	free((char *)source->text);
-	free((char *)source->needs);
-	json_decref((json_t *)source->symptom);
-	free(source);
-}
-
 void summary_clear(struct summary *s)
 {
 	for (size_t i = 0; i < s->nfinds; i++) {
 		buf_clear(&s->finds[i].heading);
-		buf_clear(&s->finds[i].body);
-		buf_clear(&s->finds[i].remark);
-		free_source(s->finds[i].source);
+		find_lines_clear(&s->finds[i].body);
+		find_lines_clear(&s->finds[i].remark);
 		free(s->finds[i].location);
 		free(s->finds[i].pin);
 		free(s->finds[i].dir);

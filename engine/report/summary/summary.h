@@ -5,9 +5,10 @@
 #ifndef REPORT_SUMMARY_SUMMARY_H
 #define REPORT_SUMMARY_SUMMARY_H
 
+#include "engine/find/describe.h"
 #include "engine/report/coverage.h"
+#include "engine/report/groups.h"
 #include "engine/report/report_progress.h"
-#include "engine/report/text/find_text.h"
 #include "engine/trial/settings.h"
 #include "engine/trial/tally.h"
 #include "run/fault_tally.h"
@@ -38,17 +39,13 @@ struct summary_find {
 	enum find_status status;
 	const char *label;  /* static; why it is tolerated, or a sweep's class of failure; or NULL */
 	struct buf heading; /* printable */
-	struct buf body;    /* printable, indented lines */
-	struct buf remark;  /* more of those; the text of a known find has only these */
-	char *location;     /* the symptom's source line; this and the next three may be NULL */
+	struct find_lines body;
+	struct find_lines remark; /* more of those; the text of a known find has only these */
+	char *location;           /* the symptom's source line; this and the next three may be NULL */
 	char *pin, *dir, *command;
 	uint64_t count, run;         /* of the runs that showed it, and the first of them */
 	size_t test;                 /* in a suite, its index in `tests` */
 	struct summary_runs samples; /* in a sweep, its first runs */
-
-	/* The body from `source_at` on is the text of `source`, which a terminal gets in a form that fits it. */
-	struct find_text *source; /* owns its members; may be NULL */
-	size_t source_at;
 };
 
 /* A test of a suite, a run, or another thing that JUnit has a test case for. */
@@ -60,8 +57,9 @@ struct summary_test {
 	char *message, *text; /* may be NULL */
 	int64_t ms;
 
-	uint64_t run; /* of a hunt; this or the command leads to its find */
-	char *command;
+	uint64_t run;  /* of a hunt; this or the command leads to its find */
+	char *command; /* that reproduces a run that did not pass, */
+	uint64_t hash; /* and its determinism hash */
 
 	const char *result;   /* static; NULL unless it is a test of a suite */
 	const char *untested; /* static; what it did not get; or NULL */
@@ -96,12 +94,10 @@ struct summary {
 	int64_t start_ms;
 };
 
-/* These return the new entry, which is valid until the next one is added. The caller adds a find's body. */
-struct summary_find *summary_add_find(struct summary *s, enum find_status status, const struct find_text *text);
+/* These return the new entry, which is valid until the next one is added. The caller adds a find's body and counts. */
+struct summary_find *summary_add_find(struct summary *s, enum find_status status, const struct find_record *record);
 struct summary_test *summary_add_test(struct summary *s, const char *name, enum outcome outcome, const char *type,
 				      const char *message);
-/* Appends the find's whole text to its body. */
-void summary_find_add_body(struct summary_find *find, const struct find_text *text);
 /* `command` reproduces the run. */
 struct summary_test *summary_add_run_as_test(struct summary *s, const struct trial *t, const char *command);
 

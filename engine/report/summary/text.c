@@ -2,8 +2,10 @@
 
 #include "base/mem.h"
 #include "base/printable.h"
+#include "engine/report/text/terminal.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -21,23 +23,32 @@ static void add_runs(const struct summary_find *find, bool verbose, struct buf *
 		buf_addf(out, ", first in run %" PRIu64, find->run);
 }
 
+/* On a terminal it leaves room for the heading, which follows the last empty line of `out`, and for the last lines. */
 static void add_body(const struct summary_find *find, FILE *terminal, struct buf *out)
 {
-	struct find_text text;
+	enum { REPORT_AND_PROMPT = 2 };
+	const char *before = out->data;
+	size_t columns, rows;
+	char *others;
 
-	if (!find->source || !terminal || !isatty(fileno(terminal))) {
-		buf_add(out, find->body.data, find->body.len);
+	if (!terminal || !terminal_size(terminal, &columns, &rows)) {
+		find_lines_text(&find->body, out);
 		return;
 	}
-	text = *find->source;
-	text.terminal = terminal;
-	buf_add(out, find->body.data, find->source_at);
-	find_text_body(&text, out);
+	for (const char *gap; (gap = strstr(before, "\n\n"));)
+		before = gap + 1;
+	others = xasprintf("%sreproduce: %s\n", before + (*before == '\n'), find->command ?: "");
+	find_lines_fit(&find->body, columns, rows - MIN(terminal_rows(others, columns) + REPORT_AND_PROMPT, rows), out);
+	free(others);
 }
 
 void summary_text_command(const struct summary_find *find, struct buf *out)
 {
-	find_text_command(&(struct find_text){.dir = find->dir ?: "its run directory", .command = find->command}, out);
+	if (find->dir && !access(find->dir, F_OK))
+		buf_addf(out, "reproduce: %s\n", find->command);
+	else
+		buf_addf(out, "%s could not be written, so this run cannot be replayed\n",
+			 find->dir ?: "its run directory");
 }
 
 static void add_known(const struct summary_find *find, bool verbose, struct buf *out)
@@ -49,7 +60,7 @@ static void add_known(const struct summary_find *find, bool verbose, struct buf 
 		buf_adds(out, "not seen");
 	add_line(out, ": ", find->pin);
 	add_line(out, "  ", find->heading.data);
-	buf_add(out, find->remark.data, find->remark.len);
+	find_lines_text(&find->remark, out);
 	if (find->count && find->dir)
 		add_line(out, "  run folder: ", find->dir);
 }
@@ -67,7 +78,7 @@ static void add_find(const struct summary *s, const struct summary_find *find, s
 		add_runs(find, verbose, out);
 		add_line(out, ": ", find->heading.data);
 	}
-	add_body(find, terminal, out);
+	add_body(find, verbose ? NULL : terminal, out);
 	if (find->status == FIND_TOLERATED)
 		add_line(out, "  replay: ", find->command ?: "");
 	else

@@ -1,4 +1,4 @@
-/* The summary as text. Each function appends. `terminal` is as in struct find_text. */
+/* The summary as text. Each function appends. If `terminal` is one, each find fits its screen; it may be NULL. */
 #ifndef REPORT_SUMMARY_TEXT_H
 #define REPORT_SUMMARY_TEXT_H
 

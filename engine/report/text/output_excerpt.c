@@ -1,5 +1,6 @@
 #include "engine/report/text/output_excerpt.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/result/conversation/conversation.h"
@@ -56,11 +57,11 @@ static struct picker start(const struct output_excerpt *x, bool has_output)
 {
 	struct picker p = {.x = x, .quoted = json_object_get(x->symptom, "lines")};
 
-	if (!has_output || strcmp(symptom_member(x->symptom, "source"), "last_line") != 0)
+	if (!has_output || strcmp(json_text_at(x->symptom, "source"), "last_line") != 0)
 		p.nquoted = MIN(json_array_size(p.quoted), (size_t)SYMPTOM_LINES);
 	for (size_t i = 0; i < json_array_size(x->conversation); i++) {
-		add_other_node(&p, talk_member(json_array_get(x->conversation, i), "from"));
-		add_other_node(&p, talk_member(json_array_get(x->conversation, i), "to"));
+		add_other_node(&p, json_text_at(json_array_get(x->conversation, i), "from"));
+		add_other_node(&p, json_text_at(json_array_get(x->conversation, i), "to"));
 	}
 	return p;
 }
@@ -139,7 +140,7 @@ static int take_line(void *ctx, const struct spool_line *whole)
 	if (p->x->fault_ns >= 0 && line->time_ns >= p->x->fault_ns && !p->after_fault.number &&
 	    !is_client(p->x, line->node))
 		keep(p, &p->after_fault, line);
-	if (other && line->time_ns >= talk_number(json_array_get(p->x->conversation, 0), "time_ns"))
+	if (other && line->time_ns >= json_count_at(json_array_get(p->x->conversation, 0), "time_ns"))
 		keep(p, &other->last[other->lines++ % LAST_LINES], line);
 	if (!p->x->node || strcmp(line->node, p->x->node) != 0)
 		return 0;
@@ -153,18 +154,6 @@ static void take_traced_line(void *ctx, const struct traced_line *line)
 {
 	if (line->kind == LINE_OUTPUT)
 		take_line(ctx, &(struct spool_line){line->time_ns, line->node, line->text, strlen(line->text), false});
-}
-
-static void add_without_times(const struct picker *p, struct buf *out)
-{
-	for (size_t i = 0; i < p->nquoted; i++) {
-		char *line = xasprintf("%s | %s", p->x->node ? p->x->node : "driver", quoted_line(p, i));
-
-		buf_adds(out, p->x->indent);
-		printable_add(out, line, strlen(line));
-		buf_addc(out, '\n');
-		free(line);
-	}
 }
 
 static void hand_over(const struct kept_line *line, output_excerpt_visitor *visit, void *ctx)
@@ -226,31 +215,23 @@ void output_excerpt_each(const struct output_excerpt *x, int spool, output_excer
 	finish(&p, visit, ctx);
 }
 
-struct printer {
-	const char *indent;
-	struct buf *out;
-};
-
-static void add_line(void *ctx, const struct spool_line *line)
+void output_excerpt_format(const struct spool_line *line, struct buf *out)
 {
-	const struct printer *printer = ctx;
 	struct spool_line cut = *line;
 
-	cut.len = MIN(cut.len, (size_t)LINE_BYTES);
-	buf_adds(printer->out, printer->indent);
-	spool_format(printer->out, &cut);
-	if (cut.len < line->len) {
-		printer->out->len--;
-		buf_adds(printer->out, "...\n");
+	if (line->time_ns < 0) {
+		printable_add(out, line->node, strlen(line->node));
+		buf_adds(out, " | ");
+		printable_add(out, line->text, line->len);
+		return;
 	}
+	cut.len = MIN(cut.len, (size_t)LINE_BYTES);
+	spool_format(out, &cut);
+	out->data[--out->len] = 0;
+	buf_adds(out, cut.len < line->len ? "..." : "");
 }
 
-void output_excerpt_of_spool(const struct output_excerpt *x, int spool, struct buf *out)
-{
-	output_excerpt_each(x, spool, add_line, &(struct printer){x->indent, out});
-}
-
-void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, struct buf *out)
+void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, output_excerpt_visitor *visit, void *ctx)
 {
 	char *path = xasprintf("%s/trace.jsonl", dir);
 	const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -260,8 +241,9 @@ void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, stru
 		trace_each_line(fd, false, take_traced_line, &p);
 		close(fd);
 	}
-	if (!p.lines)
-		add_without_times(&p, out);
-	finish(&p, add_line, &(struct printer){x->indent, out});
+	for (size_t i = 0; !p.lines && i < p.nquoted; i++)
+		visit(ctx, &(struct spool_line){-1, x->node ?: "driver", quoted_line(&p, i), strlen(quoted_line(&p, i)),
+						false});
+	finish(&p, visit, ctx);
 	free(path);
 }

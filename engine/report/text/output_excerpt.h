@@ -11,7 +11,6 @@ struct output_excerpt {
 	const char *node;      /* that failed; NULL if no node's last lines matter */
 	const json_t *symptom; /* the lines that it quotes take the place of the node's last lines; may be NULL */
 	int64_t fault_ns; /* the first line from this time on that is no client's is shown too; negative: none is */
-	const char *indent;
 	const json_t *clients; /* programs of a scenario, which only say that the fault has hit them; may be NULL */
 	const json_t *conversation; /* an excerpt: adds what its other nodes have printed last during it; may be NULL */
 };
@@ -20,9 +19,9 @@ typedef void output_excerpt_visitor(void *ctx, const struct spool_line *line);
 
 /* Visits the lines in their order. A spool with only these lines has the same excerpt. */
 void output_excerpt_each(const struct output_excerpt *x, int spool, output_excerpt_visitor *visit, void *ctx);
-/* Both append lines such as "1.500000s db | text", escaped for a terminal. */
-void output_excerpt_of_spool(const struct output_excerpt *x, int spool, struct buf *out);
-/* Without a trace in the run directory, it has only the symptom's lines, and no times. */
-void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, struct buf *out);
+/* Without a trace in the run directory, it has only the symptom's lines, whose times are negative. */
+void output_excerpt_of_dir(const struct output_excerpt *x, const char *dir, output_excerpt_visitor *visit, void *ctx);
+/* Appends "1.500000s db | text", escaped for a terminal. */
+void output_excerpt_format(const struct spool_line *line, struct buf *out);
 
 #endif

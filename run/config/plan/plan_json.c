@@ -1,4 +1,5 @@
 /* A plan as JSON: plan.json, the supervisor's result, and the parts that run.json and pin files share with them. */
+#include "base/json_get.h"
 #include "kernel/abi/syscalls.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -16,11 +17,6 @@ static char *member_text(const json_t *object, const char *key)
 	return text ? xstrdup(text) : NULL;
 }
 
-static uint64_t member_count(const json_t *object, const char *key)
-{
-	return (uint64_t)MAX(json_integer_value(json_object_get(object, key)), 0);
-}
-
 /* An outcome only describes a past run, so a member of another type counts as absent. */
 static void outcome_from_json(struct plan_entry *entry, const json_t *j)
 {
@@ -29,12 +25,13 @@ static void outcome_from_json(struct plan_entry *entry, const json_t *j)
 	struct fault_outcome *o = &entry->outcome;
 
 	o->fired = json_is_integer(json_object_get(j, "first_ns"));
-	o->first_ns = (int64_t)member_count(j, "first_ns");
-	o->applied = (unsigned)member_count(j, "applied");
+	o->first_ns = (int64_t)(uint64_t)json_count_at(j, "first_ns");
+	o->applied = (unsigned)(uint64_t)json_count_at(j, "applied");
 	o->has_seen = json_object_get(j, "seen") != NULL;
-	o->seen = member_count(j, "seen");
+	o->seen = (uint64_t)json_count_at(j, "seen");
 	for (int i = 0; i < EFFECTS; i++)
-		o->effect[i] = member_count(json_object_get(j, "effect"), fault_effect_name((enum fault_effect)i));
+		o->effect[i] =
+			(uint64_t)json_count_at(json_object_get(j, "effect"), fault_effect_name((enum fault_effect)i));
 	o->without_effect = json_is_true(json_object_get(j, "without_effect"));
 	o->suppressed = member_text(j, "suppressed");
 	o->caller = member_text(j, "caller");

@@ -1,6 +1,7 @@
 #include "run/result/conversation/compare.h"
 
 #include "base/duration.h"
+#include "base/json_get.h"
 #include "base/line_template.h"
 #include "base/map.h"
 #include "base/mem.h"
@@ -57,12 +58,7 @@ struct comparison {
 
 static bool is_kind(const json_t *event, const char *kind)
 {
-	return !strcmp(talk_member(event, "kind"), kind);
-}
-
-static bool has_flag(const json_t *event, const char *name)
-{
-	return json_is_true(json_object_get(event, name));
+	return !strcmp(json_text_at(event, "kind"), kind);
 }
 
 static json_t *first_of_kind(const json_t *events, const char *kind)
@@ -119,26 +115,26 @@ static void read_side(struct comparison *c, struct side *s, const json_t *events
 
 	s->v = s->end = xnewn(struct item, json_array_size(events) + 1);
 	for (size_t at = 0; (e = json_array_get(events, at)) && !is_kind(e, "failure"); at++) {
-		const uint64_t connection = (uint64_t)talk_number(e, "connection");
+		const uint64_t connection = (uint64_t)json_count_at(e, "connection");
 		struct item *i = s->end++;
 
-		*i = (struct item){.event = e, .text = talk_member(e, "text"), .ns = talk_number(e, "time_ns")};
+		*i = (struct item){.event = e, .text = json_text_at(e, "text"), .ns = json_count_at(e, "time_ns")};
 		if (at && is_kind(i[-1].event, "omitted")) {
 			c->from_ns = MAX(c->from_ns, i->ns + 1);
 			map_clear(&latest);
 		}
-		if (!is_kind(e, "data") || !strcmp(talk_member(e, "from"), talk_member(e, "to")))
+		if (!is_kind(e, "data") || !strcmp(json_text_at(e, "from"), json_text_at(e, "to")))
 			continue;
-		i->effect_ns = MAX(talk_number(e, "arrived_ns"), talk_number(e, "read_ns"));
-		i->receiver = hash_of(talk_member(e, "to"), 0);
-		i->route = hash_of(talk_member(e, "from"), i->receiver);
+		i->effect_ns = MAX(json_count_at(e, "arrived_ns"), json_count_at(e, "read_ns"));
+		i->receiver = hash_of(json_text_at(e, "to"), 0);
+		i->route = hash_of(json_text_at(e, "from"), i->receiver);
 		i->key[EQUAL] = hash_of(i->text, i->route);
-		if (!strcmp(talk_member(e, "source"), TALK_SOURCE_OMITTED))
+		if (!strcmp(json_text_at(e, "source"), TALK_SOURCE_OMITTED))
 			map_increment(&gaps, i->key[EQUAL]);
-		if (*talk_member(e, "source") && !map_count(&gaps, i->key[EQUAL]))
-			i->key[EQUAL_WITH_SOURCE] = hash_of(talk_member(e, "source"), i->key[EQUAL]);
+		if (*json_text_at(e, "source") && !map_count(&gaps, i->key[EQUAL]))
+			i->key[EQUAL_WITH_SOURCE] = hash_of(json_text_at(e, "source"), i->key[EQUAL]);
 		i->key[SAME_SHAPE] = shape_of(i->text, i->route);
-		i->is_reply = has_flag(e, "reply");
+		i->is_reply = json_flag_at(e, "reply");
 		i->is_request = !i->is_reply && is_readable(i->text);
 		i->is_write = i->is_request && operation_text_changes(i->text);
 		if (!i->is_reply)
@@ -273,7 +269,7 @@ static void withdraw_guesses(struct comparison *c)
 {
 	each_item(i, &c->found)
 		if (i->twin && !i->twin->next[SAME_SHAPE] && count_like(&c->control, i, SAME_SHAPE) < HABIT &&
-		    !fnmatch("the last *", talk_member(i->event, "note"), 0))
+		    !fnmatch("the last *", json_text_at(i->event, "note"), 0))
 			json_object_del(i->event, "note");
 }
 
@@ -362,11 +358,11 @@ static void add_missing(struct comparison *c, json_t *events)
 	unsigned shown = 0;
 
 	each_item(i, &c->control)
-		if (i->twin && !strcmp(talk_member(i->event, "from"), c->failed_node))
+		if (i->twin && !strcmp(json_text_at(i->event, "from"), c->failed_node))
 			reached = i;
 	for (int writes = 1; writes >= 0 && !shown; writes--)
 		each_item(i, &c->control) {
-			const char *from = talk_member(i->event, "from");
+			const char *from = json_text_at(i->event, "from");
 
 			if (!i->is_request || i->twin || i->is_write != writes || i->ns < c->fault_ns ||
 			    i->ns >= c->failure_ns || (i > reached && !strcmp(from, c->failed_node)) ||
@@ -376,7 +372,7 @@ static void add_missing(struct comparison *c, json_t *events)
 			shown++;
 			json_array_append_new(events, json_pack("{s:I, s:s, s:s, s:s, s:s, s:O*, s:s, s:b}", "time_ns",
 								(json_int_t)i->ns, "kind", "missing", "from", from,
-								"to", talk_member(i->event, "to"), "text", i->text,
+								"to", json_text_at(i->event, "to"), "text", i->text,
 								"source", json_object_get(i->event, "source"),
 								"difference", "missing", "excerpt", true));
 		}
@@ -389,8 +385,9 @@ static void note_other_replies(struct comparison *c)
 		const struct item *usual = i->twin && i->twin->key[EQUAL] == i->key[EQUAL] ? i->twin->other : NULL;
 		struct item *reply = i->other;
 
-		if (usual && reply && has_flag(reply->event, "excerpt") && !*talk_member(reply->event, "difference") &&
-		    strlen(usual->text) <= SHORT_REPLY && strcmp(usual->text, reply->text) != 0)
+		if (usual && reply && json_flag_at(reply->event, "excerpt") &&
+		    !*json_text_at(reply->event, "difference") && strlen(usual->text) <= SHORT_REPLY &&
+		    strcmp(usual->text, reply->text) != 0)
 			show(reply, json_sprintf("without faults: %s", usual->text));
 	}
 }
@@ -400,7 +397,7 @@ static void note_other_replies(struct comparison *c)
 /* A message that is there only because it is near a fault or the failure. */
 static bool is_filler(const struct item *i)
 {
-	return !i->is_needed && !i->is_write && is_kind(i->event, "data") && !*talk_member(i->event, "note");
+	return !i->is_needed && !i->is_write && is_kind(i->event, "data") && !*json_text_at(i->event, "note");
 }
 
 /* Removes the filler that is farthest from any other line, if the excerpt is long. */
@@ -413,13 +410,13 @@ static bool trim(struct side *s)
 	each_item(i, s) {
 		ptrdiff_t distance = s->end - i;
 
-		if (!has_flag(i->event, "excerpt"))
+		if (!json_flag_at(i->event, "excerpt"))
 			continue;
-		lines += i > s->v && !has_flag(i[-1].event, "excerpt") ? 2 : 1;
+		lines += i > s->v && !json_flag_at(i[-1].event, "excerpt") ? 2 : 1;
 		if (!is_filler(i) || (i->other && !is_filler(i->other)))
 			continue;
 		each_item(k, s)
-			if (labs(k - i) < distance && has_flag(k->event, "excerpt") && !is_filler(k))
+			if (labs(k - i) < distance && json_flag_at(k->event, "excerpt") && !is_filler(k))
 				distance = labs(k - i);
 		if (distance > farthest) {
 			farthest = distance;
@@ -437,19 +434,20 @@ static bool trim(struct side *s)
 int64_t conversation_compared_until(const json_t *events)
 {
 	const json_t *failure = first_of_kind(events, "failure"), *fault = first_of_kind(events, "fault");
-	const int64_t ns = talk_number(failure, "time_ns");
+	const int64_t ns = json_count_at(failure, "time_ns");
 
-	if (!has_flag(failure, "excerpt") || has_flag(failure, "compared"))
+	if (!json_flag_at(failure, "excerpt") || json_flag_at(failure, "compared"))
 		return 0;
-	return fault && talk_number(fault, "time_ns") <= ns ? ns : 0;
+	return fault && json_count_at(fault, "time_ns") <= ns ? ns : 0;
 }
 
 void conversation_compare(json_t *events, const json_t *control)
 {
 	json_t *failure = first_of_kind(events, "failure");
-	struct comparison c = {.fault_ns = talk_number(first_of_kind(events, "fault"), "time_ns"),
-			       .failure_ns = talk_number(failure, "time_ns"),
-			       .failed_node = *talk_member(failure, "node") ? talk_member(failure, "node") : "driver"};
+	struct comparison c = {.fault_ns = json_count_at(first_of_kind(events, "fault"), "time_ns"),
+			       .failure_ns = json_count_at(failure, "time_ns"),
+			       .failed_node =
+				       *json_text_at(failure, "node") ? json_text_at(failure, "node") : "driver"};
 	unsigned surplus[2] = {0};
 	bool differs = false;
 
@@ -483,10 +481,10 @@ void conversation_compare(json_t *events, const json_t *control)
 /* An index will not do: a recording that has omitted a fault does not count the fault's end. */
 static uint64_t identity_of(const json_t *e)
 {
-	const uint64_t place = hash_of(talk_member(e, "from"), (uint64_t)talk_number(e, "connection"));
+	const uint64_t place = hash_of(json_text_at(e, "from"), (uint64_t)json_count_at(e, "connection"));
 
-	return hash_of(talk_member(e, "text"),
-		       hash_of(talk_member(e, "node"), place) + (uint64_t)talk_number(e, "time_ns"));
+	return hash_of(json_text_at(e, "text"),
+		       hash_of(json_text_at(e, "node"), place) + (uint64_t)json_count_at(e, "time_ns"));
 }
 
 bool conversation_keep_comparison(json_t *events, const json_t *earlier)
@@ -496,7 +494,7 @@ bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 	struct map known = {0};
 	json_t *e;
 
-	if (!has_flag(first_of_kind(earlier, "failure"), "compared"))
+	if (!json_flag_at(first_of_kind(earlier, "failure"), "compared"))
 		return false;
 	for (size_t i = 0; (e = json_array_get(earlier, i)); i++)
 		if (is_kind(e, "missing"))
@@ -506,7 +504,7 @@ bool conversation_keep_comparison(json_t *events, const json_t *earlier)
 	for (size_t i = 0; i < n; i++) {
 		const json_t *same = map_get(&known, identity_of(e = json_array_get(events, i)));
 
-		if (same && !*talk_member(same, "note")) /* see withdraw_guesses() */
+		if (same && !*json_text_at(same, "note")) /* see withdraw_guesses() */
 			json_object_del(e, "note");
 		for (size_t k = 0; k < ARRAY_LEN(members); k++) {
 			json_t *value = json_object_get(same, members[k]);

@@ -1,5 +1,6 @@
 #include "run/result/conversation/conversation.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "run/result/message.h"
 #include "run/result/trace/lines.h"
@@ -116,18 +117,6 @@ void conversation_replace(struct buf *lines, const json_t *events)
 
 /* ---- reading ---- */
 
-const char *talk_member(const json_t *event, const char *name)
-{
-	const char *text = json_string_value(json_object_get(event, name));
-
-	return text ? text : "";
-}
-
-int64_t talk_number(const json_t *event, const char *name)
-{
-	return MAX(json_integer_value(json_object_get(event, name)), 0);
-}
-
 struct reader {
 	const char *nodes;
 	json_t *events;
@@ -137,10 +126,10 @@ static bool concerns(const json_t *event, const char *nodes)
 {
 	if (!nodes || !strcmp(nodes, "all"))
 		return true;
-	if (!strcmp(talk_member(event, "kind"), "wait"))
-		return talk_names(nodes, talk_member(event, "node"));
-	return !*talk_member(event, "to") || talk_names(nodes, talk_member(event, "from")) ||
-	       talk_names(nodes, talk_member(event, "to"));
+	if (!strcmp(json_text_at(event, "kind"), "wait"))
+		return talk_names(nodes, json_text_at(event, "node"));
+	return !*json_text_at(event, "to") || talk_names(nodes, json_text_at(event, "from")) ||
+	       talk_names(nodes, json_text_at(event, "to"));
 }
 
 static void read_line(void *ctx, const char *text, size_t n)
@@ -151,7 +140,7 @@ static void read_line(void *ctx, const char *text, size_t n)
 	if (!r->nodes && !memmem(text, n, EXCERPT_MEMBER, strlen(EXCERPT_MEMBER)))
 		return;
 	event = json_loadb(text, n, 0, NULL);
-	if (*talk_member(event, "kind") && concerns(event, r->nodes))
+	if (*json_text_at(event, "kind") && concerns(event, r->nodes))
 		json_array_append(r->events, event);
 	json_decref(event);
 }

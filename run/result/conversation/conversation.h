@@ -86,8 +86,5 @@ json_t *conversation_parse(const struct buf *lines, const char *nodes);
 json_t *conversation_load(int dir, const char *path, const char *nodes);
 /* The reverse of conversation_parse(). */
 void conversation_replace(struct buf *lines, const json_t *events);
-/* A string member of an event; "" if it is absent. */
-const char *talk_member(const json_t *event, const char *name);
-int64_t talk_number(const json_t *event, const char *name);
 
 #endif

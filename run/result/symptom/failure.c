@@ -1,6 +1,8 @@
 #include "run/result/symptom/failure.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
+#include "base/prefix.h"
 #include "run/result/trace/lines.h"
 #include "run/result.h"
 #include "run/result/symptom/printed.h"
@@ -14,15 +16,10 @@
 
 /* ---- the time ---- */
 
-static int64_t time_member(const json_t *object, const char *key)
-{
-	return MAX(json_integer_value(json_object_get(object, key)), 0);
-}
-
 static int64_t time_of(const json_t *symptom, int64_t violation_ns, int64_t end_ns)
 {
-	const int64_t died_ns = time_member(symptom, "ended_ns");
-	const bool is_of_history = !symptom || !strcmp(symptom_member(symptom, "source"), "checker");
+	const int64_t died_ns = json_count_at(symptom, "ended_ns");
+	const bool is_of_history = !symptom || !strcmp(json_text_at(symptom, "source"), "checker");
 
 	return died_ns ? died_ns : is_of_history && violation_ns ? violation_ns : end_ns;
 }
@@ -38,11 +35,11 @@ int64_t failure_time(const struct run_result *res)
 
 int64_t failure_time_in_json(const json_t *result)
 {
-	const int64_t violation_ns = time_member(json_object_get(result, "violation"), "at_ns"); /* not in 0.1.0 */
+	const int64_t violation_ns = json_count_at(json_object_get(result, "violation"), "at_ns"); /* not in 0.1.0 */
 
 	return time_of(json_array_get(json_object_get(result, "symptoms"), 0),
-		       violation_ns ? violation_ns : time_member(result, "history_fails_ns"),
-		       time_member(result, "virtual_ns"));
+		       violation_ns ? violation_ns : json_count_at(result, "history_fails_ns"),
+		       json_count_at(result, "virtual_ns"));
 }
 
 /* ---- the failures of a run ---- */
@@ -89,7 +86,7 @@ static char *template_of(const char *line)
 
 bool failure_says_more(const struct failure *f)
 {
-	const char *source = symptom_member(f->symptom, "source");
+	const char *source = json_text_at(f->symptom, "source");
 
 	if (!strcmp(source, "last_line"))
 		return !(f->last_line && *f->last_line) && f->cls != CLASS_OUTPUT;
@@ -98,9 +95,9 @@ bool failure_says_more(const struct failure *f)
 
 static struct failure new_failure(const struct run_result *r, json_t *symptom)
 {
-	const char *text = symptom_member(symptom, "text");
+	const char *text = json_text_at(symptom, "text");
 	struct failure f = {.cls = r->cls,
-			    .node = xstrdup(symptom ? symptom_member(symptom, "node") : r->node),
+			    .node = xstrdup(symptom ? json_text_at(symptom, "node") : r->node),
 			    .symptom = json_incref(symptom),
 			    .at_ns = time_of(symptom, r->violation.at_ns, r->virtual_ns),
 			    .verdict_node = xstrdup(r->node),
@@ -173,14 +170,14 @@ void failure_clear(struct failure *f)
 
 const char *failure_key(const struct failure *f)
 {
-	return symptom_member(f->symptom, "key");
+	return json_text_at(f->symptom, "key");
 }
 
 /* ---- sameness ---- */
 
 static bool same_member(const struct failure *a, const struct failure *b, const char *name)
 {
-	return !strcmp(symptom_member(a->symptom, name), symptom_member(b->symptom, name));
+	return !strcmp(json_text_at(a->symptom, name), json_text_at(b->symptom, name));
 }
 
 static bool same_template(const char *a, const char *b)
@@ -214,7 +211,7 @@ static char *as_in_key(const char *text, size_t n)
 
 	symptom_copy(s.message, MIN(n + 1, sizeof s.message), text);
 	symptom = symptom_json(&s, NULL);
-	words = strchr(symptom_member(symptom, "key"), ' ');
+	words = strchr(json_text_at(symptom, "key"), ' ');
 	copy = xstrdup(words ? words + 1 : "");
 	json_decref(symptom);
 	return copy;
@@ -289,7 +286,7 @@ bool failure_same_symptom(const struct failure *earlier, const struct failure *l
 
 bool failure_has_last_line_of(const struct failure *stored, const struct failure *later)
 {
-	const char *source = symptom_member(later->symptom, "source"), *key = failure_key(stored);
+	const char *source = json_text_at(later->symptom, "source"), *key = failure_key(stored);
 	const json_t *lines = json_object_get(later->symptom, "lines");
 	bool has = false;
 
@@ -310,22 +307,21 @@ bool failure_has_last_line_of(const struct failure *stored, const struct failure
 /* The texts are "TEST: MESSAGE (FILE:LINE)". The first word of a message is often the type of an exception. */
 static bool fails_at_same_line(const char *text, const json_t *symptom)
 {
-	const char *other = symptom_member(symptom, "text"), *location = strrchr(text, '('),
-		   *there = strrchr(other, '(');
-	const size_t name = MIN(strlen(symptom_member(symptom, "test")) + strlen(": "), strlen(other));
+	const char *other = json_text_at(symptom, "text"), *location = strrchr(text, '('), *there = strrchr(other, '(');
+	const size_t name = MIN(strlen(json_text_at(symptom, "test")) + strlen(": "), strlen(other));
 
-	return *symptom_member(symptom, "location") && location && there && !strcmp(location, there) &&
+	return *json_text_at(symptom, "location") && location && there && !strcmp(location, there) &&
 	       !strncmp(text, other, name + strcspn(other + name, " 0123456789\"'"));
 }
 
 /* Edits move an assertion, and runs change the values in its message. One of the two must stay. */
 bool failure_same_assertion(const struct failure *earlier, const struct failure *later)
 {
-	const char *text = symptom_member(earlier->symptom, "text");
+	const char *text = json_text_at(earlier->symptom, "text");
 
 	if (earlier->stored)
 		return !*text || !later->symptom || fails_at_same_line(text, later->symptom) ||
-		       same_template(text, symptom_member(later->symptom, "text"));
+		       same_template(text, json_text_at(later->symptom, "text"));
 	return json_object_get(earlier->symptom, "location") ? same_member(earlier, later, "location")
 							     : !strcmp(earlier->text, later->text);
 }

@@ -1,5 +1,6 @@
 #include "run/result/symptom/retries.h"
 
+#include "base/json_get.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "run/observed.h"
@@ -31,7 +32,7 @@ static void add(json_t *list, const char *test, const char *message, const char 
 	SYMPTOM_SET(s.message, *message ? message : RETRY_MESSAGE);
 	symptom_quote(&s, line);
 	for (size_t i = 0; i < json_array_size(list); i++)
-		if (!strcmp(symptom_member(json_array_get(list, i), "test"), s.test))
+		if (!strcmp(json_text_at(json_array_get(list, i), "test"), s.test))
 			return;
 	if (json_array_size(list) < SYMPTOMS_MAX)
 		json_array_append_new(list, symptom_json(&s, NULL));

@@ -1,5 +1,6 @@
 #include "run/result/symptom/symptom.h"
 
+#include "base/json_get.h"
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "run/config/json_text.h"
@@ -224,17 +225,10 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	return j;
 }
 
-const char *symptom_member(const json_t *symptom, const char *name)
-{
-	const char *text = json_string_value(json_object_get(symptom, name));
-
-	return text ? text : "";
-}
-
 bool symptom_has_stored_key(const json_t *symptom, const char *key)
 {
-	return !strcmp(symptom_member(symptom, "key"), key) ||
-	       (*key && !strcmp(symptom_member(symptom, "former_key"), key));
+	return !strcmp(json_text_at(symptom, "key"), key) ||
+	       (*key && !strcmp(json_text_at(symptom, "former_key"), key));
 }
 
 json_t *symptoms_parse(const struct buf *text)

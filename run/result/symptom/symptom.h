@@ -58,8 +58,6 @@ void symptom_add_template(struct buf *out, const char *line);
  * `replicas` is NULL, or a NULL-terminated list of names of nodes, which the key does not tell apart.
  */
 json_t *symptom_json(const struct symptom *s, const char *const *replicas);
-/* A string member of such an element; "" if it is absent. */
-const char *symptom_member(const json_t *symptom, const char *name);
 /* Whether a stored run or a pin file with this key means the symptom. An earlier release may have written it. */
 bool symptom_has_stored_key(const json_t *symptom, const char *key);
 /* The list that run_result.symptoms holds as text. It is empty for a result without symptoms. The caller owns it. */

@@ -21,13 +21,6 @@ const char *line_kind_name(enum line_kind kind)
 	return names[kind];
 }
 
-const char *text_after(const char *text, const char *prefix)
-{
-	size_t n = strlen(prefix);
-
-	return strncmp(text, prefix, n) ? NULL : text + n;
-}
-
 /* Whether the text matches the start of a pattern, in which '#' is a number and '$' the end. */
 static bool begins(const char *text, const char *pattern)
 {

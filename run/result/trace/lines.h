@@ -32,8 +32,6 @@ struct traced_line {
 const char *line_kind_name(enum line_kind kind);
 /* `type` is the member "type" of the line. */
 enum line_kind line_kind_of(const char *type, const char *text);
-/* The text after `prefix`, or NULL if it does not begin with it. */
-const char *text_after(const char *text, const char *prefix);
 /* Appends "     4.172s  n1        | text" as one line of bounded length, without a newline. `marked` adds a '>'. */
 void traced_line_format(struct buf *out, const struct traced_line *line, bool marked);
 

@@ -1,5 +1,6 @@
 #include "search/flaky/results/progress.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "run/result/symptom/printed.h"
 #include "search/flaky/runners/runner.h"
@@ -60,15 +61,15 @@ static bool read_event(const char *line, struct progress *out)
 
 	if (word_in(state, "started passed failed skipped")) {
 		out->state = state_of(state);
-		out->id = xstrdup(symptom_member(j, state));
-		out->parent = *symptom_member(j, "in") ? xstrdup(symptom_member(j, "in")) : NULL;
+		out->id = xstrdup(json_text_at(j, state));
+		out->parent = *json_text_at(j, "in") ? xstrdup(json_text_at(j, "in")) : NULL;
 	}
 	if (out->id && json_object_get(j, "message")) {
 		out->symptom = xnew(struct symptom);
 		out->symptom->source = SYMPTOM_TEST;
 		SYMPTOM_SET(out->symptom->test, out->id);
-		SYMPTOM_SET(out->symptom->message, symptom_member(j, "message"));
-		symptom_set_frame(out->symptom, "", symptom_member(j, "file"), "");
+		SYMPTOM_SET(out->symptom->message, json_text_at(j, "message"));
+		symptom_set_frame(out->symptom, "", json_text_at(j, "file"), "");
 		out->symptom->line = (unsigned)json_integer_value(json_object_get(j, "line"));
 	}
 	json_decref(j);

@@ -1,6 +1,7 @@
 #include "search/flaky/results/test_results.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
@@ -250,9 +251,9 @@ static void read_retries(struct reader *r, const struct run_result *res)
 		const json_t *j = json_array_get(symptoms, i);
 		struct symptom s = {.source = SYMPTOM_TEST, .message = RETRY_MESSAGE};
 
-		if (!word_in(symptom_member(j, "format"), RETRY_FORMAT))
+		if (!word_in(json_text_at(j, "format"), RETRY_FORMAT))
 			continue;
-		SYMPTOM_SET(s.test, symptom_member(j, "test"));
+		SYMPTOM_SET(s.test, json_text_at(j, "test"));
 		apply(r, &(struct progress){.id = s.test, .state = STATE_FAILED, .symptom = &s});
 		r->has_retries = entry_of(r, s.test)->retried = true;
 	}
@@ -296,7 +297,7 @@ static void add_listed(struct test_results *out, const struct reader *r)
 static struct symptom symptom_of_run(const struct run_result *res)
 {
 	json_t *symptoms = symptoms_parse(&res->symptoms);
-	const char *text = symptom_member(json_array_get(symptoms, 0), "text");
+	const char *text = json_text_at(json_array_get(symptoms, 0), "text");
 	struct symptom s = {.source = SYMPTOM_VERDICT};
 
 	SYMPTOM_SET(s.message, *text ? text : res->message);

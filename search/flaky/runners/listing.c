@@ -1,6 +1,7 @@
 #include "search/flaky/runners/listing.h"
 
 #include "base/array.h"
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/whole_file.h"
@@ -347,23 +348,18 @@ static const char *text_of(const json_t *j, const char *member)
 	return json_string_value(json_object_get(j, member));
 }
 
-static bool has_flag(const json_t *j, const char *member)
-{
-	return json_is_true(json_object_get(j, member));
-}
-
 static void read_unit(struct listing *l, const json_t *j)
 {
-	const unsigned flags = (has_flag(j, "shuffles") ? UNIT_SHUFFLES : 0) |
-			       (has_flag(j, "orders") ? UNIT_SHUFFLES | UNIT_ORDERS : 0) |
-			       (has_flag(j, "opaque") ? UNIT_OPAQUE : 0);
+	const unsigned flags = (json_flag_at(j, "shuffles") ? UNIT_SHUFFLES : 0) |
+			       (json_flag_at(j, "orders") ? UNIT_SHUFFLES | UNIT_ORDERS : 0) |
+			       (json_flag_at(j, "opaque") ? UNIT_OPAQUE : 0);
 	struct test_unit *unit = listing_add_unit(l, text_of(j, "dir"), listing_relative(text_of(j, "unit")), flags);
 
 	read_words(&unit->argv, json_object_get(j, "argv"));
 	read_words(&unit->env, json_object_get(j, "env"));
 	read_words(&unit->native, json_object_get(j, "native"));
 	read_words(&unit->all, json_object_get(j, "all"));
-	unit->is_filtered = has_flag(j, "is_filtered");
+	unit->is_filtered = json_flag_at(j, "is_filtered");
 }
 
 static void read_test(struct listing *l, const json_t *j)
@@ -374,7 +370,7 @@ static void read_test(struct listing *l, const json_t *j)
 	read_words(&test->env, json_object_get(j, "env"));
 	read_words(&test->groups, json_object_get(j, "groups"));
 	read_words(&test->spellings, json_object_get(j, "spellings"));
-	test->may_be_left_out = has_flag(j, "may_be_left_out");
+	test->may_be_left_out = json_flag_at(j, "may_be_left_out");
 	test->loads = text_of(j, "loads") ? xstrdup(text_of(j, "loads")) : NULL;
 }
 

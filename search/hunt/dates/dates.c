@@ -111,15 +111,12 @@ bool recipe_has_date(const struct recipe *t)
 	return json_object_get(t->options, "date") != NULL;
 }
 
-void recipe_describe_date(const struct recipe *t, struct buf *out)
+void recipe_describe_date(const struct recipe *t, struct find_lines *out)
 {
 	const char *text = json_string_value(json_array_get(json_object_get(t->options, "date"), 1));
 
-	if (!text)
-		return;
-	buf_adds(out, "  its date reaches ");
-	printable_add(out, text, strlen(text));
-	buf_addc(out, '\n');
+	if (text)
+		find_say(out, "its date reaches %s", text);
 }
 
 static void list_boundaries(const struct calendar *c, uint64_t which, struct strvec *phrases)

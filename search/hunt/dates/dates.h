@@ -2,13 +2,14 @@
 #ifndef HUNT_DATES_DATES_H
 #define HUNT_DATES_DATES_H
 
+#include "engine/find/lines.h"
 #include "search/hunt/strategy.h"
 
 extern const struct strategy date_strategy;
 
 /* Whether the hunt has given the run another date. */
 bool recipe_has_date(const struct recipe *t);
-/* If so, appends an indented line on what the run crosses. */
-void recipe_describe_date(const struct recipe *t, struct buf *out);
+/* If so, adds a note on what the run crosses. */
+void recipe_describe_date(const struct recipe *t, struct find_lines *out);
 
 #endif

@@ -1,16 +1,12 @@
 #include "search/hunt/likely/demands.h"
 
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
 #include "run/config/plan/fault_harm.h"
 
 #include <stdlib.h>
-
-static int64_t number(const json_t *j, const char *name)
-{
-	return MAX(json_integer_value(json_object_get(j, name)), (json_int_t)0);
-}
 
 /* The setting with the length of the fault's delay; NULL if it does more than delay. */
 static const char *delay_setting(const struct fault_kind *kind)
@@ -46,8 +42,8 @@ struct demands demands_of_run(struct trial *t)
 		const json_t *spec = json_array_get(t->cfg.switches, i);
 
 		if (!stall_ns_of(spec))
-			d.holds_ns += number(spec, "hold_ns") *
-				      number(json_array_get(json_object_get(threads, "switches"), i), "holds");
+			d.holds_ns += json_count_at(spec, "hold_ns") *
+				      json_count_at(json_array_get(json_object_get(threads, "switches"), i), "holds");
 	}
 	json_decref(threads);
 	return d;
@@ -65,7 +61,7 @@ void demands_shrink(struct demands *d, const struct plan *plan, const struct cau
 			int64_t ns;
 
 			/* A pin file can have any numbers. */
-			if (__builtin_mul_overflow(number(hold, "hold_ns"), number(hold, "holds"), &ns) ||
+			if (__builtin_mul_overflow(json_count_at(hold, "hold_ns"), json_count_at(hold, "holds"), &ns) ||
 			    __builtin_add_overflow(d->holds_ns, ns, &d->holds_ns))
 				d->holds_ns = INT64_MAX;
 		}
@@ -102,9 +98,9 @@ json_t *demands_json(const struct demands *d)
 
 struct demands demands_from_json(const json_t *j)
 {
-	return (struct demands){.holds_ns = number(j, "holds_ns"),
-				.message_ns = number(j, "message_ns"),
-				.fault_ns = number(j, "fault_ns"),
+	return (struct demands){.holds_ns = json_count_at(j, "holds_ns"),
+				.message_ns = json_count_at(j, "message_ns"),
+				.fault_ns = json_count_at(j, "fault_ns"),
 				.stalls_reply = json_is_true(json_object_get(j, "stalls_reply")),
 				.outage = json_is_true(json_object_get(j, "outage")),
 				.reordered = json_is_true(json_object_get(j, "reordered")),

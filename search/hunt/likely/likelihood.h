@@ -55,7 +55,7 @@ struct likely_delays likely_delays(const struct find *find, struct likely_limits
 /* For a find that fails a hunt. */
 struct rating rate_find(const struct find *find, struct likely_limits limits);
 /* Appends an indented line that says why the find is not likely. */
-void rating_describe(struct rating rating, struct buf *out);
+void rating_describe(struct rating rating, struct find_lines *out);
 /* As in -json. */
 const char *likelihood_key(enum likelihood likelihood);
 

@@ -24,19 +24,19 @@ static void lower_demands(struct find *find, struct likely_delays most, struct r
 	d->outage = false;
 	duration_print(before.limit_ns, limit, sizeof limit);
 	if (before.limit_ns)
-		buf_addf(&find->needs, "  also fails with a delay as short as %s\n", limit);
+		find_say(&find->record.notes, "also fails with a delay as short as %s", limit);
 	else
-		buf_adds(&find->needs, "  also fails without an outage\n");
+		find_say(&find->record.notes, "also fails without an outage");
 }
 
 static void try_short_delays(struct triage *tr, struct find *find, struct rating rating)
 {
 	const struct likely_delays most = likely_delays(find, tr->o->likely->limits);
 	struct plan plan = {0};
-	struct probe_request request = {.dir = find->dir, .plan = &plan};
+	struct probe_request request = {.dir = find->record.dir, .plan = &plan};
 	struct run_result res;
 
-	plan_copy(&plan, &find->plan);
+	plan_copy(&plan, &find->record.plan);
 	demands_limit_plan(&plan, most.delay_ns, most.reply_ns);
 	request.stall_ns = MIN(find->stall_ns, most.stall_ns);
 	if (find->demands.holds_ns > most.delay_ns)
@@ -82,7 +82,7 @@ bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t gro
 
 	if (!first || find_is_accepted(first))
 		return false;
-	run.failure = failure_of(&t->res, failure_key(&f->groups.v[group].failure));
+	run.record.failure = failure_of(&t->res, failure_key(&f->groups.v[group].failure));
 	run.stall_ns = recipe_stall_ns(t->user);
 	run.demands = demands_of_run(t);
 	is_likely = run.stall_ns <= tr->o->max_stall_ns && rating_of(tr, &run).likelihood == LIKELIHOOD_LIKELY;
@@ -90,10 +90,10 @@ bool triage_run_is_likelier(const struct triage *tr, struct trial *t, size_t gro
 		const struct find *find = f->v[i];
 
 		if (find_has_group(find, group) && !find->tolerated)
-			is_likely = find->pin ? !failure_same_assertion(&find->pinned, &run.failure)
+			is_likely = find->pin ? !failure_same_assertion(&find->pinned, &run.record.failure)
 					      : triage_find_is_likelier(tr, &run, find);
 	}
-	failure_clear(&run.failure);
+	failure_clear(&run.record.failure);
 	return is_likely;
 }
 

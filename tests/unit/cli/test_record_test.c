@@ -95,8 +95,8 @@ static struct test_record victim_of(const char *polluter, bool needs_date)
 	struct find *find = failure_at("dirty");
 
 	if (needs_date)
-		causes_add(&find->causes, "date");
-	causes_add(&find->causes, "order")->details = json_pack("{s:[s]}", "tests", polluter);
+		causes_add(&find->record.causes, "date");
+	causes_add(&find->record.causes, "order")->details = json_pack("{s:[s]}", "tests", polluter);
 	test_record_add_find(&test, find);
 	assert_int_equal(after_passing_hunt(&test, 2), TEST_FLAKY);
 	return test;

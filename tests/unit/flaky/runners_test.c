@@ -1,4 +1,5 @@
 /* The commands of units, and the results that are read from their output and from JUnit XML. */
+#include "base/json_get.h"
 #include "base/mem.h"
 #include "run/result/symptom/retries.h"
 #include "run/spool.h"
@@ -241,7 +242,7 @@ static void expect_retried(const char *xml, const char *output, const char *test
 	printed_split(&p, output, strlen(output));
 	found = retries_find(&r, &p);
 	assert_int_equal(json_array_size(found), *test != 0);
-	assert_string_equal(symptom_member(json_array_get(found, 0), "test"), test);
+	assert_string_equal(json_text_at(json_array_get(found, 0), "test"), test);
 	json_decref(found);
 	printed_clear(&p);
 	reported_tests_clear(&r);

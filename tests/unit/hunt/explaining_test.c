@@ -47,17 +47,17 @@ static struct find *add(struct finds *f, const char *text, struct find like)
 	struct find *find = finds_append(f, xnew(struct find));
 
 	*find = like;
-	find->failure = (struct failure){.node = xstrdup(""), .text = xstrdup(text)};
-	find->dir = xstrdup("/nonexistent");
+	find->record.failure = (struct failure){.node = xstrdup(""), .text = xstrdup(text)};
+	find->record.dir = xstrdup("/nonexistent");
 	return find;
 }
 
 static void add_series(struct finds *f)
 {
-	struct find *find = add(f, "series", (struct find){.shrunk = true});
+	struct find *find = add(f, "series", (struct find){.record.shrunk = true});
 
-	assert_int_equal(plan_add_text(&find->plan, "stop:node=db,call=write", &(struct err){0}), 0);
-	find->plan.v[0].outcome = (struct fault_outcome){.fired = true, .applied = 12};
+	assert_int_equal(plan_add_text(&find->record.plan, "stop:node=db,call=write", &(struct err){0}), 0);
+	find->record.plan.v[0].outcome = (struct fault_outcome){.fired = true, .applied = 12};
 	find_explain(find);
 }
 
@@ -67,16 +67,16 @@ static void explained_finds_come_first(void **state)
 	struct run_options o = {0};
 	struct reporter r = {.o = &o};
 	struct finds f = {0};
-	struct find *posix = add(&f, "posix", (struct find){.shrunk = true});
+	struct find *posix = add(&f, "posix", (struct find){.record.shrunk = true});
 	struct buf text = {0};
 	const char *at;
 
-	posix->causes = (struct causes){.v = xnew(struct cause), .n = 1};
-	posix->causes.v->needs_posix = true;
+	posix->record.causes = (struct causes){.v = xnew(struct cause), .n = 1};
+	posix->record.causes.v->needs_posix = true;
 	add(&f, "unshrunk", (struct find){.harm = HARM_MILD});
-	add(&f, "cut short", (struct find){.shrunk = true, .cut_short = true, .harm = HARM_CRASH});
+	add(&f, "cut short", (struct find){.record.shrunk = true, .record.cut_short = true, .harm = HARM_CRASH});
 	add_series(&f);
-	add(&f, "explained", (struct find){.shrunk = true, .harm = HARM_DISK});
+	add(&f, "explained", (struct find){.record.shrunk = true, .harm = HARM_DISK});
 	finds_report(&f, &r);
 	summary_text_finds(&r.summary, false, NULL, &text);
 	at = text.data;

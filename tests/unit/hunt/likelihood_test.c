@@ -64,25 +64,25 @@ static struct find *find_of(const struct row *row)
 	struct find *find = xnew(struct find);
 	struct err e = {0};
 
-	find->failure = (struct failure){.cls = row->cls ? row->cls : CLASS_EXIT,
-					 .node = xstrdup("driver"),
-					 .text = xstrdup(row->text ? row->text : "too late"),
-					 .symptom = json_pack("{s:s*}", "format", row->format)};
-	if (row->fault && plan_add_text(&find->plan, row->fault, &e) < 0)
+	find->record.failure = (struct failure){.cls = row->cls ? row->cls : CLASS_EXIT,
+						.node = xstrdup("driver"),
+						.text = xstrdup(row->text ? row->text : "too late"),
+						.symptom = json_pack("{s:s*}", "format", row->format)};
+	if (row->fault && plan_add_text(&find->record.plan, row->fault, &e) < 0)
 		fail_msg("%s: %s", row->name, e.msg);
 	if (row->disk_ms)
-		stall_add_fault(&find->plan, 0, row->disk_ms * MS);
+		stall_add_fault(&find->record.plan, 0, row->disk_ms * MS);
 	if (row->cause)
-		causes_add(&find->causes, row->cause);
+		causes_add(&find->record.causes, row->cause);
 	if (row->holds_ms)
-		causes_add(&find->causes, "race")->details =
+		causes_add(&find->record.causes, "race")->details =
 			json_pack("{s:[{s:I,s:i}]}", "holds", "hold_ns", (json_int_t)MS, "holds", row->holds_ms);
-	demands_shrink(&find->demands, &find->plan, &find->causes);
+	demands_shrink(&find->demands, &find->record.plan, &find->record.causes);
 	find->demands.reordered = row->reordered;
 	find->demands.are_needed = !row->untried;
 	find->stall_ns = row->stall_ms * MS;
-	find->shrunk = !row->unshrunk;
-	find->cut_short = row->cut_short;
+	find->record.shrunk = !row->unshrunk;
+	find->record.cut_short = row->cut_short;
 	return find;
 }
 
@@ -111,8 +111,8 @@ static void a_limited_plan_is_likely(void **state)
 		struct find *find = find_of(row);
 		struct demands limited = {0};
 
-		demands_limit_plan(&find->plan, LIKELY_DELAY_NS, LIKELY_REPLY_NS);
-		demands_shrink(&limited, &find->plan, &find->causes);
+		demands_limit_plan(&find->record.plan, LIKELY_DELAY_NS, LIKELY_REPLY_NS);
+		demands_shrink(&limited, &find->record.plan, &find->record.causes);
 		assert_false(limited.outage);
 		assert_int_equal(limited.message_ns, MIN(find->demands.message_ns, 100 * MS));
 		assert_int_equal(limited.fault_ns, MIN(find->demands.fault_ns, 30 * MS));

@@ -119,11 +119,12 @@ static struct find *find_of(const struct side *side)
 		*quote = '"';
 	causes = json_loads(text, 0, NULL);
 	assert_non_null(causes);
-	causes_from_json(&find->causes, causes);
+	causes_from_json(&find->record.causes, causes);
 	if (side->fault)
-		assert_int_equal(plan_add_text(&find->plan, side->fault, &(struct err){0}), 0);
-	find->failure = (struct failure){.cls = CLASS_EXIT, .node = xstrdup("driver"), .text = xstrdup("wrong sum")};
-	find->shrunk = true;
+		assert_int_equal(plan_add_text(&find->record.plan, side->fault, &(struct err){0}), 0);
+	find->record.failure =
+		(struct failure){.cls = CLASS_EXIT, .node = xstrdup("driver"), .text = xstrdup("wrong sum")};
+	find->record.shrunk = true;
 	find_add_group(find, side->symptom);
 	find_explain(find);
 	json_decref(causes);
@@ -150,7 +151,7 @@ static void finds_are_compared(void **state)
 static void places_are_stored(void **state)
 {
 	struct find *find = find_of(&(struct side){RACE("'my test.c:5','add(int, int)'")});
-	json_t *stored = causes_json(&find->causes);
+	json_t *stored = causes_json(&find->record.causes);
 	struct causes read = {0};
 
 	causes_from_json(&read, stored);

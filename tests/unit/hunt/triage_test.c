@@ -145,13 +145,13 @@ bool triage_passes(struct triage *tr, struct probe_request request)
 
 bool triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to, struct explaining x)
 {
-	find->cut_short = out_of_time;
+	find->record.cut_short = out_of_time;
 	if (out_of_time)
 		return true;
-	for (size_t i = find->plan.n; i--;)
-		if (!is_needed(&find->plan.v[i].spec))
-			plan_remove(&find->plan, i);
-	find->shrunk = true;
+	for (size_t i = find->record.plan.n; i--;)
+		if (!is_needed(&find->record.plan.v[i].spec))
+			plan_remove(&find->record.plan, i);
+	find->record.shrunk = true;
 	find_explain(find);
 	return true;
 }
@@ -188,8 +188,8 @@ static void add_pin(struct triage *tr, const char *failure)
 	symptom_add_template(&key, symptom);
 	record = json_pack("{s:s, s:s}", "class", "exit", "symptom", key.data);
 	*find = (struct find){
-		.plan = plan_of(failure), .pin = xstrdup("pin.json"), .pinned = recorded_failure_load(record)};
-	find->failure.text = symptom;
+		.record.plan = plan_of(failure), .pin = xstrdup("pin.json"), .pinned = recorded_failure_load(record)};
+	find->record.failure.text = symptom;
 	find_explain(find);
 	json_decref(record);
 	buf_clear(&key);
@@ -261,7 +261,7 @@ static void a_find_that_was_cut_short_is_resumed_once(void **state)
 		out_of_time = again;
 		assert_true(triage_resume(&tr));
 		assert_false(triage_resume(&tr));
-		assert_int_equal(tr.finds.v[0]->plan.n, again ? 2 : 1);
+		assert_int_equal(tr.finds.v[0]->record.plan.n, again ? 2 : 1);
 		assert_int_equal(avoidance_is_empty(&tr.avoidance), again);
 		triage_count_avoided(&tr, &earlier); /* it began before the cause was known */
 		assert_int_equal(tr.finds.v[0]->avoided_runs, 0);

@@ -6,6 +6,7 @@
 #include <cmocka.h>
 #include <string.h>
 
+#include "base/json_get.h"
 #include "run/result/conversation/compare.h"
 
 /* One event a second, separated by commas: a request, <a reply, ! the fault, ? omitted events, or . for none. @ begins
@@ -43,7 +44,7 @@ static void expect(const char *found, const char *without_faults, const char *di
 	conversation_compare(first, control);
 	for (size_t i = 0; (e = json_array_get(first, i)); i++)
 		if (json_object_get(e, "excerpt"))
-			buf_addf(&text, "%s [%s] ", talk_member(e, "text"), talk_member(e, "difference"));
+			buf_addf(&text, "%s [%s] ", json_text_at(e, "text"), json_text_at(e, "difference"));
 	assert_string_equal(text.len ? text.data : "", differences);
 	/* A longer recording can number the events differently. */
 	for (size_t i = 0; (e = json_array_get(again, i)); i++)

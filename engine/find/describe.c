@@ -1,0 +1,349 @@
+#include "engine/find/describe.h"
+
+#include "arch/arch.h"
+#include "base/json_get.h"
+#include "base/mem.h"
+#include "base/printable.h"
+#include "base/text.h"
+#include "run/result/fault_sentence.h"
+#include "run/result/symptom/symptom.h"
+#include "engine/report/page/run_page.h"
+#include "engine/report/text/conversation_text.h"
+#include "run/result.h"
+#include "run/result/wording.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { FAULTS_SHOWN = 6 }; /* of a run that is not shrunk, or of a chain */
+
+/* ---- notes ---- */
+
+static void say_fault(struct find_lines *out, const char *lead, const struct plan *plan, const struct plan_entry *entry)
+{
+	struct buf sentence = {0};
+
+	fault_sentence(plan, entry, &sentence);
+	find_say(out, "%s%s", lead, sentence.data);
+	buf_clear(&sentence);
+}
+
+static int by_time(const void *a, const void *b)
+{
+	const struct plan_entry *x = *(const struct plan_entry *const *)a, *y = *(const struct plan_entry *const *)b;
+	const int64_t apart = plan_fired_at(x) - plan_fired_at(y);
+
+	return apart ? (apart > 0) - (apart < 0) : (x > y) - (x < y);
+}
+
+/* The last faults of a chain cause the failure. The earlier ones mostly decide which node has which role by then. */
+static void say_chain(struct find_lines *out, const struct plan *plan)
+{
+	const struct plan_entry **faults = xnewn(const struct plan_entry *, plan->n);
+	size_t n = 0, skipped;
+
+	plan_each(entry, plan)
+		if (fault_spec_is_fault(&entry->spec))
+			faults[n++] = entry;
+	qsort(faults, n, sizeof(const struct plan_entry *), by_time);
+	skipped = n > FAULTS_SHOWN ? n - FAULTS_SHOWN + 1 : 0;
+	if (skipped)
+		find_say(out, "  %zu earlier ones (plan.json lists them), and then:", skipped);
+	for (size_t i = skipped; i < n; i++)
+		say_fault(out, "  ", plan, faults[i]);
+	free(faults);
+}
+
+void find_say_faults(struct find_lines *out, const struct plan *plan, enum fault_claim claim)
+{
+	const bool needed = claim != FAULTS_UNSHRUNK;
+	size_t total = 0, shown = 0;
+
+	plan_each(entry, plan)
+		total += fault_spec_is_fault(&entry->spec) && (needed || plan_had_effect(entry));
+	if (total > 1)
+		find_say(out, "%s %zu faults:",
+			 !needed                   ? "had"
+			 : claim == FAULTS_SUFFICE ? "needs at most"
+						   : "needs",
+			 total);
+	if (needed && total > 1 && plan_is_chain(plan)) {
+		say_chain(out, plan);
+		return;
+	}
+	plan_each(entry, plan) {
+		if (!fault_spec_is_fault(&entry->spec) ||
+		    (!needed && (!plan_had_effect(entry) || shown == FAULTS_SHOWN)))
+			continue;
+		say_fault(out, total > 1 ? "  " : needed ? "needs 1 fault: " : "had 1 fault: ", plan, entry);
+		shown++;
+	}
+	if (shown < total)
+		find_say(out, "  and %zu more; simrun shrink finds those that matter", total - shown);
+}
+
+void find_say_specs(struct find_lines *out, const struct plan *plan)
+{
+	struct buf spec = {0};
+
+	plan_each(entry, plan) {
+		if (!plan_had_effect(entry))
+			continue;
+		buf_reset(&spec);
+		fault_spec_print(&entry->spec, &spec);
+		find_say(out, "%s", spec.data);
+	}
+	buf_clear(&spec);
+}
+
+void find_say_causes(struct find_lines *out, const struct causes *causes)
+{
+	struct buf text = {0};
+
+	causes_print(causes, "", &text);
+	find_say_each(out, text.data, 0);
+	buf_clear(&text);
+}
+
+void find_say_switches(struct find_lines *out, const json_t *threads)
+{
+	const json_t *hold;
+
+	for (size_t i = 0; (hold = json_array_get(json_object_get(threads, "switches"), i)); i++) {
+		const char *text = json_string_value(json_object_get(hold, "first"));
+		const long long more = json_integer_value(json_object_get(hold, "holds")) - 1;
+
+		if (text && more > 0)
+			find_say(out, "%s; so are the threads of the next %lld pass%s", text, more,
+				 more > 1 ? "es" : "");
+		else if (text)
+			find_say(out, "%s", text);
+	}
+}
+
+static int64_t first_fault_ns(const struct plan *plan)
+{
+	int64_t first = -1;
+
+	plan_each(entry, plan) {
+		const int64_t at = plan_mattered(entry) ? plan_fired_at(entry) : -1;
+
+		if (at >= 0 && (first < 0 || at < first))
+			first = at;
+	}
+	return first;
+}
+
+/* ---- the heading ---- */
+
+/* The message of a verdict such as a deadlock does not say which verdict it is. */
+static bool needs_class(const struct failure *f)
+{
+	const char *source = json_text_at(f->symptom, "source");
+
+	if (f->cls == CLASS_PASS || f->cls == CLASS_EXIT || (*source && strcmp(source, "verdict") != 0))
+		return false;
+	return !strstr(f->text, verdict_class_name(f->cls));
+}
+
+void find_heading(const struct failure *f, bool as_stored, struct buf *out)
+{
+	if (needs_class(f))
+		buf_addf(out, "%s: ", verdict_class_name(f->cls));
+	if (*f->node && strcmp(f->node, "driver") != 0 && !strstr(f->text, f->node)) {
+		printable_add(out, f->node, strlen(f->node));
+		buf_adds(out, ": ");
+	}
+	if (as_stored)
+		printable_add(out, f->text, strlen(f->text));
+	else
+		wording_add(WORDING_FAILURE, f->text, out);
+}
+
+void find_heading_of_run(const struct run_result *res, struct buf *out)
+{
+	struct failure f = failure_of(res, NULL);
+
+	find_heading(&f, false, out);
+	failure_clear(&f);
+}
+
+/* ---- the body ---- */
+
+/* NULL if no single node has failed, as in a deadlock or an invalid history. */
+static const char *failed_node(const struct failure *f)
+{
+	if (*f->node)
+		return f->node;
+	return f->cls == CLASS_EXIT || json_array_size(json_object_get(f->symptom, "lines")) ? "driver" : NULL;
+}
+
+/*
+ * The node of a timeout's busiest thread, which the caller frees; or NULL. Only the message (tracer/loop.c) has it: the
+ * host's timing selects the thread, so the verdict blames no node.
+ */
+static char *busiest_node(const struct failure *f)
+{
+	static const char lead[] = " while running ";
+	const char *at = f->cls == CLASS_TIMEOUT ? strstr(f->text, lead) : NULL;
+	const char *name = at ? at + strlen(lead) : "", *end = strstr(name, ": process ");
+
+	return end ? xstrndup(name, (size_t)(end - name)) : NULL;
+}
+
+void find_each_output(const struct run_result *res, int spool, output_excerpt_visitor *visit, void *ctx)
+{
+	struct failure f = failure_of(res, NULL);
+
+	if (f.cls == CLASS_EXIT || json_array_size(json_object_get(f.symptom, "lines")))
+		output_excerpt_each(&(struct output_excerpt){failed_node(&f), f.symptom, -1, NULL, NULL}, spool, visit,
+				    ctx);
+	failure_clear(&f);
+}
+
+static void print_output(void *out, const struct spool_line *line)
+{
+	buf_adds(out, "  ");
+	output_excerpt_format(line, out);
+	buf_addc(out, '\n');
+}
+
+void find_output_of_run(const struct run_result *res, int spool, struct buf *out)
+{
+	find_each_output(res, spool, print_output, out);
+}
+
+static json_t *load(const char *dir, const char *name)
+{
+	char *path = xasprintf("%s/%s", dir, name);
+	json_t *j = json_load_file(path, 0, NULL);
+
+	free(path);
+	return j;
+}
+
+static const json_t *programs_of(const json_t *run, const char *role)
+{
+	return json_object_get(json_object_get(json_object_get(run, "config"), "scenario"), role);
+}
+
+/* Appends the name of the driver, or in a run without one, of the scenario's first node or workload. */
+static void add_default_node(const json_t *run, struct buf *out)
+{
+	const json_t *nodes = programs_of(run, "nodes");
+	const json_t *first = json_array_get(json_array_size(nodes) ? nodes : programs_of(run, "workload"), 0);
+	const char *name = json_string_value(json_object_get(first, "name"));
+
+	shell_quote(out, name && !json_array_size(json_object_get(run, "argv")) ? name : "driver");
+}
+
+static void add_retry_hint(const char *dir, struct find_lines *out)
+{
+	json_t *result = load(dir, "result.json");
+	const json_t *hints = json_object_get(result, "hints");
+
+	for (size_t i = 0; i < json_array_size(hints); i++) {
+		const char *hint = json_string_value(json_array_get(hints, i));
+		char *line;
+
+		if (!hint || !cause_hints_at_retry(hint, strlen(hint)))
+			continue;
+		line = xasprintf("hint: %s", hint);
+		find_lines_add(out, ROLE_HINT, RANK_ALWAYS, line);
+		find_lines_add(
+			out, ROLE_HINT, RANK_ALWAYS,
+			"if a library sent the request and your code cannot catch the error, the bug is the library's");
+		free(line);
+	}
+	json_decref(result);
+}
+
+bool find_lacks_retry(const char *dir)
+{
+	struct find_lines hint = {0};
+	bool lacks;
+
+	add_retry_hint(dir, &hint);
+	lacks = hint.n > 0;
+	find_lines_clear(&hint);
+	return lacks;
+}
+
+static void add_next_steps(const char *dir, const char *node, const json_t *run, struct find_lines *out)
+{
+	struct buf text = {0};
+
+	buf_addf(&text, "%s/" RUN_PAGE_NAME, dir);
+	find_lines_add(out, ROLE_PAGE, RANK_ALWAYS, text.data);
+	buf_reset(&text);
+	shell_quote(&text, program_invocation_name);
+	buf_adds(&text, " replay -gdb ");
+	if (*node)
+		shell_quote(&text, node);
+	else
+		add_default_node(run, &text);
+	buf_addc(&text, ' ');
+	shell_quote(&text, dir);
+	if (ARCH_X86_CODE) /* otherwise -gdb is refused */
+		find_lines_add(out, ROLE_DEBUG, RANK_ALWAYS, text.data);
+	buf_clear(&text);
+}
+
+struct quotation {
+	struct find_lines *out;
+	const char *node; /* that failed */
+	size_t of_node;
+};
+
+static void quote_output(void *ctx, const struct spool_line *line)
+{
+	enum { FIRST_LINES = 2 };
+	struct quotation *q = ctx;
+	const bool is_own = !strcmp(line->node, q->node), is_first = is_own && q->of_node++ < FIRST_LINES;
+	struct buf text = {0};
+
+	output_excerpt_format(line, &text);
+	find_lines_add(q->out, ROLE_OUTPUT, is_first ? RANK_SYMPTOM : is_own ? RANK_REACTION : RANK_CONTEXT, text.data);
+	buf_clear(&text);
+}
+
+static void add_output(const struct find_record *f, struct output_excerpt excerpt, struct find_lines *out)
+{
+	struct quotation q = {out, excerpt.node ?: "driver", 0};
+
+	output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
+	if (f->failure.cls == CLASS_TIMEOUT && (!excerpt.node || strcmp(excerpt.node, "driver") != 0)) {
+		excerpt.node = "driver"; /* its last lines say how far the test has got */
+		output_excerpt_of_dir(&excerpt, f->dir, quote_output, &q);
+	}
+}
+
+void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out)
+{
+	struct plan plan = {0};
+	json_t *run, *talk;
+	char *busiest;
+
+	if (!f->dir || access(f->dir, F_OK))
+		return;
+	run = load(f->dir, "run.json");
+	talk = conversation_load(AT_FDCWD, f->dir, NULL);
+	busiest = busiest_node(&f->failure);
+	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
+	if (verbose)
+		find_say_specs(out, &plan);
+	add_output(f,
+		   (struct output_excerpt){busiest ?: failed_node(&f->failure), f->failure.symptom,
+					   f->shrunk ? first_fault_ns(&plan) : -1, programs_of(run, "workload"), talk},
+		   out);
+	conversation_lines(talk, true, out);
+	add_retry_hint(f->dir, out);
+	add_next_steps(f->dir, busiest ?: f->failure.node, run, out);
+	free(busiest);
+	json_decref(talk);
+	json_decref(run);
+	plan_clear(&plan);
+}

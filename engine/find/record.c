@@ -1,0 +1,51 @@
+#include "engine/find/record.h"
+
+#include "run/config/json_text.h"
+#include "run/result.h"
+
+#include <stdlib.h>
+
+json_t *find_record_json(const struct find_record *f)
+{
+	struct buf notes = {0};
+	json_t *j;
+
+	find_lines_text(&f->notes, &notes);
+	j = json_pack("{s:s, s:o, s:o, s:O*, s:o, s:o*, s:b, s:b, s:b, s:o*}", "class",
+		      verdict_class_name(f->failure.cls), "node", json_exact(f->failure.node), "text",
+		      json_exact(f->failure.text), "symptom", f->failure.symptom, "causes", causes_json(&f->causes),
+		      "needs", notes.len ? json_exact(notes.data) : NULL, "shrunk", f->shrunk, "cut_short",
+		      f->cut_short, "lacks_retry", f->lacks_retry, "dir", f->dir ? json_exact(f->dir) : NULL);
+	buf_clear(&notes);
+	return j;
+}
+
+bool find_record_from_json(struct find_record *f, const json_t *j)
+{
+	const char *class = json_string_value(json_object_get(j, "class"));
+	char *notes = json_exact_text(json_object_get(j, "needs"));
+
+	f->failure = (struct failure){.cls = verdict_class_named(class ?: ""),
+				      .node = json_exact_text(json_object_get(j, "node")),
+				      .text = json_exact_text(json_object_get(j, "text")),
+				      .symptom = json_incref(json_object_get(j, "symptom"))};
+	causes_from_json(&f->causes, json_object_get(j, "causes"));
+	find_say_each(&f->notes, notes, 2);
+	f->shrunk = json_is_true(json_object_get(j, "shrunk"));
+	f->cut_short = json_is_true(json_object_get(j, "cut_short"));
+	f->lacks_retry = json_is_true(json_object_get(j, "lacks_retry"));
+	f->dir = json_exact_text(json_object_get(j, "dir"));
+	free(notes);
+	return class && f->failure.node && f->failure.text;
+}
+
+void find_record_clear(struct find_record *f)
+{
+	failure_clear(&f->failure);
+	plan_clear(&f->plan);
+	causes_clear(&f->causes);
+	find_lines_clear(&f->notes);
+	free(f->dir);
+	buf_clear(&f->command);
+	*f = (struct find_record){0};
+}

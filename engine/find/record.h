@@ -1,0 +1,28 @@
+/* What one stored run shows about a failure. It has no state of a search; describe.h turns it into English. */
+#ifndef ENGINE_FIND_RECORD_H
+#define ENGINE_FIND_RECORD_H
+
+#include "engine/find/lines.h"
+#include "run/config/plan/plan.h"
+#include "run/result/cause.h"
+#include "run/result/symptom/failure.h"
+
+struct find_record {
+	struct failure failure;
+	struct plan plan; /* with outcomes */
+	struct causes causes;
+	struct find_lines notes; /* its faults, its causes, and what else it depends on */
+	bool shrunk;
+	bool cut_short;     /* its shrinking ran out of time */
+	bool lacks_retry;   /* the driver gave up when its own request met an outage */
+	char *dir;          /* the run directory; may be NULL */
+	struct buf command; /* that reproduces it */
+};
+
+/* For journals and other processes. It has no plan and no command, which follow from the run directory. */
+json_t *find_record_json(const struct find_record *f);
+/* *f must be empty. Returns false if the object is no record; *f must then be cleared. */
+bool find_record_from_json(struct find_record *f, const json_t *j);
+void find_record_clear(struct find_record *f);
+
+#endif
