@@ -1,7 +1,7 @@
 #include "binary/code/stack.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "binary/code/code_role.h"
 #include "binary/code/package.h"

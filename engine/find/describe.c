@@ -1,7 +1,7 @@
 #include "engine/find/describe.h"
 
 #include "arch/arch.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/text.h"

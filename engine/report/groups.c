@@ -1,7 +1,7 @@
 #include "engine/report/groups.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/result/symptom/symptom.h"

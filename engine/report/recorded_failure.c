@@ -1,6 +1,6 @@
 #include "engine/report/recorded_failure.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/config/fault_value.h"

@@ -1,7 +1,7 @@
 #include "engine/threads/knowledge.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 #include "engine/threads/race.h"
 
 #include "base/duration.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "binary/code/stack.h"
 

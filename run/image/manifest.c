@@ -2,7 +2,7 @@
 
 #include "arch/arch.h"
 #include "base/buf.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "run/image/digest.h"
 #include "run/image/name.h"

@@ -1,7 +1,7 @@
 #include "run/workload/protocol.h"
 
 #include "base/env.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 
 #include <ctype.h>

@@ -1,7 +1,7 @@
 /* The workloads of transactions: list-append, rw-register and bank. */
 #include "run/workload/kind.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 
 #include <inttypes.h>

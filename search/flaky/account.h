@@ -2,7 +2,7 @@
 #ifndef FLAKY_ACCOUNT_H
 #define FLAKY_ACCOUNT_H
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "search/flaky/stored.h"
 
 /* A type of its own, so that a misspelt key does not compile. */

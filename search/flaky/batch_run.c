@@ -1,6 +1,6 @@
 #include "search/flaky/batch_run.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/rng.h"
 #include "run/after_loading.h"
 #include "run/observed.h"

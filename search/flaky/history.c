@@ -1,6 +1,6 @@
 #include "search/flaky/history.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/whole_file.h"
 #include "run/observed.h"
 #include "search/flaky/stored.h"

@@ -1,8 +1,8 @@
 #include "search/flaky/run_events.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
-#include "base/prefix.h"
+#include "base/parse/json_get.h"
+#include "base/parse/prefix.h"
 #include "run/result/trace/lines.h"
 #include "run/result/turns.h"
 #include "search/flaky/stored.h"

@@ -1,7 +1,7 @@
 #include "search/flaky/suite.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/remove_tree.h"
 #include "run/result.h"
 #include "run/result/symptom/symptom.h"

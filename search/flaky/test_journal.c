@@ -1,6 +1,6 @@
 #include "search/flaky/test_journal.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "search/flaky/stored.h"
 #include "run/config/json_text.h"
 #include "search/flaky/suite_report.h"

@@ -1,7 +1,7 @@
 #include "search/hunt/find.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "run/config/json_text.h"
 #include "engine/pack/folder.h"

@@ -1,6 +1,6 @@
 #include "search/hunt/find_sites.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/strvec.h"
 #include "fsfaults/selector.h"

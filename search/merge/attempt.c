@@ -1,7 +1,7 @@
 #include "search/merge/attempt.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "engine/shard/header.h"
 #include "engine/shard/journal.h"

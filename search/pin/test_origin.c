@@ -1,6 +1,6 @@
 #include "search/pin/test_origin.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "run/result/symptom/symptom.h"
 

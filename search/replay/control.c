@@ -1,7 +1,7 @@
 #include "search/replay/control.h"
 
 #include "base/duration.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/report/text/status_line.h"

@@ -1,6 +1,6 @@
 #include "search/replay/replay.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/engine.h"

@@ -1,7 +1,7 @@
 /* The sentences about an operation that a power loss took. */
 #include "search/shrink/losses.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "binary/code/stack.h"
 
 #include <inttypes.h>

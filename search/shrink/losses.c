@@ -1,6 +1,6 @@
 #include "search/shrink/losses.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "fsfaults/crash.h"
 #include "fsfaults/selector.h"

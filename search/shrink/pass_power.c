@@ -1,6 +1,6 @@
 /* Shrinks what each power loss takes to the fewest operations that matter, with the setting lose=. */
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "search/shrink/losses.h"
 #include "search/shrink/shrink.h"

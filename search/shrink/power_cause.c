@@ -1,5 +1,5 @@
 /* Explains the power losses of the smallest run: names the missing sync, proves it, and tries the file systems. */
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "fsfaults/crash.h"

@@ -2,7 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
-#include "base/prefix.h"
+#include "base/parse/prefix.h"
 #include "base/rng.h"
 #include "engine/report/recorded_failure.h"
 #include "engine/report/text/status_line.h"

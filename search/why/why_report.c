@@ -1,5 +1,5 @@
 /* The result of simrun why as JSON and as text. */
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "search/why/why.h"

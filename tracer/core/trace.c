@@ -1,7 +1,7 @@
 /* The trace, one JSON object per line, and the record of a window of calls for the search of a difference. */
 #include "tracer/core/trace.h"
 
-#include "base/prefix.h"
+#include "base/parse/prefix.h"
 #include "kernel/abi/used_args.h"
 #include "base/mem.h"
 #include "netsim/link.h"

@@ -1,9 +1,9 @@
 #include "engine/report/page/recording.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "base/prefix.h"
+#include "base/parse/prefix.h"
 #include "run/result/cause.h"
 #include "engine/report/page/run_page.h"
 #include "run/result/message.h"

@@ -1,7 +1,7 @@
 #include "engine/report/summary/summary.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "engine/report/report_cause.h"
 #include "engine/trial/worker.h"

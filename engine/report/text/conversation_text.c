@@ -1,6 +1,6 @@
 #include "engine/report/text/conversation_text.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/strvec.h"

@@ -1,6 +1,6 @@
 #include "engine/report/text/output_excerpt.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "run/result/conversation/conversation.h"

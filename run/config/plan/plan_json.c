@@ -1,5 +1,5 @@
 /* A plan as JSON: plan.json, the supervisor's result, and the parts that run.json and pin files share with them. */
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "kernel/abi/syscalls.h"
 #include "base/mem.h"
 #include "base/text.h"

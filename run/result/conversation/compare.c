@@ -1,7 +1,7 @@
 #include "run/result/conversation/compare.h"
 
 #include "base/duration.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/line_template.h"
 #include "base/map.h"
 #include "base/mem.h"

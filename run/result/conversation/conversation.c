@@ -1,6 +1,6 @@
 #include "run/result/conversation/conversation.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "run/result/message.h"
 #include "run/result/trace/lines.h"

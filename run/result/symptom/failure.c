@@ -1,8 +1,8 @@
 #include "run/result/symptom/failure.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
-#include "base/prefix.h"
+#include "base/parse/prefix.h"
 #include "run/result/trace/lines.h"
 #include "run/result.h"
 #include "run/result/symptom/printed.h"

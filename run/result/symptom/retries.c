@@ -1,6 +1,6 @@
 #include "run/result/symptom/retries.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "run/observed.h"

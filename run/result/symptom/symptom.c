@@ -1,6 +1,6 @@
 #include "run/result/symptom/symptom.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "run/config/json_text.h"

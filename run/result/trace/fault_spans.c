@@ -3,7 +3,7 @@
 #include "base/array.h"
 #include "base/map.h"
 #include "base/mem.h"
-#include "base/prefix.h"
+#include "base/parse/prefix.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 #include "search/flaky/results/progress.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "run/result/symptom/printed.h"
 #include "search/flaky/runners/runner.h"

@@ -1,7 +1,7 @@
 #include "search/flaky/results/test_results.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/whole_file.h"

@@ -1,7 +1,7 @@
 #include "search/flaky/runners/listing.h"
 
 #include "base/array.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/whole_file.h"

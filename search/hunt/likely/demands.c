@@ -1,6 +1,6 @@
 #include "search/hunt/likely/demands.h"
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"

@@ -1,7 +1,7 @@
 #include "search/hunt/likely/likelihood.h"
 
 #include "base/duration.h"
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "run/result.h"
 #include "run/result/symptom/symptom.h"

@@ -1,5 +1,5 @@
 /* The commands of units, and the results that are read from their output and from JUnit XML. */
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "base/mem.h"
 #include "run/result/symptom/retries.h"
 #include "run/spool.h"

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include <string.h>
 
-#include "base/json_get.h"
+#include "base/parse/json_get.h"
 #include "run/result/conversation/compare.h"
 
 /* One event a second, separated by commas: a request, <a reply, ! the fault, ? omitted events, or . for none. @ begins

@@ -1,6 +1,6 @@
 /* Members of JSON objects. A member that is absent or has another type is "", 0 or false; the object may be NULL. */
-#ifndef BASE_JSON_GET_H
-#define BASE_JSON_GET_H
+#ifndef BASE_PARSE_JSON_GET_H
+#define BASE_PARSE_JSON_GET_H
 
 #include <jansson.h>
 #include <stdbool.h>

@@ -1,6 +1,6 @@
 /* The beginnings of strings. */
-#ifndef BASE_PREFIX_H
-#define BASE_PREFIX_H
+#ifndef BASE_PARSE_PREFIX_H
+#define BASE_PARSE_PREFIX_H
 
 #include <string.h>
 
