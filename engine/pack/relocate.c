@@ -115,6 +115,14 @@ static void note_processor_model(const struct inputs *in, struct buf *notes)
 	buf_clear(&now);
 }
 
+static void note_sandbox(enum sandbox_kind recorded, struct buf *notes)
+{
+	if (recorded != sandbox_in_use())
+		buf_adds(notes, recorded == SANDBOX_PLAIN
+					? "the run was made in the plain sandbox; this one has namespaces\n"
+					: "the run was made with namespaces; this is the plain sandbox\n");
+}
+
 /* Keeps what is known to be as recorded. The sandbox takes everything else from the host when a guest asks for it. */
 static bool is_unchanged(struct input *f, void *ctx)
 {
@@ -185,13 +193,12 @@ static void use_mirror(struct stored_run *r, struct run_options *o, struct buf *
 }
 
 /* The plain sandbox does not show the host's mounts. */
-static bool sandbox_differs(const struct inputs *in, const struct run_config *recorded)
+static bool sandbox_differs(const struct inputs *in, const struct run_config *cfg, enum sandbox_kind recorded)
 {
-	return recorded->sandbox != sandbox_in_use() ||
-	       (recorded->sandbox != SANDBOX_PLAIN && mounts_differ(in, recorded));
+	return recorded != sandbox_in_use() || (recorded != SANDBOX_PLAIN && mounts_differ(in, cfg));
 }
 
-static bool needs_mirror(const struct stored_run *r, const struct run_options *o)
+static bool needs_mirror(const struct stored_run *r, const struct run_options *o, const struct rundir_record *rec)
 {
 	const struct inputs *in = &r->inputs;
 	const struct auxv_layout auxv = auxv_layout_of_host();
@@ -199,8 +206,9 @@ static bool needs_mirror(const struct stored_run *r, const struct run_options *o
 	if (r->restored || in->archive || in->of_mirror || is_moved(in) || is_other_user(in))
 		return true;
 	/* With changed contents the hash is lost anyway, and the host's tree has the right paths and user. */
-	return !shows_changes(r, o) && (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()) ||
-					auxv_layouts_differ(&in->auxv, &auxv) || sandbox_differs(in, &o->cfg));
+	return !shows_changes(r, o) &&
+	       (in->drifted || cpu_features_differ(&in->cpu, cpu_of_host()) || auxv_layouts_differ(&in->auxv, &auxv) ||
+		sandbox_differs(in, &o->cfg, rec->sandbox));
 }
 
 /* A user's model is native code that runs in simrun's own processes, where no sandbox confines it. */
@@ -255,7 +263,7 @@ static int present_files(struct stored_run *r, struct run_options *o, const stru
 
 	if (restore_if_wanted(r, o, notes, e) < 0)
 		return -1;
-	if (!needs_mirror(r, o)) {
+	if (!needs_mirror(r, o, rec)) {
 		r->state.as_recorded = !r->inputs.changes.n;
 		return 0;
 	}
@@ -290,11 +298,12 @@ int relocate(struct stored_run *r, struct run_options *o, const struct rundir_re
 		return err_set(e, errno, "the run was made in %s", in->directory);
 	buf_add(notes, r->notes.data, r->notes.len);
 	note_machine(in, &r->state.machine);
-	if (sandbox_layout_for(o->cfg.layout) != o->cfg.layout)
+	if (sandbox_layout_for(rec->layout) != rec->layout)
 		buf_adds(&r->state.machine,
 			 "this host cannot give guests the recorded addresses, so the hash may differ\n");
 	buf_add(notes, r->state.machine.data, r->state.machine.len);
 	note_processor_model(in, &r->state.machine);
+	note_sandbox(rec->sandbox, &r->state.machine);
 	if (in->incomplete)
 		buf_adds(notes, "the run used too many paths for " INPUTS_FILE "; the rest are this machine's\n");
 	return present_files(r, o, rec, notes, e);

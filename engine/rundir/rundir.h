@@ -51,6 +51,8 @@ struct rundir_record {
 	struct strvec binaries; /* "path digest" */
 	struct sites sites;
 	struct causes causes; /* of a shrunk run */
+	enum sandbox_kind sandbox;  /* as recorded: the engine replaces these two in cfg with this host's */
+	enum address_layout layout;
 	json_t *header;    /* run.json, which cfg points into */
 };
 /* The folder that a word of the command line means: "seed-7" and "7" are of the present directory. Heap. */

@@ -245,6 +245,8 @@ int rundir_load_header(json_t *j, struct run_options *o, struct rundir_record *r
 		return -1;
 	if (config_from_json(&o->cfg, json_object_get(j, "config"), o->given, &storage, e) < 0)
 		return err_wrap(e, "run.json");
+	rec->sandbox = o->cfg.sandbox;
+	rec->layout = o->cfg.layout;
 	rec->version = xstrdup(json_string_value(json_object_get(j, "version")));
 	rec->directory = xstrdup(json_string_value(json_object_get(j, "directory")));
 	if (!rec->argv.n && !scenario_runs(&o->scenario))

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The plain sandbox, in throwaway containers (container.sh).
 #
-#   tests/host/plain/run.sh [PART...]     default: guard root user pod memory replays
+#   tests/host/plain/run.sh [PART...]     default: guard root user pod memory replays directories
 #
 # For soak: "operations" tries many more seeds, "guests" runs all guest programs, "sanitizers" programs with
 # sanitizers, and "readme" the README's two commands.
@@ -103,6 +103,24 @@ part_replays() {
 	done
 }
 
+# A run directory has no copies of its files, unlike an archive.
+part_directories() {
+	local pair from to
+	mkdir "$work/directories" && cd "$work/directories" && echo old >data || exit 1
+	for pair in namespaces:plain plain:namespaces; do
+		from=${pair%:*} to=${pair#*:}
+		exits 1 "a run in the sandbox $from" simrun -sandbox "$from" -fault pause:node=db,at=1s,for=1s \
+			sh -c 'SIMRUN_NODE=db sleep 2; echo new >>data; ls -lin data /etc/hosts; simrun fail planted'
+		answers 1 "its directory replays in $to" '^the same run as recorded$' simrun replay -sandbox "$to" seed-1
+		answers 0 "why explains it in $to" 'planted' simrun why -j 1 -sandbox "$to" -samples 1 -moments 1 seed-1
+	done
+	exits 1 'a run that shows an address' simrun -sandbox namespaces sh -c 'grep -m 1 libc /proc/self/maps; exit 1'
+	answers 3 'its replay in a container has other addresses' 'the same failure as recorded' \
+		"$container" simrun replay seed-1
+	says 'the report names them' 'cannot give guests the recorded addresses'
+	says 'and the sandbox' 'the run was made with namespaces; this is the plain sandbox'
+}
+
 part_operations() {
 	relay root -no-landlock env SEEDS=25 "${inside[@]}" operations
 	relay user -user env SEEDS=25 "${inside[@]}" operations
@@ -119,7 +137,7 @@ part_readme() {
 		PATH="${PATH#"$work/bin:"}" bash -c "$(tools/readme_command.sh 1) && $(tools/readme_command.sh 2)"
 }
 
-[ $# != 0 ] || set -- guard root user pod memory replays
+[ $# != 0 ] || set -- guard root user pod memory replays directories
 for part; do
 	"part_$part"
 done
