@@ -13,6 +13,7 @@
 #include "engine/shard/journal.h"
 #include "engine/rundir/rundir.h"
 #include "engine/snapshots/pool.h"
+#include "run/result/full_disk.h"
 #include "run/sandbox.h"
 
 #include <signal.h>
@@ -334,6 +335,9 @@ static void run_ended(struct job *job)
 
 	r->running--;
 	if (job->is_copy) {
+		release(r, job);
+	} else if (full_disk_ended(&job->trial.res)) {
+		err_set(&r->en->e, 0, "%s", job->trial.res.message);
 		release(r, job);
 	} else if (restart_prepare(r->en, r->source, job)) {
 		start(r, job);

@@ -175,8 +175,10 @@ static struct verdict perform(struct sim *s, struct call *c)
 		v = c->row && c->row->cls == CLS_NATIVE ? mem_native(c) : refused(s, c);
 	if (v.value < 0 && s->branching)
 		branch_call_failed(c, v.value);
-	if (v.value == -ENOSPC)
-		limits_no_space(s, errno);
+	if (v.value == -ENOSPC || (v.value == -EDQUOT && errno == EDQUOT))
+		limits_no_space(s, errno == EDQUOT ? ENOSPC : errno);
+	else if (v.value == -EFAULT)
+		limits_bad_address(s);
 	if (v.value < 0 && (warning = plain_take_warning()))
 		sim_warn(s, "%s", warning);
 	return v;

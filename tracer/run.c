@@ -27,7 +27,9 @@
 #include "tracer/hooks/hooks.h"
 #include "tracer/watchpoints/jit.h"
 #include "tracer/gdb/gdb.h"
+#include "run/result/full_disk.h"
 #include "tracer/limits/enforce.h"
+#include "tracer/sandbox/plain/scratch.h"
 #include "tracer/limits/resident.h"
 #include "tracer/dispatch.h"
 #include "tracer/loop.h"
@@ -522,6 +524,8 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 			rc = exec_command(s, sim_loop, e);
 		files_dump_cores(s);
 	}
+	if (rc && scratch_ran_out())
+		full_disk_mark(res);
 	struct plan applied;
 	fault_applied_plan(s, &applied);
 	kill_all(s);

@@ -159,6 +159,7 @@ static void conclude_check(struct lane *lane)
 
 	if (last->cls == CLASS_HARNESS) {
 		first->cls = CLASS_HARNESS;
+		first->limit = last->limit; /* see full_disk.h */
 		snprintf(first->message, sizeof first->message, "in run %d of the check: %.400s", lane->phase + 1,
 			 last->message);
 		return;

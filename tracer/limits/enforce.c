@@ -1,6 +1,7 @@
 #include "tracer/limits/enforce.h"
 
 #include "base/mem.h"
+#include "tracer/core/gmem.h"
 #include "tracer/core/proc_file.h"
 #include "tracer/limits/memory_use.h"
 #include "tracer/sandbox/plain/scratch.h"
@@ -152,6 +153,21 @@ void limits_no_space(struct sim *s, int host_errno)
 	/* The simulated kernel has reasons of its own for ENOSPC, such as /dev/full. */
 	if (s->cfg->limits.max[LIMIT_FILES] && (host_errno == ENOSPC || view_full()))
 		exceeded(s, LIMIT_FILES, running_node(s));
+}
+
+void limits_bad_address(struct sim *s)
+{
+	if (view_is_plain() && s->files_shared && scratch_is_full())
+		report_full_disk(s);
+}
+
+/* Another run may have freed space since. But a page that can be read is within its file, so only the disk was lacking.
+ */
+bool limits_bus_error(struct sim *s, pid_t tid, uint64_t address)
+{
+	char byte;
+
+	return view_is_plain() && (scratch_is_full() || !gm_read_raw(tid, &byte, address, 1)) && report_full_disk(s);
 }
 
 void limits_end(struct sim *s)

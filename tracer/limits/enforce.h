@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 struct node;
 struct sim;
@@ -19,6 +20,10 @@ void limits_check_files(struct sim *s, int64_t now_ms);
 bool limits_allow_output(struct sim *s, const struct node *node, const void *data, uint64_t bytes);
 /* A handler returned ENOSPC; `host_errno` is what the host's last failed syscall reported. */
 void limits_no_space(struct sim *s, int host_errno);
+/* A handler returned EFAULT, or a thread got SIGBUS. A mapped file on a full disk causes both. True if the run has
+ * ended. */
+void limits_bad_address(struct sim *s);
+bool limits_bus_error(struct sim *s, pid_t tid, uint64_t address);
 /* A guest may fail on a full sandbox without ever seeing ENOSPC: by a short write, or by SIGBUS. */
 void limits_end(struct sim *s);
 

@@ -7,6 +7,7 @@
 #include "tracer/debug/report.h"
 #include "tracer/debug/thread_stack.h"
 #include "tracer/gdb/gdb.h"
+#include "tracer/limits/enforce.h"
 #include "tracer/patch/hwrand.h"
 #include "tracer/patch/pause.h"
 #include "tracer/core/ptrace.h"
@@ -113,6 +114,8 @@ void guest_fault(struct sim *s, struct task *t, int sig)
 		return;
 	}
 	count_unmask(s, t);
+	if (sig == SIGBUS && si.si_code == BUS_ADRERR && limits_bus_error(s, t->tid, (uintptr_t)si.si_addr))
+		return;
 	if (to_handler(s, t, sig))
 		return;
 	guest_crashed(s, t, sig, (uintptr_t)si.si_addr);

@@ -174,6 +174,19 @@ part_disk() {
 		env TMPDIR=/small simrun sh -c 'head -c 9000000 /dev/zero >big'
 	equal "the sweep has spared a mount and another user's directory" \
 		"$(said /small && cat /small/.simrun-scratch-*/sub/file | xargs)" 'kept kept'
+	local how
+	cc -o fill "$top/tests/host/plain/fill.c"
+	for how in store read; do
+		answers 125 "nor is it if a mapping meets it, and the space is freed: $how" '/small has no space left' \
+			env TMPDIR=/small simrun ./fill "$how"
+	done
+	answers 1 "a store beyond a file's end is the program's failure" SIGBUS env TMPDIR=/small simrun ./fill beyond
+	rm -rf .simrun
+	answers 125 'a full disk ends a hunt' '^simrun: /small has no space left' env TMPDIR=/small simrun hunt -j 1 -runs 6 \
+		-faults crash:downtime=1ms -junit junit.xml sh -c 'SIMRUN_NODE=a sh -c "[ ! -e up ] || yes >big; : >up; sleep 99" & sleep 20'
+	silent 'it is no find' '^(failure|reproduce:|ERROR|FAIL) '
+	silent 'nor a failure in JUnit' '<failure' junit.xml
+	equal 'and leaves no run directory' "$(find . -name run.json | wc -l)" 0
 	answers 125 'a limit on addresses is refused' 'remove the limit of ulimit -v' prlimit --as=4000000000 simrun true
 	answers 1 'the limit on files holds' 'limit of 4.* of files' simrun -max-files 4M sh -c 'head -c 9000000 /dev/zero >big'
 }

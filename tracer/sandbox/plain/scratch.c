@@ -34,6 +34,7 @@ static struct {
 	char path[PATH_MAX];
 	pid_t command, janitor;
 	int lifeline;
+	bool ran_out;
 } scratch;
 
 /* ---- removing ---- */
@@ -165,13 +166,20 @@ bool scratch_is_full(void)
 	const unsigned slack_blocks = 16;
 	struct statfs fs;
 
-	return !statfs(scratch.path, &fs) && fs.f_blocks && fs.f_bavail <= slack_blocks &&
+	return !statfs(scratch.path, &fs) &&
+	       ((fs.f_blocks && fs.f_bavail <= slack_blocks) || (fs.f_files && !fs.f_ffree)) &&
 	       !can_allocate((slack_blocks + 1) * fs.f_bsize);
+}
+
+bool scratch_ran_out(void)
+{
+	return scratch.ran_out;
 }
 
 int scratch_error(struct err *e, int error)
 {
-	if (error == ENOSPC || error == EDQUOT)
+	scratch.ran_out = error == ENOSPC || error == EDQUOT;
+	if (scratch.ran_out)
 		return err_set(e, 0, "%.200s has no space left for the run's files; free some, or set TMPDIR",
 			       scratch_parent());
 	return err_set(e, error, "cannot create the run's files in %.200s", scratch_parent());

@@ -23,5 +23,7 @@ int scratch_for_run(void);
 bool scratch_is_full(void);
 /* The message for a failure with this errno. Returns -1. */
 int scratch_error(struct err *e, int error);
+/* True if this process has made that message for a lack of space. */
+bool scratch_ran_out(void);
 
 #endif
