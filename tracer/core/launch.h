@@ -9,6 +9,7 @@
 struct file;
 struct listener_tree;
 struct sim;
+struct start;
 
 /*
  * A descriptor that a program was started with. Of a file the launch holds a reference. Of anything whose last close somebody
@@ -40,6 +41,7 @@ struct launch {
 	bool resolves_names;        /* these two: tracer/fault/fault_address.c */
 	uint64_t read_addresses;    /* bit n: a file that it has opened has the address of machine number n */
 	struct listener_tree *tree; /* auto_node.h; NULL: it has no socket that could listen */
+	struct start *start;        /* start_order.h; may be NULL */
 };
 
 struct launch *launch_new(const char *path, const char *cwd, char **argv, char **envp); /* copies; one reference */

@@ -11,6 +11,7 @@
 struct fault;
 struct fdtab;
 struct proc;
+struct start_order;
 struct strvec;
 
 /* How a node's tree hangs in the simulation: node->host. */
@@ -28,6 +29,7 @@ struct nodehost {
 	int listener;       /* pid of the process that made it a node by listening; 0: it was named */
 	struct listener_tree *tree;  /* auto_node.h; NULL: it was named */
 	struct listener_tree *trees; /* of the driver: all of the run, as a list */
+	struct start_order *start_order; /* of the driver; may be NULL */
 	bool runs_workload; /* the clients of `simrun workload` are its processes */
 	bool exempt;        /* faults leave it alone, */
 	const struct strvec *unlike; /* but for these kinds, of which it is the other way round; NULL: none */

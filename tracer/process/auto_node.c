@@ -43,6 +43,7 @@ struct listener_tree {
 	int listener;          /* pid of the process that listened last */
 	bool listens;
 	bool took_input;  /* a restart would lose what it has read */
+	bool has_nodes;   /* it has started named nodes, and a restart would start them twice */
 	bool fixed;       /* it has listened on an address of its own choice */
 	bool own_client;  /* it has connected to a fixed or published address of its own */
 	bool spared;      /* a fault has skipped it as a test */
@@ -175,6 +176,14 @@ void auto_node_bound(struct sim *s, struct proc *p, const struct sock *sock)
 		note_address(t, sock);
 }
 
+void auto_node_starts_node(struct sim *s, struct proc *p)
+{
+	struct listener_tree *t = is_refined(s) && p->parent ? tree_for(s, p->parent) : NULL;
+
+	if (t)
+		t->has_nodes = true;
+}
+
 static bool has_taken_input(struct sim *s, struct proc *p)
 {
 	return proc_host(node_root_of(s, p))->launch->took_input;
@@ -298,7 +307,7 @@ bool auto_node_is_spared(struct sim *s, const struct node *n, bool restarts)
 	if (!t)
 		return false;
 	if (!is_test(s, t))
-		return restarts && t->took_input;
+		return restarts && (t->took_input || t->has_nodes);
 	t->spared = true;
 	return true;
 }
@@ -307,7 +316,7 @@ bool auto_node_may_be_spared(const struct node *n)
 {
 	const struct listener_tree *t = node_host(n)->tree;
 
-	return t && ((t->own_client && !t->has_clients) || t->took_input);
+	return t && ((t->own_client && !t->has_clients) || t->took_input || t->has_nodes);
 }
 
 /* ---- reads and writes ---- */
@@ -418,6 +427,8 @@ static const char *why_left_out(const struct listener_tree *t, bool asked)
 {
 	if (t->node && t->took_input)
 		return "is never restarted: it has read input that a restart would lose";
+	if (t->node && t->has_nodes)
+		return "is never restarted: it has started other nodes";
 	if (!asked || !t->listens || t->has_clients)
 		return NULL;
 	if (t->node)
@@ -437,9 +448,9 @@ void auto_node_warnings(const struct sim *s, struct buf *warnings)
 
 		if (!why)
 			continue;
-		line = xasprintf(
-			"%s listens but %s; to inject all faults, set SIMRUN_NODE or use -auto-nodes listeners\n",
-			t->program, why);
+		line = xasprintf("%s listens but %s%s\n", t->program, why,
+				 t->has_nodes ? ""
+					      : "; to inject all faults, set SIMRUN_NODE or use -auto-nodes listeners");
 		if (!warnings->len || !memmem(warnings->data, warnings->len, line, strlen(line)))
 			buf_adds(warnings, line);
 		free(line);

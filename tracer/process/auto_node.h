@@ -25,6 +25,8 @@ struct sock;
 void auto_node_bound(struct sim *s, struct proc *p, const struct sock *sock);
 void auto_node_listens(struct sim *s, struct proc *p, const struct sock *sock);
 void auto_node_connects(struct sim *s, struct proc *p, const struct netaddr *to);
+/* Process p is about to become a named node. */
+void auto_node_starts_node(struct sim *s, struct proc *p);
 /* A syscall has completed with a positive result. */
 void auto_node_after_call(struct call *c, int64_t result);
 /* Whether faults that name no node skip this one. `restarts`: the fault would restart it. */

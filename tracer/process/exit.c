@@ -13,6 +13,7 @@
 #include "tracer/process/futex_exit.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"
+#include "tracer/process/start_order.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/task_life.h"
 #include "tracer/vfs/mapped_times.h"
@@ -154,6 +155,7 @@ static void proc_finish(struct sim *s, struct proc *p)
 	}
 	s->hooks->proc_ended(s, p);
 	mapped_times_proc_ended(s, p);
+	start_order_ended(s, p);
 	p->host = NULL;
 	node_proc_ended(s, p);
 	proc_ended(&s->kern, p); /* may free it */

@@ -4,6 +4,7 @@
 #include "base/duration.h"
 #include "run/result/evidence.h"
 #include "run/result/symptom/printed.h"
+#include "run/behaviour.h"
 #include "run/exit_codes.h"
 #include "run/observed.h"
 #include "tracer/core/trace.h"
@@ -15,6 +16,7 @@
 #include "tracer/process/last_words.h"
 #include "tracer/process/node_setup.h"
 #include "tracer/process/spawn.h"
+#include "tracer/process/start_order.h"
 #include "tracer/process/visit.h"
 #include "tracer/roots/container.h"
 #include "tracer/sandbox/view.h"
@@ -108,11 +110,14 @@ static struct node *named_node(struct sim *s, const char *name)
 	return node_new(s, other);
 }
 
-static void adopt_tree(struct proc *p, struct node *n)
+static void adopt_tree(struct sim *s, struct proc *p, struct node *n)
 {
+	const struct node *before = sim_node_of(s, p);
+
 	p->node = n;
 	list_each(c, &p->children, struct proc, sibling)
-		adopt_tree(c, n);
+		if (sim_node_of(s, c) == before || !run_has(s->cfg, BEHAVIOUR_NODES_START_NODES))
+			adopt_tree(s, c, n);
 }
 
 /* A shell or an interpreter is told from others by its script. For `sh -c TEXT`, the text's first word is taken. */
@@ -173,10 +178,20 @@ static void become_node(struct sim *s, struct node *n, struct proc *root, struct
 	take_restart_policy(s, n, l);
 	hosts_node(s, n, launch_env(l, "SIMRUN_IP"));
 	node_setup_from_launch(s, n);
-	adopt_tree(root, n);
+	adopt_tree(s, root, n);
 	s->hooks->node_new(s, n);
 	sim_event(s, root, "node %s is up, incarnation %u", n->name, n->incarnation + 1);
 	s->hooks->node_up(s, n);
+}
+
+bool node_may_start(struct sim *s, const struct proc *p)
+{
+	const struct node *n = sim_node_of(s, p);
+	const struct nodehost *h = node_host(n);
+
+	if (!n->index)
+		return p != s->driver;
+	return run_has(s->cfg, BEHAVIOUR_NODES_START_NODES) && h->listener && p != h->root && !is_visitor(p);
 }
 
 void node_on_exec(struct sim *s, struct proc *p, const struct launch *before)
@@ -184,16 +199,19 @@ void node_on_exec(struct sim *s, struct proc *p, const struct launch *before)
 	struct launch *l = proc_host(p)->launch;
 	const char *name = launch_env(l, "SIMRUN_NODE");
 	struct node *now = sim_node_of(s, p);
-
-	bool named = name && *name && p != s->driver && !now->index;
+	const bool named = name && *name && node_may_start(s, p);
 
 	last_words_exec(s, p);
 	l->first_own_file = s->kern.next_file_id;
 	l->tree = before ? before->tree : NULL;
 	if (named || (before && before->driver && !now->index))
 		save_files(l, p->fds);
-	if (!named)
+	if (!named) {
+		start_order_exec(s, p, before);
 		return;
+	}
+	if (run_has(s->cfg, BEHAVIOUR_NODES_START_NODES))
+		auto_node_starts_node(s, p);
 	become_node(s, named_node(s, name), p, l);
 }
 
@@ -219,13 +237,13 @@ struct proc *node_root_of(struct sim *s, struct proc *p)
 	return root;
 }
 
-static void name_after_program(struct sim *s, const struct launch *l, char *name, size_t n)
+static void name_after_program(struct sim *s, struct proc *root, char *name, size_t n)
 {
-	const char *base = launch_program(l), *dash;
+	const char *base = launch_program(proc_host(root)->launch), *dash;
 
 	/* server1, but python3-1: "python31" would be read as a version. */
 	dash = *base && isdigit((unsigned char)base[strlen(base) - 1]) ? "-" : "";
-	for (unsigned i = 1;; i++) {
+	for (unsigned i = start_order_take_number(s, root);; i++) {
 		snprintf(name, n, "%.50s%s%u", base, dash, i);
 		if (!node_find(s, name))
 			return;
@@ -260,7 +278,7 @@ void sim_listens(struct sim *s, struct proc *p)
 	root = node_root_of(s, p);
 	if (!root)
 		return;
-	name_after_program(s, proc_host(root)->launch, name, sizeof name);
+	name_after_program(s, root, name, sizeof name);
 	n = node_new(s, name);
 	/* It has been running under another name, which it may have written down. */
 	n->hostname = sim_node_of(s, root)->hostname;

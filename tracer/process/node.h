@@ -16,6 +16,8 @@ struct node *node_new(struct sim *s, const char *name);
 struct node *node_find(struct sim *s, const char *name); /* or NULL */
 /* The topmost program below the driver that p is or descends from; NULL: p is the driver or a fork of it. */
 struct proc *node_root_of(struct sim *s, struct proc *p);
+/* Whether p would become a node of its own by executing a program with SIMRUN_NODE. */
+bool node_may_start(struct sim *s, const struct proc *p);
 /* The process has called exec with success; its hostproc.launch is set, `before` is what it was. */
 void node_on_exec(struct sim *s, struct proc *p, const struct launch *before);
 /* The process is about to end for the simulated kernel. */

@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "binary/simrun_note.h"
 #include "kernel/wall.h"
+#include "run/behaviour.h"
 #include "run/result/evidence.h"
 #include "run/result/message.h"
 #include "sdk/c/simrun_wire.h"
@@ -251,6 +252,18 @@ static void reject_workload(struct sim *s, const char *complaint)
 	sim_verdict(s, CLASS_HARNESS, "simrun workload:%.*s", (int)strcspn(reason, "\n"), reason);
 }
 
+/* The program would run as a part of the caller's node, without its name, address and settings. */
+static void check_nested_start(struct sim *s, const struct proc *p, const char *name)
+{
+	const struct node *n = sim_node_of(s, p);
+
+	if (n->index && strcmp(n->name, name) != 0 && !node_may_start(s, p) &&
+	    run_has(s->cfg, BEHAVIOUR_NODES_START_NODES))
+		sim_verdict(s, CLASS_HARNESS,
+			    "simrun start %s: node %s cannot start another node; start it from the script", name,
+			    n->name);
+}
+
 /* The script meant to fail, so all its words become the message. */
 static void fail_with_words(struct tool *t, char *const *words)
 {
@@ -297,6 +310,8 @@ static bool step(struct call *c, struct mailbox *m, int64_t result)
 		reject_workload(c->sim, err);
 	else if (t.status == STATUS_USAGE)
 		warn_of_malformed_check(c->sim->res, l->argv[1], err);
+	if (t.action == TOOL_EXEC && t.root.node)
+		check_nested_start(c->sim, c->proc, t.root.node);
 	if (t.status != STATUS_PASS)
 		stage_start_failed(c->sim, c->proc, t.root.node);
 	*m = (struct mailbox){.state = t.state, .status = (uint64_t)t.status};

@@ -2,6 +2,7 @@
 # Test runners under simrun with no options.
 #
 #   run.sh                  environment defaults, ETXTBSY and the node rule
+#   run.sh names            the names of guessed nodes, and nodes that start nodes
 #   run.sh long [NAME...]   go, pytest, maven, cargo and npm: 20 seeds each, but 2 of maven
 #   run.sh soak [NAME...]   the same with 20 seeds of maven
 #   run.sh hunt [NAME...]   hunts from runners: pytest, go, cargo, ctest, node and action; also surefire, nextest, actionlint
@@ -39,6 +40,10 @@ quick)
 	. "$here/busy_text.bash"
 	# shellcheck source=tests/real/runners/node_rule.bash
 	. "$here/node_rule.bash"
+	;;
+names)
+	# shellcheck source=tests/real/runners/node_names.bash
+	. "$here/node_names.bash"
 	;;
 long | soak)
 	# shellcheck source=tests/real/runners/projects.bash

@@ -7,6 +7,7 @@
 #include "netsim/tcp/tcp.h"
 #include "tracer/observe/observe.h"
 #include "tracer/process/auto_node.h"
+#include "tracer/process/start_order.h"
 #include "tracer/core/sim.h"
 #include "tracer/process/last_words.h"
 #include "tracer/sandbox/node_root.h"
@@ -249,6 +250,8 @@ struct verdict sys_listen(struct call *c)
 
 	if (!s)
 		return v;
+	if (start_order_waits(c))
+		return PAUSE();
 	rc = s->ops->listen ? s->ops->listen(s, (int)c->arg[1]) : -EOPNOTSUPP;
 	if (rc)
 		return REPLY(rc);
