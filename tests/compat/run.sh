@@ -7,7 +7,7 @@
 #   run.sh formatN PART...  only these parts; the end of this file has those of each release
 #
 # Each find is replayed, also from its archive, and its pin file is retested. The other commands get only the first
-# find and the first of finds.bash, and the two most expensive finds are left out, unless EVERY_FIND is set.
+# find and the first of some parts, and the two most expensive finds are left out, unless EVERY_FIND is set.
 # shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -85,6 +85,7 @@ if [[ ${1-} = format* ]]; then
 	((format < 2)) || parts+=(searches clients)
 	((format < 3)) || parts+=(scenarios threads flaky)
 	((format < 4)) || parts+=(finds inputs)
+	((format < 5)) || parts+=(answers sandboxes pins)
 	parts+=(schemas)
 fi
 if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/releases.tsv"); then
