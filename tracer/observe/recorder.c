@@ -168,7 +168,6 @@ static void note_arrival(struct sim *s, uint64_t id)
 
 static void take_datagram(struct sim *s, const struct capture_traffic *t)
 {
-	struct decoder decoder = {0};
 	struct buf text = {0};
 	uint64_t *id = map_del(&s->recorder->datagrams, t->key);
 
@@ -179,8 +178,7 @@ static void take_datagram(struct sim *s, const struct capture_traffic *t)
 	}
 	if (!id) {
 		buf_adds(&text, t->len ? "UDP " : "UDP (0 bytes)");
-		decoder_feed(&decoder, 1, t->data, t->len, &text); /* a server's first bytes select no protocol */
-		decoder_clear(&decoder);
+		decoder_datagram(t->data, t->len, &text);
 		id = xnew(uint64_t);
 		*id = add_traffic(s, t, TALK_DATA, text.data)->id;
 		event_of(s->recorder, *id)->source = source_of_write(s, t);
@@ -194,10 +192,12 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 	struct direction *d = &c->side[t->side];
 	struct talk_event *e = event_of(s->recorder, d->last[TALK_DATA]);
 	struct buf text = {0};
+	bool is_routine;
 
 	*buf_reserve(&text, 0) = 0; /* a write that completes no message has an empty text */
-	decoder_feed(&c->decoder, t->side, t->data, t->len, &text);
+	is_routine = decoder_feed(&c->decoder, t->side, t->data, t->len, &text);
 	if (e && e->id == s->recorder->last_id && sim_elapsed_ns(s) - e->time_ns < JOIN_NS && !(text.len && *e->text)) {
+		is_routine |= e->is_routine;
 		buf_adds(&text, e->text);
 		free(e->text);
 		e->text = text.data;
@@ -209,6 +209,7 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 		else
 			e->source = source_of_write(s, t);
 	}
+	e->is_routine = is_routine;
 	d->last[TALK_DATA] = e->id;
 	if (t->via != VIA_TCP)
 		return;

@@ -53,7 +53,7 @@ static struct talk_event *neighbour(struct conversation *c, const struct talk_ev
 {
 	for (size_t i = (size_t)(e - c->v + step); e->connection && i < c->n && c->v[i].kind != TALK_OMITTED;
 	     i += (size_t)step)
-		if (c->v[i].connection == e->connection)
+		if (c->v[i].connection == e->connection && !c->v[i].is_routine)
 			return &c->v[i];
 	return NULL;
 }
@@ -78,6 +78,8 @@ static bool is_routine(struct conversation *c, const struct talk_event *e)
 {
 	const struct talk_event *other;
 
+	if (e->is_routine)
+		return !is_late(e);
 	if (e->kind == TALK_CLOSE)
 		return (other = neighbour(c, e, -1)) &&
 		       (other->kind == TALK_CLOSE || (e->from_client && is_reply(other) && !is_late(other)));

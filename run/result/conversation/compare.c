@@ -123,7 +123,8 @@ static void read_side(struct comparison *c, struct side *s, const json_t *events
 			c->from_ns = MAX(c->from_ns, i->ns + 1);
 			map_clear(&latest);
 		}
-		if (!is_kind(e, "data") || !strcmp(json_text_at(e, "from"), json_text_at(e, "to")))
+		if (!is_kind(e, "data") || json_flag_at(e, "routine") ||
+		    !strcmp(json_text_at(e, "from"), json_text_at(e, "to")))
 			continue;
 		i->effect_ns = MAX(json_count_at(e, "arrived_ns"), json_count_at(e, "read_ns"));
 		i->receiver = hash_of(json_text_at(e, "to"), 0);
@@ -206,10 +207,18 @@ static void show(struct item *i, json_t *difference)
 /* The first error among the messages of a reply, or NULL. */
 static const char *error_in(const struct item *i)
 {
-	static const char *const forms[] = {
-		"-[A-Z][A-Z][A-Z]*", "HTTP/1.? [45]*", "ERR*",          "FATAL *",
-		"RST_STREAM *",      "SERVER_ERROR*",  "CLIENT_ERROR*", "{*\"error\":[{\"][!}\"]*",
-		"{\"errors\":[[]{*"};
+	static const char *const forms[] = {"HTTP/2 [45]*",
+					    "grpc-status [1-9]*",
+					    "GOAWAY *",
+					    "-[A-Z][A-Z][A-Z]*",
+					    "HTTP/1.? [45]*",
+					    "ERR*",
+					    "FATAL *",
+					    "RST_STREAM *",
+					    "SERVER_ERROR*",
+					    "CLIENT_ERROR*",
+					    "{*\"error\":[{\"][!}\"]*",
+					    "{\"errors\":[[]{*"};
 
 	for (const char *at = i->text; i->is_reply && at; at = strstr(at, "; ")) {
 		at += strspn(at, "; ");

@@ -98,6 +98,8 @@ void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf 
 		add_member(out, "source", e->source);
 		if (e->kind == TALK_DATA && !e->from_client)
 			buf_adds(out, ",\"reply\":true");
+		if (e->is_routine)
+			buf_adds(out, ",\"routine\":true");
 		if (talk_is_traffic(e))
 			add_delivery(e, end_ns, out);
 		buf_adds(out, e->in_excerpt ? "," EXCERPT_MEMBER "}\n" : "}\n");

@@ -54,6 +54,7 @@ struct talk_event {
 	uint64_t cut_after; /* a fault lets only so many of its bytes through; or 0 */
 	bool is_dropped;    /* a fault lets none through */
 	bool is_forged;     /* a fault has sent it, not the node */
+	bool is_routine;    /* it only keeps the protocol going, so it is neither a request nor a reply */
 	bool from_client;
 	bool awaits_read;  /* reads are observed only for TCP */
 	bool is_abandoned; /* its sender goes on, but never again begins a request with this word */

@@ -35,6 +35,26 @@ void decoder_end_message(struct decoder *d, struct decoder_stream *s)
 	s->mask = (struct mask){0};
 }
 
+void decoder_routine(struct decoder *d, const char *name)
+{
+	if (!d->routine.len || !strstr(d->routine.data, name))
+		buf_addf(&d->routine, "%s%s", d->routine.len ? ", " : "", name);
+}
+
+void decoder_report(const struct decoder *d, enum decoder_token token, const char *p, size_t n)
+{
+	if (d->on_token)
+		d->on_token(d->ctx, token, p, n);
+}
+
+size_t decoder_width(const char *p, size_t n, size_t of_text)
+{
+	for (size_t i = 0; i < MIN(n, of_text); i++)
+		if (iscntrl((unsigned char)p[i]) && !isspace((unsigned char)p[i]))
+			return BINARY_WIDTH;
+	return of_text;
+}
+
 static bool fits(char pattern, char c)
 {
 	return pattern == '.' ||
@@ -42,13 +62,11 @@ static bool fits(char pattern, char c)
 }
 
 /* Sets *certain to false if further bytes could still complete an opening. */
-static const struct protocol *recognise(const struct buf *first, bool *certain)
+static const struct protocol *recognise(const struct buf *first, bool is_greeting, bool *certain)
 {
-	const struct protocol *p = protocols;
-
 	*certain = true;
-	for (; p->openings; p++)
-		for (const char *at = p->openings; *at;) {
+	for (const struct protocol *const *p = protocols; *p; p++)
+		for (const char *at = is_greeting ? (*p)->greetings : (*p)->openings; at && *at;) {
 			const size_t n = strcspn(at, "|");
 			size_t same = 0;
 
@@ -56,12 +74,12 @@ static const struct protocol *recognise(const struct buf *first, bool *certain)
 				same++;
 			if (same == n) {
 				*certain = true;
-				return p;
+				return *p;
 			}
 			*certain &= same < first->len;
 			at += n + (at[n] == '|');
 		}
-	return p;
+	return &protocol_unknown;
 }
 
 static void read_tokens(struct decoder *d, struct decoder_stream *s)
@@ -109,7 +127,8 @@ static void choose_protocol(struct decoder *d, unsigned side, const char *data, 
 {
 	struct decoder_stream *client = &d->side[0];
 	bool certain;
-	const struct protocol *p = recognise(&client->pending, &certain);
+	const bool is_greeting = !client->pending.len;
+	const struct protocol *p = recognise(&d->side[is_greeting].pending, is_greeting, &certain);
 
 	if (certain || side)
 		client->protocol = d->side[1].protocol = p;
@@ -121,9 +140,10 @@ static void choose_protocol(struct decoder *d, unsigned side, const char *data, 
 	}
 }
 
-void decoder_feed(struct decoder *d, unsigned side, const char *data, size_t n, struct buf *out)
+bool decoder_feed(struct decoder *d, unsigned side, const char *data, size_t n, struct buf *out)
 {
 	struct decoder_stream *s = &d->side[side];
+	bool is_routine;
 
 	if (!data) {
 		d->side[0].protocol = d->side[1].protocol = &protocol_opaque;
@@ -134,8 +154,23 @@ void decoder_feed(struct decoder *d, unsigned side, const char *data, size_t n, 
 		if (s->protocol)
 			read_tokens(d, s);
 	}
+	is_routine = !d->text.len && d->routine.len;
+	if (is_routine)
+		buf_addf(&d->text, "(%s)", d->routine.data);
 	add_escaped(&d->text, out);
 	buf_clear(&d->text);
+	buf_clear(&d->routine);
+	return is_routine;
+}
+
+void decoder_datagram(const char *data, size_t n, struct buf *out)
+{
+	struct buf text = {0};
+
+	if (data)
+		mask_add(&(struct mask){0}, data, n, decoder_width(data, n, DECODED_MAX), &text);
+	add_escaped(&text, out);
+	buf_clear(&text);
 }
 
 void decoder_clear(struct decoder *d)
@@ -144,6 +179,8 @@ void decoder_clear(struct decoder *d)
 		buf_clear(&d->side[i].pending);
 		buf_clear(&d->side[i].message);
 	}
+	if (d->own)
+		d->free_own(d->own);
 	statements_clear(&d->statements);
 	*d = (struct decoder){0};
 }

@@ -92,3 +92,12 @@ void mask_add(struct mask *m, const char *text, size_t n, size_t width, struct b
 	if (cut && width)
 		buf_adds(out, "...");
 }
+
+bool mask_finds_label(const char *text, size_t n)
+{
+	struct mask m = {0};
+
+	for (size_t i = 0; i < n && !m.hiding; i++)
+		hides(&m, text + i, text + i + 1);
+	return m.hiding || ends_label(&m, ' ');
+}

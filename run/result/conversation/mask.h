@@ -19,5 +19,7 @@ struct mask {
 
 /* Appends the first `width` bytes that remain of the text, and "..." if there are more. It examines all of them. */
 void mask_add(struct mask *m, const char *text, size_t n, size_t width, struct buf *out);
+/* Whether the text has a secret's label. */
+bool mask_finds_label(const char *text, size_t n);
 
 #endif

@@ -20,6 +20,9 @@ static const char command_writes[] =
 	" blpop brpop lmove blmove rpoplpush brpoplpush lrem lset ltrim sadd srem spop smove zadd zrem zincrby zpopmin"
 	" zpopmax bzpopmin bzpopmax zremrangebyscore xadd xack xdel xclaim xautoclaim xreadgroup exec eval evalsha"
 	" fcall publish pub add replace cas ack ";
+/* How the name of a gRPC method that only reads begins. */
+static const char *const grpc_reads[] = {"Get",  "List",     "Check",  "Watch", "Read",  "Search",   "Query",
+					 "Find", "Describe", "Lookup", "Fetch", "Range", "BatchGet", "Ping"};
 
 struct span {
 	const char *at, *end;
@@ -206,7 +209,7 @@ static void read_token(void *ctx, enum decoder_token token, const char *p, size_
 		r->in_command = false;
 	else if (token == TOKEN_RESP_STRING)
 		read_argument(r, (struct span){p, p + n});
-	else if (n > PG_HEADER)
+	else if (token == TOKEN_POSTGRES && n > PG_HEADER)
 		read_postgres(r, *p, (struct span){p + PG_HEADER, p + n});
 }
 
@@ -222,6 +225,63 @@ static void decode(struct reading *r, const char *data, size_t n)
 	decoder_feed(&d, 0, data, n, &text);
 	decoder_clear(&d);
 	buf_clear(&text);
+}
+
+/* ---- the lines of translation.h ---- */
+
+static bool grpc_changes(struct span path)
+{
+	struct span method = path;
+
+	while (path.at < path.end)
+		method = take_until(&path, "/");
+	for (size_t i = 0; i < ARRAY_LEN(grpc_reads); i++)
+		if (take_text(&method, grpc_reads[i]))
+			return false;
+	return true;
+}
+
+/* The expression leaves out the package, as in "Cart/Add". */
+static void read_grpc(struct reading *r, struct span path)
+{
+	const char *dot = memrchr(path.at, '.', (size_t)(path.end - path.at));
+	struct span s = {dot ? dot + 1 : path.at, path.end};
+	char service[NAME_SIZE], method[NAME_SIZE];
+
+	take_text(&s, "/");
+	take_name(&s, service);
+	*method = 0;
+	if (take_text(&s, "/"))
+		take_name(&s, method);
+	if (!r->op.kind && *method &&
+	    snprintf(r->op.regex, sizeof r->op.regex, "%s/%s", service, method) >= (int)sizeof r->op.regex)
+		*r->op.regex = 0;
+	add(r, OPERATION_GRPC, mix_span(0, path), grpc_changes(path));
+}
+
+static void read_translation(struct reading *r, struct span s, bool is_cut)
+{
+	const char *start = s.at;
+
+	if (take_text(&s, "QUERY ") || take_text(&s, "EXECUTE ") || take_text(&s, "PREPARE ")) {
+		const struct request_operation op = statement_of(s, is_cut);
+
+		add(r, OPERATION_SQL, mix_word(op.key, (uint64_t)*start), op.changes && *start != 'P');
+		return;
+	}
+	while (s.at < s.end) {
+		const struct span line = take_until(&s, "\n");
+		struct span rest = line, path;
+
+		take_until(&rest, " ");
+		path = take_until(&rest, " ");
+		if (!take_text(&rest, "HTTP/2"))
+			continue;
+		if (take_text(&rest, " gRPC"))
+			read_grpc(r, path);
+		else
+			read_request_line(r, line);
+	}
 }
 
 /* ---- operations in JSON, which may be cut off and so cannot be parsed ---- */
@@ -321,7 +381,9 @@ struct request_operation operation_read(struct operation_reader *r, bool from_se
 	if (from_server)
 		return r->head = *op;
 	decode(&reading, data, n);
-	if (op->kind == OPERATION_HTTP) {
+	if (!op->kind)
+		read_translation(&reading, all, n >= TOKEN_MAX);
+	if (op->kind == OPERATION_HTTP || op->kind == OPERATION_GRPC) {
 		r->head = *op;
 	} else if (!op->kind) {
 		op->key = r->head.key;
@@ -336,10 +398,13 @@ struct request_operation operation_read(struct operation_reader *r, bool from_se
 bool operation_text_changes(const char *text)
 {
 	struct span s = {text, text + strlen(text)};
+	const char *grpc = strstr(text, " (gRPC)");
 
+	if (grpc)
+		return grpc_changes((struct span){text, grpc});
 	if (!skip_past(&s, "Bind ("))
 		s.at = text;
-	if (!take_text(&s, "Query "))
+	if (!take_text(&s, "Query ") && !take_text(&s, "Execute "))
 		take_text(&s, "Parse ");
 	return begins_with_write(s);
 }

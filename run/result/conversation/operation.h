@@ -16,6 +16,7 @@ enum operation_kind {
 	OPERATION_SQL,   /* the statements, without literals */
 	OPERATION_GRAPHQL,
 	OPERATION_JSON_RPC,
+	OPERATION_GRPC,
 	OPERATION_KINDS,
 };
 
@@ -23,7 +24,7 @@ struct request_operation {
 	enum operation_kind kind;
 	uint64_t key;   /* equal for equal operations; of an unknown one, 0 or that of the HTTP head before it */
 	bool changes;   /* a guess from its verb: it changes the server's data */
-	char regex[96]; /* for data=, if a JSON body names the operation; or empty */
+	char regex[96]; /* for the trigger, if the first words do not name the operation; or empty */
 };
 
 /* One for each connection. All zero is a new one. */
@@ -32,7 +33,7 @@ struct operation_reader {
 	struct request_operation head; /* of an HTTP request that has no response yet */
 };
 
-/* `data` is the beginning of a write. The result for a server's is all zero. */
+/* `data` is the beginning of a write, or of its translation. The result for a server's is all zero. */
 struct request_operation operation_read(struct operation_reader *r, bool from_server, const char *data, size_t n);
 void operation_reader_clear(struct operation_reader *r);
 /* The same guess as `changes`, for the text that the decoder gives a request. */

@@ -1,7 +1,8 @@
-/* The protocols that a conversation makes readable. Their table is at the end. */
+/* HTTP/1, RESP, PostgreSQL and the records of TLS. The list of all protocols is at the end. */
 #include "run/result/conversation/decoder.h"
 
 #include "base/mem.h"
+#include "run/result/conversation/cursor.h"
 #include "run/result/conversation/sql_text.h"
 
 #include <ctype.h>
@@ -11,18 +12,6 @@
 #include <string.h>
 #include <strings.h>
 #include <xxhash.h>
-
-enum { ROW_HTTP1, ROW_RESP, ROW_POSTGRES, ROW_HTTP2, ROW_TLS, ROW_PLAIN };
-enum { VALUE_WIDTH = 48, BINARY_WIDTH = 16 };
-
-static uint32_t big_endian(const char *p, size_t n)
-{
-	uint32_t value = 0;
-
-	while (n--)
-		value = value << 8 | (unsigned char)*p++;
-	return value;
-}
 
 /* The length of the first line with its end, or 0. *text is that without its end. */
 static size_t line_length(const char *p, size_t n, size_t *text)
@@ -46,27 +35,6 @@ static bool starts_with(const char *p, size_t n, const char *prefix)
 	return n >= strlen(prefix) && !strncasecmp(p, prefix, strlen(prefix));
 }
 
-static size_t width_for(const char *p, size_t n, size_t of_text)
-{
-	for (size_t i = 0; i < MIN(n, of_text); i++)
-		if (iscntrl((unsigned char)p[i]) && !isspace((unsigned char)p[i]))
-			return BINARY_WIDTH;
-	return of_text;
-}
-
-static void report(const struct decoder *d, enum decoder_token token, const char *p, size_t n)
-{
-	if (d->on_token)
-		d->on_token(d->ctx, token, p, n);
-}
-
-static int64_t step_plain(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
-{
-	mask_add(&s->mask, p, n, width_for(p, n, DECODED_MAX), &s->message);
-	decoder_flush(d, s);
-	return (int64_t)n;
-}
-
 static int64_t step_opaque(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
 {
 	return (int64_t)n;
@@ -76,20 +44,26 @@ static int64_t step_opaque(struct decoder *d, struct decoder_stream *s, const ch
 
 enum { HTTP_START, HTTP_HEADERS, HTTP_BODY, HTTP_CHUNK_SIZE, HTTP_TRAILERS };
 
-static void http_header(struct decoder_stream *s, const char *p, size_t n)
+void decoder_header(const char *p, size_t n, struct buf *out)
 {
 	static const char *const shown[] = {"connection: close", "keep-alive:", "retry-after:",    "upgrade:",
 					    "authorization:",    "expect:",     "idempotency-key:"};
+
+	for (size_t i = 0; i < ARRAY_LEN(shown) && out->len <= DECODED_MAX; i++)
+		if (starts_with(p, n, shown[i])) {
+			buf_adds(out, ", ");
+			mask_add(&(struct mask){0}, p, n, VALUE_WIDTH, out);
+		}
+}
+
+static void http_header(struct decoder_stream *s, const char *p, size_t n)
+{
 	static const char length[] = "content-length:";
 
 	if (starts_with(p, n, length))
 		s->left = number_in(p + strlen(length), n - strlen(length), 10);
 	s->chunked |= starts_with(p, n, "transfer-encoding:");
-	for (size_t i = 0; i < ARRAY_LEN(shown) && s->message.len <= DECODED_MAX; i++)
-		if (starts_with(p, n, shown[i])) {
-			buf_adds(&s->message, ", ");
-			mask_add(&(struct mask){0}, p, n, VALUE_WIDTH, &s->message);
-		}
+	decoder_header(p, n, &s->message);
 }
 
 static int64_t http_start(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
@@ -108,7 +82,7 @@ static int64_t http_start(struct decoder *d, struct decoder_stream *s, const cha
 	if (is_request && (text <= suffix || !starts_with(p + text - suffix + 1, suffix - 1, version)))
 		return STEP_OTHER;
 	decoder_end_message(d, s);
-	report(d, TOKEN_HTTP_START, p, text);
+	decoder_report(d, TOKEN_HTTP_START, p, text);
 	decoder_value(s, p, is_request ? text - suffix : text, DECODED_MAX / 2);
 	s->state = HTTP_HEADERS;
 	s->left = s->chunked = 0;
@@ -126,7 +100,9 @@ static int64_t step_http1(struct decoder *d, struct decoder_stream *s, const cha
 		n = MIN(n, s->left);
 		s->left -= n;
 		s->state = s->left ? HTTP_BODY : s->chunked ? HTTP_CHUNK_SIZE : HTTP_START;
-		return step_plain(d, s, p, n);
+		mask_add(&s->mask, p, n, decoder_width(p, n, DECODED_MAX), &s->message);
+		decoder_flush(d, s);
+		return (int64_t)n;
 	}
 	line = line_length(p, n, &text);
 	if (!line)
@@ -162,14 +138,14 @@ static int64_t step_resp(struct decoder *d, struct decoder_stream *s, const char
 	} else if (is_bulk) {
 		const size_t head = MIN(count, (size_t)TOKEN_MAX);
 
-		report(d, TOKEN_RESP_STRING, p + length, MIN(head, n - length));
+		decoder_report(d, TOKEN_RESP_STRING, p + length, MIN(head, n - length));
 		if (n < length + head)
 			return STEP_MORE;
 		decoder_value(s, count ? p + length : "\"\"", count ? head : 2,
-			      width_for(p + length, head, VALUE_WIDTH));
+			      decoder_width(p + length, head, VALUE_WIDTH));
 		length += count + strlen("\r\n");
 	} else if (is_list) {
-		report(d, TOKEN_RESP_LIST, p, text);
+		decoder_report(d, TOKEN_RESP_LIST, p, text);
 		s->left = MAX(s->left, 1) + (*p == '%' || *p == '|' ? 2 * count : count);
 		if (!count)
 			decoder_value(s, "(empty)", strlen("(empty)"), VALUE_WIDTH);
@@ -211,28 +187,6 @@ static const struct pg_message {
 	{1, 'A', "Notification", ""},
 };
 
-struct cursor {
-	const char *p;
-	size_t n;
-};
-
-/* It takes fewer bytes if the message ends. */
-static struct cursor take(struct cursor *c, size_t n)
-{
-	const struct cursor part = {c->p, MIN(n, c->n)};
-
-	c->p += part.n;
-	c->n -= part.n;
-	return part;
-}
-
-static uint32_t take_number(struct cursor *c, size_t n)
-{
-	const struct cursor part = take(c, n);
-
-	return big_endian(part.p, part.n);
-}
-
 static void pg_string(struct decoder_stream *s, struct cursor *c, bool shown)
 {
 	const struct cursor text = take(c, strnlen(c->p, c->n));
@@ -250,7 +204,7 @@ static const char *pg_sql(struct decoder_stream *s, struct cursor *c)
 
 	take(c, 1);
 	buf_adds(&s->message, sql.n ? " " : "");
-	sql_add_masked(sql.p, sql.n, TOKEN_MAX, &s->message);
+	sql_add_masked(sql.p, sql.n, SQL_POSTGRES, TOKEN_MAX, &s->message);
 	*buf_reserve(&s->message, 1) = 0;
 	return s->message.data + start;
 }
@@ -317,7 +271,7 @@ static void pg_values(struct decoder_stream *s, struct cursor *c, bool hidden, u
 		if (binary_integers & bit(i) && v.n == length && (length == 2 || length == 4 || length == 8))
 			v = (struct cursor){digits, (size_t)snprintf(digits, sizeof digits, "%" PRId64, integer_in(v))};
 		if (!hidden)
-			decoder_value(s, v.p, v.n, width_for(v.p, v.n, VALUE_WIDTH));
+			decoder_value(s, v.p, v.n, decoder_width(v.p, v.n, VALUE_WIDTH));
 	}
 }
 
@@ -358,21 +312,12 @@ static int64_t pg_startup(struct decoder *d, struct decoder_stream *s, const cha
 	return length;
 }
 
-static bool names_secret(struct cursor c)
-{
-	struct mask m = {0};
-
-	for (size_t i = 0; i < c.n && !m.hiding; i++)
-		mask_add(&m, c.p + i, 1, 0, &(struct buf){0});
-	return m.hiding;
-}
-
 static void pg_parse(struct decoder *d, struct decoder_stream *s, struct cursor c)
 {
 	struct cursor name = c;
 	struct statement *statement = statements_prepare(&d->statements, take_name(&name));
 
-	statement->is_secret |= names_secret(c) || c.n > PENDING_MAX / 2; /* a long one may have been cut */
+	statement->is_secret |= mask_finds_label(c.p, c.n) || c.n > PENDING_MAX / 2; /* a long one may have been cut */
 	pg_string(s, &c, true);
 	/* FETCH and EXECUTE return the rows of an earlier statement. */
 	statement->is_secret |= d->hides_values && !sql_is_on_tables(c.p, c.n);
@@ -426,7 +371,7 @@ static void pg_reply(struct decoder *d, struct decoder_stream *s, char type, str
 		use.of->integer_parameters = take_types(&c, false);
 	} else if (type == 'T' && use.of) {
 		use.of->has_columns = true;
-		use.of->is_secret |= names_secret(c);
+		use.of->is_secret |= mask_finds_label(c.p, c.n);
 		use.of->integer_columns = take_types(&c, true);
 	}
 	if (strchr("TnCIsZ", type))
@@ -436,30 +381,32 @@ static void pg_reply(struct decoder *d, struct decoder_stream *s, char type, str
 
 static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
 {
-	enum { HEADER = 5 };
+	enum { HEADER = 5, TLS_HANDSHAKE = 22 };
 	const size_t length = n < HEADER ? HEADER : 1 + (size_t)big_endian(p + 1, 4);
 	const size_t head = MIN(length, (size_t)PENDING_MAX);
 	struct cursor body;
 
+	if (s == d->side && s->state == PG_STARTUP && *p == TLS_HANDSHAKE) {
+		d->side[1].protocol = s->protocol = &protocol_tls;
+		return protocol_tls.step(d, s, p, n);
+	}
 	if (s == d->side && s->state == PG_STARTUP)
 		return pg_startup(d, s, p, n);
 	if (s->state == PG_ASKED_FOR_TLS) {
 		buf_adds(&s->message, *p == 'N' ? "no encryption" : "encryption follows");
 		decoder_end_message(d, s);
 		s->state = PG_MESSAGES;
-		if (*p != 'N')
-			d->side[0].protocol = s->protocol = &protocols[ROW_TLS];
 		return 1;
 	}
 	if (length < HEADER || !isalnum((unsigned char)*p))
 		return STEP_OTHER;
-	report(d, TOKEN_POSTGRES, p, MIN(n, head));
+	decoder_report(d, TOKEN_POSTGRES, p, MIN(n, head));
 	if (n < head)
 		return STEP_MORE;
 	body = (struct cursor){p + HEADER, head - HEADER};
 	/* For values whose statement is not known. 'T' has the names of a result's columns. */
 	if (*p == 'P' || *p == 'T')
-		d->hides_values |= names_secret(body);
+		d->hides_values |= mask_finds_label(body.p, body.n);
 	for (const struct pg_message *m = pg_messages; m < pg_messages + ARRAY_LEN(pg_messages); m++) {
 		if (m->type != *p || m->side != s - d->side)
 			continue;
@@ -472,33 +419,7 @@ static int64_t step_postgres(struct decoder *d, struct decoder_stream *s, const 
 	return (int64_t)length;
 }
 
-/* ---- HTTP/2 (RFC 9113) and TLS (RFC 8446): only the types of frames and records ---- */
-
-static int64_t step_http2(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
-{
-	static const char *const types[] = {"DATA",         "HEADERS", "PRIORITY", "RST_STREAM",    "SETTINGS",
-					    "PUSH_PROMISE", "PING",    "GOAWAY",   "WINDOW_UPDATE", "CONTINUATION"};
-	enum { PREFACE = 24, HEADER = 9, TYPE_HEADERS = 1, TYPE_GOAWAY = 7, END_OR_ACK = 1 };
-	const uint32_t type = n < HEADER ? 0 : big_endian(p + 3, 1);
-
-	if (s == d->side && !s->state) {
-		s->state = 1;
-		buf_adds(&s->message, "HTTP/2");
-		decoder_end_message(d, s);
-		return PREFACE;
-	}
-	if (n < (type == TYPE_GOAWAY ? HEADER + 4 : HEADER))
-		return STEP_MORE;
-	buf_adds(&s->message, type < ARRAY_LEN(types) ? types[type] : "frame");
-	if (type == TYPE_GOAWAY)
-		buf_addf(&s->message, " after stream %u", big_endian(p + HEADER, 4));
-	else if (big_endian(p + 5, 4))
-		buf_addf(&s->message, " stream %u", big_endian(p + 5, 4));
-	if (p[4] & END_OR_ACK)
-		buf_adds(&s->message, type <= TYPE_HEADERS ? " end" : " ack");
-	decoder_end_message(d, s);
-	return HEADER + big_endian(p, 3);
-}
+/* ---- TLS (RFC 8446), unless it is decrypted: only the types of records ---- */
 
 static int64_t step_tls(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
 {
@@ -515,15 +436,14 @@ static int64_t step_tls(struct decoder *d, struct decoder_stream *s, const char 
 	return HEADER + big_endian(p + 3, 2);
 }
 
-const struct protocol protocol_opaque = {NULL, step_opaque, NULL};
+const struct protocol protocol_opaque = {.step = step_opaque};
+const struct protocol protocol_tls = {"\x16\x03", step_tls, &protocol_opaque, NULL};
+static const struct protocol http1 = {"GET /|HEAD /|POST /|PUT /|PATCH /|DELETE /|OPTIONS ", step_http1,
+				      &protocol_unknown, NULL};
+static const struct protocol resp = {"*9|PING\r", step_resp, &protocol_opaque, NULL};
+static const struct protocol postgres = {"00..0\x03"
+					 "0|000.\x04\xd2\x16",
+					 step_postgres, &protocol_opaque, NULL};
 
-const struct protocol protocols[] = {
-	[ROW_HTTP1] = {"GET /|HEAD /|POST /|PUT /|PATCH /|DELETE /|OPTIONS ", step_http1, &protocols[ROW_PLAIN]},
-	[ROW_RESP] = {"*9|PING\r", step_resp, &protocol_opaque},
-	[ROW_POSTGRES] = {"00..0\x03"
-			  "0|000.\x04\xd2\x16",
-			  step_postgres, &protocol_opaque},
-	[ROW_HTTP2] = {"PRI * HTTP/2", step_http2, NULL},
-	[ROW_TLS] = {"\x16\x03", step_tls, &protocol_opaque},
-	[ROW_PLAIN] = {NULL, step_plain, NULL},
-};
+const struct protocol *const protocols[] = {&http1,          &resp,         &postgres, &protocol_http2,
+					    &protocol_mysql, &protocol_tls, NULL};

@@ -1,4 +1,4 @@
-/* The tokens are those of "Lexical Structure" in PostgreSQL's manual. */
+/* The tokens are those of "Lexical Structure" in PostgreSQL's manual, and of "Language Structure" in MySQL's. */
 #include "run/result/conversation/sql_text.h"
 
 #include "base/mem.h"
@@ -60,6 +60,20 @@ static const char *value_end(const char *p, const char *end, char previous)
 	return isdigit((unsigned char)*p) ? word_end(p, end, false) : comment_end(p, end);
 }
 
+/* Either quote begins a string. */
+static const char *mysql_value_end(const char *p, const char *end)
+{
+	const char *close;
+
+	if (*p == '\'' || *p == '"') {
+		close = after(p + 1, end, p, 1);
+		return close < end && close[-2] == '\\' ? end : close;
+	}
+	if (*p == '#')
+		return after(p, end, "\n", 1);
+	return isdigit((unsigned char)*p) ? word_end(p, end, false) : comment_end(p, end);
+}
+
 bool sql_is_on_tables(const char *sql, size_t n)
 {
 	static const char *const verbs[] = {"select",       "insert",      "update",       "delete",
@@ -76,10 +90,11 @@ bool sql_is_on_tables(const char *sql, size_t n)
 	return false;
 }
 
-void sql_add_masked(const char *sql, size_t n, size_t width, struct buf *out)
+void sql_add_masked(const char *sql, size_t n, enum sql_dialect dialect, size_t width, struct buf *out)
 {
 	const char *end = sql + n, *next;
 	const size_t limit = out->len + width;
+	const char name_quote = dialect == SQL_MYSQL ? '`' : '"';
 	struct mask mask = {0};
 	bool on_tables = false;
 	char previous = ';';
@@ -87,10 +102,10 @@ void sql_add_masked(const char *sql, size_t n, size_t width, struct buf *out)
 	while (end > sql && isspace((unsigned char)end[-1]))
 		end--;
 	for (const char *p = sql; p < end && out->len <= limit; p = next) {
-		const char *value = value_end(p, end, previous);
+		const char *value = dialect == SQL_MYSQL ? mysql_value_end(p, end) : value_end(p, end, previous);
 		const bool is_blank = isspace((unsigned char)*p);
 
-		next = value ? value : *p == '"' ? after(p + 1, end, "\"", 1) : MAX(word_end(p, end, true), p + 1);
+		next = value ? value : *p == name_quote ? after(p + 1, end, p, 1) : MAX(word_end(p, end, true), p + 1);
 		if (is_blank && (p == sql || isspace((unsigned char)p[-1])))
 			continue;
 		if (previous == ';')

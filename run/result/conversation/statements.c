@@ -6,12 +6,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { OPEN_MAX = 1024 };
+enum { OPEN_MAX = 1024, NAMED_MAX = 16384 };
 
 struct statement *statements_prepare(struct statements *all, uint64_t name)
 {
 	struct statement *statement = map_get(&all->named, name);
 
+	if (!statement && all->named.len == NAMED_MAX)
+		statement = &all->surplus;
 	if (!statement)
 		map_put(&all->named, name, statement = xnew(struct statement));
 	/* The server refuses a name that is in use, and keeps the old statement. The empty name has the hash 0. */

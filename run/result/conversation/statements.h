@@ -25,8 +25,9 @@ struct statement_use {
 
 /* All zero is a new connection. */
 struct statements {
-	struct map named; /* by the hash of the name */
-	uint64_t portal;  /* the hash of the name of the latest one, which is: */
+	struct map named;         /* by the hash of the name */
+	struct statement surplus; /* stands for those that are too many to keep */
+	uint64_t portal;          /* the hash of the name of the latest one, which is: */
 	struct statement_use bound;
 	struct statement_use *open;
 	size_t nopen;

@@ -245,7 +245,7 @@ const char *class_criterion(const struct message_class *cls)
 	static const char *const of_kind[OPERATION_KINDS] = {
 		[OPERATION_REDIS] = "Redis command",      [OPERATION_HTTP] = "HTTP method and path",
 		[OPERATION_SQL] = "SQL statement",        [OPERATION_GRAPHQL] = "GraphQL operation",
-		[OPERATION_JSON_RPC] = "JSON-RPC method",
+		[OPERATION_JSON_RPC] = "JSON-RPC method", [OPERATION_GRPC] = "gRPC method",
 	};
 
 	if (cls->is_coarse)

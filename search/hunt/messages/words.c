@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/observed.h"
+#include "run/result/conversation/decoder.h"
 #include "run/secrets/rule.h"
 
 #include <ctype.h>
@@ -10,7 +11,6 @@
 enum {
 	SAMPLE_BYTES = 64, /* decide whether a message is text */
 	SEARCHED_BYTES = 256,
-	LOGIN_MESSAGES = 4, /* at the beginning of a connection */
 	REPLY_WORDS = 2,
 };
 

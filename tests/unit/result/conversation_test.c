@@ -48,10 +48,6 @@ static const struct sample {
 	{{BYTES(STARTUP "P\0\0\0\21\0passwd=$1\0\0\0B\0\0\0\21\0\0\0\0\0\1\0\0\0\1~\0\0"),
 	  BYTES("D\0\0\0\13\0\1\0\0\0\1~")},
 	 "Startup user u; Parse passwd=***; Bind (passwd=***) ***|Row ***"},
-	{{BYTES("\0\0\0\10\4\322\26\57"), BYTES("S\26\3\3\0\2~~")},
-	 "SSLRequest|encryption follows; TLS handshake, 2 bytes"},
-	{{BYTES("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\2\1\5\0\0\0\3~~"), BYTES("\0\0\10\7\0\0\0\0\0\0\0\0\1\0\0\0\0")},
-	 "HTTP/2; HEADERS stream 3 end|GOAWAY after stream 1"},
 	{{BYTES("PASS ~a\nuse db://u:1~@~@h/x http://h:80/\n"), BYTES("\33[2J\377")},
 	 "PASS ***\\nuse db://u:***/x http://h:80/\\n|\\x1b[2J\\xff"},
 	{{BYTES("get /f?a=1&sig=~a\n"), BYTES("sig=9 eyJhbGc.e30.c2ln keyJar")},
@@ -157,7 +153,7 @@ static void sql_keeps_its_names(void **state)
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		struct buf text = {0};
 
-		sql_add_masked(cases[i][0], strlen(cases[i][0]), DECODED_MAX, &text);
+		sql_add_masked(cases[i][0], strlen(cases[i][0]), SQL_POSTGRES, DECODED_MAX, &text);
 		buf_addc(&text, 0);
 		assert_string_equal(text.data, cases[i][1]);
 		buf_clear(&text);

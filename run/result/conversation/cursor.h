@@ -1,0 +1,50 @@
+/* Reads the fields of a binary message. A field that the message lacks is empty, or 0. */
+#ifndef CONVERSATION_CURSOR_H
+#define CONVERSATION_CURSOR_H
+
+#include "base/mem.h"
+
+#include <stdint.h>
+
+struct cursor {
+	const char *p;
+	size_t n;
+};
+
+static inline uint32_t big_endian(const char *p, size_t n)
+{
+	uint32_t value = 0;
+
+	while (n--)
+		value = value << 8 | (unsigned char)*p++;
+	return value;
+}
+
+/* It takes fewer bytes if the message ends. */
+static inline struct cursor take(struct cursor *c, size_t n)
+{
+	const struct cursor part = {c->p, MIN(n, c->n)};
+
+	c->p += part.n;
+	c->n -= part.n;
+	return part;
+}
+
+static inline uint32_t take_number(struct cursor *c, size_t n)
+{
+	const struct cursor part = take(c, n);
+
+	return big_endian(part.p, part.n);
+}
+
+static inline uint64_t take_little_endian(struct cursor *c, size_t n)
+{
+	struct cursor part = take(c, n);
+	uint64_t value = 0;
+
+	while (part.n--)
+		value = value << 8 | (unsigned char)part.p[part.n];
+	return value;
+}
+
+#endif

@@ -1,0 +1,22 @@
+/* Decompresses the headers of HTTP/2 (RFC 7541) with libnghttp2, which is loaded on demand. */
+#ifndef CONVERSATION_HPACK_H
+#define CONVERSATION_HPACK_H
+
+#include "run/result/conversation/cursor.h"
+
+#include <stdbool.h>
+
+#define HPACK_LIBRARY "libnghttp2.so.14"
+
+/* One direction of a connection. */
+struct nghttp2_hd_inflater;
+
+bool hpack_is_available(void);
+/* NULL without the library. */
+struct nghttp2_hd_inflater *hpack_new(void);
+/* Calls `take_field` for each field of a whole block. After a result of false, the table of fields is lost. */
+bool hpack_read(struct nghttp2_hd_inflater *h, struct cursor block,
+		void (*take_field)(void *ctx, struct cursor name, struct cursor value), void *ctx);
+void hpack_free(struct nghttp2_hd_inflater *h);
+
+#endif

@@ -1,0 +1,34 @@
+/*
+ * The requests of HTTP/2 and MySQL depend on earlier messages, through a table of headers or a prepared statement. This
+ * translates each write to lines that stand alone. The trigger text= matches them, so stored plans depend on their
+ * form:
+ *
+ *     GET /price HTTP/2                    HTTP/2 200           DATA {"amount": 5}
+ *     POST /shop.Cart/Add HTTP/2 gRPC      grpc-status 0 OK     RST_STREAM CANCEL, GOAWAY NO_ERROR
+ *     QUERY SELECT 1                       PREPARE SELECT ?     EXECUTE SELECT ?
+ *
+ * Nothing is masked.
+ */
+#ifndef CONVERSATION_TRANSLATION_H
+#define CONVERSATION_TRANSLATION_H
+
+#include "run/result/conversation/decoder.h"
+
+/* All zero is a new connection. */
+struct translator {
+	struct decoder decoder;
+	bool is_needless; /* the connection has another protocol */
+};
+
+/* Of one write. */
+struct translation {
+	struct buf lines;
+	bool is_routine;  /* it only keeps the protocol going */
+	uint64_t streams; /* for each stream of HTTP/2 that it concerns, a bit that other streams may share */
+};
+
+/* Empties *out first. */
+void translate_write(struct translator *t, unsigned side, const char *data, size_t n, struct translation *out);
+void translator_clear(struct translator *t);
+
+#endif

@@ -1,0 +1,137 @@
+/*
+ * Any other protocol. Text is shown as it is, and binary data by its readable strings. A binary login has its password
+ * without a label, so a connection's first messages are shown only up to their first string.
+ */
+#include "run/result/conversation/decoder.h"
+
+#include "base/mem.h"
+#include "base/utf8.h"
+
+#include <ctype.h>
+#include <string.h>
+
+enum {
+	STRING_MIN = 4,
+	HEADER_MAX = 8,    /* a write of at most this size is only the beginning of a message */
+	SEGMENT_MIN = 1024 /* and one of at least this size may have been cut */
+};
+
+/* The length of the printable text at the beginning. */
+static size_t string_length(const char *p, size_t n)
+{
+	size_t at = 0;
+
+	for (size_t length; at < n; at += length) {
+		length = utf8_decode(p + at, n - at, NULL);
+		if (!length || iscntrl((unsigned char)p[at]))
+			break;
+	}
+	return at;
+}
+
+/* Numbers and compressed data are often printable by chance. */
+static bool is_readable(const char *p, size_t n)
+{
+	size_t usual = 0;
+
+	for (size_t i = 0; i < n; i++)
+		usual += isalnum((unsigned char)p[i]) || strchr(" ._-/:\"", p[i]) || (p[i] & 0x80);
+	return n >= STRING_MIN && usual * 4 > n * 3;
+}
+
+bool decoder_strings(struct mask *m, const char *p, size_t n, struct buf *out)
+{
+	const size_t before = out->len;
+
+	for (size_t at = 0, length; at < n; at += MAX(length, (size_t)1)) {
+		bool is_shown;
+
+		length = string_length(p + at, n - at);
+		is_shown = is_readable(p + at, length) && out->len <= DECODED_MAX;
+		if (!length)
+			continue;
+		mask_add(m, " ", 1, is_shown && out->len, out);
+		mask_add(m, p + at, length, is_shown ? DECODED_MAX : 0, out);
+		/* The type or the length of a value may look like a letter of the label before it. */
+		if (!m->hiding && mask_finds_label(p + at, length - 1)) {
+			m->hiding = true;
+			buf_adds(out, is_shown ? " ***" : "");
+		}
+	}
+	return out->len > before;
+}
+
+/* After one of these mechanisms of SASL, a login follows, however old the connection is. */
+static bool names_mechanism(const char *p, size_t n)
+{
+	static const char *const names[] = {"PLAIN", "LOGIN", "SCRAM-", "OAUTHBEARER"};
+
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (memmem(p, n, names[i], strlen(names[i])))
+			return true;
+	return false;
+}
+
+/* Returns whether the bytes begin a message. */
+static bool follow_login(struct decoder_login *l, unsigned side, const char *p, size_t n)
+{
+	const bool begins =
+		side != l->last_side || !l->last_size || (l->last_size > HEADER_MAX && l->last_size < SEGMENT_MIN);
+
+	l->messages += begins && !side && l->messages <= LOGIN_MESSAGES;
+	if (!side && names_mechanism(p, n))
+		l->messages = MIN(l->messages, LOGIN_MESSAGES - 2U);
+	l->last_side = side;
+	l->last_size = n;
+	return begins;
+}
+
+/* Text may have a terminal's escape sequences. */
+static bool has_control_byte(const char *p, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (iscntrl((unsigned char)p[i]) && !isspace((unsigned char)p[i]) && p[i] != '\033')
+			return true;
+	return false;
+}
+
+/* The bytes before the first two in a row that may be text. */
+static size_t framing_length(const char *p, size_t n)
+{
+	size_t at = 0;
+
+	while (at < MIN(n, (size_t)BINARY_WIDTH) &&
+	       ((unsigned char)p[at] < ' ' || (at + 1 < n && (unsigned char)p[at + 1] < ' ')))
+		at++;
+	return at;
+}
+
+static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const char *p, size_t n)
+{
+	struct decoder_login *l = &d->login;
+	const bool begins = follow_login(l, s != d->side, p, n);
+	const bool is_binary = has_control_byte(p, MIN(n, (size_t)DECODED_MAX));
+	/* If only the server sends, there is no login. */
+	const bool in_login = l->messages <= LOGIN_MESSAGES && (l->messages || s->left++ < LOGIN_MESSAGES);
+
+	l->is_binary |= is_binary;
+	if (begins && is_binary)
+		s->mask = (struct mask){0};
+	if (in_login && l->is_binary) {
+		const size_t shown = framing_length(p, n);
+
+		buf_add(&s->message, p, shown);
+		buf_adds(&s->message, shown && shown < n ? "..." : "");
+	} else if (!is_binary) {
+		mask_add(&s->mask, p, n, DECODED_MAX, &s->message);
+	} else {
+		struct mask before = s->mask;
+
+		if (!decoder_strings(&s->mask, p, n, &s->message))
+			mask_add(&before, p, n, BINARY_WIDTH, &s->message);
+	}
+	decoder_flush(d, s);
+	return (int64_t)n;
+}
+
+const struct protocol protocol_unknown = {.step = step_unknown};
