@@ -11,6 +11,16 @@ root=$stage/$name
 bundle=$root/lib/simrun
 licences=$root/share/doc/simrun/bundled
 
+# Adds the package's licence, and a line that names its source.
+describe() { # FILE PACKAGE
+	local notice=/usr/share/doc/$2/copyright
+	[ -f "$notice" ] || die "$notice is missing, and the archive must hold it; reinstall $2 with its documentation"
+	install -m 644 "$notice" "$licences/$2.copyright"
+	# shellcheck disable=SC2016 # dpkg-query expands them
+	printf '%-24s %-16s %s\n' "$1" "$2" \
+		"$(dpkg-query -W -f '${source:Package}=${source:Version}' "$2:$(dpkg --print-architecture)")" >>"$licences/README"
+}
+
 packaging/install.sh stage "$root" ''
 # shellcheck disable=SC2016 # pkg-config expands it
 sed -i 's|^prefix=.*|prefix=${pcfiledir}/../..|' "$root/lib/pkgconfig/simrun.pc"
@@ -19,7 +29,7 @@ strip --strip-debug "$root/bin/simrun"
 
 loaded=()
 for library in "${loaded_libraries[@]}"; do
-	loaded+=("$(library_path "$library")")
+	[[ $library = libarchive.* ]] || loaded+=("$(library_path "$library")") # see packaging/static_libraries.c
 done
 paths=$({ printf '%s\n' "${loaded[@]}" && env -u LD_LIBRARY_PATH -u LD_PRELOAD ldd "$root/bin/simrun" "${loaded[@]}" |
 	awk '$2 == "=>" { print $3 }'; } | sort -u)
@@ -39,28 +49,24 @@ printf '%-24s %-16s %s\n' LIBRARY PACKAGE SOURCE >>"$licences/README"
 while IFS= read -r path; do
 	case ${path##*/} in
 	libc.so.* | libm.so.* | libdl.so.* | libpthread.so.* | librt.so.*) continue ;; # they must match the host's dynamic linker
-	libstdc++.so.* | libgcc_s.so.*) place=$bundle/fallback ;; # see run/image/libarchive.c
-	*) place=$bundle ;;
 	esac
 	package=$(package_of "$path")
-	notice=/usr/share/doc/$package/copyright
-	[ -f "$notice" ] || die "$notice is missing, and the archive must hold it; reinstall $package with its documentation"
-	install -D -m 644 -t "$place" "$path"
-	install -m 644 "$notice" "$licences/$package.copyright"
-	# shellcheck disable=SC2016 # dpkg-query expands them
-	printf '%-24s %-16s %s\n' "${path##*/}" "$package" \
-		"$(dpkg-query -W -f '${source:Package}=${source:Version}' "$package:$(dpkg --print-architecture)")" >>"$licences/README"
+	install -m 644 -t "$bundle" "$path"
+	describe "${path##*/}" "$package"
 done <<<"$paths"
-printf '\nbin/simrun is linked statically with the demanglers of libiberty; see libiberty-dev.copyright.\n' >>"$licences/README"
-install -m 644 /usr/share/doc/libiberty-dev/copyright "$licences/libiberty-dev.copyright"
+printf '\nbin/simrun is linked statically with these libraries:\n\n' >>"$licences/README"
+for package in libarchive-dev libexpat1-dev libiberty-dev; do
+	describe bin/simrun "$package"
+done
 for text in /usr/share/common-licenses/*; do
 	# The LGPL 3 consists of additions to the GPL 3.
 	if [ "${text##*/}" = GPL-3 ] || grep -qF "$text" "$licences"/*.copyright; then install -m 644 "$text" "$licences"; fi
 done
 
-glibc=$(find "$root/bin/simrun" "$bundle" -type f -exec objdump -p {} + | grep -oE 'GLIBC_[0-9.]+' | sort -V | tail -n 1)
+needed=$(packaging/needed_glibc.sh "$GLIBC" "$root/bin/simrun" "$bundle"/*) ||
+	die "the archive must run on glibc $GLIBC; avoid these symbols, build on Debian 12, or set GLIBC to a later version"
 cat >"$root/README" <<END
-simrun $full_version for ${machine/_/-} Linux, with glibc ${glibc#GLIBC_} or later.
+simrun $full_version for ${machine/_/-} Linux, with glibc $needed or later.
 
 Put this directory anywhere, and add its bin/ to the PATH, or make a symbolic link to bin/simrun.
 "simrun doctor" checks the host. The documentation starts at share/doc/simrun/README.md.

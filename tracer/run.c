@@ -82,6 +82,7 @@
 #include "tracer/mirror/inventory.h"
 #include "tracer/mirror/mirror.h"
 
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -334,13 +335,18 @@ static int compile_until(struct sim *s, struct err *e)
 	return err_set(e, 0, "the expression '%s': %s", s->cfg->until_output, text);
 }
 
-/* The kernel writes our CPU's number at each switch (rseq(2)), and nobody here asks for it: 0.1 µs a call. */
+/*
+ * The kernel writes our CPU's number at each switch (rseq(2)), and nobody here asks for it: 0.1 µs a call. glibc 2.34
+ * registers no area, and lacks the symbols.
+ */
 static void unregister_rseq(void)
 {
-	char *area = (char *)__builtin_thread_pointer() + __rseq_offset;
+	const ptrdiff_t *offset = dlsym(RTLD_DEFAULT, "__rseq_offset");
+	const unsigned *size = dlsym(RTLD_DEFAULT, "__rseq_size");
 
-	if (__rseq_size)
-		syscall(SYS_rseq, area, MAX(__rseq_size, sizeof(struct rseq)), RSEQ_FLAG_UNREGISTER, RSEQ_SIG);
+	if (offset && size && *size)
+		syscall(SYS_rseq, (char *)__builtin_thread_pointer() + *offset, MAX(*size, sizeof(struct rseq)),
+			RSEQ_FLAG_UNREGISTER, RSEQ_SIG);
 }
 
 static int start(struct sim *s, struct err *e)

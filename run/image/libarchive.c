@@ -7,24 +7,8 @@
 #include <string.h>
 
 #define LIBRARY "libarchive.so.13"
-#define FALLBACK "$ORIGIN/../lib/simrun/fallback/"
 
 struct libarchive libarchive;
-
-/*
- * Debian's libarchive needs the C++ runtime, through libxml2 and ICU. The binary archive has it outside the search
- * path, because a user's model can need the host's newer one.
- */
-static void *open_library(void)
-{
-	void *library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
-
-	if (library)
-		return library;
-	dlopen(FALLBACK "libgcc_s.so.1", RTLD_NOW | RTLD_LOCAL);
-	dlopen(FALLBACK "libstdc++.so.6", RTLD_NOW | RTLD_LOCAL);
-	return dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
-}
 
 int libarchive_load(struct err *e)
 {
@@ -36,8 +20,12 @@ int libarchive_load(struct err *e)
 		LIBARCHIVE_FUNCTIONS(X)
 #undef X
 	};
-	void *library = open_library();
+	struct libarchive loaded;
+	void *library;
 
+	if (libarchive.read_new) /* loaded, or linked in by packaging/static_libraries.c */
+		return 0;
+	library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
 	if (!library)
 		return err_set(e, 0, "archives need libarchive (Debian: libarchive13): %s", dlerror());
 	for (size_t i = 0; i < ARRAY_LEN(functions); i++) {
@@ -45,8 +33,9 @@ int libarchive_load(struct err *e)
 
 		if (!found)
 			return err_set(e, 0, LIBRARY " lacks %s; install version 3.3.3 or later", functions[i].name);
-		memcpy((char *)&libarchive + functions[i].offset, &found, sizeof found);
+		memcpy((char *)&loaded + functions[i].offset, &found, sizeof found);
 	}
+	libarchive = loaded;
 	return 0;
 }
 

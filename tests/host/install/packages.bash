@@ -50,18 +50,68 @@ add_to_root() { # FILE...
 	{ printf '%s\n' "$@" && ldd "$@" | grep -oE '\s/\S+' | tr -d ' \t'; } | sort -u | xargs cp -L --parents -t "$root"
 }
 
+# An archive that is built on a later system needs that system's glibc.
+host_glibc=$(getconf GNU_LIBC_VERSION | cut -d' ' -f2)
+oldest_glibc=$([ "$host_glibc" = 2.36 ] && echo 2.34 || echo "$host_glibc")
+
+unpack_bindist() { # DIRECTORY
+	run_make bindist GLIBC="$oldest_glibc"
+	ended_with 'make bindist' 0 "linux-$HOSTTYPE.tar.gz"
+	mkdir -p "$1" && tar -C "$1" --strip-components=1 -xf "$(tail -n 1 "$out")"
+}
+
+# Gives $root the programs that in_root needs, these, and a link to the simrun in /opt/moved.
+fill_root() { # PROGRAM...
+	mkdir -p "$root"/{dev,proc,sys,old,etc,usr/{bin,lib,lib64,local/bin}} && mkdir -m 1777 "$root"/{tmp,home}
+	ln -s usr/{bin,lib,lib64} "$root"
+	add_to_root /usr/bin/{env,setpriv,sh,sleep,umount} "$@" "/lib/$HOSTTYPE-linux-gnu/libm.so.6"
+	ln -s /opt/moved/bin/simrun "$root/usr/local/bin"
+}
+
+test_symbols() {
+	run "$top/packaging/needed_glibc.sh" "$oldest_glibc" "$simrun"
+	ended_with "the program needs no later glibc than $oldest_glibc" 0
+	run "$top/packaging/needed_glibc.sh" 2.4 "$simrun"
+	ended_with 'a later symbol is named' 1 'needs glibc 2.34 for __libc_start_main'
+}
+
+# The root has no other glibc, so guests use that one too.
+test_old_glibc() {
+	local root=$work/old-root sysroot=$work/conda/x86_64-conda-linux-gnu/sysroot file
+	[ "$(id -u) $HOSTTYPE $oldest_glibc" = '0 x86_64 2.34' ] || { skip 'glibc 2.34' 'needs root on Debian 12 for x86-64' && return; }
+	have 'glibc 2.34' dpkg-query micromamba sqlite3 || return
+	have_namespaces 'glibc 2.34' 'the test makes mounts' || return
+	run micromamba create -q -y -p "$work/conda" --override-channels -c conda-forge sysroot_linux-64=2.34
+	ended_with "glibc 2.34: conda-forge's sysroot is installed" 0
+	unpack_bindist "$root/opt/moved"
+	fill_root /usr/bin/{sqlite3,wc}
+	for file in ld-linux-x86-64.so.2 libc.so.6 libm.so.6; do
+		find "$root/usr" -name "$file" -delete
+		cp "$sysroot/lib64/$file" "$root/usr/lib64/"
+	done
+	find "$root/usr/lib" -name 'lib*.so*' -exec mv -t "$root/usr/lib64" {} +
+	cp "$top/examples/first/commit.sh" "$root/home"
+	in_root /lib64/libc.so.6
+	ended_with 'glibc 2.34: the root has that version' 0 'version 2.34'
+	in_root simrun hunt -j 1 -until-fail -runs 200 ./commit.sh
+	ended_with "glibc 2.34: the archive finds the README's bug" 1 'a committed row is lost' 'was never made durable'
+	in_root simrun pack -o find.tar.zst "$(sed -n 's/^reproduce: simrun replay //p' "$out" | tail -n 1)"
+	ended_with 'glibc 2.34: pack works' 0
+	in_root simrun replay find.tar.zst
+	ended_with 'glibc 2.34: the find replays' 1 'a committed row is lost'
+}
+
 test_bindist() {
 	have bindist dpkg-query pkg-config || return
-	local root=$work/root archive library
+	local root=$work/root library
 	local unpacked=$root/opt/moved
-	run_make bindist
-	ended_with 'make bindist' 0 "linux-$HOSTTYPE.tar.gz"
-	archive=$(tail -n 1 "$out")
-	mkdir -p "$unpacked" && tar -C "$unpacked" --strip-components=1 -xf "$archive"
+	run_make bindist GLIBC=2.33
+	ended_with 'bindist: fails if a file needs too new a glibc' 2 'simrun needs glibc 2.34 for' 'libdw.so.1 needs'
+	unpack_bindist "$unpacked"
 	says_text 'bindist: it has the schemas' '"simrun_pin"' "$unpacked/share/simrun/schemas/pin.schema.json"
 	clean 'bindist: each library has its licence and its source' "$(
 		cd "$unpacked/share/doc/simrun/bundled" || exit
-		for library in "$unpacked"/lib/simrun/{,fallback/}lib*; do
+		for library in "$unpacked"/lib/simrun/lib*; do
 			[ -s "$(awk -v name="${library##*/}" '$1 == name && $3 ~ /=/ { print $2 }' README).copyright" ] || echo "$library"
 		done
 		grep -ohE 'common-licenses/[A-Za-z0-9.-]*[A-Za-z0-9]' ./*.copyright | sort -u | while read -r text; do
@@ -72,12 +122,9 @@ test_bindist() {
 
 	[ "$(id -u)" = 0 ] || { skip 'bindist: a root without the libraries' 'needs root' && return; }
 	have_namespaces 'bindist: a root without the libraries' 'the test makes mounts' || return
-	mkdir -p "$root"/{dev,proc,sys,old,etc,usr/{bin,lib,lib64,local/bin}} && mkdir -m 1777 "$root"/{tmp,home}
-	ln -s usr/{bin,lib,lib64} "$root"
-	add_to_root /usr/bin/{bash,sleep,env,setpriv,umount,true} "/usr/lib/$HOSTTYPE-linux-gnu/libm.so.6"
-	ln -s /opt/moved/bin/simrun "$root/usr/local/bin"
+	fill_root /usr/bin/{bash,true}
 	clean 'bindist: the root has none of the bundled libraries' \
-		"$(for library in "$unpacked"/lib/simrun/{,fallback/}lib*; do find "$root/usr" -name "${library##*/}"; done)"
+		"$(for library in "$unpacked"/lib/simrun/lib*; do find "$root/usr" -name "${library##*/}"; done)"
 	cp "$here/lost_write.sh" "$root/home"
 	in_root simrun hunt -until-fail -runs 200 -faults crash ./lost_write.sh
 	ended_with "bindist: an ordinary user's hunt finds the bug" 1 'the record is incomplete'

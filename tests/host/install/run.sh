@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Installation, packages and archives: see docs/guides/install.md. The parts run make on the build that holds $SIMRUN.
 #
-#   run.sh           commit, prefix, completion, libraries and packages
+#   run.sh           commit, prefix, completion, libraries, packages and symbols
 #   run.sh long      deb, bindist, dist and clone; the last is a full build
 #   run.sh soak      compilers: two full builds; needs micromamba
+#   run.sh old_glibc the binary archive on glibc 2.34; needs micromamba
 #   run.sh PART...
 # shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
 set -u
@@ -65,7 +66,7 @@ hunt_as_user() { # NAME DIRECTORY
 }
 
 case ${1-} in
-'') set -- commit prefix completion libraries packages ;;
+'') set -- commit prefix completion libraries packages symbols ;;
 long) set -- deb bindist dist clone ;;
 soak) set -- compilers ;;
 esac
