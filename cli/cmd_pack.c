@@ -25,12 +25,19 @@ static int add_harmless(void *to, const char *name, struct err *e)
 	return *name && !strchr(name, '=') ? 0 : err_set(e, 0, "expected the name of a variable");
 }
 
+static int add_included(void *to, const char *path, struct err *e)
+{
+	strvec_add(&((struct pack_options *)to)->included, path);
+	return *path ? 0 : err_set(e, 0, "expected a file or a directory");
+}
+
 static const struct option options[] = {
 	{"o", "FILE", 0, "the archive (default: the run directory's path and " PACK_SUFFIX ")",
 	 NAME_IN(struct pack_options, output, "a file name")},
 	{"list", NULL, 0, "name every file whose content is in the archive", FLAG_IN(struct pack_options, list)},
-	{"public", NULL, 0, "leave out private files, files of credentials and secret values",
+	{"public", NULL, 0, "leave out files of unknown origin, private files, files of\ncredentials and secret values",
 	 FLAG_IN(struct pack_options, is_public)},
+	{"include", "PATH", 0, "with -public, keep this file or directory whatever its origin", .set = add_included},
 	{"env", "NAME", 0, "treat the secret of this name as harmless", .set = add_harmless},
 	{"mask", "DIR", 0,
 	 "write no archive; overwrite the secrets of RUN and of your\nenvironment in the reports below DIR",
@@ -46,6 +53,8 @@ int cmd_pack(int argc, char **argv)
 
 	if (!rc && o.mask && (o.output || o.list || o.is_public))
 		rc = err_set(&e, 0, "-mask writes no archive; use it without -o, -list and -public");
+	if (!rc && o.included.n && !o.is_public)
+		rc = err_set(&e, 0, "-include needs -public; other archives hold every file");
 	if (!rc && o.mask && !o.run && o.harmless.n)
 		rc = err_set(&e, 0, "-env names a secret of a run; add the run directory");
 	if (!rc && !o.run && !o.mask && !(o.run = run_list_newest(&e)))
@@ -65,5 +74,6 @@ int cmd_pack(int argc, char **argv)
 		status = STATUS_HARNESS;
 	}
 	strvec_clear(&o.harmless);
+	strvec_clear(&o.included);
 	return status;
 }

@@ -129,7 +129,7 @@ static void report(const struct stored_run *r, const struct run_secrets *secrets
 		     "simrun cannot recognise all secrets: see docs/reference/secrets.md");
 	else
 		puts("Any of these can hold secrets. Check them before you share the archive.\n"
-		     "-public leaves out those that simrun recognises.");
+		     "-public leaves out files of unknown origin, and the secrets that simrun recognises.");
 	if (totals->bytes > pack_size_limit(totals->packed_bytes))
 		buf_addf(&command, PACK_LIMIT_VARIABLE "=%" PRId64 " ", totals->bytes / MIB + 1);
 	buf_adds(&command, "simrun replay ");
@@ -158,7 +158,7 @@ static int write_archive(const struct pack_options *o, const char *dir, struct s
 	char *archive;
 	int rc;
 
-	if (check_inputs(r, dir, e) < 0 || run_secrets_find(secrets, r, &o->harmless, e) < 0 ||
+	if (check_inputs(r, dir, e) < 0 || run_secrets_find(secrets, r, o, e) < 0 ||
 	    (o->is_public ? run_secrets_remove(secrets, r, e) : run_secrets_inspect(secrets, r, e)) < 0)
 		return -1;
 	archive = o->output ? xstrdup(o->output)
@@ -178,7 +178,7 @@ static int mask_reports(const struct pack_options *o, struct stored_run *r, stru
 	}
 	if (!o->run)
 		secrets_add_surroundings(&secrets->values, ".");
-	if ((o->run && run_secrets_find(secrets, r, &o->harmless, e) < 0) || run_secrets_mask(secrets, o->mask, e) < 0)
+	if ((o->run && run_secrets_find(secrets, r, o, e) < 0) || run_secrets_mask(secrets, o->mask, e) < 0)
 		return -1;
 	printf("files with secrets, now masked: %zu\n", secrets->masked.n);
 	return 0;

@@ -9,8 +9,8 @@
 
 struct pack_options {
 	const char *run, *output;
-	const char *mask; /* a directory to mask instead; `run` may then be NULL */
-	struct strvec harmless;
+	const char *mask;                 /* a directory to mask instead; `run` may then be NULL */
+	struct strvec harmless, included; /* of -env and -include */
 	bool list, is_public;
 };
 

@@ -6,6 +6,7 @@
 #include "base/printable.h"
 #include "base/whole_file.h"
 #include "engine/pack/layout.h"
+#include "engine/pack/origin.h"
 #include "engine/rundir/input_store.h"
 #include "run/config/json_text.h"
 #include "run/host_files/format.h"
@@ -63,7 +64,7 @@ static bool is_own_file(const struct inputs *in, const struct input *f)
 }
 
 /* Heap, or NULL. */
-static char *reason_by_content(const struct secrets *values, const struct buf *piece, bool is_own)
+static char *reason_by_content(struct secrets *values, const struct buf *piece, bool is_own)
 {
 	const struct secret *x = secrets_within(values, piece->data, piece->len);
 	struct secret_scan scan = {.at = piece->data, .end = piece->data + piece->len, .syntax = SECRETS_IN_TEXT};
@@ -80,6 +81,13 @@ static char *reason_by_content(const struct secrets *values, const struct buf *p
 	return NULL;
 }
 
+static const char *reason_by_origin(enum origin origin)
+{
+	if (origin == ORIGIN_CHANGED)
+		return "it may differ from the file that Git has";
+	return origin == ORIGIN_UNKNOWN ? "not tracked by Git, installed or built" : NULL;
+}
+
 static void learn_values(struct run_secrets *s, const struct inputs *in, const struct input *f, struct buf *piece)
 {
 	const int fd = open_input(in, f);
@@ -90,15 +98,37 @@ static void learn_values(struct run_secrets *s, const struct inputs *in, const s
 	close_keeping_errno(fd);
 }
 
-static void check_input(struct run_secrets *s, const struct inputs *in, struct input *f, struct buf *piece)
+/* The run may have printed the values of a file that is left out. */
+static enum origin learn_origin(struct run_secrets *s, struct origins *o, const struct input *f, struct buf *piece)
+{
+	const int fd = open_input(&o->inputs, f);
+	struct buf source = {0};
+	const enum origin origin = read_piece(fd, f, 0, piece) ? origin_of(o, f, piece, &source) : ORIGIN_UNKNOWN;
+
+	if (origin == ORIGIN_LOCAL_CODE)
+		secrets_add_source(&s->values, &source);
+	else if (reason_by_origin(origin))
+		secrets_add_presumed(&s->values, f->path, piece);
+	buf_clear(&source);
+	close_keeping_errno(fd);
+	return origin;
+}
+
+static void check_input(struct run_secrets *s, const struct inputs *in, struct input *f, enum origin origin,
+			struct buf *piece)
 {
 	const char *known = reason_by_attributes(in, f);
+	const bool is_own = origin == ORIGIN_LOCAL_CODE || (origin != ORIGIN_INSTALLED && is_own_file(in, f));
 	char *reason = known ? xstrdup(known) : NULL;
 	const int fd = known ? -1 : open_input(in, f);
 
 	for (int64_t at = 0; !reason && at < f->size; at += PIECE)
-		reason = read_piece(fd, f, at, piece) ? reason_by_content(&s->values, piece, is_own_file(in, f))
+		reason = read_piece(fd, f, at, piece) ? reason_by_content(&s->values, piece, is_own)
 						      : xstrdup("it cannot be checked");
+	if (!reason && reason_by_origin(origin)) {
+		reason = xstrdup(reason_by_origin(origin));
+		s->by_origin++;
+	}
 	if (reason)
 		ARRAY_APPEND(s->files, s->n_files, (struct secret_file){f, reason});
 	close_keeping_errno(fd);
@@ -109,13 +139,34 @@ static bool has_content(const struct input *f)
 	return input_needs_content(f) && f->has_digest && f->size;
 }
 
-int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct strvec *harmless, struct err *e)
+/* Fills one element for each input. Plain pack keeps every file, so it does not ask. */
+static int find_origins(struct run_secrets *s, const struct inputs *in, const struct pack_options *options,
+			enum origin *found, struct err *e)
 {
+	const bool wanted = options->is_public || options->mask;
+	struct origins o = {0};
+	struct buf piece = {0};
+	const int rc = wanted ? origins_open(&o, in, &options->included, e) : 0;
+
+	for (size_t i = 0; !rc && i < in->n; i++)
+		found[i] = wanted && has_content(in->v[i]) ? learn_origin(s, &o, in->v[i], &piece) : ORIGIN_PROJECT;
+	s->git_error = o.tracked.error;
+	if (wanted && !o.tracked.top)
+		err_set(&s->git_error, 0, "the project is in no Git repository");
+	origins_close(&o);
+	buf_clear(&piece);
+	return rc;
+}
+
+int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct pack_options *o, struct err *e)
+{
+	const struct strvec *harmless = &o->harmless;
 	const struct inputs *in = &r->inputs;
 	char *path = xasprintf("%s/run.json", r->dir);
 	struct buf piece = {0};
+	enum origin *origins;
 	json_t *all;
-	int rc = 0;
+	int rc;
 
 	*s = (struct run_secrets){.header = json_load_file(path, 0, NULL)};
 	free(path);
@@ -128,13 +179,16 @@ int run_secrets_find(struct run_secrets *s, struct stored_run *r, const struct s
 	for (size_t i = 0; i < in->n; i++)
 		if (has_content(in->v[i]) && in->v[i]->size <= OVERLAP)
 			learn_values(s, in, in->v[i], &piece);
+	origins = xcalloc(in->n + 1, sizeof *origins);
+	rc = find_origins(s, in, o, origins, e);
 	for (size_t i = 0; !rc && i < harmless->n; i++)
 		if (!secrets_keep(&s->values, harmless->v[i]))
 			rc = err_set(e, 0, "-env %s: the run has no such secret; simrun pack names them",
 				     harmless->v[i]);
 	for (size_t i = 0; !rc && i < in->n; i++)
 		if (has_content(in->v[i]))
-			check_input(s, in, in->v[i], &piece);
+			check_input(s, in, in->v[i], origins[i], &piece);
+	free(origins);
 	buf_clear(&piece);
 	return rc;
 }
@@ -146,7 +200,7 @@ static void note_common(struct run_secrets *s, const struct buf *text)
 	for (size_t i = 0; i < s->values.n; i++) {
 		const struct secret *x = s->values.v[i];
 
-		if (x->replaced && !strvec_has(&s->common, x->name) &&
+		if (x->replaced && !x->distinctive && !strvec_has(&s->common, x->name) &&
 		    memmem(text->data, text->len, x->value, x->length))
 			strvec_add(&s->common, x->name);
 	}
@@ -317,6 +371,13 @@ void run_secrets_print(const struct run_secrets *s, bool removed)
 		printf("%s ", start);
 		printable_put(stdout, s->files[i].input->path);
 		printf(" (%s)\n", s->files[i].reason);
+	}
+	if (s->by_origin)
+		puts("a replay takes the files that are left out from its machine; -include PATH keeps one of unknown origin");
+	if (s->by_origin && *s->git_error.msg) {
+		fputs("warning: files do not count as tracked: ", stdout);
+		printable_put(stdout, s->git_error.msg);
+		putchar('\n');
 	}
 	for (size_t i = 0; i < s->values.n; i++)
 		if (s->values.v[i]->replaced || s->values.v[i]->masked)

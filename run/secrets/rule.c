@@ -1,10 +1,13 @@
 #include "run/secrets/rule.h"
 
 #include "base/mem.h"
+#include "run/secrets/tokens.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
+#include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -16,6 +19,7 @@
 #define ENDS_VALUE " \t\r\n\"'`\\<>"
 
 enum { SHORTEST_DISTINCTIVE = 6, LONGEST_WORD = 11, SHORTEST_TOKEN = 20, LONGEST_COUNT = 3, KEY_LINE = 40 };
+enum { SHORTEST_GENERATED = 8, LONGEST_LOGIN = 256 };
 
 /* ---- words ---- */
 
@@ -44,6 +48,8 @@ static const struct sign {
 	{"pass", AT_END},
 	{"pwd", AT_END},
 	{"accesskey", AT_END},
+	{"accountkey", AT_END},
+	{"accesssignature", AT_END},
 	{"privatekey", AT_END},
 	{"identified", AT_END},
 	{"setuser", AT_END},
@@ -94,12 +100,21 @@ bool secret_may_follow(const char *token)
 
 static bool is_label(const char *name, size_t n, bool in_query)
 {
-	struct secret_word w = {0};
+	char *letters = xmalloc(n + 1), *end = letters;
+	bool found = false;
 
 	for (size_t i = 0; i < n; i++)
 		if (isalpha((unsigned char)name[i]))
-			secret_word_add(&w, name[i]);
-	return secret_word_is_label(&w, in_query);
+			*end++ = (char)tolower((unsigned char)name[i]);
+	*end = 0;
+	for (const struct sign *s = signs; !found && s < signs + ARRAY_LEN(signs); s++) {
+		if (s->uses & WITHIN)
+			found = strstr(letters, s->text);
+		else if (s->uses & (in_query ? AT_END | IN_QUERY : AT_END))
+			found = (size_t)(end - letters) >= strlen(s->text) && !strcmp(end - strlen(s->text), s->text);
+	}
+	free(letters);
+	return found;
 }
 
 /* ---- variables and files ---- */
@@ -132,10 +147,23 @@ static bool is_setting(const char *name, const char *value, size_t n)
 
 static bool names_secret(const char *name)
 {
+	const char *last = strrchr(name, '_');
+
+	if (last && !strcmp(last, "_PAT")) /* a personal access token */
+		return true;
 	for (const char *at = name; (at = strchr(at, '_')); at++)
 		if (is_label(name, (size_t)(at - name), false))
 			return true;
 	return is_label(name, strlen(name), false) || contains_sign(name, IN_NAME);
+}
+
+/* Drivers have many forms. Where the password is not found within it, the whole DSN is the secret. */
+static bool is_unknown_dsn(const char *name, const char *value)
+{
+	struct secret_scan scan = {.at = value, .end = value + strlen(value), .syntax = SECRETS_IN_COMMAND};
+
+	return matches("?(*[-_])dsn", name) && matches("*[:/][!$]*@*", value) && !strstr(value, "://") &&
+	       !secret_scan_next(&scan);
 }
 
 bool secret_variable(const char *name, const char *value)
@@ -144,7 +172,7 @@ bool secret_variable(const char *name, const char *value)
 				   ? !name[strspn(name, WORD)] && *value != '-' && is_label(name, strlen(name), false)
 				   : names_secret(name);
 
-	return named && !is_setting(name, value, strlen(value));
+	return (named || is_unknown_dsn(name, value)) && !is_setting(name, value, strlen(value));
 }
 
 bool secret_is_distinctive(const char *value, size_t n)
@@ -152,6 +180,19 @@ bool secret_is_distinctive(const char *value, size_t n)
 	if (n < SHORTEST_DISTINCTIVE || strspn(value, (char[]){*value, 0}) >= n)
 		return false;
 	return n > LONGEST_WORD || (strspn(value, LOWER) < n && strspn(value, UPPER) < n && strspn(value, DIGITS) < n);
+}
+
+bool secret_looks_generated(const char *value, size_t n)
+{
+	bool has_digit = false, has_letter = false;
+
+	for (size_t i = 0; i < n; i++) {
+		if (isspace((unsigned char)value[i]))
+			return false;
+		has_digit |= isdigit((unsigned char)value[i]) != 0;
+		has_letter |= isalpha((unsigned char)value[i]) != 0;
+	}
+	return n >= SHORTEST_GENERATED && has_digit && has_letter;
 }
 
 bool secret_file_name(const char *path)
@@ -201,6 +242,32 @@ static bool found(struct secret_scan *s, const char *value, size_t n)
 	return true;
 }
 
+/* As in PASSWORD = "x7Kd93mP" and export TOKEN=x7Kd93mP, but not in token = next2(). */
+bool secret_scan_is_literal(const struct secret_scan *s)
+{
+	const char *sign = s->value - 1;
+
+	if (!secret_looks_generated(s->value, s->length) || memmem(s->value, s->length, "${", 2))
+		return false;
+	if (!*s->label || (*sign == '=' && !strpbrk(s->label, LOWER)))
+		return true;
+	if (!strchr("\"'", *sign))
+		return false;
+	while (strchr(" \t\"'\\", *sign)) /* the label ends this */
+		sign--;
+	return *sign == '=' || *sign == ':';
+}
+
+/* Like strcspn(), but at most `most`. */
+static size_t span_until(const char *text, const char *ends, size_t most)
+{
+	size_t n = 0;
+
+	while (n < most && (isalnum((unsigned char)text[n]) || !strchr(ends, text[n])))
+		n++;
+	return n;
+}
+
 /* A long user name without a password is a token. */
 static bool in_authority(struct secret_scan *s, const char *start)
 {
@@ -225,13 +292,75 @@ static bool is_jwt(struct secret_scan *s, const char *word, size_t n)
 	return end > word + n && found(s, start, (size_t)(end - start));
 }
 
+/* In JSON, a token may follow an escape such as \n without a gap. */
+static bool is_token(struct secret_scan *s, const char *word)
+{
+	const char *start = word + (s->previous == '\\' && strchr("nrt", *word));
+	const size_t n = secret_token_length(start);
+
+	return n && found(s, start, n);
+}
+
+/* What follows the @ of a DSN: tcp(db:3306), unix(/run/db), (db), /shop or db:3306/shop. */
+static bool is_dsn_address(const char *text)
+{
+	const char *end = text + strspn(text, WORD ".");
+	const size_t port = *end == ':' ? strspn(end + 1, DIGITS) : 0;
+
+	if (*end == '(')
+		return end == text || !strncmp(text, "tcp", 3) || !strncmp(text, "unix", 4) ||
+		       !strncmp(text, "cloudsql", 8);
+	return end == text ? *end == '/' : port && end[1 + port] == '/';
+}
+
+/* USER:PASSWORD@ADDRESS without a scheme, as in Go's drivers, and Oracle's thin:USER/PASSWORD@. s->at follows the word.
+ */
+static bool in_dsn(struct secret_scan *s, const char *word)
+{
+	const char *value = s->at + 1;
+	const size_t n = *s->at == ':' && *value != '/' ? span_until(value, ENDS_VALUE, LONGEST_LOGIN) : 0;
+	const char *end = memrchr(value, '@', n), *slash = end ? memchr(value, '/', (size_t)(end - value)) : NULL;
+
+	if (slash && !strncmp(word, "thin:", strlen("thin:")))
+		return found(s, slash + 1, (size_t)(end - slash - 1));
+	if (!end || !strncmp(word, "jdbc:", strlen("jdbc:")) ||
+	    !strncmp(word, "oracle:thin:", strlen("oracle:thin:")) || memmem(value, n, "://", strlen("://")))
+		return false;
+	while (end && !is_dsn_address(end + 1))
+		end = memrchr(value, '@', (size_t)(end - value));
+	return end && found(s, value, (size_t)(end - value));
+}
+
+/*
+ * Server=db;Password=VALUE;... of ADO.NET, ODBC, JDBC and Azure. The value may be quoted, or in braces. A shell also
+ * has ;PASSWORD=VALUE, where a blank ends the value.
+ */
+static bool in_connection_string(struct secret_scan *s, const char *word, size_t n)
+{
+	const char *value = s->at + 1, *ends = ENDS_VALUE ";";
+	size_t length;
+
+	if (s->previous != ';' || *s->at != '=' || n >= sizeof s->label)
+		return false;
+	snprintf(s->label, sizeof s->label, "%.*s", (int)n, word);
+	if (!matches("@(password|pwd|accountkey|sharedaccesskey|sharedaccesssignature)", s->label))
+		return false;
+	if (*value == '{' || *value == '\'')
+		ends = *value++ == '{' ? "}\n" : "'\n";
+	else if (!strcmp(s->label, "Password") && value[span_until(value, ";\"'\\\n", LONGEST_LOGIN)] == ';')
+		ends = ";";
+	length = span_until(value, ends, s->longest ? s->longest : SIZE_MAX);
+	return !is_setting("password", value, length) && found(s, value, length);
+}
+
 static bool after_http_scheme(struct secret_scan *s, const char *word)
 {
 	static const char *const schemes[] = {"bearer ", "authorization: basic ", "authorization: token ",
 					      "authorization: bearer "};
 
 	for (size_t i = 0; i < ARRAY_LEN(schemes); i++) {
-		if (!strncasecmp(word, schemes[i], strlen(schemes[i]))) {
+		if (tolower((unsigned char)*word) == *schemes[i] &&
+		    !strncasecmp(word, schemes[i], strlen(schemes[i]))) {
 			const char *value = word + strlen(schemes[i]);
 			const size_t n = strspn(value, BASE64 ".~");
 
@@ -276,21 +405,24 @@ static const char *value_start(const struct secret_scan *s, const char *word)
 static bool after_label(struct secret_scan *s, const char *word, size_t n)
 {
 	const char *value = n < sizeof s->label ? value_start(s, word) : NULL;
+	const size_t most = s->longest ? s->longest : SIZE_MAX;
 	size_t length;
 
-	if (!value)
+	if (!value || strspn(word, DIGITS) == n)
 		return false;
 	memcpy(s->label, word, n);
 	s->label[n] = 0;
 	if (strpbrk(s->label, LOWER) || s->in_query ? !is_label(word, n, s->in_query) : !names_secret(s->label))
 		return false;
-	length = strcspn(value, value[-1] == '"'    ? "\"\n"
-				: value[-1] == '\'' ? "'\n"
-				: s->in_query       ? ENDS_VALUE "&;,)"
-						    : ENDS_VALUE "&;|");
+	length = span_until(value,
+			    value[-1] == '"'    ? "\"\n"
+			    : value[-1] == '\'' ? "'\n"
+			    : s->in_query       ? ENDS_VALUE "&;,)"
+						: ENDS_VALUE "&;|",
+			    most);
 	/* In .env, a password needs no quotes for the operators of a shell. */
 	if (s->syntax == SECRETS_IN_SETTINGS && value[-1] == '=' && !s->in_query && !strpbrk(s->label, LOWER)) {
-		length = strcspn(value, ENDS_VALUE);
+		length = span_until(value, ENDS_VALUE, most);
 		length -= length && value[length - 1] == ';';
 	}
 	return !is_setting(s->label, value, length) && found(s, value, length);
@@ -301,12 +433,16 @@ bool secret_scan_next(struct secret_scan *s)
 	while (s->at < s->end) {
 		const char *word = s->at;
 		size_t n = 0;
+		bool is_secret;
 
 		while (isalnum((unsigned char)word[n]) || word[n] == '-' || word[n] == '_')
 			n++;
 		*s->label = 0;
 		s->at += MAX(n, 1);
-		if (n && (is_jwt(s, word, n) || after_http_scheme(s, word) || after_label(s, word, n)))
+		is_secret = n && (is_jwt(s, word, n) || is_token(s, word) || after_http_scheme(s, word) ||
+				  in_dsn(s, word) || in_connection_string(s, word, n) || after_label(s, word, n));
+		s->previous = s->at[-1];
+		if (is_secret)
 			return true;
 		s->in_path = *word == '/' || (s->in_path && (unsigned char)*word > ' ' && *word != '"');
 		s->in_query = s->in_path && (s->in_query || *word == '?');

@@ -24,12 +24,14 @@ bool secret_may_follow(const char *token);
 bool secret_variable(const char *name, const char *value);
 /* False for a value such as "postgres", which also occurs where it is no secret. */
 bool secret_is_distinctive(const char *value, size_t n);
+/* A narrower test, for a value that only a label makes suspect: it has letters and digits, and no blank. */
+bool secret_looks_generated(const char *value, size_t n);
 bool secret_file_name(const char *path);
 bool secret_has_private_key(const char *text, size_t n);
 
 /* Each includes the ones before it. */
 enum secret_syntax {
-	SECRETS_IN_TEXT,    /* passwords and signatures in URLs, JWTs, and credentials of HTTP */
+	SECRETS_IN_TEXT,    /* secrets in URLs, DSNs and connection strings, tokens, and credentials of HTTP */
 	SECRETS_IN_COMMAND, /* password=VALUE, --password VALUE */
 	SECRETS_IN_SETTINGS /* any punctuation between a label and its value */
 };
@@ -38,12 +40,16 @@ enum secret_syntax {
 struct secret_scan {
 	const char *at, *end;
 	enum secret_syntax syntax;
+	size_t longest; /* if not 0, a labelled value is cut to this length */
 	bool in_path, in_query;
+	char previous;     /* the character before `at` */
 	const char *value; /* the secret that was found */
 	size_t length;
 	char label[64]; /* may be empty */
 };
 
 bool secret_scan_next(struct secret_scan *s);
+/* Whether what was found in source code is a constant that looks generated. */
+bool secret_scan_is_literal(const struct secret_scan *s);
 
 #endif

@@ -4,40 +4,72 @@
 #include "base/line_template.h"
 #include "base/mem.h"
 #include "base/whole_file.h"
+#include "run/secrets/matcher.h"
 
 #include <ctype.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <xxhash.h>
 
 #define PART_SUFFIX "_SECRET"
-#define ELLIPSIS "\xe2\x80\xa6"
 
-enum { SHORTEST_SHAPE = 5, SHORTEST_PIECE = 12, SHORTEST_KEY_LINE = 20, SETTINGS_BYTES_MAX = 64 << 10 };
+enum { SHORTEST_SHAPE = 5, LONGEST_SETTING = 256, SHORTEST_KEY_LINE = 20, SETTINGS_BYTES_MAX = 64 << 10 };
+
+struct secret_matchers {
+	struct matcher values;   /* the distinctive ones */
+	struct matcher certain;  /* those that are not presumed */
+	struct matcher forms;    /* the distinctive values, shapes and lines */
+	struct matcher tails;    /* their ends */
+	struct matcher labelled; /* all values */
+};
+
+static void drop_matchers(struct secrets *s)
+{
+	if (!s->matchers)
+		return;
+	matcher_clear(&s->matchers->values);
+	matcher_clear(&s->matchers->certain);
+	matcher_clear(&s->matchers->forms);
+	matcher_clear(&s->matchers->tails);
+	matcher_clear(&s->matchers->labelled);
+	free(s->matchers);
+	s->matchers = NULL;
+}
 
 /* ---- collecting ---- */
 
+static uint64_t name_key(const char *name)
+{
+	return XXH3_64bits(name, strlen(name));
+}
+
 struct secret *secrets_named(const struct secrets *s, const char *name)
 {
-	for (size_t i = 0; i < s->n; i++)
-		if (!strcmp(s->v[i]->name, name))
-			return s->v[i];
-	return NULL;
+	return map_get(&s->by_name, name_key(name));
 }
 
 static bool has_value(const struct secret *x, const char *value, size_t n)
 {
-	return x->length == n && !memcmp(x->value, value, n);
+	return x && x->length == n && !memcmp(x->value, value, n);
 }
 
+/* The first that is no container. */
 static struct secret *with_value(const struct secrets *s, const char *value, size_t n)
 {
-	for (size_t i = 0; i < s->n; i++)
-		if (s->v[i]->kind != SECRET_CONTAINER && has_value(s->v[i], value, n))
-			return s->v[i];
-	return NULL;
+	struct secret *x = map_get(&s->by_value, XXH3_64bits(value, n));
+
+	return has_value(x, value, n) ? x : NULL;
+}
+
+static void enter(struct secrets *s, struct secret *x)
+{
+	if (!secrets_named(s, x->name))
+		map_put(&s->by_name, name_key(x->name), x);
+	if (x->kind != SECRET_CONTAINER && !with_value(s, x->value, x->length))
+		map_put(&s->by_value, XXH3_64bits(x->value, x->length), x);
+	drop_matchers(s);
 }
 
 static struct secret *append(struct secrets *s, const char *name, const char *value, size_t n, enum secret_kind kind)
@@ -47,6 +79,7 @@ static struct secret *append(struct secrets *s, const char *name, const char *va
 	*x = (struct secret){.name = xstrdup(name), .value = xstrndup(value, n), .length = n, .kind = kind};
 	x->distinctive = secret_is_distinctive(x->value, n);
 	ARRAY_APPEND(s->v, s->n, x);
+	enter(s, x);
 	return x;
 }
 
@@ -91,17 +124,24 @@ static char *variable_name(const char *label)
 
 	for (char *c = name; *c; c++)
 		*c = !isalnum((unsigned char)*c) ? '_' : start == label ? *c : (char)toupper((unsigned char)*c);
-	return name;
+	if (strcmp(name, "PWD") != 0)
+		return name;
+	free(name); /* every shell sets that variable */
+	return xstrdup("PASSWORD");
 }
 
 struct secret *secrets_add(struct secrets *s, const char *name, const char *value, size_t n, enum secret_kind kind)
 {
 	char *base = variable_name(name), *unique = xstrdup(base);
-	struct secret *x;
+	const uint64_t key = XXH3_64bits_withSeed(value, n, name_key(base));
+	struct secret *first = secrets_named(s, base), *x = map_get(&s->by_both, key);
 
-	for (unsigned number = 2; (x = secrets_named(s, unique)) && !has_value(x, value, n); number++) {
+	if (!has_value(x, value, n))
+		x = first;
+	while (x && !has_value(x, value, n)) {
 		free(unique);
-		unique = xasprintf("%s_%u", base, number);
+		unique = xasprintf("%s_%u", base, 2 + first->numbered++);
+		x = secrets_named(s, unique);
 	}
 	if (!x) {
 		x = append(s, unique, value, n, kind);
@@ -110,6 +150,7 @@ struct secret *secrets_add(struct secrets *s, const char *name, const char *valu
 			add_key_lines(s, unique, x->value);
 		}
 	}
+	map_put(&s->by_both, key, x);
 	free(unique);
 	free(base);
 	return x;
@@ -191,6 +232,30 @@ void secrets_add_file(struct secrets *s, const char *path, const struct buf *tex
 	free(name);
 }
 
+void secrets_add_presumed(struct secrets *s, const char *path, const struct buf *text)
+{
+	const size_t known = s->n;
+
+	secrets_add_file(s, path, text);
+	for (size_t i = known; i < s->n; i++) {
+		struct secret *x = s->v[i];
+		const struct secret *whole = x->kind == SECRET_SHAPE ? secrets_named(s, x->name) : x;
+
+		x->presumed = true;
+		x->distinctive &= x->kind != SECRET_LINE && secret_looks_generated(whole->value, whole->length);
+	}
+}
+
+void secrets_add_source(struct secrets *s, const struct buf *text)
+{
+	struct secret_scan scan = {.at = text->data, .end = text->data + text->len, .syntax = SECRETS_IN_SETTINGS};
+
+	while (secret_scan_next(&scan))
+		if (secret_scan_is_literal(&scan))
+			secrets_add_found(s, &scan, NULL)->presumed = false;
+	drop_matchers(s);
+}
+
 void secrets_add_surroundings(struct secrets *s, const char *directory)
 {
 	char *path = xasprintf("%s/.env", directory);
@@ -221,6 +286,7 @@ bool secrets_keep(struct secrets *s, const char *name)
 
 		x->kept |= secrets_named(s, x->name)->kept || strstr(harmless->value, x->value);
 	}
+	drop_matchers(s);
 	return harmless != NULL;
 }
 
@@ -230,6 +296,7 @@ void secrets_withhold_whole(struct secrets *s, const char *name)
 
 	if (x->kind == SECRET_CONTAINER) {
 		x->kind = SECRET_VALUE;
+		enter(s, x);
 		add_shape(s, x);
 	}
 }
@@ -242,88 +309,52 @@ void secrets_clear(struct secrets *s)
 		free(s->v[i]);
 	}
 	free(s->v);
+	map_clear(&s->by_name);
+	map_clear(&s->by_value);
+	map_clear(&s->by_both);
+	drop_matchers(s);
 	*s = (struct secrets){0};
 }
 
 /* ---- searching ---- */
 
-static bool is_sought(const struct secret *x)
+static void add_to_matchers(struct secret_matchers *m, struct secret *x)
 {
-	return x->distinctive && !x->kept && x->kind != SECRET_CONTAINER;
+	if (x->kept || x->kind == SECRET_CONTAINER)
+		return;
+	if (x->kind == SECRET_VALUE)
+		matcher_add(&m->labelled, x->value, x);
+	if (!x->distinctive)
+		return;
+	matcher_add(&m->forms, x->value, x);
+	for (size_t from = 1; from + MATCH_SHORTEST_PIECE <= x->length; from++)
+		matcher_add(&m->tails, x->value + from, x);
+	if (x->kind == SECRET_VALUE)
+		matcher_add(&m->values, x->value, x);
+	if (x->kind == SECRET_VALUE && !x->presumed)
+		matcher_add(&m->certain, x->value, x);
 }
 
-static bool is_hex_of(const char *text, char c)
+static struct secret_matchers *matchers_of(struct secrets *s)
 {
-	return isxdigit((unsigned char)text[0]) && isxdigit((unsigned char)text[1]) &&
-	       strtol((char[]){text[0], text[1], 0}, NULL, 16) == (unsigned char)c;
-}
-
-/* The length of the character `c` at `text`, as JSON, C, HTML, a URL or a shell writes it; 0 if it is not there. */
-static size_t escaped_length(const char *text, char c)
-{
-	static const char *const forms[] = {"&&amp;", "<&lt;", ">&gt;", "\"&quot;", "\n&#10;", "''\\''", "''\\\\''"};
-	const size_t slashes = strspn(text, "\\");
-	const char *rest = text + slashes;
-
-	for (size_t i = 0; i < ARRAY_LEN(forms); i++)
-		if (*forms[i] == c && !strncmp(text, forms[i] + 1, strlen(forms[i]) - 1))
-			return strlen(forms[i]) - 1;
-	if (c == '\\' && slashes)
-		return slashes;
-	if (*rest == (slashes ? 'x' : '%') && is_hex_of(rest + 1, c))
-		return slashes + strlen("x00");
-	if (slashes && !strncmp(rest, "u00", 3) && is_hex_of(rest + 3, c))
-		return slashes + strlen("u0000");
-	return *rest == c || (slashes && c == '\n' && *rest == 'n') ? slashes + 1 : 0;
-}
-
-/* The length at `text` of the value from its byte `from` on, which may be escaped and cut short; or 0. */
-static size_t loose_length(const struct secret *x, size_t from, const char *text)
-{
-	size_t done = from, length = 0;
-
-	for (; done < x->length; done++) {
-		const char c = x->value[done];
-		const size_t n = isalnum((unsigned char)c) ? text[length] == c : escaped_length(text + length, c);
-
-		if (!n)
-			break;
-		length += n;
+	if (!s->matchers) {
+		s->matchers = xcalloc(1, sizeof *s->matchers);
+		for (size_t i = 0; i < s->n; i++)
+			add_to_matchers(s->matchers, s->v[i]);
 	}
-	if (done == x->length)
-		return length;
-	return done - from >= SHORTEST_PIECE && strchr("\"\\.\n<[" ELLIPSIS, text[length]) ? length : 0;
+	return s->matchers;
 }
 
-struct secret *secrets_at(const struct secrets *s, const char *text, bool exact, size_t *n)
+struct secret *secrets_at(struct secrets *s, const char *text, bool exact, size_t *n)
 {
-	struct secret *best = NULL;
+	struct secret_matchers *m = matchers_of(s);
 
-	*n = 0;
-	for (size_t i = 0; i < s->n; i++) {
-		struct secret *x = s->v[i];
-		size_t length;
-
-		if (!is_sought(x) || (exact && x->kind != SECRET_VALUE))
-			continue;
-		length = !strncmp(text, x->value, x->length) ? x->length : 0;
-		if (!exact)
-			length = MAX(length, loose_length(x, 0, text));
-		if (length > *n) {
-			*n = length;
-			best = x;
-		}
-	}
-	return best;
+	return exact ? matcher_at(&m->values, text, MATCH_EXACT, n) : matcher_at(&m->forms, text, MATCH_LOOSE, n);
 }
 
-struct secret *secrets_within(const struct secrets *s, const char *data, size_t n)
+struct secret *secrets_within(struct secrets *s, const char *data, size_t n)
 {
-	for (size_t i = 0; i < s->n; i++)
-		if (is_sought(s->v[i]) && s->v[i]->kind == SECRET_VALUE &&
-		    memmem(data, n, s->v[i]->value, s->v[i]->length))
-			return s->v[i];
-	return NULL;
+	return matcher_within(&matchers_of(s)->certain, data, n);
 }
 
 bool secrets_is_kept(const struct secrets *s, const char *value, size_t n)
@@ -333,39 +364,23 @@ bool secrets_is_kept(const struct secrets *s, const char *value, size_t n)
 	return x && x->kept;
 }
 
-static void mask_values(struct secrets *s, const struct buf *text, char *masked)
+static void mask_at(struct secrets *s, struct matcher *m, enum match_mode mode, const char *text, char *masked)
 {
-	bool begins[UCHAR_MAX + 1] = {['\\'] = true, ['%'] = true, ['&'] = true};
+	size_t n;
+	const struct secret *x = matcher_at(m, text, mode, &n);
 
-	for (size_t i = 0; i < s->n; i++)
-		begins[(unsigned char)*s->v[i]->value] = true;
-	for (size_t at = 0, n; at < text->len; at++) {
-		const struct secret *x =
-			begins[(unsigned char)text->data[at]] ? secrets_at(s, text->data + at, false, &n) : NULL;
-
-		if (x) {
-			secrets_named(s, x->name)->masked = true;
-			memset(masked + at, '*', n);
-		}
+	if (x) {
+		secrets_named(s, x->name)->masked = true;
+		memset(masked, '*', n);
 	}
 }
 
-static void mask_tail_at(struct secrets *s, const char *text, char *masked)
+static void mask_values(struct secrets *s, const struct buf *text, char *masked)
 {
-	const bool may_be_escape = strchr("\\%&", *text);
+	struct matcher *forms = &matchers_of(s)->forms;
 
-	for (size_t i = 0; i < s->n; i++) {
-		const struct secret *x = s->v[i];
-
-		for (size_t from = 1; is_sought(x) && from + SHORTEST_PIECE <= x->length; from++) {
-			const size_t n = may_be_escape || *text == x->value[from] ? loose_length(x, from, text) : 0;
-
-			if (n) {
-				secrets_named(s, x->name)->masked = true;
-				memset(masked, '*', n);
-			}
-		}
-	}
+	for (size_t at = 0; forms->n && at < text->len; at++)
+		mask_at(s, forms, MATCH_LOOSE, text->data + at, masked + at);
 }
 
 /* Test runners abbreviate a long value, as in "abc...xyz" and "abc[20 chars]xyz". */
@@ -379,7 +394,7 @@ static void mask_tails(struct secrets *s, const struct buf *text, char *masked)
 
 		for (const char *at = text->data; (at = memmem(at, (size_t)(end - at), marks[i], n)); at++)
 			if (strncmp(at + n, marks[i], n) != 0) /* a row of dots is common */
-				mask_tail_at(s, at + n, masked + (at + n - text->data));
+				mask_at(s, &matchers_of(s)->tails, MATCH_LOOSE, at + n, masked + (at + n - text->data));
 	}
 }
 
@@ -394,16 +409,9 @@ static void mask_labelled(struct secrets *s, const struct buf *text, char *maske
 {
 	struct secret_scan scan = {.at = text->data, .end = text->data + text->len, .syntax = SECRETS_IN_SETTINGS};
 
+	scan.longest = LONGEST_SETTING;
 	while (s->n && secret_scan_next(&scan)) {
-		for (size_t i = 0; i < s->n; i++) {
-			struct secret *x = s->v[i];
-			const size_t n = x->kept || x->kind != SECRET_VALUE ? 0 : loose_length(x, 0, scan.value);
-
-			if (n && !isalnum((unsigned char)scan.value[n])) {
-				x->masked = true;
-				memset(masked + (scan.value - text->data), '*', n);
-			}
-		}
+		mask_at(s, &matchers_of(s)->labelled, MATCH_WORD, scan.value, masked + (scan.value - text->data));
 		scan.at = scan.value + 1; /* what seemed a value may contain the next label */
 	}
 }

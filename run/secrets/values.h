@@ -3,6 +3,7 @@
 #define RUN_SECRETS_VALUES_H
 
 #include "base/buf.h"
+#include "base/map.h"
 #include "run/secrets/rule.h"
 
 enum { SHAPE_BYTES = 256 };
@@ -17,14 +18,18 @@ struct secret {
 		SECRET_CONTAINER, /* a variable that has a secret within it, such as a URL */
 	} kind;
 	bool distinctive; /* it is a secret wherever it occurs, and not only after a label */
+	bool presumed;    /* from a file that may be harmless, so another file or a path may have it too */
 	bool kept;        /* the user has called it harmless */
 	bool replaced;    /* by a placeholder */
 	bool masked;
+	unsigned numbered; /* how many other values have asked for this name */
 };
 
 struct secrets {
 	struct secret **v;
 	size_t n;
+	struct map by_name, by_value, by_both;
+	struct secret_matchers *matchers; /* made on demand, and dropped at each change */
 };
 
 /* Returns the entry, which may be an earlier one. A name that another value has gets a number. */
@@ -33,6 +38,10 @@ struct secret *secrets_add(struct secrets *s, const char *name, const char *valu
 struct secret *secrets_add_found(struct secrets *s, const struct secret_scan *scan, const char *within);
 /* Adds the values of a file of credentials. */
 void secrets_add_file(struct secrets *s, const char *path, const struct buf *text);
+/* Adds those of a file of unknown origin. Only a value that looks generated counts without its label. */
+void secrets_add_presumed(struct secrets *s, const char *path, const struct buf *text);
+/* Adds the secret constants of source code. */
+void secrets_add_source(struct secrets *s, const struct buf *text);
 /* Adds those of this process's environment and of `directory`/.env, which a shell or Compose may have inserted. */
 void secrets_add_surroundings(struct secrets *s, const char *directory);
 /* This process's value for the name; for URL_SECRET also the only secret within $URL. Heap, or NULL. */
@@ -51,9 +60,9 @@ bool secrets_is_kept(const struct secrets *s, const char *value, size_t n);
  * The longest distinctive value at the start of the string, or NULL. *n is its length there. Unless `exact`, it may be
  * escaped or cut short.
  */
-struct secret *secrets_at(const struct secrets *s, const char *text, bool exact, size_t *n);
-/* A distinctive value that the bytes contain, or NULL. */
-struct secret *secrets_within(const struct secrets *s, const char *data, size_t n);
+struct secret *secrets_at(struct secrets *s, const char *text, bool exact, size_t *n);
+/* A distinctive value, and no presumed one, that the bytes contain; or NULL. A NUL must follow them. */
+struct secret *secrets_within(struct secrets *s, const char *data, size_t n);
 /* Overwrites the values, and all that has the form of a secret, with stars. Returns whether there was any. */
 bool secrets_mask(struct secrets *s, struct buf *text);
 /* Overwrites only the distinctive values. */

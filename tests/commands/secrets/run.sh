@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Pins and public archives hold no secret, and work when it is supplied. Each secret has the word "madeup".
-# shellcheck disable=SC2016 # guests expand their variables
+#
+#   run.sh [PART...]     go, java and typescript run only if they are named
+# shellcheck disable=SC2016,SC2317 # guests expand their variables; parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -16,7 +18,7 @@ test_pin() {
 	local all=(DB_PASS=madeup1 MYSQL_PWD=madeup2 "DATABASE_URL=$url" PASSWORD=madeup4 CI_TOKEN=madeup5)
 	project pin
 	echo '[ "$2$3" = madeup4madeup5 ] || exit 0; echo "ERROR no login as $DB_PASS at $DATABASE_URL"; exit 1' >t.sh
-	exits 1 'a run with secrets' simrun -env DB_PASS=madeup1 -env MYSQL_PWD=madeup2 -env DATABASE_URL=$url \
+	exits 1 'a run with secrets' simrun -env DB_PASS=madeup1 -env MYSQL_PWD=madeup2 -env "DATABASE_URL=$url" \
 		-env ALLOW_EMPTY_PASSWORD=yes -fault reset:on=send,data=madeup2 sh t.sh --password madeup4 madeup5
 	mkdir pins
 	answers 0 'pin names them' 'retest takes CI_TOKEN' env CI_TOKEN=madeup5 simrun pin seed-1 pins/a.json
@@ -85,8 +87,9 @@ test_archive() {
 	clean 'the reports have no secret' "$(grep -rao '.\{0,30\}madeup.' reports; jq empty reports/runs.json)"
 	answers 125 '-mask needs a directory' 'mask notes' simrun pack -mask notes seed-1
 	answers 125 'pack -env with an unknown name' 'no such secret' simrun pack -public -env NOTHING seed-1
-	capture simrun pack -public -env SMTP_PASSWORD -o kept.tar.zst seed-1
+	capture simrun pack -public -include notes -env SMTP_PASSWORD -o kept.tar.zst seed-1
 	equal 'pack -env keeps a harmless value' "$(tar -xOf kept.tar.zst "root$PWD/notes")" 'copy madeup3'
+	answers 0 '-include does not keep a secret' '^left out: .*/.env .a file of' simrun pack -public -include . -o kept.tar.zst seed-1
 
 	mv ../archive ../moved && cd "$work/cwd/moved" || exit 1
 	answers 1 'with the secrets, it replays in another checkout' "$(jq -r .determinism_hash .simrun/seed-1/result.json)" \
@@ -165,12 +168,24 @@ test_mask() {
 		"$(stat -c %a reports/private) $(stat -c %h other) $(cat outside) $(grep -c madeup reports/private)" '700 2 madeup1 0'
 }
 
-test_pin
-test_forms
-test_harmless
-test_mask
-test_nodes
-test_archive
-test_unused
-test_stand_in
+test_strings() {
+	local all=('DB_DSN=app:madeup1@tcp(db:3306)/shop' 'STORE=AccountName=a;AccountKey=madeup2==' 'ODBC=UID=sa;PWD={madeup3};'
+		BOT=xoxb-madeup4-0123456789abcdef WAREHOUSE_DSN=app:madeup5@account/shop)
+	project strings
+	capture env "${all[@]}" simrun -env DB_DSN -env STORE -env ODBC -env BOT -env WAREHOUSE_DSN \
+		sh -c 'echo "ERROR no login with $DB_DSN"; env; exit 1'
+	capture simrun pin seed-1 a.json
+	silent 'a pin has no secret of a DSN, a connection string or a token' madeup a.json
+	answers 1 'and takes them from the environment' 'fails in the same way' env "${all[@]}" simrun retest -runs 1 a.json
+	capture simrun pack -public -o a.tar.zst seed-1
+	clean 'nor has a public archive' "$(zstd -dc a.tar.zst | grep -ao '.\{0,30\}madeup.')"
+	answers 1 'which replays with them' "$(jq -r .determinism_hash .simrun/seed-1/result.json)" env "${all[@]}" simrun replay a.tar.zst
+}
+
+# shellcheck source=tests/commands/secrets/origins.bash
+. "$top/tests/commands/secrets/origins.bash"
+[ $# != 0 ] || set -- pin forms strings harmless mask nodes archive unused stand_in origins python
+for part; do
+	if declare -F "test_$part" >/dev/null; then "test_$part"; else not_ok "$part" 'no such part'; fi
+done
 done_testing

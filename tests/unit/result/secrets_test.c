@@ -9,12 +9,14 @@
 
 #include <cmocka.h>
 
+#define MADE_UP "madeup0123456789madeup"
+
 static void variables(void **state)
 {
-	static const char *const secret[] = {"DB_PASS",    "MYSQL_PWD", "PGPASSWORD",   "DB_PASS_OLD",
-					     "STRIPE_KEY", "authToken", "--requirepass"};
-	static const char *const other[] = {"PWD",  "PASSWORD_FILE", "GIT_AUTHOR_NAME", "PASSES",
-					    "KEYS", "--no-password", "--author",        "--token=x"};
+	static const char *const secret[] = {"DB_PASS",    "MYSQL_PWD", "PGPASSWORD",    "DB_PASS_OLD",
+					     "STRIPE_KEY", "authToken", "--requirepass", "GITHUB_PAT"};
+	static const char *const other[] = {"PWD",           "PASSWORD_FILE", "GIT_AUTHOR_NAME", "PASSES", "KEYS",
+					    "--no-password", "--author",      "--token=x",       "COMPAT", "DB_DSN"};
 
 	for (size_t i = 0; i < ARRAY_LEN(secret); i++)
 		assert_true(secret_variable(secret[i], "value"));
@@ -22,6 +24,9 @@ static void variables(void **state)
 		assert_false(secret_variable(other[i], "value"));
 	assert_false(secret_variable("TOKENIZERS_PARALLELISM", "false"));
 	assert_false(secret_variable("PASSWORD", ""));
+	assert_true(secret_variable("WAREHOUSE_DSN", "app:abc@account/shop"));
+	assert_false(secret_variable("DB_DSN", "app:abc@tcp(db)/shop")); /* only its password is */
+	assert_false(secret_variable("DB_DSN", "app@tcp(db:3306)/shop"));
 }
 
 static void files(void **state)
@@ -41,6 +46,26 @@ static void commands(void **state)
 		{"use eyJhbGciOiJub25lIn0.e30.c2ln.", "eyJhbGciOiJub25lIn0.e30.c2ln"},
 		{"PGPASSWORD='a b' psql", "a b"},
 		{"server --requirepass abc; true", "abc"},
+		{"DSN=app:p@ss/w:d@tcp(db:3306)/shop?x=a@b", "p@ss/w:d"},
+		{"app -db app:abc@unix(/run/mysql.sock)/shop", "abc"},
+		{"app:abc@/shop", "abc"},
+		{"app:abc@db.test:3306/shop", "abc"},
+		{"mysql://app:abc@tcp(db:3306)/shop", "abc"},
+		{"jdbc:oracle:thin:app/abc@//db:1521/shop", "abc"},
+		{"jdbc:sqlserver://db;user=sa;password=a&b;x=1", "a&b"},
+		{"Server=db;User Id=sa;Password=a b;Encrypt=true", "a b"},
+		{"Driver={x};UID=sa;PWD={a;b};", "a;b"},
+		{"AccountName=a;AccountKey=ab+/c==;EndpointSuffix=x", "ab+/c=="},
+		{"AccountKey=abc==;AccountName=a", "abc=="},
+		{"BlobEndpoint=https://h;SharedAccessSignature=sv=1&sig=abc", "sv=1&sig=abc"},
+		{"host=db password=abc sslmode=require", "abc"},
+		{"cd x;PASSWORD=abc psql;true", "abc"},
+		{"login ghp_" MADE_UP ".", "ghp_" MADE_UP},
+		{"\"a\\nglpat-" MADE_UP "-x\"", "glpat-" MADE_UP "-x"},
+		{"https://hooks.slack.com/services/T0/B0/" MADE_UP, "hooks.slack.com/services/T0/B0/" MADE_UP},
+		{"npm_package_version_2_of_it npm_packageManagerVersion ghp_XXXXXXXXXXXXXXXXXXXX sk-learn", ""},
+		{"run db:16@sha256:12ab raft:n1@10.0.0.1:7000 a{color:red}@media(x) app:$PW@tcp(db)/x a=1;PWD=/tmp",
+		 ""},
 		{"curl http://host:80/a@b ssh://git@host db://u:$PW@host", ""},
 		{"token=$(get) pass=0 sig=term initdb --auth=trust --password -v", ""},
 	};
@@ -92,12 +117,42 @@ static void abbreviated_values_are_masked(void **state)
 	secrets_clear(&s);
 }
 
+/* Values that are prefixes of each other, or differ only in a character that has an escape. */
+static void similar_values_are_told_apart(void **state)
+{
+	static const char *const values[] = {"made/up-1", "made/up-12", "made%2Fup-1x", "made\\\\up-1", "<made-up-1"};
+	static const struct {
+		const char *text;
+		int value; /* -1: none */
+	} rows[] = {
+		{"made/up-1", 0},    {"made/up-12", 1},     {"made\\/up-12", 1}, {"made%2Fup-1", 0},
+		{"made%2Fup-1x", 2}, {"made%252Fup-1x", 2}, {"made\\\\up-1", 3}, {"&lt;made-up-1", 4},
+		{"made/up-", -1},    {"made%2Eup-1", -1},
+	};
+	struct secrets s = {0};
+
+	for (size_t i = 0; i < ARRAY_LEN(values); i++)
+		secrets_add(&s, "A", values[i], strlen(values[i]), SECRET_LINE);
+	for (size_t i = 0, n; i < ARRAY_LEN(rows); i++) {
+		const struct secret *x = secrets_at(&s, rows[i].text, false, &n);
+
+		if (rows[i].value < 0 ? x != NULL : x != s.v[rows[i].value] || n != strlen(rows[i].text))
+			fail_msg("%s: found %s", rows[i].text, x ? x->value : "nothing");
+	}
+	assert_string_equal(s.v[2]->name, "A_3");
+	assert_ptr_equal(secrets_add(&s, "A", values[2], strlen(values[2]), SECRET_LINE), s.v[2]);
+	assert_true(secrets_keep(&s, "A_5"));
+	assert_null(secrets_at(&s, values[4], false, &(size_t){0}));
+	secrets_clear(&s);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(variables),
 		cmocka_unit_test(files),
 		cmocka_unit_test(commands),
+		cmocka_unit_test(similar_values_are_told_apart),
 		cmocka_unit_test(escaped_and_cut_values_are_masked),
 		cmocka_unit_test(abbreviated_values_are_masked),
 	};

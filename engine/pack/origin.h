@@ -1,0 +1,33 @@
+/*
+ * Where a run's input came from. No list of names or forms finds every secret, so a public archive takes only the files
+ * whose origin is known (docs/reference/secrets.md).
+ */
+#ifndef PACK_ORIGIN_H
+#define PACK_ORIGIN_H
+
+#include "engine/pack/tracked.h"
+#include "run/host_files/record.h"
+
+enum origin {
+	ORIGIN_INSTALLED,  /* an image, a package, a toolchain or the system */
+	ORIGIN_PROJECT,    /* tracked, built, or named by the user */
+	ORIGIN_LOCAL_CODE, /* source code that Git does not have, such as local_settings.py */
+	ORIGIN_CHANGED,    /* tracked, but perhaps with another content */
+	ORIGIN_UNKNOWN,
+};
+
+struct origins {
+	struct inputs inputs; /* a shallow copy, which always has a checkout */
+	struct tracked tracked;
+	struct buf conffiles;
+	struct strvec included;
+};
+
+/* `included` are the paths of pack -include. Close *o in either case. Returns 0, or -1 with *e. */
+int origins_open(struct origins *o, const struct inputs *in, const struct strvec *included, struct err *e);
+/* `start` is the beginning of the file's content, or all of it. ORIGIN_LOCAL_CODE appends its source text to *source.
+ */
+enum origin origin_of(struct origins *o, const struct input *f, const struct buf *start, struct buf *source);
+void origins_close(struct origins *o);
+
+#endif

@@ -1,0 +1,129 @@
+#include "engine/pack/tracked.h"
+
+#include "base/mem.h"
+#include "engine/pack/query.h"
+#include "run/host_files/record.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+struct entry {
+	char *path;
+	enum tracking state;
+	struct entry *namesake;
+};
+
+static uint64_t path_key(const char *path)
+{
+	return XXH3_64bits(path, strlen(path));
+}
+
+static uint64_t stem_key(const char *path)
+{
+	const char *name = basename(path);
+
+	return XXH3_64bits(name, *name ? 1 + strcspn(name + 1, ".") : 0);
+}
+
+/* The nearest directory at or above `path` that has a .git. Heap, or NULL. */
+static char *repository_of(const char *path)
+{
+	char *dir = xstrdup(path);
+
+	for (char *end = strchr(dir, 0); end && end > dir; end = strrchr(dir, '/')) {
+		char *git;
+		bool found;
+
+		*end = 0;
+		git = input_path_join(dir, ".git");
+		found = !access(git, F_OK);
+		free(git);
+		if (found)
+			return dir;
+	}
+	free(dir);
+	return NULL;
+}
+
+/* Takes `path`. */
+static void note(struct tracked *t, char *path, enum tracking state)
+{
+	struct entry *x = map_get(&t->by_path, path_key(path));
+
+	if (x) {
+		x->state = MAX(x->state, state);
+		free(path);
+		return;
+	}
+	x = xnew(struct entry);
+	*x = (struct entry){path, state, map_get(&t->by_stem, stem_key(path))};
+	map_put(&t->by_path, path_key(path), x);
+	map_put(&t->by_stem, stem_key(path), x);
+}
+
+/* Each line of git ls-files -v has a tag. "H" is an ordinary file, which is listed again as "C" if it is modified. */
+static int list(struct tracked *t, const char *top, const char *first, const char *second, enum tracking state)
+{
+	const char *const argv[] = {"git", "-C",  top,    "-c", "core.fsmonitor=", "ls-files", "-zvcm",
+				    "--",  first, second, NULL};
+	struct buf out = {0};
+	const int rc = pack_query(argv, &out, &t->error);
+
+	for (size_t at = 0; !rc && at + 2 < out.len; at += strlen(out.data + at) + 1)
+		note(t, input_path_join(top, out.data + at + 2), out.data[at] == 'H' ? state : TRACKED_BUT_CHANGED);
+	buf_clear(&out);
+	return rc;
+}
+
+/* With a filter such as git-crypt, the repository has only the encrypted file. */
+static void add_repository(struct tracked *t, const char *top)
+{
+	if (strvec_has(&t->repositories, top))
+		return;
+	strvec_add(&t->repositories, top);
+	if (!list(t, top, ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)", TRACKED_BUT_CHANGED))
+		list(t, top, NULL, NULL, TRACKED);
+}
+
+void tracked_open(struct tracked *t, const char *project)
+{
+	*t = (struct tracked){.top = repository_of(project)};
+	if (t->top)
+		add_repository(t, t->top);
+}
+
+enum tracking tracked_state(struct tracked *t, const char *path)
+{
+	char *top = t->top && input_path_below(path, t->top) ? repository_of(path) : NULL;
+	const struct entry *x;
+
+	if (top)
+		add_repository(t, top);
+	free(top);
+	x = map_get(&t->by_path, path_key(path));
+	return x && !strcmp(x->path, path) ? x->state : UNTRACKED;
+}
+
+void tracked_namesakes(const struct tracked *t, const char *path, struct strvec *out)
+{
+	for (const struct entry *x = map_get(&t->by_stem, stem_key(path)); x; x = x->namesake)
+		if (x->state == TRACKED)
+			strvec_add(out, x->path);
+}
+
+void tracked_close(struct tracked *t)
+{
+	map_each(&t->by_path, i) {
+		struct entry *x = t->by_path.vals[i];
+
+		free(x->path);
+		free(x);
+	}
+	map_clear(&t->by_path);
+	map_clear(&t->by_stem);
+	strvec_clear(&t->repositories);
+	free(t->top);
+	*t = (struct tracked){0};
+}

@@ -1,0 +1,53 @@
+#include "run/secrets/tokens.h"
+
+#include "base/mem.h"
+
+#include <ctype.h>
+#include <string.h>
+
+enum { SHORTEST_BODY = 16, LONGEST_BODY = 4096 };
+
+static const struct issuer {
+	const char *prefix;
+	const char *punctuation; /* that the rest may have, beside letters and digits */
+} issuers[] = {
+	/* clang-format off */
+	{"ghp_", ""}, {"gho_", ""}, {"ghu_", ""}, {"ghs_", "_-."}, {"ghr_", ""}, {"github_pat_", "_"}, /* GitHub */
+	{"glpat-", "_-."}, {"gldt-", "_-."}, {"glrt-", "_-."}, {"glcbt-", "_-."},                      /* GitLab */
+	{"xoxb-", "-"}, {"xoxp-", "-"}, {"xapp-", "-"}, {"hooks.slack.com/services/", "/"},            /* Slack */
+	{"sk_live_", ""}, {"sk_test_", ""}, {"rk_live_", ""}, {"rk_test_", ""}, {"whsec_", "+/="},     /* Stripe */
+	{"sk-ant-", "_-"}, {"sk-proj-", "_-"}, {"sk-svcacct-", "_-"}, {"sk-", ""}, {"hf_", ""},        /* hosts of models */
+	{"AIza", "_-"}, {"ya29.", "_-."}, {"GOCSPX-", "_-"},                                           /* Google */
+	{"npm_", ""}, {"pypi-Ag", "_-"}, {"rubygems_", ""}, {"dckr_pat_", "_-"},                       /* registries */
+	{"AKIA", ""}, {"ASIA", ""}, {"dop_v1_", ""}, {"hvs.", "_-"},                                   /* AWS, DigitalOcean, Vault */
+	{"SG.", "_-."}, {"shpat_", ""}, {"AGE-SECRET-KEY-", ""},                                       /* SendGrid, Shopify, age */
+	/* clang-format on */
+};
+
+/* An identifier such as npm_packageManagerVersion has no digit and few capitals. ghp_XXXX... is a placeholder. */
+static size_t body_length(const char *body, const char *punctuation)
+{
+	size_t n = 0, digits = 0, capitals = 0;
+
+	for (; n < LONGEST_BODY && body[n] && (isalnum((unsigned char)body[n]) || strchr(punctuation, body[n])); n++) {
+		digits += isdigit((unsigned char)body[n]) != 0;
+		capitals += isupper((unsigned char)body[n]) != 0;
+	}
+	while (n && body[n - 1] == '.')
+		n--;
+	if (n < SHORTEST_BODY || strspn(body, (char[]){*body, 0}) >= n)
+		return 0;
+	return digits || capitals > n / 4 ? n : 0;
+}
+
+size_t secret_token_length(const char *text)
+{
+	for (const struct issuer *i = issuers; i < issuers + ARRAY_LEN(issuers); i++) {
+		if (*text == *i->prefix && !strncmp(text, i->prefix, strlen(i->prefix))) {
+			const size_t n = body_length(text + strlen(i->prefix), i->punctuation);
+
+			return n ? strlen(i->prefix) + n : 0;
+		}
+	}
+	return 0;
+}

@@ -1,0 +1,10 @@
+/* Tokens that their issuers mark with a prefix, so that scanners can find them. */
+#ifndef RUN_SECRETS_TOKENS_H
+#define RUN_SECRETS_TOKENS_H
+
+#include <stddef.h>
+
+/* The length of such a token at the start of the string, or 0. */
+size_t secret_token_length(const char *text);
+
+#endif
