@@ -21,8 +21,11 @@ inputs:
     description: Whether to upload failures.
     default: "true"
   public:
-    description: Whether the upload leaves out the secrets that simrun recognises. With false, an archive holds the run's environment and every file that it read.
+    description: Whether the upload leaves out files of unknown origin, and the secrets that simrun recognises. With false, an archive holds the run's environment and every file that it read.
     default: "true"
+  include:
+    description: Files and directories that a public archive keeps although Git does not track them, with shell quoting.
+    default: ""
 
 outputs:
   status:
@@ -42,7 +45,7 @@ runs:
     # A cache entry cannot change, so each job saves a new one, and the next job restores the newest.
     - name: Restore the corpus
       id: corpus
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v6
       with:
         path: ${{ runner.temp }}/simrun/${{ inputs.name }}/corpus
         key: simrun:${{ inputs.name }}:${{ github.run_id }}:${{ github.run_attempt }}
@@ -61,7 +64,7 @@ runs:
 
     - name: Save the corpus
       if: always() && steps.hunt.outputs.results != ''
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v6
       with:
         path: ${{ runner.temp }}/simrun/${{ inputs.name }}/corpus
         key: ${{ steps.corpus.outputs.cache-primary-key }}
@@ -74,13 +77,14 @@ runs:
       env:
         HUNT_COMMAND: ${{ inputs.command }}
         HUNT_OPTIONS: ${{ inputs.options }}
+        HUNT_INCLUDE: ${{ inputs.include }}
         HUNT_PUBLIC: ${{ inputs.public }}
         HUNT_RESULTS: ${{ steps.hunt.outputs.results }}
       run: '"$GITHUB_ACTION_PATH/pack.sh"'
 
     - name: Upload the failures
       if: failure() && steps.pack.outputs.ready == 'true'
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: simrun-${{ inputs.name }}-${{ github.run_attempt }}
         path: ${{ steps.hunt.outputs.results }}

@@ -4,14 +4,23 @@
 set -euo pipefail
 shopt -s lastpipe # mapfile at the end of a pipeline sets this shell's variables
 
+# Prints the run directories of runs.jsonl whose line matches; simrun's package does not depend on jq. Within a JSON string
+# every quote is escaped, so a guest's text cannot look like a key.
+directories() { # ADDRESS_OF_SED
+	local name
+	sed -En "$1"'s/.*[{,]"run_folder":"(([^"\]|\\.)*)".*/\1/p' "$HUNT_RESULTS/runs.jsonl" | while IFS= read -r name; do
+		printf '%b\n' "${name//\\\"/\"}"
+	done
+}
+
 runs=() undecided=()
 if [ -f "$HUNT_RESULTS/runs.jsonl" ]; then
 	{
-		jq -r 'select(.verdict != "pass" and .verdict != "inconclusive") | .run_folder // empty' "$HUNT_RESULTS/runs.jsonl"
+		directories '/^\{[^{]*"verdict":"(pass|inconclusive)"/!'
 		# A run with several symptoms has a further directory for each find.
 		sed -En 's|^reproduce: simrun replay (\.simrun/hunt-[0-9.-]+)$|\1|p' "$HUNT_RESULTS/hunt.log"
 	} | sort -u | mapfile -t runs
-	jq -r 'select(.verdict == "inconclusive" or .run == 1) | .run_folder // empty' "$HUNT_RESULTS/runs.jsonl" | mapfile -t undecided
+	directories '/[{,]("verdict":"inconclusive"|"run":1[,}])/' | mapfile -t undecided
 fi
 
 if [ "${HUNT_PUBLIC-}" = false ]; then
@@ -25,9 +34,10 @@ elif [[ $(simrun pack -h) != *' -public '* ]]; then
 	echo "::warning::this simrun cannot leave out secrets, so nothing is uploaded; upgrade it, or set public: false"
 	exit 0
 else
+	xargs -r printf -- '-include\0%s\0' <<<"${HUNT_INCLUDE-}" | mapfile -d '' include
 	for run in "${runs[@]}"; do
 		simrun pack -mask "$HUNT_RESULTS" "$run"
-		simrun pack -public -o "$HUNT_RESULTS/${run##*/}.tar.zst" "$run" ||
+		simrun pack -public "${include[@]}" -o "$HUNT_RESULTS/${run##*/}.tar.zst" "$run" ||
 			echo "::warning::cannot pack $run; the artifact lacks it"
 	done
 	# The report has the pages of these runs too.

@@ -13,13 +13,15 @@ stand_in() { # FILE COMMANDS
 }
 
 action_jobs() {
-	local action=$top/sdk/action store=$work/store job_path=$PATH
+	local action=$top/sdk/action store=$work/store job_path=$work/no-jq:$PATH
+	mkdir "$work/no-jq" && stand_in "$work/no-jq/jq" 'exit 127' # the package does not depend on it
 	local -x RUNNER_ENVIRONMENT=self-hosted
 	mkdir -p "$store" "$work/checkout/sub dir"
 	cd "$work/checkout" || exit 1
 	cat >'sub dir/test.sh' <<-'EOF'
 		[ "$1" = 'two $words' ] || exit 7
 		[ -e flaky ] || exit 0
+		cat 'generated data' local.conf >/dev/null
 		case $(simrun random) in *[05]) echo '::error::from a guest' && exit 1 ;; esac
 	EOF
 	local inputs=("command=sh test.sh 'two \$words'" 'working-directory=sub dir' 'options=-j 1 -runs 40 -until-fail -env DB_PASS=madeup1')
@@ -27,13 +29,15 @@ action_jobs() {
 	job 1 "${inputs[@]}"
 	equal 'action: a passing hunt saves its corpus and uploads nothing' "$status $(cd "$store" && echo */*)" '0 cache/simrun:hunt:1:1'
 	touch 'sub dir/flaky'
-	job 2 "${inputs[@]}"
+	echo harmless >'sub dir/generated data' && echo madeup2 >'sub dir/local.conf'
+	job 2 "${inputs[@]}" "include='generated data'"
 	equal 'action: a job fails with its hunt' "$status $(count '^corpus .*: 0 records read, [1-9]')" '1 1'
 	equal 'action: a failed job saves its corpus too' "$(cd "$store/cache" && echo *)" 'simrun:hunt:1:1 simrun:hunt:2:1'
 	equal 'action: the summary has the report once' "$(grep -c '^ *reproduce: ' "$store/summary")" 1
 	equal 'action: guests cannot give workflow commands' "$(sed '/^::stop-commands::/,/^::[0-9a-f]*::$/d' "$log" | grep -c 'from a guest') $(($(count 'from a guest') > 0))" '0 1'
 	mv "$store/artifacts/simrun-hunt-1" "$work/artifact"
 	clean 'action: the artifact has no secret' "$(grep -rl madeup "$work/artifact"; tar -xOf "$work"/artifact/hunt-*.tar.zst | grep -ao madeup)"
+	equal 'action: include keeps an untracked file' "$(tar -xOf "$work"/artifact/hunt-*.tar.zst --wildcards 'root/*/generated data')" harmless
 	equal "action: the report's link stays within the artifact" \
 		"$(cd "$work/artifact" && grep -o 'href="[^"#]\+' report.html | cut -c7- | xargs ls 2>&1)" report.html.runs/1/report.html
 	job 3 "${inputs[@]}" upload=false
@@ -47,7 +51,7 @@ action_jobs() {
 	job 5 "command=sh 'open"
 	equal 'action: an open quote is refused' "$status $(count '^::error::input command')" '129 1'
 	cd "$work" || exit 1
-	rm -r checkout
+	mv 'checkout/sub dir/local.conf' . && rm -r checkout
 	DB_PASS=madeup1 sim replay artifact/hunt-*.tar.zst
 	equal 'action: the uploaded archive replays without the checkout' "$status $(count '^FAIL.*exited with status 1')" '1 1'
 

@@ -4,7 +4,7 @@ jobs:
   hunt:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           submodules: true
       - uses: ./simrun/sdk/action
