@@ -29,7 +29,7 @@ strip --strip-debug "$root/bin/simrun"
 
 loaded=()
 for library in "${loaded_libraries[@]}"; do
-	[[ $library = libarchive.* ]] || loaded+=("$(library_path "$library")") # see packaging/static_libraries.c
+	[[ $library = libarchive.* ]] || loaded+=("$(library_path "$library")") # see tools/static_libraries.c
 done
 paths=$({ printf '%s\n' "${loaded[@]}" && env -u LD_LIBRARY_PATH -u LD_PRELOAD ldd "$root/bin/simrun" "${loaded[@]}" |
 	awk '$2 == "=>" { print $3 }'; } | sort -u)

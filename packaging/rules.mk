@@ -13,11 +13,11 @@ $(B)/commit: FORCE
 
 # The program of the binary archive. Unlike DT_RUNPATH, DT_RPATH also applies to what its libraries need.
 $(B)/relocatable/simrun: private RPATH = -Wl,--disable-new-dtags -Wl,-rpath,'$$ORIGIN/../lib/simrun'
-# See static_libraries.c. --gc-sections drops the formats of libarchive that would need libxml2 and the C++ runtime.
+# See tools/static_libraries.c. --gc-sections drops the formats of libarchive that need libxml2 and the C++ runtime.
 $(B)/relocatable/simrun: private LIBS := -Wl,--gc-sections,--exclude-libs,libexpat.a:libarchive.a $(LIBS:-lexpat=-l:libexpat.a) \
 	-l:libarchive.a $(addprefix -l:lib,zstd.so.1 lzma.so.5 bz2.so.1.0 z.so.1)
-$(B)/relocatable/simrun: $(B)/packaging/static_libraries.o
-$(B)/packaging/static_libraries.o: run/image/libarchive.h
+$(B)/relocatable/simrun: $(B)/tools/static_libraries.o
+$(B)/tools/static_libraries.o: run/image/libarchive.h
 
 # After "sudo make install" these files belong to root. They are directly in $(B), where its owner can remove them.
 COMPLETIONS := $(addprefix $(B)/completion.,bash zsh fish)

@@ -23,7 +23,7 @@ int libarchive_load(struct err *e)
 	struct libarchive loaded;
 	void *library;
 
-	if (libarchive.read_new) /* loaded, or linked in by packaging/static_libraries.c */
+	if (libarchive.read_new) /* loaded, or linked in by tools/static_libraries.c */
 		return 0;
 	library = dlopen(LIBRARY, RTLD_NOW | RTLD_LOCAL);
 	if (!library)
