@@ -11,7 +11,8 @@
 #define LIBDW_FUNCTIONS(X)                                                                                     \
 	X(begin) X(end) X(addrdie) X(get_units) X(haspc) X(getsrc_die) X(lineno) X(linesrc) X(child)           \
 	X(siblingof) X(tag) X(attr_integrate) X(formstring) X(formudata) X(getsrcfiles) X(filesrc)             \
-	X(formref_die) X(getscopes_die) X(getlocation_addr) X(peel_type) X(aggregate_size) X(decl_file)
+	X(formref_die) X(getscopes_die) X(getlocation_addr) X(peel_type) X(aggregate_size) X(decl_file)    \
+	X(getsrclines) X(onesrcline) X(lineaddr) X(linebeginstatement) X(lineendsequence) X(decl_line) X(hasattr)
 /* clang-format on */
 
 struct libdw {

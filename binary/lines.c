@@ -199,3 +199,55 @@ size_t lines_inlined(const struct lines *l, uint64_t addr, struct source_locatio
 	}
 	return n;
 }
+
+/* NOLINTNEXTLINE(misc-no-recursion) */
+static void each_definition(Dwarf_Die *parent, unsigned depth, struct line_row *row, line_row_fn *fn, void *ctx)
+{
+	Dwarf_Die die;
+
+	if (depth == NESTING_MAX || dw.child(parent, &die))
+		return;
+	do {
+		const int tag = dw.tag(&die);
+
+		if (tag != DW_TAG_subprogram && may_define_functions(tag))
+			each_definition(&die, depth + 1, row, fn, ctx);
+		else if (tag == DW_TAG_subprogram && !dw.hasattr(&die, DW_AT_declaration) &&
+			 !dw.decl_line(&die, &row->at.line) && (row->at.path = dw.decl_file(&die)))
+			fn(ctx, row);
+	} while (!dw.siblingof(&die, &die));
+}
+
+static bool read_statement(Dwarf_Line *line, struct line_row *row)
+{
+	bool begins = false, ends = true;
+	Dwarf_Addr address = 0;
+
+	if (dw.linebeginstatement(line, &begins) || dw.lineendsequence(line, &ends) || !begins || ends ||
+	    dw.lineaddr(line, &address) || dw.lineno(line, &row->at.line))
+		return false;
+	row->address = address; /* the linker gives 0 to code that it has dropped */
+	row->at.path = dw.linesrc(line, NULL, NULL);
+	return address && row->at.line > 0 && row->at.path;
+}
+
+void lines_each(const struct lines *l, line_row_fn *fn, void *ctx)
+{
+	Dwarf_CU *cu = NULL;
+	Dwarf_Die unit;
+
+	while (l->dwarf && dw.get_units(l->dwarf, cu, &cu, NULL, NULL, &unit, NULL) == 0) {
+		struct line_row row = {.directory = die_text(&unit, DW_AT_comp_dir)};
+		bool of_interest = false;
+		Dwarf_Lines *table;
+		size_t n;
+
+		if (dw.getsrclines(&unit, &table, &n))
+			continue;
+		for (size_t i = 0; i < n; i++)
+			of_interest |= read_statement(dw.onesrcline(table, i), &row) && fn(ctx, &row);
+		row.address = 0;
+		if (of_interest)
+			each_definition(&unit, 0, &row, fn, ctx);
+	}
+}

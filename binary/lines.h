@@ -21,6 +21,16 @@ struct source_location {
 	int line;
 };
 
+/* The line of the code that begins at an address. At address 0, the first line of a function's definition. */
+struct line_row {
+	uint64_t address;
+	struct source_location at; /* only Go's rows have a function */
+	const char *directory;     /* at which a relative path begins; NULL: unknown */
+};
+
+/* Returns false if the row is of no interest. */
+typedef bool line_row_fn(void *ctx, const struct line_row *row);
+
 /*
  * Loads the library. That takes longer than the rest of simrun's start-up, so it is done only where lines are wanted.
  * The root directory must be the host's: guests can change the sandbox's files.
@@ -37,5 +47,7 @@ bool lines_find(const struct lines *l, uint64_t addr, const char **file, int *li
 size_t lines_inlined(const struct lines *l, uint64_t addr, struct source_location *out, size_t max);
 /* The directory at which the relative paths of this address begin, or NULL. */
 const char *lines_directory(const struct lines *l, uint64_t addr);
+/* Each row that begins a statement, and then the definitions in each unit that had a row of interest. */
+void lines_each(const struct lines *l, line_row_fn *fn, void *ctx);
 
 #endif

@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { CHAINS = 1 << 12, WORDS = 4 << 20 /* 32 MiB, of which only what is used costs memory */ };
+enum { CHAINS = 1 << 12, WORDS = 8 << 20 /* 64 MiB, of which only what is used costs memory */ };
 
 /* Never changed once it is in its chain. Every process has the memory at the same address. */
 struct entry {
@@ -127,4 +127,17 @@ void memo_put(const struct memo_key *key, const void *data, size_t len)
 		memcpy(e->data, data, len);
 	while (!atomic_compare_exchange_weak(chain_of(key), &e->next, e))
 		;
+}
+
+void memo_each(enum memo_kind kind, void (*fn)(void *ctx, const void *data), void *ctx)
+{
+	for (size_t i = 0; memo && i < CHAINS; i++)
+		for (const struct entry *e = atomic_load(&memo->chains[i]); e; e = e->next)
+			if (e->key.kind == kind)
+				fn(ctx, e->data);
+}
+
+bool memo_is_full(void)
+{
+	return memo && atomic_load(&memo->used) > WORDS;
 }

@@ -8,6 +8,7 @@
 #ifndef TRACER_MEMO_H
 #define TRACER_MEMO_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -21,6 +22,7 @@ enum memo_kind {
 	MEMO_PATCHES,   /* hwrand.c: the places that are replaced */
 	MEMO_EXECUTED,  /* digest.c: the digest that run folders have */
 	MEMO_CPUID,     /* cpuid_patch.c: the patch for one table of results */
+	MEMO_LINES,     /* run/line_store.c: a file's lines, with marks that runs change */
 };
 
 struct memo_digest {
@@ -53,5 +55,9 @@ struct memo_digest memo_identify_file(const char *path, const struct stat *st, c
 const void *memo_get(const struct memo_key *key, size_t *len);
 /* Keeps a copy, if there is room. */
 void memo_put(const struct memo_key *key, const void *data, size_t len);
+/* Calls `fn` with the bytes of each entry of a kind. */
+void memo_each(enum memo_kind kind, void (*fn)(void *ctx, const void *data), void *ctx);
+/* Whether memo_put() has lacked room. */
+bool memo_is_full(void);
 
 #endif

@@ -115,35 +115,56 @@ static uint32_t varint(const struct go_table *g, uint64_t *at)
 	return value;
 }
 
-/* A table of pairs: the change of the value, zigzag encoded, and the length of code for which it holds. -1: none. */
-static int32_t value_at(const struct go_table *g, size_t i, unsigned table, uint64_t address)
+/* Reads a table of pairs: the change of the value, zigzag encoded, and the length of code for which it holds. */
+struct cursor {
+	uint64_t at; /* of the next pair; 0: there is none */
+	uint64_t start, end;
+	uint32_t value; /* up to the address `end` */
+};
+
+static struct cursor cursor_of(const struct go_table *g, size_t i, unsigned table)
 {
 	const uint64_t offset = field(g, i, table, 4), start = go_table_address(g, i);
-	const uint64_t quantum = number(g, HEADER_QUANTUM, 1); /* the unit of those lengths: the shortest instruction */
-	uint64_t at = g->values + offset, pc = start;
-	uint32_t value = UINT32_MAX;
 
-	while (offset && at < g->size) {
-		const uint32_t change = varint(g, &at);
-		if (!change && pc != start)
-			break;
-		value += change & 1 ? ~(change >> 1) : change >> 1;
-		pc += varint(g, &at) * quantum;
-		if (address < pc)
-			return (int32_t)value;
-	}
-	return -1;
+	return (struct cursor){offset ? g->values + offset : 0, start, start, UINT32_MAX};
 }
 
-static struct source_location location_at(const struct go_table *g, size_t i, uint64_t address)
+/* The value at an address, which is no lower than that of the last call. -1: none. */
+static int32_t advance(const struct go_table *g, struct cursor *c, uint64_t address)
 {
-	const int32_t file = value_at(g, i, RECORD_FILES, address), line = value_at(g, i, RECORD_LINES, address);
+	while (address >= c->end) {
+		const uint32_t change = c->at && c->at < g->size ? varint(g, &c->at) : 0;
+
+		if (!change && (c->end != c->start || !c->at || c->at >= g->size)) {
+			c->at = 0;
+			return -1;
+		}
+		c->value += change & 1 ? ~(change >> 1) : change >> 1;
+		c->end += varint(g, &c->at) * number(g, HEADER_QUANTUM, 1); /* the unit is the shortest instruction */
+	}
+	return (int32_t)c->value;
+}
+
+static int32_t value_at(const struct go_table *g, size_t i, unsigned table, uint64_t address)
+{
+	struct cursor c = cursor_of(g, i, table);
+
+	return advance(g, &c, address);
+}
+
+static struct source_location location_of(const struct go_table *g, size_t i, int32_t file, int32_t line)
+{
 	const char *path;
 
 	if (file < 0 || line <= 0)
 		return (struct source_location){0};
 	path = string(g, g->files + number(g, g->units + 4 * (field(g, i, RECORD_UNIT, 4) + (uint64_t)file), 4));
 	return (struct source_location){.path = *path ? path : NULL, .line = line};
+}
+
+static struct source_location location_at(const struct go_table *g, size_t i, uint64_t address)
+{
+	return location_of(g, i, value_at(g, i, RECORD_FILES, address), value_at(g, i, RECORD_LINES, address));
 }
 
 bool go_table_line(const struct go_table *g, size_t i, uint64_t address, const char **source, int *line)
@@ -205,32 +226,40 @@ static bool read_int(const struct elf_file *file, const unsigned char *image, ui
 }
 
 /* The address of function i's array of runtime.inlinedCall; 0 if it has none. */
-static uint64_t inline_tree(const struct go_table *g, size_t i)
+static uint64_t inline_tree(struct go_table *g, const struct elf_file *file, const unsigned char *image, size_t i)
 {
 	const unsigned data_count = g->flag_offset + 2, tables = (unsigned)field(g, i, RECORD_TABLE_COUNT, 4);
 	const uint64_t offset = field(g, i, data_count + 1 + 4 * (tables + DATA_INLINE_TREE), 4);
 
+	if (!g->module_read)
+		g->function_data = find_function_data(g, file, image);
+	g->module_read = true;
 	if (!g->function_data || tables <= TABLE_INLINE_INDEX || field(g, i, data_count, 1) <= DATA_INLINE_TREE ||
 	    offset == UINT32_MAX)
 		return 0;
 	return g->function_data + offset;
 }
 
+static unsigned inline_index_table(const struct go_table *g)
+{
+	return g->flag_offset + 3 + 4 * TABLE_INLINE_INDEX;
+}
+
+/* The address of the name in an inlinedCall. The offset of the call in the outermost function follows that. */
+static uint64_t inlined_name(const struct go_table *g, uint64_t tree, int32_t index)
+{
+	return g->flag_offset == FLAG_1_18 ? tree + (uint64_t)index * 20 + 12 : tree + (uint64_t)index * 16 + 4;
+}
+
 size_t go_table_inlined(struct go_table *g, const struct elf_file *file, const unsigned char *image, size_t i,
 			uint64_t address, struct source_location *out, size_t max)
 {
-	/* The size of an inlinedCall, and the offset of its name. The offset of the call in function i follows that. */
-	const unsigned size = g->flag_offset == FLAG_1_18 ? 20 : 16, name_at = g->flag_offset == FLAG_1_18 ? 12 : 4;
-	uint64_t tree;
+	const uint64_t tree = inline_tree(g, file, image, i);
 	size_t n = 0;
 
-	if (!g->module_read)
-		g->function_data = find_function_data(g, file, image);
-	g->module_read = true;
-	tree = inline_tree(g, i);
 	for (unsigned depth = 0; tree && depth < INLINE_DEPTH_MAX; depth++) {
-		const int32_t index = value_at(g, i, g->flag_offset + 3 + 4 * TABLE_INLINE_INDEX, address);
-		const uint64_t entry = tree + (uint64_t)index * size + name_at;
+		const int32_t index = value_at(g, i, inline_index_table(g), address);
+		const uint64_t entry = inlined_name(g, tree, index);
 		uint32_t name, call;
 
 		if (index < 0 || !read_int(file, image, entry, &name) || !read_int(file, image, entry + 4, &call))
@@ -246,4 +275,29 @@ size_t go_table_inlined(struct go_table *g, const struct elf_file *file, const u
 		out[n++].function = go_table_name(g, i);
 	}
 	return n;
+}
+
+void go_table_each_line(struct go_table *g, const struct elf_file *file, const unsigned char *image, size_t i,
+			line_row_fn *fn, void *ctx)
+{
+	const uint64_t tree = inline_tree(g, file, image, i), end = go_table_address(g, i + 1);
+	struct cursor files = cursor_of(g, i, RECORD_FILES), lines = cursor_of(g, i, RECORD_LINES);
+	struct cursor calls = tree ? cursor_of(g, i, inline_index_table(g)) : (struct cursor){0};
+
+	for (uint64_t address = lines.start; address < end; address = files.end < lines.end ? files.end : lines.end) {
+		struct line_row row = {
+			.address = address,
+			.at = location_of(g, i, advance(g, &files, address), advance(g, &lines, address))};
+		const int32_t index = advance(g, &calls, address);
+		uint32_t name;
+
+		if (files.end <= address || lines.end <= address) /* padding follows the code */
+			return;
+		if (index >= 0 && read_int(file, image, inlined_name(g, tree, index), &name))
+			row.at.function = string(g, g->names + name);
+		else
+			row.at.function = go_table_name(g, i);
+		if (row.at.path)
+			fn(ctx, &row);
+	}
 }

@@ -38,5 +38,8 @@ int64_t go_table_frame_size(const struct go_table *g, size_t i, uint64_t address
 /* As lines_inlined(), for an address in function i. `image` is the file in memory. */
 size_t go_table_inlined(struct go_table *g, const struct elf_file *file, const unsigned char *image, size_t i,
 			uint64_t address, struct source_location *out, size_t max);
+/* The rows of function i, by address. Each names its innermost function. */
+void go_table_each_line(struct go_table *g, const struct elf_file *file, const unsigned char *image, size_t i,
+			line_row_fn *fn, void *ctx);
 
 #endif

@@ -1,0 +1,237 @@
+/*
+ * The line table gives the addresses at which lines begin. Each function that has such an address is decoded, and the
+ * address is moved back to the start of its basic block, so that one breakpoint serves all lines of the block. A call
+ * ends a block, because it may never return. A function that does not decode exactly is left out with its lines, since
+ * a breakpoint in data or inside an instruction would change the program.
+ */
+#include "binary/code/line_scan.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "binary/code/code_role.h"
+#include "binary/code/code_scan.h"
+#include "binary/code/package.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <xxhash.h>
+
+struct row {
+	uint64_t address;
+	uint32_t source, number;
+};
+
+enum { FOREIGN = 1, FIRST_SOURCE };
+
+struct scan {
+	struct code_map *m;
+	source_locator *locate;
+	struct line_scan *out;
+	struct map source_of_pointer; /* a path's address -> FOREIGN, or FIRST_SOURCE + its index */
+	struct map source_of_name;    /* the same by the hash of its name, since each unit has its own paths */
+	struct map foreign_folders;   /* of Go: the hashes of the directories of the library and of packages */
+	struct map definition_of;     /* of Go: the hash of a function's name -> 1 + its index in `definitions` */
+	struct map line_of;           /* line_key() -> 1 + the index of the line */
+	struct row *rows, *definitions;
+	size_t nrows, ndefinitions;
+};
+
+static uint64_t line_key(uint32_t source, uint32_t number)
+{
+	return (uint64_t)source << 32 | number;
+}
+
+static uint64_t folder_key(const char *path)
+{
+	return XXH3_64bits(path, (size_t)(basename(path) - path));
+}
+
+/* ---- which files count ---- */
+
+static bool is_own(const struct scan *s, const struct line_row *row, const char *path)
+{
+	const char *function = row->at.function;
+
+	if (!function)
+		return code_own_in_native(NULL, path) && !package_in_native(s->m, row->address, path);
+	return !map_get(&s->foreign_folders, folder_key(path)) && code_own_in_go(function, path) &&
+	       !package_in_go(s->m, function, path);
+}
+
+static uintptr_t add_source(struct scan *s, const struct line_row *row)
+{
+	const bool is_relative = *row->at.path != '/' && row->directory;
+	char *path = xasprintf("%s%s%s", is_relative ? row->directory : "", is_relative ? "/" : "", row->at.path);
+	const bool own = is_own(s, row, path);
+	char *name = own ? s->locate(path) : NULL;
+	const uint64_t key = name ? XXH3_64bits(name, strlen(name)) : 0;
+	uintptr_t source = name ? (uintptr_t)map_get(&s->source_of_name, key) : FOREIGN;
+
+	s->out->has_refused |= own && !name;
+	if (!source) {
+		source = FIRST_SOURCE + s->out->sources.n;
+		strvec_add(&s->out->sources, name);
+		map_put(&s->source_of_name, key, (void *)source);
+	}
+	free(name);
+	free(path);
+	return source;
+}
+
+/* A function that Go has inlined everywhere has no entry, so the lowest line under each name stands for it. */
+static void add_go_definition(struct scan *s, const char *function, struct row row)
+{
+	const uint64_t key = XXH3_64bits_withSeed(function, strlen(function), row.source);
+	const uintptr_t known = (uintptr_t)map_get(&s->definition_of, key);
+
+	if (known) {
+		s->definitions[known - 1].number = MIN(s->definitions[known - 1].number, row.number);
+	} else if (!strstr(function, ".func") && !strstr(function, "-range")) { /* closures */
+		ARRAY_APPEND(s->definitions, s->ndefinitions, row);
+		map_put(&s->definition_of, key, (void *)s->ndefinitions);
+	}
+}
+
+static bool add_row(void *ctx, const struct line_row *from)
+{
+	struct scan *s = ctx;
+	uintptr_t source = (uintptr_t)map_get(&s->source_of_pointer, (uintptr_t)from->at.path);
+	struct row row;
+
+	if (!source && from->address) {
+		source = add_source(s, from);
+		map_put(&s->source_of_pointer, (uintptr_t)from->at.path, (void *)source);
+	}
+	if (source < FIRST_SOURCE)
+		return false;
+	row = (struct row){from->address, (uint32_t)(source - FIRST_SOURCE), (uint32_t)from->at.line};
+	if (row.address)
+		ARRAY_APPEND(s->rows, s->nrows, row);
+	else
+		ARRAY_APPEND(s->definitions, s->ndefinitions, row);
+	if (from->at.function)
+		add_go_definition(s, from->at.function, row);
+	return true;
+}
+
+/* Go names an inlined function's closure after the caller. Its directory still shows where it comes from. */
+static void add_go_rows(struct scan *s)
+{
+	struct code_map *m = s->m;
+	bool *own = xnewn(bool, m->go.n);
+
+	for (size_t i = 0; i < m->go.n; i++) {
+		const struct code_function f = {.is_go = true, .go_index = i};
+		struct source_location at;
+
+		if (go_table_is_assembly(&m->go, i))
+			continue;
+		go_table_inlined(&m->go, &m->symbols.file, m->unwind.data, i, go_table_address(&m->go, i), &at, 1);
+		if (!at.path || map_get(&s->foreign_folders, folder_key(at.path)))
+			continue;
+		if (code_role_of(m, &f) == CODE_OWN && !package_in_go(m, at.function, at.path))
+			own[i] = code_own_in_go(at.function, at.path);
+		else if (strchr(at.path, '/') && strchr(at.function, '.'))
+			map_put(&s->foreign_folders, folder_key(at.path), s);
+	}
+	for (size_t i = 0; i < m->go.n; i++)
+		if (own[i])
+			go_table_each_line(&m->go, &m->symbols.file, m->unwind.data, i, add_row, s);
+	free(own);
+}
+
+/* ---- blocks ---- */
+
+static int by_address(const void *a, const void *b)
+{
+	const struct row *x = a, *y = b;
+
+	return (x->address > y->address) - (x->address < y->address);
+}
+
+static void add_block(struct scan *s, uint64_t offset, const struct row *row)
+{
+	struct line_scan *out = s->out;
+	uintptr_t line = (uintptr_t)map_get(&s->line_of, line_key(row->source, row->number));
+
+	if (!line) {
+		ARRAY_APPEND(out->lines, out->nlines, (struct code_line){row->source, row->number, false});
+		line = out->nlines;
+		map_put(&s->line_of, line_key(row->source, row->number), (void *)line);
+	}
+	for (size_t i = out->nblocks; i && out->blocks[i - 1].offset == offset; i--)
+		if (out->blocks[i - 1].line == line - 1)
+			return;
+	ARRAY_APPEND(out->blocks, out->nblocks, (struct line_block){(uint32_t)offset, (uint32_t)line - 1});
+}
+
+/* Adds the rows of one function, and returns the first row after it. */
+static const struct row *add_function(struct scan *s, const struct code_function *f, const struct row *row)
+{
+	const struct row *end = s->rows + s->nrows;
+	const uint64_t offset = (uint64_t)(f->bytes - s->m->unwind.data);
+	struct code_body b = {0};
+	uint64_t block = 0;
+
+	if (offset + f->size <= UINT32_MAX)
+		code_scan(s->m, f, &b);
+	for (const struct code_insn *i = b.v; i < b.v + b.n; i++) {
+		/* A jump table may lead to any line. A syscall may wait, like a call. */
+		if (i == b.v || i->branch_target || i[-1].ends_block || !i[-1].steppable || b.indirect_jump)
+			block = i->address;
+		for (; row < end && row->address <= i->address; row++)
+			if (row->address == i->address)
+				add_block(s, offset + block - f->address, row);
+	}
+	code_body_clear(&b);
+	while (row < end && row->address < f->address + f->size)
+		row++;
+	return row;
+}
+
+/* The first lines of a function may have no code. */
+static void mark_definitions(struct scan *s)
+{
+	enum { HEAD_LINES_MAX = 100 };
+
+	for (const struct row *d = s->definitions; d < s->definitions + s->ndefinitions; d++) {
+		uintptr_t line = 0;
+
+		for (uint32_t k = 0; k < HEAD_LINES_MAX && !line; k++)
+			line = (uintptr_t)map_get(&s->line_of, line_key(d->source, d->number + k));
+		if (line)
+			s->out->lines[line - 1].begins_function = true;
+	}
+}
+
+void line_scan(struct code_map *m, source_locator *locate, struct line_scan *out)
+{
+	struct scan s = {.m = m, .locate = locate, .out = out};
+	struct code_function f;
+
+	*out = (struct line_scan){0};
+	if (m->go.n)
+		add_go_rows(&s);
+	else
+		lines_each(code_map_lines(m), add_row, &s);
+	if (s.nrows)
+		qsort(s.rows, s.nrows, sizeof *s.rows, by_address);
+	for (const struct row *row = s.rows; row < s.rows + s.nrows;)
+		row = code_map_find(m, row->address, &f) ? add_function(&s, &f, row) : row + 1;
+	mark_definitions(&s);
+	map_clear(&s.source_of_pointer);
+	map_clear(&s.source_of_name);
+	map_clear(&s.foreign_folders);
+	map_clear(&s.definition_of);
+	map_clear(&s.line_of);
+	free(s.rows);
+	free(s.definitions);
+}
+
+void line_scan_clear(struct line_scan *scan)
+{
+	strvec_clear(&scan->sources);
+	free(scan->lines);
+	free(scan->blocks);
+	*scan = (struct line_scan){0};
+}
