@@ -83,6 +83,7 @@ static const struct option own_options[] = {
 	{"timeout",
 	 .help = "wall-clock time limit for each run; default: 30s more than\n20 times the run without faults"},
 	{"json", .help = "write one JSON object per run; - is standard output"},
+	{"coverage", .help = "also write which source lines ran, as an LCOV tracefile;\noff takes no line coverage"},
 	{"fault-counts", .help = "print a table of the injected faults"},
 	{"seeds", .help = "a hunt has one seed; use -seed N and -runs N"},
 	{"R", .help = "use -corpus DIR, which also remembers failures"},
@@ -151,6 +152,7 @@ int cmd_hunt(int argc, char **argv)
 		status = usage_error(&e);
 	} else if (check_command_line(&o.run, argv, &status) == 0) {
 		hunt_options_complete(&o);
+		o.run.cfg.covers_lines = !o.run.coverage_off;
 		status = hunt_run(&o);
 	}
 	run_options_clear(&o.run);

@@ -16,6 +16,8 @@ static const struct option options[] = {
 	{"junit", "FILE", 0, "write the results as JUnit XML", TEXT_IN(struct merge_request, junit_path)},
 	{"html", "FILE", 0, "write the report as an HTML page", TEXT_IN(struct merge_request, html_path)},
 	{"finds", "FILE", 0, "write one JSON object per find of a hunt", TEXT_IN(struct merge_request, finds_path)},
+	{"coverage", "FILE", 0, "write which source lines ran in any shard, as an LCOV tracefile",
+	 TEXT_IN(struct merge_request, coverage_path)},
 	{"fault-counts", NULL, 0, "print a table of the injected faults", FLAG_IN(struct merge_request, fault_counts)},
 	{"strict", NULL, 0, "exit with 2 after a warning that something was not tested",
 	 FLAG_IN(struct merge_request, strict)},

@@ -179,6 +179,16 @@ static int set_trace(void *to, const char *v, struct err *e)
 	return 0;
 }
 
+static int set_coverage(void *to, const char *v, struct err *e)
+{
+	struct run_options *o = to;
+
+	o->coverage_off = !strcmp(v, "off");
+	o->cfg.covers_lines = !o->coverage_off;
+	o->coverage_path = o->coverage_off ? NULL : v;
+	return *v ? 0 : err_set(e, 0, "expected a file name, or off");
+}
+
 static int set_hide(void *to, const char *v, struct err *e)
 {
 	return hide_path(&((struct run_options *)to)->hidden, v, e) ? 0 : -1;
@@ -307,6 +317,8 @@ static const struct option options[] = {
 	{"junit", "FILE", FOR_NEW | FOR_RETEST, "write the results as JUnit XML", TEXT_IN(OPTS, junit_path)},
 	{"html", "FILE", FOR_NEW, "write the report as an HTML page", TEXT_IN(OPTS, html_path)},
 	{"finds", "FILE", FOR_HUNT, "write one JSON object per find, with its causes", TEXT_IN(OPTS, finds_path)},
+	{"coverage", "FILE|off", FOR_RUN | FOR_HUNT | FOR_RETEST, "write which source lines ran, as an LCOV tracefile",
+	 .set = set_coverage},
 	{"fault-counts", NULL, FOR_RUN | FOR_HUNT, "after a sweep, print a table of the injected faults",
 	 FLAG_IN(OPTS, fault_counts)},
 	{"trace", "off|events|calls|bytes[:FILE]", FOR_NEW | FOR_REPLAY,

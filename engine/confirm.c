@@ -1,6 +1,6 @@
 /*
  * A failure is real only if the program shows it without simrun's instruments. So a search repeats the first failure of
- * each group from the beginning, without profiles.
+ * each group from the beginning, without profiles and line coverage.
  */
 #include "engine/job.h"
 
@@ -11,14 +11,14 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-enum instrument { SNAPSHOTS = 1 << 0, THREAD_PROFILE = 1 << 1, STORE_PROFILE = 1 << 2 };
+enum instrument { SNAPSHOTS = 1 << 0, THREAD_PROFILE = 1 << 1, STORE_PROFILE = 1 << 2, LINE_COVERAGE = 1 << 3 };
 
-static const char *const instrument_names[] = {"snapshots", "thread profiles", "store profiles"};
+static const char *const instrument_names[] = {"snapshots", "thread profiles", "store profiles", "line coverage"};
 
 static unsigned instruments_of(const struct trial *t)
 {
 	return (t->res.branch.is_branch ? SNAPSHOTS : 0) | (t->cfg.thread_profile ? THREAD_PROFILE : 0) |
-	       (t->cfg.store_profile ? STORE_PROFILE : 0);
+	       (t->cfg.store_profile ? STORE_PROFILE : 0) | (t->res.had_line_breakpoints ? LINE_COVERAGE : 0);
 }
 
 static void remove_instruments(struct run_config *cfg, unsigned instruments)
@@ -29,6 +29,8 @@ static void remove_instruments(struct run_config *cfg, unsigned instruments)
 		cfg->thread_profile = NULL;
 	if (instruments & STORE_PROFILE)
 		cfg->store_profile = NULL;
+	if (instruments & LINE_COVERAGE)
+		cfg->covers_lines = false;
 }
 
 void confirm_ban(const struct engine *en, struct run_config *cfg)
@@ -97,6 +99,8 @@ static void note_disturbance(struct engine *en, struct job *job)
 	if (!(blamed & ~en->banned))
 		return; /* the run had started before the ban */
 	en->banned |= blamed;
+	if (blamed & LINE_COVERAGE)
+		line_store_close(); /* or the first run of each family would still take it */
 	for (unsigned i = 0; i < ARRAY_LEN(instrument_names); i++)
 		if (blamed & 1u << i)
 			buf_addf(&names, "%s%s", names.len ? " and " : "", instrument_names[i]);

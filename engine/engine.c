@@ -587,6 +587,7 @@ int engine_close(struct engine *en)
 	if (en->started || !*en->e.msg)
 		reporter_end(&en->reporter, tally);
 	status = en->o->files.exec.command && tally->done ? en->exec_status : (int)tally_status(tally);
+	status = reporter_write_coverage(&en->reporter, status);
 	if (!reporter_clear(&en->reporter) || en->copy_failed || journal_failed(en->journal))
 		status = STATUS_HARNESS;
 	if (en->trace_file >= 0)

@@ -137,6 +137,7 @@ struct run_config {
 	bool ends_at_verdict;    /* the run may leave out a SHUTDOWN_PLAIN */
 	struct json_t *disk_stacks; /* numbers of operations: run_result.disks has the stacks that made them; NULL: none */
 	unsigned conversation;   /* the most events of run_result.conversation; 0: none is recorded */
+	bool covers_lines;       /* marks the source lines that it executes: run/line_store.h */
 	bool log_turns;          /* fills run_result.turns */
 	bool log_accesses;       /* fill run_result.accesses */
 	struct timespec since;   /* real time: what the host changes from then on is told in run_result.host_changes; 0: never */
@@ -218,6 +219,7 @@ struct run_result {
 	int64_t supervisor_us, guests_us, checker_us; /* of real processor time */
 	int64_t polled_ns;       /* the part of virtual_ns that clock reads took */
 	bool busy_loop;          /* a loop has done the whole work after which it is preempted (tracer/preempt/busy.h) */
+	bool had_line_breakpoints; /* for line coverage */
 	bool used_site;          /* one of run_config.sites was counted in a process */
 	uint64_t calls, hash;
 	uint64_t trace_hash;     /* of the trace's lines, but for calls and the verdict on the history; 0: no trace */

@@ -31,7 +31,7 @@ test=(libcmocka-dev ca-certificates git curl procps iproute2 bsdextrautils bsdut
 ci=(lintian pkg-config
 	etcd-server etcd-client nats-server memcached nginx-light mosquitto mosquitto-clients postgresql postgresql-client
 	libzookeeper-java slurm-wlm munge chromium expect tmux libpython@python3@-testsuite
-	cmake libgtest-dev python3-coverage python3-jsonschema
+	lcov cmake libgtest-dev python3-coverage python3-jsonschema
 	python3-psycopg2 cargo maven junit4 libsurefire-java libmaven-compiler-plugin-java
 	libmaven-resources-plugin-java clang-format clang-tidy python3-venv python3-django)
 # Other builds of the nodejs package include npm, and conflict with Debian's npm package.

@@ -35,6 +35,8 @@
 #include "tracer/loop.h"
 #include "tracer/sys/aio/request.h"
 #include "tracer/observe/observe.h"
+#include "tracer/fault/fault_journal.h"
+#include "tracer/patch/line_coverage.h"
 #include "tracer/patch/edges.h"
 #include "tracer/patch/hwrand.h"
 #include "tracer/patch/patch.h"
@@ -146,8 +148,13 @@ static json_t *stack_json(struct sim *s, struct task *t)
 	return frames;
 }
 
+static void line_hit(struct sim *s, struct task *t, const struct regs *r)
+{
+	line_coverage_hit(t, r->pc, fault_any_fired(s));
+}
+
 static const struct trap_handlers trap_handlers = {
-	.observe = {[PATCH_PROFILE] = profile_hit},
+	.observe = {[PATCH_PROFILE] = profile_hit, [PATCH_COVERAGE] = line_hit},
 	.trap = {[PATCH_SITE] = count_trap, [PATCH_POINT] = count_trap, [PATCH_SWITCH] = switch_trap, [PATCH_SWITCH_JUMP] = switch_trap},
 	.hit = {[DEBUGREG_WATCHES] = jit_trap, [DEBUGREG_PROBES] = probes_trap, [DEBUGREG_SITES] = count_breakpoint},
 };

@@ -8,10 +8,13 @@
 #include "engine/report/summary/page.h"
 #include "engine/report/summary/text.h"
 #include "engine/report/text/status_line.h"
+#include "engine/report/text/terminal.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
+
+enum { PASS_ROWS = 15 };
 
 static void print_rate(const struct reporter *r, FILE *out, const struct tally *tally)
 {
@@ -44,17 +47,27 @@ static void add_counts(const struct reporter *r, const struct tally *tally, stru
 		buf_addf(out, ", %" PRIu64 " without evidence", tally->empty);
 }
 
-static void print_summary(struct reporter *r, const struct tally *tally)
+static void print_warnings(struct reporter *r, const struct tally *tally)
 {
 	for (size_t i = 0; i < r->nwarnings; i++)
 		if (!tally_refutes(tally, r->warnings[i].text))
 			fprintf(r->out, "warning: %s (in %" PRIu64 " %s%s)\n", r->warnings[i].text,
 				r->warnings[i].seeds, reporter_unit(r), r->warnings[i].seeds == 1 ? "" : "s");
+}
+
+static void print_counts(struct reporter *r, const struct tally *tally)
+{
 	fprintf(r->out, "%s in ", r->summary.counts.data);
 	reporter_print_duration(r->out, tally->elapsed_ms);
 	fputs(" (", r->out);
 	print_rate(r, r->out, tally);
 	fputs(")\n", r->out);
+}
+
+static void print_summary(struct reporter *r, const struct tally *tally)
+{
+	print_warnings(r, tally);
+	print_counts(r, tally);
 	if (r->ops.all) {
 		reporter_print_operations(r, &r->ops);
 		fputc('\n', r->out);
@@ -150,12 +163,72 @@ static void print_totals(struct reporter *r, const struct tally *tally, enum aud
 		print_summary(r, tally);
 }
 
+static bool is_passed_hunt(const struct reporter *r, const struct tally *tally)
+{
+	return r->hunt && tally_status(tally) == STATUS_PASS && !tally->signal &&
+	       !summary_count(&r->summary, FIND_MATCH);
+}
+
+/* What the function prints. The caller frees it. */
+static char *captured(struct reporter *r, const struct tally *tally,
+		      void (*print)(struct reporter *, const struct tally *))
+{
+	FILE *out = r->out, *raw = r->raw;
+	char *text = NULL;
+	size_t n = 0;
+
+	r->raw = r->out = open_memstream(&text, &n);
+	ENSURE(r->out);
+	print(r, tally);
+	fclose(r->out);
+	r->out = out;
+	r->raw = raw;
+	return text;
+}
+
+static void print_verdict_of_pass(struct reporter *r, const struct tally *tally)
+{
+	fputs("PASS ", r->out);
+	print_counts(r, tally);
+	print_text(r, &r->hunt_caveat);
+	print_warnings(r, tally);
+	print_with_lists(r, &r->hunt_scope, TO_PAGE);
+}
+
+/* A terminal gets the verdict first, and only what fits. The page has the rest. Returns false if it prints nothing. */
+static bool print_short_pass(struct reporter *r, const struct tally *tally, const char *page)
+{
+	struct buf text = {0};
+	size_t columns, rows;
+	char *verdict;
+
+	if (!page || !is_passed_hunt(r, tally) || r->summary.nfinds || r->o->cfg.verbose || r->o->fault_counts ||
+	    !terminal_size(r->raw, &columns, &rows))
+		return false;
+	verdict = captured(r, tally, print_verdict_of_pass);
+	rows = PASS_ROWS - 1 - MIN(terminal_rows(verdict, columns), (size_t)PASS_ROWS - 1);
+	reporter_pass_screen(r, columns, rows, &text);
+	fprintf(r->out, "%s%sreport: %s\n", verdict, text.len ? text.data : "", page);
+	buf_clear(&text);
+	free(verdict);
+	return true;
+}
+
 /* Scripts read the last lines, so the path of the page precedes them. On a terminal it would scroll away. */
 static void print_closing(struct reporter *r, const struct tally *tally, const char *page)
 {
 	const bool page_is_last = page && isatty(fileno(r->raw));
 	struct buf text = {0};
 
+	if (print_short_pass(r, tally, page))
+		return;
+	if (is_passed_hunt(r, tally)) {
+		reporter_pass_text(r, &text);
+		if (page && !page_is_last && !r->summary.nfinds)
+			buf_addf(&text, "report: %s\n", page);
+		print_text(r, &text);
+		buf_reset(&text);
+	}
 	if (page && !page_is_last && r->own_text)
 		fprintf(r->out, "\nreport: %s\n", page);
 	print_text(r, &r->totals);
@@ -165,7 +238,7 @@ static void print_closing(struct reporter *r, const struct tally *tally, const c
 	print_doubt(r, tally);
 	if (r->hunt) {
 		reporter_print_hints(r);
-		if (page && !page_is_last)
+		if (page && !page_is_last && r->summary.nfinds)
 			fprintf(r->out, "report: %s\n", page);
 		summary_text_finds(&r->summary, r->o->cfg.verbose, r->raw, &text);
 	} else if (r->many && !r->own_text && r->has_culprit) {
@@ -204,36 +277,21 @@ static void print_step(struct reporter *r, const struct tally *tally)
 	print_closing(r, tally, NULL);
 }
 
-/* What the function prints. The caller frees it. */
-static char *captured(struct reporter *r, const struct tally *tally,
-		      void (*print)(struct reporter *, const struct tally *))
-{
-	FILE *out = r->out, *raw = r->raw;
-	char *text = NULL;
-	size_t n = 0;
-
-	r->raw = r->out = open_memstream(&text, &n);
-	ENSURE(r->out);
-	print(r, tally);
-	fclose(r->out);
-	r->out = out;
-	r->raw = raw;
-	return text;
-}
-
 /* Only the loss of a page that the user has asked for changes the exit status. */
 static bool write_page(struct reporter *r, const struct tally *tally, const char *dir)
 {
 	char *alerts, *notes;
 	bool written;
 
-	if (!page_files_begin(&r->page, dir))
+	if (!page_files_begin(&r->page, dir) &&
+	    !(r->announces_page && is_passed_hunt(r, tally) && page_files_begin_pass(&r->page)))
 		return false;
 	alerts = captured(r, tally, print_alerts);
 	notes = captured(r, tally, print_notes);
 	buf_adds(&r->summary.alerts, alerts);
-	written = summary_write_page(
-		&(struct summary_page){&r->summary, tally, &r->coverage, &r->faults, notes, &r->page, r->o->cfg.argv});
+	written =
+		summary_write_page(&(struct summary_page){&r->summary, tally, &r->coverage, &r->faults,
+							  r->hunt ? &r->reach : NULL, notes, &r->page, r->o->cfg.argv});
 	r->page_lost = !written && r->o->html_path;
 	free(alerts);
 	free(notes);
@@ -244,12 +302,13 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 {
 	struct summary *s = &r->summary;
 	const char *dir = r->announces_page ? summary_first_dir(s) : NULL;
-	const bool names_page = dir || (r->announces_page && s->kind == SUMMARY_SUITE);
+	const bool names_page = dir || (r->announces_page && (s->kind == SUMMARY_SUITE || is_passed_hunt(r, tally)));
 	const bool text_first = page_files_shared_with(&r->page, r->raw); /* or it would overwrite the page */
 
 	if (r->silent)
 		return;
 	status_line_hide();
+	reach_end(&r->reach);
 	if (s->kind != SUMMARY_SUITE)
 		add_counts(r, tally, &s->counts);
 	if (s->kind == SUMMARY_SWEEP)
@@ -269,4 +328,25 @@ void reporter_end(struct reporter *r, const struct tally *tally)
 		summary_write_step(s, tally, text);
 		free(text);
 	}
+}
+
+int reporter_write_coverage(struct reporter *r, int status)
+{
+	struct buf counts = {0}, gaps = {0};
+	struct err e = {0};
+
+	if (!r->reach.file)
+		return status;
+	if (reach_write(&r->reach, &e) < 0) {
+		reporter_message(r, "%s", e.msg);
+		return status == STATUS_PASS ? STATUS_HARNESS : status;
+	}
+	reach_text_counts(&r->reach, false, &counts);
+	reach_text_gaps(&r->reach, &gaps);
+	if (!r->hunt && !r->o->quiet)
+		reporter_message(r, "%s: %s%s%s", r->reach.path, counts.data, gaps.len ? "; " : "",
+				 gaps.len ? gaps.data : "");
+	buf_clear(&counts);
+	buf_clear(&gaps);
+	return status;
 }

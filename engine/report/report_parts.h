@@ -17,5 +17,8 @@ void reporter_print_auto_nodes(struct reporter *r);
 void reporter_print_hints(struct reporter *r);
 /* Those hints, and the command that reproduces that run. */
 void reporter_print_repro(struct reporter *r);
+/* Both append the lines of a hunt that has passed. The second also sums up what it has not tested. */
+void reporter_pass_text(const struct reporter *r, struct buf *out);
+void reporter_pass_screen(const struct reporter *r, size_t columns, size_t rows, struct buf *out);
 
 #endif

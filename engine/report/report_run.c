@@ -64,6 +64,8 @@ int reporter_init(struct reporter *r, const struct run_options *o, enum report_s
 		return err_set(e, errno, "cannot write '%s'", o->finds_path);
 	if (page_files_open(&r->page, o->html_path, e) < 0)
 		return -1;
+	if (reach_open(&r->reach, o->coverage_path, o->cfg.covers_lines && (o->coverage_path || r->hunt), e) < 0)
+		return -1;
 	if (!o->json_path)
 		return 0;
 	r->json = json_stdout ? stdout : fopen(o->json_path, "we");
@@ -420,6 +422,7 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 	status_line_hide();
 	alike = note_coverage(r, o->run ? o->run : o->cfg.seed, &o->res);
 	note_for_others(r, o);
+	rare_output_add(&r->reach.output, &o->res.observed, o->run);
 	report_slow_run(r, &o->res);
 	each_line(r, &o->res.auto_nodes, note_auto_node);
 	if (culprit)
@@ -458,6 +461,8 @@ bool reporter_clear(struct reporter *r)
 	free(r->warnings);
 	coverage_clear(&r->coverage);
 	edges_seen_clear(&r->edges);
+	reach_clear(&r->reach);
+	buf_clear(&r->next_command);
 	groups_clear(&r->groups);
 	groups_clear(&r->gave_up);
 	buf_clear(&r->hunt_caveat);

@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "engine/report/coverage.h"
+#include "engine/report/lines/reach.h"
 #include "run/edges_seen.h"
 #include "run/fault_tally.h"
 #include "engine/report/groups.h"
@@ -49,6 +50,8 @@ struct reporter {
 	struct groups gave_up; /* of runs of the class inconclusive */
 	struct fault_tally faults;
 	struct edges_seen edges; /* of instrumented programs, in all seeds */
+	struct reach reach;
+	struct buf next_command; /* that a hunt suggests if it passes */
 	struct op_counts ops; /* of all histories */
 	struct summary summary;
 	FILE *junit;           /* NULL: none */
@@ -87,6 +90,8 @@ void reporter_end(struct reporter *r, const struct tally *tally);
 void reporter_message(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Says where an interrupted run stood. It prints nothing for an empty text. */
 void reporter_position(struct reporter *r, const struct buf *position);
+/* Writes the file of -coverage. Returns `status`, or that of an error if a command that has passed gets no lines. */
+int reporter_write_coverage(struct reporter *r, int status);
 /* Closes; false when output was lost (a full disk). */
 bool reporter_clear(struct reporter *r);
 

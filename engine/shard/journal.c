@@ -220,6 +220,9 @@ void journal_end(struct journal *j, struct reporter *r, const struct tally *tall
 		json_object_set_new(line, "can_finish", json_true());
 	if (r->hunt_scope.len)
 		json_object_set_new(line, "scope", json_exact(r->hunt_scope.data));
+	reach_end(&r->reach);
+	if (r->reach.takes_lines)
+		json_object_set_new(line, "lines", line_table_json(&r->reach.table));
 	if (r->hunt) {
 		json_object_set_new(line, "tested", strings_json((const char *const *)r->summary.tested.v));
 		json_object_set_new(line, "untested", strings_json((const char *const *)r->summary.untested.v));

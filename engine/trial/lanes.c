@@ -81,7 +81,7 @@ static int start_phase(struct lanes *l, struct lane *lane, enum phase phase, str
 		cfg.conversation = 0;
 		cfg.verbose = cfg.shows_early_deaths = false;
 		cfg.unjudged = true;
-		cfg.observe = false;
+		cfg.observe = cfg.covers_lines = false;
 		cfg.snapshot_points = NULL; /* and that a branch is the straight run */
 		cfg.hash_files = phase == RUN_AGAIN && lane->res[RUN_FIRST].branch.is_branch;
 	} else if (lane->check && cfg.snapshot_points) {

@@ -30,6 +30,7 @@ void run_options_clear(struct run_options *o)
 void run_options_override(struct run_options *stored, const struct run_options *given)
 {
 	stored->keep_inputs = given->keep_inputs;
+	stored->cfg.covers_lines = given->cfg.covers_lines;
 	for (const struct config_row *row = config_table; row->key; row++) {
 		const struct typed_member *m = &row->option.value;
 

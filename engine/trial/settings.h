@@ -52,6 +52,8 @@ struct run_options {
 	const char *junit_path; /* NULL: none */
 	const char *finds_path; /* NULL: none */
 	const char *html_path;  /* NULL: none */
+	const char *coverage_path; /* NULL: none */
+	bool coverage_off;      /* -coverage off */
 	const char *messages;   /* of -messages: "all", or nodes joined by +; NULL: none */
 	const char *pcap_dir;   /* of -pcap; NULL: none */
 	const char *trace_path; /* NULL: trace.jsonl in the run folder */

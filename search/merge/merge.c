@@ -365,6 +365,7 @@ static void conclude(struct merge *m, struct buf *open)
 	for (uint64_t k = 0; k < s->shards; k++)
 		if (s->counted[k]) {
 			add_gaps(tally, s->counted[k]);
+			line_table_add_json(&m->reporter.reach.table, json_object_get(s->counted[k]->end, "lines"));
 			tally->can_finish |= json_is_true(json_object_get(s->counted[k]->end, "can_finish"));
 			tally->enough |= attempt_ended_by(s->counted[k], "failures");
 			tally->time_over |= attempt_ended_by(s->counted[k], "time");
@@ -406,7 +407,7 @@ static int report(const struct selection *s, struct report_options *options, str
 		if (!s->suite)
 			report_runs(&m);
 		conclude(&m, open);
-		status = tally_status(&m.tally);
+		status = reporter_write_coverage(&m.reporter, tally_status(&m.tally));
 	}
 	if (!reporter_clear(&m.reporter) && !*e->msg) {
 		err_set(e, 0, "cannot write the whole report");
@@ -432,6 +433,7 @@ static int merge_attempts(const struct merge_request *request, struct attempts *
 			options.run.junit_path = request->junit_path;
 			options.run.html_path = request->html_path;
 			options.run.finds_path = request->finds_path;
+			options.run.coverage_path = request->coverage_path;
 			options.run.fault_counts = request->fault_counts;
 			options.run.strict |= request->strict;
 			status = report(&selection, &options, open, e);

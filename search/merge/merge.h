@@ -9,7 +9,7 @@
 
 struct merge_request {
 	struct strvec paths; /* journals, or directories with journals below them */
-	const char *json_path, *junit_path, *html_path, *finds_path;
+	const char *json_path, *junit_path, *html_path, *finds_path, *coverage_path;
 	bool fault_counts, strict;
 };
 

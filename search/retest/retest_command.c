@@ -108,6 +108,7 @@ int retest_command(struct run_options *o, const struct strvec *runs)
 		if (fchdir(start) < 0)
 			err_set(&e, errno, "cannot return to the current directory");
 	}
+	status = reporter_write_coverage(&reporter, status);
 	if (!reporter_clear(&reporter))
 		err_set(&e, 0, "cannot write the report");
 	close(start);

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "tracer/core/sim.h"
-#include "run/result/symptom/printed.h"
+#include "run/interpreters.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -75,7 +75,7 @@ const char *launch_env(const struct launch *l, const char *name)
 
 bool launch_is_interpreter(const struct launch *l)
 {
-	return text_matches(launch_program(l), "^((ba|da|a|k|z)?sh|python[0-9.]*|node|java|ruby|perl)$", NULL);
+	return program_is_interpreter(launch_program(l));
 }
 
 const char *launch_program(const struct launch *l)

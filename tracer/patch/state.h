@@ -13,12 +13,14 @@
 struct patch_state {
 	const struct trap_handlers *handlers;
 	struct map hwrand_files;     /* file -> struct hwrand_sites, see hwrand.c */
+	struct map line_programs;    /* file -> struct line_program, see line_coverage.c */
 	struct edges edges;          /* of instrumented programs */
 };
 
 /* struct hostproc.patch */
 struct patch_proc {
 	struct patch_table *table; /* of its address space */
+	const struct covered_mapping *covered; /* the latest; see line_coverage.c */
 	bool emulates;           /* what it maps it translates: emulator.h */
 	uint64_t edge_bytes;     /* where the bytes of edges.h are mapped; 0: nowhere */
 	struct detour edge;      /* and the function that counts them, which is one for all */

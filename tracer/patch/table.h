@@ -23,6 +23,7 @@ enum patch_owner {
 	PATCH_NONE,
 	/* Breakpoints: */
 	PATCH_PROFILE,
+	PATCH_COVERAGE,
 	PATCH_SWITCH,
 	PATCH_GDB,
 	PATCH_RUN_TO, /* patch_run_to() */
@@ -43,7 +44,7 @@ enum patch_owner {
 #define PATCH_BIT(owner) (1u << (owner))
 #define PATCH_BREAKPOINTS (PATCH_BIT(PATCH_SITE) - PATCH_BIT(PATCH_PROFILE))
 /* Their breakpoints never park a thread, and a hit removes them. */
-#define PATCH_OBSERVERS PATCH_BIT(PATCH_PROFILE)
+#define PATCH_OBSERVERS (PATCH_BIT(PATCH_PROFILE) | PATCH_BIT(PATCH_COVERAGE))
 
 /* ---- the life of a table ---- */
 

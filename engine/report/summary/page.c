@@ -497,6 +497,8 @@ bool summary_write_page(const struct summary_page *p)
 	template_copy_to(&b, &rest, "{{body}}");
 	add_header(p, &b);
 	add_finds(p, &b);
+	if (p->reach)
+		reach_html(p->reach, &b);
 	add_coverage(p->summary, &b);
 	if (has_table(p->summary))
 		add_tests(p->summary, &b);

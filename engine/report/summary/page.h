@@ -2,6 +2,7 @@
 #ifndef REPORT_SUMMARY_PAGE_H
 #define REPORT_SUMMARY_PAGE_H
 
+#include "engine/report/lines/reach.h"
 #include "engine/report/summary/page_files.h"
 #include "engine/report/summary/summary.h"
 
@@ -10,9 +11,10 @@ struct summary_page {
 	const struct tally *tally;
 	const struct coverage *coverage;
 	const struct fault_tally *faults;
-	const char *log;          /* the closing text, without the finds */
-	struct page_files *files; /* after page_files_begin() */
-	char *const *argv;        /* of the driver; may be empty */
+	const struct reach *reach; /* NULL unless it is a hunt */
+	const char *log;           /* the closing text, without the finds */
+	struct page_files *files;  /* after page_files_begin() */
+	char *const *argv;         /* of the driver; may be empty */
 };
 
 /* Returns false, after a message, if the page could not be written. */

@@ -6,6 +6,7 @@
 #include "base/whole_file.h"
 #include "engine/report/page/run_page.h"
 #include "engine/rundir/relative_path.h"
+#include "run/config/paths.h"
 
 #include <ctype.h>
 #include <dirent.h>
@@ -129,6 +130,15 @@ bool page_files_begin(struct page_files *f, const char *dir)
 	}
 	if (!f->file && dir && (f->home = realpath(dir, NULL)))
 		f->path = xasprintf("%s/" SUMMARY_PAGE_NAME, dir);
+	return f->path;
+}
+
+bool page_files_begin_pass(struct page_files *f)
+{
+	ENSURE(!f->path);
+	if (!make_directories(RUNDIR_PARENT) && !access(RUNDIR_PARENT, W_OK) &&
+	    (f->home = realpath(RUNDIR_PARENT, NULL)))
+		f->path = xstrdup(RUNDIR_PARENT "/passed.html");
 	return f->path;
 }
 

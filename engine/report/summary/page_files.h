@@ -32,6 +32,8 @@ int page_files_open(struct page_files *f, const char *path, struct err *e);
 bool page_files_shared_with(const struct page_files *f, FILE *stream);
 /* Returns whether there is a place for the page. `dir` is the run directory to use without -html, or NULL. */
 bool page_files_begin(struct page_files *f, const char *dir);
+/* The same for a hunt that has passed, which has no run directory. Its page replaces that of the last one. */
+bool page_files_begin_pass(struct page_files *f);
 /* Appends the URL of a run directory's pages, up to its last slash. Returns false if they cannot be linked. */
 bool page_files_link(struct page_files *f, const char *dir, struct buf *url);
 /* Returns false, after a message, if the page could not be written. */

@@ -12,6 +12,7 @@
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault.h"
 #include "tracer/limits/resident.h"
+#include "tracer/patch/line_coverage.h"
 #include "tracer/patch/emulator.h"
 #include "tracer/patch/hwrand.h"
 #include "tracer/preempt/count.h"
@@ -147,6 +148,8 @@ static struct verdict code_mapped(struct call *c, struct file *f, struct verdict
 	    (c->arg[3] & MAP_TYPE) == MAP_PRIVATE && !emulator_maps(c->task, vfs_host_fd(f))) {
 		hwrand_mapped(c->sim, c->task, vfs_host_fd(f), c->arg[5], c->arg[1], (uint64_t)v.value);
 		count_mapped(c->sim, c->task, vfs_host_fd(f), c->arg[5], c->arg[1], (uint64_t)v.value);
+		if (!(c->arg[2] & PROT_WRITE))
+			line_coverage_mapped(c->task, vfs_host_fd(f), c->arg[5], c->arg[1], (uint64_t)v.value);
 	}
 	return v;
 }

@@ -12,6 +12,7 @@
 #include "tracer/core/trace.h"
 #include "tracer/disk/busy_text.h"
 #include "tracer/core/gmem.h"
+#include "tracer/patch/line_coverage.h"
 #include "tracer/patch/hwrand.h"
 #include "tracer/patch/patch.h"
 #include "tracer/preempt/count.h"
@@ -114,6 +115,8 @@ static void patch_mappings(struct sim *s, struct task *t)
 			continue;
 		hwrand_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
 		count_mapped(s, t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
+		if (it.m.perm[1] != 'w')
+			line_coverage_mapped(t, fd, it.m.off, it.m.hi - it.m.lo, it.m.lo);
 		close(fd);
 	}
 	maps_close(&it);

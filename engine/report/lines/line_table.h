@@ -1,0 +1,44 @@
+/* The line coverage of a whole command by source file, from all its programs or from the journals of shards. */
+#ifndef REPORT_LINES_LINE_TABLE_H
+#define REPORT_LINES_LINE_TABLE_H
+
+#include "run/line_store.h"
+
+#include <jansson.h>
+#include <stdio.h>
+
+struct table_line {
+	uint32_t number;
+	enum line_mark mark;
+	bool begins_function;
+};
+
+struct table_file {
+	char *path;
+	struct table_line *lines; /* by number */
+	size_t n;
+};
+
+/* A program without line coverage. */
+struct table_gap {
+	char *name;
+	enum line_gap why;
+	uint64_t size;
+};
+
+struct line_table {
+	struct table_file *files; /* by path */
+	struct table_gap *gaps;   /* the largest program first, since a test's shell commands are small */
+	size_t nfiles, ngaps;
+	uint64_t count[LINE_WITHOUT_FAULT + 1]; /* of lines, by mark */
+};
+
+/* Both add to what the table has. The JSON is untrusted; what is damaged is skipped. */
+void line_table_add_store(struct line_table *t);
+void line_table_add_json(struct line_table *t, const json_t *j);
+json_t *line_table_json(const struct line_table *t);
+/* The tracefile of geninfo(1). A line that ran has the count 1. */
+void line_table_write_lcov(const struct line_table *t, FILE *out);
+void line_table_clear(struct line_table *t);
+
+#endif

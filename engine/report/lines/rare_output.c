@@ -1,0 +1,70 @@
+#include "engine/report/lines/rare_output.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "run/observed.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { KINDS_MAX = 20000 };
+
+void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t run)
+{
+	struct observed o;
+
+	observed_view(observed, &o);
+	r->runs += o.run.nnodes > 0;
+	for (size_t i = 0; i < o.run.nclasses; i++) {
+		const struct event_class *cls = &o.cls[i];
+		size_t known = (uintptr_t)map_get(&r->index_of_family, cls->family);
+
+		if (cls->kind != EVENT_LINE || (!known && r->n == KINDS_MAX))
+			continue;
+		if (!known) {
+			ARRAY_APPEND(r->v, r->n,
+				     (struct output_line){xstrdup(o.node[cls->node].name), xstrdup(cls->text),
+							  .first_run = run});
+			known = r->n;
+			map_put(&r->index_of_family, cls->family, (void *)known);
+		}
+		r->v[known - 1].runs += r->v[known - 1].last_run != run;
+		r->v[known - 1].last_run = run;
+	}
+}
+
+static int by_rarity(const void *a, const void *b)
+{
+	const struct output_line *x = a, *y = b;
+
+	if (x->runs != y->runs)
+		return x->runs < y->runs ? -1 : 1;
+	if (x->first_run != y->first_run)
+		return x->first_run < y->first_run ? -1 : 1;
+	return strcmp(x->text, y->text);
+}
+
+static void drop_last(struct rare_output *r)
+{
+	r->n--;
+	free(r->v[r->n].node);
+	free(r->v[r->n].text);
+}
+
+void rare_output_end(struct rare_output *r)
+{
+	map_clear(&r->index_of_family);
+	if (r->n)
+		qsort(r->v, r->n, sizeof *r->v, by_rarity);
+	while (r->n && 2 * r->v[r->n - 1].runs > r->runs)
+		drop_last(r);
+}
+
+void rare_output_clear(struct rare_output *r)
+{
+	while (r->n)
+		drop_last(r);
+	free(r->v);
+	map_clear(&r->index_of_family);
+	*r = (struct rare_output){0};
+}
