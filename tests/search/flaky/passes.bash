@@ -33,7 +33,7 @@ other_tests() {
 	answers 1 'nor in a merge' '^3 tests: 1 passed, 1 flaky, 1 always failing' simrun merge
 }
 
-# The budget is what a build and two passes take on this host. The hunts would take many times as much.
+# The budget is twice what a build and two passes take on this host. The hunts would take many times as much.
 unhunted_tests() {
 	local started=$SECONDS
 	mkdir many
@@ -41,16 +41,19 @@ unhunted_tests() {
 	printf 'func Test%d(t *testing.T) { t.Run("a", func(*testing.T) { time.Sleep(time.Second) }) }\n' {1..400} >>many/many_test.go
 	capture simrun flaky -j 1 -runs 2 go test -vet=off -timeout 0 ./many
 	answers 0 'the summary counts the hunts that were left out' 'before the hunts of [0-9]+ tests' \
-		simrun flaky -j 1 -for $((SECONDS - started + 2))s go test -vet=off -timeout 0 ./many
+		simrun flaky -j 1 -for $((2 * (SECONDS - started) + 2))s go test -vet=off -timeout 0 ./many
 }
 
+# The wall-clock limits follow from what a command of several short runs takes on this host.
 ended_runs() {
+	local started=$SECONDS limit
 	go_tests 1 Ends -runs 2
+	limit=$((SECONDS - started + 2))
 	equal 'a crash loses only its test' "$(results)" \
 		'EndsBefore:passed EndsByExit:always-fails EndsByPanic:always-fails EndsLater:passed'
-	go_tests 2 Stuck -runs 2 -timeout 3s
+	go_tests 2 Stuck -runs 2 -timeout ${limit}s
 	equal 'so does a hang' "$(results)" 'Stuck:cannot-run StuckLater:passed'
-	go_tests 2 Stuck -j 1 -for 6s
+	go_tests 2 Stuck -j 1 -for $((2 * limit))s
 	equal 'an abandoned run is no pass' "$(member 'stuck$' .result)" not-reached
 	go_tests 1 Leak -runs 2
 	equal 'a failure after the last test counts' "$(member 'outside its tests' .result)" always-fails

@@ -41,11 +41,11 @@ few_syscalls() {
 	silent 'its first run passes' 'without faults does not pass|fails without faults'
 }
 
-# The statistics also count the second job's copy of the first run.
+# The statistics also count the second job's copy of the first run, if that ends before the hunt does.
 two_jobs() {
 	answers 0 'two jobs' '^6 runs: 6 passed' simrun hunt -j 2 -runs 6 -faults pause -snapshots stats \
 		sh -c 'SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10'
-	says 'two jobs: every later run is a branch' '^simrun: snapshots: 5 of 7 runs'
+	says 'two jobs: every later run is a branch' '^simrun: snapshots: 5 of [67] runs'
 }
 
 all_faults() {
@@ -112,11 +112,17 @@ profiles() { # RUNS: prints the limit of each thread profile
 }
 
 budget() {
-	# No host makes ten of these runs in a second.
-	succeeds 'too little time' simrun hunt -q -j 1 -for 1s -faults pause -snapshots off \
-		sh -c 'SIMRUN_NODE=a ./server serve 7001 100000 & ./server ask 7001 3'
-	head -n 1 "$out_file" >"$work/first"
-	says 'too little time: is said first' '^little was tested: .* after [0-9] runs? with faults; -for [0-9ms]+ should' "$work/first"
+	# The run prints more than a pipe holds, so it lasts over a second on every host.
+	cat >held_up <<'END'
+#!/bin/bash
+set -o pipefail
+"$@" 2>&1 | { grep -qm 1 00000; sleep 1.1; grep -v 00000; }
+END
+	chmod +x held_up
+	succeeds 'too little time' ./held_up simrun hunt -v -j 1 -for 1s -faults pause \
+		sh -c 'seq -f %0999g 400; SIMRUN_NODE=a ./server serve 7001 10 & ./server ask 7001 3'
+	sed -n '/^PASS run 1 /{n;p}' "$out_file" >"$work/first"
+	says 'too little time: is said first' '^little was tested: .* after 0 runs with faults; -for [0-9ms]+ should' "$work/first"
 	equal 'a hunt that cannot use a profile takes none' "$(profiles 4)" '[]'
 	says 'and says so' 'too short for a thread profile'
 	equal 'a short hunt takes a short one' "$(profiles 8)" '[4000]'
