@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# simrun replay -gdb, driven by a real gdb in batch mode. `long` adds the Go server and more seeds with -preempt.
+# simrun replay -gdb, driven by a real gdb in batch mode. `more` has threads, Ctrl-C and other programs.
+# `long` has the Go server and more seeds with -preempt.
 # shellcheck disable=SC2016 # $1 and the like are gdb's
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -294,10 +295,11 @@ cluster 1 ./server
 if [ "${1-}" = long ]; then
 	go_server
 	for seed in $(seq 20 31); do races "$seed" -preempt heavy; done
-else
+elif [ "${1-}" != more ]; then
 	forwards
 	backwards
 	writes
+else
 	tour
 	races 21 -preempt heavy
 	switches

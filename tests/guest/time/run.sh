@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The time model (docs/design/time.md). Every assertion is about virtual time or counts. TAP; run.sh [long|soak].
+# The time model (docs/design/time.md). Every assertion is about virtual time or counts. TAP; run.sh [more|long|soak].
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -60,6 +60,22 @@ times_out() { # NAME CAUSE|none OPTION...
 quick() {
 	# A piece is about half a millisecond of work, and the first second of work is free.
 	prints 'computation between clock reads takes time' 1500 4000 ./busy compute 100
+
+	prints '-syscall-cost' 5000 5010 -syscall-cost 5us ./costs syscalls 1000
+	prints 'syncs are free by default' 20 30 ./costs syncs 10
+	prints '-disk-cost: a buffered write is free' 10 20 -disk-cost 2ms ./costs writes 10
+	prints '-disk-cost: O_DSYNC' 20000 20100 -disk-cost 2ms ./costs sync-writes 10
+	prints '-disk-cost: a signal does not shorten a sync' 20000 20100 -disk-cost 2ms ./costs signalled-syncs 10
+	prints '-disk-cost: other threads run meanwhile' 2000 2200 -disk-cost 2ms ./costs parallel-syncs 4
+	prints '-disk-cost: fsync' 20060 20100 -keep -syscall-cost 3us -disk-cost 2ms ./costs syncs 10
+	repeats 'a replay has the recorded costs' "$simrun" replay seed-1
+	refuses -syscall-cost 0ns
+	refuses -syscall-cost 5
+	refuses -disk-cost -1ms
+	refuses -disk-cost forever
+}
+
+more() {
 	repeats 'a sample by blocks finds the meter of single steps' \
 		"$simrun" -faults none -seed 1 -timeout 5m -fast-path off ./busy compute 100
 	prints 'meters work beside -preempt and a profile' 1500 4000 -preempt default -thread-profile own ./busy compute 100
@@ -75,19 +91,6 @@ quick() {
 
 	sim -keep ./busy timestamps 0
 	repeats 'meters do not change a run that is not starved' replay_without_model
-
-	prints '-syscall-cost' 5000 5010 -syscall-cost 5us ./costs syscalls 1000
-	prints 'syncs are free by default' 20 30 ./costs syncs 10
-	prints '-disk-cost: a buffered write is free' 10 20 -disk-cost 2ms ./costs writes 10
-	prints '-disk-cost: O_DSYNC' 20000 20100 -disk-cost 2ms ./costs sync-writes 10
-	prints '-disk-cost: a signal does not shorten a sync' 20000 20100 -disk-cost 2ms ./costs signalled-syncs 10
-	prints '-disk-cost: other threads run meanwhile' 2000 2200 -disk-cost 2ms ./costs parallel-syncs 4
-	prints '-disk-cost: fsync' 20060 20100 -keep -syscall-cost 3us -disk-cost 2ms ./costs syncs 10
-	repeats 'a replay has the recorded costs' "$simrun" replay seed-1
-	refuses -syscall-cost 0ns
-	refuses -syscall-cost 5
-	refuses -disk-cost -1ms
-	refuses -disk-cost forever
 
 	prints 'a retry storm is not throttled by default' 3000 5000 ./refused storm 20
 	prints '-throttle: a storm makes few attempts, and connect() does not block' 110 150 -keep -throttle on ./refused storm 20
@@ -174,6 +177,7 @@ soak() {
 }
 
 case ${1:-} in
+more) more ;;
 long) long ;;
 soak) soak ;;
 *) quick ;;

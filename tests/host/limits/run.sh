@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # A runaway guest ends its run with the class "limit", and simrun's own memory does not grow with guests' output.
+# Without an argument it exceeds each limit once. "more" has the variations.
 # shellcheck disable=SC2016 # the guests' shells expand these
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -17,7 +18,16 @@ exceeds() { # NAME LIMIT VALUE COMMAND [OPTION...]
 }
 as=()
 
-for how in heap populate shared memfd sysv; do
+if [ "${1-}" != more ]; then
+	exceeds 'memory, heap' memory 64M './runaway heap 400'
+	exceeds 'files, one large' files 8M 'head -c 64M /dev/zero >big'
+	exceeds 'threads' processes 50 './runaway threads 200'
+	exceeds 'output, in one line' output 4M 'head -c 20M /dev/zero' -json result.json
+	says 'the JSON names the class and the limit' '"class":"limit".*"limit":"output"' result.json
+	done_testing
+fi
+
+for how in populate shared memfd sysv; do
 	exceeds "memory, $how" memory 64M "./runaway $how 400"
 done
 exits 1 'memory: a replay fails in the same way, wherever it ends' simrun replay -q seed-1
@@ -25,7 +35,6 @@ says 'memory: the replay names the limit' ' limit: n1: '
 exits 0 'memory: pages that processes share count once' simrun -max-memory 100M ./runaway forks 40
 exits 0 'memory: none is no limit' simrun -max-memory none ./runaway heap 100
 
-exceeds 'files, one large' files 8M 'head -c 64M /dev/zero >big'
 exceeds 'files, in /dev/shm' files 8M 'head -c 64M /dev/zero >/dev/shm/big'
 exits 0 'files: space that is only reserved does not count' simrun -max-files 8M fallocate -l 64M big
 exceeds 'files, by stores to a mapping' files 8M './runaway mapped-file 64'
@@ -34,7 +43,6 @@ exits 0 'files: deleted ones do not count' simrun -max-files 8M sh -c 'for i in 
 exits 1 'files: /dev/full' simrun -max-files 8M sh -c 'echo x >/dev/full'
 says 'files: /dev/full is not the limit' '^FAIL .* exit: '
 
-exceeds 'threads' processes 50 './runaway threads 200'
 exceeds 'processes' processes 50 'for i in $(seq 200); do sleep 100 & done'
 exits 1 'processes: a replay' simrun replay -q seed-1
 says 'processes: the replay ends at the same syscall' '^the same run as recorded$'
@@ -45,8 +53,6 @@ exceeds 'output, in lines' output 16M 'yes | head -c 20M'
 clean 'output: the run directory keeps only its end' "$(find .simrun/seed-1 -type f -size +5M)"
 exits 0 'output: what is kept of the trace is whole lines' python3 -c 'import json
 assert [json.loads(line) for line in open(".simrun/seed-1/trace.jsonl")][-1]["text"].startswith("verdict: n1")'
-exceeds 'output, in one line' output 4M 'head -c 20M /dev/zero' -json result.json
-says 'the JSON names the class and the limit' '"class":"limit".*"limit":"output"' result.json
 
 exits 0 'a long line' simrun -q -keep sh -c 'head -c 2500000 /dev/zero | tr "\0" x; echo; echo next'
 equal 'a long line is stored whole' "$(awk '{ print length }' .simrun/seed-1/output/driver | xargs)" '2500000 4'

@@ -13,21 +13,29 @@ pip_install() { # SOURCE
 		venv/bin/python -c 'import simrun.pytest_plugin, importlib.resources as r; print(r.files("simrun").joinpath("py.typed").is_file())'
 }
 
-pytest_plugin() {
+install_plugin() { # NAME SOURCE
 	if ! python3 -c 'import setuptools, pip, pytest, wheel, xdist' 2>/dev/null; then
 		skip 'pytest plug-in' 'no pip, pytest, setuptools, wheel or xdist'
-		return
+		return 1
 	fi
+	rm -rf "$work/origin" "$work/plugin"
 	mkdir -p "$work/origin/sdk"
 	cp -r "$top/sdk/python" "$work/origin/sdk/"
 	(cd "$work/origin" && git init -q && git add . && git -c user.name=test -c user.email=test@example.com commit -qm sdk)
 	cp -r "$here/projects/plugin" "$work/plugin"
 	cd "$work/plugin" || exit 1
-	equal 'pip installs the SDK from its path' "$(pip_install "$work/origin/sdk/python")" True
-	equal 'pip installs the SDK from a git URL' "$(pip_install "git+file://$work/origin#subdirectory=sdk/python")" True
+	equal "pip installs the SDK from $1" "$(pip_install "$2")" True
+}
 
+pytest_marker() {
+	install_plugin 'its path' "$work/origin/sdk/python" || return
 	run_pytest --flavour mint -k 'native or marked or inconclusive' test_examples.py
 	equal 'plug-in: the marker hunts one test among native ones' "$status $(count '3 passed, 1 skipped')" '0 1'
+	cd "$work" || exit 1
+}
+
+pytest_plugin() {
+	install_plugin 'a git URL' "git+file://$work/origin#subdirectory=sdk/python" || return
 	with_simrun=absent run_pytest -k marked
 	equal 'plug-in: a missing simrun fails the test' "$status $(count '^absent: not found')" '1 1'
 	run_pytest --simrun-off -k marked

@@ -5,7 +5,8 @@
 #   run.sh names            the names of guessed nodes, and nodes that start nodes
 #   run.sh long [NAME...]   go, pytest, maven, cargo and npm: 20 seeds each, but 2 of maven
 #   run.sh soak [NAME...]   the same with 20 seeds of maven
-#   run.sh hunt [NAME...]   hunts from runners: pytest, go, cargo, ctest, node and action; also surefire, nextest, actionlint
+#   run.sh hunt [NAME...]   hunts from runners: marker (pytest's), pytest, go, cargo, ctest, node and action; also
+#                           surefire, nextest, actionlint
 #
 # The runners are Debian's. RUNNERS_PATH puts other directories first.
 set -u
@@ -57,9 +58,10 @@ hunt)
 	# shellcheck source=tests/real/runners/action.bash
 	. "$here/action.bash"
 	PATH=$work/bin:$PATH limit=1800
-	[ $# -gt 0 ] || set -- pytest go cargo ctest node action
+	[ $# -gt 0 ] || set -- marker pytest go cargo ctest node action
 	for name; do
 		case $name in
+		marker) pytest_marker ;;
 		pytest) pytest_plugin ;;
 		go | cargo | nextest | surefire | ctest | node) hunt_recipe "$name" ;;
 		action) action_example && action_jobs ;;

@@ -5,6 +5,7 @@
 #   run.sh NAME...   the adapters go, cargo, pytest, unittest, node, ctest, googletest and maven; `loading` is a
 #                    short test of the snapshot that pytest's tests share; `together`, `victims`, `losses` and
 #                    `shop` are in passes.bash; `likely` tests likely and possible finds
+#   run.sh endings   signals, budgets and what else ends the command early
 #   run.sh sharing   passes that share a loading, and the order of the hunts
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -231,6 +232,10 @@ adapter() { # NAME
 	together | victims | losses | shop)
 		# shellcheck source=tests/search/flaky/passes.bash
 		. "$here/passes.bash"
+		;;
+	endings)
+		# shellcheck source=tests/search/flaky/endings.bash
+		. "$here/endings.bash"
 		;;
 	likely)
 		# shellcheck source=tests/search/flaky/likely.bash

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Switch points and stacks in Java code (tracer/guest/jvm, tracer/hooks/jvm.c, tracer/debug/hotspot.c). TAP.
 #
-#   run.sh          the agent, stacks, and one hunt
+#   run.sh          the agent
+#   run.sh more     stacks, and one hunt
 #   run.sh long     a sample of the races, real libraries, and JUnit
 #   run.sh soak     every race with 300 runs of its twin, two deadlocks in one hunt, edits, and Maven
 #   run.sh PART...  only these functions
@@ -148,7 +149,8 @@ all_twins() { twins 300 "${all[@]}"; }
 sample() { finds Library LockOrder TornPair && twins 25 TornPair; }
 
 case ${1-} in
-'') set -- agent stacks explanation ;;
+'') set -- agent ;;
+more) set -- stacks explanation ;;
 long) set -- sample libraries under_junit ;;
 soak) set -- all_finds all_twins two_deadlocks edited under_maven ;;
 esac

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Failures that need a slow machine or certain random numbers or start times: how a hunt finds, names and ranks them.
+# Without an argument it tests stalls within the limit. "more" has the other parts.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -136,8 +137,11 @@ late_goroutine() {
 	answers 1 'a stall names the late goroutine, and not the one that times out' 'goroutine [0-9]+ is [0-9]+ms late in main\.work \(timers.go:13\)' simrun shrink seed-1
 }
 
+if [ "${1-}" != more ]; then
+	within_the_limit
+	done_testing
+fi
 switches
-within_the_limit
 beyond_the_limit
 default_limit
 process_and_disk
