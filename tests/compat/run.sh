@@ -86,6 +86,7 @@ if [[ ${1-} = format* ]]; then
 	((format < 3)) || parts+=(scenarios threads flaky)
 	((format < 4)) || parts+=(finds inputs)
 	((format < 5)) || parts+=(answers sandboxes pins)
+	((format != 5)) || parts+=(guessed)
 	parts+=(schemas)
 fi
 if ! read -r _ RELEASE release_name < <(grep "^$format"$'\t' "$top/tools/releases.tsv"); then

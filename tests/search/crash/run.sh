@@ -18,7 +18,7 @@ explore=(-disk posix -explore crashes:2)
 growth() { # SEED...
 	for seed; do
 		answers 1 "seed $seed: a hunt soon finds the one commit that grows the file" 'SIGABRT|shorter than' \
-			simrun hunt -c growth.json -seed $seed -runs 25 -shrink 0 -until-fail -j 1
+			simrun hunt -c growth.json -seed "$seed" -runs 25 -shrink 0 -until-fail -j 1
 	done
 }
 

@@ -51,7 +51,7 @@ ended_runs() {
 	limit=$((SECONDS - started + 2))
 	equal 'a crash loses only its test' "$(results)" \
 		'EndsBefore:passed EndsByExit:always-fails EndsByPanic:always-fails EndsLater:passed'
-	go_tests 2 Stuck -runs 2 -timeout ${limit}s
+	go_tests 2 Stuck -runs 2 -timeout "${limit}s"
 	equal 'so does a hang' "$(results)" 'Stuck:cannot-run StuckLater:passed'
 	go_tests 2 Stuck -j 1 -for $((2 * limit))s
 	equal 'an abandoned run is no pass' "$(member 'stuck$' .result)" not-reached
