@@ -56,8 +56,6 @@ static void add_pass(const struct reporter *r, bool with_untested, size_t column
 {
 	struct buf text = {0}, head = {0}, tail = {0};
 
-	buf_adds(&head, "");
-	buf_adds(&tail, "");
 	reach_text_counts(&r->reach, true, &text);
 	add_row(&head, "", &text, columns);
 	reach_text_missing(&r->reach, &text);
@@ -72,10 +70,10 @@ static void add_pass(const struct reporter *r, bool with_untested, size_t column
 		printable_add(&tail, r->next_command.data, r->next_command.len);
 		buf_addc(&tail, '\n');
 	}
-	rows -= MIN(rows, terminal_rows(head.data, columns) + terminal_rows(tail.data, columns));
-	buf_adds(out, head.data);
+	rows -= MIN(rows, (head.len > 0) + terminal_rows(tail.data ?: "", columns));
+	buf_add(out, head.data, head.len);
 	add_lists(&r->reach, columns, rows, out);
-	buf_adds(out, tail.data);
+	buf_add(out, tail.data, tail.len);
 	buf_clear(&head);
 	buf_clear(&tail);
 }
