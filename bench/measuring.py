@@ -129,6 +129,7 @@ class Meter:
 
     def __init__(self, pid: int) -> None:
         self.pid = pid
+        self.start = time.monotonic()
         self.last = 0.0
         self.lost = 0.0  # Linux forgets the time of processes that end with their PID namespace, as snapshots do
 
@@ -146,7 +147,9 @@ class Meter:
         return os.waitid(os.P_PID, self.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT) is not None
 
     def pause(self) -> None:
-        time.sleep(min(max(self.last / 30, 0.02), 0.25))
+        """A loaded machine needs fewer samples a second for the same precision."""
+        slowness = max((time.monotonic() - self.start) / max(self.last, 0.1), 1)
+        time.sleep(min(max(self.last / 30, 0.02) * slowness, 0.25))
 
     def interrupt(self) -> None:
         os.kill(self.pid, signal.SIGINT)
@@ -164,6 +167,7 @@ class Bug:
     cause: Cause
     directory: Path
     command: list[str]
+    environment: list[str] = field(default_factory=list)  # simrun's own, as NAME=VALUE
 
 
 @dataclass
@@ -177,6 +181,7 @@ class Cost:
     other_failures: int = 0
     syscalls: int = 0  # executed ones
     report: str = ""  # what simrun printed
+    first_seconds: float = 0  # the CPU time of the first run
 
 
 def executed_syscalls(report: str, total: int) -> int:
@@ -190,7 +195,7 @@ def executed_syscalls(report: str, total: int) -> int:
 
 def simrun_arguments(options: list[str], command: list[str]) -> list[str]:
     """Makes simrun print JSON results. A configuration file comes before the options that add to it."""
-    start = 1 if options[0] == "hunt" else 0
+    start = 1 if options[0] in ("hunt", "retest") else 0
     file = command[:2] if command[0] == "-c" else []
     return [*options[:start], *file, *options[start:], "-json", "-", *command[len(file) :]]
 
@@ -209,6 +214,8 @@ class Progress:
         if cost.found:
             return
         cost.runs += 1
+        if cost.runs == 1 and isinstance(run.get("cpu_us"), dict):
+            cost.first_seconds = sum(run["cpu_us"].values()) / 1e6
         cost.syscalls += run.get("host_calls", 0)
         cost.passes += run["verdict"] == "pass"
         if "run_folder" in run:
@@ -235,13 +242,22 @@ class Progress:
 
 
 def search_once(
-    bug: Bug, options: list[str], cpu_cap: float = math.inf, simrun: str = SIMRUN, *, explained: bool = False
+    bug: Bug,
+    options: list[str],
+    cpu_cap: float = math.inf,
+    simrun: str = SIMRUN,
+    *,
+    explained: bool = False,
+    keep: bool = False,
 ) -> Cost:
-    """Ends the search at the first run with the symptom, or with `explained` at a shrunk run with the cause."""
+    """Ends the search at the first run with the symptom, or with `explained` at a shrunk run with the cause.
+
+    With `keep`, the run directories stay in the bug's directory.
+    """
     progress = Progress(bug, explained)
     cost, partial = progress.cost, b""
     # A shell's background job ignores SIGINT, and so would simrun.
-    command = ["env", "--default-signal=INT", simrun, *simrun_arguments(options, bug.command)]
+    command = ["env", "--default-signal=INT", *bug.environment, simrun, *simrun_arguments(options, bug.command)]
     with (
         tempfile.TemporaryFile("w+", errors="replace") as errors,
         tempfile.TemporaryFile() as output,
@@ -262,7 +278,8 @@ def search_once(
             process.kill()
         errors.seek(0)
         cost.report = errors.read()
-    shutil.rmtree(bug.directory / ".simrun", ignore_errors=True)
+    if not keep:
+        shutil.rmtree(bug.directory / ".simrun", ignore_errors=True)
     if has_ended and process.returncode < 0:
         raise CannotMeasure(f"{bug.name}: simrun was killed by signal {-process.returncode}\n{cost.report}")
     progress.check_report()

@@ -78,7 +78,8 @@ go_format() { # FILE...
 }
 
 # These files compile only with packages from a registry, so bench/applications/install.sh runs go vet and javac on them.
-needs_packages() { [[ $1 = bench/applications/tests/* ]]; }
+# The three programs of the mutants need packages too, and get only gofmt.
+needs_packages() { [[ $1 = bench/applications/tests/* || $1 =~ ^bench/mutants/programs/(consensus|store|pool)/ ]]; }
 
 # A file in a module is checked with its package; any other file is a program of its own.
 go_vet() { # FILE...
