@@ -14,11 +14,15 @@ from bench.applications import bugs as applications
 from bench.deep import run as deep
 from bench.flaky import table as flaky
 from bench.measuring import ROOT, Bug, Cause
+from bench.mutants import table as mutants
 
 HERE = Path(__file__).resolve().parent
-FAMILIES = ["shallow", "applications", "deep", "races", "flaky", "controls"]
+FAMILIES = ["shallow", "applications", "deep", "races", "flaky", *mutants.FAMILIES, "controls"]
 SYSTEM_PATH = "/usr/bin:/bin:/usr/sbin:/sbin"
 CONTROL_RUNS = 50
+MUTANT_SEEDS = 3
+# The families that have sweeps, and whose dense sweep each borrows.
+SWEEPS = {"shallow": "consensus", "deep": "consensus", "applications": "pool", **{own: own for own in mutants.FAMILIES}}
 
 # The folders of $BUGS: a program that each needs, and the line with which its workload reports the bug.
 STOCK = {
@@ -56,6 +60,14 @@ class Row:
     cap: float = 120
     runs: int = 300
     revision: int = 1
+    reserved: bool = False
+
+    @property
+    def is_mutant(self) -> bool:
+        return self.family in mutants.FAMILIES
+
+    def sweep(self, dense: bool) -> list[str]:
+        return mutants.FAMILIES[SWEEPS[self.family]].dense_sweep if dense else mutants.PLAIN_SWEEP
 
     def bug(self, work: Path) -> Bug:
         assert callable(self.source)
@@ -181,11 +193,26 @@ def flaky_rows() -> Iterator[Row]:
         yield Row(test.name, "flaky", Cause("", explanation=test.cause.replace(" ", "-")), test)
 
 
+def mutant_rows() -> Iterator[Row]:
+    listed = mutants.read_mutants()
+    for name, family in mutants.FAMILIES.items():
+        for number, mutant in enumerate((mutant for mutant in listed if mutant.family == name), 1):
+            source, options = partial(mutants.fill, mutant.workload), ["-env", f"MUTANT={mutant.name}"]
+            row = Row(f"{mutant.workload}-{number}", name, Cause(""), source, options, runs=1000)
+            yield replace(row, seeds=MUTANT_SEEDS, cap=family.cap, reserved=mutant.use == "reserved")
+
+
+def unmutated_rows() -> Iterator[Row]:
+    for family in mutants.FAMILIES.values():
+        for workload in family.workloads:
+            yield control(f"{workload}-unmutated", partial(mutants.fill, workload), [])
+
+
 def read_rows(everything: bool) -> list[Row]:
-    """Those of board.toml, with its settings, and with `everything` also the others."""
+    """The mutants and the rows of board.toml, with its settings, and with `everything` also the others."""
     readers = (script_rows, stock_rows, target_rows, application_rows, deep_rows, sequence_rows, race_rows, flaky_rows)
-    others = {row.name: row for reader in readers for row in reader()}
-    board = []
+    others = {row.name: row for reader in (*readers, unmutated_rows) for row in reader()}
+    board = list(mutant_rows())
     for name, keys in tomllib.loads((HERE / "board.toml").read_text()).items():
         if name not in others:
             raise SystemExit(f"{HERE / 'board.toml'}: no benchmark has a bug or control '{name}'")

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """The scoreboard: runs and CPU seconds to an explained find, for several binaries side by side. See README.md.
 
-It makes the searches that have no result yet, one at a time, and prints the table. Ratios are to the first binary.
+It makes the searches that have no result yet, one at a time, and prints the table. A ratio below 1 means less
+cost than the first binary's. A word SIMRUN_DEBUG_NAME=VALUE after a binary sets that variable for its searches.
 """
 
 import argparse
@@ -13,6 +14,7 @@ import shlex
 import signal
 import sys
 import tempfile
+from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 
@@ -21,13 +23,17 @@ sys.dont_write_bytecode = True
 from bench.flaky import table as flaky  # noqa: E402
 from bench.flaky.measure import Budget, under_simrun  # noqa: E402
 from bench.measuring import SIMRUN, CannotMeasure, Cost, read_json, search_once  # noqa: E402
+from bench.mutants import table as mutants  # noqa: E402
 from bench.scoreboard import scores  # noqa: E402
-from bench.scoreboard.rows import FAMILIES, SYSTEM_PATH, Row, Skipped, read_rows, target_rows  # noqa: E402
+from bench.scoreboard.parts import Parts, Share, read_parts  # noqa: E402
+from bench.scoreboard.rows import FAMILIES, SWEEPS, SYSTEM_PATH, Row, Skipped, read_rows, target_rows  # noqa: E402
 
 CACHE = Path(os.environ.get("SCOREBOARD_DIR", Path.home() / ".cache/simrun/scoreboard")).resolve()
 # Runs must not depend on the path of the workspace, or on the caller's PATH.
 SETTINGS = ["-j", "1", "-at", "/app", "-env", f"PATH=/app/.bin:{SYSTEM_PATH}"]
-SWEEP_FAULTS = ["-faults", "default,power,disk-slow", "-disk", "posix"]  # the kinds of a hunt
+SWEEP_LABELS = {"sweep": "plain", "dense": "dense"}  # by search
+SUMS = {"shallow and applications": ["shallow", "applications"], "mutants": list(mutants.FAMILIES)}
+DEBUG_PREFIX = "SIMRUN_DEBUG_"
 FLAKY_WALL_FACTOR = 20
 TARGET_SEEDS = 3
 
@@ -37,8 +43,9 @@ class Contender:
     label: str
     binary: bytes  # read once, because a build may replace the file meanwhile
     digest: str
-    search: str  # hunt, unexplained, sweep, aim or plain
+    search: str  # hunt, unexplained, sweep, dense, aim or plain
     options: list[str]
+    environment: list[str]
     column: scores.Column = field(default_factory=dict)
 
 
@@ -47,11 +54,12 @@ def digest(data: bytes) -> str:
 
 
 def search_options(row: Row, search: str, seed: int) -> list[str]:
+    if search in SWEEP_LABELS:
+        return ["-seeds", f"{(seed - 1) * row.runs + 1}-{seed * row.runs}", *row.sweep(dense=search == "dense")]
     hunt = ["hunt", "-seed", str(seed), "-runs", str(row.runs)]
     return {
         "hunt": hunt,
         "unexplained": [*hunt, "-shrink", "0"],
-        "sweep": ["-seeds", f"{(seed - 1) * row.runs + 1}-{seed * row.runs}", *SWEEP_FAULTS],
         "aim": ["-q", "-seed", str(seed), "-faults", "none", *shlex.split(row.aim)],
         "plain": ["-q", "-seed", str(seed), "-faults", "none"],
     }[search]
@@ -69,7 +77,7 @@ def measure_flaky(row: Row, test: flaky.Row, simrun: Path, options: list[str]) -
     return Cost(max(result.runs, 1), result.cpu_seconds, found, report=report)
 
 
-def measure(row: Row, who: Contender, seed: int) -> Cost:
+def measure(row: Row, who: Contender, seed: int) -> tuple[Cost, Parts]:
     CACHE.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=CACHE, prefix="run-") as directory:
         work = Path(directory, "work")
@@ -80,61 +88,82 @@ def measure(row: Row, who: Contender, seed: int) -> Cost:
         simrun.write_bytes(who.binary)
         simrun.chmod(0o755)
         if isinstance(subject, flaky.Row):
-            return measure_flaky(row, subject, simrun, ["-seed", str(seed), *who.options])
+            return measure_flaky(row, subject, simrun, ["-seed", str(seed), *who.options]), {}
+        log = Path(directory, "parts.jsonl")
+        log.touch()
+        subject.environment = [*who.environment, f"{DEBUG_PREFIX}PARTS={log}"]
         options = [*search_options(row, who.search, seed), *SETTINGS, *who.options]
         explained = who.search == "hunt" and row.family != "controls"
-        return search_once(subject, options, row.cap, str(simrun), explained=explained)
+        cost = search_once(subject, options, row.cap, str(simrun), explained=explained)
+        if who.search in SWEEP_LABELS:
+            cost.first_seconds = 0  # that run has faults
+        return cost, read_parts(log.read_text(), cost.runs, cost.found and cost.seconds <= row.cap)
 
 
-def score(row: Row, cost: Cost) -> scores.Score:
-    return scores.score_control(cost, row.runs) if row.family == "controls" else scores.score_bug(cost, row.cap)
+def score(row: Row, cost: Cost, parts: Parts) -> scores.Score:
+    if row.family == "controls":
+        return scores.score_control(cost, row.runs)
+    return replace(scores.score_bug(cost, row.cap), parts=parts)
 
 
-def cost_of(row: Row, who: Contender, seed: int, args: argparse.Namespace) -> Cost | None:
+def score_seed(row: Row, who: Contender, seed: int, args: argparse.Namespace) -> scores.Score | None:
     """A stored result holds unless a lower cap has cut its search short."""
-    settings = digest(repr([row.cause, row.options, row.runs, row.revision, who.options]).encode())
+    words = [*search_options(row, who.search, seed), *who.options, *who.environment]
+    settings = digest(repr([row.cause, row.options, row.revision, words]).encode())
     path = CACHE / who.digest / f"{row.name}-{who.search}-{seed}-{settings}.json"
     stored = None if args.again else read_json(path, None)
     if stored and (stored["cost"]["seconds"] < stored["cap"] or stored["cap"] >= row.cap):
-        return Cost(**stored["cost"])
+        return score(row, Cost(**stored["cost"]), {part: Share(*share) for part, share in stored["parts"].items()})
     if args.table:
         return None
-    cost = measure(row, who, seed)
+    cost, parts = measure(row, who, seed)
     path.parent.mkdir(exist_ok=True)
     path.with_suffix(".log").write_text(cost.report)
     unfinished = path.with_suffix(f".{os.getpid()}")
-    unfinished.write_text(json.dumps({"cap": row.cap, "cost": asdict(replace(cost, report=""))}) + "\n")
+    unfinished.write_text(json.dumps({"cap": row.cap, "cost": asdict(replace(cost, report="")), "parts": parts}) + "\n")
     unfinished.replace(path)
-    text = scores.cell(score(row, cost)).strip()
-    print(f"{row.name} {seed}, {who.label}: {text}  {path.with_suffix('.log')}", file=sys.stderr)
-    return cost
+    result = score(row, cost, parts)
+    print(f"{row.name} {seed}, {who.label}: {scores.cell(result).strip()}  {path.with_suffix('.log')}", file=sys.stderr)
+    return result
 
 
 def score_row(row: Row, who: Contender, args: argparse.Namespace) -> bool:
     """Returns whether the row meets its demand: a control passes, and with --targets some seed finds a bug."""
-    if who.search == "sweep" and row.family != "shallow":
+    if who.search in SWEEP_LABELS and row.family not in SWEEPS:
         return True
+    if who.search == "hunt" and row.is_mutant:
+        who = replace(who, search="unexplained")  # as a sweep is
     is_target = args.targets and row.family != "controls"
     has_failed = False
     for seed in args.seed or range(1, (TARGET_SEEDS if is_target else row.seeds) + 1):
-        if cost := cost_of(row, who, seed, args):
-            result = who.column[row.name, seed] = score(row, cost)
+        if result := score_seed(row, who, seed, args):
+            who.column[row.name, seed] = result
             if is_target and result.is_good:
                 return True
             has_failed |= result.outcome == "FAILED" or (args.targets and not result.is_good)
     return not has_failed
 
 
-def print_table(rows: list[Row], contenders: list[Contender]) -> None:
+def sections(rows: list[Row]) -> Iterator[tuple[str, list[Row], bool]]:
+    """A title, its rows, and whether it only adds up earlier sections. The reserved mutants come last."""
+    for reserved, suffix in ((False, ""), (True, ", reserved")):
+        own = [row for row in rows if row.reserved == reserved]
+        for family in FAMILIES:
+            yield family + suffix, [row for row in own if row.family == family], False
+        for title, families in SUMS.items():
+            members = [row for row in own if row.family in families]
+            if len({row.family for row in members}) > 1:
+                yield title + suffix, members, True
+
+
+def print_table(rows: list[Row], contenders: list[Contender], base: Contender, brief: bool) -> None:
     columns = [who.column for who in contenders]
     print(scores.line("row and seed: runs, CPU time", [who.label[1 - scores.WIDTH :] for who in contenders]))
-    names = {family: [row.name for row in rows if row.family == family] for family in FAMILIES}
-    for family, own in names.items():
-        if own:
-            print(family, *scores.row_lines(own, columns), *scores.summary_lines(own, columns), sep="\n")
-    if names["shallow"] and names["applications"]:
-        print("shallow and applications")
-        print(*scores.summary_lines(names["shallow"] + names["applications"], columns), sep="\n")
+    for title, members, is_sum in sections(rows):
+        if names := [row.name for row in members]:
+            searches = [] if is_sum or brief else scores.row_lines(names, columns)
+            summary = scores.summary_lines(names, columns, base.column)
+            print(title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
 
 
 def check(rows: list[Row], who: Contender) -> int:
@@ -145,7 +174,7 @@ def check(rows: list[Row], who: Contender) -> int:
         how = "with the aimed fault" if search == "aim" else "without faults"
         title = f"{number} - {row.name} {'shows its bug' if must_fail else 'passes'} {how}"
         try:
-            cost = measure(row, replace(who, search=search), 1)
+            cost, _ = measure(row, replace(who, search=search), 1)
         except Skipped as reason:
             print(f"ok {title} # SKIP {reason}")
             continue
@@ -163,11 +192,15 @@ def parse_arguments() -> argparse.Namespace:
     add = parser.add_argument
     add("binaries", nargs="*", default=[SIMRUN], metavar="'[LABEL=]BINARY [OPTION...]'", help="default: build/simrun")
     add("--rows", default="", metavar="REGEX", help="only the rows that match")
-    add("--family", action="append", choices=FAMILIES, help="only this family; may be repeated")
+    add("--family", action="append", choices=[*FAMILIES, "mutants"], help="only this family; may be repeated")
+    add("--reserved", action="store_true", help="also the reserved mutants; use them only for final figures")
     add("--seed", action="append", type=int, help="this seed in place of each row's own; may be repeated")
+    add("--seeds", type=int, metavar="N", help="the seeds 1 to N in place of each row's own")
     add("--cap", type=float, help="CPU seconds for a search, in place of each row's own")
     add("--all", action="store_true", help="also the bugs and controls that board.toml leaves out")
-    add("--sweep", action="store_true", help="add a column for sweeps of the shallow rows, with the first binary")
+    add("--sweep", action="store_true", help="add the columns plain and dense, for sweeps with the first binary")
+    add("--base", metavar="LABEL", help="ratios are to this column, not to the first")
+    add("--brief", action="store_true", help="print no line for each search")
     add("--unexplained", action="store_true", help="do not shrink, and stop at the first run with the symptom")
     add("--again", action="store_true", help="ignore stored results")
     add("--table", action="store_true", help="only print the stored results")
@@ -178,13 +211,15 @@ def parse_arguments() -> argparse.Namespace:
 
 
 def read_contender(word: str, search: str) -> Contender:
-    first, *options = shlex.split(word) or [""]
+    first, *words = shlex.split(word) or [""]
     label, _, path = first.rpartition("=")
     try:
         binary = Path(path).read_bytes()
     except OSError as error:
         raise SystemExit(f"{path}: {error.strerror}; expected a binary of simrun") from error
-    return Contender(label or word, binary, digest(binary), search, options)
+    environment = [word for word in words if word.startswith(DEBUG_PREFIX)]
+    options = [word for word in words if word not in environment]
+    return Contender(label or word, binary, digest(binary), search, options, environment)
 
 
 def select_rows(args: argparse.Namespace) -> list[Row]:
@@ -192,10 +227,13 @@ def select_rows(args: argparse.Namespace) -> list[Row]:
         wanted = re.compile(args.rows)
     except re.error as error:
         raise SystemExit(f"--rows: {error}") from error
+    families = set(args.family or FAMILIES)
+    if "mutants" in families:
+        families.update(mutants.FAMILIES)
     rows = [
-        replace(row, cap=args.cap or row.cap)
+        replace(row, cap=args.cap or row.cap, seeds=args.seeds or row.seeds)
         for row in (target_rows() if args.targets else read_rows(args.all))
-        if wanted.search(row.name) and row.family in (args.family or FAMILIES)
+        if wanted.search(row.name) and row.family in families and (args.reserved or not row.reserved)
     ]
     if not rows:
         raise SystemExit("no row matches; --all --list prints their names")
@@ -214,8 +252,13 @@ def main() -> int:
     contenders = [read_contender(word, search) for word in args.binaries]
     if args.check:
         return check(rows, contenders[0])
-    if args.sweep:
-        contenders.append(replace(contenders[0], label="sweep", search="sweep", options=[], column={}))
+    if inherited := [name for name in os.environ if name.startswith(DEBUG_PREFIX)]:
+        raise SystemExit(f"{inherited[0]} would spoil the stored results; give it after a binary instead")
+    for sweep, label in SWEEP_LABELS.items() if args.sweep else []:
+        contenders.append(replace(contenders[0], label=label, search=sweep, options=[], environment=[], column={}))
+    base = next((who for who in contenders if args.base in (None, who.label)), None)
+    if not base:
+        raise SystemExit(f"--base: no column '{args.base}'; expected one of {[who.label for who in contenders]}")
     notes = []
     for row in rows:
         for who in contenders:
@@ -228,7 +271,7 @@ def main() -> int:
             except (CannotMeasure, flaky.RowError) as error:
                 print(error, file=sys.stderr)
                 notes.append(f"error: {row.name}, {who.label}: {str(error).splitlines()[0]}")
-    print_table(rows, contenders)
+    print_table(rows, contenders, base, args.brief)
     for note in notes:
         print(note)
     return int(any(not note.startswith("skipped") for note in notes))

@@ -1,13 +1,18 @@
 """The arithmetic and the table of the scoreboard."""
 
+import math
+import random
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
-from statistics import geometric_mean
+from dataclasses import dataclass, field
+from statistics import fmean, quantiles
 
 from bench.measuring import Cost
+from bench.scoreboard.parts import Parts, Share, add_up
 
 TICK_SECONDS = 0.01
 WIDTH = 26
+RESAMPLES = 2000
+ENOUGH_SEARCHES = 50
 
 
 @dataclass
@@ -16,6 +21,8 @@ class Score:
     runs: int
     symptom_runs: int
     seconds: float
+    first_seconds: float = 0  # of a hunt's first run, which has no faults
+    parts: Parts = field(default_factory=dict)
 
     @property
     def is_good(self) -> bool:
@@ -29,7 +36,7 @@ def score_bug(cost: Cost, cap: float) -> Score:
     """A miss counts at the cap, also if the search ended earlier."""
     found = cost.found and cost.seconds <= cap
     seconds = max(cost.seconds, TICK_SECONDS) if found else cap
-    return Score("found" if found else "MISS", cost.runs, cost.symptom_runs or cost.runs, seconds)
+    return Score("found" if found else "MISS", cost.runs, cost.symptom_runs or cost.runs, seconds, cost.first_seconds)
 
 
 def score_control(cost: Cost, runs: int) -> Score:
@@ -37,11 +44,33 @@ def score_control(cost: Cost, runs: int) -> Score:
     return Score(outcome, cost.runs, cost.runs, max(cost.seconds, TICK_SECONDS))
 
 
-def ratio(column: Column, base: Column, names: list[str], value: Callable[[Score], float]) -> float | None:
-    """The geometric mean over the seeds that both have, and then over the rows, so that each row weighs the same."""
-    rows = [[value(column[k]) / value(base[k]) for k in column if k in base and k[0] == name] for name in names]
-    means = [geometric_mean(row) for row in rows if row]
-    return geometric_mean(means) if means else None
+@dataclass
+class Ratio:
+    mean: float
+    interval: tuple[float, float] | None  # 95 %
+    searches: int
+
+    def __str__(self) -> str:
+        return f"{self.mean:.2f}" + (f" ({self.interval[0]:.2f}-{self.interval[1]:.2f})" if self.interval else "")
+
+
+def ratio(column: Column, base: Column, names: list[str], value: Callable[[Score], float]) -> Ratio | None:
+    """The geometric mean over the seeds that both have, and then over the rows, so that each row weighs the same.
+
+    The interval is a percentile bootstrap. It resamples the rows, and then the seeds of each, because the question is
+    how two searches compare on other bugs of this sort.
+    """
+    pairs = [[(value(column[k]), value(base[k])) for k in column if k in base and k[0] == name] for name in names]
+    rows = [logs for row in pairs if (logs := [math.log(own / other) for own, other in row if own and other])]
+    if not rows:
+        return None
+    result = Ratio(math.exp(fmean(map(fmean, rows))), None, sum(map(len, rows)))
+    if result.searches > 1:
+        draw = random.Random(0).choices  # the same results give the same table
+        means = [fmean(fmean(draw(row, k=len(row))) for row in draw(rows, k=len(rows))) for _ in range(RESAMPLES)]
+        low, *_, high = quantiles(means, n=40)
+        result.interval = math.exp(low), math.exp(high)
+    return result
 
 
 def cell(score: Score | None) -> str:
@@ -61,15 +90,38 @@ def row_lines(names: list[str], columns: list[Column]) -> Iterator[str]:
             yield line(f"  {name} {key[1] or ''}", [cell(column.get(key)) for column in columns])
 
 
-def summary_lines(names: list[str], columns: list[Column]) -> Iterator[str]:
-    scores = [[score for key, score in column.items() if key[0] in names] for column in columns]
+def scores_of(names: list[str], column: Column) -> list[Score]:
+    return [score for key, score in column.items() if key[0] in names]
+
+
+def summary_lines(names: list[str], columns: list[Column], base: Column) -> Iterator[str]:
+    scores = [scores_of(names, column) for column in columns]
     totals = [f"{sum(s.is_good for s in own)} of {len(own)} {sum(s.seconds for s in own):6.1f} s" for own in scores]
     yield line("  found or passed", totals)
+    if len(columns) == 1:
+        return
     values: dict[str, Callable[[Score], float]] = {
         "CPU time": lambda score: score.seconds,
         "runs": lambda score: score.runs,
         "runs to the symptom": lambda score: score.symptom_runs,
+        "the first run's CPU time": lambda score: score.first_seconds,
     }
-    for title, value in values.items() if len(columns) > 1 else []:
-        ratios = [ratio(column, columns[0], names, value) for column in columns]
-        yield line(f"  ratio of {title}", [f"{r:.2f}" if r else "-" for r in ratios])
+    if all(score.runs == score.symptom_runs for own in scores for score in own):
+        del values["runs to the symptom"]
+    for title, value in values.items():
+        ratios = [None if column is base else ratio(column, base, names, value) for column in columns]
+        yield line(f"  ratio of {title}", [str(r or "-") for r in ratios])
+    pairs = [0 if column is base else sum(k in base and k[0] in names for k in column) for column in columns]
+    counts = [f"only {n}, not {ENOUGH_SEARCHES}" if 0 < n < ENOUGH_SEARCHES else str(n or "-") for n in pairs]
+    yield line("  searches in these ratios", counts)
+
+
+def part_lines(names: list[str], columns: list[Column]) -> Iterator[str]:
+    """Nothing, unless a binary has logged its parts."""
+    totals = [add_up(score.parts for score in scores_of(names, column)) for column in columns]
+    everything = add_up(totals)
+    if everything:
+        yield "  by part: finds, runs, CPU time"
+    for part in sorted(everything, key=lambda part: -everything[part].seconds):
+        shares: list[Share | None] = [own.get(part) for own in totals]
+        yield line(f"    {part}", [f"{s.finds} {s.runs:5} {s.seconds:6.1f} s" if s else "-" for s in shares])

@@ -2,6 +2,8 @@
 """Tests the scoreboard's arithmetic, its check of causes and its tables, as TAP. It runs no search."""
 
 import json
+import math
+import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -9,26 +11,67 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.dont_write_bytecode = True
 from bench.measuring import Bug, Cause, Cost, Progress  # noqa: E402
+from bench.mutants import table as mutants  # noqa: E402
+from bench.scoreboard.parts import read_parts  # noqa: E402
 from bench.scoreboard.rows import FAMILIES, read_rows  # noqa: E402
-from bench.scoreboard.scores import Score, ratio, score_bug, score_control  # noqa: E402
+from bench.scoreboard.run import sections  # noqa: E402
+from bench.scoreboard.scores import Score, part_lines, ratio, score_bug, score_control, summary_lines  # noqa: E402
 
 
 def fault(kind, **members):
     return {"kind": kind, "applied": 1, **members}
 
 
-def arithmetic():
-    def column(**rows):
-        return {(name, n): Score("found", 1, 1, s) for name, seconds in rows.items() for n, s in enumerate(seconds)}
+def column(**rows):
+    return {(name, n): Score("found", 1, 1, s) for name, seconds in rows.items() for n, s in enumerate(seconds)}
 
+
+def words(lines):
+    return [" ".join(line.split()) for line in lines]
+
+
+def arithmetic():
     yield "a find counts with its cost", score_bug(Cost(7, 3, True, 4), 10), Score("found", 7, 4, 3)
     yield "a miss counts at the cap", score_bug(Cost(9, 3), 10), Score("MISS", 9, 9, 10)
     yield "a find beyond the cap is a miss", score_bug(Cost(9, 11, True), 10).outcome, "MISS"
     costs = [Cost(5, passes=5), Cost(5, passes=4), Cost(5, found=True), Cost(6, passes=5, other_failures=1)]
     yield "controls", [score_control(cost, 5).outcome for cost in costs], ["passed", "short", "FAILED", "FAILED"]
     new, old = column(a=[2, 8, 99], b=[1], c=[99], d=[99]), column(a=[1, 1], b=[16], d=[1])
-    yield "rows weigh the same, and only pairs count", round(ratio(new, old, [*"abc"], lambda s: s.seconds), 6), 0.5
+    result = ratio(new, old, [*"abc"], lambda s: s.seconds)
+    yield "rows weigh the same, and only pairs count", (round(result.mean, 6), result.searches), (0.5, 3)
     yield "no ratio without a pair", ratio(new, old, ["c"], lambda s: s.seconds), None
+
+
+def intervals():
+    def against_ones(**rows):
+        ones = column(**{name: [1] * len(seconds) for name, seconds in rows.items()})
+        return ratio(column(**rows), ones, [*rows], lambda s: s.seconds)
+
+    yield "one search has no interval", str(against_ones(a=[2])), "2.00"
+    yield "a constant ratio is certain", str(against_ones(a=[2, 2], b=[2])), "2.00 (2.00-2.00)"
+    yield "more seeds do not hide that bugs differ", str(against_ones(a=[4] * 9, b=[0.25] * 9)), "1.00 (0.25-4.00)"
+    # The logarithms are 1 and -1, so the mean of 100 has the standard error 0.1.
+    low, high = against_ones(a=[math.e, 1 / math.e] * 50).interval
+    yield "the interval covers 95 %", (round(math.log(low), 1), round(math.log(high), 1)), (-0.2, 0.2)
+    for seeds, text in ((49, "only 49, not 50"), (50, "50")):
+        old, new = column(a=[2] * seeds), column(a=[1] * seeds)
+        lines = words(summary_lines(["a"], [old, new], old))
+        yield f"the table counts {seeds} searches", lines[-1], f"searches in these ratios - {text}"
+    new["a", 0] = score_bug(Cost(9, 3), 1)
+    lines = words(summary_lines(["a"], [old, new], new))
+    yield "it shows misses", lines[0], "found or passed 50 of 50 100.0 s 49 of 50 50.0 s"
+    yield "any column can be the base", lines[1], "ratio of CPU time 2.00 (2.00-2.00) -"
+
+
+def parts():
+    names = ["first", "peers", "tour", "peers", "tour"]
+    log = "\n".join(json.dumps({"run": n, "part": part, "cpu_us": n * 10**6}) for n, part in enumerate(names, 1))
+    found, missed = read_parts(log, 4, found=True), read_parts(log, 5, found=False)
+    yield "a part gets its find, and later runs do not count", (found["peers"], found["tour"]), ((1, 2, 6), (0, 1, 3))
+    debug = {("a", seed): Score("found", 1, 1, 1, parts=own) for seed, own in enumerate((found, missed))}
+    lines = words(part_lines(["a"], [column(a=[1]), debug]))
+    yield "the table of parts", lines[1:], ["peers - 1 4 12.0 s", "tour - 0 3 11.0 s", "first - 0 2 2.0 s"]
+    yield "no table without a log", words(part_lines(["a"], [column(a=[1])])), []
 
 
 def causes():
@@ -66,11 +109,23 @@ def finds(work):
 def board():
     rows = read_rows(everything=False)
     yield "each family has rows", {row.family for row in rows}, set(FAMILIES)
-    yield "the caps add up to 30 minutes at most", sum(row.seeds * row.cap for row in rows) <= 1800, True
+    seconds = [sum(row.seeds * row.cap for row in rows if row.is_mutant == wanted) for wanted in (True, False)]
+    yield (
+        "the caps add up to 10 minutes for the mutants, and 30 more",
+        (seconds[0] <= 600, seconds[1] <= 1800),
+        (True,) * 2,
+    )
+    for family in mutants.FAMILIES:
+        reserved = [row.reserved for row in rows if row.family == family]
+        yield f"every second mutant of {family} is reserved", reserved, [n % 2 == 1 for n in range(len(reserved))]
+    mixed = [title for title, own, _ in sections(rows) if any(row.reserved != ("reserved" in title) for row in own)]
+    yield "reserved mutants have sections of their own", mixed, []
+    listed = subprocess.check_output([Path(__file__).with_name("run.py"), "--all", "--list"], text=True).split()
+    yield "they need their flag", [row.name for row in rows if row.reserved == (row.name in listed)], []
 
 
 with tempfile.TemporaryDirectory() as directory:
-    tests = [*arithmetic(), *causes(), *finds(Path(directory)), *board()]
+    tests = [*arithmetic(), *intervals(), *parts(), *causes(), *finds(Path(directory)), *board()]
 for number, (title, got, expected) in enumerate(tests, 1):
     print(f"ok {number} - {title}" if got == expected else f"not ok {number} - {title}\n# {got}, not {expected}")
 print(f"1..{len(tests)}")
