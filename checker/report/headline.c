@@ -70,6 +70,20 @@ static void consider(size_t *worst, const char *name)
 			*worst = i;
 }
 
+static const char *sentence_at(size_t index)
+{
+	return index < ARRAY_LEN(meanings) ? meanings[index].sentence
+					   : "no order of the operations explains their results";
+}
+
+const char *report_meaning(const char *reason)
+{
+	size_t index = ARRAY_LEN(meanings);
+
+	consider(&index, reason);
+	return sentence_at(index);
+}
+
 static bool is_forbidden(const struct check *c, const struct anomaly *a)
 {
 	return a->levels >> c->opt->consistency & 1;
@@ -113,8 +127,7 @@ void report_headline(const struct check *c, struct buf *b)
 
 		consider(&worst, part->verdict == NOT_LINEARIZABLE ? part->words.data : NULL);
 	}
-	buf_adds(b, worst < ARRAY_LEN(meanings) ? meanings[worst].sentence
-						: "no order of the operations explains their results");
+	buf_adds(b, sentence_at(worst));
 	if (lost && or_stale && !strcmp(meanings[worst].name, "lost"))
 		buf_adds(b, OR_STALE);
 }

@@ -6,7 +6,9 @@
 #include "base/printable.h"
 #include "base/text.h"
 #include "run/result/fault_sentence.h"
+#include "run/result/symptom/example.h"
 #include "run/result/symptom/symptom.h"
+#include "engine/find/suspect.h"
 #include "engine/report/page/run_page.h"
 #include "engine/report/text/conversation_text.h"
 #include "run/result.h"
@@ -149,8 +151,21 @@ static bool needs_class(const struct failure *f)
 	return !strstr(f->text, verdict_class_name(f->cls));
 }
 
+static bool add_example(const json_t *symptom, const json_t *events, struct buf *out)
+{
+	struct buf text = {0};
+	const bool has_example = example_heading(symptom, events, &text);
+
+	if (has_example)
+		printable_add(out, text.data, text.len);
+	buf_clear(&text);
+	return has_example;
+}
+
 void find_heading(const struct failure *f, bool as_stored, struct buf *out)
 {
+	if (!as_stored && add_example(f->symptom, NULL, out))
+		return;
 	if (needs_class(f))
 		buf_addf(out, "%s: ", verdict_class_name(f->cls));
 	if (*f->node && strcmp(f->node, "driver") != 0 && !strstr(f->text, f->node)) {
@@ -159,8 +174,20 @@ void find_heading(const struct failure *f, bool as_stored, struct buf *out)
 	}
 	if (as_stored)
 		printable_add(out, f->text, strlen(f->text));
-	else
-		wording_add(WORDING_FAILURE, f->text, out);
+	else /* the text of a checker's failure goes on with the verdict, which may be about another violation */
+		wording_add(WORDING_FAILURE,
+			    json_object_get(f->symptom, "example") ? json_text_at(f->symptom, "text") : f->text, out);
+}
+
+void find_record_heading(const struct find_record *f, struct buf *out)
+{
+	json_t *events = f->dir && json_object_get(f->failure.symptom, "example")
+				 ? conversation_load(AT_FDCWD, f->dir, "all")
+				 : NULL;
+
+	if (!add_example(f->failure.symptom, events, out))
+		find_heading(&f->failure, false, out);
+	json_decref(events);
 }
 
 void find_heading_of_run(const struct run_result *res, struct buf *out)
@@ -199,7 +226,7 @@ void find_each_output(const struct run_result *res, int spool, output_excerpt_vi
 	struct failure f = failure_of(res, NULL);
 
 	if (f.cls == CLASS_EXIT || json_array_size(json_object_get(f.symptom, "lines")))
-		output_excerpt_each(&(struct output_excerpt){failed_node(&f), f.symptom, -1, NULL, NULL}, spool, visit,
+		output_excerpt_each(&(struct output_excerpt){failed_node(&f), f.symptom, .fault_ns = -1}, spool, visit,
 				    ctx);
 	failure_clear(&f);
 }
@@ -228,16 +255,6 @@ static json_t *load(const char *dir, const char *name)
 static const json_t *programs_of(const json_t *run, const char *role)
 {
 	return json_object_get(json_object_get(json_object_get(run, "config"), "scenario"), role);
-}
-
-/* Appends the name of the driver, or in a run without one, of the scenario's first node or workload. */
-static void add_default_node(const json_t *run, struct buf *out)
-{
-	const json_t *nodes = programs_of(run, "nodes");
-	const json_t *first = json_array_get(json_array_size(nodes) ? nodes : programs_of(run, "workload"), 0);
-	const char *name = json_string_value(json_object_get(first, "name"));
-
-	shell_quote(out, name && !json_array_size(json_object_get(run, "argv")) ? name : "driver");
 }
 
 static void add_retry_hint(const char *dir, struct find_lines *out)
@@ -272,7 +289,7 @@ bool find_lacks_retry(const char *dir)
 	return lacks;
 }
 
-static void add_next_steps(const char *dir, const char *node, const json_t *run, struct find_lines *out)
+static void add_next_steps(const char *dir, const char *node, struct find_lines *out)
 {
 	struct buf text = {0};
 
@@ -281,14 +298,25 @@ static void add_next_steps(const char *dir, const char *node, const json_t *run,
 	buf_reset(&text);
 	shell_quote(&text, program_invocation_name);
 	buf_adds(&text, " replay -gdb ");
-	if (*node)
-		shell_quote(&text, node);
-	else
-		add_default_node(run, &text);
+	shell_quote(&text, node);
 	buf_addc(&text, ' ');
 	shell_quote(&text, dir);
 	if (ARCH_X86_CODE) /* otherwise -gdb is refused */
 		find_lines_add(out, ROLE_DEBUG, RANK_ALWAYS, text.data);
+	buf_clear(&text);
+}
+
+void find_say_keep(const struct find_record *f, struct find_lines *out)
+{
+	struct buf text = {0};
+
+	if (!f->dir || access(f->dir, F_OK) || verdict_status(f->failure.cls) != STATUS_FAIL)
+		return;
+	shell_quote(&text, program_invocation_name);
+	buf_adds(&text, " pin ");
+	shell_quote(&text, f->dir);
+	buf_adds(&text, " bug.pin.json  # a test for simrun retest");
+	find_lines_add(out, ROLE_KEEP, RANK_ALWAYS, text.data);
 	buf_clear(&text);
 }
 
@@ -321,29 +349,53 @@ static void add_output(const struct find_record *f, struct output_excerpt excerp
 	}
 }
 
+/* What the run printed after a violation is about its shutdown. */
+static int64_t end_of_violation(const struct find_record *f)
+{
+	json_t *result = json_object_get(f->failure.symptom, "example") ? load(f->dir, "result.json") : NULL;
+	const int64_t at_ns = json_count_at(json_object_get(result, "violation"), "at_ns");
+
+	json_decref(result);
+	return at_ns;
+}
+
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out)
 {
+	const json_t *symptom = f->failure.symptom;
+	const char *reason = json_text_at(json_object_get(symptom, "example"), "reason");
 	struct plan plan = {0};
-	json_t *run, *talk;
+	struct excerpt messages;
+	json_t *run, *events, *shown;
 	char *busiest;
 
+	if (*reason)
+		find_say(out, "first violation: %s", reason);
 	if (!f->dir || access(f->dir, F_OK))
 		return;
 	run = load(f->dir, "run.json");
-	talk = conversation_load(AT_FDCWD, f->dir, NULL);
+	events = conversation_load(AT_FDCWD, f->dir, "all");
+	messages = excerpt_choose(events, symptom);
+	shown = json_array();
+	for (size_t i = 0; i < messages.n; i++)
+		json_array_append(shown, messages.v[i].event);
 	busiest = busiest_node(&f->failure);
 	plan_from_dir(&plan, f->dir, &(struct err){0}); /* a run without faults has no plan */
 	if (verbose)
 		find_say_specs(out, &plan);
 	add_output(f,
-		   (struct output_excerpt){busiest ?: failed_node(&f->failure), f->failure.symptom,
-					   f->shrunk ? first_fault_ns(&plan) : -1, programs_of(run, "workload"), talk},
+		   (struct output_excerpt){busiest ?: failed_node(&f->failure), symptom,
+					   f->shrunk ? first_fault_ns(&plan) : -1, end_of_violation(f),
+					   programs_of(run, "workload"), shown},
 		   out);
-	conversation_lines(talk, true, out);
+	conversation_lines(&messages, out);
 	add_retry_hint(f->dir, out);
-	add_next_steps(f->dir, busiest ?: f->failure.node, run, out);
+	add_next_steps(f->dir,
+		       busiest ?: find_suspect(f, &(struct evidence_of_find){run, &plan, events, messages.last_server}),
+		       out);
 	free(busiest);
-	json_decref(talk);
+	free(messages.v);
+	json_decref(shown);
+	json_decref(events);
 	json_decref(run);
 	plan_clear(&plan);
 }

@@ -10,13 +10,17 @@ enum fault_claim { FAULTS_UNSHRUNK, FAULTS_SUFFICE, FAULTS_ALL_NEEDED };
 
 /* Appends what failed. `as_stored`: for JSON, whose values do not follow run/result/wording.h. */
 void find_heading(const struct failure *f, bool as_stored, struct buf *out);
+/* The same, with the servers that the run directory's messages show. */
+void find_record_heading(const struct find_record *f, struct buf *out);
 /* The same for the first symptom of a run. */
 void find_heading_of_run(const struct run_result *res, struct buf *out);
 /*
- * Adds what follows the record's notes: its output, its messages, its page, and how to debug it. Nothing else reads a
- * find's run directory. `verbose` adds the specifications of the faults.
+ * Adds what follows the record's notes: its output, its messages, its page, and how to debug it.
+ * `verbose` adds the specifications of the faults.
  */
 void find_record_lines(const struct find_record *f, bool verbose, struct find_lines *out);
+/* Adds how to keep the find as a test, if it has a run directory. */
+void find_say_keep(const struct find_record *f, struct find_lines *out);
 /* Whether the run in this directory has the hint that its script must retry. */
 bool find_lacks_retry(const char *dir);
 

@@ -60,7 +60,7 @@ void find_lines_clear(struct find_lines *l)
 
 static void add_whole(const struct find_line *line, struct buf *out)
 {
-	static const char *const leads[] = {[ROLE_PAGE] = "page:  ", [ROLE_DEBUG] = "debug: "};
+	static const char *const leads[] = {[ROLE_PAGE] = "page:  ", [ROLE_DEBUG] = "debug: ", [ROLE_KEEP] = "keep:  "};
 
 	buf_addf(out, "%s%s%s\n", line->is_deep ? "    " : "  ", leads[line->role] ?: "", line->text);
 }
@@ -89,7 +89,7 @@ struct offer {
 	struct buf text;
 	size_t rows;
 	enum line_rank rank;
-	struct offer *title; /* that is shown with it; or NULL */
+	struct offer *needs; /* its request, or else its title; or NULL */
 	bool chosen;
 };
 
@@ -119,14 +119,12 @@ static struct offer *offers_of(const struct find_lines *l, size_t columns)
 		buf_adds(&o->text, line->role == ROLE_PAGE ? shortened : "");
 		if (line->role == ROLE_OUTPUT || line->role == ROLE_MESSAGE || line->role == ROLE_MISSING)
 			add_briefly(line, columns, &o->text);
-		else if (line->role == ROLE_TITLE && i + 1 < l->n && line[1].role == ROLE_MESSAGE)
-			buf_addf(&o->text, "  selected %s\n", line->text);
 		else
 			add_whole(line, &o->text);
 		o->rows = terminal_rows(o->text.data, columns);
 		o->rank = line->rank;
-		o->title = line->is_deep ? title : NULL;
-		title = line->role == ROLE_TITLE ? o : o->title;
+		title = line->role == ROLE_TITLE ? o : line->is_deep ? title : NULL;
+		o->needs = line->follows ? o - line->follows : line->is_deep ? title : NULL;
 	}
 	return offers;
 }
@@ -158,14 +156,17 @@ static void choose(struct offer *offers, size_t n, size_t rows)
 		for (size_t i = 0; i < n; i++) {
 			const bool is_cause = rank == RANK_CAUSE || rank == RANK_MORE_CAUSE;
 			struct offer *o = &offers[is_cause ? i : n - 1 - i];
-			const size_t needed = o->rows + (o->title && !o->title->chosen ? o->title->rows : 0);
+			size_t needed = 0;
 
 			if (o->rank != rank || (is_cause && cause_is_cut))
 				continue;
-			o->chosen = needed <= rows || rank == RANK_ALWAYS;
-			rows -= o->chosen ? MIN(needed, rows) : 0;
-			if (o->title)
-				o->title->chosen |= o->chosen;
+			for (const struct offer *part = o; part; part = part->needs)
+				needed += part->chosen ? 0 : part->rows;
+			if (needed <= rows || rank == RANK_ALWAYS) {
+				rows -= MIN(needed, rows);
+				for (struct offer *part = o; part; part = part->needs)
+					part->chosen = true;
+			}
 			cause_is_cut |= is_cause && !o->chosen;
 		}
 }

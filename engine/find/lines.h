@@ -17,6 +17,7 @@ enum line_role {
 	ROLE_HINT,
 	ROLE_PAGE,  /* the text is a path */
 	ROLE_DEBUG, /* the text is a command */
+	ROLE_KEEP,  /* likewise */
 };
 
 /* In the order in which lines get room on a screen. */
@@ -39,6 +40,7 @@ struct find_line {
 	bool is_deep;      /* it belongs to the line before it, or keeps its columns */
 	bool notes_matter; /* so they take a row of their own where the line is cut */
 	char *text;        /* escaped for a terminal, without indentation */
+	size_t follows;    /* it is not shown without the line that is so many before it; 0: there is none */
 	size_t notes_at;   /* where the notes of a message begin in the text; 0: it has none */
 };
 

@@ -8,6 +8,7 @@
 #include "engine/pack/layout.h"
 #include "engine/pack/origin.h"
 #include "engine/rundir/input_store.h"
+#include "engine/sources/sources.h"
 #include "run/config/json_text.h"
 #include "run/host_files/format.h"
 #include "run/host_files/roots.h"
@@ -221,7 +222,8 @@ static int write_text(const char *dir, const char *name, const struct buf *text,
 static int mask_file(struct run_secrets *s, const FTSENT *entry, const char *name, const char *to, struct buf *text,
 		     struct err *e)
 {
-	const bool changed = secrets_mask(&s->values, text), in_place = to && to != s->copy.path;
+	const bool had_source = !fnmatch("*.htm?(l)", name, FNM_EXTMATCH | FNM_CASEFOLD) && sources_remove(text);
+	const bool changed = secrets_mask(&s->values, text) || had_source, in_place = to && to != s->copy.path;
 
 	if (changed)
 		strvec_add(&s->masked, name);

@@ -294,7 +294,7 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 	report_causes(r->out, o->as_recorded ? o->cfg.causes : NULL);
 	report_durable(r->out, o->cfg.durable);
 	report_links(r->out, &o->res.links);
-	conversation_print(&o->res.conversation, r->o->messages, r->out);
+	conversation_print(&o->res, r->o->messages, r->out);
 	reporter_print_auto_nodes(r);
 	each_line(r, &o->res.warnings, print_warning);
 	if ((culprit || o->res.stopped) && o->res.tail.len && !r->o->messages) {
@@ -445,7 +445,7 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 		if (dir)
 			add_files(j, dir, &o->res);
 		if (o->cfg.conversation)
-			json_object_set_new(j, "conversation", conversation_parse(&o->res.conversation, r->o->messages));
+			json_object_set_new(j, "conversation", conversation_of_run(&o->res, r->o->messages));
 		json_object_update(j, o->members);
 		reporter_json(r, j);
 		json_decref(j);

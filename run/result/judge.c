@@ -5,6 +5,7 @@
 #include "checker/report/report.h"
 #include "checker/model/user.h"
 #include "run/config/scenario.h"
+#include "run/result/symptom/example.h"
 #include "run/result/symptom/symptom.h"
 
 #include <stdio.h>
@@ -131,14 +132,22 @@ static void add_named_ops(struct history_violation *v, const struct part_result 
 		add_op(v, op_of_lop(p->part, p->why.op[k]));
 }
 
-static void keep_earlier(struct history_violation *first, const struct history_violation *v)
+static bool keep_earlier(struct history_violation *first, const struct history_violation *v)
 {
-	if (v->nops && (!first->nops || v->at_ns < first->at_ns))
-		*first = *v;
+	if (!v->nops || (first->nops && v->at_ns >= first->at_ns))
+		return false;
+	*first = *v;
+	return true;
+}
+
+static void replace(json_t **old, json_t *new)
+{
+	json_decref(*old);
+	*old = new;
 }
 
 /* The reported violation that was complete first. It has no operations if they are not known. */
-static struct history_violation first_violation(const struct check *c)
+static struct history_violation first_violation(const struct check *c, json_t **example)
 {
 	struct history_violation first = {0};
 
@@ -149,30 +158,34 @@ static struct history_violation first_violation(const struct check *c)
 			add_needed_op(&v, op_of_lop(p->part, p->core[k]));
 		if (p->ncore && p->why.why != WHY_SEARCH && p->why.nop)
 			add_named_ops(&v, p);
-		keep_earlier(&first, &v);
+		if (keep_earlier(&first, &v))
+			replace(example, example_of_part(p));
 	}
 	for (uint32_t i = 0; i < c->txn.n; i++) {
 		const struct anomaly *a = &c->txn.anomaly[i];
 		struct history_violation v = {0};
 		for (uint32_t k = 0; k < a->nop && a->levels >> c->opt->consistency & 1; k++)
 			add_needed_op(&v, &c->h->ops[a->op[k]]);
-		keep_earlier(&first, &v);
+		if (keep_earlier(&first, &v))
+			replace(example, example_of_reason(a->text));
 	}
 	for (uint32_t i = 0; i < c->an.n; i++) {
 		const struct finding *f = &c->an.finding[i];
 		struct history_violation v = {0};
 		for (uint32_t k = 0; k < f->nop && !f->allowed; k++)
 			add_needed_op(&v, &c->h->ops[f->op[k]]);
-		keep_earlier(&first, &v);
+		if (keep_earlier(&first, &v))
+			replace(example, example_of_reason(f->text));
 	}
 	return first;
 }
 
 /* All violations of one model are one failure: which anomalies a bug causes differs from run to run. */
-static void set_symptom(const struct check *c, struct run_result *res)
+static void set_symptom(const struct check *c, json_t *example, struct run_result *res)
 {
 	struct symptom symptom = {.source = SYMPTOM_CHECKER};
 	struct buf text = {0};
+	json_t *j;
 
 	report_headline(c, &text);
 	buf_adds(&text, " (");
@@ -182,7 +195,10 @@ static void set_symptom(const struct check *c, struct run_result *res)
 	buf_clear(&text);
 	snprintf(symptom.key, sizeof symptom.key, "model %s", c->model->name);
 	symptom_quote(&symptom, c->summary);
-	symptoms_store(&res->symptoms, json_pack("[o]", symptom_json(&symptom, NULL)));
+	j = symptom_json(&symptom, NULL);
+	if (example)
+		json_object_set_new(j, "example", example);
+	symptoms_store(&res->symptoms, json_pack("[o]", j));
 }
 
 static void failed(struct check *c, struct run_result *res)
@@ -190,14 +206,15 @@ static void failed(struct check *c, struct run_result *res)
 	const char *kinds = strstr(c->summary, ": ");
 	char *group = about_isolation(c->model) && kinds ? xstrdup(kinds + 2) : xasprintf("model %s", c->model->name);
 	struct buf text = {0};
+	json_t *example = NULL;
 
 	set_verdict(res, about_isolation(c->model) ? CLASS_ISOLATION : CLASS_LINEARIZABILITY, group, c->summary);
-	set_symptom(c, res);
 	report_text(c, &text);
 	buf_add(&res->details, text.data ? text.data : "", MIN(text.len, (size_t)DETAILS_MAX));
 	buf_clear(&text);
 	report_html(c, &res->timeline);
-	res->violation = first_violation(c);
+	res->violation = first_violation(c, &example);
+	set_symptom(c, example, res);
 	snprintf(res->violation.summary, sizeof res->violation.summary, "%.*s", (int)sizeof res->violation.summary - 1, c->summary);
 	res->history_fails_ns = res->violation.at_ns;
 	free(group);

@@ -21,6 +21,16 @@ enum find_status find_status_of(const struct find *find)
 	return find->pin ? FIND_KNOWN : find->tolerated ? FIND_TOLERATED : find->matched ? FIND_MATCH : FIND_NEW;
 }
 
+/* Unlike triage, a report also trusts the hint of a run that is not shrunk. A node that has died is a real find. */
+static bool lacks_retry(const struct find *find)
+{
+	const struct find_record *f = &find->record;
+
+	if (*f->failure.node && strcmp(f->failure.node, "driver") != 0)
+		return false;
+	return f->shrunk || !f->dir ? f->lacks_retry : find->harm > HARM_JITTER && find_lacks_retry(f->dir);
+}
+
 static json_t *text_json(const char *text)
 {
 	return text ? json_bytes(text, strlen(text)) : NULL;
@@ -38,7 +48,7 @@ json_t *find_public_json(const struct find *find)
 		      text_json(message.data), "symptom", f->failure.symptom, "causes", causes_json(&f->causes), "runs",
 		      (json_int_t)find->count, "known", text_json(find->pin), "matched_output", find->matched,
 		      "run_folder", text_json(f->dir), "reproduce", text_json(f->command.data), "explanation",
-		      text_json(notes.data), "shrunk", f->shrunk, "lacks_retry", f->lacks_retry, "tolerated",
+		      text_json(notes.data), "shrunk", f->shrunk, "lacks_retry", lacks_retry(find), "tolerated",
 		      find->tolerated);
 	buf_clear(&message);
 	buf_clear(&notes);
@@ -65,6 +75,7 @@ static void report_find(const struct find *find, struct reporter *r)
 
 	entry->count = find->count;
 	entry->run = find->run;
+	entry->lacks_retry = lacks_retry(find);
 	find_lines_copy(&entry->body, &find->record.notes);
 	if (entry->status == FIND_KNOWN) {
 		entry->pin = xstrdup(find->pin);
@@ -81,6 +92,8 @@ static void report_find(const struct find *find, struct reporter *r)
 		add_avoidance(find, &entry->body);
 	}
 	find_record_lines(&find->record, r->o->cfg.verbose, &entry->body);
+	if (entry->status == FIND_NEW && !entry->lacks_retry)
+		find_say_keep(&find->record, &entry->body);
 	if (r->finds)
 		write_find(find, r->finds);
 }
@@ -98,8 +111,8 @@ static unsigned obscurity(const struct find *find)
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
-	if (a->record.lacks_retry != b->record.lacks_retry)
-		return b->record.lacks_retry;
+	if (lacks_retry(a) != lacks_retry(b))
+		return lacks_retry(b);
 	if (a->stall_ns != b->stall_ns)
 		return a->stall_ns < b->stall_ns;
 	if (causes_need_posix(&a->record.causes) != causes_need_posix(&b->record.causes))

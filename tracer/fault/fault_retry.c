@@ -88,10 +88,17 @@ static bool is_outage(const struct fault *f)
 	return (f->spec.kind->flags & (KIND_DOWN | KIND_MESSAGE)) == KIND_DOWN;
 }
 
+/* A script that kills its servers as it exits also ends a node that is down. That fault never gets an end. */
+static bool lasts(const struct fault *f)
+{
+	return f->state == FAULT_ACTIVE ||
+	       (f->state == FAULT_OVER && f->applied && f->node && !f->ended_ns && is_outage(f));
+}
+
 static bool is_in_outage(const struct faults *fs)
 {
 	list_each(f, &fs->all, struct fault, link)
-		if (f->state == FAULT_ACTIVE && is_outage(f))
+		if (lasts(f) && is_outage(f))
 			return true;
 	return false;
 }
@@ -120,31 +127,52 @@ static bool has_injected_error(const struct faults *fs, const struct driver_requ
 	return false;
 }
 
-/* Whether the reply so far fits the status line of a server error. A shell reads it byte by byte. */
-static bool follow_status(struct driver_request *r, struct call *c, size_t size)
+/* A fault that began after the request had ended is not its cause. The request may only have probed the port. */
+static bool request_met_fault(const struct faults *fs, const struct driver_request *r)
 {
-	static const char pattern[] = "HTTP/1.? 5";
-	const size_t n = MIN(size, strlen(pattern) - r->status_bytes);
-	char text[sizeof pattern];
+	const int64_t end_ns = (r->broken_ns > r->last_ns ? r->broken_ns : r->last_ns) + ONE_REQUEST_NS;
+
+	list_each(f, &fs->all, struct fault, link)
+		if (f->applied && !(f->spec.kind->flags & KIND_NO_FAULT) && f->first_ns <= end_ns &&
+		    (lasts(f) || f->first_ns >= r->reply_ns || (is_outage(f) && f->ended_ns > r->reply_ns)))
+			return true;
+	return false;
+}
+
+/* ! is 3 or 4. With those two statuses a server asks its client to try again, so any fault explains them. */
+static const char any_error[] = "HTTP/1.? 5", try_again[] = "HTTP/1.? 50!";
+
+static bool fits(char pattern, char c)
+{
+	return pattern == '?' || (pattern == '!' ? c == '3' || c == '4' : c == pattern);
+}
+
+/* Whether the reply so far fits the status line of the pattern. A shell reads it byte by byte. */
+static bool follow_status(struct driver_request *r, const char *pattern, struct call *c, size_t size)
+{
+	const size_t n = MIN(size, strlen(pattern) - MIN(r->status_bytes, strlen(pattern)));
+	char text[sizeof try_again];
 
 	if ((c->nr != SYS_read && c->nr != SYS_recvfrom) || gm_read(c->task->tid, text, c->arg[1], n))
 		return false;
 	for (size_t i = 0; i < n; i++, r->status_bytes++)
-		if (pattern[r->status_bytes] != '?' && pattern[r->status_bytes] != text[i])
+		if (!fits(pattern[r->status_bytes], text[i]))
 			return false;
-	r->got_error = r->status_bytes == strlen(pattern);
+	r->got_error = r->status_bytes >= strlen(pattern);
 	return true;
 }
 
 static void take_reply(const struct faults *fs, struct driver_request *r, struct call *c, size_t size)
 {
+	const char *pattern;
+
+	r->broken_ns = fault_now(fs);
+	pattern = explains_server_error(fs, r) ? any_error : request_met_fault(fs, r) ? try_again : NULL;
 	r->got_error = r->begun && has_injected_error(fs, r);
-	if (r->got_error || (r->begun && explains_server_error(fs, r) && follow_status(r, c, size))) {
+	if (r->got_error || (r->begun && pattern && follow_status(r, pattern, c, size)))
 		r->unanswered = r->got_error;
-		r->broken_ns = fault_now(fs);
-	} else {
+	else
 		*r = (struct driver_request){.reply_ns = fault_now(fs)};
-	}
 }
 
 static void follow_request(const struct faults *fs, struct driver_request *r, struct call *c, int64_t result)
@@ -172,19 +200,6 @@ static void follow_request(const struct faults *fs, struct driver_request *r, st
 		/* A send alone may be a goodbye that expects no reply. */
 		r->unanswered |= failed || step == STEP_CONNECT;
 	}
-}
-
-/* A fault that began after the request had ended is not its cause. The request may only have probed the port. */
-static bool request_met_fault(const struct faults *fs, const struct driver_request *r)
-{
-	const int64_t end_ns = (r->broken_ns > r->last_ns ? r->broken_ns : r->last_ns) + ONE_REQUEST_NS;
-
-	list_each(f, &fs->all, struct fault, link)
-		if (f->applied && !(f->spec.kind->flags & KIND_NO_FAULT) && f->first_ns <= end_ns &&
-		    (f->state == FAULT_ACTIVE || f->first_ns >= r->reply_ns ||
-		     (is_outage(f) && f->ended_ns > r->reply_ns)))
-			return true;
-	return false;
 }
 
 static bool failed_at_first_try(const struct faults *fs, const struct driver_request *r)

@@ -236,6 +236,10 @@ function fillHeader() {
   const [, heading, reason] = /^(?=.{90})(.{20,}?): (.*)/s.exec(run.message ?? "") ?? [null, run.message, ""];
   $("message").textContent = printable([run.class, heading].filter(Boolean).join(": "));
   $("reason").textContent = printable([symptomText(), reason].filter(Boolean).join(" · "));
+  // The verdict may be about another key than the violation that is marked.
+  const example = run.violation?.message === run.message && run.symptoms?.[0]?.example;
+  if (example && run.example) $("message").textContent = printable(`${run.class}: ${run.example}`);
+  if (example) $("reason").textContent = printable([!run.example && symptomText(), example.reason].filter(Boolean).join(" · "));
   $("reason").hidden = !$("reason").textContent;
   const [headline, ...sentences] = explanation();
   $("headline").textContent = printable(headline ?? "");
@@ -248,7 +252,7 @@ function fillHeader() {
 
   const omitted = [run.linesOmitted && count(run.linesOmitted, "line"), run.opsOmitted && count(run.opsOmitted, "operation")].filter(Boolean);
   const notes = [
-    run.violation && run.violation.message !== run.message && `Also: ${run.violation.message}`,
+    run.violation && run.violation.message !== run.message && `Also: ${run.example ? `the history is not linearizable: ${run.example}` : run.violation.message}`,
     omitted.length && `This page omits ${omitted.join(" and ")} far from the failure. The run directory has them.`,
     !run.hasTrace && `The run has no trace, so faults and node states are missing. Add them with: simrun replay -trace events ${run.path}; simrun export -html ${run.path}`,
   ];

@@ -5,6 +5,8 @@
 #include "base/text.h"
 #include "base/whole_file.h"
 #include "run/result/conversation/conversation.h"
+#include "run/result/conversation/excerpt.h"
+#include "run/result/symptom/example.h"
 #include "run/result/fault_sentence.h"
 #include "engine/report/page/recording.h"
 #include "run/result/message.h"
@@ -269,15 +271,21 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 		add_json(b, keys[i], json_object_get(r->result, keys[i]));
 }
 
-/* A long conversation keeps its end, and the events near those of its excerpt. */
-static void add_conversation(struct buf *b, int dir)
+/* A long conversation keeps its end, and the events near those of its excerpt. It also names the servers of a
+ * violation. */
+static void add_conversation(struct buf *b, int dir, const json_t *symptom)
 {
 	enum { LAST = 2000, NEAR = 100 };
 	json_t *all = conversation_load(dir, ".", "all"), *kept = json_array();
+	json_t *shown = excerpt_events(json_incref(all), symptom);
 	const size_t n = json_array_size(all);
+	struct buf heading = {0};
 
-	for (size_t i = 0, next = 0; i < n; i++) {
-		if (i + LAST < n && !json_object_get(json_array_get(all, i), "excerpt"))
+	for (size_t i = 0, next = 0, k = 0; i < n; i++) {
+		const bool is_shown = json_array_get(all, i) == json_array_get(shown, k);
+
+		k += is_shown;
+		if (i + LAST < n && !is_shown)
 			continue;
 		for (next = MAX(next, i - MIN(i, (size_t)NEAR)); next < MIN(i + NEAR, n); next++)
 			json_array_append(kept, json_array_get(all, next));
@@ -287,6 +295,12 @@ static void add_conversation(struct buf *b, int dir)
 		reword(json_object_get(json_array_get(kept, i), "difference"), WORDING_DIFFERENCE);
 	}
 	add_json(b, "conversation", kept);
+	if (example_heading(symptom, all, &heading)) {
+		add_string(b, "\"example\":", heading.data);
+		buf_addc(b, ',');
+	}
+	buf_clear(&heading);
+	json_decref(shown);
 	json_decref(kept);
 	json_decref(all);
 }
@@ -301,7 +315,7 @@ static void add_page(struct buf *out, const struct builder *p, int dir, const ch
 	add_nodes(&data, &p->run);
 	add_faults(&data, &p->run);
 	add_sentences(&data, &p->run);
-	add_conversation(&data, dir);
+	add_conversation(&data, dir, json_array_get(json_object_get(p->run.result, "symptoms"), 0));
 	add_ops(&data, &p->run);
 	template_copy_to(out, &rest, "{{style}}");
 	buf_adds(out, run_page_css);

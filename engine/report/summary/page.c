@@ -9,11 +9,11 @@
 #include "engine/report/markup.h"
 #include "run/host_files/epoch.h"
 #include "engine/report/page/run_page.h"
+#include "engine/report/summary/page_source.h"
 #include "engine/report/summary/text.h"
 #include "run/result.h"
 #include "run/secrets/rule.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -165,61 +165,33 @@ static void add_header(const struct summary_page *p, struct buf *b)
 
 /* ---- finds ---- */
 
-/* The length of a source location such as "db.c:7" at the start of a word, or 0. */
-static size_t location_length(const char *word)
+static const char *const status_names[FIND_STATUSES] = {"new", "match", "tolerated", "known"};
+
+/* Sentences become paragraphs, and deep lines keep their columns. */
+static void add_body(struct buf *b, const struct find_lines *body)
 {
-	const size_t name = strcspn(word, " \n:(),\"");
-	const char *dot = memrchr(word, '.', name);
-	size_t n;
-
-	if (!dot || !isalpha((unsigned char)dot[1]) || word[name] != ':' || !isdigit((unsigned char)word[name + 1]))
-		return 0;
-	n = name + 1 + strspn(word + name + 1, "0123456789");
-	n += strspn(word + n, ":0123456789");
-	n -= word[n - 1] == ':';
-	/* A tag within a word could hide a secret from `pack -mask`. */
-	return strchr(" ", word[n + strspn(word + n, "):,;")]) ? n : 0;
-}
-
-static void add_marking_locations(struct buf *b, const char *text)
-{
-	const char *from = text;
-
-	for (const char *c = text; *c; c++) {
-		const size_t n = c == text || strchr(" (", c[-1]) ? location_length(c) : 0;
-
-		if (!n)
-			continue;
-		markup_add(b, from, (size_t)(c - from));
-		buf_adds(b, "<mark>");
-		markup_add(b, c, n);
-		buf_adds(b, "</mark>");
-		from = c + n;
-	}
-	markup_adds(b, from);
-}
-
-/* Sentences become paragraphs, and deep lines keep their columns. Returns the command for the debugger, or NULL. */
-static const char *add_body(struct buf *b, const struct find_lines *body)
-{
-	const char *debug = NULL;
 	bool in_block = false;
 
 	for (const struct find_line *line = body->v; line < body->v + body->n; line++) {
 		buf_adds(b, line->is_deep ? (in_block ? "\n" : "<pre>") : in_block ? "</pre>\n" : "");
 		in_block = line->is_deep;
 		if (line->is_deep) {
-			add_marking_locations(b, line->text);
-		} else if (line->role == ROLE_DEBUG) {
-			debug = line->text;
-		} else if (*line->text && line->role != ROLE_PAGE) {
+			page_add_marking_locations(b, line->text);
+		} else if (*line->text && line->role < ROLE_PAGE) {
 			buf_adds(b, "<p>");
-			add_marking_locations(b, line->text);
+			page_add_marking_locations(b, line->text);
 			buf_adds(b, "</p>\n");
 		}
 	}
 	buf_adds(b, in_block ? "</pre>\n" : "");
-	return debug;
+}
+
+static void add_commands(struct buf *b, const struct find_lines *body)
+{
+	for (const struct find_line *line = body->v; line < body->v + body->n; line++)
+		if (line->role == ROLE_DEBUG || line->role == ROLE_KEEP)
+			add_between(b, line->role == ROLE_DEBUG ? "<dt>debug<dd><code>" : "<dt>keep<dd><code>",
+				    line->text, "</code>\n");
 }
 
 static void add_links(const struct summary_page *p, struct buf *b, const char *dir)
@@ -266,12 +238,11 @@ static void add_sample(const struct summary_page *p, struct buf *b, const struct
 static void add_find_heading(const struct summary_page *p, struct buf *b, const struct summary_find *find,
 			     size_t number)
 {
-	static const char *const names[FIND_STATUSES] = {"new", "match", "tolerated", "known"};
 	const struct summary *s = p->summary;
 
-	buf_addf(b, "<article class=\"panel find %s\" id=\"find-%td\">\n<p class=\"about\">", names[find->status],
-		 find - s->finds + 1);
-	buf_addf(b, "<span class=\"badge\">%s</span> ", find->label ?: names[find->status]);
+	buf_addf(b, "<article class=\"panel find %s\" id=\"find-%td\">\n<p class=\"about\">",
+		 status_names[find->status], find - s->finds + 1);
+	buf_addf(b, "<span class=\"badge\">%s</span> ", find->label ?: status_names[find->status]);
 	if (s->kind == SUMMARY_HUNT && find->status == FIND_NEW)
 		buf_addf(b, "<b>failure %zu of %zu</b> ", number, summary_count(s, FIND_NEW));
 	if (s->kind == SUMMARY_SUITE) {
@@ -287,18 +258,19 @@ static void add_find_heading(const struct summary_page *p, struct buf *b, const 
 		buf_adds(b, "not seen");
 	}
 	buf_adds(b, "</p>\n<h3>");
-	add_marking_locations(b, find->heading.data);
+	page_add_marking_locations(b, find->heading.data);
 	buf_adds(b, "</h3>\n");
 }
 
-static void add_find(const struct summary_page *p, struct buf *b, const struct summary_find *find, size_t number)
+static void add_find(const struct summary_page *p, struct buf *b, const struct summary_find *find, size_t number,
+		     struct sources *sources)
 {
 	const bool has_lead = find->samples.n && find->samples.v->number == find->run;
-	const char *debug;
 
 	add_find_heading(p, b, find, number);
-	debug = add_body(b, &find->body);
+	add_body(b, &find->body);
 	add_body(b, &find->remark);
+	page_add_sources(b, sources, find);
 	buf_adds(b, "<dl>\n");
 	if (has_lead)
 		add_circumstances(b, find->samples.v);
@@ -306,7 +278,7 @@ static void add_find(const struct summary_page *p, struct buf *b, const struct s
 		add_between(b, "<dt>source<dd><mark>", find->location, "</mark>\n");
 	add_between(b, "<dt>pin<dd>", find->pin, "\n");
 	add_between(b, "<dt>reproduce<dd><code>", find->command, "</code>\n");
-	add_between(b, "<dt>debug<dd><code>", debug, "</code>\n");
+	add_commands(b, &find->body);
 	add_links(p, b, find->dir);
 	buf_adds(b, "</dl>\n");
 	for (size_t i = 0; i < find->samples.n; i++)
@@ -314,24 +286,80 @@ static void add_find(const struct summary_page *p, struct buf *b, const struct s
 	buf_adds(b, "</article>\n");
 }
 
+static void add_list_item(struct buf *b, const struct summary *s, const struct summary_find *find)
+{
+	buf_addf(b, "<li><a href=\"#find-%td\">", find - s->finds + 1);
+	if (s->kind == SUMMARY_SUITE)
+		add_between(b, "<b>", s->tests[find->test].name, "</b> ");
+	markup_adds(b, find->heading.data);
+	buf_adds(b, "</a> <span class=\"dim\">");
+	if (find->status != FIND_NEW)
+		buf_addf(b, "%s, ", find->label ?: status_names[find->status]);
+	buf_addf(b, "in %" PRIu64 " %s%s</span>\n", find->count, summary_unit(s), find->count == 1 ? "" : "s");
+}
+
+static void add_list(struct buf *b, const struct summary *s, const char *folded)
+{
+	size_t shown = 0;
+
+	buf_adds(b, "<nav class=\"panel\"><ol>\n");
+	for (enum find_status status = 0; status < FIND_STATUSES; status++) {
+		for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++)
+			if (find->status == status && !summary_folds(s, find) && shown++ < FINDS_UNFOLDED)
+				add_list_item(b, s, find);
+		if (status == FIND_NEW)
+			add_between(b, "<li><a href=\"#retries\">", folded, "</a>\n");
+	}
+	buf_adds(b, "</ol></nav>\n");
+}
+
+static void add_folded(const struct summary_page *p, struct buf *b, const char *heading, struct sources *sources)
+{
+	const struct summary *s = p->summary;
+
+	add_between(b, "<section class=\"panel find\" id=\"retries\"><h3>", heading, "</h3>\n");
+	buf_adds(
+		b,
+		"<p>A fault may make any request fail. Retry each request until it succeeds, or let <code>simrun workload</code> "
+		"send the requests. If a library sent one and your code cannot catch its error, the bug is the library's.</p>\n"
+		"<details><summary>each of them</summary>\n");
+	for (size_t i = 0, number = 0; i < s->nfinds; i++) {
+		number += s->finds[i].status == FIND_NEW;
+		if (summary_folds(s, &s->finds[i]))
+			add_find(p, b, &s->finds[i], number, sources);
+	}
+	buf_adds(b, "</details></section>\n");
+}
+
 static void add_finds(const struct summary_page *p, struct buf *b)
 {
 	const struct summary *s = p->summary;
-	size_t shown = 0;
+	struct sources sources = {0};
+	struct buf folded = {0};
+	size_t shown = 0, unfolded = 0;
 
+	summary_text_folded(s, &folded);
+	for (size_t i = 0; i < s->nfinds; i++)
+		unfolded += !summary_folds(s, &s->finds[i]);
 	if (s->nfinds)
 		buf_adds(b, "<h2>Finds</h2>\n");
+	if (s->nfinds > 1)
+		add_list(b, s, folded.data);
 	for (enum find_status status = 0; status < FIND_STATUSES; status++)
 		for (size_t i = 0; i < s->nfinds; i++) {
-			if (s->finds[i].status != status)
+			if (s->finds[i].status != status || summary_folds(s, &s->finds[i]))
 				continue;
 			if (shown++ == FINDS_UNFOLDED)
 				buf_addf(b, "<details class=\"rest\"><summary>%zu more</summary>\n",
-					 s->nfinds - FINDS_UNFOLDED);
-			add_find(p, b, &s->finds[i], shown);
+					 unfolded - FINDS_UNFOLDED);
+			add_find(p, b, &s->finds[i], shown, &sources);
 		}
 	if (shown > FINDS_UNFOLDED)
 		buf_adds(b, "</details>\n");
+	if (folded.len)
+		add_folded(p, b, folded.data, &sources);
+	buf_clear(&folded);
+	sources_clear(&sources);
 }
 
 /* ---- what was covered ---- */

@@ -29,7 +29,7 @@ struct summary_find *summary_add_find(struct summary *s, enum find_status status
 
 	buf_addf(&find.heading, "%s", status == FIND_MATCH ? "output matched" : "");
 	if (status != FIND_MATCH)
-		find_heading(&record->failure, false, &find.heading);
+		find_record_heading(record, &find.heading);
 	ARRAY_APPEND(s->finds, s->nfinds, find);
 	return &s->finds[s->nfinds - 1];
 }
@@ -289,6 +289,15 @@ size_t summary_count(const struct summary *s, enum find_status status)
 	for (size_t i = 0; i < s->nfinds; i++)
 		n += s->finds[i].status == status && (status != FIND_KNOWN || s->finds[i].count);
 	return n;
+}
+
+bool summary_folds(const struct summary *s, const struct summary_find *find)
+{
+	const struct summary_find *first = s->finds;
+
+	while (first < find && first->status != FIND_NEW)
+		first++;
+	return find->status == FIND_NEW && find->lacks_retry && first != find;
 }
 
 const char *summary_first_dir(const struct summary *s)

@@ -43,6 +43,7 @@ struct summary_find {
 	struct find_lines remark; /* more of those; the text of a known find has only these */
 	char *location;           /* the symptom's source line; this and the next three may be NULL */
 	char *pin, *dir, *command;
+	bool lacks_retry;            /* in a hunt, it only shows that the script does not retry */
 	uint64_t count, run;         /* of the runs that showed it, and the first of them */
 	size_t test;                 /* in a suite, its index in `tests` */
 	struct summary_runs samples; /* in a sweep, its first runs */
@@ -119,6 +120,11 @@ void summary_add_gaps(struct summary *s, const char *subject, const struct buf *
 const char *summary_unit(const struct summary *s);
 /* Leaves out the known finds that no run has shown. */
 size_t summary_count(const struct summary *s, enum find_status status);
+/*
+ * Whether the terminal and the page leave the find to one entry for all that lack a retry. If there is no other find,
+ * the first of them is shown whole.
+ */
+bool summary_folds(const struct summary *s, const struct summary_find *find);
 /* The run directory of the most important find that has one, or NULL. */
 const char *summary_first_dir(const struct summary *s);
 void summary_clear(struct summary *s);

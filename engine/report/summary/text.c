@@ -24,7 +24,7 @@ static void add_runs(const struct summary_find *find, bool verbose, struct buf *
 }
 
 /* On a terminal it leaves room for the heading, which follows the last empty line of `out`, and for the last lines. */
-static void add_body(const struct summary_find *find, FILE *terminal, struct buf *out)
+static void add_body(const struct summary_find *find, FILE *terminal, const char *after, struct buf *out)
 {
 	enum { REPORT_AND_PROMPT = 2 };
 	const char *before = out->data;
@@ -37,7 +37,7 @@ static void add_body(const struct summary_find *find, FILE *terminal, struct buf
 	}
 	for (const char *gap; (gap = strstr(before, "\n\n"));)
 		before = gap + 1;
-	others = xasprintf("%sreproduce: %s\n", before + (*before == '\n'), find->command ?: "");
+	others = xasprintf("%sreproduce: %s\n%s", before + (*before == '\n'), find->command ?: "", after);
 	find_lines_fit(&find->body, columns, rows - MIN(terminal_rows(others, columns) + REPORT_AND_PROMPT, rows), out);
 	free(others);
 }
@@ -66,7 +66,7 @@ static void add_known(const struct summary_find *find, bool verbose, struct buf 
 }
 
 static void add_find(const struct summary *s, const struct summary_find *find, size_t number, bool verbose,
-		     FILE *terminal, struct buf *out)
+		     FILE *terminal, const char *after, struct buf *out)
 {
 	if (find->status == FIND_MATCH) {
 		buf_addf(out, "\n%s in run %" PRIu64 "\n", find->heading.data, find->run);
@@ -78,24 +78,72 @@ static void add_find(const struct summary *s, const struct summary_find *find, s
 		add_runs(find, verbose, out);
 		add_line(out, ": ", find->heading.data);
 	}
-	add_body(find, verbose ? NULL : terminal, out);
+	add_body(find, terminal, after, out);
 	if (find->status == FIND_TOLERATED)
 		add_line(out, "  replay: ", find->command ?: "");
 	else
 		summary_text_command(find, out);
 }
 
+const struct summary_find *summary_text_folded(const struct summary *s, struct buf *out)
+{
+	const size_t total = summary_count(s, FIND_NEW);
+	const struct summary_find *first = NULL;
+	uint64_t runs = 0;
+	size_t n = 0;
+
+	for (const struct summary_find *find = s->finds; find < s->finds + s->nfinds; find++)
+		if (summary_folds(s, find)) {
+			first = first ?: find;
+			runs += find->count;
+			n++;
+		}
+	if (n > 1)
+		buf_addf(out, "failures %zu to %zu", total - n + 1, total);
+	else if (n)
+		buf_addf(out, "failure %zu", total);
+	if (n)
+		buf_addf(out, " of %zu, in %" PRIu64 " run%s: the script gave up at one failed request", total, runs,
+			 runs == 1 ? "" : "s");
+	return first;
+}
+
+static void add_folded(const struct summary *s, struct buf *out)
+{
+	const struct summary_find *first;
+
+	buf_addc(out, '\n');
+	first = summary_text_folded(s, out);
+	if (!first) {
+		buf_reset(out);
+		return;
+	}
+	buf_adds(out, "\n  retry each request, or use simrun workload; the report lists these finds\n");
+	summary_text_command(first, out);
+}
+
 void summary_text_finds(const struct summary *s, bool verbose, FILE *terminal, struct buf *out)
 {
 	static const enum find_status order[] = {FIND_TOLERATED, FIND_NEW, FIND_MATCH};
+	FILE *screen = terminal && !verbose && isatty(fileno(terminal)) ? terminal : NULL;
+	struct buf folded = {0};
 
+	if (screen)
+		add_folded(s, &folded);
 	for (size_t i = 0; i < s->nfinds; i++)
 		if (s->finds[i].status == FIND_KNOWN)
 			add_known(&s->finds[i], verbose, out);
-	for (size_t k = 0; k < ARRAY_LEN(order); k++)
-		for (size_t i = 0, number = 0; i < s->nfinds; i++)
-			if (s->finds[i].status == order[k])
-				add_find(s, &s->finds[i], ++number, verbose, terminal, out);
+	for (size_t k = 0; k < ARRAY_LEN(order); k++) {
+		for (size_t i = 0, number = 0; i < s->nfinds; i++) {
+			const struct summary_find *find = &s->finds[i];
+			const bool shares_screen = folded.len && i + 1 < s->nfinds && summary_folds(s, find + 1);
+
+			if (find->status == order[k] && !(screen && summary_folds(s, find)))
+				add_find(s, find, ++number, verbose, screen, shares_screen ? folded.data : "", out);
+		}
+		buf_adds(out, order[k] == FIND_NEW && folded.len ? folded.data : "");
+	}
+	buf_clear(&folded);
 }
 
 void summary_text_find_of_test(const struct summary_find *find, FILE *terminal, struct buf *out)
@@ -110,7 +158,7 @@ void summary_text_find_of_test(const struct summary_find *find, FILE *terminal, 
 		buf_addf(out, "%s: ", find->label);
 	add_line(out, "", find->heading.data);
 	if (!find->pin)
-		add_body(find, terminal, out);
+		add_body(find, terminal, "", out);
 }
 
 void summary_text_find_counts(const struct summary *s, struct buf *out)

@@ -6,6 +6,8 @@
 
 /* The finds of a hunt. The accepted ones come first, so that the last line reproduces a failure. */
 void summary_text_finds(const struct summary *s, bool verbose, FILE *terminal, struct buf *out);
+/* "failures 2 to 6 of 6, in 13 runs: ...", for the finds that summary_folds(). Returns the first of them, or NULL. */
+const struct summary_find *summary_text_folded(const struct summary *s, struct buf *out);
 /* One find of a suite's test, without its command. */
 void summary_text_find_of_test(const struct summary_find *find, FILE *terminal, struct buf *out);
 void summary_text_command(const struct summary_find *find, struct buf *out);

@@ -1,17 +1,18 @@
 #include "engine/report/text/conversation_text.h"
 
 #include "base/parse/json_get.h"
+#include "base/array.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "base/strvec.h"
 #include "run/result/wording.h"
-#include "run/result/conversation/compare.h"
+#include "run/result/symptom/failure.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { EXCERPT_WIDTH = 110, WHOLE_WIDTH = 400, NAME_WIDTH = 64 };
+enum { EXCERPT_WIDTH = 110, WHOLE_WIDTH = 400, NAME_WIDTH = 64, REQUEST_WIDTH = 32 };
 
 static bool has_kind(const json_t *event, const char *kind)
 {
@@ -44,14 +45,14 @@ static void add_time(const json_t *event, struct buf *out)
 
 typedef void column(const json_t *event, struct buf *out);
 
-static int width_of(const json_t *events, column *add)
+static int width_of(const struct excerpt *x, column *add)
 {
 	struct buf cell = {0};
 	size_t width = 0;
 
-	for (size_t i = 0; i < json_array_size(events); i++) {
+	for (size_t i = 0; i < x->n; i++) {
 		buf_reset(&cell);
-		add(json_array_get(events, i), &cell);
+		add(x->v[i].event, &cell);
 		width = MAX(width, cell.len);
 	}
 	buf_clear(&cell);
@@ -77,17 +78,24 @@ static void add_text(const char *text, size_t width, struct buf *line)
 	buf_addf(line, "%.*s%s", (int)n, text, text[n] ? "..." : "");
 }
 
-static void add_notes(const json_t *event, struct buf *line)
+static void add_notes(const struct excerpt_line *l, bool is_excerpt, struct buf *line)
 {
+	const json_t *event = l->event;
+	const char *source = json_text_at(event, "source");
 	char *note = wording_of(WORDING_NOTE, json_text_at(event, "note"));
 	char *difference = wording_of(WORDING_DIFFERENCE, json_text_at(event, "difference"));
 
+	if (l->request) {
+		buf_adds(line, "  [reply to ");
+		add_text(json_text_at(l->request, "text"), REQUEST_WIDTH, line);
+		buf_addc(line, ']');
+	}
 	if (*note)
 		buf_addf(line, "  [%.*s]", WHOLE_WIDTH, note);
 	if (*difference)
 		buf_addf(line, "  [%.*s]", WHOLE_WIDTH, difference);
-	if (*json_text_at(event, "source"))
-		buf_addf(line, "  at %.*s", WHOLE_WIDTH, json_text_at(event, "source"));
+	if (*source && !(is_excerpt && !strcmp(source, TALK_SOURCE_OMITTED)))
+		buf_addf(line, "  at %.*s", WHOLE_WIDTH, source);
 	free(note);
 	free(difference);
 }
@@ -102,111 +110,51 @@ static void add_event(const json_t *event, int times, int routes, size_t width, 
 	add_text(json_text_at(event, "text"), width, line);
 }
 
-/* ---- ranks ---- */
-
-static bool is_in_reordered_pair(const json_t *events, const json_t *event)
+/* The last line of an exchange brings the others onto a screen. */
+static enum line_rank rank_of(const struct excerpt_line *l)
 {
-	struct buf difference = {0};
-	bool is = !strncmp(json_text_at(event, "difference"), TALK_OVERTAKEN, strlen(TALK_OVERTAKEN));
+	static const enum line_rank ranks[] = {
+		[RELEVANCE_NONE] = RANK_CONTEXT,    [RELEVANCE_EARLY] = RANK_ROUTINE,
+		[RELEVANCE_NEAR] = RANK_CONTEXT,    [RELEVANCE_WRITE] = RANK_REACTION,
+		[RELEVANCE_UNUSUAL] = RANK_UNUSUAL, [RELEVANCE_DECIDING] = RANK_DECIDING};
 
-	buf_adds(&difference, TALK_OVERTAKEN);
-	add_time(event, &difference);
-	for (size_t i = 0; i < json_array_size(events); i++)
-		is |= !strcmp(json_text_at(json_array_get(events, i), "difference"), difference.data);
-	buf_clear(&difference);
-	return is;
+	if (l->is_followed)
+		return RANK_NEVER;
+	return has_kind(l->event, "fault") ? RANK_SYMPTOM : is_missing(l->event) ? RANK_REACTION : ranks[l->relevance];
 }
 
-static bool is_remarked(const json_t *event)
+static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_lines *out)
 {
-	return *json_text_at(event, "note") || *json_text_at(event, "difference");
-}
+	const int times = width_of(x, add_time), routes = width_of(x, add_route);
+	const json_t *previous = NULL;
 
-/* A fault follows the message that triggers it. */
-static bool is_deciding(const json_t *events, size_t i)
-{
-	const json_t *event = json_array_get(events, i), *next = json_array_get(events, i + 1);
-
-	return has_kind(event, "data") &&
-	       ((has_kind(next, "fault") && json_count_at(next, "time_ns") == json_count_at(event, "time_ns")) ||
-		strstr(json_text_at(event, "note"), TALK_REPEATS) || is_in_reordered_pair(events, event));
-}
-
-static bool is_telling_reply(const json_t *events, size_t i)
-{
-	const json_t *event = json_array_get(events, i), *previous = i ? json_array_get(events, i - 1) : NULL;
-
-	return json_is_true(json_object_get(event, "reply")) && is_remarked(previous) &&
-	       json_count_at(previous, "connection") == json_count_at(event, "connection");
-}
-
-static bool precedes_faults(const json_t *events, size_t i)
-{
-	for (size_t k = 0; k < json_array_size(events); k++)
-		if (has_kind(json_array_get(events, k), "fault"))
-			return i < k;
-	return false;
-}
-
-static enum line_rank rank_of(const json_t *events, size_t i)
-{
-	const json_t *event = json_array_get(events, i);
-
-	if (is_deciding(events, i))
-		return RANK_DECIDING;
-	if (has_kind(event, "fault"))
-		return RANK_SYMPTOM;
-	if ((is_remarked(event) && !is_missing(event)) || has_kind(event, "refused"))
-		return RANK_UNUSUAL;
-	if (has_kind(event, "data") && !strcmp(json_text_at(event, "from"), "driver"))
-		return RANK_REACTION;
-	if (precedes_faults(events, i))
-		return RANK_ROUTINE;
-	if (is_missing(event) || has_kind(event, "reset") || is_telling_reply(events, i))
-		return RANK_REACTION;
-	return has_kind(event, "connect") || has_kind(event, "close") ? RANK_ROUTINE : RANK_CONTEXT;
-}
-
-/* ---- lines ---- */
-
-static void add_messages(const json_t *events, bool is_excerpt, struct find_lines *out)
-{
-	const int times = width_of(events, add_time), routes = width_of(events, add_route);
-	const json_t *event, *previous = NULL;
-
-	for (size_t i = 0; (event = json_array_get(events, i)); i++, previous = event) {
-		const int64_t distance = json_count_at(event, "index") - json_count_at(previous, "index");
+	for (const struct excerpt_line *l = x->v; l < x->v + x->n; previous = l++->event) {
 		struct buf text = {0}, escaped = {0};
 		struct find_line *line;
 
-		if (is_wait(event))
+		if (is_wait(l->event))
 			continue;
-		if (is_missing(event) && !is_missing(previous)) {
+		if (is_missing(l->event) && !is_missing(previous))
 			find_lines_add(out, ROLE_TITLE, RANK_NEVER, "sent only without faults:");
-		} else if (!previous) {
-			find_lines_add(out, ROLE_TITLE, RANK_NEVER, "messages:");
-		} else if (is_excerpt && !is_missing(event) && distance > 1) {
-			buf_addf(&text, "%*s %" PRId64 " more", times, "...", distance - 1);
-			find_lines_add(out, ROLE_MESSAGE, RANK_NEVER, text.data);
-			buf_reset(&text);
-		}
-		add_event(event, times, routes, is_excerpt ? EXCERPT_WIDTH : WHOLE_WIDTH, &text);
+		else if (!previous)
+			find_lines_add(out, ROLE_TITLE, RANK_NEVER, is_excerpt ? "selected messages:" : "messages:");
+		add_event(l->event, times, routes, is_excerpt && !l->is_named ? EXCERPT_WIDTH : WHOLE_WIDTH, &text);
 		printable_add(&escaped, text.data, text.len);
-		add_notes(event, &text);
-		line = find_lines_add(out, is_missing(event) ? ROLE_MISSING : ROLE_MESSAGE,
-				      is_excerpt ? rank_of(events, i) : RANK_ROUTINE, text.data);
+		add_notes(l, is_excerpt, &text);
+		line = find_lines_add(out, is_missing(l->event) ? ROLE_MISSING : ROLE_MESSAGE, rank_of(l), text.data);
+		line->follows = l->follows < out->n ? l->follows : 0;
 		line->notes_at = MIN(escaped.len, strlen(line->text));
-		line->notes_matter = is_remarked(event) || line->rank == RANK_DECIDING;
+		line->notes_matter = *json_text_at(l->event, "note") || *json_text_at(l->event, "difference") ||
+				     l->relevance == RELEVANCE_DECIDING;
 		buf_clear(&text);
 		buf_clear(&escaped);
 	}
 }
 
-static void add_waits(const json_t *events, struct find_lines *out)
+static void add_waits(const struct excerpt *x, struct find_lines *out)
 {
-	const json_t *event;
-
-	for (size_t i = 0, shown = 0; (event = json_array_get(events, i)); i++) {
+	for (size_t i = 0, shown = 0; i < x->n; i++) {
+		const json_t *event = x->v[i].event;
 		char *text;
 
 		if (!is_wait(event))
@@ -220,10 +168,10 @@ static void add_waits(const json_t *events, struct find_lines *out)
 	}
 }
 
-void conversation_lines(const json_t *events, bool is_excerpt, struct find_lines *out)
+void conversation_lines(const struct excerpt *excerpt, struct find_lines *out)
 {
-	add_messages(events, is_excerpt, out);
-	add_waits(events, out);
+	add_messages(excerpt, true, out);
+	add_waits(excerpt, out);
 }
 
 /* ---- of a replay ---- */
@@ -258,17 +206,33 @@ static void add_absence(const struct buf *lines, const char *nodes, struct find_
 	json_decref(all);
 }
 
-void conversation_print(const struct buf *lines, const char *nodes, FILE *out)
+json_t *conversation_of_run(const struct run_result *res, const char *nodes)
 {
-	json_t *events = conversation_parse(lines, nodes);
+	json_t *events = conversation_parse(&res->conversation, nodes ?: "all");
+	struct failure failure = failure_of(res, NULL);
+
+	events = nodes ? events : excerpt_events(events, failure.symptom);
+	failure_clear(&failure);
+	return events;
+}
+
+void conversation_print(const struct run_result *res, const char *nodes, FILE *out)
+{
+	json_t *events = conversation_parse(&res->conversation, nodes ?: "all");
+	struct failure failure = failure_of(res, NULL);
+	struct excerpt x = nodes ? (struct excerpt){0} : excerpt_choose(events, failure.symptom);
 	struct find_lines shown = {0};
 
+	for (size_t i = 0; nodes && i < json_array_size(events); i++)
+		ARRAY_APPEND(x.v, x.n, (struct excerpt_line){.event = json_array_get(events, i)});
 	if (nodes && !has_traffic(events))
-		add_absence(lines, nodes, &shown);
+		add_absence(&res->conversation, nodes, &shown);
 	else
-		add_messages(events, !nodes, &shown);
-	add_waits(events, &shown);
+		add_messages(&x, !nodes, &shown);
+	add_waits(&x, &shown);
 	find_lines_print(&shown, out);
 	find_lines_clear(&shown);
+	free(x.v);
+	failure_clear(&failure);
 	json_decref(events);
 }

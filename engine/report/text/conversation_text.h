@@ -4,12 +4,18 @@
 
 #include "run/result/conversation/conversation.h"
 #include "engine/find/lines.h"
+#include "run/result/conversation/excerpt.h"
 
 #include <stdio.h>
 
-/* Adds the messages and the waiting threads, under their titles. An excerpt has shorter lines, and marks its gaps. */
-void conversation_lines(const json_t *events, bool is_excerpt, struct find_lines *out);
-/* Prints them for run_result.conversation. `nodes` is as for conversation_parse(). */
-void conversation_print(const struct buf *lines, const char *nodes, FILE *out);
+struct run_result;
+
+/* Adds the messages and the waiting threads, under their titles. */
+void conversation_lines(const struct excerpt *excerpt, struct find_lines *out);
+/* A new array with the events of a run that concern `nodes`, as for conversation_parse(); if that is NULL, its excerpt.
+ */
+json_t *conversation_of_run(const struct run_result *res, const char *nodes);
+/* Prints them. */
+void conversation_print(const struct run_result *res, const char *nodes, FILE *out);
 
 #endif

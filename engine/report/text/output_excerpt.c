@@ -137,6 +137,8 @@ static int take_line(void *ctx, const struct spool_line *whole)
 	if (!line->len)
 		return 0;
 	p->lines++;
+	if (p->x->until_ns && (line->time_ns > p->x->until_ns || line->time_ns < p->x->fault_ns))
+		return 0;
 	if (p->x->fault_ns >= 0 && line->time_ns >= p->x->fault_ns && !p->after_fault.number &&
 	    !is_client(p->x, line->node))
 		keep(p, &p->after_fault, line);
@@ -178,6 +180,12 @@ static int by_number(const void *a, const void *b)
 	return x->number < y->number ? -1 : x->number > y->number;
 }
 
+/* Whether a fault separates the line from the node's last one. */
+static bool is_before_fault(const struct picker *p, const struct kept_line *line)
+{
+	return line->time_ns < p->x->fault_ns && p->last[(p->lines_of_node - 1) % LAST_LINES].time_ns >= p->x->fault_ns;
+}
+
 /* Visits the chosen lines, and releases all. */
 static void finish(struct picker *p, output_excerpt_visitor *visit, void *ctx)
 {
@@ -187,12 +195,13 @@ static void finish(struct picker *p, output_excerpt_visitor *visit, void *ctx)
 	struct kept_line chosen[1 + SYMPTOM_LINES + OTHER_NODES * LAST_LINES];
 	size_t n = 0;
 
-	if (p->after_fault.number < first || !first)
+	if (p->after_fault.number < first || !first || (!quotes && is_before_fault(p, older)))
 		chosen[n++] = p->after_fault;
 	for (size_t i = 0; quotes && i < p->nquoted; i++)
 		chosen[n++] = p->complete[i];
 	for (size_t i = 0; !quotes && i < LAST_LINES; i++)
-		chosen[n++] = p->last[i];
+		if (&p->last[i] != older || p->lines_of_node < LAST_LINES || !is_before_fault(p, older))
+			chosen[n++] = p->last[i];
 	for (size_t i = 0; i < p->nothers * LAST_LINES; i++)
 		chosen[n++] = p->others[i / LAST_LINES].last[i % LAST_LINES];
 	qsort(chosen, n, sizeof *chosen, by_number);

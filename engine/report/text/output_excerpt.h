@@ -11,6 +11,7 @@ struct output_excerpt {
 	const char *node;      /* that failed; NULL if no node's last lines matter */
 	const json_t *symptom; /* the lines that it quotes take the place of the node's last lines; may be NULL */
 	int64_t fault_ns; /* the first line from this time on that is no client's is shown too; negative: none is */
+	int64_t until_ns; /* later lines are left out, and so are all before fault_ns; 0: none are */
 	const json_t *clients; /* programs of a scenario, which only say that the fault has hit them; may be NULL */
 	const json_t *conversation; /* an excerpt: adds what its other nodes have printed last during it; may be NULL */
 };

@@ -1,4 +1,4 @@
-/* Chooses the few events of a conversation that a find shows. */
+/* Marks the events around the faults and before the failure, of which excerpt.c shows the most relevant. */
 #include "run/result/conversation/conversation.h"
 
 #include "base/mem.h"

@@ -278,7 +278,7 @@ static void withdraw_guesses(struct comparison *c)
 {
 	each_item(i, &c->found)
 		if (i->twin && !i->twin->next[SAME_SHAPE] && count_like(&c->control, i, SAME_SHAPE) < HABIT &&
-		    !fnmatch("the last *", json_text_at(i->event, "note"), 0))
+		    !fnmatch(TALK_ABANDONED "*", json_text_at(i->event, "note"), 0))
 			json_object_del(i->event, "note");
 }
 

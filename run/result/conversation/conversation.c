@@ -67,8 +67,8 @@ static void add_delivery(const struct talk_event *e, int64_t end_ns, struct buf 
 	else if (e->repeats)
 		buf_addf(&note, "%s" TALK_REPEATS "%" PRIu64, note.len ? ", " : "", e->repeats);
 	if (e->is_abandoned)
-		buf_addf(&note, "%sthe last %.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "), e->text,
-			 e->from);
+		buf_addf(&note, "%s" TALK_ABANDONED "%.*s of %s", note.len ? ", " : "", (int)strcspn(e->text, " "),
+			 e->text, e->from);
 	add_member(out, "note", note.data);
 	buf_clear(&note);
 }

@@ -1,7 +1,7 @@
 /*
  * What the nodes of a run sent to each other, with the faults between the messages. run_result.conversation and
  * CONVERSATION_FILE hold one JSON object a line (docs/reference/conversation.md). The few that a find shows are its
- * excerpt.
+ * excerpt (excerpt.h).
  */
 #ifndef CONVERSATION_CONVERSATION_H
 #define CONVERSATION_CONVERSATION_H
@@ -17,6 +17,8 @@
 #define TALK_SOURCE_OMITTED "an unrecorded line (too many writes)"
 /* In a note, before talk_event.repeats. */
 #define TALK_REPEATS "as on #"
+/* In a note, for talk_event.is_abandoned. */
+#define TALK_ABANDONED "the last "
 
 /* Values of run_config.conversation. */
 enum { CONVERSATION_OF_FIND = 10000, CONVERSATION_WHOLE = 200000 };
@@ -73,13 +75,13 @@ static inline bool talk_is_traffic(const struct talk_event *e)
 
 /* Whether a list such as "a+b|c" or "a>b" has the node. */
 bool talk_names(const char *list, const char *node);
-/* Chooses the excerpt. The events must be in the order of time. */
+/* Marks the candidates for the excerpt. The events must be in the order of time. */
 void conversation_choose(struct conversation *c, bool with_messages, bool missed_deadline);
 /* Appends the JSON lines. */
 void conversation_dump(const struct conversation *c, int64_t end_ns, struct buf *out);
 
 /*
- * A new array of the events of the excerpt; or, if `nodes` is "all" or "a+b", of those that concern these nodes. It
+ * A new array of the events with that mark; or, if `nodes` is "all" or "a+b", of those that concern these nodes. It
  * skips damaged lines.
  */
 json_t *conversation_parse(const struct buf *lines, const char *nodes);

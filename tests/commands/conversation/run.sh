@@ -85,7 +85,7 @@ screens() {
 	holds "leaves rows for the report's path and the prompt" "$(rows_of '^failure 1') <= 22"
 	clean 'keeps what decides, and says where the rest is' "$(said '^  had 1 fault' '== fault: clog' 'arrives at 4\.' \
 		'same request as on' "driver \| $wide" 'the page has the rest' '^  page: ' '^reproduce: ' 2>&1)"
-	says 'JUnit has the whole find' ';  messages:' "$work/junit.xml"
+	says 'JUnit has the whole find' ';  selected messages:' "$work/junit.xml"
 	answers 1 'the find of a failing test' 'the page has the rest' "${terminal[@]}" 80x24 simrun flaky "${search[@]}"
 	holds 'fits too' "$(rows_of ': failed in') > 10 && $(rows_of ': failed in') <= 23"
 }

@@ -45,7 +45,7 @@ says 'the fault is a sentence' '^  needs 1 fault: db crashes for 1 ms'
 says 'the first line after the fault is shown' '^    1\.[0-9]+s db \| db recovers$'
 says 'and the last lines of the driver' '^    5\.[0-9]+s driver \| checking$'
 says 'the page is named' "^  page:  $dir/report.html$"
-says 'and the debugger' "^  debug: simrun replay -gdb driver $dir$"
+says 'and the debugger, on the node and not on the shell' "^  debug: simrun replay -gdb db $dir$"
 silent 'there is no bookkeeping' ':id=|tested:|behaviours? seen|^faults:|first in run'
 silent 'a pipe gets no escape sequence' "$escape"
 says 'JUnit has the fault' 'needs 1 fault: db crashes' junit.xml
@@ -88,7 +88,7 @@ if have 'on a terminal' python3; then
 		silent "$setting: no colour" "$escape"
 	done
 	equal 'prose fits the width' "$(sed -n '/^  needs/,/ | /p' "$out_file" | sed '$d' | awk '{ n++; long += length > 40 } END { print (n > 1), long }')" '1 0'
-	says 'a command is whole' '^  debug: simrun replay -gdb driver \.simrun/hunt-[0-9-]+$'
+	says 'a command is whole' '^  debug: simrun replay -gdb db \.simrun/hunt-[0-9-]+$'
 	says 'and so is output' 'driver \| the .*store was restarted$'
 fi
 

@@ -59,7 +59,7 @@ readme_cluster() {
 	answers 1 'README: the cluster is not linearizable' '^FAIL .* linearizability: ' \
 		simrun -fault cut:from=primary,to=replica,at=500ms,for=3s ./cluster.sh
 	[ -n "${WHOLE-}" ] || return 0
-	answers 1 'README: its hunt shows that' '^failure [0-9]+ of .* is not linearizable' bash -c "$command"
+	answers 1 'README: its hunt shows that' '^failure [0-9]+ of .*: key [0-9]+: ' bash -c "$command"
 	says 'README: that hunt also has runs that pass' '^[0-9]+ runs: [1-9][0-9]* passed'
 	grep -aoE '^(FAIL run [0-9]+|[0-9]+ runs: .*)' "$out_file" | sed 's/^/# /'
 }

@@ -1,0 +1,107 @@
+#include "engine/find/suspect.h"
+
+#include "base/parse/json_get.h"
+#include "run/result/conversation/conversation.h"
+#include "run/result/conversation/exchanges.h"
+
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <string.h>
+#include <unistd.h>
+
+/* A shell has only started the programs under test, and has checked their answers. */
+static bool is_shell(const char *program)
+{
+	const int fd = strchr(program, '/') ? open(program, O_RDONLY | O_NONBLOCK | O_CLOEXEC) : -1;
+	char start[80] = "";
+
+	if (fd >= 0) {
+		const ssize_t n = read(fd, start, sizeof start - 1);
+
+		start[n > 0 ? strcspn(start, "\n") : 0] = 0;
+		close(fd);
+	}
+	return !fnmatch("?(*/)?(ba|da|z)sh", program, FNM_EXTMATCH) ||
+	       !fnmatch("#!*[/ ]?(ba|da|z)sh?( *)", start, FNM_EXTMATCH);
+}
+
+/* Only the program's own code has source lines, unlike a client such as curl. */
+static bool has_own_client(const json_t *events)
+{
+	const json_t *event;
+
+	for (size_t i = 0; (event = json_array_get(events, i)); i++)
+		if (!strcmp(json_text_at(event, "from"), "driver") && *json_text_at(event, "source") &&
+		    strcmp(json_text_at(event, "source"), TALK_SOURCE_OMITTED) != 0)
+			return true;
+	return false;
+}
+
+static const char *node_of_race(const struct causes *causes)
+{
+	for (size_t i = 0; i < causes->n; i++) {
+		const char *node =
+			json_text_at(json_array_get(json_object_get(causes->v[i].details, "holds"), 0), "node");
+
+		if (*node)
+			return node;
+	}
+	return NULL;
+}
+
+/* The server that gave the impossible answer. */
+static const char *node_of_violation(const json_t *symptom, const json_t *events)
+{
+	const json_t *operations = json_object_get(json_object_get(symptom, "example"), "operations");
+	const struct turn *request = NULL;
+	struct exchanges x;
+	const char *node;
+
+	exchanges_index(&x, operations ? events : NULL);
+	if (json_array_size(operations))
+		request = exchange_of_operation(&x, json_array_get(operations, json_array_size(operations) - 1));
+	node = request ? request->to : NULL;
+	exchanges_clear(&x);
+	return node;
+}
+
+/* The target of the last fault that has exactly one. */
+static const char *node_of_fault(const struct plan *plan)
+{
+	const struct plan_entry *last = NULL;
+
+	plan_each(entry, plan) {
+		const char *node = plan_mattered(entry) ? plan_target(entry) : NULL;
+
+		if (node && *node && !strpbrk(node, "+,|>*") && (!last || plan_fired_at(entry) >= plan_fired_at(last)))
+			last = entry;
+	}
+	return last ? plan_target(last) : NULL;
+}
+
+/* The driver, or in a run without one, the scenario's first node or workload. */
+static const char *first_node(const json_t *run)
+{
+	const json_t *scenario = json_object_get(json_object_get(run, "config"), "scenario");
+	const json_t *first = json_array_get(json_object_get(scenario, "nodes"), 0)
+				      ?: json_array_get(json_object_get(scenario, "workload"), 0);
+
+	return *json_text_at(first, "name") && !json_array_size(json_object_get(run, "argv"))
+		       ? json_text_at(first, "name")
+		       : "driver";
+}
+
+const char *find_suspect(const struct find_record *f, const struct evidence_of_find *e)
+{
+	const json_t *symptom = f->failure.symptom;
+	const char *program = json_string_value(json_array_get(json_object_get(e->run, "argv"), 0));
+	const char *node = f->failure.node;
+
+	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) {
+		if (*node && strcmp(node, "driver") != 0)
+			return node;
+		if (*json_text_at(symptom, "location") || (program && !is_shell(program)) || has_own_client(e->events))
+			return *node ? node : node_of_race(&f->causes) ?: first_node(e->run);
+	}
+	return node_of_race(&f->causes) ?: node_of_violation(symptom, e->events) ?: node_of_fault(e->plan) ?: e->last_server ?: first_node(e->run);
+}

@@ -1,0 +1,18 @@
+/* The node on which a debugger is most likely to show a find's bug. */
+#ifndef ENGINE_FIND_SUSPECT_H
+#define ENGINE_FIND_SUSPECT_H
+
+#include "engine/find/record.h"
+
+/* From the find's run directory. */
+struct evidence_of_find {
+	const json_t *run; /* run.json */
+	const struct plan *plan;
+	const json_t *events;    /* the whole conversation */
+	const char *last_server; /* as in struct excerpt */
+};
+
+/* The result points into one of the arguments, or is a constant. */
+const char *find_suspect(const struct find_record *f, const struct evidence_of_find *e);
+
+#endif

@@ -1,0 +1,121 @@
+#include "engine/sources/sources.h"
+
+#include "base/mem.h"
+#include "base/parse/prefix.h"
+#include "base/whole_file.h"
+
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <fts.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { ENTRIES_MAX = 200000, FILE_BYTES_MAX = 8 << 20, LINE_BYTES_MAX = 200 };
+
+static const char foreign[] = "@(.*|node_modules|vendor|third_party|site-packages|dist-packages|__pycache__|target)";
+static const char languages[] =
+	"*.@(c|h|cc|cpp|cxx|hh|hpp|go|rs|py|java|kt|scala|js|mjs|cjs|ts|rb|php|lua|pl|sh|zig|erl|ex|cs)";
+
+/* A file that its directory's other users cannot read may hold a secret, but a umask of 077 makes all files so. */
+static bool is_private(const FTSENT *entry, mode_t of_root)
+{
+	return (of_root & S_IROTH) && !(entry->fts_statp->st_mode & (S_IRGRP | S_IROTH));
+}
+
+static void list(struct sources *s)
+{
+	char dot[] = ".", *roots[] = {dot, NULL};
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR | FTS_XDEV, NULL);
+	mode_t of_root = 0;
+	size_t seen = 0;
+
+	s->is_listed = true;
+	for (FTSENT *entry; tree && !s->is_partial && (entry = fts_read(tree));) {
+		s->is_partial = ++seen > ENTRIES_MAX;
+		if (!entry->fts_level)
+			of_root = entry->fts_info == FTS_D ? entry->fts_statp->st_mode : of_root;
+		else if (!fnmatch(foreign, entry->fts_name, FNM_EXTMATCH))
+			fts_set(tree, entry, FTS_SKIP);
+		else if (entry->fts_info == FTS_F && !fnmatch(languages, entry->fts_name, FNM_EXTMATCH) &&
+			 !is_private(entry, of_root))
+			strvec_add(&s->paths, entry->fts_path + strlen("./"));
+	}
+	if (tree)
+		fts_close(tree);
+}
+
+static bool ends_with_path(const char *path, const char *name)
+{
+	const size_t n = strlen(path), k = strlen(name);
+
+	return k <= n && !strcmp(path + n - k, name) && (k == n || path[n - k - 1] == '/');
+}
+
+const char *sources_find(struct sources *s, const char *name)
+{
+	char *cwd = *name == '/' ? getcwd(NULL, 0) : NULL;
+	const char *below = cwd ? text_after(name, cwd) : NULL, *found = NULL;
+	size_t matches = 0;
+
+	free(cwd);
+	if (*name == '/' && !(below && *below == '/'))
+		return NULL;
+	if (!s->is_listed)
+		list(s);
+	for (size_t i = 0; i < s->paths.n && (below || !s->is_partial); i++)
+		if (below ? !strcmp(s->paths.v[i], below + 1)
+			  : ends_with_path(s->paths.v[i], text_after(name, "./") ?: name)) {
+			found = s->paths.v[i];
+			matches++;
+		}
+	return matches == 1 ? found : NULL;
+}
+
+void sources_read(const char *path, unsigned first, unsigned last, struct strvec *lines)
+{
+	const int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	struct buf text = {0};
+	size_t at = 0;
+
+	if (fd < 0)
+		return;
+	if (whole_file_read_fd(fd, &text, FILE_BYTES_MAX) < 0)
+		text.len = 0;
+	close(fd);
+	for (unsigned number = 1; number <= last && at < text.len; number++) {
+		const char *line = text.data + at, *end = memchr(line, '\n', text.len - at);
+		size_t n = end ? (size_t)(end - line) : text.len - at;
+
+		at += n + 1;
+		n -= n && line[n - 1] == '\r';
+		if (number >= first)
+			strvec_addf(lines, "%.*s%s", (int)MIN(n, (size_t)LINE_BYTES_MAX), line,
+				    n > LINE_BYTES_MAX ? "..." : "");
+	}
+	buf_clear(&text);
+}
+
+void sources_clear(struct sources *s)
+{
+	strvec_clear(&s->paths);
+	*s = (struct sources){0};
+}
+
+/* A page that was cut off within an excerpt loses its end. */
+bool sources_remove(struct buf *page)
+{
+	const size_t before = page->len;
+
+	for (char *from = page->data, *end = from + page->len;
+	     from && (from = memmem(from, (size_t)(end - from), SOURCES_BEGIN, strlen(SOURCES_BEGIN)));) {
+		char *to = memmem(from, (size_t)(end - from), SOURCES_END, strlen(SOURCES_END));
+
+		to = to ? to + strlen(SOURCES_END) : end;
+		memmove(from, to, (size_t)(end - to));
+		end -= to - from;
+		*end = 0;
+		page->len = (size_t)(end - page->data);
+	}
+	return page->len != before;
+}

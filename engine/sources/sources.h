@@ -1,0 +1,32 @@
+/*
+ * The project's own source files, of which pages show a few lines. Such a file is a regular file below the working
+ * directory that has the suffix of a programming language. It is not hidden, not private to its owner, not reached
+ * through a link, and not in a directory of dependencies.
+ */
+#ifndef ENGINE_SOURCES_SOURCES_H
+#define ENGINE_SOURCES_SOURCES_H
+
+#include "base/buf.h"
+#include "base/strvec.h"
+
+/* A page must have every line of source between these two, and escape it. sources_remove() relies on that. */
+#define SOURCES_BEGIN "<!--source-->"
+#define SOURCES_END "<!--/source-->"
+
+/* All zero at first. */
+struct sources {
+	struct strvec paths; /* relative to the working directory */
+	bool is_listed;
+	bool is_partial; /* the tree is too large, so a name may have further files */
+};
+
+/* The only own file whose path ends with `name`, as "db/log.c" does with "log.c"; or NULL. `name` may be absolute. */
+const char *sources_find(struct sources *s, const char *name);
+/* Adds the lines from `first` to `last`, counted from 1, as far as the file has them. They are cut, but not escaped. */
+void sources_read(const char *path, unsigned first, unsigned last, struct strvec *lines);
+void sources_clear(struct sources *s);
+
+/* Removes the excerpts from the text of a page. Returns whether it had any. */
+bool sources_remove(struct buf *page);
+
+#endif

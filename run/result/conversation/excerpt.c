@@ -1,0 +1,438 @@
+#include "run/result/conversation/excerpt.h"
+
+#include "base/array.h"
+#include "base/line_template.h"
+#include "base/map.h"
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "base/parse/prefix.h"
+#include "run/result/conversation/compare.h"
+#include "run/result/conversation/exchanges.h"
+#include "run/result/conversation/operation.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <xxhash.h>
+
+enum {
+	USUAL_MESSAGES = 10,
+	FOR_FURTHER_FAULT = 2,
+	DECIDING_BEYOND = 4, /* deciding messages may exceed the room by so many */
+	RARE = 6,            /* a word in more exchanges than this identifies none */
+	NAMED_SHOWN = 3,
+	HABIT = 8, /* so many requests of one shape are routine */
+	SHAPE_BYTES = 64,
+	EXCHANGE_TURNS = 5,
+	ONE_WRITE_NS = 1000000, /* pieces of one message are no further apart */
+};
+
+struct mark {
+	enum relevance offered, taken;
+	bool is_named;
+	struct turn *follows;
+	size_t line;
+};
+
+struct chooser {
+	struct exchanges x;
+	struct mark *marks;
+	struct turn *failure, *first_fault;
+	struct map shapes; /* the number of requests with each shape, from any node to any node */
+	struct map peers;  /* routes */
+	size_t room, used;
+	bool has_named; /* the symptom names an exchange */
+};
+
+static struct mark *mark_of(const struct chooser *c, const struct turn *t)
+{
+	return &c->marks[t - c->x.v];
+}
+
+static bool is_candidate(const struct turn *t)
+{
+	return json_flag_at(t->event, "excerpt");
+}
+
+static bool is_remarked(const struct turn *t)
+{
+	return *json_text_at(t->event, "note") || *json_text_at(t->event, "difference");
+}
+
+static void offer(const struct chooser *c, const struct turn *t, enum relevance relevance)
+{
+	if (t)
+		mark_of(c, t)->offered = MAX(mark_of(c, t)->offered, relevance);
+}
+
+/* ---- peers ---- */
+
+static uint64_t hash_of(const char *text, uint64_t seed)
+{
+	return XXH3_64bits_withSeed(text, strlen(text), seed);
+}
+
+/* That of its request, if it has one. */
+static uint64_t shape_of(const struct turn *t)
+{
+	char shape[SHAPE_BYTES];
+
+	line_template(shape, sizeof shape, t->request ? t->request->text : t->text);
+	return hash_of(shape, 0);
+}
+
+static uint64_t route_of(const char *from, const char *to)
+{
+	return hash_of(from, hash_of(to, 0));
+}
+
+static bool is_between_peers(const struct chooser *c, const struct turn *t)
+{
+	return map_count(&c->peers, route_of(t->from, t->to)) || map_count(&c->peers, route_of(t->to, t->from));
+}
+
+/* Two servers are peers if each sends requests to the other, or one sends a request to the other and to a third. */
+static void find_peers(struct chooser *c)
+{
+	struct map routes = {0}, sent = {0};
+
+	each_turn(t, &c->x) {
+		const struct turn *same;
+		uint64_t key;
+
+		if (!t->is_request || !strvec_has(&c->x.servers, t->from) || !strvec_has(&c->x.servers, t->to))
+			continue;
+		key = hash_of(t->text, hash_of(t->from, 0));
+		same = map_get(&sent, key);
+		map_increment(&c->shapes, shape_of(t));
+		map_increment(&routes, route_of(t->from, t->to));
+		map_put(&sent, key, t);
+		if (same && strcmp(same->to, t->to) != 0 && t->ns - same->ns < TALK_LATE_NS) {
+			map_increment(&c->peers, route_of(t->from, same->to));
+			map_increment(&c->peers, route_of(t->from, t->to));
+		} else if (map_count(&routes, route_of(t->to, t->from))) {
+			map_increment(&c->peers, route_of(t->from, t->to));
+		}
+	}
+	map_clear(&routes);
+	map_clear(&sent);
+}
+
+/* ---- the candidates ---- */
+
+static bool is_in_reordered_pair(const struct chooser *c, const struct turn *t)
+{
+	char *difference = xasprintf(TALK_OVERTAKEN "%lld.%06llds", (long long)(t->ns / 1000000000),
+				     (long long)(t->ns / 1000 % 1000000));
+	bool is = text_after(json_text_at(t->event, "difference"), TALK_OVERTAKEN);
+
+	each_turn(other, &c->x)
+		is |= !strcmp(json_text_at(other->event, "difference"), difference);
+	free(difference);
+	return is;
+}
+
+/* A fault follows the message that triggers it. */
+static bool is_trigger(const struct turn *t)
+{
+	return turn_is(t, "data") && turn_is(t + 1, "fault") && t[1].ns == t->ns;
+}
+
+static bool is_request_later(const struct turn *t)
+{
+	while (t && !t->is_request)
+		t = t->next;
+	return t;
+}
+
+/* Whether a client sends nothing more before the failure. */
+static bool is_at_end(const struct chooser *c, const struct turn *t)
+{
+	for (; t < c->failure; t++)
+		if (turn_asks(t) && !is_between_peers(c, t))
+			return false;
+	return true;
+}
+
+/* A connect matters if it leads to nothing. A close matters if it cuts something short, or a fault has caused it. */
+static bool says_nothing(const struct chooser *c, const struct turn *t)
+{
+	if (turn_is(t, "connect"))
+		return !is_remarked(t) && (turn_is(t->next, "data") || is_between_peers(c, t));
+	if (!turn_is(t, "close") && !turn_is(t, "reset"))
+		return false;
+	if (is_between_peers(c, t) || turn_is(t->previous, "close") || turn_is(t->previous, "reset"))
+		return !is_remarked(t) || is_at_end(c, t);
+	if (is_remarked(t) || is_request_later(t) || (t->request && t->request->answer == t) || turn_is(t, "reset"))
+		return false;
+	return is_at_end(c, t) || !(t > c->x.v && turn_is(t - 1, "fault") && t[-1].ns == t->ns);
+}
+
+/* That reads have changed their order, or that a request is the last of its kind, is often chance. */
+static bool is_weak_hint(const struct chooser *c, const struct turn *t)
+{
+	return t->is_request && (text_after(json_text_at(t->event, "note"), TALK_ABANDONED) ||
+				 (!operation_text_changes(t->text) && is_in_reordered_pair(c, t)));
+}
+
+static enum relevance relevance_of(const struct chooser *c, const struct turn *t)
+{
+	const bool of_peers = is_between_peers(c, t);
+
+	if (is_trigger(t))
+		return RELEVANCE_DECIDING;
+	if (says_nothing(c, t) || (of_peers && !is_remarked(t) && map_count(&c->shapes, shape_of(t)) >= HABIT))
+		return RELEVANCE_NONE;
+	if (c->has_named && is_weak_hint(c, t))
+		return RELEVANCE_NONE;
+	if (!of_peers && turn_is(t, "data") &&
+	    (strstr(json_text_at(t->event, "note"), TALK_REPEATS) || is_in_reordered_pair(c, t)))
+		return RELEVANCE_DECIDING;
+	if (is_remarked(t) || (turn_is(t, "refused") && !of_peers))
+		return RELEVANCE_UNUSUAL;
+	if (t->is_request && !of_peers && operation_text_changes(t->text))
+		return RELEVANCE_WRITE;
+	return c->first_fault && t < c->first_fault ? RELEVANCE_EARLY : RELEVANCE_NEAR;
+}
+
+/* Of peers' messages, one of each shape is enough. */
+static void offer_candidates(const struct chooser *c)
+{
+	struct map offered = {0};
+
+	each_turn(t, &c->x)
+		if (mark_of(c, t)->is_named)
+			map_increment(&offered, shape_of(t));
+	for (int remarked = 1; remarked >= 0; remarked--)
+		for (struct turn *t = c->x.v; t < c->failure; t++) {
+			const enum relevance relevance = *t->to && is_candidate(t) && is_remarked(t) == remarked
+								 ? relevance_of(c, t)
+								 : RELEVANCE_NONE;
+
+			if (relevance && (relevance == RELEVANCE_DECIDING || !is_between_peers(c, t) ||
+					  map_increment(&offered, shape_of(t)) == 1))
+				offer(c, t, relevance);
+		}
+	map_clear(&offered);
+}
+
+/* ---- what the symptom names ---- */
+
+/* Marks the clients' exchanges with this word if it is rare, and the first in which a peer passes it on. */
+static void name_word(const struct chooser *c, const char *word, size_t n)
+{
+	struct turn *hits[RARE], *passed_on = NULL;
+	size_t nhits = 0, requests = 0;
+
+	for (struct turn *t = c->x.v; t < c->failure; t++) {
+		const bool of_peers = t->is_request && is_between_peers(c, t);
+
+		if (!t->is_request || turn_is_redirected(t))
+			continue;
+		requests += !of_peers;
+		if (!exchange_has_word(t, word, n))
+			continue;
+		if (of_peers)
+			passed_on = passed_on ?: t;
+		else if (nhits == RARE)
+			return;
+		else
+			hits[nhits++] = t;
+	}
+	if (!nhits || 2 * nhits > requests)
+		return;
+	for (size_t i = 0; i < nhits; i++)
+		mark_of(c, hits[i])->is_named = true;
+	if (passed_on)
+		mark_of(c, passed_on)->is_named = true;
+}
+
+static size_t word_length(const char *text)
+{
+	size_t n = 0;
+
+	while (isalnum((unsigned char)text[n]) ||
+	       (n && text[n] && strchr("_-", text[n]) && isalnum((unsigned char)text[n + 1])))
+		n++;
+	return n;
+}
+
+static void offer_named(const struct chooser *c, const json_t *symptom)
+{
+	const json_t *operations = json_object_get(json_object_get(symptom, "example"), "operations");
+	const char *text = operations ? "" : json_text_at(symptom, "text");
+	unsigned of_clients = 0, of_peers = 0;
+
+	for (size_t i = 0; i < json_array_size(operations); i++)
+		offer(c, exchange_of_operation(&c->x, json_array_get(operations, i)), RELEVANCE_DECIDING);
+	for (size_t n; *text; text += MAX(n, (size_t)1))
+		if ((n = word_length(text)) > 1)
+			name_word(c, text, n);
+	for (struct turn *t = c->failure; t-- > c->x.v;) {
+		struct mark *m = mark_of(c, t);
+
+		if (m->is_named)
+			m->is_named = is_between_peers(c, t) ? of_peers++ < 1 : of_clients++ < NAMED_SHOWN;
+		if (m->is_named)
+			offer(c, t, is_between_peers(c, t) ? RELEVANCE_UNUSUAL : RELEVANCE_DECIDING);
+	}
+}
+
+/* The last request of the failed node, or to it; or else of any client. */
+static struct turn *last_request(const struct chooser *c)
+{
+	const char *node =
+		*json_text_at(c->failure->event, "node") ? json_text_at(c->failure->event, "node") : "driver";
+	struct turn *other = NULL;
+
+	for (struct turn *t = c->failure; t-- > c->x.v;) {
+		if (!(t->is_request || (turn_is(t, "connect") && !says_nothing(c, t))) || !strcmp(t->from, t->to))
+			continue;
+		if (!strcmp(t->from, node) || !strcmp(t->to, node))
+			return t;
+		other = other || strvec_has(&c->x.servers, t->from) ? other : t;
+	}
+	return other;
+}
+
+/* ---- taking them ---- */
+
+/* Fills `turns` with the request of `t`, its answer, and `t`, in their order. Returns their number. */
+static size_t exchange_around(const struct chooser *c, struct turn *t, struct turn *turns[EXCHANGE_TURNS])
+{
+	struct turn *request = turn_asks(t) ? t : t->request, *head, *answer;
+	size_t n = 0;
+
+	if (request && !request->is_request && request != t && !turn_is(t, "refused"))
+		request = NULL;
+	head = request ? request->previous : NULL;
+	answer = request ? request->answer : NULL;
+	if (head && head->is_request && request->ns - head->ns < ONE_WRITE_NS &&
+	    !(head->previous && head->previous->is_request))
+		turns[n++] = head;
+	if (request)
+		turns[n++] = request;
+	if (answer && (answer->is_reply || (answer < c->failure && !says_nothing(c, answer))) &&
+	    (request->is_request || !turn_is(request->next, "data")))
+		turns[n++] = answer;
+	if (n && turns[n - 1]->is_reply && answer->next && answer->next->is_reply &&
+	    answer->next->ns - answer->ns < ONE_WRITE_NS)
+		turns[n++] = answer->next;
+	for (size_t i = 0; i < n; i++)
+		if (turns[i] == t)
+			return n;
+	turns[n++] = t;
+	if (n > 1 && turns[n - 2] > t) { /* the client has closed before the answer */
+		turns[n - 1] = turns[n - 2];
+		turns[n - 2] = t;
+	}
+	return n;
+}
+
+static void take(struct chooser *c, struct turn *t, enum relevance relevance)
+{
+	struct turn *turns[EXCHANGE_TURNS];
+	const size_t n = exchange_around(c, t, turns);
+	size_t needed = 0;
+
+	for (size_t i = 0; i < n; i++)
+		needed += !mark_of(c, turns[i])->taken;
+	if (c->used + needed > c->room + (relevance == RELEVANCE_DECIDING ? DECIDING_BEYOND : 0))
+		return;
+	c->used += needed;
+	for (size_t i = 0; i < n; i++) {
+		struct mark *m = mark_of(c, turns[i]);
+
+		m->taken = MAX(m->taken, relevance);
+		m->is_named |= mark_of(c, t)->is_named;
+		if (i && !m->follows && turns[i - 1] < turns[i])
+			m->follows = turns[i - 1];
+	}
+}
+
+static struct turn *choose_messages(struct chooser *c, const json_t *symptom)
+{
+	struct turn *last;
+
+	c->room = USUAL_MESSAGES;
+	for (struct turn *t = c->x.v; t < c->failure; t++)
+		if (turn_is(t, "fault")) {
+			c->room += c->first_fault && is_candidate(t) ? FOR_FURTHER_FAULT : 0;
+			c->first_fault = c->first_fault ?: t;
+		}
+	find_peers(c);
+	offer_named(c, symptom);
+	each_turn(t, &c->x)
+		c->has_named |= mark_of(c, t)->offered == RELEVANCE_DECIDING;
+	offer_candidates(c);
+	offer(c, last = last_request(c), RELEVANCE_DECIDING);
+	for (enum relevance relevance = RELEVANCE_DECIDING; relevance; relevance--)
+		for (struct turn *t = c->x.end; t-- > c->x.v;)
+			if (mark_of(c, t)->offered == relevance)
+				take(c, t, relevance);
+	return last;
+}
+
+/* A request that went to another server is not missing. */
+static bool is_missed(const struct chooser *c, const struct turn *missing)
+{
+	each_turn(t, &c->x)
+		if (t->is_request && strcmp(t->to, missing->to) != 0 && !strcmp(t->from, missing->from) &&
+		    !strcmp(t->text, missing->text))
+			return false;
+	return !is_between_peers(c, missing);
+}
+
+static void add_line(const struct chooser *c, struct turn *t, struct excerpt *out)
+{
+	struct mark *m = mark_of(c, t);
+	struct excerpt_line line = {t->event, m->taken, .is_named = m->is_named};
+
+	m->line = out->n;
+	if (m->follows) {
+		line.follows = out->n - mark_of(c, m->follows)->line;
+		line.request = line.follows > 1 && !is_between_peers(c, t) && t->is_reply &&
+					       t->previous == m->follows && m->follows->is_request
+				       ? m->follows->event
+				       : NULL;
+		out->v[out->n - line.follows].is_followed = true;
+	}
+	ARRAY_APPEND(out->v, out->n, line);
+}
+
+struct excerpt excerpt_choose(const json_t *events, const json_t *symptom)
+{
+	struct chooser c = {0};
+	struct excerpt out = {0};
+	const struct turn *last = NULL;
+
+	exchanges_index(&c.x, events);
+	c.marks = xnewn(struct mark, json_array_size(events) + 1);
+	each_turn(t, &c.x)
+		if (!c.failure && turn_is(t, "failure") && is_candidate(t))
+			c.failure = t;
+	if (c.failure)
+		last = choose_messages(&c, symptom);
+	out.last_server = last ? last->to : NULL;
+	each_turn(t, &c.x)
+		if (turn_is(t, "missing") ? is_missed(&c, t)
+		    : *t->to              ? mark_of(&c, t)->taken != RELEVANCE_NONE
+					  : is_candidate(t))
+			add_line(&c, t, &out);
+	free(c.marks);
+	map_clear(&c.shapes);
+	map_clear(&c.peers);
+	exchanges_clear(&c.x);
+	return out;
+}
+
+json_t *excerpt_events(json_t *events, const json_t *symptom)
+{
+	const struct excerpt excerpt = excerpt_choose(events, symptom);
+	json_t *chosen = json_array();
+
+	for (size_t i = 0; i < excerpt.n; i++)
+		json_array_append(chosen, excerpt.v[i].event);
+	free(excerpt.v);
+	json_decref(events);
+	return chosen;
+}

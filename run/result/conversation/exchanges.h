@@ -1,0 +1,45 @@
+/* The events of a stored conversation, with each request joined to its answer. */
+#ifndef CONVERSATION_EXCHANGES_H
+#define CONVERSATION_EXCHANGES_H
+
+#include "base/strvec.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct turn {
+	json_t *event;
+	const char *kind, *from, *to, *text;
+	int64_t ns;
+	bool is_request, is_reply;    /* data; a datagram is a request */
+	struct turn *previous, *next; /* on its connection */
+	struct turn *request;         /* of what a server does: its client's last data, or else the connect */
+	struct turn *answer;          /* the reverse: the server's next reply, close, reset or refusal */
+};
+
+/* It points into the events. */
+struct exchanges {
+	struct turn *v, *end;
+	struct strvec servers; /* the nodes that got a connection */
+};
+
+#define each_turn(t, x) for (struct turn *t = (x)->v; t < (x)->end; t++)
+
+/* `events` has all events of a run, or is NULL. */
+void exchanges_index(struct exchanges *x, const json_t *events);
+void exchanges_clear(struct exchanges *x);
+bool turn_is(const struct turn *t, const char *kind);
+/* Whether it is a request or a connect. */
+bool turn_asks(const struct turn *t);
+/* Whether its answer only names another server. */
+bool turn_is_redirected(const struct turn *request);
+/* Whether the request or its answer has these `n` bytes as a whole word. */
+bool exchange_has_word(const struct turn *request, const char *word, size_t n);
+/*
+ * The last request of an operation of a symptom's example, going by its time, key and values; or NULL. If concurrent
+ * requests to other servers fit as well, none is returned.
+ */
+struct turn *exchange_of_operation(const struct exchanges *x, const json_t *operation);
+
+#endif

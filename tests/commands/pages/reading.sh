@@ -1,0 +1,81 @@
+#!/usr/bin/env bash
+# What a find shows a newcomer: its heading, its next steps, its lines of source, and the finds that only lack a retry.
+# shellcheck disable=SC2016 # guests expand these
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+# shellcheck source=tests/lib/ordered_hunt.bash
+. "$top/tests/lib/ordered_hunt.bash"
+mkdir src && cp "$top/tests/commands/pages/registers.c" src/
+${CC:-gcc} -g -o registers src/registers.c || exit 1
+hunt=(simrun hunt -j 1 -runs 2 -shrink 0 -faults none)
+
+violation() {
+	cat >load.sh <<'END'
+#!/bin/sh
+SIMRUN_NODE=db ./registers &
+simrun workload register -keys 1 -for 1s -read './registers get $KEY' -write './registers put $KEY $VALUE'
+END
+	chmod +x load.sh
+	local dir=.simrun/hunt-1-2 stale='a read returns a stale value: key 0: .* at db .*, then read at db returned nil'
+	answers 1 'the heading of a violation has the key, the server and the values' "^failure 1 of 1, in 1 run: $stale$" \
+		"${hunt[@]}" -finds finds.json -fault=crash:node=db,at={3,5,7,9}00ms,downtime=1ms ./load.sh
+	says 'the debugger gets the server' "^  debug: simrun replay -gdb db $dir$"
+	holds 'few of the messages are shown' "$(grep -c ' -> ' "$out_file") <= 14"
+	says "the run's page has the same heading" "\"example\":\"$stale\"" $dir/report.html
+	equal 'it marks those operations, and the run fails at their end' \
+		"$(jq -c '.symptoms[0].example.operations as $o | [($o | map(.id)) - .violation.operations, $o[-1].return_ns == .violation.at_ns]' $dir/result.json)" '[[],true]'
+	says 'JSON keeps its message' '"message":"a read returns a stale value \(model cas-register\): history of' finds.json
+	exits 0 'the line keep: is a command' sh -c "$(sed -n 's/^  keep: *//p' "$out_file")"
+	exits 1 'which makes a test' simrun retest -runs 1 bug.pin.json
+}
+
+sources() {
+	local crash=("${hunt[@]}" -html report/hunt.html sh -c 'SIMRUN_NODE=db ./registers & sleep 1; ./registers crash 1')
+	local line='<span class="named"><i>[0-9]+</i>.*assert\(strcmp.*&lt;b&gt;named'
+	mkdir report
+	exits 1 'a failed assertion' "${crash[@]}"
+	says 'the page has its line, as text' "$line" report/hunt.html
+	exits 0 'pack -mask' simrun pack -mask report
+	silent 'removes the source' 'sscanf|class="named"' report/hunt.html
+	says 'and keeps the find' '<h3>.*Assertion' report/hunt.html
+	mv src vendor
+	exits 1 "with the file among another project's" "${crash[@]}"
+	silent 'the page has no source' 'sscanf' report/hunt.html
+}
+
+retries() {
+	local terminal=(env NO_COLOR=1 python3 "$top/tests/commands/pages/on_terminal.py" 80x24)
+	cat >once.sh <<'END'
+SIMRUN_NODE=db ./registers "$1" &
+trap "kill $!; sleep 0.01" EXIT
+sleep 1; ./registers put 1 apple || exit 2
+sleep 1; ./registers work 1 || exit 3
+sleep 1; value=$(./registers get 1) || exit 4
+[ "$value" = apple ] || { echo "the apple is lost"; exit 1; }
+END
+	local slow=(-fault 'pause:node=db,at=2500ms,for=3s')
+	answers 1 'a 504 after a delay asks for a retry' '^hint: .*first error reply' simrun "${slow[@]}" sh once.sh 504
+	answers 1 'a 500 after a delay' 'status 3' simrun "${slow[@]}" sh once.sh 500
+	silent 'may be a race' 'must retry'
+	answers 1 'a script that kills a node that is down still lacks a retry' '^hint: .*without a reply' \
+		simrun -fault stop:node=db,at=500ms,downtime=5s sh once.sh 504
+
+	ordered_hunt 'a missing retry, and then a bug' '{kind: "crash", node: "db", at: "500ms", downtime: "5s"}' \
+		'{kind: "crash", node: "db", at: "1500ms", downtime: "1ms"}' -shrink 0 -html hunt.html sh once.sh 504
+	equal 'a pipe gets both, the bug first' "$(grep -oE '^failure [12] of 2|apple is lost$|^reproduce' "$out_file" | uniq | tail -n 5 | xargs)" \
+		'failure 1 of 2 apple is lost reproduce failure 2 of 2 reproduce'
+	says 'the write is shown with its acknowledgement' 'db -> driver #1 +OK apple'
+	tr -d '\n' <hunt.html >line.html
+	says 'the page begins with a list' '<nav.*#find-1">[^<]*apple is lost.*#retries">failure 2 of 2.*</nav>.*id="retries"' line.html
+	exits 1 'the same on a terminal' "${terminal[@]}" simrun hunt -j 1 -max-stall 0 -corpus "$work/ordered/corpus" \
+		-plan "$work/ordered/plan.json" -runs 3 -shrink 0 sh once.sh 504
+	says 'folds the missing retry' '^failure 2 of 2, in 1 run: the script gave up at one failed request'
+	holds 'and has both on one screen' "$(sed -n '/^failure 1/,$p' "$out_file" | fold -w 80 | wc -l) < 24"
+}
+
+requires 'the finds' python3 jq
+violation
+sources
+retries
+done_testing

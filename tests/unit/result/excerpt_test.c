@@ -1,0 +1,136 @@
+/* Which messages a find shows, and the servers in the heading of a violation. */
+#include "base/buf.h"
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "run/result/conversation/excerpt.h"
+#include "run/result/symptom/example.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+enum { MS = 1000000, HEARTBEATS = 9 };
+
+/*
+ * A line is "FROM>TO CONNECTION TEXT", with < for a reply, or "fault" or "failure". A leading * marks a candidate, and
+ * ! a late one. Line N is sent at 10*N ms. Every conversation begins with the heartbeats of a to b and c.
+ */
+static void add_event(json_t *events, const char *line, json_int_t ns)
+{
+	const bool is_late = *line == '!', is_marked = is_late || *line == '*';
+	const char *from = line + is_marked, *to = strpbrk(from, "<>");
+	json_t *e = json_pack("{s:I, s:b, s:s*, s:s}", "time_ns", ns, "excerpt", is_marked || !to, "note",
+			      is_late ? "never read" : NULL, "kind", to ? "data" : from);
+	char *text = NULL;
+
+	json_array_append_new(events, e);
+	if (!to)
+		return;
+	json_object_set_new(e, "from", json_stringn(from, (size_t)(to - from)));
+	json_object_set_new(e, "to", json_stringn(to + 1, strcspn(to + 1, " ")));
+	json_object_set_new(e, "reply", json_boolean(*to == '<'));
+	json_object_set_new(e, "connection", json_integer(strtol(to + strcspn(to, " "), &text, 10)));
+	json_object_set_new(e, "text", json_string(text + 1));
+	if (!strcmp(text + 1, "close"))
+		json_object_set_new(e, "kind", json_string("close"));
+}
+
+static json_t *conversation_of(const char *lines)
+{
+	char *copy = xstrdup(lines), *rest = copy;
+	json_t *events = json_array();
+	json_int_t ns = 0;
+
+	add_event(events, "driver>a 99 hello", 0);
+	for (int i = 0; i < HEARTBEATS; i++) {
+		add_event(events, "*a>b 97 beat", 0);
+		add_event(events, "*a>c 98 beat", 0);
+	}
+	for (const char *line; (line = strsep(&rest, "|"));)
+		add_event(events, line, ns += 10 * (json_int_t)MS);
+	free(copy);
+	return events;
+}
+
+static const struct row {
+	const char *name, *symptom, *events, *shown;
+} rows[] = {
+	{"a request has its reply, and the last exchange is shown", "",
+	 "*driver>a 1 one|fault|driver>b 2 two|b<driver 2 2|a<driver 1 1|driver>b 3 three|b<driver 3 3|failure",
+	 "one|1|three|3"},
+	{"a reply has its request", "", "driver>a 1 GET|*a<driver 1 head|driver>a 2 last|failure", "GET|head|last"},
+	{"the symptom names a key", "k6 is '', expected v6",
+	 "driver>a 1 PUT /k6|a<driver 1 OK|driver>a 2 PUT /k66|driver>a 3 PUT /k7|driver>a 4 PUT /k8|driver>a 5 end|failure",
+	 "PUT /k6|OK|end"},
+	{"a redirect is not the exchange", "k6 is lost",
+	 "driver>a 1 PUT /k6|a<driver 1 HTTP/1.1 307 Moved|driver>b 2 PUT /k6|b<driver 2 OK|driver>a 3 end|failure",
+	 "PUT /k6|OK|end"},
+	{"a common word names nothing", "PUT failed", "driver>a 1 PUT 1|driver>a 2 PUT 2|driver>a 3 PUT 3|failure",
+	 "PUT 3"},
+	{"one late heartbeat is enough", "", "fault|!a>b 97 beat|!a>c 98 beat|driver>a 1 end|failure", "beat|end"},
+	{"a rare message of a peer is no routine", "", "fault|*b>a 1 vote|a<b 1 no|driver>a 2 end|failure",
+	 "vote|no|end"},
+	{"closes at the end say nothing", "", "driver>a 1 get|a<driver 1 1|*a<driver 1 close|*a>b 97 close|failure",
+	 "get|1"},
+	{"a close may be the answer", "", "driver>a 1 get|fault|a<driver 1 close|failure", "get|close"},
+	{"a run without a failure has no excerpt", "", "*driver>a 1 get", ""},
+};
+
+static void messages_are_chosen(void **state)
+{
+	for (const struct row *row = rows; row < rows + ARRAY_LEN(rows); row++) {
+		json_t *symptom = json_pack("{s:s}", "text", row->symptom);
+		json_t *shown = excerpt_events(conversation_of(row->events), symptom);
+		struct buf texts = {0};
+
+		buf_addf(&texts, "%s", "");
+		for (size_t i = 0; i < json_array_size(shown); i++)
+			if (*json_text_at(json_array_get(shown, i), "to"))
+				buf_addf(&texts, "%s%s", texts.len ? "|" : "",
+					 json_text_at(json_array_get(shown, i), "text"));
+		if (strcmp(texts.data, row->shown) != 0)
+			fail_msg("%s: %s", row->name, texts.data);
+		buf_clear(&texts);
+		json_decref(shown);
+		json_decref(symptom);
+	}
+}
+
+static void expect_heading(const char *lines, const char *expected)
+{
+	json_t *events = conversation_of(lines);
+	json_t *symptom = json_pack("{s:{s:s, s:[{s:s, s:s, s:s, s:i, s:i}, {s:s, s:s, s:s, s:i, s:i}]}}", "example",
+				    "meaning", "stale", "operations", "name", "write", "key", "k", "input", "3",
+				    "call_ns", 5 * MS, "return_ns", 45 * MS, "name", "read", "key", "k", "output", "2",
+				    "call_ns", 46 * MS, "return_ns", 85 * MS);
+	struct buf heading = {0};
+
+	assert_true(example_heading(symptom, events, &heading));
+	assert_string_equal(heading.data, expected);
+	buf_clear(&heading);
+	json_decref(symptom);
+	json_decref(events);
+}
+
+static void servers_are_named_only_if_certain(void **state)
+{
+	expect_heading("driver>b 1 SET k 3|driver>c 2 SET k 4|b<driver 1 OK|c<driver 2 OK|"
+		       "driver>c 3 GET k|driver>b 4 GET k|c<driver 3 2|b<driver 4 4",
+		       "stale: key k: write 3 at b was acknowledged, then read at c returned 2");
+	expect_heading("driver>b 1 SET k 3|b<driver 1 -MOVED 1 c|driver>c 2 SET k 3|c<driver 2 OK|"
+		       "driver>c 3 GET k|driver>b 4 GET k|c<driver 3 2|b<driver 4 2",
+		       "stale: key k: write 3 at c was acknowledged, then read returned 2");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(messages_are_chosen),
+		cmocka_unit_test(servers_are_named_only_if_certain),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
