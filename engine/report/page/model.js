@@ -5,7 +5,7 @@
 //   faults  [{id, kind, group, spec, target, from, to, open, idle, effect}]
 //   ops     [[id, from, duration, outcome, client, f, key, input, output]]
 //   lines   [[number, time, kind, node or -1, text, bytes cut off]]
-//   sentences  [[id of a fault, the fault in words, whether it had an effect]]
+//   sentences  [[id of a fault, the fault in words, whether it is a fault that had an effect]]
 //   why     the contents of why.json, or null
 //   causes  the contents of cause.json, or null
 //   conversation  objects of conversation.jsonl

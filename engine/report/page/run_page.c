@@ -188,7 +188,7 @@ static void add_sentences(struct buf *b, const struct recording *r)
 		fault_sentence(&r->plan, entry, &sentence);
 		add_string(b, "[", entry->spec.id);
 		add_string(b, ",", sentence.data);
-		buf_addf(b, ",%d],\n", plan_had_effect(entry));
+		buf_addf(b, ",%d],\n", plan_had_effect(entry) && fault_spec_is_fault(&entry->spec));
 		buf_clear(&sentence);
 	}
 	close_list(b, "],\n");
@@ -271,8 +271,7 @@ static void add_summary(struct buf *b, const struct recording *r, int dir, const
 		add_json(b, keys[i], json_object_get(r->result, keys[i]));
 }
 
-/* A long conversation keeps its end, and the events near those of its excerpt. It also names the servers of a
- * violation. */
+/* A long conversation keeps its end, and the events near those of its excerpt. The example needs all of it. */
 static void add_conversation(struct buf *b, int dir, const json_t *symptom)
 {
 	enum { LAST = 2000, NEAR = 100 };
@@ -285,6 +284,9 @@ static void add_conversation(struct buf *b, int dir, const json_t *symptom)
 		const bool is_shown = json_array_get(all, i) == json_array_get(shown, k);
 
 		k += is_shown;
+		json_object_del(json_array_get(all, i), "excerpt");
+		if (is_shown)
+			json_object_set_new(json_array_get(all, i), "excerpt", json_true());
 		if (i + LAST < n && !is_shown)
 			continue;
 		for (next = MAX(next, i - MIN(i, (size_t)NEAR)); next < MIN(i + NEAR, n); next++)

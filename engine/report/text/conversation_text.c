@@ -144,8 +144,8 @@ static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_l
 		line = find_lines_add(out, is_missing(l->event) ? ROLE_MISSING : ROLE_MESSAGE, rank_of(l), text.data);
 		line->follows = l->follows < out->n ? l->follows : 0;
 		line->notes_at = MIN(escaped.len, strlen(line->text));
-		line->notes_matter = *json_text_at(l->event, "note") || *json_text_at(l->event, "difference") ||
-				     l->relevance == RELEVANCE_DECIDING;
+		line->notes_matter =
+			*json_text_at(l->event, "note") || *json_text_at(l->event, "difference") || l->request;
 		buf_clear(&text);
 		buf_clear(&escaped);
 	}

@@ -131,6 +131,20 @@ static bool is_in_reordered_pair(const struct chooser *c, const struct turn *t)
 	return is;
 }
 
+/* Whether it is a retry, or the request that one repeats. */
+static bool is_repeated(const struct chooser *c, const struct turn *t)
+{
+	for (const struct turn *later = t; later < c->failure; later++) {
+		const char *note = strstr(json_text_at(later->event, "note"), TALK_REPEATS);
+
+		if (note &&
+		    (later == t || (!strcmp(later->text, t->text) && strtoll(note + strlen(TALK_REPEATS), NULL, 10) ==
+									     json_number_at(t->event, "connection"))))
+			return true;
+	}
+	return false;
+}
+
 /* A fault follows the message that triggers it. */
 static bool is_trigger(const struct turn *t)
 {
@@ -184,8 +198,7 @@ static enum relevance relevance_of(const struct chooser *c, const struct turn *t
 		return RELEVANCE_NONE;
 	if (c->has_named && is_weak_hint(c, t))
 		return RELEVANCE_NONE;
-	if (!of_peers && turn_is(t, "data") &&
-	    (strstr(json_text_at(t->event, "note"), TALK_REPEATS) || is_in_reordered_pair(c, t)))
+	if (!of_peers && turn_is(t, "data") && (is_repeated(c, t) || is_in_reordered_pair(c, t)))
 		return RELEVANCE_DECIDING;
 	if (is_remarked(t) || (turn_is(t, "refused") && !of_peers))
 		return RELEVANCE_UNUSUAL;
@@ -389,8 +402,12 @@ static void add_line(const struct chooser *c, struct turn *t, struct excerpt *ou
 
 	m->line = out->n;
 	if (m->follows) {
+		bool is_apart = false;
+
 		line.follows = out->n - mark_of(c, m->follows)->line;
-		line.request = line.follows > 1 && !is_between_peers(c, t) && t->is_reply &&
+		for (size_t i = 1; i < line.follows; i++)
+			is_apart |= json_object_get(out->v[out->n - i].event, "to") != NULL;
+		line.request = is_apart && !is_between_peers(c, t) && t->is_reply &&
 					       t->previous == m->follows && m->follows->is_request
 				       ? m->follows->event
 				       : NULL;

@@ -25,7 +25,7 @@ struct excerpt_line {
 	size_t follows;        /* the previous line of its exchange is so many lines earlier; 0: it is the first */
 	bool is_followed;      /* its exchange has a later line */
 	bool is_named;         /* by the symptom, so its text must not be cut */
-	const json_t *request; /* that it answers, if other lines are between the two; or NULL */
+	const json_t *request; /* that it answers, if other messages are between the two; or NULL */
 };
 
 /* In the order of the events, to which it points. Faults and waiting threads are among the lines. */
