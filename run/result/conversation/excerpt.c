@@ -327,7 +327,7 @@ static size_t exchange_around(const struct chooser *c, struct turn *t, struct tu
 	if (answer && (answer->is_reply || (answer < c->failure && !says_nothing(c, answer))) &&
 	    (request->is_request || !turn_is(request->next, "data")))
 		turns[n++] = answer;
-	if (n && turns[n - 1]->is_reply && answer->next && answer->next->is_reply &&
+	if (answer && answer->is_reply && n && turns[n - 1] == answer && answer->next && answer->next->is_reply &&
 	    answer->next->ns - answer->ns < ONE_WRITE_NS)
 		turns[n++] = answer->next;
 	for (size_t i = 0; i < n; i++)
@@ -407,8 +407,8 @@ static void add_line(const struct chooser *c, struct turn *t, struct excerpt *ou
 		line.follows = out->n - mark_of(c, m->follows)->line;
 		for (size_t i = 1; i < line.follows; i++)
 			is_apart |= json_object_get(out->v[out->n - i].event, "to") != NULL;
-		line.request = is_apart && !is_between_peers(c, t) && t->is_reply &&
-					       t->previous == m->follows && m->follows->is_request
+		line.request = is_apart && !is_between_peers(c, t) && t->is_reply && t->previous == m->follows &&
+					       m->follows->is_request
 				       ? m->follows->event
 				       : NULL;
 		out->v[out->n - line.follows].is_followed = true;

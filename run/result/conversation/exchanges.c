@@ -51,7 +51,7 @@ void exchanges_index(struct exchanges *x, const json_t *events)
 		t->is_request = turn_is(t, "data") && !t->is_reply;
 		if (turn_is(t, "omitted"))
 			map_clear(&latest);
-		if (!connection)
+		if (!connection || !*t->to || turn_is(t, "missing"))
 			continue;
 		if ((previous = map_get(&latest, connection)))
 			join(t, previous);
