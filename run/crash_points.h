@@ -29,6 +29,7 @@ struct crash_point {
 	bool after;        /* the point is after it */
 	char node[64], call[24];
 	char pattern[64]; /* for path=; empty if the syscall concerns no file */
+	char changed[64]; /* the same for the file of the newest pending operation */
 	char where[80];   /* with SURVEY_ALL: the trigger, by a count of syscalls */
 	size_t size;      /* of the record, with the path and padding */
 	char path[];      /* may be empty */

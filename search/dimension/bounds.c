@@ -36,6 +36,8 @@ void bounds_record(struct run_options *o, int64_t max_stall_ns)
 	o->bounds = json_pack("{s:o, s:I}", "faults", fault_config_json(&allowed), "ops", (json_int_t)o->scenario.ops);
 	if (max_stall_ns != BOUND_UNKNOWN)
 		json_object_set_new(o->bounds, "max_stall_ns", json_integer(max_stall_ns));
+	if (max_stall_ns != BOUND_UNKNOWN && o->faults.by_default) /* only a hunt then goes beyond the preset */
+		json_object_set_new(o->bounds, "all_kinds", json_true());
 }
 
 void bounds_derive(struct run_options *o)
@@ -48,15 +50,17 @@ int bounds_parse(struct bounds *b, json_t *j, struct err *e)
 {
 	json_int_t max_stall_ns = BOUND_UNKNOWN, ops = BOUND_UNKNOWN;
 	json_t *faults = NULL;
-	const int rc =
-		j ? json_unpack(j, "{s?o, s?I, s?I !}", "faults", &faults, "max_stall_ns", &max_stall_ns, "ops", &ops)
-		  : 0;
+	int all_kinds = false;
+	const int rc = j ? json_unpack(j, "{s?o, s?b, s?I, s?I !}", "faults", &faults, "all_kinds", &all_kinds,
+				       "max_stall_ns", &max_stall_ns, "ops", &ops)
+			 : 0;
 
-	*b = (struct bounds){.max_stall_ns = max_stall_ns, .ops = ops};
+	*b = (struct bounds){.has_faults = faults, .max_stall_ns = max_stall_ns, .ops = ops};
+	b->faults.by_default = all_kinds;
 	if (rc < 0 || max_stall_ns < BOUND_UNKNOWN || max_stall_ns > 3600 * NS_PER_S || ops < BOUND_UNKNOWN)
 		return err_set(
 			e, 0,
-			"invalid \"bounds\"; expected any of \"faults\", and the numbers \"max_stall_ns\" and \"ops\"");
+			"invalid \"bounds\"; expected any of \"faults\", \"all_kinds\", and the numbers \"max_stall_ns\" and \"ops\"");
 	return faults && fault_config_from_json(&b->faults, faults, e) < 0 ? err_wrap(e, "bounds") : 0;
 }
 

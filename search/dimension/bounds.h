@@ -10,7 +10,8 @@
 enum { BOUND_UNKNOWN = -1 };
 
 struct bounds {
-	struct fault_config faults; /* only the preset and the settings of kinds */
+	struct fault_config faults; /* only the preset, by_default and the settings of kinds */
+	bool has_faults;            /* releases before 0.4.0 stored none */
 	int64_t max_stall_ns, ops;
 };
 

@@ -82,6 +82,11 @@ static struct fault_site site_of(const struct plan_entry *entry)
 	return (struct fault_site){SITE_FILE, f->path, f->on ? f->on : plan_target(entry)};
 }
 
+bool sites_is_file_of(const struct plan_entry *entry, const char *path, const char *node)
+{
+	return entry->spec.path && is_same_site(site_of(entry), (struct fault_site){SITE_FILE, path, node});
+}
+
 static bool acts_on_site(const struct plan_entry *entry)
 {
 	const struct fault_site site = site_of(entry);

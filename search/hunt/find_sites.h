@@ -11,6 +11,8 @@
 
 #include "run/config/plan/plan.h"
 
+/* Whether the fault's path= is the same site as this file of the node. */
+bool sites_is_file_of(const struct plan_entry *entry, const char *path, const char *node);
 /* Whether faults of both plans act on messages, on files or by losing files, and none on a site of `pinned`. */
 bool sites_differ(const struct plan *pinned, const struct plan *plan);
 /* Removes the faults that act on other sites than those of `pinned`. Returns whether there were any. */

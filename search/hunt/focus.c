@@ -2,6 +2,8 @@
 
 #include "base/mem.h"
 #include "engine/threads/stall.h"
+#include "search/hunt/find_sites.h"
+#include "search/hunt/messages/classes.h"
 
 #include <string.h>
 
@@ -50,6 +52,17 @@ static void allow(const struct fault_spec *fault, struct fault_config *faults)
 		keep_settings(fault, set);
 }
 
+/* A fault of the find that names a file, if this kind acts on syscalls of files. Otherwise NULL. */
+static const struct plan_entry *file_fault_for(const struct hunt_focus *focus, unsigned kind)
+{
+	if (fault_kinds[kind].group != FAULT_DISKS || !(fault_kinds[kind].flags & KIND_CALL))
+		return NULL;
+	plan_each(entry, focus->find.plan)
+		if (is_needed(entry) && entry->spec.path)
+			return entry;
+	return NULL;
+}
+
 void focus_faults(const struct hunt_focus *focus, struct fault_config *faults)
 {
 	bool needed[FAULT_KINDS_MAX] = {0};
@@ -67,16 +80,26 @@ void focus_faults(const struct hunt_focus *focus, struct fault_config *faults)
 		allow(&entry->spec, faults);
 	}
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		const struct plan_entry *at_file = file_fault_for(focus, kind);
+
+		if (at_file && !needed[kind] && faults->kind[kind].on && !faults->kind[kind].path) {
+			faults->kind[kind].path = xstrdup(at_file->spec.path);
+			continue;
+		}
 		faults->kind[kind].on &= needed[kind];
 		/* A hunt has these two sorts only together with another kind, whose work they do. */
 		faults->kind[kind].off |= !needed[kind] && !(fault_kinds[kind].flags & (KIND_MESSAGE | KIND_NO_FAULT));
 	}
 }
 
-static uint64_t with_replicas(const struct profile *p, unsigned node)
+/* The node of this name and its replicas; or all, if the name is NULL or that node is gone. */
+static uint64_t with_replicas(const struct profile *p, const char *name)
 {
+	const int node = name ? profile_node(p, name) : -1;
 	uint64_t alike = 0;
 
+	if (node < 0)
+		return UINT64_MAX;
 	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
 		alike |= (uint64_t)(p->seen.node[i].program == p->seen.node[node].program) << i;
 	return profile_has_replicas(p, alike) ? alike : 1ULL << node;
@@ -86,6 +109,8 @@ void focus_targets(const struct hunt_focus *focus, const struct fault_config *op
 {
 	uint64_t wanted[FAULT_KINDS_MAX] = {0};
 
+	if (focus->at_sites)
+		return;
 	plan_each(entry, focus->find.plan) {
 		const struct fault_spec *fault = &entry->spec;
 		const bool has_others = fault_kind_has(fault->kind, "with") && fault_spec_text(fault, "with");
@@ -95,7 +120,7 @@ void focus_targets(const struct hunt_focus *focus, const struct fault_config *op
 
 		if (!is_needed(entry))
 			continue;
-		wanted[kind] |= node < 0 ? UINT64_MAX : with_replicas(p, (unsigned)node);
+		wanted[kind] |= with_replicas(p, name);
 		/* -fault can name a node that is no target. */
 		if (node >= 0 && options->kind[kind].on && !kind_set_has(p->seen.node[node].kinds, kind) &&
 		    p->seen.run.last_ns > p->seen.run.first_ns && fault->trigger.type != TRIGGER_START_OF) {
@@ -104,7 +129,9 @@ void focus_targets(const struct hunt_focus *focus, const struct fault_config *op
 		}
 	}
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		p->targets[kind] &= wanted[kind];
+		const struct plan_entry *at_file = wanted[kind] ? NULL : file_fault_for(focus, kind);
+
+		p->targets[kind] &= at_file ? with_replicas(p, at_file->spec.on ?: plan_target(at_file)) : wanted[kind];
 		if (!p->targets[kind])
 			p->weight[kind] = 0;
 	}
@@ -115,6 +142,124 @@ bool focus_is_on_messages(const struct hunt_focus *focus)
 	plan_each(entry, focus->find.plan)
 		if (is_needed(entry) &&
 		    ((entry->spec.kind->flags & KIND_MESSAGE) || entry->spec.trigger.type == TRIGGER_DATA))
+			return true;
+	return false;
+}
+
+/* ---- the second focus ---- */
+
+/* The crash states of a power loss include the crash, so such a find leaves nothing to try at its file. */
+bool focus_is_on_files(const struct hunt_focus *focus)
+{
+	bool has_file = false;
+
+	plan_each(entry, focus->find.plan) {
+		if (!is_needed(entry))
+			continue;
+		if (fault_kind_has(entry->spec.kind, "lose"))
+			return false;
+		has_file |= entry->spec.path != NULL;
+	}
+	return has_file;
+}
+
+bool focus_other_faults(const struct hunt_focus *focus, struct fault_config *faults)
+{
+	bool has_other = false;
+
+	plan_clear(&faults->plan);
+	plan_copy_scope(&faults->plan, focus->find.plan);
+	faults->plan.notify = (struct callset){0};
+	plan_each(entry, focus->find.plan) {
+		struct fault_setting *set = &faults->kind[entry->spec.kind - fault_kinds];
+
+		set->on &= !is_needed(entry);
+		set->off |= is_needed(entry);
+	}
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		has_other |= profile_kind_weight(faults, kind) > 0;
+	return has_other && (focus_is_on_messages(focus) || focus_is_on_files(focus));
+}
+
+/* A name that is no node's, such as an address, excludes no message. */
+static bool may_be_node(const struct profile *p, const char *name, unsigned node)
+{
+	return !name || profile_node(p, name) < 0 || (with_replicas(p, name) >> node & 1);
+}
+
+/* The message at which the fault would fire; or the last that fits, if there are fewer today. May be NULL. */
+static const struct sent_message *message_of(const struct fault_spec *fault, const struct profile *p,
+					     const struct buf *log)
+{
+	const struct sent_message *found = NULL;
+	uint64_t nth = 0;
+	regex_t regex;
+
+	if (fault->trigger.type != TRIGGER_DATA || fault->path ||
+	    regcomp(&regex, fault->trigger.text, REG_EXTENDED | REG_NOSUB))
+		return NULL;
+	for (const struct sent_message *m = NULL;
+	     (!found || nth < fault->when.first) && (m = message_log_next(log, m));)
+		if (may_be_node(p, fault->on, m->place.from) && may_be_node(p, fault->peer, m->place.to) &&
+		    message_fits(m, &fault->trigger, &regex)) {
+			found = m;
+			nth++;
+		}
+	regfree(&regex);
+	return found;
+}
+
+/* A request and its reply, each of which may take several writes. Other connections' messages can lie between. */
+struct exchange_span {
+	const struct sent_message *first, *last;
+};
+
+static struct exchange_span exchange_of(const struct buf *log, const struct sent_message *hit)
+{
+	struct exchange_span span = {0};
+
+	for (const struct sent_message *m = NULL; (m = message_log_next(log, m));) {
+		if (!m->size || m->place.connection != hit->place.connection)
+			continue;
+		if (!span.first || (span.last->place.from_server && !m->place.from_server)) {
+			if (m > hit)
+				break;
+			span.first = m;
+		}
+		span.last = m;
+	}
+	return span;
+}
+
+static void pin_class(struct message_class *cls, const struct sent_message *hit, struct exchange_span span)
+{
+	for (size_t i = 0; i < cls->nmessages; i++) {
+		const struct sent_message *m = cls->messages[i];
+
+		if (m == hit ||
+		    (!cls->pinned && m >= span.first && m <= span.last && m->place.connection == hit->place.connection))
+			cls->pinned = m;
+	}
+}
+
+void focus_pin_classes(const struct hunt_focus *focus, const struct profile *p, struct message_classes *classes)
+{
+	ENSURE(!classes->n || classes->nconversations == 1);
+	plan_each(entry, focus->find.plan) {
+		const struct buf *log = classes->n && is_needed(entry) ? &classes->conversations[0]->log : NULL;
+		const struct sent_message *hit = log ? message_of(&entry->spec, p, log) : NULL;
+		const struct exchange_span span = hit ? exchange_of(log, hit) : (struct exchange_span){0};
+
+		for (size_t i = 0; hit && i < classes->n; i++)
+			pin_class(&classes->v[i], hit, span);
+	}
+}
+
+bool focus_has_file(const struct hunt_focus *focus, const struct profile *p, unsigned node, const char *path)
+{
+	plan_each(entry, focus->find.plan)
+		if (*path && is_needed(entry) && may_be_node(p, entry->spec.on ?: plan_target(entry), node) &&
+		    sites_is_file_of(entry, path, p->seen.node[node].name))
 			return true;
 	return false;
 }

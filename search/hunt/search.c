@@ -96,8 +96,15 @@ static void avoid(struct search *s, struct recipe *t)
 		json_object_set_new(t->options, "remedy", json_deep_copy(s->avoidance->remedy));
 }
 
+static bool is_at_sites(const struct search *s)
+{
+	return s->context.focus && s->context.focus->at_sites;
+}
+
 static bool is_in_focus(const struct search *s, unsigned i)
 {
+	if (is_at_sites(s))
+		return strategies[i] == &message_strategy || strategies[i] == &storage_strategy;
 	return !s->context.focus || (s->context.focus->dimensions & strategies[i]->dimension);
 }
 
@@ -116,7 +123,7 @@ static struct offers collect_offers(const struct search *s)
 		if (strategies[i]->work && is_in_focus(s, i))
 			strategies[i]->work(s->self[i], own);
 		for (enum part part = 0; part < PARTS; part++) {
-			if (!own[part])
+			if (!own[part] || (own[part] == WORK_STALE && is_at_sites(s)))
 				continue;
 			ENSURE(!all.work[part]);
 			all.work[part] = own[part];
@@ -381,8 +388,10 @@ bool search_shares_startup(const struct search *s)
 void search_describe(const struct search *s, struct hunt_scope *scope)
 {
 	for (unsigned i = 0; s->context.has_profile && i < ARRAY_LEN(strategies); i++)
-		if (strategies[i]->describe)
+		if (strategies[i]->describe && (!is_at_sites(s) || is_in_focus(s, i)))
 			strategies[i]->describe(s->self[i], scope);
+	if (is_at_sites(s))
+		return;
 	starts_describe(s->starts, scope);
 	endings_describe(&s->endings, scope);
 }

@@ -11,13 +11,15 @@
 
 /*
  * Five expected failures leave a chance under 1 % of none. The observed count is lowered by its standard deviation, and
- * a hunt needs some runs to learn before it fails at that rate.
+ * a hunt needs some runs to learn before it fails at that rate. The other faults at the pinned message or file must fit
+ * too.
  */
-static uint64_t runs_enough(uint64_t same, uint64_t done, uint64_t first_same)
+static uint64_t runs_enough(const struct retest *r, uint64_t same, uint64_t first_same)
 {
 	enum { EXPECTED = 5, ROUND = 10 };
 	const double lowered = fmax((double)same - sqrt((double)same), 0.5);
-	const double runs = fmax(EXPECTED * (double)done / lowered, 2 * (double)first_same);
+	const double runs =
+		fmax(EXPECTED * (double)r->en.tally.done / lowered, (double)MAX(2 * first_same, r->runs_for_sites));
 
 	return MIN((uint64_t)ceil(runs / ROUND) * ROUND, (uint64_t)RETEST_RUNS_MAX);
 }
@@ -51,8 +53,7 @@ static int print_check(const struct retest *r, FILE *out)
 	}
 	if (!hunted && r->runs[SORT_HUNTED].done > 1)
 		fputs("warning: only neighbours show the failure, so a larger edit can hide it\n", out);
-	print_advice(r,
-		     hunted ? runs_enough(hunted, done, r->runs[SORT_HUNTED].first_same) : runs_enough(near, done, 0),
+	print_advice(r, hunted ? runs_enough(r, hunted, r->runs[SORT_HUNTED].first_same) : runs_enough(r, near, 0),
 		     out);
 	return STATUS_PASS;
 }

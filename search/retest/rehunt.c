@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "engine/threads/stall.h"
+#include "run/config/plan/fault_harm.h"
 #include "run/result.h"
 #include "search/dimension/bounds.h"
 
@@ -72,14 +73,25 @@ static void set_plain_run(const struct candidate *stored, int64_t ops, struct ru
 	INPUT_GIVEN(run, throttle) = run->cfg.throttle = stored->cfg.throttle;
 }
 
-struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs)
+/* Without bounds, a find shows only that the program is meant to survive as much harm as its own faults do. */
+static void assume_faults(const struct candidate *stored, struct fault_config *faults)
+{
+	const enum harm most = MAX(harm_of_plan(stored->plan), HARM_OUTAGE);
+
+	faults->preset = LEVEL_DEFAULT;
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		faults->kind[kind].off = harm_of_kind(&fault_kinds[kind]) > most;
+}
+
+/* It has the faults of the bounds, and no search yet. */
+static struct rehunt *prepare(struct neighbourhood *around, uint64_t runs, bool at_sites)
 {
 	struct rehunt *h = xnew(struct rehunt);
 	struct bounds bounds; /* a copy of its own, to narrow */
 
 	ENSURE(bounds_parse(&bounds, around->subject->o.bounds, &(struct err){0}) == 0);
 	h->around = around;
-	h->focus = (struct hunt_focus){dimensions_to_hunt(around), around->stored};
+	h->focus = (struct hunt_focus){dimensions_to_hunt(around), around->stored, at_sites};
 	h->o = (struct hunt_options){.run = around->subject->o,
 				     .max_stall_ns = longest_stall_ns(&around->stored, bounds.max_stall_ns),
 				     .feedback = ~0U,
@@ -87,7 +99,29 @@ struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs)
 	set_plain_run(&around->stored, bounds.ops, &h->o.run);
 	h->o.run.max_runs = runs;
 	h->o.run.faults = bounds.faults;
+	return h;
+}
+
+struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs)
+{
+	struct rehunt *h = prepare(around, runs, false);
+
 	focus_faults(&h->focus, &h->o.run.faults);
+	h->search = search_new(&h->o, around->seed, NULL);
+	return h;
+}
+
+struct rehunt *rehunt_at_sites(struct neighbourhood *around, uint64_t runs)
+{
+	struct rehunt *h = prepare(around, runs, true);
+
+	if (!around->bounds.has_faults)
+		assume_faults(&around->stored, &h->o.run.faults);
+	if (!focus_other_faults(&h->focus, &h->o.run.faults)) {
+		fault_config_clear(&h->o.run.faults);
+		free(h);
+		return NULL;
+	}
 	h->search = search_new(&h->o, around->seed, NULL);
 	return h;
 }
@@ -109,7 +143,8 @@ static void learn_oldest(struct rehunt *h)
 	}
 	if (!h->usual_ms && search_profile(h->search)) {
 		h->usual_ms = MAX(run->res.real_ms, 1);
-		h->around->today = search_profile(h->search);
+		if (!h->focus.at_sites)
+			h->around->today = search_profile(h->search);
 	}
 	if (search_state(h->search) == SEARCH_BASELINE && h->learnt < FIRST_SEEDS && !verdict_by_host(&run->res))
 		search_retry(h->search, h->around->seed + h->learnt);

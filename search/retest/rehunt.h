@@ -13,6 +13,9 @@ struct rehunt;
 
 /* It keeps the pointer, and gives *around the timeouts of today's code. */
 struct rehunt *rehunt_new(struct neighbourhood *around, uint64_t runs);
+/* The second hunt, with other kinds of fault at the find's message or file (search/hunt/focus.h). NULL if it has none.
+ */
+struct rehunt *rehunt_at_sites(struct neighbourhood *around, uint64_t runs);
 /*
  * Changes a trial of the subject to the next run, and sets t->user. SOURCE_END: no strategy has anything to try for
  * this turn.

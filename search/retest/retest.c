@@ -139,6 +139,20 @@ static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 	return number % DISTANT_PERIOD == 1 ? SORT_DISTANT : SORT_CLOSE;
 }
 
+/* Until it is done, the second hunt takes two of three turns from the close neighbours. */
+static enum source_answer next_at_sites(struct retest *r, uint64_t number, struct trial *t)
+{
+	enum { FIRST = 5, PERIOD = 8, LEFT_TO_NEIGHBOURS = 3 };
+	enum source_answer answer;
+
+	if (!r->at_sites || number < FIRST || number % PERIOD == LEFT_TO_NEIGHBOURS)
+		return SOURCE_END;
+	answer = rehunt_next(r->at_sites, t);
+	if (answer == SOURCE_TRIAL)
+		r->runs_for_sites = number + 1;
+	return answer;
+}
+
 static enum source_answer next(void *ctx, uint64_t number, struct trial *t)
 {
 	struct retest *r = ctx;
@@ -154,6 +168,12 @@ static enum source_answer next(void *ctx, uint64_t number, struct trial *t)
 		if (answer == SOURCE_WAIT)
 			return answer;
 		sort = answer == SOURCE_END ? SORT_DISTANT : sort;
+	} else if (sort == SORT_CLOSE) {
+		const enum source_answer answer = next_at_sites(r, number, t);
+
+		if (answer == SOURCE_WAIT)
+			return answer;
+		sort = answer == SOURCE_END ? sort : SORT_HUNTED;
 	}
 	if (sort == SORT_CLOSE)
 		neighbour_make(&r->around, r->runs[sort].started, false, t);
@@ -252,8 +272,10 @@ static void conclude(struct retest *r)
 
 static void run_all(struct retest *r, const char *from)
 {
-	if (r->subject.failure || r->subject.o.cfg.until_output)
+	if (r->subject.failure || r->subject.o.cfg.until_output) {
 		r->hunt = rehunt_new(&r->around, (r->options->max_runs + 1) / 2);
+		r->at_sites = rehunt_at_sites(&r->around, (r->options->max_runs + 3) / 4);
+	}
 	engine_run(&r->en, &(struct source){.ctx = r,
 					    .count = r->options->max_runs,
 					    .next = next,
@@ -266,6 +288,9 @@ static void run_all(struct retest *r, const char *from)
 		rehunt_end(r->hunt, &r->tested);
 		r->hunt = NULL;
 	}
+	if (r->at_sites)
+		rehunt_end(r->at_sites, &r->tested);
+	r->at_sites = NULL;
 	if (!r->checks_pin)
 		retest_keep_failures(r, from);
 	conclude(r);

@@ -1,7 +1,7 @@
 /*
  * The retest of one stored run, with today's code: its plan, neighbours of it, and a hunt in the dimensions that it
- * needs. Any failure of the plan or a close neighbour counts. The other runs reach other bugs too, so there only the
- * stored symptom counts.
+ * needs. A second hunt tries other kinds of fault at its message or file. Any failure of the plan or a close neighbour
+ * counts. The other runs reach other bugs too, so there only the stored symptom counts.
  */
 #ifndef CLI_RETEST_RETEST_H
 #define CLI_RETEST_RETEST_H
@@ -37,9 +37,11 @@ struct retest {
 	struct subject subject;
 	struct pinned_test test;
 	struct neighbourhood around;
-	struct rehunt *hunt; /* NULL if the stored run has no symptom */
-	struct engine en;    /* its tally has the counts */
-	struct tally close;  /* of the stored plan and its close neighbours */
+	struct rehunt *hunt;     /* NULL if the stored run has no symptom */
+	struct rehunt *at_sites; /* may be NULL */
+	uint64_t runs_for_sites; /* the -runs that its runs so far need */
+	struct engine en;        /* its tally has the counts */
+	struct tally close;      /* of the stored plan and its close neighbours */
 	struct {
 		uint64_t started, done, same;
 		uint64_t first_same; /* the lowest number among those */

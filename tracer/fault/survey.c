@@ -77,6 +77,7 @@ static struct surveyed_node *surveyed(struct sim *s, const struct node *n)
 struct pending {
 	uint64_t set; /* of the sorts of operation, each with the pattern of its file */
 	unsigned actions, count;
+	char newest[NAME_PATTERN_MAX];
 };
 
 /* A set in one word: two members share a bit only by chance. */
@@ -99,7 +100,8 @@ static struct pending pending_of(const struct disks *d, const struct node *n)
 		name_pattern(pattern, op->path ? op->path : "");
 		p.set |= member(mix_text(mix_word(disk_action_of(op), (uint64_t)growth), pattern));
 		p.actions |= 1U << disk_action_of(op);
-		p.count++;
+		if (!p.count++)
+			memcpy(p.newest, pattern, strlen(pattern));
 	}
 	return p;
 }
@@ -155,6 +157,7 @@ static void add_point(struct sim *s, const struct node *n, struct surveyed_node 
 	if (s->cfg->survey_scope != SURVEY_ALL && !is_in_sample(s, p->cls))
 		return;
 	p->actions = pending.actions;
+	snprintf(p->changed, sizeof p->changed, "%s", pending.newest);
 	count_states(s, n, pending, syncs, p);
 	snprintf(p->node, sizeof p->node, "%s", n->name);
 	if (s->cfg->survey_scope == SURVEY_ALL)

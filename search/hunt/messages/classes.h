@@ -62,6 +62,7 @@ struct message_class {
 	const struct conversation *conversation;
 	const struct sent_message **messages; /* in its log */
 	size_t nmessages;
+	const struct sent_message *pinned; /* see focus_pin_classes(); may be NULL */
 	bool is_answered;
 	int64_t timeout_ns;    /* after which the sender gave up on a reply; 0: unknown */
 	int64_t retry_ns;      /* after which it sent the request again on another connection; 0: it did not */

@@ -57,6 +57,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		(int64_t)MIN(MAX(affordable_ns, 4.0 * (double)h->profile.longest_ns), (double)longest_silence_ns));
 	/* A client's first request may be what ends start-up. */
 	classes_add(&mv->classes, seen, seen, &h->options->faults.plan, h->spares_startup ? startup->time_ns - 1 : 0);
+	if (h->focus && h->focus->at_sites)
+		focus_pin_classes(h->focus, &h->profile, &mv->classes);
 	return mv;
 }
 
@@ -81,7 +83,7 @@ static bool may_need_startup(const struct mover *mv, const struct message_class 
 
 static const struct sent_message *first_choice(const struct mover *mv, const struct message_class *cls)
 {
-	return cls->messages[cls->nmessages > 1 && may_need_startup(mv, cls, cls->messages[0])];
+	return cls->pinned ?: cls->messages[cls->nmessages > 1 && may_need_startup(mv, cls, cls->messages[0])];
 }
 
 static bool needs_earlier_fault(const struct mover *mv, const struct message_class *cls)
@@ -502,6 +504,10 @@ static void describe(void *self, struct hunt_scope *scope)
 	moves_describe_unused(mv, scope);
 	if (!c.classes)
 		return;
+	if (mv->h->focus && mv->h->focus->at_sites) {
+		strvec_addf(&scope->tested, "other faults at the pinned message: %zu of %zu", c.hit_pairs, c.pairs);
+		return;
+	}
 	add_criteria(mv, &criteria);
 	strvec_addf(
 		c.hit_classes ? &scope->tested : &scope->untested,

@@ -154,6 +154,8 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 {
 	const struct sent_message *m = cls->messages[0];
 
+	if (mv->h->focus && mv->h->focus->at_sites && !cls->pinned)
+		return false;
 	if (move_holds_reply(cls, move))
 		return allows_on_link(mv, MOVE_LATE_REPLY, &m->place);
 	if ((cls->role == MESSAGE_REPLY && move != MOVE_CRASH_SENDER) || (moves[move].at_reply && !has_reply(cls)))

@@ -50,6 +50,11 @@ static uint64_t targets_of(const struct storage_search *ss, const char *name)
 											 : 0;
 }
 
+static bool is_at_sites(const struct storage_search *ss)
+{
+	return ss->h->focus && ss->h->focus->at_sites;
+}
+
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct storage_search *ss = xnew(struct storage_search);
@@ -62,6 +67,8 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	for (unsigned i = 0; i < seen->run.nnodes; i++)
 		ss->restartable |= (uint64_t)(seen->node[i].changes_files && !seen->node[i].is_dependency) << i;
 	ss->restartable &= ss->states.without_power ? targets_of(ss, "crash") : targets_of(ss, "power");
+	if (is_at_sites(ss) && !focus_is_on_files(h->focus))
+		ss->restartable = 0;
 	h->has_disk_faults |= ss->restartable != 0;
 	return ss;
 }
@@ -162,6 +169,12 @@ static void release(void *self, struct recipe *t)
 
 /* ---- learning ---- */
 
+static bool is_in_focus(const struct storage_search *ss, const struct crash_point *at, unsigned node)
+{
+	return !is_at_sites(ss) || focus_has_file(ss->h->focus, &ss->h->profile, node, at->pattern) ||
+	       focus_has_file(ss->h->focus, &ss->h->profile, node, at->changed);
+}
+
 /* A scenario can exempt a node from single kinds, and a fault that names its node would override that. */
 static void add_points(struct storage_search *ss, enum crash_depth depth, const struct recipe *t,
 		       const struct run_result *res)
@@ -172,7 +185,7 @@ static void add_points(struct storage_search *ss, enum crash_depth depth, const 
 		const int node = profile_node(&ss->h->profile, at->node);
 		const uint64_t crashing = ss->states.without_crash ? UINT64_MAX : targets_of(ss, "crash");
 
-		if (node >= 0 && ((ss->restartable & crashing) >> node & 1))
+		if (node >= 0 && ((ss->restartable & crashing) >> node & 1) && is_in_focus(ss, at, (unsigned)node))
 			buf_add(&points, at, at->size);
 	}
 	crash_states_add(&ss->states, depth, &points, t->seed, depth == DEPTH_FIRST ? NULL : &t->plan);
@@ -215,7 +228,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	} else if (a) {
 		if (outcome_of(res) == OUTCOME_PASSED)
 			add_points(ss, DEPTH_FIRST, t, res);
-		ss->is_over = !has_states(ss, DEPTH_FIRST);
+		ss->is_over = !has_states(ss, DEPTH_FIRST) || is_at_sites(ss);
 	}
 	return 0;
 }
@@ -240,6 +253,7 @@ static void describe(void *self, struct hunt_scope *scope)
 		strvec_add(&scope->untested, "crash states by class (the hunt was too short)");
 	if (!has_tried)
 		return;
+	buf_adds(&phrase, is_at_sites(ss) ? "at the pinned file: " : "");
 	crash_states_describe(&ss->states, &phrase);
 	if (ss->ended_early)
 		buf_addf(&phrase, "; %" PRIu64 " of these runs ended early, without a final check", ss->ended_early);

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# The pins of 15 finds after five ordinary edits each. A pin must fail, unless a hunt of as many runs misses the bug
-# too, and it must pass after the fix. Usage: run.sh [FIND...]
+# The pins of 17 finds after six ordinary edits each, and a seventh for those of tests. A pin must fail, unless a hunt of
+# as many runs misses the bug too, and it must pass after the fix. Usage: run.sh [FIND...]
 # shellcheck disable=SC2016,SC2317 # the edits are scripts of sed, and functions are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
-requires edits cc python3 redis-server sqlite3
+requires edits cc go python3 redis-server sqlite3
 out_file=$work/out
 runs=100
 declare -A edit
@@ -16,6 +16,7 @@ example() { # NAME SERVER_SOURCE BUG ARGUMENT...
 	cp "$top/examples/$1"/{*.c,cluster.sh} "$top"/examples/lib/*.h .
 	edit[log]="$2 "'/^static void handle(/{n;s/$/ fprintf(stderr, "request: %s\\n", line);/}'
 	edit[timeout]='client.c s/timeout_ms = /&3 * /g'
+	edit[long-timeout]='client.c s/timeout_ms = /&30 * /g'
 	edit[fix]='net.h s/return v ? atoi(v) : 0/return 0/'
 	arguments=(-env "BUG=$3" "${@:4}" ./cluster.sh)
 	build() {
@@ -49,6 +50,7 @@ shop() {
 		[rename]='shop.py s/RPUSH/LPUSH/;s/"tickets"/"seats"/'
 		[work]='shop.py s/^for order.*/&\n    redis("SADD", "visitors", str(order))/'
 		[timeout]='shop.py s/timeout=0.1/timeout=3/'
+		[long-timeout]='shop.py s/timeout=0.1/timeout=300/'
 		[fix]='shop.py s/RPUSH/SADD/;s/LLEN/SCARD/')
 }
 
@@ -59,6 +61,7 @@ sqlite() {
 		[rename]='commit.sh s/test.db/orders.sqlite/'
 		[work]='commit.sh s/create table t(n)/&; create index by_n on t(n)/;s/1 2 3/1 2 3 4 5/'
 		[timeout]='commit.sh s/sleep 1/sleep 0.2/'
+		[long-timeout]='commit.sh s/sleep 1/sleep 30/'
 		[fix]='commit.sh s/"insert/"pragma synchronous=extra; insert/')
 }
 
@@ -69,6 +72,7 @@ bank() {
 		[rename]='bank.c s/deposit/pay_in/;s/serve/work/'
 		[work]='bank.c s/CUSTOMERS 3/CUSTOMERS 4/'
 		[timeout]='bank.c s/^\tsetvbuf.*/&\n\tnanosleep(\&(struct timespec){1, 0}, NULL);/'
+		[long-timeout]='bank.c s/^\tsetvbuf.*/&\n\tnanosleep(\&(struct timespec){30, 0}, NULL);/'
 		[fix]='bank.c 1i#define FIXED')
 	build() { cc -O1 -g -o bank bank.c -pthread; }
 }
@@ -81,11 +85,40 @@ lsm() {
 		[rename]='src/engine.c s/"wal"/"log"/'
 		[work]='common/client.c s/think_ms = number_argument(argv\[4\])/& * 2 \/ 3/'
 		[timeout]='common/client.c s/TIMEOUT_MS = 300/TIMEOUT_MS = 900/'
+		[long-timeout]='common/client.c s/TIMEOUT_MS = 300/TIMEOUT_MS = 9000/'
 		[fix]='common/system.c s/getenv("BUG")/NULL/')
 	build() {
 		local with=(-D_GNU_SOURCE -g -include stdio.h -I"$top/sdk/c" common/{system,net}.c "$work/sdk.o")
 		cc -o lsm src/*.c "${with[@]}" && cc -o client common/client.c "${with[@]}"
 	}
+}
+
+# Regrouping alone would leave the stored plan failing, so that edit also lengthens the timeout.
+pay() { # go | python
+	cp "$work/bank" .
+	arguments=(-dependency bank sh -c 'SIMRUN_NODE=bank ./bank serve & sleep 0.1; simrun setup-complete; "$@"' sh)
+	if [ "$1" = go ]; then
+		cp "$top/tests/search/edits/pay_test.go" .
+		arguments+=(./pay.test)
+		edit=([log]='pay_test.go s/^\t\trequest, _/\t\tprintln("sending", method)\n&/'
+			[rename]='pay_test.go s/"POST"/"PUT"/'
+			[work]='pay_test.go s/^\tcall("POST"/\tcall("GET", "\/")\n&/'
+			[timeout]='pay_test.go s/Timeout: 1/Timeout: 3/'
+			[long-timeout]='pay_test.go s/Timeout: 1/Timeout: 300/'
+			[regroup]='pay_test.go s/Timeout: 1/Timeout: 300/;s/^func TestCharge.*/func TestPayments(t *testing.T) { t.Run("charge", charge) }\nfunc charge(t *testing.T) {/'
+			[fix]='pay_test.go s|"/0"|"/7"|')
+		build() { CGO_ENABLED=0 go test -vet=off -c -o pay.test pay_test.go; }
+	else
+		cp "$top/tests/search/edits/test_pay.py" .
+		arguments+=(python3 -B -m unittest test_pay)
+		edit=([log]='test_pay.py s/^    while True:/    print("sending", method, flush=True)\n&/'
+			[rename]='test_pay.py s/"POST"/"PUT"/'
+			[work]='test_pay.py s/^        call("POST"/        call("GET", "\/")\n&/'
+			[timeout]='test_pay.py s/timeout=1/timeout=3/'
+			[long-timeout]='test_pay.py s/timeout=1/timeout=300/'
+			[regroup]='test_pay.py s/timeout=1/timeout=300/;s/class Payments/class Cards/;s/^        self.assert/        with self.subTest(card=1):\n    &/'
+			[fix]='test_pay.py s|"/0"|"/7"|')
+	fi
 }
 
 # Changes to a new checkout with the edit.
@@ -114,10 +147,13 @@ after_edit() { # EDIT
 }
 
 cc -c -D_GNU_SOURCE -o "$work/sdk.o" "$top/sdk/c/simrun.c"
-[ $# != 0 ] || set -- kvlog-{1,2,5,6,7,10} lock-{1,2,4} batch-1 shop sqlite bank lsm-{cached-manifest,interrupted-recovery}
+cc -O1 -o "$work/bank" "$top/tests/faults/answers/bank.c"
+[ $# != 0 ] || set -- kvlog-{1,2,5,6,7,10} lock-{1,2,4} batch-1 shop sqlite bank pay-{go,python} \
+	lsm-{cached-manifest,interrupted-recovery}
 for name; do
 	mkdir -p "$work/$name/found" && cd "$work/$name/found" || exit 1
 	build() { :; }
+	edit=()
 	"${name%%-*}" "${name#*-}"
 	build
 	exits 1 "$name is found" simrun hunt -j 1 -runs 2000 -until-fail "${arguments[@]}"
@@ -125,7 +161,7 @@ for name; do
 	[ -e pin.json ] || continue
 	jq -r '"# " + .faults[]' pin.json
 	rm -r .simrun
-	for kind in log PATH rename work timeout; do after_edit $kind; done
+	for kind in log PATH rename work timeout long-timeout ${edit[regroup]+regroup}; do after_edit "$kind"; done
 	apply fix || not_ok "$name is fixed" 'the edit changes nothing, or does not build'
 	succeeds "$name passes after its fix" simrun retest -runs $runs pin.json
 	sed 's/^/# /' "$out_file"

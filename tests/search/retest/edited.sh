@@ -1,0 +1,92 @@
+#!/usr/bin/env bash
+# Edits that leave the bug to another kind of fault, or move its assertion into another test. Usage: edited.sh [soak]
+# shellcheck disable=SC2016 # the scripts are the guests'
+set -u
+# shellcheck source=tests/lib/command.sh
+. "$(dirname "$0")/../../lib/command.sh"
+out_file=$work/out
+json=$work/runs.json
+${CC:-gcc} -O1 -static -o bank "$top/tests/faults/answers/bank.c" || exit 1
+
+pin_find() { # NAME FILE HUNT_ARGUMENT...
+	exits 1 "$1" simrun hunt -j 1 -seed 1 -runs 60 -until-fail "${@:3}"
+	capture simrun pin -f "$(sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1)" "$2"
+}
+
+# ---- messages ----
+
+# The bank books a key other than 0 only once. A lost reply to PUT is another bug with the same symptom.
+# bash writes a request line by line, so it is two messages.
+cat >test.sh <<'END'
+. ./settings
+SIMRUN_NODE=bank ./bank serve &
+send() (exec 3<>/dev/tcp/127.0.0.1/8080 && printf '%s HTTP/1.1\r\n\r\n' "$1" >&3 && read -r -t $timeout -N 42 reply <&3 &&
+	[[ $reply = *200* ]] && echo "${reply##*=}")
+call() { until send "$1" 2>/dev/null; do sleep 1; done; }
+sleep 0.1; simrun setup-complete
+call "POST /$key" >/dev/null
+$other
+sleep 1
+[ "$(call 'GET /')" -le $expected ] || { eval "$fail"; exit 1; }
+END
+settings() { echo "timeout=1 key=0 other= expected=1 fail='simrun fail \"charged twice\"' $*" >settings; }
+settings
+pin_find 'a double charge' late.json -dependency bank bash test.sh
+says 'needs a late message' '"late-message:' late.json
+settings timeout=300
+answers 1 'a longer timeout leaves it to a lost reply' 'had 1 fault: .*the reply is lost' \
+	simrun retest -strict -runs 20 -until-fail late.json
+jq 'del(.bounds)' late.json >unbounded.json
+answers 1 'also for a pin without bounds' 'the reply is lost' simrun retest -runs 20 -until-fail unbounded.json
+jq '.bounds = {faults: {"late-message": true}}' late.json >narrow.json
+succeeds 'other faults stay within the bounds' simrun retest -runs 20 narrow.json
+
+settings timeout=300 key=7 expected=2 "other='call PUT'"
+answers 0 'the fix passes beside a bug at another message' 'other faults at the pinned message: ([0-9]{1,2}) of \1$' \
+	simrun retest -strict -runs 64 -j 1 -json "$json" late.json
+equal 'after these kinds' "$(jq -r '.plan[]' "$json" | cut -d : -f 1 | sort -u | grep -v reseed | xargs)" \
+	'crash error-reply late-message lost-message partial-message silence'
+if [ "${1-}" = soak ]; then
+	plans=$(jq -c .plan "$json")
+	capture simrun retest -runs 64 -j 3 -json "$json" late.json
+	equal 'the runs do not depend on -j' "$(jq -c .plan "$json")" "$plans"
+fi
+
+# ---- tests ----
+
+go_failure() { echo "fail='echo \"--- FAIL: $1 (0.00s)\"; echo \"    pay_test.go:$2\"; echo FAIL'"; }
+settings "$(go_failure TestCharge '12: charged 2 times')"
+pin_find 'a failing test' test.json -dependency bank bash test.sh
+settings timeout=300 "$(go_failure TestCharge/by_card '15: charged 3 times')"
+answers 1 'its assertion counts in a subtest' 'in the same way' simrun retest -runs 20 -until-fail test.json
+settings timeout=300 "$(go_failure TestRefund '30: nothing is refunded')"
+answers 0 'another test is only listed' 'only listed' simrun retest -runs 20 test.json
+
+# ---- files ----
+
+cat >test.sh <<'END'
+echo old >settings; echo old >cache; sync
+SIMRUN_NODE=app sh -c '[ -e started ] || { : >started; sync; . ./save.sh; sleep 2; }'
+grep -qxE 'old|new' settings && grep -qxE 'old|new' cache || simrun fail 'a file is empty'
+END
+echo 'echo new >settings' >save.sh
+pin_find 'a file is rewritten in place' hunted.json sh test.sh
+equal 'the bounds of a default hunt' "$(jq .bounds.all_kinds hunted.json)" true
+jq '.faults = ["crash:node=app,call=write,path=settings,before"] | del(.causes)' hunted.json >crash.json
+answers 1 'a crash shows it' 'the stored plan' simrun retest -runs 1 crash.json
+echo 'echo new >settings.tmp; mv settings.tmp settings' >save.sh
+answers 1 'a rename leaves it to a power loss' 'had 1 fault: .*loses power' simrun retest -runs 40 -until-fail crash.json
+jq '.bounds.all_kinds = false' crash.json >narrow.json
+succeeds 'unless the bounds have none' simrun retest -runs 24 narrow.json
+echo 'echo new >settings.tmp; sync; mv settings.tmp settings; sync; echo new >cache.tmp; mv cache.tmp cache' >save.sh
+answers 0 'the fix passes beside a bug at another file' 'at the pinned file: all ' simrun retest -runs 48 crash.json
+
+echo 'SIMRUN_NODE=app sh -c "sleep 1; . ./save.sh; sleep 1" || simrun fail "nothing is saved"' >test.sh
+echo 'sleep 1; echo new >>settings || exit' >save.sh
+exits 1 'an error at a file' simrun -faults disk-error,disk-full -fault disk-error:node=app,call=write,path=settings sh test.sh
+capture simrun pin seed-1 error.json
+jq '.faults = ["disk-error:node=app,call=write,path=settings"]' error.json >named.json
+capture simrun retest -runs 20 -json "$json" named.json
+equal 'another named kind gets that file' \
+	"$(jq -r '.plan[]' "$json" | grep ^disk-full | grep -o 'path=[^,]*' | sort -u)" path=settings
+done_testing
