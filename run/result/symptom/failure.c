@@ -180,16 +180,6 @@ static bool same_member(const struct failure *a, const struct failure *b, const 
 	return !strcmp(json_text_at(a->symptom, name), json_text_at(b->symptom, name));
 }
 
-static bool same_template(const char *a, const char *b)
-{
-	char *x = template_of(a), *y = template_of(b);
-	const bool same = *x && !strcmp(x, y);
-
-	free(x);
-	free(y);
-	return same;
-}
-
 /* Scripts report many causes with one exit status, so their last line tells failures apart. */
 static bool same_verdict(const struct failure *a, const struct failure *b)
 {
@@ -321,7 +311,7 @@ bool failure_same_assertion(const struct failure *earlier, const struct failure 
 
 	if (earlier->stored)
 		return !*text || !later->symptom || fails_at_same_line(text, later->symptom) ||
-		       same_template(text, json_text_at(later->symptom, "text"));
+		       symptom_same_template(text, json_text_at(later->symptom, "text"));
 	return json_object_get(earlier->symptom, "location") ? same_member(earlier, later, "location")
 							     : !strcmp(earlier->text, later->text);
 }

@@ -57,6 +57,11 @@ bool failure_same_symptom(const struct failure *earlier, const struct failure *l
  * that. It is no proof, so it may fail a retest, but must not make a failure known.
  */
 bool failure_has_last_line_of(const struct failure *stored, const struct failure *later);
+/*
+ * Whether `later` is the stored assertion in a test or function with another name, as after the test has become a
+ * subtest. That is no proof either.
+ */
+bool failure_is_regrouped(const struct failure *stored, const struct failure *later);
 /* For two failures of one test. True if `earlier` is stored without an assertion. */
 bool failure_same_assertion(const struct failure *earlier, const struct failure *later);
 /* Whether any failure of the run has the same symptom, whatever its cause. */

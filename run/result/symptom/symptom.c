@@ -162,6 +162,19 @@ void symptom_add_template(struct buf *out, const char *line)
 	buf_clear(&seen);
 }
 
+bool symptom_same_template(const char *a, const char *b)
+{
+	struct buf x = {0}, y = {0};
+	bool same;
+
+	symptom_add_template(&x, a);
+	symptom_add_template(&y, b);
+	same = x.len && x.len == y.len && !memcmp(x.data, y.data, x.len);
+	buf_clear(&x);
+	buf_clear(&y);
+	return same;
+}
+
 /* A test's message holds the values of one run. Its name identifies it, and its location tells assertions apart. */
 static void add_key(const struct symptom *s, const char *const *replicas, struct buf *out)
 {

@@ -52,6 +52,8 @@ void symptom_quote(struct symptom *s, const char *line);
 void symptom_text(const struct symptom *s, struct buf *out);
 /* Appends a blank and each word of the line's template once, so that lists of different lengths are alike. */
 void symptom_add_template(struct buf *out, const char *line);
+/* Whether two lines have the same such words, and have any. */
+bool symptom_same_template(const char *a, const char *b);
 /*
  * An element of "symptoms" in result.json. Its key is what all runs with this symptom have in common, also after the
  * program's source has been edited: it has no addresses, identifiers, counts, temporary names or line numbers.

@@ -403,6 +403,61 @@ static void stored_failures_survive_edits(void **state)
 	free(cwd);
 }
 
+/* Without a test, it is an assertion in the function. */
+static json_t *assertion(const char *test, const char *message, const char *function, unsigned line)
+{
+	struct symptom s = {.source = *test ? SYMPTOM_TEST : SYMPTOM_CRASH, .file = "pay.x", .line = line};
+
+	SYMPTOM_SET(s.test, test);
+	SYMPTOM_SET(s.message, message);
+	SYMPTOM_SET(s.function, function);
+	return symptom_json(&s, NULL);
+}
+
+static void regrouped_assertions(void **state)
+{
+	static const struct {
+		const char *then, *then_message, *now, *now_message;
+		unsigned now_line; /* it was 10 */
+		bool same;
+	} rows[] = {
+		{"TestCharge", "got 2, want 1", "TestCharge/by_card", "got 3, want 1", 14, true},
+		{"TestCharge/by_card", "got 2, want 1", "TestCharge", "got 3, want 1", 14, true},
+		{"TestChargeOnce", "got 2, want 1", "TestPay/charge_once", "got 3, want 1", 14, true},
+		{"TestChargeOnce", "got 2, want 1", "TestCharge/once", "got 3, want 1", 14, true},
+		{"test_pay.py::test_charge", "assert 2 == 1", "test_all.py::Pay::test_charge", "assert 3 == 1", 14,
+		 true},
+		{"test_charge", "assert 2 == 1", "test_charge[a.b]", "assert 3 == 1", 14, true},
+		{"charges once", "got 2", "payments › charges once", "got 3", 14, true},
+		{"PayTest.charges()", "expected <1>", "PayTest$Card.charges()", "expected <1>", 14, true},
+		{"TestCharge", "apple is lost", "TestCharge/a", "pear is lost", 10, true},
+		{"TestCharge", "charged 2 times (f(x))", "TestOrders/paid", "charged 2 times (f(x))", 14, true},
+		{"TestCharge", "", "TestCharge/a", "", 14, true},
+		{"TestCharge", "got 2, want 1", "TestCharge/a", "no answer", 14, false},
+		{"TestCharge", "got 2, want 1", "TestChargeRefund", "got 0, want 5", 14, false},
+		{"TestPay/charge", "got 2, want 1", "TestPay/refund", "got 0, want 5", 10, false},
+		{"test_charge", "AssertionError", "test_refund", "AssertionError", 14, false},
+		{"Test", "got 2", "TestRefund", "got 0", 14, false},
+		{"TestCharge", "", "TestRefund", "", 14, false},
+		{"", "Assertion `n == 1' failed", "", "Assertion `n == 1' failed", 14, true},
+		{"", "AssertionError: charged 2 times", "", "AssertionError: charged 3 times", 14, true},
+		{"", "Assertion `n == 1' failed", "", "Assertion `total > n' failed", 14, false},
+		{"", "AssertionError", "", "AssertionError", 14, false},
+		{"", "SIGSEGV", "", "SIGSEGV", 14, false},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+		struct failure then = {.symptom = assertion(rows[i].then, rows[i].then_message, "main", 10)};
+		struct failure now = {.symptom =
+					      assertion(rows[i].now, rows[i].now_message, "check", rows[i].now_line)};
+
+		if (failure_is_regrouped(&then, &now) != rows[i].same)
+			fail_msg("row %zu: %s", i, failure_key(&now));
+		failure_clear(&then);
+		failure_clear(&now);
+	}
+}
+
 static void traces_that_programs_print(void **state)
 {
 	static const char *const cases[][2] = {
@@ -444,6 +499,7 @@ int main(void)
 		cmocka_unit_test(quoted_values_do_not_split_a_failure),
 		cmocka_unit_test(stored_failures_still_match),
 		cmocka_unit_test(stored_failures_survive_edits),
+		cmocka_unit_test(regrouped_assertions),
 		cmocka_unit_test(traces_that_programs_print),
 	};
 

@@ -1,0 +1,128 @@
+/* Recognises a stored assertion after an edit has moved it into another test or function. */
+#include "run/result/symptom/failure.h"
+
+#include "base/mem.h"
+#include "run/result/symptom/printed.h"
+#include "run/result/symptom/symptom.h"
+#include "base/parse/prefix.h"
+#include "base/parse/json_get.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Between a test's name and that of its group. Some runners have only a blank there. */
+#define SEPARATORS "/:.#>"
+
+/* ---- names ---- */
+
+/* Each part of the name in lower case, without "test" and punctuation, and followed by a slash. */
+static char *parts_of(const char *name)
+{
+	struct buf parts = {0};
+
+	buf_adds(&parts, "");
+	while (*name) {
+		const char *end = name + strcspn(name, SEPARATORS " [(");
+
+		for (name += strncasecmp(name, "test", strlen("test")) ? 0 : strlen("test"); name < end; name++)
+			if (isalnum((unsigned char)*name))
+				buf_addc(&parts, (char)tolower((unsigned char)*name));
+		buf_addc(&parts, '/');
+		name += *name != 0;
+	}
+	return parts.data;
+}
+
+/* Whether `parts` begins with whole parts that spell the same as all those of `wanted`. */
+static bool spells(const char *parts, const char *wanted)
+{
+	bool any = false;
+
+	for (; *(wanted += strspn(wanted, "/")); any = true) {
+		parts += strspn(parts, "/");
+		if (*parts++ != *wanted++)
+			return false;
+	}
+	return any && *parts == '/';
+}
+
+/* Whether `whole` has this name of a test without its groups and parameters, as Pay/charge_once has TestChargeOnce. */
+static bool is_named_in(const char *name, const char *whole)
+{
+	const char *start = name, *end = name + strcspn(name, "[(");
+	char *own, *wanted, *parts = parts_of(whole);
+	bool is_named = false;
+
+	for (const char *at = name; at + 1 < end; at++)
+		if (strchr(SEPARATORS, *at))
+			start = at + 1;
+	own = xstrndup(start, (size_t)(end - start));
+	wanted = parts_of(own);
+	for (const char *at = parts; *at; at = strchr(at, '/') + 1)
+		is_named |= spells(at, wanted);
+	free(own);
+	free(wanted);
+	free(parts);
+	return is_named;
+}
+
+/* ---- assertions ---- */
+
+struct assertion {
+	char *message;
+	const char *location; /* in parentheses; may be empty */
+};
+
+/* The reverse of symptom_text(). */
+static struct assertion assertion_of(const char *text, const char *test)
+{
+	const char *rest = text_after(text, test) ?: "", *message = text_after(rest, ": "), *open = strrchr(rest, '(');
+	const bool is_located = open && text_matches(open, "^\\([^()]+\\.[[:alpha:]]+(:[0-9]+)?\\)$", NULL);
+
+	if (!message)
+		return (struct assertion){xstrdup(""), is_located ? open : ""};
+	if (!is_located || open == message)
+		return (struct assertion){xstrdup(message), ""};
+	return (struct assertion){xstrndup(message, (size_t)(open - message) - 1), open};
+}
+
+/*
+ * Many tests have the message "AssertionError", or "assert 1 == 2" with other values. So unless one name has the other
+ * in it, the message must have three words, and keep its values.
+ */
+static bool is_regrouped_test(const char *test, const char *text, const json_t *symptom)
+{
+	const char *other = json_text_at(symptom, "test");
+	const struct assertion then = assertion_of(text, test);
+	const struct assertion now = assertion_of(json_text_at(symptom, "text"), other);
+	bool same;
+
+	if (is_named_in(test, other) || is_named_in(other, test))
+		same = !*then.message || symptom_same_template(then.message, now.message) ||
+		       (*then.location && !strcmp(then.location, now.location));
+	else
+		same = strchr(then.message, ' ') != strrchr(then.message, ' ') && !strcmp(then.message, now.message);
+	free(then.message);
+	free(now.message);
+	return same;
+}
+
+/* Without a test runner, the key of an assertion ends with its function. A bare AssertionError does not count. */
+static bool is_in_other_function(const char *stored, const char *key)
+{
+	static const char assertion[] = "^(crash: .*[Aa]ssert[^ ]* .+) in [^ ]+$";
+	struct captures then, now;
+
+	return text_matches(stored, assertion, &then) && text_matches(key, assertion, &now) &&
+	       !strcmp(then.group[1], now.group[1]);
+}
+
+bool failure_is_regrouped(const struct failure *stored, const struct failure *later)
+{
+	const char *test = text_after(failure_key(stored), "test: ");
+
+	if (test && *json_text_at(later->symptom, "test"))
+		return is_regrouped_test(test, json_text_at(stored->symptom, "text"), later->symptom);
+	return is_in_other_function(failure_key(stored), failure_key(later));
+}
