@@ -96,7 +96,9 @@ lsm() {
 # Regrouping alone would leave the stored plan failing, so that edit also lengthens the timeout.
 pay() { # go | python
 	cp "$work/bank" .
-	arguments=(-dependency bank sh -c 'SIMRUN_NODE=bank ./bank serve & sleep 0.1; simrun setup-complete; "$@"' sh)
+	# The bank cannot restart.
+	arguments=(-dependency bank -faults '-crash,-stop'
+		sh -c 'SIMRUN_NODE=bank ./bank serve & sleep 0.1; simrun setup-complete; "$@"' sh)
 	if [ "$1" = go ]; then
 		cp "$top/tests/search/edits/pay_test.go" .
 		arguments+=(./pay.test)
