@@ -343,7 +343,7 @@ static void add_finds(const struct summary_page *p, struct buf *b)
 		unfolded += !summary_folds(s, &s->finds[i]);
 	if (s->nfinds)
 		buf_adds(b, "<h2>Finds</h2>\n");
-	if (s->nfinds > 1)
+	if (s->nfinds > 1 && s->kind != SUMMARY_SWEEP)
 		add_list(b, s, folded.data);
 	for (enum find_status status = 0; status < FIND_STATUSES; status++)
 		for (size_t i = 0; i < s->nfinds; i++) {

@@ -189,9 +189,10 @@ def hunts(b):
     open_moved(b, "hunt", "FAILED")
     lines = [f"shop_test.go:{line}" for line in (31, 58, 74)]
     check("each find has its source line", sorted(texts(b, "h3 mark")), lines)
-    check("and is shown once", [text(b, "body").count(heading) for heading in texts(b, ".find h3")], [1, 1, 1])
+    check("the page begins with a list of them", texts(b, "nav a"), texts(b, ".find h3"))
+    check("and shows each once more", [text(b, "body").count(heading) for heading in texts(b, ".find h3")], [2, 2, 2])
     check("with its cause", ["db crashes" in find for find in texts(b, ".find.new")], [True] * 3)
-    check("and its commands", texts(b, "#find-3 dt"), ["reproduce", "debug", "open"])
+    check("and its commands", texts(b, "#find-3 dt"), ["reproduce", "debug", "keep", "open"])
     check("the terminal's path of the page is left out", "report.html" in text(b, "#find-3"), False)
     directory = text(b, "#find-3 code").split()[-1]
     b.navigate(lambda: b.press("#find-3 .links a"))
