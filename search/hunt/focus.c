@@ -5,6 +5,7 @@
 #include "search/hunt/find_sites.h"
 #include "search/hunt/messages/classes.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static bool is_needed(const struct plan_entry *entry)
@@ -163,9 +164,18 @@ bool focus_is_on_files(const struct hunt_focus *focus)
 	return has_file;
 }
 
+/* It names no message, so all those of its links stand in. */
+static bool is_at_links(const struct plan_entry *entry)
+{
+	const struct fault_spec *fault = &entry->spec;
+
+	return is_needed(entry) && fault->kind->group == FAULT_NETWORK && fault->trigger.type != TRIGGER_DATA;
+}
+
 bool focus_other_faults(const struct hunt_focus *focus, struct fault_config *faults)
 {
-	bool has_other = false;
+	const bool has_site = focus_is_on_messages(focus) || focus_is_on_files(focus);
+	bool has_other = false, has_links = false;
 
 	plan_clear(&faults->plan);
 	plan_copy_scope(&faults->plan, focus->find.plan);
@@ -175,10 +185,17 @@ bool focus_other_faults(const struct hunt_focus *focus, struct fault_config *fau
 
 		set->on &= !is_needed(entry);
 		set->off |= is_needed(entry);
+		has_links |= is_at_links(entry);
 	}
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
+		/* A crash at any message of a link would mostly reach other bugs. */
+		if (!has_site && fault_kinds[kind].group != FAULT_NETWORK) {
+			faults->kind[kind].on = false;
+			faults->kind[kind].off = true;
+		}
 		has_other |= profile_kind_weight(faults, kind) > 0;
-	return has_other && (focus_is_on_messages(focus) || focus_is_on_files(focus));
+	}
+	return has_other && (has_site || has_links);
 }
 
 /* A name that is no node's, such as an address, excludes no message. */
@@ -242,6 +259,35 @@ static void pin_class(struct message_class *cls, const struct sent_message *hit,
 	}
 }
 
+/* A setting such as from= that is absent, or in which no name is a node's, excludes none. */
+static bool may_list_node(const struct fault_spec *fault, const char *key, const struct profile *p, unsigned node)
+{
+	const char *list = fault_kind_has(fault->kind, key) ? fault_spec_text(fault, key) : NULL;
+	char *names = xstrdup(list ? list : ""), *rest = NULL;
+	uint64_t nodes = 0;
+
+	for (const char *name = strtok_r(names, "+", &rest); name; name = strtok_r(NULL, "+", &rest))
+		nodes |= profile_node(p, name) < 0 ? 0 : with_replicas(p, name);
+	free(names);
+	return !nodes || (nodes >> node & 1);
+}
+
+static bool may_hit_link(const struct fault_spec *fault, const struct profile *p, unsigned from, unsigned to)
+{
+	return may_list_node(fault, "from", p, from) && may_list_node(fault, "to", p, to) &&
+	       may_list_node(fault, "nodes", p, from);
+}
+
+static void pin_links(const struct fault_spec *fault, const struct profile *p, struct message_classes *classes)
+{
+	for (struct message_class *cls = classes->v; cls < classes->v + classes->n; cls++) {
+		const struct message_place *m = &cls->messages[0]->place;
+
+		if (!cls->pinned && (may_hit_link(fault, p, m->from, m->to) || may_hit_link(fault, p, m->to, m->from)))
+			cls->pinned = cls->messages[0];
+	}
+}
+
 void focus_pin_classes(const struct hunt_focus *focus, const struct profile *p, struct message_classes *classes)
 {
 	ENSURE(!classes->n || classes->nconversations == 1);
@@ -252,6 +298,8 @@ void focus_pin_classes(const struct hunt_focus *focus, const struct profile *p, 
 
 		for (size_t i = 0; hit && i < classes->n; i++)
 			pin_class(&classes->v[i], hit, span);
+		if (log && is_at_links(entry))
+			pin_links(&entry->spec, p, classes);
 	}
 }
 

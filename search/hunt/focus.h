@@ -33,7 +33,8 @@ bool focus_is_on_messages(const struct hunt_focus *focus);
 bool focus_other_faults(const struct hunt_focus *focus, struct fault_config *faults);
 /* Whether the find has a file with crash states that its own kinds do not give. */
 bool focus_is_on_files(const struct hunt_focus *focus);
-/* Sets `pinned` in the first run's classes of the find's message, and of the rest of its request and reply. */
+/* Sets `pinned` in the first run's classes of the find's message, of the rest of that request and reply, and of its
+ * links. */
 void focus_pin_classes(const struct hunt_focus *focus, const struct profile *p, struct message_classes *classes);
 /* Whether a fault of the find names this file of the node. `path` may be a pattern, or empty. */
 bool focus_has_file(const struct hunt_focus *focus, const struct profile *p, unsigned node, const char *path);

@@ -38,6 +38,8 @@ answers 1 'a longer timeout leaves it to a lost reply' 'had 1 fault: .*the reply
 	simrun retest -strict -runs 20 -until-fail late.json
 jq 'del(.bounds)' late.json >unbounded.json
 answers 1 'also for a pin without bounds' 'the reply is lost' simrun retest -runs 20 -until-fail unbounded.json
+jq '.faults = ["clog:nodes=bank,at=0s,for=2s"]' late.json >link.json
+answers 1 'and for a fault of the whole link' 'in the same way' simrun retest -runs 40 -until-fail link.json
 jq '.bounds = {faults: {"late-message": true}}' late.json >narrow.json
 succeeds 'other faults stay within the bounds' simrun retest -runs 20 narrow.json
 
