@@ -230,7 +230,7 @@ static void help(void)
 	       "usage: simrun check [options] [-history] FILE\n"
 	       "Exit status: 0 the history passes, 1 it fails, 2 unknown (a budget was exhausted),\n"
 	       "125 the history cannot be read, 129 bad command line.\n\n");
-	help_options(options, "check", "history model order consistency initial timeout j json timeline v q");
+	help_options(options, "check", "history model consistency v");
 	if (!help_is_full()) {
 		printf("It also lists the models and the consistency levels.\n");
 		return;

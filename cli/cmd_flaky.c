@@ -85,7 +85,7 @@ static void print_help(const struct option *table)
 	       "The status is 1 if a test is flaky or always fails. It is 2 if none is, but some could\n"
 	       "not run or were not reached.\n"
 	       "\n");
-	help_options(table, "flaky", "list fail-on failed runs corpus known c compose shard j for env json junit html");
+	help_options(table, "flaky", "list fail-on compose for env junit");
 }
 
 /* Returns the adapter, or NULL with *e. */

@@ -3,6 +3,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "cli/cmd.h"
+#include "cli/help/help.h"
 #include "cli/run_options.h"
 #include "engine/pack/folder.h"
 #include "run/exit_codes.h"
@@ -62,8 +63,8 @@ int folder_command(const struct folder_command *cmd, struct run_options *o, int 
 	o->cfg.trace = TRACE_OFF; /* as its option says, or none */
 	rc = parse(table, o, argc, argv, &word, &e);
 	if (rc == OPTIONS_HELP) {
-		printf("%s\noptions:\n", cmd->help);
-		options_help(table, stdout);
+		printf("%s\n", cmd->help);
+		help_options(table, argv[0], cmd->main_options);
 	} else if (rc < 0) {
 		status = usage_error(&e);
 	} else {

@@ -8,6 +8,7 @@ struct folder_command {
 	unsigned flag;            /* FOR_REPLAY, for example */
 	const struct option *own; /* for run_option_table() */
 	const char *help;         /* up to the options */
+	const char *main_options; /* those that -h shows */
 	int (*run)(const char *word, struct run_options *o); /* word: seed-N or a path. The exit status */
 };
 

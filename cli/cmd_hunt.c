@@ -110,8 +110,8 @@ static void print_help(const struct option *table)
 	       "  simrun hunt ./cluster.sh\n"
 	       "  simrun hunt -for 1h -corpus .simrun/corpus -- ./test\n"
 	       "\n");
-	help_options(table, "hunt",
-		     "runs corpus known c compose seed j until-fail for strict faults dependency env json junit html");
+	/* Released versions of the GitHub Action look for -strict here. */
+	help_options(table, "hunt", "c until-fail for strict faults dependency env");
 }
 
 void hunt_options_init(struct hunt_options *o)

@@ -19,7 +19,7 @@ static void help(void)
 	       "\n"
 	       "  simrun mutate -seeds 1-100 -j 2 -disk posix -faults power ./cluster.sh\n"
 	       "\n");
-	help_options(table, "mutate", "c seeds j for faults disk env timeout json q");
+	help_options(table, "mutate", "c seeds j faults disk");
 	free(table);
 }
 

@@ -89,6 +89,7 @@ int cmd_replay(int argc, char **argv)
 		.flag = FOR_REPLAY,
 		.own = own_options,
 		.run = replay,
+		.main_options = "until messages gdb exec v",
 		.help = "usage: simrun replay [OPTIONS] [RUN]\n"
 			"\n"
 			"Replays a run directory and compares the result with the recording. RUN is a name in .simrun, such as\n"

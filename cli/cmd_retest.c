@@ -3,6 +3,7 @@
 #include "cli/cmd.h"
 #include "cli/cmd_folder.h"
 #include "search/retest/retest.h"
+#include "cli/help/help.h"
 #include "cli/run_options.h"
 
 #include <stdlib.h>
@@ -56,9 +57,8 @@ int cmd_retest(int argc, char **argv)
 		       "\n"
 		       "  simrun retest seed-17.shrunk\n"
 		       "  simrun retest -j 2 -junit retest.xml tests/*.pin.json\n"
-		       "\n"
-		       "options:\n");
-		options_help(options, stdout);
+		       "\n");
+		help_options(options, "retest", "runs j until-fail for junit");
 	} else if (rc < 0) {
 		status = usage_error(&e);
 	} else {

@@ -32,7 +32,7 @@ static void run_help(void)
 	       "  simrun -seed 7 ./cluster.sh\n"
 	       "  simrun -seeds 1-500 -j 2 -faults crash,partition ./cluster.sh\n"
 	       "\n");
-	help_options(table, "run", "c seed seeds j until-fail for check faults fault switch env timeout json v q");
+	help_options(table, "run", "c seed seeds j faults fault env v");
 	free(table);
 }
 

@@ -17,6 +17,7 @@ int cmd_shrink(int argc, char **argv)
 		.flag = FOR_SHRINK,
 		.own = own,
 		.run = shrink_command,
+		.main_options = "runs j for",
 		.help = "usage: simrun shrink [OPTIONS] [RUN]\n"
 			"\n"
 			"Removes, merges, shortens and moves the faults of a recorded run for as long as it fails in the same way.\n"

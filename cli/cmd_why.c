@@ -51,6 +51,7 @@ int cmd_why(int argc, char **argv)
 		.flag = FOR_WHY,
 		.own = own,
 		.run = why_folder,
+		.main_options = "samples moments from j",
 		.help = "usage: simrun why [OPTIONS] [RUN]\n"
 			"\n"
 			"Finds the moment at which a failure became inevitable. It continues the run from successive moments with\n"

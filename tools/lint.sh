@@ -126,12 +126,12 @@ if [ -x "$simrun" ]; then
 	clean 'manual: the options of start are those of -h' \
 		"$(diff <("$simrun" start -h | help_options) <(manual_options Start))"
 	clean 'manual: the options of workload are those of -h' \
-		"$(diff <("$simrun" workload -h | help_options) <(manual_options Workload))"
+		"$(diff <("$simrun" help workload | help_options) <(manual_options Workload))"
 	clean 'manual: the options of check are those of -h' \
 		"$(diff <("$simrun" help check | help_options) <(manual_options Check))"
 	# replay names those of run that it takes.
 	clean 'manual: replay takes the options of -h' \
-		"$(diff <("$simrun" replay -h | help_options | cut -d' ' -f1) \
+		"$(diff <("$simrun" help replay | help_options | cut -d' ' -f1) \
 			<(awk '/^\.S[sh] / { on = ($0 == ".Ss Replay") } on && /^\.Fl / { print $2 } on && /^\.It Fl / { print $3 }' docs/simrun.1 | sort))"
 	clean 'manual: every command is in the synopsis' \
 		"$("$simrun" help all | sed -n '/^commands/,/^$/s/^  \([a-z]*\) .*/\1/p' |

@@ -52,10 +52,15 @@ bool help_is_full(void)
 
 void help_options(const struct option *table, const char *command, const char *main)
 {
+	help_options_to(stdout, table, command, main);
+}
+
+void help_options_to(FILE *out, const struct option *table, const char *command, const char *main)
+{
 	enum option_group group = GROUP_OWN;
 	unsigned left_out = 0;
 
-	puts("options:");
+	fputs("options:\n", out);
 	for (const struct option *o = table; o->name; o++) {
 		if (o->flags & OPTION_HIDDEN)
 			continue;
@@ -63,12 +68,12 @@ void help_options(const struct option *table, const char *command, const char *m
 			left_out++;
 			continue;
 		}
-		if (o->group != group)
-			printf("%s %s:\n", full ? "\n" : "", groups[group = o->group].title);
-		option_help(o, stdout);
+		if (full && o->group != group)
+			fprintf(out, "\n %s:\n", groups[group = o->group].title);
+		option_help(o, out);
 	}
 	if (left_out)
-		printf("\nsimrun help %s lists %u more options.\n", command, left_out);
+		fprintf(out, "\nsimrun help %s lists %u more options.\n", command, left_out);
 }
 
 static void print_usage(void)

@@ -1,6 +1,7 @@
 /* simrun workload NAME [OPTIONS] [-- CLIENT [ARGS]]: the command line. The executors of run/tool.h do the work. */
 #include "cli/cmd.h"
 
+#include "cli/help/help.h"
 #include "cli/script/tool_commands.h"
 #include "run/host_files/program_search.h"
 #include "run/workload/kind.h"
@@ -62,8 +63,8 @@ static void help(FILE *out)
 		for (const struct workload_model *model = (*kind)->models; model->name; model++)
 			fprintf(out, " %s%s", model->name, model[1].name ? "," : "\n");
 	}
-	fputs("\noptions:\n", out);
-	options_help(table, out);
+	fputc('\n', out);
+	help_options_to(out, table, "workload", "targets for read write");
 }
 
 int workload_command_step(struct tool *t, int argc, char **argv, struct err *e)

@@ -4,9 +4,10 @@
 . "$(dirname "$0")/../../lib/command.sh"
 
 too_long() { # ARGS...
-	local lines
+	local lines most=30
 	lines=$(simrun "$@" | wc -l)
-	((lines >= 3 && lines <= 45)) || echo "simrun $*: $lines lines"
+	[[ $1 != -h && $1 != help && $1 != check ]] || most=36 # they list the commands, and show a history
+	((lines >= 3 && lines <= most)) || echo "simrun $*: $lines lines"
 }
 
 answers 0 'help all lists the commands' '^  setup-complete ' simrun help all
@@ -16,6 +17,9 @@ exits 0 '-h' simrun -h
 clean '-h names every command' "$(for name in hunt "${names[@]}"; do grep -qw -- "$name" out || echo "$name"; done)"
 answers 0 'hunt -h says where the rest is' '^simrun help hunt lists [0-9]+ more options' simrun hunt -h
 says 'hunt -h has -dependency' '^  -dependency '
+says 'and -strict, for which the Action looks' '^  -strict '
+answers 0 'help replay has what -h leaves out' '^  -max-memory ' simrun help replay
+answers 0 'so has help workload' '^  -dequeue ' simrun help workload
 answers 0 'help hunt has the rest' '^  -feedback ' simrun help hunt
 says 'a hunt has ticks by default' 'wall clock instead; default: in some runs$'
 answers 0 'so has flaky' 'wall clock instead; default: in some runs$' simrun help flaky
