@@ -1,12 +1,17 @@
-/* simrun init [FILE]: writes a configuration to begin with, or the equivalent of a Compose file. */
+/* simrun init [FILE]: writes a test and a configuration to begin with, or the equivalent of a Compose file. */
 #include "cli/cmd.h"
 #include "adapters/compose/compose.h"
+#include "base/io.h"
 #include "run/exit_codes.h"
 #include "run/config/scenario.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
+
+extern const char starter_cluster[], starter_client[]; /* starter/files.embed.S */
 
 struct init_command {
 	bool manual;
@@ -74,12 +79,46 @@ static int write_configuration(const struct init_command *cmd, const char *path)
 	return status;
 }
 
+/* A file of that name stays as it is. Returns false after an error. */
+static bool write_script(const char *path, const char *text, const char *purpose)
+{
+	const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0777);
+	bool written;
+
+	if (fd < 0 && errno == EEXIST) {
+		printf("kept %s, which exists\n", path);
+		return true;
+	}
+	written = fd >= 0 && !write_fully(fd, text, strlen(text));
+	written = fd >= 0 && !close(fd) && written;
+	if (written)
+		printf("wrote %s, %s\n", path, purpose);
+	else
+		fprintf(stderr, "simrun: cannot write '%s': %s\n", path, strerror(errno));
+	if (!written && fd >= 0)
+		unlink(path);
+	return written;
+}
+
+/* The scripts do not use the configuration, so they are written even if that exists. */
+static int write_starter(const struct init_command *cmd)
+{
+	const int status = write_configuration(cmd, "simrun.json");
+
+	if (!write_script("cluster.sh", starter_cluster, "a test of a cluster that needs no configuration") ||
+	    !write_script("http_client.py", starter_client, "its client"))
+		return status ?: STATUS_HARNESS;
+	puts("next: put your servers into cluster.sh, then run: simrun hunt ./cluster.sh");
+	return status;
+}
+
 static void print_help(void)
 {
 	printf("usage: simrun init [-compose FILE [-images FILE]] [FILE | -manual]\n"
 	       "\n"
 	       "Writes a starter configuration to FILE (default simrun.json; - is standard output).\n"
-	       "Its comments describe the settings. To read the full reference:\n"
+	       "Without arguments it also writes the test cluster.sh and its client http_client.py,\n"
+	       "unless they exist. Their comments say what to edit. To read the full reference:\n"
 	       "\n"
 	       "  simrun init -manual | man -l -\n"
 	       "\n"
@@ -107,6 +146,8 @@ int cmd_init(int argc, char **argv)
 		status = usage_error(&e);
 	else if (cmd.manual)
 		scenario_manual(stdout);
+	else if (!cmd.file && !cmd.compose.files.n)
+		status = write_starter(&cmd);
 	else
 		status = write_configuration(&cmd, cmd.file ? cmd.file : "simrun.json");
 	strvec_clear(&cmd.compose.files);

@@ -3,10 +3,13 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/printable.h"
+#include "base/whole_file.h"
 #include "cli/cmd.h"
+#include "run/config/scenario.h"
 #include "run/host_files/program_search.h"
 #include "run/exit_codes.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -63,13 +66,32 @@ void note_runner_options(const struct run_options *o, char *const *argv)
 		note_late_option(o->cfg.argv, false);
 }
 
+/* simrun init writes that file beside a script that does not need it. */
+static bool is_unedited_starter(const char *path)
+{
+	struct buf file = {0};
+	char *starter = NULL;
+	size_t n = 0;
+	FILE *f = open_memstream(&starter, &n);
+	bool same;
+
+	ENSURE(f);
+	scenario_example(f);
+	fclose(f);
+	whole_file_read(AT_FDCWD, path, &file, n + 1);
+	same = file.len == n && !memcmp(file.data, starter, n);
+	buf_clear(&file);
+	free(starter);
+	return same;
+}
+
 static void note_unread_configuration(const char *program)
 {
 	const char *slash = strrchr(program, '/');
 	char *beside = xasprintf("%.*ssimrun.json", slash ? (int)(slash + 1 - program) : 0, program);
 	const char *path = !access(beside, F_OK) ? beside : "simrun.json";
 
-	if (!access(path, F_OK))
+	if (!access(path, F_OK) && !is_unedited_starter(path))
 		say(xasprintf("note: %s is not read without -c %s", path, path));
 	free(beside);
 }

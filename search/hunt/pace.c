@@ -174,7 +174,9 @@ void pace_describe_expenses(const struct pace *p, struct buf *out)
 		if (!add_share(p, x, out))
 			continue;
 		printable_add(out, x->name, strlen(x->name));
-		buf_addf(out, ", which starts up to %" PRIu64 " times in a run; let one process do those operations\n",
+		buf_addf(out,
+			 ", which starts up to %" PRIu64 " times in a run; let one process do those operations, "
+			 "like the client for HTTP that simrun init writes\n",
 			 x->count);
 	}
 }

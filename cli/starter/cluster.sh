@@ -1,0 +1,19 @@
+#!/bin/sh
+# A test of a cluster. Edit the two steps below, and then:
+#
+#   simrun -faults none -v ./cluster.sh    one run without faults, with every node's output
+#   simrun hunt ./cluster.sh               look for bugs for a minute
+#
+# Files and ports are private to each run, and simrun stops the servers when this script ends.
+
+# 1. Start your servers. SIMRUN_NODE makes each a node, which is a target for faults. After a crash, simrun runs
+# the node's command again, with the files that it left. Keep each server in the foreground, and do not wait for it.
+peers=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
+for i in 1 2 3; do
+	SIMRUN_NODE=n$i ./server -port "700$i" -dir "data$i" -peers "$peers" &
+done
+
+# 2. Give them work. The workload waits until every target answers, reads and writes keys for 5 s of virtual time,
+# and checks that the history is linearizable. "simrun workload -h" lists other workloads.
+# http_client.py turns each operation into a request; edit it to match your API.
+simrun workload register -targets "$peers" -for 5s -- ./http_client.py
