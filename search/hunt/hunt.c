@@ -14,6 +14,7 @@
 #include "search/hunt/triage.h"
 #include "run/observed.h"
 #include "run/result.h"
+#include "run/result/setup.h"
 #include "run/config/paths.h"
 #include "engine/trial/reproduce.h"
 #include "search/replay/add_conversation.h"
@@ -189,6 +190,11 @@ static void begin_search(struct hunt *h, const struct trial *t)
 	buf_clear(&line);
 }
 
+static bool may_depend_on_seed(const struct run_result *res)
+{
+	return verdict_status(res->cls) == STATUS_FAIL && !verdict_by_host(res) && !setup_cannot_work(res);
+}
+
 static void result(void *ctx, struct trial *t)
 {
 	struct hunt *h = ctx;
@@ -229,8 +235,7 @@ static void result(void *ctx, struct trial *t)
 	if (search_state(h->search) == SEARCH_BASELINE && !outcome_is_bad(&t->res) && !h->undecided.len)
 		folder_replay_command(&h->undecided, dir);
 	if (search_state(h->search) == SEARCH_BASELINE)
-		h->baseline =
-			verdict_status(t->res.cls) == STATUS_FAIL && !verdict_by_host(&t->res) ? xstrdup(dir) : NULL;
+		h->baseline = may_depend_on_seed(&t->res) ? xstrdup(dir) : NULL;
 	if (h->o->watcher && !h->o->watcher->run(h->o->watcher->ctx, t))
 		h->en.tally.enough = true;
 	free(dir);

@@ -8,6 +8,7 @@
 #include "run/behaviour.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/result.h"
+#include "run/result/setup.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -299,7 +300,8 @@ static void divide(struct search *s)
 /* The run without faults has ended. One that says nothing is repeated with another seed. */
 static bool accept_profile(struct search *s, const struct run_result *res)
 {
-	const bool retries = verdict_status(res->cls) == STATUS_UNKNOWN && s->trials < BASELINE_TRIES;
+	const bool retries =
+		verdict_status(res->cls) == STATUS_UNKNOWN && s->trials < BASELINE_TRIES && !setup_cannot_work(res);
 
 	s->state = res->cls == CLASS_PASS || retries ? SEARCH_READY : SEARCH_BASELINE;
 	if (retries)
