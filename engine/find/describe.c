@@ -174,6 +174,8 @@ void find_heading(const struct failure *f, bool as_stored, struct buf *out)
 	}
 	if (as_stored)
 		printable_add(out, f->text, strlen(f->text));
+	else if (*json_text_at(f->symptom, "heading"))
+		wording_add(WORDING_FAILURE, json_text_at(f->symptom, "heading"), out);
 	else /* the text of a checker's failure goes on with the verdict, which may be about another violation */
 		wording_add(WORDING_FAILURE,
 			    json_object_get(f->symptom, "example") ? json_text_at(f->symptom, "text") : f->text, out);

@@ -145,18 +145,20 @@ void position_describe(struct sim *s, struct buf *out)
 
 /* ---- a missed deadline ---- */
 
-enum interest { IS_LATE, WANTS_LOCK, IN_OWN_CODE, IN_OTHER_CODE, NO_INTEREST };
+/* Threads that wait for each other explain the idle ones, also those of the node that is late. */
+enum interest { LATE_FOR_LOCK, WANTS_LOCK, IS_LATE, IN_OWN_CODE, IN_OTHER_CODE, NO_INTEREST };
 
 static enum interest interest_of(struct sim *s, const struct blocked_thread *b, const char *late_node)
 {
 	const struct stack_frame *own = stack_first_own(&b->stack);
+	const bool is_late = !strcmp(sim_node_of(s, b->thread->proc)->name, late_node);
 
 	if (b->is_idle)
 		return NO_INTEREST;
-	if (!strcmp(sim_node_of(s, b->thread->proc)->name, late_node))
-		return IS_LATE;
 	if (deadlock_wants_lock(s, b))
-		return WANTS_LOCK;
+		return is_late ? LATE_FOR_LOCK : WANTS_LOCK;
+	if (is_late)
+		return IS_LATE;
 	return own && own->function ? IN_OWN_CODE : IN_OTHER_CODE;
 }
 
@@ -232,7 +234,7 @@ void position_each_wait(struct sim *s, const char *late_node,
 	struct blocked all;
 
 	blocked_collect(s, NULL, &all);
-	for (enum interest wanted = IS_LATE; wanted < NO_INTEREST; wanted++)
+	for (enum interest wanted = LATE_FOR_LOCK; wanted < NO_INTEREST; wanted++)
 		for (const struct blocked_thread *b = all.v; b < all.v + all.n; b++) {
 			const char *node = sim_node_of(s, b->thread->proc)->name;
 			const bool has_failed = wanted == IS_LATE && s->res->cls == CLASS_ASSERT;
@@ -241,7 +243,7 @@ void position_each_wait(struct sim *s, const char *late_node,
 			if (interest_of(s, b, late_node) != wanted ||
 			    (wanted == IN_OTHER_CODE && strvec_has(&nodes, node)))
 				continue;
-			if ((wanted != WANTS_LOCK && says_little(b, has_failed)) || !is_new_place(s, b, 1, &places))
+			if ((wanted > WANTS_LOCK && says_little(b, has_failed)) || !is_new_place(s, b, 1, &places))
 				continue;
 			blocked_wait(b, &text);
 			if (has_own_frame(b)) {

@@ -151,6 +151,7 @@ static void add_messages(const struct excerpt *x, bool is_excerpt, struct find_l
 	}
 }
 
+/* Threads that wait for locks come first, and a deadlock takes two. */
 static void add_waits(const struct excerpt *x, struct find_lines *out)
 {
 	for (size_t i = 0, shown = 0; i < x->n; i++) {
@@ -163,7 +164,7 @@ static void add_waits(const struct excerpt *x, struct find_lines *out)
 			find_lines_add(out, ROLE_TITLE, RANK_NEVER, "threads at the end:");
 		text = xasprintf("%.*s %.*s", NAME_WIDTH, json_text_at(event, "node"), WHOLE_WIDTH,
 				 json_text_at(event, "text"));
-		find_lines_add(out, ROLE_WAIT, shown++ ? RANK_CONTEXT : RANK_REACTION, text);
+		find_lines_add(out, ROLE_WAIT, shown++ < 2 ? RANK_REACTION : RANK_CONTEXT, text);
 		free(text);
 	}
 }

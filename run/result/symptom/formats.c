@@ -278,6 +278,60 @@ static bool matches_any(const char *line, const char *const *patterns, size_t n)
 	return false;
 }
 
+/* The last line of a runner, or of the tool that has started it. It is the same for every failure. */
+static const char *const closing_lines[] = {
+	"^(Ran all test suites|Time: +[0-9.]+ m?s)",                          /* Jest */
+	"^ +Duration +[0-9]",                                                 /* Vitest */
+	"^[^ ]+ duration_ms [0-9]",                                           /* node --test */
+	"^(FAIL(\t.*)?|exit status [0-9]+)$",                                 /* Go */
+	"^(=+ )?([0-9]+ (failed|passed|errors?)|no tests ran).* in [0-9.]+s", /* pytest */
+	"^FAILED \\(",                                                        /* unittest */
+	"^error: test failed",                                                /* Cargo */
+	"^(npm (ERR!|error) |make.*: \\*\\*\\* )",
+};
+
+/* Jest prints an error below the name of its test, and leaves out the word Error. */
+static bool read_jest_error(const struct printed *p, size_t at, struct symptom *out)
+{
+	struct captures name;
+
+	if (!text_matches(printed_at(p, at), "^  \u25cf (.+)", &name) || !strcmp(name.group[1], "Console") ||
+	    *printed_at(p, at + 1) || !*printed_at(p, at + 2))
+		return false;
+	SYMPTOM_SET(out->shown.message, name.group[1]);
+	symptom_show_more(out, ": ", printed_at(p, at + 2));
+	symptom_quote(out, printed_at(p, at));
+	symptom_quote(out, printed_at(p, at + 2));
+	for (size_t i = at + 4; i < at + 6 && text_matches(printed_at(p, i), "^    (Expected|Received)", NULL); i++) {
+		symptom_show_more(out, " ", printed_at(p, i));
+		symptom_quote(out, printed_at(p, i));
+	}
+	return true;
+}
+
+void formats_error_of_runner(const struct printed *p, struct symptom *out)
+{
+	size_t end = p->n;
+	struct captures m;
+
+	while (end && !*past_blanks(printed_at(p, end - 1)))
+		end--;
+	if (!end || !matches_any(printed_at(p, end - 1), closing_lines, ARRAY_LEN(closing_lines)))
+		return;
+	for (size_t at = end; at-- > 0;)
+		if (read_jest_error(p, at, out))
+			return;
+	for (size_t at = end; at-- > 0;)
+		if (text_matches(
+			    printed_at(p, at),
+			    "^(E| *Uncaught)? *(([A-Za-z_.]*(Error|Exception)( \\[[A-Z_]+\\])?|panic|fatal error): .+)",
+			    &m)) {
+			SYMPTOM_SET(out->shown.message, m.group[2]);
+			symptom_quote(out, printed_at(p, at));
+			return;
+		}
+}
+
 /* Without -v, a Go test binary prints only "PASS". It prints that after its warning too. */
 bool formats_no_test_ran(const struct printed *p)
 {

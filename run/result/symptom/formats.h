@@ -22,6 +22,8 @@ bool formats_report_at(const struct printed *p, size_t from, struct symptom *out
 bool formats_failing_test_at(const struct printed *p, size_t at, struct symptom *out);
 /* The failing tests, each once, in the order of the output. Returns their number. */
 size_t formats_failing_tests(const struct printed *p, struct symptom out[SYMPTOMS_MAX]);
+/* If the output ends with a test runner's summary, the symptom shows and quotes the last error before that. */
+void formats_error_of_runner(const struct printed *p, struct symptom *out);
 /* Whether a test runner's summary says that it skipped every test. */
 bool formats_all_skipped(const struct printed *p);
 /* Whether a test runner says that it had no test to run, and none says that it ran one. */

@@ -163,6 +163,17 @@ bool read_java_exception(const struct printed *p, size_t at, const struct captur
 
 #define PYTHON_FRAME "^[ |]+File \"(.*)\", line ([0-9]+), in (.*)"
 
+/* A stack without a frame of the program's own is shown with the innermost one of a package. */
+static void show_python_package(const struct printed *p, size_t from, size_t to, struct symptom *s)
+{
+	struct captures m;
+
+	for (size_t i = from; i < to; i++)
+		if (text_matches(printed_at(p, i), PYTHON_FRAME, &m) &&
+		    text_matches(m.group[1], "/(site|dist)-packages/", NULL))
+			symptom_show_frame(s, m.group[3], m.group[1], m.group[2]);
+}
+
 size_t read_python_trace(const struct printed *p, size_t at, struct symptom *s)
 {
 	size_t i = at + 1, frame = p->n;
@@ -186,6 +197,11 @@ size_t read_python_trace(const struct printed *p, size_t at, struct symptom *s)
 		symptom_quote(s, printed_at(p, frame + 1));
 	symptom_quote(s, printed_at(p, i));
 	SYMPTOM_SET(s->message, printed_at(p, i) + strspn(printed_at(p, i), " |"));
+	s->shown = (struct symptom_shown){0}; /* of an earlier exception of the chain */
+	if (!has_own)
+		show_python_package(p, at, i, s);
+	if (!strcmp(s->message, "AssertionError") && text_matches(printed_at(p, frame + 1), "^    .*assert", NULL))
+		symptom_show_more(s, ": ", printed_at(p, frame + 1));
 	return i;
 }
 
@@ -229,12 +245,46 @@ bool read_python_exception(const struct printed *p, size_t at, const struct capt
 
 /* ---- Node.js ---- */
 
-void read_node_frames(const struct printed *p, size_t from, size_t to, struct symptom *s)
+#define NODE_FRAME "^ +(at )?([^(]* \\()?([^ ()]+):([0-9]+):[0-9]+\\)?( \\{)?$"
+
+/* For a stack without a frame of the program's own. A line of node:assert would say nothing. */
+static void show_node_package(const struct printed *p, size_t from, size_t to, struct symptom *s)
 {
 	struct captures m;
 
 	for (size_t i = from; i < to; i++) {
-		if (!text_matches(printed_at(p, i), "^ +(at )?([^(]* \\()?([^ ()]+):([0-9]+):[0-9]+\\)?( \\{)?$", &m) ||
+		if (!text_matches(printed_at(p, i), NODE_FRAME, &m) || text_matches(m.group[3], "^node:", NULL))
+			continue;
+		m.group[2][strcspn(m.group[2], "(")] = 0;
+		symptom_show_frame(s, m.group[2], m.group[3], m.group[4]);
+		return;
+	}
+}
+
+/* The message of node:assert goes on with the expression, the values, or a difference whose lines have signs. */
+static void show_node_assertion(const struct printed *p, size_t message, struct symptom *s)
+{
+	const bool is_diff = text_matches(printed_at(p, message + 1), "^\\+ actual - expected", NULL);
+
+	if (!text_matches(s->message, "^AssertionError.*:$", NULL))
+		return;
+	for (size_t i = message + 1 + is_diff; i < MIN(message + MESSAGE_LINES, p->n); i++) {
+		const char *line = printed_at(p, i);
+
+		if (text_matches(line, "^    at ", NULL))
+			return;
+		if (*line && (!is_diff || strchr("+-", *line)))
+			symptom_show_more(s, " ", line);
+	}
+}
+
+void read_node_frames(const struct printed *p, size_t from, size_t to, struct symptom *s)
+{
+	struct captures m;
+
+	show_node_assertion(p, from, s);
+	for (size_t i = from; i < to; i++) {
+		if (!text_matches(printed_at(p, i), NODE_FRAME, &m) ||
 		    text_matches(m.group[3], "^node:|/node_modules/", NULL))
 			continue;
 		m.group[2][strcspn(m.group[2], "(")] = 0;
@@ -242,6 +292,7 @@ void read_node_frames(const struct printed *p, size_t from, size_t to, struct sy
 		symptom_quote(s, printed_at(p, i));
 		return;
 	}
+	show_node_package(p, from, to, s);
 }
 
 /* The report ends with the version. It begins with a location, the source line, and carets below the throw. */
@@ -262,6 +313,9 @@ bool read_node_exception(const struct printed *p, size_t at, const struct captur
 	SYMPTOM_SET(s->message, printed_at(p, message));
 	symptom_quote(s, printed_at(p, message));
 	read_node_frames(p, message, at, s);
+	if (text_matches(m.group[1], "^node:", NULL) && !s->shown.has_frame &&
+	    printed_find(p, message, at, "^ +at (.* \\()?(file:)?/", NULL) == p->n)
+		symptom_show_frame(s, "", "", ""); /* every frame is the runtime's */
 	return true;
 }
 

@@ -51,6 +51,25 @@ void symptom_set_frame(struct symptom *s, const char *function, const char *path
 	s->line = (unsigned)strtoul(line, NULL, 10);
 }
 
+void symptom_show_frame(struct symptom *s, const char *function, const char *path, const char *line)
+{
+	const char *slash = strrchr(path, '/');
+
+	s->shown.has_frame = true;
+	SYMPTOM_SET(s->shown.function, function);
+	SYMPTOM_SET(s->shown.file, slash ? slash + 1 : path);
+	s->shown.line = (unsigned)strtoul(line, NULL, 10);
+}
+
+void symptom_show_more(struct symptom *s, const char *separator, const char *text)
+{
+	char *longer =
+		xasprintf("%s%s%s", *s->shown.message ? s->shown.message : s->message, separator, past_blanks(text));
+
+	SYMPTOM_SET(s->shown.message, longer);
+	free(longer);
+}
+
 void symptom_quote(struct symptom *s, const char *line)
 {
 	const size_t used = strlen(s->lines), room = sizeof s->lines / SYMPTOM_LINES;
@@ -207,6 +226,20 @@ static void move_text(json_t *j, const char *name, struct buf *text)
 	buf_clear(text);
 }
 
+static void add_heading(const struct symptom *s, struct buf *out)
+{
+	struct symptom copy = *s;
+
+	if (*s->shown.message)
+		SYMPTOM_SET(copy.message, s->shown.message);
+	if (s->shown.has_frame) {
+		SYMPTOM_SET(copy.function, s->shown.function);
+		SYMPTOM_SET(copy.file, s->shown.file);
+		copy.line = s->shown.line;
+	}
+	symptom_text(&copy, out);
+}
+
 json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 {
 	json_t *j = json_object(), *lines = json_array();
@@ -215,6 +248,9 @@ json_t *symptom_json(const struct symptom *s, const char *const *replicas)
 	set_text(j, "source", source_names[s->source]);
 	symptom_text(s, &text);
 	move_text(j, "text", &text);
+	if (*s->shown.message || s->shown.has_frame)
+		add_heading(s, &text);
+	move_text(j, "heading", &text);
 	add_key(s, replicas, &text);
 	move_text(j, "key", &text);
 	if (*s->former) {

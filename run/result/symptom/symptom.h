@@ -22,6 +22,14 @@ enum symptom_source {
 
 enum { SYMPTOMS_MAX = 32, SYMPTOM_LINES = 6 };
 
+/* What a heading shows differently. Stored runs and pin files are compared by a symptom's text and key, which stay. */
+struct symptom_shown {
+	char message[400]; /* replaces the message, unless it is empty */
+	bool has_frame;    /* these replace the frame, also if they are empty: */
+	char function[200], file[120];
+	unsigned line;
+};
+
 /* Every text may be empty, and is cut to fit. */
 struct symptom {
 	enum symptom_source source;
@@ -36,6 +44,7 @@ struct symptom {
 	char lines[SYMPTOM_LINES * 200]; /* the output that matters; each line ends with a newline */
 	bool handled;                    /* the program has caught the exception, and has only logged it */
 	int64_t ended_ns;                /* when the node ended, if the run went on without it; otherwise 0 */
+	struct symptom_shown shown;
 };
 
 /* Copies text into a member of a symptom, without the blanks around it. */
@@ -45,6 +54,10 @@ void symptom_copy(char *to, size_t size, const char *text);
 void symptom_add_words(struct symptom *s, const char *text);
 /* `line` is a decimal number, or empty. */
 void symptom_set_frame(struct symptom *s, const char *function, const char *path, const char *line);
+/* The same for the heading alone. */
+void symptom_show_frame(struct symptom *s, const char *function, const char *path, const char *line);
+/* Continues the message in the heading alone, after `separator`. */
+void symptom_show_more(struct symptom *s, const char *separator, const char *text);
 /* Adds a line of output, unless it is blank or the symptom has SYMPTOM_LINES. */
 void symptom_quote(struct symptom *s, const char *line);
 

@@ -484,6 +484,45 @@ static void traces_that_programs_print(void **state)
 	}
 }
 
+/* Pin files hold the keys, so these are the keys of release 0.4.0. */
+static void headings_say_more_than_keys(void **state)
+{
+	static const struct {
+		const char *file, *heading, *key;
+	} cases[] = {
+		{"node-equal",
+		 "AssertionError [ERR_ASSERTION]: Expected values to be strictly equal: 3 !== 4 in check (a.js:2)",
+		 "crash: AssertionError ERR_ASSERTION : Expected values to be strictly equal: in check"},
+		{"node-deep",
+		 "AssertionError [ERR_ASSERTION]: Expected values to be strictly deep-equal: +   b: 2 -   b: 3 in Object.<anonymous> (a.js:3)",
+		 "crash: AssertionError ERR_ASSERTION : Expected values to be strictly deep-equal: in Object.<anonymous>"},
+		{"node-package",
+		 "AssertionError [ERR_ASSERTION]: The expression evaluated to a falsy value: assert(process.idle > 0) in Timeout.release [as _onTimeout] (index.js:1)",
+		 "crash: AssertionError ERR_ASSERTION : The expression evaluated to a falsy value: in utils"},
+		{"jest", "adds up: expect(received).toBe(expected) // Object.is equality Expected: 3 Received: 2",
+		 "last_line:"},
+		{"vitest", "AssertionError: expected 2 to be 3 // Object.is equality", "last_line:"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct symptom s = {.source = SYMPTOM_LAST_LINE};
+		struct buf text = {0};
+		struct printed p;
+		json_t *j;
+
+		load_sample(&(struct sample){.file = cases[i].file}, &text);
+		printed_split(&p, text.data, text.len);
+		if (!formats_uncaught(&p, 1, false, &s))
+			formats_error_of_runner(&p, &s);
+		j = symptom_json(&s, NULL);
+		assert_string_equal(json_string_value(json_object_get(j, "heading")) ?: "", cases[i].heading);
+		assert_string_equal(json_string_value(json_object_get(j, "key")), cases[i].key);
+		json_decref(j);
+		printed_clear(&p);
+		buf_clear(&text);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -501,6 +540,7 @@ int main(void)
 		cmocka_unit_test(stored_failures_survive_edits),
 		cmocka_unit_test(regrouped_assertions),
 		cmocka_unit_test(traces_that_programs_print),
+		cmocka_unit_test(headings_say_more_than_keys),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
