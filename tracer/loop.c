@@ -15,6 +15,7 @@
 #include "tracer/debug/hang.h"
 #include "tracer/debug/position.h"
 #include "tracer/debug/report.h"
+#include "tracer/debug/server_wait.h"
 #include "tracer/dispatch.h"
 #include "tracer/fault/fault.h"
 #include "tracer/filter/filter.h"
@@ -337,6 +338,7 @@ static void end_at_wall_limit(struct sim *s)
 	if (t)
 		buf_addf(&running, " while running %s: process %d, thread %d (%s)%s%s", sim_node_of(s, t->thread->proc)->name,
 			 t->thread->proc->pid, t->thread->tid, t->thread->comm, *s->lost_node ? "; before that " : "", s->lost_node);
+	server_wait_hint(s);
 	position_describe(s, &where);
 	if (t && !yield_hint_timeout(s, t))
 		meter_hint_timeout(s, s->current ? s->current : t);
@@ -469,6 +471,7 @@ static void step(struct sim *s)
 	if (!n) {
 		if (jump_to_stop(s))
 			return;
+		server_wait_notice(s);
 		if (hang_is_final(s, fault_is_planned(s)))
 			report_deadlock(s, true);
 		else if (only_waits(s) || (!jump_to_fault(s) && !vclock_jump(&s->kern.clock)))

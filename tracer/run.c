@@ -14,6 +14,7 @@
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/trace.h"
+#include "tracer/net/wrong_port.h"
 #include "tracer/disk/disks.h"
 #include "tracer/fault/fault.h"
 #include "tracer/fault/fault_engine.h"
@@ -272,6 +273,13 @@ static void pin(const struct sim *s)
 	sched_setaffinity(0, sizeof set, &set);
 }
 
+static void note_connection(struct sock *sock, const char *what)
+{
+	if (!strcmp(what, "refused"))
+		wrong_port_refused(sock);
+	trace_connection(sock, what);
+}
+
 static void init_kernel(struct sim *s)
 {
 	kern_init(&s->kern, s->cfg->seed, begins_after_loading(s->cfg) ? SCHED_POLICY_STICKY : s->cfg->sched);
@@ -294,7 +302,7 @@ static void init_kernel(struct sim *s)
 	runhash_init(&s->hash, s->cfg->seed);
 	s->net = xnew(struct net);
 	net_init(s->net, &s->kern, s->cfg->seed);
-	s->net->connection = trace_connection;
+	s->net->connection = note_connection;
 	s->net->refusal_delay = throttle_refusal;
 	node_new(s, "driver");
 	s->nodes[0]->up = true;

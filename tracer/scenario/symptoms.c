@@ -7,10 +7,12 @@
 #include "run/result.h"
 #include "tracer/core/output.h"
 #include "tracer/core/sim.h"
+#include "tracer/net/wrong_port.h"
 #include "tracer/process/exit.h"
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"
 #include "tracer/scenario/forbid.h"
+#include "tracer/scenario/stage.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -252,6 +254,8 @@ static void add_last_resort(struct choice *c)
 		SYMPTOM_SET(symptom.key, "deadlock");
 	else if (!*r->last_line && *r->group)
 		key_by_program(&symptom, c->blamed, r->group);
+	if (r->cls == CLASS_EXIT)
+		formats_error_of_runner(&c->output, &symptom);
 	quote_output(c, &symptom);
 	add(c, &symptom);
 }
@@ -318,6 +322,8 @@ void symptoms_result(struct sim *s)
 		note_missed_variables(s);
 	if (r->cls == CLASS_SETUP)
 		hint_at_last_words(s);
+	if ((r->cls == CLASS_SETUP || r->cls == CLASS_EXIT) && !stage_nodes_provoked(s))
+		wrong_port_hint(s);
 	if (verdict_status(r->cls) != STATUS_FAIL || (r->judged && r->symptoms.len))
 		return;
 	of_checker = symptoms_parse(&r->symptoms);

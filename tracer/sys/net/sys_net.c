@@ -5,6 +5,7 @@
 #include "kernel/cred.h"
 #include "netsim/net.h"
 #include "netsim/tcp/tcp.h"
+#include "tracer/net/wrong_port.h"
 #include "tracer/observe/observe.h"
 #include "tracer/process/auto_node.h"
 #include "tracer/process/start_order.h"
@@ -263,6 +264,7 @@ struct verdict sys_listen(struct call *c)
 		observe_listen(c->sim, c->proc);
 	net_adopt(c->proc->fds, before, c->proc->node);
 	sock_set_node(s, c->proc->node);
+	wrong_port_listens(s);
 	return REPLY(0);
 }
 
@@ -351,8 +353,10 @@ struct verdict sys_connect(struct call *c)
 		return REPLY(rc);
 	if (!s->ops->connect)
 		return FAIL(EOPNOTSUPP);
-	if (!c->tries && s->type != SOCK_DGRAM)
+	if (!c->tries && s->type != SOCK_DGRAM) {
 		auto_node_connects(c->sim, c->proc, &a);
+		wrong_port_connects(s);
+	}
 	rc = s->ops->connect(s, &a);
 	if (!c->tries)
 		c->s[0] = (uint64_t)-rc;
