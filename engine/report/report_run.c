@@ -21,6 +21,9 @@
 #include "run/result/wording.h"
 #include "engine/trial/worker.h"
 #include "engine/report/report_parts.h"
+#include "engine/report/report_screen.h"
+#include "engine/find/describe.h"
+#include "run/spool.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -185,6 +188,16 @@ static const char *verdict_word(const struct run_result *res)
 	return status_word(outcome_of(res) == OUTCOME_UNDECIDED ? STATUS_UNKNOWN : verdict_status(res->cls));
 }
 
+static void print_word_and_times(const struct trial *o, FILE *out)
+{
+	const struct run_result *res = &o->res;
+
+	fprintf(out, "%s %s %" PRIu64 "  %" PRId64 ".%06" PRId64 "s virtual, ", verdict_word(res), o->run ? "run" : "seed",
+		o->run ? o->run : o->cfg.seed, res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000);
+	reporter_print_duration(out, res->real_ms);
+	fputs(" real", out);
+}
+
 /* Scripts read this line, so only a terminal gets plainer words than those of the releases. */
 static void print_verdict(const struct reporter *r, const struct trial *o, FILE *out)
 {
@@ -192,10 +205,7 @@ static void print_verdict(const struct reporter *r, const struct trial *o, FILE 
 	const struct run_result *res = &o->res;
 	const char *class = verdict_class_name(res->cls);
 
-	fprintf(out, "%s %s %" PRIu64 "  %" PRId64 ".%06" PRId64 "s virtual, ", verdict_word(res), o->run ? "run" : "seed",
-		o->run ? o->run : o->cfg.seed, res->virtual_ns / 1000000000, res->virtual_ns / 1000 % 1000000);
-	reporter_print_duration(out, res->real_ms);
-	fputs(" real", out);
+	print_word_and_times(o, out);
 	if (res->horizon && !*class)
 		fprintf(out, "  hit the time horizon%s", plainer ? " (the scenario's duration is over)" : "");
 	if (*res->no_evidence && !*class)
@@ -282,6 +292,63 @@ static void note_culprit(struct reporter *r, const struct trial *o, bool folder)
 	r->culprit_shrinks = folder && !o->command.len && o->res.faults.len && verdict_status(o->res.cls) == STATUS_FAIL;
 }
 
+static int stop_at_other_node(void *ctx, const struct spool_line *line)
+{
+	return strcmp(line->node, "driver") ? -1 : 0;
+}
+
+/* A server's first lines are the driver's, and are shown. Without a word on the others, it would look stuck. */
+static void report_hidden_output(struct reporter *r, const struct trial *o)
+{
+	if (r->auto_nodes.n && !o->cfg.verbose && !r->o->quiet && o->cfg.output_fd >= 0 &&
+	    spool_each(o->cfg.output_fd, UINT64_MAX, stop_at_other_node, NULL) < 0)
+		fputs("what a server prints after it has become a node is hidden; -v shows it\n", r->out);
+}
+
+static void print_screen_head(struct reporter *r, const struct trial *o)
+{
+	struct buf heading = {0};
+
+	print_word_and_times(o, r->out);
+	find_heading_of_run(&o->res, &heading);
+	fprintf(r->out, "  %s\n", heading.data);
+	buf_clear(&heading);
+}
+
+static void print_screen_tail(struct reporter *r, const struct trial *o)
+{
+	reporter_print_auto_nodes(r);
+	report_hidden_output(r, o);
+	each_line(r, &o->res.warnings, print_warning);
+	if (o->res.idle_faults.len && r->o->faults.plan.n && !r->o->faults.is_plan) /* an aimed fault has missed */
+		cause_print_run(r->o, &o->res, r->out);
+	reporter_print_repro(r);
+	print_hash(r, &o->res);
+}
+
+/* The first and the last lines are printed into memory first, since the find gets the rows that they leave. */
+static void report_on_screen(struct reporter *r, const struct trial *o)
+{
+	FILE *out = r->out, *raw = r->raw;
+	struct buf body = {0};
+	char *others = NULL;
+	size_t n = 0;
+
+	r->raw = r->out = open_memstream(&others, &n);
+	ENSURE(r->out);
+	print_screen_head(r, o);
+	print_screen_tail(r, o);
+	fclose(r->out);
+	r->out = out;
+	r->raw = raw;
+	report_screen_body(r, o, others, &body);
+	print_screen_head(r, o);
+	fputs(body.len ? body.data : "", r->out);
+	print_screen_tail(r, o);
+	buf_clear(&body);
+	free(others);
+}
+
 /* What ran alone has shown its output already; of several, -v shows each when it is done. */
 static void report_alone(struct reporter *r, const struct trial *o, const char *dir, bool culprit)
 {
@@ -297,6 +364,7 @@ static void report_alone(struct reporter *r, const struct trial *o, const char *
 	conversation_print(&o->res, r->o->messages, r->out);
 	reporter_print_auto_nodes(r);
 	each_line(r, &o->res.warnings, print_warning);
+	report_hidden_output(r, o);
 	if ((culprit || o->res.stopped) && o->res.tail.len && !r->o->messages) {
 		fputs("trace:\n", r->out);
 		fwrite(o->res.tail.data, 1, o->res.tail.len, r->out);
@@ -432,7 +500,10 @@ void reporter_trial(struct reporter *r, const struct trial *o)
 	} else {
 		coverage_print(&r->coverage, r->out);
 		edges_seen_print(&r->edges, r->out);
-		report_alone(r, o, dir, culprit);
+		if (culprit && report_screen_suits(r, o))
+			report_on_screen(r, o);
+		else
+			report_alone(r, o, dir, culprit);
 	}
 	fflush(r->out);
 	fflush(r->raw);
