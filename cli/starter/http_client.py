@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A client for "simrun workload register". It reads one operation a line, and turns it into an HTTP request.
 
-It keeps running, which is much faster than starting curl for each operation. Edit perform() to match your API.
+It keeps running, which is faster than starting curl for each operation. Edit perform() to match your API.
 """
 
 import json
