@@ -31,10 +31,11 @@ struct observed_node {
 	uint64_t sends, wall_reads;
 	int64_t first_ns; /* its first syscall */
 	bool changes_files, syncs, sends_datagrams;
-	bool maps_files;    /* shared and writable */
-	bool is_dependency; /* it is not under test */
-	bool is_stock;      /* an installed program listens in it, and not an interpreter */
-	bool is_movable;    /* its clients find it by name */
+	bool has_sending_threads; /* a thread other than the first of its process sends over the network */
+	bool maps_files;          /* shared and writable */
+	bool is_dependency;       /* it is not under test */
+	bool is_stock;            /* an installed program listens in it, and not an interpreter */
+	bool is_movable;          /* its clients find it by name */
 };
 
 enum event_kind {

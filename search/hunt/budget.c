@@ -1,3 +1,10 @@
+/*
+ * Which part gets a run. A part that works through a list takes every n-th run (`turns`). Any other run goes to the
+ * part that is furthest below its share of the cost (`shares`). The first run shows whether the system is a cluster, a
+ * store or an application, and that selects the shares; a dependency adds its own. A strategy can only rate its work.
+ * Stale work gets a quarter of its turns or of its share. Promising work takes every run if it has turns, and otherwise
+ * gets four times its share. docs/design/hunt.md has the reason for each part.
+ */
 #include "search/hunt/budget.h"
 
 #include "base/err.h"
@@ -5,259 +12,145 @@
 
 #include <limits.h>
 #include <math.h>
-#include <string.h>
 
-/* The last part with a share holds that of all runs without faults. */
-static const enum part schedules = PART_SEEDS;
+enum { RATING_FACTOR = 4 };
 
 /* clang-format off */
-enum { APPLICATION, STORE, CLUSTER };
-static const double shares[][PARTS] = {
-	/*             episodes series outage mild peers extension storage messages named threads */
-	[APPLICATION] = {45,     22,    8,     60,  15,   22,       20,     90,      0,    10},
-	[STORE]       = {22,     14,    5,     6,   20,   12,       80,     35,      0,    8},
-	[CLUSTER]     = {14,     5,     18,    5,   100,  8,        10,     10,      0,    6},
+enum { CLUSTER, STORE, APPLICATION, DEPENDENCY };
+static const double shares[][PARTS_WITH_SHARE] = {
+	/*               chains episodes mild extension storage messages schedules */
+	[CLUSTER]     = {100,   10,      3,   3,        2,      1,       4},
+	[STORE]       = {20,    22,      6,   12,       80,     15,      8},
+	[APPLICATION] = {25,    45,      60,  22,       20,     70,      10},
+	[DEPENDENCY]  = {0,     0,       0,   0,        0,      330,     60},
 };
 /* clang-format on */
 
-/* An installed server without a checked history may be there only to serve the program under test. */
-static const double stock_storage_share = 35;
+struct turn {
+	uint64_t first, period; /* in runs */
+};
+
+/* Ticks cannot share a start-up, so they begin late. An application's tour is harsh, so it waits for milder faults. */
+static const struct turn turns[PARTS] = {[PART_TOUR] = {3, 3},
+					 [PART_REPLIES] = {3, 3},
+					 [PART_STALLS] = {5, 6},
+					 [PART_TICKS] = {20, 12},
+					 [PART_DATES] = {10, 6}};
+static const struct turn tour_of_application = {9, 9};
+
 /* The start and end of any run cost about as much as this many syscalls. */
 static const double start_calls = 600;
-static const double head_start = 0.3; /* in runs */
-/* One run that hangs until the time limit must not end its part. */
+/* In runs. One that hangs until the time limit must not end its part. */
 static const double cost_max = 8;
-/*
- * While faults show nothing new, threads get their first runs sooner, and more of them if one has failed. At their
- * usual share, a race that one of eight such runs shows would often outlast a hunt of some hundred runs.
- */
-enum { FIRST_RUNS = 32, STALE_RUNS = 8, EARLY_THREAD_RUNS = 24, FRUITFUL_THREAD_RUNS = 64, STALE_FACTOR = 5 };
-enum { RAISED_MILD_FACTOR = 3 };
-enum { FIRST_PASS_FACTOR = 3 }; /* until each class of messages has had a fault */
-enum { THRIFTY_RUNS = 16 };     /* so many expensive runs put off what costs several runs */
-enum { FREE_STARTUP_COST = 12000 };
-static const double named_ratio = 0.25; /* of its share to the others together */
-/* The first pass over crash states or messages finds most. */
-static const double stale_storage = 0.5, stale_messages = 0.4;
-/* With fault targets, runs without faults have their whole share if their parts have this weight together. */
-enum { WHOLE_WEIGHT = 6 };
 
-/* In runs. Ticks cannot share a start-up, so they begin late. They never fall on a run with a stall. */
 enum {
-	FIRST_STALL = 5,
-	STALL_PERIOD = 6,
-	FOCUS_PERIOD = 3, /* with a focus on stalls, one of so many runs is left to switches */
-	REPLY_PERIOD = 3,
-	FIRST_TICK = 20,
-	TICK_PERIOD = 12,
-	FIRST_DATE = 10,
-	DATE_PERIOD = 6,
-	STALE_PERIODS = 4,
-	LATER_TOUR_PERIOD = 3,
+	FOCUS_PERIOD = 3,  /* with a focus on stalls, one of so many runs is left to switches */
+	FIRST_RUNS = 32,   /* they go without extensions, and without what costs several runs */
+	THRIFTY_RUNS = 16, /* so many expensive runs have few restarts */
+	FREE_STARTUP_COST = 12000,
 	FIRST_LOADING_GAP = 6,
 	PLAIN_LOADINGS = 10, /* in a row, for a test without threads or timers; a job can keep 16 families */
 };
 
-static bool is_about_messages(const struct system_traits *traits)
+static bool is_client(const struct system_traits *traits)
 {
 	return traits->has_dependency || traits->embeds_store;
 }
 
+static bool is_application(const struct system_traits *traits)
+{
+	return is_client(traits) || !(traits->is_cluster || traits->is_store);
+}
+
 void budget_divide(struct budget *b, const struct system_traits *traits, struct startup_costs costs)
 {
-	double others = 0;
+	const double *own = shares[traits->is_cluster ? CLUSTER : traits->is_store ? STORE : APPLICATION];
 
 	b->traits = *traits;
 	b->usual_cost = (double)traits->calls + start_calls;
-	b->may_raise_mild = !traits->is_store;
-	b->decided = 1;
 	b->costs = costs;
 	b->free_credit = costs.has_known_end ? 0 : FREE_STARTUP_COST - 2 * costs.startup;
 	b->loading_gap = costs.has_work ? FIRST_LOADING_GAP : 1;
 	b->next_loading = costs.has_work ? FIRST_LOADING_GAP : 3; /* the second run is the thread profile */
-	memcpy(b->share,
-	       shares[traits->is_cluster ? CLUSTER
-		      : traits->is_store ? STORE
-					 : APPLICATION],
-	       sizeof b->share);
-	if (!traits->is_store)
-		b->share[PART_MILD] = shares[APPLICATION][PART_MILD];
-	if (!traits->has_own_files)
-		b->share[PART_STORAGE] = fmin(b->share[PART_STORAGE], stock_storage_share);
-	for (enum part part = 0; part < PARTS; part++)
-		others += part == PART_MESSAGES ? 0 : b->share[part];
-	if (is_about_messages(traits))
-		b->share[PART_MESSAGES] = 2 * others;
-	b->share[PART_NAMED] = named_ratio * (others + b->share[PART_MESSAGES]);
-	/* Every part gets a run early, but not before the large ones have had a few. */
-	for (enum part part = 0; part <= schedules; part++)
-		b->spent[part] = head_start / b->share[part];
+	for (enum part part = 0; part < PARTS_WITH_SHARE; part++)
+		b->share[part] = own[part] + (is_client(traits) ? shares[DEPENDENCY][part] : 0);
 }
 
-/* ---- parts that take certain runs ---- */
+/* ---- parts that take turns ---- */
 
-static bool is_periodic_turn(enum work work, uint64_t run, uint64_t first, uint64_t period)
+static bool is_due(const struct budget *b, enum part part, enum work work, uint64_t run)
 {
-	return run >= first && (run - first) % (work == WORK_STALE ? STALE_PERIODS * period : period) == 0;
+	const struct turn turn = part == PART_TOUR && is_application(&b->traits) ? tour_of_application : turns[part];
+
+	if (work == WORK_NONE || work == WORK_PROMISING)
+		return work == WORK_PROMISING;
+	return run >= turn.first && (run - turn.first) % (turn.period * (work == WORK_STALE ? RATING_FACTOR : 1)) == 0;
 }
 
-/* A browser's threads are not under test, so replies leave runs only to stalls there. */
-static bool is_turn_of_replies(const struct budget *b, const enum work work[PARTS], uint64_t run)
+/* A retest has little but the cause of its find to try, and a browser's threads are not under test. */
+static bool has_turn(const struct budget *b, const enum work work[PARTS], enum part part, uint64_t run)
 {
-	if (b->traits.has_browser)
-		return work[PART_REPLIES] == WORK_NEW || !work[PART_STALLS] ||
-		       !is_periodic_turn(work[PART_STALLS], run, FIRST_STALL, STALL_PERIOD);
-	return b->limits.has_focus || is_periodic_turn(work[PART_REPLIES], run, REPLY_PERIOD, REPLY_PERIOD);
+	if (!work[part])
+		return false;
+	if (part == PART_REPLIES && b->traits.has_browser)
+		return work[part] == WORK_NEW || !is_due(b, PART_STALLS, work[PART_STALLS], run);
+	if (b->limits.has_focus && part != PART_TOUR && part != PART_DATES)
+		return part != PART_STALLS || run % FOCUS_PERIOD || !work[PART_SCHEDULES];
+	return is_due(b, part, work[part], run);
 }
 
-static enum part turn_of(const struct budget *b, const enum work work[PARTS], uint64_t run)
+enum part budget_turn(const struct budget *b, const enum work work[PARTS], uint64_t run)
 {
-	const bool has_focus = b->limits.has_focus;
+	enum part part = PARTS_WITH_SHARE;
 
-	if (work[PART_NAMED] == WORK_PROMISING && run % 2)
-		return PART_NAMED;
-	if (work[PART_TOUR] == WORK_PROMISING || (work[PART_TOUR] && run % LATER_TOUR_PERIOD == 0))
-		return PART_TOUR;
-	if (work[PART_REPLIES] && is_turn_of_replies(b, work, run))
-		return PART_REPLIES;
-	if (work[PART_STALLS] && (has_focus ? run % FOCUS_PERIOD || !work[PART_THREADS]
-					    : is_periodic_turn(work[PART_STALLS], run, FIRST_STALL, STALL_PERIOD)))
-		return PART_STALLS;
-	if (work[PART_TICKS] && (has_focus || is_periodic_turn(work[PART_TICKS], run, FIRST_TICK, TICK_PERIOD)))
-		return PART_TICKS;
-	if (work[PART_DATES] && is_periodic_turn(work[PART_DATES], run, FIRST_DATE, DATE_PERIOD))
-		return PART_DATES;
-	return work[PART_LOADING] && run >= b->next_loading ? PART_LOADING : PARTS;
-}
-
-/*
- * Loadings come often at first, and later take a third of the cost. A test without threads or timers can differ only by
- * its random numbers, most of which the runner takes as it loads. There they take two thirds.
- */
-static void schedule_loading(struct budget *b, uint64_t run)
-{
-	const int64_t price = b->costs.has_work ? 2 * b->costs.startup : b->costs.startup / 2;
-
-	b->next_loading = run + b->loading_gap;
-	if (++b->loadings >= PLAIN_LOADINGS || b->costs.has_work)
-		b->loading_gap = MIN(2 * b->loading_gap, (uint64_t)(1 + price / b->costs.rest));
-}
-
-enum part budget_take_turn(struct budget *b, const enum work work[PARTS], uint64_t run)
-{
-	const enum part part = turn_of(b, work, run);
-
-	if (part == PART_LOADING)
-		schedule_loading(b, run);
+	while (part < PARTS && !has_turn(b, work, part, run))
+		part++;
 	return part;
 }
 
 /* ---- parts with a share ---- */
 
-/* Whether the hunt is still too young for runs without faults that cost a profile or a start-up of their own. */
-static bool favours_faults(const struct budget *b)
-{
-	return b->traits.has_targets && (b->traits.is_expensive || b->traits.has_long_startup) &&
-	       b->runs < 2 * THRIFTY_RUNS;
-}
-
-/* Of a part among the runs without faults. */
-static unsigned weight_of(const struct budget *b, const enum work work[PARTS], enum part part)
-{
-	/* By enum work. */
-	static const unsigned alone[PARTS][WORK_PROMISING + 1] = {
-		[PART_SEEDS] = {0, 1, 30},
-		[PART_THREADS] = {0, 100, 100},
-		[PART_WATCHES] = {0, 0, 150, 400},
-	};
-	static const unsigned beside_faults[PARTS][WORK_PROMISING + 1] = {
-		[PART_THREADS] = {0, 1, WHOLE_WEIGHT},
-		[PART_WATCHES] = {0, 0, 2, 2},
-	};
-
-	if (b->traits.has_targets)
-		return favours_faults(b) ? 0 : beside_faults[part][work[part]];
-	return alone[part][work[part]] >> (part == PART_WATCHES ? MIN(b->empty_store_profiles, 5U) : 0);
-}
-
-static unsigned total_weight(const struct budget *b, const enum work work[PARTS])
-{
-	return weight_of(b, work, PART_SEEDS) + weight_of(b, work, PART_THREADS) + weight_of(b, work, PART_WATCHES);
-}
-
-static double present_share(const struct budget *b, const enum work work[PARTS], enum part part)
-{
-	const bool is_stale = b->runs > FIRST_RUNS && b->stale_runs >= STALE_RUNS &&
-			      b->thread_runs < (b->threads_failed ? FRUITFUL_THREAD_RUNS : EARLY_THREAD_RUNS);
-
-	/* Messages have an order of their own, which also begins with the mildest. */
-	if (work[PART_OPENING] && part != PART_EPISODES && part != PART_MESSAGES && part != PART_NAMED)
-		return 0;
-	if (part == schedules)
-		return b->share[part] * (is_stale ? STALE_FACTOR : 1) * total_weight(b, work) / WHOLE_WEIGHT;
-	if (!work[part])
-		return 0;
-	if (part == PART_MESSAGES && work[part] == WORK_PROMISING && is_about_messages(&b->traits))
-		return b->share[part] * FIRST_PASS_FACTOR;
-	if (part != PART_STORAGE && part != PART_MESSAGES)
-		return b->share[part] * b->decided;
-	return b->share[part] * (work[part] != WORK_STALE ? 1 : part == PART_STORAGE ? stale_storage : stale_messages);
-}
-
+/* Half of the next run counts as spent, so the parts get their first runs in the order of their shares. */
 static struct budget_ticket furthest_behind(const struct budget *b, const enum work work[PARTS])
 {
+	static const double factor[] = {
+		[WORK_STALE] = 1.0 / RATING_FACTOR, [WORK_NEW] = 1, [WORK_PROMISING] = RATING_FACTOR};
 	struct budget_ticket best = {0};
+	double least = INFINITY;
 
-	for (enum part part = 0; part <= schedules; part++) {
-		const double share = present_share(b, work, part);
+	for (enum part part = 0; part < PARTS_WITH_SHARE; part++) {
+		const double share = b->share[part] * factor[work[part]];
 
-		if (share > 0 && (best.share == 0 || b->spent[part] < b->spent[best.part]))
+		if (share > 0 && b->spent[part] + 0.5 / share < least) {
+			least = b->spent[part] + 0.5 / share;
 			best = (struct budget_ticket){part, share};
+		}
 	}
 	return best;
 }
 
 bool budget_has_work(const struct budget *b, const enum work work[PARTS], uint64_t run)
 {
-	return turn_of(b, work, run) != PARTS || furthest_behind(b, work).share > 0;
+	return budget_turn(b, work, run) != PARTS || furthest_behind(b, work).share > 0;
 }
 
-struct budget_ticket budget_take(struct budget *b, const enum work work[PARTS], struct rng *r)
+struct budget_ticket budget_take(struct budget *b, const enum work work[PARTS])
 {
-	struct budget_ticket best = furthest_behind(b, work);
+	const struct budget_ticket best = furthest_behind(b, work);
 
 	ENSURE(best.share > 0);
 	/* Otherwise a part would later take all runs until it has caught up. */
-	for (enum part part = 0; part <= schedules; part++)
-		if (present_share(b, work, part) == 0)
+	for (enum part part = 0; part < PARTS_WITH_SHARE; part++)
+		if (!work[part])
 			b->spent[part] = fmax(b->spent[part], b->spent[best.part]);
 	b->spent[best.part] += 1 / best.share;
-	if (best.part == PART_EPISODES && work[PART_OPENING])
-		best.part = PART_OPENING;
-	if (best.part == schedules)
-		for (uint64_t at = rng_below(r, total_weight(b, work)); at >= weight_of(b, work, best.part);
-		     best.part++)
-			at -= weight_of(b, work, best.part);
 	return best;
 }
 
-void budget_settle(struct budget *b, struct budget_ticket ticket, struct budget_outcome outcome)
+void budget_settle(struct budget *b, struct budget_ticket ticket, double calls)
 {
-	const enum part payer = ticket.part == PART_OPENING ? PART_EPISODES : MIN(ticket.part, schedules);
-
-	b->stale_runs = outcome.is_new ? 0 : b->stale_runs + 1;
-	/* More harsh runs would mostly repeat that failure. What is open is whether mild faults cause it too. */
-	if (b->may_raise_mild && outcome.failed && outcome.had_harsh_faults) {
-		b->share[PART_MILD] *= RAISED_MILD_FACTOR;
-		b->may_raise_mild = false;
-	}
-	if (ticket.share == 0)
-		return;
-	b->spent[payer] += (fmin((outcome.calls + start_calls) / b->usual_cost, cost_max) - 1) / ticket.share;
-	if (payer == schedules) {
-		b->thread_runs++;
-		b->threads_failed |= outcome.failed;
-	}
+	if (ticket.share > 0)
+		b->spent[ticket.part] += (fmin((calls + start_calls) / b->usual_cost, cost_max) - 1) / ticket.share;
 }
 
 void budget_count_run(struct budget *b, uint64_t calls)
@@ -266,11 +159,25 @@ void budget_count_run(struct budget *b, uint64_t calls)
 	b->run_cost += (uint64_t)start_calls + calls;
 }
 
-/* ---- faults ---- */
+/* ---- what waits ---- */
 
-enum work budget_named_work(const struct budget *b, uint64_t runs_with_kind)
+/* Whether the hunt is still too young for anything that costs a start-up of its own. */
+static bool avoids_startups(const struct budget *b)
 {
-	return 2 * runs_with_kind >= b->runs ? WORK_NONE : runs_with_kind ? WORK_NEW : WORK_PROMISING;
+	return b->traits.has_targets && (b->traits.is_expensive || b->traits.has_long_startup) && b->runs < FIRST_RUNS;
+}
+
+/*
+ * A thread profile costs as much as 15 to 30 runs with faults. Only an application's threads are worth that at once,
+ * and a cluster's bugs are races least often.
+ */
+bool budget_may_test_threads(const struct budget *b, bool needs_startup)
+{
+	if (!b->traits.has_targets || b->limits.has_focus)
+		return true;
+	if (is_application(&b->traits) && b->traits.has_sending_threads)
+		return !(needs_startup && avoids_startups(b));
+	return b->runs >= (b->traits.is_cluster ? 2 * FIRST_RUNS : FIRST_RUNS);
 }
 
 /* New runs find shallow bugs sooner than extensions do, so the first runs of a hunt only collect feedback. */
@@ -279,12 +186,14 @@ bool budget_may_extend(const struct budget *b)
 	return b->runs >= FIRST_RUNS;
 }
 
-/* A run may have dozens of restarts, which must not take longer than the hunt so far. */
+/* ---- faults ---- */
+
+/* A run may have dozens of restarts, which must not take longer than the hunt so far. A cheap cluster needs them. */
 bool budget_is_thrifty(const struct budget *b, uint64_t run, uint64_t whole_calls)
 {
-	if (!b->traits.has_long_startup)
-		return b->traits.is_expensive && run <= THRIFTY_RUNS;
-	return b->traits.is_expensive ? b->run_cost < 2 * THRIFTY_RUNS * whole_calls : favours_faults(b);
+	if (!b->traits.is_expensive)
+		return !b->traits.is_cluster && avoids_startups(b);
+	return b->traits.has_long_startup ? b->run_cost < 2 * THRIFTY_RUNS * whole_calls : run <= THRIFTY_RUNS;
 }
 
 /* No snapshot can skip the start-up of a restarted node. Where that is expensive, restarts get half of the cost. */
@@ -317,6 +226,24 @@ enum {
 	FIRST_EXPOSED_GAP = 8, /* in runs, between two whose start-up is not spared; later: */
 	EXPOSED_GAP = 3,
 };
+
+bool budget_loading_is_due(const struct budget *b, uint64_t run)
+{
+	return run >= b->next_loading;
+}
+
+/*
+ * Loadings come often at first, and later take a third of the cost. A test without threads or timers can differ only by
+ * its random numbers, most of which the runner takes as it loads. There they take two thirds.
+ */
+void budget_charge_loading(struct budget *b, uint64_t run)
+{
+	const int64_t price = b->costs.has_work ? 2 * b->costs.startup : b->costs.startup / 2;
+
+	b->next_loading = run + b->loading_gap;
+	if (++b->loadings >= PLAIN_LOADINGS || b->costs.has_work)
+		b->loading_gap = MIN(2 * b->loading_gap, (uint64_t)(1 + price / b->costs.rest));
+}
 
 bool budget_take_free_startup(struct budget *b)
 {
@@ -398,7 +325,7 @@ void budget_charge_startup(struct budget *b)
 
 bool budget_affords_exposure(const struct budget *b, uint64_t run)
 {
-	return run >= b->last_exposed + (run <= 2 * THRIFTY_RUNS ? FIRST_EXPOSED_GAP : EXPOSED_GAP) &&
+	return run >= b->last_exposed + (run <= FIRST_RUNS ? FIRST_EXPOSED_GAP : EXPOSED_GAP) &&
 	       (!b->traits.is_expensive || b->among_faults.credit >= price_among_faults(b));
 }
 

@@ -6,8 +6,6 @@
 #ifndef HUNT_BUDGET_H
 #define HUNT_BUDGET_H
 
-#include "base/rng.h"
-
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -16,27 +14,20 @@ enum { EXPENSIVE_RUN_CALLS = 50000 };
 
 enum part {
 	/* These have a share of the cost each. */
+	PART_CHAINS,    /* many faults that follow the messages and file changes of nodes */
 	PART_EPISODES,  /* independent faults of many kinds, spread over the run */
-	PART_SERIES,    /* restarts at many occurrences of one class of syscalls */
-	PART_OUTAGE,    /* one fault that outlasts every timeout, or a power loss of several nodes */
 	PART_MILD,      /* only what a healthy production system has */
-	PART_PEERS,     /* an outage that follows the messages between targets, and restarts at rare file changes */
 	PART_EXTENSION, /* the beginning of a kept run, with a fault at one of its new events */
 	PART_STORAGE,   /* one or two crash states */
 	PART_MESSAGES,  /* a fault at one message of a client */
-	PART_NAMED,     /* a kind that -faults names */
-	/* These have one share together; without fault targets, that is the whole hunt. */
-	PART_SEEDS,   /* only another seed, and perhaps late timers */
-	PART_THREADS, /* switches at instructions */
-	PART_WATCHES, /* switches at the words of a store profile */
-	/* These take certain runs. */
-	PART_OPENING, /* an application's first faults, the mildest first */
-	PART_TOUR,    /* the first faults of a store or a cluster */
-	PART_STALLS,
-	PART_REPLIES, /* one late reply of a test's server */
-	PART_TICKS,
-	PART_DATES,   /* the first run again, across a boundary of the calendar */
-	PART_LOADING, /* a plain run that loads a test runner under a new seed */
+	PART_SCHEDULES, /* another seed, late timers or thread switches; without fault targets, most of the hunt */
+	PARTS_WITH_SHARE,
+	/* These take turns. If several are due, the first gets the run. */
+	PART_TOUR = PARTS_WITH_SHARE, /* one kind of fault: a textbook fault, a named kind, or a long outage */
+	PART_REPLIES,                 /* one late reply of a test's server */
+	PART_STALLS,                  /* one late thread, process or disk */
+	PART_TICKS,                   /* the first run again, with a step of the clock before one event */
+	PART_DATES,                   /* the first run again, across a boundary of the calendar */
 	PARTS,
 };
 
@@ -50,12 +41,13 @@ enum work {
 
 /* What the first run shows of the system. */
 struct system_traits {
-	bool is_store;       /* a target syncs files, or a history is checked */
-	bool embeds_store;   /* instead: it exchanges messages, and syncs only files of SQLite */
-	bool is_cluster;     /* replicas exchange messages */
-	bool has_own_files;  /* a history is checked, or a program that is not installed changes files */
-	bool has_dependency; /* so a client library is under test */
-	bool has_browser;    /* that a test drives; the strategy of late replies reports it */
+	bool is_store;            /* a target syncs files, or a history is checked */
+	bool embeds_store;        /* instead: it exchanges messages, and syncs only files of SQLite */
+	bool is_cluster;          /* replicas exchange messages */
+	bool has_own_files;       /* a history is checked, or a program that is not installed changes files */
+	bool has_dependency;      /* so a client library is under test */
+	bool has_browser;         /* that a test drives; the strategy of late replies reports it */
+	bool has_sending_threads; /* in a node that is under test; see struct observed_node */
 	bool has_targets;
 	bool is_expensive, has_long_startup; /* as in struct hunt_context */
 	uint64_t calls;                      /* that a run without faults executes */
@@ -85,25 +77,18 @@ struct budget_limits {
 struct budget {
 	struct budget_limits limits;
 	struct system_traits traits;
-	double share[PARTS];
-	double spent[PARTS]; /* in runs without faults, divided by the part's share at the time */
+	double share[PARTS_WITH_SHARE];
+	double spent[PARTS_WITH_SHARE]; /* in runs without faults, divided by the part's share at the time */
 	double usual_cost;
-	bool may_raise_mild;
 	uint64_t runs, run_cost; /* so far, with the first run and without the profiles */
-	uint64_t stale_runs, thread_runs;
-	bool threads_failed;
-	int64_t restart_debt; /* the syscalls of restarts, less the others that runs with faults have executed */
-	int64_t disk_debt;    /* the syscalls of runs with disk faults, less those of runs with other faults */
+	int64_t restart_debt;    /* the syscalls of restarts, less the others that runs with faults have executed */
+	int64_t disk_debt;       /* the syscalls of runs with disk faults, less those of runs with other faults */
 	struct startup_costs costs;
 	struct startup_account among_faults; /* all start-ups of a hunt with fault targets */
 	int64_t free_credit, costs_credit, shapes_credit;
 	uint64_t last_exposed; /* a run */
 	uint64_t loadings, loading_gap, next_loading;
 	uint64_t profile_stops; /* a profile that is under way counts with its whole grant */
-
-	/* Strategies report these. */
-	double decided;                /* waste_factor_of_all() */
-	unsigned empty_store_profiles; /* in a row */
 };
 
 /* What a run was charged when it started. */
@@ -115,32 +100,28 @@ struct budget_ticket {
 /* After the first run. *b must be zero but for its limits. */
 void budget_divide(struct budget *b, const struct system_traits *traits, struct startup_costs costs);
 /* The part to which this run belongs whatever the shares are, or PARTS. Such a run is not charged. */
-enum part budget_take_turn(struct budget *b, const enum work work[PARTS], uint64_t run);
+enum part budget_turn(const struct budget *b, const enum work work[PARTS], uint64_t run);
 /*
  * For any other run: takes the part that is furthest below its share, and charges it one run at once, so that parallel
  * runs differ. Some part must have work.
  */
-struct budget_ticket budget_take(struct budget *b, const enum work work[PARTS], struct rng *r);
+struct budget_ticket budget_take(struct budget *b, const enum work work[PARTS]);
 /* Whether one of those two functions would find a part for this run. */
 bool budget_has_work(const struct budget *b, const enum work work[PARTS], uint64_t run);
-
-struct budget_outcome {
-	double calls; /* that the run has executed; a strategy may weigh them */
-	bool is_new;  /* it showed a new behaviour */
-	bool failed, had_harsh_faults;
-};
-
-/* Sees every run after the first, and corrects the charge. */
-void budget_settle(struct budget *b, struct budget_ticket ticket, struct budget_outcome outcome);
+/* Corrects the charge. `calls`: that the run has executed; a strategy may weigh them. */
+void budget_settle(struct budget *b, struct budget_ticket ticket, double calls);
 /* Sees every run, with the syscalls after its shared start-up. */
 void budget_count_run(struct budget *b, uint64_t calls);
 
-/* ---- faults ---- */
+/* ---- what waits ---- */
 
-/* The work of PART_NAMED, if so many runs have had the rarest of its kinds. */
-enum work budget_named_work(const struct budget *b, uint64_t runs_with_kind);
+/* `needs_startup`: a run with switches cannot share the start-up of the others. */
+bool budget_may_test_threads(const struct budget *b, bool needs_startup);
 /* Whether new runs have had their head start over extensions. */
 bool budget_may_extend(const struct budget *b);
+
+/* ---- faults ---- */
+
 /* Whether this run should have few restarts. `whole_calls`: of the first run, with its start-up. */
 bool budget_is_thrifty(const struct budget *b, uint64_t run, uint64_t whole_calls);
 /* The restarts that a run may have, or INT_MAX. It is 0 only if the run `can_do_without`. */
@@ -151,6 +132,9 @@ void budget_count_faults(struct budget *b, uint64_t calls, uint64_t restart_call
 
 /* ---- start-ups ---- */
 
+/* Whether a test runner is to be loaded under a new seed, in a plain run that belongs to no part. */
+bool budget_loading_is_due(const struct budget *b, uint64_t run);
+void budget_charge_loading(struct budget *b, uint64_t run);
 /* The first cheap runs share no start-up, and so have their full variety. */
 bool budget_take_free_startup(struct budget *b);
 /* Whether a run may have other virtual costs, which apply from the first syscall on. */

@@ -80,6 +80,7 @@ static void take_traits(struct hunt_context *h, uint64_t targets, bool has_histo
 		const struct observed_node *n = &seen->node[i];
 
 		h->traits.has_dependency |= n->is_dependency;
+		h->traits.has_sending_threads |= n->has_sending_threads && !n->is_dependency;
 		h->traits.is_store |= n->syncs && (targets >> i & 1);
 		h->traits.has_own_files |= n->changes_files && !n->is_stock && (targets >> i & 1);
 	}

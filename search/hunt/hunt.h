@@ -9,6 +9,7 @@
 struct finds;
 struct hunt_focus;
 struct likely_search;
+struct strategy;
 struct tally;
 struct trial;
 
@@ -29,6 +30,12 @@ struct hunt_watcher {
 	void (*end)(void *ctx, const struct hunt_summary *summary);
 };
 
+/* What gets no run. Only simrun-debug sets this, to measure it. */
+struct hunt_mask {
+	uint32_t parts;                  /* a bit for each enum part */
+	const struct strategy *strategy; /* one of those that share a part; or NULL */
+};
+
 enum { HUNT_MAX_STALL_NS = 220000000 }; /* by default */
 
 struct hunt_options {
@@ -39,9 +46,9 @@ struct hunt_options {
 	bool skips_long_stalls; /* timeouts beyond that limit are not tried */
 	int64_t series_s;       /* the time of a series of hunts of this program, which pays for profiles; or 0 */
 	unsigned feedback;
-	uint32_t without_parts; /* a bit for each enum part that gets no run; only simrun-debug sets it */
-	const char *corpus;     /* NULL: none */
-	const char *known;      /* a directory of pin files; NULL: none */
+	struct hunt_mask without;
+	const char *corpus; /* NULL: none */
+	const char *known;  /* a directory of pin files; NULL: none */
 
 	/*
 	 * The program loads several tests before it reads run.cfg.test. The hunt leaves its snapshots of that state to

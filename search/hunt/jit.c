@@ -17,6 +17,9 @@ enum {
 	FIRST_RUNS_PER_PROFILE = 6,
 	RUNS_PER_PROFILE_MAX = 48,
 	PAGES_PER_STOP = 64, /* comparing so many costs as much as a stop of a guest */
+	GENERATED_WEIGHT = 400,
+	INTERPRETED_WEIGHT = 150,
+	WEIGHT_AMONG_FAULTS = 32,
 };
 
 /* Longer than the 5 ms after which a CPython thread asks for the interpreter's lock, with a margin. */
@@ -38,6 +41,7 @@ struct jit_search {
 	struct store_profile first; /* of the first run: its births */
 	struct aim aim;
 	unsigned profiles, profiles_running;
+	unsigned empty_profiles; /* in a row */
 	uint64_t runs, words;
 };
 
@@ -69,8 +73,21 @@ static void offer(void *self, enum work work[PARTS])
 {
 	const struct jit_search *js = self;
 
-	for (unsigned i = 0; i < js->first.nbirths && work[PART_WATCHES] != WORK_PROMISING; i++)
-		work[PART_WATCHES] = js->first.births[i].generated ? WORK_PROMISING : WORK_NEW;
+	/* Among faults, it lives on the share that the strategy for threads asks for. */
+	if (js->first.nbirths && budget_may_test_threads(&js->h->budget, js->h->has_hooks))
+		work[PART_SCHEDULES] = WORK_STALE;
+}
+
+/* Each store profile in a row that shows no shared word halves it. */
+static unsigned weight(void *self)
+{
+	const struct jit_search *js = self;
+	unsigned most = js->h->has_targets ? WEIGHT_AMONG_FAULTS : INTERPRETED_WEIGHT;
+
+	for (unsigned i = 0; i < js->first.nbirths && !js->h->has_targets; i++)
+		if (js->first.births[i].generated)
+			most = GENERATED_WEIGHT;
+	return most >> MIN(js->empty_profiles, 5U);
 }
 
 /* ---- profiles ---- */
@@ -207,7 +224,7 @@ static void choose(void *self, struct recipe *t)
 	else if (js->aim.profile.nwords)
 		choose_switches(js, t);
 	else
-		js->h->budget.empty_store_profiles++; /* the run only has another seed */
+		js->empty_profiles++; /* the run only has another seed */
 }
 
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
@@ -231,7 +248,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	t->used = js->aim.profile.compared / PAGES_PER_STOP;
 	js->profiles++;
 	js->aim.runs_left = MIN(FIRST_RUNS_PER_PROFILE * js->profiles, (unsigned)RUNS_PER_PROFILE_MAX);
-	js->h->budget.empty_store_profiles = js->aim.profile.nwords ? 0 : js->h->budget.empty_store_profiles + 1;
+	js->empty_profiles = js->aim.profile.nwords ? 0 : js->empty_profiles + 1;
 	return 0;
 }
 
@@ -254,6 +271,7 @@ const struct strategy jit_strategy = {
 	.dimension = DIMENSION_SWITCHES,
 	.create = create,
 	.work = offer,
+	.weight = weight,
 	.choose = choose,
 	.configure = configure,
 	.learn = learn,

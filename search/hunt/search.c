@@ -6,7 +6,6 @@
 #include "search/hunt/endings/endings.h"
 #include "search/hunt/starts.h"
 #include "run/behaviour.h"
-#include "run/config/plan/fault_harm.h"
 #include "run/result.h"
 #include "run/result/setup.h"
 
@@ -32,7 +31,7 @@ struct search {
 	const struct avoidance *avoidance; /* may be NULL */
 	uint64_t seed, trials, behaviours;
 	uint64_t first_seed; /* of the run without faults */
-	uint32_t without_parts;
+	struct hunt_mask without;
 	enum search_state state;
 };
 
@@ -53,7 +52,7 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 	s->seed = s->first_seed = seed;
 	s->starts = starts_new(&s->context, o->shares_loading);
 	s->corpus = corpus;
-	s->without_parts = o->without_parts;
+	s->without = o->without;
 	s->failures = json_array();
 	lines_library(); /* loaded once, so that no run has to */
 	return s;
@@ -110,8 +109,8 @@ static bool is_in_focus(const struct search *s, unsigned i)
 }
 
 struct offers {
-	enum work work[PARTS];
-	unsigned owner[PARTS]; /* the index of its strategy */
+	enum work work[PARTS]; /* the best rating of any strategy */
+	bool is_offered[PARTS][ARRAY_LEN(strategies)];
 };
 
 static struct offers collect_offers(const struct search *s)
@@ -121,26 +120,54 @@ static struct offers collect_offers(const struct search *s)
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++) {
 		enum work own[PARTS] = {0};
 
-		if (strategies[i]->work && is_in_focus(s, i))
+		if (strategies[i]->work && is_in_focus(s, i) && strategies[i] != s->without.strategy)
 			strategies[i]->work(s->self[i], own);
 		for (enum part part = 0; part < PARTS; part++) {
-			if (!own[part] || (own[part] == WORK_STALE && is_at_sites(s)))
+			if (!own[part] || (own[part] == WORK_STALE && is_at_sites(s)) || (s->without.parts >> part & 1))
 				continue;
-			ENSURE(!all.work[part]);
-			all.work[part] = own[part];
-			all.owner[part] = i;
+			ENSURE(!all.work[part] || part == PART_SCHEDULES);
+			all.work[part] = MAX(all.work[part], own[part]);
+			all.is_offered[part][i] = true;
 		}
 	}
-	all.work[PART_LOADING] = starts_share_loading(s->starts) ? WORK_NEW : WORK_NONE;
-	for (enum part part = 0; part < PARTS; part++)
-		if (s->without_parts >> part & 1)
-			all.work[part] = WORK_NONE;
 	return all;
+}
+
+static unsigned weight_of(const struct search *s, const struct offers *offers, enum part part, unsigned i)
+{
+	if (!offers->is_offered[part][i])
+		return 0;
+	return part == PART_SCHEDULES ? strategies[i]->weight(s->self[i]) : 1;
+}
+
+/* Returns the index of a strategy that has work for the part. */
+static unsigned choose_strategy(struct search *s, const struct offers *offers, enum part part)
+{
+	uint64_t total = 0, at;
+	unsigned i;
+
+	for (i = 0; i < ARRAY_LEN(strategies); i++)
+		total += weight_of(s, offers, part, i);
+	ENSURE(total);
+	at = part == PART_SCHEDULES ? rng_below(&s->context.rng, total) : 0;
+	for (i = 0; at >= weight_of(s, offers, part, i); i++)
+		at -= weight_of(s, offers, part, i);
+	return i;
+}
+
+static bool loading_is_due(const struct search *s, uint64_t run)
+{
+	return starts_share_loading(s->starts) && budget_loading_is_due(&s->context.budget, run);
+}
+
+static bool has_work(const struct search *s, uint64_t run)
+{
+	return budget_has_work(&s->context.budget, collect_offers(s).work, run) || loading_is_due(s, run);
 }
 
 bool search_has_work(const struct search *s)
 {
-	return !s->context.has_profile || budget_has_work(&s->context.budget, collect_offers(s).work, s->trials + 1);
+	return !s->context.has_profile || has_work(s, s->trials + 1);
 }
 
 static void choose(struct search *s, struct recipe *t, unsigned chosen)
@@ -184,17 +211,18 @@ static bool fill(struct search *s, struct recipe *t)
 
 	if (take_failure(s, t))
 		return false;
-	t->ticket.part = budget_take_turn(&s->context.budget, offers.work, t->number);
-	if (t->ticket.part == PART_LOADING) {
+	t->ticket.part = budget_turn(&s->context.budget, offers.work, t->number);
+	if (t->ticket.part == PARTS && loading_is_due(s, t->number)) {
+		budget_charge_loading(&s->context.budget, t->number);
 		starts_renew(s->starts, t);
 		avoid(s, t);
 		return false;
 	}
 	if (t->ticket.part == PARTS) {
 		seed = t->seed = fresh_seed(s);
-		t->ticket = budget_take(&s->context.budget, offers.work, &s->context.rng);
+		t->ticket = budget_take(&s->context.budget, offers.work);
 	}
-	choose(s, t, offers.owner[t->ticket.part]);
+	choose(s, t, choose_strategy(s, &offers, t->ticket.part));
 	return seed && t->seed == seed;
 }
 
@@ -221,8 +249,7 @@ static struct recipe *new_recipe(struct search *s, const struct run_config *cfg,
 		t->disk = s->context.usual_disk;
 		recipe_set_plan(t, &s->context.options->faults.plan);
 		*own_seed = fill(s, t);
-		if (!t->is_futile || choices == CHOICES_MAX ||
-		    !budget_has_work(&s->context.budget, collect_offers(s).work, t->number))
+		if (!t->is_futile || choices == CHOICES_MAX || !has_work(s, t->number))
 			return t;
 		search_release(s, t);
 	}
@@ -316,17 +343,14 @@ static bool accept_profile(struct search *s, const struct run_result *res)
 	return true;
 }
 
-static void settle(struct search *s, const struct recipe *t, const struct run_result *res, bool is_new)
+static void settle(struct search *s, const struct recipe *t, const struct run_result *res)
 {
-	struct budget_outcome outcome = {.calls = (double)recipe_own_calls(t, res),
-					 .is_new = is_new,
-					 .failed = verdict_status(res->cls) == STATUS_FAIL,
-					 .had_harsh_faults = harm_of_plan(t->applied) > HARM_MILD};
+	double calls = (double)recipe_own_calls(t, res);
 
 	for (unsigned i = 0; i < ARRAY_LEN(strategies); i++)
 		if (strategies[i] == t->chosen_by && strategies[i]->cost)
-			outcome.calls = strategies[i]->cost(s->self[i], t, res);
-	budget_settle(&s->context.budget, t->ticket, outcome);
+			calls = strategies[i]->cost(s->self[i], t, res);
+	budget_settle(&s->context.budget, t->ticket, calls);
 }
 
 size_t search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
@@ -345,7 +369,7 @@ size_t search_learn(struct search *s, struct recipe *t, const struct run_result 
 	starts_learn(s->starts, t, res);
 	endings_learn(&s->endings, res);
 	if (!is_first)
-		settle(s, t, res, found > 0);
+		settle(s, t, res);
 	budget_count_run(&s->context.budget, recipe_own_calls(t, res));
 	s->behaviours += found;
 	/* The corpus changes the random stream, or this hunt would repeat the runs of the last one. */

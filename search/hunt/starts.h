@@ -17,7 +17,7 @@ struct starts *starts_new(struct hunt_context *h, bool shares_loading);
 /* Both after starts_take_profile(). */
 struct startup_costs starts_costs(const struct starts *st);
 bool starts_share_loading(const struct starts *st);
-/* Gives a trial of PART_LOADING its seed. */
+/* Gives a trial that loads the test runner again its seed. */
 void starts_renew(const struct starts *st, struct recipe *t);
 /* See search_use_job(). */
 void starts_use_job(struct starts *st, unsigned job);

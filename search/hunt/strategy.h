@@ -23,6 +23,8 @@ struct strategy {
 	void *(*create)(struct hunt_context *h, const struct run_result *first);
 	/* Sets the members for its own parts, which are WORK_NONE before. */
 	void (*work)(void *self, enum work work[PARTS]);
+	/* If it has work for PART_SCHEDULES: its weight against the other strategies there, at least 1. */
+	unsigned (*weight)(void *self);
 	/* The run is this strategy's. The trial has the command's options and faults, and a seed. */
 	void (*choose)(void *self, struct recipe *t);
 	/* Another strategy has chosen the run, and this one may add to it. */

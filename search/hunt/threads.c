@@ -7,6 +7,7 @@
 #include "engine/threads/knowledge.h"
 #include "engine/threads/pick.h"
 #include "engine/threads/result.h"
+#include "run/result.h"
 
 #include <inttypes.h>
 #include <malloc.h>
@@ -16,7 +17,9 @@
 enum {
 	PROFILE_COST = 1000, /* of reading and patching the files for a profile, in stops */
 	AMENDED_PERCENT = 10,
-	SWITCHES_WEIGHT = 100, /* against preempt_weight() */
+	SWITCHES_WEIGHT = 100, /* against preempt_weight(), and against the other strategies */
+	EARLY_RUNS = 16,       /* they are promising, */
+	FRUITFUL_RUNS = 64,    /* and so many if one has failed */
 };
 
 struct thread_search {
@@ -29,6 +32,8 @@ struct thread_search {
 	int64_t exhausted_ns; /* when the first profile's budget ended; 0: it saw the whole run */
 	bool was_cut_short;   /* that was because of the hunt's budget */
 
+	bool has_failed; /* one of its own runs */
+	uint64_t runs;   /* that it has chosen */
 	uint64_t runs_with_switches, runs_with_preempt, runs_with_other_cpus;
 };
 
@@ -53,11 +58,25 @@ static void release(void *self, struct recipe *t)
 	((struct thread_search *)self)->profiles_running -= t->thread_profile != NULL;
 }
 
+/* At the usual share, a race that one of eight runs shows would often outlast a hunt of some hundred runs. */
 static void offer(void *self, enum work work[PARTS])
 {
 	const struct thread_search *ts = self;
+	const struct system_traits *traits = &ts->h->traits;
+	const bool saw_nothing = ts->known.profiles && !ts->known.nsites && !ts->known.generated;
 
-	work[PART_THREADS] = ts->known.profiles && !ts->known.nsites && !ts->known.generated ? WORK_STALE : WORK_NEW;
+	if (!budget_may_test_threads(&ts->h->budget, ts->h->has_hooks))
+		return;
+	if (saw_nothing || (traits->has_dependency && !traits->has_sending_threads))
+		work[PART_SCHEDULES] = WORK_STALE;
+	else
+		work[PART_SCHEDULES] =
+			ts->runs < (ts->has_failed ? FRUITFUL_RUNS : EARLY_RUNS) ? WORK_PROMISING : WORK_NEW;
+}
+
+static unsigned weight(void *self)
+{
+	return SWITCHES_WEIGHT;
 }
 
 /* ---- switches and preemption ---- */
@@ -157,6 +176,7 @@ static void choose(void *self, struct recipe *t)
 	struct thread_search *ts = self;
 	double total = 0;
 
+	ts->runs++;
 	vary_cpus(ts, t);
 	weighted_offer(&ts->h->rng, &total, SWITCHES_WEIGHT);
 	if (weighted_offer(&ts->h->rng, &total, preempt_weight(ts))) {
@@ -176,7 +196,7 @@ static void amend(void *self, struct recipe *t)
 
 	if (t->start.is_spared && ts->h->has_hooks) /* hooks need a start-up of their own */
 		return;
-	if (t->ticket.part == PART_PEERS) /* a chain of faults would seem to need every switch, and so to be a race */
+	if (t->ticket.part == PART_CHAINS) /* a chain of faults would seem to need every switch, and so to be a race */
 		return;
 	if (!ts->known.nsites || json_object_get(t->options, "switches") ||
 	    !percent_chance(&ts->h->rng, AMENDED_PERCENT))
@@ -222,6 +242,7 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	json_t *result = t->thread_profile ? threads_result(res) : NULL;
 	size_t news;
 
+	ts->has_failed |= t->chosen_by == &thread_strategy && verdict_status(res->cls) == STATUS_FAIL;
 	ts->runs_with_switches += json_array_size(json_object_get(t->options, "switches")) > 0;
 	ts->runs_with_preempt += json_object_get(t->options, "preempt") != NULL;
 	ts->runs_with_other_cpus += t->cpus != ts->h->options->cfg.cpus;
@@ -286,6 +307,7 @@ const struct strategy thread_strategy = {
 	.dimension = DIMENSION_SWITCHES,
 	.create = create,
 	.work = offer,
+	.weight = weight,
 	.choose = choose,
 	.amend = amend,
 	.configure = configure,

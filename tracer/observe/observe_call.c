@@ -155,6 +155,7 @@ static void observe_send(struct call *c, const struct node *n, struct file *f)
 		return;
 	}
 	from->sends++;
+	from->has_sending_threads |= c->thread->tid != c->proc->pid;
 	if (s->type == K_SOCK_DGRAM) {
 		from->sends_datagrams = true;
 		from->peers = ~(1ull << n->index); /* each datagram names its own peer */

@@ -62,12 +62,12 @@ static bool bar(struct draft *d, kind_set kinds)
 	return false;
 }
 
-bool draft_limit_harm(struct draft *d, enum harm most)
+static bool spare_harsh_kinds(struct draft *d)
 {
 	kind_set kinds = 0;
 
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		if (harm_of_kind(&fault_kinds[kind]) > most)
+		if (harm_of_kind(&fault_kinds[kind]) > HARM_MILD)
 			kinds |= kind_bit(kind);
 	return bar(d, kinds);
 }
@@ -284,31 +284,6 @@ static void add_background(struct draft *d)
 
 /* ---- outages ---- */
 
-static bool takes_several_nodes(unsigned kind)
-{
-	return fault_kind_has(&fault_kinds[kind], "with");
-}
-
-/*
- * Replicas hide what one node has lost, so this takes the power of a majority or of all. It is a cluster's second
- * outage, and then one in four.
- */
-static bool add_blackout(struct draft *d, const struct trigger *when)
-{
-	const int kind = draft_choose_kind(d, kinds_that(takes_several_nodes));
-	const bool is_possible = kind >= 0 && __builtin_popcountll(d->profile->targets[kind]) > 1;
-	const uint64_t outages = is_possible ? map_increment(d->tries, mix_text(0, "outage")) : 0;
-	struct chosen_fault f;
-
-	if (outages % 4 != 2)
-		return false;
-	d->untried = outages == 2;
-	f = draft_choose_fault(d, (unsigned)kind, when);
-	f.with_others = true;
-	draft_add_fault(d, &f);
-	return true;
-}
-
 /* Of the nodes with one program, the one that sends most is taken for the leader. */
 static bool leads(const struct observed *seen, unsigned node)
 {
@@ -352,12 +327,22 @@ static bool add_outage(struct draft *d, const struct trigger *when)
 		}
 	}
 	best.duration_ns = rng_range(d->rng, d->profile->longest_ns / 4 * 3, d->profile->longest_ns);
-	d->untried = map_increment(d->tries, best_sort) == 1;
+	map_increment(d->tries, best_sort);
 	draft_add_fault(d, &best);
 	return true;
 }
 
 /* ---- whole runs ---- */
+
+/* Nodes that talk to each other without being replicas get both sorts. */
+static bool add_chain(struct draft *d)
+{
+	if (d->aims_at_startup)
+		return draft_add_series(d);
+	if ((d->is_cluster || percent_chance(d->rng, 50)) && draft_add_peers(d))
+		return true;
+	return (percent_chance(d->rng, TORN_PERCENT) && draft_add_torn_writes(d)) || draft_add_series(d);
+}
 
 void draft_from_scratch(struct draft *d)
 {
@@ -367,16 +352,14 @@ void draft_from_scratch(struct draft *d)
 
 	/* The workload must get through between the faults. */
 	d->each_ns = d->profile->longest_ns * 3 / 2 / episodes;
-	if (d->part == PART_MILD && draft_limit_harm(d, HARM_MILD)) {
+	if (d->part == PART_MILD && spare_harsh_kinds(d)) {
 		draft_add_mild(d);
 		return;
 	}
+	if (d->part == PART_TOUR && add_outage(d, &when))
+		return;
 	add_background(d);
-	if (d->part == PART_PEERS && draft_add_peers(d))
-		return;
-	if (d->part == PART_SERIES && draft_add_series(d))
-		return;
-	if (d->part == PART_OUTAGE && (add_blackout(d, &when) || add_outage(d, &when)))
+	if (d->part == PART_CHAINS && add_chain(d))
 		return;
 	for (int64_t i = 0; i < episodes; i++)
 		add_one_of(d, kinds, NULL);

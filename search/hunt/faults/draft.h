@@ -18,7 +18,8 @@ struct draft {
 	struct rng *rng;
 	struct recipe *trial;
 	enum part part;
-	bool untried;            /* no run of the hunt has had this sort of outage */
+	bool is_cluster;
+	bool has_named_kind;     /* the run is for a kind that -faults names */
 	bool few_restarts;       /* each costs a node's start-up, and the hunt has only begun */
 	int restarts_left;       /* at 0, no further kind is chosen that restarts a node */
 	bool aims_at_startup;    /* its series of restarts is to be one of the first start */
@@ -37,14 +38,10 @@ void draft_from_scratch(struct draft *d);
 void draft_add_kind(struct draft *d, unsigned kind);
 /* Adds one fault at or shortly after an event of the node, which may be -1. */
 void draft_at_event(struct draft *d, int64_t time_ns, int node);
-/* Rules out the kinds that do more harm. It does nothing and returns false if no kind would remain. */
-bool draft_limit_harm(struct draft *d, enum harm most);
-/* The same for the kinds that concern disks. */
+/* Rules out the kinds that concern disks. It does nothing and returns false if no kind would remain. */
 bool draft_spare_disks(struct draft *d);
 /* Makes the timers of a few nodes late, from the end of start-up on. The nodes need not be targets of other faults. */
 void draft_add_late_timers(struct draft *d);
-/* Whether an outage can move among the targets. */
-bool draft_has_peers(const struct profile *p, const struct fault_config *options);
 /* Whether there are faults for a run in which no node restarts. */
 bool draft_can_avoid_restarts(const struct profile *p);
 

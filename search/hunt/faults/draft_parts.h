@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+enum { TORN_PERCENT = 15 }; /* of the chains */
+
 static inline bool restarts_node(unsigned kind)
 {
 	return fault_kind_has(&fault_kinds[kind], "downtime");
@@ -46,6 +48,10 @@ const char *draft_add_fault(struct draft *d, const struct chosen_fault *f);
 
 /* Restarts nodes at many occurrences of one class of syscalls. False if there is none. */
 bool draft_add_series(struct draft *d);
+/* Adds one brief power loss of several nodes, after this part of the workload, if the run can afford it. */
+void draft_add_blackout(struct draft *d, int64_t from_percent);
+/* Tears one early write of each node that has a certain file, and adds a late blackout. False if it cannot. */
+bool draft_add_torn_writes(struct draft *d);
 
 /* ---- mild.c ---- */
 
@@ -54,7 +60,7 @@ void draft_add_mild(struct draft *d);
 
 /* ---- peers.c ---- */
 
-/* Adds a moving outage, and perhaps restarts at file changes. False if no outage can move. */
+/* Adds a moving outage, and perhaps restarts at file changes and a power loss. False if no outage can move. */
 bool draft_add_peers(struct draft *d);
 
 #endif

@@ -14,22 +14,22 @@
 enum { AIMING_RUNS = 32 }; /* until then, each run with an exposed start-up aims at it */
 enum { CHEAP_STARTUP_CALLS = 4 * SNAPSHOT_GAIN };
 
-/* The most harm in each of an application's first runs with faults. */
-static const enum harm opening[] = {HARM_MILD, HARM_OUTAGE, HARM_CRASH};
+enum { NAMED_PERIOD = 4 }; /* in runs */
+enum { LATE_TIMERS_WEIGHT = 30 };
 
-static const double untried_factor = 0.25; /* on the charge for the first run of its sort */
-static const double empty_penalty = 2;     /* further charges for a run that says nothing */
+static const double empty_penalty = 2; /* further charges for a run that says nothing */
 
 struct fault_search {
 	struct hunt_context *h;
 	bool limits_disks;   /* to half of the cost, because there are messages to test too */
 	int64_t late_ns;     /* as in struct draft */
 	enum harm most_harm; /* of the kinds that have a target */
-	unsigned opened;     /* steps of opening[] that are done */
 	struct tour tour;
-	kind_set named; /* the kinds of PART_NAMED */
+	kind_set named; /* the kinds that -faults names, and that get runs of their own */
+	uint64_t named_runs;
 	uint64_t runs_with[FAULT_KINDS_MAX];
-	bool has_mild, has_peers, has_generated_load;
+	bool has_mild, has_generated_load;
+	bool had_harsh_failure;
 	struct map tries;
 	struct waste waste;
 	struct pool pool;
@@ -49,32 +49,22 @@ static bool allows_late_timers(const struct fault_search *fs)
 	       !set->on && run->nnodes > 1 && run->last_ns > run->first_ns && fs->h->profile.ntimeouts;
 }
 
-/* Skips the steps that would rule out no kind. */
-static void open_further(struct fault_search *fs, unsigned step)
-{
-	fs->opened = step;
-	while (fs->opened < ARRAY_LEN(opening) && opening[fs->opened] >= fs->most_harm)
-		fs->opened++;
-}
-
-static bool is_opening(const struct fault_search *fs)
-{
-	return fs->opened < ARRAY_LEN(opening);
-}
-
 static const struct profile *workload_profile(const struct hunt_context *h)
 {
 	return h->spares_startup ? &h->after_startup : &h->profile;
 }
 
-static bool allows_tour(const struct hunt_context *h)
+static struct tour choose_tour(const struct hunt_context *h)
 {
-	return !h->traits.has_dependency && !h->focus && h->options->faults.preset != LEVEL_MILD;
-}
-
-static bool gets_tour(const struct hunt_context *h)
-{
-	return (h->traits.is_store || h->traits.is_cluster) && allows_tour(h);
+	if (h->focus || h->options->faults.preset == LEVEL_MILD)
+		return (struct tour){0};
+	if (h->traits.has_dependency)
+		return tour_of_dependency(workload_profile(h));
+	if (h->traits.is_store || h->traits.is_cluster)
+		return tour_of(workload_profile(h));
+	if (h->traits.has_own_files || h->traits.embeds_store) /* it may sync too little */
+		return tour_of_one_loss(workload_profile(h));
+	return (struct tour){0};
 }
 
 /* A hunt's only kind is in every run anyway, and the messages of a dependency have the largest share. */
@@ -108,6 +98,14 @@ static int rarest_named(const struct fault_search *fs)
 	return rarest;
 }
 
+/* From the third run on, the named kinds get one run in four, until half of all runs have had each of them. */
+static bool named_is_due(const struct fault_search *fs)
+{
+	const uint64_t runs = fs->h->budget.runs;
+
+	return fs->named && 2 * fs->runs_with[rarest_named(fs)] < runs && runs >= 2 + NAMED_PERIOD * fs->named_runs;
+}
+
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct fault_search *fs = xnew(struct fault_search);
@@ -124,44 +122,47 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		fs->has_mild |= harm <= HARM_MILD && harm != HARM_NONE;
 		fs->limits_disks |= fault_kinds[kind].group == FAULT_NETWORK && !first->ops.ok;
 	}
-	fs->has_peers = draft_has_peers(&h->profile, &h->options->faults);
 	fs->has_generated_load = first->workload.clients;
 	fs->late_ns = allows_late_timers(fs) ? h->max_stall_ns : 0;
 	fs->named = named_kinds(h);
-	if (gets_tour(h))
-		fs->tour = tour_of(workload_profile(h));
-	else if (allows_tour(h) && (h->traits.has_own_files || h->traits.embeds_store)) /* it may sync too little */
-		fs->tour = tour_of_one_loss(workload_profile(h));
-	open_further(fs, h->focus || gets_tour(h) ? ARRAY_LEN(opening) : 0);
+	fs->tour = choose_tour(h);
 	return fs;
 }
 
-static enum work new_if(bool has_work)
+/* A cluster leaves most runs to its chains, each of which tests more. */
+static enum work work_of_tour(const struct fault_search *fs)
 {
-	return has_work ? WORK_NEW : WORK_NONE;
+	if (fs->h->traits.is_cluster && !fs->h->traits.has_dependency)
+		return fs->tour.first ? WORK_NEW : WORK_STALE;
+	return fs->tour.first ? WORK_PROMISING : fs->tour.later ? WORK_NEW : WORK_STALE;
 }
 
 static void offer(void *self, enum work work[PARTS])
 {
 	const struct fault_search *fs = self;
-	const int named = rarest_named(fs);
 
 	if (!fs->h->has_targets) {
-		work[PART_SEEDS] = fs->late_ns ? WORK_NEW : fs->h->focus ? WORK_NONE : WORK_STALE;
+		work[PART_SCHEDULES] = fs->late_ns || !fs->h->focus ? WORK_NEW : WORK_NONE;
 		return;
 	}
-	if (named >= 0)
-		work[PART_NAMED] = budget_named_work(&fs->h->budget, fs->runs_with[named]);
 	if (fs->h->options->faults.preset == LEVEL_MILD && fs->most_harm <= HARM_MILD) {
 		work[PART_MILD] = WORK_NEW;
-		return;
+	} else {
+		work[PART_CHAINS] = work[PART_EPISODES] = WORK_NEW;
+		work[PART_TOUR] = work_of_tour(fs);
+		/* More harsh runs would mostly repeat such a failure. It is open whether mild faults cause it too. */
+		if (fs->has_mild)
+			work[PART_MILD] = fs->had_harsh_failure ? WORK_PROMISING : WORK_NEW;
+		if (fs->pool.n && (budget_may_extend(&fs->h->budget) || fs->has_corpus_runs))
+			work[PART_EXTENSION] = WORK_NEW;
 	}
-	work[PART_EPISODES] = work[PART_SERIES] = work[PART_OUTAGE] = WORK_NEW;
-	work[PART_OPENING] = new_if(is_opening(fs));
-	work[PART_TOUR] = fs->tour.first ? WORK_PROMISING : new_if(fs->tour.later && !is_opening(fs));
-	work[PART_MILD] = new_if(fs->has_mild);
-	work[PART_PEERS] = new_if(fs->has_peers);
-	work[PART_EXTENSION] = new_if(fs->pool.n && (budget_may_extend(&fs->h->budget) || fs->has_corpus_runs));
+	if (named_is_due(fs))
+		work[PART_TOUR] = WORK_PROMISING;
+}
+
+static unsigned weight(void *self)
+{
+	return ((const struct fault_search *)self)->late_ns ? LATE_TIMERS_WEIGHT : 1;
 }
 
 /* ---- choosing ---- */
@@ -191,8 +192,7 @@ static void extend(struct fault_search *fs, struct draft *d)
  */
 static void choose_machine(const struct hunt_context *h, struct draft *d)
 {
-	static const unsigned exact_percent[PARTS] = {
-		[PART_EPISODES] = 40, [PART_OUTAGE] = 80, [PART_MILD] = 20, [PART_NAMED] = 40};
+	static const unsigned exact_percent[PARTS] = {[PART_EPISODES] = 40, [PART_MILD] = 20};
 
 	/* A run that was not charged has that seed already. */
 	d->exact = d->trial->seed == h->profile.seed || percent_chance(d->rng, exact_percent[d->part]);
@@ -212,24 +212,25 @@ static int restarts_allowed(const struct fault_search *fs, const struct draft *d
 	return MIN(budget_restarts(&fs->h->budget, d->few_restarts, can_do_without), (int)DRAFT_FAULTS_MAX);
 }
 
-/* Usually that for which the run is charged. */
-static enum part choose_part(struct fault_search *fs, struct draft *d)
+/* Only a store's own restarts are never held back for the sake of messages. */
+static void limit_disks(const struct fault_search *fs, struct draft *d)
 {
 	const struct system_traits *traits = &fs->h->traits;
-	const bool tests_store = d->trial->ticket.part == PART_SERIES && traits->is_store && traits->has_own_files;
+	const bool tests_store = d->part == PART_CHAINS && traits->is_store && traits->has_own_files;
 
 	if (fs->limits_disks && !budget_affords_disk_faults(&fs->h->budget) && !tests_store)
 		draft_spare_disks(d);
-	if (d->aims_at_startup)
-		return PART_SERIES;
-	while (is_opening(fs)) {
-		const enum harm most = opening[fs->opened];
+}
 
-		open_further(fs, fs->opened + 1);
-		if (draft_limit_harm(d, most))
-			return most == HARM_MILD ? PART_MILD : PART_EPISODES;
-	}
-	return d->trial->ticket.part == PART_OPENING ? PART_EPISODES : d->trial->ticket.part;
+static void add_named_kind(struct fault_search *fs, struct draft *d)
+{
+	const int kind = rarest_named(fs);
+
+	ENSURE(kind >= 0);
+	fs->named_runs++;
+	fs->runs_with[kind]++; /* also if it has no effect, or the other kinds would get no run */
+	d->has_named_kind = true;
+	draft_add_kind(d, (unsigned)kind);
 }
 
 static void choose(void *self, struct recipe *t)
@@ -237,9 +238,8 @@ static void choose(void *self, struct recipe *t)
 	struct fault_search *fs = self;
 	struct rng *r = &fs->h->rng;
 	struct draft *d = t->state = xnew(struct draft);
-	const bool has_own_kind = t->ticket.part == PART_TOUR || t->ticket.part == PART_NAMED;
 
-	if (has_own_kind)
+	if (t->ticket.part == PART_TOUR)
 		t->start.is_spared = fs->h->spares_startup;
 	*d = (struct draft){.profile = t->start.is_spared ? &fs->h->after_startup : &fs->h->profile,
 			    .options = &fs->h->options->faults,
@@ -247,6 +247,7 @@ static void choose(void *self, struct recipe *t)
 			    .tries = &fs->tries,
 			    .rng = r,
 			    .trial = t,
+			    .is_cluster = fs->h->traits.is_cluster,
 			    .few_restarts = budget_is_thrifty(&fs->h->budget, t->number, fs->h->calls),
 			    .has_generated_load = fs->has_generated_load,
 			    .late_ns = fs->late_ns};
@@ -258,23 +259,20 @@ static void choose(void *self, struct recipe *t)
 	/* The few runs that pay for a start-up should test it. */
 	d->aims_at_startup = hunt_exposes_startup(fs->h, t) && (t->number <= AIMING_RUNS || percent_chance(r, 30));
 	d->restarts_left = restarts_allowed(fs, d);
-	d->part = has_own_kind ? t->ticket.part : choose_part(fs, d);
+	d->part = d->aims_at_startup ? PART_CHAINS : t->ticket.part;
+	if (d->part != PART_TOUR)
+		limit_disks(fs, d);
 	if (d->part == PART_EXTENSION) {
 		extend(fs, d);
 		return;
 	}
 	choose_machine(fs->h, d);
-	if (d->part == PART_TOUR) {
+	if (d->part == PART_TOUR && named_is_due(fs))
+		add_named_kind(fs, d);
+	else if (d->part == PART_TOUR && (fs->tour.first || fs->tour.later))
 		tour_add_step(&fs->tour, d);
-	} else if (d->part == PART_NAMED) {
-		const int kind = rarest_named(fs);
-
-		ENSURE(kind >= 0);
-		fs->runs_with[kind]++; /* also if it has no effect, or it would get every run */
-		draft_add_kind(d, (unsigned)kind);
-	} else {
+	else
 		draft_from_scratch(d);
-	}
 	/* A storm of retries can be most of a run, but a quarter of the runs keep it for the bugs that need one. */
 	if ((fs->h->is_expensive || fs->waste.costly_runs) && percent_chance(r, 75))
 		json_object_set_new(t->options, "throttle_from_ns", json_integer(t->first_fault_ns));
@@ -311,10 +309,9 @@ static double cost(void *self, const struct recipe *t, const struct run_result *
 	const struct draft *d = t->state;
 	const double empty = waste_add(&fs->waste, res, t->applied);
 
-	fs->h->budget.decided = waste_factor_of_all(&fs->waste);
 	if (d->aims_at_startup) /* budget_charge_exposure() has charged it */
 		return 0;
-	return (double)recipe_own_calls(t, res) * (d->untried ? untried_factor : 1) * (1 + empty * empty_penalty);
+	return (double)recipe_own_calls(t, res) * (1 + empty * empty_penalty);
 }
 
 static void count_kinds(struct fault_search *fs, const struct plan *applied)
@@ -338,8 +335,9 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 		fault_scope_add_given(&fs->scope, &fs->h->options->faults.plan, t->applied);
 	if (t->chosen_by == &fault_strategy || t->chosen_by == &storage_strategy)
 		count_faults(fs, t, res);
-	if (t->ticket.part != PART_NAMED)
+	if (t->chosen_by != &fault_strategy || !((const struct draft *)t->state)->has_named_kind)
 		count_kinds(fs, t->applied);
+	fs->had_harsh_failure |= verdict_status(res->cls) == STATUS_FAIL && harm_of_plan(t->applied) > HARM_MILD;
 	observed_view(&res->observed, &run);
 	return res->cls == CLASS_PASS ? pool_learn(&fs->pool, t, &run, &fs->unsaved) : 0;
 }
@@ -384,6 +382,7 @@ const struct strategy fault_strategy = {
 	.dimension = DIMENSION_FAULTS,
 	.create = create,
 	.work = offer,
+	.weight = weight,
 	.choose = choose,
 	.configure = configure,
 	.learn = learn,

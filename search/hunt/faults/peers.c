@@ -11,8 +11,9 @@ enum {
 	SENDS_MIN = 8,
 	SENDS_MAX = 50,
 	SENDS_PART = 8, /* with many messages, an outage can also stay for this part of them */
-	CHANGES_MIN = 150,
-	RESTARTS = 4, /* that a run with many changes gets, without the second ones */
+	CHANGES_MIN = 8,
+	RESTARTS_MIN = 3, /* that a run gets, without the second ones */
+	RESTARTS_MAX = 12,
 	LOAD_FACTOR = 4,
 };
 
@@ -33,11 +34,6 @@ static kind_set movable_kinds(const struct profile *p, const struct fault_config
 				kinds |= kind_bit(kind);
 	}
 	return kinds;
-}
-
-bool draft_has_peers(const struct profile *p, const struct fault_config *options)
-{
-	return movable_kinds(p, options) != 0;
 }
 
 /* The value in the range that -faults gives the kind's length, or else `usual_ns`. */
@@ -116,9 +112,10 @@ static void add_restarts(struct draft *d)
 	if (kind < 0 || !(changes = count_events(d->profile, (unsigned)kind, EVENT_FILE)))
 		return;
 	spec = fault_spec_of((unsigned)kind == power ? "power-at-change" : "crash-at-change");
-	fault_spec_put(&spec, "changes", MAX(changes / RESTARTS, (int64_t)CHANGES_MIN));
+	changes /= d->few_restarts ? RESTARTS_MIN : draw_magnitude(d->rng, RESTARTS_MIN, RESTARTS_MAX);
+	fault_spec_put(&spec, "changes", MAX(changes, (int64_t)CHANGES_MIN));
 	fault_spec_put(&spec, "down", length_of(d, (unsigned)kind, rng_range(d->rng, 1, 30) * NS_PER_MS));
-	fault_spec_put(&spec, "count", d->few_restarts ? 2 : 4 * RESTARTS);
+	fault_spec_put(&spec, "count", d->few_restarts ? 2 : 2 * RESTARTS_MAX);
 	add_entry(d, &spec);
 }
 
@@ -132,8 +129,12 @@ bool draft_add_peers(struct draft *d)
 	if (!kinds)
 		return false;
 	outlasts_load = add_moving_outage(d, random_kind(d->rng, kinds), length_ns);
-	if (percent_chance(d->rng, 70))
-		add_restarts(d);
+	if (!(percent_chance(d->rng, TORN_PERCENT) && draft_add_torn_writes(d))) {
+		if (percent_chance(d->rng, 80))
+			add_restarts(d);
+		if (d->is_cluster && percent_chance(d->rng, 50))
+			draft_add_blackout(d, 10);
+	}
 	if (outlasts_load && d->has_generated_load && !d->few_restarts && percent_chance(d->rng, 50)) {
 		struct fault_spec spec = fault_spec_of("longer-load");
 

@@ -124,3 +124,66 @@ bool draft_add_series(struct draft *d)
 	}
 	return chosen != NULL;
 }
+
+static struct fault_spec *last_entry(const struct draft *d)
+{
+	return &d->trial->plan.v[d->trial->plan.n - 1].spec;
+}
+
+/* Replicas hide what one node has lost, so a majority or all nodes go down. Half of the time they lose all they can. */
+void draft_add_blackout(struct draft *d, int64_t from_percent)
+{
+	const int kind = draft_choose_kind(d, kind_bit(kind_named("power")));
+	const struct trigger when = draft_random_time(d, from_percent, 95);
+	struct chosen_fault f;
+
+	if (kind < 0 || d->few_restarts || draft_is_full(d))
+		return;
+	f = draft_choose_fault(d, (unsigned)kind, &when);
+	f.with_others = true;
+	f.duration_ns = draft_brief_ns(d);
+	draft_add_fault(d, &f);
+	if (profile_takes_any_setting(d->profile, d->options, f.kind) && percent_chance(d->rng, 50))
+		fault_spec_put_text(last_entry(d), "policy", "all-lost");
+}
+
+static bool is_write_of_target(const struct draft *d, const struct event_class *cls, unsigned kind)
+{
+	return cls->kind == EVENT_FILE && *cls->text && cls->sampled && strstr(cls->call, "write") &&
+	       (d->profile->targets[kind] >> cls->node & 1);
+}
+
+/*
+ * A recovery that skips a torn record may leave it in its log, and the next recovery then stops there. Random losses
+ * seldom tear a small record, and a cluster shows the damage only if most of its nodes have it and restart together.
+ */
+bool draft_add_torn_writes(struct draft *d)
+{
+	const struct observed *seen = &d->profile->seen;
+	const unsigned power = kind_named("power");
+	const struct event_class *chosen = NULL;
+	double total = 0;
+
+	if (d->few_restarts || !profile_takes_any_setting(d->profile, d->options, power) ||
+	    draft_choose_kind(d, kind_bit(power)) < 0)
+		return false;
+	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++)
+		if (is_write_of_target(d, cls, power) && weighted_offer(d->rng, &total, (double)cls->sampled))
+			chosen = cls;
+	for (const struct event_class *cls = seen->cls; chosen && cls < seen->cls + seen->run.nclasses; cls++) {
+		struct chosen_fault f = {.kind = power, .node = cls->node};
+
+		if (cls->id != chosen->id || !is_write_of_target(d, cls, power) || d->nadded >= SERIES_FAULTS)
+			continue;
+		f.when = trigger_of_event(cls, first_usable(d, cls));
+		f.when.nth += rng_below(d->rng, 1 + cls->sampled / 3);
+		f.when.after = true;
+		f.duration_ns = draft_brief_ns(d);
+		draft_add_fault(d, &f);
+		fault_spec_drop(last_entry(d), "with");
+		fault_spec_put_text(last_entry(d), "lose", "data:*@1");
+	}
+	if (chosen)
+		draft_add_blackout(d, 60);
+	return chosen != NULL;
+}

@@ -45,12 +45,13 @@ static bool steps_clock(unsigned kind)
 }
 
 enum { SINGLE = 1, REPLICATED = 2, BOTH = SINGLE | REPLICATED };
-enum rank { LEADER, FOLLOWER };
+enum { TOTAL_LOSS_STEP = 5 };
+enum rank { LEADER, FOLLOWER, DEPENDENCY, RANKS };
 
 struct step {
 	bool (*fits)(unsigned kind);
 	enum rank rank;
-	unsigned first_for; /* the systems that get it before any other part */
+	unsigned first_for; /* the systems that get it before the other steps */
 	int from, to;       /* its start, in percent of the workload */
 	const char *setting, *text;
 	int64_t ns; /* the value if there is no text */
@@ -59,26 +60,29 @@ struct step {
 
 /*
  * The first power loss takes only data, as ext4 can. A total loss often shows no more than an unsynced directory. A
- * follower's pause begins early, so that it misses much; a restart comes late, so that there is much to forget.
+ * follower's pause begins early, so that it misses much; a restart comes late, so that there is much to forget. A
+ * dependency stays down for as long as a fault may last, so that its client runs out of retries.
  */
 static const struct step steps[] = {
 	{loses_power, LEADER, BOTH, 50, 90, "lose", .text = "write:*"},
-	{pauses, FOLLOWER, REPLICATED, .from = 5, .to = 25},
 	{loses_power, LEADER, SINGLE, 30, 90, "policy", "posix-random", .needs_posix = true},
 	{loses_power, LEADER, SINGLE, 30, 90, "lose", "head:*", .needs_posix = true},
-	{kills, LEADER, BOTH, .from = 50, .to = 90},
 	{partitions, LEADER, REPLICATED, .from = 20, .to = 60},
+	{kills, LEADER, BOTH, .from = 50, .to = 90},
+	[TOTAL_LOSS_STEP] = {loses_power, LEADER, REPLICATED, 50, 90, "policy", .text = "all-lost"},
+	{pauses, FOLLOWER, REPLICATED, .from = 5, .to = 25},
 	{slows_link, LEADER, REPLICATED, 10, 40, "delay", .ns = 700 * NS_PER_MS},
 	{slows_disk, LEADER, REPLICATED, .from = 20, .to = 60},
 	{steps_clock, LEADER, BOTH, 20, 60, "by", .ns = 120 * NS_PER_S},
 	{pauses, LEADER, .from = 20, .to = 60},
 	{steps_clock, LEADER, 0, 20, 60, "by", .ns = -120 * NS_PER_S},
-	{loses_power, LEADER, 0, 50, 90, "policy", .text = "all-lost"},
+	{kills, DEPENDENCY, .from = 10, .to = 40},
 };
+enum { DEPENDENCY_STEP = ARRAY_LEN(steps) - 1 };
 
 struct cast {
 	unsigned kind;
-	uint64_t nodes[FOLLOWER + 1]; /* by rank; empty if no kind fits */
+	uint64_t nodes[RANKS]; /* by rank; empty if no kind fits */
 };
 
 /* The target that sends most is taken for the leader, and the others with its program for its followers. */
@@ -101,6 +105,8 @@ static struct cast cast_of(const struct profile *p, const struct step *step)
 	for (int i = 0; i < (int)p->seen.run.nnodes; i++)
 		if ((servers >> i & 1) && i != leader && node[i].program == node[leader].program)
 			c.nodes[FOLLOWER] |= 1ULL << i;
+	for (unsigned i = 0; i < p->seen.run.nnodes; i++)
+		c.nodes[DEPENDENCY] |= servers & (uint64_t)node[i].is_dependency << i;
 	return c;
 }
 
@@ -108,7 +114,7 @@ struct tour tour_of(const struct profile *p)
 {
 	struct tour tour = {0};
 
-	for (unsigned i = 0; i < ARRAY_LEN(steps); i++) {
+	for (unsigned i = 0; i < DEPENDENCY_STEP; i++) {
 		const struct cast c = cast_of(p, &steps[i]);
 
 		if (!c.nodes[steps[i].rank])
@@ -121,12 +127,19 @@ struct tour tour_of(const struct profile *p)
 	return tour;
 }
 
+static struct tour tour_of_step(const struct profile *p, unsigned i)
+{
+	return (struct tour){.later = cast_of(p, &steps[i]).nodes[steps[i].rank] ? 1U << i : 0};
+}
+
 struct tour tour_of_one_loss(const struct profile *p)
 {
-	const unsigned last = ARRAY_LEN(steps) - 1;
+	return tour_of_step(p, TOTAL_LOSS_STEP);
+}
 
-	ENSURE(steps[last].fits == loses_power);
-	return (struct tour){.later = tour_of(p).later & 1U << last};
+struct tour tour_of_dependency(const struct profile *p)
+{
+	return tour_of_step(p, DEPENDENCY_STEP);
 }
 
 /* Replaces the random choice of further nodes. */
@@ -178,7 +191,7 @@ void tour_add_step(struct tour *tour, struct draft *d)
 	f.when = draft_random_time(d, step->from, step->to);
 	if (loses_power(f.kind))
 		f.when.time_ns = busy_time_ns(d, &f);
-	f.duration_ns = restarts_node(f.kind) ? draft_brief_ns(d) : d->profile->longest_ns;
+	f.duration_ns = restarts_node(f.kind) && step->rank != DEPENDENCY ? draft_brief_ns(d) : d->profile->longest_ns;
 	draft_add_fault(d, &f);
 	if (!profile_takes_any_setting(d->profile, d->options, f.kind))
 		return;

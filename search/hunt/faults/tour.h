@@ -13,6 +13,8 @@ struct tour {
 struct tour tour_of(const struct profile *p);
 /* Only the total power loss, as a later step. */
 struct tour tour_of_one_loss(const struct profile *p);
+/* Only one long outage of a dependency, as a later step. */
+struct tour tour_of_dependency(const struct profile *p);
 /* Takes the next step, and adds its fault. The draft must have the tour's profile, and its seed. */
 void tour_add_step(struct tour *tour, struct draft *d);
 

@@ -62,7 +62,6 @@ double waste_add(struct waste *w, const struct run_result *res, const struct pla
 	const double excess = (double)res->calls > affordable ? 1 - affordable / (double)res->calls : 0;
 
 	w->costly_runs += excess > 0;
-	count(&w->undecided, 1, undecided);
 	blame(w, applied, fmax(empty, excess));
 	return empty;
 }
@@ -81,9 +80,4 @@ uint64_t waste_of_restarts(const struct run_result *res, const struct plan *appl
 double waste_factor(const struct waste *w, unsigned kind)
 {
 	return factor_of(&w->kind[kind]);
-}
-
-double waste_factor_of_all(const struct waste *w)
-{
-	return factor_of(&w->undecided);
 }

@@ -13,7 +13,6 @@ struct waste_count {
 struct waste {
 	uint64_t first_calls, first_ops; /* of the run without faults */
 	struct waste_count kind[FAULT_KINDS_MAX];
-	struct waste_count undecided; /* all runs with faults, and those without a verdict */
 	uint64_t costly_runs;
 };
 
@@ -21,8 +20,6 @@ struct waste {
 double waste_add(struct waste *w, const struct run_result *res, const struct plan *applied);
 /* What remains of the kind's weight: at most 1, and never 0, so that a kind can recover. */
 double waste_factor(const struct waste *w, unsigned kind);
-/* The same for all faults, against the runs of other strategies. */
-double waste_factor_of_all(const struct waste *w);
 /*
  * The syscalls that the restarts of a run have cost: what it has more than the run without faults, up to one start-up
  * for each restart.

@@ -84,12 +84,14 @@ static bool needs_points(const struct storage_search *ss)
 	return !ss->is_over && !ss->is_listing && !has_states(ss, DEPTH_FIRST);
 }
 
+/* An installed server without a checked history may be there only to serve the program under test. */
 static void offer(void *self, enum work work[PARTS])
 {
 	const struct storage_search *ss = self;
+	const bool is_under_test = ss->h->traits.has_own_files || ss->h->focus;
 
 	if (ss->restartable && (needs_points(ss) || has_states(ss, DEPTH_FIRST) || has_states(ss, DEPTH_RECOVERY)))
-		work[PART_STORAGE] = ss->listings > 1 ? WORK_STALE : WORK_NEW;
+		work[PART_STORAGE] = ss->listings > 1 || !is_under_test ? WORK_STALE : WORK_NEW;
 }
 
 /* ---- choosing ---- */

@@ -1,6 +1,7 @@
 /*
  * Measures the parts of a hunt (search/hunt/budget.h), in simrun-debug. SIMRUN_DEBUG_WITHOUT=PART,... gives those parts
  * no run. With SIMRUN_DEBUG_PARTS=FILE, each run of the search appends a line of JSON with its part, result and cost.
+ * The watchpoints among the schedules count as a part with the name jit.
  */
 #include "base/mem.h"
 #include "engine/trial/tally.h"
@@ -12,13 +13,10 @@
 #include <string.h>
 
 static const char *const names[PARTS] = {
-	[PART_EPISODES] = "episodes", [PART_SERIES] = "series",     [PART_OUTAGE] = "outage",
-	[PART_MILD] = "mild",         [PART_PEERS] = "peers",       [PART_EXTENSION] = "extension",
-	[PART_STORAGE] = "storage",   [PART_MESSAGES] = "messages", [PART_NAMED] = "named",
-	[PART_SEEDS] = "seeds",       [PART_THREADS] = "threads",   [PART_WATCHES] = "watches",
-	[PART_OPENING] = "opening",   [PART_TOUR] = "tour",         [PART_STALLS] = "stalls",
-	[PART_REPLIES] = "replies",   [PART_TICKS] = "ticks",       [PART_DATES] = "dates",
-	[PART_LOADING] = "loading",
+	[PART_CHAINS] = "chains",       [PART_EPISODES] = "episodes", [PART_MILD] = "mild",
+	[PART_EXTENSION] = "extension", [PART_STORAGE] = "storage",   [PART_MESSAGES] = "messages",
+	[PART_SCHEDULES] = "schedules", [PART_TOUR] = "tour",         [PART_REPLIES] = "replies",
+	[PART_STALLS] = "stalls",       [PART_TICKS] = "ticks",       [PART_DATES] = "dates",
 };
 
 /* The linker's --wrap puts these between the functions and their callers. */
@@ -29,27 +27,33 @@ size_t real_search_learn(struct search *s, struct recipe *t, const struct run_re
 size_t logged_search_learn(struct search *s, struct recipe *t, const struct run_result *res, const struct plan *applied,
 			   bool first_of_group) __asm__("__wrap_search_learn");
 
-/* PARTS if there is none. */
-static enum part part_named(const char *name, size_t length)
+static bool is_name(const char *name, const char *word, size_t length)
 {
-	enum part part = 0;
+	return strlen(name) == length && !strncmp(name, word, length);
+}
 
-	while (part < PARTS && (strlen(names[part]) != length || strncmp(names[part], name, length) != 0))
-		part++;
-	return part;
+static bool add_to_mask(struct hunt_mask *mask, const char *word, size_t length)
+{
+	for (enum part part = 0; part < PARTS; part++)
+		if (is_name(names[part], word, length)) {
+			mask->parts |= 1U << part;
+			return true;
+		}
+	if (!is_name(jit_strategy.name, word, length))
+		return false;
+	mask->strategy = &jit_strategy;
+	return true;
 }
 
 int masked_hunt_run(struct hunt_options *o)
 {
 	for (const char *list = getenv("SIMRUN_DEBUG_WITHOUT"); list && *list; list += *list == ',') {
 		const size_t length = strcspn(list, ",");
-		const enum part part = part_named(list, length);
 
-		if (part == PARTS) {
+		if (!add_to_mask(&o->without, list, length)) {
 			fprintf(stderr, "simrun: SIMRUN_DEBUG_WITHOUT: unknown part '%.*s'\n", (int)length, list);
 			return STATUS_HARNESS;
 		}
-		o->without_parts |= 1U << part;
 		list += length;
 	}
 	return real_hunt_run(o);
@@ -59,7 +63,9 @@ static const char *part_of(const struct search *s, const struct recipe *t)
 {
 	if (!search_profile(s))
 		return "first";
-	return t->chosen_by || t->ticket.part == PART_LOADING ? names[t->ticket.part] : "corpus";
+	if (!t->chosen_by)
+		return t->start.renews ? "loading" : "corpus";
+	return t->chosen_by == &jit_strategy ? jit_strategy.name : names[t->ticket.part];
 }
 
 static void log_run(const char *path, const char *part, const struct recipe *t, const struct run_result *res,

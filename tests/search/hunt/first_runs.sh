@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What a short hunt tries: a store's power loss, a kind that -faults names, and times that follow set-up.
+# What a short hunt tries: a store's power loss, a client's outage and threads, a kind that -faults names, and times that follow set-up.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -26,6 +26,20 @@ exits 0 'a hunt with a named kind' "${hunt[@]}" -runs 30 -faults default,bit-rot
 holds 'has it in several runs' "$(runs_with bit-rot) >= 4"
 sed -i 3q runs.json
 holds 'and in one of the first' "$(runs_with bit-rot) == 1"
+
+cat >impatient.sh <<'END'
+SIMRUN_NODE=db ./shop &
+sleep 1; simrun setup-complete
+for key in {a..t}; do
+	if (exec 3<>/dev/tcp/127.0.0.1/7000 && echo "GET $key" >&3); then refused=0; else refused=$((refused + 1)); fi
+	[ "$refused" -lt 8 ] || simrun fail 'it gives up'
+	sleep 1
+done
+END
+answers 1 'a dependency soon has a long outage' 'it gives up' "${hunt[@]}" -runs 10 -until-fail -shrink 0 -dependency db bash impatient.sh
+${CC:-gcc} -g -pthread -o two_senders "$top/tests/search/hunt/two_senders.c" || exit 1
+often_finds "its client's threads soon get switches" -runs 30 -dependency db \
+	sh -c 'SIMRUN_NODE=db ./shop & sleep 1; exec ./two_senders'
 
 # The first power losses select all files.
 cat >record.sh <<'END'

@@ -82,6 +82,8 @@ static void fixture_free(struct fixture *x)
 	free(x);
 }
 
+static const enum part drafted[] = {PART_EPISODES, PART_CHAINS, PART_TOUR, PART_MILD};
+
 /* The number selects the part. Every fault must be valid and have an id of its own. */
 static void draft(struct fixture *x, unsigned number, struct recipe *t)
 {
@@ -93,8 +95,10 @@ static void draft(struct fixture *x, unsigned number, struct recipe *t)
 	recipe_init(t, &x->o.cfg, 1);
 	t->number = number;
 	d.waste = &x->waste;
-	d.part = (enum part)(number % PART_PEERS);
+	d.part = drafted[number % ARRAY_LEN(drafted)];
 	draft_from_scratch(&d);
+	plan_each(entry, &t->plan)
+		d.nadded += (entry->spec.kind->flags & KIND_GENERATOR) != 0;
 	assert_int_equal(d.nadded, t->plan.n);
 	if (plan_check(&t->plan, &e) < 0)
 		fail_msg("%s", e.msg);
@@ -159,7 +163,7 @@ static void test_drafts_of_a_cluster(void **state)
 	assert_true(of_kind(count, "power") && of_kind(count, "partition") && of_kind(count, "disk-slow"));
 	assert_int_equal(of_kind(count, "reorder") + of_kind(count, "clock-jump"), 0); /* they would have no effect */
 	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
-		assert_true(!count[kind] || fault_kinds[kind].weight > 0);
+		assert_true(!count[kind] || fault_kinds[kind].weight > 0 || (fault_kinds[kind].flags & KIND_GENERATOR));
 }
 
 static void test_drafts_of_one_server(void **state)
@@ -192,25 +196,56 @@ static void test_drafts_obey_ranges(void **state)
 	fixture_free(x);
 }
 
-static void test_second_outage_is_a_blackout(void **state)
+static void draft_chain(struct fixture *x, struct recipe *t)
+{
+	struct draft d = {.profile = &x->profile, .options = &x->o.faults, .tries = &x->tries, .waste = &x->waste};
+
+	recipe_init(t, &x->o.cfg, 1);
+	d.rng = &x->rng;
+	d.trial = t;
+	d.part = PART_CHAINS;
+	d.is_cluster = true;
+	d.restarts_left = DRAFT_FAULTS_MAX;
+	draft_from_scratch(&d);
+}
+
+/* The nodes change files only 30 times in all. */
+static void test_chains_of_a_short_cluster(void **state)
 {
 	struct fixture *x = fixture_new(3, "crash,power,pause");
+	unsigned blackouts = 0, restarts = 0;
 	struct recipe t;
 
-	draft(x, PART_OUTAGE, &t);
-	recipe_clear(&t);
-	draft(x, PART_OUTAGE, &t);
-	assert_string_equal(t.plan.v->spec.kind->name, "power");
-	assert_non_null(fault_spec_text(&t.plan.v->spec, "with"));
-	recipe_clear(&t);
+	for (unsigned i = 0; i < 3; i++) {
+		x->profile.seen.cls[i].kind = EVENT_FILE;
+		x->profile.seen.cls[i].sampled = 10;
+	}
+	for (unsigned i = 0; i < DRAFTS; i++) {
+		draft_chain(x, &t);
+		assert_string_equal(t.plan.v->spec.kind->name, "moving-outage");
+		plan_each(entry, &t.plan) {
+			const struct fault_spec *f = &entry->spec;
+
+			blackouts += !strcmp(f->kind->name, "power") && fault_spec_text(f, "with");
+			restarts += fault_kind_has(f->kind, "changes") && fault_spec_number(f, "changes") <= 10;
+		}
+		recipe_clear(&t);
+	}
+	assert_in_range(blackouts, DRAFTS / 3, DRAFTS * 2 / 3);
+	assert_true(restarts > DRAFTS / 2);
 	fixture_free(x);
 }
 
 static bool has_peers(unsigned servers, const char *faults)
 {
 	struct fixture *x = fixture_new(servers, faults);
-	const bool has = draft_has_peers(&x->profile, &x->o.faults);
+	struct recipe t;
+	bool has = false;
 
+	draft_chain(x, &t);
+	plan_each(entry, &t.plan)
+		has |= !strcmp(entry->spec.kind->name, "moving-outage");
+	recipe_clear(&t);
 	fixture_free(x);
 	return has;
 }
@@ -221,14 +256,8 @@ static void test_moving_outage_has_only_allowed_kinds(void **state)
 
 	for (unsigned i = 0; i < DRAFTS; i++) {
 		struct recipe t;
-		struct draft d = {
-			.profile = &x->profile, .options = &x->o.faults, .tries = &x->tries, .waste = &x->waste};
 
-		recipe_init(&t, &x->o.cfg, 1);
-		d.rng = &x->rng;
-		d.trial = &t;
-		d.part = PART_PEERS;
-		draft_from_scratch(&d);
+		draft_chain(x, &t);
 		assert_int_equal(t.plan.n, 1);
 		assert_string_equal(t.plan.v->spec.kind->name, "moving-outage");
 		assert_int_equal(fault_spec_number(&t.plan.v->spec, "outage"), 2);
@@ -272,37 +301,73 @@ static void check_tour(const char *faults, const char *const *expected)
 
 static void test_tour_of_a_cluster(void **state)
 {
-	check_tour(NULL, (const char *[]){"power:*with=n1+n3*lose=write:*", "pause:*node=n[13]*for=10s*",
-					  "crash:*node=n2*", "partition:*n2|n1+n3*", "slow-link:*from=n2*to=n1+n3*",
-					  "disk-slow:*node=n2*", "clock-jump:*node=n2*", NULL});
+	check_tour(NULL, (const char *[]){"power:*with=n1+n3*lose=write:*", "partition:*n2|n1+n3*", "crash:*node=n2*",
+					  "power:*policy=all-lost*", "pause:*node=n[13]*for=10s*",
+					  "slow-link:*from=n2*to=n1+n3*", "disk-slow:*node=n2*", "clock-jump:*node=n2*",
+					  NULL});
 	check_tour("slow-link:delay=5ms", (const char *[]){"slow-link:*delay=5ms*", NULL});
 }
 
-/* Runs of the peers cost four times as much as the others, and storage has nothing to try in the first half. */
+/* Chains cost four times as much as the others, and storage has nothing to try in the first half. */
 static void test_budget_follows_its_shares(void **state)
 {
-	enum { RUNS = 2000, CALLS = 100000 };
-	enum work work[PARTS] = {[PART_PEERS] = WORK_NEW, [PART_EPISODES] = WORK_NEW};
+	enum { RUNS = 4000, CALLS = 100000 };
+	enum work work[PARTS] = {[PART_CHAINS] = WORK_NEW, [PART_EPISODES] = WORK_NEW};
 	double cost[PARTS] = {0};
 	struct budget b = {0};
 
 	budget_divide(&b, &(struct system_traits){.is_store = true, .is_cluster = true, .calls = CALLS},
 		      (struct startup_costs){0});
 	for (unsigned run = 0; run < 2 * RUNS; run++) {
-		const struct budget_ticket ticket = budget_take(&b, work, NULL);
-		const double calls = ticket.part == PART_PEERS ? 4 * CALLS : CALLS;
+		const struct budget_ticket ticket = budget_take(&b, work);
+		const double calls = ticket.part == PART_CHAINS ? 4 * CALLS : CALLS;
 
 		assert_true(work[ticket.part]);
-		budget_settle(&b, ticket, (struct budget_outcome){.calls = calls, .is_new = true});
+		budget_settle(&b, ticket, calls);
 		cost[ticket.part] += run >= RUNS ? calls : 0;
 		work[PART_STORAGE] = run + 1 >= RUNS ? WORK_NEW : WORK_NONE;
 	}
-	assert_true(b.share[PART_PEERS] > 4 * b.share[PART_EPISODES]);
-	for (enum part part = PART_PEERS; part <= PART_STORAGE; part += PART_STORAGE - PART_PEERS) {
+	assert_true(b.share[PART_CHAINS] > 4 * b.share[PART_EPISODES]);
+	for (enum part part = PART_CHAINS; part <= PART_STORAGE; part += PART_STORAGE - PART_CHAINS) {
 		const double ratio = cost[part] / cost[PART_EPISODES] * b.share[PART_EPISODES] / b.share[part];
 
 		assert_true(ratio > 0.95 && ratio < 1.05);
 	}
+}
+
+/* One letter for the part of each run from the second on. Every run costs the same. */
+static void check_order(struct system_traits traits, const enum work work[PARTS], const char *expected)
+{
+	static const char letters[PARTS + 1] = "cemxdMsTRSKD";
+	struct budget b = {0};
+	char order[64] = "";
+
+	budget_divide(&b, &traits, (struct startup_costs){0});
+	for (size_t i = 0; i < strlen(expected); i++) {
+		const enum part turn = budget_turn(&b, work, i + 2);
+
+		order[i] = letters[turn == PARTS ? budget_take(&b, work).part : turn];
+	}
+	assert_string_equal(order, expected);
+}
+
+static void test_order_of_the_first_runs(void **state)
+{
+	enum work work[PARTS] = {[PART_CHAINS] = WORK_NEW, [PART_EPISODES] = WORK_NEW, [PART_TOUR] = WORK_NEW};
+
+	check_order((struct system_traits){.is_cluster = true}, work, "cTccTccTec");
+	work[PART_TOUR] = WORK_STALE;
+	check_order((struct system_traits){.is_cluster = true}, work, "cTcccceccccccT");
+	work[PART_TOUR] = WORK_PROMISING;
+	check_order((struct system_traits){.is_store = true}, work, "TTT");
+	work[PART_TOUR] = work[PART_MILD] = WORK_NEW;
+	check_order((struct system_traits){0}, work, "mecmemeT");
+	work[PART_MESSAGES] = work[PART_SCHEDULES] = WORK_PROMISING;
+	check_order((struct system_traits){.has_dependency = true}, work, "MMMsMMMTMMMs");
+	check_order(
+		(struct system_traits){0},
+		(enum work[PARTS]){[PART_SCHEDULES] = WORK_STALE, [PART_STALLS] = WORK_NEW, [PART_DATES] = WORK_STALE},
+		"sssSssssDSsssssS");
 }
 
 /* Each node opens a library once, and creates a lock file once. */
@@ -365,9 +430,8 @@ static void test_wasteful_kinds_lose_their_share(void **state)
 		}
 		assert_true(waste_factor(&x->waste, crash) < 0.45 && waste_factor(&x->waste, crash) > 0);
 		assert_true(waste_factor(&x->waste, pause) > 0.55);
-		assert_int_equal(waste_factor_of_all(&x->waste) < 1, i == 0);
 		for (unsigned k = 0; k < DRAFTS; k++) {
-			draft(x, k * PART_PEERS + PART_EPISODES, &t);
+			draft(x, k * ARRAY_LEN(drafted), &t);
 			plan_each(entry, &t.plan)
 				++*(entry->spec.kind == &fault_kinds[crash] ? &crashes : &pauses);
 			recipe_clear(&t);
@@ -516,10 +580,11 @@ int main(void)
 		cmocka_unit_test(test_drafts_of_a_cluster),
 		cmocka_unit_test(test_drafts_of_one_server),
 		cmocka_unit_test(test_drafts_obey_ranges),
-		cmocka_unit_test(test_second_outage_is_a_blackout),
+		cmocka_unit_test(test_chains_of_a_short_cluster),
 		cmocka_unit_test(test_moving_outage_has_only_allowed_kinds),
 		cmocka_unit_test(test_tour_of_a_cluster),
 		cmocka_unit_test(test_budget_follows_its_shares),
+		cmocka_unit_test(test_order_of_the_first_runs),
 		cmocka_unit_test(test_no_restart_at_a_file_that_is_only_read),
 		cmocka_unit_test(test_wasteful_kinds_lose_their_share),
 		cmocka_unit_test(test_pool_keeps_what_fired),
