@@ -74,13 +74,31 @@ static bool hides(struct mask *m, const char *at, const char *end)
 	return false;
 }
 
+/* Tokens and DSNs are known only at their end, so one that is split between texts is missed. A JWT keeps its start. */
+static void star_whole_forms(const char *text, size_t n, struct buf *stars)
+{
+	struct buf copy = {0};
+	struct secret_scan scan;
+
+	buf_add(&copy, text, n);
+	buf_add(stars, text, n);
+	scan = (struct secret_scan){.at = copy.data, .end = copy.data + n, .syntax = SECRETS_IN_TEXT};
+	while (secret_scan_next(&scan))
+		if (strncmp(scan.value, JWT_START, strlen(JWT_START)) != 0)
+			memset(stars->data + (scan.value - copy.data), '*', scan.length);
+	buf_clear(&copy);
+}
+
 void mask_add(struct mask *m, const char *text, size_t n, size_t width, struct buf *out)
 {
 	const size_t limit = out->len + width;
+	struct buf stars = {0};
 	bool cut = false;
 
+	if (width && n > 1)
+		star_whole_forms(text, n, &stars);
 	for (size_t i = 0; i < n; i++) {
-		const bool hidden = hides(m, text + i, text + n);
+		const bool hidden = hides(m, text + i, text + n) || (stars.len && stars.data[i] != text[i]);
 
 		if (cut || out->len >= limit || out->len + utf8_decode(text + i, n - i, NULL) > limit)
 			cut = true;
@@ -91,6 +109,7 @@ void mask_add(struct mask *m, const char *text, size_t n, size_t width, struct b
 	}
 	if (cut && width)
 		buf_adds(out, "...");
+	buf_clear(&stars);
 }
 
 bool mask_finds_label(const char *text, size_t n)

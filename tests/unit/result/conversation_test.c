@@ -11,6 +11,7 @@
 #include "base/rng.h"
 #include "run/result/conversation/conversation.h"
 #include "run/result/conversation/decoder.h"
+#include "run/result/conversation/mask.h"
 #include "run/result/conversation/sql_text.h"
 
 #define BYTES(text)                                                                                                    \
@@ -109,6 +110,23 @@ static void a_long_value_keeps_the_framing(void **state)
 	assert_string_equal(text.data + strspn(text.data, "0"), "...AUTH ***|");
 	buf_clear(&data);
 	buf_clear(&text);
+}
+
+static void tokens_and_dsns_are_masked(void **state)
+{
+	static const char *const cases[][2] = {
+		{"SET bot xoxb-madeup4-0123456789abcdef EX 5", "SET bot *** EX 5"},
+		{"{\"db\": \"app:madeup1@tcp(db:3306)/shop\"}", "{\"db\": \"app:***@tcp(db:3306)/shop\"}"},
+		{"npm_packageManagerVersion to:me@example.org", "npm_packageManagerVersion to:me@example.org"},
+	};
+
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct buf text = {0};
+
+		mask_add(&(struct mask){0}, cases[i][0], strlen(cases[i][0]), DECODED_MAX, &text);
+		assert_string_equal(text.data, cases[i][1]);
+		buf_clear(&text);
+	}
 }
 
 static void damaged_streams_stay_printable(void **state)
@@ -315,6 +333,7 @@ int main(void)
 		cmocka_unit_test(messages_are_readable),
 		cmocka_unit_test(no_split_shows_a_secret),
 		cmocka_unit_test(a_long_value_keeps_the_framing),
+		cmocka_unit_test(tokens_and_dsns_are_masked),
 		cmocka_unit_test(damaged_streams_stay_printable),
 		cmocka_unit_test(sql_keeps_its_names),
 		cmocka_unit_test(values_follow_their_statement),
