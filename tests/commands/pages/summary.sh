@@ -20,7 +20,7 @@ hashes() { jq -r .determinism_hash "$work/json"; }
 
 # ---- without -html ----
 exits 0 'a hunt that passes' "${hunt[@]}" sh shop.sh 0
-silent 'it has no page' '^report:'
+equal 'its page has a fixed place' "$(printed_page)" .simrun/passed.html
 GITHUB_STEP_SUMMARY=$work/step exits 1 'a hunt with two finds' "${hunt[@]}" -junit "$work/xml" \
 	-env API_KEY=madeup1 -env=DB=pg://u:madeup2@h sh shop.sh 2 --password madeup3
 first=$(printed_page)
