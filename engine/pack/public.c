@@ -218,11 +218,20 @@ static int write_text(const char *dir, const char *name, const struct buf *text,
 	return rc;
 }
 
+/* -html takes any name. */
+static bool is_page(const char *name, const struct buf *text)
+{
+	static const char start[] = "<!doctype html>";
+
+	return !fnmatch("*.htm?(l)", name, FNM_EXTMATCH | FNM_CASEFOLD) ||
+	       (text->len && !strncmp(text->data, start, strlen(start)));
+}
+
 /* A file that is masked in place keeps its mode, and is not touched if it has no secret. */
 static int mask_file(struct run_secrets *s, const FTSENT *entry, const char *name, const char *to, struct buf *text,
 		     struct err *e)
 {
-	const bool had_source = !fnmatch("*.htm?(l)", name, FNM_EXTMATCH | FNM_CASEFOLD) && sources_remove(text);
+	const bool had_source = is_page(name, text) && sources_remove(text);
 	const bool changed = secrets_mask(&s->values, text) || had_source, in_place = to && to != s->copy.path;
 
 	if (changed)

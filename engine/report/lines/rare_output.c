@@ -3,11 +3,21 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "run/observed.h"
+#include "run/result/conversation/mask.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-enum { KINDS_MAX = 20000 };
+enum { KINDS_MAX = 20000, TEXT_MAX = 1000 };
+
+/* A line may come from a node's file, and a template such as "hunterN" escapes the masking of a CI service. */
+static char *masked(const char *text)
+{
+	struct buf out = {0};
+
+	mask_add(&(struct mask){0}, text, strlen(text), TEXT_MAX, &out);
+	return out.data ? out.data : xstrdup("");
+}
 
 void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t run)
 {
@@ -23,7 +33,7 @@ void rare_output_add(struct rare_output *r, const struct buf *observed, uint64_t
 			continue;
 		if (!known) {
 			ARRAY_APPEND(r->v, r->n,
-				     (struct output_line){xstrdup(o.node[cls->node].name), xstrdup(cls->text),
+				     (struct output_line){xstrdup(o.node[cls->node].name), masked(cls->text),
 							  .first_run = run});
 			known = r->n;
 			map_put(&r->index_of_family, cls->family, (void *)known);

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/report/markup.h"
+#include "engine/sources/sources.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -31,7 +32,7 @@ static void add_paragraph(struct buf *out, struct buf *text)
 
 static void add_branch(struct buf *out, const struct branch *b, bool with_name)
 {
-	buf_adds(out, "<pre class=\"branch\">");
+	buf_adds(out, SOURCES_BEGIN "<pre class=\"branch\">");
 	if (with_name) {
 		buf_adds(out, "<b>");
 		add_text(out, basename(b->path));
@@ -42,7 +43,7 @@ static void add_branch(struct buf *out, const struct branch *b, bool with_name)
 		add_text(out, b->source.v[number - b->first]);
 		buf_adds(out, "</span>");
 	}
-	buf_adds(out, "</pre>\n");
+	buf_adds(out, "</pre>" SOURCES_END "\n");
 }
 
 /* Appends the file's branches, which begin at `b`, and returns the first of the next file. */
@@ -94,12 +95,13 @@ static void add_lines(const struct reach *r, struct buf *out)
 	buf_adds(out, "</div></section>\n");
 }
 
+/* pack -mask removes this like source, because it cannot find a secret whose digits have become N. */
 static void add_output(const struct rare_output *output, struct buf *out)
 {
 	if (!output->n)
 		return;
-	buf_adds(out, "<section id=\"rare\"><h2>Rarest output</h2>\n<div class=\"panel\"><table>"
-		      "<tr><th class=\"n\">runs<th class=\"n\">first run<th>node<th>line</tr>\n");
+	buf_adds(out, SOURCES_BEGIN "<section id=\"rare\"><h2>Rarest output</h2>\n<div class=\"panel\"><table>"
+				    "<tr><th class=\"n\">runs<th class=\"n\">first run<th>node<th>line</tr>\n");
 	for (size_t i = 0; i < MIN(output->n, (size_t)OUTPUT_LINES_MAX); i++) {
 		buf_addf(out, "<tr><td class=\"n\">%" PRIu64 "<td class=\"n\">%" PRIu64 "<td>", output->v[i].runs,
 			 output->v[i].first_run);
@@ -108,8 +110,11 @@ static void add_output(const struct rare_output *output, struct buf *out)
 		add_text(out, output->v[i].text);
 		buf_adds(out, "</code></tr>\n");
 	}
-	buf_adds(out, "</table>\n<p class=\"dim\">N stands for a number or a generated name. "
-		      "<code>-until-output REGEX</code> keeps the first run that prints a line.</p></div></section>\n");
+	buf_adds(
+		out,
+		"</table>\n<p class=\"dim\">N stands for a number or a generated name. "
+		"<code>-until-output REGEX</code> keeps the first run that prints a line.</p></div></section>" SOURCES_END
+		"\n");
 }
 
 void reach_html(const struct reach *r, struct buf *out)

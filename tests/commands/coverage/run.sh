@@ -56,6 +56,10 @@ passing_hunt() {
 	equal 'and its last line has the counts' "$(tail -n 1 "$out_file" | cut -d , -f 1)" '12 runs: 12 passed'
 	says 'it names its page' '^report: .simrun/passed.html$'
 	says_text 'the source is text there' 'the log is &lt;b&gt;too' .simrun/passed.html
+	mkdir reports && cp .simrun/passed.html reports/page
+	answers 0 'pack -mask changes the page' 'now masked: 1' simrun pack -mask reports
+	silent 'it removes the source' 'the log is' reports/page
+	says 'it keeps the counts of each file' 'store.c</code>.* lines ran' reports/page
 	exits 0 'on a terminal' env NO_COLOR=1 "$top/tests/commands/pages/on_terminal.py" 80 simrun "${hunt[@]}"
 	equal 'the verdict comes first' "$(grep -Ev '^(simrun|progress): ' "$out_file" | head -n 1 | cut -d , -f 1)" \
 		'PASS 12 runs: 12 passed'
@@ -70,9 +74,12 @@ passing_hunt() {
 rare_output() {
 	# shellcheck disable=SC2016 # the guest's shell expands it
 	exits 0 'a hunt of a script' simrun hunt -runs 9 -fault crash:node=db,at=1h -faults none sh -c \
-		'echo "always here $$"; [ $(($(od -An -N1 -tu1 /dev/urandom) % 4)) != 0 ] || echo "seldom here $$"; sleep 1'
-	says 'a rare line has its runs' '^  (only run [0-9]+|run [0-9]+ and [1-3] more): driver \| seldom here N$'
+		'echo "always here $$"; [ $(($(od -An -N1 -tu1 /dev/urandom) % 4)) != 0 ] || echo "seldom here $$ password hunter2"; sleep 1'
+	says 'a rare line has its runs, and no secret' '^  (only run [0-9]+|run [0-9]+ and [1-3] more): driver \| seldom here N password \*+$'
 	silent 'a line of every run is not listed' 'always here N'
+	says 'the page has the line' 'seldom here N' .simrun/passed.html
+	capture simrun pack -mask .simrun
+	silent 'pack -mask removes it' 'seldom here N' .simrun/passed.html
 }
 
 without_lines() {
