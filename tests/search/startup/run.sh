@@ -69,8 +69,9 @@ sleep 6
 END
 	rm -rf .simrun
 	succeeds 'similar events' simrun hunt -j 1 -runs 15 -faults pause,crash -keep -keep-inputs off sh similar.sh
-	rm -r .simrun/hunt-1-8 # this run tests start-up
-	equal 'similar events: trigger no fault in start-up' "$(jq -s '[.[].faults[].first_ns // empty] | min > 1e9' .simrun/hunt-*/plan.json)" true
+	says 'similar events: one run tests start-up' '^  faults during start-up, except in 1 run;'
+	equal 'similar events: trigger no fault in start-up in the others' \
+		"$(jq -s 'map(select(any(.faults[].first_ns // empty; . <= 1e9))) | length' .simrun/hunt-*/plan.json)" 1
 }
 
 # No thread is runnable while simrun ends the killed process, but the clock does not jump to the next timer.
