@@ -4,7 +4,7 @@
 #include "base/mem.h"
 #include "base/whole_file.h"
 #include "binary/code/package.h"
-#include "run/interpreters.h"
+#include "run/host_files/interpreters.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  */
 #include "cli/cmd.h"
 #include "base/duration.h"
-#include "run/config/host_ips.h"
+#include "run/config/node/host_ips.h"
 #include "run/config/restart_policy.h"
 #include "run/exit_codes.h"
 #include "run/host_files/program_search.h"

@@ -1,7 +1,7 @@
 #include "engine/report/report_links.h"
 
 #include "base/mem.h"
-#include "run/link_counts.h"
+#include "run/result/link_counts.h"
 
 #include <jansson.h>
 #include <string.h>

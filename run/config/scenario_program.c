@@ -5,7 +5,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "run/config/fault_kind.h"
-#include "run/config/host_ips.h"
+#include "run/config/node/host_ips.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

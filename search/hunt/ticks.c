@@ -4,7 +4,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "run/tick_id.h"
+#include "run/result/tick_id.h"
 #include "search/clock/clock.h"
 #include "vclock/clock.h"
 

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "tracer/core/sim.h"
-#include "run/interpreters.h"
+#include "run/host_files/interpreters.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "run/config/host_ips.h"
+#include "run/config/node/host_ips.h"
 #include "run/host_files/record.h"
 #include "netsim/dns/server.h"
 #include "netsim/machine.h"

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "netsim/path.h"
-#include "run/link_counts.h"
+#include "run/result/link_counts.h"
 #include "tracer/core/sim.h"
 
 #include <inttypes.h>

@@ -3,7 +3,7 @@
 #include "arch/syscall.h"
 #include "kernel/wall.h"
 #include "run/after_loading.h"
-#include "run/tick_id.h"
+#include "run/result/tick_id.h"
 #include "tracer/core/trace.h"
 #include "tracer/core/vtime.h"
 #include "tracer/debug/thread_stack.h"

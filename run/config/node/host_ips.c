@@ -1,4 +1,4 @@
-#include "run/config/host_ips.h"
+#include "run/config/node/host_ips.h"
 
 #include "base/mem.h"
 #include "netsim/machine.h"
