@@ -128,6 +128,7 @@ $(UNITS) $(B)/tests/commands/options/observers: $(B)/%: %.c $(B)/libsimrun.a
 
 # Guests are plain programs of plain users: no flags of ours. NAME_static.c is linked statically.
 $(foreach c,$(GUEST_TESTS),$(eval $(GUEST_DIR)/$(notdir $(c:.c=)): $(c)))
+$(filter $(GUEST_DIR)/uring_%,$(GUESTS)): tests/guest/programs/uring/ring.h
 $(GUESTS): $(GUEST_DIR)/%: $(wildcard tests/guest/programs/*.h)
 	@mkdir -p $(@D)
 	$(call say,CC $(filter %.c,$^))

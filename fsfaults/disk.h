@@ -74,6 +74,8 @@ struct disk_op {
 	int64_t previous_ns;  /* when its node made the operation before it; 0: it made none */
 	/* An fsync of it failed: its pages are clean, no later one makes it durable. */
 	bool failed;
+	/* The caller sets these, to explain its loss: a sync was issued before it completed; a sync after it has not succeeded. */
+	bool overtaken, sync_unfinished;
 	/* data: */
 	struct disk_file *file;
 	uint64_t off, len, old_size, new_size;
@@ -184,6 +186,9 @@ void disk_closed(struct disk *d, struct disk_file *f);
 void disk_sync_file(struct disk *d, unsigned owner, uint64_t id, bool data_only);
 void disk_sync_range(struct disk *d, unsigned owner, uint64_t id, uint64_t off, uint64_t len, bool data_only);
 void disk_sync_dir(struct disk *d, unsigned owner, uint64_t id);
+/* The same for a sync that was issued when disk.seq was `upto`. It does not cover later operations. */
+void disk_sync_file_upto(struct disk *d, unsigned owner, uint64_t id, bool data_only, uint64_t upto);
+void disk_sync_dir_upto(struct disk *d, unsigned owner, uint64_t id, uint64_t upto);
 void disk_sync_all(struct disk *d);
 /* fsync fails: what is dirty is not written, and is clean from now on. btrfs takes it back. */
 void disk_sync_failed(struct disk *d, uint64_t id);

@@ -190,15 +190,43 @@ static bool has_to_commit(const struct disk *d, unsigned owner, uint64_t id, boo
 }
 
 /* What a file's fsync takes along besides the file. */
-static void commit_with(struct disk *d, unsigned owner, uint64_t id, bool has_to)
+static void commit_with(struct disk *d, unsigned owner, uint64_t id, bool has_to, uint64_t upto)
 {
 	if (d->profile == DISK_BTRFS)
 		log_names_of(d, owner, id);
 	else if (has_to && d->profile != DISK_POSIX)
-		commit(d, owner, d->seq);
+		commit(d, owner, upto);
+}
+
+static struct disk_op *oldest_dirty(const struct disk_file *f)
+{
+	list_each(op, &f->ops, struct disk_op, in_kind)
+		if (!op->failed)
+			return op;
+	return NULL;
+}
+
+static void sync_data_upto(struct disk *d, struct disk_file *f, uint64_t upto)
+{
+	if (list_empty(&f->ops) || list_entry(f->ops.prev, struct disk_op, in_kind)->seq <= upto) {
+		disk_sync_data(d, f);
+		return;
+	}
+	f->holds++;
+	for (struct disk_op *op; (op = oldest_dirty(f)) && op->seq <= upto;) {
+		d->synced += op->kind == DISK_WRITE;
+		(op->kind == DISK_WRITE ? disk_write_reached : disk_metadata_durable)(d, op);
+	}
+	f->holds--;
+	disk_forget_idle(d, f);
 }
 
 void disk_sync_file(struct disk *d, unsigned owner, uint64_t id, bool data_only)
+{
+	disk_sync_file_upto(d, owner, id, data_only, d->seq);
+}
+
+void disk_sync_file_upto(struct disk *d, unsigned owner, uint64_t id, bool data_only, uint64_t upto)
 {
 	struct disk_file *f = disk_find(d, id);
 	bool has_to;
@@ -206,8 +234,8 @@ void disk_sync_file(struct disk *d, unsigned owner, uint64_t id, bool data_only)
 	disk_begin_sync(d, owner, id);
 	has_to = has_to_commit(d, owner, id, data_only);
 	if (f)
-		disk_sync_data(d, f);
-	commit_with(d, owner, id, has_to);
+		sync_data_upto(d, f, upto);
+	commit_with(d, owner, id, has_to, upto);
 }
 
 /* The size is durable, as far as is needed to read back data that end at `end`: to the end of their page, which is written. */
@@ -265,7 +293,7 @@ void disk_sync_range(struct disk *d, unsigned owner, uint64_t id, uint64_t off, 
 	}
 	f->holds--;
 	disk_forget_idle(d, f);
-	commit_with(d, owner, id, has_to);
+	commit_with(d, owner, id, has_to, d->seq);
 }
 
 bool disk_has_halves(const struct disk_op *op)
@@ -294,15 +322,20 @@ static bool has_moved_out(const struct disk *d, unsigned owner, uint64_t dir)
 
 void disk_sync_dir(struct disk *d, unsigned owner, uint64_t id)
 {
+	disk_sync_dir_upto(d, owner, id, d->seq);
+}
+
+void disk_sync_dir_upto(struct disk *d, unsigned owner, uint64_t id, uint64_t upto)
+{
 	bool any = d->profile == DISK_EXT4; /* fsync of a directory always commits: ext4_should_journal_data() */
 
 	disk_begin_sync(d, owner, id);
 	if (d->profile == DISK_BTRFS && has_moved_out(d, owner, id)) {
-		commit(d, owner, d->seq);
+		commit(d, owner, upto);
 		return;
 	}
 	list_each_safe(op, tmp, &d->names, struct disk_op, in_kind) {
-		if (!disk_is_of(d, op, owner) || (!touches(op, id) && !is_about(op, id)))
+		if (op->seq > upto || !disk_is_of(d, op, owner) || (!touches(op, id) && !is_about(op, id)))
 			continue;
 		any = true;
 		if ((d->profile != DISK_POSIX && d->profile != DISK_BTRFS) || !touches(op, id))
@@ -317,7 +350,7 @@ void disk_sync_dir(struct disk *d, unsigned owner, uint64_t id)
 	if (d->profile == DISK_BTRFS)
 		log_names_of(d, owner, id);
 	else if (any && d->profile != DISK_POSIX)
-		commit(d, owner, d->seq);
+		commit(d, owner, upto);
 }
 
 void disk_sync_all(struct disk *d)

@@ -89,6 +89,7 @@ struct run_config {
 	unsigned cpus;           /* what guests see */
 	unsigned open_files;     /* the soft RLIMIT_NOFILE with which guests start; 0: that of a login, 1024 */
 	int64_t call_cost_ns;    /* virtual cost of a call, default 1000 */
+	bool io_uring;           /* else its syscalls are refused */
 	int64_t disk_cost_ns;    /* of a syscall that waits for the disk, default 0 */
 	int64_t clock_read_cost_ns; /* of a vDSO read, default 5 */
 	bool throttle;           /* the refusals of a retry storm arrive later */

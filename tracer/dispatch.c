@@ -267,6 +267,8 @@ void dispatch_call(struct sim *s, struct task *t)
 	c->thread = t->thread;
 	c->proc = t->thread->proc;
 	c->row = sysrow_in_version(c->nr, s->kern.abi_version);
+	if (!s->cfg->io_uring)
+		c->row = sysrow_without_uring(c->row);
 	c->tries = 0;
 	memset(c->s, 0, sizeof c->s);
 	c->note[0] = 0;
@@ -310,6 +312,8 @@ static struct verdict try_request(struct sim *s, struct call *c)
 
 	if (!c->aio->begun) {
 		c->aio->begun = true;
+		if (c->aio->detached) /* with a time of its own, since= can tell it from the rest of its submission */
+			vclock_advance(&s->kern.clock, s->cfg->call_cost_ns);
 		if (s->observer)
 			observe_call(c);
 		if (s->faults && fault_before(c) == FAULT_PUT_ASIDE)
@@ -319,9 +323,9 @@ static struct verdict try_request(struct sim *s, struct call *c)
 	c->tries++;
 	if (v.kind == V_BLOCK) {
 		call_end(c); /* the request holds the file */
-		if (!(c->fault.interrupt && fault_interrupts(c, v.value)) && !sig_deliverable(c->k, c->thread))
+		if (!(c->fault.interrupt && fault_interrupts(c, v.value)) && (c->aio->detached || !sig_deliverable(c->k, c->thread)))
 			return v;
-		v = REPLY(v.value < 0 ? -EINTR : v.value); /* it is never restarted: aio_rw_done() in fs/aio.c */
+		v = REPLY(v.value <= 0 ? -EINTR : v.value); /* it is never restarted: aio_rw_done() in fs/aio.c */
 	}
 	record_result(s, c, v.value);
 	return v;

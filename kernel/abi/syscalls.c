@@ -23,6 +23,7 @@ enum {
 	QUIET = SYSF_QUIET,
 	PROBE = SYSF_PROBE,
 	AIO = SYSF_AIO,
+	URING = SYSF_URING,
 };
 
 _Static_assert(ARCH_SYSCALL_SLOTS >= SYSROW_MAX, "sysrow_get() indexes the rows");
@@ -74,15 +75,26 @@ const struct sysrow *sysrow_get(long nr)
 	return &rows[nr];
 }
 
-const struct sysrow *sysrow_in_version(long nr, unsigned abi_version)
+static const struct sysrow *as_refused(const struct sysrow *r, const char *reason)
 {
 	static struct sysrow refused[SYSROW_MAX];
+
+	refused[r->nr] = (struct sysrow){r->nr, r->name, CLS_REFUSE, r->args, HASH, ENOSYS, reason, ARGF_NONE};
+	return &refused[r->nr];
+}
+
+const struct sysrow *sysrow_without_uring(const struct sysrow *r)
+{
+	return r && (r->flags & SYSF_URING) ? as_refused(r, "this run has -io-uring off") : r;
+}
+
+const struct sysrow *sysrow_in_version(long nr, unsigned abi_version)
+{
 	const struct sysrow *r = sysrow_get(nr);
 
 	if (!r || !(r->flags & SYSF_AIO) || abi_version >= ABI_WITH_AIO)
 		return r;
-	refused[nr] = (struct sysrow){nr, r->name, CLS_REFUSE, r->args, HASH, ENOSYS, "the run was recorded without kernel AIO", ARGF_NONE};
-	return &refused[nr];
+	return as_refused(r, "the run was recorded without kernel AIO");
 }
 
 const struct sysrow *sysrow_next(const struct sysrow *r)

@@ -38,6 +38,7 @@ enum {
 	SYSF_ONLY_LOOKS = 1 << 10, /* it changes no file */
 	SYSF_PROBE = 1 << 11,      /* REFUSE: see call_refuse_probe() */
 	SYSF_AIO = 1 << 12,        /* refused before ABI_WITH_AIO */
+	SYSF_URING = 1 << 13,      /* refused with -io-uring off */
 };
 
 struct sysrow {
@@ -58,6 +59,7 @@ const struct sysrow *sysrow_get(long nr); /* NULL: no such row */
 /* The row that a run with this abi_version uses. */
 enum { ABI_WITH_AIO = 3 };
 const struct sysrow *sysrow_in_version(long nr, unsigned abi_version);
+const struct sysrow *sysrow_without_uring(const struct sysrow *r); /* r may be NULL */
 const struct sysrow *sysrow_next(const struct sysrow *r); /* by number; of NULL the first, of the last NULL */
 const struct sysrow *sysrow_find(const char *name);
 const char *sys_class_name(enum sys_class c);

@@ -1,6 +1,7 @@
 #include "kernel/aio/aio.h"
 
 #include "base/err.h"
+#include "base/mem.h"
 #include "kernel/node.h"
 
 /* About the latency of an SSD. The tail is long, so that a request can be overtaken by much later ones. */
@@ -22,7 +23,8 @@ struct aio_context *aio_context_new(struct kern *k, const struct proc *p, uint32
 {
 	struct aio_context *x = arena_new_of(k->arena, struct aio_context);
 
-	*x = (struct aio_context){.mm = p->mm, .machine = machine_of(p), .id = ++k->aio.last_id, .quota = quota};
+	*x = (struct aio_context){
+		.k = k, .mm = p->mm, .machine = machine_of(p), .id = ++k->aio.last_id, .quota = quota};
 	list_init(&x->requests);
 	waitq_init(&x->wq);
 	list_add_tail(&k->aio.contexts, &x->link);
@@ -39,6 +41,14 @@ void aio_context_free(struct kern *k, struct aio_context *x)
 	arena_release_of(k->arena, x);
 }
 
+struct aio_context *aio_context_of(const struct file *f)
+{
+	list_each(x, &f->k->aio.contexts, struct aio_context, link)
+		if (x->file == f)
+			return x;
+	return NULL;
+}
+
 uint64_t aio_quota_used(const struct kern *k, const struct proc *p)
 {
 	uint64_t used = 0;
@@ -49,13 +59,50 @@ uint64_t aio_quota_used(const struct kern *k, const struct proc *p)
 	return used;
 }
 
-bool aio_awaits_disk(const struct kern *k, const struct proc *p)
+static bool will_complete(const struct aio_request *r)
+{
+	if (r->context->uring)
+		return r->kind == AIO_DISK || timer_armed(&r->timer) || !list_empty(&r->in_due);
+	return r->kind != AIO_POLL && r->file->ops->pread;
+}
+
+bool aio_will_complete(const struct kern *k, const struct proc *p)
 {
 	list_each(x, &k->aio.contexts, struct aio_context, link)
 		list_each(r, &x->requests, struct aio_request, in_context)
-			if (r->proc == p && r->kind != AIO_POLL && r->file->ops->pread)
+			if (r->proc == p && will_complete(r))
 				return true;
 	return false;
+}
+
+unsigned aio_clock_changed(struct kern *k, const struct proc *p, bool wall)
+{
+	unsigned moved = 0;
+
+	list_each(x, &k->aio.contexts, struct aio_context, link)
+		list_each(r, &x->requests, struct aio_request, in_context)
+			if (r->proc == p && r->kind == AIO_TIMER && r->follows_wall == wall) {
+				aio_make_due(r);
+				moved++;
+			}
+	return moved;
+}
+
+int64_t aio_thread_spins(const struct thread *t)
+{
+	const struct kern *k = t->kern;
+	int64_t wait_ns = 0;
+
+	list_each(x, &k->aio.contexts, struct aio_context, link)
+		list_each(r, &x->requests, struct aio_request, in_context) {
+			if (!x->uring || r->proc != t->proc)
+				continue;
+			x->spun_on |= r->tid == t->tid;
+			if (r->kind == AIO_DISK && timer_armed(&r->timer) &&
+			    r->timer.at_ns - k->clock.now_ns <= AIO_POLLER_WAIT_NS)
+				wait_ns = MAX(wait_ns, r->timer.at_ns - k->clock.now_ns);
+		}
+	return wait_ns;
 }
 
 /* ---- requests ---- */
@@ -66,21 +113,29 @@ void aio_request_begin(struct aio_request *r, struct aio_context *x, struct thre
 	r->context = x;
 	r->proc = t->proc;
 	r->tid = t->tid;
-	r->file = file_ref(file);
+	r->file = file ? file_ref(file) : NULL;
 	r->eventfd = eventfd ? file_ref(eventfd) : NULL;
 	list_init(&r->in_due);
 	list_init(&r->waiter.link);
+	list_init(&r->other_waiter.link);
 	list_add_tail(&x->requests, &r->in_context);
 	x->nrequests++;
+}
+
+void aio_stop_waiting(struct aio_request *r)
+{
+	timer_cancel(&r->context->k->clock, &r->timer);
+	list_del(&r->waiter.link);
+	list_del(&r->other_waiter.link);
+	list_del(&r->in_due);
+	r->events = 0;
 }
 
 void aio_request_end(struct kern *k, struct aio_request *r)
 {
 	const uint64_t one = 1;
 
-	timer_cancel(&k->clock, &r->timer);
-	list_del(&r->waiter.link);
-	list_del(&r->in_due);
+	aio_stop_waiting(r);
 	list_del(&r->in_context);
 	r->context->nrequests--;
 	if (r->eventfd) {
@@ -88,27 +143,44 @@ void aio_request_end(struct kern *k, struct aio_request *r)
 		file_unref(k, r->eventfd);
 	}
 	waitq_wake(&r->context->wq, 0);
-	file_unref(k, r->file);
+	if (r->file)
+		file_unref(k, r->file);
 }
 
-static void make_due(struct aio_request *r)
+struct thread *aio_thread(const struct aio_request *r)
 {
-	if (list_empty(&r->in_due))
-		list_add_tail(&r->file->k->aio.due, &r->in_due);
+	struct thread *t = thread_find(r->context->k, r->tid);
+
+	return t && t->proc == r->proc ? t : proc_main_thread(r->proc);
 }
 
-struct aio_request *aio_take_due(struct kern *k)
+static bool needs_thread(const struct aio_request *r)
 {
-	struct aio_request *r = list_first(&k->aio.due, struct aio_request, in_due);
+	return r->context->uring && r->kind != AIO_DISK;
+}
 
-	if (r)
-		list_del(&r->in_due);
-	return r;
+void aio_make_due(struct aio_request *r)
+{
+	const struct thread *t = needs_thread(r) ? aio_thread(r) : NULL;
+
+	if (!list_empty(&r->in_due))
+		return;
+	list_add_tail(&r->context->k->aio.due, &r->in_due);
+	if (t && t->held)
+		++*t->held; /* the pause has an effect, although the thread is not woken */
+}
+
+struct aio_request *aio_next_due(const struct kern *k)
+{
+	list_each(r, &k->aio.due, struct aio_request, in_due)
+		if (!needs_thread(r) || (aio_thread(r) && thread_may_run(aio_thread(r))))
+			return r;
+	return NULL;
 }
 
 static void on_timer(struct timer *t)
 {
-	make_due(container_of(t, struct aio_request, timer));
+	aio_make_due(container_of(t, struct aio_request, timer));
 }
 
 void aio_postpone(struct kern *k, struct aio_request *r, int64_t until_ns)
@@ -119,30 +191,51 @@ void aio_postpone(struct kern *k, struct aio_request *r, int64_t until_ns)
 		timer_arm(&k->clock, &r->timer, until_ns, on_timer);
 }
 
-void aio_start_disk(struct kern *k, struct aio_request *r, int64_t cost_ns)
+int64_t aio_disk_time(struct kern *k, int64_t cost_ns)
 {
-	const int64_t latency_ns = LATENCY_MIN_NS + rng_exp(&k->aio.rng, LATENCY_EXTRA_MEAN_NS);
+	return vclock_add(k->clock.now_ns + LATENCY_MIN_NS + rng_exp(&k->aio.rng, LATENCY_EXTRA_MEAN_NS), cost_ns);
+}
 
+void aio_start_disk(struct kern *k, struct aio_request *r, int64_t until_ns)
+{
 	r->kind = AIO_DISK;
-	aio_postpone(k, r, vclock_add(k->clock.now_ns + latency_ns, cost_ns));
+	aio_postpone(k, r, until_ns);
 }
 
 static void on_file_change(struct waiter *w, uint32_t events)
 {
-	make_due(container_of(w, struct aio_request, waiter));
+	struct aio_request *r = container_of(w, struct aio_request, waiter);
+
+	if (!r->is_edge || !events || (events & r->events))
+		aio_make_due(r);
+}
+
+/* The request does not keep this queue alive. */
+static void on_other_change(struct waiter *w, uint32_t events)
+{
+	list_del(&w->link);
+	aio_make_due(container_of(w, struct aio_request, other_waiter));
+}
+
+void aio_await(struct aio_request *r, struct file *f, struct waitq *other, uint32_t events)
+{
+	aio_stop_waiting(r);
+	r->kind = AIO_POLL;
+	r->events = events;
+	waitq_add(&f->wq, &r->waiter, on_file_change);
+	if (other)
+		waitq_add(other, &r->other_waiter, on_other_change);
 }
 
 void aio_start_poll(struct aio_request *r, uint32_t events)
 {
-	r->kind = AIO_POLL;
-	r->events = events | K_EPOLLERR | K_EPOLLHUP;
-	waitq_add(&r->file->wq, &r->waiter, on_file_change);
-	make_due(r);
+	aio_await(r, r->file, NULL, events | K_EPOLLERR | K_EPOLLHUP);
+	aio_make_due(r);
 }
 
 void aio_cancel_poll(struct aio_request *r)
 {
 	ENSURE(r->kind == AIO_POLL);
 	r->events = 0;
-	make_due(r);
+	aio_make_due(r);
 }

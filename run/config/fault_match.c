@@ -31,7 +31,7 @@ static const struct {
 	{"%wait", "syscalls that may block and be interrupted by a signal",
 	 "read readv recvfrom recvmsg recvmmsg write writev sendto sendmsg sendmmsg connect accept accept4 poll ppoll select "
 	 "pselect6 epoll_wait epoll_pwait epoll_pwait2 nanosleep clock_nanosleep futex wait4 waitid flock fcntl "
-	 "rt_sigtimedwait semop semtimedop msgrcv msgsnd open openat io_getevents io_pgetevents"},
+	 "rt_sigtimedwait semop semtimedop msgrcv msgsnd open openat io_getevents io_pgetevents io_uring_enter"},
 	{"%newfd", "syscalls that create a descriptor",
 	 "open openat openat2 creat socket accept accept4 socketpair pipe pipe2 dup dup2 dup3 epoll_create epoll_create1 eventfd "
 	 "eventfd2 timerfd_create signalfd signalfd4 memfd_create pidfd_open"},

@@ -63,6 +63,11 @@ static const char *remains_of(const json_t *op)
 	return "only a part survived";
 }
 
+static bool has_sync(const json_t *op, const char *which)
+{
+	return !strcmp(json_text_at(op, "sync"), which);
+}
+
 void loss_add_event(const json_t *op, size_t count, struct buf *out)
 {
 	add_subject(op, out);
@@ -73,6 +78,10 @@ void loss_add_event(const json_t *op, size_t count, struct buf *out)
 		buf_adds(out, " lost after a failed fsync");
 	else if (loss_is_partial(op))
 		buf_addf(out, " torn (%s)", remains_of(op));
+	else if (has_sync(op, "too-early"))
+		buf_adds(out, " not covered by a sync that was issued before the write completed");
+	else if (has_sync(op, "unfinished"))
+		buf_adds(out, " lost before the sync completed");
 	else
 		buf_adds(out, " never made durable");
 }
@@ -106,6 +115,14 @@ void loss_add_sync(const json_t *op, struct buf *out)
 {
 	const char *name = json_text_at(op, "name"), *old = json_text_at(op, "old_name");
 
+	if (has_sync(op, "too-early")) {
+		buf_adds(out, "issue the sync after the write's completion, or link it to the write");
+		return;
+	}
+	if (has_sync(op, "unfinished")) {
+		buf_adds(out, "wait until the sync has succeeded");
+		return;
+	}
 	buf_adds(out, is_store(op) ? "msync " : "fsync ");
 	if (strcmp(json_text_at(op, "what"), "names") != 0) {
 		buf_addf(out, "%s%s", name, was_renamed(op) ? " before the rename" : "");

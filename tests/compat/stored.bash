@@ -101,6 +101,16 @@ else
 	recorded 'a generator that sees no AIO' 'length == 1' -fault crash-at-change:at=500ms,changes=4 \
 		sh -c "SIMRUN_NODE=db ./steps nap $(printf 'write wait %.0s' {1..20}); true"
 fi
+if ((format >= 4 && format < 6)); then
+	recorded 'a sync that covers a write in flight' 'length == 4' -seeds 1-4 -fault power:node=db,at=1s,policy=all-lost \
+		sh -c 'SIMRUN_NODE=db ./steps write sync write sync wait; true'
+fi
+
+if ((format < 6)); then
+	enter_with uring
+	gcc -D_GNU_SOURCE -pthread -o steps "$top/tests/faults/uring/steps.c" || exit 1
+	recorded 'a refused io_uring_setup' "$fails" "${delayed[@]}" wait
+fi
 
 # Stock programs see the sandbox, /proc and the environment. A listener becomes a node by the rule of the release.
 # 0.1.0 can show the wall-clock time for two files in /dev/simrun, and then cannot replay its own run.

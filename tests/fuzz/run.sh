@@ -7,6 +7,7 @@
 # A file with LLVMFuzzerTestOneInput is a target of libFuzzer, and keeps its corpus in build/fuzz/NAME/. Coverage guides
 # it in the folders of $guided, and in the files that its comment "fuzz: FILE..." names. Any other file is a program that
 # takes a count and a seed, and fails by its status. "calls" is the guest fuzzer, under simrun itself: tests/guest/random_syscalls/run.sh.
+# "rings" is a guest too, which fills the rings of io_uring.
 # shellcheck disable=SC2317 # the functions are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -63,6 +64,17 @@ done
 if wanted calls; then
 	out_file=$out/calls.log time_limit='' SIMRUN=build-san/simrun answers 0 'fuzz calls' '^ok .* seeds of random calls' \
 		tests/lib/sanitizers/watch.sh tests/guest/random_syscalls/run.sh "$seconds" "$seed"
+fi
+fuzz_rings() {
+	local last=$((seed + 7)) end=$((SECONDS + ${seconds/sample/0})) sanitized=$PWD/build-san/simrun
+	gcc -g -O1 -D_GNU_SOURCE -o "$work/rings" tests/fuzz/rings.c || return
+	while env -C "$work" "$top/tests/lib/sanitizers/watch.sh" "$sanitized" -j 1 -check -faults none -seeds "$((last - 7))-$last" ./rings 4000 ||
+		return; do
+		((last += 8, SECONDS < end)) || return 0
+	done
+}
+if wanted rings; then
+	if fuzz_rings >"$out/rings.log" 2>&1; then ok 'fuzz rings'; else not_ok 'fuzz rings' "$(show "$out/rings.log")"; fi
 fi
 ((tap_n > 0)) || not_ok fuzz "there is no fuzzer '$names'"
 done_testing

@@ -19,19 +19,41 @@ void saw_bytes(struct call *c, char dir, const void *p, size_t n)
 	}
 }
 
+/* The bytes of a request's copies from this address on. */
+static size_t copied_from(const struct call *c, uint64_t addr)
+{
+	return c->aio && addr - CALL_COPIES < c->aio->ncopied ? c->aio->ncopied - (addr - CALL_COPIES) : 0;
+}
+
 int copy_in_raw(struct call *c, void *dst, uint64_t src, size_t n)
 {
-	return gm_read(c->task->tid, dst, src, n);
+	if (!n || copied_from(c, src) < n)
+		return gm_read(c->task->tid, dst, src, n);
+	memcpy(dst, c->aio->copies + (src - CALL_COPIES), n);
+	return 0;
 }
 
 int copy_out_raw(struct call *c, uint64_t dst, const void *src, size_t n)
 {
-	return gm_write(c->task->tid, dst, src, n);
+	if (!n || copied_from(c, dst) < n)
+		return gm_write(c->task->tid, dst, src, n);
+	memcpy(c->aio->copies + (dst - CALL_COPIES), src, n);
+	return 0;
+}
+
+long copy_in_some(const struct call *c, void *dst, uint64_t src, size_t n)
+{
+	const size_t copied = MIN(n, copied_from(c, src));
+
+	if (!copied)
+		return gm_read_some(c->task->tid, dst, src, n);
+	memcpy(dst, c->aio->copies + (src - CALL_COPIES), copied);
+	return (long)copied;
 }
 
 int copy_in(struct call *c, void *dst, uint64_t src, size_t n)
 {
-	int rc = gm_read(c->task->tid, dst, src, n);
+	int rc = copy_in_raw(c, dst, src, n);
 
 	if (!rc && n)
 		saw_bytes(c, '<', dst, n);
@@ -40,7 +62,7 @@ int copy_in(struct call *c, void *dst, uint64_t src, size_t n)
 
 int copy_out(struct call *c, uint64_t dst, const void *src, size_t n)
 {
-	int rc = gm_write(c->task->tid, dst, src, n);
+	int rc = copy_out_raw(c, dst, src, n);
 
 	if (!rc && n)
 		saw_bytes(c, '>', src, n);
@@ -53,7 +75,7 @@ int copy_in_str(struct call *c, char *dst, size_t n, uint64_t src)
 
 	while (at < n) {
 		/* Most paths are short: one small read first, never across a page that may not exist. */
-		long got = gm_read_some(c->task->tid, dst + at, src + at, MIN(n - at, at ? (size_t)4096 : (size_t)256));
+		long got = copy_in_some(c, dst + at, src + at, MIN(n - at, at ? (size_t)4096 : (size_t)256));
 		const char *end;
 		if (got <= 0)
 			return -EFAULT;
@@ -75,10 +97,8 @@ void *call_scratch(struct call *c, size_t n)
 
 int iov_fetch(struct call *c, uint64_t addr, uint64_t n, struct guest_iov *iov)
 {
-	if (!c->aio)
-		return copy_in_raw(c, iov, addr, n * sizeof *iov);
-	memcpy(iov, c->aio->iov, n * sizeof *iov);
-	return 0;
+	/* Kernel AIO leaves the guest's address in the argument. */
+	return copy_in_raw(c, iov, c->aio && !c->aio->detached ? CALL_COPIES : addr, n * sizeof *iov);
 }
 
 int iov_read(struct call *c, uint64_t addr, uint64_t n, struct guest_iov *iov, size_t *total)
@@ -191,6 +211,15 @@ void call_wait_file(struct call *c, struct file *f, const char *what)
 	c->thread->wait_what = what;
 	c->thread->wait_detail = f->id;
 	thread_wait_on(c->k, c->thread, &f->wq);
+}
+
+struct verdict call_wait_detached(struct call *c, struct file *f, struct waitq *block_on, bool nonblock, int64_t moved)
+{
+	if (nonblock || (moved && !c->aio->waits_for_all))
+		return moved ? REPLY(moved) : FAIL(EAGAIN);
+	c->aio->awaited = f;
+	c->aio->block_on = block_on;
+	return BLOCK(moved);
 }
 
 void call_wait_rel(struct call *c, int64_t rel_ns)

@@ -65,12 +65,26 @@ struct call_fault {
 	struct fault *after[CALL_FAULTS_AFTER]; /* start when it is done */
 };
 
-/* What io_submit has captured for a syscall that stands for an AIO request (tracer/sys/aio/request.h). */
+/* No guest has this address. It stands for call_aio.copies in the arguments of a request. */
+#define CALL_COPIES 0xffffc00000000000ull
+
+/* Of a syscall that stands for a request of kernel AIO or io_uring (tracer/sys/aio/request.h). */
 struct call_aio {
-	struct file *file;           /* of the first argument, which may be closed by now */
-	const struct guest_iov *iov; /* the array of the second argument */
-	struct json_t *stack;        /* of io_submit, if the disk model wants stacks; else NULL */
-	bool begun;                  /* faults have seen it */
+	struct file *file;    /* of the first argument, which may be closed by now; NULL: the descriptor is looked up */
+	struct file *target;  /* the same for the descriptor `target_fd`, of splice and tee */
+	uint64_t target_fd;
+	char *copies;         /* paths, addresses and vectors, as they were at the submission */
+	size_t ncopied;
+	struct json_t *stack; /* of the submission, if the disk model wants stacks; else NULL */
+	uint64_t sync_upto;   /* of a sync: see disks_sync() */
+	bool overtaken;       /* of a write: a sync of its file was issued while it was in flight */
+	bool begun;           /* faults have seen it */
+	/* Only of io_uring: */
+	bool detached;          /* it waits without its thread, and ignores O_NONBLOCK, socket timeouts and signals */
+	bool waits_for_all;     /* else it ends when it has moved some bytes */
+	bool in_submission;     /* its thread is still in the syscall that submitted it */
+	struct file *awaited;   /* call_wait_detached() sets these two */
+	struct waitq *block_on;
 };
 
 struct call {
@@ -100,6 +114,10 @@ static inline bool call_interrupted(const struct call *c)
 {
 	return c->fault.interrupt || sig_deliverable(c->k, c->thread);
 }
+static inline bool call_is_detached(const struct call *c)
+{
+	return c->aio && c->aio->detached;
+}
 /* The bytes that a transfer of n may move. */
 static inline uint64_t call_cap(const struct call *c, uint64_t n)
 {
@@ -114,6 +132,8 @@ int copy_in(struct call *c, void *dst, uint64_t src, size_t n);
 int copy_out(struct call *c, uint64_t dst, const void *src, size_t n);
 int copy_in_raw(struct call *c, void *dst, uint64_t src, size_t n);
 int copy_out_raw(struct call *c, uint64_t dst, const void *src, size_t n);
+/* As copy_in_raw(), but stops at the first hole. The number of bytes, or -EFAULT if there are none. */
+long copy_in_some(const struct call *c, void *dst, uint64_t src, size_t n);
 /* Feeds bytes in: '<' what the guest gave, '>' what it gets. For those of a structure that say something. */
 void saw_bytes(struct call *c, char dir, const void *p, size_t n);
 /* NUL-terminated; returns its length, -EFAULT, or -ENAMETOOLONG when it does not fit into n bytes. Hashed. */
@@ -144,7 +164,9 @@ struct verdict call_refuse_probe(struct call *c, int e, const char *fmt, ...) __
 /* The file behind a descriptor of the caller; NULL: reply -EBADF. */
 static inline struct file *call_file(struct call *c, uint64_t fd)
 {
-	return c->aio && fd == c->arg[0] ? c->aio->file : fdtab_get(c->proc->fds, (int)fd);
+	if (c->aio && c->aio->file && fd == c->arg[0])
+		return c->aio->file;
+	return c->aio && c->aio->target && fd == c->aio->target_fd ? c->aio->target : fdtab_get(c->proc->fds, (int)fd);
 }
 /* Gives f (one reference, consumed even on failure) the lowest free descriptor; the number or -EMFILE. */
 int call_install(struct call *c, struct file *f, bool cloexec);
@@ -155,6 +177,8 @@ void call_keep(struct call *c, struct file *f);
 void call_end(struct call *c);
 /* Wait until f's poll state may have changed. */
 void call_wait_file(struct call *c, struct file *f, const char *what);
+/* The verdict of a detached request that would wait for f, or for `block_on` if that is not NULL. */
+struct verdict call_wait_detached(struct call *c, struct file *f, struct waitq *block_on, bool nonblock, int64_t moved);
 /* Deadline c->s[7], computed once from a relative time: use for every timeout so that retries keep it. */
 void call_wait_rel(struct call *c, int64_t rel_ns);
 

@@ -5,12 +5,17 @@
 #include "kernel/epoll.h"
 #include "kernel/task.h"
 
+enum { NESTING_MAX = 4 };
+
 struct collector {
 	struct awaited found;
 	const struct thread *thread;
+	const struct aio_context *open[NESTING_MAX]; /* rings can poll each other */
+	size_t nopen;
 };
 
 static void add_watched(void *ctx, const struct epoll_watched *w);
+static void add_requests(struct collector *c, const struct aio_context *x);
 
 static void add(struct collector *c, const struct file *f, bool in_epoll)
 {
@@ -18,6 +23,8 @@ static void add(struct collector *c, const struct file *f, bool in_epoll)
 
 	if (file_is_epoll(f))
 		epoll_each(f, add_watched, c);
+	else if (aio_context_of(f))
+		add_requests(c, aio_context_of(f));
 	else
 		ARRAY_APPEND(c->found.v, c->found.n, a);
 }
@@ -28,14 +35,25 @@ static void add_watched(void *ctx, const struct epoll_watched *w)
 		add(ctx, w->file, true);
 }
 
-/* A thread in io_getevents awaits the files that the context polls, as it would those of an epoll instance. */
+/* A thread that waits for completions awaits the requests' files, as it would those of an epoll instance. */
+static void add_requests(struct collector *c, const struct aio_context *x)
+{
+	for (size_t i = 0; i < c->nopen; i++)
+		if (c->open[i] == x || i == NESTING_MAX - 1)
+			return;
+	c->open[c->nopen++] = x;
+	list_each(r, &x->requests, struct aio_request, in_context)
+		if (r->events & (K_EPOLLIN | K_EPOLLRDNORM))
+			add(c, r->file, true);
+	c->nopen--;
+}
+
 static void add_polled(struct collector *c, const struct proc *p, const struct aio_context *x)
 {
 	list_each(w, &x->wq.waiters, struct waiter, link) {
 		c->thread = waiter_thread(w);
-		list_each(r, &x->requests, struct aio_request, in_context)
-			if (c->thread->proc == p && (r->events & (K_EPOLLIN | K_EPOLLRDNORM)))
-				add(c, r->file, true);
+		if (c->thread->proc == p)
+			add_requests(c, x);
 	}
 }
 

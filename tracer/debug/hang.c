@@ -232,7 +232,7 @@ bool hang_is_dormant(struct sim *s, const struct proc *p, size_t *timers)
 {
 	const int64_t settled_ns = s->kern.clock.now_ns - NS_PER_S / 2;
 
-	if (aio_awaits_disk(&s->kern, p))
+	if (aio_will_complete(&s->kern, p))
 		return false;
 	list_each(th, &p->threads, struct thread, in_proc) {
 		const struct task *t = thread_task(th);

@@ -45,6 +45,8 @@ static bool is_within_node(struct sim *s, const struct awaited_file *a)
 {
 	if (!file_pipe(a->file) && !file_is_eventfd(a->file) && !sock_of(a->file))
 		return false;
+	if (sock_of(a->file) && has_address(sock_of(a->file))) /* a fixed file of io_uring has no descriptor */
+		return false;
 	list_each(p, &s->kern.proc_list, struct proc, in_kern)
 		if (sim_node_of(s, p) != sim_node_of(s, a->thread->proc) && has_file_or_its_pipe(p, a->file))
 			return false;

@@ -71,6 +71,7 @@ enum wait thread_wait_kind(const struct thread *th)
 	case SYS_epoll_pwait2:
 	case SYS_io_getevents:
 	case SYS_io_pgetevents:
+	case SYS_io_uring_enter:
 		return WAIT_EVENTS;
 	default:
 		return WAIT_OTHER;

@@ -79,6 +79,8 @@ static json_t *loss_json(struct disks *d, const struct disk_loss *l)
 		json_object_set_new(j, "size_lost", json_true());
 	if (op->failed)
 		json_object_set_new(j, "fsync_failed", json_true());
+	if (op->overtaken || op->sync_unfinished)
+		json_object_set_new(j, "sync", json_string(op->overtaken ? "too-early" : "unfinished"));
 	return j;
 }
 

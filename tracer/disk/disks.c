@@ -391,7 +391,24 @@ void disks_opened(struct sim *s, struct realfile *rf)
 	rf->fs_err_known = known_at_open(&s->disks->error);
 }
 
-int disks_sync(struct sim *s, struct realfile *rf, bool data_only)
+uint64_t disks_sync_issued(struct sim *s, struct realfile *rf)
+{
+	struct disks *d = s->disks;
+	struct dnode *n = open_node(d, rf);
+	struct disk_file *f;
+
+	if (!n)
+		return d->disk.seq;
+	disk_map_look(d, n);
+	f = disk_find(&d->disk, n->id);
+	if (f)
+		list_each(op, &f->ops, struct disk_op, in_kind)
+			op->sync_unfinished = true;
+	dnode_drop(d, n);
+	return d->disk.seq;
+}
+
+int disks_sync(struct sim *s, struct realfile *rf, bool data_only, uint64_t upto)
 {
 	struct disks *d = s->disks;
 	struct dnode *n = open_node(d, rf);
@@ -404,10 +421,11 @@ int disks_sync(struct sim *s, struct realfile *rf, bool data_only)
 	/* Whoever stands outside of all nodes has no journal of his own. */
 	if (!owner)
 		owner = DISK_ANYONE;
+	upto = MIN(upto, d->disk.seq);
 	if (S_ISDIR(n->mode))
-		disk_sync_dir(&d->disk, owner, n->id);
+		disk_sync_dir_upto(&d->disk, owner, n->id, upto);
 	else
-		disk_sync_file(&d->disk, owner, n->id, data_only);
+		disk_sync_file_upto(&d->disk, owner, n->id, data_only, upto);
 	rc = disk_tell_error(&n->error, &rf->err_known);
 	dnode_drop(d, n);
 	return rc;

@@ -59,8 +59,13 @@ void disks_moved(struct sim *s, int from, const char *from_name, int to, const c
 
 /* ---- durability ---- */
 
-/* 0, or the errno of what failed to be written before and this open file description has not been told. */
-int disks_sync(struct sim *s, struct realfile *rf, bool data_only);
+/* A sync is issued that completes later. Returns its `upto`. */
+uint64_t disks_sync_issued(struct sim *s, struct realfile *rf);
+/*
+ * 0, or the errno of what failed to be written before and this open file description has not been told.
+ * With an `upto` of UINT64_MAX, it covers all that has happened.
+ */
+int disks_sync(struct sim *s, struct realfile *rf, bool data_only, uint64_t upto);
 /* O_DSYNC (data_only) and O_SYNC, and their kin. */
 int disks_sync_range(struct sim *s, struct realfile *rf, uint64_t off, uint64_t len, bool data_only);
 int disks_sync_all(struct sim *s, struct realfile *rf); /* rf: of syncfs; NULL: sync, which tells of no error */

@@ -91,6 +91,10 @@ void fault_after(struct call *c, int64_t result);
 int64_t fault_slowness(struct sim *s, const struct proc *p);
 /* See kern.defers_deadline. */
 bool fault_defers_deadline(struct kern *k, struct thread *t);
+/* A timeout of this length expires. By how much late-timer postpones it; 0: it does not. */
+int64_t fault_timer_lateness(struct sim *s, const struct proc *p, int64_t timeout_ns);
+/* The process waits for input from a socket, which a dependency does when it is up. */
+void dependency_waits(const struct proc *p);
 
 /* ---- report ---- */
 

@@ -98,14 +98,14 @@ static void note_open(struct call *c, struct launch *l, int64_t fd)
 
 static void note_address(struct call *c, struct launch *l, uint64_t address, uint64_t length)
 {
-	struct file *f = address ? fdtab_get(c->proc->fds, (int)c->arg[0]) : NULL;
+	struct file *f = address ? call_file(c, c->arg[0]) : NULL;
 	const struct sock *s = f ? sock_of(f) : NULL;
 	struct rawaddr raw = {.len = (uint32_t)length};
 	struct netaddr a = {0};
 	struct machine *m;
 
 	if (!s || (s->family != K_AF_INET && s->family != K_AF_INET6) || raw.len > sizeof raw.b ||
-	    gm_read(c->task->tid, raw.b, address, raw.len) || sockaddr_parse(s->family, &raw, &a))
+	    copy_in_raw(c, raw.b, address, raw.len) || sockaddr_parse(s->family, &raw, &a))
 		return;
 	m = machine_at(c->sim->net, &a.ip);
 	if (m && (a.port == DNS_PORT || !l->resolves_names || (l->read_addresses & bit_of(m)) ||
@@ -134,8 +134,7 @@ void fault_watch_addresses(struct call *c, int64_t result)
 		note_address(c, l, c->arg[1], c->arg[2]);
 	else if (c->nr == SYS_sendto)
 		note_address(c, l, c->arg[4], c->arg[5]);
-	else if ((c->nr == SYS_sendmsg || c->nr == SYS_sendmmsg) &&
-		 !gm_read(c->task->tid, &header, c->arg[1], sizeof header))
+	else if ((c->nr == SYS_sendmsg || c->nr == SYS_sendmmsg) && !copy_in_raw(c, &header, c->arg[1], sizeof header))
 		note_address(c, l, (uintptr_t)header.msg_name, header.msg_namelen);
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "kernel/posix_timer.h"
+#include "kernel/aio/aio.h"
 #include "kernel/timerfd.h"
 #include "kernel/wall.h"
 #include "tracer/fault/ops.h"
@@ -29,7 +30,7 @@ static void changed(struct faults *fs, struct fault *f, struct node *n, bool set
 	list_each(p, &k->proc_list, struct proc, in_kern) {
 		if (p->node != n)
 			continue;
-		moved += ptimer_wall_changed(k, p);
+		moved += ptimer_wall_changed(k, p) + aio_clock_changed(k, p, true);
 		for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++)
 			if (p->fds->ent[fd].file && file_is_timerfd(p->fds->ent[fd].file))
 				moved += timerfd_wall_changed(p->fds->ent[fd].file, set);
@@ -157,7 +158,7 @@ static uint64_t put_off(struct faults *fs, struct node *n, int64_t by_ns)
 	list_each(p, &k->proc_list, struct proc, in_kern) {
 		if (p->node != n)
 			continue;
-		moved += ptimer_slept(k, p);
+		moved += ptimer_slept(k, p) + aio_clock_changed(k, p, false);
 		for (unsigned fd = 0; p->fds && fd < p->fds->cap; fd++)
 			if (p->fds->ent[fd].file && file_is_timerfd(p->fds->ent[fd].file))
 				moved += timerfd_slept(p->fds->ent[fd].file);

@@ -38,16 +38,21 @@ static bool waits_for_input(struct call *c)
 	}
 }
 
-void dependency_before(struct call *c)
+void dependency_waits(const struct proc *p)
 {
-	const struct node *n = c->proc->node;
+	const struct node *n = p->node;
 
 	if (!dependency_is_starting(n))
 		return;
 	/* An unnamed server may have listened long before it became a node. */
-	if ((node_host(n)->startup.has_socket > n->incarnation || (node_host(n)->listener && !n->incarnation)) &&
-	    waits_for_input(c))
+	if (node_host(n)->startup.has_socket > n->incarnation || (node_host(n)->listener && !n->incarnation))
 		node_host(n)->startup.waits = n->incarnation + 1;
+}
+
+void dependency_before(struct call *c)
+{
+	if (dependency_is_starting(c->proc->node) && waits_for_input(c))
+		dependency_waits(c->proc);
 }
 
 /* The sockets of name resolution do not count: netlink, Unix connections and connected UDP. */

@@ -13,6 +13,7 @@
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
 
+#include <linux/io_uring.h>
 #include <signal.h>
 #include <string.h>
 
@@ -93,7 +94,8 @@ static bool may_have_to_wait(const struct call *c, const struct file *file)
 
 	if (!s || (s->family != K_AF_INET && s->family != K_AF_INET6))
 		return false;
-	return !writes(c) || ((file->flags & O_NONBLOCK) && s->ops->outq && s->ops->outq(s) > 0);
+	return !writes(c) ||
+	       (((file->flags & O_NONBLOCK) || call_is_detached(c)) && s->ops->outq && s->ops->outq(s) > 0);
 }
 
 /* ---- short ---- */
@@ -115,14 +117,14 @@ static uint64_t linux_least_transfer(const struct call *c, const struct file *fi
 {
 	const struct sock *s = sock_of(file);
 	const uint32_t flags = message_flags(c);
-	const bool blocks = !(file->flags & O_NONBLOCK) && !(flags & K_MSG_DONTWAIT);
+	const bool blocks = (!(file->flags & O_NONBLOCK) || call_is_detached(c)) && !(flags & K_MSG_DONTWAIT);
 
 	if (!s)
 		return file->flags & O_DIRECT ? UINT64_MAX : 1; /* an unaligned length would fail with EINVAL */
 	if (flags & (K_MSG_OOB | K_MSG_ERRQUEUE))
 		return UINT64_MAX;
 	if (writes(c))
-		return 1;
+		return call_is_detached(c) && blocks && (flags & K_MSG_WAITALL) ? UINT64_MAX : 1;
 	/* recv(2). After a reported hangup, all data has arrived, and a short read means its end. */
 	if ((blocks && (flags & K_MSG_WAITALL)) || (file->hangup_polled && (s->shut & SOCK_SHUT_RCV)))
 		return UINT64_MAX;
@@ -167,7 +169,7 @@ static bool is_never_restarted(const struct call *c)
 {
 	return is_listed(
 		"poll ppoll select pselect6 epoll_wait epoll_pwait epoll_pwait2 nanosleep clock_nanosleep pause "
-		"rt_sigsuspend rt_sigtimedwait semop semtimedop msgrcv msgsnd io_getevents io_pgetevents",
+		"rt_sigsuspend rt_sigtimedwait semop semtimedop msgrcv msgsnd io_getevents io_pgetevents io_uring_enter",
 		c->row->name);
 }
 
@@ -178,6 +180,13 @@ static bool was_restarted(const struct call *c)
 		"read readv write writev sendto sendmsg sendmmsg recvfrom recvmsg recvmmsg connect accept accept4 "
 		"wait4 waitid flock fcntl futex open openat ioctl",
 		c->row->name);
+}
+
+/* The argument points to a structure that begins with the address of the signal mask. */
+static bool has_indirect_mask(const struct call *c)
+{
+	return is_listed("pselect6 io_pgetevents", c->row->name) ||
+	       (!strcmp(c->row->name, "io_uring_enter") && (c->arg[3] & IORING_ENTER_EXT_ARG));
 }
 
 /* The signals that cannot interrupt this wait: the blocked ones, and those that a thread raises by its own action. */
@@ -193,10 +202,11 @@ static uint64_t linux_silent_signals(struct call *c)
 		address = c->arg[0];
 	else if (!strcmp(name, "ppoll"))
 		address = c->arg[3];
-	else if (is_listed("epoll_pwait epoll_pwait2", name))
+	else if (is_listed("epoll_pwait epoll_pwait2 io_uring_enter", name))
 		address = c->arg[4];
-	else if (is_listed("pselect6 io_pgetevents", name) && c->arg[5] &&
-		 copy_in_raw(c, &address, c->arg[5], sizeof address))
+	else if (is_listed("pselect6 io_pgetevents", name))
+		address = c->arg[5];
+	if (address && has_indirect_mask(c) && copy_in_raw(c, &address, address, sizeof address))
 		return UINT64_MAX;
 	if (address && copy_in_raw(c, &mask, address, sizeof mask))
 		return UINT64_MAX;
@@ -224,7 +234,7 @@ static bool has_cause(const struct fault *f, struct call *c)
 
 void fault_eintr_act(struct faults *fs, struct fault *f, struct call *c)
 {
-	if (!is_aimed(f) && !has_cause(f, c))
+	if (!is_aimed(f) && (call_is_detached(c) || !has_cause(f, c)))
 		return;
 	c->fault.by = f;
 	c->fault.interrupt = true;
@@ -289,6 +299,8 @@ void fault_eagain_act(struct faults *fs, struct fault *f, struct call *c)
 	struct wakeup *w;
 
 	if (!file || !(file->flags & O_NONBLOCK) || file->ops->pread || (!is_aimed(f) && !may_have_to_wait(c, file)))
+		return;
+	if (call_is_detached(c) && !is_aimed(f)) /* io_uring waits for the file itself */
 		return;
 	if (is_strict(f) && !linux_could_wait(c, sock_of(file)))
 		return;

@@ -76,7 +76,8 @@ static enum step step_of(long nr)
 
 static bool is_on_tcp(struct call *c)
 {
-	const struct file *f = c->task->fds ? fdtab_get(c->task->fds, (int)c->arg[0]) : call_file(c, c->arg[0]);
+	const struct file *f =
+		c->task->fds && !c->aio ? fdtab_get(c->task->fds, (int)c->arg[0]) : call_file(c, c->arg[0]);
 	const struct sock *sock = f ? sock_of(f) : NULL;
 
 	return sock && (sock->family == AF_INET || sock->family == AF_INET6) && sock->type == SOCK_STREAM;

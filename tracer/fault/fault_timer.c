@@ -25,16 +25,16 @@ void fault_late_stop(struct faults *fs, struct fault *f)
 }
 
 /* A thread of another process whose wait ends by then, or NULL. Short waits are mostly polls, so they weigh less. */
-static struct thread *choose_partner(struct fault *f, const struct thread *t, int64_t until_ns)
+static struct thread *choose_partner(struct fault *f, const struct proc *own, int64_t until_ns)
 {
 	struct thread *chosen = NULL;
 	uint64_t total = 0;
 
-	list_each(p, &t->kern->proc_list, struct proc, in_kern)
+	list_each(p, &f->fs->s->kern.proc_list, struct proc, in_kern)
 		list_each(other, &p->threads, struct thread, in_proc) {
 			const uint64_t weight = 1 + (uint64_t)(other->timeout_ns / NS_PER_MS);
 
-			if (p == t->proc || !other->sleeps || !timer_armed(&other->deadline) ||
+			if (p == own || !other->sleeps || !timer_armed(&other->deadline) ||
 			    other->deadline.at_ns > until_ns)
 				continue;
 			total += weight;
@@ -44,30 +44,38 @@ static struct thread *choose_partner(struct fault *f, const struct thread *t, in
 	return chosen;
 }
 
-bool fault_defers_deadline(struct kern *k, struct thread *t)
+int64_t fault_timer_lateness(struct sim *s, const struct proc *p, int64_t timeout_ns)
 {
-	struct sim *s = k->host;
-	struct fault *f = s->faults ? node_host(sim_node_of(s, t->proc))->late_timers : NULL;
-	const int64_t now_ns = k->clock.now_ns;
+	struct fault *f = s->faults ? node_host(sim_node_of(s, p))->late_timers : NULL;
+	const int64_t now_ns = s->kern.clock.now_ns;
 	struct thread *partner;
 	int64_t most_ns, by_ns;
 
-	if (!f || !t->sleeps || t->timeout_ns < NS_PER_MS)
-		return false;
-	most_ns = MIN(fault_spec_number(&f->spec, "by"), t->timeout_ns / WAIT_SHARE);
-	partner = choose_partner(f, t, vclock_add(now_ns, most_ns));
+	if (!f || timeout_ns < NS_PER_MS)
+		return 0;
+	most_ns = MIN(fault_spec_number(&f->spec, "by"), timeout_ns / WAIT_SHARE);
+	partner = choose_partner(f, p, vclock_add(now_ns, most_ns));
 	by_ns = partner ? partner->deadline.at_ns - now_ns
 			: rng_range(&f->rng, 1, MIN(most_ns, (int64_t)LONE_DELAY_NS));
 	if (by_ns <= 0)
-		return false;
-	thread_wait_until(k, t, vclock_add(now_ns, by_ns));
-	t->timeout_ns = 0;
+		return 0;
 	fault_did(f, EFFECT_TIMERS_DELAYED, 1);
 	if (!partner)
-		return true;
+		return by_ns;
 	partner->timeout_ns = 0;
 	if (f->told++ < TRACED_MAX)
-		sim_event(s, t->proc, "fault %s: a timer fires %.6fs late, together with one of %s", f->spec.id,
+		sim_event(s, p, "fault %s: a timer fires %.6fs late, together with one of %s", f->spec.id,
 			  (double)by_ns / NS_PER_S, sim_node_of(s, partner->proc)->name);
+	return by_ns;
+}
+
+bool fault_defers_deadline(struct kern *k, struct thread *t)
+{
+	const int64_t by_ns = t->sleeps ? fault_timer_lateness(k->host, t->proc, t->timeout_ns) : 0;
+
+	if (!by_ns)
+		return false;
+	thread_wait_until(k, t, vclock_add(k->clock.now_ns, by_ns));
+	t->timeout_ns = 0;
 	return true;
 }

@@ -36,7 +36,7 @@ static bool arg_path(struct call *c, uint64_t addr, bool has_dir, uint64_t dir, 
 	size_t n = 0;
 
 	for (const char *end = NULL; !end;) {
-		long got = n < sizeof text ? gm_read_some(c->task->tid, text + n, addr + n, MIN(sizeof text - n, (size_t)256)) : 0;
+		long got = n < sizeof text ? copy_in_some(c, text + n, addr + n, MIN(sizeof text - n, (size_t)256)) : 0;
 		if (got <= 0)
 			return false;
 		end = memchr(text + n, 0, (size_t)got);

@@ -64,7 +64,7 @@ static void note_open(struct loading_watch *w, struct call *c, unsigned path_arg
 	char path[256] = ""; /* enough to tell files apart */
 
 	if ((c->arg[path_arg + 1] & O_ACCMODE) == O_RDONLY &&
-	    gm_read_some(c->task->tid, path, c->arg[path_arg], sizeof path - 1) > 0)
+	    copy_in_some(c, path, c->arg[path_arg], sizeof path - 1) > 0)
 		mark_if_new(w, c->sim, MARK_LOAD, mix_text(0, path));
 }
 

@@ -6,6 +6,7 @@
 #define TRACER_OBSERVE_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 struct call;
 struct node;
@@ -16,11 +17,13 @@ struct sim;
 void observe_begin(struct sim *s);
 /* A syscall is about to be handled for the first time. */
 void observe_call(struct call *c);
-/* The next four also serve run_config.log_turns (run/result/turns.h), and need no observer. */
+/* The next five also serve run_config.log_turns (run/result/turns.h), and need no observer. */
 void observe_turn(const struct call *c);
 void observe_lead(struct sim *s);
 /* The syscall may set a timer. observe_call() includes this. */
 void observe_timer(struct call *c);
+/* A timeout of this length begins. */
+void observe_timeout(const struct call *c, int64_t ns);
 /* Its handler has blocked the thread. */
 void observe_wait(const struct call *c);
 void observe_line(struct sim *s, const struct node *n, const char *line);

@@ -32,7 +32,7 @@ static void sample_time(const struct sim *s, int64_t samples[OBSERVED_WAIT_SAMPL
 		samples[slot] = sim_elapsed_ns(s);
 }
 
-static void note_timeout(const struct call *c, int64_t ns)
+void observe_timeout(const struct call *c, int64_t ns)
 {
 	struct observer *o = c->sim->observer;
 	unsigned range = 0;
@@ -53,7 +53,7 @@ static void note_timeout(const struct call *c, int64_t ns)
 void observe_wait(const struct call *c)
 {
 	if (c->tries == 1 && timer_armed(&c->thread->deadline))
-		note_timeout(c, c->thread->deadline.at_ns - c->k->clock.now_ns);
+		observe_timeout(c, c->thread->deadline.at_ns - c->k->clock.now_ns);
 }
 
 /* `setting` points to a struct itimerspec or itimerval, whose second half is the time to the first expiry. */
@@ -63,13 +63,13 @@ static void note_timer(struct call *c, uint64_t setting, int64_t unit_ns)
 
 	if (setting && !gm_read(c->task->tid, v, setting, sizeof v) && v[2] >= 0 && v[2] < INT_MAX && v[3] >= 0 &&
 	    v[3] < NS_PER_S)
-		note_timeout(c, v[2] * NS_PER_S + v[3] * unit_ns);
+		observe_timeout(c, v[2] * NS_PER_S + v[3] * unit_ns);
 }
 
 void observe_timer(struct call *c)
 {
 	if (c->nr == SYS_alarm)
-		note_timeout(c, (int64_t)(unsigned)c->arg[0] * NS_PER_S);
+		observe_timeout(c, (int64_t)(unsigned)c->arg[0] * NS_PER_S);
 	else if (c->nr == SYS_setitimer)
 		note_timer(c, c->arg[1], NS_PER_US);
 	else if ((c->nr == SYS_timer_settime || c->nr == SYS_timerfd_settime) && !(c->arg[1] & TIMER_ABSTIME))

@@ -131,7 +131,7 @@ char *sender_location(struct sim *s, struct senders *all, const struct node *fro
 	struct buf location = {0};
 	unsigned stacks = 1;
 
-	if (!t || !t->in_call || t->call.aio || t->thread->proc->doomed ||
+	if (!t || !t->in_call || (t->call.aio && !t->call.aio->in_submission) || t->thread->proc->doomed ||
 	    node_index(t->thread->proc->node) != node_index(from))
 		return NULL;
 	p = process_of(all, t->thread->proc);

@@ -2,6 +2,7 @@
 
 #include "arch/arch.h"
 #include "base/mem.h"
+#include "kernel/aio/aio.h"
 #include "tracer/core/sim.h"
 #include "tracer/core/vtime.h"
 #include "tracer/preempt/sampling/recurrence.h"
@@ -18,6 +19,7 @@ void dispatch_spin(struct sim *s, struct task *t)
 	int64_t work_ns = t->preempt->spins ? 0 : t->preempt->spins_as_before ? WORK_REPEATED_WAIT_NS : WORK_NEW_WAIT_NS;
 
 	/* CPU time is charged when a wait begins, so only the shortest wait may make a timer expire. */
+	wait_ns = MAX(wait_ns, aio_thread_spins(t->thread));
 	wait_ns = MIN(wait_ns, MAX(cpu_time_left(s, t) - WAIT_UNIT_NS, (int64_t)WAIT_UNIT_NS));
 	work_ns = MAX(work_ns, busy_spin_work_ns(s, t->preempt->spin_period));
 	hash_event(s, t, UINT32_MAX - 1, absorb_reads(s, t));
@@ -41,6 +43,7 @@ void dispatch_turn(struct sim *s, struct task *t, int64_t work_ns)
 	int64_t wait_ns = count_alone(s) ? busy_quantum_ns(t) :
 					   MIN((int64_t)WAIT_UNIT_NS << MIN(t->preempt->counted.turns, 30u), (int64_t)TURN_NS_MAX);
 
+	wait_ns = MAX(wait_ns, aio_thread_spins(t->thread));
 	hash_event(s, t, UINT32_MAX - 3, absorb_reads(s, t));
 	go_round(s, t, wait_ns, work_ns, "its turn (it passed a counting site often)");
 	switch_note(s, t, false, "gives way, time %u without a call,", t->preempt->counted.turns);

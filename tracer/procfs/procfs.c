@@ -140,7 +140,8 @@ static void procfs_link_text(struct call *c, const struct file *f, char out[PATH
 		snprintf(out, PATH_MAX, "anon_inode:[eventpoll]");
 	} else if (!strcmp(kind, "inotify")) {
 		snprintf(out, PATH_MAX, "anon_inode:inotify");
-	} else if (!strcmp(kind, "eventfd") || !strcmp(kind, "timerfd") || !strcmp(kind, "signalfd") || !strcmp(kind, "pidfd")) {
+	} else if (!strcmp(kind, "eventfd") || !strcmp(kind, "timerfd") || !strcmp(kind, "signalfd") || !strcmp(kind, "pidfd") ||
+		   !strcmp(kind, "io_uring")) {
 		snprintf(out, PATH_MAX, "anon_inode:[%s]", kind);
 	} else {
 		snprintf(out, PATH_MAX, "socket:[%llu]", (unsigned long long)f->ino);

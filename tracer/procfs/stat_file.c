@@ -89,7 +89,7 @@ static void show_object(struct call *c, struct file *f, struct stat *st)
 		st->st_mode = S_IFIFO | 0600;
 		st->st_dev = makedev(0, DEV_PIPEFS);
 	} else if (!strcmp(kind, "epoll") || !strcmp(kind, "eventfd") || !strcmp(kind, "timerfd") || !strcmp(kind, "signalfd") ||
-		   !strcmp(kind, "pidfd") || !strcmp(kind, "inotify")) {
+		   !strcmp(kind, "pidfd") || !strcmp(kind, "inotify") || !strcmp(kind, "io_uring")) {
 		st->st_mode = 0600; /* one inode for all: fs/anon_inodes.c */
 		st->st_dev = makedev(0, DEV_ANON);
 		st->st_ino = 1;

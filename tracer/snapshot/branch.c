@@ -1,5 +1,6 @@
 /* Decides when a snapshot is due, and takes it. */
 #include "tracer/snapshot/branch.h"
+#include "kernel/aio/aio.h"
 
 #include "base/mem.h"
 #include "binary/memo.h"
@@ -47,7 +48,7 @@ static int64_t horizon_ns(struct sim *s)
 {
 	const int64_t next = MIN(vclock_next(&s->kern.clock), fault_next(s));
 	/* The end of a doomed process usually wakes its parent. */
-	const bool has_work = s->kern.sched.len || s->ndoomed || !list_empty(&s->kern.aio.due);
+	const bool has_work = s->kern.sched.len || s->ndoomed || aio_next_due(&s->kern);
 
 	return has_work || next == VCLOCK_NEVER ? sim_elapsed_ns(s) : MAX(next - s->boot_ns, sim_elapsed_ns(s));
 }

@@ -23,7 +23,8 @@ outcomes() { # STEPS OPTION...: the different outputs of ten seeds
 
 holds 'the seed orders direct writes' "$(outcomes 'write write write write wait' | grep -c 'file: abcd') >= 5"
 equal 'buffered writes keep their order' "$(outcomes 'buffered write write wait')" 'events: a=4096 b=4096 file: ab--'
-equal 'a sync can overtake a write' "$(outcomes 'write sync wait' "${power[@]}" | grep -o '....$' | sort | xargs)" '---- a---'
+equal 'a sync does not cover a write in flight, whichever completes first' "$(outcomes 'write sync wait' "${power[@]}" | xargs)" \
+	'events: S=0 a=4096 file: ---- events: a=4096 S=0 file: ----'
 
 shows 'O_DIRECT is not durable' 'a=4096 file: ----' 'write wait' "${power[@]}"
 shows 'a sync covers a completed write' 'file: a---' 'write wait sync wait write wait' "${power[@]}"
@@ -61,6 +62,8 @@ END
 exits 1 'a write without a sync is lost' simrun "${power[@]}" sh check.sh 'write wait'
 answers 1 'shrink names the write' 'of data was never made durable' simrun shrink -q seed-1
 says 'and the stack of its io_submit' 'submit_at .*from submit '
+exits 1 'so is one whose sync is too early' simrun "${power[@]}" sh check.sh 'write sync wait'
+answers 1 'shrink says so' 'sync that was issued before the write completed' simrun shrink -q seed-1
 exits 1 '-explore finds it' simrun -j 1 -explore crashes sh check.sh 'write wait'
 exits 0 'but not with O_DSYNC' simrun -j 1 -explore crashes sh check.sh 'O_DSYNC write wait'
 

@@ -81,7 +81,7 @@ static void test_spec_errors(void **state)
 		{"crash:path=*.wal", "crash: no syscalls given"},
 		{"crash:call=reed", "call: unknown syscall 'reed'"},
 		{"crash:call=%reed", "call: unknown syscall set '%reed'"},
-		{"crash:call=io_uring_setup", "is always refused"},
+		{"crash:call=bpf", "is always refused"},
 		{"crash:call=read,when=0", "invalid occurrence '0'"},
 		{"crash:call=read,when=5..2", "invalid occurrence"},
 		{"crash:call=read,when=3+0", "invalid occurrence"},

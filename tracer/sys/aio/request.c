@@ -3,37 +3,100 @@
 #include "base/mem.h"
 #include "tracer/core/nodehost.h"
 #include "tracer/core/sim.h"
+#include "tracer/disk/disks.h"
 #include "tracer/preempt/yield.h"
 #include "tracer/sandbox/alias.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/sys/aio/ring.h"
+#include "tracer/sys/uring/chain.h"
+#include "tracer/sys/uring/resources.h"
 #include "tracer/vfs/realfile.h"
 
 #include <jansson.h>
 #include <string.h>
 
-struct request *request_new(struct kern *k, const struct guest_iov *iov, size_t niov)
+void request_begin(struct request *r, struct call *c, struct aio_context *x, struct file *file, struct file *eventfd)
 {
-	struct request *r = arena_alloc(k->arena, sizeof *r + niov * sizeof *iov);
-
-	r->niov = niov;
-	r->aio.iov = memcpy(r->iov, iov, niov * sizeof *iov);
-	return r;
+	aio_request_begin(&r->base, x, c->thread, file, eventfd);
+	r->aio = (struct call_aio){.file = file, .sync_upto = UINT64_MAX, .detached = x->uring};
+	r->call = (struct call){.sim = c->sim, .k = c->k, .proc = c->proc, .aio = &r->aio};
+	call_note(&r->call, "%s", x->uring ? "io_uring" : "aio");
 }
+
+void request_end(struct request *r)
+{
+	aio_request_end(r->call.k, &r->base);
+	json_decref(r->aio.stack);
+	arena_release(r->call.k->arena, r->aio.copies, r->aio.ncopied);
+}
+
+uint64_t request_copy(struct request *r, const void *bytes, size_t n)
+{
+	const size_t had = r->aio.ncopied;
+	char *all;
+
+	if (!n)
+		return CALL_COPIES + had;
+	all = arena_alloc(r->call.k->arena, had + n);
+	if (had)
+		memcpy(all, r->aio.copies, had);
+	memcpy(all + had, bytes, n);
+	arena_release(r->call.k->arena, r->aio.copies, had);
+	r->aio.copies = all;
+	r->aio.ncopied += n;
+	return CALL_COPIES + had;
+}
+
+struct task *request_task(const struct request *r)
+{
+	return thread_task(aio_thread(&r->base));
+}
+
+uint32_t request_poll(const struct request *r)
+{
+	struct kern *k = r->call.k;
+	struct thread *current = k->current;
+	uint32_t ready;
+
+	k->current = aio_thread(&r->base); /* the state of a signalfd depends on the thread */
+	ready = file_poll(k, r->base.file);
+	k->current = current;
+	return ready;
+}
+
+/* ---- syncs ---- */
+
+static bool is_on_inode(const struct aio_request *r, uint64_t key)
+{
+	const struct realfile *rf = r->kind == AIO_DISK && r->file ? realfile_io(r->file) : NULL;
+
+	return rf && inodes_key(rf->dev, rf->ino) == key;
+}
+
+void requests_overtaken(struct sim *s, const struct realfile *rf)
+{
+	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
+		list_each(r, &x->requests, struct aio_request, in_context)
+			request_of(r)->aio.overtaken |= is_on_inode(r, inodes_key(rf->dev, rf->ino));
+}
+
+void request_sync_issued(struct request *r)
+{
+	struct sim *s = r->call.sim;
+	struct realfile *rf = realfile_io(r->base.file);
+
+	if (!rf || !s->disks)
+		return;
+	requests_overtaken(s, rf);
+	r->aio.sync_upto = disks_sync_issued(s, rf);
+}
+
+/* ---- kernel AIO ---- */
 
 static void request_free(struct kern *k, struct request *r)
 {
-	aio_request_end(k, &r->base);
-	json_decref(r->aio.stack);
-	arena_release(k->arena, r, sizeof *r + r->niov * sizeof *r->iov);
-}
-
-/* Another thread of the process stands in for a submitter that has exited. */
-static struct task *task_of(struct sim *s, const struct request *r)
-{
-	const struct thread *th = thread_find(&s->kern, r->base.tid);
-
-	return thread_task(th && th->proc == r->base.proc ? th : proc_main_thread(r->base.proc));
+	request_end(r);
+	arena_release_of(k->arena, r);
 }
 
 static void complete(struct sim *s, struct request *r, int64_t result)
@@ -42,7 +105,7 @@ static void complete(struct sim *s, struct request *r, int64_t result)
 	const int64_t hashed[] = {s->kern.clock.now_ns, r->base.context->id, (int64_t)r->call.arg[0], result};
 
 	runhash_bytes(&s->hash, hashed, sizeof hashed);
-	aio_ring_put(task_of(s, r), r->base.context, &event);
+	aio_ring_put(request_task(r), r->base.context, &event);
 	spin_memory_changed(s);
 	request_free(&s->kern, r);
 }
@@ -67,7 +130,7 @@ bool request_continue(struct call *c, struct request *r)
 
 static void try_disk(struct sim *s, struct request *r)
 {
-	const struct verdict v = s->hooks->dispatch_request(task_of(s, r), &r->call);
+	const struct verdict v = s->hooks->dispatch_request(request_task(r), &r->call);
 
 	ENSURE(v.kind != V_BLOCK);
 	if (v.kind == V_PAUSE)
@@ -78,29 +141,55 @@ static void try_disk(struct sim *s, struct request *r)
 
 static void try_poll(struct sim *s, struct request *r)
 {
-	struct thread *current = s->kern.current;
-	uint32_t ready;
+	const uint32_t ready = request_poll(r) & r->base.events;
 
-	s->kern.current = task_of(s, r)->thread; /* the state of a signalfd depends on the thread */
-	ready = file_poll(&s->kern, r->base.file) & r->base.events;
-	s->kern.current = current;
 	if (ready || !r->base.events)
 		complete(s, r, ready);
 }
 
+/* ---- both interfaces ---- */
+
+static void proceed(struct sim *s, struct aio_request *r)
+{
+	list_del(&r->in_due);
+	if (r->context->uring)
+		uring_proceed(request_of(r));
+	else
+		(r->kind == AIO_POLL ? try_poll : try_disk)(s, request_of(r));
+}
+
 bool requests_step(struct sim *s)
 {
-	struct aio_request *r = aio_take_due(&s->kern);
+	struct aio_request *r = aio_next_due(&s->kern);
 
 	if (r)
-		(r->kind == AIO_POLL ? try_poll : try_disk)(s, request_of(r));
+		proceed(s, r);
 	return r != NULL;
 }
 
-static void complete_now(struct sim *s, struct request *r)
+static void complete_now(struct sim *s, struct aio_request *r)
 {
-	r->aio.begun = true; /* it cannot wait for a fault */
-	try_disk(s, r);
+	request_of(r)->aio.begun = true; /* it cannot wait for a fault */
+	proceed(s, r);
+}
+
+/* The end of one request can free others, and their contexts. So each search starts from the beginning. */
+static struct aio_request *first_direct(struct sim *s, uint64_t inode)
+{
+	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
+		list_each(r, &x->requests, struct aio_request, in_context)
+			if (request_of(r)->is_direct && is_on_inode(r, inode))
+				return r;
+	return NULL;
+}
+
+static struct aio_request *first_of(struct sim *s, const struct proc *p, bool on_disk)
+{
+	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
+		list_each(r, &x->requests, struct aio_request, in_context)
+			if (r->proc == p && (!on_disk || r->kind == AIO_DISK))
+				return r;
+	return NULL;
 }
 
 void requests_flush_file(struct sim *s, int fd)
@@ -109,37 +198,29 @@ void requests_flush_file(struct sim *s, int fd)
 
 	if (list_empty(&s->kern.aio.contexts) || view_fstat(fd, &st) < 0)
 		return;
-	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
-		list_each_safe(r, next, &x->requests, struct aio_request, in_context) {
-			const struct realfile *rf = r->kind == AIO_DISK ? realfile_io(r->file) : NULL;
-
-			if (rf && request_of(r)->niov &&
-			    inodes_key(rf->dev, rf->ino) == inodes_key(st.st_dev, st.st_ino))
-				complete_now(s, request_of(r));
-		}
+	for (struct aio_request *r; (r = first_direct(s, inodes_key(st.st_dev, st.st_ino)));)
+		complete_now(s, r);
 }
 
 /* ---- the end of an address space ---- */
 
 void requests_flush(struct sim *s, struct proc *p)
 {
-	list_each(x, &s->kern.aio.contexts, struct aio_context, link)
-		list_each_safe(r, next, &x->requests, struct aio_request, in_context)
-			if (r->proc == p && r->kind == AIO_DISK)
-				complete_now(s, request_of(r));
+	for (struct aio_request *r; (r = first_of(s, p, true));)
+		complete_now(s, r);
 }
 
 void requests_drop(struct sim *s, struct proc *p)
 {
-	list_each_safe(x, next_context, &s->kern.aio.contexts, struct aio_context, link) {
-		if (x->mm != p->mm)
-			continue;
-		list_each_safe(r, next, &x->requests, struct aio_request, in_context)
-			if (r->proc == p)
-				request_free(&s->kern, request_of(r));
-		if (p->mm->refs == 1)
+	for (struct aio_request *r; (r = first_of(s, p, false));)
+		if (r->context->uring)
+			uring_abandon(request_of(r));
+		else
+			request_free(&s->kern, request_of(r));
+	uring_drop_slots(&s->kern, p);
+	list_each_safe(x, next, &s->kern.aio.contexts, struct aio_context, link)
+		if (!x->uring && x->mm == p->mm && p->mm->refs == 1)
 			aio_context_free(&s->kern, x);
-	}
 }
 
 /* If the host's kernel has ended one thread, it is ending the others too. */

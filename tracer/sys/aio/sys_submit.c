@@ -3,6 +3,7 @@
 #include "kernel/abi/syscalls.h"
 #include "kernel/eventfd.h"
 #include "netsim/sock.h"
+#include "run/behaviour.h"
 #include "tracer/core/sim.h"
 #include "tracer/disk/latency.h"
 #include "tracer/sys/aio/request.h"
@@ -166,14 +167,14 @@ static bool is_asynchronous(const struct submission *u)
 static struct request *start(struct call *c, struct aio_context *x, const struct submission *u)
 {
 	const struct run_config *cfg = c->sim->cfg;
-	struct request *r = request_new(c->k, u->iov, u->niov);
+	struct request *r = arena_new_of(c->k->arena, struct request);
 
-	aio_request_begin(&r->base, x, c->thread, u->file, u->eventfd);
+	request_begin(r, c, x, u->file, u->eventfd);
+	request_copy(r, u->iov, u->niov * sizeof *u->iov);
+	r->is_direct = u->niov;
 	r->iocb = u->address;
 	r->data = u->cb.aio_data;
-	r->aio.file = u->file;
-	r->call = (struct call){
-		.sim = c->sim, .k = c->k, .proc = c->proc, .aio = &r->aio, .arg = {u->cb.aio_fildes}, .note = "aio"};
+	r->call.arg[0] = u->cb.aio_fildes;
 	if (u->cb.aio_lio_opcode == IOCB_CMD_POLL) {
 		aio_start_poll(&r->base, (uint32_t)u->cb.aio_buf);
 		return r;
@@ -185,8 +186,10 @@ static struct request *start(struct call *c, struct aio_context *x, const struct
 	r->call.row = sysrow_get(r->call.nr);
 	if (is_write(&u->cb) && json_array_size(cfg->disk_stacks))
 		r->aio.stack = c->sim->hooks->stack_json(c->sim, c->task);
+	if (is_sync(&u->cb) && run_has(cfg, BEHAVIOUR_SYNC_COVERS_COMPLETED_WRITES))
+		request_sync_issued(r);
 	if (is_asynchronous(u))
-		aio_start_disk(c->k, &r->base, cfg->disk_cost_ns);
+		aio_start_disk(c->k, &r->base, aio_disk_time(c->k, cfg->disk_cost_ns));
 	else if (waits_for_disk(&r->call))
 		r->not_before_ns = vclock_add(c->k->clock.now_ns, cfg->disk_cost_ns);
 	return r;

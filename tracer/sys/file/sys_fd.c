@@ -63,7 +63,7 @@ struct verdict sys_close(struct call *c)
 
 	if (c->tries && c->held)
 		return linger(c);
-	if (f && f->refs == 1 && net_lingers(f, &ns))
+	if (f && f->refs == 1 && !c->aio && net_lingers(f, &ns))
 		call_keep(c, f);
 	if (fdtab_close(c->k, c->proc->fds, c->proc, fd))
 		return FAIL(EBADF);
@@ -71,7 +71,7 @@ struct verdict sys_close(struct call *c)
 		hostproc_forget_fd(proc_host(c->proc), (unsigned)fd);
 		return linger(c);
 	}
-	if (c->proc->nthreads > 1) {
+	if (c->proc->nthreads > 1 || c->aio) {
 		/* Before the kernel would close it another thread may have got the number, and something installed under it.
 		 * So it stays until the number is used again. */
 		hostproc_forget_fd(proc_host(c->proc), (unsigned)fd);

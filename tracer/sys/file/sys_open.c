@@ -423,7 +423,12 @@ static struct verdict finish_open(struct call *c, struct file *f, bool cloexec)
 {
 	int fd;
 
-	if (file_pipe(f) && pipe_open_waits(f)) {
+	/* io_uring opens with O_NONBLOCK: io_openat2() in io_uring/openclose.c. */
+	if (c->aio && file_pipe(f) && pipe_open_waits(f) && file_writable(f)) {
+		file_unref(c->k, f);
+		return FAIL(ENXIO);
+	}
+	if (!c->aio && file_pipe(f) && pipe_open_waits(f)) {
 		c->thread->wait_what = "open of a fifo";
 		c->thread->wait_detail = f->id;
 		thread_wait_on(c->k, c->thread, pipe_open_wq(f));
@@ -433,7 +438,7 @@ static struct verdict finish_open(struct call *c, struct file *f, bool cloexec)
 		return BLOCK(-K_ERESTARTSYS);
 	}
 	fd = call_install(c, f, cloexec);
-	if (fd >= 0 && likely_mapped(c, f))
+	if (fd >= 0 && !c->aio && likely_mapped(c, f))
 		realfile_install(c, f, fd);
 	return REPLY(fd);
 }

@@ -32,12 +32,19 @@ void rw_sigpipe(struct call *c, const struct file *f)
 	sig_send_simple(c->k, c->proc, c->thread, SIGPIPE, SI_USER, c->proc->pid);
 }
 
+/* A worker of io_uring would get the signal, and has it blocked. */
+static void send_sigxfsz(struct call *c)
+{
+	if (!call_is_detached(c))
+		sig_send_simple(c->k, c->proc, c->thread, SIGXFSZ, SI_USER, c->proc->pid);
+}
+
 /* inode_newsize_ok() in fs/attr.c */
 int rw_size_limit(struct call *c, int64_t size, int64_t new_size)
 {
 	if (new_size <= size || (uint64_t)new_size <= c->proc->rlim[RLIM_FSIZE][0])
 		return 0;
-	sig_send_simple(c->k, c->proc, c->thread, SIGXFSZ, SI_USER, c->proc->pid);
+	send_sigxfsz(c);
 	return -EFBIG;
 }
 
@@ -48,7 +55,7 @@ int64_t rw_limit(struct call *c, const struct file *f, int64_t pos, size_t len)
 	if (limit > INT64_MAX || !realfile_io(f))
 		return (int64_t)len;
 	if (pos >= (int64_t)limit && len) {
-		sig_send_simple(c->k, c->proc, c->thread, SIGXFSZ, SI_USER, c->proc->pid);
+		send_sigxfsz(c);
 		return -EFBIG;
 	}
 	return (int64_t)MIN(len, limit - (uint64_t)pos);
@@ -78,6 +85,8 @@ struct verdict rw_wait(struct call *c, struct file *f, bool write, bool nonblock
 	int64_t limit = f->ops->timeout ? f->ops->timeout(c->k, f, write) : 0;
 	int64_t moved = intr > 0 ? intr : 0;
 
+	if (call_is_detached(c))
+		return call_wait_detached(c, f, NULL, nonblock, moved);
 	if (nonblock || (f->flags & O_NONBLOCK) || (limit > 0 && c->thread->timed_out))
 		return moved ? REPLY(moved) : FAIL(EAGAIN);
 	call_wait_file(c, f, wait_text(f, write));

@@ -11,6 +11,7 @@
 #include "tracer/vfs/mapped_times.h"
 #include "tracer/vfs/realfile.h"
 #include "tracer/core/sim.h"
+#include "tracer/sys/aio/request.h"
 #include "tracer/sys/file/sys_rw.h"
 #include "tracer/sys/table.h"
 
@@ -30,7 +31,9 @@ static struct verdict do_fsync(struct call *c, bool data_only)
 	rf = realfile_io(f);
 	if (!rf)
 		return FAIL(EINVAL); /* no ->fsync: vfs_fsync_range() */
-	return REPLY(c->sim->disks ? -disks_sync(c->sim, rf, data_only) : 0);
+	if (!c->aio)
+		requests_overtaken(c->sim, rf);
+	return REPLY(c->sim->disks ? -disks_sync(c->sim, rf, data_only, c->aio ? c->aio->sync_upto : UINT64_MAX) : 0);
 }
 
 struct verdict sys_fsync(struct call *c)

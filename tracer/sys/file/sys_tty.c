@@ -49,6 +49,8 @@ int tty_open_controlling(struct call *c, uint64_t flags, uint32_t shown_flags, s
 /* The signal that was just sent stops the caller, or runs its handler: then the call starts again. */
 static struct verdict try_again(struct call *c)
 {
+	if (call_is_detached(c))
+		return FAIL(EINTR);
 	thread_wake(c->k, c->thread);
 	return BLOCK(-K_ERESTARTSYS);
 }
@@ -66,6 +68,8 @@ static struct verdict read_wait(struct call *c, struct file *f)
 {
 	int64_t deadline = tty_is_master(f) ? VCLOCK_NEVER : tty_read_deadline(tty_of(f), (int64_t)c->s[0]);
 
+	if (call_is_detached(c))
+		return call_wait_detached(c, f, NULL, false, 0);
 	if (f->flags & O_NONBLOCK)
 		return FAIL(EAGAIN);
 	call_wait_file(c, f, "read of a terminal");
@@ -85,7 +89,7 @@ struct verdict tty_read(struct call *c, struct file *f, const struct guest_iov *
 		c->s[0] = (uint64_t)c->k->clock.now_ns;
 	if (!tty_is_master(f) && !tty_hung_up(f) && !job_check(c, tty_of(f), SIGTTIN, &v))
 		return v;
-	n = c->thread->timed_out ? tty_read_now(c->k, f, buf, len) : f->ops->read(c->k, f, buf, len);
+	n = c->thread->timed_out && !call_is_detached(c) ? tty_read_now(c->k, f, buf, len) : f->ops->read(c->k, f, buf, len);
 	if (n == -EAGAIN)
 		return read_wait(c, f);
 	return REPLY(n > 0 ? iov_copy_out(c, iov, niov, 0, buf, (size_t)n) : n);

@@ -24,6 +24,7 @@
 #include "tracer/sys/file/sys_rw.h"
 #include "tracer/core/sim.h"
 #include "tracer/sys/table.h"
+#include "tracer/sys/uring/ring.h"
 #include "tracer/vfs/vfs.h"
 
 #include <errno.h>
@@ -259,6 +260,8 @@ struct verdict sys_mmap(struct call *c)
 	maps_changed(c->task);
 	if ((flags & MAP_TYPE) != MAP_PRIVATE)
 		c->proc->mm->has_shared = true;
+	if (!(flags & MAP_ANONYMOUS) && uring_of(call_file(c, c->arg[4])))
+		return uring_map(c); /* it is no file's data, and no reason to preempt a lone thread */
 	if ((flags & MAP_TYPE) != MAP_PRIVATE && (c->arg[2] & PROT_WRITE))
 		c->sim->shared_stores = true;
 	if ((flags & MAP_TYPE) != MAP_PRIVATE && !(flags & MAP_ANONYMOUS))

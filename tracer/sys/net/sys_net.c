@@ -43,6 +43,8 @@ struct verdict net_wait(struct call *c, struct sock *s, bool nonblock, int64_t t
 {
 	int64_t intr = timeo_ns == VCLOCK_NEVER ? -K_ERESTARTSYS : -EINTR; /* sock_intr_errno() */
 
+	if (call_is_detached(c))
+		return call_wait_detached(c, s->file, s->block_on, nonblock, moved);
 	if (nonblock || (s->file->flags & O_NONBLOCK) || c->thread->timed_out)
 		return moved ? REPLY(moved) : FAIL(err);
 	if (s->block_on) {
