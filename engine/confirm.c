@@ -96,6 +96,8 @@ static void note_disturbance(struct engine *en, struct job *job)
 	/* A program can see a patch in its code, but should not see a snapshot. If it does, it will fail again. */
 	if (blamed != SNAPSHOTS)
 		blamed &= ~SNAPSHOTS;
+	if (blamed != LINE_COVERAGE) /* likewise, a profile changes more of the code */
+		blamed &= ~LINE_COVERAGE;
 	if (!(blamed & ~en->banned))
 		return; /* the run had started before the ban */
 	en->banned |= blamed;

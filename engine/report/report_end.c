@@ -222,6 +222,10 @@ static void print_closing(struct reporter *r, const struct tally *tally, const c
 
 	if (print_short_pass(r, tally, page))
 		return;
+	if (page && !page_is_last && r->own_text)
+		fprintf(r->out, "\nreport: %s\n", page);
+	print_text(r, &r->totals);
+	print_text(r, &r->hunt_caveat);
 	if (is_passed_hunt(r, tally)) {
 		reporter_pass_text(r, &text);
 		if (page && !page_is_last && !r->summary.nfinds)
@@ -229,10 +233,6 @@ static void print_closing(struct reporter *r, const struct tally *tally, const c
 		print_text(r, &text);
 		buf_reset(&text);
 	}
-	if (page && !page_is_last && r->own_text)
-		fprintf(r->out, "\nreport: %s\n", page);
-	print_text(r, &r->totals);
-	print_text(r, &r->hunt_caveat);
 	print_totals(r, tally, TO_READER);
 	print_text(r, &r->incomplete);
 	print_doubt(r, tally);

@@ -415,7 +415,7 @@ static void describe_search(const struct hunt *h, struct reporter *r)
 	if (verbose || !tally_bad(tally))
 		summary_text_scope(&r->summary, out);
 	r->lists_to = out->len;
-	next_hunt_command(&h->o->run, &r->faults, still_learns, &r->next_command);
+	next_hunt_command(h->o, &r->faults, still_learns, &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);
 	pace_describe_expenses(&h->pace, out);
 	if (h->last_new_run && (verbose || still_learns))

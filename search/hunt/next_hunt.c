@@ -29,14 +29,26 @@ static const char *further_faults(const struct fault_config *given, const struct
 	return NULL;
 }
 
-void next_hunt_command(const struct run_options *o, const struct fault_tally *faults, bool still_learns,
+static void add_option(struct buf *out, const char *name, const char *value)
+{
+	if (!value)
+		return;
+	buf_addf(out, "-%s ", name);
+	shell_quote(out, value);
+	buf_addc(out, ' ');
+}
+
+void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool still_learns,
 		       struct buf *out)
 {
+	const struct run_options *o = &hunt->run;
 	const char *further = still_learns ? NULL : further_faults(&o->faults, faults);
 	struct run_options program = *o;
 
 	shell_quote(out, program_invocation_name);
 	buf_addf(out, " hunt %s", o->repro.len ? o->repro.data : "");
+	add_option(out, "known", hunt->known);
+	add_option(out, "corpus", hunt->corpus);
 	if (further)
 		buf_addf(out, "-faults %s ", further);
 	else

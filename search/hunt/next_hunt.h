@@ -2,14 +2,14 @@
 #ifndef HUNT_NEXT_HUNT_H
 #define HUNT_NEXT_HUNT_H
 
-#include "engine/trial/settings.h"
 #include "run/fault_tally.h"
+#include "search/hunt/hunt.h"
 
 /*
  * Appends the command: a longer hunt while this one still sees new behaviour, else one with a kind of fault that was
  * not tried.
  */
-void next_hunt_command(const struct run_options *o, const struct fault_tally *faults, bool still_learns,
+void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally *faults, bool still_learns,
 		       struct buf *out);
 
 #endif

@@ -66,7 +66,9 @@ passing_hunt() {
 	says 'the branch is there' 'store.c:24'
 	says 'and so is what was not tested' '^not tested'
 	holds 'it fits 15 rows' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 15"
-	exits 0 'a hunt without coverage' simrun hunt -runs 2 -coverage off ./test.sh
+	mkdir 'my pins'
+	exits 0 'a hunt without coverage' simrun hunt -runs 2 -coverage off -known 'my pins' ./test.sh
+	says 'the next command keeps the known finds' "^next: simrun hunt -known 'my pins' -"
 	silent 'it has no lines' 'source lines|line coverage'
 	silent 'its page replaces the last one' store.c .simrun/passed.html
 }
