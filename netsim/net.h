@@ -19,6 +19,7 @@ struct fdtab;
 struct machine;
 struct message_place;
 struct path_rule;
+struct plaintext_ops;
 struct sock;
 
 enum net_count {
@@ -57,6 +58,7 @@ struct net {
 	int64_t (*refusal_delay)(const struct sock *client);
 	/* Sees each write to a TCP connection between two nodes, and each close; may be NULL. See tcp/tcp_message.h. */
 	void (*message)(struct net *n, const struct message_place *m, const void *data, size_t size);
+	const struct plaintext_ops *plaintext; /* may be NULL; see tcp/tcp_message.h */
 	struct list link_faults; /* struct link_fault, in the order they began; see link.h */
 	struct list link_held;   /* struct link_waiter: what clogged links hold back */
 };

@@ -92,6 +92,7 @@ struct run_config {
 	bool io_uring;           /* else its syscalls are refused */
 	int64_t disk_cost_ns;    /* of a syscall that waits for the disk, default 0 */
 	int64_t clock_read_cost_ns; /* of a vDSO read, default 5 */
+	bool decrypt;            /* runs that need the text of messages read TLS (tracer/tls/) */
 	bool throttle;           /* the refusals of a retry storm arrive later */
 	int64_t throttle_from_ns; /* since the start */
 	enum auto_nodes auto_nodes;

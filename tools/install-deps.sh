@@ -37,7 +37,7 @@ ci=(lintian pkg-config
 # Other builds of the nodejs package include npm, and conflict with Debian's npm package.
 [ -e /usr/bin/npm ] || ci+=(npm)
 soak=(mariadb-server rsync xz-utils valgrind qemu-system-x86 busybox-static cpio e2fsprogs dosfstools debootstrap
-	skopeo umoci socat strace fio xfsprogs btrfs-progs ruby ruby-rspec chromium-headless-shell)
+	wget skopeo umoci socat strace fio xfsprogs btrfs-progs ruby ruby-rspec chromium-headless-shell)
 if [ "$HOSTTYPE" = x86_64 ]; then
 	ci+=(gcc-aarch64-linux-gnu libc6-dev-arm64-cross)
 	soak+=(qemu-system-arm)

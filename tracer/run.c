@@ -52,6 +52,7 @@
 #include "tracer/process/node.h"
 #include "tracer/core/notify.h"
 #include "tracer/net/pcap.h"
+#include "tracer/fault/message_reader.h"
 #include "tracer/observe/recorder.h"
 #include "tracer/net/throttle.h"
 #include "tracer/debug/places.h"
@@ -381,7 +382,7 @@ static int start(struct sim *s, struct err *e)
 	limits_begin(s);
 	init_kernel(s);
 	s->notif = xcalloc(1, sizeof *s->notif);
-	if (pcap_begin(s, e) < 0 || enter_view(s, e) < 0)
+	if (pcap_begin(s, e) < 0 || message_reader_begin(s, e) < 0 || enter_view(s, e) < 0)
 		return -1;
 	recorder_begin(s);
 #ifndef SIMRUN_SAN

@@ -3,7 +3,8 @@
  * request and the error cross the link as usual, so other faults and captures apply to them.
  *
  * An HTTP error ends the connection. Otherwise the server's idle timeout would run from an earlier request than the
- * client's, and a server without keep-alive would hold an idle connection.
+ * client's, and a server without keep-alive would hold an idle connection. Over TLS, it is also why no later
+ * record needs another number. Redis's errors end no connection, so there are none over TLS.
  */
 #ifndef NETSIM_GATEWAY_GATEWAY_H
 #define NETSIM_GATEWAY_GATEWAY_H
@@ -26,8 +27,9 @@ bool gateway_take(struct net *n, const struct message_place *m, const struct gat
 
 /* ---- for TCP ---- */
 
-/* Sees a write before it enters the stream. Returns its exchange_fates(). */
-unsigned gateway_on_write(struct conn *c, bool from_server, const void *data, size_t size);
+/* Sees a write before it enters the stream. `plain` may be NULL. Returns its exchange_fates(). */
+unsigned gateway_on_write(struct conn *c, bool from_server, const void *data, size_t size,
+			  const struct plaintext *plain);
 /* More of the client's bytes have arrived. False: the connection must be reset. */
 bool gateway_on_arrival(struct conn *c);
 /* Whether the server is sending a response that only the connection's end delimits. */

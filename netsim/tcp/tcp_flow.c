@@ -63,6 +63,8 @@ static void conn_free_if_unused(struct conn *c)
 		bytes_clear(c->net->k->arena, &c->flow[i].buf);
 	}
 	gateway_free(c);
+	if (c->net->plaintext)
+		c->net->plaintext->forget(c->net, c->number);
 	arena_release_of(c->net->k->arena, c);
 }
 

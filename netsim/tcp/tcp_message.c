@@ -8,19 +8,22 @@ void tcp_note_message(struct tcp *t, const void *data, size_t size)
 {
 	struct conn *c = t->conn;
 	struct message_place m;
-	unsigned fates;
+	struct plaintext plain;
+	bool has_plaintext;
 
-	if (!c || !c->net->message || c->is_repeat)
+	if (!c || (!c->net->message && !c->net->plaintext) || c->is_repeat)
 		return;
-	fates = size ? gateway_on_write(c, t->side, data, size) : 0;
 	m = (struct message_place){.connection = c->number,
-				   .offset = tcp_out(t)->written,
-				   .end = tcp_out(t)->written + size,
 				   .from = node_index(conn_node(c, t->side)),
 				   .to = node_index(conn_node(c, !t->side)),
 				   .position = ++tcp_out(t)->messages,
-				   .from_server = t->side,
-				   .fates = (uint8_t)fates};
+				   .from_server = t->side};
+	has_plaintext = size && c->net->plaintext && c->net->plaintext->read(c->net, &m, data, size, &plain);
+	if (!c->net->message)
+		return;
+	m.fates = size ? (uint8_t)gateway_on_write(c, t->side, data, size, has_plaintext ? &plain : NULL) : 0;
+	m.offset = tcp_out(t)->written; /* after an error reply that takes this write's place */
+	m.end = m.offset + size;
 	if (c->answered)
 		c->net->message(c->net, &m, data, size);
 }

@@ -5,6 +5,7 @@
 #ifndef NETSIM_TCP_TCP_MESSAGE_H
 #define NETSIM_TCP_TCP_MESSAGE_H
 
+#include "base/buf.h"
 #include "netsim/net.h"
 
 struct conn;
@@ -17,6 +18,22 @@ struct message_place {
 	uint32_t position;    /* among the messages of its direction, from 1 */
 	bool from_server;     /* the sender has accepted the connection */
 	uint8_t fates; /* if it begins a request, a bit for each possible enum request_fate (gateway/exchange.h) */
+};
+
+/* The data of the TLS records that a write completes. */
+struct plaintext {
+	const char *data;
+	size_t size;
+	size_t skip; /* bytes of the write before the first of those records; SIZE_MAX if that began earlier */
+};
+
+struct plaintext_ops {
+	/* Sees each write first. Returns whether it has filled *out, for an error reply. */
+	bool (*read)(struct net *n, const struct message_place *m, const void *data, size_t size,
+		     struct plaintext *out);
+	/* Turns the text into the server's next record, or into one that replaces its latest write. May fail. */
+	bool (*seal)(struct net *n, uint64_t connection, bool replaces_write, struct buf *text);
+	void (*forget)(struct net *n, uint64_t connection);
 };
 
 /* Reports a write to net.message before it enters the stream, or with size 0 a close. */

@@ -35,6 +35,7 @@ struct vfs;
 struct run_files;
 struct sdk;
 struct pcap;
+struct message_reader;
 struct recorder;
 struct sock;
 struct phases;
@@ -128,6 +129,7 @@ struct sim {
 	struct buf scratch;          /* call_scratch() */
 	struct seccomp_notif *notif;
 	struct observer *observer;   /* NULL: none. See observe.h */
+	struct message_reader *reader; /* NULL: nothing needs the text of messages. See tracer/fault/message_reader.h */
 	struct recorder *recorder;   /* of the conversation; NULL: none. See tracer/observe/recorder.h */
 	struct pcap *pcap;           /* captures; NULL: none. See pcap.h */
 	struct faults *faults;       /* what is injected; NULL: nothing. See fault.h */

@@ -30,6 +30,7 @@ struct fault {
 	uint64_t cues;       /* occurrences of spec.trigger */
 	regex_t regex;       /* of output= or data= */
 	struct message_place message; /* that was its trigger, or that it hits */
+	uint64_t message_streams;     /* those of HTTP/2 that its trigger has used */
 	bool awaits_message; /* it is armed for one */
 	struct node *source; /* whose syscall, line or event was the trigger; or NULL */
 	enum fault_state state;

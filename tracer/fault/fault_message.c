@@ -1,12 +1,13 @@
 /*
- * The trigger data=, and the kinds that hit one message. Such a fault that has no message yet, because it has another
- * trigger or wants the reply, is armed until one is sent.
+ * The triggers data= and text=, and the kinds that hit one message. Such a fault that has no message yet, because it
+ * has another trigger or wants the reply, is armed until one is sent.
  */
 #include "base/mem.h"
 #include "netsim/gateway/gateway.h"
 #include "run/config/plan/fault_selector.h"
 #include "tracer/fault/fault_effects.h"
 #include "tracer/fault/fault_engine.h"
+#include "tracer/fault/message_reader.h"
 
 #include <string.h>
 
@@ -82,18 +83,28 @@ static void cue_by_message(struct faults *fs, struct fault *f, const struct sent
 		return;
 	if (f->awaits_message && !connection_is_open(fs->s->net, &f->message)) /* its reply will never come */
 		f->awaits_message = f->armed = false;
-	if (fault_cue(fs, f, fs->s->nodes[m->place.from]))
+	if (fault_cue(fs, f, fs->s->nodes[m->place.from])) {
 		f->message = m->place;
+		f->message_streams = m->view.streams;
+	}
 }
 
-static bool is_awaited(const struct faults *fs, const struct fault *f, const struct message_place *m)
+/* A ticket of TLS is no reply, nor is a message of another stream. */
+static bool has_reply_text(const struct fault *f, const struct message_view *view)
+{
+	return view->form != FORM_NO_TEXT && (!f->message_streams || (f->message_streams & view->streams));
+}
+
+static bool is_awaited(const struct faults *fs, const struct fault *f, const struct message_place *m,
+		       const struct message_view *view)
 {
 	const struct node *from = fs->s->nodes[m->from], *to = fs->s->nodes[m->to];
 
 	if (from == to && !counts_local(f))
 		return false;
 	if (f->spec.trigger.type == TRIGGER_DATA)
-		return m->connection == f->message.connection && m->from_server != f->message.from_server;
+		return m->connection == f->message.connection && m->from_server != f->message.from_server &&
+		       (!f->spec.trigger.reads_text || has_reply_text(f, view));
 	if (is_spared(fs, f, from) || is_spared(fs, f, to) || (wants_reply(f) && !m->from_server))
 		return false;
 	if ((f->spec.kind->flags & KIND_REQUEST) &&
@@ -102,11 +113,11 @@ static bool is_awaited(const struct faults *fs, const struct fault *f, const str
 	return fault_takes_part(fs, from, f->spec.kind) || fault_takes_part(fs, to, f->spec.kind);
 }
 
-static void offer_to_armed(struct faults *fs, const struct message_place *m)
+static void offer_to_armed(struct faults *fs, const struct message_place *m, const struct message_view *view)
 {
 	fs->awaits_message = false;
 	list_each(f, &fs->all, struct fault, link) {
-		if (f->awaits_message && is_awaited(fs, f, m)) {
+		if (f->awaits_message && is_awaited(fs, f, m, view)) {
 			f->awaits_message = false;
 			f->message = *m;
 			if (fault_is_idle(f))
@@ -124,13 +135,16 @@ void fault_message(struct net *n, const struct message_place *place, const void 
 	const bool keeps = (fs->journal || s->observer) && !fault_forbidden(fs) && fault_log_has_all_messages(fs) &&
 			   (place->from != place->to || logs_local(fs));
 	const size_t log_size = fs->messages.len;
+	const struct message_reading *reading = size ? message_reader_latest(s, false) : NULL;
+	const struct message_view view = reading ? reading->view : (struct message_view){0};
 	const struct sent_message *m;
 
 	if (size && fs->awaits_message)
-		offer_to_armed(fs, place);
+		offer_to_armed(fs, place, &view);
 	if (!keeps && list_empty(&fs->cued))
 		return;
-	m = message_log_add(&fs->messages, &(struct sent_message){*place, sim_elapsed_ns(s), size}, data);
+	m = message_log_add(&fs->messages, &(struct sent_message){*place, sim_elapsed_ns(s), size, view}, data,
+			    reading ? reading->text : NULL);
 	list_each(f, &fs->cued, struct fault, in_cued)
 		if (f->spec.trigger.type == TRIGGER_DATA)
 			cue_by_message(fs, f, m);

@@ -167,7 +167,8 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 	} else if (!f->applied && spared_the_driver(fs, f)) {
 		buf_adds(out, " (only the driver ran, which is a target only with node=driver)");
 	} else if (!f->applied && !f->cues && f->spec.trigger.type == TRIGGER_DATA) {
-		buf_adds(out, " (never triggered; data= sees raw bytes, with a space for unprintable ones: *2 $3 GET $1 k)");
+		buf_addf(out, " (never triggered; %s= sees %s, with a space for unprintable ones: *2 $3 GET $1 k)",
+			 fault_trigger_name(&f->spec.trigger), f->spec.trigger.reads_text ? "decrypted bytes" : "raw bytes");
 	} else if (!f->applied) {
 		buf_adds(out, " (never triggered)");
 	}

@@ -1,6 +1,7 @@
 /* Passes the messages between clients and servers to the hunt. */
 #include "run/config/plan/message_log.h"
 #include "tracer/fault/fault_engine.h"
+#include "tracer/fault/message_reader.h"
 #include "tracer/observe/observer.h"
 
 static bool are_replicas(const struct observer *o, unsigned a, unsigned b)
@@ -9,25 +10,16 @@ static bool are_replicas(const struct observer *o, unsigned a, unsigned b)
 	       (o->startup.servers >> a & o->startup.servers >> b & 1);
 }
 
-/* The hunt reads them only in a run without faults, and in one with a fault at a message. */
-static bool are_wanted(const struct plan *plan)
-{
-	plan_each(entry, plan)
-		if (entry->spec.trigger.type == TRIGGER_DATA)
-			return true;
-	return !plan->n;
-}
-
 void observer_take_messages(struct sim *s, struct buf *log)
 {
 	struct observer *o = s->observer;
 
-	if (!s->faults || !are_wanted(&s->faults->cfg->plan))
+	if (!message_log_is_wanted(s))
 		return;
 	for (size_t i = 0; i < o->run.nnodes; i++)
 		o->node[i].command = i ? node_host(s->nodes[i])->command_id : 0;
 	for (const struct sent_message *m = NULL; (m = message_log_next(&s->faults->messages, m));) {
-		if (m->place.from >= o->run.nnodes || m->place.to >= o->run.nnodes)
+		if (m->place.from >= o->run.nnodes || m->place.to >= o->run.nnodes || m->view.is_routine)
 			continue;
 		if (are_replicas(o, m->place.from, m->place.to))
 			o->run.has_replicas = true;

@@ -10,6 +10,7 @@
 #include "tracer/core/sim.h"
 #include "tracer/debug/position.h"
 #include "tracer/observe/sender.h"
+#include "tracer/observe/tls_text.h"
 #include "run/result/symptom/failure.h"
 
 #include <stdlib.h>
@@ -34,6 +35,7 @@ struct direction {
 struct connection {
 	uint64_t number;
 	struct decoder decoder;
+	struct tls_text tls;
 	struct direction side[2];
 };
 
@@ -135,10 +137,12 @@ static char *source_of_write(struct sim *s, const struct capture_traffic *t)
 	return sender_location(s, &s->recorder->senders, t->from, t->data, t->len);
 }
 
-static void note_write(struct sim *s, struct direction *d, const struct capture_traffic *t)
+static void note_write(struct sim *s, struct connection *c, const struct capture_traffic *t)
 {
+	struct direction *d = &c->side[t->side];
 	char *source = t->stage == TRAFFIC_FORGED ? NULL : source_of_write(s, t);
 
+	tls_text_note_write(s, &c->tls, t);
 	if (source || t->stage == TRAFFIC_FORGED)
 		ARRAY_APPEND(d->unsent, d->nunsent, (struct unsent){t->upto - t->len, t->upto, source});
 }
@@ -195,7 +199,7 @@ static void send_data(struct sim *s, struct connection *c, const struct capture_
 	bool is_routine;
 
 	*buf_reserve(&text, 0) = 0; /* a write that completes no message has an empty text */
-	is_routine = decoder_feed(&c->decoder, t->side, t->data, t->len, &text);
+	is_routine = tls_text_decode(&c->tls, &c->decoder, t, &text);
 	if (e && e->id == s->recorder->last_id && sim_elapsed_ns(s) - e->time_ns < JOIN_NS && !(text.len && *e->text)) {
 		is_routine |= e->is_routine;
 		buf_adds(&text, e->text);
@@ -320,7 +324,7 @@ static void take_traffic(struct net *net, const struct capture_traffic *t)
 	if (t->what != TRAFFIC_DATA)
 		take_control(s, c, t);
 	else if (t->stage == TRAFFIC_WRITTEN || t->stage == TRAFFIC_FORGED)
-		note_write(s, &c->side[t->side], t);
+		note_write(s, c, t);
 	else if (t->stage == TRAFFIC_DROPPED)
 		drop_data(r, &c->side[t->side], t->upto - t->len, t->upto);
 	else if (t->stage == TRAFFIC_SENT)

@@ -16,6 +16,11 @@ static const char *const type_names[] = {
 	[TRIGGER_START_OF] = "start-of", [TRIGGER_END_OF] = "end-of", [TRIGGER_DATA] = "data",
 };
 
+const char *fault_trigger_name(const struct fault_trigger *t)
+{
+	return t->reads_text ? "text" : type_names[t->type];
+}
+
 static int set_text(char **to, const char *value, struct err *e)
 {
 	json_t *j = json_string(value);
@@ -33,7 +38,7 @@ static int set_type(struct fault_trigger *t, enum trigger_type type, const char 
 {
 	if (t->type != TRIGGER_NONE)
 		return err_set(e, 0, "the fault already has the trigger %s=; expected one trigger",
-			       type_names[t->type]);
+			       fault_trigger_name(t));
 	t->type = type;
 	if (set_text(&t->text, value, e) < 0)
 		return -1;
@@ -75,6 +80,12 @@ int fault_trigger_set(struct fault_trigger *t, const char *name, const char *val
 	for (size_t type = TRIGGER_SYSCALL; type < ARRAY_LEN(type_names); type++)
 		if (!strcmp(name, type_names[type]))
 			return set_type(t, (enum trigger_type)type, value, e);
+	if (!strcmp(name, "text")) {
+		const int rc = set_type(t, TRIGGER_DATA, value, e);
+
+		t->reads_text |= !rc;
+		return rc;
+	}
 	if (!strcmp(name, "log"))
 		return t->log ? err_set(e, 0, twice) : set_text(&t->log, value, e);
 	if (!strcmp(name, "size"))
@@ -114,7 +125,7 @@ int fault_trigger_check(struct fault_spec *f, struct err *e)
 		return -1;
 	if (t->type != TRIGGER_NONE && (f->at_ns != VCLOCK_NEVER || (f->calls && !acts_on_calls)))
 		return err_set(e, 0, "%s: both %s= and %s= are triggers; expected one trigger", kind,
-			       type_names[t->type], f->at_ns != VCLOCK_NEVER ? "at" : "call");
+			       fault_trigger_name(t), f->at_ns != VCLOCK_NEVER ? "at" : "call");
 	if (t->since_ns && (acts_on_calls || !f->calls || !fault_spec_by_call(f)))
 		return err_set(e, 0, "%s: since= narrows the trigger call=; to start at a time, use at=", kind);
 	if (t->log && t->type != TRIGGER_OUTPUT)
@@ -124,10 +135,11 @@ int fault_trigger_check(struct fault_spec *f, struct err *e)
 			       "%s: size= and position= select among the messages of data=REGEX; data=. matches all",
 			       kind);
 	if (t->type == TRIGGER_DATA && f->peer && strpbrk(f->peer, ":+("))
-		return err_set(e, 0, "%s: invalid peer '%s' for data=; expected the name of the receiving node", kind,
-			       f->peer);
+		return err_set(e, 0, "%s: invalid peer '%s' for %s=; expected the name of the receiving node", kind,
+			       f->peer, fault_trigger_name(t));
 	if (t->type == TRIGGER_DATA && t->has_lag && (f->kind->flags & KIND_MESSAGE))
-		return err_set(e, 0, "%s: the message of data= would arrive during the lag; remove lag=", kind);
+		return err_set(e, 0, "%s: the message of %s= would arrive during the lag; remove lag=", kind,
+			       fault_trigger_name(t));
 	if (t->has_nth && !(acts_on_calls && fault_trigger_recurs(t)))
 		return err_set(
 			e, 0,
@@ -150,7 +162,7 @@ void fault_trigger_each(const struct fault_trigger *t, void (*fn)(void *ctx, con
 	char number[24];
 
 	if (t->type != TRIGGER_NONE)
-		fn(ctx, type_names[t->type], t->text);
+		fn(ctx, fault_trigger_name(t), t->text);
 	if (t->log)
 		fn(ctx, "log", t->log);
 	if (t->size) {

@@ -28,12 +28,13 @@ struct fault_trigger {
 	int64_t lag_ns;          /* from the trigger, of any type, to the fault */
 	int64_t since_ns;        /* of call=: earlier syscalls do not count; 0: all do */
 	uint64_t size, position; /* TRIGGER_DATA: only such messages; 0: any */
+	bool reads_text;         /* TRIGGER_DATA: it is text=, which does not match the bytes on the wire */
 	bool has_lag, has_nth;
 	struct fault_when nth; /* selects among the syscalls in the window that the trigger opens */
 };
 
 #define DATA_ANY "." /* the expression that every message matches */
-#define FAULT_TRIGGER_KEYS "event, output, log, data, size, position, start-of, end-of, syscall, since, lag, nth"
+#define FAULT_TRIGGER_KEYS "event, output, log, data, text, size, position, start-of, end-of, syscall, since, lag, nth"
 
 /* Whether the trigger can occur many times. on= and when= then select among its occurrences, not among syscalls. */
 static inline bool fault_trigger_recurs(const struct fault_trigger *t)
@@ -46,6 +47,8 @@ static inline bool fault_trigger_has_regex(const struct fault_trigger *t)
 	return t->type == TRIGGER_OUTPUT || t->type == TRIGGER_DATA;
 }
 
+/* The setting that gives a trigger its type. */
+const char *fault_trigger_name(const struct fault_trigger *t);
 /* Returns 0, -1 for an invalid value, or 1 if `name` is not one of FAULT_TRIGGER_KEYS. */
 int fault_trigger_set(struct fault_trigger *t, const char *name, const char *value, struct err *e);
 /* Checks the trigger against the fault's other settings. 0 or -1. */

@@ -1,4 +1,4 @@
-/* Messages as the trigger data= sees them. The supervisor and the hunt must count them alike. */
+/* Messages as the triggers data= and text= see them. The supervisor and the hunt must count them alike. */
 #ifndef CONFIG_PLAN_MESSAGE_LOG_H
 #define CONFIG_PLAN_MESSAGE_LOG_H
 
@@ -10,21 +10,40 @@
 
 enum { MESSAGE_HEAD_MAX = 1024 }; /* stored plans depend on it */
 
+/* Why a connection's TLS is not read. */
+enum opacity { OPAQUE_NOT, OPAQUE_OPTION, OPAQUE_LIBRARY, OPAQUE_CIPHER, OPAQUE_EARLY_DATA, OPAQUE_KEY, OPAQUE_DAMAGE };
+
+/* What is known of a message besides its bytes. All zero: nothing, so its text is those bytes. */
+struct message_view {
+	uint64_t streams;       /* as in struct translation */
+	uint32_t text_size;     /* of FORM_TEXT; at most MESSAGE_HEAD_MAX */
+	uint32_t text_position; /* as message_place.position, but it counts only those with text, and since TLS began */
+	enum { FORM_WIRE, FORM_TEXT, FORM_NO_TEXT } form;
+	enum opacity opacity;
+	bool is_tls;
+	bool is_routine; /* it has no text, and a hunt need not know it */
+};
+
 /* A log is a series of these, each message_bytes() long. */
 struct sent_message {
 	struct message_place place;
 	int64_t time_ns; /* since the start of the run */
-	uint64_t size;   /* 0: the sender has closed the connection */
-	unsigned char head[];
+	uint64_t size;   /* on the wire; 0: the sender has closed the connection */
+	struct message_view view;
+	unsigned char head[]; /* the beginning of its text if it has FORM_TEXT, and then that of its bytes */
 };
 
+/* Of the text, or of the bytes if it has no text of its own. */
 size_t message_head_size(const struct sent_message *m);
+/* From 1. A login begins there. */
+uint32_t message_position(const struct sent_message *m);
 size_t message_bytes(const struct sent_message *m);
-/* Appends *m with the beginning of `data` as its head. The result is valid until the log changes. */
-const struct sent_message *message_log_add(struct buf *log, const struct sent_message *m, const void *data);
+/* Appends *m with its head. The result is valid until the log changes. */
+const struct sent_message *message_log_add(struct buf *log, const struct sent_message *m, const void *data,
+					   const char *text);
 /* The message after `m`, or the first if that is NULL. NULL at the end. */
 const struct sent_message *message_log_next(const struct buf *log, const struct sent_message *m);
-/* Whether it fits data=, size= and position=. `regex` is the compiled t->text. */
+/* Whether it fits data= or text=, size= and position=. `regex` is the compiled t->text. */
 bool message_fits(const struct sent_message *m, const struct fault_trigger *t, const regex_t *regex);
 
 #endif

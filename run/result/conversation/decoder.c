@@ -173,6 +173,13 @@ void decoder_datagram(const char *data, size_t n, struct buf *out)
 	buf_clear(&text);
 }
 
+/* Only MySQL goes on where it was. The others begin again, with a login. */
+void decoder_begin_tls(struct decoder *d)
+{
+	if (d->side[0].protocol != &protocol_mysql)
+		decoder_clear(d);
+}
+
 void decoder_clear(struct decoder *d)
 {
 	for (size_t i = 0; i < ARRAY_LEN(d->side); i++) {

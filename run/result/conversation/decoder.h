@@ -73,6 +73,8 @@ struct decoder {
 bool decoder_feed(struct decoder *d, unsigned side, const char *data, size_t n, struct buf *out);
 /* The same for a datagram, which needs no decoder. */
 void decoder_datagram(const char *data, size_t n, struct buf *out);
+/* The following bytes are the plaintext of TLS. */
+void decoder_begin_tls(struct decoder *d);
 void decoder_clear(struct decoder *d);
 
 /* ---- for the protocols ---- */

@@ -35,7 +35,8 @@ void translate_write(struct translator *t, unsigned side, const char *data, size
 	out->is_routine = decoder_feed(d, side, data, n, &shown);
 	d->ctx = NULL;
 	protocol = d->side[side].protocol;
-	t->is_needless = protocol && protocol != &protocol_http2 && protocol != &protocol_mysql;
+	out->is_translated = protocol == &protocol_http2 || protocol == &protocol_mysql;
+	t->is_needless = protocol && !out->is_translated;
 	if (t->is_needless)
 		decoder_clear(d);
 	buf_clear(&shown);

@@ -23,8 +23,9 @@ struct translator {
 /* Of one write. */
 struct translation {
 	struct buf lines;
-	bool is_routine;  /* it only keeps the protocol going */
-	uint64_t streams; /* for each stream of HTTP/2 that it concerns, a bit that other streams may share */
+	bool is_translated; /* its connection is, even if it has no lines */
+	bool is_routine;    /* it only keeps the protocol going */
+	uint64_t streams;   /* for each stream of HTTP/2 that it concerns, a bit that other streams may share */
 };
 
 /* Empties *out first. */

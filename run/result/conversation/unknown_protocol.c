@@ -121,7 +121,7 @@ static int64_t step_unknown(struct decoder *d, struct decoder_stream *s, const c
 		const size_t shown = framing_length(p, n);
 
 		buf_add(&s->message, p, shown);
-		buf_adds(&s->message, shown && shown < n ? "..." : "");
+		buf_adds(&s->message, !shown ? "***" : shown < n ? "..." : "");
 	} else if (!is_binary) {
 		mask_add(&s->mask, p, n, DECODED_MAX, &s->message);
 	} else {

@@ -38,6 +38,8 @@ static size_t route_of(struct message_classes *all, const struct observed *first
 
 static struct request_operation read_operation(struct operation_reader *r, const struct sent_message *m)
 {
+	if (m->view.form == FORM_NO_TEXT)
+		return (struct request_operation){0};
 	return operation_read(r, m->place.from_server, (const char *)m->head, message_head_size(m));
 }
 
@@ -64,10 +66,10 @@ static uint64_t key_of(const struct message_class *cls, const struct sent_messag
 		mix_word(mix_word(mix_word(cls->route, cls->role), is_fine), is_fine ? op->key : op->changes);
 
 	if (is_fine && op->kind >= OPERATION_HTTP)
-		return mix_word(key, m->place.position == 1);
+		return mix_word(key, message_position(m) == 1);
 	if (words.all)
-		return mix_word(mix_word(key, m->place.position == 1), is_fine ? words.all : words.first);
-	return mix_word(mix_word(key, MIN(m->place.position, HANDSHAKE_MESSAGES + 1U)),
+		return mix_word(mix_word(key, message_position(m) == 1), is_fine ? words.all : words.first);
+	return mix_word(mix_word(key, MIN(message_position(m), HANDSHAKE_MESSAGES + 1U)),
 			is_fine ? m->size / SIZE_STEP : (uint64_t)__builtin_clzll(m->size));
 }
 
@@ -194,6 +196,7 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 	regex_t regex;
 
 	*t = (struct fault_trigger){.type = TRIGGER_DATA, .text = xstrdup(*words ? words : DATA_ANY)};
+	t->reads_text = m->view.form == FORM_TEXT;
 	if (!*words && m->place.position <= HANDSHAKE_MESSAGES)
 		t->position = m->place.position;
 	else if (!*words)

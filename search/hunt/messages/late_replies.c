@@ -82,10 +82,16 @@ static void find_replies(struct reply_search *rs)
 		const struct sent_message *before = map_get(&latest, m->place.connection);
 		const bool is_asked = before && !before->place.from_server;
 
-		if (!m->size || (is_asked && !m->place.from_server) ||
+		if (!m->size || (is_asked && !m->place.from_server && !m->view.streams) ||
 		    plan_exempts(given, seen->node[m->place.from].name) ||
 		    plan_exempts(given, seen->node[m->place.to].name))
 			continue;
+		if (m->view.streams) { /* HTTP/2 sends further requests before the reply */
+			if (!m->place.from_server && has_text(m, " HTTP/2"))
+				add_reply(rs, m, &counts);
+			map_del(&latest, m->place.connection);
+			continue;
+		}
 		if (is_asked)
 			add_reply(rs, before, &counts);
 		else if (m->place.from_server && (!before || m->time_ns - before->time_ns > BURST_NS))

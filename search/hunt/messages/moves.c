@@ -297,10 +297,58 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 	}
 }
 
+/* What a link's protocol keeps from the hunt, or NULL. */
+static const char *hindrance_of(const struct mover *mv, const struct sent_message *m, const char **why)
+{
+	static const char *const reasons[] = {[OPAQUE_OPTION] = "-decrypt is off",
+					      [OPAQUE_LIBRARY] = "Nettle or libnghttp2 is not installed",
+					      [OPAQUE_CIPHER] = "its cipher is not AES-GCM",
+					      [OPAQUE_EARLY_DATA] = "it has early data",
+					      [OPAQUE_KEY] = "its key was not found",
+					      [OPAQUE_DAMAGE] = "its records are damaged"};
+	const struct fault_setting *kinds = mv->h->options->faults.kind;
+	struct message_place any = m->place;
+	bool gets_errors;
+
+	any.fates = UINT8_MAX;
+	gets_errors = allows_on_link(mv, MOVE_503, &any) || allows_on_link(mv, MOVE_LOADING, &any);
+	if (m->view.opacity) {
+		*why = reasons[m->view.opacity];
+		return "error replies and faults at named requests on the opaque TLS link";
+	}
+	if (m->place.from_server || m->view.form != FORM_TEXT)
+		return NULL;
+	*why = "they exist only without TLS";
+	if (gets_errors && m->view.is_tls && message_position(m) == 1 && *m->head == '*')
+		return "Redis's error replies on the link";
+	if (kinds[kind_named(moves[MOVE_REPEAT].kind)].on && m->view.is_tls && m->place.fates)
+		return "repeated requests on the link";
+	*why = "they exist only for HTTP/1";
+	return gets_errors && m->view.streams ? "error replies on the HTTP/2 link" : NULL;
+}
+
+static void describe_links(const struct mover *mv, struct hunt_scope *scope)
+{
+	const struct observed *seen = &mv->h->profile.seen;
+	struct map known = {0};
+
+	for (const struct sent_message *m = NULL; (m = message_log_next(&seen->messages, m));) {
+		const unsigned client = client_of(m), server = m->place.from + m->place.to - client;
+		const char *why, *what = client == server ? NULL : hindrance_of(mv, m, &why);
+
+		if (what && map_increment(&known, mix_text(mix_word(client, server), what)) == 1)
+			strvec_addf(&scope->untested, "%s from %s to %s (%s)", what, seen->node[client].name,
+				    seen->node[server].name, why);
+	}
+	map_clear(&known);
+}
+
 void moves_describe_unused(const struct mover *mv, struct hunt_scope *scope)
 {
 	const struct fault_setting *set = &mv->h->options->faults.kind[kind_named(moves[MOVE_REPEAT].kind)];
 
+	if (!mv->h->focus)
+		describe_links(mv, scope);
 	for (size_t i = 0; i < mv->classes.n && !set->on && !set->off && !mv->h->focus; i++) {
 		const struct message_place *m = &mv->classes.v[i].messages[0]->place;
 

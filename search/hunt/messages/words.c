@@ -58,7 +58,7 @@ static unsigned words_to_show(const struct sent_message *m, const char *first, u
 {
 	if (m->place.from_server)
 		return m->head[0] == (unsigned char)*first && is_upper_case(first) && tokens > 1;
-	if (m->place.position > LOGIN_MESSAGES)
+	if (message_position(m) > LOGIN_MESSAGES)
 		return WORDS_MAX;
 	if (has_binary_framing(m))
 		return is_upper_case(first) && tokens > WORDS_MAX && memchr(m->head, ' ', message_head_size(m))

@@ -13,7 +13,7 @@ static struct message_words words_of(const char *data, size_t size, uint32_t pos
 {
 	const struct sent_message m = {.place = {.position = position, .from_server = from_server}, .size = size};
 	struct buf log = {0};
-	const struct message_words words = message_words(message_log_add(&log, &m, data));
+	const struct message_words words = message_words(message_log_add(&log, &m, data, NULL));
 
 	buf_clear(&log);
 	return words;

@@ -1,0 +1,234 @@
+#include "tracer/fault/message_reader.h"
+
+#include "base/mem.h"
+#include "run/behaviour.h"
+#include "run/result/conversation/hpack.h"
+#include "run/result/conversation/translation.h"
+#include "tracer/fault/fault_engine.h"
+
+#include <stdlib.h>
+
+enum { BEFORE_TLS_MAX = 8 }; /* a client's writes, as with STARTTLS */
+
+struct followed {
+	struct sim *s;
+	struct tls_session *tls; /* NULL: it has not begun */
+	struct translator translator;
+	struct {
+		int pid; /* of its latest writer */
+		uint32_t node, texts;
+		bool had_routine;
+	} side[2];
+};
+
+struct message_reader {
+	struct map connections; /* by their number */
+	struct key_cache keys;
+	struct map hints; /* for key_search_process(), by node */
+	struct translation translation;
+	struct message_reading written, forged;
+	bool has_libraries, has_stopped;
+};
+
+/* ---- which runs need the text ---- */
+
+static bool answers_requests(const struct sim *s, const struct fault_kind *kind)
+{
+	return fault_kind_has(kind, "error") && (kind->flags & KIND_REQUEST) &&
+	       run_has(s->cfg, BEHAVIOUR_TLS_ERROR_REPLIES);
+}
+
+static bool has_text_trigger(const struct sim *s)
+{
+	if (s->faults)
+		plan_each(entry, &s->faults->cfg->plan)
+			if (entry->spec.trigger.reads_text)
+				return true;
+	return false;
+}
+
+/* It reads them only in a run without faults, and in one with a fault at a message. */
+bool message_log_is_wanted(const struct sim *s)
+{
+	if (!s->faults || !s->cfg->observe)
+		return false;
+	plan_each(entry, &s->faults->cfg->plan)
+		if (entry->spec.trigger.type == TRIGGER_DATA)
+			return true;
+	return !s->faults->cfg->plan.n;
+}
+
+static bool is_needed(const struct sim *s)
+{
+	if (s->cfg->conversation || message_log_is_wanted(s) || has_text_trigger(s))
+		return true;
+	if (!s->faults)
+		return false;
+	plan_each(entry, &s->faults->cfg->plan)
+		if (answers_requests(s, entry->spec.kind))
+			return true;
+	for (unsigned i = 0; i < s->faults->ngen; i++)
+		if (answers_requests(s, s->faults->gen[i].kind))
+			return true;
+	return false;
+}
+
+/* ---- keys ---- */
+
+static bool search_side(struct followed *c, unsigned side, const struct key_test *test)
+{
+	struct message_reader *r = c->s->reader;
+	struct proc *p = proc_find(&c->s->kern, c->side[side].pid);
+	uint64_t *hint = map_get(&r->hints, c->side[side].node);
+
+	if (!hint)
+		map_put(&r->hints, c->side[side].node, hint = xnew(uint64_t));
+	if (p)
+		list_each(thread, &p->threads, struct thread, in_proc)
+			if (!thread_task(thread)->exited)
+				return key_search_process(&r->keys, c->s->host_proc, thread_task(thread)->tid, hint,
+							  test);
+	return false;
+}
+
+/* A sender that buffers its output may have freed the key by now. */
+static bool find_key(void *ctx, unsigned side, const struct key_test *test)
+{
+	struct followed *c = ctx;
+
+	return key_cache_try(&c->s->reader->keys, test) || search_side(c, side, test) ||
+	       (c->side[0].pid != c->side[1].pid && search_side(c, !side, test));
+}
+
+/* ---- writes ---- */
+
+static void begin_tls(struct followed *c)
+{
+	const enum opacity opacity = !c->s->cfg->decrypt            ? OPAQUE_OPTION
+				     : !c->s->reader->has_libraries ? OPAQUE_LIBRARY
+								    : OPAQUE_NOT;
+
+	c->tls = xnew(struct tls_session);
+	*c->tls = (struct tls_session){find_key, c, .opacity = opacity};
+	decoder_begin_tls(&c->translator.decoder);
+	c->translator.is_needless = false;
+	for (size_t i = 0; i < ARRAY_LEN(c->side); i++)
+		c->side[i].texts = c->side[i].had_routine = 0;
+}
+
+/* The first routine message of a direction counts, because a peer may hang before it answers that. */
+static void set_routine(struct followed *c, unsigned side, struct message_view *view)
+{
+	view->form = FORM_NO_TEXT;
+	view->is_routine = c->side[side].had_routine;
+	c->side[side].had_routine = true;
+}
+
+static void set_text(struct followed *c, unsigned side, const char *data, size_t size, struct message_reading *out)
+{
+	struct message_reader *r = c->s->reader;
+	const struct translation *t = &r->translation;
+
+	if (r->has_libraries)
+		translate_write(&c->translator, side, data, size, &r->translation);
+	if (t->is_routine) {
+		set_routine(c, side, &out->view);
+		return;
+	}
+	out->view.text_position = ++c->side[side].texts;
+	if (!c->tls && !t->is_translated)
+		return;
+	out->view.form = FORM_TEXT;
+	out->view.streams = t->streams;
+	out->text = t->lines.len ? t->lines.data : data;
+	out->view.text_size = (uint32_t)MIN(t->lines.len ? t->lines.len : size, (size_t)MESSAGE_HEAD_MAX);
+}
+
+static bool read_write(struct net *n, const struct message_place *m, const void *data, size_t size,
+		       struct plaintext *out)
+{
+	struct sim *s = n->k->host;
+	struct message_reader *r = s->reader;
+	struct message_reading *w = &r->written;
+	const unsigned side = m->from_server;
+	struct followed *c;
+
+	/* A branch may get any plan. */
+	r->has_stopped = r->has_stopped || !((s->faults && s->faults->journal) || is_needed(s));
+	if (r->has_stopped)
+		return false;
+	if (!(c = map_get(&r->connections, m->connection)))
+		map_put(&r->connections, m->connection, c = xnew(struct followed));
+	c->s = s;
+	c->side[side].node = m->from;
+	if (s->current)
+		c->side[side].pid = s->current->thread->proc->pid;
+	if (!c->tls && !side && m->position <= BEFORE_TLS_MAX && tls_begins(data, size))
+		begin_tls(c);
+	w->view = (struct message_view){.is_tls = c->tls};
+	if (!c->tls) {
+		set_text(c, side, data, size, w);
+		return false;
+	}
+	tls_read(c->tls, side, data, size, &w->tls);
+	w->view.opacity = c->tls->opacity;
+	if (w->tls.plain.len)
+		set_text(c, side, w->tls.plain.data, w->tls.plain.len, w);
+	else if (c->tls->opacity || w->tls.has_unread)
+		w->view.form = FORM_NO_TEXT;
+	else
+		set_routine(c, side, &w->view);
+	*out = (struct plaintext){w->tls.plain.data, w->tls.plain.len, w->tls.skip};
+	return !c->tls->opacity && run_has(s->cfg, BEHAVIOUR_TLS_ERROR_REPLIES);
+}
+
+static bool seal_reply(struct net *n, uint64_t connection, bool replaces_write, struct buf *text)
+{
+	struct message_reader *r = ((struct sim *)n->k->host)->reader;
+	struct followed *c = map_get(&r->connections, connection);
+	struct buf record = {0};
+
+	ENSURE(c && c->tls);
+	if (!tls_seal(c->tls, replaces_write, text->data, text->len, &record))
+		return false;
+	buf_clear(&r->forged.tls.plain);
+	r->forged = (struct message_reading){.view.is_tls = true, .tls.plain = *text};
+	*text = record;
+	return true;
+}
+
+static void forget(struct net *n, uint64_t connection)
+{
+	struct followed *c = map_del(&((struct sim *)n->k->host)->reader->connections, connection);
+
+	if (!c)
+		return;
+	if (c->tls)
+		tls_clear(c->tls);
+	translator_clear(&c->translator);
+	free(c->tls);
+	free(c);
+}
+
+int message_reader_begin(struct sim *s, struct err *e)
+{
+	static const struct plaintext_ops ops = {read_write, seal_reply, forget};
+
+	if (!is_needed(s) && !(s->faults && s->cfg->family))
+		return 0;
+	s->reader = xnew(struct message_reader);
+	s->reader->has_libraries = hpack_is_available() && gcm_is_available();
+	s->net->plaintext = &ops;
+	if (!s->reader->has_libraries && has_text_trigger(s))
+		return err_set(e, 0,
+			       "the trigger text= needs " GCM_LIBRARY " and " HPACK_LIBRARY
+			       " (Debian: libnettle8 and libnghttp2-14)");
+	return 0;
+}
+
+const struct message_reading *message_reader_latest(const struct sim *s, bool is_forged)
+{
+	if (!s->reader || s->reader->has_stopped)
+		return NULL;
+	return is_forged ? &s->reader->forged : &s->reader->written;
+}
