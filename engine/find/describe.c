@@ -390,7 +390,8 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 					   programs_of(run, "workload"), shown},
 		   out);
 	conversation_lines(&messages, out);
-	add_retry_hint(f->dir, out);
+	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) /* no retry would remove a violation */
+		add_retry_hint(f->dir, out);
 	add_next_steps(f->dir,
 		       busiest ?: find_suspect(f, &(struct evidence_of_find){run, &plan, events, messages.last_server}),
 		       out);

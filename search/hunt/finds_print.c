@@ -2,6 +2,7 @@
 #include "search/hunt/finds.h"
 
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "run/config/json_text.h"
 #include "run/result/wording.h"
 
@@ -21,12 +22,19 @@ enum find_status find_status_of(const struct find *find)
 	return find->pin ? FIND_KNOWN : find->tolerated ? FIND_TOLERATED : find->matched ? FIND_MATCH : FIND_NEW;
 }
 
-/* Unlike triage, a report also trusts the hint of a run that is not shrunk. A node that has died is a real find. */
+/* A node that has died, a violation and a sanitizer's report are bugs, even if the script then gave up. */
+static bool is_bug_of_system(const struct failure *f)
+{
+	return (*f->node && strcmp(f->node, "driver") != 0) || !strcmp(json_text_at(f->symptom, "source"), "checker") ||
+	       !strcmp(json_text_at(f->symptom, "format"), "sanitizer");
+}
+
+/* Unlike triage, a report also trusts the hint of a run that is not shrunk. */
 static bool lacks_retry(const struct find *find)
 {
 	const struct find_record *f = &find->record;
 
-	if (*f->failure.node && strcmp(f->failure.node, "driver") != 0)
+	if (is_bug_of_system(&f->failure))
 		return false;
 	return f->shrunk || !f->dir ? f->lacks_retry : find->harm > HARM_JITTER && find_lacks_retry(f->dir);
 }

@@ -140,6 +140,16 @@ static bool request_met_fault(const struct faults *fs, const struct driver_reque
 	return false;
 }
 
+/* A server that still refuses requests long after the last fault has a bug. */
+static bool is_near_fault(const struct faults *fs, const struct driver_request *r)
+{
+	list_each(f, &fs->all, struct fault, link)
+		if (f->applied && !(f->spec.kind->flags & KIND_NO_FAULT) &&
+		    (lasts(f) || MAX(f->first_ns, f->ended_ns) + restart_ns >= r->first_ns))
+			return true;
+	return false;
+}
+
 /* ! is 3 or 4. With those two statuses a server asks its client to try again, so any fault explains them. */
 static const char any_error[] = "HTTP/1.? 5", try_again[] = "HTTP/1.? 50!";
 
@@ -168,7 +178,9 @@ static void take_reply(const struct faults *fs, struct driver_request *r, struct
 	const char *pattern;
 
 	r->broken_ns = fault_now(fs);
-	pattern = explains_server_error(fs, r) ? any_error : request_met_fault(fs, r) ? try_again : NULL;
+	pattern = request_met_fault(fs, r) && is_near_fault(fs, r) ? try_again : NULL;
+	if (explains_server_error(fs, r))
+		pattern = any_error;
 	r->got_error = r->begun && has_injected_error(fs, r);
 	if (r->got_error || (r->begun && pattern && follow_status(r, pattern, c, size)))
 		r->unanswered = r->got_error;

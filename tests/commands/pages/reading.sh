@@ -58,6 +58,10 @@ END
 	answers 1 'a 504 after a delay asks for a retry' '^hint: .*first error reply' simrun "${slow[@]}" sh once.sh 504
 	answers 1 'a 500 after a delay' 'status 3' simrun "${slow[@]}" sh once.sh 500
 	silent 'may be a race' 'must retry'
+	local busy='SIMRUN_NODE=db ./registers 503 & sleep "$0"; ./registers busy 1'
+	answers 1 'a 503 just after a fault asks for a retry' '^hint: .*first error reply' simrun "${slow[@]}" sh -c "$busy" 6
+	answers 1 'a 503 a minute later' '^an error' simrun "${slow[@]}" sh -c "$busy" 66
+	silent 'is a bug of the server' 'must retry'
 	answers 1 'a script that kills a node that is down still lacks a retry' '^hint: .*without a reply' \
 		simrun -fault stop:node=db,at=500ms,downtime=5s sh once.sh 504
 
@@ -74,8 +78,24 @@ END
 	holds 'and has both on one screen' "$(sed -n '/^failure 1/,$p' "$out_file" | fold -w 80 | wc -l) < 24"
 }
 
+violation_before_giving_up() {
+	cat >stale.sh <<'END'
+SIMRUN_NODE=db ./registers &
+sleep 1; simrun op ok "$(simrun op invoke 1 put 1 apple)"; ./registers put 1 apple || exit 2
+sleep 1; value=$(./registers get 1) || exit 3
+simrun op ok "$(simrun op invoke 1 get 1)" "${value:-nothing}"
+sleep 1; ./registers get 1 || exit 4
+END
+	exits 1 'a lost write, and then an unanswered request' "${hunt[@]}" -finds finds.json \
+		-fault crash:node=db,at=1500ms,downtime=1ms -fault crash:node=db,at=2500ms,downtime=5s sh stale.sh
+	equal 'the violation is not folded' "$(jq -c '[.symptom.source, .lacks_retry]' finds.json)" '["checker",false]'
+	silent 'nor blamed on the script' 'must retry'
+	says 'although its run has the hint' 'must retry' "$(jq -r .run_folder finds.json)/result.json"
+}
+
 requires 'the finds' python3 jq
 violation
 sources
 retries
+violation_before_giving_up
 done_testing

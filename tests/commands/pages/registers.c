@@ -1,6 +1,6 @@
 /*
  * registers [STATUS]: serves registers that are only in memory. A request that took over two seconds gets that HTTP
- * status. registers get|put|work KEY [VALUE]: sends one request and prints the value.
+ * status, and so does "busy". registers get|put|work|busy KEY [VALUE]: sends one request and prints the value.
  */
 #include <arpa/inet.h>
 #include <assert.h>
@@ -36,7 +36,7 @@ static void answer(int c, const char *status)
 		sleep(1);
 	if (!strcmp(verb, "put"))
 		snprintf(values[*key % KEYS], BYTES, "%s", value);
-	if (time(NULL) - began > 2)
+	if (time(NULL) - began > 2 || !strcmp(verb, "busy"))
 		dprintf(c, "HTTP/1.0 %s Slow\r\n\r\n", status);
 	else
 		dprintf(c, "OK %s\n", values[*key % KEYS]);
