@@ -4,6 +4,8 @@
 It keeps running, which is faster than starting curl for each operation. Edit perform() to match your API.
 """
 
+from __future__ import annotations
+
 import json
 import os
 import sys
