@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { ENTRIES_MAX = 200000, FILE_BYTES_MAX = 8 << 20, LINE_BYTES_MAX = 200 };
+enum { ENTRIES_MAX = 200000, FILE_BYTES_MAX = 32 << 20, LINE_BYTES_MAX = 200 };
 
 static const char foreign[] = "@(.*|node_modules|vendor|third_party|site-packages|dist-packages|__pycache__|target)";
 static const char languages[] =
@@ -72,18 +72,19 @@ const char *sources_find(struct sources *s, const char *name)
 	return matches == 1 ? found : NULL;
 }
 
-void sources_read(const char *path, unsigned first, unsigned last, struct strvec *lines)
+bool sources_read(const char *path, unsigned first, unsigned last, struct strvec *lines)
 {
 	const int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	struct buf text = {0};
+	struct stat st;
 	size_t at = 0;
+	bool is_read;
 
 	if (fd < 0)
-		return;
-	if (whole_file_read_fd(fd, &text, FILE_BYTES_MAX) < 0)
-		text.len = 0;
+		return false;
+	is_read = !fstat(fd, &st) && S_ISREG(st.st_mode) && !whole_file_read_fd(fd, &text, FILE_BYTES_MAX);
 	close(fd);
-	for (unsigned number = 1; number <= last && at < text.len; number++) {
+	for (unsigned number = 1; is_read && number <= last && at < text.len; number++) {
 		const char *line = text.data + at, *end = memchr(line, '\n', text.len - at);
 		size_t n = end ? (size_t)(end - line) : text.len - at;
 
@@ -94,6 +95,7 @@ void sources_read(const char *path, unsigned first, unsigned last, struct strvec
 				    n > LINE_BYTES_MAX ? "..." : "");
 	}
 	buf_clear(&text);
+	return is_read;
 }
 
 void sources_clear(struct sources *s)

@@ -22,8 +22,11 @@ struct sources {
 
 /* The only own file whose path ends with `name`, as "db/log.c" does with "log.c"; or NULL. `name` may be absolute. */
 const char *sources_find(struct sources *s, const char *name);
-/* Adds the lines from `first` to `last`, counted from 1, as far as the file has them. They are cut, but not escaped. */
-void sources_read(const char *path, unsigned first, unsigned last, struct strvec *lines);
+/*
+ * Adds the lines from `first` to `last`, counted from 1, as far as the file has them. They are cut, but not escaped.
+ * Returns false if the file is not a regular one, or cannot be read.
+ */
+bool sources_read(const char *path, unsigned first, unsigned last, struct strvec *lines);
 void sources_clear(struct sources *s);
 
 /* Removes the excerpts from the text of a page. Returns whether it had any. */

@@ -3,15 +3,14 @@
 #include "base/array.h"
 #include "base/err.h"
 #include "base/mem.h"
-#include "base/whole_file.h"
+#include "engine/sources/sources.h"
 
-#include <fcntl.h>
+#include <limits.h>
 #include <regex.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
-enum { SOURCE_MAX = 32 << 20, LINES_BEFORE = 2, ABORT_LINES_MAX = 4 };
+enum { LINES_BEFORE = 2, ABORT_LINES_MAX = 4 };
 
 /* In rising order of weight. */
 enum { SEVERAL_LINES = 1 << 0, NEAR_FAULTS = 1 << 1, HAS_STRING = 1 << 2, HAS_MESSAGE = 1 << 3 };
@@ -20,26 +19,14 @@ enum { SEVERAL_LINES = 1 << 0, NEAR_FAULTS = 1 << 1, HAS_STRING = 1 << 2, HAS_ME
 static const char abort_pattern[] = "(panic|fatal)[a-z_]*!?\\(|(^|[^a-z.>]|os\\.)(abort|exit|die|errx?|unreachable|"
 				    "unimplemented|todo)!?\\(|assert!?\\((0|false)";
 
-struct source {
-	struct buf text;
-	char **lines; /* from line 1 on */
-	size_t n;
-};
-
-static bool read_source(const char *path, struct source *s)
+/* The line table has chosen the program's own files. They may be outside the working directory, or be links. */
+static bool read_source(const char *path, struct strvec *lines)
 {
-	struct stat st;
+	char *real = *path == '/' ? realpath(path, NULL) : NULL;
+	const bool is_read = real && sources_read(real, 1, UINT_MAX, lines);
 
-	if (*path != '/' || stat(path, &st) < 0 || !S_ISREG(st.st_mode) ||
-	    whole_file_read(AT_FDCWD, path, &s->text, SOURCE_MAX) < 0)
-		return false;
-	for (char *rest = s->text.data; rest;) {
-		char *line = strsep(&rest, "\n");
-
-		line[strcspn(line, "\r")] = 0;
-		ARRAY_APPEND(s->lines, s->n, line);
-	}
-	return true;
+	free(real);
+	return is_read;
 }
 
 /* A string with a blank is more often a message than a key. */
@@ -54,7 +41,7 @@ struct search {
 	struct branches *out;
 	regex_t aborts;
 	const struct table_file *file;
-	struct source source;
+	struct strvec source; /* from line 1 on */
 };
 
 /* `before` is the line with code before the branch, or NULL. */
@@ -67,7 +54,7 @@ static void add_branch(struct search *s, const struct table_line *v, size_t n, c
 	if (b.last > s->source.n) /* the file has changed since the build */
 		return;
 	for (const struct table_line *line = v; line < v + n; line++) {
-		const char *text = s->source.lines[line->number - 1];
+		const char *text = s->source.v[line->number - 1];
 
 		statements += text[strspn(text, " \t{}();,")] != 0;
 		aborts |= !regexec(&s->aborts, text, 0, NULL, 0);
@@ -82,7 +69,7 @@ static void add_branch(struct search *s, const struct table_line *v, size_t n, c
 		(statements > 1 ? SEVERAL_LINES : 0) | (before && before->mark == LINE_AFTER_FAULT ? NEAR_FAULTS : 0);
 	b.first = b.from - MIN(b.from - 1, (uint32_t)LINES_BEFORE);
 	for (uint32_t number = b.first; number <= b.last; number++)
-		strvec_add(&b.source, s->source.lines[number - 1]);
+		strvec_add(&b.source, s->source.v[number - 1]);
 	ARRAY_APPEND(s->out->v, s->out->n, b);
 }
 
@@ -109,7 +96,6 @@ static void search_function(struct search *s, const struct table_line *v, size_t
 static void search_file(struct search *s, const struct table_file *f)
 {
 	s->file = f;
-	s->source = (struct source){0};
 	if (!read_source(f->path, &s->source))
 		s->out->missing_sources++;
 	for (size_t from = 0, i = 1; s->source.n && i <= f->n; i++)
@@ -117,8 +103,7 @@ static void search_file(struct search *s, const struct table_file *f)
 			search_function(s, f->lines + from, i - from);
 			from = i;
 		}
-	buf_clear(&s->source.text);
-	free(s->source.lines);
+	strvec_clear(&s->source);
 }
 
 void branches_find(const struct line_table *t, struct branches *out)
