@@ -190,9 +190,11 @@ static void begin_search(struct hunt *h, const struct trial *t)
 	buf_clear(&line);
 }
 
-static bool may_depend_on_seed(const struct run_result *res)
+/* simrun flaky must not say after one run that a test always fails. */
+static bool may_depend_on_seed(const struct hunt *h, const struct run_result *res)
 {
-	return verdict_status(res->cls) == STATUS_FAIL && !verdict_by_host(res) && !setup_cannot_work(res);
+	return verdict_status(res->cls) == STATUS_FAIL && !verdict_by_host(res) &&
+	       (h->o->watcher || !setup_cannot_work(res));
 }
 
 static void result(void *ctx, struct trial *t)
@@ -235,7 +237,7 @@ static void result(void *ctx, struct trial *t)
 	if (search_state(h->search) == SEARCH_BASELINE && !outcome_is_bad(&t->res) && !h->undecided.len)
 		folder_replay_command(&h->undecided, dir);
 	if (search_state(h->search) == SEARCH_BASELINE)
-		h->baseline = may_depend_on_seed(&t->res) ? xstrdup(dir) : NULL;
+		h->baseline = may_depend_on_seed(h, &t->res) ? xstrdup(dir) : NULL;
 	if (h->o->watcher && !h->o->watcher->run(h->o->watcher->ctx, t))
 		h->en.tally.enough = true;
 	free(dir);
