@@ -172,7 +172,8 @@ static json_t *stored_failure(json_t *run, const char *dir)
 		json_object_set(j, of_result[i], json_object_get(result ? result : run, of_result[i]));
 	json_object_set(j, "faults", json_object_get(plan, "faults"));
 	json_object_set_new(j, "causes", load_stored(dir, CAUSE_FILE));
-	json_object_set_new(j, "conversation", excerpt_events(conversation_load(AT_FDCWD, dir, "all"), json_array_get(json_object_get(j, "symptoms"), 0)));
+	json_object_set_new(j, "conversation",
+			    excerpt_events(conversation_load(AT_FDCWD, dir, "all"), json_array_get(json_object_get(j, "symptoms"), 0)));
 	json_decref(result);
 	json_decref(plan);
 	return j;

@@ -103,5 +103,7 @@ const char *find_suspect(const struct find_record *f, const struct evidence_of_f
 		if (*json_text_at(symptom, "location") || (program && !is_shell(program)) || has_own_client(e->events))
 			return *node ? node : node_of_race(&f->causes) ?: first_node(e->run);
 	}
-	return node_of_race(&f->causes) ?: node_of_violation(symptom, e->events) ?: node_of_fault(e->plan) ?: e->last_server ?: first_node(e->run);
+	node = node_of_race(&f->causes) ?: node_of_violation(symptom, e->events);
+	node = node ?: node_of_fault(e->plan);
+	return node ?: e->last_server ?: first_node(e->run);
 }
