@@ -19,8 +19,8 @@ enum { RATING_FACTOR = 4 };
 enum { CLUSTER, STORE, APPLICATION, DEPENDENCY };
 static const double shares[][PARTS_WITH_SHARE] = {
 	/*               chains episodes mild extension storage messages schedules */
-	[CLUSTER]     = {100,   10,      3,   3,        2,      1,       4},
-	[STORE]       = {20,    22,      6,   12,       80,     15,      8},
+	[CLUSTER]     = {100,   25,      3,   3,        2,      1,       4},
+	[STORE]       = {55,    30,      4,   12,       80,     4,       8},
 	[APPLICATION] = {25,    45,      60,  22,       20,     70,      10},
 	[DEPENDENCY]  = {0,     0,       0,   0,        0,      330,     60},
 };
@@ -57,7 +57,7 @@ static bool is_client(const struct system_traits *traits)
 	return traits->has_dependency || traits->embeds_store;
 }
 
-static bool is_application(const struct system_traits *traits)
+bool system_is_application(const struct system_traits *traits)
 {
 	return is_client(traits) || !(traits->is_cluster || traits->is_store);
 }
@@ -80,7 +80,8 @@ void budget_divide(struct budget *b, const struct system_traits *traits, struct 
 
 static bool is_due(const struct budget *b, enum part part, enum work work, uint64_t run)
 {
-	const struct turn turn = part == PART_TOUR && is_application(&b->traits) ? tour_of_application : turns[part];
+	const struct turn turn =
+		part == PART_TOUR && system_is_application(&b->traits) ? tour_of_application : turns[part];
 
 	if (work == WORK_NONE || work == WORK_PROMISING)
 		return work == WORK_PROMISING;
@@ -175,7 +176,7 @@ bool budget_may_test_threads(const struct budget *b, bool needs_startup)
 {
 	if (!b->traits.has_targets || b->limits.has_focus)
 		return true;
-	if (is_application(&b->traits) && b->traits.has_sending_threads)
+	if (system_is_application(&b->traits) && b->traits.has_sending_threads)
 		return !(needs_startup && avoids_startups(b));
 	return b->runs >= (b->traits.is_cluster ? 2 * FIRST_RUNS : FIRST_RUNS);
 }

@@ -53,6 +53,9 @@ struct system_traits {
 	uint64_t calls;                      /* that a run without faults executes */
 };
 
+/* Whether it is a client of something, or neither a store nor a cluster. */
+bool system_is_application(const struct system_traits *traits);
+
 /* Of the first run. */
 struct startup_costs {
 	int64_t startup, rest;

@@ -341,7 +341,9 @@ static bool add_chain(struct draft *d)
 		return draft_add_series(d);
 	if ((d->is_cluster || percent_chance(d->rng, 50)) && draft_add_peers(d))
 		return true;
-	return (percent_chance(d->rng, TORN_PERCENT) && draft_add_torn_writes(d)) || draft_add_series(d);
+	if (percent_chance(d->rng, TORN_PERCENT) && draft_add_torn_writes(d))
+		return true;
+	return (d->is_store && percent_chance(d->rng, 50) && draft_add_restarts(d)) || draft_add_series(d);
 }
 
 void draft_from_scratch(struct draft *d)

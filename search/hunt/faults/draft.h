@@ -19,6 +19,7 @@ struct draft {
 	struct recipe *trial;
 	enum part part;
 	bool is_cluster;
+	bool is_store;           /* and no application */
 	bool has_named_kind;     /* the run is for a kind that -faults names */
 	bool few_restarts;       /* each costs a node's start-up, and the hunt has only begun */
 	int restarts_left;       /* at 0, no further kind is chosen that restarts a node */

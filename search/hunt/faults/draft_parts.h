@@ -60,6 +60,8 @@ void draft_add_mild(struct draft *d);
 
 /* ---- peers.c ---- */
 
+/* Adds a generator of restarts at file changes. False if no target changes a file. */
+bool draft_add_restarts(struct draft *d);
 /* Adds a moving outage, and perhaps restarts at file changes and a power loss. False if no outage can move. */
 bool draft_add_peers(struct draft *d);
 

@@ -129,12 +129,14 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	return fs;
 }
 
-/* A cluster leaves most runs to its chains, each of which tests more. */
+/* The later steps of a store or a cluster seldom find what its first steps and its chains have missed. */
 static enum work work_of_tour(const struct fault_search *fs)
 {
-	if (fs->h->traits.is_cluster && !fs->h->traits.has_dependency)
-		return fs->tour.first ? WORK_NEW : WORK_STALE;
-	return fs->tour.first ? WORK_PROMISING : fs->tour.later ? WORK_NEW : WORK_STALE;
+	const struct system_traits *traits = &fs->h->traits;
+
+	if (fs->tour.first)
+		return traits->is_cluster ? WORK_NEW : WORK_PROMISING;
+	return fs->tour.later && system_is_application(traits) ? WORK_NEW : WORK_STALE;
 }
 
 static void offer(void *self, enum work work[PARTS])
@@ -248,6 +250,7 @@ static void choose(void *self, struct recipe *t)
 			    .rng = r,
 			    .trial = t,
 			    .is_cluster = fs->h->traits.is_cluster,
+			    .is_store = fs->h->traits.is_store && !system_is_application(&fs->h->traits),
 			    .few_restarts = budget_is_thrifty(&fs->h->budget, t->number, fs->h->calls),
 			    .has_generated_load = fs->has_generated_load,
 			    .late_ns = fs->late_ns};

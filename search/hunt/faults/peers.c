@@ -84,7 +84,7 @@ static bool add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
 	const unsigned reset = kind_named("reset");
 	struct fault_spec spec = fault_spec_of("moving-outage");
 	/* A short workload says nothing of the timeouts. */
-	const int64_t longest_ns = percent_chance(d->rng, 75) ? length_ns / 5 * 3 : d->profile->longest_ns / 5 * 3;
+	const int64_t longest_ns = percent_chance(d->rng, 50) ? length_ns / 5 * 3 : d->profile->longest_ns / 5 * 3;
 	bool outlasts_load;
 
 	fault_spec_put_text(&spec, "outage", fault_kinds[kind].name);
@@ -98,25 +98,27 @@ static bool add_moving_outage(struct draft *d, unsigned kind, int64_t length_ns)
 	return outlasts_load;
 }
 
-static void add_restarts(struct draft *d)
+bool draft_add_restarts(struct draft *d)
 {
 	const unsigned crash = kind_named("crash"), power = kind_named("power");
 	const kind_set usable = (profile_takes_any_setting(d->profile, d->options, crash) ? kind_bit(crash) : 0) |
 				(profile_takes_any_setting(d->profile, d->options, power) ? kind_bit(power) : 0);
 	/* A crash is the milder cause, and a replica hides most of what one power loss takes. */
-	const int kind = draft_choose_kind(
-		d, kind_set_has(usable, crash) && percent_chance(d->rng, 60) ? kind_bit(crash) : usable);
+	const int kind = draft_choose_kind(d, d->is_cluster && kind_set_has(usable, crash) && percent_chance(d->rng, 60)
+						      ? kind_bit(crash)
+						      : usable);
 	struct fault_spec spec;
 	int64_t changes;
 
 	if (kind < 0 || !(changes = count_events(d->profile, (unsigned)kind, EVENT_FILE)))
-		return;
+		return false;
 	spec = fault_spec_of((unsigned)kind == power ? "power-at-change" : "crash-at-change");
 	changes /= d->few_restarts ? RESTARTS_MIN : draw_magnitude(d->rng, RESTARTS_MIN, RESTARTS_MAX);
 	fault_spec_put(&spec, "changes", MAX(changes, (int64_t)CHANGES_MIN));
 	fault_spec_put(&spec, "down", length_of(d, (unsigned)kind, rng_range(d->rng, 1, 30) * NS_PER_MS));
 	fault_spec_put(&spec, "count", d->few_restarts ? 2 : 2 * RESTARTS_MAX);
 	add_entry(d, &spec);
+	return true;
 }
 
 bool draft_add_peers(struct draft *d)
@@ -131,7 +133,7 @@ bool draft_add_peers(struct draft *d)
 	outlasts_load = add_moving_outage(d, random_kind(d->rng, kinds), length_ns);
 	if (!(percent_chance(d->rng, TORN_PERCENT) && draft_add_torn_writes(d))) {
 		if (percent_chance(d->rng, 80))
-			add_restarts(d);
+			draft_add_restarts(d);
 		if (d->is_cluster && percent_chance(d->rng, 50))
 			draft_add_blackout(d, 10);
 	}

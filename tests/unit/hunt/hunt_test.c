@@ -327,7 +327,7 @@ static void test_budget_follows_its_shares(void **state)
 		cost[ticket.part] += run >= RUNS ? calls : 0;
 		work[PART_STORAGE] = run + 1 >= RUNS ? WORK_NEW : WORK_NONE;
 	}
-	assert_true(b.share[PART_CHAINS] > 4 * b.share[PART_EPISODES]);
+	assert_true(b.share[PART_CHAINS] >= 4 * b.share[PART_EPISODES]);
 	for (enum part part = PART_CHAINS; part <= PART_STORAGE; part += PART_STORAGE - PART_CHAINS) {
 		const double ratio = cost[part] / cost[PART_EPISODES] * b.share[PART_EPISODES] / b.share[part];
 
@@ -355,9 +355,9 @@ static void test_order_of_the_first_runs(void **state)
 {
 	enum work work[PARTS] = {[PART_CHAINS] = WORK_NEW, [PART_EPISODES] = WORK_NEW, [PART_TOUR] = WORK_NEW};
 
-	check_order((struct system_traits){.is_cluster = true}, work, "cTccTccTec");
+	check_order((struct system_traits){.is_cluster = true}, work, "cTceTccTccTe");
 	work[PART_TOUR] = WORK_STALE;
-	check_order((struct system_traits){.is_cluster = true}, work, "cTcccceccccccT");
+	check_order((struct system_traits){.is_cluster = true}, work, "cTcecccceccccT");
 	work[PART_TOUR] = WORK_PROMISING;
 	check_order((struct system_traits){.is_store = true}, work, "TTT");
 	work[PART_TOUR] = work[PART_MILD] = WORK_NEW;
