@@ -196,7 +196,7 @@ static int merge(struct submission *s)
 static int check_report_files(const struct merge_request *m, struct err *e)
 {
 	const char *paths[] = {m->json_path && strcmp(m->json_path, "-") != 0 ? m->json_path : NULL, m->junit_path,
-			       m->html_path, m->finds_path};
+			       m->html_path, m->finds_path, m->coverage_path};
 
 	for (size_t i = 0; i < ARRAY_LEN(paths); i++) {
 		char *dir = paths[i] ? xasprintf("%.*s.", (int)(basename(paths[i]) - paths[i]), paths[i]) : NULL;

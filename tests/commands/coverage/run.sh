@@ -124,14 +124,17 @@ searches() {
 	exits 0 'genhtml accepts the file' genhtml -q -o html "$lines"
 
 	# shellcheck disable=SC2016 # the guest's shell expands it
-	local sweep=(-seeds 1-2 -faults none -shard-dir "$work/shards" -coverage "$lines" sh -c './paths $((3 + $(od -An -N1 -tu1 /dev/urandom) % 2))')
-	succeeds 'the first shard' simrun -shard 1/2 "${sweep[@]}"
+	local sweep=(-seeds 1-2 -faults none -coverage "$lines" sh -c './paths $((3 + $(od -An -N1 -tu1 /dev/urandom) % 2))')
+	succeeds 'the first shard' simrun -shard 1/2 -shard-dir "$work/shards" "${sweep[@]}"
 	cp "$lines" first.info
-	succeeds 'the second shard' simrun -shard 2/2 "${sweep[@]}"
+	succeeds 'the second shard' simrun -shard 2/2 -shard-dir "$work/shards" "${sweep[@]}"
 	cp "$lines" second.info
 	holds 'they reach different lines' "$(diff first.info second.info | wc -l) > 0"
 	succeeds 'a merge' simrun merge -coverage "$lines" "$work/shards"
 	equal 'it has the lines of both' "$(grep ',1$' "$lines" | sort)" "$(grep -h ',1$' first.info second.info | sort -u)"
+	mkdir slurm && ln -s /bin/true slurm/squeue && install "$top/tests/search/shards/sbatch.sh" slurm/sbatch && mv "$lines" merged.info
+	succeeds 'the same sweep under Slurm' env PATH="$PWD/slurm:$PATH" simrun slurm -shards 2 run "${sweep[@]}"
+	equal 'it has the lines of both, too' "$(cat "$lines")" "$(cat merged.info)"
 
 	exits 1 'a failure to retest' simrun -fault crash:node=db,at=300ms,downtime=1ms sh -c './test.sh; test -e fixed'
 	touch fixed

@@ -163,14 +163,9 @@ exits 125 'a host without Slurm' env PATH="$work/bin" simrun slurm -shards 2 run
 says 'is named as such' 'sbatch is not on the PATH'
 equal 'and no directory is left' "$(echo .simrun/shards/*)" "$dir"
 
-# This sbatch runs the tasks itself. slurm.sh tests a real Slurm.
 mkdir "$work/slurm"
 ln -s /bin/true "$work/slurm/squeue"
-install /dev/stdin "$work/slurm/sbatch" <<'END'
-#!/bin/bash
-for task in 1 2; do SLURM_ARRAY_TASK_ID=$task sh "${!#}" >/dev/null 2>&1; done
-echo 7
-END
+install "$top/tests/search/shards/sbatch.sh" "$work/slurm/sbatch"
 answers 0 'slurm submits the shards, and merges them' '^4 seeds: 4 passed' \
 	env PATH="$work/slurm:$PATH" simrun slurm -shards 2 run -seeds 1-4 true
 
