@@ -11,15 +11,16 @@ void tcp_note_message(struct tcp *t, const void *data, size_t size)
 	struct plaintext plain;
 	bool has_plaintext;
 
-	if (!c || (!c->net->message && !c->net->plaintext) || c->is_repeat)
+	if (!c || (!c->net->message && !c->net->plaintext))
 		return;
 	m = (struct message_place){.connection = c->number,
 				   .from = node_index(conn_node(c, t->side)),
 				   .to = node_index(conn_node(c, !t->side)),
 				   .position = ++tcp_out(t)->messages,
 				   .from_server = t->side};
+	/* It reads a repeated request too, or the conversation would get the reading of an earlier write. */
 	has_plaintext = size && c->net->plaintext && c->net->plaintext->read(c->net, &m, data, size, &plain);
-	if (!c->net->message)
+	if (!c->net->message || c->is_repeat)
 		return;
 	m.fates = size ? (uint8_t)gateway_on_write(c, t->side, data, size, has_plaintext ? &plain : NULL) : 0;
 	m.offset = tcp_out(t)->written; /* after an error reply that takes this write's place */

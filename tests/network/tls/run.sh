@@ -14,7 +14,8 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 
 	-addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out cert.pem 2>/dev/null
 chmod 644 key.pem
 echo "daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ssl_certificate cert.pem;
-	ssl_certificate_key key.pem; ssl_protocols TLSv1.2 TLSv1.3; server { listen 127.0.0.1:8443 ssl http2; return 200 paid; } }" >nginx.conf
+	ssl_certificate_key key.pem; ssl_protocols TLSv1.2 TLSv1.3; server { listen 127.0.0.1:8443 ssl http2; return 200 paid; }
+	server { listen 127.0.0.1:8080; return 200 clear; } }" >nginx.conf
 nginx="nginx -p $PWD -c nginx.conf -e stderr" curl="curl -sk -o /dev/null -w 'status %{http_code}\n' -d amount=5"
 
 between() { # SERVER CLIENT: prints a guest's script
@@ -60,6 +61,10 @@ triggers() {
 	silent 'the server does not get it' 'charged'
 	refuses 'a used connection' "$python serve 1.3" "$curl $url $url" 504 2
 	equal 'the server gets that one' "$(grep -c '| charged' "$out_file")" 2
+	succeeds 'a request without TLS is repeated after one with it' simrun -keep -fault 'repeated-request:data=^POST,gap=2s' \
+		sh -c "$(between "$nginx" "$curl http://127.0.0.1:8080/; $curl $url; sleep 5")"
+	capture simrun replay -messages all seed-1
+	equal 'the reply to the copy has its own text' "$(grep -c 'api -> driver .* 200.*clear' "$out_file")" 2
 }
 
 secrets() {
