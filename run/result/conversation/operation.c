@@ -253,7 +253,7 @@ static void read_grpc(struct reading *r, struct span path)
 	*method = 0;
 	if (take_text(&s, "/"))
 		take_name(&s, method);
-	if (!r->op.kind && *method &&
+	if (!r->op.kind && *method && strlen(service) < NAME_SIZE - 1 && /* a cut name would not match */
 	    snprintf(r->op.regex, sizeof r->op.regex, "%s/%s", service, method) >= (int)sizeof r->op.regex)
 		*r->op.regex = 0;
 	add(r, OPERATION_GRPC, mix_span(0, path), grpc_changes(path));

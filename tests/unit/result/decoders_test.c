@@ -111,6 +111,12 @@ static void translations_name_operations(void **state)
 	assert_true(add.kind == OPERATION_GRPC && add.changes && !get.changes && add.key != get.key);
 	assert_true(add.key != operation_of("POST /shop.v1.List/Add HTTP/2 gRPC").key);
 	assert_string_equal(add.regex, "Cart/Add");
+	/* The expression must match its own message, which a name that has been cut would not. */
+	assert_string_equal(
+		operation_of(
+			"POST /ServiceWithAVeryLongNameThatAGeneratorOfCodeHasMadeFromSeveralOthers/Add HTTP/2 gRPC")
+			.regex,
+		"");
 	assert_true(operation_of("PUT /a/7 HTTP/2").changes && operation_of("PUT /a/7 HTTP/2").kind == OPERATION_HTTP);
 	assert_true(operation_of("PUT /a/7 HTTP/2").key == operation_of("PUT /a/81 HTTP/2\nDATA x").key);
 	assert_true(insert.kind == OPERATION_SQL && insert.changes);
