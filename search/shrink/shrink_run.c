@@ -1,5 +1,6 @@
 #include "search/shrink/shrink_run.h"
 
+#include "base/duration.h"
 #include "base/mem.h"
 #include "base/printable.h"
 #include "engine/pack/folder.h"
@@ -260,6 +261,17 @@ int shrink_probe(const struct probe_request *request, struct run_result *res)
 
 /* ---- simrun shrink ---- */
 
+static void describe_cuts(const struct shrinker *s, struct find_lines *out)
+{
+	char time[32];
+
+	if (!s->cut)
+		return;
+	duration_print(s->cut_ns / NS_PER_S * NS_PER_S, time, sizeof time);
+	find_say(out, "%" PRIu64 " smaller run%s had not ended after %s of virtual time, and might fail later", s->cut,
+		 s->cut == 1 ? "" : "s", time);
+}
+
 static void print_found(struct shrinker *s)
 {
 	FILE *out = s->en.reporter.out;
@@ -278,6 +290,7 @@ static void print_found(struct shrinker *s)
 		fprintf(out, " and %" PRId64 " of %" PRId64 " operations", s->best.ops, s->ops_asked);
 	fprintf(out, " (%" PRIu64 " run%s)\n", s->runs, s->runs == 1 ? "" : "s");
 	shrinker_describe(s, &lines);
+	describe_cuts(s, &lines);
 	if (s->o->cfg.verbose)
 		find_say_specs(&lines, s->best.plan);
 	if (!s->signal && shrinker_spent(s))

@@ -1,6 +1,7 @@
 #include "search/shrink/shrinker.h"
 
 #include "base/array.h"
+#include "base/duration.h"
 #include "base/mem.h"
 #include "fsfaults/selector.h"
 #include "engine/report/recorded_failure.h"
@@ -19,7 +20,8 @@
 struct attempt {
 	const struct candidate *of;
 	uint64_t digest;
-	bool is_probe; /* no later run starts like it */
+	bool is_probe;  /* no later run starts like it */
+	int64_t cut_ns; /* the run is given up there; 0: never */
 	bool done;
 	struct run_result res;
 	struct plan applied;
@@ -28,10 +30,14 @@ struct attempt {
 /* The result of an attempt, for a pass that asks for the same run. */
 struct made_run {
 	uint64_t digest;
+	bool was_cut;
 	struct buf packed;
 };
 
 enum { MADE_BYTES_MAX = 32 << 20 };
+
+/* A failure that came so much later than the recorded one would not be a simpler one. */
+enum { CUT_FACTOR = 10, CUT_EXTRA_S = 120 };
 
 struct batch {
 	struct shrinker *s;
@@ -125,17 +131,23 @@ static bool has_observer(const struct candidate *c)
 	return c->cfg.disk_stacks || c->cfg.observe || c->cfg.until_ns;
 }
 
+static bool reaches_cut(const struct attempt *a, const struct run_result *res)
+{
+	return a->cut_ns && res->virtual_ns >= a->cut_ns;
+}
+
+/* The latest, since a whole run may have followed one that was cut. */
 static const struct made_run *find_made(const struct shrinker *s, const struct attempt *a)
 {
-	for (size_t i = 0; i < s->nmade && !has_observer(a->of); i++)
-		if (s->made[i].digest == a->digest)
+	for (size_t i = s->nmade; i-- && !has_observer(a->of);)
+		if (s->made[i].digest == a->digest && (a->cut_ns || !s->made[i].was_cut))
 			return &s->made[i];
 	return NULL;
 }
 
 static void remember(struct shrinker *s, const struct attempt *a, struct run_result res)
 {
-	struct made_run made = {.digest = a->digest};
+	struct made_run made = {.digest = a->digest, .was_cut = reaches_cut(a, &res)};
 
 	if (has_observer(a->of))
 		return;
@@ -186,6 +198,15 @@ static bool moves_fault_into_setup(const struct shrinker *s, const struct candid
 	return false;
 }
 
+/* Passes conclude from a run with other options that the failure needs the present ones. So that run must be whole. */
+static bool may_cut(const struct shrinker *s, const struct candidate *c)
+{
+	for (const struct config_row *row = config_table; row->key; row++)
+		if (config_differs(row, &c->cfg, &s->best.cfg))
+			return false;
+	return true;
+}
+
 /* Returns false if the candidate is no valid plan. */
 static bool prepare(const struct shrinker *s, const struct candidate *c, struct attempt *a)
 {
@@ -193,7 +214,7 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	struct scenario scenario = s->o->scenario;
 	struct fault_config faults;
 
-	*a = (struct attempt){.of = c};
+	*a = (struct attempt){.of = c, .cut_ns = may_cut(s, c) ? s->cut_ns : 0};
 	if (plan_check(c->plan, &(struct err){0}) < 0)
 		return false;
 	candidate_configure(c, &cfg, &faults, &scenario);
@@ -240,7 +261,7 @@ static enum source_answer next_attempt(void *ctx, uint64_t n, struct trial *t)
 	t->cfg.snapshot_points = c->cfg.disk_stacks ? NULL : &t->points; /* a snapshot has no stacks */
 	t->cfg.disk_stacks = c->cfg.disk_stacks;
 	t->cfg.observe |= c->cfg.observe;
-	t->cfg.until_ns = c->cfg.until_ns;
+	t->cfg.until_ns = c->cfg.until_ns ?: b->v[n]->cut_ns;
 	/* A remedy has another start-up, so only a whole run proves it. */
 	t->cfg.ends_at_verdict =
 		b->s->skips_shutdown && shrinker_shares_startup(b->s, c) && !has_observer(c) && !c->cfg.thread_profile;
@@ -329,7 +350,8 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 {
 	s->charged++;
 	map_put(&s->seen, a->digest, s);
-	if (!a->done || !shrinker_is_alike(s, &a->res))
+	s->cut += reaches_cut(a, &a->res);
+	if (!a->done || reaches_cut(a, &a->res) || !shrinker_is_alike(s, &a->res))
 		return false;
 	/* A fault that moves into setup would make a real failure look like a fragile script. */
 	if (s->setup == SETUP_CLEAN && a->res.setup != SETUP_CLEAN)
@@ -416,6 +438,7 @@ bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_re
 
 	if (runs_left(s) && prepare(s, c, &a)) {
 		a.is_probe = true;
+		a.cut_ns = 0;
 		run(s, &a, 1);
 		s->charged++;
 	}
@@ -478,6 +501,18 @@ static void learn_from_origin(struct shrinker *s, const struct rundir_record *re
 		remember(s, a, t->res);
 }
 
+/* A run that has a time to stop at waits for it, and reports no deadlock. So failures that consist in waiting get none.
+ */
+static int64_t cut_time(const struct run_result *res)
+{
+	const bool waits = res->cls == CLASS_DEADLOCK || res->cls == CLASS_LIVENESS || res->cls == CLASS_IDLE ||
+			   res->cls == CLASS_HANG;
+
+	if (waits || res->virtual_ns > DURATION_MAX / CUT_FACTOR / 2)
+		return 0;
+	return CUT_FACTOR * res->virtual_ns + CUT_EXTRA_S * NS_PER_S;
+}
+
 int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 {
 	struct candidate whole = s->best;
@@ -489,6 +524,7 @@ int shrinker_baseline(struct shrinker *s, const struct rundir_record *rec)
 	run(s, &a, 1);
 	if (a.done && verdict_status(a.res.cls) == STATUS_FAIL) {
 		s->failure = failure_of(&a.res, s->symptom ? s->symptom : recorded_failure_symptom(s->recorded));
+		s->cut_ns = cut_time(&a.res);
 		s->ops_asked = a.res.budget_asked;
 		s->workload = a.res.workload;
 		s->skips_shutdown = s->origin && a.res.shutdown == SHUTDOWN_NONE && !strcmp(a.res.node, "driver");

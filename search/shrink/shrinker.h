@@ -47,6 +47,7 @@ struct shrinker {
 	struct workload_record workload;
 	struct buf ticks;           /* of the recorded run */
 	struct startup_end startup; /* likewise; zero unless a search has observed it */
+	int64_t cut_ns;             /* a candidate that gets so far in virtual time is given up; 0: none is */
 	bool skips_shutdown;        /* the failure cannot occur there, so passing candidates may end at their verdict */
 
 	/* The shrinker owns the JSON and plans of candidates. The plan of this one has the outcomes of its run. */
@@ -72,6 +73,7 @@ struct shrinker {
 
 	uint64_t runs;     /* that were made */
 	uint64_t charged;  /* of them, those that one job would have made too: the budget must not depend on -j */
+	uint64_t cut;      /* of those, the candidates that were given up at cut_ns */
 	uint64_t reserved; /* runs that later passes need */
 	uint64_t granted;  /* until so many are charged, the present pass ignores max_ms */
 	int64_t started_ms;
@@ -117,7 +119,8 @@ json_t *shrinker_hold(struct shrinker *s, json_t *j);
 struct candidate shrinker_copy(struct shrinker *s);
 /*
  * Runs candidates until one fails in the same way, makes it the best, and returns its index; -1 if none does. Skips
- * those that are invalid or were tried before. The result does not depend on the number of jobs.
+ * those that are invalid or were tried before. The result does not depend on the number of jobs. Runs end at s->cut_ns,
+ * so only shrinker_probe() can show that a candidate does not fail.
  */
 int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n);
 static inline bool shrinker_try(struct shrinker *s, const struct candidate *c)

@@ -58,6 +58,26 @@ exits 1 'a chain: shrink' simrun shrink -v seed-1
 says 'a chain: loses its first fault' '^seed 1 fails with 1 of its 2 faults'
 says 'a chain: the second gets a node and a time' '^  crash:id=second,node=n1,downtime=1ms,at=300ms$'
 
+# With one restart, the test takes so many seconds more, and then fails in the same way.
+cat >waits.sh <<'END'
+for node in a b; do SIMRUN_NODE=$node sh -c 'echo >>starts; exec sleep 9999' & done
+sleep 10
+case $(wc -l <starts) in
+2) exit ;;
+3) while sleep "$1" && $2; do :; done ;;
+esac
+simrun fail 'a node has restarted'
+END
+crashes=(-sched fifo -fault 'crash:node=a,at=1s,downtime=1s' -fault 'crash:node=b,at=3s,downtime=1s')
+exits 1 'candidates that wait for ever' simrun "${crashes[@]}" sh waits.sh 50 true
+exits 1 'candidates that wait for ever: shrink' simrun shrink -j 1 -runs 8 seed-1
+says 'candidates that wait for ever: are not taken' '^seed 1 fails with 2 of its 2 faults'
+says 'candidates that wait for ever: are cut and counted' '^  [2-6] smaller runs had not ended after (220s|3m40s) '
+exits 1 'a candidate that fails later' simrun "${crashes[@]}" sh waits.sh 200 false
+exits 1 'a candidate that fails later: shrink' simrun shrink -j 1 -runs 8 seed-1
+says 'a candidate that fails later: is taken' '^seed 1 fails with 1 of its 2 faults'
+silent 'a candidate that fails later: is not cut' 'had not ended'
+
 # A replacement must not pause a node that is exempt from pauses.
 echo '{"nodes": [{"name": "n1", "faults": {"pause": false}}]}' >exempt.json
 exits 1 'an exempt node' simrun -c exempt.json -fault suspend:node=n1,at=0.5s,for=2s sh late.sh
