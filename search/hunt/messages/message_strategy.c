@@ -2,6 +2,7 @@
 #include "search/hunt/strategy.h"
 
 #include "base/mem.h"
+#include "engine/snapshots/pool.h"
 #include "engine/threads/stall.h"
 #include "run/result.h"
 #include "search/hunt/messages/moves.h"
@@ -322,8 +323,22 @@ static void amend(void *self, struct recipe *t)
 		move_add_stall(mv, mv->classes.v[rng_below(&mv->rng, mv->classes.n)].messages[0], &t->plan);
 }
 
+/* Other snapshots are spaced by virtual time, of which a client that loads after the set-up takes almost none. */
+static void snapshot_before_first_message(const struct mover *mv, struct recipe *t)
+{
+	int64_t first_ns = INT64_MAX;
+
+	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
+		if (!needs_earlier_fault(mv, cls))
+			first_ns = MIN(first_ns, cls->messages[0]->time_ns);
+	if (first_ns != INT64_MAX)
+		snapshot_points_add(&t->start.points, first_ns - 2 * mv->h->options->cfg.call_cost_ns);
+}
+
 static void configure(void *self, struct recipe *t, struct run_config *cfg)
 {
+	if (t->chosen_by == &message_strategy)
+		snapshot_before_first_message(self, t);
 	cfg->observe |= t->chosen_by == &message_strategy;
 }
 

@@ -41,6 +41,16 @@ few_syscalls() {
 	silent 'its first run passes' 'without faults does not pass|fails without faults'
 }
 
+# Loading takes many syscalls and almost no virtual time.
+late_client() {
+	local executed
+	succeeds 'a client that loads after the set-up' simrun hunt -j 1 -seed 1 -runs 8 -dependency a -snapshots stats \
+		-faults lost-message,late-message sh -c 'SIMRUN_NODE=a ./server serve 7001 0 & sleep 1; simrun setup-complete
+		dd if=/dev/zero of=/dev/null bs=1 count=2500 status=none; timeout 20 ./server ask 7001 8; true'
+	executed=$(sed -n 's/.*syscalls executed: //p' "$out_file")
+	holds 'loads in at most half of the runs' "${executed:-0} > 5000 && ${executed:-0} < 5 * 5000"
+}
+
 # The statistics also count the second job's copy of the first run, if that ends before the hunt does.
 two_jobs() {
 	answers 0 'two jobs' '^6 runs: 6 passed' simrun hunt -j 2 -runs 6 -faults pause -snapshots stats \
@@ -161,6 +171,7 @@ touch -d 2020-01-01 large
 chmod 666 large linked
 ends
 few_syscalls
+late_client
 two_jobs
 all_faults
 similar_events
