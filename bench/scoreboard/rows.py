@@ -140,6 +140,8 @@ def application_rows() -> Iterator[Row]:
     def fill(bug: applications.Bug, version: str, work: Path) -> list[str]:
         if "redis" in bug.dependencies:
             need("redis-server")
+        if "mariadb" in bug.dependencies:
+            need("mariadbd")
         bug.copy_to(work, version)
         return ["-env", f"VERSION={version}", "./test.sh"]
 

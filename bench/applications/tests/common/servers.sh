@@ -13,9 +13,17 @@ start_redis_with() { # OPTION...
 }
 
 # The certificate is made in the run, so that it is valid at the virtual date.
-start_tls_redis() {
+make_certificate() {
 	openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=redis \
 		-addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out cert.pem 2>/dev/null
+}
+
+await_port() { # PORT
+	until (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null; do sleep 0.1; done
+}
+
+start_tls_redis() {
+	make_certificate
 	start_redis_with --tls-port 6380 --tls-cert-file cert.pem --tls-key-file key.pem --tls-auth-clients no
 }
 
