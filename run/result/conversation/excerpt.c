@@ -170,6 +170,8 @@ static bool is_at_end(const struct chooser *c, const struct turn *t)
 /* A connect matters if it leads to nothing. A close matters if it cuts something short, or a fault has caused it. */
 static bool says_nothing(const struct chooser *c, const struct turn *t)
 {
+	if (json_flag_at(t->event, "routine"))
+		return !is_remarked(t);
 	if (turn_is(t, "connect"))
 		return !is_remarked(t) && (turn_is(t->next, "data") || is_between_peers(c, t));
 	if (!turn_is(t, "close") && !turn_is(t, "reset"))

@@ -47,6 +47,8 @@ void exchanges_index(struct exchanges *x, const json_t *events)
 				   json_text_at(e, "to"),
 				   json_text_at(e, "text"),
 				   .ns = json_count_at(e, "time_ns")};
+		if (json_flag_at(e, "routine")) /* a ticket of TLS, for example, answers no request */
+			continue;
 		t->is_reply = turn_is(t, "data") && connection && json_flag_at(e, "reply");
 		t->is_request = turn_is(t, "data") && !t->is_reply;
 		if (turn_is(t, "omitted"))
