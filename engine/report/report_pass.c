@@ -46,7 +46,7 @@ static void add_lists(const struct reach *reach, size_t columns, size_t rows, st
 static void add_untested(const struct strvec *untested, struct buf *out)
 {
 	if (untested->n > 1)
-		buf_addf(out, "not tested (1 of %zu): ", untested->n);
+		buf_addf(out, "not tested (%zu more on the page): ", untested->n - 1);
 	else
 		buf_adds(out, "not tested: ");
 	printable_add(out, untested->v[0], strlen(untested->v[0]));

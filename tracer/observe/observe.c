@@ -212,6 +212,7 @@ void observe_end(struct sim *s)
 	struct observer *o = s->observer;
 	struct buf messages = {0};
 
+	o->run.lacks_requests = startup_lacks_requests(&o->startup);
 	o->run.startup = startup_conclude(&o->startup, (struct event_class *)o->classes.data);
 	o->run.epoch_s = s->cfg->epoch_s;
 	o->run.expenses = o->expenses.sum;

@@ -110,6 +110,11 @@ static uint64_t of_clients(const struct startup_watch *w, const uint64_t request
 	return sum;
 }
 
+bool startup_lacks_requests(const struct startup_watch *w)
+{
+	return w->servers && !of_clients(w, w->requests);
+}
+
 struct startup_end startup_conclude(const struct startup_watch *w, struct event_class *classes)
 {
 	for (size_t i = w->ncandidates; i--;) {

@@ -29,6 +29,7 @@ void startup_sends(struct startup_watch *w, const struct call *c, unsigned node,
 void startup_setup_ends(struct startup_watch *w, const struct sim *s);
 /* An event of the class with this index could trigger a fault. */
 void startup_event(struct startup_watch *w, size_t index, struct occurrence at);
+bool startup_lacks_requests(const struct startup_watch *w);
 /* Also fills event_class.after_startup of the run's classes. */
 struct startup_end startup_conclude(const struct startup_watch *w, struct event_class *classes);
 

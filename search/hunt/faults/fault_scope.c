@@ -159,10 +159,22 @@ static void describe_dependencies(const struct profile *p, struct hunt_scope *ou
 	add_phrase(&out->untested, &list, "");
 }
 
+/* A node that sends anything may be a client too. */
+static void describe_requests(const struct profile *p, struct hunt_scope *out)
+{
+	bool is_idle = p->seen.run.lacks_requests;
+
+	for (size_t i = 1; i < p->seen.run.nnodes; i++)
+		is_idle &= !p->seen.node[i].sends;
+	if (is_idle)
+		strvec_add(&out->untested, "requests (no client has sent one to a server; add a workload)");
+}
+
 void fault_scope_describe(const struct fault_scope *s, const struct profile *p, const struct run_options *o,
 			  struct hunt_scope *out)
 {
 	describe_tested(s, out);
+	describe_requests(p, out);
 	describe_clients(s, p, out);
 	describe_dependencies(p, out);
 	describe_given(s, &o->faults.plan, out);
