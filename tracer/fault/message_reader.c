@@ -27,7 +27,7 @@ struct message_reader {
 	struct map hints; /* for key_search_process(), by node */
 	struct translation translation;
 	struct message_reading written, forged;
-	bool has_libraries, has_stopped;
+	bool has_libraries, has_warned, has_stopped;
 };
 
 /* ---- which runs need the text ---- */
@@ -108,6 +108,10 @@ static void begin_tls(struct followed *c)
 				     : !c->s->reader->has_libraries ? OPAQUE_LIBRARY
 								    : OPAQUE_NOT;
 
+	if (opacity == OPAQUE_LIBRARY && !c->s->reader->has_warned) {
+		c->s->reader->has_warned = true;
+		sim_warn(c->s, "TLS is not read and gets no error replies; install " GCM_LIBRARY " and " HPACK_LIBRARY);
+	}
 	c->tls = xnew(struct tls_session);
 	*c->tls = (struct tls_session){find_key, c, .opacity = opacity};
 	decoder_begin_tls(&c->translator.decoder);

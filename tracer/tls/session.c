@@ -158,6 +158,7 @@ static void read_encrypted(struct tls_session *t, unsigned side, const uint8_t *
 {
 	struct tls_direction *d = &t->side[side];
 	const bool may_search = may_be_data(t, side, record);
+	const bool may_be_handshake = t->is_1_3 && !side && !d->has_data && !t->side[1].is_past_handshake;
 
 	if (!t->opacity && open_record(t, side, record, may_search, out))
 		return;
@@ -168,7 +169,7 @@ static void read_encrypted(struct tls_session *t, unsigned side, const uint8_t *
 	if (t->opacity)
 		return;
 	/* Text after a gap would mislead the decoders. */
-	if ((may_search && record[0] == DATA && (d->has_data || !t->is_1_3 || ++d->futile_searches > FUTILE_MAX)))
+	if (may_search && record[0] == DATA && (!may_be_handshake || ++d->futile_searches > FUTILE_MAX))
 		t->opacity = OPAQUE_KEY;
 	if (d->held.len > HELD_MAX)
 		buf_reset(&d->held);
