@@ -11,7 +11,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 enum { MANY_STARTS = 8 };
 
@@ -88,14 +87,11 @@ static void note_path(struct expense_watch *w, struct call *c, struct process_ti
 	}
 }
 
-/* The coarse clock needs neither a syscall nor the TSC. Its steps of a few milliseconds even out in the sums. */
 static int64_t take_time(struct expense_watch *w)
 {
 	const int64_t before = w->last_ns;
-	struct timespec now;
 
-	clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
-	w->last_ns = now.tv_sec * NS_PER_S + now.tv_nsec;
+	w->last_ns = real_ms() * NS_PER_MS;
 	return before ? w->last_ns - before : 0;
 }
 
