@@ -86,7 +86,7 @@ int gm_read(pid_t tid, void *dst, uint64_t src, size_t n)
 {
 	const int rc = gm_read_raw(tid, dst, src, n);
 
-	if (!rc && patches.ctx)
+	if (!rc && n && patches.ctx) /* an empty read may have any address */
 		patches.after_read(patches.ctx, tid, src, dst, n, ~0u);
 	return rc;
 }

@@ -120,6 +120,8 @@ static void bad_input(void)
 	CHECK_ERR(ring_enter(&(struct ring){.fd = ends[0]}, 0, 0, 0), EOPNOTSUPP);
 	CHECK_EQ(perform(&r, SQE(FSYNC, .flags = IOSQE_BUFFER_SELECT, .fd = ends[0])), -EOPNOTSUPP);
 	CHECK_EQ(perform(&r, SQE(READV, .fd = ends[0], .addr = 8, .len = 1)), -EFAULT);
+	CHECK_EQ(syscall(SYS_readv, ends[0], -1L, 0L), 0);
+	CHECK_EQ(perform(&r, SQE(READV, .fd = ends[0], .addr = -1)), 0);
 	CHECK_EQ(perform(&r, SQE(TIMEOUT, .addr = 8, .len = 1)), -EFAULT);
 
 	queue(&r, (struct io_uring_sqe){.opcode = 250}); /* it ends the submission */
