@@ -76,6 +76,7 @@ quick() {
 }
 
 more() {
+	prints 'a run with a meter' 1500 4000 ./busy compute 100
 	repeats 'a sample by blocks finds the meter of single steps' \
 		"$simrun" -faults none -seed 1 -timeout 5m -fast-path off ./busy compute 100
 	prints 'meters work beside -preempt and a profile' 1500 4000 -preempt default -thread-profile own ./busy compute 100
