@@ -13,7 +13,7 @@ def call(method, path, body=None):
             reply = connection.getresponse()
             if reply.status == 200:
                 return int(reply.read()[2:])
-        except (OSError, http.client.HTTPException):
+        except (OSError, ValueError, http.client.HTTPException):  # http.client accepts a cut header
             pass
         finally:
             connection.close()
