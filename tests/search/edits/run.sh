@@ -95,7 +95,7 @@ lsm() {
 
 # Regrouping alone would leave the stored plan failing, so that edit also lengthens the timeout.
 pay() { # go | python
-	cp "$work/bank" .
+	cp "$work/bank-server" bank
 	# The bank cannot restart.
 	arguments=(-dependency bank -faults '-crash,-stop'
 		sh -c 'SIMRUN_NODE=bank ./bank serve & sleep 0.1; simrun setup-complete; "$@"' sh)
@@ -149,7 +149,7 @@ after_edit() { # EDIT
 }
 
 cc -c -D_GNU_SOURCE -o "$work/sdk.o" "$top/sdk/c/simrun.c"
-cc -O1 -o "$work/bank" "$top/tests/faults/answers/bank.c"
+cc -O1 -o "$work/bank-server" "$top/tests/faults/answers/bank.c"
 [ $# != 0 ] || set -- kvlog-{1,2,5,6,7,10} lock-{1,2,4} batch-1 shop sqlite bank pay-{go,python} \
 	lsm-{cached-manifest,interrupted-recovery}
 for name; do
