@@ -1,4 +1,4 @@
-/* simrun mcp: a Model Context Protocol server on standard input and output (docs/reference/mcp.md). */
+/* simrun mcp: a Model Context Protocol server on standard input and output (docs/simrun.1). */
 #include "cli/cmd.h"
 #include "adapters/mcp/server.h"
 #include "run/exit_codes.h"

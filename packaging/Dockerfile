@@ -1,4 +1,4 @@
-# Debian with simrun, as a base for the image of your tests (docs/guides/containers.md). At the top of a checkout:
+# Debian with simrun, as a base for the image of your tests (docs/guides/install.md). At the top of a checkout:
 #
 #   git archive HEAD | docker build -f packaging/Dockerfile -t simrun -
 ARG BASE=debian:12-slim

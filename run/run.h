@@ -123,8 +123,8 @@ struct run_config {
 	bool patterns_follow_at; /* relative patterns of lose= and -durable begin at -at; false: where simrun was started */
 	bool maps_linked_files;  /* a reader's shared mapping does not copy a host's file that has hard links */
 	bool ext4_zeros;         /* ext4 can commit a size before the data of new blocks (fsfaults/disk.h) */
-	bool container_view;     /* a node in an image sees what it would in Docker (docs/reference/images.md); false: as in f92f6d7 */
-	bool name_server;        /* guests can resolve node names by DNS (docs/reference/names.md); false: as in 0.1.0 */
+	bool container_view;     /* a node in an image sees what it would in Docker (docs/reference/services.md); false: as in f92f6d7 */
+	bool name_server;        /* guests can resolve node names by DNS (docs/reference/services.md); false: as in 0.1.0 */
 	bool silent_intercepts;  /* a fault that has not fired leaves the run unchanged; false: as in 0.1.0 */
 	bool strict_io_faults;   /* short, eintr and eagain heed flags, signal masks and what a program has seen of a socket */
 

@@ -1,5 +1,5 @@
 /*
- * The snapshots of this process (docs/reference/snapshots.md). A run with run_config.snapshot_points becomes a branch
+ * The snapshots of this process (docs/reference/hunt.md). A run with run_config.snapshot_points becomes a branch
  * of the latest snapshot that it shares, or else the first run of a new family. Either way it has the result of the
  * straight run. Families execute one run at a time, so each lane (a job of -j) has its own.
  */

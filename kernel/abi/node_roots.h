@@ -1,4 +1,4 @@
-/* Where the sandbox has the root directories of nodes (docs/reference/images.md). */
+/* Where the sandbox has the root directories of nodes (docs/reference/services.md). */
 #ifndef ABI_NODE_ROOTS_H
 #define ABI_NODE_ROOTS_H
 

@@ -1,5 +1,5 @@
 /*
- * The name server (docs/reference/names.md). Every machine reaches it on its own loopback, so no query crosses a link.
+ * The name server (docs/reference/services.md). Each machine has it on its own loopback, so no query crosses a link.
  * It holds no port that guests can see: they may still bind port 53, and a socket bound to exactly its address takes
  * its place.
  */

@@ -26,7 +26,7 @@ struct program {
 	struct strvec argv;  /* may be empty: see program_is_started() */
 	struct strvec env;   /* K=V, besides those of all guests */
 	char *directory;     /* NULL: where simrun was started */
-	char *root;          /* an image (docs/reference/images.md); NULL: the sandbox's root */
+	char *root;          /* an image (docs/reference/services.md); NULL: the sandbox's root */
 	char *entrypoint, *user; /* with `root`; NULL: the image's */
 	char *ip;            /* NULL: none given */
 	bool faults;         /* takes part in faults, */
@@ -47,7 +47,7 @@ struct judging {
 
 #define TEMPLATES_DIR "/opt/antithesis/test/v1"
 
-/* Test templates (docs/reference/templates.md). */
+/* Test templates (docs/reference/sdk.md). */
 struct template_options {
 	char *dir;                /* NULL: there are none */
 	char *node;               /* that their commands run on, or several with commas; NULL: the driver */

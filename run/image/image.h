@@ -1,4 +1,4 @@
-/* Turns a container image into a directory and the settings to start its program with (docs/reference/images.md). */
+/* Turns a container image into a directory and the settings to start its program with (docs/reference/services.md). */
 #ifndef RUN_IMAGE_IMAGE_H
 #define RUN_IMAGE_IMAGE_H
 

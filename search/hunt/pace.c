@@ -121,7 +121,7 @@ static const char *advice(const struct pace *p, const struct run_options *o, enu
 	if (o->faults.plan.n)
 		return "every run has the faults of -fault or -plan; let them begin after start-up";
 	if (why == REPEATED_NO_BRANCH)
-		return "runs did not continue from a snapshot; docs/reference/snapshots.md has the causes";
+		return "runs did not continue from a snapshot; docs/reference/hunt.md has the causes";
 	if (!p->startup.said && !p->startup.served)
 		return "its end is a guess; call simrun setup-complete when the system is ready";
 	if (p->startup.said && o->scenario.faults_after_setup)

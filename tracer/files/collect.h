@@ -1,4 +1,4 @@
-/* Hands a run's files to the command, as run/files_request.h asks (docs/reference/run-directories.md). */
+/* Hands a run's files to the command, as run/files_request.h asks (docs/reference/stored-runs.md). */
 #ifndef TRACER_FILES_COLLECT_H
 #define TRACER_FILES_COLLECT_H
 

@@ -1,5 +1,5 @@
 /*
- * The table of patches. Every change that simrun makes to a guest's code goes through it (docs/design/patching.md).
+ * The table of patches. Every change that simrun makes to a guest's code goes through it (docs/design/preemption.md).
  *
  * An address space has one table, which holds each patched byte with its original value and its owners.
  * A *replacement* has one owner, and overlaps no other. A *breakpoint* is an int3 that any number of owners share. It

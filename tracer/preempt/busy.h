@@ -1,5 +1,5 @@
 /*
- * When a thread that makes no syscall is preempted (docs/design/busy-waits.md). count.h counts its passes of busy-wait
+ * When a thread that makes no syscall is preempted (docs/design/time.md). count.h counts its passes of busy-wait
  * sites, and this module decides what follows when a counter expires. There is one rule for every kind of loop and
  * code:
  *

@@ -1,4 +1,4 @@
-/* Prepares the start of a node in its own root directory (docs/reference/images.md). */
+/* Prepares the start of a node in its own root directory (docs/reference/services.md). */
 #ifndef TRACER_ROOTS_ROOT_LAUNCH_H
 #define TRACER_ROOTS_ROOT_LAUNCH_H
 

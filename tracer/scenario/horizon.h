@@ -1,5 +1,5 @@
 /*
- * Looks for deadlocks in a run whose duration is over (docs/reference/symptoms.md). Only a cycle of locks is proved.
+ * Looks for deadlocks in a run whose duration is over (docs/reference/verdicts.md). Only a cycle of locks is proved.
  * Add no rule to the guesses: a standby and a stuck thread have the same stack, and only a deadline separates them.
  */
 #ifndef TRACER_WORKLOAD_HORIZON_H

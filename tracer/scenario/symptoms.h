@@ -1,4 +1,4 @@
-/* Chooses the symptoms of a run that has failed (docs/reference/symptoms.md). */
+/* Chooses the symptoms of a run that has failed (docs/reference/verdicts.md). */
 #ifndef TRACER_WORKLOAD_SYMPTOMS_H
 #define TRACER_WORKLOAD_SYMPTOMS_H
 

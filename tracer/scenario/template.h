@@ -1,5 +1,5 @@
 /*
- * Runs a test template in the format of Antithesis (docs/reference/templates.md). The template takes the workload's
+ * Runs a test template in the format of Antithesis (docs/reference/sdk.md). The template takes the workload's
  * place: it decides when faults begin and end, and when the run ends. All functions but the first need sim.templates.
  */
 #ifndef TRACER_WORKLOAD_TEMPLATE_H

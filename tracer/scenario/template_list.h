@@ -1,4 +1,4 @@
-/* Finds the test templates in a directory, and their commands (docs/reference/templates.md). */
+/* Finds the test templates in a directory, and their commands (docs/reference/sdk.md). */
 #ifndef TRACER_WORKLOAD_TEMPLATE_LIST_H
 #define TRACER_WORKLOAD_TEMPLATE_LIST_H
 

@@ -1,4 +1,4 @@
-/* The kinds of command in a test template, which their names select (docs/reference/templates.md). */
+/* The kinds of command in a test template, which their names select (docs/reference/sdk.md). */
 #ifndef CONFIG_NODE_TEST_COMMAND_H
 #define CONFIG_NODE_TEST_COMMAND_H
 

@@ -1,4 +1,4 @@
-/* The table of what runtimes and test runners print when something fails (docs/reference/symptoms.md). */
+/* The table of what runtimes and test runners print when something fails (docs/reference/verdicts.md). */
 #ifndef RECORD_SYMPTOM_FORMATS_H
 #define RECORD_SYMPTOM_FORMATS_H
 

@@ -1,4 +1,4 @@
-/* What failed, in the words of the most specific source (docs/reference/symptoms.md). */
+/* What failed, in the words of the most specific source (docs/reference/verdicts.md). */
 #ifndef RECORD_SYMPTOM_SYMPTOM_H
 #define RECORD_SYMPTOM_SYMPTOM_H
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the scripts of README.md, and each command of the table in docs/guides/commands.md in an empty directory. The
+# Runs the scripts of README.md, and each command of the table in docs/README.md in an empty directory. The
 # suite supplies the programs and the RUN that a command names, and cuts its budget. A row without a test fails.
 # run.sh [REGEX]: only the commands that match; "README" selects the scripts.
 # WHOLE=1 adds the hunt of the README's cluster, which takes a minute of all CPUs.
@@ -231,9 +231,9 @@ test_row() {
 # Every row of the table must have a command, so that another way of writing one cannot hide it.
 # shellcheck disable=SC2016 # the backquotes are Markdown's
 mapfile -t rows < <(awk '$0 == "| To | Run |" { getline; inside = 1; next } inside && !/^\|/ { exit } inside' \
-	"$top/docs/guides/commands.md" |
+	"$top/docs/README.md" |
 	sed -E 's/^\|[^|]*\| `(.*)` \|$/\1/')
-holds 'commands.md has the table' "${#rows[@]} >= 10"
+holds 'the manual has the table' "${#rows[@]} >= 10"
 for row in "${rows[@]}"; do
 	[[ $row =~ ${1-.} ]] || continue
 	cd "$(mktemp -d "$work/XXXXXX")" || exit 1

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Nodes with their own root directory (docs/reference/images.md). Usage: run.sh [quick|long|soak]
+# Nodes with their own root directory (docs/reference/services.md). Usage: run.sh [quick|long|soak]
 set -u
 # shellcheck source=tests/commands/pack/lib.sh
 . "$(dirname "$0")/../../commands/pack/lib.sh"

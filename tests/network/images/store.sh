@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The names of images, their cache, and images from a container engine (docs/reference/images.md).
+# The names of images, their cache, and images from a container engine (docs/reference/services.md).
 # engine.sh is the engine.
 # shellcheck disable=SC2016 # guests expand these variables
 set -u

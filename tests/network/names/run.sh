@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The simulated name server (docs/reference/names.md). Every query is sent inside a simulation.
+# The simulated name server (docs/reference/services.md). Every query is sent inside a simulation.
 # Usage: run.sh [quick|long]
 # shellcheck disable=SC2016
 set -u

@@ -1,4 +1,4 @@
-"""Checks the rules of docs/reference/templates.md in the traces of runs, and that the runs together try every case."""
+"""Checks the rules of docs/reference/sdk.md in the traces of runs, and that the runs together try every case."""
 
 import collections
 import json

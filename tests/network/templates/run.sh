@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Antithesis test templates (docs/reference/templates.md).
+# Antithesis test templates (docs/reference/sdk.md).
 # shellcheck disable=SC2016
 set -u
 # shellcheck source=tests/lib/command.sh
