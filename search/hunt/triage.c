@@ -1,3 +1,14 @@
+/*
+ * Each symptom of a failed run has a group, and must go to a find. A run fits a find if it can have failed for that
+ * cause: for example, it has one of the find's families of faults, and lacks its remedy. triage_add() decides without
+ * a run if a find of the symptom fits, and no remedy or pin needs a test. Otherwise it queues the run, and
+ * examine_symptom() tries the cheap tests first: whether a pin of -known accepts the faults that the run needs, and
+ * whether the remedy of an earlier find helps. If neither does, the run is shrunk, and joins a find with the same cause
+ * or becomes a new one. After SAMPLES_MAX such runs of a symptom, or when time is up, later runs join one of its finds
+ * unshrunk, but never a known or tolerated one. A run is shrunk first of all if it could improve on the finds of its
+ * symptom: it fails with milder faults, it is likely while they are not, or its chain of faults is no longer than one
+ * that shrinking could not make short.
+ */
 #include "search/hunt/triage.h"
 
 #include "base/array.h"
@@ -568,43 +579,6 @@ struct trial *triage_examine(struct triage *tr)
 		examine(tr, t);
 	tr->examined = NULL;
 	return t;
-}
-
-/* A find with a stall stays as it is, because its length has decided the verdicts of runs. */
-static bool may_resume(const struct triage *tr, const struct find *find)
-{
-	return find->record.cut_short && !find->resumed && !find->stall_ns && !tr->en->tally.signal &&
-	       budget_may_resume(triage_left_ms(tr), tr->usual_ms) &&
-	       (!causes_need_posix(&find->record.causes) || triage_is_beside_search(tr));
-}
-
-static void resume(struct triage *tr, struct find *find)
-{
-	const enum harm harm = find->harm;
-	const bool was_avoided = !avoidance_is_empty(&find->avoidance);
-	char *dir = xstrdup(find->record.dir);
-
-	find->resumed = true;
-	if (triage_shrink(
-		    tr, find, find->groups[0], dir,
-		    (struct explaining){.is_first = true, .needs_posix = causes_need_posix(&find->record.causes)}))
-		find_suggest_dependency(find, &tr->stock);
-	find->harm = MIN(find->harm, harm);
-	triage_rate(tr, find);
-	if (!was_avoided)
-		find->avoided_after = tr->started;
-	avoidance_merge(&tr->avoidance, &find->avoidance);
-	free(dir);
-}
-
-bool triage_resume(struct triage *tr)
-{
-	for (size_t i = 0; i < tr->finds.n; i++)
-		if (may_resume(tr, tr->finds.v[i])) {
-			resume(tr, tr->finds.v[i]);
-			return true;
-		}
-	return false;
 }
 
 /* ---- the whole ---- */
