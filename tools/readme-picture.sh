@@ -1,26 +1,30 @@
 #!/usr/bin/env bash
-# Makes docs/run-page.png: the page of a run of examples/raftkv in which a node loses its log. Needs Go, Chromium
-# and pngquant.
+# Makes docs/run-page.png: the page of the first find in the README's cluster, without its log. Needs Redis, Chromium
+# and pngquant. The find depends on the host's programs, so compare it with the README's caption, or give another seed.
+#
+#   tools/readme-picture.sh [SEED]
 set -eu
 top=$(realpath "$(dirname "$0")/..")
 simrun=$(realpath "${SIMRUN:-$top/build/simrun}")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-cp "$top"/examples/raftkv/{cluster.sh,simrun.json} .
-(cd "$top/examples/raftkv" && CGO_ENABLED=0 go build -trimpath -o "$work/raftkv" .)
-env -i PATH="$PATH" "$simrun" -c simrun.json -env BUG=4 -seeds 1-100 -until-fail ./cluster.sh >out || [ $? = 1 ]
-page=$(sed -n 's/^ *page: //p' out)
-[ -n "$page" ] || { echo "$0: no seed has failed" >&2 && exit 1; }
-PYTHONPATH=$top/tests/lib python3 -B - "$page" full.png <<'END'
+awk '$0 == "```sh" && ++blocks == 2 { inside = 1; next } inside && /^```/ { exit } inside' "$top/README.md" >cluster.sh
+chmod +x cluster.sh
+"$simrun" hunt -seed "${1-1}" -runs 100 -until-fail -faults partition ./cluster.sh >out || [ $? = 1 ]
+run=$(sed -n 's/^reproduce: .* //p' out)
+[ -n "$run" ] || { echo "$0: the hunt has no find" >&2 && exit 1; }
+PYTHONPATH=$top/tests/lib python3 -B - "$work/$run/report.html" full.png <<'END'
 import sys
 
 from browser import Browser
 
-with Browser(width=1400) as browser:
+with Browser(width=1200) as browser:
     browser.open(sys.argv[1])
     browser.scheme("light")
-    browser.resize(1400, browser.value("document.body.scrollHeight"))
+    browser.resize(1200, browser.value("document.body.scrollHeight"))
+    browser.settle()
+    browser.resize(1200, browser.value("Math.floor(document.getElementById('lower').getBoundingClientRect().top)"))
     browser.settle()
     browser.screenshot(sys.argv[2])
 END

@@ -50,12 +50,16 @@ readme_application() {
 }
 
 # The hunt runs as written. Its budget is wall-clock time, so the number of finds and their faults depend on the host.
-# shellcheck disable=SC2016 # the backquotes are Markdown's
 readme_cluster() {
-	local command
-	command=$(sed -n 's/.*`\(simrun hunt [^`]*cluster\.sh\)`.*/\1/p' "$top/README.md")
+	local command one_run hash
+	command=$(grep '^    simrun hunt .*cluster\.sh' "$top/README.md")
+	one_run=$(grep '^    simrun -seed .*cluster\.sh' "$top/README.md")
 	code_block README.md sh 2 >cluster.sh
 	chmod +x cluster.sh
+	capture bash -c "$one_run"
+	hash=$(last_hash)
+	capture bash -c "$one_run"
+	equal 'README: the same seed gives the same run' "$(last_hash)" "$hash"
 	answers 1 'README: the cluster is not linearizable' '^FAIL .* linearizability: ' \
 		simrun -fault cut:from=primary,to=replica,at=500ms,for=3s ./cluster.sh
 	[ -n "${WHOLE-}" ] || return 0

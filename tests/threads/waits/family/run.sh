@@ -77,7 +77,7 @@ ends() { # FILE OPTION...
 	{ time capture "$simrun" -seed "$seed" -faults none -timeout "${TIMEOUT:-5m}" "${@:2}"; } 2>"$work/time"
 	awk '{ print $1 + $2 }' "$work/time" >"$1"
 	said '^ended' '^PASS' || return
-	# A limit in docs/limits.md: the loop restarts the seed for each tier, or calls a hook for each access inside the queue,
+	# A limit (docs/reference/scheduling.md): the loop restarts the seed for each tier, or calls a hook for each access inside the queue,
 	# or is irregular and runs once more for its profile.
 	[[ $member = java*/requeue/* || $member = @(go|node)/paths/@(thread|signal)/*/switches ]] &&
 		grep -q 'runs are slow' "$out_file" && most=180
@@ -85,7 +85,7 @@ ends() { # FILE OPTION...
 }
 
 same_hash() { # WHEN
-	# A limit in docs/limits.md: a site that several tiers pass.
+	# A limit (docs/reference/scheduling.md): a site that several tiers pass.
 	[[ $member = java/requeue/* ]] && grep -q 'hash may depend' "$work/first" && return
 	[ "$(last_hash)" = "${first:-none}" ] || echo "the hash differs $1: $(show "$work/first") $(show "$out_file")"
 }
