@@ -9,6 +9,7 @@
 #include "tracer/debug/report.h"
 #include "tracer/disk/disks.h"
 #include "tracer/core/maps.h"
+#include "tracer/limits/pagemap.h"
 #include "tracer/sandbox/copy_up.h"
 #include "tracer/core/sim.h"
 #include "tracer/sandbox/files.h"
@@ -27,20 +28,19 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { LOOKED_AT = 512 /* entries of pagemap at once: 2 MiB of memory */ };
 /* Longer mappings are shadows of sanitizers and their like, which ask to be left out (MADV_DONTDUMP). */
 #define LONGEST (64ull << 30)
 
 struct core {
 	struct sim *s;
 	struct proc *p;
-	int fd, mem, pagemap;
+	int fd, mem;
+	struct pagemap pagemap;
 	uint64_t limit;
 	struct buf notes;
 	Elf64_Phdr *segments;
 	size_t nsegments;
 	struct buf sparse;          /* of each segment, a byte: are pages that the process does not have zeros? */
-	uint64_t pages[LOOKED_AT], pages_at; /* part of pagemap, and the address of its first page; 0: none */
 };
 
 static int open_proc(const struct core *c, const char *name)
@@ -151,20 +151,10 @@ static void note_files(struct core *c)
 
 /* ---- memory ---- */
 
-/* Does the process have a page here that no file does? See "pagemap" in Documentation/admin-guide/mm. */
+/* Does the process have a page here that no file does? */
 static bool own_page(struct core *c, uint64_t addr)
 {
-	const uint64_t present = 3ull << 62, of_file = 1ull << 61;
-	uint64_t from = addr - addr % (ARCH_PAGE * LOOKED_AT), e;
-
-	if (from != c->pages_at || !from) {
-		memset(c->pages, 0, sizeof c->pages);
-		if (pread(c->pagemap, c->pages, sizeof c->pages, (off_t)(from / ARCH_PAGE * sizeof e)) <= 0)
-			return false;
-		c->pages_at = from;
-	}
-	e = c->pages[(addr - from) / ARCH_PAGE];
-	return (e & present) && !(e & of_file);
+	return pagemap_state(&c->pagemap, addr) == PAGE_PRIVATE;
 }
 
 static bool any_own_page(struct core *c, const struct mapping *m)
@@ -306,8 +296,7 @@ bool core_dump(struct sim *s, struct proc *p)
 	if (s->disks)
 		disks_changed_untold(s);
 	c.mem = open_proc(&c, "mem");
-	c.pagemap = open_proc(&c, "pagemap");
-	done = c.mem >= 0 && c.pagemap >= 0;
+	done = pagemap_open(&c.pagemap, s->host_proc, proc_host(p)->tgid) && c.mem >= 0;
 	if (done) {
 		note_all(&c);
 		note_files(&c);
@@ -320,8 +309,7 @@ bool core_dump(struct sim *s, struct proc *p)
 	close(c.fd);
 	if (c.mem >= 0)
 		close(c.mem);
-	if (c.pagemap >= 0)
-		close(c.pagemap);
+	pagemap_close(&c.pagemap);
 	buf_clear(&c.notes);
 	free(c.segments);
 	buf_clear(&c.sparse);

@@ -4,15 +4,12 @@
 #include "base/mem.h"
 #include "tracer/core/gmem.h"
 #include "tracer/core/maps.h"
-#include "tracer/core/proc_file.h"
+#include "tracer/limits/pagemap.h"
 
-#include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-enum { CHUNK = 256 << 10, SCHEDULE_MAX = 240, BATCH_PAGES = 4096 };
+enum { CHUNK = 256 << 10, SCHEDULE_MAX = 240 };
 
 static const uint64_t mapping_max = 64ULL << 30; /* a larger one is a sanitizer's shadow */
 
@@ -74,7 +71,7 @@ struct search {
 	struct key_cache *cache;
 	const struct key_test *test;
 	pid_t tid;
-	int pagemap;
+	struct pagemap pagemap;
 	uint32_t *words;
 	uint64_t found_in; /* the address of a chunk; UINT64_MAX: none yet */
 };
@@ -85,12 +82,11 @@ static bool is_over(const struct search *s, uint64_t address)
 	return address / CHUNK * CHUNK > s->found_in;
 }
 
-/* proc_pid_pagemap(5) */
-static bool is_written(uint64_t entry)
+static bool may_be_written(struct search *s, uint64_t address)
 {
-	enum { OF_FILE = 61, SWAPPED = 62 };
+	const enum page_state state = pagemap_state(&s->pagemap, address);
 
-	return entry >> SWAPPED && !(entry >> OF_FILE & 1);
+	return state == PAGE_PRIVATE || state == PAGE_UNKNOWN;
 }
 
 /* A schedule may go on in the next page, if there is one. */
@@ -103,22 +99,17 @@ static bool search_pages(struct search *s, uint64_t at, size_t size)
 	return search_words(s->cache, s->words, size / 4, s->test);
 }
 
-static void search_batch(struct search *s, uint64_t from, size_t pages)
+static void search_mapping(struct search *s, uint64_t at, uint64_t end)
 {
-	uint64_t entries[BATCH_PAGES];
+	while (at < end && !is_over(s, at)) {
+		const uint64_t most = MIN(end - at, CHUNK - at % CHUNK);
+		size_t size = 0;
 
-	if (pread(s->pagemap, entries, pages * sizeof *entries, (off_t)(from / ARCH_PAGE * sizeof *entries)) !=
-	    (ssize_t)(pages * sizeof *entries))
-		for (size_t i = 0; i < pages; i++)
-			entries[i] = 1ULL << 63;
-	for (size_t i = 0, run; i < pages && !is_over(s, from + i * ARCH_PAGE); i += MAX(run, (size_t)1)) {
-		const uint64_t at = from + i * ARCH_PAGE;
-		const size_t most = MIN(pages - i, (CHUNK - at % CHUNK) / ARCH_PAGE);
-
-		for (run = 0; run < most && is_written(entries[i + run]);)
-			run++;
-		if (run && search_pages(s, at, run * ARCH_PAGE))
+		while (size < most && may_be_written(s, at + size))
+			size += ARCH_PAGE;
+		if (size && search_pages(s, at, size))
 			s->found_in = at / CHUNK * CHUNK;
+		at += MAX(size, (size_t)ARCH_PAGE);
 	}
 }
 
@@ -126,30 +117,21 @@ static void search_range(struct search *s, int proc, uint64_t from, uint64_t to)
 {
 	struct maps it;
 
-	for (maps_open(&it, proc, s->tid); maps_next(&it) && it.m.lo < to && !is_over(s, it.m.lo);) {
-		const uint64_t end = MIN(it.m.hi, to);
-
-		if (it.m.perm[1] != 'w' || it.m.perm[3] != 'p' || it.m.hi - it.m.lo > mapping_max)
-			continue;
-		for (uint64_t at = MAX(it.m.lo, from); at < end && !is_over(s, at);
-		     at += (uint64_t)BATCH_PAGES * ARCH_PAGE)
-			search_batch(s, at, MIN((end - at) / ARCH_PAGE, (uint64_t)BATCH_PAGES));
-	}
+	for (maps_open(&it, proc, s->tid); maps_next(&it) && it.m.lo < to && !is_over(s, it.m.lo);)
+		if (it.m.perm[1] == 'w' && it.m.perm[3] == 'p' && it.m.hi - it.m.lo <= mapping_max)
+			search_mapping(s, MAX(it.m.lo, from), MIN(it.m.hi, to));
 	maps_close(&it);
 }
 
 bool key_search_process(struct key_cache *cache, int proc, pid_t tid, uint64_t *hint, const struct key_test *test)
 {
 	struct search s = {cache, test, tid, .words = xmalloc(CHUNK + SCHEDULE_MAX), .found_in = UINT64_MAX};
-	char path[32];
 
-	snprintf(path, sizeof path, "%d/pagemap", tid);
-	s.pagemap = proc_file_open(proc, path, O_RDONLY | O_CLOEXEC);
+	pagemap_open(&s.pagemap, proc, tid);
 	search_range(&s, proc, *hint, UINT64_MAX);
 	if (s.found_in == UINT64_MAX && *hint)
 		search_range(&s, proc, 0, *hint);
-	if (s.pagemap >= 0)
-		close(s.pagemap);
+	pagemap_close(&s.pagemap);
 	free(s.words);
 	if (s.found_in != UINT64_MAX)
 		*hint = s.found_in;

@@ -5,17 +5,15 @@
 #include "tracer/core/gmem.h"
 #include "tracer/core/host_signals.h"
 #include "tracer/core/maps.h"
-#include "tracer/core/proc_file.h"
 #include "tracer/core/ptrace.h"
 #include "tracer/core/sim.h"
 #include "tracer/debug/report.h"
+#include "tracer/limits/pagemap.h"
 #include "tracer/preempt/state.h"
 #include "tracer/preempt/wait_site.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 #include <xxhash.h>
 
 enum {
@@ -45,25 +43,18 @@ static uint64_t digest_registers(const struct task *t)
 	return XXH3_64bits_withSeed(&r, sizeof r, XXH3_64bits(&fp, sizeof fp));
 }
 
-/* It skips untouched pages: reading them would change the resident size, and runtimes reserve gigabytes. */
-static bool digest_mapping(const struct task *t, int pagemap, const struct mapping *m, uint64_t *digest)
+static bool digest_mapping(const struct task *t, struct pagemap *pagemap, const struct mapping *m, uint64_t *digest)
 {
-	const uint64_t present_or_swapped = UINT64_C(3) << 62, size = ARCH_PAGE;
 	static unsigned char page[ARCH_PAGE_MAX];
-	uint64_t entries[1024];
 
-	for (uint64_t at = m->lo; at < m->hi;) {
-		const size_t n = MIN((m->hi - at) / size, ARRAY_LEN(entries)), bytes = n * sizeof *entries;
+	for (uint64_t at = m->lo; at < m->hi; at += ARCH_PAGE) {
+		const enum page_state state = pagemap_state(pagemap, at);
 
-		if (pread(pagemap, entries, bytes, (off_t)(at / size * sizeof *entries)) != (ssize_t)bytes)
+		if (state == PAGE_ABSENT)
+			continue;
+		if (state == PAGE_UNKNOWN || gm_read_raw(t->tid, page, at, ARCH_PAGE) < 0)
 			return false;
-		for (size_t i = 0; i < n; i++, at += size) {
-			if (!(entries[i] & present_or_swapped))
-				continue;
-			if (gm_read_raw(t->tid, page, at, size) < 0)
-				return false;
-			*digest = XXH3_64bits_withSeed(page, size, *digest ^ at);
-		}
+		*digest = XXH3_64bits_withSeed(page, ARCH_PAGE, *digest ^ at);
 	}
 	return true;
 }
@@ -73,19 +64,16 @@ static uint64_t digest_memory(const struct sim *s, const struct task *t)
 {
 	uint64_t digest = 0;
 	bool whole = true;
+	struct pagemap pagemap;
 	struct maps it;
-	char path[32];
-	int pagemap;
 
-	snprintf(path, sizeof path, "%d/pagemap", t->tid);
-	pagemap = proc_file_open(s->host_proc, path, O_RDONLY | O_CLOEXEC);
-	if (pagemap < 0)
+	if (!pagemap_open(&pagemap, s->host_proc, t->tid))
 		return 0;
 	maps_open(&it, s->host_proc, t->tid);
 	while (whole && maps_next(&it))
-		whole = it.m.perm[1] != 'w' || digest_mapping(t, pagemap, &it.m, &digest);
+		whole = it.m.perm[1] != 'w' || digest_mapping(t, &pagemap, &it.m, &digest);
 	maps_close(&it);
-	close(pagemap);
+	pagemap_close(&pagemap);
 	return whole ? digest : 0;
 }
 

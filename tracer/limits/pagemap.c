@@ -1,0 +1,51 @@
+#include "tracer/limits/pagemap.h"
+
+#include "arch/arch.h"
+#include "tracer/core/proc_file.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <unistd.h>
+
+/* proc_pid_pagemap(5) */
+static const uint64_t present_or_swapped = UINT64_C(3) << 62, file_or_shared = UINT64_C(1) << 61;
+
+bool pagemap_open(struct pagemap *p, int proc, pid_t pid)
+{
+	char path[32];
+
+	snprintf(path, sizeof path, "%d/pagemap", pid);
+	p->fd = proc_file_open(proc, path, O_RDONLY | O_CLOEXEC);
+	p->first = p->end = p->known = 0;
+	return p->fd >= 0;
+}
+
+static void read_window(struct pagemap *p, uint64_t page)
+{
+	const ssize_t got = pread(p->fd, p->entries, sizeof p->entries, (off_t)(page * sizeof *p->entries));
+
+	p->first = page;
+	p->end = page + PAGEMAP_WINDOW;
+	p->known = got < 0 ? 0 : (size_t)got / sizeof *p->entries;
+}
+
+enum page_state pagemap_state(struct pagemap *p, uint64_t address)
+{
+	const uint64_t page = address / ARCH_PAGE;
+	uint64_t entry;
+
+	if (page < p->first || page >= p->end)
+		read_window(p, page);
+	if (page - p->first >= p->known)
+		return PAGE_UNKNOWN;
+	entry = p->entries[page - p->first];
+	if (!(entry & present_or_swapped))
+		return PAGE_ABSENT;
+	return entry & file_or_shared ? PAGE_SHARED : PAGE_PRIVATE;
+}
+
+void pagemap_close(struct pagemap *p)
+{
+	if (p->fd >= 0)
+		close(p->fd);
+}
