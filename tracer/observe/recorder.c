@@ -30,6 +30,7 @@ struct direction {
 		char *source; /* NULL: a fault has written it */
 	} * unsent;           /* the writes to TCP whose sender is known */
 	size_t nunsent;
+	bool has_ended; /* it sends no more data */
 };
 
 struct connection {
@@ -300,6 +301,19 @@ static void take_control(struct sim *s, struct connection *c, const struct captu
 	name_server(s, c, t);
 }
 
+/* Frees the decoder after the last data. A sender goes on after a forged end, and until its peer's reset arrives. */
+static void note_end(struct connection *c, const struct capture_traffic *t)
+{
+	if (t->what != TRAFFIC_CLOSE && t->what != TRAFFIC_RESET)
+		return;
+	c->side[t->side].has_ended |= t->stage == TRAFFIC_SENT;
+	c->side[!t->side].has_ended |= t->via == VIA_UNIX || (t->what == TRAFFIC_RESET && t->stage == TRAFFIC_ARRIVED);
+	if (!c->side[0].has_ended || !c->side[1].has_ended)
+		return;
+	decoder_clear(&c->decoder);
+	c->decoder.side[0].protocol = c->decoder.side[1].protocol = &protocol_opaque;
+}
+
 static void take_traffic(struct net *net, const struct capture_traffic *t)
 {
 	struct sim *s = net->k->host;
@@ -331,6 +345,7 @@ static void take_traffic(struct net *net, const struct capture_traffic *t)
 		send_data(s, c, t);
 	else
 		receive_data(s, &c->side[t->side], t);
+	note_end(c, t);
 	if (t->via == VIA_TCP)
 		drop_data(r, &c->side[t->side], t->end_at, UINT64_MAX);
 }

@@ -28,6 +28,7 @@ replays() {
 	succeeds 'other sockets' simrun -seed 2 -keep -faults none sh -c "$shop others"
 	answers 0 'a secret that is written byte by byte to a Unix socket' 'AUTH \*\*\*  at shop.py:' simrun replay -messages all seed-2
 	clean 'a refusal and a datagram' "$(said '\(refuses\)' 'UDP GET /datagram' 2>&1)"
+	says 'a half-closed connection keeps its decoder' 'PONG  '
 	says 'a write that completes no message has its size' '#[0-9]+ +\(4 bytes\)  at shop.py:'
 }
 

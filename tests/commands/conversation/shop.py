@@ -68,6 +68,12 @@ def others():
         c.send(bytes([byte]))
     time.sleep(1)
     c.send(b"*1\r\n")
+    listener = socket.create_server(("127.0.0.1", 0))
+    half_closed = socket.create_connection(listener.getsockname())
+    half_closed.send(b"*1\r\n$4\r\nPING\r\n")
+    half_closed.shutdown(socket.SHUT_WR)
+    time.sleep(1)
+    listener.accept()[0].send(b"+PONG\r\n")
 
 
 globals()[sys.argv[1]]()
