@@ -1,5 +1,6 @@
 #include "search/hunt/next_hunt.h"
 
+#include "base/duration.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "engine/trial/reproduce.h"
@@ -44,11 +45,18 @@ void next_hunt_command(const struct hunt_options *hunt, const struct fault_tally
 	const struct run_options *o = &hunt->run;
 	const char *further = still_learns ? NULL : further_faults(&o->faults, faults);
 	struct run_options program = *o;
+	char stall[32];
 
 	shell_quote(out, program_invocation_name);
 	buf_addf(out, " hunt %s", o->repro.len ? o->repro.data : "");
 	add_option(out, "known", hunt->known);
 	add_option(out, "corpus", hunt->corpus);
+	if (hunt->max_stall_ns != HUNT_MAX_STALL_NS) {
+		duration_print(hunt->max_stall_ns, stall, sizeof stall);
+		add_option(out, "max-stall", stall);
+	}
+	if (o->jobs_given)
+		buf_addf(out, "-j %" PRIu64 " ", o->jobs);
 	if (further)
 		buf_addf(out, "-faults %s ", further);
 	else

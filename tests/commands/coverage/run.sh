@@ -67,8 +67,8 @@ passing_hunt() {
 	says 'and so is what was not tested' '^not tested'
 	holds 'it fits 15 rows' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 15"
 	mkdir 'my pins'
-	exits 0 'a hunt without coverage' simrun hunt -runs 2 -coverage off -known 'my pins' ./test.sh
-	says 'the next command keeps the known finds' "^next: simrun hunt -known 'my pins' -"
+	exits 0 'a hunt without coverage' simrun hunt -runs 2 -coverage off -known 'my pins' -max-stall 5ms -j 1 ./test.sh
+	says 'the next command keeps the known finds and the limits' "^next: simrun hunt -known 'my pins' -max-stall 5ms -j 1 -"
 	silent 'it has no lines' 'source lines|line coverage'
 	silent 'its page replaces the last one' store.c .simrun/passed.html
 }
