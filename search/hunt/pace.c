@@ -65,6 +65,7 @@ void pace_begin(struct pace *p, const struct run_options *o, const struct run_re
 
 	observed_view(&res->observed, &seen);
 	*p = (struct pace){.startup = seen.run.startup, .first_calls = res->calls, .first_ms = MAX(res->real_ms, 1)};
+	p->first_ops = res->ops.all;
 	add_expenses(p, res);
 	shared = shares_startup ? (double)p->startup.calls / (double)(res->calls + 1) : 0;
 	run_ms = (double)p->first_ms * (1 - shared * 0.8 + o->check) / (double)o->jobs; /* some runs start again */
@@ -174,9 +175,12 @@ void pace_describe_expenses(const struct pace *p, struct buf *out)
 		if (!add_share(p, x, out))
 			continue;
 		printable_add(out, x->name, strlen(x->name));
-		buf_addf(out,
-			 ", which starts up to %" PRIu64 " times in a run; let one process do those operations, "
-			 "like the client for HTTP that simrun init writes\n",
-			 x->count);
+		buf_addf(out, ", which starts up to %" PRIu64 " times in a run; ", x->count);
+		if (p->first_ops && 2 * x->count >= p->first_ops) /* about once for each operation of the history */
+			buf_adds(out, "let one process do those operations, "
+				      "like the client for HTTP that simrun init writes\n");
+		else
+			buf_adds(out,
+				 "start it less often, or bypass the wrapper that starts it, such as pyenv's shim\n");
 	}
 }

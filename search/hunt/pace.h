@@ -14,7 +14,7 @@ enum { PACE_PROGRAMS = 8 };
 struct pace {
 	/* Of the run without faults. */
 	struct startup_end startup;
-	uint64_t first_calls;
+	uint64_t first_calls, first_ops;
 	int64_t first_ms;
 	/* Of the later runs. */
 	uint64_t runs, branches, executed, repeated[REPETITIONS]; /* the last two count syscalls */

@@ -11,6 +11,9 @@ for i in $(seq 20); do python3 -S -c pass; done
 END
 answers 0 'a program that starts for each operation is named' \
 	'^slow: [0-9]+% .* python3, which starts up to 20 times in a run' simrun hunt -runs 1 sh clients.sh
+silent "without a history, the starter's client is not advised" 'simrun init'
+answers 0 'it is for a command that starts for each operation' '^slow: .* python3, .* that simrun init writes$' \
+	simrun hunt -runs 2 simrun workload ids -for 1s -generate 'python3 -S -c "import os; print(os.getpid())"'
 
 mkdir package
 seq 20000 | sed 's/.*/def f&(x): return [y + & for y in x if y]/' >package/large.py
