@@ -416,6 +416,10 @@ static void describe_search(const struct hunt *h, struct reporter *r)
 	r->lists_from = out->len;
 	if (verbose || !tally_bad(tally))
 		summary_text_scope(&r->summary, out);
+	else
+		for (size_t i = 0; i < scope.opaque.n; i++)
+			buf_addf(out, "not tested, among other things: %s\n", scope.opaque.v[i]);
+	strvec_clear(&scope.opaque);
 	r->lists_to = out->len;
 	next_hunt_command(h->o, &r->faults, still_learns, &r->next_command);
 	pace_describe_startups(&h->pace, &h->o->run, !tally_bad(tally), out);

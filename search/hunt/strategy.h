@@ -12,6 +12,7 @@
 /* What the summary says, as short phrases. */
 struct hunt_scope {
 	struct strvec tested, untested;
+	struct strvec opaque; /* those untested things that also keep a find from showing its messages */
 };
 
 /* Functions other than create() and destroy() may be NULL; choose() only if it gets no run. */

@@ -202,6 +202,7 @@ void rehunt_end(struct rehunt *h, struct strvec *tested)
 	search_describe(h->search, &scope);
 	*tested = scope.tested;
 	strvec_clear(&scope.untested);
+	strvec_clear(&scope.opaque);
 	h->around->today = NULL;
 	search_free(h->search);
 	fault_config_clear(&h->o.run.faults);

@@ -336,9 +336,12 @@ static void describe_links(const struct mover *mv, struct hunt_scope *scope)
 		const unsigned client = client_of(m), server = m->place.from + m->place.to - client;
 		const char *why, *what = client == server ? NULL : hindrance_of(mv, m, &why);
 
-		if (what && map_increment(&known, mix_text(mix_word(client, server), what)) == 1)
-			strvec_addf(&scope->untested, "%s from %s to %s (%s)", what, seen->node[client].name,
-				    seen->node[server].name, why);
+		if (!what || map_increment(&known, mix_text(mix_word(client, server), what)) > 1)
+			continue;
+		strvec_addf(&scope->untested, "%s from %s to %s (%s)", what, seen->node[client].name,
+			    seen->node[server].name, why);
+		if (m->view.opacity)
+			strvec_add(&scope->opaque, scope->untested.v[scope->untested.n - 1]);
 	}
 	map_clear(&known);
 }

@@ -93,6 +93,9 @@ hunts() {
 		$(between "$redis" "$curl $url; redis-cli --tls --insecure GET k")"
 	says 'a hunt lists what TLS prevents' "Redis's error replies on the link from driver to api"
 	says 'another cipher is listed' 'opaque TLS link from driver to old \(its cipher is not AES-GCM\)'
+	answers 1 'also by a hunt that fails' '^not tested, .* opaque TLS link from driver to api' \
+		simrun hunt -j 1 -runs 20 -until-fail -shrink 0 -faults crash -decrypt off sh -c "$(between "$redis" \
+		'redis-cli --tls --insecure -r 3 -i 1 GET k')"
 }
 
 clients() {
