@@ -236,8 +236,6 @@ function fillHeader() {
   const [, heading, reason] = /^(?=.{90})(.{20,}?): (.*)/s.exec(run.message ?? "") ?? [null, run.message, ""];
   $("message").textContent = printable([run.class, heading].filter(Boolean).join(": "));
   $("reason").textContent = printable([symptomText(), reason].filter(Boolean).join(" · "));
-  // The verdict may be about another key than the violation that is marked.
-  const example = run.violation?.message === run.message && run.symptoms?.[0]?.example;
   if (example && run.example) $("message").textContent = printable(`${run.class}: ${run.example}`);
   if (example) $("reason").textContent = printable([!run.example && symptomText(), example.reason].filter(Boolean).join(" · "));
   $("reason").hidden = !$("reason").textContent;

@@ -100,6 +100,8 @@ const ops = run.ops.map(([id, from, duration, outcome, client, f, key, input, ou
 const violationIds = new Set(run.violation?.operations);
 const violation = ops.filter((op) => violationIds.has(op.id));
 violation.forEach((op, i) => (op.mark = i + 1));
+// Describes the marked violation if the history fails the run. The verdict's message may be about another one.
+const example = run.violation?.message === run.message && run.symptoms?.[0]?.example;
 
 function callText(op) {
   return `${op.f}(${[op.key, op.input].filter(Boolean).join(", ")})`;

@@ -28,6 +28,12 @@ END
 	says 'JSON keeps its message' '"message":"a read returns a stale value \(model cas-register\): history of' finds.json
 	exits 0 'the line keep: is a command' sh -c "$(sed -n 's/^  keep: *//p' "$out_file")"
 	exits 1 'which makes a test' simrun retest -runs 1 bug.pin.json
+	if have 'its banner' chromium; then
+		answers 0 "the banner among the page's messages has that heading too" "^$stale$" env PYTHONPATH="$top/tests/lib" python3 -B -c 'import browser, sys
+with browser.Browser() as b:
+    b.open(sys.argv[1])
+    print(b.value("document.querySelector(\"[data-kind=failure] .band\").textContent"))' "$PWD/$dir/report.html"
+	fi
 }
 
 sources() {
