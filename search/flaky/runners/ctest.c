@@ -1,5 +1,6 @@
 /* CTest. It builds nothing, and lists each test with its command and its properties. */
 #include "base/mem.h"
+#include "base/parse/json_get.h"
 #include "search/flaky/runners/runner.h"
 
 #include <jansson.h>
@@ -33,7 +34,8 @@ static json_t *property(const json_t *test, const char *name)
 static bool needs_ctest(const json_t *test)
 {
 	static const char *const names[] = {"WILL_FAIL",        "PASS_REGULAR_EXPRESSION", "FAIL_REGULAR_EXPRESSION",
-					    "SKIP_RETURN_CODE", "FIXTURES_REQUIRED",       "ENVIRONMENT_MODIFICATION"};
+					    "SKIP_RETURN_CODE", "FIXTURES_REQUIRED",       "ENVIRONMENT_MODIFICATION",
+					    "DEPENDS"};
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++)
 		if (property(test, names[i]) && !json_is_false(property(test, names[i])))
@@ -61,13 +63,38 @@ static void add_without_retries(struct strvec *to, char *const *command)
 	}
 }
 
+/* The pattern for a test and all that it DEPENDS on. CTest orders those, but selects only fixtures by itself. */
+static char *pattern_of(const json_t *tests, const char *name)
+{
+	struct strvec names = {0};
+	struct buf pattern = {0};
+
+	strvec_add(&names, name);
+	for (size_t i = 0; i < names.n; i++) {
+		char *alternative = regex_around(i ? "|^" : "^", names.v[i], "$");
+		struct strvec needed = {0};
+
+		for (size_t k = 0; k < json_array_size(tests); k++)
+			if (!strcmp(json_text_at(json_array_get(tests, k), "name"), names.v[i]))
+				add_strings(&needed, property(json_array_get(tests, k), "DEPENDS"));
+		for (size_t k = 0; k < needed.n; k++)
+			if (!strvec_has(&names, needed.v[k]))
+				strvec_add(&names, needed.v[k]);
+		buf_adds(&pattern, alternative);
+		strvec_clear(&needed);
+		free(alternative);
+	}
+	strvec_clear(&names);
+	return pattern.data;
+}
+
 /* Each test is a process, and so a unit. */
-static void add_test(struct listing *l, const json_t *j, const char *name)
+static void add_test(struct listing *l, const json_t *tests, const json_t *j, const char *name)
 {
 	const bool direct = !needs_ctest(j);
 	const char *dir = direct ? json_string_value(property(j, "WORKING_DIRECTORY")) : NULL;
 	struct test_unit *unit = listing_add_opaque(l, dir, name)->unit;
-	char *only = regex_around("^", name, "$"), *cwd = getcwd(NULL, 0);
+	char *only = direct ? NULL : pattern_of(tests, name), *cwd = getcwd(NULL, 0);
 
 	if (direct) {
 		add_strings(&unit->argv, json_object_get(j, "command"));
@@ -102,7 +129,7 @@ static int list(struct listing *l, struct err *e)
 		if (!name || json_is_true(property(test, "DISABLED")))
 			continue;
 		if (json_array_size(json_object_get(test, "command")))
-			add_test(l, test, name);
+			add_test(l, tests, test, name);
 		else
 			listing_add_problem(l, name, "its program does not exist; build the project first");
 	}

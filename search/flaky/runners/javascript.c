@@ -244,21 +244,27 @@ static int list_playwright(struct listing *l, struct err *e)
 /* --grep sees the titles with spaces between them, each followed by its tags. A title may have a " > " of its own. */
 static void select_playwright(const struct choice *c, struct unit_command *command)
 {
+	struct strvec ids = {0};
 	struct buf pattern = {0};
 
 	if (c->unfiltered)
 		return;
-	for (size_t i = 0; i < c->n; i++) {
-		char *name = regex_around(i ? "|" : "", c->tests[i]->id, ""), *rest = name;
+	for (size_t i = 0; i < c->n; i++)
+		for (size_t k = 0; k < c->tests[i]->spellings.n; k++)
+			if (!strvec_has(&ids, c->tests[i]->spellings.v[k]))
+				strvec_add(&ids, c->tests[i]->spellings.v[k]);
+	for (size_t i = 0; i < ids.n; i++) {
+		char *name = regex_around(i ? "|" : "", ids.v[i], ""), *rest = name;
 
 		for (char *end; (end = strstr(rest, " > ")); rest = end + strlen(" > "))
 			buf_addf(&pattern, "%.*s( [@>]\\S*)* ", (int)(end - rest), rest);
 		buf_adds(&pattern, rest);
 		free(name);
 	}
-	words_addf(&command->argv, "--grep=/ (%s)( @\\S+)*$/", c->n ? pattern.data : "?!");
+	words_addf(&command->argv, "--grep=/ (%s)( @\\S+)*$/", ids.n ? pattern.data : "?!");
 	if (!c->native)
 		choice_add_list(c, &command->env);
+	strvec_clear(&ids);
 	buf_clear(&pattern);
 }
 

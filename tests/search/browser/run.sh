@@ -24,6 +24,16 @@ race() { # FILE REQUEST
 answers 0 'npx playwright test' 'with Playwright' simrun flaky -list -json "$json" npx playwright test notes -g racy
 equal 'its filters apply' "$(jq -r .test "$json")" 'notes.spec.js > a note > racy: is saved'
 if [ "${1-}" != list ]; then
+	mkdir serial && echo 'module.exports = {};' >serial/playwright.config.js
+	cat >serial/serial.spec.js <<'END'
+const { test, expect } = require('@playwright/test');
+test.describe.configure({ mode: 'serial' });
+const cart = [];
+test('fill', () => { cart.push('a'); });
+test('buy', () => { expect(cart).toEqual(['a']); });
+END
+	answers 0 'a serial group' '^2 tests: 2 passed' simrun flaky -runs 2 -timeout 10m npx playwright test -c serial
+	rm -r serial
 	exits 1 'npm test' simrun flaky -runs 6 -timeout 10m -fail-on likely -json "$json" npm test
 	race cart 'GET /api/price'
 	race notes 'POST /api/notes'

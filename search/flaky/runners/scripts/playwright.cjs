@@ -17,6 +17,15 @@ function keptOptions() {
     takesValue.test(word.split('=')[0]) || takesValue.test(words[i - 1]) || isFlag.test(word)));
 }
 
+// The ids of a test and of those before it in its group with the mode 'serial', on which it may depend.
+function withPredecessors(test) {
+  let group = [test];
+  for (let suite = test.parent; suite; suite = suite.parent) {
+    if (suite._parallelMode === 'serial') group = suite.allTests();
+  }
+  return group.slice(0, group.indexOf(test) + 1).map(idOf);
+}
+
 function list(project, file) {
   const prefix = project.title ? `[${project.title}]` : undefined;
   const path = events.relative(file.location.file);
@@ -29,8 +38,8 @@ function list(project, file) {
   const env = [`SIMRUN_PROJECT=${project.title}`, `PLAYWRIGHT_BROWSERS_PATH=${browsers}`];
   const argv = [...native, `--max-failures=${file.allTests().length + 1}`, `--reporter=${__filename}`];
   // The test is chosen before the browser starts, so no two tests share a snapshot.
-  events.list({ unit, argv, native, env },
-    file.allTests().map((test) => ({ id: idOf(test), prefix, loads: `${unit} ${idOf(test)}` })));
+  events.list({ unit, argv, native, env }, file.allTests().map((test) => (
+    { id: idOf(test), prefix, spellings: withPredecessors(test), loads: `${unit} ${idOf(test)}` })));
 }
 
 module.exports = class {
@@ -57,7 +66,7 @@ module.exports = class {
     const error = result.errors.find((one) => one.location) ?? result.error ?? 'passed, but is marked with test.fail()';
     this.hasFailed ||= failed;
     if (result.retry) return;
-    if (!isOurs(test)) {
+    if (!isOurs(test) || !events.isWanted(idOf(test))) {
       if (failed) events.printError(error);
       return;
     }
