@@ -118,6 +118,26 @@ static void add_own_access(const struct parked *p, const struct event *own, stru
 	}
 }
 
+/* An address in a system library says nothing to a reader who has a line of the program for the other side. */
+static void add_stack(const struct parked *p, const struct event *e, struct buf *out)
+{
+	const struct stack_frame *f = stack_location(&e->stack);
+	const bool has_own_side = p->hold.at || is_own_conflict(p, BEFORE) || is_own_conflict(p, AFTER) ||
+				  json_object_get(p->hold.json, "creator");
+
+	if (e->at || !f || f->source || !f->file || !has_own_side) {
+		stack_short(&e->stack, FRAMES_SHOWN, out);
+		return;
+	}
+	for (const struct stack_frame *caller = f; caller < e->stack.v + e->stack.n; caller++)
+		if (caller->function && same_text(caller->file, f->file)) {
+			stack_frame_name(caller, out);
+			buf_adds(out, " of ");
+			break;
+		}
+	buf_adds(out, f->file);
+}
+
 static void add_hold_location(const struct parked *p, struct buf *out)
 {
 	const json_t *hold = p->hold.json;
@@ -130,9 +150,11 @@ static void add_hold_location(const struct parked *p, struct buf *out)
 		buf_adds(out, " as it starts");
 	} else if (has(hold, "at", "exit") && !p->hold.at) {
 		buf_adds(out, " as it ends its process");
+	} else if (!p->hold.at && p->hold.stack.n && same_text(p->hold.stack.v->function, GOROUTINE_END)) {
+		buf_adds(out, " as it ends");
 	} else {
 		buf_adds(out, has(hold, "at", "exit") ? " as it ends its process in " : " in ");
-		stack_short(&p->hold.stack, FRAMES_SHOWN, out);
+		add_stack(p, &p->hold, out);
 	}
 }
 
@@ -194,7 +216,7 @@ static void add_library_call(const struct event *e, struct buf *out)
 	stack_frame_name(called, out);
 }
 
-static void say_other(struct cause *cause, const struct event *other)
+static void say_other(struct cause *cause, const struct parked *p, const struct event *other)
 {
 	struct buf text = {0};
 
@@ -203,7 +225,7 @@ static void say_other(struct cause *cause, const struct event *other)
 	add_object(other->json, &text);
 	add_library_call(other, &text);
 	buf_adds(&text, " in ");
-	stack_short(&other->stack, FRAMES_SHOWN, &text);
+	add_stack(p, other, &text);
 	cause_say(cause, "%s", text.data);
 	buf_clear(&text);
 }
@@ -226,9 +248,9 @@ static bool say_others(struct cause *cause, const struct parked *p)
 		cause_say(cause, "thread %d meanwhile %s it in %s", (int)json_number_at(watched, "thread"),
 			  json_text_at(watched, "verb"), json_text_at(watched, "code"));
 	if (first->json)
-		say_other(cause, first);
+		say_other(cause, p, first);
 	if (second->json && json_number_at(first->json, "address") != json_number_at(second->json, "address"))
-		say_other(cause, second);
+		say_other(cause, p, second);
 	return watched || first->json;
 }
 

@@ -5,6 +5,8 @@
 #include "run/result/cause.h"
 
 #define CAUSE_RACE "race"
+/* The function of Go's runtime that a goroutine enters after its last statement. */
+#define GOROUTINE_END "runtime.goexit1"
 
 /*
  * Appends one cause for all holds of threads_result(), or none if no thread was parked. Its remedy adds to "no_switch"

@@ -110,8 +110,8 @@ int switch_spec_read(const json_t *j, struct switch_spec *out, struct err *e)
 		return err_set(e, 0, "the last pass is before the first");
 	if ((out->at == SWITCH_AT_ACCESS) != (out->data != 0))
 		return err_set(e, 0, "at=access and data=ADDRESS must be given together");
-	if (out->stall && out->at != SWITCH_AT_STEP && out->at != SWITCH_AT_START)
-		return err_set(e, 0, "a stall needs at=step or at=start; use hold= elsewhere");
+	if (out->stall && (out->at == SWITCH_AT_EXIT || out->at == SWITCH_AT_ACCESS))
+		return err_set(e, 0, "a stall cannot be at=exit or at=access; use hold= there");
 	if (out->at == SWITCH_AT_CODE && !p->function && !(p->source && p->line) && !(p->file && p->address))
 		return err_set(e, 0, "expected a function, a source line, or an address with a file");
 	return 0;
@@ -151,14 +151,17 @@ int thread_profile_check(const json_t *options, struct err *e)
 {
 	const char *purpose = "explain";
 	json_int_t from_ns, thread, syscall, max_traps = 1;
+	json_t *sources = NULL;
 	int deep;
 
-	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s,s?I,s?I!}", "from_ns", &from_ns, "max_traps", &max_traps,
-			"deep", &deep, "purpose", &purpose, "thread", &thread, "syscall", &syscall) ||
-	    max_traps < 1 || (strcmp(purpose, "explain") != 0 && strcmp(purpose, "delays") != 0))
+	if (json_unpack((json_t *)options, "{s?I,s?I,s?b,s?s,s?I,s?I,s?o!}", "from_ns", &from_ns, "max_traps",
+			&max_traps, "deep", &deep, "purpose", &purpose, "thread", &thread, "syscall", &syscall,
+			"sources", &sources) ||
+	    (sources && !json_is_array(sources)) || max_traps < 1 ||
+	    (strcmp(purpose, "explain") != 0 && strcmp(purpose, "delays") != 0))
 		return err_set(e, 0,
 			       "expected an object with at most the integers 'from_ns', 'thread' and 'syscall', "
-			       "a positive 'max_traps', "
+			       "a positive 'max_traps', the list 'sources', "
 			       "the boolean 'deep', and the 'purpose' explain or delays");
 	return 0;
 }

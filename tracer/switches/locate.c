@@ -240,8 +240,42 @@ static void by_function(struct search *c)
 	code_body_clear(&best);
 }
 
-/* The line's first access or call in each function that has it, as it may be inlined in several. */
-static void by_line(struct search *c)
+static bool is_on_line(struct search *c, const struct code_insn *insn)
+{
+	const char *source;
+	int line;
+
+	return code_map_line(c->file->map, insn->address, &source, &line) && line == c->place->line &&
+	       !strcmp(source, c->place->source);
+}
+
+static bool is_inlined_on_line(struct search *c, const struct code_insn *insn)
+{
+	const struct inlined_calls *calls = code_map_inlined(c->file->map, insn->address);
+
+	for (size_t i = 1; i < calls->n; i++)
+		if (calls->v[i].path && calls->v[i].line == c->place->line &&
+		    !strcmp(basename(calls->v[i].path), c->place->source))
+			return true;
+	return false;
+}
+
+static bool has_code_of_source(struct search *c, const struct code_body *b)
+{
+	const char *source;
+	int line;
+
+	for (const struct code_insn *i = b->v; i < b->v + b->n; i++)
+		if (code_map_line(c->file->map, i->address, &source, &line) && !strcmp(source, c->place->source))
+			return true;
+	return false;
+}
+
+/*
+ * The line's first access or call in each function that has it, as it may be inlined in several. `in_callee`: that of a
+ * function which is inlined on the line. Those are slow to look up, so only functions of the source file are searched.
+ */
+static void by_line(struct search *c, bool in_callee)
 {
 	struct code_map *m = c->file->map;
 	struct code_function f;
@@ -250,15 +284,11 @@ static void by_line(struct search *c)
 	for (size_t k = 0; k < code_map_count(m); k++) {
 		if (!code_map_nth(m, k, &f) || code_role_of(m, &f) == CODE_RUNTIME || !code_scan(m, &f, &b))
 			continue;
-		for (const struct code_insn *i = b.v; i < b.v + b.n; i++) {
-			const char *source;
-			int line;
-			if (has_kind(c, i) && code_map_line(m, i->address, &source, &line) && line == c->place->line &&
-			    !strcmp(source, c->place->source)) {
-				add_point(c, &b, i);
+		for (size_t i = 0, n = !in_callee || has_code_of_source(c, &b) ? b.n : 0; i < n; i++)
+			if (has_kind(c, &b.v[i]) && (in_callee ? is_inlined_on_line : is_on_line)(c, &b.v[i])) {
+				add_point(c, &b, &b.v[i]);
 				break;
 			}
-		}
 		code_body_clear(&b);
 	}
 }
@@ -273,7 +303,9 @@ static void locate(struct search *c)
 	if (!c->found && p->function)
 		by_function(c);
 	if (!c->found && p->source && code_map_has_lines(c->file->map))
-		by_line(c);
+		by_line(c, false);
+	if (!c->found && p->source && !p->code && code_map_has_lines(c->file->map))
+		by_line(c, true);
 }
 
 void locate_switches(struct sim *s, struct sync_file *file)

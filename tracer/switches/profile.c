@@ -16,6 +16,7 @@ struct profile *profile_new(const json_t *options)
 	p->from_ns = json_integer_value(json_object_get(options, "from_ns"));
 	p->max_traps = (uint64_t)json_integer_value(json_object_get(options, "max_traps")) ?: UINT64_MAX;
 	p->deep = json_is_true(json_object_get(options, "deep"));
+	p->sources = json_object_get(options, "sources");
 	p->explains = thread_profile_purpose(options) == PROFILE_EXPLAIN;
 	return p;
 }

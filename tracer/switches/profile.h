@@ -91,6 +91,8 @@ struct profile {
 	int64_t from_ns;
 	bool deep;     /* also plain accesses of the system's libraries */
 	bool explains; /* explain.h */
+	/* NULL, or names of source files. Only their functions are then observed, and each of their calls is a site. */
+	const json_t *sources;
 	uint64_t traps, max_traps, events;
 	int64_t exhausted_ns; /* when the budget of traps ended; 0: it has not */
 	uint64_t arrivals[SWITCH_AT_STEP + 1];
@@ -166,6 +168,8 @@ bool profile_arm(const struct task *t, uint64_t at, const unsigned char *bytes, 
 /* Arms the sites of a function. False: that was done before. */
 bool profile_expand(struct sim *s, const struct task *t, const struct module *m, const struct code_function *f,
 		    unsigned depth);
+/* Whether profile.sources has this file. */
+bool profile_has_source(const struct profile *p, const char *path);
 /* The depth of a function that is reached by its entry's int3, and not by a followed call. */
 enum { DEPTH_UNKNOWN = 100 };
 /* A number that is the same for all addresses of one word, also in other processes. */

@@ -71,6 +71,23 @@ static enum code_role role_of(const struct module *m, const struct code_function
 	return m->is_system ? CODE_SUPPORT : code_role_of(m->file->map, f);
 }
 
+bool profile_has_source(const struct profile *p, const char *path)
+{
+	for (size_t i = 0; path && i < json_array_size(p->sources); i++)
+		if (!strcmp(json_string_value(json_array_get(p->sources, i)) ?: "", basename(path)))
+			return true;
+	return false;
+}
+
+static bool is_left_out(const struct profile *p, const struct module *m, const struct code_function *f)
+{
+	const char *source;
+	int line;
+
+	return p->sources && (role_of(m, f) != CODE_OWN || !code_map_line(m->file->map, f->address, &source, &line) ||
+			      !profile_has_source(p, source));
+}
+
 /* An entry of the procedure linkage table: JMP [RIP+x], perhaps after ENDBR64 and a BND prefix. */
 static bool is_import(const struct code_map *map, uint64_t address)
 {
@@ -84,7 +101,7 @@ static bool is_import(const struct code_map *map, uint64_t address)
 }
 
 /* A call matters if it leaves the code under test for a library. Own functions have their own sites. */
-static bool call_matters(const struct module *m, const struct code_insn *insn, bool *spawns)
+static bool call_matters(const struct profile *p, const struct module *m, const struct code_insn *insn, bool *spawns)
 {
 	struct code_map *map = m->file->map;
 	struct code_function callee;
@@ -92,7 +109,7 @@ static bool call_matters(const struct module *m, const struct code_insn *insn, b
 	if (!insn->target || is_import(map, insn->target) || !code_map_find(map, insn->target, &callee))
 		return true;
 	*spawns = code_starts_goroutine(map, &callee);
-	return role_of(m, &callee) == CODE_SUPPORT;
+	return role_of(m, &callee) == CODE_SUPPORT || (p->sources && role_of(m, &callee) == CODE_OWN);
 }
 
 static bool is_site(const struct profile *p, const struct module *m, const struct code_insn *insn, unsigned depth,
@@ -107,7 +124,7 @@ static bool is_site(const struct profile *p, const struct module *m, const struc
 	case CODE_WRITE:
 		return depth <= followed || m->deep;
 	case CODE_CALL:
-		return depth <= followed && call_matters(m, insn, spawns) && (depth < followed || *spawns);
+		return depth <= followed && call_matters(p, m, insn, spawns) && (depth < followed || *spawns);
 	default:
 		return false;
 	}
@@ -167,7 +184,7 @@ bool profile_expand(struct sim *s, const struct task *t, const struct module *m,
 	role = role_of(m, f);
 	depth = role == CODE_OWN ? 0 : m->is_system ? DEPTH_UNKNOWN : depth;
 	map_put(&proc->expanded, at, (void *)&depths[role == CODE_RUNTIME || m->is_system ? 0 : depth]);
-	if (role == CODE_RUNTIME || at < m->lo || at + f->size > m->hi)
+	if (role == CODE_RUNTIME || at < m->lo || at + f->size > m->hi || is_left_out(s->preempt->sync->profile, m, f))
 		return true;
 	patch_batch_begin();
 	patch_clear_breakpoint(t, PATCH_PROFILE, at);
@@ -211,7 +228,8 @@ static void arm_entries(struct sim *s, const struct task *t, const struct module
 
 	patch_batch_begin();
 	for (size_t i = 0; i < code_map_count(map); i++)
-		if (code_map_nth(map, i, &f) && wants_entry(m, &f) && !profile_arm(t, f.address + m->bias, f.bytes, 1))
+		if (code_map_nth(map, i, &f) && wants_entry(m, &f) && !is_left_out(s->preempt->sync->profile, m, &f) &&
+		    !profile_arm(t, f.address + m->bias, f.bytes, 1))
 			buf_add(&patched, &f, sizeof f);
 	patch_batch_end();
 	for (size_t at = 0; at < patched.len; at += sizeof f) {

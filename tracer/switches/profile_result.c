@@ -76,6 +76,17 @@ static void promote_successors(struct profile *p)
 			p->sites[i]->successor->sharing = SHARING_CONFLICT;
 }
 
+/* The innermost line of a site that is in profile.sources, which differs from its own if its code is inlined. */
+static json_t *line_json(const struct profile *p, const struct profile_site *site)
+{
+	const struct inlined_calls *calls = site->file ? code_map_inlined(site->file->map, site->insn.address) : NULL;
+
+	for (size_t i = 0; calls && i < calls->n; i++)
+		if (profile_has_source(p, calls->v[i].path))
+			return json_pack("{s:s,s:i}", "source", basename(calls->v[i].path), "line", calls->v[i].line);
+	return NULL;
+}
+
 static json_t *sites_json_of(struct profile *p)
 {
 	struct profile_site **listed = xnewn(struct profile_site *, LISTED_MAX);
@@ -94,8 +105,11 @@ static json_t *sites_json_of(struct profile *p)
 	qsort(listed, n, sizeof(struct profile_site *), by_address);
 	for (size_t i = 0; i < n; i++)
 		listed[i]->listed = (long)i + 1;
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++) {
 		json_array_append_new(list, site_json(listed[i], &body));
+		if (p->sources)
+			json_object_set_new(json_array_get(list, i), "in", line_json(p, listed[i]));
+	}
 	code_body_clear(&body);
 	free(listed);
 	return list;

@@ -246,7 +246,7 @@ static unsigned record(struct sim *s, struct task *t, struct profile_site *site,
 	if (!racing)
 		return hits;
 	site->driven |= site->own || call;
-	site->concurrent |= !site->is_go || p->spawner || p->goroutines.len > 1;
+	site->concurrent |= !site->is_go || p->sources || p->spawner || p->goroutines.len > 1;
 	if (site->spawns) {
 		p->spawner = a.actor;
 		p->spawned = a.event;

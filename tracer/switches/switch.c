@@ -268,6 +268,15 @@ static struct switch_state *longer_due(struct switch_state *due, struct switch_s
 	return w->seen >= w->spec.pass && (!due || w->spec.hold_ns > due->spec.hold_ns) ? w : due;
 }
 
+/* A signal ends a hold, but switch_keep_stalled() then parks the thread for the rest of a stall. */
+static void begin_stall(struct sim *s, struct task *t, const struct switch_spec *spec)
+{
+	if (spec->stall)
+		t->preempt->sync.stall_end_ns = sim_elapsed_ns(s) + spec->hold_ns;
+	if (spec->whole_process)
+		sync_proc_of(t)->stall_end_ns = t->preempt->sync.stall_end_ns;
+}
+
 /* Not give_way(): the thread keeps the result of its syscall. */
 static void park_in_call(struct sim *s, struct task *t, int64_t hold_ns)
 {
@@ -294,10 +303,7 @@ bool switch_arrive(struct sim *s, struct task *t, enum switch_at at)
 		}
 	if (!due || exempt_hold(s, t, due, NULL))
 		return false;
-	if (due->spec.stall)
-		t->preempt->sync.stall_end_ns = sim_elapsed_ns(s) + due->spec.hold_ns;
-	if (due->spec.whole_process)
-		sync_proc_of(t)->stall_end_ns = t->preempt->sync.stall_end_ns;
+	begin_stall(s, t, &due->spec);
 	park_in_call(s, t, due->spec.hold_ns);
 	note_hold_before(s, t, due, texts[at]);
 	explain_hold(s, t, due, NULL);
@@ -441,6 +447,7 @@ void switch_trap(struct sim *s, struct task *t, struct regs *r, const struct det
 	 * debuggers find code that they know.
 	 */
 	t->preempt->sync.repass = patch->point + 1;
+	begin_stall(s, t, &due->spec);
 	park(s, t, due->spec.hold_ns);
 	note_hold_before(s, t, due, y->points[patch->point].where);
 	explain_hold(s, t, due, &y->points[patch->point]);
@@ -460,6 +467,7 @@ const struct switch_state *switch_hook_due(struct sim *s, struct task *t, unsign
 	if (!due || exempt_hold(s, t, due, &y->points[point]))
 		return NULL;
 	t->preempt->sync.hook_hold_ns = due->spec.hold_ns;
+	begin_stall(s, t, &due->spec);
 	note_hold_before(s, t, due, y->points[point].where);
 	explain_hold(s, t, due, &y->points[point]);
 	return due;
@@ -542,7 +550,7 @@ json_t *switch_result(struct sim *s)
 			json_object_set_new(j, "first", json_bytes(w->first_hold, strlen(w->first_hold)));
 			json_object_set_new(j, "first_ns", json_integer(w->first_ns));
 		}
-		if (w->first_hold && w->spec.stall)
+		if (w->first_hold && w->spec.stall && w->spec.at != SWITCH_AT_CODE)
 			json_object_set_new(j, "after",
 					    json_pack("{s:i,s:I}", "thread", w->first_thread, "syscall",
 						      (json_int_t)w->first_syscall));

@@ -15,7 +15,7 @@ gcc -g -pthread -o late "$top/tests/threads/stalls/late.c"
 switches() {
 	succeeds 'a signal ends a hold' simrun -sched fifo -switch at=step,thread=4,from=500us,hold=1s ./late signals 250
 	answers 1 'but not a stall' 'has not finished' simrun -sched fifo -switch at=step,thread=4,from=500us,stall=1s ./late signals 250
-	answers 129 'a stall is not at an instruction' 'a stall needs at=step' simrun -switch at=main,stall=1s true
+	answers 129 'a stall is not at an exit' 'a stall cannot be at=exit' simrun -switch at=exit,stall=1s true
 	answers 1 'a stall that any preemption can replace' 'has not finished' \
 		simrun -sched fifo -switch at=start,stall=1s ./late sleep 5
 	answers 1 '... is shrunk to a race' 'is preempted for 9ms as it starts' simrun shrink seed-1
