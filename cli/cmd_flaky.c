@@ -18,9 +18,8 @@ static const struct option own_options[] = {
 	 CHOICE_IN(struct flaky_options, fail_on, "value", "any|likely")},
 	{"list", NULL, 0, "build the tests and print their names; hunt none", FLAG_IN(struct flaky_options, list)},
 	{"failed", "FILE", 0,
-	 "hunt only the tests that failed in this JUnit XML file,\n"
-	 "directory or pattern, alone and after their predecessors;\n"
-	 "may be repeated",
+	 "reproduce the failures in this log of the runner, or in this\n"
+	 "JUnit XML file, directory or pattern; may be repeated",
 	 LIST_IN(struct flaky_options, failed)},
 };
 

@@ -270,7 +270,7 @@ static const struct param flaky_params[] = {
 	{"for", "the wall-clock budget after the build, as in \"30s\"; default 1m, unless runs_per_test is given", TEXT, "-for", false},
 	{"runs_per_test", "the most runs for each test", NUMBER, "-runs", false},
 	{"seed", "varies the runs of all tests; default 1", NUMBER, "-seed", false},
-	{"failed", "JUnit XML files, directories or patterns; only the tests that failed in them are hunted", TEXTS, "-failed", false},
+	{"failed", "logs, JUnit XML files, directories or patterns; only their failures are searched for", TEXTS, "-failed", false},
 	{"fail_on", "the flaky tests that give exit status 1: any (default) or likely", TEXT, "-fail-on", false},
 	{"config", "a simrun.json whose nodes are the services of the tests", TEXT, "-c", false},
 	{"list", "only build the tests, and name them in the report", FLAG, "-list", false},

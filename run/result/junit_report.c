@@ -18,7 +18,7 @@ struct parser {
 	char *suite; /* the file or name of the last suite; NULL before the first */
 	bool has_element;
 	bool in_test;    /* the last of `out` */
-	bool in_failure; /* that has no message */
+	bool in_failure; /* or in the output that stands for its text */
 	struct buf text; /* of that failure */
 };
 
@@ -56,17 +56,17 @@ static void begin_element(void *ctx, const char *element, const char **attribute
 			     (struct reported_test){xstrdup(attribute(attributes, "classname", "")),
 						    xstrdup(attribute(attributes, "name", "")),
 						    xstrdup(attribute(attributes, "file", p->suite)), xstrdup(""),
-						    ran ? REPORTED_PASSED : REPORTED_SKIPPED,
+						    ran ? REPORTED_PASSED : REPORTED_SKIPPED, .details = xstrdup(""),
 						    .document = p->out->documents,
 						    .of_pytest = !strcmp(p->suite, "pytest")});
 		p->in_test = true;
 	} else if (!test || test->state == REPORTED_FAILED) {
-		return;
+		p->in_failure |= test && !*test->details && is_one_of(element, "stackTrace|system-out");
 	} else if (is_one_of(element, "failure|error|flakyFailure|flakyError|rerunFailure|rerunError")) {
 		test->state = REPORTED_FAILED;
 		test->retried = is_one_of(element, "flakyFailure|flakyError");
 		replace(&test->message, attribute(attributes, "message", ""));
-		p->in_failure = !*test->message;
+		p->in_failure = true;
 	} else if (is_one_of(element, "skipped")) {
 		test->state = REPORTED_SKIPPED;
 	}
@@ -83,9 +83,12 @@ static void take_text(void *ctx, const char *text, int len)
 static void end_element(void *ctx, const char *element)
 {
 	struct parser *p = ctx;
+	struct reported_test *test = p->text.len ? &p->out->v[p->out->n - 1] : NULL;
 
-	if (p->text.len)
-		replace(&p->out->v[p->out->n - 1].message, p->text.data);
+	if (test)
+		replace(&test->details, p->text.data);
+	if (test && !*test->message && !is_one_of(element, "system-out"))
+		replace(&test->message, p->text.data);
 	buf_reset(&p->text);
 	p->in_failure = false;
 	p->in_test &= !is_one_of(element, "testcase");
@@ -145,6 +148,7 @@ void reported_tests_clear(struct reported_tests *r)
 		free(r->v[i].name);
 		free(r->v[i].file);
 		free(r->v[i].message);
+		free(r->v[i].details);
 	}
 	free(r->v);
 	*r = (struct reported_tests){0};

@@ -15,7 +15,8 @@ struct reported_test {
 	char *file; /* its file, or else the name of its suite */
 	char *message;
 	enum reported_state state;
-	bool retried; /* it has failed, and has passed in another try */
+	char *details; /* the text of its failure; of a failure without one, the test's output */
+	bool retried;  /* it has failed, and has passed in another try */
 	bool of_pytest;
 	size_t document;
 };
@@ -25,6 +26,7 @@ struct reported_tests {
 	struct reported_test *v;
 	size_t n;
 	size_t documents;
+	bool has_log;            /* one of them names only the tests that failed */
 	bool last_was_other_xml; /* the last error was about a document that is no report, and not a damaged one */
 };
 

@@ -76,9 +76,16 @@ struct account_key {
 #define ACCOUNT_RUNS ACCOUNT_KEY("runs")
 #define ACCOUNT_SEARCH_MS ACCOUNT_KEY("search_ms")
 #define ACCOUNT_SKIPPED ACCOUNT_KEY("skipped")
+#define ACCOUNT_STALLED_RUNS ACCOUNT_KEY("stalled_runs")
+#define ACCOUNT_SWITCHED_RUNS ACCOUNT_KEY("switched_runs")
 #define ACCOUNT_STUCK_ON_ONE_CPU ACCOUNT_KEY("stuck_on_one_cpu")
 #define ACCOUNT_UNDECIDED ACCOUNT_KEY("undecided")
 #define ACCOUNT_UNREPORTED ACCOUNT_KEY("unreported")
+#define ACCOUNT_WALK ACCOUNT_KEY("walk")
+
+/* Of the news of a hunt: the reported failure, before it is explained. */
+#define ACCOUNT_TEXT ACCOUNT_KEY("text")
+#define ACCOUNT_DIR ACCOUNT_KEY("dir")
 
 static inline json_t *account_get(const json_t *j, struct account_key key)
 {

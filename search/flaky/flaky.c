@@ -112,7 +112,7 @@ static int list_tests(struct flaky *f, struct err *e)
 }
 
 /* Neighbours in the listing tend to cost the same, so shards take the tests in turn. Each reports a failed listing. */
-static void take_shard(struct flaky *f, const struct map *only)
+static void take_shard(struct flaky *f, struct map *only)
 {
 	const struct shard_options *shard = &f->o->run.shard;
 	size_t runnable = 0;
@@ -123,8 +123,11 @@ static void take_shard(struct flaky *f, const struct map *only)
 
 		if (only && !map_get(only, (uintptr_t)listed) && strcmp(listed->name, f->runner->name) != 0)
 			continue;
-		if (listed->problem || !shard->count || runnable++ % shard->count + 1 == shard->number)
-			suite_add(&f->suite, listed)->failed_before = only;
+		if (!listed->problem && shard->count && runnable++ % shard->count + 1 != shard->number)
+			continue;
+		suite_add(&f->suite, listed)->failed_before = only;
+		if (only && !listed->problem)
+			suite_record(&f->suite, listed)->reproduction.report = map_del(only, (uintptr_t)listed);
 	}
 }
 
@@ -142,8 +145,7 @@ static void select_tests(struct flaky *f)
 		for (size_t k = 0; k < f->listing.units[i]->n; k++)
 			if (suite_record(&f->suite, f->listing.units[i]->tests[k]))
 				suite_enlist(&f->suite, f->listing.units[i]->tests[k]);
-	free(job.ran.v);
-	map_clear(&job.failed);
+	failed_job_clear(&job);
 }
 
 /* The journal begins with every test of the shard, so a merge names those that a killed shard has not reached. */
@@ -224,7 +226,7 @@ static void flaky(struct flaky *f, bool only_list)
 
 	f->en.reporter.summary.kind = SUMMARY_SUITE;
 	f->en.reporter.announces_page = true;
-	if (f->failed && report_files_read(&f->reported, f->failed, e) < 0) {
+	if (f->failed && report_files_read(&f->reported, f->failed, f->runner, e) < 0) {
 		err_wrap(e, "-failed");
 		return;
 	}

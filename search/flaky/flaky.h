@@ -17,7 +17,7 @@ struct flaky_options {
 	struct hunt_options hunt;
 	enum fail_on fail_on;
 	bool list;            /* only build and list */
-	struct strvec failed; /* names of JUnit reports, whose failed tests alone are searched */
+	struct strvec failed; /* names of JUnit reports or logs, whose failed tests alone are searched */
 };
 
 /* Returns the command's exit status. Does not return if a signal ended the command. */

@@ -1,5 +1,6 @@
 #include "search/flaky/history.h"
 
+#include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/whole_file.h"
 #include "run/observed.h"
@@ -78,6 +79,28 @@ int history_save(const struct suite *s, const char *corpus, struct err *e)
 	return rc;
 }
 
+static void add_failure(struct failed_job *job, const struct listed_test *listed, const struct reported_test *test)
+{
+	if (!map_get(&job->failed, (uintptr_t)listed))
+		map_put(&job->failed, (uintptr_t)listed, xnew(struct failure_report));
+	failure_report_add(map_get(&job->failed, (uintptr_t)listed), test->message, test->details);
+}
+
+/* A log does not say which tests ran before a failed one, so those that the runner lists before it are taken. */
+static void add_listed_predecessors(struct failed_job *job, const struct listing *l, struct map *ran)
+{
+	for (size_t i = 0; i < l->nunits; i++) {
+		struct listed_test **tests = l->units[i]->tests;
+		size_t end = l->units[i]->n;
+
+		while (end && !map_get(&job->failed, (uintptr_t)tests[end - 1]))
+			end--;
+		for (size_t k = 0; k < end; k++)
+			if (map_increment(ran, (uintptr_t)tests[k]) == 1)
+				test_list_add(&job->ran, tests[k]);
+	}
+}
+
 /* `names` has those that were added. */
 static void add_unlisted(struct failed_job *job, struct listing *l, const struct reported_test *test, struct map *names)
 {
@@ -85,7 +108,7 @@ static void add_unlisted(struct failed_job *job, struct listing *l, const struct
 
 	if (map_increment(names, mix_text(0, name)) == 1) {
 		listing_add_problem(l, name, "-failed names it, but the command does not list exactly one such test");
-		map_increment(&job->failed, (uintptr_t)l->v[l->n - 1]);
+		add_failure(job, l->v[l->n - 1], test);
 	}
 	free(name);
 }
@@ -105,9 +128,11 @@ struct failed_job history_match_job(struct listing *l, const struct reported_tes
 			add_unlisted(&job, l, &reported->v[i], &unlisted);
 			continue;
 		}
-		map_increment(&job.failed, (uintptr_t)matches.v[i]);
+		add_failure(&job, matches.v[i], &reported->v[i]);
 		map_put(&last_failure, (uintptr_t)matches.v[i]->unit, &reported->v[i]);
 	}
+	if (reported->has_log)
+		add_listed_predecessors(&job, l, &ran);
 	for (size_t i = 0; i < matches.n; i++) {
 		const struct listed_test *test = matches.v[i];
 		const struct reported_test *last =
@@ -121,4 +146,14 @@ struct failed_job history_match_job(struct listing *l, const struct reported_tes
 	map_clear(&ran);
 	free(matches.v);
 	return job;
+}
+
+void failed_job_clear(struct failed_job *job)
+{
+	map_each(&job->failed, i) {
+		failure_report_clear(job->failed.vals[i]);
+		free(job->failed.vals[i]);
+	}
+	map_clear(&job->failed);
+	free(job->ran.v);
 }

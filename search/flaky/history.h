@@ -12,10 +12,13 @@ int history_save(const struct suite *s, const char *corpus, struct err *e);
 
 struct failed_job {
 	struct test_list ran; /* in that order, up to the last failure of each unit */
-	struct map failed;    /* by their addresses, with an entry that has a problem for each that the listing lacks */
+	/* From their addresses to their failure_report, with a test that has a problem for each that the listing lacks.
+	 */
+	struct map failed;
 };
 
-/* Finds the tests of the reports of -failed in the listing. The caller frees both members. */
+/* Finds the tests of the reports of -failed in the listing. */
 struct failed_job history_match_job(struct listing *l, const struct reported_tests *reported);
+void failed_job_clear(struct failed_job *job);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "search/flaky/failed/reproduction.h"
 #include "search/flaky/run_events.h"
 #include "search/flaky/runners/runner.h"
 
@@ -9,10 +10,12 @@
 #include <string.h>
 
 enum {
-	FIRST_RUNS = 5,           /* the plain run, a thread profile, two runs that use it, and the first stall */
-	LATER_RUNS = 8,           /* at least, because each hunt repeats the plain run and the profile */
-	PASS_SHARE = 3,           /* of -runs */
-	PASSES_PER_HASH_SEED = 5, /* if no hunt tries other ones */
+	FIRST_RUNS = 5,                /* the plain run, a thread profile, two runs that use it, and the first stall */
+	LATER_RUNS = 8,                /* at least, because each hunt repeats the plain run and the profile */
+	PASS_SHARE = 3,                /* of -runs */
+	REPORTED_SHARE = 3,            /* of -for or -runs, for the first hunts of the tests of -failed */
+	UNTIL_ITS_TIME_ENDS = 1000000, /* runs */
+	PASSES_PER_HASH_SEED = 5,      /* if no hunt tries other ones */
 	PATIENCE_AT_LEAST_MS = 2000,
 	PATIENCE_RUNS = 10, /* a run may take this many times as long as usual */
 };
@@ -163,13 +166,22 @@ static int by_promise(const void *a, const void *b)
 	return strcmp(x->listed->name, y->listed->name);
 }
 
+/* A reported failure is known to exist, and a further hunt would repeat the opening runs. */
+static uint64_t first_runs(const struct suite *s, const struct test_record *test)
+{
+	if (!reproduction_is_sought(test))
+		return FIRST_RUNS;
+	return s->o->run.for_s && !s->o->run.max_runs ? UNTIL_ITS_TIME_ENDS
+						      : MAX(s->o->run.max_runs / REPORTED_SHARE, (uint64_t)FIRST_RUNS);
+}
+
 void plan_first_hunts(struct tasks *out, const struct suite *s, enum claim least)
 {
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];
 
 		if (awaits_first_hunt(s, test) && claim_of(s, test) >= least)
-			add_hunt(out, s, test, FIRST_RUNS);
+			add_hunt(out, s, test, first_runs(s, test));
 	}
 	if (out->n)
 		qsort(out->v, out->n, sizeof *out->v, by_promise);
@@ -286,6 +298,18 @@ static int64_t count_hunted(const struct suite *s)
 	return MAX(n, (int64_t)1);
 }
 
+/* A corpus lets the walks of nightly searches go on. That of a reported failure begins again with each command. */
+static struct walk_aim aim_of(const struct test_record *test)
+{
+	const struct test_record *top = test->parent ?: test;
+	const struct failure_report *report = reproduction_report(test);
+
+	return (struct walk_aim){.test = top->listed->id ?: "",
+				 .source = report ? report->source : NULL,
+				 .line = report ? report->line : 0,
+				 .series = report ? top->earlier_hunts + 1 : 0};
+}
+
 bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 {
 	const struct run_options *run = &s->o->run;
@@ -294,6 +318,7 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 
 	/* A first hunt has few stalls, so it leaves the long ones to the next, if -runs allows one. */
 	h->likely = test_record_likely_search(test, !test->hunts && runs_left(s, test) >= h->runs + FIRST_RUNS);
+	h->aim = aim_of(test);
 	h->likely.suspects_wait = suspects_wait(s, test);
 	/* A find beyond -max-stall is only listed. It must not delay the first round, and one is enough. */
 	h->skips_long_stalls = (!test->hunts && run->for_s) || test_record_has_tolerated(test);
@@ -303,6 +328,13 @@ bool plan_limit_hunt(struct task *h, const struct suite *s, int64_t left_ms)
 	ms = test->hunts ? MIN(left_ms, MAX(2 * cost_us(test, h->runs) / 1000, left_ms / 4)) : left_ms;
 	if (!test->hunts && test->searched)
 		ms = MIN(ms, run->for_s * 1000 / 8);
+	if (h->likely.report) { /* its explanation is what the command is for */
+		h->search_ms = test->hunts ? ms
+					   : MIN(run->for_s * 1000 * MIN((int64_t)run->jobs, count_hunted(s)) /
+							 count_hunted(s) / REPORTED_SHARE,
+						 left_ms);
+		ms = left_ms;
+	}
 	h->for_s = MAX((ms + 999) / 1000, (int64_t)1);
 	h->series_s = run->for_s * (int64_t)run->jobs / count_hunted(s);
 	h->patience_ms = test->tally.done || test->is_group ? 0 : patience_ms(s, test, left_ms);

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "engine/report/text/status_line.h"
 #include "search/flaky/account.h"
+#include "search/flaky/failed/reproduction.h"
 #include "search/flaky/hunt_plan.h"
 #include "search/flaky/isolate.h"
 #include "search/flaky/pass.h"
@@ -15,11 +16,12 @@
 
 enum {
 	OPENING_PASSES = 10,
-	FOLLOWERS_SHARE = 4,  /* a pass and its followers may take as long as so many plain runs */
-	GROWTH = 3,           /* a round gets this many times what all earlier ones took */
-	PASS_SHARE = 4,       /* of a round's time */
-	LONE_PASS_SHARE = 12, /* the same if passes only vary the clock of single tests */
-	PATIENCE_SHARE = 10,  /* of the budget, for one test in a pass */
+	FOLLOWERS_SHARE = 4,     /* a pass and its followers may take as long as so many plain runs */
+	GROWTH = 3,              /* a round gets this many times what all earlier ones took */
+	PASS_SHARE = 4,          /* of a round's time */
+	LONE_PASS_SHARE = 12,    /* the same if passes only vary the clock of single tests */
+	REPORTED_PASS_SHARE = 3, /* of the budget, for all passes with -failed */
+	PATIENCE_SHARE = 10,     /* of the budget, for one test in a pass */
 	PATIENCE_AT_LEAST_MS = 3000,
 	ISOLATION_SHARE = 3, /* of the budget, for one test */
 	ISOLATION_AT_LEAST_S = 10,
@@ -40,7 +42,8 @@ struct rounds {
 	bool estimates, hurried;
 	bool overtime; /* tasks may start after the budget */
 	int64_t started_ms, tasks_started_ms;
-	int64_t owed_ms; /* to hunts */
+	int64_t owed_ms;   /* to hunts */
+	int64_t passes_ms; /* that passes have taken */
 	sigset_t awaited, old_mask;
 };
 
@@ -75,12 +78,22 @@ static int64_t spare_ms(const struct rounds *r)
 	return left_ms(r) - (has_suspects(r->s) ? MAX(r->owed_ms, (int64_t)0) : 0);
 }
 
+/* With -failed, the time that passes may still take. It has no limit if no hunt could use the rest. */
+static int64_t left_for_passes_ms(const struct rounds *r)
+{
+	for (size_t i = 0; r->run->for_s && r->s->limits.failed_natively && i < r->s->n; i++)
+		if (r->s->tests[i]->hunts && test_record_wants_hunt(r->s->tests[i]))
+			return r->run->for_s * 1000 / REPORTED_PASS_SHARE - r->passes_ms;
+	return NO_LIMIT;
+}
+
 static size_t count_failing(const struct suite *s)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < s->n; i++)
-		n += test_fails_command(s->tests[i], s->fail_on) && !s->tests[i]->suspicion;
+		n += test_fails_command(s->tests[i], s->fail_on) && !s->tests[i]->suspicion &&
+		     !(reproduction_is_sought(s->tests[i]) && test_record_is_open(s->tests[i]));
 	return n;
 }
 
@@ -118,6 +131,9 @@ static void start_next(struct rounds *r)
 		if (!plan_limit_hunt(task, r->s, left_ms(r)))
 			return;
 	} else if (budget_s && task->kind == TASK_PASS) {
+		const int64_t most_ms = MIN(left_for_passes_ms(r) - (elapsed_ms(r) - r->tasks_started_ms), left_ms(r));
+
+		task->for_s = MAX((most_ms + 999) / 1000, (int64_t)1);
 		task->followers_ms = MAX(MIN(FOLLOWERS_SHARE * task->pass->batch->usual_ms, spare_ms(r)), (int64_t)1);
 		if (r->s->n > 1)
 			task->patience_ms = MAX(budget_s * 1000 / PATIENCE_SHARE, (int64_t)PATIENCE_AT_LEAST_MS);
@@ -212,6 +228,8 @@ static void await_news(struct rounds *r)
 	for (size_t i = 0; i < r->started; i++) {
 		int status;
 
+		if (r->tasks.v[i].pid && r->tasks.v[i].kind == TASK_HUNT)
+			task_show_news(&r->tasks.v[i], r->s);
 		if (!r->tasks.v[i].pid || !task_has_ended(&r->tasks.v[i], &status))
 			continue;
 		finish(r, &r->tasks.v[i], status);
@@ -238,6 +256,8 @@ static bool run_tasks(struct rounds *r, int64_t limit_ms)
 	}
 	if (planned && r->tasks.v[0].kind == TASK_HUNT)
 		r->owed_ms -= elapsed_ms(r) - r->tasks_started_ms;
+	if (planned && r->tasks.v[0].kind == TASK_PASS)
+		r->passes_ms += elapsed_ms(r) - r->tasks_started_ms;
 	for (size_t i = r->tasks.n; i-- > r->started;)
 		if (r->tasks.v[i].pass)
 			pass_return_numbers(r->tasks.v[i].pass, 0);
@@ -367,12 +387,13 @@ static bool plan_passes(struct rounds *r, uint64_t most, bool also_lone)
 /* Without -for, what a pass runs must not depend on -j, so a batch then has one at a time. */
 static void run_passes(struct rounds *r, uint64_t most, bool also_lone, int64_t limit_ms)
 {
-	while (may_go_on(r) && elapsed_ms(r) < limit_ms && plan_passes(r, most, also_lone)) {
+	while (may_go_on(r) && elapsed_ms(r) < limit_ms && left_for_passes_ms(r) > 0 &&
+	       plan_passes(r, most, also_lone)) {
 		const int64_t before_ms = elapsed_ms(r);
 
 		while (r->run->for_s && r->tasks.n < r->run->jobs && plan_passes(r, most, also_lone))
 			;
-		run_tasks(r, limit_ms);
+		run_tasks(r, MIN(limit_ms, before_ms + MIN(left_for_passes_ms(r), NO_LIMIT - before_ms)));
 		isolate_suspects(r, false, after_ms(r, MAX(elapsed_ms(r) - before_ms, left_ms(r) / 8)));
 	}
 }
@@ -393,6 +414,10 @@ static bool has_time_for_second_passes(const struct rounds *r)
 
 static void first_round(struct rounds *r)
 {
+	if (r->s->limits.failed_natively) { /* most failures need no other test, and a hunt's runs are cheaper */
+		plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
+		run_tasks(r, NO_LIMIT);
+	}
 	run_passes(r, 1, false, NO_LIMIT);
 	plan_first_hunts(&r->tasks, r->s, CLAIM_NEEDED);
 	r->estimates = true;

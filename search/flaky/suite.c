@@ -6,6 +6,7 @@
 #include "run/result.h"
 #include "run/result/symptom/symptom.h"
 #include "search/flaky/account.h"
+#include "search/flaky/failed/reproduction.h"
 #include "search/flaky/runners/runner.h"
 #include "search/flaky/runners/unit.h"
 #include "search/flaky/suite_report.h"
@@ -152,6 +153,7 @@ void suite_update(struct suite *s, struct test_record *test)
 	const enum likelihood likelihood = test->likelihood;
 
 	test_record_settle(test);
+	reproduction_announce_find(&s->en->reporter, test);
 	if ((test->result == before && test->likelihood == likelihood) || test->is_group)
 		return;
 	test_journal_add(s->en, test);
@@ -252,8 +254,8 @@ static void add_hunts_find(struct suite *s, struct test_record *hunted, const js
 	if (hunted->is_group)
 		find_say(&find->record.notes, "found while it ran in parallel with other tests");
 	/* Each further hunt would shrink that failure again. */
-	hunted->unhuntable |=
-		find_fails_command(find) && rate_find(find, owner->limits).likelihood != LIKELIHOOD_POSSIBLE;
+	hunted->unhuntable |= find_fails_command(find) && !reproduction_report(hunted) &&
+			      rate_find(find, owner->limits).likelihood != LIKELIHOOD_POSSIBLE;
 	test_record_count(owner, OUTCOME_FAILED, find->count);
 	if (owner->result > TEST_DEPENDS || owner->unisolated || test_record_wants_failure(owner, find, false))
 		test_record_add_find(owner, find);
@@ -306,6 +308,7 @@ static void fold(struct test_record *test)
 			json_t *j = find_json(subtest->finds.v[k]);
 			struct find *copy = finds_append(&test->finds, find_from_json(j));
 
+			copy->reported = subtest->finds.v[k]->reported;
 			if (copy->record.dir)
 				find_set_dir(copy, copy->record.dir);
 			json_decref(j);
@@ -326,6 +329,9 @@ static bool says_more(const struct suite *s, const struct test_record *group)
 static bool is_used(const char *dir, const struct test_record *tests, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
+		if (tests[i].reproduction.announced_dir && !strcmp(tests[i].reproduction.announced_dir, dir))
+			return true;
+	for (size_t i = 0; i < n; i++)
 		for (size_t k = 0; k < tests[i].finds.n; k++)
 			if (tests[i].finds.v[k]->record.dir && !strcmp(tests[i].finds.v[k]->record.dir, dir))
 				return true;
@@ -337,8 +343,10 @@ void suite_conclude(struct suite *s)
 	struct test_record *shown = xnewn(struct test_record, s->n + 1); /* shallow copies */
 	size_t n = 0;
 
-	for (size_t i = 0; i < s->n; i++)
+	for (size_t i = 0; i < s->n; i++) {
 		test_record_settle(s->tests[i]);
+		reproduction_conclude(s->tests[i]);
+	}
 	for (size_t i = 0; i < s->n; i++) {
 		struct test_record *test = s->tests[i];
 

@@ -128,6 +128,8 @@ static int compare_finds(const void *a, const void *b, void *test)
 {
 	struct find *x = *(struct find *const *)a, *y = *(struct find *const *)b;
 
+	if (x->reported != y->reported)
+		return (int)y->reported - (int)x->reported;
 	if (likelihood_of(test, x) != likelihood_of(test, y))
 		return (int)likelihood_of(test, x) - (int)likelihood_of(test, y);
 	if (compare_ranks(x, y))
@@ -159,6 +161,11 @@ static int compare_tests(const void *a, const void *b)
 
 /* ---- one test ---- */
 
+static bool is_missed(const struct test_record *test)
+{
+	return test->reproduction.match && test->reproduction.match != REPORT_SAME;
+}
+
 static void add_headline(const struct test_record *test, struct buf *out)
 {
 	add_printable(out, test->listed->name);
@@ -181,12 +188,17 @@ static void add_find(struct reporter *r, const struct test_record *test, struct 
 {
 	const struct find_record *record = &find->record;
 	struct summary_find *entry = summary_add_find(&r->summary, find_status_of(find), record);
-	const bool is_brief = likelihood_of(test, find) == LIKELIHOOD_POSSIBLE && !r->o->cfg.verbose;
+	const bool is_brief =
+		likelihood_of(test, find) == LIKELIHOOD_POSSIBLE && !r->o->cfg.verbose && find->reported != REPORT_SAME;
 
 	entry->count = find->count;
 	entry->test = r->summary.ntests - 1;
 	entry->pin = find->pin ? xstrdup(basename(find->pin)) : NULL;
 	entry->label = find->tolerated && find->stall_ns ? "beyond -max-stall" : NULL;
+	if (find->reported == REPORT_OTHER || find->reported == REPORT_MOVED)
+		find_lines_add(&entry->body, ROLE_CAUSE, RANK_ALWAYS,
+			       find->reported == REPORT_OTHER ? "not the reported failure"
+							      : "has the reported message, but another line");
 	if (likelihood_of(test, find) != LIKELIHOODS)
 		rating_describe(rate_find(find, test->limits), &entry->body);
 	if (is_brief && !find_needed_faults(find) && record->causes.n) /* only the notes have a fault's sentence */
@@ -206,6 +218,8 @@ static json_t *find_as_json(const struct test_record *test, struct find *find)
 {
 	json_t *j = find_public_json(find);
 
+	if (find->reported)
+		json_object_set_new(j, "reported", json_boolean(find->reported == REPORT_SAME));
 	if (likelihood_of(test, find) != LIKELIHOODS) {
 		json_object_set_new(j, "likelihood", json_string(likelihood_key(likelihood_of(test, find))));
 		json_object_set_new(j, "delay_ns", json_integer(rate_find(find, test->limits).delay_ns));
@@ -226,6 +240,8 @@ static void write_json(struct reporter *r, const struct test_record *test)
 		      (json_int_t)test->ms, "finds", finds);
 	if (test->result == TEST_FLAKY)
 		json_object_set_new(j, "likelihood", json_string(likelihood_key(test->likelihood)));
+	if (test->reproduction.match)
+		json_object_set_new(j, "reproduced", json_boolean(!is_missed(test)));
 	if (test->folded)
 		json_object_set_new(j, "of_subtests", json_true());
 	reporter_json(r, j);
@@ -234,7 +250,7 @@ static void write_json(struct reporter *r, const struct test_record *test)
 
 static void add_test(struct reporter *r, const struct test_record *test, const struct result_row *row)
 {
-	const bool doubted = r->o->strict && test->result == TEST_PASSED && test->reason.len;
+	const bool doubted = r->o->strict && test->result == TEST_PASSED && (test->reason.len || is_missed(test));
 	struct summary *s = &r->summary;
 	struct summary_test *entry = summary_add_test(s, test->listed->name, doubted ? OUTCOME_ERROR : row->outcome,
 						      doubted ? "unknown" : row->key, NULL);
@@ -255,6 +271,9 @@ static void add_test(struct reporter *r, const struct test_record *test, const s
 	entry->reason = reason.data;
 	if (test->finds.n && !reason.len)
 		entry->message = xasprintf("%s: %s", row->words, s->finds[entry->first_find].heading.data);
+	else if (is_missed(test) && !reason.len)
+		entry->message =
+			xstrndup(test->reproduction.summary.data, strcspn(test->reproduction.summary.data, "\n"));
 	else
 		entry->message = xstrdup(reason.len ? reason.data : row->words);
 	if (test_record_is_open(test) && test->lacks_hunt)
@@ -414,9 +433,25 @@ static void print_likelihoods(struct reporter *r, enum fail_on fail_on, const st
 		     fail_on == FAIL_ON_ANY && counts[LIKELIHOOD_POSSIBLE] ? ", which -fail-on likely accepts" : "");
 }
 
+/* Also of the tests for which their subtests stand. */
+static void print_reproductions(struct reporter *r, struct tally *tally, const struct test_record *tests, size_t n)
+{
+	size_t missed = 0;
+
+	for (size_t i = 0, printed = 0; i < n; i++) {
+		if (tests[i].reproduction.match)
+			reporter_say(r, "%s%s", printed++ ? "" : "\n", tests[i].reproduction.summary.data);
+		missed += is_missed(&tests[i]);
+	}
+	add_gap(&r->summary, missed, "whose reported failure was not reproduced");
+	if (missed && tally->strict)
+		tally_worsen(tally, STATUS_UNKNOWN);
+}
+
 void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on, struct test_record *tests, size_t n)
 {
 	size_t counts[TEST_RESULTS] = {0}, unhunted = 0, other_unhunted = 0;
+	const size_t with_folded = n;
 
 	for (size_t i = 0; i < n; i++)
 		if (tests[i].finds.n)
@@ -439,6 +474,7 @@ void suite_report(struct reporter *r, struct tally *tally, enum fail_on fail_on,
 	for (size_t i = 0; i < n; i += counts[tests[i].result])
 		print_list(r, &tests[i], &r->summary.tests[i], counts[tests[i].result]);
 	r->lists_to = r->said.len;
+	print_reproductions(r, tally, tests, with_folded);
 	print_likelihoods(r, fail_on, tests, counts[TEST_FLAKY]);
 	add_coverage(&r->summary, tests, counts, unhunted, other_unhunted);
 	add_totals(r, tally, counts, n, unhunted, other_unhunted);

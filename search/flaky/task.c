@@ -5,6 +5,7 @@
 #include "engine/snapshots/pool.h"
 #include "search/dimension/bounds.h"
 #include "search/flaky/account.h"
+#include "search/flaky/failed/reproduction.h"
 #include "search/flaky/isolate.h"
 #include "search/flaky/origin.h"
 #include "search/flaky/pass.h"
@@ -19,6 +20,8 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+enum { NEWS_BYTES = 16384 };
 
 /* A further hunt for a process. That has an old copy of the command's memory, in which only the listing is current. */
 struct order {
@@ -110,6 +113,7 @@ static void close_files(const struct task *task)
 {
 	close(task->account);
 	close(task->messages);
+	close(task->news);
 	close(task->orders);
 }
 
@@ -155,10 +159,11 @@ static bool hand_over(struct task *task)
 	task->pid = last.pid;
 	task->account = last.account;
 	task->messages = last.messages;
+	task->news = last.news;
 	task->orders = last.orders;
 	order.hunt = *task;
 	if (can_take(&last, task) && empty_file(task->account) && empty_file(task->messages) &&
-	    send(task->orders, &order, sizeof order, MSG_NOSIGNAL) == sizeof order)
+	    empty_file(task->news) && send(task->orders, &order, sizeof order, MSG_NOSIGNAL) == sizeof order)
 		return true;
 	end_process(&last);
 	return false;
@@ -174,8 +179,9 @@ int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct 
 		return 0;
 	task->account = memfd_create("account", MFD_CLOEXEC);
 	task->messages = memfd_create("messages", MFD_CLOEXEC);
+	task->news = memfd_create("news", MFD_CLOEXEC);
 	fflush(NULL);
-	task->pid = task->account < 0 || task->messages < 0 ||
+	task->pid = task->account < 0 || task->messages < 0 || task->news < 0 ||
 				    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0
 			    ? -1
 			    : fork();
@@ -208,6 +214,23 @@ bool task_has_ended(struct task *task, int *status)
 	task->waits = recv(task->orders, &code, sizeof code, MSG_DONTWAIT) == sizeof code;
 	*status = task->waits ? W_EXITCODE(code, 0) : 0;
 	return task->waits;
+}
+
+/* The two processes share the file's offset. News that is half written is read again next time. */
+void task_show_news(const struct task *task, struct suite *s)
+{
+	char text[NEWS_BYTES], *dir;
+	const ssize_t len = pread(task->news, text, sizeof text, 0);
+	json_t *news = len > 0 ? json_loadb(text, (size_t)len, 0, NULL) : NULL;
+
+	if (!news)
+		return;
+	dir = xasprintf("%s%s%s", task->test->listed->dir, *task->test->listed->dir ? "/" : "",
+			account_text(news, ACCOUNT_DIR));
+	if (!access(dir, F_OK)) /* the run is stored just after the news */
+		reproduction_announce(&s->en->reporter, task->test, account_text(news, ACCOUNT_TEXT), dir);
+	free(dir);
+	json_decref(news);
 }
 
 /* For a task that ended before its account: its last message, or else how it ended. */

@@ -9,6 +9,7 @@
 #define FLAKY_TASK_H
 
 #include "search/flaky/suite.h"
+#include "search/hunt/walk/walk_list.h"
 
 #include <signal.h>
 #include <sys/types.h>
@@ -36,9 +37,12 @@ struct task {
 	bool skips_long_stalls; /* these two as in struct hunt_options */
 	int64_t series_s;
 	struct likely_search likely;
+	struct walk_aim aim;
+	int64_t search_ms; /* a hunt then stops searching, and has the rest of for_s to explain; 0: no such limit */
 
 	pid_t pid; /* 0: not running */
 	int account, messages;
+	int news;   /* a file to which a hunt writes the reported failure as soon as a run shows it */
 	int orders; /* a socket: the process gets its next hunt there, and says when it has ended one */
 	bool waits; /* the hunt has ended, but the process has not */
 	int64_t started_ms;
@@ -48,6 +52,8 @@ struct task {
 int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct err *e);
 /* It never waits. The command gets SIGCHLD when this becomes true. *status is as from wait(2). */
 bool task_has_ended(struct task *task, int *status);
+/* Prints the news of a hunt that is running or has just ended, if it has any. */
+void task_show_news(const struct task *task, struct suite *s);
 /* The task has ended with this status. Returns its account, or NULL if it was ended before it had a result. */
 json_t *task_finish(struct task *task, int status, bool interrupted);
 /* After the last task: ends the processes that wait for another. */

@@ -4,6 +4,7 @@
 #include "engine/threads/stall.h"
 #include "run/observed.h"
 #include "search/flaky/account.h"
+#include "search/flaky/hunt_plan.h"
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/origin.h"
 #include "search/hunt/recipe.h"
@@ -19,7 +20,7 @@ struct account {
 	json_t *j;
 	unsigned usual_cpus;
 	timer_t patience; /* sends SIGTERM, which ends a hunt in good order */
-	bool has_timer, has_failed;
+	bool has_timer, has_failed, has_news;
 };
 
 static void set_patience(const struct account *a, int64_t ms)
@@ -54,6 +55,30 @@ static bool settles_test(const struct task *h, const struct trial *t)
 	       !plan_has_fault(&((const struct recipe *)t->user)->plan);
 }
 
+/* Returns whether the run has the reported failure, with no more than -max-stall. The command then prints it at once.
+ */
+static bool reproduces(struct account *a, const struct trial *t)
+{
+	const bool counts = outcome_of(&t->res) == OUTCOME_FAILED && t->dir && !t->known &&
+			    recipe_stall_ns(t->user) <= a->hunt->likely.limits.max_stall_ns;
+	struct failures all = counts ? failures_of(&t->res) : (struct failures){0};
+	const struct failure *f = NULL;
+
+	for (size_t i = 0; !f && i < all.n; i++)
+		if (failure_report_match(a->hunt->likely.report, &all.v[i]) == REPORT_SAME)
+			f = &all.v[i];
+	if (f && !a->has_news) {
+		json_t *news = json_object();
+
+		account_set(news, ACCOUNT_TEXT, json_bytes(f->text, strlen(f->text)));
+		account_set(news, ACCOUNT_DIR, json_bytes(t->dir, strlen(t->dir)));
+		a->has_news = json_dumpfd(news, a->hunt->news, JSON_COMPACT) == 0;
+		json_decref(news);
+	}
+	failures_clear(&all);
+	return f;
+}
+
 /* Further runs would only delay the same reply for longer, and a browser's are expensive. */
 static bool needs_likely_reply(const struct trial *t)
 {
@@ -61,6 +86,22 @@ static bool needs_likely_reply(const struct trial *t)
 
 	return t->kept && !t->known && outcome_of(&t->res) == OUTCOME_FAILED && stall.kind == STALL_REPLY &&
 	       stall.ns <= LIKELY_REPLY_NS;
+}
+
+static bool ends_search(struct account *a, const struct trial *t)
+{
+	const struct task *h = a->hunt;
+
+	if (!h->likely.report)
+		return needs_likely_reply(t) || settles_test(h, t);
+	/* A first run that fails has yet to be tried with other seeds. */
+	return (reproduces(a, t) && t->run > 1) ||
+	       (h->search_ms && t->run >= HURRIED_RUNS && sweep_now_ms() - h->started_ms >= h->search_ms);
+}
+
+static void count_run(json_t *j, struct account_key key, bool holds)
+{
+	account_set_number(j, key, account_number(j, key) + holds);
 }
 
 static bool see_run(void *ctx, const struct trial *t)
@@ -97,10 +138,11 @@ static bool see_run(void *ctx, const struct trial *t)
 	account_set_if(j, ACCOUNT_SKIPPED, skipped);
 	account_set_if(j, ACCOUNT_UNREPORTED, state == STATE_WAITING && !test->passes);
 	account_set_if(j, ACCOUNT_NO_TEST, no_test);
+	count_run(j, ACCOUNT_STALLED_RUNS, recipe_stall_ns(t->user) > 0);
+	count_run(j, ACCOUNT_SWITCHED_RUNS, !recipe_stall_ns(t->user) && threads_first_hold_ns(threads) >= 0);
 	buf_clear(&why);
 	json_decref(threads);
-	return has_patience(ctx, t) && !skipped && !needs_likely_reply(t) &&
-	       !settles_test(((struct account *)ctx)->hunt, t);
+	return has_patience(ctx, t) && !ends_search(ctx, t) && !skipped;
 }
 
 static void add_finds(const struct account *a, const struct finds *finds)
@@ -137,6 +179,8 @@ static void see_end(void *ctx, const struct hunt_summary *s)
 	account_set_number(a->j, ACCOUNT_OTHER_SEEDS, s->other_seeds);
 	account_set_if(a->j, ACCOUNT_OTHER_SEED_PASSED, s->other_seed_passed);
 	account_set(a->j, ACCOUNT_ERROR, json_bytes(s->error, strlen(s->error)));
+	if (s->walk)
+		account_set(a->j, ACCOUNT_WALK, json_string(s->walk));
 	add_finds(a, s->finds);
 	json_dumpfd(a->j, a->hunt->account, JSON_COMPACT);
 }
@@ -169,6 +213,7 @@ int test_hunt(const struct task *h, const struct suite *s)
 	o->watcher = &watcher;
 	o->skips_long_stalls = h->skips_long_stalls;
 	o->likely = &h->likely;
+	o->aim = &h->aim;
 	o->series_s = h->series_s;
 	account.has_timer = !timer_create(CLOCK_MONOTONIC, &end, &account.patience);
 	set_patience(&account, h->patience_ms);
@@ -177,6 +222,7 @@ int test_hunt(const struct task *h, const struct suite *s)
 		timer_delete(account.patience);
 	o->watcher = NULL;
 	o->likely = NULL;
+	o->aim = NULL;
 	json_decref(account.j);
 	return status;
 }

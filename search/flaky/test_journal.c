@@ -22,9 +22,21 @@ static json_t *finds_json(const struct finds *finds)
 		json_t *find = find_json(finds->v[i]);
 
 		json_object_set_new(find, "matched", json_boolean(finds->v[i]->matched));
+		if (finds->v[i]->reported)
+			json_object_set_new(find, "reported", json_integer(finds->v[i]->reported));
 		json_array_append_new(list, find);
 	}
 	return list;
+}
+
+static json_t *reproduction_json(const struct reproduction *r)
+{
+	return r->match ? json_pack("{s:i, s:o}", "match", (int)r->match, "summary", text_json(&r->summary)) : NULL;
+}
+
+static enum report_match match_at(const json_t *j, const char *key)
+{
+	return (enum report_match)MIN(json_count_at(j, key), (int64_t)REPORT_SAME);
 }
 
 static bool is_undecided(const struct test_record *test)
@@ -39,7 +51,7 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 	journal_add_test(
 		en->journal,
 		json_pack(
-			"{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b, s:I, s:b, s:b, s:b}",
+			"{s:o, s:s, s:b, s:o, s:o, s:o, s:I, s:I, s:I, s:I, s:I, s:b, s:b, s:b, s:b, s:b, s:I, s:b, s:b, s:b, s:o*}",
 			"name", json_exact(test->listed->name), "result", test_result_key(test->result), "flaky",
 			test->result == TEST_FLAKY, "finds", finds_json(&test->finds), "reason",
 			text_json(&test->reason), "notes", text_json(&test->notes), "hunts", (json_int_t)test->hunts,
@@ -48,7 +60,8 @@ void test_journal_add(struct engine *en, const struct test_record *test)
 			test->matched, "has_suite", test->has_suite, "folded", test->folded, "suite_tried",
 			test->suite_tried, "lacks_hunt", test->lacks_hunt, "max_stall_ns",
 			(json_int_t)test->limits.max_stall_ns, "failed_natively", test->limits.failed_natively,
-			"undecided", is_undecided(test), "may_lack_hunt", test->may_lack_hunt),
+			"undecided", is_undecided(test), "may_lack_hunt", test->may_lack_hunt, "reproduction",
+			reproduction_json(&test->reproduction)),
 		&en->tally);
 }
 
@@ -70,6 +83,7 @@ static bool load_finds(struct finds *finds, const json_t *list)
 		if (!find)
 			return false;
 		find->matched = json_flag_at(json_array_get(list, i), "matched");
+		find->reported = match_at(json_array_get(list, i), "reported");
 		finds_append(finds, find);
 	}
 	return true;
@@ -116,6 +130,9 @@ bool test_journal_load(struct test_record *test, struct listing *l, const json_t
 		test->likelihood = LIKELIHOOD_UNDECIDED;
 	test->listed = listing_add_name(l, name);
 	load_text(&test->reason, json_object_get(j, "reason"));
+	load_text(&test->reproduction.summary, json_object_get(json_object_get(j, "reproduction"), "summary"));
+	if (test->reproduction.summary.len)
+		test->reproduction.match = match_at(json_object_get(j, "reproduction"), "match");
 	load_text(&test->notes, json_object_get(j, "notes"));
 	free(name);
 	return true;

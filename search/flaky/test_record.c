@@ -3,6 +3,7 @@
 #include "base/printable.h"
 #include "run/result.h"
 #include "search/flaky/account.h"
+#include "search/flaky/failed/reproduction.h"
 #include "search/flaky/suite.h"
 
 #include <stdlib.h>
@@ -106,18 +107,36 @@ void test_record_set_unconfirmed(struct test_record *test, struct find *find)
 	test->unconfirmed = find;
 }
 
+/* Whether test->unisolated is more like the reported failure than the find is. */
+static bool hides_reported(const struct test_record *test, const struct find *find)
+{
+	const struct failure_report *report = reproduction_report(test);
+
+	return test->unisolated && failure_report_match(report, &test->unisolated->record.failure) >
+					   failure_report_match(report, &find->record.failure);
+}
+
+/* The search for the reported failure goes on after another, and meets that again. */
+static bool repeats_other(const struct test_record *test, struct find *earlier, struct find *find)
+{
+	return reproduction_repeats_other(test, &find->record.failure) && earlier != test->unisolated &&
+	       find_fails_command(earlier) && find_fails_command(find) &&
+	       (!is_likely(test, find) || is_likely(test, earlier)) &&
+	       failure_same_assertion(&earlier->record.failure, &find->record.failure);
+}
+
 /* Each round finds an accepted, unlikely or unexplained failure again. A shrunk run of the last may have its cause. */
 void test_record_add_find(struct test_record *test, struct find *find)
 {
 	test->matched |= find->matched;
 	find->demands.reordered = test->suspect_reordered && needs_other_order(test, find);
-	if (is_likely(test, find))
+	if (is_likely(test, find) && !hides_reported(test, find))
 		find->count += test_record_drop_unisolated(test);
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
 		const bool retried = lacks_cause(earlier) && is_likely(test, earlier) && is_likely(test, find) &&
 				     failure_same_symptom(&earlier->record.failure, &find->record.failure);
-		const bool repeated = unlikely_alike(test, earlier, find);
+		const bool repeated = unlikely_alike(test, earlier, find) || repeats_other(test, earlier, find);
 		const bool says_more = !earlier->record.shrunk || rate_find(find, test->limits).delay_ns <
 									  rate_find(earlier, test->limits).delay_ns;
 
@@ -154,6 +173,8 @@ bool test_record_wants_failure(const struct test_record *test, const struct find
 {
 	enum { ISOLATIONS_MAX = 4 };
 
+	if (find && reproduction_repeats_other(test, &find->record.failure))
+		return false;
 	for (size_t i = 0; find && reordered && i < test->finds.n; i++) {
 		struct find *earlier = test->finds.v[i];
 
@@ -178,14 +199,17 @@ bool test_record_covers(const struct test_record *test, const struct test_record
 struct likely_search test_record_likely_search(const struct test_record *test, bool may_begin_short)
 {
 	struct likely_search search = {.limits = test->limits,
-				       .begins_short = may_begin_short && !test->limits.failed_natively};
+				       .begins_short = may_begin_short && !test->limits.failed_natively,
+				       .report = reproduction_report(test)};
 
 	for (size_t i = 0; i < test->finds.n; i++) {
 		struct find *find = test->finds.v[i];
 		const bool is_margin = find->stall_ns && !find->demands.stalls_reply && find_fails_command(find) &&
 				       rate_find(find, test->limits).likelihood == LIKELIHOOD_POSSIBLE;
 
-		search.knows_margin |= is_margin;
+		if (find->record.shrunk)
+			search.shrunk_matches |= 1U << failure_report_match(search.report, &find->record.failure);
+		search.knows_margin |= is_margin && !reproduction_is_sought(test);
 		search.margin_is_shrunk |= is_margin && find->record.shrunk;
 	}
 	return search;
@@ -281,6 +305,7 @@ void test_record_add_hunt(struct test_record *test, const json_t *account)
 
 	if (!test->hunts++)
 		test_record_add_notes(test, account);
+	reproduction_add_hunt(test, account);
 	test->unreported |= account_flag(account, ACCOUNT_UNREPORTED);
 	if (account_flag(account, ACCOUNT_SKIPPED))
 		count_skip(test, account);
@@ -399,7 +424,9 @@ void test_record_settle(struct test_record *test)
 bool test_record_is_open(const struct test_record *test)
 {
 	if (test->result == TEST_FLAKY)
-		return test->likelihood != LIKELIHOOD_LIKELY && !test->problem.len;
+		return (test->likelihood != LIKELIHOOD_LIKELY || reproduction_is_sought(test)) && !test->problem.len;
+	if (test->result == TEST_PASSED && reproduction_report(test)) /* one of its subtests may have the failure */
+		return reproduction_is_sought(test);
 	return test->result >= TEST_NOT_REACHED && test->result != TEST_SKIPPED;
 }
 
@@ -433,6 +460,7 @@ bool test_record_wants_hunt(const struct test_record *test)
 void test_record_clear(struct test_record *test)
 {
 	finds_clear(&test->finds);
+	reproduction_clear(&test->reproduction);
 	test_record_set_unconfirmed(test, NULL);
 	buf_clear(&test->reason);
 	buf_clear(&test->problem);

@@ -37,12 +37,26 @@ enum suspicion {
 	SUSPICION_FAILED,
 };
 
+/* Of a test that -failed names; see failed/reproduction.h. A subtest uses that of its test. */
+struct reproduction {
+	struct failure_report *report; /* NULL: there is none */
+	uint64_t hunted_runs, switched_runs, stalled_runs;
+	struct buf walk; /* printable; as in struct hunt_summary */
+	bool is_announced;
+	char *announced_dir; /* may be NULL */
+
+	/* After the search. */
+	enum report_match match; /* of its closest find */
+	struct buf summary;      /* printable lines */
+};
+
 struct test_record {
 	const struct listed_test *listed;
 	struct batch *batch; /* NULL: it is only hunted */
 	struct test_record *parent, **subtests;
 	size_t nsubtests;
 	struct likely_limits limits;
+	struct reproduction reproduction;
 	unsigned announced; /* a bit for each result that suite_report_news() has printed */
 	bool is_group;      /* it stands for several tests, and is reported only for a failure that none of them has */
 	bool folded;        /* it has the result of its worst subtest, and only -json lists it */

@@ -31,12 +31,9 @@ struct turn {
 };
 
 /* Ticks cannot share a start-up, so they begin late. An application's tour is harsh, so it waits for milder faults. */
-static const struct turn turns[PARTS] = {[PART_TOUR] = {3, 3},
-					 [PART_REPLIES] = {3, 3},
-					 [PART_STALLS] = {5, 6},
-					 [PART_TICKS] = {20, 12},
-					 [PART_DATES] = {10, 6}};
-static const struct turn tour_of_application = {9, 9};
+static const struct turn turns[PARTS] = {[PART_TOUR] = {3, 3},    [PART_REPLIES] = {3, 3}, [PART_STALLS] = {5, 6},
+					 [PART_TICKS] = {20, 12}, [PART_DATES] = {10, 6},  [PART_WALK] = {6, 3}};
+static const struct turn tour_of_application = {9, 9}, walk_to_report = {4, 2};
 
 /* The start and end of any run cost about as much as this many syscalls. */
 static const double start_calls = 600;
@@ -80,8 +77,9 @@ void budget_divide(struct budget *b, const struct system_traits *traits, struct 
 
 static bool is_due(const struct budget *b, enum part part, enum work work, uint64_t run)
 {
-	const struct turn turn =
-		part == PART_TOUR && system_is_application(&b->traits) ? tour_of_application : turns[part];
+	const struct turn turn = part == PART_TOUR && system_is_application(&b->traits) ? tour_of_application
+				 : part == PART_WALK && b->limits.has_report            ? walk_to_report
+											: turns[part];
 
 	if (work == WORK_NONE || work == WORK_PROMISING)
 		return work == WORK_PROMISING;

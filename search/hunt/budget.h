@@ -28,6 +28,7 @@ enum part {
 	PART_STALLS,                  /* one late thread, process or disk */
 	PART_TICKS,                   /* the first run again, with a step of the clock before one event */
 	PART_DATES,                   /* the first run again, across a boundary of the calendar */
+	PART_WALK,                    /* the first run again, late at the next place of a list */
 	PARTS,
 };
 
@@ -75,6 +76,7 @@ struct budget_limits {
 	double job_s;     /* -for, times the jobs; 0: no limit */
 	int64_t series_s; /* as in struct hunt_options */
 	bool has_focus;
+	bool has_report; /* it looks for one assertion, which has failed natively */
 };
 
 struct budget {

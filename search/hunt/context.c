@@ -111,3 +111,13 @@ void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_r
 	judge_startup(h);
 	take_traits(h, targets, res->ops.ok);
 }
+
+bool hunt_may_stall(const struct hunt_context *h)
+{
+	const struct observed *seen = &h->profile.seen;
+
+	for (size_t i = 1; !h->options->cfg.test && i < seen->run.nnodes; i++)
+		if (!seen->node[i].is_dependency)
+			return false;
+	return !h->has_targets && h->max_stall_ns;
+}

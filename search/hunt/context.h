@@ -26,6 +26,7 @@ struct hunt_context {
 	int64_t max_stall_ns; /* -max-stall */
 	bool skips_long_stalls;
 	const struct likely_search *likely; /* may be NULL */
+	const struct walk_aim *aim;         /* may be NULL */
 	struct rng rng;
 	struct budget budget;
 
@@ -47,6 +48,9 @@ struct hunt_context {
 
 /* The run without faults has passed with this seed. */
 void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_result *res);
+
+/* Nodes get the faults pause, pause-thread and slow instead of stalls, unless they only serve a test. */
+bool hunt_may_stall(const struct hunt_context *h);
 
 /* Whether the trial is one of the few that may have faults in a start-up that the hunt otherwise spares. */
 static inline bool hunt_exposes_startup(const struct hunt_context *h, const struct recipe *t)

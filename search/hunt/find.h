@@ -6,6 +6,7 @@
 #include "engine/report/groups.h"
 #include "search/hunt/avoidance.h"
 #include "search/hunt/likely/demands.h"
+#include "search/hunt/likely/report.h"
 #include "engine/trial/trial.h"
 #include "run/config/plan/fault_harm.h"
 
@@ -32,11 +33,12 @@ struct find {
 	bool tolerated;   /* that exceeds -max-stall, or something has expired; it does not fail the command */
 	bool is_diffuse;  /* it has no proved cause, and its faults strike too often for a reader to follow */
 
-	uint64_t count;     /* of the runs that showed it */
-	uint64_t run;       /* the first of them */
-	uint64_t index;     /* trial.index of the run that its record comes from */
-	struct strvec also; /* the texts of other symptoms that its remedy removes too */
-	bool matched;       /* it is no failure, but the run that -until-output looks for */
+	uint64_t count;             /* of the runs that showed it */
+	uint64_t run;               /* the first of them */
+	uint64_t index;             /* trial.index of the run that its record comes from */
+	struct strvec also;         /* the texts of other symptoms that its remedy removes too */
+	bool matched;               /* it is no failure, but the run that -until-output looks for */
+	enum report_match reported; /* at the end of simrun flaky -failed */
 
 	char *pin;             /* the pin file that makes it known; NULL: it fails the command */
 	struct failure pinned; /* the failure in that file */

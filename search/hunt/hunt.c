@@ -56,6 +56,7 @@ struct hunt {
 	struct journal *journal; /* of a shard; NULL */
 	bool has_workload;       /* a run without faults has shown that the command runs simrun workload */
 	int64_t refresh_ms;      /* when a shard reads the corpus next */
+	const char *walk;        /* as in struct hunt_scope */
 	bool warned_of_first_run;
 	uint64_t seed;
 	uint64_t last_new_run; /* the last run that showed a new behaviour, */
@@ -400,7 +401,7 @@ static bool defers(void *ctx, const struct trial *t)
 
 /* ---- the summary ---- */
 
-static void describe_search(const struct hunt *h, struct reporter *r)
+static void describe_search(struct hunt *h, struct reporter *r)
 {
 	struct buf *out = &r->hunt_scope;
 	const struct tally *tally = &h->en.tally;
@@ -411,6 +412,7 @@ static void describe_search(const struct hunt *h, struct reporter *r)
 
 	buf_add(out, h->flaky.data, h->flaky.len);
 	search_describe(h->search, &scope);
+	h->walk = scope.walk;
 	r->summary.tested = scope.tested;
 	r->summary.untested = scope.untested;
 	r->lists_from = out->len;
@@ -470,7 +472,7 @@ static void conclude(struct hunt *h)
 	if (h->o->watcher)
 		h->o->watcher->end(h->o->watcher->ctx,
 				   &(struct hunt_summary){finds, tally, h->en.e.msg, tally->elapsed_ms - h->held_ms,
-							  h->last_new_run, h->other_seeds, h->flaky.len > 0});
+							  h->last_new_run, h->other_seeds, h->flaky.len > 0, h->walk});
 }
 
 /* Each shard is a hunt with its own seed. The first has the seed of the command. */

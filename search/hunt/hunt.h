@@ -12,6 +12,7 @@ struct likely_search;
 struct strategy;
 struct tally;
 struct trial;
+struct walk_aim;
 
 struct hunt_summary {
 	const struct finds *finds;
@@ -21,6 +22,7 @@ struct hunt_summary {
 	uint64_t last_new_run;  /* the last run that showed a new behaviour */
 	uint64_t other_seeds;   /* that were tried because the first run failed; the tally does not count them */
 	bool other_seed_passed; /* the last of them */
+	const char *walk;       /* how far the walk has come, with that of earlier hunts; may be NULL */
 };
 
 /* For a command that makes hunts and has a report of its own. */
@@ -58,6 +60,7 @@ struct hunt_options {
 	const struct hunt_watcher *watcher; /* may be NULL */
 	const struct likely_search *likely; /* NULL: finds are not rated */
 	const struct hunt_focus *focus;     /* NULL: all dimensions */
+	const struct walk_aim *aim;         /* NULL: the program is no single test */
 };
 
 /* Returns the command's exit status. Does not return if a signal ended the hunt. */

@@ -5,6 +5,7 @@
 #include "search/hunt/dates/dates.h"
 #include "search/hunt/endings/endings.h"
 #include "search/hunt/starts.h"
+#include "search/hunt/walk/walk.h"
 #include "run/behaviour.h"
 #include "run/result.h"
 #include "run/result/setup.h"
@@ -16,8 +17,8 @@ enum { BASELINE_TRIES = 3, PLAIN_RUN_EVERY = 5, CHOICES_MAX = 4 };
 
 /* They amend and configure a run in this order. */
 static const struct strategy *const strategies[] = {
-	&fault_strategy,   &thread_strategy, &jit_strategy,     &cost_strategy,  &stall_strategy,
-	&message_strategy, &tick_strategy,   &storage_strategy, &reply_strategy, &date_strategy};
+	&fault_strategy, &thread_strategy,  &jit_strategy,   &cost_strategy, &stall_strategy, &message_strategy,
+	&tick_strategy,  &storage_strategy, &reply_strategy, &date_strategy, &walk_strategy};
 
 static const char failure_record[] = "failure";
 
@@ -47,6 +48,8 @@ struct search *search_new(const struct hunt_options *o, uint64_t seed, struct co
 	s->context.given = dimensions_given(&o->run);
 	s->context.budget.limits.series_s = o->series_s;
 	s->context.likely = o->likely;
+	s->context.aim = o->aim;
+	s->context.budget.limits.has_report = o->aim && o->aim->source;
 	s->context.skips_long_stalls = o->skips_long_stalls;
 	rng_init(&s->context.rng, seed, "hunt");
 	s->seed = s->first_seed = seed;

@@ -49,14 +49,6 @@ static int64_t short_ns(const struct hunt_context *h)
 	return MIN(h->max_stall_ns, (int64_t)LIKELY_DELAY_NS);
 }
 
-static bool has_node_under_test(const struct observed *seen)
-{
-	for (size_t i = 1; i < seen->run.nnodes; i++)
-		if (!seen->node[i].is_dependency)
-			return true;
-	return false;
-}
-
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
 	struct stall_search *ss = xnew(struct stall_search);
@@ -69,8 +61,7 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 		stall_places_add_timeouts(&ss->places, &seen->run, 0, DURATION_MAX);
 		return ss;
 	}
-	/* Nodes get the faults pause, pause-thread and slow instead, unless they only serve a test. */
-	if (h->has_targets || (has_node_under_test(seen) && !h->options->cfg.test) || !h->max_stall_ns)
+	if (!hunt_may_stall(h))
 		return ss;
 	if (h->likely && h->likely->begins_short)
 		stall_places_add_timeouts(&ss->places, &seen->run, 0, short_ns(h));

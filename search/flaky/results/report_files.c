@@ -2,18 +2,21 @@
 
 #include "base/map.h"
 #include "base/mem.h"
+#include "base/whole_file.h"
 #include "run/observed.h"
-#include "search/flaky/runners/listing.h"
+#include "search/flaky/results/job_log.h"
 
 #include <dirent.h>
 #include <errno.h>
 #include <glob.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 struct reader {
 	struct reported_tests *out;
+	const struct runner *runner;
 	struct err *e;
 	struct map reports; /* that were read, by device and inode */
 	bool found;         /* for the current name */
@@ -21,12 +24,31 @@ struct reader {
 
 static int read_pattern(struct reader *r, const char *pattern);
 
+/* It is read once, as it may be a pipe. */
+static int read_named(struct reader *r, const char *path, struct err *e)
+{
+	struct buf text = {0};
+	int rc = 0;
+
+	if (whole_file_read(AT_FDCWD, path, &text, INT_MAX) < 0)
+		rc = err_set(e, errno, "cannot read '%s'", path);
+	else if (word_in(strrchr(path, '.'), ".xml") ||
+		 (text.len && text.data[strspn(text.data, "\xef\xbb\xbf \t\r\n")] == '<'))
+		rc = junit_report_parse(r->out, text.data, text.len, e) < 0 ? err_wrap(e, "%s", path) : 0;
+	else if (!job_log_parse(r->out, r->runner, text.data, text.len))
+		rc = err_set(e, 0, "'%s' names no failed test; expected JUnit XML, or the whole output of %s", path,
+			     r->runner == &any_runner ? "a test runner" : r->runner->name);
+	buf_clear(&text);
+	return rc;
+}
+
 static int read_file(struct reader *r, const char *path, const struct stat *st, bool is_named)
 {
 	const uint64_t key = mix_word(mix_word(0, st->st_dev), st->st_ino);
 	struct err e = {0};
 
-	if (!map_get(&r->reports, key) && junit_report_read(r->out, path, &e) < 0)
+	if (!map_get(&r->reports, key) &&
+	    (is_named ? read_named(r, path, &e) : junit_report_read(r->out, path, &e)) < 0)
 		return r->out->last_was_other_xml && !is_named ? 0 : err_set(r->e, 0, "%s", e.msg);
 	map_put(&r->reports, key, r);
 	r->found = true;
@@ -115,9 +137,10 @@ static int read_name(struct reader *r, const char *name)
 	return rc || r->found ? rc : err_set(r->e, 0, "'%s' has no JUnit report; expected files named *.xml", name);
 }
 
-int report_files_read(struct reported_tests *out, const struct strvec *names, struct err *e)
+int report_files_read(struct reported_tests *out, const struct strvec *names, const struct runner *runner,
+		      struct err *e)
 {
-	struct reader r = {.out = out, .e = e};
+	struct reader r = {.out = out, .runner = runner, .e = e};
 	int rc = 0;
 
 	for (size_t i = 0; !rc && i < names->n; i++)

@@ -1,15 +1,18 @@
-/* The JUnit reports that the user names by files, directories and patterns. */
+/* The JUnit reports and logs that the user names by files, directories and patterns. */
 #ifndef FLAKY_RESULTS_REPORT_FILES_H
 #define FLAKY_RESULTS_REPORT_FILES_H
 
 #include "base/strvec.h"
 #include "run/result/junit_report.h"
+#include "search/flaky/runners/runner.h"
 
 /*
  * Reads each file once. A directory stands for the *.xml below it, outside hidden directories. A name that does not
  * exist is a pattern of glob(3), in which ** stands for any directories. Both may match XML that is no report, but each
- * name must give one. Returns 0, or -1 with *e. The caller clears *out in both cases.
+ * name must give one. A named file that is no XML is a log of `runner`. Returns 0, or -1 with *e. The caller clears
+ * *out in both cases.
  */
-int report_files_read(struct reported_tests *out, const struct strvec *names, struct err *e);
+int report_files_read(struct reported_tests *out, const struct strvec *names, const struct runner *runner,
+		      struct err *e);
 
 #endif

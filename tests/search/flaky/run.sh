@@ -6,6 +6,7 @@
 #                    short test of the snapshot that pytest's tests share; `together`, `victims`, `losses` and
 #                    `shop` are in passes.bash; `likely` tests likely and possible finds
 #   run.sh endings   signals, budgets and what else ends the command early
+#   run.sh failed    the search for a reported failure, and the walk that is late once at each place
 #   run.sh sharing   passes that share a loading, and the order of the hunts
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -236,6 +237,10 @@ adapter() { # NAME
 	endings)
 		# shellcheck source=tests/search/flaky/endings.bash
 		. "$here/endings.bash"
+		;;
+	failed)
+		# shellcheck source=tests/search/flaky/failed.bash
+		. "$here/failed.bash"
 		;;
 	likely)
 		# shellcheck source=tests/search/flaky/likely.bash

@@ -17,6 +17,7 @@ static const char *const names[PARTS] = {
 	[PART_EXTENSION] = "extension", [PART_STORAGE] = "storage",   [PART_MESSAGES] = "messages",
 	[PART_SCHEDULES] = "schedules", [PART_TOUR] = "tour",         [PART_REPLIES] = "replies",
 	[PART_STALLS] = "stalls",       [PART_TICKS] = "ticks",       [PART_DATES] = "dates",
+	[PART_WALK] = "walk",
 };
 
 /* The linker's --wrap puts these between the functions and their callers. */

@@ -54,6 +54,10 @@ static bool make_run(const struct task *h, int run)
 	return ends;
 }
 
+void task_show_news(const struct task *task, struct suite *s)
+{
+}
+
 json_t *task_finish(struct task *h, int status, bool interrupted)
 {
 	int runs = 0, search_ms = 0;

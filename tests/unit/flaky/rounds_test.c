@@ -13,7 +13,7 @@
 
 enum { TESTS = 100, BUDGET_MS = 60000, RUN_MS = 200 };
 
-static int64_t now_ms, pass_ms, hunts_ms;
+static int64_t now_ms, pass_ms, hunts_ms, first_pass_ms;
 
 int64_t simulated_now_ms(void)
 {
@@ -22,10 +22,12 @@ int64_t simulated_now_ms(void)
 
 int task_start(struct task *task, struct suite *s, const sigset_t *mask, struct err *e)
 {
-	const int64_t ms = MIN(task->pass ? pass_ms : (int64_t)task->runs * RUN_MS, BUDGET_MS - now_ms);
+	const int64_t most_ms = task->search_ms ? task->search_ms : task->pass ? task->for_s * 1000 : BUDGET_MS;
+	const int64_t ms = MIN(MIN(task->pass ? pass_ms : (int64_t)task->runs * RUN_MS, most_ms), BUDGET_MS - now_ms);
 
 	if (task->pass) {
 		task->pass->batch->usual_ms = pass_ms;
+		first_pass_ms = MIN(first_pass_ms, now_ms);
 	} else {
 		task->test->hunts++;
 		task->test->run_us = RUN_MS * INT64_C(1000);
@@ -41,6 +43,10 @@ bool task_has_ended(struct task *task, int *status)
 {
 	*status = 0;
 	return true;
+}
+
+void task_show_news(const struct task *task, struct suite *s)
+{
 }
 
 json_t *task_finish(struct task *task, int status, bool interrupted)
@@ -113,6 +119,25 @@ static void hunts_precede_a_pass_that_cannot_end(void **state)
 	assert_in_range(time_of_hunts(40000), 10000, 11000);
 }
 
+static void a_reported_test_is_hunted_first(void **state)
+{
+	for (pass_ms = 1000; pass_ms <= 64000; pass_ms *= 2) {
+		struct suite s = open_suite(2);
+
+		s.limits.failed_natively = true;
+		for (size_t i = 0; i < s.n; i++) {
+			s.tests[i]->failed_before = true;
+			s.tests[i]->reproduction.report = xnew(struct failure_report);
+		}
+		now_ms = hunts_ms = 0;
+		first_pass_ms = BUDGET_MS;
+		rounds_run(&s);
+		assert_in_range(first_pass_ms, BUDGET_MS / 3, BUDGET_MS / 2);
+		assert_in_range(now_ms - hunts_ms, 1, BUDGET_MS / 3);
+		close_suite(&s);
+	}
+}
+
 static void suspects_precede_a_possible_find(void **state)
 {
 	struct suite s = open_suite(2);
@@ -166,6 +191,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(hunts_get_half),
 					   cmocka_unit_test(hunts_precede_a_pass_that_cannot_end),
+					   cmocka_unit_test(a_reported_test_is_hunted_first),
 					   cmocka_unit_test(suspects_precede_a_possible_find),
 					   cmocka_unit_test(an_abandoned_pass_names_its_one_cpu)};
 

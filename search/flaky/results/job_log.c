@@ -1,0 +1,253 @@
+/*
+ * First, each line loses what a CI system has put before it. The formats of symptoms then read most runners. Under
+ * simrun the others report through a script, so their own output has readers only here.
+ */
+#include "search/flaky/results/job_log.h"
+
+#include "base/array.h"
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "run/result/symptom/formats.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { SECTION_LINES = 200, TITLE_LINES = 8 };
+
+#define CLOCK_TIME "[0-9]{2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?"
+#define DATE_TIME "[0-9]{4}-[0-9]{2}-[0-9]{2}[T ]" CLOCK_TIME "(Z|[+-][0-9:]+)?"
+
+/* Each is removed once, in this order. */
+static const char *const prefixes[] = {
+	"^(\xef\xbb\xbf)",
+	"^([^\t]+\t[^\t]+\t(\xef\xbb\xbf)?)[0-9]{4}-[0-9]{2}-",     /* the job and step of gh run view --log */
+	"^(\033_bk;t=[0-9]+\a)",                                    /* Buildkite */
+	"^(" DATE_TIME "( [0-9a-f]{2}[OE][ +]| |$))",               /* GitHub, Azure, GitLab */
+	"^(\\[(" DATE_TIME "|" CLOCK_TIME "| *[0-9.]+s?)\\]( |$))", /* Jenkins, build services */
+	"^(" CLOCK_TIME "(  ?|$))",
+	"^(#[0-9]+ [0-9]+\\.[0-9]+( |$))", /* docker build */
+	"^(##\\[error\\])",
+};
+
+/* gh writes the escape character of a colour as ^[. */
+static void add_plain(struct buf *out, const char *line)
+{
+	for (const char *colour; (colour = strstr(line, "^[[")); line = colour + strlen("^[["))
+		buf_addf(out, "%.*s\033[", (int)(colour - line), line);
+	buf_adds(out, line);
+}
+
+static void add_line(struct buf *out, const char *line)
+{
+	struct captures c;
+	json_t *event;
+
+	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)
+		if (text_matches(line, prefixes[i], &c))
+			line += strlen(c.group[1]);
+	event = starts_with(line, "{\"") ? json_loads(line, 0, NULL) : NULL;
+	if (json_object_get(event, "Action")) { /* go test -json */
+		buf_adds(out, json_text_at(event, "Output"));
+	} else if (starts_with(line, "Error:  ")) { /* GitHub's page shows Maven's lines so */
+		buf_addf(out, "[ERROR] %s\n", line + strlen("Error:  "));
+	} else {
+		add_plain(out, line);
+		buf_addc(out, '\n');
+	}
+	json_decref(event);
+}
+
+static void split_log(struct printed *p, const char *text, size_t len)
+{
+	struct buf plain = {0};
+
+	printed_split(p, text, len);
+	for (size_t i = 0; i < p->n; i++)
+		add_line(&plain, printed_at(p, i));
+	printed_clear(p);
+	printed_split(p, plain.data, plain.len);
+	buf_clear(&plain);
+}
+
+/* ---- failures ---- */
+
+struct log {
+	struct printed p;
+	struct reported_tests *out;
+	const struct runner *runner;
+};
+
+static void add_failure(struct log *l, const char *file, const char *name, const char *message, const char *details)
+{
+	ARRAY_APPEND(l->out->v, l->out->n,
+		     (struct reported_test){xstrdup(""), xstrdup(name), xstrdup(file), xstrdup(message),
+					    REPORTED_FAILED, .details = xstrdup(details),
+					    .document = l->out->documents});
+}
+
+static bool is_read(const struct log *l, const struct runner *runner)
+{
+	return l->runner == runner || l->runner == &any_runner;
+}
+
+/* The log of a job may have the failures of other tools too. */
+static const struct {
+	const char *format;
+	const struct runner *runner;
+} symptom_formats[] = {
+	{"Go test", &go_runner},
+	{"libtest", &cargo_runner},
+	{"pytest", &pytest_runner},
+	{"unittest", &unittest_runner},
+	{"unittest", &django_runner},
+	{"Surefire", &maven_runner},
+	{"GoogleTest", &googletest_runner},
+	{"TAP", &node_runner},
+};
+
+static bool reads_format(const struct log *l, const char *format)
+{
+	for (size_t i = 0; i < ARRAY_LEN(symptom_formats); i++)
+		if (symptom_formats[i].runner == l->runner && !strcmp(symptom_formats[i].format, format))
+			return true;
+	return l->runner == &any_runner;
+}
+
+/* Tests of two Go packages may have one name. The package's result follows its tests. */
+static void read_symptom(struct log *l, size_t at)
+{
+	struct captures package;
+	struct symptom s;
+	char *location;
+	bool has_package;
+
+	if (!formats_failing_test_at(&l->p, at, &s) || !reads_format(l, s.format))
+		return;
+	has_package = l->runner == &go_runner && printed_find(&l->p, at, l->p.n, "^FAIL\t([^\t ]+)", &package) < l->p.n;
+	location = s.line ? xasprintf("%s:%u", s.file, s.line) : xstrdup("");
+	add_failure(l, has_package ? package.group[1] : "", s.test, s.message, location);
+	free(location);
+}
+
+/* ---- sections ---- */
+
+#define ERROR_LINE "^[ \t]*(Uncaught )?([A-Za-z_.]*(Error|Exception)[ :].*)"
+#define ANY_LINE "^[ \t]*()([^ \t].*)"
+
+/* A heading, and the lines about one failed test below it. A pattern that is NULL is not needed. */
+static const struct section {
+	const struct runner *runner;
+	const char *after; /* headings count only after such a line */
+	const char *heading;
+	unsigned file, name; /* its groups; 0: none */
+	const char *not_heading;
+	const char *file_line; /* the last such line before the heading has the file, in group 2 */
+	const char *end;       /* it also ends at the next heading */
+	const char *message;   /* in group 2 */
+	bool has_long_title;   /* the name goes on in further lines, up to a colon */
+} sections[] = {
+	{&jest_runner, NULL, "^  \u25cf (.+)", 0, 1, "^  \u25cf (Console$|Test suite failed to run)",
+	 "^ ?FAIL +([^ ]+ +)?([^ ]+\\.[cm]?[jt]sx?)( \\(.*)?$", "^( ?(PASS|FAIL) |Test Suites: )", .message = ANY_LINE},
+	{&vitest_runner, NULL, "^ FAIL +([^ ]+ +)?([^ ]+) > (.+)", 2, 3, .end = "^\u23af", .message = ERROR_LINE},
+	{&mocha_runner, "^  [0-9]+ failing", "^  [0-9]+\\) (.+)", 0, 1, .end = "^[^ ]", .message = ERROR_LINE,
+	 .has_long_title = true},
+	{&playwright_runner, NULL, "^  [0-9]+\\) (\\[.*\\] \u203a )?([^ ]+):[0-9]+:[0-9]+ \u203a (.+)", 2, 3,
+	 .end = "^  [0-9]+ (failed|flaky|passed)", .message = ERROR_LINE},
+	{&node_runner, "^\u2716 failing tests:", "^\u2716 (.+) \\([0-9.]+ms\\)", 0, 1, .end = "^[^ ]",
+	 .message = ANY_LINE},
+	{&ctest_runner, NULL,
+	 "^ *[0-9]+/[0-9]+ Test +#[0-9]+: (.*[^ .]) \\.* *(\\*\\*\\*(Failed|Exception|Timeout)|[A-Za-z]+ aborted)", 0,
+	 1, .end = "^( +Start +[0-9]+: | *[0-9]+/[0-9]+ Test |[0-9]+% tests passed)", .message = "()(Assertion .*)"},
+	/* Without its short summary. */
+	{&pytest_runner, "^=+ FAILURES =+$", "^_+ ([^_ ].*) _+$", 0, 1, .end = "^(=+ .* =+|-+ Captured .*)$",
+	 .message = "^(E +)(.*)"},
+	/* gotestsum; and go test, whose -timeout gives the test no result. */
+	{&go_runner, NULL, "^=== FAIL: ([^ ]+) ([^ ]+) \\(", 1, 2, .end = "^(=== |DONE )",
+	 .message = "^ +([^ :]+\\.go:[0-9]+: )(.+)"},
+	{&go_runner, "^panic: test timed out", "^\t\t?(Test[^ ]*) \\([0-9]", 0, 1, .end = "^"},
+};
+
+static size_t end_of_section(const struct log *l, const struct section *s, size_t from)
+{
+	const size_t limit = MIN(from + SECTION_LINES, l->p.n);
+
+	return MIN(
+		MIN(printed_find(&l->p, from, limit, s->heading, NULL), printed_find(&l->p, from, limit, s->end, NULL)),
+		limit);
+}
+
+/* Returns the last line of the title. */
+static size_t read_title(const struct log *l, size_t at, struct buf *name)
+{
+	for (size_t n = 0; n < TITLE_LINES && name->data[name->len - 1] != ':' && *printed_at(&l->p, at + 1); n++)
+		buf_addf(name, " %s", past_blanks(printed_at(&l->p, ++at)));
+	return at;
+}
+
+/* Names are compared by their words, to which other characters than ASCII would belong. */
+static void remove_decoration(char *name)
+{
+	static const char *const marks[] = {"\u203a", "\u2500"};
+
+	for (size_t i = 0; i < ARRAY_LEN(marks); i++)
+		for (char *at = name; (at = strstr(at, marks[i]));)
+			memset(at, ' ', strlen(marks[i]));
+	for (size_t n = strlen(name); n && strchr(" :", name[n - 1]);)
+		name[--n] = 0;
+}
+
+static void read_section(struct log *l, const struct section *s, size_t at, const struct captures *c, const char *file)
+{
+	struct buf name = {0}, details = {0};
+	struct captures message;
+	bool has_message;
+	size_t end;
+
+	buf_adds(&name, c->group[s->name]);
+	if (s->has_long_title)
+		at = read_title(l, at, &name);
+	end = end_of_section(l, s, at + 1);
+	for (size_t i = at + 1; i < end; i++)
+		buf_addf(&details, "%s\n", printed_at(&l->p, i));
+	has_message = s->message && printed_find(&l->p, at + 1, end, s->message, &message) < end;
+	remove_decoration(name.data);
+	add_failure(l, s->file ? c->group[s->file] : file, name.data, has_message ? message.group[2] : "",
+		    details.len ? details.data : "");
+	buf_clear(&name);
+	buf_clear(&details);
+}
+
+static void read_sections(struct log *l, const struct section *s)
+{
+	char *file = xstrdup("");
+	struct captures c;
+
+	for (size_t at = s->after ? printed_find(&l->p, 0, l->p.n, s->after, NULL) : 0; at < l->p.n; at++) {
+		const char *line = printed_at(&l->p, at);
+
+		if (s->file_line && text_matches(line, s->file_line, &c)) {
+			free(file);
+			file = xstrdup(c.group[2]);
+		}
+		if (text_matches(line, s->heading, &c) && !(s->not_heading && text_matches(line, s->not_heading, NULL)))
+			read_section(l, s, at, &c, file);
+	}
+	free(file);
+}
+
+size_t job_log_parse(struct reported_tests *out, const struct runner *runner, const char *text, size_t len)
+{
+	struct log l = {.out = out, .runner = runner};
+	const size_t before = out->n;
+
+	split_log(&l.p, text, len);
+	for (size_t at = 0; at < l.p.n; at++)
+		read_symptom(&l, at);
+	for (size_t i = 0, of_symptoms = out->n - before; !of_symptoms && i < ARRAY_LEN(sections); i++)
+		if (is_read(&l, sections[i].runner))
+			read_sections(&l, &sections[i]);
+	printed_clear(&l.p);
+	out->documents++;
+	out->has_log = true;
+	return out->n - before;
+}

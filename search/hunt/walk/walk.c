@@ -1,0 +1,215 @@
+#include "search/hunt/walk/walk.h"
+
+#include "base/mem.h"
+#include "base/parse/json_get.h"
+#include "engine/threads/result.h"
+#include "engine/threads/stall_place.h"
+#include "run/config/switch_spec.h"
+#include "search/hunt/likely/likelihood.h"
+
+#include <stdlib.h>
+
+/* A late goroutine keeps its CPU, so the others need their own. */
+enum { CPUS_FOR_GOROUTINES = 8 };
+
+struct walk {
+	const struct hunt_context *h;
+	struct walk_list places;
+	bool is_enabled, may_switch;
+	bool has_survey;
+	size_t profiled_sources; /* for so many of places.sources, a run has been asked to list the lines */
+	json_t *unsaved;         /* records of the places that were tried */
+};
+
+static int by_value(const void *a, const void *b)
+{
+	return (*(const int64_t *)a > *(const int64_t *)b) - (*(const int64_t *)a < *(const int64_t *)b);
+}
+
+/* The stall begins within the write's own syscall, so that it cannot hit an earlier one. */
+static void add_writes(struct walk *w, const struct run_result *first)
+{
+	struct stall_places seen;
+
+	stall_places_init(&seen, &w->h->options->cfg, first);
+	qsort(seen.writes.ns, seen.writes.n, sizeof *seen.writes.ns, by_value);
+	for (unsigned i = 0; i < seen.writes.n; i++)
+		walk_list_add_write(&w->places, i + 1, seen.writes.ns[i] - MIN(seen.syscall_ns, (int64_t)1));
+}
+
+static void *create(struct hunt_context *h, const struct run_result *first)
+{
+	struct walk *w = xnew(struct walk);
+
+	*w = (struct walk){.h = h,
+			   .places.longest_ns = h->max_stall_ns,
+			   .is_enabled = !h->focus && hunt_may_stall(h),
+			   .may_switch = !(h->given & DIMENSION_SWITCHES),
+			   .unsaved = json_array()};
+	if (!w->is_enabled || !h->aim)
+		return w;
+	w->places.aim = *h->aim;
+	if (h->aim->source)
+		strvec_add(&w->places.sources, h->aim->source);
+	add_writes(w, first);
+	return w;
+}
+
+static void destroy(void *self)
+{
+	struct walk *w = self;
+
+	walk_list_clear(&w->places);
+	json_decref(w->unsaved);
+	free(w);
+}
+
+/* ---- choosing ---- */
+
+/* A search profile has the lines of Python and Java. Of native code it lacks calls, and may end before the test begins.
+ */
+static bool needs_profile(const struct walk *w)
+{
+	return w->places.has_native_code && w->profiled_sources < w->places.sources.n;
+}
+
+static void offer(void *self, enum work work[PARTS])
+{
+	const struct walk *w = self;
+	const struct walk_place *next = walk_list_next(&w->places);
+
+	if (needs_profile(w) || (next && (!next->round || w->places.aim.source)))
+		work[PART_WALK] = WORK_NEW;
+	else if (next)
+		work[PART_WALK] = WORK_STALE;
+}
+
+/* Once a long stall has shown a margin, only a short one can make the test likely. */
+static int64_t stall_ns(const struct walk *w)
+{
+	const struct likely_search *likely = w->h->likely;
+
+	if (likely && likely->knows_margin && !w->places.aim.source)
+		return MIN(w->h->max_stall_ns, (int64_t)LIKELY_DELAY_NS);
+	return w->h->max_stall_ns;
+}
+
+static void add_switch(const struct walk *w, const struct walk_place *place, struct recipe *t)
+{
+	json_t *spec = json_loads(place->site, 0, NULL);
+	const bool is_stall = place->kind == PLACE_PASS;
+
+	json_object_update_new(spec, json_pack("{s:I,s:I,s:b}", "pass", (json_int_t)place->pass, "hold_ns",
+					       (json_int_t)(is_stall ? stall_ns(w) : place->hold_ns), "quiet", true));
+	if (place->last_pass > place->pass)
+		json_object_set_new(spec, "last_pass", json_integer(MIN(place->last_pass, (int64_t)SWITCH_PASS_MAX)));
+	if (is_stall)
+		json_object_set_new(spec, "stall", json_true());
+	json_object_set_new(t->options, is_stall ? "stall" : "switches", is_stall ? spec : json_pack("[o]", spec));
+}
+
+static void ask_for_lines(struct walk *w, struct recipe *t)
+{
+	json_t *sources = json_array();
+
+	for (size_t i = 0; i < w->places.sources.n; i++)
+		json_array_append_new(sources, json_string(w->places.sources.v[i]));
+	json_object_set_new(t->options, "lines", json_pack("{s:o}", "sources", sources));
+	w->profiled_sources = w->places.sources.n;
+}
+
+static void choose(void *self, struct recipe *t)
+{
+	struct walk *w = self;
+	const struct walk_place *place = walk_list_next(&w->places);
+
+	if (w->places.has_goroutines && !(w->h->given & DIMENSION_CPUS) &&
+	    (needs_profile(w) || place->kind != PLACE_WRITE))
+		t->cpus = MAX(t->cpus, (unsigned)CPUS_FOR_GOROUTINES);
+	if (needs_profile(w)) {
+		ask_for_lines(w, t);
+		return;
+	}
+	if (place->kind == PLACE_WRITE)
+		stall_add_fault(&t->plan, place->at_ns, w->h->max_stall_ns);
+	else
+		add_switch(w, place, t);
+	walk_list_mark_tried(&w->places, place->key);
+	if (w->places.aim.test) /* the few loops of other hunts are tried in each */
+		json_array_append_new(w->unsaved, json_pack("{s:I}", "tried", (json_int_t)place->key));
+}
+
+/* The strategies of stalls and threads apply the switches. */
+static void configure(void *self, struct recipe *t, struct run_config *cfg)
+{
+	const struct hunt_context *h = ((struct walk *)self)->h;
+	json_t *lines = json_object_get(t->options, "lines");
+
+	if (lines && thread_profile_check(lines, &(struct err){0}) == 0)
+		cfg->thread_profile = lines;
+	if (h->has_hooks && !INPUT_GIVEN(h->options, runtime_hooks) &&
+	    json_object_get(json_object_get(t->options, "stall"), "kind"))
+		cfg->runtime_hooks = true;
+}
+
+/* ---- learning ---- */
+
+static size_t learn(void *self, struct recipe *t, const struct run_result *res)
+{
+	struct walk *w = self;
+	const bool has_profile = t->thread_profile || json_object_get(t->options, "lines");
+	json_t *threads = w->is_enabled && w->may_switch && has_profile ? threads_result(res) : NULL;
+	const json_t *profile = json_object_get(threads, "profile");
+
+	if (profile && t->thread_profile)
+		walk_list_survey(&w->places, profile);
+	if (profile)
+		walk_list_add_lines(&w->places, profile);
+	json_decref(threads);
+	return 0;
+}
+
+static json_t *save(void *self)
+{
+	struct walk *w = self;
+	json_t *record = json_incref(json_array_get(w->unsaved, 0));
+
+	json_array_remove(w->unsaved, 0);
+	return record;
+}
+
+static size_t load(void *self, const json_t *record)
+{
+	struct walk *w = self;
+
+	if (json_is_integer(json_object_get(record, "tried")))
+		walk_list_mark_tried(&w->places, (uint64_t)json_number_at(record, "tried"));
+	return 0;
+}
+
+static void describe(void *self, struct hunt_scope *scope)
+{
+	struct buf text = {0};
+
+	walk_list_describe(&((struct walk *)self)->places, &text);
+	if (text.len) {
+		strvec_add(&scope->tested, text.data);
+		scope->walk = scope->tested.v[scope->tested.n - 1];
+	}
+	buf_clear(&text);
+}
+
+const struct strategy walk_strategy = {
+	.name = "walk",
+	.dimension = DIMENSION_STALLS,
+	.is_exact = true,
+	.create = create,
+	.work = offer,
+	.choose = choose,
+	.configure = configure,
+	.learn = learn,
+	.save = save,
+	.load = load,
+	.describe = describe,
+	.destroy = destroy,
+};

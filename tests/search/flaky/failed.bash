@@ -1,0 +1,75 @@
+# shellcheck shell=bash disable=SC2154
+# -failed, and the walk. tests/unit/flaky/failed_test.c has the formats of logs, and the rule for a match.
+flaky=(simrun flaky -j 1 -timeout 5m -json "$json")
+
+line_of() { grep -nF "$1" late.c | cut -d: -f1; }
+
+# Writes the log of a job in which the test "stages" has failed at this assertion.
+fails_at() { # ASSERTION [LINE]
+	printf '2026-01-02T03:04:05.0000000Z %s\n' '1/1 Test #1: stages ....Subprocess aborted***Exception:   0.10 sec' \
+		"late: /home/ci/late.c:${2:-$(line_of "assert($1)")}: stages: Assertion \`$1' failed." >job.log
+}
+
+reported() {
+	fails_at 'seen != 1'
+	answers 1 'the reported failure' "^reproduced: stages: Assertion .seen != 1' failed. \(late.c:[0-9]+\)$" \
+		"${flaky[@]}" -runs 90 -until-fail -failed job.log ctest
+	says 'its line is named' "is 1[01]0ms late in advance \(late.c:$(line_of 'between the stages')\)"
+	equal 'it is first, and another failure has not ended the search' \
+		"$(member stages '"\(.reproduced) \([.finds[].reported])"')" 'true [true,false]'
+	says 'that one is marked' '^  not the reported failure$'
+	says 'it is printed before it is explained' '^reproduced, and not yet explained: stages$'
+	answers 1 'with a command that replays' '^the same run as recorded$' sh -c "$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)"
+
+	fails_at 'seen != 1' 3
+	answers 1 'an assertion that has moved' '^  has the reported message, but another line$' \
+		"${flaky[@]}" -runs 60 -shrink 0 -failed job.log ctest
+
+	fails_at 'stage == 2'
+	set -- -max-stall 50ms -failed job.log ctest
+	answers 0 'a miss keeps the status' '^not reproduced in 120 runs: stages: Assertion' "${flaky[@]}" -runs 120 -shrink 0 "$@"
+	says 'it says what was tried' '^  each of [0-9]+ lines of late.c was late once$'
+	exits 2 'a miss with -strict' "${flaky[@]}" -runs 4 -strict -shard 1/1 "$@"
+	answers 2 'and its merge' '^not reproduced in 4 runs' simrun merge
+	echo '100% tests passed' >job.log
+	answers 125 'a log without a failure' "'job.log' names no failed test" "${flaky[@]}" "$@"
+}
+
+without_a_log() {
+	answers 1 'one write is late' 'fails if the disk is 1[01]0ms late' "${flaky[@]}" -until-fail -runs 60 ctest -R writes
+	answers 1 'a thread is slow through a loop' 'batches <' simrun hunt -j 1 -runs 20 -until-fail -shrink 0 ./late loop
+}
+
+declared_dependencies() {
+	cat >CTestTestfile.cmake <<'END'
+add_test(first touch /tmp/first)
+add_test(second cp /tmp/first /tmp/second)
+add_test(third cat /tmp/second)
+set_tests_properties(second PROPERTIES DEPENDS first)
+set_tests_properties(third PROPERTIES DEPENDS second)
+END
+	answers 0 'a test runs after those that it DEPENDS on' '^3 tests: 3 passed' "${flaky[@]}" -runs 2 ctest
+}
+
+goroutines() {
+	capture go test -vet=off -c -o late.test
+	answers 1 'a stall at a line whose call is inlined outlasts the signals of Go' 'it was late' \
+		simrun -switch "at=late_test.go:$(grep -n os.Create late_test.go | cut -d: -f1),stall=150ms" ./late.test -test.run Inlined
+	answers 1 'a goroutine ends late' 'is preempted for 5ms as it ends' "${flaky[@]}" -runs 30 -until-fail go test -vet=off -run Leak
+}
+
+python_lines() {
+	echo '<testsuite><testcase name="test_stages"><failure>test_late.py:15: AssertionError</failure></testcase></testsuite>' >ci.xml
+	answers 1 'a line of Python is late' '^reproduced: ' "${flaky[@]}" -runs 60 -shrink 0 -failed ci.xml python3 -m unittest
+}
+
+enter late
+if have failed ctest; then
+	capture cc -g -pthread late.c -o late
+	for test in stages writes; do echo "add_test($test ./late $test)"; done >CTestTestfile.cmake
+	reported
+	without_a_log
+	declared_dependencies
+fi
+have 'lines of Python' python3 && cd python && python_lines && cd ..
+have goroutines go && cd go && goroutines
