@@ -38,10 +38,11 @@ class Result:
     kinds: list[str] = field(default_factory=list)  # of the causes
     explanation: list[str] = field(default_factory=list)  # the sentences of the causes, without the assertion
     likelihood: str = ""  # of the likeliest find
+    reproduced: bool | None = None  # with a log: a find is the failure in it
 
     @property
     def found(self) -> bool:
-        return self.outcome in ("flaky", "failed", "hung")
+        return self.reproduced is not False and self.outcome in ("flaky", "failed", "hung")
 
 
 class Script(Meter):
@@ -76,6 +77,9 @@ def under_simrun(version: Version, budget: Budget, binary: str = SIMRUN, extra: 
     for earlier in list(version.directory.rglob(".simrun")):  # its history would steer this search
         shutil.rmtree(earlier)
     options = ["-j", "1", "-until-fail", "-for", f"{budget.wall_seconds}s", "-json", str(report)]
+    if version.row.log:
+        version.directory.with_suffix(".job.log").write_text(version.row.log)
+        options += ["-failed", str(version.directory.with_suffix(".job.log"))]
     simrun = shlex.join([binary, "flaky", *options, *extra, "--"])
     with contextlib.closing(Script(version, f"exec {simrun} {version.row.command}", log)) as script:
         while not script.has_ended() and not re.search(r"^hunting \d+ test", text_of(log), re.MULTILINE):
@@ -91,7 +95,7 @@ def under_simrun(version: Version, budget: Budget, binary: str = SIMRUN, extra: 
     if not tests:
         raise RowError(f"simrun reported no test; see {log}")
     tests.sort(key=lambda test: test["result"] != "flaky")
-    finds = [find for test in tests for find in test["finds"]]
+    finds = [find for test in tests for find in test["finds"] if find.get("reported", True)]
     causes = [cause for find in finds for cause in find["causes"]]
     return Result(
         next((test["result"] for test in tests if test["result"] != "passed"), "passed"),
@@ -103,6 +107,7 @@ def under_simrun(version: Version, budget: Budget, binary: str = SIMRUN, extra: 
         kinds=list(dict.fromkeys(cause["kind"] for cause in causes)),
         explanation=[sentence for cause in causes for sentence in cause["sentences"]],
         likelihood=tests[0].get("likelihood", ""),
+        reproduced=any(test.get("reproduced") for test in tests) if version.row.log else None,
     )
 
 

@@ -37,6 +37,7 @@ class Row:
     enter: str = ""
     fixed: str = ""
     fixed_test: str = ""
+    log: str = ""
     env: dict[str, str] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
