@@ -1,12 +1,14 @@
 /*
- * A suite run (struct pass) varies the order of tests, the seed and the clock at once, so explain() takes them away one
- * at a time. It first runs the failed test alone, with the usual clock and two seeds. If the test passes there, it gets
- * back the suite run's clock, then its sibling subtests, and then the other tests in their order, until it fails.
- * Other tests are blamed only if the test passes alone under four seeds, and fails with them under four; the shrinker
- * reduces them to the fewest. Without that proof the test runs alone under up to nine seeds, and explain_rest() takes
- * the smallest run that has failed. It asks whether that run needs a tick or a date. If it needs neither, a test that
- * both fails and passes alone has its schedule shrunk, and one that never fails alone is tried beside the parallel
- * tests. If time runs out, the account keeps each run's answer, and a later isolation continues from those.
+ * A suite run (struct pass) varies the order of tests, the seed and the clock at once. explain() finds out which of
+ * them a failure needs. It runs the failed test alone, with the usual clock and two seeds. If the test passes there,
+ * explain() tries it with the suite run's clock, with its sibling subtests, and after the other tests, until one of
+ * these fails. The order is blamed only if the test passes alone under four seeds, and fails in that order under four.
+ * The shrinker reduces the other tests to the fewest.
+ *
+ * Without that proof, the test runs alone under up to nine seeds. explain_rest() then takes the smallest run that has
+ * failed, and asks whether it needs a tick or a date. If it needs neither, and the test both fails and passes alone,
+ * its schedule is shrunk. A test that never fails alone is tried beside the parallel tests instead. If time runs out,
+ * the account keeps each run's answer, and a later isolation continues from those.
  */
 #include "search/flaky/isolate.h"
 

@@ -1,13 +1,15 @@
 /*
- * Each symptom of a failed run has a group, and must go to a find. A run fits a find if it can have failed for that
- * cause: for example, it has one of the find's families of faults, and lacks its remedy. triage_add() decides without
- * a run if a find of the symptom fits, and no remedy or pin needs a test. Otherwise it queues the run, and
- * examine_symptom() tries the cheap tests first: whether a pin of -known accepts the faults that the run needs, and
- * whether the remedy of an earlier find helps. If neither does, the run is shrunk, and joins a find with the same cause
- * or becomes a new one. After SAMPLES_MAX such runs of a symptom, or when time is up, later runs join one of its finds
- * unshrunk, but never a known or tolerated one. A run is shrunk first of all if it could improve on the finds of its
- * symptom: it fails with milder faults, it is likely while they are not, or its chain of faults is no longer than one
- * that shrinking could not make short.
+ * Failed runs are grouped by symptom, and each symptom of a run must go to a find. A run fits a find if it can have
+ * failed for that find's cause: for example, it has one of the find's families of faults, and ran without the find's
+ * remedy. If a find of the symptom fits, and no remedy or pin needs a test, triage_add() assigns the run at once.
+ * Otherwise it queues the run for examine_symptom(), which takes the first of these steps that succeeds:
+ * 1. Shrink the run if it could improve on the finds of its symptom. It could if it fails with milder faults, if it is
+ *    likely while they are not, or if a find still has a long chain of faults and the run's chain is no longer.
+ * 2. Give it to a pin of -known that accepts the faults that it needs.
+ * 3. Give it to an earlier find whose remedy removes the failure.
+ * 4. If SAMPLES_MAX runs of the symptom have been shrunk, or time is up, give it to one of that symptom's finds
+ *    unshrunk. This step never chooses a known or tolerated find.
+ * 5. Shrink it. It then joins a find with the same cause, or becomes a new one.
  */
 #include "search/hunt/triage.h"
 

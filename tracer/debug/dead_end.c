@@ -1,14 +1,16 @@
 /*
- * An idle process and a stuck one can have the same stack, so this guesses, in three steps. signs_of() reduces the
- * syscalls, descriptors and stacks of each process to a set of signs. Some signs say that a wait could still end: the
- * process serves clients, reads outside input or rests until a signal. Others say that work is unfinished: a thread
- * cannot deliver something, or the main thread joins workers. spread() then gives each process the signs of all that
- * could wake it, also through others: the other ends of its pipes, the children that it waits for, and its whole node
- * if it waits for something shared. Last, classify() grades each process. One that input can still reach is at most a
- * possible dead end. A certain one has no peer and no signal to hope for, and its main thread expects work that cannot
- * be delivered or whose worker is stuck. Other waits get a grade in between, lower if a finished program could wait
- * in the same way, or none. classify_unfinished() raises the grade even beside a server, as for a test that has not
- * ended. The callers decide which grades fail a run.
+ * An idle process and a stuck one can have the same stack, so this guesses, in three steps.
+ * 1. signs_of() reduces the syscalls, descriptors and stacks of each process to a set of signs. Some signs say that a
+ *    wait could still end: the process serves clients, reads outside input or waits for a signal. Others say that work
+ *    is unfinished: a thread cannot deliver something, or the main thread joins workers.
+ * 2. spread() gives each process the signs of all processes that could wake it, directly or through others. These are
+ *    the other ends of its pipes, the children that it waits for, and its whole node if it waits for something shared.
+ * 3. classify() grades each process. If input can still reach it, it is at most a possible dead end. It is a certain
+ *    one if its main thread waits for work that is stuck, and neither a peer nor a signal could wake it. Other waits
+ *    get a lower grade, and a still lower one if a finished program could wait in the same way.
+ *
+ * classify_unfinished() can raise the grade even if a server could wake the process, as for a test that has not ended.
+ * The callers decide which grades fail a run.
  */
 #include "tracer/debug/dead_end.h"
 
