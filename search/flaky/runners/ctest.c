@@ -88,6 +88,11 @@ static char *pattern_of(const json_t *tests, const char *name)
 	return pattern.data;
 }
 
+/* CTest's status includes the predecessors. So the test $0 also passes if it has run, and only others have failed. */
+static char own_status[] =
+	"log=$(mktemp) || exit; trap 'rm \"$log\"' EXIT; \"$@\" -O \"$log\" && exit; status=$?; "
+	"grep -q 'tests FAILED:' \"$log\" && grep -qF \": $0 \" \"$log\" && ! grep -qF \" - $0 (\" \"$log\" || exit $status";
+
 /* Each test is a process, and so a unit. */
 static void add_test(struct listing *l, const json_t *tests, const json_t *j, const char *name)
 {
@@ -100,6 +105,8 @@ static void add_test(struct listing *l, const json_t *tests, const json_t *j, co
 		add_strings(&unit->argv, json_object_get(j, "command"));
 		add_strings(&unit->env, property(j, "ENVIRONMENT"));
 	} else {
+		if (property(j, "DEPENDS"))
+			words_add(&unit->argv, (char *[]){"sh", "-c", own_status, (char *)name, NULL});
 		add_without_retries(&unit->argv, l->command);
 		words_add(&unit->argv, (char *[]){"--output-on-failure", "-R", only, NULL});
 	}

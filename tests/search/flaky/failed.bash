@@ -49,6 +49,14 @@ set_tests_properties(second PROPERTIES DEPENDS first)
 set_tests_properties(third PROPERTIES DEPENDS second)
 END
 	answers 0 'a test runs after those that it DEPENDS on' '^3 tests: 3 passed' "${flaky[@]}" -runs 2 ctest
+	cat >CTestTestfile.cmake <<'END'
+add_test(first false)
+add_test(second true)
+add_test(third false)
+set_tests_properties(second third PROPERTIES DEPENDS first)
+END
+	answers 1 'and has its own result if they fail' '^2 tests: 1 passed, 0 flaky, 1 always failing' \
+		"${flaky[@]}" -runs 2 -shrink 0 ctest -E first
 }
 
 goroutines() {
