@@ -204,7 +204,8 @@ bool read_pytest(const struct printed *p, size_t at, const struct captures *c, s
 	SYMPTOM_SET(s->test, m.group[2]);
 	section = pytest_section(p, at, s->test);
 	for (size_t i = section + 1;
-	     i < at && !text_matches(printed_at(p, i), "^(__+ .* __+|==+ .*|--+ Captured .*)$", NULL); i++) {
+	     i < at && !text_matches(printed_at(p, i), "^(__+ .* __+|_ [^_ ].* _|==+ .*|--+ Captured .*)$", NULL);
+	     i++) {
 		const char *line = printed_at(p, i);
 		const bool is_error = !strncmp(line, "E  ", 3);
 

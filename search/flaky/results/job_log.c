@@ -27,6 +27,7 @@ static const char *const prefixes[] = {
 	"^(" CLOCK_TIME "(  ?|$))",
 	"^(#[0-9]+ [0-9]+\\.[0-9]+( |$))", /* docker build */
 	"^(##\\[error\\])",
+	"^(Error: ) +[^ :]+\\.go:[0-9]+:", /* the same, as GitHub's page shows it */
 };
 
 /* gh writes the escape character of a colour as ^[. */
@@ -37,7 +38,22 @@ static void add_plain(struct buf *out, const char *line)
 	buf_adds(out, line);
 }
 
-static void add_line(struct buf *out, const char *line)
+/* go test -json leaves out the lines that say which of several parallel tests has logged. `last` is that test. */
+static void add_go_event(struct buf *out, const json_t *event, struct buf *last)
+{
+	const char *test = json_text_at(event, "Test"), *output = json_text_at(event, "Output");
+
+	if (!*output)
+		return;
+	if (*test && *output == ' ' && !starts_with(past_blanks(output), "--- ") &&
+	    (!last->len || strcmp(test, last->data) != 0))
+		buf_addf(out, "%s=== NAME  %s\n", out->len && out->data[out->len - 1] != '\n' ? "\n" : "", test);
+	buf_reset(last);
+	buf_adds(last, test);
+	buf_adds(out, output);
+}
+
+static void add_line(struct buf *out, const char *line, struct buf *go_test)
 {
 	struct captures c;
 	json_t *event;
@@ -46,8 +62,8 @@ static void add_line(struct buf *out, const char *line)
 		if (text_matches(line, prefixes[i], &c))
 			line += strlen(c.group[1]);
 	event = starts_with(line, "{\"") ? json_loads(line, 0, NULL) : NULL;
-	if (json_object_get(event, "Action")) { /* go test -json */
-		buf_adds(out, json_text_at(event, "Output"));
+	if (json_object_get(event, "Action")) {
+		add_go_event(out, event, go_test);
 	} else if (starts_with(line, "Error:  ")) { /* GitHub's page shows Maven's lines so */
 		buf_addf(out, "[ERROR] %s\n", line + strlen("Error:  "));
 	} else {
@@ -59,14 +75,15 @@ static void add_line(struct buf *out, const char *line)
 
 static void split_log(struct printed *p, const char *text, size_t len)
 {
-	struct buf plain = {0};
+	struct buf plain = {0}, go_test = {0};
 
 	printed_split(p, text, len);
 	for (size_t i = 0; i < p->n; i++)
-		add_line(&plain, printed_at(p, i));
+		add_line(&plain, printed_at(p, i), &go_test);
 	printed_clear(p);
 	printed_split(p, plain.data, plain.len);
 	buf_clear(&plain);
+	buf_clear(&go_test);
 }
 
 /* ---- failures ---- */

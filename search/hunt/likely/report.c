@@ -123,6 +123,19 @@ static bool has_message(const struct failure_report *r, const struct failure *f)
 	return has;
 }
 
+/* A project's own macro for checks has no reader, but may print its line as the last words of the test. */
+static bool ends_with_location(const struct failure_report *r, const struct failure *f)
+{
+	struct failure_report own = {0};
+	bool has;
+
+	if (f->cls == CLASS_EXIT && !json_object_get(f->symptom, "location"))
+		add_locations(&own, json_text_at(f->symptom, "text"), false);
+	has = own.locations.n && strvec_has(&r->locations, own.locations.v[0]);
+	failure_report_clear(&own);
+	return has;
+}
+
 /* Many assertions of a test have the same message, so only the line identifies one. */
 enum report_match failure_report_match(const struct failure_report *r, const struct failure *f)
 {
@@ -130,7 +143,7 @@ enum report_match failure_report_match(const struct failure_report *r, const str
 
 	if (!r)
 		return REPORT_ABSENT;
-	if ((!r->source && !r->messages.n) || strvec_has(&r->locations, location))
+	if ((!r->source && !r->messages.n) || strvec_has(&r->locations, location) || ends_with_location(r, f))
 		return REPORT_SAME;
 	if (!has_message(r, f))
 		return REPORT_OTHER;

@@ -31,6 +31,18 @@ static const struct log {
 	 "q|TestPut|got 2 items (queue_test.go:31)\n"},
 	{&go_runner, "panic: test timed out after 10m0s\n\trunning tests:\n\t\tTestPut (9m59s)\n\ngoroutine 7\n",
 	 "|TestPut|\n"},
+	{&go_runner,
+	 "{\"Action\":\"output\",\"Test\":\"TestA\",\"Output\":\"=== CONT  TestA\\n\"}\n"
+	 "{\"Action\":\"output\",\"Test\":\"TestB\",\"Output\":\"=== CONT  TestB\\n\"}\n"
+	 "{\"Action\":\"output\",\"Test\":\"TestA\",\"Output\":\"    q_test.go:31: got 2\\n\"}\n"
+	 "{\"Action\":\"output\",\"Test\":\"TestA\",\"Output\":\"--- FAIL: TestA (0.01s)\\n\"}\n"
+	 "{\"Action\":\"output\",\"Test\":\"TestB\",\"Output\":\"    q_test.go:50: all is well\\n\"}\n",
+	 "|TestA|got 2 (q_test.go:31)\n"},
+	{&go_runner, "--- FAIL: TestPut (0.01s)\nError:     q_test.go:31: got 2\n", "|TestPut|got 2 (q_test.go:31)\n"},
+	{&pytest_runner,
+	 "___ test_a ___\nE   assert 2 == 1\nt.py:12: AssertionError\n_ test_long _\nE   assert 0\nt.py:20: AssertionError\n"
+	 "=== short test summary info ===\nFAILED t.py::test_a\nFAILED t.py::test_long\n",
+	 "|t.py::test_a|assert 2 == 1 (t.py:12)\n|t.py::test_long|assert 0 (t.py:20)\n"},
 	{&cargo_runner,
 	 "---- queue::put stdout ----\nthread 'queue::put' panicked at src/queue.rs:57:5:\nno item left\n\n"
 	 "failures:\n    queue::put\n\ntest result: FAILED. 0 passed; 1 failed\n",
@@ -183,6 +195,8 @@ static void matches(void **state)
 		{"got 2 ite...", "", "got 3 items", "q_test.go", "35", REPORT_SAME},
 		{"got 2 items", "", "got 3 apples", "q_test.go", "35", REPORT_OTHER},
 		{"race detected", "testing.go:1465: x", "race detected", "testing.go", "1712", REPORT_SAME},
+		{"", "/ci/t.c:16: check failed", "src/t.c:16: check failed", "", "", REPORT_SAME},
+		{"", "/ci/t.c:16: check failed", "src/t.c:17: check failed", "", "", REPORT_OTHER},
 		{"Failed", "", "anything", "q_test.go", "35", REPORT_SAME},
 		{"Timeout of 2000ms exceeded", "", "deadlock", "", "", REPORT_SAME},
 		{"got 2 items", "", "deadlock", "", "", REPORT_OTHER},
