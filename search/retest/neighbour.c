@@ -24,6 +24,19 @@ static bool has_fixed_time(const struct fault_spec *fault)
 	return fault->at_ns != VCLOCK_NEVER || fault_counts_from_setup(fault);
 }
 
+static bool loses_at_fixed_time(const struct fault_spec *fault)
+{
+	return fault_kind_has(fault->kind, "lose") && fault_spec_text(fault, "lose") && has_fixed_time(fault);
+}
+
+bool neighbours_wait_for_sync(const struct neighbourhood *around)
+{
+	plan_each(entry, around->stored.plan)
+		if (loses_at_fixed_time(&entry->spec))
+			return true;
+	return false;
+}
+
 /* Replaces the pattern of each ACTION:PATTERN@N of lose=. */
 static void lose_in_any_file(struct fault_spec *fault, const char *losses)
 {
@@ -43,19 +56,87 @@ static void lose_in_any_file(struct fault_spec *fault, const char *losses)
 static void loosen(const struct neighbourhood *around, unsigned what, struct fault_spec *fault)
 {
 	const struct plan_entry *profiled = plan_lookup(&around->profile, fault->id);
-	const char *losses = fault_kind_has(fault->kind, "lose") ? fault_spec_text(fault, "lose") : NULL;
+	const struct fault_spec *stored = &plan_lookup(around->stored.plan, fault->id)->spec;
+	const char *losses;
 
 	if ((what & NAMES) && fault->calls && profiled && !profiled->outcome.seen && !(fault->kind->flags & KIND_CALL))
 		fault_spec_drop(fault, "path");
-	if ((what & SYNC) && losses && has_fixed_time(fault))
+	if ((what & SYNC) && loses_at_fixed_time(stored)) {
 		fault_spec_put_text(fault, "moment", "before-sync");
+		fault_spec_put_text(fault, "lose", fault_spec_text(stored, "lose")); /* a move may have dropped it */
+	}
+	losses = fault_kind_has(fault->kind, "lose") ? fault_spec_text(fault, "lose") : NULL;
 	if ((what & NAMES) && losses)
 		lose_in_any_file(fault, losses);
 }
 
+/* The fault's at=, since=, or time after set-up; -1 if it has none. */
+static int64_t planned_ns(const struct fault_spec *fault)
+{
+	return fault_counts_from_setup(fault) ? fault->trigger.lag_ns
+					      : fault_spec_given(fault, fault_spec_time_key(fault));
+}
+
+/*
+ * The last timed loss that has ended when `later` is due, and the time between the two; or NULL. since= says only when
+ * a fault may fire, so `is_late` assumes that its syscall came just after the last loss.
+ */
+static const struct fault_spec *loss_before(const struct plan *stored, const struct fault_spec *later, bool is_late,
+					    int64_t *gap_ns)
+{
+	const struct fault_spec *last = NULL;
+
+	plan_each(entry, stored) {
+		const struct fault_spec *loss = &entry->spec;
+		const int64_t apart_ns = planned_ns(later) - planned_ns(loss);
+		const bool has_ended = fault_counts_from_setup(loss) == fault_counts_from_setup(later) &&
+				       apart_ns > 0 && apart_ns >= fault_spec_duration(loss);
+
+		if (loses_at_fixed_time(loss) && (has_ended || is_late) &&
+		    (!last || planned_ns(loss) > planned_ns(last))) {
+			last = loss;
+			*gap_ns = has_ended ? apart_ns - fault_spec_duration(loss) : 0;
+		}
+	}
+	return last;
+}
+
+/*
+ * A power loss that waits for a sync ends at another time, and a fault that interrupted its recovery must still do so.
+ * A fault has only one trigger, so one of the node's next writes replaces a named syscall. That recovery may be shorter
+ * than the stored one, so the wait for a write begins earlier.
+ */
+static void follow_loss(const struct plan *stored, struct rng *rng, struct fault_spec *fault)
+{
+	const struct fault_spec *own = &plan_lookup(stored, fault->id)->spec;
+	int64_t gap_ns = 0;
+	const struct fault_spec *loss = loss_before(stored, own, own->trigger.since_ns && rng_below(rng, 2), &gap_ns);
+
+	if (!loss || !fault_kind_has(fault->kind, "moment"))
+		return;
+	if (fault_spec_by_call(fault)) {
+		fault_spec_drop(fault, "call|path|peer|on|when");
+		fault->has_order = fault->after = false;
+		fault_spec_put_text(fault, "moment", fault_kind_has(fault->kind, "lose") ? "at-change" : "at-write");
+	}
+	fault->at_ns = VCLOCK_NEVER;
+	fault_trigger_clear(&fault->trigger);
+	ENSURE(fault_trigger_set(&fault->trigger, "end-of", loss->id, &(struct err){0}) == 0);
+	fault_spec_put(fault, "lag", fault_spec_given(fault, "moment") > 0 ? rng_range(rng, 0, gap_ns) : gap_ns);
+}
+
+/* A turn that chooses nothing at random would give the same run in every round. */
+static unsigned changes_of(uint64_t number, bool is_distant)
+{
+	const uint64_t nth = number - NEIGHBOUR_VARIED;
+	const unsigned what = turns[is_distant][nth % TURNS];
+
+	return nth < TURNS || (what & (MOVE | RESEED)) ? what : what | SEED;
+}
+
 static void vary(const struct neighbourhood *around, uint64_t number, bool is_distant, struct candidate *c)
 {
-	const unsigned what = turns[is_distant][(number - NEIGHBOUR_VARIED) % TURNS];
+	const unsigned what = changes_of(number, is_distant);
 	unsigned moved = DIMENSION_FAULTS | DIMENSION_SWITCHES | DIMENSION_STALLS;
 	struct rng rng;
 	struct variation v = {.rng = &rng,
@@ -79,8 +160,11 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 		dimensions_vary(moved, &v, c);
 	dimensions_vary(DIMENSION_WORKLOAD, &v, c);
 	bounds_apply(&around->bounds, &around->stored, c);
-	plan_each(entry, c->plan)
+	plan_each(entry, c->plan) {
 		loosen(around, what, &entry->spec);
+		if (what & SYNC)
+			follow_loss(around->stored.plan, &rng, &entry->spec);
+	}
 	if (plan_check(c->plan, &(struct err){0}) < 0) { /* a value is beyond what its setting allows */
 		plan_clear(c->plan);
 		plan_copy(c->plan, around->stored.plan);

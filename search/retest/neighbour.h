@@ -30,6 +30,8 @@ struct neighbourhood {
 	const struct profile *today; /* of the hunt's run without faults; may be NULL */
 };
 
+/* Whether a stored power loss has a fixed time, which most close neighbours miss. Distant ones wait for a sync. */
+bool neighbours_wait_for_sync(const struct neighbourhood *around);
 /* Changes a trial of the subject to the neighbour. The same arguments give the same neighbour. */
 void neighbour_make(const struct neighbourhood *around, uint64_t number, bool is_distant, struct trial *out);
 

@@ -130,13 +130,13 @@ static void result(void *ctx, struct trial *t)
 /* The sorts take turns, so that -for and -until-fail cut none of them off. From 4 runs on, the hunt has half. */
 static enum retest_sort sort_in_turn(const struct retest *r, uint64_t number)
 {
-	enum { DISTANT_PERIOD = 8 };
+	const unsigned distant_period = neighbours_wait_for_sync(&r->around) ? 4 : 8;
 
 	if (!r->hunt || number < NEIGHBOUR_VARIED)
 		return SORT_CLOSE;
 	if (number % 2 == 0 || number == NEIGHBOUR_VARIED + 1)
 		return SORT_HUNTED;
-	return number % DISTANT_PERIOD == 1 ? SORT_DISTANT : SORT_CLOSE;
+	return number % distant_period == 1 ? SORT_DISTANT : SORT_CLOSE;
 }
 
 /* Until it is done, the second hunt takes two of three turns from the close neighbours. */

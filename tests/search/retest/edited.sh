@@ -83,6 +83,29 @@ succeeds 'unless the bounds have none' simrun retest -runs 24 narrow.json
 echo 'echo new >settings.tmp; sync; mv settings.tmp settings; sync; echo new >cache.tmp; mv cache.tmp cache' >save.sh
 answers 0 'the fix passes beside a bug at another file' 'at the pinned file: all ' simrun retest -runs 48 crash.json
 
+# The stored times are those of an older app, which wrote its entry after one second.
+cat >app.sh <<'END'
+[ ! -e repairing ] || simrun fail 'a recovery was interrupted'
+if [ ! -e started ]; then
+	: >started; : >log; sync; sleep 1.5; echo entry >>log; sync; sleep 1
+elif [ ! -s log ]; then
+	for step in $(seq 20); do echo $step >>repairing; done; rm repairing
+fi
+END
+loss=power:id=loss,node=app,downtime=10ms,lose=write:log
+repair=crash:node=app,downtime=10ms,call=write,path=repairing,when=2
+exits 1 'a crash in the recovery from a power loss' \
+	simrun -fault $loss,at=1s,moment=before-sync -fault $repair sh -c 'SIMRUN_NODE=app sh app.sh'
+capture simrun pin seed-1 recovery.json
+jq --arg loss $loss,at=1s '.faults = [$loss, "crash:node=app,downtime=10ms,at=1.0101s,moment=at-write"]' recovery.json >timed.json
+capture simrun retest -runs 24 -json "$json" timed.json
+holds 'the crash follows a loss that waits for its sync' \
+	"$(jq -s 'map(select(.same_failure and (.plan | join(" ") | test("before-sync.*end-of=loss,")))) | length' "$json") > 0"
+jq --arg loss $loss,at=1s --arg crash $repair,since=1.0101s '.faults = [$loss, $crash]' recovery.json >timed.json
+capture simrun retest -runs 24 -json "$json" timed.json
+holds 'also if it names a syscall' \
+	"$(jq -s 'map(select(.same_failure and (.plan | join(" ") | test("at-write,end-of=loss,")))) | length' "$json") > 0"
+
 echo 'SIMRUN_NODE=app sh -c "sleep 1; . ./save.sh; sleep 1" || simrun fail "nothing is saved"' >test.sh
 echo 'sleep 1; echo new >>settings || exit' >save.sh
 exits 1 'an error at a file' simrun -faults disk-error,disk-full -fault disk-error:node=app,call=write,path=settings sh test.sh
