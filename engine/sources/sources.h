@@ -1,7 +1,10 @@
 /*
- * The project's own source files, of which pages show a few lines. Such a file is a regular file below the working
- * directory that has the suffix of a programming language. It is not hidden, not private to its owner, not reached
- * through a link, and not in a directory of dependencies.
+ * Finds the file that a page may quote for a location such as "log.c:31". A guest may have printed that name, so the rule
+ * is strict: a regular file below the working directory that has the suffix of a programming language. It is not hidden,
+ * not private to its owner, not reached through a link, and not in a directory of dependencies.
+ *
+ * Which code is the program's own is another question, which binary/code/code_role.h and package.h answer for stacks
+ * and line coverage. Coverage has whole paths from a line table, so it needs no search.
  */
 #ifndef ENGINE_SOURCES_SOURCES_H
 #define ENGINE_SOURCES_SOURCES_H
@@ -20,7 +23,7 @@ struct sources {
 	bool is_partial; /* the tree is too large, so a name may have further files */
 };
 
-/* The only own file whose path ends with `name`, as "db/log.c" does with "log.c"; or NULL. `name` may be absolute. */
+/* The only such file whose path ends with `name`, as "db/log.c" does with "log.c"; or NULL. `name` may be absolute. */
 const char *sources_find(struct sources *s, const char *name);
 /*
  * Adds the lines from `first` to `last`, counted from 1, as far as the file has them. They are cut, but not escaped.
