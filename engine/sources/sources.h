@@ -1,7 +1,7 @@
 /*
- * Finds the file that a page may quote for a location such as "log.c:31". A guest may have printed that name, so the rule
- * is strict: a regular file below the working directory that has the suffix of a programming language. It is not hidden,
- * not private to its owner, not reached through a link, and not in a directory of dependencies.
+ * Finds the file that a page may quote for a location such as "log.c:31". A guest may have printed that name, so the
+ * rule is strict: a regular file below the working directory that has the suffix of a programming language. It is not
+ * hidden, not private to its owner, not reached through a link, and not in a directory of dependencies.
  *
  * Which code is the program's own is another question, which binary/code/code_role.h and package.h answer for stacks
  * and line coverage. Coverage has whole paths from a line table, so it needs no search.
