@@ -13,6 +13,8 @@
 #include <unistd.h>
 
 enum { ENTRY_MAX = 24 << 20, GO_MOD_MAX = 1 << 20 };
+/* Each line costs time. At twice this size, a hunt of a minute takes over a tenth longer (bench/coverage.sh). */
+enum { DEFAULT_LINES_MAX = 50000 };
 
 /* An entry of the cache. The lines, the blocks, the marks, the name and the sources follow it. */
 struct entry {
@@ -21,7 +23,7 @@ struct entry {
 
 /* Supervisors inherit this. */
 static struct {
-	bool is_open, needs_sources;
+	bool is_open, by_default;
 	char *module, *module_dir; /* the Go module around the command's directory; NULL: there is none */
 } store;
 
@@ -78,7 +80,7 @@ static char *locate(const char *path)
 	char *name = in_module ? xasprintf("%s/%s", store.module_dir, path + strlen(store.module)) : xstrdup(path);
 
 	simplify(name);
-	if (!store.needs_sources || (*name == '/' && !access(name, R_OK)))
+	if (!store.by_default || (*name == '/' && !access(name, R_OK)))
 		return name;
 	free(name);
 	return NULL;
@@ -86,14 +88,14 @@ static char *locate(const char *path)
 
 /* ---- the store ---- */
 
-void line_store_open(bool needs_sources)
+void line_store_open(bool by_default)
 {
 	memo_open();
 	lines_library();
 	if (!store.module)
 		find_go_module();
 	store.is_open = true;
-	store.needs_sources = needs_sources;
+	store.by_default = by_default;
 }
 
 bool line_store_is_open(void)
@@ -142,6 +144,8 @@ static enum line_gap scan_file(struct code_map *m, struct line_scan *scan)
 	line_scan(m, locate, scan);
 	if (scan->nblocks * sizeof *scan->blocks + scan->nlines * sizeof *scan->lines > ENTRY_MAX)
 		return LINES_TOO_MANY;
+	if (store.by_default && scan->nlines > DEFAULT_LINES_MAX)
+		return LINES_NOT_BY_DEFAULT;
 	return scan->nlines ? LINES_COVERED : scan->has_refused ? LINES_NO_SOURCES : LINES_STRIPPED;
 }
 

@@ -16,7 +16,15 @@
 enum line_mark { LINE_NOT_RUN, LINE_AFTER_FAULT, LINE_WITHOUT_FAULT };
 
 /* Why a file has no line coverage. The names are in shards' journals. */
-enum line_gap { LINES_COVERED, LINES_STRIPPED, LINES_NO_SOURCES, LINES_INTERPRETED, LINES_TOO_MANY, LINE_GAPS };
+enum line_gap {
+	LINES_COVERED,
+	LINES_STRIPPED,
+	LINES_NO_SOURCES,
+	LINES_INTERPRETED,
+	LINES_TOO_MANY,
+	LINES_NOT_BY_DEFAULT,
+	LINE_GAPS
+};
 
 /* One executable file. It never changes, apart from its marks. */
 struct line_program {
@@ -30,8 +38,8 @@ struct line_program {
 	const char *sources; /* their paths, each ending with a NUL */
 };
 
-/* In the command, before its first run. `needs_sources` leaves out the source files that this host lacks. */
-void line_store_open(bool needs_sources);
+/* In the command, before its first run. `by_default` leaves out large programs, and sources that this host lacks. */
+void line_store_open(bool by_default);
 /* Whether runs take coverage. */
 bool line_store_is_open(void);
 /* Later runs take none. The marks stay. */

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *const gap_names[LINE_GAPS] = {"", "stripped", "no-sources", "interpreted", "too-many"};
+static const char *const gap_names[LINE_GAPS] = {"", "stripped", "no-sources", "interpreted", "too-many", "large"};
 
 static void add_gap(struct line_table *t, const char *name, enum line_gap why, uint64_t size)
 {
@@ -102,7 +102,7 @@ static void add_program(void *table, const struct line_program *p)
 	const size_t first = t->nfiles;
 	const char *path = p->sources;
 
-	if (p->gap && (p->gap == LINES_TOO_MANY || !strstr(p->name, ".so")))
+	if (p->gap && (p->gap == LINES_TOO_MANY || p->gap == LINES_NOT_BY_DEFAULT || !strstr(p->name, ".so")))
 		add_gap(t, p->name, p->gap, p->size);
 	for (size_t i = 0; i < p->nsources; i++, path += strlen(path) + 1)
 		add_file(t, path);

@@ -99,8 +99,10 @@ void reach_text_gaps(const struct reach *r, struct buf *out)
 	static const char *const reasons[LINE_GAPS] = {[LINES_STRIPPED] = "no line table",
 						       [LINES_NO_SOURCES] = "sources not found",
 						       [LINES_INTERPRETED] = "interpreted",
-						       [LINES_TOO_MANY] = "too many lines"};
-	static const enum line_gap order[] = {LINES_TOO_MANY, LINES_NO_SOURCES, LINES_INTERPRETED, LINES_STRIPPED};
+						       [LINES_TOO_MANY] = "too many lines",
+						       [LINES_NOT_BY_DEFAULT] = "large, so only with -coverage FILE"};
+	static const enum line_gap order[] = {LINES_TOO_MANY, LINES_NOT_BY_DEFAULT, LINES_NO_SOURCES, LINES_INTERPRETED,
+					      LINES_STRIPPED};
 	const char *separator = "no line coverage of ";
 
 	if (r->takes_lines && !ARCH_X86_CODE)

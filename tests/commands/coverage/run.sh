@@ -97,6 +97,22 @@ without_lines() {
 	answers 125 'a file that cannot be written' "cannot write 'no/such'" simrun -coverage no/such ./paths
 }
 
+# Assembly builds much faster than C. Each basic block has 100 lines.
+large_program() {
+	local n
+	for n in 50000 50001; do
+		{
+			printf '.file 1 "%s"\n.globl main\n.type main, @function\nmain:\n.cfi_startproc\n' "$PWD/paths.c"
+			seq -f '.loc 1 %.0f; xor %%eax, %%eax' $n | sed '0~100s/$/; jmp 1f; 1:/'
+			printf 'ret\n.cfi_endproc\n.size main, . - main\n.section .note.GNU-stack\n'
+		} | gcc -x assembler -g -o lines$n - || exit 1
+	done
+	answers 0 'a hunt leaves out a large program' '^no line coverage of lines50001 \(large, so only with -coverage FILE\)' \
+		simrun hunt -runs 1 sh -c './lines50000; ./lines50001'
+	says 'but not one at the limit' '^50000 of 50000 source lines ran'
+	answers 0 '-coverage FILE takes it' '^50001 of 50001 source lines ran' simrun hunt -runs 1 -coverage "$lines" ./lines50001
+}
+
 transparency() {
 	local mode seed
 	gcc -O2 -g -pthread -o optimized paths.c || exit 1
@@ -195,6 +211,7 @@ if [ "${1-}" = long ]; then
 	transparency
 	rare_output
 	without_lines
+	large_program
 	have 'searches' genhtml && searches
 	have 'Go' go && agrees_with_go
 	have 'C++ and Rust' clang++ rustc && other_languages
